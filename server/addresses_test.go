@@ -18,7 +18,7 @@ func joinTCP(t *testing.T, id raft.NodeID, dir string, addrs Peer) *Node {
 	return startTCPNode(t, Config{Node: id, DataDir: dir, Join: true, Peers: map[raft.NodeID]Peer{id: addrs}})
 }
 
-func abort(t *testing.T, nodes ...*Node) {
+func abortNodes(t *testing.T, nodes ...*Node) {
 	t.Helper()
 	for _, n := range nodes {
 		if err := n.Abort(); err != nil {
@@ -48,7 +48,7 @@ func TestNodeJoinsAfterAllMembersMoved(t *testing.T) {
 	thirdPeer := peers[3]
 	delete(peers, 3)
 	changeMembers(t, nodes, MemberChange{Op: "priority", ID: 1}) // appends a configuration entry with the old addresses
-	abort(t, nodes[1], nodes[2])
+	abortNodes(t, nodes[1], nodes[2])
 	for id, n := range nodes {
 		nodes[id] = startTCPNode(t, Config{Node: id, DataDir: n.config.DataDir, Peers: peers})
 	}
@@ -71,7 +71,7 @@ func TestMemberAnnouncesItsNewAddress(t *testing.T) {
 	nodes[2] = joinTCP(t, 2, t.TempDir(), addrs[2])
 	changeMembers(t, nodes, MemberChange{Op: "add", ID: 2, Peer: addrs[2]})
 	eventually(t, "the learner has caught up", func() bool { return nodes[2].Status().Ready && nodes[2].ClusterID() != 0 })
-	abort(t, nodes[2])
+	abortNodes(t, nodes[2])
 	nodes[2], peers[2] = joinTCP(t, 2, nodes[2].config.DataDir, addrs[3]), addrs[3]
 	awaitAddresses(t, nodes, peers)
 }
@@ -122,7 +122,7 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 		return strings.Contains(err.Error(), "and node 2 (")
 	})
 	awaitNotReady(t, nodes[4], "voters [2] in one direction only")
-	abort(t, nodes[2]) // a voter that is down must not block its replacement
+	abortNodes(t, nodes[2]) // a voter that is down must not block its replacement
 	delete(nodes, 2)
 	if got := changeMembers(t, nodes, promote).Configuration; got != "1 2 3 4" {
 		t.Errorf("members after the promotion: got %s, want 1 2 3 4", got)
@@ -131,17 +131,17 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 
 // Node 2 announces addresses that are valid only on its side of a NAT. They must not replace its addresses in the log.
 func TestAnnouncedAddressDoesNotReplaceWorkingAddress(t *testing.T) {
-	logged, private := Peer{Peer: "host:1", Client: "host:2"}, Peer{Peer: "172.17.0.2:1", Client: "172.17.0.2:2"}
-	configuration := raft.Configuration{Members: []raft.Member{{ID: 2, Voter: true, Address: logged.Encode()}}}
+	addressesInLog, privateAddresses := Peer{Peer: "host:1", Client: "host:2"}, Peer{Peer: "172.17.0.2:1", Client: "172.17.0.2:2"}
+	configuration := raft.Configuration{Members: []raft.Member{{ID: 2, Voter: true, Address: addressesInLog.Encode()}}}
 	for _, self := range []raft.NodeID{1, 2} {
-		c := Config{Node: self, Peers: map[raft.NodeID]Peer{self: private}}
+		c := Config{Node: self, Peers: map[raft.NodeID]Peer{self: privateAddresses}}
 		s := newSettingsCheck(c, storage.Cluster{Joined: true})
-		s.noteAddresses(transport.Greeting{Node: 2, Standing: transport.Standing{Addresses: private.Encode()}}, true)
+		s.noteAddresses(transport.Greeting{Node: 2, Standing: transport.Standing{Addresses: privateAddresses.Encode()}}, true)
 		if changes := c.addressChanges(configuration, s.announced()); len(changes) > 0 {
 			t.Errorf("node %d as the leader: got the address changes %v, want none", self, changes)
 		}
-		if got := c.peersOf(configuration, s.announced())[2]; self == 1 && got != logged {
-			t.Errorf("address of node 2 as known to node 1: got %v, want %v", got, logged)
+		if got := c.peersOf(configuration, s.announced())[2]; self == 1 && got != addressesInLog {
+			t.Errorf("address of node 2 as known to node 1: got %v, want %v", got, addressesInLog)
 		}
 	}
 }
@@ -158,7 +158,7 @@ func TestAddressSetByOperatorIsKept(t *testing.T) {
 	awaitAddresses(t, nodes, peers) // the admin address is the one that node 2 announced
 
 	eventually(t, "the learner has caught up", func() bool { return nodes[2].Status().Ready && nodes[2].ClusterID() != 0 })
-	abort(t, nodes[2])
+	abortNodes(t, nodes[2])
 	nodes[2], peers[2] = joinTCP(t, 2, nodes[2].config.DataDir, addrs[3]), Peer{Client: "127.0.0.1:1"}.or(addrs[3])
 	awaitAddresses(t, nodes, peers)
 
@@ -181,9 +181,9 @@ func TestAddressSetByOperatorIsKept(t *testing.T) {
 func TestFollowerRedirectsAnAddressChange(t *testing.T) {
 	_, follower := leaderOf(startCluster(t, 3, nil))
 	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Peer: Peer{Client: "127.0.0.1:2"}}}}
-	var refused AdminError
+	var adminErr AdminError
 	err := postJSON(t, follower.AdminAddr(), "/members", request, &MembersAnswer{})
-	if !errors.As(err, &refused) || refused.Code != CodeNotLeader {
+	if !errors.As(err, &adminErr) || adminErr.Code != CodeNotLeader {
 		t.Errorf("got %v, want the code %s", err, CodeNotLeader)
 	}
 }

@@ -150,10 +150,10 @@ func TestStopReleasesInjectedStall(t *testing.T) {
 	eventually(t, "a sync is stalled", func() bool { return n.faults.Rules()[0].Waiting > 0 })
 	ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
 	defer cancel()
-	stopped := make(chan error, 1)
-	go func() { stopped <- n.Stop(ctx) }()
+	stopResult := make(chan error, 1)
+	go func() { stopResult <- n.Stop(ctx) }()
 	select {
-	case err := <-stopped:
+	case err := <-stopResult:
 		if err != nil {
 			t.Error(err)
 		}

@@ -44,19 +44,21 @@ func (cluster *threeNodeCluster) start() {
 	}
 }
 
-func (cluster *threeNodeCluster) all() []*Node { return slices.Collect(maps.Values(cluster.nodes)) }
+func (cluster *threeNodeCluster) allNodes() []*Node {
+	return slices.Collect(maps.Values(cluster.nodes))
+}
 
 func (cluster *threeNodeCluster) await(what string, ok func(*Node) bool) {
 	cluster.t.Helper()
 	eventually(cluster.t, what+" on all nodes", func() bool {
-		return !slices.ContainsFunc(cluster.all(), func(n *Node) bool { return !ok(n) })
+		return !slices.ContainsFunc(cluster.allNodes(), func(n *Node) bool { return !ok(n) })
 	})
 }
 
 // write sets a key, and waits until all nodes are ready and have applied it.
 func (cluster *threeNodeCluster) write(key string) {
 	cluster.t.Helper()
-	mustSetKey(cluster.t, key, "v", cluster.all()...)
+	mustSetKey(cluster.t, key, "v", cluster.allNodes()...)
 	cluster.awaitKey(key)
 }
 
@@ -87,16 +89,16 @@ func (cluster *threeNodeCluster) clearFaults() {
 func TestClusterServesWritesWhileAllStateFlushesHang(t *testing.T) {
 	t.Parallel()
 	cluster := startThreeNodeCluster(t, Config{Machine: MachinePebble})
-	mustSetKey(t, "before", "v", cluster.all()...)
+	mustSetKey(t, "before", "v", cluster.allNodes()...)
 	cluster.await("an unflushed entry", func(n *Node) bool { return n.replica.Status().LastApplied > 0 })
 	cluster.inject(faultfs.Rule{Op: faultfs.Sync, Path: "kv/", Action: faultfs.Stall})
 	for _, n := range cluster.nodes {
 		go func() { _ = n.replica.Compact(t.Context()) }() // flushes the state machine
 	}
 	cluster.await("a stall", func(n *Node) bool { return n.replica.Stalled() })
-	mustSetKey(t, "during", "v", cluster.all()...)
+	mustSetKey(t, "during", "v", cluster.allNodes()...)
 	eventually(t, "a node is ready", func() bool {
-		return slices.ContainsFunc(cluster.all(), func(n *Node) bool { return n.Status().Ready })
+		return slices.ContainsFunc(cluster.allNodes(), func(n *Node) bool { return n.Status().Ready })
 	})
 	cluster.clearFaults()
 	cluster.awaitKey("during")
@@ -108,13 +110,13 @@ func TestClusterKeepsLeaderWhileAllLogsHang(t *testing.T) {
 		func(c *Config) { c.LogStorage, c.EnableFaults = StoragePebble, true })}
 	cluster.write("before")
 	cluster.inject(faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Stall})
-	written := make(chan error, 1)
-	go func() { written <- setKey(t.Context(), "during", "v", cluster.all()...) }()
+	writeResult := make(chan error, 1)
+	go func() { writeResult <- setKey(t.Context(), "during", "v", cluster.allNodes()...) }()
 	cluster.await("a stall", func(n *Node) bool { return n.replica.Stalled() && !n.Status().Ready })
 	awaitLeader(t, cluster.nodes)
 	cluster.clearFaults()
 	cluster.awaitKey("during")
-	if err := <-written; err != nil {
+	if err := <-writeResult; err != nil {
 		t.Error(err)
 	}
 }
@@ -182,11 +184,11 @@ func TestAllNodesStopAndRestart(t *testing.T) {
 			}},
 		"graceful, leases": {reads: ReadsLease, isExpected: func(err error) bool { return err == nil },
 			stop: func(cluster *threeNodeCluster) {
-				var stopping sync.WaitGroup
+				var stopGroup sync.WaitGroup
 				for _, n := range cluster.nodes {
-					stopping.Go(func() { _ = n.Stop(cluster.t.Context()) }) // Wait returns the same error
+					stopGroup.Go(func() { _ = n.Stop(cluster.t.Context()) }) // Wait returns the same error
 				}
-				stopping.Wait()
+				stopGroup.Wait()
 			}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -216,7 +218,7 @@ func TestLostLogTailOnAllNodesNeedsARestore(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	abort(t, cluster.all()...)
+	abortNodes(t, cluster.allNodes()...)
 	for _, n := range cluster.nodes {
 		editLog(t, n.config, func(s raft.LogState) (raft.HardState, raft.Span) {
 			hs := s.HardState
@@ -231,7 +233,7 @@ func TestLostLogTailOnAllNodesNeedsARestore(t *testing.T) {
 			t.Errorf("node %d: got the role %v, want follower", id, role)
 		}
 	}
-	abort(t, cluster.all()...)
+	abortNodes(t, cluster.allNodes()...)
 	n, _ := restoreSingle(t, singleNodeConfig(t.TempDir(), false), RestoreOptions{From: cluster.configs[1].DataDir})
 	if got := keysOf(t, n); got["before"] != "v" {
 		t.Errorf("got the restored keys %v, want before=v", got)
@@ -241,10 +243,10 @@ func TestLostLogTailOnAllNodesNeedsARestore(t *testing.T) {
 // filteredTransport drops the messages for which passes returns false.
 type filteredTransport struct {
 	replica.Transport
-	passes func(raft.Message) bool
+	shouldSend func(raft.Message) bool
 }
 
-func (f filteredTransport) Send(m raft.Message) bool { return f.passes(m) && f.Transport.Send(m) }
+func (f filteredTransport) Send(m raft.Message) bool { return f.shouldSend(m) && f.Transport.Send(m) }
 
 func TestClusterRecoversFromIsolationOfAllNodes(t *testing.T) {
 	t.Parallel()

@@ -57,8 +57,8 @@ func keysOf(t *testing.T, n *Node) map[string]string {
 	return keys
 }
 
-// download fetches a backup through the admin port, and returns the path of its file.
-func download(t *testing.T, n *Node) string {
+// downloadBackup fetches a backup through the admin port, and returns the path of its file.
+func downloadBackup(t *testing.T, n *Node) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "backup")
 	d := backup.Download{Admins: []string{n.AdminAddr()}, Timeout: waitLimit}
@@ -69,10 +69,10 @@ func download(t *testing.T, n *Node) string {
 }
 
 // restoreTCPConfig restores a backup into a new data directory, and returns the configuration to pass to startTCPNode.
-func restoreTCPConfig(t *testing.T, id raft.NodeID, peers map[raft.NodeID]Peer, from, token string) Config {
+func restoreTCPConfig(t *testing.T, id raft.NodeID, peers map[raft.NodeID]Peer, backupPath, token string) Config {
 	t.Helper()
 	c := Config{Cluster: "test", Node: id, DataDir: t.TempDir(), Peers: peers, Machine: MachineMem}
-	if _, err := Restore(t.Context(), c, RestoreOptions{From: from, Token: token}); err != nil {
+	if _, err := Restore(t.Context(), c, RestoreOptions{From: backupPath, Token: token}); err != nil {
 		t.Fatal(err)
 	}
 	return c
@@ -80,28 +80,28 @@ func restoreTCPConfig(t *testing.T, id raft.NodeID, peers map[raft.NodeID]Peer, 
 
 func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 	t.Parallel()
-	old, peers := startTCPCluster(t, 3)
-	var acknowledged [4]atomic.Int64 // for each writer, the number of its last acknowledged key
-	var load sync.WaitGroup
+	oldNodes, peers := startTCPCluster(t, 3)
+	var lastAckedKeys [4]atomic.Int64 // for each writer, the number of its last acknowledged key
+	var writers sync.WaitGroup
 	ctx, stopLoad := context.WithCancel(t.Context())
-	defer func() { stopLoad(); load.Wait() }()
-	for w := range acknowledged {
-		load.Go(func() {
-			for i := int64(1); setKey(ctx, fmt.Sprint(w, "-", i), fmt.Sprint(i), old[1], old[2], old[3]) == nil; i++ {
-				acknowledged[w].Store(i)
+	defer func() { stopLoad(); writers.Wait() }()
+	for w := range lastAckedKeys {
+		writers.Go(func() {
+			for i := int64(1); setKey(ctx, fmt.Sprint(w, "-", i), fmt.Sprint(i), oldNodes[1], oldNodes[2], oldNodes[3]) == nil; i++ {
+				lastAckedKeys[w].Store(i)
 			}
 		})
 	}
 	eventually(t, "over 200 writes are acknowledged and the cluster has an ID",
-		func() bool { return acknowledged[0].Load() > 200 && old[1].ClusterID() != 0 })
-	_, follower := leaderOf(old)
-	var before [len(acknowledged)]int64
-	for w := range before {
-		before[w] = acknowledged[w].Load()
+		func() bool { return lastAckedKeys[0].Load() > 200 && oldNodes[1].ClusterID() != 0 })
+	_, follower := leaderOf(oldNodes)
+	var ackedBeforeBackup [len(lastAckedKeys)]int64
+	for w := range ackedBeforeBackup {
+		ackedBeforeBackup[w] = lastAckedKeys[w].Load()
 	}
-	file := download(t, follower)
+	backupPath := downloadBackup(t, follower)
 	stopLoad()
-	for _, n := range old {
+	for _, n := range oldNodes {
 		_ = n.Abort()
 		if err := os.RemoveAll(n.config.DataDir); err != nil {
 			t.Fatal(err)
@@ -110,17 +110,17 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 
 	nodes := map[raft.NodeID]*Node{}
 	for id := range peers {
-		nodes[id] = startTCPNode(t, restoreTCPConfig(t, id, peers, file, "first"))
+		nodes[id] = startTCPNode(t, restoreTCPConfig(t, id, peers, backupPath, "first"))
 	}
 	mustSetKey(t, "after", "restore", nodes[1], nodes[2], nodes[3])
 	// A new member can get the restored state from a snapshot only.
-	joining := freshPeers(t, 4, 4)
-	nodes[4] = startTCPNode(t, Config{Node: 4, DataDir: t.TempDir(), Peers: joining, Join: true})
-	changeMembers(t, nodes, MemberChange{Op: "add", ID: 4, Peer: joining[4]})
+	newPeers := freshPeers(t, 4, 4)
+	nodes[4] = startTCPNode(t, Config{Node: 4, DataDir: t.TempDir(), Peers: newPeers, Join: true})
+	changeMembers(t, nodes, MemberChange{Op: "add", ID: 4, Peer: newPeers[4]})
 	for id, n := range nodes {
 		keys := keysOf(t, n)
-		for w, last := range before {
-			for i := int64(1); i <= last; i++ {
+		for w, lastKey := range ackedBeforeBackup {
+			for i := int64(1); i <= lastKey; i++ {
 				if key := fmt.Sprint(w, "-", i); keys[key] != fmt.Sprint(i) {
 					t.Fatalf("node %d: key %s has the value %q, want the value that was acknowledged before the backup", id, key,
 						keys[key])
@@ -128,9 +128,9 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 			}
 		}
 		eventually(t, "the node has the new cluster ID", func() bool { return n.ClusterID() == nodes[1].ClusterID() })
-		if keys["after"] != "restore" || n.ClusterID() == old[1].ClusterID() {
+		if keys["after"] != "restore" || n.ClusterID() == oldNodes[1].ClusterID() {
 			t.Errorf("node %d: got the value %q, cluster ID %v; want \"restore\" and an ID other than %v", id, keys["after"],
-				n.ClusterID(), old[1].ClusterID())
+				n.ClusterID(), oldNodes[1].ClusterID())
 		}
 	}
 }

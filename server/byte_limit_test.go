@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestByteLimitIsWrittenAsTextInConfigurations(t *testing.T) {
+func TestByteLimitRoundTripsThroughConfigFile(t *testing.T) {
 	for text, want := range map[string]ByteLimit{
 		"disk_reserve: off\n": BytesOff, "disk_reserve: 256MiB\n": 256 << 20,
 		"disk_reserve: 5_000\n": 5000, "disk_reserve: 64KB\n": 64_000, "node: 1\n": 0,

@@ -31,7 +31,7 @@ func runAndCompact(t *testing.T, c Config) {
 // checkStartRefused checks that Start fails with an error that contains text, and changes no file below dir.
 func checkStartRefused(t *testing.T, c Config, dir, text string) {
 	t.Helper()
-	read := func() map[string]string {
+	readFiles := func() map[string]string {
 		files := map[string]string{}
 		if err := filepath.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error {
 			var data []byte
@@ -45,13 +45,13 @@ func checkStartRefused(t *testing.T, c Config, dir, text string) {
 		}
 		return files
 	}
-	before := read()
+	before := readFiles()
 	n, err := Start(c)
 	if err == nil {
 		_ = n.Abort()
 	}
-	if same := maps.Equal(before, read()); err == nil || !strings.Contains(err.Error(), text) || !same {
-		t.Errorf("got the error %v, files unchanged: %v; want an error with %q and unchanged files", err, same, text)
+	if unchanged := maps.Equal(before, readFiles()); err == nil || !strings.Contains(err.Error(), text) || !unchanged {
+		t.Errorf("got the error %v, files unchanged: %v; want an error with %q and unchanged files", err, unchanged, text)
 	}
 }
 

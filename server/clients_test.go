@@ -16,15 +16,15 @@ import (
 func TestClientLibraries(t *testing.T) {
 	nodes := startCluster(t, 3, nil)
 	leader, _ := leaderOf(nodes)
-	addresses, names := map[string]string{}, []string{}
+	addresses, placeholders := map[string]string{}, []string{}
 	for _, id := range sortedIDs(nodes) {
 		role := "leader"
 		if nodes[id] != leader {
-			role = fmt.Sprintf("follower%d", strings.Count(strings.Join(names, " "), "<id of follower"))
+			role = fmt.Sprintf("follower%d", strings.Count(strings.Join(placeholders, " "), "<id of follower"))
 		}
 		addresses[role] = nodes[id].ClientAddr()
 		host, port, _ := strings.Cut(addresses[role], ":")
-		names = append(names, host+":"+port, "<"+role+">", host+" "+port, "<"+role+">", "port "+port, "port <of "+role+">",
+		placeholders = append(placeholders, host+":"+port, "<"+role+">", host+" "+port, "<"+role+">", "port "+port, "port <of "+role+">",
 			redisID(id), "<id of "+role+">")
 	}
 	datadriven.Walk(t, "testdata/clients", func(t *testing.T, path string) {
@@ -37,14 +37,14 @@ func TestClientLibraries(t *testing.T) {
 			if connections[name] == nil {
 				connections[name] = dial(t, addresses[targetRole])
 			}
-			return connections[name].replay(d.Input, strings.NewReplacer(names...))
+			return connections[name].replay(d.Input, strings.NewReplacer(placeholders...))
 		})
 	})
 }
 
 // replay sends the requests (one quoted string per line) in one write, and returns a line for each reply. It uses names
 // to replace addresses and node IDs with placeholders.
-func (c *conn) replay(lines string, names *strings.Replacer) string {
+func (c *conn) replay(lines string, placeholders *strings.Replacer) string {
 	c.t.Helper()
 	var requests []string
 	for line := range strings.Lines(lines) {
@@ -64,7 +64,7 @@ func (c *conn) replay(lines string, names *strings.Replacer) string {
 			c.t.Fatalf("after %q: %v", requests, err)
 		}
 		text, _, _ := strings.Cut(fmt.Sprint(reply), "process_id:") // the rest of INFO differs per node
-		text = varyingValues.ReplaceAllString(names.Replace(text), "$1 ...")
+		text = varyingValues.ReplaceAllString(placeholders.Replace(text), "$1 ...")
 		fmt.Fprintf(&out, "%.600s\n", strings.NewReplacer("\r\n", "|", "\n", "|").Replace(text))
 	}
 	return out.String()

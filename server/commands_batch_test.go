@@ -13,35 +13,35 @@ import (
 
 func TestBatchedCommandsGetIndividualReplies(t *testing.T) {
 	n := startCluster(t, 1, func(c *Config) { c.LogStorage = StoragePebble })[1]
-	c, large := dial(t, n.ClientAddr()), strings.Repeat("v", 100_000)
-	c.sendArray("SET", "large", large)
+	c, largeValue := dial(t, n.ClientAddr()), strings.Repeat("v", 100_000)
+	c.sendArray("SET", "large", largeValue)
 	c.sendLines("SET a x", "INCR a", "SET a y NX", "INCR n", "INCR n", "SET gone 1", "DEL gone")
 	c.expect("+OK", "+OK", "-ERR value is not an integer or out of range", "$-1", ":1", ":2", "+OK", ":1")
 
-	before, timed := n.Status().Metrics.Reads, n.replica.Latencies().Read.Count
+	readsBefore, latencySamples := n.Status().Metrics.Reads, n.replica.Latencies().Read.Count
 	c.sendLines("GET a", "GET large", "EXISTS a n", "GET n", "GET gone", "SET n 3", "GET none", "HELLO 3")
 	// The replies before HELLO 3 still use RESP2.
-	c.expect("$1", "x", "$100000", large, ":2", "$1", "2", "$-1", "+OK",
+	c.expect("$1", "x", "$100000", largeValue, ":2", "$1", "2", "$-1", "+OK",
 		"$-1")
-	if reads, timed := n.Status().Metrics.Reads-before, n.replica.Latencies().Read.Count-timed; reads < 6 || timed < 6 {
-		t.Errorf("got %d counted reads and %d recorded read latencies, want at least 6 of each", reads, timed)
+	if reads, latencySamples := n.Status().Metrics.Reads-readsBefore, n.replica.Latencies().Read.Count-latencySamples; reads < 6 || latencySamples < 6 {
+		t.Errorf("got %d counted reads and %d recorded read latencies, want at least 6 of each", reads, latencySamples)
 	}
 
 	b := &readBatch{commands: n.commands, data: []byte("large"), reads: []batchedRead{{end: 5}, {end: 5}, {end: 5}}}
 	for limit, want := range map[int]int{50_000: 0, 150_000: 1, 250_000: 2} {
-		if out, got, need := b.AppendReplies(nil, resp.RESP2, 0, limit); got != want || (need > 0) != (want == 0) {
+		if out, got, bytesNeeded := b.AppendReplies(nil, resp.RESP2, 0, limit); got != want || (bytesNeeded > 0) != (want == 0) {
 			t.Errorf("byte limit %d: got %d replies in %d bytes, and a request for %d bytes; want %d replies", limit, got,
-				len(out), need, want)
+				len(out), bytesNeeded, want)
 		}
 	}
 }
 
-func TestLargeReadsAreRecordedWithAndWithoutTheCache(t *testing.T) {
+func TestTelemetryRecordsCachedAndUncachedLargeReads(t *testing.T) {
 	n := startCluster(t, 1, func(c *Config) { c.LogStorage = StoragePebble })[1]
 	c := dial(t, n.ClientAddr())
 	c.sendArray("SET", "k", strings.Repeat("v", telemetry.LargeBytes))
 	c.expect("+OK")
-	expect := func(after string, want int) {
+	checkLargeReads := func(step string, want int) {
 		got := 0
 		for _, s := range n.telemetry.Journal(0).Series {
 			if s.Kind == telemetry.LargeRead {
@@ -49,24 +49,24 @@ func TestLargeReadsAreRecordedWithAndWithoutTheCache(t *testing.T) {
 			}
 		}
 		if got != want {
-			t.Fatalf("after %s: got %d large reads, want %d", after, got, want)
+			t.Fatalf("after %s: got %d large reads, want %d", step, got, want)
 		}
 	}
-	expect("a write", 0) // the first call to Journal starts the recording
+	checkLargeReads("a write", 0) // the first call to Journal starts the recording
 	b := &readBatch{commands: n.commands, data: []byte("kx"), reads: []batchedRead{{end: 1}, {begin: 1, end: 2}}}
 	for i := range b.reads {
 		n.commands.appendRead(nil, b.command(i), resp.RESP2, 1<<20)
 	}
-	expect("a large and a small uncached GET", 1)
+	checkLargeReads("a large and a small uncached GET", 1)
 	b.appendCached(nil, n.commands.limited.(*kv.Pebble), resp.RESP2, b.reads, 1<<20)
-	expect("a cached GET", 2)
+	checkLargeReads("a cached GET", 2)
 }
 
 // When a batch of writes times out, only its unfinished writes get the reply UNKNOWN.
 func TestExpiredBatchKeepsKnownOutcomes(t *testing.T) {
 	s := startCluster(t, 1, nil)[1].commands
-	ok := kv.AppendReply(nil, kv.Reply{Kind: kv.ReplyOK})
-	b := &writeBatch{commands: s, proposals: []replica.Proposal{{Result: ok}, {Result: ok}, {Err: replica.ErrBusy}}}
+	okReply := kv.AppendReply(nil, kv.Reply{Kind: kv.ReplyOK})
+	b := &writeBatch{commands: s, proposals: []replica.Proposal{{Result: okReply}, {Result: okReply}, {Err: replica.ErrBusy}}}
 	b.done(1 << 2)
 	b.done(1 << 0)
 	var codes []string

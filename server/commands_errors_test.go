@@ -37,15 +37,15 @@ func TestErrorCodesAreSafeForClientRetries(t *testing.T) {
 		if code == "UNKNOWN" || code != "MOVED" && !strings.HasSuffix(text, notExecuted) {
 			t.Errorf("%v: got %q, want a reply that reports the command as not executed", err, text)
 		}
-		unknown := fmt.Errorf("%w: %w", replica.ErrUnknown, err)
-		text = s.refusal(unknown, nil)
+		unknownErr := fmt.Errorf("%w: %w", replica.ErrUnknown, err)
+		text = s.refusal(unknownErr, nil)
 		if code, _, _ = strings.Cut(text, " "); retriedCodes[code] || strings.Contains(text, notExecuted) {
-			t.Errorf("%v: got %q, want a non-retryable reply, because the command may have been executed", unknown, text)
+			t.Errorf("%v: got %q, want a non-retryable reply, because the command may have been executed", unknownErr, text)
 		}
 	}
-	expired := (&op{commands: s}).Expired()
-	if code, _, _ := strings.Cut(expired, " "); code != "UNKNOWN" {
-		t.Errorf("expired command: got %q, want UNKNOWN", expired)
+	expiredReply := (&op{commands: s}).Expired()
+	if code, _, _ := strings.Cut(expiredReply, " "); code != "UNKNOWN" {
+		t.Errorf("expired command: got %q, want UNKNOWN", expiredReply)
 	}
 }
 
@@ -55,7 +55,7 @@ func TestErrorsAreDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for code, executed := range map[string]string{
+	for code, wantCell := range map[string]string{
 		"MOVED slot host:port": "no", "CLUSTERDOWN": "no", "TRYAGAIN": "no", "DISKFULL": "no", "ERR": "no", "NOPROTO": "no",
 		"EXECABORT": "nothing since `MULTI`", "UNKNOWN": "possibly, now or later", kv.SessionFull: "no",
 		kv.SessionExpired: "not this attempt; earlier ones are unknown", kv.SessionStale: "not this attempt",
@@ -63,8 +63,8 @@ func TestErrorsAreDocumented(t *testing.T) {
 	} {
 		_, row, found := strings.Cut(string(page), "\n| `"+code+"` | ")
 		row, _, _ = strings.Cut(row, "\n")
-		if cells := strings.Split(row, " | "); !found || len(cells) != 3 || cells[1] != executed {
-			t.Errorf("%s: got the row %q, want %q in the column `executed`", code, row, executed)
+		if cells := strings.Split(row, " | "); !found || len(cells) != 3 || cells[1] != wantCell {
+			t.Errorf("%s: got the row %q, want %q in the column `executed`", code, row, wantCell)
 		}
 	}
 }
@@ -88,13 +88,13 @@ func TestUnknownOutcomeIsReportedBeforeClientRetries(t *testing.T) {
 			}
 		}
 	}
-	before, begin := leader.commands.served.Load(), time.Now()
+	servedBefore, begin := leader.commands.served.Load(), time.Now()
 	err := client.Incr(ctx, "n").Err()
 	if err == nil || !strings.HasPrefix(err.Error(), "UNKNOWN ") {
 		t.Errorf("INCR without a majority: got %v, want UNKNOWN", err)
 	}
-	if sent := leader.commands.served.Load() - before; sent != 1 {
-		t.Errorf("the command was sent %d times, want once", sent)
+	if sendCount := leader.commands.served.Load() - servedBefore; sendCount != 1 {
+		t.Errorf("the command was sent %d times, want once", sendCount)
 	}
 	const jedisTimeout = 2 * time.Second // the shortest default timeout of the client libraries
 	if timeout := leader.config.Client.RequestTimeout; timeout >= jedisTimeout || time.Since(begin) < timeout {

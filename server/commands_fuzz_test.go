@@ -20,7 +20,7 @@ import (
 // FuzzClient sends arbitrary bytes to the client port of a single-node cluster. Every reply must be valid RESP, the
 // node must close the connection after the client's EOF, and it must still serve other clients.
 func FuzzClient(f *testing.F) {
-	for _, program := range []string{
+	for _, seedInput := range []string{
 		"PING\r\n", "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n*2\r\n$3\r\nGET\r\n$1\r\nk\r\n",
 		"SET k 1 NX GET\r\nINCR k\r\nCAS k 2 3\r\nMGET k l\r\nEXISTS k k\r\nDEL k\r\n",
 		"HELLO 3 SETNAME me\r\nCLIENT GETNAME\r\nCLIENT ID\r\nCLIENT SETINFO a b\r\n",
@@ -33,7 +33,7 @@ func FuzzClient(f *testing.F) {
 		"MULTI\r\nSET k v\r\nMULTI\r\nWATCH k\r\nEXEC\r\nEXEC\r\nMULTI\r\nDISCARD\r\nWATCH k\r\nUNWATCH\r\n",
 		"SET k v EX 10\r\nSET k v NX XX\r\nSET\r\nGET\r\nMGET\r\nHELLO 9\r\nSELECT 1\r\n\r\n*0\r\n*-1\r\n",
 	} {
-		f.Add([]byte(program))
+		f.Add([]byte(seedInput))
 	}
 	address := startInMemory(f)
 	f.Fuzz(func(t *testing.T, requests []byte) {
@@ -53,12 +53,12 @@ func FuzzClient(f *testing.F) {
 				t.Fatalf("after %.200q: %v", requests, err)
 			}
 		}
-		other := dialFuzz(t, address)
-		defer func() { _ = other.Close() }()
-		if _, err := io.WriteString(other, "PING\r\n"); err != nil {
+		otherClient := dialFuzz(t, address)
+		defer func() { _ = otherClient.Close() }()
+		if _, err := io.WriteString(otherClient, "PING\r\n"); err != nil {
 			t.Fatal(err)
 		}
-		if line, err := bufio.NewReader(other).ReadString('\n'); line != "+PONG\r\n" {
+		if line, err := bufio.NewReader(otherClient).ReadString('\n'); line != "+PONG\r\n" {
 			t.Fatalf("PING from another client: got %q, %v after %.200q", line, err, requests)
 		}
 	})
@@ -103,8 +103,8 @@ func startInMemory(f testing.TB) string {
 		f.Fatal(err)
 	}
 	f.Cleanup(func() { _ = node.Abort() })
-	for end := time.Now().Add(waitLimit); !node.Status().Ready; time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(end) {
+	for deadline := time.Now().Add(waitLimit); !node.Status().Ready; time.Sleep(2 * time.Millisecond) {
+		if time.Now().After(deadline) {
 			f.Fatal("the node is not ready")
 		}
 	}

@@ -65,26 +65,26 @@ func TestReadPrecedesLaterWritesToOtherKeys(t *testing.T) {
 		for _, storage := range []string{StorageMem, StoragePebble} {
 			t.Run(mode+"/"+storage, func(t *testing.T) {
 				leader := startLeader(t, func(c *Config) { c.Reads, c.LogStorage = mode, storage })
-				first, second := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
-				session, entries := first.openSession(), raft.Index(2)
+				firstClient, secondClient := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
+				session, entries := firstClient.openSession(), raft.Index(2)
 				if mode == ReadsLog {
 					entries += 2
 				}
 				for round := range 12 {
-					unlock := [][]string{
+					unlockExchange := [][]string{
 						{"DEL lock", ":1"},
 						{"SET lock free GET", "$4", "held"},
 						{fmt.Sprintf("SESSION DO %s %d 0 DEL lock", session, round+1), ":1"},
 					}[round%3]
-					first.sendLines("SET lock held")
-					first.expect("+OK")
+					firstClient.sendLines("SET lock held")
+					firstClient.expect("+OK")
 					release := blockApply(t, leader)
-					first.sendAndCommit(leader, entries, "SET data old", "GET data", "MGET data lock", unlock[0])
-					second.sendAndCommit(leader, 1, "SET data new")
+					firstClient.sendAndCommit(leader, entries, "SET data old", "GET data", "MGET data lock", unlockExchange[0])
+					secondClient.sendAndCommit(leader, 1, "SET data new")
 					release()
-					first.expect("+OK", "$3", "old", "*2", "$3", "old", "$4", "held")
-					first.expect(unlock[1:]...)
-					second.expect("+OK")
+					firstClient.expect("+OK", "$3", "old", "*2", "$3", "old", "$4", "held")
+					firstClient.expect(unlockExchange[1:]...)
+					secondClient.expect("+OK")
 				}
 			})
 		}
@@ -121,25 +121,25 @@ func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
 
 // If there is no memory for the reply to a read that went through the log, the read is executed again on a newer state.
 // The next read in the pipeline bypasses the log, and must not return a state older than that one.
-func TestReadIsNotOlderThanPrecedingReexecutedRead(t *testing.T) {
+func TestPipelinedReadsStayMonotonicAfterReexecution(t *testing.T) {
 	leader := startLeader(t, nil)
-	c, other := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
+	c, otherClient := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
 	c.sendLines("SET data " + strings.Repeat("o", 10_000))
 	c.expect("+OK")
 	sessionPrefix := "SESSION DO " + c.openSession()
 	leader.commands.limited.LimitReplies(func() int { return 0 })
 	reexecute := make(chan struct{})
 	var calls atomic.Int32
-	leader.commands.limited = gatedReads{leader.commands.limited, func() {
+	leader.commands.limited = hookedReadMachine{leader.commands.limited, func() {
 		if calls.Add(1) == 1 {
 			<-reexecute
 		}
 	}}
 	release := blockApply(t, leader)
 	c.sendAndCommit(leader, 1, sessionPrefix+" 1 0 GET data", "EXISTS flag", sessionPrefix+" 2 0 EXISTS other")
-	other.sendAndCommit(leader, 2, "SET flag 1", "SET data new")
+	otherClient.sendAndCommit(leader, 2, "SET flag 1", "SET data new")
 	release()
-	other.expect("+OK", "+OK")
+	otherClient.expect("+OK", "+OK")
 	close(reexecute)
 	c.expect("$3", "new", ":1", ":0")
 }
@@ -157,8 +157,8 @@ func (d droppingTransport) Send(m raft.Message) bool {
 // The leader replicates a write, but receives no acknowledgements. The next leader commits the write, and confirms the
 // read that precedes the write in the pipeline.
 func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
-	for _, via := range []string{"log", "snapshot"} {
-		t.Run(via, func(t *testing.T) {
+	for _, catchUpSource := range []string{"log", "snapshot"} {
+		t.Run(catchUpSource, func(t *testing.T) {
 			var dropping atomic.Bool
 			nodes := startCluster(t, 3, func(c *Config) {
 				c.PeerTransport = droppingTransport{c.PeerTransport.(*transportmem.Transport), &dropping}
@@ -169,29 +169,29 @@ func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
 			c.sendLines("SET k old")
 			c.expect("+OK")
 			dropping.Store(true)
-			write := nodes[1].replica.Status().LastIndex + 1
+			writeIndex := nodes[1].replica.Status().LastIndex + 1
 			c.sendLines("GET k", "SET k new")
 			eventually(t, "the followers have the write", func() bool {
-				return nodes[2].replica.Status().LastIndex >= write && nodes[3].replica.Status().LastIndex >= write
+				return nodes[2].replica.Status().LastIndex >= writeIndex && nodes[3].replica.Status().LastIndex >= writeIndex
 			})
 			status := nodes[2].replica.Status()
 			nodes[1].config.PeerTransport.Send(raft.Message{Kind: raft.MsgTimeoutNow, From: 1, To: 2, Term: status.Term})
 			eventually(t, "node 2 is the leader", func() bool { return nodes[2].Status().IsLeader() })
-			successor := dial(t, nodes[2].ClientAddr())
-			successor.sendLines("SET x 1")
-			successor.expect("+OK")
-			if via == "snapshot" {
+			newLeaderClient := dial(t, nodes[2].ClientAddr())
+			newLeaderClient.sendLines("SET x 1")
+			newLeaderClient.expect("+OK")
+			if catchUpSource == "snapshot" {
 				if err := nodes[2].replica.Compact(t.Context()); err != nil {
 					t.Fatal(err)
 				}
 			}
 			dropping.Store(false)
-			if next, _ := c.r.Peek(1); via == "log" && string(next) != "-" { // on a slow host, the read times out
+			if firstByte, _ := c.r.Peek(1); catchUpSource == "log" && string(firstByte) != "-" { // on a slow host, the read times out
 				c.expect("$3", "old")
 			} else {
 				c.expectPrefix("-TRYAGAIN")
 			}
-			c.expectPrefix(map[string]string{"log": "+OK", "snapshot": "-UNKNOWN"}[via])
+			c.expectPrefix(map[string]string{"log": "+OK", "snapshot": "-UNKNOWN"}[catchUpSource])
 		})
 	}
 }
@@ -202,11 +202,11 @@ func TestWriteWaitsForExpensiveReads(t *testing.T) {
 	const limit = 64 << 10
 	value := strings.Repeat("v", 10_000)
 	leader := startLeader(t, func(c *Config) { c.Client.InflightBytesMax, c.Client.InflightBytesAllMax = limit, limit })
-	c, other := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
+	c, otherClient := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
 	for _, test := range []struct {
-		read  string
-		times int
-		reply []string
+		read    string
+		repeats int
+		reply   []string
 	}{
 		{"GET large", 40, []string{"$10000", value}},
 		{"EXISTS" + strings.Repeat(" large", 100), 3, []string{":100"}},
@@ -214,19 +214,19 @@ func TestWriteWaitsForExpensiveReads(t *testing.T) {
 		c.sendLines("SET large " + value)
 		c.expect("+OK")
 		release := blockApply(t, leader)
-		served, last := leader.commands.served.Load(), leader.replica.Status().LastIndex
-		c.sendLines(slices.Concat([]string{"SET x 1"}, slices.Repeat([]string{test.read}, test.times),
+		wantServed, lastIndex := leader.commands.served.Load(), leader.replica.Status().LastIndex
+		c.sendLines(slices.Concat([]string{"SET x 1"}, slices.Repeat([]string{test.read}, test.repeats),
 			[]string{"DEL large"})...)
-		served += uint64(test.times) + 2
-		eventually(t, "the write is parsed", func() bool { return leader.commands.served.Load() == served })
-		other.sendAndCommit(leader, 1, "SET y 1")
-		if entries := leader.replica.Status().LastIndex - last; entries > 2 {
+		wantServed += uint64(test.repeats) + 2
+		eventually(t, "the write is parsed", func() bool { return leader.commands.served.Load() == wantServed })
+		otherClient.sendAndCommit(leader, 1, "SET y 1")
+		if entries := leader.replica.Status().LastIndex - lastIndex; entries > 2 {
 			t.Errorf("%.10s: the log grew by %d entries, want the last write to wait", test.read, entries)
 		}
 		release()
-		other.expect("+OK")
+		otherClient.expect("+OK")
 		c.expect("+OK")
-		for range test.times {
+		for range test.repeats {
 			c.expect(test.reply...)
 		}
 		c.expect(":1")
@@ -240,16 +240,16 @@ func TestLargeRepliesBetweenWrites(t *testing.T) {
 	value := strings.Repeat("v", 10_000)
 	leader := startLeader(t, func(c *Config) { c.Client.InflightBytesMax, c.Client.InflightBytesAllMax = limit, limit })
 	c := dial(t, leader.ClientAddr())
-	var fill, drain []string
+	var setThenGet, getThenDelete []string
 	for i := range keys {
-		fill = append(fill, fmt.Sprintf("SET %d %s", i, value), fmt.Sprint("GET ", i))
-		drain = append(drain, fmt.Sprint("GET ", i), fmt.Sprint("DEL ", i))
+		setThenGet = append(setThenGet, fmt.Sprintf("SET %d %s", i, value), fmt.Sprint("GET ", i))
+		getThenDelete = append(getThenDelete, fmt.Sprint("GET ", i), fmt.Sprint("DEL ", i))
 	}
-	c.sendLines(fill...)
+	c.sendLines(setThenGet...)
 	for range keys {
 		c.expect("+OK", "$10000", value)
 	}
-	c.sendLines(drain...)
+	c.sendLines(getThenDelete...)
 	for range keys {
 		c.expect("$10000", value, ":1")
 	}
@@ -267,11 +267,11 @@ func TestEarlyReplyIsRejectedWithoutMemory(t *testing.T) {
 	c.expect("+OK", "+OK")
 	b := &readBatch{commands: n.commands, data: []byte("largesmall"), reads: []batchedRead{{end: 5}, {begin: 5, end: 10}}}
 	for _, test := range []struct {
-		read, available int
-		want            string
+		readIndex, availableBytes int
+		want                      string
 	}{{0, 9_000, "-" + kv.ReplyOmitted}, {0, 11_000, "$10000\r\n"}, {1, -1, "$1\r\nv"}} {
-		if got := string(b.earlyReply(test.read, test.available)); !strings.HasPrefix(got, test.want) {
-			t.Errorf("read %d with %d bytes available: got %.50q, want %q", test.read, test.available, got, test.want)
+		if got := string(b.earlyReply(test.readIndex, test.availableBytes)); !strings.HasPrefix(got, test.want) {
+			t.Errorf("read %d with %d bytes available: got %.50q, want %q", test.readIndex, test.availableBytes, got, test.want)
 		}
 	}
 }

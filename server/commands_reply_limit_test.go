@@ -85,39 +85,39 @@ func TestOmittedReplyBecomesError(t *testing.T) {
 
 	// Block Apply until both the GET and the SET are proposed. That is certain once the node has begun the second PING.
 	served := leader.commands.served.Load()
-	begun := make(chan struct{})
-	leader.commands.limited.LimitReplies(func() int { <-begun; return 0 })
+	allStarted := make(chan struct{})
+	leader.commands.limited.LimitReplies(func() int { <-allStarted; return 0 })
 	c.sendLines("GET k", "SET k later", "PING", "PING")
 	eventually(t, "the node has begun all four commands", func() bool { return leader.commands.served.Load() == served+4 })
-	close(begun)
+	close(allStarted)
 	c.expect("-"+kv.ReplyOmitted+notExecuted, "+OK", "+PONG", "+PONG")
 }
 
-// gatedReads is a state machine that calls its before function ahead of each read that bypasses the log.
-type gatedReads struct {
+// hookedReadMachine is a state machine that calls its before function ahead of each read that bypasses the log.
+type hookedReadMachine struct {
 	limitedMachine
-	before func()
+	beforeRead func()
 }
 
-func (g gatedReads) ReadWithin(command []byte, limit int) (reply []byte, size int, err error) {
-	g.before()
+func (g hookedReadMachine) ReadWithin(command []byte, limit int) (reply []byte, size int, err error) {
+	g.beforeRead()
 	return g.limitedMachine.ReadWithin(command, limit)
 }
 
 // In a read-only pipeline, a read whose reply was omitted for lack of memory is executed again. The reads after it must
 // not return older values.
-func TestReadOnlyPipelineIsRepeatedInOrder(t *testing.T) {
-	old, later := strings.Repeat("o", 10_000), strings.Repeat("l", 10_000)
+func TestReadOnlyPipelineKeepsOrderWhenReadIsReexecuted(t *testing.T) {
+	oldValue, newValue := strings.Repeat("o", 10_000), strings.Repeat("l", 10_000)
 	leader, _ := leaderOf(startCluster(t, 3, func(c *Config) {
 		c.Reads, c.Client.RequestTimeout = ReadsLog, time.Minute
 	}))
-	repeat := make(chan struct{})
-	release := sync.OnceFunc(func() { close(repeat) })
+	readGate := make(chan struct{})
+	release := sync.OnceFunc(func() { close(readGate) })
 	defer release()
-	leader.commands.limited = gatedReads{leader.commands.limited, func() { <-repeat }}
+	leader.commands.limited = hookedReadMachine{leader.commands.limited, func() { <-readGate }}
 	leader.commands.limited.LimitReplies(func() int { return 0 })
 	c, writer := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
-	c.sendArray("SET", "k", old)
+	c.sendArray("SET", "k", oldValue)
 	c.expect("+OK")
 	session := c.openSession()
 
@@ -126,13 +126,13 @@ func TestReadOnlyPipelineIsRepeatedInOrder(t *testing.T) {
 		"SESSION DO "+session+" 1 0 GET k", "SESSION DO 999999 1 0 GET flag", "PING")
 	eventually(t, "the reads are proposed", func() bool { return leader.commands.served.Load() == served+6 })
 	writer.sendLines("SET flag set")
-	writer.sendArray("SET", "k", later)
+	writer.sendArray("SET", "k", newValue)
 	writer.expect("+OK", "+OK")
 	release()
-	c.expectBulk(later)
+	c.expectBulk(newValue)
 	c.expectBulk("set")
 	c.expect(":1")
-	c.expectBulk(later)
+	c.expectBulk(newValue)
 	if line, err := c.r.ReadString('\n'); err != nil || line[0] != '-' {
 		t.Errorf("read in an unknown session: got %q, %v, want an error reply", line, err)
 	}
@@ -148,17 +148,17 @@ func TestSetGetReservesMemoryForOldValue(t *testing.T) {
 	c.sendArray("SET", "k", value)
 	c.expect("+OK")
 	eventually(t, "nothing is in flight", func() bool { return leader.clients.InflightBytes() == 0 })
-	reserved := make(chan int64, 1)
+	reservedBytes := make(chan int64, 1)
 	leader.commands.limited.LimitReplies(func() int {
 		select {
-		case reserved <- leader.clients.InflightBytes():
+		case reservedBytes <- leader.clients.InflightBytes():
 		default:
 		}
 		return 0
 	})
 	c.sendLines("SET k v GET")
 	c.expectBulk(value)
-	if got := <-reserved; got < int64(len(value)) {
+	if got := <-reservedBytes; got < int64(len(value)) {
 		t.Errorf("%d bytes were reserved before Apply, want at least %d", got, len(value))
 	}
 }

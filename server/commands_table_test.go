@@ -65,11 +65,11 @@ func TestCommandTableMatchesRedis(t *testing.T) {
 func TestCommandListsTheServedCommands(t *testing.T) {
 	nodes := startCluster(t, 1, nil)
 	c := dial(t, nodes[1].ClientAddr())
-	all := queryInline(t, c, "COMMAND").([]any)
-	if count := queryInline(t, c, "COMMAND COUNT"); count != len(all) || len(all) == 0 {
-		t.Errorf("COMMAND COUNT: got %v, want %d", count, len(all))
+	commandInfos := queryInline(t, c, "COMMAND").([]any)
+	if count := queryInline(t, c, "COMMAND COUNT"); count != len(commandInfos) || len(commandInfos) == 0 {
+		t.Errorf("COMMAND COUNT: got %v, want %d", count, len(commandInfos))
 	}
-	for _, info := range all {
+	for _, info := range commandInfos {
 		row := info.([]any)
 		if row[1] == -1 { // accepts any number of arguments
 			continue

@@ -33,7 +33,7 @@ func TestSettingsReachComponentOptions(t *testing.T) {
 	}
 }
 
-func TestRoundTripMaxFollowsElectionTimeout(t *testing.T) {
+func TestRoundTripMaxIsDerivedFromElectionTimeout(t *testing.T) {
 	for electionMin, want := range map[time.Duration]time.Duration{
 		150 * time.Millisecond: time.Second, 2 * time.Second: 2 * time.Second, time.Minute: 3 * time.Second,
 	} {
@@ -56,18 +56,18 @@ func setDistinctValues(structPtr any, first int64) {
 
 // checkPassedToComponents checks that each field of from has the same value in one of parts. The fields that the node
 // enforces itself must not appear in any of parts.
-func checkPassedToComponents(t *testing.T, from any, enforcedByNode []string, parts ...any) {
+func checkPassedToComponents(t *testing.T, settings any, enforcedByNode []string, componentOptions ...any) {
 	t.Helper()
-	v := reflect.ValueOf(from)
+	v := reflect.ValueOf(settings)
 	for i := range v.NumField() {
 		name := v.Type().Field(i).Name
-		passed := slices.ContainsFunc(parts, func(part any) bool {
-			got := reflect.ValueOf(part).FieldByName(name)
+		reachesComponent := slices.ContainsFunc(componentOptions, func(options any) bool {
+			got := reflect.ValueOf(options).FieldByName(name)
 			return got.IsValid() && got.CanConvert(v.Field(i).Type()) &&
 				got.Convert(v.Field(i).Type()).Interface() == v.Field(i).Interface()
 		})
-		if passed == slices.Contains(enforcedByNode, name) {
-			t.Errorf("setting %s reaches a component: got %t, want %t", name, passed, !passed)
+		if reachesComponent == slices.Contains(enforcedByNode, name) {
+			t.Errorf("setting %s reaches a component: got %t, want %t", name, reachesComponent, !reachesComponent)
 		}
 	}
 }

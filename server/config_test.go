@@ -25,7 +25,7 @@ func validConfig(dir string) Config {
 	}
 }
 
-func TestValidateNamesFieldValueAndBound(t *testing.T) {
+func TestValidationErrorReportsFieldValueAndLimit(t *testing.T) {
 	if err := validConfig("d").WithDefaults().Validate(); err != nil {
 		t.Fatalf("the valid configuration: %v", err)
 	}

@@ -119,11 +119,11 @@ func TestStartRefusesNewerCustomStateWithoutWriting(t *testing.T) {
 }
 
 func TestStartReportsOpenMachineFailure(t *testing.T) {
-	broken := errors.New("broken")
+	openErr := errors.New("broken")
 	for _, c := range []struct {
 		err  error
 		want string
-	}{{broken, "open state machine: broken"}, {nil, "Config.OpenMachine returned nil"}} {
+	}{{openErr, "open state machine: broken"}, {nil, "Config.OpenMachine returned nil"}} {
 		config := singleNodeConfig(t.TempDir(), true)
 		config.OpenMachine = func(string) (replica.Machine, error) { return nil, c.err }
 		if _, err := Start(config); err == nil || !strings.Contains(err.Error(), c.want) {
@@ -169,29 +169,29 @@ func TestCustomStateMachineReceivesSnapshot(t *testing.T) {
 		t.Cleanup(func() { _ = n.Abort() })
 		return n.Replica()
 	}
-	early := []*replica.Replica{start(1), start(2)}
-	large, deadline := make([]byte, 1<<20), time.Now().Add(waitLimit)
-	for done := 0; done < 5; {
-		for _, r := range early {
-			if _, err := r.ProposeWait(t.Context(), large); err == nil {
-				done++
+	initialReplicas := []*replica.Replica{start(1), start(2)}
+	largeCommand, deadline := make([]byte, 1<<20), time.Now().Add(waitLimit)
+	for committed := 0; committed < 5; {
+		for _, r := range initialReplicas {
+			if _, err := r.ProposeWait(t.Context(), largeCommand); err == nil {
+				committed++
 			} else if time.Now().After(deadline) {
 				t.Fatal(err)
 			}
 		}
 	}
-	for _, r := range early {
+	for _, r := range initialReplicas {
 		awaitRead(t, r)
 		if err := r.Compact(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
 	want := states[1].n
-	late := start(3)
-	awaitRead(t, late)
-	if got, first := states[3].n, late.Status().FirstIndex; got < want || want < 5 || first < 5 {
+	lateReplica := start(3)
+	awaitRead(t, lateReplica)
+	if got, firstIndex := states[3].n, lateReplica.Status().FirstIndex; got < want || want < 5 || firstIndex < 5 {
 		t.Errorf("got %d commands and first log index %d; want at least %d commands (5 or more) and an index of at least 5",
-			got, first, want)
+			got, firstIndex, want)
 	}
 }
 

@@ -47,12 +47,12 @@ func parseScrape(text string) scrape {
 // check returns an error if a PromQL query or its legend names a series or label that the scrape lacks, or takes the
 // rate of a gauge.
 func (s scrape) check(query, legend string) error {
-	var used, known []string
+	var usedLabels, knownLabels []string
 	for _, m := range labelList.FindAllStringSubmatch(query, -1) {
-		used = append(used, strings.Fields(strings.ReplaceAll(m[1]+m[2], ",", " "))...)
+		usedLabels = append(usedLabels, strings.Fields(strings.ReplaceAll(m[1]+m[2], ",", " "))...)
 	}
 	for _, m := range legendName.FindAllStringSubmatch(legend, -1) {
-		used = append(used, m[1])
+		usedLabels = append(usedLabels, m[1])
 	}
 	for _, m := range queryTerm.FindAllStringSubmatch(labelList.ReplaceAllString(query, " "), -1) {
 		name := m[1]
@@ -62,10 +62,10 @@ func (s scrape) check(query, legend string) error {
 		if s.labels[name] == nil || m[3] != "" && s.types[name] == "gauge" {
 			return fmt.Errorf("%s is not exported, or is a gauge in a rate", name)
 		}
-		known, used = append(known, s.labels[name]...), append(used, labelNames(m[2])...)
+		knownLabels, usedLabels = append(knownLabels, s.labels[name]...), append(usedLabels, labelNames(m[2])...)
 	}
-	if i := slices.IndexFunc(used, func(l string) bool { return !slices.Contains(known, l) }); i >= 0 || known == nil {
-		return fmt.Errorf("the query uses the labels %q, but its series have only %q", used, known)
+	if i := slices.IndexFunc(usedLabels, func(l string) bool { return !slices.Contains(knownLabels, l) }); i >= 0 || knownLabels == nil {
+		return fmt.Errorf("the query uses the labels %q, but its series have only %q", usedLabels, knownLabels)
 	}
 	return nil
 }
@@ -75,7 +75,7 @@ func TestDashboardQueriesMatchTheMetrics(t *testing.T) {
 	c := dial(t, leader.ClientAddr())
 	c.sendLines("SET a 1", "SET b 2", "GET a")
 	c.expect("+OK", "+OK", "$1", "1")
-	_, text := fetch(t, leader, "/metrics")
+	_, text := adminGet(t, leader, "/metrics")
 	for _, kind := range []string{"proposal", "read", "sync", "apply"} {
 		if !regexp.MustCompile(`(?m)^raftmark_replica_` + kind + `_duration_seconds_count [1-9]`).MatchString(text) {
 			t.Errorf("the %s latency histogram is empty after two writes and a read", kind)

@@ -38,7 +38,7 @@ func watchedDir(t *testing.T, path string) *dataDir {
 }
 
 func TestDataDirCheck(t *testing.T) {
-	const missing, replaced = " was removed, renamed or unmounted", " was replaced or unmounted"
+	const missingText, replacedText = " was removed, renamed or unmounted", " was replaced or unmounted"
 	remove := func(path string) func() error { return func() error { return os.RemoveAll(path) } }
 	replace := func(path string) func() error {
 		return func() error { return errors.Join(os.Rename(path, "old"), os.CopyFS(path, os.DirFS("old"))) }
@@ -48,18 +48,18 @@ func TestDataDirCheck(t *testing.T) {
 		change func() error
 		want   string
 	}{
-		"removed":            {"data", remove("data"), "data" + missing},
-		"renamed":            {"data", func() error { return os.Rename("data", "old") }, "data" + missing},
-		"replaced by a copy": {"data", replace("data"), "data" + replaced},
-		"log replaced":       {"data", replace("data/log"), "log" + replaced},
+		"removed":            {"data", remove("data"), "data" + missingText},
+		"renamed":            {"data", func() error { return os.Rename("data", "old") }, "data" + missingText},
+		"replaced by a copy": {"data", replace("data"), "data" + replacedText},
+		"log replaced":       {"data", replace("data/log"), "log" + replacedText},
 		"log emptied":        {"data", remove("data/log/000001.log"), "log was emptied"},
 		"state format marker removed": {"data", remove("data/kv/marker.format-version.1"), "marker.format-version.1" +
-			missing},
-		"state removed":     {"data", remove("data/kv"), "kv" + missing},
-		"snapshots removed": {"data", remove("data/snapshot"), "snapshot" + missing},
-		"identity removed":  {"data", remove("data/IDENTITY"), "IDENTITY" + missing},
-		"watermark removed": {"data", remove("data/WATERMARK"), "WATERMARK" + missing},
-		"link removed":      {"link", remove("link"), "link" + missing},
+			missingText},
+		"state removed":     {"data", remove("data/kv"), "kv" + missingText},
+		"snapshots removed": {"data", remove("data/snapshot"), "snapshot" + missingText},
+		"identity removed":  {"data", remove("data/IDENTITY"), "IDENTITY" + missingText},
+		"watermark removed": {"data", remove("data/WATERMARK"), "WATERMARK" + missingText},
+		"link removed":      {"link", remove("link"), "link" + missingText},
 
 		"link recreated": {"link", func() error { return errors.Join(os.Remove("link"), os.Symlink("./data", "link")) }, ""},
 		"lock removed":   {"data", remove("data/LOCK"), ""},
@@ -84,7 +84,7 @@ func TestDataDirCheck(t *testing.T) {
 
 // The watcher fails only if a path is missing in two consecutive checks. Other errors, such as EMFILE, are
 // inconclusive.
-func TestDataDirWatchNeedsTwoConclusiveChecks(t *testing.T) {
+func TestDataDirWatchFailsOnlyAfterTwoConsecutiveMisses(t *testing.T) {
 	d := watchedDir(t, "data")
 	d.paths = d.paths[:1]
 	d.paths[0].path = d.paths[0].absolute // one stat per check

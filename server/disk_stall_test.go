@@ -49,14 +49,14 @@ func startWithFaults(t *testing.T, c Config, output *hangingOutput) *Node {
 
 // historyRecorder records the operations of several clients for the linearizability check.
 type historyRecorder struct {
-	began time.Time
-	mu    sync.Mutex
-	ops   []check.Op
+	startTime time.Time
+	mu        sync.Mutex
+	ops       []check.Op
 }
 
-// do sends a SET, or a GET if value is empty, and reports whether it succeeded.
-func (s *historyRecorder) do(c *redis.Client, key, value string) bool {
-	op := check.Op{Kind: loadgen.Set, Key: key, Value: value, Sent: time.Since(s.began), Outcome: loadgen.OK}
+// setOrGet sends a SET, or a GET if value is empty, and reports whether it succeeded.
+func (s *historyRecorder) setOrGet(c *redis.Client, key, value string) bool {
+	op := check.Op{Kind: loadgen.Set, Key: key, Value: value, Sent: time.Since(s.startTime), Outcome: loadgen.OK}
 	var err error
 	if value == "" {
 		op.Kind = loadgen.Get
@@ -64,7 +64,7 @@ func (s *historyRecorder) do(c *redis.Client, key, value string) bool {
 	} else {
 		err = c.Set(context.Background(), key, value, 0).Err()
 	}
-	if op.Done = time.Since(s.began); err != nil && !errors.Is(err, redis.Nil) {
+	if op.Done = time.Since(s.startTime); err != nil && !errors.Is(err, redis.Nil) {
 		op.Outcome = loadgen.Unknown
 	}
 	s.mu.Lock()
@@ -76,80 +76,80 @@ func (s *historyRecorder) do(c *redis.Client, key, value string) bool {
 
 // runUntilFailover sends requests for key, first to the given node, and to the next node after each error. It
 // returns once a node other than the first one has served a request.
-func (s *historyRecorder) runUntilFailover(t *testing.T, nodes map[raft.NodeID]*Node, first raft.NodeID, key string) {
-	pace, clients := time.NewTicker(2*time.Millisecond), map[raft.NodeID]*redis.Client{}
-	defer pace.Stop()
+func (s *historyRecorder) runUntilFailover(t *testing.T, nodes map[raft.NodeID]*Node, firstID raft.NodeID, key string) {
+	ticker, clients := time.NewTicker(2*time.Millisecond), map[raft.NodeID]*redis.Client{}
+	defer ticker.Stop()
 	for id, n := range nodes {
 		clients[id] = newRedisClient(t, n)
 	}
-	for current, i, end := first, 0, time.Now().Add(waitLimit); time.Now().Before(end); i++ {
+	for targetID, i, deadline := firstID, 0, time.Now().Add(waitLimit); time.Now().Before(deadline); i++ {
 		value := ""
 		if key != "cold" && i%2 == 1 {
-			value = fmt.Sprintf("%d-%d", time.Since(s.began), i)
+			value = fmt.Sprintf("%d-%d", time.Since(s.startTime), i)
 		}
-		if !s.do(clients[current], key, value) {
-			current = current%3 + 1
-		} else if current != first {
+		if !s.setOrGet(clients[targetID], key, value) {
+			targetID = targetID%3 + 1
+		} else if targetID != firstID {
 			return
 		}
-		<-pace.C
+		<-ticker.C
 	}
 }
 
 func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		rule               faultfs.Rule
-		machine            string
-		snapshot, logHangs bool
+		rule                         faultfs.Rule
+		stateMachine                 string
+		takeSnapshot, logOutputHangs bool
 	}{
 		"log write":         {rule: faultfs.Rule{Op: faultfs.Write, Path: "log/"}},
-		"log output":        {rule: faultfs.Rule{Op: faultfs.Any, Path: "log/"}, logHangs: true},
+		"log output":        {rule: faultfs.Rule{Op: faultfs.Any, Path: "log/"}, logOutputHangs: true},
 		"state read":        {rule: faultfs.Rule{Op: faultfs.Read, Path: "kv/"}},
-		"state flush":       {rule: faultfs.Rule{Op: faultfs.Sync, Path: "kv/"}, snapshot: true},
-		"snapshot creation": {rule: faultfs.Rule{Op: faultfs.Create, Path: "kv/"}, snapshot: true, machine: MachineMem},
+		"state flush":       {rule: faultfs.Rule{Op: faultfs.Sync, Path: "kv/"}, takeSnapshot: true},
+		"snapshot creation": {rule: faultfs.Rule{Op: faultfs.Create, Path: "kv/"}, takeSnapshot: true, stateMachine: MachineMem},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			peers, nodes := freshPeers(t, 1, 3), map[raft.NodeID]*Node{}
-			outputs, clients := make([]hangingOutput, 4), &historyRecorder{began: time.Now()}
+			outputs, history := make([]hangingOutput, 4), &historyRecorder{startTime: time.Now()}
 			for id := range peers {
-				c := Config{Node: id, DataDir: t.TempDir(), Peers: peers, Machine: test.machine}
+				c := Config{Node: id, DataDir: t.TempDir(), Peers: peers, Machine: test.stateMachine}
 				nodes[id] = startWithFaults(t, c, &outputs[id])
 			}
 			eventually(t, "a key is set", func() bool {
-				return clients.do(newRedisClient(t, awaitLeader(t, nodes)), "cold",
+				return history.setOrGet(newRedisClient(t, awaitLeader(t, nodes)), "cold",
 					"1")
 			})
 			if test.rule.Op == faultfs.Read {
 				restartWithColdCaches(t, nodes, outputs)
 			}
 			leader := awaitLeader(t, nodes)
-			if test.logHangs {
+			if test.logOutputHangs {
 				outputs[leader.config.Node].Lock()
 				defer outputs[leader.config.Node].Unlock()
 			}
 			if test.rule.Action = faultfs.Stall; leader.faults.Add(test.rule) != nil {
 				t.Fatal("the fault rule was rejected")
 			}
-			hung := time.Now()
-			var running sync.WaitGroup
+			stallStart := time.Now()
+			var clientGroup sync.WaitGroup
 			for _, key := range []string{"cold", "a", "a", "b"} {
-				running.Go(func() { clients.runUntilFailover(t, nodes, leader.config.Node, key) })
+				clientGroup.Go(func() { history.runUntilFailover(t, nodes, leader.config.Node, key) })
 			}
-			if test.snapshot {
+			if test.takeSnapshot {
 				go func() { _ = leader.replica.Compact(t.Context()) }()
 			}
-			running.Wait()
-			took, limit := time.Since(hung), time.Duration(leader.config.DiskStallMax)+2*leader.config.ElectionMax
-			if t.Logf("all clients were served by another node after %v", took); took > limit {
+			clientGroup.Wait()
+			failoverTime, limit := time.Since(stallStart), time.Duration(leader.config.DiskStallMax)+2*leader.config.ElectionMax
+			if t.Logf("all clients were served by another node after %v", failoverTime); failoverTime > limit {
 				t.Errorf("the clients took too long to reach another node, want at most %v", limit)
 			}
-			if status, text := fetch(t, leader, "/readyz"); status == http.StatusOK ||
+			if status, text := adminGet(t, leader, "/readyz"); status == http.StatusOK ||
 				!strings.Contains(text, "its disk is hung") || !strings.Contains(text, test.rule.Path) {
 				t.Errorf("/readyz = %d, %s, want a failure that names the hung disk and the path", status, text)
 			}
-			if r := check.Linearizable(&check.History{Ops: clients.ops}, waitLimit); r.Verdict != "ok" || r.Ops < 5 {
+			if r := check.Linearizable(&check.History{Ops: history.ops}, waitLimit); r.Verdict != "ok" || r.Ops < 5 {
 				t.Errorf("linearizability check: got %+v, want the verdict ok for at least 5 operations", r)
 			}
 			leader.faults.Clear()
@@ -169,7 +169,7 @@ func restartWithColdCaches(t *testing.T, nodes map[raft.NodeID]*Node, outputs []
 			return n.replica.Status().LastApplied >= index && n.replica.Compact(t.Context()) == nil
 		})
 	}
-	abort(t, nodes[1], nodes[2], nodes[3])
+	abortNodes(t, nodes[1], nodes[2], nodes[3])
 	for id, n := range nodes {
 		nodes[id] = startWithFaults(t, Config{Node: id, DataDir: n.config.DataDir, Peers: n.config.Peers}, &outputs[id])
 	}
@@ -183,17 +183,17 @@ func TestAbandonedBackupFreesItsSlot(t *testing.T) {
 	if err := n.faults.Add(faultfs.Rule{Op: faultfs.Any, Path: "kv/", Action: faultfs.Stall}); err != nil {
 		t.Fatal(err)
 	}
-	var abandoned atomic.Int32
+	var handlersReturned atomic.Int32
 	handler := n.backupHandler()
 	for range backupsMax + 1 {
 		ctx, cancel := context.WithCancel(t.Context())
 		r, _ := http.NewRequestWithContext(ctx, http.MethodPost, "/backup", strings.NewReader("{}"))
 		r.Header.Set("Content-Type", "application/json")
-		w, want := httptest.NewRecorder(), abandoned.Load()+1
-		go func() { handler(w, r); abandoned.Add(1) }()
+		w, want := httptest.NewRecorder(), handlersReturned.Load()+1
+		go func() { handler(w, r); handlersReturned.Add(1) }()
 		eventually(t, "an operation hangs", func() bool { return n.watch.Oldest().Age() > 10*time.Millisecond })
 		cancel()
-		eventually(t, "the handler returns", func() bool { return abandoned.Load() == want })
+		eventually(t, "the handler returns", func() bool { return handlersReturned.Load() == want })
 		if strings.Contains(w.Body.String(), `"busy"`) {
 			t.Fatal("an abandoned backup still holds its slot")
 		}

@@ -68,9 +68,9 @@ func ExampleStart() {
 	}
 
 	nodes := make([]*server.Node, 3)
-	var starting sync.WaitGroup
+	var wg sync.WaitGroup
 	for i := range nodes {
-		starting.Go(func() {
+		wg.Go(func() {
 			node, err := server.Start(server.Config{
 				Node: raft.NodeID(i + 1), Peers: peers, PeerListener: listeners[i],
 				DataDir:       filepath.Join(dir, strconv.Itoa(i+1)),
@@ -83,7 +83,7 @@ func ExampleStart() {
 			nodes[i] = node
 		})
 	}
-	starting.Wait()
+	wg.Wait()
 
 	for _, bid := range []string{"40", "42", "41"} {
 		fmt.Println(propose(ctx, nodes, bid))

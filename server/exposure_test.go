@@ -9,7 +9,7 @@ import (
 )
 
 func TestNonLoopbackPlaintextRequiresInsecure(t *testing.T) {
-	base := func(transport string, insecure bool) Config {
+	newConfig := func(transport string, insecure bool) Config {
 		c := Config{
 			Node: 1, DataDir: t.TempDir(), Transport: transport, Insecure: insecure, TLSDir: "tls",
 			PeerListen: "0.0.0.0:7101", ClientListen: "127.0.0.1:7001", AdminListen: "127.0.0.1:7201",
@@ -21,19 +21,19 @@ func TestNonLoopbackPlaintextRequiresInsecure(t *testing.T) {
 		c.ClientListen, c.AdminListen = "0.0.0.0:7001", "0.0.0.0:7201"
 		return c
 	}
-	withFaultInjection := onAllInterfaces(base(TransportTLS, true))
+	withFaultInjection := onAllInterfaces(newConfig(TransportTLS, true))
 	withFaultInjection.EnableFaults = true
 	for name, test := range map[string]struct {
-		config  Config
-		errs    []string
-		exposed []string
+		config        Config
+		wantErrs      []string
+		wantExposures []string
 	}{
-		"tcp":           {base(TransportTCP, false), []string{`peer_listen: "0.0.0.0:7101", want a loopback`}, nil},
-		"tcp, insecure": {base(TransportTCP, true), nil, []string{"peer port 0.0.0.0:7101", "node 2 at 192.0.2.2:7101"}},
-		"tls":           {base(TransportTLS, false), nil, nil},
-		"quic":          {base(TransportQUIC, false), nil, nil},
-		"tls, all":      {onAllInterfaces(base(TransportTLS, false)), []string{"client_listen: ", "admin_listen: "}, nil},
-		"tls, insecure": {onAllInterfaces(base(TransportTLS, true)), nil,
+		"tcp":           {newConfig(TransportTCP, false), []string{`peer_listen: "0.0.0.0:7101", want a loopback`}, nil},
+		"tcp, insecure": {newConfig(TransportTCP, true), nil, []string{"peer port 0.0.0.0:7101", "node 2 at 192.0.2.2:7101"}},
+		"tls":           {newConfig(TransportTLS, false), nil, nil},
+		"quic":          {newConfig(TransportQUIC, false), nil, nil},
+		"tls, all":      {onAllInterfaces(newConfig(TransportTLS, false)), []string{"client_listen: ", "admin_listen: "}, nil},
+		"tls, insecure": {onAllInterfaces(newConfig(TransportTLS, true)), nil,
 			[]string{"client port 0.0.0.0:7001", "admin port"}},
 		"fault injection": {withFaultInjection, []string{"admin_listen: "}, nil},
 	} {
@@ -42,24 +42,24 @@ func TestNonLoopbackPlaintextRequiresInsecure(t *testing.T) {
 			if err := test.config.Validate(); err != nil {
 				text = err.Error()
 			}
-			if got, want := strings.Count(text, "_listen"), len(test.errs); got != want || want == 0 && text != "" {
+			if got, want := strings.Count(text, "_listen"), len(test.wantErrs); got != want || want == 0 && text != "" {
 				t.Errorf("got %d validation errors, want %d: %s", got, want, text)
 			}
-			for _, want := range test.errs {
+			for _, want := range test.wantErrs {
 				if !strings.Contains(text, want) {
 					t.Errorf("got the errors %q, want one with %q", text, want)
 				}
 			}
-			if test.errs != nil {
+			if test.wantErrs != nil {
 				return
 			}
 			exposed := test.config.exposures()
-			if len(exposed) != len(test.exposed) {
-				t.Fatalf("got the exposures %q, want %q", exposed, test.exposed)
+			if len(exposed) != len(test.wantExposures) {
+				t.Fatalf("got the exposures %q, want %q", exposed, test.wantExposures)
 			}
-			for i, want := range test.exposed {
+			for i, want := range test.wantExposures {
 				if !strings.Contains(exposed[i], want) {
-					t.Errorf("got the exposures %q, want %q", exposed, test.exposed)
+					t.Errorf("got the exposures %q, want %q", exposed, test.wantExposures)
 				}
 			}
 		})

@@ -39,8 +39,8 @@ func awaitStorageFailure(t *testing.T, n *Node, part string, want error) {
 		t.Fatal("the node did not stop")
 	}
 	err := n.Wait()
-	var disk StorageError
-	if !errors.As(err, &disk) || disk.Part != part || !errors.Is(err, want) || !IsStorage(err) {
+	var storageErr StorageError
+	if !errors.As(err, &storageErr) || storageErr.Part != part || !errors.Is(err, want) || !IsStorage(err) {
 		t.Errorf("the node stopped with %v, want %v in part %s", err, want, part)
 	}
 }
@@ -81,12 +81,12 @@ func requestSnapshot(t *testing.T, n *Node) error {
 func TestFirstDiskErrorStopsTheNode(t *testing.T) {
 	createSnapshot := func(t *testing.T, n *Node) error {
 		t.Helper()
-		name := raft.Snapshot{Last: raft.EntryID{Term: 1, Index: 1}, Configuration: raft.NewConfiguration(1)}
-		return n.snapshots.(*snapshot.Folder).Create(name, func(write func([]byte) error) error {
+		snapshotMeta := raft.Snapshot{Last: raft.EntryID{Term: 1, Index: 1}, Configuration: raft.NewConfiguration(1)}
+		return n.snapshots.(*snapshot.Folder).Create(snapshotMeta, func(write func([]byte) error) error {
 			return write([]byte("state"))
 		})
 	}
-	for what, c := range map[string]struct {
+	for caseName, c := range map[string]struct {
 		rule    faultfs.Rule
 		trigger func(*testing.T, *Node) error
 		part    string
@@ -108,7 +108,7 @@ func TestFirstDiskErrorStopsTheNode(t *testing.T) {
 			syscall.EIO,
 		},
 	} {
-		t.Run(what, func(t *testing.T) {
+		t.Run(caseName, func(t *testing.T) {
 			t.Parallel()
 			var log lockedBuffer
 			n := startSingle(t, func(c *Config) {
@@ -128,9 +128,9 @@ func TestFirstDiskErrorStopsTheNode(t *testing.T) {
 				t.Errorf("got %d errors and %d retries, want one error and no retry",
 					rules[0].Hits, rules[1].Matched)
 			}
-			failed := eventsOf(t, n.config.DataDir, EventStorageFailed)
-			if len(failed) != 1 || failed[0].Part != c.part || !strings.Contains(failed[0].Err, c.want.Error()) {
-				t.Errorf("got the events %+v, want one that names the failed storage part and the error", failed)
+			failureEvents := eventsOf(t, n.config.DataDir, EventStorageFailed)
+			if len(failureEvents) != 1 || failureEvents[0].Part != c.part || !strings.Contains(failureEvents[0].Err, c.want.Error()) {
+				t.Errorf("got the events %+v, want one that names the failed storage part and the error", failureEvents)
 			}
 			if lines := log.count("level=ERROR"); lines != 1 || log.count(`msg="node is stopping after a fatal error"`) != 1 ||
 				log.count(`err="storage failed: `+c.part) != 1 {
@@ -164,7 +164,7 @@ func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
 	addDiskFaults(t, n, faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Stall})
 	go func() { _ = newRedisClient(t, n).Set(t.Context(), "key", "never acknowledged", 0).Err() }()
 	eventually(t, "a sync hangs", func() bool { return n.faults.Rules()[0].Waiting > 0 })
-	began := time.Now()
+	start := time.Now()
 	addDiskFaults(t, n, faultfs.Rule{Op: faultfs.Write, Path: "kv/", Action: faultfs.Error})
 	go func() {
 		_, _ = http.Post("http://"+n.AdminAddr()+"/snapshot", "application/json", strings.NewReader("{}"))
@@ -185,8 +185,8 @@ func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
 		}
 	}
 	awaitStorageFailure(t, n, PartMachine, syscall.EIO)
-	if took := time.Since(began); took < failGrace/2 {
-		t.Errorf("the node stopped after %v, too early to have waited for the hung sync", took)
+	if stopDelay := time.Since(start); stopDelay < failGrace/2 {
+		t.Errorf("the node stopped after %v, too early to have waited for the hung sync", stopDelay)
 	}
 	shutDownReturned := make(chan struct{})
 	go func() { n.shutDown(t.Context(), func() {}); close(shutDownReturned) }()

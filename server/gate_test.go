@@ -54,11 +54,11 @@ func TestPeersFileWriteErrorStopsTheNode(t *testing.T) {
 		t.Error("the failed write was retried")
 	}
 	awaitStorageFailure(t, n, PartPeers, syscall.ENOTEMPTY)
-	if list := n.gate.list(); len(list) > 0 {
-		t.Errorf("got the refused peers %+v, want none", list)
+	if refusedPeers := n.gate.list(); len(refusedPeers) > 0 {
+		t.Errorf("got the refused peers %+v, want none", refusedPeers)
 	}
-	if failed := eventsOf(t, n.config.DataDir, EventStorageFailed); len(failed) != 1 || failed[0].Part != PartPeers {
-		t.Errorf("got the events %+v, want one that names PartPeers", failed)
+	if failureEvents := eventsOf(t, n.config.DataDir, EventStorageFailed); len(failureEvents) != 1 || failureEvents[0].Part != PartPeers {
+		t.Errorf("got the events %+v, want one that names PartPeers", failureEvents)
 	}
 }
 
@@ -120,11 +120,11 @@ func TestGateRespondsWhilePeersFileWriteHangs(t *testing.T) {
 			if err := g.admit(3, incarnation); err != nil {
 				t.Fatal(err)
 			}
-			stalled := stalledPeerStore{record: g.incarnations, entered: make(chan struct{}), resume: make(chan struct{})}
-			g.incarnations = stalled
+			stalledStore := stalledPeerStore{record: g.incarnations, entered: make(chan struct{}), resume: make(chan struct{})}
+			g.incarnations = stalledStore
 			done := make(chan error, 1)
 			go func() { done <- operation(g) }()
-			<-stalled.entered
+			<-stalledStore.entered
 			responded := make(chan struct{})
 			go func() {
 				_ = g.list()
@@ -136,7 +136,7 @@ func TestGateRespondsWhilePeersFileWriteHangs(t *testing.T) {
 			case <-time.After(waitLimit):
 				t.Error("the gate is blocked by the hung write")
 			}
-			close(stalled.resume)
+			close(stalledStore.resume)
 			if err := <-done; err != nil {
 				t.Error(err)
 			}
@@ -152,12 +152,12 @@ func TestGateRecordsNodeThatJoinsDuringAdmission(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	joins := joiningPeerStore{record: g.incarnations, join: func() {
+	joiningStore := joiningPeerStore{record: g.incarnations, join: func() {
 		if err := g.follow(raft.Configuration{Members: []raft.Member{{ID: 1}, {ID: 3}}}); err != nil {
 			t.Error(err)
 		}
 	}}
-	g.incarnations = joins
+	g.incarnations = joiningStore
 	if err := g.admit(3, storage.Life{Disk: 3, Incarnation: 1, Nonce: 4}); err != nil {
 		t.Fatal(err)
 	}
@@ -196,9 +196,9 @@ func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, step := range []struct {
-		what     string
-		greeting transport.Greeting
-		refusal  transport.Refusal
+		name      string
+		handshake transport.Greeting
+		refusal   transport.Refusal
 	}{
 		{"leftover process", transport.Greeting{Node: 3, Disk: 7, Incarnation: 2, Nonce: 8, Proposed: true}, 0},
 		{"member, proposed", transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 4, Proposed: true}, 0},
@@ -206,20 +206,20 @@ func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 		{"leftover process again", transport.Greeting{Node: 3, Disk: 7, Incarnation: 2, Nonce: 8, Proposed: true},
 			transport.RefusedDisk},
 	} {
-		if err := g.admitHandshake(step.greeting); transport.OwnReasonOf(err) != step.refusal {
-			t.Errorf("%s: got %v, want the refusal %v", step.what, err, step.refusal)
+		if err := g.admitHandshake(step.handshake); transport.OwnReasonOf(err) != step.refusal {
+			t.Errorf("%s: got %v, want the refusal %v", step.name, err, step.refusal)
 		}
 	}
 	if text := readFile(t, filepath.Join(c.DataDir, "PEERS")); !strings.Contains(text, "\n3: 9 1 4\n") {
 		t.Errorf("the member is not recorded:\n%s", text)
 	}
-	if refused := g.list(); len(refused) != 1 || refused[0].Disk != 7 {
-		t.Errorf("got the refused peers %+v, want only the leftover process", refused)
+	if refusedPeers := g.list(); len(refusedPeers) != 1 || refusedPeers[0].Disk != 7 {
+		t.Errorf("got the refused peers %+v, want only the leftover process", refusedPeers)
 	}
 	// A copy of the member has the same incarnation but another nonce. The gate refuses it and records the fork, even if
 	// the handshake was only proposed.
-	proposal := transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 5, Proposed: true}
-	if err := g.admitHandshake(proposal); err == nil {
+	copyHandshake := transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 5, Proposed: true}
+	if err := g.admitHandshake(copyHandshake); err == nil {
 		t.Error("a copy of the member was admitted")
 	}
 	if text := readFile(t, filepath.Join(c.DataDir, "PEERS")); !strings.Contains(text, "\n3: 9 1 4 forked\n") {

@@ -48,9 +48,9 @@ type loadedCluster struct {
 }
 
 // startLoadedCluster starts a three-node cluster and its load, and measures the latency before the attack.
-func startLoadedCluster(t *testing.T, name string) *loadedCluster {
+func startLoadedCluster(t *testing.T, transportName string) *loadedCluster {
 	t.Helper()
-	cluster := &loadedCluster{t: t, transport: name, nodes: map[raft.NodeID]*Node{}, peers: freshPeers(t, 1, 3)}
+	cluster := &loadedCluster{t: t, transport: transportName, nodes: map[raft.NodeID]*Node{}, peers: freshPeers(t, 1, 3)}
 	var err error
 	if cluster.authority, err = identity.NewAuthority("test"); err != nil {
 		t.Fatal(err)
@@ -61,14 +61,14 @@ func startLoadedCluster(t *testing.T, name string) *loadedCluster {
 			t.Fatal(err)
 		}
 		cluster.nodes[id] = startTCPNode(t, Config{
-			Node: id, DataDir: t.TempDir(), Peers: cluster.peers, Transport: name, TLSDir: dir, LogStorage: StorageMem,
+			Node: id, DataDir: t.TempDir(), Peers: cluster.peers, Transport: transportName, TLSDir: dir, LogStorage: StorageMem,
 		})
 	}
 	cluster.leader = awaitLeader(t, cluster.nodes)
 	cluster.load = startLoad(t, cluster.leader.ClientAddr(), 4, 1)
 	cluster.load.await(shortOrFull(200, 5000))
 	cluster.term = cluster.leader.Status().Raft.Term
-	cluster.load.nextPhase()
+	cluster.load.startAttackPhase()
 	return cluster
 }
 
@@ -81,8 +81,8 @@ func (cluster *loadedCluster) identity(id raft.NodeID) *identity.Identity {
 	return issued
 }
 
-// describe returns the status of each node, one per line.
-func (cluster *loadedCluster) describe() string {
+// describeNodes returns the status of each node, one per line.
+func (cluster *loadedCluster) describeNodes() string {
 	var lines []string
 	for _, id := range slices.Sorted(maps.Keys(cluster.nodes)) {
 		line, err := json.Marshal(cluster.nodes[id].Status())
@@ -95,10 +95,10 @@ func (cluster *loadedCluster) describe() string {
 }
 
 // checkStable stops the load, checks that the leader and term are unchanged, and adds a row to the results table.
-func (cluster *loadedCluster) checkStable(attack, expected, measured string) {
+func (cluster *loadedCluster) checkStable(attack, expectation, measurement string) {
 	cluster.t.Helper()
 	cluster.load.await(shortOrFull(50, 500))
-	cluster.load.end()
+	cluster.load.stopAndWait()
 	for id, n := range cluster.nodes {
 		s := n.Status()
 		if s.Raft.Term != cluster.term || s.IsLeader() != (n == cluster.leader) {
@@ -106,9 +106,9 @@ func (cluster *loadedCluster) checkStable(attack, expected, measured string) {
 				cluster.term)
 		}
 	}
-	before, during := cluster.load.latencies()
-	transporttest.WriteRow(cluster.t, attack, cluster.transport, expected, measured,
-		fmt.Sprintf("commit p99 %v, before %v", during, before))
+	p99Before, p99During := cluster.load.p99Latencies()
+	transporttest.WriteRow(cluster.t, attack, cluster.transport, expectation, measurement,
+		fmt.Sprintf("commit p99 %v, before %v", p99During, p99Before))
 }
 
 // writeLoad is a set of closed-loop clients that pipeline writes. They follow redirects, because an overloaded leader
@@ -121,16 +121,16 @@ type writeLoad struct {
 	acked        atomic.Int64
 	errorReplies atomic.Int64
 
-	mu    sync.Mutex
-	times [2][]time.Duration // before and after nextPhase
-	phase int
+	mu             sync.Mutex
+	phaseLatencies [2][]time.Duration // before and after nextPhase
+	phase          int
 }
 
 func startLoad(t *testing.T, address string, clients, pipeline int) *writeLoad {
 	t.Helper()
 	p := &writeLoad{stop: make(chan struct{})}
 	p.leader.Store(&address)
-	t.Cleanup(p.end)
+	t.Cleanup(p.stopAndWait)
 	for i := range clients {
 		p.wg.Go(func() {
 			for {
@@ -138,7 +138,7 @@ func startLoad(t *testing.T, address string, clients, pipeline int) *writeLoad {
 				case <-p.stop:
 					return
 				default:
-					p.client(*p.leader.Load(), fmt.Sprintf("client%d", i), pipeline)
+					p.runClient(*p.leader.Load(), fmt.Sprintf("client%d", i), pipeline)
 				}
 			}
 		})
@@ -146,8 +146,8 @@ func startLoad(t *testing.T, address string, clients, pipeline int) *writeLoad {
 	return p
 }
 
-// client sends writes on one connection until it fails or is redirected.
-func (p *writeLoad) client(address, key string, pipeline int) {
+// runClient sends writes on one connection until it fails or is redirected.
+func (p *writeLoad) runClient(address, key string, pipeline int) {
 	c, err := net.DialTimeout("tcp", address, time.Second)
 	if err != nil {
 		time.Sleep(time.Millisecond)
@@ -177,60 +177,60 @@ func (p *writeLoad) client(address, key string, pipeline int) {
 				continue
 			}
 			p.errorReplies.Add(1)
-			if to := strings.Fields(line); len(to) == 3 && to[0] == "-MOVED" {
-				p.leader.Store(&to[2])
+			if fields := strings.Fields(line); len(fields) == 3 && fields[0] == "-MOVED" {
+				p.leader.Store(&fields[2])
 				return
 			}
 		}
-		took := time.Since(begin)
+		latency := time.Since(begin)
 		p.mu.Lock()
-		p.times[p.phase] = append(p.times[p.phase], took)
+		p.phaseLatencies[p.phase] = append(p.phaseLatencies[p.phase], latency)
 		p.mu.Unlock()
 	}
 }
 
 func (p *writeLoad) await(replies int) {
-	until := p.acked.Load() + int64(replies)
-	for end := time.Now().Add(2 * waitLimit); p.acked.Load() < until && time.Now().Before(end); {
+	wantAcked := p.acked.Load() + int64(replies)
+	for end := time.Now().Add(2 * waitLimit); p.acked.Load() < wantAcked && time.Now().Before(end); {
 		time.Sleep(time.Millisecond)
 	}
 }
 
-// nextPhase ends the baseline measurement. Later latencies count as measured during the attack.
-func (p *writeLoad) nextPhase() {
+// startAttackPhase ends the baseline measurement. Later latencies count as measured during the attack.
+func (p *writeLoad) startAttackPhase() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.phase = 1
 }
 
-func (p *writeLoad) end() {
+func (p *writeLoad) stopAndWait() {
 	p.once.Do(func() { close(p.stop) })
 	p.wg.Wait()
 }
 
 // rate returns the acknowledged writes per second over the given duration.
-func (p *writeLoad) rate(during time.Duration) float64 {
-	begin, before := time.Now(), p.acked.Load()
-	time.Sleep(during)
-	return float64(p.acked.Load()-before) / time.Since(begin).Seconds()
+func (p *writeLoad) rate(duration time.Duration) float64 {
+	begin, ackedBefore := time.Now(), p.acked.Load()
+	time.Sleep(duration)
+	return float64(p.acked.Load()-ackedBefore) / time.Since(begin).Seconds()
 }
 
-// latencies returns the p99 latency before and during the attack.
-func (p *writeLoad) latencies() (before, during time.Duration) {
+// p99Latencies returns the p99 latency before and during the attack.
+func (p *writeLoad) p99Latencies() (p99Before, p99During time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var out [2]time.Duration
-	for i, times := range p.times {
-		slices.Sort(times)
-		if len(times) > 0 {
-			out[i] = times[len(times)*99/100].Round(10 * time.Microsecond)
+	for i, phaseLatencies := range p.phaseLatencies {
+		slices.Sort(phaseLatencies)
+		if len(phaseLatencies) > 0 {
+			out[i] = phaseLatencies[len(phaseLatencies)*99/100].Round(10 * time.Microsecond)
 		}
 	}
 	return out[0], out[1]
 }
 
 // outsider returns a transport for a non-member that has a valid cluster certificate.
-func (cluster *loadedCluster) outsider(id raft.NodeID) replica.Transport {
+func (cluster *loadedCluster) nonMemberTransport(id raft.NodeID) replica.Transport {
 	cluster.t.Helper()
 	o := transport.Options{
 		Self: id, Cluster: "test", Identity: cluster.identity(id), Disk: 1, Nonce: 1, Peers: map[raft.NodeID]string{},
@@ -257,9 +257,9 @@ func (cluster *loadedCluster) outsider(id raft.NodeID) replica.Transport {
 }
 
 // forEachEncryptedTransport runs test as a subtest for each encrypted transport.
-func forEachEncryptedTransport(t *testing.T, test func(t *testing.T, name string)) {
-	for _, name := range []string{TransportTLS, TransportQUIC} {
-		t.Run(name, func(t *testing.T) { test(t, name) })
+func forEachEncryptedTransport(t *testing.T, test func(t *testing.T, transportName string)) {
+	for _, transportName := range []string{TransportTLS, TransportQUIC} {
+		t.Run(transportName, func(t *testing.T) { test(t, transportName) })
 	}
 }
 
@@ -276,30 +276,30 @@ func (cluster *loadedCluster) refusals(reason transport.Refusal) uint64 {
 
 // A non-member with a valid cluster certificate campaigns in the maximum term.
 func TestHostileVotesFromNonMember(t *testing.T) {
-	forEachEncryptedTransport(t, func(t *testing.T, name string) {
-		cluster := startLoadedCluster(t, name)
-		const outsider raft.NodeID = 9
-		from := cluster.outsider(outsider)
+	forEachEncryptedTransport(t, func(t *testing.T, transportName string) {
+		cluster := startLoadedCluster(t, transportName)
+		const nonMemberID raft.NodeID = 9
+		sender := cluster.nonMemberTransport(nonMemberID)
 		sent, rounds := 0, shortOrFull(300, 20_000)
 		for range rounds {
-			for to := range cluster.peers {
+			for targetID := range cluster.peers {
 				for _, kind := range []raft.MessageKind{raft.MsgPreVote, raft.MsgVote, raft.MsgHeartbeat, raft.MsgAppend} {
-					m := raft.Message{Kind: kind, From: outsider, To: to, Term: 1<<64 - 1}
+					m := raft.Message{Kind: kind, From: nonMemberID, To: targetID, Term: 1<<64 - 1}
 					m.Last = raft.EntryID{Term: m.Term, Index: 1 << 60}
-					if from.Send(m) {
+					if sender.Send(m) {
 						sent++
 					}
 				}
 			}
 			time.Sleep(100 * time.Microsecond)
 		}
-		received := func() (n uint64) {
+		maxReceived := func() (n uint64) {
 			for _, node := range cluster.nodes {
 				n = max(n, node.Status().Transport.Lanes[transport.LaneControl].MessagesReceived)
 			}
 			return n
 		}
-		if received() == 0 {
+		if maxReceived() == 0 {
 			t.Error("no node received a control message")
 		}
 		cluster.checkStable("votes of an outsider, term 2^64-1", "terms and leader unchanged",
@@ -309,69 +309,69 @@ func TestHostileVotesFromNonMember(t *testing.T) {
 
 // A removed member keeps campaigning. The members refuse its handshakes.
 func TestHostileRemovedMember(t *testing.T) {
-	forEachEncryptedTransport(t, func(t *testing.T, name string) {
-		cluster := startLoadedCluster(t, name)
-		var removed raft.NodeID
+	forEachEncryptedTransport(t, func(t *testing.T, transportName string) {
+		cluster := startLoadedCluster(t, transportName)
+		var removedID raft.NodeID
 		for id, n := range cluster.nodes {
 			if n != cluster.leader {
-				removed = id
+				removedID = id
 			}
 		}
-		gone := cluster.nodes[removed]
-		changeMembers(t, cluster.nodes, MemberChange{Op: "remove", ID: removed})
-		if err := gone.Abort(); err != nil {
+		removedNode := cluster.nodes[removedID]
+		changeMembers(t, cluster.nodes, MemberChange{Op: "remove", ID: removedID})
+		if err := removedNode.Abort(); err != nil {
 			t.Fatal(err)
 		}
-		delete(cluster.nodes, removed)
+		delete(cluster.nodes, removedID)
 		var senders []replica.Transport
 		for range shortOrFull(2, 8) {
-			senders = append(senders, cluster.outsider(removed))
+			senders = append(senders, cluster.nonMemberTransport(removedID))
 		}
-		begin, before := time.Now(), cluster.refusals(transport.RefusedRemoved)
+		begin, refusalsBefore := time.Now(), cluster.refusals(transport.RefusedRemoved)
 		done := func() bool { // connecting can be slow on a busy host
-			return cluster.refusals(transport.RefusedRemoved) > before || time.Since(begin) > 10*time.Second
+			return cluster.refusals(transport.RefusedRemoved) > refusalsBefore || time.Since(begin) > 10*time.Second
 		}
 		for rounds := 0; rounds < shortOrFull(200, 10_000) || !done(); rounds++ {
 			for _, p := range senders {
-				for to := range cluster.peers {
-					p.Send(raft.Message{Kind: raft.MsgVote, From: removed, To: to, Term: 1 << 40})
+				for targetID := range cluster.peers {
+					p.Send(raft.Message{Kind: raft.MsgVote, From: removedID, To: targetID, Term: 1 << 40})
 				}
 			}
 			time.Sleep(time.Millisecond)
 		}
-		refused := cluster.refusals(transport.RefusedRemoved) - before
-		if refused == 0 {
+		refusalCount := cluster.refusals(transport.RefusedRemoved) - refusalsBefore
+		if refusalCount == 0 {
 			t.Error("no node refused the removed member")
 		}
 		cluster.checkStable("removed member floods votes", "refused, `removed`; terms and leader unchanged",
-			fmt.Sprintf("%d refused in %v", refused, time.Since(begin).Round(100*time.Millisecond)))
+			fmt.Sprintf("%d refused in %v", refusalCount, time.Since(begin).Round(100*time.Millisecond)))
 	})
 }
 
 // Unauthenticated peers connect to the leader's peer port and send nothing.
 func TestHostileIdleConnections(t *testing.T) {
 	cluster := startLoadedCluster(t, TransportTLS)
-	var open []net.Conn
+	var openConns []net.Conn
 	defer func() {
-		for _, c := range open {
+		for _, c := range openConns {
 			_ = c.Close()
 		}
 	}()
-	total, failed := shortOrFull(300, 10_000), 0
+	dialCount, dialFailures := shortOrFull(300, 10_000), 0
 	target := cluster.peers[cluster.leader.Status().Node].Peer
-	for i := range total {
+	for i := range dialCount {
 		dialer := net.Dialer{Timeout: waitLimit}
 		if runtime.GOOS == "linux" { // spread the connections over many loopback source addresses
 			dialer.LocalAddr = &net.TCPAddr{IP: net.IPv4(127, 0, byte(1+i%4), byte(1+i%100))}
 		}
 		c, err := dialer.Dial("tcp", target)
 		if err != nil {
-			failed++
+			dialFailures++
 			continue
 		}
-		if open = append(open, c); len(open) > 512 {
-			_ = open[0].Close()
-			open = open[1:]
+		if openConns = append(openConns, c); len(openConns) > 512 {
+			_ = openConns[0].Close()
+			openConns = openConns[1:]
 		}
 	}
 	m := cluster.leader.Status().Transport
@@ -379,46 +379,46 @@ func TestHostileIdleConnections(t *testing.T) {
 		t.Errorf("got %d concurrent handshakes, want at most 64", m.GreetingsMost)
 	}
 	cluster.checkStable("idle connections at the leader", "at most 64 handshakes; leader unchanged",
-		fmt.Sprintf("%d opened, at most %d handshakes", total-failed, m.GreetingsMost))
+		fmt.Sprintf("%d opened, at most %d handshakes", dialCount-dialFailures, m.GreetingsMost))
 }
 
 // Clients offer ten times the load that the cluster can commit.
 func TestHostileClients(t *testing.T) {
 	cluster := startLoadedCluster(t, TransportTLS)
-	cluster.load.end()
+	cluster.load.stopAndWait()
 	address := cluster.leader.ClientAddr()
 	normalLoad := startLoad(t, address, 16, 1)
 	normalLoad.await(100)
-	peak := normalLoad.rate(shortOrFull(time.Second/2, 5*time.Second))
-	normalLoad.end()
+	peakRate := normalLoad.rate(shortOrFull(time.Second/2, 5*time.Second))
+	normalLoad.stopAndWait()
 
 	flood := startLoad(t, address, 160, 16)
 	flood.await(100)
 	goodput := flood.rate(shortOrFull(time.Second/2, time.Minute))
-	flood.end()
+	flood.stopAndWait()
 
 	// The short version measures briefly, while other packages' tests run. It therefore checks only that the cluster
 	// serves clients during and after the overload. The full version also checks the rates.
 	begin := time.Now()
-	after, recovered := startLoad(t, address, 16, 1), 0.0
-	for minimum := shortOrFull(0.1, 0.9); recovered < minimum*peak && time.Since(begin) < 2*waitLimit; {
-		recovered = after.rate(100 * time.Millisecond)
+	recoveryLoad, recoveryRate := startLoad(t, address, 16, 1), 0.0
+	for minimum := shortOrFull(0.1, 0.9); recoveryRate < minimum*peakRate && time.Since(begin) < 2*waitLimit; {
+		recoveryRate = recoveryLoad.rate(100 * time.Millisecond)
 	}
-	took := time.Since(begin)
-	after.end()
-	measured := fmt.Sprintf("peak %.0f/s, goodput %.0f/s (%.0f %%), %d errors, recovered in %v",
-		peak, goodput, 100*goodput/peak, flood.errorReplies.Load(), took.Round(100*time.Millisecond))
-	if minimum := shortOrFull(0.1, 0.8); goodput < minimum*peak {
-		t.Errorf("%s: want a goodput of at least %.0f %% of the peak", measured, 100*minimum)
+	recoveryTime := time.Since(begin)
+	recoveryLoad.stopAndWait()
+	measurement := fmt.Sprintf("peak %.0f/s, goodput %.0f/s (%.0f %%), %d errors, recovered in %v",
+		peakRate, goodput, 100*goodput/peakRate, flood.errorReplies.Load(), recoveryTime.Round(100*time.Millisecond))
+	if minimum := shortOrFull(0.1, 0.8); goodput < minimum*peakRate {
+		t.Errorf("%s: want a goodput of at least %.0f %% of the peak", measurement, 100*minimum)
 	}
-	if maximum := shortOrFull(waitLimit, 5*time.Second); took > maximum {
-		t.Errorf("%s: want a recovery within %v\n%s", measured, maximum, cluster.describe())
+	if maximum := shortOrFull(waitLimit, 5*time.Second); recoveryTime > maximum {
+		t.Errorf("%s: want a recovery within %v\n%s", measurement, maximum, cluster.describeNodes())
 	}
-	before := cluster.load.times[0]
+	baselineLatencies := cluster.load.phaseLatencies[0]
 	cluster.load = startLoad(t, address, 4, 1)
-	cluster.load.nextPhase()
+	cluster.load.startAttackPhase()
 	cluster.load.mu.Lock()
-	cluster.load.times[0] = before // the latencies from before the overload
+	cluster.load.phaseLatencies[0] = baselineLatencies // the latencies from before the overload
 	cluster.load.mu.Unlock()
-	cluster.checkStable("clients offer ten times the capacity", "goodput at least 80 %, recovery in 5 s", measured)
+	cluster.checkStable("clients offer ten times the capacity", "goodput at least 80 %, recovery in 5 s", measurement)
 }

@@ -12,15 +12,15 @@ import (
 // cluster is complete, they leave quarantine without a restart.
 func TestNewClusterRecoversFromLeftoverNode(t *testing.T) {
 	t.Parallel()
-	old, peers := startTCPCluster(t, 3)
-	awaitIncarnation(t, old, 1, 1)
-	awaitIncarnation(t, old, 2, 1)
+	oldNodes, peers := startTCPCluster(t, 3)
+	awaitIncarnation(t, oldNodes, 1, 1)
+	awaitIncarnation(t, oldNodes, 2, 1)
 	start := func(id raft.NodeID) *Node {
 		return startTCPNode(t, Config{Node: id, DataDir: t.TempDir(), Peers: peers})
 	}
 	nodes := map[raft.NodeID]*Node{}
 	for _, id := range []raft.NodeID{1, 2} {
-		if err := old[id].Abort(); err != nil {
+		if err := oldNodes[id].Abort(); err != nil {
 			t.Fatal(err)
 		}
 		nodes[id] = start(id)
@@ -33,7 +33,7 @@ func TestNewClusterRecoversFromLeftoverNode(t *testing.T) {
 		}
 		return true
 	})
-	if err := old[3].Abort(); err != nil {
+	if err := oldNodes[3].Abort(); err != nil {
 		t.Fatal(err)
 	}
 	nodes[3] = start(3)
@@ -50,5 +50,5 @@ func TestNewClusterRecoversFromLeftoverNode(t *testing.T) {
 	})
 	w := startWriter(t, peers, 1)
 	w.awaitMore(t, 10)
-	w.end(t, awaitLeader(t, nodes))
+	w.stopAndVerify(t, awaitLeader(t, nodes))
 }

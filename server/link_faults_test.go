@@ -32,7 +32,7 @@ func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 			Name: "arm", Direction: linkfaults.Out, Action: linkfaults.Delay, Delay: linkfaults.Duration(5e6),
 		}}
 	})
-	call := func(method, path, body string, want ...string) string {
+	checkRulesAfter := func(method, path, body string, want ...string) string {
 		t.Helper()
 		status, text := adminCall(t, n, method, path, body)
 		if status != http.StatusOK {
@@ -47,14 +47,14 @@ func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 		}
 		return text
 	}
-	text := call(http.MethodGet, "/faults", "", "arm")
+	text := checkRulesAfter(http.MethodGet, "/faults", "", "arm")
 	if r := linkRulesOf(t, text)[0]; r.Level != linkfaults.ConnectionLevel || !strings.Contains(text, `"delay": "5ms"`) {
 		t.Errorf("got the rule %+v from %s, want a connection-level delay of 5ms", r, text)
 	}
-	call(http.MethodPost, "/faults/links", `{"rules":[{"name":"a","direction":"both","action":"cut"},
+	checkRulesAfter(http.MethodPost, "/faults/links", `{"rules":[{"name":"a","direction":"both","action":"cut"},
 		{"name":"b","peer":2,"direction":"in","lane":"append","action":"drop","probability":0.01}]}`, "arm", "a", "b")
-	call(http.MethodDelete, "/faults/links?name=a", "", "arm", "b")
-	call(http.MethodDelete, "/faults/disk", "", "arm", "b")
+	checkRulesAfter(http.MethodDelete, "/faults/links?name=a", "", "arm", "b")
+	checkRulesAfter(http.MethodDelete, "/faults/disk", "", "arm", "b")
 	for want, body := range map[string]string{
 		"rules[0].direction":       `{"rules":[{"action":"cut"}]}`,
 		"rules[1].delay: 0s, want": `{"rules":[{"direction":"in","action":"cut"},{"direction":"in","action":"delay"}]}`,
@@ -66,7 +66,7 @@ func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 			t.Errorf("POST %s = %d, %s, want 400 with %q", body, status, text, want)
 		}
 	}
-	call(http.MethodDelete, "/faults/links", "")
+	checkRulesAfter(http.MethodDelete, "/faults/links", "")
 	if n.Status().Config.EnableFaults != true {
 		t.Error("Status().Config.EnableFaults = false, want true")
 	}
@@ -74,20 +74,20 @@ func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 
 func TestLinkFaultsNeedFlagAndTransportSupport(t *testing.T) {
 	body := `{"rules":[{"direction":"both","action":"cut"}]}`
-	disabled := startSingle(t, func(c *Config) { withTCPAndFaults(c); c.EnableFaults = false })
-	if status, text := adminCall(t, disabled, http.MethodPost, "/faults/links", body); status != http.StatusNotFound ||
-		!strings.Contains(text, "--enable-faults") || disabled.links != nil {
+	nodeWithoutFaults := startSingle(t, func(c *Config) { withTCPAndFaults(c); c.EnableFaults = false })
+	if status, text := adminCall(t, nodeWithoutFaults, http.MethodPost, "/faults/links", body); status != http.StatusNotFound ||
+		!strings.Contains(text, "--enable-faults") || nodeWithoutFaults.links != nil {
 		t.Errorf("POST without --enable-faults = %d, %s, want 404 with the flag's name", status, text)
 	}
-	inMemory := startSingle(t, withFaults)
-	if status, text := adminCall(t, inMemory, http.MethodPost, "/faults/links", body); status != http.StatusNotFound ||
+	inMemoryNode := startSingle(t, withFaults)
+	if status, text := adminCall(t, inMemoryNode, http.MethodPost, "/faults/links", body); status != http.StatusNotFound ||
 		!strings.Contains(text, "transport mem does not support link faults") {
 		t.Errorf("POST with the in-memory transport = %d, %s, want 404 with the reason", status, text)
 	}
-	cut := []linkfaults.Rule{{Direction: linkfaults.Both, Action: linkfaults.Cut}}
+	cutRules := []linkfaults.Rule{{Direction: linkfaults.Both, Action: linkfaults.Cut}}
 	for want, c := range map[string]Config{
-		"want none unless enable_faults": {Transport: TransportTCP, LinkFaults: cut},
-		"want none with transport mem":   {Transport: TransportMem, LinkFaults: cut, EnableFaults: true},
+		"want none unless enable_faults": {Transport: TransportTCP, LinkFaults: cutRules},
+		"want none with transport mem":   {Transport: TransportMem, LinkFaults: cutRules, EnableFaults: true},
 		"rules[0].lane": {Transport: TransportQUIC, EnableFaults: true, LinkFaults: []linkfaults.Rule{{
 			Direction: linkfaults.Both, Action: linkfaults.Cut, Lane: "append",
 		}}},

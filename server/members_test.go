@@ -51,10 +51,10 @@ func startTCPNode(t *testing.T, c Config) *Node {
 }
 
 // freshPeers returns currently free addresses for the node IDs in [from, to].
-func freshPeers(t *testing.T, from, to raft.NodeID) map[raft.NodeID]Peer {
+func freshPeers(t *testing.T, firstID, lastID raft.NodeID) map[raft.NodeID]Peer {
 	t.Helper()
 	peers := map[raft.NodeID]Peer{}
-	for id := from; id <= to; id++ {
+	for id := firstID; id <= lastID; id++ {
 		var addresses [3]string
 		for i := range addresses {
 			l := listenLowPort(t)
@@ -128,11 +128,11 @@ func postJSON(t *testing.T, address, path string, body, result any) error {
 		}
 		return nil
 	}
-	var refused AdminError
-	if err := json.Unmarshal(reply, &refused); err != nil {
+	var adminErr AdminError
+	if err := json.Unmarshal(reply, &adminErr); err != nil {
 		t.Fatalf("%s: %s: %s", path, r.Status, reply)
 	}
-	return refused
+	return adminErr
 }
 
 // changeMembers sends a membership change to the leader, and retries after transient errors.
@@ -141,9 +141,9 @@ func changeMembers(t *testing.T, nodes map[raft.NodeID]*Node, changes ...MemberC
 	var reply MembersAnswer
 	eventually(t, fmt.Sprint(changes), func() bool {
 		err := postJSON(t, awaitLeader(t, nodes).AdminAddr(), "/members", MembersRequest{Changes: changes}, &reply)
-		var refused AdminError
-		if errors.As(err, &refused) && (refused.Code == CodeNotLeader || refused.Code == CodeNotCaughtUp ||
-			refused.Code == CodeTermNotCommitted || refused.Code == CodeTransferring) {
+		var adminErr AdminError
+		if errors.As(err, &adminErr) && (adminErr.Code == CodeNotLeader || adminErr.Code == CodeNotCaughtUp ||
+			adminErr.Code == CodeTermNotCommitted || adminErr.Code == CodeTransferring) {
 			return false
 		}
 		if err != nil {
@@ -156,20 +156,20 @@ func changeMembers(t *testing.T, nodes map[raft.NodeID]*Node, changes ...MemberC
 
 // writer writes the numbers 1, 2, ... to separate keys until it is stopped, and records the acknowledged ones.
 type writer struct {
-	addresses []string
-	stop      context.CancelFunc
-	wg        sync.WaitGroup
-	next      atomic.Int64
-	mu        sync.Mutex
-	acked     []int64
-	outage    time.Duration // the longest time without an acknowledgement
-	last      time.Time
+	addresses   []string
+	stop        context.CancelFunc
+	wg          sync.WaitGroup
+	next        atomic.Int64
+	mu          sync.Mutex
+	acked       []int64
+	outage      time.Duration // the longest time without an acknowledgement
+	lastAckTime time.Time
 }
 
 func startWriter(t *testing.T, peers map[raft.NodeID]Peer, clients int) *writer {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
-	w := &writer{stop: cancel, last: time.Now(), addresses: clientAddresses(peers)}
+	w := &writer{stop: cancel, lastAckTime: time.Now(), addresses: clientAddresses(peers)}
 	t.Cleanup(func() {
 		cancel()
 		w.wg.Wait()
@@ -184,15 +184,15 @@ func startWriter(t *testing.T, peers map[raft.NodeID]Peer, clients int) *writer 
 func (w *writer) run(ctx context.Context) {
 	var c net.Conn
 	var r *bufio.Reader
-	moved := ""
-	for at := 0; ctx.Err() == nil; {
+	redirectAddress := ""
+	for addressIndex := 0; ctx.Err() == nil; {
 		if c == nil {
-			address := moved
-			if moved == "" {
-				address = w.addresses[at%len(w.addresses)]
-				at++
+			address := redirectAddress
+			if redirectAddress == "" {
+				address = w.addresses[addressIndex%len(w.addresses)]
+				addressIndex++
 			}
-			moved = ""
+			redirectAddress = ""
 			var err error
 			if c, err = net.Dial("tcp", address); err != nil {
 				c = nil
@@ -209,7 +209,7 @@ func (w *writer) run(ctx context.Context) {
 			continue
 		}
 		if fields := strings.Fields(line); len(fields) == 3 && fields[0] == "-MOVED" {
-			moved = fields[2]
+			redirectAddress = fields[2]
 		}
 		if err != nil || !strings.HasPrefix(line, "-TRYAGAIN") {
 			_ = c.Close()
@@ -234,8 +234,8 @@ func (w *writer) ack(n int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.acked = append(w.acked, n)
-	w.outage = max(w.outage, time.Since(w.last))
-	w.last = time.Now()
+	w.outage = max(w.outage, time.Since(w.lastAckTime))
+	w.lastAckTime = time.Now()
 }
 
 func (w *writer) count() int {
@@ -244,8 +244,8 @@ func (w *writer) count() int {
 	return len(w.acked)
 }
 
-// end stops the writer, and checks that node has every acknowledged write.
-func (w *writer) end(t *testing.T, node *Node) {
+// stopAndVerify stops the writer, and checks that node has every acknowledged write.
+func (w *writer) stopAndVerify(t *testing.T, node *Node) {
 	t.Helper()
 	w.stop()
 	w.wg.Wait()
@@ -289,28 +289,28 @@ func TestClusterGrowsAndShrinksUnderLoad(t *testing.T) {
 	w.awaitMore(t, 100)
 	changeMembers(t, nodes, MemberChange{Op: "promote", ID: 6},
 		MemberChange{Op: "remove", ID: 1}, MemberChange{Op: "remove", ID: 2}, MemberChange{Op: "remove", ID: 3})
-	old := map[raft.NodeID]*Node{1: nodes[1], 2: nodes[2], 3: nodes[3]}
-	for id := range old {
+	oldNodes := map[raft.NodeID]*Node{1: nodes[1], 2: nodes[2], 3: nodes[3]}
+	for id := range oldNodes {
 		delete(nodes, id)
 	}
 	leader := awaitLeader(t, nodes)
 	w.awaitMore(t, 100)
-	w.end(t, leader)
+	w.stopAndVerify(t, leader)
 	if s := leader.Status(); s.Raft.Members.Configuration != "4 5 6" || s.Raft.Members.LastID != 6 {
 		t.Errorf("after the removal: got %+v, want the members 4 5 6 and the last ID 6", s.Raft.Members)
 	}
-	if all := onlyShard(t, leader).Nodes; len(all) != 3 || int64(portOf(t, leader.ClientAddr())) != all[0].Port {
-		t.Errorf("CLUSTER SHARDS: got %+v, want the three remaining nodes, the leader first", all)
+	if shardNodes := onlyShard(t, leader).Nodes; len(shardNodes) != 3 || int64(portOf(t, leader.ClientAddr())) != shardNodes[0].Port {
+		t.Errorf("CLUSTER SHARDS: got %+v, want the three remaining nodes, the leader first", shardNodes)
 	}
 	eventually(t, "the old nodes report their removal", func() bool {
-		for _, n := range old {
+		for _, n := range oldNodes {
 			if s := n.Status(); !s.Removed || s.Ready {
 				return false
 			}
 		}
 		return true
 	})
-	checkRemovedNodesRedirect(t, old, leader)
+	checkRemovedNodesRedirect(t, oldNodes, leader)
 	if err := postJSON(t, leader.AdminAddr(), "/members", MembersRequest{Changes: []MemberChange{
 		{Op: "add", ID: 2, Peer: peers[2]},
 	}}, nil); err == nil || !strings.Contains(err.Error(), "id was already used") {
@@ -319,12 +319,12 @@ func TestClusterGrowsAndShrinksUnderLoad(t *testing.T) {
 }
 
 // checkRemovedNodesRedirect checks that a client that knows only removed nodes is redirected to the cluster.
-func checkRemovedNodesRedirect(t *testing.T, removed map[raft.NodeID]*Node, leader *Node) {
+func checkRemovedNodesRedirect(t *testing.T, removedNodes map[raft.NodeID]*Node, leader *Node) {
 	t.Helper()
-	var known []string
-	for id, n := range removed {
-		known = append(known, n.ClientAddr())
-		seen := map[string]bool{}
+	var seedAddresses []string
+	for id, n := range removedNodes {
+		seedAddresses = append(seedAddresses, n.ClientAddr())
+		redirectTargets := map[string]bool{}
 		eventually(t, fmt.Sprintf("removed node %d redirects to several voters", id), func() bool {
 			c := dial(t, n.ClientAddr())
 			defer func() { _ = c.Close() }()
@@ -334,15 +334,15 @@ func checkRemovedNodesRedirect(t *testing.T, removed map[raft.NodeID]*Node, lead
 				t.Fatal(err)
 			}
 			if fields := strings.Fields(line); len(fields) == 3 && fields[0] == "-MOVED" {
-				seen[fields[2]] = true
+				redirectTargets[fields[2]] = true
 			}
-			return seen[leader.ClientAddr()] && len(seen) > 1
+			return redirectTargets[leader.ClientAddr()] && len(redirectTargets) > 1
 		})
 	}
-	r := redis.NewClusterClient(&redis.ClusterOptions{Addrs: known})
+	r := redis.NewClusterClient(&redis.ClusterOptions{Addrs: seedAddresses})
 	defer func() { _ = r.Close() }()
 	if err := r.Set(context.Background(), "k", "v", 0).Err(); err != nil {
-		t.Errorf("client with the seed addresses %v: %v", known, err)
+		t.Errorf("client with the seed addresses %v: %v", seedAddresses, err)
 	}
 }
 
@@ -378,11 +378,11 @@ func portOf(t *testing.T, address string) int {
 // recover their state after a restart.
 func TestNewNodeCatchesUpFromSnapshot(t *testing.T) {
 	t.Parallel()
-	for _, machine := range []string{MachinePebble, MachineMem, MachineNull} {
-		t.Run(machine, func(t *testing.T) {
+	for _, stateMachine := range []string{MachinePebble, MachineMem, MachineNull} {
+		t.Run(stateMachine, func(t *testing.T) {
 			peers := freshPeers(t, 1, 2)
 			start := func(id raft.NodeID, dir string) *Node {
-				c := Config{Node: id, DataDir: dir, Peers: map[raft.NodeID]Peer{id: peers[id]}, Join: id > 1, Machine: machine}
+				c := Config{Node: id, DataDir: dir, Peers: map[raft.NodeID]Peer{id: peers[id]}, Join: id > 1, Machine: stateMachine}
 				c.Raft.SnapshotKeepEntries, c.Raft.TailEntriesMax = -1, 4
 				return startTCPNode(t, c)
 			}
@@ -393,10 +393,10 @@ func TestNewNodeCatchesUpFromSnapshot(t *testing.T) {
 				c.sendLines("SET k v")
 				c.expect("+OK")
 			}
-			var compacted SnapshotAnswer
-			err := postJSON(t, nodes[1].AdminAddr(), "/snapshot", struct{}{}, &compacted)
-			if err != nil || compacted.FirstIndex < 100 {
-				t.Fatalf("snapshot: got %+v, %v", compacted, err)
+			var snapshotReply SnapshotAnswer
+			err := postJSON(t, nodes[1].AdminAddr(), "/snapshot", struct{}{}, &snapshotReply)
+			if err != nil || snapshotReply.FirstIndex < 100 {
+				t.Fatalf("snapshot: got %+v, %v", snapshotReply, err)
 			}
 			joiner := start(2, dirs[1])
 			changeMembers(t, nodes, MemberChange{Op: "add", ID: 2, Peer: peers[2]})
@@ -417,7 +417,7 @@ func TestNewNodeCatchesUpFromSnapshot(t *testing.T) {
 						t.Fatal(err)
 					}
 				}
-				return hashes[0] == hashes[1] && hashes[0].index > compacted.FirstIndex
+				return hashes[0] == hashes[1] && hashes[0].index > snapshotReply.FirstIndex
 			})
 		})
 	}
@@ -429,9 +429,9 @@ func TestWipedNodeIsRefused(t *testing.T) {
 	_, follower := leaderOf(nodes)
 	id, config := follower.config.Node, follower.Config()
 	eventually(t, "all peers have recorded the follower's disk", func() bool {
-		for other, n := range nodes {
+		for peerID, n := range nodes {
 			text, err := os.ReadFile(filepath.Join(n.Config().DataDir, "PEERS"))
-			if err != nil || other != id && !strings.Contains(string(text), fmt.Sprintf("\n%d: ", id)) {
+			if err != nil || peerID != id && !strings.Contains(string(text), fmt.Sprintf("\n%d: ", id)) {
 				return false
 			}
 		}
@@ -444,29 +444,29 @@ func TestWipedNodeIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	delete(nodes, id)
-	wiped := startTCPNode(t, Config{Node: id, DataDir: config.DataDir, Peers: peers})
+	wipedNode := startTCPNode(t, Config{Node: id, DataDir: config.DataDir, Peers: peers})
 	eventually(t, "the wiped node reports why it is not ready", func() bool {
-		return strings.Contains(wiped.Status().NotReady, "must join under a new id")
+		return strings.Contains(wipedNode.Status().NotReady, "must join under a new id")
 	})
-	if code, text := fetch(t, wiped, "/readyz"); code != http.StatusServiceUnavailable ||
+	if code, text := adminGet(t, wipedNode, "/readyz"); code != http.StatusServiceUnavailable ||
 		!strings.Contains(text, "must join under a new id") {
 		t.Errorf("/readyz: got %d, %q", code, text)
 	}
-	if refusals := wiped.Status().Transport.RefusedBy["disk"]; refusals == 0 {
+	if refusals := wipedNode.Status().Transport.RefusedBy["disk"]; refusals == 0 {
 		t.Error("/status of the wiped node counts no refusal for the reason \"disk\"")
 	}
 	eventually(t, "a peer reports the refusal, and the wiped node is quarantined", func() bool {
 		refusals := 0
 		for _, n := range nodes {
-			for _, refused := range n.Status().Refused {
-				if refused.Node == id && strings.Contains(refused.Err, "must join under a new id") {
+			for _, refusedPeer := range n.Status().Refused {
+				if refusedPeer.Node == id && strings.Contains(refusedPeer.Err, "must join under a new id") {
 					refusals++
 				}
 			}
 		}
-		return refusals > 0 && wiped.quarantined.Load()
+		return refusals > 0 && wipedNode.quarantined.Load()
 	})
-	if s := wiped.Status(); s.Raft.Role == raft.Leader.String() || s.Raft.CommitIndex > 0 {
+	if s := wipedNode.Status(); s.Raft.Role == raft.Leader.String() || s.Raft.CommitIndex > 0 {
 		t.Errorf("the wiped node participates in Raft: %+v", s.Raft)
 	}
 }
@@ -493,7 +493,7 @@ func TestStoppedLeaderTransfersLeadership(t *testing.T) {
 	if outage > electionMin/3 {
 		t.Errorf("got an outage of %v, want far less than the minimum election timeout %v", outage, electionMin)
 	}
-	w.end(t, awaitLeader(t, nodes))
+	w.stopAndVerify(t, awaitLeader(t, nodes))
 }
 
 func TestAdminPortRejectsInvalidRequests(t *testing.T) {
@@ -523,9 +523,9 @@ func TestAdminPortRejectsInvalidRequests(t *testing.T) {
 		{leader, "/transfer", TransferRequest{To: leader.config.Node}, "not_voter", "it is already the leader"},
 	} {
 		err := postJSON(t, c.node.AdminAddr(), c.path, c.body, nil)
-		var refused AdminError
-		if !errors.As(err, &refused) || refused.Code != c.code || !strings.Contains(refused.Err, c.want) ||
-			refused.Leader != leader.config.Node {
+		var adminErr AdminError
+		if !errors.As(err, &adminErr) || adminErr.Code != c.code || !strings.Contains(adminErr.Err, c.want) ||
+			adminErr.Leader != leader.config.Node {
 			t.Errorf("%s %+v: got %+v, want %s: %s", c.path, c.body, err, c.code, c.want)
 		}
 	}
@@ -549,18 +549,18 @@ func TestTransferAndSnapshotOnDemand(t *testing.T) {
 	for i := range 20 {
 		c.expect(fmt.Sprintf(":%d", i+1))
 	}
-	var compacted SnapshotAnswer
-	if err := postJSON(t, leader.AdminAddr(), "/snapshot", struct{}{}, &compacted); err != nil ||
-		compacted.FirstIndex < 20 {
-		t.Errorf("snapshot: got %+v, %v", compacted, err)
+	var snapshotReply SnapshotAnswer
+	if err := postJSON(t, leader.AdminAddr(), "/snapshot", struct{}{}, &snapshotReply); err != nil ||
+		snapshotReply.FirstIndex < 20 {
+		t.Errorf("snapshot: got %+v, %v", snapshotReply, err)
 	}
-	var afterTransfer MembersAnswer
+	var transferReply MembersAnswer
 	if err := postJSON(t, leader.AdminAddr(), "/transfer", TransferRequest{To: follower.config.Node},
-		&afterTransfer); err != nil {
+		&transferReply); err != nil {
 		t.Fatal(err)
 	}
-	if afterTransfer.Leader != follower.config.Node {
-		t.Errorf("after the transfer: got the leader %d, want %d", afterTransfer.Leader, follower.config.Node)
+	if transferReply.Leader != follower.config.Node {
+		t.Errorf("after the transfer: got the leader %d, want %d", transferReply.Leader, follower.config.Node)
 	}
 }
 

@@ -15,9 +15,9 @@ import (
 // An address in the log is permanent, so it is validated before it is proposed.
 func TestUnusableAddressesAreRefused(t *testing.T) {
 	nodes, peers := startTCPCluster(t, 1)
-	free := freshPeers(t, 2, 2)[2]
+	unusedPeer := freshPeers(t, 2, 2)[2]
 	editedPeer := func(change func(*Peer)) Peer {
-		p := free
+		p := unusedPeer
 		change(&p)
 		return p
 	}
@@ -36,13 +36,13 @@ func TestUnusableAddressesAreRefused(t *testing.T) {
 	} {
 		err := postJSON(t, nodes[1].AdminAddr(), "/members",
 			MembersRequest{Changes: []MemberChange{{Op: "add", ID: 2, Peer: c.peer}}}, nil)
-		var refused AdminError
-		if !errors.As(err, &refused) || refused.Code != codeBadRequest || !strings.Contains(refused.Err, c.want) {
+		var adminErr AdminError
+		if !errors.As(err, &adminErr) || adminErr.Code != codeBadRequest || !strings.Contains(adminErr.Err, c.want) {
 			t.Errorf("%+v: got %v, want %q", c.peer, err, c.want)
 		}
 	}
-	if current := nodes[1].Status().Raft.Members; current.LastID != 1 {
-		t.Errorf("got the members %+v, want only node 1", current)
+	if membership := nodes[1].Status().Raft.Members; membership.LastID != 1 {
+		t.Errorf("got the members %+v, want only node 1", membership)
 	}
 }
 
@@ -90,8 +90,8 @@ func TestDiskIDIsRecordedWhenNodeBecomesMember(t *testing.T) {
 	initialPeersFile := readFile(t, filepath.Join(c.DataDir, "PEERS"))
 	admit(3, 30, nil)
 	admit(3, 31, nil)
-	if current := readFile(t, filepath.Join(c.DataDir, "PEERS")); current != initialPeersFile {
-		t.Errorf("a non-member was recorded in PEERS:\n%s", current)
+	if peersFile := readFile(t, filepath.Join(c.DataDir, "PEERS")); peersFile != initialPeersFile {
+		t.Errorf("a non-member was recorded in PEERS:\n%s", peersFile)
 	}
 	admit(2, 20, nil)
 	admit(2, 21, storage.ErrOtherDisk)

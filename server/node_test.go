@@ -63,7 +63,7 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 		nodes[id] = node
 	}
 	if n > 1 {
-		elect(t, nodes[1], links[2])
+		electNode1(t, nodes[1], links[2])
 	}
 	eventually(t, "all nodes are ready", func() bool {
 		for _, node := range nodes {
@@ -79,18 +79,18 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 // fastElections shortens the election timeout, for tests that need a failover.
 func fastElections(c *Config) { c.ElectionMin = 600 * time.Millisecond }
 
-// elect makes node 1 campaign without waiting for an election timeout. It sends MsgTimeoutNow from node 2, as in a
+// electNode1 makes node 1 campaign without waiting for an election timeout. It sends MsgTimeoutNow from node 2, as in a
 // leadership transfer.
-func elect(t *testing.T, node *Node, link *transportmem.Transport) {
+func electNode1(t *testing.T, node *Node, link *transportmem.Transport) {
 	t.Helper()
-	next := time.Now()
+	nextSendTime := time.Now()
 	eventually(t, "node 1 is the leader", func() bool {
 		s := node.Status()
-		if now := time.Now(); !s.IsLeader() && now.After(next) { // resend, because the links may not be up yet
+		if now := time.Now(); !s.IsLeader() && now.After(nextSendTime) { // resend, because the links may not be up yet
 			for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgTimeoutNow} {
 				link.Send(raft.Message{Kind: kind, From: 2, To: 1, Term: s.Raft.Term + 1})
 			}
-			next = now.Add(100 * time.Millisecond)
+			nextSendTime = now.Add(100 * time.Millisecond)
 		}
 		return s.IsLeader()
 	})
@@ -175,7 +175,7 @@ func (c *conn) expect(want ...string) {
 func TestCommands(t *testing.T) {
 	nodes := startCluster(t, 1, func(c *Config) { c.Client.ValueBytesMax, c.Client.KeyBytesMax = 1000, 20 })
 	c := dial(t, nodes[1].ClientAddr())
-	long, key := strings.Repeat("v", 1001), strings.Repeat("k", 21)
+	longValue, longKey := strings.Repeat("v", 1001), strings.Repeat("k", 21)
 	for _, row := range []struct{ command, want string }{
 		{"PING", "+PONG"}, {"ping hi", "$2|hi"}, {"ECHO x", "$1|x"}, {"SELECT 0", "+OK"},
 		{"SELECT 1", "-ERR SELECT is not allowed in cluster mode"},
@@ -188,8 +188,8 @@ func TestCommands(t *testing.T) {
 		{"CAS a 5 five", ":1"}, {"CAS a 5 six", ":0"}, {"GET a", "$4|five"}, {"DEL a b new", ":2"}, {"GET a", "$-1"},
 		{"NOSUCH x", "-ERR unknown command 'NOSUCH'"},
 		{"GET", "-ERR wrong number of arguments for 'get' command"},
-		{"SET k " + long, "-ERR value too large: 1001 bytes, at most 1000"},
-		{"GET " + key, "-ERR key too large: 21 bytes, at most 20"},
+		{"SET k " + longValue, "-ERR value too large: 1001 bytes, at most 1000"},
+		{"GET " + longKey, "-ERR key too large: 21 bytes, at most 20"},
 		{"CLUSTER KEYSLOT foo", ":12182"}, {"CONFIG GET save", "*2|$4|save|$0|"},
 		{"CLIENT GETNAME", "$-1"}, {"CLIENT SETNAME me", "+OK"}, {"CLIENT GETNAME", "$2|me"}, {"READONLY", "+OK"},
 		{"CLIENT SETNAME " + strings.Repeat("n", 257), "-ERR client name too large: 257 bytes, at most 256"},
@@ -243,8 +243,8 @@ func TestFollowerRedirectsAndClusterClientFollows(t *testing.T) {
 	leader, follower := leaderOf(nodes)
 	c := dial(t, follower.ClientAddr())
 	c.sendLines("GET foo", "SET foo bar", "PING")
-	moved := "-MOVED 12182 " + leader.ClientAddr()
-	c.expect(moved, moved, "+PONG")
+	movedReply := "-MOVED 12182 " + leader.ClientAddr()
+	c.expect(movedReply, movedReply, "+PONG")
 
 	ctx, cancel := context.WithTimeout(context.Background(), waitLimit)
 	defer cancel()
@@ -284,20 +284,20 @@ func checkRoleReplies(t *testing.T, leader, follower *Node) {
 	t.Helper()
 	ctx := context.Background()
 	newClient := func(n *Node) *redis.Client { return redis.NewClient(&redis.Options{Addr: n.ClientAddr()}) }
-	l, f := newClient(leader), newClient(follower)
-	defer func() { _, _ = l.Close(), f.Close() }()
-	if role, err := l.Do(ctx, "ROLE").Slice(); err != nil || role[0] != "master" || len(role[2].([]any)) != 2 {
+	leaderClient, followerClient := newClient(leader), newClient(follower)
+	defer func() { _, _ = leaderClient.Close(), followerClient.Close() }()
+	if role, err := leaderClient.Do(ctx, "ROLE").Slice(); err != nil || role[0] != "master" || len(role[2].([]any)) != 2 {
 		t.Errorf("ROLE of the leader: got %v, %v", role, err)
 	}
 	host, _, _ := net.SplitHostPort(leader.ClientAddr())
-	if role, err := f.Do(ctx, "ROLE").Slice(); err != nil || role[0] != "slave" || role[1] != host {
+	if role, err := followerClient.Do(ctx, "ROLE").Slice(); err != nil || role[0] != "slave" || role[1] != host {
 		t.Errorf("ROLE of a follower: got %v, %v", role, err)
 	}
-	if info, err := f.Info(ctx, "raft").Result(); err != nil || !strings.Contains(info, "role:follower") ||
+	if info, err := followerClient.Info(ctx, "raft").Result(); err != nil || !strings.Contains(info, "role:follower") ||
 		strings.Contains(info, "# Server") {
 		t.Errorf("INFO raft of a follower: got %q, %v", info, err)
 	}
-	if nodes, err := f.ClusterNodes(ctx).Result(); err != nil || strings.Count(nodes, "\n") != 3 ||
+	if nodes, err := followerClient.ClusterNodes(ctx).Result(); err != nil || strings.Count(nodes, "\n") != 3 ||
 		!strings.Contains(nodes, "myself,slave") || !strings.Contains(nodes, leader.ClientAddr()+"@0 master") {
 		t.Errorf("CLUSTER NODES of a follower: got %q, %v", nodes, err)
 	}
@@ -318,7 +318,7 @@ func TestNodeWithoutLeaderRepliesClusterDown(t *testing.T) {
 	c := dial(t, follower.ClientAddr())
 	c.sendLines("GET foo", "CLUSTER SLOTS")
 	c.expect("-CLUSTERDOWN no leader"+notExecuted, "-CLUSTERDOWN no leader")
-	if code, _ := fetch(t, follower, "/readyz"); code != http.StatusServiceUnavailable {
+	if code, _ := adminGet(t, follower, "/readyz"); code != http.StatusServiceUnavailable {
 		t.Errorf("/readyz: got %d, want %d", code, http.StatusServiceUnavailable)
 	}
 }
@@ -351,8 +351,8 @@ func TestReplicaErrorsMapToErrorReplies(t *testing.T) {
 	}
 }
 
-// fetch sends a GET request to the admin port, and returns the status code and the body.
-func fetch(t *testing.T, n *Node, path string) (int, string) {
+// adminGet sends a GET request to the admin port, and returns the status code and the body.
+func adminGet(t *testing.T, n *Node, path string) (int, string) {
 	t.Helper()
 	r, err := http.Get("http://" + n.AdminAddr() + path)
 	if err != nil {
@@ -376,13 +376,13 @@ func TestAdminPort(t *testing.T) {
 		"/healthz": "ok", "/readyz": "ok", "/metrics": "\nraftmark_raft_is_leader 1\n", "/debug/pprof/": "goroutine",
 		"/stages": `"voters":[1,2,3],"voters_from":`,
 	} {
-		if code, body := fetch(t, leader, path); code != http.StatusOK || !strings.Contains(body, want) {
+		if code, body := adminGet(t, leader, path); code != http.StatusOK || !strings.Contains(body, want) {
 			t.Errorf("%s: got %d, %.2000q, want %q", path, code, body, want)
 		}
 	}
 	statusWithHash := func(n *Node) Status {
 		var s Status
-		_, body := fetch(t, n, "/status?hash=1")
+		_, body := adminGet(t, n, "/status?hash=1")
 		if err := json.Unmarshal([]byte(body), &s); err != nil {
 			t.Fatalf("/status: %v in %s", err, body)
 		}
@@ -406,7 +406,7 @@ func checkLogChains(t *testing.T, nodes ...*Node) {
 	var replies []LogChain
 	for _, n := range nodes {
 		var reply LogChain
-		code, body := fetch(t, n, path)
+		code, body := adminGet(t, n, path)
 		if err := json.Unmarshal([]byte(body), &reply); err != nil || code != http.StatusOK {
 			t.Fatalf("%s: %d, %v in %s", path, code, err, body)
 		}
@@ -418,7 +418,7 @@ func checkLogChains(t *testing.T, nodes ...*Node) {
 	for query, want := range map[string]int{
 		"?upto=99999999": http.StatusRequestedRangeNotSatisfiable, "?after=x": http.StatusBadRequest, "": http.StatusOK,
 	} {
-		if code, body := fetch(t, nodes[0], "/log/chain"+query); code != want {
+		if code, body := adminGet(t, nodes[0], "/log/chain"+query); code != want {
 			t.Errorf("/log/chain%s: got %d %s, want %d", query, code, body, want)
 		}
 	}
@@ -434,19 +434,19 @@ func TestEventsAreRecorded(t *testing.T) {
 		t.Fatal(err)
 	}
 	var kinds []string
-	last := int64(0)
+	lastTimeNs := int64(0)
 	for line := range strings.Lines(string(text)) {
 		var e EventRecord
-		if err := json.Unmarshal([]byte(line), &e); err != nil || e.Node != 1 || e.TimeNs < last {
+		if err := json.Unmarshal([]byte(line), &e); err != nil || e.Node != 1 || e.TimeNs < lastTimeNs {
 			t.Fatalf("event %q: got the decoding error %v; want a valid event of node 1 in time order", line, err)
 		}
-		last = e.TimeNs
+		lastTimeNs = e.TimeNs
 		kinds = append(kinds, string(e.Kind))
 	}
-	all := strings.Join(kinds, " ")
+	allKinds := strings.Join(kinds, " ")
 	for _, want := range []string{"start", "campaign", "leader", "term_committed", "stop"} {
-		if !strings.Contains(all, want) {
-			t.Errorf("got the events %s, want %s among them", all, want)
+		if !strings.Contains(allKinds, want) {
+			t.Errorf("got the events %s, want %s among them", allKinds, want)
 		}
 	}
 }

@@ -20,17 +20,17 @@ func TestReleasedRoutesAndCommandsStillExist(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	current := map[string]string{}
+	currentNames := map[string]string{}
 	for _, row := range commandTable() {
-		current[strings.ToUpper(row.name)] = "command"
-		for _, part := range row.parts {
-			current[strings.ToUpper(row.name+" "+part.name)] = "command"
+		currentNames[strings.ToUpper(row.name)] = "command"
+		for _, subcommand := range row.parts {
+			currentNames[strings.ToUpper(row.name+" "+subcommand.name)] = "command"
 		}
 	}
 	for _, route := range routes(t) {
-		current[route] = "route"
+		currentNames[route] = "route"
 	}
-	if err := promises.Broken(current, nil); err != nil {
+	if err := promises.Broken(currentNames, nil); err != nil {
 		t.Error(err)
 	}
 }
@@ -42,7 +42,7 @@ func routes(t *testing.T) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var found []string
+	var patterns []string
 	for _, name := range names {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
 		if err != nil {
@@ -60,10 +60,10 @@ func routes(t *testing.T) []string {
 				if err != nil {
 					t.Fatal(err)
 				}
-				found = append(found, route)
+				patterns = append(patterns, route)
 			}
 			return true
 		})
 	}
-	return found
+	return patterns
 }

@@ -23,14 +23,14 @@ func TestReadsAtTheLeader(t *testing.T) {
 			eventually(t, "the cluster ID is in the log", func() bool {
 				return leader.Status().ClusterID != 0
 			})
-			before := leader.Status().Raft.LastIndex
+			indexBefore := leader.Status().Raft.LastIndex
 			for range 20 {
 				c.sendLines("GET k", "MGET k none", "EXISTS k k")
 				c.expect("$1", "v", "*2", "$1", "v", "$-1", ":2")
 			}
 			s := leader.Status()
-			if grew := s.Raft.LastIndex > before; grew != (mode == ReadsLog) {
-				t.Errorf("the last log index went from %d to %d, want it to grow only with ReadsLog", before, s.Raft.LastIndex)
+			if logGrew := s.Raft.LastIndex > indexBefore; logGrew != (mode == ReadsLog) {
+				t.Errorf("the last log index went from %d to %d, want it to grow only with ReadsLog", indexBefore, s.Raft.LastIndex)
 			}
 			if s.Reads != mode || s.Config.Lease > 0 != (mode == ReadsLease) {
 				t.Errorf("/status: got reads %q, lease %v", s.Reads, s.Config.Lease)
@@ -79,9 +79,9 @@ func TestFollowerReads(t *testing.T) {
 		r.sendLines("GET k")
 		r.expect(fmt.Sprintf("$%d", len(value)), value)
 	}
-	moved := fmt.Sprintf("-MOVED %d %s", slot.Of([]byte("k")), leader.ClientAddr())
+	movedReply := fmt.Sprintf("-MOVED %d %s", slot.Of([]byte("k")), leader.ClientAddr())
 	r.sendLines("SET k x", "READWRITE", "GET k")
-	r.expect(moved, "+OK", moved)
+	r.expect(movedReply, "+OK", movedReply)
 	if got := follower.Status().Metrics; got.Reads < 50 {
 		t.Errorf("the follower counted %d reads, want at least 50", got.Reads)
 	}
@@ -97,23 +97,23 @@ func TestPipelinedReadsKeepTheirOrder(t *testing.T) {
 	for i := range n {
 		value := fmt.Sprint(1000 + i)
 		lines = append(lines, "SET a "+value, "GET a", "MGET a b", "SET b "+value, "GET b")
-		old := []string{"$4", fmt.Sprint(999 + i)}
+		previousReply := []string{"$4", fmt.Sprint(999 + i)}
 		if i == 0 {
-			old = []string{"$-1"}
+			previousReply = []string{"$-1"}
 		}
 		want = append(want, "+OK", "$4", value, "*2", "$4", value)
-		want = append(append(want, old...), "+OK", "$4", value)
+		want = append(append(want, previousReply...), "+OK", "$4", value)
 		// A command with over 64 keys is ordered against all keys.
 		lines = append(lines, "SET c 1", "EXISTS"+strings.Repeat(" x", 64)+" c", "DEL c")
 		want = append(want, "+OK", ":1", ":1")
 	}
-	sent := make(chan error, 1)
+	sendResult := make(chan error, 1)
 	go func() {
 		_, err := io.WriteString(c, strings.Join(lines, "\r\n")+"\r\n")
-		sent <- err
+		sendResult <- err
 	}()
 	c.expect(want...)
-	if err := <-sent; err != nil {
+	if err := <-sendResult; err != nil {
 		t.Error(err)
 	}
 }
@@ -128,22 +128,22 @@ func TestSessions(t *testing.T) {
 		t.Fatalf("SESSION OPEN: got %q, %v", line, err)
 	}
 	id := strings.TrimSpace(line[1:])
-	do := func(rest, want string) {
+	checkSessionDo := func(args, want string) {
 		t.Helper()
-		c.sendLines("SESSION DO " + id + " " + rest)
+		c.sendLines("SESSION DO " + id + " " + args)
 		c.expect(strings.Split(want, "|")...)
 	}
-	do("1 0 INCR n", ":1")
-	do("1 0 INCR n", ":1") // a retry
-	do("2 0 incr n", ":2")
-	do("3 0 SET k v", "+OK")
-	do("4 0 GET k", "$1|v")
-	do("5 3 CAS k v w", ":1")
-	do("2 2 INCR n", "-"+kv.SessionStale+" sequence 2 is below the acknowledged 3")
-	do("6 7 INCR n", "-ERR SESSION DO: id "+id+", seq 6, ack 7: want id > 0 and ack <= seq")
-	do("x 0 INCR n", "-ERR SESSION DO: seq 'x' is not a number")
-	do("6 0 PING", "-ERR SESSION DO: 'PING' is not a key-value command")
-	do("6 0 INCR", "-ERR wrong number of arguments for 'incr' command")
+	checkSessionDo("1 0 INCR n", ":1")
+	checkSessionDo("1 0 INCR n", ":1") // a retry
+	checkSessionDo("2 0 incr n", ":2")
+	checkSessionDo("3 0 SET k v", "+OK")
+	checkSessionDo("4 0 GET k", "$1|v")
+	checkSessionDo("5 3 CAS k v w", ":1")
+	checkSessionDo("2 2 INCR n", "-"+kv.SessionStale+" sequence 2 is below the acknowledged 3")
+	checkSessionDo("6 7 INCR n", "-ERR SESSION DO: id "+id+", seq 6, ack 7: want id > 0 and ack <= seq")
+	checkSessionDo("x 0 INCR n", "-ERR SESSION DO: seq 'x' is not a number")
+	checkSessionDo("6 0 PING", "-ERR SESSION DO: 'PING' is not a key-value command")
+	checkSessionDo("6 0 INCR", "-ERR wrong number of arguments for 'incr' command")
 	c.sendLines("SESSION DO 4711 1 0 INCR n", "SESSION", "SESSION CLOSE 1", "GET n")
 	c.expect("-"+kv.SessionExpired+" session 4711 is unknown or has ended",
 		"-ERR wrong number of arguments for 'session' command",
@@ -165,11 +165,11 @@ func TestReadWithoutAQuorumFails(t *testing.T) {
 			_ = n.Abort()
 		}
 	}
-	began := time.Now()
+	start := time.Now()
 	c.sendLines("GET k")
 	line, err := c.r.ReadString('\n')
 	if err != nil || !strings.HasPrefix(line, "-CLUSTERDOWN") && !strings.HasPrefix(line, "-TRYAGAIN") {
-		t.Errorf("got %q, %v after %v, want CLUSTERDOWN or TRYAGAIN", line, err, time.Since(began))
+		t.Errorf("got %q, %v after %v, want CLUSTERDOWN or TRYAGAIN", line, err, time.Since(start))
 	}
 	_ = leader
 }

@@ -58,7 +58,7 @@ var sections = []struct{ structName, title, prefix string }{
 
 // documentedSettings parses the settings from config.go. Each field's comment consists of the field's name, its
 // meaning, and "Default: ..." or "Required...".
-func documentedSettings(t *testing.T) (all []setting) {
+func documentedSettings(t *testing.T) (parsedSettings []setting) {
 	file, err := parser.ParseFile(token.NewFileSet(), "config.go", nil, parser.ParseComments)
 	if err != nil {
 		t.Fatal(err)
@@ -84,11 +84,11 @@ func documentedSettings(t *testing.T) (all []setting) {
 			if m == nil || m[1] != field {
 				t.Fatalf("%s.%s: want a comment that begins with the name and ends with the default", section.structName, field)
 			}
-			all = append(all, setting{section.structName, field, section.prefix + key, settingType(field, goType),
+			parsedSettings = append(parsedSettings, setting{section.structName, field, section.prefix + key, settingType(field, goType),
 				strings.ToUpper(m[2][:1]) + m[2][1:], m[3] + strings.Replace(m[4], "R", "r", 1)})
 		}
 	}
-	return all
+	return parsedSettings
 }
 
 // settingType returns the type of a setting as the reference page shows it.
@@ -113,12 +113,12 @@ func settingType(field, goType string) string {
 }
 
 func TestNodeSettingsPage(t *testing.T) {
-	all := documentedSettings(t)
+	allSettings := documentedSettings(t)
 	var page strings.Builder
 	var links []string
 	for _, section := range sections {
 		fmt.Fprintf(&page, "\n## %s\n\n| Key | Type | Default | Meaning |\n| --- | --- | --- | --- |\n", section.title)
-		for _, s := range all {
+		for _, s := range allSettings {
 			if s.structName == section.structName {
 				if n, ok := quantity.Bytes(s.defaultValue); ok && s.kind == "bytes" {
 					s.defaultValue = fmt.Sprintf("%d (%s)", n, s.defaultValue)
@@ -139,7 +139,7 @@ func TestNodeSettingsPage(t *testing.T) {
 // Setting a key to its documented default changes nothing. Defaults that are described in words are not checked.
 func TestDocumentedDefaults(t *testing.T) {
 	logger := slog.New(slog.DiscardHandler)
-	effective := func(c Config) []any {
+	effectiveSettings := func(c Config) []any {
 		c.Logger = logger
 		c = c.WithDefaults()
 		o := c.replicaOptions().WithDefaults()
@@ -156,7 +156,7 @@ func TestDocumentedDefaults(t *testing.T) {
 		var c Config
 		if err := settings.Set(&c, s.key, s.defaultValue, false); err != nil {
 			t.Errorf("%s: %v", s.key, err)
-		} else if !reflect.DeepEqual(effective(c), effective(Config{})) {
+		} else if !reflect.DeepEqual(effectiveSettings(c), effectiveSettings(Config{})) {
 			t.Errorf("%s: the default is not %s", s.key, s.defaultValue)
 		}
 	}
@@ -176,10 +176,10 @@ func (optionalMetricsCollector) Collect(out chan<- prometheus.Metric) {
 }
 
 func TestMetricsPage(t *testing.T) {
-	full := prometheus.NewRegistry()
-	full.MustRegister(optionalMetricsCollector{})
+	optionalRegistry := prometheus.NewRegistry()
+	optionalRegistry.MustRegister(optionalMetricsCollector{})
 	rows := map[string]string{}
-	for _, registry := range []*prometheus.Registry{newRegistry(startCluster(t, 1, nil)[1]), full} {
+	for _, registry := range []*prometheus.Registry{newRegistry(startCluster(t, 1, nil)[1]), optionalRegistry} {
 		families, err := registry.Gather()
 		if err != nil {
 			t.Fatal(err)

@@ -15,11 +15,11 @@ import (
 	"github.com/raftmark/raftmark/storage/snapshot"
 )
 
-// stoppedNode returns the settings of a stopped node that has applied and persisted k=v.
-func stoppedNode(t *testing.T, log, machine string) Config {
+// stoppedNodeConfig returns the settings of a stopped node that has applied and persisted k=v.
+func stoppedNodeConfig(t *testing.T, logStorage, stateMachine string) Config {
 	t.Helper()
 	c := singleNodeConfig(t.TempDir(), false)
-	c.LogStorage, c.Machine = log, machine
+	c.LogStorage, c.Machine = logStorage, stateMachine
 	n := startSingleLeader(t, c)
 	mustSetKey(t, "k", "v", n)
 	if err := errors.Join(n.replica.Compact(t.Context()), n.Abort()); err != nil {
@@ -31,7 +31,7 @@ func stoppedNode(t *testing.T, log, machine string) Config {
 func TestFirstStartAfterRestoreRequiresSamePeers(t *testing.T) {
 	t.Parallel()
 	c := singleNodeConfig(t.TempDir(), false)
-	if _, err := Restore(t.Context(), c, RestoreOptions{From: stoppedNode(t, "", "").DataDir}); err != nil {
+	if _, err := Restore(t.Context(), c, RestoreOptions{From: stoppedNodeConfig(t, "", "").DataDir}); err != nil {
 		t.Fatal(err)
 	}
 	threeNodeConfig := c
@@ -49,24 +49,24 @@ func TestFirstStartAfterRestoreRequiresSamePeers(t *testing.T) {
 	_ = n.Abort()
 	_ = startSingleLeader(t, threeNodeConfig).Abort() // after the first start, other peers are accepted
 
-	unstarted := restoreTCPConfig(t, 2, threeNodeConfig.Peers, c.DataDir, "token")
-	if _, err := Restore(t.Context(), c, RestoreOptions{From: unstarted.DataDir, DryRun: true}); err != nil {
+	unstartedConfig := restoreTCPConfig(t, 2, threeNodeConfig.Peers, c.DataDir, "token")
+	if _, err := Restore(t.Context(), c, RestoreOptions{From: unstartedConfig.DataDir, DryRun: true}); err != nil {
 		t.Errorf("restore from a restored directory that was never started: %v", err)
 	}
 }
 
 func TestRestoreWithoutPeersOrWatermark(t *testing.T) {
 	t.Parallel()
-	for _, log := range []string{StoragePebble, StorageSegments} {
-		from := stoppedNode(t, log, MachinePebble).DataDir
+	for _, logStorage := range []string{StoragePebble, StorageSegments} {
+		sourceDir := stoppedNodeConfig(t, logStorage, MachinePebble).DataDir
 		for _, name := range []string{"PEERS", storage.WatermarkName} {
-			if err := os.Remove(filepath.Join(from, name)); err != nil {
+			if err := os.Remove(filepath.Join(sourceDir, name)); err != nil {
 				t.Fatal(err)
 			}
-			n, r := restoreSingle(t, singleNodeConfig(t.TempDir(), false), RestoreOptions{From: from})
+			n, r := restoreSingle(t, singleNodeConfig(t.TempDir(), false), RestoreOptions{From: sourceDir})
 			if got := keysOf(t, n); got["k"] != "v" || r.LogTruncated != (name == storage.WatermarkName) {
 				t.Errorf("%s log without %s: got keys %v, result %+v; want k=v, and LogTruncated only without the watermark",
-					log, name, got, r)
+					logStorage, name, got, r)
 			}
 		}
 	}
@@ -83,15 +83,15 @@ func TestRestoreReportsDirectoryErrorOnce(t *testing.T) {
 			return os.Remove(markers[0])
 		},
 	} {
-		from := stoppedNode(t, StoragePebble, MachineNull).DataDir
-		if err := change(from); err != nil {
+		sourceDir := stoppedNodeConfig(t, StoragePebble, MachineNull).DataDir
+		if err := change(sourceDir); err != nil {
 			t.Fatal(err)
 		}
 		target := singleNodeConfig(t.TempDir(), false)
-		_, err := Restore(t.Context(), target, RestoreOptions{From: from})
-		has := func(s string) bool { return strings.Contains(err.Error(), s) }
+		_, err := Restore(t.Context(), target, RestoreOptions{From: sourceDir})
+		errContains := func(s string) bool { return strings.Contains(err.Error(), s) }
 		if err == nil || strings.Count(err.Error(), wantText) != 1 ||
-			slices.ContainsFunc([]string{"\n", "remove", "empty the", target.DataDir}, has) {
+			slices.ContainsFunc([]string{"\n", "remove", "empty the", target.DataDir}, errContains) {
 			t.Errorf("got the error %q, want one line that contains %q once, and neither removal advice nor the target path",
 				err, wantText)
 		}
@@ -103,34 +103,34 @@ func TestRestoreReportsDirectoryErrorOnce(t *testing.T) {
 
 func TestRestoreWithLogOnSeparateDisk(t *testing.T) {
 	t.Parallel()
-	from := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, stoppedNode(t, "", "")))}
-	for _, log := range []string{StoragePebble, StorageSegments} {
-		c, disk := singleNodeConfig(t.TempDir(), false), t.TempDir()
-		c.LogStorage = log
-		err := errors.Join(os.Symlink(disk, storage.LogDir(c.DataDir)), os.Mkdir(filepath.Join(disk, "lost+found"), 0o700))
+	options := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, stoppedNodeConfig(t, "", "")))}
+	for _, logStorage := range []string{StoragePebble, StorageSegments} {
+		c, logDisk := singleNodeConfig(t.TempDir(), false), t.TempDir()
+		c.LogStorage = logStorage
+		err := errors.Join(os.Symlink(logDisk, storage.LogDir(c.DataDir)), os.Mkdir(filepath.Join(logDisk, "lost+found"), 0o700))
 		if err != nil {
 			t.Fatal(err)
 		}
 		ctx, cancel := context.WithCancel(t.Context())
-		_, err = Restore(ctx, c, RestoreOptions{From: from.From, Progress: func(int64) { cancel() }})
+		_, err = Restore(ctx, c, RestoreOptions{From: options.From, Progress: func(int64) { cancel() }})
 		cancel()
-		inData, _ := os.ReadDir(c.DataDir)
-		inLog, _ := os.ReadDir(storage.LogDir(c.DataDir))
-		if !errors.Is(err, context.Canceled) || len(inData) != 1 || len(inLog) != 1 {
+		dataEntries, _ := os.ReadDir(c.DataDir)
+		logEntries, _ := os.ReadDir(storage.LogDir(c.DataDir))
+		if !errors.Is(err, context.Canceled) || len(dataEntries) != 1 || len(logEntries) != 1 {
 			t.Fatalf("canceled restore: got %v, data directory %v, log directory %v; want Canceled and no new files", err,
-				inData, inLog)
+				dataEntries, logEntries)
 		}
-		n, _ := restoreSingle(t, c, from)
-		if onDisk, _ := entriesOf(disk); keysOf(t, n)["k"] != "v" || len(onDisk) == 0 {
-			t.Errorf("%s log: got the keys %v and the files %v on the log disk, want k=v and at least one file", log,
-				keysOf(t, n), onDisk)
+		n, _ := restoreSingle(t, c, options)
+		if diskEntries, _ := entriesOf(logDisk); keysOf(t, n)["k"] != "v" || len(diskEntries) == 0 {
+			t.Errorf("%s log: got the keys %v and the files %v on the log disk, want k=v and at least one file", logStorage,
+				keysOf(t, n), diskEntries)
 		}
 		c.DataDir = t.TempDir()
-		if err := os.Symlink(disk, storage.LogDir(c.DataDir)); err != nil {
+		if err := os.Symlink(logDisk, storage.LogDir(c.DataDir)); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Restore(t.Context(), c, from); !IsConfig(err) {
-			t.Errorf("%s log: restore into a log directory in use: got %v, want a configuration error", log, err)
+		if _, err := Restore(t.Context(), c, options); !IsConfig(err) {
+			t.Errorf("%s log: restore into a log directory in use: got %v, want a configuration error", logStorage, err)
 		}
 	}
 }
@@ -146,33 +146,33 @@ func TestRestoreFromNodeStoppedDuringSnapshotInstall(t *testing.T) {
 		}
 	}
 	for _, logReplaced := range []bool{false, true} {
-		c := stoppedNode(t, StoragePebble, MachinePebble).WithDefaults()
+		c := stoppedNodeConfig(t, StoragePebble, MachinePebble).WithDefaults()
 		p, err := c.openStorage()
 		must(err)
 		state, err := p.log.Load()
 		must(err)
 		command := kv.AppendSet(nil, []byte("k"), []byte("new"), 0)
-		set := raft.Entry{Term: state.Last.Term, Kind: raft.EntryCommand, Data: command}
-		leader, span := kv.NewMem(), raft.Span{Entries: slices.Repeat([]raft.Entry{set}, 50)}
-		must(leader.Apply(span, nil))
-		view, err := leader.Snapshot()
+		setEntry := raft.Entry{Term: state.Last.Term, Kind: raft.EntryCommand, Data: command}
+		leaderState, span := kv.NewMem(), raft.Span{Entries: slices.Repeat([]raft.Entry{setEntry}, 50)}
+		must(leaderState.Apply(span, nil))
+		view, err := leaderState.Snapshot()
 		must(err)
-		sent := raft.Snapshot{Last: span.Last(), Configuration: state.Configuration}
+		sentSnapshot := raft.Snapshot{Last: span.Last(), Configuration: state.Configuration}
 		snapshots, err := snapshot.Open(snapshot.Options{Dir: storage.SnapshotDir(c.DataDir), Stager: stagerOf(p.machine)})
 		must(err)
-		must(snapshots.Create(sent, view.Stream))
-		chunk, err := snapshots.Read(sent.Last, 0, 1<<20)
+		must(snapshots.Create(sentSnapshot, view.Stream))
+		chunk, err := snapshots.Read(sentSnapshot.Last, 0, 1<<20)
 		must(err)
 		must(snapshots.Store(chunk))
 		if logReplaced {
-			must(p.log.Compact(sent))
+			must(p.log.Compact(sentSnapshot))
 		}
 		must(errors.Join(view.Close(), snapshots.Close(), p.close()))
 		if !hasFile(c.DataDir, "kv/staged/*.sst") || !hasFile(c.DataDir, "snapshot/received.snap") {
 			t.Fatal("the snapshot is not staged")
 		}
 		n, r := restoreSingle(t, singleNodeConfig(t.TempDir(), false), RestoreOptions{From: c.DataDir})
-		if got := keysOf(t, n); got["k"] != "new" || r.Last != sent.Last {
+		if got := keysOf(t, n); got["k"] != "new" || r.Last != sentSnapshot.Last {
 			t.Errorf("logReplaced=%t: got the keys %v and the result %+v, want k=new at the snapshot's index", logReplaced, got,
 				r)
 		}

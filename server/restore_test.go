@@ -81,24 +81,24 @@ func editLog(t *testing.T, c Config, edit func(raft.LogState) (raft.HardState, r
 
 func TestRestoreFromDataDirectory(t *testing.T) {
 	t.Parallel()
-	for log, machine := range map[string]string{StoragePebble: MachineMem, StorageSegments: MachinePebble} {
+	for log, stateMachine := range map[string]string{StoragePebble: MachineMem, StorageSegments: MachinePebble} {
 		t.Run(log, func(t *testing.T) {
 			t.Parallel()
 			c := singleNodeConfig(t.TempDir(), false)
-			c.LogStorage, c.Machine, c.Raft.SnapshotKeepEntries = log, machine, -1
-			old := startSingleLeader(t, c)
-			mustSetKey(t, "compacted", "1", old)
-			if err := old.replica.Compact(t.Context()); err != nil {
+			c.LogStorage, c.Machine, c.Raft.SnapshotKeepEntries = log, stateMachine, -1
+			oldNode := startSingleLeader(t, c)
+			mustSetKey(t, "compacted", "1", oldNode)
+			if err := oldNode.replica.Compact(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			mustSetKey(t, "committed", "2", old)
-			_ = old.Abort()
-			var committed raft.Index
+			mustSetKey(t, "committed", "2", oldNode)
+			_ = oldNode.Abort()
+			var commitIndex raft.Index
 			editLog(t, c, func(s raft.LogState) (raft.HardState, raft.Span) {
-				committed, s.HardState.Commit = s.Last.Index, s.Last.Index
-				set := kv.AppendSet(nil, []byte("in doubt"), []byte("3"), 0)
+				commitIndex, s.HardState.Commit = s.Last.Index, s.Last.Index
+				setCommand := kv.AppendSet(nil, []byte("in doubt"), []byte("3"), 0)
 				return s.HardState, raft.Span{
-					Prev: s.Last, Entries: []raft.Entry{{Term: s.Last.Term, Kind: raft.EntryCommand, Data: set}},
+					Prev: s.Last, Entries: []raft.Entry{{Term: s.Last.Term, Kind: raft.EntryCommand, Data: setCommand}},
 				}
 			})
 			// The log is on a separate disk.
@@ -109,16 +109,16 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 			diskBefore := fingerprint(t, disk)
 
 			want := map[string]string{"compacted": "1", "committed": "2"}
-			for _, last := range []raft.Index{committed, committed + 1} {
+			for _, lastIndex := range []raft.Index{commitIndex, commitIndex + 1} {
 				target := singleNodeConfig(t.TempDir(), false)
 				target.LogStorage = log
-				n, r := restoreSingle(t, target, RestoreOptions{From: c.DataDir, CommittedOnly: last == committed})
-				if r.Last.Index != last || r.Committed != committed || r.LogEnd != committed+1 || r.LogTruncated ||
-					r.FromClusterID != old.ClusterID() || r.ClusterID != n.ClusterID() || r.ClusterID == old.ClusterID() {
-					t.Errorf("got the result %+v, want a complete log restored up to index %d under a new cluster ID", r, last)
+				n, r := restoreSingle(t, target, RestoreOptions{From: c.DataDir, CommittedOnly: lastIndex == commitIndex})
+				if r.Last.Index != lastIndex || r.Committed != commitIndex || r.LogEnd != commitIndex+1 || r.LogTruncated ||
+					r.FromClusterID != oldNode.ClusterID() || r.ClusterID != n.ClusterID() || r.ClusterID == oldNode.ClusterID() {
+					t.Errorf("got the result %+v, want a complete log restored up to index %d under a new cluster ID", r, lastIndex)
 				}
 				if got := keysOf(t, n); !maps.Equal(got, want) {
-					t.Errorf("restore up to index %d: got the keys %v, want %v", last, got, want)
+					t.Errorf("restore up to index %d: got the keys %v, want %v", lastIndex, got, want)
 				}
 				want["in doubt"] = "3"
 			}
@@ -134,12 +134,12 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 	t.Parallel()
 	c := singleNodeConfig(t.TempDir(), false)
-	old := startSingleLeader(t, c)
-	mustSetKey(t, "k", "v", old)
-	if err := old.replica.Compact(t.Context()); err != nil { // persists the state, and keeps these few entries
+	oldNode := startSingleLeader(t, c)
+	mustSetKey(t, "k", "v", oldNode)
+	if err := oldNode.replica.Compact(t.Context()); err != nil { // persists the state, and keeps these few entries
 		t.Fatal(err)
 	}
-	_ = old.Abort()
+	_ = oldNode.Abort()
 	editLog(t, c, func(s raft.LogState) (raft.HardState, raft.Span) {
 		return raft.HardState{Term: s.Last.Term, Recover: s.Last},
 			raft.Span{Entries: []raft.Entry{{Term: s.Last.Term, Kind: raft.EntryNoop}}}
@@ -152,32 +152,32 @@ func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 
 func TestRestoreCustomStateMachine(t *testing.T) {
 	t.Parallel()
-	old := startSingleLeader(t, singleNodeConfig(t.TempDir(), true))
-	count := func(n *Node, want string) {
+	oldNode := startSingleLeader(t, singleNodeConfig(t.TempDir(), true))
+	checkNextCount := func(n *Node, want string) {
 		t.Helper()
 		if got, err := n.replica.ProposeWait(t.Context(), []byte("x")); err != nil || string(got) != want {
 			t.Errorf("got %q, %v, want %s", got, err, want)
 		}
 	}
-	count(old, "1")
-	file := backUpToFile(t, old)
-	count(old, "2")
-	_ = old.Abort()
-	for from, want := range map[string]string{file: "2", old.config.DataDir: "3"} {
-		if _, err := Restore(t.Context(), singleNodeConfig(t.TempDir(), false), RestoreOptions{From: from}); !IsConfig(err) {
-			t.Errorf("restore of %s into the key-value store: got %v, want a configuration error", from, err)
+	checkNextCount(oldNode, "1")
+	backupPath := backUpToFile(t, oldNode)
+	checkNextCount(oldNode, "2")
+	_ = oldNode.Abort()
+	for source, want := range map[string]string{backupPath: "2", oldNode.config.DataDir: "3"} {
+		if _, err := Restore(t.Context(), singleNodeConfig(t.TempDir(), false), RestoreOptions{From: source}); !IsConfig(err) {
+			t.Errorf("restore of %s into the key-value store: got %v, want a configuration error", source, err)
 		}
-		n, _ := restoreSingle(t, singleNodeConfig(t.TempDir(), true), RestoreOptions{From: from})
-		count(n, want)
+		n, _ := restoreSingle(t, singleNodeConfig(t.TempDir(), true), RestoreOptions{From: source})
+		checkNextCount(n, want)
 	}
 }
 
 func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 	t.Parallel()
-	for log, machine := range map[string]string{StoragePebble: MachineMem, StorageSegments: MachinePebble} {
-		t.Run(machine, func(t *testing.T) {
+	for log, stateMachine := range map[string]string{StoragePebble: MachineMem, StorageSegments: MachinePebble} {
+		t.Run(stateMachine, func(t *testing.T) {
 			t.Parallel()
-			do := func(n *Node, command []byte) kv.Reply {
+			propose := func(n *Node, command []byte) kv.Reply {
 				t.Helper()
 				result, err := n.replica.ProposeWait(t.Context(), command)
 				reply, decodeErr := kv.DecodeReply(result)
@@ -190,31 +190,31 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 			var sessionsAfterBackup []int64
 			openSessions := func(n *Node) {
 				for range 8 {
-					sessionsAfterBackup = append(sessionsAfterBackup, do(n, kv.AppendOpenSession(nil)).Int)
+					sessionsAfterBackup = append(sessionsAfterBackup, propose(n, kv.AppendOpenSession(nil)).Int)
 				}
 			}
-			old := startSingleLeader(t, singleNodeConfig(t.TempDir(), false))
-			inherited := do(old, kv.AppendOpenSession(nil)).Int
-			do(old, incr(inherited))
-			file := backUpToFile(t, old)
-			openSessions(old)
+			oldNode := startSingleLeader(t, singleNodeConfig(t.TempDir(), false))
+			sessionInBackup := propose(oldNode, kv.AppendOpenSession(nil)).Int
+			propose(oldNode, incr(sessionInBackup))
+			backupPath := backUpToFile(t, oldNode)
+			openSessions(oldNode)
 			for i := range 3 { // the same backup twice, then a backup of the second restored cluster
 				c := singleNodeConfig(t.TempDir(), false)
-				c.LogStorage, c.Machine = log, machine
-				n, _ := restoreSingle(t, c, RestoreOptions{From: file, Token: fmt.Sprint(i)})
+				c.LogStorage, c.Machine = log, stateMachine
+				n, _ := restoreSingle(t, c, RestoreOptions{From: backupPath, Token: fmt.Sprint(i)})
 				if i == 1 {
-					file = backUpToFile(t, n)
+					backupPath = backUpToFile(t, n)
 				}
 				otherClusterSessions := sessionsAfterBackup
 				openSessions(n)
 				_ = n.Abort()
 				n = startSingleLeader(t, c)
 				for _, id := range otherClusterSessions {
-					if got := do(n, incr(id)); !strings.HasPrefix(got.Text, kv.SessionExpired) {
+					if got := propose(n, incr(id)); !strings.HasPrefix(got.Text, kv.SessionExpired) {
 						t.Fatalf("restore %d: session %d of another cluster: got %+v, want an expired session", i, id, got)
 					}
 				}
-				if got := do(n, incr(inherited)); got.Int != 1 {
+				if got := propose(n, incr(sessionInBackup)); got.Int != 1 {
 					t.Errorf("restore %d: retry in a session from the backup: got %+v, want the cached reply 1", i, got)
 				}
 			}
@@ -227,19 +227,19 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 func TestRestoreSkipsIndexesOnlyForKnownStateMachines(t *testing.T) {
 	t.Parallel()
 	type wrapper struct{ *statemachine.Machine }
-	from := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), true))),
+	options := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), true))),
 		Token: "token"}
-	known, other := singleNodeConfig(t.TempDir(), true), singleNodeConfig(t.TempDir(), true)
-	other.OpenMachine = func(dir string) (replica.Machine, error) {
+	knownTypeConfig, unknownTypeConfig := singleNodeConfig(t.TempDir(), true), singleNodeConfig(t.TempDir(), true)
+	unknownTypeConfig.OpenMachine = func(dir string) (replica.Machine, error) {
 		m, err := statemachine.Open(dir, &countMachine{})
 		return wrapper{m}, err
 	}
-	skipped, r := restoreSingle(t, known, from)
-	contiguous, _ := restoreSingle(t, other, from)
-	a, b := skipped.Status().Raft.LastIndex-r.Last.Index, contiguous.Status().Raft.LastIndex-r.Last.Index
-	if a < 1<<36 || b > 10 || skipped.ClusterID() == contiguous.ClusterID() {
-		t.Errorf("got index gaps %d and %d, cluster IDs %v and %v; want at least 2^36, at most 10, and different IDs", a, b,
-			skipped.ClusterID(), contiguous.ClusterID())
+	knownTypeNode, r := restoreSingle(t, knownTypeConfig, options)
+	unknownTypeNode, _ := restoreSingle(t, unknownTypeConfig, options)
+	knownTypeGap, unknownTypeGap := knownTypeNode.Status().Raft.LastIndex-r.Last.Index, unknownTypeNode.Status().Raft.LastIndex-r.Last.Index
+	if knownTypeGap < 1<<36 || unknownTypeGap > 10 || knownTypeNode.ClusterID() == unknownTypeNode.ClusterID() {
+		t.Errorf("got index gaps %d and %d, cluster IDs %v and %v; want at least 2^36, at most 10, and different IDs", knownTypeGap, unknownTypeGap,
+			knownTypeNode.ClusterID(), unknownTypeNode.ClusterID())
 	}
 }
 
@@ -258,11 +258,11 @@ func TestRestoreComparesCustomStateMachineKinds(t *testing.T) {
 		c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &namedCounter{kind: kind}) }
 		return c
 	}
-	from, dir := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, configWithKind(t.TempDir(), "a")))}, t.TempDir()
-	if _, err := Restore(t.Context(), configWithKind(dir, "b"), from); !IsConfig(err) {
+	options, dir := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, configWithKind(t.TempDir(), "a")))}, t.TempDir()
+	if _, err := Restore(t.Context(), configWithKind(dir, "b"), options); !IsConfig(err) {
 		t.Errorf("restore with another kind of state machine: got %v, want a configuration error", err)
 	}
-	if _, err := Restore(t.Context(), configWithKind(dir, "a"), from); err != nil {
+	if _, err := Restore(t.Context(), configWithKind(dir, "a"), options); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := Start(configWithKind(dir, "b")); err == nil {
@@ -277,76 +277,76 @@ func TestRestoreComparesCustomStateMachineKinds(t *testing.T) {
 
 func TestRestoreRejectsInvalidSourceOrTarget(t *testing.T) {
 	t.Parallel()
-	running := startSingleLeader(t, singleNodeConfig(t.TempDir(), false))
-	mustSetKey(t, "k", "v", running)
-	good := backUpToFile(t, running)
-	changed := func(change func([]byte) []byte) string {
-		content, err := os.ReadFile(good)
+	runningNode := startSingleLeader(t, singleNodeConfig(t.TempDir(), false))
+	mustSetKey(t, "k", "v", runningNode)
+	validBackup := backUpToFile(t, runningNode)
+	editedBackup := func(change func([]byte) []byte) string {
+		content, err := os.ReadFile(validBackup)
 		path := filepath.Join(t.TempDir(), "backup")
 		if err = errors.Join(err, os.WriteFile(path, change(content), 0o600)); err != nil {
 			t.Fatal(err)
 		}
 		return path
 	}
-	inside := t.TempDir()
+	sourceDir := t.TempDir()
 	for _, c := range []struct {
-		from    string
-		change  func(*Config)
-		wantErr error
-		text    string
+		source   string
+		change   func(*Config)
+		wantErr  error
+		wantText string
 	}{
-		{from: changed(func(b []byte) []byte { return b[:len(b)-1] }), wantErr: backup.ErrTruncated},
-		{from: changed(func(b []byte) []byte { b[len(b)-20]++; return b }), wantErr: backup.ErrCorrupt},
-		{from: changed(func(b []byte) []byte { b[8]++; return b }), wantErr: storage.ErrFormat},
-		{from: changed(func(b []byte) []byte { return b[1:] }), wantErr: backup.ErrNotBackup},
-		{from: running.config.DataDir, wantErr: backup.ErrRunning},
-		{from: good + ".missing", wantErr: fs.ErrNotExist},
-		{from: t.TempDir(), text: "no IDENTITY"},
-		{from: inside, change: func(c *Config) { c.DataDir = filepath.Join(inside, "a", "b") }, text: "inside the source"},
-		{from: good, change: func(c *Config) { c.DataDir = running.config.DataDir }, text: "not empty"},
-		{from: good, change: func(c *Config) { c.Machine = MachineNull }, text: kv.Kind},
-		{from: good, change: func(c *Config) { c.OpenMachine = singleNodeConfig("", true).OpenMachine }, text: kv.Kind},
-		{from: good, change: func(c *Config) { c.LogStorage = StorageMem }, text: "log_storage: mem"},
-		{from: good, change: func(c *Config) { c.Join = true }, text: "join: set"},
-		{from: good, change: func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:0"} }, text: "token: empty"},
-		{from: good, change: func(c *Config) { c.Node = 2 }, text: "not one of the peers"},
+		{source: editedBackup(func(b []byte) []byte { return b[:len(b)-1] }), wantErr: backup.ErrTruncated},
+		{source: editedBackup(func(b []byte) []byte { b[len(b)-20]++; return b }), wantErr: backup.ErrCorrupt},
+		{source: editedBackup(func(b []byte) []byte { b[8]++; return b }), wantErr: storage.ErrFormat},
+		{source: editedBackup(func(b []byte) []byte { return b[1:] }), wantErr: backup.ErrNotBackup},
+		{source: runningNode.config.DataDir, wantErr: backup.ErrRunning},
+		{source: validBackup + ".missing", wantErr: fs.ErrNotExist},
+		{source: t.TempDir(), wantText: "no IDENTITY"},
+		{source: sourceDir, change: func(c *Config) { c.DataDir = filepath.Join(sourceDir, "a", "b") }, wantText: "inside the source"},
+		{source: validBackup, change: func(c *Config) { c.DataDir = runningNode.config.DataDir }, wantText: "not empty"},
+		{source: validBackup, change: func(c *Config) { c.Machine = MachineNull }, wantText: kv.Kind},
+		{source: validBackup, change: func(c *Config) { c.OpenMachine = singleNodeConfig("", true).OpenMachine }, wantText: kv.Kind},
+		{source: validBackup, change: func(c *Config) { c.LogStorage = StorageMem }, wantText: "log_storage: mem"},
+		{source: validBackup, change: func(c *Config) { c.Join = true }, wantText: "join: set"},
+		{source: validBackup, change: func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:0"} }, wantText: "token: empty"},
+		{source: validBackup, change: func(c *Config) { c.Node = 2 }, wantText: "not one of the peers"},
 	} {
 		parent := t.TempDir()
 		target := singleNodeConfig(filepath.Join(parent, "z", "y", "data"), false)
 		if c.change != nil {
 			c.change(&target)
 		}
-		_, err := Restore(t.Context(), target, RestoreOptions{From: c.from})
-		if err == nil || c.wantErr != nil && !errors.Is(err, c.wantErr) || !strings.Contains(err.Error(), c.text) ||
+		_, err := Restore(t.Context(), target, RestoreOptions{From: c.source})
+		if err == nil || c.wantErr != nil && !errors.Is(err, c.wantErr) || !strings.Contains(err.Error(), c.wantText) ||
 			strings.Contains(err.Error(), "\n") {
-			t.Errorf("got the error %q, want one line that wraps %v and contains %q", err, c.wantErr, c.text)
+			t.Errorf("got the error %q, want one line that wraps %v and contains %q", err, c.wantErr, c.wantText)
 		}
-		if remaining, _ := os.ReadDir(parent); len(remaining) > 0 {
-			t.Errorf("the restore failed with %v, but left the files %v", err, remaining)
+		if leftovers, _ := os.ReadDir(parent); len(leftovers) > 0 {
+			t.Errorf("the restore failed with %v, but left the files %v", err, leftovers)
 		}
 	}
-	mustSetKey(t, "k", "still running", running)
+	mustSetKey(t, "k", "still running", runningNode)
 }
 
 func TestNodeDoesNotStartOnAnInterruptedRestore(t *testing.T) {
 	t.Parallel()
-	file := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))
+	backupPath := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))
 	c := singleNodeConfig(t.TempDir(), false)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	crashed := filepath.Join(t.TempDir(), "crashed")
-	_, err := Restore(ctx, c, RestoreOptions{From: file, Progress: func(int64) {
-		if err := os.CopyFS(crashed, os.DirFS(c.DataDir)); err != nil {
+	crashedDir := filepath.Join(t.TempDir(), "crashed")
+	_, err := Restore(ctx, c, RestoreOptions{From: backupPath, Progress: func(int64) {
+		if err := os.CopyFS(crashedDir, os.DirFS(c.DataDir)); err != nil {
 			t.Error(err)
 		}
 		cancel()
 	}})
-	if remaining, readErr := os.ReadDir(c.DataDir); !errors.Is(err, context.Canceled) || readErr != nil ||
-		len(remaining) > 0 {
-		t.Errorf("canceled restore: got %v and the files %v (ReadDir error %v), want Canceled and no files", err, remaining,
+	if leftovers, readErr := os.ReadDir(c.DataDir); !errors.Is(err, context.Canceled) || readErr != nil ||
+		len(leftovers) > 0 {
+		t.Errorf("canceled restore: got %v and the files %v (ReadDir error %v), want Canceled and no files", err, leftovers,
 			readErr)
 	}
-	c.DataDir, c.AdoptCopiedFolder = crashed, true
+	c.DataDir, c.AdoptCopiedFolder = crashedDir, true
 	checkStartFails(t, c, "interrupted")
 }
 
@@ -365,25 +365,25 @@ func checkStartFails(t *testing.T, c Config, text string) {
 
 func TestRestoredDirectoryRequiresSameStateMachine(t *testing.T) {
 	t.Parallel()
-	file := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))
+	backupPath := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))
 	c := singleNodeConfig(t.TempDir(), false)
 	c.Machine = MachineMem // the null state machine would read its file as an empty state
-	if _, err := Restore(t.Context(), c, RestoreOptions{From: file}); err != nil {
+	if _, err := Restore(t.Context(), c, RestoreOptions{From: backupPath}); err != nil {
 		t.Fatal(err)
 	}
-	null, inMemory := c, c
-	null.Machine, inMemory.LogStorage = MachineNull, StorageMem
-	checkStartFails(t, null, "restored with machine mem")
+	nullConfig, inMemoryConfig := c, c
+	nullConfig.Machine, inMemoryConfig.LogStorage = MachineNull, StorageMem
+	checkStartFails(t, nullConfig, "restored with machine mem")
 	checkStartFails(t, singleNodeConfig(c.DataDir, true), "restored with machine mem")
-	checkStartFails(t, inMemory, "would ignore the restored data")
-	later := []byte(`{"version": 2, "machine": 7}`)
-	if err := os.WriteFile(filepath.Join(c.DataDir, restoredName), later, 0o644); err != nil {
+	checkStartFails(t, inMemoryConfig, "would ignore the restored data")
+	newerVersionFile := []byte(`{"version": 2, "machine": 7}`)
+	if err := os.WriteFile(filepath.Join(c.DataDir, restoredName), newerVersionFile, 0o644); err != nil {
 		t.Fatal(err)
 	}
 	checkStartFails(t, c, "found version 2")
 
-	null.DataDir = t.TempDir()
-	if _, err := startSingleLeader(t, null).Backup(t.Context(), io.Discard); !errors.Is(err, errNullBackup) {
+	nullConfig.DataDir = t.TempDir()
+	if _, err := startSingleLeader(t, nullConfig).Backup(t.Context(), io.Discard); !errors.Is(err, errNullBackup) {
 		t.Errorf("backup of the null state machine: got %v, want errNullBackup", err)
 	}
 }
@@ -392,29 +392,29 @@ func TestRestoredDirectoryRequiresSameStateMachine(t *testing.T) {
 // same token.
 func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 	t.Parallel()
-	old, peers := startTCPCluster(t, 2)
-	mustSetKey(t, "k", "1", old[1], old[2])
-	file := download(t, old[1])
-	mustSetKey(t, "k", "2", old[1], old[2])
-	later := download(t, old[1])
-	eventually(t, "the old cluster has an ID", func() bool { return old[2].ClusterID() != 0 })
-	_, _ = old[1].Abort(), old[2].Abort()
+	oldNodes, peers := startTCPCluster(t, 2)
+	mustSetKey(t, "k", "1", oldNodes[1], oldNodes[2])
+	firstBackup := downloadBackup(t, oldNodes[1])
+	mustSetKey(t, "k", "2", oldNodes[1], oldNodes[2])
+	secondBackup := downloadBackup(t, oldNodes[1])
+	eventually(t, "the old cluster has an ID", func() bool { return oldNodes[2].ClusterID() != 0 })
+	_, _ = oldNodes[1].Abort(), oldNodes[2].Abort()
 
-	n := startTCPNode(t, restoreTCPConfig(t, 1, peers, file, "token"))
+	n := startTCPNode(t, restoreTCPConfig(t, 1, peers, firstBackup, "token"))
 	for name, c := range map[string]Config{
-		"survivor of the old cluster":  {Node: 2, DataDir: old[2].config.DataDir, Peers: peers},
+		"survivor of the old cluster":  {Node: 2, DataDir: oldNodes[2].config.DataDir, Peers: peers},
 		"node with an empty directory": {Node: 2, DataDir: t.TempDir(), Peers: peers},
-		"node from another backup":     restoreTCPConfig(t, 2, peers, later, "token"),
-		"node with another token":      restoreTCPConfig(t, 2, peers, file, "other"),
+		"node from another backup":     restoreTCPConfig(t, 2, peers, secondBackup, "token"),
+		"node with another token":      restoreTCPConfig(t, 2, peers, firstBackup, "other"),
 	} {
-		other := startTCPNode(t, c)
-		eventually(t, name+" is refused", func() bool { return other.timesRefused(transport.RefusedCluster) > 0 })
-		if _ = other.Abort(); n.quarantine.silent() || n.Status().IsLeader() {
+		otherNode := startTCPNode(t, c)
+		eventually(t, name+" is refused", func() bool { return otherNode.timesRefused(transport.RefusedCluster) > 0 })
+		if _ = otherNode.Abort(); n.quarantine.silent() || n.Status().IsLeader() {
 			t.Fatalf("%s: node 1 is quarantined: %v, is the leader: %v; want neither", name, n.quarantine.silent(),
 				n.Status().IsLeader())
 		}
 	}
-	if got := keysOf(t, startTCPNode(t, restoreTCPConfig(t, 2, peers, file, "token"))); got["k"] != "1" {
+	if got := keysOf(t, startTCPNode(t, restoreTCPConfig(t, 2, peers, firstBackup, "token"))); got["k"] != "1" {
 		t.Errorf("got the keys %v, want k=1 from the first backup", got)
 	}
 }
@@ -423,8 +423,8 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 // must therefore refuse it.
 func TestRestoredNodeRefusesPeersWithoutClusterID(t *testing.T) {
 	t.Parallel()
-	file := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))
-	n := startTCPNode(t, restoreTCPConfig(t, 1, freshPeers(t, 1, 2), file, "token"))
+	backupPath := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))
+	n := startTCPNode(t, restoreTCPConfig(t, 1, freshPeers(t, 1, 2), backupPath, "token"))
 	for _, id := range []raft.NodeID{2, 3} { // an initial voter and a non-member
 		handshake := transport.Greeting{Node: id, Disk: 1, Incarnation: 1, Nonce: 1}
 		for _, handshake.Protocol = range []uint64{transport.StandingProtocol - 1, transport.StandingProtocol} {

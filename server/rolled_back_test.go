@@ -30,19 +30,19 @@ func (b *lockedBuffer) Write(p []byte) (int, error) {
 	return b.text.Write(p)
 }
 
-func (b *lockedBuffer) count(words string) int {
+func (b *lockedBuffer) count(substring string) int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return strings.Count(b.text.String(), words)
+	return strings.Count(b.text.String(), substring)
 }
 
 // awaitIncarnation waits until all other nodes have recorded the given incarnation of node id.
 func awaitIncarnation(t *testing.T, nodes map[raft.NodeID]*Node, id raft.NodeID, incarnation int) {
 	t.Helper()
 	eventually(t, fmt.Sprintf("all nodes record incarnation %d of node %d", incarnation, id), func() bool {
-		for other, n := range nodes {
+		for peerID, n := range nodes {
 			text, err := os.ReadFile(filepath.Join(n.Config().DataDir, "PEERS"))
-			if other == id || err != nil {
+			if peerID == id || err != nil {
 				continue
 			}
 			recorded := false
@@ -85,26 +85,26 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	restored := config
-	restored.ClientListener, restored.AdminListener = nil, nil
-	if _, err := Start(restored); !IsConfig(err) || !errors.Is(err, storage.ErrCopied) ||
+	restoredConfig := config
+	restoredConfig.ClientListener, restoredConfig.AdminListener = nil, nil
+	if _, err := Start(restoredConfig); !IsConfig(err) || !errors.Is(err, storage.ErrCopied) ||
 		!strings.Contains(err.Error(), "--adopt-copied-dir") || !strings.Contains(err.Error(), "with a new ID") {
 		t.Fatalf("Start on a copied directory: got %v, want ErrCopied with both remedies", err)
 	}
 	var log lockedBuffer
-	rolledBack := startTCPNode(t, Config{
+	rolledBackNode := startTCPNode(t, Config{
 		Node: id, DataDir: config.DataDir, Peers: peers, AdoptCopiedFolder: true,
 		Logger: slog.New(slog.NewTextHandler(&log, nil)),
 	})
 	eventually(t, "/readyz reports the rollback", func() bool {
-		code, text := fetch(t, rolledBack, "/readyz")
+		code, text := adminGet(t, rolledBackNode, "/readyz")
 		return code == http.StatusServiceUnavailable && strings.Contains(text, "was rolled back or copied")
 	})
 	eventually(t, "the node is quarantined", func() bool { return log.count("node quarantined") == 1 })
-	if rolledBack.quarantine.Send(raft.Message{Kind: raft.MsgVote, From: id, To: id%3 + 1}) {
+	if rolledBackNode.quarantine.Send(raft.Message{Kind: raft.MsgVote, From: id, To: id%3 + 1}) {
 		t.Error("the quarantined node sent a message")
 	}
-	s := rolledBack.Status()
+	s := rolledBackNode.Status()
 	if s.Adoptions != 1 || s.Transport.RefusedBy["life"] == 0 || s.Raft.Role == raft.Leader.String() {
 		t.Errorf("status of the rolled-back node: %d adoptions, refused by %v, role %s",
 			s.Adoptions, s.Transport.RefusedBy, s.Raft.Role)
@@ -114,9 +114,9 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	}
 	eventually(t, "a peer reports the refusal", func() bool {
 		for _, n := range nodes {
-			for _, refused := range n.Status().Refused {
-				if refused.Node == id && strings.Contains(refused.Err, "does not descend from 2") {
-					_, metrics := fetch(t, n, "/metrics")
+			for _, refusedPeer := range n.Status().Refused {
+				if refusedPeer.Node == id && strings.Contains(refusedPeer.Err, "does not descend from 2") {
+					_, metrics := adminGet(t, n, "/metrics")
 					return strings.Contains(metrics, "raftmark_refused_peers 1\n") &&
 						strings.Contains(metrics, `raftmark_transport_refusals_total{reason="life"}`)
 				}
@@ -124,7 +124,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 		}
 		return false
 	})
-	_, metrics := fetch(t, rolledBack, "/metrics")
+	_, metrics := adminGet(t, rolledBackNode, "/metrics")
 	for _, want := range []string{`raftmark_transport_refused_by_total{reason="life"}`, "raftmark_adoptions 1\n"} {
 		if !strings.Contains(metrics, want) {
 			t.Errorf("the metrics of the refused node lack %s", want)
@@ -133,7 +133,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	w := startWriter(t, peers, 1)
 	before := w.count()
 	eventually(t, "the other nodes acknowledge writes", func() bool { return w.count() > before+10 })
-	w.end(t, awaitLeader(t, nodes))
+	w.stopAndVerify(t, awaitLeader(t, nodes))
 }
 
 // The gate checks the identity of connecting peers. It logs repeated refusals of the same peer only once per
@@ -147,29 +147,29 @@ func TestGateLogsRefusalOncePerIncarnation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	handshake := func(incarnation, nonce uint64, want transport.Refusal) {
+	checkHandshake := func(incarnation, nonce uint64, want transport.Refusal) {
 		t.Helper()
 		err := g.admitHandshake(transport.Greeting{Node: 2, Disk: 20, Incarnation: incarnation, Nonce: nonce})
 		if got := transport.ReasonOf(err); got != want {
 			t.Errorf("handshake of incarnation %d with nonce %d: got %v, want %v", incarnation, nonce, err, want)
 		}
 	}
-	handshake(7, 70, transport.RefusedNone)
+	checkHandshake(7, 70, transport.RefusedNone)
 	for range 3 {
-		handshake(7, 71, transport.RefusedLife)
+		checkHandshake(7, 71, transport.RefusedLife)
 	}
-	handshake(6, 60, transport.RefusedLife)
-	if list := g.list(); len(list) != 1 || list[0].Count != 4 || list[0].Incarnation != 6 || list[0].Disk != 20 {
-		t.Errorf("got the refused peers %+v, want one peer in incarnation 6 with four refusals", list)
+	checkHandshake(6, 60, transport.RefusedLife)
+	if refusedPeers := g.list(); len(refusedPeers) != 1 || refusedPeers[0].Count != 4 || refusedPeers[0].Incarnation != 6 || refusedPeers[0].Disk != 20 {
+		t.Errorf("got the refused peers %+v, want one peer in incarnation 6 with four refusals", refusedPeers)
 	}
 	if n := log.count("peer refused"); n != 2 {
 		t.Errorf("got %d log lines about refusals, want one for each of the two incarnations", n)
 	}
-	handshake(7, 70, transport.RefusedNone)
+	checkHandshake(7, 70, transport.RefusedNone)
 	if n := log.count("peer admitted again"); n != 1 || len(g.list()) != 0 {
 		t.Errorf("got %d log lines about the readmission and the refused peers %+v, want one line and no peers", n, g.list())
 	}
-	handshake(7, 0, transport.RefusedUndecided)
+	checkHandshake(7, 0, transport.RefusedUndecided)
 	if err := g.admitHandshake(transport.Greeting{Node: 2, Disk: 21, Incarnation: 8, Nonce: 1}); transport.ReasonOf(err) !=
 		transport.RefusedDisk {
 		t.Errorf("handshake with another disk ID: got %v, want %v", err, transport.RefusedDisk)
@@ -186,8 +186,8 @@ func TestGateRecordsLatestIncarnationOfNewMember(t *testing.T) {
 	}
 	first := storage.Life{Disk: 30, Incarnation: 1, Nonce: 11}
 	second := storage.Life{Disk: 30, Incarnation: 2, Nonce: 12, Previous: []uint64{11}}
-	for _, inc := range []storage.Life{first, second} {
-		if err := g.admit(3, inc); err != nil {
+	for _, incarnation := range []storage.Life{first, second} {
+		if err := g.admit(3, incarnation); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -18,12 +18,12 @@ func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
 	handshake := func(s transport.Standing) transport.Greeting {
 		return transport.Greeting{Node: 2, Protocol: transport.StandingProtocol, Standing: s}
 	}
-	old := transport.Greeting{Node: 2, Protocol: transport.StandingProtocol - 1}
+	oldProtocolHandshake := transport.Greeting{Node: 2, Protocol: transport.StandingProtocol - 1}
 	for _, c := range []struct {
-		name string
-		own  transport.Standing
-		peer transport.Greeting
-		want transport.Refusal
+		name  string
+		local transport.Standing
+		peer  transport.Greeting
+		want  transport.Refusal
 	}{
 		{"neither has a cluster ID", transport.Standing{}, handshake(transport.Standing{}), transport.RefusedNone},
 		{"peer has no cluster ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{}), transport.RefusedNone},
@@ -31,8 +31,8 @@ func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
 			transport.RefusedNone},
 		{"same ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{ClusterID: 7}), transport.RefusedNone},
 		{"other ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{ClusterID: 8}), transport.RefusedCluster},
-		{"older protocol, no cluster ID", transport.Standing{Founders: 3}, old, transport.RefusedNone},
-		{"older protocol, with a cluster ID", transport.Standing{ClusterID: 7}, old, transport.RefusedVersion},
+		{"older protocol, no cluster ID", transport.Standing{Founders: 3}, oldProtocolHandshake, transport.RefusedNone},
+		{"older protocol, with a cluster ID", transport.Standing{ClusterID: 7}, oldProtocolHandshake, transport.RefusedVersion},
 		{"different initial voters", transport.Standing{Founders: 3}, handshake(transport.Standing{Founders: 4}),
 			transport.RefusedCluster},
 		{"new peer with different initial voters", transport.Standing{ClusterID: 7, Founders: 3},
@@ -43,7 +43,7 @@ func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
 			transport.RefusedNone},
 	} {
 		s := newSettingsCheck(Config{Node: 1}.WithDefaults(), storage.Cluster{})
-		s.own = c.own
+		s.own = c.local
 		if got := transport.OwnReasonOf(s.compare(c.peer)); got != c.want {
 			t.Errorf("%s: got the refusal %v, want %v", c.name, got, c.want)
 		}
@@ -57,15 +57,15 @@ func TestNodeWithOtherInitialVotersIsRefused(t *testing.T) {
 	threePeers := maps.Clone(peers)
 	delete(threePeers, 4)
 	delete(threePeers, 5)
-	first := startTCPNode(t, Config{Node: 1, DataDir: t.TempDir(), Peers: threePeers})
+	firstNode := startTCPNode(t, Config{Node: 1, DataDir: t.TempDir(), Peers: threePeers})
 	startTCPNode(t, Config{Node: 2, DataDir: t.TempDir(), Peers: threePeers})
-	eventually(t, "nodes 1 and 2 have a cluster ID", func() bool { return first.ClusterID() != 0 })
-	outlier := startTCPNode(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers})
+	eventually(t, "nodes 1 and 2 have a cluster ID", func() bool { return firstNode.ClusterID() != 0 })
+	mismatchedNode := startTCPNode(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers})
 	eventually(t, "node 3, which has five initial voters, is refused", func() bool {
-		return outlier.timesRefused(transport.RefusedCluster) >= 2 || outlier.ClusterID() != 0
+		return mismatchedNode.timesRefused(transport.RefusedCluster) >= 2 || mismatchedNode.ClusterID() != 0
 	})
-	if s := outlier.replica.Status(); s.LastIndex != 0 || outlier.ClusterID() != 0 {
-		t.Errorf("node 3 accepted %d entries of cluster %v", s.LastIndex, outlier.ClusterID())
+	if s := mismatchedNode.replica.Status(); s.LastIndex != 0 || mismatchedNode.ClusterID() != 0 {
+		t.Errorf("node 3 accepted %d entries of cluster %v", s.LastIndex, mismatchedNode.ClusterID())
 	}
 }
 
@@ -78,10 +78,10 @@ func TestLeaseMismatchIsReported(t *testing.T) {
 	start := func(id raft.NodeID, dir, reads string) {
 		nodes[id] = startTCPNode(t, Config{Node: id, DataDir: dir, Peers: peers, Reads: reads})
 	}
-	outlier := t.TempDir()
+	node3Dir := t.TempDir()
 	start(1, t.TempDir(), ReadsLease)
 	start(2, t.TempDir(), ReadsLease)
-	start(3, outlier, ReadsIndex)
+	start(3, node3Dir, ReadsIndex)
 	mismatchReported := func(want bool) func() bool {
 		return func() bool {
 			return !slices.ContainsFunc([]*Node{nodes[1], nodes[2]}, func(n *Node) bool {
@@ -96,7 +96,7 @@ func TestLeaseMismatchIsReported(t *testing.T) {
 	if err := nodes[3].Abort(); err != nil {
 		t.Fatal(err)
 	}
-	start(3, outlier, ReadsLease)
+	start(3, node3Dir, ReadsLease)
 	eventually(t, "no lease mismatch is reported", mismatchReported(false))
 }
 
@@ -107,7 +107,7 @@ func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 	firstCluster, peers := startTCPCluster(t, 3)
 	secondPeers := freshPeers(t, 1, 3)
 	secondCluster := map[raft.NodeID]*Node{}
-	haveID := func(nodes map[raft.NodeID]*Node) func() bool {
+	allHaveClusterID := func(nodes map[raft.NodeID]*Node) func() bool {
 		return func() bool {
 			for _, n := range nodes {
 				if n.ClusterID() == 0 {
@@ -117,13 +117,13 @@ func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 			return true
 		}
 	}
-	eventually(t, "the first cluster has an ID", haveID(firstCluster))
+	eventually(t, "the first cluster has an ID", allHaveClusterID(firstCluster))
 	dirs := map[raft.NodeID]string{}
 	for id := range secondPeers {
 		dirs[id] = t.TempDir()
 		secondCluster[id] = startTCPNode(t, Config{Node: id, DataDir: dirs[id], Peers: secondPeers})
 	}
-	eventually(t, "the second cluster has an ID", haveID(secondCluster))
+	eventually(t, "the second cluster has an ID", allHaveClusterID(secondCluster))
 	if err := errors.Join(firstCluster[3].Abort(), secondCluster[3].Abort()); err != nil {
 		t.Fatal(err)
 	}
@@ -131,12 +131,12 @@ func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 	secondPeers[3] = peers[3] // node 3 of the second cluster takes over the address of node 3 of the first
 	secondCluster[3] = startTCPNode(t, Config{Node: 3, DataDir: dirs[3], Peers: secondPeers})
 	eventually(t, "the first cluster refuses node 3 of the second", func() bool {
-		var refused uint64
+		var refusalCount uint64
 		for _, n := range firstCluster {
 			m := n.Status().Transport
-			refused += m.Refusals["cluster"] + m.RefusedBy["cluster"]
+			refusalCount += m.Refusals["cluster"] + m.RefusedBy["cluster"]
 		}
-		return refused > 0
+		return refusalCount > 0
 	})
 	for _, nodes := range []map[raft.NodeID]*Node{firstCluster, secondCluster} {
 		if got := awaitLeader(t, nodes).Status().Raft.Members.Configuration; got != "1 2 3" {
@@ -153,14 +153,14 @@ func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 func TestLeasePromiseSurvivesSettingsChange(t *testing.T) {
 	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), Reads: ReadsLease}
 	n := startTCPNode(t, c)
-	promised := n.config.quiet()
+	promisedTime := n.config.quiet()
 	if err := n.Abort(); err != nil {
 		t.Fatal(err)
 	}
 	c.Reads = ReadsIndex
 	n = startTCPNode(t, c)
-	if got := time.Duration(n.quietTicks()) * n.config.TickInterval; got < promised || promised == 0 {
-		t.Errorf("the node withholds its vote for %v, want at least %v", got, promised)
+	if got := time.Duration(n.quietTicks()) * n.config.TickInterval; got < promisedTime || promisedTime == 0 {
+		t.Errorf("the node withholds its vote for %v, want at least %v", got, promisedTime)
 	}
-	eventually(t, fmt.Sprint("the promise expires after ", promised), n.quietSettled)
+	eventually(t, fmt.Sprint("the promise expires after ", promisedTime), n.quietSettled)
 }

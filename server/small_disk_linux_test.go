@@ -23,8 +23,8 @@ import (
 const (
 	smallDiskEnv   = "RAFTMARK_SMALL_DISK"
 	smallDiskBytes = 96 << 20
-	// cannotMount is the exit code of a child process that lacks the permission to mount.
-	cannotMount = 77
+	// exitCannotMount is the exit code of a child process that lacks the permission to mount.
+	exitCannotMount = 77
 )
 
 // TestSmallDisk runs a node on a real 96 MiB file system in a user namespace. It needs no root privileges if the kernel
@@ -34,7 +34,7 @@ func TestSmallDisk(t *testing.T) {
 	if dir := os.Getenv(smallDiskEnv); dir != "" {
 		if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprintf("size=%d", smallDiskBytes)); need.Refused(err) {
 			fmt.Println("mount:", err)
-			os.Exit(cannotMount)
+			os.Exit(exitCannotMount)
 		} else if err != nil {
 			t.Fatal(err)
 		}
@@ -68,7 +68,7 @@ func TestSmallDisk(t *testing.T) {
 		t.Logf("%s", output)
 	case !errors.As(err, &exit):
 		need.Granted(t, "user namespaces", err)
-	case exit.ExitCode() == cannotMount:
+	case exit.ExitCode() == exitCannotMount:
 		t.Skipf("cannot mount a tmpfs in a user namespace: %s", output)
 	default:
 		t.Fatalf("%v\n%s", err, output)
@@ -94,7 +94,7 @@ func startOnSmallDisk(t *testing.T, dir string, reserve ByteLimit) (*Node, error
 
 // fillDiskUntilFree fills the file system of dir until free bytes remain, and returns a function that releases the
 // space.
-func fillDiskUntilFree(t *testing.T, dir string, free uint64) (release func()) {
+func fillDiskUntilFree(t *testing.T, dir string, freeBytes uint64) (release func()) {
 	t.Helper()
 	name := filepath.Join(dir, "filler")
 	file, err := os.Create(name)
@@ -108,7 +108,7 @@ func fillDiskUntilFree(t *testing.T, dir string, free uint64) (release func()) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if space.FreeBytes < free+uint64(len(block)) {
+		if space.FreeBytes < freeBytes+uint64(len(block)) {
 			break
 		}
 		if _, err := file.Write(block); err != nil {
@@ -142,16 +142,16 @@ func checkWritesRefusedOnFullDisk(t *testing.T, dir string) {
 		}
 		return line
 	}
-	acknowledged := "before"
+	ackedValue := "before"
 	eventually(t, "writes are refused", func() bool {
 		line := set("during")
 		if line == "+OK\r\n" {
-			acknowledged = "during"
+			ackedValue = "during"
 		}
 		return strings.HasPrefix(line, "-DISKFULL ")
 	})
 	c.sendLines("GET k")
-	c.expect(fmt.Sprintf("$%d", len(acknowledged)), acknowledged)
+	c.expect(fmt.Sprintf("$%d", len(ackedValue)), ackedValue)
 	if err := n.Abort(); err != nil {
 		t.Fatal(err)
 	}
@@ -164,7 +164,7 @@ func checkWritesRefusedOnFullDisk(t *testing.T, dir string) {
 	}
 	c = dial(t, n.ClientAddr())
 	c.sendLines("GET k")
-	c.expect(fmt.Sprintf("$%d", len(acknowledged)), acknowledged)
+	c.expect(fmt.Sprintf("$%d", len(ackedValue)), ackedValue)
 	release = fillDiskUntilFree(t, dir, reserve/4)
 	eventually(t, "writes are refused", func() bool { return strings.HasPrefix(set("again"), "-DISKFULL ") })
 	release()
@@ -207,8 +207,8 @@ func checkCompactionOnFullDisk(t *testing.T, dir string) {
 	must(view.Close())
 	eventually(t, "the space is reclaimed", func() bool {
 		err := n.reclaimMachine(t.Context(), m)
-		tables, _ := m.DiskUsage()
-		return err == nil && tables < 1<<20
+		sstableBytes, _ := m.DiskUsage()
+		return err == nil && sstableBytes < 1<<20
 	})
 	must(n.Abort())
 	release()
@@ -229,15 +229,15 @@ func checkStopWithoutReserve(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	release := fillDiskUntilFree(t, dir, 8<<20)
-	acknowledged := 0
+	ackedCount := 0
 	value := strings.Repeat("v", 256<<10)
 	for {
-		_, err := proposeSet(n, fmt.Sprintf("k%d", acknowledged), value)
+		_, err := proposeSet(n, fmt.Sprintf("k%d", ackedCount), value)
 		if err != nil {
 			break
 		}
-		if acknowledged++; acknowledged > smallDiskBytes/len(value) {
-			t.Fatalf("%d values of %d bytes were acknowledged, which exceeds the size of the disk", acknowledged, len(value))
+		if ackedCount++; ackedCount > smallDiskBytes/len(value) {
+			t.Fatalf("%d values of %d bytes were acknowledged, which exceeds the size of the disk", ackedCount, len(value))
 		}
 	}
 	select {
@@ -255,14 +255,14 @@ func checkStopWithoutReserve(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	c := dial(t, n.ClientAddr())
-	for i := range acknowledged {
+	for i := range ackedCount {
 		c.sendLines(fmt.Sprintf("GET k%d", i))
 		c.expect(fmt.Sprintf("$%d", len(value)))
 		if _, err := io.CopyN(io.Discard, c.r, int64(len(value)+2)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	t.Logf("read back all %d values that were acknowledged before the disk was full", acknowledged)
+	t.Logf("read back all %d values that were acknowledged before the disk was full", ackedCount)
 	if err := n.Abort(); err != nil {
 		t.Fatal(err)
 	}

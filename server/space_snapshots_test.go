@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// spaceConfig returns the configuration of a single-node cluster that keeps its state in Pebble.
-func spaceConfig(dir string, measure func(string) (storage.Space, error)) Config {
+// configWithFakeDisk returns the configuration of a single-node cluster that keeps its state in Pebble.
+func configWithFakeDisk(dir string, measure func(string) (storage.Space, error)) Config {
 	return Config{
 		Cluster: "test", Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
 		DiskReserve: 1 << 20, measureSpace: measure,
@@ -50,13 +50,13 @@ func TestStartRemovesTemporaryFilesBeforeCheckingSpace(t *testing.T) {
 		}
 		return n
 	}
-	c := spaceConfig(dir, func(string) (storage.Space, error) {
+	c := configWithFakeDisk(dir, func(string) (storage.Space, error) {
 		if countLeftovers() > 0 {
 			return storage.Space{TotalBytes: 10 << 20}, nil
 		}
 		return storage.Space{FreeBytes: 5 << 20, TotalBytes: 10 << 20}, nil
 	})
-	running := startWithPorts(t, c)
+	runningNode := startWithPorts(t, c)
 	for _, name := range leftovers {
 		path := filepath.Join(dir, name)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, nil, 0o600)); err != nil {
@@ -66,7 +66,7 @@ func TestStartRemovesTemporaryFilesBeforeCheckingSpace(t *testing.T) {
 	if _, err := Start(c); !errors.Is(err, storage.ErrLocked) || countLeftovers() != len(leftovers) {
 		t.Fatalf("second Start: got %v with %d files left; want ErrLocked and no file removed", err, countLeftovers())
 	}
-	if err := running.Abort(); err != nil {
+	if err := runningNode.Abort(); err != nil {
 		t.Fatal(err)
 	}
 	startWithPorts(t, c)
@@ -76,14 +76,14 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 	t.Parallel()
 	var f fakeDisk
 	f.free.Store(8 << 20)
-	n := startWithPorts(t, spaceConfig(t.TempDir(), f.measure))
+	n := startWithPorts(t, configWithFakeDisk(t.TempDir(), f.measure))
 	for i := range 8 {
 		if _, err := n.Replica().ProposeWait(t.Context(),
 			kv.AppendSet(nil, fmt.Appendf(nil, "k%d", i), make([]byte, 256<<10), 0)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	reclaim := func() (tables uint64) {
+	reclaim := func() (sstableBytes uint64) {
 		t.Helper()
 		response, err := http.Post("http://"+n.AdminAddr()+"/reclaim", "application/json", strings.NewReader("{}"))
 		if err != nil {
@@ -92,17 +92,17 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 		if _ = response.Body.Close(); response.StatusCode != http.StatusOK {
 			t.Fatalf("POST /reclaim: %s", response.Status)
 		}
-		tables, _ = n.machine.(reclaimer).DiskUsage()
-		return tables
+		sstableBytes, _ = n.machine.(reclaimer).DiskUsage()
+		return sstableBytes
 	}
 	c := dial(t, n.ClientAddr())
-	if tables := reclaim(); tables < 2<<20 {
-		t.Fatalf("got %d bytes of SSTables before the deletes, want at least 2 MiB", tables)
+	if sstableBytes := reclaim(); sstableBytes < 2<<20 {
+		t.Fatalf("got %d bytes of SSTables before the deletes, want at least 2 MiB", sstableBytes)
 	}
 	c.sendLines("DEL k0 k1")
 	c.expect(":2")
-	if tables := reclaim(); tables > 1600<<10 {
-		t.Errorf("got %d bytes of SSTables after the deletes and POST /reclaim, want about 1.5 MiB", tables)
+	if sstableBytes := reclaim(); sstableBytes > 1600<<10 {
+		t.Errorf("got %d bytes of SSTables after the deletes and POST /reclaim, want about 1.5 MiB", sstableBytes)
 	}
 
 	f.free.Store(1<<20 - 1)
@@ -125,12 +125,12 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 		}
 	}
 	eventually(t, "the node reclaims the space by itself", func() bool {
-		tables, _ := n.machine.(reclaimer).DiskUsage()
-		return tables < 300<<10
+		sstableBytes, _ := n.machine.(reclaimer).DiskUsage()
+		return sstableBytes < 300<<10
 	})
 }
 
-func TestReclaimDue(t *testing.T) {
+func TestReclaimIsDueAfterLargeDeletesOrOnLowDisk(t *testing.T) {
 	for _, c := range []struct {
 		total, deleted uint64
 		low, want      bool
@@ -156,8 +156,8 @@ func TestFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {
 		c.Raft.SnapshotKeepEntries, c.Raft.TailBytesMax = -1, 64<<10
 	})
 	leader, follower := leaderOf(nodes)
-	free := &disks[follower.config.Node].free
-	free.Store(1000)
+	freeBytes := &disks[follower.config.Node].free
+	freeBytes.Store(1000)
 	eventually(t, "the follower reports a full disk", func() bool { return follower.Status().Disk.NoRoom != "" })
 	for i := range 8 {
 		if _, err := leader.Replica().ProposeWait(t.Context(),
@@ -168,12 +168,12 @@ func TestFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {
 	if err := leader.Replica().Compact(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	free.Store(2 << 20)
+	freeBytes.Store(2 << 20)
 	eventually(t, "the follower reports the lack of space", func() bool {
 		s := follower.Status().Disk
 		return !s.Low && strings.Contains(s.NoRoom, "snapshot needs at least")
 	})
-	free.Store(4 << 20) // enough for one copy of the state, but not for two
+	freeBytes.Store(4 << 20) // enough for one copy of the state, but not for two
 	eventually(t, "the follower catches up", func() bool {
 		s := follower.Status()
 		return s.Disk.NoRoom == "" && s.Metrics.SnapshotsInstalled == 1

@@ -156,20 +156,20 @@ func TestStartFailsWithTooLittleDiskSpace(t *testing.T) {
 func TestHungSpaceMeasurementDoesNotBlockAbort(t *testing.T) {
 	hang := make(chan struct{})
 	defer close(hang)
-	var first atomic.Bool
+	var measuredOnce atomic.Bool
 	nodes := startCluster(t, 1, func(c *Config) {
 		c.DiskReserve = 1 << 20
 		c.measureSpace = func(string) (storage.Space, error) {
-			if first.Swap(true) {
+			if measuredOnce.Swap(true) {
 				<-hang
 			}
 			return storage.Space{FreeBytes: 2 << 20, TotalBytes: 10 << 20}, nil
 		}
 	})
-	ended := make(chan error, 1)
-	go func() { ended <- nodes[1].Abort() }()
+	abortResult := make(chan error, 1)
+	go func() { abortResult <- nodes[1].Abort() }()
 	select {
-	case err := <-ended:
+	case err := <-abortResult:
 		if err != nil {
 			t.Error(err)
 		}
@@ -206,7 +206,7 @@ func TestDiskConfigIsChecked(t *testing.T) {
 }
 
 func TestLogPreallocationScalesWithFileSystem(t *testing.T) {
-	for _, row := range []struct{ freeMiB, totalMiB, memTableMiB, prime int }{
+	for _, row := range []struct{ freeMiB, totalMiB, memTableMiB, walPrimeBytes int }{
 		{90_000, 100_000, 16, 0}, {500, 100_000, 16, storage.WALPrimeOff}, {250, 300, 4, storage.WALPrimeOff},
 		{10, 20, 1, storage.WALPrimeOff},
 	} {
@@ -215,9 +215,9 @@ func TestLogPreallocationScalesWithFileSystem(t *testing.T) {
 		}}
 		var o storage.Options
 		c.fitLog(&o)
-		if o.MemTableBytes>>20 != row.memTableMiB || o.WALPrimeBytes != row.prime {
+		if o.MemTableBytes>>20 != row.memTableMiB || o.WALPrimeBytes != row.walPrimeBytes {
 			t.Errorf("%d of %d MiB free: got MemTableBytes %d and WALPrimeBytes %d; want %d MiB and %d",
-				row.freeMiB, row.totalMiB, o.MemTableBytes, o.WALPrimeBytes, row.memTableMiB, row.prime)
+				row.freeMiB, row.totalMiB, o.MemTableBytes, o.WALPrimeBytes, row.memTableMiB, row.walPrimeBytes)
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestStallLimitIsWrittenAsTextInConfigurations(t *testing.T) {
+func TestStallLimitRoundTripsThroughConfigFile(t *testing.T) {
 	for text, want := range map[string]StallLimit{
 		"disk_stall_max: off\n": StallOff, "disk_stall_max: 250ms\n": StallLimit(250 * time.Millisecond), "node: 1\n": 0,
 	} {

@@ -21,76 +21,76 @@ import (
 type startCase struct {
 	dir, settings, outcome string
 
-	set     func(*Config)
-	members string // the members that the node reports, or "" if it is waiting to be added
-	leads   bool
-	warning string // the expected warning, or "" for none
-	err     error  // the expected error from Start
+	configure  func(*Config)
+	members    string // the members that the node reports, or "" if it is waiting to be added
+	wantLeader bool
+	warning    string // the expected warning, or "" for none
+	err        error  // the expected error from Start
 }
 
 // dirFixture creates a data directory, and lists the table rows that run on it in order. No row changes the state that
 // the next row starts from.
 type dirFixture struct {
-	make func(t *testing.T, c Config)
-	rows []startCase
+	create func(t *testing.T, c Config)
+	rows   []startCase
 }
 
 const ignoredWarning = "configured membership ignored"
 
 // startFixtures returns the rows of the startup table, grouped by the data directory that they need.
 func startFixtures(peers map[raft.NodeID]Peer) []dirFixture {
-	self := func(c *Config) { c.Peers = map[raft.NodeID]Peer{1: peers[1]} }
-	all := func(c *Config) { c.Peers = map[raft.NodeID]Peer{1: peers[1], 2: peers[2], 3: peers[3]} }
-	other := func(c *Config) { c.Peers = map[raft.NodeID]Peer{1: peers[1], 4: peers[4], 5: peers[5]} }
-	join := func(c *Config) { self(c); c.Join = true }
-	startedOnceDir := func(set func(*Config)) func(*testing.T, Config) {
+	peersSelf := func(c *Config) { c.Peers = map[raft.NodeID]Peer{1: peers[1]} }
+	peers123 := func(c *Config) { c.Peers = map[raft.NodeID]Peer{1: peers[1], 2: peers[2], 3: peers[3]} }
+	peers145 := func(c *Config) { c.Peers = map[raft.NodeID]Peer{1: peers[1], 4: peers[4], 5: peers[5]} }
+	join := func(c *Config) { peersSelf(c); c.Join = true }
+	startedOnceDir := func(configure func(*Config)) func(*testing.T, Config) {
 		return func(t *testing.T, c Config) {
-			set(&c)
+			configure(&c)
 			if err := startTCPNode(t, c).Abort(); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
 	emptyDir := func(*testing.T, Config) {}
-	const voter, waits, single = "voter among 1, 2 and 3", "waiting to be added", "single-node cluster"
+	const voterState, waitingState, singleNodeState = "voter among 1, 2 and 3", "waiting to be added", "single-node cluster"
 	const oldFormat = "from `e8195fe`, never compacted"
 	oldFormatRows := []startCase{
 		{oldFormat, "`--join`", "Refused: the log does not name the members.",
 			join, "", false, "", replica.ErrNoMembers},
 		{oldFormat, "`--peer` for itself, or none", "Refused, if it has ever met another member.",
-			self, "", false, "", replica.ErrNoMembers},
-		{oldFormat, "`--peer` for 1, 2 and 3", "Records them permanently.", all, "1 2 3", false, "", nil},
+			peersSelf, "", false, "", replica.ErrNoMembers},
+		{oldFormat, "`--peer` for 1, 2 and 3", "Records them permanently.", peers123, "1 2 3", false, "", nil},
 		{oldFormat, "later: `--peer` for itself, or none", "Resumes with a warning.",
-			self, "1 2 3", false, ignoredWarning, nil},
+			peersSelf, "1 2 3", false, ignoredWarning, nil},
 	}
 	voterRows := []startCase{
-		{voter, "unchanged", "Resumes.", all, "1 2 3", false, "", nil},
-		{voter, "`--peer` for itself, or none", "Resumes with a warning.",
-			self, "1 2 3", false, ignoredWarning, nil},
-		{voter, "`--peer` for others", "Resumes with a warning.", other, "1 2 3", false, ignoredWarning, nil},
-		{voter, "`--join`", "Resumes with a warning.", join, "1 2 3", false, ignoredWarning, nil},
-		{voter, "another `--id`", "Refused.",
-			func(c *Config) { other(c); c.Node = 4 }, "", false, "", storage.ErrWrongNode},
+		{voterState, "unchanged", "Resumes.", peers123, "1 2 3", false, "", nil},
+		{voterState, "`--peer` for itself, or none", "Resumes with a warning.",
+			peersSelf, "1 2 3", false, ignoredWarning, nil},
+		{voterState, "`--peer` for others", "Resumes with a warning.", peers145, "1 2 3", false, ignoredWarning, nil},
+		{voterState, "`--join`", "Resumes with a warning.", join, "1 2 3", false, ignoredWarning, nil},
+		{voterState, "another `--id`", "Refused.",
+			func(c *Config) { peers145(c); c.Node = 4 }, "", false, "", storage.ErrWrongNode},
 	}
 	return []dirFixture{
 		{emptyDir, []startCase{{"new", "`--peer` for 1, 2 and 3", "Becomes an initial voter.",
-			all, "1 2 3", false, "", nil}}},
+			peers123, "1 2 3", false, "", nil}}},
 		{emptyDir, []startCase{{"new", "`--peer` for itself, or none", "Becomes a single-node cluster.",
-			self, "1", true, "", nil}}},
+			peersSelf, "1", true, "", nil}}},
 		{emptyDir, []startCase{{"new", "`--join`", "Waits to be added.", join, "", false, "", nil}}},
-		{startedOnceDir(all), voterRows},
+		{startedOnceDir(peers123), voterRows},
 		{formerMemberDir(peers, true), voterRows},
 		{formerMemberDir(peers, false), voterRows},
 		{startedOnceDir(join), []startCase{
-			{waits, "`--peer` for 1, 2 and 3", "Keeps waiting, with a warning.",
-				all, "", false, ignoredWarning, nil},
-			{waits, "`--peer` for itself, or none", "Keeps waiting, with a warning.", self, "", false, ignoredWarning, nil},
+			{waitingState, "`--peer` for 1, 2 and 3", "Keeps waiting, with a warning.",
+				peers123, "", false, ignoredWarning, nil},
+			{waitingState, "`--peer` for itself, or none", "Keeps waiting, with a warning.", peersSelf, "", false, ignoredWarning, nil},
 		}},
-		{bootstrappedDir(self), []startCase{
-			{single, "`--join`", "Stays alone. To join a cluster, start with a new data directory.",
+		{bootstrappedDir(peersSelf), []startCase{
+			{singleNodeState, "`--join`", "Stays alone. To join a cluster, start with a new data directory.",
 				join, "1", true, ignoredWarning, nil},
-			{single, "`--peer` for 1, 2 and 3", "Stays alone. To grow, use `raftmark ctl members add`.",
-				all, "1", true, ignoredWarning, nil},
+			{singleNodeState, "`--peer` for 1, 2 and 3", "Stays alone. To grow, use `raftmark ctl members add`.",
+				peers123, "1", true, ignoredWarning, nil},
 		}},
 		{oldFormatDir(1), oldFormatRows},
 		{oldFormatDir(2), oldFormatRows},
@@ -99,9 +99,9 @@ func startFixtures(peers map[raft.NodeID]Peer) []dirFixture {
 }
 
 // bootstrappedDir creates the data directory of a node that has been the leader.
-func bootstrappedDir(set func(*Config)) func(*testing.T, Config) {
+func bootstrappedDir(configure func(*Config)) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) {
-		set(&c)
+		configure(&c)
 		n := startTCPNode(t, c)
 		eventually(t, "the node has a cluster ID", func() bool { return n.ClusterID() != 0 })
 		if err := n.Abort(); err != nil {
@@ -114,18 +114,18 @@ func bootstrappedDir(set func(*Config)) func(*testing.T, Config) {
 func formerMemberDir(peers map[raft.NodeID]Peer, asLeader bool) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) {
 		c.Peers = map[raft.NodeID]Peer{1: peers[1], 2: peers[2], 3: peers[3]}
-		n, other := startTCPNode(t, c), startTCPNode(t, Config{Node: 2, DataDir: t.TempDir(), Peers: c.Peers})
-		from, to := n, other
+		n, otherNode := startTCPNode(t, c), startTCPNode(t, Config{Node: 2, DataDir: t.TempDir(), Peers: c.Peers})
+		transferSource, transferTarget := n, otherNode
 		if asLeader {
-			from, to = other, n
+			transferSource, transferTarget = otherNode, n
 		}
 		eventually(t, "node 1 has the intended role and a cluster ID", func() bool {
-			if from.isLeader() {
-				_ = from.replica.Transfer(t.Context(), to.config.Node) // retried on failure
+			if transferSource.isLeader() {
+				_ = transferSource.replica.Transfer(t.Context(), transferTarget.config.Node) // retried on failure
 			}
-			return to.isLeader() && n.ClusterID() != 0
+			return transferTarget.isLeader() && n.ClusterID() != 0
 		})
-		if err := errors.Join(n.Abort(), other.Abort()); err != nil {
+		if err := errors.Join(n.Abort(), otherNode.Abort()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -159,26 +159,26 @@ func writeOldFormatLog(t *testing.T, c Config, vote raft.NodeID) {
 
 // The first successful start decides whether a node bootstraps or joins a cluster.
 func TestFailedFirstStartDoesNotPersistBootstrapMode(t *testing.T) {
-	taken := listen(t)
-	defer func() { _ = taken.Close() }()
+	busyListener := listen(t)
+	defer func() { _ = busyListener.Close() }()
 	failures := map[string]func(*Config){
 		"no certificates": func(c *Config) { c.Transport, c.TLSDir = TransportTLS, filepath.Join(t.TempDir(), "none") },
-		"peer port taken": func(c *Config) { c.PeerListen = taken.Addr().String() },
+		"peer port taken": func(c *Config) { c.PeerListen = busyListener.Addr().String() },
 	}
-	for name, fail := range failures {
+	for name, causeFailure := range failures {
 		for _, join := range []bool{true, false} {
 			c := Config{Cluster: "test", Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), Join: !join}
 			c.Sync, c.Machine, c.WALPrimeBytes = storage.SyncNone, MachineMem, storage.WALPrimeOff
-			first := c
-			fail(&first)
-			if n, err := Start(first); err == nil {
+			failingConfig := c
+			causeFailure(&failingConfig)
+			if n, err := Start(failingConfig); err == nil {
 				t.Fatalf("%s: Start succeeded, want an error (Abort returned %v)", name, n.Abort())
 			}
 			c.Join = join
 			n := startTCPNode(t, c)
-			waits, founders := n.replica.Status().Configuration.IsZero(), n.settingsCheck.now().Founders
-			if waits != join || (founders == 0) != join {
-				t.Errorf("%s, then Join=%v: got waiting to be added: %v, initial voters %x", name, join, waits, founders)
+			isWaiting, initialVoters := n.replica.Status().Configuration.IsZero(), n.settingsCheck.now().Founders
+			if isWaiting != join || (initialVoters == 0) != join {
+				t.Errorf("%s, then Join=%v: got waiting to be added: %v, initial voters %x", name, join, isWaiting, initialVoters)
 			}
 			if err := n.Abort(); err != nil {
 				t.Fatal(err)
@@ -193,7 +193,7 @@ func TestStartupTable(t *testing.T) {
 	peers := freshPeers(t, 1, 5)
 	for _, f := range startFixtures(peers) {
 		base := Config{Node: 1, DataDir: t.TempDir()}
-		f.make(t, base)
+		f.create(t, base)
 		for _, row := range f.rows {
 			t.Run(row.dir+", "+row.settings, func(t *testing.T) { row.run(t, base) })
 		}
@@ -201,9 +201,9 @@ func TestStartupTable(t *testing.T) {
 }
 
 func (row startCase) run(t *testing.T, c Config) {
-	var logged bytes.Buffer
-	c.Logger = slog.New(slog.NewTextHandler(&logged, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	row.set(&c)
+	var logOutput bytes.Buffer
+	c.Logger = slog.New(slog.NewTextHandler(&logOutput, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	row.configure(&c)
 	if row.err != nil {
 		c.Cluster, c.PeerListen = "test", c.Peers[c.Node].Peer
 		if n, err := Start(c); !errors.Is(err, row.err) {
@@ -212,15 +212,15 @@ func (row startCase) run(t *testing.T, c Config) {
 		return
 	}
 	n := startTCPNode(t, c)
-	eventually(t, fmt.Sprintf("the node reports the members %q and IsLeader = %v", row.members, row.leads), func() bool {
+	eventually(t, fmt.Sprintf("the node reports the members %q and IsLeader = %v", row.members, row.wantLeader), func() bool {
 		s := n.Status()
-		return s.Raft.Members.Configuration == row.members && s.IsLeader() == row.leads
+		return s.Raft.Members.Configuration == row.members && s.IsLeader() == row.wantLeader
 	})
 	if err := n.Abort(); err != nil {
 		t.Error(err)
 	}
-	if strings.Contains(logged.String(), ignoredWarning) != (row.warning != "") {
-		t.Errorf("got the log %q, want the warning %q", logged.String(), row.warning)
+	if strings.Contains(logOutput.String(), ignoredWarning) != (row.warning != "") {
+		t.Errorf("got the log %q, want the warning %q", logOutput.String(), row.warning)
 	}
 }
 

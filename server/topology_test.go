@@ -12,7 +12,7 @@ import (
 
 // Right after the leader dies, a follower still considers it the leader, but must not report it as the leader in
 // CLUSTER SLOTS. Soon afterwards, the dead node is no longer listed as a read replica either.
-func TestTopologyNeverNamesDeadLeader(t *testing.T) {
+func TestTopologyRepliesOmitDeadLeader(t *testing.T) {
 	nodes := startCluster(t, 3, fastElections)
 	leader, _ := leaderOf(nodes)
 	var survivors []*conn
@@ -21,7 +21,7 @@ func TestTopologyNeverNamesDeadLeader(t *testing.T) {
 			survivors = append(survivors, dial(t, n.ClientAddr()))
 		}
 	}
-	dead := redisID(leader.Config().Node)
+	deadID := redisID(leader.Config().Node)
 	if err := leader.Abort(); err != nil {
 		t.Fatal(err)
 	}
@@ -31,10 +31,10 @@ func TestTopologyNeverNamesDeadLeader(t *testing.T) {
 			if !ok {
 				return false // CLUSTERDOWN: the election can be slow on a busy host
 			}
-			if first := fmt.Sprint(ranges[0].([]any)[2]); strings.Contains(first, dead) {
+			if leaderEntry := fmt.Sprint(ranges[0].([]any)[2]); strings.Contains(leaderEntry, deadID) {
 				t.Fatalf("CLUSTER SLOTS names the dead leader: %v", ranges)
 			}
-			return !strings.Contains(fmt.Sprint(ranges), dead)
+			return !strings.Contains(fmt.Sprint(ranges), deadID)
 		})
 		eventually(t, "CLUSTER SHARDS and CLUSTER NODES report one leader and one failed node", func() bool {
 			shards, text := fmt.Sprint(queryInline(t, c, "CLUSTER SHARDS")), fmt.Sprint(queryInline(t, c, "CLUSTER NODES"))
@@ -49,9 +49,9 @@ func TestTopologyNeverNamesDeadLeader(t *testing.T) {
 func TestTopologyNeedsLeaderConfirmation(t *testing.T) {
 	nodes := startCluster(t, 3, func(c *Config) { c.Client.RequestTimeout = 100 * time.Millisecond })
 	leader, follower := leaderOf(nodes)
-	busy := &topology{commands: newCommands(leader), form: slotsOf}
-	busy.read.Err = raft.ErrBusy
-	if got := string(busy.AppendReply(nil, resp.RESP2)); got != "-"+noLeader+"\r\n" {
+	busyRequest := &topology{commands: newCommands(leader), form: slotsOf}
+	busyRequest.read.Err = raft.ErrBusy
+	if got := string(busyRequest.AppendReply(nil, resp.RESP2)); got != "-"+noLeader+"\r\n" {
 		t.Errorf("too many pending reads: got %q, want %s", got, noLeader)
 	}
 	for _, n := range nodes {
@@ -80,9 +80,9 @@ func TestIPv6HostsHaveNoBrackets(t *testing.T) {
 	// overwrite the addresses concurrently.
 	query := func(command, want string) (got string) {
 		for range 10 {
-			now := *follower.members.Load()
-			now.peers = peers
-			follower.members.Store(&now)
+			membersCopy := *follower.members.Load()
+			membersCopy.peers = peers
+			follower.members.Store(&membersCopy)
 			if got = fmt.Sprint(queryInline(t, c, command)); strings.Contains(got, want) {
 				break
 			}

@@ -48,8 +48,8 @@ func baselineOptions() replica.Options {
 // scriptedCluster drives a cluster through a fixed sequence of steps, and records the acknowledged writes.
 type scriptedCluster struct {
 	*cluster
-	want map[string]string
-	next int
+	want     map[string]string
+	keyCount int
 }
 
 // newBaseline runs the script on a new cluster, and stops the cluster. If killed is set, all nodes are killed after the
@@ -59,10 +59,10 @@ func newBaseline(killed, inSegments bool) (b baseline, err error) {
 	d := newDisk(vfs.NewCrashableMem(), 100, 1)
 	if killed {
 		b.name = "killed"
-		d.cutOn = afterSnapshotReceived()
+		d.powerLossTrigger = afterSnapshotReceived()
 	}
 	s := &scriptedCluster{cluster: newCluster(3, baselineOptions(), d), want: map[string]string{}}
-	s.segments = b.segments
+	s.usesSegments = b.usesSegments
 	err = s.runSteps()
 	if err = errors.Join(err, s.haltAll(), s.failures.err()); err != nil {
 		return b, err
@@ -78,7 +78,7 @@ func newBaseline(killed, inSegments bool) (b baseline, err error) {
 	if b.files, err = readTree(survivingFS, "/"); err != nil {
 		return b, err
 	}
-	p, err := openParts(victim, b.files.load(), b.useSegments)
+	p, err := openNodeStorage(victim, b.files.load(), b.useSegments)
 	if err == nil {
 		b.state, err = p.state()
 		err = errors.Join(err, p.close())
@@ -86,10 +86,10 @@ func newBaseline(killed, inSegments bool) (b baseline, err error) {
 	return b, err
 }
 
-// segments reports whether a node uses the segment log. Only the victim can use it; the other nodes always use Pebble.
-func (b *baseline) segments(id raft.NodeID) bool { return b.useSegments && id == victim }
+// usesSegments reports whether a node uses the segment log. Only the victim can use it; the other nodes always use Pebble.
+func (b *baseline) usesSegments(id raft.NodeID) bool { return b.useSegments && id == victim }
 
-// afterSnapshotReceived returns a predicate for disk.cutOn. The predicate becomes true once the victim has durably
+// afterSnapshotReceived returns a predicate for disk.powerLossTrigger. The predicate becomes true once the victim has durably
 // stored its first received snapshot.
 func afterSnapshotReceived() func(errorfs.Op) bool {
 	var renamed, durable atomic.Bool
@@ -155,9 +155,9 @@ func (s *scriptedCluster) makeLeader(id raft.NodeID) error {
 // write writes n keys.
 func (s *scriptedCluster) write(n int) error {
 	for range n {
-		s.next++
-		id, value := s.history.newValue(100 + s.next%60)
-		key := fmt.Sprintf("key%03d", s.next)
+		s.keyCount++
+		id, value := s.history.newValue(100 + s.keyCount%60)
+		key := fmt.Sprintf("key%03d", s.keyCount)
 		if err := s.await("a write is acknowledged", func() bool {
 			leader := s.leader()
 			if leader == nil {
@@ -208,11 +208,11 @@ func (s *scriptedCluster) forceTruncation(id raft.NodeID) error {
 // forceSnapshot disconnects a follower until the leader has discarded the entries that the follower needs. It then
 // reconnects the follower, and waits until the follower has installed a snapshot.
 func (s *scriptedCluster) forceSnapshot(id raft.NodeID) error {
-	installed := s.seen.snapshotsInstalled()
+	installsBefore := s.events.snapshotsInstalled()
 	s.setConnected(id, false)
 	for {
-		followerLast, l := s.node(id).Status().LastIndex, s.leader().Status()
-		if l.FirstIndex > followerLast && l.LastIndex-raft.Index(l.TailEntries) > followerLast {
+		followerLast, leaderStatus := s.node(id).Status().LastIndex, s.leader().Status()
+		if leaderStatus.FirstIndex > followerLast && leaderStatus.LastIndex-raft.Index(leaderStatus.TailEntries) > followerLast {
 			break
 		}
 		if err := s.write(10); err != nil {
@@ -221,7 +221,7 @@ func (s *scriptedCluster) forceSnapshot(id raft.NodeID) error {
 	}
 	s.setConnected(id, true)
 	return s.await("a snapshot is installed", func() bool {
-		return s.seen.snapshotsInstalled() > installed || s.disk.powerLost.Load()
+		return s.events.snapshotsInstalled() > installsBefore || s.disk.powerLost.Load()
 	})
 }
 
@@ -229,7 +229,7 @@ func (s *scriptedCluster) forceSnapshot(id raft.NodeID) error {
 func (s *eventCounts) snapshotsInstalled() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.installed
+	return s.snapshotInstalls
 }
 
 func (s *scriptedCluster) compactAt(id raft.NodeID) error {
@@ -254,7 +254,7 @@ func (s *scriptedCluster) makeVictimVote() error {
 
 // readTree reads everything below dir.
 func readTree(fs vfs.FS, dir string) (files, error) {
-	all := files{}
+	tree := files{}
 	names, err := fs.List(dir)
 	if err != nil {
 		return nil, err
@@ -266,21 +266,21 @@ func readTree(fs vfs.FS, dir string) (files, error) {
 			return nil, err
 		}
 		if info.IsDir() {
-			below, err := readTree(fs, name)
+			subtree, err := readTree(fs, name)
 			if err != nil {
 				return nil, err
 			}
-			all[name+"/"] = nil
-			for k, v := range below {
-				all[k] = v
+			tree[name+"/"] = nil
+			for k, v := range subtree {
+				tree[k] = v
 			}
 			continue
 		}
-		if all[name], err = readAll(fs, name); err != nil {
+		if tree[name], err = readAll(fs, name); err != nil {
 			return nil, err
 		}
 	}
-	return all, nil
+	return tree, nil
 }
 
 func readAll(fs vfs.FS, name string) ([]byte, error) {

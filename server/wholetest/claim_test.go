@@ -16,9 +16,9 @@ import (
 // claimedDir is a data directory that storage.NewClaim has locked and given its identity files. These files are always
 // on the real file system.
 type claimedDir struct {
-	dir  string
-	life storage.Life // the latest incarnation
-	peer storage.Life // node 1's recorded incarnation
+	dir         string
+	incarnation storage.Life // the latest incarnation
+	peer        storage.Life // node 1's recorded incarnation
 }
 
 func claimOptions(dir string) storage.Options {
@@ -33,81 +33,81 @@ func newClaimedDir(dir string) (c claimedDir, err error) {
 		if err != nil {
 			return c, err
 		}
-		c.life = claim.Life()
+		c.incarnation = claim.Life()
 		if err := claim.Close(); err != nil {
 			return c, err
 		}
 	}
-	for _, part := range []string{storage.LogDir(dir), storage.MachineDir(dir), storage.SnapshotDir(dir)} {
-		if err := os.MkdirAll(part, 0o755); err != nil {
+	for _, subdir := range []string{storage.LogDir(dir), storage.MachineDir(dir), storage.SnapshotDir(dir)} {
+		if err := os.MkdirAll(subdir, 0o755); err != nil {
 			return c, err
 		}
 	}
-	lives, err := storage.OpenPeerLives(dir, slog.New(slog.DiscardHandler))
+	peerStore, err := storage.OpenPeerLives(dir, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return c, err
 	}
-	other := storage.Life{Disk: 78, Incarnation: 1, Nonce: 55}
-	return c, errors.Join(lives.Admit(1, c.peer, true), lives.Admit(3, other, true))
+	otherPeer := storage.Life{Disk: 78, Incarnation: 1, Nonce: 55}
+	return c, errors.Join(peerStore.Admit(1, c.peer, true), peerStore.Admit(3, otherPeer, true))
 }
 
 // identityFilePattern matches errors that name the corrupt identity file.
 var identityFilePattern = regexp.MustCompile(`identity|incarnation|IDENTITY|INCARNATION|PEERS`)
 
-// reclaim claims the directory as a restarting node would. It returns the outcome (refused or equal), or an error if a
+// reopen claims the directory as a restarting node would. It returns the outcome (refused or equal), or an error if a
 // corruption went undetected.
-func (c *claimedDir) reclaim() (outcome string, err error) {
+func (c *claimedDir) reopen() (outcome string, err error) {
 	refusal := func(err error) (string, error) {
 		if !identityFilePattern.MatchString(err.Error()) {
 			return "", fmt.Errorf("the error does not name the corrupt file: %w", err)
 		}
-		return refused, nil
+		return outcomeRefused, nil
 	}
 	claim, err := storage.NewClaim(claimOptions(c.dir))
 	if err != nil {
 		return refusal(err)
 	}
 	defer func() { err = errors.Join(err, claim.Close()) }()
-	now := claim.Life()
-	if now.Disk != c.life.Disk || now.Incarnation != c.life.Incarnation+1 || len(now.Previous) == 0 ||
-		now.Previous[0] != c.life.Nonce {
-		return "", fmt.Errorf("silent corruption: incarnation %+v follows %+v", now, c.life)
+	newIncarnation := claim.Life()
+	if newIncarnation.Disk != c.incarnation.Disk || newIncarnation.Incarnation != c.incarnation.Incarnation+1 || len(newIncarnation.Previous) == 0 ||
+		newIncarnation.Previous[0] != c.incarnation.Nonce {
+		return "", fmt.Errorf("silent corruption: incarnation %+v follows %+v", newIncarnation, c.incarnation)
 	}
-	lives, err := storage.OpenPeerLives(c.dir, slog.New(slog.DiscardHandler))
+	peerStore, err := storage.OpenPeerLives(c.dir, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return refusal(err)
 	}
 	for _, invalidPeer := range []storage.Life{
 		{Disk: 79, Incarnation: 9, Nonce: 1}, {Disk: c.peer.Disk, Incarnation: 4, Nonce: 98},
 	} {
-		if lives.Admit(1, invalidPeer, true) == nil {
+		if peerStore.Admit(1, invalidPeer, true) == nil {
 			return "", errors.New("silent corruption: a wiped or rolled-back peer is admitted")
 		}
 	}
-	if err := lives.Admit(1, c.peer, true); err != nil {
+	if err := peerStore.Admit(1, c.peer, true); err != nil {
 		return "", fmt.Errorf("silent corruption: a known peer is refused: %w", err)
 	}
-	return equal, nil
+	return outcomeUnchanged, nil
 }
 
 // corruptIdentityFile applies the i-th corruption to an identity file. It modifies the file in place, because a node
 // refuses a file with a new inode even if it is intact. ok is false if i is out of range.
-func corruptIdentityFile(name string, i int) (what string, ok bool, err error) {
+func corruptIdentityFile(name string, i int) (method string, ok bool, err error) {
 	data, err := os.ReadFile(name)
 	if err != nil {
 		return "", false, err
 	}
-	list := corruptionsOf(name, data)
-	if i >= len(list) {
+	candidates := corruptionsOf(name, data)
+	if i >= len(candidates) {
 		return "", false, nil
 	}
-	d := list[i]
-	all := files{name: data}
-	d.do(all)
-	if after, exists := all[name]; exists {
-		return d.what, true, writeInPlace(name, after)
+	selected := candidates[i]
+	contents := files{name: data}
+	selected.apply(contents)
+	if corruptData, exists := contents[name]; exists {
+		return selected.method, true, writeInPlace(name, corruptData)
 	}
-	return d.what, true, os.Remove(name)
+	return selected.method, true, os.Remove(name)
 }
 
 func writeInPlace(name string, data []byte) error {
@@ -123,7 +123,7 @@ func writeInPlace(name string, data []byte) error {
 func TestSweepClaimCorruption(t *testing.T) {
 	s := sweep.Start(t, "node: corrupt identity, incarnation, peers, lock")
 	table := &table{counts: map[string]map[string]int{}}
-	first, err := newClaimedDir(filepath.Join(t.TempDir(), "data"))
+	sampleDir, err := newClaimedDir(filepath.Join(t.TempDir(), "data"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,32 +131,32 @@ func TestSweepClaimCorruption(t *testing.T) {
 		kind   string
 		number int
 	}
-	var all []testCase
+	var cases []testCase
 	for _, kind := range []string{"IDENTITY", "INCARNATION", "PEERS", "LOCK"} {
-		data, err := os.ReadFile(filepath.Join(first.dir, kind))
+		data, err := os.ReadFile(filepath.Join(sampleDir.dir, kind))
 		if err != nil {
 			t.Fatal(err)
 		}
 		for number := range corruptionsOf(kind, data) {
-			all = append(all, testCase{kind, number})
+			cases = append(cases, testCase{kind, number})
 		}
 	}
 	stride := s.Pick(5, 1)
-	s.Each((len(all)+stride-1)/stride, func(i int) error {
-		kind, number := all[i*stride].kind, all[i*stride].number
+	s.Each((len(cases)+stride-1)/stride, func(i int) error {
+		kind, number := cases[i*stride].kind, cases[i*stride].number
 		c, err := newClaimedDir(filepath.Join(t.TempDir(), "data"))
 		if err != nil {
 			return err
 		}
-		what, ok, err := corruptIdentityFile(filepath.Join(c.dir, kind), number)
+		method, ok, err := corruptIdentityFile(filepath.Join(c.dir, kind), number)
 		if err != nil || !ok {
 			return err
 		}
-		outcome, err := c.reclaim()
+		outcome, err := c.reopen()
 		if err != nil {
-			return fmt.Errorf("%s %d of %s: %w", what, number, kind, err)
+			return fmt.Errorf("%s %d of %s: %w", method, number, kind, err)
 		}
-		s.Fault(what)
+		s.Fault(method)
 		s.Outcome(outcome)
 		table.add(kind, outcome)
 		return nil
@@ -170,15 +170,15 @@ func TestClaimRejectsIdentityOfAnotherNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	other := storage.Options{Dir: filepath.Join(t.TempDir(), "data"), Cluster: "whole", Node: 3}
-	claim, err := storage.NewClaim(other)
+	otherOptions := storage.Options{Dir: filepath.Join(t.TempDir(), "data"), Cluster: "whole", Node: 3}
+	claim, err := storage.NewClaim(otherOptions)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := claim.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Rename(filepath.Join(other.Dir, "IDENTITY"), filepath.Join(c.dir, "IDENTITY")); err != nil {
+	if err := os.Rename(filepath.Join(otherOptions.Dir, "IDENTITY"), filepath.Join(c.dir, "IDENTITY")); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := storage.NewClaim(claimOptions(c.dir)); !errors.Is(err, storage.ErrWrongNode) {

@@ -21,10 +21,10 @@ const hotKeys = 4
 
 // client writes and reads one operation at a time, like a client of the server.
 type client struct {
-	c      *cluster
-	rng    *rand.Rand
-	leader raft.NodeID // the last known leader
-	large  bool        // some values are large
+	c              *cluster
+	rng            *rand.Rand
+	leader         raft.NodeID // the last known leader
+	useLargeValues bool        // some values are large
 }
 
 // run issues operations until stop is closed.
@@ -64,9 +64,9 @@ func (cl *client) handleError(err error) {
 		return
 	}
 	cl.leader = raft.None
-	var other replica.ErrNotLeader
-	if errors.As(err, &other) {
-		cl.leader = other.Leader
+	var notLeaderErr replica.ErrNotLeader
+	if errors.As(err, &notLeaderErr) {
+		cl.leader = notLeaderErr.Leader
 	}
 	time.Sleep(time.Duration(1+cl.rng.IntN(10)) * time.Millisecond)
 }
@@ -77,20 +77,20 @@ const requestTimeout = 500 * time.Millisecond
 // key returns the key for the value with the given ID and size: a hot key or a unique key. Large values always go to
 // hot keys, to keep the state small.
 func (cl *client) key(valueID string, size int) string {
-	if size > smallMax || cl.rng.IntN(2) == 0 {
+	if size > smallValueBytesMax || cl.rng.IntN(2) == 0 {
 		return fmt.Sprintf("hot%d", cl.rng.IntN(hotKeys))
 	}
 	return "once" + valueID
 }
 
-// smallMax is the maximum size of a small value.
-const smallMax = 200
+// smallValueBytesMax is the maximum size of a small value.
+const smallValueBytesMax = 200
 
 func (cl *client) size() int {
-	if cl.large && cl.rng.IntN(8) == 0 {
+	if cl.useLargeValues && cl.rng.IntN(8) == 0 {
 		return 16<<10 + cl.rng.IntN(64<<10)
 	}
-	return cl.rng.IntN(smallMax)
+	return cl.rng.IntN(smallValueBytesMax)
 }
 
 func (cl *client) write() {
@@ -141,7 +141,7 @@ func (c *cluster) readKeys(ctx context.Context, n *node, keys []string, final bo
 	}
 	for _, key := range keys {
 		op := check.Op{Kind: loadgen.Get, Key: key, Final: final, Sent: sent}
-		reply, err := n.machine.Read(kv.AppendGet(nil, []byte(key)))
+		reply, err := n.stateMachine.Read(kv.AppendGet(nil, []byte(key)))
 		if err != nil {
 			return err
 		}

@@ -29,10 +29,10 @@ const idMax = 16
 // node is one incarnation of a server.
 type node struct {
 	*replica.Replica
-	id      raft.NodeID
-	log     replica.Log
-	machine *kv.Pebble
-	loaded  raft.LogState // the log's state at startup
+	id              raft.NodeID
+	log             replica.Log
+	stateMachine    *kv.Pebble
+	initialLogState raft.LogState // the log's state at startup
 }
 
 // inBubble runs f in a synctest bubble. It may be called from any goroutine.
@@ -75,27 +75,27 @@ type cluster struct {
 	options  replica.Options
 	history  *history
 	disk     *disk
-	seen     eventCounts
-	// segments reports whether a node uses the segment log instead of Pebble.
-	segments func(raft.NodeID) bool
+	events   eventCounts
+	// usesSegments reports whether a node uses the segment log instead of Pebble.
+	usesSegments func(raft.NodeID) bool
 
-	mu     sync.Mutex
-	nodes  map[raft.NodeID]*node
-	starts uint64               // the number of node starts so far, which serves as the incarnation number
-	known  map[raft.NodeID]bool // nodes that should run: added and not removed
+	mu         sync.Mutex
+	nodes      map[raft.NodeID]*node
+	startCount uint64               // the number of node starts so far, which serves as the incarnation number
+	activeIDs  map[raft.NodeID]bool // nodes that should run: added and not removed
 }
 
 func newCluster(voters int, options replica.Options, d *disk) *cluster {
 	c := &cluster{
 		network: netmem.NewNetwork(), peers: map[raft.NodeID]string{}, voters: voters, options: options,
-		history: &history{}, disk: d, nodes: map[raft.NodeID]*node{}, known: map[raft.NodeID]bool{},
-		seen: eventCounts{leaders: map[raft.Term]raft.NodeID{}}, segments: func(raft.NodeID) bool { return false },
+		history: &history{}, disk: d, nodes: map[raft.NodeID]*node{}, activeIDs: map[raft.NodeID]bool{},
+		events: eventCounts{leaders: map[raft.Term]raft.NodeID{}}, usesSegments: func(raft.NodeID) bool { return false },
 	}
 	for id := raft.NodeID(1); id <= idMax; id++ {
 		c.peers[id] = fmt.Sprintf("mem:%d", id)
 	}
 	for id := raft.NodeID(1); id <= raft.NodeID(voters); id++ {
-		c.known[id] = true
+		c.activeIDs[id] = true
 	}
 	return c
 }
@@ -104,8 +104,8 @@ func newCluster(voters int, options replica.Options, d *disk) *cluster {
 type eventCounts struct {
 	mu               sync.Mutex
 	leaders          map[raft.Term]raft.NodeID
-	installed        int
-	compacted        int
+	snapshotInstalls int
+	compactions      int
 	elections        int
 	duplicateLeaders []string // terms with two leaders
 }
@@ -121,9 +121,9 @@ func (s *eventCounts) observe(id raft.NodeID, e replica.Event) {
 		}
 		s.leaders[e.Term] = id
 	case replica.EventSnapshotInstalled:
-		s.installed++
+		s.snapshotInstalls++
 	case replica.EventCompacted:
-		s.compacted++
+		s.compactions++
 	default:
 	}
 }
@@ -139,12 +139,12 @@ func storageOptions(id raft.NodeID) storage.Options {
 	}
 }
 
-// parts are a node's storage components.
-type parts struct {
-	log       replica.Log
-	machine   *kv.Pebble
-	snapshots *snapshot.Folder
-	loaded    raft.LogState
+// nodeStorage are a node's storage components.
+type nodeStorage struct {
+	log             replica.Log
+	stateMachine    *kv.Pebble
+	snapshots       *snapshot.Folder
+	initialLogState raft.LogState
 }
 
 // openLog opens a node's log on fs.
@@ -163,8 +163,8 @@ func openLog(id raft.NodeID, fs vfs.FS, inSegments bool) (replica.Log, error) {
 	return l, nil
 }
 
-// openParts opens a node's storage on fs.
-func openParts(id raft.NodeID, fs vfs.FS, inSegments bool) (p parts, err error) {
+// openNodeStorage opens a node's storage on fs.
+func openNodeStorage(id raft.NodeID, fs vfs.FS, inSegments bool) (p nodeStorage, err error) {
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, p.close())
@@ -176,10 +176,10 @@ func openParts(id raft.NodeID, fs vfs.FS, inSegments bool) (p parts, err error) 
 	if p.log, err = openLog(id, fs, inSegments); err != nil {
 		return p, err
 	}
-	if p.loaded, err = p.log.Load(); err != nil {
+	if p.initialLogState, err = p.log.Load(); err != nil {
 		return p, err
 	}
-	if p.machine, err = kv.OpenPebble(kv.Options{
+	if p.stateMachine, err = kv.OpenPebble(kv.Options{
 		Dir: storage.MachineDir(dataDir(id)), MemTableBytes: kv.MemTableBytesMin, CacheBytes: kv.CacheBytesMin, FS: fs,
 	}); err != nil {
 		return p, err
@@ -188,13 +188,13 @@ func openParts(id raft.NodeID, fs vfs.FS, inSegments bool) (p parts, err error) 
 	return p, err
 }
 
-func (p *parts) close() error {
+func (p *nodeStorage) close() error {
 	var errs []error
 	if p.snapshots != nil {
 		errs = append(errs, p.snapshots.Close())
 	}
-	if p.machine != nil {
-		errs = append(errs, p.machine.Close())
+	if p.stateMachine != nil {
+		errs = append(errs, p.stateMachine.Close())
 	}
 	if p.log != nil {
 		errs = append(errs, p.log.Close())
@@ -204,7 +204,7 @@ func (p *parts) close() error {
 
 // start starts a node on the current disk.
 func (c *cluster) start(id raft.NodeID) error {
-	p, err := openParts(id, c.disk.fs, c.segments(id))
+	p, err := openNodeStorage(id, c.disk.fs, c.usesSegments(id))
 	if err != nil {
 		return fmt.Errorf("node %d: %w", id, err)
 	}
@@ -212,43 +212,43 @@ func (c *cluster) start(id raft.NodeID) error {
 }
 
 // run starts a replica, which takes ownership of p.
-func (c *cluster) run(id raft.NodeID, p parts) error {
+func (c *cluster) run(id raft.NodeID, p nodeStorage) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.starts++
+	c.startCount++
 	link, err := c.network.Transport(transport.Options{
-		Self: id, Cluster: "whole", Incarnation: c.starts, Peers: c.peers,
+		Self: id, Cluster: "whole", Incarnation: c.startCount, Peers: c.peers,
 	})
 	if err != nil {
 		return errors.Join(err, p.close())
 	}
 	o := c.options
-	o.Core.ID, o.Core.Incarnation, o.Core.Seed = id, c.starts, c.disk.seed
+	o.Core.ID, o.Core.Incarnation, o.Core.Seed = id, c.startCount, c.disk.seed
 	if int(id) <= c.voters { // the other nodes join the cluster later
 		for v := 1; v <= c.voters; v++ {
 			o.Core.Voters = append(o.Core.Voters, raft.NodeID(v))
 		}
 	}
-	o.Log, o.Machine, o.Snapshots, o.Transport = p.log, p.machine, p.snapshots, link
+	o.Log, o.Machine, o.Snapshots, o.Transport = p.log, p.stateMachine, p.snapshots, link
 	powerLost := &c.disk.powerLost
 	o.Observe = func(e replica.Event) {
 		if !powerLost.Load() { // an event after the power loss may not be durable
-			c.seen.observe(id, e)
+			c.events.observe(id, e)
 		}
 	}
 	r, err := replica.Start(o)
 	if err != nil {
 		return fmt.Errorf("node %d: %w", id, err)
 	}
-	c.nodes[id] = &node{Replica: r, id: id, log: p.log, machine: p.machine, loaded: p.loaded}
-	c.known[id] = true
+	c.nodes[id] = &node{Replica: r, id: id, log: p.log, stateMachine: p.stateMachine, initialLogState: p.initialLogState}
+	c.activeIDs[id] = true
 	return nil
 }
 
 // startAll starts all nodes in c.known.
 func (c *cluster) startAll() error {
 	c.mu.Lock()
-	ids := slices.Sorted(maps.Keys(c.known))
+	ids := slices.Sorted(maps.Keys(c.activeIDs))
 	c.mu.Unlock()
 	for _, id := range ids {
 		if err := c.start(id); err != nil {
@@ -323,12 +323,12 @@ func (c *cluster) heal() {
 	}
 }
 
-// awaitMax is the timeout of await, in virtual time.
-const awaitMax = time.Minute
+// awaitTimeout is the timeout of await, in virtual time.
+const awaitTimeout = time.Minute
 
-// await polls cond in virtual time. It fails if a node stops with an error, or after awaitMax.
+// await polls cond in virtual time. It fails if a node stops with an error, or after awaitTimeout.
 func (c *cluster) await(what string, cond func() bool) error {
-	for end := time.Now().Add(awaitMax); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(awaitTimeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
 		if cond() {
 			return nil
 		}
@@ -338,5 +338,5 @@ func (c *cluster) await(what string, cond func() bool) error {
 			}
 		}
 	}
-	return fmt.Errorf("waiting until %s: timed out after %v", what, awaitMax)
+	return fmt.Errorf("waiting until %s: timed out after %v", what, awaitTimeout)
 }

@@ -21,48 +21,48 @@ import (
 
 // The acceptable outcomes of a corruption.
 const (
-	refused     = "refused"        // the node refuses to start, and names the corrupt component
-	stopsLater  = "stops later"    // the node starts, but later stops with such an error
-	repaired    = "repaired"       // the state machine lost entries, and caught up again
-	equal       = "no difference"  // the corrupt bytes are unused
-	lostLogTail = "lost log tail"  // the log's tail was lost, and repaired before the node voted
-	dropped     = "drops the file" // a received snapshot is discarded and sent again
+	outcomeRefused         = "refused"        // the node refuses to start, and names the corrupt component
+	outcomeStopsLater      = "stops later"    // the node starts, but later stops with such an error
+	outcomeRepaired        = "repaired"       // the state machine lost entries, and caught up again
+	outcomeUnchanged       = "no difference"  // the corrupt bytes are unused
+	outcomeLostLogTail     = "lost log tail"  // the log's tail was lost, and repaired before the node voted
+	outcomeSnapshotDropped = "drops the file" // a received snapshot is discarded and sent again
 )
 
 func panicOn(err error) { invariant.Check(err == nil, "in-memory file system: %v", err) }
 
 // state is a node's stored state before it starts.
 type state struct {
-	log      raft.LogState
-	entries  []raft.Entry // (log.First, log.Last]
-	applied  raft.Index
-	hash     kv.Hash
-	received string // the snapshot awaiting installation, or why it cannot be read
+	log              raft.LogState
+	entries          []raft.Entry // (log.First, log.Last]
+	appliedIndex     raft.Index
+	hash             kv.Hash
+	receivedSnapshot string // the snapshot awaiting installation, or why it cannot be read
 }
 
 // state reads the complete stored state.
-func (p *parts) state() (s state, err error) {
-	s.log = p.loaded
-	for at := s.log.First.Index; at < s.log.Last.Index; {
-		span, err := p.log.Read(at, s.log.Last.Index, 1<<20)
+func (p *nodeStorage) state() (s state, err error) {
+	s.log = p.initialLogState
+	for index := s.log.First.Index; index < s.log.Last.Index; {
+		span, err := p.log.Read(index, s.log.Last.Index, 1<<20)
 		if err != nil {
 			return s, err
 		}
 		s.entries = append(s.entries, span.Entries...)
-		at = span.LastIndex()
+		index = span.LastIndex()
 	}
-	if s.applied, s.hash, err = p.machine.Hash(); err != nil {
+	if s.appliedIndex, s.hash, err = p.stateMachine.Hash(); err != nil {
 		return s, err
 	}
 	name, stream, ok, err := p.snapshots.Received()
 	if err != nil {
-		s.received = "unreadable"
+		s.receivedSnapshot = "unreadable"
 		return s, nil // the replica decides how to handle it
 	}
 	if ok {
-		s.received = name.Last.String()
+		s.receivedSnapshot = name.Last.String()
 		if _, err := io.Copy(io.Discard, stream); err != nil {
-			s.received = "corrupt"
+			s.receivedSnapshot = "corrupt"
 		}
 		err = stream.Close()
 	}
@@ -72,33 +72,33 @@ func (p *parts) state() (s state, err error) {
 // compare returns the outcome that describes how s differs from the state before the corruption, or "" if the states
 // are equal. It returns an error for a difference that the node has not detected.
 func (s *state) compare(before *state) (difference string, err error) {
-	now, previous := s.log.HardState, before.log.HardState
-	lost := now.Recover != (raft.EntryID{})
+	current, previous := s.log.HardState, before.log.HardState
+	tailLost := current.Recover != (raft.EntryID{})
 	switch {
-	case now.Term < previous.Term || now.Term == previous.Term && now.Vote != previous.Vote && previous.Vote != raft.None:
-		return "", fmt.Errorf("silent corruption: lost vote: got %+v, was %+v", now, previous)
-	case !lost && (s.log.First != before.log.First || s.log.ConfigurationIndex != before.log.ConfigurationIndex ||
+	case current.Term < previous.Term || current.Term == previous.Term && current.Vote != previous.Vote && previous.Vote != raft.None:
+		return "", fmt.Errorf("silent corruption: lost vote: got %+v, was %+v", current, previous)
+	case !tailLost && (s.log.First != before.log.First || s.log.ConfigurationIndex != before.log.ConfigurationIndex ||
 		!s.log.Configuration.Equal(before.log.Configuration)):
 		return "", fmt.Errorf("silent corruption: the log begins with %+v, was %+v", s.log, before.log)
-	case s.log.Last != before.log.Last && !lost:
+	case s.log.Last != before.log.Last && !tailLost:
 		return "", fmt.Errorf("silent corruption: the log ends at %v, was %v", s.log.Last, before.log.Last)
-	case lost && !now.Recover.UpToDate(before.log.Last):
-		return "", fmt.Errorf("silent corruption: recovery point %v, but the log ended at %v", now.Recover, before.log.Last)
-	case s.applied > before.applied:
-		return "", fmt.Errorf("silent corruption: applied %d, was %d", s.applied, before.applied)
-	case s.applied == before.applied && s.hash != before.hash:
-		return "", fmt.Errorf("silent corruption: the state at %d is %v, was %v", s.applied, s.hash, before.hash)
+	case tailLost && !current.Recover.UpToDate(before.log.Last):
+		return "", fmt.Errorf("silent corruption: recovery point %v, but the log ended at %v", current.Recover, before.log.Last)
+	case s.appliedIndex > before.appliedIndex:
+		return "", fmt.Errorf("silent corruption: applied %d, was %d", s.appliedIndex, before.appliedIndex)
+	case s.appliedIndex == before.appliedIndex && s.hash != before.hash:
+		return "", fmt.Errorf("silent corruption: the state at %d is %v, was %v", s.appliedIndex, s.hash, before.hash)
 	}
-	if at, ok := compareOverlap(s.log.First.Index, s.entries, before.log.First.Index, before.entries, lost); !ok {
-		return "", fmt.Errorf("silent corruption: entry %d differs", at)
+	if index, ok := compareOverlap(s.log.First.Index, s.entries, before.log.First.Index, before.entries, tailLost); !ok {
+		return "", fmt.Errorf("silent corruption: entry %d differs", index)
 	}
 	switch {
-	case lost:
-		return lostLogTail, nil
-	case s.received != before.received:
-		return dropped, nil
-	case s.applied < before.applied:
-		return repaired, nil
+	case tailLost:
+		return outcomeLostLogTail, nil
+	case s.receivedSnapshot != before.receivedSnapshot:
+		return outcomeSnapshotDropped, nil
+	case s.appliedIndex < before.appliedIndex:
+		return outcomeRepaired, nil
 	}
 	return "", nil
 }
@@ -107,12 +107,12 @@ func (s *state) compare(before *state) (difference string, err error) {
 // they differ. a starts after index aAfter, and b after bAfter. If lost is set, entries of different terms may differ,
 // because losing the log's tail can undo a truncation.
 func compareOverlap(
-	aAfter raft.Index, a []raft.Entry, bAfter raft.Index, b []raft.Entry, lost bool,
-) (at raft.Index, ok bool) {
-	for at := max(aAfter, bAfter) + 1; at <= aAfter+raft.Index(len(a)) && at <= bAfter+raft.Index(len(b)); at++ {
-		x, y := &a[at-aAfter-1], &b[at-bAfter-1]
-		if !sameEntry(x, y) && (!lost || x.Term == y.Term) {
-			return at, false
+	aPrev raft.Index, a []raft.Entry, bPrev raft.Index, b []raft.Entry, tailLost bool,
+) (index raft.Index, ok bool) {
+	for index := max(aPrev, bPrev) + 1; index <= aPrev+raft.Index(len(a)) && index <= bPrev+raft.Index(len(b)); index++ {
+		x, y := &a[index-aPrev-1], &b[index-bPrev-1]
+		if !sameEntry(x, y) && (!tailLost || x.Term == y.Term) {
+			return index, false
 		}
 	}
 	return 0, true
@@ -142,7 +142,7 @@ func TestSweepCorruption(t *testing.T) {
 		base *baseline
 		corruption
 	}
-	var all []testCase
+	var cases []testCase
 	for i := range 4 {
 		var b baseline
 		err := inBubble(t, func() (err error) { b, err = newBaseline(i%2 == 1, i >= 2); return err })
@@ -152,22 +152,22 @@ func TestSweepCorruption(t *testing.T) {
 		list := corruptions(b.files)
 		t.Logf("%s, segment log %v: %s, %d corruptions", b.name, b.useSegments, b.describe(), len(list))
 		for _, d := range list {
-			all = append(all, testCase{&b, d})
+			cases = append(cases, testCase{&b, d})
 		}
 	}
 	stride := 1
 	if !s.Long() {
 		stride = 37
 	}
-	s.Each((len(all)+stride-1)/stride, func(i int) error {
-		o := all[i*stride]
-		outcome, err := o.base.runCorruption(t, i, o.corruption)
+	s.Each((len(cases)+stride-1)/stride, func(i int) error {
+		tc := cases[i*stride]
+		outcome, err := tc.base.runCorruption(t, i, tc.corruption)
 		if err != nil {
-			return fmt.Errorf("%s node, %s %s: %w", o.base.name, o.what, o.text, err)
+			return fmt.Errorf("%s node, %s %s: %w", tc.base.name, tc.method, tc.description, err)
 		}
-		s.Fault(o.what)
+		s.Fault(tc.method)
 		s.Outcome(outcome)
-		table.add(o.kind, outcome)
+		table.add(tc.kind, outcome)
 		return nil
 	})
 	table.publish(t, s.Long(), "corruption.md")
@@ -187,26 +187,26 @@ func (b *baseline) describe() string {
 		}
 	}
 	return fmt.Sprintf("%d files, %d bytes, log (%v, %v], applied %d, term %d, vote %d, received %q", count, bytes,
-		b.state.log.First, b.state.log.Last, b.state.applied, b.state.log.HardState.Term, b.state.log.HardState.Vote,
-		b.state.received)
+		b.state.log.First, b.state.log.Last, b.state.appliedIndex, b.state.log.HardState.Term, b.state.log.HardState.Vote,
+		b.state.receivedSnapshot)
 }
 
 // runCorruption corrupts the victim's data directory, and returns the outcome.
 func (b *baseline) runCorruption(t *testing.T, number int, d corruption) (outcome string, err error) {
-	all := maps.Clone(b.files)
-	d.do(all)
+	corruptFiles := maps.Clone(b.files)
+	d.apply(corruptFiles)
 	// Open the storage outside a synctest bubble first, because Pebble leaks goroutines when it fails to open.
-	difference, outcome, err := b.inspect(all.load())
+	difference, outcome, err := b.inspect(corruptFiles.load())
 	if outcome != "" || err != nil {
 		return outcome, err
 	}
 	if difference == "" && number%rejoinOneIn != 0 {
-		return equal, nil // the complete state was read and compared
+		return outcomeUnchanged, nil // the complete state was read and compared
 	}
 	err = inBubble(t, func() (err error) {
 		c := newCluster(3, baselineOptions(), newDisk(vfs.NewCrashableMem(), 0, 2))
-		c.starts, c.segments = 1000, b.segments
-		c.disk.fs = all.load()
+		c.startCount, c.usesSegments = 1000, b.usesSegments
+		c.disk.fs = corruptFiles.load()
 		outcome, err = b.rejoin(c, difference)
 		return errors.Join(err, c.failures.err())
 	})
@@ -215,32 +215,32 @@ func (b *baseline) runCorruption(t *testing.T, number int, d corruption) (outcom
 
 // inspect opens the victim's data directory, and compares its state with the baseline.
 func (b *baseline) inspect(fs vfs.FS) (difference, outcome string, err error) {
-	p, err := openParts(victim, fs, b.useSegments)
+	p, err := openNodeStorage(victim, fs, b.useSegments)
 	if err != nil {
-		return "", refused, checkNamesComponent(err)
+		return "", outcomeRefused, checkNamesComponent(err)
 	}
-	now, err := p.state()
+	currentState, err := p.state()
 	closeErr := p.close()
 	if err != nil {
-		return "", refused, checkNamesComponent(err)
+		return "", outcomeRefused, checkNamesComponent(err)
 	}
-	difference, err = now.compare(&b.state)
+	difference, err = currentState.compare(&b.state)
 	return difference, "", errors.Join(err, closeErr)
 }
 
 // rejoin starts the victim and the other nodes, waits for them to converge, and returns the outcome.
 func (b *baseline) rejoin(c *cluster, difference string) (outcome string, err error) {
 	if err := c.start(victim); err != nil {
-		return refused, checkNamesComponent(err)
+		return outcomeRefused, checkNamesComponent(err)
 	}
-	v := c.node(victim)
+	victimNode := c.node(victim)
 	defer func() {
 		for _, n := range c.running() {
-			if n != v {
+			if n != victimNode {
 				err = errors.Join(err, n.Halt())
 			}
 		}
-		if haltErr := v.Halt(); v.Err() == nil {
+		if haltErr := victimNode.Halt(); victimNode.Err() == nil {
 			err = errors.Join(err, haltErr)
 		}
 	}()
@@ -250,20 +250,20 @@ func (b *baseline) rejoin(c *cluster, difference string) (outcome string, err er
 		}
 	}
 	err = c.converge()
-	if failed := v.Err(); failed != nil {
-		return stopsLater, checkNamesComponent(failed)
+	if victimErr := victimNode.Err(); victimErr != nil {
+		return outcomeStopsLater, checkNamesComponent(victimErr)
 	}
 	if err != nil {
 		return "", err
 	}
-	if s := v.Status(); s.Recover != (raft.EntryID{}) {
+	if s := victimNode.Status(); s.Recover != (raft.EntryID{}) {
 		return "", fmt.Errorf("the victim has caught up, but is still recovering: %+v", s)
 	}
-	if err := errors.Join(sameEntries(c), b.checkKeys(v)); err != nil {
+	if err := errors.Join(checkLogsMatch(c), b.checkKeys(victimNode)); err != nil {
 		return "", err
 	}
 	if difference == "" {
-		return equal, nil
+		return outcomeUnchanged, nil
 	}
 	return difference, nil
 }
@@ -271,7 +271,7 @@ func (b *baseline) rejoin(c *cluster, difference string) (outcome string, err er
 // checkKeys checks that n has all acknowledged writes.
 func (b *baseline) checkKeys(n *node) error {
 	for _, key := range slices.Sorted(maps.Keys(b.want)) {
-		reply, err := n.machine.Read(kv.AppendGet(nil, []byte(key)))
+		reply, err := n.stateMachine.Read(kv.AppendGet(nil, []byte(key)))
 		if err != nil {
 			return err
 		}
@@ -286,27 +286,27 @@ func (b *baseline) checkKeys(n *node) error {
 	return nil
 }
 
-// sameEntries compares the logs of all nodes, where they overlap.
-func sameEntries(c *cluster) error {
-	logs := map[raft.Index]raft.Entry{}
+// checkLogsMatch compares the logs of all nodes, where they overlap.
+func checkLogsMatch(c *cluster) error {
+	entriesByIndex := map[raft.Index]raft.Entry{}
 	for _, n := range c.running() {
 		s := n.Status()
-		for at := s.FirstIndex; at < s.LastIndex; {
-			span, err := n.log.Read(at, s.LastIndex, 1<<20)
-			if errors.Is(err, raft.ErrCompacted) { // compacted concurrently
-				at++
+		for index := s.FirstIndex; index < s.LastIndex; {
+			span, err := n.log.Read(index, s.LastIndex, 1<<20)
+			if errors.Is(err, raft.ErrCompacted) { // compactions concurrently
+				index++
 				continue
 			}
 			if err != nil {
 				return err
 			}
 			for _, e := range span.Entries {
-				at++
-				other, ok := logs[at]
-				if ok && !sameEntry(&other, &e) {
-					return fmt.Errorf("silent corruption: entry %d of node %d differs from another node's", at, n.id)
+				index++
+				otherEntry, ok := entriesByIndex[index]
+				if ok && !sameEntry(&otherEntry, &e) {
+					return fmt.Errorf("silent corruption: entry %d of node %d differs from another node's", index, n.id)
 				}
-				logs[at] = e
+				entriesByIndex[index] = e
 			}
 		}
 	}

@@ -20,35 +20,37 @@ type disk struct {
 	mem *crashfs.FS
 	fs  vfs.FS // mem, with every operation counted
 
-	ops   atomic.Int64 // number of write operations so far
-	cutAt atomic.Int64 // the operation at which the power fails, or 0
-	// cutOn, if not nil, cuts the power at the first operation for which it returns true. It is called concurrently.
-	cutOn   func(op errorfs.Op) bool
-	percent int // percentage of the unsynced data that survives a power loss
-	seed    uint64
-	// syncMax is the maximum duration of a log sync, in virtual time. Slow syncs expose early acknowledgments.
-	syncMax time.Duration
-	rngMu   sync.Mutex
-	rng     *rand.Rand
+	ops           atomic.Int64 // number of write operations so far
+	powerLossAtOp atomic.Int64 // the operation at which the power fails, or 0
+	// powerLossTrigger, if not nil, cuts the power at the first operation for which it returns true. It is called concurrently.
+	powerLossTrigger func(op errorfs.Op) bool
+	keptPercent      int // percentage of the unsynced data that survives a power loss
+	seed             uint64
+	// syncDelayMax is the maximum duration of a log sync, in virtual time. Slow syncs expose early acknowledgments.
+	syncDelayMax time.Duration
+	rngMu        sync.Mutex
+	rng          *rand.Rand
 
-	once      sync.Once
-	powerLost atomic.Bool   // set at the power loss; writes acknowledged later may be lost
-	cut       chan struct{} // closed after the power loss, once clone is set
-	clone     *vfs.MemFS
+	once       sync.Once
+	powerLost  atomic.Bool   // set at the power loss; writes acknowledged later may be lost
+	cloneReady chan struct{} // closed after the power loss, once clone is set
+	clone      *vfs.MemFS
 }
 
 // newDisk returns a disk backed by mem.
-func newDisk(mem *vfs.MemFS, percent int, seed uint64) *disk {
+func newDisk(mem *vfs.MemFS, keptPercent int, seed uint64) *disk {
 	d := &disk{
-		mem: &crashfs.FS{MemFS: mem}, percent: percent, seed: seed, cut: make(chan struct{}),
+		mem: &crashfs.FS{MemFS: mem}, keptPercent: keptPercent, seed: seed, cloneReady: make(chan struct{}),
 		rng: rand.New(rand.NewPCG(seed, 0x5d)),
 	}
 	d.fs = errorfs.Wrap(d.mem, errorfs.InjectorFunc(d.beforeOp))
 	return d
 }
 
-// cutAfter schedules a power loss after the given number of operations.
-func (d *disk) cutAfter(operations int) { d.cutAt.Store(d.ops.Load() + int64(operations)) }
+// schedulePowerLoss schedules a power loss after the given number of operations.
+func (d *disk) schedulePowerLoss(operations int) {
+	d.powerLossAtOp.Store(d.ops.Load() + int64(operations))
+}
 
 // beforeOp runs before each file system operation. It counts writes, delays syncs, and triggers the power loss.
 func (d *disk) beforeOp(op errorfs.Op) error {
@@ -56,7 +58,7 @@ func (d *disk) beforeOp(op errorfs.Op) error {
 		return nil
 	}
 	d.delaySync(op)
-	if d.ops.Add(1) == d.cutAt.Load() || d.cutOn != nil && d.cutOn(op) {
+	if d.ops.Add(1) == d.powerLossAtOp.Load() || d.powerLossTrigger != nil && d.powerLossTrigger(op) {
 		d.powerLoss()
 	}
 	return nil
@@ -71,11 +73,11 @@ func (d *disk) delaySync(op errorfs.Op) {
 		return
 	}
 	isLogSync := strings.HasSuffix(op.Path, ".log") && inFlushLoop() || strings.HasSuffix(op.Path, ".segment")
-	if d.syncMax == 0 || d.powerLost.Load() || !isLogSync {
+	if d.syncDelayMax == 0 || d.powerLost.Load() || !isLogSync {
 		return
 	}
 	d.rngMu.Lock()
-	delay := time.Duration(d.rng.Int64N(int64(d.syncMax)))
+	delay := time.Duration(d.rng.Int64N(int64(d.syncDelayMax)))
 	d.rngMu.Unlock()
 	time.Sleep(delay)
 }
@@ -101,8 +103,8 @@ func (d *disk) powerLoss() {
 	d.once.Do(func() {
 		d.powerLost.Store(true)
 		d.clone = d.mem.CrashClone(vfs.CrashCloneCfg{
-			UnsyncedDataPercent: d.percent, RNG: rand.New(rand.NewPCG(d.seed, 0xc1)),
+			UnsyncedDataPercent: d.keptPercent, RNG: rand.New(rand.NewPCG(d.seed, 0xc1)),
 		})
-		close(d.cut)
+		close(d.cloneReady)
 	})
 }

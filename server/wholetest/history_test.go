@@ -14,11 +14,11 @@ import (
 // history records the clients' operations across all restarts. Its logical clock counts calls and returns, because
 // virtual time does not advance while nodes compute, and would make all operations look concurrent.
 type history struct {
-	mu     sync.Mutex
-	clock  time.Duration
-	ops    []check.Op
-	values uint64
-	acked  int
+	mu         sync.Mutex
+	clock      time.Duration
+	ops        []check.Op
+	valueCount uint64
+	acked      int
 }
 
 // call returns the logical start time of a new operation.
@@ -31,12 +31,12 @@ func (h *history) call() time.Duration {
 
 // done records the end of an operation. acknowledged reports whether a successful reply still counts, which it does not
 // after a power loss. done calls it under the lock.
-func (h *history) done(op check.Op, acknowledged func() bool) {
+func (h *history) done(op check.Op, stillAcknowledged func() bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.clock++
 	op.Done, op.Seq = h.clock, uint64(len(h.ops))
-	if op.Outcome == loadgen.OK && !acknowledged() {
+	if op.Outcome == loadgen.OK && !stillAcknowledged() {
 		if op.Kind == loadgen.Get {
 			return // discard the read, which may have seen a write that the power loss destroyed
 		}
@@ -52,8 +52,8 @@ func (h *history) done(op check.Op, acknowledged func() bool) {
 func (h *history) newValue(size int) (id, value string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.values++
-	id = fmt.Sprintf("%d.%d", h.values, size)
+	h.valueCount++
+	id = fmt.Sprintf("%d.%d", h.valueCount, size)
 	return id, valueOf(id, size)
 }
 

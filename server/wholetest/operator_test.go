@@ -11,10 +11,10 @@ import (
 // operator disturbs a cluster with partitions, kills and restarts, leadership transfers, membership changes and
 // compactions.
 type operator struct {
-	c       *cluster
-	rng     *rand.Rand
-	members bool // whether to also change the membership
-	lastID  raft.NodeID
+	c                 *cluster
+	rng               *rand.Rand
+	changesMembership bool // whether to also change the membership
+	lastID            raft.NodeID
 
 	changes, kills int
 }
@@ -39,7 +39,7 @@ func (o *operator) run(stop <-chan struct{}) {
 		case 3:
 			o.compact()
 		default:
-			if o.members {
+			if o.changesMembership {
 				o.changeMembers()
 			}
 		}
@@ -124,10 +124,10 @@ func (o *operator) changeMembers() {
 	case len(learners) > 0 && o.rng.IntN(4) == 0:
 		o.remove(leader, []raft.Change{{Kind: raft.Remove, ID: learners[0]}}, learners[0])
 	case len(learners) > 0 && len(voters) > 2:
-		old := voters[o.rng.IntN(len(voters))]
+		removedVoter := voters[o.rng.IntN(len(voters))]
 		o.remove(leader, []raft.Change{
-			{Kind: raft.Promote, ID: learners[0]}, {Kind: raft.Remove, ID: old},
-		}, old)
+			{Kind: raft.Promote, ID: learners[0]}, {Kind: raft.Remove, ID: removedVoter},
+		}, removedVoter)
 	}
 }
 
@@ -159,6 +159,6 @@ func (o *operator) remove(leader *node, changes []raft.Change, id raft.NodeID) {
 		o.c.failures.addf("halt removed node %d: %v", id, err)
 	}
 	o.c.mu.Lock()
-	delete(o.c.known, id)
+	delete(o.c.activeIDs, id)
 	o.c.mu.Unlock()
 }

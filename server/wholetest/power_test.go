@@ -21,23 +21,23 @@ import (
 // powerLosses is the number of power losses per cluster.
 const powerLosses = 5
 
-// startOperations is the approximate number of disk operations in a node's startup.
-const startOperations = 80
+// startupDiskOps is the approximate number of disk operations in a node's startup.
+const startupDiskOps = 80
 
 // params holds the random parameters of a scenario, which are derived from the scenario's seed.
 type params struct {
-	voters, clients int
-	members         bool // the membership changes
-	snapshots       bool // the log is compacted early, so that followers need snapshots
-	large           bool // some values are large, so that memtables are flushed and logs rotate
-	faultFree       bool // no faults except the power loss
-	operations      int  // maximum number of disk operations before the power fails
+	voters, clients   int
+	changesMembership bool // the membership changes
+	needsSnapshots    bool // the log is compacted early, so that followers need snapshots
+	useLargeValues    bool // some values are large, so that memtables are flushed and logs rotate
+	faultFree         bool // no faults except the power loss
+	diskOpsMax        int  // maximum number of disk operations before the power fails
 }
 
 func randomParams(rng *rand.Rand) params {
 	s := params{
-		voters: 3, clients: 2 + rng.IntN(6), members: rng.IntN(3) == 0, snapshots: rng.IntN(2) == 0,
-		large: rng.IntN(4) == 0, faultFree: rng.IntN(4) == 0, operations: 1 << (6 + rng.IntN(7)),
+		voters: 3, clients: 2 + rng.IntN(6), changesMembership: rng.IntN(3) == 0, needsSnapshots: rng.IntN(2) == 0,
+		useLargeValues: rng.IntN(4) == 0, faultFree: rng.IntN(4) == 0, diskOpsMax: 1 << (6 + rng.IntN(7)),
 	}
 	if rng.IntN(4) == 0 {
 		s.voters = 5
@@ -48,7 +48,7 @@ func randomParams(rng *rand.Rand) params {
 func (s params) options() replica.Options {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored, TraceOneIn: replica.TraceOff}
 	o.Core.PromoteLagMax = 64
-	if s.snapshots {
+	if s.needsSnapshots {
 		o.SnapshotLogEntries, o.SnapshotKeepEntries = 40, 8
 		o.Core.SnapshotChunkBytes, o.Core.SnapshotInflightBytes = 4<<10, 16<<10
 		o.Core.TailEntriesMax = 64
@@ -66,16 +66,16 @@ func runScenario(t *testing.T, s *sweep.Sweep, seed uint64) error {
 	rng := rand.New(rand.NewPCG(seed, 0x50))
 	c := &scenario{params: randomParams(rng), rng: rng, sweep: s}
 	c.cluster = newCluster(c.params.voters, c.params.options(), nil)
-	c.segments = func(id raft.NodeID) bool { return (seed+uint64(id))%2 == 0 } // mix both log implementations
-	c.operator = &operator{c: c.cluster, rng: rand.New(rand.NewPCG(seed, 0x0b)), members: c.params.members}
+	c.usesSegments = func(id raft.NodeID) bool { return (seed+uint64(id))%2 == 0 } // mix both log implementations
+	c.operator = &operator{c: c.cluster, rng: rand.New(rand.NewPCG(seed, 0x0b)), changesMembership: c.params.changesMembership}
 	if err := inBubble(t, c.run); err != nil {
 		return fmt.Errorf("%+v: %w", c.params, err)
 	}
 	history := c.history.snapshot()
-	lost := check.LostWrites(history)
-	linearizable := check.Linearizable(history, time.Minute)
-	if lost.Verdict() != check.VerdictOK || linearizable.Verdict != check.VerdictOK {
-		return fmt.Errorf("%+v: %s: %+v; %s: %+v", c.params, lost.Verdict(), lost, linearizable.Verdict, linearizable)
+	lostWritesResult := check.LostWrites(history)
+	linearizabilityResult := check.Linearizable(history, time.Minute)
+	if lostWritesResult.Verdict() != check.VerdictOK || linearizabilityResult.Verdict != check.VerdictOK {
+		return fmt.Errorf("%+v: %s: %+v; %s: %+v", c.params, lostWritesResult.Verdict(), lostWritesResult, linearizabilityResult.Verdict, linearizabilityResult)
 	}
 	c.recordStats()
 	return nil
@@ -104,12 +104,12 @@ func (c *scenario) run() error {
 
 // runUntilPowerLoss runs the cluster on mem until the power fails, and returns the file system that survives.
 func (c *scenario) runUntilPowerLoss(mem *vfs.MemFS) *vfs.MemFS {
-	percent := []int{0, 10, 50, 100}[c.rng.IntN(4)]
-	d := newDisk(mem, percent, c.rng.Uint64())
-	d.syncMax = []time.Duration{0, time.Millisecond, 8 * time.Millisecond}[c.rng.IntN(3)]
+	keptPercent := []int{0, 10, 50, 100}[c.rng.IntN(4)]
+	d := newDisk(mem, keptPercent, c.rng.Uint64())
+	d.syncDelayMax = []time.Duration{0, time.Millisecond, 8 * time.Millisecond}[c.rng.IntN(3)]
 	c.disk = d
 	if c.rng.IntN(5) == 0 {
-		d.cutAfter(1 + c.rng.IntN(startOperations*c.params.voters))
+		d.schedulePowerLoss(1 + c.rng.IntN(startupDiskOps*c.params.voters))
 	}
 	if err := c.startAll(); err != nil {
 		c.failures.addf("start: %w", err)
@@ -118,37 +118,37 @@ func (c *scenario) runUntilPowerLoss(mem *vfs.MemFS) *vfs.MemFS {
 	if d.powerLost.Load() {
 		c.sweep.Fault("while nodes started")
 	}
-	d.cutAfter(1 + c.rng.IntN(c.params.operations))
+	d.schedulePowerLoss(1 + c.rng.IntN(c.params.diskOpsMax))
 	for _, n := range c.running() {
-		if lost := n.loaded.HardState.Recover; lost != (raft.EntryID{}) {
-			c.failures.addf("node %d reports losing entries up to %v, although nothing is corrupt", n.id, lost)
+		if recoveryPoint := n.initialLogState.HardState.Recover; recoveryPoint != (raft.EntryID{}) {
+			c.failures.addf("node %d reports losing entries up to %v, although nothing is corrupt", n.id, recoveryPoint)
 		}
 	}
 	if c.rng.IntN(2) == 0 && c.failures.err() == nil {
 		c.readAllKeys(false)
 	}
 	stop := make(chan struct{})
-	var working sync.WaitGroup
+	var workers sync.WaitGroup
 	for range c.params.clients {
-		cl := &client{c: c.cluster, rng: rand.New(rand.NewPCG(c.rng.Uint64(), 1)), large: c.params.large}
-		working.Go(func() { cl.run(stop) })
+		cl := &client{c: c.cluster, rng: rand.New(rand.NewPCG(c.rng.Uint64(), 1)), useLargeValues: c.params.useLargeValues}
+		workers.Go(func() { cl.run(stop) })
 	}
 	if !c.params.faultFree {
-		working.Go(func() { c.operator.run(stop) })
+		workers.Go(func() { c.operator.run(stop) })
 	}
 	select {
-	case <-d.cut:
+	case <-d.cloneReady:
 	case <-time.After(5 * time.Second):
 		d.powerLoss()
 	}
 	close(stop)
-	working.Wait()
+	workers.Wait()
 	c.heal()
 	if err := c.haltAll(); err != nil {
 		c.failures.addf("halt after the power loss: %v", err)
 	}
 	c.sweep.Clone()
-	c.sweep.Fault(fmt.Sprintf("unsynced data kept %d %%", percent))
+	c.sweep.Fault(fmt.Sprintf("unsynced data kept %d %%", keptPercent))
 	return d.clone
 }
 
@@ -186,8 +186,8 @@ func (c *scenario) verifyFinalState(mem *vfs.MemFS) {
 	if err := c.haltAll(); err != nil {
 		c.failures.addf("at the end: %v", err)
 	}
-	for _, duplicateLeaders := range c.seen.duplicateLeaders {
-		c.failures.addf("two elections won in %s", duplicateLeaders)
+	for _, conflict := range c.events.duplicateLeaders {
+		c.failures.addf("two elections won in %s", conflict)
 	}
 }
 
@@ -202,7 +202,7 @@ func (c *scenario) recordStats() {
 	}
 	for name, n := range map[string]int{
 		"writes acknowledged": c.history.acked, "operations linearizable": len(c.history.ops),
-		"elections won": c.seen.elections, "compactions": c.seen.compacted, "snapshots installed": c.seen.installed,
+		"elections won": c.events.elections, "compactions": c.events.compactions, "snapshots installed": c.events.snapshotInstalls,
 	} {
 		for range n {
 			c.sweep.Outcome(name)
@@ -212,7 +212,7 @@ func (c *scenario) recordStats() {
 
 // converge commits a new entry, and waits until all members have applied it and have equal states.
 func (c *cluster) converge() error {
-	var last raft.Index
+	var lastIndex raft.Index
 	err := c.await("a new entry commits", func() bool {
 		n := c.leader()
 		if n == nil {
@@ -221,7 +221,7 @@ func (c *cluster) converge() error {
 		ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 		defer cancel()
 		_, err := n.ProposeWait(ctx, kv.AppendGet(nil, []byte("end")))
-		last = n.Status().LastIndex
+		lastIndex = n.Status().LastIndex
 		return err == nil
 	})
 	if err != nil {
@@ -229,36 +229,36 @@ func (c *cluster) converge() error {
 	}
 	var mismatch error
 	err = c.await("the states are equal", func() bool {
-		mismatch = c.sameStates(last)
+		mismatch = c.checkStatesEqual(lastIndex)
 		return mismatch == nil
 	})
 	return errors.Join(err, mismatch)
 }
 
-// sameStates returns nil if all members are running, have applied last, and have the same state.
-func (c *cluster) sameStates(last raft.Index) error {
+// checkStatesEqual returns nil if all members are running, have applied last, and have the same state.
+func (c *cluster) checkStatesEqual(lastIndex raft.Index) error {
 	leader := c.leader()
 	if leader == nil {
 		return errors.New("no leader")
 	}
-	var first raft.Index
+	var wantIndex raft.Index
 	var want kv.Hash
 	for i, m := range leader.Status().Configuration.Members {
 		n := c.node(m.ID)
 		if n == nil {
 			return fmt.Errorf("member %d is not running", m.ID)
 		}
-		index, hash, err := n.machine.Hash()
+		index, hash, err := n.stateMachine.Hash()
 		if err != nil {
 			return fmt.Errorf("node %d: %w", m.ID, err)
 		}
 		if i == 0 {
-			first, want = index, hash
+			wantIndex, want = index, hash
 		}
-		if index < last || index != first || hash != want {
+		if index < lastIndex || index != wantIndex || hash != want {
 			return fmt.Errorf("node %d has hash %v at index %d, another member has %v at %d; want equal states at index >= %d",
-				m.ID, hash, index, want, first,
-				last)
+				m.ID, hash, index, want, wantIndex,
+				lastIndex)
 		}
 	}
 	return nil

@@ -31,8 +31,8 @@ func (t *table) add(kind, outcome string) {
 func (t *table) String() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	outcomes := slices.DeleteFunc([]string{refused, stopsLater, lostLogTail, dropped, repaired, equal},
-		func(outcome string) bool { return !t.had(outcome) })
+	outcomes := slices.DeleteFunc([]string{outcomeRefused, outcomeStopsLater, outcomeLostLogTail, outcomeSnapshotDropped, outcomeRepaired, outcomeUnchanged},
+		func(outcome string) bool { return !t.hasOutcome(outcome) })
 	var out strings.Builder
 	fmt.Fprintf(&out, "| file | corruptions | %s | silent |\n|---|--:|%s\n", strings.Join(outcomes, " | "),
 		strings.Repeat("--:|", len(outcomes)+1))
@@ -48,8 +48,8 @@ func (t *table) String() string {
 	return out.String()
 }
 
-// had reports whether any corruption had the outcome.
-func (t *table) had(outcome string) bool {
+// hasOutcome reports whether any corruption had the outcome.
+func (t *table) hasOutcome(outcome string) bool {
 	for _, counts := range t.counts {
 		if counts[outcome] > 0 {
 			return true
@@ -60,10 +60,10 @@ func (t *table) had(outcome string) bool {
 
 // publish logs the table. If long is set (all corruptions were tried) and the test has passed, it also writes the table
 // to the named file in the results directory.
-func (t *table) publish(tb testing.TB, long bool, name string) {
+func (t *table) publish(tb testing.TB, fullSweep bool, name string) {
 	tb.Helper()
 	tb.Log("\n" + t.String())
-	if !long || tb.Failed() {
+	if !fullSweep || tb.Failed() {
 		return
 	}
 	dir := filepath.Join("..", "..", "results")
