@@ -40,7 +40,8 @@ func awaitAddresses(t *testing.T, nodes map[raft.NodeID]*Node, want map[raft.Nod
 	})
 }
 
-// The first log entries contain addresses that the members no longer use. A new node replays those entries.
+// All members restart on new addresses, so the first log entries contain outdated addresses. A new node must be able to
+// join, although it replays those entries.
 func TestNodeJoinsAfterAllMembersMoved(t *testing.T) {
 	t.Parallel()
 	nodes, _ := startTCPCluster(t, 2)
@@ -63,7 +64,8 @@ func TestNodeJoinsAfterAllMembersMoved(t *testing.T) {
 	}
 }
 
-// Only the moved node gets new settings. It is a learner, so it never initiates a Raft message.
+// Node 2 restarts on new addresses, and the settings of node 1 stay unchanged. Node 2 is a learner, so it never
+// initiates a Raft message.
 func TestMemberAnnouncesItsNewAddress(t *testing.T) {
 	t.Parallel()
 	nodes, peers := startTCPCluster(t, 1)
@@ -129,9 +131,11 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 	}
 }
 
-// Node 2 announces addresses that are valid only on its side of a NAT. They must not replace its addresses in the log.
+// Node 2 announces private addresses that are valid only behind its NAT. The private addresses must not replace the
+// working addresses in the log.
 func TestAnnouncedAddressDoesNotReplaceWorkingAddress(t *testing.T) {
-	addressesInLog, privateAddresses := Peer{Peer: "host:1", Client: "host:2"}, Peer{Peer: "172.17.0.2:1", Client: "172.17.0.2:2"}
+	addressesInLog, privateAddresses := Peer{Peer: "host:1", Client: "host:2"},
+		Peer{Peer: "172.17.0.2:1", Client: "172.17.0.2:2"}
 	configuration := raft.Configuration{Members: []raft.Member{{ID: 2, Voter: true, Address: addressesInLog.Encode()}}}
 	for _, self := range []raft.NodeID{1, 2} {
 		c := Config{Node: self, Peers: map[raft.NodeID]Peer{self: privateAddresses}}
@@ -176,8 +180,8 @@ func TestAddressSetByOperatorIsKept(t *testing.T) {
 	}
 }
 
-// The change conflicts with the follower's settings. Only the leader validates it, so the follower replies with a
-// redirect.
+// The address change conflicts with the follower's settings. Only the leader validates changes, so the follower must
+// reply with a redirect instead of a validation error.
 func TestFollowerRedirectsAnAddressChange(t *testing.T) {
 	_, follower := leaderOf(startCluster(t, 3, nil))
 	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Peer: Peer{Client: "127.0.0.1:2"}}}}

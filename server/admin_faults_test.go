@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// startSingle starts a single-node cluster with its log on disk. If change is not nil, it edits the configuration
-// first.
+// startSingle starts a single-node cluster with its log on disk. If change is not nil, it is applied to the
+// configuration before the node starts.
 func startSingle(t *testing.T, change func(*Config)) *Node {
 	t.Helper()
 	nodes := startCluster(t, 1, func(c *Config) {

@@ -17,7 +17,7 @@ import (
 // Each test in this file takes all nodes out of service at once, for one of the reasons that
 // docs/reference/out-of-service.md lists.
 
-// threeNodeCluster is a cluster of three nodes. It can be restarted only if configs is set.
+// threeNodeCluster is a cluster of three nodes. Restarting the nodes requires the configs field to be set.
 type threeNodeCluster struct {
 	t       *testing.T
 	configs map[raft.NodeID]Config
@@ -182,11 +182,11 @@ func TestAllNodesStopAndRestart(t *testing.T) {
 					_ = n.adminNet.Close()
 				}
 			}},
-		"graceful, leases": {reads: ReadsLease, isExpected: func(err error) bool { return err == nil },
+		"graceful stop with lease reads": {reads: ReadsLease, isExpected: func(err error) bool { return err == nil },
 			stop: func(cluster *threeNodeCluster) {
 				var stopGroup sync.WaitGroup
 				for _, n := range cluster.nodes {
-					stopGroup.Go(func() { _ = n.Stop(cluster.t.Context()) }) // Wait returns the same error
+					stopGroup.Go(func() { _ = n.Stop(cluster.t.Context()) }) // the error is checked below through Node.Wait
 				}
 				stopGroup.Wait()
 			}},
@@ -240,7 +240,7 @@ func TestLostLogTailOnAllNodesNeedsARestore(t *testing.T) {
 	}
 }
 
-// filteredTransport drops the messages for which passes returns false.
+// filteredTransport drops the messages for which shouldSend returns false.
 type filteredTransport struct {
 	replica.Transport
 	shouldSend func(raft.Message) bool

@@ -87,7 +87,8 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 	defer func() { stopLoad(); writers.Wait() }()
 	for w := range lastAckedKeys {
 		writers.Go(func() {
-			for i := int64(1); setKey(ctx, fmt.Sprint(w, "-", i), fmt.Sprint(i), oldNodes[1], oldNodes[2], oldNodes[3]) == nil; i++ {
+			for i := int64(1); setKey(ctx, fmt.Sprint(w, "-", i), fmt.Sprint(i), oldNodes[1], oldNodes[2],
+				oldNodes[3]) == nil; i++ {
 				lastAckedKeys[w].Store(i)
 			}
 		})
@@ -113,7 +114,7 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 		nodes[id] = startTCPNode(t, restoreTCPConfig(t, id, peers, backupPath, "first"))
 	}
 	mustSetKey(t, "after", "restore", nodes[1], nodes[2], nodes[3])
-	// A new member can get the restored state from a snapshot only.
+	// A new member can get the restored state only from a snapshot.
 	newPeers := freshPeers(t, 4, 4)
 	nodes[4] = startTCPNode(t, Config{Node: 4, DataDir: t.TempDir(), Peers: newPeers, Join: true})
 	changeMembers(t, nodes, MemberChange{Op: "add", ID: 4, Peer: newPeers[4]})
@@ -163,7 +164,7 @@ func TestStalledBackupsBlockNeitherWritesNorShutdown(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer func() { _ = r.Body.Close() }() // without reading it
+		defer func() { _ = r.Body.Close() }() // the body stays unread, which stalls the backup
 		if busy := r.StatusCode == http.StatusServiceUnavailable; busy != (i == backupsMax) {
 			t.Errorf("backup %d: got the status %s, want 503 only for the backup that exceeds backupsMax", i+1, r.Status)
 		}

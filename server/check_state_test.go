@@ -65,8 +65,8 @@ func TestFailedStartLeavesStateMachineFilesUnchanged(t *testing.T) {
 	}
 	checkStartRefused(t, c, dir, "the log is compacted up to")
 
-	// The log is also ahead of the state machine after a crash during the installation of a snapshot. That case is
-	// accepted.
+	// A crash during the installation of a snapshot also leaves the log ahead of the state machine. checkState must accept
+	// that case, which it recognizes by the received snapshot file.
 	if err := os.WriteFile(filepath.Join(storage.SnapshotDir(c.DataDir), "received.snap"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}

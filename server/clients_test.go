@@ -24,7 +24,8 @@ func TestClientLibraries(t *testing.T) {
 		}
 		addresses[role] = nodes[id].ClientAddr()
 		host, port, _ := strings.Cut(addresses[role], ":")
-		placeholders = append(placeholders, host+":"+port, "<"+role+">", host+" "+port, "<"+role+">", "port "+port, "port <of "+role+">",
+		placeholders = append(placeholders, host+":"+port, "<"+role+">", host+" "+port, "<"+role+">", "port "+port,
+			"port <of "+role+">",
 			redisID(id), "<id of "+role+">")
 	}
 	datadriven.Walk(t, "testdata/clients", func(t *testing.T, path string) {
@@ -42,8 +43,8 @@ func TestClientLibraries(t *testing.T) {
 	})
 }
 
-// replay sends the requests (one quoted string per line) in one write, and returns a line for each reply. It uses names
-// to replace addresses and node IDs with placeholders.
+// replay sends the requests (one quoted string per line) in one write, and returns a line for each reply. In the
+// replies, addresses and node IDs are replaced with placeholders.
 func (c *conn) replay(lines string, placeholders *strings.Replacer) string {
 	c.t.Helper()
 	var requests []string

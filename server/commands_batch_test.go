@@ -23,14 +23,16 @@ func TestBatchedCommandsGetIndividualReplies(t *testing.T) {
 	// The replies before HELLO 3 still use RESP2.
 	c.expect("$1", "x", "$100000", largeValue, ":2", "$1", "2", "$-1", "+OK",
 		"$-1")
-	if reads, latencySamples := n.Status().Metrics.Reads-readsBefore, n.replica.Latencies().Read.Count-latencySamples; reads < 6 || latencySamples < 6 {
+	if reads, latencySamples := n.Status().Metrics.Reads-readsBefore,
+		n.replica.Latencies().Read.Count-latencySamples; reads < 6 || latencySamples < 6 {
 		t.Errorf("got %d counted reads and %d recorded read latencies, want at least 6 of each", reads, latencySamples)
 	}
 
 	b := &readBatch{commands: n.commands, data: []byte("large"), reads: []batchedRead{{end: 5}, {end: 5}, {end: 5}}}
 	for limit, want := range map[int]int{50_000: 0, 150_000: 1, 250_000: 2} {
-		if out, got, bytesNeeded := b.AppendReplies(nil, resp.RESP2, 0, limit); got != want || (bytesNeeded > 0) != (want == 0) {
-			t.Errorf("byte limit %d: got %d replies in %d bytes, and a request for %d bytes; want %d replies", limit, got,
+		if out, got, bytesNeeded := b.AppendReplies(nil, resp.RESP2, 0, limit); got != want ||
+			(bytesNeeded > 0) != (want == 0) {
+			t.Errorf("byte limit %d: got %d replies (%d bytes, %d bytes needed to continue), want %d replies", limit, got,
 				len(out), bytesNeeded, want)
 		}
 	}
@@ -66,7 +68,8 @@ func TestTelemetryRecordsCachedAndUncachedLargeReads(t *testing.T) {
 func TestExpiredBatchKeepsKnownOutcomes(t *testing.T) {
 	s := startCluster(t, 1, nil)[1].commands
 	okReply := kv.AppendReply(nil, kv.Reply{Kind: kv.ReplyOK})
-	b := &writeBatch{commands: s, proposals: []replica.Proposal{{Result: okReply}, {Result: okReply}, {Err: replica.ErrBusy}}}
+	b := &writeBatch{commands: s, proposals: []replica.Proposal{{Result: okReply}, {Result: okReply},
+		{Err: replica.ErrBusy}}}
 	b.done(1 << 2)
 	b.done(1 << 0)
 	var codes []string

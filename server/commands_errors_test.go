@@ -64,7 +64,7 @@ func TestErrorsAreDocumented(t *testing.T) {
 		_, row, found := strings.Cut(string(page), "\n| `"+code+"` | ")
 		row, _, _ = strings.Cut(row, "\n")
 		if cells := strings.Split(row, " | "); !found || len(cells) != 3 || cells[1] != wantCell {
-			t.Errorf("%s: got the row %q, want %q in the column `executed`", code, row, wantCell)
+			t.Errorf("%s: got the table row %q, want a row with %q in the column `executed`", code, row, wantCell)
 		}
 	}
 }

@@ -64,7 +64,7 @@ func FuzzClient(f *testing.F) {
 	})
 }
 
-// isReset reports whether the node reset the connection, which happens if it closes with unread input.
+// isReset reports whether the node reset the connection, which happens if the node closes it with unread input.
 func isReset(err error) bool {
 	var op *net.OpError
 	return errors.As(err, &op) && !op.Timeout()

@@ -58,8 +58,9 @@ func (c *conn) expectPrefix(prefix string) {
 	}
 }
 
-// A client reads data and then releases a lock. The next holder of the lock changes the data, which the first client
-// must not see. Both pipelines commit while nothing is applied, so no write has waited for a read.
+// The first client reads data and then releases a lock. The second client, which is the next holder of the lock,
+// changes the data. The first client must not see that change. The applier is blocked while both pipelines commit, so
+// the writes are committed before the reads are evaluated.
 func TestReadPrecedesLaterWritesToOtherKeys(t *testing.T) {
 	for _, mode := range []string{ReadsIndex, ReadsLease, ReadsLog} {
 		for _, storage := range []string{StorageMem, StoragePebble} {
@@ -106,7 +107,7 @@ func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
 	}
 	release := blockApply(t, n)
 	n.replica.SetDisk(replica.Disk{Low: true, FreeBytes: 1 << 20, ReserveBytes: 2 << 20})
-	const reads = 150 // three batches
+	const reads = 150 // enough for three batches of reads
 	lines := append([]string{"DEL x"}, slices.Repeat([]string{"GET k"}, reads)...)
 	c.sendAndCommit(n, 2, append(lines, "GET none", "SET y 1", "DEL k")...)
 	release()
@@ -120,7 +121,7 @@ func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
 }
 
 // If there is no memory for the reply to a read that went through the log, the read is executed again on a newer state.
-// The next read in the pipeline bypasses the log, and must not return a state older than that one.
+// The next read in the pipeline bypasses the log, and must not see an older state than the re-executed read did.
 func TestPipelinedReadsStayMonotonicAfterReexecution(t *testing.T) {
 	leader := startLeader(t, nil)
 	c, otherClient := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
@@ -186,7 +187,8 @@ func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
 				}
 			}
 			dropping.Store(false)
-			if firstByte, _ := c.r.Peek(1); catchUpSource == "log" && string(firstByte) != "-" { // on a slow host, the read times out
+			if firstByte, _ := c.r.Peek(1); catchUpSource == "log" &&
+				string(firstByte) != "-" { // the read may time out on a slow host
 				c.expect("$3", "old")
 			} else {
 				c.expectPrefix("-TRYAGAIN")
@@ -196,8 +198,8 @@ func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
 	}
 }
 
-// If the reads before a write are too expensive to evaluate in the applier, the write is not proposed until they are
-// done. All commands are served.
+// If the reads before a write are too expensive to evaluate in the applier, the write is not proposed until those reads
+// are done. Every command must still succeed.
 func TestWriteWaitsForExpensiveReads(t *testing.T) {
 	const limit = 64 << 10
 	value := strings.Repeat("v", 10_000)
@@ -221,7 +223,8 @@ func TestWriteWaitsForExpensiveReads(t *testing.T) {
 		eventually(t, "the write is parsed", func() bool { return leader.commands.served.Load() == wantServed })
 		otherClient.sendAndCommit(leader, 1, "SET y 1")
 		if entries := leader.replica.Status().LastIndex - lastIndex; entries > 2 {
-			t.Errorf("%.10s: the log grew by %d entries, want the last write to wait", test.read, entries)
+			t.Errorf("%.10s: the log grew by %d entries, want at most 2, because DEL must wait for the reads", test.read,
+				entries)
 		}
 		release()
 		otherClient.expect("+OK")
@@ -233,8 +236,8 @@ func TestWriteWaitsForExpensiveReads(t *testing.T) {
 	}
 }
 
-// Large replies are served and their memory is released, whether their values exist before the pipeline or are written
-// by it.
+// Large replies are served and their memory is released. In the first pipeline, each GET reads a value that the same
+// pipeline wrote. In the second, the values already exist.
 func TestLargeRepliesBetweenWrites(t *testing.T) {
 	const limit, keys = 64 << 10, 100
 	value := strings.Repeat("v", 10_000)
@@ -258,8 +261,8 @@ func TestLargeRepliesBetweenWrites(t *testing.T) {
 	})
 }
 
-// An early reply is one that the applier builds for a read just before it applies a later write of the same pipeline.
-// The applier cannot wait for memory, so a large reply that does not fit becomes an error.
+// An early reply is the reply to a read that the applier builds just before it applies a later write of the same
+// pipeline. The applier cannot wait for memory, so a large reply that does not fit becomes an error.
 func TestEarlyReplyIsRejectedWithoutMemory(t *testing.T) {
 	n := startCluster(t, 1, nil)[1]
 	c := dial(t, n.ClientAddr())

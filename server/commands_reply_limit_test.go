@@ -22,7 +22,7 @@ func (c *conn) sendArray(args ...string) {
 func (c *conn) expectBulk(want string) {
 	c.t.Helper()
 	if got := c.bulk(); got != want {
-		c.t.Fatalf("got %d bytes, %.40q, want %d bytes", len(got), got, len(want))
+		c.t.Fatalf("got a bulk string of %d bytes (%.40q), want the expected string of %d bytes", len(got), got, len(want))
 	}
 }
 
@@ -32,12 +32,12 @@ func (c *conn) openSession() (id string) {
 	c.sendLines("SESSION OPEN")
 	line, err := c.r.ReadString('\n')
 	if err != nil || line[0] != ':' {
-		c.t.Fatalf("got %q, %v, want a session", line, err)
+		c.t.Fatalf("SESSION OPEN: got %q, %v, want a session ID", line, err)
 	}
 	return strings.TrimSpace(line[1:])
 }
 
-// Every command with a large reply is served, even if the reply alone exceeds every limit.
+// A command with a large reply is served, even if that one reply exceeds all memory limits of the client port.
 func TestRepliesAboveTheLimitsAreServed(t *testing.T) {
 	value := strings.Repeat("v", 200_000)
 	for _, mode := range []string{ReadsIndex, ReadsLog, ReadsLease} {
@@ -68,8 +68,8 @@ func TestRepliesAboveTheLimitsAreServed(t *testing.T) {
 	}
 }
 
-// Apply omits a reply for which there is no memory. The client must then get an error, and never a value that a later
-// command of the pipeline wrote.
+// The state machine's Apply omits a reply for which there is no memory. The client must then get an error, and never a
+// value that a later command of the pipeline wrote.
 func TestOmittedReplyBecomesError(t *testing.T) {
 	value := strings.Repeat("v", 10_000)
 	leader, _ := leaderOf(startCluster(t, 3, func(c *Config) { c.Reads = ReadsLog }))
@@ -83,17 +83,19 @@ func TestOmittedReplyBecomesError(t *testing.T) {
 	c.expect("-"+kv.ReplyOmitted+notExecuted,
 		"-UNKNOWN no memory for the reply: send it again with the same sequence number")
 
-	// Block Apply until both the GET and the SET are proposed. That is certain once the node has begun the second PING.
+	// Block Apply until both the GET and the SET are proposed. Both have been proposed by the time the node starts to
+	// process the second PING.
 	served := leader.commands.served.Load()
 	allStarted := make(chan struct{})
 	leader.commands.limited.LimitReplies(func() int { <-allStarted; return 0 })
 	c.sendLines("GET k", "SET k later", "PING", "PING")
-	eventually(t, "the node has begun all four commands", func() bool { return leader.commands.served.Load() == served+4 })
+	eventually(t, "the node has started all four commands",
+		func() bool { return leader.commands.served.Load() == served+4 })
 	close(allStarted)
 	c.expect("-"+kv.ReplyOmitted+notExecuted, "+OK", "+PONG", "+PONG")
 }
 
-// hookedReadMachine is a state machine that calls its before function ahead of each read that bypasses the log.
+// hookedReadMachine is a state machine that calls beforeRead before each read that bypasses the log.
 type hookedReadMachine struct {
 	limitedMachine
 	beforeRead func()
@@ -143,7 +145,7 @@ func TestSetGetReservesMemoryForOldValue(t *testing.T) {
 	value := strings.Repeat("v", 500_000)
 	leader, _ := leaderOf(startCluster(t, 3, nil))
 	c := dial(t, leader.ClientAddr())
-	c.sendLines("SET k v GET") // the connection now expects small replies
+	c.sendLines("SET k v GET") // makes the node estimate a small reply size for this connection
 	c.expect("$-1")
 	c.sendArray("SET", "k", value)
 	c.expect("+OK")

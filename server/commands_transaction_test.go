@@ -39,11 +39,11 @@ func TestTransactionsExecuteNothing(t *testing.T) {
 		commands []string
 		want     []string
 	}{
-		{"one write, as in redis-py, go-redis and ioredis", []string{"MULTI", "SET from 0", "SET to 100", "EXEC"},
+		{"sent in one write, as client libraries do", []string{"MULTI", "SET from 0", "SET to 100", "EXEC"},
 			[]string{"+OK", "-" + transactionRefusal, "-" + transactionRefusal, "-" + transactionAborted}},
-		{"discarded", []string{"MULTI", "SET from 0", "DISCARD", "EXISTS from"},
+		{"ended by DISCARD", []string{"MULTI", "SET from 0", "DISCARD", "EXISTS from"},
 			[]string{"+OK", "-" + transactionRefusal, "+OK", ":0"}},
-		{"watched", []string{"WATCH from", "MULTI", "INCR from", "EXEC", "UNWATCH"}, []string{
+		{"preceded by WATCH", []string{"WATCH from", "MULTI", "INCR from", "EXEC", "UNWATCH"}, []string{
 			"-ERR transactions are not supported: instead of WATCH, use CAS key expected new",
 			"+OK", "-" + transactionRefusal, "-" + transactionAborted, "+OK",
 		}},

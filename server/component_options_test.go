@@ -17,7 +17,7 @@ func TestSettingsReachComponentOptions(t *testing.T) {
 	o := c.replicaOptions()
 	checkPassedToComponents(t, c.Raft, []string{"AwaitLeaderSync"}, o.Core, o)
 	if o.Core.ApplyUnsynced || !validConfig("d").WithDefaults().replicaOptions().Core.ApplyUnsynced {
-		t.Error("ApplyUnsynced must be the opposite of AwaitLeaderSync")
+		t.Error("ApplyUnsynced: want false if AwaitLeaderSync is set, and true by default")
 	}
 	checkPassedToComponents(t, c.Client, enforcedByNode, c.respOptions())
 
@@ -43,7 +43,8 @@ func TestRoundTripMaxIsDerivedFromElectionTimeout(t *testing.T) {
 	}
 }
 
-// setDistinctValues numbers the integer fields of a struct, starting at first, and sets the boolean ones to true.
+// setDistinctValues assigns consecutive values, starting at first, to the integer fields of a struct, and sets its
+// boolean fields to true.
 func setDistinctValues(structPtr any, first int64) {
 	for i, v := 0, reflect.ValueOf(structPtr).Elem(); i < v.NumField(); i++ {
 		if f := v.Field(i); f.Kind() == reflect.Bool {
@@ -54,8 +55,8 @@ func setDistinctValues(structPtr any, first int64) {
 	}
 }
 
-// checkPassedToComponents checks that each field of from has the same value in one of parts. The fields that the node
-// enforces itself must not appear in any of parts.
+// checkPassedToComponents checks that each field of settings has the same value in one of componentOptions. The fields
+// listed in enforcedByNode must not appear in any of componentOptions.
 func checkPassedToComponents(t *testing.T, settings any, enforcedByNode []string, componentOptions ...any) {
 	t.Helper()
 	v := reflect.ValueOf(settings)

@@ -26,7 +26,7 @@ func FuzzConfig(f *testing.F) {
 			t.Fatalf("%+v cannot be encoded: %v", c, err)
 		}
 		decoded, err := ParseConfig(encoded)
-		if err != nil && len(encoded) > 3 { // "{}"
+		if err != nil && len(encoded) > 3 { // an empty configuration, encoded as "{}", may be rejected
 			t.Fatalf("cannot parse the encoded configuration %q: %v", encoded, err)
 		}
 		if err == nil && !reflect.DeepEqual(decoded, c) {

@@ -38,18 +38,19 @@ func TestValidationErrorReportsFieldValueAndLimit(t *testing.T) {
 		{"no id", func(c *Config) { c.Node = 0 }, []string{"node: 0, want at least 1"}},
 		{"not among the peers", func(c *Config) { c.Node = 7 }, []string{"node: 7 is not one of the peers [1 2]"}},
 		{"no data directory", func(c *Config) { c.DataDir = "" }, []string{"data_dir: empty"}},
-		{"cluster name", func(c *Config) { c.Cluster = "a/b" }, []string{`cluster: "a/b"`}},
+		{"slash in cluster name", func(c *Config) { c.Cluster = "a/b" }, []string{`cluster: "a/b"`}},
 		{"heartbeat interval too long", func(c *Config) { c.Heartbeat = 150 * time.Millisecond },
 			[]string{"heartbeat: 150ms, want less than election_min 150ms"}},
 		{"heartbeat interval below one tick", func(c *Config) { c.Heartbeat = time.Millisecond },
 			[]string{"heartbeat: 1ms, want at least tick_interval 5ms"}},
 		{"negative heartbeat", func(c *Config) { c.Heartbeat = -1 }, []string{"heartbeat: -1ns, want more than 0"}},
-		{"election range", func(c *Config) { c.ElectionMax = 100 * time.Millisecond },
+		{"election_max below election_min", func(c *Config) { c.ElectionMax = 100 * time.Millisecond },
 			[]string{"election_max: 100ms, want election_min 150ms to 1m0s"}},
-		{"tick", func(c *Config) { c.TickInterval = time.Microsecond }, []string{"tick_interval: 1µs, want 1ms to 1s"}},
-		{"disk stall", func(c *Config) { c.DiskStallMax = StallLimit(time.Millisecond) },
+		{"tick interval too short", func(c *Config) { c.TickInterval = time.Microsecond },
+			[]string{"tick_interval: 1µs, want 1ms to 1s"}},
+		{"disk stall limit below one tick", func(c *Config) { c.DiskStallMax = StallLimit(time.Millisecond) },
 			[]string{"disk_stall_max: 1ms, want at least tick_interval 5ms, or off"}},
-		{"transport", func(c *Config) { c.Transport = "pigeon" },
+		{"unknown transport", func(c *Config) { c.Transport = "pigeon" },
 			[]string{`transport: "pigeon", want one of tcp, tls, quic, mem`}},
 		{"mem transport without PeerTransport", func(c *Config) { c.Transport = TransportMem },
 			[]string{"transport: mem works within one process only"}},
@@ -57,15 +58,15 @@ func TestValidationErrorReportsFieldValueAndLimit(t *testing.T) {
 			[]string{"tls_dir: empty, want a certificate directory when transport is quic"}},
 		{"durable state, log in memory", func(c *Config) { c.LogStorage, c.Machine = StorageMem, MachinePebble },
 			[]string{"machine: pebble needs a durable log"}},
-		{"sync", func(c *Config) { c.Sync = "maybe" }, []string{`sync: "maybe", want one of fsync, none`}},
+		{"unknown sync mode", func(c *Config) { c.Sync = "maybe" }, []string{`sync: "maybe", want one of fsync, none`}},
 		{"wildcard listen addresses", func(c *Config) { c.ClientListen, c.AdminListen = "0.0.0.0:7001", ":7201" },
 			[]string{`client_listen: "0.0.0.0:7001", want a loopback`, `admin_listen: ":7201", want host:port`}},
 		{"duplicate address", func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:7101"} },
 			[]string{`peers.2.peer: "127.0.0.1:7101" is also peers.1.peer`}},
 		{"no peer address", func(c *Config) { c.Peers[2] = Peer{} }, []string{"peers.2.peer: empty, want host:port"}},
-		{"port", func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:70000"} },
+		{"port out of range", func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:70000"} },
 			[]string{`peers.2.peer: "127.0.0.1:70000", want a port from 0 to 65535`}},
-		{"limits", func(c *Config) { c.Client.KeysMax, c.Client.RequestTimeout = -1, -1 },
+		{"negative client limits", func(c *Config) { c.Client.KeysMax, c.Client.RequestTimeout = -1, -1 },
 			[]string{"client.keys_max: -1, want 1 to 16384", "client.request_timeout: -1ns"}},
 		{"limits on unread replies", func(c *Config) {
 			c.Client.UnreadBytesMax, c.Client.UnreadBytesAllMax = BytesOff,
@@ -74,8 +75,9 @@ func TestValidationErrorReportsFieldValueAndLimit(t *testing.T) {
 			"client.unread_bytes_max: off, want 64KiB to 1GiB",
 			"client.unread_bytes_all_max: 1024GiB, want client.unread_bytes_max off to 16GiB",
 		}},
-		{"trace", func(c *Config) { c.TraceOneIn = -2 }, []string{"trace_one_in: -2, want at least 1"}},
-		{"raft limits", func(c *Config) { c.Raft.InflightMessagesMax = -1 },
+		{"negative trace sampling rate", func(c *Config) { c.TraceOneIn = -2 },
+			[]string{"trace_one_in: -2, want at least 1"}},
+		{"negative Raft limit", func(c *Config) { c.Raft.InflightMessagesMax = -1 },
 			[]string{"raft: InflightMessagesMax: -1; want at least 1"}},
 		{"messages longer than a frame", func(c *Config) { c.Raft.MessageBytesMax = 32 << 20 },
 			[]string{"raft.message_bytes_max: 33554432, want at most 8388608"}},
@@ -83,7 +85,7 @@ func TestValidationErrorReportsFieldValueAndLimit(t *testing.T) {
 			[]string{`congestion: "cubic", want none unless transport is tcp or tls`}},
 		{"QUIC-only options", func(c *Config) { c.AppendStreams, c.HeartbeatDatagrams = 2, true },
 			[]string{"append_streams: 2, want 1 unless transport is quic", "heartbeat_datagrams: true"}},
-		{"dead peer timeout", func(c *Config) { c.DeadPeerTimeout = time.Hour },
+		{"dead peer timeout too long", func(c *Config) { c.DeadPeerTimeout = time.Hour },
 			[]string{"dead_peer_timeout: 1h0m0s, want 20ms to 1m0s"}},
 		{"several errors", func(c *Config) { c.DataDir, c.Transport, c.Heartbeat = "", "x", time.Hour },
 			[]string{"data_dir", "transport", "heartbeat"}},
@@ -101,7 +103,8 @@ func TestValidationErrorReportsFieldValueAndLimit(t *testing.T) {
 	}
 }
 
-// PeerListener replaces the peer address. Validate reports the options that conflict with it, before any disk access.
+// PeerListener replaces the peer address. Validate reports the options that conflict with PeerListener, before any disk
+// access.
 func TestPeerListenerReplacesPeerAddress(t *testing.T) {
 	l := listen(t)
 	defer func() { _ = l.Close() }()
@@ -118,7 +121,7 @@ func TestPeerListenerReplacesPeerAddress(t *testing.T) {
 	}
 }
 
-// Limits that pass validation must not fail later, when the client port is opened after the storage.
+// Client limits that pass validation must also be accepted by the client port, which opens only after the storage.
 func TestMaximumClientLimitsAreAcceptedByClientPort(t *testing.T) {
 	c := validConfig("d")
 	c.Client.KeysMax, c.Client.KeyBytesMax, c.Client.ValueBytesMax = keysLimit, keyBytesLimit, valueBytesLimit
@@ -171,7 +174,7 @@ func TestConfigFileAcceptsVersionOne(t *testing.T) {
 		c.Heartbeat != 20*time.Millisecond {
 		t.Errorf("got %+v, %v, want node 2 and a heartbeat of 20ms", c, err)
 	}
-	// Encode omits the version, so that releases that do not know the key can read the file.
+	// Encode omits the version key, so that older releases, which reject that key, can read the file.
 	if text, err := (Config{Node: 2}).Encode(); err != nil || strings.Contains(string(text), "version") {
 		t.Errorf("got %s, %v, want no version", text, err)
 	}

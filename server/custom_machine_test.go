@@ -73,7 +73,8 @@ func TestCustomStateMachineSurvivesRestart(t *testing.T) {
 	}
 }
 
-// Another kind of state machine would misinterpret the commands in the log, and miss the compacted ones.
+// A different kind of state machine would misinterpret the commands in the log, and lack the effects of the compacted
+// commands.
 func TestStartRefusesAnotherKindOfStateMachine(t *testing.T) {
 	for _, custom := range []bool{true, false} {
 		dir := t.TempDir()
@@ -94,8 +95,8 @@ func TestStartRefusesAnotherKindOfStateMachine(t *testing.T) {
 	}
 }
 
-// If a newer version saved the state, Start fails before it writes anything, so the newer version can still use the
-// directory.
+// If the state file was written in a newer format, Start fails before it writes anything. The newer release that wrote
+// the file can therefore still use the directory.
 func TestStartRefusesNewerCustomStateWithoutWriting(t *testing.T) {
 	dir := t.TempDir()
 	n, err := Start(singleNodeConfig(dir, true))
@@ -190,7 +191,7 @@ func TestCustomStateMachineReceivesSnapshot(t *testing.T) {
 	lateReplica := start(3)
 	awaitRead(t, lateReplica)
 	if got, firstIndex := states[3].n, lateReplica.Status().FirstIndex; got < want || want < 5 || firstIndex < 5 {
-		t.Errorf("got %d commands and first log index %d; want at least %d commands (5 or more) and an index of at least 5",
+		t.Errorf("got %d applied commands, first log index %d; want at least %d commands (5 or more) and an index >= 5",
 			got, firstIndex, want)
 	}
 }

@@ -64,7 +64,8 @@ func (s scrape) check(query, legend string) error {
 		}
 		knownLabels, usedLabels = append(knownLabels, s.labels[name]...), append(usedLabels, labelNames(m[2])...)
 	}
-	if i := slices.IndexFunc(usedLabels, func(l string) bool { return !slices.Contains(knownLabels, l) }); i >= 0 || knownLabels == nil {
+	if i := slices.IndexFunc(usedLabels, func(l string) bool { return !slices.Contains(knownLabels, l) }); i >= 0 ||
+		knownLabels == nil {
 		return fmt.Errorf("the query uses the labels %q, but its series have only %q", usedLabels, knownLabels)
 	}
 	return nil

@@ -13,7 +13,8 @@ import (
 	"time"
 )
 
-// watchedDir creates the directory "data" in a new working directory, and watches it under the given path.
+// watchedDir creates the data directory "data" and a symlink "link" to it in a new working directory. It returns a
+// dataDir that watches path, which is one of these two names.
 func watchedDir(t *testing.T, path string) *dataDir {
 	t.Helper()
 	parent := filepath.Join(t.TempDir(), "parent")

@@ -22,7 +22,7 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// hangingOutput is a log output that blocks while it is locked.
+// hangingOutput is a logger output whose Write blocks while the mutex is held.
 type hangingOutput struct{ sync.Mutex }
 
 func (o *hangingOutput) Write(p []byte) (int, error) {
@@ -54,7 +54,7 @@ type historyRecorder struct {
 	ops       []check.Op
 }
 
-// setOrGet sends a SET, or a GET if value is empty, and reports whether it succeeded.
+// setOrGet sends a SET, or a GET if value is empty. It records the operation, and reports whether it succeeded.
 func (s *historyRecorder) setOrGet(c *redis.Client, key, value string) bool {
 	op := check.Op{Kind: loadgen.Set, Key: key, Value: value, Sent: time.Since(s.startTime), Outcome: loadgen.OK}
 	var err error
@@ -74,8 +74,8 @@ func (s *historyRecorder) setOrGet(c *redis.Client, key, value string) bool {
 	return op.Outcome == loadgen.OK
 }
 
-// runUntilFailover sends requests for key, first to the given node, and to the next node after each error. It
-// returns once a node other than the first one has served a request.
+// runUntilFailover sends requests for key, starting at node firstID and moving to the next node after each error. It
+// returns once a node other than firstID has served a request. The key "cold" is only read, never written.
 func (s *historyRecorder) runUntilFailover(t *testing.T, nodes map[raft.NodeID]*Node, firstID raft.NodeID, key string) {
 	ticker, clients := time.NewTicker(2*time.Millisecond), map[raft.NodeID]*redis.Client{}
 	defer ticker.Stop()
@@ -103,11 +103,12 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 		stateMachine                 string
 		takeSnapshot, logOutputHangs bool
 	}{
-		"log write":         {rule: faultfs.Rule{Op: faultfs.Write, Path: "log/"}},
-		"log output":        {rule: faultfs.Rule{Op: faultfs.Any, Path: "log/"}, logOutputHangs: true},
-		"state read":        {rule: faultfs.Rule{Op: faultfs.Read, Path: "kv/"}},
-		"state flush":       {rule: faultfs.Rule{Op: faultfs.Sync, Path: "kv/"}, takeSnapshot: true},
-		"snapshot creation": {rule: faultfs.Rule{Op: faultfs.Create, Path: "kv/"}, takeSnapshot: true, stateMachine: MachineMem},
+		"log write hangs":            {rule: faultfs.Rule{Op: faultfs.Write, Path: "log/"}},
+		"log and logger output hang": {rule: faultfs.Rule{Op: faultfs.Any, Path: "log/"}, logOutputHangs: true},
+		"state read hangs":           {rule: faultfs.Rule{Op: faultfs.Read, Path: "kv/"}},
+		"state flush hangs":          {rule: faultfs.Rule{Op: faultfs.Sync, Path: "kv/"}, takeSnapshot: true},
+		"snapshot creation hangs": {rule: faultfs.Rule{Op: faultfs.Create, Path: "kv/"}, takeSnapshot: true,
+			stateMachine: MachineMem},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -195,7 +196,7 @@ func TestAbandonedBackupFreesItsSlot(t *testing.T) {
 		cancel()
 		eventually(t, "the handler returns", func() bool { return handlersReturned.Load() == want })
 		if strings.Contains(w.Body.String(), `"busy"`) {
-			t.Fatal("an abandoned backup still holds its slot")
+			t.Fatal("got a busy reply, want each abandoned backup to release its concurrency slot")
 		}
 	}
 }

@@ -74,7 +74,7 @@ func ExampleStart() {
 			node, err := server.Start(server.Config{
 				Node: raft.NodeID(i + 1), Peers: peers, PeerListener: listeners[i],
 				DataDir:       filepath.Join(dir, strconv.Itoa(i+1)),
-				WALPrimeBytes: storage.WALPrimeOff, // omit for long-running nodes: priming makes the log faster
+				WALPrimeBytes: storage.WALPrimeOff, // speeds up the start; omit in production, where a preallocated log is faster
 				OpenMachine:   func(dir string) (replica.Machine, error) { return machine.Open(dir, &auction{}) },
 			})
 			if err != nil {

@@ -28,11 +28,14 @@ func TestNonLoopbackPlaintextRequiresInsecure(t *testing.T) {
 		wantErrs      []string
 		wantExposures []string
 	}{
-		"tcp":           {newConfig(TransportTCP, false), []string{`peer_listen: "0.0.0.0:7101", want a loopback`}, nil},
-		"tcp, insecure": {newConfig(TransportTCP, true), nil, []string{"peer port 0.0.0.0:7101", "node 2 at 192.0.2.2:7101"}},
-		"tls":           {newConfig(TransportTLS, false), nil, nil},
-		"quic":          {newConfig(TransportQUIC, false), nil, nil},
-		"tls, all":      {onAllInterfaces(newConfig(TransportTLS, false)), []string{"client_listen: ", "admin_listen: "}, nil},
+		"tcp": {newConfig(TransportTCP, false), []string{`peer_listen: "0.0.0.0:7101", want a loopback`},
+			nil},
+		"tcp, insecure": {newConfig(TransportTCP, true), nil,
+			[]string{"peer port 0.0.0.0:7101", "node 2 at 192.0.2.2:7101"}},
+		"tls":  {newConfig(TransportTLS, false), nil, nil},
+		"quic": {newConfig(TransportQUIC, false), nil, nil},
+		"tls, all interfaces": {onAllInterfaces(newConfig(TransportTLS, false)),
+			[]string{"client_listen: ", "admin_listen: "}, nil},
 		"tls, insecure": {onAllInterfaces(newConfig(TransportTLS, true)), nil,
 			[]string{"client port 0.0.0.0:7001", "admin port"}},
 		"fault injection": {withFaultInjection, []string{"admin_listen: "}, nil},

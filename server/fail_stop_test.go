@@ -29,8 +29,8 @@ func addDiskFaults(t *testing.T, n *Node, rules ...faultfs.Rule) {
 	}
 }
 
-// awaitStorageFailure waits for the node to stop, and checks that the cause is the storage error want in the given
-// part.
+// awaitStorageFailure waits for the node to stop. It checks that the cause is a StorageError that wraps want and names
+// the given storage component (part).
 func awaitStorageFailure(t *testing.T, n *Node, part string, want error) {
 	t.Helper()
 	select {
@@ -41,7 +41,7 @@ func awaitStorageFailure(t *testing.T, n *Node, part string, want error) {
 	err := n.Wait()
 	var storageErr StorageError
 	if !errors.As(err, &storageErr) || storageErr.Part != part || !errors.Is(err, want) || !IsStorage(err) {
-		t.Errorf("the node stopped with %v, want %v in part %s", err, want, part)
+		t.Errorf("the node stopped with %v, want %v in the storage component %s", err, want, part)
 	}
 }
 
@@ -77,7 +77,7 @@ func requestSnapshot(t *testing.T, n *Node) error {
 	return nil
 }
 
-// The first disk error stops the node, in any part of the storage, whether or not a client waits for the operation.
+// The first disk error in any storage component stops the node, whether or not a client waits for the operation.
 func TestFirstDiskErrorStopsTheNode(t *testing.T) {
 	createSnapshot := func(t *testing.T, n *Node) error {
 		t.Helper()
@@ -129,8 +129,9 @@ func TestFirstDiskErrorStopsTheNode(t *testing.T) {
 					rules[0].Hits, rules[1].Matched)
 			}
 			failureEvents := eventsOf(t, n.config.DataDir, EventStorageFailed)
-			if len(failureEvents) != 1 || failureEvents[0].Part != c.part || !strings.Contains(failureEvents[0].Err, c.want.Error()) {
-				t.Errorf("got the events %+v, want one that names the failed storage part and the error", failureEvents)
+			if len(failureEvents) != 1 || failureEvents[0].Part != c.part ||
+				!strings.Contains(failureEvents[0].Err, c.want.Error()) {
+				t.Errorf("got the events %+v, want one that names the failed storage component and the error", failureEvents)
 			}
 			if lines := log.count("level=ERROR"); lines != 1 || log.count(`msg="node is stopping after a fatal error"`) != 1 ||
 				log.count(`err="storage failed: `+c.part) != 1 {

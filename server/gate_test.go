@@ -15,7 +15,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// lockedDataDir returns a locked data directory of node 1, in the state that openGate expects.
+// lockedDataDir returns a locked data directory for node 1, as required by openGate. The gate is the component that
+// checks the identity of connecting peers.
 func lockedDataDir(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -57,13 +58,14 @@ func TestPeersFileWriteErrorStopsTheNode(t *testing.T) {
 	if refusedPeers := n.gate.list(); len(refusedPeers) > 0 {
 		t.Errorf("got the refused peers %+v, want none", refusedPeers)
 	}
-	if failureEvents := eventsOf(t, n.config.DataDir, EventStorageFailed); len(failureEvents) != 1 || failureEvents[0].Part != PartPeers {
+	if failureEvents := eventsOf(t, n.config.DataDir, EventStorageFailed); len(failureEvents) != 1 ||
+		failureEvents[0].Part != PartPeers {
 		t.Errorf("got the events %+v, want one that names PartPeers", failureEvents)
 	}
 }
 
-// The PEERS file records the incarnations of the peers. Without it, a node could not detect that a member was rolled
-// back.
+// The PEERS file records the incarnation (one run of a node on its data directory) that was last seen for each peer.
+// Without the file, a node could not detect that a member was rolled back.
 func TestStartFailsWithoutPeersFile(t *testing.T) {
 	n := startSingle(t, nil)
 	config := n.Config()
@@ -96,7 +98,7 @@ func (r stalledPeerStore) Admit(node raft.NodeID, incarnation storage.Life, memb
 }
 
 // The gate checks the identity of connecting peers. It must respond while a write to the PEERS file hangs, because
-// /status and /metrics query it.
+// /status and /metrics query the gate.
 func TestGateRespondsWhilePeersFileWriteHangs(t *testing.T) {
 	members := func(ids ...raft.NodeID) (c raft.Configuration) {
 		for _, id := range ids {
@@ -144,7 +146,8 @@ func TestGateRespondsWhilePeersFileWriteHangs(t *testing.T) {
 	}
 }
 
-// If a node becomes a member while the gate is admitting it as a non-member, the gate records it in the PEERS file.
+// If a node becomes a member while the gate is admitting it as a non-member, the gate must still record that node in
+// the PEERS file.
 func TestGateRecordsNodeThatJoinsDuringAdmission(t *testing.T) {
 	c := Config{Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}},
 		Logger: slog.New(slog.DiscardHandler)}
@@ -185,8 +188,8 @@ func (r joiningPeerStore) Admit(node raft.NodeID, incarnation storage.Life, memb
 }
 
 // The gate sees an inbound handshake twice: first with Proposed set, and again once the dialer has accepted this node.
-// A leftover process of an old cluster on the same ports presents a member's ID, but then refuses this node. The gate
-// must not record that process in place of the real member, which connects later.
+// Here a leftover process of an old cluster, running on the same ports, presents a member's ID but never completes the
+// handshake. The gate must not record that process in place of the real member, which connects later.
 func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 	c := Config{
 		Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}, 3: {}}, Logger: slog.New(slog.DiscardHandler),
@@ -216,8 +219,8 @@ func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 	if refusedPeers := g.list(); len(refusedPeers) != 1 || refusedPeers[0].Disk != 7 {
 		t.Errorf("got the refused peers %+v, want only the leftover process", refusedPeers)
 	}
-	// A copy of the member has the same incarnation but another nonce. The gate refuses it and records the fork, even if
-	// the handshake was only proposed.
+	// A node that runs on a copy of the member's data directory has the same incarnation number but another nonce. The
+	// gate refuses that node and marks the member as forked, even if the handshake was only proposed.
 	copyHandshake := transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 5, Proposed: true}
 	if err := g.admitHandshake(copyHandshake); err == nil {
 		t.Error("a copy of the member was admitted")

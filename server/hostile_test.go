@@ -35,7 +35,8 @@ func shortOrFull[T any](short, full T) T {
 	return short
 }
 
-// loadedCluster is a cluster under light client load. The test owns its certificate authority.
+// loadedCluster is a cluster under light client load. The test holds the cluster's certificate authority, so it can
+// issue valid certificates.
 type loadedCluster struct {
 	t         *testing.T
 	transport string
@@ -122,7 +123,7 @@ type writeLoad struct {
 	errorReplies atomic.Int64
 
 	mu             sync.Mutex
-	phaseLatencies [2][]time.Duration // before and after nextPhase
+	phaseLatencies [2][]time.Duration // index 0: before the attack; index 1: during the attack
 	phase          int
 }
 
@@ -146,7 +147,7 @@ func startLoad(t *testing.T, address string, clients, pipeline int) *writeLoad {
 	return p
 }
 
-// runClient sends writes on one connection until it fails or is redirected.
+// runClient sends writes on one connection until the connection fails or the node replies with a redirect.
 func (p *writeLoad) runClient(address, key string, pipeline int) {
 	c, err := net.DialTimeout("tcp", address, time.Second)
 	if err != nil {
@@ -196,7 +197,7 @@ func (p *writeLoad) await(replies int) {
 	}
 }
 
-// startAttackPhase ends the baseline measurement. Later latencies count as measured during the attack.
+// startAttackPhase ends the baseline measurement. Later latencies are recorded in the attack phase.
 func (p *writeLoad) startAttackPhase() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -229,7 +230,7 @@ func (p *writeLoad) p99Latencies() (p99Before, p99During time.Duration) {
 	return out[0], out[1]
 }
 
-// outsider returns a transport for a non-member that has a valid cluster certificate.
+// nonMemberTransport returns a transport for a non-member that has a valid cluster certificate.
 func (cluster *loadedCluster) nonMemberTransport(id raft.NodeID) replica.Transport {
 	cluster.t.Helper()
 	o := transport.Options{
@@ -274,7 +275,7 @@ func (cluster *loadedCluster) refusals(reason transport.Refusal) uint64 {
 	return total
 }
 
-// A non-member with a valid cluster certificate campaigns in the maximum term.
+// A non-member with a valid cluster certificate campaigns with the largest possible term.
 func TestHostileVotesFromNonMember(t *testing.T) {
 	forEachEncryptedTransport(t, func(t *testing.T, transportName string) {
 		cluster := startLoadedCluster(t, transportName)

@@ -7,9 +7,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// One node of an old cluster keeps running while a new cluster with the same name starts on the same ports. The new
-// nodes cannot distinguish it from a member that reports them as wiped, so they quarantine themselves. Once the new
-// cluster is complete, they leave quarantine without a restart.
+// One node of an old cluster keeps running while a new cluster with the same name starts on the same ports. The old
+// node refuses the new nodes because their disk IDs have changed. The new nodes cannot tell that the refusal comes from
+// another cluster, so they quarantine themselves (stop participating in Raft). Once the old node is replaced too, they
+// leave quarantine without a restart.
 func TestNewClusterRecoversFromLeftoverNode(t *testing.T) {
 	t.Parallel()
 	oldNodes, peers := startTCPCluster(t, 3)

@@ -75,7 +75,8 @@ func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 func TestLinkFaultsNeedFlagAndTransportSupport(t *testing.T) {
 	body := `{"rules":[{"direction":"both","action":"cut"}]}`
 	nodeWithoutFaults := startSingle(t, func(c *Config) { withTCPAndFaults(c); c.EnableFaults = false })
-	if status, text := adminCall(t, nodeWithoutFaults, http.MethodPost, "/faults/links", body); status != http.StatusNotFound ||
+	if status, text := adminCall(t, nodeWithoutFaults, http.MethodPost, "/faults/links",
+		body); status != http.StatusNotFound ||
 		!strings.Contains(text, "--enable-faults") || nodeWithoutFaults.links != nil {
 		t.Errorf("POST without --enable-faults = %d, %s, want 404 with the flag's name", status, text)
 	}

@@ -50,7 +50,7 @@ func startTCPNode(t *testing.T, c Config) *Node {
 	return n
 }
 
-// freshPeers returns currently free addresses for the node IDs in [from, to].
+// freshPeers returns currently free addresses for the node IDs in [firstID, lastID].
 func freshPeers(t *testing.T, firstID, lastID raft.NodeID) map[raft.NodeID]Peer {
 	t.Helper()
 	peers := map[raft.NodeID]Peer{}
@@ -66,7 +66,8 @@ func freshPeers(t *testing.T, firstID, lastID raft.NodeID) map[raft.NodeID]Peer 
 	return peers
 }
 
-// listenLowPort tries the ports in portOrder, each once, so that a parallel test never gets the port of a stopped node.
+// portOrder is the random order in which listenLowPort tries ports. Each port is tried once, so that a parallel test
+// never gets the port of a stopped node.
 var (
 	portOrder = rand.Perm(4000)
 	portsUsed atomic.Int64
@@ -276,7 +277,8 @@ func TestClusterGrowsAndShrinksUnderLoad(t *testing.T) {
 		nodes[id] = startTCPNode(t, Config{Node: id, DataDir: t.TempDir(), Join: true, Peers: map[raft.NodeID]Peer{id: p}})
 		s := nodes[id].Status()
 		if s.Ready || !strings.Contains(s.NotReady, "waiting to be added") || s.Raft.Role != "joining" {
-			t.Errorf("joining node: got role %q, not ready %q", s.Raft.Role, s.NotReady)
+			t.Errorf("joining node: got role %q and not-ready reason %q, want \"joining\" and \"waiting to be added\"",
+				s.Raft.Role, s.NotReady)
 		}
 	}
 	changeMembers(t, nodes, MemberChange{Op: "add", ID: 4, Peer: newPeers[4]},
@@ -299,7 +301,8 @@ func TestClusterGrowsAndShrinksUnderLoad(t *testing.T) {
 	if s := leader.Status(); s.Raft.Members.Configuration != "4 5 6" || s.Raft.Members.LastID != 6 {
 		t.Errorf("after the removal: got %+v, want the members 4 5 6 and the last ID 6", s.Raft.Members)
 	}
-	if shardNodes := onlyShard(t, leader).Nodes; len(shardNodes) != 3 || int64(portOf(t, leader.ClientAddr())) != shardNodes[0].Port {
+	if shardNodes := onlyShard(t, leader).Nodes; len(shardNodes) != 3 ||
+		int64(portOf(t, leader.ClientAddr())) != shardNodes[0].Port {
 		t.Errorf("CLUSTER SHARDS: got %+v, want the three remaining nodes, the leader first", shardNodes)
 	}
 	eventually(t, "the old nodes report their removal", func() bool {
@@ -423,7 +426,8 @@ func TestNewNodeCatchesUpFromSnapshot(t *testing.T) {
 	}
 }
 
-// A node that lost its disk has forgotten its vote and the entries that it acknowledged.
+// A node whose data directory was wiped has lost its vote and the entries that it acknowledged, so its peers must
+// refuse it.
 func TestWipedNodeIsRefused(t *testing.T) {
 	nodes, peers := startTCPCluster(t, 3)
 	_, follower := leaderOf(nodes)

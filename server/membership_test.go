@@ -46,8 +46,8 @@ func TestUnusableAddressesAreRefused(t *testing.T) {
 	}
 }
 
-// An uncommitted configuration may be rolled back. The transport's peers are therefore the other members of both the
-// committed and the latest configuration.
+// An uncommitted configuration may be rolled back. The transport must therefore know the members of both the committed
+// and the latest configuration.
 func TestTransportKnowsTheMembersOfBothConfigurations(t *testing.T) {
 	member := func(id raft.NodeID, address string) raft.Member {
 		return raft.Member{ID: id, Voter: true, Address: Peer{Peer: address}.Encode()}
@@ -60,14 +60,14 @@ func TestTransportKnowsTheMembersOfBothConfigurations(t *testing.T) {
 		Committed:     raft.Configuration{Members: []raft.Member{self, second}, LastID: 2},
 		Configuration: raft.Configuration{Members: []raft.Member{self, third, fourth}, LastID: 4},
 	})
-	want := map[raft.NodeID]string{2: "127.0.0.1:2", 3: "127.0.0.1:3"} // node 4 is not on loopback
+	want := map[raft.NodeID]string{2: "127.0.0.1:2", 3: "127.0.0.1:3"} // node 4 is omitted: its address is not on loopback
 	if !maps.Equal(peers, want) || removedUpTo != 2 {
 		t.Errorf("got the peers %v and removedUpTo %d, want %v and 2", peers, removedUpTo, want)
 	}
 }
 
-// A handshake from a non-member does not bind its node ID to its disk ID. The binding is recorded once the node becomes
-// a member.
+// The gate, which checks the identity of connecting peers, does not bind the node ID of a non-member to a disk ID. It
+// records the disk ID in the PEERS file only once the node becomes a member.
 func TestDiskIDIsRecordedWhenNodeBecomesMember(t *testing.T) {
 	c := Config{
 		Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}, 2: {}}, Logger: slog.New(slog.DiscardHandler),

@@ -7,7 +7,7 @@ import (
 )
 
 // Prometheus corrects a rate for restarts only if the metric is a counter. A few counters lack the suffix _total,
-// because their names were released before they had types.
+// because an earlier release exported them under these names, and released names must not change.
 func TestMetricTypesMatchTheirNames(t *testing.T) {
 	n := startCluster(t, 1, nil)[1]
 	status, text := adminCall(t, n, http.MethodGet, "/metrics", "")

@@ -161,7 +161,7 @@ func (c *conn) sendLines(lines ...string) {
 	}
 }
 
-// expect reads one reply line for each element of want, and compares them.
+// expect reads one reply line for each element of want, and checks that the line equals that element.
 func (c *conn) expect(want ...string) {
 	c.t.Helper()
 	for _, w := range want {
@@ -438,7 +438,8 @@ func TestEventsAreRecorded(t *testing.T) {
 	for line := range strings.Lines(string(text)) {
 		var e EventRecord
 		if err := json.Unmarshal([]byte(line), &e); err != nil || e.Node != 1 || e.TimeNs < lastTimeNs {
-			t.Fatalf("event %q: got the decoding error %v; want a valid event of node 1 in time order", line, err)
+			t.Fatalf("event %q (decoding error: %v): want a valid event from node 1, not older than the previous event", line,
+				err)
 		}
 		lastTimeNs = e.TimeNs
 		kinds = append(kinds, string(e.Kind))

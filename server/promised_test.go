@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/promise"
 )
 
-// TestReleasedRoutesAndCommandsStillExist checks that every admin route and client command of an earlier release still
-// exists. testdata/promised lists them (see package promise).
+// TestReleasedRoutesAndCommandsStillExist checks that every admin route and client command that an earlier release
+// offered still exists. They are listed in testdata/promised (see package promise).
 func TestReleasedRoutesAndCommandsStillExist(t *testing.T) {
 	promises, err := promise.Read(os.DirFS("testdata/promised"))
 	if err != nil {
@@ -35,7 +35,8 @@ func TestReleasedRoutesAndCommandsStillExist(t *testing.T) {
 	}
 }
 
-// routes parses the source for the admin port's route patterns, because an http.ServeMux cannot list them.
+// routes extracts the admin port's route patterns from the source code, because an http.ServeMux cannot list its
+// patterns.
 func routes(t *testing.T) []string {
 	t.Helper()
 	names, err := filepath.Glob("*.go")

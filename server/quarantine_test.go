@@ -43,7 +43,8 @@ func TestIdleNodeDoesNotPollTransportMetrics(t *testing.T) {
 	}
 	for id, c := range transports {
 		initialChecks := c.timesRefusedCalls.Load()
-		eventually(t, "the node has checked for refusals ten times", func() bool { return c.timesRefusedCalls.Load() >= initialChecks+10 })
+		eventually(t, "the node has checked for refusals ten times",
+			func() bool { return c.timesRefusedCalls.Load() >= initialChecks+10 })
 		if n := c.metricsCalls.Load() - initialMetricsCalls[c]; n > 0 {
 			t.Errorf("node %d called Metrics %d times, want 0", raft.NodeID(id+1), n)
 		}

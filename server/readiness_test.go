@@ -36,8 +36,9 @@ func TestLaggingFollowerIsNotReady(t *testing.T) {
 	eventually(t, "the follower is ready again", func() bool { return follower.Status().Ready })
 }
 
-// Node 1 bootstrapped the cluster alone, so its settings bootstrap a new cluster once its data directory is wiped. If
-// late is set, node 2 reconnects only after the wiped node has generated a new cluster ID.
+// Node 1 bootstrapped the cluster alone. After its data directory is wiped, it therefore bootstraps a second cluster,
+// which must not accept writes. If reconnectsLate is set, node 2 reconnects only after the wiped node has generated a
+// new cluster ID.
 func TestWipedBootstrapNodeAcknowledgesNoWrites(t *testing.T) {
 	t.Parallel()
 	for _, reconnectsLate := range []bool{false, true} {
@@ -56,12 +57,14 @@ func TestWipedBootstrapNodeAcknowledgesNoWrites(t *testing.T) {
 			eventually(t, "the wiped node has a new cluster ID", func() bool { return wipedNode.ClusterID() != 0 })
 			nodes[2] = joinTCP(t, 2, nodes[2].config.DataDir, secondPeer)
 		}
-		awaitNotReady(t, wipedNode, map[bool]string{false: "quarantined: ", true: "If this node lost its data"}[reconnectsLate])
+		awaitNotReady(t, wipedNode, map[bool]string{false: "quarantined: ",
+			true: "If this node lost its data"}[reconnectsLate])
 		eventually(t, "the wiped node is quarantined", wipedNode.quarantined.Load)
 		abortNodes(t, nodes[2])
 		wipedNode.claims.last.Store(nil) // as if the last handshake from the old cluster were long ago
 		if s := wipedNode.replica.Status(); s.Role != raft.Follower || wipedNode.cleared() {
-			t.Errorf("late=%v: got role %v, quarantine can end: %v; want follower and false", reconnectsLate, s.Role, wipedNode.cleared())
+			t.Errorf("reconnectsLate=%v: got role %v and cleared() = %v, want role follower and cleared() = false",
+				reconnectsLate, s.Role, wipedNode.cleared())
 		}
 		c := dial(t, wipedNode.ClientAddr())
 		c.sendLines("SET k v")
@@ -87,7 +90,7 @@ func TestNodeKeepsDataAfterPeerListIsExtended(t *testing.T) {
 	awaitNotReady(t, nodes[1], fmt.Sprintf("its %d entries may be the only copy", nodes[1].replica.Status().LastIndex))
 	abortNodes(t, nodes[2], nodes[3])
 	nodes = map[raft.NodeID]*Node{1: nodes[1]}
-	nodes[1].claims.last.Store(nil) // as if the quarantine period (claimHold) had expired
+	nodes[1].claims.last.Store(nil) // as if the quarantine period had expired
 	for id := raft.NodeID(2); id <= 3; id++ {
 		nodes[id] = joinTCP(t, id, t.TempDir(), peers[id])
 		changeMembers(t, nodes, MemberChange{Op: "add", ID: id, Peer: peers[id]})
@@ -122,7 +125,8 @@ func TestPeerWithOtherStateMachineIsRefused(t *testing.T) {
 	}
 }
 
-// The check must happen at startup, because a single-node cluster has no peer that could refuse the node.
+// The null state machine stores nothing, so it must refuse a directory that contains keys. The check must happen at
+// startup, because a single-node cluster has no peer that could refuse the node.
 func TestNullStateMachineRefusesDirectoryWithKeys(t *testing.T) {
 	t.Parallel()
 	for _, stateMachine := range []string{MachinePebble, MachineMem, MachineNull} {
@@ -138,7 +142,8 @@ func TestNullStateMachineRefusesDirectoryWithKeys(t *testing.T) {
 		c.Machine, c.ClientListener, c.AdminListener, c.known = MachineNull, nil, nil, nil
 		n, err := Start(c)
 		if isConfigErr := errors.As(err, new(ConfigError)); isConfigErr != (stateMachine != MachineNull) {
-			t.Errorf("null state machine after %s: got %v, want a ConfigError only if the state machine changed", stateMachine, err)
+			t.Errorf("null state machine after %s: got %v, want a ConfigError only if the state machine changed", stateMachine,
+				err)
 		}
 		if err == nil {
 			abortNodes(t, n)

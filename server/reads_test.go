@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/kv"
 )
 
-// A read sees all acknowledged writes. It is appended to the log only with ReadsLog.
+// A read sees all acknowledged writes. Reads are appended to the log only in the mode ReadsLog.
 func TestReadsAtTheLeader(t *testing.T) {
 	for _, mode := range []string{ReadsIndex, ReadsLog, ReadsLease} {
 		t.Run(mode, func(t *testing.T) {
@@ -103,7 +103,7 @@ func TestPipelinedReadsKeepTheirOrder(t *testing.T) {
 		}
 		want = append(want, "+OK", "$4", value, "*2", "$4", value)
 		want = append(append(want, previousReply...), "+OK", "$4", value)
-		// A command with over 64 keys is ordered against all keys.
+		// A command with more than 64 keys is treated as conflicting with writes to any key.
 		lines = append(lines, "SET c 1", "EXISTS"+strings.Repeat(" x", 64)+" c", "DEL c")
 		want = append(want, "+OK", ":1", ":1")
 	}

@@ -82,10 +82,12 @@ func documentedSettings(t *testing.T) (parsedSettings []setting) {
 			}
 			m := comment.FindStringSubmatch(strings.Join(strings.Fields(f.Doc.Text()), " "))
 			if m == nil || m[1] != field {
-				t.Fatalf("%s.%s: want a comment that begins with the name and ends with the default", section.structName, field)
+				t.Fatalf("%s.%s: want a comment that begins with the field name and ends with the default", section.structName,
+					field)
 			}
-			parsedSettings = append(parsedSettings, setting{section.structName, field, section.prefix + key, settingType(field, goType),
-				strings.ToUpper(m[2][:1]) + m[2][1:], m[3] + strings.Replace(m[4], "R", "r", 1)})
+			parsedSettings = append(parsedSettings,
+				setting{section.structName, field, section.prefix + key, settingType(field, goType),
+					strings.ToUpper(m[2][:1]) + m[2][1:], m[3] + strings.Replace(m[4], "R", "r", 1)})
 		}
 	}
 	return parsedSettings
@@ -157,7 +159,7 @@ func TestDocumentedDefaults(t *testing.T) {
 		if err := settings.Set(&c, s.key, s.defaultValue, false); err != nil {
 			t.Errorf("%s: %v", s.key, err)
 		} else if !reflect.DeepEqual(effectiveSettings(c), effectiveSettings(Config{})) {
-			t.Errorf("%s: the default is not %s", s.key, s.defaultValue)
+			t.Errorf("%s: the actual default differs from the documented default %s", s.key, s.defaultValue)
 		}
 	}
 }

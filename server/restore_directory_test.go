@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/storage/snapshot"
 )
 
-// stoppedNodeConfig returns the settings of a stopped node that has applied and persisted k=v.
+// stoppedNodeConfig runs a node until it has applied and persisted k=v, stops it, and returns its configuration.
 func stoppedNodeConfig(t *testing.T, logStorage, stateMachine string) Config {
 	t.Helper()
 	c := singleNodeConfig(t.TempDir(), false)
@@ -107,7 +107,8 @@ func TestRestoreWithLogOnSeparateDisk(t *testing.T) {
 	for _, logStorage := range []string{StoragePebble, StorageSegments} {
 		c, logDisk := singleNodeConfig(t.TempDir(), false), t.TempDir()
 		c.LogStorage = logStorage
-		err := errors.Join(os.Symlink(logDisk, storage.LogDir(c.DataDir)), os.Mkdir(filepath.Join(logDisk, "lost+found"), 0o700))
+		err := errors.Join(os.Symlink(logDisk, storage.LogDir(c.DataDir)),
+			os.Mkdir(filepath.Join(logDisk, "lost+found"), 0o700))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -135,8 +136,8 @@ func TestRestoreWithLogOnSeparateDisk(t *testing.T) {
 	}
 }
 
-// The source node stopped while it was installing a received snapshot, either before or after the snapshot replaced its
-// log.
+// The source node stopped while it was installing a received snapshot, either before or after the snapshot replaced the
+// node's log.
 func TestRestoreFromNodeStoppedDuringSnapshotInstall(t *testing.T) {
 	t.Parallel()
 	must := func(err error) {

@@ -115,7 +115,8 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 				n, r := restoreSingle(t, target, RestoreOptions{From: c.DataDir, CommittedOnly: lastIndex == commitIndex})
 				if r.Last.Index != lastIndex || r.Committed != commitIndex || r.LogEnd != commitIndex+1 || r.LogTruncated ||
 					r.FromClusterID != oldNode.ClusterID() || r.ClusterID != n.ClusterID() || r.ClusterID == oldNode.ClusterID() {
-					t.Errorf("got the result %+v, want a complete log restored up to index %d under a new cluster ID", r, lastIndex)
+					t.Errorf("got the result %+v, want a restore up to index %d, with an untruncated log and a new cluster ID", r,
+						lastIndex)
 				}
 				if got := keysOf(t, n); !maps.Equal(got, want) {
 					t.Errorf("restore up to index %d: got the keys %v, want %v", lastIndex, got, want)
@@ -136,7 +137,7 @@ func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 	c := singleNodeConfig(t.TempDir(), false)
 	oldNode := startSingleLeader(t, c)
 	mustSetKey(t, "k", "v", oldNode)
-	if err := oldNode.replica.Compact(t.Context()); err != nil { // persists the state, and keeps these few entries
+	if err := oldNode.replica.Compact(t.Context()); err != nil { // persists the state; the short log is not compacted
 		t.Fatal(err)
 	}
 	_ = oldNode.Abort()
@@ -164,7 +165,8 @@ func TestRestoreCustomStateMachine(t *testing.T) {
 	checkNextCount(oldNode, "2")
 	_ = oldNode.Abort()
 	for source, want := range map[string]string{backupPath: "2", oldNode.config.DataDir: "3"} {
-		if _, err := Restore(t.Context(), singleNodeConfig(t.TempDir(), false), RestoreOptions{From: source}); !IsConfig(err) {
+		if _, err := Restore(t.Context(), singleNodeConfig(t.TempDir(), false),
+			RestoreOptions{From: source}); !IsConfig(err) {
 			t.Errorf("restore of %s into the key-value store: got %v, want a configuration error", source, err)
 		}
 		n, _ := restoreSingle(t, singleNodeConfig(t.TempDir(), true), RestoreOptions{From: source})
@@ -198,7 +200,7 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 			propose(oldNode, incr(sessionInBackup))
 			backupPath := backUpToFile(t, oldNode)
 			openSessions(oldNode)
-			for i := range 3 { // the same backup twice, then a backup of the second restored cluster
+			for i := range 3 { // restore the same backup twice, then a backup taken from the second restored cluster
 				c := singleNodeConfig(t.TempDir(), false)
 				c.LogStorage, c.Machine = log, stateMachine
 				n, _ := restoreSingle(t, c, RestoreOptions{From: backupPath, Token: fmt.Sprint(i)})
@@ -222,8 +224,9 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 	}
 }
 
-// A restore skips log indexes, so that it does not reuse those that the source wrote after the backup. It cannot do so
-// for an unknown state machine type, whose saved state may contain its index.
+// A restore leaves a gap in the log indexes, so that the restored cluster does not reuse indexes that the source
+// cluster wrote after the backup. If the type of the state machine is unknown, the restore leaves no gap, because the
+// saved state may contain the applied index.
 func TestRestoreSkipsIndexesOnlyForKnownStateMachines(t *testing.T) {
 	t.Parallel()
 	type wrapper struct{ *statemachine.Machine }
@@ -236,9 +239,11 @@ func TestRestoreSkipsIndexesOnlyForKnownStateMachines(t *testing.T) {
 	}
 	knownTypeNode, r := restoreSingle(t, knownTypeConfig, options)
 	unknownTypeNode, _ := restoreSingle(t, unknownTypeConfig, options)
-	knownTypeGap, unknownTypeGap := knownTypeNode.Status().Raft.LastIndex-r.Last.Index, unknownTypeNode.Status().Raft.LastIndex-r.Last.Index
+	knownTypeGap, unknownTypeGap := knownTypeNode.Status().Raft.LastIndex-r.Last.Index,
+		unknownTypeNode.Status().Raft.LastIndex-r.Last.Index
 	if knownTypeGap < 1<<36 || unknownTypeGap > 10 || knownTypeNode.ClusterID() == unknownTypeNode.ClusterID() {
-		t.Errorf("got index gaps %d and %d, cluster IDs %v and %v; want at least 2^36, at most 10, and different IDs", knownTypeGap, unknownTypeGap,
+		t.Errorf("known, unknown type: got index gaps %d, %d and cluster IDs %v, %v; want >= 2^36, <= 10 and distinct IDs",
+			knownTypeGap, unknownTypeGap,
 			knownTypeNode.ClusterID(), unknownTypeNode.ClusterID())
 	}
 }
@@ -258,7 +263,8 @@ func TestRestoreComparesCustomStateMachineKinds(t *testing.T) {
 		c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &namedCounter{kind: kind}) }
 		return c
 	}
-	options, dir := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, configWithKind(t.TempDir(), "a")))}, t.TempDir()
+	options, dir := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, configWithKind(t.TempDir(), "a")))},
+		t.TempDir()
 	if _, err := Restore(t.Context(), configWithKind(dir, "b"), options); !IsConfig(err) {
 		t.Errorf("restore with another kind of state machine: got %v, want a configuration error", err)
 	}
@@ -302,10 +308,12 @@ func TestRestoreRejectsInvalidSourceOrTarget(t *testing.T) {
 		{source: runningNode.config.DataDir, wantErr: backup.ErrRunning},
 		{source: validBackup + ".missing", wantErr: fs.ErrNotExist},
 		{source: t.TempDir(), wantText: "no IDENTITY"},
-		{source: sourceDir, change: func(c *Config) { c.DataDir = filepath.Join(sourceDir, "a", "b") }, wantText: "inside the source"},
+		{source: sourceDir, change: func(c *Config) { c.DataDir = filepath.Join(sourceDir, "a", "b") },
+			wantText: "inside the source"},
 		{source: validBackup, change: func(c *Config) { c.DataDir = runningNode.config.DataDir }, wantText: "not empty"},
 		{source: validBackup, change: func(c *Config) { c.Machine = MachineNull }, wantText: kv.Kind},
-		{source: validBackup, change: func(c *Config) { c.OpenMachine = singleNodeConfig("", true).OpenMachine }, wantText: kv.Kind},
+		{source: validBackup, change: func(c *Config) { c.OpenMachine = singleNodeConfig("", true).OpenMachine },
+			wantText: kv.Kind},
 		{source: validBackup, change: func(c *Config) { c.LogStorage = StorageMem }, wantText: "log_storage: mem"},
 		{source: validBackup, change: func(c *Config) { c.Join = true }, wantText: "join: set"},
 		{source: validBackup, change: func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:0"} }, wantText: "token: empty"},
@@ -359,7 +367,7 @@ func checkStartFails(t *testing.T, c Config, text string) {
 		_ = n.Abort()
 	}
 	if err == nil || !strings.Contains(err.Error(), text) || fingerprint(t, c.DataDir) != before {
-		t.Errorf("got %v, want %q and an unchanged directory", err, text)
+		t.Errorf("Start: got %v, want an error containing %q and an unchanged directory", err, text)
 	}
 }
 
@@ -367,7 +375,7 @@ func TestRestoredDirectoryRequiresSameStateMachine(t *testing.T) {
 	t.Parallel()
 	backupPath := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))
 	c := singleNodeConfig(t.TempDir(), false)
-	c.Machine = MachineMem // the null state machine would read its file as an empty state
+	c.Machine = MachineMem // the null state machine would mistake the restored file for an empty state
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: backupPath}); err != nil {
 		t.Fatal(err)
 	}
@@ -419,8 +427,8 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 	}
 }
 
-// A surviving node of the old cluster may run an earlier release, which does not check cluster IDs. The restored node
-// must therefore refuse it.
+// A surviving node of the old cluster may run an earlier release that does not check cluster IDs. The restored node
+// must therefore refuse every peer that presents no cluster ID.
 func TestRestoredNodeRefusesPeersWithoutClusterID(t *testing.T) {
 	t.Parallel()
 	backupPath := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))

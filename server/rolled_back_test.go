@@ -59,8 +59,9 @@ func awaitIncarnation(t *testing.T, nodes map[raft.NodeID]*Node, id raft.NodeID,
 	})
 }
 
-// A node that is rolled back to an earlier incarnation has lost its later votes and acknowledgements. Its peers refuse
-// it and keep serving. It reports the reason and quarantines itself.
+// A node whose data directory is rolled back to an earlier incarnation (an earlier run of the node) has lost its later
+// votes and acknowledgements. The peers refuse the node and keep serving clients. The node reports the reason and
+// quarantines itself.
 func TestRolledBackNodeIsRefused(t *testing.T) {
 	nodes, peers := startTCPCluster(t, 3)
 	_, follower := leaderOf(nodes)
@@ -89,7 +90,8 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	restoredConfig.ClientListener, restoredConfig.AdminListener = nil, nil
 	if _, err := Start(restoredConfig); !IsConfig(err) || !errors.Is(err, storage.ErrCopied) ||
 		!strings.Contains(err.Error(), "--adopt-copied-dir") || !strings.Contains(err.Error(), "with a new ID") {
-		t.Fatalf("Start on a copied directory: got %v, want ErrCopied with both remedies", err)
+		t.Fatalf("Start on a copied directory: got %v, want ErrCopied with advice to adopt the directory or use a new ID",
+			err)
 	}
 	var log lockedBuffer
 	rolledBackNode := startTCPNode(t, Config{
@@ -106,7 +108,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	}
 	s := rolledBackNode.Status()
 	if s.Adoptions != 1 || s.Transport.RefusedBy["life"] == 0 || s.Raft.Role == raft.Leader.String() {
-		t.Errorf("status of the rolled-back node: %d adoptions, refused by %v, role %s",
+		t.Errorf("rolled-back node: got %d adoptions, refusals %v, role %s; want 1 adoption, a \"life\" refusal, not leader",
 			s.Adoptions, s.Transport.RefusedBy, s.Raft.Role)
 	}
 	if log.count("copied data directory adopted") != 1 {
@@ -159,7 +161,8 @@ func TestGateLogsRefusalOncePerIncarnation(t *testing.T) {
 		checkHandshake(7, 71, transport.RefusedLife)
 	}
 	checkHandshake(6, 60, transport.RefusedLife)
-	if refusedPeers := g.list(); len(refusedPeers) != 1 || refusedPeers[0].Count != 4 || refusedPeers[0].Incarnation != 6 || refusedPeers[0].Disk != 20 {
+	if refusedPeers := g.list(); len(refusedPeers) != 1 || refusedPeers[0].Count != 4 ||
+		refusedPeers[0].Incarnation != 6 || refusedPeers[0].Disk != 20 {
 		t.Errorf("got the refused peers %+v, want one peer in incarnation 6 with four refusals", refusedPeers)
 	}
 	if n := log.count("peer refused"); n != 2 {

@@ -32,7 +32,8 @@ func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
 		{"same ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{ClusterID: 7}), transport.RefusedNone},
 		{"other ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{ClusterID: 8}), transport.RefusedCluster},
 		{"older protocol, no cluster ID", transport.Standing{Founders: 3}, oldProtocolHandshake, transport.RefusedNone},
-		{"older protocol, with a cluster ID", transport.Standing{ClusterID: 7}, oldProtocolHandshake, transport.RefusedVersion},
+		{"older protocol, with a cluster ID", transport.Standing{ClusterID: 7}, oldProtocolHandshake,
+			transport.RefusedVersion},
 		{"different initial voters", transport.Standing{Founders: 3}, handshake(transport.Standing{Founders: 4}),
 			transport.RefusedCluster},
 		{"new peer with different initial voters", transport.Standing{ClusterID: 7, Founders: 3},
@@ -69,9 +70,9 @@ func TestNodeWithOtherInitialVotersIsRefused(t *testing.T) {
 	}
 }
 
-// A follower must withhold its vote for as long as the leader's lease lasts. If a node is configured with a shorter
-// time, the lease is disabled, but the node stays connected. The status reports both durations until the node restarts
-// with matching settings.
+// A follower must withhold its vote for as long as the leader's lease lasts. If a node is configured to withhold its
+// vote for a shorter time, lease reads are disabled, but the node stays connected. The other nodes report both
+// durations in their status until that node restarts with matching settings.
 func TestLeaseMismatchIsReported(t *testing.T) {
 	peers := freshPeers(t, 1, 3)
 	nodes := map[raft.NodeID]*Node{}
@@ -100,8 +101,8 @@ func TestLeaseMismatchIsReported(t *testing.T) {
 	eventually(t, "no lease mismatch is reported", mismatchReported(false))
 }
 
-// A node of another cluster with the same name and node IDs takes over a member's address. It is refused, and both
-// clusters keep their members.
+// A node from another cluster with the same cluster name and node IDs takes over a member's address. That node is
+// refused, and both clusters keep their members.
 func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 	t.Parallel()
 	firstCluster, peers := startTCPCluster(t, 3)
@@ -128,9 +129,9 @@ func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	delete(firstCluster, 3)
-	secondPeers[3] = peers[3] // node 3 of the second cluster takes over the address of node 3 of the first
+	secondPeers[3] = peers[3] // node 3 of the second cluster reuses the address of the first cluster's node 3
 	secondCluster[3] = startTCPNode(t, Config{Node: 3, DataDir: dirs[3], Peers: secondPeers})
-	eventually(t, "the first cluster refuses node 3 of the second", func() bool {
+	eventually(t, "the first cluster refuses node 3 of the second cluster", func() bool {
 		var refusalCount uint64
 		for _, n := range firstCluster {
 			m := n.Status().Transport

@@ -38,7 +38,7 @@ func TestSmallDisk(t *testing.T) {
 		} else if err != nil {
 			t.Fatal(err)
 		}
-		t.Run("refused", func(t *testing.T) { checkWritesRefusedOnFullDisk(t, filepath.Join(dir, "a")) })
+		t.Run("writes refused on full disk", func(t *testing.T) { checkWritesRefusedOnFullDisk(t, filepath.Join(dir, "a")) })
 		if err := os.RemoveAll(filepath.Join(dir, "a")); err != nil {
 			t.Fatal(err)
 		}
@@ -46,7 +46,7 @@ func TestSmallDisk(t *testing.T) {
 		if err := os.RemoveAll(filepath.Join(dir, "c")); err != nil {
 			t.Fatal(err)
 		}
-		t.Run("failed", func(t *testing.T) { checkStopWithoutReserve(t, filepath.Join(dir, "b")) })
+		t.Run("node stops without reserve", func(t *testing.T) { checkStopWithoutReserve(t, filepath.Join(dir, "b")) })
 		return
 	}
 	self, err := os.Executable()
@@ -92,8 +92,8 @@ func startOnSmallDisk(t *testing.T, dir string, reserve ByteLimit) (*Node, error
 	return n, nil
 }
 
-// fillDiskUntilFree fills the file system of dir until free bytes remain, and returns a function that releases the
-// space.
+// fillDiskUntilFree fills the file system that contains dir until freeBytes remain, and returns a function that
+// releases the space.
 func fillDiskUntilFree(t *testing.T, dir string, freeBytes uint64) (release func()) {
 	t.Helper()
 	name := filepath.Join(dir, "filler")
@@ -175,8 +175,9 @@ func checkWritesRefusedOnFullDisk(t *testing.T, dir string) {
 }
 
 // checkCompactionOnFullDisk checks that a compaction whose output does not fit is aborted, and that the node keeps
-// running. An open snapshot of the state machine retains the deleted values, so the output is as large as the state. It
-// also checks that the node can restart with the little free space that remains after deletes on a full disk.
+// running. An open snapshot of the state machine retains the deleted values, so the output is as large as the state.
+// The function also checks that the node can restart with the little free space that remains after deletes on a full
+// disk.
 func checkCompactionOnFullDisk(t *testing.T, dir string) {
 	const reserve = 16 << 20
 	must := func(err error) {

@@ -15,7 +15,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// configWithFakeDisk returns the configuration of a single-node cluster that keeps its state in Pebble.
+// configWithFakeDisk returns the configuration of a single-node cluster that keeps its state in Pebble, and gets its
+// free disk space from measure.
 func configWithFakeDisk(dir string, measure func(string) (storage.Space, error)) Config {
 	return Config{
 		Cluster: "test", Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
@@ -64,7 +65,8 @@ func TestStartRemovesTemporaryFilesBeforeCheckingSpace(t *testing.T) {
 		}
 	}
 	if _, err := Start(c); !errors.Is(err, storage.ErrLocked) || countLeftovers() != len(leftovers) {
-		t.Fatalf("second Start: got %v with %d files left; want ErrLocked and no file removed", err, countLeftovers())
+		t.Fatalf("second Start: got %v and %d remaining temporary files; want ErrLocked and no file removed", err,
+			countLeftovers())
 	}
 	if err := runningNode.Abort(); err != nil {
 		t.Fatal(err)

@@ -73,13 +73,13 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 	})
 }
 
-// checkDiskStatus checks that the status and the metrics report a low disk with 1000 bytes free.
+// checkDiskStatus checks that the status and the metrics report low disk space, with 1000 bytes free.
 func checkDiskStatus(t *testing.T, n *Node) {
 	t.Helper()
 	s := n.Status()
 	want := DiskStatus{FreeBytes: 1000, TotalBytes: 10 << 20, ReserveBytes: 1 << 20, Low: true, NoRoom: s.Disk.NoRoom}
 	if s.Disk != want || !strings.Contains(s.Disk.NoRoom, "1000 bytes free") {
-		t.Errorf("/status: got %+v, want a low disk with 1000 bytes free", s.Disk)
+		t.Errorf("/status: got %+v, want Low with 1000 bytes free", s.Disk)
 	}
 	response, err := http.Get("http://" + n.AdminAddr() + "/metrics")
 	if err != nil {
@@ -109,7 +109,7 @@ func TestLowDiskStateHasHysteresis(t *testing.T) {
 	}{{1000, false}, {999, true}, {1000, true}, {1249, true}, {1250, false}, {1000, false}, {0, true}, {1 << 63, false}} {
 		r.observe(storage.Space{FreeBytes: step.free}, nil)
 		if s := r.status(); s.Low != step.low {
-			t.Errorf("%d bytes free with a reserve of 1000: got Low = %v, want the opposite", step.free, s.Low)
+			t.Errorf("%d bytes free with a reserve of 1000: Low is wrongly %v", step.free, s.Low)
 		}
 	}
 	r.observe(storage.Space{FreeBytes: 1}, nil)

@@ -28,8 +28,8 @@ type startCase struct {
 	err        error  // the expected error from Start
 }
 
-// dirFixture creates a data directory, and lists the table rows that run on it in order. No row changes the state that
-// the next row starts from.
+// dirFixture creates a data directory, and lists the table rows that run on that directory, in order. Each row leaves
+// the directory in the state that the next row expects.
 type dirFixture struct {
 	create func(t *testing.T, c Config)
 	rows   []startCase
@@ -52,7 +52,8 @@ func startFixtures(peers map[raft.NodeID]Peer) []dirFixture {
 		}
 	}
 	emptyDir := func(*testing.T, Config) {}
-	const voterState, waitingState, singleNodeState = "voter among 1, 2 and 3", "waiting to be added", "single-node cluster"
+	const voterState, waitingState, singleNodeState = "voter among 1, 2 and 3", "waiting to be added",
+		"single-node cluster"
 	const oldFormat = "from `e8195fe`, never compacted"
 	oldFormatRows := []startCase{
 		{oldFormat, "`--join`", "Refused: the log does not name the members.",
@@ -84,7 +85,8 @@ func startFixtures(peers map[raft.NodeID]Peer) []dirFixture {
 		{startedOnceDir(join), []startCase{
 			{waitingState, "`--peer` for 1, 2 and 3", "Keeps waiting, with a warning.",
 				peers123, "", false, ignoredWarning, nil},
-			{waitingState, "`--peer` for itself, or none", "Keeps waiting, with a warning.", peersSelf, "", false, ignoredWarning, nil},
+			{waitingState, "`--peer` for itself, or none", "Keeps waiting, with a warning.", peersSelf, "", false,
+				ignoredWarning, nil},
 		}},
 		{bootstrappedDir(peersSelf), []startCase{
 			{singleNodeState, "`--join`", "Stays alone. To join a cluster, start with a new data directory.",
@@ -110,7 +112,8 @@ func bootstrappedDir(configure func(*Config)) func(*testing.T, Config) {
 	}
 }
 
-// formerMemberDir creates the data directory of node 1 after it was the leader, or a follower, of nodes 1 to 3.
+// formerMemberDir creates the data directory of node 1 after it has run in a cluster of nodes 1 to 3, as the leader if
+// asLeader is set, and as a follower otherwise.
 func formerMemberDir(peers map[raft.NodeID]Peer, asLeader bool) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) {
 		c.Peers = map[raft.NodeID]Peer{1: peers[1], 2: peers[2], 3: peers[3]}
@@ -131,8 +134,8 @@ func formerMemberDir(peers map[raft.NodeID]Peer, asLeader bool) func(*testing.T,
 	}
 }
 
-// oldFormatDir creates a data directory in the old format, which does not record the initial members. The node has
-// connected to a peer and cast the given vote.
+// oldFormatDir creates a data directory as written by release e8195fe, which did not record the initial members. The
+// node has connected to a peer and cast the given vote.
 func oldFormatDir(vote raft.NodeID) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) { writeOldFormatLog(t, c, vote) }
 }
@@ -178,7 +181,8 @@ func TestFailedFirstStartDoesNotPersistBootstrapMode(t *testing.T) {
 			n := startTCPNode(t, c)
 			isWaiting, initialVoters := n.replica.Status().Configuration.IsZero(), n.settingsCheck.now().Founders
 			if isWaiting != join || (initialVoters == 0) != join {
-				t.Errorf("%s, then Join=%v: got waiting to be added: %v, initial voters %x", name, join, isWaiting, initialVoters)
+				t.Errorf("%s, then Join=%v: got waiting=%v, initial voters %x; want waiting without voters only with Join",
+					name, join, isWaiting, initialVoters)
 			}
 			if err := n.Abort(); err != nil {
 				t.Fatal(err)
@@ -212,15 +216,16 @@ func (row startCase) run(t *testing.T, c Config) {
 		return
 	}
 	n := startTCPNode(t, c)
-	eventually(t, fmt.Sprintf("the node reports the members %q and IsLeader = %v", row.members, row.wantLeader), func() bool {
-		s := n.Status()
-		return s.Raft.Members.Configuration == row.members && s.IsLeader() == row.wantLeader
-	})
+	eventually(t, fmt.Sprintf("the node reports the members %q and IsLeader = %v", row.members, row.wantLeader),
+		func() bool {
+			s := n.Status()
+			return s.Raft.Members.Configuration == row.members && s.IsLeader() == row.wantLeader
+		})
 	if err := n.Abort(); err != nil {
 		t.Error(err)
 	}
 	if strings.Contains(logOutput.String(), ignoredWarning) != (row.warning != "") {
-		t.Errorf("got the log %q, want the warning %q", logOutput.String(), row.warning)
+		t.Errorf("got the log output %q, want output with the warning %q", logOutput.String(), row.warning)
 	}
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// Right after the leader dies, a follower still considers it the leader, but must not report it as the leader in
-// CLUSTER SLOTS. Soon afterwards, the dead node is no longer listed as a read replica either.
+// Right after the leader dies, a follower still considers the dead node its leader, but must not report it as the
+// leader in CLUSTER SLOTS. Soon afterwards, the dead node is no longer listed as a read replica either.
 func TestTopologyRepliesOmitDeadLeader(t *testing.T) {
 	nodes := startCluster(t, 3, fastElections)
 	leader, _ := leaderOf(nodes)

@@ -25,8 +25,8 @@ const victim raft.NodeID = 2
 // files is the content of a file system, by path. Directory paths end in a slash.
 type files map[string][]byte
 
-// baseline is the uncorrupted state of a stopped cluster. Its history includes entries, a truncated suffix,
-// compactions, votes, a snapshot that the victim created and one that it received.
+// baseline is the uncorrupted state of a stopped cluster. The cluster's history includes appended entries, a truncated
+// log suffix, compactions and votes. The victim has created one snapshot and received another.
 type baseline struct {
 	name        string
 	useSegments bool              // the victim uses the segment log
@@ -52,8 +52,9 @@ type scriptedCluster struct {
 	keyCount int
 }
 
-// newBaseline runs the script on a new cluster, and stops the cluster. If killed is set, all nodes are killed after the
-// victim has received a snapshot, but before it installs the snapshot. No written data is lost in either case.
+// newBaseline runs scriptedCluster.runSteps on a new cluster, and stops the cluster. If killed is set, all nodes are
+// killed after the victim has received a snapshot, but before it installs the snapshot. No written data is lost in
+// either case.
 func newBaseline(killed, inSegments bool) (b baseline, err error) {
 	b.name, b.useSegments = "stopped", inSegments
 	d := newDisk(vfs.NewCrashableMem(), 100, 1)
@@ -86,11 +87,12 @@ func newBaseline(killed, inSegments bool) (b baseline, err error) {
 	return b, err
 }
 
-// usesSegments reports whether a node uses the segment log. Only the victim can use it; the other nodes always use Pebble.
+// usesSegments reports whether a node uses the segment log. Only the victim can use it; the other nodes always use
+// Pebble.
 func (b *baseline) usesSegments(id raft.NodeID) bool { return b.useSegments && id == victim }
 
-// afterSnapshotReceived returns a predicate for disk.powerLossTrigger. The predicate becomes true once the victim has durably
-// stored its first received snapshot.
+// afterSnapshotReceived returns a predicate for disk.powerLossTrigger. The predicate becomes true once the victim has
+// durably stored its first received snapshot.
 func afterSnapshotReceived() func(errorfs.Op) bool {
 	var renamed, durable atomic.Bool
 	return func(op errorfs.Op) bool {
@@ -177,7 +179,8 @@ func (s *scriptedCluster) write(n int) error {
 	return nil
 }
 
-// forceTruncation makes the leader id append entries that it cannot commit, and that a new leader then overwrites.
+// forceTruncation disconnects node id, the current leader, and makes it append entries that it cannot commit. A new
+// leader then overwrites those entries.
 func (s *scriptedCluster) forceTruncation(id raft.NodeID) error {
 	n := s.node(id)
 	s.setConnected(id, false)
@@ -212,7 +215,8 @@ func (s *scriptedCluster) forceSnapshot(id raft.NodeID) error {
 	s.setConnected(id, false)
 	for {
 		followerLast, leaderStatus := s.node(id).Status().LastIndex, s.leader().Status()
-		if leaderStatus.FirstIndex > followerLast && leaderStatus.LastIndex-raft.Index(leaderStatus.TailEntries) > followerLast {
+		if leaderStatus.FirstIndex > followerLast &&
+			leaderStatus.LastIndex-raft.Index(leaderStatus.TailEntries) > followerLast {
 			break
 		}
 		if err := s.write(10); err != nil {
@@ -242,7 +246,8 @@ func (s *scriptedCluster) makeVictimVote() error {
 		if err := s.makeLeader(id); err != nil {
 			return err
 		}
-		if err := s.await("the victim follows", func() bool { return s.node(victim).Status().Leader == id }); err != nil {
+		if err := s.await("the victim follows the new leader",
+			func() bool { return s.node(victim).Status().Leader == id }); err != nil {
 			return err
 		}
 		if s.node(victim).Status().Vote == id {

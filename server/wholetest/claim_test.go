@@ -13,12 +13,12 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// claimedDir is a data directory that storage.NewClaim has locked and given its identity files. These files are always
-// on the real file system.
+// claimedDir is a data directory that storage.NewClaim has claimed: it has locked the directory and written the
+// identity files. These files are always on the real file system.
 type claimedDir struct {
 	dir         string
-	incarnation storage.Life // the latest incarnation
-	peer        storage.Life // node 1's recorded incarnation
+	incarnation storage.Life // the node's latest incarnation (run on this directory)
+	peer        storage.Life // the incarnation recorded for peer 1
 }
 
 func claimOptions(dir string) storage.Options {
@@ -54,8 +54,8 @@ func newClaimedDir(dir string) (c claimedDir, err error) {
 // identityFilePattern matches errors that name the corrupt identity file.
 var identityFilePattern = regexp.MustCompile(`identity|incarnation|IDENTITY|INCARNATION|PEERS`)
 
-// reopen claims the directory as a restarting node would. It returns the outcome (refused or equal), or an error if a
-// corruption went undetected.
+// reopen claims the directory as a restarting node would. It returns outcomeRefused or outcomeUnchanged, or an error if
+// a corruption went undetected.
 func (c *claimedDir) reopen() (outcome string, err error) {
 	refusal := func(err error) (string, error) {
 		if !identityFilePattern.MatchString(err.Error()) {
@@ -69,7 +69,8 @@ func (c *claimedDir) reopen() (outcome string, err error) {
 	}
 	defer func() { err = errors.Join(err, claim.Close()) }()
 	newIncarnation := claim.Life()
-	if newIncarnation.Disk != c.incarnation.Disk || newIncarnation.Incarnation != c.incarnation.Incarnation+1 || len(newIncarnation.Previous) == 0 ||
+	if newIncarnation.Disk != c.incarnation.Disk || newIncarnation.Incarnation != c.incarnation.Incarnation+1 ||
+		len(newIncarnation.Previous) == 0 ||
 		newIncarnation.Previous[0] != c.incarnation.Nonce {
 		return "", fmt.Errorf("silent corruption: incarnation %+v follows %+v", newIncarnation, c.incarnation)
 	}
@@ -91,7 +92,7 @@ func (c *claimedDir) reopen() (outcome string, err error) {
 }
 
 // corruptIdentityFile applies the i-th corruption to an identity file. It modifies the file in place, because a node
-// refuses a file with a new inode even if it is intact. ok is false if i is out of range.
+// refuses a file with a new inode even if the content is intact. ok is false if i is out of range.
 func corruptIdentityFile(name string, i int) (method string, ok bool, err error) {
 	data, err := os.ReadFile(name)
 	if err != nil {

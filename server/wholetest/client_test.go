@@ -24,7 +24,7 @@ type client struct {
 	c              *cluster
 	rng            *rand.Rand
 	leader         raft.NodeID // the last known leader
-	useLargeValues bool        // some values are large
+	useLargeValues bool        // whether to write some large values
 }
 
 // run issues operations until stop is closed.

@@ -26,7 +26,7 @@ import (
 // idMax is the largest node ID that a test may use.
 const idMax = 16
 
-// node is one incarnation of a server.
+// node is one run of a server, from its start until it is halted.
 type node struct {
 	*replica.Replica
 	id              raft.NodeID
@@ -139,7 +139,7 @@ func storageOptions(id raft.NodeID) storage.Options {
 	}
 }
 
-// nodeStorage are a node's storage components.
+// nodeStorage holds a node's storage components.
 type nodeStorage struct {
 	log             replica.Log
 	stateMachine    *kv.Pebble
@@ -245,7 +245,7 @@ func (c *cluster) run(id raft.NodeID, p nodeStorage) error {
 	return nil
 }
 
-// startAll starts all nodes in c.known.
+// startAll starts all nodes in c.activeIDs.
 func (c *cluster) startAll() error {
 	c.mu.Lock()
 	ids := slices.Sorted(maps.Keys(c.activeIDs))

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// The distance in bytes between the bit flips and between the zeroed blocks of a file, and the number of lengths to
-// which the file is truncated.
+// flipStride and zeroStride are the distances in bytes between bit flips and between zeroed blocks. truncationCount is
+// the number of different lengths to which each file is truncated.
 const (
 	flipStride      = 64
 	zeroStride      = 4 << 10
@@ -64,7 +64,8 @@ func corruptions(allFiles files) []corruption {
 			isLogFile := kindOf(name) == "log/write-ahead log" || kindOf(name) == "log/segment"
 			if data, ok := allFiles[otherName]; ok && !bytes.Equal(data, allFiles[name]) && !isLogFile {
 				// The other node keeps its file, because only the victim is corrupted.
-				list = append(list, corruption{kindOf(name), "swap", name + " for " + otherName, func(f files) { f[name] = f[otherName] }})
+				list = append(list, corruption{kindOf(name), "swap", name + " replaced by " + otherName,
+					func(f files) { f[name] = f[otherName] }})
 			}
 		}
 	}
@@ -93,7 +94,7 @@ func corruptionsOf(name string, data []byte) []corruption {
 	for i := range truncationCount {
 		if size := len(data) * i / truncationCount; size > previousSize && size < len(data) {
 			previousSize = size
-			add("truncate", fmt.Sprintf("all from byte %d", size), func(d []byte) []byte { return d[:size] })
+			add("truncate", fmt.Sprintf("the bytes from offset %d", size), func(d []byte) []byte { return d[:size] })
 		}
 	}
 	list = append(list, corruption{kindOf(name), "delete", name, func(f files) { delete(f, name) }})

@@ -22,7 +22,7 @@ import (
 // The acceptable outcomes of a corruption.
 const (
 	outcomeRefused         = "refused"        // the node refuses to start, and names the corrupt component
-	outcomeStopsLater      = "stops later"    // the node starts, but later stops with such an error
+	outcomeStopsLater      = "stops later"    // the node starts, but later stops and names the corrupt component
 	outcomeRepaired        = "repaired"       // the state machine lost entries, and caught up again
 	outcomeUnchanged       = "no difference"  // the corrupt bytes are unused
 	outcomeLostLogTail     = "lost log tail"  // the log's tail was lost, and repaired before the node voted
@@ -34,7 +34,7 @@ func panicOn(err error) { invariant.Check(err == nil, "in-memory file system: %v
 // state is a node's stored state before it starts.
 type state struct {
 	log              raft.LogState
-	entries          []raft.Entry // (log.First, log.Last]
+	entries          []raft.Entry // the entries in the range (log.First, log.Last]
 	appliedIndex     raft.Index
 	hash             kv.Hash
 	receivedSnapshot string // the snapshot awaiting installation, or why it cannot be read
@@ -75,7 +75,8 @@ func (s *state) compare(before *state) (difference string, err error) {
 	current, previous := s.log.HardState, before.log.HardState
 	tailLost := current.Recover != (raft.EntryID{})
 	switch {
-	case current.Term < previous.Term || current.Term == previous.Term && current.Vote != previous.Vote && previous.Vote != raft.None:
+	case current.Term < previous.Term || current.Term == previous.Term && current.Vote != previous.Vote &&
+		previous.Vote != raft.None:
 		return "", fmt.Errorf("silent corruption: lost vote: got %+v, was %+v", current, previous)
 	case !tailLost && (s.log.First != before.log.First || s.log.ConfigurationIndex != before.log.ConfigurationIndex ||
 		!s.log.Configuration.Equal(before.log.Configuration)):
@@ -83,7 +84,8 @@ func (s *state) compare(before *state) (difference string, err error) {
 	case s.log.Last != before.log.Last && !tailLost:
 		return "", fmt.Errorf("silent corruption: the log ends at %v, was %v", s.log.Last, before.log.Last)
 	case tailLost && !current.Recover.UpToDate(before.log.Last):
-		return "", fmt.Errorf("silent corruption: recovery point %v, but the log ended at %v", current.Recover, before.log.Last)
+		return "", fmt.Errorf("silent corruption: recovery point %v, but the log ended at %v", current.Recover,
+			before.log.Last)
 	case s.appliedIndex > before.appliedIndex:
 		return "", fmt.Errorf("silent corruption: applied %d, was %d", s.appliedIndex, before.appliedIndex)
 	case s.appliedIndex == before.appliedIndex && s.hash != before.hash:
@@ -104,8 +106,8 @@ func (s *state) compare(before *state) (difference string, err error) {
 }
 
 // compareOverlap compares the entries of a and b at the indexes that both contain, and returns the first index at which
-// they differ. a starts after index aAfter, and b after bAfter. If lost is set, entries of different terms may differ,
-// because losing the log's tail can undo a truncation.
+// they differ. a starts after index aPrev, and b starts after index bPrev. If tailLost is set, entries of different
+// terms may differ, because losing the log's tail can undo a truncation.
 func compareOverlap(
 	aPrev raft.Index, a []raft.Entry, bPrev raft.Index, b []raft.Entry, tailLost bool,
 ) (index raft.Index, ok bool) {
@@ -173,8 +175,8 @@ func TestSweepCorruption(t *testing.T) {
 	table.publish(t, s.Long(), "corruption.md")
 }
 
-// Rejoining the cluster is expensive. If a corruption leaves the stored state unchanged, the victim therefore rejoins
-// in only one of rejoinOneIn cases.
+// Rejoining the cluster is expensive. Among the corruptions that leave the stored state unchanged, only one in
+// rejoinOneIn is therefore followed by a rejoin.
 const rejoinOneIn = 4
 
 // describe summarizes the victim's data directory.

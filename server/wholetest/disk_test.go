@@ -22,7 +22,8 @@ type disk struct {
 
 	ops           atomic.Int64 // number of write operations so far
 	powerLossAtOp atomic.Int64 // the operation at which the power fails, or 0
-	// powerLossTrigger, if not nil, cuts the power at the first operation for which it returns true. It is called concurrently.
+	// powerLossTrigger, if not nil, cuts the power at the first operation for which it returns true. It is called
+	// concurrently.
 	powerLossTrigger func(op errorfs.Op) bool
 	keptPercent      int // percentage of the unsynced data that survives a power loss
 	seed             uint64
@@ -47,7 +48,7 @@ func newDisk(mem *vfs.MemFS, keptPercent int, seed uint64) *disk {
 	return d
 }
 
-// schedulePowerLoss schedules a power loss after the given number of operations.
+// schedulePowerLoss schedules a power loss after the given number of write operations.
 func (d *disk) schedulePowerLoss(operations int) {
 	d.powerLossAtOp.Store(d.ops.Load() + int64(operations))
 }

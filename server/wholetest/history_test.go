@@ -29,8 +29,8 @@ func (h *history) call() time.Duration {
 	return h.clock
 }
 
-// done records the end of an operation. acknowledged reports whether a successful reply still counts, which it does not
-// after a power loss. done calls it under the lock.
+// done records the end of an operation. stillAcknowledged returns false after a power loss, when a successful reply no
+// longer counts as an acknowledgement. It is called with h.mu held.
 func (h *history) done(op check.Op, stillAcknowledged func() bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -27,10 +27,10 @@ const startupDiskOps = 80
 // params holds the random parameters of a scenario, which are derived from the scenario's seed.
 type params struct {
 	voters, clients   int
-	changesMembership bool // the membership changes
-	needsSnapshots    bool // the log is compacted early, so that followers need snapshots
-	useLargeValues    bool // some values are large, so that memtables are flushed and logs rotate
-	faultFree         bool // no faults except the power loss
+	changesMembership bool // whether the operator changes the membership
+	needsSnapshots    bool // whether the log is compacted early, so that followers need snapshots
+	useLargeValues    bool // whether large values force memtable flushes and log rotations
+	faultFree         bool // whether the power loss is the only fault
 	diskOpsMax        int  // maximum number of disk operations before the power fails
 }
 
@@ -67,7 +67,8 @@ func runScenario(t *testing.T, s *sweep.Sweep, seed uint64) error {
 	c := &scenario{params: randomParams(rng), rng: rng, sweep: s}
 	c.cluster = newCluster(c.params.voters, c.params.options(), nil)
 	c.usesSegments = func(id raft.NodeID) bool { return (seed+uint64(id))%2 == 0 } // mix both log implementations
-	c.operator = &operator{c: c.cluster, rng: rand.New(rand.NewPCG(seed, 0x0b)), changesMembership: c.params.changesMembership}
+	c.operator = &operator{c: c.cluster, rng: rand.New(rand.NewPCG(seed, 0x0b)),
+		changesMembership: c.params.changesMembership}
 	if err := inBubble(t, c.run); err != nil {
 		return fmt.Errorf("%+v: %w", c.params, err)
 	}
@@ -75,7 +76,8 @@ func runScenario(t *testing.T, s *sweep.Sweep, seed uint64) error {
 	lostWritesResult := check.LostWrites(history)
 	linearizabilityResult := check.Linearizable(history, time.Minute)
 	if lostWritesResult.Verdict() != check.VerdictOK || linearizabilityResult.Verdict != check.VerdictOK {
-		return fmt.Errorf("%+v: %s: %+v; %s: %+v", c.params, lostWritesResult.Verdict(), lostWritesResult, linearizabilityResult.Verdict, linearizabilityResult)
+		return fmt.Errorf("%+v: %s: %+v; %s: %+v", c.params, lostWritesResult.Verdict(), lostWritesResult,
+			linearizabilityResult.Verdict, linearizabilityResult)
 	}
 	c.recordStats()
 	return nil
@@ -179,12 +181,12 @@ func (c *scenario) verifyFinalState(mem *vfs.MemFS) {
 		err = c.converge()
 	}
 	if err != nil {
-		c.failures.addf("at the end: %v", err)
+		c.failures.addf("final start and convergence: %v", err)
 	} else {
 		c.readAllKeys(true)
 	}
 	if err := c.haltAll(); err != nil {
-		c.failures.addf("at the end: %v", err)
+		c.failures.addf("final halt: %v", err)
 	}
 	for _, conflict := range c.events.duplicateLeaders {
 		c.failures.addf("two elections won in %s", conflict)
@@ -202,7 +204,8 @@ func (c *scenario) recordStats() {
 	}
 	for name, n := range map[string]int{
 		"writes acknowledged": c.history.acked, "operations linearizable": len(c.history.ops),
-		"elections won": c.events.elections, "compactions": c.events.compactions, "snapshots installed": c.events.snapshotInstalls,
+		"elections won": c.events.elections, "compactions": c.events.compactions,
+		"snapshots installed": c.events.snapshotInstalls,
 	} {
 		for range n {
 			c.sweep.Outcome(name)
@@ -235,7 +238,7 @@ func (c *cluster) converge() error {
 	return errors.Join(err, mismatch)
 }
 
-// checkStatesEqual returns nil if all members are running, have applied last, and have the same state.
+// checkStatesEqual returns nil if all members are running, have applied lastIndex, and have the same state.
 func (c *cluster) checkStatesEqual(lastIndex raft.Index) error {
 	leader := c.leader()
 	if leader == nil {

@@ -31,7 +31,8 @@ func (t *table) add(kind, outcome string) {
 func (t *table) String() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	outcomes := slices.DeleteFunc([]string{outcomeRefused, outcomeStopsLater, outcomeLostLogTail, outcomeSnapshotDropped, outcomeRepaired, outcomeUnchanged},
+	outcomes := slices.DeleteFunc([]string{outcomeRefused, outcomeStopsLater, outcomeLostLogTail, outcomeSnapshotDropped,
+		outcomeRepaired, outcomeUnchanged},
 		func(outcome string) bool { return !t.hasOutcome(outcome) })
 	var out strings.Builder
 	fmt.Fprintf(&out, "| file | corruptions | %s | silent |\n|---|--:|%s\n", strings.Join(outcomes, " | "),
@@ -58,8 +59,8 @@ func (t *table) hasOutcome(outcome string) bool {
 	return false
 }
 
-// publish logs the table. If long is set (all corruptions were tried) and the test has passed, it also writes the table
-// to the named file in the results directory.
+// publish logs the table. If fullSweep is set (all corruptions were tried) and the test has passed, it also writes the
+// table to the named file in the results directory.
 func (t *table) publish(tb testing.TB, fullSweep bool, name string) {
 	tb.Helper()
 	tb.Log("\n" + t.String())

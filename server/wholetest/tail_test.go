@@ -18,7 +18,8 @@ import (
 // tailBytes is the number of bytes zeroed at the end of a write-ahead log.
 const tailBytes = 4 << 10
 
-// lostTailCluster is a three-node cluster after a power loss, with the end of the victim's log zeroed.
+// lostTailCluster is a three-node cluster after a power loss, in which the end of one node's log is zeroed. That node
+// is called the victim.
 type lostTailCluster struct {
 	*scriptedCluster
 	files      files
@@ -30,7 +31,8 @@ type lostTailCluster struct {
 // newLostTailCluster commits entries while the lagging node is disconnected, so that only the victim and one other node
 // have them, and then cuts the power. The state machines have persisted nothing, so they will replay the log.
 func newLostTailCluster(c *cluster) (l *lostTailCluster, err error) {
-	l = &lostTailCluster{scriptedCluster: &scriptedCluster{cluster: c, want: map[string]string{}}, upToDateID: 1, laggingID: 3}
+	l = &lostTailCluster{scriptedCluster: &scriptedCluster{cluster: c, want: map[string]string{}}, upToDateID: 1,
+		laggingID: 3}
 	err = runInOrder(
 		c.startAll,
 		func() error { return l.makeLeader(l.upToDateID) },
@@ -96,7 +98,8 @@ func (l *lostTailCluster) startNodes(ids ...raft.NodeID) error {
 	return nil
 }
 
-// recoveryPoint returns the entry that the victim must recover before it votes, or zero.
+// recoveryPoint returns the entry that the victim must receive again before it may vote, or zero if it is not
+// recovering.
 func (l *lostTailCluster) recoveryPoint() raft.EntryID { return l.node(victim).Status().Recover }
 
 // checkVotesAfterCatchUp starts all nodes. The victim must not vote until it has caught up, and must vote afterward.
@@ -128,8 +131,8 @@ func (l *lostTailCluster) checkVotesAfterCatchUp() error {
 	return l.makeLeader(victim) // the victim can also become the leader again
 }
 
-// checkNoLeaderElected starts the victim and the node that lacks the acknowledged entries. They form a majority, but must not
-// elect a leader.
+// checkNoLeaderElected starts the victim and the node that lacks the acknowledged entries. They form a majority, but
+// must not elect a leader.
 func (l *lostTailCluster) checkNoLeaderElected() error {
 	if err := l.startNodes(victim, l.laggingID); err != nil {
 		return err
