@@ -89,7 +89,7 @@ func TestLogCreationRecordPersistsAcrossClaims(t *testing.T) {
 // that file, and requires the file from then on.
 func TestClaimUpgradesDirectoryWithoutPeersFile(t *testing.T) {
 	o := testOptions(t.TempDir())
-	first := mustClaim(t, o).Life()
+	firstLife := mustClaim(t, o).Life()
 	remove(t, filepath.Join(o.Dir, lockName))
 	remove(t, filepath.Join(o.Dir, peersName))
 	if err := writeRecordFile(o.Dir, incarnationName, incarnationHeader2, []field{
@@ -98,9 +98,9 @@ func TestClaimUpgradesDirectoryWithoutPeersFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := mustClaim(t, o)
-	if l := c.Life(); l.Disk != first.Disk || l.Incarnation != 5 || !slices.Equal(l.Previous, []uint64{6, 5}) ||
+	if upgradedLife := c.Life(); upgradedLife.Disk != firstLife.Disk || upgradedLife.Incarnation != 5 || !slices.Equal(upgradedLife.Previous, []uint64{6, 5}) ||
 		c.LogCreated() {
-		t.Errorf("after the upgrade: Life() = %+v, want the same disk ID, incarnation 5, previous nonces [6 5] and no log", l)
+		t.Errorf("after the upgrade: Life() = %+v, want the same disk ID, incarnation 5, previous nonces [6 5] and no log", upgradedLife)
 	}
 	if _, err := OpenPeerLives(o.Dir, slog.New(slog.DiscardHandler)); err != nil {
 		t.Error(err)
@@ -138,24 +138,24 @@ func TestClusterRecordPersistsAcrossClaims(t *testing.T) {
 }
 
 func TestDiskIDIsUniqueAndStable(t *testing.T) {
-	o, other := testOptions(t.TempDir()), testOptions(t.TempDir())
+	o, otherOptions := testOptions(t.TempDir()), testOptions(t.TempDir())
 	c := mustClaim(t, o)
-	disk := c.Disk()
-	if disk == 0 || disk == mustClaim(t, other).Disk() {
-		t.Errorf("Disk() = %d, want a unique nonzero ID", disk)
+	diskID := c.Disk()
+	if diskID == 0 || diskID == mustClaim(t, otherOptions).Disk() {
+		t.Errorf("Disk() = %d, want a unique nonzero ID", diskID)
 	}
 	for range 3 {
 		if err := c.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if c = mustClaim(t, o); c.Disk() != disk {
-			t.Fatalf("after a restart: Disk() = %d, want the unchanged ID %d", c.Disk(), disk)
+		if c = mustClaim(t, o); c.Disk() != diskID {
+			t.Fatalf("after a restart: Disk() = %d, want the unchanged ID %d", c.Disk(), diskID)
 		}
 	}
 }
 
-// TestClaimUpgradesOlderFormats claims directories in the formats of earlier versions.
-func TestClaimUpgradesOlderFormats(t *testing.T) {
+// TestClaimUpgradesDirectoriesInOlderFormats claims directories in the formats of earlier versions.
+func TestClaimUpgradesDirectoriesInOlderFormats(t *testing.T) {
 	for version, identity := range map[string][]field{
 		identityHeader1: {{"cluster", "demo"}, {"node", "3"}},
 		identityHeader2: {{"cluster", "demo"}, {"node", "3"}, {"disk", "77"}},
@@ -168,21 +168,21 @@ func TestClaimUpgradesOlderFormats(t *testing.T) {
 			); err != nil {
 				t.Fatal(err)
 			}
-			first := mustClaim(t, o)
-			l := first.Life()
-			if l.Disk == 0 || version == identityHeader2 && l.Disk != 77 || l.Incarnation != 5 || l.Nonce == 0 ||
-				len(l.Previous) != 0 {
-				t.Fatalf("Life() = %+v, want a disk ID, incarnation 5, a nonce and no previous nonces", l)
+			firstClaim := mustClaim(t, o)
+			firstLife := firstClaim.Life()
+			if firstLife.Disk == 0 || version == identityHeader2 && firstLife.Disk != 77 || firstLife.Incarnation != 5 || firstLife.Nonce == 0 ||
+				len(firstLife.Previous) != 0 {
+				t.Fatalf("Life() = %+v, want a disk ID, incarnation 5, a nonce and no previous nonces", firstLife)
 			}
-			first.Close()
-			if next := mustClaim(t, o).Life(); next.Disk != l.Disk || !slices.Equal(next.Previous, []uint64{l.Nonce}) {
-				t.Errorf("Life() = %+v, then %+v after a restart; want the same disk ID and the first nonce in Previous", l, next)
+			firstClaim.Close()
+			if nextLife := mustClaim(t, o).Life(); nextLife.Disk != firstLife.Disk || !slices.Equal(nextLife.Previous, []uint64{firstLife.Nonce}) {
+				t.Errorf("Life() = %+v, then %+v after a restart; want the same disk ID and the first nonce in Previous", firstLife, nextLife)
 			}
 			if _, err := OpenPeerLives(o.Dir, slog.New(slog.DiscardHandler)); err != nil {
 				t.Errorf("OpenPeerLives() after the upgrade = %v", err)
 			}
-			if found, err := readIdentity(o.Dir); err != nil || found.written.system == "" {
-				t.Errorf("readIdentity() = %+v, %v, want an identity that records the file system", found, err)
+			if storedIdentity, err := readIdentity(o.Dir); err != nil || storedIdentity.written.system == "" {
+				t.Errorf("readIdentity() = %+v, %v, want an identity that records the file system", storedIdentity, err)
 			}
 		})
 	}
@@ -192,11 +192,11 @@ func TestRefusedClaimChangesNothing(t *testing.T) {
 	otherCluster, otherNode := func(o *Options) { o.Cluster = "prod" }, func(o *Options) { o.Node = 4 }
 	keepOptions := func(*Options) {}
 	cases := []struct {
-		name     string
-		corrupt  func(t *testing.T, dir string)
-		change   func(*Options)
-		want     error
-		wantText string
+		name          string
+		corrupt       func(t *testing.T, dir string)
+		changeOptions func(*Options)
+		want          error
+		wantText      string
 	}{
 		{"cluster", nil, otherCluster, ErrWrongCluster, `cluster: found "demo", want "prod"`},
 		{"node", nil, otherNode, ErrWrongNode, "node: found 3, want 4"},
@@ -227,9 +227,9 @@ func TestRefusedClaimChangesNothing(t *testing.T) {
 			}
 		}, keepOptions, ErrCorrupt, "no IDENTITY"},
 		{"incarnation from another directory", func(t *testing.T, dir string) {
-			other := testOptions(filepath.Join(filepath.Dir(dir), "other"))
-			mustClaim(t, other).Close()
-			if err := os.Rename(filepath.Join(other.Dir, incarnationName), filepath.Join(dir, incarnationName)); err != nil {
+			otherOptions := testOptions(filepath.Join(filepath.Dir(dir), "other"))
+			mustClaim(t, otherOptions).Close()
+			if err := os.Rename(filepath.Join(otherOptions.Dir, incarnationName), filepath.Join(dir, incarnationName)); err != nil {
 				t.Fatal(err)
 			}
 		}, keepOptions, ErrCorrupt, "INCARNATION belongs to disk"},
@@ -247,7 +247,7 @@ func TestRefusedClaimChangesNothing(t *testing.T) {
 				c.corrupt(t, o.Dir)
 			}
 			before := readDirFiles(t, o.Dir)
-			c.change(&o)
+			c.changeOptions(&o)
 			_, err := NewClaim(o)
 			if !errors.Is(err, c.want) || !strings.Contains(err.Error(), c.wantText) {
 				t.Fatalf("NewClaim() = %v, want %v containing %q", err, c.want, c.wantText)
@@ -267,14 +267,14 @@ func TestClaimDetectsEveryFlippedBit(t *testing.T) {
 	mustClaim(t, o).Close()
 	for _, name := range []string{identityName, incarnationName} {
 		path := filepath.Join(o.Dir, name)
-		good, err := os.ReadFile(path)
+		original, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for bit := range len(good) * 8 {
-			bad := bytes.Clone(good)
-			bad[bit/8] ^= 1 << (bit % 8)
-			if err := os.WriteFile(path, bad, 0o644); err != nil {
+		for bit := range len(original) * 8 {
+			corrupted := bytes.Clone(original)
+			corrupted[bit/8] ^= 1 << (bit % 8)
+			if err := os.WriteFile(path, corrupted, 0o644); err != nil {
 				t.Fatal(err)
 			}
 			if c, err := NewClaim(o); err == nil {
@@ -282,7 +282,7 @@ func TestClaimDetectsEveryFlippedBit(t *testing.T) {
 				t.Fatalf("%s with bit %d flipped was accepted", name, bit)
 			}
 		}
-		if err := os.WriteFile(path, good, 0o644); err != nil {
+		if err := os.WriteFile(path, original, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -351,10 +351,10 @@ func TestChildProcessKeepsLockOnlyIfInherited(t *testing.T) {
 		fmt.Println(child.Process.Pid)
 		select {}
 	}
-	for _, inherits := range []string{"", "yes"} {
+	for _, inheritFlag := range []string{"", "yes"} {
 		o := testOptions(t.TempDir())
 		holder := exec.Command(os.Args[0], "-test.run=^TestChildProcessKeepsLockOnlyIfInherited$")
-		holder.Env = append(os.Environ(), "RAFTMARK_TEST_CHILD="+o.Dir, "RAFTMARK_TEST_INHERIT="+inherits)
+		holder.Env = append(os.Environ(), "RAFTMARK_TEST_CHILD="+o.Dir, "RAFTMARK_TEST_INHERIT="+inheritFlag)
 		out, err := holder.StdoutPipe()
 		if err != nil {
 			t.Fatal(err)
@@ -374,7 +374,7 @@ func TestChildProcessKeepsLockOnlyIfInherited(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer child.Kill()
-		if inherits == "" {
+		if inheritFlag == "" {
 			mustClaim(t, o)
 			continue
 		}
@@ -384,11 +384,11 @@ func TestChildProcessKeepsLockOnlyIfInherited(t *testing.T) {
 			t.Errorf("claim while a child has the inherited lock: %v, want ErrLocked containing %q", err, wantText)
 		}
 		child.Kill()
-		for end := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
+		for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
 			if c, err := NewClaim(o); err == nil {
 				c.Close()
 				break
-			} else if time.Now().After(end) {
+			} else if time.Now().After(deadline) {
 				t.Fatalf("claim after the child was killed: %v", err)
 			}
 		}

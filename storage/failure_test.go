@@ -13,15 +13,15 @@ import (
 func TestCorruptionReportDuringOpenReturnsToCaller(t *testing.T) {
 	f := storage.NewFailure("engine", slog.New(slog.DiscardHandler))
 	corruption := errors.New("bad checksum")
-	returned := make(chan bool, 1)
+	foundReturned := make(chan bool, 1)
 	err := f.Open(func() error {
-		returns := false
-		defer func() { returned <- returns }()
+		didReturn := false
+		defer func() { foundReturned <- didReturn }()
 		f.Found(corruption)
-		returns = true
+		didReturn = true
 		return nil
 	})
-	if !errors.Is(err, corruption) || !<-returned {
+	if !errors.Is(err, corruption) || !<-foundReturned {
 		t.Errorf("Open() = %v, want the corruption error; Found must also return to its caller", err)
 	}
 }

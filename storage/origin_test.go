@@ -37,10 +37,10 @@ func copyDir(t *testing.T, srcDir, dstDir string) {
 // undetectable.
 func requireStableInodes(t *testing.T, dir string) {
 	t.Helper()
-	if now, err := originOfName(dir, identityName); err != nil {
+	if dirOrigin, err := originOfName(dir, identityName); err != nil {
 		t.Fatal(err)
-	} else if dirs, files := stableInodes(now.system); !dirs || !files {
-		t.Skipf("no stable inode numbers on %s", now.system)
+	} else if dirsStable, filesStable := stableInodes(dirOrigin.system); !dirsStable || !filesStable {
+		t.Skipf("no stable inode numbers on %s", dirOrigin.system)
 	}
 }
 
@@ -48,7 +48,7 @@ func requireStableInodes(t *testing.T, dir string) {
 func TestCopiedDirectoryIsRefused(t *testing.T) {
 	for _, c := range []struct {
 		name     string
-		make     func(t *testing.T, srcDir, dstDir string)
+		prepare  func(t *testing.T, srcDir, dstDir string)
 		wantText string // empty if the claim must succeed
 	}{
 		{"rename", func(t *testing.T, srcDir, dstDir string) {
@@ -92,7 +92,7 @@ func TestCopiedDirectoryIsRefused(t *testing.T) {
 			first := mustClaim(t, testOptions(srcDir))
 			requireStableInodes(t, srcDir)
 			first.Close()
-			c.make(t, srcDir, dstDir)
+			c.prepare(t, srcDir, dstDir)
 			before := readDirFiles(t, dstDir)
 			claim, err := NewClaim(testOptions(dstDir))
 			if c.wantText == "" {
@@ -131,30 +131,30 @@ func TestDirectoryRestoredInPlaceIsRefused(t *testing.T) {
 // With AdoptCopied, a node accepts (adopts) a copied directory. Later claims succeed without the option.
 func TestAdoptionOfCopiedDirectoryPersists(t *testing.T) {
 	srcDir, dstDir := t.TempDir(), filepath.Join(t.TempDir(), "to")
-	original := mustClaim(t, testOptions(srcDir))
+	originalClaim := mustClaim(t, testOptions(srcDir))
 	requireStableInodes(t, srcDir)
-	original.Close()
+	originalClaim.Close()
 	copyDir(t, srcDir, dstDir)
 
 	var log bytes.Buffer
 	o := testOptions(dstDir)
 	o.AdoptCopied, o.Logger = true, slog.New(slog.NewTextHandler(&log, nil))
-	adopted := mustClaim(t, o)
-	if l := adopted.Life(); adopted.Adoptions() != 1 || l.Disk != original.Disk() ||
-		!slices.Equal(l.Previous, []uint64{original.Life().Nonce}) {
-		t.Errorf("Adoptions() = %d, Life() = %+v, want 1 adoption and the incarnation that follows %+v", adopted.Adoptions(),
-			l, original.Life())
+	adoptingClaim := mustClaim(t, o)
+	if l := adoptingClaim.Life(); adoptingClaim.Adoptions() != 1 || l.Disk != originalClaim.Disk() ||
+		!slices.Equal(l.Previous, []uint64{originalClaim.Life().Nonce}) {
+		t.Errorf("Adoptions() = %d, Life() = %+v, want 1 adoption and the incarnation that follows %+v", adoptingClaim.Adoptions(),
+			l, originalClaim.Life())
 	}
 	if !strings.Contains(log.String(), "copied data directory adopted") || !strings.Contains(log.String(), "adoptions=1") {
 		t.Errorf("the adoption was not logged: %s", &log)
 	}
-	adopted.Close()
+	adoptingClaim.Close()
 	log.Reset()
-	reclaimed := mustClaim(t, o) // AdoptCopied has no effect on an adopted directory
-	if reclaimed.Adoptions() != 1 || log.Len() > 0 {
-		t.Errorf("Adoptions() = %d, want 1 and no log output; got: %s", reclaimed.Adoptions(), &log)
+	laterClaim := mustClaim(t, o) // AdoptCopied has no effect on an adopted directory
+	if laterClaim.Adoptions() != 1 || log.Len() > 0 {
+		t.Errorf("Adoptions() = %d, want 1 and no log output; got: %s", laterClaim.Adoptions(), &log)
 	}
-	reclaimed.Close()
+	laterClaim.Close()
 	mustClaim(t, testOptions(dstDir)).Close()
 	mustClaim(t, testOptions(srcDir)).Close() // only peers can detect that two copies are in use
 }
@@ -162,18 +162,18 @@ func TestAdoptionOfCopiedDirectoryPersists(t *testing.T) {
 // A mark identifies a file by its inode number and birth time. An unknown (zero) attribute matches any value, so that a
 // reboot or a file system without birth times does not make a directory look copied.
 func TestFileIdentityComparisonAndParsing(t *testing.T) {
-	known := mark{inode: 5, born: 7}
-	for _, same := range []mark{known, {}, {inode: 5}, {born: 7}} {
-		if same.differs(known) || known.differs(same) {
-			t.Errorf("%v and %v are reported as different files, want a match", same, known)
+	reference := mark{inode: 5, born: 7}
+	for _, matchingMark := range []mark{reference, {}, {inode: 5}, {born: 7}} {
+		if matchingMark.differs(reference) || reference.differs(matchingMark) {
+			t.Errorf("%v and %v are reported as different files, want a match", matchingMark, reference)
 		}
 	}
-	for _, other := range []mark{{inode: 6, born: 7}, {inode: 5, born: 8}, {inode: 6}, {born: 8}} {
-		if !other.differs(known) || !known.differs(other) {
-			t.Errorf("%v and %v match, want them reported as different files", other, known)
+	for _, differentMark := range []mark{{inode: 6, born: 7}, {inode: 5, born: 8}, {inode: 6}, {born: 8}} {
+		if !differentMark.differs(reference) || !reference.differs(differentMark) {
+			t.Errorf("%v and %v match, want them reported as different files", differentMark, reference)
 		}
 	}
-	for _, m := range []mark{{}, known, {inode: 1<<64 - 1, born: 1763912345123456789}, {born: -1}} {
+	for _, m := range []mark{{}, reference, {inode: 1<<64 - 1, born: 1763912345123456789}, {born: -1}} {
 		if got, err := parseMark(m.String()); err != nil || got != m {
 			t.Errorf("%v after formatting and parsing: got %v, %v, want the same value", m, got, err)
 		}
@@ -187,12 +187,12 @@ func TestFileIdentityComparisonAndParsing(t *testing.T) {
 
 // TestStableInodesByFileSystem covers the file systems that the other tests cannot run on.
 func TestStableInodesByFileSystem(t *testing.T) {
-	for system, want := range map[string][2]bool{
+	for fsType, want := range map[string][2]bool{
 		"ext4": {true, true}, "xfs": {true, true}, "btrfs": {true, true}, "apfs": {true, true}, "nfs": {true, true},
 		"overlay": {false, true}, "0x65735546": {false, false}, "": {false, false},
 	} {
-		if dirs, files := stableInodes(system); dirs != want[0] || files != want[1] {
-			t.Errorf("stableInodes(%q) = %v, %v, want %v", system, dirs, files, want)
+		if dirsStable, filesStable := stableInodes(fsType); dirsStable != want[0] || filesStable != want[1] {
+			t.Errorf("stableInodes(%q) = %v, %v, want %v", fsType, dirsStable, filesStable, want)
 		}
 	}
 	if (origin{system: "x"}).detectsCopies() || !(origin{file: mark{born: 1}}).detectsCopies() {

@@ -62,9 +62,9 @@ func TestPeerIsAdmittedOnlyWithItsFirstDisk(t *testing.T) {
 	admit(4, 0, nil) // an in-memory node
 	admit(4, 7, nil)
 	admit(4, 0, ErrOtherDisk)
-	for _, bad := range []Life{{Disk: 5, Incarnation: 1}, {Disk: 5, Nonce: 1}} {
-		if err := p.Admit(5, bad, true); err == nil || errors.Is(err, ErrOtherDisk) || errors.Is(err, ErrRolledBack) {
-			t.Errorf("Admit(5, %+v) = %v, want an error other than ErrOtherDisk and ErrRolledBack", bad, err)
+	for _, badIncarnation := range []Life{{Disk: 5, Incarnation: 1}, {Disk: 5, Nonce: 1}} {
+		if err := p.Admit(5, badIncarnation, true); err == nil || errors.Is(err, ErrOtherDisk) || errors.Is(err, ErrRolledBack) {
+			t.Errorf("Admit(5, %+v) = %v, want an error other than ErrOtherDisk and ErrRolledBack", badIncarnation, err)
 		}
 	}
 	if err := p.Admit(raft.None, firstIncarnation(5), true); err == nil || errors.Is(err, ErrOtherDisk) {
@@ -87,19 +87,19 @@ func TestRolledBackPeerIsRefused(t *testing.T) {
 	const incarnations = 6
 	failure := NewFailure("peers", slog.New(slog.DiscardHandler))
 	original := consecutiveIncarnations(firstIncarnation(9), incarnations) // original[i] has incarnation i+1
-	for seen := range original {                                           // the newest incarnation seen by this node
-		for target := range original { // the incarnation that the peer is rolled back to
-			now := consecutiveIncarnations(original[target], PreviousMax+incarnations+2)[1:] // these have new nonces
-			for i, inc := range now {
-				newest := peerRecord{disk: 9, incarnation: original[seen].Incarnation, nonce: original[seen].Nonce}
-				p := &PeerLives{failure: failure, seen: map[raft.NodeID]peerRecord{2: newest}}
+	for seenIndex := range original {                                      // the newest incarnation seen by this node
+		for rollbackIndex := range original { // the incarnation that the peer is rolled back to
+			afterRollback := consecutiveIncarnations(original[rollbackIndex], PreviousMax+incarnations+2)[1:] // these have new nonces
+			for i, incarnation := range afterRollback {
+				record := peerRecord{disk: 9, incarnation: original[seenIndex].Incarnation, nonce: original[seenIndex].Nonce}
+				p := &PeerLives{failure: failure, seen: map[raft.NodeID]peerRecord{2: record}}
 				var want error
-				if target < seen && inc.Incarnation-min(inc.Incarnation, original[seen].Incarnation) <= PreviousMax {
+				if rollbackIndex < seenIndex && incarnation.Incarnation-min(incarnation.Incarnation, original[seenIndex].Incarnation) <= PreviousMax {
 					want = ErrRolledBack
 				}
-				if _, err := p.check(2, inc, true); !errors.Is(err, want) {
+				if _, err := p.check(2, incarnation, true); !errors.Is(err, want) {
 					t.Fatalf("seen incarnation %d, rolled back to %d, then %d restarts: got %v, want %v",
-						seen+1, target+1, i+1, err, want)
+						seenIndex+1, rollbackIndex+1, i+1, err, want)
 				}
 			}
 		}
@@ -109,16 +109,16 @@ func TestRolledBackPeerIsRefused(t *testing.T) {
 // A node admits a peer after missing any number of its incarnations, even if the node itself restarts in between.
 func TestPeerIsAdmittedAfterMissedIncarnations(t *testing.T) {
 	dir := t.TempDir()
-	inc := firstIncarnation(9)
-	for missed := range PreviousMax + 4 {
+	incarnation := firstIncarnation(9)
+	for missedCount := range PreviousMax + 4 {
 		p := mustOpenPeers(t, dir)
 		for range 2 {
-			if err := p.Admit(2, inc, true); err != nil {
-				t.Fatalf("after %d missed incarnations: %v", missed, err)
+			if err := p.Admit(2, incarnation, true); err != nil {
+				t.Fatalf("after %d missed incarnations: %v", missedCount, err)
 			}
 		}
-		for range missed + 1 {
-			inc = inc.next()
+		for range missedCount + 1 {
+			incarnation = incarnation.next()
 		}
 	}
 }
@@ -132,21 +132,21 @@ func TestForkedPeerStaysRefused(t *testing.T) {
 	if err := p.Admit(2, original[2], true); err != nil {
 		t.Fatal(err)
 	}
-	rolledBack := consecutiveIncarnations(original[0], 3*PreviousMax)[1:]
-	for i, inc := range rolledBack {
-		if err := p.Admit(2, inc, true); !errors.Is(err, ErrRolledBack) {
+	forkedHistory := consecutiveIncarnations(original[0], 3*PreviousMax)[1:]
+	for i, incarnation := range forkedHistory {
+		if err := p.Admit(2, incarnation, true); !errors.Is(err, ErrRolledBack) {
 			t.Fatalf("Admit at restart %d after the rollback = %v, want ErrRolledBack", i+1, err)
 		}
 		if i%5 == 0 {
 			p = mustOpenPeers(t, dir)
 		}
 	}
-	for _, inc := range consecutiveIncarnations(original[2], 10) { // the original history is still admitted
-		if err := p.Admit(2, inc, true); err != nil {
+	for _, incarnation := range consecutiveIncarnations(original[2], 10) { // the original history is still admitted
+		if err := p.Admit(2, incarnation, true); err != nil {
 			t.Fatalf("Admit of an incarnation from the original history = %v, want nil", err)
 		}
 	}
-	if err := p.Admit(2, rolledBack[len(rolledBack)-1], true); !errors.Is(err, ErrRolledBack) {
+	if err := p.Admit(2, forkedHistory[len(forkedHistory)-1], true); !errors.Is(err, ErrRolledBack) {
 		t.Fatalf("Admit of the forked history after the original history = %v, want ErrRolledBack", err)
 	}
 }
@@ -171,49 +171,49 @@ func TestLateHandshakeIsNotTreatedAsFork(t *testing.T) {
 func TestEachIncarnationIsWrittenOnce(t *testing.T) {
 	dir := t.TempDir()
 	p := mustOpenPeers(t, dir)
-	var last mark
-	changed := func() bool {
+	var lastMark mark
+	wasRewritten := func() bool {
 		t.Helper()
 		file, err := os.Open(filepath.Join(dir, peersName))
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer file.Close()
-		now, err := markOf(file)
+		currentMark, err := markOf(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if now.born == 0 {
+		if currentMark.born == 0 {
 			t.Skip("the file system does not report birth times")
 		}
-		before := last
-		last = now
-		return now != before
+		previousMark := lastMark
+		lastMark = currentMark
+		return currentMark != previousMark
 	}
 	incarnations := consecutiveIncarnations(firstIncarnation(9), 4)
-	for i, inc := range incarnations {
-		for try := range 3 {
-			if err := p.Admit(2, inc, true); err != nil {
+	for i, incarnation := range incarnations {
+		for attempt := range 3 {
+			if err := p.Admit(2, incarnation, true); err != nil {
 				t.Fatal(err)
 			}
-			if got, want := changed(), try == 0; got != want {
-				t.Errorf("incarnation %d, handshake %d: PEERS written: %v, want %v", i+1, try+1, got, want)
+			if got, want := wasRewritten(), attempt == 0; got != want {
+				t.Errorf("incarnation %d, handshake %d: PEERS written: %v, want %v", i+1, attempt+1, got, want)
 			}
 		}
 	}
-	forks := consecutiveIncarnations(incarnations[0], 8)[3:]
-	for i, inc := range forks {
-		if err := p.Admit(2, inc, true); !errors.Is(err, ErrRolledBack) {
+	forkedHistory := consecutiveIncarnations(incarnations[0], 8)[3:]
+	for i, incarnation := range forkedHistory {
+		if err := p.Admit(2, incarnation, true); !errors.Is(err, ErrRolledBack) {
 			t.Fatal(err)
 		}
-		if got, want := changed(), i == 0; got != want {
+		if got, want := wasRewritten(), i == 0; got != want {
 			t.Errorf("refused incarnation %d: PEERS written: %v, want %v", i+1, got, want)
 		}
 	}
 }
 
 // A version 1 PEERS file has only disk IDs, so any incarnation on the recorded disk is admitted.
-func TestOlderPeersFileIsRead(t *testing.T) {
+func TestVersion1PeersFileIsRead(t *testing.T) {
 	dir := t.TempDir()
 	if err := writeRecordFile(dir, peersName, peersHeader1, []field{{"2", "9"}, {"3", "8"}}); err != nil {
 		t.Fatal(err)
@@ -239,14 +239,14 @@ func TestOlderPeersFileIsRead(t *testing.T) {
 func TestNonMemberIsCheckedButNotRecorded(t *testing.T) {
 	dir := t.TempDir()
 	p := mustOpenPeers(t, dir)
-	empty := readPeersFile(t, dir)
+	initialContents := readPeersFile(t, dir)
 	for disk := range uint64(3) {
 		if err := p.Admit(2, firstIncarnation(disk), false); err != nil {
 			t.Errorf("Admit(2, %d) of a non-member = %v", disk, err)
 		}
 	}
-	if now := readPeersFile(t, dir); now != empty {
-		t.Errorf("a non-member was recorded:\n%s", now)
+	if contents := readPeersFile(t, dir); contents != initialContents {
+		t.Errorf("a non-member was recorded:\n%s", contents)
 	}
 	incarnations := consecutiveIncarnations(firstIncarnation(20), 3)
 	if err := p.Admit(2, incarnations[1], true); err != nil {
@@ -274,14 +274,14 @@ func TestAdmitOfKnownPeerDoesNoIO(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := mustOpenPeers(t, dir)
-	inc := firstIncarnation(20)
-	if err := p.Admit(2, inc, true); err != nil {
+	incarnation := firstIncarnation(20)
+	if err := p.Admit(2, incarnation, true); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.RemoveAll(dir); err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Admit(2, inc, true); err != nil {
+	if err := p.Admit(2, incarnation, true); err != nil {
 		t.Errorf("Admit of a known peer = %v", err)
 	}
 	if err := p.Failure().Get(); err != nil {
@@ -292,8 +292,8 @@ func TestAdmitOfKnownPeerDoesNoIO(t *testing.T) {
 // After one failed write of PEERS, every Admit returns that error, even if the next write would succeed.
 func TestPeersWriteErrorIsSticky(t *testing.T) {
 	first, next := firstIncarnation(20), firstIncarnation(20).next()
-	forked := Life{Disk: 20, Incarnation: 1, Nonce: 5}
-	for name, inc := range map[string]Life{"new incarnation": next, "forked incarnation": forked} {
+	forkedIncarnation := Life{Disk: 20, Incarnation: 1, Nonce: 5}
+	for name, incarnation := range map[string]Life{"new incarnation": next, "forked incarnation": forkedIncarnation} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			p := mustOpenPeers(t, dir)
@@ -301,11 +301,11 @@ func TestPeersWriteErrorIsSticky(t *testing.T) {
 				t.Fatal(err)
 			}
 			before := readPeersFile(t, dir)
-			obstacle := filepath.Join(dir, peersName+".tmp")
-			if err := os.MkdirAll(filepath.Join(obstacle, "full"), 0o755); err != nil {
+			blockingDir := filepath.Join(dir, peersName+".tmp")
+			if err := os.MkdirAll(filepath.Join(blockingDir, "full"), 0o755); err != nil {
 				t.Fatal(err)
 			}
-			err := p.Admit(2, inc, true)
+			err := p.Admit(2, incarnation, true)
 			if err == nil || errors.Is(err, ErrRolledBack) {
 				t.Fatalf("Admit with a failing write = %v, want the write error", err)
 			}
@@ -314,10 +314,10 @@ func TestPeersWriteErrorIsSticky(t *testing.T) {
 			default:
 				t.Error("Failed() is not closed")
 			}
-			if err := os.RemoveAll(obstacle); err != nil {
+			if err := os.RemoveAll(blockingDir); err != nil {
 				t.Fatal(err)
 			}
-			for _, candidate := range []Life{inc, first, firstIncarnation(3)} { // admitting first needs no write
+			for _, candidate := range []Life{incarnation, first, firstIncarnation(3)} { // admitting first needs no write
 				if got := p.Admit(2, candidate, true); got != err { //nolint:errorlint // must be the identical error
 					t.Errorf("Admit(%+v) after the failure = %v, want %v", candidate, got, err)
 				}
@@ -332,19 +332,19 @@ func TestPeersWriteErrorIsSticky(t *testing.T) {
 func TestNumberOfRecordedPeersIsBounded(t *testing.T) {
 	dir := t.TempDir()
 	mustOpenPeers(t, dir) // creates the PEERS file
-	full := map[raft.NodeID]peerRecord{}
+	records := map[raft.NodeID]peerRecord{}
 	for i := range PeersMax {
-		full[^raft.NodeID(i)] = peerRecord{disk: ^uint64(i), incarnation: ^uint64(0), nonce: ^uint64(0), forked: true}
+		records[^raft.NodeID(i)] = peerRecord{disk: ^uint64(i), incarnation: ^uint64(0), nonce: ^uint64(0), forked: true}
 	}
-	if err := writePeers(dir, full); err != nil {
+	if err := writePeers(dir, records); err != nil {
 		t.Fatal(err)
 	}
 	p := mustOpenPeers(t, dir)
 	if err := p.Admit(1, firstIncarnation(1), true); err == nil || errors.Is(err, ErrOtherDisk) {
 		t.Errorf("Admit of a new peer with PeersMax peers recorded = %v, want an error other than ErrOtherDisk", err)
 	}
-	known := Life{Disk: ^uint64(5), Incarnation: ^uint64(0), Nonce: ^uint64(0)}
-	if err := p.Admit(^raft.NodeID(5), known, true); err != nil {
+	knownPeer := Life{Disk: ^uint64(5), Incarnation: ^uint64(0), Nonce: ^uint64(0)}
+	if err := p.Admit(^raft.NodeID(5), knownPeer, true); err != nil {
 		t.Errorf("Admit of a known peer with PeersMax peers recorded = %v, want nil", err)
 	}
 }
@@ -360,17 +360,17 @@ func TestCorruptPeersFileIsDetected(t *testing.T) {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, peersName)
-	good, err := os.ReadFile(path)
+	original, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !bytes.Contains(good, []byte(forkedWord)) {
-		t.Fatalf("no peer is marked as forked in\n%s", good)
+	if !bytes.Contains(original, []byte(forkedWord)) {
+		t.Fatalf("no peer is marked as forked in\n%s", original)
 	}
-	for bit := range len(good) * 8 {
-		bad := bytes.Clone(good)
-		bad[bit/8] ^= 1 << (bit % 8)
-		if err := os.WriteFile(path, bad, 0o644); err != nil {
+	for bit := range len(original) * 8 {
+		corrupted := bytes.Clone(original)
+		corrupted[bit/8] ^= 1 << (bit % 8)
+		if err := os.WriteFile(path, corrupted, 0o644); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := OpenPeerLives(dir, slog.New(slog.DiscardHandler)); !errors.Is(err, ErrCorrupt) {
@@ -391,14 +391,14 @@ func TestCorruptPeersFileIsDetected(t *testing.T) {
 	}
 }
 
-// TestConcurrentAdmitAcceptsOneCandidate calls Admit concurrently for several peers. Of the conflicting disks or
+// TestConcurrentAdmitAcceptsOneOfConflictingHandshakes calls Admit concurrently for several peers. Of the conflicting disks or
 // incarnations of one peer, exactly one must be admitted.
-func TestConcurrentAdmitAcceptsOneCandidate(t *testing.T) {
+func TestConcurrentAdmitAcceptsOneOfConflictingHandshakes(t *testing.T) {
 	const nodes, incarnations = 4, 3
 	for _, c := range []struct {
-		name string
-		inc  func(i int) Life
-		want error
+		name      string
+		candidate func(i int) Life
+		want      error
 	}{
 		{"disks", func(i int) Life { return firstIncarnation(uint64(i + 1)) }, ErrOtherDisk},
 		{"incarnations", func(i int) Life { return Life{Disk: 1, Incarnation: 7, Nonce: uint64(i + 1)} }, ErrRolledBack},
@@ -406,29 +406,29 @@ func TestConcurrentAdmitAcceptsOneCandidate(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
 			p := mustOpenPeers(t, dir)
-			var admitted [nodes][incarnations]error
+			var admitErrs [nodes][incarnations]error
 			var group sync.WaitGroup
 			for node := range nodes {
 				for i := range incarnations {
-					group.Go(func() { admitted[node][i] = p.Admit(raft.NodeID(node+1), c.inc(i), true) })
+					group.Go(func() { admitErrs[node][i] = p.Admit(raft.NodeID(node+1), c.candidate(i), true) })
 				}
 			}
 			group.Wait()
 			reopened := mustOpenPeers(t, dir)
 			for node := range nodes {
-				count := 0
-				for i, err := range admitted[node] {
+				admittedCount := 0
+				for i, err := range admitErrs[node] {
 					if err == nil {
-						count++
+						admittedCount++
 					} else if !errors.Is(err, c.want) {
 						t.Errorf("node %d, candidate %d: Admit returned the unexpected error %v", node+1, i, err)
 					}
-					if later := reopened.Admit(raft.NodeID(node+1), c.inc(i), true); (later == nil) != (err == nil) {
-						t.Errorf("node %d, candidate %d: Admit = %v after a restart, but %v before it", node+1, i, later, err)
+					if errAfterRestart := reopened.Admit(raft.NodeID(node+1), c.candidate(i), true); (errAfterRestart == nil) != (err == nil) {
+						t.Errorf("node %d, candidate %d: Admit = %v after a restart, but %v before it", node+1, i, errAfterRestart, err)
 					}
 				}
-				if count != 1 {
-					t.Errorf("node %d: %d handshakes admitted, want 1", node+1, count)
+				if admittedCount != 1 {
+					t.Errorf("node %d: %d handshakes admitted, want 1", node+1, admittedCount)
 				}
 			}
 		})

@@ -43,8 +43,8 @@ func FuzzRecords(f *testing.F) {
 // withValidChecksum returns text with a valid checksum line.
 func withValidChecksum(text string) string {
 	body := text
-	if sum := strings.LastIndex(text, "crc32c: "); sum >= 0 {
-		body = text[:sum]
+	if checksumOffset := strings.LastIndex(text, "crc32c: "); checksumOffset >= 0 {
+		body = text[:checksumOffset]
 	}
 	return body + checksumLine(body)
 }
@@ -66,17 +66,17 @@ func checkRecordFiles(t *testing.T, dir, content string) {
 			t.Errorf("wrote the CLUSTER record %+v, but read back %+v (error %v)", c, reread, err)
 		}
 	}
-	seen, err := readPeers(dir)
+	peers, err := readPeers(dir)
 	if err != nil {
 		return
 	}
-	if _, ok := seen[raft.None]; ok {
+	if _, ok := peers[raft.None]; ok {
 		t.Errorf("%q was accepted with node ID 0", content)
 	}
-	if err := writePeers(dir, seen); err != nil {
+	if err := writePeers(dir, peers); err != nil {
 		t.Fatal(err)
 	}
-	if reread, err := readPeers(dir); err != nil || !reflect.DeepEqual(reread, seen) {
-		t.Errorf("wrote the PEERS record %+v, but read back %+v (error %v)", seen, reread, err)
+	if reread, err := readPeers(dir); err != nil || !reflect.DeepEqual(reread, peers) {
+		t.Errorf("wrote the PEERS record %+v, but read back %+v (error %v)", peers, reread, err)
 	}
 }

@@ -8,13 +8,13 @@ import (
 
 func TestMeasureSpaceOfMissingDirectoryUsesParent(t *testing.T) {
 	dir := t.TempDir()
-	parent, err := MeasureSpace(dir)
-	if err != nil || parent.FreeBytes == 0 || parent.TotalBytes < parent.FreeBytes {
-		t.Fatalf("MeasureSpace() = %+v, %v, want nonzero free space that does not exceed the total", parent, err)
+	parentSpace, err := MeasureSpace(dir)
+	if err != nil || parentSpace.FreeBytes == 0 || parentSpace.TotalBytes < parentSpace.FreeBytes {
+		t.Fatalf("MeasureSpace() = %+v, %v, want nonzero free space that does not exceed the total", parentSpace, err)
 	}
-	missing, err := MeasureSpace(filepath.Join(dir, "a", "b"))
-	if err != nil || missing.TotalBytes != parent.TotalBytes {
-		t.Errorf("got %+v, %v, want the space of the parent, %+v", missing, err, parent)
+	missingDirSpace, err := MeasureSpace(filepath.Join(dir, "a", "b"))
+	if err != nil || missingDirSpace.TotalBytes != parentSpace.TotalBytes {
+		t.Errorf("got %+v, %v, want the space of the parent, %+v", missingDirSpace, err, parentSpace)
 	}
 }
 

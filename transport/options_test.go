@@ -38,13 +38,13 @@ func TestValidateNamesEveryInvalidField(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	id, err := authority.Issue(9)
+	nodeIdentity, err := authority.Issue(9)
 	if err != nil {
 		t.Fatal(err)
 	}
 	o := Options{
 		Cluster: "not a name", QueueMessagesMax: -1, QueueBytesMax: 5, FrameBytesMax: 1 << 30, BatchBytesMax: -2,
-		DialTimeout: -1, HandshakeTimeout: -1, WriteTimeout: -1, BackoffMin: -1, BackoffMax: time.Hour, Identity: id,
+		DialTimeout: -1, HandshakeTimeout: -1, WriteTimeout: -1, BackoffMin: -1, BackoffMax: time.Hour, Identity: nodeIdentity,
 		Advertise: strings.Repeat("a", 2000), LearnedPeersMax: -1, LearnedIdleTimeout: -1,
 		DeadPeerTimeout: time.Millisecond, BodyRateMin: -1, GreetingsMax: -1, GreetingsPerAddressMax: 2,
 		ConnectionsPerAddressMax: 1, Congestion: "Not a name", AppendStreams: 99, ReceiveWindowBytes: 1,
@@ -67,24 +67,24 @@ func TestValidateNamesEveryInvalidField(t *testing.T) {
 }
 
 func TestClusterNames(t *testing.T) {
-	for name, ok := range map[string]bool{
+	for name, wantValid := range map[string]bool{
 		"c": true, "a-b_c.d2": true, strings.Repeat("x", 64): true,
 		"": false, ".": false, "a..b": false, "a.": false, "a b": false, "a/b": false, strings.Repeat("x", 65): false,
 	} {
-		if err := ValidateCluster(name); (err == nil) != ok {
-			t.Errorf("ValidateCluster(%q) = %v; success expected: %v", name, err, ok)
+		if err := ValidateCluster(name); (err == nil) != wantValid {
+			t.Errorf("ValidateCluster(%q) = %v; success expected: %v", name, err, wantValid)
 		}
 	}
 }
 
 func TestPlaintextRequiresLoopback(t *testing.T) {
-	for address, ok := range map[string]bool{
+	for address, wantValid := range map[string]bool{
 		"127.0.0.1:0": true, "127.8.9.10:1": true, "[::1]:1": true, "localhost:1": true,
 		":1": false, "0.0.0.0:1": false, "10.0.0.1:1": false, "[::]:1": false, "example.org:1": false,
 	} {
 		err := CheckLoopback(address)
-		if (err == nil) != ok || (err != nil && !errors.Is(err, ErrPlaintext)) {
-			t.Errorf("CheckLoopback(%q) = %v; success expected: %v", address, err, ok)
+		if (err == nil) != wantValid || (err != nil && !errors.Is(err, ErrPlaintext)) {
+			t.Errorf("CheckLoopback(%q) = %v; success expected: %v", address, err, wantValid)
 		}
 	}
 	if err := CheckLoopback("no port"); err == nil {

@@ -46,9 +46,9 @@ func newDiskFS(t testing.TB, rules ...Rule) (f *FS, dir string) {
 	return f, dir
 }
 
-// operations returns every call that a rule can match, by kind and name. Each acts on the log directory and may be
+// callsByOperationKind returns every call that a rule can match, by kind and name. Each acts on the log directory and may be
 // called once.
-func operations(t *testing.T, f *FS, dir string) map[Op]map[string]func() error {
+func callsByOperationKind(t *testing.T, f *FS, dir string) map[Op]map[string]func() error {
 	t.Helper()
 	logPath := func(name string) string { return filepath.Join(dir, "log", name) }
 	for _, name := range []string{"a", "spare", "old", "unwanted", "tree"} {
@@ -56,36 +56,36 @@ func operations(t *testing.T, f *FS, dir string) map[Op]map[string]func() error 
 			t.Fatal(err)
 		}
 	}
-	unspecified := vfs.WriteCategoryUnspecified
-	a, dirFile := must(f.OpenReadWrite(logPath("a"), unspecified))(t), must(f.OpenDir(logPath("")))(t)
-	t.Cleanup(func() { _ = errors.Join(a.Close(), dirFile.Close()) })
+	category := vfs.WriteCategoryUnspecified
+	dataFile, dirFile := must(f.OpenReadWrite(logPath("a"), category))(t), must(f.OpenDir(logPath("")))(t)
+	t.Cleanup(func() { _ = errors.Join(dataFile.Close(), dirFile.Close()) })
 	closeOpened := func(file vfs.File, err error) error {
 		if err == nil {
 			err = file.Close()
 		}
 		return err
 	}
-	errOf := func(_ any, err error) error { return err }
+	errorOnly := func(_ any, err error) error { return err }
 	return map[Op]map[string]func() error{
 		Sync: {
-			"Sync": a.Sync, "SyncData": a.SyncData, "dir.Sync": dirFile.Sync,
-			"SyncTo": func() error { return errOf(a.SyncTo(1)) },
+			"Sync": dataFile.Sync, "SyncData": dataFile.SyncData, "dir.Sync": dirFile.Sync,
+			"SyncTo": func() error { return errorOnly(dataFile.SyncTo(1)) },
 		},
 		Write: {
-			"Write":       func() error { return errOf(a.Write([]byte("data"))) },
-			"WriteAt":     func() error { return errOf(a.WriteAt([]byte("data"), 0)) },
-			"Preallocate": func() error { return a.Preallocate(0, 4096) },
+			"Write":       func() error { return errorOnly(dataFile.Write([]byte("data"))) },
+			"WriteAt":     func() error { return errorOnly(dataFile.WriteAt([]byte("data"), 0)) },
+			"Preallocate": func() error { return dataFile.Preallocate(0, 4096) },
 		},
 		Read: {
-			"Read":   func() error { return errOf(a.Read(make([]byte, 1))) },
-			"ReadAt": func() error { return errOf(a.ReadAt(make([]byte, 1), 0)) },
+			"Read":   func() error { return errorOnly(dataFile.Read(make([]byte, 1))) },
+			"ReadAt": func() error { return errorOnly(dataFile.ReadAt(make([]byte, 1), 0)) },
 		},
 		Create: {
-			"Create":        func() error { return closeOpened(f.Create(logPath("c"), unspecified)) },
-			"OpenReadWrite": func() error { return closeOpened(f.OpenReadWrite(logPath("o"), unspecified)) },
+			"Create":        func() error { return closeOpened(f.Create(logPath("c"), category)) },
+			"OpenReadWrite": func() error { return closeOpened(f.OpenReadWrite(logPath("o"), category)) },
 			"ReuseForWrite": func() error {
 				return closeOpened(f.ReuseForWrite(logPath("spare"), logPath("reused"),
-					unspecified))
+					category))
 			},
 			"Link":     func() error { return f.Link(logPath("a"), logPath("linked")) },
 			"Rename":   func() error { return f.Rename(logPath("old"), logPath("renamed")) },
@@ -99,28 +99,28 @@ func operations(t *testing.T, f *FS, dir string) map[Op]map[string]func() error 
 }
 
 func TestRuleMatchesOnlyItsOperationKind(t *testing.T) {
-	for _, failing := range Ops() {
+	for _, failingOp := range Ops() {
 		f, dir := newDiskFS(t)
-		calls := operations(t, f, dir)
-		if err := f.Add(Rule{Op: failing, Path: "log/", Action: Error}); err != nil {
+		calls := callsByOperationKind(t, f, dir)
+		if err := f.Add(Rule{Op: failingOp, Path: "log/", Action: Error}); err != nil {
 			t.Fatal(err)
 		}
-		hits := int64(0)
-		for op, named := range calls {
-			for name, call := range named {
-				err, want := call(), failing == op || failing == Any
-				if want != errors.Is(err, syscall.EIO) || !want && err != nil {
-					t.Errorf("with an error rule for %s: %s returned %v; EIO expected: %v", failing, name, err, want)
+		wantHits := int64(0)
+		for op, callsByName := range calls {
+			for name, call := range callsByName {
+				err, wantEIO := call(), failingOp == op || failingOp == Any
+				if wantEIO != errors.Is(err, syscall.EIO) || !wantEIO && err != nil {
+					t.Errorf("with an error rule for %s: %s returned %v; EIO expected: %v", failingOp, name, err, wantEIO)
 				}
-				if want {
-					hits++
+				if wantEIO {
+					wantHits++
 				}
 			}
 		}
-		if got := f.Rules()[0].Hits; got != hits || hits == 0 {
-			t.Errorf("rule for %s: %d hits, want %d", failing, got, hits)
+		if got := f.Rules()[0].Hits; got != wantHits || wantHits == 0 {
+			t.Errorf("rule for %s: %d hits, want %d", failingOp, got, wantHits)
 		}
-		if entries := must(os.ReadDir(filepath.Join(dir, "log")))(t); failing == Any && len(entries) != 5 {
+		if entries := must(os.ReadDir(filepath.Join(dir, "log")))(t); failingOp == Any && len(entries) != 5 {
 			t.Errorf("after all operations failed: the directory contains %v, want only the 5 original files", entries)
 		}
 	}
@@ -148,8 +148,8 @@ func TestErrorRuleReturnsErrnoAndSkipsOperation(t *testing.T) {
 	name := filepath.Join(dir, "log", "1")
 	file := must(f.Create(name, vfs.WriteCategoryUnspecified))(t)
 	n, err := file.Write([]byte("data"))
-	var path *fs.PathError
-	if n != 0 || !errors.Is(err, syscall.ENOSPC) || !errors.As(err, &path) || path.Path != name || path.Op != "write" {
+	var pathErr *fs.PathError
+	if n != 0 || !errors.Is(err, syscall.ENOSPC) || !errors.As(err, &pathErr) || pathErr.Path != name || pathErr.Op != "write" {
 		t.Errorf("Write = %d, %v, want 0 bytes and ENOSPC for %s", n, err, name)
 	}
 	if err := errors.Join(file.Sync(), file.Close()); err != nil {
@@ -195,8 +195,8 @@ func TestRulesCountMatchesAndHits(t *testing.T) {
 	file := must(f.Create(filepath.Join(dir, "log", "1"), vfs.WriteCategoryUnspecified))(t)
 	defer func() { _ = file.Close() }()
 	for i := range 10 {
-		if err, failed := file.Sync(), i >= 2 && i < 5; (err != nil) != failed {
-			t.Errorf("sync %d returned %v; error expected: %v", i, err, failed)
+		if err, wantErr := file.Sync(), i >= 2 && i < 5; (err != nil) != wantErr {
+			t.Errorf("sync %d returned %v; error expected: %v", i, err, wantErr)
 		}
 	}
 	want := []struct{ matched, hits int64 }{{10, 10}, {10, 3}, {8, 8}} // the last rule sees Create and 7 successful syncs
@@ -210,8 +210,8 @@ func TestRulesCountMatchesAndHits(t *testing.T) {
 // waitBlocked waits until the first rule blocks n operations.
 func waitBlocked(t *testing.T, f *FS, n int64) {
 	t.Helper()
-	for end := time.Now().Add(waitTimeout); f.Rules()[0].Waiting != n; time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
+	for deadline := time.Now().Add(waitTimeout); f.Rules()[0].Waiting != n; time.Sleep(time.Millisecond) {
+		if time.Now().After(deadline) {
 			t.Fatalf("%d operations are blocked, want %d", f.Rules()[0].Waiting, n)
 		}
 	}
@@ -228,10 +228,10 @@ func TestStallsAndDelaysAreReleased(t *testing.T) {
 		} {
 			f, dir := newDiskFS(t, rule)
 			var blockedSyncs sync.WaitGroup
-			for _, file := range []string{"1", "2"} {
-				opened := must(f.Create(filepath.Join(dir, file), vfs.WriteCategoryUnspecified))(t)
+			for _, fileName := range []string{"1", "2"} {
+				file := must(f.Create(filepath.Join(dir, fileName), vfs.WriteCategoryUnspecified))(t)
 				blockedSyncs.Go(func() {
-					if err := errors.Join(opened.Sync(), opened.Close()); err != nil {
+					if err := errors.Join(file.Sync(), file.Close()); err != nil {
 						t.Error(err)
 					}
 				})
@@ -242,8 +242,8 @@ func TestStallsAndDelaysAreReleased(t *testing.T) {
 			}
 			release(f)
 			blockedSyncs.Wait() // hangs if the blocked syncs are not released
-			if remaining := f.Rules(); len(remaining) != 0 {
-				t.Errorf("after %s: Rules() = %v, want none", name, remaining)
+			if remainingRules := f.Rules(); len(remainingRules) != 0 {
+				t.Errorf("after %s: Rules() = %v, want none", name, remainingRules)
 			}
 			if err := f.Add(rule); (name == "Close") != errors.Is(err, ErrClosed) {
 				t.Errorf("Add after %s = %v, want ErrClosed after Close and nil after Clear", name, err)
@@ -257,9 +257,9 @@ func TestDelayRuleDelaysOperation(t *testing.T) {
 	f, dir := newDiskFS(t, Rule{Op: Sync, Action: Delay, Delay: Duration(delay), Count: 1})
 	file := must(f.Create(filepath.Join(dir, "1"), vfs.WriteCategoryUnspecified))(t)
 	defer func() { _ = file.Close() }()
-	begin := time.Now()
-	if err := file.Sync(); err != nil || time.Since(begin) < delay {
-		t.Errorf("Sync returned %v after %v, want nil after at least the rule's delay", err, time.Since(begin))
+	start := time.Now()
+	if err := file.Sync(); err != nil || time.Since(start) < delay {
+		t.Errorf("Sync returned %v after %v, want nil after at least the rule's delay", err, time.Since(start))
 	}
 }
 
@@ -287,11 +287,11 @@ func TestRulesChangeConcurrentlyWithOperations(t *testing.T) {
 		})
 	}
 	for i := range 300 {
-		action := []Rule{
+		rule := []Rule{
 			{Op: Sync, Path: "a", Action: Stall}, {Op: Write, Action: Error},
 			{Op: Any, Path: "c", Action: Delay, Delay: Duration(DelayMax)},
 		}[i%3]
-		if err := f.Add(action); err != nil {
+		if err := f.Add(rule); err != nil {
 			t.Fatal(err)
 		}
 		_ = f.Rules()
@@ -342,8 +342,8 @@ func TestInvalidRulesAreRejected(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), "rules[1]."+want) {
 			t.Errorf("Add(%+v) = %v, want %q", r, err, want)
 		}
-		if remaining := f.Rules(); len(remaining) != 0 {
-			t.Errorf("after the rejected Add: Rules() = %v, want none", remaining)
+		if remainingRules := f.Rules(); len(remainingRules) != 0 {
+			t.Errorf("after the rejected Add: Rules() = %v, want none", remainingRules)
 		}
 	}
 	f := New(nil)

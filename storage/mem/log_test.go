@@ -68,9 +68,9 @@ func TestManualSyncControlsDurability(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLog(t, Options{ManualSync: true})
 		mustLoad(t, l)
-		first := mustAppend(t, l, makeSpan(raft.EntryID{}, 1, 2))
+		waitFirst := mustAppend(t, l, makeSpan(raft.EntryID{}, 1, 2))
 		done := make(chan error, 2)
-		go func() { done <- first() }()
+		go func() { done <- waitFirst() }()
 		synctest.Wait()
 		if len(done) != 0 {
 			t.Fatal("the append was reported as durable before Sync")
@@ -84,7 +84,7 @@ func TestManualSyncControlsDurability(t *testing.T) {
 		if err := <-done; err != nil {
 			t.Fatal(err)
 		}
-		second := mustAppend(t, l, makeSpan(raft.EntryID{Term: 1, Index: 1}, 2, 4))
+		waitSecond := mustAppend(t, l, makeSpan(raft.EntryID{Term: 1, Index: 1}, 2, 4))
 		if got, want := mustLoad(t, l.Crash(0, 1)).Last, (raft.EntryID{Term: 1, Index: 2}); got != want {
 			t.Errorf("after a crash between two syncs: the last entry is %v, want %v", got, want)
 		}
@@ -93,7 +93,7 @@ func TestManualSyncControlsDurability(t *testing.T) {
 		}
 		cause := errors.New("broken")
 		l.Fail(cause)
-		if err := second(); !errors.Is(err, cause) {
+		if err := waitSecond(); !errors.Is(err, cause) {
 			t.Errorf("waiting for an append after Fail returned %v, want %v", err, cause)
 		}
 		if got, want := mustLoad(t, l.Crash(100, 1)).Last, (raft.EntryID{Term: 1, Index: 2}); got != want {
@@ -107,10 +107,10 @@ func TestSyncDelay(t *testing.T) {
 		l := newLog(t, Options{SyncDelay: time.Second})
 		mustLoad(t, l)
 		start := time.Now()
-		a := mustAppend(t, l, makeSpan(raft.EntryID{}, 1, 1))
+		waitFirst := mustAppend(t, l, makeSpan(raft.EntryID{}, 1, 1))
 		time.Sleep(time.Second / 2)
-		b := mustAppend(t, l, makeSpan(raft.EntryID{Term: 1, Index: 1}, 1, 1))
-		for i, wait := range []func() error{a, b} {
+		waitSecond := mustAppend(t, l, makeSpan(raft.EntryID{Term: 1, Index: 1}, 1, 1))
+		for i, wait := range []func() error{waitFirst, waitSecond} {
 			if err := wait(); err != nil {
 				t.Fatal(err)
 			}

@@ -15,7 +15,7 @@ import (
 
 // TestAppendAllocates bounds the number of allocations per append.
 func TestAppendAllocates(t *testing.T) {
-	l, _ := openWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncIntervalMax)
+	l, _ := openLogOnWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncIntervalMax)
 	defer l.Close()
 	span := benchSpan(raft.EntryID{Term: 1, Index: 4}, 1)
 	hs := raft.HardState{Term: 1, Vote: 1}

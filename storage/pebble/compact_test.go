@@ -66,13 +66,13 @@ func TestLogCompactionDoesNotRewriteEntries(t *testing.T) {
 		}
 	}
 	m := l.db.Metrics()
-	flushed := m.Total().TableBytesFlushed
-	if flushed < 8<<20 {
-		t.Fatalf("%d bytes flushed, too few for the test", flushed)
+	flushedBytes := m.Total().TableBytesFlushed
+	if flushedBytes < 8<<20 {
+		t.Fatalf("%d bytes flushed, too few for the test", flushedBytes)
 	}
-	if compacted := m.Total().TableBytesCompacted; compacted*50 > flushed {
-		t.Errorf("Pebble compactions wrote %d bytes after flushes of %d bytes, want at most 2 percent\n%s", compacted,
-			flushed, m)
+	if compactedBytes := m.Total().TableBytesCompacted; compactedBytes*50 > flushedBytes {
+		t.Errorf("Pebble compactions wrote %d bytes after flushes of %d bytes, want at most 2 percent\n%s", compactedBytes,
+			flushedBytes, m)
 	}
 	if size := m.Total().TablesSize; size > 5<<20 {
 		t.Errorf("tables have %d bytes, want at most 5 MiB for a log of about 0.6 MiB\n%s", size, m)
@@ -88,15 +88,15 @@ func TestCompactDoesNotFlushMemtables(t *testing.T) {
 	l := openTestLog(t, vfs.NewMem())
 	defer l.Close()
 	mustLoad(t, l)
-	before := l.db.Metrics().Flush.Count
+	flushesBefore := l.db.Metrics().Flush.Count
 	last := appendRuns(t, l, 20)
-	for upto := raft.Index(1); upto <= last.Index; upto += 3 {
-		if err := l.Compact(snapshotAt(1, upto)); err != nil {
+	for index := raft.Index(1); index <= last.Index; index += 3 {
+		if err := l.Compact(snapshotAt(1, index)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if after := l.db.Metrics().Flush.Count; after != before {
-		t.Errorf("Compact caused %d memtable flushes, want none", after-before)
+	if flushesAfter := l.db.Metrics().Flush.Count; flushesAfter != flushesBefore {
+		t.Errorf("Compact caused %d memtable flushes, want none", flushesAfter-flushesBefore)
 	}
 }
 
@@ -148,19 +148,19 @@ func TestLoadDetectsCorruptionInCompactedLog(t *testing.T) {
 
 // Every bit flip and every truncation of the start record, which stores the configuration, must be detected.
 func TestCorruptStartRecordIsDetected(t *testing.T) {
-	good := sealFirst(snapshotAt(3, 40))
-	if got, err := openFirst(good); err != nil || got.Last != (raft.EntryID{Term: 3, Index: 40}) {
+	original := sealFirst(snapshotAt(3, 40))
+	if got, err := openFirst(original); err != nil || got.Last != (raft.EntryID{Term: 3, Index: 40}) {
 		t.Fatalf("openFirst() = %+v, %v", got, err)
 	}
-	for bit := range len(good) * 8 {
-		bad := bytes.Clone(good)
-		bad[bit/8] ^= 1 << (bit % 8)
-		if got, err := openFirst(bad); !errors.Is(err, storage.ErrCorrupt) && !errors.Is(err, storage.ErrFormat) {
+	for bit := range len(original) * 8 {
+		corrupted := bytes.Clone(original)
+		corrupted[bit/8] ^= 1 << (bit % 8)
+		if got, err := openFirst(corrupted); !errors.Is(err, storage.ErrCorrupt) && !errors.Is(err, storage.ErrFormat) {
 			t.Fatalf("bit %d flipped: openFirst() = %+v, %v, want ErrCorrupt or ErrFormat", bit, got, err)
 		}
 	}
-	for size := range good {
-		if got, err := openFirst(good[:size]); !errors.Is(err, storage.ErrCorrupt) {
+	for size := range original {
+		if got, err := openFirst(original[:size]); !errors.Is(err, storage.ErrCorrupt) {
 			t.Fatalf("truncated to %d bytes: openFirst() = %+v, %v, want ErrCorrupt", size, got, err)
 		}
 	}

@@ -70,9 +70,9 @@ func TestLoadDetectsCorruption(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			bad := append([]byte(nil), value...)
-			bad[(offset+len(bad))%len(bad)] ^= 0x10
-			return errors.Join(db.Set(key, bad, pebble.Sync), closer.Close())
+			corrupted := append([]byte(nil), value...)
+			corrupted[(offset+len(corrupted))%len(corrupted)] ^= 0x10
+			return errors.Join(db.Set(key, corrupted, pebble.Sync), closer.Close())
 		}
 	}
 	copyRunToOtherKey := func(db *pebble.DB) error {
@@ -148,9 +148,9 @@ func TestReadDetectsCorruption(t *testing.T) {
 	if err := l.db.Delete(runKey(5), pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
-	for _, after := range []raft.Index{0, 4, 6} {
-		if s, err := l.Read(after, 20, 1<<20); !errors.Is(err, storage.ErrCorrupt) {
-			t.Errorf("Read(%d) = %d entries, %v, want ErrCorrupt", after, len(s.Entries), err)
+	for _, prevIndex := range []raft.Index{0, 4, 6} {
+		if s, err := l.Read(prevIndex, 20, 1<<20); !errors.Is(err, storage.ErrCorrupt) {
+			t.Errorf("Read(%d) = %d entries, %v, want ErrCorrupt", prevIndex, len(s.Entries), err)
 		}
 	}
 }
@@ -172,27 +172,27 @@ func TestCorruptionInsideWALIsDetected(t *testing.T) {
 		}
 		mustLoad(t, l)
 		last := appendRuns(t, l, 1000)
-		crashed := fs.CrashClone(vfs.CrashCloneCfg{})
+		crashedDisk := fs.CrashClone(vfs.CrashCloneCfg{})
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
-		wal, used := largestWAL(t, crashed)
-		end := used / walBlockBytes * walBlockBytes
-		if end < 3*walBlockBytes {
-			t.Fatalf("WAL %s uses %d bytes, too few for the test", wal, used)
+		wal, usedBytes := largestWAL(t, crashedDisk)
+		lastBlockOffset := usedBytes / walBlockBytes * walBlockBytes
+		if lastBlockOffset < 3*walBlockBytes {
+			t.Fatalf("WAL %s uses %d bytes, too few for the test", wal, usedBytes)
 		}
 		silentLosses := 0
-		for offset := 16; offset < end; offset += race.Pick(1999, 19_997) {
-			clone := crashed.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(0, 0))})
+		for offset := 16; offset < lastBlockOffset; offset += race.Pick(1999, 19_997) {
+			clone := crashedDisk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(0, 0))})
 			flipBit(t, clone, wal, offset)
-			got, err := reload(o, clone)
+			got, err := loadLastEntryID(o, clone)
 			if err != nil && !errors.Is(err, storage.ErrCorrupt) {
-				t.Fatalf("WALPrimeBytes %d: bit flipped at offset %d of %d: got %v, want ErrCorrupt", primeBytes, offset, used, err)
+				t.Fatalf("WALPrimeBytes %d: bit flipped at offset %d of %d: got %v, want ErrCorrupt", primeBytes, offset, usedBytes, err)
 			}
 			if err == nil && got != last {
 				if silentLosses++; silentLosses < 10 {
 					t.Errorf("WALPrimeBytes %d: bit flipped at offset %d of %d: the log ends at %v, want %v or an error",
-						primeBytes, offset, used, got, last)
+						primeBytes, offset, usedBytes, got, last)
 				}
 			}
 		}
@@ -202,8 +202,8 @@ func TestCorruptionInsideWALIsDetected(t *testing.T) {
 	}
 }
 
-// reload opens, loads and closes a log, and returns the ID of its last entry.
-func reload(o storage.Options, fs vfs.FS) (raft.EntryID, error) {
+// loadLastEntryID opens, loads and closes a log, and returns the ID of its last entry.
+func loadLastEntryID(o storage.Options, fs vfs.FS) (raft.EntryID, error) {
 	l, err := OpenFS(o, fs)
 	if err != nil {
 		return raft.EntryID{}, err
@@ -214,7 +214,7 @@ func reload(o storage.Options, fs vfs.FS) (raft.EntryID, error) {
 }
 
 // largestWAL returns the path of the WAL with the log's entries, and how many of its bytes are used.
-func largestWAL(t *testing.T, fs vfs.FS) (path string, used int) {
+func largestWAL(t *testing.T, fs vfs.FS) (path string, usedBytes int) {
 	t.Helper()
 	names, err := fs.List(storage.LogDir("/node"))
 	if err != nil {
@@ -224,12 +224,12 @@ func largestWAL(t *testing.T, fs vfs.FS) (path string, used int) {
 		candidate := fs.PathJoin(storage.LogDir("/node"), name)
 		if strings.HasSuffix(name, ".log") {
 			// A recycled WAL ends with stale data from its previous use, so search for the last entry.
-			if n := strings.LastIndex(string(readFile(t, fs, candidate)), "of term 1"); n > used {
-				path, used = candidate, n
+			if n := strings.LastIndex(string(readFile(t, fs, candidate)), "of term 1"); n > usedBytes {
+				path, usedBytes = candidate, n
 			}
 		}
 	}
-	return path, used
+	return path, usedBytes
 }
 
 func readFile(t *testing.T, fs vfs.FS, path string) []byte {
@@ -278,36 +278,36 @@ func TestAnyFailedWriteStopsLog(t *testing.T) {
 	for _, primeBytes := range []int{storage.WALPrimeOff, 64 << 10} {
 		o := testOptions("/node")
 		o.WALPrimeBytes = primeBytes
-		reused := 0
-		for k, finished := 0, false; !finished; k += 1 + k/race.Pick(20, 3) {
-			fs, faultInjector := vfs.NewCrashableMem(), &faultInjector{err: syscall.EIO, after: k}
-			acknowledged, err := runUntilFailure(o, newFaultyFS(fs, faultInjector), runs)
+		recycledWALFaults := 0
+		for successfulOps, finished := 0, false; !finished; successfulOps += 1 + successfulOps/race.Pick(20, 3) {
+			fs, faultInjector := vfs.NewCrashableMem(), &faultInjector{err: syscall.EIO, after: successfulOps}
+			lastAcked, err := runUntilFailure(o, newFaultyFS(fs, faultInjector), runs)
 			finished = err == nil
 			if err != nil && !errors.Is(err, syscall.EIO) && !strings.Contains(err.Error(), syscall.EIO.Error()) {
-				t.Fatalf("failing after %d operations: got %v, want EIO", k, err)
+				t.Fatalf("failing after %d operations: got %v, want EIO", successfulOps, err)
 			}
-			crashed := fs.CrashClone(vfs.CrashCloneCfg{})
-			got, err := reload(o, crashed)
+			crashedDisk := fs.CrashClone(vfs.CrashCloneCfg{})
+			got, err := loadLastEntryID(o, crashedDisk)
 			if err != nil {
-				t.Fatalf("failing after %d operations: load after a crash: %v", k, err)
+				t.Fatalf("failing after %d operations: load after a crash: %v", successfulOps, err)
 			}
-			if got.Index < acknowledged.Index {
-				t.Fatalf("failing after %d operations: the log ends at %v, want at least the acknowledged entry %v", k, got,
-					acknowledged)
+			if got.Index < lastAcked.Index {
+				t.Fatalf("failing after %d operations: the log ends at %v, want at least the acknowledged entry %v", successfulOps, got,
+					lastAcked)
 			}
-			if finished && acknowledged.Index != runs*4 {
-				t.Fatalf("without a fault: the last acknowledged entry is %v, want all entries acknowledged", acknowledged)
+			if finished && lastAcked.Index != runs*4 {
+				t.Fatalf("without a fault: the last acknowledged entry is %v, want all entries acknowledged", lastAcked)
 			}
-			reused += faultInjector.recycledWALHits
+			recycledWALFaults += faultInjector.recycledWALHits
 		}
-		if primeBytes != storage.WALPrimeOff && reused == 0 {
+		if primeBytes != storage.WALPrimeOff && recycledWALFaults == 0 {
 			t.Error("no fault hit a recycled WAL")
 		}
 	}
 }
 
 // runUntilFailure opens a log and appends until an error occurs. It returns the last acknowledged entry.
-func runUntilFailure(o storage.Options, fs vfs.FS, runs int) (acknowledged raft.EntryID, err error) {
+func runUntilFailure(o storage.Options, fs vfs.FS, runs int) (lastAcked raft.EntryID, err error) {
 	l, err := OpenFS(o, fs)
 	if err != nil {
 		return raft.EntryID{}, err
@@ -320,21 +320,21 @@ func runUntilFailure(o storage.Options, fs vfs.FS, runs int) (acknowledged raft.
 	for range runs {
 		// The entries are large enough to fill memtables, so background flushes fail too. The next append reports the error
 		// of a failed flush.
-		s := testSpan(acknowledged, 1, 4)
+		s := testSpan(lastAcked, 1, 4)
 		for i := range s.Entries {
 			s.Entries[i].Data = append(s.Entries[i].Data, filler...)
 		}
-		wait, err := l.Append(&raft.HardState{Term: 1, Commit: acknowledged.Index}, []raft.Span{s})
+		wait, err := l.Append(&raft.HardState{Term: 1, Commit: lastAcked.Index}, []raft.Span{s})
 		if err == nil {
 			err = wait()
 		}
 		if err != nil {
-			if _, nextErr := l.Append(nil, []raft.Span{testSpan(acknowledged, 1, 1)}); nextErr == nil {
-				return acknowledged, errors.New("append after a failure was accepted")
+			if _, nextErr := l.Append(nil, []raft.Span{testSpan(lastAcked, 1, 1)}); nextErr == nil {
+				return lastAcked, errors.New("append after a failure was accepted")
 			}
-			return acknowledged, err
+			return lastAcked, err
 		}
-		acknowledged = s.Last()
+		lastAcked = s.Last()
 	}
-	return acknowledged, nil
+	return lastAcked, nil
 }

@@ -14,18 +14,18 @@ import (
 // If the log or the watermark is removed but the identity file remains, the directory must be refused. With a new,
 // empty log, the node could vote a second time in the same term.
 func TestDirectoryWithMissingLogIsRefused(t *testing.T) {
-	everything := []string{"log", storage.WatermarkName}
+	logAndWatermark := []string{"log", storage.WatermarkName}
 	for _, c := range []struct {
-		name   string
-		sync   storage.Sync
-		voted  bool
-		remove []string
+		name         string
+		sync         storage.Sync
+		hasVoted     bool
+		removedNames []string
 	}{
-		{"voted", storage.SyncFsync, true, everything},
-		{"voted, without sync", storage.SyncNone, true, everything},
-		{"loaded, but never written", storage.SyncFsync, false, everything},
-		{"log removed, watermark kept", storage.SyncFsync, true, everything[:1]},
-		{"watermark of an empty log removed", storage.SyncFsync, false, everything[1:]},
+		{"voted", storage.SyncFsync, true, logAndWatermark},
+		{"voted, without sync", storage.SyncNone, true, logAndWatermark},
+		{"loaded, but never written", storage.SyncFsync, false, logAndWatermark},
+		{"log removed, watermark kept", storage.SyncFsync, true, logAndWatermark[:1]},
+		{"watermark of an empty log removed", storage.SyncFsync, false, logAndWatermark[1:]},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			o := testOptions(t.TempDir())
@@ -35,13 +35,13 @@ func TestDirectoryWithMissingLogIsRefused(t *testing.T) {
 				t.Fatal(err)
 			}
 			mustLoad(t, l)
-			if c.voted {
+			if c.hasVoted {
 				mustAppend(t, l, &raft.HardState{Term: 7, Vote: 2})
 			}
 			if err := l.Close(); err != nil {
 				t.Fatal(err)
 			}
-			for _, name := range c.remove {
+			for _, name := range c.removedNames {
 				if err := os.RemoveAll(filepath.Join(o.Dir, name)); err != nil {
 					t.Fatal(err)
 				}

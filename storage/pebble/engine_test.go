@@ -9,13 +9,13 @@ import (
 // A Pebble upgrade can add a newer format. EngineFormat must change only after a deliberate review.
 func TestEngineFormatIsPinned(t *testing.T) {
 	const (
-		pinned   = 24 // the format that raftmark writes; raise it together with EngineFormat
-		reviewed = 24 // the newest Pebble format that has been reviewed
+		pinnedFormat   = 24 // the format that raftmark writes; raise it together with EngineFormat
+		reviewedFormat = 24 // the newest Pebble format that has been reviewed
 	)
-	if EngineFormat != pinned {
-		t.Errorf("EngineFormat is %d, want %d", EngineFormat, pinned)
+	if EngineFormat != pinnedFormat {
+		t.Errorf("EngineFormat is %d, want %d", EngineFormat, pinnedFormat)
 	}
-	if pebble.FormatNewest == reviewed {
+	if pebble.FormatNewest == reviewedFormat {
 		return
 	}
 	t.Errorf(`Pebble now offers format %d, the newest reviewed format is %d, and stores use format %d.
@@ -26,5 +26,5 @@ format. In that case:
   3. syncs must not become slower: make bench-storage;
   4. update the format in docs/explanation/storage.md, and add a sample of the last release with the old format
      to internal/testkit/stored.
-`, pebble.FormatNewest, reviewed, EngineFormat)
+`, pebble.FormatNewest, reviewedFormat, EngineFormat)
 }

@@ -32,8 +32,8 @@ func (f preallocErrorFile) Preallocate(int64, int64) error { return f.err }
 // A failed preallocation stops the node only if it is an I/O error. A full disk or an unsupported call is ignored.
 func TestFailedPreallocationStopsNodeOnlyOnIOError(t *testing.T) {
 	for _, c := range []struct {
-		err   error
-		stops bool
+		err         error
+		wantFailure bool
 	}{
 		{nil, false}, {syscall.ENOSPC, false}, {errors.ErrUnsupported, false}, {syscall.EIO, true},
 	} {
@@ -44,8 +44,8 @@ func TestFailedPreallocationStopsNodeOnlyOnIOError(t *testing.T) {
 			t.Fatal(err)
 		}
 		_ = file.Preallocate(0, 1<<20)
-		if got := failure.Get(); (got != nil) != c.stops {
-			t.Errorf("Preallocate returned %v: the recorded failure is %v; failure expected: %v", c.err, got, c.stops)
+		if got := failure.Get(); (got != nil) != c.wantFailure {
+			t.Errorf("Preallocate returned %v: the recorded failure is %v; failure expected: %v", c.err, got, c.wantFailure)
 		}
 		if err := file.Close(); err != nil {
 			t.Fatal(err)

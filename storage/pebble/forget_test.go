@@ -42,9 +42,9 @@ func TestEntriesCompactedInMemtableAreNotFlushed(t *testing.T) {
 	t.Logf("bytes written to tables: %d, or %d with forgetOff", defaultBytes, forgetOffBytes)
 	// A delayed flush merges two memtables, and omits entries of the first memtable that the second one deletes. Even with
 	// forgetOff, not all bytes therefore reach SSTables.
-	if appended := int64(400 * 100 * benchDataBytes); forgetOffBytes < appended/2 {
+	if appendedBytes := int64(400 * 100 * benchDataBytes); forgetOffBytes < appendedBytes/2 {
 		t.Errorf("with forgetOff, only %d of %d appended bytes reached tables, too few for the test", forgetOffBytes,
-			appended)
+			appendedBytes)
 	}
 	if defaultBytes > forgetOffBytes/3 {
 		t.Errorf("%d bytes were written to tables, want at most a third of the %d bytes written with forgetOff", defaultBytes,
@@ -64,8 +64,8 @@ func TestPebbleDoesNotRewriteLargeLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	m := measurement{log: l, load: load{compactBytes: 1 << 40}, hs: raft.HardState{Term: 1, Vote: 1}}
-	s, bytes := makeSpan(1, 200<<10), int64(0)
-	for ; bytes < 100<<20; bytes += int64(len(s.Encoded)) {
+	s, appendedBytes := makeSpan(1, 200<<10), int64(0)
+	for ; appendedBytes < 100<<20; appendedBytes += int64(len(s.Encoded)) {
 		wait, err := m.append([]raft.Span{s})
 		if err == nil {
 			err = wait()
@@ -77,8 +77,8 @@ func TestPebbleDoesNotRewriteLargeLog(t *testing.T) {
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if got := disk.tables.Load(); got > bytes*11/10 {
-		t.Errorf("%d bytes were written to tables for %d appended bytes, want at most 10 percent more", got, bytes)
+	if got := disk.tables.Load(); got > appendedBytes*11/10 {
+		t.Errorf("%d bytes were written to tables for %d appended bytes, want at most 10 percent more", got, appendedBytes)
 	}
 }
 
@@ -86,39 +86,39 @@ func TestPebbleDoesNotRewriteLargeLog(t *testing.T) {
 // indexes, and the number of runs (batches of entries under one Pebble key) that are already flushed. It then reopens
 // the log, both after Close and after a crash.
 func TestCompactAtEveryRunBoundary(t *testing.T) {
-	const runs, each = 6, 3
-	for flushed := range runs + 1 {
-		for first := 1; first <= runs*each; first += race.Pick(1, 8) {
-			for second := first; second <= runs*each; second += race.Pick(4, 8) {
-				t.Run(fmt.Sprintf("flushed=%d,first=%d,second=%d", flushed, first, second), func(t *testing.T) {
+	const runs, entriesPerRun = 6, 3
+	for flushedRuns := range runs + 1 {
+		for firstIndex := 1; firstIndex <= runs*entriesPerRun; firstIndex += race.Pick(1, 8) {
+			for secondIndex := firstIndex; secondIndex <= runs*entriesPerRun; secondIndex += race.Pick(4, 8) {
+				t.Run(fmt.Sprintf("flushed=%d,first=%d,second=%d", flushedRuns, firstIndex, secondIndex), func(t *testing.T) {
 					fs := vfs.NewCrashableMem()
-					l := openLoaded(t, fs)
+					l := openAndLoadLog(t, fs)
 					var last raft.EntryID
 					for i := range runs {
-						s := benchSpan(last, each)
+						s := benchSpan(last, entriesPerRun)
 						appendAndWait(t, l, s)
 						last = s.Last()
-						if i+1 == flushed {
+						if i+1 == flushedRuns {
 							if err := l.db.Flush(); err != nil {
 								t.Fatal(err)
 							}
 						}
 					}
-					compactTo(t, l, raft.Index(first))
-					compactTo(t, l, raft.Index(second))
+					compactTo(t, l, raft.Index(firstIndex))
+					compactTo(t, l, raft.Index(secondIndex))
 					clone := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: rand.New(rand.NewPCG(1, 2))})
 					if err := l.Close(); err != nil {
 						t.Fatal(err)
 					}
-					checkLog(t, openLoaded(t, fs), raft.Index(second), last)
-					checkLog(t, openLoaded(t, clone), raft.Index(second), last)
+					checkAndCloseLog(t, openAndLoadLog(t, fs), raft.Index(secondIndex), last)
+					checkAndCloseLog(t, openAndLoadLog(t, clone), raft.Index(secondIndex), last)
 				})
 			}
 		}
 	}
 }
 
-func openLoaded(t *testing.T, fs vfs.FS) *Log {
+func openAndLoadLog(t *testing.T, fs vfs.FS) *Log {
 	t.Helper()
 	l, err := OpenFS(testOptions("/node"), fs)
 	if err != nil {
@@ -149,8 +149,8 @@ func compactTo(t *testing.T, l *Log, index raft.Index) {
 	}
 }
 
-// checkLog checks that the log covers (first, last], is fully readable and accepts an append. It then closes the log.
-func checkLog(t *testing.T, l *Log, first raft.Index, last raft.EntryID) {
+// checkAndCloseLog checks that the log covers (first, last], is fully readable and accepts an append. It then closes the log.
+func checkAndCloseLog(t *testing.T, l *Log, first raft.Index, last raft.EntryID) {
 	t.Helper()
 	if l.state.First.Index != first || l.state.Last != last {
 		t.Fatalf("the log covers (%v, %v], want (%d, %v]", l.state.First, l.state.Last, first, last)

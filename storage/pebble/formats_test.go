@@ -31,8 +31,8 @@ func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 	if err := errors.Join(err, wait(), l.Close()); err != nil {
 		t.Fatal(err)
 	}
-	all := o.WithDefaults()
-	options := engineOptions(all, vfs.Default, storage.NewFailure("engine", all.Logger), tuning{}, new(atomic.Uint64))
+	fullOptions := o.WithDefaults()
+	options := engineOptions(fullOptions, vfs.Default, storage.NewFailure("engine", fullOptions.Logger), tuning{}, new(atomic.Uint64))
 	db, err := pebble.Open(storage.LogDir(o.Dir), options)
 	if err != nil {
 		t.Fatal(err)
@@ -45,8 +45,8 @@ func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 
 	before := dirContents(t, o.Dir)
 	_, err = Open(o)
-	var format *storage.FormatError
-	if !errors.As(err, &format) || format.Found != layoutVersion+1 || format.Known != layoutVersion {
+	var formatErr *storage.FormatError
+	if !errors.As(err, &formatErr) || formatErr.Found != layoutVersion+1 || formatErr.Known != layoutVersion {
 		t.Errorf("got %v, want a FormatError with the found and the supported version", err)
 	}
 	if after := dirContents(t, o.Dir); !slices.Equal(before, after) {
@@ -55,18 +55,18 @@ func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 }
 
 // dirContents returns the names and contents of all files in dir.
-func dirContents(t *testing.T, dir string) (all []string) {
+func dirContents(t *testing.T, dir string) (files []string) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(path string, entry os.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}
 		text, err := os.ReadFile(path)
-		all = append(all, path+": "+string(text))
+		files = append(files, path+": "+string(text))
 		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return all
+	return files
 }

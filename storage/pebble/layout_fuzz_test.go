@@ -21,9 +21,9 @@ func FuzzRun(f *testing.F) {
 	f.Fuzz(func(t *testing.T, index uint64, value []byte) {
 		key := runKey(raft.Index(index))
 		checkRunRoundTrip(t, key, value)
-		if fixed := bytes.Clone(value); len(fixed) >= runHeaderBytes {
-			binary.LittleEndian.PutUint32(fixed[runCRCOffset:], runChecksum(raft.Index(index), fixed))
-			checkRunRoundTrip(t, key, fixed)
+		if withValidChecksum := bytes.Clone(value); len(withValidChecksum) >= runHeaderBytes {
+			binary.LittleEndian.PutUint32(withValidChecksum[runCRCOffset:], runChecksum(raft.Index(index), withValidChecksum))
+			checkRunRoundTrip(t, key, withValidChecksum)
 		}
 	})
 }

@@ -24,18 +24,18 @@ func benchSpan(prev raft.EntryID, n int) raft.Span {
 // BenchmarkAppend measures synced appends of 200-byte entries, for several batch sizes and numbers of appends in
 // flight.
 func BenchmarkAppend(b *testing.B) {
-	for _, prime := range []int{storage.WALPrimeOff, 0} {
+	for _, primeBytes := range []int{storage.WALPrimeOff, 0} {
 		for _, entries := range []int{1, 64} {
 			for _, depth := range []int{1, 2, 8} {
-				name := fmt.Sprintf("prime=%t/entries=%d/depth=%d", prime == 0, entries, depth)
-				b.Run(name, func(b *testing.B) { benchAppend(b, prime, entries, depth) })
+				name := fmt.Sprintf("prime=%t/entries=%d/depth=%d", primeBytes == 0, entries, depth)
+				b.Run(name, func(b *testing.B) { benchAppend(b, primeBytes, entries, depth) })
 			}
 		}
 	}
 }
 
-func benchAppend(b *testing.B, prime, entries, depth int) {
-	o := storage.Options{Dir: b.TempDir(), Cluster: "bench", Node: 1, WALPrimeBytes: prime}
+func benchAppend(b *testing.B, primeBytes, entries, depth int) {
+	o := storage.Options{Dir: b.TempDir(), Cluster: "bench", Node: 1, WALPrimeBytes: primeBytes}
 	l, err := Open(o)
 	if err != nil {
 		b.Fatal(err)
@@ -44,22 +44,22 @@ func benchAppend(b *testing.B, prime, entries, depth int) {
 	if _, err := l.Load(); err != nil {
 		b.Fatal(err)
 	}
-	type pending struct {
-		wait func() error
-		from time.Time
+	type pendingAppend struct {
+		wait  func() error
+		start time.Time
 	}
 	// Up to depth appends are in flight. This goroutine waits for them in order.
-	tokens, queue, done := make(chan struct{}, depth), make(chan pending, depth), make(chan []time.Duration)
+	tokens, queue, done := make(chan struct{}, depth), make(chan pendingAppend, depth), make(chan []time.Duration)
 	go func() {
-		var took []time.Duration
+		var latencies []time.Duration
 		for p := range queue {
 			if err := p.wait(); err != nil {
 				b.Error(err)
 			}
-			took = append(took, time.Since(p.from))
+			latencies = append(latencies, time.Since(p.start))
 			<-tokens
 		}
-		done <- took
+		done <- latencies
 	}()
 	prev := raft.EntryID{}
 	span := benchSpan(prev, entries)
@@ -69,29 +69,29 @@ func benchAppend(b *testing.B, prime, entries, depth int) {
 	for range b.N {
 		tokens <- struct{}{}
 		span.Prev, hs.Commit = prev, prev.Index
-		from := time.Now()
+		start := time.Now()
 		wait, err := l.Append(&hs, []raft.Span{span})
 		if err != nil {
 			b.Fatal(err)
 		}
 		prev = span.Last()
-		queue <- pending{wait, from}
+		queue <- pendingAppend{wait, start}
 	}
 	close(queue)
-	took := <-done
+	latencies := <-done
 	b.StopTimer()
-	sort.Slice(took, func(i, j int) bool { return took[i] < took[j] })
+	sort.Slice(latencies, func(i, j int) bool { return latencies[i] < latencies[j] })
 	b.ReportMetric(float64(b.N*entries)/b.Elapsed().Seconds(), "entries/s")
-	b.ReportMetric(float64(took[len(took)/2].Microseconds()), "p50-us")
-	b.ReportMetric(float64(took[len(took)*99/100].Microseconds()), "p99-us")
+	b.ReportMetric(float64(latencies[len(latencies)/2].Microseconds()), "p50-us")
+	b.ReportMetric(float64(latencies[len(latencies)*99/100].Microseconds()), "p99-us")
 }
 
 // BenchmarkOpen measures the creation of a log, with and without WAL prefilling.
 func BenchmarkOpen(b *testing.B) {
-	for _, prime := range []int{storage.WALPrimeOff, 0} {
-		b.Run(fmt.Sprintf("prime=%t", prime == 0), func(b *testing.B) {
+	for _, primeBytes := range []int{storage.WALPrimeOff, 0} {
+		b.Run(fmt.Sprintf("prime=%t", primeBytes == 0), func(b *testing.B) {
 			for range b.N {
-				l, err := Open(storage.Options{Dir: b.TempDir(), Cluster: "bench", Node: 1, WALPrimeBytes: prime})
+				l, err := Open(storage.Options{Dir: b.TempDir(), Cluster: "bench", Node: 1, WALPrimeBytes: primeBytes})
 				if err != nil {
 					b.Fatal(err)
 				}

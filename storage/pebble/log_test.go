@@ -62,7 +62,7 @@ type faultInjector struct {
 	mu              sync.Mutex
 	err             error
 	after           int // number of operations that succeed first
-	seen            int
+	opCount         int
 	recycledWALHits int // number of errors injected into recycled WALs
 }
 
@@ -105,8 +105,8 @@ func (f *faultInjector) MaybeError(op errorfs.Op) error {
 	if op.Kind.ReadOrWrite() != errorfs.OpIsWrite || strings.HasSuffix(op.Path, "LOCK") {
 		return nil
 	}
-	f.seen++
-	if f.err == nil || f.seen <= f.after {
+	f.opCount++
+	if f.err == nil || f.opCount <= f.after {
 		return nil
 	}
 	return f.err

@@ -20,9 +20,9 @@ func crashClone(fs *vfs.MemFS, percent int, seed uint64) *vfs.MemFS {
 	return fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rand.New(rand.NewPCG(seed, 0))})
 }
 
-// writeLog opens a log on fs and appends runs (batches) of 4 entries, waiting for each. It returns the open log and the
+// openLogWithRuns opens a log on fs and appends runs (batches) of 4 entries, waiting for each. It returns the open log and the
 // last entry's ID.
-func writeLog(t *testing.T, o storage.Options, fs vfs.FS, runs int) (*Log, raft.EntryID) {
+func openLogWithRuns(t *testing.T, o storage.Options, fs vfs.FS, runs int) (*Log, raft.EntryID) {
 	t.Helper()
 	l, err := OpenFS(o, fs)
 	if err != nil {
@@ -38,16 +38,16 @@ func TestLostWALRecordIsDetected(t *testing.T) {
 	o := testOptions("/node")
 	o.WatermarkSyncInterval = storage.WatermarkSyncIntervalMax // disables background syncs of the watermark
 	fs := vfs.NewCrashableMem()
-	l, last := writeLog(t, o, fs, 20)
+	l, last := openLogWithRuns(t, o, fs, 20)
 	defer l.Close()
-	for fromEnd, want := range []raft.Index{last.Index, last.Index - 4, last.Index - 8} {
+	for fromEnd, corruptIndex := range []raft.Index{last.Index, last.Index - 4, last.Index - 8} {
 		clone := crashClone(fs, 100, 1)
 		wal, _ := largestWAL(t, clone)
 		raw := readFile(t, clone, wal)
-		at := strings.LastIndex(string(raw), fmt.Sprintf("entry %d of term 1", want))
-		flipBit(t, clone, wal, at)
-		got := mustReload(t, o, clone)
-		if got.HardState.Recover != last || got.Last.Index != want-4 {
+		offset := strings.LastIndex(string(raw), fmt.Sprintf("entry %d of term 1", corruptIndex))
+		flipBit(t, clone, wal, offset)
+		got := mustLoadState(t, o, clone)
+		if got.HardState.Recover != last || got.Last.Index != corruptIndex-4 {
 			t.Errorf("record %d from the end corrupted: got state %+v, want Recover = %v", fromEnd, got, last)
 		}
 	}
@@ -56,13 +56,13 @@ func TestLostWALRecordIsDetected(t *testing.T) {
 	wal, _ := largestWAL(t, clone)
 	raw := readFile(t, clone, wal)
 	flipBit(t, clone, wal, strings.LastIndex(string(raw), fmt.Sprintf("entry %d of term 1", last.Index)))
-	if got := mustReload(t, o, clone); got.HardState.Recover != (raft.EntryID{}) || got.Last.Index != last.Index-4 {
+	if got := mustLoadState(t, o, clone); got.HardState.Recover != (raft.EntryID{}) || got.Last.Index != last.Index-4 {
 		t.Errorf("last record corrupted after a power loss: %+v, want it treated as a torn write", got)
 	}
 }
 
-// mustReload opens, loads and closes a log.
-func mustReload(t *testing.T, o storage.Options, fs vfs.FS) raft.LogState {
+// mustLoadState opens, loads and closes a log.
+func mustLoadState(t *testing.T, o storage.Options, fs vfs.FS) raft.LogState {
 	t.Helper()
 	l, err := OpenFS(o, fs)
 	if err != nil {
@@ -96,7 +96,7 @@ func TestVoteSurvivesLossOfWAL(t *testing.T) {
 	o := testOptions("/node")
 	o.WatermarkSyncInterval = storage.WatermarkSyncIntervalMax
 	fs := vfs.NewCrashableMem()
-	l, _ := writeLog(t, o, fs, 0)
+	l, _ := openLogWithRuns(t, o, fs, 0)
 	defer l.Close()
 	last := raft.EntryID{}
 	for term := raft.Term(1); term < 12; term++ {
@@ -110,7 +110,7 @@ func TestVoteSurvivesLossOfWAL(t *testing.T) {
 			mustAppend(t, l, &hs)
 			clone := crashClone(fs, 0, 1)
 			eraseWALs(t, clone)
-			got := mustReload(t, o, clone).HardState
+			got := mustLoadState(t, o, clone).HardState
 			if got.Term != term || got.Vote != vote || got.Recover == (raft.EntryID{}) {
 				t.Errorf("WAL lost at term %d, vote %d: got hard state %+v, want that term and vote, and Recover set", term, vote,
 					got)
@@ -138,7 +138,7 @@ func mustAppend(t *testing.T, l *Log, hs *raft.HardState, spans ...raft.Span) {
 
 // diskWithLostTail returns a disk whose log has lost everything after its first 10 entries, which are in a table.
 // preLoss is the last entry before the loss.
-func diskWithLostTail(t *testing.T) (fs *vfs.MemFS, preLoss raft.EntryID) {
+func diskWithLostTail(t *testing.T) (fs *vfs.MemFS, lastBeforeLoss raft.EntryID) {
 	t.Helper()
 	fs = vfs.NewCrashableMem()
 	l := openTestLog(t, fs)
@@ -156,24 +156,24 @@ func diskWithLostTail(t *testing.T) (fs *vfs.MemFS, preLoss raft.EntryID) {
 
 // A log that lost its tail keeps reporting the loss until the Raft core clears HardState.Recover.
 func TestLossIsReportedUntilRecovery(t *testing.T) {
-	fs, preLoss := diskWithLostTail(t)
+	fs, lastBeforeLoss := diskWithLostTail(t)
 	o := testOptions("/node")
 	entry10 := raft.EntryID{Term: 2, Index: 10}
-	want := raft.LogState{HardState: raft.HardState{Term: 4, Vote: 1, Recover: preLoss}, Last: entry10}
+	want := raft.LogState{HardState: raft.HardState{Term: 4, Vote: 1, Recover: lastBeforeLoss}, Last: entry10}
 	// A second loss also erases the WAL record of the first loss. Recover must still cover the first loss, which was
 	// larger.
 	secondLossDisk := crashClone(fs, 0, 1)
 	l := openTestLog(t, secondLossDisk)
 	defer l.Close()
 	mustLoad(t, l)
-	mustAppend(t, l, &raft.HardState{Term: 4, Vote: 1, Recover: preLoss}, testSpan(entry10, 4, 2))
+	mustAppend(t, l, &raft.HardState{Term: 4, Vote: 1, Recover: lastBeforeLoss}, testSpan(entry10, 4, 2))
 	secondLossDisk = crashClone(secondLossDisk, 100, 1)
 	eraseWALs(t, secondLossDisk)
-	if got := mustReload(t, o, secondLossDisk); got.HardState != want.HardState || got.Last != want.Last {
+	if got := mustLoadState(t, o, secondLossDisk); got.HardState != want.HardState || got.Last != want.Last {
 		t.Fatalf("after a second loss: got state %+v, want %+v", got, want)
 	}
 	for range 3 {
-		if got := mustReload(t, o, fs); got.HardState != want.HardState || got.Last != want.Last {
+		if got := mustLoadState(t, o, fs); got.HardState != want.HardState || got.Last != want.Last {
 			t.Fatalf("after a loss: got state %+v, want %+v", got, want)
 		}
 		fs = crashClone(fs, 0, 1)
@@ -182,15 +182,15 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 	l = openTestLog(t, fs)
 	defer l.Close()
 	mustLoad(t, l)
-	mustAppend(t, l, &raft.HardState{Term: 5, Vote: 2, Recover: preLoss}, testSpan(entry10, 5, 4))
+	mustAppend(t, l, &raft.HardState{Term: 5, Vote: 2, Recover: lastBeforeLoss}, testSpan(entry10, 5, 4))
 	mustAppend(t, l, &raft.HardState{Term: 5, Vote: 2})
-	if got := mustReload(t, o, crashClone(fs, 0, 1)); got.HardState != (raft.HardState{Term: 5, Vote: 2}) {
+	if got := mustLoadState(t, o, crashClone(fs, 0, 1)); got.HardState != (raft.HardState{Term: 5, Vote: 2}) {
 		t.Fatalf("after the recovery: got state %+v, want term 5, vote 2 and Recover cleared", got)
 	}
 	eraseWALs(t, fs)
-	got := mustReload(t, o, crashClone(fs, 100, 1))
-	if now := (raft.EntryID{Term: 5, Index: 14}); got.HardState.Recover != now || got.HardState.Term != 5 {
-		t.Errorf("after another loss: got state %+v, want term 5 and Recover = %v", got, now)
+	got := mustLoadState(t, o, crashClone(fs, 100, 1))
+	if newLast := (raft.EntryID{Term: 5, Index: 14}); got.HardState.Recover != newLast || got.HardState.Term != 5 {
+		t.Errorf("after another loss: got state %+v, want term 5 and Recover = %v", got, newLast)
 	}
 }
 
@@ -198,25 +198,25 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 func TestRolledBackLogIsDetected(t *testing.T) {
 	o := testOptions("/node")
 	fs := vfs.NewCrashableMem()
-	l, early := writeLog(t, o, fs, 20)
-	before := crashClone(fs, 100, 1)
-	s := testSpan(early, 3, 4)
+	l, backupLast := openLogWithRuns(t, o, fs, 20)
+	backupDisk := crashClone(fs, 100, 1)
+	s := testSpan(backupLast, 3, 4)
 	mustAppend(t, l, &raft.HardState{Term: 3, Vote: 3}, s)
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	mixed := crashClone(fs, 100, 1)
-	writeFile(t, before, testWatermark, readFile(t, mixed, testWatermark))
-	writeFile(t, mixed, testWatermark, readFile(t, crashClone(before, 100, 1), testWatermark))
-	got := mustReload(t, o, before)
-	if hs := got.HardState; hs.Recover != s.Last() || hs.Term != 3 || hs.Vote != 3 || got.Last != early {
+	currentDisk := crashClone(fs, 100, 1)
+	writeFile(t, backupDisk, watermarkPath, readFile(t, currentDisk, watermarkPath))
+	writeFile(t, currentDisk, watermarkPath, readFile(t, crashClone(backupDisk, 100, 1), watermarkPath))
+	got := mustLoadState(t, o, backupDisk)
+	if hs := got.HardState; hs.Recover != s.Last() || hs.Term != 3 || hs.Vote != 3 || got.Last != backupLast {
 		t.Errorf("log rolled back: got state %+v, want Recover = %v", got, s.Last())
 	}
 	// A missing log directory also counts as a rollback.
 	if err := fs.RemoveAll(storage.LogDir("/node")); err != nil {
 		t.Fatal(err)
 	}
-	got = mustReload(t, o, fs)
+	got = mustLoadState(t, o, fs)
 	if hs := got.HardState; hs.Recover != s.Last() || hs.Term != 3 || hs.Vote != 3 || got.Last != (raft.EntryID{}) {
 		t.Errorf("log removed: got state %+v, want Recover = %v", got, s.Last())
 	}
@@ -226,13 +226,13 @@ func TestRolledBackLogIsDetected(t *testing.T) {
 func TestLaggingWatermarkIsAccepted(t *testing.T) {
 	o := testOptions("/node")
 	fs := vfs.NewCrashableMem()
-	l, _ := writeLog(t, o, fs, 5)
-	old := readFile(t, fs, testWatermark)
+	l, _ := openLogWithRuns(t, o, fs, 5)
+	oldWatermark := readFile(t, fs, watermarkPath)
 	mustAppend(t, l, nil, testSpan(raft.EntryID{Term: 1, Index: 20}, 1, 5))
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	writeFile(t, fs, testWatermark, old)
+	writeFile(t, fs, watermarkPath, oldWatermark)
 	l, err := OpenFS(o, fs)
 	if err != nil {
 		t.Fatal(err)
@@ -253,12 +253,12 @@ func TestChainHashCoversBatchContents(t *testing.T) {
 	l := openTestLog(t, vfs.NewMem())
 	defer l.Close()
 	mustLoad(t, l)
-	run := func(first raft.Index, entry byte) func(b *builder) error {
+	writeRun := func(first raft.Index, entry byte) func(b *builder) error {
 		return func(b *builder) error {
 			return b.setRun(runHeader{first: first, count: 1}, 1, func(p []byte) []byte { return append(p, entry) })
 		}
 	}
-	seen := map[watermark.Chain]int{}
+	batchByHash := map[watermark.Chain]int{}
 	for i, write := range []func(b *builder) error{
 		func(*builder) error { return nil },
 		func(b *builder) error { b.end.Chain++; return nil },
@@ -271,9 +271,9 @@ func TestChainHashCoversBatchContents(t *testing.T) {
 		func(b *builder) error { return b.removeRuns(2, 6) },
 		func(b *builder) error { return b.setFirst(snapshotAt(1, 4)) },
 		func(b *builder) error { return b.setFirst(snapshotAt(1, 5)) },
-		run(1, 1),
-		run(1, 2),
-		run(2, 1),
+		writeRun(1, 1),
+		writeRun(1, 2),
+		writeRun(2, 1),
 	} {
 		b := builder{batch: l.db.NewBatch()}
 		err := write(&b)
@@ -281,10 +281,10 @@ func TestChainHashCoversBatchContents(t *testing.T) {
 		if err := errors.Join(err, finishErr, b.batch.Close()); err != nil {
 			t.Fatal(err)
 		}
-		if other, ok := seen[e.Chain]; ok {
-			t.Errorf("batches %d and %d have the same chain hash", other, i)
+		if otherBatch, ok := batchByHash[e.Chain]; ok {
+			t.Errorf("batches %d and %d have the same chain hash", otherBatch, i)
 		}
-		seen[e.Chain] = i
+		batchByHash[e.Chain] = i
 	}
 }
 
@@ -295,7 +295,7 @@ func TestWatermarkFromAnotherHistoryIsRefused(t *testing.T) {
 	var disks []*vfs.MemFS
 	for i := range 2 {
 		fs := vfs.NewCrashableMem()
-		l, last := writeLog(t, o, fs, 3)
+		l, last := openLogWithRuns(t, o, fs, 3)
 		s := testSpan(last, 1, 2)
 		s.Entries[0].Data = []byte{byte(i)}
 		mustAppend(t, l, nil, s)
@@ -305,8 +305,8 @@ func TestWatermarkFromAnotherHistoryIsRefused(t *testing.T) {
 		}
 		disks = append(disks, fs)
 	}
-	writeFile(t, disks[0], testWatermark, readFile(t, disks[1], testWatermark))
-	if _, err := reload(o, disks[0]); !errors.Is(err, storage.ErrCorrupt) || !strings.Contains(err.Error(), "chain") {
+	writeFile(t, disks[0], watermarkPath, readFile(t, disks[1], watermarkPath))
+	if _, err := loadLastEntryID(o, disks[0]); !errors.Is(err, storage.ErrCorrupt) || !strings.Contains(err.Error(), "chain") {
 		t.Errorf("Load() with the watermark of another log = %v, want ErrCorrupt", err)
 	}
 }
@@ -314,15 +314,15 @@ func TestWatermarkFromAnotherHistoryIsRefused(t *testing.T) {
 // TestReopenWithOtherSyncMode switches a log between SyncFsync and SyncNone across restarts. With
 // SyncNone, the watermark covers only the data that was durable at Open or Close.
 func TestReopenWithOtherSyncMode(t *testing.T) {
-	fsync, none := testOptions("/node"), testOptions("/node")
-	none.Sync = storage.SyncNone
+	fsyncOptions, noSyncOptions := testOptions("/node"), testOptions("/node")
+	noSyncOptions.Sync = storage.SyncNone
 	for _, percent := range []int{0, 50, 100} {
 		fs := vfs.NewCrashableMem()
-		l, last := writeLog(t, fsync, fs, 3)
+		l, last := openLogWithRuns(t, fsyncOptions, fs, 3)
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
-		l, err := OpenFS(none, fs)
+		l, err := OpenFS(noSyncOptions, fs)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -331,8 +331,8 @@ func TestReopenWithOtherSyncMode(t *testing.T) {
 			mustAppend(t, l, &raft.HardState{Term: 2, Vote: 2}, testSpan(last, 2, 4))
 		}
 		// A crash may lose entries appended with SyncNone. That is not corruption.
-		for _, o := range []storage.Options{fsync, none} {
-			got := mustReload(t, o, crashClone(fs, percent, 1))
+		for _, o := range []storage.Options{fsyncOptions, noSyncOptions} {
+			got := mustLoadState(t, o, crashClone(fs, percent, 1))
 			if got.HardState.Recover != (raft.EntryID{}) || got.Last.Index < last.Index {
 				t.Errorf("crash that keeps %d %% of unsynced data, reopened with %s: got state %+v, want no reported loss",
 					percent, o.Sync, got)
@@ -345,7 +345,7 @@ func TestReopenWithOtherSyncMode(t *testing.T) {
 		fs = crashClone(fs, 0, 1)
 		eraseWALs(t, fs)
 		for range 2 {
-			got := mustReload(t, none, fs)
+			got := mustLoadState(t, noSyncOptions, fs)
 			if hs := got.HardState; hs.Term != 2 || hs.Vote != 2 || hs.Recover != (raft.EntryID{Term: 2, Index: 16}) {
 				t.Errorf("WAL lost after a clean shutdown: got state %+v, want term 2, vote 2 and Recover at index 16", got)
 			}
@@ -363,7 +363,7 @@ func TestOlderLayoutIsRefused(t *testing.T) {
 		if err := errors.Join(l.db.Set(key, []byte{layoutVersion - 1}, nil), l.Close()); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := reload(testOptions("/node"), fs); !errors.Is(err, storage.ErrFormat) ||
+		if _, err := loadLastEntryID(testOptions("/node"), fs); !errors.Is(err, storage.ErrFormat) ||
 			!strings.Contains(err.Error(), "found version 2, this raftmark reads from 3") {
 			t.Errorf("old version under key %x: got %v, want ErrFormat that names the layout version", key, err)
 		}
@@ -372,17 +372,17 @@ func TestOlderLayoutIsRefused(t *testing.T) {
 
 // A lost tail is logged as an error on the first start only.
 func TestLossIsLogged(t *testing.T) {
-	fs, preLoss := diskWithLostTail(t)
+	fs, lastBeforeLoss := diskWithLostTail(t)
 	o := testOptions("/node")
 	var out strings.Builder
 	o.Logger = textLogger(&out)
-	mustReload(t, o, fs)
+	mustLoadState(t, o, fs)
 	if text := out.String(); !strings.Contains(text, "level=ERROR") || !strings.Contains(text, "lost its end") ||
-		!strings.Contains(text, preLoss.String()) {
+		!strings.Contains(text, lastBeforeLoss.String()) {
 		t.Errorf("got %s, want an error that reports the loss", text)
 	}
 	out.Reset()
-	mustReload(t, o, fs)
+	mustLoadState(t, o, fs)
 	if text := out.String(); strings.Contains(text, "level=ERROR") {
 		t.Errorf("next start: got %s, want no error", text)
 	}

@@ -65,10 +65,10 @@ func TestRestartPrefillsInTheBackground(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		primed := func() bool { return l.db.Metrics().WAL.ObsoletePhysicalSize >= uint64(o.MemTableBytes) }
-		if state, err := l.Load(); err != nil || state.Last != last || primed() != (start == 0) {
+		isPrefilled := func() bool { return l.db.Metrics().WAL.ObsoletePhysicalSize >= uint64(o.MemTableBytes) }
+		if state, err := l.Load(); err != nil || state.Last != last || isPrefilled() != (start == 0) {
 			t.Fatalf("start %d: the log ends at %v (error %v), want %v; WALs prefilled: %v, want true only at start 0", start,
-				state.Last, err, last, primed())
+				state.Last, err, last, isPrefilled())
 		}
 		for range 200 {
 			span := raft.Span{Prev: last, Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: []byte("x")}}}
@@ -79,7 +79,7 @@ func TestRestartPrefillsInTheBackground(t *testing.T) {
 			last = span.Last()
 		}
 		if start == 2 { // start 1 does not wait, so that Close can interrupt the prefilling
-			if l.priming.Wait(); !primed() {
+			if l.priming.Wait(); !isPrefilled() {
 				t.Error("the WALs were not prefilled after the first append")
 			}
 		}

@@ -23,7 +23,7 @@ func TestReadErrorIsSticky(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	write := func(prev raft.EntryID) (raft.EntryID, error) {
+	appendAfter := func(prev raft.EntryID) (raft.EntryID, error) {
 		span := raft.Span{Prev: prev, Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 100<<10)}}}
 		wait, err := l.Append(&raft.HardState{Term: 1}, []raft.Span{span})
 		if err == nil {
@@ -31,7 +31,7 @@ func TestReadErrorIsSticky(t *testing.T) {
 		}
 		return span.Last(), err
 	}
-	last, err := write(raft.EntryID{})
+	last, err := appendAfter(raft.EntryID{})
 	if err = errors.Join(err, l.db.Flush()); err != nil {
 		t.Fatal(err)
 	}
@@ -39,8 +39,8 @@ func TestReadErrorIsSticky(t *testing.T) {
 		t.Errorf("Read beyond the last entry = %v with recorded failure %v, want ErrOutOfRange and no failure", err,
 			l.Failure().Get())
 	}
-	tables := faultfs.Rule{Op: faultfs.Read, Path: ".sst", Action: faultfs.Error, Count: 1}
-	if err := fs.Add(tables); err != nil {
+	tableReadFault := faultfs.Rule{Op: faultfs.Read, Path: ".sst", Action: faultfs.Error, Count: 1}
+	if err := fs.Add(tableReadFault); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := l.Read(0, 1, 1<<20); !errors.Is(err, syscall.EIO) {
@@ -51,7 +51,7 @@ func TestReadErrorIsSticky(t *testing.T) {
 	default:
 		t.Error("the read error was not reported through Failure")
 	}
-	if _, err := write(last); !errors.Is(err, syscall.EIO) {
+	if _, err := appendAfter(last); !errors.Is(err, syscall.EIO) {
 		t.Errorf("Append after the read error = %v, want EIO", err)
 	}
 	_ = l.Close()
@@ -60,7 +60,7 @@ func TestReadErrorIsSticky(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = l.Close() }()
-	if err := fs.Add(tables); err != nil {
+	if err := fs.Add(tableReadFault); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := l.Load(); !errors.Is(err, syscall.EIO) {

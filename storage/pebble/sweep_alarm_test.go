@@ -14,10 +14,10 @@ import (
 // TestSweepNoFalseAlarm checks that the watermark never reports a loss across many crashes without corruption.
 func TestSweepNoFalseAlarm(t *testing.T) {
 	s := sweep.Start(t, "log: no false alarms from the watermark")
-	alarm := sweep.Alarm{
+	falseAlarmCheck := sweep.Alarm{
 		Open:    func(o storage.Options, fs vfs.FS) (storagetest.Log, error) { return OpenFS(o, fs) },
 		Options: testOptions("/node"),
 		Disturb: func(l storagetest.Log) error { return l.(*Log).db.Flush() },
 	}
-	s.Each(s.Pick(race.Pick(15, 4), 300), func(i int) error { return alarm.Run(s, i) })
+	s.Each(s.Pick(race.Pick(15, 4), 300), func(i int) error { return falseAlarmCheck.Run(s, i) })
 }

@@ -11,24 +11,24 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// sweepLog returns the Pebble log as the subject of a sweep, which injects a crash or an error at each disk operation.
+// newLogSweepSubject returns the Pebble log as the subject of a sweep, which injects a crash or an error at each disk operation.
 // The log has the given sync mode, and each run has the given number of steps. If primed is set, the log writes to
 // prefilled, recycled WALs.
-func sweepLog(class storage.Sync, primed bool, steps int) *sweep.Subject[sweep.LogState] {
+func newLogSweepSubject(syncMode storage.Sync, primed bool, steps int) *sweep.Subject[sweep.LogState] {
 	o := testOptions("/node")
-	o.Sync = class
+	o.Sync = syncMode
 	if primed {
 		o.WALPrimeBytes = 64 << 10
 	}
 	open := func(fs vfs.FS) (storagetest.Log, error) { return OpenFS(o, fs) }
-	return sweep.Log(open, steps, class == storage.SyncFsync)
+	return sweep.Log(open, steps, syncMode == storage.SyncFsync)
 }
 
 // TestSweepLogCrash crashes a log before each disk mutation.
 func TestSweepLogCrash(t *testing.T) {
 	s := sweep.Start(t, "log: crash at every disk mutation")
 	s.Each(s.Pick(1, 3), func(i int) error {
-		return sweepLog(storage.SyncFsync, i%3 == 1, s.Pick(5, 60)).EveryPoint(s, uint64(i), s.Pick(1, 5))
+		return newLogSweepSubject(storage.SyncFsync, i%3 == 1, s.Pick(5, 60)).EveryPoint(s, uint64(i), s.Pick(1, 5))
 	})
 }
 
@@ -36,7 +36,7 @@ func TestSweepLogCrash(t *testing.T) {
 func TestSweepLogRepeatedCrashes(t *testing.T) {
 	s := sweep.Start(t, "log: repeated crashes")
 	s.Each(s.Pick(race.Pick(8, 2), 300), func(i int) error {
-		return sweepLog(storage.SyncFsync, i%2 == 1, 60).Lives(s, uint64(i), 5)
+		return newLogSweepSubject(storage.SyncFsync, i%2 == 1, 60).Lives(s, uint64(i), 5)
 	})
 }
 
@@ -45,13 +45,13 @@ func TestSweepLogRepeatedCrashes(t *testing.T) {
 func TestSweepLogUnsynced(t *testing.T) {
 	s := sweep.Start(t, "log without syncs: repeated crashes")
 	s.Each(s.Pick(race.Pick(4, 2), 100), func(i int) error {
-		return sweepLog(storage.SyncNone, i%2 == 1, 60).Lives(s, uint64(i), 5)
+		return newLogSweepSubject(storage.SyncNone, i%2 == 1, 60).Lives(s, uint64(i), 5)
 	})
 }
 
 // TestSweepLogFaults fails each disk operation of a log, one at a time.
 func TestSweepLogFaults(t *testing.T) {
 	s := sweep.Start(t, "log: every operation fails")
-	s.EachFault(1, s.Pick(race.Pick(32, 128), 1), sweepLog(storage.SyncFsync, false, 40))
-	s.EachFault(1, s.Pick(race.Pick(96, 384), 1), sweepLog(storage.SyncFsync, true, 40))
+	s.EachFault(1, s.Pick(race.Pick(32, 128), 1), newLogSweepSubject(storage.SyncFsync, false, 40))
+	s.EachFault(1, s.Pick(race.Pick(96, 384), 1), newLogSweepSubject(storage.SyncFsync, true, 40))
 }

@@ -35,19 +35,19 @@ func TestSweepLastBlockCorruption(t *testing.T) {
 	o := testOptions("/node")
 	o.WatermarkSyncInterval = storage.WatermarkSyncAlways
 	fs := vfs.NewCrashableMem()
-	l, last := writeLog(t, o, fs, 900)
+	l, last := openLogWithRuns(t, o, fs, 900)
 	defer l.Close()
-	waitForSync(t, l)
+	waitForDurableWatermark(t, l)
 	for _, percent := range []int{0, 100} {
-		crashed := crashClone(fs, percent, 1)
-		wal, used := largestWAL(t, crashed)
-		raw := readFile(t, crashed, wal)
-		begin := max(used/walBlockBytes-1, 0) * walBlockBytes
+		crashedDisk := crashClone(fs, percent, 1)
+		wal, usedBytes := largestWAL(t, crashedDisk)
+		raw := readFile(t, crashedDisk, wal)
+		startOffset := max(usedBytes/walBlockBytes-1, 0) * walBlockBytes
 		step := s.Pick(race.Pick(2003, 8009), 61)
 		for name, corrupt := range corruptions() {
-			s.Each((used-begin)/step, func(i int) error {
-				offset := used - 1 - i*step
-				clone := crashClone(crashed, 100, 1)
+			s.Each((usedBytes-startOffset)/step, func(i int) error {
+				offset := usedBytes - 1 - i*step
+				clone := crashClone(crashedDisk, 100, 1)
 				writeFile(t, clone, wal, corrupt(append([]byte(nil), raw...), offset))
 				s.Clone()
 				s.Fault(name)
@@ -55,7 +55,7 @@ func TestSweepLastBlockCorruption(t *testing.T) {
 				outcome, err := loadCorrupted(o, clone, want)
 				if err != nil {
 					return fmt.Errorf("%s at offset %d of %d, after a crash that keeps %d %% of unsynced data: %w", name, offset,
-						used, percent, err)
+						usedBytes, percent, err)
 				}
 				s.Outcome(outcome)
 				return nil
@@ -98,7 +98,7 @@ func loadCorrupted(o storage.Options, fs vfs.FS, want raft.LogState) (outcome st
 // TestCrashWhileLossIsRecorded crashes before each disk mutation during the first open of a log that lost its tail.
 func TestCrashWhileLossIsRecorded(t *testing.T) {
 	for _, percent := range race.Pick([]int{0, 10, 50, 100}, []int{50}) {
-		fs, preLoss := diskWithLostTail(t)
+		fs, lastBeforeLoss := diskWithLostTail(t)
 		crashes := 0
 		disk := sweep.NewFS(fs, func(op sweep.Op) *sweep.Fault {
 			if !op.Kind.Changes() {
@@ -112,14 +112,14 @@ func TestCrashWhileLossIsRecorded(t *testing.T) {
 			}
 			defer l.Close()
 			got, err := l.Load()
-			if hs := got.HardState; err != nil || hs != (raft.HardState{Term: 4, Vote: 1, Recover: preLoss}) {
+			if hs := got.HardState; err != nil || hs != (raft.HardState{Term: 4, Vote: 1, Recover: lastBeforeLoss}) {
 				t.Errorf("crash that keeps %d %% of unsynced data, before %v: Load() = %+v, %v, want the loss reported", percent,
 					op, got, err)
 			}
 			return nil
 		})
-		if got := mustReload(t, testOptions("/node"), disk); got.HardState.Recover != preLoss {
-			t.Errorf("without a crash: got state %+v, want Recover = %v", got, preLoss)
+		if got := mustLoadState(t, testOptions("/node"), disk); got.HardState.Recover != lastBeforeLoss {
+			t.Errorf("without a crash: got state %+v, want Recover = %v", got, lastBeforeLoss)
 		}
 		if crashes < 10 {
 			t.Errorf("%d crashes, too few for the test", crashes)

@@ -13,36 +13,36 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// withScarceFDs wraps base so that every eighth operation that needs a file descriptor fails with EMFILE.
-func withScarceFDs(base vfs.FS) (fs vfs.FS, refused *atomic.Int64) {
+// withDescriptorShortage wraps base so that every eighth operation that needs a file descriptor fails with EMFILE.
+func withDescriptorShortage(base vfs.FS) (fs vfs.FS, injectedErrors *atomic.Int64) {
 	var calls atomic.Int64
-	refused = new(atomic.Int64)
+	injectedErrors = new(atomic.Int64)
 	return errorfs.Wrap(base, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		switch op.Kind {
 		case errorfs.OpCreate, errorfs.OpOpen, errorfs.OpOpenDir, errorfs.OpReuseForWrite, errorfs.OpList,
 			errorfs.OpLock, errorfs.OpRemoveAll:
 			if calls.Add(1)%8 == 0 {
-				refused.Add(1)
+				injectedErrors.Add(1)
 				return &os.PathError{Op: "open", Path: op.Path, Err: syscall.EMFILE}
 			}
 		}
 		return nil
-	})), refused
+	})), injectedErrors
 }
 
 // A shortage of file descriptors may slow down flushes, compactions, WAL recycling and reopening, but must not fail
 // them.
-func TestConformanceWithScarceDescriptors(t *testing.T) {
-	var sum atomic.Int64
+func TestConformanceWithFileDescriptorShortage(t *testing.T) {
+	var totalErrors atomic.Int64
 	storagetest.Run(t, func(t *testing.T) storagetest.Disk {
 		o := testOptions("/node")
 		o.WALPrimeBytes = 64 << 10
-		fs, refused := withScarceFDs(vfs.NewMem())
-		t.Cleanup(func() { sum.Add(refused.Load()) })
+		fs, injectedErrors := withDescriptorShortage(vfs.NewMem())
+		t.Cleanup(func() { totalErrors.Add(injectedErrors.Load()) })
 		return storagetest.Disk{Open: func() (storagetest.Log, error) { return OpenFS(o, fdWaitFS{fs}) }}
 	})
-	if sum.Load() < 100 {
-		t.Errorf("%d operations failed with EMFILE, want at least 100", sum.Load())
+	if totalErrors.Load() < 100 {
+		t.Errorf("%d operations failed with EMFILE, want at least 100", totalErrors.Load())
 	}
 }
 
@@ -59,7 +59,7 @@ func TestDefaultFSWaitsForDescriptors(t *testing.T) {
 		}
 	}()
 	for fs := l.fs; fs != nil; fs = fs.Unwrap() {
-		if _, awaits := fs.(fdWaitFS); awaits {
+		if _, ok := fs.(fdWaitFS); ok {
 			return
 		}
 	}
@@ -76,16 +76,16 @@ func (r failAfterRenameFS) ReuseForWrite(oldname, newname string, _ vfs.DiskWrit
 	return nil, &os.PathError{Op: "open", Path: newname, Err: syscall.EMFILE}
 }
 
-func TestReuseForWriteRetriesUnderNewName(t *testing.T) {
+func TestReuseForWriteRecoversFromFailureAfterRename(t *testing.T) {
 	fs := vfs.NewMem()
-	old, err := fs.Create("old", vfs.WriteCategoryUnspecified)
+	oldFile, err := fs.Create("old", vfs.WriteCategoryUnspecified)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := old.Write([]byte("used")); err != nil {
+	if _, err := oldFile.Write([]byte("used")); err != nil {
 		t.Fatal(err)
 	}
-	if err := old.Close(); err != nil {
+	if err := oldFile.Close(); err != nil {
 		t.Fatal(err)
 	}
 	file, err := fdWaitFS{failAfterRenameFS{fs}}.ReuseForWrite("old", "new", vfs.WriteCategoryUnspecified)

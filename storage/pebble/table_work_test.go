@@ -9,7 +9,7 @@ import (
 )
 
 // Log.Tables counts Pebble's memtable flushes and compactions (merges). After Close, it returns zero.
-func TestTablesCountsFlushesAndMerges(t *testing.T) {
+func TestTableStatsCountFlushesAndCompactions(t *testing.T) {
 	l := openTestLog(t, vfs.NewMem())
 	mustLoad(t, l)
 	before := l.Tables()

@@ -36,12 +36,12 @@ func TestFlushedEntryTablesDoNotOverlap(t *testing.T) {
 	if gotFlushes, wantFlushes := m.Flush.Count, int64(flushes); gotFlushes < wantFlushes {
 		t.Fatalf("%d flushes, want %d", gotFlushes, wantFlushes)
 	}
-	var compacted uint64
+	var compactedBytes uint64
 	for _, level := range m.Levels {
-		compacted += level.TableBytesCompacted
+		compactedBytes += level.TableBytesCompacted
 	}
-	if total := m.Total().TableBytesFlushed; compacted*10 > total {
-		t.Errorf("compactions wrote %d bytes after flushes of %d bytes, want at most 10 percent\n%s", compacted, total, m)
+	if flushedBytes := m.Total().TableBytesFlushed; compactedBytes*10 > flushedBytes {
+		t.Errorf("compactions wrote %d bytes after flushes of %d bytes, want at most 10 percent\n%s", compactedBytes, flushedBytes, m)
 	}
 }
 
@@ -59,8 +59,8 @@ func TestFirstWALHasNewestFormat(t *testing.T) {
 	raw := readFile(t, fs, wal)
 	// A WAL record's header is checksum (4 B), length (2 B), type (1 B). Types 9 and above belong to the new format, which
 	// stores sync offsets.
-	if kind := raw[6]; kind < 9 {
-		t.Errorf("first record of %s has type %d, which belongs to the old format", wal, kind)
+	if recordType := raw[6]; recordType < 9 {
+		t.Errorf("first record of %s has type %d, which belongs to the old format", wal, recordType)
 	}
 }
 

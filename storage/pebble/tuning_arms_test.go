@@ -44,23 +44,23 @@ func memTableArm(name string, bytes int) arm {
 // disableWALPrefill turns off the prefilling (priming) of WAL files.
 func disableWALPrefill(o *storage.Options) { o.WALPrimeBytes = storage.WALPrimeOff }
 
-// shippedArm names the default configuration, which is the reference for all other arms. repeatArm measures the same
+// defaultArm names the default configuration, which is the reference for all other arms. repeatArm measures the same
 // configuration a second time, to estimate the noise (an A/A test).
 const (
-	shippedArm = "as shipped"
+	defaultArm = "as shipped"
 	repeatArm  = "as shipped, again"
 )
 
 // arms returns the two reference arms, followed by all other arms.
 func arms() []arm {
-	all := []arm{{name: shippedArm}, {name: repeatArm}}
-	all = append(all, shippedTuningArms()...)
+	all := []arm{{name: defaultArm}, {name: repeatArm}}
+	all = append(all, disabledTuningArms()...)
 	all = append(all, syncArms()...)
 	return append(all, rejectedArms()...)
 }
 
-// shippedTuningArms returns arms that each disable one shipped tuning.
-func shippedTuningArms() []arm {
+// disabledTuningArms returns arms that each disable one shipped tuning.
+func disabledTuningArms() []arm {
 	return []arm{
 		tuningArm("format 016, first WAL kept", tuning{reopenOff: true, engine: func(o *pebble.Options) {
 			o.FormatMajorVersion = pebble.FormatVirtualSSTables // log compaction needs this format; it has the oldest WAL format
@@ -94,7 +94,7 @@ func shippedTuningArms() []arm {
 // syncArms returns alternative ways to wait for a sync; see docs/adr/0012-batches-without-waiting.md.
 func syncArms() []arm {
 	return []arm{
-		{name: "Apply(Sync)", tune: plainApply},
+		{name: "Apply(Sync)", tune: applyWithSync},
 		{name: "LogData(Sync) by the waiter", tune: waiterSync},
 		{name: "pipelined", mode: drivePipelined},
 		// All queued batches are merged and applied with one sync.

@@ -23,17 +23,17 @@ import (
 )
 
 var (
-	tuningsOut  = flag.String("tunings", "", "output file for the table of each tuning's effect")
-	tuningsFor  = flag.Duration("tunings-for", 270*time.Second, "how long to measure, in whole rounds")
-	tuningsArms = flag.String("tunings-arms", "kept", "kept: disable each shipped tuning in turn; syncs: the\n"+
+	tuningsOut      = flag.String("tunings", "", "output file for the table of each tuning's effect")
+	tuningsDuration = flag.Duration("tunings-for", 270*time.Second, "how long to measure, in whole rounds")
+	tuningsArms     = flag.String("tunings-arms", "kept", "kept: disable each shipped tuning in turn; syncs: the\n"+
 		"ways to wait for a sync; tried: settings that are not shipped; or a regular expression")
 )
 
 // Environment of the process that measures one arm.
 const (
-	armEnv    = "RAFTMARK_TUNING_ARM"
-	armDirEnv = "RAFTMARK_TUNING_DIR"
-	armFile   = "sample.json"
+	armEnv         = "RAFTMARK_TUNING_ARM"
+	armDirEnv      = "RAFTMARK_TUNING_DIR"
+	sampleFileName = "sample.json"
 )
 
 // TestMain runs the tuning benchmark instead of the tests if -tunings is set, as in make bench-storage. The benchmark
@@ -65,71 +65,71 @@ func benchTunings() error {
 	if fs, err := memoryFSType(dir); err != nil || fs != "" {
 		return errors.Join(err, fmt.Errorf("%s is on %q: want a disk-backed file system; set RAFTMARK_DIR", dir, fs))
 	}
-	all, err := chooseArms(*tuningsArms)
+	results, err := chooseArms(*tuningsArms)
 	if err != nil {
 		return err
 	}
-	before, rounds := describeHost(), 0
-	began := time.Now()
-	for took := time.Duration(0); rounds == 0 || time.Since(began)+took < *tuningsFor; rounds++ {
-		from := time.Now()
-		for _, i := range rand.New(rand.NewPCG(uint64(rounds), 0)).Perm(len(all)) {
-			s, err := measureInSubprocess(all[i].arm, dir)
+	hostAtStart, rounds := describeHost(), 0
+	start := time.Now()
+	for roundTime := time.Duration(0); rounds == 0 || time.Since(start)+roundTime < *tuningsDuration; rounds++ {
+		roundStart := time.Now()
+		for _, i := range rand.New(rand.NewPCG(uint64(rounds), 0)).Perm(len(results)) {
+			s, err := measureInSubprocess(results[i].arm, dir)
 			if err != nil {
-				return fmt.Errorf("arm %q: %w", all[i].arm, err)
+				return fmt.Errorf("arm %q: %w", results[i].arm, err)
 			}
-			all[i].rounds = append(all[i].rounds, s)
+			results[i].rounds = append(results[i].rounds, s)
 		}
-		took = time.Since(from)
-		fmt.Fprintf(os.Stderr, "round %d: %v\n", rounds+1, took.Round(time.Second))
+		roundTime = time.Since(roundStart)
+		fmt.Fprintf(os.Stderr, "round %d: %v\n", rounds+1, roundTime.Round(time.Second))
 	}
-	text := tuningsPage(all, rounds, before)
+	text := formatResultsPage(results, rounds, hostAtStart)
 	fmt.Print(text)
 	return os.WriteFile(*tuningsOut, []byte(text), 0o644)
 }
 
 // chooseArms returns the two reference arms and the arms selected by the value of the -tunings-arms flag.
-func chooseArms(selector string) ([]samples, error) {
-	chosen := []arm{{name: shippedArm}, {name: repeatArm}}
+func chooseArms(selector string) ([]armResults, error) {
+	selectedArms := []arm{{name: defaultArm}, {name: repeatArm}}
 	switch selector {
 	case "kept":
-		chosen = append(chosen, shippedTuningArms()...)
+		selectedArms = append(selectedArms, disabledTuningArms()...)
 	case "syncs":
-		chosen = append(chosen, syncArms()...)
+		selectedArms = append(selectedArms, syncArms()...)
 	case "tried":
-		chosen = append(chosen, rejectedArms()...)
+		selectedArms = append(selectedArms, rejectedArms()...)
 	default:
 		pattern, err := regexp.Compile(selector)
 		if err != nil {
 			return nil, err
 		}
-		for _, a := range arms()[len(chosen):] {
+		for _, a := range arms()[len(selectedArms):] {
 			if pattern.MatchString(a.name) {
-				chosen = append(chosen, a)
+				selectedArms = append(selectedArms, a)
 			}
 		}
 	}
-	var all []samples
-	for _, a := range chosen {
-		all = append(all, samples{arm: a.name})
+	var results []armResults
+	for _, a := range selectedArms {
+		results = append(results, armResults{arm: a.name})
 	}
-	return all, nil
+	return results, nil
 }
 
-// tuningsPage formats the results as a Markdown page. before describes the host at the start of the benchmark.
-func tuningsPage(all []samples, rounds int, before string) string {
+// formatResultsPage formats the results as a Markdown page. before describes the host at the start of the benchmark.
+func formatResultsPage(results []armResults, rounds int, hostAtStart string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "`make bench-storage`: %d rounds, %s, %d processors, %s; at the end: %s.\n\n", rounds,
-		time.Now().UTC().Format("2006-01-02"), runtime.NumCPU(), before, describeHost())
+		time.Now().UTC().Format("2006-01-02"), runtime.NumCPU(), hostAtStart, describeHost())
 	b.WriteString("First row: median (min–max) over the rounds. Other rows: median, and the per-round ratio to the\n" +
 		"first row as median (min–max). Bold: all rounds agree on the direction, and the ratio is outside\n" +
 		"the range of the second row, which differs from the first only by noise.\n\n")
 	if rounds < roundsMin {
 		b.WriteString("Fewer than 3 rounds: the results are inconclusive.\n\n")
 	}
-	writeTable(&b, all, timeColumns())
+	writeTable(&b, results, timeColumns())
 	b.WriteString("\n")
-	writeTable(&b, all, costColumns())
+	writeTable(&b, results, resourceColumns())
 	return b.String()
 }
 
@@ -150,7 +150,7 @@ func measureInSubprocess(name, parent string) (sample, error) {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("%w\n%s", err, out)
 	}
-	text, err := os.ReadFile(filepath.Join(dir, armFile))
+	text, err := os.ReadFile(filepath.Join(dir, sampleFileName))
 	if err != nil {
 		return nil, err
 	}
@@ -160,20 +160,20 @@ func measureInSubprocess(name, parent string) (sample, error) {
 
 // measureInProcess measures the arm in this process and writes the sample to dir.
 func measureInProcess(name, dir string) error {
-	all := arms()
-	i := slices.IndexFunc(all, func(a arm) bool { return a.name == name })
+	allArms := arms()
+	i := slices.IndexFunc(allArms, func(a arm) bool { return a.name == name })
 	if i < 0 {
 		return fmt.Errorf("no arm %q", name)
 	}
-	s, err := measure(all[i], load{
-		each:          500 * time.Millisecond,
-		pipelineBytes: 96 << 20, pipelineFor: 3 * time.Second, compactBytes: 16 << 20,
+	s, err := measure(allArms[i], load{
+		phaseDuration: 500 * time.Millisecond,
+		pipelineBytes: 96 << 20, pipelineTimeout: 3 * time.Second, compactBytes: 16 << 20,
 		prime: true,
 	}, dir, vfs.Default)
 	if err != nil {
 		return err
 	}
-	peak, err := peakBytes()
+	peak, err := peakResidentBytes()
 	if err != nil {
 		return err
 	}
@@ -182,12 +182,12 @@ func measureInProcess(name, dir string) error {
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(dir, armFile), text, 0o644)
+	return os.WriteFile(filepath.Join(dir, sampleFileName), text, 0o644)
 }
 
 // TestTuningArmsRunWithTinyLoad runs every arm in memory with a tiny load, and checks that the results are plausible.
 func TestTuningArmsRunWithTinyLoad(t *testing.T) {
-	all := make([]samples, 0, len(arms()))
+	results := make([]armResults, 0, len(arms()))
 	for _, a := range arms() {
 		armOptions := a.options
 		a.options = func(o *storage.Options) {
@@ -197,22 +197,22 @@ func TestTuningArmsRunWithTinyLoad(t *testing.T) {
 			o.MemTableBytes, o.CacheBytes = storage.MemTableBytesMin, storage.CacheBytesMin
 		}
 		s, err := measure(a, load{
-			each: time.Millisecond, pipelineBytes: 3 << 20, pipelineFor: 10 * time.Second, compactBytes: 1 << 20,
+			phaseDuration: time.Millisecond, pipelineBytes: 3 << 20, pipelineTimeout: 10 * time.Second, compactBytes: 1 << 20,
 		}, "/toy", vfs.NewMem())
 		if err != nil {
 			t.Fatalf("%s: %v", a.name, err)
 		}
-		for _, f := range timeColumns() {
-			if s[f.key] <= 0 {
-				t.Errorf("arm %s: metric %s = %v, want a positive value", a.name, f.key, s[f.key])
+		for _, col := range timeColumns() {
+			if s[col.key] <= 0 {
+				t.Errorf("arm %s: metric %s = %v, want a positive value", a.name, col.key, s[col.key])
 			}
 		}
 		if s["pipeline.wal"] < 1 || s["pipeline.wal"] > 2.5 {
 			t.Errorf("%s: %.2f WAL bytes per log byte, want 1 to 2.5", a.name, s["pipeline.wal"])
 		}
-		all = append(all, samples{arm: a.name, rounds: []sample{s}})
+		results = append(results, armResults{arm: a.name, rounds: []sample{s}})
 	}
-	page := tuningsPage(all, 1, "toy")
+	page := formatResultsPage(results, 1, "toy")
 	for _, a := range arms() {
 		if n := strings.Count(page, "| "+a.name+" |"); n != 2 {
 			t.Errorf("arm %s appears in %d result tables, want 2", a.name, n)

@@ -18,22 +18,22 @@ type countingFS struct {
 	wal, tables, other atomic.Int64 // bytes
 	syncs              atomic.Int64
 
-	mu   sync.Mutex
-	took []time.Duration // durations of the WAL syncs
+	mu            sync.Mutex
+	syncDurations []time.Duration // durations of the WAL syncs
 }
 
 // diskCounts is a snapshot of the counters of a countingFS.
 type diskCounts struct {
 	wal, tables, other, syncs int64
-	took                      []time.Duration
+	syncDurations             []time.Duration
 }
 
 // take returns the counters and resets them.
 func (f *countingFS) take() diskCounts {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	c := diskCounts{f.wal.Swap(0), f.tables.Swap(0), f.other.Swap(0), f.syncs.Swap(0), f.took}
-	f.took = nil
+	c := diskCounts{f.wal.Swap(0), f.tables.Swap(0), f.other.Swap(0), f.syncs.Swap(0), f.syncDurations}
+	f.syncDurations = nil
 	return c
 }
 
@@ -49,7 +49,7 @@ func (f *countingFS) counterFor(name string) *atomic.Int64 {
 }
 
 // file wraps a newly opened file, so that its writes and syncs are counted.
-func (f *countingFS) file(file vfs.File, name string, err error) (vfs.File, error) {
+func (f *countingFS) wrapFile(file vfs.File, name string, err error) (vfs.File, error) {
 	if err != nil {
 		return nil, err
 	}
@@ -60,19 +60,19 @@ func (f *countingFS) Unwrap() vfs.FS { return f.FS }
 
 func (f *countingFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	file, err := f.FS.Create(name, category)
-	return f.file(file, name, err)
+	return f.wrapFile(file, name, err)
 }
 
 func (f *countingFS) OpenReadWrite(
 	name string, category vfs.DiskWriteCategory, opts ...vfs.OpenOption,
 ) (vfs.File, error) {
 	file, err := f.FS.OpenReadWrite(name, category, opts...)
-	return f.file(file, name, err)
+	return f.wrapFile(file, name, err)
 }
 
 func (f *countingFS) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	file, err := f.FS.ReuseForWrite(oldname, newname, category)
-	return f.file(file, newname, err)
+	return f.wrapFile(file, newname, err)
 }
 
 type countingFile struct {
@@ -108,11 +108,11 @@ func (f *countingFile) timeSync(sync func() error) error {
 	if !f.wal {
 		return sync()
 	}
-	from := time.Now()
+	start := time.Now()
 	err := sync()
-	took := time.Since(from)
+	elapsed := time.Since(start)
 	f.fs.mu.Lock()
 	defer f.fs.mu.Unlock()
-	f.fs.took = append(f.fs.took, took)
+	f.fs.syncDurations = append(f.fs.syncDurations, elapsed)
 	return err
 }

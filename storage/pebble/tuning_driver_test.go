@@ -31,10 +31,10 @@ type driver struct {
 	mode   driveMode
 	tokens chan struct{} // one per group in flight; nil means no limit
 
-	mu      sync.Mutex
-	arrived *sync.Cond
-	queue   []group
-	ended   bool
+	mu           sync.Mutex
+	queueChanged *sync.Cond
+	queue        []group
+	finishing    bool
 
 	waits     chan pendingAppends
 	done      chan error
@@ -43,8 +43,8 @@ type driver struct {
 
 // group represents the entries of one raft.Ready.
 type group struct {
-	from time.Time
-	span *raft.Span
+	arrivalTime time.Time
+	span        *raft.Span
 }
 
 // pendingAppends holds appended groups, and the functions that wait for their syncs.
@@ -58,18 +58,18 @@ func newDriver(m *measurement, mode driveMode, depth int) *driver {
 	if depth > 0 {
 		d.tokens = make(chan struct{}, depth)
 	}
-	d.arrived = sync.NewCond(&d.mu)
+	d.queueChanged = sync.NewCond(&d.mu)
 	go d.wait()
 	go d.write()
 	return d
 }
 
 // put queues the span s. Its latency is measured from the given time.
-func (d *driver) put(from time.Time, s *raft.Span) {
+func (d *driver) put(arrivalTime time.Time, s *raft.Span) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.queue = append(d.queue, group{from, s})
-	d.arrived.Signal()
+	d.queue = append(d.queue, group{arrivalTime, s})
+	d.queueChanged.Signal()
 }
 
 // write appends the queued groups until finish is called, which also reports any errors.
@@ -77,8 +77,8 @@ func (d *driver) write() {
 	defer close(d.waits)
 	for {
 		d.mu.Lock()
-		for len(d.queue) == 0 && !d.ended {
-			d.arrived.Wait()
+		for len(d.queue) == 0 && !d.finishing {
+			d.queueChanged.Wait()
 		}
 		groups := d.queue
 		d.queue = nil
@@ -131,7 +131,7 @@ func (d *driver) wait() {
 		}
 		now := time.Now()
 		for _, g := range w.groups {
-			d.latencies = append(d.latencies, now.Sub(g.from))
+			d.latencies = append(d.latencies, now.Sub(g.arrivalTime))
 			if d.tokens != nil {
 				<-d.tokens
 			}
@@ -143,8 +143,8 @@ func (d *driver) wait() {
 // finish waits for all queued groups to complete, and returns their errors.
 func (d *driver) finish() error {
 	d.mu.Lock()
-	d.ended = true
-	d.arrived.Signal()
+	d.finishing = true
+	d.queueChanged.Signal()
 	d.mu.Unlock()
 	return <-d.done
 }
@@ -155,66 +155,66 @@ const pacedRate = 2500
 
 // paced submits single entries with Poisson arrivals, as many clients would. It measures the latency of each entry from
 // its scheduled arrival time.
-func (m *measurement) paced() error {
+func (m *measurement) measurePacedAppends() error {
 	s := makeSpan(1, smallEntryBytes)
 	d := newDriver(m, m.mode, 0)
 	rng := rand.New(rand.NewPCG(1, 1))
-	used := m.start()
-	for due := used.at; due.Sub(used.at) < m.each; {
-		due = due.Add(time.Duration(rng.ExpFloat64() / pacedRate * float64(time.Second)))
-		time.Sleep(time.Until(due))
-		d.put(due, &s)
+	phaseUsage := m.start()
+	for arrival := phaseUsage.startTime; arrival.Sub(phaseUsage.startTime) < m.phaseDuration; {
+		arrival = arrival.Add(time.Duration(rng.ExpFloat64() / pacedRate * float64(time.Second)))
+		time.Sleep(time.Until(arrival))
+		d.put(arrival, &s)
 	}
 	if err := d.finish(); err != nil {
 		return err
 	}
-	used = m.since(used)
-	m.out["paced.p50"], m.out["paced.p99"] = quantiles(d.latencies)
-	m.out["paced.cpu"] = micros(used.cpu) / float64(len(d.latencies))
+	phaseUsage = m.since(phaseUsage)
+	m.metrics["paced.p50"], m.metrics["paced.p99"] = quantiles(d.latencies)
+	m.metrics["paced.cpu"] = micros(phaseUsage.cpu) / float64(len(d.latencies))
 	return nil
 }
 
 // pipeline keeps pipelineDepth groups in flight, and compacts the log as a replica does.
-func (m *measurement) pipeline() error {
+func (m *measurement) measurePipelinedAppends() error {
 	s := makeSpan(batchEntries, batchEntryBytes)
 	d := newDriver(m, m.mode, pipelineDepth)
-	used := m.start()
+	phaseUsage := m.start()
 	bytes := 0
-	for ; bytes < m.pipelineBytes && time.Since(used.at) < m.pipelineFor; bytes += len(s.Encoded) {
+	for ; bytes < m.pipelineBytes && time.Since(phaseUsage.startTime) < m.pipelineTimeout; bytes += len(s.Encoded) {
 		d.tokens <- struct{}{}
 		d.put(time.Now(), &s)
 	}
 	if err := d.finish(); err != nil {
 		return err
 	}
-	elapsed := time.Since(used.at)
+	elapsed := time.Since(phaseUsage.startTime)
 	if err := m.waitForFlushes(); err != nil {
 		return err
 	}
-	used = m.since(used)
+	phaseUsage = m.since(phaseUsage)
 	entries := float64(bytes) / float64(len(s.Encoded)) * batchEntries
-	m.out["pipeline.p50"], m.out["pipeline.p99"] = quantiles(d.latencies)
-	m.out["pipeline.rate"] = entries / elapsed.Seconds() / 1e3
-	m.out["pipeline.cpu"] = micros(used.cpu) / entries
-	m.out["pipeline.wal"] = float64(used.wal) / float64(bytes)
-	m.out["pipeline.tables"] = float64(used.tables) / float64(bytes)
-	m.out["pipeline.other"] = float64(used.other) / float64(bytes)
-	m.out["pipeline.syncs"] = float64(used.syncs) / entries * batchEntries
+	m.metrics["pipeline.p50"], m.metrics["pipeline.p99"] = quantiles(d.latencies)
+	m.metrics["pipeline.rate"] = entries / elapsed.Seconds() / 1e3
+	m.metrics["pipeline.cpu"] = micros(phaseUsage.cpu) / entries
+	m.metrics["pipeline.wal"] = float64(phaseUsage.wal) / float64(bytes)
+	m.metrics["pipeline.tables"] = float64(phaseUsage.tables) / float64(bytes)
+	m.metrics["pipeline.other"] = float64(phaseUsage.other) / float64(bytes)
+	m.metrics["pipeline.syncs"] = float64(phaseUsage.syncs) / entries * batchEntries
 	return nil
 }
 
 // waitForFlushes waits until Pebble has flushed all full memtables, so that every round writes the same amount.
 func (m *measurement) waitForFlushes() error {
-	for end := time.Now().Add(time.Minute); m.log.db.Metrics().MemTable.Count > 1; time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
+	for deadline := time.Now().Add(time.Minute); m.log.db.Metrics().MemTable.Count > 1; time.Sleep(5 * time.Millisecond) {
+		if time.Now().After(deadline) {
 			return errors.New("timed out waiting for the memtables to be flushed")
 		}
 	}
 	return nil
 }
 
-// plainApply calls Apply with Sync on the appending goroutine.
-func plainApply() (tuning, func()) {
+// applyWithSync calls Apply with Sync on the appending goroutine.
+func applyWithSync() (tuning, func()) {
 	return tuning{submit: func(db *pebble.DB, batch *pebble.Batch) (func() error, error) {
 		err := errors.Join(db.Apply(batch, pebble.Sync), batch.Close())
 		return func() error { return nil }, err
@@ -233,10 +233,10 @@ func spansBytes(spans []raft.Span) (bytes int) {
 
 // compactWhenDue compacts the log once it has grown by compactBytes. Like a replica, it keeps the newest entries.
 func (m *measurement) compactWhenDue() error {
-	if m.grown < m.compactBytes {
+	if m.bytesSinceCompaction < m.compactBytes {
 		return nil
 	}
-	m.grown = 0
-	keep := raft.EntryID{Term: 1, Index: m.last.Index - min(keptEntries, m.last.Index)}
-	return m.log.Compact(raft.Snapshot{Last: keep})
+	m.bytesSinceCompaction = 0
+	compactionPoint := raft.EntryID{Term: 1, Index: m.last.Index - min(keptEntries, m.last.Index)}
+	return m.log.Compact(raft.Snapshot{Last: compactionPoint})
 }

@@ -13,45 +13,45 @@ import (
 
 // flusher syncs on a dedicated goroutine. Batches that arrive during one sync share the next sync.
 type flusher struct {
-	mu        sync.Mutex
-	wake      *sync.Cond // wakes the goroutine
-	done      *sync.Cond // wakes the waiters
-	db        *pebble.DB
-	batches   []*pebble.Batch
-	submitted uint64 // number of submitted batches
-	synced    uint64
-	err       error
-	closed    bool
-	running   sync.WaitGroup
-	flush     func(db *pebble.DB, batches []*pebble.Batch) error
+	mu             sync.Mutex
+	workReady      *sync.Cond // wakes the goroutine
+	syncDone       *sync.Cond // wakes the waiters
+	db             *pebble.DB
+	batches        []*pebble.Batch
+	submittedCount uint64 // number of submitted batches
+	syncedCount    uint64
+	err            error
+	closed         bool
+	workers        sync.WaitGroup
+	flush          func(db *pebble.DB, batches []*pebble.Batch) error
 }
 
 func newFlusher(flush func(db *pebble.DB, batches []*pebble.Batch) error) *flusher {
 	f := &flusher{flush: flush}
-	f.wake, f.done = sync.NewCond(&f.mu), sync.NewCond(&f.mu)
-	f.running.Add(1)
+	f.workReady, f.syncDone = sync.NewCond(&f.mu), sync.NewCond(&f.mu)
+	f.workers.Add(1)
 	go f.run()
 	return f
 }
 
 func (f *flusher) run() {
-	defer f.running.Done()
+	defer f.workers.Done()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for {
-		for f.submitted == f.synced && !f.closed {
-			f.wake.Wait()
+		for f.submittedCount == f.syncedCount && !f.closed {
+			f.workReady.Wait()
 		}
-		if f.submitted == f.synced {
+		if f.submittedCount == f.syncedCount {
 			return
 		}
-		upto, batches, db := f.submitted, f.batches, f.db
+		targetCount, batches, db := f.submittedCount, f.batches, f.db
 		f.batches = nil
 		f.mu.Unlock()
 		err := recoverPanic(func() error { return f.flush(db, batches) })
 		f.mu.Lock()
-		f.synced, f.err = upto, errors.Join(f.err, err)
-		f.done.Broadcast()
+		f.syncedCount, f.err = targetCount, errors.Join(f.err, err)
+		f.syncDone.Broadcast()
 	}
 }
 
@@ -74,14 +74,14 @@ func (f *flusher) submit(db *pebble.DB, batch *pebble.Batch) func() error {
 	if batch != nil {
 		f.batches = append(f.batches, batch)
 	}
-	f.submitted++
-	seq := f.submitted
-	f.wake.Signal()
+	f.submittedCount++
+	seq := f.submittedCount
+	f.workReady.Signal()
 	return func() error {
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		for f.synced < seq {
-			f.done.Wait()
+		for f.syncedCount < seq {
+			f.syncDone.Wait()
 		}
 		return f.err
 	}
@@ -90,9 +90,9 @@ func (f *flusher) submit(db *pebble.DB, batch *pebble.Batch) func() error {
 func (f *flusher) close() {
 	f.mu.Lock()
 	f.closed = true
-	f.wake.Signal()
+	f.workReady.Signal()
 	f.mu.Unlock()
-	f.running.Wait()
+	f.workers.Wait()
 }
 
 // mergedApply merges all queued batches and applies them with Sync. A batch is visible only once its sync begins.
@@ -125,13 +125,13 @@ func logDataSync() (tuning, func()) {
 // functions are called in order, from one goroutine.
 func waiterSync() (tuning, func()) {
 	var mu sync.Mutex
-	var submitted, synced uint64
-	var used *pebble.DB
+	var submittedCount, syncedCount uint64
+	var lastDB *pebble.DB
 	syncUpto := func(seq uint64) error {
 		mu.Lock()
-		upto, db, covered := submitted, used, synced >= seq
+		targetCount, db, alreadySynced := submittedCount, lastDB, syncedCount >= seq
 		mu.Unlock()
-		if covered {
+		if alreadySynced {
 			return nil
 		}
 		if err := recoverPanic(func() error { return db.LogData(nil, pebble.Sync) }); err != nil {
@@ -139,7 +139,7 @@ func waiterSync() (tuning, func()) {
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		synced = max(synced, upto)
+		syncedCount = max(syncedCount, targetCount)
 		return nil
 	}
 	return tuning{submit: func(db *pebble.DB, batch *pebble.Batch) (func() error, error) {
@@ -148,9 +148,9 @@ func waiterSync() (tuning, func()) {
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		used = db
-		submitted++
-		seq := submitted
+		lastDB = db
+		submittedCount++
+		seq := submittedCount
 		return func() error { return syncUpto(seq) }, nil
-	}}, func() { _ = syncUpto(submitted) }
+	}}, func() { _ = syncUpto(submittedCount) }
 }

@@ -24,8 +24,8 @@ func memoryFSType(dir string) (string, error) {
 	return "", nil
 }
 
-// peakBytes returns the peak resident memory of this process.
-func peakBytes() (uint64, error) {
+// peakResidentBytes returns the peak resident memory of this process.
+func peakResidentBytes() (uint64, error) {
 	status, err := os.ReadFile("/proc/self/status")
 	if err != nil {
 		return 0, fmt.Errorf("read memory: %w", err)

@@ -20,14 +20,14 @@ import (
 
 // load sets the amount of work in one measurement of an arm (a variant of the log in the tuning benchmark).
 type load struct {
-	each          time.Duration // duration of each single-writer phase
-	pipelineBytes int           // size of the pipelined phase, which also stops after pipelineFor
-	pipelineFor   time.Duration
-	compactBytes  int // the log is compacted each time it has grown by this much
-	prime         bool
+	phaseDuration   time.Duration // duration of each single-writer phase
+	pipelineBytes   int           // size of the pipelined phase, which also stops after pipelineFor
+	pipelineTimeout time.Duration
+	compactBytes    int // the log is compacted each time it has grown by this much
+	prime           bool
 }
 
-// sample is one measurement of an arm. timeColumns and costColumns list the reported keys.
+// sample is one measurement of an arm. timeColumns and resourceColumns list the reported keys.
 type sample map[string]float64
 
 // Workload parameters: the sizes of small and batched appends, the appends in flight, and the entries kept by
@@ -49,15 +49,15 @@ type measurement struct {
 	last raft.EntryID
 	hs   raft.HardState
 
-	grown int // bytes since the last compaction
-	out   sample
+	bytesSinceCompaction int // bytes since the last compaction
+	metrics              sample
 }
 
 // measure opens a log in dir on fs and runs all phases of the load w.
-func measure(a arm, w load, dir string, fs vfs.FS) (_ sample, err error) {
-	m := &measurement{load: w, arm: a, disk: &countingFS{FS: fs}, hs: raft.HardState{Term: 1, Vote: 1}, out: sample{}}
+func measure(a arm, workload load, dir string, fs vfs.FS) (_ sample, err error) {
+	m := &measurement{load: workload, arm: a, disk: &countingFS{FS: fs}, hs: raft.HardState{Term: 1, Vote: 1}, metrics: sample{}}
 	o := storage.Options{Dir: filepath.Join(dir, "node"), Cluster: "bench", Node: 1}
-	if !w.prime {
+	if !workload.prime {
 		disableWALPrefill(&o)
 	}
 	if a.options != nil {
@@ -68,11 +68,11 @@ func measure(a arm, w load, dir string, fs vfs.FS) (_ sample, err error) {
 	}
 	t := tuning{}
 	if a.tune != nil {
-		var end func()
-		t, end = a.tune()
-		defer end()
+		var cleanup func()
+		t, cleanup = a.tune()
+		defer cleanup()
 	}
-	opening := m.start()
+	openUsage := m.start()
 	if m.log, err = open(o.WithDefaults(), m.disk, t, nil); err != nil {
 		return nil, err
 	}
@@ -80,14 +80,14 @@ func measure(a arm, w load, dir string, fs vfs.FS) (_ sample, err error) {
 	if _, err := m.log.Load(); err != nil {
 		return nil, err
 	}
-	opening = m.since(opening)
-	m.out["open.took"] = micros(opening.elapsed) / 1e3
-	for _, phase := range []func() error{m.small, m.batch, m.paced, m.pipeline} {
+	openUsage = m.since(openUsage)
+	m.metrics["open.took"] = micros(openUsage.elapsed) / 1e3
+	for _, phase := range []func() error{m.measureSmallAppends, m.measureBatchAppends, m.measurePacedAppends, m.measurePipelinedAppends} {
 		if err := phase(); err != nil {
 			return nil, err
 		}
 	}
-	return m.out, nil
+	return m.metrics, nil
 }
 
 // makeSpan returns a span whose entries are half random bytes and half zeros, so that it compresses to half its size.
@@ -113,29 +113,29 @@ func (m *measurement) append(spans []raft.Span) (wait func() error, err error) {
 		spans[i].Prev = m.last
 		m.last = spans[i].Last()
 	}
-	m.grown += spansBytes(spans)
+	m.bytesSinceCompaction += spansBytes(spans)
 	return m.log.Append(&m.hs, spans)
 }
 
 // small measures a single writer that appends one small entry at a time.
-func (m *measurement) small() error {
+func (m *measurement) measureSmallAppends() error {
 	s := makeSpan(1, smallEntryBytes)
 	return m.measureSingleWriter("small", &s)
 }
 
 // batch measures a single writer that appends batchEntries entries at a time.
-func (m *measurement) batch() error {
+func (m *measurement) measureBatchAppends() error {
 	s := makeSpan(batchEntries, batchEntryBytes)
 	return m.measureSingleWriter("batch", &s)
 }
 
 // measureSingleWriter appends s repeatedly, and waits for each append before it starts the next.
 func (m *measurement) measureSingleWriter(name string, s *raft.Span) error {
-	used := m.start()
-	took := make([]time.Duration, 0, 1<<16)
-	for end := used.at.Add(m.each); ; {
-		from := time.Now()
-		if !from.Before(end) && len(took) > 0 {
+	phaseUsage := m.start()
+	latencies := make([]time.Duration, 0, 1<<16)
+	for deadline := phaseUsage.startTime.Add(m.phaseDuration); ; {
+		appendStart := time.Now()
+		if !appendStart.Before(deadline) && len(latencies) > 0 {
 			break
 		}
 		wait, err := m.append([]raft.Span{*s})
@@ -145,15 +145,15 @@ func (m *measurement) measureSingleWriter(name string, s *raft.Span) error {
 		if err != nil {
 			return err
 		}
-		took = append(took, time.Since(from))
+		latencies = append(latencies, time.Since(appendStart))
 	}
-	used = m.since(used)
-	n := float64(len(took))
-	m.out[name+".p50"], m.out[name+".p99"] = quantiles(took)
-	m.out[name+".sync"], _ = quantiles(used.took)
-	m.out[name+".cpu"] = micros(used.cpu) / n
-	m.out[name+".allocs"] = float64(used.mallocs) / n
-	m.out[name+".wal"] = float64(used.wal) / (n * float64(len(s.Encoded)))
+	phaseUsage = m.since(phaseUsage)
+	n := float64(len(latencies))
+	m.metrics[name+".p50"], m.metrics[name+".p99"] = quantiles(latencies)
+	m.metrics[name+".sync"], _ = quantiles(phaseUsage.syncDurations)
+	m.metrics[name+".cpu"] = micros(phaseUsage.cpu) / n
+	m.metrics[name+".allocs"] = float64(phaseUsage.mallocs) / n
+	m.metrics[name+".wal"] = float64(phaseUsage.wal) / (n * float64(len(s.Encoded)))
 	return nil
 }
 
@@ -161,24 +161,24 @@ func (m *measurement) measureSingleWriter(name string, s *raft.Span) error {
 // measurement.since returns their increase.
 type usage struct {
 	diskCounts
-	at      time.Time
-	elapsed time.Duration
-	cpu     time.Duration
-	mallocs uint64
+	startTime time.Time
+	elapsed   time.Duration
+	cpu       time.Duration
+	mallocs   uint64
 }
 
 func (m *measurement) start() usage {
 	m.disk.take()
 	var memory runtime.MemStats
 	runtime.ReadMemStats(&memory)
-	return usage{at: time.Now(), cpu: processCPU(), mallocs: memory.Mallocs}
+	return usage{startTime: time.Now(), cpu: processCPU(), mallocs: memory.Mallocs}
 }
 
 func (m *measurement) since(u usage) usage {
-	elapsed, cpu := time.Since(u.at), processCPU()
+	elapsed, cpu := time.Since(u.startTime), processCPU()
 	var memory runtime.MemStats
 	runtime.ReadMemStats(&memory)
-	return usage{diskCounts: m.disk.take(), at: u.at, elapsed: elapsed, cpu: cpu - u.cpu,
+	return usage{diskCounts: m.disk.take(), startTime: u.startTime, elapsed: elapsed, cpu: cpu - u.cpu,
 		mallocs: memory.Mallocs - u.mallocs}
 }
 
@@ -193,12 +193,12 @@ func processCPU() time.Duration {
 func micros(d time.Duration) float64 { return float64(d) / float64(time.Microsecond) }
 
 // quantiles returns the median and the 99th percentile, in microseconds.
-func quantiles(took []time.Duration) (p50, p99 float64) {
-	if len(took) == 0 {
+func quantiles(durations []time.Duration) (p50, p99 float64) {
+	if len(durations) == 0 {
 		return 0, 0
 	}
-	slices.Sort(took)
-	return micros(took[len(took)/2]), micros(took[min(len(took)-1, len(took)*99/100)])
+	slices.Sort(durations)
+	return micros(durations[len(durations)/2]), micros(durations[min(len(durations)-1, len(durations)*99/100)])
 }
 
 // median returns the median, minimum and maximum of values.

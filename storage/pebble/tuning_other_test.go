@@ -11,8 +11,8 @@ import (
 // memoryFSType cannot detect memory-backed file systems on this platform.
 func memoryFSType(string) (string, error) { return "", nil }
 
-// peakBytes returns the peak resident memory of this process.
-func peakBytes() (uint64, error) {
+// peakResidentBytes returns the peak resident memory of this process.
+func peakResidentBytes() (uint64, error) {
 	var u unix.Rusage
 	err := unix.Getrusage(unix.RUSAGE_SELF, &u)
 	return uint64(u.Maxrss), err

@@ -12,7 +12,7 @@ type column struct {
 	format string
 }
 
-// timeColumns returns the latency and throughput columns, and costColumns the resource columns. There are four phases.
+// timeColumns returns the latency and throughput columns, and resourceColumns the resource columns. There are four phases.
 // A single writer appends one entry of 128 B at a time, and then 64 entries of 256 B, waiting for each append. In the
 // paced phase, entries of 128 B arrive at random. In the pipelined phase, eight groups of 64 entries are always in
 // flight.
@@ -32,7 +32,7 @@ func timeColumns() []column {
 	}
 }
 
-func costColumns() []column {
+func resourceColumns() []column {
 	return []column{
 		{"small.cpu", "CPU µs per append, 128 B", "%.1f"},
 		{"paced.cpu", "paced", "%.1f"},
@@ -50,13 +50,13 @@ func costColumns() []column {
 // roundsMin is the minimum number of rounds for a difference to be marked as significant.
 const roundsMin = 3
 
-// samples holds the measurements of one arm (a variant of the log in the tuning benchmark), one per round.
-type samples struct {
+// armResults holds the measurements of one arm (a variant of the log in the tuning benchmark), one per round.
+type armResults struct {
 	arm    string
 	rounds []sample
 }
 
-func (s samples) values(key string) []float64 {
+func (s armResults) values(key string) []float64 {
 	var values []float64
 	for _, r := range s.rounds {
 		values = append(values, r[key])
@@ -65,7 +65,7 @@ func (s samples) values(key string) []float64 {
 }
 
 // ratios returns the ratio of s to base for each round.
-func (s samples) ratios(base samples, key string) []float64 {
+func (s armResults) ratios(base armResults, key string) []float64 {
 	var ratios []float64
 	for i, r := range s.rounds {
 		if base.rounds[i][key] != 0 {
@@ -77,45 +77,45 @@ func (s samples) ratios(base samples, key string) []float64 {
 
 // writeTable appends a Markdown table with the given columns. all[0] is the reference arm, and all[1] is a second
 // measurement of the reference arm.
-func writeTable(b *strings.Builder, all []samples, columns []column) {
+func writeTable(b *strings.Builder, results []armResults, columns []column) {
 	b.WriteString("| arm |")
-	for _, f := range columns {
-		fmt.Fprintf(b, " %s |", f.title)
+	for _, col := range columns {
+		fmt.Fprintf(b, " %s |", col.title)
 	}
 	b.WriteString("\n| --- |" + strings.Repeat(" --- |", len(columns)) + "\n")
-	for i, s := range all {
+	for i, s := range results {
 		fmt.Fprintf(b, "| %s |", s.arm)
-		for _, f := range columns {
+		for _, col := range columns {
 			if i == 0 {
-				fmt.Fprintf(b, " %s |", baseCell(s, f))
+				fmt.Fprintf(b, " %s |", referenceCell(s, col))
 			} else {
-				fmt.Fprintf(b, " %s |", ratioCell(s, all[0], all[1], f))
+				fmt.Fprintf(b, " %s |", ratioCell(s, results[0], results[1], col))
 			}
 		}
 		b.WriteString("\n")
 	}
 }
 
-// baseCell formats the median, minimum and maximum of the reference arm.
-func baseCell(s samples, f column) string {
-	mid, minimum, maximum := median(s.values(f.key))
-	return fmt.Sprintf(f.format+" ("+f.format+"–"+f.format+")", mid, minimum, maximum)
+// referenceCell formats the median, minimum and maximum of the reference arm.
+func referenceCell(s armResults, col column) string {
+	medianValue, minimum, maximum := median(s.values(col.key))
+	return fmt.Sprintf(col.format+" ("+col.format+"–"+col.format+")", medianValue, minimum, maximum)
 }
 
 // ratioCell formats the median of s, and the median, minimum and maximum of its per-round ratio to base. The cell is
 // bold if all rounds agree on the direction, the difference exceeds 1 %, and the ratio is outside the range of repeat,
 // which differs from base only by noise.
-func ratioCell(s, base, repeat samples, f column) string {
-	mid, _, _ := median(s.values(f.key))
-	ratios, noise := s.ratios(base, f.key), repeat.ratios(base, f.key)
+func ratioCell(s, base, repeat armResults, col column) string {
+	medianValue, _, _ := median(s.values(col.key))
+	ratios, noise := s.ratios(base, col.key), repeat.ratios(base, col.key)
 	if len(ratios) == 0 || len(noise) == 0 {
-		return fmt.Sprintf(f.format, mid)
+		return fmt.Sprintf(col.format, medianValue)
 	}
 	ratio, minimum, maximum := median(ratios)
-	cell := fmt.Sprintf(f.format+" ×%.2f (%.2f–%.2f)", mid, ratio, minimum, maximum)
-	_, low, high := median(noise)
-	differs := (minimum > 1 && ratio > max(high, 1.01)) || (maximum < 1 && ratio < min(low, 0.99))
-	if differs && len(ratios) >= roundsMin {
+	cell := fmt.Sprintf(col.format+" ×%.2f (%.2f–%.2f)", medianValue, ratio, minimum, maximum)
+	_, noiseMin, noiseMax := median(noise)
+	isSignificant := (minimum > 1 && ratio > max(noiseMax, 1.01)) || (maximum < 1 && ratio < min(noiseMin, 0.99))
+	if isSignificant && len(ratios) >= roundsMin {
 		cell = "**" + cell + "**"
 	}
 	return cell

@@ -25,13 +25,13 @@ func TestConformanceWithoutApplyNoSyncWait(t *testing.T) {
 func tunedDisk(t *testing.T, fs *vfs.MemFS, tune func() (tuning, func())) storagetest.Disk {
 	o := testOptions("/node").WithDefaults()
 	return sweep.Disk(fs, func(fs vfs.FS) (storagetest.Log, error) {
-		tn, end := tune()
-		t.Cleanup(end)
+		tn, cleanup := tune()
+		t.Cleanup(cleanup)
 		l, err := open(o, fs, tn, nil)
 		if err != nil {
 			return nil, err
 		}
-		return &drainingLog{l, end}, nil
+		return &drainingLog{l, cleanup}, nil
 	})
 }
 

@@ -20,7 +20,7 @@ import (
 func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 	fs := vfs.NewMem()
 	var out strings.Builder
-	withStore := func(do func(db *pebble.DB) error) {
+	withStore := func(action func(db *pebble.DB) error) {
 		t.Helper()
 		db, err := OpenEngine("/kv", &pebble.Options{
 			FS: fs, DisableWAL: true, FormatMajorVersion: EngineFormat, DisableAutomaticCompactions: true,
@@ -29,7 +29,7 @@ func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := errors.Join(do(db), db.Close()); err != nil {
+		if err := errors.Join(action(db), db.Close()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -40,11 +40,11 @@ func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 	for round := 1; round <= watermark.SalvagesMax+1; round++ {
 		key := fmt.Sprintf("lost-%d", round)
 		put(key)
-		found, err := pebble.Peek("/kv", fs)
+		storeInfo, err := pebble.Peek("/kv", fs)
 		if err != nil {
 			t.Fatal(err)
 		}
-		flipBit(t, fs, found.ManifestFilename, len(readFile(t, fs, found.ManifestFilename))-2)
+		flipBit(t, fs, storeInfo.ManifestFilename, len(readFile(t, fs, storeInfo.ManifestFilename))-2)
 		withStore(func(db *pebble.DB) error {
 			_, closer, err := db.Get([]byte("kept"))
 			if err != nil {
@@ -52,14 +52,14 @@ func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 			}
 			return closer.Close()
 		})
-		salvageDir, saved := fmt.Sprintf("/kv/salvage/%d", round), false
+		salvageDir, tableSaved := fmt.Sprintf("/kv/salvage/%d", round), false
 		names, _ := fs.List(salvageDir)
 		for _, name := range names {
-			saved = saved || strings.HasSuffix(name, ".sst") &&
+			tableSaved = tableSaved || strings.HasSuffix(name, ".sst") &&
 				strings.Contains(string(readFile(t, fs, salvageDir+"/"+name)), key)
 		}
 		salvageDirs, _ := fs.List("/kv/salvage")
-		if !saved || len(names) != 2 || len(salvageDirs) != min(round, watermark.SalvagesMax) ||
+		if !tableSaved || len(names) != 2 || len(salvageDirs) != min(round, watermark.SalvagesMax) ||
 			!strings.Contains(out.String(), salvageDir) {
 			t.Fatalf("round %d: salvage directories %q, new files %q; want the table and manifest saved and logged:\n%s", round,
 				salvageDirs, names, &out)

@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-const testWatermark = "/node/" + storage.WatermarkName
+const watermarkPath = "/node/" + storage.WatermarkName
 
 func textLogger(w io.Writer) *slog.Logger { return slog.New(slog.NewTextHandler(w, nil)) }
 
@@ -67,8 +67,8 @@ func (d *watermarkDisk) drainSignals() {
 	}
 }
 
-// awaitSync waits for a sync to begin.
-func (d *watermarkDisk) awaitSync(t *testing.T) {
+// waitForSyncStart waits for a sync to begin.
+func (d *watermarkDisk) waitForSyncStart(t *testing.T) {
 	t.Helper()
 	select {
 	case <-d.syncStarted:
@@ -96,13 +96,13 @@ func (f *watermarkDiskFile) SyncData() error {
 	return f.File.SyncData()
 }
 
-// openWatermarkDisk opens a log on a watermarkDisk, and appends 4 entries and a vote.
-func openWatermarkDisk(t *testing.T, base vfs.FS, interval time.Duration) (*Log, *watermarkDisk) {
+// openLogOnWatermarkDisk opens a log on a watermarkDisk, and appends 4 entries and a vote.
+func openLogOnWatermarkDisk(t *testing.T, base vfs.FS, interval time.Duration) (*Log, *watermarkDisk) {
 	t.Helper()
 	disk := newWatermarkDisk(base)
 	o := testOptions("/node")
 	o.WatermarkSyncInterval = interval
-	l, _ := writeLog(t, o, disk, 1)
+	l, _ := openLogWithRuns(t, o, disk, 1)
 	return l, disk
 }
 
@@ -110,10 +110,10 @@ func openWatermarkDisk(t *testing.T, base vfs.FS, interval time.Duration) (*Log,
 // wait for the sync.
 func TestOnlyTermVoteAndRecoverChangesWaitForWatermarkSync(t *testing.T) {
 	fs := vfs.NewCrashableMem()
-	l, disk := openWatermarkDisk(t, fs, storage.WatermarkSyncAlways)
+	l, disk := openLogOnWatermarkDisk(t, fs, storage.WatermarkSyncAlways)
 	defer l.Close()
 	defer disk.unblockSyncs()
-	waitForSync(t, l)
+	waitForDurableWatermark(t, l)
 	disk.drainSignals()
 	disk.blockSyncs()
 	last := raft.EntryID{Term: 1, Index: 4}
@@ -125,7 +125,7 @@ func TestOnlyTermVoteAndRecoverChangesWaitForWatermarkSync(t *testing.T) {
 	if err := l.Compact(snapshotAt(1, 20)); err != nil {
 		t.Fatal(err)
 	}
-	disk.awaitSync(t) // a sync has begun, but no call above waited for it
+	disk.waitForSyncStart(t) // a sync has begun, but no call above waited for it
 	for _, hs := range []raft.HardState{{Term: 2}, {Term: 2, Vote: 3}, {Term: 2, Vote: 3, Recover: last}} {
 		wait, err := l.Append(&hs, nil)
 		if err != nil {
@@ -152,32 +152,32 @@ func TestOnlyTermVoteAndRecoverChangesWaitForWatermarkSync(t *testing.T) {
 
 // A failed sync of the watermark stops the log, both if the sync runs in the background and if a vote waits for it.
 func TestFailedWatermarkSyncStopsLog(t *testing.T) {
-	for _, vote := range []bool{false, true} {
-		l, disk := openWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncAlways)
-		waitForSync(t, l)
+	for _, changesVote := range []bool{false, true} {
+		l, disk := openLogOnWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncAlways)
+		waitForDurableWatermark(t, l)
 		disk.failing.Store(true)
 		hs := raft.HardState{Term: 1, Vote: 1, Commit: 4}
-		if vote {
+		if changesVote {
 			hs = raft.HardState{Term: 9, Vote: 2}
 		}
 		wait, err := l.Append(&hs, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err = wait(); vote && !errors.Is(err, syscall.EIO) {
+		if err = wait(); changesVote && !errors.Is(err, syscall.EIO) {
 			t.Errorf("waiting for the append of a vote returned %v, want EIO", err)
 		}
 		waitForFailure(t, l)
-		syncs := disk.syncs.Load()
-		next := testSpan(raft.EntryID{Term: 1, Index: 4}, 1, 1)
-		if _, err := l.Append(nil, []raft.Span{next}); !errors.Is(err, syscall.EIO) {
+		syncsAtFailure := disk.syncs.Load()
+		nextSpan := testSpan(raft.EntryID{Term: 1, Index: 4}, 1, 1)
+		if _, err := l.Append(nil, []raft.Span{nextSpan}); !errors.Is(err, syscall.EIO) {
 			t.Errorf("Append after the failure = %v, want EIO", err)
 		}
 		if err := l.Compact(snapshotAt(1, 2)); !errors.Is(err, syscall.EIO) {
 			t.Errorf("Compact after the failure = %v, want EIO", err)
 		}
 		_ = l.Close()
-		if extraSyncs := disk.syncs.Load() - syncs; extraSyncs > 0 {
+		if extraSyncs := disk.syncs.Load() - syncsAtFailure; extraSyncs > 0 {
 			t.Errorf("the watermark was synced %d more times after the failed sync, want 0", extraSyncs)
 		}
 	}
@@ -185,22 +185,22 @@ func TestFailedWatermarkSyncStopsLog(t *testing.T) {
 
 // With the maximum interval, many appends cause at most one sync of the watermark, and Close causes one more.
 func TestWatermarkSyncsAreRateLimited(t *testing.T) {
-	l, disk := openWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncIntervalMax)
+	l, disk := openLogOnWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncIntervalMax)
 	last := raft.EntryID{Term: 1, Index: 4}
-	before := disk.syncs.Load()
+	syncsBefore := disk.syncs.Load()
 	for range 200 {
 		s := testSpan(last, 1, 1)
 		mustAppend(t, l, &raft.HardState{Term: 1, Vote: 1, Commit: last.Index}, s)
 		last = s.Last()
 	}
-	if n := disk.syncs.Load() - before; n > 1 {
+	if n := disk.syncs.Load() - syncsBefore; n > 1 {
 		t.Errorf("%d syncs, want 0 or 1 in the first minute", n)
 	}
-	before = disk.syncs.Load()
+	syncsBefore = disk.syncs.Load()
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if n := disk.syncs.Load() - before; n != 1 {
+	if n := disk.syncs.Load() - syncsBefore; n != 1 {
 		t.Errorf("%d syncs in Close, want 1", n)
 	}
 }
@@ -208,9 +208,9 @@ func TestWatermarkSyncsAreRateLimited(t *testing.T) {
 // TestCloseCompletesPendingAppends closes the log while several appends still wait for a sync of the watermark. All of
 // them must succeed.
 func TestCloseCompletesPendingAppends(t *testing.T) {
-	l, disk := openWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncAlways)
+	l, disk := openLogOnWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncAlways)
 	defer disk.unblockSyncs()
-	waitForSync(t, l)
+	waitForDurableWatermark(t, l)
 	disk.drainSignals()
 	disk.blockSyncs()
 	var waits []func() error
@@ -223,7 +223,7 @@ func TestCloseCompletesPendingAppends(t *testing.T) {
 	}
 	results := make(chan error, len(waits)+1)
 	go func() { results <- waits[0]() }()
-	disk.awaitSync(t)
+	disk.waitForSyncStart(t)
 	go func() { results <- l.Close() }()
 	disk.unblockSyncs()
 	for range 2 {
@@ -248,16 +248,16 @@ func waitForFailure(t *testing.T, l *Log) {
 	}
 }
 
-// waitForSync waits until the durable watermark covers all acknowledged batches.
-func waitForSync(t *testing.T, l *Log) {
+// waitForDurableWatermark waits until the durable watermark covers all acknowledged batches.
+func waitForDurableWatermark(t *testing.T, l *Log) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
-		durable := l.watermark.Durable()
-		if durable == l.end.Seq {
+		durableSeq := l.watermark.Durable()
+		if durableSeq == l.end.Seq {
 			return
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("timed out: the durable watermark covers %d batches, want %d", durable, l.end.Seq)
+			t.Fatalf("timed out: the durable watermark covers %d batches, want %d", durableSeq, l.end.Seq)
 		}
 	}
 }
@@ -266,16 +266,16 @@ func waitForSync(t *testing.T, l *Log) {
 func TestWatermarkIsRequired(t *testing.T) {
 	for name, corrupt := range map[string]func(t *testing.T, fs vfs.FS){
 		"deleted": func(t *testing.T, fs vfs.FS) {
-			if err := fs.Remove(testWatermark); err != nil {
+			if err := fs.Remove(watermarkPath); err != nil {
 				t.Fatal(err)
 			}
 		},
 		"all slots corrupt": func(t *testing.T, fs vfs.FS) {
 			for slot := range 3 {
-				flipBit(t, fs, testWatermark, slot<<12+20)
+				flipBit(t, fs, watermarkPath, slot<<12+20)
 			}
 		},
-		"emptied": func(t *testing.T, fs vfs.FS) { writeFile(t, fs, testWatermark, nil) },
+		"emptied": func(t *testing.T, fs vfs.FS) { writeFile(t, fs, watermarkPath, nil) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			fs := vfs.NewMem()
@@ -289,8 +289,8 @@ func TestWatermarkIsRequired(t *testing.T) {
 			l = openTestLog(t, fs)
 			defer l.Close()
 			state, err := l.Load()
-			if !errors.Is(err, storage.ErrCorrupt) || !strings.Contains(err.Error(), testWatermark) {
-				t.Errorf("Load() = %+v, %v, want ErrCorrupt that names %s", state, err, testWatermark)
+			if !errors.Is(err, storage.ErrCorrupt) || !strings.Contains(err.Error(), watermarkPath) {
+				t.Errorf("Load() = %+v, %v, want ErrCorrupt that names %s", state, err, watermarkPath)
 			}
 		})
 	}

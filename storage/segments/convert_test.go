@@ -23,8 +23,8 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// openAs opens and loads the log of a data directory as the given kind of log: Pebble or segment files.
-func openAs(o storage.Options, kind string) (raftLog, raft.LogState, error) {
+// openLogOfKind opens and loads the log of a data directory as the given kind of log: Pebble or segment files.
+func openLogOfKind(o storage.Options, kind string) (raftLog, raft.LogState, error) {
 	var l raftLog
 	var err error
 	if kind == logkind.Pebble {
@@ -73,7 +73,7 @@ func fillLog(t *testing.T, l raftLog) logmodel.State {
 // wrong kind must fail with an error that names the right flag.
 func TestConvert(t *testing.T) {
 	o := testOptions(t.TempDir())
-	l, _, err := openAs(o, logkind.Pebble)
+	l, _, err := openLogOfKind(o, logkind.Pebble)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,19 +82,19 @@ func TestConvert(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, targetKind := range []string{logkind.Segments, logkind.Segments, logkind.Pebble, logkind.Segments} {
-		current, err := logkind.Of(pebble.SystemFS().List, o.Dir)
+		currentKind, err := logkind.Of(pebble.SystemFS().List, o.Dir)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if changed, err := Convert(o, targetKind); err != nil || changed != (current != targetKind) {
-			t.Fatalf("Convert(%s) of a log of kind %s = %v, %v", targetKind, current, changed, err)
+		if changed, err := Convert(o, targetKind); err != nil || changed != (currentKind != targetKind) {
+			t.Fatalf("Convert(%s) of a log of kind %s = %v, %v", targetKind, currentKind, changed, err)
 		}
-		if l, _, err := openAs(o, otherKind(targetKind)); err == nil ||
+		if l, _, err := openLogOfKind(o, otherKind(targetKind)); err == nil ||
 			!strings.Contains(err.Error(), "--log-storage "+targetKind) {
 			t.Errorf("opening a %s log as the other kind = %v, %v, want an error that names the --log-storage flag", targetKind,
 				l, err)
 		}
-		l, state, err := openAs(o, targetKind)
+		l, state, err := openLogOfKind(o, targetKind)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -112,7 +112,7 @@ func TestConvert(t *testing.T) {
 func TestConvertResumesInterruptedConversion(t *testing.T) {
 	for _, step := range []string{"renamed", "old log gone", "log replaced", "watermark replaced"} {
 		o := testOptions(t.TempDir())
-		l, _, err := openAs(o, logkind.Pebble)
+		l, _, err := openLogOfKind(o, logkind.Pebble)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -120,32 +120,32 @@ func TestConvertResumesInterruptedConversion(t *testing.T) {
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
-		c, converted := conversion{o, pebble.SystemFS()}, logkind.ConvertedDir(o.Dir)
-		if err := errors.Join(c.stage(logkind.Pebble, logkind.Segments), os.Rename(c.staging(), converted)); err != nil {
+		c, convertedDir := conversion{o, pebble.SystemFS()}, logkind.ConvertedDir(o.Dir)
+		if err := errors.Join(c.stage(logkind.Pebble, logkind.Segments), os.Rename(c.staging(), convertedDir)); err != nil {
 			t.Fatal(err)
 		}
 		if step != "renamed" {
-			err = os.Rename(storage.LogDir(o.Dir), filepath.Join(converted, "replaced"))
+			err = os.Rename(storage.LogDir(o.Dir), filepath.Join(convertedDir, "replaced"))
 		}
 		if step == "log replaced" || step == "watermark replaced" {
-			err = errors.Join(err, os.Rename(storage.LogDir(converted), storage.LogDir(o.Dir)))
+			err = errors.Join(err, os.Rename(storage.LogDir(convertedDir), storage.LogDir(o.Dir)))
 		}
 		if step == "watermark replaced" {
-			err = errors.Join(err, os.Rename(filepath.Join(converted, storage.WatermarkName),
+			err = errors.Join(err, os.Rename(filepath.Join(convertedDir, storage.WatermarkName),
 				filepath.Join(o.Dir, storage.WatermarkName)))
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, kind := range []string{logkind.Pebble, logkind.Segments} {
-			if _, _, err := openAs(o, kind); err == nil || !strings.Contains(err.Error(), "convert-log again") {
+			if _, _, err := openLogOfKind(o, kind); err == nil || !strings.Contains(err.Error(), "convert-log again") {
 				t.Errorf("%s: opened as %s: %v, want an error that names the fix", step, kind, err)
 			}
 		}
 		if changed, err := Convert(o, logkind.Segments); err != nil || !changed {
 			t.Fatalf("%s: Convert() = %v, %v", step, changed, err)
 		}
-		l, state, err := openAs(o, logkind.Segments)
+		l, state, err := openLogOfKind(o, logkind.Segments)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -164,16 +164,16 @@ func TestSweepConvert(t *testing.T) {
 	s := sweep.Start(t, "convert-log: crash or error at every disk mutation")
 	o := testOptions("/node")
 	for _, sourceKind := range []string{logkind.Pebble, logkind.Segments} {
-		targetKind, original := otherKind(sourceKind), vfs.NewCrashableMem()
-		appendTenEntries(t, original, sourceKind, 1, false)
+		targetKind, originalDisk := otherKind(sourceKind), vfs.NewCrashableMem()
+		appendTenEntries(t, originalDisk, sourceKind, 1, false)
 		checkContents := func(disk vfs.FS, kind string) error {
-			state, err := restart(o, disk, kind, nil)
+			state, err := openLoadAndClose(o, disk, kind, nil)
 			if err == nil && (state.Last.Index != 10 || state.HardState != raft.HardState{Term: 1}) {
 				err = fmt.Errorf("opened as %s: got state %+v, want 10 entries", kind, state)
 			}
 			return err
 		}
-		check := func(disk *vfs.MemFS) error {
+		checkRecovery := func(disk *vfs.MemFS) error {
 			outcome := "refused until resumed"
 			defer func() { s.Outcome(outcome) }()
 			for _, kind := range []string{sourceKind, targetKind} {
@@ -189,32 +189,32 @@ func TestSweepConvert(t *testing.T) {
 				return err
 			}
 			disk = crashClone(disk, 0, 0)
-			if old, err := logkind.Files(disk.List, "/node/log", sourceKind); err != nil || len(old) > 0 {
-				return fmt.Errorf("files of the old log remain: %q, %w", old, err)
+			if oldFiles, err := logkind.Files(disk.List, "/node/log", sourceKind); err != nil || len(oldFiles) > 0 {
+				return fmt.Errorf("files of the old log remain: %q, %w", oldFiles, err)
 			}
 			return errors.Join(logkind.Check(disk.List, o.Dir, targetKind), checkContents(disk, targetKind))
 		}
 		var clones []*vfs.MemFS
-		live, changes := crashClone(original, 100, 0), 0
-		if _, err := (conversion{o, sweep.NewFS(live, func(op sweep.Op) *sweep.Fault {
+		liveDisk, mutations := crashClone(originalDisk, 100, 0), 0
+		if _, err := (conversion{o, sweep.NewFS(liveDisk, func(op sweep.Op) *sweep.Fault {
 			if op.Kind.Changes() {
-				changes++
-				copies := s.Pick(1, 6)
-				if strings.Contains(op.Path, "converting/") && changes%s.Pick(race.Pick(8, 32), 1) != 0 {
-					copies = 0 // a short sweep crashes at only some of the writes to the staging directory
+				mutations++
+				cloneCount := s.Pick(1, 6)
+				if strings.Contains(op.Path, "converting/") && mutations%s.Pick(race.Pick(8, 32), 1) != 0 {
+					cloneCount = 0 // a short sweep crashes at only some of the writes to the staging directory
 				}
-				for i := range copies {
-					clones = append(clones, crashClone(live, (changes+i)%3*50, uint64(changes+i)))
+				for i := range cloneCount {
+					clones = append(clones, crashClone(liveDisk, (mutations+i)%3*50, uint64(mutations+i)))
 				}
 			}
 			return nil
 		})}).run(targetKind); err != nil {
 			t.Fatal(err)
 		}
-		s.Each(len(clones), func(i int) error { s.Clone(); return check(clones[i]) })
+		s.Each(len(clones), func(i int) error { s.Clone(); return checkRecovery(clones[i]) })
 		step := s.Pick(race.Pick(13, 53), 1)
-		s.Each(changes/step, func(i int) error {
-			disk, opsUntilFault := crashClone(original, 100, 0), changes-i*step
+		s.Each(mutations/step, func(i int) error {
+			disk, opsUntilFault := crashClone(originalDisk, 100, 0), mutations-i*step
 			_, _ = conversion{o, sweep.NewFS(disk, func(op sweep.Op) *sweep.Fault {
 				if op.Kind.Changes() {
 					if opsUntilFault--; opsUntilFault == 0 {
@@ -224,7 +224,7 @@ func TestSweepConvert(t *testing.T) {
 				return nil
 			})}.run(targetKind)
 			s.Fault("ENOSPC")
-			return check(crashClone(disk, 100, 0))
+			return checkRecovery(crashClone(disk, 100, 0))
 		})
 	}
 }
@@ -233,7 +233,7 @@ func TestSweepConvert(t *testing.T) {
 func newClosedLogDir(t *testing.T, kind string) (storage.Options, logmodel.State) {
 	t.Helper()
 	o := testOptions(t.TempDir())
-	l, _, err := openAs(o, kind)
+	l, _, err := openLogOfKind(o, kind)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -248,16 +248,16 @@ func newClosedLogDir(t *testing.T, kind string) (storage.Options, logmodel.State
 // The owner differs from the caller only if the test runs as root.
 func TestConvertKeepsLocationAndOwner(t *testing.T) {
 	o, model := newClosedLogDir(t, logkind.Pebble)
-	disk, uid, gid := filepath.Join(t.TempDir(), "disk"), os.Getuid(), os.Getgid()
-	if err := errors.Join(os.Rename(storage.LogDir(o.Dir), disk), os.Symlink(disk, storage.LogDir(o.Dir)),
-		os.WriteFile(filepath.Join(disk, "notes"), nil, 0o600), os.Remove(filepath.Join(o.Dir, lockName))); err != nil {
+	logTargetDir, uid, gid := filepath.Join(t.TempDir(), "disk"), os.Getuid(), os.Getgid()
+	if err := errors.Join(os.Rename(storage.LogDir(o.Dir), logTargetDir), os.Symlink(logTargetDir, storage.LogDir(o.Dir)),
+		os.WriteFile(filepath.Join(logTargetDir, "notes"), nil, 0o600), os.Remove(filepath.Join(o.Dir, lockName))); err != nil {
 		t.Fatal(err)
 	}
-	if uid == 0 && os.Chown(disk, 1234, 5678) == nil {
+	if uid == 0 && os.Chown(logTargetDir, 1234, 5678) == nil {
 		uid, gid = 1234, 5678
 	}
 	walk := func(visit func(name string, info fs.FileInfo, mode fs.FileMode) error) {
-		for _, root := range []string{o.Dir, disk} {
+		for _, root := range []string{o.Dir, logTargetDir} {
 			if err := filepath.Walk(root, func(name string, info fs.FileInfo, err error) error {
 				if err != nil || info.Mode()&fs.ModeSymlink != 0 {
 					return err
@@ -279,23 +279,23 @@ func TestConvertKeepsLocationAndOwner(t *testing.T) {
 			t.Fatalf("Convert(%s) = %v, %v", targetKind, changed, err)
 		}
 		walk(func(name string, info fs.FileInfo, mode fs.FileMode) error {
-			if u, g := ownerOf(info); u != uid || g != gid || info.Mode().Perm() != mode {
-				t.Errorf("after conversion to %s: %s has owner %d:%d and mode %v, want %d:%d and %v", targetKind, name, u, g,
+			if gotUID, gotGID := ownerOf(info); gotUID != uid || gotGID != gid || info.Mode().Perm() != mode {
+				t.Errorf("after conversion to %s: %s has owner %d:%d and mode %v, want %d:%d and %v", targetKind, name, gotUID, gotGID,
 					info.Mode(),
 					uid, gid, mode)
 			}
 			return nil
 		})
-		names, _ := vfs.Default.List(disk)
-		files, _ := logkind.Files(vfs.Default.List, disk, targetKind)
-		if target, _ := os.Readlink(storage.LogDir(o.Dir)); target != disk || !slices.Contains(names, "notes") ||
+		names, _ := vfs.Default.List(logTargetDir)
+		files, _ := logkind.Files(vfs.Default.List, logTargetDir, targetKind)
+		if target, _ := os.Readlink(storage.LogDir(o.Dir)); target != logTargetDir || !slices.Contains(names, "notes") ||
 			len(files) == 0 || len(names) != len(files)+1 {
 			t.Errorf("converted to %s: the link points to %q, and %s contains %q; want the new log and the notes file",
 				targetKind,
-				target, disk, names)
+				target, logTargetDir, names)
 		}
 	}
-	l, state, err := openAs(o, logkind.Pebble)
+	l, state, err := openLogOfKind(o, logkind.Pebble)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -326,7 +326,7 @@ func TestNewDirectoriesGetTheOwnerOfTheLogFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	uid, gid := ownerOf(disk.file)
-	disk.dir = otherOwner{disk.dir}
+	disk.dir = otherOwnerFileInfo{disk.dir}
 	staging := logkind.StagingDir(o.Dir)
 	if err := disk.MkdirAll(staging, 0o700); err != nil {
 		t.Fatal(err)
@@ -341,12 +341,12 @@ func TestNewDirectoriesGetTheOwnerOfTheLogFiles(t *testing.T) {
 	}
 }
 
-// otherOwner is a FileInfo that reports a different user and group.
-type otherOwner struct{ fs.FileInfo }
+// otherOwnerFileInfo is a FileInfo that reports a different user and group.
+type otherOwnerFileInfo struct{ fs.FileInfo }
 
-func (otherOwner) Sys() any { return &syscall.Stat_t{Uid: 4321, Gid: 8765} }
+func (otherOwnerFileInfo) Sys() any { return &syscall.Stat_t{Uid: 4321, Gid: 8765} }
 
-func TestStartRemovesAnInterruptedConversion(t *testing.T) {
+func TestOpenRemovesFilesOfInterruptedConversion(t *testing.T) {
 	forEachLogKind(t, func(t *testing.T, kind string) {
 		o, model := newClosedLogDir(t, kind)
 		c := conversion{o.WithDefaults(), pebble.SystemFS()}
@@ -354,7 +354,7 @@ func TestStartRemovesAnInterruptedConversion(t *testing.T) {
 		if err = errors.Join(err, c.stage(kind, otherKind(kind))); err != nil {
 			t.Fatal(err)
 		}
-		_, _, err = openAs(o, kind)
+		_, _, err = openLogOfKind(o, kind)
 		if found, _ := c.exists(c.staging()); err == nil || !found {
 			t.Fatalf("start during a conversion: got error %v, staged log exists: %v; want an error, and the staged log kept",
 				err, found)
@@ -362,7 +362,7 @@ func TestStartRemovesAnInterruptedConversion(t *testing.T) {
 		if err := claim.Close(); err != nil {
 			t.Fatal(err)
 		}
-		l, state, err := openAs(o, kind)
+		l, state, err := openLogOfKind(o, kind)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -72,24 +72,24 @@ func TestSweepCorruption(t *testing.T) {
 	fs, original := diskWithSegments(t, 3)
 	for number := 1; number <= 3; number++ {
 		raw := readFile(t, fs, segmentPath(number))
-		used := len(strings.TrimRight(string(raw), "\x00"))
+		usedBytes := len(strings.TrimRight(string(raw), "\x00"))
 		step := s.Pick(40_009, 2003)
-		for name, corrupt := range map[string]func(raw []byte, at int) []byte{
-			"bit flipped": func(raw []byte, at int) []byte { raw[at] ^= 1 << (at % 8); return raw },
-			"4 KiB zeroed": func(raw []byte, at int) []byte {
-				clear(raw[at:min(len(raw), at+4096)])
+		for name, corrupt := range map[string]func(raw []byte, offset int) []byte{
+			"bit flipped": func(raw []byte, offset int) []byte { raw[offset] ^= 1 << (offset % 8); return raw },
+			"4 KiB zeroed": func(raw []byte, offset int) []byte {
+				clear(raw[offset:min(len(raw), offset+4096)])
 				return raw
 			},
-			"truncated": func(raw []byte, at int) []byte { return raw[:at] },
+			"truncated": func(raw []byte, offset int) []byte { return raw[:offset] },
 		} {
-			s.Each(used/step, func(i int) error {
-				at := used - 1 - i*step
+			s.Each(usedBytes/step, func(i int) error {
+				offset := usedBytes - 1 - i*step
 				clone := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))})
-				writeFile(t, clone, segmentPath(number), corrupt(append([]byte(nil), raw...), at))
+				writeFile(t, clone, segmentPath(number), corrupt(append([]byte(nil), raw...), offset))
 				s.Fault(name)
 				outcome, err := loadCorrupted(clone, original, number == 3)
 				if err != nil {
-					return fmt.Errorf("%s at offset %d of segment %d: %w", name, at, number, err)
+					return fmt.Errorf("%s at offset %d of segment %d: %w", name, offset, number, err)
 				}
 				s.Outcome(outcome)
 				return nil
@@ -100,7 +100,7 @@ func TestSweepCorruption(t *testing.T) {
 
 // loadCorrupted loads a corrupted log and compares it with the original state. Corruption in the last segment must be
 // reported as a lost tail. Corruption in an earlier segment must cause ErrCorrupt.
-func loadCorrupted(fs vfs.FS, original raft.LogState, inLast bool) (outcome string, err error) {
+func loadCorrupted(fs vfs.FS, original raft.LogState, inLastSegment bool) (outcome string, err error) {
 	l, err := OpenFS(testOptions("/node"), fs)
 	if err != nil {
 		return "", err
@@ -109,9 +109,9 @@ func loadCorrupted(fs vfs.FS, original raft.LogState, inLast bool) (outcome stri
 	got, err := l.Load()
 	hs := got.HardState
 	switch {
-	case errors.Is(err, storage.ErrCorrupt) && !inLast:
+	case errors.Is(err, storage.ErrCorrupt) && !inLastSegment:
 		return "refused", nil
-	case err != nil || !inLast:
+	case err != nil || !inLastSegment:
 		return "", fmt.Errorf("Load() = %+v, %w", got, err)
 	case hs.Term != original.HardState.Term || hs.Vote != original.HardState.Vote || hs.Recover != original.Last ||
 		got.Last.Index >= original.Last.Index:
@@ -167,8 +167,8 @@ func TestStaleRecordsInRecycledSegmentAreIgnored(t *testing.T) {
 		s := testSpan(last, 2, 4, 20<<10)
 		mustAppend(t, l, &raft.HardState{Term: 2, Vote: 3, Commit: last.Index}, s)
 		last = s.Last()
-		upto := raft.Snapshot{Last: last, Configuration: raft.NewConfiguration(1, 2, 3)}
-		if err := l.Compact(upto); err != nil {
+		snapshot := raft.Snapshot{Last: last, Configuration: raft.NewConfiguration(1, 2, 3)}
+		if err := l.Compact(snapshot); err != nil {
 			t.Fatal(err)
 		}
 	}

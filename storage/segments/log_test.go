@@ -15,11 +15,11 @@ import (
 )
 
 func TestConformanceOnDisk(t *testing.T) {
-	for _, class := range []storage.Sync{storage.SyncFsync, storage.SyncNone} {
-		t.Run(string(class), func(t *testing.T) {
+	for _, syncMode := range []storage.Sync{storage.SyncFsync, storage.SyncNone} {
+		t.Run(string(syncMode), func(t *testing.T) {
 			storagetest.Run(t, func(t *testing.T) storagetest.Disk {
 				o := testOptions(t.TempDir())
-				o.Sync = class
+				o.Sync = syncMode
 				return storagetest.Disk{Open: func() (storagetest.Log, error) { return Open(o) }}
 			})
 		})
@@ -28,12 +28,12 @@ func TestConformanceOnDisk(t *testing.T) {
 
 func TestConformanceOnCrashableMemory(t *testing.T) {
 	race.SkipSequential(t)
-	storagetest.Run(t, func(*testing.T) storagetest.Disk { return sweep.Disk(vfs.NewCrashableMem(), opener(0)) })
+	storagetest.Run(t, func(*testing.T) storagetest.Disk { return sweep.Disk(vfs.NewCrashableMem(), newOpenFunc(0)) })
 }
 
 // TestConformanceWithPrefilledSegments runs the suite with prefilled and recycled segments.
 func TestConformanceWithPrefilledSegments(t *testing.T) {
-	storagetest.Run(t, func(*testing.T) storagetest.Disk { return sweep.Disk(vfs.NewCrashableMem(), opener(64<<10)) })
+	storagetest.Run(t, func(*testing.T) storagetest.Disk { return sweep.Disk(vfs.NewCrashableMem(), newOpenFunc(64<<10)) })
 }
 
 // testOptions returns options with small sizes, so that opening a log is fast.
@@ -43,8 +43,8 @@ func testOptions(dir string) storage.Options {
 	}
 }
 
-// opener returns a function that opens a log on a file system, with the given amount of prefilling.
-func opener(primeBytes int) func(fs vfs.FS) (storagetest.Log, error) {
+// newOpenFunc returns a function that opens a log on a file system, with the given amount of prefilling.
+func newOpenFunc(primeBytes int) func(fs vfs.FS) (storagetest.Log, error) {
 	o := testOptions("/node")
 	if primeBytes > 0 {
 		o.WALPrimeBytes = primeBytes
@@ -97,7 +97,7 @@ func mustClose(t *testing.T, l *Log) {
 func TestSweepLogCrash(t *testing.T) {
 	s := sweep.Start(t, "segment log: crash at every disk mutation")
 	s.Each(s.Pick(2, 6), func(i int) error {
-		return sweep.Log(opener(i%2*(64<<10)), s.Pick(5, 60), true).EveryPoint(s, uint64(i), s.Pick(1, 5))
+		return sweep.Log(newOpenFunc(i%2*(64<<10)), s.Pick(5, 60), true).EveryPoint(s, uint64(i), s.Pick(1, 5))
 	})
 }
 
@@ -105,7 +105,7 @@ func TestSweepLogCrash(t *testing.T) {
 func TestSweepLogRepeatedCrashes(t *testing.T) {
 	s := sweep.Start(t, "segment log: repeated crashes")
 	s.Each(s.Pick(race.Pick(16, 4), 300), func(i int) error {
-		return sweep.Log(opener(i%2*(64<<10)), 60, true).Lives(s, uint64(i), 5)
+		return sweep.Log(newOpenFunc(i%2*(64<<10)), 60, true).Lives(s, uint64(i), 5)
 	})
 }
 
@@ -122,16 +122,16 @@ func TestSweepLogUnsynced(t *testing.T) {
 // TestSweepLogFaults fails each disk operation of a log, one at a time.
 func TestSweepLogFaults(t *testing.T) {
 	s := sweep.Start(t, "segment log: every operation fails")
-	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), sweep.Log(opener(0), 40, true))
-	s.EachFault(1, s.Pick(race.Pick(64, 256), 1), sweep.Log(opener(64<<10), 40, true))
+	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), sweep.Log(newOpenFunc(0), 40, true))
+	s.EachFault(1, s.Pick(race.Pick(64, 256), 1), sweep.Log(newOpenFunc(64<<10), 40, true))
 }
 
 // TestSweepNoFalseAlarm checks that the watermark never reports a loss across many crashes without corruption.
 func TestSweepNoFalseAlarm(t *testing.T) {
 	s := sweep.Start(t, "segment log: no false alarms from the watermark")
-	alarm := sweep.Alarm{
+	falseAlarmCheck := sweep.Alarm{
 		Open:    func(o storage.Options, fs vfs.FS) (storagetest.Log, error) { return OpenFS(o, fs) },
 		Options: testOptions("/node"),
 	}
-	s.Each(s.Pick(race.Pick(15, 4), 200), func(i int) error { return alarm.Run(s, i) })
+	s.Each(s.Pick(race.Pick(15, 4), 200), func(i int) error { return falseAlarmCheck.Run(s, i) })
 }

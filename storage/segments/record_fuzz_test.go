@@ -24,21 +24,21 @@ func FuzzSegment(f *testing.F) {
 	f.Add(b.bytes[:b.records[1].at])
 	f.Add(make([]byte, headerBytes))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		loadArbitrary(t, raw)
+		checkSegmentLoad(t, raw)
 		if len(raw) < headerBytes {
 			return
 		}
 		if h, ok := openHeader(raw); ok && headerBytes+h.bytes <= len(raw) {
-			fixed := bytes.Clone(raw)
-			fixed[0] = formatVersion
-			putChecksum(fixed[:headerBytes+h.bytes])
-			loadArbitrary(t, fixed)
+			withValidChecksum := bytes.Clone(raw)
+			withValidChecksum[0] = formatVersion
+			putChecksum(withValidChecksum[:headerBytes+h.bytes])
+			checkSegmentLoad(t, withValidChecksum)
 		}
 	})
 }
 
-// loadArbitrary loads raw as a segment, and checks the allocations and the resulting index.
-func loadArbitrary(t *testing.T, raw []byte) {
+// checkSegmentLoad loads raw as a segment, and checks the allocations and the resulting index.
+func checkSegmentLoad(t *testing.T, raw []byte) {
 	var c contents
 	s := &segment{}
 	allocation.AtMost(t, 8*len(raw)+loadBytes+allocation.Slack, func() {
@@ -49,7 +49,7 @@ func loadArbitrary(t *testing.T, raw []byte) {
 	if s.used > int64(len(raw)) {
 		t.Errorf("the segment reports %d used bytes, but the input has only %d bytes", s.used, len(raw))
 	}
-	if x := c.index.extents; len(x) > 0 && x[len(x)-1].first > c.state.Last.Index+1 {
-		t.Errorf("the last index extent starts at entry %d, beyond the end of the log at %v", x[len(x)-1].first, c.state.Last)
+	if extents := c.index.extents; len(extents) > 0 && extents[len(extents)-1].first > c.state.Last.Index+1 {
+		t.Errorf("the last index extent starts at entry %d, beyond the end of the log at %v", extents[len(extents)-1].first, c.state.Last)
 	}
 }

@@ -38,26 +38,26 @@ func crashClone(fs *vfs.MemFS, percent int, seed uint64) *vfs.MemFS {
 	return fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rand.New(rand.NewPCG(seed, 0))})
 }
 
-// restart opens, loads and closes a log. If use is not nil, it is called while the log is open.
-func restart(o storage.Options, fs vfs.FS, kind string, use func(raftLog, raft.LogState)) (raft.LogState, error) {
+// openLoadAndClose opens, loads and closes a log. If use is not nil, it is called while the log is open.
+func openLoadAndClose(o storage.Options, fs vfs.FS, kind string, whileOpen func(raftLog, raft.LogState)) (raft.LogState, error) {
 	l, err := openKind(o, fs, kind)
 	if err != nil {
 		return raft.LogState{}, err
 	}
 	state, err := l.Load()
-	if err == nil && use != nil {
-		use(l, state)
+	if err == nil && whileOpen != nil {
+		whileOpen(l, state)
 	}
 	return state, errors.Join(err, l.Close())
 }
 
 // appendTenEntries appends ten entries of the given term, one per batch. If recovered is set, it clears
 // HardState.Recover.
-func appendTenEntries(t *testing.T, fs vfs.FS, kind string, term raft.Term, recovered bool) {
+func appendTenEntries(t *testing.T, fs vfs.FS, kind string, term raft.Term, clearRecover bool) {
 	t.Helper()
-	_, err := restart(testOptions("/node"), fs, kind, func(l raftLog, state raft.LogState) {
+	_, err := openLoadAndClose(testOptions("/node"), fs, kind, func(l raftLog, state raft.LogState) {
 		hs, last := raft.HardState{Term: term, Recover: state.HardState.Recover}, state.Last
-		if recovered {
+		if clearRecover {
 			hs.Recover = raft.EntryID{}
 		}
 		for range 10 {
@@ -96,10 +96,10 @@ func readTree(t *testing.T, fs vfs.FS, dir string) map[string]string {
 func corruptEntryOfTerm(t *testing.T, fs vfs.FS, term raft.Term) (name, contents string) {
 	t.Helper()
 	for name, contents := range readTree(t, fs, "/node/log") {
-		at := strings.Index(contents, fmt.Sprintf(" of term %d ", term))
-		if at >= 0 && path.Dir(name) == "/node/log" {
+		offset := strings.Index(contents, fmt.Sprintf(" of term %d ", term))
+		if offset >= 0 && path.Dir(name) == "/node/log" {
 			raw := []byte(contents)
-			raw[at] ^= 1
+			raw[offset] ^= 1
 			writeFile(t, fs, name, bytes.Clone(raw)) // a write may modify its buffer
 			return name, string(raw)
 		}
@@ -120,12 +120,12 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 	forEachLogKind(t, func(t *testing.T, kind string) {
 		fs := vfs.NewMem()
 		appendTenEntries(t, fs, kind, 1, false)
-		intact := readTree(t, fs, "/node")
+		intactFiles := readTree(t, fs, "/node")
 		name, contents := corruptEntryOfTerm(t, fs, 1)
 		var out bytes.Buffer
 		o := testOptions("/node")
 		o.Logger = slog.New(slog.NewTextHandler(&out, nil))
-		state, err := restart(o, fs, kind, nil)
+		state, err := openLoadAndClose(o, fs, kind, nil)
 		if err != nil || state.HardState.Recover.Index != 10 || state.Last.Index != 0 {
 			t.Fatalf("Load() = %+v, %v, want an empty log with Recover at index 10", state, err)
 		}
@@ -134,64 +134,64 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 		if len(sets) != 1 || !strings.Contains(out.String(), path.Join(salvageDir, sets[0])) {
 			t.Fatalf("got salvage sets %q, want one, with its path in the log output:\n%s", sets, &out)
 		}
-		restored := vfs.NewMem()
-		if err := restored.MkdirAll("/node/log", 0o755); err != nil {
+		restoredDisk := vfs.NewMem()
+		if err := restoredDisk.MkdirAll("/node/log", 0o755); err != nil {
 			t.Fatal(err)
 		}
-		for saved, got := range readTree(t, fs, salvageDir) {
-			restoredPath := path.Join("/node/log", path.Base(saved))
-			if path.Base(saved) == storage.WatermarkName {
+		for savedPath, savedContents := range readTree(t, fs, salvageDir) {
+			restoredPath := path.Join("/node/log", path.Base(savedPath))
+			if path.Base(savedPath) == storage.WatermarkName {
 				restoredPath = path.Join("/node", storage.WatermarkName)
-			} else if restoredPath == name && got == contents {
-				got = intact[name]
+			} else if restoredPath == name && savedContents == contents {
+				savedContents = intactFiles[name]
 			}
-			writeFile(t, restored, restoredPath, []byte(got))
+			writeFile(t, restoredDisk, restoredPath, []byte(savedContents))
 		}
-		state, err = restart(o, restored, kind, nil)
+		state, err = openLoadAndClose(o, restoredDisk, kind, nil)
 		if err != nil || state.Last != (raft.EntryID{Term: 1, Index: 10}) || state.HardState.Recover.Index != 0 {
 			t.Errorf("log restored from the salvage set: got state %+v (error %v), want all 10 entries", state, err)
 		}
 	})
 }
 
-// TestSalvageSurvivesInterruptedStart crashes before each disk mutation of the start that recovers the log, and then
+// TestSalvageSurvivesInterruptedOpen crashes before each disk mutation of the start that recovers the log, and then
 // fails each of its salvage operations. After the next start, the corrupt file must have been saved exactly once.
-func TestSalvageSurvivesInterruptedStart(t *testing.T) {
+func TestSalvageSurvivesInterruptedOpen(t *testing.T) {
 	forEachLogKind(t, func(t *testing.T, kind string) {
 		fs, o := vfs.NewCrashableMem(), testOptions("/node")
 		appendTenEntries(t, fs, kind, 1, false)
 		name, contents := corruptEntryOfTerm(t, fs, 1)
 		fs = crashClone(fs, 100, 0)
-		check := func(disk vfs.FS, when any) {
-			state, err := restart(o, disk, kind, nil)
+		check := func(disk vfs.FS, operation any) {
+			state, err := openLoadAndClose(o, disk, kind, nil)
 			sets := salvageSets(disk)
 			if err != nil || state.HardState.Recover.Index != 10 || len(sets) != 1 ||
 				readTree(t, disk, salvageDir)[path.Join(salvageDir, sets[0], path.Base(name))] != contents {
-				t.Errorf("interrupted at operation %v: Load() = %+v, %v, salvage sets %q; want %s saved once", when, state, err,
+				t.Errorf("interrupted at operation %v: Load() = %+v, %v, salvage sets %q; want %s saved once", operation, state, err,
 					sets, name)
 			}
 		}
-		live, lastSave := crashClone(fs, 100, 0), 0
-		if _, err := restart(o, sweep.NewFS(live, func(op sweep.Op) *sweep.Fault {
+		liveDisk, lastSalvageOp := crashClone(fs, 100, 0), 0
+		if _, err := openLoadAndClose(o, sweep.NewFS(liveDisk, func(op sweep.Op) *sweep.Fault {
 			if strings.HasPrefix(op.Path, salvageDir) {
-				lastSave = op.Number
+				lastSalvageOp = op.Number
 			}
 			if op.Kind.Changes() {
-				check(crashClone(live, op.Number%3*50, uint64(op.Number)), op)
+				check(crashClone(liveDisk, op.Number%3*50, uint64(op.Number)), op)
 			}
 			return nil
 		}), kind, nil); err != nil {
 			t.Fatal(err)
 		}
-		for k := 1; k <= lastSave; k++ {
+		for failingOp := 1; failingOp <= lastSalvageOp; failingOp++ {
 			disk := crashClone(fs, 100, 0)
-			_, _ = restart(o, sweep.NewFS(disk, func(op sweep.Op) *sweep.Fault {
-				if op.Number == k && strings.HasPrefix(op.Path, salvageDir) {
+			_, _ = openLoadAndClose(o, sweep.NewFS(disk, func(op sweep.Op) *sweep.Fault {
+				if op.Number == failingOp && strings.HasPrefix(op.Path, salvageDir) {
 					return &sweep.Fault{Err: syscall.ENOSPC}
 				}
 				return nil
 			}), kind, nil)
-			check(disk, k)
+			check(disk, failingOp)
 		}
 	})
 }
@@ -201,15 +201,15 @@ func TestSalvageWithoutHardLinks(t *testing.T) {
 		fs := vfs.NewMem()
 		appendTenEntries(t, fs, kind, 1, false)
 		_, contents := corruptEntryOfTerm(t, fs, 1)
-		_, err := restart(testOptions("/node"), sweep.NewFS(fs, func(op sweep.Op) *sweep.Fault {
+		_, err := openLoadAndClose(testOptions("/node"), sweep.NewFS(fs, func(op sweep.Op) *sweep.Fault {
 			if op.Kind == sweep.Link {
 				return &sweep.Fault{Err: syscall.EPERM}
 			}
 			return nil
 		}), kind, nil)
-		if saved := slices.Collect(maps.Values(readTree(t, fs, salvageDir))); err != nil ||
-			!slices.Contains(saved, contents) {
-			t.Errorf("got error %v and %d salvaged files, want no error and a copy of the corrupt file", err, len(saved))
+		if savedFiles := slices.Collect(maps.Values(readTree(t, fs, salvageDir))); err != nil ||
+			!slices.Contains(savedFiles, contents) {
+			t.Errorf("got error %v and %d salvaged files, want no error and a copy of the corrupt file", err, len(savedFiles))
 		}
 	})
 }
@@ -219,11 +219,11 @@ func TestSalvageWithoutHardLinks(t *testing.T) {
 func TestNumberOfSalvageSetsIsBounded(t *testing.T) {
 	forEachLogKind(t, func(t *testing.T, kind string) {
 		fs, term := vfs.NewMem(), raft.Term(0)
-		loseTail := func(recovered bool) error {
+		loseTail := func(clearRecover bool) error {
 			term++
-			appendTenEntries(t, fs, kind, term, recovered)
+			appendTenEntries(t, fs, kind, term, clearRecover)
 			corruptEntryOfTerm(t, fs, term)
-			_, err := restart(testOptions("/node"), fs, kind, nil)
+			_, err := openLoadAndClose(testOptions("/node"), fs, kind, nil)
 			return err
 		}
 		for i, want := range []int{1, 2, 1, 2, 3, watermark.SalvagesMax} {
@@ -239,32 +239,32 @@ func TestNumberOfSalvageSetsIsBounded(t *testing.T) {
 	})
 }
 
-// TestStartNeverDiscardsEntriesWithoutSalvage truncates or deletes each file of a log, with and without a corrupt
+// TestOpenNeverDiscardsEntriesWithoutSalvage truncates or deletes each file of a log, with and without a corrupt
 // record in it. A start that refuses the log modifies nothing. A start that loses entries saves every file that holds
 // entries.
-func TestStartNeverDiscardsEntriesWithoutSalvage(t *testing.T) {
+func TestOpenNeverDiscardsEntriesWithoutSalvage(t *testing.T) {
 	forEachLogKind(t, func(t *testing.T, kind string) {
-		fs, refused := vfs.NewCrashableMem(), 0
+		fs, refusedStarts := vfs.NewCrashableMem(), 0
 		for term := range raft.Term(3) {
 			appendTenEntries(t, fs, kind, term+1, false)
 		}
-		corrupt := crashClone(fs, 100, 0)
-		corruptEntryOfTerm(t, corrupt, 3)
-		for _, fs := range []*vfs.MemFS{fs, corrupt} {
+		corruptDisk := crashClone(fs, 100, 0)
+		corruptEntryOfTerm(t, corruptDisk, 3)
+		for _, fs := range []*vfs.MemFS{fs, corruptDisk} {
 			for name, contents := range readTree(t, fs, "/node") {
-				for _, keep := range []int{-1, len(contents) / 2, len(contents) * 9 / 10} {
+				for _, keptBytes := range []int{-1, len(contents) / 2, len(contents) * 9 / 10} {
 					disk := crashClone(fs, 100, 0)
-					if keep >= 0 {
-						writeFile(t, disk, name, []byte(contents[:keep]))
+					if keptBytes >= 0 {
+						writeFile(t, disk, name, []byte(contents[:keptBytes]))
 					} else if err := disk.Remove(name); err != nil {
 						t.Fatal(err)
 					}
 					before := readTree(t, disk, "/node")
-					state, err := restart(testOptions("/node"), disk, kind, nil)
+					state, err := openLoadAndClose(testOptions("/node"), disk, kind, nil)
 					after := readTree(t, disk, "/node")
 					if err != nil {
-						if refused++; !maps.Equal(before, after) {
-							t.Errorf("%s truncated to %d bytes (-1 means deleted): the log was refused (%v), but files changed", name, keep,
+						if refusedStarts++; !maps.Equal(before, after) {
+							t.Errorf("%s truncated to %d bytes (-1 means deleted): the log was refused (%v), but files changed", name, keptBytes,
 								err)
 						}
 						continue
@@ -272,14 +272,14 @@ func TestStartNeverDiscardsEntriesWithoutSalvage(t *testing.T) {
 					for file, oldContents := range before {
 						if state.Last.Index < 30 && strings.Contains(oldContents, " of term ") &&
 							!slices.Contains(slices.Collect(maps.Values(after)), oldContents) {
-							t.Errorf("%s truncated to %d bytes (-1 means deleted): the log ends at %v, but %s was not saved", name, keep,
+							t.Errorf("%s truncated to %d bytes (-1 means deleted): the log ends at %v, but %s was not saved", name, keptBytes,
 								state.Last, file)
 						}
 					}
 				}
 			}
 		}
-		if refused == 0 {
+		if refusedStarts == 0 {
 			t.Error("no start was refused")
 		}
 	})

@@ -13,32 +13,32 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// TestBytesAfterTheEndAreIgnored puts a well-formed record after the end of a log, as an old payload in a recycled
+// TestTrailingRecordIsAcceptedOnlyIfItContinuesHashChain puts a well-formed record after the end of a log, as an old payload in a recycled
 // segment could. The record is accepted only if it continues this log's hash chain. Another log with the same history
 // has a different hash chain.
-func TestBytesAfterTheEndAreIgnored(t *testing.T) {
-	write := func() (vfs.FS, watermark.End) {
+func TestTrailingRecordIsAcceptedOnlyIfItContinuesHashChain(t *testing.T) {
+	writeLog := func() (vfs.FS, watermark.End) {
 		fs := vfs.NewMem()
 		l := openTestLog(t, fs)
 		mustAppend(t, l, &raft.HardState{Term: 1}, testSpan(raft.EntryID{}, 1, 3, 0))
 		mustClose(t, l)
 		return fs, l.contents.end
 	}
-	_, otherLogEnd := write()
+	_, otherLogEnd := writeLog()
 	for _, c := range []struct {
-		name      string
-		version   byte
-		sameChain bool
-		term      raft.Term
-		err       error
+		name           string
+		version        byte
+		continuesChain bool
+		wantTerm       raft.Term
+		err            error
 	}{
 		{"hash chain of another log", formatVersion, false, 1, nil},
 		{"hash chain of another log, newer format version", formatVersion + 1, false, 1, nil},
 		{"hash chain of this log", formatVersion, true, 9, nil},
 		{"hash chain of this log, newer format version", formatVersion + 1, true, 0, storage.ErrFormat},
 	} {
-		fs, end := write()
-		if !c.sameChain {
+		fs, end := writeLog()
+		if !c.continuesChain {
 			end = otherLogEnd
 		}
 		var b batch
@@ -49,9 +49,9 @@ func TestBytesAfterTheEndAreIgnored(t *testing.T) {
 		b.bytes[0] = c.version
 		putChecksum(b.bytes)
 		writeFile(t, fs, segmentPath(1), slices.Concat(readFile(t, fs, segmentPath(1)), b.bytes))
-		state, err := restart(testOptions("/node"), fs, logkind.Segments, nil)
-		if !errors.Is(err, c.err) || state.HardState.Term != c.term {
-			t.Errorf("%s: got term %d and error %v, want term %d and error %v", c.name, state.HardState.Term, err, c.term, c.err)
+		state, err := openLoadAndClose(testOptions("/node"), fs, logkind.Segments, nil)
+		if !errors.Is(err, c.err) || state.HardState.Term != c.wantTerm {
+			t.Errorf("%s: got term %d and error %v, want term %d and error %v", c.name, state.HardState.Term, err, c.wantTerm, c.err)
 		}
 	}
 }

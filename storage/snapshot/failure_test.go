@@ -17,12 +17,12 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 	s, state := snapshotAt(1, 10), randomState(200_000)
 	chunks := splitIntoChunks(s, encodeFile(t, s, state), 64<<10)
 	store := func(f *Folder) error { return storeAll(f, chunks) }
-	create := func(f *Folder) error { return f.Create(s, streamOf(state)) }
+	create := func(f *Folder) error { return f.Create(s, newStateStream(state)) }
 	read := func(f *Folder) error {
 		_, err := f.Read(s.Last, 0, 1<<20)
 		return err
 	}
-	receive := func(f *Folder) error {
+	openReceived := func(f *Folder) error {
 		_, r, _, err := f.Received()
 		if err == nil {
 			err = r.Close()
@@ -31,8 +31,8 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 	}
 	noop := func(*Folder) error { return nil }
 	for name, c := range map[string]struct {
-		before, op func(*Folder) error
-		rule       faultfs.Rule
+		setup, op func(*Folder) error
+		rule      faultfs.Rule
 	}{
 		"sync of the incoming snapshot":  {noop, store, faultfs.Rule{Op: faultfs.Sync, Path: "incoming.tmp"}},
 		"sync of the directory":          {noop, store, faultfs.Rule{Op: faultfs.Sync, Path: "snapshot/", After: 1}},
@@ -40,7 +40,7 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 		"rename":                         {noop, store, faultfs.Rule{Op: faultfs.Create, Path: "received.snap"}},
 		"write of the created snapshot":  {noop, create, faultfs.Rule{Op: faultfs.Write, After: 1}},
 		"read of the created snapshot":   {create, read, faultfs.Rule{Op: faultfs.Read}},
-		"read of the received snapshot":  {store, receive, faultfs.Rule{Op: faultfs.Read}},
+		"read of the received snapshot":  {store, openReceived, faultfs.Rule{Op: faultfs.Read}},
 		"remove":                         {store, (*Folder).Discard, faultfs.Rule{Op: faultfs.Remove}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -49,7 +49,7 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := c.before(f); err != nil {
+			if err := c.setup(f); err != nil {
 				t.Fatal(err)
 			}
 			c.rule.Action, c.rule.Count = faultfs.Error, 1

@@ -30,8 +30,8 @@ func randomState(n int) []byte {
 	return state
 }
 
-// streamOf returns a stream that writes state in pieces of varying sizes.
-func streamOf(state []byte) func(write func([]byte) error) error {
+// newStateStream returns a stream that writes state in pieces of varying sizes.
+func newStateStream(state []byte) func(write func([]byte) error) error {
 	return func(write func([]byte) error) error {
 		for size := 1; len(state) > 0; size = size*3 + 1 {
 			n := min(size%200_000, len(state))
@@ -60,7 +60,7 @@ func encodeFile(t *testing.T, s raft.Snapshot, state []byte) []byte {
 	var out bytes.Buffer
 	w, err := newWriter(&out, encodeHeader(version, appendName(nil, s)), BytesMaxDefault)
 	if err == nil {
-		err = streamOf(state)(w.write)
+		err = newStateStream(state)(w.write)
 	}
 	if err == nil {
 		_, err = w.finish()
@@ -74,9 +74,9 @@ func encodeFile(t *testing.T, s raft.Snapshot, state []byte) []byte {
 // splitIntoChunks splits file into chunks of the given size.
 func splitIntoChunks(s raft.Snapshot, file []byte, size int) []raft.Chunk {
 	var chunks []raft.Chunk
-	for at := 0; at < len(file); at += size {
-		end := min(at+size, len(file))
-		chunks = append(chunks, raft.Chunk{Snapshot: s, Offset: uint64(at), Data: file[at:end], Done: end == len(file)})
+	for offset := 0; offset < len(file); offset += size {
+		end := min(offset+size, len(file))
+		chunks = append(chunks, raft.Chunk{Snapshot: s, Offset: uint64(offset), Data: file[offset:end], Done: end == len(file)})
 	}
 	return chunks
 }
@@ -100,8 +100,8 @@ func wantReceived(t *testing.T, f *Folder, s raft.Snapshot, state []byte) {
 	if got.Last != s.Last || got.ConfigurationIndex != s.ConfigurationIndex || !got.Configuration.Equal(s.Configuration) {
 		t.Errorf("Received() = %+v, want %+v", got, s)
 	}
-	if read, err := io.ReadAll(r); err != nil || !bytes.Equal(read, state) {
-		t.Errorf("read %d bytes of received state (error %v), want the %d bytes that were sent", len(read), err, len(state))
+	if gotState, err := io.ReadAll(r); err != nil || !bytes.Equal(gotState, state) {
+		t.Errorf("read %d bytes of received state (error %v), want the %d bytes that were sent", len(gotState), err, len(state))
 	}
 }
 
@@ -136,7 +136,7 @@ func TestTransferRoundTrip(t *testing.T) {
 	o := Options{Dir: t.TempDir()}
 	for i, size := range []int{0, 1, blockDataBytes - 1, blockDataBytes, blockDataBytes + 1, 3 * blockDataBytes, 1 << 20} {
 		s, state := snapshotAt(3, raft.Index(10+i)), randomState(size)
-		if err := sender.Create(s, streamOf(state)); err != nil {
+		if err := sender.Create(s, newStateStream(state)); err != nil {
 			t.Fatal(err)
 		}
 		if got, ok := sender.Created(); !ok || got.Last != s.Last {
@@ -175,33 +175,33 @@ func TestTransferRoundTrip(t *testing.T) {
 
 func TestReadOfReplacedSnapshot(t *testing.T) {
 	f := mustOpen(t, Options{Dir: t.TempDir()})
-	old, state := snapshotAt(1, 10), randomState(300_000)
-	if _, err := f.Read(old.Last, 0, 10); !errors.Is(err, raft.ErrOutOfRange) {
+	oldSnapshot, state := snapshotAt(1, 10), randomState(300_000)
+	if _, err := f.Read(oldSnapshot.Last, 0, 10); !errors.Is(err, raft.ErrOutOfRange) {
 		t.Errorf("Read before Create = %v, want ErrOutOfRange", err)
 	}
-	if err := f.Create(old, streamOf(state)); err != nil {
+	if err := f.Create(oldSnapshot, newStateStream(state)); err != nil {
 		t.Fatal(err)
 	}
-	first, err := f.Read(old.Last, 0, 1000)
+	firstChunk, err := f.Read(oldSnapshot.Last, 0, 1000)
 	if err != nil {
 		t.Fatal(err)
 	}
-	kept := bytes.Clone(first.Data)
-	if c, err := f.Read(old.Last, 0, 0); err != nil || len(c.Data) != 1 {
+	originalData := bytes.Clone(firstChunk.Data)
+	if c, err := f.Read(oldSnapshot.Last, 0, 0); err != nil || len(c.Data) != 1 {
 		t.Errorf("Read with a limit of 0 bytes returned %d bytes (error %v), want 1 byte", len(c.Data), err)
 	}
 	for _, offset := range []uint64{f.created.size(), 1 << 40, 1<<64 - 1} {
-		if _, err := f.Read(old.Last, offset, 10); !errors.Is(err, raft.ErrOutOfRange) {
+		if _, err := f.Read(oldSnapshot.Last, offset, 10); !errors.Is(err, raft.ErrOutOfRange) {
 			t.Errorf("Read at %d = %v, want ErrOutOfRange", offset, err)
 		}
 	}
-	if err := f.Create(snapshotAt(1, 20), streamOf(state)); err != nil {
+	if err := f.Create(snapshotAt(1, 20), newStateStream(state)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := f.Read(old.Last, 1000, 1000); !errors.Is(err, raft.ErrOutOfRange) {
+	if _, err := f.Read(oldSnapshot.Last, 1000, 1000); !errors.Is(err, raft.ErrOutOfRange) {
 		t.Errorf("Read of the replaced snapshot = %v, want ErrOutOfRange", err)
 	}
-	if !bytes.Equal(first.Data, kept) {
+	if !bytes.Equal(firstChunk.Data, originalData) {
 		t.Error("a previously returned chunk was modified")
 	}
 }
@@ -209,21 +209,21 @@ func TestReadOfReplacedSnapshot(t *testing.T) {
 func TestFailedCreateKeepsPreviousSnapshot(t *testing.T) {
 	o := Options{Dir: t.TempDir(), BytesMax: 200_000}
 	f := mustOpen(t, o)
-	old := snapshotAt(1, 10)
-	if err := f.Create(old, streamOf(randomState(100_000))); err != nil {
+	oldSnapshot := snapshotAt(1, 10)
+	if err := f.Create(oldSnapshot, newStateStream(randomState(100_000))); err != nil {
 		t.Fatal(err)
 	}
-	cause := errors.New("state machine failed")
-	bad := snapshotAt(1, 12)
-	bad.Configuration.Members = append(bad.Configuration.Members, raft.Member{ID: 1})
+	streamErr := errors.New("state machine failed")
+	invalidSnapshot := snapshotAt(1, 12)
+	invalidSnapshot.Configuration.Members = append(invalidSnapshot.Configuration.Members, raft.Member{ID: 1})
 	for name, c := range map[string]struct {
 		s      raft.Snapshot
 		stream func(write func([]byte) error) error
 		want   error
 	}{
 		"stream fails": {snapshotAt(1, 11), func(write func([]byte) error) error {
-			return errors.Join(write(randomState(10)), cause)
-		}, cause},
+			return errors.Join(write(randomState(10)), streamErr)
+		}, streamErr},
 		"stream never ends": {snapshotAt(1, 11), func(write func([]byte) error) error {
 			for {
 				if err := write(randomState(1000)); err != nil {
@@ -237,16 +237,16 @@ func TestFailedCreateKeepsPreviousSnapshot(t *testing.T) {
 			}
 			return nil
 		}, ErrTooLarge},
-		"bad configuration": {bad, streamOf(nil), nil},
+		"bad configuration": {invalidSnapshot, newStateStream(nil), nil},
 	} {
 		if err := f.Create(c.s, c.stream); err == nil || (c.want != nil && !errors.Is(err, c.want)) {
 			t.Errorf("%s: Create() = %v, want %v", name, err, c.want)
 		}
 		wantFiles(t, o.Dir, createdName)
-		if got, ok := f.Created(); !ok || got.Last != old.Last {
-			t.Errorf("%s: Created() = %v, %t, want %v", name, got.Last, ok, old.Last)
+		if got, ok := f.Created(); !ok || got.Last != oldSnapshot.Last {
+			t.Errorf("%s: Created() = %v, %t, want %v", name, got.Last, ok, oldSnapshot.Last)
 		}
-		if _, err := f.Read(old.Last, 0, 1<<20); err != nil {
+		if _, err := f.Read(oldSnapshot.Last, 0, 1<<20); err != nil {
 			t.Errorf("%s: Read of the old snapshot: %v", name, err)
 		}
 	}
@@ -258,18 +258,18 @@ func TestCorruptCreatedSnapshotIsDetected(t *testing.T) {
 	f := mustOpen(t, Options{Dir: dir})
 	s, state := snapshotAt(1, 10), randomState(150_000)
 	for offset := int64(100); offset < 150_000; offset += 20_011 {
-		if err := f.Create(s, streamOf(state)); err != nil {
+		if err := f.Create(s, newStateStream(state)); err != nil {
 			t.Fatal(err)
 		}
-		good, err := f.Read(s.Last, 0, 1<<20)
+		chunk, err := f.Read(s.Last, 0, 1<<20)
 		if err != nil {
 			t.Fatal(err)
 		}
 		path := filepath.Join(dir, createdName)
 		raw, err := os.ReadFile(path)
-		if err != nil || !bytes.Equal(raw, good.Data) {
+		if err != nil || !bytes.Equal(raw, chunk.Data) {
 			t.Fatalf("the file has %d bytes (error %v) and Read returned %d bytes, want identical contents", len(raw), err,
-				len(good.Data))
+				len(chunk.Data))
 		}
 		raw[offset] ^= 0x20
 		if err := os.WriteFile(path, raw, 0o644); err != nil {
@@ -289,9 +289,9 @@ func TestCorruptCreatedSnapshotIsDetected(t *testing.T) {
 func TestStoreAcceptsOnlyTheNextChunk(t *testing.T) {
 	o := Options{Dir: t.TempDir()}
 	f := mustOpen(t, o)
-	a, stateA := snapshotAt(1, 10), randomState(100_000)
-	b := snapshotAt(2, 10)
-	chunks := splitIntoChunks(a, encodeFile(t, a, stateA), 30_000)
+	snapshotA, stateA := snapshotAt(1, 10), randomState(100_000)
+	snapshotB := snapshotAt(2, 10)
+	chunks := splitIntoChunks(snapshotA, encodeFile(t, snapshotA, stateA), 30_000)
 	wantRefused := func(c raft.Chunk) {
 		t.Helper()
 		if err := f.Store(c); !errors.Is(err, raft.ErrOutOfRange) {
@@ -309,35 +309,35 @@ func TestStoreAcceptsOnlyTheNextChunk(t *testing.T) {
 			wantRefused(chunks[i+1])
 		}
 		if i > 0 {
-			other := c
-			other.Snapshot = b
-			wantRefused(other)
+			chunkOfB := c
+			chunkOfB.Snapshot = snapshotB
+			wantRefused(chunkOfB)
 		}
 		if err := f.Store(c); err != nil {
 			t.Fatal(err)
 		}
 	}
-	wantReceived(t, f, a, stateA)
+	wantReceived(t, f, snapshotA, stateA)
 	// A second snapshot, whose transfer restarts twice, replaces the first only once it is complete.
-	fileB := encodeFile(t, b, stateA[:50_000])
+	fileB := encodeFile(t, snapshotB, stateA[:50_000])
 	for range 2 {
-		if err := storeAll(f, splitIntoChunks(b, fileB, 10_000)[:2]); err != nil {
+		if err := storeAll(f, splitIntoChunks(snapshotB, fileB, 10_000)[:2]); err != nil {
 			t.Fatal(err)
 		}
-		wantReceived(t, f, a, stateA)
+		wantReceived(t, f, snapshotA, stateA)
 	}
-	if err := storeAll(f, splitIntoChunks(b, fileB, 10_000)); err != nil {
+	if err := storeAll(f, splitIntoChunks(snapshotB, fileB, 10_000)); err != nil {
 		t.Fatal(err)
 	}
-	wantReceived(t, f, b, stateA[:50_000])
+	wantReceived(t, f, snapshotB, stateA[:50_000])
 	wantFiles(t, o.Dir, receivedName)
 }
 
-func TestOpenRemovesPartialAndCreatedFiles(t *testing.T) {
+func TestOpenRemovesPartialAndLocallyCreatedSnapshots(t *testing.T) {
 	o := Options{Dir: t.TempDir()}
 	f := mustOpen(t, o)
 	s := snapshotAt(1, 10)
-	if err := f.Create(s, streamOf(randomState(10))); err != nil {
+	if err := f.Create(s, newStateStream(randomState(10))); err != nil {
 		t.Fatal(err)
 	}
 	if err := f.Store(splitIntoChunks(s, encodeFile(t, s, randomState(100_000)), 1000)[0]); err != nil {
@@ -362,7 +362,7 @@ func TestCallsAfterCloseReturnErrClosed(t *testing.T) {
 	_, readErr := f.Read(raft.EntryID{}, 0, 1)
 	_, _, _, receivedErr := f.Received()
 	for i, err := range []error{
-		f.Create(snapshotAt(1, 1), streamOf(nil)), readErr, f.Store(raft.Chunk{}), receivedErr, f.Discard(), f.Close(),
+		f.Create(snapshotAt(1, 1), newStateStream(nil)), readErr, f.Store(raft.Chunk{}), receivedErr, f.Discard(), f.Close(),
 	} {
 		if !errors.Is(err, raft.ErrClosed) {
 			t.Errorf("call %d after Close = %v, want ErrClosed", i, err)

@@ -14,27 +14,27 @@ import (
 func TestHostileStreams(t *testing.T) {
 	o := Options{Dir: t.TempDir(), BytesMax: 150_000}
 	f := mustOpen(t, o)
-	old, oldState := snapshotAt(1, 5), randomState(1000)
-	if err := storeAll(f, splitIntoChunks(old, encodeFile(t, old, oldState), 100)); err != nil {
+	oldSnapshot, oldState := snapshotAt(1, 5), randomState(1000)
+	if err := storeAll(f, splitIntoChunks(oldSnapshot, encodeFile(t, oldSnapshot, oldState), 100)); err != nil {
 		t.Fatal(err)
 	}
 	s := snapshotAt(2, 10)
-	good := encodeFile(t, s, randomState(100_000))
-	flipped := bytes.Clone(good)
-	flipped[70_000] ^= 1
-	other := encodeFile(t, snapshotAt(2, 11), randomState(100_000))
-	twoFiles := append(bytes.Clone(good[:len(good)-trailerBytes]), good...)
-	missingBlock := append(bytes.Clone(good[:100]), good[100+blockBytes:]...)
+	validFile := encodeFile(t, s, randomState(100_000))
+	flippedFile := bytes.Clone(validFile)
+	flippedFile[70_000] ^= 1
+	otherSnapshotFile := encodeFile(t, snapshotAt(2, 11), randomState(100_000))
+	twoFiles := append(bytes.Clone(validFile[:len(validFile)-trailerBytes]), validFile...)
+	missingBlock := append(bytes.Clone(validFile[:100]), validFile[100+blockBytes:]...)
 	for name, c := range map[string]struct {
 		chunks []raft.Chunk
 		want   error
 	}{
 		"oversized snapshot":      {splitIntoChunks(s, encodeFile(t, s, randomState(1_000_000)), 10_000), ErrTooLarge},
 		"one chunk too large":     {splitIntoChunks(s, encodeFile(t, s, randomState(1_000_000)), 1<<30), ErrTooLarge},
-		"trailing data":           {splitIntoChunks(s, append(bytes.Clone(good), 0), 10_000), storage.ErrCorrupt},
-		"flipped bit":             {splitIntoChunks(s, flipped, 10_000), storage.ErrCorrupt},
-		"mismatched metadata":     {splitIntoChunks(s, other, 10_000), storage.ErrCorrupt},
-		"Done set before the end": {splitIntoChunks(s, good[:50_000], 10_000), storage.ErrCorrupt},
+		"trailing data":           {splitIntoChunks(s, append(bytes.Clone(validFile), 0), 10_000), storage.ErrCorrupt},
+		"flipped bit":             {splitIntoChunks(s, flippedFile, 10_000), storage.ErrCorrupt},
+		"mismatched metadata":     {splitIntoChunks(s, otherSnapshotFile, 10_000), storage.ErrCorrupt},
+		"Done set before the end": {splitIntoChunks(s, validFile[:50_000], 10_000), storage.ErrCorrupt},
 		"empty final chunk":       {[]raft.Chunk{{Snapshot: s, Done: true}}, storage.ErrCorrupt},
 		"two files in one":        {splitIntoChunks(s, twoFiles, 9999), ErrTooLarge},
 		"missing block":           {splitIntoChunks(s, missingBlock, 9999), storage.ErrCorrupt},
@@ -46,23 +46,23 @@ func TestHostileStreams(t *testing.T) {
 			t.Errorf("%s: Store() = %v, want %v", name, err, c.want)
 		}
 		wantFiles(t, o.Dir, receivedName)
-		wantReceived(t, f, old, oldState)
+		wantReceived(t, f, oldSnapshot, oldState)
 	}
 	// A stream that never ends.
-	endless := raft.Chunk{Snapshot: s, Data: good[:10_000]}
+	endlessChunk := raft.Chunk{Snapshot: s, Data: validFile[:10_000]}
 	var err error
 	for n := 0; err == nil; n++ {
 		if n > 20 {
 			t.Fatal("an endless stream was not rejected")
 		}
-		err = f.Store(endless)
-		endless.Offset += 10_000
+		err = f.Store(endlessChunk)
+		endlessChunk.Offset += 10_000
 	}
 	if !errors.Is(err, ErrTooLarge) {
 		t.Errorf("endless stream: %v, want ErrTooLarge", err)
 	}
 	wantFiles(t, o.Dir, receivedName)
-	if err := storeAll(f, splitIntoChunks(s, good, 33_333)); err != nil {
+	if err := storeAll(f, splitIntoChunks(s, validFile, 33_333)); err != nil {
 		t.Fatal(err)
 	}
 	wantReceived(t, f, s, randomState(100_000))

@@ -36,7 +36,7 @@ func FuzzRead(f *testing.F) {
 		// The reader always allocates two blocks, and up to nameBytesMax bytes for the declared length of the metadata. The
 		// test's buffer for the state grows by doubling.
 		limit := 6*len(raw) + 2*nameBytesMax + 2*blockBytes + allocation.Slack
-		allocation.AtMost(t, limit, func() { s, state, err = readFile(raw) })
+		allocation.AtMost(t, limit, func() { s, state, err = decodeFile(raw) })
 		if err != nil {
 			if !errors.Is(err, storage.ErrCorrupt) && !errors.Is(err, storage.ErrFormat) {
 				t.Fatalf("got %v, want ErrCorrupt or ErrFormat", err)

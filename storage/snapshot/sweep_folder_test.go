@@ -18,21 +18,21 @@ import (
 
 // testSnapshot is a snapshot that a leader sends.
 type testSnapshot struct {
-	name  raft.Snapshot
-	state []byte
-	file  []byte
+	metadata raft.Snapshot
+	state    []byte
+	file     []byte
 }
 
 // testSnapshots returns snapshots with zero, one and several blocks.
 func testSnapshots(t *testing.T) []testSnapshot {
 	t.Helper()
-	var all []testSnapshot
+	var snapshots []testSnapshot
 	for i, size := range []int{0, 900, 5000, blockDataBytes, blockDataBytes + 1, 3 * blockDataBytes} {
-		s := testSnapshot{name: snapshotAt(raft.Term(1+i), raft.Index(10*(1+i))), state: randomState(size)}
-		s.file = encodeFile(t, s.name, s.state)
-		all = append(all, s)
+		s := testSnapshot{metadata: snapshotAt(raft.Term(1+i), raft.Index(10*(1+i))), state: randomState(size)}
+		s.file = encodeFile(t, s.metadata, s.state)
+		snapshots = append(snapshots, s)
 	}
-	return all
+	return snapshots
 }
 
 // noSnapshot is the state of a directory without a received snapshot. Any other state is the index of a test snapshot.
@@ -41,20 +41,20 @@ const noSnapshot = -1
 // newSweepSubject returns a snapshot directory as the subject of a sweep, which injects a crash or an error at each
 // disk operation. The durable state of the directory is the received snapshot.
 func newSweepSubject(t *testing.T, steps int) *sweep.Subject[int] {
-	all := testSnapshots(t)
+	snapshots := testSnapshots(t)
 	open := func(fs vfs.FS) (*Folder, error) { return Open(Options{Dir: "/node/snapshot", FS: fs}) }
 	return &sweep.Subject[int]{
 		Initial: noSnapshot,
 		Live: func(fs vfs.FS, ledger *sweep.Ledger[int], rng *rand.Rand) error {
-			r := &sweepWorkload{sent: all, open: func() (*Folder, error) { return open(fs) }, ledger: ledger, rng: rng}
+			r := &sweepWorkload{sentSnapshots: snapshots, open: func() (*Folder, error) { return open(fs) }, ledger: ledger, rng: rng}
 			return r.run(steps)
 		},
-		Check: func(fs vfs.FS, possible []int) error {
+		Check: func(fs vfs.FS, possibleStates []int) error {
 			f, err := open(fs)
 			if err != nil {
 				return fmt.Errorf("open: %w", err)
 			}
-			_, err = findReceived(f, all, possible)
+			_, err = findReceived(f, snapshots, possibleStates)
 			names, listErr := fs.List("/node/snapshot")
 			if err = errors.Join(err, listErr); err == nil {
 				names = slices.DeleteFunc(names, func(name string) bool { return name == receivedName })
@@ -69,105 +69,105 @@ func newSweepSubject(t *testing.T, steps int) *sweep.Subject[int] {
 
 // findReceived verifies the snapshot that f has received, and returns its index in the slice all. That index must be
 // one of the possible states.
-func findReceived(f *Folder, all []testSnapshot, possible []int) (int, error) {
-	name, state, ok, err := f.Received()
+func findReceived(f *Folder, snapshots []testSnapshot, possibleStates []int) (int, error) {
+	metadata, state, ok, err := f.Received()
 	if err != nil {
 		return 0, err
 	}
-	found := noSnapshot
+	snapshotIndex := noSnapshot
 	if ok {
-		found = slices.IndexFunc(all, func(s testSnapshot) bool { return s.name.Last == name.Last })
-		read, err := io.ReadAll(state)
+		snapshotIndex = slices.IndexFunc(snapshots, func(s testSnapshot) bool { return s.metadata.Last == metadata.Last })
+		gotState, err := io.ReadAll(state)
 		if err = errors.Join(err, state.Close()); err != nil {
 			return 0, err
 		}
-		if found < 0 || !bytes.Equal(read, all[found].state) || !name.Configuration.Equal(all[found].name.Configuration) {
-			return 0, sweep.Violation("received snapshot %v with %d bytes was never sent", name.Last, len(read))
+		if snapshotIndex < 0 || !bytes.Equal(gotState, snapshots[snapshotIndex].state) || !metadata.Configuration.Equal(snapshots[snapshotIndex].metadata.Configuration) {
+			return 0, sweep.Violation("received snapshot %v with %d bytes was never sent", metadata.Last, len(gotState))
 		}
 	}
-	if !slices.Contains(possible, found) {
+	if !slices.Contains(possibleStates, snapshotIndex) {
 		return 0, sweep.Violation("the directory holds test snapshot %d (last entry %v), want one of the test snapshots %v",
-			found, name.Last, possible)
+			snapshotIndex, metadata.Last, possibleStates)
 	}
-	return found, nil
+	return snapshotIndex, nil
 }
 
 // sweepWorkload drives a Folder through one run, from opening it until it fails or the steps are done.
 type sweepWorkload struct {
-	sent   []testSnapshot
-	open   func() (*Folder, error)
-	ledger *sweep.Ledger[int]
-	rng    *rand.Rand
+	sentSnapshots []testSnapshot
+	open          func() (*Folder, error)
+	ledger        *sweep.Ledger[int]
+	rng           *rand.Rand
 
 	folder *Folder
 }
 
-func (l *sweepWorkload) run(steps int) error {
-	if err := l.start(); err != nil {
+func (w *sweepWorkload) run(steps int) error {
+	if err := w.start(); err != nil {
 		return err
 	}
 	for range steps {
-		if err := l.step(); err != nil {
-			return l.checkStopped(err)
+		if err := w.step(); err != nil {
+			return w.checkStopped(err)
 		}
 	}
-	return l.folder.Close()
+	return w.folder.Close()
 }
 
-func (l *sweepWorkload) start() error {
-	f, err := l.open()
+func (w *sweepWorkload) start() error {
+	f, err := w.open()
 	if err != nil {
 		return fmt.Errorf("open: %w", err)
 	}
-	found, err := findReceived(f, l.sent, l.ledger.Possible())
+	snapshotIndex, err := findReceived(f, w.sentSnapshots, w.ledger.Possible())
 	if err != nil {
 		_ = f.Close()
 		return err
 	}
-	l.folder = f
-	l.ledger.Settle(found)
+	w.folder = f
+	w.ledger.Settle(snapshotIndex)
 	return nil
 }
 
 // checkStopped checks that the Folder acknowledges nothing after the failure err. It closes the Folder and returns err.
-func (l *sweepWorkload) checkStopped(err error) error {
+func (w *sweepWorkload) checkStopped(err error) error {
 	if errors.Is(err, raft.ErrClosed) || sweep.Violated(err) {
 		return err
 	}
-	s := l.sent[1]
-	if storeAll(l.folder, splitIntoChunks(s.name, s.file, 400)) == nil {
+	s := w.sentSnapshots[1]
+	if storeAll(w.folder, splitIntoChunks(s.metadata, s.file, 400)) == nil {
 		return sweep.Violation("Store succeeded after the disk error %w", err)
 	}
-	if l.folder.Discard() == nil {
+	if w.folder.Discard() == nil {
 		return sweep.Violation("Discard succeeded after the disk error %w", err)
 	}
-	_ = l.folder.Close() // may report the same failure again
+	_ = w.folder.Close() // may report the same failure again
 	return err
 }
 
 // step performs one random operation on the Folder.
-func (l *sweepWorkload) step() error {
-	number := l.rng.IntN(len(l.sent))
-	s := l.sent[number]
-	chunks := splitIntoChunks(s.name, s.file, 1000+l.rng.IntN(60<<10))
-	switch n := l.rng.IntN(100); {
+func (w *sweepWorkload) step() error {
+	number := w.rng.IntN(len(w.sentSnapshots))
+	s := w.sentSnapshots[number]
+	chunks := splitIntoChunks(s.metadata, s.file, 1000+w.rng.IntN(60<<10))
+	switch n := w.rng.IntN(100); {
 	case n < 45:
-		state := l.ledger.Begin(number)
-		err := storeAll(l.folder, chunks)
+		state := w.ledger.Begin(number)
+		err := storeAll(w.folder, chunks)
 		if err == nil {
-			l.ledger.Done(state)
+			w.ledger.Done(state)
 		}
 		return err
 	case n < 60: // the transfer is interrupted
-		return storeAll(l.folder, chunks[:l.rng.IntN(len(chunks))])
+		return storeAll(w.folder, chunks[:w.rng.IntN(len(chunks))])
 	case n < 68: // the snapshot is corrupted in transit
 		last := &chunks[len(chunks)-1]
 		last.Data = slices.Clone(last.Data)
-		last.Data[l.rng.IntN(len(last.Data))] ^= 0x10
-		switch err := storeAll(l.folder, chunks); {
+		last.Data[w.rng.IntN(len(last.Data))] ^= 0x10
+		switch err := storeAll(w.folder, chunks); {
 		case err == nil:
 			return sweep.Violation("a corrupt snapshot was accepted")
-		case l.ledger.Failed(): // the removal of the corrupt file may have failed
+		case w.ledger.Failed(): // the removal of the corrupt file may have failed
 			return err
 		case errors.Is(err, storage.ErrCorrupt), errors.Is(err, storage.ErrFormat):
 			return nil
@@ -175,30 +175,30 @@ func (l *sweepWorkload) step() error {
 			return err
 		}
 	case n < 80:
-		return l.create(s)
+		return w.create(s)
 	case n < 92:
-		state := l.ledger.Begin(noSnapshot)
-		err := l.folder.Discard()
+		state := w.ledger.Begin(noSnapshot)
+		err := w.folder.Discard()
 		if err == nil {
-			l.ledger.Done(state)
+			w.ledger.Done(state)
 		}
 		return err
 	default:
-		if err := l.folder.Close(); err != nil {
+		if err := w.folder.Close(); err != nil {
 			return err
 		}
-		return l.start()
+		return w.start()
 	}
 }
 
 // create creates a snapshot for followers and reads it back. A created snapshot need not survive a crash.
-func (l *sweepWorkload) create(s testSnapshot) error {
-	if err := l.folder.Create(s.name, streamOf(s.state)); err != nil {
+func (w *sweepWorkload) create(s testSnapshot) error {
+	if err := w.folder.Create(s.metadata, newStateStream(s.state)); err != nil {
 		return err
 	}
 	var got []byte
 	for done := false; !done; {
-		c, err := l.folder.Read(s.name.Last, uint64(len(got)), 1+l.rng.IntN(100<<10))
+		c, err := w.folder.Read(s.metadata.Last, uint64(len(got)), 1+w.rng.IntN(100<<10))
 		if err != nil {
 			return err
 		}
@@ -206,7 +206,7 @@ func (l *sweepWorkload) create(s testSnapshot) error {
 	}
 	if !bytes.Equal(got, s.file) {
 		return sweep.Violation("wrong data for the created snapshot %v: got %d bytes, want %d",
-			s.name.Last, len(got), len(s.file))
+			s.metadata.Last, len(got), len(s.file))
 	}
 	return nil
 }

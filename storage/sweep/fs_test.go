@@ -31,7 +31,7 @@ func writeAndSync(fs vfs.FS, name, data string) error {
 	return errors.Join(dir.Sync(), dir.Close())
 }
 
-func contents(t *testing.T, fs vfs.FS, name string) string {
+func readFileOrError(t *testing.T, fs vfs.FS, name string) string {
 	t.Helper()
 	f, err := fs.Open(name)
 	if err != nil {
@@ -56,15 +56,15 @@ func TestFaultCanBeInjectedIntoEveryOperation(t *testing.T) {
 	if want := []Kind{Create, Write, Sync, Open, Sync}; !slices.Equal(kinds, want) {
 		t.Fatalf("operations %v, want %v", kinds, want)
 	}
-	for at := 1; at <= len(kinds); at++ {
+	for failingOp := 1; failingOp <= len(kinds); failingOp++ {
 		fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault {
-			if op.Number == at {
+			if op.Number == failingOp {
 				return &Fault{Err: syscall.ENOSPC}
 			}
 			return nil
 		})
 		if err := writeAndSync(fs, "/a", "text"); !errors.Is(err, syscall.ENOSPC) {
-			t.Errorf("fault at %v: %v, want ENOSPC", kinds[at-1], err)
+			t.Errorf("fault at %v: %v, want ENOSPC", kinds[failingOp-1], err)
 		}
 	}
 }
@@ -80,17 +80,17 @@ func TestShortWrite(t *testing.T) {
 	if err := writeAndSync(fs, "/a", "text"); !errors.Is(err, syscall.ENOSPC) {
 		t.Errorf("short write: %v, want ENOSPC", err)
 	}
-	if got := contents(t, fs, "/a"); got != "te" {
+	if got := readFileOrError(t, fs, "/a"); got != "te" {
 		t.Errorf("after a short write of \"text\": the file contains %q, want \"te\"", got)
 	}
 }
 
 // A sync after a failed sync reports success but persists nothing, and Resyncs counts it.
 func TestFailedSyncLosesData(t *testing.T) {
-	disk, failed := vfs.NewCrashableMem(), false
+	disk, faultInjected := vfs.NewCrashableMem(), false
 	fs := NewFS(disk, func(op Op) *Fault {
-		if op.Kind == Sync && !failed {
-			failed = true
+		if op.Kind == Sync && !faultInjected {
+			faultInjected = true
 			return &Fault{Err: syscall.EIO}
 		}
 		return nil
@@ -112,8 +112,8 @@ func TestFailedSyncLosesData(t *testing.T) {
 	if fs.Resyncs() != 1 {
 		t.Errorf("Resyncs() = %d, want 1", fs.Resyncs())
 	}
-	after := disk.CrashClone(vfs.CrashCloneCfg{RNG: rand.New(rand.NewPCG(0, 0))})
-	if a, b := contents(t, after, "/a"), contents(t, after, "/b"); a != "" || b != "more" {
+	crashedDisk := disk.CrashClone(vfs.CrashCloneCfg{RNG: rand.New(rand.NewPCG(0, 0))})
+	if a, b := readFileOrError(t, crashedDisk, "/a"), readFileOrError(t, crashedDisk, "/b"); a != "" || b != "more" {
 		t.Errorf("after a crash: /a contains %q and /b contains %q, want an empty file and \"more\"", a, b)
 	}
 }
@@ -123,17 +123,17 @@ func TestFailedSyncLosesData(t *testing.T) {
 func TestLedger(t *testing.T) {
 	l := NewLedger("a")
 	b, c := l.Begin("b"), l.Begin("c")
-	want := func(states string) {
+	wantPossible := func(states string) {
 		t.Helper()
 		if got := strings.Join(l.Possible(), ""); got != states {
 			t.Errorf("Possible() = %s, want %s", got, states)
 		}
 	}
-	want("abc")
+	wantPossible("abc")
 	l.Done(b)
-	want("bc")
+	wantPossible("bc")
 	l.Done(b)
-	want("bc")
+	wantPossible("bc")
 	l.Fail()
 	d := l.Begin("d")
 	l.Done(c)
@@ -141,12 +141,12 @@ func TestLedger(t *testing.T) {
 		t.Errorf("Failed() = %v, Late() = %d, want true and 0", l.Failed(), l.Late())
 	}
 	l.Done(d)
-	want("d")
+	wantPossible("d")
 	if l.Late() != 1 {
 		t.Errorf("Late() = %d, want 1", l.Late())
 	}
 	l.Settle("x")
-	want("x")
+	wantPossible("x")
 	l.Done(l.Begin("y"))
-	want("y")
+	wantPossible("y")
 }

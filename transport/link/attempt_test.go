@@ -19,18 +19,18 @@ type fakeConn struct {
 	done        chan struct{}
 }
 
-func (l *fakeConn) Write([]raft.Message) (int, error) { return 0, nil }
-func (l *fakeConn) Done() <-chan struct{}             { return l.done }
-func (l *fakeConn) Incarnation() uint64               { return l.incarnation }
+func (c *fakeConn) Write([]raft.Message) (int, error) { return 0, nil }
+func (c *fakeConn) Done() <-chan struct{}             { return c.done }
+func (c *fakeConn) Incarnation() uint64               { return c.incarnation }
 
-func (l *fakeConn) Close() error {
-	l.once.Do(func() { close(l.done) })
+func (c *fakeConn) Close() error {
+	c.once.Do(func() { close(c.done) })
 	return nil
 }
 
-// startDialer starts node 1 with a fake dial function that counts its attempts. dialTime returns the duration of each
+// startNodeWithFakeDialer starts node 1 with a fake dial function that counts its attempts. dialTime returns the duration of each
 // attempt.
-func startDialer(t *testing.T, dialTime func(attempt int64) time.Duration) (n *Node, attempts *atomic.Int64) {
+func startNodeWithFakeDialer(t *testing.T, dialTime func(attempt int64) time.Duration) (n *Node, attempts *atomic.Int64) {
 	t.Helper()
 	attempts = new(atomic.Int64)
 	dial := func(ctx context.Context, _ *Peer, _ transport.Lane) (Outgoing, error) {
@@ -65,7 +65,7 @@ func stopNode(n *Node) {
 func TestInboundConnectionKeepsDialsInProgress(t *testing.T) {
 	for _, dialTime := range []time.Duration{10 * time.Millisecond, 450 * time.Millisecond, 2400 * time.Millisecond} {
 		synctest.Test(t, func(t *testing.T) {
-			n, attempts := startDialer(t, func(int64) time.Duration { return dialTime })
+			n, attempts := startNodeWithFakeDialer(t, func(int64) time.Duration { return dialTime })
 			defer stopNode(n)
 			time.Sleep(dialTime / 2)
 			if _, err := admit(n, handshakeFromNode2(5, 50, transport.LaneControl)); err != nil {
@@ -84,27 +84,27 @@ func TestInboundConnectionKeepsDialsInProgress(t *testing.T) {
 // immediately, and a recent dial once its grace period has expired.
 func TestHangingDialsAreRetriedWhenPeerReconnects(t *testing.T) {
 	const gracePeriod = attemptRoundTrips * time.Second // one second is the default RoundTripMax
-	for name, c := range map[string]struct{ age, within time.Duration }{
+	for name, c := range map[string]struct{ dialAge, retryWithin time.Duration }{
 		"old dial":    {10 * time.Second, time.Millisecond},
 		"recent dial": {gracePeriod / 2, gracePeriod/2 + time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				n, _ := startDialer(t, func(attempt int64) time.Duration {
+				n, _ := startNodeWithFakeDialer(t, func(attempt int64) time.Duration {
 					if attempt <= 2 {
 						return time.Hour
 					}
 					return 0
 				})
 				defer stopNode(n)
-				time.Sleep(c.age)
+				time.Sleep(c.dialAge)
 				if _, err := admit(n, handshakeFromNode2(5, 50, transport.LaneControl)); err != nil {
 					t.Fatal(err)
 				}
-				time.Sleep(c.within)
+				time.Sleep(c.retryWithin)
 				synctest.Wait()
 				if m := n.Metrics(); m.Connects != 2 {
-					t.Errorf("%d lanes are connected at %v after the peer reconnected, want 2 lanes", m.Connects, c.within)
+					t.Errorf("%d lanes are connected at %v after the peer reconnected, want 2 lanes", m.Connects, c.retryWithin)
 				}
 			})
 		})
@@ -114,7 +114,7 @@ func TestHangingDialsAreRetriedWhenPeerReconnects(t *testing.T) {
 // The earlier connections were fast, so a hanging attempt must not get the grace period of a slow path.
 func TestHangingDialIsRetriedSoonOnFastPath(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n, _ := startDialer(t, func(attempt int64) time.Duration {
+		n, _ := startNodeWithFakeDialer(t, func(attempt int64) time.Duration {
 			if attempt == 3 || attempt == 4 {
 				return time.Hour
 			}
@@ -137,7 +137,7 @@ func TestHangingDialIsRetriedSoonOnFastPath(t *testing.T) {
 // A newer incarnation of the peer connects before the older incarnation has replied to the dial.
 func TestDialToOlderIncarnationIsDiscarded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n, _ := startDialer(t, func(int64) time.Duration { return 10 * time.Millisecond })
+		n, _ := startNodeWithFakeDialer(t, func(int64) time.Duration { return 10 * time.Millisecond })
 		defer stopNode(n)
 		time.Sleep(5 * time.Millisecond)
 		if _, err := admit(n, handshakeFromNode2(6, 60, transport.LaneControl)); err != nil {
@@ -152,7 +152,7 @@ func TestDialToOlderIncarnationIsDiscarded(t *testing.T) {
 
 // A replaced connection counts as disconnected immediately, before its reader goroutine exits, and only once.
 func TestReplacedConnectionCountsAsDisconnectedImmediately(t *testing.T) {
-	n, _ := startAccepter(t, nil)
+	n, _ := startAcceptOnlyNode(t, nil)
 	first, err := admit(n, handshakeFromNode2(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
@@ -162,15 +162,15 @@ func TestReplacedConnectionCountsAsDisconnectedImmediately(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, step := range []struct {
-		what string
-		do   func()
-		want uint64
+		name   string
+		action func()
+		want   uint64
 	}{
 		{"replaced", func() {}, 1}, {"first released", first.leave, 1}, {"second released", second.leave, 2},
 	} {
-		step.do()
+		step.action()
 		if m := n.Metrics(); m.Accepts != 2 || m.Disconnects != step.want {
-			t.Errorf("%s: %d accepted, %d disconnected, want 2 and %d", step.what, m.Accepts, m.Disconnects, step.want)
+			t.Errorf("%s: %d accepted, %d disconnected, want 2 and %d", step.name, m.Accepts, m.Disconnects, step.want)
 		}
 	}
 }
@@ -182,12 +182,12 @@ type recordingConn struct {
 	times []time.Time
 }
 
-func (p *recordingConn) Write([]raft.Message) (int, error) { return 0, p.Probe() }
+func (c *recordingConn) Write([]raft.Message) (int, error) { return 0, c.Probe() }
 
-func (p *recordingConn) Probe() error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.times = append(p.times, time.Now())
+func (c *recordingConn) Probe() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.times = append(c.times, time.Now())
 	return nil
 }
 
@@ -195,10 +195,10 @@ func (p *recordingConn) Probe() error {
 // quarter of the dead peer timeout.
 func TestIdleConnectionIsProbedInTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		out := &recordingConn{fakeConn: fakeConn{incarnation: 5, done: make(chan struct{})}}
+		conn := &recordingConn{fakeConn: fakeConn{incarnation: 5, done: make(chan struct{})}}
 		dial := func(ctx context.Context, _ *Peer, lane transport.Lane) (Outgoing, error) {
 			if lane == transport.LaneControl {
-				return out, nil
+				return conn, nil
 			}
 			<-ctx.Done()
 			return nil, ctx.Err()
@@ -219,15 +219,15 @@ func TestIdleConnectionIsProbedInTime(t *testing.T) {
 			n.Send(raft.Message{Kind: raft.MsgHeartbeat, From: 1, To: 2})
 		}
 		synctest.Wait()
-		out.mu.Lock()
-		defer out.mu.Unlock()
-		for i, at := range out.times[1:] {
-			if gap := at.Sub(out.times[i]); gap > 200*time.Millisecond {
-				t.Fatalf("nothing was written for %v, want at most 200ms", gap)
+		conn.mu.Lock()
+		defer conn.mu.Unlock()
+		for i, writeTime := range conn.times[1:] {
+			if idleTime := writeTime.Sub(conn.times[i]); idleTime > 200*time.Millisecond {
+				t.Fatalf("nothing was written for %v, want at most 200ms", idleTime)
 			}
 		}
-		if limit := 101*1013/200 + 101; len(out.times) > limit {
-			t.Errorf("%d writes, want at most %d", len(out.times), limit)
+		if limit := 101*1013/200 + 101; len(conn.times) > limit {
+			t.Errorf("%d writes, want at most %d", len(conn.times), limit)
 		}
 	})
 }

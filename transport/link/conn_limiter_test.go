@@ -14,44 +14,44 @@ import (
 // last refusal reason.
 func openConnections(
 	limiter *connLimiter, o *transport.Options, address string, count int,
-) (visits []*Visit, refused transport.Refusal) {
+) (visits []*Visit, reason transport.Refusal) {
 	for range count {
 		v, err := limiter.enter(limitKey(netip.MustParseAddr(address)), o)
 		if err != nil {
-			refused = transport.OwnReasonOf(err)
+			reason = transport.OwnReasonOf(err)
 			continue
 		}
 		visits = append(visits, v)
 	}
-	return visits, refused
+	return visits, reason
 }
 
 func TestHandshakesAreLimitedPerAddress(t *testing.T) {
 	o := &transport.Options{GreetingsMax: 8, GreetingsPerAddressMax: 4, ConnectionsPerAddressMax: 5}
 	limiter := &connLimiter{}
-	visits, refused := openConnections(limiter, o, "192.0.2.1", 10)
-	if len(visits) != 4 || refused != transport.RefusedAddressCrowd {
-		t.Fatalf("got %d admitted connections and refusal reason %v; want 4 and %v", len(visits), refused,
+	visits, reason := openConnections(limiter, o, "192.0.2.1", 10)
+	if len(visits) != 4 || reason != transport.RefusedAddressCrowd {
+		t.Fatalf("got %d admitted connections and refusal reason %v; want 4 and %v", len(visits), reason,
 			transport.RefusedAddressCrowd)
 	}
-	if other, _ := openConnections(limiter, o, "192.0.2.2", 1); len(other) != 1 {
+	if otherVisits, _ := openConnections(limiter, o, "192.0.2.2", 1); len(otherVisits) != 1 {
 		t.Error("another address was refused")
 	}
 	// Greeted marks the handshake as complete, which frees its slot.
 	visits[0].Greeted()
 	visits[0].Greeted() // the second call has no effect
-	more, refused := openConnections(limiter, o, "192.0.2.1", 1)
-	if len(more) != 1 || refused != transport.RefusedNone {
+	extraVisits, reason := openConnections(limiter, o, "192.0.2.1", 1)
+	if len(extraVisits) != 1 || reason != transport.RefusedNone {
 		t.Errorf("after one handshake completed: got %d more admitted connections and refusal reason %v; want 1 and none",
-			len(more), refused)
+			len(extraVisits), reason)
 	}
-	more[0].Greeted()
-	if more, refused := openConnections(limiter, o, "192.0.2.1", 1); len(more) != 0 ||
-		refused != transport.RefusedAddressCrowd {
+	extraVisits[0].Greeted()
+	if extraVisits, reason := openConnections(limiter, o, "192.0.2.1", 1); len(extraVisits) != 0 ||
+		reason != transport.RefusedAddressCrowd {
 		t.Errorf("at the per-address limit of 5: got %d more admitted connections and refusal reason %v; want a refusal",
-			len(more), refused)
+			len(extraVisits), reason)
 	}
-	for _, v := range append(visits, more...) {
+	for _, v := range append(visits, extraVisits...) {
 		v.Leave()
 		v.Leave() // the second call has no effect
 	}
@@ -67,8 +67,8 @@ func TestHandshakeSlotsAreReservedForPeers(t *testing.T) {
 	o := &transport.Options{GreetingsMax: 8, GreetingsPerAddressMax: 4, ConnectionsPerAddressMax: 100}
 	limiter := &connLimiter{}
 	limiter.expect(map[raft.NodeID]string{1: "192.0.2.1:7000", 2: "example.org:7000", 3: "[2001:db8::1]:7000"})
-	known, _ := openConnections(limiter, o, "192.0.2.9", 1)
-	known[0].Greeted()
+	knownPeerVisits, _ := openConnections(limiter, o, "192.0.2.9", 1)
+	knownPeerVisits[0].Greeted()
 	admittedCount := 0
 	for i := range 100 {
 		visits, _ := openConnections(limiter, o, fmt.Sprintf("198.51.100.%d", i), 1)
@@ -79,14 +79,14 @@ func TestHandshakeSlotsAreReservedForPeers(t *testing.T) {
 			admittedCount)
 	}
 	for _, address := range []string{"192.0.2.1", "192.0.2.9"} {
-		if visits, refused := openConnections(limiter, o, address, 1); len(visits) != 1 {
-			t.Errorf("peer address %s was refused: %v", address, refused)
+		if visits, reason := openConnections(limiter, o, address, 1); len(visits) != 1 {
+			t.Errorf("peer address %s was refused: %v", address, reason)
 		}
 	}
-	if visits, refused := openConnections(limiter, o, "2001:db8::2", 1); len(visits) != 0 ||
-		refused != transport.RefusedCrowd {
+	if visits, reason := openConnections(limiter, o, "2001:db8::2", 1); len(visits) != 0 ||
+		reason != transport.RefusedCrowd {
 		t.Errorf("with all 8 slots in use: got %d admitted connections and refusal reason %v; want a refusal", len(visits),
-			refused)
+			reason)
 	}
 }
 

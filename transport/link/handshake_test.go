@@ -16,8 +16,8 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// startAccepter starts node 1 with peer 2. Node 1 only accepts connections: its dials never complete.
-func startAccepter(t *testing.T, change func(*transport.Options)) (*Node, *lockedLog) {
+// startAcceptOnlyNode starts node 1 with peer 2. Node 1 only accepts connections: its dials never complete.
+func startAcceptOnlyNode(t *testing.T, change func(*transport.Options)) (*Node, *lockedLog) {
 	t.Helper()
 	log := &lockedLog{}
 	o := transport.Options{
@@ -57,10 +57,10 @@ func (l *lockedLog) Write(p []byte) (int, error) {
 	return l.text.Write(p)
 }
 
-func (l *lockedLog) contains(words string) bool {
+func (l *lockedLog) contains(substring string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return strings.Contains(l.text.String(), words)
+	return strings.Contains(l.text.String(), substring)
 }
 
 // handshakeFromNode2 returns a handshake from node 2. instance identifies the process that sends it.
@@ -80,14 +80,14 @@ func TestInvalidHandshakesAreRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, _ := startAccepter(t, func(o *transport.Options) { o.Identity = nodeIdentity })
-	good := handshakeFromNode2(1, 1, 0)
-	if err := n.CheckHello(good, 2); err != nil {
+	n, _ := startAcceptOnlyNode(t, func(o *transport.Options) { o.Identity = nodeIdentity })
+	validHandshake := handshakeFromNode2(1, 1, 0)
+	if err := n.CheckHello(validHandshake, 2); err != nil {
 		t.Fatalf("valid handshake: %v", err)
 	}
 	for name, c := range map[string]struct {
 		change        func(*wire.Hello)
-		authenticated raft.NodeID
+		certificateID raft.NodeID
 		reason        transport.Refusal
 	}{
 		"earlier version": {func(h *wire.Hello) {
@@ -105,9 +105,9 @@ func TestInvalidHandshakesAreRefused(t *testing.T) {
 		"wrong certificate":        {func(*wire.Hello) {}, 3, transport.RefusedIdentity},
 		"no ID or certificate":     {func(h *wire.Hello) { h.From = raft.None }, raft.None, transport.RefusedUnknownPeer},
 	} {
-		h := good
+		h := validHandshake
 		c.change(&h)
-		if err := n.CheckHello(h, c.authenticated); transport.OwnReasonOf(err) != c.reason {
+		if err := n.CheckHello(h, c.certificateID); transport.OwnReasonOf(err) != c.reason {
 			t.Errorf("%s: %v, want %v", name, err, c.reason)
 		}
 	}
@@ -115,7 +115,7 @@ func TestInvalidHandshakesAreRefused(t *testing.T) {
 		"an optional feature":   func(h *wire.Hello) { h.Optional = 1<<64 - 1 },
 		"a wider version range": func(h *wire.Hello) { h.Head = wire.Head{Protocol: 1 << 40} },
 	} {
-		h := good
+		h := validHandshake
 		change(&h)
 		if err := n.CheckHello(h, 2); err != nil {
 			t.Errorf("%s: got %v, want nil", name, err)
@@ -124,15 +124,15 @@ func TestInvalidHandshakesAreRefused(t *testing.T) {
 }
 
 func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
-	n, _ := startAccepter(t, nil)
-	good := wire.Welcome{Head: wire.OwnHead(), Node: 2, Cluster: "c"}
-	if err := n.CheckWelcome(good, 2); err != nil {
+	n, _ := startAcceptOnlyNode(t, nil)
+	validReply := wire.Welcome{Head: wire.OwnHead(), Node: 2, Cluster: "c"}
+	if err := n.CheckWelcome(validReply, 2); err != nil {
 		t.Fatalf("valid reply: %v", err)
 	}
 	for name, c := range map[string]struct {
-		change func(*wire.Welcome)
-		reason transport.Refusal
-		byPeer bool
+		change        func(*wire.Welcome)
+		reason        transport.Refusal
+		refusedByPeer bool
 	}{
 		"version": {func(w *wire.Welcome) {
 			w.Head = wire.Head{Protocol: 3, ProtocolMin: 3}
@@ -144,16 +144,16 @@ func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
 			w.Head, w.Refusal = wire.Head{Protocol: 9, ProtocolMin: 8}, transport.RefusedVersion
 		}, transport.RefusedVersion, true},
 	} {
-		w := good
+		w := validReply
 		c.change(&w)
 		before := n.Metrics()
 		err := n.CheckWelcome(w, 2)
-		if transport.ReasonOf(err) != c.reason || c.byPeer != (transport.OwnReasonOf(err) == transport.RefusedNone) {
+		if transport.ReasonOf(err) != c.reason || c.refusedByPeer != (transport.OwnReasonOf(err) == transport.RefusedNone) {
 			t.Errorf("%s: %v, want %v", name, err, c.reason)
 		}
 		after := n.Metrics()
 		countsBefore, countsAfter := before.Refusals, after.Refusals
-		if c.byPeer {
+		if c.refusedByPeer {
 			countsBefore, countsAfter = before.RefusedBy, after.RefusedBy
 		}
 		if reason := c.reason.String(); countsAfter[reason] != countsBefore[reason]+1 {
@@ -163,23 +163,23 @@ func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
 }
 
 // admitted is an inbound connection that the node has admitted.
-type admitted struct {
+type inboundConn struct {
 	closed chan struct{}
 	leave  func()
 }
 
 // admit passes the handshake h to n, as a listener does for an inbound connection.
-func admit(n *Node, h wire.Hello) (*admitted, error) {
+func admit(n *Node, h wire.Hello) (*inboundConn, error) {
 	if err := n.CheckHello(h, raft.None); err != nil {
 		return nil, err
 	}
-	a := &admitted{closed: make(chan struct{})}
+	a := &inboundConn{closed: make(chan struct{})}
 	_, leave, err := n.Admit(h, func() { close(a.closed) })
 	a.leave = leave
 	return a, err
 }
 
-func (a *admitted) isClosed() bool {
+func (a *inboundConn) isClosed() bool {
 	select {
 	case <-a.closed:
 		return true
@@ -189,22 +189,22 @@ func (a *admitted) isClosed() bool {
 }
 
 func TestSameProcessMayReconnect(t *testing.T) {
-	n, log := startAccepter(t, nil)
-	first, err := admit(n, handshakeFromNode2(5, 50, 0))
+	n, log := startAcceptOnlyNode(t, nil)
+	firstConn, err := admit(n, handshakeFromNode2(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
 	}
-	lane, err := admit(n, handshakeFromNode2(5, 50, 1))
+	otherLaneConn, err := admit(n, handshakeFromNode2(5, 50, 1))
 	if err != nil {
 		t.Fatalf("another lane of the same process: %v", err)
 	}
-	second, err := admit(n, handshakeFromNode2(5, 50, 0)) // the first connection still looks open
-	if err != nil || !first.isClosed() || lane.isClosed() {
+	secondConn, err := admit(n, handshakeFromNode2(5, 50, 0)) // the first connection still looks open
+	if err != nil || !firstConn.isClosed() || otherLaneConn.isClosed() {
 		t.Fatalf("reconnect: got error %v, old connection closed: %v, other lane closed: %v; want nil, true, false",
-			err, first.isClosed(), lane.isClosed())
+			err, firstConn.isClosed(), otherLaneConn.isClosed())
 	}
-	second.leave()
-	lane.leave()
+	secondConn.leave()
+	otherLaneConn.leave()
 	if _, err := admit(n, handshakeFromNode2(5, 51, 0)); err != nil { // for example, a transport without a disk
 		t.Errorf("new process with the same incarnation, after the first disconnected: %v", err)
 	}
@@ -215,52 +215,52 @@ func TestSameProcessMayReconnect(t *testing.T) {
 
 // If two processes have the same node ID and incarnation, both are refused until one of them stops.
 func TestDuplicateProcessesAreBothRefused(t *testing.T) {
-	n, log := startAccepter(t, nil)
-	first, err := admit(n, handshakeFromNode2(5, 50, 0))
+	n, log := startAcceptOnlyNode(t, nil)
+	firstConn, err := admit(n, handshakeFromNode2(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantRefusedAsDuplicate := func(what string, h wire.Hello) {
+	wantRefusedAsDuplicate := func(description string, h wire.Hello) {
 		t.Helper()
 		if _, err := admit(n, h); transport.OwnReasonOf(err) != transport.RefusedDuplicate {
-			t.Errorf("%s: %v, want %v", what, err, transport.RefusedDuplicate)
+			t.Errorf("%s: %v, want %v", description, err, transport.RefusedDuplicate)
 		}
 	}
 	wantRefusedAsDuplicate("the second process", handshakeFromNode2(5, 51, 1))
-	if !first.isClosed() {
+	if !firstConn.isClosed() {
 		t.Error("the first process is still connected")
 	}
-	first.leave()
+	firstConn.leave()
 	wantRefusedAsDuplicate("the first process, reconnecting", handshakeFromNode2(5, 50, 0))
 	wantRefusedAsDuplicate("the second process, reconnecting", handshakeFromNode2(5, 51, 1))
-	moved := handshakeFromNode2(5, 50, 0)
-	moved.Address = "127.0.0.1:3" // same instance at two addresses, as with a cloned VM
-	wantRefusedAsDuplicate("the first process at another address", moved)
+	movedHandshake := handshakeFromNode2(5, 50, 0)
+	movedHandshake.Address = "127.0.0.1:3" // same instance at two addresses, as with a cloned VM
+	wantRefusedAsDuplicate("the first process at another address", movedHandshake)
 	if !log.contains("level=ERROR") || !log.contains("two processes are the same node") {
 		t.Error("the duplicate was not logged as an error")
 	}
-	newer, err := admit(n, handshakeFromNode2(6, 60, 0))
+	newerConn, err := admit(n, handshakeFromNode2(6, 60, 0))
 	if err != nil {
 		t.Fatalf("a newer incarnation: %v", err)
 	}
 	if _, err := admit(n, handshakeFromNode2(5, 50, 1)); transport.OwnReasonOf(err) != transport.RefusedStale {
 		t.Errorf("the first process after a newer incarnation: got %v, want %v", err, transport.RefusedStale)
 	}
-	newer.leave()
+	newerConn.leave()
 }
 
 // A refused duplicate process is assumed to be running only for a limited time. After that time, the other process is
 // admitted again.
 func TestDuplicateRefusalExpires(t *testing.T) {
-	n, _ := startAccepter(t, nil)
-	first, err := admit(n, handshakeFromNode2(5, 50, 0))
+	n, _ := startAcceptOnlyNode(t, nil)
+	firstConn, err := admit(n, handshakeFromNode2(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := admit(n, handshakeFromNode2(5, 51, 0)); err == nil {
 		t.Fatal("both duplicate processes were admitted")
 	}
-	first.leave()
+	firstConn.leave()
 	p := n.Peer(2)
 	p.mu.Lock()
 	for i := range p.duplicates {
@@ -275,24 +275,24 @@ func TestDuplicateRefusalExpires(t *testing.T) {
 }
 
 // One process of the peer dials this node, and a different process replies to this node's dial.
-func TestDuplicateIsDetectedAcrossDirections(t *testing.T) {
-	n, _ := startAccepter(t, nil)
-	first, err := admit(n, handshakeFromNode2(5, 50, 0))
+func TestDuplicateIsDetectedAcrossInboundAndOutboundConnections(t *testing.T) {
+	n, _ := startAcceptOnlyNode(t, nil)
+	firstConn, err := admit(n, handshakeFromNode2(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
 	}
-	welcome := wire.Welcome{
+	reply := wire.Welcome{
 		Head: wire.OwnHead(), Node: 2, Cluster: "c", Incarnation: 5, Instance: 50, Address: "127.0.0.1:2",
 	}
-	if err := n.CheckWelcome(welcome, 2); err != nil {
+	if err := n.CheckWelcome(reply, 2); err != nil {
 		t.Errorf("reply from the process that dialed: got %v, want nil", err)
 	}
-	welcome.Instance = 51
-	var refused *transport.RefusedError
-	if err := n.CheckWelcome(welcome, 2); !errors.As(err, &refused) || refused.Reason != transport.RefusedDuplicate {
+	reply.Instance = 51
+	var refusedErr *transport.RefusedError
+	if err := n.CheckWelcome(reply, 2); !errors.As(err, &refusedErr) || refusedErr.Reason != transport.RefusedDuplicate {
 		t.Errorf("reply from another process: got %v, want %v", err, transport.RefusedDuplicate)
 	}
-	if !first.isClosed() {
+	if !firstConn.isClosed() {
 		t.Error("the process that dialed is still connected")
 	}
 }

@@ -21,12 +21,12 @@ func withPacedReader(t *testing.T, test func(t *testing.T, r *wire.Reader, peer 
 		local, remote := net.Pipe()
 		r := wire.NewReader(local, 1<<20)
 		pace(r, &transport.Options{BodyRateMin: paceTestRate, DeadPeerTimeout: time.Second})
-		replies := make(chan int, 1)
+		replyCounts := make(chan int, 1)
 		go func() {
 			count, replyReader := 0, wire.NewReader(remote, 0)
 			for {
 				if _, err := replyReader.Next(); err != nil {
-					replies <- count
+					replyCounts <- count
 					return
 				}
 				count++
@@ -34,7 +34,7 @@ func withPacedReader(t *testing.T, test func(t *testing.T, r *wire.Reader, peer 
 		}()
 		test(t, r, remote, func() int {
 			_ = local.Close()
-			return <-replies
+			return <-replyCounts
 		})
 		_, _ = local.Close(), remote.Close()
 		time.Sleep(2 * time.Hour) // let the remaining writers see the close
@@ -42,9 +42,9 @@ func withPacedReader(t *testing.T, test func(t *testing.T, r *wire.Reader, peer 
 }
 
 // writeSlowly writes data in pieces, with a pause after each.
-func writeSlowly(conn io.Writer, data []byte, piece int, pause time.Duration) {
+func writeSlowly(conn io.Writer, data []byte, pieceBytes int, pause time.Duration) {
 	for len(data) > 0 {
-		n := min(piece, len(data))
+		n := min(pieceBytes, len(data))
 		if _, err := conn.Write(data[:n]); err != nil {
 			return
 		}
@@ -56,7 +56,7 @@ func writeSlowly(conn io.Writer, data []byte, piece int, pause time.Duration) {
 func TestSlowFramesAreRefused(t *testing.T) {
 	frame := wire.AppendFrame(nil, wire.KindMessages, make([]byte, 256<<10))
 	for name, c := range map[string]struct {
-		piece            int
+		pieceBytes       int
 		pause            time.Duration
 		minTime, maxTime time.Duration
 	}{
@@ -67,12 +67,12 @@ func TestSlowFramesAreRefused(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			withPacedReader(t, func(t *testing.T, r *wire.Reader, peer net.Conn, _ func() int) {
-				go writeSlowly(peer, frame, c.piece, c.pause)
-				begin := time.Now()
+				go writeSlowly(peer, frame, c.pieceBytes, c.pause)
+				start := time.Now()
 				_, err := r.Next()
-				took := time.Since(begin)
-				if transport.ReasonOf(err) != transport.RefusedSlow || took < c.minTime || took > c.maxTime {
-					t.Errorf("got %v after %v, want RefusedSlow after %v to %v", err, took, c.minTime, c.maxTime)
+				elapsed := time.Since(start)
+				if transport.ReasonOf(err) != transport.RefusedSlow || elapsed < c.minTime || elapsed > c.maxTime {
+					t.Errorf("got %v after %v, want RefusedSlow after %v to %v", err, elapsed, c.minTime, c.maxTime)
 				}
 			})
 		})
@@ -83,7 +83,7 @@ func TestSlowFramesAreRefused(t *testing.T) {
 func TestFramesAtMinimumRateAreAccepted(t *testing.T) {
 	frame := wire.AppendFrame(nil, wire.KindMessages, make([]byte, 256<<10))
 	withPacedReader(t, func(t *testing.T, r *wire.Reader, peer net.Conn, replies func() int) {
-		begin := time.Now()
+		start := time.Now()
 		go func() {
 			for range 3 {
 				writeSlowly(peer, frame, paceTestRate/10, 100*time.Millisecond)
@@ -95,7 +95,7 @@ func TestFramesAtMinimumRateAreAccepted(t *testing.T) {
 		}()
 		for i := range 9 {
 			if _, err := r.Next(); err != nil {
-				t.Fatalf("frame %d after %v: %v", i, time.Since(begin), err)
+				t.Fatalf("frame %d after %v: %v", i, time.Since(start), err)
 			}
 		}
 		// While one of the six long frames arrives, the reader sends at most one keep-alive per eighth of the dead peer

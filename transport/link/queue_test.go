@@ -22,9 +22,9 @@ func TestQueueLimitsIncludeUnreleasedMessages(t *testing.T) {
 	if !put(60) || put(41) || !put(40) || put(1) {
 		t.Error("the queue does not enforce its limit of exactly 100 bytes")
 	}
-	taken := q.Take(Batch{})
-	if len(taken.Messages) != 2 || put(1) {
-		t.Errorf("Take returned %d messages, want 2; Put must also fail until Release is called", len(taken.Messages))
+	batch := q.Take(Batch{})
+	if len(batch.Messages) != 2 || put(1) {
+		t.Errorf("Take returned %d messages, want 2; Put must also fail until Release is called", len(batch.Messages))
 	}
 	q.Release(1, 60)
 	if first, second, third := put(1), put(1), put(1); !first || !second || third {
@@ -44,12 +44,12 @@ func TestQueueLimitsIncludeUnreleasedMessages(t *testing.T) {
 }
 
 func TestQueueLosesNothingBetweenManyProducersAndOneConsumer(t *testing.T) {
-	const producers, each = 4, 5000
+	const producers, messagesPerProducer = 4, 5000
 	q := NewQueue(128, 1<<20)
-	var work sync.WaitGroup
+	var producerGroup sync.WaitGroup
 	for p := range producers {
-		work.Go(func() {
-			for seq := uint64(1); seq <= each; {
+		producerGroup.Go(func() {
+			for seq := uint64(1); seq <= messagesPerProducer; {
 				if _, ok := q.Put(&raft.Message{From: raft.NodeID(p), Seq: seq}, 1); ok {
 					seq++
 				} else {
@@ -58,32 +58,32 @@ func TestQueueLosesNothingBetweenManyProducersAndOneConsumer(t *testing.T) {
 			}
 		})
 	}
-	var last [producers]uint64
+	var lastSeq [producers]uint64
 	var batch Batch
-	for total := 0; total < producers*each; {
+	for total := 0; total < producers*messagesPerProducer; {
 		batch = q.Take(batch)
 		if len(batch.Messages) == 0 {
 			<-q.Wake()
 			continue
 		}
 		for _, m := range batch.Messages {
-			if m.Seq != last[m.From]+1 {
-				t.Fatalf("producer %d: got message %d after message %d, want consecutive numbers", m.From, m.Seq, last[m.From])
+			if m.Seq != lastSeq[m.From]+1 {
+				t.Fatalf("producer %d: got message %d after message %d, want consecutive numbers", m.From, m.Seq, lastSeq[m.From])
 			}
-			last[m.From] = m.Seq
+			lastSeq[m.From] = m.Seq
 		}
 		total += len(batch.Messages)
 		q.Release(len(batch.Messages), len(batch.Messages))
 	}
-	work.Wait()
+	producerGroup.Wait()
 }
 
 func TestBackoffDoublesUpToMaximum(t *testing.T) {
 	b := backoff{minimum: 10 * time.Millisecond, maximum: 100 * time.Millisecond}
-	for _, nominal := range []time.Duration{10, 20, 40, 80, 100, 100} {
-		nominal *= time.Millisecond
-		if got := b.pause(); got > nominal || got < nominal*4/5 {
-			t.Errorf("got pause %v, want 80 to 100 percent of %v", got, nominal)
+	for _, nominalPause := range []time.Duration{10, 20, 40, 80, 100, 100} {
+		nominalPause *= time.Millisecond
+		if got := b.pause(); got > nominalPause || got < nominalPause*4/5 {
+			t.Errorf("got pause %v, want 80 to 100 percent of %v", got, nominalPause)
 		}
 	}
 	b.reset()

@@ -13,17 +13,17 @@ import (
 // Node.Doubters lists the peers that have not accepted this node, plus raft.None shortly after any refusal of this
 // node's disk ID or incarnation. In this test, a peer refuses this node's disk ID and then disconnects. The peer
 // remains listed until a new process of that peer accepts this node.
-func TestRejectionEndsWhenAllPeersAccept(t *testing.T) {
+func TestPeerIsListedAsRejectingUntilItAcceptsNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n, _ := startDialer(t, func(int64) time.Duration { return time.Hour }) // dials to node 2 hang
+		n, _ := startNodeWithFakeDialer(t, func(int64) time.Duration { return time.Hour }) // dials to node 2 hang
 		defer stopNode(n)
-		check := func(what string, want ...raft.NodeID) {
+		wantRejectingPeers := func(description string, want ...raft.NodeID) {
 			t.Helper()
 			if got := n.Doubters(); !slices.Equal(got, want) {
-				t.Errorf("%s: Doubters() = %v, want %v", what, got, want)
+				t.Errorf("%s: Doubters() = %v, want %v", description, got, want)
 			}
 		}
-		accept := func(incarnation uint64) {
+		peerAccepts := func(incarnation uint64) {
 			t.Helper()
 			if _, err := admit(n, handshakeFromNode2(incarnation, 50, transport.LaneControl)); err != nil {
 				t.Fatal(err)
@@ -32,25 +32,25 @@ func TestRejectionEndsWhenAllPeersAccept(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		check("before any handshake", 2)
-		accept(5)
-		check("after the peer accepts")
+		wantRejectingPeers("before any handshake", 2)
+		peerAccepts(5)
+		wantRejectingPeers("after the peer accepts")
 		time.Sleep(time.Second)
 		_ = n.RefusedBy(2, transport.RefusedDisk)
-		check("after the peer refuses", raft.None, 2)
+		wantRejectingPeers("after the peer refuses", raft.None, 2)
 		time.Sleep(time.Hour)
-		check("an hour after the refusal", 2) // the peer may only be unreachable, and have data that this node lost
-		accept(6)
-		check("after a new process of the peer accepts")
+		wantRejectingPeers("an hour after the refusal", 2) // the peer may only be unreachable, and have data that this node lost
+		peerAccepts(6)
+		wantRejectingPeers("after a new process of the peer accepts")
 
 		_ = n.RefusedBy(9, transport.RefusedLife)
-		check("after a non-member refuses", raft.None)
+		wantRejectingPeers("after a non-member refuses", raft.None)
 		time.Sleep(n.refusalHold())
-		check("after the non-member's refusal expires")
+		wantRejectingPeers("after the non-member's refusal expires")
 		_ = n.RefusedBy(2, transport.RefusedCluster)
-		check("after a refusal for an unrelated reason")
+		wantRejectingPeers("after a refusal for an unrelated reason")
 		n.Reconnect()
-		check("after Reconnect", 2)
+		wantRejectingPeers("after Reconnect", 2)
 	})
 }
 
@@ -58,7 +58,7 @@ func TestRejectionEndsWhenAllPeersAccept(t *testing.T) {
 // in effect.
 func TestStaleAcceptanceDoesNotCancelRefusal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n, _ := startDialer(t, func(int64) time.Duration { return time.Hour })
+		n, _ := startNodeWithFakeDialer(t, func(int64) time.Duration { return time.Hour })
 		defer stopNode(n)
 		if _, err := admit(n, handshakeFromNode2(5, 50, transport.LaneControl)); err != nil {
 			t.Fatal(err)

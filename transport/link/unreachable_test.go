@@ -67,10 +67,10 @@ func TestUnreachablePeerIsLoggedWithoutFlooding(t *testing.T) {
 		}
 		defer stopNode(n)
 		for _, c := range []struct {
-			err      error
-			duration time.Duration
-			warnings int
-			cause    string
+			err          error
+			duration     time.Duration
+			wantWarnings int
+			wantText     string
 		}{
 			{syscall.ECONNREFUSED, 2 * time.Second, 0, ""},
 			{syscall.ECONNREFUSED, 10 * time.Minute, 4, "not running"}, // warns after 3 s, 1 min, 3 min and 7 min
@@ -82,9 +82,9 @@ func TestUnreachablePeerIsLoggedWithoutFlooding(t *testing.T) {
 		} {
 			p.failDialsFor(n, nil, 2*time.Second)
 			log := p.failDialsFor(n, c.err, c.duration)
-			if strings.Count(log, "peer=2 address=peer:2") != c.warnings || !strings.Contains(log, c.cause) {
-				t.Errorf("dials that fail with %v for %v: want %d warnings that contain %q, got\n%s", c.err, c.duration, c.warnings,
-					c.cause, log)
+			if strings.Count(log, "peer=2 address=peer:2") != c.wantWarnings || !strings.Contains(log, c.wantText) {
+				t.Errorf("dials that fail with %v for %v: want %d warnings that contain %q, got\n%s", c.err, c.duration, c.wantWarnings,
+					c.wantText, log)
 			}
 		}
 	})

@@ -29,7 +29,7 @@ func TestCutLinkDropsMessagesInOneDirection(t *testing.T) {
 			nodes[i] = node
 		}
 		// exchange sends one message in each direction, and checks the total number that each node has received.
-		exchange := func(seq uint64, want1, want2 int) {
+		exchange := func(seq uint64, wantAtNode1, wantAtNode2 int) {
 			t.Helper()
 			for i := 1; i <= 2; i++ {
 				m := raft.Message{Kind: raft.MsgHeartbeat, From: raft.NodeID(i), To: raft.NodeID(3 - i), Seq: seq}
@@ -38,9 +38,9 @@ func TestCutLinkDropsMessagesInOneDirection(t *testing.T) {
 				}
 			}
 			synctest.Wait()
-			if len(received[1]) != want1 || len(received[2]) != want2 {
-				t.Errorf("nodes 1 and 2 received %d and %d messages, want %d and %d", len(received[1]), len(received[2]), want1,
-					want2)
+			if len(received[1]) != wantAtNode1 || len(received[2]) != wantAtNode2 {
+				t.Errorf("nodes 1 and 2 received %d and %d messages, want %d and %d", len(received[1]), len(received[2]), wantAtNode1,
+					wantAtNode2)
 			}
 		}
 		exchange(1, 1, 1)

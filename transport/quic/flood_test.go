@@ -29,7 +29,7 @@ func initialPacket(t *testing.T) []byte {
 
 // The test starts thousands of handshakes that never continue. The node must reply with Retry packets, use little
 // memory, and still accept its peer.
-func TestFloodOfInitialsTriggersRetry(t *testing.T) {
+func TestInitialPacketFloodTriggersRetryPackets(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the measured heap size depends on the GC percentage
 	p := newNodePair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
@@ -37,15 +37,15 @@ func TestFloodOfInitialsTriggersRetry(t *testing.T) {
 	runtime.GC()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	flood, err := net.Dial("udp", a.Addr())
+	floodConn, err := net.Dial("udp", a.Addr())
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = flood.Close() }()
+	defer func() { _ = floodConn.Close() }()
 	packets := 0
 	deadline := time.Now().Add(time.Minute) // a busy node drops most packets of a burst
 	for ; packets < 5000 || a.Retries() < 500 && time.Now().Before(deadline); packets++ {
-		if _, err := flood.Write(initialPacket(t)); err != nil {
+		if _, err := floodConn.Write(initialPacket(t)); err != nil {
 			t.Fatal(err)
 		}
 		if packets%50 == 49 {
@@ -54,19 +54,19 @@ func TestFloodOfInitialsTriggersRetry(t *testing.T) {
 	}
 	runtime.GC()
 	runtime.ReadMemStats(&after)
-	grown := int64(after.HeapInuse) - int64(before.HeapInuse)
+	heapGrowth := int64(after.HeapInuse) - int64(before.HeapInuse)
 	m := a.Metrics()
 	t.Logf("sent %d packets: got %d Retry packets, a peak of %d concurrent handshakes, and heap growth of %d KiB",
 		packets, a.Retries(),
-		m.GreetingsMost, grown>>10)
+		m.GreetingsMost, heapGrowth>>10)
 	if a.Retries() < 500 {
 		t.Errorf("the node sent %d Retry packets for %d handshakes, want at least 500", a.Retries(), packets)
 	}
 	if m.GreetingsMost > 16 {
 		t.Errorf("%d handshakes were in progress, want at most 16", m.GreetingsMost)
 	}
-	if grown > 16<<20 {
-		t.Errorf("the heap grew by %d MiB, want at most 16 MiB", grown>>20)
+	if heapGrowth > 16<<20 {
+		t.Errorf("the heap grew by %d MiB, want at most 16 MiB", heapGrowth>>20)
 	}
 	p.start(2, a.Addr())
 	p.awaitDelivery(2, 1, 1)

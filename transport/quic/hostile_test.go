@@ -36,38 +36,38 @@ type sendOnlyConn struct {
 	socket *net.UDPConn
 }
 
-func (d sendOnlyConn) ReadFrom(b []byte) (int, net.Addr, error) {
+func (c sendOnlyConn) ReadFrom(b []byte) (int, net.Addr, error) {
 	for {
-		if _, _, err := d.PacketConn.ReadFrom(b); err != nil {
+		if _, _, err := c.PacketConn.ReadFrom(b); err != nil {
 			return 0, nil, err
 		}
 	}
 }
 
 // quic-go logs a warning unless the socket has these methods.
-func (d sendOnlyConn) SetReadBuffer(n int) error             { return d.socket.SetReadBuffer(n) }
-func (d sendOnlyConn) SetWriteBuffer(n int) error            { return d.socket.SetWriteBuffer(n) }
-func (d sendOnlyConn) SyscallConn() (syscall.RawConn, error) { return d.socket.SyscallConn() }
+func (c sendOnlyConn) SetReadBuffer(n int) error             { return c.socket.SetReadBuffer(n) }
+func (c sendOnlyConn) SetWriteBuffer(n int) error            { return c.socket.SetWriteBuffer(n) }
+func (c sendOnlyConn) SyscallConn() (syscall.RawConn, error) { return c.socket.SyscallConn() }
 
 // openStalledHandshake sends only the first packet of a handshake, from a new socket.
-func openStalledHandshake(target string, from net.IP) (io.Closer, error) {
+func openStalledHandshake(target string, sourceAddr net.IP) (io.Closer, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Millisecond)
 	defer cancel()
-	return startHandshake(ctx, target, from)
+	return startHandshake(ctx, target, sourceAddr)
 }
 
 // startHandshake starts a handshake, and abandons it when ctx is done. The socket stays open.
-func startHandshake(ctx context.Context, target string, from net.IP) (io.Closer, error) {
-	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: from})
+func startHandshake(ctx context.Context, target string, sourceAddr net.IP) (io.Closer, error) {
+	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: sourceAddr})
 	if err != nil {
 		return nil, err
 	}
-	udp, err := net.ResolveUDPAddr("udp", target)
+	targetAddr, err := net.ResolveUDPAddr("udp", target)
 	if err != nil {
 		return nil, errors.Join(err, socket.Close())
 	}
 	dialer := &quicgo.Transport{Conn: sendOnlyConn{socket, socket}}
-	_, err = dialer.Dial(ctx, udp, &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"raftmark/1"}}, nil)
+	_, err = dialer.Dial(ctx, targetAddr, &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"raftmark/1"}}, nil)
 	_ = dialer.Close()
 	if ctx.Err() == nil {
 		return nil, errors.Join(fmt.Errorf("the dial returned before its context was done: %w", err), socket.Close())
@@ -85,51 +85,51 @@ type rawConn struct {
 	hello     []byte
 }
 
-func dialQUIC(target string, from net.IP, config *tls.Config) (transporttest.Line, error) {
-	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: from})
+func dialQUIC(target string, sourceAddr net.IP, config *tls.Config) (transporttest.Line, error) {
+	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: sourceAddr})
 	if err != nil {
 		return nil, err
 	}
-	udp, err := net.ResolveUDPAddr("udp", target)
+	targetAddr, err := net.ResolveUDPAddr("udp", target)
 	if err != nil {
 		return nil, errors.Join(err, socket.Close())
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
-	l := &rawConn{transport: &quicgo.Transport{Conn: socket}}
-	l.conn, err = l.transport.Dial(ctx, udp, config, &quicgo.Config{
+	c := &rawConn{transport: &quicgo.Transport{Conn: socket}}
+	c.conn, err = c.transport.Dial(ctx, targetAddr, config, &quicgo.Config{
 		KeepAlivePeriod: 100 * time.Millisecond, EnableDatagrams: true,
 	})
 	if err == nil {
-		l.handshake, err = l.conn.OpenStreamSync(ctx)
+		c.handshake, err = c.conn.OpenStreamSync(ctx)
 	}
 	if err != nil {
-		return nil, errors.Join(err, l.transport.Close(), socket.Close())
+		return nil, errors.Join(err, c.transport.Close(), socket.Close())
 	}
 	go func() { // closing a quic-go Transport does not close its socket
-		<-l.conn.Context().Done()
-		_ = l.transport.Close()
+		<-c.conn.Context().Done()
+		_ = c.transport.Close()
 		_ = socket.Close()
 	}()
-	return l, nil
+	return c, nil
 }
 
 // Utter writes raw bytes to the handshake stream.
-func (l *rawConn) Utter(b []byte) error {
-	_, err := l.handshake.Write(b)
+func (c *rawConn) Utter(b []byte) error {
+	_, err := c.handshake.Write(b)
 	return err
 }
 
 // Greet sends the handshake and returns the reply.
-func (l *rawConn) Greet(hello []byte) (wire.Welcome, error) {
-	l.hello = hello
-	if err := l.Utter(hello); err != nil {
+func (c *rawConn) Greet(hello []byte) (wire.Welcome, error) {
+	c.hello = hello
+	if err := c.Utter(hello); err != nil {
 		return wire.Welcome{}, err
 	}
-	if err := l.handshake.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
+	if err := c.handshake.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
 		return wire.Welcome{}, err
 	}
-	frame, err := wire.NewReader(l.handshake, wire.HelloBytesMax).Next()
+	frame, err := wire.NewReader(c.handshake, wire.HelloBytesMax).Next()
 	if err != nil {
 		return wire.Welcome{}, err
 	}
@@ -140,33 +140,33 @@ func (l *rawConn) Greet(hello []byte) (wire.Welcome, error) {
 }
 
 // Write writes to the lane's stream, which also begins with the handshake.
-func (l *rawConn) Write(b []byte) (int, error) {
-	if l.lane == nil {
-		stream, err := l.conn.OpenUniStream()
+func (c *rawConn) Write(b []byte) (int, error) {
+	if c.lane == nil {
+		stream, err := c.conn.OpenUniStream()
 		if err != nil {
 			return 0, err
 		}
-		if _, err := stream.Write(l.hello); err != nil {
+		if _, err := stream.Write(c.hello); err != nil {
 			return 0, err
 		}
-		l.lane = stream
+		c.lane = stream
 	}
-	return l.lane.Write(b)
+	return c.lane.Write(b)
 }
 
-func (l *rawConn) Closed(within time.Duration) bool {
+func (c *rawConn) Closed(timeout time.Duration) bool {
 	select {
-	case <-l.conn.Context().Done():
+	case <-c.conn.Context().Done():
 		return true
-	case <-time.After(within):
+	case <-time.After(timeout):
 		return false
 	}
 }
 
-func (l *rawConn) Close() error { return l.conn.CloseWithError(0, "") }
+func (c *rawConn) Close() error { return c.conn.CloseWithError(0, "") }
 
 // Random datagrams from many sockets must not prevent the nodes from connecting.
-func TestGarbageIsDropped(t *testing.T) {
+func TestRandomDatagramsDoNotPreventConnections(t *testing.T) {
 	p := newNodePair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
 	p.start(1, b.Addr())
@@ -200,26 +200,26 @@ func TestHostileInitials(t *testing.T) {
 	p.start(2, a.Addr())
 	p.awaitDelivery(1, 2, 1)
 	p.awaitDelivery(2, 1, 2)
-	flood := captureInitialPackets(t, packets)
-	disconnects, heap := b.Metrics().Disconnects, liveHeapBytes()
+	initialPackets := captureInitialPackets(t, packets)
+	disconnectsBefore, heapBefore := b.Metrics().Disconnects, liveHeapBytes()
 
-	end := time.Now().Add(duration)
+	deadline := time.Now().Add(duration)
 	var sent atomic.Int64
-	var work sync.WaitGroup
+	var workers sync.WaitGroup
 	for i := range 2 {
-		work.Go(func() {
-			for n := i; time.Now().Before(end); n++ {
-				from := &net.UDPAddr{IP: net.IPv4(127, 0, 1, byte(1+n%200))}
+		workers.Go(func() {
+			for n := i; time.Now().Before(deadline); n++ {
+				sourceAddr := &net.UDPAddr{IP: net.IPv4(127, 0, 1, byte(1+n%200))}
 				if runtime.GOOS != "linux" {
-					from = nil // only one loopback address is available
+					sourceAddr = nil // only one loopback address is available
 				}
-				conn, err := net.DialUDP("udp", from, net.UDPAddrFromAddrPort(netip.MustParseAddrPort(b.Addr())))
+				conn, err := net.DialUDP("udp", sourceAddr, net.UDPAddrFromAddrPort(netip.MustParseAddrPort(b.Addr())))
 				if err != nil {
 					t.Error(err)
 					return
 				}
 				for k := range 64 {
-					if _, err := conn.Write(flood[(n+k)%len(flood)]); err == nil {
+					if _, err := conn.Write(initialPackets[(n+k)%len(initialPackets)]); err == nil {
 						sent.Add(1)
 					}
 				}
@@ -227,27 +227,27 @@ func TestHostileInitials(t *testing.T) {
 			}
 		})
 	}
-	var worst time.Duration
-	for seq := uint64(3); time.Now().Before(end); seq++ {
-		worst = max(worst, p.awaitDelivery(1, 2, seq))
+	var maxLatency time.Duration
+	for seq := uint64(3); time.Now().Before(deadline); seq++ {
+		maxLatency = max(maxLatency, p.awaitDelivery(1, 2, seq))
 	}
-	work.Wait()
-	growth := int64(liveHeapBytes()) - int64(heap)
+	workers.Wait()
+	heapGrowth := int64(liveHeapBytes()) - int64(heapBefore)
 	m := b.Metrics()
 	if b.Retries() == 0 {
 		t.Error("the node sent no Retry")
 	}
-	if m.Disconnects != disconnects {
-		t.Errorf("the flood broke %d connections of the legitimate peer, want 0", m.Disconnects-disconnects)
+	if m.Disconnects != disconnectsBefore {
+		t.Errorf("the flood broke %d connections of the legitimate peer, want 0", m.Disconnects-disconnectsBefore)
 	}
-	if growth > 16<<20 || m.GreetingsMost > 64 {
+	if heapGrowth > 16<<20 || m.GreetingsMost > 64 {
 		t.Errorf("the heap grew by %d bytes with a peak of %d concurrent handshakes, want at most 16 MiB and 64 handshakes",
-			growth, m.GreetingsMost)
+			heapGrowth, m.GreetingsMost)
 	}
 	transporttest.WriteRow(t, "forged Initials, many addresses", "quic", "Retry asked for; heap + 16 MiB at most",
 		fmt.Sprintf("%.0f/s, %d Retries, at most %d handshakes, heap + %d KiB",
-			float64(sent.Load())/duration.Seconds(), b.Retries(), m.GreetingsMost, max(0, growth)>>10),
-		fmt.Sprintf("the slowest heartbeat took %v", worst.Round(10*time.Microsecond)))
+			float64(sent.Load())/duration.Seconds(), b.Retries(), m.GreetingsMost, max(0, heapGrowth)>>10),
+		fmt.Sprintf("the slowest heartbeat took %v", maxLatency.Round(10*time.Microsecond)))
 }
 
 // captureInitialPackets returns the first packets of count handshakes.
@@ -262,8 +262,8 @@ func captureInitialPackets(t *testing.T, count int) [][]byte {
 	buffer := make([]byte, 2048)
 	for range count {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-		var work sync.WaitGroup
-		work.Go(func() {
+		var workers sync.WaitGroup
+		workers.Go(func() {
 			if c, err := startHandshake(ctx, sink.LocalAddr().String(), net.IPv4(127, 0, 0, 1)); err == nil {
 				_ = c.Close()
 			}
@@ -271,7 +271,7 @@ func captureInitialPackets(t *testing.T, count int) [][]byte {
 		_ = sink.SetReadDeadline(time.Now().Add(time.Second))
 		n, _, err := sink.ReadFromUDP(buffer)
 		cancel()
-		work.Wait()
+		workers.Wait()
 		if err != nil {
 			t.Fatal(err)
 		}

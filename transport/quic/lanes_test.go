@@ -19,7 +19,7 @@ func (p *nodePair) connectNodes(change func(*transport.Options)) {
 	p.t.Helper()
 	for id := 1; id <= 2; id++ {
 		options := transport.Options{
-			Self: raft.NodeID(id), Cluster: "pair", Incarnation: 1, Identity: p.ids[id],
+			Self: raft.NodeID(id), Cluster: "pair", Incarnation: 1, Identity: p.identities[id],
 			DeadPeerTimeout: transporttest.Patience(),
 		}
 		change(&options)
@@ -73,39 +73,39 @@ func TestAppendsAreSpreadOverStreams(t *testing.T) {
 
 // The receiver blocks on a vote, which stalls the control lane's stream. Only heartbeats in datagrams get through.
 func TestHeartbeatDatagramsBypassStalledControlLane(t *testing.T) {
-	for _, datagrams := range []bool{true, false} {
+	for _, useDatagrams := range []bool{true, false} {
 		p := newNodePair(t)
 		release := make(chan struct{})
-		p.stall[2] = func(m raft.Message) {
+		p.deliveryHooks[2] = func(m raft.Message) {
 			if m.Kind == raft.MsgVote {
 				<-release
 			}
 		}
-		p.connectNodes(func(o *transport.Options) { o.HeartbeatDatagrams = datagrams })
+		p.connectNodes(func(o *transport.Options) { o.HeartbeatDatagrams = useDatagrams })
 		t.Cleanup(func() { close(release) }) // must run before Close, which waits for deliveries
 		for len(p.delivered[2]) > 0 {
 			<-p.delivered[2]
 		}
 		p.nodes[1].Send(raft.Message{Kind: raft.MsgVote, From: 1, To: 2, Term: 5})
-		lane := func() transport.LaneMetrics { return p.nodes[1].Metrics().Lanes[transport.LaneControl] }
-		for deadline := time.Now().Add(time.Minute); lane().MessagesQueued > 0 && time.Now().Before(deadline); {
+		controlLaneMetrics := func() transport.LaneMetrics { return p.nodes[1].Metrics().Lanes[transport.LaneControl] }
+		for deadline := time.Now().Add(time.Minute); controlLaneMetrics().MessagesQueued > 0 && time.Now().Before(deadline); {
 			time.Sleep(time.Millisecond)
 		}
-		passed, within := false, 300*time.Millisecond
-		if datagrams { // a busy host may need longer
-			within = time.Minute
+		bypassed, timeout := false, 300*time.Millisecond
+		if useDatagrams { // a busy host may need longer
+			timeout = time.Minute
 		}
-		for deadline := time.Now().Add(within); time.Now().Before(deadline) && !passed; {
+		for deadline := time.Now().Add(timeout); time.Now().Before(deadline) && !bypassed; {
 			p.nodes[1].Send(raft.Message{Kind: raft.MsgHeartbeat, From: 1, To: 2, Term: 5, Seq: 77})
 			select {
 			case m := <-p.delivered[2]:
-				passed = m.Seq == 77
+				bypassed = m.Seq == 77
 			case <-time.After(5 * time.Millisecond):
 			}
 		}
-		if passed != datagrams {
+		if bypassed != useDatagrams {
 			t.Errorf("HeartbeatDatagrams = %v: heartbeat bypassed the stalled control lane: %v, want true only with datagrams",
-				datagrams, passed)
+				useDatagrams, bypassed)
 		}
 	}
 }
@@ -115,7 +115,7 @@ func TestHeartbeatDatagramsBypassStalledControlLane(t *testing.T) {
 func TestFullAppendWindowDoesNotBlockHeartbeats(t *testing.T) {
 	p := newNodePair(t)
 	release := make(chan struct{})
-	p.stall[2] = func(m raft.Message) {
+	p.deliveryHooks[2] = func(m raft.Message) {
 		if m.Kind == raft.MsgAppend {
 			<-release
 		}
@@ -129,11 +129,11 @@ func TestFullAppendWindowDoesNotBlockHeartbeats(t *testing.T) {
 	for len(p.delivered[2]) > 0 {
 		<-p.delivered[2]
 	}
-	var worst time.Duration
+	var maxLatency time.Duration
 	for seq := uint64(100); seq < 150; seq++ {
-		worst = max(worst, p.awaitDelivery(1, 2, seq))
+		maxLatency = max(maxLatency, p.awaitDelivery(1, 2, seq))
 	}
-	t.Logf("the slowest of 50 heartbeats took %v while the append window was full", worst)
+	t.Logf("the slowest of 50 heartbeats took %v while the append window was full", maxLatency)
 }
 
 // The peer reads a large append only after WriteTimeout has passed. The write must still succeed, because its deadline
@@ -143,7 +143,7 @@ func TestWriteDeadlineGrowsWithFrameSize(t *testing.T) {
 	p := newNodePair(t)
 	release := make(chan struct{})
 	unblock := sync.OnceFunc(func() { close(release) })
-	p.stall[2] = func(m raft.Message) {
+	p.deliveryHooks[2] = func(m raft.Message) {
 		if m.Kind == raft.MsgAppend {
 			<-release
 		}

@@ -33,33 +33,33 @@ type mtuLimitedRelay struct {
 }
 
 func newMTULimitedRelay(t *testing.T, limit int, addr1, addr2 string) *mtuLimitedRelay {
-	p := &mtuLimitedRelay{PacketConn: listenUDP(t), sizes: [3]map[int]int{1: {}, 2: {}}}
-	sender := map[string]int{addr1: 1, addr2: 2}
-	var receiver [3]net.Addr
-	receiver[1], _ = net.ResolveUDPAddr("udp", addr2)
-	receiver[2], _ = net.ResolveUDPAddr("udp", addr1)
+	r := &mtuLimitedRelay{PacketConn: listenUDP(t), sizes: [3]map[int]int{1: {}, 2: {}}}
+	nodeIDByAddr := map[string]int{addr1: 1, addr2: 2}
+	var forwardAddr [3]net.Addr
+	forwardAddr[1], _ = net.ResolveUDPAddr("udp", addr2)
+	forwardAddr[2], _ = net.ResolveUDPAddr("udp", addr1)
 	go func() {
 		for buffer := make([]byte, 1<<16); ; {
-			n, from, err := p.ReadFrom(buffer)
+			n, from, err := r.ReadFrom(buffer)
 			if err != nil {
 				return
 			}
-			if id := sender[from.String()]; id != 0 && n <= limit {
-				p.mu.Lock()
-				p.sizes[id][n]++
-				p.mu.Unlock()
-				_, _ = p.WriteTo(buffer[:n], receiver[id])
+			if id := nodeIDByAddr[from.String()]; id != 0 && n <= limit {
+				r.mu.Lock()
+				r.sizes[id][n]++
+				r.mu.Unlock()
+				_, _ = r.WriteTo(buffer[:n], forwardAddr[id])
 			}
 		}
 	}()
-	return p
+	return r
 }
 
 // packetSize returns the largest packet size that a node has used at least 10 times, which excludes MTU probes.
-func (p *mtuLimitedRelay) packetSize(id int) (size int) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for n, count := range p.sizes[id] {
+func (r *mtuLimitedRelay) packetSize(id int) (size int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for n, count := range r.sizes[id] {
 		if count >= 10 {
 			size = max(size, n)
 		}
@@ -69,8 +69,8 @@ func (p *mtuLimitedRelay) packetSize(id int) (size int) {
 
 func TestPacketSizeFollowsPathMTU(t *testing.T) {
 	for name, c := range map[string]struct {
-		limit, want int
-		faults      bool
+		maxPayload, wantPacketSize int
+		faults                     bool
 	}{
 		"QUIC minimum": {1200, 1200, false}, "VPN": {1252, 1220, false},
 		"Ethernet": {1472, 1400, false}, "Ethernet with fault injection": {1472, 1400, true},
@@ -79,7 +79,7 @@ func TestPacketSizeFollowsPathMTU(t *testing.T) {
 			p := newNodePair(t)
 			for id := 1; id <= 2; id++ {
 				o := transport.Options{
-					Self: raft.NodeID(id), Cluster: "pair", Incarnation: 1, Identity: p.ids[id], HeartbeatDatagrams: true,
+					Self: raft.NodeID(id), Cluster: "pair", Incarnation: 1, Identity: p.identities[id], HeartbeatDatagrams: true,
 					DeadPeerTimeout: transporttest.Patience(),
 				}
 				if c.faults {
@@ -91,23 +91,23 @@ func TestPacketSizeFollowsPathMTU(t *testing.T) {
 				}
 				p.nodes[id] = newTransport(t, o)
 			}
-			path := newMTULimitedRelay(t, c.limit, p.nodes[1].Addr(), p.nodes[2].Addr())
-			p.start(1, path.LocalAddr().String())
-			p.start(2, path.LocalAddr().String())
+			relay := newMTULimitedRelay(t, c.maxPayload, p.nodes[1].Addr(), p.nodes[2].Addr())
+			p.start(1, relay.LocalAddr().String())
+			p.start(2, relay.LocalAddr().String())
 			p.awaitDelivery(1, 2, 1)
 			p.awaitDelivery(2, 1, 2)
-			for from := 1; from <= 2; from++ { // test both the dialing and the accepting end of the shared connection
-				to, timeout := 3-from, time.After(deliveryTimeout)
+			for senderID := 1; senderID <= 2; senderID++ { // test both the dialing and the accepting end of the shared connection
+				receiverID, timeout := 3-senderID, time.After(deliveryTimeout)
 				for done := false; !done; {
-					p.nodes[from].Send(raft.Message{
-						Kind: raft.MsgAppend, From: raft.NodeID(from), To: raft.NodeID(to), Term: 1,
+					p.nodes[senderID].Send(raft.Message{
+						Kind: raft.MsgAppend, From: raft.NodeID(senderID), To: raft.NodeID(receiverID), Term: 1,
 						Span: raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 32<<10)}}},
 					})
 					select {
-					case m := <-p.delivered[to]:
-						done = m.Kind != raft.MsgHeartbeat && path.packetSize(from) >= c.want
+					case m := <-p.delivered[receiverID]:
+						done = m.Kind != raft.MsgHeartbeat && relay.packetSize(senderID) >= c.wantPacketSize
 					case <-timeout:
-						t.Fatalf("node %d sends packets of %d bytes, want at least %d", from, path.packetSize(from), c.want)
+						t.Fatalf("node %d sends packets of %d bytes, want at least %d", senderID, relay.packetSize(senderID), c.wantPacketSize)
 					}
 				}
 			}
@@ -124,14 +124,14 @@ func newTransport(t *testing.T, o transport.Options) *quic.Transport {
 	return node
 }
 
-// logWatch is a log writer that closes its seen channel at the first line that contains the given text.
-type logWatch struct {
+// logWatcher is a log writer that closes its seen channel at the first line that contains the given text.
+type logWatcher struct {
 	text  string
 	found atomic.Bool
 	seen  chan struct{}
 }
 
-func (w *logWatch) Write(line []byte) (int, error) {
+func (w *logWatcher) Write(line []byte) (int, error) {
 	if bytes.Contains(line, []byte(w.text)) && !w.found.Swap(true) {
 		close(w.seen)
 	}
@@ -140,9 +140,9 @@ func (w *logWatch) Write(line []byte) (int, error) {
 
 func TestUnresponsivePeerWarningMentionsMTU(t *testing.T) {
 	t.Parallel()
-	p, log := newNodePair(t), &logWatch{text: "UDP payloads of 1200 bytes (MTU)", seen: make(chan struct{})}
+	p, log := newNodePair(t), &logWatcher{text: "UDP payloads of 1200 bytes (MTU)", seen: make(chan struct{})}
 	p.nodes[1] = newTransport(t, transport.Options{
-		Self: 1, Cluster: "pair", Incarnation: 1, Identity: p.ids[1], Logger: slog.New(slog.NewTextHandler(log, nil)),
+		Self: 1, Cluster: "pair", Incarnation: 1, Identity: p.identities[1], Logger: slog.New(slog.NewTextHandler(log, nil)),
 	})
 	p.start(1, listenUDP(t).LocalAddr().String())
 	select {

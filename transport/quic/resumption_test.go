@@ -15,7 +15,7 @@ func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 	}
 	p := newNodePair(t)
 	for id := 1; id <= 2; id++ {
-		if p.ids[id], err = authority.Issue(raft.NodeID(id)); err != nil {
+		if p.identities[id], err = authority.Issue(raft.NodeID(id)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -25,34 +25,34 @@ func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 	p.awaitDelivery(1, 2, 1)
 	p.awaitDelivery(2, 1, 2)
 	seq := uint64(10)
-	restart := func() (full, resumed uint64) {
-		before := p.ids[1].Handshakes()
-		listen := p.nodes[2].Addr()
+	restart := func() (fullHandshakes, resumedHandshakes uint64) {
+		before := p.identities[1].Handshakes()
+		listenAddr := p.nodes[2].Addr()
 		if err := p.nodes[2].Close(); err != nil {
 			t.Fatal(err)
 		}
 		seq += 2
-		p.open(2, seq, listen)
+		p.open(2, seq, listenAddr)
 		p.start(2, a.Addr())
-		took := p.awaitDelivery(2, 1, seq)
-		took += p.awaitDelivery(1, 2, seq+1)
-		after := p.ids[1].Handshakes()
-		full, resumed = after.Done-before.Done-(after.Resumed-before.Resumed), after.Resumed-before.Resumed
-		t.Logf("reconnected in both directions after %v, with %d full and %d resumed TLS handshakes", took, full, resumed)
-		return full, resumed
+		reconnectTime := p.awaitDelivery(2, 1, seq)
+		reconnectTime += p.awaitDelivery(1, 2, seq+1)
+		after := p.identities[1].Handshakes()
+		fullHandshakes, resumedHandshakes = after.Done-before.Done-(after.Resumed-before.Resumed), after.Resumed-before.Resumed
+		t.Logf("reconnected in both directions after %v, with %d full and %d resumed TLS handshakes", reconnectTime, fullHandshakes, resumedHandshakes)
+		return fullHandshakes, resumedHandshakes
 	}
 	for round := 0; ; round++ { // the dialer may not have received a TLS session ticket yet
-		if _, resumed := restart(); resumed > 0 {
+		if _, resumedHandshakes := restart(); resumedHandshakes > 0 {
 			break
 		}
 		if round == 20 {
 			t.Fatal("no session was resumed")
 		}
 	}
-	if p.ids[2], err = authority.Issue(2); err != nil {
+	if p.identities[2], err = authority.Issue(2); err != nil {
 		t.Fatal(err)
 	}
-	if full, _ := restart(); full == 0 {
+	if fullHandshakes, _ := restart(); fullHandshakes == 0 {
 		t.Error("every session was resumed although the certificate changed")
 	}
 }

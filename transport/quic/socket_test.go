@@ -41,27 +41,27 @@ func TestSegmentationOffloadBatchesDatagrams(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	from, to := openSocket(t), openSocket(t)
+	sender, receiver := openSocket(t), openSocket(t)
 	config := &quicgo.Config{MaxIncomingUniStreams: 1}
-	server := &quicgo.Transport{Conn: to}
-	client := &quicgo.Transport{Conn: from}
+	server := &quicgo.Transport{Conn: receiver}
+	client := &quicgo.Transport{Conn: sender}
 	t.Cleanup(func() { _, _ = server.Close(), client.Close() })
-	ids := [2]*identity.Identity{}
-	for i := range ids {
-		if ids[i], err = authority.Issue(raft.NodeID(i + 1)); err != nil {
+	identities := [2]*identity.Identity{}
+	for i := range identities {
+		if identities[i], err = authority.Issue(raft.NodeID(i + 1)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	listener, err := server.Listen(ids[1].ServerTLS(identity.TLSOptions{Protocol: protocol}), config)
+	listener, err := server.Listen(identities[1].ServerTLS(identity.TLSOptions{Protocol: protocol}), config)
 	if err != nil {
 		t.Fatal(err)
 	}
-	secure := ids[0].ClientTLS(identity.TLSOptions{Protocol: protocol}, 2)
-	conn, err := client.Dial(t.Context(), to.LocalAddr(), secure, config)
+	clientTLS := identities[0].ClientTLS(identity.TLSOptions{Protocol: protocol}, 2)
+	conn, err := client.Dial(t.Context(), receiver.LocalAddr(), clientTLS, config)
 	if err != nil {
 		t.Fatal(err)
 	}
-	status, err := from.status()
+	status, err := sender.status()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,31 +75,31 @@ func TestSegmentationOffloadBatchesDatagrams(t *testing.T) {
 	if status.ReceiveBufferBytes < 64<<10 || status.SendBufferBytes < 64<<10 {
 		t.Errorf("socket status %+v, want send and receive buffers of at least 64 KiB", status)
 	}
-	const total = 4 << 20
+	const totalBytes = 4 << 20
 	go func() {
 		stream, err := conn.OpenUniStreamSync(t.Context())
 		if err != nil {
 			return
 		}
-		_, _ = stream.Write(make([]byte, total))
+		_, _ = stream.Write(make([]byte, totalBytes))
 		_ = stream.Close()
 	}()
-	accepted, err := listener.Accept(t.Context())
+	serverConn, err := listener.Accept(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	stream, err := accepted.AcceptUniStream(t.Context())
+	stream, err := serverConn.AcceptUniStream(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	var got bytes.Buffer
-	if _, err := got.ReadFrom(stream); err != nil || got.Len() != total {
+	if _, err := got.ReadFrom(stream); err != nil || got.Len() != totalBytes {
 		t.Fatalf("read %d bytes (error %v), want 4 MiB", got.Len(), err)
 	}
-	sent, received := from.metrics(), to.metrics()
+	sent, received := sender.metrics(), receiver.metrics()
 	t.Logf("sender %+v, receiver %+v", sent, received)
-	if sent.SendBytes < total || received.ReceiveBytes < total {
-		t.Errorf("sender %+v, receiver %+v: want at least %d bytes", sent, received, total)
+	if sent.SendBytes < totalBytes || received.ReceiveBytes < totalBytes {
+		t.Errorf("sender %+v, receiver %+v: want at least %d bytes", sent, received, totalBytes)
 	}
 	if runtime.GOOS == "linux" && (sent.SendSegments < 2*sent.Sends || received.ReceiveSegments < 2*received.Receives) {
 		t.Errorf("got %d datagrams in %d send calls and %d datagrams in %d receive calls, want at least 2 per call",
@@ -139,32 +139,32 @@ func TestTemporaryReadErrorsAreRetried(t *testing.T) {
 
 // The test sends seven datagrams with one call, and reads them four at a time.
 func TestCoalescedDatagramsAreSplitOnRead(t *testing.T) {
-	from, to := openSocket(t), openSocket(t)
-	address, ok := to.LocalAddr().(*net.UDPAddr)
+	sender, receiver := openSocket(t), openSocket(t)
+	address, ok := receiver.LocalAddr().(*net.UDPAddr)
 	if !ok {
-		t.Fatal(to.LocalAddr())
+		t.Fatal(receiver.LocalAddr())
 	}
 	const size, count = 1000, 7
 	sent := make([]byte, size*(count-1)+10) // the last datagram is shorter
 	for i := range sent {
 		sent[i] = byte(i / size)
 	}
-	if err := sendSegmented(from, sent, size, address); err != nil {
+	if err := sendSegmented(sender, sent, size, address); err != nil {
 		t.Fatal(err)
 	}
 	var lengths []int
 	var got []byte
 	for len(got) < len(sent) {
-		ms := newReadBatch()
-		n, err := to.ReadBatch(ms, 0)
+		messages := newReadBatch()
+		n, err := receiver.ReadBatch(messages, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, m := range ms[:n] {
+		for _, m := range messages[:n] {
 			lengths = append(lengths, m.N)
 			got = append(got, m.Buffers[0][:m.N]...)
-			if m.Addr.String() != from.LocalAddr().String() {
-				t.Errorf("got source address %v, want %v", m.Addr, from.LocalAddr())
+			if m.Addr.String() != sender.LocalAddr().String() {
+				t.Errorf("got source address %v, want %v", m.Addr, sender.LocalAddr())
 			}
 		}
 	}
@@ -172,19 +172,19 @@ func TestCoalescedDatagramsAreSplitOnRead(t *testing.T) {
 	if !bytes.Equal(got, sent) || !slices.Equal(lengths, want) {
 		t.Errorf("received datagrams of %v bytes, want %v", lengths, want)
 	}
-	if m := to.metrics(); m.ReceiveSegments != count || m.ReceiveBytes != uint64(len(sent)) {
+	if m := receiver.metrics(); m.ReceiveSegments != count || m.ReceiveBytes != uint64(len(sent)) {
 		t.Errorf("got receiver metrics %+v, want 7 datagrams and all sent bytes", m)
 	}
 }
 
 // sendSegmented sends data as datagrams of one size, with a single call if the OS supports it.
-func sendSegmented(s *socket, data []byte, size int, to *net.UDPAddr) error {
+func sendSegmented(s *socket, data []byte, size int, destination *net.UDPAddr) error {
 	if oob := segmentControlMessage(size); oob != nil {
-		_, _, err := s.WriteMsgUDP(data, oob, to)
+		_, _, err := s.WriteMsgUDP(data, oob, destination)
 		return err
 	}
-	for begin := 0; begin < len(data); begin += size {
-		if _, _, err := s.WriteMsgUDP(data[begin:min(begin+size, len(data))], nil, to); err != nil {
+	for offset := 0; offset < len(data); offset += size {
+		if _, _, err := s.WriteMsgUDP(data[offset:min(offset+size, len(data))], nil, destination); err != nil {
 			return err
 		}
 	}
@@ -193,10 +193,10 @@ func sendSegmented(s *socket, data []byte, size int, to *net.UDPAddr) error {
 
 // testGate is a fault injection hook that drops or delays the datagrams in one direction.
 type testGate struct {
-	outgoing bool
-	delay    time.Duration
-	drop     atomic.Bool
-	seen     atomic.Int64
+	outgoing      bool
+	delay         time.Duration
+	drop          atomic.Bool
+	datagramCount atomic.Int64
 }
 
 func (g *testGate) Active() bool { return true }
@@ -205,57 +205,57 @@ func (g *testGate) Datagram(_ raft.NodeID, outgoing bool, _ int) (time.Duration,
 	if outgoing != g.outgoing {
 		return 0, true
 	}
-	g.seen.Add(1)
+	g.datagramCount.Add(1)
 	return g.delay, !g.drop.Load()
 }
 
 func TestGateDelaysAndDropsDatagrams(t *testing.T) {
 	for _, outgoing := range []bool{true, false} {
 		gate := &testGate{outgoing: outgoing, delay: 30 * time.Millisecond}
-		from, to := openSocket(t), openSocket(t)
+		sender, receiver := openSocket(t), openSocket(t)
 		if outgoing {
-			from.gate = gate
+			sender.gate = gate
 		} else {
-			to.gate = gate
+			receiver.gate = gate
 		}
-		address, ok := to.LocalAddr().(*net.UDPAddr)
+		address, ok := receiver.LocalAddr().(*net.UDPAddr)
 		if !ok {
-			t.Fatal(to.LocalAddr())
+			t.Fatal(receiver.LocalAddr())
 		}
-		begin := time.Now()
+		start := time.Now()
 		for i := range 3 {
-			if _, _, err := from.WriteMsgUDP([]byte{byte(i), 7}, nil, address); err != nil {
+			if _, _, err := sender.WriteMsgUDP([]byte{byte(i), 7}, nil, address); err != nil {
 				t.Fatal(err)
 			}
 		}
 		for range 3 {
-			if data := receive(t, to); len(data) != 2 || data[1] != 7 {
+			if data := receive(t, receiver); len(data) != 2 || data[1] != 7 {
 				t.Errorf("outgoing=%v: received %v, want one of the delayed datagrams", outgoing, data)
 			}
 		}
-		if took := time.Since(begin); took < gate.delay {
-			t.Errorf("outgoing=%v: the datagrams arrived after %v, want a delay of at least %v", outgoing, took, gate.delay)
+		if elapsed := time.Since(start); elapsed < gate.delay {
+			t.Errorf("outgoing=%v: the datagrams arrived after %v, want a delay of at least %v", outgoing, elapsed, gate.delay)
 		}
 		gate.drop.Store(true)
-		if _, _, err := from.WriteMsgUDP([]byte("lost"), nil, address); err != nil {
+		if _, _, err := sender.WriteMsgUDP([]byte("lost"), nil, address); err != nil {
 			t.Fatal(err)
 		}
-		for !outgoing && gate.seen.Load() < 4 { // inbound datagrams are dropped during a read
-			if err := to.SetReadDeadline(time.Now().Add(20 * time.Millisecond)); err != nil {
+		for !outgoing && gate.datagramCount.Load() < 4 { // inbound datagrams are dropped during a read
+			if err := receiver.SetReadDeadline(time.Now().Add(20 * time.Millisecond)); err != nil {
 				t.Fatal(err)
 			}
-			if n, err := to.ReadBatch(newReadBatch(), 0); err == nil {
+			if n, err := receiver.ReadBatch(newReadBatch(), 0); err == nil {
 				t.Fatalf("%d datagrams arrived, want all dropped", n)
 			}
 		}
 		gate.drop.Store(false)
-		if err := to.SetReadDeadline(time.Time{}); err != nil {
+		if err := receiver.SetReadDeadline(time.Time{}); err != nil {
 			t.Fatal(err)
 		}
-		if _, _, err := from.WriteMsgUDP([]byte("kept"), nil, address); err != nil {
+		if _, _, err := sender.WriteMsgUDP([]byte("kept"), nil, address); err != nil {
 			t.Fatal(err)
 		}
-		if data := receive(t, to); string(data) != "kept" {
+		if data := receive(t, receiver); string(data) != "kept" {
 			t.Errorf("outgoing=%v: received %q, want the datagram sent after dropping stopped", outgoing, data)
 		}
 	}
@@ -263,20 +263,20 @@ func TestGateDelaysAndDropsDatagrams(t *testing.T) {
 
 // newReadBatch returns buffers for reading four datagrams with ReadBatch.
 func newReadBatch() []ipv4.Message {
-	ms := make([]ipv4.Message, 4)
-	for i := range ms {
-		ms[i].Buffers, ms[i].OOB = [][]byte{make([]byte, 1500)}, make([]byte, 128)
+	messages := make([]ipv4.Message, 4)
+	for i := range messages {
+		messages[i].Buffers, messages[i].OOB = [][]byte{make([]byte, 1500)}, make([]byte, 128)
 	}
-	return ms
+	return messages
 }
 
 // receive reads one datagram.
 func receive(t *testing.T, s *socket) []byte {
 	t.Helper()
-	ms := newReadBatch()[:1]
-	n, err := s.ReadBatch(ms, 0)
+	messages := newReadBatch()[:1]
+	n, err := s.ReadBatch(messages, 0)
 	if err != nil || n != 1 {
 		t.Fatalf("read %d datagrams: %v", n, err)
 	}
-	return ms[0].Buffers[0][:ms[0].N]
+	return messages[0].Buffers[0][:messages[0].N]
 }

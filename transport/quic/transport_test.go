@@ -17,11 +17,11 @@ const unusedAddress = "127.0.0.1:9"
 
 // nodePair holds two QUIC transports. Its arrays are indexed by node ID, 1 or 2.
 type nodePair struct {
-	t         *testing.T
-	ids       [3]*identity.Identity
-	delivered [3]chan raft.Message
-	nodes     [3]*quic.Transport
-	stall     [3]func(raft.Message) // optional hook that can block a delivery
+	t             *testing.T
+	identities    [3]*identity.Identity
+	delivered     [3]chan raft.Message
+	nodes         [3]*quic.Transport
+	deliveryHooks [3]func(raft.Message) // optional hook that can block a delivery
 }
 
 func newNodePair(t *testing.T) *nodePair {
@@ -31,7 +31,7 @@ func newNodePair(t *testing.T) *nodePair {
 	}
 	p := &nodePair{t: t}
 	for i := 1; i <= 2; i++ {
-		if p.ids[i], err = authority.Issue(raft.NodeID(i)); err != nil {
+		if p.identities[i], err = authority.Issue(raft.NodeID(i)); err != nil {
 			t.Fatal(err)
 		}
 		p.delivered[i] = make(chan raft.Message, 1<<12)
@@ -40,10 +40,10 @@ func newNodePair(t *testing.T) *nodePair {
 }
 
 // open creates the transport of a node, without starting it.
-func (p *nodePair) open(id int, incarnation uint64, listen string) *quic.Transport {
+func (p *nodePair) open(id int, incarnation uint64, listenAddr string) *quic.Transport {
 	p.t.Helper()
 	node, err := quic.New(transport.Options{
-		Self: raft.NodeID(id), Cluster: "pair", Incarnation: incarnation, Listen: listen, Identity: p.ids[id],
+		Self: raft.NodeID(id), Cluster: "pair", Incarnation: incarnation, Listen: listenAddr, Identity: p.identities[id],
 		DeadPeerTimeout: transporttest.Patience(),
 	})
 	if err != nil {
@@ -55,14 +55,14 @@ func (p *nodePair) open(id int, incarnation uint64, listen string) *quic.Transpo
 }
 
 // start starts a node, with peer as the address of the other node.
-func (p *nodePair) start(id int, peer string) {
+func (p *nodePair) start(id int, peerAddr string) {
 	p.t.Helper()
-	if err := p.nodes[id].SetPeers(map[raft.NodeID]string{raft.NodeID(3 - id): peer}, 0); err != nil {
+	if err := p.nodes[id].SetPeers(map[raft.NodeID]string{raft.NodeID(3 - id): peerAddr}, 0); err != nil {
 		p.t.Fatal(err)
 	}
 	deliver := func(m raft.Message) {
-		if stall := p.stall[id]; stall != nil {
-			stall(m)
+		if hook := p.deliveryHooks[id]; hook != nil {
+			hook(m)
 		}
 		p.delivered[id] <- m
 	}
@@ -96,7 +96,7 @@ func (p *nodePair) awaitDelivery(from, to int, seq uint64) time.Duration {
 	return 0
 }
 
-func TestCrashedNodeIsReachedAgainWhenItDials(t *testing.T) {
+func TestRestartedNodeIsReachableAfterDialingItsPeer(t *testing.T) {
 	p := newNodePair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
 	p.start(1, b.Addr())
@@ -109,11 +109,11 @@ func TestCrashedNodeIsReachedAgainWhenItDials(t *testing.T) {
 	p.open(2, 2, b.Addr())
 	p.start(2, a.Addr())
 	inboundDelay := p.awaitDelivery(2, 1, 3)
-	took := p.awaitDelivery(1, 2, 4)
-	t.Logf("a message from the restarted node arrived after %v, and a message to it after another %v", inboundDelay, took)
+	outboundDelay := p.awaitDelivery(1, 2, 4)
+	t.Logf("a message from the restarted node arrived after %v, and a message to it after another %v", inboundDelay, outboundDelay)
 }
 
-func TestCrashedNodeIsReachedAgainByStatelessReset(t *testing.T) {
+func TestRestartedNodeIsReachableAfterStatelessReset(t *testing.T) {
 	p := newNodePair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
 	p.start(1, b.Addr())

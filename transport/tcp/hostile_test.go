@@ -23,10 +23,12 @@ func TestHostile(t *testing.T) {
 }
 
 // openIdleConnection opens a connection and sends nothing.
-func openIdleConnection(target string, from net.IP) (io.Closer, error) { return dial(target, from) }
+func openIdleConnection(target string, sourceIP net.IP) (io.Closer, error) {
+	return dial(target, sourceIP)
+}
 
-func dial(target string, from net.IP) (net.Conn, error) {
-	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: from}, Timeout: 5 * time.Second}
+func dial(target string, sourceIP net.IP) (net.Conn, error) {
+	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: sourceIP}, Timeout: 5 * time.Second}
 	return dialer.Dial("tcp", target)
 }
 
@@ -34,36 +36,36 @@ func dial(target string, from net.IP) (net.Conn, error) {
 // connection carries both the handshake and the frames.
 type rawConn struct{ *tls.Conn }
 
-func dialTLS(target string, from net.IP, config *tls.Config) (transporttest.Line, error) {
-	raw, err := dial(target, from)
+func dialTLS(target string, sourceIP net.IP, config *tls.Config) (transporttest.Line, error) {
+	tcpConn, err := dial(target, sourceIP)
 	if err != nil {
 		return nil, err
 	}
-	conn := tls.Client(raw, config)
+	conn := tls.Client(tcpConn, config)
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	if err := conn.HandshakeContext(ctx); err != nil {
-		_ = raw.Close()
+		_ = tcpConn.Close()
 		return nil, err
 	}
 	return rawConn{conn}, nil
 }
 
 // Utter writes raw bytes in place of a handshake.
-func (l rawConn) Utter(b []byte) error {
-	_, err := l.Write(b)
+func (c rawConn) Utter(b []byte) error {
+	_, err := c.Write(b)
 	return err
 }
 
 // Greet sends the handshake and returns the reply.
-func (l rawConn) Greet(hello []byte) (wire.Welcome, error) {
-	if err := l.Utter(hello); err != nil {
+func (c rawConn) Greet(hello []byte) (wire.Welcome, error) {
+	if err := c.Utter(hello); err != nil {
 		return wire.Welcome{}, err
 	}
-	if err := l.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
+	if err := c.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
 		return wire.Welcome{}, err
 	}
-	frame, err := wire.NewReader(l, wire.HelloBytesMax).Next()
+	frame, err := wire.NewReader(c, wire.HelloBytesMax).Next()
 	if err != nil {
 		return wire.Welcome{}, err
 	}
@@ -73,14 +75,14 @@ func (l rawConn) Greet(hello []byte) (wire.Welcome, error) {
 	return wire.DecodeWelcome(frame.Payload)
 }
 
-func (l rawConn) Closed(within time.Duration) bool {
-	if err := l.SetReadDeadline(time.Now().Add(within)); err != nil {
+func (c rawConn) Closed(timeout time.Duration) bool {
+	if err := c.SetReadDeadline(time.Now().Add(timeout)); err != nil {
 		return true
 	}
-	_, err := io.Copy(io.Discard, l)
-	var timeout net.Error
-	return !errors.As(err, &timeout) || !timeout.Timeout()
+	_, err := io.Copy(io.Discard, c)
+	var netErr net.Error
+	return !errors.As(err, &netErr) || !netErr.Timeout()
 }
 
 // Close skips the TLS close_notify, which would wait for a write in progress.
-func (l rawConn) Close() error { return l.NetConn().Close() }
+func (c rawConn) Close() error { return c.NetConn().Close() }

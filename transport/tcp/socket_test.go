@@ -23,7 +23,7 @@ func TestQUICOnlyOptionsAreRefused(t *testing.T) {
 
 // TestSocketMetricsCountTraffic sends one message of a known size and compares what both ends counted.
 func TestSocketMetricsCountTraffic(t *testing.T) {
-	a, b := open(t, transport.Options{Self: 1, Cluster: "c"}), open(t, transport.Options{Self: 2, Cluster: "c"})
+	a, b := newTransport(t, transport.Options{Self: 1, Cluster: "c"}), newTransport(t, transport.Options{Self: 2, Cluster: "c"})
 	delivered := make(chan raft.Message, 1)
 	start := func(node *tcp.Transport, peers map[raft.NodeID]string) {
 		if err := node.SetPeers(peers, 0); err != nil {
@@ -42,7 +42,7 @@ func TestSocketMetricsCountTraffic(t *testing.T) {
 		}
 		time.Sleep(time.Millisecond)
 	}
-	before, receivedBefore := a.Metrics().Socket, b.Metrics().Socket
+	senderBefore, receiverBefore := a.Metrics().Socket, b.Metrics().Socket
 	m := raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Span: raft.Span{
 		Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 100<<10)}},
 	}}
@@ -57,25 +57,25 @@ func TestSocketMetricsCountTraffic(t *testing.T) {
 		}
 		time.Sleep(time.Millisecond)
 	}
-	sent, received := a.Metrics().Socket, b.Metrics().Socket
-	bytes := uint64(len(m.Span.Encoded) + wire.HeaderBytes)
-	if got := sent.SendBytes - before.SendBytes; got < bytes || got > bytes+1000 {
-		t.Errorf("sent %d bytes, want %d plus a small overhead", got, bytes)
+	senderAfter, receiverAfter := a.Metrics().Socket, b.Metrics().Socket
+	wantBytes := uint64(len(m.Span.Encoded) + wire.HeaderBytes)
+	if got := senderAfter.SendBytes - senderBefore.SendBytes; got < wantBytes || got > wantBytes+1000 {
+		t.Errorf("sent %d bytes, want %d plus a small overhead", got, wantBytes)
 	}
-	if got := received.ReceiveBytes - receivedBefore.ReceiveBytes; got < bytes || got > bytes+1000 {
-		t.Errorf("received %d bytes, want %d plus a small overhead", got, bytes)
+	if got := receiverAfter.ReceiveBytes - receiverBefore.ReceiveBytes; got < wantBytes || got > wantBytes+1000 {
+		t.Errorf("received %d bytes, want %d plus a small overhead", got, wantBytes)
 	}
-	if got := sent.Sends - before.Sends; got == 0 || got > 20 {
+	if got := senderAfter.Sends - senderBefore.Sends; got == 0 || got > 20 {
 		t.Errorf("got %d write calls, want one plus keep-alives", got)
 	}
-	if received.Receives == receivedBefore.Receives {
+	if receiverAfter.Receives == receiverBefore.Receives {
 		t.Error("no read call was counted")
 	}
 	if runtime.GOOS != "linux" {
 		return
 	}
-	if sent.SendSegments <= before.SendSegments || received.ReceiveSegments <= receivedBefore.ReceiveSegments {
-		t.Errorf("TCP segment counts did not grow: sender before %+v, after %+v; receiver before %+v, after %+v", before,
-			sent, receivedBefore, received)
+	if senderAfter.SendSegments <= senderBefore.SendSegments || receiverAfter.ReceiveSegments <= receiverBefore.ReceiveSegments {
+		t.Errorf("TCP segment counts did not grow: sender before %+v, after %+v; receiver before %+v, after %+v", senderBefore,
+			senderAfter, receiverBefore, receiverAfter)
 	}
 }

@@ -29,13 +29,13 @@ func TestPlaintextIsRefusedOutsideOfLoopback(t *testing.T) {
 	if !errors.Is(err, transport.ErrPlaintext) || !strings.Contains(err.Error(), "Advertise") {
 		t.Errorf("Advertise: %v, want %v", err, transport.ErrPlaintext)
 	}
-	node := open(t, transport.Options{Self: 1, Cluster: "c"})
+	node := newTransport(t, transport.Options{Self: 1, Cluster: "c"})
 	if err := node.SetPeers(peers, 0); !errors.Is(err, transport.ErrPlaintext) {
 		t.Errorf("SetPeers: %v, want %v", err, transport.ErrPlaintext)
 	}
 }
 
-func open(t *testing.T, options transport.Options) *tcp.Transport {
+func newTransport(t *testing.T, options transport.Options) *tcp.Transport {
 	t.Helper()
 	node, err := tcp.New(options)
 	if err != nil {
@@ -46,7 +46,7 @@ func open(t *testing.T, options transport.Options) *tcp.Transport {
 }
 
 func TestListenErrorNamesAddress(t *testing.T) {
-	node := open(t, transport.Options{Self: 1, Cluster: "c"})
+	node := newTransport(t, transport.Options{Self: 1, Cluster: "c"})
 	_, err := tcp.New(transport.Options{Self: 2, Cluster: "c", Listen: node.Addr()})
 	if err == nil || !strings.Contains(err.Error(), node.Addr()) {
 		t.Errorf("got %v, want an error that names %s", err, node.Addr())
@@ -59,7 +59,7 @@ func TestCallerSuppliedListener(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := transport.Options{Self: 1, Cluster: "c", Listener: listener}
-	if node := open(t, o); node.Addr() != listener.Addr().String() {
+	if node := newTransport(t, o); node.Addr() != listener.Addr().String() {
 		t.Errorf("Addr() = %s, want the listener's address %s", node.Addr(), listener.Addr())
 	}
 	o.Congestion = "cubic"
@@ -76,7 +76,7 @@ func TestCallerSuppliedListener(t *testing.T) {
 func TestInvalidBytesCloseConnection(t *testing.T) {
 	delivered := make(chan raft.Message, 10)
 	start := func(handshakeTimeout time.Duration) *tcp.Transport {
-		node := open(t, transport.Options{
+		node := newTransport(t, transport.Options{
 			Self: 1, Cluster: "c", Peers: map[raft.NodeID]string{2: "127.0.0.1:9"}, HandshakeTimeout: handshakeTimeout,
 		})
 		if err := node.Start(func(m raft.Message) { delivered <- m }, func(raft.NodeID, bool) {}); err != nil {
@@ -84,37 +84,37 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 		}
 		return node
 	}
-	shortTimeout, longTimeout := start(200*time.Millisecond), start(time.Minute)
-	good := wire.Hello{Head: wire.OwnHead(), From: 2, To: 1, Incarnation: 1, Cluster: "c"}
-	hello := slices.Clip(wire.AppendFrame(nil, wire.KindHello, good.Append(nil)))
-	newerVersion := good
+	shortTimeoutNode, longTimeoutNode := start(200*time.Millisecond), start(time.Minute)
+	validHandshake := wire.Hello{Head: wire.OwnHead(), From: 2, To: 1, Incarnation: 1, Cluster: "c"}
+	handshakeFrame := slices.Clip(wire.AppendFrame(nil, wire.KindHello, validHandshake.Append(nil)))
+	newerVersion := validHandshake
 	newerVersion.Head = wire.Head{Protocol: wire.ProtocolVersion + 2, ProtocolMin: wire.ProtocolVersion + 1}
 	handshakeReply := wire.Welcome{Head: wire.OwnHead(), Node: 2, Cluster: "c"}
 	truncatedReply := []byte{wire.ProtocolVersion}
-	huge := wire.AppendFrame(nil, wire.KindMessages, nil)
-	huge[7] = 0xff
+	oversizedFrame := wire.AppendFrame(nil, wire.KindMessages, nil)
+	oversizedFrame[7] = 0xff
 	for name, c := range map[string]struct {
 		bytes  []byte
 		reason transport.Refusal
 	}{
 		"HTTP request":                  {[]byte("GET / HTTP/1.1\r\n\r\n"), transport.RefusedMalformed},
 		"no data":                       {nil, transport.RefusedTimeout},
-		"truncated handshake":           {hello[:20], transport.RefusedTimeout},
+		"truncated handshake":           {handshakeFrame[:20], transport.RefusedTimeout},
 		"messages before the handshake": {wire.AppendFrame(nil, wire.KindMessages, nil), transport.RefusedMalformed},
 		"newer protocol version": {wire.AppendFrame(nil, wire.KindHello, newerVersion.Append(nil)),
 			transport.RefusedVersion},
-		"two handshakes": {append(append([]byte{}, hello...), hello...), transport.RefusedMalformed},
-		"unexpected reply": {wire.AppendFrame(hello, wire.KindWelcome, handshakeReply.Append(nil)),
+		"two handshakes": {append(append([]byte{}, handshakeFrame...), handshakeFrame...), transport.RefusedMalformed},
+		"unexpected reply": {wire.AppendFrame(handshakeFrame, wire.KindWelcome, handshakeReply.Append(nil)),
 			transport.RefusedMalformed},
-		"truncated refusal": {wire.AppendFrame(hello, wire.KindWelcome, truncatedReply), transport.RefusedMalformed},
-		"bad message": {wire.AppendFrame(hello, wire.KindMessages, []byte{1, 2, 3}),
+		"truncated refusal": {wire.AppendFrame(handshakeFrame, wire.KindWelcome, truncatedReply), transport.RefusedMalformed},
+		"bad message": {wire.AppendFrame(handshakeFrame, wire.KindMessages, []byte{1, 2, 3}),
 			transport.RefusedMalformed},
-		"oversized frame": {append(append([]byte{}, hello...), huge...), transport.RefusedMalformed},
+		"oversized frame": {append(append([]byte{}, handshakeFrame...), oversizedFrame...), transport.RefusedMalformed},
 	} {
 		t.Run(name, func(t *testing.T) {
-			node := longTimeout
+			node := longTimeoutNode
 			if c.reason == transport.RefusedTimeout {
-				node = shortTimeout
+				node = shortTimeoutNode
 			}
 			before := node.Metrics().Refusals[c.reason.String()]
 			conn, err := net.Dial("tcp", node.Addr())

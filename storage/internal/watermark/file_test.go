@@ -21,8 +21,8 @@ func testMark(seq uint64) Mark {
 	}
 }
 
-// testSlots returns the contents of a watermark file with one mark per sequence number.
-func testSlots(seqs ...uint64) []byte {
+// fileWithMarks returns the contents of a watermark file with one mark per sequence number.
+func fileWithMarks(seqs ...uint64) []byte {
 	raw := make([]byte, fileBytes)
 	for slot, seq := range seqs {
 		testMark(seq).put(raw[slot*markStride:][:markBytes])
@@ -34,7 +34,7 @@ func TestNewestMarkIsFoundInAnySlot(t *testing.T) {
 	for slot := range markSlots {
 		seqs := []uint64{7, 7, 7}
 		seqs[slot] = 8
-		w, err := readFile(vfs.NewMemFile(testSlots(seqs...)))
+		w, err := readFile(vfs.NewMemFile(fileWithMarks(seqs...)))
 		if err != nil || w.slot != slot || w.newest != testMark(8) || w.damage != nil {
 			t.Errorf("newest mark in slot %d: got mark %+v from slot %d, corruption %v, error %v; want mark 8", slot, w.newest,
 				w.slot, w.damage, err)
@@ -45,7 +45,7 @@ func TestNewestMarkIsFoundInAnySlot(t *testing.T) {
 // If any bit of the newest slot is flipped, the previous mark is used.
 func TestCorruptSlotFallsBackToPreviousMark(t *testing.T) {
 	for bit := range markBytes * 8 {
-		raw := testSlots(7, 9, 8)
+		raw := fileWithMarks(7, 9, 8)
 		raw[markStride+bit/8] ^= 1 << (bit % 8)
 		w, err := readFile(vfs.NewMemFile(raw))
 		if err != nil || w.newest != testMark(8) || !errors.Is(w.damage, storage.ErrCorrupt) {
@@ -58,17 +58,17 @@ func TestCorruptSlotFallsBackToPreviousMark(t *testing.T) {
 // TestTornSlotFallsBackToPreviousMark tears the write of the newest slot at every byte, and then fills that slot with
 // garbage.
 func TestTornSlotFallsBackToPreviousMark(t *testing.T) {
-	old, written := testSlots(7, 6, 8), testSlots(7, 9, 8)
-	for cut := range markBytes {
-		raw := bytes.Clone(old)
-		copy(raw[markStride:], written[markStride:markStride+cut])
+	beforeWrite, afterWrite := fileWithMarks(7, 6, 8), fileWithMarks(7, 9, 8)
+	for tornOffset := range markBytes {
+		raw := bytes.Clone(beforeWrite)
+		copy(raw[markStride:], afterWrite[markStride:markStride+tornOffset])
 		w, err := readFile(vfs.NewMemFile(raw))
-		if complete := bytes.Equal(raw, written); err != nil || (w.newest != testMark(8)) != complete {
-			t.Fatalf("write torn at byte %d: got mark %+v, error %v; want mark 8 unless the write was complete", cut, w.newest,
+		if writeComplete := bytes.Equal(raw, afterWrite); err != nil || (w.newest != testMark(8)) != writeComplete {
+			t.Fatalf("write torn at byte %d: got mark %+v, error %v; want mark 8 unless the write was complete", tornOffset, w.newest,
 				err)
 		}
 	}
-	garbage := bytes.Clone(written)
+	garbage := bytes.Clone(afterWrite)
 	copy(garbage[markStride:], bytes.Repeat([]byte("raftmark"), markStride/8))
 	if w, err := readFile(vfs.NewMemFile(garbage)); err != nil || w.newest != testMark(8) {
 		t.Errorf("slot filled with garbage: got mark %+v, error %v; want mark 8", w.newest, err)
@@ -76,7 +76,7 @@ func TestTornSlotFallsBackToPreviousMark(t *testing.T) {
 }
 
 func TestUnusableFileIsRejected(t *testing.T) {
-	newerVersion := testSlots(7, 8, 9)
+	newerVersion := fileWithMarks(7, 8, 9)
 	newerVersion[8] = version + 1
 	binary.LittleEndian.PutUint32(newerVersion[markCRCOffset:], crc32.Checksum(newerVersion[:markCRCOffset], castagnoli))
 	for name, c := range map[string]struct {
@@ -84,7 +84,7 @@ func TestUnusableFileIsRejected(t *testing.T) {
 		want error
 	}{
 		"empty":             {nil, storage.ErrCorrupt},
-		"truncated":         {testSlots(7, 8, 9)[:fileBytes-1], storage.ErrCorrupt},
+		"truncated":         {fileWithMarks(7, 8, 9)[:fileBytes-1], storage.ErrCorrupt},
 		"zeros":             {make([]byte, fileBytes), storage.ErrCorrupt},
 		"all slots corrupt": {bytes.Repeat([]byte("x"), fileBytes), storage.ErrCorrupt},
 		"newer version":     {newerVersion, storage.ErrFormat},

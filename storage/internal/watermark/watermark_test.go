@@ -23,11 +23,11 @@ type blockingFile struct {
 	fs *blockingFS
 }
 
-func (h *blockingFS) OpenReadWrite(
+func (fs *blockingFS) OpenReadWrite(
 	name string, category vfs.DiskWriteCategory, opts ...vfs.OpenOption,
 ) (vfs.File, error) {
-	f, err := h.FS.OpenReadWrite(name, category, opts...)
-	return &blockingFile{f, h}, err
+	f, err := fs.FS.OpenReadWrite(name, category, opts...)
+	return &blockingFile{f, fs}, err
 }
 
 func (f *blockingFile) SyncData() error {
@@ -41,13 +41,13 @@ func (f *blockingFile) SyncData() error {
 func TestSyncedAndSyncingSlotsAreNotOverwritten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fs := vfs.NewCrashableMem()
-		blocking := &blockingFS{FS: fs, gate: make(chan struct{}, 1)}
-		w := openTest(t, blocking)
+		blockingDisk := &blockingFS{FS: fs, gate: make(chan struct{}, 1)}
+		w := openTestWatermark(t, blockingDisk)
 		seq := uint64(0)
 		for round := range 20 {
 			synctest.Wait()
-			durable := seq
-			blocking.gate <- struct{}{}
+			durableSeq := seq
+			blockingDisk.gate <- struct{}{}
 			for range 5 {
 				seq++
 				if err := w.Note(testMark(seq), false); err != nil {
@@ -60,29 +60,29 @@ func TestSyncedAndSyncingSlotsAreNotOverwritten(t *testing.T) {
 					w.synced, w.syncing, w.writing)
 			}
 			// After a power loss, the slot that is being written may contain anything.
-			after := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: rand.New(rand.NewPCG(uint64(round), 0))})
-			if m, err := Newest(after, "/"); err != nil || m.Seq < durable {
+			crashedDisk := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: rand.New(rand.NewPCG(uint64(round), 0))})
+			if m, err := Newest(crashedDisk, "/"); err != nil || m.Seq < durableSeq {
 				t.Errorf("round %d: after a power loss, the newest mark has sequence number %d (error %v), want at least %d",
-					round, m.Seq, err, durable)
+					round, m.Seq, err, durableSeq)
 			}
-			<-blocking.gate
+			<-blockingDisk.gate
 		}
-		last := testMark(seq + 1)
-		if err := w.Close(&last); err != nil {
+		finalMark := testMark(seq + 1)
+		if err := w.Close(&finalMark); err != nil {
 			t.Fatal(err)
 		}
-		if m, err := Newest(fs, "/"); err != nil || m != last {
-			t.Errorf("newest mark after Close = %+v, %v, want %+v", m, err, last)
+		if m, err := Newest(fs, "/"); err != nil || m != finalMark {
+			t.Errorf("newest mark after Close = %+v, %v, want %+v", m, err, finalMark)
 		}
 	})
 }
 
-// openTest returns the watermark of a new log, with WatermarkSyncAlways.
-func openTest(t *testing.T, fs vfs.FS) *Watermark {
+// openTestWatermark returns the watermark of a new log, with WatermarkSyncAlways.
+func openTestWatermark(t *testing.T, fs vfs.FS) *Watermark {
 	t.Helper()
-	log := storage.Options{Dir: "/", Sync: storage.SyncFsync, WatermarkSyncInterval: storage.WatermarkSyncAlways}
-	log.Logger = slog.New(slog.DiscardHandler)
-	w, err := Open(Options{Log: log, FS: fs, Failure: storage.NewFailure("log", log.Logger)}, End{}, raft.HardState{})
+	logOptions := storage.Options{Dir: "/", Sync: storage.SyncFsync, WatermarkSyncInterval: storage.WatermarkSyncAlways}
+	logOptions.Logger = slog.New(slog.DiscardHandler)
+	w, err := Open(Options{Log: logOptions, FS: fs, Failure: storage.NewFailure("log", logOptions.Logger)}, End{}, raft.HardState{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,14 +12,14 @@ import (
 func TestWatchAllowsExtraRoundTripOnlyForFirstReply(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const timeout, roundTrip, lastReplyAt = 500 * time.Millisecond, 800 * time.Millisecond, 5 * time.Second
-		begin := time.Now()
+		start := time.Now()
 		replyCount := func() uint64 {
-			return uint64(max(0, min(time.Since(begin), lastReplyAt)-roundTrip) / (timeout / Looks))
+			return uint64(max(0, min(time.Since(start), lastReplyAt)-roundTrip) / (timeout / Looks))
 		}
 		closedAt := make(chan time.Duration)
-		defer Watch(timeout, roundTrip, Looks, replyCount, func() { closedAt <- time.Since(begin) })()
-		if at := <-closedAt; at < lastReplyAt || at > lastReplyAt+timeout+timeout/Looks {
-			t.Errorf("the connection was closed at %v, want it closed about one timeout (%v) after the last reply at %v", at,
+		defer Watch(timeout, roundTrip, Looks, replyCount, func() { closedAt <- time.Since(start) })()
+		if closeTime := <-closedAt; closeTime < lastReplyAt || closeTime > lastReplyAt+timeout+timeout/Looks {
+			t.Errorf("the connection was closed at %v, want it closed about one timeout (%v) after the last reply at %v", closeTime,
 				timeout, lastReplyAt)
 		}
 	})
