@@ -29,7 +29,8 @@ func mustClaim(t *testing.T, o Options) *Claim {
 	return c
 }
 
-// readDirFiles returns the contents of all files in dir except the lock file, which a refused claim also updates.
+// readDirFiles returns the contents of all files in dir. It skips the lock file, because even a refused claim updates
+// that file.
 func readDirFiles(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
@@ -50,6 +51,7 @@ func readDirFiles(t *testing.T, dir string) map[string]string {
 	return files
 }
 
+// Each claim of a data directory starts a new incarnation of the node.
 func TestClaimCountsIncarnations(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "a", "b")
 	for want := uint64(1); want <= 3; want++ {
@@ -63,7 +65,7 @@ func TestClaimCountsIncarnations(t *testing.T) {
 	}
 }
 
-// The first call of NoteLog records on disk that the log exists, and further calls write nothing. LogCreated then
+// The first call of NoteLog records on disk that the Raft log exists, and further calls write nothing. LogCreated then
 // returns true after every restart.
 func TestLogCreationRecordPersistsAcrossClaims(t *testing.T) {
 	o := testOptions(t.TempDir())
@@ -85,8 +87,8 @@ func TestLogCreationRecordPersistsAcrossClaims(t *testing.T) {
 	}
 }
 
-// An older version created the PEERS file only when the first peer connected. NewClaim upgrades a directory without
-// that file, and requires the file from then on.
+// The PEERS file records the peers that a node has seen. Older releases created it only when the first peer connected.
+// NewClaim adds the file to a directory written by such a release, and requires the file from then on.
 func TestClaimUpgradesDirectoryWithoutPeersFile(t *testing.T) {
 	o := testOptions(t.TempDir())
 	firstLife := mustClaim(t, o).Life()
@@ -98,9 +100,11 @@ func TestClaimUpgradesDirectoryWithoutPeersFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := mustClaim(t, o)
-	if upgradedLife := c.Life(); upgradedLife.Disk != firstLife.Disk || upgradedLife.Incarnation != 5 || !slices.Equal(upgradedLife.Previous, []uint64{6, 5}) ||
+	if upgradedLife := c.Life(); upgradedLife.Disk != firstLife.Disk || upgradedLife.Incarnation != 5 ||
+		!slices.Equal(upgradedLife.Previous, []uint64{6, 5}) ||
 		c.LogCreated() {
-		t.Errorf("after the upgrade: Life() = %+v, want the same disk ID, incarnation 5, previous nonces [6 5] and no log", upgradedLife)
+		t.Errorf("after the upgrade: Life() = %+v, want the same disk ID, incarnation 5, previous nonces [6 5] and no log",
+			upgradedLife)
 	}
 	if _, err := OpenPeerLives(o.Dir, slog.New(slog.DiscardHandler)); err != nil {
 		t.Error(err)
@@ -112,8 +116,8 @@ func TestClaimUpgradesDirectoryWithoutPeersFile(t *testing.T) {
 	}
 }
 
-// The CLUSTER record persists across claims, even if a later claim has different options. For a directory without that
-// record, as older versions wrote it, Cluster returns the zero value.
+// The CLUSTER record persists across claims, even if a later claim has different options. Older releases did not write
+// that record. If the record is missing, Cluster returns the zero value.
 func TestClusterRecordPersistsAcrossClaims(t *testing.T) {
 	o := Options{Dir: t.TempDir(), Cluster: "c", Node: 4, Joins: true}
 	c := mustClaim(t, o)
@@ -154,7 +158,7 @@ func TestDiskIDIsUniqueAndStable(t *testing.T) {
 	}
 }
 
-// TestClaimUpgradesDirectoriesInOlderFormats claims directories in the formats of earlier versions.
+// The test claims directories whose IDENTITY file has format version 1 or 2.
 func TestClaimUpgradesDirectoriesInOlderFormats(t *testing.T) {
 	for version, identity := range map[string][]field{
 		identityHeader1: {{"cluster", "demo"}, {"node", "3"}},
@@ -170,19 +174,22 @@ func TestClaimUpgradesDirectoriesInOlderFormats(t *testing.T) {
 			}
 			firstClaim := mustClaim(t, o)
 			firstLife := firstClaim.Life()
-			if firstLife.Disk == 0 || version == identityHeader2 && firstLife.Disk != 77 || firstLife.Incarnation != 5 || firstLife.Nonce == 0 ||
+			if firstLife.Disk == 0 || version == identityHeader2 && firstLife.Disk != 77 || firstLife.Incarnation != 5 ||
+				firstLife.Nonce == 0 ||
 				len(firstLife.Previous) != 0 {
 				t.Fatalf("Life() = %+v, want a disk ID, incarnation 5, a nonce and no previous nonces", firstLife)
 			}
 			firstClaim.Close()
-			if nextLife := mustClaim(t, o).Life(); nextLife.Disk != firstLife.Disk || !slices.Equal(nextLife.Previous, []uint64{firstLife.Nonce}) {
-				t.Errorf("Life() = %+v, then %+v after a restart; want the same disk ID and the first nonce in Previous", firstLife, nextLife)
+			if nextLife := mustClaim(t, o).Life(); nextLife.Disk != firstLife.Disk ||
+				!slices.Equal(nextLife.Previous, []uint64{firstLife.Nonce}) {
+				t.Errorf("Life() = %+v before a restart and %+v after it; want the same disk ID, and the old nonce in Previous",
+					firstLife, nextLife)
 			}
 			if _, err := OpenPeerLives(o.Dir, slog.New(slog.DiscardHandler)); err != nil {
 				t.Errorf("OpenPeerLives() after the upgrade = %v", err)
 			}
 			if storedIdentity, err := readIdentity(o.Dir); err != nil || storedIdentity.written.system == "" {
-				t.Errorf("readIdentity() = %+v, %v, want an identity that records the file system", storedIdentity, err)
+				t.Errorf("readIdentity() = %+v, %v, want an identity that records the file system type", storedIdentity, err)
 			}
 		})
 	}
@@ -198,8 +205,8 @@ func TestRefusedClaimChangesNothing(t *testing.T) {
 		want          error
 		wantText      string
 	}{
-		{"cluster", nil, otherCluster, ErrWrongCluster, `cluster: found "demo", want "prod"`},
-		{"node", nil, otherNode, ErrWrongNode, "node: found 3, want 4"},
+		{"wrong cluster name", nil, otherCluster, ErrWrongCluster, `cluster: found "demo", want "prod"`},
+		{"wrong node ID", nil, otherNode, ErrWrongNode, "node: found 3, want 4"},
 		{"bit flipped in IDENTITY", func(t *testing.T, dir string) { flipBit(t, filepath.Join(dir, identityName), 30) },
 			keepOptions, ErrCorrupt, "checksum"},
 		{"bit flipped in INCARNATION", func(t *testing.T, dir string) { flipBit(t, filepath.Join(dir, incarnationName), 37) },
@@ -226,10 +233,11 @@ func TestRefusedClaimChangesNothing(t *testing.T) {
 				t.Fatal(err)
 			}
 		}, keepOptions, ErrCorrupt, "no IDENTITY"},
-		{"incarnation from another directory", func(t *testing.T, dir string) {
+		{"INCARNATION file from another directory", func(t *testing.T, dir string) {
 			otherOptions := testOptions(filepath.Join(filepath.Dir(dir), "other"))
 			mustClaim(t, otherOptions).Close()
-			if err := os.Rename(filepath.Join(otherOptions.Dir, incarnationName), filepath.Join(dir, incarnationName)); err != nil {
+			if err := os.Rename(filepath.Join(otherOptions.Dir, incarnationName),
+				filepath.Join(dir, incarnationName)); err != nil {
 				t.Fatal(err)
 			}
 		}, keepOptions, ErrCorrupt, "INCARNATION belongs to disk"},
@@ -294,7 +302,7 @@ func TestClaimLocksWithinProcess(t *testing.T) {
 	_, err := NewClaim(o)
 	if want := fmt.Sprintf("held by process %d", os.Getpid()); !errors.Is(err, ErrLocked) ||
 		!strings.Contains(err.Error(), want) {
-		t.Fatalf("second claim: %v, want ErrLocked containing %q", err, want)
+		t.Fatalf("second claim: got %v, want ErrLocked containing %q", err, want)
 	}
 	c.Close()
 	if got := mustClaim(t, o).Incarnation(); got != 2 {
@@ -305,7 +313,7 @@ func TestClaimLocksWithinProcess(t *testing.T) {
 // TestClaimLocksBetweenProcesses re-executes the test binary to hold the claim, and then kills that process.
 func TestClaimLocksBetweenProcesses(t *testing.T) {
 	if dir := os.Getenv("RAFTMARK_TEST_CLAIM"); dir != "" {
-		defer mustClaim(t, testOptions(dir)).Close() // never runs, but keeps the lock file from being garbage collected
+		defer mustClaim(t, testOptions(dir)).Close() // keeps the lock file from being garbage collected
 		fmt.Println("claimed")
 		select {}
 	}
@@ -327,7 +335,7 @@ func TestClaimLocksBetweenProcesses(t *testing.T) {
 	_, err = NewClaim(o)
 	if wantText := fmt.Sprintf("held by process %d, want free", holder.Process.Pid); !errors.Is(err, ErrLocked) ||
 		!strings.Contains(err.Error(), wantText) {
-		t.Fatalf("claim while the holder is running: %v, want ErrLocked containing %q", err, wantText)
+		t.Fatalf("claim while the lock holder is running: got %v, want ErrLocked containing %q", err, wantText)
 	}
 	holder.Process.Kill()
 	holder.Wait()
@@ -381,7 +389,7 @@ func TestChildProcessKeepsLockOnlyIfInherited(t *testing.T) {
 		_, err = NewClaim(o)
 		wantText := fmt.Sprintf("held by process %d, which is not visible here", holder.Process.Pid)
 		if !errors.Is(err, ErrLocked) || !strings.Contains(err.Error(), wantText) {
-			t.Errorf("claim while a child has the inherited lock: %v, want ErrLocked containing %q", err, wantText)
+			t.Errorf("claim while a child holds the inherited lock: got %v, want ErrLocked containing %q", err, wantText)
 		}
 		child.Kill()
 		for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {

@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// If Pebble reports corruption while it opens, Failure.Found must return, so that Pebble can release its resources. In
-// contrast, Failure.Background exits the calling goroutine.
+// Pebble reports corruption by calling Failure.Found. While Pebble is being opened, that call must return, so that
+// Pebble can release its resources. (In contrast, Failure.Background exits the calling goroutine.)
 func TestCorruptionReportDuringOpenReturnsToCaller(t *testing.T) {
 	f := storage.NewFailure("engine", slog.New(slog.DiscardHandler))
 	corruption := errors.New("bad checksum")
@@ -22,6 +22,6 @@ func TestCorruptionReportDuringOpenReturnsToCaller(t *testing.T) {
 		return nil
 	})
 	if !errors.Is(err, corruption) || !<-foundReturned {
-		t.Errorf("Open() = %v, want the corruption error; Found must also return to its caller", err)
+		t.Errorf("Open() = %v, want the corruption error, and Failure.Found to have returned to its caller", err)
 	}
 }

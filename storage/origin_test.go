@@ -112,8 +112,8 @@ func TestCopiedDirectoryIsRefused(t *testing.T) {
 	}
 }
 
-// The test overwrites the files with a backup, as cp does. The directory and IDENTITY keep their inodes, but the
-// restored INCARNATION records the inode of an older file.
+// The test overwrites the files with a backup, as cp does. The directory and the IDENTITY file keep their inodes. The
+// INCARNATION file is replaced at each start, so the inode number recorded in its backup no longer matches.
 func TestDirectoryRestoredInPlaceIsRefused(t *testing.T) {
 	dir, backup := t.TempDir(), t.TempDir()
 	mustClaim(t, testOptions(dir)).Close()
@@ -142,8 +142,8 @@ func TestAdoptionOfCopiedDirectoryPersists(t *testing.T) {
 	adoptingClaim := mustClaim(t, o)
 	if l := adoptingClaim.Life(); adoptingClaim.Adoptions() != 1 || l.Disk != originalClaim.Disk() ||
 		!slices.Equal(l.Previous, []uint64{originalClaim.Life().Nonce}) {
-		t.Errorf("Adoptions() = %d, Life() = %+v, want 1 adoption and the incarnation that follows %+v", adoptingClaim.Adoptions(),
-			l, originalClaim.Life())
+		t.Errorf("Adoptions() = %d, Life() = %+v; want 1 adoption, and the successor of the original incarnation %+v",
+			adoptingClaim.Adoptions(), l, originalClaim.Life())
 	}
 	if !strings.Contains(log.String(), "copied data directory adopted") || !strings.Contains(log.String(), "adoptions=1") {
 		t.Errorf("the adoption was not logged: %s", &log)
@@ -152,11 +152,11 @@ func TestAdoptionOfCopiedDirectoryPersists(t *testing.T) {
 	log.Reset()
 	laterClaim := mustClaim(t, o) // AdoptCopied has no effect on an adopted directory
 	if laterClaim.Adoptions() != 1 || log.Len() > 0 {
-		t.Errorf("Adoptions() = %d, want 1 and no log output; got: %s", laterClaim.Adoptions(), &log)
+		t.Errorf("Adoptions() = %d, want 1 and no log output; logged: %s", laterClaim.Adoptions(), &log)
 	}
 	laterClaim.Close()
 	mustClaim(t, testOptions(dstDir)).Close()
-	mustClaim(t, testOptions(srcDir)).Close() // only peers can detect that two copies are in use
+	mustClaim(t, testOptions(srcDir)).Close() // the original also stays usable; only peers can detect the two copies
 }
 
 // A mark identifies a file by its inode number and birth time. An unknown (zero) attribute matches any value, so that a
@@ -185,7 +185,8 @@ func TestFileIdentityComparisonAndParsing(t *testing.T) {
 	}
 }
 
-// TestStableInodesByFileSystem covers the file systems that the other tests cannot run on.
+// The test checks whether each file system type is assumed to keep the inode numbers of directories and of files
+// stable. It includes types on which the other tests cannot run.
 func TestStableInodesByFileSystem(t *testing.T) {
 	for fsType, want := range map[string][2]bool{
 		"ext4": {true, true}, "xfs": {true, true}, "btrfs": {true, true}, "apfs": {true, true}, "nfs": {true, true},
@@ -196,6 +197,6 @@ func TestStableInodesByFileSystem(t *testing.T) {
 		}
 	}
 	if (origin{system: "x"}).detectsCopies() || !(origin{file: mark{born: 1}}).detectsCopies() {
-		t.Error("detectsCopies() must be false for an unknown file system, and true with a birth time")
+		t.Error("want detectsCopies() to be false for an unknown file system, and true if the file's birth time is known")
 	}
 }

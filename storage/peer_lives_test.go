@@ -12,7 +12,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// mustOpenPeers opens the PEERS file of dir, which records the disk ID and the newest incarnation (Life) of each peer.
+// mustOpenPeers opens the PEERS file of dir, which records the disk ID and the newest incarnation of each peer. A node
+// starts a new incarnation (type Life), with a new random nonce, at each restart. The last argument of PeerLives.Admit
+// says whether the peer is a cluster member.
 func mustOpenPeers(t *testing.T, dir string) *PeerLives {
 	t.Helper()
 	if err := needPeers(dir, true); err != nil { // normally done by NewClaim
@@ -63,7 +65,8 @@ func TestPeerIsAdmittedOnlyWithItsFirstDisk(t *testing.T) {
 	admit(4, 7, nil)
 	admit(4, 0, ErrOtherDisk)
 	for _, badIncarnation := range []Life{{Disk: 5, Incarnation: 1}, {Disk: 5, Nonce: 1}} {
-		if err := p.Admit(5, badIncarnation, true); err == nil || errors.Is(err, ErrOtherDisk) || errors.Is(err, ErrRolledBack) {
+		if err := p.Admit(5, badIncarnation, true); err == nil || errors.Is(err, ErrOtherDisk) ||
+			errors.Is(err, ErrRolledBack) {
 			t.Errorf("Admit(5, %+v) = %v, want an error other than ErrOtherDisk and ErrRolledBack", badIncarnation, err)
 		}
 	}
@@ -81,24 +84,26 @@ func consecutiveIncarnations(first Life, n int) []Life {
 	return incarnations
 }
 
-// The test covers the rollback rows of the table in doc.go: a peer's disk is rolled back to each earlier incarnation,
-// and the peer then restarts repeatedly.
+// A peer's disk is rolled back to each earlier incarnation, and the peer then restarts repeatedly. The peer must be
+// refused if the rollback goes behind the newest incarnation that this node has seen, and the peer's handshake still
+// lists that incarnation number. A handshake lists up to PreviousMax earlier incarnations.
 func TestRolledBackPeerIsRefused(t *testing.T) {
 	const incarnations = 6
 	failure := NewFailure("peers", slog.New(slog.DiscardHandler))
 	original := consecutiveIncarnations(firstIncarnation(9), incarnations) // original[i] has incarnation i+1
-	for seenIndex := range original {                                      // the newest incarnation seen by this node
+	for seenIndex := range original {                                      // the last incarnation this node saw
 		for rollbackIndex := range original { // the incarnation that the peer is rolled back to
-			afterRollback := consecutiveIncarnations(original[rollbackIndex], PreviousMax+incarnations+2)[1:] // these have new nonces
+			afterRollback := consecutiveIncarnations(original[rollbackIndex], PreviousMax+incarnations+2)[1:]
 			for i, incarnation := range afterRollback {
 				record := peerRecord{disk: 9, incarnation: original[seenIndex].Incarnation, nonce: original[seenIndex].Nonce}
 				p := &PeerLives{failure: failure, seen: map[raft.NodeID]peerRecord{2: record}}
 				var want error
-				if rollbackIndex < seenIndex && incarnation.Incarnation-min(incarnation.Incarnation, original[seenIndex].Incarnation) <= PreviousMax {
+				if rollbackIndex < seenIndex && incarnation.Incarnation-min(incarnation.Incarnation,
+					original[seenIndex].Incarnation) <= PreviousMax {
 					want = ErrRolledBack
 				}
 				if _, err := p.check(2, incarnation, true); !errors.Is(err, want) {
-					t.Fatalf("seen incarnation %d, rolled back to %d, then %d restarts: got %v, want %v",
+					t.Fatalf("last seen incarnation %d, peer rolled back to %d and restarted %d times: got %v, want %v",
 						seenIndex+1, rollbackIndex+1, i+1, err, want)
 				}
 			}
@@ -106,7 +111,8 @@ func TestRolledBackPeerIsRefused(t *testing.T) {
 	}
 }
 
-// A node admits a peer after missing any number of its incarnations, even if the node itself restarts in between.
+// A node admits a peer that restarted any number of times without contacting it, even if the node itself restarts in
+// between.
 func TestPeerIsAdmittedAfterMissedIncarnations(t *testing.T) {
 	dir := t.TempDir()
 	incarnation := firstIncarnation(9)
@@ -317,7 +323,8 @@ func TestPeersWriteErrorIsSticky(t *testing.T) {
 			if err := os.RemoveAll(blockingDir); err != nil {
 				t.Fatal(err)
 			}
-			for _, candidate := range []Life{incarnation, first, firstIncarnation(3)} { // admitting first needs no write
+			// The first incarnation is already recorded, so admitting it would need no write.
+			for _, candidate := range []Life{incarnation, first, firstIncarnation(3)} {
 				if got := p.Admit(2, candidate, true); got != err { //nolint:errorlint // must be the identical error
 					t.Errorf("Admit(%+v) after the failure = %v, want %v", candidate, got, err)
 				}
@@ -391,8 +398,8 @@ func TestCorruptPeersFileIsDetected(t *testing.T) {
 	}
 }
 
-// TestConcurrentAdmitAcceptsOneOfConflictingHandshakes calls Admit concurrently for several peers. Of the conflicting disks or
-// incarnations of one peer, exactly one must be admitted.
+// TestConcurrentAdmitAcceptsOneOfConflictingHandshakes calls Admit concurrently for several peers. Of the conflicting
+// disks or incarnations of one peer, exactly one must be admitted.
 func TestConcurrentAdmitAcceptsOneOfConflictingHandshakes(t *testing.T) {
 	const nodes, incarnations = 4, 3
 	for _, c := range []struct {
@@ -400,8 +407,9 @@ func TestConcurrentAdmitAcceptsOneOfConflictingHandshakes(t *testing.T) {
 		candidate func(i int) Life
 		want      error
 	}{
-		{"disks", func(i int) Life { return firstIncarnation(uint64(i + 1)) }, ErrOtherDisk},
-		{"incarnations", func(i int) Life { return Life{Disk: 1, Incarnation: 7, Nonce: uint64(i + 1)} }, ErrRolledBack},
+		{"conflicting disks", func(i int) Life { return firstIncarnation(uint64(i + 1)) }, ErrOtherDisk},
+		{"conflicting incarnations", func(i int) Life { return Life{Disk: 1, Incarnation: 7, Nonce: uint64(i + 1)} },
+			ErrRolledBack},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -423,7 +431,8 @@ func TestConcurrentAdmitAcceptsOneOfConflictingHandshakes(t *testing.T) {
 					} else if !errors.Is(err, c.want) {
 						t.Errorf("node %d, candidate %d: Admit returned the unexpected error %v", node+1, i, err)
 					}
-					if errAfterRestart := reopened.Admit(raft.NodeID(node+1), c.candidate(i), true); (errAfterRestart == nil) != (err == nil) {
+					if errAfterRestart := reopened.Admit(raft.NodeID(node+1), c.candidate(i),
+						true); (errAfterRestart == nil) != (err == nil) {
 						t.Errorf("node %d, candidate %d: Admit = %v after a restart, but %v before it", node+1, i, errAfterRestart, err)
 					}
 				}

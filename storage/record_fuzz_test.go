@@ -11,8 +11,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// FuzzRecords parses arbitrary text as each record file of a data directory, both unchanged and with a corrected
-// checksum. Parsing must not panic, and accepted CLUSTER and PEERS records must survive a round trip.
+// FuzzRecords parses arbitrary text as each metadata file of a data directory (IDENTITY, INCARNATION, PEERS and
+// CLUSTER), both unchanged and with a corrected checksum. Parsing must not panic, and accepted CLUSTER and PEERS
+// records must survive a round trip.
 func FuzzRecords(f *testing.F) {
 	for _, text := range []string{
 		identityHeader + "\ncluster: c\nnode: 1\ndisk: 7\nadoptions: 0\nfile system: 1 2\nfolder: 3 4\nfile: 5 6\n",
@@ -49,7 +50,8 @@ func withValidChecksum(text string) string {
 	return body + checksumLine(body)
 }
 
-// checkRecordFiles writes content to every record file in dir, reads each back, and checks the round trips.
+// checkRecordFiles writes content to every metadata file in dir and parses each file. It checks that accepted CLUSTER
+// and PEERS records are unchanged after being written and read again.
 func checkRecordFiles(t *testing.T, dir, content string) {
 	for _, name := range []string{identityName, incarnationName, peersName, clusterName} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {

@@ -14,7 +14,8 @@ func TestMeasureSpaceOfMissingDirectoryUsesParent(t *testing.T) {
 	}
 	missingDirSpace, err := MeasureSpace(filepath.Join(dir, "a", "b"))
 	if err != nil || missingDirSpace.TotalBytes != parentSpace.TotalBytes {
-		t.Errorf("got %+v, %v, want the space of the parent, %+v", missingDirSpace, err, parentSpace)
+		t.Errorf("MeasureSpace() of a missing directory = %+v, %v, want the same total size as its parent, %+v",
+			missingDirSpace, err, parentSpace)
 	}
 }
 
@@ -24,6 +25,6 @@ func TestMeasureSpaceFailsIfParentIsAFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s, err := MeasureSpace(filepath.Join(file, "dir")); err == nil {
-		t.Errorf("got %+v, want an error", s)
+		t.Errorf("MeasureSpace() of a path below a regular file = %+v, want an error", s)
 	}
 }

@@ -18,7 +18,7 @@ func TestDefaultsAreValidAndSurviveJSON(t *testing.T) {
 		t.Fatalf("defaults: %v", err)
 	}
 	if o.BackoffMax > 150*time.Millisecond {
-		t.Errorf("BackoffMax = %v, want it below the minimum election timeout", o.BackoffMax)
+		t.Errorf("BackoffMax = %v, want at most the minimum election timeout of 150ms", o.BackoffMax)
 	}
 	data, err := json.Marshal(o)
 	if err != nil {
@@ -44,7 +44,8 @@ func TestValidateNamesEveryInvalidField(t *testing.T) {
 	}
 	o := Options{
 		Cluster: "not a name", QueueMessagesMax: -1, QueueBytesMax: 5, FrameBytesMax: 1 << 30, BatchBytesMax: -2,
-		DialTimeout: -1, HandshakeTimeout: -1, WriteTimeout: -1, BackoffMin: -1, BackoffMax: time.Hour, Identity: nodeIdentity,
+		DialTimeout: -1, HandshakeTimeout: -1, WriteTimeout: -1, BackoffMin: -1, BackoffMax: time.Hour,
+		Identity:  nodeIdentity,
 		Advertise: strings.Repeat("a", 2000), LearnedPeersMax: -1, LearnedIdleTimeout: -1,
 		DeadPeerTimeout: time.Millisecond, BodyRateMin: -1, GreetingsMax: -1, GreetingsPerAddressMax: 2,
 		ConnectionsPerAddressMax: 1, Congestion: "Not a name", AppendStreams: 99, ReceiveWindowBytes: 1,
@@ -92,6 +93,7 @@ func TestPlaintextRequiresLoopback(t *testing.T) {
 	}
 }
 
+// A lane is a class of messages that has its own queue and its own connection or stream.
 func TestMessageKindsMapToLanes(t *testing.T) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		want := LaneControl

@@ -16,8 +16,8 @@ type nopFS struct{ vfs.FS }
 
 func (nopFS) Create(string, vfs.DiskWriteCategory) (vfs.File, error) { return nopFile{}, nil }
 
-// BenchmarkWrite measures one write to a no-op file: unwrapped, wrapped without rules, and wrapped with a rule that
-// does not match.
+// BenchmarkWrite measures one write to a no-op file in three setups: the base file system alone, an FS without fault
+// rules, and an FS with a rule that does not match the file.
 func BenchmarkWrite(b *testing.B) {
 	base := nopFS{vfs.NewMem()}
 	withRule := New(base)

@@ -46,8 +46,8 @@ func newDiskFS(t testing.TB, rules ...Rule) (f *FS, dir string) {
 	return f, dir
 }
 
-// callsByOperationKind returns every call that a rule can match, by kind and name. Each acts on the log directory and may be
-// called once.
+// callsByOperationKind returns every file system call that a fault rule can match, by operation kind and method name.
+// Each call acts on the log directory and may be made only once.
 func callsByOperationKind(t *testing.T, f *FS, dir string) map[Op]map[string]func() error {
 	t.Helper()
 	logPath := func(name string) string { return filepath.Join(dir, "log", name) }
@@ -110,7 +110,7 @@ func TestRuleMatchesOnlyItsOperationKind(t *testing.T) {
 			for name, call := range callsByName {
 				err, wantEIO := call(), failingOp == op || failingOp == Any
 				if wantEIO != errors.Is(err, syscall.EIO) || !wantEIO && err != nil {
-					t.Errorf("with an error rule for %s: %s returned %v; EIO expected: %v", failingOp, name, err, wantEIO)
+					t.Errorf("with an error rule for %s: %s returned %v, want EIO: %v", failingOp, name, err, wantEIO)
 				}
 				if wantEIO {
 					wantHits++
@@ -149,7 +149,8 @@ func TestErrorRuleReturnsErrnoAndSkipsOperation(t *testing.T) {
 	file := must(f.Create(name, vfs.WriteCategoryUnspecified))(t)
 	n, err := file.Write([]byte("data"))
 	var pathErr *fs.PathError
-	if n != 0 || !errors.Is(err, syscall.ENOSPC) || !errors.As(err, &pathErr) || pathErr.Path != name || pathErr.Op != "write" {
+	if n != 0 || !errors.Is(err, syscall.ENOSPC) || !errors.As(err, &pathErr) || pathErr.Path != name ||
+		pathErr.Op != "write" {
 		t.Errorf("Write = %d, %v, want 0 bytes and ENOSPC for %s", n, err, name)
 	}
 	if err := errors.Join(file.Sync(), file.Close()); err != nil {
@@ -179,7 +180,7 @@ func TestShortWriteStoresHalfTheData(t *testing.T) {
 		t.Errorf("WriteAt = %d, %v, want 2 bytes and ENOSPC", n, err)
 	}
 	if _, err := file.Write([]byte("!")); err != nil {
-		t.Errorf("Write after the rule reached its Count = %v, want nil", err)
+		t.Errorf("Write after the rule had injected Count faults = %v, want nil", err)
 	}
 	_ = file.Close()
 	if data := string(must(os.ReadFile(name))(t)); data != "ABole,12!" {
@@ -187,6 +188,7 @@ func TestShortWriteStoresHalfTheData(t *testing.T) {
 	}
 }
 
+// Matched counts the operations that match a rule, and Hits counts those into which the rule injects its fault.
 func TestRulesCountMatchesAndHits(t *testing.T) {
 	f, dir := newDiskFS(t,
 		Rule{Op: Sync, Action: Delay, Delay: Duration(time.Nanosecond)},
@@ -199,10 +201,11 @@ func TestRulesCountMatchesAndHits(t *testing.T) {
 			t.Errorf("sync %d returned %v; error expected: %v", i, err, wantErr)
 		}
 	}
-	want := []struct{ matched, hits int64 }{{10, 10}, {10, 3}, {8, 8}} // the last rule sees Create and 7 successful syncs
+	// The third rule matches only Create and the 7 syncs that the second rule does not fail.
+	want := []struct{ matched, hits int64 }{{10, 10}, {10, 3}, {8, 8}}
 	for i, r := range f.Rules() {
 		if r.Matched != want[i].matched || r.Hits != want[i].hits {
-			t.Errorf("rule %d: %d matched, %d hits, want %+v", i, r.Matched, r.Hits, want[i])
+			t.Errorf("rule %d: got %d matches and %d hits, want %+v", i, r.Matched, r.Hits, want[i])
 		}
 	}
 }
@@ -238,7 +241,7 @@ func TestStallsAndDelaysAreReleased(t *testing.T) {
 			}
 			waitBlocked(t, f, 2)
 			if hits := f.Rules()[0].Hits; hits != 2 {
-				t.Errorf("%d hits while blocked, want 2", hits)
+				t.Errorf("while two syncs are blocked: got %d hits, want 2", hits)
 			}
 			release(f)
 			blockedSyncs.Wait() // hangs if the blocked syncs are not released
@@ -303,7 +306,7 @@ func TestRulesChangeConcurrentlyWithOperations(t *testing.T) {
 }
 
 func TestRulesMatchPathsRelativeToRoot(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "log", "node") // an ancestor directory also matches the rule
+	dir := filepath.Join(t.TempDir(), "log", "node") // the root's parent is also named log
 	if err := os.MkdirAll(filepath.Join(dir, "kv"), 0o755); err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// asTestDisk adapts a Log to storagetest.Disk. The most recently opened Log holds the contents of the disk.
+// asTestDisk adapts a Log to storagetest.Disk. There is no separate disk: Open copies the contents of the previously
+// opened Log by simulating a crash that loses no data.
 func asTestDisk(l *Log) storagetest.Disk {
 	return storagetest.Disk{
 		Open:  func() (storagetest.Log, error) { l = l.Crash(100, 0); return l, nil },

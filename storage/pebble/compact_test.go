@@ -75,11 +75,11 @@ func TestLogCompactionDoesNotRewriteEntries(t *testing.T) {
 			flushedBytes, m)
 	}
 	if size := m.Total().TablesSize; size > 5<<20 {
-		t.Errorf("tables have %d bytes, want at most 5 MiB for a log of about 0.6 MiB\n%s", size, m)
+		t.Errorf("SSTables have %d bytes, want at most 5 MiB for a log of about 0.6 MiB\n%s", size, m)
 	}
 	first := l.state.First.Index
 	if got, err := l.Read(first, last.Index, 64<<20); err != nil || got.Last() != last {
-		t.Errorf("Read(%d) = entries up to %v, %v, want up to %v", first, got.Last(), err, last)
+		t.Errorf("Read(%d) returned entries up to %v (error %v), want entries up to %v", first, got.Last(), err, last)
 	}
 }
 
@@ -100,8 +100,9 @@ func TestCompactDoesNotFlushMemtables(t *testing.T) {
 	}
 }
 
-// The log is compacted to the index range (10, 20], but the runs before that range are still stored. Each case corrupts
-// the log and then loads it. The start record stores the position up to which the log is compacted.
+// The log is compacted to the index range (10, 20], but the obsolete runs before that range are still stored. Each case
+// corrupts the log and then loads it. The start record, stored under firstKey, holds the position up to which the log
+// is compacted.
 func TestLoadDetectsCorruptionInCompactedLog(t *testing.T) {
 	cases := []struct {
 		name    string
@@ -110,7 +111,7 @@ func TestLoadDetectsCorruptionInCompactedLog(t *testing.T) {
 	}{
 		{"intact", func(*pebble.DB) error { return nil }, nil},
 		{"obsolete run lost", func(db *pebble.DB) error { return db.Delete(runKey(1), pebble.Sync) }, nil},
-		{"first run lost", func(db *pebble.DB) error { return db.Delete(runKey(9), pebble.Sync) }, storage.ErrCorrupt},
+		{"first live run lost", func(db *pebble.DB) error { return db.Delete(runKey(9), pebble.Sync) }, storage.ErrCorrupt},
 		{"all runs lost", func(db *pebble.DB) error { return db.DeleteRange(runKey(1), runsEnd(), pebble.Sync) },
 			storage.ErrCorrupt},
 		{"all live runs lost", func(db *pebble.DB) error { return db.DeleteRange(runKey(9), runsEnd(), pebble.Sync) },

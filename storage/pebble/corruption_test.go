@@ -62,7 +62,8 @@ func appendRuns(t *testing.T, l *Log, runs int) raft.EntryID {
 	return last
 }
 
-// TestLoadDetectsCorruption corrupts records directly in Pebble, then reopens and loads the log.
+// TestLoadDetectsCorruption corrupts records directly in Pebble, then reopens and loads the log. In addition to the
+// runs, Pebble stores the hard state, a start record (the compaction point) and an end record (the last entry).
 func TestLoadDetectsCorruption(t *testing.T) {
 	flipRecordBit := func(key []byte, offset int) func(db *pebble.DB) error {
 		return func(db *pebble.DB) error {
@@ -87,14 +88,14 @@ func TestLoadDetectsCorruption(t *testing.T) {
 		corrupt func(db *pebble.DB) error
 		want    error
 	}{
-		{"first byte of a run", flipRecordBit(runKey(5), 0), storage.ErrFormat},
-		{"header of a run", flipRecordBit(runKey(5), 17), storage.ErrCorrupt},
-		{"checksum of a run", flipRecordBit(runKey(5), runCRCOffset), storage.ErrCorrupt},
-		{"entry of a run", flipRecordBit(runKey(5), -3), storage.ErrCorrupt},
-		{"short run", func(db *pebble.DB) error {
+		{"bit flipped in the version byte of a run", flipRecordBit(runKey(5), 0), storage.ErrFormat},
+		{"bit flipped in the header of a run", flipRecordBit(runKey(5), 17), storage.ErrCorrupt},
+		{"bit flipped in the checksum of a run", flipRecordBit(runKey(5), runCRCOffset), storage.ErrCorrupt},
+		{"bit flipped in an entry of a run", flipRecordBit(runKey(5), -3), storage.ErrCorrupt},
+		{"run truncated", func(db *pebble.DB) error {
 			return db.Set(runKey(5), []byte{layoutVersion, 2}, pebble.Sync)
 		}, storage.ErrCorrupt},
-		{"run under another key", copyRunToOtherKey, storage.ErrCorrupt},
+		{"run copied to another key", copyRunToOtherKey, storage.ErrCorrupt},
 		{"malformed run key", func(db *pebble.DB) error { return db.Set([]byte{prefixRun, 9}, nil, pebble.Sync) },
 			storage.ErrCorrupt},
 		{"first run lost", func(db *pebble.DB) error { return db.Delete(runKey(1), pebble.Sync) }, storage.ErrCorrupt},
@@ -105,9 +106,9 @@ func TestLoadDetectsCorruption(t *testing.T) {
 		{"uncommitted tail lost", func(db *pebble.DB) error {
 			return db.DeleteRange(runKey(17), runsEnd(), pebble.Sync)
 		}, storage.ErrCorrupt},
-		{"end record", flipRecordBit(endKey(), 3), storage.ErrCorrupt},
+		{"bit flipped in the end record", flipRecordBit(endKey(), 3), storage.ErrCorrupt},
 		{"end record lost", func(db *pebble.DB) error { return db.Delete(endKey(), pebble.Sync) }, storage.ErrCorrupt},
-		{"hard state", flipRecordBit(hardStateKey(), 3), storage.ErrCorrupt},
+		{"bit flipped in the hard state", flipRecordBit(hardStateKey(), 3), storage.ErrCorrupt},
 		{"hard state truncated", func(db *pebble.DB) error {
 			return db.Set(hardStateKey(), []byte{layoutVersion}, pebble.Sync)
 		}, storage.ErrCorrupt},
@@ -187,7 +188,8 @@ func TestCorruptionInsideWALIsDetected(t *testing.T) {
 			flipBit(t, clone, wal, offset)
 			got, err := loadLastEntryID(o, clone)
 			if err != nil && !errors.Is(err, storage.ErrCorrupt) {
-				t.Fatalf("WALPrimeBytes %d: bit flipped at offset %d of %d: got %v, want ErrCorrupt", primeBytes, offset, usedBytes, err)
+				t.Fatalf("WALPrimeBytes %d: bit flipped at offset %d of %d: got %v, want ErrCorrupt", primeBytes, offset,
+					usedBytes, err)
 			}
 			if err == nil && got != last {
 				if silentLosses++; silentLosses < 10 {
@@ -271,8 +273,9 @@ func writeFile(t *testing.T, fs vfs.FS, path string, raw []byte) {
 	}
 }
 
-// TestAnyFailedWriteStopsLog fails the kth write or sync and all later ones, for increasing k. The log must stop with
-// that error, and every acknowledged entry must survive a crash. With prefilling, the faults also hit recycled WALs.
+// The test lets an increasing number of writes and syncs succeed, and fails all later ones. The log must stop with that
+// error, and every acknowledged entry must survive a crash. If WALPrimeBytes enables the prefilling of WAL files, the
+// faults also hit recycled WALs.
 func TestAnyFailedWriteStopsLog(t *testing.T) {
 	const runs = 30
 	for _, primeBytes := range []int{storage.WALPrimeOff, 64 << 10} {
@@ -292,8 +295,8 @@ func TestAnyFailedWriteStopsLog(t *testing.T) {
 				t.Fatalf("failing after %d operations: load after a crash: %v", successfulOps, err)
 			}
 			if got.Index < lastAcked.Index {
-				t.Fatalf("failing after %d operations: the log ends at %v, want at least the acknowledged entry %v", successfulOps, got,
-					lastAcked)
+				t.Fatalf("failing after %d operations: the log ends at %v, want at least the acknowledged entry %v", successfulOps,
+					got, lastAcked)
 			}
 			if finished && lastAcked.Index != runs*4 {
 				t.Fatalf("without a fault: the last acknowledged entry is %v, want all entries acknowledged", lastAcked)

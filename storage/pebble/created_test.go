@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// If the log or the watermark is removed but the identity file remains, the directory must be refused. With a new,
-// empty log, the node could vote a second time in the same term.
+// If the log or its watermark file (which records how far the log is durable) is removed but the identity file remains,
+// Open or Load must fail. With a new, empty log, the node could vote a second time in the same term.
 func TestDirectoryWithMissingLogIsRefused(t *testing.T) {
 	logAndWatermark := []string{"log", storage.WatermarkName}
 	for _, c := range []struct {
@@ -21,9 +21,9 @@ func TestDirectoryWithMissingLogIsRefused(t *testing.T) {
 		hasVoted     bool
 		removedNames []string
 	}{
-		{"voted", storage.SyncFsync, true, logAndWatermark},
-		{"voted, without sync", storage.SyncNone, true, logAndWatermark},
-		{"loaded, but never written", storage.SyncFsync, false, logAndWatermark},
+		{"log and watermark removed after a vote", storage.SyncFsync, true, logAndWatermark},
+		{"log and watermark removed after an unsynced vote", storage.SyncNone, true, logAndWatermark},
+		{"log and watermark removed before any write", storage.SyncFsync, false, logAndWatermark},
 		{"log removed, watermark kept", storage.SyncFsync, true, logAndWatermark[:1]},
 		{"watermark of an empty log removed", storage.SyncFsync, false, logAndWatermark[1:]},
 	} {

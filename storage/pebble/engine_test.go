@@ -19,12 +19,12 @@ func TestEngineFormatIsPinned(t *testing.T) {
 		return
 	}
 	t.Errorf(`Pebble now offers format %d, the newest reviewed format is %d, and stores use format %d.
-Keeping EngineFormat is safe: just set reviewed to %[1]d. Raise EngineFormat only if you need a feature of the new
+Keeping EngineFormat is safe: just set reviewedFormat to %[1]d. Raise EngineFormat only if you need a feature of the new
 format. In that case:
-  1. older releases refuse every directory that the new one has opened: list those releases in CHANGELOG.md;
-  2. a truncated WAL must still be readable, and corruption in its middle must be detected: make test-storage;
-  3. syncs must not become slower: make bench-storage;
-  4. update the format in docs/explanation/storage.md, and add a sample of the last release with the old format
-     to internal/testkit/stored.
+  1. older releases cannot open a directory after its upgrade: list those releases in CHANGELOG.md;
+  2. a truncated WAL must still be readable, and corruption inside a WAL must be detected: run make test-storage;
+  3. syncs must not become slower: run make bench-storage;
+  4. update the format in docs/explanation/storage.md, and add a data directory written in the old format
+     by the latest release to internal/testkit/stored.
 `, pebble.FormatNewest, reviewedFormat, EngineFormat)
 }

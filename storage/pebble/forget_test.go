@@ -12,8 +12,8 @@ import (
 )
 
 // The test appends many memtables' worth of entries, but compacts the log before each memtable is full. Compact deletes
-// the obsolete entries from the memtable, so few of them are flushed to SSTables. The forgetOff tuning disables that
-// deletion.
+// the obsolete entries from the memtable, so few of them are flushed to SSTables. For comparison, the test repeats the
+// workload with the forgetOff option, which disables that deletion.
 func TestEntriesCompactedInMemtableAreNotFlushed(t *testing.T) {
 	tableBytesWritten := func(tn tuning) int64 {
 		disk := &countingFS{FS: vfs.NewMem()}
@@ -39,20 +39,21 @@ func TestEntriesCompactedInMemtableAreNotFlushed(t *testing.T) {
 		return disk.tables.Load()
 	}
 	defaultBytes, forgetOffBytes := tableBytesWritten(tuning{}), tableBytesWritten(tuning{forgetOff: true})
-	t.Logf("bytes written to tables: %d, or %d with forgetOff", defaultBytes, forgetOffBytes)
-	// A delayed flush merges two memtables, and omits entries of the first memtable that the second one deletes. Even with
-	// forgetOff, not all bytes therefore reach SSTables.
+	t.Logf("bytes written to SSTables: %d by default, %d with forgetOff", defaultBytes, forgetOffBytes)
+	// Even with forgetOff, some bytes never reach SSTables: a delayed flush covers two memtables, and omits the entries of
+	// the first memtable that are deleted in the second.
 	if appendedBytes := int64(400 * 100 * benchDataBytes); forgetOffBytes < appendedBytes/2 {
-		t.Errorf("with forgetOff, only %d of %d appended bytes reached tables, too few for the test", forgetOffBytes,
+		t.Errorf("with forgetOff, only %d of %d appended bytes reached SSTables, too few for the test", forgetOffBytes,
 			appendedBytes)
 	}
 	if defaultBytes > forgetOffBytes/3 {
-		t.Errorf("%d bytes were written to tables, want at most a third of the %d bytes written with forgetOff", defaultBytes,
-			forgetOffBytes)
+		t.Errorf("%d bytes were written to SSTables, want at most a third of the %d bytes written with forgetOff",
+			defaultBytes, forgetOffBytes)
 	}
 }
 
-// TestPebbleDoesNotRewriteLargeLog appends more than Pebble's default base level size, with a changing hard state.
+// The test appends more data than fits in Pebble's default base level, with a changing hard state. Pebble must write
+// each entry to an SSTable only once.
 func TestPebbleDoesNotRewriteLargeLog(t *testing.T) {
 	race.SkipSequential(t)
 	disk := &countingFS{FS: vfs.NewMem()}
@@ -78,7 +79,7 @@ func TestPebbleDoesNotRewriteLargeLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := disk.tables.Load(); got > appendedBytes*11/10 {
-		t.Errorf("%d bytes were written to tables for %d appended bytes, want at most 10 percent more", got, appendedBytes)
+		t.Errorf("%d bytes were written to SSTables for %d appended bytes, want at most 10 percent more", got, appendedBytes)
 	}
 }
 
@@ -149,7 +150,8 @@ func compactTo(t *testing.T, l *Log, index raft.Index) {
 	}
 }
 
-// checkAndCloseLog checks that the log covers (first, last], is fully readable and accepts an append. It then closes the log.
+// checkAndCloseLog checks that the log covers (first, last], is fully readable and accepts an append. It then closes
+// the log.
 func checkAndCloseLog(t *testing.T, l *Log, first raft.Index, last raft.EntryID) {
 	t.Helper()
 	if l.state.First.Index != first || l.state.Last != last {

@@ -16,8 +16,9 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// The guard key stores the version of the log's key layout. Open must detect a newer version there before it opens
-// Pebble or locks the directory. Package internal/testkit/stored tests the versions of the other stored formats.
+// The Pebble key returned by guardKey stores the version of the log's key layout. If that version is too new, Open must
+// fail without modifying any file, including the lock file. Package internal/testkit/stored tests the versions of the
+// other stored formats.
 func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 	o := storage.Options{Dir: t.TempDir(), Cluster: "c", Node: 1, WALPrimeBytes: storage.WALPrimeOff}
 	l, err := Open(o)
@@ -32,7 +33,8 @@ func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 		t.Fatal(err)
 	}
 	fullOptions := o.WithDefaults()
-	options := engineOptions(fullOptions, vfs.Default, storage.NewFailure("engine", fullOptions.Logger), tuning{}, new(atomic.Uint64))
+	options := engineOptions(fullOptions, vfs.Default, storage.NewFailure("engine", fullOptions.Logger), tuning{},
+		new(atomic.Uint64))
 	db, err := pebble.Open(storage.LogDir(o.Dir), options)
 	if err != nil {
 		t.Fatal(err)
@@ -47,7 +49,7 @@ func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 	_, err = Open(o)
 	var formatErr *storage.FormatError
 	if !errors.As(err, &formatErr) || formatErr.Found != layoutVersion+1 || formatErr.Known != layoutVersion {
-		t.Errorf("got %v, want a FormatError with the found and the supported version", err)
+		t.Errorf("got %v, want a FormatError with both the stored version and the supported version", err)
 	}
 	if after := dirContents(t, o.Dir); !slices.Equal(before, after) {
 		t.Errorf("the directory changed: got %q, want %q", after, before)

@@ -33,7 +33,8 @@ func checkRunRoundTrip(t *testing.T, key, value []byte) {
 	var h runHeader
 	var entries []raft.Entry
 	var err error
-	limit := 2*(len(value)+len(value)/3*raft.EntryOverheadBytes) + allocation.Slack // as raft's size limits count
+	// An encoded entry has at least 3 bytes, and each decoded entry adds EntryOverheadBytes.
+	limit := 2*(len(value)+len(value)/3*raft.EntryOverheadBytes) + allocation.Slack
 	allocation.AtMost(t, limit, func() {
 		var encoded []byte
 		if h, encoded, err = openRun(key, value); err == nil {

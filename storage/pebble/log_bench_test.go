@@ -21,8 +21,8 @@ func benchSpan(prev raft.EntryID, n int) raft.Span {
 	return raft.Span{Prev: prev, Entries: entries, Encoded: raft.AppendEntries(nil, entries)}
 }
 
-// BenchmarkAppend measures synced appends of 200-byte entries, for several batch sizes and numbers of appends in
-// flight.
+// BenchmarkAppend measures synced appends of 200-byte entries, for several batch sizes and numbers of appends in flight
+// (depth), with and without prefilled WAL files (prime).
 func BenchmarkAppend(b *testing.B) {
 	for _, primeBytes := range []int{storage.WALPrimeOff, 0} {
 		for _, entries := range []int{1, 64} {
@@ -86,7 +86,7 @@ func benchAppend(b *testing.B, primeBytes, entries, depth int) {
 	b.ReportMetric(float64(latencies[len(latencies)*99/100].Microseconds()), "p99-us")
 }
 
-// BenchmarkOpen measures the creation of a log, with and without WAL prefilling.
+// BenchmarkOpen measures the creation of a log, with and without priming (prefilling the WAL files).
 func BenchmarkOpen(b *testing.B) {
 	for _, primeBytes := range []int{storage.WALPrimeOff, 0} {
 		b.Run(fmt.Sprintf("prime=%t", primeBytes == 0), func(b *testing.B) {
@@ -104,7 +104,7 @@ func BenchmarkOpen(b *testing.B) {
 }
 
 // BenchmarkCompact appends one memtable's worth of entries and compacts all but the last 100. It times only the
-// compaction, which costs one WAL sync, plus one manifest sync if a table can be dropped.
+// compaction, which costs one WAL sync, plus one manifest sync if an SSTable can be dropped.
 func BenchmarkCompact(b *testing.B) {
 	o := storage.Options{Dir: b.TempDir(), Cluster: "bench", Node: 1, MemTableBytes: 4 << 20}
 	l, err := Open(o)

@@ -48,7 +48,8 @@ func testOptions(dir string) storage.Options {
 	}
 }
 
-// memDisk returns an in-memory disk that supports crashes and injected errors.
+// memDisk returns an in-memory disk that supports crashes and injected errors. If primeBytes is positive, the log
+// prefills its WAL files with that many bytes.
 func memDisk(fs *vfs.MemFS, primeBytes int) storagetest.Disk {
 	o := testOptions("/node")
 	if primeBytes > 0 {

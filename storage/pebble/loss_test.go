@@ -14,14 +14,14 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// crashClone returns a copy of the disk after a crash that keeps the given percentage of the unsynced data. 100
-// simulates a process crash, and anything less a power loss.
+// crashClone returns a copy of the disk after a crash that keeps the given percentage of the unsynced data. Keeping 100
+// percent simulates a process crash. Keeping less simulates a power loss.
 func crashClone(fs *vfs.MemFS, percent int, seed uint64) *vfs.MemFS {
 	return fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rand.New(rand.NewPCG(seed, 0))})
 }
 
-// openLogWithRuns opens a log on fs and appends runs (batches) of 4 entries, waiting for each. It returns the open log and the
-// last entry's ID.
+// openLogWithRuns opens a log on fs and appends runs (batches) of 4 entries, waiting for each. It returns the open log
+// and the last entry's ID.
 func openLogWithRuns(t *testing.T, o storage.Options, fs vfs.FS, runs int) (*Log, raft.EntryID) {
 	t.Helper()
 	l, err := OpenFS(o, fs)
@@ -57,7 +57,7 @@ func TestLostWALRecordIsDetected(t *testing.T) {
 	raw := readFile(t, clone, wal)
 	flipBit(t, clone, wal, strings.LastIndex(string(raw), fmt.Sprintf("entry %d of term 1", last.Index)))
 	if got := mustLoadState(t, o, clone); got.HardState.Recover != (raft.EntryID{}) || got.Last.Index != last.Index-4 {
-		t.Errorf("last record corrupted after a power loss: %+v, want it treated as a torn write", got)
+		t.Errorf("last record corrupted after a power loss: got state %+v, want the record dropped and Recover unset", got)
 	}
 }
 
@@ -91,7 +91,7 @@ func eraseWALs(t *testing.T, fs vfs.FS) {
 }
 
 // TestVoteSurvivesLossOfWAL simulates a power loss and erases the WAL after each change of term or vote. Background
-// syncs of the watermark are disabled, so it is synced only for those changes.
+// syncs of the watermark are disabled, so only those changes cause the watermark to be synced.
 func TestVoteSurvivesLossOfWAL(t *testing.T) {
 	o := testOptions("/node")
 	o.WatermarkSyncInterval = storage.WatermarkSyncIntervalMax
@@ -101,7 +101,7 @@ func TestVoteSurvivesLossOfWAL(t *testing.T) {
 	last := raft.EntryID{}
 	for term := raft.Term(1); term < 12; term++ {
 		for _, vote := range []raft.NodeID{raft.None, raft.NodeID(term%3 + 1)} {
-			if term%2 == 0 { // earlier appends are then in a table and survive
+			if term%2 == 0 { // after a flush, the earlier appends are in an SSTable and survive
 				if err := l.db.Flush(); err != nil {
 					t.Fatal(err)
 				}
@@ -136,8 +136,8 @@ func mustAppend(t *testing.T, l *Log, hs *raft.HardState, spans ...raft.Span) {
 	}
 }
 
-// diskWithLostTail returns a disk whose log has lost everything after its first 10 entries, which are in a table.
-// preLoss is the last entry before the loss.
+// diskWithLostTail returns a disk whose log has lost everything after its first 10 entries, which are in an SSTable. It
+// also returns the ID of the last entry before the loss.
 func diskWithLostTail(t *testing.T) (fs *vfs.MemFS, lastBeforeLoss raft.EntryID) {
 	t.Helper()
 	fs = vfs.NewCrashableMem()
@@ -160,8 +160,8 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 	o := testOptions("/node")
 	entry10 := raft.EntryID{Term: 2, Index: 10}
 	want := raft.LogState{HardState: raft.HardState{Term: 4, Vote: 1, Recover: lastBeforeLoss}, Last: entry10}
-	// A second loss also erases the WAL record of the first loss. Recover must still cover the first loss, which was
-	// larger.
+	// The second loss erases the WAL record that describes the first loss. Recover must still name the last entry from
+	// before the first loss, because that entry has the higher index.
 	secondLossDisk := crashClone(fs, 0, 1)
 	l := openTestLog(t, secondLossDisk)
 	defer l.Close()
@@ -241,14 +241,15 @@ func TestLaggingWatermarkIsAccepted(t *testing.T) {
 	if got := mustLoad(t, l); got.HardState.Recover != (raft.EntryID{}) || got.Last.Index != 25 {
 		t.Errorf("Load() = %+v, want 25 entries and no reported loss", got)
 	}
-	// The node acts on the loaded entries, so the watermark must cover them from now on.
+	// The node will rely on the loaded entries, so Load must advance the durable watermark to include them.
 	m, err := watermark.Newest(crashClone(fs, 0, 1), "/node")
 	if err != nil || m != watermark.NewMark(l.end, l.state.HardState) {
 		t.Errorf("watermark after Load = %+v, %v, want %+v", m, err, l.end)
 	}
 }
 
-// Batches that differ in any one respect must have different chain hashes.
+// The chain hash is a running hash over all write batches of the log. Batches that differ in any one respect must
+// produce different chain hashes.
 func TestChainHashCoversBatchContents(t *testing.T) {
 	l := openTestLog(t, vfs.NewMem())
 	defer l.Close()
@@ -306,7 +307,8 @@ func TestWatermarkFromAnotherHistoryIsRefused(t *testing.T) {
 		disks = append(disks, fs)
 	}
 	writeFile(t, disks[0], watermarkPath, readFile(t, disks[1], watermarkPath))
-	if _, err := loadLastEntryID(o, disks[0]); !errors.Is(err, storage.ErrCorrupt) || !strings.Contains(err.Error(), "chain") {
+	if _, err := loadLastEntryID(o, disks[0]); !errors.Is(err, storage.ErrCorrupt) ||
+		!strings.Contains(err.Error(), "chain") {
 		t.Errorf("Load() with the watermark of another log = %v, want ErrCorrupt", err)
 	}
 }
@@ -330,7 +332,7 @@ func TestReopenWithOtherSyncMode(t *testing.T) {
 		for range 20 {
 			mustAppend(t, l, &raft.HardState{Term: 2, Vote: 2}, testSpan(last, 2, 4))
 		}
-		// A crash may lose entries appended with SyncNone. That is not corruption.
+		// A crash may lose entries appended with SyncNone. The log must not report that as a lost tail.
 		for _, o := range []storage.Options{fsyncOptions, noSyncOptions} {
 			got := mustLoadState(t, o, crashClone(fs, percent, 1))
 			if got.HardState.Recover != (raft.EntryID{}) || got.Last.Index < last.Index {
@@ -338,7 +340,7 @@ func TestReopenWithOtherSyncMode(t *testing.T) {
 					percent, o.Sync, got)
 			}
 		}
-		// Close makes the log durable, so the watermark covers all of it.
+		// Close makes the whole log durable, and advances the watermark to the last entry.
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// After Prime, prefilled WALs are ready for recycling and the memtable has its full size. The filler data is not in the
-// store, either immediately or after reopening.
+// Prime writes filler data to a store to prefill its WAL files. Afterwards, those WALs are ready for recycling and the
+// memtable has its full size. The filler data is not in the store, either immediately or after reopening.
 func TestPrimePrefillsWALsAndLeavesNoData(t *testing.T) {
 	fs := vfs.NewMem()
 	o := &pebble.Options{FS: fs, MemTableSize: storage.MemTableBytesMin, FormatMajorVersion: EngineFormat}
@@ -32,7 +32,7 @@ func TestPrimePrefillsWALsAndLeavesNoData(t *testing.T) {
 			storage.MemTableBytesMin)
 	}
 	if tables := m.Total().TablesCount; tables != 0 {
-		t.Errorf("%d tables, want none", tables)
+		t.Errorf("got %d SSTables, want none", tables)
 	}
 	if err := db.Close(); err != nil {
 		t.Fatal(err)
@@ -55,7 +55,8 @@ func TestPrimePrefillsWALsAndLeavesNoData(t *testing.T) {
 	}
 }
 
-// An existing store opens without prefilling. Prefilling then runs concurrently with appends and loses none of them.
+// A new store prefills its WALs in Open. An existing store does so in the background after the first append, and must
+// lose no concurrent append.
 func TestRestartPrefillsInTheBackground(t *testing.T) {
 	fs, o := vfs.NewMem(), testOptions("/node")
 	o.WALPrimeBytes = 4 * o.MemTableBytes
@@ -67,7 +68,7 @@ func TestRestartPrefillsInTheBackground(t *testing.T) {
 		}
 		isPrefilled := func() bool { return l.db.Metrics().WAL.ObsoletePhysicalSize >= uint64(o.MemTableBytes) }
 		if state, err := l.Load(); err != nil || state.Last != last || isPrefilled() != (start == 0) {
-			t.Fatalf("start %d: the log ends at %v (error %v), want %v; WALs prefilled: %v, want true only at start 0", start,
+			t.Fatalf("start %d: got last entry %v (error %v), want %v; got prefilled WALs: %v, want true only at start 0", start,
 				state.Last, err, last, isPrefilled())
 		}
 		for range 200 {
@@ -78,7 +79,7 @@ func TestRestartPrefillsInTheBackground(t *testing.T) {
 			}
 			last = span.Last()
 		}
-		if start == 2 { // start 1 does not wait, so that Close can interrupt the prefilling
+		if start == 2 { // the previous start skips this wait, so that Close interrupts the prefilling
 			if l.priming.Wait(); !isPrefilled() {
 				t.Error("the WALs were not prefilled after the first append")
 			}

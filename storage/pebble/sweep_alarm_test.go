@@ -11,7 +11,8 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// TestSweepNoFalseAlarm checks that the watermark never reports a loss across many crashes without corruption.
+// TestSweepNoFalseAlarm crashes a log many times without corrupting it. The watermark (a file that records how far the
+// log is durable) must never cause the log to report lost entries.
 func TestSweepNoFalseAlarm(t *testing.T) {
 	s := sweep.Start(t, "log: no false alarms from the watermark")
 	falseAlarmCheck := sweep.Alarm{

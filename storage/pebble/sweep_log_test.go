@@ -11,9 +11,9 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// newLogSweepSubject returns the Pebble log as the subject of a sweep, which injects a crash or an error at each disk operation.
-// The log has the given sync mode, and each run has the given number of steps. If primed is set, the log writes to
-// prefilled, recycled WALs.
+// newLogSweepSubject returns the Pebble log as the subject of a sweep: an exhaustive test that injects a crash or an
+// error at each disk operation. The workload performs the given number of random log operations. If primed is set, the
+// log writes to prefilled, recycled WALs.
 func newLogSweepSubject(syncMode storage.Sync, primed bool, steps int) *sweep.Subject[sweep.LogState] {
 	o := testOptions("/node")
 	o.Sync = syncMode
@@ -32,7 +32,7 @@ func TestSweepLogCrash(t *testing.T) {
 	})
 }
 
-// TestSweepLogRepeatedCrashes crashes a log at a random point in each of several consecutive runs.
+// TestSweepLogRepeatedCrashes restarts a log five times on the same disk, and crashes it at a random point each time.
 func TestSweepLogRepeatedCrashes(t *testing.T) {
 	s := sweep.Start(t, "log: repeated crashes")
 	s.Each(s.Pick(race.Pick(8, 2), 300), func(i int) error {
@@ -40,8 +40,8 @@ func TestSweepLogRepeatedCrashes(t *testing.T) {
 	})
 }
 
-// TestSweepLogUnsynced repeatedly crashes a log that syncs only compactions. The recovered state may be older, but must
-// be consistent.
+// TestSweepLogUnsynced repeatedly crashes a log with SyncNone, which syncs compactions but not appends. The recovered
+// state may lack recent appends, but must be consistent.
 func TestSweepLogUnsynced(t *testing.T) {
 	s := sweep.Start(t, "log without syncs: repeated crashes")
 	s.Each(s.Pick(race.Pick(4, 2), 100), func(i int) error {

@@ -29,7 +29,8 @@ func corruptions() map[string]func(raw []byte, offset int) []byte {
 }
 
 // TestSweepLastBlockCorruption corrupts the last block of the WAL, after a process crash and after a power loss. Pebble
-// treats that as a torn write, so the watermark must detect the loss.
+// treats that as a torn write and silently drops the records. The log must detect the loss with its watermark, a
+// separate file that records how far the log was durable.
 func TestSweepLastBlockCorruption(t *testing.T) {
 	s := sweep.Start(t, "log: last block of the WAL corrupted")
 	o := testOptions("/node")
@@ -64,8 +65,8 @@ func TestSweepLastBlockCorruption(t *testing.T) {
 	}
 }
 
-// loadCorrupted opens and loads a corrupted log, and classifies the outcome. want is the state before the corruption. A
-// loss that the log does not report is an error.
+// loadCorrupted opens and loads a corrupted log, and classifies the outcome. The parameter want is the state before the
+// corruption. If entries are lost, the log must report that by setting HardState.Recover.
 func loadCorrupted(o storage.Options, fs vfs.FS, want raft.LogState) (outcome string, err error) {
 	l, err := OpenFS(o, fs)
 	if errors.Is(err, storage.ErrCorrupt) {
@@ -90,7 +91,7 @@ func loadCorrupted(o storage.Options, fs vfs.FS, want raft.LogState) (outcome st
 	case hs.Recover == (raft.EntryID{}):
 		return "", fmt.Errorf("silent loss: log ends at %v, want %v", got.Last, want.Last)
 	case !hs.Recover.UpToDate(got.Last):
-		return "", fmt.Errorf("want Recover (%v) at or after the last entry (%v)", hs.Recover, got.Last)
+		return "", fmt.Errorf("got Recover = %v, want it at or after the last entry, %v", hs.Recover, got.Last)
 	}
 	return "recovers", nil
 }
@@ -122,7 +123,7 @@ func TestCrashWhileLossIsRecorded(t *testing.T) {
 			t.Errorf("without a crash: got state %+v, want Recover = %v", got, lastBeforeLoss)
 		}
 		if crashes < 10 {
-			t.Errorf("%d crashes, too few for the test", crashes)
+			t.Errorf("only %d crashes were simulated, want at least 10", crashes)
 		}
 	}
 }
@@ -156,7 +157,7 @@ func TestCrashDuringLogCreationReportsNoLoss(t *testing.T) {
 			t.Fatal(err)
 		}
 		if crashes < 20 {
-			t.Errorf("%d crashes, too few for the test", crashes)
+			t.Errorf("only %d crashes were simulated, want at least 20", crashes)
 		}
 	}
 }

@@ -46,6 +46,7 @@ func TestConformanceWithFileDescriptorShortage(t *testing.T) {
 	}
 }
 
+// The default file system must include fdWaitFS, which retries operations that fail with EMFILE.
 func TestDefaultFSWaitsForDescriptors(t *testing.T) {
 	o := testOptions(t.TempDir())
 	o.WALPrimeBytes = storage.WALPrimeOff
@@ -66,7 +67,8 @@ func TestDefaultFSWaitsForDescriptors(t *testing.T) {
 	t.Error("the default file system lacks fdWaitFS, so EMFILE would count as a disk failure")
 }
 
-// failAfterRenameFS fails ReuseForWrite with EMFILE after it has renamed the file, as the real file system does.
+// failAfterRenameFS makes ReuseForWrite rename the file and then fail with EMFILE. The real file system does the same
+// if it runs out of file descriptors.
 type failAfterRenameFS struct{ vfs.FS }
 
 func (r failAfterRenameFS) ReuseForWrite(oldname, newname string, _ vfs.DiskWriteCategory) (vfs.File, error) {

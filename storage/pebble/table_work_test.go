@@ -8,7 +8,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Log.Tables counts Pebble's memtable flushes and compactions (merges). After Close, it returns zero.
+// Log.Tables returns the number of Pebble's memtable flushes (Flushes) and compactions (Merges). After Close, both
+// counts are zero.
 func TestTableStatsCountFlushesAndCompactions(t *testing.T) {
 	l := openTestLog(t, vfs.NewMem())
 	mustLoad(t, l)
@@ -24,7 +25,7 @@ func TestTableStatsCountFlushesAndCompactions(t *testing.T) {
 		t.Fatal(err)
 	}
 	if after := l.Tables(); after.Flushes != before.Flushes+1 || after.Merges == before.Merges {
-		t.Errorf("Tables() = %+v, previously %+v; want one more flush and at least one more merge", after, before)
+		t.Errorf("Tables() = %+v, previously %+v; want Flushes to grow by 1 and Merges by at least 1", after, before)
 	}
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
@@ -34,6 +35,6 @@ func TestTableStatsCountFlushesAndCompactions(t *testing.T) {
 	}
 	if got := (storage.TableWork{Flushes: 1, Merges: 2}).Add(storage.TableWork{Flushes: 10, Merges: 20}); got !=
 		(storage.TableWork{Flushes: 11, Merges: 22}) {
-		t.Errorf("Add() = %+v, want 11 flushes and 22 merges", got)
+		t.Errorf("Add() = %+v, want Flushes = 11 and Merges = 22", got)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// TestFlushedEntryTablesDoNotOverlap flushes many times with a changing hard state. The flushed SSTables must not
-// overlap, so that Pebble writes each log entry to a table only once.
+// TestFlushedEntryTablesDoNotOverlap flushes many times with a changing hard state. The key ranges of the flushed
+// SSTables must not overlap, so that Pebble's compactions do not rewrite the log entries.
 func TestFlushedEntryTablesDoNotOverlap(t *testing.T) {
 	l := openTestLog(t, vfs.NewMem())
 	defer l.Close()
@@ -41,11 +41,13 @@ func TestFlushedEntryTablesDoNotOverlap(t *testing.T) {
 		compactedBytes += level.TableBytesCompacted
 	}
 	if flushedBytes := m.Total().TableBytesFlushed; compactedBytes*10 > flushedBytes {
-		t.Errorf("compactions wrote %d bytes after flushes of %d bytes, want at most 10 percent\n%s", compactedBytes, flushedBytes, m)
+		t.Errorf("compactions wrote %d bytes after flushes of %d bytes, want at most 10 percent\n%s", compactedBytes,
+			flushedBytes, m)
 	}
 }
 
-// TestFirstWALHasNewestFormat checks that a new store never writes entries to a WAL in the old format.
+// Pebble creates a store with its oldest WAL format, which cannot distinguish corruption from a torn write. A new log
+// must switch to the newer WAL format before it writes any entry.
 func TestFirstWALHasNewestFormat(t *testing.T) {
 	fs := vfs.NewMem()
 	l := openTestLog(t, fs)
@@ -60,7 +62,7 @@ func TestFirstWALHasNewestFormat(t *testing.T) {
 	// A WAL record's header is checksum (4 B), length (2 B), type (1 B). Types 9 and above belong to the new format, which
 	// stores sync offsets.
 	if recordType := raw[6]; recordType < 9 {
-		t.Errorf("first record of %s has type %d, which belongs to the old format", wal, recordType)
+		t.Errorf("the first record of %s has type %d (old WAL format), want a type of at least 9", wal, recordType)
 	}
 }
 

@@ -13,18 +13,19 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
+// The function throttled runs a task, and then sleeps for as long as the task took, up to throttlePauseMax.
 func TestThrottlePauseEqualsWorkDuration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		workErr := errors.New("failed")
 		for workTime, want := range map[time.Duration]time.Duration{
 			3 * time.Millisecond: 6 * time.Millisecond,
-			time.Second:          time.Second + throttlePauseMax, // the pause is capped, so a disk stall is not doubled
+			time.Second:          time.Second + throttlePauseMax, // a disk stall causes only the maximum pause
 		} {
 			start := time.Now()
 			err := throttled(func() error { time.Sleep(workTime); return workErr })
 			if got := time.Since(start); got != want || !errors.Is(err, workErr) {
-				t.Errorf("with work that takes %v: throttled took %v and returned %v, want %v and the work's error", workTime, got,
-					err, want)
+				t.Errorf("with a task that takes %v: throttled took %v and returned %v, want %v and the task's error", workTime,
+					got, err, want)
 			}
 		}
 	})
@@ -71,7 +72,8 @@ func (f *unsyncedBytesFile) SyncData() error {
 	return f.File.SyncData()
 }
 
-// WAL prefilling must sync in small steps, so that it does not build up a large writeback.
+// Open prefills the WAL files of a new log with filler data. It must sync in small steps, so that few dirty pages
+// accumulate.
 func TestPrefillBoundsUnsyncedBytes(t *testing.T) {
 	peakUnsynced := new(atomic.Int64)
 	l, err := OpenFS(storage.Options{Dir: "/d", Cluster: "test", Node: 1}, unsyncedBytesFS{vfs.NewMem(), peakUnsynced})
@@ -80,6 +82,6 @@ func TestPrefillBoundsUnsyncedBytes(t *testing.T) {
 	}
 	defer l.Close()
 	if got, limit := peakUnsynced.Load(), int64(4<<20); got == 0 || got > limit {
-		t.Errorf("up to %d bytes were unsynced, want between 1 and %d", got, limit)
+		t.Errorf("the peak number of unsynced bytes is %d, want 1 to %d", got, limit)
 	}
 }

@@ -8,16 +8,16 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// arm is one variant of the log in the tuning benchmark. It disables or replaces one tuning (a performance
-// optimization).
+// arm is one configuration of the log that the tuning benchmark measures. Most arms disable or replace one tuning (a
+// performance optimization).
 type arm struct {
 	name string
-	// options and disk modify the default options and file system.
+	// The functions options and disk, if set, modify the default options and the file system.
 	options func(*storage.Options)
 	disk    func(*countingFS)
-	// tune returns the tuning, and a cleanup function to call after the log is closed.
+	// tune returns the log's tuning settings, and a cleanup function to call after the log is closed.
 	tune func() (tuning, func())
-	// mode selects the way in which the driver uses the log.
+	// mode selects how the benchmark issues appends and waits for them.
 	mode driveMode
 }
 
@@ -47,8 +47,8 @@ func disableWALPrefill(o *storage.Options) { o.WALPrimeBytes = storage.WALPrimeO
 // defaultArm names the default configuration, which is the reference for all other arms. repeatArm measures the same
 // configuration a second time, to estimate the noise (an A/A test).
 const (
-	defaultArm = "as shipped"
-	repeatArm  = "as shipped, again"
+	defaultArm = "default"
+	repeatArm  = "default, repeated"
 )
 
 // arms returns the two reference arms, followed by all other arms.
@@ -59,32 +59,30 @@ func arms() []arm {
 	return append(all, rejectedArms()...)
 }
 
-// disabledTuningArms returns arms that each disable one shipped tuning.
+// disabledTuningArms returns arms that each disable one tuning that is enabled by default.
 func disabledTuningArms() []arm {
 	return []arm{
-		tuningArm("format 016, first WAL kept", tuning{reopenOff: true, engine: func(o *pebble.Options) {
-			o.FormatMajorVersion = pebble.FormatVirtualSSTables // log compaction needs this format; it has the oldest WAL format
+		tuningArm("Pebble format 016 (old WAL format)", tuning{reopenOff: true, engine: func(o *pebble.Options) {
+			o.FormatMajorVersion = pebble.FormatVirtualSSTables // the oldest format that supports log compaction
 		}}),
-		{name: "WALs not primed", options: disableWALPrefill},
+		{name: "WALs not prefilled", options: disableWALPrefill},
 		memTableArm("memtable 4 MiB", 4<<20),
 		memTableArm("memtable 64 MiB", 64<<20),
-		engineArm("tables compressed", func(o *pebble.Options) {
+		engineArm("SSTables compressed", func(o *pebble.Options) {
 			o.ApplyCompressionSettings(func() pebble.DBCompressionSettings { return pebble.DBCompressionFastest })
 		}),
-		// Pebble's default L0 thresholds.
-		engineArm("L0 thresholds of the engine", func(o *pebble.Options) {
+		engineArm("Pebble's default L0 thresholds", func(o *pebble.Options) {
 			o.L0CompactionThreshold, o.L0CompactionFileThreshold, o.L0StopWritesThreshold = 4, 500, 12
 		}),
-		// Pebble's default base level size, beyond which it adds a second level.
-		engineArm("second level from 64 MiB on", func(o *pebble.Options) { o.LBaseMaxBytes = 64 << 20 }),
-		// The hard state shares its SSTables with the log entries.
-		tuningArm("hard state among the runs", tuning{guardOff: true, engine: func(o *pebble.Options) {
+		// Pebble adds a second level once the base level exceeds this size.
+		engineArm("Pebble's default base level size (64 MiB)", func(o *pebble.Options) { o.LBaseMaxBytes = 64 << 20 }),
+		tuningArm("hard state and entries share SSTables", tuning{guardOff: true, engine: func(o *pebble.Options) {
 			o.Experimental.SpanPolicyFunc = nil
 		}}),
 		// Compact does not delete obsolete entries from the memtable.
-		tuningArm("compacted runs stay in memory", tuning{forgetOff: true}),
+		tuningArm("compacted entries stay in the memtable", tuning{forgetOff: true}),
 		tuningArm("no FailStopFS", tuning{failStopOff: true}),
-		{name: "watermark always syncing", options: func(o *storage.Options) {
+		{name: "watermark synced continuously", options: func(o *storage.Options) {
 			o.WatermarkSyncInterval = storage.WatermarkSyncAlways
 		}},
 		tuningArm("no watermark", tuning{watermarkOff: true}),
@@ -95,18 +93,17 @@ func disabledTuningArms() []arm {
 func syncArms() []arm {
 	return []arm{
 		{name: "Apply(Sync)", tune: applyWithSync},
-		{name: "LogData(Sync) by the waiter", tune: waiterSync},
+		{name: "LogData(Sync) on the waiting goroutine", tune: waiterSync},
 		{name: "pipelined", mode: drivePipelined},
 		// All queued batches are merged and applied with one sync.
-		{name: "pipelined, Apply(Sync) of all that waits", mode: drivePipelined, tune: mergedApply},
+		{name: "pipelined, one Apply(Sync) for all queued batches", mode: drivePipelined, tune: mergedApply},
 		{name: "pipelined, LogData(Sync)", mode: drivePipelined, tune: logDataSync},
-		{name: "pipelined, LogData(Sync) by the waiter", mode: drivePipelined, tune: waiterSync},
-		// Each entry is a separate append.
-		{name: "pipelined, one append an entry", mode: drivePerEntry},
+		{name: "pipelined, LogData(Sync) on the waiting goroutine", mode: drivePipelined, tune: waiterSync},
+		{name: "pipelined, one append per entry", mode: drivePerEntry},
 	}
 }
 
-// rejectedArms returns settings that were evaluated but are not shipped.
+// rejectedArms returns arms with settings that were evaluated but not adopted.
 func rejectedArms() []arm {
 	return []arm{
 		engineArm("WALMinSyncInterval 500 µs", func(o *pebble.Options) {
@@ -114,7 +111,8 @@ func rejectedArms() []arm {
 		}),
 		engineArm("WALBytesPerSync 1 MiB", func(o *pebble.Options) { o.WALBytesPerSync = 1 << 20 }),
 		{name: "no fallocate", disk: func(f *countingFS) { f.preallocateOff = true }},
-		{name: "not primed, no fallocate", options: disableWALPrefill, disk: func(f *countingFS) { f.preallocateOff = true }},
+		{name: "WALs not prefilled, no fallocate", options: disableWALPrefill,
+			disk: func(f *countingFS) { f.preallocateOff = true }},
 		engineArm("2 memtables", func(o *pebble.Options) { o.MemTableStopWritesThreshold = 2 }),
 		engineArm("6 memtables", func(o *pebble.Options) { o.MemTableStopWritesThreshold = 6 }),
 		engineArm("no automatic compactions", func(o *pebble.Options) { o.DisableAutomaticCompactions = true }),

@@ -23,13 +23,13 @@ import (
 )
 
 var (
-	tuningsOut      = flag.String("tunings", "", "output file for the table of each tuning's effect")
-	tuningsDuration = flag.Duration("tunings-for", 270*time.Second, "how long to measure, in whole rounds")
-	tuningsArms     = flag.String("tunings-arms", "kept", "kept: disable each shipped tuning in turn; syncs: the\n"+
-		"ways to wait for a sync; tried: settings that are not shipped; or a regular expression")
+	tuningsOut      = flag.String("tunings", "", "output file for the benchmark's result tables")
+	tuningsDuration = flag.Duration("tunings-for", 270*time.Second, "approximate duration; at least one round runs")
+	tuningsArms     = flag.String("tunings-arms", "kept", "arms to measure: kept (disable each default tuning in turn),\n"+
+		"syncs (ways to wait for a sync), tried (rejected settings), or a regular expression for arm names")
 )
 
-// Environment of the process that measures one arm.
+// Environment variables and output file of the subprocess that measures one arm.
 const (
 	armEnv         = "RAFTMARK_TUNING_ARM"
 	armDirEnv      = "RAFTMARK_TUNING_DIR"
@@ -37,6 +37,7 @@ const (
 )
 
 // TestMain runs the tuning benchmark instead of the tests if -tunings is set, as in make bench-storage. The benchmark
+// compares configurations of the log, called arms, most of which disable one tuning (a performance optimization). It
 // re-executes the test binary to measure each arm.
 func TestMain(m *testing.M) {
 	flag.Parse()
@@ -55,7 +56,7 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// benchTunings measures the shipped configuration and the selected arms. Arms are interleaved: each round measures
+// benchTunings measures the default configuration and the selected arms. Arms are interleaved: each round measures
 // every arm once, in random order and in a separate process.
 func benchTunings() error {
 	dir := os.Getenv("RAFTMARK_DIR")
@@ -88,7 +89,8 @@ func benchTunings() error {
 	return os.WriteFile(*tuningsOut, []byte(text), 0o644)
 }
 
-// chooseArms returns the two reference arms and the arms selected by the value of the -tunings-arms flag.
+// chooseArms returns the two reference arms (the default configuration, measured twice), followed by the arms that the
+// -tunings-arms flag selects.
 func chooseArms(selector string) ([]armResults, error) {
 	selectedArms := []arm{{name: defaultArm}, {name: repeatArm}}
 	switch selector {
@@ -116,7 +118,7 @@ func chooseArms(selector string) ([]armResults, error) {
 	return results, nil
 }
 
-// formatResultsPage formats the results as a Markdown page. before describes the host at the start of the benchmark.
+// formatResultsPage formats the results as a Markdown page.
 func formatResultsPage(results []armResults, rounds int, hostAtStart string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "`make bench-storage`: %d rounds, %s, %d processors, %s; at the end: %s.\n\n", rounds,
@@ -208,7 +210,7 @@ func TestTuningArmsRunWithTinyLoad(t *testing.T) {
 			}
 		}
 		if s["pipeline.wal"] < 1 || s["pipeline.wal"] > 2.5 {
-			t.Errorf("%s: %.2f WAL bytes per log byte, want 1 to 2.5", a.name, s["pipeline.wal"])
+			t.Errorf("arm %s: wrote %.2f WAL bytes per appended byte, want 1 to 2.5", a.name, s["pipeline.wal"])
 		}
 		results = append(results, armResults{arm: a.name, rounds: []sample{s}})
 	}

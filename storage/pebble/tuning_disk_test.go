@@ -15,11 +15,11 @@ type countingFS struct {
 	vfs.FS
 	preallocateOff bool
 
-	wal, tables, other atomic.Int64 // bytes
+	wal, tables, other atomic.Int64 // bytes written, by file type
 	syncs              atomic.Int64
 
 	mu            sync.Mutex
-	syncDurations []time.Duration // durations of the WAL syncs
+	syncDurations []time.Duration // WAL syncs only
 }
 
 // diskCounts is a snapshot of the counters of a countingFS.
@@ -48,7 +48,7 @@ func (f *countingFS) counterFor(name string) *atomic.Int64 {
 	return &f.other
 }
 
-// file wraps a newly opened file, so that its writes and syncs are counted.
+// wrapFile wraps a newly opened file, so that its writes and syncs are counted.
 func (f *countingFS) wrapFile(file vfs.File, name string, err error) (vfs.File, error) {
 	if err != nil {
 		return nil, err

@@ -11,11 +11,13 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// driveMode selects how a driver uses the log.
+// driveMode selects how a driver issues appends and waits for them. A driver appends groups of entries, each of which
+// stands for one raft.Ready.
 type driveMode int
 
 const (
-	// driveMerged appends all queued groups and waits for the sync before it appends again, as raft/replica does.
+	// driveMerged appends all queued groups in one call, and waits for the sync before it appends again, as raft/replica
+	// does.
 	driveMerged driveMode = iota
 	// drivePipelined appends all queued groups even while a sync is in flight. Another goroutine waits for the syncs.
 	drivePipelined
@@ -29,7 +31,7 @@ const (
 type driver struct {
 	m      *measurement
 	mode   driveMode
-	tokens chan struct{} // one per group in flight; nil means no limit
+	tokens chan struct{} // holds one token per group in flight; nil means no limit
 
 	mu           sync.Mutex
 	queueChanged *sync.Cond
@@ -64,7 +66,7 @@ func newDriver(m *measurement, mode driveMode, depth int) *driver {
 	return d
 }
 
-// put queues the span s. Its latency is measured from the given time.
+// put queues the span s as one group. The group's latency is measured from arrivalTime.
 func (d *driver) put(arrivalTime time.Time, s *raft.Span) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -72,7 +74,7 @@ func (d *driver) put(arrivalTime time.Time, s *raft.Span) {
 	d.queueChanged.Signal()
 }
 
-// write appends the queued groups until finish is called, which also reports any errors.
+// write appends the queued groups until finish is called. It passes append errors on to finish.
 func (d *driver) write() {
 	defer close(d.waits)
 	for {
@@ -149,12 +151,12 @@ func (d *driver) finish() error {
 	return <-d.done
 }
 
-// pacedRate is the number of single-entry groups per second in the paced phase. It is about half of the rate that one
-// sync per group would allow.
+// pacedRate is the number of entries per second that measurePacedAppends submits. It is about half of the maximum rate
+// with one sync per entry.
 const pacedRate = 2500
 
-// paced submits single entries with Poisson arrivals, as many clients would. It measures the latency of each entry from
-// its scheduled arrival time.
+// measurePacedAppends submits single entries with Poisson arrivals, as many independent clients would. It measures the
+// latency of each entry from its scheduled arrival time.
 func (m *measurement) measurePacedAppends() error {
 	s := makeSpan(1, smallEntryBytes)
 	d := newDriver(m, m.mode, 0)
@@ -174,7 +176,7 @@ func (m *measurement) measurePacedAppends() error {
 	return nil
 }
 
-// pipeline keeps pipelineDepth groups in flight, and compacts the log as a replica does.
+// measurePipelinedAppends keeps pipelineDepth groups in flight, and compacts the log as a replica does.
 func (m *measurement) measurePipelinedAppends() error {
 	s := makeSpan(batchEntries, batchEntryBytes)
 	d := newDriver(m, m.mode, pipelineDepth)
@@ -203,7 +205,8 @@ func (m *measurement) measurePipelinedAppends() error {
 	return nil
 }
 
-// waitForFlushes waits until Pebble has flushed all full memtables, so that every round writes the same amount.
+// waitForFlushes waits until Pebble has flushed all full memtables, so that repeated measurements count the same number
+// of written bytes.
 func (m *measurement) waitForFlushes() error {
 	for deadline := time.Now().Add(time.Minute); m.log.db.Metrics().MemTable.Count > 1; time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(deadline) {
@@ -213,7 +216,7 @@ func (m *measurement) waitForFlushes() error {
 	return nil
 }
 
-// applyWithSync calls Apply with Sync on the appending goroutine.
+// applyWithSync returns a tuning that calls Pebble's Apply with Sync on the appending goroutine.
 func applyWithSync() (tuning, func()) {
 	return tuning{submit: func(db *pebble.DB, batch *pebble.Batch) (func() error, error) {
 		err := errors.Join(db.Apply(batch, pebble.Sync), batch.Close())

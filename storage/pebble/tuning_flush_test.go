@@ -14,11 +14,11 @@ import (
 // flusher syncs on a dedicated goroutine. Batches that arrive during one sync share the next sync.
 type flusher struct {
 	mu             sync.Mutex
-	workReady      *sync.Cond // wakes the goroutine
-	syncDone       *sync.Cond // wakes the waiters
+	workReady      *sync.Cond // wakes the sync goroutine
+	syncDone       *sync.Cond // wakes the callers that wait for a sync
 	db             *pebble.DB
 	batches        []*pebble.Batch
-	submittedCount uint64 // number of submitted batches
+	submittedCount uint64 // number of batches submitted so far
 	syncedCount    uint64
 	err            error
 	closed         bool
@@ -55,8 +55,8 @@ func (f *flusher) run() {
 	}
 }
 
-// recoverPanic converts a panic of call into an error. Closing the log does not wait for the syncs in this file, and
-// Pebble panics if it is used after Close.
+// recoverPanic runs call and converts a panic into an error. Pebble panics if it is used after Close, which can happen
+// because Log.Close does not wait for the syncs that this file starts.
 func recoverPanic(call func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -95,7 +95,8 @@ func (f *flusher) close() {
 	f.workers.Wait()
 }
 
-// mergedApply merges all queued batches and applies them with Sync. A batch is visible only once its sync begins.
+// mergedApply returns a tuning that merges all queued batches and applies them with Sync. A batch becomes visible to
+// readers only once its sync begins.
 func mergedApply() (tuning, func()) {
 	f := newFlusher(func(db *pebble.DB, batches []*pebble.Batch) error {
 		first := batches[0]
@@ -110,7 +111,8 @@ func mergedApply() (tuning, func()) {
 	}}, f.close
 }
 
-// logDataSync applies each batch immediately without a sync. A separate goroutine then syncs an empty record.
+// logDataSync returns a tuning that applies each batch immediately without a sync. A separate goroutine then syncs the
+// WAL by writing an empty record with LogData.
 func logDataSync() (tuning, func()) {
 	f := newFlusher(func(db *pebble.DB, _ []*pebble.Batch) error { return db.LogData(nil, pebble.Sync) })
 	return tuning{submit: func(db *pebble.DB, batch *pebble.Batch) (func() error, error) {
@@ -121,8 +123,8 @@ func logDataSync() (tuning, func()) {
 	}}, f.close
 }
 
-// waiterSync is like logDataSync, but without the goroutine: the first waiter syncs all applied batches. The wait
-// functions are called in order, from one goroutine.
+// waiterSync is like logDataSync, but without the separate goroutine: the first caller that waits syncs all batches
+// applied so far. The returned wait functions must be called in order, from one goroutine.
 func waiterSync() (tuning, func()) {
 	var mu sync.Mutex
 	var submittedCount, syncedCount uint64

@@ -20,18 +20,19 @@ import (
 
 // load sets the amount of work in one measurement of an arm (a variant of the log in the tuning benchmark).
 type load struct {
-	phaseDuration   time.Duration // duration of each single-writer phase
-	pipelineBytes   int           // size of the pipelined phase, which also stops after pipelineFor
+	phaseDuration   time.Duration // applies to all phases except the pipelined one
+	pipelineBytes   int           // the pipelined phase stops after this many bytes, or after pipelineTimeout
 	pipelineTimeout time.Duration
-	compactBytes    int // the log is compacted each time it has grown by this much
-	prime           bool
+	compactBytes    int  // the log is compacted each time it has grown by this much
+	prime           bool // whether to prefill the WAL files
 }
 
-// sample is one measurement of an arm. timeColumns and resourceColumns list the reported keys.
+// sample maps metric names to their values in one measurement of an arm. timeColumns and resourceColumns list the
+// reported metrics.
 type sample map[string]float64
 
-// Workload parameters: the sizes of small and batched appends, the appends in flight, and the entries kept by
-// compaction.
+// Workload parameters: the sizes of small and batched appends, the number of appends in flight, and the number of
+// entries that a log compaction keeps.
 const (
 	smallEntryBytes = 128
 	batchEntryBytes = 256
@@ -49,13 +50,14 @@ type measurement struct {
 	last raft.EntryID
 	hs   raft.HardState
 
-	bytesSinceCompaction int // bytes since the last compaction
+	bytesSinceCompaction int
 	metrics              sample
 }
 
-// measure opens a log in dir on fs and runs all phases of the load w.
+// measure opens a log with the configuration a in dir on fs, and runs all phases of the workload.
 func measure(a arm, workload load, dir string, fs vfs.FS) (_ sample, err error) {
-	m := &measurement{load: workload, arm: a, disk: &countingFS{FS: fs}, hs: raft.HardState{Term: 1, Vote: 1}, metrics: sample{}}
+	m := &measurement{load: workload, arm: a, disk: &countingFS{FS: fs}, hs: raft.HardState{Term: 1, Vote: 1},
+		metrics: sample{}}
 	o := storage.Options{Dir: filepath.Join(dir, "node"), Cluster: "bench", Node: 1}
 	if !workload.prime {
 		disableWALPrefill(&o)
@@ -82,7 +84,8 @@ func measure(a arm, workload load, dir string, fs vfs.FS) (_ sample, err error) 
 	}
 	openUsage = m.since(openUsage)
 	m.metrics["open.took"] = micros(openUsage.elapsed) / 1e3
-	for _, phase := range []func() error{m.measureSmallAppends, m.measureBatchAppends, m.measurePacedAppends, m.measurePipelinedAppends} {
+	for _, phase := range []func() error{m.measureSmallAppends, m.measureBatchAppends, m.measurePacedAppends,
+		m.measurePipelinedAppends} {
 		if err := phase(); err != nil {
 			return nil, err
 		}
@@ -117,13 +120,13 @@ func (m *measurement) append(spans []raft.Span) (wait func() error, err error) {
 	return m.log.Append(&m.hs, spans)
 }
 
-// small measures a single writer that appends one small entry at a time.
+// measureSmallAppends measures a single writer that appends one small entry at a time.
 func (m *measurement) measureSmallAppends() error {
 	s := makeSpan(1, smallEntryBytes)
 	return m.measureSingleWriter("small", &s)
 }
 
-// batch measures a single writer that appends batchEntries entries at a time.
+// measureBatchAppends measures a single writer that appends batchEntries entries at a time.
 func (m *measurement) measureBatchAppends() error {
 	s := makeSpan(batchEntries, batchEntryBytes)
 	return m.measureSingleWriter("batch", &s)

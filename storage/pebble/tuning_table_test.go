@@ -12,45 +12,48 @@ type column struct {
 	format string
 }
 
-// timeColumns returns the latency and throughput columns, and resourceColumns the resource columns. There are four phases.
-// A single writer appends one entry of 128 B at a time, and then 64 entries of 256 B, waiting for each append. In the
-// paced phase, entries of 128 B arrive at random. In the pipelined phase, eight groups of 64 entries are always in
-// flight.
+// timeColumns returns the latency and throughput columns for the four phases of the benchmark:
+//   - small: a single writer appends one entry of 128 B at a time, and waits for each append;
+//   - batch: a single writer appends 64 entries of 256 B (16 KiB) at a time, and waits for each append;
+//   - paced: entries of 128 B arrive at random times;
+//   - pipeline: eight batches of 64 entries are always in flight.
 func timeColumns() []column {
 	return []column{
 		{"small.p50", "128 B p50 µs", "%.0f"},
-		{"small.sync", "of which sync", "%.0f"},
-		{"small.p99", "p99", "%.0f"},
+		{"small.sync", "128 B sync p50 µs", "%.0f"},
+		{"small.p99", "128 B p99 µs", "%.0f"},
 		{"batch.p50", "16 KiB p50 µs", "%.0f"},
-		{"batch.sync", "of which sync", "%.0f"},
-		{"batch.p99", "p99", "%.0f"},
+		{"batch.sync", "16 KiB sync p50 µs", "%.0f"},
+		{"batch.p99", "16 KiB p99 µs", "%.0f"},
 		{"paced.p50", "paced p50 µs", "%.0f"},
-		{"paced.p99", "p99", "%.0f"},
-		{"pipeline.rate", "pipeline k entries/s", "%.0f"},
-		{"pipeline.p50", "p50 µs", "%.0f"},
-		{"pipeline.p99", "p99", "%.0f"},
+		{"paced.p99", "paced p99 µs", "%.0f"},
+		{"pipeline.rate", "pipeline 1000 entries/s", "%.0f"},
+		{"pipeline.p50", "pipeline p50 µs", "%.0f"},
+		{"pipeline.p99", "pipeline p99 µs", "%.0f"},
 	}
 }
 
+// resourceColumns returns the CPU, memory and disk usage columns.
 func resourceColumns() []column {
 	return []column{
 		{"small.cpu", "CPU µs per append, 128 B", "%.1f"},
-		{"paced.cpu", "paced", "%.1f"},
-		{"pipeline.cpu", "per entry, pipeline", "%.2f"},
+		{"paced.cpu", "CPU µs per append, paced", "%.1f"},
+		{"pipeline.cpu", "CPU µs per entry, pipeline", "%.2f"},
 		{"small.allocs", "allocations per append", "%.1f"},
-		{"small.wal", "WAL bytes per byte, 128 B", "%.2f"},
-		{"pipeline.wal", "pipeline", "%.2f"},
-		{"pipeline.tables", "tables", "%.2f"},
+		{"small.wal", "WAL write amplification, 128 B", "%.2f"},
+		{"pipeline.wal", "WAL write amplification, pipeline", "%.2f"},
+		{"pipeline.tables", "SSTable write amplification, pipeline", "%.2f"},
 		{"pipeline.syncs", "syncs per batch", "%.2f"},
-		{"memory", "peak MiB", "%.0f"},
-		{"open.took", "open ms", "%.0f"},
+		{"memory", "peak memory MiB", "%.0f"},
+		{"open.took", "time to open ms", "%.0f"},
 	}
 }
 
-// roundsMin is the minimum number of rounds for a difference to be marked as significant.
+// roundsMin is the minimum number of rounds for a difference to be marked as significant. A round measures each arm (a
+// configuration of the log) once.
 const roundsMin = 3
 
-// armResults holds the measurements of one arm (a variant of the log in the tuning benchmark), one per round.
+// armResults holds the measurements of one arm, one per round.
 type armResults struct {
 	arm    string
 	rounds []sample
@@ -75,8 +78,8 @@ func (s armResults) ratios(base armResults, key string) []float64 {
 	return ratios
 }
 
-// writeTable appends a Markdown table with the given columns. all[0] is the reference arm, and all[1] is a second
-// measurement of the reference arm.
+// writeTable appends a Markdown table with the given columns. results[0] is the reference arm, and results[1] is a
+// second measurement of the reference arm.
 func writeTable(b *strings.Builder, results []armResults, columns []column) {
 	b.WriteString("| arm |")
 	for _, col := range columns {
@@ -103,8 +106,8 @@ func referenceCell(s armResults, col column) string {
 }
 
 // ratioCell formats the median of s, and the median, minimum and maximum of its per-round ratio to base. The cell is
-// bold if all rounds agree on the direction, the difference exceeds 1 %, and the ratio is outside the range of repeat,
-// which differs from base only by noise.
+// bold if all rounds agree on the direction, the difference exceeds 1 %, and the median ratio is outside the noise
+// range. The noise range spans the ratios to base of repeat, a second measurement of the same configuration.
 func ratioCell(s, base, repeat armResults, col column) string {
 	medianValue, _, _ := median(s.values(col.key))
 	ratios, noise := s.ratios(base, col.key), repeat.ratios(base, col.key)

@@ -9,11 +9,12 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// TestConformanceWithoutApplyNoSyncWait runs the suite with the sync strategies that use only documented Pebble calls.
-// They are the fallback if Pebble's experimental calls change; see docs/adr/0012-batches-without-waiting.md.
+// TestConformanceWithoutApplyNoSyncWait runs the conformance suite with the sync strategies that use only stable Pebble
+// APIs. These strategies are the fallback if the experimental ApplyNoSyncWait changes; see
+// docs/adr/0012-batches-without-waiting.md.
 func TestConformanceWithoutApplyNoSyncWait(t *testing.T) {
 	for name, tune := range map[string]func() (tuning, func()){
-		"Goroutine": logDataSync, "Waiter": waiterSync,
+		"sync on a separate goroutine": logDataSync, "sync on the waiting goroutine": waiterSync,
 	} {
 		t.Run(name, func(t *testing.T) {
 			storagetest.Run(t, func(t *testing.T) storagetest.Disk { return tunedDisk(t, vfs.NewCrashableMem(), tune) })
@@ -35,8 +36,8 @@ func tunedDisk(t *testing.T, fs *vfs.MemFS, tune func() (tuning, func())) storag
 	})
 }
 
-// drainingLog is a log that completes the pending syncs of the strategy before it closes Pebble, because Pebble does
-// not wait for them.
+// drainingLog is a log whose Close first completes the pending syncs of the sync strategy, because Pebble does not wait
+// for them.
 type drainingLog struct {
 	*Log
 	drain func()

@@ -14,9 +14,9 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// TestTablesMissingFromManifestAreSalvaged corrupts the manifest record of the newest SSTable, repeatedly, in a store
-// without a WAL. Pebble would delete a table that its manifest does not list, so OpenEngine must save it in a new
-// salvage directory.
+// TestTablesMissingFromManifestAreSalvaged repeatedly corrupts the manifest record of the newest SSTable, in a store
+// without a WAL. Pebble would delete an SSTable that its manifest does not list, so OpenEngine must first save
+// (salvage) the SSTable in a new directory.
 func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 	fs := vfs.NewMem()
 	var out strings.Builder
@@ -61,13 +61,14 @@ func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 		salvageDirs, _ := fs.List("/kv/salvage")
 		if !tableSaved || len(names) != 2 || len(salvageDirs) != min(round, watermark.SalvagesMax) ||
 			!strings.Contains(out.String(), salvageDir) {
-			t.Fatalf("round %d: salvage directories %q, new files %q; want the table and manifest saved and logged:\n%s", round,
-				salvageDirs, names, &out)
+			t.Fatalf("round %d: got salvage directories %q, files %q; want the SSTable and manifest saved and logged:\n%s",
+				round, salvageDirs, names, &out)
 		}
 		out.Reset()
 		withStore(func(*pebble.DB) error { return nil })
 		if got := strings.Count(out.String(), "/kv/salvage/"); got != len(salvageDirs) {
-			t.Fatalf("round %d: the next start logs %d salvage directories, want %d:\n%s", round, got, len(salvageDirs), &out)
+			t.Fatalf("round %d: the next OpenEngine logged %d salvage directories, want %d:\n%s", round, got, len(salvageDirs),
+				&out)
 		}
 	}
 }

@@ -106,8 +106,8 @@ func openLogOnWatermarkDisk(t *testing.T, base vfs.FS, interval time.Duration) (
 	return l, disk
 }
 
-// While the watermark's syncs are blocked, appends and compactions complete. Changes of term, vote or HardState.Recover
-// wait for the sync.
+// While the watermark's syncs are blocked, appends of entries and compactions still complete. An append that changes
+// the term, the vote or HardState.Recover (which marks lost entries) waits for the sync.
 func TestOnlyTermVoteAndRecoverChangesWaitForWatermarkSync(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	l, disk := openLogOnWatermarkDisk(t, fs, storage.WatermarkSyncAlways)
@@ -125,7 +125,7 @@ func TestOnlyTermVoteAndRecoverChangesWaitForWatermarkSync(t *testing.T) {
 	if err := l.Compact(snapshotAt(1, 20)); err != nil {
 		t.Fatal(err)
 	}
-	disk.waitForSyncStart(t) // a sync has begun, but no call above waited for it
+	disk.waitForSyncStart(t) // a background sync has begun, but none of the calls above waited for it
 	for _, hs := range []raft.HardState{{Term: 2}, {Term: 2, Vote: 3}, {Term: 2, Vote: 3, Recover: last}} {
 		wait, err := l.Append(&hs, nil)
 		if err != nil {
@@ -144,13 +144,15 @@ func TestOnlyTermVoteAndRecoverChangesWaitForWatermarkSync(t *testing.T) {
 		}
 		disk.blockSyncs()
 		if m, err := watermark.Newest(crashClone(fs, 0, 1), "/node"); err != nil || m.HardState() != hs {
-			t.Errorf("after %+v was acknowledged, the durable watermark is %+v, %v", hs, m, err)
+			t.Errorf("after the append of %+v completed: got durable watermark %+v (error %v), want the same hard state", hs, m,
+				err)
 		}
 	}
 	disk.unblockSyncs()
 }
 
-// A failed sync of the watermark stops the log, both if the sync runs in the background and if a vote waits for it.
+// A failed sync of the watermark stops the log, whether the sync runs in the background or the append of a vote waits
+// for it.
 func TestFailedWatermarkSyncStopsLog(t *testing.T) {
 	for _, changesVote := range []bool{false, true} {
 		l, disk := openLogOnWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncAlways)
@@ -183,7 +185,8 @@ func TestFailedWatermarkSyncStopsLog(t *testing.T) {
 	}
 }
 
-// With the maximum interval, many appends cause at most one sync of the watermark, and Close causes one more.
+// With the maximum sync interval (one minute), many appends cause at most one sync of the watermark, and Close causes
+// one more.
 func TestWatermarkSyncsAreRateLimited(t *testing.T) {
 	l, disk := openLogOnWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncIntervalMax)
 	last := raft.EntryID{Term: 1, Index: 4}
@@ -194,14 +197,14 @@ func TestWatermarkSyncsAreRateLimited(t *testing.T) {
 		last = s.Last()
 	}
 	if n := disk.syncs.Load() - syncsBefore; n > 1 {
-		t.Errorf("%d syncs, want 0 or 1 in the first minute", n)
+		t.Errorf("200 appends caused %d watermark syncs, want at most 1", n)
 	}
 	syncsBefore = disk.syncs.Load()
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
 	if n := disk.syncs.Load() - syncsBefore; n != 1 {
-		t.Errorf("%d syncs in Close, want 1", n)
+		t.Errorf("Close caused %d watermark syncs, want 1", n)
 	}
 }
 

@@ -107,10 +107,11 @@ func TestConvert(t *testing.T) {
 	}
 }
 
-// The test builds each state that an interrupted conversion by release 5bacaed7 could leave. The node refuses to start,
-// and the next Convert completes the conversion.
+// Release 5bacaed7 converted a log in several steps. The test builds the directory state that an interruption after
+// each step leaves: the staging directory renamed, the old log moved away, the new log moved into place, and the
+// watermark file moved into place. In each state, opening the log must fail, and Convert must complete the conversion.
 func TestConvertResumesInterruptedConversion(t *testing.T) {
-	for _, step := range []string{"renamed", "old log gone", "log replaced", "watermark replaced"} {
+	for _, step := range []string{"renamed", "old log moved away", "log replaced", "watermark replaced"} {
 		o := testOptions(t.TempDir())
 		l, _, err := openLogOfKind(o, logkind.Pebble)
 		if err != nil {
@@ -139,7 +140,8 @@ func TestConvertResumesInterruptedConversion(t *testing.T) {
 		}
 		for _, kind := range []string{logkind.Pebble, logkind.Segments} {
 			if _, _, err := openLogOfKind(o, kind); err == nil || !strings.Contains(err.Error(), "convert-log again") {
-				t.Errorf("%s: opened as %s: %v, want an error that names the fix", step, kind, err)
+				t.Errorf("interrupted at step %s, opened as %s: got %v, want an error that says to run convert-log again", step,
+					kind, err)
 			}
 		}
 		if changed, err := Convert(o, logkind.Segments); err != nil || !changed {
@@ -158,8 +160,8 @@ func TestConvertResumesInterruptedConversion(t *testing.T) {
 	}
 }
 
-// TestSweepConvert injects a crash, and separately an error, at each disk mutation of a conversion. Afterwards, the
-// node either refuses to start or has its whole log, and a second conversion succeeds and leaves only the new log.
+// TestSweepConvert injects a crash, and separately an error, at each disk mutation of a conversion. Afterwards, the log
+// must either refuse to open or be complete. A second conversion must then succeed and leave only the new log.
 func TestSweepConvert(t *testing.T) {
 	s := sweep.Start(t, "convert-log: crash or error at every disk mutation")
 	o := testOptions("/node")
@@ -201,7 +203,7 @@ func TestSweepConvert(t *testing.T) {
 				mutations++
 				cloneCount := s.Pick(1, 6)
 				if strings.Contains(op.Path, "converting/") && mutations%s.Pick(race.Pick(8, 32), 1) != 0 {
-					cloneCount = 0 // a short sweep crashes at only some of the writes to the staging directory
+					cloneCount = 0 // without RAFTMARK_STORAGE=long, most staging directory writes are skipped
 				}
 				for i := range cloneCount {
 					clones = append(clones, crashClone(liveDisk, (mutations+i)%3*50, uint64(mutations+i)))
@@ -244,13 +246,14 @@ func newClosedLogDir(t *testing.T, kind string) (storage.Options, logmodel.State
 	return o, model
 }
 
-// TestConvertKeepsLocationAndOwner converts a log behind a symbolic link, in a directory that holds another file too.
-// The owner differs from the caller only if the test runs as root.
+// TestConvertKeepsLocationAndOwner converts a log whose directory is a symbolic link and also holds an unrelated file.
+// If the test runs as root, it first gives the files to another user.
 func TestConvertKeepsLocationAndOwner(t *testing.T) {
 	o, model := newClosedLogDir(t, logkind.Pebble)
 	logTargetDir, uid, gid := filepath.Join(t.TempDir(), "disk"), os.Getuid(), os.Getgid()
 	if err := errors.Join(os.Rename(storage.LogDir(o.Dir), logTargetDir), os.Symlink(logTargetDir, storage.LogDir(o.Dir)),
-		os.WriteFile(filepath.Join(logTargetDir, "notes"), nil, 0o600), os.Remove(filepath.Join(o.Dir, lockName))); err != nil {
+		os.WriteFile(filepath.Join(logTargetDir, "notes"), nil, 0o600),
+		os.Remove(filepath.Join(o.Dir, lockName))); err != nil {
 		t.Fatal(err)
 	}
 	if uid == 0 && os.Chown(logTargetDir, 1234, 5678) == nil {
@@ -280,9 +283,8 @@ func TestConvertKeepsLocationAndOwner(t *testing.T) {
 		}
 		walk(func(name string, info fs.FileInfo, mode fs.FileMode) error {
 			if gotUID, gotGID := ownerOf(info); gotUID != uid || gotGID != gid || info.Mode().Perm() != mode {
-				t.Errorf("after conversion to %s: %s has owner %d:%d and mode %v, want %d:%d and %v", targetKind, name, gotUID, gotGID,
-					info.Mode(),
-					uid, gid, mode)
+				t.Errorf("after conversion to %s: %s has owner %d:%d and mode %v, want %d:%d and %v", targetKind, name, gotUID,
+					gotGID, info.Mode(), uid, gid, mode)
 			}
 			return nil
 		})
@@ -291,8 +293,7 @@ func TestConvertKeepsLocationAndOwner(t *testing.T) {
 		if target, _ := os.Readlink(storage.LogDir(o.Dir)); target != logTargetDir || !slices.Contains(names, "notes") ||
 			len(files) == 0 || len(names) != len(files)+1 {
 			t.Errorf("converted to %s: the link points to %q, and %s contains %q; want the new log and the notes file",
-				targetKind,
-				target, logTargetDir, names)
+				targetKind, target, logTargetDir, names)
 		}
 	}
 	l, state, err := openLogOfKind(o, logkind.Pebble)
@@ -318,7 +319,8 @@ func TestRefusedConvertChangesNothing(t *testing.T) {
 	})
 }
 
-// With a Kubernetes fsGroup, the volume belongs to root, and the node's user cannot chown a directory to root.
+// With a Kubernetes fsGroup, the volume's directory belongs to root, and the node's user cannot chown a directory to
+// root. New directories must therefore get the owner of the log files, not the owner of the parent directory.
 func TestNewDirectoriesGetTheOwnerOfTheLogFiles(t *testing.T) {
 	o, _ := newClosedLogDir(t, logkind.Segments)
 	disk, err := newOwnerFS(vfs.Default, o.Dir)
@@ -356,7 +358,7 @@ func TestOpenRemovesFilesOfInterruptedConversion(t *testing.T) {
 		}
 		_, _, err = openLogOfKind(o, kind)
 		if found, _ := c.exists(c.staging()); err == nil || !found {
-			t.Fatalf("start during a conversion: got error %v, staged log exists: %v; want an error, and the staged log kept",
+			t.Fatalf("open during a conversion: got error %v, staging directory exists: %v; want an error and true",
 				err, found)
 		}
 		if err := claim.Close(); err != nil {
@@ -367,7 +369,7 @@ func TestOpenRemovesFilesOfInterruptedConversion(t *testing.T) {
 			t.Fatal(err)
 		}
 		if found, err := c.exists(c.staging()); errors.Join(err, l.Close()) != nil || found || !model.Is(state) {
-			t.Errorf("after the start: staged log exists: %v (error %v), state %+v; want no staged log and the old state %v",
+			t.Errorf("after opening: got staging directory: %v (error %v) and state %+v; want false and state %v",
 				found, err, state, model)
 		}
 	})

@@ -99,7 +99,8 @@ func TestSweepCorruption(t *testing.T) {
 }
 
 // loadCorrupted loads a corrupted log and compares it with the original state. Corruption in the last segment must be
-// reported as a lost tail. Corruption in an earlier segment must cause ErrCorrupt.
+// reported as a lost tail, by setting HardState.Recover to the last lost entry. Corruption in an earlier segment must
+// cause ErrCorrupt.
 func loadCorrupted(fs vfs.FS, original raft.LogState, inLastSegment bool) (outcome string, err error) {
 	l, err := OpenFS(testOptions("/node"), fs)
 	if err != nil {
@@ -149,8 +150,8 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 	}
 }
 
-// The test recycles segments with appends of a constant size, so that an intact record from the previous use directly
-// follows the last new record. The log must ignore it.
+// The test recycles segment files with appends of a constant size, so that an intact record from a file's previous use
+// directly follows the last new record. The log must ignore that stale record.
 func TestStaleRecordsInRecycledSegmentAreIgnored(t *testing.T) {
 	fs := vfs.NewMem()
 	o := testOptions("/node")
@@ -180,8 +181,8 @@ func TestStaleRecordsInRecycledSegmentAreIgnored(t *testing.T) {
 	}
 }
 
-// A spare is an obsolete segment file that is kept for recycling. A crash during its rename can leave one file with
-// both a segment name and a spare name.
+// A spare is an obsolete segment file that is renamed and kept for recycling. A crash during that rename can leave one
+// file with both a segment name and a spare name. The log must not recycle such a file while the segment is in use.
 func TestSegmentLinkedAsSpareIsKept(t *testing.T) {
 	fs, original := diskWithSegments(t, 3)
 	for number := 1; number <= 2; number++ {
@@ -201,7 +202,8 @@ func TestSegmentLinkedAsSpareIsKept(t *testing.T) {
 	waitForAllocator(t, l)
 }
 
-// waitForAllocator waits until the next segment is ready and no spare files are left.
+// waitForAllocator waits until the log's background allocator has prepared the next segment and removed all spare
+// files.
 func waitForAllocator(t *testing.T, l *Log) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); runtime.Gosched() {
@@ -218,8 +220,8 @@ func waitForAllocator(t *testing.T, l *Log) {
 	t.Error("timed out waiting for the spare segments to be removed")
 }
 
-// TestMissingSegmentIsRefused removes each segment in turn, except the last one. Removing the last segment counts as a
-// lost tail instead.
+// TestMissingSegmentIsRefused removes each segment in turn, except the last one. The log would report a missing last
+// segment as a lost tail, not as an error.
 func TestMissingSegmentIsRefused(t *testing.T) {
 	for number := 1; number <= 2; number++ {
 		fs, _ := diskWithSegments(t, 3)
@@ -232,7 +234,7 @@ func TestMissingSegmentIsRefused(t *testing.T) {
 			_ = l.Close()
 		}
 		if !errors.Is(err, storage.ErrCorrupt) || !strings.Contains(err.Error(), "missing") {
-			t.Errorf("without segment %d: %v, want ErrCorrupt that reports a missing segment", number, err)
+			t.Errorf("without segment %d: got %v, want ErrCorrupt that reports a missing segment", number, err)
 		}
 	}
 }

@@ -43,7 +43,8 @@ func testOptions(dir string) storage.Options {
 	}
 }
 
-// newOpenFunc returns a function that opens a log on a file system, with the given amount of prefilling.
+// newOpenFunc returns a function that opens a log on a file system. If primeBytes is positive, the log prefills its
+// segment files with that many bytes.
 func newOpenFunc(primeBytes int) func(fs vfs.FS) (storagetest.Log, error) {
 	o := testOptions("/node")
 	if primeBytes > 0 {
@@ -93,7 +94,7 @@ func mustClose(t *testing.T, l *Log) {
 	}
 }
 
-// TestSweepLogCrash crashes a log before each disk mutation.
+// TestSweepLogCrash crashes a log before each disk mutation. (A sweep is an exhaustive crash or fault injection test.)
 func TestSweepLogCrash(t *testing.T) {
 	s := sweep.Start(t, "segment log: crash at every disk mutation")
 	s.Each(s.Pick(2, 6), func(i int) error {
@@ -101,7 +102,7 @@ func TestSweepLogCrash(t *testing.T) {
 	})
 }
 
-// TestSweepLogRepeatedCrashes crashes a log at a random point in each of several consecutive runs.
+// TestSweepLogRepeatedCrashes restarts a log five times on the same disk, and crashes it at a random point each time.
 func TestSweepLogRepeatedCrashes(t *testing.T) {
 	s := sweep.Start(t, "segment log: repeated crashes")
 	s.Each(s.Pick(race.Pick(16, 4), 300), func(i int) error {
@@ -109,8 +110,8 @@ func TestSweepLogRepeatedCrashes(t *testing.T) {
 	})
 }
 
-// TestSweepLogUnsynced repeatedly crashes a log that syncs only compactions. The recovered state may be older, but must
-// be consistent.
+// TestSweepLogUnsynced repeatedly crashes a log with SyncNone, which syncs compactions but not appends. The recovered
+// state may lack recent appends, but must be consistent.
 func TestSweepLogUnsynced(t *testing.T) {
 	s := sweep.Start(t, "segment log without syncs: repeated crashes")
 	o := testOptions("/node")
@@ -126,7 +127,8 @@ func TestSweepLogFaults(t *testing.T) {
 	s.EachFault(1, s.Pick(race.Pick(64, 256), 1), sweep.Log(newOpenFunc(64<<10), 40, true))
 }
 
-// TestSweepNoFalseAlarm checks that the watermark never reports a loss across many crashes without corruption.
+// TestSweepNoFalseAlarm crashes a log many times without corrupting it. The watermark (a file that records how far the
+// log is durable) must never cause the log to report lost entries.
 func TestSweepNoFalseAlarm(t *testing.T) {
 	s := sweep.Start(t, "segment log: no false alarms from the watermark")
 	falseAlarmCheck := sweep.Alarm{

@@ -8,9 +8,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// FuzzSegment loads arbitrary bytes as a segment, both unchanged and with the first record's checksum corrected.
-// Loading must not panic, its allocations must be proportional to the input, and the index must not extend past the
-// last entry.
+// FuzzSegment loads arbitrary bytes as a segment file, both unchanged and with the first record's checksum corrected.
+// Loading must not panic, and must allocate memory proportional to the input. The resulting in-memory index of entry
+// locations must not extend past the last entry.
 func FuzzSegment(f *testing.F) {
 	b := batch{}
 	state := raft.LogState{Configuration: raft.NewConfiguration(1, 2, 3)}
@@ -50,6 +50,7 @@ func checkSegmentLoad(t *testing.T, raw []byte) {
 		t.Errorf("the segment reports %d used bytes, but the input has only %d bytes", s.used, len(raw))
 	}
 	if extents := c.index.extents; len(extents) > 0 && extents[len(extents)-1].first > c.state.Last.Index+1 {
-		t.Errorf("the last index extent starts at entry %d, beyond the end of the log at %v", extents[len(extents)-1].first, c.state.Last)
+		t.Errorf("the last index extent starts at entry %d, beyond the end of the log at %v", extents[len(extents)-1].first,
+			c.state.Last)
 	}
 }

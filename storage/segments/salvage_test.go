@@ -38,8 +38,10 @@ func crashClone(fs *vfs.MemFS, percent int, seed uint64) *vfs.MemFS {
 	return fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rand.New(rand.NewPCG(seed, 0))})
 }
 
-// openLoadAndClose opens, loads and closes a log. If use is not nil, it is called while the log is open.
-func openLoadAndClose(o storage.Options, fs vfs.FS, kind string, whileOpen func(raftLog, raft.LogState)) (raft.LogState, error) {
+// openLoadAndClose opens, loads and closes a log. If whileOpen is not nil, it is called while the log is open.
+func openLoadAndClose(
+	o storage.Options, fs vfs.FS, kind string, whileOpen func(raftLog, raft.LogState),
+) (raft.LogState, error) {
 	l, err := openKind(o, fs, kind)
 	if err != nil {
 		return raft.LogState{}, err
@@ -51,8 +53,8 @@ func openLoadAndClose(o storage.Options, fs vfs.FS, kind string, whileOpen func(
 	return state, errors.Join(err, l.Close())
 }
 
-// appendTenEntries appends ten entries of the given term, one per batch. If recovered is set, it clears
-// HardState.Recover.
+// appendTenEntries appends ten entries of the given term, one per batch. If clearRecover is set, it also clears
+// HardState.Recover (which marks a lost tail), as Raft does after it has recovered the lost entries.
 func appendTenEntries(t *testing.T, fs vfs.FS, kind string, term raft.Term, clearRecover bool) {
 	t.Helper()
 	_, err := openLoadAndClose(testOptions("/node"), fs, kind, func(l raftLog, state raft.LogState) {
@@ -154,8 +156,8 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 	})
 }
 
-// TestSalvageSurvivesInterruptedOpen crashes before each disk mutation of the start that recovers the log, and then
-// fails each of its salvage operations. After the next start, the corrupt file must have been saved exactly once.
+// The test interrupts the open that salvages a corrupt log: first with a crash before each disk mutation, and then with
+// an error in each salvage operation. After the next open, the corrupt file must have been saved exactly once.
 func TestSalvageSurvivesInterruptedOpen(t *testing.T) {
 	forEachLogKind(t, func(t *testing.T, kind string) {
 		fs, o := vfs.NewCrashableMem(), testOptions("/node")
@@ -167,8 +169,8 @@ func TestSalvageSurvivesInterruptedOpen(t *testing.T) {
 			sets := salvageSets(disk)
 			if err != nil || state.HardState.Recover.Index != 10 || len(sets) != 1 ||
 				readTree(t, disk, salvageDir)[path.Join(salvageDir, sets[0], path.Base(name))] != contents {
-				t.Errorf("interrupted at operation %v: Load() = %+v, %v, salvage sets %q; want %s saved once", operation, state, err,
-					sets, name)
+				t.Errorf("interrupted at operation %v: Load() = %+v, %v, salvage sets %q; want %s saved once", operation, state,
+					err, sets, name)
 			}
 		}
 		liveDisk, lastSalvageOp := crashClone(fs, 100, 0), 0
@@ -214,8 +216,8 @@ func TestSalvageWithoutHardLinks(t *testing.T) {
 	})
 }
 
-// TestNumberOfSalvageSetsIsBounded loses the tail repeatedly. Old salvage sets are removed only after a completed
-// recovery.
+// TestNumberOfSalvageSetsIsBounded corrupts the tail of the log repeatedly. Old salvage sets are removed only after
+// Raft has recovered the lost entries.
 func TestNumberOfSalvageSetsIsBounded(t *testing.T) {
 	forEachLogKind(t, func(t *testing.T, kind string) {
 		fs, term := vfs.NewMem(), raft.Term(0)
@@ -239,9 +241,9 @@ func TestNumberOfSalvageSetsIsBounded(t *testing.T) {
 	})
 }
 
-// TestOpenNeverDiscardsEntriesWithoutSalvage truncates or deletes each file of a log, with and without a corrupt
-// record in it. A start that refuses the log modifies nothing. A start that loses entries saves every file that holds
-// entries.
+// The test truncates or deletes each file of a log, with and without a corrupt record in the log. If opening the log
+// then fails, no file may be modified. If the log opens with fewer entries, every file that held entries must have been
+// saved.
 func TestOpenNeverDiscardsEntriesWithoutSalvage(t *testing.T) {
 	forEachLogKind(t, func(t *testing.T, kind string) {
 		fs, refusedStarts := vfs.NewCrashableMem(), 0
@@ -264,23 +266,23 @@ func TestOpenNeverDiscardsEntriesWithoutSalvage(t *testing.T) {
 					after := readTree(t, disk, "/node")
 					if err != nil {
 						if refusedStarts++; !maps.Equal(before, after) {
-							t.Errorf("%s truncated to %d bytes (-1 means deleted): the log was refused (%v), but files changed", name, keptBytes,
-								err)
+							t.Errorf("%s truncated to %d bytes (-1 means deleted): the log was refused (%v), but files changed", name,
+								keptBytes, err)
 						}
 						continue
 					}
 					for file, oldContents := range before {
 						if state.Last.Index < 30 && strings.Contains(oldContents, " of term ") &&
 							!slices.Contains(slices.Collect(maps.Values(after)), oldContents) {
-							t.Errorf("%s truncated to %d bytes (-1 means deleted): the log ends at %v, but %s was not saved", name, keptBytes,
-								state.Last, file)
+							t.Errorf("%s truncated to %d bytes (-1 means deleted): the log ends at %v, but %s was not saved", name,
+								keptBytes, state.Last, file)
 						}
 					}
 				}
 			}
 		}
 		if refusedStarts == 0 {
-			t.Error("no start was refused")
+			t.Error("the log opened in every case, want it refused at least once")
 		}
 	})
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// TestTrailingRecordIsAcceptedOnlyIfItContinuesHashChain puts a well-formed record after the end of a log, as an old payload in a recycled
-// segment could. The record is accepted only if it continues this log's hash chain. Another log with the same history
-// has a different hash chain.
+// The test puts a well-formed record after the end of a log, where stale data in a recycled segment file could contain
+// one. Each record includes a hash of its predecessors, and is accepted only if it continues this log's hash chain.
+// Another log has a different hash chain, even if it has the same entries.
 func TestTrailingRecordIsAcceptedOnlyIfItContinuesHashChain(t *testing.T) {
 	writeLog := func() (vfs.FS, watermark.End) {
 		fs := vfs.NewMem()
@@ -51,7 +51,8 @@ func TestTrailingRecordIsAcceptedOnlyIfItContinuesHashChain(t *testing.T) {
 		writeFile(t, fs, segmentPath(1), slices.Concat(readFile(t, fs, segmentPath(1)), b.bytes))
 		state, err := openLoadAndClose(testOptions("/node"), fs, logkind.Segments, nil)
 		if !errors.Is(err, c.err) || state.HardState.Term != c.wantTerm {
-			t.Errorf("%s: got term %d and error %v, want term %d and error %v", c.name, state.HardState.Term, err, c.wantTerm, c.err)
+			t.Errorf("%s: got term %d and error %v, want term %d and error %v", c.name, state.HardState.Term, err, c.wantTerm,
+				c.err)
 		}
 	}
 }

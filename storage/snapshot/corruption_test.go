@@ -12,7 +12,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// decodeFile reads a whole snapshot file. On an error, it also returns the data that was verified up to that point.
+// decodeFile decodes the contents of a snapshot file. On an error, it also returns the state that was verified up to
+// that point.
 func decodeFile(raw []byte) (raft.Snapshot, []byte, error) {
 	r, s, err := newReader(bytes.NewReader(raw))
 	if err != nil {
@@ -22,8 +23,8 @@ func decodeFile(raw []byte) (raft.Snapshot, []byte, error) {
 	return s, state, err
 }
 
-// wantCorruptionDetected checks that reading a corrupt file fails, and returns at most a prefix of the state before the
-// error.
+// wantCorruptionDetected checks that decoding the corrupt file raw fails. Any data returned before the error must be a
+// prefix of the original state. The description and position identify the corruption in failure messages.
 func wantCorruptionDetected(t *testing.T, description string, position int, raw, state []byte) {
 	t.Helper()
 	_, got, err := decodeFile(raw)
@@ -46,7 +47,7 @@ func TestEveryFlippedBitIsDetected(t *testing.T) {
 		check := func(bit int) {
 			corrupted := bytes.Clone(original)
 			corrupted[bit/8] ^= 1 << (bit % 8)
-			wantCorruptionDetected(t, "flipped bit", bit, corrupted, state)
+			wantCorruptionDetected(t, "flipped bit number", bit, corrupted, state)
 		}
 		for bit := 0; bit < len(original)*8; bit += step {
 			check(bit)
@@ -66,12 +67,12 @@ func TestEveryTruncationIsDetected(t *testing.T) {
 			step = 211
 		}
 		for n := 0; n < len(original); n += step {
-			wantCorruptionDetected(t, "truncated to", n, original[:n], state)
+			wantCorruptionDetected(t, "truncated to length", n, original[:n], state)
 		}
 		for n := max(0, len(original)-2*trailerBytes); n < len(original); n++ {
-			wantCorruptionDetected(t, "truncated to", n, original[:n], state)
+			wantCorruptionDetected(t, "truncated to length", n, original[:n], state)
 		}
-		wantCorruptionDetected(t, "trailing bytes:", 1, append(bytes.Clone(original), 0), state)
+		wantCorruptionDetected(t, "number of trailing bytes:", 1, append(bytes.Clone(original), 0), state)
 	}
 }
 
@@ -115,7 +116,7 @@ func TestCorruptReceivedSnapshotIsDetected(t *testing.T) {
 				_ = r.Close()
 			}
 			if !errors.Is(err, storage.ErrCorrupt) && !errors.Is(err, storage.ErrFormat) {
-				t.Fatalf("corruption at %d: %v, want ErrCorrupt", offset, err)
+				t.Fatalf("corruption at offset %d: got %v, want ErrCorrupt or ErrFormat", offset, err)
 			}
 		}
 	}

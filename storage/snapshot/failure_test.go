@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// After a disk error, every later call returns that error and does not access the disk. In particular, a failed sync is
-// never retried.
+// A Folder stores the snapshots that a node creates or receives. After a disk error, every later call returns that
+// error and does not access the disk. In particular, a failed sync is never retried.
 func TestDiskErrorsAreSticky(t *testing.T) {
 	s, state := snapshotAt(1, 10), randomState(200_000)
 	chunks := splitIntoChunks(s, encodeFile(t, s, state), 64<<10)
@@ -34,14 +34,14 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 		setup, op func(*Folder) error
 		rule      faultfs.Rule
 	}{
-		"sync of the incoming snapshot":  {noop, store, faultfs.Rule{Op: faultfs.Sync, Path: "incoming.tmp"}},
-		"sync of the directory":          {noop, store, faultfs.Rule{Op: faultfs.Sync, Path: "snapshot/", After: 1}},
-		"write of the incoming snapshot": {noop, store, faultfs.Rule{Op: faultfs.Write, After: 1}},
-		"rename":                         {noop, store, faultfs.Rule{Op: faultfs.Create, Path: "received.snap"}},
-		"write of the created snapshot":  {noop, create, faultfs.Rule{Op: faultfs.Write, After: 1}},
-		"read of the created snapshot":   {create, read, faultfs.Rule{Op: faultfs.Read}},
-		"read of the received snapshot":  {store, openReceived, faultfs.Rule{Op: faultfs.Read}},
-		"remove":                         {store, (*Folder).Discard, faultfs.Rule{Op: faultfs.Remove}},
+		"sync of the incoming snapshot":    {noop, store, faultfs.Rule{Op: faultfs.Sync, Path: "incoming.tmp"}},
+		"sync of the directory":            {noop, store, faultfs.Rule{Op: faultfs.Sync, Path: "snapshot/", After: 1}},
+		"write of the incoming snapshot":   {noop, store, faultfs.Rule{Op: faultfs.Write, After: 1}},
+		"rename of the incoming snapshot":  {noop, store, faultfs.Rule{Op: faultfs.Create, Path: "received.snap"}},
+		"write of the created snapshot":    {noop, create, faultfs.Rule{Op: faultfs.Write, After: 1}},
+		"read of the created snapshot":     {create, read, faultfs.Rule{Op: faultfs.Read}},
+		"read of the received snapshot":    {store, openReceived, faultfs.Rule{Op: faultfs.Read}},
+		"removal of the received snapshot": {store, (*Folder).Discard, faultfs.Rule{Op: faultfs.Remove}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			fs := faultfs.New(vfs.NewMem())

@@ -30,7 +30,7 @@ func randomState(n int) []byte {
 	return state
 }
 
-// newStateStream returns a stream that writes state in pieces of varying sizes.
+// newStateStream returns a function that writes state in pieces of varying sizes, as a state machine does for Create.
 func newStateStream(state []byte) func(write func([]byte) error) error {
 	return func(write func([]byte) error) error {
 		for size := 1; len(state) > 0; size = size*3 + 1 {
@@ -44,6 +44,7 @@ func newStateStream(state []byte) func(write func([]byte) error) error {
 	}
 }
 
+// mustOpen opens a Folder: the directory that holds a node's locally created snapshot and its received snapshot.
 func mustOpen(t *testing.T, o Options) *Folder {
 	t.Helper()
 	f, err := Open(o)
@@ -76,7 +77,8 @@ func splitIntoChunks(s raft.Snapshot, file []byte, size int) []raft.Chunk {
 	var chunks []raft.Chunk
 	for offset := 0; offset < len(file); offset += size {
 		end := min(offset+size, len(file))
-		chunks = append(chunks, raft.Chunk{Snapshot: s, Offset: uint64(offset), Data: file[offset:end], Done: end == len(file)})
+		chunks = append(chunks, raft.Chunk{Snapshot: s, Offset: uint64(offset), Data: file[offset:end],
+			Done: end == len(file)})
 	}
 	return chunks
 }
@@ -101,14 +103,15 @@ func wantReceived(t *testing.T, f *Folder, s raft.Snapshot, state []byte) {
 		t.Errorf("Received() = %+v, want %+v", got, s)
 	}
 	if gotState, err := io.ReadAll(r); err != nil || !bytes.Equal(gotState, state) {
-		t.Errorf("read %d bytes of received state (error %v), want the %d bytes that were sent", len(gotState), err, len(state))
+		t.Errorf("read %d bytes of received state (error %v), want the %d bytes that were sent", len(gotState), err,
+			len(state))
 	}
 }
 
 func wantNothingReceived(t *testing.T, f *Folder) {
 	t.Helper()
 	if s, r, ok, err := f.Received(); ok || err != nil || r != nil {
-		t.Errorf("Received() = %v, %t, %v, want nothing", s.Last, ok, err)
+		t.Errorf("Received() = %v, %t, %v, want no snapshot", s.Last, ok, err)
 	}
 }
 
@@ -123,7 +126,7 @@ func wantFiles(t *testing.T, dir string, want ...string) {
 		got = append(got, e.Name())
 	}
 	if strings.Join(got, " ") != strings.Join(want, " ") {
-		t.Errorf("files %v, want %v", got, want)
+		t.Errorf("got files %v, want %v", got, want)
 	}
 }
 
@@ -318,7 +321,8 @@ func TestStoreAcceptsOnlyTheNextChunk(t *testing.T) {
 		}
 	}
 	wantReceived(t, f, snapshotA, stateA)
-	// A second snapshot, whose transfer restarts twice, replaces the first only once it is complete.
+	// A second snapshot replaces the first only after all of its chunks have arrived. Its first two transfers are
+	// incomplete.
 	fileB := encodeFile(t, snapshotB, stateA[:50_000])
 	for range 2 {
 		if err := storeAll(f, splitIntoChunks(snapshotB, fileB, 10_000)[:2]); err != nil {

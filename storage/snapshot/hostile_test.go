@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// TestHostileStreams sends oversized and malformed snapshots. Store must reject each one within the size limit, remove
-// the partial file, and keep the previously received snapshot.
+// TestHostileStreams sends oversized and malformed snapshots. Store must reject each one without writing more than
+// BytesMax bytes, remove the partial file, and keep the previously received snapshot.
 func TestHostileStreams(t *testing.T) {
 	o := Options{Dir: t.TempDir(), BytesMax: 150_000}
 	f := mustOpen(t, o)
@@ -36,7 +36,7 @@ func TestHostileStreams(t *testing.T) {
 		"mismatched metadata":     {splitIntoChunks(s, otherSnapshotFile, 10_000), storage.ErrCorrupt},
 		"Done set before the end": {splitIntoChunks(s, validFile[:50_000], 10_000), storage.ErrCorrupt},
 		"empty final chunk":       {[]raft.Chunk{{Snapshot: s, Done: true}}, storage.ErrCorrupt},
-		"two files in one":        {splitIntoChunks(s, twoFiles, 9999), ErrTooLarge},
+		"two concatenated files":  {splitIntoChunks(s, twoFiles, 9999), ErrTooLarge},
 		"missing block":           {splitIntoChunks(s, missingBlock, 9999), storage.ErrCorrupt},
 		"oversized metadata": {splitIntoChunks(s, append([]byte(magic), 1, 0xff, 0xff, 0xff, 0x7f), 100),
 			storage.ErrCorrupt},
@@ -59,7 +59,7 @@ func TestHostileStreams(t *testing.T) {
 		endlessChunk.Offset += 10_000
 	}
 	if !errors.Is(err, ErrTooLarge) {
-		t.Errorf("endless stream: %v, want ErrTooLarge", err)
+		t.Errorf("endless stream: got %v, want ErrTooLarge", err)
 	}
 	wantFiles(t, o.Dir, receivedName)
 	if err := storeAll(f, splitIntoChunks(s, validFile, 33_333)); err != nil {

@@ -49,7 +49,8 @@ func FuzzRead(f *testing.F) {
 	})
 }
 
-// FuzzDecodeName fuzzes the metadata decoder directly, because FuzzRead rarely produces a valid header checksum.
+// FuzzDecodeName fuzzes the decoder of the snapshot metadata, which the file format calls the name. FuzzRead rarely
+// reaches that decoder, because it rarely produces a valid header checksum.
 func FuzzDecodeName(f *testing.F) {
 	f.Add(appendName(nil, snapshotAt(3, 9)))
 	f.Add([]byte{})

@@ -35,18 +35,20 @@ func testSnapshots(t *testing.T) []testSnapshot {
 	return snapshots
 }
 
-// noSnapshot is the state of a directory without a received snapshot. Any other state is the index of a test snapshot.
+// The tests model the state of a snapshot directory as an int: the position of the received snapshot in testSnapshots,
+// or noSnapshot if there is none.
 const noSnapshot = -1
 
-// newSweepSubject returns a snapshot directory as the subject of a sweep, which injects a crash or an error at each
-// disk operation. The durable state of the directory is the received snapshot.
+// newSweepSubject returns a snapshot directory (a Folder) as the subject of a sweep: an exhaustive test that injects a
+// crash or an error at each disk operation. Only the received snapshot must be durable.
 func newSweepSubject(t *testing.T, steps int) *sweep.Subject[int] {
 	snapshots := testSnapshots(t)
 	open := func(fs vfs.FS) (*Folder, error) { return Open(Options{Dir: "/node/snapshot", FS: fs}) }
 	return &sweep.Subject[int]{
 		Initial: noSnapshot,
 		Live: func(fs vfs.FS, ledger *sweep.Ledger[int], rng *rand.Rand) error {
-			r := &sweepWorkload{sentSnapshots: snapshots, open: func() (*Folder, error) { return open(fs) }, ledger: ledger, rng: rng}
+			r := &sweepWorkload{sentSnapshots: snapshots, open: func() (*Folder, error) { return open(fs) }, ledger: ledger,
+				rng: rng}
 			return r.run(steps)
 		},
 		Check: func(fs vfs.FS, possibleStates []int) error {
@@ -67,8 +69,8 @@ func newSweepSubject(t *testing.T, steps int) *sweep.Subject[int] {
 	}
 }
 
-// findReceived verifies the snapshot that f has received, and returns its index in the slice all. That index must be
-// one of the possible states.
+// findReceived verifies the snapshot that f has received, and returns its position in snapshots. That position must be
+// in possibleStates.
 func findReceived(f *Folder, snapshots []testSnapshot, possibleStates []int) (int, error) {
 	metadata, state, ok, err := f.Received()
 	if err != nil {
@@ -81,7 +83,8 @@ func findReceived(f *Folder, snapshots []testSnapshot, possibleStates []int) (in
 		if err = errors.Join(err, state.Close()); err != nil {
 			return 0, err
 		}
-		if snapshotIndex < 0 || !bytes.Equal(gotState, snapshots[snapshotIndex].state) || !metadata.Configuration.Equal(snapshots[snapshotIndex].metadata.Configuration) {
+		if snapshotIndex < 0 || !bytes.Equal(gotState, snapshots[snapshotIndex].state) ||
+			!metadata.Configuration.Equal(snapshots[snapshotIndex].metadata.Configuration) {
 			return 0, sweep.Violation("received snapshot %v with %d bytes was never sent", metadata.Last, len(gotState))
 		}
 	}
@@ -92,7 +95,8 @@ func findReceived(f *Folder, snapshots []testSnapshot, possibleStates []int) (in
 	return snapshotIndex, nil
 }
 
-// sweepWorkload drives a Folder through one run, from opening it until it fails or the steps are done.
+// sweepWorkload opens a Folder and performs random operations on it, until one fails or the given number is reached.
+// Its ledger tracks the states that the directory may have after a crash.
 type sweepWorkload struct {
 	sentSnapshots []testSnapshot
 	open          func() (*Folder, error)
@@ -129,7 +133,8 @@ func (w *sweepWorkload) start() error {
 	return nil
 }
 
-// checkStopped checks that the Folder acknowledges nothing after the failure err. It closes the Folder and returns err.
+// checkStopped checks that Store and Discard also fail after an operation has failed with err. It closes the Folder and
+// returns err.
 func (w *sweepWorkload) checkStopped(err error) error {
 	if errors.Is(err, raft.ErrClosed) || sweep.Violated(err) {
 		return err

@@ -45,8 +45,8 @@ func readFileOrError(t *testing.T, fs vfs.FS, name string) string {
 	return string(data)
 }
 
-// TestFaultCanBeInjectedIntoEveryOperation fails each of the five operations in turn. The injected error must always
-// reach the caller.
+// writeAndSync performs five file system operations, and the test fails each of them in turn. The injected error must
+// always reach the caller.
 func TestFaultCanBeInjectedIntoEveryOperation(t *testing.T) {
 	var kinds []Kind
 	fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault { kinds = append(kinds, op.Kind); return nil })
@@ -54,7 +54,7 @@ func TestFaultCanBeInjectedIntoEveryOperation(t *testing.T) {
 		t.Fatal(err)
 	}
 	if want := []Kind{Create, Write, Sync, Open, Sync}; !slices.Equal(kinds, want) {
-		t.Fatalf("operations %v, want %v", kinds, want)
+		t.Fatalf("got operations %v, want %v", kinds, want)
 	}
 	for failingOp := 1; failingOp <= len(kinds); failingOp++ {
 		fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault {
@@ -85,7 +85,8 @@ func TestShortWrite(t *testing.T) {
 	}
 }
 
-// A sync after a failed sync reports success but persists nothing, and Resyncs counts it.
+// After a failed sync of a file, another sync of that file reports success but persists nothing. Resyncs counts such
+// retries.
 func TestFailedSyncLosesData(t *testing.T) {
 	disk, faultInjected := vfs.NewCrashableMem(), false
 	fs := NewFS(disk, func(op Op) *Fault {
@@ -118,8 +119,9 @@ func TestFailedSyncLosesData(t *testing.T) {
 	}
 }
 
-// A Ledger tracks the states that a disk may hold after a crash. TestLedger checks those states as writes begin and are
-// acknowledged. Late counts acknowledged writes that began after the disk failed.
+// A Ledger tracks the states that a disk may hold after a crash. Begin adds the state that a write will produce. Done
+// acknowledges that write, which rules out all earlier states. Settle records the state found after a restart. Late
+// counts the acknowledged writes that began after the disk failed.
 func TestLedger(t *testing.T) {
 	l := NewLedger("a")
 	b, c := l.Begin("b"), l.Begin("c")

@@ -28,9 +28,12 @@ func (c *fakeConn) Close() error {
 	return nil
 }
 
-// startNodeWithFakeDialer starts node 1 with a fake dial function that counts its attempts. dialTime returns the duration of each
-// attempt.
-func startNodeWithFakeDialer(t *testing.T, dialTime func(attempt int64) time.Duration) (n *Node, attempts *atomic.Int64) {
+// startNodeWithFakeDialer starts node 1 with a fake dial function that counts its attempts. dialTime returns the
+// duration of each attempt. The node dials its peer, node 2, once for each of two lanes (classes of messages). The fake
+// peer always reports incarnation 5.
+func startNodeWithFakeDialer(
+	t *testing.T, dialTime func(attempt int64) time.Duration,
+) (n *Node, attempts *atomic.Int64) {
 	t.Helper()
 	attempts = new(atomic.Int64)
 	dial := func(ctx context.Context, _ *Peer, _ transport.Lane) (Outgoing, error) {
@@ -59,8 +62,8 @@ func stopNode(n *Node) {
 	n.Wait()
 }
 
-// The peer connects to this node while this node is dialing the peer. The peer may already have admitted the dials in
-// progress, so canceling them would break idle connections of both nodes. A dial takes three round trips. The slow
+// The peer connects to this node while this node is dialing the peer. This node must not cancel its dials: the peer may
+// already have accepted them, and would then see those connections break. A dial takes three round trips. The two slow
 // cases use round-trip times of 150 ms (intercontinental) and 800 ms (satellite).
 func TestInboundConnectionKeepsDialsInProgress(t *testing.T) {
 	for _, dialTime := range []time.Duration{10 * time.Millisecond, 450 * time.Millisecond, 2400 * time.Millisecond} {
@@ -80,8 +83,8 @@ func TestInboundConnectionKeepsDialsInProgress(t *testing.T) {
 	}
 }
 
-// The peer reconnects while earlier dials to it still hang, as after a network partition heals. An old dial is retried
-// immediately, and a recent dial once its grace period has expired.
+// The peer reconnects while earlier dials to it still hang, as after a network partition heals. A dial that has hung
+// for longer than a grace period is retried immediately. A more recent dial is retried once its grace period expires.
 func TestHangingDialsAreRetriedWhenPeerReconnects(t *testing.T) {
 	const gracePeriod = attemptRoundTrips * time.Second // one second is the default RoundTripMax
 	for name, c := range map[string]struct{ dialAge, retryWithin time.Duration }{
@@ -104,14 +107,14 @@ func TestHangingDialsAreRetriedWhenPeerReconnects(t *testing.T) {
 				time.Sleep(c.retryWithin)
 				synctest.Wait()
 				if m := n.Metrics(); m.Connects != 2 {
-					t.Errorf("%d lanes are connected at %v after the peer reconnected, want 2 lanes", m.Connects, c.retryWithin)
+					t.Errorf("got %d connected lanes %v after the peer reconnected, want 2", m.Connects, c.retryWithin)
 				}
 			})
 		})
 	}
 }
 
-// The earlier connections were fast, so a hanging attempt must not get the grace period of a slow path.
+// The earlier dials took only 1 ms, so a hanging dial must get a much shorter grace period than the default.
 func TestHangingDialIsRetriedSoonOnFastPath(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, _ := startNodeWithFakeDialer(t, func(attempt int64) time.Duration {
@@ -129,7 +132,7 @@ func TestHangingDialIsRetriedSoonOnFastPath(t *testing.T) {
 		}
 		time.Sleep(time.Second)
 		if m := n.Metrics(); m.Connects != 4 {
-			t.Errorf("%d connects one second after the peer reconnected, want 4", m.Connects)
+			t.Errorf("one second after the peer reconnected: got %d connects, want 4", m.Connects)
 		}
 	})
 }
@@ -145,12 +148,13 @@ func TestDialToOlderIncarnationIsDiscarded(t *testing.T) {
 		}
 		time.Sleep(time.Second)
 		if m := n.Metrics(); m.Connects != 0 {
-			t.Errorf("%d lanes are connected to a stale incarnation", m.Connects)
+			t.Errorf("got %d lanes connected to the older incarnation, want 0", m.Connects)
 		}
 	})
 }
 
-// A replaced connection counts as disconnected immediately, before its reader goroutine exits, and only once.
+// A replaced connection is counted as disconnected immediately. It is not counted again when its reader goroutine exits
+// and calls leave.
 func TestReplacedConnectionCountsAsDisconnectedImmediately(t *testing.T) {
 	n, _ := startAcceptOnlyNode(t, nil)
 	first, err := admit(n, handshakeFromNode2(5, 50, 0))
@@ -166,11 +170,12 @@ func TestReplacedConnectionCountsAsDisconnectedImmediately(t *testing.T) {
 		action func()
 		want   uint64
 	}{
-		{"replaced", func() {}, 1}, {"first released", first.leave, 1}, {"second released", second.leave, 2},
+		{"after the replacement", func() {}, 1}, {"after the first reader exits", first.leave, 1},
+		{"after the second reader exits", second.leave, 2},
 	} {
 		step.action()
 		if m := n.Metrics(); m.Accepts != 2 || m.Disconnects != step.want {
-			t.Errorf("%s: %d accepted, %d disconnected, want 2 and %d", step.name, m.Accepts, m.Disconnects, step.want)
+			t.Errorf("%s: got %d accepts and %d disconnects, want 2 and %d", step.name, m.Accepts, m.Disconnects, step.want)
 		}
 	}
 }
@@ -191,8 +196,8 @@ func (c *recordingConn) Probe() error {
 	return nil
 }
 
-// The test sends messages at varying offsets within the probe interval. The time between two writes must never exceed a
-// quarter of the dead peer timeout.
+// The node writes keep-alive probes to an idle connection. The test sends messages at varying offsets within the probe
+// interval. The time between two writes must never exceed a quarter of DeadPeerTimeout.
 func TestIdleConnectionIsProbedInTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		conn := &recordingConn{fakeConn: fakeConn{incarnation: 5, done: make(chan struct{})}}

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// openConnections opens count connections from an address. It returns a Visit for each admitted connection, and the
-// last refusal reason.
+// openConnections opens count connections from an address. It returns a Visit (the handle for a connection's slot in
+// the limiter) for each admitted connection, and the reason for the last refusal.
 func openConnections(
 	limiter *connLimiter, o *transport.Options, address string, count int,
 ) (visits []*Visit, reason transport.Refusal) {
@@ -26,6 +26,7 @@ func openConnections(
 	return visits, reason
 }
 
+// The Greetings options limit the number of handshakes in progress, in total and per address.
 func TestHandshakesAreLimitedPerAddress(t *testing.T) {
 	o := &transport.Options{GreetingsMax: 8, GreetingsPerAddressMax: 4, ConnectionsPerAddressMax: 5}
 	limiter := &connLimiter{}
@@ -48,7 +49,7 @@ func TestHandshakesAreLimitedPerAddress(t *testing.T) {
 	extraVisits[0].Greeted()
 	if extraVisits, reason := openConnections(limiter, o, "192.0.2.1", 1); len(extraVisits) != 0 ||
 		reason != transport.RefusedAddressCrowd {
-		t.Errorf("at the per-address limit of 5: got %d more admitted connections and refusal reason %v; want a refusal",
+		t.Errorf("at the per-address limit of 5: got %d more admitted connections (refusal reason %v), want 0",
 			len(extraVisits), reason)
 	}
 	for _, v := range append(visits, extraVisits...) {
@@ -67,6 +68,7 @@ func TestHandshakeSlotsAreReservedForPeers(t *testing.T) {
 	o := &transport.Options{GreetingsMax: 8, GreetingsPerAddressMax: 4, ConnectionsPerAddressMax: 100}
 	limiter := &connLimiter{}
 	limiter.expect(map[raft.NodeID]string{1: "192.0.2.1:7000", 2: "example.org:7000", 3: "[2001:db8::1]:7000"})
+	// An address that has completed a handshake also counts as a peer.
 	knownPeerVisits, _ := openConnections(limiter, o, "192.0.2.9", 1)
 	knownPeerVisits[0].Greeted()
 	admittedCount := 0
@@ -85,7 +87,7 @@ func TestHandshakeSlotsAreReservedForPeers(t *testing.T) {
 	}
 	if visits, reason := openConnections(limiter, o, "2001:db8::2", 1); len(visits) != 0 ||
 		reason != transport.RefusedCrowd {
-		t.Errorf("with all 8 slots in use: got %d admitted connections and refusal reason %v; want a refusal", len(visits),
+		t.Errorf("with all 8 slots in use: got %d admitted connections (refusal reason %v), want 0", len(visits),
 			reason)
 	}
 }

@@ -63,7 +63,8 @@ func (l *lockedLog) contains(substring string) bool {
 	return strings.Contains(l.text.String(), substring)
 }
 
-// handshakeFromNode2 returns a handshake from node 2. instance identifies the process that sends it.
+// handshakeFromNode2 returns a handshake from node 2 for one lane (a class of messages with its own connection). The
+// incarnation increases at each restart of the node, and the instance identifies the sending process.
 func handshakeFromNode2(incarnation, instance uint64, lane transport.Lane) wire.Hello {
 	return wire.Hello{
 		Head: wire.OwnHead(), Lane: lane, From: 2, To: 1, Incarnation: incarnation, Instance: instance, Cluster: "c",
@@ -90,25 +91,25 @@ func TestInvalidHandshakesAreRefused(t *testing.T) {
 		certificateID raft.NodeID
 		reason        transport.Refusal
 	}{
-		"earlier version": {func(h *wire.Hello) {
+		"older protocol version": {func(h *wire.Hello) {
 			h.Head = wire.Head{Protocol: 3, ProtocolMin: 1}
 		}, 2, transport.RefusedVersion},
-		"later version": {func(h *wire.Hello) {
+		"newer protocol version": {func(h *wire.Hello) {
 			h.Head = wire.Head{Protocol: 9, ProtocolMin: 7}
 		}, 2, transport.RefusedVersion},
-		"unknown required feature": {func(h *wire.Hello) { h.Required = 1 << 63 }, 2, transport.RefusedFeature},
-		"another cluster":          {func(h *wire.Hello) { h.Cluster = "d" }, 2, transport.RefusedCluster},
-		"to another node":          {func(h *wire.Hello) { h.To = 3 }, 2, transport.RefusedNode},
-		"from this node":           {func(h *wire.Hello) { h.From = 1 }, 1, transport.RefusedSelf},
-		"forged node ID":           {func(h *wire.Hello) { h.From = 3 }, 2, transport.RefusedIdentity},
-		"without a certificate":    {func(*wire.Hello) {}, raft.None, transport.RefusedIdentity},
-		"wrong certificate":        {func(*wire.Hello) {}, 3, transport.RefusedIdentity},
-		"no ID or certificate":     {func(h *wire.Hello) { h.From = raft.None }, raft.None, transport.RefusedUnknownPeer},
+		"unknown required feature":  {func(h *wire.Hello) { h.Required = 1 << 63 }, 2, transport.RefusedFeature},
+		"another cluster":           {func(h *wire.Hello) { h.Cluster = "d" }, 2, transport.RefusedCluster},
+		"addressed to another node": {func(h *wire.Hello) { h.To = 3 }, 2, transport.RefusedNode},
+		"sender has this node's ID": {func(h *wire.Hello) { h.From = 1 }, 1, transport.RefusedSelf},
+		"forged node ID":            {func(h *wire.Hello) { h.From = 3 }, 2, transport.RefusedIdentity},
+		"without a certificate":     {func(*wire.Hello) {}, raft.None, transport.RefusedIdentity},
+		"wrong certificate":         {func(*wire.Hello) {}, 3, transport.RefusedIdentity},
+		"no ID or certificate":      {func(h *wire.Hello) { h.From = raft.None }, raft.None, transport.RefusedUnknownPeer},
 	} {
 		h := validHandshake
 		c.change(&h)
 		if err := n.CheckHello(h, c.certificateID); transport.OwnReasonOf(err) != c.reason {
-			t.Errorf("%s: %v, want %v", name, err, c.reason)
+			t.Errorf("%s: got %v, want refusal reason %v", name, err, c.reason)
 		}
 	}
 	for name, change := range map[string]func(*wire.Hello){
@@ -134,13 +135,13 @@ func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
 		reason        transport.Refusal
 		refusedByPeer bool
 	}{
-		"version": {func(w *wire.Welcome) {
+		"unsupported protocol version": {func(w *wire.Welcome) {
 			w.Head = wire.Head{Protocol: 3, ProtocolMin: 3}
 		}, transport.RefusedVersion, false},
-		"feature": {func(w *wire.Welcome) { w.Required = 4 }, transport.RefusedFeature, false},
-		"cluster": {func(w *wire.Welcome) { w.Cluster = "d" }, transport.RefusedCluster, false},
-		"node":    {func(w *wire.Welcome) { w.Node = 3 }, transport.RefusedNode, false},
-		"refused by a node of a later version": {func(w *wire.Welcome) {
+		"unknown required feature": {func(w *wire.Welcome) { w.Required = 4 }, transport.RefusedFeature, false},
+		"wrong cluster":            {func(w *wire.Welcome) { w.Cluster = "d" }, transport.RefusedCluster, false},
+		"wrong node ID":            {func(w *wire.Welcome) { w.Node = 3 }, transport.RefusedNode, false},
+		"refusal from a peer with a newer protocol version": {func(w *wire.Welcome) {
 			w.Head, w.Refusal = wire.Head{Protocol: 9, ProtocolMin: 8}, transport.RefusedVersion
 		}, transport.RefusedVersion, true},
 	} {
@@ -149,7 +150,7 @@ func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
 		before := n.Metrics()
 		err := n.CheckWelcome(w, 2)
 		if transport.ReasonOf(err) != c.reason || c.refusedByPeer != (transport.OwnReasonOf(err) == transport.RefusedNone) {
-			t.Errorf("%s: %v, want %v", name, err, c.reason)
+			t.Errorf("%s: got %v, want refusal reason %v", name, err, c.reason)
 		}
 		after := n.Metrics()
 		countsBefore, countsAfter := before.Refusals, after.Refusals
@@ -162,7 +163,8 @@ func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
 	}
 }
 
-// admitted is an inbound connection that the node has admitted.
+// inboundConn is an inbound connection that the node has admitted. Calling leave tells the node that the connection has
+// closed.
 type inboundConn struct {
 	closed chan struct{}
 	leave  func()
@@ -205,7 +207,8 @@ func TestSameProcessMayReconnect(t *testing.T) {
 	}
 	secondConn.leave()
 	otherLaneConn.leave()
-	if _, err := admit(n, handshakeFromNode2(5, 51, 0)); err != nil { // for example, a transport without a disk
+	// A node without a disk may restart with the same incarnation.
+	if _, err := admit(n, handshakeFromNode2(5, 51, 0)); err != nil {
 		t.Errorf("new process with the same incarnation, after the first disconnected: %v", err)
 	}
 	if log.contains("two processes") {
@@ -223,7 +226,7 @@ func TestDuplicateProcessesAreBothRefused(t *testing.T) {
 	wantRefusedAsDuplicate := func(description string, h wire.Hello) {
 		t.Helper()
 		if _, err := admit(n, h); transport.OwnReasonOf(err) != transport.RefusedDuplicate {
-			t.Errorf("%s: %v, want %v", description, err, transport.RefusedDuplicate)
+			t.Errorf("%s: got %v, want refusal reason %v", description, err, transport.RefusedDuplicate)
 		}
 	}
 	wantRefusedAsDuplicate("the second process", handshakeFromNode2(5, 51, 1))
@@ -249,8 +252,8 @@ func TestDuplicateProcessesAreBothRefused(t *testing.T) {
 	newerConn.leave()
 }
 
-// A refused duplicate process is assumed to be running only for a limited time. After that time, the other process is
-// admitted again.
+// After refusing a duplicate process, the node assumes for a limited time (refusalHold) that the duplicate is still
+// running. After that time, the node admits the first process again.
 func TestDuplicateRefusalExpires(t *testing.T) {
 	n, _ := startAcceptOnlyNode(t, nil)
 	firstConn, err := admit(n, handshakeFromNode2(5, 50, 0))

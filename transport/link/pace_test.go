@@ -14,8 +14,8 @@ import (
 const paceTestRate = 16 << 10
 
 // withPacedReader runs test in virtual time with a paced reader, which enforces a minimum transfer rate within each
-// frame. peer is the other end of the connection. The replies function closes the connection, and returns the number of
-// keep-alives that the reader sent back.
+// frame. The test receives the reader, the peer's end of the connection, and a function replies. That function closes
+// the connection, and returns the number of keep-alive replies that the reader sent.
 func withPacedReader(t *testing.T, test func(t *testing.T, r *wire.Reader, peer net.Conn, replies func() int)) {
 	synctest.Test(t, func(t *testing.T) {
 		local, remote := net.Pipe()
@@ -37,7 +37,7 @@ func withPacedReader(t *testing.T, test func(t *testing.T, r *wire.Reader, peer 
 			return <-replyCounts
 		})
 		_, _ = local.Close(), remote.Close()
-		time.Sleep(2 * time.Hour) // let the remaining writers see the close
+		time.Sleep(2 * time.Hour) // lets sleeping writer goroutines see the closed connection and exit
 	})
 }
 
@@ -72,7 +72,7 @@ func TestSlowFramesAreRefused(t *testing.T) {
 				_, err := r.Next()
 				elapsed := time.Since(start)
 				if transport.ReasonOf(err) != transport.RefusedSlow || elapsed < c.minTime || elapsed > c.maxTime {
-					t.Errorf("got %v after %v, want RefusedSlow after %v to %v", err, elapsed, c.minTime, c.maxTime)
+					t.Errorf("got %v after %v, want RefusedSlow after at least %v and at most %v", err, elapsed, c.minTime, c.maxTime)
 				}
 			})
 		})
@@ -101,12 +101,13 @@ func TestFramesAtMinimumRateAreAccepted(t *testing.T) {
 		// While one of the six long frames arrives, the reader sends at most one keep-alive per eighth of the dead peer
 		// timeout. Data arrives every 100 ms, so the reader replies to every second piece.
 		if got, maxReplies := replies(), 3*(16+1+4)*answersPerTimeout; got > maxReplies || got < maxReplies/2 {
-			t.Errorf("the reader sent %d keep-alives, want between half of the maximum and the maximum of %d", got, maxReplies)
+			t.Errorf("the reader sent %d keep-alives, want 50 to 100 percent of the maximum, %d", got, maxReplies)
 		}
 	})
 }
 
-// A deadline first fires a minute late, as after a SIGSTOP of this process, and then fires on time.
+// The first read deadline fires a minute late, as if this process had been paused by SIGSTOP. The reader must extend
+// the deadline instead of blaming the peer. Later deadlines fire on time.
 func TestLocalPauseDoesNotCountAgainstPeer(t *testing.T) {
 	local, remote := net.Pipe()
 	defer func() { _, _ = local.Close(), remote.Close() }()
@@ -130,8 +131,8 @@ func TestLocalPauseDoesNotCountAgainstPeer(t *testing.T) {
 	}
 }
 
-// A deadline fires on time while the rest of the frame is ready to be read, as after a pause of this process that is
-// too short to detect.
+// A read deadline fires while the rest of the frame is ready to be read. That can happen after a pause of this process
+// that is too short to detect. The reader must try one final read before it refuses the peer.
 func TestBufferedDataIsReadBeforeRefusingSlowPeer(t *testing.T) {
 	local, remote := net.Pipe()
 	defer func() { _, _ = local.Close(), remote.Close() }()
@@ -149,7 +150,7 @@ func TestBufferedDataIsReadBeforeRefusingSlowPeer(t *testing.T) {
 	if err := s.expired(s.armed); err != nil {
 		t.Fatalf("at the deadline: got %v, want nil, which allows one final read", err)
 	}
-	s.armed = time.Now().Add(time.Minute) // on a busy host, the read may take longer than graceRead
+	s.armed = time.Now().Add(time.Minute) // on a busy host, the final read may miss its short deadline
 	if err := local.SetReadDeadline(s.armed); err != nil {
 		t.Fatal(err)
 	}
@@ -186,7 +187,8 @@ func TestFrameMayStallForTwoRoundTrips(t *testing.T) {
 	})
 }
 
-// Every probe must get a reply, even one that arrives early, as it does from a ticker whose previous tick was late.
+// Every keep-alive probe must get a reply, even if it arrives slightly early. A probe is early if the sender's previous
+// tick was late.
 func TestEachProbeGetsAReply(t *testing.T) {
 	const probes = 40
 	withPacedReader(t, func(t *testing.T, r *wire.Reader, peer net.Conn, replies func() int) {
@@ -207,7 +209,8 @@ func TestEachProbeGetsAReply(t *testing.T) {
 	})
 }
 
-// The reader has already buffered part of a frame, along with the handshake, when pacing starts.
+// While reading the handshake, the reader also buffers the start of the next frame. Rate enforcement starts only then,
+// and must accept that frame.
 func TestPacingStartsWithPartlyBufferedFrame(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		local, remote := net.Pipe()

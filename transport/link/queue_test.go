@@ -24,7 +24,7 @@ func TestQueueLimitsIncludeUnreleasedMessages(t *testing.T) {
 	}
 	batch := q.Take(Batch{})
 	if len(batch.Messages) != 2 || put(1) {
-		t.Errorf("Take returned %d messages, want 2; Put must also fail until Release is called", len(batch.Messages))
+		t.Errorf("Take returned %d messages, want 2, and want Put to fail until they are released", len(batch.Messages))
 	}
 	q.Release(1, 60)
 	if first, second, third := put(1), put(1), put(1); !first || !second || third {

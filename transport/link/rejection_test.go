@@ -10,9 +10,11 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// Node.Doubters lists the peers that have not accepted this node, plus raft.None shortly after any refusal of this
-// node's disk ID or incarnation. In this test, a peer refuses this node's disk ID and then disconnects. The peer
-// remains listed until a new process of that peer accepts this node.
+// Node.Doubters lists the rejecting peers: those that have not accepted this node. For a short time after any peer
+// refuses this node's disk ID or incarnation, the list also contains raft.None.
+//
+// In this test, a peer refuses this node's disk ID and then disconnects. The peer must remain listed until it restarts
+// and accepts this node.
 func TestPeerIsListedAsRejectingUntilItAcceptsNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, _ := startNodeWithFakeDialer(t, func(int64) time.Duration { return time.Hour }) // dials to node 2 hang
@@ -39,9 +41,10 @@ func TestPeerIsListedAsRejectingUntilItAcceptsNode(t *testing.T) {
 		_ = n.RefusedBy(2, transport.RefusedDisk)
 		wantRejectingPeers("after the peer refuses", raft.None, 2)
 		time.Sleep(time.Hour)
-		wantRejectingPeers("an hour after the refusal", 2) // the peer may only be unreachable, and have data that this node lost
+		// The refusal must not expire: the peer may be unreachable while it has data that this node lost.
+		wantRejectingPeers("an hour after the refusal", 2)
 		peerAccepts(6)
-		wantRejectingPeers("after a new process of the peer accepts")
+		wantRejectingPeers("after the restarted peer accepts")
 
 		_ = n.RefusedBy(9, transport.RefusedLife)
 		wantRejectingPeers("after a non-member refuses", raft.None)

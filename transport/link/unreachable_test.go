@@ -83,8 +83,8 @@ func TestUnreachablePeerIsLoggedWithoutFlooding(t *testing.T) {
 			p.failDialsFor(n, nil, 2*time.Second)
 			log := p.failDialsFor(n, c.err, c.duration)
 			if strings.Count(log, "peer=2 address=peer:2") != c.wantWarnings || !strings.Contains(log, c.wantText) {
-				t.Errorf("dials that fail with %v for %v: want %d warnings that contain %q, got\n%s", c.err, c.duration, c.wantWarnings,
-					c.wantText, log)
+				t.Errorf("dials fail with %v for %v: want %d warnings that contain %q, got the log output:\n%s", c.err, c.duration,
+					c.wantWarnings, c.wantText, log)
 			}
 		}
 	})

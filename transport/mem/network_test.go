@@ -39,8 +39,8 @@ func TestCutLinkDropsMessagesInOneDirection(t *testing.T) {
 			}
 			synctest.Wait()
 			if len(received[1]) != wantAtNode1 || len(received[2]) != wantAtNode2 {
-				t.Errorf("nodes 1 and 2 received %d and %d messages, want %d and %d", len(received[1]), len(received[2]), wantAtNode1,
-					wantAtNode2)
+				t.Errorf("nodes 1 and 2 received %d and %d messages, want %d and %d", len(received[1]), len(received[2]),
+					wantAtNode1, wantAtNode2)
 			}
 		}
 		exchange(1, 1, 1)

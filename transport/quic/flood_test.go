@@ -27,8 +27,8 @@ func initialPacket(t *testing.T) []byte {
 	return packet
 }
 
-// The test starts thousands of handshakes that never continue. The node must reply with Retry packets, use little
-// memory, and still accept its peer.
+// The test sends thousands of QUIC Initial packets, but never continues those handshakes. The node must reply with
+// Retry packets, use little memory, and still accept its peer.
 func TestInitialPacketFloodTriggersRetryPackets(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the measured heap size depends on the GC percentage
 	p := newNodePair(t)
@@ -57,13 +57,12 @@ func TestInitialPacketFloodTriggersRetryPackets(t *testing.T) {
 	heapGrowth := int64(after.HeapInuse) - int64(before.HeapInuse)
 	m := a.Metrics()
 	t.Logf("sent %d packets: got %d Retry packets, a peak of %d concurrent handshakes, and heap growth of %d KiB",
-		packets, a.Retries(),
-		m.GreetingsMost, heapGrowth>>10)
+		packets, a.Retries(), m.GreetingsMost, heapGrowth>>10)
 	if a.Retries() < 500 {
 		t.Errorf("the node sent %d Retry packets for %d handshakes, want at least 500", a.Retries(), packets)
 	}
 	if m.GreetingsMost > 16 {
-		t.Errorf("%d handshakes were in progress, want at most 16", m.GreetingsMost)
+		t.Errorf("got a peak of %d concurrent handshakes, want at most 16", m.GreetingsMost)
 	}
 	if heapGrowth > 16<<20 {
 		t.Errorf("the heap grew by %d MiB, want at most 16 MiB", heapGrowth>>20)
@@ -82,6 +81,7 @@ func TestStatusReportsSocketSettings(t *testing.T) {
 	t.Logf("%+v", status)
 	if status.Socket.WantedBytes != quic.BufferBytesWanted || status.Socket.ReceiveBufferBytes == 0 ||
 		status.Congestion != quic.Congestion || status.ConnectionWindowBytes < 3*status.StreamWindowBytes {
-		t.Errorf("Status() = %+v, want buffer sizes, congestion control, and a connection window >= 3 stream windows", status)
+		t.Errorf("Status() = %+v, want socket buffer sizes, congestion control, and a connection window >= 3 stream windows",
+			status)
 	}
 }

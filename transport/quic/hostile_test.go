@@ -75,8 +75,8 @@ func startHandshake(ctx context.Context, target string, sourceAddr net.IP) (io.C
 	return socket, nil
 }
 
-// rawConn is a client connection on which a test can send arbitrary bytes. It implements transporttest.Line, with one
-// stream for the handshake and one for a lane.
+// rawConn is a client connection on which a test can send arbitrary bytes. It implements transporttest.Line. It has one
+// stream for the raftmark handshake, and one for the messages of a lane (a class of Raft messages).
 type rawConn struct {
 	transport *quicgo.Transport
 	conn      *quicgo.Conn
@@ -139,7 +139,8 @@ func (c *rawConn) Greet(hello []byte) (wire.Welcome, error) {
 	return wire.DecodeWelcome(frame.Payload)
 }
 
-// Write writes to the lane's stream, which also begins with the handshake.
+// Write writes to the lane's stream. The first call opens the stream and repeats the handshake on it, as the protocol
+// requires.
 func (c *rawConn) Write(b []byte) (int, error) {
 	if c.lane == nil {
 		stream, err := c.conn.OpenUniStream()
@@ -187,8 +188,8 @@ func TestRandomDatagramsDoNotPreventConnections(t *testing.T) {
 	p.awaitDelivery(2, 1, 2)
 }
 
-// TestHostileInitials floods a node with distinct Initial packets from many addresses. As with forged addresses, the
-// sender never reads the replies.
+// TestHostileInitials floods a node with distinct QUIC Initial packets from many loopback addresses. The sender never
+// reads the replies, which simulates forged source addresses.
 func TestHostileInitials(t *testing.T) {
 	packets, duration := 300, 300*time.Millisecond
 	if transporttest.HostileLong() {
@@ -235,7 +236,7 @@ func TestHostileInitials(t *testing.T) {
 	heapGrowth := int64(liveHeapBytes()) - int64(heapBefore)
 	m := b.Metrics()
 	if b.Retries() == 0 {
-		t.Error("the node sent no Retry")
+		t.Error("the node sent no Retry packets, want at least one")
 	}
 	if m.Disconnects != disconnectsBefore {
 		t.Errorf("the flood broke %d connections of the legitimate peer, want 0", m.Disconnects-disconnectsBefore)

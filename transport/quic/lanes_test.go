@@ -71,7 +71,8 @@ func TestAppendsAreSpreadOverStreams(t *testing.T) {
 	}
 }
 
-// The receiver blocks on a vote, which stalls the control lane's stream. Only heartbeats in datagrams get through.
+// Votes and heartbeats normally share one stream, the control lane. The receiver blocks while it delivers a vote, which
+// stalls that stream. Heartbeats then arrive only if they are sent as QUIC datagrams.
 func TestHeartbeatDatagramsBypassStalledControlLane(t *testing.T) {
 	for _, useDatagrams := range []bool{true, false} {
 		p := newNodePair(t)
@@ -104,7 +105,7 @@ func TestHeartbeatDatagramsBypassStalledControlLane(t *testing.T) {
 			}
 		}
 		if bypassed != useDatagrams {
-			t.Errorf("HeartbeatDatagrams = %v: heartbeat bypassed the stalled control lane: %v, want true only with datagrams",
+			t.Errorf("with HeartbeatDatagrams = %v: got heartbeat delivery = %v, want delivery only with datagrams",
 				useDatagrams, bypassed)
 		}
 	}
@@ -137,7 +138,7 @@ func TestFullAppendWindowDoesNotBlockHeartbeats(t *testing.T) {
 }
 
 // The peer reads a large append only after WriteTimeout has passed. The write must still succeed, because its deadline
-// is extended by the time that the frame takes at BodyRateMin.
+// is extended by the frame's transfer time at the minimum rate, BodyRateMin.
 func TestWriteDeadlineGrowsWithFrameSize(t *testing.T) {
 	const timeout = 200 * time.Millisecond
 	p := newNodePair(t)

@@ -55,7 +55,8 @@ func newMTULimitedRelay(t *testing.T, limit int, addr1, addr2 string) *mtuLimite
 	return r
 }
 
-// packetSize returns the largest packet size that a node has used at least 10 times, which excludes MTU probes.
+// packetSize returns the largest packet size that the given node has sent at least 10 times. The threshold excludes MTU
+// probes.
 func (r *mtuLimitedRelay) packetSize(id int) (size int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -96,7 +97,8 @@ func TestPacketSizeFollowsPathMTU(t *testing.T) {
 			p.start(2, relay.LocalAddr().String())
 			p.awaitDelivery(1, 2, 1)
 			p.awaitDelivery(2, 1, 2)
-			for senderID := 1; senderID <= 2; senderID++ { // test both the dialing and the accepting end of the shared connection
+			// Test both the dialing and the accepting end of the shared connection.
+			for senderID := 1; senderID <= 2; senderID++ {
 				receiverID, timeout := 3-senderID, time.After(deliveryTimeout)
 				for done := false; !done; {
 					p.nodes[senderID].Send(raft.Message{
@@ -107,7 +109,8 @@ func TestPacketSizeFollowsPathMTU(t *testing.T) {
 					case m := <-p.delivered[receiverID]:
 						done = m.Kind != raft.MsgHeartbeat && relay.packetSize(senderID) >= c.wantPacketSize
 					case <-timeout:
-						t.Fatalf("node %d sends packets of %d bytes, want at least %d", senderID, relay.packetSize(senderID), c.wantPacketSize)
+						t.Fatalf("node %d sends packets of %d bytes, want at least %d", senderID, relay.packetSize(senderID),
+							c.wantPacketSize)
 					}
 				}
 			}

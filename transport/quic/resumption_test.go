@@ -7,7 +7,8 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
-// A node's transport restarts, first with the same identity and then with a new one.
+// The transport of node 2 restarts, first with the same certificate and then with a new one. TLS sessions may be
+// resumed only with the same certificate.
 func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 	authority, err := identity.NewAuthority("pair")
 	if err != nil {
@@ -37,8 +38,10 @@ func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 		reconnectTime := p.awaitDelivery(2, 1, seq)
 		reconnectTime += p.awaitDelivery(1, 2, seq+1)
 		after := p.identities[1].Handshakes()
-		fullHandshakes, resumedHandshakes = after.Done-before.Done-(after.Resumed-before.Resumed), after.Resumed-before.Resumed
-		t.Logf("reconnected in both directions after %v, with %d full and %d resumed TLS handshakes", reconnectTime, fullHandshakes, resumedHandshakes)
+		fullHandshakes, resumedHandshakes = after.Done-before.Done-(after.Resumed-before.Resumed),
+			after.Resumed-before.Resumed
+		t.Logf("reconnected in both directions after %v, with %d full and %d resumed TLS handshakes", reconnectTime,
+			fullHandshakes, resumedHandshakes)
 		return fullHandshakes, resumedHandshakes
 	}
 	for round := 0; ; round++ { // the dialer may not have received a TLS session ticket yet
@@ -46,13 +49,13 @@ func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 			break
 		}
 		if round == 20 {
-			t.Fatal("no session was resumed")
+			t.Fatal("no TLS session was resumed after 21 restarts, want at least one")
 		}
 	}
 	if p.identities[2], err = authority.Issue(2); err != nil {
 		t.Fatal(err)
 	}
 	if fullHandshakes, _ := restart(); fullHandshakes == 0 {
-		t.Error("every session was resumed although the certificate changed")
+		t.Error("after the certificate changed: got no full TLS handshake, want at least one")
 	}
 }

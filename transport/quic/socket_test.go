@@ -31,8 +31,8 @@ func openSocket(t *testing.T) *socket {
 	return s
 }
 
-// The test sends 4 MiB with quic-go between two wrapped sockets. On Linux, their counters must show several datagrams
-// per system call, because of segmentation offload (GSO and GRO).
+// The test sends 4 MiB with quic-go between two sockets. On Linux, the socket metrics must show several datagrams per
+// system call, because of segmentation offload (GSO and GRO).
 func TestSegmentationOffloadBatchesDatagrams(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Log("segmentation offload requires Linux; expecting one datagram per call")
@@ -99,7 +99,8 @@ func TestSegmentationOffloadBatchesDatagrams(t *testing.T) {
 	sent, received := sender.metrics(), receiver.metrics()
 	t.Logf("sender %+v, receiver %+v", sent, received)
 	if sent.SendBytes < totalBytes || received.ReceiveBytes < totalBytes {
-		t.Errorf("sender %+v, receiver %+v: want at least %d bytes", sent, received, totalBytes)
+		t.Errorf("got sender metrics %+v and receiver metrics %+v, want at least %d bytes in each", sent, received,
+			totalBytes)
 	}
 	if runtime.GOOS == "linux" && (sent.SendSegments < 2*sent.Sends || received.ReceiveSegments < 2*received.Receives) {
 		t.Errorf("got %d datagrams in %d send calls and %d datagrams in %d receive calls, want at least 2 per call",
@@ -107,8 +108,8 @@ func TestSegmentationOffloadBatchesDatagrams(t *testing.T) {
 	}
 }
 
-// The socket retries temporary read errors, and reads that socket.wake interrupts. It reports a timeout only if a
-// deadline set by quic-go expires. socket.again reports whether to retry a read.
+// The method socket.again reports whether a failed read should be retried. Reads are retried after a temporary error,
+// or after socket.wake has interrupted them. They are not retried after a deadline set by quic-go has expired.
 func TestTemporaryReadErrorsAreRetried(t *testing.T) {
 	s := openSocket(t)
 	readError := func(err error) error {
@@ -191,7 +192,7 @@ func sendSegmented(s *socket, data []byte, size int, destination *net.UDPAddr) e
 	return nil
 }
 
-// testGate is a fault injection hook that drops or delays the datagrams in one direction.
+// testGate implements the socket's fault injection hook (its gate). It drops or delays the datagrams in one direction.
 type testGate struct {
 	outgoing      bool
 	delay         time.Duration

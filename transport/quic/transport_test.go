@@ -21,7 +21,7 @@ type nodePair struct {
 	identities    [3]*identity.Identity
 	delivered     [3]chan raft.Message
 	nodes         [3]*quic.Transport
-	deliveryHooks [3]func(raft.Message) // optional hook that can block a delivery
+	deliveryHooks [3]func(raft.Message) // optional; called before each delivery, and may block it
 }
 
 func newNodePair(t *testing.T) *nodePair {
@@ -54,7 +54,7 @@ func (p *nodePair) open(id int, incarnation uint64, listenAddr string) *quic.Tra
 	return node
 }
 
-// start starts a node, with peer as the address of the other node.
+// start starts node id, and gives it the address of the other node.
 func (p *nodePair) start(id int, peerAddr string) {
 	p.t.Helper()
 	if err := p.nodes[id].SetPeers(map[raft.NodeID]string{raft.NodeID(3 - id): peerAddr}, 0); err != nil {
@@ -71,8 +71,8 @@ func (p *nodePair) start(id int, peerAddr string) {
 	}
 }
 
-// deliveryTimeout is half of the nodes' DeadPeerTimeout. A delivery within this time therefore did not depend on dead
-// peer detection, even on a busy host.
+// deliveryTimeout is half of the nodes' DeadPeerTimeout. If a message arrives within this time after a crash, the
+// sender reconnected without waiting for that timeout, even on a busy host.
 const deliveryTimeout = 15 * time.Second
 
 // awaitDelivery sends heartbeats every few milliseconds until one with the given seq arrives, and returns the elapsed
@@ -110,7 +110,8 @@ func TestRestartedNodeIsReachableAfterDialingItsPeer(t *testing.T) {
 	p.start(2, a.Addr())
 	inboundDelay := p.awaitDelivery(2, 1, 3)
 	outboundDelay := p.awaitDelivery(1, 2, 4)
-	t.Logf("a message from the restarted node arrived after %v, and a message to it after another %v", inboundDelay, outboundDelay)
+	t.Logf("a message from the restarted node arrived after %v; a message to that node took another %v", inboundDelay,
+		outboundDelay)
 }
 
 func TestRestartedNodeIsReachableAfterStatelessReset(t *testing.T) {

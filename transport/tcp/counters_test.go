@@ -13,7 +13,7 @@ func TestBytesAreCountedBeforeThePeerReadsThem(t *testing.T) {
 		local, remote := net.Pipe()
 		s := &socket{Conn: local, all: &sockets{}}
 		go write(s)
-		_, err := remote.Read(make([]byte, 1)) // the write has not returned yet
+		_, err := remote.Read(make([]byte, 1)) // reads 1 of the 3 bytes, so the write is still in progress
 		if got := s.all.metrics(); err != nil || got.Sends != 1 || got.SendBytes != 3 {
 			t.Errorf("%s: got %+v, %v, want 1 send of 3 bytes", name, got, err)
 		}

@@ -23,7 +23,8 @@ func TestQUICOnlyOptionsAreRefused(t *testing.T) {
 
 // TestSocketMetricsCountTraffic sends one message of a known size and compares what both ends counted.
 func TestSocketMetricsCountTraffic(t *testing.T) {
-	a, b := newTransport(t, transport.Options{Self: 1, Cluster: "c"}), newTransport(t, transport.Options{Self: 2, Cluster: "c"})
+	a, b := newTransport(t, transport.Options{Self: 1, Cluster: "c"}),
+		newTransport(t, transport.Options{Self: 2, Cluster: "c"})
 	delivered := make(chan raft.Message, 1)
 	start := func(node *tcp.Transport, peers map[raft.NodeID]string) {
 		if err := node.SetPeers(peers, 0); err != nil {
@@ -66,7 +67,7 @@ func TestSocketMetricsCountTraffic(t *testing.T) {
 		t.Errorf("received %d bytes, want %d plus a small overhead", got, wantBytes)
 	}
 	if got := senderAfter.Sends - senderBefore.Sends; got == 0 || got > 20 {
-		t.Errorf("got %d write calls, want one plus keep-alives", got)
+		t.Errorf("got %d write calls, want 1 to 20 (the message and any keep-alives)", got)
 	}
 	if receiverAfter.Receives == receiverBefore.Receives {
 		t.Error("no read call was counted")
@@ -74,8 +75,9 @@ func TestSocketMetricsCountTraffic(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		return
 	}
-	if senderAfter.SendSegments <= senderBefore.SendSegments || receiverAfter.ReceiveSegments <= receiverBefore.ReceiveSegments {
-		t.Errorf("TCP segment counts did not grow: sender before %+v, after %+v; receiver before %+v, after %+v", senderBefore,
-			senderAfter, receiverBefore, receiverAfter)
+	if senderAfter.SendSegments <= senderBefore.SendSegments ||
+		receiverAfter.ReceiveSegments <= receiverBefore.ReceiveSegments {
+		t.Errorf("TCP segment counts did not grow: sender before %+v, after %+v; receiver before %+v, after %+v",
+			senderBefore, senderAfter, receiverBefore, receiverAfter)
 	}
 }

@@ -18,20 +18,20 @@ import (
 func TestPlaintextIsRefusedOutsideOfLoopback(t *testing.T) {
 	_, err := tcp.New(transport.Options{Self: 1, Cluster: "c", Listen: "0.0.0.0:0"})
 	if !errors.Is(err, transport.ErrPlaintext) || !strings.Contains(err.Error(), "Listen") {
-		t.Errorf("Listen: %v, want %v", err, transport.ErrPlaintext)
+		t.Errorf("New with a non-loopback Listen address: got %v, want %v", err, transport.ErrPlaintext)
 	}
 	peers := map[raft.NodeID]string{2: "192.0.2.1:7000"}
 	_, err = tcp.New(transport.Options{Self: 1, Cluster: "c", Peers: peers})
 	if !errors.Is(err, transport.ErrPlaintext) || !strings.Contains(err.Error(), "Peers[2]") {
-		t.Errorf("Peers: %v, want %v", err, transport.ErrPlaintext)
+		t.Errorf("New with a non-loopback peer: got %v, want %v", err, transport.ErrPlaintext)
 	}
 	_, err = tcp.New(transport.Options{Self: 1, Cluster: "c", Advertise: "192.0.2.1:7000"})
 	if !errors.Is(err, transport.ErrPlaintext) || !strings.Contains(err.Error(), "Advertise") {
-		t.Errorf("Advertise: %v, want %v", err, transport.ErrPlaintext)
+		t.Errorf("New with a non-loopback Advertise address: got %v, want %v", err, transport.ErrPlaintext)
 	}
 	node := newTransport(t, transport.Options{Self: 1, Cluster: "c"})
 	if err := node.SetPeers(peers, 0); !errors.Is(err, transport.ErrPlaintext) {
-		t.Errorf("SetPeers: %v, want %v", err, transport.ErrPlaintext)
+		t.Errorf("SetPeers with a non-loopback peer: got %v, want %v", err, transport.ErrPlaintext)
 	}
 }
 
@@ -104,10 +104,11 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 		"newer protocol version": {wire.AppendFrame(nil, wire.KindHello, newerVersion.Append(nil)),
 			transport.RefusedVersion},
 		"two handshakes": {append(append([]byte{}, handshakeFrame...), handshakeFrame...), transport.RefusedMalformed},
-		"unexpected reply": {wire.AppendFrame(handshakeFrame, wire.KindWelcome, handshakeReply.Append(nil)),
+		"unexpected handshake reply": {wire.AppendFrame(handshakeFrame, wire.KindWelcome, handshakeReply.Append(nil)),
 			transport.RefusedMalformed},
-		"truncated refusal": {wire.AppendFrame(handshakeFrame, wire.KindWelcome, truncatedReply), transport.RefusedMalformed},
-		"bad message": {wire.AppendFrame(handshakeFrame, wire.KindMessages, []byte{1, 2, 3}),
+		"truncated handshake reply": {wire.AppendFrame(handshakeFrame, wire.KindWelcome, truncatedReply),
+			transport.RefusedMalformed},
+		"malformed message": {wire.AppendFrame(handshakeFrame, wire.KindMessages, []byte{1, 2, 3}),
 			transport.RefusedMalformed},
 		"oversized frame": {append(append([]byte{}, handshakeFrame...), oversizedFrame...), transport.RefusedMalformed},
 	} {

@@ -13,7 +13,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// testMark returns a Mark (the contents of one slot of the watermark file) for the log batch with sequence number seq.
+// testMark returns the Mark for the log batch with sequence number seq. A Mark records how far the log is durable, and
+// occupies one of the three slots of the watermark file.
 func testMark(seq uint64) Mark {
 	return Mark{
 		End:  End{Seq: seq, Chain: Chain(seq * 31), Last: raft.EntryID{Term: 4, Index: raft.Index(seq)}},
@@ -21,7 +22,7 @@ func testMark(seq uint64) Mark {
 	}
 }
 
-// fileWithMarks returns the contents of a watermark file with one mark per sequence number.
+// fileWithMarks returns the contents of a watermark file whose slots hold the marks with the given sequence numbers.
 func fileWithMarks(seqs ...uint64) []byte {
 	raw := make([]byte, fileBytes)
 	for slot, seq := range seqs {
@@ -64,8 +65,8 @@ func TestTornSlotFallsBackToPreviousMark(t *testing.T) {
 		copy(raw[markStride:], afterWrite[markStride:markStride+tornOffset])
 		w, err := readFile(vfs.NewMemFile(raw))
 		if writeComplete := bytes.Equal(raw, afterWrite); err != nil || (w.newest != testMark(8)) != writeComplete {
-			t.Fatalf("write torn at byte %d: got mark %+v, error %v; want mark 8 unless the write was complete", tornOffset, w.newest,
-				err)
+			t.Fatalf("write torn at byte %d: got mark %+v, error %v; want mark 8 unless the write was complete", tornOffset,
+				w.newest, err)
 		}
 	}
 	garbage := bytes.Clone(afterWrite)

@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// FuzzMark decodes arbitrary bytes as a watermark slot. An accepted slot must re-encode to the same bytes, ignoring
-// padding.
+// FuzzMark decodes arbitrary bytes as a Mark (one slot of the watermark file), both unchanged and with a corrected
+// checksum. An accepted slot must re-encode to the same bytes, ignoring padding.
 func FuzzMark(f *testing.F) {
 	slot := make([]byte, markBytes)
 	Mark{End: End{Seq: 1, Chain: 2, Last: raft.EntryID{Term: 3, Index: 4}}, Term: 5, Vote: 6}.put(slot)

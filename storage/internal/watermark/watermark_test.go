@@ -36,8 +36,8 @@ func (f *blockingFile) SyncData() error {
 	return f.File.SyncData()
 }
 
-// TestSyncedAndSyncingSlotsAreNotOverwritten writes several marks while a sync is blocked. One durable slot must always
-// stay intact.
+// The watermark file has three slots, each holding a mark that records how far the log is durable. The test writes
+// several marks while a sync is blocked. The slot with the last synced mark must always stay intact.
 func TestSyncedAndSyncingSlotsAreNotOverwritten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fs := vfs.NewCrashableMem()
@@ -60,7 +60,8 @@ func TestSyncedAndSyncingSlotsAreNotOverwritten(t *testing.T) {
 					w.synced, w.syncing, w.writing)
 			}
 			// After a power loss, the slot that is being written may contain anything.
-			crashedDisk := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: rand.New(rand.NewPCG(uint64(round), 0))})
+			crashedDisk := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50,
+				RNG: rand.New(rand.NewPCG(uint64(round), 0))})
 			if m, err := Newest(crashedDisk, "/"); err != nil || m.Seq < durableSeq {
 				t.Errorf("round %d: after a power loss, the newest mark has sequence number %d (error %v), want at least %d",
 					round, m.Seq, err, durableSeq)
@@ -77,12 +78,13 @@ func TestSyncedAndSyncingSlotsAreNotOverwritten(t *testing.T) {
 	})
 }
 
-// openTestWatermark returns the watermark of a new log, with WatermarkSyncAlways.
+// openTestWatermark opens the watermark of a new log. The watermark starts a sync whenever it has an unsynced mark.
 func openTestWatermark(t *testing.T, fs vfs.FS) *Watermark {
 	t.Helper()
 	logOptions := storage.Options{Dir: "/", Sync: storage.SyncFsync, WatermarkSyncInterval: storage.WatermarkSyncAlways}
 	logOptions.Logger = slog.New(slog.DiscardHandler)
-	w, err := Open(Options{Log: logOptions, FS: fs, Failure: storage.NewFailure("log", logOptions.Logger)}, End{}, raft.HardState{})
+	w, err := Open(Options{Log: logOptions, FS: fs, Failure: storage.NewFailure("log", logOptions.Logger)}, End{},
+		raft.HardState{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,9 +6,12 @@ import (
 	"time"
 )
 
-// TestWatchAllowsExtraRoundTripOnlyForFirstReply uses a path whose round-trip time exceeds the timeout. The replies to
-// the probes start late and then arrive regularly, so Watch must keep the connection open. Once the replies stop, Watch
-// must close the connection after the timeout, without an extra round trip. Looks is the number of checks per timeout.
+// Watch closes a connection whose peer stops replying to keep-alive probes. It checks for replies Looks times per
+// timeout.
+//
+// In this test, the round-trip time exceeds the timeout. The first reply is therefore late, but Watch must keep the
+// connection open. When the replies later stop, Watch must close the connection after one timeout, without waiting for
+// an extra round trip.
 func TestWatchAllowsExtraRoundTripOnlyForFirstReply(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const timeout, roundTrip, lastReplyAt = 500 * time.Millisecond, 800 * time.Millisecond, 5 * time.Second
@@ -19,8 +22,8 @@ func TestWatchAllowsExtraRoundTripOnlyForFirstReply(t *testing.T) {
 		closedAt := make(chan time.Duration)
 		defer Watch(timeout, roundTrip, Looks, replyCount, func() { closedAt <- time.Since(start) })()
 		if closeTime := <-closedAt; closeTime < lastReplyAt || closeTime > lastReplyAt+timeout+timeout/Looks {
-			t.Errorf("the connection was closed at %v, want it closed about one timeout (%v) after the last reply at %v", closeTime,
-				timeout, lastReplyAt)
+			t.Errorf("the connection was closed at %v, want it closed about one timeout (%v) after the last reply at %v",
+				closeTime, timeout, lastReplyAt)
 		}
 	})
 }
