@@ -10,9 +10,9 @@ import (
 )
 
 // Flushes are normally paced. Pacing is suspended ("urgent") only if several flushes are pending.
-func TestFlushPacingIsSuspendedOnlyWithABacklog(t *testing.T) {
-	m, durable := openTestPebble(t, vfs.NewMem()), make(chan struct{})
-	m.AwaitLog(func(raft.Index) error { <-durable; return nil })
+func TestFlushPacingIsSuspendedOnlyIfSeveralFlushesArePending(t *testing.T) {
+	m, logDurable := openTestPebble(t, vfs.NewMem()), make(chan struct{})
+	m.AwaitLog(func(raft.Index) error { <-logDurable; return nil })
 	for i, want := range []bool{false, true} {
 		mustApply(t, m, AppendSet(nil, []byte{byte(i)}, make([]byte, MemTableBytesMin/2), 0),
 			AppendSet(nil, []byte{byte(i), 1}, make([]byte, MemTableBytesMin/2), 0))
@@ -20,7 +20,7 @@ func TestFlushPacingIsSuspendedOnlyWithABacklog(t *testing.T) {
 			t.Errorf("with %d pending flushes: urgent = %v, want %v", i+1, got, want)
 		}
 	}
-	close(durable)
+	close(logDurable)
 	if err := m.flush(); err != nil || m.urgent(vfs.WriteCategoryUnspecified) {
 		t.Errorf("after the flushes (error %v): want no error and urgent = false", err)
 	}

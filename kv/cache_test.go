@@ -12,70 +12,70 @@ import (
 
 // TestCacheMatchesModel runs writes, delayed flushes, evictions and cache fills in random order. A fill caches a value
 // that was read from the storage engine after a miss. The cache and the flushed records together must always hold the
-// latest value of each key.
+// latestValues value of each key.
 func TestCacheMatchesModel(t *testing.T) {
 	for seed := range uint64(4) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		c := newCache(256<<10, true)
-		latest, engine := map[string]string{}, map[string]string{}
-		var flushes []frozen
+		latestValues, engineValues := map[string]string{}, map[string]string{}
+		var pendingFlushes []frozen
 		flushOne := func() {
-			if len(flushes) == 0 {
-				flushes = append(flushes, c.freeze())
+			if len(pendingFlushes) == 0 {
+				pendingFlushes = append(pendingFlushes, c.freeze())
 			}
-			for r := range flushes[0].sorted() {
-				if engine[string(r.key()[1:])] = string(r.value()); r.tombstone() {
-					delete(engine, string(r.key()[1:]))
+			for r := range pendingFlushes[0].sorted() {
+				if engineValues[string(r.key()[1:])] = string(r.value()); r.tombstone() {
+					delete(engineValues, string(r.key()[1:]))
 				}
 			}
-			c.flushed, flushes = flushes[0].epoch, flushes[1:]
+			c.flushed, pendingFlushes = pendingFlushes[0].epoch, pendingFlushes[1:]
 		}
-		var fills []func()
+		var delayedFills []func()
 		for step := range 40_000 {
 			key := fmt.Append(nil, rng.IntN(1+rng.IntN(5000)))
 			switch n := rng.IntN(1000); {
 			case n < 450:
 				value := fmt.Sprint(step, strings.Repeat("v", 40*rng.IntN(3)+20_000*(rng.IntN(2000)/1999)))
 				c.put(&change{prefix: prefixData, key: key, value: []byte(value)})
-				latest[string(key)] = value
+				latestValues[string(key)] = value
 			case n < 500:
 				c.put(&change{prefix: prefixData, key: key, tombstone: true})
-				delete(latest, string(key))
+				delete(latestValues, string(key))
 			case n < 503:
-				flushes = append(flushes, c.freeze())
+				pendingFlushes = append(pendingFlushes, c.freeze())
 			case n < 505:
 				flushOne()
-			case n < 510 && len(fills) > 0:
-				fills[0]()
-				fills = fills[1:]
+			case n < 510 && len(delayedFills) > 0:
+				delayedFills[0]()
+				delayedFills = delayedFills[1:]
 			default:
-				value, found, known := c.get(key)
-				if !known {
-					stored, has := engine[string(key)]
-					value, found = []byte(stored), has
-					ch, mark := &change{prefix: prefixData, key: key, value: value, tombstone: !found}, c.mark()
-					if fill := func() { c.fill(ch, mark) }; n < 600 { // this fill runs many steps later
-						fills = append(fills, fill)
+				value, found, cached := c.get(key)
+				if !cached {
+					engineValue, exists := engineValues[string(key)]
+					value, found = []byte(engineValue), exists
+					ch, missPosition := &change{prefix: prefixData, key: key, value: value, tombstone: !found}, c.mark()
+					if fill := func() { c.fill(ch, missPosition) }; n < 600 { // this fill runs many steps later
+						delayedFills = append(delayedFills, fill)
 					} else {
 						fill()
 					}
 				}
-				if want, has := latest[string(key)]; found != has || string(value) != want {
+				if want, exists := latestValues[string(key)]; found != exists || string(value) != want {
 					t.Fatalf("seed %d, step %d, key %s: got value %.20q (found: %v), want %.20q (found: %v)", seed, step, key, value,
-						found, want, has)
+						found, want, exists)
 				}
 			}
 			for !c.evict() {
 				flushOne()
 			}
 		}
-		for flushes = append(flushes, c.freeze()); len(flushes) > 0; {
+		for pendingFlushes = append(pendingFlushes, c.freeze()); len(pendingFlushes) > 0; {
 			flushOne()
 		}
-		if !maps.Equal(engine, latest) || c.complete || c.size() > c.limit {
+		if !maps.Equal(engineValues, latestValues) || c.complete || c.size() > c.limit {
 			t.Errorf(
 				"seed %d: flushed %d keys, want %d; cache.complete = %v, want false; cache size %d bytes, want within the limit",
-				seed, len(engine), len(latest), c.complete,
+				seed, len(engineValues), len(latestValues), c.complete,
 				c.size())
 		}
 		c.close()
@@ -98,8 +98,8 @@ func TestFrozenRecordsAreSorted(t *testing.T) {
 		keys[string(prefix)+string(key)] = true
 	}
 	var got []string
-	f := c.freeze()
-	for r := range f.sorted() {
+	frozenRecords := c.freeze()
+	for r := range frozenRecords.sorted() {
 		got = append(got, string(r.key()))
 	}
 	if want := slices.Sorted(maps.Keys(keys)); !slices.Equal(got, want) {
@@ -112,16 +112,16 @@ func TestFrozenRecordsAreSorted(t *testing.T) {
 func TestStaleCacheFillIsDropped(t *testing.T) {
 	c := newCache(256<<10, false)
 	defer c.close()
-	key, mark := []byte("k"), c.mark()
+	key, missPosition := []byte("k"), c.mark()
 	c.put(&change{prefix: prefixData, key: key, value: []byte("new")})
-	for i, known := 0, true; known; _, _, known = c.get(key) {
+	for i, cached := 0, true; cached; _, _, cached = c.get(key) {
 		i++
 		c.put(&change{prefix: prefixData, key: fmt.Append(nil, i), value: make([]byte, 1000)})
 		c.flushed = c.freeze().epoch
 		c.evict()
 	}
-	c.fill(&change{prefix: prefixData, key: key, value: []byte("old")}, mark)
-	if value, _, known := c.get(key); known {
+	c.fill(&change{prefix: prefixData, key: key, value: []byte("old")}, missPosition)
+	if value, _, cached := c.get(key); cached {
 		t.Errorf("the cache returned %q, want a miss because the storage engine has a newer value", value)
 	}
 	c.fill(&change{prefix: prefixData, key: key, value: []byte("new")}, c.mark())

@@ -19,70 +19,70 @@ import (
 // tables if its applied index is 0.
 func TestTruncatedManifestIsRefused(t *testing.T) {
 	checkManifestTruncations(t, 1)
-	checkManifestTruncations(t, 1, 0) // after the second open, the new manifest already lists a table
+	checkManifestTruncations(t, 1, 0) // filesAfter the second open, the new manifest already lists a table
 	checkManifestTruncations(t, 1, 2)
 }
 
 // checkManifestTruncations opens the store once per element of starts, and flushes that many tables each time. It then
 // runs CheckApplied on each truncation of the manifest.
-func checkManifestTruncations(t *testing.T, starts ...int) {
+func checkManifestTruncations(t *testing.T, tablesPerOpen ...int) {
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	var last raft.Index
+	var lastIndex raft.Index
 	disk := vfs.NewCrashableMem()
-	for _, tables := range starts {
+	for _, tables := range tablesPerOpen {
 		m, err := OpenPebble(Options{Dir: "/kv", FS: disk})
 		must(err)
 		for range tables {
 			mustApply(t, m, AppendIncr(nil, []byte("n")))
 			must(m.flush())
-			last++
+			lastIndex++
 		}
 		must(m.Close())
 	}
-	found, err := pebble.Peek("/kv", disk)
+	storeInfo, err := pebble.Peek("/kv", disk)
 	must(err)
-	file, err := disk.Open(found.ManifestFilename)
+	file, err := disk.Open(storeInfo.ManifestFilename)
 	must(err)
-	records, cuts := record.NewReader(file, 0), []int64{0}
+	records, boundaries := record.NewReader(file, 0), []int64{0}
 	for r, err := records.Next(); err == nil; r, err = records.Next() {
 		_, err = io.Copy(io.Discard, r)
 		must(err)
-		cuts = append(cuts, records.Offset())
+		boundaries = append(boundaries, records.Offset())
 	}
-	if len(cuts) < 3 {
-		t.Fatalf("got the record boundaries %v, want at least 3 boundaries", cuts)
+	if len(boundaries) < 3 {
+		t.Fatalf("got the record boundaries %v, want at least 3 boundaries", boundaries)
 	}
-	for i, size := range cuts {
-		for _, compacted := range []raft.Index{0, last} {
+	for i, size := range boundaries {
+		for _, compactedIndex := range []raft.Index{0, lastIndex} {
 			o := Options{Dir: "/kv", FS: disk.CrashClone(vfs.CrashCloneCfg{})}
-			cut, err := o.FS.Create(found.ManifestFilename, vfs.WriteCategoryUnspecified)
+			truncatedManifest, err := o.FS.Create(storeInfo.ManifestFilename, vfs.WriteCategoryUnspecified)
 			must(err)
-			_, err = io.Copy(cut, io.NewSectionReader(file, 0, size))
-			must(errors.Join(err, cut.Close()))
-			files := func() []string {
+			_, err = io.Copy(truncatedManifest, io.NewSectionReader(file, 0, size))
+			must(errors.Join(err, truncatedManifest.Close()))
+			listFiles := func() []string {
 				names, err := o.FS.List(o.Dir)
 				must(err)
 				return slices.Sorted(slices.Values(slices.DeleteFunc(names, func(n string) bool { return n == "LOCK" })))
 			}
-			before, name := files(), fmt.Sprintf("tables per open %v, %d manifest records, log compacted up to index %d",
-				starts, i, compacted)
-			err = CheckApplied(o, compacted)
-			if after := files(); !slices.Equal(before, after) {
-				t.Errorf("%s: CheckApplied changed the files: got %q, want %q", name, after, before)
+			filesBefore, name := listFiles(), fmt.Sprintf("tables per open %v, %d manifest records, log compacted up to index %d",
+				tablesPerOpen, i, compactedIndex)
+			err = CheckApplied(o, compactedIndex)
+			if filesAfter := listFiles(); !slices.Equal(filesBefore, filesAfter) {
+				t.Errorf("%s: CheckApplied changed the files: got %q, want %q", name, filesAfter, filesBefore)
 			}
-			if err != nil && i < len(cuts)-1 {
+			if err != nil && i < len(boundaries)-1 {
 				continue
 			}
 			must(err)
 			m, err := OpenPebble(o)
 			must(err)
 			applied, err := m.Applied()
-			if err != nil || applied < compacted || applied == 0 && m.db.Metrics().Total().TablesCount > 0 {
+			if err != nil || applied < compactedIndex || applied == 0 && m.db.Metrics().Total().TablesCount > 0 {
 				t.Errorf("%s: CheckApplied accepted an inconsistent store: Applied() = %d, %v", name, applied, err)
 			}
 			must(m.Close())

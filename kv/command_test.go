@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/allocation"
 )
 
-// samples has one command of each form. The golden encodings are part of the log format.
-var samples = []struct {
+// sampleCommands has one command of each form. The golden encodings are part of the log format.
+var sampleCommands = []struct {
 	command Command
 	encoded []byte
 	golden  string
@@ -37,7 +37,7 @@ var samples = []struct {
 }
 
 func TestCommandEncodingIsStable(t *testing.T) {
-	for _, s := range samples {
+	for _, s := range sampleCommands {
 		if got := hex.EncodeToString(s.encoded); got != s.golden {
 			t.Errorf("%v encodes to %s, want %s", s.command.Op, got, s.golden)
 		}
@@ -56,12 +56,12 @@ func TestCommandEncodingIsStable(t *testing.T) {
 }
 
 func TestCommandDecodeRejectsMalformedInput(t *testing.T) {
-	key := bytes.Repeat([]byte("k"), KeyBytesMax+1)
+	oversizedKey := bytes.Repeat([]byte("k"), KeyBytesMax+1)
 	cases := map[string][]byte{
 		"0 bytes":                   {},
 		"version 2":                 {2, 1, 0},
 		"operation 99":              {1, 99},
-		"key of 65537 bytes":        AppendGet(nil, key),
+		"key of 65537 bytes":        AppendGet(nil, oversizedKey),
 		"value of":                  AppendSet(nil, nil, make([]byte, ValueBytesMax+1), 0),
 		"key cut short":             {1, 1, 5, 'a'},
 		"value cut short":           {1, 2, 0, 1, 'a', 9},
@@ -102,10 +102,10 @@ func TestReplyRoundTrip(t *testing.T) {
 			t.Errorf("decoded %+v, %v, want %+v", got, err, want)
 		}
 	}
-	malformed := [][]byte{
+	malformedReplies := [][]byte{
 		{}, {0}, {9}, {1, 1}, {3}, {4, 5, 'a'}, {5, 2, 1}, {5, 1, 2}, {5, 1, 5, 0}, {6, 1}, {5, 0xff},
 	}
-	for _, src := range malformed {
+	for _, src := range malformedReplies {
 		if r, err := DecodeReply(src); !errors.Is(err, ErrReply) {
 			t.Errorf("DecodeReply(%x) = %+v, %v, want ErrReply", src, r, err)
 		}
@@ -113,7 +113,7 @@ func TestReplyRoundTrip(t *testing.T) {
 }
 
 func FuzzCommandDecode(f *testing.F) {
-	for _, s := range samples {
+	for _, s := range sampleCommands {
 		f.Add(s.encoded)
 	}
 	f.Fuzz(func(t *testing.T, src []byte) {
@@ -171,7 +171,7 @@ func replyAllocationLimit(src []byte) int {
 // FuzzApply applies arbitrary bytes as commands. Apply must not panic or fail, and both state machines must return the
 // same well-formed replies.
 func FuzzApply(f *testing.F) {
-	for _, s := range samples {
+	for _, s := range sampleCommands {
 		f.Add(s.encoded, AppendSet(nil, []byte("k"), []byte("7"), 0))
 	}
 	f.Fuzz(func(t *testing.T, a, b []byte) {

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-func mustAdd(t *testing.T, fs *faultfs.FS, rules ...faultfs.Rule) {
+func mustAddRules(t *testing.T, fs *faultfs.FS, rules ...faultfs.Rule) {
 	t.Helper()
 	if err := fs.Add(rules...); err != nil {
 		t.Fatal(err)
@@ -30,8 +30,8 @@ func tryPersist(m stateMachine) error {
 	return errors.Join(view.Persist(), view.Close())
 }
 
-// wantFailed waits until f reports a disk failure, and checks that the error matches want.
-func wantFailed(t *testing.T, name string, f *storage.Failure, want error) {
+// wantDiskFailure waits until f reports a disk failure, and checks that the error matches want.
+func wantDiskFailure(t *testing.T, name string, f *storage.Failure, want error) {
 	t.Helper()
 	select {
 	case <-f.Failed():
@@ -66,11 +66,11 @@ func TestReadErrorsAreSticky(t *testing.T) {
 		}
 		m = openTestPebble(t, fs) // reopen to start with an empty cache
 		// The rule fails every read. A single failure could be consumed by Pebble's background reads of table statistics.
-		mustAdd(t, fs, faultfs.Rule{Op: faultfs.Read, Action: faultfs.Error})
+		mustAddRules(t, fs, faultfs.Rule{Op: faultfs.Read, Action: faultfs.Error})
 		if err := read(m); !errors.Is(err, syscall.EIO) {
 			t.Errorf("%s: got %v, want EIO", name, err)
 		}
-		wantFailed(t, name, m.Failure(), syscall.EIO)
+		wantDiskFailure(t, name, m.Failure(), syscall.EIO)
 		fs.Clear()
 		if err := read(m); !errors.Is(err, syscall.EIO) {
 			t.Errorf("%s after the fault was cleared: got %v, want EIO", name, err)
@@ -82,7 +82,7 @@ func TestReadErrorsAreSticky(t *testing.T) {
 }
 
 // A background error that arrives while a snapshot view opens an iterator must not leak the iterator.
-func TestFailureLeaksNoIterator(t *testing.T) {
+func TestBackgroundErrorDoesNotLeakIterator(t *testing.T) {
 	m := openTestPebble(t, vfs.NewMem())
 	v := mustSnapshot(t, m).(*pebbleView)
 	m.failure.Background(syscall.EIO)
@@ -120,7 +120,7 @@ func TestAbortedStreamIsNotADiskFailure(t *testing.T) {
 
 // A failed background write is reported immediately, and nothing reaches the disk after it.
 func TestWriteErrorsAreSticky(t *testing.T) {
-	type failing interface {
+	type failureReporter interface {
 		stateMachine
 		Failure() *storage.Failure
 	}
@@ -131,10 +131,10 @@ func TestWriteErrorsAreSticky(t *testing.T) {
 			{Op: faultfs.Write, Path: "kv/", Action: faultfs.Short, Count: 1},
 		} {
 			fs := faultfs.New(vfs.NewMem())
-			m := open(fs).(failing)
+			m := open(fs).(failureReporter)
 			mustApply(t, m, AppendSet(nil, []byte("key"), []byte("value"), 0))
-			writes := faultfs.Rule{Op: rule.Op, Path: "kv/", Action: faultfs.Delay, Delay: 1}
-			mustAdd(t, fs, rule, writes)
+			countingRule := faultfs.Rule{Op: rule.Op, Path: "kv/", Action: faultfs.Delay, Delay: 1}
+			mustAddRules(t, fs, rule, countingRule)
 			name := fmt.Sprintf("%s: %s %s", kind, rule.Action, rule.Op)
 			if err := tryPersist(m); err == nil {
 				t.Errorf("%s: Persist succeeded, want an error", name)
@@ -143,13 +143,13 @@ func TestWriteErrorsAreSticky(t *testing.T) {
 			if rule.Op == faultfs.Sync {
 				want = syscall.EIO
 			}
-			wantFailed(t, name, m.Failure(), want)
+			wantDiskFailure(t, name, m.Failure(), want)
 			if err := tryPersist(m); !errors.Is(err, want) {
 				t.Errorf("%s: second Persist: got %v, want %v", name, err, want)
 			}
 			_ = m.Close()
-			if after := fs.Rules()[1].Matched; after != 0 {
-				t.Errorf("%s: %d disk operations after the error, want none", name, after)
+			if laterOperations := fs.Rules()[1].Matched; laterOperations != 0 {
+				t.Errorf("%s: %d disk operations after the error, want none", name, laterOperations)
 			}
 			if applied, err := m.Applied(); kind == "pebble" && !errors.Is(err, raft.ErrClosed) {
 				t.Errorf("%s: Applied() after Close = %d, %v, want ErrClosed", name, applied, err)

@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// TestLayeredMatchesPlainMap compares a layered (copy-on-write) map with a plain map under random operations: writes,
+// TestLayeredMapMatchesPlainMap compares a layered (copy-on-write) map with a plain map under random operations: writes,
 // deletes, taking and releasing read-only views, and incremental merges of the layers.
-func TestLayeredMatchesPlainMap(t *testing.T) {
+func TestLayeredMapMatchesPlainMap(t *testing.T) {
 	type view struct {
 		base map[string][]byte
 		want map[string]string
@@ -24,24 +24,24 @@ func TestLayeredMatchesPlainMap(t *testing.T) {
 	}
 	rng := rand.New(rand.NewPCG(23, 24))
 	l, model, views := newLayered(), map[string]string{}, []view{}
-	copied := 0
+	copyCount := 0
 	for i := range 20_000 {
 		key := fmt.Appendf(nil, "%d", rng.IntN(40))
 		switch n := rng.IntN(40); {
 		case n == 0:
-			era := l.era
-			base, got := l.freeze()
-			if got != era {
-				copied++
+			eraBefore := l.era
+			base, eraAfter := l.freeze()
+			if eraAfter != eraBefore {
+				copyCount++
 			}
-			views = append(views, view{base, maps.Clone(model), got})
+			views = append(views, view{base, maps.Clone(model), eraAfter})
 		case n <= 2 && len(views) > 0:
-			at := rng.IntN(len(views))
-			if v := views[at]; !maps.Equal(toStrings(v.base), v.want) {
+			viewIndex := rng.IntN(len(views))
+			if v := views[viewIndex]; !maps.Equal(toStrings(v.base), v.want) {
 				t.Fatalf("step %d: a view changed: got %v, want %v", i, toStrings(v.base), v.want)
 			}
-			l.release(views[at].era)
-			views = append(views[:at], views[at+1:]...)
+			l.release(views[viewIndex].era)
+			views = append(views[:viewIndex], views[viewIndex+1:]...)
 		case n <= 4:
 			l.settle(rng.IntN(5))
 		case n < 12:
@@ -59,7 +59,7 @@ func TestLayeredMatchesPlainMap(t *testing.T) {
 			t.Fatalf("step %d: all() = %v, want %v", i, toStrings(l.all()), model)
 		}
 	}
-	if copied == 0 {
+	if copyCount == 0 {
 		t.Error("freeze never had to copy the map, so that path is untested")
 	}
 }

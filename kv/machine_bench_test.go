@@ -13,15 +13,15 @@ import (
 // mixed workload, half of the commands are reads.
 func BenchmarkApply(b *testing.B) {
 	for _, kind := range []string{"pebble", "mem", "null"} {
-		for _, span := range []int{1, 64, 512} {
-			for _, mix := range []string{"set", "mixed"} {
-				b.Run(fmt.Sprintf("%s/span=%d/%s", kind, span, mix), func(b *testing.B) { benchApply(b, kind, span, mix) })
+		for _, spanSize := range []int{1, 64, 512} {
+			for _, workload := range []string{"set", "mixed"} {
+				b.Run(fmt.Sprintf("%s/span=%d/%s", kind, spanSize, workload), func(b *testing.B) { benchApply(b, kind, spanSize, workload) })
 			}
 		}
 	}
 }
 
-func benchApply(b *testing.B, kind string, entries int, mix string) {
+func benchApply(b *testing.B, kind string, entries int, workload string) {
 	var m stateMachine
 	switch kind {
 	case "pebble":
@@ -41,7 +41,7 @@ func benchApply(b *testing.B, kind string, entries int, mix string) {
 	for i := range commands {
 		key := binary.BigEndian.AppendUint64(nil, rng.Uint64N(1_000_000))
 		data := AppendSet(nil, key, value, 0)
-		if mix == "mixed" && i%2 == 0 {
+		if workload == "mixed" && i%2 == 0 {
 			data = AppendGet(nil, key)
 		}
 		commands[i] = raft.Entry{Term: 1, Kind: raft.EntryCommand, Data: data}
@@ -50,8 +50,8 @@ func benchApply(b *testing.B, kind string, entries int, mix string) {
 	var prev raft.EntryID
 	b.ReportAllocs()
 	b.ResetTimer()
-	for n, at := 0, 0; n < b.N; n, at = n+entries, (at+entries)%(len(commands)-entries) {
-		s := raft.Span{Prev: prev, Entries: commands[at : at+entries]}
+	for n, offset := 0, 0; n < b.N; n, offset = n+entries, (offset+entries)%(len(commands)-entries) {
+		s := raft.Span{Prev: prev, Entries: commands[offset : offset+entries]}
 		if err := m.Apply(s, results); err != nil {
 			b.Fatal(err)
 		}

@@ -53,8 +53,8 @@ func openTestPebble(t testing.TB, fs vfs.FS) *Pebble {
 }
 
 // spanOf returns a span with one entry per command, starting at index after+1. An empty command becomes a no-op entry.
-func spanOf(after raft.Index, commands ...[]byte) raft.Span {
-	s := raft.Span{Prev: raft.EntryID{Term: 1, Index: after}}
+func spanOf(prevIndex raft.Index, commands ...[]byte) raft.Span {
+	s := raft.Span{Prev: raft.EntryID{Term: 1, Index: prevIndex}}
 	for _, c := range commands {
 		e := raft.Entry{Term: 1, Kind: raft.EntryCommand, Data: c}
 		if len(c) == 0 {
@@ -96,13 +96,13 @@ func mustApply(t testing.TB, m stateMachine, commands ...[]byte) []Reply {
 
 func requireSameHash(t testing.TB, a, b stateMachine) {
 	t.Helper()
-	ai, ah, aerr := a.Hash()
-	bi, bh, berr := b.Hash()
-	if err := errors.Join(aerr, berr); err != nil {
+	indexA, hashA, errA := a.Hash()
+	indexB, hashB, errB := b.Hash()
+	if err := errors.Join(errA, errB); err != nil {
 		t.Fatal(err)
 	}
-	if ai != bi || ah != bh {
-		t.Fatalf("states differ: %T has hash %v at index %d, but %T has hash %v at index %d", a, ah, ai, b, bh, bi)
+	if indexA != indexB || hashA != hashB {
+		t.Fatalf("states differ: %T has hash %v at index %d, but %T has hash %v at index %d", a, hashA, indexA, b, hashB, indexB)
 	}
 }
 
@@ -239,7 +239,7 @@ func TestCrashRecoversPrefixOfAppliedLog(t *testing.T) {
 	m := openTestPebble(t, fs)
 	var log [][]byte
 	for round := range race.Pick(12, 3) {
-		flushed := 0
+		flushedCount := 0
 		for i := range 30 {
 			var commands [][]byte
 			for range 1 + rng.IntN(8) {
@@ -252,7 +252,7 @@ func TestCrashRecoversPrefixOfAppliedLog(t *testing.T) {
 				if err := m.flush(); err != nil {
 					t.Fatal(err)
 				}
-				flushed = len(log)
+				flushedCount = len(log)
 			}
 		}
 		cfg := vfs.CrashCloneCfg{UnsyncedDataPercent: []int{0, 50, 100}[round%3], RNG: rng}
@@ -263,31 +263,31 @@ func TestCrashRecoversPrefixOfAppliedLog(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if int(applied) < flushed || int(applied) > len(log) {
+		if int(applied) < flushedCount || int(applied) > len(log) {
 			t.Fatalf("round %d: recovered %d of %d commands after the crash, want at least the %d flushed commands", round,
-				applied, len(log), flushed)
+				applied, len(log), flushedCount)
 		}
 		model := NewMem()
 		mustApply(t, model, log[:applied]...)
 		requireSameHash(t, m, model)
-		for rest := log[applied:]; len(rest) > 0; {
-			n := 1 + rng.IntN(len(rest))
-			mustApply(t, m, rest[:n]...)
-			mustApply(t, model, rest[:n]...)
-			rest = rest[n:]
+		for remainingLog := log[applied:]; len(remainingLog) > 0; {
+			n := 1 + rng.IntN(len(remainingLog))
+			mustApply(t, m, remainingLog[:n]...)
+			mustApply(t, model, remainingLog[:n]...)
+			remainingLog = remainingLog[n:]
 		}
 		requireSameHash(t, m, model)
 	}
 }
 
-func TestCloseFlushes(t *testing.T) {
+func TestCloseFlushesAppliedState(t *testing.T) {
 	dir := t.TempDir()
 	m, err := OpenPebble(Options{Dir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
 	mustApply(t, m, AppendSet(nil, []byte("k"), []byte("v"), 0), nil)
-	_, before, err := m.Hash()
+	_, hashBefore, err := m.Hash()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -298,8 +298,8 @@ func TestCloseFlushes(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer m.Close()
-	if index, after, err := m.Hash(); err != nil || index != 2 || after != before {
-		t.Errorf("after reopening: got index %d, hash %v, error %v; want index 2 and hash %v", index, after, err, before)
+	if index, hashAfter, err := m.Hash(); err != nil || index != 2 || hashAfter != hashBefore {
+		t.Errorf("after reopening: got index %d, hash %v, error %v; want index 2 and hash %v", index, hashAfter, err, hashBefore)
 	}
 }
 
@@ -312,9 +312,9 @@ func isInjectedError(err error) bool {
 // TestFailedFlushStopsStateMachine fails every disk write. Commands succeed until the first flush, and later calls
 // return the error of that flush.
 func TestFailedFlushStopsStateMachine(t *testing.T) {
-	base, broken := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
-	m := openTestPebble(t, errorfs.Wrap(base, &broken))
-	broken.On()
+	disk, writeFault := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
+	m := openTestPebble(t, errorfs.Wrap(disk, &writeFault))
+	writeFault.On()
 	deadline := time.Now().Add(time.Minute)
 	for index := raft.Index(0); ; index++ {
 		set := AppendSet(nil, fmt.Append(nil, index), make([]byte, 100<<10), 0)
@@ -332,7 +332,7 @@ func TestFailedFlushStopsStateMachine(t *testing.T) {
 	if err := m.Close(); err != nil {
 		t.Errorf("Close after a failure = %v, want nil", err)
 	}
-	reopened := openTestPebble(t, base)
+	reopened := openTestPebble(t, disk)
 	if index, err := reopened.Applied(); err != nil || index != 0 {
 		t.Errorf("after reopening: Applied() = %d, %v, want 0 because nothing reached the disk", index, err)
 	}

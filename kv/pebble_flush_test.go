@@ -68,22 +68,22 @@ func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 // must see each span atomically and must never go back to an older value.
 func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 	const padding = 4 << 10
-	pairs := race.Pick(5200, 1100) // with the race detector, the state grows to only twice the cache size
+	pairCount := race.Pick(5200, 1100) // with the race detector, the state grows to only twice the cache size
 	m, model := openTestPebble(t, vfs.NewMem()), NewMem()
-	pair := func(i int) [][]byte { return [][]byte{fmt.Append(nil, "a", i), fmt.Append(nil, "b", i)} }
+	keyPair := func(i int) [][]byte { return [][]byte{fmt.Append(nil, "a", i), fmt.Append(nil, "b", i)} }
 	done := make(chan struct{})
 	var readers sync.WaitGroup
 	readers.Go(func() {
-		seen := map[int]string{}
-		for i := 0; ; i = (i + 61) % pairs {
-			result, err := m.Read(AppendMGet(nil, pair(i)...))
+		lastValues := map[int]string{}
+		for i := 0; ; i = (i + 61) % pairCount {
+			result, err := m.Read(AppendMGet(nil, keyPair(i)...))
 			reply, _ := DecodeReply(result)
-			if a := reply.Array; err != nil || string(a[0].Bulk) != string(a[1].Bulk) || string(a[0].Bulk) < seen[i] {
-				t.Errorf("key pair %d (previous value %.8q): got %.40v, %v; want two equal values that are not older", i, seen[i],
+			if a := reply.Array; err != nil || string(a[0].Bulk) != string(a[1].Bulk) || string(a[0].Bulk) < lastValues[i] {
+				t.Errorf("key pair %d (previous value %.8q): got %.40v, %v; want two equal values that are not older", i, lastValues[i],
 					reply, err)
 				return
 			}
-			seen[i] = string(reply.Array[0].Bulk)
+			lastValues[i] = string(reply.Array[0].Bulk)
 			select {
 			case <-done:
 				return
@@ -91,8 +91,8 @@ func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 			}
 		}
 	})
-	for step := range pairs * 3 / 2 {
-		keys, value := pair(step%pairs), fmt.Appendf(nil, "%08d%s", step, strings.Repeat(".", padding))
+	for step := range pairCount * 3 / 2 {
+		keys, value := keyPair(step%pairCount), fmt.Appendf(nil, "%08d%s", step, strings.Repeat(".", padding))
 		for _, target := range []stateMachine{m, model} {
 			mustApply(t, target, AppendSet(nil, keys[0], value, 0), AppendSet(nil, keys[1], value, 0))
 		}

@@ -29,9 +29,9 @@ func TestReadMatchesApply(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, before, _ := m.Hash()
+			_, hashBefore, _ := m.Hash()
 			want := mustApply(t, m, c)[0]
-			_, after, _ := m.Hash()
+			_, hashAfter, _ := m.Hash()
 			reply, err := DecodeReply(got)
 			if err != nil {
 				t.Fatal(err)
@@ -43,15 +43,15 @@ func TestReadMatchesApply(t *testing.T) {
 				continue
 			}
 			reads++
-			if before != after || !reflect.DeepEqual(reply, want) {
+			if hashBefore != hashAfter || !reflect.DeepEqual(reply, want) {
 				t.Errorf("%s: Read of %x = %+v, want %+v", kind, c, reply, want)
 			}
 		}
 		if reads == 0 {
 			t.Error("the random commands included no reads")
 		}
-		inSession := AppendSession(nil, 2, 1, 1, AppendGet(nil, nil))
-		for _, c := range [][]byte{nil, {1}, {2, 1}, inSession, AppendOpenSession(nil)} {
+		sessionGet := AppendSession(nil, 2, 1, 1, AppendGet(nil, nil))
+		for _, c := range [][]byte{nil, {1}, {2, 1}, sessionGet, AppendOpenSession(nil)} {
 			if ReadOnly(c) {
 				t.Errorf("ReadOnly(%x) = true, want false", c)
 			}
@@ -79,7 +79,7 @@ func TestReadConcurrentWithApply(t *testing.T) {
 		m := newStateMachine(t, kind)
 		mustApply(t, m, AppendSet(nil, a, make([]byte, 8), 0), AppendSet(nil, b, make([]byte, 8), 0))
 		var mu sync.Mutex
-		applied := uint64(0) // the value that the last applied span wrote to both keys
+		lastValue := uint64(0) // the value that the last applied span wrote to both keys
 		stop := make(chan struct{})
 		var readers sync.WaitGroup
 		for range 3 {
@@ -92,36 +92,36 @@ func TestReadConcurrentWithApply(t *testing.T) {
 					default:
 					}
 					mu.Lock()
-					atLeast := applied
+					minValue := lastValue
 					mu.Unlock()
-					raw, err := m.Read(command)
+					encodedReply, err := m.Read(command)
 					if err != nil {
 						t.Error(err)
 						return
 					}
-					got, err := DecodeReply(raw)
+					got, err := DecodeReply(encodedReply)
 					if err != nil || len(got.Array) != 2 || !bytes.Equal(got.Array[0].Bulk, got.Array[1].Bulk) ||
-						binary.BigEndian.Uint64(got.Array[0].Bulk) < atLeast {
-						t.Errorf("%s: Read = %+v, %v, want two equal values of at least %d", kind, got, err, atLeast)
+						binary.BigEndian.Uint64(got.Array[0].Bulk) < minValue {
+						t.Errorf("%s: Read = %+v, %v, want two equal values of at least %d", kind, got, err, minValue)
 						return
 					}
 				}
 			})
 		}
-		var views sync.WaitGroup
+		var snapshotTasks sync.WaitGroup
 		for i := uint64(1); i <= 600; i++ {
 			n := binary.BigEndian.AppendUint64(nil, i)
 			mustApply(t, m, AppendSet(nil, a, n, 0), AppendSet(nil, b, n, 0))
 			mu.Lock()
-			applied = i
+			lastValue = i
 			mu.Unlock()
 			switch i % 60 {
 			case 20:
 				v := mustSnapshot(t, m)
-				views.Go(func() {
+				snapshotTasks.Go(func() {
 					stream := streamOfView(t, v)
-					other := NewMem()
-					mustRestore(t, other, v.Index(), stream)
+					restoredCopy := NewMem()
+					mustRestore(t, restoredCopy, v.Index(), stream)
 					if err := errors.Join(v.Persist(), v.Close()); err != nil {
 						t.Error(err)
 					}
@@ -133,15 +133,15 @@ func TestReadConcurrentWithApply(t *testing.T) {
 		}
 		close(stop)
 		readers.Wait()
-		views.Wait()
+		snapshotTasks.Wait()
 	}
 }
 
 // GetCached must stop at a key that is on disk but not in the cache, instead of reporting that key as absent.
-func TestGetCachedStopsAtAMiss(t *testing.T) {
+func TestGetCachedStopsAtFirstCacheMiss(t *testing.T) {
 	fs, keys := vfs.NewMem(), bytes.Fields([]byte("a b a"))
 	m := openTestPebble(t, fs)
-	check := func(want string) {
+	wantCachedValues := func(want string) {
 		t.Helper()
 		got := ""
 		m.GetCached(keys, func(value []byte, _ bool) bool { got += string(value) + ","; return true })
@@ -150,12 +150,12 @@ func TestGetCachedStopsAtAMiss(t *testing.T) {
 		}
 	}
 	mustApply(t, m, AppendSet(nil, keys[0], []byte("1"), 0), AppendSet(nil, keys[1], []byte("2"), 0))
-	check("1,2,1,")
+	wantCachedValues("1,2,1,")
 	if err := m.Close(); err != nil {
 		t.Fatal(err)
 	}
-	check("")
+	wantCachedValues("")
 	m = openTestPebble(t, fs)
 	mustApply(t, m, AppendSet(nil, keys[0], []byte("3"), 0))
-	check("3,")
+	wantCachedValues("3,")
 }

@@ -15,8 +15,8 @@ func newLargeState(t *testing.T) (m *Pebble, keys [][]byte, apply func(...[]byte
 	}
 	t.Cleanup(func() { _ = m.Close() })
 	apply = func(commands ...[]byte) {
-		at, _ := m.Applied()
-		if err := m.Apply(spanOf(at, commands...), nil); err != nil {
+		appliedIndex, _ := m.Applied()
+		if err := m.Apply(spanOf(appliedIndex, commands...), nil); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -51,9 +51,9 @@ func TestLongStreamIsUnchangedByCompactionAndRestore(t *testing.T) {
 			apply(AppendDel(nil, keys[300:]...))
 			_, err = m.Reclaim(t.Context(), func() uint64 { return 1 << 30 })
 		case 300:
-			var empty bytes.Buffer
-			_ = newStreamWriter(1000, func(p []byte) error { _, err := empty.Write(p); return err }).finish()
-			err = m.Restore(1000, &empty)
+			var emptySnapshot bytes.Buffer
+			_ = newStreamWriter(1000, func(p []byte) error { _, err := emptySnapshot.Write(p); return err }).finish()
+			err = m.Restore(1000, &emptySnapshot)
 		}
 		return err
 	})
@@ -64,13 +64,13 @@ func TestLongStreamIsUnchangedByCompactionAndRestore(t *testing.T) {
 
 func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
 	m, keys, apply := newLargeState(t)
-	reclaim := func(available uint64) (shortfall, total uint64) {
+	reclaim := func(available uint64) (shortfall, tableBytes uint64) {
 		shortfall, err := m.Reclaim(t.Context(), func() uint64 { return available })
 		if err != nil {
 			t.Fatal(err)
 		}
-		total, _ = m.DiskUsage()
-		return shortfall, total
+		tableBytes, _ = m.DiskUsage()
+		return shortfall, tableBytes
 	}
 	reclaim(1 << 30)
 	for i := 1; i < 4; i++ { // delete three of every four keys
@@ -78,26 +78,26 @@ func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
 			apply(AppendDel(nil, keys[k]))
 		}
 	}
-	if _, deleted := m.DiskUsage(); deleted < 29<<20 || deleted > 31<<20 {
-		t.Errorf("DiskUsage reports %d deleted bytes, want about 30 MiB", deleted)
+	if _, deletedBytes := m.DiskUsage(); deletedBytes < 29<<20 || deletedBytes > 31<<20 {
+		t.Errorf("DiskUsage reports %d deleted bytes, want about 30 MiB", deletedBytes)
 	}
-	_, want, _ := m.Hash()
-	if shortfall, total := reclaim(100 << 10); shortfall == 0 || total < 40<<20 {
+	_, hashBefore, _ := m.Hash()
+	if shortfall, tableBytes := reclaim(100 << 10); shortfall == 0 || tableBytes < 40<<20 {
 		t.Errorf(
 			"with 100 KiB available: got a shortfall of %d bytes and %d bytes of tables, want a shortfall and no compaction",
-			shortfall, total)
+			shortfall, tableBytes)
 	}
-	if shortfall, total := reclaim(12 << 20); shortfall > 0 || total > 11<<20 {
+	if shortfall, tableBytes := reclaim(12 << 20); shortfall > 0 || tableBytes > 11<<20 {
 		t.Errorf(
 			"with 12 MiB available: got a shortfall of %d bytes and %d bytes of tables, want no shortfall and about 10 MiB",
-			shortfall, total)
+			shortfall, tableBytes)
 	}
-	if _, got, _ := m.Hash(); got != want {
+	if _, hashAfter, _ := m.Hash(); hashAfter != hashBefore {
 		t.Error("Reclaim changed the state hash")
 	}
 }
 
-func TestFreesSpace(t *testing.T) {
+func TestFreesSpaceClassifiesCommands(t *testing.T) {
 	del, set := AppendDel(nil, []byte("k")), AppendSet(nil, []byte("k"), nil, 0)
 	for _, command := range [][]byte{del, AppendSession(nil, 1, 2, 1, del), AppendOpenSession(nil)} {
 		if !FreesSpace(command) {

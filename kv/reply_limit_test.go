@@ -16,36 +16,36 @@ type replyLimiter interface {
 }
 
 func TestReadWithinReturnsOnlySizeOfOversizedReply(t *testing.T) {
-	big, small, missing := []byte("big"), []byte("small"), []byte("none")
+	largeKey, smallKey, missingKey := []byte("big"), []byte("small"), []byte("none")
 	for _, kind := range stateMachineKinds {
 		m := newPopulatedStateMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
-		mustApply(t, m, AppendSet(nil, big, make([]byte, 512<<10), 0), AppendSet(nil, small, []byte("v"), 0))
-		l := m.(replyLimiter)
-		for _, c := range [][]byte{AppendGet(nil, big), AppendMGet(nil, small, big, missing, small, big)} {
+		mustApply(t, m, AppendSet(nil, largeKey, make([]byte, 512<<10), 0), AppendSet(nil, smallKey, []byte("v"), 0))
+		limiter := m.(replyLimiter)
+		for _, c := range [][]byte{AppendGet(nil, largeKey), AppendMGet(nil, smallKey, largeKey, missingKey, smallKey, largeKey)} {
 			want, _ := m.Read(c)
 			allocation.AtMost(t, 128<<10, func() {
-				if reply, size, err := l.ReadWithin(c, 1000); reply != nil || size != len(want) || err != nil {
+				if reply, size, err := limiter.ReadWithin(c, 1000); reply != nil || size != len(want) || err != nil {
 					t.Errorf("%s: ReadWithin = reply of %d bytes, size %d, error %v; want no reply and size %d", kind, len(reply),
 						size, err, len(want))
 				}
 			})
-			if reply, _, _ := l.ReadWithin(c, len(want)-1); reply != nil {
+			if reply, _, _ := limiter.ReadWithin(c, len(want)-1); reply != nil {
 				t.Errorf("%s: ReadWithin returned a reply that exceeds the limit", kind)
 			}
-			if reply, _, err := l.ReadWithin(c, len(want)); err != nil || !bytes.Equal(reply, want) {
+			if reply, _, err := limiter.ReadWithin(c, len(want)); err != nil || !bytes.Equal(reply, want) {
 				t.Errorf("%s: ReadWithin at the exact limit = %d bytes, %v, want the same reply as Read", kind, len(reply), err)
 			}
 		}
-		l.LimitReplies(func() int { return 4 << 20 })
-		mget := AppendMGet(nil, small, big, missing, big, small, big)
+		limiter.LimitReplies(func() int { return 4 << 20 })
+		mget := AppendMGet(nil, smallKey, largeKey, missingKey, largeKey, smallKey, largeKey)
 		want, _ := m.Read(mget)
-		for i, got := range mustApply(t, m, AppendGet(nil, small), mget, mget, mget, AppendGet(nil, small))[1:4] {
+		for i, got := range mustApply(t, m, AppendGet(nil, smallKey), mget, mget, mget, AppendGet(nil, smallKey))[1:4] {
 			if fits := i < 2; bytes.Equal(AppendReply(nil, got), want) != fits || (got.Text == ReplyOmitted) == fits {
 				t.Errorf("%s: MGET %d: got %v %q, want full replies to MGETs 0 and 1, and ReplyOmitted for MGET 2", kind, i,
 					got.Kind, got.Text)
 			}
 		}
-		reply, _, _ := l.ReadWithin(AppendMGet(nil, slices.Repeat([][]byte{big}, 40)...), 1000)
+		reply, _, _ := limiter.ReadWithin(AppendMGet(nil, slices.Repeat([][]byte{largeKey}, 40)...), 1000)
 		if got, err := DecodeReply(reply); err != nil || !isError(got, "ERR") {
 			t.Errorf("%s: MGET whose reply exceeds ReplyBytesMax: got reply kind %v, %v, want an error reply", kind, got.Kind,
 				err)
@@ -59,9 +59,9 @@ func TestLimitRepliesOmitsRepliesWithoutChangingState(t *testing.T) {
 	k, value := []byte("k"), bytes.Repeat([]byte("v"), 10_000)
 	for _, kind := range stateMachineKinds {
 		unlimited := newPopulatedStateMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
-		constrained := newPopulatedStateMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
-		constrained.(replyLimiter).LimitReplies(func() int { return 25_000 })
-		mustApply(t, constrained, AppendOpenSession(nil), AppendSet(nil, k, value, 0))
+		limited := newPopulatedStateMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
+		limited.(replyLimiter).LimitReplies(func() int { return 25_000 })
+		mustApply(t, limited, AppendOpenSession(nil), AppendSet(nil, k, value, 0))
 		session := uint64(mustApply(t, unlimited, AppendOpenSession(nil), AppendSet(nil, k, value, 0))[0].Int)
 		setNX := AppendSet(nil, k, value, FlagNX|FlagGet)
 		steps := []struct {
@@ -82,7 +82,7 @@ func TestLimitRepliesOmitsRepliesWithoutChangingState(t *testing.T) {
 		for _, step := range steps {
 			commands = append(commands, step.command)
 		}
-		got, want := mustApply(t, constrained, commands...), mustApply(t, unlimited, commands...)
+		got, want := mustApply(t, limited, commands...), mustApply(t, unlimited, commands...)
 		for i, step := range steps {
 			if step.omitted {
 				want[i] = Reply{Kind: ReplyError, Text: ReplyOmitted}
@@ -91,14 +91,14 @@ func TestLimitRepliesOmitsRepliesWithoutChangingState(t *testing.T) {
 				t.Errorf("%s: command %d: got %v %q, want %v", kind, i, got[i].Kind, got[i].Text, want[i].Kind)
 			}
 		}
-		_, a, _ := constrained.Hash()
-		if _, b, _ := unlimited.Hash(); a != b {
+		_, limitedHash, _ := limited.Hash()
+		if _, unlimitedHash, _ := unlimited.Hash(); limitedHash != unlimitedHash {
 			t.Errorf("%s: the reply limit changed the state hash", kind)
 		}
-		if retried := mustApply(t, constrained, AppendSession(nil, session, 2, 0, setNX))[0]; !bytes.Equal(retried.Bulk,
+		if retryReply := mustApply(t, limited, AppendSession(nil, session, 2, 0, setNX))[0]; !bytes.Equal(retryReply.Bulk,
 			value) {
-			t.Errorf("%s: retry of a command whose reply was omitted: got %v %q, want the full cached reply", kind, retried.Kind,
-				retried.Text)
+			t.Errorf("%s: retry of a command whose reply was omitted: got %v %q, want the full cached reply", kind, retryReply.Kind,
+				retryReply.Text)
 		}
 	}
 }

@@ -25,11 +25,11 @@ func describeReply(r Reply) string {
 	return fmt.Sprintf("%v %d %.40q %.40q %d", r.Kind, r.Int, r.Bulk, r.Text, len(r.Array))
 }
 
-// TestSessionAppliesOnce checks duplicate detection within one session (Ongaro's Raft thesis, §6.3).
-func TestSessionAppliesOnce(t *testing.T) {
+// TestSessionAppliesEachCommandOnce checks duplicate detection within one session (Ongaro's Raft thesis, §6.3).
+func TestSessionAppliesEachCommandOnce(t *testing.T) {
 	n, k := []byte("n"), []byte("k")
 	incr := AppendIncr(nil, n)
-	large := AppendSet(nil, k, make([]byte, SessionReplyBytesMax), FlagGet)
+	largeSet := AppendSet(nil, k, make([]byte, SessionReplyBytesMax), FlagGet)
 	for _, kind := range stateMachineKinds {
 		m := newStateMachine(t, kind)
 		got := mustApply(t, m, nil, AppendOpenSession(nil))
@@ -52,11 +52,11 @@ func TestSessionAppliesOnce(t *testing.T) {
 			{command: AppendSession(nil, 2, 3, 1, incr), want: intReply(2)},
 			{command: AppendSession(nil, 1, 9, 1, incr), errPrefix: SessionExpired},
 			{command: AppendSession(nil, 2, 5, 3, AppendIncr(nil, k)), want: intReply(1)},
-			{command: AppendSession(nil, 2, 6, 3, large), want: bulkReply("1")},
+			{command: AppendSession(nil, 2, 6, 3, largeSet), want: bulkReply("1")},
 			{command: AppendSession(nil, 2, 7, 3, AppendSet(nil, k, []byte("small"), FlagGet)),
 				want: bulkReply(string(make([]byte, SessionReplyBytesMax)))},
-			{command: AppendSession(nil, 2, 7, 3, large), errPrefix: SessionReplyLost},
-			{command: AppendSession(nil, 2, 6, 3, large), want: bulkReply("1")},
+			{command: AppendSession(nil, 2, 7, 3, largeSet), errPrefix: SessionReplyLost},
+			{command: AppendSession(nil, 2, 6, 3, largeSet), want: bulkReply("1")},
 			{command: AppendGet(nil, k), want: bulkReply("small")},
 			{command: AppendSession(nil, 2, 8, 3, AppendIncr(nil, k)),
 				want: errorReply("ERR value is not an integer or out of range")},
@@ -78,7 +78,7 @@ func TestSessionAppliesOnce(t *testing.T) {
 }
 
 // A session caches at most SessionRepliesMax replies. It rejects further commands until the client acknowledges some.
-func TestSessionFull(t *testing.T) {
+func TestFullSessionRejectsCommandsUntilAcknowledged(t *testing.T) {
 	m := NewMem()
 	mustApply(t, m, AppendOpenSession(nil))
 	incr := AppendIncr(nil, []byte("n"))
@@ -113,12 +113,12 @@ func TestTotalSizeOfCachedRepliesIsBounded(t *testing.T) {
 // A GET that reuses the sequence number of a SET receives the cached reply of that SET. A later GET in the same span
 // must not mistake that reply for the value of the key.
 func TestCachedReplyIsNotMistakenForValue(t *testing.T) {
-	k, old := []byte("k"), make([]byte, 2*sharedBytesMin)
+	k, oldValue := []byte("k"), make([]byte, 2*sharedBytesMin)
 	for _, kind := range stateMachineKinds {
-		got := mustApply(t, newStateMachine(t, kind), AppendOpenSession(nil), AppendSet(nil, k, old, 0),
+		got := mustApply(t, newStateMachine(t, kind), AppendOpenSession(nil), AppendSet(nil, k, oldValue, 0),
 			AppendSession(nil, 1, 1, 0, AppendSet(nil, k, []byte("new"), FlagGet)),
 			AppendSession(nil, 1, 1, 0, AppendGet(nil, k)), AppendGet(nil, k))
-		if len(got[3].Bulk) != len(old) || string(got[4].Bulk) != "new" {
+		if len(got[3].Bulk) != len(oldValue) || string(got[4].Bulk) != "new" {
 			t.Errorf("%s: the two GETs returned %s and %s, want the cached reply of the SET and then the new value", kind,
 				describeReply(got[3]), describeReply(got[4]))
 		}
@@ -143,17 +143,17 @@ func TestLeastRecentlyActiveSessionIsEvicted(t *testing.T) {
 				t.Errorf("%s: command %d: got %+v, want expired = %v", kind, i, got[i], want)
 			}
 		}
-		records := 0
+		sessionRecords := 0
 		dump := m.(interface {
 			records(func(key, value []byte) error) (raft.Index, error)
 		}).records
 		if _, err := dump(func(key, _ []byte) error {
 			if key[0] != prefixData {
-				records++
+				sessionRecords++
 			}
 			return nil
-		}); err != nil || records != SessionsMax+2 {
-			t.Errorf("%s: got %d session records (error %v), want %d", kind, records, err, SessionsMax+2)
+		}); err != nil || sessionRecords != SessionsMax+2 {
+			t.Errorf("%s: got %d session records (error %v), want %d", kind, sessionRecords, err, SessionsMax+2)
 		}
 	}
 }
@@ -166,8 +166,8 @@ type sessionModel struct {
 }
 
 type modelSession struct {
-	id, active, ack uint64
-	replies         map[uint64]Reply
+	id, lastActiveIndex, ack uint64
+	replies                  map[uint64]Reply
 }
 
 // apply returns the expected reply to command or, for a session error, the expected error prefix.
@@ -179,18 +179,18 @@ func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, errPrefi
 	}
 	if c.Op == OpOpenSession {
 		if len(m.sessions) == SessionsMax {
-			oldest := slices.MinFunc(m.sessions, func(a, b *modelSession) int { return int(a.active) - int(b.active) })
+			oldest := slices.MinFunc(m.sessions, func(a, b *modelSession) int { return int(a.lastActiveIndex) - int(b.lastActiveIndex) })
 			m.sessions = slices.DeleteFunc(m.sessions, func(s *modelSession) bool { return s == oldest })
 		}
-		m.sessions = append(m.sessions, &modelSession{id: m.index, active: m.index, replies: map[uint64]Reply{}})
+		m.sessions = append(m.sessions, &modelSession{id: m.index, lastActiveIndex: m.index, replies: map[uint64]Reply{}})
 		return intReply(int64(m.index)), ""
 	}
-	at := slices.IndexFunc(m.sessions, func(s *modelSession) bool { return s.id == c.Session })
-	if at < 0 {
+	position := slices.IndexFunc(m.sessions, func(s *modelSession) bool { return s.id == c.Session })
+	if position < 0 {
 		return Reply{}, SessionExpired
 	}
-	s := m.sessions[at]
-	s.active, s.ack = m.index, max(s.ack, c.Ack)
+	s := m.sessions[position]
+	s.lastActiveIndex, s.ack = m.index, max(s.ack, c.Ack)
 	for seq := range s.replies {
 		if seq < s.ack {
 			delete(s.replies, seq)
@@ -202,13 +202,13 @@ func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, errPrefi
 	if r, found := s.replies[c.Seq]; found {
 		return r, ""
 	}
-	reads := c.Op == OpGet || c.Op == OpMGet || c.Op == OpExists
-	if !reads && len(s.replies) == SessionRepliesMax {
+	isRead := c.Op == OpGet || c.Op == OpMGet || c.Op == OpExists
+	if !isRead && len(s.replies) == SessionRepliesMax {
 		return Reply{}, SessionFull
 	}
 	c.Session = 0
 	r := mustApply(t, m.data, AppendCommand(nil, c))[0]
-	if !reads {
+	if !isRead {
 		s.replies[c.Seq] = r
 	}
 	return r, ""
@@ -216,29 +216,29 @@ func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, errPrefi
 
 // sessionClient generates the commands of one session, including retries and out-of-order commands.
 type sessionClient struct {
-	id, next, ack uint64
-	commands      map[uint64][]byte
+	id, nextSeq, ack uint64
+	commands         map[uint64][]byte
 }
 
 // nextCommand returns a random session command: a new one, a retry, or one that skips sequence numbers.
 func (c *sessionClient) nextCommand(rng *rand.Rand) []byte {
-	seq := c.next
+	seq := c.nextSeq
 	switch rng.IntN(4) {
 	case 0: // retry
-		if c.next > 0 {
-			seq = c.next - 1 - min(rng.Uint64N(6), c.next-1)
+		if c.nextSeq > 0 {
+			seq = c.nextSeq - 1 - min(rng.Uint64N(6), c.nextSeq-1)
 		}
 	case 1: // out of order
 		seq += rng.Uint64N(3)
 	}
-	c.next = max(c.next, seq+1)
+	c.nextSeq = max(c.nextSeq, seq+1)
 	if c.commands[seq] == nil {
 		for c.commands[seq] == nil {
 			c.commands[seq] = randomCommand(rng)
 		}
 	}
 	if rng.IntN(3) == 0 {
-		c.ack = max(c.ack, min(seq, c.next-min(c.next, 4)))
+		c.ack = max(c.ack, min(seq, c.nextSeq-min(c.nextSeq, 4)))
 	}
 	return AppendSession(nil, c.id, seq, min(c.ack, seq), c.commands[seq])
 }
@@ -265,13 +265,13 @@ func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([
 			}
 		}
 		log = append(log, commands...)
-		got, mem := mustApply(t, onDisk, commands...), []Reply{}
+		pebbleReplies, memReplies := mustApply(t, onDisk, commands...), []Reply{}
 		for _, c := range commands {
-			mem = append(mem, mustApply(t, inMemory, c)...)
+			memReplies = append(memReplies, mustApply(t, inMemory, c)...)
 		}
 		for i, c := range commands {
 			want, errPrefix := model.apply(t, c)
-			for _, r := range []Reply{got[i], mem[i]} {
+			for _, r := range []Reply{pebbleReplies[i], memReplies[i]} {
 				if errPrefix != "" && !isError(r, errPrefix) || errPrefix == "" && !reflect.DeepEqual(r, want) {
 					return fmt.Errorf("round %d: command %x: got %s, want %s (or error prefix: %s)", round, c, describeReply(r),
 						describeReply(want),
@@ -303,8 +303,8 @@ func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([
 			if err != nil {
 				return err
 			}
-			if rest := log[applied:]; len(rest) > 0 {
-				if err := onDisk.Apply(spanOf(applied, rest...), nil); err != nil { // without results, as on a follower
+			if remainingLog := log[applied:]; len(remainingLog) > 0 {
+				if err := onDisk.Apply(spanOf(applied, remainingLog...), nil); err != nil { // without results, as on a follower
 					return err
 				}
 			}
@@ -317,13 +317,13 @@ func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([
 }
 
 func compareHashes(a, b stateMachine) error {
-	ai, ah, aerr := a.Hash()
-	bi, bh, berr := b.Hash()
-	if err := errors.Join(aerr, berr); err != nil {
+	indexA, hashA, errA := a.Hash()
+	indexB, hashB, errB := b.Hash()
+	if err := errors.Join(errA, errB); err != nil {
 		return err
 	}
-	if ai != bi || ah != bh {
-		return fmt.Errorf("states differ: %T has hash %v at index %d, but %T has hash %v at index %d", a, ah, ai, b, bh, bi)
+	if indexA != indexB || hashA != hashB {
+		return fmt.Errorf("states differ: %T has hash %v at index %d, but %T has hash %v at index %d", a, hashA, indexA, b, hashB, indexB)
 	}
 	return nil
 }
@@ -364,12 +364,12 @@ func TestFollowerSessionsMatchLeader(t *testing.T) {
 		mustApply(t, leader, log[len(log)-1])
 	}
 	for _, m := range followers {
-		for at := 0; at < len(log); {
-			n := 1 + rng.IntN(min(40, len(log)-at))
-			if err := m.Apply(spanOf(raft.Index(at), log[at:at+n]...), nil); err != nil {
+		for offset := 0; offset < len(log); {
+			n := 1 + rng.IntN(min(40, len(log)-offset))
+			if err := m.Apply(spanOf(raft.Index(offset), log[offset:offset+n]...), nil); err != nil {
 				t.Fatal(err)
 			}
-			at += n
+			offset += n
 		}
 		requireSameHash(t, leader, m)
 	}

@@ -47,24 +47,24 @@ func benchSnapshot(b *testing.B, kind string) {
 		prev = s.Last()
 		return time.Since(start)
 	}
-	next := uint64(0)
-	for next < keys {
-		apply(func() uint64 { next++; return next })
+	keyCount := uint64(0)
+	for keyCount < keys {
+		apply(func() uint64 { keyCount++; return keyCount })
 	}
-	anyKey := func() uint64 { return rng.Uint64N(keys) }
-	var withoutSnapshot, concurrent []time.Duration
-	var taken, persisted, streamed, closed time.Duration
+	randomKey := func() uint64 { return rng.Uint64N(keys) }
+	var baselineLatencies, snapshotLatencies []time.Duration
+	var maxSnapshotTime, persistTime, streamTime, closeTime time.Duration
 	b.ResetTimer()
 	for range b.N {
 		for range 2000 {
-			withoutSnapshot = append(withoutSnapshot, apply(anyKey))
+			baselineLatencies = append(baselineLatencies, apply(randomKey))
 		}
 		start := time.Now()
 		v, err := m.Snapshot()
 		if err != nil {
 			b.Fatal(err)
 		}
-		taken = max(taken, time.Since(start))
+		maxSnapshotTime = max(maxSnapshotTime, time.Since(start))
 		done := make(chan error, 1)
 		go func() {
 			t0 := time.Now()
@@ -73,30 +73,30 @@ func benchSnapshot(b *testing.B, kind string) {
 			err = errors.Join(err, v.Stream(func([]byte) error { return nil }))
 			t2 := time.Now()
 			err = errors.Join(err, v.Close())
-			persisted, streamed, closed = persisted+t1.Sub(t0), streamed+t2.Sub(t1), closed+time.Since(t2)
+			persistTime, streamTime, closeTime = persistTime+t1.Sub(t0), streamTime+t2.Sub(t1), closeTime+time.Since(t2)
 			done <- err
 		}()
-		for waiting := true; waiting; {
-			concurrent = append(concurrent, apply(anyKey))
+		for inProgress := true; inProgress; {
+			snapshotLatencies = append(snapshotLatencies, apply(randomKey))
 			select {
 			case err := <-done:
 				if err != nil {
 					b.Fatal(err)
 				}
-				waiting = false
+				inProgress = false
 			default:
 			}
 		}
 	}
 	b.StopTimer()
 	ms := func(d time.Duration) float64 { return float64(d) / 1e6 }
-	b.ReportMetric(ms(taken), "ms/taken-max")
-	b.ReportMetric(ms(persisted)/float64(b.N), "ms/persist")
-	b.ReportMetric(ms(streamed)/float64(b.N), "ms/stream")
-	b.ReportMetric(ms(closed)/float64(b.N), "ms/close")
-	for name, sample := range map[string][]time.Duration{"alone": withoutSnapshot, "beside": concurrent} {
-		slices.Sort(sample)
-		b.ReportMetric(ms(sample[len(sample)*99/100]), "ms/apply-"+name+"-p99")
-		b.ReportMetric(ms(sample[len(sample)-1]), "ms/apply-"+name+"-max")
+	b.ReportMetric(ms(maxSnapshotTime), "ms/taken-max")
+	b.ReportMetric(ms(persistTime)/float64(b.N), "ms/persist")
+	b.ReportMetric(ms(streamTime)/float64(b.N), "ms/stream")
+	b.ReportMetric(ms(closeTime)/float64(b.N), "ms/close")
+	for name, latencies := range map[string][]time.Duration{"alone": baselineLatencies, "beside": snapshotLatencies} {
+		slices.Sort(latencies)
+		b.ReportMetric(ms(latencies[len(latencies)*99/100]), "ms/apply-"+name+"-p99")
+		b.ReportMetric(ms(latencies[len(latencies)-1]), "ms/apply-"+name+"-max")
 	}
 }

@@ -26,7 +26,7 @@ func TestViewDoesNotChange(t *testing.T) {
 	for _, kind := range stateMachineKinds {
 		rng := rand.New(rand.NewPCG(11, 12))
 		m := newPopulatedStateMachine(t, kind, rng, 100)
-		other := newPopulatedStateMachine(t, "mem", rng, 400)
+		restoreSource := newPopulatedStateMachine(t, "mem", rng, 400)
 		type openView struct {
 			view raft.View
 			want []byte
@@ -38,7 +38,7 @@ func TestViewDoesNotChange(t *testing.T) {
 				t.Errorf("%s: view is at index %d, want %d", kind, views[len(views)-1].view.Index(), got)
 			}
 		}
-		check := func() {
+		checkViews := func() {
 			for i, v := range views {
 				if !bytes.Equal(streamOfView(t, v.view), v.want) {
 					t.Fatalf("%s: view %d changed", kind, i)
@@ -51,22 +51,22 @@ func TestViewDoesNotChange(t *testing.T) {
 			for range 40 {
 				mustApply(t, m, randomCommand(rng))
 			}
-			check()
+			checkViews()
 		}
 		model := NewMem()
 		applied, _ := m.Applied()
 		mustRestore(t, model, applied, streamOf(t, m))
 		requireSameHash(t, m, model)
 		takeView()
-		index, _ := other.Applied()
-		mustRestore(t, m, index, streamOf(t, other))
+		index, _ := restoreSource.Applied()
+		mustRestore(t, m, index, streamOf(t, restoreSource))
 		takeView()
 		for range 40 {
 			c := randomCommand(rng)
 			mustApply(t, m, c)
-			mustApply(t, other, c)
+			mustApply(t, restoreSource, c)
 		}
-		check()
+		checkViews()
 		for len(views) > 0 {
 			v := views[0]
 			if err := errors.Join(v.view.Persist(), v.view.Close()); err != nil {
@@ -77,9 +77,9 @@ func TestViewDoesNotChange(t *testing.T) {
 			}
 			views = views[1:]
 			mustApply(t, m, AppendIncr(nil, []byte("n")))
-			mustApply(t, other, AppendIncr(nil, []byte("n")))
-			requireSameHash(t, m, other)
-			check()
+			mustApply(t, restoreSource, AppendIncr(nil, []byte("n")))
+			requireSameHash(t, m, restoreSource)
+			checkViews()
 		}
 	}
 }
@@ -110,13 +110,13 @@ func TestCloseInvalidatesViews(t *testing.T) {
 	for i := range 8 {
 		mustApply(t, m, AppendSet(nil, []byte{byte(i)}, make([]byte, streamPieceBytes), 0))
 	}
-	v, idle := mustSnapshot(t, m), mustSnapshot(t, m)
-	closed, pieces := make(chan error, 1), 0
+	v, idleView := mustSnapshot(t, m), mustSnapshot(t, m)
+	closeResult, pieces := make(chan error, 1), 0
 	err := v.Stream(func([]byte) error {
 		if pieces++; pieces > 1 {
 			return nil
 		}
-		go func() { closed <- m.Close() }()
+		go func() { closeResult <- m.Close() }()
 		deadline := time.Now().Add(time.Minute)
 		for !v.(*pebbleView).closing.Load() && time.Now().Before(deadline) {
 			runtime.Gosched()
@@ -126,10 +126,10 @@ func TestCloseInvalidatesViews(t *testing.T) {
 	if !errors.Is(err, raft.ErrClosed) {
 		t.Errorf("Stream during Close = %v, want ErrClosed", err)
 	}
-	if err := <-closed; err != nil {
+	if err := <-closeResult; err != nil {
 		t.Errorf("Close = %v", err)
 	}
-	if err := idle.Persist(); !errors.Is(err, raft.ErrClosed) {
+	if err := idleView.Persist(); !errors.Is(err, raft.ErrClosed) {
 		t.Errorf("Persist after Close = %v, want ErrClosed", err)
 	}
 	if _, err := m.Snapshot(); !errors.Is(err, raft.ErrClosed) {
@@ -143,20 +143,20 @@ func TestCloseInvalidatesViews(t *testing.T) {
 // crashAtEveryWrite opens a state machine and runs prepare and work on it. It calls check with the disk state left by a
 // crash before each write operation of work, and by a crash after work has finished.
 func crashAtEveryWrite[M any](
-	t *testing.T, open func(vfs.FS) M, prepare, work func(M), check func(fs *vfs.MemFS, when string),
+	t *testing.T, open func(vfs.FS) M, prepare, operation func(M), check func(fs *vfs.MemFS, crashPoint string),
 ) {
 	t.Helper()
 	base := &crashfs.FS{MemFS: vfs.NewCrashableMem()}
 	rng := rand.New(rand.NewPCG(13, 14))
 	var mu sync.Mutex // Pebble writes from background goroutines
 	recording := false
-	var crashed []*vfs.MemFS
+	var crashedDisks []*vfs.MemFS
 	fs := errorfs.Wrap(base, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		mu.Lock()
 		defer mu.Unlock()
 		if recording && op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
 			for _, percent := range []int{0, 50, 100} {
-				crashed = append(crashed, base.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rng}))
+				crashedDisks = append(crashedDisks, base.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rng}))
 			}
 		}
 		return nil
@@ -169,13 +169,13 @@ func crashAtEveryWrite[M any](
 		recording = enabled
 	}
 	setRecording(true)
-	work(m)
+	operation(m)
 	setRecording(false)
-	if len(crashed) == 0 {
+	if len(crashedDisks) == 0 {
 		t.Fatal("nothing was written")
 	}
-	for i, fs := range crashed {
-		check(fs, fmt.Sprintf("crash %d of %d", i+1, len(crashed)))
+	for i, fs := range crashedDisks {
+		check(fs, fmt.Sprintf("crash %d of %d", i+1, len(crashedDisks)))
 	}
 	check(base.CrashClone(vfs.CrashCloneCfg{}), "afterwards")
 }
@@ -193,21 +193,21 @@ func TestCrashDuringRestore(t *testing.T) {
 	for range 60 {
 		log = append(log, randomCommand(rng))
 	}
-	states, model := map[raft.Index]Hash{}, NewMem()
+	hashByIndex, model := map[raft.Index]Hash{}, NewMem()
 	for i := 0; ; i++ {
 		_, h, err := model.Hash()
 		if err != nil {
 			t.Fatal(err)
 		}
-		states[raft.Index(i)] = h
+		hashByIndex[raft.Index(i)] = h
 		if i == len(log) {
 			break
 		}
 		mustApply(t, model, log[i])
 	}
-	states[index] = hash
+	hashByIndex[index] = hash
 
-	outcomes := map[raft.Index]int{}
+	crashesByIndex := map[raft.Index]int{}
 	crashAtEveryWrite(t, func(fs vfs.FS) *Pebble { return openTestPebble(t, fs) },
 		func(m *Pebble) {
 			mustApply(t, m, log[:40]...)
@@ -215,28 +215,28 @@ func TestCrashDuringRestore(t *testing.T) {
 			mustApply(t, m, log[40:]...)
 		},
 		func(m *Pebble) { mustRestore(t, m, index, stream) },
-		func(fs *vfs.MemFS, when string) {
+		func(fs *vfs.MemFS, crashPoint string) {
 			m := openTestPebble(t, fs)
 			applied, hash, err := m.Hash()
-			if want, known := states[applied]; err != nil || !known || hash != want {
-				t.Fatalf("%s: got hash %v at index %d (error %v), want an earlier state or the restored one", when, hash, applied,
+			if want, known := hashByIndex[applied]; err != nil || !known || hash != want {
+				t.Fatalf("%s: got hash %v at index %d (error %v), want an earlier state or the restored one", crashPoint, hash, applied,
 					err)
 			}
-			if when == "afterwards" && applied != index {
+			if crashPoint == "afterwards" && applied != index {
 				t.Errorf("the restored state is not durable: applied index %d", applied)
 			}
 			if _, err := fs.List(fs.PathJoin("kv", tablesName)); err == nil {
-				t.Errorf("%s: files of a partial restore remain after opening", when)
+				t.Errorf("%s: files of a partial restore remain after opening", crashPoint)
 			}
-			outcomes[applied]++
+			crashesByIndex[applied]++
 			mustRestore(t, m, index, stream) // retry, as a replica does after a crash
 			if err := m.Close(); err != nil {
-				t.Errorf("%s: %v", when, err)
+				t.Errorf("%s: %v", crashPoint, err)
 			}
 		})
-	if outcomes[40] == 0 || outcomes[index] < 2 {
+	if crashesByIndex[40] == 0 || crashesByIndex[index] < 2 {
 		t.Errorf("number of crashes per recovered index: %v, want some to recover the old state and some the restored state",
-			outcomes)
+			crashesByIndex)
 	}
 }
 
@@ -262,11 +262,11 @@ func TestCrashDuringPersist(t *testing.T) {
 					t.Error(err)
 				}
 			},
-			func(fs *vfs.MemFS, when string) {
+			func(fs *vfs.MemFS, crashPoint string) {
 				m, model := open(fs), NewMem()
 				applied, err := m.Applied()
-				if err != nil || applied < 20 || when == "afterwards" && applied != 60 {
-					t.Fatalf("%s: %s: Applied() = %d, %v, want at least 20, and 60 once Persist has returned", kind, when, applied,
+				if err != nil || applied < 20 || crashPoint == "afterwards" && applied != 60 {
+					t.Fatalf("%s: %s: Applied() = %d, %v, want at least 20, and 60 once Persist has returned", kind, crashPoint, applied,
 						err)
 				}
 				if kind != "null" {
@@ -304,11 +304,11 @@ func TestCrashDuringRestoreInMemory(t *testing.T) {
 		}
 		crashAtEveryWrite(t, open, func(m stateMachine) { mustApply(t, m, nil, nil); persist(t, m) },
 			func(m stateMachine) { mustRestore(t, m, index, stream) },
-			func(fs *vfs.MemFS, when string) {
+			func(fs *vfs.MemFS, crashPoint string) {
 				m := open(fs)
 				applied, err := m.Applied()
-				if err != nil || applied != 2 && applied != index || when == "afterwards" && applied != index {
-					t.Errorf("%s: %s: Applied() = %d, %v, want the restored index (or 2 if Restore had not returned)", kind, when,
+				if err != nil || applied != 2 && applied != index || crashPoint == "afterwards" && applied != index {
+					t.Errorf("%s: %s: Applied() = %d, %v, want the restored index (or 2 if Restore had not returned)", kind, crashPoint,
 						applied, err)
 				}
 				if applied == index && kind == "mem" {
@@ -327,10 +327,10 @@ func TestInMemoryStateMachinesRecoverPersistedState(t *testing.T) {
 		t.Fatal(err)
 	}
 	mustApply(t, m, AppendOpenSession(nil), AppendSession(nil, 1, 1, 1, AppendIncr(nil, []byte("n"))))
-	old := mustSnapshot(t, m)
+	olderView := mustSnapshot(t, m)
 	mustApply(t, m, AppendIncr(nil, []byte("n")))
 	persist(t, m)
-	if err := old.Persist(); err != nil { // must not overwrite the newer state
+	if err := olderView.Persist(); err != nil { // must not overwrite the newer state
 		t.Fatal(err)
 	}
 	reopened, err := OpenMem(MemOptions{Dir: dir})
@@ -364,16 +364,16 @@ func TestInMemoryStateMachinesRecoverPersistedState(t *testing.T) {
 
 // A failed Persist is not retried, even if the disk has recovered.
 func TestFailedPersistIsSticky(t *testing.T) {
-	base, broken := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
+	base, writeFault := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
 	for kind, open := range durableStateMachines(t) {
-		m := open(errorfs.Wrap(base, &broken))
+		m := open(errorfs.Wrap(base, &writeFault))
 		mustApply(t, m, AppendSet(nil, []byte("k"), nil, 0))
-		broken.On() // before Snapshot, which starts the flush
+		writeFault.On() // before Snapshot, which starts the flush
 		v := mustSnapshot(t, m)
-		first := v.Persist()
-		broken.Off()
-		if second := v.Persist(); !isInjectedError(first) || !isInjectedError(second) {
-			t.Errorf("%s: Persist on a broken disk = %v, then %v, want ErrInjected", kind, first, second)
+		firstErr := v.Persist()
+		writeFault.Off()
+		if secondErr := v.Persist(); !isInjectedError(firstErr) || !isInjectedError(secondErr) {
+			t.Errorf("%s: Persist on a broken disk = %v, then %v, want ErrInjected", kind, firstErr, secondErr)
 		}
 		_ = m.Close()
 	}

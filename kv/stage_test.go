@@ -22,7 +22,7 @@ const stagedPath = "/node/kv/" + stagedName
 // the chunks into Pebble tables as they arrive.
 type follower struct {
 	*Pebble
-	files *snapshot.Folder
+	snapshotDir *snapshot.Folder
 }
 
 func openFollower(fs vfs.FS) (*follower, error) {
@@ -31,29 +31,29 @@ func openFollower(fs vfs.FS) (*follower, error) {
 		return nil, err
 	}
 	f := &follower{Pebble: m.(*Pebble)}
-	if f.files, err = snapshot.Open(snapshot.Options{Dir: "/node/snapshot", FS: fs, Stager: f.Pebble}); err != nil {
+	if f.snapshotDir, err = snapshot.Open(snapshot.Options{Dir: "/node/snapshot", FS: fs, Stager: f.Pebble}); err != nil {
 		return nil, errors.Join(err, m.Close())
 	}
 	return f, nil
 }
 
-func (f *follower) close() error { return errors.Join(f.Close(), f.files.Close()) }
+func (f *follower) close() error { return errors.Join(f.Close(), f.snapshotDir.Close()) }
 
-// chunks returns the snapshot chunks that a leader would send for state.
-func (f *follower) chunks(index raft.Index, state []byte) (chunks []raft.Chunk) {
-	name := raft.Snapshot{Last: raft.EntryID{Term: 1, Index: index}, Configuration: raft.NewConfiguration(1)}
+// snapshotChunks returns the snapshot chunks that a leader would send for state.
+func (f *follower) snapshotChunks(index raft.Index, state []byte) (chunks []raft.Chunk) {
+	metadata := raft.Snapshot{Last: raft.EntryID{Term: 1, Index: index}, Configuration: raft.NewConfiguration(1)}
 	var file bytes.Buffer
-	_ = f.files.Encode(&file, name, func(write func([]byte) error) error { return write(state) })
+	_ = f.snapshotDir.Encode(&file, metadata, func(write func([]byte) error) error { return write(state) })
 	for offset := uint64(0); file.Len() > 0; offset += 20_000 {
 		data := file.Next(20_000)
-		chunks = append(chunks, raft.Chunk{Snapshot: name, Offset: offset, Data: data, Done: file.Len() == 0})
+		chunks = append(chunks, raft.Chunk{Snapshot: metadata, Offset: offset, Data: data, Done: file.Len() == 0})
 	}
 	return chunks
 }
 
 func (f *follower) store(chunks []raft.Chunk) error {
 	for _, c := range chunks {
-		if err := f.files.Store(c); err != nil {
+		if err := f.snapshotDir.Store(c); err != nil {
 			return err
 		}
 	}
@@ -62,54 +62,54 @@ func (f *follower) store(chunks []raft.Chunk) error {
 
 // install installs the received snapshot, if there is one, as a replica does.
 func (f *follower) install() error {
-	name, state, ok, err := f.files.Received()
+	metadata, state, ok, err := f.snapshotDir.Received()
 	if err != nil || !ok {
 		return err
 	}
 	applied, err := f.Applied()
-	if err == nil && applied < name.Last.Index {
-		err = f.Restore(name.Last.Index, state)
+	if err == nil && applied < metadata.Last.Index {
+		err = f.Restore(metadata.Last.Index, state)
 	}
 	if err = errors.Join(err, state.Close()); err != nil {
 		return err
 	}
-	return f.files.Discard()
+	return f.snapshotDir.Discard()
 }
 
-// sweepStaging returns a crash-test subject that receives and installs snapshots. Once the last chunk of a snapshot is
+// newStagingSubject returns a crash-test subject that receives and installs snapshots. Once the last chunk of a snapshot is
 // stored, the snapshot must be installable after any crash, because the replica discards its log at that point.
-func sweepStaging(c *history) *sweep.Subject[raft.Index] {
-	start := func(fs vfs.FS, possible []raft.Index, then func(*follower, raft.Index) error) error {
+func newStagingSubject(h *history) *sweep.Subject[raft.Index] {
+	recoverAndRun := func(fs vfs.FS, possibleIndexes []raft.Index, action func(*follower, raft.Index) error) error {
 		f, err := openFollower(fs)
 		if err != nil {
 			return err
 		}
-		var at raft.Index
+		var index raft.Index
 		if err = f.install(); err == nil {
-			at, err = c.checkRecovered(f.Pebble, possible)
+			index, err = h.checkRecovered(f.Pebble, possibleIndexes)
 		}
 		if err == nil {
-			err = then(f, at)
+			err = action(f, index)
 		}
 		return errors.Join(err, f.close())
 	}
 	return &sweep.Subject[raft.Index]{
 		Live: func(fs vfs.FS, ledger *sweep.Ledger[raft.Index], rng *rand.Rand) error {
-			return start(fs, ledger.Possible(), func(f *follower, at raft.Index) error {
-				ledger.Settle(at)
+			return recoverAndRun(fs, ledger.Possible(), func(f *follower, index raft.Index) error {
+				ledger.Settle(index)
 				for range 2 {
-					if at += 10 * raft.Index(1+rng.IntN(4)); at > historyLength {
+					if index += 10 * raft.Index(1+rng.IntN(4)); index > historyLength {
 						break
 					}
-					chunks := f.chunks(at, c.streams[int(at)])
+					chunks := f.snapshotChunks(index, h.streams[int(index)])
 					if err := f.store(chunks[:rng.IntN(len(chunks))]); err != nil { // an interrupted transfer
 						return err
 					}
-					number := ledger.Begin(at)
+					operationID := ledger.Begin(index)
 					if err := f.store(chunks); err != nil {
 						return err
 					}
-					ledger.Done(number)
+					ledger.Done(operationID)
 					if err := f.install(); err != nil {
 						return err
 					}
@@ -117,8 +117,8 @@ func sweepStaging(c *history) *sweep.Subject[raft.Index] {
 				return nil
 			})
 		},
-		Check: func(fs vfs.FS, possible []raft.Index) error {
-			return start(fs, possible, func(*follower, raft.Index) error {
+		Check: func(fs vfs.FS, possibleIndexes []raft.Index) error {
+			return recoverAndRun(fs, possibleIndexes, func(*follower, raft.Index) error {
 				if _, err := fs.Stat(stagedPath); err == nil {
 					return sweep.Violation("%s is left behind", stagedPath)
 				}
@@ -132,7 +132,7 @@ func sweepStaging(c *history) *sweep.Subject[raft.Index] {
 // installed.
 func TestSweepStaging(t *testing.T) {
 	s := sweep.Start(t, "staged snapshot: crashes and faults")
-	subject := sweepStaging(newHistory(t))
+	subject := newStagingSubject(newHistory(t))
 	s.Each(s.Pick(1, 4), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 3)) })
 	s.Each(s.Pick(race.Pick(3, 1), 100), func(i int) error { return subject.Lives(s, uint64(i), 4) })
 	s.EachFault(1, s.Pick(race.Pick(12, 48), 1), subject)
@@ -152,21 +152,21 @@ func TestBadSnapshotIsNotStaged(t *testing.T) {
 	state := newHistory(t).streams[400]
 	fs := vfs.NewMem()
 	f := mustOpenFollower(t, fs)
-	flipped := f.chunks(400, state)
-	last := flipped[len(flipped)-1].Data
-	last[len(last)-1] ^= 1
+	corruptChunks := f.snapshotChunks(400, state)
+	lastChunk := corruptChunks[len(corruptChunks)-1].Data
+	lastChunk[len(lastChunk)-1] ^= 1
 	for name, chunks := range map[string][]raft.Chunk{
-		"corrupt trailer": flipped, "truncated state": f.chunks(400, state[:len(state)-1]), "wrong index": f.chunks(7, state),
-		"receipt": f.chunks(400, append([]byte(receiptMagic), make([]byte, 12)...)),
+		"corrupt trailer": corruptChunks, "truncated state": f.snapshotChunks(400, state[:len(state)-1]), "wrong index": f.snapshotChunks(7, state),
+		"receipt": f.snapshotChunks(400, append([]byte(receiptMagic), make([]byte, 12)...)),
 	} {
 		err := f.store(chunks)
-		_, _, received, _ := f.files.Received()
+		_, _, received, _ := f.snapshotDir.Received()
 		if _, statErr := fs.Stat(stagedPath); err == nil || received || statErr == nil {
 			t.Errorf("%s: Store() = %v, snapshot received = %t, staged tables remain = %t; want an error, false and false",
 				name, err, received, statErr == nil)
 		}
 	}
-	if err := errors.Join(f.store(f.chunks(400, state)), f.install()); err != nil {
+	if err := errors.Join(f.store(f.snapshotChunks(400, state)), f.install()); err != nil {
 		t.Errorf("installing a valid snapshot after the invalid ones: %v", err)
 	}
 }
@@ -188,10 +188,10 @@ func TestCorruptStagedStateIsFoundAfterARestart(t *testing.T) {
 	} {
 		fs := vfs.NewMem()
 		f := mustOpenFollower(t, fs)
-		if err := errors.Join(f.store(f.chunks(400, state)), f.close(), corrupt(fs)); err != nil {
+		if err := errors.Join(f.store(f.snapshotChunks(400, state)), f.close(), corrupt(fs)); err != nil {
 			t.Fatal(err)
 		}
-		_, receipt, _, err := mustOpenFollower(t, fs).files.Received()
+		_, receipt, _, err := mustOpenFollower(t, fs).snapshotDir.Received()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -212,9 +212,9 @@ func FuzzReceipt(f *testing.F) {
 	f.Cleanup(func() { _ = m.Close() })
 	f.Add(make([]byte, 12))
 	f.Add(bytes.Repeat([]byte{0xff}, 12))
-	f.Fuzz(func(t *testing.T, rest []byte) {
-		if m.Restore(0, bytes.NewReader(append([]byte(receiptMagic), rest...))) == nil || m.Failure().Get() != nil {
-			t.Errorf("receipt %x: want Restore to reject it without a disk failure; disk failure: %v", rest, m.Failure().Get())
+	f.Fuzz(func(t *testing.T, payload []byte) {
+		if m.Restore(0, bytes.NewReader(append([]byte(receiptMagic), payload...))) == nil || m.Failure().Get() != nil {
+			t.Errorf("receipt %x: want Restore to reject it without a disk failure; disk failure: %v", payload, m.Failure().Get())
 		}
 	})
 }

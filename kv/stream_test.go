@@ -93,12 +93,12 @@ func filterStream(t testing.TB, stream []byte, keep func(key []byte) bool) []byt
 }
 
 // newPopulatedStateMachine returns a state machine populated with keys, sessions and cached replies.
-func newPopulatedStateMachine(t testing.TB, kind string, rng *rand.Rand, entries int) stateMachine {
+func newPopulatedStateMachine(t testing.TB, kind string, rng *rand.Rand, rounds int) stateMachine {
 	t.Helper()
 	m := newStateMachine(t, kind)
 	mustApply(t, m, AppendOpenSession(nil), AppendOpenSession(nil))
 	c := &sessionClient{id: 2, commands: map[uint64][]byte{}}
-	for range entries {
+	for range rounds {
 		mustApply(t, m, randomCommand(rng), c.nextCommand(rng))
 	}
 	return m
@@ -106,34 +106,34 @@ func newPopulatedStateMachine(t testing.TB, kind string, rng *rand.Rand, entries
 
 // TestSnapshotStreamRestoresAcrossImplementations restores each kind of state machine from the stream of each kind.
 func TestSnapshotStreamRestoresAcrossImplementations(t *testing.T) {
-	for _, from := range stateMachineKinds {
-		source := newPopulatedStateMachine(t, from, rand.New(rand.NewPCG(1, 2)), 200)
+	for _, sourceKind := range stateMachineKinds {
+		source := newPopulatedStateMachine(t, sourceKind, rand.New(rand.NewPCG(1, 2)), 200)
 		index, err := source.Applied()
 		if err != nil {
 			t.Fatal(err)
 		}
 		stream := streamOf(t, source)
-		for _, to := range stateMachineKinds {
-			target := newPopulatedStateMachine(t, to, rand.New(rand.NewPCG(3, 4)), 100)
+		for _, targetKind := range stateMachineKinds {
+			target := newPopulatedStateMachine(t, targetKind, rand.New(rand.NewPCG(3, 4)), 100)
 			mustRestore(t, target, index, stream)
 			requireSameHash(t, source, target)
 			if !bytes.Equal(streamOf(t, target), stream) {
-				t.Errorf("%s restored from %s produces a different stream", to, from)
+				t.Errorf("%s restored from %s produces a different stream", targetKind, sourceKind)
 			}
-			next := AppendSession(nil, 2, 1<<40, 1<<40, AppendIncr(nil, []byte("n")))
-			mustApply(t, target, next)
+			sessionIncr := AppendSession(nil, 2, 1<<40, 1<<40, AppendIncr(nil, []byte("n")))
+			mustApply(t, target, sessionIncr)
 			if got := mustApply(t, target, AppendGet(nil, []byte("n")))[0]; got.Kind != ReplyBulk {
-				t.Errorf("%s restored from %s: GET after a session INCR = %+v, want a value", to, from, got)
+				t.Errorf("%s restored from %s: GET after a session INCR = %+v, want a value", targetKind, sourceKind, got)
 			}
 		}
 		null := NewNull()
 		mustRestore(t, null, index, stream)
 		mustRestore(t, NewNull(), index, streamOf(t, null))
 		if err := source.Restore(index, bytes.NewReader(streamOf(t, null))); !errors.Is(err, errNullState) {
-			t.Errorf("%s restored from the null state machine: got %v, want %v", from, err, errNullState)
+			t.Errorf("%s restored from the null state machine: got %v, want %v", sourceKind, err, errNullState)
 		}
 		if !bytes.Equal(streamOf(t, source), stream) {
-			t.Errorf("%s changed although it rejected the snapshot of the null state machine", from)
+			t.Errorf("%s changed although it rejected the snapshot of the null state machine", sourceKind)
 		}
 	}
 }
@@ -149,7 +149,7 @@ func TestMalformedStreamLeavesStateUnchanged(t *testing.T) {
 		if kind != "null" {
 			m = newPopulatedStateMachine(t, kind, rng, 20)
 		}
-		_, before, err := m.Hash()
+		_, hashBefore, err := m.Hash()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -159,25 +159,25 @@ func TestMalformedStreamLeavesStateUnchanged(t *testing.T) {
 				t.Fatalf("%s: %s: Restore = %v, want ErrStream", kind, name, err)
 			}
 		}
-		step := 1
+		stride := 1
 		if kind == "pebble" {
-			step = 7 // each attempt builds a table, which is slow
+			stride = 7 // each attempt builds a table, which is slow
 		}
-		for n := 0; n < len(stream); n += step {
+		for n := 0; n < len(stream); n += stride {
 			wantRejected(fmt.Sprintf("truncated at %d", n), index, stream[:n])
 		}
-		for bit := 0; bit < 8*len(stream); bit += step {
-			bad := bytes.Clone(stream)
-			bad[bit/8] ^= 1 << (bit % 8)
-			wantRejected(fmt.Sprintf("bit %d flipped", bit), index, bad)
+		for bit := 0; bit < 8*len(stream); bit += stride {
+			corruptStream := bytes.Clone(stream)
+			corruptStream[bit/8] ^= 1 << (bit % 8)
+			wantRejected(fmt.Sprintf("bit %d flipped", bit), index, corruptStream)
 		}
 		wantRejected("trailing byte", index, append(bytes.Clone(stream), 0))
 		wantRejected("wrong index", index+1, stream)
-		broken := io.MultiReader(bytes.NewReader(stream[:len(stream)/2]), iotest.ErrReader(io.ErrClosedPipe))
-		if err := m.Restore(index, broken); !errors.Is(err, io.ErrClosedPipe) || errors.Is(err, ErrStream) {
+		failingReader := io.MultiReader(bytes.NewReader(stream[:len(stream)/2]), iotest.ErrReader(io.ErrClosedPipe))
+		if err := m.Restore(index, failingReader); !errors.Is(err, io.ErrClosedPipe) || errors.Is(err, ErrStream) {
 			t.Errorf("%s: Restore from a failing reader = %v, want the reader's error and not ErrStream", kind, err)
 		}
-		if got, after, err := m.Hash(); err != nil || got != applied || after != before {
+		if got, hashAfter, err := m.Hash(); err != nil || got != applied || hashAfter != hashBefore {
 			t.Errorf("%s: rejected streams changed the state hash or index: got index %d (error %v), want %d", kind, got, err,
 				applied)
 		}

@@ -30,9 +30,9 @@ type history struct {
 func newHistory(t *testing.T) *history {
 	t.Helper()
 	rng := rand.New(rand.NewPCG(11, 12))
-	c := &history{hashes: make([]Hash, 1, historyLength+1), streams: map[int][]byte{}}
+	h := &history{hashes: make([]Hash, 1, historyLength+1), streams: map[int][]byte{}}
 	m := NewMem()
-	_, c.hashes[0], _ = m.Hash()
+	_, h.hashes[0], _ = m.Hash()
 	sessions := []uint64{}
 	for index := 1; index <= historyLength; index++ {
 		command := randomCommand(rng)
@@ -50,20 +50,20 @@ func newHistory(t *testing.T) *history {
 			command = AppendSession(nil, sessions[rng.IntN(len(sessions))], uint64(1+rng.IntN(30)), 0,
 				AppendIncr(nil, []byte("counter")))
 		}
-		c.commands = append(c.commands, command)
+		h.commands = append(h.commands, command)
 		if err := m.Apply(spanOf(raft.Index(index-1), command), nil); err != nil {
 			t.Fatal(err)
 		}
-		_, h, err := m.Hash()
+		_, hash, err := m.Hash()
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.hashes = append(c.hashes, h)
+		h.hashes = append(h.hashes, hash)
 		if index%10 == 0 {
-			c.streams[index] = snapshotBytes(t, m)
+			h.streams[index] = snapshotBytes(t, m)
 		}
 	}
-	return c
+	return h
 }
 
 // snapshotBytes returns the snapshot stream of the current state of m.
@@ -85,54 +85,54 @@ func snapshotBytes(t *testing.T, m stateMachine) []byte {
 
 // checkRecovered returns the applied index of m. It checks that the index is one of the possible indexes, and that the
 // state matches the history.
-func (c *history) checkRecovered(m stateMachine, possible []raft.Index) (raft.Index, error) {
-	at, err := m.Applied()
+func (h *history) checkRecovered(m stateMachine, possibleIndexes []raft.Index) (raft.Index, error) {
+	appliedIndex, err := m.Applied()
 	if err != nil {
 		return 0, err
 	}
-	if !slices.Contains(possible, at) {
+	if !slices.Contains(possibleIndexes, appliedIndex) {
 		return 0, sweep.Violation("recovered applied index %d, want the durable index %d or one of %d later indexes up to %d",
-			at, possible[0], len(possible)-1, possible[len(possible)-1])
+			appliedIndex, possibleIndexes[0], len(possibleIndexes)-1, possibleIndexes[len(possibleIndexes)-1])
 	}
-	return at, c.check(m, at)
+	return appliedIndex, h.checkState(m, appliedIndex)
 }
 
-// check returns an error unless m is at index and has the expected hash.
-func (c *history) check(m stateMachine, index raft.Index) error {
-	at, hash, err := m.Hash()
+// checkState returns an error unless m is at index and has the expected hash.
+func (h *history) checkState(m stateMachine, index raft.Index) error {
+	appliedIndex, hash, err := m.Hash()
 	if err != nil {
 		return err
 	}
-	if at != index || hash != c.hashes[index] {
+	if appliedIndex != index || hash != h.hashes[index] {
 		return sweep.Violation("at index %d: got hash %v and applied index %d, want hash %v",
-			index, hash, at, c.hashes[index])
+			index, hash, appliedIndex, h.hashes[index])
 	}
 	return nil
 }
 
-// sweepStateMachine returns a subject for the crash and fault injection of package sweep. The subject applies the
+// newSweepSubject returns a subject for the crash and fault injection of package sweep. The subject applies the
 // history c to a state machine, with at most steps operations per run. closePersists tells whether Close makes the
 // state durable.
-func sweepStateMachine(
-	c *history, steps int, closePersists bool, open func(vfs.FS) (stateMachine, error),
+func newSweepSubject(
+	h *history, steps int, closePersists bool, open func(vfs.FS) (stateMachine, error),
 ) *sweep.Subject[raft.Index] {
 	return &sweep.Subject[raft.Index]{
 		Live: func(fs vfs.FS, ledger *sweep.Ledger[raft.Index], rng *rand.Rand) error {
 			r := &stateMachineRun{
-				history: c, open: func() (stateMachine, error) { return open(fs) }, closePersists: closePersists,
+				history: h, open: func() (stateMachine, error) { return open(fs) }, closePersists: closePersists,
 				ledger: ledger, rng: rng,
 			}
 			return r.run(steps)
 		},
-		Check: func(fs vfs.FS, possible []raft.Index) error {
+		Check: func(fs vfs.FS, possibleIndexes []raft.Index) error {
 			m, err := open(fs)
 			if err != nil {
 				return fmt.Errorf("open: %w", err)
 			}
-			at, err := c.checkRecovered(m, possible)
-			if upto := min(at+3, historyLength); err == nil && at < upto { // replay the next commands
-				if err = m.Apply(spanOf(at, c.commands[at:upto]...), nil); err == nil {
-					err = c.check(m, upto)
+			appliedIndex, err := h.checkRecovered(m, possibleIndexes)
+			if lastIndex := min(appliedIndex+3, historyLength); err == nil && appliedIndex < lastIndex { // replay the next commands
+				if err = m.Apply(spanOf(appliedIndex, h.commands[appliedIndex:lastIndex]...), nil); err == nil {
+					err = h.checkState(m, lastIndex)
 				}
 			}
 			if closeErr := m.Close(); err == nil {
@@ -169,117 +169,117 @@ type stateMachineRun struct {
 	rng           *rand.Rand
 
 	stateMachine stateMachine
-	at           raft.Index
-	number       int // the number that ledger.Begin assigned to the current state
+	appliedIndex raft.Index
+	operationID  int // the number that ledger.Begin assigned to the current state
 }
 
-func (l *stateMachineRun) run(steps int) error {
-	if err := l.start(); err != nil {
+func (r *stateMachineRun) run(steps int) error {
+	if err := r.start(); err != nil {
 		return err
 	}
-	for i := 0; i < steps && l.at < historyLength; i++ {
-		if err := l.step(); err != nil {
-			return l.checkStopped(err)
+	for i := 0; i < steps && r.appliedIndex < historyLength; i++ {
+		if err := r.step(); err != nil {
+			return r.checkStopped(err)
 		}
 	}
-	if err := l.stop(); err != nil {
-		return l.checkStopped(err)
+	if err := r.stop(); err != nil {
+		return r.checkStopped(err)
 	}
 	return nil
 }
 
-func (l *stateMachineRun) start() error {
-	m, err := l.open()
+func (r *stateMachineRun) start() error {
+	m, err := r.open()
 	if err != nil {
 		return fmt.Errorf("open: %w", err)
 	}
-	at, err := l.history.checkRecovered(m, l.ledger.Possible())
+	appliedIndex, err := r.history.checkRecovered(m, r.ledger.Possible())
 	if err != nil {
 		_ = m.Close()
 		return err
 	}
-	l.stateMachine, l.at, l.number = m, at, -1
-	l.ledger.Settle(at)
+	r.stateMachine, r.appliedIndex, r.operationID = m, appliedIndex, -1
+	r.ledger.Settle(appliedIndex)
 	return nil
 }
 
-func (l *stateMachineRun) stop() error {
-	m := l.stateMachine
-	l.stateMachine = nil
+func (r *stateMachineRun) stop() error {
+	m := r.stateMachine
+	r.stateMachine = nil
 	if err := m.Close(); err != nil {
 		return err
 	}
-	if l.closePersists {
-		l.markDurable(l.number)
+	if r.closePersists {
+		r.markDurable(r.operationID)
 	}
 	return nil
 }
 
 // markDurable marks the state with the given ledger number as durable. It skips the state recovered at startup (number
 // -1).
-func (l *stateMachineRun) markDurable(number int) {
-	if number >= 0 {
-		l.ledger.Done(number)
+func (r *stateMachineRun) markDurable(operationID int) {
+	if operationID >= 0 {
+		r.ledger.Done(operationID)
 	}
 }
 
 // checkStopped checks that the state machine persists nothing after the failure err. It then closes the state machine
 // and returns err.
-func (l *stateMachineRun) checkStopped(err error) error {
-	if l.stateMachine == nil {
+func (r *stateMachineRun) checkStopped(err error) error {
+	if r.stateMachine == nil {
 		return err
 	}
-	defer func() { _ = l.stateMachine.Close() }() // may report the same failure again
+	defer func() { _ = r.stateMachine.Close() }() // may report the same failure again
 	if sweep.Violated(err) {
 		return err
 	}
-	if next := (l.at/10 + 1) * 10; next <= historyLength {
-		if l.stateMachine.Restore(next, bytes.NewReader(l.history.streams[int(next)])) == nil {
+	if snapshotIndex := (r.appliedIndex/10 + 1) * 10; snapshotIndex <= historyLength {
+		if r.stateMachine.Restore(snapshotIndex, bytes.NewReader(r.history.streams[int(snapshotIndex)])) == nil {
 			return sweep.Violation("Restore succeeded after the failure %w", err)
 		}
 	}
-	v, snapshotErr := l.stateMachine.Snapshot()
+	v, snapshotErr := r.stateMachine.Snapshot()
 	if snapshotErr != nil {
 		return err
 	}
 	defer func() { _ = v.Close() }()
-	if l.number >= 0 && v.Persist() == nil && !slices.Contains(l.ledger.Possible()[:1], v.Index()) {
+	if r.operationID >= 0 && v.Persist() == nil && !slices.Contains(r.ledger.Possible()[:1], v.Index()) {
 		return sweep.Violation("Persist succeeded after the failure %w", err)
 	}
 	return err
 }
 
-func (l *stateMachineRun) step() error {
-	switch n := l.rng.IntN(100); {
+func (r *stateMachineRun) step() error {
+	switch n := r.rng.IntN(100); {
 	case n < 75:
-		return l.apply()
+		return r.apply()
 	case n < 88:
-		return l.persist()
+		return r.persist()
 	case n < 93:
-		return l.restore()
+		return r.restore()
 	case n < 96:
-		return l.history.check(l.stateMachine, l.at)
+		return r.history.checkState(r.stateMachine, r.appliedIndex)
 	default:
-		if err := l.stop(); err != nil {
+		if err := r.stop(); err != nil {
 			return err
 		}
-		return l.start()
+		return r.start()
 	}
 }
 
-func (l *stateMachineRun) apply() error {
-	upto := min(l.at+raft.Index(1+l.rng.IntN(8)), historyLength)
-	number := l.ledger.Begin(upto)
-	if err := l.stateMachine.Apply(spanOf(l.at, l.history.commands[l.at:upto]...), nil); err != nil {
+func (r *stateMachineRun) apply() error {
+	lastIndex := min(r.appliedIndex+raft.Index(1+r.rng.IntN(8)), historyLength)
+	operationID := r.ledger.Begin(lastIndex)
+	if err := r.stateMachine.Apply(spanOf(r.appliedIndex, r.history.commands[r.appliedIndex:lastIndex]...), nil); err != nil {
 		return err
 	}
-	l.at, l.number = upto, number
+	r.appliedIndex, r.operationID = lastIndex, operationID
 	return nil
 }
 
 // persist takes a view and makes it durable. Half of the time, it applies more commands in between.
-func (l *stateMachineRun) persist() (err error) {
-	v, err := l.stateMachine.Snapshot()
+func (r *stateMachineRun) persist() (err error) {
+	v, err := r.stateMachine.Snapshot()
 	if err != nil {
 		return err
 	}
@@ -288,17 +288,17 @@ func (l *stateMachineRun) persist() (err error) {
 			err = closeErr
 		}
 	}()
-	number, index := l.number, l.at
-	if l.rng.IntN(2) == 0 {
-		if err := l.apply(); err != nil {
+	operationID, index := r.operationID, r.appliedIndex
+	if r.rng.IntN(2) == 0 {
+		if err := r.apply(); err != nil {
 			return err
 		}
 	}
 	if err := v.Persist(); err != nil {
 		return err
 	}
-	l.markDurable(number)
-	stream := l.history.streams[int(index)]
+	r.markDurable(operationID)
+	stream := r.history.streams[int(index)]
 	if stream == nil {
 		return nil
 	}
@@ -313,25 +313,25 @@ func (l *stateMachineRun) persist() (err error) {
 }
 
 // restore skips ahead by restoring a snapshot.
-func (l *stateMachineRun) restore() error {
-	next := (l.at/10 + 1 + raft.Index(l.rng.IntN(3))) * 10
-	if next > historyLength {
+func (r *stateMachineRun) restore() error {
+	snapshotIndex := (r.appliedIndex/10 + 1 + raft.Index(r.rng.IntN(3))) * 10
+	if snapshotIndex > historyLength {
 		return nil
 	}
-	var stream io.Reader = bytes.NewReader(l.history.streams[int(next)])
-	number := l.ledger.Begin(next)
-	if err := l.stateMachine.Restore(next, stream); err != nil {
+	var stream io.Reader = bytes.NewReader(r.history.streams[int(snapshotIndex)])
+	operationID := r.ledger.Begin(snapshotIndex)
+	if err := r.stateMachine.Restore(snapshotIndex, stream); err != nil {
 		return err
 	}
-	l.ledger.Done(number)
-	l.at, l.number = next, number
+	r.ledger.Done(operationID)
+	r.appliedIndex, r.operationID = snapshotIndex, operationID
 	return nil
 }
 
 // TestSweepMachineCrash crashes the Pebble state machine, which has no WAL, before each disk mutation.
 func TestSweepMachineCrash(t *testing.T) {
 	s := sweep.Start(t, "Pebble state machine: crash at every disk mutation")
-	subject := sweepStateMachine(newHistory(t), s.Pick(6, 40), true, openPebbleForSweep)
+	subject := newSweepSubject(newHistory(t), s.Pick(6, 40), true, openPebbleForSweep)
 	s.Each(s.Pick(1, 4), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
 }
 
@@ -339,20 +339,20 @@ func TestSweepMachineCrash(t *testing.T) {
 // runs.
 func TestSweepMachineRepeatedCrashes(t *testing.T) {
 	s := sweep.Start(t, "Pebble state machine: repeated crashes")
-	subject := sweepStateMachine(newHistory(t), 40, true, openPebbleForSweep)
+	subject := newSweepSubject(newHistory(t), 40, true, openPebbleForSweep)
 	s.Each(s.Pick(race.Pick(6, 2), 200), func(i int) error { return subject.Lives(s, uint64(i), 5) })
 }
 
 // TestSweepMachineFaults fails each disk operation of the Pebble state machine, one at a time.
 func TestSweepMachineFaults(t *testing.T) {
 	s := sweep.Start(t, "Pebble state machine: every operation fails")
-	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), sweepStateMachine(newHistory(t), 40, true, openPebbleForSweep))
+	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), newSweepSubject(newHistory(t), 40, true, openPebbleForSweep))
 }
 
 // TestSweepMemMachine runs the same three sweeps on the in-memory state machine with a state file.
 func TestSweepMemMachine(t *testing.T) {
 	s := sweep.Start(t, "in-memory state machine with a file: crashes and faults")
-	subject := sweepStateMachine(newHistory(t), 40, false, openMemForSweep)
+	subject := newSweepSubject(newHistory(t), 40, false, openMemForSweep)
 	s.Each(s.Pick(1, 10), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
 	s.Each(s.Pick(race.Pick(6, 2), 100), func(i int) error { return subject.Lives(s, uint64(i), 5) })
 	s.EachFault(s.Pick(1, 3), s.Pick(race.Pick(8, 32), 1), subject)

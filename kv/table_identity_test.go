@@ -31,13 +31,13 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 		must(m.flush())
 	}
 	must(m.Close())
-	list := func(fs vfs.FS) []string {
+	listFiles := func(fs vfs.FS) []string {
 		names, err := fs.List("/kv")
 		must(err)
 		return slices.DeleteFunc(slices.Sorted(slices.Values(names)), func(name string) bool { return name == "LOCK" })
 	}
-	tables := slices.DeleteFunc(list(disk), func(name string) bool { return !strings.HasSuffix(name, ".sst") })
-	size := func(name string) int64 {
+	tables := slices.DeleteFunc(listFiles(disk), func(name string) bool { return !strings.HasSuffix(name, ".sst") })
+	fileSize := func(name string) int64 {
 		file, err := disk.Open("/kv/" + name)
 		must(err)
 		n, err := io.Copy(io.Discard, file)
@@ -45,23 +45,23 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 		return n
 	}
 	wantRefused := func(name string, fs vfs.FS) {
-		before := list(fs)
+		filesBefore := listFiles(fs)
 		m, err := OpenPebble(Options{Dir: "/kv", FS: fs})
 		if err == nil {
 			must(m.Close())
 		}
-		if after := list(fs); !errors.Is(err, storage.ErrCorrupt) || !slices.Equal(after, before) {
+		if filesAfter := listFiles(fs); !errors.Is(err, storage.ErrCorrupt) || !slices.Equal(filesAfter, filesBefore) {
 			t.Errorf("%s: OpenPebble returned %v and left the files %q, want ErrCorrupt and the unchanged files %q", name, err,
-				after, before)
+				filesAfter, filesBefore)
 		}
 	}
-	pairs := 0
+	pairCount := 0
 	for i, a := range tables {
 		for _, b := range tables[i+1:] {
-			if size(a) != size(b) {
+			if fileSize(a) != fileSize(b) {
 				continue
 			}
-			pairs++
+			pairCount++
 			fs := disk.CrashClone(vfs.CrashCloneCfg{})
 			must(errors.Join(fs.Rename("/kv/"+a, "/x"), fs.Rename("/kv/"+b, "/kv/"+a), fs.Rename("/x", "/kv/"+b)))
 			wantRefused("swap "+a+" and "+b, fs)
@@ -70,18 +70,18 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 			wantRefused("copy "+a+" over "+b, fs)
 		}
 	}
-	other := vfs.NewMem() // the disk of another replica, which flushed at a different index
-	m, err = OpenPebble(Options{Dir: "/kv", FS: other})
+	otherDisk := vfs.NewMem() // the disk of another replica, which flushed at a different index
+	m, err = OpenPebble(Options{Dir: "/kv", FS: otherDisk})
 	must(err)
 	for range 2 {
 		mustApply(t, m, AppendIncr(nil, []byte("n")))
 	}
 	must(m.Close())
-	must(vfs.CopyAcrossFS(disk, "/kv/"+tables[0], other, "/kv/"+tables[0]))
-	wantRefused("applied-index table copied from another node", other)
-	if pairs != 6 {
+	must(vfs.CopyAcrossFS(disk, "/kv/"+tables[0], otherDisk, "/kv/"+tables[0]))
+	wantRefused("applied-index table copied from another node", otherDisk)
+	if pairCount != 6 {
 		t.Errorf(
 			"got %d equal-size pairs among the tables %q, want 6: 3 pairs of applied-index tables and 3 pairs of data tables",
-			pairs, tables)
+			pairCount, tables)
 	}
 }

@@ -11,9 +11,9 @@ import (
 )
 
 // The Tables method counts a flush for each Persist and a merge for each compaction. After Close, all counts are zero.
-func TestTablesCountsFlushesAndMerges(t *testing.T) {
+func TestTablesMethodCountsFlushesAndCompactions(t *testing.T) {
 	m := openTestPebble(t, vfs.NewMem())
-	before := m.Tables()
+	initialCounts := m.Tables()
 	value := bytes.Repeat([]byte{'v'}, 100)
 	const rounds = 4 * sublevelsToCompact
 	for round := range rounds {
@@ -31,13 +31,13 @@ func TestTablesCountsFlushesAndMerges(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got := m.Tables().Flushes - before.Flushes; got < rounds {
+	if got := m.Tables().Flushes - initialCounts.Flushes; got < rounds {
 		t.Errorf("got %d flushes, want at least %d (one per Persist)", got, rounds)
 	}
 	if err := m.db.Compact(t.Context(), []byte{0}, []byte{0xff}, false); err != nil {
 		t.Fatal(err)
 	}
-	if got := m.Tables().Merges - before.Merges; got == 0 {
+	if got := m.Tables().Merges - initialCounts.Merges; got == 0 {
 		t.Error("no merge was counted after a full compaction")
 	}
 	if err := m.Close(); err != nil {

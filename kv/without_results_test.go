@@ -46,15 +46,15 @@ func TestReadsWithoutResultsDoNotCopyValues(t *testing.T) {
 				AppendSet(nil, k, nil, FlagNX|FlagGet))
 		}
 		span := spanOf(1, commands...)
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
+		var statsBefore, statsAfter runtime.MemStats
+		runtime.ReadMemStats(&statsBefore)
 		if err := m.Apply(span, nil); err != nil {
 			t.Fatal(err)
 		}
-		runtime.ReadMemStats(&after)
+		runtime.ReadMemStats(&statsAfter)
 		// The limit allows for Pebble's own allocations, and is far below the size of 200 copies of the value.
-		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > uint64(16*len(value)) {
-			t.Errorf("%s: reads without results allocated %d KiB, want at most 16 MiB", kind, allocated>>10)
+		if allocatedBytes := statsAfter.TotalAlloc - statsBefore.TotalAlloc; allocatedBytes > uint64(16*len(value)) {
+			t.Errorf("%s: reads without results allocated %d KiB, want at most 16 MiB", kind, allocatedBytes>>10)
 		}
 		if got := mustApply(t, m, AppendGet(nil, k))[0]; len(got.Bulk) != len(value) {
 			t.Errorf("%s: the value has %d bytes, want %d", kind, len(got.Bulk), len(value))
@@ -66,28 +66,28 @@ func TestReadsWithoutResultsDoNotCopyValues(t *testing.T) {
 func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
 	for _, kind := range stateMachineKinds {
 		m := newStateMachine(t, kind)
-		k, old, value := []byte("k"), make([]byte, 1<<20), bytes.Repeat([]byte("v"), 1<<20)
+		k, oldValue, value := []byte("k"), make([]byte, 1<<20), bytes.Repeat([]byte("v"), 1<<20)
 		var commands [][]byte
 		for range 100 {
 			commands = append(commands, AppendGet(nil, k), AppendExists(nil, k))
 		}
-		all := slices.Concat([][]byte{AppendSet(nil, k, old, 0)}, commands,
+		allCommands := slices.Concat([][]byte{AppendSet(nil, k, oldValue, 0)}, commands,
 			[][]byte{AppendSet(nil, k, value, 0)}, commands, [][]byte{AppendDel(nil, k)}, commands)
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
-		results := make([][]byte, len(all))
-		if err := m.Apply(spanOf(0, all...), results); err != nil {
+		var statsBefore, statsAfter runtime.MemStats
+		runtime.ReadMemStats(&statsBefore)
+		results := make([][]byte, len(allCommands))
+		if err := m.Apply(spanOf(0, allCommands...), results); err != nil {
 			t.Fatal(err)
 		}
-		runtime.ReadMemStats(&after)
-		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 32<<20 { // far below the size of 200 copies
-			t.Errorf("%s: 200 GETs of two 1 MiB values allocated %d KiB, want at most 32 MiB", kind, allocated>>10)
+		runtime.ReadMemStats(&statsAfter)
+		if allocatedBytes := statsAfter.TotalAlloc - statsBefore.TotalAlloc; allocatedBytes > 32<<20 { // far below the size of 200 copies
+			t.Errorf("%s: 200 GETs of two 1 MiB values allocated %d KiB, want at most 32 MiB", kind, allocatedBytes>>10)
 		}
 		var want Reply
 		var c Command
 		for i, result := range results {
 			got, err := DecodeReply(result)
-			if err = errors.Join(err, c.Decode(all[i])); err != nil {
+			if err = errors.Join(err, c.Decode(allCommands[i])); err != nil {
 				t.Fatal(err)
 			}
 			switch {

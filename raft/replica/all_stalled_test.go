@@ -15,14 +15,14 @@ import (
 // slowDisk is a log with a variable fsync time, and a background file operation of variable duration.
 type slowDisk struct {
 	*logmem.Log
-	fsync     atomic.Int64
-	operation atomic.Pointer[[2]time.Time] // start and end
+	fsyncDuration     atomic.Int64
+	operationInterval atomic.Pointer[[2]time.Time] // start and end
 }
 
 func (d *slowDisk) Append(hs *raft.HardState, spans []raft.Span) (func() error, error) {
 	wait, err := d.Log.Append(hs, spans)
 	return func() error {
-		for began := time.Now(); time.Since(began) < time.Duration(d.fsync.Load()); {
+		for start := time.Now(); time.Since(start) < time.Duration(d.fsyncDuration.Load()); {
 			time.Sleep(10 * time.Millisecond)
 		}
 		return wait()
@@ -30,13 +30,13 @@ func (d *slowDisk) Append(hs *raft.HardState, spans []raft.Span) (func() error, 
 }
 
 // startOperation simulates the start of a background file operation with the given duration.
-func (d *slowDisk) startOperation(takes time.Duration) {
-	d.operation.Store(&[2]time.Time{time.Now(), time.Now().Add(takes)})
+func (d *slowDisk) startOperation(duration time.Duration) {
+	d.operationInterval.Store(&[2]time.Time{time.Now(), time.Now().Add(duration)})
 }
 
 // operationAge returns how long the current file operation has been running, or 0 if there is none.
 func (d *slowDisk) operationAge() time.Duration {
-	if op := d.operation.Load(); op != nil && time.Now().Before(op[1]) {
+	if op := d.operationInterval.Load(); op != nil && time.Now().Before(op[1]) {
 		return time.Since(op[0])
 	}
 	return 0
@@ -53,7 +53,7 @@ func withSlowDisks(t *testing.T, n int, core raft.Config, test func(*cluster, ma
 			if _, err := c.boot(id, d.Log, o); err != nil {
 				c.t.Fatal(err)
 			}
-			defer d.fsync.Store(0)
+			defer d.fsyncDuration.Store(0)
 		}
 		_, leader := c.leader()
 		c.mustPropose(leader, "before")
@@ -65,11 +65,11 @@ func withSlowDisks(t *testing.T, n int, core raft.Config, test func(*cluster, ma
 func (c *cluster) writeFor(d time.Duration) (outage time.Duration) {
 	c.t.Helper()
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-		began := time.Now()
+		start := time.Now()
 		if err := c.write("during"); err != nil {
 			c.t.Fatal(err)
 		}
-		outage = max(outage, time.Since(began))
+		outage = max(outage, time.Since(start))
 	}
 	return outage
 }
@@ -101,7 +101,7 @@ func TestSlowFileOperationOnAllNodesKeepsTheLeader(t *testing.T) {
 func TestRepeatedSlowFileOperationsDoNotKeepMovingLeadership(t *testing.T) {
 	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 		term := c.term()
-		slowLeader := func() {
+		stallLeader := func() {
 			id, _ := c.leader()
 			disks[id].startOperation(3 * time.Second)
 			if outage := c.writeFor(12 * time.Second); outage > 20*time.Millisecond {
@@ -109,13 +109,13 @@ func TestRepeatedSlowFileOperationsDoNotKeepMovingLeadership(t *testing.T) {
 			}
 		}
 		for range 6 {
-			slowLeader()
+			stallLeader()
 		}
 		if got := c.term() - term; got != 2 {
 			c.t.Errorf("got %d leader changes, want 2: one to each node that had not been slow yet", got)
 		}
 		time.Sleep(10 * time.Minute)
-		if slowLeader(); c.term()-term != 3 {
+		if stallLeader(); c.term()-term != 3 {
 			c.t.Error("no leader change after 10 minutes, want the followers' earlier stalls to be forgotten")
 		}
 	})
@@ -146,7 +146,7 @@ func TestFailedTransferEndsLeadershipOnlyIfWritesAreBlocked(t *testing.T) {
 	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		c.wrapTransport = func(link replica.Transport) replica.Transport { return timeoutNowDropper{link} }
 		d := &slowDisk{}
-		defer d.fsync.Store(0)
+		defer d.fsyncDuration.Store(0)
 		id, leader := c.newLeaderWithOptions(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) {
 			d.Log, o.Log, o.OldestDiskOperation = log, d, d.operationAge
 		})
@@ -157,10 +157,10 @@ func TestFailedTransferEndsLeadershipOnlyIfWritesAreBlocked(t *testing.T) {
 			c.t.Errorf("got %d transfer attempts and term %d, want 1 attempt and the unchanged term %d", transfers, c.term(),
 				term)
 		}
-		d.fsync.Store(int64(time.Hour))
+		d.fsyncDuration.Store(int64(time.Hour))
 		leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
 		time.Sleep(2 * time.Second)
-		if next, _ := c.leader(); next == id {
+		if leaderID, _ := c.leader(); leaderID == id {
 			c.t.Error("the blocked leader did not step down")
 		}
 	})
@@ -168,21 +168,21 @@ func TestFailedTransferEndsLeadershipOnlyIfWritesAreBlocked(t *testing.T) {
 
 func TestSlowLogOnAllNodesKeepsTheLeader(t *testing.T) {
 	for _, n := range []int{1, 3} {
-		for _, unsynced := range []bool{false, true} {
-			withSlowDisks(t, n, raft.Config{ApplyUnsynced: unsynced}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
+		for _, applyUnsynced := range []bool{false, true} {
+			withSlowDisks(t, n, raft.Config{ApplyUnsynced: applyUnsynced}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 				_, leader := c.leader()
 				term := c.term()
-				for _, fsync := range []time.Duration{1500 * time.Millisecond, 20 * time.Second, 0} {
+				for _, fsyncDuration := range []time.Duration{1500 * time.Millisecond, 20 * time.Second, 0} {
 					for _, d := range disks {
-						d.fsync.Store(int64(fsync))
+						d.fsyncDuration.Store(int64(fsyncDuration))
 					}
 					for i := range 5 {
 						leader.Propose(&replica.Proposal{Data: []byte("first"), Done: func(*replica.Proposal) {}})
 						time.Sleep(time.Duration(i) * 100 * time.Millisecond)
 						ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-						_, err := leader.ProposeWait(ctx, fmt.Append(nil, fsync, i))
+						_, err := leader.ProposeWait(ctx, fmt.Append(nil, fsyncDuration, i))
 						if cancel(); err != nil {
-							c.t.Fatalf("%d nodes with fsyncs of %v: %v", n, fsync, err)
+							c.t.Fatalf("%d nodes with fsyncs of %v: %v", n, fsyncDuration, err)
 						}
 					}
 				}
@@ -199,21 +199,21 @@ func TestHungLeaderStepsDownOnceFollowersRecover(t *testing.T) {
 	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 		id, leader := c.leader()
 		for _, d := range disks {
-			d.fsync.Store(int64(3 * time.Second))
+			d.fsyncDuration.Store(int64(3 * time.Second))
 		}
-		disks[id].fsync.Store(int64(time.Hour))
+		disks[id].fsyncDuration.Store(int64(time.Hour))
 		leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
 		time.Sleep(2900 * time.Millisecond)
 		if leader.Status().Role != raft.Leader {
 			c.t.Error("the leader stepped down although the followers were blocked too")
 		}
-		for other, d := range disks {
-			if other != id {
-				d.fsync.Store(0)
+		for nodeID, d := range disks {
+			if nodeID != id {
+				d.fsyncDuration.Store(0)
 			}
 		}
 		time.Sleep(3500 * time.Millisecond)
-		if next, _ := c.leader(); next == id {
+		if leaderID, _ := c.leader(); leaderID == id {
 			c.t.Error("the hung leader did not step down")
 		}
 	})
@@ -234,19 +234,19 @@ func TestHungApplyOnAllNodesKeepsTheLeader(t *testing.T) {
 	})
 }
 
-func TestFollowerWithHungApplyVotes(t *testing.T) {
+func TestFollowerCanVoteWhileApplyHangs(t *testing.T) {
 	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, _ map[raft.NodeID]*slowDisk) {
 		id, leader := c.leader()
-		hung, follower := c.follower()
+		hungID, follower := c.follower()
 		resume := make(chan struct{})
 		defer close(resume)
 		follower.stateMachine.hold(resume)
 		c.mustPropose(leader, "held")
 		time.Sleep(2 * time.Second)
 		c.crash(id)
-		next, successor := c.leader()
-		if _, err := successor.ProposeWait(context.Background(), []byte("after")); next == hung || err != nil {
-			c.t.Errorf("new leader is node %d, want a node other than the hung node %d; proposal error: %v", next, hung, err)
+		leaderID, successor := c.leader()
+		if _, err := successor.ProposeWait(context.Background(), []byte("after")); leaderID == hungID || err != nil {
+			c.t.Errorf("new leader is node %d, want a node other than the hung node %d; proposal error: %v", leaderID, hungID, err)
 		}
 	})
 }
@@ -268,40 +268,40 @@ func (c *cluster) newLeaderWithNonReportingFollowers(d *slowDisk) (raft.NodeID, 
 func TestNonReportingFollowerTakesOverOnlyIfWritesAreBlocked(t *testing.T) {
 	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		d := &slowDisk{}
-		defer d.fsync.Store(0)
+		defer d.fsyncDuration.Store(0)
 		id, leader := c.newLeaderWithNonReportingFollowers(d)
 		term := c.term()
 		d.startOperation(8 * time.Second)
 		if c.writeFor(9 * time.Second); c.term() != term {
 			c.t.Fatal("a slow file operation moved leadership to a follower that does not report its disk delays")
 		}
-		d.fsync.Store(int64(time.Hour))
+		d.fsyncDuration.Store(int64(time.Hour))
 		leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
 		time.Sleep(2 * time.Second)
-		if next, _ := c.leader(); next == id {
+		if leaderID, _ := c.leader(); leaderID == id {
 			c.t.Error("the blocked leader did not step down")
 		}
 	})
 }
 
 func TestHungFileOperationMovesLeadershipSoonAfterASharedStall(t *testing.T) {
-	for _, stagger := range []time.Duration{0, 2 * time.Second} {
+	for _, stallSpacing := range []time.Duration{0, 2 * time.Second} {
 		withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 			for range disks { // with a stagger, each round stalls only the current leader, so leadership moves on
 				id, _ := c.leader()
-				for other, d := range disks {
-					if other == id || stagger == 0 {
+				for nodeID, d := range disks {
+					if nodeID == id || stallSpacing == 0 {
 						d.startOperation(time.Minute)
 					}
 				}
-				time.Sleep(stagger)
+				time.Sleep(stallSpacing)
 			}
 			time.Sleep(80 * time.Second)
 			id, _ := c.leader()
 			disks[id].startOperation(time.Hour)
 			time.Sleep(3500 * time.Millisecond)
-			if next, _ := c.leader(); next == id {
-				c.t.Errorf("stalls %v apart: the hung leader did not step down within 3.5 s", stagger)
+			if leaderID, _ := c.leader(); leaderID == id {
+				c.t.Errorf("stalls %v apart: the hung leader did not step down within 3.5 s", stallSpacing)
 			}
 		})
 	}
@@ -309,7 +309,7 @@ func TestHungFileOperationMovesLeadershipSoonAfterASharedStall(t *testing.T) {
 
 func TestLeadershipSettlesAmongNodesWithLongFileOperations(t *testing.T) {
 	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
-		changesIn := func(rounds int) raft.Term {
+		countLeaderChanges := func(rounds int) raft.Term {
 			term := c.term()
 			for range rounds {
 				for _, id := range c.options.Core.Voters {
@@ -320,8 +320,8 @@ func TestLeadershipSettlesAmongNodesWithLongFileOperations(t *testing.T) {
 			return c.term() - term
 		}
 		// The later 11 rounds last longer than the time for which a node remembers a single slow operation.
-		if first, later := changesIn(4), changesIn(11); first > 6 || later != 0 {
-			c.t.Errorf("got %d leader changes in the first 4 rounds and %d in the next 11, want at most 6 and 0", first, later)
+		if earlyChanges, laterChanges := countLeaderChanges(4), countLeaderChanges(11); earlyChanges > 6 || laterChanges != 0 {
+			c.t.Errorf("got %d leader changes in the first 4 rounds and %d in the next 11, want at most 6 and 0", earlyChanges, laterChanges)
 		}
 	})
 }
@@ -332,24 +332,24 @@ func TestHungLeaderStepsDownOnlyIfQuorumCanVote(t *testing.T) {
 	for _, logHangs := range []bool{false, true} {
 		withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 			id, leader := c.leader()
-			hung, follower := c.follower()
+			hungID, follower := c.follower()
 			term, resume := c.term(), make(chan struct{})
 			defer close(resume)
 			if logHangs {
-				disks[hung].fsync.Store(int64(time.Hour))
+				disks[hungID].fsyncDuration.Store(int64(time.Hour))
 			} else {
 				follower.stateMachine.hold(resume)
 			}
 			c.mustPropose(leader, "held")
-			disks[id].fsync.Store(int64(time.Hour))
+			disks[id].fsyncDuration.Store(int64(time.Hour))
 			leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
 			time.Sleep(3 * time.Second)
 			if logHangs {
 				if s := leader.Status(); s.Role != raft.Leader || s.Term != term {
 					c.t.Error("the leader stepped down although no quorum could vote")
 				}
-			} else if next, _ := c.leader(); next == id || next == hung {
-				c.t.Errorf("the leader is node %d, want neither node %d (hung log) nor node %d (hung Apply)", next, id, hung)
+			} else if leaderID, _ := c.leader(); leaderID == id || leaderID == hungID {
+				c.t.Errorf("the leader is node %d, want neither node %d (hung log) nor node %d (hung Apply)", leaderID, id, hungID)
 			}
 		})
 	}

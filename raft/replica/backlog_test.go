@@ -38,24 +38,24 @@ func (l *loop) mustStep(t *testing.T, m raft.Message) {
 // The followers acknowledge every entry immediately, so all entries commit. The leader's own disk never finishes a
 // write, so no entry is applied.
 func TestProposalsAreBoundedWhileTheLeadersDiskStalls(t *testing.T) {
-	const size = 100
+	const proposalBytes = 100
 	for _, c := range []struct {
 		name                 string
 		entriesMax, bytesMax int
 		want                 int // expected length of both l.pending and l.backlog
 	}{
 		{"entries", 10, 1 << 30, 10},
-		{"bytes", 1 << 30, 5 * (size + raft.EntryOverheadBytes), 5},
+		{"bytes", 1 << 30, 5 * (proposalBytes + raft.EntryOverheadBytes), 5},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			l := newLeaderLoop(t, c.entriesMax, c.bytesMax)
-			busy := 0
+			rejectedCount := 0
 			for range 100 {
-				l.work.proposals = []*Proposal{{Data: make([]byte, size), Done: func(p *Proposal) {
+				l.work.proposals = []*Proposal{{Data: make([]byte, proposalBytes), Done: func(p *Proposal) {
 					if !errors.Is(p.Err, ErrBusy) {
 						t.Errorf("got %v, want ErrBusy", p.Err)
 					}
-					busy++
+					rejectedCount++
 				}}}
 				l.propose()
 				l.core.Ready(&l.ready)
@@ -67,10 +67,10 @@ func TestProposalsAreBoundedWhileTheLeadersDiskStalls(t *testing.T) {
 				t.Fatalf("commit index is %d, want the last index %d despite the leader's stalled disk", l.core.CommitIndex(),
 					l.core.LastIndex())
 			}
-			if len(l.pending) != c.want || len(l.backlog) != c.want || busy != 100-2*c.want {
+			if len(l.pending) != c.want || len(l.backlog) != c.want || rejectedCount != 100-2*c.want {
 				t.Errorf(
 					"got %d pending, %d backlogged and %d rejected proposals; want %d pending, %d backlogged and the rest rejected",
-					len(l.pending), len(l.backlog), busy, c.want, c.want)
+					len(l.pending), len(l.backlog), rejectedCount, c.want, c.want)
 			}
 		})
 	}

@@ -12,21 +12,23 @@ import (
 
 // countingBarrier is a replica.Barrier that records how many commands have been applied each time it runs.
 type countingBarrier struct {
-	machine       *recordingStateMachine
+	stateMachine  *recordingStateMachine
 	appliedCounts []int
 }
 
 func (b *countingBarrier) Pending() bool { return len(b.appliedCounts) == 0 }
-func (b *countingBarrier) Run()          { b.appliedCounts = append(b.appliedCounts, len(b.machine.list())) }
+func (b *countingBarrier) Run() {
+	b.appliedCounts = append(b.appliedCounts, len(b.stateMachine.list()))
+}
 
 func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
 	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
-		first, afterRejection := &countingBarrier{machine: leader.stateMachine},
-			&countingBarrier{machine: leader.stateMachine}
-		shared, last := &countingBarrier{machine: leader.stateMachine}, &countingBarrier{machine: leader.stateMachine}
-		barriers := []replica.Barrier{first, nil, shared, shared, afterRejection, afterRejection, nil, last}
-		const rejected = 4
+		firstBarrier, rejectedAndNextBarrier := &countingBarrier{stateMachine: leader.stateMachine},
+			&countingBarrier{stateMachine: leader.stateMachine}
+		sharedBarrier, lastBarrier := &countingBarrier{stateMachine: leader.stateMachine}, &countingBarrier{stateMachine: leader.stateMachine}
+		barriers := []replica.Barrier{firstBarrier, nil, sharedBarrier, sharedBarrier, rejectedAndNextBarrier, rejectedAndNextBarrier, nil, lastBarrier}
+		const rejectedIndex = 4
 		done := make(chan *replica.Proposal, len(barriers))
 		var batch []*replica.Proposal
 		for i, b := range barriers {
@@ -34,15 +36,15 @@ func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
 				Data: fmt.Append(nil, i), Barrier: b, Done: func(p *replica.Proposal) { done <- p },
 			})
 		}
-		batch[rejected].Data = make([]byte, raft.EntryDataBytesMax+1)
+		batch[rejectedIndex].Data = make([]byte, raft.EntryDataBytesMax+1)
 		leader.ProposeBatch(batch)
 		for range batch {
-			if p := <-done; p != batch[rejected] && (p.Err != nil || string(p.Result) != string(p.Data)) {
+			if p := <-done; p != batch[rejectedIndex] && (p.Err != nil || string(p.Result) != string(p.Data)) {
 				t.Errorf("command %s: got result %q, %v, want the result to echo the command", p.Data, p.Result, p.Err)
 			}
 		}
-		got, want := slices.Concat(first.appliedCounts, shared.appliedCounts, afterRejection.appliedCounts,
-			last.appliedCounts), []int{0, 2, 4, 6}
+		got, want := slices.Concat(firstBarrier.appliedCounts, sharedBarrier.appliedCounts, rejectedAndNextBarrier.appliedCounts,
+			lastBarrier.appliedCounts), []int{0, 2, 4, 6}
 		if !slices.Equal(got, want) {
 			t.Errorf("commands applied before each barrier ran: got %v, want %v", got, want)
 		}

@@ -17,9 +17,9 @@ func proposeBatch(n *node, commands ...[]byte) []*replica.Proposal {
 	for i, data := range commands {
 		batch[i] = &replica.Proposal{Data: data, Done: func(p *replica.Proposal) { done <- p }}
 	}
-	submitted := append([]*replica.Proposal(nil), batch...)
-	n.ProposeBatch(submitted)
-	clear(submitted) // the caller may reuse the slice
+	batchCopy := append([]*replica.Proposal(nil), batch...)
+	n.ProposeBatch(batchCopy)
+	clear(batchCopy) // the caller may reuse the slice
 	for range batch {
 		<-done
 	}
@@ -35,7 +35,7 @@ func TestProposeBatchCompletesEachProposal(t *testing.T) {
 			commands[i] = fmt.Appendf(nil, "command %d", i)
 		}
 		commands[77] = make([]byte, raft.EntryDataBytesMax+1)
-		last := raft.Index(0)
+		prevIndex := raft.Index(0)
 		for i, p := range proposeBatch(leader, commands...) {
 			if i == 77 {
 				if !errors.Is(p.Err, replica.ErrTooLarge) || p.ID != (raft.EntryID{}) {
@@ -44,12 +44,12 @@ func TestProposeBatchCompletesEachProposal(t *testing.T) {
 				}
 				continue
 			}
-			if p.Err != nil || string(p.Result) != string(commands[i]) || p.ID.Index <= last {
+			if p.Err != nil || string(p.Result) != string(commands[i]) || p.ID.Index <= prevIndex {
 				t.Errorf(
 					"command %d: got entry ID %v (previous index %d), result %q, error %v; want a higher index and the command",
-					i, p.ID, last, p.Result, p.Err)
+					i, p.ID, prevIndex, p.Result, p.Err)
 			}
-			last = p.ID.Index
+			prevIndex = p.ID.Index
 		}
 		_, follower := c.follower()
 		for i, p := range proposeBatch(follower, commands[:3]...) {

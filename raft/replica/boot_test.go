@@ -19,29 +19,29 @@ func (c *cluster) storeReceivedSnapshot(id raft.NodeID, s raft.Snapshot, command
 	for _, command := range commands {
 		view.commands = append(view.commands, []byte(command))
 	}
-	from, to := openSnapshotDir(c.t, c.t.TempDir()), openSnapshotDir(c.t, c.dirs[id])
-	if err := from.Create(s, view.Stream); err != nil {
+	leaderDir, followerDir := openSnapshotDir(c.t, c.t.TempDir()), openSnapshotDir(c.t, c.dirs[id])
+	if err := leaderDir.Create(s, view.Stream); err != nil {
 		c.t.Fatal(err)
 	}
 	for offset, done := uint64(0), false; !done; {
-		chunk, err := from.Read(s.Last, offset, 10)
+		chunk, err := leaderDir.Read(s.Last, offset, 10)
 		if err == nil {
-			err = to.Store(chunk)
+			err = followerDir.Store(chunk)
 		}
 		if err != nil {
 			c.t.Fatal(err)
 		}
 		offset, done = offset+uint64(len(chunk.Data)), chunk.Done
 	}
-	for _, files := range []replica.Snapshots{from, to} {
-		if err := files.Close(); err != nil {
+	for _, dir := range []replica.Snapshots{leaderDir, followerDir} {
+		if err := dir.Close(); err != nil {
 			c.t.Fatal(err)
 		}
 	}
 }
 
 // The node learned the leader's term from a snapshot, and lost power before it wrote that term to its log.
-func TestStartFinishesInstallFromLaterTerm(t *testing.T) {
+func TestStartInstallsReceivedSnapshotWithHigherTerm(t *testing.T) {
 	withCluster(t, 0, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		s := raft.Snapshot{
 			Last: raft.EntryID{Term: 5, Index: 100}, Configuration: raft.NewConfiguration(1, 2, 3), ConfigurationIndex: 7,
@@ -77,8 +77,8 @@ func TestStartRefusesStateMachineBehindCompactedLog(t *testing.T) {
 	})
 }
 
-// corruptReceived flips a bit at the end of the snapshot that a node received.
-func (c *cluster) corruptReceived(id raft.NodeID) {
+// corruptReceivedSnapshot flips a bit at the end of the snapshot that a node received.
+func (c *cluster) corruptReceivedSnapshot(id raft.NodeID) {
 	c.t.Helper()
 	path := filepath.Join(c.dirs[id], "received.snap")
 	b, err := os.ReadFile(path)
@@ -102,7 +102,7 @@ func TestStartWithCorruptReceivedSnapshot(t *testing.T) {
 					c.mustPropose(leader, "x")
 				}
 				crashedLog = c.failInstall(id, crashedLog, &injectedFailure{step: step})
-				c.corruptReceived(id)
+				c.corruptReceivedSnapshot(id)
 				n, err := c.boot(id, crashedLog, c.options)
 				if step == "after log reset" {
 					if err == nil {

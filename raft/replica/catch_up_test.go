@@ -29,21 +29,21 @@ func (v streamableView) EstimateStreamBytes() (size uint64) {
 }
 
 func (v streamableView) Close() error {
-	v.disk.views.Add(-1)
+	v.disk.openViews.Add(-1)
 	return nil
 }
 
 // withFileAndStreamedSnapshots runs test on a cluster that sends snapshots through files, and on one that streams them.
-func withFileAndStreamedSnapshots(t *testing.T, o replica.Options, test func(c *cluster, streams bool)) {
-	for name, streams := range map[string]bool{"file": false, "stream": true} {
+func withFileAndStreamedSnapshots(t *testing.T, o replica.Options, test func(c *cluster, streaming bool)) {
+	for name, streaming := range map[string]bool{"file": false, "stream": true} {
 		t.Run(name, func(t *testing.T) {
 			o := o
 			o.EncodeSnapshot = openSnapshotDir(t, t.TempDir()).Encode
 			withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
 				for _, disk := range c.disks {
-					disk.streamable.Store(streams)
+					disk.streamable.Store(streaming)
 				}
-				test(c, streams)
+				test(c, streaming)
 			})
 		})
 	}
@@ -58,9 +58,9 @@ func (c *cluster) makeLaggingFollower() (id raft.NodeID, leader *node, restart f
 	for i := range 500 {
 		c.mustPropose(leader, fmt.Sprintf("%010d", i))
 	}
-	return id, leader, func(change func(*replica.Options)) *node {
+	return id, leader, func(configure func(*replica.Options)) *node {
 		o := c.options
-		change(&o)
+		configure(&o)
 		n, err := c.boot(id, log, o)
 		if err != nil {
 			c.t.Fatal(err)
@@ -85,7 +85,7 @@ func (c *cluster) awaitSnapshotReleased(leader *node) {
 	c.t.Helper()
 	id := leader.Status().ID
 	c.await("the leader releases the snapshot", func() bool {
-		return c.snapshotBytes(id) == 0 && c.diskOf(id).views.Load() == 0
+		return c.snapshotBytes(id) == 0 && c.diskOf(id).openViews.Load() == 0
 	})
 }
 
@@ -102,12 +102,12 @@ func (s slowStore) Store(c raft.Chunk) error {
 func TestFollowerCatchesUpWithOneSnapshotUnderLoad(t *testing.T) {
 	o := frequentCompactionOptions()
 	o.Core.InflightMessagesMax, o.Core.MessageEntriesMax = 1, 4
-	withFileAndStreamedSnapshots(t, o, func(c *cluster, streams bool) {
+	withFileAndStreamedSnapshots(t, o, func(c *cluster, streaming bool) {
 		id, leader, restart := c.makeLaggingFollower()
 		leaderID := leader.Status().ID
 		disk := c.diskOf(leaderID)
 		disk.mu.Lock()
-		disk.stream = time.Second
+		disk.streamDelay = time.Second
 		disk.mu.Unlock()
 		restarted := restart(func(o *replica.Options) { o.Snapshots = slowStore{openSnapshotDir(c.t, c.dirs[id])} })
 		var fileBytes int64
@@ -120,7 +120,7 @@ func TestFollowerCatchesUpWithOneSnapshotUnderLoad(t *testing.T) {
 				fileBytes = max(fileBytes, c.snapshotBytes(leaderID))
 			}
 		}
-		if n := leader.Metrics().SnapshotsCreated; n != 1 || streams != (fileBytes == 0) {
+		if n := leader.Metrics().SnapshotsCreated; n != 1 || streaming != (fileBytes == 0) {
 			c.t.Errorf(
 				"the leader created %d snapshots and %d bytes of snapshot files; want 1 snapshot, and no file if it streams", n,
 				fileBytes)
@@ -160,32 +160,32 @@ func TestSnapshotTransferSurvivesLossAndRestart(t *testing.T) {
 	})
 }
 
-func TestAbandonedTransferIsCleanedUpAtBothEnds(t *testing.T) {
+func TestAbandonedSnapshotTransferIsCleanedUpOnBothNodes(t *testing.T) {
 	withFileAndStreamedSnapshots(t, frequentCompactionOptions(), func(c *cluster, _ bool) {
 		id, leader, restart := c.makeLaggingFollower()
 		restarted := restart(func(o *replica.Options) { o.Snapshots = slowStore{openSnapshotDir(c.t, c.dirs[id])} })
 		c.await("chunks arrive", func() bool { return restarted.Metrics().SnapshotBytesReceived > 1000 })
 		c.setLinksUp(id, false)
 		c.awaitSnapshotReleased(leader)
-		before := leader.Status().FirstIndex
+		firstIndexBefore := leader.Status().FirstIndex
 		for range 300 {
 			c.mustPropose(leader, "x")
 		}
 		time.Sleep(time.Minute)
-		if first, followerBytes := leader.Status().FirstIndex, c.snapshotBytes(id); first < before+100 || followerBytes > 0 {
+		if firstIndexAfter, followerBytes := leader.Status().FirstIndex, c.snapshotBytes(id); firstIndexAfter < firstIndexBefore+100 || followerBytes > 0 {
 			c.t.Errorf(
 				"the leader compacted from index %d to %d, want at least 100 entries; the follower has %d snapshot bytes, want 0",
-				before, first, followerBytes)
+				firstIndexBefore, firstIndexAfter, followerBytes)
 		}
 		c.setLinksUp(id, true)
 		c.awaitApplied(800)
 	})
 }
 
-// withoutEstimate removes the snapshot size estimate from incoming chunks, as if the leader ran an older version.
-type withoutEstimate struct{ replica.Transport }
+// estimateDropper removes the snapshot size estimate from incoming chunks, as if the leader ran an older version.
+type estimateDropper struct{ replica.Transport }
 
-func (t withoutEstimate) Start(deliver func(raft.Message), peer func(raft.NodeID, bool)) error {
+func (t estimateDropper) Start(deliver func(raft.Message), peer func(raft.NodeID, bool)) error {
 	return t.Transport.Start(func(m raft.Message) {
 		if m.Kind == raft.MsgSnapshot {
 			m.Match = 0
@@ -196,16 +196,16 @@ func (t withoutEstimate) Start(deliver func(raft.Message), peer func(raft.NodeID
 
 // The snapshot has about 5500 bytes. The follower needs twice that: for the file and for the restored state.
 func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
-	for _, estimates := range []bool{true, false} {
-		t.Run(fmt.Sprint("estimate=", estimates), func(t *testing.T) {
+	for _, hasEstimate := range []bool{true, false} {
+		t.Run(fmt.Sprint("estimate=", hasEstimate), func(t *testing.T) {
 			withFileAndStreamedSnapshots(t, frequentCompactionOptions(), func(c *cluster, _ bool) {
 				id, leader, restart := c.makeLaggingFollower()
 				var capacity atomic.Int64
 				capacity.Store(8000)
 				restarted := restart(func(o *replica.Options) {
 					o.SpareDiskBytes = func() uint64 { return uint64(capacity.Load() - c.snapshotBytes(id)) }
-					if !estimates {
-						c.wrapTransport = func(t replica.Transport) replica.Transport { return withoutEstimate{t} }
+					if !hasEstimate {
+						c.wrapTransport = func(t replica.Transport) replica.Transport { return estimateDropper{t} }
 					}
 				})
 				c.await("the follower refuses the snapshot",
@@ -214,7 +214,7 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 				time.Sleep(20 * time.Second)
 				m := restarted.Metrics()
 				if m.SnapshotsInstalled > 0 || restarted.Room() == nil || c.snapshotBytes(id) > 0 ||
-					estimates != (m.SnapshotBytesReceived == 0) || leader.Metrics().SnapshotsCreated != 1 {
+					hasEstimate != (m.SnapshotBytesReceived == 0) || leader.Metrics().SnapshotsCreated != 1 {
 					c.t.Errorf(
 						"want 1 refused snapshot; got %d created, %d installed, %d bytes received, %d bytes on disk, Room() = %v",
 						leader.Metrics().SnapshotsCreated, m.SnapshotsInstalled, m.SnapshotBytesReceived, c.snapshotBytes(id),
@@ -222,10 +222,10 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 				}
 				c.await("the leader offers another snapshot", func() bool { return leader.Metrics().SnapshotsCreated > 1 })
 				capacity.Store(math.MaxInt32)
-				began := time.Now()
-				if c.awaitApplied(500); restarted.Room() != nil || time.Since(began) > 10*time.Second {
+				start := time.Now()
+				if c.awaitApplied(500); restarted.Room() != nil || time.Since(start) > 10*time.Second {
 					c.t.Errorf("the follower caught up %v after space was freed, and Room() = %v; want at most 10s and nil",
-						time.Since(began), restarted.Room())
+						time.Since(start), restarted.Room())
 				}
 			})
 		})
@@ -235,12 +235,12 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 func TestLeaderWritesNoSnapshotFileWithoutSpareDiskSpace(t *testing.T) {
 	o := frequentCompactionOptions()
 	o.SpareDiskBytes = func() uint64 { return 5 }
-	withFileAndStreamedSnapshots(t, o, func(c *cluster, streams bool) {
+	withFileAndStreamedSnapshots(t, o, func(c *cluster, streaming bool) {
 		_, leader, restart := c.makeLaggingFollower()
 		restarted := restart(func(o *replica.Options) { o.SpareDiskBytes = nil })
 		time.Sleep(3 * time.Second)
 		c.mustPropose(leader, "x")
-		if installed := restarted.Metrics().SnapshotsInstalled; streams != (installed == 1) {
+		if installed := restarted.Metrics().SnapshotsInstalled; streaming != (installed == 1) {
 			c.t.Errorf("got %d snapshots installed, want 1 with streaming and 0 without", installed)
 		}
 	})
@@ -249,20 +249,20 @@ func TestLeaderWritesNoSnapshotFileWithoutSpareDiskSpace(t *testing.T) {
 func TestCommandsThatFreeSpaceAreAcceptedOnFullDisks(t *testing.T) {
 	o := replica.Options{FreesSpace: func(command []byte) bool { return strings.HasPrefix(string(command), "del") }}
 	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
-		setAll := func(d replica.Disk) {
+		setAllDisks := func(d replica.Disk) {
 			for _, n := range c.nodes {
 				n.SetDisk(d)
 			}
 			waitForHeartbeats()
 		}
 		_, leader := c.leader()
-		setAll(replica.Disk{Low: true, FreeBytes: 200, ReserveBytes: 1000})
+		setAllDisks(replica.Disk{Low: true, FreeBytes: 200, ReserveBytes: 1000})
 		for range 20 { // far more bytes than a low disk still accepts for commands in flight
 			c.wantDiskFull(leader)
 			c.mustPropose(leader, "del"+strings.Repeat("k", 100))
 		}
 		c.awaitApplied(20)
-		setAll(almostFullDisk())
+		setAllDisks(almostFullDisk())
 		if _, err := leader.ProposeWait(context.Background(), []byte("del")); !errors.Is(err, replica.ErrDiskFull) {
 			t.Errorf("with one percent of the disk reserve free: got %v, want ErrDiskFull", err)
 		}
@@ -271,31 +271,31 @@ func TestCommandsThatFreeSpaceAreAcceptedOnFullDisks(t *testing.T) {
 
 func TestDeletesAreRefusedUnlessMajorityHasSpace(t *testing.T) {
 	o := replica.Options{FreesSpace: func(command []byte) bool { return string(command) == "del" }}
-	for _, behind := range []bool{false, true} {
+	for _, isLagging := range []bool{false, true} {
 		withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 			id, leader := c.leader()
-			_, first := c.follower()
-			if behind { // this follower has space for deletes, but not for the write that precedes them
-				first.SetDisk(lowDisk())
+			_, follower := c.follower()
+			if isLagging { // this follower has space for deletes, but not for the write that precedes them
+				follower.SetDisk(lowDisk())
 				waitForHeartbeats()
 				c.mustPropose(leader, strings.Repeat("x", 500))
 			}
-			for other, n := range c.nodes {
-				if other != id && (n != first || !behind) {
+			for nodeID, n := range c.nodes {
+				if nodeID != id && (n != follower || !isLagging) {
 					n.SetDisk(almostFullDisk())
 				}
 			}
 			waitForHeartbeats()
-			before := leader.Status().LastIndex
+			lastIndexBefore := leader.Status().LastIndex
 			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 			defer cancel()
 			_, err := leader.ProposeWait(ctx, []byte("del"))
-			if after := leader.Status().LastIndex; !errors.Is(err, replica.ErrDiskFull) || after != before {
-				c.t.Fatalf("lagging follower = %t: got %v and %d new entries, want ErrDiskFull and no new entries", behind, err,
-					after-before)
+			if lastIndexAfter := leader.Status().LastIndex; !errors.Is(err, replica.ErrDiskFull) || lastIndexAfter != lastIndexBefore {
+				c.t.Fatalf("lagging follower = %t: got %v and %d new entries, want ErrDiskFull and no new entries", isLagging, err,
+					lastIndexAfter-lastIndexBefore)
 			}
-			for other, n := range c.nodes {
-				if other != id && n != first {
+			for nodeID, n := range c.nodes {
+				if nodeID != id && n != follower {
 					n.SetDisk(lowDisk())
 				}
 			}

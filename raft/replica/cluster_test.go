@@ -62,16 +62,16 @@ func (e *events) ofKind(kind replica.EventKind) []replica.Event {
 
 // cluster runs replicas with in-memory logs and links, in virtual time.
 type cluster struct {
-	t       *testing.T
-	network *netmem.Network
-	logs    logmem.Options
-	options replica.Options // shared by all nodes; boot sets the dependencies and the ID
-	mu      sync.Mutex      // guards nodes, which client goroutines read concurrently
-	nodes   map[raft.NodeID]*node
-	disks   map[raft.NodeID]*durableState
-	dirs    map[raft.NodeID]string // snapshot directories
-	peers   map[raft.NodeID]string
-	starts  uint64
+	t          *testing.T
+	network    *netmem.Network
+	logOptions logmem.Options
+	options    replica.Options // shared by all nodes; boot sets the dependencies and the ID
+	mu         sync.Mutex      // guards nodes, which client goroutines read concurrently
+	nodes      map[raft.NodeID]*node
+	disks      map[raft.NodeID]*durableState
+	dirs       map[raft.NodeID]string // snapshot directories
+	peers      map[raft.NodeID]string
+	startCount uint64
 
 	wrapTransport func(replica.Transport) replica.Transport // if set, applies to nodes started afterward
 }
@@ -80,19 +80,19 @@ type cluster struct {
 const idMax = 9
 
 // withCluster runs test on a cluster of n started nodes, in virtual time (a synctest bubble).
-func withCluster(t *testing.T, n int, logs logmem.Options, core raft.Config, test func(*cluster)) {
-	withClusterOptions(t, n, logs, replica.Options{Core: core, TraceOneIn: 1}, test)
+func withCluster(t *testing.T, n int, logOptions logmem.Options, core raft.Config, test func(*cluster)) {
+	withClusterOptions(t, n, logOptions, replica.Options{Core: core, TraceOneIn: 1}, test)
 }
 
 // withClusterOptions is like withCluster, but takes the full replica options.
-func withClusterOptions(t *testing.T, n int, logs logmem.Options, options replica.Options, test func(*cluster)) {
+func withClusterOptions(t *testing.T, n int, logOptions logmem.Options, options replica.Options, test func(*cluster)) {
 	dirs := map[raft.NodeID]string{}
 	for id := raft.NodeID(1); id <= idMax; id++ {
 		dirs[id] = t.TempDir()
 	}
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{
-			t: t, network: netmem.NewNetwork(), logs: logs, options: options, dirs: dirs,
+			t: t, network: netmem.NewNetwork(), logOptions: logOptions, options: options, dirs: dirs,
 			nodes: map[raft.NodeID]*node{}, disks: map[raft.NodeID]*durableState{}, peers: map[raft.NodeID]string{},
 		}
 		for id := raft.NodeID(1); id <= idMax; id++ {
@@ -114,18 +114,18 @@ func withClusterOptions(t *testing.T, n int, logs logmem.Options, options replic
 }
 
 // openSnapshotDir opens a snapshot directory.
-func openSnapshotDir(tb testing.TB, dir string) *snapshot.Folder {
+func openSnapshotDir(tb testing.TB, path string) *snapshot.Folder {
 	tb.Helper()
-	files, err := snapshot.Open(snapshot.Options{Dir: dir})
+	dir, err := snapshot.Open(snapshot.Options{Dir: path})
 	if err != nil {
 		tb.Fatal(err)
 	}
-	return files
+	return dir
 }
 
 func (c *cluster) newLog() *logmem.Log {
 	c.t.Helper()
-	log, err := logmem.New(c.logs)
+	log, err := logmem.New(c.logOptions)
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -149,15 +149,15 @@ func (c *cluster) start(id raft.NodeID, log *logmem.Log) *node {
 // boot starts a node with the options o, and fills in the dependencies that o leaves unset.
 func (c *cluster) boot(id raft.NodeID, log *logmem.Log, o replica.Options) (*node, error) {
 	c.t.Helper()
-	c.starts++
+	c.startCount++
 	link, err := c.network.Transport(transport.Options{
-		Self: id, Cluster: "test", Incarnation: c.starts, Peers: c.peers,
+		Self: id, Cluster: "test", Incarnation: c.startCount, Peers: c.peers,
 	})
 	if err != nil {
 		c.t.Fatal(err)
 	}
 	n := &node{log: log, stateMachine: c.diskOf(id).open(), events: &events{}}
-	o.Core.ID, o.Core.Incarnation = id, c.starts
+	o.Core.ID, o.Core.Incarnation = id, c.startCount
 	o.Transport, o.Observe = link, n.events.observe
 	if c.wrapTransport != nil {
 		o.Transport = c.wrapTransport(link)
@@ -165,8 +165,8 @@ func (c *cluster) boot(id raft.NodeID, log *logmem.Log, o replica.Options) (*nod
 	if o.Log == nil {
 		o.Log = log
 	}
-	if machine, ok := o.Machine.(*recordingStateMachine); ok {
-		n.stateMachine = machine
+	if stateMachine, ok := o.Machine.(*recordingStateMachine); ok {
+		n.stateMachine = stateMachine
 	}
 	o.Machine = n.stateMachine
 	if o.Snapshots == nil {
@@ -196,7 +196,7 @@ func (c *cluster) crash(id raft.NodeID) *logmem.Log {
 	c.remove(id)
 	n.log.Fail(errPower) // no further write is acknowledged
 	_ = n.Halt()
-	return n.log.Crash(0, c.starts)
+	return n.log.Crash(0, c.startCount)
 }
 
 // remove makes the cluster helpers ignore a node. It does not stop the node.
@@ -223,15 +223,15 @@ func (c *cluster) currentLeader() *node {
 func (c *cluster) leader() (raft.NodeID, *node) {
 	c.t.Helper()
 	for range 1000 {
-		var best raft.NodeID
-		var bestTerm raft.Term
+		var leaderID raft.NodeID
+		var highestTerm raft.Term
 		for id, n := range c.nodes {
-			if s := n.Status(); s.TermCommitted && s.Term > bestTerm {
-				best, bestTerm = id, s.Term
+			if s := n.Status(); s.TermCommitted && s.Term > highestTerm {
+				leaderID, highestTerm = id, s.Term
 			}
 		}
-		if best != raft.None {
-			return best, c.nodes[best]
+		if leaderID != raft.None {
+			return leaderID, c.nodes[leaderID]
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
@@ -280,7 +280,7 @@ func (c *cluster) write(command string) error {
 }
 
 // await polls cond for up to 30 s of virtual time.
-func (c *cluster) await(what string, cond func() bool) {
+func (c *cluster) await(description string, cond func() bool) {
 	c.t.Helper()
 	for range 3000 {
 		if cond() {
@@ -288,33 +288,33 @@ func (c *cluster) await(what string, cond func() bool) {
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
-	c.t.Fatalf("timed out after 30 s waiting until %s", what)
+	c.t.Fatalf("timed out after 30 s waiting until %s", description)
 }
 
 // awaitApplied waits until all running nodes have applied the same commands, at least n, and returns the commands.
 func (c *cluster) awaitApplied(n int) [][]byte {
 	c.t.Helper()
-	var first [][]byte
+	var reference [][]byte
 	c.await(fmt.Sprintf("all nodes have applied the same commands, at least %d", n), func() bool {
-		equal := true
-		first = nil
+		allEqual := true
+		reference = nil
 		for _, node := range c.nodes {
 			list := node.stateMachine.list()
-			if first == nil {
-				first = list
+			if reference == nil {
+				reference = list
 			}
-			equal = equal && len(list) >= n && slices.EqualFunc(list, first, bytes.Equal)
+			allEqual = allEqual && len(list) >= n && slices.EqualFunc(list, reference, bytes.Equal)
 		}
-		return equal
+		return allEqual
 	})
-	return first
+	return reference
 }
 
 // setLinksUp sets all links of a node down or up.
 func (c *cluster) setLinksUp(id raft.NodeID, up bool) {
-	for other := range c.nodes {
-		c.network.SetLink(id, other, up)
-		c.network.SetLink(other, id, up)
+	for peerID := range c.nodes {
+		c.network.SetLink(id, peerID, up)
+		c.network.SetLink(peerID, id, up)
 	}
 }
 

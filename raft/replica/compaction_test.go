@@ -9,25 +9,25 @@ import (
 // Each server compacts for the first time at a different log size. After that, all servers compact at the same
 // interval.
 func TestCompactionsAreStaggered(t *testing.T) {
-	seen := map[int]raft.NodeID{}
+	nodeBySize := map[int]raft.NodeID{}
 	for id := raft.NodeID(1); id <= 5; id++ {
 		trigger := newCompactionTrigger(Options{Core: raft.Config{ID: id}, SnapshotLogBytes: 1 << 20}.WithDefaults())
 		pace := compactionPace{}
-		full := trigger.period(false)
-		for !trigger.due(&pace, full) {
+		fullPeriod := trigger.period(false)
+		for !trigger.due(&pace, fullPeriod) {
 			pace.since.add(1, 1<<10)
 		}
-		first := pace.since.bytes
-		if other, taken := seen[first>>16]; taken || first > 1<<20 {
+		firstLogBytes := pace.since.bytes
+		if otherID, isDuplicate := nodeBySize[firstLogBytes>>16]; isDuplicate || firstLogBytes > 1<<20 {
 			t.Errorf("server %d first compacts after %d KiB, want at most 1 MiB and a different size than server %d", id,
-				first>>10, other)
+				firstLogBytes>>10, otherID)
 		}
-		seen[first>>16] = id
-		trigger.begin(&pace, 1, full)
+		nodeBySize[firstLogBytes>>16] = id
+		trigger.begin(&pace, 1, fullPeriod)
 		pace.since.add(1, 1<<20-1)
-		early := trigger.due(&pace, full)
+		dueEarly := trigger.due(&pace, fullPeriod)
 		pace.since.add(1, 1)
-		if early || !trigger.due(&pace, full) {
+		if dueEarly || !trigger.due(&pace, fullPeriod) {
 			t.Errorf("server %d does not compact once per MiB after its first compaction", id)
 		}
 	}
@@ -35,32 +35,32 @@ func TestCompactionsAreStaggered(t *testing.T) {
 
 // A period is the amount of log growth between two compactions. Even if a node uses the short period, only one
 // compaction per full period may discard entries that lagging followers still need.
-func TestCompactionSkipsLaggingFollowersOncePerFullPeriod(t *testing.T) {
+func TestCompactionIgnoresLaggingFollowersOncePerFullPeriod(t *testing.T) {
 	trigger := newCompactionTrigger(Options{SnapshotLogBytes: 800, SnapshotLogEntries: 1000}.WithDefaults())
-	short := trigger.period(true)
-	if short != (logSize{entries: 125, bytes: 100}) || trigger.period(false) != trigger.max {
+	shortPeriod := trigger.period(true)
+	if shortPeriod != (logSize{entries: 125, bytes: 100}) || trigger.period(false) != trigger.max {
 		t.Errorf("got short period %+v and full period %+v, want 1/8 of the configured limits and the limits themselves",
-			short, trigger.period(false))
+			shortPeriod, trigger.period(false))
 	}
-	pace, full := compactionPace{}, raft.Index(0)
+	pace, lastFullPeriodIndex := compactionPace{}, raft.Index(0)
 	for applied := raft.Index(10); applied <= 300; applied += 10 { // ten entries of ten bytes fill one short period
 		pace.since.add(10, 100)
-		c := trigger.begin(&pace, applied, short)
+		c := trigger.begin(&pace, applied, shortPeriod)
 		switch {
 		case applied%80 != 0 && c.waits != waitsForAll:
 			t.Fatalf("at index %d: the compaction does not wait for all followers", applied)
 		case applied%80 == 0:
-			if c.waits != waitsForSome || c.spare != full {
+			if c.waits != waitsForSome || c.spare != lastFullPeriodIndex {
 				t.Fatalf("at index %d: got compaction %+v, want it to wait only for followers that have reached index %d", applied,
-					c, full)
+					c, lastFullPeriodIndex)
 			}
-			full = applied
+			lastFullPeriodIndex = applied
 		}
 	}
 	pace.since.add(80, 800)
-	if c := trigger.begin(&pace, 380, trigger.max); c.waits != waitsForSome || c.spare != full {
+	if c := trigger.begin(&pace, 380, trigger.max); c.waits != waitsForSome || c.spare != lastFullPeriodIndex {
 		t.Errorf("after a full period: got compaction %+v, want it to wait only for followers that have reached index %d", c,
-			full)
+			lastFullPeriodIndex)
 	}
 }
 
@@ -79,8 +79,8 @@ func TestCompactionKeepsFewerLargeEntries(t *testing.T) {
 			t.Errorf("log size %+v: got %d retained entries, want %d", c.size, got, c.want)
 		}
 	}
-	off := newCompactionTrigger(Options{SnapshotLogBytes: SnapshotOff, SnapshotKeepEntries: SnapshotKeepNone})
-	if !off.off || off.kept(logSize{entries: 1, bytes: 1}) != 0 {
-		t.Errorf("with SnapshotOff and SnapshotKeepNone: got trigger %+v, want it disabled and no entries retained", off)
+	disabledTrigger := newCompactionTrigger(Options{SnapshotLogBytes: SnapshotOff, SnapshotKeepEntries: SnapshotKeepNone})
+	if !disabledTrigger.off || disabledTrigger.kept(logSize{entries: 1, bytes: 1}) != 0 {
+		t.Errorf("with SnapshotOff and SnapshotKeepNone: got trigger %+v, want it disabled and no entries retained", disabledTrigger)
 	}
 }

@@ -8,9 +8,9 @@ import (
 )
 
 // A node suspects that a peer is down only when it loses its last connection to that peer. This must also work if a
-// burst of connection events exceeds the inbox's limit.
+// burstSize of connection events exceeds the inbox's limit.
 func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
-	for _, burst := range []int{0, peerHintsMax - 1, peerHintsMax} {
+	for _, burstSize := range []int{0, peerHintsMax - 1, peerHintsMax} {
 		core, err := raft.New(raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}, DisconnectHints: true}, raft.Boot{})
 		if err != nil {
 			t.Fatal(err)
@@ -21,8 +21,8 @@ func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
 		l := &loop{core: core, Replica: &Replica{
 			logger: slog.New(slog.DiscardHandler), observe: func(Event) {}, inbox: newInbox(1, 1),
 		}}
-		deliverHints := func(burst int, hints ...peerHint) {
-			for i := range burst {
+		deliverHints := func(burstSize int, hints ...peerHint) {
+			for i := range burstSize {
 				l.inbox.peerHint(3, i%2 == 0)
 			}
 			for _, h := range hints {
@@ -31,18 +31,18 @@ func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
 			l.inbox.take(&l.work)
 			l.observePeers()
 		}
-		up, down := peerHint{id: 2, up: true}, peerHint{id: 2}
-		deliverHints(burst, up, up, up, peerHint{id: 3, up: true})
-		deliverHints(0, down)
+		connected, disconnected := peerHint{id: 2, up: true}, peerHint{id: 2}
+		deliverHints(burstSize, connected, connected, connected, peerHint{id: 3, up: true})
+		deliverHints(0, disconnected)
 		deliverHints(0, peerHint{id: 3})
-		deliverHints(burst, down)
+		deliverHints(burstSize, disconnected)
 		if core.Leader() != 2 {
-			t.Fatalf("burst of %d events: the follower forgot its leader although one connection remains", burst)
+			t.Fatalf("burst of %d events: the follower forgot its leader although one connection remains", burstSize)
 		}
-		deliverHints(burst, down)
+		deliverHints(burstSize, disconnected)
 		if core.Leader() != raft.None || core.Role() != raft.PreCandidate {
 			t.Errorf("burst of %d events: got role %v and leader %d after the last connection broke, want a pre-candidate",
-				burst,
+				burstSize,
 				core.Role(), core.Leader())
 		}
 	}

@@ -42,7 +42,7 @@ func (c *cluster) newLeaderWithOptions(
 	return id, n
 }
 
-func TestLeaderTransfersIfCompactionHangs(t *testing.T) {
+func TestLeadershipIsTransferredIfCompactionHangs(t *testing.T) {
 	o := replica.Options{DiskStallMax: 100 * time.Millisecond, SnapshotKeepEntries: replica.SnapshotKeepNone}
 	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 		resume := make(chan struct{})
@@ -52,27 +52,27 @@ func TestLeaderTransfersIfCompactionHangs(t *testing.T) {
 			o.Log = hangingLog{Log: log, resume: resume}
 		})
 		c.mustPropose(leader, "before")
-		compacted := make(chan error, 1)
-		go func() { compacted <- leader.Compact(context.Background()) }()
+		compactResult := make(chan error, 1)
+		go func() { compactResult <- leader.Compact(context.Background()) }()
 		time.Sleep(100*time.Millisecond + electionMin/2)
 		c.remove(id)
-		next := c.currentLeader()
+		newLeader := c.currentLeader()
 		c.nodes[id] = leader
-		if stalls := leader.events.ofKind(replica.EventDiskStall); next == nil || len(stalls) != 1 {
+		if stalls := leader.events.ofKind(replica.EventDiskStall); newLeader == nil || len(stalls) != 1 {
 			t.Errorf("half an election timeout after the stall: want a new leader and one stall event; got the events %v",
 				leader.events.list)
 		}
 		release()
-		if err := <-compacted; err != nil {
+		if err := <-compactResult; err != nil {
 			t.Error(err)
 		}
-		_, next = c.leader()
-		c.mustPropose(next, "after")
+		_, newLeader = c.leader()
+		c.mustPropose(newLeader, "after")
 		c.awaitApplied(2)
 	})
 }
 
-func TestFollowerWhoseInstallHangsIsStalled(t *testing.T) {
+func TestHungSnapshotInstallIsReportedAsDiskStall(t *testing.T) {
 	o := frequentCompactionOptions()
 	o.DiskStallMax = 100 * time.Millisecond
 	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
@@ -97,7 +97,7 @@ func TestFollowerWhoseInstallHangsIsStalled(t *testing.T) {
 	})
 }
 
-func TestLeaderTransfersIfStateMachineHangs(t *testing.T) {
+func TestLeadershipIsTransferredIfStateMachineHangs(t *testing.T) {
 	o := replica.Options{DiskStallMax: 100 * time.Millisecond}
 	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 		id, leader := c.leader()
@@ -110,9 +110,9 @@ func TestLeaderTransfersIfStateMachineHangs(t *testing.T) {
 			t.Errorf("ApplyAge = %v, want at least 100ms", age)
 		}
 		c.remove(id)
-		next := c.currentLeader()
+		newLeader := c.currentLeader()
 		c.nodes[id] = leader
-		if next == nil || leader.Metrics().DiskStalls != 1 {
+		if newLeader == nil || leader.Metrics().DiskStalls != 1 {
 			t.Errorf("half an election timeout after the stall: want a new leader and DiskStalls = 1; got the events %v",
 				leader.events.list)
 		}
@@ -126,12 +126,12 @@ func TestLeaderTransfersIfStateMachineHangs(t *testing.T) {
 func TestWriteAgeStartsWhenQueued(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored}
 	withClusterOptions(t, 1, logmem.Options{ManualSync: true}, o, func(c *cluster) {
-		stop := c.syncAll()
+		stopSyncing := c.syncAll()
 		_, leader := c.leader()
 		c.mustPropose(leader, "before")
-		stop()
-		age := func() time.Duration { return leader.Metrics().OldestWriteAge.Round(time.Millisecond) }
-		if got := age(); got != 0 {
+		stopSyncing()
+		writeAge := func() time.Duration { return leader.Metrics().OldestWriteAge.Round(time.Millisecond) }
+		if got := writeAge(); got != 0 {
 			t.Errorf("OldestWriteAge = %v without a pending write, want 0", got)
 		}
 		propose := func(text string) {
@@ -141,18 +141,18 @@ func TestWriteAgeStartsWhenQueued(t *testing.T) {
 		time.Sleep(300 * time.Millisecond)
 		propose("second")
 		time.Sleep(200 * time.Millisecond)
-		if got := age(); got != 500*time.Millisecond {
+		if got := writeAge(); got != 500*time.Millisecond {
 			t.Errorf("OldestWriteAge = %v while the first write is pending, want 500ms", got)
 		}
 		_ = leader.log.Sync()
 		time.Sleep(100 * time.Millisecond)
-		if got := age(); got != 300*time.Millisecond {
+		if got := writeAge(); got != 300*time.Millisecond {
 			t.Errorf("OldestWriteAge = %v while the second write is pending, want 300ms", got)
 		}
-		stop = c.syncAll()
+		stopSyncing = c.syncAll()
 		c.awaitApplied(3)
 		_ = leader.stop()
-		stop()
+		stopSyncing()
 	})
 }
 
@@ -168,17 +168,17 @@ func TestWriteAgeIncludesWaitForCompaction(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		stop := c.syncAll()
+		stopSyncing := c.syncAll()
 		c.leader()
 		c.mustPropose(leader, "before")
-		stop()
+		stopSyncing()
 		propose := func(text string) {
 			leader.Propose(&replica.Proposal{Data: []byte(text), Done: func(*replica.Proposal) {}})
 			time.Sleep(10 * time.Millisecond)
 		}
 		propose("first")
-		compacted := make(chan error, 1)
-		go func() { compacted <- leader.Compact(context.Background()) }()
+		compactResult := make(chan error, 1)
+		go func() { compactResult <- leader.Compact(context.Background()) }()
 		propose("second")
 		_ = leader.log.Sync() // syncs the first write; the second is batched with the compaction
 		time.Sleep(10 * time.Millisecond)
@@ -190,12 +190,12 @@ func TestWriteAgeIncludesWaitForCompaction(t *testing.T) {
 			t.Errorf("OldestWriteAge = %v while the third write is pending, want about 410ms", age)
 		}
 		close(resume)
-		stop = c.syncAll()
-		if err := <-compacted; err != nil {
+		stopSyncing = c.syncAll()
+		if err := <-compactResult; err != nil {
 			t.Error(err)
 		}
 		c.awaitApplied(4)
 		_ = leader.stop()
-		stop()
+		stopSyncing()
 	})
 }

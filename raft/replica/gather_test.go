@@ -47,18 +47,18 @@ func (g *yieldingLoop) becomeLeader(t *testing.T) *yieldingLoop {
 
 // iterate queues one proposal and, if add is not nil, the work that add posts. It then runs one iteration of the loop,
 // and reports whether the loop yielded.
-func (g *yieldingLoop) iterate(t *testing.T, add func(*work)) bool {
+func (g *yieldingLoop) iterate(t *testing.T, addWork func(*work)) bool {
 	t.Helper()
-	before := g.yields
+	yieldsBefore := g.yields
 	if _, err := g.inbox.propose([]*Proposal{{}}); err != nil {
 		t.Fatal(err)
 	}
-	if add != nil {
-		g.inbox.post(add)
+	if addWork != nil {
+		g.inbox.post(addWork)
 	}
 	g.gather()
 	g.inbox.take(&g.work)
-	return g.yields > before
+	return g.yields > yieldsBefore
 }
 
 func TestLeaderYieldsOnlyIfRequestsAreQueued(t *testing.T) {
@@ -67,23 +67,23 @@ func TestLeaderYieldsOnlyIfRequestsAreQueued(t *testing.T) {
 		t.Error("a follower yielded, want no yield because it rejects proposals anyway")
 	}
 	g.becomeLeader(t)
-	message := func(w *work) { w.messages = append(w.messages, raft.Message{Kind: raft.MsgHeartbeat}) }
-	if !g.iterate(t, nil) || !g.iterate(t, message) {
+	addHeartbeat := func(w *work) { w.messages = append(w.messages, raft.Message{Kind: raft.MsgHeartbeat}) }
+	if !g.iterate(t, nil) || !g.iterate(t, addHeartbeat) {
 		t.Error("the leader did not yield with a proposal queued")
 	}
-	before := g.yields
-	g.inbox.post(message)
-	if g.gather(); g.yields > before {
+	yieldsBefore := g.yields
+	g.inbox.post(addHeartbeat)
+	if g.gather(); g.yields > yieldsBefore {
 		t.Error("the leader yielded with only a message queued")
 	}
 	g.inbox.read(&Read{})
-	if g.gather(); g.yields == before {
+	if g.gather(); g.yields == yieldsBefore {
 		t.Error("the leader did not yield with a read queued")
 	}
 }
 
 // If other goroutines are CPU-bound, a yield lasts for their whole time slices. The loop must then yield only rarely.
-func TestLoopBacksOffAfterLongYields(t *testing.T) {
+func TestLoopYieldsLessOftenAfterLongYields(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newYieldingLoop(t).becomeLeader(t)
 		g.yieldTime = 20 * time.Millisecond
@@ -94,7 +94,7 @@ func TestLoopBacksOffAfterLongYields(t *testing.T) {
 		if !g.iterate(t, nil) {
 			t.Errorf("the loop did not yield again %v after a long yield", gatherPauseMin)
 		}
-		for began := time.Now(); time.Since(began) < time.Minute; time.Sleep(time.Millisecond) {
+		for start := time.Now(); time.Since(start) < time.Minute; time.Sleep(time.Millisecond) {
 			g.iterate(t, nil)
 		}
 		if limit := 2 + 5 + int(time.Minute/gatherPauseMax); g.yields > limit {

@@ -14,10 +14,10 @@ func TestProposalsAreHeldOnlyUnderLoadWithFastCommits(t *testing.T) {
 	l := newLeaderLoop(t, 1000, 1<<20)
 	l.proposalHold.max = 4 * ms
 	for _, step := range []struct {
-		what            string
-		at              time.Duration
-		commit          bool
-		proposals, held int
+		name                   string
+		startTime              time.Duration
+		commitRound            bool
+		newProposals, wantHeld int
 	}{
 		{"idle leader", 0, false, holdRequestsMin - 2, 0},
 		{"few proposals in flight", 0, false, 1, 0},
@@ -28,17 +28,17 @@ func TestProposalsAreHeldOnlyUnderLoadWithFastCommits(t *testing.T) {
 		{"a slow round has committed", 50 * ms, true, 20, 0},
 		{"during the round after a slow round", 51 * ms, false, 5, 0},
 	} {
-		l.turnStart, l.work.proposals = step.at, nil
-		for range step.proposals {
+		l.turnStart, l.work.proposals = step.startTime, nil
+		for range step.newProposals {
 			l.work.proposals = append(l.work.proposals, &Proposal{})
 		}
-		if step.commit {
+		if step.commitRound {
 			for _, from := range []raft.NodeID{2, 3} {
 				l.mustStep(t, raft.Message{Kind: raft.MsgAppendReply, From: from, Match: l.core.LastIndex()})
 			}
 		}
-		if l.propose(); len(l.backlog) != step.held {
-			t.Errorf("%s: got %d proposals held back, want %d", step.what, len(l.backlog), step.held)
+		if l.propose(); len(l.backlog) != step.wantHeld {
+			t.Errorf("%s: got %d proposals held back, want %d", step.name, len(l.backlog), step.wantHeld)
 		}
 		l.core.Ready(&l.ready)
 	}

@@ -23,8 +23,8 @@ func TestInboxRejectsProposalsAtEntryLimit(t *testing.T) {
 func TestInboxAcceptsPrefixOfBatch(t *testing.T) {
 	in := newInbox(3, 1<<20)
 	batch := []*Proposal{{}, {}, {}, {}, {}}
-	if taken, err := in.propose(batch); taken != 3 || !errors.Is(err, ErrBusy) {
-		t.Errorf("propose accepted %d of 5 proposals with error %v, want 3 and ErrBusy", taken, err)
+	if acceptedCount, err := in.propose(batch); acceptedCount != 3 || !errors.Is(err, ErrBusy) {
+		t.Errorf("propose accepted %d of 5 proposals with error %v, want 3 and ErrBusy", acceptedCount, err)
 	}
 	var w work
 	in.take(&w)
@@ -85,16 +85,16 @@ func TestClosedInboxRefusesEverything(t *testing.T) {
 
 func TestInboxTakeReleasesPreviousBatch(t *testing.T) {
 	in := newInbox(10, 1<<20)
-	first := &Proposal{}
-	_, _ = in.propose([]*Proposal{first})
+	proposal := &Proposal{}
+	_, _ = in.propose([]*Proposal{proposal})
 	var w work
 	in.take(&w)
-	if len(w.proposals) != 1 || w.proposals[0] != first {
+	if len(w.proposals) != 1 || w.proposals[0] != proposal {
 		t.Fatalf("take returned the proposals %v, want only the queued one", w.proposals)
 	}
-	held := w.proposals[:1]
+	previousBatch := w.proposals[:1]
 	in.take(&w)
-	if len(w.proposals) != 0 || held[0] != nil {
-		t.Errorf("the previous batch is still referenced: %v", held)
+	if len(w.proposals) != 0 || previousBatch[0] != nil {
+		t.Errorf("the previous batch is still referenced: %v", previousBatch)
 	}
 }

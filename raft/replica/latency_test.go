@@ -24,23 +24,23 @@ func TestHistogramBoundsAreInclusive(t *testing.T) {
 	}
 }
 
-func TestOnlyAppliedProposalsAreTimed(t *testing.T) {
+func TestLatencyIsRecordedOnlyForAppliedProposals(t *testing.T) {
 	var m latencyMeter
-	waiting := []*Proposal{{ID: raft.EntryID{Index: 1}, proposed: time.Second}, {ID: raft.EntryID{Index: 2}}}
-	m.applied(3*time.Second, 4*time.Second, waiting, 1)
-	if p, a := m.proposal.get(), m.apply.get(); p.Count != 1 || math.Round(p.Seconds) != 3 || math.Round(a.Seconds) != 1 {
-		t.Errorf("got proposal latencies %+v and Apply latencies %+v, want one proposal of 3 s and one Apply call of 1 s", p,
-			a)
+	proposals := []*Proposal{{ID: raft.EntryID{Index: 1}, proposed: time.Second}, {ID: raft.EntryID{Index: 2}}}
+	m.applied(3*time.Second, 4*time.Second, proposals, 1)
+	if proposalLatency, applyLatency := m.proposal.get(), m.apply.get(); proposalLatency.Count != 1 || math.Round(proposalLatency.Seconds) != 3 || math.Round(applyLatency.Seconds) != 1 {
+		t.Errorf("got proposal latencies %+v and Apply latencies %+v, want one proposal of 3 s and one Apply call of 1 s", proposalLatency,
+			applyLatency)
 	}
 }
 
 func BenchmarkLatencyOfProposals(b *testing.B) {
 	var m latencyMeter
-	waiting := make([]*Proposal, 64)
-	for i := range waiting {
-		waiting[i] = &Proposal{proposed: time.Duration(i) * time.Microsecond}
+	proposals := make([]*Proposal, 64)
+	for i := range proposals {
+		proposals[i] = &Proposal{proposed: time.Duration(i) * time.Microsecond}
 	}
 	for b.Loop() {
-		m.applied(0, time.Millisecond, waiting, 0)
+		m.applied(0, time.Millisecond, proposals, 0)
 	}
 }

@@ -30,17 +30,17 @@ func TestLogStaysWithinSizeLimitIfCompactionIsBlocked(t *testing.T) {
 		_, leader := c.leader()
 		payload := strings.Repeat("x", 1000)
 		var err error
-		accepted := 0
-		for err == nil && accepted < 500 {
+		acceptedCount := 0
+		for err == nil && acceptedCount < 500 {
 			if _, err = leader.ProposeWait(context.Background(), []byte(payload)); err == nil {
-				accepted++
+				acceptedCount++
 			}
 			time.Sleep(5 * time.Millisecond)
 		}
-		if !errors.Is(err, replica.ErrDiskFull) || !replica.Definite(err) || accepted < 32 {
+		if !errors.Is(err, replica.ErrDiskFull) || !replica.Definite(err) || acceptedCount < 32 {
 			t.Fatalf(
 				"got %d accepted proposals and then error %v, want at least 32 and then ErrDiskFull at the log limit of %d bytes",
-				accepted, err, o.LogBytesMax)
+				acceptedCount, err, o.LogBytesMax)
 		}
 		for id, n := range c.nodes {
 			if m := n.Metrics(); m.LogBytes > int64(o.LogBytesMax+o.LogBytesMax/4) || m.LogBytesMax != int64(o.LogBytesMax) {
@@ -58,7 +58,7 @@ func TestLogStaysWithinSizeLimitIfCompactionIsBlocked(t *testing.T) {
 			_, err := n.ProposeWait(context.Background(), []byte(payload))
 			return err == nil
 		})
-		c.awaitApplied(accepted)
+		c.awaitApplied(acceptedCount)
 	})
 }
 
@@ -116,30 +116,30 @@ func TestLogSizeIsKnownAfterRestart(t *testing.T) {
 		}
 		c.awaitApplied(350)
 		waitForHeartbeats()
-		check := func(when string, r *node) {
+		checkLogBytes := func(stage string, r *node) {
 			status := r.Status()
 			got, want := r.Metrics().LogBytes, 36*int64(status.LastIndex-status.FirstIndex)
 			if got < want-200 || got > want+200 {
-				t.Errorf("LogBytes = %d %s, want about %d", got, when, want)
+				t.Errorf("LogBytes = %d %s, want about %d", got, stage, want)
 			}
 		}
 		id, follower := c.follower()
-		check("before a restart", follower)
-		after := c.start(id, c.crash(id))
+		checkLogBytes("before a restart", follower)
+		restarted := c.start(id, c.crash(id))
 		waitForHeartbeats()
-		check("after a restart", after)
+		checkLogBytes("after a restart", restarted)
 		log := c.crash(id)
 		_, leader = c.leader()
 		for i := range 500 {
 			c.mustPropose(leader, fmt.Sprintf("%04d", i))
 		}
 		waitForHeartbeats()
-		installed := c.start(id, log)
+		caughtUpNode := c.start(id, log)
 		c.awaitApplied(850)
 		waitForHeartbeats()
-		if installed.Metrics().SnapshotsInstalled == 0 {
+		if caughtUpNode.Metrics().SnapshotsInstalled == 0 {
 			t.Error("no snapshot was installed")
 		}
-		check("after installing a snapshot", installed)
+		checkLogBytes("after installing a snapshot", caughtUpNode)
 	})
 }

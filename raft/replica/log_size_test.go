@@ -14,33 +14,33 @@ func TestLogMeterMatchesExactModel(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		var m logMeter
 		var sizes []int // sizes of the entries in (first, first+len]
-		first := raft.Index(0)
+		firstIndex := raft.Index(0)
 		for step := range 5_000 {
-			last := first + raft.Index(len(sizes))
+			lastIndex := firstIndex + raft.Index(len(sizes))
 			switch rng.IntN(20) {
 			case 0:
 				if len(sizes) > 1 {
-					upto := first + raft.Index(rng.IntN(len(sizes)))
-					m.compact(upto)
-					sizes, first = append([]int(nil), sizes[upto-first:]...), upto
+					compactionIndex := firstIndex + raft.Index(rng.IntN(len(sizes)))
+					m.compact(compactionIndex)
+					sizes, firstIndex = append([]int(nil), sizes[compactionIndex-firstIndex:]...), compactionIndex
 				}
 			case 1:
-				last -= raft.Index(rng.IntN(min(len(sizes), 50) + 1))
+				lastIndex -= raft.Index(rng.IntN(min(len(sizes), 50) + 1))
 				fallthrough
 			default:
-				n, total := 1+rng.IntN(40), 0
-				sizes = sizes[:last-first]
+				n, batchBytes := 1+rng.IntN(40), 0
+				sizes = sizes[:lastIndex-firstIndex]
 				for range n {
 					size := 100 + rng.IntN(10)
-					sizes, total = append(sizes, size), total+size
+					sizes, batchBytes = append(sizes, size), batchBytes+size
 				}
-				m.append(last, last+raft.Index(n), total)
+				m.append(lastIndex, lastIndex+raft.Index(n), batchBytes)
 			}
 			want := 0
 			for _, size := range sizes {
 				want += size
 			}
-			if off := m.bytes - want; off > want/20+1000 || -off > want/20+1000 {
+			if errorBytes := m.bytes - want; errorBytes > want/20+1000 || -errorBytes > want/20+1000 {
 				t.Fatalf("seed %d, step %d: got %d bytes, want about %d", seed, step, m.bytes, want)
 			}
 		}

@@ -12,8 +12,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// change submits a configuration change to the current leader, and retries until it succeeds.
-func (c *cluster) change(changes ...raft.Change) {
+// changeConfig submits a configuration change to the current leader, and retries until it succeeds.
+func (c *cluster) changeConfig(changes ...raft.Change) {
 	c.t.Helper()
 	var err error
 	for range 500 {
@@ -48,18 +48,18 @@ func TestMembershipChangesUnderLoad(t *testing.T) {
 	o := frequentCompactionOptions()
 	withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
 		c.leader()
-		stop := c.writeUnderLoad(8)
+		stopWriters := c.writeUnderLoad(8)
 		time.Sleep(200 * time.Millisecond)
 		for id := raft.NodeID(4); id <= 5; id++ {
-			c.change(raft.Change{Kind: raft.AddLearner, ID: id, Address: fmt.Sprintf("mem:%d", id)})
+			c.changeConfig(raft.Change{Kind: raft.AddLearner, ID: id, Address: fmt.Sprintf("mem:%d", id)})
 			c.start(id, c.newLog())
 		}
-		c.change(raft.Change{Kind: raft.Promote, ID: 4}, raft.Change{Kind: raft.Promote, ID: 5})
+		c.changeConfig(raft.Change{Kind: raft.Promote, ID: 4}, raft.Change{Kind: raft.Promote, ID: 5})
 		c.awaitMembers("1 2 3 4 5")
-		id, old := c.leader()
+		id, oldLeader := c.leader()
 		removedID := id%3 + 1
-		c.change(raft.Change{Kind: raft.Remove, ID: id}, raft.Change{Kind: raft.Remove, ID: removedID}) // includes the leader
-		c.await("the removed leader steps down", func() bool { return old.Status().Role != raft.Leader })
+		c.changeConfig(raft.Change{Kind: raft.Remove, ID: id}, raft.Change{Kind: raft.Remove, ID: removedID}) // includes the leader
+		c.await("the removed leader steps down", func() bool { return oldLeader.Status().Role != raft.Leader })
 		for _, removed := range []raft.NodeID{id, removedID} {
 			n := c.nodes[removed]
 			c.remove(removed)
@@ -72,7 +72,7 @@ func TestMembershipChangesUnderLoad(t *testing.T) {
 			t.Errorf("got configuration %v, want 3 members and no joint configuration", s.Configuration)
 		}
 		time.Sleep(200 * time.Millisecond)
-		c.checkNoneLost(stop())
+		c.checkNoneLost(stopWriters())
 		if n := c.nodes[5]; n.Metrics().SnapshotsInstalled == 0 {
 			t.Errorf("node 5 joined without a snapshot: %+v", n.Status())
 		}
@@ -82,20 +82,20 @@ func TestMembershipChangesUnderLoad(t *testing.T) {
 func TestConfigurationsAreReported(t *testing.T) {
 	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		c.leader()
-		c.change(raft.Change{Kind: raft.AddLearner, ID: 4, Address: "mem:4"})
+		c.changeConfig(raft.Change{Kind: raft.AddLearner, ID: 4, Address: "mem:4"})
 		c.start(4, c.newLog())
 		c.awaitMembers("1 2 3 +4")
 		for id, n := range c.nodes {
-			list := n.events.ofKind(replica.EventConfig)
-			if len(list) == 0 {
+			configEvents := n.events.ofKind(replica.EventConfig)
+			if len(configEvents) == 0 {
 				t.Fatalf("node %d reported no configuration", id)
 			}
-			m, ok := list[len(list)-1].Configuration.Member(4)
+			m, ok := configEvents[len(configEvents)-1].Configuration.Member(4)
 			if !ok || m.Address != "mem:4" {
-				t.Errorf("node %d reported the configurations %v, want the last one to include node 4 and its address", id, list)
+				t.Errorf("node %d reported the configurations %v, want the last one to include node 4 and its address", id, configEvents)
 			}
-			if first := list[0].Configuration.String(); id != 4 && first != "1 2 3" {
-				t.Errorf("node %d reported configuration %v at startup, want 1 2 3", id, first)
+			if initialConfig := configEvents[0].Configuration.String(); id != 4 && initialConfig != "1 2 3" {
+				t.Errorf("node %d reported configuration %v at startup, want 1 2 3", id, initialConfig)
 			}
 		}
 	})
@@ -106,7 +106,7 @@ func TestImpossibleChangesAreRefused(t *testing.T) {
 		id, leader := c.leader()
 		_, follower := c.follower()
 		ctx := context.Background()
-		for _, k := range []struct {
+		for _, tc := range []struct {
 			n       *node
 			changes []raft.Change
 			want    error
@@ -116,8 +116,8 @@ func TestImpossibleChangesAreRefused(t *testing.T) {
 			{leader, []raft.Change{{Kind: raft.AddLearner, ID: 2}}, raft.ErrMember},
 			{follower, []raft.Change{{Kind: raft.Remove, ID: 2}}, replica.ErrNotLeader{Leader: id}},
 		} {
-			if err := k.n.ChangeConfig(ctx, k.changes); !errors.Is(err, k.want) || !replica.Definite(err) {
-				t.Errorf("ChangeConfig(%v): got %v, want %v with Definite(err) = true", k.changes, err, k.want)
+			if err := tc.n.ChangeConfig(ctx, tc.changes); !errors.Is(err, tc.want) || !replica.Definite(err) {
+				t.Errorf("ChangeConfig(%v): got %v, want %v with Definite(err) = true", tc.changes, err, tc.want)
 			}
 		}
 		if err := leader.Transfer(ctx, 7); !errors.Is(err, raft.ErrNotMember) {
@@ -131,17 +131,17 @@ func TestImpossibleChangesAreRefused(t *testing.T) {
 
 func TestReplacedConfigChangeReturnsErrRolledBack(t *testing.T) {
 	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
-		id, old := c.leader()
-		c.mustPropose(old, "x")
+		id, oldLeader := c.leader()
+		c.mustPropose(oldLeader, "x")
 		c.setLinksUp(id, false)
 		outcome := make(chan error, 1)
 		go func() {
-			outcome <- old.ChangeConfig(context.Background(), []raft.Change{{Kind: raft.AddLearner, ID: 4, Address: "mem:4"}})
+			outcome <- oldLeader.ChangeConfig(context.Background(), []raft.Change{{Kind: raft.AddLearner, ID: 4, Address: "mem:4"}})
 		}()
-		c.await("another node is leader", func() bool { now, _ := c.leader(); return now != id })
-		_, next := c.leader()
+		c.await("another node is leader", func() bool { leaderID, _ := c.leader(); return leaderID != id })
+		_, newLeader := c.leader()
 		for range 5 {
-			c.mustPropose(next, "y")
+			c.mustPropose(newLeader, "y")
 		}
 		c.setLinksUp(id, true)
 		if err := <-outcome; !errors.Is(err, replica.ErrRolledBack) || !replica.Definite(err) {
@@ -171,30 +171,30 @@ func TestWipedNodeIsDetectedAndReplaced(t *testing.T) {
 			}
 			return false
 		})
-		c.change(raft.Change{Kind: raft.Remove, ID: id}, raft.Change{Kind: raft.AddLearner, ID: 4, Address: "mem:4"})
-		wiped := c.nodes[id]
+		c.changeConfig(raft.Change{Kind: raft.Remove, ID: id}, raft.Change{Kind: raft.AddLearner, ID: 4, Address: "mem:4"})
+		wipedNode := c.nodes[id]
 		c.remove(id)
-		_ = wiped.Halt()
+		_ = wipedNode.Halt()
 		c.start(4, c.newLog())
-		c.change(raft.Change{Kind: raft.Promote, ID: 4})
+		c.changeConfig(raft.Change{Kind: raft.Promote, ID: 4})
 		c.awaitApplied(21)
 	})
 }
 
 // proposeUnderLoad runs n writers that propose on one node until they fail. The channel receives each writer's error.
-func (c *cluster) proposeUnderLoad(at *node, n int) (outcomes <-chan error) {
-	ended := make(chan error, n)
+func (c *cluster) proposeUnderLoad(target *node, n int) (outcomes <-chan error) {
+	errs := make(chan error, n)
 	for i := range n {
 		go func() {
 			for j := 0; ; j++ {
-				if _, err := at.ProposeWait(context.Background(), fmt.Appendf(nil, "<%d.%d>", i, j)); err != nil {
-					ended <- err
+				if _, err := target.ProposeWait(context.Background(), fmt.Appendf(nil, "<%d.%d>", i, j)); err != nil {
+					errs <- err
 					return
 				}
 			}
 		}()
 	}
-	return ended
+	return errs
 }
 
 // removeLeaderUnderLoad makes the leader remove itself under load, and returns its ID and the writers' errors.
@@ -228,18 +228,18 @@ func TestIsolatedRemovedLeaderFailsItsProposals(t *testing.T) {
 		leader := c.nodes[id]
 		c.setLinksUp(id, false) // the leader's removal is committed, but its later proposals are not
 		c.await("the removed leader steps down", func() bool { return leader.Status().Role != raft.Leader })
-		unknown := 0
+		unknownCount := 0
 		for range writers {
 			select {
 			case err := <-outcomes:
 				if errors.Is(err, replica.ErrUnknown) {
-					unknown++
+					unknownCount++
 				}
 			case <-time.After(10 * time.Millisecond):
 				t.Fatal("a proposal did not complete")
 			}
 		}
-		if unknown == 0 {
+		if unknownCount == 0 {
 			t.Error("no proposal failed with ErrUnknown, want at least one that was in flight")
 		}
 	})

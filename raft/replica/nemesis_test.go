@@ -16,10 +16,10 @@ import (
 // nemesis applies seeded random faults and operations to a cluster under load.
 type nemesis struct {
 	*cluster
-	rng     *rand.Rand
-	down    map[raft.NodeID]*logmem.Log // crashed members
-	next    raft.NodeID                 // ID of the next member to add
-	blocked raft.NodeID                 // randomMember whose links are cut
+	rng         *rand.Rand
+	crashedLogs map[raft.NodeID]*logmem.Log // crashed members
+	nextID      raft.NodeID                 // ID of the next member to add
+	isolatedID  raft.NodeID                 // randomMember whose links are cut
 }
 
 // The cluster goes through crashes, partitions, compactions, leadership transfers and membership changes. The seed
@@ -32,43 +32,43 @@ func TestNoWriteIsLostUnderRandomFaults(t *testing.T) {
 				o.Core.LeaseNanos = int64(100 * time.Millisecond)
 			}
 			withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
-				l := &nemesis{
-					cluster: c, rng: rand.New(rand.NewPCG(seed, 0)), next: 4, down: map[raft.NodeID]*logmem.Log{},
+				nem := &nemesis{
+					cluster: c, rng: rand.New(rand.NewPCG(seed, 0)), nextID: 4, crashedLogs: map[raft.NodeID]*logmem.Log{},
 				}
-				stop := c.writeUnderLoad(4)
+				stopWriters := c.writeUnderLoad(4)
 				stopReads := c.readUnderLoad(2)
 				for range 30 {
-					l.step()
-					time.Sleep(time.Duration(l.rng.IntN(200)) * time.Millisecond)
+					nem.step()
+					time.Sleep(time.Duration(nem.rng.IntN(200)) * time.Millisecond)
 				}
-				l.heal()
+				nem.heal()
 				stopReads()
-				c.checkNoneLost(stop())
+				c.checkNoneLost(stopWriters())
 			})
 		})
 	}
 }
 
 // step performs one random operation. At most one member is down or cut off at a time.
-func (l *nemesis) step() {
-	healthy := len(l.down) == 0 && l.blocked == raft.None
+func (nem *nemesis) step() {
+	healthy := len(nem.crashedLogs) == 0 && nem.isolatedID == raft.None
 	ctx, cancel := context.WithTimeout(context.Background(), 500*time.Millisecond)
 	defer cancel()
-	leader := l.currentLeader()
-	switch l.rng.IntN(8) {
+	leader := nem.currentLeader()
+	switch nem.rng.IntN(8) {
 	case 0, 1:
 		if healthy {
-			id := l.randomMember()
-			l.down[id] = l.crash(id)
+			id := nem.randomMember()
+			nem.crashedLogs[id] = nem.crash(id)
 		} else {
-			l.heal()
+			nem.heal()
 		}
 	case 2:
 		if healthy {
-			l.blocked = l.randomMember()
-			l.setLinksUp(l.blocked, false)
+			nem.isolatedID = nem.randomMember()
+			nem.setLinksUp(nem.isolatedID, false)
 		} else {
-			l.heal()
+			nem.heal()
 		}
 	case 3:
 		if leader != nil {
@@ -76,58 +76,58 @@ func (l *nemesis) step() {
 		}
 	case 4, 5:
 		if leader != nil {
-			l.change(ctx, leader)
+			nem.changeMembership(ctx, leader)
 		}
 	default:
-		_ = l.nodes[l.randomMember()].Compact(ctx)
+		_ = nem.nodes[nem.randomMember()].Compact(ctx)
 	}
 }
 
 // randomMember returns the ID of a random running node.
-func (l *nemesis) randomMember() raft.NodeID {
+func (nem *nemesis) randomMember() raft.NodeID {
 	var ids []raft.NodeID
-	for id := range l.nodes {
+	for id := range nem.nodes {
 		ids = append(ids, id)
 	}
 	slices.Sort(ids)
-	return ids[l.rng.IntN(len(ids))]
+	return ids[nem.rng.IntN(len(ids))]
 }
 
 // heal restarts the crashed members and restores the links.
-func (l *nemesis) heal() {
-	for id, log := range l.down {
-		l.start(id, log)
+func (nem *nemesis) heal() {
+	for id, log := range nem.crashedLogs {
+		nem.start(id, log)
 	}
-	clear(l.down)
-	if l.blocked != raft.None {
-		l.setLinksUp(l.blocked, true)
-		l.blocked = raft.None
+	clear(nem.crashedLogs)
+	if nem.isolatedID != raft.None {
+		nem.setLinksUp(nem.isolatedID, true)
+		nem.isolatedID = raft.None
 	}
 }
 
-// change adds, promotes or removes a member, if possible.
-func (l *nemesis) change(ctx context.Context, leader *node) {
-	now := leader.Status().Configuration
-	learner := slices.IndexFunc(now.Members, func(m raft.Member) bool { return m.Learner })
+// changeMembership adds, promotes or removes a member, if possible.
+func (nem *nemesis) changeMembership(ctx context.Context, leader *node) {
+	config := leader.Status().Configuration
+	learnerIndex := slices.IndexFunc(config.Members, func(m raft.Member) bool { return m.Learner })
 	switch {
-	case learner >= 0:
-		_ = leader.ChangeConfig(ctx, []raft.Change{{Kind: raft.Promote, ID: now.Members[learner].ID}})
-	case len(now.Members) < 4 && l.next <= idMax && now.LastID < l.next:
-		if leader.ChangeConfig(ctx, []raft.Change{{Kind: raft.AddLearner, ID: l.next}}) == nil {
-			l.start(l.next, l.newLog())
+	case learnerIndex >= 0:
+		_ = leader.ChangeConfig(ctx, []raft.Change{{Kind: raft.Promote, ID: config.Members[learnerIndex].ID}})
+	case len(config.Members) < 4 && nem.nextID <= idMax && config.LastID < nem.nextID:
+		if leader.ChangeConfig(ctx, []raft.Change{{Kind: raft.AddLearner, ID: nem.nextID}}) == nil {
+			nem.start(nem.nextID, nem.newLog())
 		}
-		l.next++
-	case len(now.Members) > 3 && len(l.down) == 0 && l.blocked == raft.None:
-		removedID := now.Members[l.rng.IntN(len(now.Members))].ID
-		if n := l.nodes[removedID]; leader.ChangeConfig(ctx, []raft.Change{{Kind: raft.Remove, ID: removedID}}) == nil {
-			l.remove(removedID)
+		nem.nextID++
+	case len(config.Members) > 3 && len(nem.crashedLogs) == 0 && nem.isolatedID == raft.None:
+		removedID := config.Members[nem.rng.IntN(len(config.Members))].ID
+		if n := nem.nodes[removedID]; leader.ChangeConfig(ctx, []raft.Change{{Kind: raft.Remove, ID: removedID}}) == nil {
+			nem.remove(removedID)
 			_ = n.Halt()
 		}
 	}
 }
 
 // readUnderLoad runs n clients until stop is called. Each writes a command, and then reads it on every node.
-func (c *cluster) readUnderLoad(n int) (stop func()) {
+func (c *cluster) readUnderLoad(n int) (stopWriters func()) {
 	quit := make(chan struct{})
 	var readers sync.WaitGroup
 	for i := range n {

@@ -9,14 +9,14 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-func TestLeaseIsTwoTicksShorterThanAnElectionTimeout(t *testing.T) {
+func TestLeaseMustBeTwoTicksShorterThanElectionTimeout(t *testing.T) {
 	const wantError = "Core.LeaseNanos: 140000001; want at most 140000000, (ElectionTicksMin 30 - 2) * TickInterval 5ms"
-	const longest = 140 * time.Millisecond
-	for lease, want := range map[time.Duration]bool{0: true, longest: true, longest + 1: false} {
+	const maxLease = 140 * time.Millisecond
+	for lease, wantValid := range map[time.Duration]bool{0: true, maxLease: true, maxLease + 1: false} {
 		o := replica.Options{Core: raft.Config{ID: 1, Voters: []raft.NodeID{1}, LeaseNanos: int64(lease)}}.WithDefaults()
 		got := o.Validate().Error() // never nil, since Log and Transport are missing
-		if valid := !strings.Contains(got, "Lease"); valid != want || !valid && !strings.Contains(got, wantError) {
-			t.Errorf("lease of %v: got the validation errors %v, want the lease to be valid = %v", lease, got, want)
+		if valid := !strings.Contains(got, "Lease"); valid != wantValid || !valid && !strings.Contains(got, wantError) {
+			t.Errorf("lease of %v: got the validation errors %v, want the lease to be valid = %v", lease, got, wantValid)
 		}
 	}
 }

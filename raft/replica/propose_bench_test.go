@@ -15,8 +15,8 @@ import (
 // discardingStateMachine is a state machine that discards all commands.
 type discardingStateMachine struct{ recordingStateMachine }
 
-func (f *discardingStateMachine) Apply(span raft.Span, _ [][]byte) error {
-	f.applied = span.LastIndex()
+func (m *discardingStateMachine) Apply(span raft.Span, _ [][]byte) error {
+	m.applied = span.LastIndex()
 	return nil
 }
 
@@ -24,7 +24,7 @@ func (f *discardingStateMachine) Apply(span raft.Span, _ [][]byte) error {
 func BenchmarkPropose(b *testing.B) {
 	for _, proposers := range []int{1, 64, 1024} {
 		b.Run(fmt.Sprintf("proposers=%d", proposers), func(b *testing.B) {
-			leader := startInMemory(b)
+			leader := startInMemoryCluster(b)
 			data := make([]byte, 100)
 			var remaining atomic.Int64
 			remaining.Store(int64(b.N))
@@ -55,22 +55,22 @@ func BenchmarkPropose(b *testing.B) {
 func BenchmarkRead(b *testing.B) {
 	for _, readers := range []int{1, 64, 1024} {
 		b.Run(fmt.Sprintf("readers=%d", readers), func(b *testing.B) {
-			leader := startInMemory(b)
+			leader := startInMemoryCluster(b)
 			var remaining atomic.Int64
 			remaining.Store(int64(b.N))
 			done := make(chan error, readers)
 			b.ReportAllocs()
 			b.ResetTimer()
 			for range readers {
-				q := &replica.Read{}
-				q.Done = func(q *replica.Read) {
-					if q.Err != nil || remaining.Add(-1) < 0 {
-						done <- q.Err
+				read := &replica.Read{}
+				read.Done = func(read *replica.Read) {
+					if read.Err != nil || remaining.Add(-1) < 0 {
+						done <- read.Err
 						return
 					}
-					leader.Read(q)
+					leader.Read(read)
 				}
-				leader.Read(q)
+				leader.Read(read)
 			}
 			for range readers {
 				if err := <-done; err != nil {
@@ -81,11 +81,11 @@ func BenchmarkRead(b *testing.B) {
 	}
 }
 
-// startInMemory starts three nodes, in real time, and returns the leader.
-func startInMemory(b *testing.B) *replica.Replica {
+// startInMemoryCluster starts three nodes, in real time, and returns the leader.
+func startInMemoryCluster(b *testing.B) *replica.Replica {
 	b.Helper()
 	network := netmem.NewNetwork()
-	elected := make(chan raft.NodeID, 64)
+	leaderIDs := make(chan raft.NodeID, 64)
 	nodes := map[raft.NodeID]*replica.Replica{}
 	for id := raft.NodeID(1); id <= 3; id++ {
 		log, err := logmem.New(logmem.Options{})
@@ -104,7 +104,7 @@ func startInMemory(b *testing.B) *replica.Replica {
 			Snapshots: openSnapshotDir(b, b.TempDir()),
 			Observe: func(e replica.Event) {
 				if e.Kind == replica.EventTermCommitted {
-					elected <- id
+					leaderIDs <- id
 				}
 			},
 		})
@@ -114,5 +114,5 @@ func startInMemory(b *testing.B) *replica.Replica {
 		b.Cleanup(func() { _ = r.Halt() })
 		nodes[id] = r
 	}
-	return nodes[<-elected]
+	return nodes[<-leaderIDs]
 }

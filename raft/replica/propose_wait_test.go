@@ -20,11 +20,11 @@ func TestCanceledProposeWaitDoesNotAffectOtherCallers(t *testing.T) {
 	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		const callers, rounds = 8, 50
-		var work sync.WaitGroup
+		var wg sync.WaitGroup
 		var mu sync.Mutex
-		canceled := 0
+		canceledCount := 0
 		for caller := range callers {
-			work.Go(func() {
+			wg.Go(func() {
 				for round := range rounds {
 					data := binary.BigEndian.AppendUint32(nil, uint32(caller*rounds+round))
 					ctx, cancel := context.WithTimeout(c.t.Context(), time.Minute)
@@ -36,7 +36,7 @@ func TestCanceledProposeWaitDoesNotAffectOtherCallers(t *testing.T) {
 					switch {
 					case errors.Is(err, replica.ErrUnknown):
 						mu.Lock()
-						canceled++
+						canceledCount++
 						mu.Unlock()
 					case err != nil:
 						t.Errorf("command %x: %v", data, err)
@@ -46,17 +46,17 @@ func TestCanceledProposeWaitDoesNotAffectOtherCallers(t *testing.T) {
 				}
 			})
 		}
-		work.Wait()
-		if canceled == 0 {
+		wg.Wait()
+		if canceledCount == 0 {
 			t.Error("no caller gave up, so the test checked nothing")
 		}
-		seen := map[string]int{}
+		applyCounts := map[string]int{}
 		c.mustPropose(leader, "the last") // all earlier commands are applied before this one
 		for _, command := range c.awaitApplied(1) {
-			seen[string(command)]++
+			applyCounts[string(command)]++
 		}
 		for id := range uint32(callers * rounds) {
-			if n := seen[string(binary.BigEndian.AppendUint32(nil, id))]; n != 1 {
+			if n := applyCounts[string(binary.BigEndian.AppendUint32(nil, id))]; n != 1 {
 				t.Errorf("command %d was applied %d times, want once", id, n)
 			}
 		}

@@ -14,8 +14,8 @@ import (
 
 // flood proposes payload continuously, without waiting for the results. The returned function stops proposing, waits
 // for all proposals, and returns the number that succeeded.
-func (c *cluster) flood(payload string) (stop func() uint64) {
-	var succeeded atomic.Uint64
+func (c *cluster) flood(payload string) (stopProposing func() uint64) {
+	var successCount atomic.Uint64
 	var inFlight sync.WaitGroup
 	quit := make(chan struct{})
 	var writer sync.WaitGroup
@@ -34,7 +34,7 @@ func (c *cluster) flood(payload string) (stop func() uint64) {
 				inFlight.Add(1)
 				n.Propose(&replica.Proposal{Data: []byte(payload), Done: func(p *replica.Proposal) {
 					if p.Err == nil {
-						succeeded.Add(1)
+						successCount.Add(1)
 					}
 					inFlight.Done()
 				}})
@@ -45,7 +45,7 @@ func (c *cluster) flood(payload string) (stop func() uint64) {
 		close(quit)
 		writer.Wait()
 		inFlight.Wait()
-		return succeeded.Load()
+		return successCount.Load()
 	}
 }
 
@@ -65,29 +65,29 @@ func smallQueueOptions() replica.Options {
 func (c *cluster) checkQueueLimits(n *node) {
 	c.t.Helper()
 	o := c.options
-	const item = 4 << 10 // the size of the largest queue item, which is a message
-	h, s, m := n.Held(), n.Status(), n.Metrics()
+	const maxItemBytes = 4 << 10 // the size of the largest queue item, which is a message
+	usage, s, m := n.QueueUsage(), n.Status(), n.Metrics()
 	for _, row := range []struct {
-		name      string
-		held, cap int
+		name        string
+		size, limit int
 	}{
-		{"proposals", h.ProposalBytes, o.QueueBytesMax + item},
-		{"messages", h.MessageBytes, o.QueueBytesMax + item},
-		{"writes", h.WriteBytes, o.Core.UncommittedBytesMax + o.Core.InflightBytesMax + item},
-		{"applies", h.ApplyBytes, o.Core.ApplyBytesMax + item},
-		{"chunks to store", h.StoreBytes, o.Core.SnapshotInflightBytes + item},
-		{"chunks to read", h.ChunkReads, len(o.Core.Voters)},
-		{"fetches", h.Fetches, len(o.Core.Voters)},
-		{"compactions", h.Compactions, 1},
-		{"tail", s.TailBytes, o.Core.TailBytesMax + o.Core.UncommittedBytesMax + item},
-		{"log", int(m.LogBytes), o.LogBytesMax + o.Core.UncommittedBytesMax + item},
+		{"proposals", usage.ProposalBytes, o.QueueBytesMax + maxItemBytes},
+		{"messages", usage.MessageBytes, o.QueueBytesMax + maxItemBytes},
+		{"writes", usage.WriteBytes, o.Core.UncommittedBytesMax + o.Core.InflightBytesMax + maxItemBytes},
+		{"applies", usage.ApplyBytes, o.Core.ApplyBytesMax + maxItemBytes},
+		{"chunks to store", usage.StoreBytes, o.Core.SnapshotInflightBytes + maxItemBytes},
+		{"chunks to read", usage.ChunkReads, len(o.Core.Voters)},
+		{"fetches", usage.Fetches, len(o.Core.Voters)},
+		{"compactions", usage.Compactions, 1},
+		{"tail", s.TailBytes, o.Core.TailBytesMax + o.Core.UncommittedBytesMax + maxItemBytes},
+		{"log", int(m.LogBytes), o.LogBytesMax + o.Core.UncommittedBytesMax + maxItemBytes},
 	} {
-		if row.held > row.cap {
-			c.t.Errorf("node %d: %s: got %d, want at most %d", s.ID, row.name, row.held, row.cap)
+		if row.size > row.limit {
+			c.t.Errorf("node %d: %s: got %d, want at most %d", s.ID, row.name, row.size, row.limit)
 		}
 	}
 	for _, p := range s.Peers {
-		if p.InflightBytes > o.Core.InflightBytesMax+item {
+		if p.InflightBytes > o.Core.InflightBytesMax+maxItemBytes {
 			c.t.Errorf("node %d: got %d bytes in flight to node %d, want at most %d plus one message", s.ID, p.InflightBytes,
 				p.ID, o.Core.InflightBytesMax)
 		}
@@ -97,8 +97,8 @@ func (c *cluster) checkQueueLimits(n *node) {
 // With a slow or unreachable component, all queues stay within their limits, and the cluster still makes progress.
 func TestQueuesStayWithinTheirLimits(t *testing.T) {
 	for _, fault := range []struct {
-		name  string
-		begin func(c *cluster, leader, follower raft.NodeID) (end func())
+		name   string
+		inject func(c *cluster, leader, follower raft.NodeID) (repair func())
 	}{
 		{"a follower is cut off", func(c *cluster, _, follower raft.NodeID) func() {
 			c.setLinksUp(follower, false)
@@ -125,17 +125,17 @@ func TestQueuesStayWithinTheirLimits(t *testing.T) {
 			withClusterOptions(t, 3, logmem.Options{SyncDelay: 2 * time.Millisecond}, smallQueueOptions(), func(c *cluster) {
 				leader, _ := c.leader()
 				follower, _ := c.follower()
-				stop := c.flood(strings.Repeat("x", 1000))
-				end := fault.begin(c, leader, follower)
+				stopProposing := c.flood(strings.Repeat("x", 1000))
+				repair := fault.inject(c, leader, follower)
 				for range 120 {
 					time.Sleep(7 * time.Millisecond)
 					for _, n := range c.nodes {
 						c.checkQueueLimits(n)
 					}
 				}
-				end()
-				if succeeded := stop(); succeeded < 50 {
-					t.Errorf("%d commands succeeded, want at least 50", succeeded)
+				repair()
+				if successCount := stopProposing(); successCount < 50 {
+					t.Errorf("%d commands succeeded, want at least 50", successCount)
 				}
 				c.awaitApplied(50)
 			})

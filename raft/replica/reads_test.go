@@ -24,8 +24,8 @@ func TestReadsSeeAcknowledgedWrites(t *testing.T) {
 				_, leader := c.leader()
 				var acked atomic.Int64
 				quit := make(chan struct{})
-				var running sync.WaitGroup
-				running.Go(func() {
+				var wg sync.WaitGroup
+				wg.Go(func() {
 					for i := 0; ; i++ {
 						select {
 						case <-quit:
@@ -40,11 +40,11 @@ func TestReadsSeeAcknowledgedWrites(t *testing.T) {
 					}
 				})
 				for _, n := range c.nodes {
-					running.Go(func() { c.readRepeatedly(n, &acked, quit) })
+					wg.Go(func() { c.readRepeatedly(n, &acked, quit) })
 				}
 				time.Sleep(200 * time.Millisecond)
 				close(quit)
-				running.Wait()
+				wg.Wait()
 				for id, n := range c.nodes {
 					if m := n.Metrics(); m.Reads < 50 || m.ReadsFailed > 0 {
 						t.Errorf("node %d: got %d reads and %d failed reads, want at least 50 and 0", id, m.Reads, m.ReadsFailed)
@@ -63,7 +63,7 @@ func (c *cluster) readRepeatedly(n *node, acked *atomic.Int64, quit <-chan struc
 			return
 		default:
 		}
-		before := int(acked.Load())
+		ackedBefore := int(acked.Load())
 		index, err := n.ReadIndex(context.Background())
 		if err != nil {
 			c.t.Errorf("read: %v", err)
@@ -72,8 +72,8 @@ func (c *cluster) readRepeatedly(n *node, acked *atomic.Int64, quit <-chan struc
 		if applied, _ := n.stateMachine.Applied(); applied < index {
 			c.t.Errorf("read index is %d, but the state machine has applied only %d", index, applied)
 		}
-		if got := len(n.stateMachine.list()); got < before {
-			c.t.Errorf("a read saw %d commands, but %d were acknowledged before it", got, before)
+		if got := len(n.stateMachine.list()); got < ackedBefore {
+			c.t.Errorf("a read saw %d commands, but %d were acknowledged before it", got, ackedBefore)
 		}
 		time.Sleep(time.Millisecond)
 	}
@@ -83,17 +83,17 @@ func TestQueuedReadsShareHeartbeatRound(t *testing.T) {
 	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		const n = 1000
-		var all sync.WaitGroup
-		all.Add(n)
+		var wg sync.WaitGroup
+		wg.Add(n)
 		for range n {
-			leader.Read(&replica.Read{Done: func(q *replica.Read) {
-				if q.Err != nil || q.Index == 0 {
-					t.Errorf("got read index %d and error %v, want a nonzero index", q.Index, q.Err)
+			leader.Read(&replica.Read{Done: func(read *replica.Read) {
+				if read.Err != nil || read.Index == 0 {
+					t.Errorf("got read index %d and error %v, want a nonzero index", read.Index, read.Err)
 				}
-				all.Done()
+				wg.Done()
 			}})
 		}
-		all.Wait()
+		wg.Wait()
 		if m := leader.Metrics(); m.Reads != n || m.ReadBatches > n/4 {
 			t.Errorf("got %d reads in %d batches, want 1000 reads in at most 250 batches", m.Reads, m.ReadBatches)
 		}
@@ -105,22 +105,22 @@ func TestReadsFailCleanlyWithoutALeader(t *testing.T) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "x")
 		c.setLinksUp(id, false)
-		begin := time.Now()
+		start := time.Now()
 		outcome := make(chan error, 1)
 		go func() {
 			_, err := leader.ReadIndex(context.Background())
 			outcome <- err
 		}()
 		err := <-outcome
-		took := time.Since(begin)
-		if !errors.Is(err, replica.ErrUnconfirmed) || !replica.Definite(err) || took > 2*time.Second {
-			t.Errorf("read on an isolated leader: got %v after %v, want ErrUnconfirmed within 2s", err, took)
+		elapsed := time.Since(start)
+		if !errors.Is(err, replica.ErrUnconfirmed) || !replica.Definite(err) || elapsed > 2*time.Second {
+			t.Errorf("read on an isolated leader: got %v after %v, want ErrUnconfirmed within 2s", err, elapsed)
 		}
 		// The other nodes have elected a leader by now, and serve reads.
-		for other, n := range c.nodes {
-			if other != id {
+		for nodeID, n := range c.nodes {
+			if nodeID != id {
 				if _, err := n.ReadIndex(context.Background()); err != nil {
-					t.Errorf("node %d: %v", other, err)
+					t.Errorf("node %d: %v", nodeID, err)
 				}
 			}
 		}
@@ -136,9 +136,9 @@ func TestReadsAreRetriedAcrossElection(t *testing.T) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "x")
 		c.crash(id)
-		for other, n := range c.nodes {
+		for nodeID, n := range c.nodes {
 			if _, err := n.ReadIndex(context.Background()); err != nil {
-				t.Errorf("node %d: %v", other, err)
+				t.Errorf("node %d: %v", nodeID, err)
 			}
 		}
 	})
@@ -151,15 +151,15 @@ func TestConfirmOnlyReadDoesNotWaitForStateMachine(t *testing.T) {
 		release := c.blockStateMachine(id)
 		c.mustPropose(leader, "x")
 		outcomes := make(chan *replica.Read, 2)
-		done := func(q *replica.Read) { outcomes <- q }
+		done := func(read *replica.Read) { outcomes <- read }
 		follower.Read(&replica.Read{Done: done})
 		follower.Read(&replica.Read{Done: done, ConfirmOnly: true})
-		if q := <-outcomes; !q.ConfirmOnly || q.Err != nil {
-			t.Errorf("got %+v while the state machine is blocked, want the ConfirmOnly read", q)
+		if read := <-outcomes; !read.ConfirmOnly || read.Err != nil {
+			t.Errorf("got %+v while the state machine is blocked, want the ConfirmOnly read", read)
 		}
 		release()
-		if q := <-outcomes; q.ConfirmOnly || q.Err != nil {
-			t.Errorf("got %+v after the state machine was unblocked, want the ordinary read", q)
+		if read := <-outcomes; read.ConfirmOnly || read.Err != nil {
+			t.Errorf("got %+v after the state machine was unblocked, want the ordinary read", read)
 		}
 	})
 }
@@ -171,16 +171,16 @@ func TestReadsAreBounded(t *testing.T) {
 		c.setLinksUp(id, false)
 		outcomes := make(chan error, 20)
 		for range 20 {
-			leader.Read(&replica.Read{Done: func(q *replica.Read) { outcomes <- q.Err }})
+			leader.Read(&replica.Read{Done: func(read *replica.Read) { outcomes <- read.Err }})
 		}
-		busy := 0
+		rejectedCount := 0
 		for range 20 {
 			if err := <-outcomes; errors.Is(err, raft.ErrBusy) {
-				busy++
+				rejectedCount++
 			}
 		}
-		if busy != 10 || leader.Metrics().ReadsBusy != 10 {
-			t.Errorf("%d of 20 reads were rejected with ReadsMax = 10, want 10", busy)
+		if rejectedCount != 10 || leader.Metrics().ReadsBusy != 10 {
+			t.Errorf("%d of 20 reads were rejected with ReadsMax = 10, want 10", rejectedCount)
 		}
 	})
 }
@@ -190,17 +190,17 @@ func TestBatchedReadsCountTowardReadsMax(t *testing.T) {
 	withClusterOptions(t, 3, logmem.Options{}, replica.Options{ReadsMax: 10}, func(c *cluster) {
 		id, leader := c.leader()
 		outcomes := make(chan error, 2)
-		read := func() { leader.Read(&replica.Read{Count: 16, Done: func(q *replica.Read) { outcomes <- q.Err }}) }
-		read()
+		submitRead := func() { leader.Read(&replica.Read{Count: 16, Done: func(read *replica.Read) { outcomes <- read.Err }}) }
+		submitRead()
 		if err := <-outcomes; err != nil {
 			t.Errorf("a Read whose Count exceeds ReadsMax, on an idle leader: got %v, want success", err)
 		}
 		c.setLinksUp(id, false)
 		for range 2 {
-			read()
-			read()
-			if a, b := <-outcomes, <-outcomes; !errors.Is(a, raft.ErrBusy) || !errors.Is(b, replica.ErrUnconfirmed) {
-				t.Errorf("two reads on an isolated leader: got %v and %v, want ErrBusy and ErrUnconfirmed", a, b)
+			submitRead()
+			submitRead()
+			if firstErr, secondErr := <-outcomes, <-outcomes; !errors.Is(firstErr, raft.ErrBusy) || !errors.Is(secondErr, replica.ErrUnconfirmed) {
+				t.Errorf("two reads on an isolated leader: got %v and %v, want ErrBusy and ErrUnconfirmed", firstErr, secondErr)
 			}
 		}
 	})
@@ -211,9 +211,9 @@ func TestHaltFailsPendingReads(t *testing.T) {
 		id, leader := c.leader()
 		c.setLinksUp(id, false)
 		outcome := make(chan error, 2)
-		leader.Read(&replica.Read{Done: func(q *replica.Read) { outcome <- q.Err }})
+		leader.Read(&replica.Read{Done: func(read *replica.Read) { outcome <- read.Err }})
 		_ = leader.Halt()
-		leader.Read(&replica.Read{Done: func(q *replica.Read) { outcome <- q.Err }})
+		leader.Read(&replica.Read{Done: func(read *replica.Read) { outcome <- read.Err }})
 		for range 2 {
 			if err := <-outcome; !errors.Is(err, raft.ErrClosed) {
 				t.Errorf("got %v, want ErrClosed", err)

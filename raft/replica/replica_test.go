@@ -59,9 +59,9 @@ func TestFollowerRedirectsProposalToLeader(t *testing.T) {
 
 func TestNothingIsAcknowledgedBeforeAMajorityHasSynced(t *testing.T) {
 	withCluster(t, 3, logmem.Options{ManualSync: true}, raft.Config{}, func(c *cluster) {
-		stop := c.syncAll()
+		stopSyncing := c.syncAll()
 		id, leader := c.leader()
-		stop()
+		stopSyncing()
 		done := make(chan error, 1)
 		go func() {
 			_, err := leader.ProposeWait(context.Background(), []byte("x"))
@@ -79,21 +79,21 @@ func TestNothingIsAcknowledgedBeforeAMajorityHasSynced(t *testing.T) {
 		if err := <-done; err != nil {
 			t.Errorf("with the entry durable on 2 of 3 nodes: got %v, want success", err)
 		}
-		stop = c.syncAll() // so that Stop does not wait for a disk
+		stopSyncing = c.syncAll() // so that Stop does not wait for a disk
 		for _, n := range c.nodes {
 			if err := n.stop(); err != nil {
 				t.Error(err)
 			}
 		}
-		stop()
+		stopSyncing()
 	})
 }
 
 // syncAll keeps syncing all logs until the returned function is called.
-func (c *cluster) syncAll() (stop func()) {
+func (c *cluster) syncAll() (stopSyncing func()) {
 	quit := make(chan struct{})
-	var ended sync.WaitGroup
-	ended.Go(func() {
+	var wg sync.WaitGroup
+	wg.Go(func() {
 		for range 10_000 {
 			select {
 			case <-quit:
@@ -106,7 +106,7 @@ func (c *cluster) syncAll() (stop func()) {
 			time.Sleep(time.Millisecond)
 		}
 	})
-	return func() { close(quit); ended.Wait() }
+	return func() { close(quit); wg.Wait() }
 }
 
 func TestAcknowledgedWritesSurviveLeaderCrash(t *testing.T) {
@@ -119,16 +119,16 @@ func TestAcknowledgedWritesSurviveLeaderCrash(t *testing.T) {
 				c.mustPropose(leader, command)
 				acked[command] = true
 			}
-			crashed := leader.log.Crash(50, uint64(round))
+			crashedLog := leader.log.Crash(50, uint64(round))
 			_ = leader.Halt()
 			delete(c.nodes, id)
 			c.leader() // the others elect a new leader
-			c.start(id, crashed)
+			c.start(id, crashedLog)
 		}
 		c.leader()
-		all := string(bytes.Join(c.awaitApplied(len(acked)), nil))
+		appliedCommands := string(bytes.Join(c.awaitApplied(len(acked)), nil))
 		for command := range acked {
-			if n := bytes.Count([]byte(all), []byte(command)); n != 1 {
+			if n := bytes.Count([]byte(appliedCommands), []byte(command)); n != 1 {
 				t.Errorf("the acknowledged command %q was applied %d times, want once", command, n)
 			}
 		}
@@ -139,10 +139,10 @@ func TestGroupCommitMergesConcurrentWrites(t *testing.T) {
 	const proposers = 64
 	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
-		before := leader.Metrics()
-		var all sync.WaitGroup
+		initialMetrics := leader.Metrics()
+		var wg sync.WaitGroup
 		for i := range proposers {
-			all.Go(func() {
+			wg.Go(func() {
 				for j := range 10 {
 					if _, err := leader.ProposeWait(context.Background(), fmt.Appendf(nil, "%d.%d;", i, j)); err != nil {
 						t.Error(err)
@@ -150,9 +150,9 @@ func TestGroupCommitMergesConcurrentWrites(t *testing.T) {
 				}
 			})
 		}
-		all.Wait()
+		wg.Wait()
 		m := leader.Metrics()
-		if writes, entries := m.Writes-before.Writes, m.WrittenEntries-before.WrittenEntries; writes*4 > entries {
+		if writes, entries := m.Writes-initialMetrics.Writes, m.WrittenEntries-initialMetrics.WrittenEntries; writes*4 > entries {
 			t.Errorf("%d entries took %d synced writes, want at least 4 entries per write", entries, writes)
 		}
 	})
@@ -162,17 +162,17 @@ func TestLaggingFollowerCatchesUpFromStoredLog(t *testing.T) {
 	core := raft.Config{TailEntriesMax: 4, MessageEntriesMax: 8}
 	withCluster(t, 3, logmem.Options{}, core, func(c *cluster) {
 		id, leader := c.leader()
-		slow := id%3 + 1
-		c.network.SetLink(id, slow, false)
-		c.network.SetLink(slow, id, false)
+		laggingID := id%3 + 1
+		c.network.SetLink(id, laggingID, false)
+		c.network.SetLink(laggingID, id, false)
 		for i := range 200 {
 			c.mustPropose(leader, fmt.Sprintf("%03d", i))
 		}
 		if s := leader.Status(); s.TailEntries > 50 {
 			t.Errorf("the leader keeps %d entries in memory with TailEntriesMax = 4, want at most 50", s.TailEntries)
 		}
-		c.network.SetLink(id, slow, true)
-		c.network.SetLink(slow, id, true)
+		c.network.SetLink(id, laggingID, true)
+		c.network.SetLink(laggingID, id, true)
 		c.awaitApplied(200)
 	})
 }
@@ -181,26 +181,26 @@ func TestDiskErrorStopsTheNodeAndNotTheCluster(t *testing.T) {
 	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "before")
-		broken := errors.New("input/output error")
-		leader.log.Fail(broken)
+		diskErr := errors.New("input/output error")
+		leader.log.Fail(diskErr)
 		if _, err := leader.ProposeWait(context.Background(), []byte("during")); err == nil {
 			t.Error("a leader that cannot write acknowledged a proposal")
 		}
 		<-leader.Done()
-		if !errors.Is(leader.Err(), broken) {
-			t.Errorf("the node stopped with %v, want %v", leader.Err(), broken)
+		if !errors.Is(leader.Err(), diskErr) {
+			t.Errorf("the node stopped with %v, want %v", leader.Err(), diskErr)
 		}
 		delete(c.nodes, id)
-		_, next := c.leader()
-		c.mustPropose(next, "after")
+		_, newLeader := c.leader()
+		c.mustPropose(newLeader, "after")
 	})
 }
 
 func TestFailedSyncIsNeverAcknowledged(t *testing.T) {
 	withCluster(t, 1, logmem.Options{ManualSync: true}, raft.Config{}, func(c *cluster) {
-		stop := c.syncAll()
+		stopSyncing := c.syncAll()
 		_, leader := c.leader()
-		stop()
+		stopSyncing()
 		outcome := make(chan error, 1)
 		go func() {
 			_, err := leader.ProposeWait(context.Background(), []byte("x"))
@@ -217,19 +217,19 @@ func TestFailedSyncIsNeverAcknowledged(t *testing.T) {
 
 func TestStalledDiskEndsLeadership(t *testing.T) {
 	withCluster(t, 3, logmem.Options{ManualSync: true}, raft.Config{}, func(c *cluster) {
-		stop := c.syncAll()
+		stopSyncing := c.syncAll()
 		id, leader := c.leader()
-		stop()
+		stopSyncing()
 		outcome := make(chan error, 1)
 		go func() {
 			_, err := leader.ProposeWait(context.Background(), []byte("during"))
 			outcome <- err
 		}()
 		delete(c.nodes, id)
-		stop = c.syncAll() // sync only the other two nodes
-		_, next := c.leader()
-		c.mustPropose(next, "after")
-		if s := leader.Status(); s.Role == raft.Leader || s.Term > next.Status().Term {
+		stopSyncing = c.syncAll() // sync only the other two nodes
+		_, newLeader := c.leader()
+		c.mustPropose(newLeader, "after")
+		if s := leader.Status(); s.Role == raft.Leader || s.Term > newLeader.Status().Term {
 			t.Errorf(
 				"the node with the stalled disk is %v in term %d, want it to step down without a term above the new leader's",
 				s.Role, s.Term)
@@ -237,9 +237,9 @@ func TestStalledDiskEndsLeadership(t *testing.T) {
 		if age := leader.Metrics().OldestWriteAge; age < time.Second {
 			t.Errorf("OldestWriteAge = %v after the stall, want at least 1s", age)
 		}
-		stop()
+		stopSyncing()
 		c.nodes[id] = leader
-		stop = c.syncAll() // the disk recovers
+		stopSyncing = c.syncAll() // the disk recovers
 		if err := <-outcome; err != nil {
 			t.Errorf("proposal that the next leader committed: got %v, want success", err)
 		}
@@ -249,7 +249,7 @@ func TestStalledDiskEndsLeadership(t *testing.T) {
 				t.Error(err)
 			}
 		}
-		stop()
+		stopSyncing()
 	})
 }
 
@@ -257,7 +257,7 @@ func TestStateMachineErrorStopsTheNode(t *testing.T) {
 	withCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		leader.stateMachine.mu.Lock()
-		leader.stateMachine.fail = errors.New("machine broken")
+		leader.stateMachine.injectedErr = errors.New("machine broken")
 		leader.stateMachine.mu.Unlock()
 		_, err := leader.ProposeWait(context.Background(), []byte("x"))
 		if !errors.Is(err, replica.ErrUnknown) {
@@ -276,23 +276,23 @@ func TestStopCompletesEveryProposalOnce(t *testing.T) {
 		const n = 500
 		var mu sync.Mutex
 		completions := map[*replica.Proposal]int{}
-		var all sync.WaitGroup
-		all.Add(n)
+		var wg sync.WaitGroup
+		wg.Add(n)
 		for range n {
 			leader.Propose(&replica.Proposal{Data: []byte("x"), Done: func(p *replica.Proposal) {
 				mu.Lock()
 				completions[p]++
 				mu.Unlock()
-				all.Done()
+				wg.Done()
 			}})
 		}
 		if err := leader.stop(); err != nil {
 			t.Error(err)
 		}
-		all.Wait()
-		for p, k := range completions {
-			if k != 1 {
-				t.Errorf("the proposal for entry %v was completed %d times, want once", p.ID, k)
+		wg.Wait()
+		for p, count := range completions {
+			if count != 1 {
+				t.Errorf("the proposal for entry %v was completed %d times, want once", p.ID, count)
 			}
 		}
 		_, err := leader.ProposeWait(context.Background(), []byte("late"))
@@ -304,27 +304,27 @@ func TestStopCompletesEveryProposalOnce(t *testing.T) {
 
 func TestDeposedLeaderDoesNotAcknowledgeReplacedEntry(t *testing.T) {
 	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
-		id, old := c.leader()
-		for other := range c.nodes {
-			c.network.SetLink(id, other, false)
-			c.network.SetLink(other, id, false)
+		id, oldLeader := c.leader()
+		for peerID := range c.nodes {
+			c.network.SetLink(id, peerID, false)
+			c.network.SetLink(peerID, id, false)
 		}
 		outcome := make(chan error, 1)
 		go func() {
-			_, err := old.ProposeWait(context.Background(), []byte("lost"))
+			_, err := oldLeader.ProposeWait(context.Background(), []byte("lost"))
 			outcome <- err
 		}()
 		time.Sleep(time.Second)
-		_, next := c.leader()
-		if next == old {
+		_, newLeader := c.leader()
+		if newLeader == oldLeader {
 			t.Fatal("a leader without a majority still leads after a second")
 		}
 		for i := range 5 {
-			c.mustPropose(next, fmt.Sprint(i))
+			c.mustPropose(newLeader, fmt.Sprint(i))
 		}
-		for other := range c.nodes {
-			c.network.SetLink(id, other, true)
-			c.network.SetLink(other, id, true)
+		for peerID := range c.nodes {
+			c.network.SetLink(id, peerID, true)
+			c.network.SetLink(peerID, id, true)
 		}
 		if err := <-outcome; err == nil {
 			t.Error("a replaced entry was acknowledged")

@@ -35,9 +35,9 @@ func TestCompactionRetainsEntriesForPreviousLeader(t *testing.T) {
 			}
 		}
 		log := c.crash(id)
-		_, next := c.leader()
+		_, newLeader := c.leader()
 		for range 50 {
-			c.mustPropose(next, "x")
+			c.mustPropose(newLeader, "x")
 		}
 		restarted := c.start(id, log)
 		c.awaitApplied(250)
@@ -61,7 +61,7 @@ func TestCompactionRetainsEntriesAfterSlowSnapshot(t *testing.T) {
 		}
 		disk := c.diskOf(leader.Status().ID)
 		disk.mu.Lock()
-		disk.stream = 100 * time.Millisecond
+		disk.streamDelay = 100 * time.Millisecond
 		disk.mu.Unlock()
 		restarted := c.start(id, log)
 		for range 300 {
@@ -84,11 +84,11 @@ func TestLogIsCompacted(t *testing.T) {
 		c.awaitApplied(1000)
 		for id, n := range c.nodes {
 			s, m := n.Status(), n.Metrics()
-			kept, reported := s.LastIndex-s.FirstIndex, len(n.events.ofKind(replica.EventCompacted))
-			if kept > 250 || m.Compactions < 5 || reported < 5 {
+			retainedEntries, compactionEvents := s.LastIndex-s.FirstIndex, len(n.events.ofKind(replica.EventCompacted))
+			if retainedEntries > 250 || m.Compactions < 5 || compactionEvents < 5 {
 				t.Errorf(
 					"node %d retains %d entries after %d compactions, want at most 250 entries and at least 5 reported compactions",
-					id, kept, m.Compactions)
+					id, retainedEntries, m.Compactions)
 			}
 			if m.SnapshotsSent+m.CompactionsFailed > 0 {
 				t.Errorf("node %d sent %d snapshots to up-to-date followers; %d compactions failed",
@@ -96,11 +96,11 @@ func TestLogIsCompacted(t *testing.T) {
 			}
 		}
 		id, n := c.follower()
-		before := n.stateMachine.list()
+		commandsBeforeCrash := n.stateMachine.list()
 		crashedLog := c.crash(id)
-		if rebooted := c.start(id, crashedLog); len(rebooted.stateMachine.list()) < 700 || len(before) != 1000 {
+		if restarted := c.start(id, crashedLog); len(restarted.stateMachine.list()) < 700 || len(commandsBeforeCrash) != 1000 {
 			t.Errorf("after a crash, the state machine recovered %d of %d commands, want at least 700 of 1000",
-				len(rebooted.stateMachine.list()), len(before))
+				len(restarted.stateMachine.list()), len(commandsBeforeCrash))
 		}
 		c.awaitApplied(1000)
 	})
@@ -114,8 +114,8 @@ func TestCompactOnDemand(t *testing.T) {
 		for i := range 300 {
 			c.mustPropose(leader, fmt.Sprintf("%04d", i))
 		}
-		if first := leader.Status().FirstIndex; first != 0 {
-			t.Fatalf("the log was compacted up to index %d despite SnapshotOff", first)
+		if firstIndex := leader.Status().FirstIndex; firstIndex != 0 {
+			t.Fatalf("the log was compacted up to index %d despite SnapshotOff", firstIndex)
 		}
 		for range 2 {
 			if err := leader.Compact(context.Background()); err != nil {
@@ -123,8 +123,8 @@ func TestCompactOnDemand(t *testing.T) {
 			}
 		}
 		s := leader.Status()
-		if kept := s.LastIndex - s.FirstIndex; kept != 20 {
-			t.Errorf("%d entries are kept, want 20", kept)
+		if retainedEntries := s.LastIndex - s.FirstIndex; retainedEntries != 20 {
+			t.Errorf("%d entries are kept, want 20", retainedEntries)
 		}
 		if _, err := leader.log.Read(0, 1, 1); !errors.Is(err, raft.ErrCompacted) {
 			t.Errorf("reading the first entry from the log: got %v, want ErrCompacted", err)
@@ -132,12 +132,12 @@ func TestCompactOnDemand(t *testing.T) {
 	})
 }
 
-func TestStoppedFollowerCatchesUpBySnapshot(t *testing.T) {
+func TestRestartedFollowerCatchesUpBySnapshot(t *testing.T) {
 	withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, frequentCompactionOptions(), func(c *cluster) {
-		term := func() raft.Term { _, l := c.leader(); return l.Status().Term }
+		currentTerm := func() raft.Term { _, l := c.leader(); return l.Status().Term }
 		id, _ := c.follower()
 		crashedLog := c.crash(id)
-		before := term()
+		termBefore := currentTerm()
 		stop := c.writeUnderLoad(8)
 		_, leader := c.leader()
 		c.await("the log is compacted", func() bool { return leader.Status().FirstIndex > 500 })
@@ -146,8 +146,8 @@ func TestStoppedFollowerCatchesUpBySnapshot(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 		acked := stop()
 		c.checkNoneLost(acked)
-		if after := term(); after != before {
-			t.Errorf("the term changed from %d to %d, want a stable leader", before, after)
+		if termAfter := currentTerm(); termAfter != termBefore {
+			t.Errorf("the term changed from %d to %d, want a stable leader", termBefore, termAfter)
 		}
 		m := restarted.Metrics()
 		if m.SnapshotBytesReceived < 1000 || len(restarted.events.ofKind(replica.EventSnapshotInstalled)) == 0 ||
@@ -164,14 +164,14 @@ func TestSlowSnapshotsDoNotDelayCommits(t *testing.T) {
 		crashedLog := c.crash(id)
 		leaderID, leader := c.leader()
 		for _, n := range []raft.NodeID{1, 2, 3} {
-			c.diskOf(n).slow = time.Second
+			c.diskOf(n).ioDelay = time.Second
 		}
 		restarted := (*node)(nil)
-		slowest := time.Duration(0)
+		maxLatency := time.Duration(0)
 		for i := range 6_000 {
-			begin := time.Now()
+			start := time.Now()
 			c.mustPropose(leader, fmt.Sprintf("%04d", i))
-			slowest = max(slowest, time.Since(begin))
+			maxLatency = max(maxLatency, time.Since(start))
 			if restarted == nil && i%100 == 0 && leader.Status().FirstIndex > 500 {
 				restarted = c.start(id, crashedLog)
 			}
@@ -179,15 +179,15 @@ func TestSlowSnapshotsDoNotDelayCommits(t *testing.T) {
 		if restarted == nil {
 			t.Fatal("the log was not compacted")
 		}
-		if m := leader.Metrics(); slowest > 10*time.Millisecond || m.Compactions < 2 || m.SnapshotsSent == 0 {
+		if m := leader.Metrics(); maxLatency > 10*time.Millisecond || m.Compactions < 2 || m.SnapshotsSent == 0 {
 			t.Errorf(
 				"slowest commit: %v, want at most 10ms; compactions: %d, want at least 2; snapshots sent: %d, want at least 1",
-				slowest, m.Compactions, m.SnapshotsSent)
+				maxLatency, m.Compactions, m.SnapshotsSent)
 		}
 		c.await("the snapshot is installed", func() bool { return restarted.Metrics().SnapshotsInstalled > 0 })
 		c.awaitApplied(6_000)
-		if now, _ := c.leader(); now != leaderID || len(restarted.events.ofKind(replica.EventCampaign)) > 0 {
-			t.Errorf("the leader is node %d, want node %d and no campaign by the restarted follower; its events: %v", now,
+		if currentLeaderID, _ := c.leader(); currentLeaderID != leaderID || len(restarted.events.ofKind(replica.EventCampaign)) > 0 {
+			t.Errorf("the leader is node %d, want node %d and no campaign by the restarted follower; its events: %v", currentLeaderID,
 				leaderID, restarted.events.list)
 		}
 	})
@@ -198,19 +198,19 @@ func (c *cluster) checkSnapshotDiscarded(id raft.NodeID) {
 	c.t.Helper()
 	synctest.Wait()
 	c.crash(id)
-	files := openSnapshotDir(c.t, c.dirs[id])
-	if received, _, ok, err := files.Received(); ok || err != nil {
+	dir := openSnapshotDir(c.t, c.dirs[id])
+	if received, _, ok, err := dir.Received(); ok || err != nil {
 		c.t.Errorf("the received snapshot at entry %v was not removed (error %v)", received.Last, err)
 	}
-	if err := files.Close(); err != nil {
+	if err := dir.Close(); err != nil {
 		c.t.Error(err)
 	}
 }
 
 // injectedFailure simulates a power loss at one step of a snapshot's creation or installation.
 type injectedFailure struct {
-	step  string
-	after int // number of chunks to store before failing
+	step                string
+	chunksBeforeFailure int // number of chunks to store before failing
 }
 
 var errPower = errors.New("power lost")
@@ -218,15 +218,15 @@ var errPower = errors.New("power lost")
 // failingLog is a log that fails in Compact, at the step that f names.
 type failingLog struct {
 	*logmem.Log
-	f *injectedFailure
+	failure *injectedFailure
 }
 
 func (l failingLog) Compact(s raft.Snapshot) error {
-	if l.f.step == "before log reset" {
+	if l.failure.step == "before log reset" {
 		return errPower
 	}
 	err := l.Log.Compact(s)
-	if l.f.step == "after log reset" {
+	if l.failure.step == "after log reset" {
 		return errors.Join(err, errPower)
 	}
 	return err
@@ -235,19 +235,19 @@ func (l failingLog) Compact(s raft.Snapshot) error {
 // failingSnapshots is a snapshot store that fails at the step that f names.
 type failingSnapshots struct {
 	replica.Snapshots
-	f *injectedFailure
+	failure *injectedFailure
 }
 
 func (s failingSnapshots) Create(snapshot raft.Snapshot, stream func(write func([]byte) error) error) error {
-	if s.f.step == "creating" {
+	if s.failure.step == "creating" {
 		return errors.New("no space left")
 	}
 	return s.Snapshots.Create(snapshot, stream)
 }
 
 func (s failingSnapshots) Store(c raft.Chunk) error {
-	if s.f.step == "during transfer" {
-		if s.f.after--; s.f.after < 0 {
+	if s.failure.step == "during transfer" {
+		if s.failure.chunksBeforeFailure--; s.failure.chunksBeforeFailure < 0 {
 			return errPower
 		}
 	}
@@ -255,7 +255,7 @@ func (s failingSnapshots) Store(c raft.Chunk) error {
 }
 
 func (s failingSnapshots) Discard() error {
-	if s.f.step == "before discard" {
+	if s.failure.step == "before discard" {
 		return errPower
 	}
 	return s.Snapshots.Discard()
@@ -263,9 +263,9 @@ func (s failingSnapshots) Discard() error {
 
 func TestFailedSnapshotCreationBacksOff(t *testing.T) {
 	withClusterOptions(t, 3, logmem.Options{}, frequentCompactionOptions(), func(c *cluster) {
-		f := &injectedFailure{step: "creating"}
+		failure := &injectedFailure{step: "creating"}
 		_, leader := c.newLeaderWithOptions(func(o *replica.Options, id raft.NodeID, _ *logmem.Log) {
-			o.Snapshots = failingSnapshots{Snapshots: openSnapshotDir(t, c.dirs[id]), f: f}
+			o.Snapshots = failingSnapshots{Snapshots: openSnapshotDir(t, c.dirs[id]), failure: failure}
 		})
 		id, _ := c.follower()
 		crashedLog := c.crash(id)
@@ -274,8 +274,8 @@ func TestFailedSnapshotCreationBacksOff(t *testing.T) {
 		}
 		c.start(id, crashedLog)
 		time.Sleep(10 * time.Second)
-		if failed := leader.Metrics().SnapshotsAborted; failed < 4 || failed > 10 {
-			t.Errorf("got %d failed attempts to create a snapshot in 10 s, want 4 to 10", failed)
+		if failedAttempts := leader.Metrics().SnapshotsAborted; failedAttempts < 4 || failedAttempts > 10 {
+			t.Errorf("got %d failed attempts to create a snapshot in 10 s, want 4 to 10", failedAttempts)
 		}
 	})
 }
@@ -292,8 +292,8 @@ func TestCrashAtEachStepOfAnInstall(t *testing.T) {
 				for i := range 500 {
 					c.mustPropose(leader, fmt.Sprintf("%04d", i))
 				}
-				f := &injectedFailure{step: step, after: 5}
-				crashedLog = c.failInstall(id, crashedLog, f)
+				failure := &injectedFailure{step: step, chunksBeforeFailure: 5}
+				crashedLog = c.failInstall(id, crashedLog, failure)
 				restarted := c.start(id, crashedLog)
 				c.mustPropose(leader, "last")
 				c.awaitApplied(501)
@@ -307,22 +307,22 @@ func TestCrashAtEachStepOfAnInstall(t *testing.T) {
 }
 
 // failInstall starts a node that fails at a step of installing a snapshot, and returns its log after the crash.
-func (c *cluster) failInstall(id raft.NodeID, log *logmem.Log, f *injectedFailure) *logmem.Log {
+func (c *cluster) failInstall(id raft.NodeID, log *logmem.Log, failure *injectedFailure) *logmem.Log {
 	c.t.Helper()
 	o := c.options
 	o.SnapshotLogBytes = replica.SnapshotOff // so that only the installation compacts the log
-	o.Log = failingLog{Log: log, f: f}
-	machine := c.diskOf(id).open()
-	if f.step == "before restore" {
-		machine.fail = errPower
+	o.Log = failingLog{Log: log, failure: failure}
+	stateMachine := c.diskOf(id).open()
+	if failure.step == "before restore" {
+		stateMachine.injectedErr = errPower
 	}
-	o.Machine = machine
-	o.Snapshots = failingSnapshots{Snapshots: openSnapshotDir(c.t, c.dirs[id]), f: f}
+	o.Machine = stateMachine
+	o.Snapshots = failingSnapshots{Snapshots: openSnapshotDir(c.t, c.dirs[id]), failure: failure}
 	n, err := c.boot(id, log, o)
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	switch f.step {
+	switch failure.step {
 	case "during transfer":
 		c.await("the transfer is aborted", func() bool { return n.Metrics().SnapshotsAborted > 0 })
 	case "before discard", "never":

@@ -21,22 +21,22 @@ func ampleDisk() replica.Disk      { return replica.Disk{FreeBytes: 5000, Reserv
 // wantDiskFull checks that a node rejects a proposal with ErrDiskFull, and appends nothing to its log.
 func (c *cluster) wantDiskFull(n *node) {
 	c.t.Helper()
-	before := n.Status().LastIndex
+	lastIndexBefore := n.Status().LastIndex
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	_, err := n.ProposeWait(ctx, []byte("too much"))
 	if !errors.Is(err, replica.ErrDiskFull) || !replica.Definite(err) {
 		c.t.Fatalf("got %v, want ErrDiskFull with Definite(err) = true", err)
 	}
-	if after := n.Status().LastIndex; after != before {
-		c.t.Fatalf("a refused proposal was appended: the last index went from %d to %d", before, after)
+	if lastIndexAfter := n.Status().LastIndex; lastIndexAfter != lastIndexBefore {
+		c.t.Fatalf("a refused proposal was appended: the last index went from %d to %d", lastIndexBefore, lastIndexAfter)
 	}
 }
 
 // waitForHeartbeats lets a few rounds of heartbeats pass.
 func waitForHeartbeats() { time.Sleep(200 * time.Millisecond) }
 
-func TestLeaderWithFullDiskTransfersAndRecovers(t *testing.T) {
+func TestLeaderWithFullDiskTransfersLeadershipAndRecovers(t *testing.T) {
 	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "before")
@@ -44,14 +44,14 @@ func TestLeaderWithFullDiskTransfersAndRecovers(t *testing.T) {
 		leader.SetDisk(lowDisk())
 		time.Sleep(2 * electionMin / 3)
 		c.remove(id)
-		next := c.currentLeader()
+		newLeader := c.currentLeader()
 		c.nodes[id] = leader
-		if next == nil || len(leader.events.ofKind(replica.EventDiskFull)) != 1 || leader.Room() == nil {
+		if newLeader == nil || len(leader.events.ofKind(replica.EventDiskFull)) != 1 || leader.Room() == nil {
 			t.Fatalf("want a new leader and one disk-full event after two thirds of an election timeout; got the events %v",
 				leader.events.list)
 		}
 		for i := range 50 {
-			c.mustPropose(next, fmt.Sprint(i))
+			c.mustPropose(newLeader, fmt.Sprint(i))
 		}
 		waitForHeartbeats()
 		if n := len(leader.stateMachine.list()); n > 5 || leader.Metrics().MessagesNoRoom == 0 {
@@ -73,8 +73,8 @@ func TestClusterWithFullDisksRefusesWritesAndServesReads(t *testing.T) {
 			n.SetDisk(almostFullDisk())
 		}
 		waitForHeartbeats()
-		if now, _ := c.leader(); now != id {
-			t.Errorf("node %d transferred leadership to %d, whose disk is also full", id, now)
+		if leaderID, _ := c.leader(); leaderID != id {
+			t.Errorf("node %d transferred leadership to %d, whose disk is also full", id, leaderID)
 		}
 		c.wantDiskFull(leader)
 		log := c.crash(id)
@@ -103,10 +103,10 @@ func TestClusterWithFullDisksRefusesWritesAndServesReads(t *testing.T) {
 func TestLeaderWithFullDiskStepsDownIfTransferFails(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored}
 	withClusterOptions(t, 3, logmem.Options{ManualSync: true}, o, func(c *cluster) {
-		stop := c.syncAll()
+		stopSyncing := c.syncAll()
 		id, leader := c.leader()
 		waitForHeartbeats()
-		stop()
+		stopSyncing()
 		leader.Propose(&replica.Proposal{Data: []byte("x"), Done: func(*replica.Proposal) {}})
 		time.Sleep(10 * time.Millisecond)
 		leader.SetDisk(lowDisk())
@@ -115,14 +115,14 @@ func TestLeaderWithFullDiskStepsDownIfTransferFails(t *testing.T) {
 		if leader.Status().Role == raft.Leader {
 			t.Error("the node with the full disk is still the leader after the transfer timed out")
 		}
-		stop = c.syncAll()
-		if now, _ := c.leader(); now == id || len(leader.events.ofKind(replica.EventLeader)) != 1 {
+		stopSyncing = c.syncAll()
+		if leaderID, _ := c.leader(); leaderID == id || len(leader.events.ofKind(replica.EventLeader)) != 1 {
 			t.Errorf("node %d was elected again, ahead of the nodes with space", id)
 		}
 		for _, n := range c.nodes {
 			_ = n.stop()
 		}
-		stop()
+		stopSyncing()
 	})
 }
 
@@ -135,25 +135,25 @@ func TestNoTransferIfOnlyMinorityHasSpace(t *testing.T) {
 		follower.SetDisk(lowDisk())
 		leader.SetDisk(lowDisk())
 		waitForHeartbeats()
-		if now, _ := c.leader(); now != id {
-			t.Errorf("node %d transferred leadership to %d, the only node with space", id, now)
+		if leaderID, _ := c.leader(); leaderID != id {
+			t.Errorf("node %d transferred leadership to %d, the only node with space", id, leaderID)
 		}
 		c.wantDiskFull(leader)
 		follower.SetDisk(ampleDisk())
 		waitForHeartbeats()
-		now, next := c.leader()
-		if now == id {
+		leaderID, newLeader := c.leader()
+		if leaderID == id {
 			t.Errorf("node %d is still leader, although two nodes have space", id)
 		}
-		c.mustPropose(next, "after")
+		c.mustPropose(newLeader, "after")
 	})
 }
 
 func TestLeaderRefusesWritesIfFollowerDisksAreFull(t *testing.T) {
 	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
-		for other, n := range c.nodes {
-			if other != id {
+		for nodeID, n := range c.nodes {
+			if nodeID != id {
 				n.SetDisk(lowDisk())
 			}
 		}
@@ -174,8 +174,8 @@ func TestInFlightCommandsCommitWhenDisksFill(t *testing.T) {
 	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		waitForHeartbeats()
-		for other, n := range c.nodes {
-			if other != id {
+		for nodeID, n := range c.nodes {
+			if nodeID != id {
 				n.SetDisk(lowDisk())
 			}
 		}
@@ -195,25 +195,25 @@ func TestInFlightCommandsCommitWhenDisksFill(t *testing.T) {
 
 // The leader of two nodes appends a command that its follower lacks, and loses leadership. With both disks full, a new
 // term can commit only if the follower accepts this entry from an older term.
-func TestOlderTermEntriesMayUseHalfOfReserve(t *testing.T) {
+func TestEntriesFromEarlierTermsMayUseHalfOfDiskReserve(t *testing.T) {
 	withClusterOptions(t, 2, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
-		otherID, other := c.follower()
+		followerID, follower := c.follower()
 		waitForHeartbeats()
-		c.network.SetLink(id, otherID, false)
-		c.network.SetLink(otherID, id, false)
+		c.network.SetLink(id, followerID, false)
+		c.network.SetLink(followerID, id, false)
 		go func() { _, _ = leader.ProposeWait(context.Background(), []byte("left over")) }()
 		c.await("the leader steps down", func() bool { return c.currentLeader() == nil })
 		leader.SetDisk(almostFullDisk())
-		other.SetDisk(almostFullDisk())
-		c.network.SetLink(id, otherID, true)
-		c.network.SetLink(otherID, id, true)
+		follower.SetDisk(almostFullDisk())
+		c.network.SetLink(id, followerID, true)
+		c.network.SetLink(followerID, id, true)
 		time.Sleep(2 * time.Second)
-		if n := len(other.stateMachine.list()); n > 0 {
+		if n := len(follower.stateMachine.list()); n > 0 {
 			t.Errorf("the follower accepted a command from an older term with less than half of its disk reserve free")
 		}
 		leader.SetDisk(lowDisk())
-		other.SetDisk(lowDisk())
+		follower.SetDisk(lowDisk())
 		c.leader()
 		c.awaitApplied(1)
 	})
@@ -226,39 +226,39 @@ func TestLeaderDoesNotFloodFollowerWithFullDisk(t *testing.T) {
 		_, follower := c.follower()
 		follower.SetDisk(lowDisk())
 		_, leader := c.leader()
-		const rounds = 100
-		for i := range 4 * rounds {
+		const heartbeats = 100
+		for i := range 4 * heartbeats {
 			c.mustPropose(leader, fmt.Sprint(i))
 			time.Sleep(50 * time.Millisecond / 4)
 		}
-		dropped := follower.Metrics().MessagesNoRoom
-		if dropped == 0 || dropped > rounds+32 {
+		droppedMessages := follower.Metrics().MessagesNoRoom
+		if droppedMessages == 0 || droppedMessages > heartbeats+32 {
 			t.Errorf(
 				"the follower dropped %d messages in %d heartbeats, want about one per heartbeat plus one in-flight window",
-				dropped, rounds)
+				droppedMessages, heartbeats)
 		}
 		follower.SetDisk(ampleDisk())
-		c.awaitApplied(4 * rounds)
+		c.awaitApplied(4 * heartbeats)
 	})
 }
 
-func TestFullDiskTransfersAreRateLimited(t *testing.T) {
+func TestLeadershipTransfersDueToFullDiskAreRateLimited(t *testing.T) {
 	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		waitForHeartbeats()
 		leader.SetDisk(lowDisk())
 		waitForHeartbeats()
-		next, other := c.leader()
-		if next == id {
+		newLeaderID, newLeader := c.leader()
+		if newLeaderID == id {
 			t.Fatal("the node with the full disk is still the leader")
 		}
-		c.await("leadership is transferred back", func() bool { return other.Transfer(context.Background(), id) == nil })
+		c.await("leadership is transferred back", func() bool { return newLeader.Transfer(context.Background(), id) == nil })
 		time.Sleep(20 * time.Second)
-		if now, _ := c.leader(); now != id {
+		if leaderID, _ := c.leader(); leaderID != id {
 			t.Errorf("the node with the full disk transferred leadership twice within 30 s")
 		}
 		time.Sleep(12 * time.Second)
-		if now, _ := c.leader(); now == id {
+		if leaderID, _ := c.leader(); leaderID == id {
 			t.Errorf("the node with the full disk is still the leader after 30 s")
 		}
 	})

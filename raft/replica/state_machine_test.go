@@ -19,33 +19,33 @@ type recordingStateMachine struct {
 	disk     *durableState
 	awaitLog func(raft.Index) error
 
-	mu       sync.Mutex
-	applied  raft.Index
-	commands [][]byte
-	results  int // number of results produced
-	fail     error
-	held     <-chan struct{} // if not nil, Apply blocks until this channel is closed
+	mu              sync.Mutex
+	applied         raft.Index
+	commands        [][]byte
+	resultsProduced int // number of results produced
+	injectedErr     error
+	resume          <-chan struct{} // if not nil, Apply blocks until this channel is closed
 }
 
-func (l *recordingStateMachine) AwaitLog(await func(raft.Index) error) { l.awaitLog = await }
+func (m *recordingStateMachine) AwaitLog(await func(raft.Index) error) { m.awaitLog = await }
 
 // hold blocks Apply until the channel is closed.
-func (l *recordingStateMachine) hold(resume <-chan struct{}) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.held = resume
+func (m *recordingStateMachine) hold(resume <-chan struct{}) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.resume = resume
 }
 
 // durableState is the state of a recordingStateMachine that survives a crash.
 type durableState struct {
-	mu       sync.Mutex
-	applied  raft.Index
-	commands [][]byte
-	slow     time.Duration // duration of each Persist, Stream and Restore
-	stream   time.Duration // additional delay of each Stream call
+	mu          sync.Mutex
+	applied     raft.Index
+	commands    [][]byte
+	ioDelay     time.Duration // duration of each Persist, Stream and Restore
+	streamDelay time.Duration // additional delay of each Stream call
 
 	streamable atomic.Bool  // whether Snapshot returns a streamableView
-	views      atomic.Int32 // number of open streamableViews
+	openViews  atomic.Int32 // number of open streamableViews
 }
 
 func (d *durableState) open() *recordingStateMachine {
@@ -55,18 +55,18 @@ func (d *durableState) open() *recordingStateMachine {
 }
 
 // setDelay sets the duration of each Persist, Stream and Restore.
-func (d *durableState) setDelay(slow time.Duration) {
+func (d *durableState) setDelay(ioDelay time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.slow = slow
+	d.ioDelay = ioDelay
 }
 
-// pause sleeps for the configured disk delay.
-func (d *durableState) pause() {
+// sleepForIO sleeps for the configured disk delay.
+func (d *durableState) sleepForIO() {
 	d.mu.Lock()
-	slow := d.slow
+	ioDelay := d.ioDelay
 	d.mu.Unlock()
-	time.Sleep(slow)
+	time.Sleep(ioDelay)
 }
 
 func (d *durableState) save(applied raft.Index, commands [][]byte) {
@@ -77,65 +77,65 @@ func (d *durableState) save(applied raft.Index, commands [][]byte) {
 	}
 }
 
-func (l *recordingStateMachine) Applied() (raft.Index, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.applied, nil
+func (m *recordingStateMachine) Applied() (raft.Index, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.applied, nil
 }
 
 // Apply returns each command's own bytes as its result.
-func (l *recordingStateMachine) Apply(span raft.Span, results [][]byte) error {
-	l.mu.Lock()
-	held := l.held
-	l.mu.Unlock()
-	if held != nil {
-		<-held
+func (m *recordingStateMachine) Apply(span raft.Span, results [][]byte) error {
+	m.mu.Lock()
+	resume := m.resume
+	m.mu.Unlock()
+	if resume != nil {
+		<-resume
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.fail != nil {
-		return l.fail
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.injectedErr != nil {
+		return m.injectedErr
 	}
-	if span.Prev.Index != l.applied {
-		return fmt.Errorf("the span follows index %d, but the applied index is %d", span.Prev.Index, l.applied)
+	if span.Prev.Index != m.applied {
+		return fmt.Errorf("the span follows index %d, but the applied index is %d", span.Prev.Index, m.applied)
 	}
 	for i, e := range span.Entries {
 		if e.Kind == raft.EntryCommand {
-			l.commands = append(l.commands, e.Data)
+			m.commands = append(m.commands, e.Data)
 			if results != nil {
 				results[i] = e.Data
-				l.results++
+				m.resultsProduced++
 			}
 		}
 	}
-	l.applied = span.LastIndex()
+	m.applied = span.LastIndex()
 	return nil
 }
 
-func (l *recordingStateMachine) Snapshot() (raft.View, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	view := &recordedView{disk: l.disk, applied: l.applied, commands: l.commands[:len(l.commands):len(l.commands)]}
-	if l.disk.streamable.Load() {
-		l.disk.views.Add(1)
+func (m *recordingStateMachine) Snapshot() (raft.View, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	view := &recordedView{disk: m.disk, applied: m.applied, commands: m.commands[:len(m.commands):len(m.commands)]}
+	if m.disk.streamable.Load() {
+		m.disk.openViews.Add(1)
 		return streamableView{view}, nil
 	}
 	return view, nil
 }
 
-func (l *recordingStateMachine) Restore(index raft.Index, state io.Reader) error {
-	l.disk.pause()
+func (m *recordingStateMachine) Restore(index raft.Index, state io.Reader) error {
+	m.disk.sleepForIO()
 	commands, err := readCommands(bufio.NewReader(state))
 	if err != nil {
 		return err
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.fail != nil {
-		return l.fail
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.injectedErr != nil {
+		return m.injectedErr
 	}
-	l.applied, l.commands = index, commands
-	l.disk.save(index, commands)
+	m.applied, m.commands = index, commands
+	m.disk.save(index, commands)
 	return nil
 }
 
@@ -157,20 +157,20 @@ func readCommands(r *bufio.Reader) ([][]byte, error) {
 	}
 }
 
-func (l *recordingStateMachine) Close() error { return nil }
+func (m *recordingStateMachine) Close() error { return nil }
 
 // resultCount returns the number of results that Apply has produced.
-func (l *recordingStateMachine) resultCount() int {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.results
+func (m *recordingStateMachine) resultCount() int {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.resultsProduced
 }
 
 // list returns the applied commands, in order.
-func (l *recordingStateMachine) list() [][]byte {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.commands[:len(l.commands):len(l.commands)]
+func (m *recordingStateMachine) list() [][]byte {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.commands[:len(m.commands):len(m.commands)]
 }
 
 type recordedView struct {
@@ -182,7 +182,7 @@ type recordedView struct {
 func (v *recordedView) Index() raft.Index { return v.applied }
 
 func (v *recordedView) Persist() error {
-	v.disk.pause()
+	v.disk.sleepForIO()
 	v.disk.save(v.applied, v.commands)
 	return nil
 }
@@ -190,11 +190,11 @@ func (v *recordedView) Persist() error {
 func (v *recordedView) Written() int { return 0 }
 
 func (v *recordedView) Stream(write func([]byte) error) error {
-	v.disk.pause()
+	v.disk.sleepForIO()
 	v.disk.mu.Lock()
-	stream := v.disk.stream
+	streamDelay := v.disk.streamDelay
 	v.disk.mu.Unlock()
-	time.Sleep(stream)
+	time.Sleep(streamDelay)
 	for _, command := range v.commands {
 		if err := write(append(binary.AppendUvarint(nil, uint64(len(command))), command...)); err != nil {
 			return err

@@ -9,7 +9,7 @@ import (
 
 // traceAt returns the trace of the entry at an index, and whether there is one.
 func traceAt(t *tracer, index raft.Index) (Trace, bool) {
-	for _, tr := range traces(t) {
+	for _, tr := range listTraces(t) {
 		if tr.ID.Index == index {
 			return tr, true
 		}
@@ -18,23 +18,23 @@ func traceAt(t *tracer, index raft.Index) (Trace, bool) {
 }
 
 // wantTrace checks that the entry id is traced, with the given times of receipt, write and fsync.
-func wantTrace(t *testing.T, tr *tracer, id raft.EntryID, received, writing, durable time.Duration) {
+func wantTrace(t *testing.T, tr *tracer, id raft.EntryID, wantReceived, wantWriting, wantDurable time.Duration) {
 	t.Helper()
 	got, ok := traceAt(tr, id.Index)
-	if !ok || got.ID != id || got.Received != received || got.Writing != writing || got.Durable != durable {
-		t.Errorf("got trace %+v, want entry %v with Received = %d, Writing = %d and Durable = %d", got, id, received,
-			writing, durable)
+	if !ok || got.ID != id || got.Received != wantReceived || got.Writing != wantWriting || got.Durable != wantDurable {
+		t.Errorf("got trace %+v, want entry %v with Received = %d, Writing = %d and Durable = %d", got, id, wantReceived,
+			wantWriting, wantDurable)
 	}
 }
 
 // If new entries replace entries that are already written, their traces must have the times of the new write.
-func TestTraceOfReplacingEntryHasTimesOfNewWrite(t *testing.T) {
+func TestTraceOfReplacementEntryUsesTimesOfNewWrite(t *testing.T) {
 	tr := newTestTracer(16)
-	old, replacing := commands(0, 1, 1, 1, 1, 1, 1), commands(3, 2, 2, 2)
-	tr.received(old, 1, 1)
-	tr.wrote([]raft.Span{*old}, 2, 3)
-	tr.received(replacing, 2, 4)
-	tr.wrote([]raft.Span{*replacing}, 5, 6)
+	oldSpan, newSpan := commandSpan(0, 1, 1, 1, 1, 1, 1), commandSpan(3, 2, 2, 2)
+	tr.received(oldSpan, 1, 1)
+	tr.wrote([]raft.Span{*oldSpan}, 2, 3)
+	tr.received(newSpan, 2, 4)
+	tr.wrote([]raft.Span{*newSpan}, 5, 6)
 	for index := range raft.Index(3) {
 		wantTrace(t, tr, raft.EntryID{Term: 1, Index: index + 1}, 1, 2, 3)
 		wantTrace(t, tr, raft.EntryID{Term: 2, Index: index + 4}, 4, 5, 6)
@@ -45,34 +45,34 @@ func TestTraceOfReplacingEntryHasTimesOfNewWrite(t *testing.T) {
 // times of that write, unless the write contains both entries.
 func TestTraceIgnoresWriteOfReplacedEntry(t *testing.T) {
 	tr := newTestTracer(16)
-	old, replacing := commands(1, 1, 1, 1), commands(3, 2)
-	tr.received(old, 1, 1)
-	tr.received(replacing, 2, 2)
-	tr.wrote([]raft.Span{*old}, 3, 4)
+	oldSpan, newSpan := commandSpan(1, 1, 1, 1), commandSpan(3, 2)
+	tr.received(oldSpan, 1, 1)
+	tr.received(newSpan, 2, 2)
+	tr.wrote([]raft.Span{*oldSpan}, 3, 4)
 	wantTrace(t, tr, raft.EntryID{Term: 1, Index: 3}, 1, 3, 4)
 	wantTrace(t, tr, raft.EntryID{Term: 2, Index: 4}, 2, NotSeen, NotSeen)
-	tr.wrote([]raft.Span{*replacing}, 5, 6)
+	tr.wrote([]raft.Span{*newSpan}, 5, 6)
 	wantTrace(t, tr, raft.EntryID{Term: 2, Index: 4}, 2, 5, 6)
 
-	both := newTestTracer(16)
-	both.received(old, 1, 1)
-	both.received(replacing, 2, 2)
-	both.wrote([]raft.Span{*old, *replacing}, 3, 4)
-	wantTrace(t, both, raft.EntryID{Term: 1, Index: 3}, 1, 3, 4)
-	wantTrace(t, both, raft.EntryID{Term: 2, Index: 4}, 2, 3, 4)
+	singleWriteTracer := newTestTracer(16)
+	singleWriteTracer.received(oldSpan, 1, 1)
+	singleWriteTracer.received(newSpan, 2, 2)
+	singleWriteTracer.wrote([]raft.Span{*oldSpan, *newSpan}, 3, 4)
+	wantTrace(t, singleWriteTracer, raft.EntryID{Term: 1, Index: 3}, 1, 3, 4)
+	wantTrace(t, singleWriteTracer, raft.EntryID{Term: 2, Index: 4}, 2, 3, 4)
 }
 
 // Figure 8 of the Raft paper: a leader of term 4 replaces an entry of term 3 with one of term 2, which also truncates
 // the entries after it.
 func TestTraceOfEntryReplacedByLowerTerm(t *testing.T) {
 	tr := newTestTracer(16)
-	tr.received(commands(0, 1, 3, 3, 3), 3, 1)
-	replacing := commands(1, 2)
-	tr.received(replacing, 4, 2)
-	tr.stored([]raft.Span{*replacing}, 4)
+	tr.received(commandSpan(0, 1, 3, 3, 3), 3, 1)
+	newSpan := commandSpan(1, 2)
+	tr.received(newSpan, 4, 2)
+	tr.stored([]raft.Span{*newSpan}, 4)
 	wantTrace(t, tr, raft.EntryID{Term: 2, Index: 2}, 2, NotSeen, NotSeen)
-	if last := traces(tr); len(last) != 2 {
-		t.Errorf("got the traces %+v, want those of entries 1 and 2", last)
+	if list := listTraces(tr); len(list) != 2 {
+		t.Errorf("got the traces %+v, want those of entries 1 and 2", list)
 	}
 	terms := []raft.Term{0, 1, 2}
 	tr.committed(2, func(i raft.Index) (raft.Term, bool) { return terms[i], true }, 9)
@@ -83,34 +83,34 @@ func TestTraceOfEntryReplacedByLowerTerm(t *testing.T) {
 
 // A trace is removed when the log stores a different entry at its index, even an entry that is not traced. If the Raft
 // core rejected an entry, its trace is never marked as committed or applied.
-func TestTraceOfAnEntryThatIsNotInTheLog(t *testing.T) {
+func TestTracesOfReplacedOrRejectedEntriesAreNotCommitted(t *testing.T) {
 	tr := newTestTracer(16)
-	tr.received(commands(0, 1, 1, 1, 1), 1, 1)
+	tr.received(commandSpan(0, 1, 1, 1, 1), 1, 1)
 	noOp := raft.Span{Prev: raft.EntryID{Term: 1, Index: 2}, Entries: []raft.Entry{{Term: 2}}}
 	tr.stored([]raft.Span{noOp}, 2)
-	if got := traces(tr); len(got) != 2 || got[1].ID.Index != 2 {
+	if got := listTraces(tr); len(got) != 2 || got[1].ID.Index != 2 {
 		t.Errorf("got the traces %+v, want those of entries 1 and 2", got)
 	}
-	tr.received(commands(3, 2), 2, 3)
+	tr.received(commandSpan(3, 2), 2, 3)
 	terms := []raft.Term{0, 1, 1, 5, 5}
 	tr.committed(4, func(i raft.Index) (raft.Term, bool) { return terms[i], true }, 4)
-	tr.applied(commands(0, 1, 1, 5, 5), 5)
-	for _, got := range traces(tr) {
-		if in := got.ID.Index <= 2; (got.Committed == 4) != in || (got.Applied == 5) != in {
+	tr.applied(commandSpan(0, 1, 1, 5, 5), 5)
+	for _, got := range listTraces(tr) {
+		if inLog := got.ID.Index <= 2; (got.Committed == 4) != inLog || (got.Applied == 5) != inLog {
 			t.Errorf("got trace %+v, want only entries 1 and 2 to be marked as committed and applied", got)
 		}
 	}
 }
 
 // Appending a new leader's no-op must not set Appended on the entries that it received as a follower.
-func TestTraceMarksOnlyLeadersOwnEntriesAppended(t *testing.T) {
+func TestTraceSetsAppendTimeOnlyForEntriesCreatedAsLeader(t *testing.T) {
 	tr := newTestTracer(16)
-	tr.received(commands(0, 1, 1, 1), 1, 1)
+	tr.received(commandSpan(0, 1, 1, 1), 1, 1)
 	tr.lead(2)
 	tr.appended(&raft.Span{Prev: raft.EntryID{Term: 1, Index: 3}, Entries: []raft.Entry{{Term: 2}}}, 5)
 	tr.begin(raft.EntryID{Term: 2, Index: 5}, 2)
-	tr.appended(commands(4, 2), 6)
-	for _, got := range traces(tr) {
+	tr.appended(commandSpan(4, 2), 6)
+	for _, got := range listTraces(tr) {
 		want := NotSeen
 		if got.ID.Term == 2 {
 			want = 6
@@ -128,19 +128,19 @@ func TestTraceTruncationRewindsLeaderCursors(t *testing.T) {
 		tr.lead(1)
 		tr.begin(raft.EntryID{Term: 1, Index: index + 1}, 1)
 	}
-	all := commands(0, 1, 1, 1, 1)
-	tr.appended(all, 1)
-	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 2, Term: 1, Span: *all}, 2)
+	firstSpan := commandSpan(0, 1, 1, 1, 1)
+	tr.appended(firstSpan, 1)
+	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 2, Term: 1, Span: *firstSpan}, 2)
 	tr.acked(&raft.Message{From: 2, Term: 1, Match: 4}, 3)
 	tr.cut(2)
 	for index := raft.Index(3); index <= 5; index++ {
 		tr.begin(raft.EntryID{Term: 1, Index: index}, 1)
 	}
-	more := commands(2, 1, 1, 1)
-	tr.appended(more, 4)
-	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 2, Term: 1, Span: *more}, 5)
+	secondSpan := commandSpan(2, 1, 1, 1)
+	tr.appended(secondSpan, 4)
+	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 2, Term: 1, Span: *secondSpan}, 5)
 	tr.acked(&raft.Message{From: 2, Term: 1, Match: 5}, 6)
-	for _, got := range traces(tr)[2:] {
+	for _, got := range listTraces(tr)[2:] {
 		if got.Appended != 4 || len(got.Peers) != 1 || got.Peers[0].Sent != 5 || got.Peers[0].Acked != 6 {
 			t.Errorf("got trace %+v, want Appended = 4, Sent = 5 and Acked = 6", got)
 		}
@@ -150,23 +150,23 @@ func TestTraceTruncationRewindsLeaderCursors(t *testing.T) {
 // The tracer copies its ring buffer in chunks, and the buffer may change between two chunks. The resulting list must
 // omit overwritten and replaced traces.
 func TestTracesAreListedWhileRingChanges(t *testing.T) {
-	const kept = 4 * traceListChunk
-	full := func() *tracer {
-		tr := newTestTracer(kept)
-		for index := range raft.Index(kept) {
-			tr.received(commands(index, 1), 1, 1)
+	const capacity = 4 * traceListChunk
+	newFullTracer := func() *tracer {
+		tr := newTestTracer(capacity)
+		for index := range raft.Index(capacity) {
+			tr.received(commandSpan(index, 1), 1, 1)
 		}
 		return tr
 	}
-	// finish lists the remaining chunks, and compares the result with a fresh list.
-	finish := func(tr *tracer, list []Trace, after raft.Index, at uint64) {
+	// checkRemainingChunks lists the remaining chunks, and compares the result with a fresh list.
+	checkRemainingChunks := func(tr *tracer, list []Trace, lastEvicted raft.Index, position uint64) {
 		t.Helper()
 		for done := false; !done; {
-			list, after, at, done = tr.more(list, after, at)
+			list, lastEvicted, position, done = tr.more(list, lastEvicted, position)
 		}
-		want, wantAfter := tr.list()
-		if len(list) != len(want) || after != wantAfter {
-			t.Fatalf("got %d traces and last evicted index %d, want %d and %d", len(list), after, len(want), wantAfter)
+		want, wantLastEvicted := tr.list()
+		if len(list) != len(want) || lastEvicted != wantLastEvicted {
+			t.Fatalf("got %d traces and last evicted index %d, want %d and %d", len(list), lastEvicted, len(want), wantLastEvicted)
 		}
 		for i := range want {
 			if list[i].ID != want[i].ID {
@@ -174,22 +174,22 @@ func TestTracesAreListedWhileRingChanges(t *testing.T) {
 			}
 		}
 	}
-	tr := full()
-	list, after, at, _ := tr.more(nil, 0, 0)
-	for index := range raft.Index(kept) { // overwrite the whole ring buffer
-		tr.received(commands(kept+index, 1), 1, 1)
+	tr := newFullTracer()
+	list, lastEvicted, position, _ := tr.more(nil, 0, 0)
+	for index := range raft.Index(capacity) { // overwrite the whole ring buffer
+		tr.received(commandSpan(capacity+index, 1), 1, 1)
 	}
-	finish(tr, list, after, at)
+	checkRemainingChunks(tr, list, lastEvicted, position)
 
-	tr = full()
-	list, after, at, _ = tr.more(nil, 0, 0)
-	tr.received(commands(traceListChunk/2, 2), 2, 2) // replaces traces that were already listed
-	finish(tr, list, after, at)
+	tr = newFullTracer()
+	list, lastEvicted, position, _ = tr.more(nil, 0, 0)
+	tr.received(commandSpan(traceListChunk/2, 2), 2, 2) // replaces traces that were already listed
+	checkRemainingChunks(tr, list, lastEvicted, position)
 
-	tr = full()
-	list, after, at, _ = tr.more(nil, 0, 0)
+	tr = newFullTracer()
+	list, lastEvicted, position, _ = tr.more(nil, 0, 0)
 	for index := range raft.Index(2 * traceListChunk) {
-		tr.received(commands(traceListChunk/2+index, 2), 2, 2)
+		tr.received(commandSpan(traceListChunk/2+index, 2), 2, 2)
 	}
-	finish(tr, list, after, at)
+	checkRemainingChunks(tr, list, lastEvicted, position)
 }

@@ -9,13 +9,13 @@ import (
 )
 
 // newTestTracer returns a tracer that samples every entry and retains the given number of traces.
-func newTestTracer(kept int) *tracer {
-	t := newTracer(1, kept)
+func newTestTracer(capacity int) *tracer {
+	t := newTracer(1, capacity)
 	return &t
 }
 
-// commands returns a span of commands with the given terms, after index prev.
-func commands(prev raft.Index, terms ...raft.Term) *raft.Span {
+// commandSpan returns a span of commands with the given terms, after index prev.
+func commandSpan(prev raft.Index, terms ...raft.Term) *raft.Span {
 	s := &raft.Span{Prev: raft.EntryID{Term: 1, Index: prev}}
 	for _, term := range terms {
 		s.Entries = append(s.Entries, raft.Entry{Term: term, Kind: raft.EntryCommand})
@@ -23,20 +23,20 @@ func commands(prev raft.Index, terms ...raft.Term) *raft.Span {
 	return s
 }
 
-func traces(t *tracer) []Trace {
+func listTraces(t *tracer) []Trace {
 	list, _ := t.list()
 	return list
 }
 
 func TestTraceRingKeepsNewestRecords(t *testing.T) {
 	tr := newTestTracer(3)
-	tr.received(commands(0, 1, 1, 1, 1, 1, 1, 1, 1), 1, 7)
-	list, after := tr.list()
+	tr.received(commandSpan(0, 1, 1, 1, 1, 1, 1, 1, 1), 1, 7)
+	list, lastEvicted := tr.list()
 	if len(list) != 3 {
 		t.Fatalf("got %d traces, want 3", len(list))
 	}
-	if after != 5 || tr.count() != 3 {
-		t.Errorf("got %d traces and last evicted index %d, want 3 and 5", tr.count(), after)
+	if lastEvicted != 5 || tr.count() != 3 {
+		t.Errorf("got %d traces and last evicted index %d, want 3 and 5", tr.count(), lastEvicted)
 	}
 	for i := range list {
 		if want := raft.Index(6 + i); list[i].ID.Index != want || list[i].Received != 7 {
@@ -48,10 +48,10 @@ func TestTraceRingKeepsNewestRecords(t *testing.T) {
 // The traces of replaced entries are removed. Duplicate and late messages change nothing.
 func TestTraceForgetsReplacedEntries(t *testing.T) {
 	tr := newTestTracer(4)
-	tr.received(commands(0, 1, 1, 1, 1, 1, 1), 1, 1)
-	tr.received(commands(3, 2, 2), 2, 2)    // replaces entries 4, 5 and 6
-	tr.received(commands(3, 1, 1, 1), 1, 3) // a delayed message from the old leader
-	tr.received(commands(3, 2, 2, 2), 2, 4) // a retransmission with one more entry
+	tr.received(commandSpan(0, 1, 1, 1, 1, 1, 1), 1, 1)
+	tr.received(commandSpan(3, 2, 2), 2, 2)    // replaces entries 4, 5 and 6
+	tr.received(commandSpan(3, 1, 1, 1), 1, 3) // a delayed message from the old leader
+	tr.received(commandSpan(3, 2, 2, 2), 2, 4) // a retransmission with one more entry
 	want := []Trace{
 		{ID: raft.EntryID{Term: 1, Index: 3}, Received: 1}, {ID: raft.EntryID{Term: 2, Index: 4}, Received: 2},
 		{ID: raft.EntryID{Term: 2, Index: 5}, Received: 2}, {ID: raft.EntryID{Term: 2, Index: 6}, Received: 4},
@@ -76,19 +76,19 @@ func TestTraceIgnoresAcksFromOtherTerms(t *testing.T) {
 	}
 	propose(1)
 	propose(2)
-	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 3, Term: 2, Span: *commands(0, 2)}, 10)
+	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 3, Term: 2, Span: *commandSpan(0, 2)}, 10)
 	tr.acked(&raft.Message{From: 3, Term: 1, Match: 2}, 20)
-	if got := traces(tr)[0].Peers[0]; got.Sent != 10 || got.Acked != NotSeen || got.Inflight != 1 {
+	if got := listTraces(tr)[0].Peers[0]; got.Sent != 10 || got.Acked != NotSeen || got.Inflight != 1 {
 		t.Errorf("got peer trace %+v, want the entry to be sent but not acknowledged", got)
 	}
 	tr.acked(&raft.Message{From: 3, Term: 2, Match: 1}, 30)
-	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 3, Term: 2, Span: *commands(1, 2)}, 40)
+	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 3, Term: 2, Span: *commandSpan(1, 2)}, 40)
 	tr.acked(&raft.Message{From: 3, Term: 2, Match: 2}, 50)
 	tr.acked(&raft.Message{From: 3, Term: 2, Match: 2}, 60)
 	for i, want := range []TracePeer{
 		{ID: 3, Sent: 10, Acked: 30, Inflight: 1}, {ID: 3, Sent: 40, Acked: 50, Inflight: 1},
 	} {
-		if got := traces(tr)[i].Peers[0]; got != want {
+		if got := listTraces(tr)[i].Peers[0]; got != want {
 			t.Errorf("trace %d: got %+v, want %+v", i, got, want)
 		}
 	}
@@ -97,25 +97,25 @@ func TestTraceIgnoresAcksFromOtherTerms(t *testing.T) {
 // The tracer samples one of every oneIn entries. For any batch size, all positions in a batch are sampled equally
 // often.
 func TestTraceSamplingIsUniformAcrossBatchPositions(t *testing.T) {
-	const entries, oneIn = 1 << 18, 16
-	for _, batch := range []int{1, 8, 16, 64, 100} {
-		counts, total := make([]int, batch), 0
+	const entries, samplingInterval = 1 << 18, 16
+	for _, batchSize := range []int{1, 8, 16, 64, 100} {
+		counts, total := make([]int, batchSize), 0
 		for i := range entries {
-			if traceHash(raft.Index(i)) < traceBound(oneIn) {
-				counts[i%batch]++
+			if traceHash(raft.Index(i)) < traceBound(samplingInterval) {
+				counts[i%batchSize]++
 				total++
 			}
 		}
-		if share := float64(total) * oneIn / entries; share < .97 || share > 1.03 {
-			t.Errorf("sampled %d of %d entries, want one in %d", total, entries, oneIn)
+		if relativeRate := float64(total) * samplingInterval / entries; relativeRate < .97 || relativeRate > 1.03 {
+			t.Errorf("sampled %d of %d entries, want one in %d", total, entries, samplingInterval)
 		}
-		expected, chi := float64(total)/float64(batch), 0.0
+		expected, chiSquared := float64(total)/float64(batchSize), 0.0
 		for _, n := range counts {
-			chi += (float64(n) - expected) * (float64(n) - expected) / expected
+			chiSquared += (float64(n) - expected) * (float64(n) - expected) / expected
 		}
 		// Chi-squared has mean k and variance 2k for k degrees of freedom.
-		if k := float64(batch - 1); chi > k+6*math.Sqrt(2*k)+10 {
-			t.Errorf("batches of %d: counts per position %v are not uniform (chi-squared %.0f, df %.0f)", batch, counts, chi, k)
+		if k := float64(batchSize - 1); chiSquared > k+6*math.Sqrt(2*k)+10 {
+			t.Errorf("batches of %d: counts per position %v are not uniform (chi-squared %.0f, df %.0f)", batchSize, counts, chiSquared, k)
 		}
 	}
 	for i := range raft.Index(1000) {

@@ -11,7 +11,9 @@ import (
 )
 
 // toTestClock converts a time on a replica's trace clock to the test's clock, which all nodes share.
-func toTestClock(r *replica.Replica, at time.Duration) time.Time { return r.Started().Add(at) }
+func toTestClock(r *replica.Replica, timestamp time.Duration) time.Time {
+	return r.Started().Add(timestamp)
+}
 
 // The steps of each proposal, combined from the traces of all servers, must be in time order.
 func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
@@ -22,12 +24,12 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 			c.mustPropose(leader, "x")
 		}
 		synctest.Wait()
-		traced := 0
+		leaderTraceCount := 0
 		for _, tr := range leader.Traces() {
 			if tr.Proposed == replica.NotSeen {
 				t.Errorf("got %+v, want traces of proposals only", tr)
 			}
-			traced++
+			leaderTraceCount++
 			checkInOrder(t, "leader", leader.Replica, tr.Proposed, tr.Batched, tr.Appended, tr.Writing, tr.Durable)
 			checkInOrder(t, "leader", leader.Replica, tr.Appended, tr.Committed, tr.Applied, tr.Answered)
 			if tr.Batch != 1 || tr.Written < 1 || tr.Durable-tr.Writing < syncDelay {
@@ -36,27 +38,27 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 			if len(tr.Peers) != 2 {
 				t.Fatalf("%v was sent to %d peers, want 2", tr.ID, len(tr.Peers))
 			}
-			for _, p := range tr.Peers {
-				f := c.nodes[p.ID]
-				seen, ok := traceOf(f.Replica, tr.ID)
+			for _, peerTrace := range tr.Peers {
+				follower := c.nodes[peerTrace.ID]
+				followerTrace, ok := traceOf(follower.Replica, tr.ID)
 				if !ok {
-					t.Fatalf("node %d has no trace of %v", p.ID, tr.ID)
+					t.Fatalf("node %d has no trace of %v", peerTrace.ID, tr.ID)
 				}
-				checkInOrder(t, "follower", f.Replica, seen.Received, seen.Writing, seen.Durable)
-				if toTestClock(leader.Replica, p.Sent).After(toTestClock(f.Replica, seen.Received)) ||
-					toTestClock(f.Replica, seen.Durable).After(toTestClock(leader.Replica, p.Acked)) {
-					t.Errorf("entry %v: the leader's times %+v do not enclose the times on node %d: %+v", tr.ID, p, p.ID, seen)
+				checkInOrder(t, "follower", follower.Replica, followerTrace.Received, followerTrace.Writing, followerTrace.Durable)
+				if toTestClock(leader.Replica, peerTrace.Sent).After(toTestClock(follower.Replica, followerTrace.Received)) ||
+					toTestClock(follower.Replica, followerTrace.Durable).After(toTestClock(leader.Replica, peerTrace.Acked)) {
+					t.Errorf("entry %v: the leader's times %+v do not enclose the times on node %d: %+v", tr.ID, peerTrace, peerTrace.ID, followerTrace)
 				}
-				if p.Inflight < 1 || seen.Proposed != replica.NotSeen || seen.Durable-seen.Writing < syncDelay {
+				if peerTrace.Inflight < 1 || followerTrace.Proposed != replica.NotSeen || followerTrace.Durable-followerTrace.Writing < syncDelay {
 					t.Errorf(
 						"entry %v: got trace %+v on node %d, want a sync and no Proposed time; got peer trace %+v, want Inflight > 0",
-						tr.ID, seen, p.ID, p)
+						tr.ID, followerTrace, peerTrace.ID, peerTrace)
 				}
 			}
 		}
 		for id, n := range c.nodes {
-			if all := n.Traces(); traced != proposals || len(all) != traced {
-				t.Errorf("got %d traces on the leader and %d on node %d, want %d on each", traced, len(all), id, proposals)
+			if nodeTraces := n.Traces(); leaderTraceCount != proposals || len(nodeTraces) != leaderTraceCount {
+				t.Errorf("got %d traces on the leader and %d on node %d, want %d on each", leaderTraceCount, len(nodeTraces), id, proposals)
 			}
 		}
 	})
@@ -65,8 +67,8 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 // checkInOrder checks that every step was recorded, and that the times do not decrease.
 func checkInOrder(t *testing.T, role string, r *replica.Replica, steps ...time.Duration) {
 	t.Helper()
-	for i, at := range steps {
-		if at == replica.NotSeen || i > 0 && at < steps[i-1] {
+	for i, timestamp := range steps {
+		if timestamp == replica.NotSeen || i > 0 && timestamp < steps[i-1] {
 			t.Errorf("%s %d: step %d of %v is out of order or missing", role, r.Status().ID, i, steps)
 		}
 	}
@@ -82,22 +84,22 @@ func traceOf(r *replica.Replica, id raft.EntryID) (replica.Trace, bool) {
 }
 
 // The leader commits without a follower that is cut off, and the trace shows no acknowledgment from that follower.
-func TestTraceOfACommitWithoutAFollower(t *testing.T) {
+func TestTraceShowsNoAckFromIsolatedFollower(t *testing.T) {
 	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		leaderID, leader := c.leader()
-		isolated := leaderID%3 + 1
-		c.setLinksUp(isolated, false)
+		isolatedID := leaderID%3 + 1
+		c.setLinksUp(isolatedID, false)
 		c.mustPropose(leader, "x")
 		synctest.Wait()
 		traces := leader.Traces()
-		last := traces[len(traces)-1]
-		for _, p := range last.Peers {
-			if (p.Acked == replica.NotSeen) != (p.ID == isolated) {
-				t.Errorf("got peer trace %+v, want an acknowledgement from every follower except node %d", p, isolated)
+		lastTrace := traces[len(traces)-1]
+		for _, peerTrace := range lastTrace.Peers {
+			if (peerTrace.Acked == replica.NotSeen) != (peerTrace.ID == isolatedID) {
+				t.Errorf("got peer trace %+v, want an acknowledgement from every follower except node %d", peerTrace, isolatedID)
 			}
 		}
-		if last.Answered == replica.NotSeen {
-			t.Errorf("got trace %+v, want the time of the reply (Answered) to be set", last)
+		if lastTrace.Answered == replica.NotSeen {
+			t.Errorf("got trace %+v, want the time of the reply (Answered) to be set", lastTrace)
 		}
 	})
 }

@@ -18,24 +18,24 @@ const electionMin = 150 * time.Millisecond
 func TestLeadershipIsTransferredUnderLoad(t *testing.T) {
 	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		c.leader()
-		stop := c.writeUnderLoad(8)
+		stopWriters := c.writeUnderLoad(8)
 		for range 6 {
 			time.Sleep(50 * time.Millisecond)
 			id, leader := c.leader()
 			target := id%3 + 1
-			begin := time.Now()
+			start := time.Now()
 			if err := leader.Transfer(context.Background(), target); err != nil {
 				t.Fatal(err)
 			}
-			if now := c.currentLeader(); now == nil || now != c.nodes[target] || time.Since(begin) > electionMin {
+			if newLeader := c.currentLeader(); newLeader == nil || newLeader != c.nodes[target] || time.Since(start) > electionMin {
 				t.Errorf("transfer from node %d to node %d took %v, want the target to be the leader within one election timeout",
-					id, target, time.Since(begin))
+					id, target, time.Since(start))
 			}
-			if list := leader.events.ofKind(replica.EventTransfer); len(list) == 0 || list[len(list)-1].Peer != target {
-				t.Errorf("node %d reported the transfers %v, want the last one to name the target", id, list)
+			if transferEvents := leader.events.ofKind(replica.EventTransfer); len(transferEvents) == 0 || transferEvents[len(transferEvents)-1].Peer != target {
+				t.Errorf("node %d reported the transfers %v, want the last one to name the target", id, transferEvents)
 			}
 		}
-		c.checkNoneLost(stop())
+		c.checkNoneLost(stopWriters())
 	})
 }
 
@@ -64,15 +64,15 @@ func TestProposalsDuringTransferAreRedirected(t *testing.T) {
 	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		target := id%3 + 1
-		transferred := make(chan error, 1)
-		go func() { transferred <- leader.Transfer(context.Background(), target) }()
+		transferResult := make(chan error, 1)
+		go func() { transferResult <- leader.Transfer(context.Background(), target) }()
 		synctest.Wait() // the transfer has started, and is waiting for an fsync
 		_, err := leader.ProposeWait(context.Background(), []byte("during"))
-		var other replica.ErrNotLeader
-		if !errors.As(err, &other) || other.Leader != target || !replica.Definite(err) {
+		var notLeader replica.ErrNotLeader
+		if !errors.As(err, &notLeader) || notLeader.Leader != target || !replica.Definite(err) {
 			t.Errorf("proposal during the transfer to node %d: got %v, want ErrNotLeader that names that node", target, err)
 		}
-		if err := <-transferred; err != nil {
+		if err := <-transferResult; err != nil {
 			t.Error(err)
 		}
 	})
@@ -81,23 +81,23 @@ func TestProposalsDuringTransferAreRedirected(t *testing.T) {
 func TestProposalsTimeOutWaitingForNewLeader(t *testing.T) {
 	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
-		limited, cancel := context.WithTimeout(context.Background(), time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
-		transferred := make(chan error, 1)
-		go func() { transferred <- leader.Transfer(limited, id%3+1) }()
+		transferResult := make(chan error, 1)
+		go func() { transferResult <- leader.Transfer(ctx, id%3+1) }()
 		synctest.Wait()
-		for now := leader.Status(); now.Role == raft.Leader; now = leader.Status() {
+		for status := leader.Status(); status.Role == raft.Leader; status = leader.Status() {
 			time.Sleep(100 * time.Microsecond)
 		}
 		c.setLinksUp(id, false) // the old leader has voted, and will not learn the result of the election
-		begin := time.Now()
+		start := time.Now()
 		_, err := leader.ProposeWait(context.Background(), []byte("during"))
-		waited := time.Since(begin)
-		if !errors.Is(err, raft.ErrNotLeader) || !replica.Definite(err) || waited < electionMin/2 || waited > 2*electionMin {
+		elapsed := time.Since(start)
+		if !errors.Is(err, raft.ErrNotLeader) || !replica.Definite(err) || elapsed < electionMin/2 || elapsed > 2*electionMin {
 			t.Errorf("proposal during the election: got %v after %v, want ErrNotLeader after about one election timeout", err,
-				waited)
+				elapsed)
 		}
-		<-transferred
+		<-transferResult
 	})
 }
 
@@ -105,15 +105,15 @@ func TestStopTransfersLeadership(t *testing.T) {
 	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "x")
-		begin := time.Now()
+		start := time.Now()
 		c.remove(id)
 		if err := leader.stop(); err != nil {
 			t.Error(err)
 		}
-		_, next := c.leader()
-		c.mustPropose(next, "y")
-		if took := time.Since(begin); took >= electionMin/2 {
-			t.Errorf("the next leader committed %v after Stop was called, want less than half an election timeout", took)
+		_, newLeader := c.leader()
+		c.mustPropose(newLeader, "y")
+		if elapsed := time.Since(start); elapsed >= electionMin/2 {
+			t.Errorf("the next leader committed %v after Stop was called, want less than half an election timeout", elapsed)
 		}
 	})
 }
@@ -127,7 +127,7 @@ func TestHandOver(t *testing.T) {
 		if err := follower.HandOver(ctx); err != nil {
 			t.Errorf("HandOver on a follower: got %v, want nil", err)
 		}
-		if now := c.currentLeader(); now != leader {
+		if currentLeader := c.currentLeader(); currentLeader != leader {
 			t.Error("HandOver on a follower changed the leader")
 		}
 		transferResult := make(chan error, 1)
@@ -136,7 +136,7 @@ func TestHandOver(t *testing.T) {
 		if err := errors.Join(leader.HandOver(ctx), <-transferResult); err != nil {
 			t.Errorf("HandOver on the leader during a transfer: got %v, want nil", err)
 		}
-		if now := c.currentLeader(); now != c.nodes[id%3+1] {
+		if currentLeader := c.currentLeader(); currentLeader != c.nodes[id%3+1] {
 			t.Error("the transfer target is not the leader")
 		}
 		id, leader = c.leader()
@@ -146,12 +146,12 @@ func TestHandOver(t *testing.T) {
 		}
 	})
 	withCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
-		_, alone := c.leader()
-		c.change(raft.Change{Kind: raft.AddLearner, ID: 2, Address: "mem:2"})
-		if err := alone.HandOver(context.Background()); err != nil {
+		_, soleVoter := c.leader()
+		c.changeConfig(raft.Change{Kind: raft.AddLearner, ID: 2, Address: "mem:2"})
+		if err := soleVoter.HandOver(context.Background()); err != nil {
 			t.Errorf("HandOver without another voter: got %v, want nil", err)
 		}
-		c.mustPropose(alone, "x")
+		c.mustPropose(soleVoter, "x")
 	})
 }
 
@@ -160,12 +160,12 @@ func TestStopDoesNotWaitForUnreachableFollowers(t *testing.T) {
 		id, leader := c.leader()
 		c.setLinksUp(id, false)
 		c.remove(id)
-		begin := time.Now()
+		start := time.Now()
 		if err := leader.stop(); err != nil {
 			t.Error(err)
 		}
-		if took := time.Since(begin); took > 4*electionMin {
-			t.Errorf("Stop took %v, want at most four election timeouts", took)
+		if elapsed := time.Since(start); elapsed > 4*electionMin {
+			t.Errorf("Stop took %v, want at most four election timeouts", elapsed)
 		}
 	})
 }
@@ -173,25 +173,25 @@ func TestStopDoesNotWaitForUnreachableFollowers(t *testing.T) {
 func TestStalledLeaderTransfersLeadership(t *testing.T) {
 	o := replica.Options{DiskStallMax: 100 * time.Millisecond}
 	withClusterOptions(t, 3, logmem.Options{ManualSync: true}, o, func(c *cluster) {
-		stop := c.syncAll()
+		stopSyncing := c.syncAll()
 		id, leader := c.leader()
-		stop()
+		stopSyncing()
 		outcome := make(chan error, 1)
 		go func() {
 			_, err := leader.ProposeWait(context.Background(), []byte("during"))
 			outcome <- err
 		}()
 		c.remove(id)
-		stop = c.syncAll() // sync only the other two nodes
+		stopSyncing = c.syncAll() // sync only the other two nodes
 		time.Sleep(100*time.Millisecond + electionMin/2)
-		next := c.currentLeader()
-		if next == nil || len(leader.events.ofKind(replica.EventTransfer)) != 1 {
+		newLeader := c.currentLeader()
+		if newLeader == nil || len(leader.events.ofKind(replica.EventTransfer)) != 1 {
 			t.Errorf("want a new leader and one transfer half an election timeout after the stall; got the events %v",
 				leader.events.list)
 		}
-		stop()
+		stopSyncing()
 		c.nodes[id] = leader
-		stop = c.syncAll()
+		stopSyncing = c.syncAll()
 		if err := <-outcome; err != nil {
 			t.Errorf("proposal that the next leader committed: got %v, want success", err)
 		}
@@ -200,6 +200,6 @@ func TestStalledLeaderTransfersLeadership(t *testing.T) {
 				t.Error(err)
 			}
 		}
-		stop()
+		stopSyncing()
 	})
 }

@@ -50,10 +50,10 @@ func withStalledLeader(t *testing.T, stallMax time.Duration, test func(*cluster,
 func TestLeaderWithStalledDiskServesUntilTransfer(t *testing.T) {
 	withStalledLeader(t, 100*time.Millisecond, func(c *cluster, leader *node, _ *stallingLog) {
 		for i := 0; ; i++ {
-			began := time.Now()
+			start := time.Now()
 			_, err := leader.ProposeWait(c.t.Context(), fmt.Append(nil, i))
-			if took := time.Since(began); took > 10*time.Millisecond || i > 200 {
-				c.t.Fatalf("proposal %d took %v (error %v), want at most 10ms each and a redirect within 200 proposals", i, took,
+			if elapsed := time.Since(start); elapsed > 10*time.Millisecond || i > 200 {
+				c.t.Fatalf("proposal %d took %v (error %v), want at most 10ms each and a redirect within 200 proposals", i, elapsed,
 					err)
 			}
 			if redirect := (replica.ErrNotLeader{}); errors.As(err, &redirect) && redirect.Leader != raft.None && i > 90 {
@@ -68,7 +68,7 @@ func TestLeaderWithStalledDiskServesUntilTransfer(t *testing.T) {
 
 func TestStateMachineWaitsUntilTheLogIsDurable(t *testing.T) {
 	withStalledLeader(t, replica.DiskStallIgnored, func(c *cluster, leader *node, disk *stallingLog) {
-		awaitLast := func(command string) <-chan error {
+		proposeAndAwaitLog := func(command string) <-chan error {
 			c.mustPropose(leader, command)
 			done, index := make(chan error, 1), leader.Status().LastIndex
 			go func() { done <- leader.stateMachine.awaitLog(index) }()
@@ -77,13 +77,13 @@ func TestStateMachineWaitsUntilTheLogIsDurable(t *testing.T) {
 			}
 			return done
 		}
-		first, second := awaitLast("first"), awaitLast("second")
+		firstResult, secondResult := proposeAndAwaitLog("first"), proposeAndAwaitLog("second")
 		disk.resume <- struct{}{}
-		if err := <-first; err != nil {
+		if err := <-firstResult; err != nil {
 			c.t.Errorf("awaitLog after the sync: got %v, want nil", err)
 		}
 		go func() { _ = leader.Halt() }()
-		if err := <-second; !errors.Is(err, raft.ErrClosed) {
+		if err := <-secondResult; !errors.Is(err, raft.ErrClosed) {
 			c.t.Errorf("awaitLog after the replica stopped without a sync: got %v, want ErrClosed", err)
 		}
 	})

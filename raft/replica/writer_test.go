@@ -8,21 +8,21 @@ import (
 )
 
 // When write tasks are merged, a task that installs a snapshot must start a new batch.
-func TestMergeKeepsInstallOrderedWithWrites(t *testing.T) {
+func TestMergeStartsNewBatchAtSnapshotInstall(t *testing.T) {
 	withInstall := func(write raft.WriteID) writeTask { return writeTask{write: write, install: &install{}} }
-	plain := func(write raft.WriteID) writeTask { return writeTask{write: write} }
-	rest := []writeTask{plain(1), plain(2), withInstall(3), plain(4), withInstall(5), withInstall(6), plain(7)}
+	withoutInstall := func(write raft.WriteID) writeTask { return writeTask{write: write} }
+	remainingTasks := []writeTask{withoutInstall(1), withoutInstall(2), withInstall(3), withoutInstall(4), withInstall(5), withInstall(6), withoutInstall(7)}
 	var merged writeTask
 	var got []raft.WriteID
-	for len(rest) > 0 {
-		n := mergeable(rest)
-		merged.merge(rest[:n])
-		if (merged.install != nil) != (rest[0].install != nil) {
+	for len(remainingTasks) > 0 {
+		n := mergeable(remainingTasks)
+		merged.merge(remainingTasks[:n])
+		if (merged.install != nil) != (remainingTasks[0].install != nil) {
 			t.Errorf("merged write %d: got install %v, want the install of the first task in the batch", merged.write,
 				merged.install)
 		}
 		got = append(got, merged.write)
-		rest = rest[n:]
+		remainingTasks = remainingTasks[n:]
 	}
 	if want := []raft.WriteID{2, 4, 5, 7}; !slices.Equal(got, want) {
 		t.Errorf("got the merged write IDs %v, want %v", got, want)
@@ -30,8 +30,8 @@ func TestMergeKeepsInstallOrderedWithWrites(t *testing.T) {
 }
 
 func TestMergeKeepsOrderAndNewestHardState(t *testing.T) {
-	span := func(after raft.Index) raft.Span {
-		return raft.Span{Prev: raft.EntryID{Index: after}, Entries: []raft.Entry{{Term: 1}}}
+	span := func(prevIndex raft.Index) raft.Span {
+		return raft.Span{Prev: raft.EntryID{Index: prevIndex}, Entries: []raft.Entry{{Term: 1}}}
 	}
 	tasks := []writeTask{
 		{write: 1, hardState: &raft.HardState{Term: 1}, spans: []raft.Span{span(0)}, sends: []raft.Message{{Seq: 1}}},

@@ -26,31 +26,31 @@ type fakeAdmin struct {
 
 func newFakeAdmin(t *testing.T, members server.MembersAnswer, replies ...any) *fakeAdmin {
 	t.Helper()
-	p := &fakeAdmin{members: members, replies: replies}
-	p.Server = httptest.NewServer(http.HandlerFunc(p.serve))
-	t.Cleanup(p.Close)
-	return p
+	admin := &fakeAdmin{members: members, replies: replies}
+	admin.Server = httptest.NewServer(http.HandlerFunc(admin.serve))
+	t.Cleanup(admin.Close)
+	return admin
 }
 
-func (p *fakeAdmin) address() string { return strings.TrimPrefix(p.URL, "http://") }
+func (admin *fakeAdmin) address() string { return strings.TrimPrefix(admin.URL, "http://") }
 
-func (p *fakeAdmin) serve(w http.ResponseWriter, r *http.Request) {
+func (admin *fakeAdmin) serve(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodGet {
-		if p.onGet != nil {
-			p.onGet()
+		if admin.onGet != nil {
+			admin.onGet()
 		}
-		_ = json.NewEncoder(w).Encode(p.members)
+		_ = json.NewEncoder(w).Encode(admin.members)
 		return
 	}
-	p.posts = append(p.posts, r.URL.Path)
-	reply := p.replies[0]
-	if len(p.replies) > 1 {
-		p.replies = p.replies[1:]
+	admin.posts = append(admin.posts, r.URL.Path)
+	reply := admin.replies[0]
+	if len(admin.replies) > 1 {
+		admin.replies = admin.replies[1:]
 	}
-	switch a := reply.(type) {
+	switch adminErr := reply.(type) {
 	case server.AdminError:
 		w.WriteHeader(http.StatusConflict)
-		_ = json.NewEncoder(w).Encode(a)
+		_ = json.NewEncoder(w).Encode(adminErr)
 	case int:
 		panic(http.ErrAbortHandler)
 	default:
@@ -63,7 +63,7 @@ func membersReply(node, leader raft.NodeID, term raft.Term, members ...server.Me
 	return server.MembersAnswer{Node: node, Leader: leader, Term: term, Membership: server.Membership{Members: members}}
 }
 
-func TestFindsTheLeaderThroughAnyNode(t *testing.T) {
+func TestClientFindsLeaderThroughAnyNode(t *testing.T) {
 	leader := newFakeAdmin(t, membersReply(2, 2, 3), membersReply(2, 2, 3))
 	follower := newFakeAdmin(t, membersReply(1, 2, 3, server.Member{ID: 2, Peer: server.Peer{Admin: leader.address()}}))
 	got, err := New(follower.address()).Change(t.Context(), server.MemberChange{Op: "remove", ID: 1})
@@ -74,47 +74,47 @@ func TestFindsTheLeaderThroughAnyNode(t *testing.T) {
 }
 
 func TestChangeRetriesTransientErrors(t *testing.T) {
-	p := newFakeAdmin(t, membersReply(1, 1, 1), server.AdminError{Code: server.CodeTermNotCommitted, Err: "soon"},
+	admin := newFakeAdmin(t, membersReply(1, 1, 1), server.AdminError{Code: server.CodeTermNotCommitted, Err: "soon"},
 		server.AdminError{Code: server.CodeNotLeader, Err: "not me"}, membersReply(1, 1, 1))
-	if _, err := New(p.address()).Change(t.Context(), server.MemberChange{}); err != nil || len(p.posts) != 3 {
-		t.Errorf("got error %v after the POSTs %v, want success on the third attempt", err, p.posts)
+	if _, err := New(admin.address()).Change(t.Context(), server.MemberChange{}); err != nil || len(admin.posts) != 3 {
+		t.Errorf("got error %v after the POSTs %v, want success on the third attempt", err, admin.posts)
 	}
 }
 
 func TestAddResumesAfterInterruption(t *testing.T) {
 	notCaughtUp := server.AdminError{Code: server.CodeNotCaughtUp, Err: "far behind"}
-	p := newFakeAdmin(t, membersReply(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner}), notCaughtUp, notCaughtUp,
+	admin := newFakeAdmin(t, membersReply(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner}), notCaughtUp, notCaughtUp,
 		membersReply(1, 1, 1))
-	reports := 0
-	err := New(p.address()).Add(t.Context(), server.MemberChange{ID: 4}, func(server.MembersAnswer) { reports++ })
-	if err != nil || reports != 2 || !slices.Equal(p.posts, []string{"/members", "/members", "/members"}) {
+	progressCalls := 0
+	err := New(admin.address()).Add(t.Context(), server.MemberChange{ID: 4}, func(server.MembersAnswer) { progressCalls++ })
+	if err != nil || progressCalls != 2 || !slices.Equal(admin.posts, []string{"/members", "/members", "/members"}) {
 		t.Errorf("got error %v after the POSTs %v and %d progress calls, want 3 promotion requests and 2 progress calls",
-			err, p.posts, reports)
+			err, admin.posts, progressCalls)
 	}
 }
 
 func TestAddingLearnerAgainCannotChangeItsAddress(t *testing.T) {
 	addresses := server.Peer{Peer: "127.0.0.1:7104", Client: "127.0.0.1:7004"}
-	p := newFakeAdmin(t, membersReply(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner, Peer: addresses}),
+	admin := newFakeAdmin(t, membersReply(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner, Peer: addresses}),
 		membersReply(1, 1, 1))
-	c := New(p.address())
-	if err := c.AddLearner(t.Context(), server.MemberChange{ID: 4, Peer: addresses}); err != nil || len(p.posts) != 0 {
+	c := New(admin.address())
+	if err := c.AddLearner(t.Context(), server.MemberChange{ID: 4, Peer: addresses}); err != nil || len(admin.posts) != 0 {
 		t.Errorf("existing learner, same addresses: got error %v after the POSTs %v, want success without a POST", err,
-			p.posts)
+			admin.posts)
 	}
-	other := server.MemberChange{ID: 4, Peer: server.Peer{Peer: "127.0.0.1:7105"}}
+	conflictingChange := server.MemberChange{ID: 4, Peer: server.Peer{Peer: "127.0.0.1:7105"}}
 	for _, add := range []func() error{
-		func() error { return c.AddLearner(t.Context(), other) },
-		func() error { return c.Add(t.Context(), other, nil) },
+		func() error { return c.AddLearner(t.Context(), conflictingChange) },
+		func() error { return c.Add(t.Context(), conflictingChange, nil) },
 	} {
 		err := add()
-		if !errors.Is(err, ErrOtherAddress) || !strings.Contains(err.Error(), "peer=127.0.0.1:7104") || len(p.posts) != 0 {
+		if !errors.Is(err, ErrOtherAddress) || !strings.Contains(err.Error(), "peer=127.0.0.1:7104") || len(admin.posts) != 0 {
 			t.Errorf("existing learner, different address: got error %v after the POSTs %v, want %v without a POST", err,
-				p.posts, ErrOtherAddress)
+				admin.posts, ErrOtherAddress)
 		}
 	}
-	if err := c.AddLearner(t.Context(), server.MemberChange{ID: 5, Peer: addresses}); err != nil || len(p.posts) != 1 {
-		t.Errorf("new learner: got error %v after the POSTs %v, want success after one POST", err, p.posts)
+	if err := c.AddLearner(t.Context(), server.MemberChange{ID: 5, Peer: addresses}); err != nil || len(admin.posts) != 1 {
+		t.Errorf("new learner: got error %v after the POSTs %v, want success after one POST", err, admin.posts)
 	}
 }
 
@@ -123,22 +123,22 @@ func TestAddingLearnerAgainCannotChangeItsAddress(t *testing.T) {
 func TestMemberWithoutClusterIDIsNotTreatedAsOtherCluster(t *testing.T) {
 	voter := newFakeAdmin(t, server.MembersAnswer{Node: 2, Leader: 1, Membership: server.Membership{Configuration: "1 2"}})
 	voterAddress := server.Peer{Admin: voter.address()}
-	p := newFakeAdmin(t, membersReply(1, 1, 1, server.Member{ID: 2, Role: server.RoleVoter, Peer: voterAddress}),
+	admin := newFakeAdmin(t, membersReply(1, 1, 1, server.Member{ID: 2, Role: server.RoleVoter, Peer: voterAddress}),
 		server.AdminError{Code: "member", Err: "it is a member"})
-	err := New(p.address()).AddLearner(t.Context(), server.MemberChange{ID: 2, Peer: voterAddress})
-	var refused server.AdminError
-	if !errors.As(err, &refused) || refused.Code != "member" {
+	err := New(admin.address()).AddLearner(t.Context(), server.MemberChange{ID: 2, Peer: voterAddress})
+	var adminErr server.AdminError
+	if !errors.As(err, &adminErr) || adminErr.Code != "member" {
 		t.Errorf("got %v, want the leader's refusal", err)
 	}
 }
 
 func TestChangeClassifiesFailures(t *testing.T) {
-	broken := newFakeAdmin(t, membersReply(1, 1, 1), 0)
-	if _, err := New(broken.address()).Change(t.Context()); !errors.Is(err, ErrUnknown) {
+	abortingAdmin := newFakeAdmin(t, membersReply(1, 1, 1), 0)
+	if _, err := New(abortingAdmin.address()).Change(t.Context()); !errors.Is(err, ErrUnknown) {
 		t.Errorf("a broken connection: got %v, want %v", err, ErrUnknown)
 	}
-	unknownOutcome := newFakeAdmin(t, membersReply(1, 1, 1), server.AdminError{Code: server.CodeUnknown, Err: "timed out"})
-	if _, err := New(unknownOutcome.address()).Change(t.Context()); !errors.Is(err, ErrUnknown) {
+	timedOutAdmin := newFakeAdmin(t, membersReply(1, 1, 1), server.AdminError{Code: server.CodeUnknown, Err: "timed out"})
+	if _, err := New(timedOutAdmin.address()).Change(t.Context()); !errors.Is(err, ErrUnknown) {
 		t.Errorf("unknown outcome: got %v, want %v", err, ErrUnknown)
 	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -152,15 +152,15 @@ func TestChangeClassifiesFailures(t *testing.T) {
 	if _, err := New(closedPort).Change(t.Context()); !errors.Is(err, ErrNoAnswer) || errors.Is(err, ErrUnknown) {
 		t.Errorf("closed port: got %v, want %v", err, ErrNoAnswer)
 	}
-	leaderless := newFakeAdmin(t, membersReply(1, raft.None, 7))
+	leaderlessAdmin := newFakeAdmin(t, membersReply(1, raft.None, 7))
 	ctx, cancel := context.WithCancel(t.Context())
 	polls := 0
-	leaderless.onGet = func() {
+	leaderlessAdmin.onGet = func() {
 		if polls++; polls == 2 {
 			cancel() // cancel during the second poll, so that Change returns the error of the first poll
 		}
 	}
-	if _, err := New(leaderless.address()).Change(ctx); !errors.Is(err, ErrNoLeader) {
+	if _, err := New(leaderlessAdmin.address()).Change(ctx); !errors.Is(err, ErrNoLeader) {
 		t.Errorf("no leader: got %v, want %v", err, ErrNoLeader)
 	}
 }

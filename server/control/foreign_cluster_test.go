@@ -49,7 +49,7 @@ func newTestCluster(addresses ...string) *testCluster {
 	return c
 }
 
-func freePort(t *testing.T) string {
+func freeAddress(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -59,11 +59,11 @@ func freePort(t *testing.T) string {
 	return l.Addr().String()
 }
 
-func await(t *testing.T, what string, ok func() bool) {
+func waitUntil(t *testing.T, description string, ok func() bool) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); !ok(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("timed out waiting until %s", what)
+	for deadline := time.Now().Add(time.Minute); !ok(); time.Sleep(2 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("timed out waiting until %s", description)
 		}
 	}
 }
@@ -72,26 +72,26 @@ func await(t *testing.T, what string, ok func() bool) {
 // cluster's leader, whether or not the target cluster has an ID yet.
 func TestClientIgnoresLeaderOfAnotherCluster(t *testing.T) {
 	for _, hasID := range []bool{false, true} {
-		firstAddress, sharedAddress := freePort(t), freePort(t)
+		firstAddress, sharedAddress := freeAddress(t), freeAddress(t)
 		target := newTestCluster(firstAddress, sharedAddress)
-		n := target.start(t, 1)
+		firstNode := target.start(t, 1)
 		if hasID {
-			second := target.start(t, 2)
-			await(t, "the cluster has an ID", func() bool { return n.ClusterID() != 0 })
-			if err := second.Abort(); err != nil {
+			secondNode := target.start(t, 2)
+			waitUntil(t, "the cluster has an ID", func() bool { return firstNode.ClusterID() != 0 })
+			if err := secondNode.Abort(); err != nil {
 				t.Fatal(err)
 			}
-			await(t, "the cluster has no leader", func() bool { return n.Status().Raft.Leader == raft.None })
+			waitUntil(t, "the cluster has no leader", func() bool { return firstNode.Status().Raft.Leader == raft.None })
 		}
-		foreign := newTestCluster(sharedAddress).start(t, 1)
-		await(t, "the other cluster's node is leader",
-			func() bool { return foreign.Status().IsLeader() && foreign.ClusterID() != 0 })
+		otherClusterNode := newTestCluster(sharedAddress).start(t, 1)
+		waitUntil(t, "the other cluster's node is leader",
+			func() bool { return otherClusterNode.Status().IsLeader() && otherClusterNode.ClusterID() != 0 })
 		got, err := New(firstAddress).Members(t.Context())
 		if !errors.Is(err, ErrNoLeader) || got.Configuration != "1 2" {
 			t.Errorf("target cluster has an ID = %v: got members %q and error %v, want members 1 2 and error %v",
 				hasID, got.Configuration, err, ErrNoLeader)
 		}
-		if err := errors.Join(n.Abort(), foreign.Abort()); err != nil {
+		if err := errors.Join(firstNode.Abort(), otherClusterNode.Abort()); err != nil {
 			t.Error(err)
 		}
 	}

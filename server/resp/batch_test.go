@@ -15,14 +15,14 @@ import (
 // The embedded handler serves all other requests.
 type batchHandler struct {
 	*manualHandler
-	started chan *keyBatch
+	startedBatches chan *keyBatch
 }
 
 // keyBatch is a batch of reads or a batch of writes.
 type keyBatch struct {
-	call    Call
-	keys    []string
-	started chan *keyBatch
+	call           Call
+	keys           []string
+	startedBatches chan *keyBatch
 }
 
 func (h batchHandler) Serve(c *Conn, args [][]byte) {
@@ -30,20 +30,20 @@ func (h batchHandler) Serve(c *Conn, args [][]byte) {
 		h.manualHandler.Serve(c, args)
 		return
 	}
-	open, _ := c.OpenBatch(len(args[1]))
-	b, ok := open.(*keyBatch)
-	if read := args[0][0] == 'R'; !ok || b.call.ReadOnly != read {
-		b = &keyBatch{call: Call{ReadOnly: read}, started: h.started}
+	openBatch, _ := c.OpenBatch(len(args[1]))
+	b, ok := openBatch.(*keyBatch)
+	if isRead := args[0][0] == 'R'; !ok || b.call.ReadOnly != isRead {
+		b = &keyBatch{call: Call{ReadOnly: isRead}, startedBatches: h.startedBatches}
 	}
 	b.keys = append(b.keys, string(args[1]))
-	var keys []Footprint
+	var footprints []Footprint
 	for _, key := range args[1:] {
-		keys = append(keys, footprintOf(key))
+		footprints = append(footprints, footprintOf(key))
 	}
-	c.Join(&b.call, b, len(args[1]), keys...)
+	c.Join(&b.call, b, len(args[1]), footprints...)
 }
 
-func (b *keyBatch) Start() { b.started <- b }
+func (b *keyBatch) Start() { b.startedBatches <- b }
 
 func (b *keyBatch) AppendReplies(dst []byte, _ Protocol, from, limit int) ([]byte, int, int) {
 	if b.keys[from] == "large" && limit < 1<<20 {
@@ -56,15 +56,15 @@ func (b *keyBatch) AppendExpired(dst []byte, _ Protocol) []byte {
 	return append(dst, strings.Repeat("-expired\r\n", len(b.keys))...)
 }
 
-// want waits until all goroutines are blocked, and checks which batches have started. In the expected string, the keys
+// wantStarted waits until all goroutines are blocked, and checks which batches have started. In the expected string, the keys
 // of a batch are concatenated, and spaces separate the batches. It returns a function that completes those batches.
-func (h batchHandler) want(t *testing.T, want string) (complete func()) {
+func (h batchHandler) wantStarted(t *testing.T, want string) (complete func()) {
 	t.Helper()
 	synctest.Wait()
 	var batches []*keyBatch
 	var got []string
-	for len(h.started) > 0 {
-		b := <-h.started
+	for len(h.startedBatches) > 0 {
+		b := <-h.startedBatches
 		batches, got = append(batches, b), append(got, strings.Join(b.keys, ""))
 	}
 	if strings.Join(got, " ") != want {
@@ -106,7 +106,7 @@ func TestBatchBoundaries(t *testing.T) {
 				go func() { _, _ = io.Copy(io.Discard, c) }()
 				send(t, c, test.input)
 				for _, phase := range test.phases {
-					h.want(t, phase)()
+					h.wantStarted(t, phase)()
 				}
 			})
 		})
@@ -118,14 +118,14 @@ func TestWritesWaitOnlyForReadsOfTheirKeys(t *testing.T) {
 		h := newBatchHandler()
 		_, c := startOnPipe(t, h, Options{})
 		go func() { _, _ = io.Copy(io.Discard, c) }()
-		var pending []func()
+		var completions []func()
 		for i := range 500 {
 			send(t, c, fmt.Sprintf("R r%d\nW w%d\n", i, i))
-			pending = append(pending, h.want(t, fmt.Sprintf("r%d w%d", i, i)))
+			completions = append(completions, h.wantStarted(t, fmt.Sprintf("r%d w%d", i, i)))
 		}
 		send(t, c, "W r300\n")
-		for i, complete := range pending {
-			h.want(t, map[int]string{301: "r300"}[i])()
+		for i, complete := range completions {
+			h.wantStarted(t, map[int]string{301: "r300"}[i])()
 			complete()
 		}
 	})
@@ -136,13 +136,13 @@ type eofWithDataConn struct{ net.Conn }
 
 func (eofWithDataConn) Read(p []byte) (int, error) { return copy(p, "W a\nW b\n"), io.EOF }
 
-func TestBatchAtTheEndOfTheStream(t *testing.T) {
+func TestBatchStartsWhenInputEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newBatchHandler()
 		s, _ := startOnPipe(t, h, Options{})
-		c, accepted := net.Pipe()
-		s.start(eofWithDataConn{accepted})
-		h.want(t, "ab")()
+		c, serverConn := net.Pipe()
+		s.start(eofWithDataConn{serverConn})
+		h.wantStarted(t, "ab")()
 		expect(t, bufio.NewReader(c), "+a", "+b")
 	})
 }
@@ -153,10 +153,10 @@ func TestFailedBatchRepliesToEachRequest(t *testing.T) {
 		s, c := startOnPipe(t, h, Options{})
 		r := bufio.NewReader(c)
 		send(t, c, "R a\nR b\nW a\n")
-		complete := h.want(t, "ab")
+		complete := h.wantStarted(t, "ab")
 		expect(t, r, "-expired", "-expired")
 		complete()
-		h.want(t, "a")()
+		h.wantStarted(t, "a")()
 		expect(t, r, "+a")
 
 		synctest.Wait()
@@ -165,31 +165,31 @@ func TestFailedBatchRepliesToEachRequest(t *testing.T) {
 		}
 		send(t, c, "*2\r\n$1\r\nW\r\n$20000\r\n"+strings.Repeat("k", 20000)+"\r\nW c\nW d\n")
 		expect(t, r, "-"+notAdmitted+DefaultRequestTimeout.String()+notExecuted)
-		h.want(t, "cd")() // a small batch is served even though the shared memory limit is reached
+		h.wantStarted(t, "cd")() // a small batch is served even though the shared memory limit is reached
 		expect(t, r, "+c", "+d")
 	})
 }
 
 // If reply memory is exhausted, only the large reply in a batch fails. A later write still waits for the reads that
 // follow the large reply.
-func TestLargeReplyInABatch(t *testing.T) {
+func TestOnlyLargeReplyInBatchFailsWithoutMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newBatchHandler()
 		s, c := startOnPipe(t, h, Options{})
 		r := bufio.NewReader(c)
 		send(t, c, "R large\nR a\nR large\n")
-		h.want(t, "largealarge")()
+		h.wantStarted(t, "largealarge")()
 		expect(t, r, "+large", "+a", "+large")
 
 		s.unread.take(t.Context(), new(account), DefaultUnreadBytesAllMax, 0)
 		send(t, c, "R a\nR large\nR b\nW b\n")
-		h.want(t, "alargeb")()
+		h.wantStarted(t, "alargeb")()
 		expect(t, r, "+a")
 		if _, err := c.Read(make([]byte, 1)); err != nil { // the server is now blocked while it writes the error reply
 			t.Fatal(err)
 		}
-		h.want(t, "")
+		h.wantStarted(t, "")
 		expect(t, r, noReplyMemory, "+b")
-		h.want(t, "b")
+		h.wantStarted(t, "b")
 	})
 }

@@ -46,24 +46,24 @@ func TestInlineQuotes(t *testing.T) {
 func FuzzInline(f *testing.F) {
 	f.Add([]byte(`SET k"a\x41\n" 'b\'' "\x4`))
 	f.Add([]byte("\x00\xff\\ '\"\v"))
-	f.Fuzz(func(t *testing.T, in []byte) {
-		if args, _ := splitInline(in); len(strings.Join(args, "")) > len(in) {
-			t.Fatalf("the arguments %q are longer than the input line %q", args, in)
+	f.Fuzz(func(t *testing.T, input []byte) {
+		if args, _ := splitInline(input); len(strings.Join(args, "")) > len(input) {
+			t.Fatalf("the arguments %q are longer than the input line %q", args, input)
 		}
 		var hex strings.Builder
-		for _, b := range in {
+		for _, b := range input {
 			fmt.Fprintf(&hex, `\x%02x`, b)
 		}
-		quotings := []string{
+		quotedForms := []string{
 			`"` + hex.String() + `"`,
-			`"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(string(in)) + `"`,
+			`"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(string(input)) + `"`,
 		}
-		if !bytes.HasSuffix(in, []byte(`\`)) { // single quotes cannot express a final backslash
-			quotings = append(quotings, `'`+strings.ReplaceAll(string(in), `'`, `\'`)+`'`)
+		if !bytes.HasSuffix(input, []byte(`\`)) { // single quotes cannot express a final backslash
+			quotedForms = append(quotedForms, `'`+strings.ReplaceAll(string(input), `'`, `\'`)+`'`)
 		}
-		for _, quoted := range quotings {
+		for _, quoted := range quotedForms {
 			got, err := splitInline([]byte("ECHO " + quoted + " end"))
-			if want := []string{"ECHO", string(in), "end"}; err != nil || !slices.Equal(got, want) {
+			if want := []string{"ECHO", string(input), "end"}; err != nil || !slices.Equal(got, want) {
 				t.Fatalf("%s: got %q, %v, want %q", quoted, got, err, want)
 			}
 		}

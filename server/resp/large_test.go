@@ -18,34 +18,34 @@ import (
 
 // sizedReply is a BoundedReplier whose reply is a line of "x" characters with a given size.
 type sizedReply struct {
-	bytes  int
-	growth int           // added to bytes after the reply first exceeds a limit, to simulate a growing value
-	exists bool          // the reply is already built, so it is appended regardless of the limit
-	built  *atomic.Int64 // counts the bytes of the replies built, if not nil
+	bytes      int
+	growth     int           // added to bytes after the reply first exceeds a limit, to simulate a growing value
+	prebuilt   bool          // the reply is already built, so it is appended regardless of the limit
+	builtBytes *atomic.Int64 // counts the bytes of the replies built, if not nil
 }
 
 func (s *sizedReply) AppendReply(dst []byte, _ Protocol) []byte {
-	if s.built != nil {
-		s.built.Add(int64(s.bytes))
+	if s.builtBytes != nil {
+		s.builtBytes.Add(int64(s.bytes))
 	}
 	return AppendSimple(dst, strings.Repeat("x", s.bytes-len("+\r\n")))
 }
 
 func (s *sizedReply) AppendReplyWithin(dst []byte, p Protocol, limit int) ([]byte, int) {
-	if need := s.bytes; need > limit && !s.exists {
+	if requiredBytes := s.bytes; requiredBytes > limit && !s.prebuilt {
 		s.bytes, s.growth = s.bytes+s.growth, 0
-		return dst, need
+		return dst, requiredBytes
 	}
 	return s.AppendReply(dst, p), 0
 }
 
 // sizedReplyHandler is a handler for three commands. "GET BYTES [GROWTH]" is a read whose reply is built just before it
 // is sent (BeginLate). "LOGGET BYTES" is a read whose reply already exists on completion (BeginRead). INCR increments
-// counter.
-type sizedReplyHandler struct{ built, counter atomic.Int64 }
+// writeCount.
+type sizedReplyHandler struct{ builtBytes, writeCount atomic.Int64 }
 
 func (s *sizedReplyHandler) Serve(c *Conn, args [][]byte) {
-	call, reply := &Call{}, &sizedReply{built: &s.built}
+	call, reply := &Call{}, &sizedReply{builtBytes: &s.builtBytes}
 	for i, field := range []*int{&reply.bytes, &reply.growth}[:len(args)-1] {
 		*field, _ = strconv.Atoi(string(args[i+1]))
 	}
@@ -55,13 +55,13 @@ func (s *sizedReplyHandler) Serve(c *Conn, args [][]byte) {
 			call.Complete(0)
 		}
 	case "LOGGET":
-		reply.exists = true
+		reply.prebuilt = true
 		if c.BeginRead(call, reply, 1) {
 			call.Complete(reply.bytes)
 		}
 	default:
 		if c.Begin(call, encoded(":1\r\n"), 1) {
-			s.counter.Add(1)
+			s.writeCount.Add(1)
 			call.Complete(0)
 		}
 	}
@@ -87,58 +87,58 @@ func TestCutOffPipelineReportsExecutedCommands(t *testing.T) {
 		send(t, c, strings.Repeat("GET 200000\r\nINCR\r\n", 100))
 		time.Sleep(DefaultWriteTimeout * 3 / 2)
 		got, err := io.ReadAll(c)
-		before, rest, _ := strings.Cut(string(got), "-ERR unread_bytes_max")
-		if err != nil || strings.Count(rest, "\n") != 1 || !strings.HasSuffix(rest, "ones were not executed\r\n") {
-			t.Fatalf("after the limit error: got %.300q, %v, want only the rest of that error and then EOF", rest, err)
+		beforeError, afterError, _ := strings.Cut(string(got), "-ERR unread_bytes_max")
+		if err != nil || strings.Count(afterError, "\n") != 1 || !strings.HasSuffix(afterError, "ones were not executed\r\n") {
+			t.Fatalf("after the limit error: got %.300q, %v, want only the rest of that error and then EOF", afterError, err)
 		}
-		if answered := int64(strings.Count(before, ":1\r\n")); answered != h.counter.Load() {
-			t.Errorf("got %d write replies before the limit error, want one for each of the %d executed writes", answered,
-				h.counter.Load())
+		if writeReplies := int64(strings.Count(beforeError, ":1\r\n")); writeReplies != h.writeCount.Load() {
+			t.Errorf("got %d write replies before the limit error, want one for each of the %d executed writes", writeReplies,
+				h.writeCount.Load())
 		}
-		if !strings.Contains(before, "-"+noReplyMemory+"\r\n:1\r\n") {
+		if !strings.Contains(beforeError, "-"+noReplyMemory+"\r\n:1\r\n") {
 			t.Error("no read was rejected before an executed write, so that case is untested")
 		}
 	})
 }
 
 func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
-	const limit, large = 8 << 20, 1 << 20
+	const limit, largeReplyBytes = 8 << 20, 1 << 20
 	// A trickling client reads just enough to count as making progress.
-	for name, trickles := range map[string]bool{"stalled": false, "trickling": true} {
+	for name, readsSlowly := range map[string]bool{"stalled": false, "trickling": true} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				h := &sizedReplyHandler{}
-				s, healthy := startOnPipe(t, h, Options{UnreadBytesMax: limit, UnreadBytesAllMax: limit})
+				s, healthyConn := startOnPipe(t, h, Options{UnreadBytesMax: limit, UnreadBytesAllMax: limit})
 				var readers sync.WaitGroup
 				defer readers.Wait()
 				defer s.Close()
 				for range 40 {
 					c := dialPipe(t, s)
-					send(t, c, fmt.Sprintf("GET %d\r\n", large))
+					send(t, c, fmt.Sprintf("GET %d\r\n", largeReplyBytes))
 					readers.Go(func() {
-						for err := error(nil); trickles && err == nil; time.Sleep(DefaultWriteTimeout / 2) {
+						for err := error(nil); readsSlowly && err == nil; time.Sleep(DefaultWriteTimeout / 2) {
 							_, err = io.CopyN(io.Discard, c, writeBatchBytes)
 						}
 					})
 				}
 				synctest.Wait()
-				if built := h.built.Load(); built < limit/2 || built > limit {
-					t.Errorf("the server built %d bytes of replies, want at most the limit of %d and at least half of it", built,
+				if builtBytes := h.builtBytes.Load(); builtBytes < limit/2 || builtBytes > limit {
+					t.Errorf("the server built %d bytes of replies, want at most the limit of %d and at least half of it", builtBytes,
 						limit)
 				}
-				begin := time.Now()
-				for _, size := range []int{10, large / 4} {
-					if got := roundTrip(t, healthy, "GET %d", size); len(got) != size || time.Since(begin) > 0 {
-						t.Errorf("read of %d bytes: got %.80q after %v, want the reply immediately", size, got, time.Since(begin))
+				start := time.Now()
+				for _, size := range []int{10, largeReplyBytes / 4} {
+					if got := roundTrip(t, healthyConn, "GET %d", size); len(got) != size || time.Since(start) > 0 {
+						t.Errorf("read of %d bytes: got %.80q after %v, want the reply immediately", size, got, time.Since(start))
 					}
 				}
-				send(t, healthy, strings.Repeat(fmt.Sprintf("GET %d\r\n", large), 3)+"INCR\r\n")
-				expect(t, bufio.NewReader(healthy), "-"+noReplyMemory, "-"+noReplyMemory, "-"+noReplyMemory, ":1")
-				if took := time.Since(begin).Round(time.Millisecond); took != DefaultRequestTimeout {
-					t.Errorf("a pipeline of large reads was rejected after %v, want exactly one request timeout", took)
+				send(t, healthyConn, strings.Repeat(fmt.Sprintf("GET %d\r\n", largeReplyBytes), 3)+"INCR\r\n")
+				expect(t, bufio.NewReader(healthyConn), "-"+noReplyMemory, "-"+noReplyMemory, "-"+noReplyMemory, ":1")
+				if elapsed := time.Since(start).Round(time.Millisecond); elapsed != DefaultRequestTimeout {
+					t.Errorf("a pipeline of large reads was rejected after %v, want exactly one request timeout", elapsed)
 				}
-				for got := ""; len(got) != large; {
-					if got = roundTrip(t, healthy, "GET %d", large); time.Since(begin) > 3*DefaultWriteTimeout {
+				for got := ""; len(got) != largeReplyBytes; {
+					if got = roundTrip(t, healthyConn, "GET %d", largeReplyBytes); time.Since(start) > 3*DefaultWriteTimeout {
 						t.Fatalf("slow readers still hold %d bytes after three write timeouts", s.unreadBytes())
 					}
 				}
@@ -167,8 +167,8 @@ func TestLargeRepliesAboveLimitsAreAllServed(t *testing.T) {
 		}
 		clients.Wait()
 		synctest.Wait()
-		if held := s.unreadBytes(); held != 0 {
-			t.Errorf("%d bytes of unread replies are still counted, want 0", held)
+		if unreadBytes := s.unreadBytes(); unreadBytes != 0 {
+			t.Errorf("%d bytes of unread replies are still counted, want 0", unreadBytes)
 		}
 	})
 }
@@ -177,34 +177,34 @@ func TestLargeRepliesAboveLimitsAreAllServed(t *testing.T) {
 // memory while other clients wait for it.
 func TestSlowReaderCannotHoldSharedInflightMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const all = 1 << 20
-		s, slow := startOnPipe(t, &sizedReplyHandler{}, Options{
-			InflightBytesMax: all, InflightBytesAllMax: all, UnreadBytesMax: writeBatchBytes * 4,
+		const inflightLimit = 1 << 20
+		s, slowConn := startOnPipe(t, &sizedReplyHandler{}, Options{
+			InflightBytesMax: inflightLimit, InflightBytesAllMax: inflightLimit, UnreadBytesMax: writeBatchBytes * 4,
 		})
 		done := make(chan struct{})
 		defer func() { s.Close(); <-done }()
-		send(t, slow, fmt.Sprintf("LOGGET %d\r\n", all-10))
+		send(t, slowConn, fmt.Sprintf("LOGGET %d\r\n", inflightLimit-10))
 		go func() {
 			defer close(done)
 			for err := error(nil); err == nil; time.Sleep(DefaultWriteTimeout / 2) {
-				_, err = io.CopyN(io.Discard, slow, writeBatchBytes)
+				_, err = io.CopyN(io.Discard, slowConn, writeBatchBytes)
 			}
 		}()
 		synctest.Wait()
-		if got := s.ReplyBytesAvailable(); got != all+10 {
-			t.Errorf("ReplyBytesAvailable() = %d, want %d", got, all+10)
+		if got := s.ReplyBytesAvailable(); got != inflightLimit+10 {
+			t.Errorf("ReplyBytesAvailable() = %d, want %d", got, inflightLimit+10)
 		}
-		begin := time.Now()
-		if got := roundTrip(t, dialPipe(t, s), "LOGGET 4"); got != "+x\r\n" || time.Since(begin) > 0 {
-			t.Errorf("small read: got %q after %v, want the reply immediately", got, time.Since(begin))
+		start := time.Now()
+		if got := roundTrip(t, dialPipe(t, s), "LOGGET 4"); got != "+x\r\n" || time.Since(start) > 0 {
+			t.Errorf("small read: got %q after %v, want the reply immediately", got, time.Since(start))
 		}
 		for s.InflightBytes() > 0 {
-			if time.Since(begin) > 3*DefaultWriteTimeout {
+			if time.Since(start) > 3*DefaultWriteTimeout {
 				t.Fatal("the slow reader still holds in-flight memory after three write timeouts")
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), DefaultRequestTimeout)
-			taken, _ := s.all.take(ctx, all/2) // request memory, as a large write does
-			s.all.release(taken)
+			takenBytes, _ := s.all.take(ctx, inflightLimit/2) // request memory, as a large write does
+			s.all.release(takenBytes)
 			cancel()
 			time.Sleep(time.Second)
 		}
@@ -214,18 +214,18 @@ func TestSlowReaderCannotHoldSharedInflightMemory(t *testing.T) {
 // Clients that fill the shared limit but read steadily wait only for their own replies to drain. The server must
 // neither reject their requests nor disconnect them.
 func TestSteadyReadersAtTheSharedLimitAreServed(t *testing.T) {
-	const limit, large, replies = 2 << 20, 100_000, 20
+	const limit, largeReplyBytes, replyCount = 2 << 20, 100_000, 20
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := startOnPipe(t, &sizedReplyHandler{}, Options{UnreadBytesMax: limit, UnreadBytesAllMax: limit})
 		var clients sync.WaitGroup
 		for i := range 3 {
 			c := dialPipe(t, s)
-			send(t, c, strings.Repeat(fmt.Sprintf("GET %d\r\n", large), replies))
+			send(t, c, strings.Repeat(fmt.Sprintf("GET %d\r\n", largeReplyBytes), replyCount))
 			clients.Go(func() {
 				r := bufio.NewReader(c)
-				for n := range replies {
+				for n := range replyCount {
 					time.Sleep(DefaultWriteTimeout / 2)
-					if got, err := r.ReadString('\n'); len(got) != large {
+					if got, err := r.ReadString('\n'); len(got) != largeReplyBytes {
 						t.Errorf("client %d, reply %d: got %.80q, %v, want the full reply", i, n, got, err)
 						return
 					}
@@ -237,17 +237,17 @@ func TestSteadyReadersAtTheSharedLimitAreServed(t *testing.T) {
 }
 
 // The timeout for memory that other clients hold starts only when the connection's own unread replies have drained.
-func TestTimeoutStartsWhenTheBacklogHasDrained(t *testing.T) {
+func TestMemoryTimeoutStartsAfterClientHasReadItsReplies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := &unreadBudget{max: 100}
-		var own, other account
-		b.take(t.Context(), &other, 70, 0)
-		b.take(t.Context(), &own, 5, 0)
-		time.AfterFunc(time.Minute, func() { b.release(&own, 5) })
-		begin := time.Now()
-		if b.take(t.Context(), &own, 50, time.Second) || time.Since(begin) != time.Minute+time.Second {
+		var ownAccount, otherAccount account
+		b.take(t.Context(), &otherAccount, 70, 0)
+		b.take(t.Context(), &ownAccount, 5, 0)
+		time.AfterFunc(time.Minute, func() { b.release(&ownAccount, 5) })
+		start := time.Now()
+		if b.take(t.Context(), &ownAccount, 50, time.Second) || time.Since(start) != time.Minute+time.Second {
 			t.Errorf("take returned after %v, want it to fail one second after the connection's own replies drained",
-				time.Since(begin))
+				time.Since(start))
 		}
 		if !b.shortage.within(time.Second) {
 			t.Error("the wait for other clients was not recorded as a memory shortage")
@@ -257,17 +257,17 @@ func TestTimeoutStartsWhenTheBacklogHasDrained(t *testing.T) {
 
 func TestSmallPipelineIsServedWhileStalledClientHoldsMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const all = 1 << 20
-		s, stalled := startOnPipe(t, &sizedReplyHandler{}, Options{
-			InflightBytesMax: all, InflightBytesAllMax: all, UnreadBytesMax: writeBatchBytes,
+		const inflightLimit = 1 << 20
+		s, stalledConn := startOnPipe(t, &sizedReplyHandler{}, Options{
+			InflightBytesMax: inflightLimit, InflightBytesAllMax: inflightLimit, UnreadBytesMax: writeBatchBytes,
 		})
-		send(t, stalled, fmt.Sprintf("LOGGET %d\r\n", all-1))
+		send(t, stalledConn, fmt.Sprintf("LOGGET %d\r\n", inflightLimit-1))
 		synctest.Wait()
-		c, begin := dialPipe(t, s), time.Now()
+		c, start := dialPipe(t, s), time.Now()
 		send(t, c, strings.Repeat("LOGGET 4\r\n", 5))
 		expect(t, bufio.NewReader(c), "+x", "+x", "+x", "+x", "+x")
-		if took := time.Since(begin); took >= DefaultRequestTimeout {
-			t.Errorf("the pipeline took %v, want no wait for the stalled client", took)
+		if elapsed := time.Since(start); elapsed >= DefaultRequestTimeout {
+			t.Errorf("the pipeline took %v, want no wait for the stalled client", elapsed)
 		}
 	})
 }

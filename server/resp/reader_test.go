@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/allocation"
 )
 
-func TestReaderParses(t *testing.T) {
+func TestReaderParsesValidRequests(t *testing.T) {
 	o := Options{RequestBytesMax: 16, ArgsMax: 3}.WithDefaults()
 	for _, c := range []struct{ name, in, want string }{
 		{"array", "*2\r\n$3\r\nGET\r\n$1\r\nk\r\n", "GET|k"},
@@ -40,7 +40,7 @@ func TestReaderParses(t *testing.T) {
 	}
 }
 
-func TestReaderRefuses(t *testing.T) {
+func TestReaderRejectsMalformedRequests(t *testing.T) {
 	o := Options{RequestBytesMax: 16, ArgsMax: 3}.WithDefaults()
 	for _, c := range []struct{ name, in, want string }{
 		{"bulk length near 2^63", "*1\r\n$9223372036854775807\r\n", "invalid bulk length"},
@@ -56,8 +56,8 @@ func TestReaderRefuses(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, err := newReader(strings.NewReader(c.in), o).next()
-			var protocol protocolError
-			if !errors.As(err, &protocol) || !strings.Contains(err.Error(), c.want) {
+			var protocolErr protocolError
+			if !errors.As(err, &protocolErr) || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("got %v, want a protocol error with %q", err, c.want)
 			}
 		})
@@ -74,8 +74,8 @@ func TestReaderSkipsOversizedRequests(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := newReader(strings.NewReader(c.in+"PING\r\n"), Options{RequestBytesMax: 16, ArgsMax: 8}.WithDefaults())
-			var tooLarge tooLargeError
-			if _, err := r.next(); !errors.As(err, &tooLarge) || err.Error() != c.want {
+			var tooLargeErr tooLargeError
+			if _, err := r.next(); !errors.As(err, &tooLargeErr) || err.Error() != c.want {
 				t.Fatalf("got %v, want %s", err, c.want)
 			}
 			if cap(r.buf) > 64 {
@@ -132,11 +132,11 @@ func FuzzReaderInPlace(f *testing.F) {
 	} {
 		f.Add(seed)
 	}
-	parse := func(src io.Reader) (all []byte) {
+	parse := func(src io.Reader) (transcript []byte) {
 		for r := newReader(src, Options{RequestBytesMax: 40, ArgsMax: 2}); ; {
 			args, err := r.next()
-			if all = fmt.Appendf(all, "%q %v\n", args, err); err != nil && !errors.As(err, new(tooLargeError)) {
-				return all
+			if transcript = fmt.Appendf(transcript, "%q %v\n", args, err); err != nil && !errors.As(err, new(tooLargeError)) {
+				return transcript
 			}
 		}
 	}

@@ -26,24 +26,24 @@ import (
 //
 // Any other command echoes its last argument.
 type manualHandler struct {
-	mu       sync.Mutex
-	held     map[string]*held
-	arrivals chan string
+	mu           sync.Mutex
+	calls        map[string]*pendingCall
+	startedNames chan string
 }
 
-// held is a pending call and its reply.
-type held struct {
+// pendingCall is a pending call and its reply.
+type pendingCall struct {
 	call  Call
 	reply string
 }
 
-func (h *held) AppendReply(dst []byte, _ Protocol) []byte { return AppendSimple(dst, h.reply) }
+func (p *pendingCall) AppendReply(dst []byte, _ Protocol) []byte { return AppendSimple(dst, p.reply) }
 
 func newManualHandler() *manualHandler {
-	return &manualHandler{held: map[string]*held{}, arrivals: make(chan string, 4096)}
+	return &manualHandler{calls: map[string]*pendingCall{}, startedNames: make(chan string, 4096)}
 }
 
-func (l *manualHandler) Serve(c *Conn, args [][]byte) {
+func (h *manualHandler) Serve(c *Conn, args [][]byte) {
 	name := string(args[len(args)-1])
 	begin, bytes := c.Begin, 1
 	switch string(args[0]) {
@@ -60,12 +60,12 @@ func (l *manualHandler) Serve(c *Conn, args [][]byte) {
 		c.Reply(AppendSimple(nil, name))
 		return
 	}
-	h := &held{reply: "held " + name}
-	l.mu.Lock()
-	l.held[name] = h
-	l.mu.Unlock()
-	if begin(&h.call, h, bytes) {
-		l.arrivals <- name
+	pending := &pendingCall{reply: "held " + name}
+	h.mu.Lock()
+	h.calls[name] = pending
+	h.mu.Unlock()
+	if begin(&pending.call, pending, bytes) {
+		h.startedNames <- name
 	}
 }
 
@@ -77,12 +77,12 @@ func footprintOf(key []byte) Footprint {
 	return FootprintOf(key)
 }
 
-func (l *manualHandler) complete(name string) { l.completeWith(name, 0) }
+func (h *manualHandler) complete(name string) { h.completeWith(name, 0) }
 
-func (l *manualHandler) completeWith(name string, replyBytes int) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.held[name].call.Complete(replyBytes)
+func (h *manualHandler) completeWith(name string, replyBytes int) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.calls[name].call.Complete(replyBytes)
 }
 
 // start starts a server on loopback, and returns it with one client connection and a reader for that connection.
@@ -96,11 +96,11 @@ func start(t *testing.T, h Handler, o Options) (*Server, net.Conn, *bufio.Reader
 	if err != nil {
 		t.Fatal(err)
 	}
-	served := make(chan error, 1)
-	go func() { served <- s.Serve() }()
+	serveResult := make(chan error, 1)
+	go func() { serveResult <- s.Serve() }()
 	t.Cleanup(func() {
 		s.Close()
-		if err := <-served; !errors.Is(err, ErrClosed) {
+		if err := <-serveResult; !errors.Is(err, ErrClosed) {
 			t.Errorf("Serve: got %v, want ErrClosed", err)
 		}
 	})
@@ -140,8 +140,8 @@ func expect(t *testing.T, r *bufio.Reader, want ...string) {
 }
 
 func TestRepliesAreSentInRequestOrder(t *testing.T) {
-	l := newManualHandler()
-	_, c, r := start(t, l, Options{})
+	h := newManualHandler()
+	_, c, r := start(t, h, Options{})
 	const n = 500
 	var in strings.Builder
 	var want []string
@@ -152,52 +152,52 @@ func TestRepliesAreSentInRequestOrder(t *testing.T) {
 	send(t, c, in.String())
 	names := make([]string, n)
 	for i := range names {
-		names[i] = <-l.arrivals
+		names[i] = <-h.startedNames
 	}
 	go func() {
 		for i := len(names) - 1; i >= 0; i-- { // completes the last request first
-			l.complete(names[i])
+			h.complete(names[i])
 		}
 	}()
 	expect(t, r, want...)
 }
 
-func TestConnectionIsNotReadAboveItsLimit(t *testing.T) {
-	l := newManualHandler()
-	_, c, r := start(t, l, Options{InflightRequestsMax: 2})
+func TestServerStopsReadingAtInflightRequestLimit(t *testing.T) {
+	h := newManualHandler()
+	_, c, r := start(t, h, Options{InflightRequestsMax: 2})
 	send(t, c, "HOLD a\r\nHOLD b\r\nHOLD c\r\n")
-	if a, b := <-l.arrivals, <-l.arrivals; a != "a" || b != "b" {
+	if a, b := <-h.startedNames, <-h.startedNames; a != "a" || b != "b" {
 		t.Fatalf("got the started requests %s and %s, want a and b", a, b)
 	}
 	select {
-	case name := <-l.arrivals:
+	case name := <-h.startedNames:
 		t.Fatalf("request %s started despite the limit", name)
 	case <-time.After(20 * time.Millisecond):
 	}
-	l.complete("a")
-	if name := <-l.arrivals; name != "c" {
+	h.complete("a")
+	if name := <-h.startedNames; name != "c" {
 		t.Fatalf("got the started request %s, want c", name)
 	}
-	l.complete("c")
-	l.complete("b")
+	h.complete("c")
+	h.complete("b")
 	expect(t, r, "+held a", "+held b", "+held c")
 }
 
-// wantBegun checks that the named requests start next, in order.
-func (l *manualHandler) wantBegun(t *testing.T, want ...string) {
+// wantStarted checks that the named requests start next, in order.
+func (h *manualHandler) wantStarted(t *testing.T, want ...string) {
 	t.Helper()
 	for _, w := range want {
-		if got := <-l.arrivals; got != w {
+		if got := <-h.startedNames; got != w {
 			t.Fatalf("got the started request %s, want %s", got, w)
 		}
 	}
 }
 
-// wantNoneBegun checks that no request starts within 20 ms.
-func (l *manualHandler) wantNoneBegun(t *testing.T) {
+// wantNoneStarted checks that no request starts within 20 ms.
+func (h *manualHandler) wantNoneStarted(t *testing.T) {
 	t.Helper()
 	select {
-	case name := <-l.arrivals:
+	case name := <-h.startedNames:
 		t.Fatalf("request %s started despite the limit", name)
 	case <-time.After(20 * time.Millisecond):
 	}
@@ -205,98 +205,98 @@ func (l *manualHandler) wantNoneBegun(t *testing.T) {
 
 // A read counts toward the in-flight limit with the expected size of its reply, not the size of its request.
 func TestReadsReserveMemoryForTheirReplies(t *testing.T) {
-	l := newManualHandler()
-	_, c, r := start(t, l, Options{InflightBytesMax: 1700})
+	h := newManualHandler()
+	_, c, r := start(t, h, Options{InflightBytesMax: 1700})
 	send(t, c, "READ x\r\n")
-	l.wantBegun(t, "x")
-	l.completeWith("x", 800)
+	h.wantStarted(t, "x")
+	h.completeWith("x", 800)
 	expect(t, r, "+held x")
 	send(t, c, "READ a\r\nREAD b\r\nREAD c\r\nHOLD d\r\n")
-	l.wantBegun(t, "a", "b")
-	l.wantNoneBegun(t)
-	l.completeWith("b", 10) // smaller than estimated, which frees memory even though request a is still pending
-	l.wantBegun(t, "c", "d")
-	l.completeWith("a", 800)
-	l.complete("c") // completes without reply data, like a rejected read
-	l.complete("d")
+	h.wantStarted(t, "a", "b")
+	h.wantNoneStarted(t)
+	h.completeWith("b", 10) // smaller than estimated, which frees memory even though request a is still pending
+	h.wantStarted(t, "c", "d")
+	h.completeWith("a", 800)
+	h.complete("c") // completes without reply data, like a rejected read
+	h.complete("d")
 	expect(t, r, "+held a", "+held b", "+held c", "+held d")
 	send(t, c, "READ e\r\nHOLD f\r\n")
-	l.wantBegun(t, "e", "f")
-	l.complete("e")
-	l.complete("f")
+	h.wantStarted(t, "e", "f")
+	h.complete("e")
+	h.complete("f")
 	expect(t, r, "+held e", "+held f")
 }
 
 // All connections share one in-flight limit. Waiting requests are served in FIFO order.
 func TestConnectionsShareInflightLimit(t *testing.T) {
-	const k = freeBytes + 1 // large enough to count toward the shared limit
-	l := newManualHandler()
-	s, first, _ := start(t, l, Options{InflightBytesMax: 100 * k, InflightBytesAllMax: 250 * k})
+	const unitBytes = freeBytes + 1 // large enough to count toward the shared limit
+	h := newManualHandler()
+	s, first, _ := start(t, h, Options{InflightBytesMax: 100 * unitBytes, InflightBytesAllMax: 250 * unitBytes})
 	conns := []net.Conn{first, dial(t, s), dial(t, s), dial(t, s)}
-	take := func(conn, size int, name string) {
+	sendTake := func(conn, size int, name string) {
 		t.Helper()
-		send(t, conns[conn], fmt.Sprintf("TAKE %d %s\r\n", size*k, name))
+		send(t, conns[conn], fmt.Sprintf("TAKE %d %s\r\n", size*unitBytes, name))
 	}
-	take(0, 90, "a")
-	l.wantBegun(t, "a")
-	take(1, 90, "b")
-	l.wantBegun(t, "b")
-	take(2, 90, "c")
-	l.wantNoneBegun(t)
-	take(3, 60, "d") // would fit, but request c is ahead in the queue
-	l.wantNoneBegun(t)
-	if held := s.InflightBytes(); held != 180*k {
-		t.Errorf("InflightBytes() = %d, want %d", held, 180*k)
+	sendTake(0, 90, "a")
+	h.wantStarted(t, "a")
+	sendTake(1, 90, "b")
+	h.wantStarted(t, "b")
+	sendTake(2, 90, "c")
+	h.wantNoneStarted(t)
+	sendTake(3, 60, "d") // would fit, but request c is ahead in the queue
+	h.wantNoneStarted(t)
+	if inflightBytes := s.InflightBytes(); inflightBytes != 180*unitBytes {
+		t.Errorf("InflightBytes() = %d, want %d", inflightBytes, 180*unitBytes)
 	}
-	l.complete("a")
-	got := []string{<-l.arrivals, <-l.arrivals}
+	h.complete("a")
+	got := []string{<-h.startedNames, <-h.startedNames}
 	if slices.Sort(got); !slices.Equal(got, []string{"c", "d"}) {
 		t.Fatalf("got the started requests %v, want c and d", got)
 	}
 	send(t, dial(t, s), "TAKE 1 small\r\n") // on a connection with nothing in flight
-	l.wantBegun(t, "small")
+	h.wantStarted(t, "small")
 	for _, name := range []string{"b", "c", "d"} {
-		l.complete(name)
+		h.complete(name)
 	}
-	take(0, 1000, "e") // exceeds the shared limit, so it runs alone
-	l.wantBegun(t, "e")
-	take(1, 1, "f")
-	l.wantNoneBegun(t)
-	l.completeWith("e", 5)
-	l.wantBegun(t, "f")
-	take(2, 1000, "g")
-	l.wantNoneBegun(t)
+	sendTake(0, 1000, "e") // exceeds the shared limit, so it runs alone
+	h.wantStarted(t, "e")
+	sendTake(1, 1, "f")
+	h.wantNoneStarted(t)
+	h.completeWith("e", 5)
+	h.wantStarted(t, "f")
+	sendTake(2, 1000, "g")
+	h.wantNoneStarted(t)
 	s.Close() // releases the waiting request
-	if held := s.InflightBytes(); held != 0 {
-		t.Errorf("InflightBytes() = %d after Close, want 0", held)
+	if inflightBytes := s.InflightBytes(); inflightBytes != 0 {
+		t.Errorf("InflightBytes() = %d after Close, want 0", inflightBytes)
 	}
 }
 
 // The server cannot estimate the reply size before the first reply, so it starts only a few reads until then.
 func TestReadsAreLimitedUntilTheFirstReply(t *testing.T) {
-	l := newManualHandler()
-	_, c, r := start(t, l, Options{InflightBytesMax: 1700})
+	h := newManualHandler()
+	_, c, r := start(t, h, Options{InflightBytesMax: 1700})
 	for i := range 20 {
 		send(t, c, fmt.Sprintf("READ %d\r\n", i))
 	}
 	for i := range firstReadsMax - 1 {
-		l.wantBegun(t, fmt.Sprint(i))
+		h.wantStarted(t, fmt.Sprint(i))
 	}
-	l.wantNoneBegun(t)
-	l.completeWith("0", 5)
+	h.wantNoneStarted(t)
+	h.completeWith("0", 5)
 	expect(t, r, "+held 0")
-	l.wantBegun(t, "15", "16", "17", "18", "19")
+	h.wantStarted(t, "15", "16", "17", "18", "19")
 }
 
 func TestTimeoutSendsErrorAndIgnoresLaterCompletion(t *testing.T) {
-	l := newManualHandler()
-	_, c, r := start(t, l, Options{RequestTimeout: 30 * time.Millisecond, TimeoutReply: "UNKNOWN late"})
+	h := newManualHandler()
+	_, c, r := start(t, h, Options{RequestTimeout: 30 * time.Millisecond, TimeoutReply: "UNKNOWN late"})
 	send(t, c, "HOLD a\r\nHOLD b\r\n")
-	<-l.arrivals
-	<-l.arrivals
-	l.complete("b")
+	<-h.startedNames
+	<-h.startedNames
+	h.complete("b")
 	expect(t, r, "-UNKNOWN late", "+held b")
-	l.complete("a")
+	h.complete("a")
 	send(t, c, "PING x\r\n")
 	expect(t, r, "+x")
 }
@@ -315,21 +315,21 @@ func TestConnectionLimit(t *testing.T) {
 	s, c, r := start(t, newManualHandler(), Options{ConnectionsMax: 1})
 	send(t, c, "PING x\r\n")
 	expect(t, r, "+x")
-	second := bufio.NewReader(dial(t, s))
-	expect(t, second, "-ERR max number of clients reached")
+	secondReader := bufio.NewReader(dial(t, s))
+	expect(t, secondReader, "-ERR max number of clients reached")
 	if open, _, refused := s.Connections(); open != 1 || refused != 1 {
 		t.Errorf("got %d open and %d refused connections, want 1 and 1", open, refused)
 	}
 }
 
 func TestShutdownRepliesToRequestsInFlight(t *testing.T) {
-	l := newManualHandler()
-	s, c, r := start(t, l, Options{})
+	h := newManualHandler()
+	s, c, r := start(t, h, Options{})
 	send(t, c, "HOLD a\r\n")
-	<-l.arrivals
+	<-h.startedNames
 	done := make(chan error, 1)
 	go func() { done <- s.Shutdown(context.Background()) }()
-	l.complete("a")
+	h.complete("a")
 	expect(t, r, "+held a")
 	if err := <-done; err != nil {
 		t.Error(err)
@@ -340,7 +340,7 @@ func TestShutdownRepliesToRequestsInFlight(t *testing.T) {
 func TestLullMeasuresIdleTimeFromLastRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, client := startOnPipe(t, newManualHandler(), Options{})
-		begin := time.Now()
+		startTime := time.Now()
 		go func() {
 			r := bufio.NewReader(client)
 			for range 5 {
@@ -350,38 +350,38 @@ func TestLullMeasuresIdleTimeFromLastRequest(t *testing.T) {
 			}
 		}()
 		s.Lull(context.Background(), 10*time.Millisecond)
-		if took := time.Since(begin); took != 50*time.Millisecond {
-			t.Errorf("Lull returned after %v, want 50 ms: 10 ms after the last request", took)
+		if elapsed := time.Since(startTime); elapsed != 50*time.Millisecond {
+			t.Errorf("Lull returned after %v, want 50 ms: 10 ms after the last request", elapsed)
 		}
 		s.Lull(context.Background(), 10*time.Millisecond)
-		if took := time.Since(begin); took != 60*time.Millisecond {
-			t.Errorf("Lull on an idle server returned after %v, want 10 ms", took-50*time.Millisecond)
+		if elapsed := time.Since(startTime); elapsed != 60*time.Millisecond {
+			t.Errorf("Lull on an idle server returned after %v, want 10 ms", elapsed-50*time.Millisecond)
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), time.Millisecond)
 		defer cancel()
 		s.Lull(ctx, 10*time.Millisecond)
-		if took := time.Since(begin); took != 61*time.Millisecond {
-			t.Errorf("Lull returned after %v, want 1 ms, when its context expires", took-60*time.Millisecond)
+		if elapsed := time.Since(startTime); elapsed != 61*time.Millisecond {
+			t.Errorf("Lull returned after %v, want 1 ms, when its context expires", elapsed-60*time.Millisecond)
 		}
 	})
 }
 
 func TestLullWaitsForRequestsInFlight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newManualHandler()
-		s, client := startOnPipe(t, l, Options{})
+		h := newManualHandler()
+		s, client := startOnPipe(t, h, Options{})
 		go func() {
 			r := bufio.NewReader(client)
 			send(t, client, "HOLD a\r\n")
-			<-l.arrivals
+			<-h.startedNames
 			time.Sleep(30 * time.Millisecond)
-			l.complete("a")
+			h.complete("a")
 			expect(t, r, "+held a")
 		}()
-		begin := time.Now()
+		startTime := time.Now()
 		s.Lull(context.Background(), 10*time.Millisecond)
-		if took := time.Since(begin); took != 40*time.Millisecond {
-			t.Errorf("Lull returned after %v, want 40 ms: 10 ms after the reply", took)
+		if elapsed := time.Since(startTime); elapsed != 40*time.Millisecond {
+			t.Errorf("Lull returned after %v, want 40 ms: 10 ms after the reply", elapsed)
 		}
 	})
 }
@@ -402,17 +402,17 @@ func startOnPipe(t *testing.T, h Handler, o Options) (*Server, net.Conn) {
 }
 
 func dialPipe(t *testing.T, s *Server) net.Conn {
-	client, accepted := net.Pipe()
+	client, serverConn := net.Pipe()
 	t.Cleanup(func() { _ = client.Close() })
-	s.start(accepted)
+	s.start(serverConn)
 	return client
 }
 
 func TestShutdownGivesUpAtTheDeadline(t *testing.T) {
-	l := newManualHandler()
-	s, c, r := start(t, l, Options{})
+	h := newManualHandler()
+	s, c, r := start(t, h, Options{})
 	send(t, c, "HOLD a\r\n")
-	<-l.arrivals
+	<-h.startedNames
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Millisecond)
 	defer cancel()
 	if err := s.Shutdown(ctx); !errors.Is(err, context.DeadlineExceeded) {
@@ -421,7 +421,7 @@ func TestShutdownGivesUpAtTheDeadline(t *testing.T) {
 	if _, err := r.ReadByte(); err == nil {
 		t.Error("got a reply, want none")
 	}
-	l.complete("a") // a completion after shutdown must not panic
+	h.complete("a") // a completion after shutdown must not panic
 }
 
 func TestValidateReportsEveryInvalidOption(t *testing.T) {
@@ -434,42 +434,42 @@ func TestValidateReportsEveryInvalidOption(t *testing.T) {
 }
 
 // A write waits until the server has built the replies to all earlier late calls that read the same key.
-func TestLateCallsDoNotSeeLaterWrites(t *testing.T) {
+func TestDeferredReadsDoNotSeeLaterWrites(t *testing.T) {
 	for _, c := range []struct {
-		name, late, after string
-		waits             bool
+		name, readKey, writeKey string
+		writeWaits              bool
 	}{
 		{"the same key", "k", "k", true}, {"another key", "k", "other", false}, {"write to all keys", "k", "*", true},
 		{"read of all keys", "*", "k", true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			l := newManualHandler()
-			_, conn, r := start(t, l, Options{})
-			send(t, conn, "HOLD first\r\nLATE "+c.late+" read\r\nAFTER "+c.after+" write\r\n")
-			l.wantBegun(t, "first", "read")
-			l.complete("read") // the reply to the read still waits for the first request
-			if c.waits {
-				l.wantNoneBegun(t)
+			h := newManualHandler()
+			_, conn, r := start(t, h, Options{})
+			send(t, conn, "HOLD first\r\nLATE "+c.readKey+" read\r\nAFTER "+c.writeKey+" write\r\n")
+			h.wantStarted(t, "first", "read")
+			h.complete("read") // the reply to the read still waits for the first request
+			if c.writeWaits {
+				h.wantNoneStarted(t)
 			} else {
-				l.wantBegun(t, "write")
+				h.wantStarted(t, "write")
 			}
-			l.complete("first")
+			h.complete("first")
 			expect(t, r, "+held first", "+held read")
-			if c.waits {
-				l.wantBegun(t, "write")
+			if c.writeWaits {
+				h.wantStarted(t, "write")
 			}
-			l.complete("write")
+			h.complete("write")
 			expect(t, r, "+held write")
 		})
 	}
 }
 
 func TestAwaitLateReturnsWhenConnectionCloses(t *testing.T) {
-	l := newManualHandler()
-	s, conn, _ := start(t, l, Options{})
+	h := newManualHandler()
+	s, conn, _ := start(t, h, Options{})
 	send(t, conn, "LATE k read\r\nAFTER k write\r\n")
-	l.wantBegun(t, "read")
-	l.wantNoneBegun(t)
+	h.wantStarted(t, "read")
+	h.wantNoneStarted(t)
 	s.Close() // hangs if the connection's goroutine is still blocked in AwaitLate
-	l.complete("read")
+	h.complete("read")
 }

@@ -16,8 +16,8 @@ import (
 	"time"
 )
 
-// pings returns n encoded PING requests and their expected replies.
-func pings(n int) (requests, replies []byte) {
+// makePings returns n encoded PING requests and their expected replies.
+func makePings(n int) (requests, replies []byte) {
 	for i := range n {
 		requests = fmt.Appendf(requests, "*2\r\n$4\r\nPING\r\n$8\r\n%08d\r\n", i)
 		replies = fmt.Appendf(replies, "+%08d\r\n", i)
@@ -26,7 +26,7 @@ func pings(n int) (requests, replies []byte) {
 }
 
 // A client may write a pipeline of any length before it reads the first reply.
-func TestLongPipelineIsWrittenBeforeAReplyIsRead(t *testing.T) {
+func TestClientCanSendLongPipelineBeforeReading(t *testing.T) {
 	s, c, r := start(t, newManualHandler(), Options{})
 	var requests, want []byte
 	for i := range 10_000 {
@@ -43,8 +43,8 @@ func TestLongPipelineIsWrittenBeforeAReplyIsRead(t *testing.T) {
 	}
 	send(t, c, "PING after\r\n")
 	expect(t, r, "+after")
-	if held := s.unreadBytes(); held != 0 {
-		t.Errorf("%d bytes of unread replies are still counted, want 0", held)
+	if heldBytes := s.unreadBytes(); heldBytes != 0 {
+		t.Errorf("%d bytes of unread replies are still counted, want 0", heldBytes)
 	}
 }
 
@@ -53,37 +53,37 @@ var smallLimits = Options{
 	InflightRequestsMax: 10, UnreadBytesMax: writeBatchBytes, UnreadBytesAllMax: writeBatchBytes + 1<<10,
 }
 
-const tooMuchUnread = "-ERR unread_bytes_max: 65536 bytes of replies are unread; " +
+const unreadLimitError = "-ERR unread_bytes_max: 65536 bytes of replies are unread; " +
 	"this command and all later ones were not executed"
 
 // At the limit of unread replies, the server cuts off the connection: it stops executing the client's commands. Every
 // executed command still gets its reply, and the first unexecuted one gets an error that names the limit.
 func TestUnreadLimitCutsOffConnectionWithError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := &countingHandler{manualHandler: newManualHandler()}
-		s, c := startOnPipe(t, l, smallLimits)
-		requests, replies := pings(50_000)
-		begin := time.Now()
+		h := &countingHandler{manualHandler: newManualHandler()}
+		s, c := startOnPipe(t, h, smallLimits)
+		requests, replies := makePings(50_000)
+		startTime := time.Now()
 		if _, err := c.Write(requests); err != nil { // the server also drains the requests after the limit
 			t.Fatal(err)
 		}
-		if took := time.Since(begin); took < DefaultWriteTimeout || took > 3*DefaultWriteTimeout {
-			t.Errorf("the connection was cut off after %v, want about %v", took, DefaultWriteTimeout)
+		if elapsed := time.Since(startTime); elapsed < DefaultWriteTimeout || elapsed > 3*DefaultWriteTimeout {
+			t.Errorf("the connection was cut off after %v, want about %v", elapsed, DefaultWriteTimeout)
 		}
 		got, err := io.ReadAll(c)
 		if err != nil {
 			t.Fatal(err)
 		}
-		replied, found := strings.CutSuffix(string(got), tooMuchUnread+"\r\n")
-		if !found || !bytes.HasPrefix(replies, []byte(replied)) {
+		receivedReplies, found := strings.CutSuffix(string(got), unreadLimitError+"\r\n")
+		if !found || !bytes.HasPrefix(replies, []byte(receivedReplies)) {
 			t.Fatalf("got %d bytes that end in %q, want replies, then the limit error", len(got), got[max(0, len(got)-200):])
 		}
-		if n := strings.Count(replied, "\n"); n != l.served {
-			t.Errorf("executed %d commands but sent %d replies, want equal counts", l.served, n)
+		if n := strings.Count(receivedReplies, "\n"); n != h.acceptedCount {
+			t.Errorf("executed %d commands but sent %d replies, want equal counts", h.acceptedCount, n)
 		}
 		synctest.Wait()
-		if held := s.unreadBytes(); held != 0 {
-			t.Errorf("%d bytes of unread replies are still counted, want 0", held)
+		if heldBytes := s.unreadBytes(); heldBytes != 0 {
+			t.Errorf("%d bytes of unread replies are still counted, want 0", heldBytes)
 		}
 	})
 }
@@ -91,13 +91,13 @@ func TestUnreadLimitCutsOffConnectionWithError(t *testing.T) {
 // countingHandler counts the requests that Begin accepts.
 type countingHandler struct {
 	*manualHandler
-	served int
+	acceptedCount int
 }
 
-func (l *countingHandler) Serve(c *Conn, args [][]byte) {
+func (h *countingHandler) Serve(c *Conn, args [][]byte) {
 	call := &Call{}
 	if c.Begin(call, encoded(AppendSimple(nil, string(args[1]))), 1) {
-		l.served++
+		h.acceptedCount++
 		call.Complete(0)
 	}
 }
@@ -116,13 +116,13 @@ func (delayedEcho) Serve(c *Conn, args [][]byte) {
 func TestSlowReaderIsServed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, c := startOnPipe(t, delayedEcho{}, smallLimits)
-		requests, want := pings(50_000)
+		requests, want := makePings(50_000)
 		go func() { _, _ = c.Write(requests) }()
 		got := make([]byte, len(want))
-		for at := 0; at < len(got); at += writeBatchBytes {
+		for offset := 0; offset < len(got); offset += writeBatchBytes {
 			time.Sleep(DefaultWriteTimeout * 9 / 10)
-			if _, err := io.ReadFull(c, got[at:min(len(got), at+writeBatchBytes)]); err != nil {
-				t.Fatalf("after %d bytes: %v", at, err)
+			if _, err := io.ReadFull(c, got[offset:min(len(got), offset+writeBatchBytes)]); err != nil {
+				t.Fatalf("after %d bytes: %v", offset, err)
 			}
 		}
 		if !bytes.Equal(got, want) {
@@ -135,21 +135,21 @@ func TestSlowReaderIsServed(t *testing.T) {
 // memory for others. Below the limit, no client is cut off.
 func TestSharedUnreadLimitCutsOffIdleClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, idle := startOnPipe(t, newManualHandler(), smallLimits)
-		requests, _ := pings(5000)
-		if _, err := idle.Write(requests); err != nil {
+		s, idleConn := startOnPipe(t, newManualHandler(), smallLimits)
+		requests, _ := makePings(5000)
+		if _, err := idleConn.Write(requests); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Hour)
-		if held := s.unreadBytes(); held < 50_000 {
-			t.Fatalf("after an hour, the server holds %d bytes of unread replies, want all replies (at least 50000 bytes)", held)
+		if heldBytes := s.unreadBytes(); heldBytes < 50_000 {
+			t.Fatalf("after an hour, the server holds %d bytes of unread replies, want all replies (at least 50000 bytes)", heldBytes)
 		}
-		other := dialPipe(t, s)
-		if _, err := other.Write(requests); err != nil {
+		otherConn := dialPipe(t, s)
+		if _, err := otherConn.Write(requests); err != nil {
 			t.Fatal(err)
 		}
-		expect(t, bufio.NewReader(other), "+00000000", "+00000001")
-		got, err := io.ReadAll(idle)
+		expect(t, bufio.NewReader(otherConn), "+00000000", "+00000001")
+		got, err := io.ReadAll(idleConn)
 		if err != nil || !strings.HasSuffix(string(got), "-ERR unread_bytes_all_max: 66560 bytes of replies to all clients "+
 			"are unread; this command and all later ones were not executed\r\n") {
 			t.Errorf("the idle client got %d bytes (error %v) that end in %q, want the unread_bytes_all_max error last",
@@ -161,16 +161,16 @@ func TestSharedUnreadLimitCutsOffIdleClient(t *testing.T) {
 // The server stops building replies for a client that does not read, and eventually closes its connection.
 func TestConnectionThatNeverReadsIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newManualHandler()
-		s, c := startOnPipe(t, l, smallLimits)
-		requests, _ := pings(7000)
+		h := newManualHandler()
+		s, c := startOnPipe(t, h, smallLimits)
+		requests, _ := makePings(7000)
 		go func() { _, _ = c.Write(append(requests, "LATE k x\r\nHOLD y\r\n"...)) }()
 		time.Sleep(time.Minute)
 		if open, _, _ := s.Connections(); open != 0 {
 			t.Errorf("%d connections are open, want none", open)
 		}
-		if held := s.unreadBytes() + s.InflightBytes(); held != 0 {
-			t.Errorf("%d bytes of unread replies and in-flight requests are still counted, want 0", held)
+		if heldBytes := s.unreadBytes() + s.InflightBytes(); heldBytes != 0 {
+			t.Errorf("%d bytes of unread replies and in-flight requests are still counted, want 0", heldBytes)
 		}
 	})
 }
@@ -203,17 +203,17 @@ func TestBeginLateRepliesCountTowardSharedUnreadLimit(t *testing.T) {
 		for len(clients) < 10 {
 			clients = append(clients, dialPipe(t, s))
 		}
-		getAll := func(read bool) {
+		sendGetOnAllClients := func(readReplies bool) {
 			for _, c := range clients {
 				send(t, c, "GET\r\n")
-				if read {
+				if readReplies {
 					expect(t, bufio.NewReader(c), "+"+string(m.text))
 				}
 			}
 		}
-		getAll(true) // the server learns the reply size
+		sendGetOnAllClients(true) // the server learns the reply size
 		m.repliesBuilt.Store(0)
-		getAll(false)
+		sendGetOnAllClients(false)
 		synctest.Wait()
 		if repliesBuilt := m.repliesBuilt.Load(); repliesBuilt < 1 || repliesBuilt > 4 {
 			t.Errorf("%d replies of 1 MiB were built, want 1 to 4", repliesBuilt)
@@ -224,8 +224,8 @@ func TestBeginLateRepliesCountTowardSharedUnreadLimit(t *testing.T) {
 			}()
 		}
 		synctest.Wait()
-		if repliesBuilt, held := m.repliesBuilt.Load(), s.unreadBytes(); repliesBuilt != 10 || held != 0 {
-			t.Errorf("got %d replies built and %d unread bytes, want 10 and 0", repliesBuilt, held)
+		if repliesBuilt, heldBytes := m.repliesBuilt.Load(), s.unreadBytes(); repliesBuilt != 10 || heldBytes != 0 {
+			t.Errorf("got %d replies built and %d unread bytes, want 10 and 0", repliesBuilt, heldBytes)
 		}
 	})
 }
@@ -233,7 +233,7 @@ func TestBeginLateRepliesCountTowardSharedUnreadLimit(t *testing.T) {
 func TestShutdownWaitsForUnreadReplies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, c := startOnPipe(t, newManualHandler(), Options{})
-		requests, want := pings(5000)
+		requests, want := makePings(5000)
 		if _, err := c.Write(requests); err != nil {
 			t.Fatal(err)
 		}
@@ -250,17 +250,17 @@ func TestShutdownWaitsForUnreadReplies(t *testing.T) {
 }
 
 // Unread input after a protocol error must not reset the connection, which would discard the earlier replies.
-func TestRepliesBeforeProtocolErrorArrive(t *testing.T) {
+func TestProtocolErrorDoesNotDiscardEarlierReplies(t *testing.T) {
 	_, c, r := start(t, newManualHandler(), Options{})
-	requests, want := pings(1000)
-	rest, _ := pings(100_000)
-	send(t, c, string(requests)+"*1\r\n$-1\r\n"+string(rest))
+	requests, want := makePings(1000)
+	unreadRequests, _ := makePings(100_000)
+	send(t, c, string(requests)+"*1\r\n$-1\r\n"+string(unreadRequests))
 	got, err := io.ReadAll(r)
 	if want = append(want, "-ERR Protocol error: invalid bulk length\r\n"...); err != nil || !bytes.Equal(got, want) {
 		t.Errorf("got %d bytes, %v, want %d", len(got), err, len(want))
 	}
-	var op *net.OpError
-	if _, err := r.ReadByte(); errors.As(err, &op) {
+	var opErr *net.OpError
+	if _, err := r.ReadByte(); errors.As(err, &opErr) {
 		t.Errorf("got %v, want EOF", err)
 	}
 }
@@ -275,17 +275,17 @@ func TestMemoryShortageIsReportedWithinTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := smallLimits
 		o.InflightBytesMax, o.InflightBytesAllMax = 1<<20, 1<<20
-		l := newManualHandler()
-		s, idle := startOnPipe(t, l, o)
-		send(t, idle, requestsExceedingUnreadLimit()+"TAKE 900000 held\r\n")
-		<-l.arrivals
-		other := dialPipe(t, s)
-		r := bufio.NewReader(other)
-		begin := time.Now()
-		go func() { _, _ = io.WriteString(other, "TAKE 300000 a\r\nPING b\r\n") }()
+		h := newManualHandler()
+		s, idleConn := startOnPipe(t, h, o)
+		send(t, idleConn, requestsExceedingUnreadLimit()+"TAKE 900000 held\r\n")
+		<-h.startedNames
+		otherConn := dialPipe(t, s)
+		r := bufio.NewReader(otherConn)
+		startTime := time.Now()
+		go func() { _, _ = io.WriteString(otherConn, "TAKE 300000 a\r\nPING b\r\n") }()
 		expect(t, r, "-"+notAdmitted+DefaultRequestTimeout.String()+"; this attempt was not executed", "+b")
-		if took := time.Since(begin); took != DefaultRequestTimeout {
-			t.Errorf("got the error after %v, want %v", took, DefaultRequestTimeout)
+		if elapsed := time.Since(startTime); elapsed != DefaultRequestTimeout {
+			t.Errorf("got the error after %v, want %v", elapsed, DefaultRequestTimeout)
 		}
 	})
 }
@@ -293,20 +293,20 @@ func TestMemoryShortageIsReportedWithinTimeout(t *testing.T) {
 // The time that a request waits for memory counts toward its timeout.
 func TestWaitForMemoryCountsTowardTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newManualHandler()
-		s, first := startOnPipe(t, l, Options{InflightBytesMax: 1 << 20, InflightBytesAllMax: 1 << 20})
-		send(t, first, "TAKE 900000 first\r\n")
-		<-l.arrivals
-		other := dialPipe(t, s)
+		h := newManualHandler()
+		s, firstConn := startOnPipe(t, h, Options{InflightBytesMax: 1 << 20, InflightBytesAllMax: 1 << 20})
+		send(t, firstConn, "TAKE 900000 first\r\n")
+		<-h.startedNames
+		otherConn := dialPipe(t, s)
 		time.Sleep(DefaultRequestTimeout / 2)
-		begin := time.Now()
-		send(t, other, "TAKE 300000 other\r\n")
+		startTime := time.Now()
+		send(t, otherConn, "TAKE 300000 other\r\n")
 		time.Sleep(DefaultRequestTimeout / 3)
-		l.complete("first")
-		expect(t, bufio.NewReader(first), "+held first")
-		expect(t, bufio.NewReader(other), "-UNKNOWN outcome not known: timed out")
-		if took := time.Since(begin); took != DefaultRequestTimeout {
-			t.Errorf("got the reply after %v, want %v", took, DefaultRequestTimeout)
+		h.complete("first")
+		expect(t, bufio.NewReader(firstConn), "+held first")
+		expect(t, bufio.NewReader(otherConn), "-UNKNOWN outcome not known: timed out")
+		if elapsed := time.Since(startTime); elapsed != DefaultRequestTimeout {
+			t.Errorf("got the reply after %v, want %v", elapsed, DefaultRequestTimeout)
 		}
 	})
 }
@@ -320,13 +320,13 @@ func (closeWriteConn) CloseWrite() error { return nil }
 func TestCutOffConnectionIsClosedIfClientStaysIdle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := startOnPipe(t, newManualHandler(), smallLimits)
-		c, accepted := net.Pipe()
+		c, serverConn := net.Pipe()
 		defer func() { _ = c.Close() }()
-		s.start(closeWriteConn{accepted})
+		s.start(closeWriteConn{serverConn})
 		send(t, c, requestsExceedingUnreadLimit())
 		time.Sleep(DefaultWriteTimeout * 3 / 2)
 		reply := "+" + strings.Repeat("x", 60_000)
-		expect(t, bufio.NewReader(c), reply, reply, tooMuchUnread)
+		expect(t, bufio.NewReader(c), reply, reply, unreadLimitError)
 		time.Sleep(time.Minute)
 		if open, _, _ := s.Connections(); open != 1 {
 			t.Errorf("%d connections are open after a minute, want only the unused one from startOnPipe", open)
@@ -340,21 +340,21 @@ type mixedHandler struct{}
 
 func (mixedHandler) Serve(c *Conn, args [][]byte) {
 	call, reply := &Call{}, encoded(AppendSimple(nil, strings.Repeat("x", 50_000*len(args))))
-	begun := false
+	started := false
 	switch string(args[0]) {
 	case "GET":
-		begun = c.BeginLate(call, reply, 1, FootprintOf(args[0]))
+		started = c.BeginLate(call, reply, 1, FootprintOf(args[0]))
 	case "MGET":
-		begun = c.BeginLate(call, &sizedReply{bytes: 200_000}, 1, Footprint{})
+		started = c.BeginLate(call, &sizedReply{bytes: 200_000}, 1, Footprint{})
 	case "GETSET":
-		begun = c.BeginRead(call, reply, 1)
+		started = c.BeginRead(call, reply, 1)
 	case "SET":
 		c.AwaitLate(FootprintOf([]byte("GET")))
-		begun = c.Begin(call, reply, 50_000)
+		started = c.Begin(call, reply, 50_000)
 	default:
 		c.Reply(reply)
 	}
-	if begun {
+	if started {
 		time.AfterFunc(time.Millisecond, func() { call.Complete(len(reply)) })
 	}
 }
@@ -373,9 +373,9 @@ func TestClosedConnectionsReleaseAllMemory(t *testing.T) {
 			for range rng.IntN(30) {
 				requests.WriteString([]string{"GET k", "SET k v", "PING", "MGET", "GETSET", "*x"}[rng.IntN(41)/8] + "\r\n")
 			}
-			reads, lifetime := rng.Int64N(2_000_000), time.Duration(rng.Int64N(int64(30*time.Second)))
+			bytesToRead, lifetime := rng.Int64N(2_000_000), time.Duration(rng.Int64N(int64(30*time.Second)))
 			go func() { _, _ = io.WriteString(c, requests.String()) }()
-			go func() { _, _ = io.CopyN(io.Discard, c, reads) }()
+			go func() { _, _ = io.CopyN(io.Discard, c, bytesToRead) }()
 			time.AfterFunc(lifetime, func() { _ = c.Close() })
 			time.Sleep(time.Duration(rng.Int64N(int64(time.Second))))
 		}
@@ -384,8 +384,8 @@ func TestClosedConnectionsReleaseAllMemory(t *testing.T) {
 			t.Errorf("got %d open connections, %d unread bytes and %d in-flight bytes, want 1, 0 and 0",
 				open, s.unreadBytes(), s.InflightBytes())
 		}
-		if built := s.built.Load(); built != 0 {
-			t.Errorf("%d bytes of built replies are still counted, want 0", built)
+		if builtBytes := s.built.Load(); builtBytes != 0 {
+			t.Errorf("%d bytes of built replies are still counted, want 0", builtBytes)
 		}
 	})
 }
