@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Flushes are normally paced. Pacing is suspended ("urgent") only if several flushes are pending.
+// Flushes are normally rate-limited (paced). The method urgent reports whether pacing is suspended, which must happen
+// only if several flushes are pending.
 func TestFlushPacingIsSuspendedOnlyIfSeveralFlushesArePending(t *testing.T) {
 	m, logDurable := openTestPebble(t, vfs.NewMem()), make(chan struct{})
 	m.AwaitLog(func(raft.Index) error { <-logDurable; return nil })
@@ -22,7 +23,7 @@ func TestFlushPacingIsSuspendedOnlyIfSeveralFlushesArePending(t *testing.T) {
 	}
 	close(logDurable)
 	if err := m.flush(); err != nil || m.urgent(vfs.WriteCategoryUnspecified) {
-		t.Errorf("after the flushes (error %v): want no error and urgent = false", err)
+		t.Errorf("after all flushes: got error %v, want no error and urgent = false", err)
 	}
 }
 
@@ -77,7 +78,7 @@ func TestCacheIndexDoesNotGrowWhenCacheIsFull(t *testing.T) {
 		c.fill(&change{prefix: prefixData, key: fmt.Appendf(nil, "%016d", i), value: make([]byte, 120)}, c.mark())
 	}
 	if len(c.slots) != limit/16 || c.complete {
-		t.Errorf("size of the cache index: got %d bytes, want %d; records were evicted: got %v, want true", len(c.slots),
+		t.Errorf("got a cache index of %d bytes, want %d; got evicted = %v, want true", len(c.slots),
 			limit/16, !c.complete)
 	}
 }

@@ -10,9 +10,9 @@ import (
 	"testing"
 )
 
-// TestCacheMatchesModel runs writes, delayed flushes, evictions and cache fills in random order. A fill caches a value
-// that was read from the storage engine after a miss. The cache and the flushed records together must always hold the
-// latestValues value of each key.
+// TestCacheMatchesModel runs writes, delayed flushes, evictions and cache fills in random order. A cache fill stores a
+// value that was read from the storage engine after a cache miss. A lookup that tries the cache and then the engine
+// must always return the latest value of the key.
 func TestCacheMatchesModel(t *testing.T) {
 	for seed := range uint64(4) {
 		rng := rand.New(rand.NewPCG(seed, 1))
@@ -74,15 +74,15 @@ func TestCacheMatchesModel(t *testing.T) {
 		}
 		if !maps.Equal(engineValues, latestValues) || c.complete || c.size() > c.limit {
 			t.Errorf(
-				"seed %d: flushed %d keys, want %d; cache.complete = %v, want false; cache size %d bytes, want within the limit",
-				seed, len(engineValues), len(latestValues), c.complete,
-				c.size())
+				"seed %d: got %d flushed keys, want %d; got complete = %v, want false; got %d cached bytes, want at most the limit",
+				seed, len(engineValues), len(latestValues), c.complete, c.size())
 		}
 		c.close()
 	}
 }
 
-// The test keys have long common prefixes, zero bytes and different lengths, to cover every branch of the sort.
+// Freezing the cache collects the unflushed records for a flush. The test keys have long common prefixes, zero bytes
+// and different lengths, to cover every branch of the sort.
 func TestFrozenRecordsAreSorted(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	c := newCache(64<<20, true)
@@ -107,8 +107,8 @@ func TestFrozenRecordsAreSorted(t *testing.T) {
 	}
 }
 
-// After a cache miss, a slow read from the storage engine must not cache its stale value if a newer value was written,
-// flushed and evicted in the meantime.
+// After a cache miss, the caller reads the storage engine and then fills the cache with the value. The cache must drop
+// that fill if a newer value was written, flushed and evicted during the read.
 func TestStaleCacheFillIsDropped(t *testing.T) {
 	c := newCache(256<<10, false)
 	defer c.close()

@@ -14,17 +14,17 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestTruncatedManifestIsRefused truncates Pebble's manifest at each record boundary. CheckApplied must not change any
-// file. If it accepts the store, the store must include every entry that was compacted from the log, and must have no
-// tables if its applied index is 0.
+// TestTruncatedManifestIsRefused truncates Pebble's manifest at each record boundary, and runs the startup check
+// CheckApplied. The check must not change any file. An accepted store must include every entry that was compacted from
+// the Raft log. If the applied index of an accepted store is 0, the store must have no SSTables.
 func TestTruncatedManifestIsRefused(t *testing.T) {
 	checkManifestTruncations(t, 1)
 	checkManifestTruncations(t, 1, 0) // filesAfter the second open, the new manifest already lists a table
 	checkManifestTruncations(t, 1, 2)
 }
 
-// checkManifestTruncations opens the store once per element of starts, and flushes that many tables each time. It then
-// runs CheckApplied on each truncation of the manifest.
+// checkManifestTruncations opens the store once per element of tablesPerOpen, and flushes that many SSTables each time.
+// It then runs CheckApplied on each truncation of the manifest.
 func checkManifestTruncations(t *testing.T, tablesPerOpen ...int) {
 	must := func(err error) {
 		t.Helper()
@@ -69,7 +69,7 @@ func checkManifestTruncations(t *testing.T, tablesPerOpen ...int) {
 				must(err)
 				return slices.Sorted(slices.Values(slices.DeleteFunc(names, func(n string) bool { return n == "LOCK" })))
 			}
-			filesBefore, name := listFiles(), fmt.Sprintf("tables per open %v, %d manifest records, log compacted up to index %d",
+			filesBefore, name := listFiles(), fmt.Sprintf("tables per open %v, %d manifest records, log compacted to index %d",
 				tablesPerOpen, i, compactedIndex)
 			err = CheckApplied(o, compactedIndex)
 			if filesAfter := listFiles(); !slices.Equal(filesBefore, filesAfter) {

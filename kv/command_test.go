@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/allocation"
 )
 
-// sampleCommands has one command of each form. The golden encodings are part of the log format.
+// sampleCommands has one command of each form. The golden encodings are part of the log format and must not change.
 var sampleCommands = []struct {
 	command Command
 	encoded []byte

@@ -43,7 +43,7 @@ func wantDiskFailure(t *testing.T, name string, f *storage.Failure, want error) 
 	}
 }
 
-// Any disk error stops the state machine, including a read error.
+// Any disk error, including a read error, stops the state machine: all later calls return the same error.
 func TestReadErrorsAreSticky(t *testing.T) {
 	for name, read := range map[string]func(*Pebble) error{
 		"Read": func(m *Pebble) error { _, err := m.Read(AppendGet(nil, []byte("key-50"))); return err },
@@ -65,7 +65,7 @@ func TestReadErrorsAreSticky(t *testing.T) {
 			t.Fatal(err)
 		}
 		m = openTestPebble(t, fs) // reopen to start with an empty cache
-		// The rule fails every read. A single failure could be consumed by Pebble's background reads of table statistics.
+		// Fail every read, because Pebble's background reads of table statistics could consume a one-time failure.
 		mustAddRules(t, fs, faultfs.Rule{Op: faultfs.Read, Action: faultfs.Error})
 		if err := read(m); !errors.Is(err, syscall.EIO) {
 			t.Errorf("%s: got %v, want EIO", name, err)
@@ -97,7 +97,8 @@ func TestBackgroundErrorDoesNotLeakIterator(t *testing.T) {
 	}
 }
 
-// The callback of Stream or Dump may abort it with an error. That error must not count as a disk failure.
+// A caller can abort Stream or Dump by returning an error from the callback. That error must not count as a disk
+// failure.
 func TestAbortedStreamIsNotADiskFailure(t *testing.T) {
 	m := openTestPebble(t, vfs.NewMem())
 	mustApply(t, m, AppendSet(nil, []byte("key"), make([]byte, 1<<20), 0))
@@ -118,7 +119,7 @@ func TestAbortedStreamIsNotADiskFailure(t *testing.T) {
 	}
 }
 
-// A failed background write is reported immediately, and nothing reaches the disk after it.
+// A failed background write is reported immediately, and the state machine then performs no further disk writes.
 func TestWriteErrorsAreSticky(t *testing.T) {
 	type failureReporter interface {
 		stateMachine
@@ -149,7 +150,7 @@ func TestWriteErrorsAreSticky(t *testing.T) {
 			}
 			_ = m.Close()
 			if laterOperations := fs.Rules()[1].Matched; laterOperations != 0 {
-				t.Errorf("%s: %d disk operations after the error, want none", name, laterOperations)
+				t.Errorf("%s: got %d disk operations after the error, want 0", name, laterOperations)
 			}
 			if applied, err := m.Applied(); kind == "pebble" && !errors.Is(err, raft.ErrClosed) {
 				t.Errorf("%s: Applied() after Close = %d, %v, want ErrClosed", name, applied, err)

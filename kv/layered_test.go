@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestLayeredMapMatchesPlainMap compares a layered (copy-on-write) map with a plain map under random operations: writes,
-// deletes, taking and releasing read-only views, and incremental merges of the layers.
+// TestLayeredMapMatchesPlainMap compares a layered (copy-on-write) map with a plain map under random operations:
+// writes, deletes, taking and releasing read-only views, and incremental merges of the layers.
 func TestLayeredMapMatchesPlainMap(t *testing.T) {
 	type view struct {
 		base map[string][]byte
@@ -60,6 +60,6 @@ func TestLayeredMapMatchesPlainMap(t *testing.T) {
 		}
 	}
 	if copyCount == 0 {
-		t.Error("freeze never had to copy the map, so that path is untested")
+		t.Error("freeze never copied the map, so the copy-on-write path is untested")
 	}
 }

@@ -9,13 +9,14 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// BenchmarkApply applies commands with 128-byte values to a million keys, with several batch (raft.Span) sizes. In the
-// mixed workload, half of the commands are reads.
+// BenchmarkApply applies commands with 128-byte values to a million keys, in spans (batches of log entries) of several
+// sizes. In the mixed workload, half of the commands are reads.
 func BenchmarkApply(b *testing.B) {
 	for _, kind := range []string{"pebble", "mem", "null"} {
 		for _, spanSize := range []int{1, 64, 512} {
 			for _, workload := range []string{"set", "mixed"} {
-				b.Run(fmt.Sprintf("%s/span=%d/%s", kind, spanSize, workload), func(b *testing.B) { benchApply(b, kind, spanSize, workload) })
+				b.Run(fmt.Sprintf("%s/span=%d/%s", kind, spanSize, workload),
+					func(b *testing.B) { benchApply(b, kind, spanSize, workload) })
 			}
 		}
 	}

@@ -52,7 +52,8 @@ func openTestPebble(t testing.TB, fs vfs.FS) *Pebble {
 	return m
 }
 
-// spanOf returns a span with one entry per command, starting at index after+1. An empty command becomes a no-op entry.
+// spanOf returns a span (a batch of consecutive log entries) with one entry per command, starting at prevIndex+1. An
+// empty command becomes a no-op entry.
 func spanOf(prevIndex raft.Index, commands ...[]byte) raft.Span {
 	s := raft.Span{Prev: raft.EntryID{Term: 1, Index: prevIndex}}
 	for _, c := range commands {
@@ -80,7 +81,7 @@ func mustApply(t testing.TB, m stateMachine, commands ...[]byte) []Reply {
 	for i, r := range results {
 		if len(commands[i]) == 0 {
 			if r != nil {
-				t.Errorf("result %d belongs to a no-op: got %x, want nil", i, r)
+				t.Errorf("result of the no-op at position %d: got %x, want nil", i, r)
 			}
 			continue
 		}
@@ -102,7 +103,8 @@ func requireSameHash(t testing.TB, a, b stateMachine) {
 		t.Fatal(err)
 	}
 	if indexA != indexB || hashA != hashB {
-		t.Fatalf("states differ: %T has hash %v at index %d, but %T has hash %v at index %d", a, hashA, indexA, b, hashB, indexB)
+		t.Fatalf("states differ: %T has hash %v at index %d, but %T has hash %v at index %d", a, hashA, indexA, b, hashB,
+			indexB)
 	}
 }
 
@@ -231,8 +233,9 @@ func TestStateMachinesAgreeOnRandomCommands(t *testing.T) {
 	}
 }
 
-// TestCrashRecoversPrefixOfAppliedLog crashes a state machine repeatedly. The recovered state must match the applied
-// index that it reports, and replaying the rest of the log must restore the state from before the crash.
+// TestCrashRecoversPrefixOfAppliedLog crashes a state machine repeatedly. The recovered state must equal the result of
+// applying the log up to the recovered applied index. Replaying the rest of the log must restore the state from before
+// the crash.
 func TestCrashRecoversPrefixOfAppliedLog(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 8))
 	fs := vfs.NewCrashableMem()
@@ -299,7 +302,8 @@ func TestCloseFlushesAppliedState(t *testing.T) {
 	}
 	defer m.Close()
 	if index, hashAfter, err := m.Hash(); err != nil || index != 2 || hashAfter != hashBefore {
-		t.Errorf("after reopening: got index %d, hash %v, error %v; want index 2 and hash %v", index, hashAfter, err, hashBefore)
+		t.Errorf("after reopening: got index %d, hash %v, error %v; want index 2 and hash %v", index, hashAfter, err,
+			hashBefore)
 	}
 }
 
@@ -349,7 +353,7 @@ func TestLargeValuesAndReplies(t *testing.T) {
 		got := mustApply(t, m, set, AppendGet(nil, key), AppendMGet(nil, key, key), AppendMGet(nil, key))
 		if got[0].Kind != ReplyOK || len(got[1].Bulk) != ValueBytesMax || len(got[3].Array[0].Bulk) != ValueBytesMax {
 			t.Errorf(
-				"%s: maximum-size value: SET replied %v and GET returned %d bytes, want OK and the full value from GET and MGET",
+				"%s: maximum-size value: got %v from SET and %d bytes from GET, want OK from SET and the full value from reads",
 				kind, got[0].Kind, len(got[1].Bulk))
 		}
 		if got[2].Kind != ReplyArray && got[2].Kind != ReplyError {
@@ -395,7 +399,7 @@ func TestOptionsValidateReportsEveryError(t *testing.T) {
 	_, err := OpenPebble(Options{MemTableBytes: 1, CacheBytes: -1})
 	for _, f := range []string{"Dir", "MemTableBytes", "CacheBytes"} {
 		if err == nil || !strings.Contains(err.Error(), "kv."+f+": ") {
-			t.Errorf("OpenPebble() = %v, want it to name %s", err, f)
+			t.Errorf("OpenPebble() = %v, want an error that mentions %s", err, f)
 		}
 	}
 	file := t.TempDir() + "/file"

@@ -16,7 +16,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// No state machine may persist a state that includes entries that are not yet durable in the log.
+// A state machine must not persist the effects of an entry until that entry is durable in the Raft log. Here only entry
+// 1 becomes durable.
 func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 	type logAwaiter interface {
 		stateMachine
@@ -64,8 +65,8 @@ func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 	}
 }
 
-// Each span sets a pair of keys to the same value, and the state grows to ten times the cache size. Concurrent reads
-// must see each span atomically and must never go back to an older value.
+// Each Apply call sets a pair of keys to the same value, and the state grows to ten times the cache size. Concurrent
+// reads must see both writes of a call or neither, and must never return an older value than an earlier read.
 func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 	const padding = 4 << 10
 	pairCount := race.Pick(5200, 1100) // with the race detector, the state grows to only twice the cache size
@@ -79,8 +80,8 @@ func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 			result, err := m.Read(AppendMGet(nil, keyPair(i)...))
 			reply, _ := DecodeReply(result)
 			if a := reply.Array; err != nil || string(a[0].Bulk) != string(a[1].Bulk) || string(a[0].Bulk) < lastValues[i] {
-				t.Errorf("key pair %d (previous value %.8q): got %.40v, %v; want two equal values that are not older", i, lastValues[i],
-					reply, err)
+				t.Errorf("key pair %d, previous value %.8q: got reply %.40v and error %v, want two equal values at least as new",
+					i, lastValues[i], reply, err)
 				return
 			}
 			lastValues[i] = string(reply.Array[0].Bulk)
@@ -123,8 +124,8 @@ func TestFlushWithoutHardLinks(t *testing.T) {
 	requireSameHash(t, m, model)
 }
 
-// Reads of missing keys also fill the cache. An unflushed write must start to be flushed before the cache is full, so
-// that eviction does not have to wait for the flush.
+// Reads of missing keys also fill the cache. The state machine must start flushing earlier writes before the cache is
+// full, so that eviction does not have to wait for the flush.
 func TestReadsThatFillCacheTriggerFlush(t *testing.T) {
 	m := openTestPebble(t, vfs.NewMem())
 	m.state.cache.complete = false
@@ -139,7 +140,8 @@ func TestReadsThatFillCacheTriggerFlush(t *testing.T) {
 	}
 }
 
-// Overwrites in a full cache must not start a flush with every eviction.
+// If the cache is full, overwrites cause frequent evictions. The state machine must not start a flush for each
+// eviction.
 func TestOverwritesOfALargeStateFlushInLargeBatches(t *testing.T) {
 	const flushes, valueBytes = 24, 4 << 10
 	m, rng := openTestPebble(t, vfs.NewMem()), rand.New(rand.NewPCG(1, 1))

@@ -71,15 +71,16 @@ func TestReadMatchesApply(t *testing.T) {
 	}
 }
 
-// TestReadConcurrentWithApply reads concurrently with Apply, Snapshot and Restore, while each span updates a pair of
-// keys. Each read must see a consistent state that includes every span applied before the read began.
+// TestReadConcurrentWithApply reads concurrently with Apply, Snapshot and Restore. Each Apply call writes the same
+// value to a pair of keys. Each read must see a consistent state that includes every Apply call that finished before
+// the read began.
 func TestReadConcurrentWithApply(t *testing.T) {
 	a, b := []byte("a"), []byte("b")
 	for _, kind := range stateMachineKinds {
 		m := newStateMachine(t, kind)
 		mustApply(t, m, AppendSet(nil, a, make([]byte, 8), 0), AppendSet(nil, b, make([]byte, 8), 0))
 		var mu sync.Mutex
-		lastValue := uint64(0) // the value that the last applied span wrote to both keys
+		lastValue := uint64(0) // the value that the last Apply call wrote to both keys
 		stop := make(chan struct{})
 		var readers sync.WaitGroup
 		for range 3 {

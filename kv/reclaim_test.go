@@ -43,7 +43,7 @@ func TestLongStreamIsUnchangedByCompactionAndRestore(t *testing.T) {
 	pieces := 0
 	err = view.Stream(func(piece []byte) (err error) {
 		if !bytes.HasPrefix(want, piece) {
-			return fmt.Errorf("piece %d differs from the original stream", pieces)
+			return fmt.Errorf("stream chunk %d differs from the original stream", pieces)
 		}
 		want = want[len(piece):]
 		switch pieces++; pieces {
@@ -84,12 +84,12 @@ func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
 	_, hashBefore, _ := m.Hash()
 	if shortfall, tableBytes := reclaim(100 << 10); shortfall == 0 || tableBytes < 40<<20 {
 		t.Errorf(
-			"with 100 KiB available: got a shortfall of %d bytes and %d bytes of tables, want a shortfall and no compaction",
+			"100 KiB available: got a shortfall of %d bytes and %d bytes of tables, want a shortfall > 0 and at least 40 MiB",
 			shortfall, tableBytes)
 	}
 	if shortfall, tableBytes := reclaim(12 << 20); shortfall > 0 || tableBytes > 11<<20 {
 		t.Errorf(
-			"with 12 MiB available: got a shortfall of %d bytes and %d bytes of tables, want no shortfall and about 10 MiB",
+			"12 MiB available: got a shortfall of %d bytes and %d bytes of tables, want a shortfall of 0 and about 10 MiB",
 			shortfall, tableBytes)
 	}
 	if _, hashAfter, _ := m.Hash(); hashAfter != hashBefore {

@@ -21,7 +21,8 @@ func TestReadWithinReturnsOnlySizeOfOversizedReply(t *testing.T) {
 		m := newPopulatedStateMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
 		mustApply(t, m, AppendSet(nil, largeKey, make([]byte, 512<<10), 0), AppendSet(nil, smallKey, []byte("v"), 0))
 		limiter := m.(replyLimiter)
-		for _, c := range [][]byte{AppendGet(nil, largeKey), AppendMGet(nil, smallKey, largeKey, missingKey, smallKey, largeKey)} {
+		for _, c := range [][]byte{AppendGet(nil, largeKey),
+			AppendMGet(nil, smallKey, largeKey, missingKey, smallKey, largeKey)} {
 			want, _ := m.Read(c)
 			allocation.AtMost(t, 128<<10, func() {
 				if reply, size, err := limiter.ReadWithin(c, 1000); reply != nil || size != len(want) || err != nil {
@@ -47,14 +48,14 @@ func TestReadWithinReturnsOnlySizeOfOversizedReply(t *testing.T) {
 		}
 		reply, _, _ := limiter.ReadWithin(AppendMGet(nil, slices.Repeat([][]byte{largeKey}, 40)...), 1000)
 		if got, err := DecodeReply(reply); err != nil || !isError(got, "ERR") {
-			t.Errorf("%s: MGET whose reply exceeds ReplyBytesMax: got reply kind %v, %v, want an error reply", kind, got.Kind,
-				err)
+			t.Errorf("%s: MGET with a reply above ReplyBytesMax: got reply kind %v (decode error %v), want an error reply",
+				kind, got.Kind, err)
 		}
 	}
 }
 
-// The reply limit is local to a node, so it must not change the replicated state. That state includes the replies that
-// sessions cache.
+// The limit on reply memory is local to a node, so the limit must not affect the replicated state. The replicated state
+// includes the cached replies of client sessions.
 func TestLimitRepliesOmitsRepliesWithoutChangingState(t *testing.T) {
 	k, value := []byte("k"), bytes.Repeat([]byte("v"), 10_000)
 	for _, kind := range stateMachineKinds {
@@ -88,7 +89,8 @@ func TestLimitRepliesOmitsRepliesWithoutChangingState(t *testing.T) {
 				want[i] = Reply{Kind: ReplyError, Text: ReplyOmitted}
 			}
 			if !bytes.Equal(AppendReply(nil, got[i]), AppendReply(nil, want[i])) {
-				t.Errorf("%s: command %d: got %v %q, want %v", kind, i, got[i].Kind, got[i].Text, want[i].Kind)
+				t.Errorf("%s: command %d: got reply kind %v (text %q), want reply kind %v", kind, i, got[i].Kind, got[i].Text,
+					want[i].Kind)
 			}
 		}
 		_, limitedHash, _ := limited.Hash()
@@ -97,8 +99,8 @@ func TestLimitRepliesOmitsRepliesWithoutChangingState(t *testing.T) {
 		}
 		if retryReply := mustApply(t, limited, AppendSession(nil, session, 2, 0, setNX))[0]; !bytes.Equal(retryReply.Bulk,
 			value) {
-			t.Errorf("%s: retry of a command whose reply was omitted: got %v %q, want the full cached reply", kind, retryReply.Kind,
-				retryReply.Text)
+			t.Errorf("%s: retry of a command whose reply was omitted: got %v %q, want the full cached reply", kind,
+				retryReply.Kind, retryReply.Text)
 		}
 	}
 }

@@ -70,14 +70,15 @@ func TestSessionAppliesEachCommandOnce(t *testing.T) {
 		for i, s := range steps {
 			got := mustApply(t, m, s.command)[0]
 			if s.errPrefix != "" && !isError(got, s.errPrefix) || s.errPrefix == "" && !reflect.DeepEqual(got, s.want) {
-				t.Errorf("%s: step %d: got %s, want %s (or error prefix: %s)", kind, i, describeReply(got), describeReply(s.want),
-					s.errPrefix)
+				t.Errorf("%s: step %d: got reply %s, want reply %s or, if set, an error with the prefix [%s]", kind, i,
+					describeReply(got), describeReply(s.want), s.errPrefix)
 			}
 		}
 	}
 }
 
-// A session caches at most SessionRepliesMax replies. It rejects further commands until the client acknowledges some.
+// A session caches at most SessionRepliesMax replies. The state machine rejects further commands of that session until
+// the client acknowledges some replies.
 func TestFullSessionRejectsCommandsUntilAcknowledged(t *testing.T) {
 	m := NewMem()
 	mustApply(t, m, AppendOpenSession(nil))
@@ -110,8 +111,8 @@ func TestTotalSizeOfCachedRepliesIsBounded(t *testing.T) {
 	}
 }
 
-// A GET that reuses the sequence number of a SET receives the cached reply of that SET. A later GET in the same span
-// must not mistake that reply for the value of the key.
+// A GET that reuses the sequence number of a SET receives the cached reply of that SET. A later GET in the same Apply
+// call must not mistake that cached reply for the value of the key.
 func TestCachedReplyIsNotMistakenForValue(t *testing.T) {
 	k, oldValue := []byte("k"), make([]byte, 2*sharedBytesMin)
 	for _, kind := range stateMachineKinds {
@@ -125,7 +126,7 @@ func TestCachedReplyIsNotMistakenForValue(t *testing.T) {
 	}
 }
 
-// Opening more than SessionsMax sessions evicts the least recently active ones and deletes all their records.
+// Opening more than SessionsMax sessions evicts the least recently active sessions and deletes their stored records.
 func TestLeastRecentlyActiveSessionIsEvicted(t *testing.T) {
 	for _, kind := range stateMachineKinds {
 		m := newStateMachine(t, kind)
@@ -140,7 +141,7 @@ func TestLeastRecentlyActiveSessionIsEvicted(t *testing.T) {
 			AppendSession(nil, 3, 1, 1, set), AppendSession(nil, 4, 1, 1, set), AppendSession(nil, 1, 1, 1, set))
 		for i, want := range []bool{false, false, false, false, true, true, false} {
 			if isError(got[i], SessionExpired) != want {
-				t.Errorf("%s: command %d: got %+v, want expired = %v", kind, i, got[i], want)
+				t.Errorf("%s: command %d: got reply %+v, want a SessionExpired error: %v", kind, i, got[i], want)
 			}
 		}
 		sessionRecords := 0
@@ -179,7 +180,9 @@ func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, errPrefi
 	}
 	if c.Op == OpOpenSession {
 		if len(m.sessions) == SessionsMax {
-			oldest := slices.MinFunc(m.sessions, func(a, b *modelSession) int { return int(a.lastActiveIndex) - int(b.lastActiveIndex) })
+			oldest := slices.MinFunc(m.sessions, func(a, b *modelSession) int {
+				return int(a.lastActiveIndex) - int(b.lastActiveIndex)
+			})
 			m.sessions = slices.DeleteFunc(m.sessions, func(s *modelSession) bool { return s == oldest })
 		}
 		m.sessions = append(m.sessions, &modelSession{id: m.index, lastActiveIndex: m.index, replies: map[uint64]Reply{}})
@@ -243,9 +246,9 @@ func (c *sessionClient) nextCommand(rng *rand.Rand) []byte {
 	return AppendSession(nil, c.id, seq, min(c.ack, seq), c.commands[seq])
 }
 
-// checkExactlyOnce applies random session commands to a Pebble and an in-memory state machine, interleaved with crashes
-// and restores. Each snapshot stream passes through transform before it is restored. The result describes the first
-// difference from the model, or is nil.
+// checkExactlyOnce applies random session commands to a Pebble state machine and an in-memory state machine,
+// interleaved with crashes and restores. Each snapshot stream passes through transform before being restored. The
+// returned error describes the first difference from sessionModel.
 func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([]byte) []byte) error {
 	fs := vfs.NewCrashableMem()
 	onDisk, inMemory := openTestPebble(t, fs), NewMem()
@@ -273,9 +276,8 @@ func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([
 			want, errPrefix := model.apply(t, c)
 			for _, r := range []Reply{pebbleReplies[i], memReplies[i]} {
 				if errPrefix != "" && !isError(r, errPrefix) || errPrefix == "" && !reflect.DeepEqual(r, want) {
-					return fmt.Errorf("round %d: command %x: got %s, want %s (or error prefix: %s)", round, c, describeReply(r),
-						describeReply(want),
-						errPrefix)
+					return fmt.Errorf("round %d: command %x: got reply %s, want reply %s or, if set, an error with the prefix [%s]",
+						round, c, describeReply(r), describeReply(want), errPrefix)
 				}
 			}
 		}
@@ -323,7 +325,8 @@ func compareHashes(a, b stateMachine) error {
 		return err
 	}
 	if indexA != indexB || hashA != hashB {
-		return fmt.Errorf("states differ: %T has hash %v at index %d, but %T has hash %v at index %d", a, hashA, indexA, b, hashB, indexB)
+		return fmt.Errorf("states differ: %T has hash %v at index %d, but %T has hash %v at index %d", a, hashA, indexA, b,
+			hashB, indexB)
 	}
 	return nil
 }
@@ -339,14 +342,14 @@ func TestExactlyOnce(t *testing.T) {
 	}
 }
 
-// The check that TestExactlyOnce uses must detect a deliberate bug: snapshots that omit the sessions.
+// checkExactlyOnce must detect a deliberately injected bug: snapshots that omit the sessions.
 func TestExactlyOnceDetectsLostSessionTable(t *testing.T) {
 	for seed := range uint64(4) {
 		err := checkExactlyOnce(t, rand.New(rand.NewPCG(seed, 33)), 250, func(stream []byte) []byte {
 			return filterStream(t, stream, func(key []byte) bool { return key[0] == prefixData })
 		})
 		if err == nil {
-			t.Errorf("seed %d: snapshots without sessions were not detected", seed)
+			t.Errorf("seed %d: checkExactlyOnce passed although the snapshots omit the sessions, want an error", seed)
 		}
 	}
 }

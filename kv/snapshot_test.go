@@ -21,7 +21,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// TestViewDoesNotChange keeps snapshot views open while commands are applied and a restore replaces the whole state.
+// A view is a point-in-time snapshot of a state machine. TestViewDoesNotChange keeps views open while commands are
+// applied and a restore replaces the whole state.
 func TestViewDoesNotChange(t *testing.T) {
 	for _, kind := range stateMachineKinds {
 		rng := rand.New(rand.NewPCG(11, 12))
@@ -84,7 +85,7 @@ func TestViewDoesNotChange(t *testing.T) {
 	}
 }
 
-// Stream returns the first error of its write callback and does not call it again.
+// If the write callback fails, Stream returns that error and makes no further calls to the callback.
 func TestStreamStopsAtWriteError(t *testing.T) {
 	errFull := errors.New("full")
 	for _, kind := range stateMachineKinds {
@@ -140,8 +141,9 @@ func TestCloseInvalidatesViews(t *testing.T) {
 	}
 }
 
-// crashAtEveryWrite opens a state machine and runs prepare and work on it. It calls check with the disk state left by a
-// crash before each write operation of work, and by a crash after work has finished.
+// crashAtEveryWrite opens a state machine, and calls prepare and then operation. It simulates a crash before each disk
+// write during operation, and one more crash after operation returns. It calls check with the disk state after each
+// crash.
 func crashAtEveryWrite[M any](
 	t *testing.T, open func(vfs.FS) M, prepare, operation func(M), check func(fs *vfs.MemFS, crashPoint string),
 ) {
@@ -177,7 +179,7 @@ func crashAtEveryWrite[M any](
 	for i, fs := range crashedDisks {
 		check(fs, fmt.Sprintf("crash %d of %d", i+1, len(crashedDisks)))
 	}
-	check(base.CrashClone(vfs.CrashCloneCfg{}), "afterwards")
+	check(base.CrashClone(vfs.CrashCloneCfg{}), "after completion")
 }
 
 // A crash during Restore must leave either an earlier state or the restored one.
@@ -219,11 +221,11 @@ func TestCrashDuringRestore(t *testing.T) {
 			m := openTestPebble(t, fs)
 			applied, hash, err := m.Hash()
 			if want, known := hashByIndex[applied]; err != nil || !known || hash != want {
-				t.Fatalf("%s: got hash %v at index %d (error %v), want an earlier state or the restored one", crashPoint, hash, applied,
-					err)
+				t.Fatalf("%s: got hash %v at index %d (error %v), want an earlier state or the restored one", crashPoint, hash,
+					applied, err)
 			}
-			if crashPoint == "afterwards" && applied != index {
-				t.Errorf("the restored state is not durable: applied index %d", applied)
+			if crashPoint == "after completion" && applied != index {
+				t.Errorf("got applied index %d after Restore returned, want the index of the snapshot", applied)
 			}
 			if _, err := fs.List(fs.PathJoin("kv", tablesName)); err == nil {
 				t.Errorf("%s: files of a partial restore remain after opening", crashPoint)
@@ -235,7 +237,7 @@ func TestCrashDuringRestore(t *testing.T) {
 			}
 		})
 	if crashesByIndex[40] == 0 || crashesByIndex[index] < 2 {
-		t.Errorf("number of crashes per recovered index: %v, want some to recover the old state and some the restored state",
+		t.Errorf("got %v (number of crashes per recovered index), want both the old index and the restored index",
 			crashesByIndex)
 	}
 }
@@ -265,9 +267,9 @@ func TestCrashDuringPersist(t *testing.T) {
 			func(fs *vfs.MemFS, crashPoint string) {
 				m, model := open(fs), NewMem()
 				applied, err := m.Applied()
-				if err != nil || applied < 20 || crashPoint == "afterwards" && applied != 60 {
-					t.Fatalf("%s: %s: Applied() = %d, %v, want at least 20, and 60 once Persist has returned", kind, crashPoint, applied,
-						err)
+				if err != nil || applied < 20 || crashPoint == "after completion" && applied != 60 {
+					t.Fatalf("%s: %s: Applied() = %d, %v, want at least 20, and 60 once Persist has returned", kind, crashPoint,
+						applied, err)
 				}
 				if kind != "null" {
 					mustApply(t, model, log[:applied]...)
@@ -307,9 +309,9 @@ func TestCrashDuringRestoreInMemory(t *testing.T) {
 			func(fs *vfs.MemFS, crashPoint string) {
 				m := open(fs)
 				applied, err := m.Applied()
-				if err != nil || applied != 2 && applied != index || crashPoint == "afterwards" && applied != index {
-					t.Errorf("%s: %s: Applied() = %d, %v, want the restored index (or 2 if Restore had not returned)", kind, crashPoint,
-						applied, err)
+				if err != nil || applied != 2 && applied != index || crashPoint == "after completion" && applied != index {
+					t.Errorf("%s: %s: Applied() = %d, %v, want the restored index (or 2 if Restore had not returned)", kind,
+						crashPoint, applied, err)
 				}
 				if applied == index && kind == "mem" {
 					requireSameHash(t, m, source)

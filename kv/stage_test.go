@@ -18,8 +18,8 @@ import (
 
 const stagedPath = "/node/kv/" + stagedName
 
-// follower combines a state machine with a snapshot directory. The directory stages each incoming snapshot: it converts
-// the chunks into Pebble tables as they arrive.
+// follower combines a state machine with a snapshot directory. Each incoming snapshot is staged, which means that its
+// chunks are converted into Pebble tables as they arrive.
 type follower struct {
 	*Pebble
 	snapshotDir *snapshot.Folder
@@ -76,8 +76,8 @@ func (f *follower) install() error {
 	return f.snapshotDir.Discard()
 }
 
-// newStagingSubject returns a crash-test subject that receives and installs snapshots. Once the last chunk of a snapshot is
-// stored, the snapshot must be installable after any crash, because the replica discards its log at that point.
+// newStagingSubject returns a crash-test workload that receives and installs snapshots. Once the last chunk is stored,
+// the snapshot must be installable after any crash, because the replica discards its log at that point.
 func newStagingSubject(h *history) *sweep.Subject[raft.Index] {
 	recoverAndRun := func(fs vfs.FS, possibleIndexes []raft.Index, action func(*follower, raft.Index) error) error {
 		f, err := openFollower(fs)
@@ -120,7 +120,7 @@ func newStagingSubject(h *history) *sweep.Subject[raft.Index] {
 		Check: func(fs vfs.FS, possibleIndexes []raft.Index) error {
 			return recoverAndRun(fs, possibleIndexes, func(*follower, raft.Index) error {
 				if _, err := fs.Stat(stagedPath); err == nil {
-					return sweep.Violation("%s is left behind", stagedPath)
+					return sweep.Violation("the staging directory %s was not removed", stagedPath)
 				}
 				return nil
 			})
@@ -156,13 +156,15 @@ func TestBadSnapshotIsNotStaged(t *testing.T) {
 	lastChunk := corruptChunks[len(corruptChunks)-1].Data
 	lastChunk[len(lastChunk)-1] ^= 1
 	for name, chunks := range map[string][]raft.Chunk{
-		"corrupt trailer": corruptChunks, "truncated state": f.snapshotChunks(400, state[:len(state)-1]), "wrong index": f.snapshotChunks(7, state),
-		"receipt": f.snapshotChunks(400, append([]byte(receiptMagic), make([]byte, 12)...)),
+		"corrupt trailer":          corruptChunks,
+		"truncated state":          f.snapshotChunks(400, state[:len(state)-1]),
+		"wrong index":              f.snapshotChunks(7, state),
+		"staging receipt as state": f.snapshotChunks(400, append([]byte(receiptMagic), make([]byte, 12)...)),
 	} {
 		err := f.store(chunks)
 		_, _, received, _ := f.snapshotDir.Received()
 		if _, statErr := fs.Stat(stagedPath); err == nil || received || statErr == nil {
-			t.Errorf("%s: Store() = %v, snapshot received = %t, staged tables remain = %t; want an error, false and false",
+			t.Errorf("%s: got Store error %v, received = %t, tables remain = %t; want an error and both flags false",
 				name, err, received, statErr == nil)
 		}
 	}
@@ -171,7 +173,7 @@ func TestBadSnapshotIsNotStaged(t *testing.T) {
 	}
 }
 
-// A replica reads a received snapshot in full before it discards its log, so that read must detect corruption.
+// A replica reads a received snapshot in full before discarding the log. That read must detect corrupt staged tables.
 func TestCorruptStagedStateIsFoundAfterARestart(t *testing.T) {
 	state := newHistory(t).streams[400]
 	table := tablePath(vfs.NewMem(), stagedPath, 1)
@@ -202,8 +204,8 @@ func TestCorruptStagedStateIsFoundAfterARestart(t *testing.T) {
 	}
 }
 
-// FuzzReceipt restores arbitrary receipts. A receipt is the short record that stands in for a snapshot whose tables are
-// already staged. Nothing is staged here, so Restore must reject every receipt.
+// FuzzReceipt restores arbitrary receipts. A receipt is a short record that replaces the data of a snapshot after the
+// data has been staged as tables. Nothing is staged here, so Restore must reject every receipt.
 func FuzzReceipt(f *testing.F) {
 	m, err := OpenPebble(Options{Dir: "/kv", FS: vfs.NewMem()})
 	if err != nil {
@@ -214,7 +216,8 @@ func FuzzReceipt(f *testing.F) {
 	f.Add(bytes.Repeat([]byte{0xff}, 12))
 	f.Fuzz(func(t *testing.T, payload []byte) {
 		if m.Restore(0, bytes.NewReader(append([]byte(receiptMagic), payload...))) == nil || m.Failure().Get() != nil {
-			t.Errorf("receipt %x: want Restore to reject it without a disk failure; disk failure: %v", payload, m.Failure().Get())
+			t.Errorf("receipt %x: Restore succeeded or caused the disk failure %v, want a rejection and no disk failure",
+				payload, m.Failure().Get())
 		}
 	})
 }

@@ -104,7 +104,8 @@ func newPopulatedStateMachine(t testing.TB, kind string, rng *rand.Rand, rounds 
 	return m
 }
 
-// TestSnapshotStreamRestoresAcrossImplementations restores each kind of state machine from the stream of each kind.
+// TestSnapshotStreamRestoresAcrossImplementations restores a snapshot between every pair of state machine
+// implementations.
 func TestSnapshotStreamRestoresAcrossImplementations(t *testing.T) {
 	for _, sourceKind := range stateMachineKinds {
 		source := newPopulatedStateMachine(t, sourceKind, rand.New(rand.NewPCG(1, 2)), 200)
@@ -133,7 +134,7 @@ func TestSnapshotStreamRestoresAcrossImplementations(t *testing.T) {
 			t.Errorf("%s restored from the null state machine: got %v, want %v", sourceKind, err, errNullState)
 		}
 		if !bytes.Equal(streamOf(t, source), stream) {
-			t.Errorf("%s changed although it rejected the snapshot of the null state machine", sourceKind)
+			t.Errorf("the state of %s changed after a rejected restore from the null state machine", sourceKind)
 		}
 	}
 }
@@ -185,7 +186,8 @@ func TestMalformedStreamLeavesStateUnchanged(t *testing.T) {
 	}
 }
 
-// TestStreamRefusesImpossibleRecords restores well-formed streams whose records no state machine could have produced.
+// TestStreamRefusesImpossibleRecords restores streams that have valid framing and checksums, but contain records that a
+// state machine never writes. Each map key is a substring of the expected error.
 func TestStreamRefusesImpossibleRecords(t *testing.T) {
 	type record struct{ key, value string }
 	session := func(id uint64, value string) record { return record{string(sessionKey(id)), value} }
@@ -234,8 +236,8 @@ func FuzzStream(f *testing.F) {
 		m := NewMem()
 		var index raft.Index
 		var err error
-		// The stream buffer has a fixed size, the buffer for the current record grows by doubling as data arrives, and each
-		// session costs the size of its record plus a few words.
+		// The allocation limit covers a fixed-size stream buffer, a record buffer that grows by doubling, and the record of
+		// each session plus a few machine words.
 		allocation.AtMost(t, 32*len(stream)+3*allocation.Slack, func() {
 			index, _, err = readStream(bytes.NewReader(stream), func([]byte, []byte) error { return nil })
 		})

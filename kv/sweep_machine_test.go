@@ -19,11 +19,11 @@ import (
 // historyLength is the number of commands in a history.
 const historyLength = 400
 
-// history is a log of commands, with the expected state after each one. It is immutable once created.
+// history is a log of commands, with the expected state after each command. A history is immutable.
 type history struct {
 	commands [][]byte
-	hashes   []Hash         // by index
-	streams  map[int][]byte // by index, for every tenth index
+	hashes   []Hash         // expected state hash at each log index
+	streams  map[int][]byte // expected snapshot stream at every tenth log index
 }
 
 // newHistory generates random commands, and records the expected states by applying them to an in-memory state machine.
@@ -83,8 +83,8 @@ func snapshotBytes(t *testing.T, m stateMachine) []byte {
 	return out.Bytes()
 }
 
-// checkRecovered returns the applied index of m. It checks that the index is one of the possible indexes, and that the
-// state matches the history.
+// checkRecovered returns the applied index of m after a restart. It checks that the index is in possibleIndexes, and
+// that the state matches the history.
 func (h *history) checkRecovered(m stateMachine, possibleIndexes []raft.Index) (raft.Index, error) {
 	appliedIndex, err := m.Applied()
 	if err != nil {
@@ -97,7 +97,7 @@ func (h *history) checkRecovered(m stateMachine, possibleIndexes []raft.Index) (
 	return appliedIndex, h.checkState(m, appliedIndex)
 }
 
-// checkState returns an error unless m is at index and has the expected hash.
+// checkState returns an error unless m has applied the log up to index and has the expected hash.
 func (h *history) checkState(m stateMachine, index raft.Index) error {
 	appliedIndex, hash, err := m.Hash()
 	if err != nil {
@@ -110,9 +110,9 @@ func (h *history) checkState(m stateMachine, index raft.Index) error {
 	return nil
 }
 
-// newSweepSubject returns a subject for the crash and fault injection of package sweep. The subject applies the
-// history c to a state machine, with at most steps operations per run. closePersists tells whether Close makes the
-// state durable.
+// newSweepSubject returns a workload for package sweep, which injects a crash or an error at each disk operation. The
+// workload applies the history h to a state machine, with at most steps operations per run. closePersists reports
+// whether Close makes the state durable.
 func newSweepSubject(
 	h *history, steps int, closePersists bool, open func(vfs.FS) (stateMachine, error),
 ) *sweep.Subject[raft.Index] {
@@ -130,7 +130,8 @@ func newSweepSubject(
 				return fmt.Errorf("open: %w", err)
 			}
 			appliedIndex, err := h.checkRecovered(m, possibleIndexes)
-			if lastIndex := min(appliedIndex+3, historyLength); err == nil && appliedIndex < lastIndex { // replay the next commands
+			// Replay the next commands.
+			if lastIndex := min(appliedIndex+3, historyLength); err == nil && appliedIndex < lastIndex {
 				if err = m.Apply(spanOf(appliedIndex, h.commands[appliedIndex:lastIndex]...), nil); err == nil {
 					err = h.checkState(m, lastIndex)
 				}
@@ -165,12 +166,12 @@ type stateMachineRun struct {
 	history       *history
 	open          func() (stateMachine, error)
 	closePersists bool
-	ledger        *sweep.Ledger[raft.Index]
+	ledger        *sweep.Ledger[raft.Index] // tracks the applied indexes that are valid after a crash
 	rng           *rand.Rand
 
 	stateMachine stateMachine
 	appliedIndex raft.Index
-	operationID  int // the number that ledger.Begin assigned to the current state
+	operationID  int // the ledger's ID of the operation that produced the current state
 }
 
 func (r *stateMachineRun) run(steps int) error {
@@ -215,8 +216,8 @@ func (r *stateMachineRun) stop() error {
 	return nil
 }
 
-// markDurable marks the state with the given ledger number as durable. It skips the state recovered at startup (number
-// -1).
+// markDurable records in the ledger that the result of an operation is durable. The ID -1 denotes the state recovered
+// at startup, which is already durable.
 func (r *stateMachineRun) markDurable(operationID int) {
 	if operationID >= 0 {
 		r.ledger.Done(operationID)
@@ -270,14 +271,16 @@ func (r *stateMachineRun) step() error {
 func (r *stateMachineRun) apply() error {
 	lastIndex := min(r.appliedIndex+raft.Index(1+r.rng.IntN(8)), historyLength)
 	operationID := r.ledger.Begin(lastIndex)
-	if err := r.stateMachine.Apply(spanOf(r.appliedIndex, r.history.commands[r.appliedIndex:lastIndex]...), nil); err != nil {
+	if err := r.stateMachine.Apply(
+		spanOf(r.appliedIndex, r.history.commands[r.appliedIndex:lastIndex]...), nil,
+	); err != nil {
 		return err
 	}
 	r.appliedIndex, r.operationID = lastIndex, operationID
 	return nil
 }
 
-// persist takes a view and makes it durable. Half of the time, it applies more commands in between.
+// persist takes a snapshot view and persists it. With probability 1/2, more commands are applied between the two steps.
 func (r *stateMachineRun) persist() (err error) {
 	v, err := r.stateMachine.Snapshot()
 	if err != nil {
@@ -345,11 +348,12 @@ func TestSweepMachineRepeatedCrashes(t *testing.T) {
 
 // TestSweepMachineFaults fails each disk operation of the Pebble state machine, one at a time.
 func TestSweepMachineFaults(t *testing.T) {
-	s := sweep.Start(t, "Pebble state machine: every operation fails")
+	s := sweep.Start(t, "Pebble state machine: error at every disk operation")
 	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), newSweepSubject(newHistory(t), 40, true, openPebbleForSweep))
 }
 
-// TestSweepMemMachine runs the same three sweeps on the in-memory state machine with a state file.
+// TestSweepMemMachine runs the three crash and error tests above on the in-memory state machine, which persists its
+// state to a file.
 func TestSweepMemMachine(t *testing.T) {
 	s := sweep.Start(t, "in-memory state machine with a file: crashes and faults")
 	subject := newSweepSubject(newHistory(t), 40, false, openMemForSweep)
@@ -358,7 +362,7 @@ func TestSweepMemMachine(t *testing.T) {
 	s.EachFault(s.Pick(1, 3), s.Pick(race.Pick(8, 32), 1), subject)
 }
 
-// A background file removal can fail after the last operation. Close is then the only call left to report it.
+// A background file removal can fail after the caller's last operation, so Close must report the failure.
 func TestCloseReportsABackgroundFailure(t *testing.T) {
 	m, err := OpenPebble(Options{Dir: "/node/kv", FS: vfs.NewMem()})
 	if err != nil {

@@ -14,8 +14,11 @@ import (
 )
 
 // TestMisplacedTablesAreRefused swaps each pair of SSTables that have the same size, which Pebble itself does not
-// detect. It also copies the older table of each pair over the newer one. OpenPebble must report corruption in each
-// case. Two flushes write the same key with values of equal length, so some pairs also have the same key range.
+// detect. The test also copies the older table of each pair over the newer table. OpenPebble must report corruption in
+// each case.
+//
+// Each flush writes one data table, and one table that holds the applied index. Two flushes write the same key with
+// values of equal length, so some pairs of tables also have the same key range.
 func TestMisplacedTablesAreRefused(t *testing.T) {
 	must := func(err error) {
 		t.Helper()
@@ -51,7 +54,7 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 			must(m.Close())
 		}
 		if filesAfter := listFiles(fs); !errors.Is(err, storage.ErrCorrupt) || !slices.Equal(filesAfter, filesBefore) {
-			t.Errorf("%s: OpenPebble returned %v and left the files %q, want ErrCorrupt and the unchanged files %q", name, err,
+			t.Errorf("%s: got error %v and the files %q from OpenPebble, want ErrCorrupt and the unchanged files %q", name, err,
 				filesAfter, filesBefore)
 		}
 	}

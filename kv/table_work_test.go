@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// The Tables method counts a flush for each Persist and a merge for each compaction. After Close, all counts are zero.
+// Pebble.Tables returns counters for SSTable activity. Flushes increases with each Persist, and Merges increases with
+// each compaction. After Close, all counters are zero.
 func TestTablesMethodCountsFlushesAndCompactions(t *testing.T) {
 	m := openTestPebble(t, vfs.NewMem())
 	initialCounts := m.Tables()
@@ -38,7 +39,7 @@ func TestTablesMethodCountsFlushesAndCompactions(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := m.Tables().Merges - initialCounts.Merges; got == 0 {
-		t.Error("no merge was counted after a full compaction")
+		t.Error("got Merges = 0 after a full compaction, want at least 1")
 	}
 	if err := m.Close(); err != nil {
 		t.Fatal(err)

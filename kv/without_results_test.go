@@ -33,8 +33,8 @@ func TestApplyWithoutResultsReachesSameState(t *testing.T) {
 	}
 }
 
-// A follower applies read commands without producing results. Such reads must not each allocate a copy of a large
-// value.
+// A follower passes a nil results slice to Apply, because no client waits for replies. Read commands must then not copy
+// the values that they read.
 func TestReadsWithoutResultsDoNotCopyValues(t *testing.T) {
 	for _, kind := range stateMachineKinds {
 		m := newStateMachine(t, kind)
@@ -52,7 +52,7 @@ func TestReadsWithoutResultsDoNotCopyValues(t *testing.T) {
 			t.Fatal(err)
 		}
 		runtime.ReadMemStats(&statsAfter)
-		// The limit allows for Pebble's own allocations, and is far below the size of 200 copies of the value.
+		// The limit allows for Pebble's internal allocations, and is far below the size of 200 copies of the value.
 		if allocatedBytes := statsAfter.TotalAlloc - statsBefore.TotalAlloc; allocatedBytes > uint64(16*len(value)) {
 			t.Errorf("%s: reads without results allocated %d KiB, want at most 16 MiB", kind, allocatedBytes>>10)
 		}
@@ -62,7 +62,7 @@ func TestReadsWithoutResultsDoNotCopyValues(t *testing.T) {
 	}
 }
 
-// TestGetsOfALargeValueShareOneCopy reads a large value many times in one span, with writes in between.
+// TestGetsOfALargeValueShareOneCopy reads a large value many times in one Apply call, with writes in between.
 func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
 	for _, kind := range stateMachineKinds {
 		m := newStateMachine(t, kind)
@@ -80,7 +80,8 @@ func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
 			t.Fatal(err)
 		}
 		runtime.ReadMemStats(&statsAfter)
-		if allocatedBytes := statsAfter.TotalAlloc - statsBefore.TotalAlloc; allocatedBytes > 32<<20 { // far below the size of 200 copies
+		// The limit is far below the size of 200 copies of the value.
+		if allocatedBytes := statsAfter.TotalAlloc - statsBefore.TotalAlloc; allocatedBytes > 32<<20 {
 			t.Errorf("%s: 200 GETs of two 1 MiB values allocated %d KiB, want at most 32 MiB", kind, allocatedBytes>>10)
 		}
 		var want Reply

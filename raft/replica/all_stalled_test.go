@@ -12,7 +12,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// slowDisk is a log with a variable fsync time, and a background file operation of variable duration.
+// slowDisk is a log that simulates a slow disk. The test controls the duration of fsyncs and of one background file
+// operation, such as a compaction.
 type slowDisk struct {
 	*logmem.Log
 	fsyncDuration     atomic.Int64
@@ -42,8 +43,8 @@ func (d *slowDisk) operationAge() time.Duration {
 	return 0
 }
 
-// withSlowDisks runs test in virtual time, on a cluster of n nodes that each use a slowDisk. The cluster has a leader,
-// and uses the default DiskStallMax of 1 s.
+// withSlowDisks runs test in virtual time, on a cluster of n nodes that each use a slowDisk. The cluster has a leader.
+// A node considers its disk stalled after the default DiskStallMax of 1 s.
 func withSlowDisks(t *testing.T, n int, core raft.Config, test func(*cluster, map[raft.NodeID]*slowDisk)) {
 	withClusterOptions(t, n, logmem.Options{}, replica.Options{Core: core}, func(c *cluster) {
 		disks := map[raft.NodeID]*slowDisk{}
@@ -112,11 +113,11 @@ func TestRepeatedSlowFileOperationsDoNotKeepMovingLeadership(t *testing.T) {
 			stallLeader()
 		}
 		if got := c.term() - term; got != 2 {
-			c.t.Errorf("got %d leader changes, want 2: one to each node that had not been slow yet", got)
+			c.t.Errorf("got %d leader changes, want 2 (one to each node whose disk had not stalled yet)", got)
 		}
 		time.Sleep(10 * time.Minute)
 		if stallLeader(); c.term()-term != 3 {
-			c.t.Error("no leader change after 10 minutes, want the followers' earlier stalls to be forgotten")
+			c.t.Error("got no leader change after 10 minutes, want one because the followers' earlier stalls have expired")
 		}
 	})
 }
@@ -135,7 +136,7 @@ func TestNodesWithSlowFileOperationsElectALeader(t *testing.T) {
 	})
 }
 
-// timeoutNowDropper makes every leadership transfer fail.
+// timeoutNowDropper drops TimeoutNow messages, so that every leadership transfer fails.
 type timeoutNowDropper struct{ replica.Transport }
 
 func (d timeoutNowDropper) Send(m raft.Message) bool {
@@ -161,7 +162,7 @@ func TestFailedTransferEndsLeadershipOnlyIfWritesAreBlocked(t *testing.T) {
 		leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
 		time.Sleep(2 * time.Second)
 		if leaderID, _ := c.leader(); leaderID == id {
-			c.t.Error("the blocked leader did not step down")
+			c.t.Error("the leader did not step down although its fsync hangs")
 		}
 	})
 }
@@ -205,7 +206,7 @@ func TestHungLeaderStepsDownOnceFollowersRecover(t *testing.T) {
 		leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
 		time.Sleep(2900 * time.Millisecond)
 		if leader.Status().Role != raft.Leader {
-			c.t.Error("the leader stepped down although the followers were blocked too")
+			c.t.Error("the leader stepped down although the followers' disks were also stalled")
 		}
 		for nodeID, d := range disks {
 			if nodeID != id {
@@ -214,7 +215,7 @@ func TestHungLeaderStepsDownOnceFollowersRecover(t *testing.T) {
 		}
 		time.Sleep(3500 * time.Millisecond)
 		if leaderID, _ := c.leader(); leaderID == id {
-			c.t.Error("the hung leader did not step down")
+			c.t.Error("the leader did not step down although its fsync hangs and the followers have recovered")
 		}
 	})
 }
@@ -246,13 +247,14 @@ func TestFollowerCanVoteWhileApplyHangs(t *testing.T) {
 		c.crash(id)
 		leaderID, successor := c.leader()
 		if _, err := successor.ProposeWait(context.Background(), []byte("after")); leaderID == hungID || err != nil {
-			c.t.Errorf("new leader is node %d, want a node other than the hung node %d; proposal error: %v", leaderID, hungID, err)
+			c.t.Errorf("got node %d as the new leader, want a node other than %d (hung Apply); got proposal error %v, want nil",
+				leaderID, hungID, err)
 		}
 	})
 }
 
-// newLeaderWithNonReportingFollowers returns a leader that uses the disk d. Its followers do not report their disk
-// delays, like followers that run an older version.
+// newLeaderWithNonReportingFollowers returns a leader that uses the disk d. The followers do not report disk delays to
+// the leader, as if they ran an older version of raftmark.
 func (c *cluster) newLeaderWithNonReportingFollowers(d *slowDisk) (raft.NodeID, *node) {
 	c.options.DiskStallMax = replica.DiskStallIgnored
 	for _, id := range c.options.Core.Voters {
@@ -279,7 +281,7 @@ func TestNonReportingFollowerTakesOverOnlyIfWritesAreBlocked(t *testing.T) {
 		leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
 		time.Sleep(2 * time.Second)
 		if leaderID, _ := c.leader(); leaderID == id {
-			c.t.Error("the blocked leader did not step down")
+			c.t.Error("the leader did not step down although its fsync hangs")
 		}
 	})
 }
@@ -287,7 +289,7 @@ func TestNonReportingFollowerTakesOverOnlyIfWritesAreBlocked(t *testing.T) {
 func TestHungFileOperationMovesLeadershipSoonAfterASharedStall(t *testing.T) {
 	for _, stallSpacing := range []time.Duration{0, 2 * time.Second} {
 		withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
-			for range disks { // with a stagger, each round stalls only the current leader, so leadership moves on
+			for range disks { // stall all nodes at once or, if stallSpacing > 0, each successive leader
 				id, _ := c.leader()
 				for nodeID, d := range disks {
 					if nodeID == id || stallSpacing == 0 {
@@ -301,7 +303,8 @@ func TestHungFileOperationMovesLeadershipSoonAfterASharedStall(t *testing.T) {
 			disks[id].startOperation(time.Hour)
 			time.Sleep(3500 * time.Millisecond)
 			if leaderID, _ := c.leader(); leaderID == id {
-				c.t.Errorf("stalls %v apart: the hung leader did not step down within 3.5 s", stallSpacing)
+				c.t.Errorf("earlier stalls %v apart: the leader did not step down within 3.5 s after its file operation hung",
+					stallSpacing)
 			}
 		})
 	}
@@ -319,15 +322,17 @@ func TestLeadershipSettlesAmongNodesWithLongFileOperations(t *testing.T) {
 			}
 			return c.term() - term
 		}
-		// The later 11 rounds last longer than the time for which a node remembers a single slow operation.
-		if earlyChanges, laterChanges := countLeaderChanges(4), countLeaderChanges(11); earlyChanges > 6 || laterChanges != 0 {
-			c.t.Errorf("got %d leader changes in the first 4 rounds and %d in the next 11, want at most 6 and 0", earlyChanges, laterChanges)
+		// The last 11 rounds together take longer than a node needs to forget one slow operation.
+		if earlyChanges, laterChanges := countLeaderChanges(4), countLeaderChanges(11); earlyChanges > 6 ||
+			laterChanges != 0 {
+			c.t.Errorf("got %d leader changes in the first 4 rounds and %d in the next 11, want at most 6 and 0", earlyChanges,
+				laterChanges)
 		}
 	})
 }
 
-// A hung leader steps down only if a quorum can elect a successor. A follower whose Apply hangs can still vote, but a
-// follower whose log hangs cannot.
+// A leader whose fsync hangs steps down only if a quorum can elect a successor. A follower can still vote if Apply
+// hangs, but not if its fsync hangs.
 func TestHungLeaderStepsDownOnlyIfQuorumCanVote(t *testing.T) {
 	for _, logHangs := range []bool{false, true} {
 		withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
@@ -349,7 +354,8 @@ func TestHungLeaderStepsDownOnlyIfQuorumCanVote(t *testing.T) {
 					c.t.Error("the leader stepped down although no quorum could vote")
 				}
 			} else if leaderID, _ := c.leader(); leaderID == id || leaderID == hungID {
-				c.t.Errorf("the leader is node %d, want neither node %d (hung log) nor node %d (hung Apply)", leaderID, id, hungID)
+				c.t.Errorf("got node %d as the leader, want neither node %d (hung fsync) nor node %d (hung Apply)", leaderID, id,
+					hungID)
 			}
 		})
 	}

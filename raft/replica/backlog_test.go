@@ -8,6 +8,9 @@ import (
 )
 
 // newLeaderLoop returns the event loop of a leader with followers 2 and 3, and with the given queue limits.
+//
+// The loop keeps proposals in two lists. Backlogged proposals (l.backlog) wait to be appended to the log. Pending
+// proposals (l.pending) are in the log and wait to be applied.
 func newLeaderLoop(t *testing.T, entriesMax, bytesMax int) *loop {
 	t.Helper()
 	core, err := raft.New(raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}, NoPreVote: true}, raft.Boot{})
@@ -44,8 +47,8 @@ func TestProposalsAreBoundedWhileTheLeadersDiskStalls(t *testing.T) {
 		entriesMax, bytesMax int
 		want                 int // expected length of both l.pending and l.backlog
 	}{
-		{"entries", 10, 1 << 30, 10},
-		{"bytes", 1 << 30, 5 * (proposalBytes + raft.EntryOverheadBytes), 5},
+		{"entry limit", 10, 1 << 30, 10},
+		{"byte limit", 1 << 30, 5 * (proposalBytes + raft.EntryOverheadBytes), 5},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			l := newLeaderLoop(t, c.entriesMax, c.bytesMax)

@@ -10,7 +10,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// countingBarrier is a replica.Barrier that records how many commands have been applied each time it runs.
+// countingBarrier is a replica.Barrier: a callback that runs just before the command of its proposal is applied. Each
+// run records the number of commands applied so far.
 type countingBarrier struct {
 	stateMachine  *recordingStateMachine
 	appliedCounts []int
@@ -26,8 +27,10 @@ func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
 		_, leader := c.leader()
 		firstBarrier, rejectedAndNextBarrier := &countingBarrier{stateMachine: leader.stateMachine},
 			&countingBarrier{stateMachine: leader.stateMachine}
-		sharedBarrier, lastBarrier := &countingBarrier{stateMachine: leader.stateMachine}, &countingBarrier{stateMachine: leader.stateMachine}
-		barriers := []replica.Barrier{firstBarrier, nil, sharedBarrier, sharedBarrier, rejectedAndNextBarrier, rejectedAndNextBarrier, nil, lastBarrier}
+		sharedBarrier, lastBarrier := &countingBarrier{stateMachine: leader.stateMachine},
+			&countingBarrier{stateMachine: leader.stateMachine}
+		barriers := []replica.Barrier{firstBarrier, nil, sharedBarrier, sharedBarrier, rejectedAndNextBarrier,
+			rejectedAndNextBarrier, nil, lastBarrier}
 		const rejectedIndex = 4
 		done := make(chan *replica.Proposal, len(barriers))
 		var batch []*replica.Proposal
@@ -43,7 +46,8 @@ func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
 				t.Errorf("command %s: got result %q, %v, want the result to echo the command", p.Data, p.Result, p.Err)
 			}
 		}
-		got, want := slices.Concat(firstBarrier.appliedCounts, sharedBarrier.appliedCounts, rejectedAndNextBarrier.appliedCounts,
+		got, want := slices.Concat(firstBarrier.appliedCounts, sharedBarrier.appliedCounts,
+			rejectedAndNextBarrier.appliedCounts,
 			lastBarrier.appliedCounts), []int{0, 2, 4, 6}
 		if !slices.Equal(got, want) {
 			t.Errorf("commands applied before each barrier ran: got %v, want %v", got, want)

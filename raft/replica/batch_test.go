@@ -26,7 +26,7 @@ func proposeBatch(n *node, commands ...[]byte) []*replica.Proposal {
 	return batch
 }
 
-// One command of the batch is too large. The others must be applied in order, each with its own result.
+// One command of the batch is too large. The other commands must be applied in order, and each must return its result.
 func TestProposeBatchCompletesEachProposal(t *testing.T) {
 	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
@@ -46,7 +46,7 @@ func TestProposeBatchCompletesEachProposal(t *testing.T) {
 			}
 			if p.Err != nil || string(p.Result) != string(commands[i]) || p.ID.Index <= prevIndex {
 				t.Errorf(
-					"command %d: got entry ID %v (previous index %d), result %q, error %v; want a higher index and the command",
+					"command %d: got entry %v after index %d, result %q, error %v; want a higher index, the echoed command, no error",
 					i, p.ID, prevIndex, p.Result, p.Err)
 			}
 			prevIndex = p.ID.Index

@@ -40,7 +40,8 @@ func (c *cluster) storeReceivedSnapshot(id raft.NodeID, s raft.Snapshot, command
 	}
 }
 
-// The node learned the leader's term from a snapshot, and lost power before it wrote that term to its log.
+// The node received a snapshot from a leader with a higher term, and lost power before writing that term to the log. On
+// startup, the node must install the snapshot and adopt the term.
 func TestStartInstallsReceivedSnapshotWithHigherTerm(t *testing.T) {
 	withCluster(t, 0, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		s := raft.Snapshot{
@@ -51,7 +52,7 @@ func TestStartInstallsReceivedSnapshotWithHigherTerm(t *testing.T) {
 		got := n.Status()
 		if got.Term != 5 || got.FirstIndex != 100 || got.LastIndex != 100 || got.LastApplied != 100 ||
 			got.Configuration.String() != "1 2 3" || got.ConfigurationIndex != 7 || len(n.stateMachine.list()) != 2 {
-			t.Errorf("got status %+v and %d applied commands, want the snapshot's term, index, configuration and 2 commands",
+			t.Errorf("got status %+v and %d applied commands, want term 5, index 100, members 1 2 3 and 2 applied commands",
 				got, len(n.stateMachine.list()))
 		}
 		if len(n.events.ofKind(replica.EventSnapshotInstalled)) != 1 || n.Metrics().SnapshotsInstalled != 1 {
@@ -111,7 +112,7 @@ func TestStartWithCorruptReceivedSnapshot(t *testing.T) {
 					return
 				}
 				if err != nil {
-					t.Fatalf("the node did not start from its intact old log: %v", err)
+					t.Fatalf("got startup error %v, want the node to start from the log, which was not reset yet", err)
 				}
 				if m := n.Metrics(); m.SnapshotsInstalled != 0 {
 					t.Errorf("installed %d snapshots at startup, want 0", m.SnapshotsInstalled)

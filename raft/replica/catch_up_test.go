@@ -33,7 +33,8 @@ func (v streamableView) Close() error {
 	return nil
 }
 
-// withFileAndStreamedSnapshots runs test on a cluster that sends snapshots through files, and on one that streams them.
+// withFileAndStreamedSnapshots runs test twice: with a leader that first writes each snapshot to a file, and with a
+// leader that streams snapshots directly from the state machine.
 func withFileAndStreamedSnapshots(t *testing.T, o replica.Options, test func(c *cluster, streaming bool)) {
 	for name, streaming := range map[string]bool{"file": false, "stream": true} {
 		t.Run(name, func(t *testing.T) {
@@ -97,8 +98,8 @@ func (s slowStore) Store(c raft.Chunk) error {
 	return s.Folder.Store(c)
 }
 
-// A follower must catch up with a single snapshot, although many compactions are due while the leader creates the
-// snapshot, sends it, and sends the entries after it.
+// A follower must catch up with a single snapshot under load. The log reaches the compaction threshold many times while
+// the leader creates the snapshot, sends the snapshot, and sends the subsequent entries.
 func TestFollowerCatchesUpWithOneSnapshotUnderLoad(t *testing.T) {
 	o := frequentCompactionOptions()
 	o.Core.InflightMessagesMax, o.Core.MessageEntriesMax = 1, 4
@@ -122,7 +123,7 @@ func TestFollowerCatchesUpWithOneSnapshotUnderLoad(t *testing.T) {
 		}
 		if n := leader.Metrics().SnapshotsCreated; n != 1 || streaming != (fileBytes == 0) {
 			c.t.Errorf(
-				"the leader created %d snapshots and %d bytes of snapshot files; want 1 snapshot, and no file if it streams", n,
+				"got %d snapshots created and %d bytes of snapshot files, want 1 snapshot and 0 bytes only if streaming", n,
 				fileBytes)
 		}
 		c.awaitSnapshotReleased(leader)
@@ -172,9 +173,10 @@ func TestAbandonedSnapshotTransferIsCleanedUpOnBothNodes(t *testing.T) {
 			c.mustPropose(leader, "x")
 		}
 		time.Sleep(time.Minute)
-		if firstIndexAfter, followerBytes := leader.Status().FirstIndex, c.snapshotBytes(id); firstIndexAfter < firstIndexBefore+100 || followerBytes > 0 {
+		if firstIndexAfter, followerBytes := leader.Status().FirstIndex,
+			c.snapshotBytes(id); firstIndexAfter < firstIndexBefore+100 || followerBytes > 0 {
 			c.t.Errorf(
-				"the leader compacted from index %d to %d, want at least 100 entries; the follower has %d snapshot bytes, want 0",
+				"got a compaction from index %d to %d, want at least 100 entries; got %d snapshot bytes on the follower, want 0",
 				firstIndexBefore, firstIndexAfter, followerBytes)
 		}
 		c.setLinksUp(id, true)
@@ -182,7 +184,8 @@ func TestAbandonedSnapshotTransferIsCleanedUpOnBothNodes(t *testing.T) {
 	})
 }
 
-// estimateDropper removes the snapshot size estimate from incoming chunks, as if the leader ran an older version.
+// estimateDropper removes the snapshot size estimate from incoming chunks, as if the leader ran an older version that
+// does not send the estimate.
 type estimateDropper struct{ replica.Transport }
 
 func (t estimateDropper) Start(deliver func(raft.Message), peer func(raft.NodeID, bool)) error {
@@ -194,7 +197,8 @@ func (t estimateDropper) Start(deliver func(raft.Message), peer func(raft.NodeID
 	}, peer)
 }
 
-// The snapshot has about 5500 bytes. The follower needs twice that: for the file and for the restored state.
+// The snapshot has about 5500 bytes. The follower needs disk space for both the snapshot file and the restored state,
+// but has only 8000 bytes. Replica.Room returns an error while a node lacks disk space.
 func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 	for _, hasEstimate := range []bool{true, false} {
 		t.Run(fmt.Sprint("estimate=", hasEstimate), func(t *testing.T) {
@@ -216,7 +220,7 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 				if m.SnapshotsInstalled > 0 || restarted.Room() == nil || c.snapshotBytes(id) > 0 ||
 					hasEstimate != (m.SnapshotBytesReceived == 0) || leader.Metrics().SnapshotsCreated != 1 {
 					c.t.Errorf(
-						"want 1 refused snapshot; got %d created, %d installed, %d bytes received, %d bytes on disk, Room() = %v",
+						"got %d snapshots created, want 1; %d installed, want 0; %d bytes received; %d on disk, want 0; Room() = %v",
 						leader.Metrics().SnapshotsCreated, m.SnapshotsInstalled, m.SnapshotBytesReceived, c.snapshotBytes(id),
 						restarted.Room())
 				}
@@ -224,7 +228,7 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 				capacity.Store(math.MaxInt32)
 				start := time.Now()
 				if c.awaitApplied(500); restarted.Room() != nil || time.Since(start) > 10*time.Second {
-					c.t.Errorf("the follower caught up %v after space was freed, and Room() = %v; want at most 10s and nil",
+					c.t.Errorf("got a catch-up time of %v after space was freed, want at most 10s; got Room() = %v, want nil",
 						time.Since(start), restarted.Room())
 				}
 			})
@@ -257,14 +261,14 @@ func TestCommandsThatFreeSpaceAreAcceptedOnFullDisks(t *testing.T) {
 		}
 		_, leader := c.leader()
 		setAllDisks(replica.Disk{Low: true, FreeBytes: 200, ReserveBytes: 1000})
-		for range 20 { // far more bytes than a low disk still accepts for commands in flight
+		for range 20 { // in total, far more bytes than a nearly full disk accepts for ordinary commands
 			c.wantDiskFull(leader)
 			c.mustPropose(leader, "del"+strings.Repeat("k", 100))
 		}
 		c.awaitApplied(20)
 		setAllDisks(almostFullDisk())
 		if _, err := leader.ProposeWait(context.Background(), []byte("del")); !errors.Is(err, replica.ErrDiskFull) {
-			t.Errorf("with one percent of the disk reserve free: got %v, want ErrDiskFull", err)
+			t.Errorf("delete with only one percent of the disk reserve free: got %v, want ErrDiskFull", err)
 		}
 	})
 }
@@ -275,7 +279,7 @@ func TestDeletesAreRefusedUnlessMajorityHasSpace(t *testing.T) {
 		withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 			id, leader := c.leader()
 			_, follower := c.follower()
-			if isLagging { // this follower has space for deletes, but not for the write that precedes them
+			if isLagging { // the follower has space for deletes, but cannot store the large write that precedes them
 				follower.SetDisk(lowDisk())
 				waitForHeartbeats()
 				c.mustPropose(leader, strings.Repeat("x", 500))
@@ -290,7 +294,8 @@ func TestDeletesAreRefusedUnlessMajorityHasSpace(t *testing.T) {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 			defer cancel()
 			_, err := leader.ProposeWait(ctx, []byte("del"))
-			if lastIndexAfter := leader.Status().LastIndex; !errors.Is(err, replica.ErrDiskFull) || lastIndexAfter != lastIndexBefore {
+			if lastIndexAfter := leader.Status().LastIndex; !errors.Is(err, replica.ErrDiskFull) ||
+				lastIndexAfter != lastIndexBefore {
 				c.t.Fatalf("lagging follower = %t: got %v and %d new entries, want ErrDiskFull and no new entries", isLagging, err,
 					lastIndexAfter-lastIndexBefore)
 			}

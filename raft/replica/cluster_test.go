@@ -65,7 +65,7 @@ type cluster struct {
 	t          *testing.T
 	network    *netmem.Network
 	logOptions logmem.Options
-	options    replica.Options // shared by all nodes; boot sets the dependencies and the ID
+	options    replica.Options // shared by all nodes; the boot method adds the dependencies and the node ID
 	mu         sync.Mutex      // guards nodes, which client goroutines read concurrently
 	nodes      map[raft.NodeID]*node
 	disks      map[raft.NodeID]*durableState
@@ -73,7 +73,7 @@ type cluster struct {
 	peers      map[raft.NodeID]string
 	startCount uint64
 
-	wrapTransport func(replica.Transport) replica.Transport // if set, applies to nodes started afterward
+	wrapTransport func(replica.Transport) replica.Transport // if set, wraps the transport of each node that starts later
 }
 
 // idMax is the largest node ID that a test may use.
@@ -106,7 +106,7 @@ func withClusterOptions(t *testing.T, n int, logOptions logmem.Options, options 
 		}
 		defer func() {
 			for _, n := range c.nodes {
-				_ = n.Halt() // some tests leave the node failed
+				_ = n.Halt() // some tests make a node fail, so Halt may return an error
 			}
 		}()
 		test(c)
@@ -132,7 +132,7 @@ func (c *cluster) newLog() *logmem.Log {
 	return log
 }
 
-// start boots a node from log and from the durable state of its state machine.
+// start boots a node from the given log and from the state that the node's state machine has persisted.
 func (c *cluster) start(id raft.NodeID, log *logmem.Log) *node {
 	c.t.Helper()
 	o := c.options
@@ -310,7 +310,7 @@ func (c *cluster) awaitApplied(n int) [][]byte {
 	return reference
 }
 
-// setLinksUp sets all links of a node down or up.
+// setLinksUp connects a node to all other nodes if up is true, and isolates the node otherwise.
 func (c *cluster) setLinksUp(id raft.NodeID, up bool) {
 	for peerID := range c.nodes {
 		c.network.SetLink(id, peerID, up)

@@ -19,8 +19,8 @@ func TestCompactionsAreStaggered(t *testing.T) {
 		}
 		firstLogBytes := pace.since.bytes
 		if otherID, isDuplicate := nodeBySize[firstLogBytes>>16]; isDuplicate || firstLogBytes > 1<<20 {
-			t.Errorf("server %d first compacts after %d KiB, want at most 1 MiB and a different size than server %d", id,
-				firstLogBytes>>10, otherID)
+			t.Errorf("server %d: got the first compaction after %d KiB, want at most 1 MiB and a size different from server %d",
+				id, firstLogBytes>>10, otherID)
 		}
 		nodeBySize[firstLogBytes>>16] = id
 		trigger.begin(&pace, 1, fullPeriod)
@@ -33,13 +33,14 @@ func TestCompactionsAreStaggered(t *testing.T) {
 	}
 }
 
-// A period is the amount of log growth between two compactions. Even if a node uses the short period, only one
-// compaction per full period may discard entries that lagging followers still need.
+// A period is the log growth between two compactions. The full period is the configured limit, and the short period is
+// 1/8 of that limit. A compaction normally retains the entries that any follower needs (waitsForAll). Once per full
+// period, a compaction ignores followers that lag by more than a full period (waitsForSome).
 func TestCompactionIgnoresLaggingFollowersOncePerFullPeriod(t *testing.T) {
 	trigger := newCompactionTrigger(Options{SnapshotLogBytes: 800, SnapshotLogEntries: 1000}.WithDefaults())
 	shortPeriod := trigger.period(true)
 	if shortPeriod != (logSize{entries: 125, bytes: 100}) || trigger.period(false) != trigger.max {
-		t.Errorf("got short period %+v and full period %+v, want 1/8 of the configured limits and the limits themselves",
+		t.Errorf("got short period %+v and full period %+v, want 1/8 of the configured limits and the full configured limits",
 			shortPeriod, trigger.period(false))
 	}
 	pace, lastFullPeriodIndex := compactionPace{}, raft.Index(0)
@@ -48,10 +49,10 @@ func TestCompactionIgnoresLaggingFollowersOncePerFullPeriod(t *testing.T) {
 		c := trigger.begin(&pace, applied, shortPeriod)
 		switch {
 		case applied%80 != 0 && c.waits != waitsForAll:
-			t.Fatalf("at index %d: the compaction does not wait for all followers", applied)
+			t.Fatalf("at index %d: the compaction does not retain entries for all followers", applied)
 		case applied%80 == 0:
 			if c.waits != waitsForSome || c.spare != lastFullPeriodIndex {
-				t.Fatalf("at index %d: got compaction %+v, want it to wait only for followers that have reached index %d", applied,
+				t.Fatalf("at index %d: got compaction %+v, want waitsForSome with the minimum match index %d", applied,
 					c, lastFullPeriodIndex)
 			}
 			lastFullPeriodIndex = applied
@@ -59,7 +60,7 @@ func TestCompactionIgnoresLaggingFollowersOncePerFullPeriod(t *testing.T) {
 	}
 	pace.since.add(80, 800)
 	if c := trigger.begin(&pace, 380, trigger.max); c.waits != waitsForSome || c.spare != lastFullPeriodIndex {
-		t.Errorf("after a full period: got compaction %+v, want it to wait only for followers that have reached index %d", c,
+		t.Errorf("after a full period: got compaction %+v, want waitsForSome with the minimum match index %d", c,
 			lastFullPeriodIndex)
 	}
 }
@@ -81,6 +82,7 @@ func TestCompactionKeepsFewerLargeEntries(t *testing.T) {
 	}
 	disabledTrigger := newCompactionTrigger(Options{SnapshotLogBytes: SnapshotOff, SnapshotKeepEntries: SnapshotKeepNone})
 	if !disabledTrigger.off || disabledTrigger.kept(logSize{entries: 1, bytes: 1}) != 0 {
-		t.Errorf("with SnapshotOff and SnapshotKeepNone: got trigger %+v, want it disabled and no entries retained", disabledTrigger)
+		t.Errorf("with SnapshotOff and SnapshotKeepNone: got trigger %+v, want a disabled trigger that retains no entries",
+			disabledTrigger)
 	}
 }

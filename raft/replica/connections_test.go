@@ -7,8 +7,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// A node suspects that a peer is down only when it loses its last connection to that peer. This must also work if a
-// burstSize of connection events exceeds the inbox's limit.
+// The transport reports each connect and disconnect to the event loop as a hint. A node suspects that a peer is down
+// only after losing the last connection to that peer. This must also work if a burst of hints overflows the loop's
+// inbox.
 func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
 	for _, burstSize := range []int{0, peerHintsMax - 1, peerHintsMax} {
 		core, err := raft.New(raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}, DisconnectHints: true}, raft.Boot{})
@@ -37,13 +38,12 @@ func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
 		deliverHints(0, peerHint{id: 3})
 		deliverHints(burstSize, disconnected)
 		if core.Leader() != 2 {
-			t.Fatalf("burst of %d events: the follower forgot its leader although one connection remains", burstSize)
+			t.Fatalf("burst of %d hints: the follower considers the leader down although one connection remains", burstSize)
 		}
 		deliverHints(burstSize, disconnected)
 		if core.Leader() != raft.None || core.Role() != raft.PreCandidate {
-			t.Errorf("burst of %d events: got role %v and leader %d after the last connection broke, want a pre-candidate",
-				burstSize,
-				core.Role(), core.Leader())
+			t.Errorf("burst of %d hints, all connections closed: got role %v and leader %d, want a pre-candidate and no leader",
+				burstSize, core.Role(), core.Leader())
 		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// hangingLog is a log whose compactions block until its channel is closed.
+// hangingLog is a log whose compactions block until resume is closed.
 type hangingLog struct {
 	*logmem.Log
 	resume chan struct{}
@@ -59,7 +59,7 @@ func TestLeadershipIsTransferredIfCompactionHangs(t *testing.T) {
 		newLeader := c.currentLeader()
 		c.nodes[id] = leader
 		if stalls := leader.events.ofKind(replica.EventDiskStall); newLeader == nil || len(stalls) != 1 {
-			t.Errorf("half an election timeout after the stall: want a new leader and one stall event; got the events %v",
+			t.Errorf("half an election timeout after the stall: got the events %v, want one stall event and a new leader",
 				leader.events.list)
 		}
 		release()
@@ -113,7 +113,7 @@ func TestLeadershipIsTransferredIfStateMachineHangs(t *testing.T) {
 		newLeader := c.currentLeader()
 		c.nodes[id] = leader
 		if newLeader == nil || leader.Metrics().DiskStalls != 1 {
-			t.Errorf("half an election timeout after the stall: want a new leader and DiskStalls = 1; got the events %v",
+			t.Errorf("half an election timeout after the stall: got the events %v, want one stall and a new leader",
 				leader.events.list)
 		}
 		close(resume)
@@ -121,8 +121,8 @@ func TestLeadershipIsTransferredIfStateMachineHangs(t *testing.T) {
 	})
 }
 
-// The age of a write is measured from when it is queued. The age of the second write therefore includes its wait for
-// the first.
+// The age of a log write is measured from the moment that the write is queued. The age of the second write therefore
+// includes the time spent waiting for the first write.
 func TestWriteAgeStartsWhenQueued(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored}
 	withClusterOptions(t, 1, logmem.Options{ManualSync: true}, o, func(c *cluster) {
@@ -156,7 +156,8 @@ func TestWriteAgeStartsWhenQueued(t *testing.T) {
 	})
 }
 
-// The age of a write includes its wait for a compaction, even if the compaction started after the write was queued.
+// The age of a log write includes the time spent waiting for a compaction, even if the compaction started after the
+// write was queued.
 func TestWriteAgeIncludesWaitForCompaction(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored, SnapshotKeepEntries: replica.SnapshotKeepNone}
 	withClusterOptions(t, 1, logmem.Options{ManualSync: true}, o, func(c *cluster) {
@@ -180,11 +181,11 @@ func TestWriteAgeIncludesWaitForCompaction(t *testing.T) {
 		compactResult := make(chan error, 1)
 		go func() { compactResult <- leader.Compact(context.Background()) }()
 		propose("second")
-		_ = leader.log.Sync() // syncs the first write; the second is batched with the compaction
+		_ = leader.log.Sync() // completes the first write; the second write is batched with the compaction
 		time.Sleep(10 * time.Millisecond)
 		propose("third")
 		time.Sleep(300 * time.Millisecond)
-		_ = leader.log.Sync() // the compaction hangs
+		_ = leader.log.Sync() // completes the second write; the compaction then hangs
 		time.Sleep(100 * time.Millisecond)
 		if age := leader.Metrics().OldestWriteAge; age < 400*time.Millisecond || age > 450*time.Millisecond {
 			t.Errorf("OldestWriteAge = %v while the third write is pending, want about 410ms", age)

@@ -1,17 +1,18 @@
 package replica
 
-// QueueUsage describes the contents of a replica's queues.
+// QueueUsage holds the number of bytes or items in each queue of a replica.
 type QueueUsage struct {
 	ProposalBytes, MessageBytes                 int
 	WriteBytes, ApplyBytes, StoreBytes          int
 	Fetches, ChunkReads, Compactions, Proposals int
 }
 
-// QueueUsage returns the current contents of the queues.
+// QueueUsage returns the current size of each queue.
 func (r *Replica) QueueUsage() QueueUsage {
 	var usage QueueUsage
 	r.inbox.mu.Lock()
-	usage.ProposalBytes, usage.MessageBytes, usage.Proposals = r.inbox.proposalBytes, r.inbox.messageBytes, len(r.inbox.todo.proposals)
+	usage.ProposalBytes, usage.MessageBytes, usage.Proposals = r.inbox.proposalBytes, r.inbox.messageBytes,
+		len(r.inbox.todo.proposals)
 	r.inbox.mu.Unlock()
 	r.writes.each(func(t *writeTask) {
 		for i := range t.spans {

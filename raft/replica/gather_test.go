@@ -8,8 +8,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// yieldingLoop is the event loop of a single node, which the test steps manually. Before a leader drains its inbox, it
-// yields the processor so that more requests can join the batch (loop.gather). Here each yield takes yieldTime.
+// yieldingLoop is the event loop of a single node, which the test steps manually. Before draining the inbox, a leader
+// yields the CPU so that more requests can join the batch (see loop.gather). In these tests, each yield takes
+// yieldTime.
 type yieldingLoop struct {
 	loop
 	yieldTime time.Duration
@@ -45,8 +46,8 @@ func (g *yieldingLoop) becomeLeader(t *testing.T) *yieldingLoop {
 	return nil
 }
 
-// iterate queues one proposal and, if add is not nil, the work that add posts. It then runs one iteration of the loop,
-// and reports whether the loop yielded.
+// iterate queues one proposal, and calls addWork (if not nil) to queue more work. It then runs one iteration of the
+// loop, and reports whether the loop yielded.
 func (g *yieldingLoop) iterate(t *testing.T, addWork func(*work)) bool {
 	t.Helper()
 	yieldsBefore := g.yields
@@ -64,7 +65,7 @@ func (g *yieldingLoop) iterate(t *testing.T, addWork func(*work)) bool {
 func TestLeaderYieldsOnlyIfRequestsAreQueued(t *testing.T) {
 	g := newYieldingLoop(t)
 	if g.iterate(t, nil) {
-		t.Error("a follower yielded, want no yield because it rejects proposals anyway")
+		t.Error("the node yielded as a follower, want no yield because followers reject proposals")
 	}
 	g.becomeLeader(t)
 	addHeartbeat := func(w *work) { w.messages = append(w.messages, raft.Message{Kind: raft.MsgHeartbeat}) }
@@ -82,13 +83,13 @@ func TestLeaderYieldsOnlyIfRequestsAreQueued(t *testing.T) {
 	}
 }
 
-// If other goroutines are CPU-bound, a yield lasts for their whole time slices. The loop must then yield only rarely.
+// If other goroutines are CPU-bound, a yield lasts until their time slices end. The loop must then yield only rarely.
 func TestLoopYieldsLessOftenAfterLongYields(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newYieldingLoop(t).becomeLeader(t)
 		g.yieldTime = 20 * time.Millisecond
 		if !g.iterate(t, nil) || g.iterate(t, nil) {
-			t.Error("want the first iteration to yield, and the iteration right after that long yield not to")
+			t.Error("want a yield in the first iteration, and no yield in the iteration that follows a long yield")
 		}
 		time.Sleep(gatherPauseMin)
 		if !g.iterate(t, nil) {
@@ -116,7 +117,7 @@ func TestLoopKeepsYieldingIfLongYieldsAreRare(t *testing.T) {
 			time.Sleep(time.Millisecond)
 		}
 		if g.yields < iterations*8/10 {
-			t.Errorf("%d yields in %d iterations, want at least 80%%", g.yields, iterations)
+			t.Errorf("got %d yields in %d iterations, want a yield in at least 80%% of the iterations", g.yields, iterations)
 		}
 	})
 }

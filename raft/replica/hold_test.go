@@ -7,8 +7,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// A leader holds new proposals back until the current replication round commits, to form larger batches. It does so
-// only if many proposals are in flight and rounds take less than proposalHold.max.
+// To form larger batches, a leader holds new proposals back in l.backlog until the entries of the current replication
+// round commit. The leader does so only if many proposals are in flight and a round takes less than the maximum hold
+// time, proposalHold.max.
 func TestProposalsAreHeldOnlyUnderLoadWithFastCommits(t *testing.T) {
 	const ms = time.Millisecond
 	l := newLeaderLoop(t, 1000, 1<<20)

@@ -19,7 +19,8 @@ func TestInboxRejectsProposalsAtEntryLimit(t *testing.T) {
 	}
 }
 
-// The inbox accepts the longest prefix of a batch that fits.
+// The inbox is the bounded input queue of the event loop. If a batch of proposals does not fit, the inbox accepts as
+// many proposals as fit, in order.
 func TestInboxAcceptsPrefixOfBatch(t *testing.T) {
 	in := newInbox(3, 1<<20)
 	batch := []*Proposal{{}, {}, {}, {}, {}}
@@ -76,7 +77,7 @@ func TestClosedInboxRefusesEverything(t *testing.T) {
 	in := newInbox(3, 1<<20)
 	in.close()
 	if _, err := in.propose([]*Proposal{{}}); !errors.Is(err, raft.ErrClosed) || !Definite(err) {
-		t.Errorf("got %v, want ErrClosed with Definite(err) = true", err)
+		t.Errorf("got %v, want ErrClosed, marked as a definite failure", err)
 	}
 	if in.post(func(*work) { t.Error("a closed inbox ran the posted function") }) {
 		t.Error("post on a closed inbox returned true")
@@ -95,6 +96,6 @@ func TestInboxTakeReleasesPreviousBatch(t *testing.T) {
 	previousBatch := w.proposals[:1]
 	in.take(&w)
 	if len(w.proposals) != 0 || previousBatch[0] != nil {
-		t.Errorf("the previous batch is still referenced: %v", previousBatch)
+		t.Errorf("got the previous batch %v after the next take, want its elements set to nil", previousBatch)
 	}
 }

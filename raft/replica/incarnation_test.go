@@ -8,7 +8,8 @@ import (
 	"github.com/raftmark/raftmark/storage/pebble"
 )
 
-// Each start needs a new incarnation, so that replies to reads from before a restart are not mistaken for current ones.
+// An incarnation number identifies one start of a node. Each start needs a new number, so that the node can ignore
+// replies to read requests that it sent before a restart.
 func TestDefaultIncarnationDiffersPerStart(t *testing.T) {
 	dir := t.TempDir()
 	for want := uint64(1); want <= 2; want++ {

@@ -28,9 +28,10 @@ func TestLatencyIsRecordedOnlyForAppliedProposals(t *testing.T) {
 	var m latencyMeter
 	proposals := []*Proposal{{ID: raft.EntryID{Index: 1}, proposed: time.Second}, {ID: raft.EntryID{Index: 2}}}
 	m.applied(3*time.Second, 4*time.Second, proposals, 1)
-	if proposalLatency, applyLatency := m.proposal.get(), m.apply.get(); proposalLatency.Count != 1 || math.Round(proposalLatency.Seconds) != 3 || math.Round(applyLatency.Seconds) != 1 {
-		t.Errorf("got proposal latencies %+v and Apply latencies %+v, want one proposal of 3 s and one Apply call of 1 s", proposalLatency,
-			applyLatency)
+	if proposalLatency, applyLatency := m.proposal.get(), m.apply.get(); proposalLatency.Count != 1 ||
+		math.Round(proposalLatency.Seconds) != 3 || math.Round(applyLatency.Seconds) != 1 {
+		t.Errorf("got proposal latencies %+v and Apply latencies %+v, want one proposal of 3 s and one Apply call of 1 s",
+			proposalLatency, applyLatency)
 	}
 }
 

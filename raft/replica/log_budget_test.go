@@ -45,9 +45,8 @@ func TestLogStaysWithinSizeLimitIfCompactionIsBlocked(t *testing.T) {
 		for id, n := range c.nodes {
 			if m := n.Metrics(); m.LogBytes > int64(o.LogBytesMax+o.LogBytesMax/4) || m.LogBytesMax != int64(o.LogBytesMax) {
 				t.Errorf(
-					"node %d: got LogBytes = %d, want at most 1.25 times LogBytesMax; got LogBytesMax = %d, want the option's value",
-					id,
-					m.LogBytes, m.LogBytesMax)
+					"node %d: got LogBytes = %d and LogBytesMax = %d, want at most 80 KiB and exactly 64 KiB",
+					id, m.LogBytes, m.LogBytesMax)
 			}
 		}
 		for _, disk := range c.disks {
@@ -62,7 +61,7 @@ func TestLogStaysWithinSizeLimitIfCompactionIsBlocked(t *testing.T) {
 	})
 }
 
-// hangingSnapshots blocks each Store until its channel is closed.
+// hangingSnapshots is a snapshot store that blocks each Store call until resume is closed.
 type hangingSnapshots struct {
 	replica.Snapshots
 	resume chan struct{}
@@ -73,8 +72,8 @@ func (s hangingSnapshots) Store(c raft.Chunk) error {
 	return s.Snapshots.Store(c)
 }
 
-// The leader compacts its log to stay within LogBytesMax, even if a follower that is receiving a snapshot needs the
-// entries.
+// The leader compacts the log to stay within LogBytesMax, even if a follower will need the compacted entries after
+// installing a snapshot.
 func TestLogSizeLimitIsEnforcedDuringSnapshotTransfer(t *testing.T) {
 	o := smallLogOptions()
 	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {

@@ -11,8 +11,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// LogChain returns a hash chain over the index, term, kind and data of each entry in a range. The hash is equal on all
-// nodes, and differs between ranges.
+// LogChain returns a chained hash of the index, term, kind and data of all entries in a range. All nodes must return
+// the same hash for the same range, and different ranges must have different hashes.
 func TestLogChain(t *testing.T) {
 	options := replica.Options{SnapshotKeepEntries: replica.SnapshotKeepNone}
 	withClusterOptions(t, 3, logmem.Options{}, options, func(c *cluster) {
@@ -40,12 +40,14 @@ func TestLogChain(t *testing.T) {
 		}
 		for _, indexRange := range [][2]raft.Index{{1, commitIndex}, {0, commitIndex - 1}, {0, 0}} {
 			if got, err := leader.LogChain(context.Background(), indexRange[0], indexRange[1]); err != nil || got == want {
-				t.Errorf("range (%d, %d]: got %v, %v, want a hash that differs from the hash of the whole log", indexRange[0], indexRange[1],
-					got, err)
+				t.Errorf("range (%d, %d]: got %v, %v, want a hash that differs from the hash of the whole log", indexRange[0],
+					indexRange[1], got, err)
 			}
 		}
 		for _, indexRange := range [][2]raft.Index{{0, commitIndex + 1000}, {2, 1}} {
-			if _, err := leader.LogChain(context.Background(), indexRange[0], indexRange[1]); !errors.Is(err, raft.ErrOutOfRange) {
+			if _, err := leader.LogChain(
+				context.Background(), indexRange[0], indexRange[1],
+			); !errors.Is(err, raft.ErrOutOfRange) {
 				t.Errorf("range (%d, %d]: got %v, want %v", indexRange[0], indexRange[1], err, raft.ErrOutOfRange)
 			}
 		}

@@ -7,13 +7,13 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// logMeter estimates the size of the log. The test compares it with a model that tracks the size of each entry, through
-// appends, truncations and compactions.
+// logMeter estimates the size of the log. The test performs random appends, truncations and compactions, and compares
+// the estimate with the exact sum of the entry sizes.
 func TestLogMeterMatchesExactModel(t *testing.T) {
 	for seed := range uint64(10) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		var m logMeter
-		var sizes []int // sizes of the entries in (first, first+len]
+		var sizes []int // size of each entry after firstIndex
 		firstIndex := raft.Index(0)
 		for step := range 5_000 {
 			lastIndex := firstIndex + raft.Index(len(sizes))
@@ -47,7 +47,7 @@ func TestLogMeterMatchesExactModel(t *testing.T) {
 	}
 }
 
-// logMeter stores one size per run of consecutive entries. The number of runs must stay bounded.
+// logMeter groups consecutive entries into runs, and stores one size per run. The number of runs must stay bounded.
 func TestLogMeterIsBounded(t *testing.T) {
 	var m logMeter
 	const size = 1 << 20

@@ -58,7 +58,7 @@ func TestMembershipChangesUnderLoad(t *testing.T) {
 		c.awaitMembers("1 2 3 4 5")
 		id, oldLeader := c.leader()
 		removedID := id%3 + 1
-		c.changeConfig(raft.Change{Kind: raft.Remove, ID: id}, raft.Change{Kind: raft.Remove, ID: removedID}) // includes the leader
+		c.changeConfig(raft.Change{Kind: raft.Remove, ID: id}, raft.Change{Kind: raft.Remove, ID: removedID})
 		c.await("the removed leader steps down", func() bool { return oldLeader.Status().Role != raft.Leader })
 		for _, removed := range []raft.NodeID{id, removedID} {
 			n := c.nodes[removed]
@@ -74,7 +74,7 @@ func TestMembershipChangesUnderLoad(t *testing.T) {
 		time.Sleep(200 * time.Millisecond)
 		c.checkNoneLost(stopWriters())
 		if n := c.nodes[5]; n.Metrics().SnapshotsInstalled == 0 {
-			t.Errorf("node 5 joined without a snapshot: %+v", n.Status())
+			t.Errorf("node 5 installed no snapshot, want at least one; status: %+v", n.Status())
 		}
 	})
 }
@@ -92,7 +92,8 @@ func TestConfigurationsAreReported(t *testing.T) {
 			}
 			m, ok := configEvents[len(configEvents)-1].Configuration.Member(4)
 			if !ok || m.Address != "mem:4" {
-				t.Errorf("node %d reported the configurations %v, want the last one to include node 4 and its address", id, configEvents)
+				t.Errorf("node %d: got the configuration events %v, want the last event to include node 4 and its address", id,
+					configEvents)
 			}
 			if initialConfig := configEvents[0].Configuration.String(); id != 4 && initialConfig != "1 2 3" {
 				t.Errorf("node %d reported configuration %v at startup, want 1 2 3", id, initialConfig)
@@ -117,7 +118,7 @@ func TestImpossibleChangesAreRefused(t *testing.T) {
 			{follower, []raft.Change{{Kind: raft.Remove, ID: 2}}, replica.ErrNotLeader{Leader: id}},
 		} {
 			if err := tc.n.ChangeConfig(ctx, tc.changes); !errors.Is(err, tc.want) || !replica.Definite(err) {
-				t.Errorf("ChangeConfig(%v): got %v, want %v with Definite(err) = true", tc.changes, err, tc.want)
+				t.Errorf("ChangeConfig(%v): got %v, want %v, marked as a definite failure", tc.changes, err, tc.want)
 			}
 		}
 		if err := leader.Transfer(ctx, 7); !errors.Is(err, raft.ErrNotMember) {
@@ -136,7 +137,8 @@ func TestReplacedConfigChangeReturnsErrRolledBack(t *testing.T) {
 		c.setLinksUp(id, false)
 		outcome := make(chan error, 1)
 		go func() {
-			outcome <- oldLeader.ChangeConfig(context.Background(), []raft.Change{{Kind: raft.AddLearner, ID: 4, Address: "mem:4"}})
+			outcome <- oldLeader.ChangeConfig(context.Background(),
+				[]raft.Change{{Kind: raft.AddLearner, ID: 4, Address: "mem:4"}})
 		}()
 		c.await("another node is leader", func() bool { leaderID, _ := c.leader(); return leaderID != id })
 		_, newLeader := c.leader()
@@ -181,7 +183,8 @@ func TestWipedNodeIsDetectedAndReplaced(t *testing.T) {
 	})
 }
 
-// proposeUnderLoad runs n writers that propose on one node until they fail. The channel receives each writer's error.
+// proposeUnderLoad runs n writers that propose on the target node. Each writer stops at its first error, and sends that
+// error to the returned channel.
 func (c *cluster) proposeUnderLoad(target *node, n int) (outcomes <-chan error) {
 	errs := make(chan error, n)
 	for i := range n {
@@ -215,7 +218,7 @@ func TestLeaderThatRemovesItselfCompletesAllProposals(t *testing.T) {
 		_, outcomes := c.removeLeaderUnderLoad(writers)
 		for range writers {
 			if err := <-outcomes; !replica.Definite(err) {
-				t.Errorf("got %v from a healthy cluster, want an error that guarantees that the proposal was not applied", err)
+				t.Errorf("got %v, want a definite failure (one that guarantees that the proposal was not applied)", err)
 			}
 		}
 	})
@@ -226,7 +229,7 @@ func TestIsolatedRemovedLeaderFailsItsProposals(t *testing.T) {
 		const writers = 32
 		id, outcomes := c.removeLeaderUnderLoad(writers)
 		leader := c.nodes[id]
-		c.setLinksUp(id, false) // the leader's removal is committed, but its later proposals are not
+		c.setLinksUp(id, false) // the removal is committed, but the proposals after the removal are not
 		c.await("the removed leader steps down", func() bool { return leader.Status().Role != raft.Leader })
 		unknownCount := 0
 		for range writers {
@@ -240,7 +243,7 @@ func TestIsolatedRemovedLeaderFailsItsProposals(t *testing.T) {
 			}
 		}
 		if unknownCount == 0 {
-			t.Error("no proposal failed with ErrUnknown, want at least one that was in flight")
+			t.Error("no proposal failed with ErrUnknown, want that error for the proposals that were in flight")
 		}
 	})
 }

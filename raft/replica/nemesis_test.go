@@ -17,9 +17,9 @@ import (
 type nemesis struct {
 	*cluster
 	rng         *rand.Rand
-	crashedLogs map[raft.NodeID]*logmem.Log // crashed members
+	crashedLogs map[raft.NodeID]*logmem.Log // logs of the crashed members
 	nextID      raft.NodeID                 // ID of the next member to add
-	isolatedID  raft.NodeID                 // randomMember whose links are cut
+	isolatedID  raft.NodeID                 // member whose links are cut, or raft.None
 }
 
 // The cluster goes through crashes, partitions, compactions, leadership transfers and membership changes. The seed
@@ -49,7 +49,7 @@ func TestNoWriteIsLostUnderRandomFaults(t *testing.T) {
 	}
 }
 
-// step performs one random operation. At most one member is down or cut off at a time.
+// step performs one random operation. At most one member is crashed or isolated at a time.
 func (nem *nemesis) step() {
 	healthy := len(nem.crashedLogs) == 0 && nem.isolatedID == raft.None
 	ctx, cancel := context.WithTimeout(context.Background(), 500*time.Millisecond)
@@ -126,7 +126,8 @@ func (nem *nemesis) changeMembership(ctx context.Context, leader *node) {
 	}
 }
 
-// readUnderLoad runs n clients until stop is called. Each writes a command, and then reads it on every node.
+// readUnderLoad runs n clients until stop is called. Each client repeatedly writes a command, and then checks that a
+// read on every node observes the command.
 func (c *cluster) readUnderLoad(n int) (stopWriters func()) {
 	quit := make(chan struct{})
 	var readers sync.WaitGroup

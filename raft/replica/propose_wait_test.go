@@ -14,8 +14,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// ProposeWait reuses Proposal objects. If a caller gives up, the replica still owns that caller's Proposal. Reusing it
-// too early would give the next caller a wrong result, or propose a wrong command.
+// ProposeWait reuses Proposal objects. If a caller's context is canceled, the replica still uses that caller's
+// Proposal. Reusing the Proposal too early would give the next caller a wrong result, or propose a wrong command.
 func TestCanceledProposeWaitDoesNotAffectOtherCallers(t *testing.T) {
 	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
@@ -29,7 +29,7 @@ func TestCanceledProposeWaitDoesNotAffectOtherCallers(t *testing.T) {
 					data := binary.BigEndian.AppendUint32(nil, uint32(caller*rounds+round))
 					ctx, cancel := context.WithTimeout(c.t.Context(), time.Minute)
 					if round%2 == 0 {
-						cancel() // the result arrives after the caller has given up
+						cancel() // the result arrives after the cancellation
 					}
 					result, err := leader.ProposeWait(ctx, data)
 					cancel()
@@ -48,7 +48,7 @@ func TestCanceledProposeWaitDoesNotAffectOtherCallers(t *testing.T) {
 		}
 		wg.Wait()
 		if canceledCount == 0 {
-			t.Error("no caller gave up, so the test checked nothing")
+			t.Error("no call returned early because of a canceled context, so that case is untested")
 		}
 		applyCounts := map[string]int{}
 		c.mustPropose(leader, "the last") // all earlier commands are applied before this one

@@ -71,16 +71,16 @@ func (c *cluster) checkQueueLimits(n *node) {
 		name        string
 		size, limit int
 	}{
-		{"proposals", usage.ProposalBytes, o.QueueBytesMax + maxItemBytes},
-		{"messages", usage.MessageBytes, o.QueueBytesMax + maxItemBytes},
-		{"writes", usage.WriteBytes, o.Core.UncommittedBytesMax + o.Core.InflightBytesMax + maxItemBytes},
-		{"applies", usage.ApplyBytes, o.Core.ApplyBytesMax + maxItemBytes},
-		{"chunks to store", usage.StoreBytes, o.Core.SnapshotInflightBytes + maxItemBytes},
-		{"chunks to read", usage.ChunkReads, len(o.Core.Voters)},
-		{"fetches", usage.Fetches, len(o.Core.Voters)},
-		{"compactions", usage.Compactions, 1},
-		{"tail", s.TailBytes, o.Core.TailBytesMax + o.Core.UncommittedBytesMax + maxItemBytes},
-		{"log", int(m.LogBytes), o.LogBytesMax + o.Core.UncommittedBytesMax + maxItemBytes},
+		{"queued proposal bytes", usage.ProposalBytes, o.QueueBytesMax + maxItemBytes},
+		{"queued message bytes", usage.MessageBytes, o.QueueBytesMax + maxItemBytes},
+		{"bytes queued for writing", usage.WriteBytes, o.Core.UncommittedBytesMax + o.Core.InflightBytesMax + maxItemBytes},
+		{"bytes queued for applying", usage.ApplyBytes, o.Core.ApplyBytesMax + maxItemBytes},
+		{"snapshot bytes queued for storing", usage.StoreBytes, o.Core.SnapshotInflightBytes + maxItemBytes},
+		{"queued snapshot chunk reads", usage.ChunkReads, len(o.Core.Voters)},
+		{"queued log reads", usage.Fetches, len(o.Core.Voters)},
+		{"queued compactions", usage.Compactions, 1},
+		{"bytes in the in-memory log tail", s.TailBytes, o.Core.TailBytesMax + o.Core.UncommittedBytesMax + maxItemBytes},
+		{"bytes in the log", int(m.LogBytes), o.LogBytesMax + o.Core.UncommittedBytesMax + maxItemBytes},
 	} {
 		if row.size > row.limit {
 			c.t.Errorf("node %d: %s: got %d, want at most %d", s.ID, row.name, row.size, row.limit)
@@ -100,7 +100,7 @@ func TestQueuesStayWithinTheirLimits(t *testing.T) {
 		name   string
 		inject func(c *cluster, leader, follower raft.NodeID) (repair func())
 	}{
-		{"a follower is cut off", func(c *cluster, _, follower raft.NodeID) func() {
+		{"a follower is isolated", func(c *cluster, _, follower raft.NodeID) func() {
 			c.setLinksUp(follower, false)
 			return func() { c.setLinksUp(follower, true) }
 		}},

@@ -73,7 +73,8 @@ func (c *cluster) readRepeatedly(n *node, acked *atomic.Int64, quit <-chan struc
 			c.t.Errorf("read index is %d, but the state machine has applied only %d", index, applied)
 		}
 		if got := len(n.stateMachine.list()); got < ackedBefore {
-			c.t.Errorf("a read saw %d commands, but %d were acknowledged before it", got, ackedBefore)
+			c.t.Errorf("a read saw %d commands, want at least the %d commands that were acknowledged before the read", got,
+				ackedBefore)
 		}
 		time.Sleep(time.Millisecond)
 	}
@@ -180,17 +181,19 @@ func TestReadsAreBounded(t *testing.T) {
 			}
 		}
 		if rejectedCount != 10 || leader.Metrics().ReadsBusy != 10 {
-			t.Errorf("%d of 20 reads were rejected with ReadsMax = 10, want 10", rejectedCount)
+			t.Errorf("got %d of 20 reads rejected with ReadsMax = 10, want 10 rejected", rejectedCount)
 		}
 	})
 }
 
-// One Read can stand for several client reads (Read.Count). All of them count toward ReadsMax.
+// One Read can represent several client reads (Read.Count). Each client read counts toward ReadsMax.
 func TestBatchedReadsCountTowardReadsMax(t *testing.T) {
 	withClusterOptions(t, 3, logmem.Options{}, replica.Options{ReadsMax: 10}, func(c *cluster) {
 		id, leader := c.leader()
 		outcomes := make(chan error, 2)
-		submitRead := func() { leader.Read(&replica.Read{Count: 16, Done: func(read *replica.Read) { outcomes <- read.Err }}) }
+		submitRead := func() {
+			leader.Read(&replica.Read{Count: 16, Done: func(read *replica.Read) { outcomes <- read.Err }})
+		}
 		submitRead()
 		if err := <-outcomes; err != nil {
 			t.Errorf("a Read whose Count exceeds ReadsMax, on an idle leader: got %v, want success", err)
@@ -199,7 +202,8 @@ func TestBatchedReadsCountTowardReadsMax(t *testing.T) {
 		for range 2 {
 			submitRead()
 			submitRead()
-			if firstErr, secondErr := <-outcomes, <-outcomes; !errors.Is(firstErr, raft.ErrBusy) || !errors.Is(secondErr, replica.ErrUnconfirmed) {
+			if firstErr, secondErr := <-outcomes, <-outcomes; !errors.Is(firstErr, raft.ErrBusy) ||
+				!errors.Is(secondErr, replica.ErrUnconfirmed) {
 				t.Errorf("two reads on an isolated leader: got %v and %v, want ErrBusy and ErrUnconfirmed", firstErr, secondErr)
 			}
 		}

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The applier's queue can close while the event loop processes a Ready. The loop must then itself complete the
-// proposals that it can no longer pass to the applier.
+// The applier is the goroutine that applies committed entries and completes their proposals. The applier's queue can
+// close while the event loop processes a raft.Ready. The event loop must then complete those proposals itself.
 func TestProposalsCompleteWhenApplierExitsDuringReady(t *testing.T) {
 	l := &loop{Replica: &Replica{applies: newQueue[applyTask]()}}
 	var outcomes []error

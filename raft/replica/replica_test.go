@@ -52,7 +52,7 @@ func TestFollowerRedirectsProposalToLeader(t *testing.T) {
 		_, err := c.nodes[id%3+1].ProposeWait(context.Background(), []byte("b"))
 		var notLeader replica.ErrNotLeader
 		if !errors.As(err, &notLeader) || notLeader.Leader != id || !replica.Definite(err) {
-			t.Errorf("got %v, want ErrNotLeader with leader %d and Definite(err) = true", err, id)
+			t.Errorf("got %v, want ErrNotLeader with leader %d, marked as a definite failure", err, id)
 		}
 	})
 }
@@ -79,7 +79,7 @@ func TestNothingIsAcknowledgedBeforeAMajorityHasSynced(t *testing.T) {
 		if err := <-done; err != nil {
 			t.Errorf("with the entry durable on 2 of 3 nodes: got %v, want success", err)
 		}
-		stopSyncing = c.syncAll() // so that Stop does not wait for a disk
+		stopSyncing = c.syncAll() // Stop would otherwise wait forever for a sync
 		for _, n := range c.nodes {
 			if err := n.stop(); err != nil {
 				t.Error(err)
@@ -152,8 +152,9 @@ func TestGroupCommitMergesConcurrentWrites(t *testing.T) {
 		}
 		wg.Wait()
 		m := leader.Metrics()
-		if writes, entries := m.Writes-initialMetrics.Writes, m.WrittenEntries-initialMetrics.WrittenEntries; writes*4 > entries {
-			t.Errorf("%d entries took %d synced writes, want at least 4 entries per write", entries, writes)
+		if writes, entries := m.Writes-initialMetrics.Writes,
+			m.WrittenEntries-initialMetrics.WrittenEntries; writes*4 > entries {
+			t.Errorf("got %d entries in %d synced writes, want at least 4 entries per write", entries, writes)
 		}
 	})
 }
@@ -206,7 +207,7 @@ func TestFailedSyncIsNeverAcknowledged(t *testing.T) {
 			_, err := leader.ProposeWait(context.Background(), []byte("x"))
 			outcome <- err
 		}()
-		synctest.Wait() // appended, but not synced
+		synctest.Wait() // the entry is now appended, but not synced
 		leader.log.Fail(errors.New("sync failed"))
 		if err := <-outcome; !errors.Is(err, replica.ErrUnknown) {
 			t.Errorf("got %v, want ErrUnknown: the entry may or may not be durable", err)
@@ -231,7 +232,7 @@ func TestStalledDiskEndsLeadership(t *testing.T) {
 		c.mustPropose(newLeader, "after")
 		if s := leader.Status(); s.Role == raft.Leader || s.Term > newLeader.Status().Term {
 			t.Errorf(
-				"the node with the stalled disk is %v in term %d, want it to step down without a term above the new leader's",
+				"node with the stalled disk: got role %v and term %d, want a non-leader role and at most the new leader's term",
 				s.Role, s.Term)
 		}
 		if age := leader.Metrics().OldestWriteAge; age < time.Second {
@@ -241,7 +242,7 @@ func TestStalledDiskEndsLeadership(t *testing.T) {
 		c.nodes[id] = leader
 		stopSyncing = c.syncAll() // the disk recovers
 		if err := <-outcome; err != nil {
-			t.Errorf("proposal that the next leader committed: got %v, want success", err)
+			t.Errorf("proposal committed by the new leader: got %v, want success", err)
 		}
 		c.awaitApplied(2)
 		for _, n := range c.nodes {
@@ -350,7 +351,7 @@ func TestStartRefusesBadOptions(t *testing.T) {
 		"ID: 1 is not one of the servers", "TickInterval: 1ns", "Log, Transport, Machine, Snapshots",
 	} {
 		if err == nil || !bytes.Contains([]byte(err.Error()), []byte(want)) {
-			t.Errorf("got %v, want it to name %q", err, want)
+			t.Errorf("got %v, want an error that contains %q", err, want)
 		}
 	}
 }

@@ -23,14 +23,14 @@ func frequentCompactionOptions() replica.Options {
 	}
 }
 
-// A former leader that restarts soon must catch up from the new leader's log, without a snapshot. This must work
-// although compactions are frequent and the new leader has not heard from that node in the current term.
+// A former leader that restarts soon after a crash must catch up from the new leader's log, without a snapshot. The new
+// leader must retain the entries even though it compacts frequently and has not yet heard from the former leader.
 func TestCompactionRetainsEntriesForPreviousLeader(t *testing.T) {
 	withClusterOptions(t, 3, logmem.Options{}, frequentCompactionOptions(), func(c *cluster) {
 		id, leader := c.leader()
 		for i := range 200 {
 			c.mustPropose(leader, "x")
-			if i%10 == 9 { // otherwise the next leader may receive a snapshot, and lack the earlier entries
+			if i%10 == 9 { // keep the followers up to date, so that the next leader has all entries in its log
 				c.awaitApplied(i + 1)
 			}
 		}
@@ -87,18 +87,19 @@ func TestLogIsCompacted(t *testing.T) {
 			retainedEntries, compactionEvents := s.LastIndex-s.FirstIndex, len(n.events.ofKind(replica.EventCompacted))
 			if retainedEntries > 250 || m.Compactions < 5 || compactionEvents < 5 {
 				t.Errorf(
-					"node %d retains %d entries after %d compactions, want at most 250 entries and at least 5 reported compactions",
+					"node %d: got %d retained entries and %d compactions, want at most 250 entries and at least 5 compactions",
 					id, retainedEntries, m.Compactions)
 			}
 			if m.SnapshotsSent+m.CompactionsFailed > 0 {
-				t.Errorf("node %d sent %d snapshots to up-to-date followers; %d compactions failed",
+				t.Errorf("node %d: got %d snapshots sent and %d failed compactions, want 0 and 0",
 					id, m.SnapshotsSent, m.CompactionsFailed)
 			}
 		}
 		id, n := c.follower()
 		commandsBeforeCrash := n.stateMachine.list()
 		crashedLog := c.crash(id)
-		if restarted := c.start(id, crashedLog); len(restarted.stateMachine.list()) < 700 || len(commandsBeforeCrash) != 1000 {
+		if restarted := c.start(id, crashedLog); len(restarted.stateMachine.list()) < 700 ||
+			len(commandsBeforeCrash) != 1000 {
 			t.Errorf("after a crash, the state machine recovered %d of %d commands, want at least 700 of 1000",
 				len(restarted.stateMachine.list()), len(commandsBeforeCrash))
 		}
@@ -124,7 +125,7 @@ func TestCompactOnDemand(t *testing.T) {
 		}
 		s := leader.Status()
 		if retainedEntries := s.LastIndex - s.FirstIndex; retainedEntries != 20 {
-			t.Errorf("%d entries are kept, want 20", retainedEntries)
+			t.Errorf("got %d retained entries, want 20", retainedEntries)
 		}
 		if _, err := leader.log.Read(0, 1, 1); !errors.Is(err, raft.ErrCompacted) {
 			t.Errorf("reading the first entry from the log: got %v, want ErrCompacted", err)
@@ -186,14 +187,15 @@ func TestSlowSnapshotsDoNotDelayCommits(t *testing.T) {
 		}
 		c.await("the snapshot is installed", func() bool { return restarted.Metrics().SnapshotsInstalled > 0 })
 		c.awaitApplied(6_000)
-		if currentLeaderID, _ := c.leader(); currentLeaderID != leaderID || len(restarted.events.ofKind(replica.EventCampaign)) > 0 {
-			t.Errorf("the leader is node %d, want node %d and no campaign by the restarted follower; its events: %v", currentLeaderID,
-				leaderID, restarted.events.list)
+		if currentLeaderID, _ := c.leader(); currentLeaderID != leaderID ||
+			len(restarted.events.ofKind(replica.EventCampaign)) > 0 {
+			t.Errorf("got leader %d, want leader %d and no election started by the restarted follower; follower events: %v",
+				currentLeaderID, leaderID, restarted.events.list)
 		}
 	})
 }
 
-// checkSnapshotDiscarded stops a node, and checks that it has removed the snapshot that it installed.
+// checkSnapshotDiscarded stops a node, and checks that the node has deleted the snapshot file after installing it.
 func (c *cluster) checkSnapshotDiscarded(id raft.NodeID) {
 	c.t.Helper()
 	synctest.Wait()
@@ -207,15 +209,15 @@ func (c *cluster) checkSnapshotDiscarded(id raft.NodeID) {
 	}
 }
 
-// injectedFailure simulates a power loss at one step of a snapshot's creation or installation.
+// injectedFailure specifies the step of creating or installing a snapshot at which a simulated failure occurs.
 type injectedFailure struct {
 	step                string
-	chunksBeforeFailure int // number of chunks to store before failing
+	chunksBeforeFailure int // used by the step "during transfer"
 }
 
 var errPower = errors.New("power lost")
 
-// failingLog is a log that fails in Compact, at the step that f names.
+// failingLog is a log whose Compact fails before or after resetting the log, depending on failure.step.
 type failingLog struct {
 	*logmem.Log
 	failure *injectedFailure
@@ -232,7 +234,7 @@ func (l failingLog) Compact(s raft.Snapshot) error {
 	return err
 }
 
-// failingSnapshots is a snapshot store that fails at the step that f names.
+// failingSnapshots is a snapshot store whose Create, Store or Discard fails, depending on failure.step.
 type failingSnapshots struct {
 	replica.Snapshots
 	failure *injectedFailure
@@ -298,7 +300,7 @@ func TestCrashAtEachStepOfAnInstall(t *testing.T) {
 				c.mustPropose(leader, "last")
 				c.awaitApplied(501)
 				if s := restarted.Status(); s.FirstIndex == 0 {
-					t.Errorf("the log still begins at the first entry: %+v", s)
+					t.Errorf("got status %+v, want FirstIndex > 0 after a snapshot was installed", s)
 				}
 				c.checkSnapshotDiscarded(id)
 			})
@@ -306,7 +308,8 @@ func TestCrashAtEachStepOfAnInstall(t *testing.T) {
 	}
 }
 
-// failInstall starts a node that fails at a step of installing a snapshot, and returns its log after the crash.
+// failInstall starts a node, injects the failure while the node installs a snapshot, and crashes the node. It returns
+// the log that survives the crash.
 func (c *cluster) failInstall(id raft.NodeID, log *logmem.Log, failure *injectedFailure) *logmem.Log {
 	c.t.Helper()
 	o := c.options

@@ -12,13 +12,14 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// Disk states. The reserve is the free space that a node tries to keep. Free space is slightly below the reserve
-// (lowDisk), near zero (almostFullDisk), or far above the reserve (ampleDisk).
+// These functions return disk states. The reserve is the free space that a node tries to keep. Free space is slightly
+// below the reserve (lowDisk), near zero (almostFullDisk), or far above the reserve (ampleDisk). A node treats the
+// first two states as a full disk, and Replica.Room then returns an error.
 func lowDisk() replica.Disk        { return replica.Disk{Low: true, FreeBytes: 900, ReserveBytes: 1000} }
 func almostFullDisk() replica.Disk { return replica.Disk{Low: true, FreeBytes: 10, ReserveBytes: 1000} }
 func ampleDisk() replica.Disk      { return replica.Disk{FreeBytes: 5000, ReserveBytes: 1000} }
 
-// wantDiskFull checks that a node rejects a proposal with ErrDiskFull, and appends nothing to its log.
+// wantDiskFull checks that a node rejects a proposal with ErrDiskFull, and appends nothing to the log.
 func (c *cluster) wantDiskFull(n *node) {
 	c.t.Helper()
 	lastIndexBefore := n.Status().LastIndex
@@ -26,7 +27,7 @@ func (c *cluster) wantDiskFull(n *node) {
 	defer cancel()
 	_, err := n.ProposeWait(ctx, []byte("too much"))
 	if !errors.Is(err, replica.ErrDiskFull) || !replica.Definite(err) {
-		c.t.Fatalf("got %v, want ErrDiskFull with Definite(err) = true", err)
+		c.t.Fatalf("got %v, want ErrDiskFull, marked as a definite failure", err)
 	}
 	if lastIndexAfter := n.Status().LastIndex; lastIndexAfter != lastIndexBefore {
 		c.t.Fatalf("a refused proposal was appended: the last index went from %d to %d", lastIndexBefore, lastIndexAfter)
@@ -47,7 +48,7 @@ func TestLeaderWithFullDiskTransfersLeadershipAndRecovers(t *testing.T) {
 		newLeader := c.currentLeader()
 		c.nodes[id] = leader
 		if newLeader == nil || len(leader.events.ofKind(replica.EventDiskFull)) != 1 || leader.Room() == nil {
-			t.Fatalf("want a new leader and one disk-full event after two thirds of an election timeout; got the events %v",
+			t.Fatalf("after two thirds of an election timeout: got the events %v, want one disk-full event and a new leader",
 				leader.events.list)
 		}
 		for i := range 50 {
@@ -55,11 +56,11 @@ func TestLeaderWithFullDiskTransfersLeadershipAndRecovers(t *testing.T) {
 		}
 		waitForHeartbeats()
 		if n := len(leader.stateMachine.list()); n > 5 || leader.Metrics().MessagesNoRoom == 0 {
-			t.Errorf("the node with the full disk applied %d more commands, want at most 4 and some dropped messages", n-1)
+			t.Errorf("node with the full disk: got %d more commands applied, want at most 4 because the node drops appends", n-1)
 		}
 		leader.SetDisk(ampleDisk())
 		if c.awaitApplied(51); len(leader.events.ofKind(replica.EventDiskRoom)) != 1 || leader.Room() != nil {
-			t.Errorf("the node does not report that it has space again: %v", leader.events.list)
+			t.Errorf("after space was freed: got the events %v, want one EventDiskRoom and Room() = nil", leader.events.list)
 		}
 	})
 }
@@ -79,7 +80,7 @@ func TestClusterWithFullDisksRefusesWritesAndServesReads(t *testing.T) {
 		c.wantDiskFull(leader)
 		log := c.crash(id)
 		c.start(id, log).SetDisk(almostFullDisk())
-		_, leader = c.leader() // the new term's no-op is still accepted
+		_, leader = c.leader() // the new leader can commit its no-op despite the full disks
 		for id, n := range c.nodes {
 			ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 			if _, err := n.ReadIndex(ctx); err != nil {
@@ -117,7 +118,7 @@ func TestLeaderWithFullDiskStepsDownIfTransferFails(t *testing.T) {
 		}
 		stopSyncing = c.syncAll()
 		if leaderID, _ := c.leader(); leaderID == id || len(leader.events.ofKind(replica.EventLeader)) != 1 {
-			t.Errorf("node %d was elected again, ahead of the nodes with space", id)
+			t.Errorf("node %d was elected again despite its full disk, want a leader with free disk space", id)
 		}
 		for _, n := range c.nodes {
 			_ = n.stop()
@@ -126,8 +127,8 @@ func TestLeaderWithFullDiskStepsDownIfTransferFails(t *testing.T) {
 	})
 }
 
-// If only a minority has disk space, the leader keeps its leadership. A new leader could not commit anything either,
-// and would not reject proposals promptly.
+// If only a minority of the nodes has disk space, the leader does not transfer leadership. A new leader could not
+// commit anything either, and would not reject proposals promptly.
 func TestNoTransferIfOnlyMinorityHasSpace(t *testing.T) {
 	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
@@ -184,7 +185,7 @@ func TestInFlightCommandsCommitWhenDisksFill(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
 		if _, err := leader.ProposeWait(ctx, make([]byte, 200)); err == nil {
-			t.Error("the followers accepted in-flight commands that exceed 1/8 of the disk reserve")
+			t.Error("the followers accepted in-flight commands larger than 1/8 of the disk reserve, want the commands dropped")
 		}
 		for _, n := range c.nodes {
 			n.SetDisk(ampleDisk())
@@ -193,8 +194,8 @@ func TestInFlightCommandsCommitWhenDisksFill(t *testing.T) {
 	})
 }
 
-// The leader of two nodes appends a command that its follower lacks, and loses leadership. With both disks full, a new
-// term can commit only if the follower accepts this entry from an older term.
+// In a two-node cluster, the leader appends a command that the follower does not receive, and then loses leadership.
+// Both disks then fill up. The next leader can commit only if the follower accepts this entry from the earlier term.
 func TestEntriesFromEarlierTermsMayUseHalfOfDiskReserve(t *testing.T) {
 	withClusterOptions(t, 2, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
@@ -210,7 +211,7 @@ func TestEntriesFromEarlierTermsMayUseHalfOfDiskReserve(t *testing.T) {
 		c.network.SetLink(followerID, id, true)
 		time.Sleep(2 * time.Second)
 		if n := len(follower.stateMachine.list()); n > 0 {
-			t.Errorf("the follower accepted a command from an older term with less than half of its disk reserve free")
+			t.Errorf("the follower accepted a command from an earlier term although less than half of the disk reserve was free")
 		}
 		leader.SetDisk(lowDisk())
 		follower.SetDisk(lowDisk())
@@ -219,7 +220,8 @@ func TestEntriesFromEarlierTermsMayUseHalfOfDiskReserve(t *testing.T) {
 	})
 }
 
-// The leader sends a follower with a full disk one in-flight window of messages in total, not one window per heartbeat.
+// If a follower's disk is full, the leader fills the window of in-flight messages only once, instead of resending the
+// window after each heartbeat.
 func TestLeaderDoesNotFloodFollowerWithFullDisk(t *testing.T) {
 	o := replica.Options{Core: raft.Config{InflightMessagesMax: 16, InflightBytesMax: 1 << 20}}
 	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
@@ -234,7 +236,7 @@ func TestLeaderDoesNotFloodFollowerWithFullDisk(t *testing.T) {
 		droppedMessages := follower.Metrics().MessagesNoRoom
 		if droppedMessages == 0 || droppedMessages > heartbeats+32 {
 			t.Errorf(
-				"the follower dropped %d messages in %d heartbeats, want about one per heartbeat plus one in-flight window",
+				"got %d dropped messages in %d heartbeats, want about one per heartbeat plus the in-flight window",
 				droppedMessages, heartbeats)
 		}
 		follower.SetDisk(ampleDisk())

@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// recordingStateMachine is a state machine that records every command in order. A crash loses everything that was not
-// persisted by a view or restored from a snapshot.
+// recordingStateMachine is a state machine that records every command in order. Only the commands saved by View.Persist
+// or Restore survive a crash.
 type recordingStateMachine struct {
 	disk     *durableState
 	awaitLog func(raft.Index) error
@@ -22,14 +22,14 @@ type recordingStateMachine struct {
 	mu              sync.Mutex
 	applied         raft.Index
 	commands        [][]byte
-	resultsProduced int // number of results produced
+	resultsProduced int
 	injectedErr     error
 	resume          <-chan struct{} // if not nil, Apply blocks until this channel is closed
 }
 
 func (m *recordingStateMachine) AwaitLog(await func(raft.Index) error) { m.awaitLog = await }
 
-// hold blocks Apply until the channel is closed.
+// hold blocks Apply until resume is closed.
 func (m *recordingStateMachine) hold(resume <-chan struct{}) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -83,7 +83,7 @@ func (m *recordingStateMachine) Applied() (raft.Index, error) {
 	return m.applied, nil
 }
 
-// Apply returns each command's own bytes as its result.
+// Apply records each command, and echoes the command as the result.
 func (m *recordingStateMachine) Apply(span raft.Span, results [][]byte) error {
 	m.mu.Lock()
 	resume := m.resume

@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// BenchmarkTrace measures the cost of tracing per entry on three servers, for several batch sizes. It includes every
-// traced step of a commit, and the clock readings that tracing adds.
+// BenchmarkTrace measures the cost of tracing per entry on three servers, for several batch sizes. The cost includes
+// recording every step of a commit, and the additional clock reads.
 func BenchmarkTrace(b *testing.B) {
 	for _, batchSize := range []int{1, 64} {
 		for _, samplingInterval := range []int{16, 128} {
@@ -24,8 +24,8 @@ func BenchmarkTrace(b *testing.B) {
 	}
 }
 
-// BenchmarkTraceShared measures contention on a leader's tracer lock: several goroutines record the steps of a batch of
-// 64 concurrently, while another lists the traces continuously.
+// BenchmarkTraceShared measures contention on the lock of a leader's tracer. Several goroutines concurrently record the
+// steps for a batch of 64 entries, while another goroutine lists the traces continuously.
 func BenchmarkTraceShared(b *testing.B) {
 	c := newTracedCluster(16)
 	for range 8192 * 16 / 64 {
@@ -87,7 +87,7 @@ func (c *tracedCluster) commit(batchSize int) {
 	c.lastIndex = span.LastIndex()
 	now := c.r.clock()
 	for i := range batchSize {
-		proposalTime := c.r.clock() // as in Propose
+		proposalTime := c.r.clock() // Replica.Propose also reads the clock once per proposal
 		if id := (raft.EntryID{Term: 1, Index: span.Prev.Index + raft.Index(i) + 1}); leader.samples(id.Index) {
 			leader.mu.Lock()
 			leader.lead(1)
@@ -123,7 +123,7 @@ func (c *tracedCluster) commit(batchSize int) {
 	}
 }
 
-// The tracer allocates its ring buffer once, and nothing per entry.
+// The tracer allocates a ring buffer once, and must not allocate per entry.
 func TestTraceAllocatesNothingForAnEntry(t *testing.T) {
 	c := newTracedCluster(1)
 	c.commit(8)

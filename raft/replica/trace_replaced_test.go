@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// traceAt returns the trace of the entry at an index, and whether there is one.
+// traceAt returns the trace of the entry at an index, and reports whether that trace exists.
 func traceAt(t *tracer, index raft.Index) (Trace, bool) {
 	for _, tr := range listTraces(t) {
 		if tr.ID.Index == index {
@@ -17,7 +17,8 @@ func traceAt(t *tracer, index raft.Index) (Trace, bool) {
 	return Trace{}, false
 }
 
-// wantTrace checks that the entry id is traced, with the given times of receipt, write and fsync.
+// wantTrace checks the trace of the entry id: the times at which the entry was received, began to be written, and
+// became durable.
 func wantTrace(t *testing.T, tr *tracer, id raft.EntryID, wantReceived, wantWriting, wantDurable time.Duration) {
 	t.Helper()
 	got, ok := traceAt(tr, id.Index)
@@ -27,7 +28,8 @@ func wantTrace(t *testing.T, tr *tracer, id raft.EntryID, wantReceived, wantWrit
 	}
 }
 
-// If new entries replace entries that are already written, their traces must have the times of the new write.
+// If new entries replace entries that are already written, the traces of the new entries must have the times of the new
+// write.
 func TestTraceOfReplacementEntryUsesTimesOfNewWrite(t *testing.T) {
 	tr := newTestTracer(16)
 	oldSpan, newSpan := commandSpan(0, 1, 1, 1, 1, 1, 1), commandSpan(3, 2, 2, 2)
@@ -41,8 +43,8 @@ func TestTraceOfReplacementEntryUsesTimesOfNewWrite(t *testing.T) {
 	}
 }
 
-// An entry arrives while the entry that it replaces is still being written. The new entry's trace must not get the
-// times of that write, unless the write contains both entries.
+// A new entry arrives while the old entry at the same index is still being written. The trace of the new entry must not
+// take its times from that write, unless the write contains both entries.
 func TestTraceIgnoresWriteOfReplacedEntry(t *testing.T) {
 	tr := newTestTracer(16)
 	oldSpan, newSpan := commandSpan(1, 1, 1, 1), commandSpan(3, 2)
@@ -62,8 +64,8 @@ func TestTraceIgnoresWriteOfReplacedEntry(t *testing.T) {
 	wantTrace(t, singleWriteTracer, raft.EntryID{Term: 2, Index: 4}, 2, 3, 4)
 }
 
-// Figure 8 of the Raft paper: a leader of term 4 replaces an entry of term 3 with one of term 2, which also truncates
-// the entries after it.
+// This is the scenario in Figure 8 of the Raft paper. The leader in term 4 replaces an entry from term 3 with an entry
+// from term 2, and the follower truncates all later entries.
 func TestTraceOfEntryReplacedByLowerTerm(t *testing.T) {
 	tr := newTestTracer(16)
 	tr.received(commandSpan(0, 1, 3, 3, 3), 3, 1)
@@ -72,7 +74,7 @@ func TestTraceOfEntryReplacedByLowerTerm(t *testing.T) {
 	tr.stored([]raft.Span{*newSpan}, 4)
 	wantTrace(t, tr, raft.EntryID{Term: 2, Index: 2}, 2, NotSeen, NotSeen)
 	if list := listTraces(tr); len(list) != 2 {
-		t.Errorf("got the traces %+v, want those of entries 1 and 2", list)
+		t.Errorf("got the traces %+v, want traces for entries 1 and 2 only", list)
 	}
 	terms := []raft.Term{0, 1, 2}
 	tr.committed(2, func(i raft.Index) (raft.Term, bool) { return terms[i], true }, 9)
@@ -81,15 +83,15 @@ func TestTraceOfEntryReplacedByLowerTerm(t *testing.T) {
 	}
 }
 
-// A trace is removed when the log stores a different entry at its index, even an entry that is not traced. If the Raft
-// core rejected an entry, its trace is never marked as committed or applied.
+// A trace is removed when the log stores a different entry at the same index, even if the new entry is not traced. The
+// trace of an entry that the Raft core rejected is never marked as committed or applied.
 func TestTracesOfReplacedOrRejectedEntriesAreNotCommitted(t *testing.T) {
 	tr := newTestTracer(16)
 	tr.received(commandSpan(0, 1, 1, 1, 1), 1, 1)
 	noOp := raft.Span{Prev: raft.EntryID{Term: 1, Index: 2}, Entries: []raft.Entry{{Term: 2}}}
 	tr.stored([]raft.Span{noOp}, 2)
 	if got := listTraces(tr); len(got) != 2 || got[1].ID.Index != 2 {
-		t.Errorf("got the traces %+v, want those of entries 1 and 2", got)
+		t.Errorf("got the traces %+v, want traces for entries 1 and 2 only", got)
 	}
 	tr.received(commandSpan(3, 2), 2, 3)
 	terms := []raft.Term{0, 1, 1, 5, 5}
@@ -102,7 +104,8 @@ func TestTracesOfReplacedOrRejectedEntriesAreNotCommitted(t *testing.T) {
 	}
 }
 
-// Appending a new leader's no-op must not set Appended on the entries that it received as a follower.
+// When a new leader appends its no-op, the tracer must not set Trace.Appended for entries that the node received
+// earlier as a follower.
 func TestTraceSetsAppendTimeOnlyForEntriesCreatedAsLeader(t *testing.T) {
 	tr := newTestTracer(16)
 	tr.received(commandSpan(0, 1, 1, 1), 1, 1)
@@ -121,7 +124,8 @@ func TestTraceSetsAppendTimeOnlyForEntriesCreatedAsLeader(t *testing.T) {
 	}
 }
 
-// Truncating the traces also rewinds the leader's cursors for appended, sent and acknowledged entries.
+// A leader's tracer keeps cursors for the last appended, sent and acknowledged entries. Truncating the traces must
+// rewind these cursors.
 func TestTraceTruncationRewindsLeaderCursors(t *testing.T) {
 	tr := newTestTracer(16)
 	for index := range raft.Index(4) {
@@ -158,7 +162,7 @@ func TestTracesAreListedWhileRingChanges(t *testing.T) {
 		}
 		return tr
 	}
-	// checkRemainingChunks lists the remaining chunks, and compares the result with a fresh list.
+	// checkRemainingChunks finishes a partial listing, and compares the result with a new, uninterrupted listing.
 	checkRemainingChunks := func(tr *tracer, list []Trace, lastEvicted raft.Index, position uint64) {
 		t.Helper()
 		for done := false; !done; {
@@ -166,11 +170,12 @@ func TestTracesAreListedWhileRingChanges(t *testing.T) {
 		}
 		want, wantLastEvicted := tr.list()
 		if len(list) != len(want) || lastEvicted != wantLastEvicted {
-			t.Fatalf("got %d traces and last evicted index %d, want %d and %d", len(list), lastEvicted, len(want), wantLastEvicted)
+			t.Fatalf("got %d traces and last evicted index %d, want %d and %d", len(list), lastEvicted, len(want),
+				wantLastEvicted)
 		}
 		for i := range want {
 			if list[i].ID != want[i].ID {
-				t.Fatalf("trace %d belongs to %v, want %v", i, list[i].ID, want[i].ID)
+				t.Fatalf("trace %d: got entry %v, want entry %v", i, list[i].ID, want[i].ID)
 			}
 		}
 	}

@@ -8,13 +8,13 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// newTestTracer returns a tracer that samples every entry and retains the given number of traces.
+// newTestTracer returns a tracer that samples every entry, and whose ring buffer holds capacity traces.
 func newTestTracer(capacity int) *tracer {
 	t := newTracer(1, capacity)
 	return &t
 }
 
-// commandSpan returns a span of commands with the given terms, after index prev.
+// commandSpan returns consecutive command entries with the given terms, starting at index prev+1.
 func commandSpan(prev raft.Index, terms ...raft.Term) *raft.Span {
 	s := &raft.Span{Prev: raft.EntryID{Term: 1, Index: prev}}
 	for _, term := range terms {
@@ -67,7 +67,7 @@ func TestTraceForgetsReplacedEntries(t *testing.T) {
 	}
 }
 
-// An acknowledgment from an earlier term, or for an entry that was not sent, is ignored.
+// The tracer ignores an acknowledgment that has an earlier term, or that covers an entry that was not sent.
 func TestTraceIgnoresAcksFromOtherTerms(t *testing.T) {
 	tr := newTestTracer(8)
 	propose := func(index raft.Index) {
@@ -79,7 +79,7 @@ func TestTraceIgnoresAcksFromOtherTerms(t *testing.T) {
 	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 3, Term: 2, Span: *commandSpan(0, 2)}, 10)
 	tr.acked(&raft.Message{From: 3, Term: 1, Match: 2}, 20)
 	if got := listTraces(tr)[0].Peers[0]; got.Sent != 10 || got.Acked != NotSeen || got.Inflight != 1 {
-		t.Errorf("got peer trace %+v, want the entry to be sent but not acknowledged", got)
+		t.Errorf("got peer trace %+v, want Sent = 10, Acked = NotSeen and Inflight = 1", got)
 	}
 	tr.acked(&raft.Message{From: 3, Term: 2, Match: 1}, 30)
 	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 3, Term: 2, Span: *commandSpan(1, 2)}, 40)
@@ -94,8 +94,8 @@ func TestTraceIgnoresAcksFromOtherTerms(t *testing.T) {
 	}
 }
 
-// The tracer samples one of every oneIn entries. For any batch size, all positions in a batch are sampled equally
-// often.
+// The tracer samples one in samplingInterval entries on average. For any batch size, all positions in a batch must be
+// sampled equally often.
 func TestTraceSamplingIsUniformAcrossBatchPositions(t *testing.T) {
 	const entries, samplingInterval = 1 << 18, 16
 	for _, batchSize := range []int{1, 8, 16, 64, 100} {
@@ -115,7 +115,8 @@ func TestTraceSamplingIsUniformAcrossBatchPositions(t *testing.T) {
 		}
 		// Chi-squared has mean k and variance 2k for k degrees of freedom.
 		if k := float64(batchSize - 1); chiSquared > k+6*math.Sqrt(2*k)+10 {
-			t.Errorf("batches of %d: counts per position %v are not uniform (chi-squared %.0f, df %.0f)", batchSize, counts, chiSquared, k)
+			t.Errorf("batch size %d: got counts per position %v (chi-squared %.0f, %.0f degrees of freedom), want uniformity",
+				batchSize, counts, chiSquared, k)
 		}
 	}
 	for i := range raft.Index(1000) {

@@ -10,12 +10,13 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// toTestClock converts a time on a replica's trace clock to the test's clock, which all nodes share.
+// toTestClock converts a trace timestamp, which is relative to the start of replica r, to an absolute time.
 func toTestClock(r *replica.Replica, timestamp time.Duration) time.Time {
 	return r.Started().Add(timestamp)
 }
 
-// The steps of each proposal, combined from the traces of all servers, must be in time order.
+// Each server records a trace with the time of each step in committing a proposal. Taken together, the steps on all
+// servers must be in causal order.
 func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 	const proposals, syncDelay = 20, time.Millisecond
 	withCluster(t, 3, logmem.Options{SyncDelay: syncDelay}, raft.Config{}, func(c *cluster) {
@@ -27,7 +28,7 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 		leaderTraceCount := 0
 		for _, tr := range leader.Traces() {
 			if tr.Proposed == replica.NotSeen {
-				t.Errorf("got %+v, want traces of proposals only", tr)
+				t.Errorf("got trace %+v without a Proposed time, want only traces of proposals", tr)
 			}
 			leaderTraceCount++
 			checkInOrder(t, "leader", leader.Replica, tr.Proposed, tr.Batched, tr.Appended, tr.Writing, tr.Durable)
@@ -47,18 +48,21 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 				checkInOrder(t, "follower", follower.Replica, followerTrace.Received, followerTrace.Writing, followerTrace.Durable)
 				if toTestClock(leader.Replica, peerTrace.Sent).After(toTestClock(follower.Replica, followerTrace.Received)) ||
 					toTestClock(follower.Replica, followerTrace.Durable).After(toTestClock(leader.Replica, peerTrace.Acked)) {
-					t.Errorf("entry %v: the leader's times %+v do not enclose the times on node %d: %+v", tr.ID, peerTrace, peerTrace.ID, followerTrace)
+					t.Errorf("entry %v: got leader times %+v and node %d times %+v, want Sent <= Received and Durable <= Acked",
+						tr.ID, peerTrace, peerTrace.ID, followerTrace)
 				}
-				if peerTrace.Inflight < 1 || followerTrace.Proposed != replica.NotSeen || followerTrace.Durable-followerTrace.Writing < syncDelay {
+				if peerTrace.Inflight < 1 || followerTrace.Proposed != replica.NotSeen ||
+					followerTrace.Durable-followerTrace.Writing < syncDelay {
 					t.Errorf(
-						"entry %v: got trace %+v on node %d, want a sync and no Proposed time; got peer trace %+v, want Inflight > 0",
+						"entry %v: got trace %+v on node %d, want an fsync and no Proposed time; got peer trace %+v, want Inflight > 0",
 						tr.ID, followerTrace, peerTrace.ID, peerTrace)
 				}
 			}
 		}
 		for id, n := range c.nodes {
 			if nodeTraces := n.Traces(); leaderTraceCount != proposals || len(nodeTraces) != leaderTraceCount {
-				t.Errorf("got %d traces on the leader and %d on node %d, want %d on each", leaderTraceCount, len(nodeTraces), id, proposals)
+				t.Errorf("got %d traces on the leader and %d on node %d, want %d on each", leaderTraceCount, len(nodeTraces), id,
+					proposals)
 			}
 		}
 	})
@@ -69,7 +73,7 @@ func checkInOrder(t *testing.T, role string, r *replica.Replica, steps ...time.D
 	t.Helper()
 	for i, timestamp := range steps {
 		if timestamp == replica.NotSeen || i > 0 && timestamp < steps[i-1] {
-			t.Errorf("%s %d: step %d of %v is out of order or missing", role, r.Status().ID, i, steps)
+			t.Errorf("%s %d: step %d is missing or out of order; step times: %v", role, r.Status().ID, i, steps)
 		}
 	}
 }
@@ -83,7 +87,7 @@ func traceOf(r *replica.Replica, id raft.EntryID) (replica.Trace, bool) {
 	return replica.Trace{}, false
 }
 
-// The leader commits without a follower that is cut off, and the trace shows no acknowledgment from that follower.
+// The leader commits while one follower is isolated. The trace must show no acknowledgment from that follower.
 func TestTraceShowsNoAckFromIsolatedFollower(t *testing.T) {
 	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		leaderID, leader := c.leader()
@@ -95,11 +99,11 @@ func TestTraceShowsNoAckFromIsolatedFollower(t *testing.T) {
 		lastTrace := traces[len(traces)-1]
 		for _, peerTrace := range lastTrace.Peers {
 			if (peerTrace.Acked == replica.NotSeen) != (peerTrace.ID == isolatedID) {
-				t.Errorf("got peer trace %+v, want an acknowledgement from every follower except node %d", peerTrace, isolatedID)
+				t.Errorf("got peer trace %+v, want an acknowledgment from every follower except node %d", peerTrace, isolatedID)
 			}
 		}
 		if lastTrace.Answered == replica.NotSeen {
-			t.Errorf("got trace %+v, want the time of the reply (Answered) to be set", lastTrace)
+			t.Errorf("got trace %+v, want the reply time (Trace.Answered) to be set", lastTrace)
 		}
 	})
 }

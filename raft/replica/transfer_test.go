@@ -27,12 +27,15 @@ func TestLeadershipIsTransferredUnderLoad(t *testing.T) {
 			if err := leader.Transfer(context.Background(), target); err != nil {
 				t.Fatal(err)
 			}
-			if newLeader := c.currentLeader(); newLeader == nil || newLeader != c.nodes[target] || time.Since(start) > electionMin {
+			if newLeader := c.currentLeader(); newLeader == nil || newLeader != c.nodes[target] ||
+				time.Since(start) > electionMin {
 				t.Errorf("transfer from node %d to node %d took %v, want the target to be the leader within one election timeout",
 					id, target, time.Since(start))
 			}
-			if transferEvents := leader.events.ofKind(replica.EventTransfer); len(transferEvents) == 0 || transferEvents[len(transferEvents)-1].Peer != target {
-				t.Errorf("node %d reported the transfers %v, want the last one to name the target", id, transferEvents)
+			if transferEvents := leader.events.ofKind(replica.EventTransfer); len(transferEvents) == 0 ||
+				transferEvents[len(transferEvents)-1].Peer != target {
+				t.Errorf("node %d: got the transfer events %v, want the last event to have the target as its Peer", id,
+					transferEvents)
 			}
 		}
 		c.checkNoneLost(stopWriters())
@@ -70,7 +73,8 @@ func TestProposalsDuringTransferAreRedirected(t *testing.T) {
 		_, err := leader.ProposeWait(context.Background(), []byte("during"))
 		var notLeader replica.ErrNotLeader
 		if !errors.As(err, &notLeader) || notLeader.Leader != target || !replica.Definite(err) {
-			t.Errorf("proposal during the transfer to node %d: got %v, want ErrNotLeader that names that node", target, err)
+			t.Errorf("proposal during the transfer to node %d: got %v, want ErrNotLeader with that node as the leader", target,
+				err)
 		}
 		if err := <-transferResult; err != nil {
 			t.Error(err)
@@ -93,7 +97,8 @@ func TestProposalsTimeOutWaitingForNewLeader(t *testing.T) {
 		start := time.Now()
 		_, err := leader.ProposeWait(context.Background(), []byte("during"))
 		elapsed := time.Since(start)
-		if !errors.Is(err, raft.ErrNotLeader) || !replica.Definite(err) || elapsed < electionMin/2 || elapsed > 2*electionMin {
+		if !errors.Is(err, raft.ErrNotLeader) || !replica.Definite(err) || elapsed < electionMin/2 ||
+			elapsed > 2*electionMin {
 			t.Errorf("proposal during the election: got %v after %v, want ErrNotLeader after about one election timeout", err,
 				elapsed)
 		}
@@ -113,7 +118,7 @@ func TestStopTransfersLeadership(t *testing.T) {
 		_, newLeader := c.leader()
 		c.mustPropose(newLeader, "y")
 		if elapsed := time.Since(start); elapsed >= electionMin/2 {
-			t.Errorf("the next leader committed %v after Stop was called, want less than half an election timeout", elapsed)
+			t.Errorf("got the new leader's first commit %v after Stop, want less than half an election timeout", elapsed)
 		}
 	})
 }
@@ -142,7 +147,7 @@ func TestHandOver(t *testing.T) {
 		id, leader = c.leader()
 		c.setLinksUp(id, false)
 		if err := leader.HandOver(ctx); err == nil {
-			t.Error("HandOver succeeded on a leader that is cut off")
+			t.Error("HandOver on an isolated leader: got nil, want an error")
 		}
 	})
 	withCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
@@ -186,14 +191,14 @@ func TestStalledLeaderTransfersLeadership(t *testing.T) {
 		time.Sleep(100*time.Millisecond + electionMin/2)
 		newLeader := c.currentLeader()
 		if newLeader == nil || len(leader.events.ofKind(replica.EventTransfer)) != 1 {
-			t.Errorf("want a new leader and one transfer half an election timeout after the stall; got the events %v",
+			t.Errorf("half an election timeout after the stall: got the events %v, want one transfer event and a new leader",
 				leader.events.list)
 		}
 		stopSyncing()
 		c.nodes[id] = leader
 		stopSyncing = c.syncAll()
 		if err := <-outcome; err != nil {
-			t.Errorf("proposal that the next leader committed: got %v, want success", err)
+			t.Errorf("proposal committed by the new leader: got %v, want success", err)
 		}
 		for _, n := range c.nodes {
 			if err := n.Halt(); err != nil {

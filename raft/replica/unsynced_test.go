@@ -30,7 +30,8 @@ func (l *stallingLog) Append(hs *raft.HardState, spans []raft.Span) (func() erro
 	}, err
 }
 
-// withStalledLeader runs test on a cluster whose leader's disk has just stalled.
+// withStalledLeader runs test on a cluster in which the leader's disk has just stalled. Nodes may apply committed
+// entries before syncing them locally (ApplyUnsynced).
 func withStalledLeader(t *testing.T, stallMax time.Duration, test func(*cluster, *node, *stallingLog)) {
 	o := replica.Options{Core: raft.Config{ApplyUnsynced: true}, DiskStallMax: stallMax}
 	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
@@ -53,8 +54,8 @@ func TestLeaderWithStalledDiskServesUntilTransfer(t *testing.T) {
 			start := time.Now()
 			_, err := leader.ProposeWait(c.t.Context(), fmt.Append(nil, i))
 			if elapsed := time.Since(start); elapsed > 10*time.Millisecond || i > 200 {
-				c.t.Fatalf("proposal %d took %v (error %v), want at most 10ms each and a redirect within 200 proposals", i, elapsed,
-					err)
+				c.t.Fatalf("proposal %d: got latency %v (error %v), want at most 10ms and a redirect within 200 proposals",
+					i, elapsed, err)
 			}
 			if redirect := (replica.ErrNotLeader{}); errors.As(err, &redirect) && redirect.Leader != raft.None && i > 90 {
 				return

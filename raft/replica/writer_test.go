@@ -7,19 +7,20 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// When write tasks are merged, a task that installs a snapshot must start a new batch.
+// The log writer merges queued tasks into batches. A task that installs a snapshot must start a new batch.
 func TestMergeStartsNewBatchAtSnapshotInstall(t *testing.T) {
 	withInstall := func(write raft.WriteID) writeTask { return writeTask{write: write, install: &install{}} }
 	withoutInstall := func(write raft.WriteID) writeTask { return writeTask{write: write} }
-	remainingTasks := []writeTask{withoutInstall(1), withoutInstall(2), withInstall(3), withoutInstall(4), withInstall(5), withInstall(6), withoutInstall(7)}
+	remainingTasks := []writeTask{withoutInstall(1), withoutInstall(2), withInstall(3), withoutInstall(4), withInstall(5),
+		withInstall(6), withoutInstall(7)}
 	var merged writeTask
 	var got []raft.WriteID
 	for len(remainingTasks) > 0 {
 		n := mergeable(remainingTasks)
 		merged.merge(remainingTasks[:n])
 		if (merged.install != nil) != (remainingTasks[0].install != nil) {
-			t.Errorf("merged write %d: got install %v, want the install of the first task in the batch", merged.write,
-				merged.install)
+			t.Errorf("batch with write ID %d: got snapshot install %v, want the same install as the first task in the batch",
+				merged.write, merged.install)
 		}
 		got = append(got, merged.write)
 		remainingTasks = remainingTasks[n:]
@@ -49,16 +50,16 @@ func TestMergeKeepsOrderAndNewestHardState(t *testing.T) {
 	}
 	for i, s := range merged.spans {
 		if s.Prev.Index != raft.Index(i) {
-			t.Errorf("span %d is out of order: its previous index is %d", i, s.Prev.Index)
+			t.Errorf("span %d: got previous index %d, want the spans in their original order", i, s.Prev.Index)
 		}
 	}
 	for i, m := range merged.sends {
 		if m.Seq != uint64(i)+1 {
-			t.Errorf("message %d is out of order: its sequence number is %d", i, m.Seq)
+			t.Errorf("message %d: got sequence number %d, want the messages in their original order", i, m.Seq)
 		}
 	}
 	merged.merge(tasks[1:2])
 	if merged.write != 0 || merged.hardState != nil || len(merged.spans) != 0 || len(merged.sends) != 1 {
-		t.Errorf("state from the previous batch remains in %+v", merged)
+		t.Errorf("got the merged task %+v, want no fields left over from the previous batch", merged)
 	}
 }

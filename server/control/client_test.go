@@ -15,11 +15,12 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// fakeAdmin is a fake admin server. It replies to POST requests from a list, and repeats the last reply.
+// fakeAdmin is a fake admin server. Each POST request receives the next element of replies, and the last element is
+// repeated.
 type fakeAdmin struct {
 	*httptest.Server
 	members server.MembersAnswer
-	replies []any // replies to POST: a server.AdminError is sent as an error, and 0 aborts the connection
+	replies []any // a server.AdminError is sent as an error reply, and the value 0 aborts the connection
 	posts   []string
 	onGet   func() // called before each reply to a GET
 }
@@ -58,7 +59,7 @@ func (admin *fakeAdmin) serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// membersReply returns the membership that a node reports.
+// membersReply builds the reply that the given node sends to a membership request.
 func membersReply(node, leader raft.NodeID, term raft.Term, members ...server.Member) server.MembersAnswer {
 	return server.MembersAnswer{Node: node, Leader: leader, Term: term, Membership: server.Membership{Members: members}}
 }
@@ -68,8 +69,8 @@ func TestClientFindsLeaderThroughAnyNode(t *testing.T) {
 	follower := newFakeAdmin(t, membersReply(1, 2, 3, server.Member{ID: 2, Peer: server.Peer{Admin: leader.address()}}))
 	got, err := New(follower.address()).Change(t.Context(), server.MemberChange{Op: "remove", ID: 1})
 	if err != nil || got.Node != 2 || len(leader.posts) != 1 || len(follower.posts) != 0 {
-		t.Errorf("got %+v, %v, with POSTs %v to the leader and %v to the follower; want a single POST, to the leader", got,
-			err, leader.posts, follower.posts)
+		t.Errorf("got reply %+v, error %v, leader POSTs %v and follower POSTs %v; want success and one POST, to the leader",
+			got, err, leader.posts, follower.posts)
 	}
 }
 
@@ -83,12 +84,14 @@ func TestChangeRetriesTransientErrors(t *testing.T) {
 
 func TestAddResumesAfterInterruption(t *testing.T) {
 	notCaughtUp := server.AdminError{Code: server.CodeNotCaughtUp, Err: "far behind"}
-	admin := newFakeAdmin(t, membersReply(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner}), notCaughtUp, notCaughtUp,
+	admin := newFakeAdmin(t, membersReply(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner}), notCaughtUp,
+		notCaughtUp,
 		membersReply(1, 1, 1))
 	progressCalls := 0
-	err := New(admin.address()).Add(t.Context(), server.MemberChange{ID: 4}, func(server.MembersAnswer) { progressCalls++ })
+	err := New(admin.address()).Add(t.Context(), server.MemberChange{ID: 4},
+		func(server.MembersAnswer) { progressCalls++ })
 	if err != nil || progressCalls != 2 || !slices.Equal(admin.posts, []string{"/members", "/members", "/members"}) {
-		t.Errorf("got error %v after the POSTs %v and %d progress calls, want 3 promotion requests and 2 progress calls",
+		t.Errorf("got error %v, the POSTs %v and %d progress calls; want no error, 3 POSTs to /members and 2 progress calls",
 			err, admin.posts, progressCalls)
 	}
 }
@@ -108,7 +111,8 @@ func TestAddingLearnerAgainCannotChangeItsAddress(t *testing.T) {
 		func() error { return c.Add(t.Context(), conflictingChange, nil) },
 	} {
 		err := add()
-		if !errors.Is(err, ErrOtherAddress) || !strings.Contains(err.Error(), "peer=127.0.0.1:7104") || len(admin.posts) != 0 {
+		if !errors.Is(err, ErrOtherAddress) || !strings.Contains(err.Error(), "peer=127.0.0.1:7104") ||
+			len(admin.posts) != 0 {
 			t.Errorf("existing learner, different address: got error %v after the POSTs %v, want %v without a POST", err,
 				admin.posts, ErrOtherAddress)
 		}
@@ -118,8 +122,8 @@ func TestAddingLearnerAgainCannotChangeItsAddress(t *testing.T) {
 	}
 }
 
-// A member that has no cluster ID yet must not be mistaken for a node of another cluster, whose data directory would
-// have to be removed.
+// If a member has no cluster ID yet, the client must not report that the member belongs to another cluster. That error
+// would lead the operator to delete the member's data directory.
 func TestMemberWithoutClusterIDIsNotTreatedAsOtherCluster(t *testing.T) {
 	voter := newFakeAdmin(t, server.MembersAnswer{Node: 2, Leader: 1, Membership: server.Membership{Configuration: "1 2"}})
 	voterAddress := server.Peer{Admin: voter.address()}
@@ -128,14 +132,14 @@ func TestMemberWithoutClusterIDIsNotTreatedAsOtherCluster(t *testing.T) {
 	err := New(admin.address()).AddLearner(t.Context(), server.MemberChange{ID: 2, Peer: voterAddress})
 	var adminErr server.AdminError
 	if !errors.As(err, &adminErr) || adminErr.Code != "member" {
-		t.Errorf("got %v, want the leader's refusal", err)
+		t.Errorf("got %v, want the leader's error with code \"member\"", err)
 	}
 }
 
 func TestChangeClassifiesFailures(t *testing.T) {
 	abortingAdmin := newFakeAdmin(t, membersReply(1, 1, 1), 0)
 	if _, err := New(abortingAdmin.address()).Change(t.Context()); !errors.Is(err, ErrUnknown) {
-		t.Errorf("a broken connection: got %v, want %v", err, ErrUnknown)
+		t.Errorf("aborted connection: got %v, want %v", err, ErrUnknown)
 	}
 	timedOutAdmin := newFakeAdmin(t, membersReply(1, 1, 1), server.AdminError{Code: server.CodeUnknown, Err: "timed out"})
 	if _, err := New(timedOutAdmin.address()).Change(t.Context()); !errors.Is(err, ErrUnknown) {

@@ -68,8 +68,8 @@ func waitUntil(t *testing.T, description string, ok func() bool) {
 	}
 }
 
-// The leader of another cluster listens on a member's admin address. The client must not mistake it for the target
-// cluster's leader, whether or not the target cluster has an ID yet.
+// The leader of another cluster listens on the admin address of a member of the target cluster. The client must not
+// mistake that node for the target cluster's leader, whether or not the target cluster has a cluster ID yet.
 func TestClientIgnoresLeaderOfAnotherCluster(t *testing.T) {
 	for _, hasID := range []bool{false, true} {
 		firstAddress, sharedAddress := freeAddress(t), freeAddress(t)

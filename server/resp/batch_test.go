@@ -11,8 +11,8 @@ import (
 )
 
 // batchHandler is a handler that groups reads ("R KEY") and writes ("W KEY") into batches, which the test completes.
-// The size of a request is the length of its key, and the reply is the key. The reply for the key "large" needs 1 MiB.
-// The embedded handler serves all other requests.
+// The size of a request is the length of its key, and the reply echoes the key. The reply for the key "large" needs 1
+// MiB of memory. The key "*" stands for all keys. The embedded handler serves all other requests.
 type batchHandler struct {
 	*manualHandler
 	startedBatches chan *keyBatch
@@ -56,8 +56,9 @@ func (b *keyBatch) AppendExpired(dst []byte, _ Protocol) []byte {
 	return append(dst, strings.Repeat("-expired\r\n", len(b.keys))...)
 }
 
-// wantStarted waits until all goroutines are blocked, and checks which batches have started. In the expected string, the keys
-// of a batch are concatenated, and spaces separate the batches. It returns a function that completes those batches.
+// wantStarted waits until all goroutines are blocked, and checks which batches have started. For example, want = "ab c"
+// means one batch with the keys a and b, and then one batch with the key c. The returned function completes those
+// batches.
 func (h batchHandler) wantStarted(t *testing.T, want string) (complete func()) {
 	t.Helper()
 	synctest.Wait()
@@ -85,19 +86,21 @@ func TestBatchBoundaries(t *testing.T) {
 	for name, test := range map[string]struct {
 		o      Options
 		input  string
-		phases []string // each phase lists the batches that start before the test completes any of them
+		phases []string // the batches that start in each phase; the test completes them before the next phase
 	}{
 		"unbatched request in between": {Options{}, "W a\nW b\nPING\nW c\nR d\nR e\n", []string{"ab c de"}},
 		"incomplete request":           {Options{}, "W a\nW b\n*2\r\n$1", []string{"ab"}},
 		"protocol error":               {Options{}, "W a\n*x\nW b\n", []string{"a", ""}},
-		"maximum size":                 {Options{}, strings.Repeat("W a\n", 65), []string{strings.Repeat("a", 64) + " a"}},
-		"request limit":                {Options{InflightRequestsMax: 2}, "W a\nW b\nW c\n", []string{"ab", "c"}},
-		"byte limit":                   {Options{InflightBytesMax: 4}, "W aa\nW bb\nW c\n", []string{"aabb", "c"}},
-		"write after read":             {Options{}, "R a\nR b\nR c\nW x\nW b\nW y\n", []string{"abc", "xby"}},
-		"read of all keys":             {Options{}, "R a\nR *\nR c\nW x\n", []string{"a*c", "x"}},
-		"unrelated write":              {Options{}, "R a\nR b\nW x\nW y\n", []string{"ab xy"}},
-		"several keys":                 {Options{}, "R a b\nW x y\nR c\nW z b\n", []string{"a x c", "z"}},
-		"unbatched write after a read": {Options{}, "R a\nAFTER a x\nW b\n", []string{"a", "b"}},
+		"maximum batch size": {
+			Options{}, strings.Repeat("W a\n", 65), []string{strings.Repeat("a", 64) + " a"},
+		},
+		"in-flight request limit":                {Options{InflightRequestsMax: 2}, "W a\nW b\nW c\n", []string{"ab", "c"}},
+		"in-flight byte limit":                   {Options{InflightBytesMax: 4}, "W aa\nW bb\nW c\n", []string{"aabb", "c"}},
+		"write waits for a read of the same key": {Options{}, "R a\nR b\nR c\nW x\nW b\nW y\n", []string{"abc", "xby"}},
+		"write waits for a read of all keys":     {Options{}, "R a\nR *\nR c\nW x\n", []string{"a*c", "x"}},
+		"write to another key does not wait":     {Options{}, "R a\nR b\nW x\nW y\n", []string{"ab xy"}},
+		"requests with several keys":             {Options{}, "R a b\nW x y\nR c\nW z b\n", []string{"a x c", "z"}},
+		"unbatched write after a read":           {Options{}, "R a\nAFTER a x\nW b\n", []string{"a", "b"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -185,7 +188,7 @@ func TestOnlyLargeReplyInBatchFailsWithoutMemory(t *testing.T) {
 		send(t, c, "R a\nR large\nR b\nW b\n")
 		h.wantStarted(t, "alargeb")()
 		expect(t, r, "+a")
-		if _, err := c.Read(make([]byte, 1)); err != nil { // the server is now blocked while it writes the error reply
+		if _, err := c.Read(make([]byte, 1)); err != nil { // the server now blocks in the middle of the error reply
 			t.Fatal(err)
 		}
 		h.wantStarted(t, "")

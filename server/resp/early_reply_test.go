@@ -6,8 +6,9 @@ import (
 	"testing/synctest"
 )
 
-// A handler may build the reply to a read early, before a later write takes effect. The memory that it takes with
-// Call.Reserve and Call.Charge counts toward the in-flight limits until the reply is sent.
+// A handler may build the reply to a read early, before a later write takes effect. Call.Reserve requests memory for
+// such a reply, and Call.Charge records memory that is already in use. Both amounts count toward the in-flight limits
+// until the reply is sent.
 func TestReservedReplyMemoryIsHeldUntilReplyIsSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newBatchHandler()
@@ -19,8 +20,8 @@ func TestReservedReplyMemoryIsHeldUntilReplyIsSent(t *testing.T) {
 			synctest.Wait()
 			chargedBytes, inflightBytes := initialAvailable-s.ReplyBytesAvailable(), int(s.InflightBytes())
 			if chargedBytes != wantCharged || inflightBytes/1000 != wantInflight/1000 { // the requests add a few bytes
-				t.Errorf("%s: got %d bytes charged for replies and %d bytes in flight, want %d and %d", stage, chargedBytes, inflightBytes,
-					wantCharged, wantInflight)
+				t.Errorf("%s: got %d bytes charged for replies and %d bytes in flight, want %d and %d", stage, chargedBytes,
+					inflightBytes, wantCharged, wantInflight)
 			}
 		}
 		send(t, c, "R a\n")

@@ -42,7 +42,8 @@ func TestInlineQuotes(t *testing.T) {
 	}
 }
 
-// FuzzInline splits arbitrary lines, and checks that arbitrary bytes survive each way of quoting them.
+// FuzzInline splits arbitrary lines into arguments. It also checks that arbitrary bytes round-trip through each quoting
+// style.
 func FuzzInline(f *testing.F) {
 	f.Add([]byte(`SET k"a\x41\n" 'b\'' "\x4`))
 	f.Add([]byte("\x00\xff\\ '\"\v"))

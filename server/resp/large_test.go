@@ -16,12 +16,13 @@ import (
 	"time"
 )
 
-// sizedReply is a BoundedReplier whose reply is a line of "x" characters with a given size.
+// sizedReply is a BoundedReplier whose reply is a line of "x" characters. The field bytes is the size of the encoded
+// reply.
 type sizedReply struct {
 	bytes      int
-	growth     int           // added to bytes after the reply first exceeds a limit, to simulate a growing value
-	prebuilt   bool          // the reply is already built, so it is appended regardless of the limit
-	builtBytes *atomic.Int64 // counts the bytes of the replies built, if not nil
+	growth     int           // added to bytes once the reply has exceeded a limit, to simulate a value that grows
+	prebuilt   bool          // if true, the reply is appended regardless of the limit
+	builtBytes *atomic.Int64 // if not nil, accumulates the size of each reply that is built
 }
 
 func (s *sizedReply) AppendReply(dst []byte, _ Protocol) []byte {
@@ -39,9 +40,9 @@ func (s *sizedReply) AppendReplyWithin(dst []byte, p Protocol, limit int) ([]byt
 	return s.AppendReply(dst, p), 0
 }
 
-// sizedReplyHandler is a handler for three commands. "GET BYTES [GROWTH]" is a read whose reply is built just before it
-// is sent (BeginLate). "LOGGET BYTES" is a read whose reply already exists on completion (BeginRead). INCR increments
-// writeCount.
+// sizedReplyHandler is a handler for three commands. "GET BYTES [GROWTH]" is a read whose reply is built just before
+// being sent (Conn.BeginLate). "LOGGET BYTES" simulates a read through the Raft log, whose reply is already built when
+// the call completes (Conn.BeginRead). INCR is a write that increments writeCount.
 type sizedReplyHandler struct{ builtBytes, writeCount atomic.Int64 }
 
 func (s *sizedReplyHandler) Serve(c *Conn, args [][]byte) {
@@ -78,8 +79,9 @@ func roundTrip(t *testing.T, c net.Conn, format string, args ...any) string {
 	return line
 }
 
-// If the server cuts off a connection at the unread-reply limit, it may have rejected reads that precede executed
-// writes. Only the last error may claim that no later command was executed.
+// If a client leaves too many replies unread, the server stops executing that client's commands. Before that point, the
+// server may reject a read and still execute a later write. Only the final error may therefore state that later
+// commands were not executed.
 func TestCutOffPipelineReportsExecutedCommands(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := &sizedReplyHandler{}
@@ -88,8 +90,10 @@ func TestCutOffPipelineReportsExecutedCommands(t *testing.T) {
 		time.Sleep(DefaultWriteTimeout * 3 / 2)
 		got, err := io.ReadAll(c)
 		beforeError, afterError, _ := strings.Cut(string(got), "-ERR unread_bytes_max")
-		if err != nil || strings.Count(afterError, "\n") != 1 || !strings.HasSuffix(afterError, "ones were not executed\r\n") {
-			t.Fatalf("after the limit error: got %.300q, %v, want only the rest of that error and then EOF", afterError, err)
+		if err != nil || strings.Count(afterError, "\n") != 1 ||
+			!strings.HasSuffix(afterError, "ones were not executed\r\n") {
+			t.Fatalf("after the start of the limit error: got %.300q and error %v, want the rest of that line and then EOF",
+				afterError, err)
 		}
 		if writeReplies := int64(strings.Count(beforeError, ":1\r\n")); writeReplies != h.writeCount.Load() {
 			t.Errorf("got %d write replies before the limit error, want one for each of the %d executed writes", writeReplies,
@@ -103,8 +107,8 @@ func TestCutOffPipelineReportsExecutedCommands(t *testing.T) {
 
 func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
 	const limit, largeReplyBytes = 8 << 20, 1 << 20
-	// A trickling client reads just enough to count as making progress.
-	for name, readsSlowly := range map[string]bool{"stalled": false, "trickling": true} {
+	// Each client either never reads, or reads just fast enough to avoid the write timeout.
+	for name, readsSlowly := range map[string]bool{"never reads": false, "reads slowly": true} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				h := &sizedReplyHandler{}
@@ -147,7 +151,8 @@ func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
 	}
 }
 
-// All clients that read their replies are served, even if the replies exceed the limits together or individually.
+// The server serves every client that reads its replies, even if a single reply or the sum of all replies exceeds the
+// limits on unread bytes.
 func TestLargeRepliesAboveLimitsAreAllServed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := startOnPipe(t, &sizedReplyHandler{}, Options{UnreadBytesMax: 1 << 18, UnreadBytesAllMax: 1 << 19})
@@ -173,8 +178,8 @@ func TestLargeRepliesAboveLimitsAreAllServed(t *testing.T) {
 	})
 }
 
-// A slow reader may stay at its per-connection limit of unread replies, but it must not hold the shared in-flight
-// memory while other clients wait for it.
+// A slow reader may stay at the per-connection limit on unread replies. The server must not let that reader keep the
+// shared memory for in-flight requests while other clients wait for that memory.
 func TestSlowReaderCannotHoldSharedInflightMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const inflightLimit = 1 << 20
@@ -211,8 +216,8 @@ func TestSlowReaderCannotHoldSharedInflightMemory(t *testing.T) {
 	})
 }
 
-// Clients that fill the shared limit but read steadily wait only for their own replies to drain. The server must
-// neither reject their requests nor disconnect them.
+// These clients together reach the shared limit on unread replies, but each client reads steadily. The server must wait
+// for the clients to read, and must neither reject their requests nor disconnect them.
 func TestSteadyReadersAtTheSharedLimitAreServed(t *testing.T) {
 	const limit, largeReplyBytes, replyCount = 2 << 20, 100_000, 20
 	synctest.Test(t, func(t *testing.T) {
@@ -236,7 +241,8 @@ func TestSteadyReadersAtTheSharedLimitAreServed(t *testing.T) {
 	})
 }
 
-// The timeout for memory that other clients hold starts only when the connection's own unread replies have drained.
+// A connection that needs reply memory first waits until its client has read all earlier replies. The timeout covers
+// only the subsequent wait for memory that other connections hold.
 func TestMemoryTimeoutStartsAfterClientHasReadItsReplies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := &unreadBudget{max: 100}
@@ -246,7 +252,7 @@ func TestMemoryTimeoutStartsAfterClientHasReadItsReplies(t *testing.T) {
 		time.AfterFunc(time.Minute, func() { b.release(&ownAccount, 5) })
 		start := time.Now()
 		if b.take(t.Context(), &ownAccount, 50, time.Second) || time.Since(start) != time.Minute+time.Second {
-			t.Errorf("take returned after %v, want it to fail one second after the connection's own replies drained",
+			t.Errorf("take returned after %v, want a failure after 1m1s: 1s after the client read its earlier replies",
 				time.Since(start))
 		}
 		if !b.shortage.within(time.Second) {

@@ -10,7 +10,8 @@ import (
 func BenchmarkReader(b *testing.B) {
 	for _, valueBytes := range []int{128, 4096} {
 		b.Run(fmt.Sprintf("value=%d", valueBytes), func(b *testing.B) {
-			request := fmt.Appendf(nil, "*3\r\n$3\r\nSET\r\n$16\r\n%016d\r\n$%d\r\n%s\r\n", 7, valueBytes, make([]byte, valueBytes))
+			request := fmt.Appendf(nil, "*3\r\n$3\r\nSET\r\n$16\r\n%016d\r\n$%d\r\n%s\r\n", 7, valueBytes,
+				make([]byte, valueBytes))
 			const pipelineDepth = 64
 			stream := bytes.Repeat(request, pipelineDepth)
 			src := bytes.NewReader(stream)

@@ -22,7 +22,7 @@ func TestReaderParsesValidRequests(t *testing.T) {
 		{"inline with bare newline and extra spaces", " set  k  v \n", "set|k|v"},
 		{"blank lines are skipped", "\r\n   \r\n\nPING\r\n", "PING"},
 		{"empty array is skipped", "*0\r\nPING\r\n", "PING"},
-		{"exactly the limit", "*2\r\n$3\r\nGET\r\n$13\r\n0123456789abc\r\n", "GET|0123456789abc"},
+		{"request of exactly the maximum size", "*2\r\n$3\r\nGET\r\n$13\r\n0123456789abc\r\n", "GET|0123456789abc"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			args, err := newReader(iotest.OneByteReader(strings.NewReader(c.in)), o).next()
@@ -44,15 +44,15 @@ func TestReaderRejectsMalformedRequests(t *testing.T) {
 	o := Options{RequestBytesMax: 16, ArgsMax: 3}.WithDefaults()
 	for _, c := range []struct{ name, in, want string }{
 		{"bulk length near 2^63", "*1\r\n$9223372036854775807\r\n", "invalid bulk length"},
-		{"bulk too long to skip", "*1\r\n$536870913\r\n", "invalid bulk length"},
+		{"bulk string too long to discard", "*1\r\n$536870913\r\n", "invalid bulk length"},
 		{"negative bulk length", "*1\r\n$-1\r\n", "invalid bulk length"},
 		{"huge array", "*1000000000\r\n", "invalid multibulk length"},
-		{"array too long to skip", "*1048577\r\n", "invalid multibulk length"},
+		{"array too long to discard", "*1048577\r\n", "invalid multibulk length"},
 		{"negative array length", "*-1\r\n", "invalid multibulk length"},
 		{"missing dollar sign", "*1\r\n:3\r\n", "expected '$'"},
 		{"missing line end", "*1\r\n$1\r\nkxx", "not followed by a line end"},
 		{"line too long", strings.Repeat("x", LineBytesMax+1), "line of more than"},
-		{"HTTP", "POST / HTTP/1.1\r\n", "not an HTTP port"},
+		{"HTTP request", "POST / HTTP/1.1\r\n", "not an HTTP port"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, err := newReader(strings.NewReader(c.in), o).next()
@@ -102,7 +102,8 @@ func FuzzReader(f *testing.F) {
 	f.Add([]byte("*1\r\n$900000\r\nxyz"))
 	f.Fuzz(func(t *testing.T, in []byte) {
 		o := Options{RequestBytesMax: 1 << 20, ArgsMax: 8}.WithDefaults()
-		// The buffer has a fixed size, a request's storage grows by doubling, and each rejection allocates an error.
+		// The allocation limit covers a fixed-size read buffer, a request buffer that grows by doubling, and one error per
+		// rejected request.
 		limit := 6*len(in) + 200*strings.Count(string(in), "\n") + LineBytesMax + 2*allocation.Slack
 		allocation.AtMost(t, limit, func() {
 			r := newReader(bytes.NewReader(in), o)

@@ -18,11 +18,11 @@ import (
 
 // manualHandler is a handler whose calls the test completes by name. Its commands are:
 //
-//   - HOLD NAME stays pending.
-//   - READ NAME stays pending as a read.
-//   - TAKE BYTES NAME stays pending and holds that much in-flight memory.
-//   - LATE KEY NAME is a late call that reads KEY. The reply to a late call is built only after all earlier replies.
-//   - AFTER KEY NAME waits for the late calls that read KEY, and then acts like HOLD.
+//   - HOLD NAME starts a call that stays pending until the test completes it.
+//   - READ NAME is like HOLD, but starts a read.
+//   - TAKE BYTES NAME is like HOLD, but takes BYTES of the memory for in-flight requests.
+//   - LATE KEY NAME starts a deferred read of KEY (Conn.BeginLate), whose reply is built after all earlier replies.
+//   - AFTER KEY NAME simulates a write: it waits for the deferred reads of KEY, and is then like HOLD.
 //
 // Any other command echoes its last argument.
 type manualHandler struct {
@@ -31,7 +31,7 @@ type manualHandler struct {
 	startedNames chan string
 }
 
-// pendingCall is a pending call and its reply.
+// pendingCall is a call that the test has not completed yet, with the reply to send.
 type pendingCall struct {
 	call  Call
 	reply string
@@ -69,7 +69,7 @@ func (h *manualHandler) Serve(c *Conn, args [][]byte) {
 	}
 }
 
-// footprintOf returns the footprint of a key, or of all keys for "*".
+// footprintOf returns the Footprint (the set of keys that a call reads) for one key, or for all keys if key is "*".
 func footprintOf(key []byte) Footprint {
 	if string(key) == "*" {
 		return Footprint{}
@@ -128,7 +128,7 @@ func send(t *testing.T, c net.Conn, s string) {
 	}
 }
 
-// expect reads one line per element of want, and checks that they are equal.
+// expect reads one line per element of want, and checks that each line matches.
 func expect(t *testing.T, r *bufio.Reader, want ...string) {
 	t.Helper()
 	for _, w := range want {
@@ -167,7 +167,7 @@ func TestServerStopsReadingAtInflightRequestLimit(t *testing.T) {
 	_, c, r := start(t, h, Options{InflightRequestsMax: 2})
 	send(t, c, "HOLD a\r\nHOLD b\r\nHOLD c\r\n")
 	if a, b := <-h.startedNames, <-h.startedNames; a != "a" || b != "b" {
-		t.Fatalf("got the started requests %s and %s, want a and b", a, b)
+		t.Fatalf("requests %s and %s started, want a and b", a, b)
 	}
 	select {
 	case name := <-h.startedNames:
@@ -176,7 +176,7 @@ func TestServerStopsReadingAtInflightRequestLimit(t *testing.T) {
 	}
 	h.complete("a")
 	if name := <-h.startedNames; name != "c" {
-		t.Fatalf("got the started request %s, want c", name)
+		t.Fatalf("request %s started, want c", name)
 	}
 	h.complete("c")
 	h.complete("b")
@@ -188,7 +188,7 @@ func (h *manualHandler) wantStarted(t *testing.T, want ...string) {
 	t.Helper()
 	for _, w := range want {
 		if got := <-h.startedNames; got != w {
-			t.Fatalf("got the started request %s, want %s", got, w)
+			t.Fatalf("request %s started, want %s", got, w)
 		}
 	}
 }
@@ -203,7 +203,7 @@ func (h *manualHandler) wantNoneStarted(t *testing.T) {
 	}
 }
 
-// A read counts toward the in-flight limit with the expected size of its reply, not the size of its request.
+// A read counts toward the in-flight limit with the estimated size of the reply, instead of the size of the request.
 func TestReadsReserveMemoryForTheirReplies(t *testing.T) {
 	h := newManualHandler()
 	_, c, r := start(t, h, Options{InflightBytesMax: 1700})
@@ -214,7 +214,7 @@ func TestReadsReserveMemoryForTheirReplies(t *testing.T) {
 	send(t, c, "READ a\r\nREAD b\r\nREAD c\r\nHOLD d\r\n")
 	h.wantStarted(t, "a", "b")
 	h.wantNoneStarted(t)
-	h.completeWith("b", 10) // smaller than estimated, which frees memory even though request a is still pending
+	h.completeWith("b", 10) // the reply is smaller than estimated, which frees memory while "a" is still pending
 	h.wantStarted(t, "c", "d")
 	h.completeWith("a", 800)
 	h.complete("c") // completes without reply data, like a rejected read
@@ -229,7 +229,7 @@ func TestReadsReserveMemoryForTheirReplies(t *testing.T) {
 
 // All connections share one in-flight limit. Waiting requests are served in FIFO order.
 func TestConnectionsShareInflightLimit(t *testing.T) {
-	const unitBytes = freeBytes + 1 // large enough to count toward the shared limit
+	const unitBytes = freeBytes + 1 // requests of up to freeBytes can bypass the shared limit
 	h := newManualHandler()
 	s, first, _ := start(t, h, Options{InflightBytesMax: 100 * unitBytes, InflightBytesAllMax: 250 * unitBytes})
 	conns := []net.Conn{first, dial(t, s), dial(t, s), dial(t, s)}
@@ -243,7 +243,7 @@ func TestConnectionsShareInflightLimit(t *testing.T) {
 	h.wantStarted(t, "b")
 	sendTake(2, 90, "c")
 	h.wantNoneStarted(t)
-	sendTake(3, 60, "d") // would fit, but request c is ahead in the queue
+	sendTake(3, 60, "d") // fits, but must wait behind request "c"
 	h.wantNoneStarted(t)
 	if inflightBytes := s.InflightBytes(); inflightBytes != 180*unitBytes {
 		t.Errorf("InflightBytes() = %d, want %d", inflightBytes, 180*unitBytes)
@@ -251,14 +251,14 @@ func TestConnectionsShareInflightLimit(t *testing.T) {
 	h.complete("a")
 	got := []string{<-h.startedNames, <-h.startedNames}
 	if slices.Sort(got); !slices.Equal(got, []string{"c", "d"}) {
-		t.Fatalf("got the started requests %v, want c and d", got)
+		t.Fatalf("requests %v started, want c and d", got)
 	}
-	send(t, dial(t, s), "TAKE 1 small\r\n") // on a connection with nothing in flight
+	send(t, dial(t, s), "TAKE 1 small\r\n") // a small request on an idle connection bypasses the shared limit
 	h.wantStarted(t, "small")
 	for _, name := range []string{"b", "c", "d"} {
 		h.complete(name)
 	}
-	sendTake(0, 1000, "e") // exceeds the shared limit, so it runs alone
+	sendTake(0, 1000, "e") // exceeds the shared limit, so no other request may run concurrently
 	h.wantStarted(t, "e")
 	sendTake(1, 1, "f")
 	h.wantNoneStarted(t)
@@ -266,13 +266,14 @@ func TestConnectionsShareInflightLimit(t *testing.T) {
 	h.wantStarted(t, "f")
 	sendTake(2, 1000, "g")
 	h.wantNoneStarted(t)
-	s.Close() // releases the waiting request
+	s.Close() // unblocks request "g"
 	if inflightBytes := s.InflightBytes(); inflightBytes != 0 {
 		t.Errorf("InflightBytes() = %d after Close, want 0", inflightBytes)
 	}
 }
 
-// The server cannot estimate the reply size before the first reply, so it starts only a few reads until then.
+// The server cannot estimate the size of read replies until the first read completes. Until then, the server starts
+// only a few reads.
 func TestReadsAreLimitedUntilTheFirstReply(t *testing.T) {
 	h := newManualHandler()
 	_, c, r := start(t, h, Options{InflightBytesMax: 1700})
@@ -336,7 +337,7 @@ func TestShutdownRepliesToRequestsInFlight(t *testing.T) {
 	}
 }
 
-// Server.Lull blocks until the server has been idle for the given duration.
+// Server.Lull blocks until the server has been idle for the given duration, or until the context expires.
 func TestLullMeasuresIdleTimeFromLastRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, client := startOnPipe(t, newManualHandler(), Options{})
@@ -351,7 +352,7 @@ func TestLullMeasuresIdleTimeFromLastRequest(t *testing.T) {
 		}()
 		s.Lull(context.Background(), 10*time.Millisecond)
 		if elapsed := time.Since(startTime); elapsed != 50*time.Millisecond {
-			t.Errorf("Lull returned after %v, want 50 ms: 10 ms after the last request", elapsed)
+			t.Errorf("Lull returned after %v, want 50 ms (10 ms after the last request)", elapsed)
 		}
 		s.Lull(context.Background(), 10*time.Millisecond)
 		if elapsed := time.Since(startTime); elapsed != 60*time.Millisecond {
@@ -361,7 +362,7 @@ func TestLullMeasuresIdleTimeFromLastRequest(t *testing.T) {
 		defer cancel()
 		s.Lull(ctx, 10*time.Millisecond)
 		if elapsed := time.Since(startTime); elapsed != 61*time.Millisecond {
-			t.Errorf("Lull returned after %v, want 1 ms, when its context expires", elapsed-60*time.Millisecond)
+			t.Errorf("Lull returned after %v, want 1 ms (the context's timeout)", elapsed-60*time.Millisecond)
 		}
 	})
 }
@@ -381,7 +382,7 @@ func TestLullWaitsForRequestsInFlight(t *testing.T) {
 		startTime := time.Now()
 		s.Lull(context.Background(), 10*time.Millisecond)
 		if elapsed := time.Since(startTime); elapsed != 40*time.Millisecond {
-			t.Errorf("Lull returned after %v, want 40 ms: 10 ms after the reply", elapsed)
+			t.Errorf("Lull returned after %v, want 40 ms (10 ms after the reply)", elapsed)
 		}
 	})
 }
@@ -428,18 +429,19 @@ func TestValidateReportsEveryInvalidOption(t *testing.T) {
 	err := Options{ConnectionsMax: -1, ArgsMax: -2, RequestBytesMax: -3}.WithDefaults().Validate()
 	for _, want := range []string{"ConnectionsMax: -1", "ArgsMax: -2", "RequestBytesMax: -3"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want it to name %q", err, want)
+			t.Errorf("got %v, want an error that contains %q", err, want)
 		}
 	}
 }
 
-// A write waits until the server has built the replies to all earlier late calls that read the same key.
+// A write waits until the server has built the replies to all earlier deferred reads of the same key.
 func TestDeferredReadsDoNotSeeLaterWrites(t *testing.T) {
 	for _, c := range []struct {
 		name, readKey, writeKey string
 		writeWaits              bool
 	}{
-		{"the same key", "k", "k", true}, {"another key", "k", "other", false}, {"write to all keys", "k", "*", true},
+		{"write to the same key", "k", "k", true}, {"write to another key", "k", "other", false},
+		{"write to all keys", "k", "*", true},
 		{"read of all keys", "*", "k", true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -447,7 +449,7 @@ func TestDeferredReadsDoNotSeeLaterWrites(t *testing.T) {
 			_, conn, r := start(t, h, Options{})
 			send(t, conn, "HOLD first\r\nLATE "+c.readKey+" read\r\nAFTER "+c.writeKey+" write\r\n")
 			h.wantStarted(t, "first", "read")
-			h.complete("read") // the reply to the read still waits for the first request
+			h.complete("read") // the server cannot build this reply until the first request completes
 			if c.writeWaits {
 				h.wantNoneStarted(t)
 			} else {

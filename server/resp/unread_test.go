@@ -25,7 +25,7 @@ func makePings(n int) (requests, replies []byte) {
 	return requests, replies
 }
 
-// A client may write a pipeline of any length before it reads the first reply.
+// A client may send a pipeline of any length before reading the first reply.
 func TestClientCanSendLongPipelineBeforeReading(t *testing.T) {
 	s, c, r := start(t, newManualHandler(), Options{})
 	var requests, want []byte
@@ -56,15 +56,16 @@ var smallLimits = Options{
 const unreadLimitError = "-ERR unread_bytes_max: 65536 bytes of replies are unread; " +
 	"this command and all later ones were not executed"
 
-// At the limit of unread replies, the server cuts off the connection: it stops executing the client's commands. Every
-// executed command still gets its reply, and the first unexecuted one gets an error that names the limit.
+// If a client reaches the limit on unread replies, the server cuts off the connection, which means that the server
+// executes no further commands from that client. Every executed command still gets a reply. The first unexecuted
+// command gets an error that states the limit.
 func TestUnreadLimitCutsOffConnectionWithError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := &countingHandler{manualHandler: newManualHandler()}
 		s, c := startOnPipe(t, h, smallLimits)
 		requests, replies := makePings(50_000)
 		startTime := time.Now()
-		if _, err := c.Write(requests); err != nil { // the server also drains the requests after the limit
+		if _, err := c.Write(requests); err != nil { // after the cutoff, the server reads and discards the remaining requests
 			t.Fatal(err)
 		}
 		if elapsed := time.Since(startTime); elapsed < DefaultWriteTimeout || elapsed > 3*DefaultWriteTimeout {
@@ -76,7 +77,8 @@ func TestUnreadLimitCutsOffConnectionWithError(t *testing.T) {
 		}
 		receivedReplies, found := strings.CutSuffix(string(got), unreadLimitError+"\r\n")
 		if !found || !bytes.HasPrefix(replies, []byte(receivedReplies)) {
-			t.Fatalf("got %d bytes that end in %q, want replies, then the limit error", len(got), got[max(0, len(got)-200):])
+			t.Fatalf("got %d bytes that end in %q, want the PING replies followed by the limit error", len(got),
+				got[max(0, len(got)-200):])
 		}
 		if n := strings.Count(receivedReplies, "\n"); n != h.acceptedCount {
 			t.Errorf("executed %d commands but sent %d replies, want equal counts", h.acceptedCount, n)
@@ -88,7 +90,7 @@ func TestUnreadLimitCutsOffConnectionWithError(t *testing.T) {
 	})
 }
 
-// countingHandler counts the requests that Begin accepts.
+// countingHandler counts the requests that Conn.Begin accepts.
 type countingHandler struct {
 	*manualHandler
 	acceptedCount int
@@ -102,7 +104,7 @@ func (h *countingHandler) Serve(c *Conn, args [][]byte) {
 	}
 }
 
-// delayedEcho completes each request after 1 ms, like a disk.
+// delayedEcho is a handler that echoes the argument of each request after 1 ms.
 type delayedEcho struct{}
 
 func (delayedEcho) Serve(c *Conn, args [][]byte) {
@@ -126,13 +128,13 @@ func TestSlowReaderIsServed(t *testing.T) {
 			}
 		}
 		if !bytes.Equal(got, want) {
-			t.Error("the replies are wrong")
+			t.Error("the received bytes differ from the expected PING replies")
 		}
 	})
 }
 
-// If the unread replies of all clients reach the shared limit, the server cuts off a client that does not read, to free
-// memory for others. Below the limit, no client is cut off.
+// If the unread replies of all clients reach the shared limit, the server frees memory by cutting off a client that
+// does not read. Below the limit, no client is cut off.
 func TestSharedUnreadLimitCutsOffIdleClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, idleConn := startOnPipe(t, newManualHandler(), smallLimits)
@@ -142,7 +144,7 @@ func TestSharedUnreadLimitCutsOffIdleClient(t *testing.T) {
 		}
 		time.Sleep(time.Hour)
 		if heldBytes := s.unreadBytes(); heldBytes < 50_000 {
-			t.Fatalf("after an hour, the server holds %d bytes of unread replies, want all replies (at least 50000 bytes)", heldBytes)
+			t.Fatalf("after an hour: got %d bytes of unread replies, want at least 50000 (all replies retained)", heldBytes)
 		}
 		otherConn := dialPipe(t, s)
 		if _, err := otherConn.Write(requests); err != nil {
@@ -152,13 +154,13 @@ func TestSharedUnreadLimitCutsOffIdleClient(t *testing.T) {
 		got, err := io.ReadAll(idleConn)
 		if err != nil || !strings.HasSuffix(string(got), "-ERR unread_bytes_all_max: 66560 bytes of replies to all clients "+
 			"are unread; this command and all later ones were not executed\r\n") {
-			t.Errorf("the idle client got %d bytes (error %v) that end in %q, want the unread_bytes_all_max error last",
+			t.Errorf("idle client: got %d bytes (error %v) that end in %q, want them to end in the unread_bytes_all_max error",
 				len(got), err, got[max(0, len(got)-200):])
 		}
 	})
 }
 
-// The server stops building replies for a client that does not read, and eventually closes its connection.
+// If a client does not read, the server stops building replies and eventually closes the connection.
 func TestConnectionThatNeverReadsIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newManualHandler()
@@ -211,7 +213,7 @@ func TestBeginLateRepliesCountTowardSharedUnreadLimit(t *testing.T) {
 				}
 			}
 		}
-		sendGetOnAllClients(true) // the server learns the reply size
+		sendGetOnAllClients(true) // this first round lets the server estimate the reply size
 		m.repliesBuilt.Store(0)
 		sendGetOnAllClients(false)
 		synctest.Wait()
@@ -241,7 +243,7 @@ func TestShutdownWaitsForUnreadReplies(t *testing.T) {
 		done := make(chan error, 1)
 		go func() { done <- s.Shutdown(context.Background()) }()
 		if got, err := io.ReadAll(c); err != nil || !bytes.Equal(got, want) {
-			t.Errorf("got %d bytes, %v, want %d", len(got), err, len(want))
+			t.Errorf("got %d bytes and error %v, want %d bytes and no error", len(got), err, len(want))
 		}
 		if err := <-done; err != nil {
 			t.Error(err)
@@ -249,7 +251,8 @@ func TestShutdownWaitsForUnreadReplies(t *testing.T) {
 	})
 }
 
-// Unread input after a protocol error must not reset the connection, which would discard the earlier replies.
+// Closing a socket that has unread input causes a TCP reset, which discards replies that the client has not read yet.
+// The server must avoid this reset after a protocol error.
 func TestProtocolErrorDoesNotDiscardEarlierReplies(t *testing.T) {
 	_, c, r := start(t, newManualHandler(), Options{})
 	requests, want := makePings(1000)
@@ -257,7 +260,7 @@ func TestProtocolErrorDoesNotDiscardEarlierReplies(t *testing.T) {
 	send(t, c, string(requests)+"*1\r\n$-1\r\n"+string(unreadRequests))
 	got, err := io.ReadAll(r)
 	if want = append(want, "-ERR Protocol error: invalid bulk length\r\n"...); err != nil || !bytes.Equal(got, want) {
-		t.Errorf("got %d bytes, %v, want %d", len(got), err, len(want))
+		t.Errorf("got %d bytes and error %v, want %d bytes and no error", len(got), err, len(want))
 	}
 	var opErr *net.OpError
 	if _, err := r.ReadByte(); errors.As(err, &opErr) {
@@ -270,7 +273,8 @@ func requestsExceedingUnreadLimit() string {
 	return strings.Repeat("*2\r\n$4\r\nPING\r\n$60000\r\n"+strings.Repeat("x", 60_000)+"\r\n", 2)
 }
 
-// A client that does not read holds the shared in-flight memory. Other clients get an error within the request timeout.
+// A client that does not read its replies occupies the shared memory for in-flight requests. Other clients must get an
+// error within the request timeout.
 func TestMemoryShortageIsReportedWithinTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := smallLimits
@@ -316,7 +320,7 @@ type closeWriteConn struct{ net.Conn }
 
 func (closeWriteConn) CloseWrite() error { return nil }
 
-// The server closes a connection that it has cut off, even if the client reads all replies and then stays idle.
+// After a cutoff, the server must close the connection, even if the client reads all replies and then stays idle.
 func TestCutOffConnectionIsClosedIfClientStaysIdle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := startOnPipe(t, newManualHandler(), smallLimits)
@@ -329,7 +333,7 @@ func TestCutOffConnectionIsClosedIfClientStaysIdle(t *testing.T) {
 		expect(t, bufio.NewReader(c), reply, reply, unreadLimitError)
 		time.Sleep(time.Minute)
 		if open, _, _ := s.Connections(); open != 1 {
-			t.Errorf("%d connections are open after a minute, want only the unused one from startOnPipe", open)
+			t.Errorf("got %d open connections after a minute, want 1 (the unused connection that startOnPipe opened)", open)
 		}
 	})
 }
@@ -359,7 +363,8 @@ func (mixedHandler) Serve(c *Conn, args [][]byte) {
 	}
 }
 
-// A closed connection releases all its memory, regardless of when it closes and how much the client has read.
+// A closed connection releases all its memory, regardless of when the client disconnects and how much the client has
+// read.
 func TestClosedConnectionsReleaseAllMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := Options{
