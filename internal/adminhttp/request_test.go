@@ -38,7 +38,8 @@ func TestCallClassifiesErrors(t *testing.T) {
 		err := Call(t.Context(), node.Client(), http.MethodPost, node.Listener.Addr().String(), c.path, 7, &got)
 		if err == nil && (c.message != "" || got != 7) || err != nil && err.Error() != c.message ||
 			errors.As(err, new(*StatusError)) != c.status || errors.As(err, new(TransportError)) != c.transport {
-			t.Errorf("got reply %d and error %#v, want the outcome of case %+v", got, err, c)
+			t.Errorf("got reply %d and error %#v, want the reply 7 if the case has no message, or else the error of case %+v",
+				got, err, c)
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 func ptr(v float64) *float64 { return &v }
 
+// An arm is one configuration of a benchmark. Metrics extracts the arm's comparable measurements from a result.
 func TestMetricsOfEachExperimentKind(t *testing.T) {
 	metric := func(name, at string, values ...float64) Metric {
 		return Metric{Key: Key{name, at}, Group: stats.Group{Values: values}}
@@ -27,7 +28,7 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 		r    result.Result
 		want []Metric
 	}{
-		"steady, one run, too few samples for a p99": {
+		"steady load with one run and too few samples for a p99": {
 			arm:  result.Arm{Steady: &result.Steady{AchievedPerS: 100, ResponseUs: result.Quantiles{P50: ptr(5)}}},
 			want: []Metric{metric(ResponseP50, "", 5)},
 		},
@@ -35,13 +36,13 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 			arm:  result.Arm{ClosedRuns: [][]result.ClosedPoint{{point}, {point}}},
 			want: []Metric{metric(Throughput, closed, 900, 900), metric(ServiceP50, closed, 70, 70)},
 		},
-		"saturation": {
+		"saturation search": {
 			arm: result.Arm{Saturation: &result.Saturation{Step: 1.2, Runs: []result.SaturationRun{
 				{KneePerS: ptr(500), Bound: result.BoundGenerator}, {Bound: result.BoundSystem},
 			}}},
 			want: []Metric{{Key{Throughput, Knee}, stats.Group{Values: []float64{500}, LowerBound: true, Step: 1.2}, 1}},
 		},
-		"faults": {
+		"fault trials": {
 			arm: result.Arm{Faults: []result.FaultSummary{{Kind: kill}, {Kind: result.KindNoOp}}},
 			r: result.Result{Trials: []result.Trial{
 				{Kind: kill, OutageMs: 3, LeaderlessMs: 2}, {Kind: kill, OutageMs: 9, NoFailoverMs: 7},
@@ -52,7 +53,7 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 				{Key{Leaderless, kill}, stats.Group{Values: []float64{2000}}, 1},
 			},
 		},
-		"transports": {
+		"transport benchmark": {
 			r: result.Result{Exchange: []result.ExchangeRow{
 				{Mode: "echo", SizeBytes: 1, InFlight: 1, P50Us: 20}, {Mode: "echo", SizeBytes: 1, InFlight: 8, PerS: 99},
 				{Mode: "echo", SizeBytes: 1, InFlight: 8, PerS: 1, Foreign: 0.5}, {Mode: "connect", P50Us: 1},
@@ -68,8 +69,8 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 	}
 }
 
-// syntheticMatrix returns a result with 2×2×2 arms (configurations) along the axes a, b and c. Each value has 10%
-// noise, and b=1 multiplies the latencies by factor.
+// syntheticMatrix returns a result with one arm for each of the 2×2×2 combinations of the parameters (axes) a, b and c.
+// Each measurement has 10% noise, and b=1 multiplies the latencies by factor.
 func syntheticMatrix(random *rand.Rand, runs int, factor float64) *result.Result {
 	r := &result.Result{}
 	for i := range 8 {
@@ -121,19 +122,20 @@ func TestInvalidArmsAreExcludedAndOverloadedArmsAreLowerBounds(t *testing.T) {
 			t.Errorf("arms with a finding of severity %s were compared, want them excluded: %v", severity, effects)
 		}
 	}
-	// An overloaded arm's latency is only a lower bound. The other arms keep up with the offered load, so their throughput
-	// is only a lower bound.
+	// The arms with b=1 are overloaded, so their measured latency is only a lower bound. The arms with b=0 keep up with
+	// the offered load, so their measured throughput is only a lower bound on their capacity.
 	effects, best := effectsWithFinding(result.SeverityOverload)
 	for _, e := range effects[:3] {
 		if e.Axis != "b" || e.Low == nil || *e.Low < 5 || e.High != nil {
-			t.Errorf("got effect %v, want an effect of axis b whose confidence interval has no upper end", e)
+			t.Errorf("got effect %v, want an effect of axis b whose confidence interval has no upper limit", e)
 		}
 	}
 	if best[0].Metric != Throughput || !strings.Contains(best[0].Arm, "b=0") {
-		t.Errorf("got best arm %+v, want an arm with b=0 to have the highest throughput", best[0])
+		t.Errorf("got best arm %+v, want an arm with b=0 as the best arm for throughput", best[0])
 	}
 }
 
+// The throughput of an overloaded arm is only a lower bound if a run was abandoned or kept up with the offered load.
 func TestThroughputUnderOverloadMayBeALowerBound(t *testing.T) {
 	for _, c := range []struct {
 		secondRun       float64
@@ -160,13 +162,13 @@ func TestOversizedMatrixIsNotAnalyzed(t *testing.T) {
 			})
 		}
 		if effects, _ := Effects(&r); (len(effects) > 0) != (arms == sizeMax) {
-			t.Errorf("%d arms: got effects %v, want effects only up to sizeMax arms", arms, effects)
+			t.Errorf("%d arms: got effects %v, want effects only for a matrix with at most sizeMax arms", arms, effects)
 		}
 	}
 }
 
-// Under overload, the recorded median (10 s) is just the timeout. The metric must use the time that the requests had
-// actually waited (1.5 s), as a lower bound.
+// Under overload, the recorded median latency (10 s) is just the request timeout. The metric must instead report the
+// time that the requests actually waited (1.5 s), as a lower bound.
 func TestOverloadedLatencyUsesActualWaitInsteadOfTimeout(t *testing.T) {
 	arm := result.Arm{Steady: &result.Steady{ResponseUs: result.Quantiles{P50: ptr(10e6)}}}
 	r := result.Result{Summary: result.Summary{Findings: []result.Finding{

@@ -9,9 +9,10 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// effectAcrossSizes simulates TLS and QUIC at 20 message sizes, and returns the transport's effect across all sizes.
-// QUIC is slower by factor. Each measurement has 20% noise, and each run adds runNoise to all its measurements. In one
-// run per transport, the largest size is missing.
+// effectAcrossSizes simulates a benchmark of TLS and QUIC at 20 message sizes, and returns the estimated effect of the
+// transport on latency across all sizes. QUIC's latency is factor times that of TLS. Each measurement has 20% noise.
+// All measurements of one run also share a random error with the standard deviation runNoise. One run per transport
+// lacks the largest size.
 func effectAcrossSizes(random *rand.Rand, factor, runNoise float64) (combined result.Effect) {
 	r := &result.Result{}
 	for i, name := range []string{"transport=tls", "transport=quic"} {

@@ -16,7 +16,8 @@ func TestSelectorMatches(t *testing.T) {
 		{"response.p99", Key{Name: ResponseP99}, true}, {"response.p50", Key{Name: ResponseP99}, false},
 	} {
 		if s, err := ParseSelector(c.text); err != nil || s.Matches(c.key) != c.want {
-			t.Errorf("selector %s, key %s: got %+v and error %v, want Matches to return %v", c.text, c.key, s, err, c.want)
+			t.Errorf("selector %s, key %s: got selector %+v and error %v, want a selector whose Matches returns %v", c.text,
+				c.key, s, err, c.want)
 		}
 	}
 }

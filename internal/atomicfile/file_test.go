@@ -44,10 +44,10 @@ func TestPermissions(t *testing.T) {
 // Backups have mode 0600, and may be written to a file system that does not support chmod.
 func TestWriteWithMode0600SkipsChmod(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "f")
-	defer syscall.Umask(syscall.Umask(0o277)) // a chmod would restore the write permission
+	defer syscall.Umask(syscall.Umask(0o277)) // this umask removes the write permission, and a chmod would restore it
 	check(t, Write(path, nil, Options{Mode: 0o600}))
 	if info, _ := os.Stat(path); info.Mode() != 0o400 {
-		t.Errorf("got mode %v, want 0400, the mode that the file was created with", info.Mode())
+		t.Errorf("got mode %v, want 0400 (0600 minus the umask)", info.Mode())
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// unfiredTimerContext is a context whose timer has not fired yet.
+// unfiredTimerContext is a context that has a deadline but is not canceled, as if its timer had not fired yet.
 type unfiredTimerContext struct {
 	context.Context
 	deadline time.Time

@@ -6,14 +6,15 @@ import (
 	"testing"
 )
 
-// A child's niceness is relative to the parent's, because the parent may have been started with nice(1). Only root can
-// raise the priority of a process above the inherited one.
+// LowerPriority adds an increment to the parent's niceness, because the parent may have been started with nice(1). An
+// absolute value could be below the inherited niceness, and only root may set such a value.
 func TestLowerPriorityIsRelativeToParent(t *testing.T) {
 	for _, c := range []struct{ parentNiceness, niceness, want int }{
 		{0, 10, 10}, {-5, 10, 5}, {5, 10, 15}, {15, 10, 19}, {19, 10, 19},
 	} {
 		if got := nicer(c.parentNiceness, c.niceness); got != c.want || got < c.parentNiceness {
-			t.Errorf("increment %d on niceness %d: got %d, want %d", c.niceness, c.parentNiceness, got, c.want)
+			t.Errorf("increment %d, parent niceness %d: got child niceness %d, want %d", c.niceness, c.parentNiceness, got,
+				c.want)
 		}
 	}
 	parentNiceness, err := niceValue(0)

@@ -36,8 +36,8 @@ func TestStartWithSlackSetsOnlyChildTimerSlack(t *testing.T) {
 	}
 }
 
-// The test runs its own binary through a symbolic link. After ExecWithSlack re-executes that child, the child must keep
-// its process name, and all its threads must have the expected timer slack.
+// The test starts its own binary as a child process, through a symbolic link. ExecWithSlack then re-executes the child.
+// Afterwards, the child must have the same process name, and the expected timer slack on all threads.
 func TestExecWithSlack(t *testing.T) {
 	runtime.LockOSThread() // never unlocked, so the thread and its modified timer slack are discarded after the test
 	const wantEnv = "RAFTMARK_TEST_SLACK"

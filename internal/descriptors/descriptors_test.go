@@ -20,7 +20,7 @@ func TestAwaitRetriesOnlyOnDescriptorExhaustion(t *testing.T) {
 		return len(remaining), err
 	}
 	if got, err := Await(open); got != 1 || err != nil {
-		t.Errorf("got %d, %v, want the result of the third attempt", got, err)
+		t.Errorf("got result %d and error %v, want result 1 (from the third attempt) and no error", got, err)
 	}
 	if _, err := Await(open); !errors.Is(err, syscall.EIO) {
 		t.Errorf("got %v, want EIO", err)
@@ -47,8 +47,9 @@ func TestInUseCountsOpenDescriptors(t *testing.T) {
 	}
 }
 
-// For any file descriptor limit, the budget reserves descriptors for the node's SSTables and short-lived files. If the
-// limit is at least LimitMin, clients get descriptors in addition to the 31 that the node itself keeps open.
+// For any file descriptor limit, the budget reserves descriptors for the node's SSTables and short-lived files. Client
+// connections may use only descriptor numbers below Budget.Clients. The node itself keeps 31 descriptors open, so
+// Budget.Clients must exceed 31 for every supported limit (LimitMin or more).
 func TestBudgetReservesDescriptorsForNode(t *testing.T) {
 	for limit := 1; limit < 1<<17; limit = limit*5/4 + 1 {
 		b := BudgetOf(limit)
@@ -70,8 +71,8 @@ func TestBoundRejectsConnectionsAboveLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = l.Close() }()
-	// Bound rejects connections whose descriptor number reaches the limit. No descriptor reaches 1<<30, so the first
-	// connection is accepted.
+	// The listener that Bound returns rejects a connection if its descriptor number is at least the limit. No descriptor
+	// number reaches 1<<30, so the first connection is accepted.
 	allowed, err := net.Dial("tcp", l.Addr().String())
 	if err != nil {
 		t.Fatal(err)

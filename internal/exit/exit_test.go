@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// An error keeps its exit code when it is wrapped. Said reports whether the error has already been printed, which is
-// true only for nil and for an Error without a cause.
+// An error keeps its exit code when it is wrapped. The function Said reports whether an error has no message left to
+// print, which is true only for nil and for an Error that has just an exit code.
 func TestExitCodesAndMessages(t *testing.T) {
 	for _, c := range []struct {
 		err      error

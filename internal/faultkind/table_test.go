@@ -11,7 +11,8 @@ func TestEveryFaultKindHasAllDescriptions(t *testing.T) {
 	seen := map[string]bool{}
 	for _, k := range append(table[:len(table):len(table)], leaderStop) {
 		if k.Name == "" || seen[k.Name] || k.Does == "" || k.Order == "" || k.Election == "" {
-			t.Errorf("fault kind %q: want a unique Name and non-empty fields Does, Order and Election, got %+v", k.Name, k)
+			t.Errorf("fault kind %q: got %+v, want a unique Name and non-empty description fields (Does, Order and Election)",
+				k.Name, k)
 		}
 		seen[k.Name] = true
 	}

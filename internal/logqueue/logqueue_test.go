@@ -33,8 +33,8 @@ func TestBlockedOutputLosesOnlyTheOldestLines(t *testing.T) {
 		}
 		began := time.Now()
 		if first := Flush(l); first || Flush(l) || time.Since(began) != flushMax || Dropped(l) != 10 {
-			t.Errorf("blocked output: two flushes took %v and %d lines were dropped, "+
-				"want both to fail after flushMax in total, and 10 dropped lines", time.Since(began), Dropped(l))
+			t.Errorf("blocked output: two calls of Flush took %v in total, and %d lines were dropped; "+
+				"want both calls to fail, a total time of flushMax, and 10 dropped lines", time.Since(began), Dropped(l))
 		}
 		close(out.unblock)
 		synctest.Wait()

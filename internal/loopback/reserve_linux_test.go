@@ -14,7 +14,8 @@ func TestAddressesStayReservedUntilClose(t *testing.T) {
 		t.Fatal(err)
 	}
 	check := func(string) bool {
-		t.Error("a second Ports value probed a reserved address; the probe binds the port, which could block its owner")
+		t.Error("a second Ports value probed a reserved address; the probe binds the port, " +
+			"so the reserving process could fail to listen")
 		return true
 	}
 	if otherCluster.claim(addresses[0], check) {
@@ -31,6 +32,8 @@ func TestAddressesStayReservedUntilClose(t *testing.T) {
 	}
 }
 
+// Between fork and exec, a child process inherits the socket with which Addresses probes a port. The returned port must
+// be free nevertheless.
 func TestAddressIsFreeWhileChildProcessesStart(t *testing.T) {
 	var done sync.WaitGroup
 	t.Cleanup(done.Wait)

@@ -54,8 +54,8 @@ func TestEveryMetricFieldExistsInItsResultRecord(t *testing.T) {
 // The values of a synthetic result, in the unit of each metric.
 const typical, low, high = 400.0, 100.0, 1600.0
 
-// syntheticResult returns a result with two arms (configurations) and every metric that a CI gate can check. The metric
-// family named by worse is twice as bad in the second arm as in the first.
+// syntheticResult returns a result with two arms (configurations) and every metric that a CI gate can check. The
+// metrics in worseFamily (such as all quantiles of one latency) are twice as bad in the second arm as in the first.
 func syntheticResult(worse string) *result.Result {
 	r := &result.Result{Summary: result.Summary{Verdict: result.VerdictOK}}
 	for _, name := range []string{"x=base", "x=new"} {
@@ -162,7 +162,7 @@ func checkThreshold(t *testing.T, m metric.Metric) {
 			t.Fatal(err)
 		}
 		if got, line := threshold.Check(syntheticResult("").Summary.Arms[0]); got != want {
-			t.Errorf("got threshold result %s, want %s", line, want)
+			t.Errorf("got threshold result %s, want result %s", line, want)
 		}
 		if _, _, err := threshold.CheckAll([]result.Arm{{}}); !errors.Is(err, bench.ErrNotMeasured) {
 			t.Errorf("threshold %s on an arm without measurements: got %v, want ErrNotMeasured", text, err)
@@ -191,7 +191,8 @@ func checkCompare(t *testing.T, m metric.Metric) {
 		t.Error("compare: a limit on the metric does not distinguish a regression from no change")
 	}
 	if got := gateOutcome(t, worse, ""); (got == versus.GateHeld) != m.Secondary {
-		t.Errorf("compare: got gate outcome %d for a limit without a metric name, want it to apply only to primary metrics",
+		t.Errorf("compare: got gate outcome %d for a limit without a metric name, "+
+			"want a failure for a primary metric and a pass for a secondary metric",
 			got)
 	}
 }
@@ -206,7 +207,7 @@ func checkEffects(t *testing.T, m metric.Metric) {
 	}
 }
 
-// checkExports checks that a change of the metric changes every export.
+// checkExports checks that every exported file changes if the metric's value changes.
 func checkExports(t *testing.T, m metric.Metric) {
 	t.Helper()
 	ci := map[bool]string{false: result.SmallerIsBetterFile, true: result.BiggerIsBetterFile}[m.HigherIsBetter]
@@ -228,8 +229,9 @@ func checkExports(t *testing.T, m metric.Metric) {
 	}
 }
 
-// A secondary metric does not widen the confidence intervals of the primary metrics. If one arm lacks the secondary
-// metric, only the limit on that metric is inconclusive.
+// A secondary metric, such as latency debt, is checked only if a limit names it. Its presence must not widen the
+// confidence intervals of the primary metrics. If one arm lacks the secondary metric, only the limit on that metric is
+// inconclusive.
 func TestSecondaryMetricsDoNotAffectPrimaryOnes(t *testing.T) {
 	withoutLatencyDebt := func(arms int) *result.Result {
 		r := syntheticResult(metric.Outage)
@@ -249,10 +251,11 @@ func TestSecondaryMetricsDoNotAffectPrimaryOnes(t *testing.T) {
 	}
 	if rows[0] != rows[1] || !reflect.DeepEqual(effects[0], effects[1]) {
 		t.Errorf("with and without the secondary metric: got upper confidence limits %v and effects %+v, "+
-			"want both pairs equal", rows, effects)
+			"want the same limit and the same effect in both cases", rows, effects)
 	}
 	if gateOutcome(t, withoutLatencyDebt(1), metric.Throughput) != versus.GateHeld ||
 		gateOutcome(t, withoutLatencyDebt(1), metric.LatencyDebt) != versus.GateUnknown {
-		t.Error("a metric that only one arm has must make the limit on that metric inconclusive, and no other limit")
+		t.Error("one arm lacks latency debt: want the throughput limit to pass, " +
+			"and the latency debt limit to be inconclusive")
 	}
 }

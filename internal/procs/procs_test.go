@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// On a host with at least as many nodes as CPUs, a node runs with GOMAXPROCS=1. Borrow, or a series of slow blocking
-// calls, temporarily restores the original value.
+// On a host with at least as many nodes as CPUs, Share returns a Limiter that sets GOMAXPROCS to 1. The original value
+// is restored between Borrow and Return, and after a series of slow blocking calls. Share's argument is the node count.
 func TestLimiterSetsGOMAXPROCSToOneExceptDuringBorrow(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(3))
 	if t.Setenv("GOMAXPROCS", "3"); Share(3) != nil {
@@ -27,12 +27,12 @@ func TestLimiterSetsGOMAXPROCSToOneExceptDuringBorrow(t *testing.T) {
 		do   func()
 		want int
 	}{
-		{"no limiter", Of(Handle{}).Return, 3},
-		{"after startup", l.Return, 1},
+		{"Return on a nil Limiter", Of(Handle{}).Return, 3},
+		{"Return at the end of startup", l.Return, 1},
 		{"two calls of Borrow and one of Return", func() { l.Borrow(); l.Borrow(); l.Return() }, 3},
 		{"second call of Return", l.Return, 1},
-		{"a few slow calls", func() { reportSlowCalls(slowCalls - 1) }, 1},
-		{"many slow calls", func() { reportSlowCalls(5) }, 3},
+		{"one slow call fewer than the threshold", func() { reportSlowCalls(slowCalls - 1) }, 1},
+		{"slow calls above the threshold", func() { reportSlowCalls(5) }, 3},
 		{"a fast call", func() { disk.Took(0) }, 1},
 	} {
 		if step.do(); runtime.GOMAXPROCS(0) != step.want {

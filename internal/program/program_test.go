@@ -50,7 +50,7 @@ func TestChildRunsParentBinaryAfterFileIsReplacedOrDeleted(t *testing.T) {
 		install(t, path, string(image))
 		out, err := exec.Command(path, change).CombinedOutput()
 		if want := path + " mine\n<nil>"; err != nil || string(out) != want {
-			t.Errorf("%s the executable: got output %q and error %v, want output %q", change, out, err, want)
+			t.Errorf("action %s: got output %q and error %v, want output %q", change, out, err, want)
 		}
 	}
 }

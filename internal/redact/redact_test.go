@@ -10,7 +10,8 @@ import (
 	"testing"
 )
 
-// unmark takes a text whose secrets are enclosed in «», and returns the plain text and its expected redaction.
+// unmark takes a text whose secrets are enclosed in «». It returns the text without the «», and the text with the
+// secrets masked.
 func unmark(marked string) (text, want string) {
 	text = strings.NewReplacer("«", "", "»", "").Replace(marked)
 	return text, regexp.MustCompile(`«[^»]*»`).ReplaceAllString(marked, Mask)
@@ -59,10 +60,10 @@ func TestCommonSecretFormsAreRedacted(t *testing.T) {
 	} {
 		text, want := unmark(marked)
 		if got := New().Text(text); got != want {
-			t.Errorf("%s\n got %s\nwant %s", text, got, want)
+			t.Errorf("input %s\n got %s\nwant %s", text, got, want)
 		}
 		if secondPass := New().Text(want); secondPass != want {
-			t.Errorf("redacting %s a second time changed it to %s", want, secondPass)
+			t.Errorf("redaction is not idempotent: a second pass changed %s to %s", want, secondPass)
 		}
 	}
 }

@@ -71,7 +71,7 @@ func TestYAMLRedactsOnlySecrets(t *testing.T) {
 		}
 	}
 	if got := New().WithYAML([]byte(text)).Text("raftmark: bad made-up-05"); got != "raftmark: bad "+Mask {
-		t.Errorf("got %s, want the secret from the YAML file to be redacted in other text too", got)
+		t.Errorf("log message: got %s, want the secret that was learned from the YAML file to be masked", got)
 	}
 	const axes = "axes: {auth: [on, off], password: [%1, %2]}\n"
 	got := New().YAML([]byte(strings.ReplaceAll(axes, "%", "s")))
@@ -80,6 +80,8 @@ func TestYAMLRedactsOnlySecrets(t *testing.T) {
 	}
 }
 
+// A scenario is the YAML description of a benchmark, and its axes are the parameters that it varies. Here the secret
+// happens to equal a system name. It must be masked in free text, but not in fields that name a system or the scenario.
 func TestScenarioIsRedactedOnlyInFreeText(t *testing.T) {
 	r := New("raftmark")
 	for _, c := range [][2]string{

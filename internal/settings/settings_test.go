@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// limit is a custom text type for the tests. It parses any text as the text's length.
+// textLength is a custom encoding.TextUnmarshaler. It stores the length of the text.
 type limit int64
 
 func (l *limit) UnmarshalText(text []byte) error { *l = limit(len(text)); return nil }
@@ -28,9 +28,10 @@ type config struct {
 	hidden   int
 }
 
+// The function Pass copies fields by name from a source struct to a destination struct of another type.
 func TestPassCopiesMatchingNonzeroFields(t *testing.T) {
 	dst := struct {
-		inner   // embedded; the source has no top-level field that matches its field
+		inner   // its field has no counterpart at the top level of the source
 		Streams int
 		Pause   time.Duration
 		Room    int
@@ -72,7 +73,7 @@ func TestSetParsesValueByYAMLKey(t *testing.T) {
 	}
 }
 
-// A node prints its random seed so that the user can set it again, and half of all seeds exceed the maximum int64.
+// A node prints its random seed so that the user can reproduce the run. Half of all seeds exceed the maximum int64.
 func TestSetAcceptsMaximumUint64(t *testing.T) {
 	var c struct {
 		Seed uint64 `yaml:"seed"`

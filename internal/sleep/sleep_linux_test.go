@@ -15,7 +15,8 @@ import (
 func TestPacerMinimizesTimerSlackAndTimeSlice(t *testing.T) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	// slice returns the thread's time slice, or 0 if that is unsupported (before Linux 6.12, and in some sandboxes).
+	// timeSlice returns the thread's time slice, or 0 if the kernel does not report it (before Linux 6.12, and in some
+	// sandboxes).
 	slice := func() time.Duration {
 		attributes, err := unix.SchedGetAttr(0, 0)
 		if err != nil {

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// Share returns the fraction of a period by which a node offsets its periodic work. The offsets of any two nodes must
-// differ by at least a third of the distance that even spacing would give.
+// Share returns the fraction of a period by which a node offsets its periodic work. With n nodes, evenly spaced offsets
+// would be 1/n of a period apart. The offsets of any two nodes must be at least a third of that distance apart.
 func TestNodeOffsetsAreSpreadOverPeriod(t *testing.T) {
 	const nodesMax = 9
 	for first := uint64(1); first < 100; first++ {
@@ -17,7 +17,7 @@ func TestNodeOffsetsAreSpreadOverPeriod(t *testing.T) {
 					distance = min(distance, 1-distance) // the period wraps around
 					if distance < 1/float64(3*nodes) {
 						t.Fatalf("nodes %d and %d in a cluster of %d: offsets are %.3f periods apart, "+
-							"want at least a third of even spacing", a, b, nodes, distance)
+							"want at least 1/(3n) for n nodes", a, b, nodes, distance)
 					}
 				}
 			}

@@ -34,10 +34,8 @@ func draw(r *rand.Rand, n int, center float64, spread noise) Group {
 
 func TestCoverageAndFalsePositives(t *testing.T) {
 	race.SkipSequential(t)
-	timeout := func(r *rand.Rand) float64 {
-		return 1 +
-			min(r.Float64(), r.Float64())
-	} // the earlier of two randomized election timeouts
+	// electionTimeout returns the earlier of two randomized election timeouts.
+	timeout := func(r *rand.Rand) float64 { return 1 + min(r.Float64(), r.Float64()) }
 	for _, c := range []struct {
 		name     string
 		a, b     noise
@@ -64,7 +62,8 @@ func TestCoverageAndFalsePositives(t *testing.T) {
 			t.Logf("%s, %d runs: coverage %.1f%%, false positives %.1f%%", c.name, n, 100.*float64(covered)/repeats,
 				100.*float64(falsePositives)/repeats)
 			if float64(covered) < c.coverage*repeats || float64(falsePositives) > (1-c.coverage)*repeats {
-				t.Errorf("%s, %d runs: got %d intervals that contain the true ratio and %d false positives in %d repetitions",
+				t.Errorf("%s, %d runs: coverage is too low or false positives are too frequent: "+
+					"%d intervals contain the true ratio, and %d comparisons are false positives, out of %d",
 					c.name, n, covered, falsePositives, repeats)
 			}
 		}
@@ -72,7 +71,8 @@ func TestCoverageAndFalsePositives(t *testing.T) {
 }
 
 func TestWelchInterval(t *testing.T) {
-	// The logarithms are 1, 2, 3 and 4, 5, 6: the difference is 3, its standard error √(2/3), and t(4) is 2.7764.
+	// The logarithms of the two groups are 1, 2, 3 and 4, 5, 6. Their means differ by 3, with a standard error of √(2/3).
+	// The critical value of t for 4 degrees of freedom is 2.7764.
 	exp := func(x float64) Group { return Group{Values: []float64{math.Exp(x), math.Exp(x + 1), math.Exp(x + 2)}} }
 	c := Rule{}.Compare(exp(1), exp(4))
 	half := 2.7764 * math.Sqrt(2./3)
@@ -90,7 +90,7 @@ func TestCompareOutcomes(t *testing.T) {
 	base, slow := groupOf(99, 100, 101), groupOf(148, 150, 152)
 	slowLowerBound := Group{Values: slow.Values, LowerBound: true}
 	singleLowerBound := func(v float64) Group { return Group{Values: []float64{v}, LowerBound: true} }
-	// grid returns values from a search whose resolution is a factor of 1.2.
+	// grid returns three equal results of a search over a grid whose points differ by a factor of 1.2.
 	grid := func(v float64) Group { return Group{Values: []float64{v, v, v}, Step: 1.2} }
 	for _, c := range []struct {
 		name         string
@@ -102,24 +102,25 @@ func TestCompareOutcomes(t *testing.T) {
 		{"slower", Rule{}, base, slow, Worse, false},
 		{"faster", Rule{}, slow, base, Better, false},
 		{"higher throughput", Rule{HigherIsBetter: true}, base, slow, Better, false},
-		{"significant but small", Rule{}, base, groupOf(103, 104, 105), Equivalent, false},
-		{"small with a tight margin", Rule{Margin: .02}, base, groupOf(103, 104, 105), Worse, false},
-		{"within the noise", Rule{Noise: .6}, base, slow, Inconclusive, false},
-		{"many comparisons", Rule{Comparisons: 1000}, base, groupOf(140, 150, 160), Inconclusive, true},
-		{"noisy", Rule{}, base, groupOf(80, 120, 160), Inconclusive, true},
+		{"significant difference within the equivalence margin", Rule{}, base, groupOf(103, 104, 105), Equivalent, false},
+		{"same difference with a narrower margin", Rule{Margin: .02}, base, groupOf(103, 104, 105), Worse, false},
+		{"difference within the noise floor", Rule{Noise: .6}, base, slow, Inconclusive, false},
+		{"correction for many comparisons", Rule{Comparisons: 1000}, base, groupOf(140, 150, 160), Inconclusive, true},
+		{"high variance", Rule{}, base, groupOf(80, 120, 160), Inconclusive, true},
 		{"one run", Rule{}, groupOf(100), groupOf(5000), Inconclusive, true},
 		{"one run each, both lower bounds", Rule{}, singleLowerBound(100), singleLowerBound(200), Inconclusive, false},
-		{"undefined noise", Rule{Noise: math.NaN()}, base, slow, Inconclusive, false},
+		{"noise floor is NaN", Rule{Noise: math.NaN()}, base, slow, Inconclusive, false},
 		{"the higher value is a lower bound", Rule{}, base, slowLowerBound, Worse, false},
 		{"the lower value is a lower bound", Rule{}, slowLowerBound, groupOf(299, 300, 301), Inconclusive, false},
 		{"adjacent grid points", Rule{}, grid(100), grid(119.9), Inconclusive, false},
 		{"the same grid point", Rule{}, grid(100), grid(100), Inconclusive, false},
 		{"distant grid points", Rule{}, grid(100), grid(173), Worse, false},
-		{"empty", Rule{}, base, Group{}, Inconclusive, false},
-		{"zero", Rule{}, base, groupOf(0, 1, 2), Inconclusive, false},
+		{"empty group", Rule{}, base, Group{}, Inconclusive, false},
+		{"group contains zero", Rule{}, base, groupOf(0, 1, 2), Inconclusive, false},
 	} {
 		if got := c.rule.Compare(c.a, c.b); got.Outcome != c.want || (got.MoreRuns > 0) != c.wantMoreRuns {
-			t.Errorf("%s: got %+v, want outcome %s and (MoreRuns > 0) = %v", c.name, got, c.want, c.wantMoreRuns)
+			t.Errorf("%s: got comparison %+v, want a comparison with outcome %s and (MoreRuns > 0) = %v", c.name, got, c.want,
+				c.wantMoreRuns)
 		}
 	}
 }
@@ -127,14 +128,16 @@ func TestCompareOutcomes(t *testing.T) {
 func TestMoreRunsEstimatesRequiredSampleSize(t *testing.T) {
 	a, b := Group{Values: []float64{80, 100, 125}}, Group{Values: []float64{96, 120, 150}}
 	n := 3 + Rule{}.Compare(a, b).MoreRuns
-	// The half-width of the confidence interval, t·0.223·√(2/n), falls below ln 1.2 at n = 13.
+	// The half-width of the confidence interval is t·s·√(2/n), where s = 0.223 is the standard deviation of the
+	// logarithms. It falls below the observed difference, ln 1.2, at n = 13.
 	if n != 13 {
 		t.Errorf("got %d runs, want 13", n)
 	}
 }
 
-// With the Bonferroni correction, all 20 confidence intervals of a study contain their true ratios in at least 95% of
-// the studies. Without the correction, at least a quarter of the studies have an interval that misses.
+// Each simulated study makes 20 comparisons. With the Bonferroni correction, all 20 confidence intervals contain the
+// true ratio in at least 95% of the studies. Without the correction, at least a quarter of the studies have an interval
+// that does not.
 func TestBonferroniCorrectedIntervalsCoverJointly(t *testing.T) {
 	race.SkipSequential(t)
 	const studies, cells = 400, 20
@@ -188,7 +191,7 @@ func TestRegressionOutcomes(t *testing.T) {
 		{Rule{}, higher, Group{Values: base.Values, LowerBound: true}, .1, Inconclusive},
 	} {
 		if got := c.rule.Regression(c.a, c.b, c.limit); got.Outcome != c.want {
-			t.Errorf("case %+v: got comparison %+v with a different outcome", c, got)
+			t.Errorf("case %+v: got comparison %+v, want a comparison with the case's expected outcome", c, got)
 		}
 	}
 }

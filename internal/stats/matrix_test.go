@@ -8,8 +8,9 @@ import (
 	"testing"
 )
 
-// factorial returns one cell for each combination of levels. sizes is the number of levels per axis. Each cell has
-// three simulated runs around the value that center returns.
+// factorial simulates a full factorial experiment: it returns one cell for each combination of the levels of all axes
+// (factors). sizes has the number of levels per axis. Each cell has three runs, scattered around the value that center
+// returns.
 func factorial(r *rand.Rand, sizes []int, spread noise, center func(levels []int) float64) []Cell {
 	var cells []Cell
 	total := 1
@@ -32,7 +33,7 @@ func effectsOf(cells []Cell) []Effect {
 	return m.Effects(Rule{Comparisons: m.Comparisons(), HigherIsBetter: true})
 }
 
-// Each simulated matrix has two or three axes with two or three levels each. Its runs vary by 3% to 15% and include
+// Each simulated matrix has two or three axes with two or three levels each. The runs have 3% to 15% noise, and include
 // outliers.
 func TestLargestInjectedEffectRanksFirst(t *testing.T) {
 	const matrices = 200
@@ -70,8 +71,8 @@ func TestLargestInjectedEffectRanksFirst(t *testing.T) {
 	}
 }
 
-// Changing either of the first two axes removes the same bottleneck, so their effects interact. The third axis has no
-// effect.
+// Changing either of the first two axes removes the same bottleneck, so their effects interact: Effect.Given lists the
+// effect of one axis at each level of the other. The third axis has no effect.
 func TestInteractingAxesHaveConditionalEffects(t *testing.T) {
 	cells := factorial(rand.New(rand.NewPCG(1, 1)), []int{2, 2, 2}, logNormal(.02), func(levels []int) float64 {
 		if levels[0]+levels[1] > 0 {
@@ -111,6 +112,7 @@ func TestMissingCellIsNotAnEffect(t *testing.T) {
 	}
 }
 
+// A cell with LowerBound set has true values that are at least the measured ones.
 func TestTwoLowerBoundsAreNotCompared(t *testing.T) {
 	cells := factorial(rand.New(rand.NewPCG(1, 1)), []int{2, 2}, logNormal(.01), func(levels []int) float64 {
 		return 100 + 900*float64(levels[0])

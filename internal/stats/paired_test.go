@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// runUntilConclusive simulates an experiment that compares a and b after every round, and stops at the first conclusive
-// outcome. The host's speed varies by 50% between rounds, and each run has 10% independent noise.
+// runUntilConclusive simulates an experiment that measures a and b once per round, compares them after every round, and
+// stops at the first conclusive outcome. The true value of b is factor times that of a. The host's speed varies by 50%
+// between rounds, and each measurement has 10% independent noise.
 func runUntilConclusive(random *rand.Rand, rule Rule, factor float64, rounds int) (c Comparison, a, b Group) {
 	for round := 1; round <= rounds && (round == 1 || c.Outcome == Inconclusive); round++ {
 		host := 0.5 * random.NormFloat64()

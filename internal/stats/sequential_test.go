@@ -9,11 +9,12 @@ import (
 )
 
 // blockNoise describes the noise of a simulated A/B experiment, on a logarithmic scale. The experiment runs in blocks
-// of 12 rounds. Each round measures the baseline build twice (as a control) and the candidate build once.
+// of 12 rounds. Each round measures three clusters: two run the baseline build (the second is a control), and one runs
+// the candidate build.
 type blockNoise struct {
 	name      string
 	round     float64 // standard deviation of one measurement
-	cluster   float64 // standard deviation of an offset that is constant within a block
+	cluster   float64 // standard deviation of an offset that is constant for one cluster within a block
 	stalls    float64 // probability that a measurement has a large, one-sided error
 	neighbour bool    // a noisy neighbor triples the noise in half of the blocks
 	candidate float64 // standard deviation of an additional per-block offset of the candidate build
@@ -22,8 +23,8 @@ type blockNoise struct {
 func blockNoises() []blockNoise {
 	return []blockNoise{
 		{name: "normal", round: 0.1},
-		{name: "persistent cluster effects", round: 0.02, cluster: 0.05},
-		{name: "stalls and a neighbor", round: 0.05, cluster: 0.01, stalls: 0.1, neighbour: true},
+		{name: "constant offset per cluster", round: 0.02, cluster: 0.05},
+		{name: "stalls and a noisy neighbor", round: 0.05, cluster: 0.01, stalls: 0.1, neighbour: true},
 		{name: "noisy candidate", round: 0.03, candidate: 0.05},
 	}
 }
@@ -50,7 +51,7 @@ func (n blockNoise) block(r *rand.Rand, effect float64) Block {
 	return NewBlock(arms[0][:], arms[1][:], arms[2][:])
 }
 
-// analysesMax is the maximum number of interim analyses in a simulated experiment. There is one after each block.
+// analysesMax is the maximum number of interim analyses in a simulated experiment. An analysis follows each block.
 const analysesMax = 30
 
 // outcomeRate returns the fraction of simulated experiments in which any interim analysis has the outcome want.
@@ -92,7 +93,7 @@ func TestSequenceErrorRatesWithInterimAnalyses(t *testing.T) {
 	}
 }
 
-// Sequence.gross is a shortcut that reports a regression early if every block shows a very large one.
+// Sequence.gross is a shortcut that reports a regression early if every block shows a very large slowdown.
 func TestLargeRegressionShortcutStaysWithinFalseAlarmBudget(t *testing.T) {
 	race.SkipSequential(t)
 	const experiments, metrics = 200_000, 13
@@ -100,7 +101,7 @@ func TestLargeRegressionShortcutStaysWithinFalseAlarmBudget(t *testing.T) {
 	for range experiments {
 		var blocks []Block
 		for len(blocks) == 0 || blocks[len(blocks)-1].Effect > 0 { // a negative effect in any block rules out the shortcut
-			// The noise is so large that grossRatioMin has no effect.
+			// The noise is so large that the shortcut's minimum slowdown (grossRatioMin) never applies.
 			a, b, c := 100*r.NormFloat64(), 100*r.NormFloat64(), 100*r.NormFloat64()
 			if blocks = append(blocks, Block{c - (a+b)/2, a - b}); NewSequence(blocks).gross(0, metrics) {
 				alarms++
@@ -125,8 +126,8 @@ func TestSequencePassesIdenticalBuildsAndDetectsSlowdown(t *testing.T) {
 	}
 }
 
-// LastLook is the final analysis, which may use narrower confidence intervals. Without it, this much noise would leave
-// more than 10% of the experiments inconclusive.
+// Sequence.LastLook marks the final analysis, which may use narrower confidence intervals. With the wider intervals of
+// the interim analyses, the noise in this test would leave more than 10% of the experiments inconclusive.
 func TestFinalAnalysisIsConclusiveOnNoisyHost(t *testing.T) {
 	race.SkipSequential(t)
 	n, limit := blockNoise{cluster: 0.09}, math.Log(1.1)
@@ -153,16 +154,18 @@ func TestSequenceGate(t *testing.T) {
 	}{
 		{"no blocks", nil, 1, GateInconclusive},
 		{"too few blocks", blocksAround(5, 0, 2), 1, GateInconclusive},
-		{"exact counts that are equal", blocksAround(0, 0, 3), 1, GatePass},
-		{"exact counts that differ", blocksAround(0.7, 0, 3), 15, GateRegression},
+		{"noise-free metric without a change", blocksAround(0, 0, 3), 1, GatePass},
+		{"noise-free metric with a regression", blocksAround(0.7, 0, 3), 15, GateRegression},
 		{"improvement", blocksAround(-1, 0.1, 3), 1, GatePass},
-		{"noise", blocksAround(0.15, 0.3, 3), 1, GateInconclusive},
-		{"close to the limit", blocksAround(0.11, 0.01, 3), 1, GateSuspected},
+		{"effect within the noise", blocksAround(0.15, 0.3, 3), 1, GateInconclusive},
+		{"effect just above the limit", blocksAround(0.11, 0.01, 3), 1, GateSuspected},
 		{"regression of the only metric", blocksAround(0.55, 0.1, 3), 1, GateRegression},
 		{"same regression in one of 15 metrics", blocksAround(0.55, 0.1, 3), 15, GateSuspected},
 		{"very large but variable regression", []Block{{2.3, 0.1}, {1, -0.1}, {0.9, 0.1}}, 15, GateRegression},
-		{"effect varies close to the limit", []Block{{0.12, 0.001}, {0.3, -0.001}, {0.2, 0.001}}, 15, GateSuspected},
-		{"very large regression in only two blocks", []Block{{2.3, 0.1}, {1, -0.1}, {0.1, 0.1}}, 15, GateInconclusive},
+		{"variable effect whose minimum is just above the limit", []Block{{0.12, 0.001}, {0.3, -0.001}, {0.2, 0.001}}, 15,
+			GateSuspected},
+		{"very large regression in only two of three blocks", []Block{{2.3, 0.1}, {1, -0.1}, {0.1, 0.1}}, 15,
+			GateInconclusive},
 	} {
 		if got, _ := NewSequence(c.blocks).Gate(0.1, c.comparisons); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)

@@ -31,8 +31,8 @@ func TestLineFitsTheTerminal(t *testing.T) {
 	}
 }
 
-// If the output is not a terminal, it has no escape sequences, and one update per second for a day prints only a few
-// hundred lines.
+// If the output is not a terminal, Show prints plain lines without escape sequences, at growing intervals. One update
+// per second for a whole day must produce only a few hundred lines.
 func TestPlainLinesBecomeLessFrequent(t *testing.T) {
 	var out bytes.Buffer
 	l := New(&out, false)
@@ -42,7 +42,7 @@ func TestPlainLinesBecomeLessFrequent(t *testing.T) {
 		at = at.Add(time.Second)
 		l.Show("status")
 		if lines := strings.Count(out.String(), "\n"); second == 60 && lines != 60 {
-			t.Errorf("%d lines in the first minute, want 60", lines)
+			t.Errorf("got %d lines in the first minute, want 60", lines)
 		}
 	}
 	if lines := strings.Count(out.String(), "\n"); lines < 300 || lines > 600 || strings.Contains(out.String(), "\x1b") {

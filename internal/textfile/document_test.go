@@ -15,7 +15,7 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// encodeUTF16 encodes text as Windows does: in UTF-16 with CRLF.
+// encodeUTF16 encodes text as Windows does: in UTF-16 with CRLF line endings, and optionally with a byte order mark.
 func encodeUTF16(text string, order binary.AppendByteOrder, mark bool) []byte {
 	var raw []byte
 	if mark {
@@ -31,7 +31,7 @@ func TestDocumentNormalizesEncodings(t *testing.T) {
 	const want = "name: Größe\ndescription: |\n  one\n\n  two\n"
 	for form, raw := range map[string][]byte{
 		"plain UTF-8":                     []byte(want),
-		"with a byte order mark":          []byte("\ufeff" + want),
+		"UTF-8 with a byte order mark":    []byte("\ufeff" + want),
 		"CRLF line endings":               []byte(strings.ReplaceAll(want, "\n", "\r\n")),
 		"CR line endings":                 []byte(strings.ReplaceAll(want, "\n", "\r")),
 		"UTF-16LE with a byte order mark": encodeUTF16(want, binary.LittleEndian, true),

@@ -7,6 +7,7 @@ import (
 	"time"
 )
 
+// customSize is a type with its own text parser, which accepts any input.
 type size int
 
 func (s *size) UnmarshalText([]byte) error { return nil }
@@ -30,6 +31,8 @@ type settings struct {
 	Limits  `yaml:",inline"`
 }
 
+// The YAML decoder would silently truncate 2.5 to an integer, or split 20,000 at the comma. Unmarshal must reject such
+// input. A case with an empty want is valid input.
 func TestUnmarshalRejectsInputThatDecoderMisreads(t *testing.T) {
 	const notAName = ": a key must be the name of a setting"
 	for _, c := range []struct {
@@ -72,12 +75,12 @@ func TestUnmarshalRejectsInputThatDecoderMisreads(t *testing.T) {
 			continue
 		}
 		if !errors.As(err, &fileErr) || fileErr.Line != c.line || fileErr.Error() != c.want {
-			t.Errorf("%q: got %v, want line %d: %s", c.text, err, c.line, c.want)
+			t.Errorf("%q: got error %v, want an error in line %d with the message %s", c.text, err, c.line, c.want)
 		}
 	}
 }
 
-// A share is a fraction. Only fields with the tag unit:"share" may be written as a percentage.
+// Only fields with the tag unit:"share", which marks a fraction, may be written as a percentage.
 func TestOnlyFractionFieldsAcceptPercentages(t *testing.T) {
 	var s settings
 	err := Unmarshal([]byte("share: 0.07%\nshares: [30%, 0.5, '1 %']"), &s)

@@ -22,7 +22,7 @@ func TestDocumentRejectsUnsupportedVersion(t *testing.T) {
 		_, err := Document([]byte(text), 2)
 		if err == nil {
 			if want != "" {
-				t.Errorf("%q: no error, want %q", text, want)
+				t.Errorf("%q: got no error, want %q", text, want)
 			}
 			continue
 		}

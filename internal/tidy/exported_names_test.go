@@ -19,17 +19,17 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/promise"
 )
 
-// exported is the API that other modules can use: everything that a package outside internal/ exports, and the types
-// reachable from it.
+// exportedAPI is the API that other modules can use: everything that a package outside internal/ exports, and the types
+// that are reachable from those exports.
 type exported struct {
-	// entries maps each name to its description, as in "raft.Core.Tick": "pointer method func()".
+	// entries maps each name to its description. For example, "raft.Core.Tick" maps to "pointer method func()".
 	entries map[string]string
 	// public maps a type to the name that other modules use for it: the type's own name, or the name of an alias.
 	public map[*types.TypeName]string
 	// aliases maps the other names of a type to its public name.
 	aliases map[string]string
-	// internal marks the entries of types that are defined below internal/. Such a type may gain fields and methods, but
-	// must keep the released ones.
+	// isInternalEntry marks the entries of types that are defined below internal/. Such a type may gain fields and
+	// methods, but must keep those that were released.
 	internal map[string]bool
 	// hidden lists the types that other modules can receive but cannot name.
 	hidden []*types.TypeName
@@ -61,7 +61,7 @@ func describe(packages []*types.Package) *exported {
 			e.aliases[name] = known
 		}
 		e.add(name, o)
-		if defined != nil && isInternal(defined.Pkg()) { // a release may list the type under its internal name
+		if defined != nil && isInternal(defined.Pkg()) { // an earlier API list may use the internal name
 			internalName := relativePath(defined.Pkg()) + "." + defined.Name()
 			e.aliases[internalName] = e.public[defined]
 			e.addType(internalName, defined)
@@ -87,8 +87,8 @@ const promoted = "promoted "
 
 var qualified = regexp.MustCompile(`[\w./-]+\.\w+`)
 
-// compatible reports whether a changed description is compatible with the promised one. A type may move if it leaves an
-// alias, a struct may become comparable, and a promoted field may become a direct field.
+// compatible reports whether a changed description is compatible with the promised one. A type may move to another
+// package if an alias remains, a struct may become comparable, and a promoted field may become a direct field.
 func (e *exported) compatible(promised, actual string) bool {
 	promised = qualified.ReplaceAllStringFunc(promised, func(name string) string {
 		return cmp.Or(e.aliases[name], name)
@@ -145,7 +145,8 @@ func isInternal(pkg *types.Package) bool {
 // relativePath returns a package's path, relative to the module root if the package belongs to this module.
 func relativePath(pkg *types.Package) string { return strings.TrimPrefix(pkg.Path(), Module+"/") }
 
-// definition returns the defining name of the type o, resolving aliases. It returns nil if o is not a named type.
+// definition returns the declaration of the named type that o denotes, resolving aliases. It returns nil if o is not a
+// named type.
 func definition(o types.Object) *types.TypeName {
 	named, ok := types.Unalias(o.Type()).(*types.Named)
 	if _, isType := o.(*types.TypeName); !ok || !isType {
@@ -167,8 +168,8 @@ func (e *exported) add(name string, o types.Object) {
 	}
 }
 
-// addType adds a type with all its fields and methods, including promoted ones. An alias is described like the type
-// that it denotes, since its users see no difference.
+// addType adds a type with all its fields and methods, including promoted ones. An alias is described like the aliased
+// type, because callers cannot tell them apart.
 func (e *exported) addType(name string, o *types.TypeName) {
 	t := types.Unalias(o.Type())
 	named, ok := t.(*types.Named)
@@ -186,7 +187,7 @@ func (e *exported) addType(name string, o *types.TypeName) {
 		if v, ok := found.(*types.Var); ok {
 			what := "field " + e.text(v.Type())
 			if len(path) > 1 {
-				what = promoted + what // a struct literal cannot set it
+				what = promoted + what // unlike a direct field, it cannot be set in a struct literal
 			}
 			add("."+field, what)
 		}

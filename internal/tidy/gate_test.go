@@ -47,7 +47,7 @@ func TestWorkflowRunsEveryCIStep(t *testing.T) {
 	}
 	run := slices.Compact(slices.Sorted(strings.FieldsSeq(strings.Join(jobs, " "))))
 	if slices.Sort(defined); len(defined) == 0 || !slices.Equal(run, defined) {
-		t.Errorf("the jobs run the steps %v, want %v", run, defined)
+		t.Errorf("the workflow's jobs run the steps %v, want all steps that .ci/run defines: %v", run, defined)
 	}
 }
 

@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// checkGlobals finds init functions and mutable package-level variables, which prevent tests from being isolated (law
+// checkGlobals finds init functions and mutable package-level variables, which prevent tests from being isolated (rule
 // L4 in docs/architecture.md). A variable is treated as a constant if all of these conditions are true:
-//   - its declaration initializes it, and its package never writes to it;
+//   - it has an initializer, and is never modified;
 //   - its type is not a channel, and does not come from sync or sync/atomic;
 //   - it is unexported, or it is a sentinel error.
 func checkGlobals(t *Tree) []Violation {
@@ -157,7 +157,7 @@ func writtenGlobals(pkg *Package) map[string]bool {
 	return written
 }
 
-// writtenIn adds the package-level variables that fn modifies to written.
+// collectWrites finds the package-level variables that fn modifies, and adds their names to the set writtenNames.
 func writtenIn(fn *ast.FuncDecl, globals, written map[string]bool) {
 	shadowed := declaredIn(fn)
 	markWritten := func(e ast.Expr) {

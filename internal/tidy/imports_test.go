@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// imported is one import of one file. As in the import rules of law_test.go, a path within this module has the form
+// importSpec is one import of one file. As in the import rules in law_test.go, a path within this module has the form
 // "./dir".
 type imported struct {
 	path string
@@ -39,7 +39,7 @@ func local(p string) string {
 	return p
 }
 
-// checkImports finds imports that violate the import rules of law_test.go.
+// checkImports finds imports that violate the rules in the table importRules.
 func checkImports(t *Tree) []Violation {
 	var out []Violation
 	reach := t.reachability()
@@ -61,7 +61,8 @@ func checkImports(t *Tree) []Violation {
 	return out
 }
 
-// violation describes how importing p violates the import rule, or returns "". reach is the result of reachability.
+// violation describes how importing p violates the import rule, or returns "". The map transitiveImports is the result
+// of Tree.reachability.
 func (l importRule) violation(p string, reach map[string][]string) string {
 	if l.denies(p) {
 		return p
@@ -84,8 +85,8 @@ func (l importRule) denies(p string) bool {
 	return inDirs(p, l.Deny) && !inDirs(p, l.Except)
 }
 
-// reachability maps each package of the module, as "./dir", to the sorted packages of the module that its non-test
-// files import directly or transitively.
+// reachability returns the transitive imports of each package, ignoring test files and other modules. Paths have the
+// form "./dir", and each list is sorted.
 func (t *Tree) reachability() map[string][]string {
 	direct := map[string][]string{}
 	t.eachFile(func(pkg *Package, f *File) {

@@ -1,7 +1,7 @@
 package tidy
 
-// importRule is one import rule: the packages listed in the field In must not import a path that matches Deny, unless
-// it also matches Except.
+// importRule restricts the imports of the directories listed in the field In. They must not import a path that matches
+// Deny, unless the path also matches Except.
 type importRule struct {
 	Name string
 	// In lists directories. "a/..." matches a and everything below it, and "..." matches the whole tree.
@@ -40,7 +40,7 @@ var (
 	}
 	transports = []string{"transport/..."}
 	storages   = []string{"storage/..."}
-	// experiments lists the packages that each implement one kind of experiment, as import paths for law.Deny.
+	// experiments lists the packages that each implement one kind of experiment, as import paths for importRule.Deny.
 	experiments = []string{
 		"./bench/internal/trials", "./bench/internal/operational", "./bench/internal/saturation",
 		"./bench/internal/inproc", "./bench/internal/transports", "./bench/internal/elections", "./bench/internal/safety",
@@ -52,12 +52,13 @@ var (
 var importRules = []importRule{
 	{
 		Name: "L1", In: []string{"raft", "raft/quorum", "raft/progress", "internal/valid"}, Only: coreAllowedImports,
-		Why: "the core is pure: it counts ticks, takes a seeded random source, and has no I/O, locks, logs or goroutines",
+		Why: "the core is pure: its only inputs are ticks, messages and a seeded random source, and it uses no I/O, " +
+			"locks, logging or goroutines",
 	},
 	{
 		Name: "L1", In: []string{"internal/node/simworld"},
 		Only: append([]string{"maps", "time", "./raft", "./raft/chronicle"}, coreAllowedImports...),
-		Why:  "the simulated world is pure, like the core: its schedules supply time, randomness and the state machine",
+		Why:  "the simulated world is pure, like the Raft core: the caller supplies time, randomness and the state machine",
 	},
 	{
 		Name: "L2", In: append(transports, storages...),
@@ -101,7 +102,7 @@ var importRules = []importRule{
 	},
 	{
 		Name: "L3", In: []string{"reports/internal/..."}, Deny: []string{"./reports/internal/chapter/..."},
-		Why: "a chapter covers one kind of experiment: only package reports may import it",
+		Why: "a chapter renders the report section for one kind of experiment: only package reports may import a chapter",
 	},
 	{
 		Name: "L3", In: []string{"bench/result/..."},
@@ -116,7 +117,7 @@ var importRules = []importRule{
 	},
 	{
 		Name: "kinds", In: []string{"bench/internal/..."}, Deny: experiments,
-		Why: "a kind of experiment is imported only by package bench, not by other kinds or by shared packages",
+		Why: "a kind of experiment is imported only by package bench, not by other experiments or by shared packages",
 	},
 	{
 		Name: "kinds", In: []string{"bench/internal/scenario"}, Deny: []string{"./bench/internal/..."},
@@ -125,7 +126,7 @@ var importRules = []importRule{
 	{
 		Name: "kinds", In: []string{"bench/internal/observe"},
 		Deny: []string{"./bench/internal/...", "./bench/cluster", "os", "net/..."},
-		Why:  "statistics of records are pure functions: the same records give the same numbers",
+		Why:  "statistics of records must be pure functions, so that the same operation records always give the same numbers",
 	},
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"transport/quic"},
@@ -146,8 +147,8 @@ var importRules = []importRule{
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"cmd/raftmark", "internal/commands/loadcommand"},
 		Deny: []string{"github.com/spf13/cobra/...", "github.com/spf13/pflag/..."}, Tests: true,
-		Why: "only cmd/raftmark parses flags, and loadcommand, the one command that it shares with " +
-			"a second program",
+		Why: "only cmd/raftmark and loadcommand (the load command, which a second program also uses) " +
+			"may parse flags",
 	},
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"server/...", "loadgen/resp/..."},
@@ -157,7 +158,7 @@ var importRules = []importRule{
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"internal/harness/natsclient"},
 		Deny: []string{"github.com/nats-io/..."},
-		Why:  "only the client process of the embedded NATS system file uses the NATS library",
+		Why:  "only the benchmark client for NATS uses the NATS library",
 	},
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"server"},
@@ -185,7 +186,8 @@ var importRules = []importRule{
 	{
 		Name: "layers", In: []string{"internal/node/..."},
 		Deny: append([]string{"./internal/analysis/...", "./server/..."}, measurementCode...),
-		Why:  "internal/node contains parts of the system under test, below the server",
+		Why: "internal/node contains parts of the system under test, " +
+			"which must not depend on the server or the measurement code",
 	},
 	{
 		Name: "layers", In: []string{"internal/analysis/..."},
@@ -196,22 +198,22 @@ var importRules = []importRule{
 		Name: "layers", In: []string{"internal/view/..."},
 		Deny:   append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, measurementCode...),
 		Except: []string{"./bench/result", "./internal/view/..."}, Tests: true,
-		Why: "formats, tables and charts are below reports: they must not depend on pages or commands",
+		Why: "formats, tables and charts are below reports in the layering: they must not depend on reports or commands",
 	},
 	{
 		Name: "layers", In: []string{"internal/view/..."}, NotIn: []string{"internal/view/chart/..."},
 		Deny: []string{"./internal/view/chart/..."},
-		Why:  "charts use the formats of internal/view, and not the reverse",
+		Why:  "charts use the formats of internal/view, so the formatting packages must not depend on charts",
 	},
 	{
 		Name: "layers", In: []string{"internal/harness/..."}, Deny: []string{"./bench", "./reports/..."}, Reach: true,
-		Why: "the harness runs systems for bench, and renders no report",
+		Why: "the harness only runs the benchmarked systems: it must not depend on package bench or on reports",
 	},
 	{
 		Name: "layers", In: []string{"..."},
 		NotIn: []string{"cmd/...", "internal/commands/...", "internal/testkit/..."},
 		Deny:  []string{"./internal/commands/..."},
-		Why:   "internal/commands is the top layer: only programs import it",
+		Why:   "internal/commands is the top layer: only main packages and test tools may import it",
 	},
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"bench/check", "raft/sim", "internal/view/witness"},
@@ -220,7 +222,7 @@ var importRules = []importRule{
 	},
 	{
 		Name: "globals", In: []string{"..."}, NotIn: []string{"cmd/raftmark"}, Deny: []string{"log", "flag", "expvar"},
-		Why: "the standard logger, flag set and variable table are global state; take a *slog.Logger in Options",
+		Why: "the standard logger, flag set and expvar registry are global state; take a *slog.Logger in Options",
 	},
 	{
 		Name: "globals", In: []string{"..."}, Deny: []string{"math/rand", "unsafe", "C"}, Tests: true,

@@ -20,8 +20,8 @@ func checkLinks(t *Tree) []Violation {
 		for i, line := range bytes.Split(text.Src, []byte("\n")) {
 			for _, m := range markdownLink.FindAllSubmatch(line, -1) {
 				target, _, _ := strings.Cut(string(m[1]), "#")
-				// A target that starts with a brace is a placeholder in a documentation template. The text that is generated from
-				// the template contains the real link, and is checked instead.
+				// A target that starts with a brace is a placeholder in a documentation template. The page that is generated from
+				// the template contains the real link, and that link is checked instead.
 				if target == "" || strings.Contains(target, "://") || strings.HasPrefix(target, "{") {
 					continue
 				}

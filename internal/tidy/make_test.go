@@ -31,7 +31,8 @@ func (s sandbox) script(name, text string) string {
 	return "./" + name
 }
 
-// run returns the output of a command and whether it succeeded. The command inherits no settings of make or git.
+// run returns the output of a command and whether it succeeded. The command does not inherit the user's make or git
+// settings.
 func (s sandbox) run(name string, args ...string) (output string, ok bool) {
 	s.t.Helper()
 	cmd := exec.CommandContext(s.t.Context(), name, args...)
@@ -44,7 +45,8 @@ func (s sandbox) run(name string, args ...string) (output string, ok bool) {
 	return string(out), err == nil
 }
 
-// make runs a Makefile target without building raftmark. The variable GO is a no-op command unless args override it.
+// make runs a Makefile target without building raftmark. It replaces the go command (the variable GO) with a no-op,
+// unless args set GO.
 func (s sandbox) make(args ...string) (output string, ok bool) {
 	s.t.Helper()
 	checkout, err := filepath.Abs(root)
@@ -58,8 +60,9 @@ func (s sandbox) make(args ...string) (output string, ok bool) {
 	return s.run("make", append([]string{"-f", "checkout/Makefile", "-o", "build", "GO=true"}, args...)...)
 }
 
-// The smoke benchmark may be invalid only because the load generator fell behind its schedule, as happens on a busy CI
-// host. This test uses fake summaries; a test in package bench checks that .ci/smoke can read a real one.
+// "make bench-smoke" accepts an invalid benchmark result (exit code 5) only if the sole reason is that the load
+// generator fell behind its schedule, as happens on a busy CI host. This test uses fake summary files, in which each
+// reason is a finding. A test in package bench checks that .ci/smoke can read a real summary file.
 func TestSmokeTestToleratesOnlyLateLoadGenerator(t *testing.T) {
 	const late = "generator-late"
 	for name, c := range map[string]struct {
@@ -68,16 +71,16 @@ func TestSmokeTestToleratesOnlyLateLoadGenerator(t *testing.T) {
 		extraCommand string // a shell command that runs after the result is written
 		want         bool
 	}{
-		"valid":                          {want: true},
-		"generator late":                 {exit: 5, findings: []string{late}, want: true},
-		"no write acknowledged":          {exit: 5, findings: []string{"none-acknowledged"}},
-		"generator late and no failover": {exit: 5, findings: []string{late, "no-failover"}},
-		"generator late and a run error": {exit: 1, findings: []string{late}},
-		"invalid without finding":        {exit: 5},
-		"unsafe":                         {exit: 6},
-		"no report":                      {extraCommand: "rm -r out/report"},
-		"no summary":                     {extraCommand: "rm out/summary.json"},
-		"no result":                      {extraCommand: "exit 0"},
+		"valid result":                    {want: true},
+		"generator late":                  {exit: 5, findings: []string{late}, want: true},
+		"no write acknowledged":           {exit: 5, findings: []string{"none-acknowledged"}},
+		"generator late and no failover":  {exit: 5, findings: []string{late, "no-failover"}},
+		"generator late and a run error":  {exit: 1, findings: []string{late}},
+		"invalid result without a reason": {exit: 5},
+		"safety violation":                {exit: 6},
+		"no report":                       {extraCommand: "rm -r out/report"},
+		"no summary":                      {extraCommand: "rm out/summary.json"},
+		"no result":                       {extraCommand: "exit 0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSandbox(t)
@@ -124,12 +127,12 @@ func TestReleaseCheckRequiresRefOtherThanHEAD(t *testing.T) {
 func TestVulnCheckSkipsOnlyIfDefaultDatabaseIsUnreachable(t *testing.T) {
 	const unreachable = "echo fetching vulnerabilities: no such host; exit 1"
 	for name, c := range map[string]struct{ checker, setting, want string }{
-		"clean":                       {"exit 0", "", "passed"},
-		"vulnerable":                  {"exit 3", "", "failed"},
-		"unreachable":                 {unreachable, "", "skipped"},
-		"unreachable, but required":   {unreachable, "RAFTMARK_REQUIRE_VULNDB=1", "failed"},
-		"custom database unreachable": {unreachable, "GOVULNDB=file:///db", "failed"},
-		"custom database":             {`test "$1 $2" = "-db file:///db"`, "GOVULNDB=file:///db", "passed"},
+		"no vulnerability":                           {"exit 0", "", "passed"},
+		"vulnerability found":                        {"exit 3", "", "failed"},
+		"default database unreachable":               {unreachable, "", "skipped"},
+		"default database unreachable, but required": {unreachable, "RAFTMARK_REQUIRE_VULNDB=1", "failed"},
+		"custom database unreachable":                {unreachable, "GOVULNDB=file:///db", "failed"},
+		"custom database reachable":                  {`test "$1 $2" = "-db file:///db"`, "GOVULNDB=file:///db", "passed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSandbox(t)

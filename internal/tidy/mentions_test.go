@@ -70,7 +70,7 @@ func checkAnchors(t *Tree) []Violation {
 	return out
 }
 
-// eachProse calls f with each line of the Markdown files and its number, skipping code blocks.
+// eachProseLine calls f with the path, number and content of each line of the Markdown files, skipping code blocks.
 func (t *Tree) eachProse(f func(p string, number int, line []byte)) {
 	for _, text := range t.Texts {
 		if path.Ext(text.Path) != ".md" || inTestdata(text.Path) {

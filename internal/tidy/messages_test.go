@@ -39,7 +39,7 @@ func TestStartupPageQuotesRealMessages(t *testing.T) {
 	}
 }
 
-// nodeLiterals returns the string literals of the packages that print a node's messages, without their tests.
+// nodeLiterals returns the string literals in the non-test files of the packages that print a node's messages.
 func nodeLiterals(tree *Tree) []string {
 	var literals []string
 	for dir, p := range tree.Packages {

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// checkNameable finds exported declarations that refer to a type of an internal package. Other modules cannot name such
-// a type, and go doc shows a package that they cannot import. A public alias fixes both problems.
+// checkNameable finds exported declarations that refer to a type in an internal package. Other modules cannot write the
+// name of such a type, and go doc points them to a package that they cannot import. A public alias fixes both problems.
 func checkNameable(t *Tree) []Violation {
 	var out []Violation
 	t.eachFile(func(pkg *Package, f *File) {
@@ -92,7 +92,8 @@ func receiver(d *ast.FuncDecl) string {
 	return ""
 }
 
-// eachTypeOf calls f for every type of another package in the node, skipping unexported struct fields.
+// eachQualifiedType calls f for every type of the form package.Name in the syntax node, skipping unexported struct
+// fields.
 func eachTypeOf(node ast.Node, f func(from *ast.Ident, s *ast.SelectorExpr)) {
 	ast.Inspect(node, func(n ast.Node) bool {
 		switch n := n.(type) {

@@ -11,8 +11,8 @@ import (
 // pureDirs lists the packages of the Raft core, which must be deterministic (law L1 in docs/architecture.md).
 var pureDirs = []string{"raft", "raft/quorum", "raft/progress"}
 
-// mapRangeMark is the comment that allows a range over a map on the same line or the next. The text after it must
-// explain why the order has no effect.
+// mapRangeDirective starts a comment that allows a range over a map on the same line or the next. The rest of the
+// comment must explain why the iteration order has no effect.
 const mapRangeMark = "//tidy:unordered "
 
 // checkPurity finds sources of nondeterminism in the Raft core: goroutines, channels and ranges over maps.
@@ -45,7 +45,7 @@ func checkPurity(t *Tree) []Violation {
 }
 
 func checkPureNode(n ast.Node, info *types.Info, marked bool, report func(token.Pos, string)) {
-	const why = "; the core is one single-threaded state machine (L1, L5)"
+	const why = "; the Raft core must be single-threaded (L1 and L5 in docs/architecture.md)"
 	switch n := n.(type) {
 	case *ast.GoStmt:
 		report(n.Pos(), "go statement"+why)

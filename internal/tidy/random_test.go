@@ -14,7 +14,7 @@ var seeded = map[string]bool{
 	"New": true, "NewPCG": true, "NewChaCha8": true, "NewZipf": true,
 }
 
-// unseeded lists the directories that may use the global source, each with its justification.
+// globalSourceExemptions maps each directory that may use the global source to the justification.
 var unseeded = map[string]string{
 	"transport/link": "reconnect jitter; runs on real sockets are not reproducible anyway",
 }

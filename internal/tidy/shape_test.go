@@ -56,7 +56,7 @@ func checkSizes(t *Tree) []Violation {
 // columns returns the width of a line in runes. A tab counts as one column.
 func columns(line []byte) int { return utf8.RuneCount(line) }
 
-// checkDocs finds packages without a doc.go, and package comments in other files.
+// checkDocs finds packages that have no doc.go, and package comments that are outside doc.go.
 func checkDocs(t *Tree) []Violation {
 	var out []Violation
 	for _, dir := range t.Dirs() {

@@ -43,8 +43,8 @@ func skipsOnText(name string, source []byte) (found []token.Position, err error)
 	return found, nil
 }
 
-// A test must decide to skip from an error code, not from a message. A message can be reworded, and a real bug can
-// print the same words.
+// A test must base the decision to skip on an error code, not on an error message. A message can be reworded, and a
+// real bug can print the same words.
 func TestNoSkipDependsOnText(t *testing.T) {
 	const control = "package p\nfunc f() { if strings.Contains(out, `busy`) { t.Skip(out) } }"
 	if found, err := skipsOnText("control.go", []byte(control)); len(found) != 1 || err != nil {

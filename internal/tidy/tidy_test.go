@@ -18,7 +18,7 @@ import (
 // root is the repository root, relative to this package's directory.
 const root = "../.."
 
-// loadRepository reads the tree once: the race detector makes parsing slow.
+// loadRepository parses the repository only once, because parsing is slow under the race detector.
 var loadRepository = sync.OnceValues(func() (*Tree, error) { return Load(os.DirFS(root)) })
 
 func repository(t *testing.T) *Tree {
@@ -80,7 +80,8 @@ func TestRulesReportFixtureViolations(t *testing.T) {
 	}
 }
 
-// fixture returns the tree in an archive and the expected violations from its comment.
+// parseFixture returns the source tree in a txtar archive, and the expected violations that the archive's comment
+// lists.
 func fixture(t *testing.T, source []byte) (tree *Tree, want []string) {
 	t.Helper()
 	archive := txtar.Parse(expand(source))
@@ -110,8 +111,8 @@ func checkEveryImportRuleViolated(t *testing.T, got []Violation) {
 	}
 }
 
-// expand replaces each line "@repeat n text" by n lines of text. It also removes each "{+}", which fixtures insert into
-// forbidden words so that the fixture files themselves pass the rules.
+// expand replaces each line "@repeat n text" by n lines of text, and removes each "{+}". Fixtures insert "{+}" into
+// forbidden words, so that the fixture files are not reported when the real repository is checked.
 func expand(source []byte) []byte {
 	var out strings.Builder
 	for line := range strings.Lines(strings.ReplaceAll(string(source), "{+}", "")) {
@@ -128,8 +129,8 @@ func expand(source []byte) []byte {
 	return []byte(out.String())
 }
 
-// compare checks each violation against the corresponding line of want, which gives its position and a part of its
-// message.
+// compareViolations checks each violation against the corresponding line of want. That line has the expected position
+// and a part of the expected message.
 func compare(t *testing.T, got []Violation, want []string) {
 	t.Helper()
 	if len(want) == 0 {

@@ -7,12 +7,12 @@ import (
 	"testing"
 )
 
-// trapRow matches a row of the table of traps (known mistakes of benchmark tools) in docs/explanation/testing.md. It
-// captures the trap's ID and the column that lists its tests.
+// trapRow matches a row of the table of traps (known mistakes that benchmark tools make) in
+// docs/explanation/testing.md. It captures the trap's ID and the column that lists the tests for the trap.
 var trapRow = regexp.MustCompile(`(?m)^\| (T\d+) \|[^|]*\|([^|]*)\|$`)
 
-// TestEveryKnownBenchmarkMistakeHasATest checks that each row of that table names at least one test. checkMentions
-// checks that the named tests exist.
+// TestEveryKnownBenchmarkMistakeHasATest checks that each row of the table of traps names at least one test. The
+// separate rule checkMentions verifies that the named tests exist.
 func TestEveryKnownBenchmarkMistakeHasATest(t *testing.T) {
 	const page, traps = "docs/explanation/testing.md", 13
 	tests := map[string]int{}

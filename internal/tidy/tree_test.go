@@ -22,7 +22,8 @@ const textBytesMax = 1 << 20
 // Tree is the parsed repository that the rules check.
 type Tree struct {
 	Fset *token.FileSet
-	// Packages maps directories to packages. Directories are relative to the root, which is ".", and slash-separated.
+	// Packages maps each directory to its package. The directories are slash-separated paths relative to the root ("." for
+	// the root itself).
 	Packages map[string]*Package
 	// Texts lists all text files by path, including the Go files of nested modules and fixtures.
 	Texts []Text
@@ -41,7 +42,7 @@ type File struct {
 	Path string // relative to the root
 	Src  []byte
 	AST  *ast.File
-	Test bool // its name ends in _test.go
+	Test bool // true if the file name ends in _test.go
 }
 
 // Text is one text file.
@@ -63,7 +64,8 @@ func (v Violation) String() string {
 	return fmt.Sprintf("%s:%d: %s: %s", v.Path, v.Line, v.Rule, v.What)
 }
 
-// Load reads a tree. It skips hidden directories except .ci and .github, and the Makefile's output in bin and results.
+// Load reads a source tree. It skips the Makefile's output directories (bin and results), and all hidden directories
+// other than .ci and .github.
 func Load(root fs.FS) (*Tree, error) {
 	t := &Tree{Fset: token.NewFileSet(), Packages: map[string]*Package{}, paths: map[string]bool{}}
 	nested := map[string]bool{}
@@ -117,7 +119,7 @@ func (t *Tree) add(root fs.FS, p string, d fs.DirEntry, textOnly bool) error {
 	if err != nil {
 		return err
 	}
-	encoded := p == "go.sum" || path.Ext(p) == ".hlog" // base64 can spell a forbidden word by chance
+	encoded := p == "go.sum" || path.Ext(p) == ".hlog" // base64 data can contain a forbidden word by chance
 	if utf8.Valid(src) && !encoded {
 		t.Texts = append(t.Texts, Text{Path: p, Src: src})
 	}

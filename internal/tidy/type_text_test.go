@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// text formats a type for the API comparison. It omits parameter names, which callers do not depend on, and uses the
-// public name of each type.
+// typeText formats a type for the API comparison. It omits parameter names, which callers do not depend on, and uses
+// the public name of each type.
 func (e *exported) text(t types.Type) string {
 	switch t := types.Unalias(t).(type) {
 	case *types.Basic:
@@ -53,8 +53,8 @@ func (e *exported) text(t types.Type) string {
 	return t.String()
 }
 
-// name returns the name of a type. If the type has no public name, it is appended to e.hidden to be described later,
-// because other modules can still call its methods.
+// typeName returns the name of a type. If the type has no public name, it is queued in e.unnameableTypes to be
+// described later, because other modules can still call its methods.
 func (e *exported) name(o *types.TypeName) string {
 	switch {
 	case o.Pkg() == nil:
@@ -64,6 +64,7 @@ func (e *exported) name(o *types.TypeName) string {
 	}
 	name := relativePath(o.Pkg()) + "." + o.Name()
 	if strings.HasPrefix(o.Pkg().Path(), Module+"/") && e.entries[name] == "" {
+		// This placeholder prevents the type from being queued twice.
 		e.entries[name] = "noted"
 		e.hidden = append(e.hidden, o)
 	}

@@ -23,7 +23,7 @@ func main() { _ = json.NewEncoder(os.Stdout).Encode(version.Of()) }
 `
 
 // buildEnv is an offline build environment with a git repository that contains this package and a small program. The go
-// command fetches the module from that repository, and its dependencies from the local module cache.
+// command fetches the module from that repository, and the module's dependencies from the local module cache.
 type buildEnv struct {
 	*testing.T
 	root, repository string
@@ -117,7 +117,8 @@ func (e *buildEnv) extractArchive(revision string) string {
 	return dir
 }
 
-// TestVersionForEachBuildMethod builds a program by each supported method, before, at and after a release.
+// TestVersionForEachBuildMethod builds a program with each supported method: before the first release tag, at the tag,
+// and after the tag.
 func TestVersionForEachBuildMethod(t *testing.T) {
 	t.Setenv("TZ", "UTC")
 	e := newBuildEnv(t)
@@ -128,8 +129,8 @@ func TestVersionForEachBuildMethod(t *testing.T) {
 	e.checkBuild("an archive", e.extractArchive(first), before)
 	e.checkBuild("go install", "main", withShortHash)
 	cached := filepath.Join(e.root, "cache", modulePath+"@"+before.Version)
-	e.checkBuild("the module's zip, unpacked", cached, withShortHash)
-	e.checkBuild("the module's zip with -trimpath", cached, Build{Version: unknown}, "-trimpath")
+	e.checkBuild("an unpacked module zip", cached, withShortHash)
+	e.checkBuild("an unpacked module zip with -trimpath", cached, Build{Version: unknown}, "-trimpath")
 
 	e.run(e.repository, "git", "tag", "v0.3.0")
 	release := Build{Version: "v0.3.0", Commit: first}
@@ -138,7 +139,8 @@ func TestVersionForEachBuildMethod(t *testing.T) {
 	e.checkBuild("go install of a release", "v0.3.0", Build{Version: "v0.3.0", Commit: "v0.3.0"}, "-trimpath")
 
 	e.write(filepath.Join(e.repository, "cmd/say/more.go"), "package main\n")
-	e.checkBuild("a changed checkout", e.repository, Build{Version: "v0.3.0+dirty", Commit: first, Dirty: true})
+	e.checkBuild("a checkout with uncommitted changes", e.repository,
+		Build{Version: "v0.3.0+dirty", Commit: first, Dirty: true})
 	second, suffix := e.commit()
 	after := Build{Version: "v0.3.1-0." + suffix, Commit: second}
 	e.checkBuild("a checkout after a release", e.repository, after)
@@ -147,6 +149,6 @@ func TestVersionForEachBuildMethod(t *testing.T) {
 	e.run(e.root, "git", "init", "-q")
 	e.run(e.root, "git", "commit", "-q", "--allow-empty", "-m", "theirs")
 	e.checkBuild("an archive in another repository", e.extractArchive(second), after)
-	e.checkBuild("a zip in another repository", cached, withShortHash)
-	e.checkBuild("a zip in another repository with -trimpath", cached, Build{Version: unknown}, "-trimpath")
+	e.checkBuild("a module zip in another repository", cached, withShortHash)
+	e.checkBuild("a module zip in another repository with -trimpath", cached, Build{Version: unknown}, "-trimpath")
 }

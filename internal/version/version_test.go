@@ -11,8 +11,8 @@ const (
 	pseudo = "v0.0.0-20261221205442-4c592127d5ae"
 )
 
-// TestOf covers the cases that TestVersionForEachBuildMethod cannot build: archives from other versions of git, and
-// third-party programs that import this module.
+// TestOf covers the cases that TestVersionForEachBuildMethod cannot build, such as archives created by other versions
+// of git, and third-party programs that import this module.
 func TestOf(t *testing.T) {
 	buildInfoWithVCS := func(path, version string) *debug.BuildInfo {
 		return &debug.BuildInfo{Main: debug.Module{Path: path, Version: version}, Settings: []debug.BuildSetting{
@@ -26,7 +26,7 @@ func TestOf(t *testing.T) {
 		want                Build
 	}{
 		{"no build information", sourceFile, archive, &debug.BuildInfo{}, Build{Version: "(devel)"}},
-		{"nested module with a trimmed path", modulePath + "@v0.0.0/internal/version/version.go", archive,
+		{"nested module built with -trimpath", modulePath + "@v0.0.0/internal/version/version.go", archive,
 			buildInfoWithVCS(modulePath+"/bench/peers", pseudo), Build{Version: pseudo, Commit: hash, Dirty: true}},
 		{"nested module", sourceFile, archive, buildInfoWithVCS(modulePath+"/bench/peers", pseudo+"+dirty"),
 			Build{Version: pseudo + "+dirty", Commit: hash, Dirty: true}},
@@ -35,10 +35,10 @@ func TestOf(t *testing.T) {
 			Build{Version: "(devel)"}},
 		{"third-party program", "/go/pkg/mod/" + modulePath + "@v1.2.3/internal/version/version.go", archive,
 			buildInfoWithVCS("example.com/theirs", "v7.0.0"), Build{Version: "v1.2.3", Commit: "v1.2.3"}},
-		{"archive from a git without describe support", sourceFile,
+		{"archive created by a git version that does not expand the describe placeholder", sourceFile,
 			"commit " + hash + "\ntime 1797886482\ntag %(describe:tags=true,match=v*)\n", buildInfoWithVCS(modulePath, ""),
 			Build{Version: pseudo, Commit: hash}},
-		{"archive of a tree, without a commit", sourceFile, "commit \ntime \ntag \n", &debug.BuildInfo{},
+		{"archive of a git tree object, which has no commit", sourceFile, "commit \ntime \ntag \n", &debug.BuildInfo{},
 			Build{Version: "(devel)"}},
 	} {
 		c.want.Go = runtime.Version()

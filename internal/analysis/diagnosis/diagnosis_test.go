@@ -18,8 +18,8 @@ const ms = time.Millisecond
 type stageDurations struct{ lag, window, transit, fsync, apply time.Duration }
 
 // syntheticRecording returns a recording of 1000 writes, one per second, through leader 1 and follower 2. The callback
-// sets the stage durations of write i, and can add marks (timed events) to the follower's telemetry journal.
-// Retransmission marks are added to the journals of both nodes.
+// sets the stage durations of write i. It can also add marks (timed events) to the follower's telemetry journal. A
+// retransmission mark is added to the leader's journal too.
 func syntheticRecording(
 	change func(i int, c *stageDurations, addMark func(telemetry.Kind, uint64, time.Duration)),
 ) Recording {
@@ -74,7 +74,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 	always := func(change func(*stageDurations)) func(int, *stageDurations, addMarkFunc) {
 		return func(_ int, c *stageDurations, _ addMarkFunc) { change(c) }
 	}
-	// stalls makes 1% of the fsyncs slow. It also adds a mark of the given kind to each write i with i%every == 0.
+	// stalls makes 1% of the fsyncs slow. It also adds a mark of the given kind to one write in every markInterval.
 	stalls := func(kind telemetry.Kind, amount time.Duration, every int) func(int, *stageDurations, addMarkFunc) {
 		return func(i int, c *stageDurations, addMark addMarkFunc) {
 			if i%100 == 0 {
@@ -89,24 +89,30 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 		change func(int, *stageDurations, addMarkFunc)
 		want   Cause
 	}{
-		"nothing":   {always(func(*stageDurations) {}), Cause{}},
-		"slow disk": {always(func(c *stageDurations) { c.fsync = 40 * ms }), Cause{Code: Disk, Metric: Median, Node: 2}},
+		"no bottleneck": {always(func(*stageDurations) {}), Cause{}},
+		"slow disk":     {always(func(c *stageDurations) { c.fsync = 40 * ms }), Cause{Code: Disk, Metric: Median, Node: 2}},
 		"slow link": {always(func(c *stageDurations) { c.transit = 5 * ms }),
 			Cause{Code: LinkDelay, Metric: Median, Node: 2}},
-		"slow apply": {always(func(c *stageDurations) { c.apply = 442 * ms }), Cause{Code: Apply, Metric: Median, Node: 1}},
-		"window":     {always(func(c *stageDurations) { c.window = 9 * ms }), Cause{Code: Window, Metric: Median, Node: 2}},
-		"late sends": {always(func(c *stageDurations) { c.lag = 9 * ms }), Cause{Code: Client, Metric: Median}},
-		"compaction": {stalls(telemetry.Compaction, 0, 100), Cause{Code: Compaction, Metric: Tail, Node: 2}},
-		"snapshot":   {stalls(telemetry.Snapshot, 0, 100), Cause{Code: Snapshot, Metric: Tail, Node: 2}},
-		"gc":         {stalls(telemetry.GC, 50*ms, 100), Cause{Code: GC, Metric: Tail, Node: 2}},
-		"run queue":  {stalls(telemetry.RunQueue, 100*ms, 100), Cause{Code: CPU, Metric: Tail, Node: 2}},
+		"slow apply": {always(func(c *stageDurations) { c.apply = 442 * ms }),
+			Cause{Code: Apply, Metric: Median, Node: 1}},
+		"full replication window": {always(func(c *stageDurations) { c.window = 9 * ms }),
+			Cause{Code: Window, Metric: Median, Node: 2}},
+		"client sends late": {always(func(c *stageDurations) { c.lag = 9 * ms }),
+			Cause{Code: Client, Metric: Median}},
+		"stalls during compactions": {stalls(telemetry.Compaction, 0, 100),
+			Cause{Code: Compaction, Metric: Tail, Node: 2}},
+		"stalls during snapshots": {stalls(telemetry.Snapshot, 0, 100),
+			Cause{Code: Snapshot, Metric: Tail, Node: 2}},
+		"stalls during garbage collection": {stalls(telemetry.GC, 50*ms, 100), Cause{Code: GC, Metric: Tail, Node: 2}},
+		"stalls during run-queue waits": {stalls(telemetry.RunQueue, 100*ms, 100),
+			Cause{Code: CPU, Metric: Tail, Node: 2}},
 
 		"one short stall": {func(i int, c *stageDurations, _ addMarkFunc) {
 			if i == 500 {
-				c.fsync = 300 * ms // affects only one of the ten slowest writes
+				c.fsync = 300 * ms // only one of the ten slowest writes is affected
 			}
 		}, Cause{}},
-		"one stall and much shorter ones": {func(i int, c *stageDurations, _ addMarkFunc) {
+		"one short stall and two much shorter stalls": {func(i int, c *stageDurations, _ addMarkFunc) {
 			c.fsync += map[int]time.Duration{100: 16 * ms, 200: 16 * ms, 500: 450 * ms}[i]
 		}, Cause{}},
 		"one long stall": {func(i int, c *stageDurations, _ addMarkFunc) {
@@ -114,17 +120,17 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 				c.fsync = 1500 * ms
 			}
 		}, Cause{Code: Disk, Metric: Tail, Node: 2}},
-		"the usual run-queue wait during stalls": {func(i int, c *stageDurations, addMark addMarkFunc) {
+		"run-queue wait is no higher during the stalls": {func(i int, c *stageDurations, addMark addMarkFunc) {
 			if i%100 == 0 {
 				c.fsync = 50 * ms
 			}
 			addMark(telemetry.RunQueue, uint64(time.Second), time.Second)
 			addMark(telemetry.CPUTime, uint64(400*ms), time.Second)
 		}, Cause{Code: Disk, Metric: Tail, Node: 2}},
-		"a compaction that also overlaps ordinary writes": {
+		"compactions overlap both slow and fast writes": {
 			stalls(telemetry.Compaction, 0, 1), Cause{Code: Disk, Metric: Tail, Node: 2},
 		},
-		"loss": {func(i int, c *stageDurations, addMark addMarkFunc) {
+		"packet loss": {func(i int, c *stageDurations, addMark addMarkFunc) {
 			if i%100 == 0 {
 				c.transit = 200 * ms
 				addMark(telemetry.Retransmits, 1, 400*ms)
@@ -134,7 +140,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 		d := Diagnose([]Recording{syntheticRecording(test.change)})
 		got, _ := d.Reason()
 		if got.Code != test.want.Code || got.Metric != test.want.Metric || got.Node != test.want.Node {
-			t.Errorf("%s: got diagnosis %+v, want the main cause %+v", name, d, test.want)
+			t.Errorf("%s: got diagnosis %+v, want a diagnosis with the main cause %+v", name, d, test.want)
 		}
 		for _, f := range d.Findings {
 			sum := 0.0
@@ -148,6 +154,8 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 	}
 }
 
+// A write can wait for space in the replication window because an earlier message (the Blocker) was lost. The cause is
+// then the packet loss, not the window size.
 func TestWindowStallCausedByLossIsAttributedToLoss(t *testing.T) {
 	r := syntheticRecording(func(int, *stageDurations, func(telemetry.Kind, uint64, time.Duration)) {})
 	for i := range r.Tail {
@@ -159,11 +167,11 @@ func TestWindowStallCausedByLossIsAttributedToLoss(t *testing.T) {
 	}
 	d := Diagnose([]Recording{r})
 	if got, _ := d.Reason(); got.Code != LinkLoss {
-		t.Errorf("got diagnosis %+v, want link-loss as the main cause", d)
+		t.Errorf("got diagnosis %+v, want a diagnosis with the main cause link-loss", d)
 	}
 }
 
-// A third-party system reports no stage durations, so only a leader change can explain its latency.
+// A third-party system reports no stage durations, so a leader change is the only cause that can be diagnosed.
 func TestCauseIsUnknownWithoutStageDurationsUnlessLeaderChanged(t *testing.T) {
 	o := Observation{From: time.Second, To: 11 * time.Second}
 	for i := range 1000 {
@@ -179,7 +187,7 @@ func TestCauseIsUnknownWithoutStageDurationsUnlessLeaderChanged(t *testing.T) {
 		d := Diagnose([]Recording{Digest(o)})
 		if got, _ := d.Reason(); got.Code != want || d.Findings[0].Causes[0].Code != Unknown || len(d.Notes) == 0 {
 			t.Errorf("leader changed=%v: got diagnosis %+v, "+
-				"want main cause %q, an unknown cause of the median latency and a note", changed, d, want)
+				"want a diagnosis with the main cause %q, an unknown cause of the median latency, and a note", changed, d, want)
 		}
 	}
 }
@@ -194,7 +202,7 @@ func TestFailoverOutageIsAttributedToElection(t *testing.T) {
 	for trial, want := range map[result.Trial]Code{kill: Election, otherSystem: Election, follower: "", gaveUp: ""} {
 		d := OfArm(&result.Result{Trials: []result.Trial{trial}}, &result.Arm{}, nil)
 		if got, _ := d.Reason(); got.Code != want || want != "" && got.Time != 200_000 || d.Trials == "" {
-			t.Errorf("trial %+v: got diagnosis %+v, want the main cause %q", trial, d, want)
+			t.Errorf("trial %+v: got diagnosis %+v, want a diagnosis with the main cause %q", trial, d, want)
 		}
 	}
 }
@@ -220,7 +228,8 @@ func TestTraceShowsSlowestRequestOnEveryNode(t *testing.T) {
 		}
 	}
 	if processes != 3 || fsyncs != 2 {
-		t.Errorf("got %d processes and %d slow fsyncs, want 3 processes and 2 slow fsyncs (critical path and follower)",
+		t.Errorf("got %d processes and %d slow fsync events, "+
+			"want 3 processes and 2 events (the same fsync on the critical path and on the follower's track)",
 			processes, fsyncs)
 	}
 }
@@ -242,7 +251,8 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-// If the leader replies before its own write completes, it waited for the second follower and not for its own disk.
+// If both followers acknowledge an entry before the leader's disk write completes, the followers form the quorum. The
+// leader's write is then not on the critical path.
 func TestCriticalPathOmitsLeaderWriteIfFollowersFormQuorum(t *testing.T) {
 	marks := func(at, until Micros) []mark { return []mark{{term: 1, index: 1, at: at, until: until}} }
 	for written, want := range map[Micros]struct{ quorum, writer uint64 }{250: {2, 1}, 20_000: {3, 0}} {
@@ -261,7 +271,8 @@ func TestCriticalPathOmitsLeaderWriteIfFollowersFormQuorum(t *testing.T) {
 			}
 		}
 		if c.Quorum != want.quorum || writer != want.writer {
-			t.Errorf("leader's write completes at %d µs: got quorum node %d and critical write on node %d, want %+v",
+			t.Errorf("leader's write completes at %d µs: got node %d completing the quorum and node %d writing on the "+
+				"critical path, want %+v",
 				written, c.Quorum, writer, want)
 		}
 	}

@@ -19,7 +19,8 @@ func causeCodes(d Diagnosis) (codes []Code) {
 }
 
 // The files in testdata were recorded on a real cluster, by "raftmark explain --admin --save" or by a benchmark. The
-// list of the slowest requests was removed from each file.
+// list of the slowest requests was removed from each file. Each key below is a file name, in which "stopped" means
+// paused with SIGSTOP. Each value has the expected causes and a part of the expected explanation.
 func TestDiagnosisOfRecordedIncidents(t *testing.T) {
 	for name, want := range map[string]struct {
 		codes []Code
@@ -50,12 +51,12 @@ func TestDiagnosisOfRecordedIncidents(t *testing.T) {
 		text := d.Headline()
 		for _, c := range d.Causes() {
 			if text += " " + c.Evidence; c.Code != Unknown && (c.Advice != "") != c.Named {
-				t.Errorf("%s: cause %s has the advice %q, want advice if and only if the cause is reported (Named)", name, c.Code,
+				t.Errorf("%s: cause %s: got advice %q, want advice if and only if the cause is reported to the user", name, c.Code,
 					c.Advice)
 			}
 		}
 		if !slices.Equal(causeCodes(d), want.codes) || !strings.Contains(text, want.text) {
-			t.Errorf("%s: got causes %v and text %s\nwant %+v", name, causeCodes(d), text, want)
+			t.Errorf("%s: got causes %v and text %s\nwant causes and text %+v", name, causeCodes(d), text, want)
 		}
 	}
 }
@@ -73,6 +74,8 @@ func TestHealthCausesRankAboveLatencyCauses(t *testing.T) {
 	}
 }
 
+// If the client dispatches a request on time but cannot send it because the leader has a backlog, the cause is the slow
+// state machine. The client is the cause only if it dispatches the request late.
 func TestBackpressureIsNotAttributedToClient(t *testing.T) {
 	r := syntheticRecording(func(_ int, c *stageDurations, _ func(telemetry.Kind, uint64, time.Duration)) {
 		c.lag, c.apply = 500*ms, 20*ms
@@ -103,7 +106,8 @@ func TestWritesThatTimeOutAreTraced(t *testing.T) {
 	}
 	o.Journals = []Journal{{Journal: j}}
 	if q := Digest(o).Body[0]; !slices.ContainsFunc(criticalPath(&q), func(s segment) bool { return s.stage == held }) {
-		t.Errorf("got critical path %+v, want it to include the wait at the limit on uncommitted entries", criticalPath(&q))
+		t.Errorf("got critical path %+v, want a path with the stage in which the leader delays the write (held)",
+			criticalPath(&q))
 	}
 }
 
@@ -118,7 +122,8 @@ func TestElectionIsDetectedFromFollowerJournals(t *testing.T) {
 	}
 	for want, journals := range map[Code][]Journal{
 		Election: {follower(1, 1, 2)},
-		"":       {follower(1, 1, 2), follower(2, 3)}, // node 1 is catching up
+		"":       {follower(1, 1, 2), follower(2, 3)},
+		// node 2 is already in term 3, so the term change at node 1 is only a replay of old entries
 	} {
 		d := Diagnose([]Recording{Digest(Observation{To: time.Second, Journals: journals})})
 		if got, _ := d.Reason(); got.Code != want {

@@ -23,15 +23,15 @@ func etcdScrapes(t *testing.T) map[string]Recording {
 	return byName
 }
 
-// checkReportedCauses diagnoses r and checks the reported causes. want is their comma-separated list, or "nothing" for
-// a healthy cluster.
+// checkReportedCauses diagnoses r and checks the reported causes. want is a comma-separated list of causes, "nothing"
+// if the cluster must be reported as healthy, or "" if it must be reported neither as healthy nor with a cause.
 func checkReportedCauses(t *testing.T, name string, r Recording, want string) {
 	t.Helper()
 	d := Diagnose([]Recording{r})
 	var got []string
 	for _, c := range d.Reasons() {
 		if got = append(got, c.Subject()); c.Advice == "" {
-			t.Errorf("%s: %s has no advice", name, c.Code)
+			t.Errorf("%s: cause %s has no advice", name, c.Code)
 		}
 	}
 	if strings.HasPrefix(d.Headline(), "Nothing is wrong") {
@@ -54,7 +54,7 @@ func TestDiagnosisOfRecordedEtcdIncidents(t *testing.T) {
 	}
 	r := all["one killed"]
 	r.Metrics.Members = r.Metrics.Members[:2]
-	checkReportedCauses(t, "the dead member is not scraped", r, "member-down")
+	checkReportedCauses(t, "the killed member is not scraped", r, "member-down")
 	r.Metrics.Members = slices.DeleteFunc(r.Metrics.Members, func(m scraped.Member) bool {
 		return target{Member: &m}.gauge(scraped.IsLeader) > 0
 	})
@@ -74,7 +74,7 @@ func TestDiagnosisOfRecordedEtcdIncidents(t *testing.T) {
 			break
 		}
 	}
-	checkReportedCauses(t, "all links are slow, and the clients prefer one follower", r, "link-delay")
+	checkReportedCauses(t, "all links are slow, and most clients use one follower", r, "link-delay")
 
 	r = all["two killed"]
 	r.Metrics.Members = slices.DeleteFunc(r.Metrics.Members, func(m scraped.Member) bool { return m.Seconds() == 0 })
@@ -93,7 +93,7 @@ func TestDiagnosisAfterAlteringOneMembersMetrics(t *testing.T) {
 			s.Values[q] = v
 		}
 	}
-	// fail returns a function that turns every scrape after the given second into a timeout.
+	// fail returns a function that turns every scrape after the given time into a timeout.
 	fail := func(from float64, pinged bool) func(*scraped.Scrape) {
 		return func(s *scraped.Scrape) {
 			if s.At > from {
@@ -106,19 +106,19 @@ func TestDiagnosisAfterAlteringOneMembersMetrics(t *testing.T) {
 		name, want string
 		alter      func(*scraped.Scrape)
 	}{
-		{"isolated", "member-down (node 2)", add(scraped.HasLeader, -1, 0)},
-		{"restarted", "member-down (node 2)", add(scraped.CPU, 100, -1)},
-		{"dies", "member-down (node 2)", fail(5, false)},
-		{"replies only to pings", "", fail(5, true)},
-		{"wrong address", "", fail(0, false)},
-		{"removed peer", "nothing", add(scraped.PeersConnected, -1, 0)},
+		{"member has no leader", "member-down (node 2)", add(scraped.HasLeader, -1, 0)},
+		{"member restarts", "member-down (node 2)", add(scraped.CPU, 100, -1)},
+		{"member stops responding", "member-down (node 2)", fail(5, false)},
+		{"member replies only to pings", "", fail(5, true)},
+		{"member's metrics address is wrong", "", fail(0, false)},
+		{"a peer was removed from the cluster", "nothing", add(scraped.PeersConnected, -1, 0)},
 		{"database is full", "db-size (node 2)", add(scraped.DatabaseSize, 2<<30, 0)},
 		{"GC pauses", "gc (node 2)", add(scraped.GC, 0, 0.3)},
-		{"run-queue wait", "cpu (node 2)", add(scraped.RunQueue, 0, 2)},
-		{"shares a small host", "nothing", add(scraped.RunQueue, 0, 0.7)},
+		{"long run-queue wait", "cpu (node 2)", add(scraped.RunQueue, 0, 2)},
+		{"moderate run-queue wait on a shared host", "nothing", add(scraped.RunQueue, 0, 0.7)},
 		{"leader changes", "election", add(scraped.LeaderChanges, 0, 1)},
-		{"applies late", "apply (node 2)", add(scraped.AppliedIndex, -50, 0)},
-		{"distant follower", "link-delay (to node 2)", add(scraped.CommitIndex, -3, 0)},
+		{"applied index lags", "apply (node 2)", add(scraped.AppliedIndex, -50, 0)},
+		{"commit index lags", "link-delay (to node 2)", add(scraped.CommitIndex, -3, 0)},
 		{"slow peer round trip", "link-delay (to node 2)", func(s *scraped.Scrape) {
 			s.Values[scraped.PeerRoundTrip] = scraped.Value{Sum: s.At / 10, Count: s.At}
 		}},

@@ -32,8 +32,8 @@ func TestSymlinkOversizedIndexAndResultDirectoryAreRejected(t *testing.T) {
 	}
 }
 
-// An overview consists of several benchmark results (parts). Rendering writes into each part's directory, so Read must
-// accept only plain directory names in the index file.
+// An overview consists of several benchmark results (parts), and its index file names the directory of each part. A
+// report is later written into each of these directories, so Read must accept only direct subdirectories.
 func FuzzRead(f *testing.F) {
 	for _, name := range []string{"a", "", ".", "..", "../a", "/a", "a/b"} {
 		f.Add(`{"schema": "raftmark.overview/1", "parts": {"standard": "` + name +

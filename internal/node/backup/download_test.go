@@ -74,13 +74,12 @@ func TestFailedDownloadKeepsTheEarlierBackup(t *testing.T) {
 			d.Timeout = 100 * time.Millisecond
 		}
 		if _, _, err := d.ToFile(t.Context(), path); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want %q", err, want)
+			t.Errorf("got error %v, want an error that contains %q", err, want)
 		}
 		got, _ := os.ReadFile(path)
 		if entries, _ := os.ReadDir(dir); len(entries) != 1 || string(got) != "earlier" {
 			t.Errorf("after the error %s: got directory entries %v and content %.20q, want only the earlier backup", want,
-				entries,
-				got)
+				entries, got)
 		}
 	}
 }
@@ -100,15 +99,16 @@ func TestDownloadSwitchesNodesAfterStall(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "backup")
 		_, _, err := d.ToFile(t.Context(), path)
 		if got, _ := os.ReadFile(path); err != nil || !bytes.Equal(got, file) {
-			t.Errorf("ToFile, first node stalls after %d bytes: got %d bytes, want all %d (error: %v)", sent, len(got),
+			t.Errorf("Download.ToFile, first node stalls after %d bytes: got %d bytes, want all %d (error: %v)", sent, len(got),
 				len(file), err)
 		}
-		// A stream cannot be rewound, so To can switch to another node only while it still buffers all received bytes.
+		// An io.Writer cannot be rewound. Download.To therefore buffers the first heldBackBytes, and can switch to another
+		// node only before it has written any of them.
 		var out bytes.Buffer
 		_, _, err = d.To(t.Context(), &out)
 		if complete := bytes.Equal(out.Bytes(), file); complete != (sent < heldBackBytes) || complete != (err == nil) {
-			t.Errorf("To, first node stalls after %d bytes: got %d of %d bytes and error %v, "+
-				"want success only below heldBackBytes", sent, out.Len(), len(file), err)
+			t.Errorf("Download.To, first node stalls after %d bytes: got %d of %d bytes and error %v, "+
+				"want success only if the stall occurs within heldBackBytes", sent, out.Len(), len(file), err)
 		}
 	}
 }

@@ -59,7 +59,8 @@ func TestRoundTrip(t *testing.T) {
 			want := pattern(size)
 			h, got, err := decode(encode(t, testHeader, want, pieceBytes))
 			if err != nil || h != testHeader || !bytes.Equal(got, want) {
-				t.Errorf("%d bytes written in pieces of %d: read back header %+v, %d bytes and error %v", size, pieceBytes, h,
+				t.Errorf("%d bytes written in pieces of %d: got header %+v, %d bytes and error %v, "+
+					"want the written header and state", size, pieceBytes, h,
 					len(got), err)
 			}
 		}
@@ -104,13 +105,13 @@ func TestReaderRejectsInvalidFiles(t *testing.T) {
 		file []byte
 		want error
 	}{
-		"not a backup":     {[]byte("hi"), ErrNotBackup},
-		"a later version":  {[]byte(magic + "\x02 and another layout"), storage.ErrFormat},
-		"a missing frame":  {slices.Concat(head, a, end), ErrCorrupt},
-		"a repeated frame": {slices.Concat(head, a, a, b, end), ErrCorrupt},
-		"swapped frames":   {slices.Concat(head, b, a, end), ErrCorrupt},
-		"trailing data":    {slices.Concat(file, []byte{0}), ErrCorrupt},
-		"index 0":          {encode(t, Header{Term: 1}, nil, 1), ErrCorrupt},
+		"not a backup":              {[]byte("hi"), ErrNotBackup},
+		"a newer format version":    {[]byte(magic + "\x02 and another layout"), storage.ErrFormat},
+		"a missing frame":           {slices.Concat(head, a, end), ErrCorrupt},
+		"a repeated frame":          {slices.Concat(head, a, a, b, end), ErrCorrupt},
+		"swapped frames":            {slices.Concat(head, b, a, end), ErrCorrupt},
+		"trailing data":             {slices.Concat(file, []byte{0}), ErrCorrupt},
+		"a header with log index 0": {encode(t, Header{Term: 1}, nil, 1), ErrCorrupt},
 	} {
 		if _, _, err := decode(c.file); !errors.Is(err, c.want) {
 			t.Errorf("%s: got %v, want %v", name, err, c.want)

@@ -23,8 +23,8 @@ func (fs slowRemoveFS) Remove(name string) error {
 	return fs.FS.Remove(name)
 }
 
-// After each StepBytes written to an SSTable, and after a removal, the file system pauses in proportion to the time
-// that the step took. Urgent SSTables and the WAL are not paced.
+// The paced file system sleeps after each step, in proportion to the step's duration. A step is a write of StepBytes to
+// an SSTable, or the removal of one. The WAL is not paced, nor is an SSTable that the Urgent callback selects.
 func TestPausesAfterSSTableWritesAndRemovals(t *testing.T) {
 	const ms = time.Millisecond
 	for _, c := range []struct {

@@ -71,7 +71,7 @@ type violationCase struct {
 	make func(w *World, leader, follower *Node)
 }
 
-// spanAppending returns a span that appends e to the node's log.
+// spanAppending returns a span (a sequence of consecutive log entries) that appends e to the node's log.
 func spanAppending(n *Node, e raft.Entry) []raft.Span {
 	return []raft.Span{{Prev: n.Log.Last(), Entries: []raft.Entry{e}}}
 }
@@ -81,6 +81,7 @@ func appendConfiguration(w *World, n *Node, c raft.Configuration) {
 	w.Check.appends(n, spanAppending(n, raft.Entry{Term: n.Core.Term(), Kind: raft.EntryConfig, Data: c.AppendTo(nil)}))
 }
 
+// In each case of this file, l is the leader and f is a follower.
 func logViolations() []violationCase {
 	return []violationCase{
 		{RuleElectionSafety, "two leaders in one term", func(w *World, l, f *Node) { w.Check.elected(f, l.Core.Term()) }},
@@ -138,7 +139,7 @@ func logViolations() []violationCase {
 			}
 			w.Check.commits(l, l.Observed())
 		}},
-		{RuleAcknowledged, "reply before the commit", func(w *World, l, _ *Node) {
+		{RuleAcknowledged, "client is acknowledged before the commit", func(w *World, l, _ *Node) {
 			w.Check.Acknowledges(l, w.Check.Committed()+1)
 		}},
 	}
@@ -155,15 +156,15 @@ func protocolViolations() []violationCase {
 			l.Seen.Term = l.Core.Term() + 1
 			w.Check.Observe(l)
 		}},
-		{RulePromises, "a vote that is not durable", func(w *World, _, f *Node) {
+		{RulePromises, "vote is sent before it is durable", func(w *World, _, f *Node) {
 			w.Check.Sends(f, &raft.Message{Kind: raft.MsgVoteReply, From: f.ID, To: 1, Term: 9})
 		}},
-		{RulePromises, "an acknowledgement that is not durable", func(w *World, l, f *Node) {
+		{RulePromises, "entry is acknowledged before it is durable", func(w *World, l, f *Node) {
 			w.Check.Sends(f, &raft.Message{
 				Kind: raft.MsgAppendReply, From: f.ID, To: l.ID, Term: l.Core.Term(), Match: f.Disk.Log.LastIndex() + 1,
 			})
 		}},
-		{RulePromises, "a leader whose term is not durable", func(w *World, l, f *Node) {
+		{RulePromises, "heartbeat is sent before its term is durable", func(w *World, l, f *Node) {
 			w.Check.Sends(l, &raft.Message{Kind: raft.MsgHeartbeat, From: l.ID, To: f.ID, Term: 9})
 		}},
 		{RuleOrder, "commit index decreases", func(w *World, l, _ *Node) {
@@ -185,7 +186,7 @@ func protocolViolations() []violationCase {
 			f.Disk.Hard.Term, f.Disk.Hard.Vote = 9, f.ID
 			w.Check.Sends(f, &raft.Message{Kind: raft.MsgVote, From: f.ID, To: 1, Term: 9})
 		}},
-		{RuleBounded, "message exceeds its limit", func(w *World, l, f *Node) {
+		{RuleBounded, "message has too many entries", func(w *World, l, f *Node) {
 			l.Config.MessageEntriesMax = 1
 			w.Check.Sends(l, &raft.Message{
 				Kind: raft.MsgAppend, From: l.ID, To: f.ID, Term: l.Core.Term(), Span: l.Log.Span(0, 2),
@@ -212,11 +213,11 @@ func membershipViolations() []violationCase {
 		{RuleConfigurations, "two voters added at once", func(w *World, l, _ *Node) {
 			appendConfiguration(w, l, raft.NewConfiguration(1, 2, 3, 4, 5))
 		}},
-		{RuleConfigurations, "change before a commit in the current term", func(w *World, l, _ *Node) {
+		{RuleConfigurations, "membership change before a commit in the current term", func(w *World, l, _ *Node) {
 			l.Log.Entries[l.Core.CommitIndex()-1].Term--
 			appendConfiguration(w, l, raft.NewConfiguration(1, 2, 3, 4))
 		}},
-		{RuleConfigurations, "two changes at once", func(w *World, l, _ *Node) {
+		{RuleConfigurations, "second membership change before the first is committed", func(w *World, l, _ *Node) {
 			w.Check.Off = true
 			appendConfiguration(w, l, raft.NewConfiguration(1, 2, 3, 4))
 			w.Check.Off = false
@@ -226,15 +227,16 @@ func membershipViolations() []violationCase {
 			l.Log.Configurations[0].Configuration.LastID = 4
 			appendConfiguration(w, l, raft.NewConfiguration(1, 2, 3, 4))
 		}},
-		{RuleMembership, "core's membership differs from its log", func(w *World, _, f *Node) {
+		{RuleMembership, "Raft core's membership differs from the membership in its log", func(w *World, _, f *Node) {
 			f.Log.Configurations[0].Configuration = raft.NewConfiguration(1, 2)
 			w.Check.Observe(f)
 		}},
-		{RuleMembership, "restart with the bootstrap membership instead of the log's", func(w *World, _, f *Node) {
-			w.Crash(f, 0)
-			f.Disk.Log.Configurations[0].Configuration = raft.NewConfiguration(f.ID)
-			_ = w.Start(f, f.Config) // the checker records the violation
-		}},
+		{RuleMembership, "restart uses the bootstrap membership instead of the membership in the log",
+			func(w *World, _, f *Node) {
+				w.Crash(f, 0)
+				f.Disk.Log.Configurations[0].Configuration = raft.NewConfiguration(f.ID)
+				_ = w.Start(f, f.Config) // the checker records the violation
+			}},
 		{RuleClusterID, "cluster ID changes", func(w *World, l, _ *Node) {
 			named := raft.ConfigurationAt{Index: 1, Configuration: raft.NewConfiguration(1, 2, 3)}
 			named.Configuration.ClusterID = 7
@@ -257,8 +259,9 @@ func membershipViolations() []violationCase {
 	}
 }
 
-// Each case violates one invariant directly, bypassing the Raft implementation. The checker must report that invariant
-// first. Without this test, a checker that detects nothing would let every simulation pass.
+// Each case violates one invariant directly, bypassing the Raft implementation. The first violation that the checker
+// reports must be for that invariant. Without this test, a checker that detects nothing would let every simulation
+// pass.
 func TestCheckerDetectsViolations(t *testing.T) {
 	for _, c := range append(append(logViolations(), protocolViolations()...), membershipViolations()...) {
 		t.Run(string(c.rule)+" "+c.name, func(t *testing.T) {

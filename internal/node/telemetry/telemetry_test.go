@@ -35,7 +35,7 @@ func TestRecorderIsActiveOnlyWhileJournalIsPolled(t *testing.T) {
 		t.Errorf("after the first read: got marks %v and error %v, want the mark %v", got, err, m)
 	}
 	if !r.expire(r.now()+idleAfter) || r.Active() {
-		t.Error("the recorder is still active a minute after its last read")
+		t.Error("the recorder is still active although its journal was not read for idleAfter")
 	}
 }
 
@@ -48,7 +48,8 @@ func TestJournalReportsOverwrittenMarks(t *testing.T) {
 	}
 	j := r.Journal(0)
 	if marks := marksOf(j, Proposed); len(marks) != stageMarksMax || marks[0].Index != 10 || j.From != time.Hour+10 {
-		t.Errorf("got %d marks and a journal that is complete from %v, want %d marks and complete from %v", len(marks),
+		t.Errorf("got %d marks and journal start time %v, "+
+			"want %d marks and start time %v (the oldest mark that was not overwritten)", len(marks),
 			j.From, stageMarksMax, time.Hour+10)
 	}
 }

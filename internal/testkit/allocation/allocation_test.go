@@ -30,7 +30,7 @@ func TestAtMostDetectsExcessAllocation(t *testing.T) {
 		size, limit int
 		many, fails bool
 	}{
-		{"nothing", 0, Slack, false, false},
+		{"no allocation", 0, Slack, false, false},
 		{"one large object", 1 << 20, Slack, false, true},
 		{"one large object within its limit", 1 << 20, 1<<20 + Slack, false, false},
 		{"many small objects", 100 << 10, Slack, true, true},
@@ -48,7 +48,7 @@ func TestAtMostDetectsExcessAllocation(t *testing.T) {
 			}
 		})
 		if failed := len(r.errors) > 0; failed != c.fails {
-			t.Errorf("%s: AtMost reported the errors %q, want failure=%v", c.name, r.errors, c.fails)
+			t.Errorf("%s: got errors %q from AtMost, want errors: %v", c.name, r.errors, c.fails)
 		}
 	}
 	_ = kept

@@ -22,7 +22,8 @@ func TestRecordedRunsAreDiagnosedCorrectly(t *testing.T) {
 		recordings, err := diagnosis.Read(filepath.Join("testdata", sample.Name(), result.TelemetryFile))
 		d := diagnosis.Diagnose(recordings)
 		if named := d.Reasons(); err != nil || len(named) == 0 || string(named[0].Code) != sample.Name() {
-			t.Errorf("cause %s: got headline %q and error %v, want that cause reported first", sample.Name(), d.Headline(), err)
+			t.Errorf("sample %s: got headline %q and error %v, want a headline that reports the injected cause first",
+				sample.Name(), d.Headline(), err)
 		}
 	}
 }

@@ -13,8 +13,9 @@ import (
 	"github.com/raftmark/raftmark/bench"
 )
 
-// correctlyDiagnosedRuns returns all planned runs for a system, each with a correct diagnosis. A run's plant is the
-// fault that is injected into it. Control runs have no fault, and are sorted last.
+// correctlyDiagnosedRuns returns all planned runs for a system, each with a correct diagnosis. The field Plant
+// describes the faults that are injected into a run, and Answer.Named lists the causes that the diagnosis reported.
+// Control runs have no fault, and are sorted last.
 func correctlyDiagnosedRuns(system string) (runs []run) {
 	for _, p := range plan(system, 7) {
 		r := run{Plant: p}
@@ -35,8 +36,8 @@ func TestPlanHasDocumentedRunCounts(t *testing.T) {
 	names := distinct(append(all, correctlyDiagnosedRuns("etcd")...), func(r run) string { return r.Plant.Name })
 	if len(all) != 112 || len(withFault) != 100 || len(externalFault) < 50 || len(diagnosedLive) < 50 ||
 		len(names) != 132 {
-		t.Errorf("got %d runs, %d with a fault, %d with an external fault, %d diagnosed with --admin, "+
-			"and %d names including etcd's; want 112, 100, at least 50, at least 50 and 132", len(all),
+		t.Errorf("got %d runs, %d with a fault, %d with an external fault, %d diagnosed on the live cluster, "+
+			"and %d distinct run names for raftmark and etcd; want 112, 100, at least 50, at least 50 and 132", len(all),
 			len(withFault), len(externalFault), len(diagnosedLive), len(names))
 	}
 	if !reflect.DeepEqual(plan("raftmark", 1), plan("raftmark", 1)) {
@@ -56,6 +57,7 @@ func TestPlanHasDocumentedRunCounts(t *testing.T) {
 func TestVerdictComparesReportedWithInjectedCauses(t *testing.T) {
 	disk, pause := cause{Code: "disk", Node: 2}, cause{Code: "pause"}
 	oneCause, twoCauses := plant{Causes: []string{"disk"}}, plant{Causes: []string{"disk", "pause"}}
+	// Means lists the faults that were injected to provoke the cause. The diagnosis may report them too.
 	election := plant{Causes: []string{"election"}, Means: []string{"pause"}}
 	for i, c := range []struct {
 		plant  plant
@@ -76,11 +78,11 @@ func TestVerdictComparesReportedWithInjectedCauses(t *testing.T) {
 		{election, 0, []cause{pause, {Code: "election"}}, right},
 	} {
 		if r := (run{Plant: c.plant, Member: c.member, Answer: answer{Named: c.named}}); r.verdict() != c.want {
-			t.Errorf("case %d: got run %v, want the verdict %s", i, r, c.want)
+			t.Errorf("case %d: got run %v, want a run with the verdict %s", i, r, c.want)
 		}
 	}
 	if r := (run{Answer: answer{Error: "exit status 1"}}); r.verdict() != missed {
-		t.Errorf("control run whose diagnosis failed: got %v, want the verdict missed", r)
+		t.Errorf("control run whose diagnosis failed: got run %v, want a run with the verdict \"missed\"", r)
 	}
 }
 
@@ -102,7 +104,8 @@ func TestScoreFailsWithOneBadRunMoreThanAllowed(t *testing.T) {
 		runs := correctlyDiagnosedRuns(c.system)
 		for n := range c.allowed + 2 {
 			if err := score(io.Discard, runs); (err != nil) != (n > c.allowed) {
-				t.Errorf("case %d with %d bad runs: got error %v, want an error only above the allowed number", i, n, err)
+				t.Errorf("case %d with %d incorrect runs: got error %v, "+
+					"want an error only if there are more incorrect runs than allowed", i, n, err)
 			}
 			c.corrupt(&runs[n])
 		}

@@ -12,7 +12,7 @@ func TestRefusedMatchesOnlyMissingCapabilityErrors(t *testing.T) {
 		&fs.PathError{Op: "open", Path: "/dev/net/tun", Err: syscall.EACCES}: true,
 		errors.New(syscall.EPERM.Error()):                                    false,
 		syscall.EAGAIN:                                                       false,
-		// transient; only means that the host is busy
+		// ENOMEM and EAGAIN are transient: they only mean that the host is busy.
 		syscall.ENOMEM: false,
 		nil:            false,
 	} {
@@ -31,8 +31,8 @@ type outcomeRecorder struct {
 func (o *outcomeRecorder) Skipf(string, ...any)  { o.got += "skip" }
 func (o *outcomeRecorder) Fatalf(string, ...any) { o.got += "fail" }
 
-// If the environment requires the network lab (the tests with network namespaces), a missing permission must fail the
-// test instead of skipping it.
+// The network lab is the set of tests that use network namespaces. If the environment variable RAFTMARK_REQUIRE_LAB is
+// set, a missing permission must fail such a test instead of skipping it.
 func TestMissingPermissionFailsIfNetworkLabIsRequired(t *testing.T) {
 	for _, c := range []struct {
 		required string
@@ -43,7 +43,7 @@ func TestMissingPermissionFailsIfNetworkLabIsRequired(t *testing.T) {
 		o := &outcomeRecorder{TB: t}
 		LabGranted(o, "TUN devices", c.err)
 		if o.got != c.want {
-			t.Errorf("%s=%q, error %v: got %q, want %q", requireLab, c.required, c.err, o.got, c.want)
+			t.Errorf("%s=%q, error %v: got outcome %q, want %q", requireLab, c.required, c.err, o.got, c.want)
 		}
 	}
 }

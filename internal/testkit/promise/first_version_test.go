@@ -19,7 +19,8 @@ import (
 	"github.com/raftmark/raftmark/transport/mem"
 )
 
-// keys is a user-defined loadgen.Recorder that collects keys. It stops compiling if that interface gains a method.
+// keys is a user-defined loadgen.Recorder that collects the key of each operation. If the Recorder interface gained a
+// method, this file would no longer compile.
 type keys struct {
 	mu   sync.Mutex
 	seen map[string]bool
@@ -31,8 +32,8 @@ func (k *keys) Record(op *loadgen.Op) {
 	k.seen[string(op.Key)] = true
 }
 
-// This program follows the documentation of the first release, e8195fe. Do not change its code: the compatibility
-// promise is that it still compiles and passes.
+// This program was written from the documentation of the first release, e8195fe. The project promises that such
+// programs still compile and work, so the code in this file, including its names and messages, must not change.
 func TestProgramForTheFirstVersion(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
@@ -90,7 +91,7 @@ func TestProgramForTheFirstVersion(t *testing.T) {
 	}
 }
 
-// This program also follows the documentation of the first release, but uses only the key-value state machine.
+// This program was also written for the first release. It uses only the key-value state machine.
 func TestMachineForTheFirstVersion(t *testing.T) {
 	machine, err := kv.OpenPebble(kv.Options{Dir: t.TempDir()})
 	if err != nil {

@@ -6,7 +6,8 @@ import (
 	"testing/fstest"
 )
 
-// apiLists returns a file system with the two API lists: the released names, and the names added since the release.
+// apiLists returns a file system with the two API lists: the names in the first release, and the names added since the
+// last release. Each line of a list has the form "name: description".
 func apiLists(released, additions string) fstest.MapFS {
 	return fstest.MapFS{Released: {Data: []byte(released)}, Additions: {Data: []byte(additions)}}
 }
@@ -19,7 +20,7 @@ func TestRemovingNameOfLaterReleaseIsReported(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := p.Broken(nil, nil); err == nil || err.Error() != "a: one: gone, and released-abc.txt promises it" {
-		t.Errorf("got %v, want an error that reports the removal of a", err)
+		t.Errorf("got error %v, want an error that reports the removal of the name \"a\"", err)
 	}
 }
 
@@ -33,11 +34,13 @@ func TestBrokenReportsRemovedChangedAndNewNames(t *testing.T) {
 		current map[string]string
 		want    string
 	}{
-		{"kept", map[string]string{"a": "one", "b": "two", "c": "three"}, ""},
-		{"gone", map[string]string{"a": "one", "c": "three"}, "b: two: gone, and released.txt promises it"},
-		{"addition gone", map[string]string{"a": "one", "b": "two"}, "c: three: gone, and additions.txt promises it"},
-		{"changed", map[string]string{"a": "1", "b": "two", "c": "three"}, "a: is 1, and released.txt promises one"},
-		{"new", map[string]string{"a": "one", "b": "two", "c": "three", "d": "four"},
+		{"no change", map[string]string{"a": "one", "b": "two", "c": "three"}, ""},
+		{"released name removed", map[string]string{"a": "one", "c": "three"}, "b: two: gone, and released.txt promises it"},
+		{"unreleased name removed", map[string]string{"a": "one", "b": "two"},
+			"c: three: gone, and additions.txt promises it"},
+		{"description changed", map[string]string{"a": "1", "b": "two", "c": "three"},
+			"a: is 1, and released.txt promises one"},
+		{"unlisted name added", map[string]string{"a": "one", "b": "two", "c": "three", "d": "four"},
 			"d: four: new: unexport or move it, or say in additions.txt who needs it"},
 	}
 	for _, c := range cases {
@@ -67,7 +70,7 @@ func TestReadRejectsInvalidFiles(t *testing.T) {
 	}
 	for _, c := range cases {
 		if _, err := Read(apiLists(c.released, c.additions)); err == nil || err.Error() != c.want {
-			t.Errorf("%q, %q: got %v, want %s", c.released, c.additions, err, c.want)
+			t.Errorf("released.txt %q, additions.txt %q: got error %v, want %s", c.released, c.additions, err, c.want)
 		}
 	}
 	if _, err := Read(fstest.MapFS{}); err == nil {

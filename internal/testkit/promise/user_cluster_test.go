@@ -13,15 +13,17 @@ import (
 )
 
 // userCluster runs replicas on the user-written log, transport, state machine and snapshot store (the "ports") of
-// user_ports_test.go. Both files also compile and pass with the first release, e8195fe.
+// user_ports_test.go. Both files must also compile and pass with the first release, e8195fe, so their code
+// must not change.
 type userCluster struct {
 	t             *testing.T
 	initialVoters []raft.NodeID
 	network       userNetwork
 	disks         map[raft.NodeID]*userDisk
-	machines      map[raft.NodeID]*userMachine
-	running       map[raft.NodeID]*replica.Replica
-	written       []string // the acknowledged commands
+	// machines has the state machine of each node.
+	machines map[raft.NodeID]*userMachine
+	running  map[raft.NodeID]*replica.Replica
+	written  []string // the acknowledged commands
 }
 
 func startUserCluster(t *testing.T, initialVoters ...raft.NodeID) *userCluster {
@@ -84,7 +86,8 @@ func (c *userCluster) restartAll() {
 	}
 }
 
-// onAny calls try on each running replica in turn, until one call succeeds.
+// onAny calls try on each running replica in turn, until one call succeeds. The argument what describes the operation
+// in the failure message.
 func (c *userCluster) onAny(what string, try func(context.Context, *replica.Replica) error) {
 	c.t.Helper()
 	var err error
@@ -125,7 +128,8 @@ func (c *userCluster) write() {
 	}
 }
 
-// compactAll compacts every log. The restart drops the entries that a leader could still send from memory.
+// compactAll compacts every log, and restarts all nodes. The restart drops the compacted entries that a leader could
+// otherwise still send from memory.
 func (c *userCluster) compactAll() {
 	c.t.Helper()
 	for id, r := range c.running {

@@ -1,9 +1,9 @@
 package promise_test
 
 // This file implements the interfaces ("ports") of package replica: log, transport, state machine and snapshot store.
-// It is written like a user's code for the first release, e8195fe, and relies only on the comments in that release's
-// ports.go. Each implementation fails the test if the replica violates the documented contract. Do not adapt this file
-// to a change in the replica.
+// It represents code that a user wrote for the first release, e8195fe, and relies only on the interface documentation
+// in that release. Each implementation fails the test if the replica violates the documented contract. If a change to
+// the replica breaks this file, fix the replica: the code in this file, including its names, must not change.
 
 import (
 	"bytes"
@@ -19,11 +19,13 @@ import (
 
 // userDisk is the state that survives a node's restart.
 type userDisk struct {
-	mu       sync.Mutex
-	log      raft.LogState
-	entries  []raft.Entry // the entries that follow log.First
-	state    userState
+	mu      sync.Mutex
+	log     raft.LogState
+	entries []raft.Entry // the entries that follow log.First
+	state   userState
+	// received is the last snapshot that arrived from the leader.
 	received *userSnapshot
+	// restores counts the calls of userMachine.Restore.
 	restores int
 }
 
@@ -114,7 +116,7 @@ func (l *userLog) Compact(upto raft.Snapshot) error {
 	return nil
 }
 
-// firstFields returns a copy of c with only the fields that existed in release e8195fe.
+// firstFields returns a copy of c that has only the fields that existed in the first release.
 func firstFields(c raft.Configuration) raft.Configuration {
 	kept := raft.Configuration{LastID: c.LastID}
 	for _, m := range c.Members {
@@ -135,7 +137,8 @@ func (l *userLog) Close() error {
 // userNetwork connects the transports of one test.
 type userNetwork struct{ inboxes sync.Map } // maps raft.NodeID to chan []byte
 
-// userTransport serializes every message. It never calls the connection callback, which is only a hint.
+// userTransport is an in-memory transport that serializes every message. It never calls the callback for connection
+// changes, because the contract makes those calls optional.
 type userTransport struct {
 	t       *testing.T
 	network *userNetwork
@@ -257,6 +260,7 @@ func (m *userMachine) Restore(index raft.Index, r io.Reader) error {
 
 func (m *userMachine) Close() error { return nil }
 
+// userView is a point-in-time view of the state machine.
 type userView struct {
 	disk  *userDisk
 	state userState
@@ -288,6 +292,7 @@ func (v userView) Stream(write func([]byte) error) error {
 	return nil
 }
 
+// userSnapshot is a snapshot's metadata (name) and content (data).
 type userSnapshot struct {
 	name raft.Snapshot
 	data []byte
@@ -319,6 +324,7 @@ func (s *userSnapshots) Created() (raft.Snapshot, bool) {
 	return s.created.name, true
 }
 
+// Read returns a chunk of the created snapshot. The argument of is the ID of the snapshot's last entry.
 func (s *userSnapshots) Read(of raft.EntryID, offset uint64, bytesMax int) (raft.Chunk, error) {
 	if s.created == nil || s.created.name.Last != of || offset > uint64(len(s.created.data)) {
 		return raft.Chunk{}, raft.ErrOutOfRange

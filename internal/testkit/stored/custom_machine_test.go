@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// customMachineSample names the stored data directory of a single node with a custom state machine. The command "ab" is
-// in the node's STATE file, and the command "c" is only in its log.
+// customMachineSample names a sample in testdata: the data directory of a single node with a custom state machine, as
+// an earlier release wrote it. The command "ab" is in the node's STATE file, and the command "c" is only in its log.
 const customMachineSample = Second + "-own-machine"
 
 // concatMachine is a custom state machine whose state is the concatenation of all commands.
@@ -40,8 +40,7 @@ func startCustomMachineNode(t *testing.T, dir string) *server.Node {
 	t.Cleanup(func() { _ = node.Abort() })
 	waitUntil(t, "the node is the leader", func() bool {
 		s := node.Status()
-		return s.Ready && s.IsLeader() &&
-			s.ClusterID != 0
+		return s.Ready && s.IsLeader() && s.ClusterID != 0
 	})
 	return node
 }
@@ -63,8 +62,8 @@ func TestStoredCustomMachineOpensIntact(t *testing.T) {
 	propose(t, startCustomMachineNode(t, dir), "d", "abcd")
 }
 
-// TestRecordOwnMachine writes the sample to testdata, using the checked-out version of the library. See the package
-// comment.
+// TestRecordOwnMachine records the custom state machine sample in testdata, using the checked-out version of the
+// library. See the package comment.
 func TestRecordOwnMachine(t *testing.T) {
 	sampleName := os.Getenv("RAFTMARK_RECORD_LIBRARY_AS")
 	if sampleName == "" {

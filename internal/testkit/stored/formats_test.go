@@ -29,8 +29,8 @@ import (
 // A sample is a set of files that an earlier release wrote, stored in testdata. The expected values in this file are
 // the values that those releases wrote or printed.
 
-// eachRecentSample runs test on the samples of the third and fourth releases. Only these samples include a backup, a
-// telemetry journal, a restored cluster and benchmark results.
+// eachRecentSample runs test on the samples that the third and fourth releases wrote. Only these samples include a
+// backup, a telemetry journal, a restored cluster and benchmark results.
 func eachRecentSample(t *testing.T, test func(t *testing.T, sample string)) {
 	t.Parallel()
 	for _, sample := range race.Pick([]string{Third, Fourth}, []string{Fourth}) {
@@ -70,8 +70,8 @@ func snapshotHasVersion2(t *testing.T, sample string) {
 	}
 }
 
-// The sample of release ea6dfe55 covers an older form of restore: the log has no index gap, and the RESTORED files have
-// no source_index field.
+// Release ea6dfe55 restored clusters differently from later releases. Its sample has no gap in the log indexes, and no
+// source_index field in the RESTORED files.
 func TestStoredRestoredClusterOpensIntact(t *testing.T) { eachRecentSample(t, restoredClusterOpens) }
 
 func restoredClusterOpens(t *testing.T, sample string) {
@@ -84,7 +84,8 @@ func restoredClusterOpens(t *testing.T, sample string) {
 		_ = node.Abort()
 	}
 	if !strings.Contains(fmt.Sprint(err), "was restored with machine pebble") {
-		t.Errorf("got %v, want an error that names the state machine in RESTORED", err)
+		t.Errorf("start with a different state machine: got error %v, "+
+			"want an error that names the state machine recorded in the RESTORED file", err)
 	}
 	checkOpensIntact(t, dir, want)
 }
@@ -107,7 +108,7 @@ func backupIsRestored(t *testing.T, sample string) {
 	node := start(t, c)
 	address := leaderAddress(t, map[uint64]*server.Node{1: node})
 	if got := statusOf(node.AdminAddr()).Hash; got != want.StateHash {
-		t.Errorf("state hash %s, want %s", got, want.StateHash)
+		t.Errorf("got state hash %s, want %s", got, want.StateHash)
 	}
 	for key, value := range want.Keys {
 		want.Replies = append(want.Replies, Reply{"GET " + key, value})
@@ -131,8 +132,8 @@ func journalIsDecoded(t *testing.T, sample string) {
 		j.Slowest != want.slowest {
 		t.Fatalf("got journal %+v and error %v, want the recorded journal of node 1", j, err)
 	}
-	// The sample was recorded after 26 writes, at the log indexes 4 to 29. Each write left one mark (timed event) per
-	// series.
+	// The journal was recorded after 26 writes, at the log indexes 4 to 29. Each write added one mark (timed event) to
+	// each of these series.
 	for _, kind := range []telemetry.Kind{telemetry.Acked, telemetry.Committed, telemetry.Wrote} {
 		i := slices.IndexFunc(j.Series, func(s telemetry.Series) bool { return s.Kind == kind })
 		if i < 0 || len(j.Series[i].Marks) != 26 {
@@ -178,8 +179,9 @@ func TestStoredOverviewIsRendered(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// An overview combines four benchmarks. The maximum throughput, the throughput with pipelining and the outage each
-	// come from one of them. The fourth benchmark is missing from the sample, so the headline names its directory.
+	// An overview combines four benchmarks. The first three expected values are the maximum throughput, the throughput
+	// with pipelining and the outage, each from a different benchmark. The fourth benchmark is missing from the sample, so
+	// the headline must name the missing directory.
 	for _, want := range []string{"1000 ops/s", "2360", "345 ms", "20261227T050901Z-failover-loaded"} {
 		if !strings.Contains(r.Headline, want) {
 			t.Errorf("the headline does not contain %q:\n%s", want, r.Headline)
@@ -238,6 +240,7 @@ func TestStoredTelemetryIsRead(t *testing.T) {
 	}
 }
 
+// A probe measures a third-party system from outside, for example the number of round trips that a write takes.
 func TestStoredProbeIsRead(t *testing.T) {
 	t.Parallel()
 	p, err := probe.Parse(sampleFile(t, Third+resultsSuffix, probe.File))
@@ -247,7 +250,7 @@ func TestStoredProbeIsRead(t *testing.T) {
 	path := p.Paths[2]
 	if c := path.Counts[1]; path.Op != probe.Write || path.At != probe.Follower || c.Of != probe.RoundTrips ||
 		c.Estimate != (probe.Estimate{Value: 2.01, Low: 1.98, High: 2.02}) || len(c.RoundsUs) != 18 {
-		t.Errorf("got %+v, want a write at a follower with 2.01 round trips", path)
+		t.Errorf("got request path %+v, want a write sent to a follower that takes 2.01 round trips", path)
 	}
 	if p.Load.WritesPerFsync.Value != 8.06 || *p.PowerLoss != (probe.PowerLoss{Acknowledged: 100, Checked: 100}) {
 		t.Errorf("got load %+v and power loss %+v, want 8.06 writes per fsync and 100 acknowledged and checked writes",

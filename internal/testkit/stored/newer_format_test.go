@@ -22,8 +22,8 @@ import (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// withNewerVersion returns a function that rewrites one of package storage's checksummed text files with format version
-// 9.
+// withNewerVersion returns a function that sets the format version in a metadata file (such as IDENTITY) to 9, and
+// updates the file's checksum.
 func withNewerVersion(name string) func(t *testing.T, old []byte) []byte {
 	return func(t *testing.T, old []byte) []byte {
 		t.Helper()
@@ -94,11 +94,12 @@ func fileChecksums(t *testing.T, dir string) map[string]uint32 {
 	return sums
 }
 
-// A node that refuses data in a newer format must leave the data unchanged, so that the newer release can still use it.
-// The version of the log's key layout is stored inside Pebble, so storage/pebble tests that case.
+// A node that refuses data in a newer format must leave the data unchanged, so that the newer release can still use the
+// data. The format version of the Raft log is stored inside Pebble, and is tested in package storage/pebble instead.
 func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 	race.SkipSequential(t)
 	dir, _ := unpackSample(t, First)
+	// Pebble stores its own format version in the name of this file.
 	const marker = "marker.format-version.000012.099"
 	for _, c := range []struct {
 		file      string
@@ -136,7 +137,7 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 				}
 			}
 			if len(after) < len(before) {
-				t.Errorf("got %d files, want %d", len(after), len(before))
+				t.Errorf("got %d files after the failed start, want %d", len(after), len(before))
 			}
 			if err = os.Remove(path); !missing {
 				err = os.WriteFile(path, old, 0o644)

@@ -21,7 +21,7 @@ import (
 const waitTimeout = time.Minute
 
 // eachSample runs test on an unpacked copy of every sample (the data directories that an earlier release wrote). The
-// samples differ only in their file formats, so the race detector runs only the latest one.
+// samples differ only in their file formats, so under the race detector only the latest sample is tested.
 func eachSample(t *testing.T, test func(t *testing.T, dir string, want Want)) {
 	for _, sample := range race.Pick(All(), []string{Fourth}) {
 		t.Run(sample, func(t *testing.T) {
@@ -73,7 +73,8 @@ func configuration(t *testing.T, dir string, id uint64, network *mem.Network) se
 	return c
 }
 
-// startAll starts the members and waits until all are ready.
+// startAll starts the members and waits until all are ready. If adoptCopies is true, the nodes accept data directories
+// that were copied from elsewhere.
 func startAll(t *testing.T, dir string, want Want, adopt bool) map[uint64]*server.Node {
 	t.Helper()
 	network, nodes := mem.NewNetwork(), map[uint64]*server.Node{}
@@ -102,7 +103,7 @@ func waitUntil(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// checkState compares the nodes' state with the state that the sample's release reported.
+// checkState compares the nodes' state with the state that was recorded together with the sample.
 func checkState(t *testing.T, nodes map[uint64]*server.Node, want Want) {
 	t.Helper()
 	for id, node := range nodes {
@@ -110,14 +111,14 @@ func checkState(t *testing.T, nodes map[uint64]*server.Node, want Want) {
 			return statusOf(node.AdminAddr()).Hash == want.StateHash
 		})
 		if got := node.ClusterID().String(); want.ClusterID != "" && got != want.ClusterID {
-			t.Errorf("node %d: cluster ID %s, want %s", id, got, want.ClusterID)
+			t.Errorf("node %d: got cluster ID %s, want %s", id, got, want.ClusterID)
 		}
 		var members []uint64
 		for _, member := range node.Status().Raft.Members.Members {
 			members = append(members, uint64(member.ID))
 		}
 		if !slices.Equal(members, want.Members) {
-			t.Errorf("node %d: members %v, want %v", id, members, want.Members)
+			t.Errorf("node %d: got members %v, want %v", id, members, want.Members)
 		}
 	}
 }
@@ -148,6 +149,7 @@ func checkOpensIntact(t *testing.T, dir string, want Want) {
 			t.Errorf("%s: got %.80q, %v, want %.80q", command, got, err, wantReply)
 		}
 	}
+	// Retry the commands of the sample's client session. The replies must come from the session's reply cache.
 	for _, r := range want.Replies {
 		check(r.Command, r.Reply)
 	}
@@ -172,7 +174,8 @@ func checkOpensIntact(t *testing.T, dir string, want Want) {
 	check("GET last", want.Keys["last"])
 }
 
-// Current nodes accept each other's stored certificates, and the stored CA can issue new ones.
+// The current TLS code must accept the certificates that an earlier release issued, and must be able to issue new
+// certificates with the stored CA.
 func TestStoredCertificatesAreAccepted(t *testing.T) { eachSample(t, certificatesAreAccepted) }
 
 func certificatesAreAccepted(t *testing.T, dir string, want Want) {

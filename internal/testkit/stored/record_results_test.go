@@ -81,8 +81,8 @@ func TestRecordOverview(t *testing.T) {
 	r.archiveExcept(drop...)
 }
 
-// measure runs a benchmark command, and checks that it wrote the file named by want. An inconclusive or invalid result
-// (exit code 4 or 5) is accepted, because its files are still written.
+// runBenchmark runs a benchmark command, and checks that the command created wantFile. An inconclusive or invalid
+// result (exit code 4 or 5) is accepted, because the result files are still written.
 func (r *recorder) measure(want string, args ...string) {
 	r.t.Helper()
 	cmd := exec.Command(r.program, args...)

@@ -20,16 +20,16 @@ import (
 	"time"
 )
 
-// The names of the files that are stored next to a sample's archive, and the name suffix of the restored cluster's
-// sample.
+// backupFile and journalFile are stored next to a sample's archive. restoredSuffix is appended to a sample's name to
+// name the sample of the cluster that was restored from the backup.
 const (
 	backupFile     = "state.backup"
 	journalFile    = "journal.bin"
 	restoredSuffix = "-restored"
 )
 
-// TestRecord runs a cluster of a released binary, and stores its data in testdata as a sample for the compatibility
-// tests. See the package comment.
+// TestRecord runs a cluster with a released raftmark binary, and stores the cluster's files in testdata as a sample for
+// the compatibility tests. See the package comment.
 func TestRecord(t *testing.T) {
 	r := newRecorder(t, "")
 	r.configure()
@@ -41,7 +41,8 @@ func TestRecord(t *testing.T) {
 	newRecorder(t, restoredSuffix).restore(filepath.Join(r.sampleDir, backupFile), want)
 }
 
-// newRecorder returns a recorder for the sample whose name ends in suffix. It skips the test if no program is given.
+// newRecorder returns a recorder for the sample whose name ends in suffix. It skips the test unless the environment
+// names a released binary and a sample.
 func newRecorder(t *testing.T, suffix string) *recorder {
 	t.Helper()
 	program, sampleName := os.Getenv("RAFTMARK_RECORD"), os.Getenv("RAFTMARK_RECORD_AS")
@@ -103,7 +104,7 @@ func (r *recorder) restore(backup string, want Want) {
 	r.saveWant(want)
 }
 
-// recorder runs the nodes of a released binary in a directory.
+// recorder runs nodes with a released binary in a temporary directory, and saves their files as a sample.
 type recorder struct {
 	t         *testing.T
 	program   string
@@ -120,7 +121,7 @@ func (r *recorder) write(path, text string) {
 	}
 }
 
-// run runs the program to completion, and returns its output.
+// run runs the released binary to completion, and returns its output.
 func (r *recorder) run(args ...string) string {
 	r.t.Helper()
 	cmd := exec.Command(r.program, args...)
@@ -148,7 +149,8 @@ func (r *recorder) configure() {
 	for id := 1; id <= 4; id++ {
 		r.write(filepath.Join(r.dir, fmt.Sprintf("node-%d.yaml", id)), r.configuration(id))
 	}
-	// This disk fault makes node 4 exit while it installs a received snapshot, which is the first read of kv/staged.
+	// Installing a received snapshot is the first operation that reads kv/staged, so this disk fault makes node 4 exit
+	// during the installation.
 	faulty := r.configuration(4) +
 		"enable_faults: true\ndisk_faults:\n  - {op: read, path: kv/staged, action: error, error: EIO}\n"
 	r.write(filepath.Join(r.dir, "faulty-4.yaml"), faulty)
@@ -189,7 +191,8 @@ func (r *recorder) start(id int, config string) {
 	r.nodes[id] = cmd
 }
 
-// stop sends the signal, if any, and waits for the node to exit. It returns the exit code, or -1 after a fatal signal.
+// stop sends the signal, if any, and waits for the node to exit. It returns the exit code, or -1 if a signal killed the
+// node.
 func (r *recorder) stop(id int, signal os.Signal) int {
 	r.t.Helper()
 	cmd := r.nodes[id]
@@ -280,7 +283,7 @@ func (r *recorder) runHistory() (want Want) {
 	r.run("ctl", "snapshot", "--admin", r.address(1, 2))
 
 	r.start(4, "node-4.yaml")
-	r.waitUntil("node 4 replies", func() bool { return r.status(4).Raft.Role != "" })
+	r.waitUntil("node 4 responds to status requests", func() bool { return r.status(4).Raft.Role != "" })
 	r.run("ctl", "members", "add", "4", "--peer", r.address(4, 0), "--client", r.address(4, 1),
 		"--node-admin", r.address(4, 2), "--admin", r.address(1, 2))
 	r.run("ctl", "members", "remove", "3", "--admin", r.address(1, 2))

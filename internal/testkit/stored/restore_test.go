@@ -33,8 +33,8 @@ func start(t *testing.T, c server.Config) *server.Node {
 	return node
 }
 
-// Each sample has one node that was stopped gracefully, one that was killed, and one that failed while it installed a
-// snapshot.
+// Each sample (a cluster's data directories, written by an earlier release) has one node that was stopped gracefully,
+// one that was killed, and one that failed while installing a snapshot.
 func TestEveryStoredNodeCanBeRestored(t *testing.T) {
 	eachSample(t, func(t *testing.T, dir string, want Want) {
 		for _, id := range want.Members {
@@ -53,15 +53,16 @@ func TestEveryStoredNodeCanBeRestored(t *testing.T) {
 				t.Errorf("node %d: GET key-19 returned %q and error %v, want %q", id, got, err, want.Keys["key-19"])
 			}
 			if got := statusOf(node.AdminAddr()).Hash; id != 4 && got != want.StateHash {
-				t.Errorf("node %d: state hash %s, want %s", id, got, want.StateHash)
+				t.Errorf("node %d: got state hash %s, want %s", id, got, want.StateHash)
 			}
 			_ = node.Abort()
 		}
 	})
 }
 
-// The first release had no cluster ID. Here, node 2 of such an old cluster (the survivor) still runs at the address
-// that a restored cluster assigns to its own node 2. The restored cluster must reject the survivor.
+// Clusters created by the first release have no cluster ID. Here, such a cluster is restored to new nodes while its old
+// node 2 (the survivor) is still running, at the address of the new node 2. The restored cluster must reject the
+// survivor.
 func TestRestoredClusterRejectsOldNodeWithoutClusterID(t *testing.T) {
 	t.Parallel()
 	dir, _ := unpackSample(t, First)
@@ -86,16 +87,17 @@ func TestRestoredClusterRejectsOldNodeWithoutClusterID(t *testing.T) {
 		}
 		nodes[uint64(id)] = start(t, c)
 	}
-	waitUntil(t, "the survivor is refused", func() bool {
+	waitUntil(t, "the restored cluster rejects the survivor", func() bool {
 		return survivor.Status().Transport.RefusedBy[transport.RefusedCluster.String()] > 0
 	})
-	waitUntil(t, "the new cluster accepts a write", func() bool {
+	waitUntil(t, "the restored cluster accepts a write", func() bool {
 		_, err := sendCommands(leaderAddress(t, nodes), "SET restored yes")
 		return err == nil
 	})
 	for id, node := range nodes {
 		if n := node.Status().Transport.RefusedBy[transport.RefusedDisk.String()]; n > 0 {
-			t.Errorf("node %d was rejected as a member with a wiped disk, which would quarantine it", id)
+			t.Errorf("node %d was rejected as a member whose disk was wiped; "+
+				"that would exclude a healthy node from the cluster", id)
 		}
 	}
 	if s := survivor.Status(); s.Raft.Leader != raft.None || s.ClusterID != 0 {

@@ -12,6 +12,8 @@ import (
 	"gonum.org/v1/plot/vg/recorder"
 )
 
+// Fit chooses an axis range that covers the values. It ignores the values that the axis cannot show: NaN, infinity, and
+// zero on a logarithmic axis.
 func TestFitCoversTheValuesThatAnAxisCanShow(t *testing.T) {
 	nan, inf := math.NaN(), math.Inf(1)
 	for name, c := range map[string]struct {
@@ -19,17 +21,17 @@ func TestFitCoversTheValuesThatAnAxisCanShow(t *testing.T) {
 		values    []float64
 		low, high float64
 	}{
-		"linear":     {Axis{}, []float64{30, 77, nan, inf}, 0, 80},
-		"tight":      {Axis{Ends: Tight, Pad: .1}, []float64{100, 200}, 90, 210},
-		"negative":   {Axis{Ends: Tight}, []float64{-500, 1000}, -500, 1000},
-		"log":        {Axis{Log: true}, []float64{0, 30, 400, inf}, 20, 500},
-		"wide log":   {Axis{Log: true}, []float64{30, 40_000}, 10, 100_000},
-		"steps":      {Axis{Log: true, Ends: Steps}, []float64{30, 40_000}, 20, 50_000},
-		"limit":      {Axis{Log: true, Limit: 100}, []float64{30, 40_000}, 20, 100},
-		"one value":  {Axis{Log: true, Ends: Tight}, []float64{10}, 10, 100},
-		"fixed":      {Axis{Min: 1, Max: 2}, []float64{30}, 1, 2},
-		"empty":      {Axis{}, nil, 0, 1},
-		"only zeros": {Axis{Log: true}, []float64{0}, 100, 10_000},
+		"linear axis":                           {Axis{}, []float64{30, 77, nan, inf}, 0, 80},
+		"tight range with padding":              {Axis{Ends: Tight, Pad: .1}, []float64{100, 200}, 90, 210},
+		"negative values":                       {Axis{Ends: Tight}, []float64{-500, 1000}, -500, 1000},
+		"logarithmic axis":                      {Axis{Log: true}, []float64{0, 30, 400, inf}, 20, 500},
+		"logarithmic axis over several decades": {Axis{Log: true}, []float64{30, 40_000}, 10, 100_000},
+		"range ends at 1-2-5 steps":             {Axis{Log: true, Ends: Steps}, []float64{30, 40_000}, 20, 50_000},
+		"upper limit":                           {Axis{Log: true, Limit: 100}, []float64{30, 40_000}, 20, 100},
+		"one value":                             {Axis{Log: true, Ends: Tight}, []float64{10}, 10, 100},
+		"fixed range":                           {Axis{Min: 1, Max: 2}, []float64{30}, 1, 2},
+		"no values":                             {Axis{}, nil, 0, 1},
+		"only zeros":                            {Axis{Log: true}, []float64{0}, 100, 10_000},
 	} {
 		if got := c.axis.Fit(c.values...); got.Min != c.low || got.Max != c.high {
 			t.Errorf("%s: got the axis range %g to %g, want %g to %g", name, got.Min, got.Max, c.low, c.high)
@@ -59,7 +61,7 @@ func TestTickLabels(t *testing.T) {
 	}
 }
 
-// Measurements can include zeros, NaN and infinite latencies (operations without a reply), or can be empty.
+// A series of measurements can be empty, or can include zeros, NaN and infinite latencies (operations without a reply).
 func TestChartsDrawEmptyAndNonFiniteValues(t *testing.T) {
 	for _, values := range [][]float64{nil, {0}, {5}, {0, 5, math.NaN(), math.Inf(1), 7}, {5, math.Inf(1)}} {
 		for _, log := range []bool{false, true} {
@@ -80,6 +82,7 @@ func TestChartsDrawEmptyAndNonFiniteValues(t *testing.T) {
 				Rows{X: axis, Lane: 10, Panels: []RowPanel{{Rows: []Row{{Lanes: []Lane{lane}}}}, {}}}.Draw(s)
 			})
 			for _, drawn := range []string{string(f.SVG(Wide)), f.HTML()} {
+				// 922337 is the beginning of the minimum int64, which results from converting NaN to an integer.
 				if strings.Contains(drawn, "NaN") || strings.Contains(drawn, "Inf") || strings.Contains(drawn, "922337") {
 					t.Errorf("values %v, logarithmic=%t: got invalid coordinates in\n%s", values, log, drawn)
 				}
@@ -106,7 +109,8 @@ func TestLineChartGeneratesCSVAndAltText(t *testing.T) {
 	}
 }
 
-// checkNoOverlap checks that centered labels, given as positions and texts from left to right, do not overlap.
+// checkNoOverlap checks that adjacent labels do not overlap. positions has the center of each label, from left to
+// right.
 func checkNoOverlap(t *testing.T, where string, at []float64, labels []string) {
 	t.Helper()
 	style := Text(Muted, TextSize, false)
@@ -123,12 +127,13 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 		return x
 	}
 	margins := regexp.MustCompile(`--l:([\d.]+)px;--r:([\d.]+)px`)
+	// labelPattern captures a label's position in percent, the minimum chart width at which it is shown, and its text.
 	labelPattern := regexp.MustCompile(`<text x="([\d.]+)%"[^>]* class="m(?: o(\d+))? [^>]*>([^<]+)<`)
 	for name, x := range map[string]Axis{
-		"rates":     {Unit: Count, Max: 160_000},
-		"log":       {Unit: Microseconds, Log: true, Min: 100, Max: 10_000},
-		"many":      {Unit: Count, Max: 400_000, Count: 40},
-		"with unit": {Unit: Milliseconds, Max: 8000, Suffix: " ms after the fault"},
+		"large counts":     {Unit: Count, Max: 160_000},
+		"logarithmic axis": {Unit: Microseconds, Log: true, Min: 100, Max: 10_000},
+		"many ticks":       {Unit: Count, Max: 400_000, Count: 40},
+		"long unit suffix": {Unit: Milliseconds, Max: 8000, Suffix: " ms after the fault"},
 	} {
 		rows := Rows{X: x, Lane: 10, Panels: []RowPanel{{Rows: []Row{{Label: "pipelining"}}}}}
 		page := NewData("").Figure("", "", rows.Draw).HTML()
@@ -143,7 +148,7 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 			}
 			checkNoOverlap(t, fmt.Sprintf("%s at %g px", name, width), at, labels)
 			if len(labels) == 0 || width == 1080 && len(labels) < 7 {
-				t.Errorf("%s at %g px: got only the labels %q", name, width, labels)
+				t.Errorf("%s at %g px: got the labels %q, want at least 1 label, and at least 7 at full width", name, width, labels)
 			}
 		}
 		for rows.Columns = 1; rows.Columns <= 3; rows.Columns++ {
@@ -161,7 +166,7 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 			}
 			checkNoOverlap(t, fmt.Sprintf("%s in %d columns", name, rows.Columns), at, labels)
 			if len(labels) < 2 {
-				t.Errorf("%s in %d columns: got only the labels %q", name, rows.Columns, labels)
+				t.Errorf("%s in %d columns: got the labels %q, want at least 2", name, rows.Columns, labels)
 			}
 			rows.Panels = append(rows.Panels, RowPanel{})
 		}

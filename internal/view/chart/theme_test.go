@@ -2,7 +2,8 @@ package chart
 
 import "testing"
 
-// Some line colors have a contrast of only 2.3:1 on white, which is too low for text.
+// A tint is a color of the theme, and Ground is the background. Some tints that are used for lines have a contrast of
+// only 2.3:1 on white, so Text must substitute a tint with enough contrast for text.
 func TestTextHasSufficientContrast(t *testing.T) {
 	for _, tint := range tints() {
 		style := Text(tint, TextSize, false)

@@ -2,6 +2,7 @@ package format
 
 import "testing"
 
+// Each pair has the output of a formatting function and the expected text.
 func TestFormats(t *testing.T) {
 	for _, c := range [][2]string{
 		{Words("p99 of each arm: quic / tls."), "p99 of each arm: QUIC / TLS."},
