@@ -25,19 +25,20 @@ func TestCallClassifiesErrors(t *testing.T) {
 	}))
 	defer node.Close()
 	for _, c := range []struct {
-		path, message     string
-		status, transport bool
+		path, wantMessage                   string
+		wantStatusError, wantTransportError bool
 	}{
 		{path: "/echo"},
-		{path: "/rejected", message: "409 Conflict: not the leader", status: true},
-		{path: "/missing", message: `404 Not Found: "404 page not found"`, status: true},
-		{path: "/truncated", message: "unexpected EOF", transport: true},
-		{path: "/text", message: "invalid character 'x' looking for beginning of value"},
+		{path: "/rejected", wantMessage: "409 Conflict: not the leader", wantStatusError: true},
+		{path: "/missing", wantMessage: `404 Not Found: "404 page not found"`, wantStatusError: true},
+		{path: "/truncated", wantMessage: "unexpected EOF", wantTransportError: true},
+		{path: "/text", wantMessage: "invalid character 'x' looking for beginning of value"},
 	} {
 		got := 0
 		err := Call(t.Context(), node.Client(), http.MethodPost, node.Listener.Addr().String(), c.path, 7, &got)
-		if err == nil && (c.message != "" || got != 7) || err != nil && err.Error() != c.message ||
-			errors.As(err, new(*StatusError)) != c.status || errors.As(err, new(TransportError)) != c.transport {
+		if err == nil && (c.wantMessage != "" || got != 7) || err != nil && err.Error() != c.wantMessage ||
+			errors.As(err, new(*StatusError)) != c.wantStatusError ||
+			errors.As(err, new(TransportError)) != c.wantTransportError {
 			t.Errorf("got reply %d and error %#v, want the reply 7 if the case has no message, or else the error of case %+v",
 				got, err, c)
 		}

@@ -18,10 +18,10 @@ func ptr(v float64) *float64 { return &v }
 
 // An arm is one configuration of a benchmark. Metrics extracts the arm's comparable measurements from a result.
 func TestMetricsOfEachExperimentKind(t *testing.T) {
-	metric := func(name, at string, values ...float64) Metric {
-		return Metric{Key: Key{name, at}, Group: stats.Group{Values: values}}
+	metric := func(name, pointName string, values ...float64) Metric {
+		return Metric{Key: Key{name, pointName}, Group: stats.Group{Values: values}}
 	}
-	const closed, kill = "proposers=8,payload=128B", result.KindLeaderKill
+	const closedLoopPoint, leaderKill = "proposers=8,payload=128B", result.KindLeaderKill
 	point := result.ClosedPoint{Proposers: 8, PayloadBytes: 128, PerS: 900, P50Us: 70}
 	for name, c := range map[string]struct {
 		arm  result.Arm
@@ -34,7 +34,7 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 		},
 		"closed loop": {
 			arm:  result.Arm{ClosedRuns: [][]result.ClosedPoint{{point}, {point}}},
-			want: []Metric{metric(Throughput, closed, 900, 900), metric(ServiceP50, closed, 70, 70)},
+			want: []Metric{metric(Throughput, closedLoopPoint, 900, 900), metric(ServiceP50, closedLoopPoint, 70, 70)},
 		},
 		"saturation search": {
 			arm: result.Arm{Saturation: &result.Saturation{Step: 1.2, Runs: []result.SaturationRun{
@@ -43,14 +43,14 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 			want: []Metric{{Key{Throughput, Knee}, stats.Group{Values: []float64{500}, LowerBound: true, Step: 1.2}, 1}},
 		},
 		"fault trials": {
-			arm: result.Arm{Faults: []result.FaultSummary{{Kind: kill}, {Kind: result.KindNoOp}}},
+			arm: result.Arm{Faults: []result.FaultSummary{{Kind: leaderKill}, {Kind: result.KindNoOp}}},
 			r: result.Result{Trials: []result.Trial{
-				{Kind: kill, OutageMs: 3, LeaderlessMs: 2}, {Kind: kill, OutageMs: 9, NoFailoverMs: 7},
-				{Kind: result.KindNoOp, OutageMs: 1}, {Arm: "other", Kind: kill, OutageMs: 1},
+				{Kind: leaderKill, OutageMs: 3, LeaderlessMs: 2}, {Kind: leaderKill, OutageMs: 9, NoFailoverMs: 7},
+				{Kind: result.KindNoOp, OutageMs: 1}, {Arm: "other", Kind: leaderKill, OutageMs: 1},
 			}},
 			want: []Metric{
-				{Key{Outage, kill}, stats.Group{Values: []float64{3000, 7000}, LowerBound: true}, 0},
-				{Key{Leaderless, kill}, stats.Group{Values: []float64{2000}}, 1},
+				{Key{Outage, leaderKill}, stats.Group{Values: []float64{3000, 7000}, LowerBound: true}, 0},
+				{Key{Leaderless, leaderKill}, stats.Group{Values: []float64{2000}}, 1},
 			},
 		},
 		"transport benchmark": {
@@ -75,12 +75,12 @@ func syntheticMatrix(random *rand.Rand, runs int, factor float64) *result.Result
 	r := &result.Result{}
 	for i := range 8 {
 		arm := result.Arm{Name: fmt.Sprintf("a=%d,b=%d,c=%d", i&1, i>>1&1, i>>2), Steady: &result.Steady{}}
-		noisy := func(v float64) *float64 {
+		withNoise := func(v float64) *float64 {
 			return ptr(v * math.Pow(factor, float64(i>>1&1)) * math.Exp(0.1*random.NormFloat64()))
 		}
 		for range runs {
 			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{
-				AchievedPerS: 1e6 / *noisy(1000), ResponseUs: result.Quantiles{P50: noisy(500), P99: noisy(2000)},
+				AchievedPerS: 1e6 / *withNoise(1000), ResponseUs: result.Quantiles{P50: withNoise(500), P99: withNoise(2000)},
 			})
 		}
 		r.Summary.Arms = append(r.Summary.Arms, arm)
@@ -90,18 +90,19 @@ func syntheticMatrix(random *rand.Rand, runs int, factor float64) *result.Result
 
 func TestEffectsFalsePositiveAndDetectionRates(t *testing.T) {
 	const matrices = 200
-	random, spurious, detected := rand.New(rand.NewPCG(1, 2)), 0, 0
+	random, falsePositives, detections := rand.New(rand.NewPCG(1, 2)), 0, 0
 	for i := range matrices {
 		if _, best := Effects(syntheticMatrix(random, 3+i%4, 1)); len(best) > 0 {
-			spurious++
+			falsePositives++
 		}
 		effects, _ := Effects(syntheticMatrix(random, 3+i%4, 1.5))
 		if e := effects[0]; e.Axis == "b" && e.To == "1" && e.Outcome == string(stats.Worse) {
-			detected++
+			detections++
 		}
 	}
-	t.Logf("of %d matrices, %d report a false effect and %d rank the injected effect first", matrices, spurious, detected)
-	if spurious > matrices*5/100 || detected < matrices*95/100 {
+	t.Logf("of %d matrices, %d report a false effect and %d rank the injected effect first", matrices, falsePositives,
+		detections)
+	if falsePositives > matrices*5/100 || detections < matrices*95/100 {
 		t.Error("want a false effect in at most 5% and the injected effect ranked first in at least 95%")
 	}
 }
@@ -136,13 +137,13 @@ func TestInvalidArmsAreExcludedAndOverloadedArmsAreLowerBounds(t *testing.T) {
 }
 
 // The throughput of an overloaded arm is only a lower bound if a run was abandoned or kept up with the offered load.
-func TestThroughputUnderOverloadMayBeALowerBound(t *testing.T) {
+func TestOverloadedThroughputIsLowerBoundIfRunIsAbandonedOrKeepsUp(t *testing.T) {
 	for _, c := range []struct {
-		secondRun       float64
+		firstRunPerS    float64
 		abandoned, want bool
 	}{{500, false, false}, {500, true, true}, {1000, false, true}} {
 		arm := result.Arm{Steady: &result.Steady{}, SteadyRuns: []result.SteadyRun{
-			{OfferedPerS: 1000, AchievedPerS: c.secondRun}, {OfferedPerS: 1000, AchievedPerS: 500},
+			{OfferedPerS: 1000, AchievedPerS: c.firstRunPerS}, {OfferedPerS: 1000, AchievedPerS: 500},
 		}}
 		r := result.Result{Summary: result.Summary{Findings: []result.Finding{
 			{Severity: result.SeverityOverload, Values: finding.Values{finding.Abandoned: c.abandoned}},

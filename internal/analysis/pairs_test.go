@@ -41,9 +41,9 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 	// The ranking compares the same two arms as the last pair, but in the opposite direction.
 	_, rankings := EffectsAmong(r, func(arm string) bool { return strings.HasPrefix(arm, "loss=1%") })
 	i := slices.IndexFunc(rankings, func(k Ranking) bool { return k.Name == TailMean })
-	if stored := r.Summary.Sequential.Pairs[3]; math.Abs(rankings[i].Others[0].Low**stored.High-1) > 1e-9 {
+	if lastPair := r.Summary.Sequential.Pairs[3]; math.Abs(rankings[i].Others[0].Low**lastPair.High-1) > 1e-9 {
 		t.Errorf("got ranking %+v, want a lower confidence limit that is the reciprocal of the pair's upper limit %g",
-			rankings[i], *stored.High)
+			rankings[i], *lastPair.High)
 	}
 	// Packet loss is only modeled for TCP but is real for QUIC, so these two arms must not be paired.
 	for i, transport := range []string{"tcp", "quic"} {

@@ -13,17 +13,17 @@ import (
 // transport on latency across all sizes. QUIC's latency is factor times that of TLS. Each measurement has 20% noise.
 // All measurements of one run also share a random error with the standard deviation runNoise. One run per transport
 // lacks the largest size.
-func effectAcrossSizes(random *rand.Rand, factor, runNoise float64) (combined result.Effect) {
+func effectAcrossSizes(random *rand.Rand, factor, runNoise float64) (combinedEffect result.Effect) {
 	r := &result.Result{}
 	for i, name := range []string{"transport=tls", "transport=quic"} {
 		r.Summary.Arms = append(r.Summary.Arms, result.Arm{Name: name})
 		for run := range 6 {
-			level := math.Pow(factor, float64(i)) * math.Exp(runNoise*random.NormFloat64())
+			runFactor := math.Pow(factor, float64(i)) * math.Exp(runNoise*random.NormFloat64())
 			for size := range 20 {
 				if run != i || size < 19 {
 					r.Exchange = append(r.Exchange, result.ExchangeRow{
 						Arm: name, Run: run, Mode: result.ModeEcho, SizeBytes: 1 << size, InFlight: 1,
-						P50Us: level * math.Exp(float64(size)+0.2*random.NormFloat64()),
+						P50Us: runFactor * math.Exp(float64(size)+0.2*random.NormFloat64()),
 					})
 				}
 			}
@@ -32,26 +32,27 @@ func effectAcrossSizes(random *rand.Rand, factor, runNoise float64) (combined re
 	effects, _ := Effects(r)
 	for _, e := range effects {
 		if e.At == AllPoints {
-			combined = e
+			combinedEffect = e
 		}
 	}
-	return combined
+	return combinedEffect
 }
 
 // Noise that affects all message sizes of a run equally must not be reported as an effect. That would happen if the
 // sizes were treated as independent samples.
 func TestEffectAcrossMessageSizesIgnoresPerRunNoise(t *testing.T) {
-	const results = 40
-	random, spurious, detected := rand.New(rand.NewPCG(5, 6)), 0, 0
-	for range results {
+	const resultCount = 40
+	random, falsePositives, detections := rand.New(rand.NewPCG(5, 6)), 0, 0
+	for range resultCount {
 		if effectAcrossSizes(random, 1, 0.3).Outcome != string(stats.Inconclusive) {
-			spurious++
+			falsePositives++
 		}
 		if e := effectAcrossSizes(random, 1.3, 0); e.Outcome == string(stats.Worse) && math.Abs(e.Ratio-1.3) < 0.15 {
-			detected++
+			detections++
 		}
 	}
-	if spurious > 1 || detected < results-1 {
-		t.Errorf("of %d results, %d report a false effect and %d detect the injected effect", results, spurious, detected)
+	if falsePositives > 1 || detections < resultCount-1 {
+		t.Errorf("of %d results, %d report a false effect and %d detect the injected effect", resultCount, falsePositives,
+			detections)
 	}
 }

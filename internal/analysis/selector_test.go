@@ -3,16 +3,17 @@ package analysis
 import "testing"
 
 func TestSelectorMatches(t *testing.T) {
-	kill, point := Key{Outage, "leader-kill"}, Key{Throughput, "proposers=64,payload=128B"}
+	outageKey, throughputKey := Key{Outage, "leader-kill"}, Key{Throughput, "proposers=64,payload=128B"}
 	for _, c := range []struct {
 		text string
 		key  Key
 		want bool
 	}{
-		{"outage", kill, true}, {"outage.p50[leader-kill]", kill, true}, {kill.String(), kill, true},
-		{"outage.p95", kill, false}, {"outage[power-loss]", kill, false}, {"leaderless", kill, false},
-		{"throughput", point, true}, {point.String(), point, true}, {"throughput[proposers=64]", point, true},
-		{"throughput[proposers=6]", point, false},
+		{"outage", outageKey, true}, {"outage.p50[leader-kill]", outageKey, true}, {outageKey.String(), outageKey, true},
+		{"outage.p95", outageKey, false}, {"outage[power-loss]", outageKey, false}, {"leaderless", outageKey, false},
+		{"throughput", throughputKey, true}, {throughputKey.String(), throughputKey, true},
+		{"throughput[proposers=64]", throughputKey, true},
+		{"throughput[proposers=6]", throughputKey, false},
 		{"response.p99", Key{Name: ResponseP99}, true}, {"response.p50", Key{Name: ResponseP99}, false},
 	} {
 		if s, err := ParseSelector(c.text); err != nil || s.Matches(c.key) != c.want {

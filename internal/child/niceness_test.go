@@ -9,11 +9,11 @@ import (
 // LowerPriority adds an increment to the parent's niceness, because the parent may have been started with nice(1). An
 // absolute value could be below the inherited niceness, and only root may set such a value.
 func TestLowerPriorityIsRelativeToParent(t *testing.T) {
-	for _, c := range []struct{ parentNiceness, niceness, want int }{
+	for _, c := range []struct{ parentNiceness, increment, want int }{
 		{0, 10, 10}, {-5, 10, 5}, {5, 10, 15}, {15, 10, 19}, {19, 10, 19},
 	} {
-		if got := nicer(c.parentNiceness, c.niceness); got != c.want || got < c.parentNiceness {
-			t.Errorf("increment %d, parent niceness %d: got child niceness %d, want %d", c.niceness, c.parentNiceness, got,
+		if got := nicer(c.parentNiceness, c.increment); got != c.want || got < c.parentNiceness {
+			t.Errorf("increment %d, parent niceness %d: got child niceness %d, want %d", c.increment, c.parentNiceness, got,
 				c.want)
 		}
 	}
@@ -31,12 +31,12 @@ func TestLowerPriorityIsRelativeToParent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _, _ = input.Close(), child.Wait() }()
-	for _, step := range []int{3, 0} { // 0 leaves the priority unchanged
-		if err := LowerPriority(child.Process.Pid, step); err != nil {
+	for _, delta := range []int{3, 0} { // 0 leaves the priority unchanged
+		if err := LowerPriority(child.Process.Pid, delta); err != nil {
 			t.Fatal(err)
 		}
 		if got, err := niceValue(child.Process.Pid); err != nil || got != nicer(parentNiceness, 3) {
-			t.Errorf("after LowerPriority by %d: got niceness %d and error %v, want niceness %d", step, got, err,
+			t.Errorf("after LowerPriority by %d: got niceness %d and error %v, want niceness %d", delta, got, err,
 				nicer(parentNiceness, 3))
 		}
 	}

@@ -15,7 +15,7 @@ import (
 func TestStartWithSlackSetsOnlyChildTimerSlack(t *testing.T) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	before, err := sleep.Slack()
+	slackBefore, err := sleep.Slack()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,8 +31,9 @@ func TestStartWithSlackSetsOnlyChildTimerSlack(t *testing.T) {
 	if out.String() != "500000\n" {
 		t.Errorf("got a timer slack of %q ns in the child, want 500000", out.String())
 	}
-	if after, err := sleep.Slack(); err != nil || after != before {
-		t.Errorf("got a timer slack of %d ns in the parent, want it unchanged at %d ns (error: %v)", after, before, err)
+	if slackAfter, err := sleep.Slack(); err != nil || slackAfter != slackBefore {
+		t.Errorf("got a timer slack of %d ns in the parent, want it unchanged at %d ns (error: %v)", slackAfter, slackBefore,
+			err)
 	}
 }
 
@@ -58,16 +59,17 @@ func TestExecWithSlack(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, test := range []struct {
-		arg0            string
-		inherited, want time.Duration
+		arg0                 string
+		inheritedSlack, want time.Duration
 	}{{link, defaultSlack, timerSlack}, {link, 1000, 1000}, {"false", defaultSlack, defaultSlack}} {
-		if err := sleep.SetSlack(test.inherited); err != nil {
+		if err := sleep.SetSlack(test.inheritedSlack); err != nil {
 			t.Fatal(err)
 		}
 		cmd := exec.Command(link, "-test.run=^TestExecWithSlack$")
 		cmd.Args[0], cmd.Env = test.arg0, append(os.Environ(), wantEnv+"="+test.want.String())
 		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Errorf("child with argv[0] %s and an inherited timer slack of %v failed: %v\n%s", test.arg0, test.inherited, err,
+			t.Errorf("child with argv[0] %s and an inherited timer slack of %v failed: %v\n%s", test.arg0, test.inheritedSlack,
+				err,
 				out)
 		}
 	}

@@ -10,14 +10,14 @@ import (
 )
 
 func TestAwaitRetriesOnlyOnDescriptorExhaustion(t *testing.T) {
-	remaining := []error{
+	openErrors := []error{
 		&os.PathError{Op: "open", Path: "a", Err: syscall.EMFILE}, &os.PathError{Op: "open", Path: "a", Err: syscall.ENFILE},
 		nil, syscall.EIO,
 	}
 	open := func() (int, error) {
-		err := remaining[0]
-		remaining = remaining[1:]
-		return len(remaining), err
+		err := openErrors[0]
+		openErrors = openErrors[1:]
+		return len(openErrors), err
 	}
 	if got, err := Await(open); got != 1 || err != nil {
 		t.Errorf("got result %d and error %v, want result 1 (from the third attempt) and no error", got, err)
@@ -73,33 +73,33 @@ func TestBoundRejectsConnectionsAboveLimit(t *testing.T) {
 	defer func() { _ = l.Close() }()
 	// The listener that Bound returns rejects a connection if its descriptor number is at least the limit. No descriptor
 	// number reaches 1<<30, so the first connection is accepted.
-	allowed, err := net.Dial("tcp", l.Addr().String())
+	allowedClient, err := net.Dial("tcp", l.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = allowed.Close() }()
-	first, err := Bound(l, 1<<30, nil).Accept()
+	defer func() { _ = allowedClient.Close() }()
+	acceptedConn, err := Bound(l, 1<<30, nil).Accept()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = first.Close() }()
-	refused := make(chan struct{})
+	defer func() { _ = acceptedConn.Close() }()
+	rejectionSent := make(chan struct{})
 	rejectingListener := Bound(l, 1, func(c net.Conn) {
 		_, _ = c.Write([]byte("full"))
-		close(refused)
+		close(rejectionSent)
 	})
 	acceptErr := make(chan error, 1)
 	go func() {
 		_, err := rejectingListener.Accept()
 		acceptErr <- err
 	}()
-	rejected, err := net.Dial("tcp", l.Addr().String())
+	rejectedClient, err := net.Dial("tcp", l.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = rejected.Close() }()
-	<-refused
-	if text, err := io.ReadAll(rejected); string(text) != "full" {
+	defer func() { _ = rejectedClient.Close() }()
+	<-rejectionSent
+	if text, err := io.ReadAll(rejectedClient); string(text) != "full" {
 		t.Errorf("got %q, %v, want the rejection message and then EOF", text, err)
 	}
 	_ = l.Close()

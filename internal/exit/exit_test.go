@@ -12,8 +12,8 @@ import (
 func TestExitCodesAndMessages(t *testing.T) {
 	for _, c := range []struct {
 		err      error
-		code     Code
-		reported bool
+		wantCode Code
+		wantSaid bool
 	}{
 		{nil, OK, true},
 		{io.EOF, RunError, false},
@@ -22,9 +22,9 @@ func TestExitCodesAndMessages(t *testing.T) {
 		{fmt.Errorf("load: %w", Error{Code: Unsafe}), Unsafe, true},
 		{fmt.Errorf("load: %w", Error{Code: Storage, Err: io.EOF}), Storage, false},
 	} {
-		if Of(c.err) != c.code || Said(c.err) != c.reported {
+		if Of(c.err) != c.wantCode || Said(c.err) != c.wantSaid {
 			t.Errorf("error %v: got exit code %d and Said=%v, want exit code %d and Said=%v", c.err, Of(c.err), Said(c.err),
-				c.code, c.reported)
+				c.wantCode, c.wantSaid)
 		}
 	}
 	if err := Usage(io.EOF); !errors.Is(err, io.EOF) || err.Error() != "EOF" {

@@ -35,9 +35,9 @@ func TestEveryMessageParsesToItsCodeAndValues(t *testing.T) {
 				run, got, want)
 		}
 		for _, old := range k.old {
-			sentence, _ := expand(old, exampleValues(old))
-			if code, _, _ := Parse("run 1, segment after: " + sentence); code != k.Code {
-				t.Errorf("message %q, as worded by an earlier release: got code %s, want %s", sentence, code, k.Code)
+			oldMessage, _ := expand(old, exampleValues(old))
+			if code, _, _ := Parse("run 1, segment after: " + oldMessage); code != k.Code {
+				t.Errorf("message %q, as worded by an earlier release: got code %s, want %s", oldMessage, code, k.Code)
 			}
 		}
 	}

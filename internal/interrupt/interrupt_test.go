@@ -11,11 +11,11 @@ import (
 	"testing"
 )
 
-// childVariable makes this test binary act as the program under test.
-const childVariable = "RAFTMARK_TEST_INTERRUPT"
+// childEnvVar makes this test binary act as the program under test.
+const childEnvVar = "RAFTMARK_TEST_INTERRUPT"
 
 func TestMain(m *testing.M) {
-	if os.Getenv(childVariable) == "" {
+	if os.Getenv(childEnvVar) == "" {
 		os.Exit(m.Run())
 	}
 	ctx, stop := Context(context.Background())
@@ -34,13 +34,13 @@ func TestMain(m *testing.M) {
 // A program must complete its graceful shutdown (exit code 7 in TestMain) even if its stdout pipe is closed and it then
 // receives SIGHUP.
 func TestGracefulShutdownSurvivesClosedPipeAndSIGHUP(t *testing.T) {
-	for _, sent := range []syscall.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM} {
-		if signal.Ignored(sent) { // for example, under nohup
-			t.Logf("skipping %v, which this process ignores", sent)
+	for _, sig := range []syscall.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM} {
+		if signal.Ignored(sig) { // for example, under nohup
+			t.Logf("skipping %v, which this process ignores", sig)
 			continue
 		}
 		program := exec.Command(os.Args[0])
-		program.Env = append(os.Environ(), childVariable+"=1")
+		program.Env = append(os.Environ(), childEnvVar+"=1")
 		stdout, err := program.StdoutPipe()
 		if err != nil {
 			t.Fatal(err)
@@ -53,12 +53,12 @@ func TestGracefulShutdownSurvivesClosedPipeAndSIGHUP(t *testing.T) {
 			t.Fatalf("got output %q and error %v, want \"ready\"", output[:n], err)
 		}
 		_ = stdout.Close()
-		if err := program.Process.Signal(sent); err != nil {
+		if err := program.Process.Signal(sig); err != nil {
 			t.Fatal(err)
 		}
 		_ = program.Wait()
 		if got := program.ProcessState.ExitCode(); got != 7 {
-			t.Errorf("signal %v: got exit code %d (%v), want 7", sent, got, program.ProcessState)
+			t.Errorf("signal %v: got exit code %d (%v), want 7", sig, got, program.ProcessState)
 		}
 	}
 }

@@ -33,12 +33,12 @@ func panicValue(f func()) (value any) {
 }
 
 func TestPassingCheckAllocatesNothing(t *testing.T) {
-	last := uint64(1 << 40) // large enough that converting it to an interface would allocate
+	lastIndex := uint64(1 << 40) // large enough that converting it to an interface would allocate
 	allocations := testing.AllocsPerRun(100, func() {
-		last++
-		Check1(last > 0, "last %d", last)
-		Check2(last > 1, "last %d <= %d", last, last-1)
-		Check3(last > 2, "last %d <= %d <= %d", last, last-1, last-2)
+		lastIndex++
+		Check1(lastIndex > 0, "last %d", lastIndex)
+		Check2(lastIndex > 1, "last %d <= %d", lastIndex, lastIndex-1)
+		Check3(lastIndex > 2, "last %d <= %d <= %d", lastIndex, lastIndex-1, lastIndex-2)
 	})
 	if allocations != 0 {
 		t.Errorf("got %v allocations, want 0", allocations)
@@ -46,13 +46,13 @@ func TestPassingCheckAllocatesNothing(t *testing.T) {
 }
 
 func TestMangleOverwritesBufferOnlyWithInvariantsTag(t *testing.T) {
-	before := []byte("released")
-	after := bytes.Clone(before)
-	Mangle(after)
-	if changed := !bytes.Equal(before, after); changed != Enabled {
+	original := []byte("released")
+	buffer := bytes.Clone(original)
+	Mangle(buffer)
+	if changed := !bytes.Equal(original, buffer); changed != Enabled {
 		t.Errorf("Mangle changed the buffer: got %v, want %v (true only with the build tag invariants)", changed, Enabled)
 	}
-	if Enabled && bytes.ContainsAny(after, "released") {
-		t.Errorf("after Mangle: got buffer %q, want all original bytes overwritten", after)
+	if Enabled && bytes.ContainsAny(buffer, "released") {
+		t.Errorf("after Mangle: got buffer %q, want all original bytes overwritten", buffer)
 	}
 }

@@ -31,10 +31,10 @@ func TestBlockedOutputLosesOnlyTheOldestLines(t *testing.T) {
 		for i := range recordsMax + 10 {
 			l.Info("line", "i", i)
 		}
-		began := time.Now()
-		if first := Flush(l); first || Flush(l) || time.Since(began) != flushMax || Dropped(l) != 10 {
+		start := time.Now()
+		if firstFlushOK := Flush(l); firstFlushOK || Flush(l) || time.Since(start) != flushMax || Dropped(l) != 10 {
 			t.Errorf("blocked output: two calls of Flush took %v in total, and %d lines were dropped; "+
-				"want both calls to fail, a total time of flushMax, and 10 dropped lines", time.Since(began), Dropped(l))
+				"want both calls to fail, a total time of flushMax, and 10 dropped lines", time.Since(start), Dropped(l))
 		}
 		close(out.unblock)
 		synctest.Wait()

@@ -8,26 +8,26 @@ import (
 )
 
 func TestAddressesStayReservedUntilClose(t *testing.T) {
-	var owner, otherCluster Ports
-	addresses, err := owner.Addresses(1)
+	var firstCluster, secondCluster Ports
+	addresses, err := firstCluster.Addresses(1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	check := func(string) bool {
+	failIfProbed := func(string) bool {
 		t.Error("a second Ports value probed a reserved address; the probe binds the port, " +
 			"so the reserving process could fail to listen")
 		return true
 	}
-	if otherCluster.claim(addresses[0], check) {
+	if secondCluster.claim(addresses[0], failIfProbed) {
 		t.Error("a second Ports value claimed an address that is reserved but has no listener")
 	}
-	if err := owner.Close(); err != nil {
+	if err := firstCluster.Close(); err != nil {
 		t.Error(err)
 	}
-	if !otherCluster.claim(addresses[0], free) {
+	if !secondCluster.claim(addresses[0], free) {
 		t.Error("the address is still reserved after Close")
 	}
-	if err := otherCluster.Close(); err != nil {
+	if err := secondCluster.Close(); err != nil {
 		t.Error(err)
 	}
 }
@@ -35,9 +35,9 @@ func TestAddressesStayReservedUntilClose(t *testing.T) {
 // Between fork and exec, a child process inherits the socket with which Addresses probes a port. The returned port must
 // be free nevertheless.
 func TestAddressIsFreeWhileChildProcessesStart(t *testing.T) {
-	var done sync.WaitGroup
-	t.Cleanup(done.Wait)
-	done.Go(func() {
+	var spawner sync.WaitGroup
+	t.Cleanup(spawner.Wait)
+	spawner.Go(func() {
 		for t.Context().Err() == nil {
 			_ = exec.CommandContext(t.Context(), "true").Run()
 		}

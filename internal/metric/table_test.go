@@ -52,17 +52,17 @@ func TestEveryMetricFieldExistsInItsResultRecord(t *testing.T) {
 }
 
 // The values of a synthetic result, in the unit of each metric.
-const typical, low, high = 400.0, 100.0, 1600.0
+const typicalValue, lowThreshold, highThreshold = 400.0, 100.0, 1600.0
 
 // syntheticResult returns a result with two arms (configurations) and every metric that a CI gate can check. The
 // metrics in worseFamily (such as all quantiles of one latency) are twice as bad in the second arm as in the first.
-func syntheticResult(worse string) *result.Result {
+func syntheticResult(worseFamily string) *result.Result {
 	r := &result.Result{Summary: result.Summary{Verdict: result.VerdictOK}}
 	for _, name := range []string{"x=base", "x=new"} {
-		fill := func(source metric.Source, record any, run int) {
+		fillRecord := func(source metric.Source, record any, run int) {
 			for _, f := range source.Fields() {
-				v := typical + float64(run)
-				if name == "x=new" && f.Family() == worse {
+				v := typicalValue + float64(run)
+				if name == "x=new" && f.Family() == worseFamily {
 					v *= map[bool]float64{false: 2, true: 0.5}[f.HigherIsBetter]
 				}
 				setField(f, record, v)
@@ -72,15 +72,15 @@ func syntheticResult(worse string) *result.Result {
 			Name: name, Steady: &result.Steady{}, Saturation: &result.Saturation{},
 			Faults: []result.FaultSummary{{Kind: result.KindLeaderKill, Trials: 6}},
 		}
-		fill(metric.Steady, arm.Steady, 0)
-		fill(metric.Fault, &arm.Faults[0], 0)
+		fillRecord(metric.Steady, arm.Steady, 0)
+		fillRecord(metric.Fault, &arm.Faults[0], 0)
 		for run := range 6 {
 			steady, point := result.SteadyRun{Run: run + 1}, result.ClosedPoint{Proposers: 8, N: 1000}
 			knee, trial := result.SaturationRun{Bound: result.BoundSystem}, result.Trial{Arm: name, Kind: result.KindLeaderKill}
 			for source, record := range map[metric.Source]any{
 				metric.Steady: &steady, metric.Closed: &point, metric.Knee: &knee, metric.Fault: &trial,
 			} {
-				fill(source, record, run)
+				fillRecord(source, record, run)
 			}
 			arm.SteadyRuns, arm.Saturation.Runs = append(arm.SteadyRuns, steady), append(arm.Saturation.Runs, knee)
 			arm.ClosedRuns, r.Trials = append(arm.ClosedRuns, []result.ClosedPoint{point}), append(r.Trials, trial)
@@ -101,16 +101,16 @@ func readFile(t *testing.T, path ...string) string {
 }
 
 func TestEveryMetricIsDocumentedComparedAndExported(t *testing.T) {
-	storedDocs, abDocs := "", readFile(t, "..", "..", "docs", "how-to", "gate-ci.md")
-	abDocs, storedDocs, _ = strings.Cut(abDocs, "### Metric names")
+	gateDocs, abDocs := "", readFile(t, "..", "..", "docs", "how-to", "gate-ci.md")
+	abDocs, gateDocs, _ = strings.Cut(abDocs, "### Metric names")
 	for _, m := range metric.All() {
 		t.Run(m.Name, func(t *testing.T) {
 			if m.AB != nil {
 				checkAB(t, m)
 			}
-			quoted := "`" + m.Name + "`"
-			primary := m.Gated() && !m.Secondary // secondary metrics are documented by "raftmark list metrics" instead
-			if m.AB != nil && !strings.Contains(abDocs, quoted) || primary && !strings.Contains(storedDocs, quoted) {
+			quotedName := "`" + m.Name + "`"
+			isPrimary := m.Gated() && !m.Secondary // secondary metrics are documented by "raftmark list metrics" instead
+			if m.AB != nil && !strings.Contains(abDocs, quotedName) || isPrimary && !strings.Contains(gateDocs, quotedName) {
 				t.Error("docs/how-to/gate-ci.md does not list the metric")
 			}
 			if !m.Gated() {
@@ -134,7 +134,7 @@ func checkAB(t *testing.T, m metric.Metric) {
 	for i := range blocks {
 		phase := ab.Phase{Rounds: make([]ab.Round, 1)}
 		for arm := range phase.Totals {
-			v := typical + float64((i+arm)%3)
+			v := typicalValue + float64((i+arm)%3)
 			if ab.Arm(arm) == ab.New {
 				v *= map[bool]float64{false: 2, true: 0.5}[m.HigherIsBetter]
 			}
@@ -154,8 +154,10 @@ func checkThreshold(t *testing.T, m metric.Metric) {
 	t.Helper()
 	unit := map[metric.Unit]string{metric.PerSecond: "/s", metric.Micros: "us", metric.Millis: "ms"}[m.Unit]
 	for text, want := range map[string]bench.Held{
-		fmt.Sprint(m.Name, "<", high, unit): bench.HeldYes, fmt.Sprint(m.Name, "<", low, unit): bench.HeldNo,
-		fmt.Sprint(m.Name, ">", high, unit): bench.HeldNo, fmt.Sprint(m.Name, ">", low, unit): bench.HeldYes,
+		fmt.Sprint(m.Name, "<", highThreshold, unit): bench.HeldYes,
+		fmt.Sprint(m.Name, "<", lowThreshold, unit):  bench.HeldNo,
+		fmt.Sprint(m.Name, ">", highThreshold, unit): bench.HeldNo,
+		fmt.Sprint(m.Name, ">", lowThreshold, unit):  bench.HeldYes,
 	} {
 		threshold, err := bench.ParseThreshold(text)
 		if err != nil {
@@ -186,8 +188,8 @@ func gateOutcome(t *testing.T, r *result.Result, name string) versus.Gate {
 
 func checkCompare(t *testing.T, m metric.Metric) {
 	t.Helper()
-	same, worse := syntheticResult(""), syntheticResult(m.Family())
-	if gateOutcome(t, same, m.Name) != versus.GateHeld || gateOutcome(t, worse, m.Name) != versus.GateFailed {
+	unchangedResult, worse := syntheticResult(""), syntheticResult(m.Family())
+	if gateOutcome(t, unchangedResult, m.Name) != versus.GateHeld || gateOutcome(t, worse, m.Name) != versus.GateFailed {
 		t.Error("compare: a limit on the metric does not distinguish a regression from no change")
 	}
 	if got := gateOutcome(t, worse, ""); (got == versus.GateHeld) != m.Secondary {
@@ -210,7 +212,7 @@ func checkEffects(t *testing.T, m metric.Metric) {
 // checkExports checks that every exported file changes if the metric's value changes.
 func checkExports(t *testing.T, m metric.Metric) {
 	t.Helper()
-	ci := map[bool]string{false: result.SmallerIsBetterFile, true: result.BiggerIsBetterFile}[m.HigherIsBetter]
+	ciFile := map[bool]string{false: result.SmallerIsBetterFile, true: result.BiggerIsBetterFile}[m.HigherIsBetter]
 	var dirs []string
 	for _, r := range []*result.Result{syntheticResult(""), syntheticResult(m.Family())} {
 		w, err := result.Create(t.TempDir())
@@ -222,7 +224,7 @@ func checkExports(t *testing.T, m metric.Metric) {
 		}
 		dirs = append(dirs, w.Dir())
 	}
-	for _, name := range []string{result.SummaryCSVFile, result.BenchfmtFile, ci} {
+	for _, name := range []string{result.SummaryCSVFile, result.BenchfmtFile, ciFile} {
 		if readFile(t, dirs[0], name) == readFile(t, dirs[1], name) {
 			t.Errorf("%s did not change with the metric's value", name)
 		}
@@ -240,18 +242,18 @@ func TestSecondaryMetricsDoNotAffectPrimaryOnes(t *testing.T) {
 		}
 		return r
 	}
-	var rows, effects []any
+	var upperLimits, effects []any
 	for _, r := range []*result.Result{withoutLatencyDebt(0), withoutLatencyDebt(2)} {
 		c, err := versus.CompareArms(r, versus.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		all, _ := analysis.Effects(r)
-		rows, effects = append(rows, c.Rows[0].High), append(effects, all[0])
+		allEffects, _ := analysis.Effects(r)
+		upperLimits, effects = append(upperLimits, c.Rows[0].High), append(effects, allEffects[0])
 	}
-	if rows[0] != rows[1] || !reflect.DeepEqual(effects[0], effects[1]) {
+	if upperLimits[0] != upperLimits[1] || !reflect.DeepEqual(effects[0], effects[1]) {
 		t.Errorf("with and without the secondary metric: got upper confidence limits %v and effects %+v, "+
-			"want the same limit and the same effect in both cases", rows, effects)
+			"want the same limit and the same effect in both cases", upperLimits, effects)
 	}
 	if gateOutcome(t, withoutLatencyDebt(1), metric.Throughput) != versus.GateHeld ||
 		gateOutcome(t, withoutLatencyDebt(1), metric.LatencyDebt) != versus.GateUnknown {

@@ -42,8 +42,8 @@ func dirWith(t *testing.T, sets ...files) string {
 	return dir
 }
 
-// wantFiles checks that dir contains exactly the given files.
-func wantFiles(t *testing.T, dir string, sets ...files) {
+// checkFiles checks that dir contains exactly the given files.
+func checkFiles(t *testing.T, dir string, sets ...files) {
 	t.Helper()
 	got, want := files{}, files{}
 	for _, f := range sets {
@@ -60,8 +60,8 @@ func wantFiles(t *testing.T, dir string, sets ...files) {
 	}
 }
 
-// pageWith returns the files of a generated report with one chart.
-func pageWith(name, svg string) files {
+// reportWithChart returns the files of a generated report with one chart.
+func reportWithChart(name, svg string) files {
 	path := "figures/" + name
 	return files{
 		"index.html":  `<a href="` + path + `.svg"> <a href="` + path + `.csv">` + footer,
@@ -76,74 +76,75 @@ func TestUpdateReplacesPageAndKeepsUserFiles(t *testing.T) {
 		"figures/more/a.csv": "mine",
 	}
 	for _, svg := range []string{chart, legacyChart, "<<<<<<< HEAD\n" + chart, ""} {
-		dir := dirWith(t, pageWith("old", svg), userFiles)
-		if err := Update(dir, pageWith("new", chart).write); err != nil {
+		dir := dirWith(t, reportWithChart("old", svg), userFiles)
+		if err := Update(dir, reportWithChart("new", chart).write); err != nil {
 			t.Fatal(err)
 		}
-		wantFiles(t, dir, pageWith("new", chart), userFiles)
+		checkFiles(t, dir, reportWithChart("new", chart), userFiles)
 		if err := Remove(dir, "report.md"); err != nil {
 			t.Fatal(err)
 		}
-		wantFiles(t, dir, userFiles)
+		checkFiles(t, dir, userFiles)
 	}
 }
 
-func TestUpdateChangesNothingIfUserFileIsInTheWay(t *testing.T) {
-	fresh := pageWith("a", chart)
-	fresh["seed_1.txt"] = "seed 1\nseconds 60\n"
-	fresh["league.json"] = `{"schema": "raftmark.league/2"}`
+func TestUpdateChangesNothingIfItWouldOverwriteUserFile(t *testing.T) {
+	newFiles := reportWithChart("a", chart)
+	newFiles["seed_1.txt"] = "seed 1\nseconds 60\n"
+	newFiles["league.json"] = `{"schema": "raftmark.league/2"}`
 	for _, name := range []string{
 		"index.html", "report.md", "figures/a.svg", "figures/a.csv", "figures", "index.html/x", "seed_1.txt", "league.json",
 	} {
 		userFiles := files{name: "mine"}
 		dir := dirWith(t, userFiles)
-		if err := Update(dir, fresh.write); !errors.Is(err, ErrForeign) {
+		if err := Update(dir, newFiles.write); !errors.Is(err, ErrForeign) {
 			t.Errorf("user file %s: got %v, want %v", name, err, ErrForeign)
 		}
-		wantFiles(t, dir, userFiles)
+		checkFiles(t, dir, userFiles)
 	}
-	if err := Update(dirWith(t, fresh), fresh.write); err != nil {
+	if err := Update(dirWith(t, newFiles), newFiles.write); err != nil {
 		t.Errorf("Update of a directory with only generated files: %v", err)
 	}
 }
 
 func TestUpdateCompletesAfterInterruptionAtEveryFile(t *testing.T) {
-	page := pageWith("a", chart)
-	order, err := filesBelow(dirWith(t, page))
+	page := reportWithChart("a", chart)
+	installOrder, err := filesBelow(dirWith(t, page))
 	if err != nil {
 		t.Fatal(err)
 	}
-	installed := files{}
-	for _, name := range order {
-		installed[name] = page[name]
-		dir := dirWith(t, installed)
+	installedFiles := files{}
+	for _, name := range installOrder {
+		installedFiles[name] = page[name]
+		dir := dirWith(t, installedFiles)
 		if err := Update(dir, page.write); err != nil {
 			t.Errorf("Update after an earlier update was interrupted just after writing %s: %v", name, err)
 		}
-		wantFiles(t, dir, page)
+		checkFiles(t, dir, page)
 	}
 }
 
 // A file is foreign if raftmark did not generate it. Foreign files must not be replaced. A generated README.md contains
 // the text Marker. Earlier releases wrote no marker, so their README.md is recognized by its checksum in SHA256SUMS.
 func TestForeignDistinguishesGeneratedFromUserReadme(t *testing.T) {
-	const unmarked = "# Results\n\nraftmark publish --check .\n"
+	const readmeWithoutMarker = "# Results\n\nraftmark publish --check .\n"
 	sums := func(text string) string { return fmt.Sprintf("%x  README.md\n", sha256.Sum256([]byte(text))) }
 	for name, c := range map[string]struct {
 		readme, sums string
-		foreign      bool
+		wantForeign  bool
 	}{
-		"has the marker":                {unmarked + Marker, "", false},
-		"written by an earlier release": {unmarked, sums(unmarked), false},
-		"written by an earlier release, converted to CRLF": {strings.ReplaceAll(unmarked, "\n", "\r\n"), sums(unmarked),
-			false},
-		"written by an earlier release, then edited": {unmarked + "mine", sums(unmarked), true},
-		"marker deleted": {unmarked, sums(unmarked + Marker), true},
+		"has the marker":                {readmeWithoutMarker + Marker, "", false},
+		"written by an earlier release": {readmeWithoutMarker, sums(readmeWithoutMarker), false},
+		"written by an earlier release, converted to CRLF": {
+			strings.ReplaceAll(readmeWithoutMarker, "\n", "\r\n"), sums(readmeWithoutMarker), false,
+		},
+		"written by an earlier release, then edited": {readmeWithoutMarker + "mine", sums(readmeWithoutMarker), true},
+		"marker deleted": {readmeWithoutMarker, sums(readmeWithoutMarker + Marker), true},
 		"README.md and checksums written by the user": {"mine", sums("mine"), true},
 	} {
 		dir := dirWith(t, files{"README.md": c.readme, "SHA256SUMS": c.sums})
-		if got := Foreign(filepath.Join(dir, "README.md")); got != c.foreign {
-			t.Errorf("%s: Foreign() = %v, want %v", name, got, c.foreign)
+		if got := Foreign(filepath.Join(dir, "README.md")); got != c.wantForeign {
+			t.Errorf("%s: Foreign() = %v, want %v", name, got, c.wantForeign)
 		}
 	}
 }
@@ -160,7 +161,7 @@ func TestSymbolicLinkIsForeign(t *testing.T) {
 
 // Scratch creates an empty temporary directory. It must pick another name if the user has a directory of that name, and
 // must empty a directory that an earlier call created.
-func TestScratchDeletesOnlyItsOwnDirectory(t *testing.T) {
+func TestScratchDeletesOnlyDirectoriesThatItCreated(t *testing.T) {
 	userFiles := files{"work/notes.txt": "mine"}
 	dir := dirWith(t, userFiles)
 	for range 2 {
@@ -168,7 +169,7 @@ func TestScratchDeletesOnlyItsOwnDirectory(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		wantFiles(t, dir, userFiles, files{"work-2/" + scratchMarker: ""})
+		checkFiles(t, dir, userFiles, files{"work-2/" + scratchMarker: ""})
 		if err := (files{"data": "temporary"}).write(scratch); err != nil {
 			t.Fatal(err)
 		}
@@ -176,19 +177,19 @@ func TestScratchDeletesOnlyItsOwnDirectory(t *testing.T) {
 }
 
 func TestUpdateRestoresDeletedSVG(t *testing.T) {
-	page := pageWith("a", chart)
-	linkedData := maps.Clone(page)
-	delete(linkedData, "figures/a.svg")
-	linkedData["figures/a.csv"] = "older data"
-	for _, c := range []struct{ old, fresh files }{
-		{linkedData, page},
+	page := reportWithChart("a", chart)
+	pageWithoutSVG := maps.Clone(page)
+	delete(pageWithoutSVG, "figures/a.svg")
+	pageWithoutSVG["figures/a.csv"] = "older data"
+	for _, c := range []struct{ oldFiles, newFiles files }{
+		{pageWithoutSVG, page},
 		{files{"a.csv": "data", "a.png": "pixels"}, files{"a.svg": chart, "a.csv": "data", "a.png": "pixels"}},
 	} {
-		dir := dirWith(t, c.old)
-		if err := Update(dir, c.fresh.write); err != nil {
+		dir := dirWith(t, c.oldFiles)
+		if err := Update(dir, c.newFiles.write); err != nil {
 			t.Error(err)
 		}
-		wantFiles(t, dir, c.fresh)
+		checkFiles(t, dir, c.newFiles)
 	}
 }
 
@@ -197,15 +198,15 @@ func TestUpdateRestoresDeletedSVG(t *testing.T) {
 func TestReportWithoutChartsIsRecognizedByIndexPage(t *testing.T) {
 	for name, c := range map[string]struct {
 		page, markdown string
-		foreign        bool
+		wantForeign    bool
 	}{
 		"neither file has charts":    {footer, "# Title", false},
 		"report.md has no heading":   {footer, "mine", true},
-		"only index.html has charts": {pageWith("a", chart)["index.html"], "# Mine", true},
+		"only index.html has charts": {reportWithChart("a", chart)["index.html"], "# Mine", true},
 	} {
 		dir := dirWith(t, files{"index.html": c.page, "report.md": c.markdown})
-		if got := Foreign(filepath.Join(dir, "report.md")); got != c.foreign {
-			t.Errorf("%s: Foreign() = %v, want %v", name, got, c.foreign)
+		if got := Foreign(filepath.Join(dir, "report.md")); got != c.wantForeign {
+			t.Errorf("%s: Foreign() = %v, want %v", name, got, c.wantForeign)
 		}
 	}
 }

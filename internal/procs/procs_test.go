@@ -16,16 +16,16 @@ func TestLimiterSetsGOMAXPROCSToOneExceptDuringBorrow(t *testing.T) {
 		t.Error("GOMAXPROCS was limited although there are more CPUs than nodes")
 	}
 	l := Share(3)
-	disk := Blocking{Limiter: l}
+	diskCalls := Blocking{Limiter: l}
 	reportSlowCalls := func(n int) {
 		for range n {
-			disk.Took(slowCall)
+			diskCalls.Took(slowCall)
 		}
 	}
 	for _, step := range []struct {
-		what string
-		do   func()
-		want int
+		name   string
+		action func()
+		want   int
 	}{
 		{"Return on a nil Limiter", Of(Handle{}).Return, 3},
 		{"Return at the end of startup", l.Return, 1},
@@ -33,10 +33,10 @@ func TestLimiterSetsGOMAXPROCSToOneExceptDuringBorrow(t *testing.T) {
 		{"second call of Return", l.Return, 1},
 		{"one slow call fewer than the threshold", func() { reportSlowCalls(slowCalls - 1) }, 1},
 		{"slow calls above the threshold", func() { reportSlowCalls(5) }, 3},
-		{"a fast call", func() { disk.Took(0) }, 1},
+		{"a fast call", func() { diskCalls.Took(0) }, 1},
 	} {
-		if step.do(); runtime.GOMAXPROCS(0) != step.want {
-			t.Errorf("%s: GOMAXPROCS is %d, want %d", step.what, runtime.GOMAXPROCS(0), step.want)
+		if step.action(); runtime.GOMAXPROCS(0) != step.want {
+			t.Errorf("%s: GOMAXPROCS is %d, want %d", step.name, runtime.GOMAXPROCS(0), step.want)
 		}
 	}
 }

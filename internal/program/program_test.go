@@ -41,16 +41,16 @@ func TestChildRunsParentBinaryAfterFileIsReplacedOrDeleted(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs /proc")
 	}
-	image, err := os.ReadFile(runningImage)
+	binary, err := os.ReadFile(runningImage)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, change := range []string{"replace", "delete"} {
+	for _, action := range []string{"replace", "delete"} {
 		path := filepath.Join(t.TempDir(), "mine")
-		install(t, path, string(image))
-		out, err := exec.Command(path, change).CombinedOutput()
+		install(t, path, string(binary))
+		out, err := exec.Command(path, action).CombinedOutput()
 		if want := path + " mine\n<nil>"; err != nil || string(out) != want {
-			t.Errorf("action %s: got output %q and error %v, want output %q", change, out, err, want)
+			t.Errorf("action %s: got output %q and error %v, want output %q", action, out, err, want)
 		}
 	}
 }

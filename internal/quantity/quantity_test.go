@@ -2,7 +2,7 @@ package quantity
 
 import "testing"
 
-func TestBytes(t *testing.T) {
+func TestBytesParsesSizes(t *testing.T) {
 	for text, want := range map[string]int64{
 		"0": 0, "128": 128, " 128B ": 128, "1_000": 1000, "1_000_000B": 1e6,
 		"64KB": 64_000, "64kB": 64_000, "64KiB": 64 << 10,
@@ -22,7 +22,7 @@ func TestBytes(t *testing.T) {
 	}
 }
 
-func TestPerSecond(t *testing.T) {
+func TestPerSecondParsesRates(t *testing.T) {
 	for text, want := range map[string]float64{
 		"5000": 5000, "5_000/s": 5000, "5k/s": 5000, "5K": 5000, "0.5M/s": 5e5, "300/m": 5, " 1e3 / s ": 1000, "0/s": 0,
 		"300/min": 5, "300/MIN": 5, "6k/minute": 100, "7200/h": 2, "5/sec": 5, "5k ops/s": 5000,
@@ -41,7 +41,7 @@ func TestPerSecond(t *testing.T) {
 	}
 }
 
-func TestBytesPerSecond(t *testing.T) {
+func TestBytesPerSecondParsesBandwidths(t *testing.T) {
 	for text, want := range map[string]float64{"100MB/s": 1e8, "100MB": 1e8, "1_000KiB/s": 1000 << 10, "2.5e6": 2.5e6} {
 		if got, ok := BytesPerSecond(text); !ok || got != want {
 			t.Errorf("BytesPerSecond(%q) = %v, %v, want %v, true", text, got, ok, want)

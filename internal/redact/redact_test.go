@@ -12,14 +12,14 @@ import (
 
 // unmark takes a text whose secrets are enclosed in «». It returns the text without the «», and the text with the
 // secrets masked.
-func unmark(marked string) (text, want string) {
-	text = strings.NewReplacer("«", "", "»", "").Replace(marked)
-	return text, regexp.MustCompile(`«[^»]*»`).ReplaceAllString(marked, Mask)
+func unmark(markedText string) (text, want string) {
+	text = strings.NewReplacer("«", "", "»", "").Replace(markedText)
+	return text, regexp.MustCompile(`«[^»]*»`).ReplaceAllString(markedText, Mask)
 }
 
 // In each command, «» encloses the parts that must be redacted.
 func TestCommonSecretFormsAreRedacted(t *testing.T) {
-	for _, marked := range []string{
+	for _, markedText := range []string{
 		`redis-cli -p 1 -a «hunter2» shutdown`, `./stop.sh -a «'two words'»; true`, `redis-cli -a «'it'\''s'» ping`,
 		`ssh h "redis-cli -a «hunter2»" && echo "done"`, `ssh h "redis-cli -a «\"two words\"» ping"`,
 		`ssh h 'redis-cli -a «'\''two words'\''» ping'`, `docker exec r redis-cli -a «x»: exit status 1`,
@@ -58,7 +58,7 @@ func TestCommonSecretFormsAreRedacted(t *testing.T) {
 		`rsync -a from to`, `docker ps -a -q`, `ssh://me@h:22,ssh://me@i:22`, `ssh://h:22,ssh://me@i`, `ssh -p 22 me@h`,
 		`ssh://h:22/a@b`, `docker run -u 1000:1000 r`, `PWD=/tmp tool --bypass x`, `NOAUTH Authentication required.`,
 	} {
-		text, want := unmark(marked)
+		text, want := unmark(markedText)
 		if got := New().Text(text); got != want {
 			t.Errorf("input %s\n got %s\nwant %s", text, got, want)
 		}
@@ -112,9 +112,9 @@ func TestShortSecretIsRedactedOnlyAsWholeCommandArgument(t *testing.T) {
 func FuzzText(f *testing.F) {
 	f.Add(`ssh h "redis-cli -a '`, `' -u a:\`)
 	f.Add(`curl -u "a:`, `redis://:@`)
-	f.Fuzz(func(t *testing.T, before, after string) {
+	f.Fuzz(func(t *testing.T, prefix, suffix string) {
 		const secret = "made-up-Tz81kq"
-		text := before + secret + after
+		text := prefix + secret + suffix
 		if got := New(secret).WithCommands(text).Text(text); strings.Contains(got, secret) {
 			t.Errorf("redacting %q returned %q, which still contains the secret", text, got)
 		}

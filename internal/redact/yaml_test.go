@@ -96,9 +96,9 @@ func TestScenarioIsRedactedOnlyInFreeText(t *testing.T) {
 		if got := r.Scenario([]byte(c[0])); string(got) != c[1] {
 			t.Errorf("got %s, want %s", got, c[1])
 		}
-		var before, want map[string]any
-		err := errors.Join(yaml.Unmarshal([]byte(c[0]), &before), yaml.Unmarshal([]byte(c[1]), &want))
-		if got := r.Config(before); err != nil || !reflect.DeepEqual(got, want) {
+		var original, want map[string]any
+		err := errors.Join(yaml.Unmarshal([]byte(c[0]), &original), yaml.Unmarshal([]byte(c[1]), &want))
+		if got := r.Config(original); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("got configuration %v and error %v, want %v", got, err, want)
 		}
 	}
@@ -119,11 +119,11 @@ func FuzzYAML(f *testing.F) {
 		const secret = "Tz81kq"
 		text := []byte("the_password: \"\\t" + secret + "\"\n" + rest)
 		got := Redactor{}.YAML(text)
-		var before, after map[string]any
-		if yaml.Unmarshal(text, &before) != nil || strings.Contains(rest, secret) {
+		var original, redacted map[string]any
+		if yaml.Unmarshal(text, &original) != nil || strings.Contains(rest, secret) {
 			return
 		}
-		if err := yaml.Unmarshal(got, &after); err != nil || len(after) != len(before) ||
+		if err := yaml.Unmarshal(got, &redacted); err != nil || len(redacted) != len(original) ||
 			strings.Contains(string(got), secret) {
 			t.Errorf("redacting %q returned %q (parse error: %v), "+
 				"want valid YAML with the same number of keys and without the secret", text, got, err)

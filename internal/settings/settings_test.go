@@ -8,51 +8,51 @@ import (
 )
 
 // textLength is a custom encoding.TextUnmarshaler. It stores the length of the text.
-type limit int64
+type textLength int64
 
-func (l *limit) UnmarshalText(text []byte) error { *l = limit(len(text)); return nil }
+func (l *textLength) UnmarshalText(text []byte) error { *l = textLength(len(text)); return nil }
 
 type inner struct {
-	Most int `yaml:"most"`
+	Max int `yaml:"most"`
 }
 
 type config struct {
-	Streams  int           `yaml:"streams,omitempty"`
-	Pause    time.Duration `yaml:"pause"`
-	Room     limit         `yaml:"room"`
-	Name     string        `yaml:"name"`
-	Link     string        `yaml:"link"`
-	On       bool          `yaml:"on"`
-	Inner    inner         `yaml:"inner"`
-	Internal int           `yaml:"-"`
-	hidden   int
+	Streams    int           `yaml:"streams,omitempty"`
+	Pause      time.Duration `yaml:"pause"`
+	Size       textLength    `yaml:"room"`
+	Name       string        `yaml:"name"`
+	Link       string        `yaml:"link"`
+	On         bool          `yaml:"on"`
+	Inner      inner         `yaml:"inner"`
+	Internal   int           `yaml:"-"`
+	unexported int
 }
 
 // The function Pass copies fields by name from a source struct to a destination struct of another type.
-func TestPassCopiesMatchingNonzeroFields(t *testing.T) {
+func TestPassCopiesNonzeroFieldsWithMatchingNames(t *testing.T) {
 	dst := struct {
-		inner   // its field has no counterpart at the top level of the source
-		Streams int
-		Pause   time.Duration
-		Room    int
-		Name    string
-		Link    []string // incompatible with the source's string
-		Other   int
-		hidden  int
+		inner      // its field has no counterpart at the top level of the source
+		Streams    int
+		Pause      time.Duration
+		Size       int
+		Name       string
+		Link       []string // incompatible with the source's string
+		Other      int
+		unexported int
 	}{Streams: 1, Name: "kept", Other: 3}
-	Pass(&dst, config{Streams: 2, Pause: time.Second, Room: 5, Link: "x", hidden: 4})
-	if dst.Streams != 2 || dst.Pause != time.Second || dst.Room != 5 || dst.Name != "kept" || dst.Link != nil ||
-		dst.Other != 3 || dst.hidden != 0 || dst.Most != 0 {
+	Pass(&dst, config{Streams: 2, Pause: time.Second, Size: 5, Link: "x", unexported: 4})
+	if dst.Streams != 2 || dst.Pause != time.Second || dst.Size != 5 || dst.Name != "kept" || dst.Link != nil ||
+		dst.Other != 3 || dst.unexported != 0 || dst.Max != 0 {
 		t.Errorf("got destination %+v, want only the compatible, exported, nonzero fields copied", dst)
 	}
 }
 
 // Setting one field of a nested struct leaves its other fields unchanged.
 func TestPassMergesNestedStructs(t *testing.T) {
-	type limits struct{ Least, Most int }
-	dst := struct{ Given, New limits }{Given: limits{Least: 1, Most: 2}}
-	Pass(&dst, struct{ Given, New limits }{Given: limits{Most: 3}, New: limits{Least: 4}})
-	if dst.Given != (limits{Least: 1, Most: 3}) || dst.New != (limits{Least: 4}) {
+	type limits struct{ Min, Max int }
+	dst := struct{ Existing, Empty limits }{Existing: limits{Min: 1, Max: 2}}
+	Pass(&dst, struct{ Existing, Empty limits }{Existing: limits{Max: 3}, Empty: limits{Min: 4}})
+	if dst.Existing != (limits{Min: 1, Max: 3}) || dst.Empty != (limits{Min: 4}) {
 		t.Errorf("got destination %+v, want the nested structs merged field by field", dst)
 	}
 }
@@ -67,7 +67,7 @@ func TestSetParsesValueByYAMLKey(t *testing.T) {
 		}
 	}
 	if want := (config{
-		Streams: 2, Pause: 50 * time.Millisecond, Room: 3, Name: "a b", On: true, Inner: inner{Most: 7},
+		Streams: 2, Pause: 50 * time.Millisecond, Size: 3, Name: "a b", On: true, Inner: inner{Max: 7},
 	}); c != want {
 		t.Errorf("got  %+v\nwant %+v", c, want)
 	}

@@ -17,27 +17,27 @@ func TestPacerMinimizesTimerSlackAndTimeSlice(t *testing.T) {
 	defer runtime.UnlockOSThread()
 	// timeSlice returns the thread's time slice, or 0 if the kernel does not report it (before Linux 6.12, and in some
 	// sandboxes).
-	slice := func() time.Duration {
+	timeSlice := func() time.Duration {
 		attributes, err := unix.SchedGetAttr(0, 0)
 		if err != nil {
 			return 0
 		}
 		return time.Duration(attributes.Runtime)
 	}
-	before := slice()
-	slack, slackErr := Slack()
+	sliceBefore := timeSlice()
+	slackBefore, slackErr := Slack()
 	_, release := NewPacer(clock.New())
 	if got, _ := Slack(); slackErr == nil && got > time.Nanosecond {
 		t.Errorf("the pacing thread's timer slack is %v, want 1ns", got)
 	}
-	if got, want := slice(), min(before, sliceWanted); got != want {
+	if got, want := timeSlice(), min(sliceBefore, sliceWanted); got != want {
 		t.Errorf("the pacing thread's time slice is %v, want %v", got, want)
 	}
 	release()
-	if got, _ := Slack(); got != slack {
-		t.Errorf("after release: got a timer slack of %v, want %v", got, slack)
+	if got, _ := Slack(); got != slackBefore {
+		t.Errorf("after release: got a timer slack of %v, want %v", got, slackBefore)
 	}
-	if got := slice(); got != before {
-		t.Errorf("after release: got a time slice of %v, want %v", got, before)
+	if got := timeSlice(); got != sliceBefore {
+		t.Errorf("after release: got a time slice of %v, want %v", got, sliceBefore)
 	}
 }

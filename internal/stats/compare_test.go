@@ -23,8 +23,8 @@ func withOutliers(r *rand.Rand) float64 {
 	return logNormal(.05)(r)
 }
 
-// draw returns n simulated measurements around center.
-func draw(r *rand.Rand, n int, center float64, spread noise) Group {
+// simulateGroup returns n simulated measurements around center.
+func simulateGroup(r *rand.Rand, n int, center float64, spread noise) Group {
 	g := Group{Values: make([]float64, n)}
 	for i := range g.Values {
 		g.Values[i] = center * spread(r)
@@ -35,36 +35,37 @@ func draw(r *rand.Rand, n int, center float64, spread noise) Group {
 func TestCoverageAndFalsePositives(t *testing.T) {
 	race.SkipSequential(t)
 	// electionTimeout returns the earlier of two randomized election timeouts.
-	timeout := func(r *rand.Rand) float64 { return 1 + min(r.Float64(), r.Float64()) }
+	electionTimeout := func(r *rand.Rand) float64 { return 1 + min(r.Float64(), r.Float64()) }
 	for _, c := range []struct {
-		name     string
-		a, b     noise
-		coverage float64
+		name        string
+		a, b        noise
+		minCoverage float64
 	}{
 		{"log-normal", logNormal(.2), logNormal(.2), .94},
 		{"unequal spread", logNormal(.02), logNormal(.2), .92},
 		{"outliers", withOutliers, withOutliers, .94},
-		{"election timeouts", timeout, timeout, .94},
+		{"election timeouts", electionTimeout, electionTimeout, .94},
 	} {
 		for _, n := range []int{3, 5, 12} {
-			const repeats = 2000
+			const repetitions = 2000
 			r := rand.New(rand.NewPCG(1, uint64(n)))
-			covered, falsePositives := 0, 0
-			for range repeats {
-				base := draw(r, n, 100, c.a)
-				if got := (Rule{}).Compare(base, draw(r, n, 150, c.b)); got.Low <= 1.5 && 1.5 <= got.High {
-					covered++
+			coveringIntervals, falsePositives := 0, 0
+			for range repetitions {
+				base := simulateGroup(r, n, 100, c.a)
+				if got := (Rule{}).Compare(base, simulateGroup(r, n, 150, c.b)); got.Low <= 1.5 && 1.5 <= got.High {
+					coveringIntervals++
 				}
-				if (Rule{}).Compare(base, draw(r, n, 100, c.b)).Differs() {
+				if (Rule{}).Compare(base, simulateGroup(r, n, 100, c.b)).Differs() {
 					falsePositives++
 				}
 			}
-			t.Logf("%s, %d runs: coverage %.1f%%, false positives %.1f%%", c.name, n, 100.*float64(covered)/repeats,
-				100.*float64(falsePositives)/repeats)
-			if float64(covered) < c.coverage*repeats || float64(falsePositives) > (1-c.coverage)*repeats {
+			t.Logf("%s, %d runs: coverage %.1f%%, false positives %.1f%%", c.name, n,
+				100.*float64(coveringIntervals)/repetitions, 100.*float64(falsePositives)/repetitions)
+			if float64(coveringIntervals) < c.minCoverage*repetitions ||
+				float64(falsePositives) > (1-c.minCoverage)*repetitions {
 				t.Errorf("%s, %d runs: coverage is too low or false positives are too frequent: "+
 					"%d intervals contain the true ratio, and %d comparisons are false positives, out of %d",
-					c.name, n, covered, falsePositives, repeats)
+					c.name, n, coveringIntervals, falsePositives, repetitions)
 			}
 		}
 	}
@@ -73,22 +74,22 @@ func TestCoverageAndFalsePositives(t *testing.T) {
 func TestWelchInterval(t *testing.T) {
 	// The logarithms of the two groups are 1, 2, 3 and 4, 5, 6. Their means differ by 3, with a standard error of √(2/3).
 	// The critical value of t for 4 degrees of freedom is 2.7764.
-	exp := func(x float64) Group { return Group{Values: []float64{math.Exp(x), math.Exp(x + 1), math.Exp(x + 2)}} }
-	c := Rule{}.Compare(exp(1), exp(4))
-	half := 2.7764 * math.Sqrt(2./3)
-	if math.Abs(math.Log(c.Low)-(3-half)) > 1e-3 || math.Abs(math.Log(c.High)-(3+half)) > 1e-3 {
+	expGroup := func(x float64) Group { return Group{Values: []float64{math.Exp(x), math.Exp(x + 1), math.Exp(x + 2)}} }
+	c := Rule{}.Compare(expGroup(1), expGroup(4))
+	halfWidth := 2.7764 * math.Sqrt(2./3)
+	if math.Abs(math.Log(c.Low)-(3-halfWidth)) > 1e-3 || math.Abs(math.Log(c.High)-(3+halfWidth)) > 1e-3 {
 		t.Errorf("got comparison %+v, want a confidence interval of exp(3 ± 2.267)", c)
 	}
 	// t = 3.674 with 4 degrees of freedom has p = 0.0213.
-	if p := (Rule{Comparisons: 2}).P(exp(1), exp(4)); math.Abs(p-2*.0213) > 1e-3 {
+	if p := (Rule{Comparisons: 2}).P(expGroup(1), expGroup(4)); math.Abs(p-2*.0213) > 1e-3 {
 		t.Errorf("got p = %v, want 0.0426 after the correction for two comparisons", p)
 	}
 }
 
 func TestCompareOutcomes(t *testing.T) {
 	groupOf := func(values ...float64) Group { return Group{Values: values} }
-	base, slow := groupOf(99, 100, 101), groupOf(148, 150, 152)
-	slowLowerBound := Group{Values: slow.Values, LowerBound: true}
+	base, slowGroup := groupOf(99, 100, 101), groupOf(148, 150, 152)
+	slowLowerBound := Group{Values: slowGroup.Values, LowerBound: true}
 	singleLowerBound := func(v float64) Group { return Group{Values: []float64{v}, LowerBound: true} }
 	// grid returns three equal results of a search over a grid whose points differ by a factor of 1.2.
 	grid := func(v float64) Group { return Group{Values: []float64{v, v, v}, Step: 1.2} }
@@ -99,17 +100,17 @@ func TestCompareOutcomes(t *testing.T) {
 		want         Outcome
 		wantMoreRuns bool
 	}{
-		{"slower", Rule{}, base, slow, Worse, false},
-		{"faster", Rule{}, slow, base, Better, false},
-		{"higher throughput", Rule{HigherIsBetter: true}, base, slow, Better, false},
+		{"slower", Rule{}, base, slowGroup, Worse, false},
+		{"faster", Rule{}, slowGroup, base, Better, false},
+		{"higher throughput", Rule{HigherIsBetter: true}, base, slowGroup, Better, false},
 		{"significant difference within the equivalence margin", Rule{}, base, groupOf(103, 104, 105), Equivalent, false},
 		{"same difference with a narrower margin", Rule{Margin: .02}, base, groupOf(103, 104, 105), Worse, false},
-		{"difference within the noise floor", Rule{Noise: .6}, base, slow, Inconclusive, false},
+		{"difference within the noise floor", Rule{Noise: .6}, base, slowGroup, Inconclusive, false},
 		{"correction for many comparisons", Rule{Comparisons: 1000}, base, groupOf(140, 150, 160), Inconclusive, true},
 		{"high variance", Rule{}, base, groupOf(80, 120, 160), Inconclusive, true},
 		{"one run", Rule{}, groupOf(100), groupOf(5000), Inconclusive, true},
 		{"one run each, both lower bounds", Rule{}, singleLowerBound(100), singleLowerBound(200), Inconclusive, false},
-		{"noise floor is NaN", Rule{Noise: math.NaN()}, base, slow, Inconclusive, false},
+		{"noise floor is NaN", Rule{Noise: math.NaN()}, base, slowGroup, Inconclusive, false},
 		{"the higher value is a lower bound", Rule{}, base, slowLowerBound, Worse, false},
 		{"the lower value is a lower bound", Rule{}, slowLowerBound, groupOf(299, 300, 301), Inconclusive, false},
 		{"adjacent grid points", Rule{}, grid(100), grid(119.9), Inconclusive, false},
@@ -140,55 +141,56 @@ func TestMoreRunsEstimatesRequiredSampleSize(t *testing.T) {
 // that does not.
 func TestBonferroniCorrectedIntervalsCoverJointly(t *testing.T) {
 	race.SkipSequential(t)
-	const studies, cells = 400, 20
+	const studies, studySize = 400, 20
 	for _, runs := range []int{3, 6} {
 		for name, spread := range map[string]noise{"log-normal": logNormal(.2), "outliers": withOutliers} {
 			r := rand.New(rand.NewPCG(1, 2))
-			missed := map[int]int{}
+			studiesWithMiss := map[int]int{}
 			for range studies {
-				miss := map[int]int{}
-				for range cells {
-					a, b := draw(r, runs, 1, spread), draw(r, runs, 2, spread)
-					for _, comparisons := range []int{1, cells} {
+				hasMiss := map[int]int{}
+				for range studySize {
+					a, b := simulateGroup(r, runs, 1, spread), simulateGroup(r, runs, 2, spread)
+					for _, comparisons := range []int{1, studySize} {
 						if c := (Rule{Comparisons: comparisons}).Compare(a, b); c.Low > 2 || c.High < 2 {
-							miss[comparisons] = 1
+							hasMiss[comparisons] = 1
 						}
 					}
 				}
-				missed[1], missed[cells] = missed[1]+miss[1], missed[cells]+miss[cells]
+				studiesWithMiss[1], studiesWithMiss[studySize] = studiesWithMiss[1]+hasMiss[1],
+					studiesWithMiss[studySize]+hasMiss[studySize]
 			}
-			if missed[cells] > studies/20 || missed[1] < studies/4 {
+			if studiesWithMiss[studySize] > studies/20 || studiesWithMiss[1] < studies/4 {
 				t.Errorf("%s, %d runs: an interval misses the true ratio in %d studies with the correction and in %d without it",
-					name, runs, missed[cells], missed[1])
+					name, runs, studiesWithMiss[studySize], studiesWithMiss[1])
 			}
 		}
 	}
 }
 
 func TestRegressionOutcomes(t *testing.T) {
-	base, higher := Group{Values: []float64{99, 100, 101}}, Group{Values: []float64{128, 130, 132}}
+	base, higherGroup := Group{Values: []float64{99, 100, 101}}, Group{Values: []float64{128, 130, 132}}
 	for _, c := range []struct {
 		rule  Rule
 		a, b  Group
 		limit float64
 		want  Outcome
 	}{
-		{Rule{}, base, higher, .1, Worse},
-		{Rule{}, base, higher, .31, Inconclusive},
-		{Rule{}, higher, base, 0, Equivalent},
-		{Rule{Noise: .4}, base, higher, .1, Inconclusive},
-		{Rule{Drift: .2}, base, higher, .1, Inconclusive},
-		{Rule{Drift: .1}, base, higher, .1, Worse},
+		{Rule{}, base, higherGroup, .1, Worse},
+		{Rule{}, base, higherGroup, .31, Inconclusive},
+		{Rule{}, higherGroup, base, 0, Equivalent},
+		{Rule{Noise: .4}, base, higherGroup, .1, Inconclusive},
+		{Rule{Drift: .2}, base, higherGroup, .1, Inconclusive},
+		{Rule{Drift: .1}, base, higherGroup, .1, Worse},
 		{Rule{Drift: .5}, base, base, .1, Equivalent},
 		{Rule{Speedup: .2}, base, base, .1, Inconclusive},
-		{Rule{Comparisons: 10000}, base, higher, .2, Inconclusive},
-		{Rule{Comparisons: 10000}, base, higher, .4, Equivalent},
-		{Rule{Comparisons: 100}, base, higher, .2, Worse},
-		{Rule{Comparisons: 100, HigherIsBetter: true}, higher, base, .2, Worse},
+		{Rule{Comparisons: 10000}, base, higherGroup, .2, Inconclusive},
+		{Rule{Comparisons: 10000}, base, higherGroup, .4, Equivalent},
+		{Rule{Comparisons: 100}, base, higherGroup, .2, Worse},
+		{Rule{Comparisons: 100, HigherIsBetter: true}, higherGroup, base, .2, Worse},
 		{Rule{Comparisons: 40}, base, Group{Values: []float64{31000, 38300, 46000}}, .1, Worse},
-		{Rule{HigherIsBetter: true}, base, higher, 0, Equivalent},
-		{Rule{HigherIsBetter: true}, higher, base, .1, Worse},
-		{Rule{}, higher, Group{Values: base.Values, LowerBound: true}, .1, Inconclusive},
+		{Rule{HigherIsBetter: true}, base, higherGroup, 0, Equivalent},
+		{Rule{HigherIsBetter: true}, higherGroup, base, .1, Worse},
+		{Rule{}, higherGroup, Group{Values: base.Values, LowerBound: true}, .1, Inconclusive},
 	} {
 		if got := c.rule.Regression(c.a, c.b, c.limit); got.Outcome != c.want {
 			t.Errorf("case %+v: got comparison %+v, want a comparison with the case's expected outcome", c, got)

@@ -23,7 +23,7 @@ func factorial(r *rand.Rand, sizes []int, spread noise, center func(levels []int
 		for _, size := range sizes {
 			levels, names, i = append(levels, i%size), append(names, strconv.Itoa(i%size)), i/size
 		}
-		cells = append(cells, Cell{names, draw(r, 3, center(levels), spread)})
+		cells = append(cells, Cell{names, simulateGroup(r, 3, center(levels), spread)})
 	}
 	return cells
 }
@@ -38,35 +38,35 @@ func effectsOf(cells []Cell) []Effect {
 func TestLargestInjectedEffectRanksFirst(t *testing.T) {
 	const matrices = 200
 	r := rand.New(rand.NewPCG(40, 1))
-	rankedFirst, falsePositives := 0, 0
+	rankedFirstCount, falsePositives := 0, 0
 	for range matrices {
 		sizes := make([]int, 2+r.IntN(2))
-		injected := make([]float64, len(sizes))
-		largest := r.IntN(len(sizes))
+		injectedRatios := make([]float64, len(sizes))
+		largestAxis := r.IntN(len(sizes))
 		for axis := range sizes {
-			sizes[axis], injected[axis] = 2+r.IntN(2), 1+.3*r.Float64()
+			sizes[axis], injectedRatios[axis] = 2+r.IntN(2), 1+.3*r.Float64()
 		}
-		injected[largest] = 1.6 + r.Float64()
+		injectedRatios[largestAxis] = 1.6 + r.Float64()
 		sigma := .03 + .12*r.Float64()
 		spread := func(r *rand.Rand) float64 { return logNormal(sigma)(r) * withOutliers(r) }
 		effects := effectsOf(factorial(r, sizes, spread, func(levels []int) float64 {
 			center := 1000.0
 			for axis, level := range levels {
-				center *= math.Pow(injected[axis], float64(level)/float64(sizes[axis]-1))
+				center *= math.Pow(injectedRatios[axis], float64(level)/float64(sizes[axis]-1))
 			}
 			return center
 		}))
-		if effects[0].Axis == largest && effects[0].Outcome == Better {
-			rankedFirst++
+		if effects[0].Axis == largestAxis && effects[0].Outcome == Better {
+			rankedFirstCount++
 		}
-		withoutEffect := effectsOf(factorial(r, sizes, spread, func([]int) float64 { return 1000 }))
-		if slices.ContainsFunc(withoutEffect, func(e Effect) bool { return e.Differs() || len(e.Given) > 0 }) {
+		nullEffects := effectsOf(factorial(r, sizes, spread, func([]int) float64 { return 1000 }))
+		if slices.ContainsFunc(nullEffects, func(e Effect) bool { return e.Differs() || len(e.Given) > 0 }) {
 			falsePositives++
 		}
 	}
 	t.Logf("the largest effect ranks first and is significant in %d of %d matrices; %d matrices have a false positive",
-		rankedFirst, matrices, falsePositives)
-	if rankedFirst < matrices*95/100 || falsePositives > matrices*5/100 {
+		rankedFirstCount, matrices, falsePositives)
+	if rankedFirstCount < matrices*95/100 || falsePositives > matrices*5/100 {
 		t.Fail()
 	}
 }

@@ -11,9 +11,9 @@ import (
 // between rounds, and each measurement has 10% independent noise.
 func runUntilConclusive(random *rand.Rand, rule Rule, factor float64, rounds int) (c Comparison, a, b Group) {
 	for round := 1; round <= rounds && (round == 1 || c.Outcome == Inconclusive); round++ {
-		host := 0.5 * random.NormFloat64()
-		a.Values = append(a.Values, math.Exp(host+0.1*random.NormFloat64()))
-		b.Values = append(b.Values, factor*math.Exp(host+0.1*random.NormFloat64()))
+		hostOffset := 0.5 * random.NormFloat64()
+		a.Values = append(a.Values, math.Exp(hostOffset+0.1*random.NormFloat64()))
+		b.Values = append(b.Values, factor*math.Exp(hostOffset+0.1*random.NormFloat64()))
 		a.Rounds, a.Final = append(a.Rounds, round), round == rounds
 		b.Rounds, b.Final = a.Rounds, a.Final
 		c = rule.Compare(a, b)
@@ -42,7 +42,8 @@ func TestPairedComparisonKeepsErrorRatesWithEarlyStopping(t *testing.T) {
 			if got.Outcome == c.outcome {
 				n++
 			}
-			if p, excludes := rule.P(a, b), got.Low > 1 || got.High < 1; excludes && p > 0.051 || !excludes && p < 0.049 {
+			if p, excludesOne := rule.P(a, b), got.Low > 1 || got.High < 1; excludesOne && p > 0.051 ||
+				!excludesOne && p < 0.049 {
 				t.Fatalf("%s: p = %g is inconsistent with the confidence interval %s", c.name, p, got.Bounds())
 			}
 		}

@@ -12,43 +12,44 @@ import (
 // of 12 rounds. Each round measures three clusters: two run the baseline build (the second is a control), and one runs
 // the candidate build.
 type blockNoise struct {
-	name      string
-	round     float64 // standard deviation of one measurement
-	cluster   float64 // standard deviation of an offset that is constant for one cluster within a block
-	stalls    float64 // probability that a measurement has a large, one-sided error
-	neighbour bool    // a noisy neighbor triples the noise in half of the blocks
-	candidate float64 // standard deviation of an additional per-block offset of the candidate build
+	name             string
+	measurementSigma float64 // standard deviation of one measurement
+	clusterSigma     float64 // standard deviation of an offset that is constant for one cluster within a block
+	stallProbability float64 // probability that a measurement has a large, one-sided error
+	noisyNeighbor    bool    // a noisy neighbor triples the noise in half of the blocks
+	candidateSigma   float64 // standard deviation of an additional per-block offset of the candidate build
 }
 
-func blockNoises() []blockNoise {
+func noiseModels() []blockNoise {
 	return []blockNoise{
-		{name: "normal", round: 0.1},
-		{name: "constant offset per cluster", round: 0.02, cluster: 0.05},
-		{name: "stalls and a noisy neighbor", round: 0.05, cluster: 0.01, stalls: 0.1, neighbour: true},
-		{name: "noisy candidate", round: 0.03, candidate: 0.05},
+		{name: "normal", measurementSigma: 0.1},
+		{name: "constant offset per cluster", measurementSigma: 0.02, clusterSigma: 0.05},
+		{name: "stalls and a noisy neighbor", measurementSigma: 0.05, clusterSigma: 0.01, stallProbability: 0.1,
+			noisyNeighbor: true},
+		{name: "noisy candidate", measurementSigma: 0.03, candidateSigma: 0.05},
 	}
 }
 
 // block simulates one block in which the candidate differs from the baseline by effect.
 func (n blockNoise) block(r *rand.Rand, effect float64) Block {
 	scale := 1.0
-	if n.neighbour && r.IntN(2) == 0 {
+	if n.noisyNeighbor && r.IntN(2) == 0 {
 		scale = 3
 	}
-	var arms [3][12]float64
-	for a := range arms {
-		offset := n.cluster * r.NormFloat64()
+	var clusterValues [3][12]float64
+	for a := range clusterValues {
+		offset := n.clusterSigma * r.NormFloat64()
 		if a == 2 {
-			offset += effect + n.candidate*r.NormFloat64()
+			offset += effect + n.candidateSigma*r.NormFloat64()
 		}
-		for i := range arms[a] {
-			arms[a][i] = offset + scale*n.round*r.NormFloat64()
-			if r.Float64() < n.stalls {
-				arms[a][i] += r.ExpFloat64()
+		for i := range clusterValues[a] {
+			clusterValues[a][i] = offset + scale*n.measurementSigma*r.NormFloat64()
+			if r.Float64() < n.stallProbability {
+				clusterValues[a][i] += r.ExpFloat64()
 			}
 		}
 	}
-	return NewBlock(arms[0][:], arms[1][:], arms[2][:])
+	return NewBlock(clusterValues[0][:], clusterValues[1][:], clusterValues[2][:])
 }
 
 // analysesMax is the maximum number of interim analyses in a simulated experiment. An analysis follows each block.
@@ -77,18 +78,18 @@ func (n blockNoise) outcomeRate(want GateOutcome, effect, limit float64, experim
 func TestSequenceErrorRatesWithInterimAnalyses(t *testing.T) {
 	race.SkipSequential(t)
 	limit := math.Log(1.1)
-	for _, n := range blockNoises() {
-		alarms, passes := n.outcomeRate(GateRegression, 0, 0, 400), n.outcomeRate(GatePass, limit, limit, 400)
+	for _, n := range noiseModels() {
+		falseAlarms, passes := n.outcomeRate(GateRegression, 0, 0, 400), n.outcomeRate(GatePass, limit, limit, 400)
 		t.Logf("%s: false alarm rate with a limit of 0: %.1f%%; false pass rate with an effect at the limit: %.1f%%", n.name,
-			100*alarms, 100*passes)
+			100*falseAlarms, 100*passes)
 		// If nearly all noise comes from the candidate build, the control measurements overstate the degrees of freedom, so
 		// allow higher error rates.
-		slack := 1.0
-		if n.candidate > 0 {
-			slack = 3
+		tolerance := 1.0
+		if n.candidateSigma > 0 {
+			tolerance = 3
 		}
-		if alarms > slack*FalseAlarmRate || passes > slack*sequenceAlpha/2 {
-			t.Errorf("%s: the false alarm rate or the false pass rate exceeds %v times its nominal value", n.name, slack)
+		if falseAlarms > tolerance*FalseAlarmRate || passes > tolerance*sequenceAlpha/2 {
+			t.Errorf("%s: the false alarm rate or the false pass rate exceeds %v times its nominal value", n.name, tolerance)
 		}
 	}
 }
@@ -97,26 +98,27 @@ func TestSequenceErrorRatesWithInterimAnalyses(t *testing.T) {
 func TestLargeRegressionShortcutStaysWithinFalseAlarmBudget(t *testing.T) {
 	race.SkipSequential(t)
 	const experiments, metrics = 200_000, 13
-	r, alarms := rand.New(rand.NewPCG(3, 4)), 0
+	r, falseAlarms := rand.New(rand.NewPCG(3, 4)), 0
 	for range experiments {
 		var blocks []Block
 		for len(blocks) == 0 || blocks[len(blocks)-1].Effect > 0 { // a negative effect in any block rules out the shortcut
 			// The noise is so large that the shortcut's minimum slowdown (grossRatioMin) never applies.
 			a, b, c := 100*r.NormFloat64(), 100*r.NormFloat64(), 100*r.NormFloat64()
 			if blocks = append(blocks, Block{c - (a+b)/2, a - b}); NewSequence(blocks).gross(0, metrics) {
-				alarms++
+				falseAlarms++
 				break
 			}
 		}
 	}
-	if got, bound := metrics*float64(alarms)/experiments, (1-intervalShare)*FalseAlarmRate; got > bound || alarms == 0 {
+	if got, bound := metrics*float64(falseAlarms)/experiments, (1-intervalShare)*FalseAlarmRate; got > bound ||
+		falseAlarms == 0 {
 		t.Errorf("got a false alarm rate of %.4f, want above 0 and at most %.4f", got, bound)
 	}
 }
 
 func TestSequencePassesIdenticalBuildsAndDetectsSlowdown(t *testing.T) {
 	limit := math.Log(1.1)
-	for _, n := range blockNoises() {
+	for _, n := range noiseModels() {
 		if got := n.outcomeRate(GatePass, 0, limit, 100); got < 0.95 {
 			t.Errorf("%s: identical builds pass in %.0f%% of the experiments, want at least 95%%", n.name, 100*got)
 		}
@@ -130,7 +132,7 @@ func TestSequencePassesIdenticalBuildsAndDetectsSlowdown(t *testing.T) {
 // the interim analyses, the noise in this test would leave more than 10% of the experiments inconclusive.
 func TestFinalAnalysisIsConclusiveOnNoisyHost(t *testing.T) {
 	race.SkipSequential(t)
-	n, limit := blockNoise{cluster: 0.09}, math.Log(1.1)
+	n, limit := blockNoise{clusterSigma: 0.09}, math.Log(1.1)
 	passes, detections := n.outcomeRate(GatePass, 0, limit, 400), n.outcomeRate(GateRegression, math.Log(1.2), limit, 400)
 	t.Logf("pass rate of identical builds: %.1f%%; detection rate of a 20%% slowdown: %.1f%%", 100*passes, 100*detections)
 	if passes < 0.95 || detections < 0.93 {

@@ -17,8 +17,8 @@ func TestLineFitsTheTerminal(t *testing.T) {
 		l.width = func() int { return width }
 		out.Reset()
 		l.Show(strings.Repeat("µ", 200))
-		shown := strings.TrimPrefix(out.String(), "\r\x1b[K")
-		if got := utf8.RuneCountInString(shown); got != width-1 || strings.Contains(shown, "\n") {
+		visibleText := strings.TrimPrefix(out.String(), "\r\x1b[K")
+		if got := utf8.RuneCountInString(visibleText); got != width-1 || strings.Contains(visibleText, "\n") {
 			t.Errorf("terminal with %d columns: got %d characters, want a single line that leaves the last column empty", width,
 				got)
 		}
@@ -36,10 +36,10 @@ func TestLineFitsTheTerminal(t *testing.T) {
 func TestPlainLinesBecomeLessFrequent(t *testing.T) {
 	var out bytes.Buffer
 	l := New(&out, false)
-	at := l.started
-	l.now = func() time.Time { return at }
+	currentTime := l.started
+	l.now = func() time.Time { return currentTime }
 	for second := 1; second <= 86_400; second++ {
-		at = at.Add(time.Second)
+		currentTime = currentTime.Add(time.Second)
 		l.Show("status")
 		if lines := strings.Count(out.String(), "\n"); second == 60 && lines != 60 {
 			t.Errorf("got %d lines in the first minute, want 60", lines)

@@ -16,9 +16,9 @@ import (
 )
 
 // encodeUTF16 encodes text as Windows does: in UTF-16 with CRLF line endings, and optionally with a byte order mark.
-func encodeUTF16(text string, order binary.AppendByteOrder, mark bool) []byte {
+func encodeUTF16(text string, order binary.AppendByteOrder, withBOM bool) []byte {
 	var raw []byte
-	if mark {
+	if withBOM {
 		text = "\ufeff" + text
 	}
 	for _, unit := range utf16.Encode([]rune(strings.ReplaceAll(text, "\n", "\r\n"))) {
@@ -115,8 +115,8 @@ func TestFilesExceedingLimitsAreRejectedEarly(t *testing.T) {
 			if !errors.As(err, &fileErr) || !errors.Is(err, c.want) || fileErr.Line != c.line {
 				t.Errorf("got %#v, want %v in line %d", err, c.want, c.line)
 			}
-			if allocated := (after.TotalAlloc - before.TotalAlloc) >> 20; allocated > 100 {
-				t.Errorf("allocated %d MiB, want at most 100", allocated)
+			if allocatedMiB := (after.TotalAlloc - before.TotalAlloc) >> 20; allocatedMiB > 100 {
+				t.Errorf("allocated %d MiB, want at most 100", allocatedMiB)
 			}
 		})
 	}
@@ -145,8 +145,8 @@ func TestReadRejectsOversizedFileEarly(t *testing.T) {
 	if !errors.Is(err, errTooLong) || !strings.Contains(err.Error(), "128 KiB") {
 		t.Errorf("got %v, want %v", err, errTooLong)
 	}
-	if allocated := (after.TotalAlloc - before.TotalAlloc) >> 20; allocated > 2 {
-		t.Errorf("allocated %d MiB, want at most 2", allocated)
+	if allocatedMiB := (after.TotalAlloc - before.TotalAlloc) >> 20; allocatedMiB > 2 {
+		t.Errorf("allocated %d MiB, want at most 2", allocatedMiB)
 	}
 }
 
@@ -161,7 +161,7 @@ func FuzzDocument(f *testing.F) {
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		begun := time.Now()
+		start := time.Now()
 		watchdog := time.AfterFunc(10*time.Second, func() { panic(fmt.Sprintf("timed out on %q", raw)) })
 		defer watchdog.Stop()
 		text, err := Document(raw, 1)
@@ -170,8 +170,8 @@ func FuzzDocument(f *testing.F) {
 			_ = yaml.Unmarshal(text, &decoded) // the text may be invalid YAML
 		}
 		runtime.ReadMemStats(&after)
-		if allocated := (after.TotalAlloc - before.TotalAlloc) >> 20; allocated > 100 {
-			t.Errorf("%d bytes of input allocated %d MiB in %v", len(raw), allocated, time.Since(begun))
+		if allocatedMiB := (after.TotalAlloc - before.TotalAlloc) >> 20; allocatedMiB > 100 {
+			t.Errorf("%d bytes of input allocated %d MiB in %v", len(raw), allocatedMiB, time.Since(start))
 		}
 	})
 }

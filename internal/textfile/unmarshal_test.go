@@ -8,9 +8,9 @@ import (
 )
 
 // customSize is a type with its own text parser, which accepts any input.
-type size int
+type customSize int
 
-func (s *size) UnmarshalText([]byte) error { return nil }
+func (s *customSize) UnmarshalText([]byte) error { return nil }
 
 type Limits struct {
 	Keys int `yaml:"keys"`
@@ -22,7 +22,7 @@ type settings struct {
 	Share   float64           `yaml:"share" unit:"share"`
 	Shares  []float64         `yaml:"shares" unit:"share"`
 	Factor  float64           `yaml:"factor"`
-	Payload size              `yaml:"payload"`
+	Payload customSize        `yaml:"payload"`
 	Wait    time.Duration     `yaml:"wait"`
 	Points  []int             `yaml:"points"`
 	Closed  *Limits           `yaml:"closed"`
@@ -34,7 +34,7 @@ type settings struct {
 // The YAML decoder would silently truncate 2.5 to an integer, or split 20,000 at the comma. Unmarshal must reject such
 // input. A case with an empty want is valid input.
 func TestUnmarshalRejectsInputThatDecoderMisreads(t *testing.T) {
-	const notAName = ": a key must be the name of a setting"
+	const invalidKeyHint = ": a key must be the name of a setting"
 	for _, c := range []struct {
 		text string
 		line int
@@ -59,14 +59,14 @@ func TestUnmarshalRejectsInputThatDecoderMisreads(t *testing.T) {
 		{"names: {a: 1,500}", 1, `"1,500": ` + commaHint},
 		{"shares: [0,01]", 1, `"0,01": ` + commaHint},
 		{"closed: {keys: 20, 000}", 1, `unknown key "closed.000": ` + commaHint},
-		{"runs: 1\n7: 1", 2, `unknown key "7"` + notAName},
-		{"closed:\n  keys: 1\n  true: 1", 3, `unknown key "closed.true"` + notAName},
-		{"closed: {null: 1}", 1, `unknown key "closed.null"` + notAName},
-		{"closed:\n  ? 1.5\n  : 1", 2, `unknown key "closed.1.5"` + notAName},
-		{"peers: {1: {2: 3}}", 1, `unknown key "peers.1.2"` + notAName},
-		{"closed: !!map {1: 2}", 1, `unknown key "closed.1"` + notAName},
-		{"names: &x {1: 2}\nclosed: *x", 1, `unknown key "closed.1"` + notAName},
-		{"names: &x {1: 2}\nclosed: {<<: *x}", 1, `unknown key "closed.1"` + notAName},
+		{"runs: 1\n7: 1", 2, `unknown key "7"` + invalidKeyHint},
+		{"closed:\n  keys: 1\n  true: 1", 3, `unknown key "closed.true"` + invalidKeyHint},
+		{"closed: {null: 1}", 1, `unknown key "closed.null"` + invalidKeyHint},
+		{"closed:\n  ? 1.5\n  : 1", 2, `unknown key "closed.1.5"` + invalidKeyHint},
+		{"peers: {1: {2: 3}}", 1, `unknown key "peers.1.2"` + invalidKeyHint},
+		{"closed: !!map {1: 2}", 1, `unknown key "closed.1"` + invalidKeyHint},
+		{"names: &x {1: 2}\nclosed: *x", 1, `unknown key "closed.1"` + invalidKeyHint},
+		{"names: &x {1: 2}\nclosed: {<<: *x}", 1, `unknown key "closed.1"` + invalidKeyHint},
 		{"closed: &x {<<: *x}", 0, errMultiplied.Error()},
 	} {
 		err := Unmarshal([]byte(c.text), &settings{})

@@ -3,7 +3,7 @@ package textfile
 import "testing"
 
 func TestDocumentRejectsUnsupportedVersion(t *testing.T) {
-	const newer = ": upgrade raftmark to read this file"
+	const upgradeHint = ": upgrade raftmark to read this file"
 	for text, want := range map[string]string{
 		"":                               "",
 		"node: 1\n":                      "",
@@ -13,8 +13,8 @@ func TestDocumentRejectsUnsupportedVersion(t *testing.T) {
 		"raft:\n  version: 9\n":          "", // not a top-level key
 		"version: [\n":                   "", // the decoder reports the syntax error later
 		"- version: 9\n":                 "",
-		"node: 1\nversion: 3\nnew: x\n":  "version: found 3, this raftmark reads versions 1 to 2" + newer,
-		"{\n\"pid\": 3, \"version\": 7}": "version: found 7, this raftmark reads versions 1 to 2" + newer,
+		"node: 1\nversion: 3\nnew: x\n":  "version: found 3, this raftmark reads versions 1 to 2" + upgradeHint,
+		"{\n\"pid\": 3, \"version\": 7}": "version: found 7, this raftmark reads versions 1 to 2" + upgradeHint,
 		"a: 1\nversion: 0\n":             "version: found 0, this raftmark reads versions 1 to 2",
 		"a: 1\nversion: new\n":           "version: found new, this raftmark reads versions 1 to 2",
 		"a: 1\nversion: 1.5\n":           "version: found 1.5, this raftmark reads versions 1 to 2",
@@ -29,7 +29,7 @@ func TestDocumentRejectsUnsupportedVersion(t *testing.T) {
 		if err.Error() != want {
 			t.Errorf("%q: got %q, want %q", text, err, want)
 		}
-		if refused, ok := err.(*Error); !ok || refused.Line != 2 { //nolint:errorlint // Document wraps nothing
+		if versionErr, ok := err.(*Error); !ok || versionErr.Line != 2 { //nolint:errorlint // Document wraps nothing
 			t.Errorf("%q: got %#v, want an *Error in line 2", text, err)
 		}
 	}

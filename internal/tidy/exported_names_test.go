@@ -21,25 +21,25 @@ import (
 
 // exportedAPI is the API that other modules can use: everything that a package outside internal/ exports, and the types
 // that are reachable from those exports.
-type exported struct {
+type exportedAPI struct {
 	// entries maps each name to its description. For example, "raft.Core.Tick" maps to "pointer method func()".
 	entries map[string]string
-	// public maps a type to the name that other modules use for it: the type's own name, or the name of an alias.
-	public map[*types.TypeName]string
+	// publicNames maps a type to the name that other modules use for it: the type's own name, or the name of an alias.
+	publicNames map[*types.TypeName]string
 	// aliases maps the other names of a type to its public name.
 	aliases map[string]string
 	// isInternalEntry marks the entries of types that are defined below internal/. Such a type may gain fields and
 	// methods, but must keep those that were released.
-	internal map[string]bool
-	// hidden lists the types that other modules can receive but cannot name.
-	hidden []*types.TypeName
+	isInternalEntry map[string]bool
+	// unnameableTypes lists the types that other modules can receive but cannot name.
+	unnameableTypes []*types.TypeName
 }
 
-// describe returns the API that the packages export.
-func describe(packages []*types.Package) *exported {
-	e := &exported{
-		entries: map[string]string{}, public: map[*types.TypeName]string{}, aliases: map[string]string{},
-		internal: map[string]bool{},
+// describeAPI returns the API that the packages export.
+func describeAPI(packages []*types.Package) *exportedAPI {
+	e := &exportedAPI{
+		entries: map[string]string{}, publicNames: map[*types.TypeName]string{}, aliases: map[string]string{},
+		isInternalEntry: map[string]bool{},
 	}
 	eachName := func(f func(name string, o types.Object)) {
 		for _, pkg := range packages {
@@ -51,53 +51,54 @@ func describe(packages []*types.Package) *exported {
 		}
 	}
 	eachName(func(name string, o types.Object) {
-		if defined := definition(o); defined != nil && (defined == o || e.public[defined] == "") {
-			e.public[defined] = name
+		if declaration := definition(o); declaration != nil && (declaration == o || e.publicNames[declaration] == "") {
+			e.publicNames[declaration] = name
 		}
 	})
 	eachName(func(name string, o types.Object) {
-		defined := definition(o)
-		if known := e.public[defined]; known != name && known != "" {
-			e.aliases[name] = known
+		declaration := definition(o)
+		if publicName := e.publicNames[declaration]; publicName != name && publicName != "" {
+			e.aliases[name] = publicName
 		}
 		e.add(name, o)
-		if defined != nil && isInternal(defined.Pkg()) { // an earlier API list may use the internal name
-			internalName := relativePath(defined.Pkg()) + "." + defined.Name()
-			e.aliases[internalName] = e.public[defined]
-			e.addType(internalName, defined)
+		if declaration != nil && isInternal(declaration.Pkg()) { // an earlier API list may use the internal name
+			internalName := relativePath(declaration.Pkg()) + "." + declaration.Name()
+			e.aliases[internalName] = e.publicNames[declaration]
+			e.addType(internalName, declaration)
 		}
 	})
-	for len(e.hidden) > 0 {
-		t := e.hidden[0]
-		e.hidden = e.hidden[1:]
+	for len(e.unnameableTypes) > 0 {
+		t := e.unnameableTypes[0]
+		e.unnameableTypes = e.unnameableTypes[1:]
 		e.addType(relativePath(t.Pkg())+"."+t.Name(), t)
 	}
 	return e
 }
 
-// broken returns an error that lists the differences between the current API and the promised API (the released names
-// and the declared additions).
-func (e *exported) broken(promises promise.Promises) error {
+// checkPromises returns an error that lists the differences between the current API and the promised API (the released
+// names and the declared additions).
+func (e *exportedAPI) checkPromises(promises promise.Promises) error {
 	current := maps.Clone(e.entries)
-	maps.DeleteFunc(current, func(name, _ string) bool { return e.internal[name] && !promises.Has(name) })
+	maps.DeleteFunc(current, func(name, _ string) bool { return e.isInternalEntry[name] && !promises.Has(name) })
 	return promises.Broken(current, e.compatible)
 }
 
-const promoted = "promoted "
+const promotedPrefix = "promoted "
 
-var qualified = regexp.MustCompile(`[\w./-]+\.\w+`)
+var qualifiedName = regexp.MustCompile(`[\w./-]+\.\w+`)
 
 // compatible reports whether a changed description is compatible with the promised one. A type may move to another
 // package if an alias remains, a struct may become comparable, and a promoted field may become a direct field.
-func (e *exported) compatible(promised, actual string) bool {
-	promised = qualified.ReplaceAllStringFunc(promised, func(name string) string {
+func (e *exportedAPI) compatible(promised, actual string) bool {
+	promised = qualifiedName.ReplaceAllStringFunc(promised, func(name string) string {
 		return cmp.Or(e.aliases[name], name)
 	})
-	return promised == actual || promised == strings.Replace(actual, "comparable ", "", 1) || promised == promoted+actual
+	return promised == actual || promised == strings.Replace(actual, "comparable ", "", 1) ||
+		promised == promotedPrefix+actual
 }
 
-// compile returns the packages of the module in dir that other modules can import, sorted by path.
-func compile(dir string) ([]*types.Package, error) {
+// loadPublicPackages returns the packages of the module in dir that other modules can import, sorted by path.
+func loadPublicPackages(dir string) ([]*types.Package, error) {
 	list := exec.Command("go", "list", "-export", "-deps", "-f", "{{.ImportPath}}\t{{.Name}}\t{{.Export}}", "./...")
 	list.Dir = dir
 	var stderr bytes.Buffer
@@ -155,71 +156,71 @@ func definition(o types.Object) *types.TypeName {
 	return named.Origin().Obj()
 }
 
-func (e *exported) add(name string, o types.Object) {
+func (e *exportedAPI) add(name string, o types.Object) {
 	switch o := o.(type) {
 	case *types.TypeName:
 		e.addType(name, o)
 	case *types.Const:
-		e.entries[name] = "const " + e.text(o.Type())
+		e.entries[name] = "const " + e.typeText(o.Type())
 	case *types.Var:
-		e.entries[name] = "var " + e.text(o.Type())
+		e.entries[name] = "var " + e.typeText(o.Type())
 	default:
-		e.entries[name] = e.text(o.Type())
+		e.entries[name] = e.typeText(o.Type())
 	}
 }
 
 // addType adds a type with all its fields and methods, including promoted ones. An alias is described like the aliased
 // type, because callers cannot tell them apart.
-func (e *exported) addType(name string, o *types.TypeName) {
+func (e *exportedAPI) addType(name string, o *types.TypeName) {
 	t := types.Unalias(o.Type())
 	named, ok := t.(*types.Named)
 	if !ok {
-		e.entries[name] = "type = " + e.text(t)
+		e.entries[name] = "type = " + e.typeText(t)
 		return
 	}
-	add := func(member, what string) {
-		e.entries[name+member] = what
-		e.internal[name+member] = isInternal(named.Obj().Pkg()) && (member != "" || isInternal(o.Pkg()))
+	add := func(member, description string) {
+		e.entries[name+member] = description
+		e.isInternalEntry[name+member] = isInternal(named.Obj().Pkg()) && (member != "" || isInternal(o.Pkg()))
 	}
-	add("", "type "+e.parameters(named.TypeParams())+e.kind(named.Underlying()))
+	add("", "type "+e.typeParameters(named.TypeParams())+e.describeKind(named.Underlying()))
 	for _, field := range fieldNames(named, nil) {
 		found, path, _ := types.LookupFieldOrMethod(named, true, o.Pkg(), field)
 		if v, ok := found.(*types.Var); ok {
-			what := "field " + e.text(v.Type())
+			description := "field " + e.typeText(v.Type())
 			if len(path) > 1 {
-				what = promoted + what // unlike a direct field, it cannot be set in a struct literal
+				description = promotedPrefix + description // unlike a direct field, it cannot be set in a struct literal
 			}
-			add("."+field, what)
+			add("."+field, description)
 		}
 	}
 	for _, set := range []struct {
-		of   types.Type
-		kind string
+		receiver     types.Type
+		describeKind string
 	}{{types.NewPointer(named), "pointer method "}, {named, "method "}} {
-		for m := range types.NewMethodSet(set.of).Methods() {
+		for m := range types.NewMethodSet(set.receiver).Methods() {
 			if m.Obj().Exported() {
-				add("."+m.Obj().Name(), set.kind+e.text(m.Type()))
+				add("."+m.Obj().Name(), set.describeKind+e.typeText(m.Type()))
 			}
 		}
 	}
 }
 
-// kind describes an underlying type. The description says whether a struct is comparable and lists an interface's
-// methods, because changing either breaks users. It omits struct fields, which have separate entries, because adding a
-// field is compatible.
-func (e *exported) kind(under types.Type) string {
-	switch under := under.(type) {
+// describeKind describes an underlying type. The description says whether a struct is comparable and lists an
+// interface's methods, because changing either breaks users. It omits struct fields, which have separate entries,
+// because adding a field is compatible.
+func (e *exportedAPI) describeKind(underlying types.Type) string {
+	switch underlying := underlying.(type) {
 	case *types.Struct:
-		if types.Comparable(under) {
+		if types.Comparable(underlying) {
 			return "comparable struct"
 		}
 		return "struct"
 	case *types.Interface:
-		if !under.IsMethodSet() {
-			return e.text(under)
+		if !underlying.IsMethodSet() {
+			return e.typeText(underlying)
 		}
-		names := make([]string, 0, under.NumMethods())
-		for m := range under.Methods() {
+		names := make([]string, 0, underlying.NumMethods())
+		for m := range underlying.Methods() {
 			if !m.Exported() {
 				return "interface of this module"
 			}
@@ -228,7 +229,7 @@ func (e *exported) kind(under types.Type) string {
 		slices.Sort(names)
 		return "interface{" + strings.Join(names, ", ") + "}"
 	}
-	return e.text(under)
+	return e.typeText(underlying)
 }
 
 // fieldNames returns the names of the exported fields of t and of the types that it embeds.

@@ -22,12 +22,12 @@ func TestExportedNamesAreKept(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	packages, err := compile(root)
+	packages, err := loadPublicPackages(root)
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := describe(packages)
-	if err := e.broken(promises); err != nil {
+	e := describeAPI(packages)
+	if err := e.checkPromises(promises); err != nil {
 		t.Error(err)
 	}
 }
@@ -96,12 +96,12 @@ func TestAPIChangesAreReported(t *testing.T) {
 		{"a function that becomes a variable", "func Guard() *guard { return nil }", "var Guard func() *guard",
 			"raft.Guard: is var func()"},
 	}
-	var released strings.Builder
-	for name, what := range describe(typeCheck(t, releasedSource)).entries {
-		released.WriteString(name + ": " + what + "\n")
+	var releasedList strings.Builder
+	for name, description := range describeAPI(typeCheck(t, releasedSource)).entries {
+		releasedList.WriteString(name + ": " + description + "\n")
 	}
 	promises, err := promise.Read(fstest.MapFS{
-		promise.Released: {Data: []byte(released.String())}, promise.Additions: {},
+		promise.Released: {Data: []byte(releasedList.String())}, promise.Additions: {},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -111,9 +111,9 @@ func TestAPIChangesAreReported(t *testing.T) {
 			if !strings.Contains(releasedSource, c.old) {
 				t.Fatalf("releasedSource does not contain %q", c.old)
 			}
-			e := describe(typeCheck(t, strings.Replace(releasedSource, c.old, c.new, 1)))
+			e := describeAPI(typeCheck(t, strings.Replace(releasedSource, c.old, c.new, 1)))
 			var got []string
-			if err := e.broken(promises); err != nil {
+			if err := e.checkPromises(promises); err != nil {
 				got = strings.Split(err.Error(), "\n")
 			}
 			want := strings.Split(c.want, "\n")
@@ -132,7 +132,7 @@ func typeCheck(t *testing.T, source string) []*types.Package {
 	t.Helper()
 	const store = "package store\ntype Term uint64\ntype Entry struct { Index uint64 }\ntype Bare struct{}\n" +
 		"type Long struct { Index uint64 }\nfunc (Long) Size() int { return 0 }\n"
-	known := checkedPackages{}
+	checked := checkedPackages{}
 	for _, p := range []struct{ path, source string }{
 		{Module + "/internal/store", store},
 		{Module + "/raft", strings.Replace(source, "\n", "\nimport \""+Module+"/internal/store\"\nvar _ store.Term\n", 1)},
@@ -142,12 +142,12 @@ func typeCheck(t *testing.T, source string) []*types.Package {
 		if err != nil {
 			t.Fatal(err)
 		}
-		config := types.Config{Importer: known}
-		if known[p.path], err = config.Check(p.path, fset, []*ast.File{file}, nil); err != nil {
+		config := types.Config{Importer: checked}
+		if checked[p.path], err = config.Check(p.path, fset, []*ast.File{file}, nil); err != nil {
 			t.Fatal(err)
 		}
 	}
-	return []*types.Package{known[Module+"/raft"]}
+	return []*types.Package{checked[Module+"/raft"]}
 }
 
 // checkedPackages implements types.Importer with the packages checked so far.

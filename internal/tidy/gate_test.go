@@ -37,30 +37,30 @@ func TestWorkflowRunsEveryCIStep(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var jobs, defined []string
+	var jobs, definedSteps []string
 	if err := json.Unmarshal(out, &jobs); err != nil {
 		t.Fatalf("%s: %v", out, err)
 	}
-	definition := regexp.MustCompile(`(?m)^step_(\w+)\(\)`)
-	for _, step := range definition.FindAllStringSubmatch(repositoryFile(t, ".ci/run"), -1) {
-		defined = append(defined, step[1])
+	stepPattern := regexp.MustCompile(`(?m)^step_(\w+)\(\)`)
+	for _, step := range stepPattern.FindAllStringSubmatch(repositoryFile(t, ".ci/run"), -1) {
+		definedSteps = append(definedSteps, step[1])
 	}
-	run := slices.Compact(slices.Sorted(strings.FieldsSeq(strings.Join(jobs, " "))))
-	if slices.Sort(defined); len(defined) == 0 || !slices.Equal(run, defined) {
-		t.Errorf("the workflow's jobs run the steps %v, want all steps that .ci/run defines: %v", run, defined)
+	jobSteps := slices.Compact(slices.Sorted(strings.FieldsSeq(strings.Join(jobs, " "))))
+	if slices.Sort(definedSteps); len(definedSteps) == 0 || !slices.Equal(jobSteps, definedSteps) {
+		t.Errorf("the workflow's jobs run the steps %v, want all steps that .ci/run defines: %v", jobSteps, definedSteps)
 	}
 }
 
 // TestWorkflowsInstallTheLatestPatchOfGo checks that no workflow uses setup-go's go-version-file option. That option
 // installs exactly the version in go.mod, but goreleaser needs a later patch release.
 func TestWorkflowsInstallTheLatestPatchOfGo(t *testing.T) {
-	minor := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(repositoryFile(t, "go.mod"))[1]
-	latest := regexp.MustCompile(`go-version: "` + regexp.QuoteMeta(minor) + `"\s+check-latest: true`)
+	minorVersion := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(repositoryFile(t, "go.mod"))[1]
+	latestPatchPattern := regexp.MustCompile(`go-version: "` + regexp.QuoteMeta(minorVersion) + `"\s+check-latest: true`)
 	for _, name := range []string{"ci.yml", "release.yml", "scheduled.yml"} {
 		workflow := repositoryFile(t, ".github/workflows/"+name)
-		got, want := len(latest.FindAllString(workflow, -1)), strings.Count(workflow, "actions/setup-go@")
+		got, want := len(latestPatchPattern.FindAllString(workflow, -1)), strings.Count(workflow, "actions/setup-go@")
 		if got != want || want == 0 {
-			t.Errorf("%s: only %d of %d setup-go steps install the latest patch release of Go %s", name, got, want, minor)
+			t.Errorf("%s: only %d of %d setup-go steps install the latest patch release of Go %s", name, got, want, minorVersion)
 		}
 	}
 }

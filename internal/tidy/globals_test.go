@@ -17,13 +17,13 @@ func checkGlobals(t *Tree) []Violation {
 	var out []Violation
 	for _, dir := range t.Dirs() {
 		pkg := t.Packages[dir]
-		written := writtenGlobals(pkg)
+		writtenNames := writtenGlobals(pkg)
 		for _, f := range pkg.Files {
 			if f.Test {
 				continue
 			}
-			report := func(pos token.Pos, what string) {
-				out = append(out, Violation{Rule: "globals", Path: f.Path, Line: t.line(pos), What: what + " (L4)"})
+			report := func(pos token.Pos, problem string) {
+				out = append(out, Violation{Rule: "globals", Path: f.Path, Line: t.line(pos), What: problem + " (L4)"})
 			}
 			for _, decl := range f.AST.Decls {
 				switch d := decl.(type) {
@@ -33,7 +33,7 @@ func checkGlobals(t *Tree) []Violation {
 					}
 				case *ast.GenDecl:
 					if d.Tok == token.VAR {
-						checkVars(d, written, report)
+						checkVars(d, writtenNames, report)
 					}
 				}
 			}
@@ -43,7 +43,7 @@ func checkGlobals(t *Tree) []Violation {
 }
 
 // checkVars reports the mutable variables of one declaration.
-func checkVars(d *ast.GenDecl, written map[string]bool, report func(token.Pos, string)) {
+func checkVars(d *ast.GenDecl, writtenNames map[string]bool, report func(token.Pos, string)) {
 	for _, spec := range d.Specs {
 		v, ok := spec.(*ast.ValueSpec)
 		if !ok || hasEmbedDirective(d.Doc) || hasEmbedDirective(v.Doc) {
@@ -57,8 +57,8 @@ func checkVars(d *ast.GenDecl, written map[string]bool, report func(token.Pos, s
 			if i < len(v.Values) {
 				value = v.Values[i]
 			}
-			if what := mutableReason(name, v.Type, value, written); what != "" {
-				report(name.Pos(), "package-level variable "+name.Name+" "+what+
+			if problem := mutableReason(name, v.Type, value, writtenNames); problem != "" {
+				report(name.Pos(), "package-level variable "+name.Name+" "+problem+
 					": keep state in a value that a constructor returns")
 			}
 		}
@@ -79,10 +79,10 @@ func hasEmbedDirective(doc *ast.CommentGroup) bool {
 }
 
 // mutableReason returns the reason why the variable does not count as a constant, or "".
-func mutableReason(name *ast.Ident, typ, value ast.Expr, written map[string]bool) string {
+func mutableReason(name *ast.Ident, typ, value ast.Expr, writtenNames map[string]bool) string {
 	isError := isErrorValue(value)
 	switch {
-	case written[name.Name]:
+	case writtenNames[name.Name]:
 		return "is written to after its declaration"
 	case value == nil:
 		return "has no initializer"
@@ -143,26 +143,26 @@ func writtenGlobals(pkg *Package) map[string]bool {
 			}
 		}
 	}
-	written := map[string]bool{}
+	writtenNames := map[string]bool{}
 	for _, f := range pkg.Files {
 		if f.Test {
 			continue
 		}
 		for _, decl := range f.AST.Decls {
 			if fn, ok := decl.(*ast.FuncDecl); ok && fn.Body != nil {
-				writtenIn(fn, globals, written)
+				collectWrites(fn, globals, writtenNames)
 			}
 		}
 	}
-	return written
+	return writtenNames
 }
 
 // collectWrites finds the package-level variables that fn modifies, and adds their names to the set writtenNames.
-func writtenIn(fn *ast.FuncDecl, globals, written map[string]bool) {
-	shadowed := declaredIn(fn)
+func collectWrites(fn *ast.FuncDecl, globals, writtenNames map[string]bool) {
+	shadowedNames := localNames(fn)
 	markWritten := func(e ast.Expr) {
-		if name := rootName(e); globals[name] && !shadowed[name] {
-			written[name] = true
+		if name := rootName(e); globals[name] && !shadowedNames[name] {
+			writtenNames[name] = true
 		}
 	}
 	ast.Inspect(fn.Body, func(n ast.Node) bool {
@@ -188,8 +188,8 @@ func writtenIn(fn *ast.FuncDecl, globals, written map[string]bool) {
 	})
 }
 
-// declaredIn returns the names that fn declares anywhere: parameters, results, := and var.
-func declaredIn(fn *ast.FuncDecl) map[string]bool {
+// localNames returns the names that fn declares anywhere: parameters, results, := and var.
+func localNames(fn *ast.FuncDecl) map[string]bool {
 	names := map[string]bool{}
 	ast.Inspect(fn, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -249,19 +249,19 @@ func checkPanics(t *Tree) []Violation {
 			if !ok {
 				return true
 			}
-			what := ""
+			problem := ""
 			switch name := types.ExprString(call.Fun); {
 			case name == "panic":
-				what = "bare panic: use invariant.Check for a programming error, and return any other error"
+				problem = "bare panic: use invariant.Check for a programming error, and return any other error"
 			case name == "os.Exit" && path.Base(f.Path) != "main.go":
-				what = "os.Exit outside main.go: return an error, so that deferred cleanup runs"
+				problem = "os.Exit outside main.go: return an error, so that deferred cleanup runs"
 			case strings.HasPrefix(name, "log.Fatal"):
-				what = name + ": return an error, so that deferred cleanup runs"
+				problem = name + ": return an error, so that deferred cleanup runs"
 			case name == "slog.Default" || name == "slog.SetDefault":
-				what = name + ": take the logger from Options"
+				problem = name + ": take the logger from Options"
 			}
-			if what != "" {
-				out = append(out, Violation{Rule: "panics", Path: f.Path, Line: t.line(call.Pos()), What: what})
+			if problem != "" {
+				out = append(out, Violation{Rule: "panics", Path: f.Path, Line: t.line(call.Pos()), What: problem})
 			}
 			return true
 		})

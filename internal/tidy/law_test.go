@@ -21,9 +21,9 @@ type importRule struct {
 	Why   string
 }
 
-// coreAllowedImports lists the packages that the Raft core may import. They use no clocks, files, sockets or locks.
+// raftCoreAllowedImports lists the packages that the Raft core may import. They use no clocks, files, sockets or locks.
 // From math/rand/v2, the Raft core may use only seeded sources (see checkRandomness).
-var coreAllowedImports = []string{
+var raftCoreAllowedImports = []string{
 	"bytes", "cmp", "encoding/binary", "errors", "fmt", "hash/crc32", "iter", "math", "math/bits", "math/rand/v2",
 	"slices", "sort", "strconv", "strings",
 	"./internal/invariant", "./internal/valid", "./raft/quorum", "./raft/progress",
@@ -51,13 +51,13 @@ var (
 // conventions for imports.
 var importRules = []importRule{
 	{
-		Name: "L1", In: []string{"raft", "raft/quorum", "raft/progress", "internal/valid"}, Only: coreAllowedImports,
+		Name: "L1", In: []string{"raft", "raft/quorum", "raft/progress", "internal/valid"}, Only: raftCoreAllowedImports,
 		Why: "the core is pure: its only inputs are ticks, messages and a seeded random source, and it uses no I/O, " +
 			"locks, logging or goroutines",
 	},
 	{
 		Name: "L1", In: []string{"internal/node/simworld"},
-		Only: append([]string{"maps", "time", "./raft", "./raft/chronicle"}, coreAllowedImports...),
+		Only: append([]string{"maps", "time", "./raft", "./raft/chronicle"}, raftCoreAllowedImports...),
 		Why:  "the simulated world is pure, like the Raft core: the caller supplies time, randomness and the state machine",
 	},
 	{

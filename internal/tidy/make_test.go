@@ -14,16 +14,16 @@ import (
 	"testing"
 )
 
-// sandbox is a directory in which make runs the repository's Makefile, with shell scripts in place of programs.
-type sandbox struct {
+// makeSandbox is a directory in which make runs the repository's Makefile, with shell scripts in place of programs.
+type makeSandbox struct {
 	t   *testing.T
 	dir string
 }
 
-func newSandbox(t *testing.T) sandbox { return sandbox{t, t.TempDir()} }
+func newSandbox(t *testing.T) makeSandbox { return makeSandbox{t, t.TempDir()} }
 
 // script writes a shell script, and returns the command that runs it.
-func (s sandbox) script(name, text string) string {
+func (s makeSandbox) script(name, text string) string {
 	s.t.Helper()
 	if err := os.WriteFile(filepath.Join(s.dir, name), []byte("#!/bin/sh\n"+text+"\n"), 0o755); err != nil {
 		s.t.Fatal(err)
@@ -33,7 +33,7 @@ func (s sandbox) script(name, text string) string {
 
 // run returns the output of a command and whether it succeeded. The command does not inherit the user's make or git
 // settings.
-func (s sandbox) run(name string, args ...string) (output string, ok bool) {
+func (s makeSandbox) run(name string, args ...string) (output string, ok bool) {
 	s.t.Helper()
 	cmd := exec.CommandContext(s.t.Context(), name, args...)
 	cmd.Dir = s.dir
@@ -47,7 +47,7 @@ func (s sandbox) run(name string, args ...string) (output string, ok bool) {
 
 // make runs a Makefile target without building raftmark. It replaces the go command (the variable GO) with a no-op,
 // unless args set GO.
-func (s sandbox) make(args ...string) (output string, ok bool) {
+func (s makeSandbox) make(args ...string) (output string, ok bool) {
 	s.t.Helper()
 	checkout, err := filepath.Abs(root)
 	if err != nil {
@@ -64,20 +64,20 @@ func (s sandbox) make(args ...string) (output string, ok bool) {
 // generator fell behind its schedule, as happens on a busy CI host. This test uses fake summary files, in which each
 // reason is a finding. A test in package bench checks that .ci/smoke can read a real summary file.
 func TestSmokeTestToleratesOnlyLateLoadGenerator(t *testing.T) {
-	const late = "generator-late"
+	const generatorLate = "generator-late"
 	for name, c := range map[string]struct {
-		exit         int
+		exitCode     int
 		findings     []string
 		extraCommand string // a shell command that runs after the result is written
 		want         bool
 	}{
 		"valid result":                    {want: true},
-		"generator late":                  {exit: 5, findings: []string{late}, want: true},
-		"no write acknowledged":           {exit: 5, findings: []string{"none-acknowledged"}},
-		"generator late and no failover":  {exit: 5, findings: []string{late, "no-failover"}},
-		"generator late and a run error":  {exit: 1, findings: []string{late}},
-		"invalid result without a reason": {exit: 5},
-		"safety violation":                {exit: 6},
+		"generator late":                  {exitCode: 5, findings: []string{generatorLate}, want: true},
+		"no write acknowledged":           {exitCode: 5, findings: []string{"none-acknowledged"}},
+		"generator late and no failover":  {exitCode: 5, findings: []string{generatorLate, "no-failover"}},
+		"generator late and a run error":  {exitCode: 1, findings: []string{generatorLate}},
+		"invalid result without a reason": {exitCode: 5},
+		"safety violation":                {exitCode: 6},
 		"no report":                       {extraCommand: "rm -r out/report"},
 		"no summary":                      {extraCommand: "rm out/summary.json"},
 		"no result":                       {extraCommand: "exit 0"},
@@ -94,7 +94,7 @@ func TestSmokeTestToleratesOnlyLateLoadGenerator(t *testing.T) {
 			program := s.script("raftmark", fmt.Sprintf(`mkdir -p out/report; echo page >out/report/index.html
 				echo '%s' >out/summary.json
 				%s
-				echo results: out; exit %d`, summary, c.extraCommand, c.exit))
+				echo results: out; exit %d`, summary, c.extraCommand, c.exitCode))
 			if out, ok := s.make("bench-smoke", "BIN="+program); ok != c.want {
 				t.Errorf("make bench-smoke succeeded: %t, want %t\n%s", ok, c.want, out)
 			}
@@ -125,13 +125,13 @@ func TestReleaseCheckRequiresRefOtherThanHEAD(t *testing.T) {
 }
 
 func TestVulnCheckSkipsOnlyIfDefaultDatabaseIsUnreachable(t *testing.T) {
-	const unreachable = "echo fetching vulnerabilities: no such host; exit 1"
+	const unreachableScript = "echo fetching vulnerabilities: no such host; exit 1"
 	for name, c := range map[string]struct{ checker, setting, want string }{
 		"no vulnerability":                           {"exit 0", "", "passed"},
 		"vulnerability found":                        {"exit 3", "", "failed"},
-		"default database unreachable":               {unreachable, "", "skipped"},
-		"default database unreachable, but required": {unreachable, "RAFTMARK_REQUIRE_VULNDB=1", "failed"},
-		"custom database unreachable":                {unreachable, "GOVULNDB=file:///db", "failed"},
+		"default database unreachable":               {unreachableScript, "", "skipped"},
+		"default database unreachable, but required": {unreachableScript, "RAFTMARK_REQUIRE_VULNDB=1", "failed"},
+		"custom database unreachable":                {unreachableScript, "GOVULNDB=file:///db", "failed"},
 		"custom database reachable":                  {`test "$1 $2" = "-db file:///db"`, "GOVULNDB=file:///db", "passed"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -167,36 +167,36 @@ func TestTargetsFailIfTheyCannotListTheirTests(t *testing.T) {
 // go test passes if -run selects nothing, so a renamed test would silently drop out of a target or a workflow.
 func TestSelectedTestsExist(t *testing.T) {
 	tree := repository(t)
-	var declared []string
+	var declaredTests []string
 	for _, text := range tree.Texts {
 		if strings.HasSuffix(text.Path, "_test.go") && !inTestdata(text.Path) {
 			for _, m := range testFunction.FindAllSubmatch(text.Src, -1) {
-				declared = append(declared, string(m[1]))
+				declaredTests = append(declaredTests, string(m[1]))
 			}
 		}
 	}
-	selection, name := regexp.MustCompile(`[-.](?:run|bench) '([^']*)'`), regexp.MustCompile(`[A-Z]\w+`)
-	variable := regexp.MustCompile(`\$\([A-Z]+\)`)
-	checked := 0
+	flagPattern, name := regexp.MustCompile(`[-.](?:run|bench) '([^']*)'`), regexp.MustCompile(`[A-Z]\w+`)
+	makeVariable := regexp.MustCompile(`\$\([A-Z]+\)`)
+	patternCount := 0
 	for _, text := range tree.Texts {
 		if !slices.Contains([]string{"mk", ".ci", ".github/workflows"}, path.Dir(text.Path)) && text.Path != "Makefile" {
 			continue
 		}
-		for _, m := range selection.FindAllStringSubmatch(string(text.Src), -1) {
-			pattern := variable.ReplaceAllString(m[1], ".*")
+		for _, m := range flagPattern.FindAllStringSubmatch(string(text.Src), -1) {
+			pattern := makeVariable.ReplaceAllString(m[1], ".*")
 			pattern, _, _ = strings.Cut(strings.ReplaceAll(pattern, "$$", "$"), "/")
-			selects := regexp.MustCompile(pattern)
+			selector := regexp.MustCompile(pattern)
 			for _, alternative := range name.FindAllString(pattern, -1) {
-				checked++
-				if !slices.ContainsFunc(declared, func(test string) bool {
-					return strings.Contains(test, alternative) && selects.MatchString(test)
+				patternCount++
+				if !slices.ContainsFunc(declaredTests, func(test string) bool {
+					return strings.Contains(test, alternative) && selector.MatchString(test)
 				}) {
 					t.Errorf("%s: %s matches no test whose name contains %s", text.Path, m[0], alternative)
 				}
 			}
 		}
 	}
-	if checked == 0 {
+	if patternCount == 0 {
 		t.Error("found no -run or -bench pattern in the makefiles and workflows")
 	}
 }

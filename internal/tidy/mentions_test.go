@@ -17,20 +17,20 @@ var (
 
 // checkMentions finds tests that a Markdown file mentions but that do not exist.
 func checkMentions(t *Tree) []Violation {
-	declared := map[string]bool{}
+	declaredTests := map[string]bool{}
 	for _, text := range t.Texts {
 		if strings.HasSuffix(text.Path, "_test.go") && !inTestdata(text.Path) {
 			for _, m := range testFunction.FindAllSubmatch(text.Src, -1) {
-				declared[string(m[1])] = true
+				declaredTests[string(m[1])] = true
 			}
 		}
 	}
 	var out []Violation
-	t.eachProse(func(p string, number int, line []byte) {
+	t.eachProseLine(func(p string, lineNumber int, line []byte) {
 		for _, name := range testMention.FindAll(line, -1) {
-			if !declared[string(name)] {
+			if !declaredTests[string(name)] {
 				out = append(out, Violation{
-					Rule: "mentions", Path: p, Line: number, What: "names " + string(name) + ", which does not exist",
+					Rule: "mentions", Path: p, Line: lineNumber, What: "names " + string(name) + ", which does not exist",
 				})
 			}
 		}
@@ -41,7 +41,7 @@ func checkMentions(t *Tree) []Violation {
 // checkAnchors finds links to headings that do not exist, on the same page or on another one.
 func checkAnchors(t *Tree) []Violation {
 	anchors := map[string]map[string]bool{}
-	t.eachProse(func(p string, _ int, line []byte) {
+	t.eachProseLine(func(p string, _ int, line []byte) {
 		if title, ok := bytes.CutPrefix(line, []byte("#")); ok {
 			if anchors[p] == nil {
 				anchors[p] = map[string]bool{}
@@ -50,9 +50,9 @@ func checkAnchors(t *Tree) []Violation {
 		}
 	})
 	var out []Violation
-	t.eachProse(func(p string, number int, line []byte) {
+	t.eachProseLine(func(p string, lineNumber int, line []byte) {
 		for _, m := range markdownLink.FindAllSubmatch(line, -1) {
-			target, part, found := strings.Cut(string(m[1]), "#")
+			target, fragment, found := strings.Cut(string(m[1]), "#")
 			if !found || strings.Contains(target, "://") || (target != "" && path.Ext(target) != ".md") {
 				continue
 			}
@@ -60,9 +60,9 @@ func checkAnchors(t *Tree) []Violation {
 			if target != "" {
 				page = path.Join(path.Dir(p), target)
 			}
-			if !anchors[page][part] {
+			if !anchors[page][fragment] {
 				out = append(out, Violation{
-					Rule: "anchors", Path: p, Line: number, What: "link to #" + part + ", which is not a heading of " + page,
+					Rule: "anchors", Path: p, Line: lineNumber, What: "link to #" + fragment + ", which is not a heading of " + page,
 				})
 			}
 		}
@@ -71,16 +71,16 @@ func checkAnchors(t *Tree) []Violation {
 }
 
 // eachProseLine calls f with the path, number and content of each line of the Markdown files, skipping code blocks.
-func (t *Tree) eachProse(f func(p string, number int, line []byte)) {
+func (t *Tree) eachProseLine(f func(p string, lineNumber int, line []byte)) {
 	for _, text := range t.Texts {
 		if path.Ext(text.Path) != ".md" || inTestdata(text.Path) {
 			continue
 		}
-		code := false
+		inCodeBlock := false
 		for i, line := range bytes.Split(text.Src, []byte("\n")) {
 			if bytes.HasPrefix(bytes.TrimSpace(line), []byte("```")) {
-				code = !code
-			} else if !code {
+				inCodeBlock = !inCodeBlock
+			} else if !inCodeBlock {
 				f(text.Path, i+1, line)
 			}
 		}

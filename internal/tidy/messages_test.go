@@ -21,13 +21,13 @@ func TestStartupPageQuotesRealMessages(t *testing.T) {
 		t.Fatal(err)
 	}
 	// Messages are quoted in the first column of a table, or after the word "warning" or "warns".
-	places := regexp.MustCompile("(?m)^\\| `[^|]+|(?:warning|warns) `[^`]+`").FindAll(page, -1)
-	if len(places) < 30 {
-		t.Fatalf("found %d quotes, want at least 30", len(places))
+	quotedPassages := regexp.MustCompile("(?m)^\\| `[^|]+|(?:warning|warns) `[^`]+`").FindAll(page, -1)
+	if len(quotedPassages) < 30 {
+		t.Fatalf("found %d quotes, want at least 30", len(quotedPassages))
 	}
 	literals := append(nodeLiterals(repository(t)), syscall.EADDRINUSE.Error())
-	for _, place := range places {
-		for i, quote := range strings.Split(string(place), "`") {
+	for _, passage := range quotedPassages {
+		for i, quote := range strings.Split(string(passage), "`") {
 			if i%2 == 0 || strings.HasPrefix(quote, "KEY: VALUE") { // "KEY: VALUE" is a generic form, not a real message
 				continue
 			}
@@ -43,7 +43,7 @@ func TestStartupPageQuotesRealMessages(t *testing.T) {
 func nodeLiterals(tree *Tree) []string {
 	var literals []string
 	for dir, p := range tree.Packages {
-		if top, _, _ := strings.Cut(dir, "/"); top != "server" && top != "storage" && top != "transport" {
+		if topDir, _, _ := strings.Cut(dir, "/"); topDir != "server" && topDir != "storage" && topDir != "transport" {
 			continue
 		}
 		for _, f := range p.Files {

@@ -16,14 +16,14 @@ func checkNameable(t *Tree) []Violation {
 		if f.Test || f.AST.Name.Name == "main" || isInternalDir(pkg.Dir) {
 			return
 		}
-		internal := internalImports(f.AST)
+		internalPackages := internalImports(f.AST)
 		for _, decl := range f.AST.Decls {
 			for name, node := range exportedTypes(decl) {
-				eachTypeOf(node, func(from *ast.Ident, s *ast.SelectorExpr) {
-					if internal[from.Name] {
+				eachQualifiedType(node, func(pkgName *ast.Ident, s *ast.SelectorExpr) {
+					if internalPackages[pkgName.Name] {
 						out = append(out, Violation{Rule: "nameable", Path: f.Path, Line: t.line(s.Pos()), What: fmt.Sprintf(
 							"%s refers to %s.%s, which other modules cannot name: give it an alias in a public package, and use that",
-							name, from.Name, s.Sel.Name)})
+							name, pkgName.Name, s.Sel.Name)})
 					}
 				})
 			}
@@ -39,11 +39,11 @@ func isInternalDir(dir string) bool { return strings.Contains("/"+dir+"/", "/int
 func internalImports(f *ast.File) map[string]bool {
 	names := map[string]bool{}
 	for _, spec := range f.Imports {
-		imported, err := strconv.Unquote(spec.Path.Value)
-		if err != nil || !isInternalDir(imported) {
+		importPath, err := strconv.Unquote(spec.Path.Value)
+		if err != nil || !isInternalDir(importPath) {
 			continue
 		}
-		name := path.Base(imported)
+		name := path.Base(importPath)
 		if spec.Name != nil {
 			name = spec.Name.Name
 		}
@@ -54,37 +54,37 @@ func internalImports(f *ast.File) map[string]bool {
 
 // exportedTypes returns the type expressions of decl's exported names. It skips aliases, which are the recommended fix.
 func exportedTypes(decl ast.Decl) map[string]ast.Node {
-	found := map[string]ast.Node{}
+	typeExprs := map[string]ast.Node{}
 	switch d := decl.(type) {
 	case *ast.FuncDecl:
-		if d.Name.IsExported() && (d.Recv == nil || ast.IsExported(receiver(d))) {
-			found[d.Name.Name] = d.Type
+		if d.Name.IsExported() && (d.Recv == nil || ast.IsExported(receiverTypeName(d))) {
+			typeExprs[d.Name.Name] = d.Type
 		}
 	case *ast.GenDecl:
 		for _, spec := range d.Specs {
 			switch s := spec.(type) {
 			case *ast.TypeSpec:
 				if s.Name.IsExported() && !s.Assign.IsValid() {
-					found[s.Name.Name] = s.Type
+					typeExprs[s.Name.Name] = s.Type
 				}
 			case *ast.ValueSpec:
 				if s.Names[0].IsExported() && s.Type != nil {
-					found[s.Names[0].Name] = s.Type
+					typeExprs[s.Names[0].Name] = s.Type
 				}
 			}
 		}
 	}
-	return found
+	return typeExprs
 }
 
-// receiver returns the name of the type that a method belongs to.
-func receiver(d *ast.FuncDecl) string {
+// receiverTypeName returns the name of the type that a method belongs to.
+func receiverTypeName(d *ast.FuncDecl) string {
 	t := d.Recv.List[0].Type
 	if pointer, ok := t.(*ast.StarExpr); ok {
 		t = pointer.X
 	}
-	if generic, ok := t.(*ast.IndexExpr); ok {
-		t = generic.X
+	if genericType, ok := t.(*ast.IndexExpr); ok {
+		t = genericType.X
 	}
 	if name, ok := t.(*ast.Ident); ok {
 		return name.Name
@@ -94,19 +94,19 @@ func receiver(d *ast.FuncDecl) string {
 
 // eachQualifiedType calls f for every type of the form package.Name in the syntax node, skipping unexported struct
 // fields.
-func eachTypeOf(node ast.Node, f func(from *ast.Ident, s *ast.SelectorExpr)) {
+func eachQualifiedType(node ast.Node, f func(pkgName *ast.Ident, s *ast.SelectorExpr)) {
 	ast.Inspect(node, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.StructType:
 			for _, field := range n.Fields.List {
 				if len(field.Names) == 0 || field.Names[0].IsExported() {
-					eachTypeOf(field.Type, f)
+					eachQualifiedType(field.Type, f)
 				}
 			}
 			return false
 		case *ast.SelectorExpr:
-			if from, ok := n.X.(*ast.Ident); ok {
-				f(from, n)
+			if pkgName, ok := n.X.(*ast.Ident); ok {
+				f(pkgName, n)
 			}
 		}
 		return true

@@ -13,7 +13,7 @@ var pureDirs = []string{"raft", "raft/quorum", "raft/progress"}
 
 // mapRangeDirective starts a comment that allows a range over a map on the same line or the next. The rest of the
 // comment must explain why the iteration order has no effect.
-const mapRangeMark = "//tidy:unordered "
+const mapRangeDirective = "//tidy:unordered "
 
 // checkPurity finds sources of nondeterminism in the Raft core: goroutines, channels and ranges over maps.
 func checkPurity(t *Tree) []Violation {
@@ -29,13 +29,13 @@ func checkPurity(t *Tree) []Violation {
 			if f.Test {
 				continue
 			}
-			report := func(pos token.Pos, what string) {
-				out = append(out, Violation{Rule: "purity", Path: f.Path, Line: t.line(pos), What: what})
+			report := func(pos token.Pos, problem string) {
+				out = append(out, Violation{Rule: "purity", Path: f.Path, Line: t.line(pos), What: problem})
 			}
-			marks := markedLines(t, f)
+			allowedRangeLines := allowedLines(t, f)
 			ast.Inspect(f.AST, func(n ast.Node) bool {
 				if n != nil {
-					checkPureNode(n, info, marks[t.line(n.Pos())], report)
+					checkPureNode(n, info, allowedRangeLines[t.line(n.Pos())], report)
 				}
 				return true
 			})
@@ -44,69 +44,69 @@ func checkPurity(t *Tree) []Violation {
 	return out
 }
 
-func checkPureNode(n ast.Node, info *types.Info, marked bool, report func(token.Pos, string)) {
-	const why = "; the Raft core must be single-threaded (L1 and L5 in docs/architecture.md)"
+func checkPureNode(n ast.Node, info *types.Info, allowed bool, report func(token.Pos, string)) {
+	const explanation = "; the Raft core must be single-threaded (L1 and L5 in docs/architecture.md)"
 	switch n := n.(type) {
 	case *ast.GoStmt:
-		report(n.Pos(), "go statement"+why)
+		report(n.Pos(), "go statement"+explanation)
 	case *ast.SelectStmt:
-		report(n.Pos(), "select statement"+why)
+		report(n.Pos(), "select statement"+explanation)
 	case *ast.SendStmt:
-		report(n.Pos(), "channel send"+why)
+		report(n.Pos(), "channel send"+explanation)
 	case *ast.ChanType:
-		report(n.Pos(), "channel type"+why)
+		report(n.Pos(), "channel type"+explanation)
 	case *ast.RangeStmt:
 		tv, ok := info.Types[n.X]
 		if !ok || tv.Type == nil {
 			return
 		}
-		if _, isMap := tv.Type.Underlying().(*types.Map); isMap && !marked {
+		if _, isMap := tv.Type.Underlying().(*types.Map); isMap && !allowed {
 			report(n.Pos(), "range over a map: its order changes from run to run (L1); sort the keys, or mark the line "+
-				mapRangeMark+"with the reason why the order has no effect")
+				mapRangeDirective+"with the reason why the order has no effect")
 		}
 	}
 }
 
-// markedLines returns the lines on which a range over a map is allowed: each line with a mapRangeMark comment, and the
-// line after it.
-func markedLines(t *Tree, f *File) map[int]bool {
-	marked := map[int]bool{}
+// allowedLines returns the lines on which a range over a map is allowed: each line with a mapRangeDirective comment,
+// and the line after it.
+func allowedLines(t *Tree, f *File) map[int]bool {
+	allowed := map[int]bool{}
 	for _, group := range f.AST.Comments {
 		for _, c := range group.List {
-			if strings.HasPrefix(c.Text, mapRangeMark) && len(strings.TrimSpace(c.Text)) > len(mapRangeMark) {
-				marked[t.line(c.Pos())] = true
-				marked[t.line(c.Pos())+1] = true
+			if strings.HasPrefix(c.Text, mapRangeDirective) && len(strings.TrimSpace(c.Text)) > len(mapRangeDirective) {
+				allowed[t.line(c.Pos())] = true
+				allowed[t.line(c.Pos())+1] = true
 			}
 		}
 	}
-	return marked
+	return allowed
 }
 
 // typeChecker resolves the types in the packages of this module. It ignores type errors, which the compiler reports.
 type typeChecker struct {
-	tree *Tree
-	std  types.Importer
-	done map[string]*types.Package
+	tree         *Tree
+	stdImporter  types.Importer
+	checkedByDir map[string]*types.Package
 }
 
 func newTypeChecker(t *Tree) *typeChecker {
 	return &typeChecker{
-		tree: t,
-		std:  importer.ForCompiler(t.Fset, "gc", nil),
-		done: map[string]*types.Package{},
+		tree:         t,
+		stdImporter:  importer.ForCompiler(t.Fset, "gc", nil),
+		checkedByDir: map[string]*types.Package{},
 	}
 }
 
 // Import implements types.Importer.
 func (c *typeChecker) Import(p string) (*types.Package, error) {
-	if dir, ok := strings.CutPrefix(local(p), "./"); ok && c.tree.Packages[dir] != nil {
+	if dir, ok := strings.CutPrefix(moduleRelative(p), "./"); ok && c.tree.Packages[dir] != nil {
 		c.check(c.tree.Packages[dir])
-		return c.done[dir], nil
+		return c.checkedByDir[dir], nil
 	}
 	if strings.Contains(strings.SplitN(p, "/", 2)[0], ".") {
 		return types.NewPackage(p, p[strings.LastIndex(p, "/")+1:]), nil
 	}
-	return c.std.Import(p)
+	return c.stdImporter.Import(p)
 }
 
 func (c *typeChecker) check(pkg *Package) *types.Info {
@@ -118,10 +118,10 @@ func (c *typeChecker) check(pkg *Package) *types.Info {
 		}
 	}
 	conf := types.Config{Importer: c, Error: func(error) {}}
-	checked, err := conf.Check(Module+"/"+pkg.Dir, c.tree.Fset, files, info)
-	if err == nil || c.done[pkg.Dir] == nil {
-		checked.MarkComplete()
-		c.done[pkg.Dir] = checked
+	checkedPackage, err := conf.Check(Module+"/"+pkg.Dir, c.tree.Fset, files, info)
+	if err == nil || c.checkedByDir[pkg.Dir] == nil {
+		checkedPackage.MarkComplete()
+		c.checkedByDir[pkg.Dir] = checkedPackage
 	}
 	return info
 }

@@ -8,14 +8,14 @@ import (
 // randPath is the package whose top-level functions use the unseeded global source.
 const randPath = "math/rand/v2"
 
-// seeded lists the names in math/rand/v2 that define, create or use a seeded source.
-var seeded = map[string]bool{
+// seededNames lists the names in math/rand/v2 that define, create or use a seeded source.
+var seededNames = map[string]bool{
 	"Rand": true, "Source": true, "PCG": true, "ChaCha8": true, "Zipf": true,
 	"New": true, "NewPCG": true, "NewChaCha8": true, "NewZipf": true,
 }
 
 // globalSourceExemptions maps each directory that may use the global source to the justification.
-var unseeded = map[string]string{
+var globalSourceExemptions = map[string]string{
 	"transport/link": "reconnect jitter; runs on real sockets are not reproducible anyway",
 }
 
@@ -24,7 +24,7 @@ func checkRandomness(t *Tree) []Violation {
 	var out []Violation
 	t.eachFile(func(pkg *Package, f *File) {
 		name := importName(f, randPath)
-		if f.Test || name == "" || unseeded[pkg.Dir] != "" {
+		if f.Test || name == "" || globalSourceExemptions[pkg.Dir] != "" {
 			return
 		}
 		ast.Inspect(f.AST, func(n ast.Node) bool {
@@ -32,7 +32,7 @@ func checkRandomness(t *Tree) []Violation {
 			if !ok {
 				return true
 			}
-			if x, ok := sel.X.(*ast.Ident); ok && x.Name == name && !seeded[sel.Sel.Name] {
+			if x, ok := sel.X.(*ast.Ident); ok && x.Name == name && !seededNames[sel.Sel.Name] {
 				out = append(out, Violation{
 					Rule: "random", Path: f.Path, Line: t.line(sel.Pos()),
 					What: name + "." + sel.Sel.Name + " uses the global source: use a seeded one, so that runs are reproducible",

@@ -32,14 +32,14 @@ func Rules(localPaths ...string) []Rule {
 func Check(t *Tree, rules []Rule) []Violation {
 	var out []Violation
 	for _, r := range rules {
-		found := r.Check(t)
-		sort.SliceStable(found, func(i, j int) bool {
-			if found[i].Path != found[j].Path {
-				return found[i].Path < found[j].Path
+		violations := r.Check(t)
+		sort.SliceStable(violations, func(i, j int) bool {
+			if violations[i].Path != violations[j].Path {
+				return violations[i].Path < violations[j].Path
 			}
-			return found[i].Line < found[j].Line
+			return violations[i].Line < violations[j].Line
 		})
-		out = append(out, found...)
+		out = append(out, violations...)
 	}
 	return out
 }

@@ -65,8 +65,8 @@ func checkDocs(t *Tree) []Violation {
 		for _, f := range pkg.Files {
 			hasCode = hasCode || !f.Test
 			isDoc := path.Base(f.Path) == "doc.go"
-			report := func(line int, what string) {
-				out = append(out, Violation{Rule: "docs", Path: f.Path, Line: line, What: what})
+			report := func(line int, problem string) {
+				out = append(out, Violation{Rule: "docs", Path: f.Path, Line: line, What: problem})
 			}
 			switch {
 			case isDoc && f.AST.Doc == nil:
@@ -77,8 +77,8 @@ func checkDocs(t *Tree) []Violation {
 					report(docLinesMax, fmt.Sprintf("%d lines, maximum %d: move details to docs/ or to the code that they describe",
 						n, docLinesMax))
 				}
-				if !strings.HasPrefix(f.AST.Doc.Text(), docStart(f.AST.Name.Name, dir)) {
-					report(t.line(f.AST.Doc.Pos()), "the package comment does not start with "+docStart(f.AST.Name.Name, dir))
+				if !strings.HasPrefix(f.AST.Doc.Text(), docPrefix(f.AST.Name.Name, dir)) {
+					report(t.line(f.AST.Doc.Pos()), "the package comment does not start with "+docPrefix(f.AST.Name.Name, dir))
 				}
 			case f.AST.Doc != nil:
 				report(t.line(f.AST.Doc.Pos()), "package comment outside doc.go: move it to doc.go")
@@ -93,8 +93,8 @@ func checkDocs(t *Tree) []Violation {
 	return out
 }
 
-// docStart returns the words with which a package comment must start.
-func docStart(name, dir string) string {
+// docPrefix returns the words with which a package comment must start.
+func docPrefix(name, dir string) string {
 	if name == "main" {
 		return "Command " + path.Base(dir)
 	}
@@ -109,18 +109,18 @@ func checkNames(t *Tree) []Violation {
 	t.eachFile(func(pkg *Package, f *File) {
 		base := path.Base(f.Path)
 		stem := strings.TrimSuffix(strings.TrimSuffix(base, ".go"), "_test")
-		what := ""
+		problem := ""
 		switch {
 		case !snakeCase.MatchString(base):
-			what = "file name is not snake_case: name the file after its main type"
+			problem = "file name is not snake_case: name the file after its main type"
 		case stem == "types" && pkg.Dir != "raft":
-			what = "types.go: name the file after its main type"
+			problem = "types.go: name the file after its main type"
 		case stem == "util" || stem == "utils" || stem == "common" || stem == "helper" || stem == "helpers" ||
 			stem == "manager" || stem == "misc":
-			what = base + " is too generic: name the file after its subject"
+			problem = base + " is too generic: name the file after its subject"
 		}
-		if what != "" {
-			out = append(out, Violation{Rule: "names", Path: f.Path, Line: 1, What: what})
+		if problem != "" {
+			out = append(out, Violation{Rule: "names", Path: f.Path, Line: 1, What: problem})
 		}
 	})
 	return out
@@ -154,10 +154,10 @@ func checkText(t *Tree, localPaths []string) []Violation {
 	var out []Violation
 	for _, text := range t.Texts {
 		for i, line := range bytes.Split(text.Src, []byte("\n")) {
-			report := func(what string) {
-				out = append(out, Violation{Rule: "text", Path: text.Path, Line: i + 1, What: what})
+			report := func(problem string) {
+				out = append(out, Violation{Rule: "text", Path: text.Path, Line: i + 1, What: problem})
 			}
-			if m := unfinished.Find(line); m != nil {
+			if m := unfinishedMarker.Find(line); m != nil {
 				report(string(m) + ": finish the work, or document the limitation")
 			}
 			if m := homePath.Find(line); m != nil {
@@ -175,6 +175,6 @@ func checkText(t *Tree, localPaths []string) []Violation {
 
 var (
 	// The words are concatenated so that this file does not match the patterns.
-	unfinished = regexp.MustCompile(`\b(TO` + `DO|FIX` + `ME|XX` + `X|HA` + `CK)\b`)
-	homePath   = regexp.MustCompile(`/(home|Users)/[a-z][a-z0-9_.-]*/|/ro` + `ot/[a-z.]`)
+	unfinishedMarker = regexp.MustCompile(`\b(TO` + `DO|FIX` + `ME|XX` + `X|HA` + `CK)\b`)
+	homePath         = regexp.MustCompile(`/(home|Users)/[a-z][a-z0-9_.-]*/|/ro` + `ot/[a-z.]`)
 )

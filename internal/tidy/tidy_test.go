@@ -30,8 +30,8 @@ func repository(t *testing.T) *Tree {
 	return tree
 }
 
-// TestTree applies every rule to the repository.
-func TestTree(t *testing.T) {
+// TestRepositoryFollowsAllRules applies every rule to the repository.
+func TestRepositoryFollowsAllRules(t *testing.T) {
 	tree := repository(t)
 	if len(tree.Packages) < 5 {
 		t.Fatalf("loaded %d packages, want at least 5; is the repository root correct?", len(tree.Packages))
@@ -70,9 +70,9 @@ func TestRulesReportFixtureViolations(t *testing.T) {
 			if err != nil {
 				t.Fatalf("every rule needs a fixture that violates it: %v", err)
 			}
-			tree, want := fixture(t, source)
+			tree, want := parseFixture(t, source)
 			got := Check(tree, []Rule{rule})
-			compare(t, got, want)
+			compareViolations(t, got, want)
 			if rule.Name == "imports" {
 				checkEveryImportRuleViolated(t, got)
 			}
@@ -82,7 +82,7 @@ func TestRulesReportFixtureViolations(t *testing.T) {
 
 // parseFixture returns the source tree in a txtar archive, and the expected violations that the archive's comment
 // lists.
-func fixture(t *testing.T, source []byte) (tree *Tree, want []string) {
+func parseFixture(t *testing.T, source []byte) (tree *Tree, want []string) {
 	t.Helper()
 	archive := txtar.Parse(expand(source))
 	files, err := txtar.FS(archive)
@@ -103,10 +103,10 @@ func fixture(t *testing.T, source []byte) (tree *Tree, want []string) {
 // checkEveryImportRuleViolated checks that the fixture violates every import rule at least once.
 func checkEveryImportRuleViolated(t *testing.T, got []Violation) {
 	t.Helper()
-	for _, l := range importRules {
-		broken := slices.ContainsFunc(got, func(v Violation) bool { return strings.HasSuffix(v.What, l.Why) })
+	for _, rule := range importRules {
+		broken := slices.ContainsFunc(got, func(v Violation) bool { return strings.HasSuffix(v.What, rule.Why) })
 		if !broken {
-			t.Errorf("no import in the fixture violates rule %s for %v: %s", l.Name, l.In, l.Why)
+			t.Errorf("no import in the fixture violates rule %s for %v: %s", rule.Name, rule.In, rule.Why)
 		}
 	}
 }
@@ -131,7 +131,7 @@ func expand(source []byte) []byte {
 
 // compareViolations checks each violation against the corresponding line of want. That line has the expected position
 // and a part of the expected message.
-func compare(t *testing.T, got []Violation, want []string) {
+func compareViolations(t *testing.T, got []Violation, want []string) {
 	t.Helper()
 	if len(want) == 0 {
 		t.Fatal("the fixture expects no violation, so it tests nothing")
@@ -143,9 +143,9 @@ func compare(t *testing.T, got []Violation, want []string) {
 		case i >= len(got):
 			t.Errorf("missing violation %q", want[i])
 		default:
-			place, part, _ := strings.Cut(want[i], ": ")
+			position, messagePart, _ := strings.Cut(want[i], ": ")
 			s := got[i].String()
-			if !strings.HasPrefix(s, place+": ") || !strings.Contains(s, part) {
+			if !strings.HasPrefix(s, position+": ") || !strings.Contains(s, messagePart) {
 				t.Errorf("got  %s\nwant %s", s, want[i])
 			}
 		}

@@ -68,7 +68,7 @@ func (v Violation) String() string {
 // other than .ci and .github.
 func Load(root fs.FS) (*Tree, error) {
 	t := &Tree{Fset: token.NewFileSet(), Packages: map[string]*Package{}, paths: map[string]bool{}}
-	nested := map[string]bool{}
+	textOnlyDirs := map[string]bool{}
 	err := fs.WalkDir(root, ".", func(p string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -79,10 +79,10 @@ func Load(root fs.FS) (*Tree, error) {
 		t.paths[p] = true
 		if d.IsDir() {
 			_, err := fs.Stat(root, path.Join(p, "go.mod"))
-			nested[p] = nested[path.Dir(p)] || path.Base(p) == "testdata" || (err == nil && p != ".")
+			textOnlyDirs[p] = textOnlyDirs[path.Dir(p)] || path.Base(p) == "testdata" || (err == nil && p != ".")
 			return nil
 		}
-		return t.add(root, p, d, nested[path.Dir(p)])
+		return t.add(root, p, d, textOnlyDirs[path.Dir(p)])
 	})
 	if err != nil {
 		return nil, fmt.Errorf("load tree: %w", err)
@@ -119,8 +119,8 @@ func (t *Tree) add(root fs.FS, p string, d fs.DirEntry, textOnly bool) error {
 	if err != nil {
 		return err
 	}
-	encoded := p == "go.sum" || path.Ext(p) == ".hlog" // base64 data can contain a forbidden word by chance
-	if utf8.Valid(src) && !encoded {
+	containsBase64 := p == "go.sum" || path.Ext(p) == ".hlog" // base64 data can contain a forbidden word by chance
+	if utf8.Valid(src) && !containsBase64 {
 		t.Texts = append(t.Texts, Text{Path: p, Src: src})
 	}
 	if path.Ext(p) != ".go" || textOnly {
@@ -166,8 +166,8 @@ func (t *Tree) line(pos token.Pos) int { return t.Fset.Position(pos).Line }
 // inDirs reports whether dir matches one of the patterns. "a/..." matches a and everything below it.
 func inDirs(dir string, patterns []string) bool {
 	for _, p := range patterns {
-		base, below := strings.CutSuffix(p, "/...")
-		if dir == base || p == "..." || (below && strings.HasPrefix(dir, base+"/")) {
+		base, recursive := strings.CutSuffix(p, "/...")
+		if dir == base || p == "..." || (recursive && strings.HasPrefix(dir, base+"/")) {
 			return true
 		}
 	}

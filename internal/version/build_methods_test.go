@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// program is the source of a program that prints its version information.
-const program = `package main
+// programSource is the source of a program that prints its version information.
+const programSource = `package main
 
 import (
 	"encoding/json"
@@ -48,7 +48,7 @@ func newBuildEnv(t *testing.T) *buildEnv {
 		}
 		e.write(filepath.Join(e.repository, name), string(data))
 	}
-	e.write(filepath.Join(e.repository, "cmd/say/main.go"), program)
+	e.write(filepath.Join(e.repository, "cmd/say/main.go"), programSource)
 	e.run(e.repository, "git", "init", "-q", "-b", "main")
 	return e
 }
@@ -122,33 +122,33 @@ func (e *buildEnv) extractArchive(revision string) string {
 func TestVersionForEachBuildMethod(t *testing.T) {
 	t.Setenv("TZ", "UTC")
 	e := newBuildEnv(t)
-	first, suffix := e.commit()
-	before := Build{Version: "v0.0.0-" + suffix, Commit: first}
-	withShortHash := Build{Version: before.Version, Commit: first[:12]}
-	e.checkBuild("a checkout", e.repository, before)
-	e.checkBuild("an archive", e.extractArchive(first), before)
+	firstCommit, suffix := e.commit()
+	preReleaseBuild := Build{Version: "v0.0.0-" + suffix, Commit: firstCommit}
+	withShortHash := Build{Version: preReleaseBuild.Version, Commit: firstCommit[:12]}
+	e.checkBuild("a checkout", e.repository, preReleaseBuild)
+	e.checkBuild("an archive", e.extractArchive(firstCommit), preReleaseBuild)
 	e.checkBuild("go install", "main", withShortHash)
-	cached := filepath.Join(e.root, "cache", modulePath+"@"+before.Version)
-	e.checkBuild("an unpacked module zip", cached, withShortHash)
-	e.checkBuild("an unpacked module zip with -trimpath", cached, Build{Version: unknown}, "-trimpath")
+	moduleCacheDir := filepath.Join(e.root, "cache", modulePath+"@"+preReleaseBuild.Version)
+	e.checkBuild("an unpacked module zip", moduleCacheDir, withShortHash)
+	e.checkBuild("an unpacked module zip with -trimpath", moduleCacheDir, Build{Version: unknown}, "-trimpath")
 
 	e.run(e.repository, "git", "tag", "v0.3.0")
-	release := Build{Version: "v0.3.0", Commit: first}
-	e.checkBuild("a checkout of a release", e.repository, release, "-trimpath")
-	e.checkBuild("an archive of a release", e.extractArchive("v0.3.0"), release, "-trimpath")
+	releaseBuild := Build{Version: "v0.3.0", Commit: firstCommit}
+	e.checkBuild("a checkout of a release", e.repository, releaseBuild, "-trimpath")
+	e.checkBuild("an archive of a release", e.extractArchive("v0.3.0"), releaseBuild, "-trimpath")
 	e.checkBuild("go install of a release", "v0.3.0", Build{Version: "v0.3.0", Commit: "v0.3.0"}, "-trimpath")
 
 	e.write(filepath.Join(e.repository, "cmd/say/more.go"), "package main\n")
 	e.checkBuild("a checkout with uncommitted changes", e.repository,
-		Build{Version: "v0.3.0+dirty", Commit: first, Dirty: true})
-	second, suffix := e.commit()
-	after := Build{Version: "v0.3.1-0." + suffix, Commit: second}
-	e.checkBuild("a checkout after a release", e.repository, after)
+		Build{Version: "v0.3.0+dirty", Commit: firstCommit, Dirty: true})
+	secondCommit, suffix := e.commit()
+	postReleaseBuild := Build{Version: "v0.3.1-0." + suffix, Commit: secondCommit}
+	e.checkBuild("a checkout after a release", e.repository, postReleaseBuild)
 
 	// Sources inside an unrelated repository must not report that repository's commit.
 	e.run(e.root, "git", "init", "-q")
 	e.run(e.root, "git", "commit", "-q", "--allow-empty", "-m", "theirs")
-	e.checkBuild("an archive in another repository", e.extractArchive(second), after)
-	e.checkBuild("a module zip in another repository", cached, withShortHash)
-	e.checkBuild("a module zip in another repository with -trimpath", cached, Build{Version: unknown}, "-trimpath")
+	e.checkBuild("an archive in another repository", e.extractArchive(secondCommit), postReleaseBuild)
+	e.checkBuild("a module zip in another repository", moduleCacheDir, withShortHash)
+	e.checkBuild("a module zip in another repository with -trimpath", moduleCacheDir, Build{Version: unknown}, "-trimpath")
 }

@@ -21,14 +21,14 @@ type stageDurations struct{ lag, window, transit, fsync, apply time.Duration }
 // sets the stage durations of write i. It can also add marks (timed events) to the follower's telemetry journal. A
 // retransmission mark is added to the leader's journal too.
 func syntheticRecording(
-	change func(i int, c *stageDurations, addMark func(telemetry.Kind, uint64, time.Duration)),
+	setDurations func(i int, c *stageDurations, addMark func(telemetry.Kind, uint64, time.Duration)),
 ) Recording {
 	series := map[seriesKey][]telemetry.Mark{}
 	o := Observation{From: time.Second, To: 1001 * time.Second}
 	for i := range 1000 {
 		at := time.Duration(i+1) * time.Second
 		c := stageDurations{lag: ms / 20, transit: ms / 20, fsync: ms / 5, apply: ms / 20}
-		change(i, &c, func(kind telemetry.Kind, amount uint64, length time.Duration) {
+		setDurations(i, &c, func(kind telemetry.Kind, amount uint64, length time.Duration) {
 			for _, key := range []seriesKey{{2, kind, 0}, {1, kind, 0}} {
 				if key.node == 2 || kind == telemetry.Retransmits {
 					series[key] = append(series[key], telemetry.Mark{Index: amount, At: at, Until: at + length})
@@ -37,20 +37,20 @@ func syntheticRecording(
 		})
 		op := Operation{Intended: at, Sent: at + c.lag, Write: true, OK: true}
 		at = op.Sent
-		step := func(node uint64, kind telemetry.Kind, peer uint64, wait, length time.Duration) {
+		addStage := func(node uint64, kind telemetry.Kind, peer uint64, wait, length time.Duration) {
 			key := seriesKey{node, kind, peer}
 			at += wait
 			series[key] = append(series[key], telemetry.Mark{Term: 1, Index: uint64(i + 1), At: at, Until: at + length})
 			at += length
 		}
-		step(1, telemetry.Proposed, 0, 0, ms/20)
-		step(1, telemetry.Wrote, 0, 0, 0)
-		step(1, telemetry.Sent, 2, c.window, 0)
-		step(2, telemetry.Received, 0, c.transit, 0)
-		step(2, telemetry.Wrote, 0, 0, c.fsync)
-		step(1, telemetry.Acked, 2, c.transit, 0)
-		step(1, telemetry.Committed, 0, 0, 0)
-		step(1, telemetry.Applied, 0, 0, c.apply)
+		addStage(1, telemetry.Proposed, 0, 0, ms/20)
+		addStage(1, telemetry.Wrote, 0, 0, 0)
+		addStage(1, telemetry.Sent, 2, c.window, 0)
+		addStage(2, telemetry.Received, 0, c.transit, 0)
+		addStage(2, telemetry.Wrote, 0, 0, c.fsync)
+		addStage(1, telemetry.Acked, 2, c.transit, 0)
+		addStage(1, telemetry.Committed, 0, 0, 0)
+		addStage(1, telemetry.Applied, 0, 0, c.apply)
 		op.Done = at
 		o.Operations = append(o.Operations, op)
 	}
@@ -71,40 +71,44 @@ func syntheticRecording(
 
 func TestDiagnoseNamesTheCause(t *testing.T) {
 	type addMarkFunc = func(telemetry.Kind, uint64, time.Duration)
-	always := func(change func(*stageDurations)) func(int, *stageDurations, addMarkFunc) {
-		return func(_ int, c *stageDurations, _ addMarkFunc) { change(c) }
+	everyWrite := func(setDurations func(*stageDurations)) func(int, *stageDurations, addMarkFunc) {
+		return func(_ int, c *stageDurations, _ addMarkFunc) { setDurations(c) }
 	}
-	// stalls makes 1% of the fsyncs slow. It also adds a mark of the given kind to one write in every markInterval.
-	stalls := func(kind telemetry.Kind, amount time.Duration, every int) func(int, *stageDurations, addMarkFunc) {
+	// stallsWithMark makes 1% of the fsyncs slow. It also adds a mark of the given kind to one write in every
+	// markInterval.
+	stallsWithMark := func(kind telemetry.Kind, amount time.Duration, markInterval int) func(int, *stageDurations,
+		addMarkFunc) {
 		return func(i int, c *stageDurations, addMark addMarkFunc) {
 			if i%100 == 0 {
 				c.fsync = 50 * ms
 			}
-			if i%every == 0 {
+			if i%markInterval == 0 {
 				addMark(kind, uint64(amount), 51*ms)
 			}
 		}
 	}
 	for name, test := range map[string]struct {
-		change func(int, *stageDurations, addMarkFunc)
-		want   Cause
+		setDurations func(int, *stageDurations, addMarkFunc)
+		want         Cause
 	}{
-		"no bottleneck": {always(func(*stageDurations) {}), Cause{}},
-		"slow disk":     {always(func(c *stageDurations) { c.fsync = 40 * ms }), Cause{Code: Disk, Metric: Median, Node: 2}},
-		"slow link": {always(func(c *stageDurations) { c.transit = 5 * ms }),
+		"no bottleneck": {everyWrite(func(*stageDurations) {}), Cause{}},
+		"slow disk": {everyWrite(func(c *stageDurations) { c.fsync = 40 * ms }),
+			Cause{Code: Disk, Metric: Median, Node: 2}},
+		"slow link": {everyWrite(func(c *stageDurations) { c.transit = 5 * ms }),
 			Cause{Code: LinkDelay, Metric: Median, Node: 2}},
-		"slow apply": {always(func(c *stageDurations) { c.apply = 442 * ms }),
+		"slow apply": {everyWrite(func(c *stageDurations) { c.apply = 442 * ms }),
 			Cause{Code: Apply, Metric: Median, Node: 1}},
-		"full replication window": {always(func(c *stageDurations) { c.window = 9 * ms }),
+		"full replication window": {everyWrite(func(c *stageDurations) { c.window = 9 * ms }),
 			Cause{Code: Window, Metric: Median, Node: 2}},
-		"client sends late": {always(func(c *stageDurations) { c.lag = 9 * ms }),
+		"client sends late": {everyWrite(func(c *stageDurations) { c.lag = 9 * ms }),
 			Cause{Code: Client, Metric: Median}},
-		"stalls during compactions": {stalls(telemetry.Compaction, 0, 100),
+		"stalls during compactions": {stallsWithMark(telemetry.Compaction, 0, 100),
 			Cause{Code: Compaction, Metric: Tail, Node: 2}},
-		"stalls during snapshots": {stalls(telemetry.Snapshot, 0, 100),
+		"stalls during snapshots": {stallsWithMark(telemetry.Snapshot, 0, 100),
 			Cause{Code: Snapshot, Metric: Tail, Node: 2}},
-		"stalls during garbage collection": {stalls(telemetry.GC, 50*ms, 100), Cause{Code: GC, Metric: Tail, Node: 2}},
-		"stalls during run-queue waits": {stalls(telemetry.RunQueue, 100*ms, 100),
+		"stalls during garbage collection": {stallsWithMark(telemetry.GC, 50*ms, 100),
+			Cause{Code: GC, Metric: Tail, Node: 2}},
+		"stalls during run-queue waits": {stallsWithMark(telemetry.RunQueue, 100*ms, 100),
 			Cause{Code: CPU, Metric: Tail, Node: 2}},
 
 		"one short stall": {func(i int, c *stageDurations, _ addMarkFunc) {
@@ -128,7 +132,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 			addMark(telemetry.CPUTime, uint64(400*ms), time.Second)
 		}, Cause{Code: Disk, Metric: Tail, Node: 2}},
 		"compactions overlap both slow and fast writes": {
-			stalls(telemetry.Compaction, 0, 1), Cause{Code: Disk, Metric: Tail, Node: 2},
+			stallsWithMark(telemetry.Compaction, 0, 1), Cause{Code: Disk, Metric: Tail, Node: 2},
 		},
 		"packet loss": {func(i int, c *stageDurations, addMark addMarkFunc) {
 			if i%100 == 0 {
@@ -137,7 +141,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 			}
 		}, Cause{Code: LinkLoss, Metric: Tail, Node: 2}},
 	} {
-		d := Diagnose([]Recording{syntheticRecording(test.change)})
+		d := Diagnose([]Recording{syntheticRecording(test.setDurations)})
 		got, _ := d.Reason()
 		if got.Code != test.want.Code || got.Metric != test.want.Metric || got.Node != test.want.Node {
 			t.Errorf("%s: got diagnosis %+v, want a diagnosis with the main cause %+v", name, d, test.want)
@@ -182,24 +186,26 @@ func TestCauseIsUnknownWithoutStageDurationsUnlessLeaderChanged(t *testing.T) {
 		}
 		o.Operations = append(o.Operations, op)
 	}
-	for changed, want := range map[bool]Code{false: "", true: Election} {
-		o.LeaderChanged = changed
+	for leaderChanged, want := range map[bool]Code{false: "", true: Election} {
+		o.LeaderChanged = leaderChanged
 		d := Diagnose([]Recording{Digest(o)})
 		if got, _ := d.Reason(); got.Code != want || d.Findings[0].Causes[0].Code != Unknown || len(d.Notes) == 0 {
 			t.Errorf("leader changed=%v: got diagnosis %+v, "+
-				"want a diagnosis with the main cause %q, an unknown cause of the median latency, and a note", changed, d, want)
+				"want a diagnosis with the main cause %q, an unknown cause of the median latency, and a note", leaderChanged, d,
+				want)
 		}
 	}
 }
 
 func TestFailoverOutageIsAttributedToElection(t *testing.T) {
-	kill := result.Trial{
+	leaderKill := result.Trial{
 		Kind: "leader-kill", Terms: 1, LastAckUs: 1000, DetectUs: 151_000, CommitUs: 161_000, FirstAckUs: 201_000,
 		OutageMs: 200,
 	}
-	otherSystem, follower, gaveUp := kill, kill, kill
-	otherSystem.DetectUs, otherSystem.CommitUs, follower.Terms, gaveUp.NoFailoverMs = -1, -1, 0, 100
-	for trial, want := range map[result.Trial]Code{kill: Election, otherSystem: Election, follower: "", gaveUp: ""} {
+	otherSystem, followerKill, noFailover := leaderKill, leaderKill, leaderKill
+	otherSystem.DetectUs, otherSystem.CommitUs, followerKill.Terms, noFailover.NoFailoverMs = -1, -1, 0, 100
+	for trial, want := range map[result.Trial]Code{leaderKill: Election, otherSystem: Election, followerKill: "",
+		noFailover: ""} {
 		d := OfArm(&result.Result{Trials: []result.Trial{trial}}, &result.Arm{}, nil)
 		if got, _ := d.Reason(); got.Code != want || want != "" && got.Time != 200_000 || d.Trials == "" {
 			t.Errorf("trial %+v: got diagnosis %+v, want a diagnosis with the main cause %q", trial, d, want)
@@ -255,25 +261,25 @@ func FuzzDecode(f *testing.F) {
 // leader's write is then not on the critical path.
 func TestCriticalPathOmitsLeaderWriteIfFollowersFormQuorum(t *testing.T) {
 	marks := func(at, until Micros) []mark { return []mark{{term: 1, index: 1, at: at, until: until}} }
-	for written, want := range map[Micros]struct{ quorum, writer uint64 }{250: {2, 1}, 20_000: {3, 0}} {
-		committed := min(written, 300)
-		line := &timeline{voters: []uint64{1, 2, 3}, series: map[seriesKey][]mark{
-			{1, telemetry.Wrote, 0}: marks(20, written),
+	for leaderWriteTime, want := range map[Micros]struct{ quorum, writerNode uint64 }{250: {2, 1}, 20_000: {3, 0}} {
+		commitTime := min(leaderWriteTime, 300)
+		tl := &timeline{voters: []uint64{1, 2, 3}, series: map[seriesKey][]mark{
+			{1, telemetry.Wrote, 0}: marks(20, leaderWriteTime),
 			{1, telemetry.Sent, 2}:  marks(20, 20), {1, telemetry.Acked, 2}: marks(200, 200),
 			{1, telemetry.Sent, 3}: marks(20, 20), {1, telemetry.Acked, 3}: marks(300, 300),
-			{1, telemetry.Committed, 0}: marks(committed, committed), {1, telemetry.Applied, 0}: marks(310, 320),
+			{1, telemetry.Committed, 0}: marks(commitTime, commitTime), {1, telemetry.Applied, 0}: marks(310, 320),
 		}}
-		c := line.commit(1, marks(10, 20)[0])
-		var writer uint64
+		c := tl.commit(1, marks(10, 20)[0])
+		var writerNode uint64
 		for _, s := range criticalPath(&Request{Done: 400, Commit: c}) {
 			if s.stage == write {
-				writer = s.node
+				writerNode = s.node
 			}
 		}
-		if c.Quorum != want.quorum || writer != want.writer {
+		if c.Quorum != want.quorum || writerNode != want.writerNode {
 			t.Errorf("leader's write completes at %d µs: got node %d completing the quorum and node %d writing on the "+
 				"critical path, want %+v",
-				written, c.Quorum, writer, want)
+				leaderWriteTime, c.Quorum, writerNode, want)
 		}
 	}
 }

@@ -92,7 +92,7 @@ func TestBackpressureIsNotAttributedToClient(t *testing.T) {
 	}
 }
 
-func TestWritesThatTimeOutAreTraced(t *testing.T) {
+func TestTimedOutWriteHasCriticalPath(t *testing.T) {
 	o := Observation{From: 2 * time.Second, To: 4 * time.Second}
 	j := telemetry.Journal{Node: 1, Now: time.Hour, Voters: []uint64{1}}
 	j.Series = []telemetry.Series{{Kind: telemetry.Proposed}, {Kind: telemetry.Held}, {Kind: telemetry.Applied}}
@@ -112,7 +112,7 @@ func TestWritesThatTimeOutAreTraced(t *testing.T) {
 }
 
 func TestElectionIsDetectedFromFollowerJournals(t *testing.T) {
-	follower := func(node uint64, terms ...uint64) Journal {
+	followerJournal := func(node uint64, terms ...uint64) Journal {
 		s := telemetry.Series{Kind: telemetry.Received}
 		for i, term := range terms {
 			at := time.Duration(i+1)*200*ms - time.Duration(node)*ms
@@ -121,8 +121,8 @@ func TestElectionIsDetectedFromFollowerJournals(t *testing.T) {
 		return Journal{Journal: telemetry.Journal{Node: node, Now: time.Second, Series: []telemetry.Series{s}}}
 	}
 	for want, journals := range map[Code][]Journal{
-		Election: {follower(1, 1, 2)},
-		"":       {follower(1, 1, 2), follower(2, 3)},
+		Election: {followerJournal(1, 1, 2)},
+		"":       {followerJournal(1, 1, 2), followerJournal(2, 3)},
 		// node 2 is already in term 3, so the term change at node 1 is only a replay of old entries
 	} {
 		d := Diagnose([]Recording{Digest(Observation{To: time.Second, Journals: journals})})
@@ -134,7 +134,7 @@ func TestElectionIsDetectedFromFollowerJournals(t *testing.T) {
 
 func TestTimelineDerivesPausesMessagesAndMembers(t *testing.T) {
 	at := func(index uint64, us Micros) mark { return mark{1, index, us, us} }
-	line := &timeline{
+	tl := &timeline{
 		measured: map[uint64][]telemetry.Kind{1: nil, 2: nil}, voters: []uint64{1, 2, 3},
 		read: map[uint64]Micros{1: 2e6, 2: 2e6},
 		series: map[seriesKey][]mark{
@@ -146,13 +146,13 @@ func TestTimelineDerivesPausesMessagesAndMembers(t *testing.T) {
 			{1, telemetry.Acked, 2}:    {at(1, 40), at(3, 5000)},
 		},
 	}
-	if got := line.silences(1, 0, 2e6); len(got) != 1 || got[0].From != 5000 || got[0].To != 60_000 {
+	if got := tl.silences(1, 0, 2e6); len(got) != 1 || got[0].From != 5000 || got[0].To != 60_000 {
 		t.Errorf("got silent periods %+v, want one from the last acknowledgement to the end of the pause", got)
 	}
-	if got := line.links(0, 2e6); len(got) != 1 || !slices.Equal(got[0].Messages, []Message{{5000, 3000, 500}}) {
+	if got := tl.links(0, 2e6); len(got) != 1 || !slices.Equal(got[0].Messages, []Message{{5000, 3000, 500}}) {
 		t.Errorf("got links %+v, want one link with one message of 5000 bytes", got)
 	}
-	if got := line.members(0, 2e6); got[0].Down || got[1].Down || !got[2].Down {
+	if got := tl.members(0, 2e6); got[0].Down || got[1].Down || !got[2].Down {
 		t.Errorf("got members %+v, want only node 3 to be down", got)
 	}
 }

@@ -13,15 +13,15 @@ import (
 
 func TestSymlinkOversizedIndexAndResultDirectoryAreRejected(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), Name)
-	x := Index{Parts: map[string]string{Standard: "a", Throughput: "b", Batching: "c", Loaded: "d"}}
-	if err := errors.Join(x.Write(dir), os.Symlink(t.TempDir(), filepath.Join(dir, "a"))); err != nil {
+	index := Index{Parts: map[string]string{Standard: "a", Throughput: "b", Batching: "c", Loaded: "d"}}
+	if err := errors.Join(index.Write(dir), os.Symlink(t.TempDir(), filepath.Join(dir, "a"))); err != nil {
 		t.Fatal(err)
 	}
-	if path := x.Find(dir, Standard); path != "" {
+	if path := index.Find(dir, Standard); path != "" {
 		t.Errorf("Find followed the symbolic link %s", path)
 	}
-	x.Parts["padding"] = strings.Repeat("x", textfile.BytesMax)
-	if err := errors.Join(x.Write(dir), os.WriteFile(filepath.Join(dir, result.SummaryFile), nil, 0o600)); err != nil {
+	index.Parts["padding"] = strings.Repeat("x", textfile.BytesMax)
+	if err := errors.Join(index.Write(dir), os.WriteFile(filepath.Join(dir, result.SummaryFile), nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Read(dir); err == nil {
@@ -44,10 +44,10 @@ func FuzzRead(f *testing.F) {
 		if err := os.WriteFile(filepath.Join(dir, indexFile), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		x, err := Read(dir)
+		index, err := Read(dir)
 		for _, part := range Parts() {
-			if err == nil && filepath.Dir(filepath.Join(dir, x.Parts[part])) != dir {
-				t.Errorf("Read accepted the directory name %q, which is not a direct subdirectory", x.Parts[part])
+			if err == nil && filepath.Dir(filepath.Join(dir, index.Parts[part])) != dir {
+				t.Errorf("Read accepted the directory name %q, which is not a direct subdirectory", index.Parts[part])
 			}
 		}
 	})

@@ -87,10 +87,10 @@ func TestFailedDownloadKeepsTheEarlierBackup(t *testing.T) {
 func TestDownloadSwitchesNodesAfterStall(t *testing.T) {
 	t.Parallel()
 	file := encode(t, testHeader, pattern(3*heldBackBytes), 1000)
-	for _, sent := range []int{100, 2 * heldBackBytes} {
+	for _, bytesBeforeStall := range []int{100, 2 * heldBackBytes} {
 		d := Download{Timeout: 2 * time.Second, Admins: []string{
 			serve(t, func(w http.ResponseWriter, r *http.Request) {
-				_, _ = w.Write(file[:sent])
+				_, _ = w.Write(file[:bytesBeforeStall])
 				w.(http.Flusher).Flush()
 				<-t.Context().Done()
 			}),
@@ -99,16 +99,18 @@ func TestDownloadSwitchesNodesAfterStall(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "backup")
 		_, _, err := d.ToFile(t.Context(), path)
 		if got, _ := os.ReadFile(path); err != nil || !bytes.Equal(got, file) {
-			t.Errorf("Download.ToFile, first node stalls after %d bytes: got %d bytes, want all %d (error: %v)", sent, len(got),
+			t.Errorf("Download.ToFile, first node stalls after %d bytes: got %d bytes, want all %d (error: %v)",
+				bytesBeforeStall, len(got),
 				len(file), err)
 		}
 		// An io.Writer cannot be rewound. Download.To therefore buffers the first heldBackBytes, and can switch to another
 		// node only before it has written any of them.
 		var out bytes.Buffer
 		_, _, err = d.To(t.Context(), &out)
-		if complete := bytes.Equal(out.Bytes(), file); complete != (sent < heldBackBytes) || complete != (err == nil) {
+		if isComplete := bytes.Equal(out.Bytes(), file); isComplete != (bytesBeforeStall < heldBackBytes) ||
+			isComplete != (err == nil) {
 			t.Errorf("Download.To, first node stalls after %d bytes: got %d of %d bytes and error %v, "+
-				"want success only if the stall occurs within heldBackBytes", sent, out.Len(), len(file), err)
+				"want success only if the stall occurs within heldBackBytes", bytesBeforeStall, out.Len(), len(file), err)
 		}
 	}
 }

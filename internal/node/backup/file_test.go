@@ -86,9 +86,9 @@ func TestDetectsEveryTruncationAndBitFlip(t *testing.T) {
 			t.Errorf("file truncated to %d of %d bytes: got %v, want ErrTruncated", n, len(file), err)
 		}
 		for bit := range 8 {
-			flipped := bytes.Clone(file)
-			flipped[n] ^= 1 << bit
-			if _, state, err := decode(flipped); err == nil || !bytes.HasPrefix(want, state) {
+			corruptFile := bytes.Clone(file)
+			corruptFile[n] ^= 1 << bit
+			if _, state, err := decode(corruptFile); err == nil || !bytes.HasPrefix(want, state) {
 				t.Errorf("bit %d of byte %d flipped: got error %v and state %x, want an error and no corrupt state", bit, n, err,
 					state)
 			}
@@ -98,18 +98,19 @@ func TestDetectsEveryTruncationAndBitFlip(t *testing.T) {
 
 func TestReaderRejectsInvalidFiles(t *testing.T) {
 	file := encode(t, testHeader, pattern(2*frameBytes), 1000)
-	const frame, empty = lengthBytes + frameBytes + sumBytes, lengthBytes + sumBytes
-	first := len(file) - empty - 2*frame
-	head, a, b, end := file[:first], file[first:first+frame], file[first+frame:first+2*frame], file[first+2*frame:]
+	const frame, endFrameBytes = lengthBytes + frameBytes + sumBytes, lengthBytes + sumBytes
+	headerEnd := len(file) - endFrameBytes - 2*frame
+	header, frameA, frameB, endFrame := file[:headerEnd], file[headerEnd:headerEnd+frame],
+		file[headerEnd+frame:headerEnd+2*frame], file[headerEnd+2*frame:]
 	for name, c := range map[string]struct {
 		file []byte
 		want error
 	}{
 		"not a backup":              {[]byte("hi"), ErrNotBackup},
 		"a newer format version":    {[]byte(magic + "\x02 and another layout"), storage.ErrFormat},
-		"a missing frame":           {slices.Concat(head, a, end), ErrCorrupt},
-		"a repeated frame":          {slices.Concat(head, a, a, b, end), ErrCorrupt},
-		"swapped frames":            {slices.Concat(head, b, a, end), ErrCorrupt},
+		"a missing frame":           {slices.Concat(header, frameA, endFrame), ErrCorrupt},
+		"a repeated frame":          {slices.Concat(header, frameA, frameA, frameB, endFrame), ErrCorrupt},
+		"swapped frames":            {slices.Concat(header, frameB, frameA, endFrame), ErrCorrupt},
 		"trailing data":             {slices.Concat(file, []byte{0}), ErrCorrupt},
 		"a header with log index 0": {encode(t, Header{Term: 1}, nil, 1), ErrCorrupt},
 	} {
@@ -126,16 +127,17 @@ func FuzzReader(f *testing.F) {
 	f.Add([]byte(`{"index": 1, "term": 1, "taken": "2026-01-02T03:04:05Z"}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		// The fuzzer cannot guess checksums, so also build a file that has data as its header and a correct checksum.
-		framed := bytes.NewBufferString(magic + "\x01")
-		w := writer{out: framed, sum: checksum(0, framed.Bytes()), frame: append(make([]byte, lengthBytes), data...)}
+		checksummedFile := bytes.NewBufferString(magic + "\x01")
+		w := writer{out: checksummedFile, sum: checksum(0, checksummedFile.Bytes()),
+			frame: append(make([]byte, lengthBytes), data...)}
 		if err := errors.Join(w.flush(), w.flush()); err != nil {
 			t.Fatal(err)
 		}
-		for _, file := range [][]byte{data, framed.Bytes()} {
+		for _, file := range [][]byte{data, checksummedFile.Bytes()} {
 			h, state, err := decode(file)
-			known := slices.ContainsFunc([]error{nil, ErrNotBackup, ErrTruncated, ErrCorrupt, storage.ErrFormat},
+			isKnownError := slices.ContainsFunc([]error{nil, ErrNotBackup, ErrTruncated, ErrCorrupt, storage.ErrFormat},
 				func(want error) bool { return errors.Is(err, want) })
-			if !known || len(state) > len(file) || err == nil && (h.Index == 0 || h.Term == 0) {
+			if !isKnownError || len(state) > len(file) || err == nil && (h.Index == 0 || h.Term == 0) {
 				t.Fatalf("got header %+v, %d bytes of state and error %v, want a valid backup or a known error", h, len(state), err)
 			}
 			if err != nil {

@@ -28,10 +28,10 @@ func (fs slowRemoveFS) Remove(name string) error {
 func TestPausesAfterSSTableWritesAndRemovals(t *testing.T) {
 	const ms = time.Millisecond
 	for _, c := range []struct {
-		name           string
-		urgent         bool
-		step           time.Duration
-		write, removal time.Duration // the expected pauses after a write step and after a removal
+		name                             string
+		isUrgent                         bool
+		stepDuration                     time.Duration
+		wantWritePause, wantRemovalPause time.Duration // the expected pauses after a write step and after a removal
 	}{
 		{"1.sst", false, ms, 4 * ms, 4 * ms},
 		{"stalled.sst", false, time.Second, pauseMax, pauseMax},
@@ -39,26 +39,27 @@ func TestPausesAfterSSTableWritesAndRemovals(t *testing.T) {
 		{"wal.log", false, ms, 0, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			fs := &FS{FS: slowRemoveFS{vfs.NewMem(), c.step}, Urgent: func(vfs.DiskWriteCategory) bool { return c.urgent }}
+			fs := &FS{FS: slowRemoveFS{vfs.NewMem(), c.stepDuration},
+				Urgent: func(vfs.DiskWriteCategory) bool { return c.isUrgent }}
 			file, err := fs.Create(c.name, vfs.WriteCategoryUnspecified)
 			if err != nil {
 				t.Fatal(err)
 			}
-			began := time.Now()
+			start := time.Now()
 			for range 3 {
 				_, _ = file.Write(make([]byte, StepBytes/2))
 				_, _ = file.Write(make([]byte, StepBytes/2))
-				<-time.After(c.step)
+				<-time.After(c.stepDuration)
 			}
-			if got := time.Since(began) - 3*c.step; got != 2*c.write {
-				t.Errorf("%s: paused for a total of %v during three write steps, want %v", c.name, got, 2*c.write)
+			if got := time.Since(start) - 3*c.stepDuration; got != 2*c.wantWritePause {
+				t.Errorf("%s: paused for a total of %v during three write steps, want %v", c.name, got, 2*c.wantWritePause)
 			}
-			began = time.Now()
+			start = time.Now()
 			if err := errors.Join(file.Close(), fs.Remove(c.name)); err != nil {
 				t.Fatal(err)
 			}
-			if got := time.Since(began) - c.step; got != c.removal {
-				t.Errorf("%s: paused for %v after the removal, want %v", c.name, got, c.removal)
+			if got := time.Since(start) - c.stepDuration; got != c.wantRemovalPause {
+				t.Errorf("%s: paused for %v after the removal, want %v", c.name, got, c.wantRemovalPause)
 			}
 		})
 	}

@@ -49,8 +49,8 @@ func drainReady(w *World, n *Node) {
 	for n.Core.Ready(&n.Ready) {
 		w.Take(n)
 		for len(n.Disk.Writes) > 0 {
-			done, _ := w.Persist(n)
-			n.Core.Synced(done.ID)
+			completedWrite, _ := w.Persist(n)
+			n.Core.Synced(completedWrite.ID)
 		}
 		w.Check.Observe(n)
 		for len(n.Jobs) > 0 {

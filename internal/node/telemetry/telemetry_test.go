@@ -88,7 +88,7 @@ func TestProcReadsLinuxCounters(t *testing.T) {
 }
 
 func TestParentCgroupThrottlingIsDetectedAfterCgroupChange(t *testing.T) {
-	for _, v := range []struct{ line, mount, before, after string }{
+	for _, v := range []struct{ line, mount, statBefore, statAfter string }{
 		{"0::", "", "throttled_usec 5", "throttled_usec 8"},
 		{"3:cpu,cpuacct:", "cpu,cpuacct", "throttled_time 5000", "throttled_time 8000"},
 	} {
@@ -102,10 +102,10 @@ func TestParentCgroupThrottlingIsDetectedAfterCgroupChange(t *testing.T) {
 		write(v.line+"/", "proc/self/cgroup")
 		p := openProc(root)
 		write(v.line+"/pod/node", "proc/self/cgroup")
-		write(v.before, "sys/fs/cgroup", v.mount, "pod/node/cpu.stat")
-		write(v.before, "sys/fs/cgroup", v.mount, "pod/cpu.stat")
+		write(v.statBefore, "sys/fs/cgroup", v.mount, "pod/node/cpu.stat")
+		write(v.statBefore, "sys/fs/cgroup", v.mount, "pod/cpu.stat")
 		p.findCgroups()
-		write(v.after, "sys/fs/cgroup", v.mount, "pod/cpu.stat")
+		write(v.statAfter, "sys/fs/cgroup", v.mount, "pod/cpu.stat")
 		if got, ok := p.throttled(); got != 3000 || !ok {
 			t.Errorf("cgroup line %s: got a throttled time of %d ns, want 3000", v.line, got)
 		}
@@ -118,9 +118,9 @@ func FuzzDecode(f *testing.F) {
 	f.Add([]byte(`{"schema":"` + Schema + `","series":[{"count":99999999999}]}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if j, err := Decode(data); err == nil {
-			if roundTripped, err := Decode(j.Encode()); err != nil ||
-				!slices.Equal(marksOf(roundTripped, Sent), marksOf(j, Sent)) {
-				t.Errorf("after encoding and decoding again: got journal %v and error %v, want %v", roundTripped, err, j)
+			if decodedAgain, err := Decode(j.Encode()); err != nil ||
+				!slices.Equal(marksOf(decodedAgain, Sent), marksOf(j, Sent)) {
+				t.Errorf("after encoding and decoding again: got journal %v and error %v, want %v", decodedAgain, err, j)
 			}
 		}
 	})

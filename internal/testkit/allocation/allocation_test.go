@@ -7,15 +7,15 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// recorder is a testing.TB that records errors instead of failing.
-type recorder struct {
+// errorRecorder is a testing.TB that records errors instead of failing.
+type errorRecorder struct {
 	testing.TB
 	errors []string
 }
 
-func (r *recorder) Helper() {}
+func (r *errorRecorder) Helper() {}
 
-func (r *recorder) Errorf(format string, args ...any) {
+func (r *errorRecorder) Errorf(format string, args ...any) {
 	r.errors = append(r.errors, fmt.Sprintf(format, args...))
 }
 
@@ -24,11 +24,11 @@ func TestAtMostDetectsExcessAllocation(t *testing.T) {
 		t.Log("allocations are not counted under the race detector")
 		return
 	}
-	var kept []byte
+	var sink []byte
 	for _, c := range []struct {
-		name        string
-		size, limit int
-		many, fails bool
+		name                      string
+		size, limit               int
+		smallObjects, wantFailure bool
 	}{
 		{"no allocation", 0, Slack, false, false},
 		{"one large object", 1 << 20, Slack, false, true},
@@ -37,19 +37,19 @@ func TestAtMostDetectsExcessAllocation(t *testing.T) {
 		{"small allocation", 1 << 10, 4 << 10, false, false},
 		{"small allocations above a small limit", 16 << 10, 4 << 10, true, true},
 	} {
-		r := &recorder{TB: t}
+		r := &errorRecorder{TB: t}
 		AtMost(r, c.limit, func() {
-			step := c.size
-			if c.many {
-				step = 64
+			objectSize := c.size
+			if c.smallObjects {
+				objectSize = 64
 			}
-			for n := 0; n < c.size; n += step {
-				kept = make([]byte, step)
+			for n := 0; n < c.size; n += objectSize {
+				sink = make([]byte, objectSize)
 			}
 		})
-		if failed := len(r.errors) > 0; failed != c.fails {
-			t.Errorf("%s: got errors %q from AtMost, want errors: %v", c.name, r.errors, c.fails)
+		if failed := len(r.errors) > 0; failed != c.wantFailure {
+			t.Errorf("%s: got errors %q from AtMost, want errors: %v", c.name, r.errors, c.wantFailure)
 		}
 	}
-	_ = kept
+	_ = sink
 }

@@ -21,7 +21,8 @@ func TestRecordedRunsAreDiagnosedCorrectly(t *testing.T) {
 	for _, sample := range samples {
 		recordings, err := diagnosis.Read(filepath.Join("testdata", sample.Name(), result.TelemetryFile))
 		d := diagnosis.Diagnose(recordings)
-		if named := d.Reasons(); err != nil || len(named) == 0 || string(named[0].Code) != sample.Name() {
+		if reportedCauses := d.Reasons(); err != nil || len(reportedCauses) == 0 ||
+			string(reportedCauses[0].Code) != sample.Name() {
 			t.Errorf("sample %s: got headline %q and error %v, want a headline that reports the injected cause first",
 				sample.Name(), d.Headline(), err)
 		}
@@ -46,15 +47,15 @@ func TestTracesOfRecordedRunsFollowTheFormat(t *testing.T) {
 			len(trace.TraceEvents) == 0 {
 			t.Fatalf("%s: got error %v and trace %.200s, want JSON with at least one event", file, err, &out)
 		}
-		ends := map[int64]int64{}
+		sliceEndByThread := map[int64]int64{}
 		for _, e := range trace.TraceEvents {
-			metadata := e.Ph == "M" && e.Args.Name != "" && (e.Name == "process_name" || e.Name == "thread_name")
-			slice := e.Ph == "X" && e.Name != "" && e.Tid > 0 && e.Dur > 0 && e.Ts >= ends[e.Tid]
-			if e.Pid <= 0 || !metadata && !slice {
+			isMetadata := e.Ph == "M" && e.Args.Name != "" && (e.Name == "process_name" || e.Name == "thread_name")
+			isValidSlice := e.Ph == "X" && e.Name != "" && e.Tid > 0 && e.Dur > 0 && e.Ts >= sliceEndByThread[e.Tid]
+			if e.Pid <= 0 || !isMetadata && !isValidSlice {
 				t.Fatalf("%s: event %+v is incomplete, or overlaps the previous slice of its thread, which ends at %d", file, e,
-					ends[e.Tid])
+					sliceEndByThread[e.Tid])
 			}
-			ends[e.Tid] = max(ends[e.Tid], e.Ts+e.Dur)
+			sliceEndByThread[e.Tid] = max(sliceEndByThread[e.Tid], e.Ts+e.Dur)
 		}
 	}
 }

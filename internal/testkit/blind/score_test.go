@@ -29,21 +29,21 @@ func correctlyDiagnosedRuns(system string) (runs []run) {
 }
 
 func TestPlanHasDocumentedRunCounts(t *testing.T) {
-	all := correctlyDiagnosedRuns("raftmark")
-	withFault := where(all, func(r run) bool { return !r.control() })
-	externalFault := where(withFault, func(r run) bool { return r.Plant.Outside != faults{} })
-	diagnosedLive := where(withFault, func(r run) bool { return r.Plant.Via != viaResult })
-	names := distinct(append(all, correctlyDiagnosedRuns("etcd")...), func(r run) string { return r.Plant.Name })
-	if len(all) != 112 || len(withFault) != 100 || len(externalFault) < 50 || len(diagnosedLive) < 50 ||
+	allRuns := correctlyDiagnosedRuns("raftmark")
+	faultRuns := where(allRuns, func(r run) bool { return !r.control() })
+	externalFaultRuns := where(faultRuns, func(r run) bool { return r.Plant.Outside != faults{} })
+	liveRuns := where(faultRuns, func(r run) bool { return r.Plant.Via != viaResult })
+	names := distinct(append(allRuns, correctlyDiagnosedRuns("etcd")...), func(r run) string { return r.Plant.Name })
+	if len(allRuns) != 112 || len(faultRuns) != 100 || len(externalFaultRuns) < 50 || len(liveRuns) < 50 ||
 		len(names) != 132 {
 		t.Errorf("got %d runs, %d with a fault, %d with an external fault, %d diagnosed on the live cluster, "+
-			"and %d distinct run names for raftmark and etcd; want 112, 100, at least 50, at least 50 and 132", len(all),
-			len(withFault), len(externalFault), len(diagnosedLive), len(names))
+			"and %d distinct run names for raftmark and etcd; want 112, 100, at least 50, at least 50 and 132", len(allRuns),
+			len(faultRuns), len(externalFaultRuns), len(liveRuns), len(names))
 	}
 	if !reflect.DeepEqual(plan("raftmark", 1), plan("raftmark", 1)) {
 		t.Error("the same seed produced two different plans")
 	}
-	for _, r := range where(all, func(r run) bool { return r.Plant.Via == viaResult }) {
+	for _, r := range where(allRuns, func(r run) bool { return r.Plant.Via == viaResult }) {
 		s, err := bench.ParseScenario("blind.yaml", []byte(r.Plant.scenario()))
 		if err == nil {
 			err = s.Validate()
@@ -60,10 +60,10 @@ func TestVerdictComparesReportedWithInjectedCauses(t *testing.T) {
 	// Means lists the faults that were injected to provoke the cause. The diagnosis may report them too.
 	election := plant{Causes: []string{"election"}, Means: []string{"pause"}}
 	for i, c := range []struct {
-		plant  plant
-		member uint64
-		named  []cause
-		want   verdict
+		plant          plant
+		member         uint64
+		reportedCauses []cause
+		want           verdict
 	}{
 		{plant{}, 0, nil, right},
 		{plant{}, 0, []cause{disk}, wrong},
@@ -77,7 +77,7 @@ func TestVerdictComparesReportedWithInjectedCauses(t *testing.T) {
 		{election, 0, []cause{pause}, partial},
 		{election, 0, []cause{pause, {Code: "election"}}, right},
 	} {
-		if r := (run{Plant: c.plant, Member: c.member, Answer: answer{Named: c.named}}); r.verdict() != c.want {
+		if r := (run{Plant: c.plant, Member: c.member, Answer: answer{Named: c.reportedCauses}}); r.verdict() != c.want {
 			t.Errorf("case %d: got run %v, want a run with the verdict %s", i, r, c.want)
 		}
 	}
@@ -86,13 +86,13 @@ func TestVerdictComparesReportedWithInjectedCauses(t *testing.T) {
 	}
 }
 
-func TestScoreFailsWithOneBadRunMoreThanAllowed(t *testing.T) {
+func TestScoreFailsAboveAllowedNumberOfIncorrectRuns(t *testing.T) {
 	reportNoCause := func(r *run) { r.Answer.Named = nil }
 	reportWrongCause := func(r *run) { r.Answer.Named = []cause{{Code: "db-size"}} }
 	for i, c := range []struct {
-		system  string
-		corrupt func(*run)
-		allowed int
+		system        string
+		makeIncorrect func(*run)
+		maxIncorrect  int
 	}{
 		{"raftmark", reportNoCause, 10},
 		{"raftmark", reportWrongCause, 3},
@@ -102,12 +102,12 @@ func TestScoreFailsWithOneBadRunMoreThanAllowed(t *testing.T) {
 		{"etcd", func(r *run) { r.ExtraRevisions = 1 }, 0},
 	} {
 		runs := correctlyDiagnosedRuns(c.system)
-		for n := range c.allowed + 2 {
-			if err := score(io.Discard, runs); (err != nil) != (n > c.allowed) {
+		for n := range c.maxIncorrect + 2 {
+			if err := score(io.Discard, runs); (err != nil) != (n > c.maxIncorrect) {
 				t.Errorf("case %d with %d incorrect runs: got error %v, "+
 					"want an error only if there are more incorrect runs than allowed", i, n, err)
 			}
-			c.corrupt(&runs[n])
+			c.makeIncorrect(&runs[n])
 		}
 	}
 	if score(io.Discard, correctlyDiagnosedRuns("etcd")[1:]) == nil {
@@ -117,11 +117,11 @@ func TestScoreFailsWithOneBadRunMoreThanAllowed(t *testing.T) {
 
 func TestStoredRunIsDiagnosedAgain(t *testing.T) {
 	dir := t.TempDir()
-	stored, _ := json.Marshal(run{Plant: plant{Name: "a", Causes: []string{"window"}}})
+	runJSON, _ := json.Marshal(run{Plant: plant{Name: "a", Causes: []string{"window"}}})
 	_ = os.Mkdir(filepath.Join(dir, "a"), 0o755) // if this fails, the WriteFile calls below fail too
 	for name, text := range map[string]string{
 		"raftmark":       "#!/bin/sh\ncat \"${3:-/dev/null}\"\n",
-		"a/" + runFile:   string(stored),
+		"a/" + runFile:   string(runJSON),
 		"a/" + inputName: `[{"causes": [{"code": "disk"}, {"code": "window", "named": true}]}]`,
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o755); err != nil {
@@ -140,7 +140,7 @@ func TestStoredRunIsDiagnosedAgain(t *testing.T) {
 func TestAdviceExcludesInjectedSettings(t *testing.T) {
 	const key = "raft.uncommitted_entries_max"
 	settings, _, err := advisedSettings(filepath.Join("testdata", "window"), map[string]int64{key: 4})
-	if _, undone := settings[key]; err != nil || settings == nil || undone {
+	if _, changesInjected := settings[key]; err != nil || settings == nil || changesInjected {
 		t.Errorf("got advised settings %v and error %v, want advice that does not change the injected setting %s", settings,
 			err, key)
 	}

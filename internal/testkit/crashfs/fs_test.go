@@ -17,20 +17,20 @@ func TestCrashCloneConcurrentWithLink(t *testing.T) {
 	if err := file.Close(); err != nil {
 		t.Fatal(err)
 	}
-	var work sync.WaitGroup
+	var wg sync.WaitGroup
 	for i := range 4 {
-		work.Go(func() {
+		wg.Go(func() {
 			for n := range 2000 {
 				if err := fs.Link("a", fmt.Sprintf("b%d-%d", i, n)); err != nil {
 					t.Error(err)
 				}
 			}
 		})
-		work.Go(func() {
+		wg.Go(func() {
 			for range 20 {
 				fs.CrashClone(vfs.CrashCloneCfg{})
 			}
 		})
 	}
-	work.Wait()
+	wg.Wait()
 }

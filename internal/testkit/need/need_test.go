@@ -35,15 +35,15 @@ func (o *outcomeRecorder) Fatalf(string, ...any) { o.got += "fail" }
 // set, a missing permission must fail such a test instead of skipping it.
 func TestMissingPermissionFailsIfNetworkLabIsRequired(t *testing.T) {
 	for _, c := range []struct {
-		required string
+		envValue string
 		err      error
 		want     string
 	}{{"", syscall.EPERM, "skip"}, {"1", syscall.EPERM, "fail"}, {"1", nil, ""}} {
-		t.Setenv(requireLab, c.required)
+		t.Setenv(requireLab, c.envValue)
 		o := &outcomeRecorder{TB: t}
 		LabGranted(o, "TUN devices", c.err)
 		if o.got != c.want {
-			t.Errorf("%s=%q, error %v: got outcome %q, want %q", requireLab, c.required, c.err, o.got, c.want)
+			t.Errorf("%s=%q, error %v: got outcome %q, want %q", requireLab, c.envValue, c.err, o.got, c.want)
 		}
 	}
 }

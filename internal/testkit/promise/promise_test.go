@@ -12,7 +12,7 @@ func apiLists(released, additions string) fstest.MapFS {
 	return fstest.MapFS{Released: {Data: []byte(released)}, Additions: {Data: []byte(additions)}}
 }
 
-func TestRemovingNameOfLaterReleaseIsReported(t *testing.T) {
+func TestBrokenReportsRemovalOfNameAddedInLaterRelease(t *testing.T) {
 	dir := apiLists("", "")
 	dir["released-abc.txt"] = &fstest.MapFile{Data: []byte("a: one\n")}
 	p, err := Read(dir)
@@ -30,9 +30,9 @@ func TestBrokenReportsRemovedChangedAndNewNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	cases := []struct {
-		name    string
-		current map[string]string
-		want    string
+		name       string
+		currentAPI map[string]string
+		want       string
 	}{
 		{"no change", map[string]string{"a": "one", "b": "two", "c": "three"}, ""},
 		{"released name removed", map[string]string{"a": "one", "c": "three"}, "b: two: gone, and released.txt promises it"},
@@ -46,7 +46,7 @@ func TestBrokenReportsRemovedChangedAndNewNames(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			got := ""
-			if err := p.Broken(c.current, nil); err != nil {
+			if err := p.Broken(c.currentAPI, nil); err != nil {
 				got = err.Error()
 			}
 			if got != c.want {

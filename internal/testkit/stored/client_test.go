@@ -33,8 +33,8 @@ func sendCommands(address string, commands ...string) (reply string, err error) 
 		if err != nil || strings.HasPrefix(reply, "-") {
 			return reply, fmt.Errorf("%.80s: %q, %w", command, reply, err)
 		}
-		size, isString := strings.CutPrefix(reply, "$")
-		if n, err := strconv.Atoi(size); isString && err == nil && n >= 0 {
+		size, isBulkString := strings.CutPrefix(reply, "$")
+		if n, err := strconv.Atoi(size); isBulkString && err == nil && n >= 0 {
 			text := make([]byte, n+len("\r\n"))
 			if _, err := io.ReadFull(r, text); err != nil {
 				return "", err

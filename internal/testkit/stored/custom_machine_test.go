@@ -18,14 +18,14 @@ import (
 const customMachineSample = Second + "-own-machine"
 
 // concatMachine is a custom state machine whose state is the concatenation of all commands.
-type concatMachine struct{ all []byte }
+type concatMachine struct{ commands []byte }
 
 func (s *concatMachine) Apply(command []byte) []byte {
-	s.all = append(s.all, command...)
-	return bytes.Clone(s.all)
+	s.commands = append(s.commands, command...)
+	return bytes.Clone(s.commands)
 }
-func (s *concatMachine) Save() ([]byte, error)   { return s.all, nil }
-func (s *concatMachine) Load(saved []byte) error { s.all = bytes.Clone(saved); return nil }
+func (s *concatMachine) Save() ([]byte, error)   { return s.commands, nil }
+func (s *concatMachine) Load(state []byte) error { s.commands = bytes.Clone(state); return nil }
 
 func startCustomMachineNode(t *testing.T, dir string) *server.Node {
 	t.Helper()
@@ -79,14 +79,14 @@ func TestRecordOwnMachine(t *testing.T) {
 	if err := node.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	var packed bytes.Buffer
-	if err := pack(&packed, os.DirFS(dir)); err != nil {
+	var archive bytes.Buffer
+	if err := pack(&archive, os.DirFS(dir)); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.MkdirAll(sampleDir, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(sampleDir, dataFile), packed.Bytes(), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(sampleDir, dataFile), archive.Bytes(), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }

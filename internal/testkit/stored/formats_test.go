@@ -59,9 +59,9 @@ func unpackResults(t *testing.T, sample string) string {
 	return dir
 }
 
-func TestStoredSnapshotHasVersion2(t *testing.T) { eachRecentSample(t, snapshotHasVersion2) }
+func TestStoredSnapshotHasFormatVersion2(t *testing.T) { eachRecentSample(t, checkSnapshotHasVersion2) }
 
-func snapshotHasVersion2(t *testing.T, sample string) {
+func checkSnapshotHasVersion2(t *testing.T, sample string) {
 	dir, _ := unpackSample(t, sample)
 	data, err := os.ReadFile(filepath.Join(dir, "node-4", "snapshot", "received.snap"))
 	if err != nil || !bytes.HasPrefix(data, []byte("raftsnap\x02")) {
@@ -72,9 +72,11 @@ func snapshotHasVersion2(t *testing.T, sample string) {
 
 // Release ea6dfe55 restored clusters differently from later releases. Its sample has no gap in the log indexes, and no
 // source_index field in the RESTORED files.
-func TestStoredRestoredClusterOpensIntact(t *testing.T) { eachRecentSample(t, restoredClusterOpens) }
+func TestStoredRestoredClusterOpensIntact(t *testing.T) {
+	eachRecentSample(t, checkRestoredClusterOpens)
+}
 
-func restoredClusterOpens(t *testing.T, sample string) {
+func checkRestoredClusterOpens(t *testing.T, sample string) {
 	dir, want := unpackSample(t, sample+restoredSuffix)
 	node, err := server.Start(server.Config{
 		Cluster: "stored", Node: 3, DataDir: filepath.Join(dir, "node-3"), AdoptCopiedFolder: true,
@@ -90,9 +92,9 @@ func restoredClusterOpens(t *testing.T, sample string) {
 	checkOpensIntact(t, dir, want)
 }
 
-func TestStoredBackupIsRestored(t *testing.T) { eachRecentSample(t, backupIsRestored) }
+func TestStoredBackupIsRestored(t *testing.T) { eachRecentSample(t, checkBackupIsRestored) }
 
-func backupIsRestored(t *testing.T, sample string) {
+func checkBackupIsRestored(t *testing.T, sample string) {
 	want, err := ReadWant(sample)
 	if err != nil {
 		t.Fatal(err)
@@ -120,9 +122,9 @@ func backupIsRestored(t *testing.T, sample string) {
 	}
 }
 
-func TestStoredJournalIsDecoded(t *testing.T) { eachRecentSample(t, journalIsDecoded) }
+func TestStoredJournalIsDecoded(t *testing.T) { eachRecentSample(t, checkJournalIsDecoded) }
 
-func journalIsDecoded(t *testing.T, sample string) {
+func checkJournalIsDecoded(t *testing.T, sample string) {
 	want := map[string]struct {
 		series  int
 		slowest time.Duration
@@ -148,9 +150,9 @@ func journalIsDecoded(t *testing.T, sample string) {
 	}
 }
 
-func TestStoredSystemFilesAreLoaded(t *testing.T) { eachRecentSample(t, systemFilesAreLoaded) }
+func TestStoredSystemFilesAreLoaded(t *testing.T) { eachRecentSample(t, checkSystemFilesAreLoaded) }
 
-func systemFilesAreLoaded(t *testing.T, sample string) {
+func checkSystemFilesAreLoaded(t *testing.T, sample string) {
 	dir := unpackResults(t, sample)
 	for file, want := range map[string]string{
 		"starter":  "myserver http 1000",
@@ -193,14 +195,14 @@ func TestStoredResultIsRead(t *testing.T) {
 	race.SkipSequential(t)
 	t.Parallel()
 	dir := filepath.Join(unpackResults(t, Fourth), "standard")
-	rendered, err := reports.RenderVectors(dir)
+	renderedReport, err := reports.RenderVectors(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	// The expected values are the write outage, the read outage, the median latency and the count of lost writes.
 	for _, want := range []string{"572 ms", "644 ms", "55.4 ms", "0 of 480"} {
-		if !strings.Contains(rendered.Headline, want) {
-			t.Errorf("the headline does not contain %q:\n%s", want, rendered.Headline)
+		if !strings.Contains(renderedReport.Headline, want) {
+			t.Errorf("the headline does not contain %q:\n%s", want, renderedReport.Headline)
 		}
 	}
 	history, err := check.ReadFile(filepath.Join(dir, "history", "run1-transport-tcp.csv.gz"), check.ReadLimits{})
@@ -210,11 +212,11 @@ func TestStoredResultIsRead(t *testing.T) {
 	if len(history.Ops) != 1019 {
 		t.Errorf("the history has %d operations, want 1019", len(history.Ops))
 	}
-	all, err := diagnosis.Read(filepath.Join(dir, "telemetry.json.gz"))
-	if err != nil || len(all) != 1 {
-		t.Fatalf("got %d recordings and error %v, want one recording", len(all), err)
+	recordings, err := diagnosis.Read(filepath.Join(dir, "telemetry.json.gz"))
+	if err != nil || len(recordings) != 1 {
+		t.Fatalf("got %d recordings and error %v, want one recording", len(recordings), err)
 	}
-	r := all[0]
+	r := recordings[0]
 	got := []int{r.Offered, r.Completed, r.Reads, r.Requests, len(r.ReadBody), len(r.Links), len(r.Nodes), len(r.Spans)}
 	if want := []int{112, 130, 13, 99, 13, 2, 4, 266}; !slices.Equal(got, want) {
 		t.Errorf("got telemetry counts %v, want %v", got, want)
@@ -224,11 +226,11 @@ func TestStoredResultIsRead(t *testing.T) {
 func TestStoredTelemetryIsRead(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(unpackResults(t, Third), "overview", "20261227T050901Z-standard")
-	all, err := diagnosis.Read(filepath.Join(dir, "telemetry.json.gz"))
-	if err != nil || len(all) != 1 {
-		t.Fatalf("got %d recordings and error %v, want one recording", len(all), err)
+	recordings, err := diagnosis.Read(filepath.Join(dir, "telemetry.json.gz"))
+	if err != nil || len(recordings) != 1 {
+		t.Fatalf("got %d recordings and error %v, want one recording", len(recordings), err)
 	}
-	r := all[0]
+	r := recordings[0]
 	got := []int{r.Offered, r.Completed, r.Reads, r.Requests, len(r.Body), len(r.Slowest), len(r.Nodes), len(r.Spans)}
 	if want := []int{110, 74, 14, 96, 96, 20, 4, 207}; r.Arm != "transport=tcp" || !slices.Equal(got, want) {
 		t.Fatalf("got arm %q and telemetry counts %v, want transport=tcp and %v", r.Arm, got, want)
@@ -258,9 +260,9 @@ func TestStoredProbeIsRead(t *testing.T) {
 	}
 }
 
-func TestStoredComparisonIsRead(t *testing.T) { eachRecentSample(t, comparisonIsRead) }
+func TestStoredComparisonIsRead(t *testing.T) { eachRecentSample(t, checkComparisonIsRead) }
 
-func comparisonIsRead(t *testing.T, sample string) {
+func checkComparisonIsRead(t *testing.T, sample string) {
 	dir := filepath.Join(unpackResults(t, sample), "ab")
 	data, err := os.ReadFile(filepath.Join(dir, report.ReportFile))
 	if err != nil {
@@ -270,8 +272,8 @@ func comparisonIsRead(t *testing.T, sample string) {
 	var got report.Report
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.DisallowUnknownFields()
-	metrics := map[string]int{Third: 13, Fourth: 19}[sample]
-	if err := decoder.Decode(&got); err != nil || got.Outcome != ab.Inconclusive || len(got.Metrics) != metrics {
+	wantMetricCount := map[string]int{Third: 13, Fourth: 19}[sample]
+	if err := decoder.Decode(&got); err != nil || got.Outcome != ab.Inconclusive || len(got.Metrics) != wantMetricCount {
 		t.Fatalf("got report %+v and error %v, want an inconclusive report with all recorded metrics", got, err)
 	}
 	blocks, err := report.ReadRounds(dir)

@@ -24,13 +24,13 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // withNewerVersion returns a function that sets the format version in a metadata file (such as IDENTITY) to 9, and
 // updates the file's checksum.
-func withNewerVersion(name string) func(t *testing.T, old []byte) []byte {
-	return func(t *testing.T, old []byte) []byte {
+func withNewerVersion(name string) func(t *testing.T, original []byte) []byte {
+	return func(t *testing.T, original []byte) []byte {
 		t.Helper()
 		rest := []byte("\n")
-		if len(old) > 0 {
-			end := bytes.LastIndex(old, []byte("crc32c: "))
-			rest = old[bytes.IndexByte(old, '\n'):end]
+		if len(original) > 0 {
+			end := bytes.LastIndex(original, []byte("crc32c: "))
+			rest = original[bytes.IndexByte(original, '\n'):end]
 		}
 		body := "raftmark-" + name + " 9" + string(rest)
 		return fmt.Appendf(nil, "%scrc32c: %08x\n", body, crc32.Checksum([]byte(body), castagnoli))
@@ -38,13 +38,13 @@ func withNewerVersion(name string) func(t *testing.T, old []byte) []byte {
 }
 
 // newerWatermark returns the contents of a WATERMARK file with format version 9 in each 4 KiB slot.
-func newerWatermark(_ *testing.T, old []byte) []byte {
-	changed := bytes.Clone(old)
-	for slot := 0; slot < len(changed); slot += 4096 {
-		changed[slot+8] = 9
-		binary.LittleEndian.PutUint32(changed[slot+508:], crc32.Checksum(changed[slot:slot+508], castagnoli))
+func newerWatermark(_ *testing.T, original []byte) []byte {
+	content := bytes.Clone(original)
+	for slot := 0; slot < len(content); slot += 4096 {
+		content[slot+8] = 9
+		binary.LittleEndian.PutUint32(content[slot+508:], crc32.Checksum(content[slot:slot+508], castagnoli))
 	}
-	return changed
+	return content
 }
 
 // withContent returns a function that replaces a file's content with text.
@@ -100,19 +100,19 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 	race.SkipSequential(t)
 	dir, _ := unpackSample(t, First)
 	// Pebble stores its own format version in the name of this file.
-	const marker = "marker.format-version.000012.099"
+	const pebbleVersionFile = "marker.format-version.000012.099"
 	for _, c := range []struct {
-		file      string
-		change    func(t *testing.T, old []byte) []byte
-		supported int
+		file       string
+		rewrite    func(t *testing.T, original []byte) []byte
+		maxVersion int
 	}{
 		{"IDENTITY", withNewerVersion("identity"), 3},
 		{"INCARNATION", withNewerVersion("incarnation"), 3},
 		{"PEERS", withNewerVersion("peers"), 2},
 		{"CLUSTER", withNewerVersion("cluster"), 1},
 		{"WATERMARK", newerWatermark, 1},
-		{"log/" + marker, withContent(""), 24},
-		{"kv/" + marker, withContent(""), 24},
+		{"log/" + pebbleVersionFile, withContent(""), 24},
+		{"kv/" + pebbleVersionFile, withContent(""), 24},
 		{"kv/VERSION", withContent("raftmark-machine 9\n"), 1},
 		{"kv/STATE", withContent("raftmark\x09"), 1},
 		{"snapshot/received.snap", withContent("raftsnap\x09\x00\x00\x00\x00"), 2},
@@ -120,16 +120,16 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 	} {
 		t.Run(c.file, func(t *testing.T) {
 			path := filepath.Join(dir, "node-4", filepath.FromSlash(c.file))
-			old, err := os.ReadFile(path)
+			original, err := os.ReadFile(path)
 			if err != nil && !errors.Is(err, fs.ErrNotExist) {
 				t.Fatal(err)
 			}
-			missing := err != nil
-			if err := os.WriteFile(path, c.change(t, old), 0o644); err != nil {
+			wasMissing := err != nil
+			if err := os.WriteFile(path, c.rewrite(t, original), 0o644); err != nil {
 				t.Fatal(err)
 			}
 			before := fileChecksums(t, filepath.Join(dir, "node-4"))
-			checkRefused(t, dir, c.supported)
+			checkRefused(t, dir, c.maxVersion)
 			after := fileChecksums(t, filepath.Join(dir, "node-4"))
 			for name, sum := range after {
 				if oldSum, ok := before[name]; !ok || oldSum != sum {
@@ -139,8 +139,8 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 			if len(after) < len(before) {
 				t.Errorf("got %d files after the failed start, want %d", len(after), len(before))
 			}
-			if err = os.Remove(path); !missing {
-				err = os.WriteFile(path, old, 0o644)
+			if err = os.Remove(path); !wasMissing {
+				err = os.WriteFile(path, original, 0o644)
 			}
 			if err != nil {
 				t.Fatal(err)
@@ -148,7 +148,7 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 		})
 	}
 	// With the original files restored, the node starts.
-	c := configuration(t, dir, 4, mem.NewNetwork())
+	c := nodeConfig(t, dir, 4, mem.NewNetwork())
 	c.AdoptCopiedFolder = true
 	node, err := server.Start(c)
 	if err != nil {
@@ -160,9 +160,9 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 }
 
 // checkRefused checks that node 4 fails to start, with an error that names the maximum supported format version.
-func checkRefused(t *testing.T, dir string, supported int) {
+func checkRefused(t *testing.T, dir string, maxVersion int) {
 	t.Helper()
-	c := configuration(t, dir, 4, mem.NewNetwork())
+	c := nodeConfig(t, dir, 4, mem.NewNetwork())
 	c.AdoptCopiedFolder = true
 	node, err := server.Start(c)
 	if err == nil {
@@ -170,9 +170,9 @@ func checkRefused(t *testing.T, dir string, supported int) {
 		t.Fatal("the node started, want an error")
 	}
 	if !errors.Is(err, storage.ErrFormat) || strings.Contains(err.Error(), "\n") ||
-		!strings.Contains(err.Error(), fmt.Sprintf("this raftmark reads up to %d;", supported)) ||
+		!strings.Contains(err.Error(), fmt.Sprintf("this raftmark reads up to %d;", maxVersion)) ||
 		!strings.Contains(err.Error(), "start the newer one that wrote it") {
-		t.Errorf("got %q, want one line with the supported version %d and a hint to use the newer release", err, supported)
+		t.Errorf("got %q, want one line with the supported version %d and a hint to use the newer release", err, maxVersion)
 	}
 	t.Log(err)
 }

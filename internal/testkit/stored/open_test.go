@@ -46,9 +46,9 @@ func unpackSample(t *testing.T, sample string) (dir string, want Want) {
 	return dir, want
 }
 
-// configuration reads a node's stored configuration, and substitutes an in-memory network. The stored addresses may be
+// nodeConfig reads a node's stored configuration, and substitutes an in-memory network. The stored addresses may be
 // in use on this host, and cannot be changed because the Raft log contains them too.
-func configuration(t *testing.T, dir string, id uint64, network *mem.Network) server.Config {
+func nodeConfig(t *testing.T, dir string, id uint64, network *mem.Network) server.Config {
 	t.Helper()
 	c, err := server.ReadConfig(filepath.Join(dir, "node-"+strconv.FormatUint(id, 10)+".yaml"))
 	if err != nil {
@@ -75,12 +75,12 @@ func configuration(t *testing.T, dir string, id uint64, network *mem.Network) se
 
 // startAll starts the members and waits until all are ready. If adoptCopies is true, the nodes accept data directories
 // that were copied from elsewhere.
-func startAll(t *testing.T, dir string, want Want, adopt bool) map[uint64]*server.Node {
+func startAll(t *testing.T, dir string, want Want, adoptCopies bool) map[uint64]*server.Node {
 	t.Helper()
 	network, nodes := mem.NewNetwork(), map[uint64]*server.Node{}
 	for _, id := range want.Members {
-		c := configuration(t, dir, id, network)
-		c.AdoptCopiedFolder = adopt
+		c := nodeConfig(t, dir, id, network)
+		c.AdoptCopiedFolder = adoptCopies
 		node, err := server.Start(c)
 		if err != nil {
 			t.Fatalf("node %d: %v", id, err)
@@ -94,11 +94,11 @@ func startAll(t *testing.T, dir string, want Want, adopt bool) map[uint64]*serve
 	return nodes
 }
 
-func waitUntil(t *testing.T, what string, ok func() bool) {
+func waitUntil(t *testing.T, description string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(waitTimeout); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("timed out after %v waiting until %s", waitTimeout, what)
+			t.Fatalf("timed out after %v waiting until %s", waitTimeout, description)
 		}
 	}
 }
@@ -176,35 +176,35 @@ func checkOpensIntact(t *testing.T, dir string, want Want) {
 
 // The current TLS code must accept the certificates that an earlier release issued, and must be able to issue new
 // certificates with the stored CA.
-func TestStoredCertificatesAreAccepted(t *testing.T) { eachSample(t, certificatesAreAccepted) }
+func TestStoredCertificatesAreAccepted(t *testing.T) { eachSample(t, checkCertificatesAreAccepted) }
 
-func certificatesAreAccepted(t *testing.T, dir string, want Want) {
-	files := filepath.Join(dir, "tls")
-	certs, err := identity.OpenFolder(files)
+func checkCertificatesAreAccepted(t *testing.T, dir string, want Want) {
+	tlsDir := filepath.Join(dir, "tls")
+	certs, err := identity.OpenFolder(tlsDir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	const added = 5
-	if err := certs.IssueMissing([]raft.NodeID{added}, time.Hour); err != nil {
+	const newNodeID = 5
+	if err := certs.IssueMissing([]raft.NodeID{newNodeID}, time.Hour); err != nil {
 		t.Fatal(err)
 	}
-	ids := map[raft.NodeID]*identity.Identity{}
-	for _, node := range append(want.Members, added) {
-		id, err := identity.LoadFiles(identity.FilesIn(files, raft.NodeID(node)))
+	identities := map[raft.NodeID]*identity.Identity{}
+	for _, node := range append(want.Members, newNodeID) {
+		id, err := identity.LoadFiles(identity.FilesIn(tlsDir, raft.NodeID(node)))
 		if err != nil {
 			t.Fatal(err)
 		}
-		ids[raft.NodeID(node)] = id
+		identities[raft.NodeID(node)] = id
 	}
 	o := identity.TLSOptions{Protocol: "stored"}
-	for server := range ids {
-		for client := range ids {
+	for server := range identities {
+		for client := range identities {
 			a, b := net.Pipe()
-			accepted := make(chan error, 1)
-			go func() { accepted <- tls.Server(a, ids[server].ServerTLS(o)).Handshake() }()
-			err := tls.Client(b, ids[client].ClientTLS(o, server)).Handshake()
+			serverErr := make(chan error, 1)
+			go func() { serverErr <- tls.Server(a, identities[server].ServerTLS(o)).Handshake() }()
+			err := tls.Client(b, identities[client].ClientTLS(o, server)).Handshake()
 			_, _ = a.Close(), b.Close()
-			if err = errors.Join(err, <-accepted); err != nil {
+			if err = errors.Join(err, <-serverErr); err != nil {
 				t.Errorf("TLS handshake from node %d to node %d: %v", client, server, err)
 			}
 		}

@@ -58,8 +58,8 @@ func TestRecordResults(t *testing.T) {
 	for _, name := range []string{"etcd", "nats", "raftmark", "redis"} {
 		r.run("system", "init", "--from", name, name+".yaml")
 	}
-	r.measure("standard/summary.json", "bench", "standard.yaml", "--quiet", "--output", "standard")
-	r.measure("ab/ab.json", "ab", "--base", r.program, "--new", r.program, "--budget", "8s", "--rounds", "6",
+	r.runBenchmark("standard/summary.json", "bench", "standard.yaml", "--quiet", "--output", "standard")
+	r.runBenchmark("ab/ab.json", "ab", "--base", r.program, "--new", r.program, "--budget", "8s", "--rounds", "6",
 		"--turn", "20ms", "--clients", "4", "--cpu-profile", "0s", "--quiet", "--output", "ab")
 	r.archiveExcept(append(scenarios, "raftmark", "standard/report")...)
 }
@@ -68,29 +68,29 @@ func TestRecordResults(t *testing.T) {
 // host.
 func TestRecordOverview(t *testing.T) {
 	r, scenarios := newResultRecorder(t, "-overview")
-	r.measure("overview/overview.json",
+	r.runBenchmark("overview/overview.json",
 		append([]string{"bench", "overview", "--quiet", "--output", "overview"}, scenarios...)...)
 
 	// To keep the sample small, drop the rendered reports, the operation histories, and the failover-loaded result, which
 	// has the same file formats as the standard result.
-	drop := append(scenarios, "raftmark")
+	excludedPaths := append(scenarios, "raftmark")
 	for _, pattern := range []string{"overview/report", "overview/*/report", "overview/*/history", "overview/*-loaded"} {
-		found, _ := fs.Glob(os.DirFS(r.dir), pattern) // the pattern is valid
-		drop = append(drop, found...)
+		matches, _ := fs.Glob(os.DirFS(r.dir), pattern) // the pattern is valid
+		excludedPaths = append(excludedPaths, matches...)
 	}
-	r.archiveExcept(drop...)
+	r.archiveExcept(excludedPaths...)
 }
 
 // runBenchmark runs a benchmark command, and checks that the command created wantFile. An inconclusive or invalid
 // result (exit code 4 or 5) is accepted, because the result files are still written.
-func (r *recorder) measure(want string, args ...string) {
+func (r *recorder) runBenchmark(wantFile string, args ...string) {
 	r.t.Helper()
 	cmd := exec.Command(r.program, args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = r.dir, r.t.Output(), r.t.Output()
 	if err := cmd.Run(); err != nil && !slices.Contains([]int{4, 5}, cmd.ProcessState.ExitCode()) {
 		r.t.Fatalf("%s: %v", args[0], err)
 	}
-	if _, err := os.Stat(filepath.Join(r.dir, want)); err != nil {
+	if _, err := os.Stat(filepath.Join(r.dir, wantFile)); err != nil {
 		r.t.Fatalf("%s: %v", args[0], err)
 	}
 }

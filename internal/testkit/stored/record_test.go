@@ -33,12 +33,12 @@ const (
 func TestRecord(t *testing.T) {
 	r := newRecorder(t, "")
 	r.configure()
-	want := r.runHistory()
+	want := r.runWorkload()
 	r.archiveExcept("node-3", "node-3.yaml", "faulty-4.yaml", "tls/node-3.crt", "tls/node-3.key")
 	r.verifyAndBackUp(want)
 	r.saveWant(want)
 	r.write(filepath.Join(r.sampleDir, "cluster.json"), r.clusterState())
-	newRecorder(t, restoredSuffix).restore(filepath.Join(r.sampleDir, backupFile), want)
+	newRecorder(t, restoredSuffix).recordRestoredCluster(filepath.Join(r.sampleDir, backupFile), want)
 }
 
 // newRecorder returns a recorder for the sample whose name ends in suffix. It skips the test unless the environment
@@ -86,8 +86,9 @@ func (r *recorder) saveJournal() {
 	r.write(filepath.Join(r.sampleDir, journalFile), string(data))
 }
 
-// restore records a cluster that is restored from a backup. Nodes 1 and 2 accept one write, and node 3 never starts.
-func (r *recorder) restore(backup string, want Want) {
+// recordRestoredCluster records a cluster that is restored from a backup. Nodes 1 and 2 accept one write, and node 3
+// never starts.
+func (r *recorder) recordRestoredCluster(backup string, want Want) {
 	r.configure()
 	for id := 1; id <= 3; id++ {
 		r.run("restore", backup, "--token", "stored", "--config", fmt.Sprintf("node-%d.yaml", id))
@@ -147,16 +148,16 @@ func (r *recorder) configure() {
 		r.ports[id] = 21100 + 10*id
 	}
 	for id := 1; id <= 4; id++ {
-		r.write(filepath.Join(r.dir, fmt.Sprintf("node-%d.yaml", id)), r.configuration(id))
+		r.write(filepath.Join(r.dir, fmt.Sprintf("node-%d.yaml", id)), r.nodeConfig(id))
 	}
 	// Installing a received snapshot is the first operation that reads kv/staged, so this disk fault makes node 4 exit
 	// during the installation.
-	faulty := r.configuration(4) +
+	faultyConfig := r.nodeConfig(4) +
 		"enable_faults: true\ndisk_faults:\n  - {op: read, path: kv/staged, action: error, error: EIO}\n"
-	r.write(filepath.Join(r.dir, "faulty-4.yaml"), faulty)
+	r.write(filepath.Join(r.dir, "faulty-4.yaml"), faultyConfig)
 }
 
-func (r *recorder) configuration(id int) string {
+func (r *recorder) nodeConfig(id int) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "cluster: stored\nnode: %d\ndata_dir: node-%d\ntransport: tls\ntls_dir: tls\n", id, id)
 	fmt.Fprintf(&b, "client_listen: %s\nadmin_listen: %s\n", r.address(id, 1), r.address(id, 2))
@@ -217,11 +218,11 @@ func (r *recorder) killAll() {
 
 func (r *recorder) status(id int) nodeStatus { return statusOf(r.address(id, 2)) }
 
-func (r *recorder) waitUntil(what string, ok func() bool) {
+func (r *recorder) waitUntil(description string, ok func() bool) {
 	r.t.Helper()
 	for end := time.Now().Add(2 * time.Minute); !ok(); time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(end) {
-			r.t.Fatalf("timed out waiting until %s", what)
+			r.t.Fatalf("timed out waiting until %s", description)
 		}
 	}
 }
@@ -252,8 +253,8 @@ func (r *recorder) send(commands ...string) string {
 	return reply
 }
 
-// runHistory runs the sequence of writes, membership changes and faults that the package comment describes.
-func (r *recorder) runHistory() (want Want) {
+// runWorkload runs the sequence of writes, membership changes and faults that the package comment describes.
+func (r *recorder) runWorkload() (want Want) {
 	for id := 1; id <= 3; id++ {
 		r.start(id, fmt.Sprintf("node-%d.yaml", id))
 	}
@@ -271,8 +272,8 @@ func (r *recorder) runHistory() (want Want) {
 	session := strings.TrimPrefix(r.send("SESSION OPEN"), ":")
 	want.Session = session
 	for seq, command := range []string{"INCR counter", "INCR counter", "SET once-only value", "DEL key-03 key-04"} {
-		sent := fmt.Sprintf("SESSION DO %s %d 1 %s", session, seq+1, command)
-		want.Replies = append(want.Replies, Reply{Command: sent, Reply: r.send(sent)})
+		sessionCommand := fmt.Sprintf("SESSION DO %s %d 1 %s", session, seq+1, command)
+		want.Replies = append(want.Replies, Reply{Command: sessionCommand, Reply: r.send(sessionCommand)})
 	}
 	want.Replies = want.Replies[1:] // the client has acknowledged the first reply, so the session no longer caches it
 	want.Keys["counter"], want.Keys["once-only"] = "2", "value"
@@ -304,13 +305,13 @@ func (r *recorder) runHistory() (want Want) {
 	}
 	want.Members = []uint64{1, 2, 4}
 	want.StateHash, want.ClusterID = r.status(1).Hash, r.status(1).ClusterID
-	if first := r.status(2).Raft.FirstIndex; first != 0 {
-		r.t.Fatalf("node 2 has compacted its log up to index %d, want no compaction", first)
+	if firstIndex := r.status(2).Raft.FirstIndex; firstIndex != 0 {
+		r.t.Fatalf("node 2 has compacted its log up to index %d, want no compaction", firstIndex)
 	}
 	r.stop(2, os.Kill)
 	r.stop(1, os.Interrupt)
-	for _, part := range []string{"node-4/snapshot/received.snap", "node-2/log", "node-1/kv"} {
-		if _, err := os.Stat(filepath.Join(r.dir, part)); err != nil {
+	for _, relativePath := range []string{"node-4/snapshot/received.snap", "node-2/log", "node-1/kv"} {
+		if _, err := os.Stat(filepath.Join(r.dir, relativePath)); err != nil {
 			r.t.Fatal(err)
 		}
 	}
@@ -318,22 +319,22 @@ func (r *recorder) runHistory() (want Want) {
 }
 
 // archiveExcept deletes the given paths, and writes the remaining files to the sample's archive.
-func (r *recorder) archiveExcept(without ...string) {
+func (r *recorder) archiveExcept(excludedPaths ...string) {
 	r.t.Helper()
 	path := filepath.Join(r.sampleDir, dataFile)
-	for _, part := range without {
-		if err := os.RemoveAll(filepath.Join(r.dir, part)); err != nil {
+	for _, relativePath := range excludedPaths {
+		if err := os.RemoveAll(filepath.Join(r.dir, relativePath)); err != nil {
 			r.t.Fatal(err)
 		}
 	}
-	var packed bytes.Buffer
-	if err := pack(&packed, os.DirFS(r.dir)); err != nil {
+	var archiveData bytes.Buffer
+	if err := pack(&archiveData, os.DirFS(r.dir)); err != nil {
 		r.t.Fatal(err)
 	}
-	if err := os.WriteFile(path, packed.Bytes(), 0o644); err != nil {
+	if err := os.WriteFile(path, archiveData.Bytes(), 0o644); err != nil {
 		r.t.Fatal(err)
 	}
-	r.t.Logf("%s: %d bytes", path, packed.Len())
+	r.t.Logf("%s: %d bytes", path, archiveData.Len())
 }
 
 // verifyAndBackUp restarts the released binary on the archived data, to check that the data is usable. It also takes

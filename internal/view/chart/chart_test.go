@@ -17,9 +17,9 @@ import (
 func TestFitCoversTheValuesThatAnAxisCanShow(t *testing.T) {
 	nan, inf := math.NaN(), math.Inf(1)
 	for name, c := range map[string]struct {
-		axis      Axis
-		values    []float64
-		low, high float64
+		axis             Axis
+		values           []float64
+		wantMin, wantMax float64
 	}{
 		"linear axis":                           {Axis{}, []float64{30, 77, nan, inf}, 0, 80},
 		"tight range with padding":              {Axis{Ends: Tight, Pad: .1}, []float64{100, 200}, 90, 210},
@@ -33,21 +33,21 @@ func TestFitCoversTheValuesThatAnAxisCanShow(t *testing.T) {
 		"no values":                             {Axis{}, nil, 0, 1},
 		"only zeros":                            {Axis{Log: true}, []float64{0}, 100, 10_000},
 	} {
-		if got := c.axis.Fit(c.values...); got.Min != c.low || got.Max != c.high {
-			t.Errorf("%s: got the axis range %g to %g, want %g to %g", name, got.Min, got.Max, c.low, c.high)
+		if got := c.axis.Fit(c.values...); got.Min != c.wantMin || got.Max != c.wantMax {
+			t.Errorf("%s: got the axis range %g to %g, want %g to %g", name, got.Min, got.Max, c.wantMin, c.wantMax)
 		}
 	}
 }
 
 func TestTickLabels(t *testing.T) {
-	wide := Axis{Unit: Milliseconds, Log: true, Min: 10, Max: 50_000}
+	wideAxis := Axis{Unit: Milliseconds, Log: true, Min: 10, Max: 50_000}
 	for want, a := range map[string]Axis{
 		"64 B,1 KiB,16 KiB,1 MiB": {Unit: Bytes, Log: true, Min: 50, Max: 2e6},
 		"500 µs,1 ms,2 ms":        {Unit: Milliseconds, Log: true, Min: .5, Max: 2},
 		"0.1,1,10,100,1000":       {Unit: Plain, Log: true, Min: .1, Max: 1000},
 		"0,50,100 ms":             {Unit: Milliseconds, Max: 100, Count: 2, Suffix: " ms"},
 		"0%,50%,100%":             {Unit: Share, Max: 1, Count: 2},
-		"100 ms,10 s":             {Min: wide.Min, Max: wide.Max, Ticks: sparse(wide)},
+		"100 ms,10 s":             {Min: wideAxis.Min, Max: wideAxis.Max, Ticks: sparse(wideAxis)},
 	} {
 		var labels []string
 		for _, tick := range a.ticks(a.Min, a.Max) {
@@ -64,8 +64,8 @@ func TestTickLabels(t *testing.T) {
 // A series of measurements can be empty, or can include zeros, NaN and infinite latencies (operations without a reply).
 func TestChartsDrawEmptyAndNonFiniteValues(t *testing.T) {
 	for _, values := range [][]float64{nil, {0}, {5}, {0, 5, math.NaN(), math.Inf(1), 7}, {5, math.Inf(1)}} {
-		for _, log := range []bool{false, true} {
-			axis, style := Axis{Log: log}, Style{Label: "arm", Tint: Blue, Width: 1, Glyph: draw.CircleGlyph{}}
+		for _, logarithmic := range []bool{false, true} {
+			axis, style := Axis{Log: logarithmic}, Style{Label: "arm", Tint: Blue, Width: 1, Glyph: draw.CircleGlyph{}}
 			series, lane := Series{Style: style, Band: .1}, Lane{Text: "text"}
 			for i, v := range values {
 				series.AddInterval(float64(i), v, v/2, v*2)
@@ -81,13 +81,14 @@ func TestChartsDrawEmptyAndNonFiniteValues(t *testing.T) {
 				Lines{X: axis, Y: axis, Panels: []Panel{{Series: []Series{series, series}}}}.Draw(s)
 				Rows{X: axis, Lane: 10, Panels: []RowPanel{{Rows: []Row{{Lanes: []Lane{lane}}}}, {}}}.Draw(s)
 			})
-			for _, drawn := range []string{string(f.SVG(Wide)), f.HTML()} {
+			for _, markup := range []string{string(f.SVG(Wide)), f.HTML()} {
 				// 922337 is the beginning of the minimum int64, which results from converting NaN to an integer.
-				if strings.Contains(drawn, "NaN") || strings.Contains(drawn, "Inf") || strings.Contains(drawn, "922337") {
-					t.Errorf("values %v, logarithmic=%t: got invalid coordinates in\n%s", values, log, drawn)
+				if strings.Contains(markup, "NaN") || strings.Contains(markup, "Inf") || strings.Contains(markup, "922337") {
+					t.Errorf("values %v, logarithmic=%t: got invalid coordinates in\n%s", values, logarithmic, markup)
 				}
-				if n := strings.Count(drawn, ">arm<"); n != 1+min(1, len(values)) {
-					t.Errorf("values %v, logarithmic=%t: got %d legend entries, want one for each chart that has data", values, log, n)
+				if n := strings.Count(markup, ">arm<"); n != 1+min(1, len(values)) {
+					t.Errorf("values %v, logarithmic=%t: got %d legend entries, want one for each chart that has data", values,
+						logarithmic, n)
 				}
 			}
 		}
@@ -111,22 +112,22 @@ func TestLineChartGeneratesCSVAndAltText(t *testing.T) {
 
 // checkNoOverlap checks that adjacent labels do not overlap. positions has the center of each label, from left to
 // right.
-func checkNoOverlap(t *testing.T, where string, at []float64, labels []string) {
+func checkNoOverlap(t *testing.T, caseName string, positions []float64, labels []string) {
 	t.Helper()
 	style := Text(Muted, TextSize, false)
-	for i := 1; i < len(at); i++ {
-		if space := at[i] - at[i-1] - float64(style.Width(labels[i-1])+style.Width(labels[i]))/2; space < 3 {
-			t.Errorf("%s: labels %q and %q are %.1f px apart, want at least 3 px", where, labels[i-1], labels[i], space)
+	for i := 1; i < len(positions); i++ {
+		if space := positions[i] - positions[i-1] - float64(style.Width(labels[i-1])+style.Width(labels[i]))/2; space < 3 {
+			t.Errorf("%s: labels %q and %q are %.1f px apart, want at least 3 px", caseName, labels[i-1], labels[i], space)
 		}
 	}
 }
 
 func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
-	number := func(text string) float64 {
+	parseFloat := func(text string) float64 {
 		x, _ := strconv.ParseFloat(text, 64)
 		return x
 	}
-	margins := regexp.MustCompile(`--l:([\d.]+)px;--r:([\d.]+)px`)
+	marginPattern := regexp.MustCompile(`--l:([\d.]+)px;--r:([\d.]+)px`)
 	// labelPattern captures a label's position in percent, the minimum chart width at which it is shown, and its text.
 	labelPattern := regexp.MustCompile(`<text x="([\d.]+)%"[^>]* class="m(?: o(\d+))? [^>]*>([^<]+)<`)
 	for name, x := range map[string]Axis{
@@ -137,16 +138,17 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 	} {
 		rows := Rows{X: x, Lane: 10, Panels: []RowPanel{{Rows: []Row{{Label: "pipelining"}}}}}
 		page := NewData("").Figure("", "", rows.Draw).HTML()
-		m := margins.FindStringSubmatch(page)
+		m := marginPattern.FindStringSubmatch(page)
 		for width := 200.0; width <= 1080; width += 10 {
-			var at []float64
+			var positions []float64
 			var labels []string
 			for _, l := range labelPattern.FindAllStringSubmatch(page, -1) {
-				if width >= number(l[2]) {
-					at, labels = append(at, number(l[1])/100*(width-number(m[1])-number(m[2]))), append(labels, l[3])
+				if width >= parseFloat(l[2]) {
+					positions, labels = append(positions, parseFloat(l[1])/100*(width-parseFloat(m[1])-parseFloat(m[2]))),
+						append(labels, l[3])
 				}
 			}
-			checkNoOverlap(t, fmt.Sprintf("%s at %g px", name, width), at, labels)
+			checkNoOverlap(t, fmt.Sprintf("%s at %g px", name, width), positions, labels)
 			if len(labels) == 0 || width == 1080 && len(labels) < 7 {
 				t.Errorf("%s at %g px: got the labels %q, want at least 1 label, and at least 7 at full width", name, width, labels)
 			}
@@ -156,15 +158,15 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 			s := NewSheet()
 			rows.Draw(s)
 			s.draw(draw.NewCanvas(&c, s.Width, s.height))
-			var at []float64
+			var positions []float64
 			var labels []string
 			for _, action := range c.Actions {
 				if l, ok := action.(*recorder.FillString); ok && strings.ContainsAny(l.String, "0123456789") {
-					middle := l.Point.X + Text(Muted, TextSize, false).Width(l.String)/2
-					at, labels = append(at, float64(middle)), append(labels, l.String)
+					center := l.Point.X + Text(Muted, TextSize, false).Width(l.String)/2
+					positions, labels = append(positions, float64(center)), append(labels, l.String)
 				}
 			}
-			checkNoOverlap(t, fmt.Sprintf("%s in %d columns", name, rows.Columns), at, labels)
+			checkNoOverlap(t, fmt.Sprintf("%s in %d columns", name, rows.Columns), positions, labels)
 			if len(labels) < 2 {
 				t.Errorf("%s in %d columns: got the labels %q, want at least 2", name, rows.Columns, labels)
 			}
