@@ -50,11 +50,11 @@ func (p Promises) add(file, text string) error {
 		case isRemark:
 			reason = reason || strings.TrimSpace(remark) != ""
 		case !ok:
-			return fault(`want "name: what it is"`)
+			return fault(`want "name: description"`)
 		case file == Additions && !reason:
-			return fault("no remark above it says who needs it")
+			return fault("missing a comment above this entry that explains why it is public")
 		case p.file[name] != "":
-			return fault("named already in " + p.file[name])
+			return fault("duplicate name, already listed in " + p.file[name])
 		default:
 			p.what[name], p.file[name] = what, file
 		}
@@ -79,11 +79,12 @@ func (p Promises) Broken(now map[string]string, kept func(promised, is string) b
 		switch {
 		case promised == "":
 			broken = append(broken,
-				fmt.Errorf("%s: %s: new: unexport or move it, or say in %s who needs it", name, is, Additions))
+				fmt.Errorf("%s: %s: added, but not listed: make it private, or list it in %s with the reason",
+					name, is, Additions))
 		case is == "":
-			broken = append(broken, fmt.Errorf("%s: %s: gone, and %s promises it", name, promised, p.file[name]))
+			broken = append(broken, fmt.Errorf("%s: %s: removed, but listed in %s", name, promised, p.file[name]))
 		case !kept(promised, is):
-			broken = append(broken, fmt.Errorf("%s: is %s, and %s promises %s", name, is, p.file[name], promised))
+			broken = append(broken, fmt.Errorf("%s: changed to %s, but %s lists it as %s", name, is, p.file[name], promised))
 		}
 	}
 	return errors.Join(broken...)

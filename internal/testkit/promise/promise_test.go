@@ -19,7 +19,7 @@ func TestBrokenReportsRemovalOfNameAddedInLaterRelease(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Broken(nil, nil); err == nil || err.Error() != "a: one: gone, and released-abc.txt promises it" {
+	if err := p.Broken(nil, nil); err == nil || err.Error() != "a: one: removed, but listed in released-abc.txt" {
 		t.Errorf("got error %v, want an error that reports the removal of the name \"a\"", err)
 	}
 }
@@ -35,13 +35,13 @@ func TestBrokenReportsRemovedChangedAndNewNames(t *testing.T) {
 		want       string
 	}{
 		{"no change", map[string]string{"a": "one", "b": "two", "c": "three"}, ""},
-		{"released name removed", map[string]string{"a": "one", "c": "three"}, "b: two: gone, and released.txt promises it"},
+		{"released name removed", map[string]string{"a": "one", "c": "three"}, "b: two: removed, but listed in released.txt"},
 		{"unreleased name removed", map[string]string{"a": "one", "b": "two"},
-			"c: three: gone, and additions.txt promises it"},
+			"c: three: removed, but listed in additions.txt"},
 		{"description changed", map[string]string{"a": "1", "b": "two", "c": "three"},
-			"a: is 1, and released.txt promises one"},
+			"a: changed to 1, but released.txt lists it as one"},
 		{"unlisted name added", map[string]string{"a": "one", "b": "two", "c": "three", "d": "four"},
-			"d: four: new: unexport or move it, or say in additions.txt who needs it"},
+			"d: four: added, but not listed: make it private, or list it in additions.txt with the reason"},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -62,11 +62,14 @@ func TestBrokenReportsRemovedChangedAndNewNames(t *testing.T) {
 
 func TestReadRejectsInvalidFiles(t *testing.T) {
 	cases := []struct{ released, additions, want string }{
-		{"a\n", "", `released.txt:1: want "name: what it is": "a"`},
-		{"a: one\n", "a: one\n", `additions.txt:1: no remark above it says who needs it: "a: one"`},
-		{"a: one\n", "# Somebody.\n\nb: two\n", `additions.txt:3: no remark above it says who needs it: "b: two"`},
-		{"a: one\n", "#\nb: two\n", `additions.txt:2: no remark above it says who needs it: "b: two"`},
-		{"a: one\n", "# Somebody.\na: two\n", `additions.txt:2: named already in released.txt: "a: two"`},
+		{"a\n", "", `released.txt:1: want "name: description": "a"`},
+		{"a: one\n", "a: one\n",
+			`additions.txt:1: missing a comment above this entry that explains why it is public: "a: one"`},
+		{"a: one\n", "# A reason.\n\nb: two\n",
+			`additions.txt:3: missing a comment above this entry that explains why it is public: "b: two"`},
+		{"a: one\n", "#\nb: two\n",
+			`additions.txt:2: missing a comment above this entry that explains why it is public: "b: two"`},
+		{"a: one\n", "# A reason.\na: two\n", `additions.txt:2: duplicate name, already listed in released.txt: "a: two"`},
 	}
 	for _, c := range cases {
 		if _, err := Read(apiLists(c.released, c.additions)); err == nil || err.Error() != c.want {
