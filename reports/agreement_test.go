@@ -24,16 +24,16 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// datum is the value of one metric for one arm, in ops/s or µs.
-type datum struct {
+// armValue is the value of one metric for one arm, in ops/s or µs.
+type armValue struct {
 	arm, label string
 	rttUs, x   float64
 }
 
 // storedData maps a metric to the arms' values. It is computed independently of the report code.
-type storedData map[string][]datum
+type storedData map[string][]armValue
 
-func storedDataOf(t *testing.T, dir string) storedData {
+func readStoredData(t *testing.T, dir string) storedData {
 	t.Helper()
 	r, err := result.Open(dir)
 	if err != nil {
@@ -45,11 +45,11 @@ func storedDataOf(t *testing.T, dir string) storedData {
 	}
 	data := storedData{}
 	for _, a := range r.Summary.Arms {
-		for metric, sample := range samplesOf(r, a) {
+		for metric, sample := range samplesByMetric(r, a) {
 			slices.Sort(sample)
 			metric, _, _ = strings.Cut(metric, "/")
 			name, median := format.Arm(label.Of(names).Of(a.Name)), (sample[(len(sample)-1)/2]+sample[len(sample)/2])/2
-			data[metric] = append(data[metric], datum{a.Name, name, 2 * configuredUs(a, "link", "delay"), median})
+			data[metric] = append(data[metric], armValue{a.Name, name, 2 * configuredUs(a, "link", "delay"), median})
 		}
 	}
 	return data
@@ -65,15 +65,15 @@ func configuredUs(a result.Arm, section, key string) float64 {
 	return float64(d.Microseconds())
 }
 
-// samplesOf returns the values of each run or trial, by metric. Outages have the key "outage/KIND", per fault kind.
-func samplesOf(r *result.Result, a result.Arm) map[string][]float64 {
-	all := map[string][]float64{
+// samplesByMetric returns the values of each run or trial, by metric. Outages have the key "outage/KIND", per fault kind.
+func samplesByMetric(r *result.Result, a result.Arm) map[string][]float64 {
+	samples := map[string][]float64{
 		"round trip": {2 * configuredUs(a, "link", "delay")}, "hold": {configuredUs(a, "saturation", "hold")},
 	}
 	add := func(values map[string]*float64) {
 		for metric, x := range values {
 			if x != nil {
-				all[metric] = append(all[metric], *x)
+				samples[metric] = append(samples[metric], *x)
 			}
 		}
 	}
@@ -100,8 +100,8 @@ func samplesOf(r *result.Result, a result.Arm) map[string][]float64 {
 			}
 		}
 		for _, name := range []string{"next", "burst"} { // pick a rate that was offered; do not average two
-			if rates := slices.Sorted(slices.Values(all[name])); len(rates) > 0 {
-				all[name] = rates[len(rates)/2:][:1]
+			if rates := slices.Sorted(slices.Values(samples[name])); len(rates) > 0 {
+				samples[name] = rates[len(rates)/2:][:1]
 			}
 		}
 		if len(s.Shares) > 0 {
@@ -119,10 +119,10 @@ func samplesOf(r *result.Result, a result.Arm) map[string][]float64 {
 			}
 			recovery := float64(t.RecoverUs - t.CommandUs)
 			add(map[string]*float64{"outage/" + t.Kind: &us, "peak": &peak, "recovery": &recovery})
-			all["longest"] = []float64{slices.Max(append(all["longest"], us))}
+			samples["longest"] = []float64{slices.Max(append(samples["longest"], us))}
 		}
 	}
-	return all
+	return samples
 }
 
 const numberPattern = `\d+(?:,\d{3})*(?:\.\d+)?`
@@ -130,10 +130,10 @@ const numberPattern = `\d+(?:,\d{3})*(?:\.\d+)?`
 var (
 	// The capture groups are: the ≥ sign, the start of a range, the number, the unit, and the words that say whether
 	// batching and pipelining are enabled.
-	quantityText = regexp.MustCompile(`(≥ )?(?:\b(` + numberPattern + `) to )?\b(` + numberPattern +
+	quantityPattern = regexp.MustCompile(`(≥ )?(?:\b(` + numberPattern + `) to )?\b(` + numberPattern +
 		`)(?: ?(ops/s|µs|ms|s)\b(?: with (neither))?| with (pipelining|batching|both))`)
-	rateText = regexp.MustCompile(`(` + numberPattern + `)(?: ops)?/s\b`)
-	bestText = regexp.MustCompile(`(?i)(?:with a (\d+) ms round trip, )?the best arm for (\S+)[^“]* is “([^”]+)”` +
+	ratePattern    = regexp.MustCompile(`(` + numberPattern + `)(?: ops)?/s\b`)
+	bestArmPattern = regexp.MustCompile(`(?i)(?:with a (\d+) ms round trip, )?the best arm for (\S+)[^“]* is “([^”]+)”` +
 		`(?:, (?:equivalent within 10% to|but its comparison with) “([^”]+)”)?`)
 	combinationArms = map[string]string{
 		"neither": "batching=off,pipelining=off", "pipelining": "batching=off,pipelining=on",
@@ -152,7 +152,7 @@ var (
 	}
 )
 
-func numberIn(text string) float64 {
+func parseNumber(text string) float64 {
 	x, _ := strconv.ParseFloat(strings.ReplaceAll(text, ",", ""), 64)
 	return x
 }
@@ -160,82 +160,82 @@ func numberIn(text string) float64 {
 // roundsTo reports whether text is x, rounded to the digits shown. A lower bound may also be rounded down.
 func roundsTo(x float64, text, metric string, lowerBound bool) bool {
 	_, decimals, _ := strings.Cut(text, ".")
-	shown, step := numberIn(text), math.Pow10(-len(decimals))
-	if twoDigits := math.Pow10(len(strconv.Itoa(int(shown))) - 2); metric == "throughput" || lowerBound {
-		if math.Mod(shown, twoDigits) == 0 {
-			step = max(step, twoDigits)
+	shown, step := parseNumber(text), math.Pow10(-len(decimals))
+	if twoDigitStep := math.Pow10(len(strconv.Itoa(int(shown))) - 2); metric == "throughput" || lowerBound {
+		if math.Mod(shown, twoDigitStep) == 0 {
+			step = max(step, twoDigitStep)
 		}
 	}
 	return math.Abs(x-shown) <= step*(.5+1e-9) || lowerBound && shown <= x && x < shown+step
 }
 
 // disagreements returns the claims of a text that the data do not support, and the number of claims.
-func (data storedData) disagreements(text string) (wrong []string, claims int) {
+func (data storedData) disagreements(text string) (mismatches []string, claims int) {
 	text = strings.ReplaceAll(text, "*", "")
-	for _, at := range quantityText.FindAllStringIndex(text, -1) {
-		m := quantityText.FindStringSubmatch(text[at[0]:])
-		before, after := strings.ToLower(text[:at[0]])+"#", text[at[1]:]
-		phrases, unit, metric, last := ratePhrases, 1.0, "", -1
+	for _, span := range quantityPattern.FindAllStringIndex(text, -1) {
+		m := quantityPattern.FindStringSubmatch(text[span[0]:])
+		before, after := strings.ToLower(text[:span[0]])+"#", text[span[1]:]
+		phrases, unit, metric, phraseEnd := ratePhrases, 1.0, "", -1
 		if us, ok := map[string]float64{"µs": 1, "ms": 1e3, "s": 1e6}[m[4]]; ok {
 			phrases, unit = durationPhrases, us
 		}
 		for phrase, name := range phrases {
-			if i := strings.LastIndex(before, phrase); i >= 0 && i+len(phrase) > last {
-				metric, last = name, i+len(phrase)
+			if i := strings.LastIndex(before, phrase); i >= 0 && i+len(phrase) > phraseEnd {
+				metric, phraseEnd = name, i+len(phrase)
 			}
 		}
-		values := slices.SortedFunc(slices.Values(data[metric]), func(a, b datum) int { return cmp.Compare(a.x, b.x) })
-		if i := slices.IndexFunc(values, func(d datum) bool {
+		values := slices.SortedFunc(slices.Values(data[metric]), func(a, b armValue) int { return cmp.Compare(a.x, b.x) })
+		if i := slices.IndexFunc(values, func(d armValue) bool {
 			return strings.HasPrefix(after, " "+d.label) || strings.HasPrefix(after, " ("+d.label+")") ||
 				d.arm == combinationArms[m[5]+m[6]]+",rtt=10ms"
 		}); i >= 0 { // the text names an arm
 			values = values[i : i+1]
 		}
-		matches := func(text string) func(datum) bool {
-			return func(d datum) bool { return roundsTo(d.x/unit, text, metric, m[1] != "") }
+		matches := func(text string) func(armValue) bool {
+			return func(d armValue) bool { return roundsTo(d.x/unit, text, metric, m[1] != "") }
 		}
 		ok := slices.ContainsFunc(values, matches(m[3]))
 		if ok && (m[2] != "" || metric == "longest") {
 			ok = matches(m[3])(values[len(values)-1]) && (m[2] == "" || matches(m[2])(values[0]))
 		}
 		if claims++; !ok {
-			wrong = append(wrong, fmt.Sprintf("%q in %q: the stored values of %q are %v", m[0], text, metric, values))
+			mismatches = append(mismatches, fmt.Sprintf("%q in %q: the stored values of %q are %v", m[0], text, metric, values))
 		}
 	}
-	for _, m := range bestText.FindAllStringSubmatch(text, -1) {
-		arms := slices.DeleteFunc(slices.Clone(data[m[2]]), func(d datum) bool {
-			return m[1] != "" && d.rttUs != 1e3*numberIn(m[1])
+	for _, m := range bestArmPattern.FindAllStringSubmatch(text, -1) {
+		arms := slices.DeleteFunc(slices.Clone(data[m[2]]), func(d armValue) bool {
+			return m[1] != "" && d.rttUs != 1e3*parseNumber(m[1])
 		})
-		i := slices.IndexFunc(arms, func(d datum) bool { return d.label == m[3] })
-		better := func(d datum) bool { // the median may be better in an arm that the text calls equivalent or inconclusive
+		i := slices.IndexFunc(arms, func(d armValue) bool { return d.label == m[3] })
+		beatsClaimedBest := func(d armValue) bool { // the median may be better in an arm that the text calls equivalent or inconclusive
 			return d.label != m[4] && d.x != arms[i].x && (d.x > arms[i].x) == (m[2] == "throughput")
 		}
-		if claims++; i < 0 || slices.ContainsFunc(arms, better) {
-			wrong = append(wrong, fmt.Sprintf("%q: the stored values are %v", m[0], arms))
+		if claims++; i < 0 || slices.ContainsFunc(arms, beatsClaimedBest) {
+			mismatches = append(mismatches, fmt.Sprintf("%q: the stored values are %v", m[0], arms))
 		}
 	}
-	return wrong, claims
+	return mismatches, claims
 }
 
 // misformattedRates returns the rates in a text that are within 5% of the configured rate, but are formatted
 // differently.
-func (data storedData) misformattedRates(text string) (wrong []string) {
+func (data storedData) misformattedRates(text string) (mismatches []string) {
 	text, _, _ = strings.Cut(text, "Achieved throughput:") // skip the measured rate, which is rounded to two digits
-	for _, m := range rateText.FindAllStringSubmatch(text, -1) {
+	for _, m := range ratePattern.FindAllStringSubmatch(text, -1) {
 		for _, d := range data["offered"] {
-			if math.Abs(numberIn(m[1])-d.x) < d.x/20 && m[1] != format.Count(int64(math.Round(d.x))).Text {
-				wrong = append(wrong, fmt.Sprintf("%q in %q: the configured rate is %v ops/s", m[0], text, d.x))
+			if math.Abs(parseNumber(m[1])-d.x) < d.x/20 && m[1] != format.Count(int64(math.Round(d.x))).Text {
+				mismatches = append(mismatches, fmt.Sprintf("%q in %q: the configured rate is %v ops/s", m[0], text, d.x))
 			}
 		}
 	}
-	return wrong
+	return mismatches
 }
 
-// wantAgreement checks the numbers in a report's summary (title, lead, key numbers and first tables) against the result
+// wantSummaryMatchesData checks the numbers in a report's summary (title, lead, key numbers and first tables) against the result
 // stored in dir.
-func wantAgreement(t *testing.T, dir string, d page.Document) {
+func wantSummaryMatchesData(t *testing.T, dir string, d page.Document) {
 	t.Helper()
-	data, texts, total := storedDataOf(t, dir), []string{d.Title, d.Lead}, 0
+	data, texts, totalClaims := readStoredData(t, dir), []string{d.Title, d.Lead}, 0
 	for _, n := range d.Numbers {
 		texts = append(texts, n.Name+": "+n.Value)
 	}
@@ -250,20 +250,20 @@ func wantAgreement(t *testing.T, dir string, d page.Document) {
 		}
 	}
 	for _, text := range texts {
-		wrong, claims := data.disagreements(text)
-		if total += claims; len(wrong) > 0 {
-			t.Error(strings.Join(wrong, "\n"))
+		mismatches, claims := data.disagreements(text)
+		if totalClaims += claims; len(mismatches) > 0 {
+			t.Error(strings.Join(mismatches, "\n"))
 		}
 	}
-	if total == 0 || d.Stamp != "" {
-		t.Errorf("got %d numeric claims and the stamp %q, want at least one claim and no stamp", total, d.Stamp)
+	if totalClaims == 0 || d.Stamp != "" {
+		t.Errorf("got %d numeric claims and the stamp %q, want at least one claim and no stamp", totalClaims, d.Stamp)
 	}
 	for _, c := range d.Conditions {
 		texts = append(texts, c.Value)
 	}
 	for _, text := range slices.Concat(texts, d.Trust, d.Cautions, d.Verdict) {
-		if wrong := data.misformattedRates(text); len(wrong) > 0 {
-			t.Error(strings.Join(wrong, "\n"))
+		if mismatches := data.misformattedRates(text); len(mismatches) > 0 {
+			t.Error(strings.Join(mismatches, "\n"))
 		}
 	}
 }
@@ -271,9 +271,9 @@ func wantAgreement(t *testing.T, dir string, d page.Document) {
 func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 	writers := map[string]func(dir string) error{}
 	for _, name := range []string{"throughput", "closed", "disconnect-hints", "cluster-sizes", "handover"} {
-		found, _ := filepath.Glob(filepath.Join("..", "docs", "results", "*Z-"+name))
-		for _, from := range found { // a downloaded module has no published results
-			writers[filepath.Base(from)] = func(dir string) error { return os.CopyFS(dir, os.DirFS(from)) }
+		resultDirs, _ := filepath.Glob(filepath.Join("..", "docs", "results", "*Z-"+name))
+		for _, sourceDir := range resultDirs { // a downloaded module has no published results
+			writers[filepath.Base(sourceDir)] = func(dir string) error { return os.CopyFS(dir, os.DirFS(sourceDir)) }
 		}
 	}
 	for seed := range 4 {
@@ -296,9 +296,9 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 			"overview": func(dir string) error {
 				// An overview quotes the median run from Arm.Closed, but Matrix stores the last run there. Negligible noise makes
 				// the two runs equal.
-				part, all := filepath.Join(dir, "..", "a-"+overview.Batching), append(axes[:2:2], "rtt=0,10ms")
+				partDir, partAxes := filepath.Join(dir, "..", "a-"+overview.Batching), append(axes[:2:2], "rtt=0,10ms")
 				return errors.Join(reporttest.Overview{Search: search, Loaded: configure}.Write(dir),
-					os.RemoveAll(part), reporttest.Matrix{Axes: all, Runs: 3, Noise: 1e-9}.Write(part))
+					os.RemoveAll(partDir), reporttest.Matrix{Axes: partAxes, Runs: 3, Noise: 1e-9}.Write(partDir))
 			},
 		} {
 			writers[fmt.Sprintf("%s-%d", name, seed)] = write
@@ -310,11 +310,11 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 			dir := reporttest.Write(t, write)
 			d := reporttest.Render(t, dir).Document
 			if len(d.Answers) == 0 {
-				wantAgreement(t, dir, d)
+				wantSummaryMatchesData(t, dir, d)
 			}
 			for _, a := range d.Answers {
 				for _, e := range a.Findings { // the link leads to PART/report/index.html
-					wantAgreement(t, filepath.Join(dir, result.ReportDir, e.Link.Href, "..", ".."), e.Document)
+					wantSummaryMatchesData(t, filepath.Join(dir, result.ReportDir, e.Link.Href, "..", ".."), e.Document)
 				}
 			}
 		})
@@ -332,10 +332,10 @@ func TestAgreementCheckRejectsFalseClaims(t *testing.T) {
 		{"p99", "p50"}, {"“B”", "“C”"}, {"With a 10 ms round trip, ", ""}, {",400/s", "400/s"}, {"400/s", "547/s"},
 	} {
 		altered := strings.Replace(text, edit[0], edit[1], 1)
-		wrong, _ := data.disagreements(altered)
-		if wrong = append(wrong, data.misformattedRates(altered)...); (len(wrong) == 0) != (altered == text) {
+		mismatches, _ := data.disagreements(altered)
+		if mismatches = append(mismatches, data.misformattedRates(altered)...); (len(mismatches) == 0) != (altered == text) {
 			t.Errorf("%q replaced with %q: got disagreements %q, want some if and only if the text was altered", edit[0],
-				edit[1], wrong)
+				edit[1], mismatches)
 		}
 	}
 }

@@ -44,15 +44,15 @@ func TestNonDurableResultIsMarkedProminently(t *testing.T) {
 			if !strings.Contains(rendered.Headline, "NOT DURABLE\n  "+c.want) {
 				t.Errorf("got %q on the console, want %q", rendered.Headline, c.want)
 			}
-			if at := strings.Index(text, format.Words(c.want)); at < 0 || at > strings.Index(text, "## Verdict") {
+			if offset := strings.Index(text, format.Words(c.want)); offset < 0 || offset > strings.Index(text, "## Verdict") {
 				t.Errorf("the report lacks %q before its findings", c.want)
 			}
-			if at := strings.Index(page, `role="alert"`); at < 0 || at > strings.Index(page, "<h1") {
+			if offset := strings.Index(page, `role="alert"`); offset < 0 || offset > strings.Index(page, "<h1") {
 				t.Error("the page has no alert before its findings")
 			}
-			figures := strings.Count(page, "<figure")
-			if got := strings.Count(page, "NOT DURABLE: "); figures == 0 || got < figures {
-				t.Errorf("got %d captions with the warning, want one for each of %d charts", got, figures)
+			chartCount := strings.Count(page, "<figure")
+			if got := strings.Count(page, "NOT DURABLE: "); chartCount == 0 || got < chartCount {
+				t.Errorf("got %d captions with the warning, want one for each of %d charts", got, chartCount)
 			}
 		})
 	}

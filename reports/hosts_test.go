@@ -9,12 +9,12 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// conditionsOf returns the part of the HTML summary that states where the result was measured.
-func conditionsOf(t *testing.T, names ...string) string {
+// conditionsHTMLForHosts returns the part of the HTML summary that states where the result was measured.
+func conditionsHTMLForHosts(t *testing.T, names ...string) string {
 	t.Helper()
 	o := reporttest.Small()
 	o.Hosts = names
-	page := reporttest.Read(t, reportOf(t, o).dir, result.ReportDir, "index.html")
+	page := reporttest.Read(t, cachedReport(t, o).dir, result.ReportDir, "index.html")
 	return regexp.MustCompile(`(?s)<p class="trust">.*?</dl>`).FindString(page)
 }
 
@@ -23,10 +23,10 @@ func markdownForHosts(t *testing.T, names ...string) string {
 	t.Helper()
 	o := reporttest.Small()
 	o.Hosts = names
-	return reporttest.Read(t, reportOf(t, o).dir, result.ReportDir, "report.md")
+	return reporttest.Read(t, cachedReport(t, o).dir, result.ReportDir, "report.md")
 }
 
-func wantAll(t *testing.T, page string, texts ...string) {
+func wantContains(t *testing.T, page string, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
 		if !strings.Contains(page, text) {
@@ -35,7 +35,7 @@ func wantAll(t *testing.T, page string, texts ...string) {
 	}
 }
 
-func wantNone(t *testing.T, page string, texts ...string) {
+func wantOmits(t *testing.T, page string, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
 		if i := strings.Index(page, text); i >= 0 {
@@ -47,13 +47,13 @@ func wantNone(t *testing.T, page string, texts ...string) {
 // The page of a multi-host run omits statements that only apply to a single host, and omits login names.
 func TestMultiHostPage(t *testing.T) {
 	page := markdownForHosts(t, "me@vm1", "me@vm2", "vm3")
-	wantAll(t, page, "The nodes ran on 3 hosts",
+	wantContains(t, page, "The nodes ran on 3 hosts",
 		"processor 4 × Example CPU", "socket buffers up to 208 KiB", "MTU 1500", "limits none",
 		"known to within 190 µs in all trials",
 		"--hosts vm1,vm2,vm3", "swapped 3 pages (host vm1)", "to the follower and back", "may be apart by up to 190 µs")
-	wantNone(t, page, "me@", "one machine", "single host", "share one host", "Clients and servers share", "this host",
+	wantOmits(t, page, "me@", "one machine", "single host", "share one host", "Clients and servers share", "this host",
 		"this machine", "one monotonic clock", "All nodes read one clock", "acknowledgement: back")
-	wantAll(t, conditionsOf(t, "me@vm1", "me@vm2", "vm3"), "processes on 3 hosts", "times include these hosts")
+	wantContains(t, conditionsHTMLForHosts(t, "me@vm1", "me@vm2", "vm3"), "processes on 3 hosts", "times include these hosts")
 	// A property that differs between the hosts gets its own column in the host table.
 	if !regexp.MustCompile(`\| node \| host \| file system \| +fsync`).MatchString(page) ||
 		!regexp.MustCompile(`\| +3 +\| vm3 +\| xfs `).MatchString(page) {
@@ -64,22 +64,22 @@ func TestMultiHostPage(t *testing.T) {
 // Three host entries that name the same host count as one host.
 func TestRepeatedHostCountsOnce(t *testing.T) {
 	page := markdownForHosts(t, "local", "local", "local")
-	wantAll(t, conditionsOf(t, "local", "local", "local"), "processes on one 2-core host", "compare ratios")
-	wantAll(t, page, "the load generator share one host with 2 CPUs")
-	wantNone(t, page, "3 hosts")
+	wantContains(t, conditionsHTMLForHosts(t, "local", "local", "local"), "processes on one 2-core host", "compare ratios")
+	wantContains(t, page, "the load generator share one host with 2 CPUs")
+	wantOmits(t, page, "3 hosts")
 }
 
 func TestPageStatesLoadGeneratorPlacement(t *testing.T) {
-	wantAll(t, markdownForHosts(t, "local", "vm2", "vm3"), "The nodes ran on 3 hosts",
+	wantContains(t, markdownForHosts(t, "local", "vm2", "vm3"), "The nodes ran on 3 hosts",
 		"The load generator and node 1 share a host")
 	page := markdownForHosts(t, "vm1", "vm1", "vm1")
-	wantAll(t, page, "the load generator has its own")
-	wantAll(t, conditionsOf(t, "vm1", "vm1", "vm1"), "processes on one host", "compare ratios")
-	wantNone(t, page, "load generator share")
+	wantContains(t, page, "the load generator has its own")
+	wantContains(t, conditionsHTMLForHosts(t, "vm1", "vm1", "vm1"), "processes on one host", "compare ratios")
+	wantOmits(t, page, "load generator share")
 }
 
 // Failover phases that are shorter than the clock uncertainty are omitted, and the page reports how many were omitted.
-func TestPhasesBelowClockUncertaintyAreOmitted(t *testing.T) {
+func TestPhasesShorterThanClockUncertaintyAreOmitted(t *testing.T) {
 	o := reporttest.Small()
 	o.Hosts = []string{"vm1", "vm2", "vm3"}
 	o.Amend = func(_ *result.Summary, trials *[]result.Trial) {
@@ -90,16 +90,16 @@ func TestPhasesBelowClockUncertaintyAreOmitted(t *testing.T) {
 	dir := reporttest.WriteTrials(t, o)
 	reporttest.Render(t, dir)
 	page := reporttest.Read(t, dir, result.ReportDir, "report.md")
-	wantAll(t, page, "12 values shorter than the uncertainty of the hosts' clocks",
+	wantContains(t, page, "12 values shorter than the uncertainty of the hosts' clocks",
 		"Each node's timestamps may be off by up to 30.0 ms")
-	wantNone(t, page, "lasting leader is elected")
+	wantOmits(t, page, "lasting leader is elected")
 	if accuratePage := markdownForHosts(t, o.Hosts...); !strings.Contains(accuratePage, "lasting leader is elected") {
 		t.Error("the election phase is missing even with accurate clocks")
 	}
 }
 
 func TestSingleHostPageOmitsHostDetails(t *testing.T) {
-	page := reporttest.Read(t, reportOf(t, reporttest.Small()).dir, result.ReportDir, "report.md")
-	wantAll(t, page, "processes on one 2-core host", "one monotonic clock", "All nodes read one clock")
-	wantNone(t, page, "The hosts of the nodes", "clock within")
+	page := reporttest.Read(t, cachedReport(t, reporttest.Small()).dir, result.ReportDir, "report.md")
+	wantContains(t, page, "processes on one 2-core host", "one monotonic clock", "All nodes read one clock")
+	wantOmits(t, page, "The hosts of the nodes", "clock within")
 }

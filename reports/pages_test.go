@@ -32,21 +32,21 @@ func TestEveryPageKindHasUniqueTableLabels(t *testing.T) {
 	}
 	twoArms := reporttest.Small()
 	twoArms.Trials, twoArms.Runs = 12, 3
-	faults := manyArmsAndFaults()
-	faults.Arms, faults.Trials = nil, 2
+	manyFaults := manyArmsAndFaults()
+	manyFaults.Arms, manyFaults.Trials = nil, 2
 	invalid := reporttest.Small()
 	invalid.Verdict = result.VerdictInvalid
-	volatile := reporttest.Small()
-	volatile.Durability = "none"
+	nonDurable := reporttest.Small()
+	nonDurable.Durability = "none"
 	axes := []string{"transport=tcp,quic", "batching=on,off", "pipelining=on,off", "rtt=0,10ms"}
-	hosts := reporttest.Small()
-	hosts.Hosts = []string{"me@vm1.example.org", "vm2.example.org", "pod/benchmarks/raftmark-3"}
+	multiHost := reporttest.Small()
+	multiHost.Hosts = []string{"me@vm1.example.org", "vm2.example.org", "pod/benchmarks/raftmark-3"}
 	for name, write := range map[string]func(dir string) error{
 		"two-arms":   func(dir string) error { return resulttest.Write(dir, twoArms) },
-		"faults":     func(dir string) error { return resulttest.Write(dir, faults) },
+		"faults":     func(dir string) error { return resulttest.Write(dir, manyFaults) },
 		"invalid":    func(dir string) error { return resulttest.Write(dir, invalid) },
-		"volatile":   func(dir string) error { return resulttest.Write(dir, volatile) },
-		"hosts":      func(dir string) error { return resulttest.Write(dir, hosts) },
+		"volatile":   func(dir string) error { return resulttest.Write(dir, nonDurable) },
+		"hosts":      func(dir string) error { return resulttest.Write(dir, multiHost) },
 		"matrix":     reporttest.Matrix{Axes: axes, Runs: 3}.Write,
 		"overloaded": reporttest.Matrix{Axes: axes, Runs: 3, Offered: 1000}.Write,
 		"saturation": func(dir string) error { return resulttest.WriteSaturation(dir, resulttest.SaturationOptions{}) },
@@ -96,9 +96,9 @@ func TestEveryPageKindHasUniqueTableLabels(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	published := []string{"two-arms", "invalid", "volatile", "saturation"}
-	sources := make([]string, len(published))
-	for i, name := range published {
+	publishedNames := []string{"two-arms", "invalid", "volatile", "saturation"}
+	sources := make([]string, len(publishedNames))
+	for i, name := range publishedNames {
 		sources[i] = filepath.Join(dir, name)
 	}
 	if _, err := site.Publish(filepath.Join(dir, "site"), sources, site.Options{}); err != nil {

@@ -59,11 +59,11 @@ func TestOverviewReportsSmallestSample(t *testing.T) {
 		})
 		for i := range s.Arms {
 			arm := &s.Arms[i]
-			for at := range arm.Faults {
-				arm.Faults[at].Trials = 0
+			for faultIndex := range arm.Faults {
+				arm.Faults[faultIndex].Trials = 0
 				for _, t := range *trials {
-					if t.Arm == arm.Name && t.Kind == arm.Faults[at].Kind {
-						arm.Faults[at].Trials++
+					if t.Arm == arm.Name && t.Kind == arm.Faults[faultIndex].Kind {
+						arm.Faults[faultIndex].Trials++
 					}
 				}
 			}

@@ -17,26 +17,26 @@ const pageBytesMax = 300_000
 
 // Reports of results that earlier releases stored show the same numbers as the stored summaries.
 func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
-	published, err := filepath.Glob(filepath.Join("..", "docs", "results", "*", result.SummaryFile))
-	if err != nil || len(published) == 0 {
+	publishedSummaries, err := filepath.Glob(filepath.Join("..", "docs", "results", "*", result.SummaryFile))
+	if err != nil || len(publishedSummaries) == 0 {
 		if _, err := os.Lstat(filepath.Join("..", ".git")); errors.Is(err, fs.ErrNotExist) {
 			t.Skip("a downloaded module has no published results")
 		}
-		t.Fatalf("got %v, %v, want published results", published, err)
+		t.Fatalf("got %v, %v, want published results", publishedSummaries, err)
 	}
-	released, _ := filepath.Glob(filepath.Join("testdata", "ea6dfe55", "*", result.SummaryFile))
-	for _, summary := range append(published, released...) {
-		from := filepath.Dir(summary)
-		t.Run(filepath.Base(from), func(t *testing.T) {
+	releaseSummaries, _ := filepath.Glob(filepath.Join("testdata", "ea6dfe55", "*", result.SummaryFile))
+	for _, summary := range append(publishedSummaries, releaseSummaries...) {
+		sourceDir := filepath.Dir(summary)
+		t.Run(filepath.Base(sourceDir), func(t *testing.T) {
 			t.Parallel()
-			dir := reporttest.Write(t, func(dir string) error { return os.CopyFS(dir, os.DirFS(from)) })
+			dir := reporttest.Write(t, func(dir string) error { return os.CopyFS(dir, os.DirFS(sourceDir)) })
 			rendered := reporttest.Render(t, dir)
 			r, err := result.Open(dir)
 			if err != nil || rendered.Stamp != "" {
 				t.Fatalf("got error %v and stamp %q, want a valid result without a stamp", err, rendered.Stamp)
 			}
 			for i := range r.Summary.Arms {
-				reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), numbersOf(&r.Summary.Arms[i])...)
+				reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), formattedKeyNumbers(&r.Summary.Arms[i])...)
 			}
 			if n := len(reporttest.Read(t, rendered.Page)); n > pageBytesMax && r.Manifest.Name == "standard" {
 				t.Errorf("the page has %d bytes, want at most %d", n, pageBytesMax)
@@ -45,8 +45,8 @@ func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 	}
 }
 
-// numbersOf returns the key numbers of an arm, formatted as in the report's tables.
-func numbersOf(a *result.Arm) (texts []string) {
+// formattedKeyNumbers returns the key numbers of an arm, formatted as in the report's tables.
+func formattedKeyNumbers(a *result.Arm) (texts []string) {
 	addDurations := func(unitUs float64, values ...*float64) {
 		for _, v := range values {
 			if v != nil {

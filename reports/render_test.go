@@ -29,8 +29,8 @@ type report struct {
 }
 
 var (
-	sharedDir string   // parent directory of all shared reports
-	shared    sync.Map // maps formatted options to a func() report
+	sharedDir     string   // parent directory of all shared reports
+	sharedReports sync.Map // maps formatted options to a func() report
 )
 
 func TestMain(m *testing.M) {
@@ -44,13 +44,13 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// reportOf returns the shared report for the options, and renders it on first use. o.Amend must be nil.
-func reportOf(t *testing.T, o resulttest.Options) report {
+// cachedReport returns the shared report for the options, and renders it on first use. o.Amend must be nil.
+func cachedReport(t *testing.T, o resulttest.Options) report {
 	t.Helper()
 	if o.Amend != nil {
 		t.Fatal("options with Amend cannot be cached: use reporttest.WriteTrials and reporttest.Render")
 	}
-	renderOnce, _ := shared.LoadOrStore(fmt.Sprintf("%+v", o), sync.OnceValue(func() report {
+	renderOnce, _ := sharedReports.LoadOrStore(fmt.Sprintf("%+v", o), sync.OnceValue(func() report {
 		r := report{}
 		if r.dir, r.err = os.MkdirTemp(sharedDir, ""); r.err != nil {
 			return r
@@ -71,24 +71,24 @@ func reportOf(t *testing.T, o resulttest.Options) report {
 // reportFiles maps the name of each file in a report to its contents.
 func reportFiles(t *testing.T, dir string) map[string]string {
 	t.Helper()
-	all := map[string]string{}
+	contents := map[string]string{}
 	err := filepath.WalkDir(filepath.Join(dir, result.ReportDir), func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}
 		data, err := os.ReadFile(path)
-		all[filepath.Base(path)] = string(data)
+		contents[filepath.Base(path)] = string(data)
 		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return all
+	return contents
 }
 
 func TestRenderIsDeterministic(t *testing.T) {
 	t.Parallel()
-	exchange := reporttest.Write(t, func(dir string) error {
+	transportResultDir := reporttest.Write(t, func(dir string) error {
 		return resulttest.WriteExchange(dir, resulttest.ExchangeOptions{})
 	})
 	for _, c := range []struct {
@@ -96,7 +96,7 @@ func TestRenderIsDeterministic(t *testing.T) {
 		render func(t *testing.T, dir string) reports.Rendered
 	}{
 		{reporttest.WriteTrials(t, reporttest.Small()), reporttest.Render},
-		{exchange, reporttest.RenderAll}, // it has few charts, and rasterizing is slow
+		{transportResultDir, reporttest.RenderAll}, // it has few charts, and rasterizing is slow
 	} {
 		c.render(t, c.dir)
 		first := reportFiles(t, c.dir)
@@ -115,15 +115,15 @@ func TestRenderIsDeterministic(t *testing.T) {
 }
 
 func TestPageContent(t *testing.T) {
-	shared := reportOf(t, reporttest.Small())
-	html := reporttest.Read(t, shared.Page)
+	smallReport := cachedReport(t, reporttest.Small())
+	html := reporttest.Read(t, smallReport.Page)
 	for _, phrase := range []string{"✓ Valid", "seed 1", "commit <code>", "Acknowledged writes lost",
 		`<nav aria-label="Contents">`} {
 		if !strings.Contains(html, phrase) {
 			t.Errorf("the page does not contain %q", phrase)
 		}
 	}
-	t.Run("self-contained", func(t *testing.T) { reporttest.SelfContained(t, shared.dir, html) })
+	t.Run("self-contained", func(t *testing.T) { reporttest.SelfContained(t, smallReport.dir, html) })
 	t.Run("accessible", func(t *testing.T) { reporttest.Accessible(t, html) })
 }
 
@@ -146,8 +146,8 @@ func TestInvalidAndUnsafeResultsAreStamped(t *testing.T) {
 		}
 		for _, path := range []string{rendered.Page, rendered.Markdown} {
 			text := reporttest.Read(t, path)
-			stamp, verdict := strings.Index(text, c.stamp), strings.Index(strings.ToLower(text), "conditions")
-			if stamp < 0 || verdict >= 0 && stamp > verdict || !strings.Contains(text, c.reason) {
+			stamp, conditionsOffset := strings.Index(text, c.stamp), strings.Index(strings.ToLower(text), "conditions")
+			if stamp < 0 || conditionsOffset >= 0 && stamp > conditionsOffset || !strings.Contains(text, c.reason) {
 				t.Errorf("%s: want the stamp %s before the measurement conditions, and the reason %q", path, c.stamp, c.reason)
 			}
 			for _, unwanted := range []string{"✓ Valid", "the median outage is", "Outages in "} {
@@ -178,8 +178,8 @@ func TestLostWriteOverridesStoredVerdict(t *testing.T) {
 func TestIncompleteSafetyCheckIsNotReportedAsPassed(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		from, to string
-		want     []string
+		oldText, newText string
+		want             []string
 	}{
 		{`"linearizable": "ok"`, `"linearizable": "unknown"`, []string{"> NOT DECIDED: whether the history is linearizable"}},
 		{`"verdict": "ok"`, `"verdict": "unsafe"`, []string{"> **UNSAFE**"}},
@@ -194,9 +194,9 @@ func TestIncompleteSafetyCheckIsNotReportedAsPassed(t *testing.T) {
 		dir := reporttest.WriteTrials(t, reporttest.Small())
 		path := filepath.Join(dir, result.SummaryFile)
 		before := reporttest.Read(t, path)
-		after := strings.Replace(before, c.from, c.to, 1)
+		after := strings.Replace(before, c.oldText, c.newText, 1)
 		if after == before {
-			t.Fatalf("%s is not in the fixture", c.from)
+			t.Fatalf("%s is not in the fixture", c.oldText)
 		}
 		if err := errors.Join(os.WriteFile(path, []byte(after), 0o644),
 			os.Remove(filepath.Join(dir, result.ChecksumsFile))); err != nil {
@@ -205,7 +205,7 @@ func TestIncompleteSafetyCheckIsNotReportedAsPassed(t *testing.T) {
 		text := reporttest.Read(t, reporttest.Render(t, dir).Markdown)
 		for _, want := range c.want {
 			if !strings.Contains(text, want) || strings.Contains(text, "none was lost") {
-				t.Errorf("%s: want %q and no claim that the checks passed", c.to, want)
+				t.Errorf("%s: want %q and no claim that the checks passed", c.newText, want)
 			}
 		}
 	}
@@ -213,7 +213,7 @@ func TestIncompleteSafetyCheckIsNotReportedAsPassed(t *testing.T) {
 
 // With few trials, the report shows the observed median and the sample size, but no confidence interval and no p95.
 func TestFewTrialsShowMedianWithoutInterval(t *testing.T) {
-	rendered := reportOf(t, reporttest.Small())
+	rendered := cachedReport(t, reporttest.Small())
 	reporttest.Contains(t, rendered.Document.Title, "the median outage is", "(n = 3)")
 	reporttest.Contains(t, rendered.Headline, "ms (n = 3)", "inconclusive (about", "!too few", "!ms [")
 	reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), "!outage p95")
@@ -309,21 +309,21 @@ func TestEmptySummaryIsInvalid(t *testing.T) {
 	}
 }
 
-func TestHundredTrialsRenderInTime(t *testing.T) {
+func TestHundredTrialsRenderWithinCPUBudget(t *testing.T) {
 	if testing.Short() || race.Enabled {
 		t.Skip("measures the time to render a large result")
 	}
 	dir := reporttest.WriteTrials(t, resulttest.Options{Trials: 100, Noops: 10, RatePS: 500})
 	start := cpuTime(t)
 	rendered := reporttest.RenderAll(t, dir)
-	took := cpuTime(t) - start
+	renderCPUTime := cpuTime(t) - start
 	info, err := os.Stat(rendered.Page)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("rendered in %v, page of %d KiB", took.Round(time.Millisecond), info.Size()/1024)
-	if took > 10*time.Second {
-		t.Errorf("rendering took %v of CPU time, want at most 10 s", took)
+	t.Logf("rendered in %v, page of %d KiB", renderCPUTime.Round(time.Millisecond), info.Size()/1024)
+	if renderCPUTime > 10*time.Second {
+		t.Errorf("rendering took %v of CPU time, want at most 10 s", renderCPUTime)
 	}
 }
 

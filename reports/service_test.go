@@ -11,12 +11,12 @@ import (
 func TestExternalServicePage(t *testing.T) {
 	o := reporttest.Small()
 	o.Arms, o.Service = []string{"system=service"}, []string{"10.0.0.1:6379", "10.0.0.2:6379", "10.0.0.3:6379"}
-	dir := reportOf(t, o).dir
+	dir := cachedReport(t, o).dir
 	page := reporttest.Read(t, dir, result.ReportDir, "report.md")
-	wantAll(t, page, "3 servers, redis 7.2.4", "an existing service", "10.0.0.2:6379",
+	wantContains(t, page, "3 servers, redis 7.2.4", "an existing service", "10.0.0.2:6379",
 		"phases of a failover are not known",
 		"--targets 10.0.0.1:6379,10.0.0.2:6379,10.0.0.3:6379", "logs cannot be compared", "Durability: unknown")
-	wantNone(t, page, "share one host", "no first commit", "election timeout", "space-time",
+	wantOmits(t, page, "share one host", "no first commit", "election timeout", "space-time",
 		"the nodes' events", "SIGKILL",
 		"heartbeat", "fsync", "estimated minimum", "lasting leader")
 }

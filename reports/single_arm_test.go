@@ -19,7 +19,7 @@ func TestSingleArmTablesOmitArmColumn(t *testing.T) {
 	if !strings.Contains(text, "\n| segment |") || strings.Contains(text, "| transport | segment") {
 		t.Error("the segment table has an arm column, although there is only one arm")
 	}
-	if two := reporttest.Read(t, reportOf(t, reporttest.Small()).Markdown); !strings.Contains(two,
+	if twoArmReport := reporttest.Read(t, cachedReport(t, reporttest.Small()).Markdown); !strings.Contains(twoArmReport,
 		"| transport | latency") {
 		t.Error("the latency table has no arm column, although there are two arms")
 	}

@@ -36,10 +36,10 @@ type outputs map[string]string
 // and after the change, and compare the two directories.
 func TestStoredResultsKeepTheirData(t *testing.T) {
 	artifacts := t.ArtifactDir()
-	study := filepath.Join(t.TempDir(), "study")
+	studyDir := filepath.Join(t.TempDir(), "study")
 	if archive, err := zip.OpenReader("testdata/ea6dfe55/study.zip"); !errors.Is(err, os.ErrNotExist) {
 		if err == nil {
-			err = errors.Join(os.CopyFS(study, archive), archive.Close())
+			err = errors.Join(os.CopyFS(studyDir, archive), archive.Close())
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -48,21 +48,21 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 	for _, pattern := range []string{
 		"../docs/results/*/summary.json", "../cmd/raftmark/testdata/result-*/summary.json",
 		"../bench/result/testdata/*/summary.json", "../docs/network/cells", "testdata/ea6dfe55/*/summary.json",
-		filepath.Join(study, "cells"),
+		filepath.Join(studyDir, "cells"),
 	} {
 		found, _ := filepath.Glob(pattern) // a downloaded module does not include the results under docs/
 		for _, path := range found {
-			from := filepath.Dir(path)
-			t.Run(filepath.Base(from), func(t *testing.T) {
+			sourceDir := filepath.Dir(path)
+			t.Run(filepath.Base(sourceDir), func(t *testing.T) {
 				t.Parallel()
-				dir := reporttest.Write(t, func(dir string) error { return os.CopyFS(dir, os.DirFS(from)) })
+				dir := reporttest.Write(t, func(dir string) error { return os.CopyFS(dir, os.DirFS(sourceDir)) })
 				got := outputs{}
 				if filepath.Base(path) == result.SummaryFile {
 					got.addResult(t, dir)
 				} else {
 					got.addNetworkStudy(t, dir)
 				}
-				got.check(t, filepath.Base(from), artifacts)
+				got.check(t, filepath.Base(sourceDir), artifacts)
 			})
 		}
 	}
@@ -87,7 +87,7 @@ func (o outputs) addResult(t *testing.T, dir string) {
 	effects, _ := analysis.Effects(r)
 	for _, e := range effects {
 		o["effects-"+e.Metric] += fmt.Sprintf("%s %s %s %s %.6g %s %s %s\n", e.At, e.Axis, e.From, e.To, e.Ratio,
-			rounded(e.Low), rounded(e.High), e.Outcome)
+			formatRounded(e.Low), formatRounded(e.High), e.Outcome)
 	}
 	if c, err := versus.CompareArms(r, versus.Options{}); err == nil {
 		for i := range c.Rows {
@@ -170,18 +170,18 @@ func tableValues(blocks []page.Block, sections []page.Section) (values []string)
 	return values
 }
 
-var decimal = regexp.MustCompile(`\d+(\.\d+)?`)
+var decimalPattern = regexp.MustCompile(`\d+(\.\d+)?`)
 
 // cellValues returns the exact value of a cell. If the cell has no exact value, it returns the numbers in its text.
 func cellValues(cell table.Cell) []string {
 	if exact, err := strconv.ParseFloat(cell.Exact, 64); err == nil {
-		return []string{rounded(&exact)}
+		return []string{formatRounded(&exact)}
 	}
-	return decimal.FindAllString(cell.Text, -1)
+	return decimalPattern.FindAllString(cell.Text, -1)
 }
 
-// rounded drops the digits that differ between processor architectures.
-func rounded(v *float64) string {
+// formatRounded drops the digits that differ between processor architectures.
+func formatRounded(v *float64) string {
 	if v == nil {
 		return "-"
 	}
@@ -205,8 +205,8 @@ func (o outputs) check(t *testing.T, id, artifacts string) {
 			t.Fatal(err)
 		}
 	}
-	stored, _ := os.ReadFile(golden) // a new result has no golden file, and fails below
-	want := slices.Collect(strings.Lines(string(stored)))
+	goldenText, _ := os.ReadFile(golden) // a new result has no golden file, and fails below
+	want := slices.Collect(strings.Lines(string(goldenText)))
 	for _, line := range got {
 		if !slices.Contains(want, line) {
 			t.Errorf("output %s is not in the golden file %s; run with -update to accept it", strings.TrimSpace(line), golden)

@@ -21,7 +21,7 @@ func manyArmsAndFaults() resulttest.Options {
 
 // The verdict and the list of sections stay short, however many arms and faults there are.
 func TestPageStaysShort(t *testing.T) {
-	rendered := reportOf(t, manyArmsAndFaults())
+	rendered := cachedReport(t, manyArmsAndFaults())
 	verdict := strings.Join(rendered.Verdict, "\n")
 	if d := rendered.Document; len(verdict) > 1000 || len(d.Sections) > 8 || len(d.First) > 4 {
 		t.Errorf("got %d sections and %d charts, want at most 8 and 4, and a verdict of at most 1000 bytes:\n%s",
@@ -44,10 +44,10 @@ func TestVerdictStartsWithLostWrites(t *testing.T) {
 // With many fault kinds, the page has one overview chart and table, and the charts of each kind are collapsed. With few
 // kinds, all charts are expanded.
 func TestManyFaultKindsGetOverviewChart(t *testing.T) {
-	rendered := reportOf(t, manyArmsAndFaults())
+	rendered := cachedReport(t, manyArmsAndFaults())
 	html := reporttest.Read(t, rendered.Page)
-	overview, first := strings.Index(html, `id="fig-outages-by-fault"`), strings.Index(html, "<figure")
-	if overview < 0 || overview > first+60 {
+	overviewOffset, firstChartOffset := strings.Index(html, `id="fig-outages-by-fault"`), strings.Index(html, "<figure")
+	if overviewOffset < 0 || overviewOffset > firstChartOffset+60 {
 		t.Error("the overview is not the first chart")
 	}
 	for _, kind := range []string{"leader-pause", "power-loss", "follower-kill", "flapping"} {
@@ -55,23 +55,23 @@ func TestManyFaultKindsGetOverviewChart(t *testing.T) {
 			t.Errorf("the section of %s or the link to it is missing", kind)
 		}
 	}
-	box := strings.Index(html, `<details class="figures">`)
-	if figure := strings.Index(html, `id="fig-overlay-leader-pause"`); box < 0 || figure < box {
+	collapsedOffset := strings.Index(html, `<details class="figures">`)
+	if chartOffset := strings.Index(html, `id="fig-overlay-leader-pause"`); collapsedOffset < 0 || chartOffset < collapsedOffset {
 		t.Error("the charts of leader-pause are not collapsed")
 	}
 	if got, want := len(chartRows(t, rendered.dir, "outages-by-fault")), 4*(5*6+1); got != want {
 		t.Errorf("the overview has %d trials, want %d", got, want)
 	}
-	few := reporttest.Read(t, reportOf(t, reporttest.Small()).Page)
-	if strings.Index(few, "fig-overlay-leader-kill") > strings.Index(few, `<details class="figures">`) ||
-		strings.Contains(few, "fig-outages-by-fault") {
+	singleFaultPage := reporttest.Read(t, cachedReport(t, reporttest.Small()).Page)
+	if strings.Index(singleFaultPage, "fig-overlay-leader-kill") > strings.Index(singleFaultPage, `<details class="figures">`) ||
+		strings.Contains(singleFaultPage, "fig-outages-by-fault") {
 		t.Error("with a single fault kind, want expanded charts and no overview")
 	}
 }
 
 // The report shows short labels. The charts' CSV files use the full arm names, like the other files of the result.
 func TestChartDataUsesFullArmNames(t *testing.T) {
-	rendered := reportOf(t, reporttest.Small())
+	rendered := cachedReport(t, reporttest.Small())
 	if text := reporttest.Read(t, rendered.Markdown); strings.Contains(text, "transport=tcp") {
 		t.Error("the report shows a full arm name, want the short label")
 	}

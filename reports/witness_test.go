@@ -11,15 +11,15 @@ import (
 // A witness is the counterexample for a linearizability violation. Its keys and values must be escaped.
 func TestLinearizabilityWitnessIsShownAndEscaped(t *testing.T) {
 	t.Parallel()
-	const hostile = "</script><img src=x>\x1b[2J"
+	const maliciousText = "</script><img src=x>\x1b[2J"
 	o := reporttest.Small()
 	o.Amend = func(s *result.Summary, _ *[]result.Trial) {
 		s.Verdict, s.Arms[0].Safety.Linearizable = result.VerdictUnsafe, result.SafetyViolation
 		s.Arms[0].Safety.Witness = &result.Witness{
-			Kind: result.WitnessOrder, Run: 1, Key: hostile,
+			Kind: result.WitnessOrder, Run: 1, Key: maliciousText,
 			Ops: []result.WitnessOp{
 				{Kind: "set", Node: 1, Value: "a1b2c30000000011", Outcome: "ok", SentUs: 1000, DoneUs: 2000},
-				{Kind: "set", Node: 2, Value: hostile, Outcome: "ok", SentUs: 5000, DoneUs: 6000},
+				{Kind: "set", Node: 2, Value: maliciousText, Outcome: "ok", SentUs: 5000, DoneUs: 6000},
 				{Kind: "get", Node: 1, Value: "a1b2c30000000011", Outcome: "ok", SentUs: 7000, DoneUs: 8000},
 			},
 			Faults: []result.WitnessFault{

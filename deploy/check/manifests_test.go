@@ -33,7 +33,7 @@ func TestHelmAndKustomizeRenderSameObjects(t *testing.T) {
 			names := maps.Clone(fromKustomize)
 			maps.Copy(names, fromHelm)
 			for _, name := range slices.Sorted(maps.Keys(names)) {
-				compare(t, name, yamlLines(t, fromKustomize[name]), yamlLines(t, fromHelm[name]))
+				wantSameYAML(t, name, yamlLines(t, fromKustomize[name]), yamlLines(t, fromHelm[name]))
 			}
 		})
 	}
@@ -41,13 +41,13 @@ func TestHelmAndKustomizeRenderSameObjects(t *testing.T) {
 
 // normalizeClient removes the intended differences between the load clients: helm test needs a Pod instead of a Job,
 // and that Pod's arguments select a closed-loop load.
-func normalizeClient(all objects) {
+func normalizeClient(rendered objects) {
 	const job, pod = "Job raftmark-client", "Pod raftmark-client"
-	if j, ok := all[job].(*batchv1.Job); ok {
-		delete(all, job)
-		all[pod] = &corev1.Pod{ObjectMeta: j.Spec.Template.ObjectMeta, Spec: j.Spec.Template.Spec}
+	if j, ok := rendered[job].(*batchv1.Job); ok {
+		delete(rendered, job)
+		rendered[pod] = &corev1.Pod{ObjectMeta: j.Spec.Template.ObjectMeta, Spec: j.Spec.Template.Spec}
 	}
-	if p, ok := all[pod].(*corev1.Pod); ok {
+	if p, ok := rendered[pod].(*corev1.Pod); ok {
 		p.TypeMeta, p.ObjectMeta = metav1.TypeMeta{}, metav1.ObjectMeta{Labels: p.Labels}
 		p.Spec.Containers[0].Args = nil
 	}
@@ -63,19 +63,19 @@ func yamlLines(t *testing.T, object any) []string {
 	return strings.Split(string(text), "\n")
 }
 
-// compare reports the first line in which the two renderings of an object differ.
-func compare(t *testing.T, name string, kustomize, helm []string) {
+// wantSameYAML reports the first line in which the two renderings of an object differ.
+func wantSameYAML(t *testing.T, name string, kustomize, helm []string) {
 	t.Helper()
 	for i := range max(len(kustomize), len(helm)) {
-		var a, b string
+		var kustomizeLine, helmLine string
 		if i < len(kustomize) {
-			a = kustomize[i]
+			kustomizeLine = kustomize[i]
 		}
 		if i < len(helm) {
-			b = helm[i]
+			helmLine = helm[i]
 		}
-		if a != b {
-			t.Errorf("%s, line %d: kustomize has %q, helm has %q", name, i+1, a, b)
+		if kustomizeLine != helmLine {
+			t.Errorf("%s, line %d: kustomize has %q, helm has %q", name, i+1, kustomizeLine, helmLine)
 			return
 		}
 	}
@@ -95,7 +95,7 @@ func TestPodsAreRestricted(t *testing.T) {
 			t.Errorf("%s: %s", name, result.ForbiddenDetail())
 		}
 		container := pod.Spec.Containers[0]
-		if root := container.SecurityContext.ReadOnlyRootFilesystem; root == nil || !*root {
+		if readOnly := container.SecurityContext.ReadOnlyRootFilesystem; readOnly == nil || !*readOnly {
 			t.Errorf("%s: the root file system is writable", name)
 		}
 		if pod.Spec.AutomountServiceAccountToken == nil || *pod.Spec.AutomountServiceAccountToken {
@@ -108,17 +108,17 @@ func TestPodsAreRestricted(t *testing.T) {
 // strategy would ignore the disruption budget and delete a pod while another one is down. The OrderedReady policy would
 // never start the second pod, because the first pod is not ready without a quorum.
 func TestPodsAreReplacedOnlyByEviction(t *testing.T) {
-	for name, all := range map[string]objects{"kustomize": kustomize(t, "serve"), "helm": helm(t, nil)} {
-		set := all["StatefulSet raftmark"].(*appsv1.StatefulSet).Spec
-		if set.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType ||
-			set.PodManagementPolicy != appsv1.ParallelPodManagement {
+	for name, rendered := range map[string]objects{"kustomize": kustomize(t, "serve"), "helm": helm(t, nil)} {
+		statefulSet := rendered["StatefulSet raftmark"].(*appsv1.StatefulSet).Spec
+		if statefulSet.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType ||
+			statefulSet.PodManagementPolicy != appsv1.ParallelPodManagement {
 			t.Errorf("%s: got update strategy %q and pod management policy %q, want OnDelete and Parallel",
-				name, set.UpdateStrategy.Type, set.PodManagementPolicy)
+				name, statefulSet.UpdateStrategy.Type, statefulSet.PodManagementPolicy)
 		}
-		budget := all["PodDisruptionBudget raftmark"].(*policyv1.PodDisruptionBudget).Spec
-		if budget.MaxUnavailable.String() != "1" || !maps.Equal(budget.Selector.MatchLabels, set.Selector.MatchLabels) {
+		budget := rendered["PodDisruptionBudget raftmark"].(*policyv1.PodDisruptionBudget).Spec
+		if budget.MaxUnavailable.String() != "1" || !maps.Equal(budget.Selector.MatchLabels, statefulSet.Selector.MatchLabels) {
 			t.Errorf("%s: got disruption budget %v, want at most one unavailable pod among those that match %v", name, budget,
-				set.Selector)
+				statefulSet.Selector)
 		}
 	}
 }

@@ -64,7 +64,7 @@ func (o objects) add(document []byte) error {
 // kustomize renders directories of deploy/kubernetes.
 func kustomize(t *testing.T, dirs ...string) objects {
 	t.Helper()
-	all := objects{}
+	decoded := objects{}
 	for _, dir := range dirs {
 		resources, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).
 			Run(filesys.MakeFsOnDisk(), "../kubernetes/"+dir)
@@ -74,14 +74,14 @@ func kustomize(t *testing.T, dirs ...string) objects {
 		for _, r := range resources.Resources() {
 			document, err := r.AsYAML()
 			if err == nil {
-				err = all.add(document)
+				err = decoded.add(document)
 			}
 			if err != nil {
 				t.Errorf("%s: %v", dir, err)
 			}
 		}
 	}
-	return all
+	return decoded
 }
 
 // helm renders the chart as a release with the name raftmark.
@@ -91,16 +91,16 @@ func helm(t *testing.T, values map[string]any) objects {
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := objects{}
+	decoded := objects{}
 	for file, text := range rendered {
 		if !strings.HasSuffix(file, ".yaml") || strings.TrimSpace(text) == "" {
 			continue
 		}
-		if err := all.add([]byte(text)); err != nil {
+		if err := decoded.add([]byte(text)); err != nil {
 			t.Errorf("%s: %v", file, err)
 		}
 	}
-	return all
+	return decoded
 }
 
 func renderChart(ctx context.Context, values map[string]any) (map[string]string, error) {
@@ -109,9 +109,9 @@ func renderChart(ctx context.Context, values map[string]any) (map[string]string,
 		return nil, err
 	}
 	release := common.ReleaseOptions{Name: "raftmark", Namespace: "default", Revision: 1, IsInstall: true}
-	all, err := util.ToRenderValues(chart, values, release, common.DefaultCapabilities)
+	renderValues, err := util.ToRenderValues(chart, values, release, common.DefaultCapabilities)
 	if err != nil {
 		return nil, err
 	}
-	return engine.Engine{Strict: true}.RenderWithContext(ctx, chart, all)
+	return engine.Engine{Strict: true}.RenderWithContext(ctx, chart, renderValues)
 }

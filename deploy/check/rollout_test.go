@@ -30,26 +30,26 @@ esac
 func TestRolloutNeverStopsASecondPod(t *testing.T) {
 	// A pod's state is its UID, revision, readiness and deletion timestamp.
 	const (
-		old, updated = "uid,old,True,", "uid,new,True,"
-		down, broken = "uid,old,False,", "uid,new,False,"
-		terminating  = "uid,old,True,2026-01-01T00:00:00Z"
-		missing      = ""
+		outdated, updated               = "uid,old,True,", "uid,new,True,"
+		outdatedUnready, updatedUnready = "uid,old,False,", "uid,new,False,"
+		terminating                     = "uid,old,True,2026-01-01T00:00:00Z"
+		missing                         = ""
 	)
 	for name, c := range map[string]struct {
 		pods                [3]string
 		replacement, budget string
 		evicted             string
-		succeeds            bool
+		wantSuccess         bool
 	}{
-		"healthy":                  {[3]string{old, old, old}, updated, "1", "db-3 db-2 db-1 ", true},
-		"resumed":                  {[3]string{old, old, updated}, updated, "1", "db-2 db-1 ", true},
-		"the update repairs a pod": {[3]string{down, old, old}, updated, "1", "db-1 db-3 db-2 ", true},
-		"a pod stays down":         {[3]string{down, old, old}, broken, "1", "db-1 ", false},
-		"a pod is missing":         {[3]string{missing, old, old}, updated, "1", "", false},
-		"a pod is terminating":     {[3]string{terminating, old, old}, updated, "1", "", false},
-		"two pods are down":        {[3]string{down, down, old}, updated, "1", "", false},
-		"bad update":               {[3]string{old, old, old}, broken, "1", "db-3 ", false},
-		"no budget":                {[3]string{old, old, old}, updated, "", "", false},
+		"healthy":                  {[3]string{outdated, outdated, outdated}, updated, "1", "db-3 db-2 db-1 ", true},
+		"resumed":                  {[3]string{outdated, outdated, updated}, updated, "1", "db-2 db-1 ", true},
+		"the update repairs a pod": {[3]string{outdatedUnready, outdated, outdated}, updated, "1", "db-1 db-3 db-2 ", true},
+		"a pod stays down":         {[3]string{outdatedUnready, outdated, outdated}, updatedUnready, "1", "db-1 ", false},
+		"a pod is missing":         {[3]string{missing, outdated, outdated}, updated, "1", "", false},
+		"a pod is terminating":     {[3]string{terminating, outdated, outdated}, updated, "1", "", false},
+		"two pods are down":        {[3]string{outdatedUnready, outdatedUnready, outdated}, updated, "1", "", false},
+		"bad update":               {[3]string{outdated, outdated, outdated}, updatedUnready, "1", "db-3 ", false},
+		"no budget":                {[3]string{outdated, outdated, outdated}, updated, "", "", false},
 	} {
 		dir := t.TempDir()
 		for file, text := range map[string]string{
@@ -72,8 +72,8 @@ func TestRolloutNeverStopsASecondPod(t *testing.T) {
 			cmd.Dir = dir
 			cmd.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "ROLLOUT_TIMEOUT=1")
 			out, err := cmd.CombinedOutput()
-			if (err == nil) != c.succeeds || !c.succeeds && !strings.Contains(string(out), "rollout: ") {
-				t.Errorf("rollout: got error %v, want success = %v; output:\n%s", err, c.succeeds, out)
+			if (err == nil) != c.wantSuccess || !c.wantSuccess && !strings.Contains(string(out), "rollout: ") {
+				t.Errorf("rollout: got error %v, want success = %v; output:\n%s", err, c.wantSuccess, out)
 			}
 			if evicted, err := os.ReadFile(filepath.Join(dir, "evicted")); err != nil || string(evicted) != c.evicted {
 				t.Errorf("got evicted pods %q (read error: %v), want %q; output:\n%s", evicted, err, c.evicted, out)

@@ -60,7 +60,7 @@ func (s fakeAPIServer) Get(
 }
 
 // renderUpgrade renders the StatefulSet as helm upgrade does in the given Helm version.
-func renderUpgrade(t *testing.T, version string, live fakeAPIServer) (string, error) {
+func renderUpgrade(t *testing.T, version string, apiServer fakeAPIServer) (string, error) {
 	t.Helper()
 	chart, err := loader.Load("../helm/raftmark")
 	if err != nil {
@@ -69,11 +69,11 @@ func renderUpgrade(t *testing.T, version string, live fakeAPIServer) (string, er
 	capabilities := common.DefaultCapabilities.Copy()
 	capabilities.HelmVersion.Version = version
 	release := common.ReleaseOptions{Name: "db", Namespace: "prod", Revision: 2, IsUpgrade: true}
-	all, err := util.ToRenderValues(chart, nil, release, capabilities)
+	renderValues, err := util.ToRenderValues(chart, nil, release, capabilities)
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := engine.RenderWithClientProvider(chart, all, live)
+	files, err := engine.RenderWithClientProvider(chart, renderValues, apiServer)
 	return files["raftmark/templates/stateful_set.yaml"], err
 }
 
@@ -81,32 +81,32 @@ func renderUpgrade(t *testing.T, version string, live fakeAPIServer) (string, er
 // rejects the type OnDelete if the rollingUpdate field is still set.
 func checkPatch(t *testing.T, patch []byte) {
 	t.Helper()
-	var set appsv1.StatefulSet
-	patched, err := strategicpatch.StrategicMergePatch(fakeAPIServer{strategy: defaultStrategy}.json(), patch, set)
+	var statefulSet appsv1.StatefulSet
+	patched, err := strategicpatch.StrategicMergePatch(fakeAPIServer{strategy: defaultStrategy}.json(), patch, statefulSet)
 	if err == nil {
-		err = json.Unmarshal(patched, &set)
+		err = json.Unmarshal(patched, &statefulSet)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := set.Spec.UpdateStrategy; got.Type != appsv1.OnDeleteStatefulSetStrategyType || got.RollingUpdate != nil {
+	if got := statefulSet.Spec.UpdateStrategy; got.Type != appsv1.OnDeleteStatefulSetStrategyType || got.RollingUpdate != nil {
 		t.Errorf("got update strategy %v, want OnDelete without rollingUpdate", &got)
 	}
 }
 
 // TestClientSideUpgradeRemovesRollingUpdate computes the three-way merge patch of Helm 3 and kubectl apply.
 func TestClientSideUpgradeRemovesRollingUpdate(t *testing.T) {
-	live := fakeAPIServer{strategy: defaultStrategy, operation: "Update"}
-	chart, err := renderUpgrade(t, "v3.19.0", live)
+	apiServer := fakeAPIServer{strategy: defaultStrategy, operation: "Update"}
+	chart, err := renderUpgrade(t, "v3.19.0", apiServer)
 	if err != nil {
 		t.Fatal(err)
 	}
-	serve, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), "../kubernetes/serve")
+	serveManifests, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), "../kubernetes/serve")
 	if err != nil {
 		t.Fatal(err)
 	}
 	manifests := map[string]string{"helm": chart, "kustomize": ""}
-	for _, r := range serve.Resources() {
+	for _, r := range serveManifests.Resources() {
 		if r.GetKind() == "StatefulSet" {
 			manifests["kustomize"] = r.MustYaml()
 		}
@@ -122,7 +122,7 @@ func TestClientSideUpgradeRemovesRollingUpdate(t *testing.T) {
 				t.Fatal(err)
 			}
 			original := []byte(`{"spec":{}}`) // the previous manifest had no updateStrategy
-			patch, err := strategicpatch.CreateThreeWayMergePatch(original, modified, live.json(), schema, true)
+			patch, err := strategicpatch.CreateThreeWayMergePatch(original, modified, apiServer.json(), schema, true)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -142,15 +142,15 @@ func TestServerSideUpgradeErrorIncludesPatchCommand(t *testing.T) {
 
 func TestUpgradeSucceedsWithoutStrategyConflict(t *testing.T) {
 	for name, c := range map[string]struct {
-		version string
-		live    fakeAPIServer
+		version   string
+		apiServer fakeAPIServer
 	}{
 		"Helm 3 after Helm 4": {"v3.19.0", fakeAPIServer{strategy: defaultStrategy, operation: "Apply"}},
 		"Helm 4 after Helm 3": {"v4.2.0", fakeAPIServer{strategy: defaultStrategy, operation: "Update"}},
 		"already patched":     {"v4.2.0", fakeAPIServer{strategy: `{"type":"OnDelete"}`, operation: "Apply"}},
 		"no StatefulSet":      {"v4.2.0", fakeAPIServer{}},
 	} {
-		if _, err := renderUpgrade(t, c.version, c.live); err != nil {
+		if _, err := renderUpgrade(t, c.version, c.apiServer); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 )
 
-// values parses text as Helm parses a values file.
-func values(t *testing.T, text string) map[string]any {
+// parseValues parses text as Helm parses a values file.
+func parseValues(t *testing.T, text string) map[string]any {
 	t.Helper()
 	v, err := loader.LoadValues(strings.NewReader(text))
 	if err != nil {
@@ -26,11 +26,11 @@ replicas: 5
 transport: tcp
 storage: {class: fast, size: 1Ti}
 settings: {client.keys_max: 1000000, election_min: 300ms, raft.disconnect_hints: true}`
-	set, ok := helm(t, values(t, text))["StatefulSet raftmark"].(*appsv1.StatefulSet)
+	statefulSet, ok := helm(t, parseValues(t, text))["StatefulSet raftmark"].(*appsv1.StatefulSet)
 	if !ok {
 		t.Fatal("no StatefulSet raftmark")
 	}
-	pod, claim := set.Spec.Template.Spec, set.Spec.VolumeClaimTemplates[0].Spec
+	pod, claim := statefulSet.Spec.Template.Spec, statefulSet.Spec.VolumeClaimTemplates[0].Spec
 	for _, want := range []string{
 		"--transport=tcp", "--peer=5=raftmark-5.raftmark:7101/raftmark-5.raftmark:7001/raftmark-5.raftmark:7201",
 		"--set=client.keys_max=1000000", "--set=election_min=300ms", "--set=raft.disconnect_hints=true",
@@ -39,8 +39,8 @@ settings: {client.keys_max: 1000000, election_min: 300ms, raft.disconnect_hints:
 			t.Errorf("the nodes' arguments lack %s: %q", want, args)
 		}
 	}
-	if *set.Spec.Replicas != 5 || pod.Containers[0].Image != "registry.example/raftmark:1" || len(pod.Volumes) != 0 {
-		t.Errorf("got %d replicas, image %s and volumes %v; want 5, the configured image and no volumes", *set.Spec.Replicas,
+	if *statefulSet.Spec.Replicas != 5 || pod.Containers[0].Image != "registry.example/raftmark:1" || len(pod.Volumes) != 0 {
+		t.Errorf("got %d replicas, image %s and volumes %v; want 5, the configured image and no volumes", *statefulSet.Spec.Replicas,
 			pod.Containers[0].Image, pod.Volumes)
 	}
 	if size := claim.Resources.Requests.Storage(); *claim.StorageClassName != "fast" || size.String() != "1Ti" {
@@ -56,7 +56,7 @@ func TestChartRefusesInvalidValues(t *testing.T) {
 		"storage: {siz: 1G}": "siz",
 		"benchmark: maybe":   "benchmark",
 	} {
-		if _, err := renderChart(t.Context(), values(t, text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := renderChart(t.Context(), parseValues(t, text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want an error that names the invalid key", text, err)
 		}
 	}

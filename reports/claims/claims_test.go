@@ -56,27 +56,27 @@ func (fx *fixture) check(text string) ([]claims.Finding, error) {
 func TestCheckDetectsMismatchAndWriteFixesIt(t *testing.T) {
 	fx := newFixture(t, "")
 	p50 := *fx.result.Summary.Arms[0].Steady.ResponseUs.P50
-	right := fmt.Sprintf("p50 is <!-- claim: tcp.steady.response_us.p50 / 1000 %%.2f -->%.2f<!-- /claim --> ms\n",
+	correctText := fmt.Sprintf("p50 is <!-- claim: tcp.steady.response_us.p50 / 1000 %%.2f -->%.2f<!-- /claim --> ms\n",
 		p50/1000)
-	findings, err := fx.check(right)
+	findings, err := fx.check(correctText)
 	if err != nil || len(findings) != 1 || findings[0].State != claims.Holds || findings[0].Line != 5 {
 		t.Fatalf("correct claim: got %+v, %v; want one match on line 5", findings, err)
 	}
-	findings, err = fx.check(strings.Replace(right, " ms", "0 ms", 1)) // outside the markers, so not checked
+	findings, err = fx.check(strings.Replace(correctText, " ms", "0 ms", 1)) // outside the markers, so not checked
 	if err != nil || findings[0].State != claims.Holds {
 		t.Errorf("got %+v, %v, want only the text between the markers to be checked", findings, err)
 	}
-	wrong := strings.Replace(right, "<!-- /claim", "1<!-- /claim", 1)
-	findings, err = fx.check(wrong)
+	wrongText := strings.Replace(correctText, "<!-- /claim", "1<!-- /claim", 1)
+	findings, err = fx.check(wrongText)
 	if err != nil || findings[0].State != claims.Parted || !strings.Contains(findings[0].Why, "the text says") {
 		t.Fatalf("got %+v, %v, want a mismatch", findings, err)
 	}
-	file := fx.write(header + wrong)
+	file := fx.write(header + wrongText)
 	if changed, err := claims.Write([]string{file}); err != nil || len(changed) != 1 {
 		t.Fatalf("Write: got changed files %v, %v; want one file", changed, err)
 	}
-	if data, _ := os.ReadFile(file); string(data) != header+right {
-		t.Errorf("file after Write: got %q, want %q", data, header+right)
+	if data, _ := os.ReadFile(file); string(data) != header+correctText {
+		t.Errorf("file after Write: got %q, want %q", data, header+correctText)
 	}
 	if changed, err := claims.Write([]string{file}); err != nil || len(changed) != 0 {
 		t.Errorf("second Write: got %v, %v, want no changes", changed, err)
@@ -109,8 +109,8 @@ func TestTemplate(t *testing.T) {
 			t.Errorf("value %d: got %+v, want a match on line %d", i, findings[i], line)
 		}
 	}
-	other := strings.Replace(body, "| 6", "| 7", 1)
-	findings, err = fx.check("<!-- claim:\n" + template + "\n-->\n" + other + "\n<!-- /claim -->\n")
+	wrongBody := strings.Replace(body, "| 6", "| 7", 1)
+	findings, err = fx.check("<!-- claim:\n" + template + "\n-->\n" + wrongBody + "\n<!-- /claim -->\n")
 	if err != nil || findings[1].State != claims.Parted || findings[0].State != claims.Holds || findings[1].Line != 13 {
 		t.Errorf("got %+v, %v, want a mismatch in the second value", findings, err)
 	}
@@ -138,10 +138,10 @@ func TestTemplateLoopsExpandToLines(t *testing.T) {
 
 func TestExpressions(t *testing.T) {
 	fx := newFixture(t, "")
-	worst, leaderless, kills := 0.0, 0.0, 0
+	maxOutageMs, maxLeaderlessMs, kills := 0.0, 0.0, 0
 	for _, trial := range fx.result.Trials {
 		if trial.Arm == "transport=tcp" && trial.Kind == "leader-kill" {
-			worst, leaderless, kills = max(worst, trial.OutageMs), max(leaderless, trial.LeaderlessMs), kills+1
+			maxOutageMs, maxLeaderlessMs, kills = max(maxOutageMs, trial.OutageMs), max(maxLeaderlessMs, trial.LeaderlessMs), kills+1
 		}
 	}
 	for expression, want := range map[string]string{
@@ -151,11 +151,11 @@ func TestExpressions(t *testing.T) {
 		"run.arms[name=transport=tcp].name": "transport=tcp",
 		"run.arms[name=\"transport=tcp\"].safety.linearizable":                    "ok",
 		"run.trials[arm=transport=tcp,kind=leader-kill].count":                    fmt.Sprint(kills),
-		"run.trials[arm=transport=tcp,kind=leader-kill].max(outage_ms) %.3f":      fmt.Sprintf("%.3f", worst),
+		"run.trials[arm=transport=tcp,kind=leader-kill].max(outage_ms) %.3f":      fmt.Sprintf("%.3f", maxOutageMs),
 		"run.trials[arm=transport=tcp,kind!=noop,outage_ms>0].count * 2 + 1 %d":   fmt.Sprint(2*kills + 1),
 		"run.trials[arm=transport=tcp,kind=leader-kill].median(end_us-end_us) %d": "0",
 		"run.trials[arm=transport=tcp,kind=leader-kill].max(commit_us-inject_us) / 1000 %.1f": fmt.Sprintf("%.1f",
-			leaderless),
+			maxLeaderlessMs),
 
 		"run.arms.max(faults[leader-kill].trials)": fmt.Sprint(kills),
 		"1234567 comma": "1,234,567",
@@ -219,15 +219,15 @@ func TestInvalidResultCannotBeQuotedUnlessDeclared(t *testing.T) {
 		if _, err := claims.Write([]string{fx.write(header + quote)}); !errors.Is(err, claims.ErrQuery) {
 			t.Errorf("%s: Write returned %v, want ErrQuery", verdict, err)
 		}
-		declared := strings.Replace(header, "run = run", "run = run (invalid)", 1)
-		findings, err = claims.Check([]string{fx.write(declared + quote)})
+		headerWithInvalid := strings.Replace(header, "run = run", "run = run (invalid)", 1)
+		findings, err = claims.Check([]string{fx.write(headerWithInvalid + quote)})
 		if err != nil || findings[0].State != claims.Holds {
 			t.Errorf("%s, declared as invalid: got %+v, %v, want a match", verdict, findings, err)
 		}
 	}
 	fx := newFixture(t, "")
-	declared := strings.Replace(header, "run = run", "run = run (invalid)", 1)
-	if _, err := claims.Check([]string{fx.write(declared)}); err == nil {
+	headerWithInvalid := strings.Replace(header, "run = run", "run = run (invalid)", 1)
+	if _, err := claims.Check([]string{fx.write(headerWithInvalid)}); err == nil {
 		t.Error("got no error for a valid result that is declared as invalid")
 	}
 }
@@ -281,22 +281,22 @@ func TestQuotedReportSectionIsChecksummed(t *testing.T) {
 
 func TestTemplatesInSeparateFile(t *testing.T) {
 	fx := newFixture(t, "")
-	figures := filepath.Join(fx.dir, "pages", "figures.txt")
-	if err := os.Mkdir(filepath.Dir(figures), 0o755); err != nil {
+	templateFile := filepath.Join(fx.dir, "pages", "figures.txt")
+	if err := os.Mkdir(filepath.Dir(templateFile), 0o755); err != nil {
 		t.Fatal(err)
 	}
 	const templates = "# of the pages\nrun = ../run\ntcp = run.arms[transport=tcp]\n\n" +
 		"[kills]\n{tcp.faults[leader-kill].trials}\n\n[table]\n| [{tcp.name}]({run.dir}/report) |\n"
 	write := func(text string) {
 		t.Helper()
-		if err := os.WriteFile(figures, []byte(text), 0o644); err != nil {
+		if err := os.WriteFile(templateFile, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
 	write(templates)
-	right := "after <!-- claim: pages/figures.txt#kills -->6<!-- /claim --> kills\n" +
+	correctText := "after <!-- claim: pages/figures.txt#kills -->6<!-- /claim --> kills\n" +
 		"<!-- claim: pages/figures.txt#table -->\n| [transport=tcp](run/report) |\n<!-- /claim -->\n"
-	file := fx.write(strings.Replace(right, "6", "7", 1))
+	file := fx.write(strings.Replace(correctText, "6", "7", 1))
 	findings, err := claims.Check([]string{file})
 	if err != nil || len(findings) != 3 || findings[0].State != claims.Parted || findings[2].State != claims.Holds {
 		t.Fatalf("got %+v, %v, want three findings, of which the first is a mismatch", findings, err)
@@ -304,8 +304,8 @@ func TestTemplatesInSeparateFile(t *testing.T) {
 	if _, err := claims.Write([]string{file}); err != nil {
 		t.Fatal(err)
 	}
-	if data, _ := os.ReadFile(file); string(data) != right {
-		t.Errorf("file after Write: got %q, want %q", data, right)
+	if data, _ := os.ReadFile(file); string(data) != correctText {
+		t.Errorf("file after Write: got %q, want %q", data, correctText)
 	}
 	for text, wantText := range map[string]string{
 		strings.Replace(templates, "[table]", "[tables]", 1): "has no template [table]",

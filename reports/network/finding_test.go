@@ -28,19 +28,19 @@ func constantRatio(ratio float64) func(rtt, loss float64) float64 {
 }
 
 // ratioWhere returns a ratio function whose value is ratio for the matching networks and rest for the others.
-func ratioWhere(matches func(rtt, loss float64) bool, ratio, rest float64) func(rtt, loss float64) float64 {
+func ratioWhere(matches func(rtt, loss float64) bool, ratio, otherRatio float64) func(rtt, loss float64) float64 {
 	return func(rtt, loss float64) float64 {
 		if matches(rtt, loss) {
 			return ratio
 		}
-		return rest
+		return otherRatio
 	}
 }
 
-func lossy(_, loss float64) bool { return loss >= 1 }
+func hasLoss(_, loss float64) bool { return loss >= 1 }
 
-// titleOf writes a study and returns its title.
-func titleOf(t *testing.T, o resulttest.NetworkOptions) string {
+// studyTitle writes a study and returns its title.
+func studyTitle(t *testing.T, o resulttest.NetworkOptions) string {
 	t.Helper()
 	dir := t.TempDir()
 	if err := resulttest.WriteNetworks(dir, o); err != nil {
@@ -57,9 +57,9 @@ const titlePrefix = "QUIC's p99 latency compared with TCP's: "
 
 func TestTitle(t *testing.T) {
 	t.Parallel()
-	singleRun := studyWithQUICRatio(ratioWhere(lossy, .25, 1))
+	singleRun := studyWithQUICRatio(ratioWhere(hasLoss, .25, 1))
 	singleRun.Runs = 1
-	partlyInvalid := studyWithQUICRatio(ratioWhere(lossy, .25, 1))
+	partlyInvalid := studyWithQUICRatio(ratioWhere(hasLoss, .25, 1))
 	partlyInvalid.Amend = func(_, loss float64, s *result.Summary) {
 		if loss == 1 {
 			s.Verdict = result.VerdictInvalid
@@ -71,9 +71,9 @@ func TestTitle(t *testing.T) {
 	}{
 		{studyWithQUICRatio(constantRatio(1.005)), titlePrefix + "equivalent within 10% in 9 of 9 networks"},
 		{studyWithQUICRatio(constantRatio(1.5)), titlePrefix + "worse in 9 of 9 networks"},
-		{studyWithQUICRatio(ratioWhere(lossy, .25, 1)), "QUIC pays off from 1% loss; below that, use TCP"},
-		{studyWithQUICRatio(ratioWhere(lossy, .5, 1.3)), "QUIC pays off from 1% loss; below that, use TCP"},
-		{studyWithQUICRatio(ratioWhere(lossy, 1, .5)), titlePrefix +
+		{studyWithQUICRatio(ratioWhere(hasLoss, .25, 1)), "QUIC pays off from 1% loss; below that, use TCP"},
+		{studyWithQUICRatio(ratioWhere(hasLoss, .5, 1.3)), "QUIC pays off from 1% loss; below that, use TCP"},
+		{studyWithQUICRatio(ratioWhere(hasLoss, 1, .5)), titlePrefix +
 			"better in 3 and equivalent within 10% in 6 of 9 networks"},
 		{
 			studyWithQUICRatio(ratioWhere(func(rtt, loss float64) bool { return 4*loss > rtt }, .5, 1)),
@@ -86,14 +86,14 @@ func TestTitle(t *testing.T) {
 		{singleRun, titlePrefix + "inconclusive in 9 of 9 networks"},
 		{partlyInvalid, "QUIC pays off from 3% loss"}, // no advice for lower loss: half of those networks are invalid
 	} {
-		if got := titleOf(t, c.options); got != c.want {
+		if got := studyTitle(t, c.options); got != c.want {
 			t.Errorf("\n got %s\nwant %s", got, c.want)
 		}
 	}
 	// Even if the title is a recommendation, the page states in how many networks QUIC was better, equivalent or worse.
 	for want, o := range map[string]resulttest.NetworkOptions{
-		"better in 6 and equivalent within 10% in 3 of 9 networks": studyWithQUICRatio(ratioWhere(lossy, .25, 1)),
-		"better in 6 and worse in 3 of 9 networks":                 studyWithQUICRatio(ratioWhere(lossy, .5, 1.3)),
+		"better in 6 and equivalent within 10% in 3 of 9 networks": studyWithQUICRatio(ratioWhere(hasLoss, .25, 1)),
+		"better in 6 and worse in 3 of 9 networks":                 studyWithQUICRatio(ratioWhere(hasLoss, .5, 1.3)),
 		"better in 3 and equivalent within 10% in 3 of 6 networks": partlyInvalid,
 	} {
 		_, html := renderStudy(t, o)
@@ -118,7 +118,7 @@ func TestVerdictsAreCorrectedForTheNumberOfNetworks(t *testing.T) {
 		t.Error(`the page describes an inconclusive comparison as "no difference"`)
 	}
 	o.RoundTripsMs, o.LossPercent = []float64{10}, []float64{1}
-	if got, want := titleOf(t, o), titlePrefix+"worse in 1 of 1 network"; got != want {
+	if got, want := studyTitle(t, o), titlePrefix+"worse in 1 of 1 network"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -127,9 +127,9 @@ func TestVerdictsAreCorrectedForTheNumberOfNetworks(t *testing.T) {
 func TestOverloadedTransportCannotWinOrTie(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		ratio       float64
-		overloaded  []int
-		cell, title string
+		ratio          float64
+		overloadedArms []int
+		cell, title    string
 	}{
 		{.5, []int{0}, "TCP", "better in 9 of 9"},
 		{.5, []int{1}, "QUIC", "better in 8 and inconclusive in 1 of 9"},
@@ -138,7 +138,7 @@ func TestOverloadedTransportCannotWinOrTie(t *testing.T) {
 	} {
 		o := studyWithQUICRatio(constantRatio(c.ratio))
 		o.Amend = func(rtt, loss float64, s *result.Summary) {
-			for _, arm := range c.overloaded {
+			for _, arm := range c.overloadedArms {
 				if rtt == 50 && loss == 3 {
 					s.Verdict, s.Arms[arm].Steady.AchievedPerS = result.VerdictInvalid, 120
 					s.Arms[arm].Validity = []string{"run 2: achieved 120.0/s of 200.0/s offered: below 99 %"}
@@ -154,7 +154,7 @@ func TestOverloadedTransportCannotWinOrTie(t *testing.T) {
 		}
 		contains(t, s.Ratios().Markdown(), "no ratio under overload")
 		o.RoundTripsMs, o.LossPercent = []float64{50}, []float64{3}
-		if got := titleOf(t, o); got != "OVERLOADED" {
+		if got := studyTitle(t, o); got != "OVERLOADED" {
 			t.Errorf("study of the overloaded network only: got title %q, want OVERLOADED", got)
 		}
 	}
@@ -174,8 +174,8 @@ func TestInvalidNetworkHasNoNumbers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, _, slowest := s.Finding()
-	contains(t, slowest.Markdown(), "invalid")
+	_, _, latencyTable := s.Finding()
+	contains(t, latencyTable.Markdown(), "invalid")
 	contains(t, s.Ratios().Markdown(), "invalid", "0.50 [0.49, 0.51] better")
 }
 
@@ -189,7 +189,7 @@ func TestPairedStudyComparesMeanTailLatency(t *testing.T) {
 		for i := range s.Arms[0].SteadyRuns {
 			drift := 1e5 * float64(1+i) // affects both arms, so a paired comparison cancels it
 			s.Arms[0].SteadyRuns[i].TailMeanUs = drift
-			s.Arms[1].SteadyRuns[i].TailMeanUs = (drift + 100) * ratioWhere(lossy, .8, 1)(rtt, loss)
+			s.Arms[1].SteadyRuns[i].TailMeanUs = (drift + 100) * ratioWhere(hasLoss, .8, 1)(rtt, loss)
 		}
 	}
 	_, html := renderStudy(t, o)

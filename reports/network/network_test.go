@@ -34,10 +34,10 @@ func renderStudy(t *testing.T, o resulttest.NetworkOptions) (dir, html string) {
 }
 
 // contains checks that the page contains every phrase. It treats no-break spaces as spaces.
-func contains(t *testing.T, html string, all ...string) {
+func contains(t *testing.T, html string, phrases ...string) {
 	t.Helper()
 	html = strings.ReplaceAll(html, "\u00a0", " ")
-	for _, want := range all {
+	for _, want := range phrases {
 		if !strings.Contains(html, want) {
 			t.Errorf("the page does not contain %q", want)
 		}
@@ -57,7 +57,7 @@ func TestNetworkMapGolden(t *testing.T) {
 // The page depends only on the networks' results, and rendering leaves other files in the directory untouched.
 func TestRenderIsIdempotent(t *testing.T) {
 	t.Parallel()
-	dir, first := renderStudy(t, resulttest.NetworkOptions{})
+	dir, firstHTML := renderStudy(t, resulttest.NetworkOptions{})
 	note := filepath.Join(dir, "figures", "note.txt")
 	if err := os.WriteFile(note, []byte("mine"), 0o600); err != nil {
 		t.Fatal(err)
@@ -66,14 +66,14 @@ func TestRenderIsIdempotent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again := reporttest.Read(t, page); again != first {
+	if secondHTML := reporttest.Read(t, page); secondHTML != firstHTML {
 		t.Error("the page differs when it is rendered again")
 	}
 	if reporttest.Read(t, note) != "mine" {
 		t.Error("rendering modified a file that the user created")
 	}
-	if hidden, err := filepath.Glob(filepath.Join(dir, ".*")); err != nil || len(hidden) > 0 {
-		t.Errorf("got leftover temporary files %v, %v", hidden, err)
+	if tempFiles, err := filepath.Glob(filepath.Join(dir, ".*")); err != nil || len(tempFiles) > 0 {
+		t.Errorf("got leftover temporary files %v, %v", tempFiles, err)
 	}
 }
 
@@ -105,20 +105,20 @@ func TestOneNetwork(t *testing.T) {
 
 func TestInvalidNetworksAreCounted(t *testing.T) {
 	t.Parallel()
-	invalid := func(wanted func(loss float64) bool) resulttest.NetworkOptions {
+	invalidWhere := func(isInvalid func(loss float64) bool) resulttest.NetworkOptions {
 		return resulttest.NetworkOptions{Amend: func(_, loss float64, s *result.Summary) {
-			if wanted(loss) {
+			if isInvalid(loss) {
 				s.Verdict, s.Arms[0].Validity = result.VerdictInvalid, []string{"run 1: the machine was too busy"}
 			}
 		}}
 	}
-	_, html := renderStudy(t, invalid(func(loss float64) bool { return loss == 1 }))
+	_, html := renderStudy(t, invalidWhere(func(loss float64) bool { return loss == 1 }))
 	contains(t, html, "3 of the 9 networks measured", "not valid",
 		"1 ms, 1% loss: TCP cubic: run 1: the machine was too busy")
 	if strings.Contains(html, "✓ Valid") {
 		t.Error("the whole study is marked as valid")
 	}
-	_, html = renderStudy(t, invalid(func(float64) bool { return true }))
+	_, html = renderStudy(t, invalidWhere(func(float64) bool { return true }))
 	contains(t, html, `<h1 class="bad">INVALID</h1>`, "No network is valid, of 9 measured")
 }
 
@@ -165,12 +165,12 @@ func TestRenderRejectsMissingOrCorruptStudy(t *testing.T) {
 	if err := resulttest.WriteNetworks(dir, resulttest.NetworkOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	truncated := filepath.Join(dir, "cells", "128B-rtt1ms-loss0", result.SummaryFile)
-	if err := os.Truncate(truncated, 99); err != nil {
+	truncatedFile := filepath.Join(dir, "cells", "128B-rtt1ms-loss0", result.SummaryFile)
+	if err := os.Truncate(truncatedFile, 99); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := network.Render(dir); err == nil || !strings.Contains(err.Error(), truncated) {
-		t.Errorf("got %v, want an error that names %s", err, truncated)
+	if _, err := network.Render(dir); err == nil || !strings.Contains(err.Error(), truncatedFile) {
+		t.Errorf("got %v, want an error that names %s", err, truncatedFile)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "index.html")); !os.IsNotExist(err) {
 		t.Errorf("stat of index.html: got %v, want a not-exist error", err)
@@ -181,9 +181,9 @@ func TestRenderRejectsMissingOrCorruptStudy(t *testing.T) {
 func TestEachPayloadSizeGetsItsOwnChart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	large := studyWithQUICRatio(constantRatio(4))
-	large.Payload, large.RoundTripsMs = "16KiB", []float64{10}
-	for _, o := range []resulttest.NetworkOptions{studyWithQUICRatio(constantRatio(.5)), large} {
+	largePayload := studyWithQUICRatio(constantRatio(4))
+	largePayload.Payload, largePayload.RoundTripsMs = "16KiB", []float64{10}
+	for _, o := range []resulttest.NetworkOptions{studyWithQUICRatio(constantRatio(.5)), largePayload} {
 		if err := resulttest.WriteNetworks(dir, o); err != nil {
 			t.Fatal(err)
 		}

@@ -6,11 +6,11 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// armOf returns an arm whose runs have the given p99 values in milliseconds, and whose pooled p99 is 33 ms.
-func armOf(runsMs ...float64) result.Arm {
-	pooled := 33e3
+// armWithP99s returns an arm whose runs have the given p99 values in milliseconds, and whose pooled p99 is 33 ms.
+func armWithP99s(runsMs ...float64) result.Arm {
+	pooledUs := 33e3
 	a := result.Arm{Steady: &result.Steady{
-		OfferedPerS: 200, AchievedPerS: 200, ResponseUs: result.Quantiles{P99: &pooled},
+		OfferedPerS: 200, AchievedPerS: 200, ResponseUs: result.Quantiles{P99: &pooledUs},
 	}}
 	for _, ms := range runsMs {
 		us := ms * 1e3
@@ -25,7 +25,7 @@ func TestTailLatencyIsMedianOfRuns(t *testing.T) {
 		runs []float64
 		want float64
 	}{{[]float64{160, 14, 13, 14, 15, 14}, 14e3}, {[]float64{14, 14, 160}, 33e3}, {nil, 33e3}} {
-		a := armOf(c.runs...)
+		a := armWithP99s(c.runs...)
 		if got := newStack(&result.Result{}, &a); got.tail != c.want || !got.comparable() {
 			t.Errorf("per-run p99 of %v ms: got tail latency %v µs and comparable = %v, want %v µs and true", c.runs, got.tail,
 				got.comparable(), c.want)

@@ -12,18 +12,18 @@ import (
 func TestMarkLabelsDoNotOverlap(t *testing.T) {
 	for seed := range uint64(200) {
 		random := rand.New(rand.NewPCG(seed, 1))
-		a := axis{length: 40}
+		timeAxis := axis{length: 40}
 		var marks []CourseMark
-		at := 0.0
+		markTimeS := 0.0
 		for i := range 2 + random.IntN(12) {
-			if at += random.ExpFloat64() * 3; at > 39 {
+			if markTimeS += random.ExpFloat64() * 3; markTimeS > 39 {
 				break
 			}
 			text := fmt.Sprintf("step %d of some length", i)
-			marks = append(marks, CourseMark{AtS: at, Text: text, Order: random.IntN(2) == 0})
+			marks = append(marks, CourseMark{AtS: markTimeS, Text: text, Order: random.IntN(2) == 0})
 		}
 		s := chart.NewSheet()
-		checkLabels(t, s, groupMarks(s, a, marks))
+		checkLabels(t, s, groupMarks(s, timeAxis, marks))
 	}
 }
 
@@ -34,12 +34,12 @@ func checkLabels(t *testing.T, s *chart.Sheet, groups []*markGroup) {
 		if right := g.left + g.width; right > s.Width-2*chart.Margin-markLeft+1 {
 			t.Errorf("label %q extends beyond the chart, to x = %v", g.text, right)
 		}
-		for _, later := range groups[i+1:] {
-			if later.left > g.left+g.width {
+		for _, laterGroup := range groups[i+1:] {
+			if laterGroup.left > g.left+g.width {
 				continue // the later label starts to the right of this one
 			}
-			if top := later.lane + len(later.lines); g.lane < top {
-				t.Errorf("label %q (row %d) overlaps label %q (up to row %d)", g.text, g.lane, later.text, top)
+			if top := laterGroup.lane + len(laterGroup.lines); g.lane < top {
+				t.Errorf("label %q (row %d) overlaps label %q (up to row %d)", g.text, g.lane, laterGroup.text, top)
 			}
 		}
 	}
@@ -48,7 +48,8 @@ func checkLabels(t *testing.T, s *chart.Sheet, groups []*markGroup) {
 func TestTimeAxisSkipsOmittedSpan(t *testing.T) {
 	a := newAxis(CourseRun{LengthS: 110, Cut: &NamedSpan{Span: Span{FromS: 5, ToS: 95}}})
 	if a.length != 21 || a.at(5) != 5 || a.at(95) != 6 || a.at(110) != 21 {
-		t.Errorf("got axis length %v and positions %v, %v, %v for 5, 95 and 110 s; want 21 and 5, 6, 21", a.length, a.at(5),
+		t.Errorf("got axis length %v and positions %v, %v, %v for 5, 95 and 110 s; want 21 and 5, 6, 21", a.length,
+			a.at(5),
 			a.at(95), a.at(110))
 	}
 	for _, tick := range a.ticks(10).Ticks(0, 21) {

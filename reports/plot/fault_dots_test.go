@@ -11,24 +11,24 @@ import (
 
 // An outage of 0 ms has no position on a log axis, but must still be drawn. The dashed line that marks the election
 // timeout must be visible too, because the caption refers to it.
-func TestLogAxesHaveAllOutagesAndTheElectionTimeout(t *testing.T) {
-	dashed := regexp.MustCompile(`stroke-dasharray="3 3" d="M([\d.]+) `)
-	nearZero, long := stat.Sorted([]float64{0, 0, 4, 5, 6, 7}), stat.Sorted([]float64{2e3, 2e3, 3e3, 3e3, 4e3, 9e4})
+func TestLogAxesShowAllOutagesAndElectionTimeout(t *testing.T) {
+	dashedLine := regexp.MustCompile(`stroke-dasharray="3 3" d="M([\d.]+) `)
+	shortOutages, longOutages := stat.Sorted([]float64{0, 0, 4, 5, 6, 7}), stat.Sorted([]float64{2e3, 2e3, 3e3, 3e3, 4e3, 9e4})
 	for _, f := range []Figure{
-		FaultDots("dots", []string{"a"}, []FaultRow{{Kind: "noop", Outages: []stat.Sample{nearZero}, Control: true},
-			{Kind: "leader-kill", Outages: []stat.Sample{long}}}, 150),
-		FaultDots("long", []string{"a"}, []FaultRow{{Kind: "leader-kill", Outages: []stat.Sample{long}}}, 150),
-		OutageCDF("cdf", "leader-kill", []CDFArm{{Label: "a", Outages: long}}, 150),
-		OutageCDF("control", "leader-kill", []CDFArm{{Label: "a", Outages: long}, {Outages: nearZero, Control: true}}, 150),
+		FaultDots("dots", []string{"a"}, []FaultRow{{Kind: "noop", Outages: []stat.Sample{shortOutages}, Control: true},
+			{Kind: "leader-kill", Outages: []stat.Sample{longOutages}}}, 150),
+		FaultDots("long", []string{"a"}, []FaultRow{{Kind: "leader-kill", Outages: []stat.Sample{longOutages}}}, 150),
+		OutageCDF("cdf", "leader-kill", []CDFArm{{Label: "a", Outages: longOutages}}, 150),
+		OutageCDF("control", "leader-kill", []CDFArm{{Label: "a", Outages: longOutages}, {Outages: shortOutages, Control: true}}, 150),
 	} {
 		svg := string(f.SVG(Wide))
 		if strings.Contains(svg, "NaN") || strings.Contains(svg, "Inf") {
 			t.Errorf("%s has NaN or infinite coordinates", f.Name)
 		}
-		if at := dashed.FindStringSubmatch(svg); at == nil {
+		if match := dashedLine.FindStringSubmatch(svg); match == nil {
 			t.Errorf("%s does not show the election timeout", f.Name)
-		} else if x, err := strconv.ParseFloat(at[1], 64); err != nil || x <= 0 {
-			t.Errorf("%s draws the election timeout at x = %q, want a positive coordinate", f.Name, at[1])
+		} else if x, err := strconv.ParseFloat(match[1], 64); err != nil || x <= 0 {
+			t.Errorf("%s draws the election timeout at x = %q, want a positive coordinate", f.Name, match[1])
 		}
 	}
 }

@@ -11,14 +11,14 @@ import (
 func TestOutageCDFUsesLogAxisForWideRange(t *testing.T) {
 	shortOutages := []float64{150, 180, 200, 210, 250, 300}
 	for _, c := range []struct {
-		longest float64
-		log     bool
+		longestMs    float64
+		wantLogScale bool
 	}{{400, false}, {1500, false}, {32_000, true}} {
-		arms := []CDFArm{{Label: "a", Outages: stat.Sorted(append([]float64{c.longest}, shortOutages...))},
+		arms := []CDFArm{{Label: "a", Outages: stat.Sorted(append([]float64{c.longestMs}, shortOutages...))},
 			{Label: "noop", Outages: stat.Sorted([]float64{9}), Control: true}}
 		svg := string(OutageCDF("cdf", "leader-kill", arms, 150).SVG(Wide))
-		if strings.Contains(svg, "log scale") != c.log || strings.Contains(svg, "(log)") != c.log {
-			t.Errorf("longest outage of %g ms: the axis is labeled wrongly, want log scale = %t", c.longest, c.log)
+		if strings.Contains(svg, "log scale") != c.wantLogScale || strings.Contains(svg, "(log)") != c.wantLogScale {
+			t.Errorf("longest outage of %g ms: the axis is labeled wrongly, want log scale = %t", c.longestMs, c.wantLogScale)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // Each row is annotated with its caveats: lost writes, an invalid result, or an outage that did not end.
-func TestServerWaitsAnnotatesRows(t *testing.T) {
+func TestServerOutageChartAnnotatesRows(t *testing.T) {
 	o := ServerOptions{
 		Name: "waits", Title: "waits", Servers: []string{"one", "two"}, Settings: []string{"default", "tuned"},
 	}
@@ -17,8 +17,8 @@ func TestServerWaitsAnnotatesRows(t *testing.T) {
 	}
 	sample := stat.Sample{900, 1230, 180_000}
 	for name, c := range map[string]struct {
-		row         ServerRow
-		has, hasNot []string
+		row                      ServerRow
+		wantTexts, unwantedTexts []string
 	}{
 		"plain": {
 			ServerRow{Ms: sample}, []string{">1.23 s<", "(3 trials each)", ">not measured<"}, []string{"lost", "not valid"},
@@ -29,15 +29,15 @@ func TestServerWaitsAnnotatesRows(t *testing.T) {
 		"nothing": {ServerRow{Ms: stat.Sample{0, 0}}, []string{"(2 trials each)"}, []string{"NaN", "Inf"}},
 	} {
 		f := leaderKillChart(c.row)
-		for _, drawn := range []string{string(f.SVG(Wide)), f.HTML()} {
-			for _, want := range c.has {
-				if !strings.Contains(drawn, want) {
+		for _, markup := range []string{string(f.SVG(Wide)), f.HTML()} {
+			for _, want := range c.wantTexts {
+				if !strings.Contains(markup, want) {
 					t.Errorf("%s: the chart does not contain %q", name, want)
 				}
 			}
-			for _, wrong := range c.hasNot {
-				if strings.Contains(drawn, wrong) {
-					t.Errorf("%s: the chart contains unwanted %q", name, wrong)
+			for _, unwanted := range c.unwantedTexts {
+				if strings.Contains(markup, unwanted) {
+					t.Errorf("%s: the chart contains unwanted %q", name, unwanted)
 				}
 			}
 		}

@@ -13,29 +13,29 @@ import (
 // Multi-host results can be published and checked. A trend includes only the results whose hosts have the same
 // settings.
 func TestPublishMultiHostResults(t *testing.T) {
-	home := t.TempDir()
+	baseDir := t.TempDir()
 	multiHost := resulttest.Options{Hosts: []string{"me@vm1", "me@vm2", "vm3"}}
-	a, b := makeResult(t, home, "a", multiHost, withNthCommit(0)), makeResult(t, home, "b", multiHost, withNthCommit(1))
-	other := makeResult(t, home, "other", multiHost, func(m *result.Manifest) {
+	a, b := makeResult(t, baseDir, "a", multiHost, withNthCommit(0)), makeResult(t, baseDir, "b", multiHost, withNthCommit(1))
+	bbrResult := makeResult(t, baseDir, "other", multiHost, func(m *result.Manifest) {
 		withNthCommit(2)(m)
 		m.Hosts[1].Network.Congestion = "bbr"
 	})
-	out := filepath.Join(home, "site")
-	publish(t, out, site.Options{Compare: [][2]string{{"a", "b"}}, Thin: true}, a, b, other)
-	if problems, err := site.Check(out); err != nil || len(problems) > 0 {
+	siteDir := filepath.Join(baseDir, "site")
+	publish(t, siteDir, site.Options{Compare: [][2]string{{"a", "b"}}, Thin: true}, a, b, bbrResult)
+	if problems, err := site.Check(siteDir); err != nil || len(problems) > 0 {
 		t.Errorf("site.Check: got problems %q, %v; want none", problems, err)
 	}
-	if page := read(t, out, "index.html"); !strings.Contains(page, "3 hosts, the first 4 × Example") {
+	if page := read(t, siteDir, "index.html"); !strings.Contains(page, "3 hosts, the first 4 × Example") {
 		t.Error("the index does not mention the three hosts")
 	}
-	trends := read(t, out, "trends", "README.md")
+	trends := read(t, siteDir, "trends", "README.md")
 	if !strings.Contains(trends, "congestion control cubic,") || strings.Contains(trends, "bbr") {
 		t.Errorf("want one trend, with the two results whose hosts have the same settings:\n%.2000s", trends)
 	}
 	for _, page := range []string{"index.html", "a/report/index.html", "compare/a..b/index.html"} {
-		if text, err := filepath.Glob(filepath.Join(out, page)); err != nil || len(text) != 1 {
+		if matches, err := filepath.Glob(filepath.Join(siteDir, page)); err != nil || len(matches) != 1 {
 			t.Errorf("the site has no page %s", page)
-		} else if strings.Contains(read(t, out, page), "me@") {
+		} else if strings.Contains(read(t, siteDir, page), "me@") {
 			t.Errorf("%s contains a login name", page)
 		}
 	}

@@ -44,8 +44,8 @@ func wantUserFiles(t *testing.T, dir string, names ...string) {
 	}
 }
 
-// wantVerified checks that site.Check finds no problems in dir.
-func wantVerified(t *testing.T, dir string) {
+// wantSiteCheckPasses checks that site.Check finds no problems in dir.
+func wantSiteCheckPasses(t *testing.T, dir string) {
 	t.Helper()
 	if problems, err := site.Check(dir); err != nil || len(problems) > 0 {
 		t.Errorf("site.Check: got problems %q, %v; want none", problems, err)
@@ -56,16 +56,16 @@ func wantVerified(t *testing.T, dir string) {
 // trend page.
 func writeResultSeries(t *testing.T, n int) (dirs []string) {
 	t.Helper()
-	home := t.TempDir()
+	baseDir := t.TempDir()
 	for i := range n {
-		dirs = append(dirs, makeResult(t, home, string(rune('a'+i)), resulttest.Options{Seed: uint64(i + 1)},
+		dirs = append(dirs, makeResult(t, baseDir, string(rune('a'+i)), resulttest.Options{Seed: uint64(i + 1)},
 			withNthCommit(i)))
 	}
 	return dirs
 }
 
-// wantSiteOf checks that the site in dir equals a new site to which the results were published in a single call.
-func wantSiteOf(t *testing.T, dir string, results ...string) {
+// wantSameAsFreshSite checks that the site in dir equals a new site to which the results were published in a single call.
+func wantSameAsFreshSite(t *testing.T, dir string, results ...string) {
 	t.Helper()
 	want := t.TempDir()
 	publish(t, want, site.Options{}, results...)
@@ -73,126 +73,126 @@ func wantSiteOf(t *testing.T, dir string, results ...string) {
 		t.Errorf("the site differs from a newly published one; got checksums\n%s\nwant\n%s", read(t, dir, "SHA256SUMS"),
 			read(t, want, "SHA256SUMS"))
 	}
-	wantVerified(t, dir)
+	wantSiteCheckPasses(t, dir)
 }
 
 func TestPublishKeepsUserFiles(t *testing.T) {
 	t.Parallel()
-	out, results := t.TempDir(), writeResultSeries(t, 2)
+	siteDir, results := t.TempDir(), writeResultSeries(t, 2)
 	userFiles := []string{
 		"README.md", "CNAME", ".git/HEAD", "manifest.json", "trends/notes.txt", "trends/README.md", "trends/figures/own.svg",
 		"compare/a..b/notes.txt", "compare/x..y/index.html", "app/manifest.json", "downloads/SHA256SUMS",
 		"talk/overview.json",
 	}
-	writeUserFiles(t, out, userFiles...)
-	must(t, os.Symlink("CNAME", filepath.Join(out, "link")))
-	publish(t, out, site.Options{}, results[0])
+	writeUserFiles(t, siteDir, userFiles...)
+	must(t, os.Symlink("CNAME", filepath.Join(siteDir, "link")))
+	publish(t, siteDir, site.Options{}, results[0])
 	userFiles = append(userFiles, "a/report/notes.txt", "a/report/figures/own.svg")
-	writeUserFiles(t, out, userFiles...)
-	p := publish(t, out, site.Options{Compare: [][2]string{{"a", "b"}}}, results[1])
-	wantUserFiles(t, out, userFiles...)
-	kept := "kept " + filepath.Join(out, "README.md")
-	if p.Results != 2 || len(p.Damaged) > 0 || !strings.Contains(strings.Join(p.Warnings, "\n"), kept) {
-		t.Errorf("got %+v, want 2 results and the warning %q", p, kept)
+	writeUserFiles(t, siteDir, userFiles...)
+	p := publish(t, siteDir, site.Options{Compare: [][2]string{{"a", "b"}}}, results[1])
+	wantUserFiles(t, siteDir, userFiles...)
+	wantWarning := "kept " + filepath.Join(siteDir, "README.md")
+	if p.Results != 2 || len(p.Damaged) > 0 || !strings.Contains(strings.Join(p.Warnings, "\n"), wantWarning) {
+		t.Errorf("got %+v, want 2 results and the warning %q", p, wantWarning)
 	}
-	index := read(t, out, "index.html")
+	index := read(t, siteDir, "index.html")
 	if !strings.Contains(index, `href="trends/index.html"`) || strings.Contains(index, "Cannot compare") {
 		t.Error("the index must link to the trends, and must not list the user's directory as a comparison")
 	}
 	for _, name := range []string{"README.md", "CNAME", ".git/HEAD"} {
-		must(t, os.Remove(filepath.Join(out, name)))
+		must(t, os.Remove(filepath.Join(siteDir, name)))
 	}
-	wantVerified(t, out)
+	wantSiteCheckPasses(t, siteDir)
 
-	must(t, os.RemoveAll(filepath.Join(out, "b")))
-	publish(t, out, site.Options{})
-	wantUserFiles(t, out, userFiles[3:]...)
-	if remaining, _ := filepath.Glob(filepath.Join(out, "trends", "*", "trend-*")); len(remaining) > 0 {
-		t.Errorf("obsolete trends remain: %v", remaining)
+	must(t, os.RemoveAll(filepath.Join(siteDir, "b")))
+	publish(t, siteDir, site.Options{})
+	wantUserFiles(t, siteDir, userFiles[3:]...)
+	if trendFiles, _ := filepath.Glob(filepath.Join(siteDir, "trends", "*", "trend-*")); len(trendFiles) > 0 {
+		t.Errorf("obsolete trends remain: %v", trendFiles)
 	}
 }
 
 func TestPublishKeepsUserFilesThatReplacedGeneratedOnes(t *testing.T) {
 	t.Parallel()
-	out := t.TempDir()
-	publish(t, out, site.Options{}, writeResultSeries(t, 2)...)
+	siteDir := t.TempDir()
+	publish(t, siteDir, site.Options{}, writeResultSeries(t, 2)...)
 	userFiles := []string{"README.md", "SHA256SUMS", "trends/index.html"}
-	writeUserFiles(t, out, userFiles...)
-	warnings := strings.Join(publish(t, out, site.Options{}).Warnings, "\n")
-	wantUserFiles(t, out, userFiles...)
+	writeUserFiles(t, siteDir, userFiles...)
+	warnings := strings.Join(publish(t, siteDir, site.Options{}).Warnings, "\n")
+	wantUserFiles(t, siteDir, userFiles...)
 	for _, name := range userFiles {
-		if !strings.Contains(warnings, filepath.Join(out, name)) {
+		if !strings.Contains(warnings, filepath.Join(siteDir, name)) {
 			t.Errorf("no warning names %s: %s", name, warnings)
 		}
 	}
-	if strings.Contains(read(t, out, "index.html"), `href="trends/`) {
+	if strings.Contains(read(t, siteDir, "index.html"), `href="trends/`) {
 		t.Error("the index links to the user's file as if it were the generated trends page")
 	}
 }
 
 // Earlier releases did not mark README.md as generated, and listed every file in SHA256SUMS, including the user's.
-func TestPublishUpdatesSiteOfEarlierRelease(t *testing.T) {
+func TestPublishUpdatesSiteWrittenByEarlierRelease(t *testing.T) {
 	t.Parallel()
-	out, results := t.TempDir(), writeResultSeries(t, 3)
-	publish(t, out, site.Options{}, results[:2]...)
+	siteDir, results := t.TempDir(), writeResultSeries(t, 3)
+	publish(t, siteDir, site.Options{}, results[:2]...)
 	for _, name := range []string{"README.md", "trends/README.md"} {
-		text := strings.TrimSuffix(read(t, out, name), "\n"+outdir.Marker+"\n")
-		must(t, os.WriteFile(filepath.Join(out, name), []byte(text), 0o644))
+		text := strings.TrimSuffix(read(t, siteDir, name), "\n"+outdir.Marker+"\n")
+		must(t, os.WriteFile(filepath.Join(siteDir, name), []byte(text), 0o644))
 	}
-	writeUserFiles(t, out, "CNAME", ".git/HEAD")
+	writeUserFiles(t, siteDir, "CNAME", ".git/HEAD")
 	var sums []byte
-	must(t, fs.WalkDir(os.DirFS(out), ".", func(name string, entry fs.DirEntry, err error) error {
+	must(t, fs.WalkDir(os.DirFS(siteDir), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err == nil && !entry.IsDir() && name != "SHA256SUMS" {
-			sums = fmt.Appendf(sums, "%x  %s\n", sha256.Sum256([]byte(read(t, out, name))), name)
+			sums = fmt.Appendf(sums, "%x  %s\n", sha256.Sum256([]byte(read(t, siteDir, name))), name)
 		}
 		return err
 	}))
-	must(t, os.WriteFile(filepath.Join(out, "SHA256SUMS"), sums, 0o644))
-	must(t, os.RemoveAll(filepath.Join(out, ".git")))
-	wantVerified(t, out)
-	if p := publish(t, out, site.Options{}, results[2]); strings.Contains(strings.Join(p.Warnings, "\n"), out) {
+	must(t, os.WriteFile(filepath.Join(siteDir, "SHA256SUMS"), sums, 0o644))
+	must(t, os.RemoveAll(filepath.Join(siteDir, ".git")))
+	wantSiteCheckPasses(t, siteDir)
+	if p := publish(t, siteDir, site.Options{}, results[2]); strings.Contains(strings.Join(p.Warnings, "\n"), siteDir) {
 		t.Errorf("got warnings about the site's files: %q", p.Warnings)
 	}
-	wantUserFiles(t, out, "CNAME")
-	wantSiteOf(t, out, results...)
+	wantUserFiles(t, siteDir, "CNAME")
+	wantSameAsFreshSite(t, siteDir, results...)
 }
 
 func TestConcurrentPublishesAllAddTheirResults(t *testing.T) {
 	t.Parallel()
-	out, results := filepath.Join(t.TempDir(), "site"), writeResultSeries(t, 4)
+	siteDir, results := filepath.Join(t.TempDir(), "site"), writeResultSeries(t, 4)
 	var wg sync.WaitGroup
 	for _, dir := range results {
 		wg.Go(func() {
-			if _, err := site.Publish(out, []string{dir}, site.Options{}); err != nil {
+			if _, err := site.Publish(siteDir, []string{dir}, site.Options{}); err != nil {
 				t.Error(err)
 			}
 		})
 	}
 	wg.Wait()
-	wantSiteOf(t, out, results...)
+	wantSameAsFreshSite(t, siteDir, results...)
 }
 
 func TestPublishCleansUpAfterInterruption(t *testing.T) {
 	t.Parallel()
-	out, results := t.TempDir(), writeResultSeries(t, 2)
-	publish(t, out, site.Options{}, results...)
+	siteDir, results := t.TempDir(), writeResultSeries(t, 2)
+	publish(t, siteDir, site.Options{}, results...)
 	var leftovers []string
 	for _, name := range []string{"c", "a/report/update", "trends/update"} {
-		dir, err := atomicfile.TempDir(filepath.Join(out, name))
+		dir, err := atomicfile.TempDir(filepath.Join(siteDir, name))
 		must(t, err)
 		leftovers = append(leftovers, dir)
 	}
 	// Simulate a redaction that was interrupted before it had moved the manifest into place.
-	pending := filepath.Join(out, "a", ".raftmark-pending")
-	must(t, errors.Join(os.Mkdir(pending, 0o755),
-		os.Rename(filepath.Join(out, "a", "manifest.json"), filepath.Join(pending, "manifest.json"))))
-	publish(t, out, site.Options{}, results...)
-	for _, dir := range append(leftovers, pending) {
+	pendingDir := filepath.Join(siteDir, "a", ".raftmark-pending")
+	must(t, errors.Join(os.Mkdir(pendingDir, 0o755),
+		os.Rename(filepath.Join(siteDir, "a", "manifest.json"), filepath.Join(pendingDir, "manifest.json"))))
+	publish(t, siteDir, site.Options{}, results...)
+	for _, dir := range append(leftovers, pendingDir) {
 		if _, err := os.Stat(dir); err == nil {
 			t.Errorf("the temporary directory %s was not removed", dir)
 		}
 	}
-	wantSiteOf(t, out, results...)
+	wantSameAsFreshSite(t, siteDir, results...)
 }
 
 func TestPublishResolvesRebaseConflictOfTwoClones(t *testing.T) {
@@ -214,16 +214,16 @@ func TestPublishResolvesRebaseConflictOfTwoClones(t *testing.T) {
 		publish(t, dir, site.Options{}, result)
 		must(t, errors.Join(git(dir, "add", "-A"), git(dir, "commit", "-m", "Add a result")))
 	}
-	first, second := filepath.Join(home, "first"), filepath.Join(home, "second")
-	must(t, git(home, "init", first))
-	commit(first, results[0])
-	must(t, git(home, "clone", first, second))
-	commit(first, results[1])
-	commit(second, results[2])
-	if git(second, "pull", "--rebase") == nil {
+	firstClone, secondClone := filepath.Join(home, "first"), filepath.Join(home, "second")
+	must(t, git(home, "init", firstClone))
+	commit(firstClone, results[0])
+	must(t, git(home, "clone", firstClone, secondClone))
+	commit(firstClone, results[1])
+	commit(secondClone, results[2])
+	if git(secondClone, "pull", "--rebase") == nil {
 		t.Fatal("the rebase succeeded, want a conflict")
 	}
-	publish(t, second, site.Options{})
-	must(t, errors.Join(git(second, "add", "-A"), git(second, "rebase", "--continue")))
-	wantSiteOf(t, second, results...)
+	publish(t, secondClone, site.Options{})
+	must(t, errors.Join(git(secondClone, "add", "-A"), git(secondClone, "rebase", "--continue")))
+	wantSameAsFreshSite(t, secondClone, results...)
 }

@@ -15,10 +15,10 @@ import (
 	"github.com/raftmark/raftmark/reports/site"
 )
 
-var dummy = regexp.MustCompile(`dummy-\d\d`)
+var secretPattern = regexp.MustCompile(`dummy-\d\d`)
 
-// plantedFile is a system file with 23 fake secrets, each written in a different syntax.
-const plantedFile = `version: 1 # was password=dummy-01
+// fileWithSecrets is a system file with 23 fake secrets, each written in a different syntax.
+const fileWithSecrets = `version: 1 # was password=dummy-01
 name: store
 vars: {db_password: dummy-02, api_token: dummy-03}
 env:
@@ -51,13 +51,13 @@ write:
 read: {http: "GET /kv/{{key | url}}"}
 `
 
-// secretsIn returns the number of distinct planted secrets in the files below dir.
-func secretsIn(t *testing.T, dir string) int {
+// countSecrets returns the number of distinct planted secrets in the files below dir.
+func countSecrets(t *testing.T, dir string) int {
 	t.Helper()
 	found := map[string]bool{}
 	err := filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err == nil && !e.IsDir() {
-			for _, secret := range dummy.FindAllString(read(t, path), -1) {
+			for _, secret := range secretPattern.FindAllString(read(t, path), -1) {
 				found[secret] = true
 			}
 		}
@@ -69,7 +69,7 @@ func secretsIn(t *testing.T, dir string) int {
 	return len(found)
 }
 
-func TestPlantedSecretsAreNeitherStoredNorPublished(t *testing.T) {
+func TestSecretsAreNeitherStoredNorPublished(t *testing.T) {
 	t.Setenv("DEPLOY_TOKEN", "dummy-09")
 	must := func(errs ...error) {
 		t.Helper()
@@ -78,8 +78,8 @@ func TestPlantedSecretsAreNeitherStoredNorPublished(t *testing.T) {
 		}
 	}
 	dir := t.TempDir()
-	old := makeResult(t, dir, "old", resulttest.Options{}, nil)
-	r, err := result.Open(old)
+	oldResultDir := makeResult(t, dir, "old", resulttest.Options{}, nil)
+	r, err := result.Open(oldResultDir)
 	must(err)
 	const log = "the server printed dummy-04, dummy-10, dummy-24, dummy-25 and dummy-26"
 	r.Manifest.Command = []string{"raftmark", "bench", "--stop", "tool --password dummy-24"}
@@ -90,36 +90,36 @@ func TestPlantedSecretsAreNeitherStoredNorPublished(t *testing.T) {
 	must(err)
 	w.AddSecrets("dummy-26")
 	must(w.WriteScenario(append(r.Scenario, "vars: {db_password: dummy-25}\n"...)), w.WriteManifest(r.Manifest),
-		w.WriteSystemFile("store", []byte(plantedFile)), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary), w.Close())
-	if n := secretsIn(t, w.Dir()); n > 0 {
+		w.WriteSystemFile("store", []byte(fileWithSecrets)), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary), w.Close())
+	if n := countSecrets(t, w.Dir()); n > 0 {
 		t.Errorf("the stored result contains %d secrets, want 0", n)
 	}
 
 	// Simulate an earlier release, which stored the system file without redaction.
 	name := result.SystemFile("store")
-	must(os.WriteFile(filepath.Join(old, name), []byte(plantedFile), 0o644))
-	sum, err := checksum.File(filepath.Join(old, name))
-	sums := read(t, old, result.ChecksumsFile) + sum + "  " + name + "\n"
-	must(err, os.WriteFile(filepath.Join(old, result.ChecksumsFile), []byte(sums), 0o644))
-	out := filepath.Join(dir, "site")
-	if p := publish(t, out, site.Options{}, old, w.Dir()); p.Results != 2 {
+	must(os.WriteFile(filepath.Join(oldResultDir, name), []byte(fileWithSecrets), 0o644))
+	sum, err := checksum.File(filepath.Join(oldResultDir, name))
+	sums := read(t, oldResultDir, result.ChecksumsFile) + sum + "  " + name + "\n"
+	must(err, os.WriteFile(filepath.Join(oldResultDir, result.ChecksumsFile), []byte(sums), 0o644))
+	siteDir := filepath.Join(dir, "site")
+	if p := publish(t, siteDir, site.Options{}, oldResultDir, w.Dir()); p.Results != 2 {
 		t.Errorf("got %+v, want two results with valid checksums", p)
 	}
-	if published, original := secretsIn(t, out), secretsIn(t, old); published != 0 || original != 23 {
-		t.Errorf("the site has %d secrets and the original %d, want 0 and 23", published, original)
+	if siteSecrets, originalSecrets := countSecrets(t, siteDir), countSecrets(t, oldResultDir); siteSecrets != 0 || originalSecrets != 23 {
+		t.Errorf("the site has %d secrets and the original %d, want 0 and 23", siteSecrets, originalSecrets)
 	}
-	if got := read(t, out, "old", name); got != strings.ReplaceAll(dummy.ReplaceAllString(plantedFile, "REDACTED"),
+	if got := read(t, siteDir, "old", name); got != strings.ReplaceAll(secretPattern.ReplaceAllString(fileWithSecrets, "REDACTED"),
 		"session=", "") {
 		t.Errorf("got\n%s\nwant the file with only its secrets masked", got)
 	}
-	publish(t, out, site.Options{}, old) // must succeed: the redacted copy counts as the same result
+	publish(t, siteDir, site.Options{}, oldResultDir) // must succeed: the redacted copy counts as the same result
 }
 
 func TestSecretInStoredArmNameCausesWarning(t *testing.T) {
 	dir := t.TempDir()
 	for arm, want := range map[string]bool{"password=hunter2": true, "password=REDACTED-1": false} {
-		from := makeResult(t, dir, arm[9:], resulttest.Options{Arms: []string{arm}}, nil)
-		p := publish(t, t.TempDir(), site.Options{}, from)
+		resultDir := makeResult(t, dir, arm[9:], resulttest.Options{Arms: []string{arm}}, nil)
+		p := publish(t, t.TempDir(), site.Options{}, resultDir)
 		if got := strings.Contains(strings.Join(p.Warnings, "\n"), "axis password"); got != want {
 			t.Errorf("%s: got warnings %q, want one about the password only if it is not redacted", arm, p.Warnings)
 		}

@@ -11,11 +11,11 @@ import (
 )
 
 func TestResultsWithoutACommitGetAWarning(t *testing.T) {
-	home := t.TempDir()
-	p := publish(t, filepath.Join(home, "site"), site.Options{},
-		makeResult(t, home, "a", resulttest.Options{}, func(m *result.Manifest) { m.Commit = "" }),
-		makeResult(t, home, "b", resulttest.Options{}, func(m *result.Manifest) { m.Dirty = true }),
-		makeResult(t, home, "c", resulttest.Options{}, nil))
+	baseDir := t.TempDir()
+	p := publish(t, filepath.Join(baseDir, "site"), site.Options{},
+		makeResult(t, baseDir, "a", resulttest.Options{}, func(m *result.Manifest) { m.Commit = "" }),
+		makeResult(t, baseDir, "b", resulttest.Options{}, func(m *result.Manifest) { m.Dirty = true }),
+		makeResult(t, baseDir, "c", resulttest.Options{}, nil))
 	if p.Results != 3 || len(p.Warnings) != 2 || !strings.HasPrefix(p.Warnings[0], "a records no commit") ||
 		!strings.HasPrefix(p.Warnings[1], "b was measured with uncommitted changes") {
 		t.Errorf("got %d results and the warnings %q, want 3, with warnings about a and b", p.Results, p.Warnings)

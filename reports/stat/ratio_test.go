@@ -21,28 +21,28 @@ func TestIntervalRankMatchesCriticalValues(t *testing.T) {
 func TestRatioIntervalHasNominalCoverage(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, c := range []struct{ n, m, rounds int }{{6, 6, 2000}, {12, 8, 1000}, {40, 40, 400}} {
-		covered, falsePositives := 0, 0
+		coveredCount, falsePositives := 0, 0
 		for range c.rounds {
-			draw := func(n int, factor float64) Sample {
+			drawSample := func(n int, factor float64) Sample {
 				values := make([]float64, n)
 				for i := range values {
 					values[i] = factor * (1 + random.ExpFloat64())
 				}
 				return Sorted(values)
 			}
-			a, b := draw(c.n, 1), draw(c.m, 1.5)
+			a, b := drawSample(c.n, 1), drawSample(c.m, 1.5)
 			low, high, ok := RatioInterval(a, b)
 			if !ok {
 				t.Fatalf("sample sizes %d and %d: got no confidence interval", c.n, c.m)
 			}
 			if low <= 1.5 && 1.5 <= high {
-				covered++
+				coveredCount++
 			}
-			if p, _ := RankSum(draw(c.n, 1), draw(c.m, 1)); p < .05 {
+			if p, _ := RankSum(drawSample(c.n, 1), drawSample(c.m, 1)); p < .05 {
 				falsePositives++
 			}
 		}
-		if share := float64(covered) / float64(c.rounds); share < .93 {
+		if share := float64(coveredCount) / float64(c.rounds); share < .93 {
 			t.Errorf("sample sizes %d and %d: got coverage %.3f, want .95", c.n, c.m, share)
 		}
 		if share := float64(falsePositives) / float64(c.rounds); share > .075 {
@@ -81,34 +81,34 @@ func TestApproximateRankSumMatchesExactTest(t *testing.T) {
 // With the sample size that SampleFor returns, the rank-sum test has a power of about 80%.
 func TestSampleForReachesTargetPower(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 6))
-	draw := func(n int, factor float64) Sample {
+	drawSample := func(n int, factor float64) Sample {
 		values := make([]float64, n)
 		for i := range values {
 			values[i] = factor * math.Exp(.1*random.NormFloat64())
 		}
 		return Sorted(values)
 	}
-	n, ok := SampleFor(1.1, draw(1000, 1), 1)
+	n, ok := SampleFor(1.1, drawSample(1000, 1), 1)
 	if !ok || n < 15 || n > 22 {
 		t.Fatalf("SampleFor = %d, %v; want about 18, true", n, ok)
 	}
 	// The minimum sample size grows with the number of tests. For example, two samples of 6 give p ≥ 2/924.
 	for tests, minimum := range map[int]int{1: 4, 3: 5, 8: 6, 100: 8} {
-		if got, _ := SampleFor(10, draw(1000, 1), tests); got != minimum {
+		if got, _ := SampleFor(10, drawSample(1000, 1), tests); got != minimum {
 			t.Errorf("corrected for %d tests: got sample size %d, want %d, the minimum for a significant result", tests, got,
 				minimum)
 		}
-		if got, _ := SampleFor(1.1, draw(1000, 1), tests); tests > 1 && got <= n {
+		if got, _ := SampleFor(1.1, drawSample(1000, 1), tests); tests > 1 && got <= n {
 			t.Errorf("corrected for %d tests: got sample size %d, want more than %d", tests, got, n)
 		}
 	}
-	found := 0
+	detections := 0
 	for range 500 {
-		if p, _ := RankSum(draw(n, 1), draw(n, 1.1)); p < .05 {
-			found++
+		if p, _ := RankSum(drawSample(n, 1), drawSample(n, 1.1)); p < .05 {
+			detections++
 		}
 	}
-	if found < 370 || found > 440 {
-		t.Errorf("detected the factor of 1.1 in %d of 500 comparisons, want about 400", found)
+	if detections < 370 || detections > 440 {
+		t.Errorf("detected the factor of 1.1 in %d of 500 comparisons, want about 400", detections)
 	}
 }

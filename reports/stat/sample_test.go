@@ -17,8 +17,8 @@ func TestMinSampleSizePerQuantile(t *testing.T) {
 	}
 }
 
-// upTo returns the sample 1, 2, ..., n.
-func upTo(n int) stat.Sample {
+// sequenceSample returns the sample 1, 2, ..., n.
+func sequenceSample(n int) stat.Sample {
 	s := make(stat.Sample, n)
 	for i := range s {
 		s[i] = float64(i + 1)
@@ -27,7 +27,7 @@ func upTo(n int) stat.Sample {
 }
 
 func TestQuantileRequiresMinimumSample(t *testing.T) {
-	if _, ok := upTo(5).Quantile(.5); ok {
+	if _, ok := sequenceSample(5).Quantile(.5); ok {
 		t.Error("got a median for 5 values, want ok = false")
 	}
 	for _, c := range []struct {
@@ -35,7 +35,7 @@ func TestQuantileRequiresMinimumSample(t *testing.T) {
 		q    float64
 		want float64
 	}{{6, .5, 3.5}, {7, .5, 4}, {36, .9, 33}, {72, .95, 69}, {368, .99, 365}} {
-		got, ok := upTo(c.n).Quantile(c.q)
+		got, ok := sequenceSample(c.n).Quantile(c.q)
 		if !ok || got != c.want {
 			t.Errorf("quantile %v of 1..%d: got %v %v, want %v", c.q, c.n, got, ok, c.want)
 		}
@@ -45,12 +45,12 @@ func TestQuantileRequiresMinimumSample(t *testing.T) {
 // The expected ranks come from the standard tables of distribution-free confidence intervals for the median.
 func TestIntervalOfTheMedian(t *testing.T) {
 	for _, c := range []struct{ n, low, high int }{{6, 1, 6}, {10, 2, 9}, {12, 3, 10}, {20, 6, 15}, {100, 40, 61}} {
-		low, high, ok := upTo(c.n).Interval(.5)
+		low, high, ok := sequenceSample(c.n).Interval(.5)
 		if !ok || low != float64(c.low) || high != float64(c.high) {
 			t.Errorf("n=%d: got [%v, %v] %v, want [%d, %d]", c.n, low, high, ok, c.low, c.high)
 		}
 	}
-	if _, _, ok := upTo(5).Interval(.5); ok {
+	if _, _, ok := sequenceSample(5).Interval(.5); ok {
 		t.Error("got a confidence interval for 5 values, want ok = false")
 	}
 }
@@ -62,8 +62,8 @@ func TestIntervalCoversTheTrueQuantile(t *testing.T) {
 		n int
 	}{{.5, 10}, {.9, 50}, {.95, 72}} {
 		const rounds = 2000
-		truth := -math.Log(1 - c.q)
-		covered := 0
+		trueQuantile := -math.Log(1 - c.q)
+		coveredCount := 0
 		for range rounds {
 			values := make([]float64, c.n)
 			for i := range values {
@@ -73,28 +73,28 @@ func TestIntervalCoversTheTrueQuantile(t *testing.T) {
 			if !ok {
 				t.Fatalf("q=%v n=%d: got no confidence interval", c.q, c.n)
 			}
-			if low <= truth && truth <= high {
-				covered++
+			if low <= trueQuantile && trueQuantile <= high {
+				coveredCount++
 			}
 		}
-		if share := float64(covered) / rounds; share < .94 {
+		if share := float64(coveredCount) / rounds; share < .94 {
 			t.Errorf("q=%v n=%d: got coverage %.3f, want about .95 or more", c.q, c.n, share)
 		}
 	}
 }
 
 func TestDisjoint(t *testing.T) {
-	low, high := upTo(10), make(stat.Sample, 10)
-	for i := range high {
-		high[i] = 100 + float64(i)
+	lowSample, highSample := sequenceSample(10), make(stat.Sample, 10)
+	for i := range highSample {
+		highSample[i] = 100 + float64(i)
 	}
-	if disjoint, ok := stat.Disjoint(low, high, .5); !disjoint || !ok {
+	if disjoint, ok := stat.Disjoint(lowSample, highSample, .5); !disjoint || !ok {
 		t.Errorf("distant samples: got disjoint = %v, ok = %v; want true, true", disjoint, ok)
 	}
-	if disjoint, ok := stat.Disjoint(low, low, .5); disjoint || !ok {
+	if disjoint, ok := stat.Disjoint(lowSample, lowSample, .5); disjoint || !ok {
 		t.Errorf("identical samples: got disjoint = %v, ok = %v; want false, true", disjoint, ok)
 	}
-	if _, ok := stat.Disjoint(low, upTo(5), .5); ok {
+	if _, ok := stat.Disjoint(lowSample, sequenceSample(5), .5); ok {
 		t.Error("sample of 5 values: got ok = true, want false")
 	}
 }

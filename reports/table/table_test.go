@@ -11,7 +11,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-func sample() *table.Table {
+func sampleTable() *table.Table {
 	t := &table.Table{Caption: "Times & counts", Columns: table.Columns("arm", "p50", "p99", "lost")}
 	t.Add(table.Of("transport=tcp"), table.Time(812.34567), table.Cell{Text: "n/a (n=10 < " +
 		"368)", Tone: table.Missing},
@@ -23,7 +23,7 @@ func sample() *table.Table {
 
 func TestTableGolden(t *testing.T) {
 	for name, got := range map[string]string{
-		"table.golden.txt": sample().Text(), "table.golden.md": sample().Markdown(), "table.golden.html": sample().HTML(),
+		"table.golden.txt": sampleTable().Text(), "table.golden.md": sampleTable().Markdown(), "table.golden.html": sampleTable().HTML(),
 	} {
 		path := filepath.Join("testdata", name)
 		if *update {

@@ -20,8 +20,8 @@ func checkGate(t *testing.T, c *versus.Comparison, metric string, limit float64)
 	return gate, strings.Join(lines, "\n")
 }
 
-// suggested returns the maximum number that follows a prefix in text.
-func suggested(t *testing.T, text, prefix string) (value int) {
+// suggestedValue returns the maximum number that follows a prefix in text.
+func suggestedValue(t *testing.T, text, prefix string) (value int) {
 	t.Helper()
 	for _, m := range regexp.MustCompile(prefix+` (\d+)`).FindAllStringSubmatch(text, -1) {
 		n, _ := strconv.Atoi(m[1])
@@ -66,10 +66,10 @@ func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	gen := newResultGenerator(t)
 	c := compare(t, versus.Options{}, gen.result(1, 3, 1), gen.result(2, 3, 1))
 	gate, lines := checkGate(t, c, "response.p50", .02)
-	if runs := suggested(t, lines, "--runs"); gate != versus.GateUnknown || runs <= 3 {
+	if runs := suggestedValue(t, lines, "--runs"); gate != versus.GateUnknown || runs <= 3 {
 		t.Errorf("got gate %v, want GateUnknown and a suggestion of more than 3 runs in\n%s", gate, lines)
 	}
-	limit := float64(suggested(t, lines, "a limit of"))
+	limit := float64(suggestedValue(t, lines, "a limit of"))
 	if gate, lines := checkGate(t, c, "response.p50", limit/100); gate != versus.GateHeld {
 		t.Errorf("the gate does not pass with the suggested limit: %s", lines)
 	}
@@ -78,7 +78,7 @@ func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	}
 	for i, row := range c.Table().Rows { // --trials is the number of trials per run
 		if r := c.Rows[i]; r.Arm == "transport=tcp" && r.Metric == "outage after leader-kill" {
-			if trials := suggested(t, row[8].Text, "--trials"); 3*trials < r.Needed || 3*(trials-1) >= r.Needed {
+			if trials := suggestedValue(t, row[8].Text, "--trials"); 3*trials < r.Needed || 3*(trials-1) >= r.Needed {
 				t.Errorf("got advice %q, want the minimum --trials that gives %d trials in 3 runs", row[8].Text, r.Needed)
 			}
 		}
@@ -87,7 +87,7 @@ func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	// conclusive. The advice is then a wider margin.
 	o := versus.Options{Floor: gen.result(1, 8, 1.02)}
 	c = compare(t, o, gen.result(1, 8, 1), gen.result(2, 8, 1.2))
-	o.Threshold = float64(suggested(t, c.Text(), "--equivalence-margin")) / 100
+	o.Threshold = float64(suggestedValue(t, c.Text(), "--equivalence-margin")) / 100
 	c = compare(t, o, gen.result(1, 8, 1), gen.result(2, 8, 1.2))
 	if got := findRow(t, c, "transport=tcp", "response p50").Verdict; got != versus.Same {
 		t.Errorf("with the suggested equivalence margin of %v: got verdict %s, want Same", o.Threshold, got)

@@ -22,14 +22,14 @@ func compareArms(t *testing.T, o versus.Options, r *result.Result) *versus.Compa
 func TestGateUsesNoiseFloor(t *testing.T) {
 	gen := newResultGenerator(t)
 	for _, c := range []struct {
-		floor, factor float64
-		want          versus.Gate
+		repeatFactor, factor float64
+		want                 versus.Gate
 	}{
 		{1.02, 1, versus.GateHeld},
 		{1.2, 1, versus.GateUnknown},   // the measured drift may hide a regression
 		{1.02, 1.3, versus.GateFailed}, // the noise floor is within the run-to-run variation
 	} {
-		got := compare(t, versus.Options{Floor: gen.result(1, 8, c.floor)}, gen.result(1, 8, 1),
+		got := compare(t, versus.Options{Floor: gen.result(1, 8, c.repeatFactor)}, gen.result(1, 8, 1),
 			gen.result(1, 8, c.factor+.001))
 		gate, lines := checkGate(t, got, "response.p50", .1)
 		if gate != c.want || gate != versus.GateHeld && !strings.Contains(lines, "%], drift ±") {
@@ -86,18 +86,18 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 	const rounds, arm, metric = 12, "transport=quic", "response p50"
 	gen := newResultGenerator(t)
 	// Host drift changes latency by a factor of 9 over the rounds, and the second arm is 30% slower.
-	measure := func(seed uint64, factor float64, reversed bool) *result.Result {
+	driftingResult := func(seed uint64, factor float64, reversed bool) *result.Result {
 		r := gen.result(seed, rounds, factor)
 		r.Summary.Sequential = &result.Sequential{}
 		for n := range rounds {
 			*r.Summary.Arms[0].SteadyRuns[n].ResponseUs.P50 *= math.Exp(.2 * float64(n))
-			at := map[bool]int{false: n, true: rounds - 1 - n}[reversed]
-			*r.Summary.Arms[1].SteadyRuns[at].ResponseUs.P50 *= 1.3 * math.Exp(.2*float64(n))
+			round := map[bool]int{false: n, true: rounds - 1 - n}[reversed]
+			*r.Summary.Arms[1].SteadyRuns[round].ResponseUs.P50 *= 1.3 * math.Exp(.2*float64(n))
 		}
 		return r
 	}
 	for reversed, want := range map[bool]versus.Verdict{false: versus.Worse, true: versus.CannotResolve} {
-		c := compareArms(t, versus.Options{}, measure(1, 1, reversed))
+		c := compareArms(t, versus.Options{}, driftingResult(1, 1, reversed))
 		if got := findRow(t, c, arm, metric); got.Verdict != want {
 			t.Errorf("reversed rounds = %v: got verdict %s with interval [%v, %v], want %s", reversed, got.Verdict, got.Low,
 				got.High, want)
@@ -106,8 +106,8 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 			t.Errorf("an inconclusive paired comparison does not suggest a larger --budget:\n%s", text)
 		}
 	}
-	base := measure(1, 1, false)
-	got := findRow(t, compare(t, versus.Options{Floor: base}, base, measure(2, 1.3, false)), arm, metric)
+	base := driftingResult(1, 1, false)
+	got := findRow(t, compare(t, versus.Options{Floor: base}, base, driftingResult(2, 1.3, false)), arm, metric)
 	if got.Verdict != versus.CannotResolve || !(got.Low < .9) {
 		t.Errorf("two results: got verdict %s with interval [%v, %v], want the wide interval of an unpaired comparison",
 			got.Verdict, got.Low, got.High)
@@ -119,12 +119,12 @@ func TestStorageCheckTimingsDoNotPreventComparison(t *testing.T) {
 	gen := newResultGenerator(t)
 	base, candidate := gen.result(1, 6, 1), gen.result(2, 6, 1)
 	base.Manifest.Storage = result.StorageSuspicious + ": the median time was 9µs"
-	for storage, warnings := range map[string]int{
+	for storage, wantWarnings := range map[string]int{
 		result.StorageSuspicious + ": the median time was 11µs": 0, result.StorageHonest: 1,
 	} {
 		candidate.Manifest.Storage = storage
 		c := compare(t, versus.Options{}, base, candidate)
-		if gate, lines := checkGate(t, c, "response.p50", .1); gate != versus.GateHeld || len(c.Warnings) != warnings {
+		if gate, lines := checkGate(t, c, "response.p50", .1); gate != versus.GateHeld || len(c.Warnings) != wantWarnings {
 			t.Errorf("storage %s: got gate %v (%s) and warnings %q", storage, gate, lines, c.Warnings)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// onHosts adds three node hosts and a load generator host to a result, and applies change to the host of node 3.
-func onHosts(r *result.Result, change func(*result.Host)) *result.Result {
+// addHosts adds three node hosts and a load generator host to a result, and applies change to the host of node 3.
+func addHosts(r *result.Result, change func(*result.Host)) *result.Result {
 	for node := range uint64(3) {
 		h := result.Host{Name: fmt.Sprintf("vm%d", node), Node: node + 1, Program: strings.Repeat("a", 64)}
 		h.Environment = result.Environment{CPUs: 4, CPUModel: "x", OS: "linux", Kernel: "6.1.0", Filesystem: "ext4"}
@@ -26,8 +26,8 @@ func onHosts(r *result.Result, change func(*result.Host)) *result.Result {
 // A difference in just one of three hosts may explain the whole difference between two results.
 func TestCompareChecksEveryHost(t *testing.T) {
 	gen := newResultGenerator(t)
-	same := func(*result.Host) {}
-	base := onHosts(gen.result(1, 6, 1), same)
+	noChange := func(*result.Host) {}
+	base := addHosts(gen.result(1, 6, 1), noChange)
 	type h = *result.Host
 	for text, change := range map[string]func(h){
 		"node 3's processor 2 × x, not 4 × x":                    func(h h) { h.Environment.CPUs = 2 },
@@ -39,15 +39,15 @@ func TestCompareChecksEveryHost(t *testing.T) {
 		"nodes on 2 hosts, not 3 hosts":                          func(h h) { h.Name = "vm1" },
 		"load generator beside node 3, not on a host of its own": func(h h) { h.Name = "local" },
 	} {
-		_, err := versus.Compare(base, []*result.Result{onHosts(gen.result(2, 6, 1), change)}, versus.Options{})
-		var conditions *versus.ConditionsError
-		if !errors.As(err, &conditions) || !strings.Contains(err.Error(), text) {
+		_, err := versus.Compare(base, []*result.Result{addHosts(gen.result(2, 6, 1), change)}, versus.Options{})
+		var conditionsErr *versus.ConditionsError
+		if !errors.As(err, &conditionsErr) || !strings.Contains(err.Error(), text) {
 			t.Errorf("got %v, want a ConditionsError containing %q", err, text)
 		}
 	}
-	other := onHosts(gen.result(2, 6, 1), same)
-	other.Manifest.Hosts[3].Network.Congestion = "bbr"
-	_, err := versus.Compare(base, []*result.Result{other}, versus.Options{})
+	candidate := addHosts(gen.result(2, 6, 1), noChange)
+	candidate.Manifest.Hosts[3].Network.Congestion = "bbr"
+	_, err := versus.Compare(base, []*result.Result{candidate}, versus.Options{})
 	if err == nil || !strings.Contains(err.Error(), "the load generator's congestion control bbr, not cubic") {
 		t.Errorf("got %v, want an error that names the load generator's congestion control", err)
 	}
@@ -58,12 +58,12 @@ func TestCompareChecksEveryHost(t *testing.T) {
 		"node 3's kernel":  func(h h) { h.Environment.Kernel = "6.2.0" },
 		"node 3's program": func(h h) { h.Program = strings.Repeat("b", 64) },
 	} {
-		c := compare(t, versus.Options{}, base, onHosts(gen.result(2, 6, 1), change))
+		c := compare(t, versus.Options{}, base, addHosts(gen.result(2, 6, 1), change))
 		if !strings.Contains(c.Text(), text) {
 			t.Errorf("a software difference is not reported: want %q in\n%s", text, c.Text())
 		}
 	}
-	text := compare(t, versus.Options{}, base, onHosts(gen.result(2, 6, 1), same)).Text()
+	text := compare(t, versus.Options{}, base, addHosts(gen.result(2, 6, 1), noChange)).Text()
 	if strings.Contains(strings.ReplaceAll(text, "drift of the host", ""), "host") {
 		t.Errorf("identical hosts are reported as different:\n%s", text)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-func TestServicesAndLinksAreCompared(t *testing.T) {
+func TestCompareDetectsDifferentServiceAndLinkSettings(t *testing.T) {
 	gen := newResultGenerator(t)
 	type config = map[string]any
 	serviceResult := func(seed uint64, program, addresses string, c config) *result.Result {
@@ -24,9 +24,9 @@ func TestServicesAndLinksAreCompared(t *testing.T) {
 	}
 	base := serviceResult(1, "redis 7", "a:1 b:1", nil)
 	for _, c := range []struct {
-		other   *result.Result
-		refused bool
-		want    string
+		candidate *result.Result
+		wantErr   bool
+		want      string
 	}{
 		{serviceResult(2, "redis 7", "b:1 a:1", config{"link": config{"loss": 0.0}, "seed": 2}), false, "the same settings"},
 		{serviceResult(2, "redis 8", "a:1 b:1", nil), false, "server version redis 8, not redis 7"},
@@ -44,39 +44,39 @@ func TestServicesAndLinksAreCompared(t *testing.T) {
 			"links [{delay: 37ms, from: 3}], not (none)",
 		},
 	} {
-		comparison, err := versus.Compare(base, []*result.Result{c.other}, versus.Options{})
+		comparison, err := versus.Compare(base, []*result.Result{c.candidate}, versus.Options{})
 		text := fmt.Sprint(err)
 		if err == nil {
 			text = comparison.Text()
 		}
-		if c.refused != (err != nil) || !strings.Contains(text, c.want) {
-			t.Errorf("want refused = %v and %q, got %s", c.refused, c.want, text)
+		if c.wantErr != (err != nil) || !strings.Contains(text, c.want) {
+			t.Errorf("want refused = %v and %q, got %s", c.wantErr, c.want, text)
 		}
 	}
-	floor := serviceResult(3, "redis 8", "a:1 b:1", nil)
-	if text := compare(t, versus.Options{Floor: floor}, base, base).Text(); !strings.Contains(text, "is not a repeat of") {
+	noiseFloor := serviceResult(3, "redis 8", "a:1 b:1", nil)
+	if text := compare(t, versus.Options{Floor: noiseFloor}, base, base).Text(); !strings.Contains(text, "is not a repeat of") {
 		t.Errorf("got no warning that the noise floor was measured with another server version:\n%s", text)
 	}
 }
 
-func TestArmsArePairedInAnyCaseIfUnambiguous(t *testing.T) {
+func TestArmsArePairedCaseInsensitivelyIfUnambiguous(t *testing.T) {
 	gen := newResultGenerator(t)
-	serviceResult := func(seed uint64, on string, names ...string) *result.Result {
+	resultWithArms := func(seed uint64, datagramSetting string, names ...string) *result.Result {
 		r := gen.result(seed, 6, 1)
 		arm := r.Summary.Arms[0]
-		arm.Config = map[string]any{"node": map[string]any{"heartbeat_datagrams": on}}
+		arm.Config = map[string]any{"node": map[string]any{"heartbeat_datagrams": datagramSetting}}
 		r.Summary.Arms = nil
 		for _, arm.Name = range names {
 			r.Summary.Arms = append(r.Summary.Arms, arm)
 		}
 		return r
 	}
-	base := serviceResult(1, "True", "batching=ON", "batching=OFF")
-	c := compare(t, versus.Options{}, base, serviceResult(2, "true", "batching=on", "batching=off"))
+	base := resultWithArms(1, "True", "batching=ON", "batching=OFF")
+	c := compare(t, versus.Options{}, base, resultWithArms(2, "true", "batching=on", "batching=off"))
 	if len(c.Notes) > 0 || !strings.Contains(c.Text(), "the same settings") {
 		t.Errorf("want paired arms with the same settings, got\n%s", c.Text())
 	}
-	c = compare(t, versus.Options{}, base, serviceResult(2, "true", "batching=on", "batching=ON", "batching=off"))
+	c = compare(t, versus.Options{}, base, resultWithArms(2, "true", "batching=on", "batching=ON", "batching=off"))
 	if len(c.Notes) != 1 || !strings.HasSuffix(c.Notes[0], "batching=on") {
 		t.Errorf("got %q, want only batching=on unpaired", c.Notes)
 	}

@@ -14,21 +14,21 @@ import (
 // heavyTailedNoise models the run-to-run noise of a shared host. On a log scale, it follows Student's t distribution
 // with 3 degrees of freedom and standard deviation sigma. One run in ten is disturbed by up to another sigma.
 func heavyTailedNoise(random *rand.Rand, sigma float64) float64 {
-	squares := 0.0
+	sumOfSquares := 0.0
 	for range 3 {
 		x := random.NormFloat64()
-		squares += x * x
+		sumOfSquares += x * x
 	}
-	noise := sigma * random.NormFloat64() / math.Sqrt(squares) // the quotient has variance 1
+	noise := sigma * random.NormFloat64() / math.Sqrt(sumOfSquares) // the quotient has variance 1
 	if random.IntN(10) == 0 {
 		noise += sigma * random.Float64()
 	}
 	return math.Exp(noise)
 }
 
-// noisy returns a copy of base with the given number of runs per arm. Latencies and outages have heavy-tailed noise and
+// noisyCopy returns a copy of base with the given number of runs per arm. Latencies and outages have heavy-tailed noise and
 // are scaled by factor.
-func noisy(base *result.Result, random *rand.Rand, runs int, sigma, factor float64) *result.Result {
+func noisyCopy(base *result.Result, random *rand.Rand, runs int, sigma, factor float64) *result.Result {
 	r := *base
 	r.Summary.Arms = append([]result.Arm{}, base.Summary.Arms...)
 	r.Trials = append([]result.Trial{}, base.Trials...)
@@ -61,11 +61,11 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 		random := rand.New(rand.NewPCG(17, uint64(c.runs)))
 		falsePositives, rows := 0, 0
 		for range c.pairs {
-			a, b := noisy(base, random, c.runs, simulatedSigma, 1), noisy(base, random, c.runs, simulatedSigma, 1)
-			compared := compare(t, versus.Options{Floor: a}, a, b) // gives the minimum allowance for host drift
-			rows = len(compared.Rows)
-			for i := range compared.Rows {
-				if v := compared.Rows[i].Verdict; v == versus.Better || v == versus.Worse {
+			a, b := noisyCopy(base, random, c.runs, simulatedSigma, 1), noisyCopy(base, random, c.runs, simulatedSigma, 1)
+			comparison := compare(t, versus.Options{Floor: a}, a, b) // gives the minimum allowance for host drift
+			rows = len(comparison.Rows)
+			for i := range comparison.Rows {
+				if v := comparison.Rows[i].Verdict; v == versus.Better || v == versus.Worse {
 					falsePositives++
 					break
 				}
@@ -84,18 +84,18 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 func TestTrueShiftIsDetected(t *testing.T) {
 	base := newResultGenerator(t).result(1, 5, 1)
 	const metric = "response p50"
-	for _, c := range []struct{ runs, pairs, minFound, maxFound int }{
+	for _, c := range []struct{ runs, pairs, minDetections, maxDetections int }{
 		{5, 100, 30, 100}, {10, 100, 75, 100}, {20, 100, 90, 100}, {100, 40, 40, 40},
 	} {
 		random := rand.New(rand.NewPCG(19, uint64(c.runs)))
-		found := 0
+		detections := 0
 		for range c.pairs {
-			a := noisy(base, random, c.runs, simulatedSigma, 1)
-			b := noisy(base, random, c.runs, simulatedSigma, 1.05*math.Exp(2*simulatedSigma))
+			a := noisyCopy(base, random, c.runs, simulatedSigma, 1)
+			b := noisyCopy(base, random, c.runs, simulatedSigma, 1.05*math.Exp(2*simulatedSigma))
 			got := findRow(t, compare(t, versus.Options{Floor: a}, a, b), "transport=tcp", metric)
 			switch got.Verdict {
 			case versus.Worse:
-				found++
+				detections++
 			case versus.Better:
 				t.Errorf("%d runs: an increase in latency got the verdict %s", c.runs, got.Verdict)
 			}
@@ -103,9 +103,9 @@ func TestTrueShiftIsDetected(t *testing.T) {
 				t.Errorf("5 runs: got a suggested sample size of %d, want more", got.Needed)
 			}
 		}
-		t.Logf("%d runs: an increase of two standard deviations was detected in %d of %d pairs", c.runs, found, c.pairs)
-		if found < c.minFound || found > c.maxFound {
-			t.Errorf("%d runs: detected in %d of %d pairs, want %d to %d", c.runs, found, c.pairs, c.minFound, c.maxFound)
+		t.Logf("%d runs: an increase of two standard deviations was detected in %d of %d pairs", c.runs, detections, c.pairs)
+		if detections < c.minDetections || detections > c.maxDetections {
+			t.Errorf("%d runs: detected in %d of %d pairs, want %d to %d", c.runs, detections, c.pairs, c.minDetections, c.maxDetections)
 		}
 	}
 }
@@ -116,50 +116,50 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 	base := newResultGenerator(t).result(1, runs, 1)
 	base.Summary.Arms = base.Summary.Arms[:1]
 	for _, c := range []struct {
-		name     string
-		floor    string
-		factor   float64
-		min, max int // expected percentage of pairs reported as different
+		name       string
+		noiseFloor string
+		factor     float64
+		min, max   int // expected percentage of pairs reported as different
 	}{
 		{"identical code", "", 1, 0, 5},
 		{"identical code with a repeat", "repeat", 1, 0, 5},
 		{"control: a noise floor that hides the drift", "base", 1, 20, 100},
 		{"control: a real change", "", 2.5, 95, 100},
 	} {
-		random, found := rand.New(rand.NewPCG(56, 2)), 0
+		random, detections := rand.New(rand.NewPCG(56, 2)), 0
 		driftedResult := func(factor float64) *result.Result {
-			r := noisy(base, random, runs, simulatedSigma, factor*math.Exp(drift/math.Sqrt2*random.NormFloat64()))
+			r := noisyCopy(base, random, runs, simulatedSigma, factor*math.Exp(drift/math.Sqrt2*random.NormFloat64()))
 			r.Trials = nil // outages depend on timeouts, which host drift does not affect
 			return r
 		}
 		for range pairs {
 			a, b := driftedResult(1), driftedResult(c.factor)
-			o := versus.Options{Floor: map[string]*result.Result{"repeat": driftedResult(1), "base": a}[c.floor]}
+			o := versus.Options{Floor: map[string]*result.Result{"repeat": driftedResult(1), "base": a}[c.noiseFloor]}
 			if slices.ContainsFunc(compare(t, o, a, b).Rows, func(r versus.Row) bool {
 				return r.Verdict == versus.Worse || r.Verdict == versus.Better && c.factor == 1
 			}) {
-				found++
+				detections++
 			}
 		}
-		t.Logf("%s: %d of %d pairs differ", c.name, found, pairs)
-		if 100*found < c.min*pairs || 100*found > c.max*pairs {
-			t.Errorf("%s: %d of %d pairs differ, want %d to %d%%", c.name, found, pairs, c.min, c.max)
+		t.Logf("%s: %d of %d pairs differ", c.name, detections, pairs)
+		if 100*detections < c.min*pairs || 100*detections > c.max*pairs {
+			t.Errorf("%s: %d of %d pairs differ, want %d to %d%%", c.name, detections, pairs, c.min, c.max)
 		}
 	}
 }
 
 func TestDifferentCalibrationsOnlyWarn(t *testing.T) {
 	gen := newResultGenerator(t)
-	withCalibration := func(host float64, r *result.Result) *result.Result {
-		r.Calibration.RTTUs.P50, r.Calibration.FsyncUs.P50 = new(50*host), new(500*host)
+	withCalibration := func(calibrationFactor float64, r *result.Result) *result.Result {
+		r.Calibration.RTTUs.P50, r.Calibration.FsyncUs.P50 = new(50*calibrationFactor), new(500*calibrationFactor)
 		r.Summary.Arms = r.Summary.Arms[:1]
 		r.Summary.Arms[0].FloorUs = nil
 		return r
 	}
 	for _, c := range []struct {
-		host, factor float64
-		gate         versus.Gate
-		want         string
+		calibrationFactor, factor float64
+		gate                      versus.Gate
+		want                      string
 	}{
 		{1, 2, versus.GateFailed, ""},
 		{2, 2, versus.GateFailed, "+100%"},
@@ -170,7 +170,7 @@ func TestDifferentCalibrationsOnlyWarn(t *testing.T) {
 		{.77, 1, versus.GateHeld, "-23%"},
 	} {
 		got := compare(t, versus.Options{}, withCalibration(1, gen.result(1, 6, 1)),
-			withCalibration(c.host, gen.result(2, 6, c.factor)))
+			withCalibration(c.calibrationFactor, gen.result(2, 6, c.factor)))
 		gate, lines := checkGate(t, got, "response.p50", .1)
 		text := got.Text()
 		if gate != c.gate || strings.Contains(lines, "--runs") || strings.Count(text, "response.p50") != 1 ||

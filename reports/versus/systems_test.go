@@ -24,7 +24,7 @@ func TestSystemFilesAreCompared(t *testing.T) {
 	base := resultWithSystem(1, func(*result.System) {})
 	for want, c := range map[string]struct {
 		change  func(*result.System)
-		refused bool
+		wantErr bool
 	}{
 		"the same settings":           {func(s *result.System) { s.DriverP50Us = 9 }, false},
 		"server version 3.7, not 3.4": {func(s *result.System) { s.Version = "3.7" }, false},
@@ -39,8 +39,8 @@ func TestSystemFilesAreCompared(t *testing.T) {
 		if err == nil {
 			text = comparison.Text()
 		}
-		if c.refused != (err != nil) || !strings.Contains(text, want) {
-			t.Errorf("want refused = %v and %q, got %s", c.refused, want, text)
+		if c.wantErr != (err != nil) || !strings.Contains(text, want) {
+			t.Errorf("want refused = %v and %q, got %s", c.wantErr, want, text)
 		}
 	}
 }

@@ -61,9 +61,9 @@ func (gen resultGenerator) result(seed uint64, runs int, factor float64) *result
 	return r
 }
 
-func compare(t *testing.T, o versus.Options, base *result.Result, news ...*result.Result) *versus.Comparison {
+func compare(t *testing.T, o versus.Options, base *result.Result, candidates ...*result.Result) *versus.Comparison {
 	t.Helper()
-	c, err := versus.Compare(base, news, o)
+	c, err := versus.Compare(base, candidates, o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,8 +108,8 @@ func TestRatioMatchesRowValues(t *testing.T) {
 	table := c.Table()
 	_, figure := c.Document()
 	for _, row := range table.Rows {
-		base, candidate, ratio := number(t, row[3].Exact), number(t, row[4].Exact), row[5].Text
-		if want := 100 * (candidate/base - 1); math.Abs(number(t, ratio)-want) > .5 {
+		base, candidate, ratio := parseNumber(t, row[3].Exact), parseNumber(t, row[4].Exact), row[5].Text
+		if want := 100 * (candidate/base - 1); math.Abs(parseNumber(t, ratio)-want) > .5 {
 			t.Errorf("%s: base value %v and new value %v are shown as a change of %s, want %.1f%%", row[1].Text, base, candidate,
 				ratio, want)
 		}
@@ -126,8 +126,8 @@ func TestRatioMatchesRowValues(t *testing.T) {
 func TestSmallHostDriftIsNotSignificant(t *testing.T) {
 	gen := newResultGenerator(t)
 	base, candidate := gen.result(1, 40, 1), gen.result(2, 40, 1.03)
-	for floor, want := range map[*result.Result]versus.Verdict{nil: versus.CannotResolve, base: versus.Same} {
-		o := versus.Options{Floor: floor, Threshold: .15} // includes the minimum drift allowance of 5%
+	for noiseFloor, want := range map[*result.Result]versus.Verdict{nil: versus.CannotResolve, base: versus.Same} {
+		o := versus.Options{Floor: noiseFloor, Threshold: .15} // includes the minimum drift allowance of 5%
 		got := findRow(t, compare(t, o, base, candidate), "transport=quic", "response p50")
 		if got.Verdict != want || got.P < .05 {
 			t.Errorf("got verdict %s with p = %.3f, want %s with p of at least 0.05", got.Verdict, got.P, want)
@@ -173,7 +173,7 @@ func TestNoiseFloorAndThresholdHideSmallDifferences(t *testing.T) {
 	}
 }
 
-func TestThreeRunsAreConclusiveButOneIsNot(t *testing.T) {
+func TestComparisonIsConclusiveWithThreeRunsButNotOne(t *testing.T) {
 	gen := newResultGenerator(t)
 	for runs, want := range map[int]versus.Verdict{1: versus.CannotResolve, 3: versus.Worse} {
 		c := compare(t, versus.Options{}, gen.result(1, runs, 1), gen.result(2, runs, 3))
@@ -200,8 +200,8 @@ func TestCompareRejectsDifferentConditions(t *testing.T) {
 		candidate := gen.result(2, 6, 1)
 		change(candidate)
 		_, err := versus.Compare(base, []*result.Result{candidate}, versus.Options{})
-		var conditions *versus.ConditionsError
-		if !errors.As(err, &conditions) || !strings.Contains(err.Error(), field) {
+		var conditionsErr *versus.ConditionsError
+		if !errors.As(err, &conditionsErr) || !strings.Contains(err.Error(), field) {
 			t.Errorf("different %s: got %v, want a ConditionsError that names the field", field, err)
 		}
 		c := compare(t, versus.Options{Anyway: true}, base, candidate)
@@ -245,9 +245,9 @@ func TestGate(t *testing.T) {
 	if !errors.Is(err, versus.ErrNoSuchMetric) {
 		t.Errorf("limit on an unknown metric: got %v, want %v", err, versus.ErrNoSuchMetric)
 	}
-	for _, bad := range []string{"", "10", "x%", "-1%", "response p99", "1001%", "NaN%"} {
-		if _, err := versus.ParseLimit(bad); err == nil {
-			t.Errorf("ParseLimit(%q) succeeded, want an error", bad)
+	for _, invalidLimit := range []string{"", "10", "x%", "-1%", "response p99", "1001%", "NaN%"} {
+		if _, err := versus.ParseLimit(invalidLimit); err == nil {
+			t.Errorf("ParseLimit(%q) succeeded, want an error", invalidLimit)
 		}
 	}
 }
@@ -287,11 +287,11 @@ func TestMissingDataLeavesGateUnknown(t *testing.T) {
 
 func TestCompareRejectsNoiseFloorFromOtherHost(t *testing.T) {
 	gen := newResultGenerator(t)
-	floor := gen.result(3, 8, 1)
-	floor.Manifest.Environment.CPUModel = "another"
-	_, err := versus.Compare(gen.result(1, 8, 1), []*result.Result{gen.result(2, 8, 1)}, versus.Options{Floor: floor})
-	var conditions *versus.ConditionsError
-	if !errors.As(err, &conditions) {
+	noiseFloor := gen.result(3, 8, 1)
+	noiseFloor.Manifest.Environment.CPUModel = "another"
+	_, err := versus.Compare(gen.result(1, 8, 1), []*result.Result{gen.result(2, 8, 1)}, versus.Options{Floor: noiseFloor})
+	var conditionsErr *versus.ConditionsError
+	if !errors.As(err, &conditionsErr) {
 		t.Errorf("got %v, want a ConditionsError", err)
 	}
 }
@@ -338,7 +338,7 @@ func TestWritePageRefusesExistingDirectory(t *testing.T) {
 // In a closed-loop result, each run contributes one value to the comparison.
 func TestClosedLoopsAreCompared(t *testing.T) {
 	gen := newResultGenerator(t)
-	closed := func(seed uint64, perS float64) *result.Result {
+	closedLoopResult := func(seed uint64, perS float64) *result.Result {
 		r := gen.result(seed, 6, 1)
 		r.Trials = nil
 		random := rand.New(rand.NewPCG(seed, 5))
@@ -355,14 +355,14 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 		}
 		return r
 	}
-	c := compare(t, versus.Options{}, closed(1, 20000), closed(2, 10000))
+	c := compare(t, versus.Options{}, closedLoopResult(1, 20000), closedLoopResult(2, 10000))
 	got := findRow(t, c, "transport=tcp", "time a command, 64 proposers of 128 B")
 	if got.Verdict != versus.Worse || got.Ratio < 1.9 || got.Ratio > 2.1 || len(got.BaseValues) != 6 {
 		t.Errorf("half the throughput: got verdict %s and ratio %v from %d runs, want Worse and about 2 from 6 runs",
 			got.Verdict, got.Ratio, len(got.BaseValues))
 	}
 	if row := c.Table().Rows[0]; row[1].Text != "throughput[proposers=64,payload=128B]" ||
-		!strings.HasSuffix(row[3].Text, "/s") || math.Abs(number(t, row[5].Text)+50) > 2 {
+		!strings.HasSuffix(row[3].Text, "/s") || math.Abs(parseNumber(t, row[5].Text)+50) > 2 {
 		t.Errorf("got row %+v, want it to show that throughput halved", row)
 	}
 	for _, text := range []string{"throughput=10%", "throughput[proposers=64]=10%", got.Metric + "=10%"} {
@@ -371,7 +371,7 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 			t.Errorf("limit %s: got gate %v and error %v, want GateFailed", text, gate, err)
 		}
 	}
-	c = compare(t, versus.Options{Floor: closed(1, 20000), Threshold: .2}, closed(1, 20000), closed(2, 10000))
+	c = compare(t, versus.Options{Floor: closedLoopResult(1, 20000), Threshold: .2}, closedLoopResult(1, 20000), closedLoopResult(2, 10000))
 	got = findRow(t, c, "transport=tcp", "service p50, 64 proposers of 128 B")
 	if got.Verdict != versus.Same {
 		t.Errorf("equal service times: got verdict %s, want Same", got.Verdict)
@@ -382,33 +382,33 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 // generator or the search range ended the search, the knee is only a lower bound.
 func TestKneesAreCompared(t *testing.T) {
 	gen := newResultGenerator(t)
-	knees := func(seed uint64, bound string, perS float64) *result.Result {
+	saturationResult := func(seed uint64, bottleneck string, perS float64) *result.Result {
 		r := gen.result(seed, 6, 1)
 		for i := range r.Summary.Arms {
 			x := &result.Saturation{}
 			for n := range 6 {
 				knee := perS * (1 + .004*float64(n))
-				x.Runs = append(x.Runs, result.SaturationRun{Run: n + 1, KneePerS: &knee, Bound: bound})
+				x.Runs = append(x.Runs, result.SaturationRun{Run: n + 1, KneePerS: &knee, Bound: bottleneck})
 			}
 			r.Summary.Arms[i].Saturation = x
 		}
 		return r
 	}
 	const metric = "time a command at the knee"
-	base := knees(1, result.BoundSystem, 20_000)
-	row := findRow(t, compare(t, versus.Options{}, base, knees(2, result.BoundSystem, 10_000)), "transport=tcp", metric)
+	base := saturationResult(1, result.BoundSystem, 20_000)
+	row := findRow(t, compare(t, versus.Options{}, base, saturationResult(2, result.BoundSystem, 10_000)), "transport=tcp", metric)
 	if row.Ratio < 1.9 || row.Ratio > 2.1 {
 		t.Errorf("half the rate: got ratio %.2f, want 2", row.Ratio)
 	}
 	for perS, want := range map[float64]versus.Verdict{10_000: versus.CannotResolve, 40_000: versus.Better} {
-		c := compare(t, versus.Options{}, base, knees(3, result.BoundGenerator, perS))
+		c := compare(t, versus.Options{}, base, saturationResult(3, result.BoundGenerator, perS))
 		if row := findRow(t, c, "transport=tcp", metric); row.Verdict != want {
 			t.Errorf("knee of at least %v ops/s: got verdict %s, want %s", perS, row.Verdict, want)
 		}
 	}
 }
 
-func number(t *testing.T, text string) float64 {
+func parseNumber(t *testing.T, text string) float64 {
 	t.Helper()
 	v, err := strconv.ParseFloat(strings.TrimSuffix(text, "%"), 64)
 	if err != nil {

@@ -77,8 +77,8 @@ func wantRead(t *testing.T, c net.Conn, text string) {
 	}
 }
 
-// wantSilence checks that a read returns neither data nor EOF.
-func wantSilence(t *testing.T, c net.Conn) {
+// wantNoData checks that a read returns neither data nor EOF.
+func wantNoData(t *testing.T, c net.Conn) {
 	t.Helper()
 	if err := c.SetReadDeadline(time.Now().Add(quietPeriod)); err != nil {
 		t.Fatal(err)
@@ -91,19 +91,19 @@ func wantSilence(t *testing.T, c net.Conn) {
 	}
 }
 
-// hits returns how often the rules of l have affected traffic, in total.
-func hits(l *Links) (sum int64) {
+// totalRuleHits returns how often the rules of l have affected traffic, in total.
+func totalRuleHits(l *Links) (sum int64) {
 	for _, r := range l.Rules() {
 		sum += r.Hits
 	}
 	return sum
 }
 
-func eventually(t *testing.T, what string, ok func() bool) {
+func eventually(t *testing.T, condition string, ok func() bool) {
 	t.Helper()
 	for begin := time.Now(); !ok(); time.Sleep(time.Millisecond) {
 		if time.Since(begin) > waitTimeout {
-			t.Fatalf("timed out waiting until %s", what)
+			t.Fatalf("timed out waiting until %s", condition)
 		}
 	}
 }
@@ -135,11 +135,11 @@ func TestCutHoldsOutboundData(t *testing.T) {
 		t.Fatalf("WriteBuffers = %d, %v; want 7, nil", n, err)
 	}
 	wantRead(t, peer, "before ")
-	wantSilence(t, peer)
+	wantNoData(t, peer)
 	write(t, peer, "the other way")
 	wantRead(t, conn, "the other way")
-	if hits(l) != 2 {
-		t.Errorf("got %d rule hits, want 2", hits(l))
+	if totalRuleHits(l) != 2 {
+		t.Errorf("got %d rule hits, want 2", totalRuleHits(l))
 	}
 	if n := l.Clear(""); n != 1 {
 		t.Errorf("Clear removed %d rules, want 1", n)
@@ -152,7 +152,7 @@ func TestCutHoldsOutboundData(t *testing.T) {
 func TestCutHoldsInboundData(t *testing.T) {
 	l := newLinks(t)
 	conn, peer := connPair(t, l)
-	read := make(chan string, 2)
+	readResults := make(chan string, 2)
 	go func() { // starts to read before the cut
 		for range 2 {
 			b := make([]byte, 16)
@@ -160,7 +160,7 @@ func TestCutHoldsInboundData(t *testing.T) {
 			if err != nil {
 				b, n = []byte(err.Error()), len(err.Error())
 			}
-			read <- string(b[:n])
+			readResults <- string(b[:n])
 		}
 	}()
 	time.Sleep(5 * time.Millisecond) // usually lets the read block first; the test must pass in either order
@@ -169,9 +169,9 @@ func TestCutHoldsInboundData(t *testing.T) {
 	if err := peer.Close(); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the cut rule has a hit", func() bool { return hits(l) > 0 })
+	eventually(t, "the cut rule has a hit", func() bool { return totalRuleHits(l) > 0 })
 	select {
-	case got := <-read:
+	case got := <-readResults:
 		t.Fatalf("read %q although the link is cut", got)
 	case <-time.After(quietPeriod):
 	}
@@ -180,10 +180,10 @@ func TestCutHoldsInboundData(t *testing.T) {
 		t.Fatal("Clear removed a rule with a different name")
 	}
 	l.Clear("cut")
-	if got := <-read; got != "late" {
+	if got := <-readResults; got != "late" {
 		t.Errorf("read %q, want the held data", got)
 	}
-	if got := <-read; got != "EOF" {
+	if got := <-readResults; got != "EOF" {
 		t.Errorf("read %q, want the held EOF", got)
 	}
 }
@@ -196,18 +196,18 @@ func TestRulesMatchPeerAndLane(t *testing.T) {
 	wantRead(t, peer, "there")
 	write(t, peer, "and back")
 	wantRead(t, conn, "and back")
-	if hits(l) != 0 {
-		t.Errorf("got %d hits on rules for other peers or lanes, want 0", hits(l))
+	if totalRuleHits(l) != 0 {
+		t.Errorf("got %d hits on rules for other peers or lanes, want 0", totalRuleHits(l))
 	}
 	mustAdd(t, l, Rule{Peer: 2, Direction: Out, Lane: "append", Action: Cut})
 	write(t, conn, "never")
-	wantSilence(t, peer)
+	wantNoData(t, peer)
 }
 
 func TestInboundConnectionIsCutAfterHandshake(t *testing.T) {
 	l := newLinks(t, Rule{Peer: 2, Direction: In, Action: Cut})
-	peer, raw := connPair(t, nil)
-	conn := l.Accepted(raw)
+	peer, acceptedConn := connPair(t, nil)
+	conn := l.Accepted(acceptedConn)
 	write(t, peer, "hello")
 	wantRead(t, conn, "hello")
 	if err := conn.SetDeadline(time.Now().Add(quietPeriod)); err != nil {
@@ -227,7 +227,7 @@ func TestInboundConnectionIsCutAfterHandshake(t *testing.T) {
 	}
 	mustAdd(t, l, Rule{Direction: In, Action: Cut})
 	go func() { handshakeErr <- Greeted(conn, 2, "append") }()
-	eventually(t, "the cut rule has a hit", func() bool { return hits(l) > 0 })
+	eventually(t, "the cut rule has a hit", func() bool { return totalRuleHits(l) > 0 })
 	_ = conn.Close()
 	if err := <-handshakeErr; !errors.Is(err, net.ErrClosed) {
 		t.Errorf("Greeted on a closed connection: got %v, want net.ErrClosed", err)
@@ -277,15 +277,15 @@ func TestWritesAfterHealedCutKeepTheirOrder(t *testing.T) {
 		t.Fatal(err)
 	}
 	l.Clear("")
-	written := make(chan error, 1)
-	go func() { _, err := conn.Write([]byte{1}); written <- err }()
+	writeErr := make(chan error, 1)
+	go func() { _, err := conn.Write([]byte{1}); writeErr <- err }()
 	time.Sleep(5 * time.Millisecond) // lets the write overtake the held data if ordering is broken
 	got := make([]byte, HeldBytesMax+1)
-	if _, err := io.ReadFull(peer, got); err != nil || <-written != nil {
+	if _, err := io.ReadFull(peer, got); err != nil || <-writeErr != nil {
 		t.Fatal(err)
 	}
-	if at := bytes.IndexByte(got, 1); at != HeldBytesMax {
-		t.Errorf("the last byte written arrived at offset %d, want HeldBytesMax", at)
+	if offset := bytes.IndexByte(got, 1); offset != HeldBytesMax {
+		t.Errorf("the last byte written arrived at offset %d, want HeldBytesMax", offset)
 	}
 }
 
@@ -303,16 +303,16 @@ func connPairWithRules(t *testing.T, l *Links) (conn, peer net.Conn) {
 }
 
 func TestPeerSeesCloseOnlyAfterCutHeals(t *testing.T) {
-	for _, held := range []string{"", "held"} {
+	for _, heldData := range []string{"", "held"} {
 		l := newLinks(t, Rule{Direction: Out, Action: Cut})
 		conn, peer := connPairWithRules(t, l)
-		write(t, conn, held)
+		write(t, conn, heldData)
 		if err := conn.Close(); err != nil {
 			t.Fatal(err)
 		}
-		wantSilence(t, peer)
+		wantNoData(t, peer)
 		l.Clear("")
-		wantRead(t, peer, held)
+		wantRead(t, peer, heldData)
 		if n, err := peer.Read(make([]byte, 1)); n != 0 || err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
 			t.Errorf("Read = %d, %v; want 0 and a closed connection", n, err)
 		}
@@ -334,22 +334,22 @@ func TestCloseFlushesDelayedData(t *testing.T) {
 
 func TestDialObeysCutAndDelay(t *testing.T) {
 	l := newLinks(t, Rule{Peer: 2, Direction: In, Action: Cut})
-	dialed := make(chan struct{}, 8)
-	dial := func(context.Context) (net.Conn, error) { dialed <- struct{}{}; return nil, io.EOF }
+	dialAttempts := make(chan struct{}, 8)
+	dial := func(context.Context) (net.Conn, error) { dialAttempts <- struct{}{}; return nil, io.EOF }
 	ctx, cancel := context.WithTimeout(t.Context(), quietPeriod)
 	defer cancel()
-	if _, err := l.Dial(ctx, 2, "control", dial); !errors.Is(err, context.DeadlineExceeded) || len(dialed) != 0 {
+	if _, err := l.Dial(ctx, 2, "control", dial); !errors.Is(err, context.DeadlineExceeded) || len(dialAttempts) != 0 {
 		t.Errorf("dial over a cut link: got %v, want a timeout and no connection attempt", err)
 	}
 	if _, err := l.Dial(t.Context(), 3, "control", dial); !errors.Is(err, io.EOF) {
 		t.Errorf("dial of an unaffected peer: got %v, want the dialer's io.EOF", err)
 	}
-	<-dialed
-	result := make(chan error, 1)
-	go func() { _, err := l.Dial(t.Context(), 2, "control", dial); result <- err }()
-	eventually(t, "the dial is blocked by the cut", func() bool { return hits(l) == 2 })
+	<-dialAttempts
+	dialErr := make(chan error, 1)
+	go func() { _, err := l.Dial(t.Context(), 2, "control", dial); dialErr <- err }()
+	eventually(t, "the dial is blocked by the cut", func() bool { return totalRuleHits(l) == 2 })
 	l.Clear("")
-	if err := <-result; !errors.Is(err, io.EOF) {
+	if err := <-dialErr; !errors.Is(err, io.EOF) {
 		t.Errorf("dial after the cut healed: got %v, want the dialer's io.EOF", err)
 	}
 	mustAdd(t, l, Rule{Direction: Both, Action: Delay, Delay: Duration(10 * time.Millisecond)})
@@ -367,36 +367,36 @@ func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
 	for _, direction := range []Direction{Out, In} {
 		l := newLinks(t, Rule{Direction: direction, Action: Delay, Delay: Duration(delay), Jitter: Duration(delay / 2)})
 		conn, peer := connPairWithRules(t, l)
-		from, to := conn, peer
+		sender, receiver := conn, peer
 		if direction == In {
-			from, to = peer, conn
+			sender, receiver = peer, conn
 		}
 		begin := time.Now()
 		go func() {
 			for i := range writes {
-				_, _ = from.Write([]byte{byte(i)})
+				_, _ = sender.Write([]byte{byte(i)})
 				time.Sleep(time.Millisecond)
 			}
 		}()
 		got := make([]byte, writes)
-		if _, err := io.ReadFull(to, got[:1]); err != nil {
+		if _, err := io.ReadFull(receiver, got[:1]); err != nil {
 			t.Fatal(err)
 		}
-		if took := time.Since(begin); took < delay/2 {
-			t.Errorf("%s: the first byte arrived after %v, want at least %v", direction, took, delay/2)
+		if elapsed := time.Since(begin); elapsed < delay/2 {
+			t.Errorf("%s: the first byte arrived after %v, want at least %v", direction, elapsed, delay/2)
 		}
-		if _, err := io.ReadFull(to, got[1:]); err != nil {
+		if _, err := io.ReadFull(receiver, got[1:]); err != nil {
 			t.Fatal(err)
 		}
-		if took := time.Since(begin); took > writes*delay/2 {
-			t.Errorf("%s: the transfer took %v, so the delays added up instead of overlapping", direction, took)
+		if elapsed := time.Since(begin); elapsed > writes*delay/2 {
+			t.Errorf("%s: the transfer took %v, so the delays added up instead of overlapping", direction, elapsed)
 		}
 		for i, b := range got {
 			if int(b) != i {
 				t.Fatalf("%s: byte %d arrived out of order: %v", direction, b, got)
 			}
 		}
-		if hits(l) == 0 {
+		if totalRuleHits(l) == 0 {
 			t.Errorf("%s: the delay rule has no hits", direction)
 		}
 	}
@@ -414,8 +414,8 @@ func TestBandwidthLimitsWriteRate(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := time.Duration(float64(bytes)/rate*float64(time.Second)) - 2*burst
-	if took := time.Since(begin); took < want {
-		t.Errorf("the transfer took %v, want at least %v", took, want)
+	if elapsed := time.Since(begin); elapsed < want {
+		t.Errorf("the transfer took %v, want at least %v", elapsed, want)
 	}
 }
 
@@ -428,8 +428,8 @@ func TestBytesKeepTheirOrderWhileRulesChange(t *testing.T) {
 	for i := range sent {
 		sent[i] = byte(random.Uint32())
 	}
-	echoed := make(chan error, 1)
-	go func() { _, err := io.CopyN(peer, peer, int64(len(sent))); echoed <- err }()
+	echoErr := make(chan error, 1)
+	go func() { _, err := io.CopyN(peer, peer, int64(len(sent))); echoErr <- err }()
 	go func() {
 		for rest := sent; len(rest) > 0; {
 			n := min(len(rest), 1+int(rest[0])*100)
@@ -441,9 +441,9 @@ func TestBytesKeepTheirOrderWhileRulesChange(t *testing.T) {
 		}
 	}()
 	stop := make(chan struct{})
-	changed := make(chan struct{})
+	ruleChangesDone := make(chan struct{})
 	go func() {
-		defer close(changed)
+		defer close(ruleChangesDone)
 		for i := 0; ; i++ {
 			select {
 			case <-stop:
@@ -469,8 +469,8 @@ func TestBytesKeepTheirOrderWhileRulesChange(t *testing.T) {
 	got := make([]byte, len(sent))
 	_, err := io.ReadFull(conn, got)
 	close(stop)
-	<-changed
-	if err != nil || !bytes.Equal(got, sent) || <-echoed != nil {
+	<-ruleChangesDone
+	if err != nil || !bytes.Equal(got, sent) || <-echoErr != nil {
 		t.Errorf("the echo differs from the data sent; read error: %v", err)
 	}
 }

@@ -12,18 +12,18 @@ import (
 )
 
 // wantIdle fails the test if this process uses significant CPU time in each of ten intervals.
-func wantIdle(t *testing.T, what string) {
+func wantIdle(t *testing.T, label string) {
 	t.Helper()
-	const window, busy = 50 * time.Millisecond, 10 * time.Millisecond
-	minimum := time.Hour
+	const window, busyThreshold = 50 * time.Millisecond, 10 * time.Millisecond
+	minCPUTime := time.Hour
 	for range 10 {
 		begin := cpuTime(t)
 		time.Sleep(window)
-		if minimum = min(minimum, cpuTime(t)-begin); minimum < busy {
+		if minCPUTime = min(minCPUTime, cpuTime(t)-begin); minCPUTime < busyThreshold {
 			return
 		}
 	}
-	t.Errorf("%s: busy loop: at least %v of CPU time in every %v", what, minimum, window)
+	t.Errorf("%s: busy loop: at least %v of CPU time in every %v", label, minCPUTime, window)
 }
 
 func cpuTime(t *testing.T) time.Duration {
@@ -58,19 +58,19 @@ func TestHeldReadsDoNotSpinAfterDeadline(t *testing.T) {
 	l := newLinks(t)
 	conn, peer := connPair(t, l)
 	mustAdd(t, l, Rule{Direction: In, Action: Cut})
-	wrote := make(chan error, 1)
-	go func() { _, err := peer.Write(make([]byte, 2*HeldBytesMax)); wrote <- err }()
+	writeErr := make(chan error, 1)
+	go func() { _, err := peer.Write(make([]byte, 2*HeldBytesMax)); writeErr <- err }()
 	if err := conn.SetReadDeadline(time.Now().Add(quietPeriod)); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := conn.Read(make([]byte, 1)); n != 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Fatalf("Read = %d, %v; want 0 and a timeout", n, err)
 	}
-	in := &asConn(t, conn).in
+	inbound := &asConn(t, conn).in
 	eventually(t, "the buffer is full", func() bool {
-		in.mu.Lock()
-		defer in.mu.Unlock()
-		return in.bytes+chunkBytes > HeldBytesMax
+		inbound.mu.Lock()
+		defer inbound.mu.Unlock()
+		return inbound.bytes+chunkBytes > HeldBytesMax
 	})
 	wantIdle(t, "full inbound buffer")
 	if err := conn.SetReadDeadline(time.Now().Add(waitTimeout)); err != nil {
@@ -80,7 +80,7 @@ func TestHeldReadsDoNotSpinAfterDeadline(t *testing.T) {
 	if n, err := io.ReadFull(conn, make([]byte, 2*HeldBytesMax)); err != nil {
 		t.Errorf("after the cut healed: read %d bytes with error %v, want all held data", n, err)
 	}
-	if err := <-wrote; err != nil {
+	if err := <-writeErr; err != nil {
 		t.Error(err)
 	}
 }

@@ -78,18 +78,18 @@ func TestRuleJSONRoundTrip(t *testing.T) {
 // sendDatagrams sends n datagrams to a peer, and returns whether each passes and how long it is delayed.
 func sendDatagrams(l *Links, peer raft.NodeID, n int) (passed []bool, delays []time.Duration) {
 	for range n {
-		hold, pass := l.Datagram(peer, true, 1200)
-		passed, delays = append(passed, pass), append(delays, hold)
+		holdTime, pass := l.Datagram(peer, true, 1200)
+		passed, delays = append(passed, pass), append(delays, holdTime)
 	}
 	return passed, delays
 }
 
 func TestDatagramLossIsDeterminedBySeed(t *testing.T) {
 	const n = 10_000
-	lossy := Rule{Direction: Out, Action: Drop, Probability: .01}
-	first, second, other := New(DatagramLevel, 5), New(DatagramLevel, 5), New(DatagramLevel, 6)
-	for _, l := range []*Links{first, second, other} {
-		mustAdd(t, l, lossy)
+	dropRule := Rule{Direction: Out, Action: Drop, Probability: .01}
+	first, second, otherSeed := New(DatagramLevel, 5), New(DatagramLevel, 5), New(DatagramLevel, 6)
+	for _, l := range []*Links{first, second, otherSeed} {
+		mustAdd(t, l, dropRule)
 	}
 	a, _ := sendDatagrams(first, 2, n)
 	for range 100 { // must not affect the result: each link has its own random stream
@@ -97,29 +97,29 @@ func TestDatagramLossIsDeterminedBySeed(t *testing.T) {
 		_, _ = second.Datagram(2, false, 1200)
 	}
 	b, _ := sendDatagrams(second, 2, n)
-	c, _ := sendDatagrams(other, 2, n)
+	c, _ := sendDatagrams(otherSeed, 2, n)
 	if !slices.Equal(a, b) {
 		t.Error("the same seed dropped different datagrams")
 	}
 	if slices.Equal(a, c) {
 		t.Error("a different seed dropped the same datagrams")
 	}
-	lost := int64(0)
+	lostCount := int64(0)
 	for _, pass := range a {
 		if !pass {
-			lost++
+			lostCount++
 		}
 	}
-	if lost < 60 || lost > 140 || lost != hits(first) {
-		t.Errorf("lost %d of %d datagrams with %d rule hits, want about 100 losses and one hit per loss", lost, n,
-			hits(first))
+	if lostCount < 60 || lostCount > 140 || lostCount != totalRuleHits(first) {
+		t.Errorf("lost %d of %d datagrams with %d rule hits, want about 100 losses and one hit per loss", lostCount, n,
+			totalRuleHits(first))
 	}
 }
 
 func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 	l := New(DatagramLevel, 1)
-	if hold, pass := l.Datagram(2, true, 1200); hold != 0 || !pass {
-		t.Errorf("without rules: got a delay of %v or a drop, want neither", hold)
+	if holdTime, pass := l.Datagram(2, true, 1200); holdTime != 0 || !pass {
+		t.Errorf("without rules: got a delay of %v or a drop, want neither", holdTime)
 	}
 	mustAdd(t, l, Rule{Name: "delay", Direction: Out, Action: Delay, Delay: 5 * ms, Jitter: 2 * ms})
 	_, delays := sendDatagrams(l, 2, 1000)
@@ -127,8 +127,8 @@ func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 	if low < 3*time.Millisecond || high > 7*time.Millisecond || high-low < 3*time.Millisecond {
 		t.Errorf("got delays from %v to %v, want about 3 to 7 ms", low, high)
 	}
-	if hold, _ := l.Datagram(2, false, 1200); hold != 0 {
-		t.Errorf("inbound datagram: got a delay of %v from an outbound rule, want 0", hold)
+	if holdTime, _ := l.Datagram(2, false, 1200); holdTime != 0 {
+		t.Errorf("inbound datagram: got a delay of %v from an outbound rule, want 0", holdTime)
 	}
 	mustAdd(t, l, Rule{Name: "cut", Peer: 2, Direction: Both, Action: Cut})
 	for _, c := range []struct {
@@ -143,10 +143,10 @@ func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 	l.Clear("")
 	mustAdd(t, l, Rule{Direction: Out, Action: Bandwidth, Bandwidth: 1 << 20})
 	passed, delays := sendDatagrams(l, 2, 1000) // a burst of 1.2 MB, of which about 100 kB fit into the queue
-	accepted := slices.Index(passed, false)
-	if accepted < 80 || accepted > 150 || delays[accepted-1] > QueueDelayMax {
+	acceptedCount := slices.Index(passed, false)
+	if acceptedCount < 80 || acceptedCount > 150 || delays[acceptedCount-1] > QueueDelayMax {
 		t.Errorf("%d datagrams fit into the queue, want 80 to 150; the maximum delay is %v, and the last one's delay is %v",
-			accepted, QueueDelayMax, delays[accepted-1])
+			acceptedCount, QueueDelayMax, delays[acceptedCount-1])
 	}
 }
 
@@ -174,40 +174,40 @@ func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 		}
 	}
 	l := newLinks(t, Rule{Direction: Out, Action: Drop, Probability: .25})
-	late, n := 0, 2000
+	delayedCount, n := 0, 2000
 	for range n {
 		p := l.inForce.Load().schedule(link{peer: 2, direction: Out}, 100, now)
 		if p.lost {
-			late++
+			delayedCount++
 		}
 		if p.lost != p.due.After(now) || p.again && p.due.Sub(now) < 600*time.Millisecond {
 			t.Fatalf("got delivery %+v, want a delay only if the packet is lost, and at least 600 ms if it is lost twice", p)
 		}
 	}
-	if late < n/5 || late > n*3/10 || hits(l) != int64(late) {
+	if delayedCount < n/5 || delayedCount > n*3/10 || totalRuleHits(l) != int64(delayedCount) {
 		t.Errorf("%d of %d packets were delayed with %d rule hits, want about a quarter and one hit per delayed packet",
-			late, n, hits(l))
+			delayedCount, n, totalRuleHits(l))
 	}
 }
 
 func TestFlappingCutAlternates(t *testing.T) {
-	transitions := func() (healed []time.Duration) {
+	recordTransitions := func() (transitionTimes []time.Duration) {
 		l := newLinks(t, Rule{Direction: Both, Action: Cut, FlapMin: 2 * ms, FlapMax: 20 * ms, Seed: 3})
-		begin, before := time.Now(), false
-		for len(healed) < 4 {
-			rs := l.inForce.Load()
-			if now := !rs.cut(link{peer: 2, direction: Out}); now != before {
-				before, healed = now, append(healed, time.Since(begin))
+		begin, wasConnected := time.Now(), false
+		for len(transitionTimes) < 4 {
+			ruleSet := l.inForce.Load()
+			if isConnected := !ruleSet.cut(link{peer: 2, direction: Out}); isConnected != wasConnected {
+				wasConnected, transitionTimes = isConnected, append(transitionTimes, time.Since(begin))
 			}
-			<-rs.changed
+			<-ruleSet.changed
 		}
 		if l.Rules()[0].Hits != 0 {
 			t.Error("the rule has hits although no packet was sent")
 		}
 		_ = l.Close()
-		return healed
+		return transitionTimes
 	}
-	first, second := transitions(), transitions()
+	first, second := recordTransitions(), recordTransitions()
 	for i := range first {
 		if d := (first[i] - second[i]).Abs(); d > 15*time.Millisecond {
 			t.Logf("transition %d took %v in run 1 and %v in run 2: the host is slow, or the seed is ignored", i, first[i],

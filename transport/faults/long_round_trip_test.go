@@ -22,7 +22,7 @@ type satelliteNode struct {
 	node
 	metrics func() transport.Metrics
 	// latest is the Seq of the last message that each lane delivered.
-	latest [transport.LaneCount]atomic.Uint64
+	lastSeq [transport.LaneCount]atomic.Uint64
 }
 
 // startSatellitePair starts two nodes at the same time. Each node delays its outbound traffic by half of the round-trip
@@ -52,31 +52,31 @@ func startSatellitePair(t *testing.T, kind string, o transport.Options) (nodes [
 			o.Identity, err = authority.Issue(o.Self)
 			must(err)
 		}
-		var opened interface {
+		var endpoint interface {
 			node
 			Metrics() transport.Metrics
 		}
 		if kind == "quic" {
-			opened, err = quic.New(o)
+			endpoint, err = quic.New(o)
 		} else {
-			opened, err = tcp.New(o)
+			endpoint, err = tcp.New(o)
 		}
 		must(err)
-		t.Cleanup(func() { _ = opened.Close() })
-		nodes[i], addresses[o.Self] = &satelliteNode{node: opened, metrics: opened.Metrics}, opened.Addr()
+		t.Cleanup(func() { _ = endpoint.Close() })
+		nodes[i], addresses[o.Self] = &satelliteNode{node: endpoint, metrics: endpoint.Metrics}, endpoint.Addr()
 	}
 	for _, n := range nodes {
 		must(n.SetPeers(addresses, 0))
-		deliver := func(m raft.Message) { n.latest[transport.LaneOf(m.Kind)].Store(m.Seq) }
+		deliver := func(m raft.Message) { n.lastSeq[transport.LaneOf(m.Kind)].Store(m.Seq) }
 		must(n.Start(deliver, func(raft.NodeID, bool) {}))
 	}
 	return nodes
 }
 
-// exchange sends messages on every lane in both directions, until each lane delivers one that was sent at least five
+// exchangeOnAllLanes sends messages on every lane in both directions, until each lane delivers one that was sent at least five
 // round trips after the start. That allows three round trips to connect, and two more in which a peer could wrongly
 // close the connection. The Seq field carries the send time.
-func exchange(t *testing.T, nodes [2]*satelliteNode) {
+func exchangeOnAllLanes(t *testing.T, nodes [2]*satelliteNode) {
 	t.Helper()
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
@@ -89,7 +89,7 @@ func exchange(t *testing.T, nodes [2]*satelliteNode) {
 					m.Chunk = &raft.Chunk{Snapshot: raft.Snapshot{Configuration: raft.NewConfiguration(1, 2)}}
 				}
 				n.Send(m)
-				done = done && n.latest[transport.LaneOf(kind)].Load() >= uint64(5*satelliteRTT)
+				done = done && n.lastSeq[transport.LaneOf(kind)].Load() >= uint64(5*satelliteRTT)
 			}
 		}
 		if done {
@@ -108,13 +108,13 @@ func TestLongRoundTrip(t *testing.T) {
 	defer cases.Wait()
 	for _, kind := range []string{"tcp", "tls", "quic"} {
 		cases.Go(func() {
-			t.Run(kind+"/defaults", func(t *testing.T) { exchange(t, startSatellitePair(t, kind, transport.Options{})) })
+			t.Run(kind+"/defaults", func(t *testing.T) { exchangeOnAllLanes(t, startSatellitePair(t, kind, transport.Options{})) })
 		})
 		cases.Go(func() {
 			t.Run(kind+"/stable", func(t *testing.T) {
 				o := transport.Options{RoundTripMax: 3 * time.Second, DeadPeerTimeout: 16 * time.Second}
 				nodes := startSatellitePair(t, kind, o)
-				exchange(t, nodes)
+				exchangeOnAllLanes(t, nodes)
 				for i, n := range nodes {
 					if m := n.metrics(); m.Disconnects != 0 {
 						t.Errorf("node %d lost %d connections, want none:\n%v", i+1, m.Disconnects, m)

@@ -24,7 +24,7 @@ type node interface {
 
 // startPair starts nodes 1 and 2 on the given transport, with fault injection on node 1. Each node delivers messages to
 // its channel in received. Both arrays are indexed by node ID.
-func startPair(t *testing.T, kind string) (l *faults.Links, nodes [3]node, received [3]chan raft.Message) {
+func startPair(t *testing.T, kind string) (l *faults.Links, nodes [3]node, inboxes [3]chan raft.Message) {
 	t.Helper()
 	level := faults.ConnectionLevel
 	if kind == "quic" {
@@ -60,7 +60,7 @@ func startPair(t *testing.T, kind string) (l *faults.Links, nodes [3]node, recei
 	t.Cleanup(func() { _ = l.Close() })
 	for id := raft.NodeID(1); id <= 2; id++ {
 		inbox := make(chan raft.Message, 4096)
-		received[id] = inbox
+		inboxes[id] = inbox
 		deliver := func(m raft.Message) {
 			select {
 			case inbox <- m:
@@ -74,28 +74,28 @@ func startPair(t *testing.T, kind string) (l *faults.Links, nodes [3]node, recei
 			t.Fatal(err)
 		}
 	}
-	return l, nodes, received
+	return l, nodes, inboxes
 }
 
-// heartbeat sends one heartbeat with the given term.
-func heartbeat(n node, from, to raft.NodeID, term raft.Term) {
+// sendHeartbeat sends one heartbeat with the given term.
+func sendHeartbeat(n node, from, to raft.NodeID, term raft.Term) {
 	n.Send(raft.Message{Kind: raft.MsgHeartbeat, From: from, To: to, Term: term})
 }
 
 // sendUntilReceived sends heartbeats with the given term until one arrives, and returns the time since the last send.
 func sendUntilReceived(
-	t *testing.T, n node, from, to raft.NodeID, received chan raft.Message, term raft.Term,
+	t *testing.T, n node, from, to raft.NodeID, inboxes chan raft.Message, term raft.Term,
 ) time.Duration {
 	t.Helper()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for begin := time.Now(); time.Since(begin) < waitTimeout; {
-		sent := time.Now()
-		heartbeat(n, from, to, term)
+		sendTime := time.Now()
+		sendHeartbeat(n, from, to, term)
 		select {
-		case m := <-received:
+		case m := <-inboxes:
 			if m.Term == term {
-				return time.Since(sent)
+				return time.Since(sendTime)
 			}
 		case <-tick.C:
 		}
@@ -112,20 +112,20 @@ func forEachTransport(t *testing.T, test func(t *testing.T, kind string)) {
 
 func TestIsolatedNode(t *testing.T) {
 	forEachTransport(t, func(t *testing.T, kind string) {
-		l, nodes, received := startPair(t, kind)
-		sendUntilReceived(t, nodes[1], 1, 2, received[2], 1)
-		sendUntilReceived(t, nodes[2], 2, 1, received[1], 1)
+		l, nodes, inboxes := startPair(t, kind)
+		sendUntilReceived(t, nodes[1], 1, 2, inboxes[2], 1)
+		sendUntilReceived(t, nodes[2], 2, 1, inboxes[1], 1)
 		if err := l.Add(faults.Rule{Direction: faults.Both, Action: faults.Cut}); err != nil {
 			t.Fatal(err)
 		}
 		// Long enough for each side to detect the cut, disconnect and redial.
 		for end := time.Now().Add(700 * time.Millisecond); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
-			heartbeat(nodes[1], 1, 2, 2)
-			heartbeat(nodes[2], 2, 1, 2)
+			sendHeartbeat(nodes[1], 1, 2, 2)
+			sendHeartbeat(nodes[2], 2, 1, 2)
 		}
 		for id := 1; id <= 2; id++ {
-			for len(received[id]) > 0 {
-				if m := <-received[id]; m.Term == 2 {
+			for len(inboxes[id]) > 0 {
+				if m := <-inboxes[id]; m.Term == 2 {
 					t.Fatalf("node %d received %+v although the link is cut", id, m)
 				}
 			}
@@ -134,8 +134,8 @@ func TestIsolatedNode(t *testing.T) {
 			t.Error("the cut rule has no hits")
 		}
 		l.Clear("")
-		sendUntilReceived(t, nodes[1], 1, 2, received[2], 3)
-		sendUntilReceived(t, nodes[2], 2, 1, received[1], 3)
+		sendUntilReceived(t, nodes[1], 1, 2, inboxes[2], 3)
+		sendUntilReceived(t, nodes[2], 2, 1, inboxes[1], 3)
 	})
 }
 
@@ -143,24 +143,24 @@ func TestIsolatedNode(t *testing.T) {
 func TestOneWayCut(t *testing.T) {
 	forEachTransport(t, func(t *testing.T, kind string) {
 		for direction, blockedSender := range map[faults.Direction]raft.NodeID{faults.Out: 1, faults.In: 2} {
-			l, nodes, received := startPair(t, kind)
-			other := 3 - blockedSender
-			sendUntilReceived(t, nodes[1], 1, 2, received[2], 1)
-			sendUntilReceived(t, nodes[2], 2, 1, received[1], 1)
+			l, nodes, inboxes := startPair(t, kind)
+			otherNode := 3 - blockedSender
+			sendUntilReceived(t, nodes[1], 1, 2, inboxes[2], 1)
+			sendUntilReceived(t, nodes[2], 2, 1, inboxes[1], 1)
 			if err := l.Add(faults.Rule{Peer: 2, Direction: direction, Action: faults.Cut}); err != nil {
 				t.Fatal(err)
 			}
-			heartbeat(nodes[blockedSender], blockedSender, other, 2)
-			sendUntilReceived(t, nodes[other], other, blockedSender, received[blockedSender], 2)
+			sendHeartbeat(nodes[blockedSender], blockedSender, otherNode, 2)
+			sendUntilReceived(t, nodes[otherNode], otherNode, blockedSender, inboxes[blockedSender], 2)
 			select {
-			case m := <-received[other]:
+			case m := <-inboxes[otherNode]:
 				if m.Term == 2 {
 					t.Errorf("%s: received %+v although that direction is cut", direction, m)
 				}
 			case <-time.After(50 * time.Millisecond):
 			}
 			l.Clear("")
-			sendUntilReceived(t, nodes[blockedSender], blockedSender, other, received[other], 3)
+			sendUntilReceived(t, nodes[blockedSender], blockedSender, otherNode, inboxes[otherNode], 3)
 		}
 	})
 }
@@ -168,8 +168,8 @@ func TestOneWayCut(t *testing.T) {
 func TestSlowLossyLink(t *testing.T) {
 	const delay = 10 * time.Millisecond
 	forEachTransport(t, func(t *testing.T, kind string) {
-		l, nodes, received := startPair(t, kind)
-		sendUntilReceived(t, nodes[1], 1, 2, received[2], 1)
+		l, nodes, inboxes := startPair(t, kind)
+		sendUntilReceived(t, nodes[1], 1, 2, inboxes[2], 1)
 		if err := l.Add(
 			faults.Rule{Direction: faults.Out, Action: faults.Delay, Delay: faults.Duration(delay)},
 			faults.Rule{Direction: faults.Both, Action: faults.Drop, Probability: .1},
@@ -178,15 +178,15 @@ func TestSlowLossyLink(t *testing.T) {
 			t.Fatal(err)
 		}
 		begin := time.Now()
-		if took := sendUntilReceived(t, nodes[1], 1, 2, received[2], 2); took > waitTimeout || time.Since(begin) < delay {
+		if elapsed := sendUntilReceived(t, nodes[1], 1, 2, inboxes[2], 2); elapsed > waitTimeout || time.Since(begin) < delay {
 			t.Errorf("the heartbeat arrived after %v, want at least %v", time.Since(begin), delay)
 		}
 		for term := raft.Term(3); term < 100; term++ {
-			heartbeat(nodes[1], 1, 2, term)
+			sendHeartbeat(nodes[1], 1, 2, term)
 		}
 		for want := raft.Term(3); want < 100; {
 			select {
-			case m := <-received[2]:
+			case m := <-inboxes[2]:
 				if m.Term < want-1 || m.Term > want {
 					t.Fatalf("got term %d after term %d: a message was lost or reordered within a lane", m.Term, want-1)
 				}
@@ -206,13 +206,13 @@ func TestSlowLossyLink(t *testing.T) {
 // Close must return promptly even if the transport's links are cut.
 func TestCloseReturnsDuringCut(t *testing.T) {
 	forEachTransport(t, func(t *testing.T, kind string) {
-		l, nodes, received := startPair(t, kind)
-		sendUntilReceived(t, nodes[1], 1, 2, received[2], 1)
+		l, nodes, inboxes := startPair(t, kind)
+		sendUntilReceived(t, nodes[1], 1, 2, inboxes[2], 1)
 		if err := l.Add(faults.Rule{Direction: faults.Both, Action: faults.Cut}); err != nil {
 			t.Fatal(err)
 		}
 		for range 100 {
-			heartbeat(nodes[1], 1, 2, 2)
+			sendHeartbeat(nodes[1], 1, 2, 2)
 		}
 		begin := time.Now()
 		if err := nodes[1].Close(); err != nil || time.Since(begin) > 3*time.Second {

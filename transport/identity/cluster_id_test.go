@@ -15,7 +15,7 @@ func TestCertificateIsBoundToClusterID(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	issued := func(node raft.NodeID, clusterID uint64) *Identity {
+	issueIdentity := func(node raft.NodeID, clusterID uint64) *Identity {
 		t.Helper()
 		f.SetClusterID(clusterID)
 		if _, err := f.Issue(PeerName("c", node), time.Minute); err != nil {
@@ -28,25 +28,25 @@ func TestCertificateIsBoundToClusterID(t *testing.T) {
 		t.Cleanup(func() { _ = id.Close() })
 		return id
 	}
-	leaf := func(id *Identity) []*x509.Certificate { return []*x509.Certificate{id.current.Load().pair.Leaf} }
-	withoutID, inCluster7, inCluster8 := issued(1, 0), issued(2, 7), issued(3, 8)
+	certChain := func(id *Identity) []*x509.Certificate { return []*x509.Certificate{id.current.Load().pair.Leaf} }
+	withoutID, inCluster7, inCluster8 := issueIdentity(1, 0), issueIdentity(2, 7), issueIdentity(3, 8)
 	for _, c := range []struct {
-		ownID uint64
-		peer  *Identity
-		want  Reason
+		localClusterID uint64
+		peer           *Identity
+		want           Reason
 	}{{0, inCluster7, ""}, {0, inCluster8, ""}, {7, inCluster7, ""}, {7, inCluster8, ReasonCluster}, {7, withoutID, ""}} {
-		if err := withoutID.OfCluster(c.ownID); err != nil {
-			t.Errorf("certificate without a cluster ID: got %v when setting cluster ID %d, want no error", err, c.ownID)
+		if err := withoutID.OfCluster(c.localClusterID); err != nil {
+			t.Errorf("certificate without a cluster ID: got %v when setting cluster ID %d, want no error", err, c.localClusterID)
 		}
-		if _, err := withoutID.verifyPeer(leaf(c.peer)); reasonOf(err) != c.want {
-			t.Errorf("node in cluster %d, peer certificate for cluster %d: got %v, want reason %q", c.ownID,
-				clusterIDOf(leaf(c.peer)[0]), err, c.want)
+		if _, err := withoutID.verifyPeer(certChain(c.peer)); reasonOf(err) != c.want {
+			t.Errorf("node in cluster %d, peer certificate for cluster %d: got %v, want reason %q", c.localClusterID,
+				clusterIDOf(certChain(c.peer)[0]), err, c.want)
 		}
 	}
 	if err := inCluster8.OfCluster(7); reasonOf(err) != ReasonCluster {
 		t.Errorf("node whose own certificate has another cluster ID: got %v, want %v", err, ReasonCluster)
 	}
-	if got := clusterIDOf(leaf(issued(2, 0))[0]); got != 7 {
+	if got := clusterIDOf(certChain(issueIdentity(2, 0))[0]); got != 7 {
 		t.Errorf("a renewed certificate is for cluster %d, want 7", got)
 	}
 }

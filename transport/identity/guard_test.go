@@ -12,90 +12,90 @@ import (
 // connectTLS establishes a TLS connection, and returns its state on both sides.
 func connectTLS(t *testing.T, server, client *tls.Config) (serverSide, clientSide tls.ConnectionState) {
 	t.Helper()
-	a, b := pipe(t)
-	dialer := tls.Client(b, client)
+	a, b := tcpPair(t)
+	clientConn := tls.Client(b, client)
 	done := make(chan error, 1)
 	go func() { // also reads the session ticket
-		err := dialer.Handshake()
+		err := clientConn.Handshake()
 		if err == nil {
-			_, err = dialer.Read(make([]byte, 1))
+			_, err = clientConn.Read(make([]byte, 1))
 		}
 		done <- err
 	}()
-	accepter := tls.Server(a, server)
-	if _, err := accepter.Write([]byte{1}); err != nil {
+	serverConn := tls.Server(a, server)
+	if _, err := serverConn.Write([]byte{1}); err != nil {
 		t.Fatal(err)
 	}
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
-	return accepter.ConnectionState(), dialer.ConnectionState()
+	return serverConn.ConnectionState(), clientConn.ConnectionState()
 }
 
 // guardConn registers a connection with id.Guard. The channel receives the error when Guard closes the connection.
-func guardConn(id *Identity, state tls.ConnectionState) (closed chan error, release func()) {
-	closed = make(chan error, 2)
-	return closed, id.Guard(state, func(err error) { closed <- err })
+func guardConn(id *Identity, state tls.ConnectionState) (closeErrs chan error, release func()) {
+	closeErrs = make(chan error, 2)
+	return closeErrs, id.Guard(state, func(err error) { closeErrs <- err })
 }
 
-func wantClosed(t *testing.T, what string, closed chan error, reason Reason) {
+func wantClosed(t *testing.T, label string, closeErrs chan error, reason Reason) {
 	t.Helper()
 	select {
-	case err := <-closed:
+	case err := <-closeErrs:
 		if reasonOf(err) != reason {
-			t.Errorf("%s: closed with %v, want %s", what, err, reason)
+			t.Errorf("%s: closed with %v, want %s", label, err, reason)
 		}
 	case <-time.After(time.Minute):
-		t.Errorf("%s: the connection is still open", what)
+		t.Errorf("%s: the connection is still open", label)
 	}
 }
 
 func TestGuardClosesConnectionOfRevokedPeer(t *testing.T) {
 	a := newTestAuthority(t, "c")
-	one, two, three := issue(t, a, 1), issue(t, a, 2), issue(t, a, 3)
-	fromTwo, toOne := connectTLS(t, one.ServerTLS(basicOptions), two.ClientTLS(basicOptions, 1))
-	fromThree, _ := connectTLS(t, one.ServerTLS(basicOptions), three.ClientTLS(basicOptions, 1))
-	revokedConn, releaseRevoked := guardConn(one, fromTwo)
+	node1, node2, node3 := issue(t, a, 1), issue(t, a, 2), issue(t, a, 3)
+	stateFromNode2, stateToNode1 := connectTLS(t, node1.ServerTLS(basicOptions), node2.ClientTLS(basicOptions, 1))
+	stateFromNode3, _ := connectTLS(t, node1.ServerTLS(basicOptions), node3.ClientTLS(basicOptions, 1))
+	revokedConn, releaseRevoked := guardConn(node1, stateFromNode2)
 	defer releaseRevoked()
-	validConn, release := guardConn(one, fromThree)
-	released, releaseEarly := guardConn(one, fromTwo)
+	validConn, release := guardConn(node1, stateFromNode3)
+	releasedConn, releaseEarly := guardConn(node1, stateFromNode2)
 	releaseEarly()
-	if err := one.Revoke(Serial(two.current.Load().pair.Leaf)); err != nil {
+	if err := node1.Revoke(Serial(node2.current.Load().pair.Leaf)); err != nil {
 		t.Fatal(err)
 	}
 	wantClosed(t, "revoked", revokedConn, ReasonRevoked)
-	late, _ := guardConn(one, fromTwo) // revoked between the handshake and Guard
-	wantClosed(t, "already revoked", late, ReasonRevoked)
-	_, serverErr, _ := handshake(t, one.ServerTLS(basicOptions), two.ClientTLS(basicOptions, 1))
+	lateGuardedConn, _ := guardConn(node1, stateFromNode2) // revoked between the handshake and Guard
+	wantClosed(t, "already revoked", lateGuardedConn, ReasonRevoked)
+	_, serverErr, _ := handshake(t, node1.ServerTLS(basicOptions), node2.ClientTLS(basicOptions, 1))
 	if reasonOf(serverErr) != ReasonRevoked {
 		t.Errorf("new connection from the revoked peer: got %v, want %s", serverErr, ReasonRevoked)
 	}
-	if len(validConn)+len(released)+len(revokedConn) > 0 {
+	if len(validConn)+len(releasedConn)+len(revokedConn) > 0 {
 		t.Error("Guard closed a valid or released connection, or closed the revoked connection twice")
 	}
 	release()
 
-	dialed, releaseDialed := guardConn(two, toOne)
+	dialedConn, releaseDialed := guardConn(node2, stateToNode1)
 	defer releaseDialed()
-	fingerprint := Fingerprint(one.current.Load().pair.Leaf)
-	if err := two.Revoke(fingerprint); err != nil {
+	fingerprint := Fingerprint(node1.current.Load().pair.Leaf)
+	if err := node2.Revoke(fingerprint); err != nil {
 		t.Fatal(err)
 	}
-	wantClosed(t, "dialing side", dialed, ReasonRevoked)
+	wantClosed(t, "dialing side", dialedConn, ReasonRevoked)
 }
 
 // Revoking a replaced CA closes the connections whose certificates it signed.
 func TestRevokingCARevokesItsCertificates(t *testing.T) {
 	f := newCertDir(t, PeerName("c", 1), PeerName("c", 2))
 	id, _ := openNode1(t, f, time.Hour)
-	two, err := LoadFiles(FilesIn(f.dir, 2))
+	node2, err := LoadFiles(FilesIn(f.dir, 2))
 	if err != nil {
 		t.Fatal(err)
 	}
-	state, _ := connectTLS(t, id.ServerTLS(basicOptions), two.ClientTLS(basicOptions, 1))
-	closed, release := guardConn(id, state)
+	state, _ := connectTLS(t, id.ServerTLS(basicOptions), node2.ClientTLS(basicOptions, 1))
+	closeErrs, release := guardConn(id, state)
 	defer release()
-	old := f.authority.cert
+	oldCA := f.authority.cert
 	for _, change := range []func() error{
 		func() error { return f.Rotate(AuthorityLifetime) },
 		func() error { _, err := f.Issue(PeerName("c", 1), time.Hour); return err },
@@ -109,31 +109,31 @@ func TestRevokingCARevokesItsCertificates(t *testing.T) {
 		}
 		reread(t, id, true)
 	}
-	if len(closed) > 0 {
+	if len(closeErrs) > 0 {
 		t.Error("dropping the old CA closed a connection")
 	}
-	if err := f.Revoke(Serial(old), "lost its key"); err != nil {
+	if err := f.Revoke(Serial(oldCA), "lost its key"); err != nil {
 		t.Fatal(err)
 	}
 	reread(t, id, true)
-	wantClosed(t, "authority revoked", closed, ReasonRevoked)
+	wantClosed(t, "authority revoked", closeErrs, ReasonRevoked)
 }
 
 func TestGuardClosesConnectionOnExpiry(t *testing.T) {
 	a := newTestAuthority(t, "c")
-	one := issue(t, a, 1)
-	shortLived, err := a.IssueFor(2, Validity{time.Now().Add(-time.Hour), time.Now().Add(1500 * time.Millisecond)})
+	node1 := issue(t, a, 1)
+	shortLivedNode, err := a.IssueFor(2, Validity{time.Now().Add(-time.Hour), time.Now().Add(1500 * time.Millisecond)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	state, _ := connectTLS(t, one.ServerTLS(basicOptions), shortLived.ClientTLS(basicOptions, 1))
-	closed, release := guardConn(one, state)
+	state, _ := connectTLS(t, node1.ServerTLS(basicOptions), shortLivedNode.ClientTLS(basicOptions, 1))
+	closeErrs, release := guardConn(node1, state)
 	defer release()
-	if len(closed) > 0 {
+	if len(closeErrs) > 0 {
 		t.Error("the connection was closed before the certificate expired")
 	}
-	wantClosed(t, "expired", closed, ReasonExpired)
-	_, serverErr, _ := handshake(t, one.ServerTLS(basicOptions), shortLived.ClientTLS(basicOptions, 1))
+	wantClosed(t, "expired", closeErrs, ReasonExpired)
+	_, serverErr, _ := handshake(t, node1.ServerTLS(basicOptions), shortLivedNode.ClientTLS(basicOptions, 1))
 	if reasonOf(serverErr) != ReasonExpired {
 		t.Errorf("new connection with the expired certificate: got %v, want %s", serverErr, ReasonExpired)
 	}
@@ -142,47 +142,47 @@ func TestGuardClosesConnectionOnExpiry(t *testing.T) {
 // TLS sessions can be resumed, but a revocation invalidates all earlier session tickets.
 func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 	a := newTestAuthority(t, "c")
-	server, client, other := issue(t, a, 1), issue(t, a, 2), issue(t, a, 3)
-	resuming := TLSOptions{Protocol: "p", Resumption: true}
-	dial := func(from *Identity) bool {
+	server, client, otherClient := issue(t, a, 1), issue(t, a, 2), issue(t, a, 3)
+	resumptionOptions := TLSOptions{Protocol: "p", Resumption: true}
+	dialResumes := func(from *Identity) bool {
 		t.Helper()
-		accepted, dialed := connectTLS(t, server.ServerTLS(resuming), from.ClientTLS(resuming, 1))
-		if accepted.DidResume != dialed.DidResume {
+		serverState, clientState := connectTLS(t, server.ServerTLS(resumptionOptions), from.ClientTLS(resumptionOptions, 1))
+		if serverState.DidResume != clientState.DidResume {
 			t.Error("only one side resumed")
 		}
-		if peer, err := PeerOf(accepted); err != nil || peer != from.Node() {
-			t.Errorf("resumed = %v: got peer %d, %v; want %d", accepted.DidResume, peer, err, from.Node())
+		if peer, err := PeerOf(serverState); err != nil || peer != from.Node() {
+			t.Errorf("resumed = %v: got peer %d, %v; want %d", serverState.DidResume, peer, err, from.Node())
 		}
-		return accepted.DidResume
+		return serverState.DidResume
 	}
-	if dial(client) || !dial(client) || !dial(client) {
+	if dialResumes(client) || !dialResumes(client) || !dialResumes(client) {
 		t.Error("want a full handshake for the first connection, and resumption for the next two")
 	}
-	if dial(other) {
+	if dialResumes(otherClient) {
 		t.Error("a session of another node was resumed")
 	}
 	withoutResumption, _ := connectTLS(t, server.ServerTLS(basicOptions), client.ClientTLS(basicOptions, 1))
 	if withoutResumption.DidResume {
 		t.Error("the session was resumed although Resumption is off")
 	}
-	if err := server.Revoke(Serial(other.current.Load().pair.Leaf)); err != nil {
+	if err := server.Revoke(Serial(otherClient.current.Load().pair.Leaf)); err != nil {
 		t.Fatal(err)
 	}
-	if dial(client) {
+	if dialResumes(client) {
 		t.Error("the session was resumed with a ticket issued before a revocation")
 	}
-	_, serverErr, _ := handshake(t, server.ServerTLS(resuming), other.ClientTLS(resuming, 1))
+	_, serverErr, _ := handshake(t, server.ServerTLS(resumptionOptions), otherClient.ClientTLS(resumptionOptions, 1))
 	if reasonOf(serverErr) != ReasonRevoked {
 		t.Errorf("revoked node with a ticket: got %v, want %s", serverErr, ReasonRevoked)
 	}
-	if !dial(client) {
+	if !dialResumes(client) {
 		t.Error("the session was not resumed with a ticket issued after the revocation")
 	}
 
 	// Even with a valid ticket, the server must check the certificate again.
 	loadedState := server.current.Load()
 	loadedState.revoked[Serial(client.current.Load().pair.Leaf)] = true
-	_, serverErr, _ = handshake(t, server.ServerTLS(resuming), client.ClientTLS(resuming, 1))
+	_, serverErr, _ = handshake(t, server.ServerTLS(resumptionOptions), client.ClientTLS(resumptionOptions, 1))
 	if reasonOf(serverErr) != ReasonRevoked {
 		t.Errorf("revoked certificate with a valid ticket: got %v, want %s", serverErr, ReasonRevoked)
 	}
@@ -191,15 +191,15 @@ func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 func TestParseRevocationList(t *testing.T) {
 	a := newTestAuthority(t, "c")
 	leaf := func() *x509.Certificate { return issue(t, a, 1).current.Load().pair.Leaf }
-	one, two, three := leaf(), leaf(), leaf()
-	text := "# lost\r\n\n  00" + Serial(one) + " # of node 1\n" + Fingerprint(two) + "\n"
+	cert1, cert2, cert3 := leaf(), leaf(), leaf()
+	text := "# lost\r\n\n  00" + Serial(cert1) + " # of node 1\n" + Fingerprint(cert2) + "\n"
 	r, err := parseRevoked([]byte(text))
-	if err != nil || len(r) != 2 || !r.has(one) || !r.has(two) || r.has(three) {
+	if err != nil || len(r) != 2 || !r.has(cert1) || !r.has(cert2) || r.has(cert3) {
 		t.Errorf("list %q: got %d entries, %v; want only the first two certificates", text, len(r), err)
 	}
-	for _, bad := range []string{"0", "-5", "zz", "sha256:12", "sha256:", "1 2", strings.Repeat("1", 41)} {
-		if _, err := parseRevoked([]byte("1\n" + bad)); err == nil {
-			t.Errorf("the invalid entry %q was accepted", bad)
+	for _, invalidEntry := range []string{"0", "-5", "zz", "sha256:12", "sha256:", "1 2", strings.Repeat("1", 41)} {
+		if _, err := parseRevoked([]byte("1\n" + invalidEntry)); err == nil {
+			t.Errorf("the invalid entry %q was accepted", invalidEntry)
 		}
 	}
 }

@@ -38,8 +38,8 @@ func issue(t *testing.T, a *Authority, node raft.NodeID) *Identity {
 	return id
 }
 
-// pipe returns both ends of a TCP connection. TLS resumption needs a buffered connection, so net.Pipe does not work.
-func pipe(t *testing.T) (a, b net.Conn) {
+// tcpPair returns both ends of a TCP connection. TLS resumption needs a buffered connection, so net.Pipe does not work.
+func tcpPair(t *testing.T) (a, b net.Conn) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -64,7 +64,7 @@ func pipe(t *testing.T) (a, b net.Conn) {
 // handshake connects client to server and returns both sides' errors and the node that the server saw.
 func handshake(t *testing.T, server *tls.Config, client *tls.Config) (peer raft.NodeID, serverErr, clientErr error) {
 	t.Helper()
-	a, b := pipe(t)
+	a, b := tcpPair(t)
 	done := make(chan error, 1)
 	go func() {
 		conn := tls.Client(b, client)
@@ -88,12 +88,12 @@ func handshake(t *testing.T, server *tls.Config, client *tls.Config) (peer raft.
 
 func TestNodesOfOneClusterAuthenticateEachOther(t *testing.T) {
 	a := newTestAuthority(t, "Orders.eu-1_x")
-	one, two := issue(t, a, 1), issue(t, a, 1<<63)
-	peer, serverErr, clientErr := handshake(t, two.ServerTLS(basicOptions), one.ClientTLS(basicOptions, 1<<63))
+	node1, node2 := issue(t, a, 1), issue(t, a, 1<<63)
+	peer, serverErr, clientErr := handshake(t, node2.ServerTLS(basicOptions), node1.ClientTLS(basicOptions, 1<<63))
 	if serverErr != nil || clientErr != nil || peer != 1 {
 		t.Errorf("got peer %d, server error %v and client error %v; want peer 1 and no errors", peer, serverErr, clientErr)
 	}
-	if one.ResetKey() == two.ResetKey() {
+	if node1.ResetKey() == node2.ResetKey() {
 		t.Error("two nodes have the same QUIC stateless reset key")
 	}
 }
@@ -101,31 +101,31 @@ func TestNodesOfOneClusterAuthenticateEachOther(t *testing.T) {
 func TestInvalidPeerCertificatesAreRefused(t *testing.T) {
 	a := newTestAuthority(t, "c")
 	server := issue(t, a, 2)
-	sameName, other := newTestAuthority(t, "c"), newTestAuthority(t, "d")
+	sameNameCA, otherClusterCA := newTestAuthority(t, "c"), newTestAuthority(t, "d")
 	// imposter returns node 1's client configuration with a different certificate.
-	imposter := func(pair tls.Certificate, _ error) *tls.Config {
+	configWithCert := func(pair tls.Certificate, _ error) *tls.Config {
 		config := issue(t, a, 1).ClientTLS(basicOptions, 2)
 		config.Certificates = []tls.Certificate{pair}
 		return config
 	}
 	now, oneHour := time.Now(), ValidFor(time.Hour)
-	past := Validity{now.Add(-2 * time.Hour), now.Add(-time.Hour)}
-	future := Validity{now.Add(time.Hour), now.Add(2 * time.Hour)}
+	pastValidity := Validity{now.Add(-2 * time.Hour), now.Add(-time.Hour)}
+	futureValidity := Validity{now.Add(time.Hour), now.Add(2 * time.Hour)}
 	tls12 := issue(t, a, 1).ClientTLS(basicOptions, 2)
 	tls12.MinVersion, tls12.MaxVersion = tls.VersionTLS12, tls.VersionTLS12
 	for name, c := range map[string]struct {
 		client *tls.Config
 		reason Reason
 	}{
-		"another CA, same cluster name": {imposter(sameName.Sign(PeerName("c", 1), oneHour)), ReasonAuthority},
-		"another cluster":               {imposter(other.Sign(PeerName("d", 1), oneHour)), ReasonCluster},
-		"another cluster, same CA":      {imposter(a.Sign(PeerName("d", 1), oneHour)), ReasonCluster},
-		"no certificate":                {imposter(tls.Certificate{}, nil), ReasonNone},
-		"client certificate":            {imposter(a.Sign(ClientName("c", "ops"), oneHour)), ReasonRole},
-		"CA certificate": {imposter(tls.Certificate{
+		"another CA, same cluster name": {configWithCert(sameNameCA.Sign(PeerName("c", 1), oneHour)), ReasonAuthority},
+		"another cluster":               {configWithCert(otherClusterCA.Sign(PeerName("d", 1), oneHour)), ReasonCluster},
+		"another cluster, same CA":      {configWithCert(a.Sign(PeerName("d", 1), oneHour)), ReasonCluster},
+		"no certificate":                {configWithCert(tls.Certificate{}, nil), ReasonNone},
+		"client certificate":            {configWithCert(a.Sign(ClientName("c", "ops"), oneHour)), ReasonRole},
+		"CA certificate": {configWithCert(tls.Certificate{
 			Certificate: [][]byte{a.cert.Raw}, PrivateKey: a.key, Leaf: a.cert}, nil), ReasonRole},
-		"expired":       {imposter(a.Sign(PeerName("c", 1), past)), ReasonExpired},
-		"not yet valid": {imposter(a.Sign(PeerName("c", 1), future)), ReasonExpired},
+		"expired":       {configWithCert(a.Sign(PeerName("c", 1), pastValidity)), ReasonExpired},
+		"not yet valid": {configWithCert(a.Sign(PeerName("c", 1), futureValidity)), ReasonExpired},
 		"TLS 1.2":       {tls12, ""},
 	} {
 		_, serverErr, clientErr := handshake(t, server.ServerTLS(basicOptions), c.client)
@@ -138,8 +138,8 @@ func TestInvalidPeerCertificatesAreRefused(t *testing.T) {
 	if !errors.Is(err, ErrIdentity) || reasonOf(err) != ReasonNode {
 		t.Errorf("dialed node 3 and reached node 2: got %v, want %v", err, ErrIdentity)
 	}
-	wrongCA := issue(t, sameName, 2)
-	_, _, err = handshake(t, wrongCA.ServerTLS(basicOptions), issue(t, a, 1).ClientTLS(basicOptions, 2))
+	untrustedServer := issue(t, sameNameCA, 2)
+	_, _, err = handshake(t, untrustedServer.ServerTLS(basicOptions), issue(t, a, 1).ClientTLS(basicOptions, 2))
 	if reasonOf(err) != ReasonAuthority {
 		t.Errorf("server with another CA: got %v, want %v", err, ErrIdentity)
 	}
@@ -188,27 +188,27 @@ func TestIdentityFilesRoundTrip(t *testing.T) {
 	if err := a.WriteFiles(dir); err == nil || !errors.Is(err, os.ErrExist) {
 		t.Errorf("overwriting a CA: got %v, want os.ErrExist", err)
 	}
-	loaded, err := LoadAuthority(dir)
+	loadedCA, err := LoadAuthority(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for node := raft.NodeID(1); node <= 2; node++ {
-		if err := issue(t, loaded, node).WriteFiles(dir); err != nil {
+		if err := issue(t, loadedCA, node).WriteFiles(dir); err != nil {
 			t.Fatal(err)
 		}
 	}
-	one, err := LoadFiles(FilesIn(dir, 1))
+	node1, err := LoadFiles(FilesIn(dir, 1))
 	if err != nil {
 		t.Fatal(err)
 	}
-	two, err := LoadFiles(FilesIn(dir, 2))
+	node2, err := LoadFiles(FilesIn(dir, 2))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if one.Cluster() != "c" || one.Node() != 1 || two.Node() != 2 {
-		t.Errorf("got nodes %d and %d in cluster %q, want nodes 1 and 2 in cluster c", one.Node(), two.Node(), one.Cluster())
+	if node1.Cluster() != "c" || node1.Node() != 1 || node2.Node() != 2 {
+		t.Errorf("got nodes %d and %d in cluster %q, want nodes 1 and 2 in cluster c", node1.Node(), node2.Node(), node1.Cluster())
 	}
-	if peer, serverErr, clientErr := handshake(t, two.ServerTLS(basicOptions), one.ClientTLS(basicOptions, 2)); peer != 1 {
+	if peer, serverErr, clientErr := handshake(t, node2.ServerTLS(basicOptions), node1.ClientTLS(basicOptions, 2)); peer != 1 {
 		t.Errorf("the handshake failed: server error %v, client error %v", serverErr, clientErr)
 	}
 	info, err := os.Stat(FilesIn(dir, 1).Key)
@@ -222,8 +222,8 @@ func TestMismatchedFilesAreRefused(t *testing.T) {
 	if err := issue(t, newTestAuthority(t, "c"), 1).WriteFiles(dir); err != nil {
 		t.Fatal(err)
 	}
-	other := newTestAuthority(t, "c")
-	if err := issue(t, other, 1).WriteFiles(otherDir); err != nil {
+	otherCA := newTestAuthority(t, "c")
+	if err := issue(t, otherCA, 1).WriteFiles(otherDir); err != nil {
 		t.Fatal(err)
 	}
 	files := FilesIn(dir, 1)
@@ -234,9 +234,9 @@ func TestMismatchedFilesAreRefused(t *testing.T) {
 		"no certificate":                     func(f *Files) { f.Authority = files.Key },
 		"CA certificate as node certificate": func(f *Files) { f.Certificate = files.Authority },
 	} {
-		bad := files
-		change(&bad)
-		if _, err := LoadFiles(bad); err == nil {
+		badFiles := files
+		change(&badFiles)
+		if _, err := LoadFiles(badFiles); err == nil {
 			t.Errorf("%s: LoadFiles succeeded, want an error", name)
 		}
 	}
@@ -254,9 +254,9 @@ func TestInvalidNamesAreNotIssued(t *testing.T) {
 func TestConcurrentRevocationsAreAllRecorded(t *testing.T) {
 	const callers, perCaller = 8, 25
 	id := issue(t, newTestAuthority(t, "c"), 1)
-	var all sync.WaitGroup
+	var wg sync.WaitGroup
 	for caller := range callers {
-		all.Go(func() {
+		wg.Go(func() {
 			for i := range perCaller {
 				if err := id.Revoke(fmt.Sprintf("%x", 1+caller*perCaller+i)); err != nil {
 					t.Error(err)
@@ -264,7 +264,7 @@ func TestConcurrentRevocationsAreAllRecorded(t *testing.T) {
 			}
 		})
 	}
-	all.Wait()
+	wg.Wait()
 	if got := id.Status().Revoked; got != callers*perCaller {
 		t.Errorf("got %d revoked certificates, want %d", got, callers*perCaller)
 	}

@@ -12,13 +12,13 @@ import (
 	"time"
 )
 
-// TestReloadValidatesLikeStartup replaces the certificate of a running node with certificates that would be refused at
+// TestReloadRefusesCertificatesThatStartupRefuses replaces the certificate of a running node with certificates that would be refused at
 // startup, and checks that a reload refuses them too. The node learns its cluster ID only after it has started.
-func TestReloadValidatesLikeStartup(t *testing.T) {
+func TestReloadRefusesCertificatesThatStartupRefuses(t *testing.T) {
 	const clusterID = 7
-	self := PeerName("c", 1)
-	issue := func(f *Folder, files Files, name Name, valid Validity) (*x509.Certificate, error) {
-		pair, err := f.authority.Sign(name, valid)
+	nodeName := PeerName("c", 1)
+	writeCert := func(f *Folder, files Files, name Name, validity Validity) (*x509.Certificate, error) {
+		pair, err := f.authority.Sign(name, validity)
 		if err != nil {
 			return nil, err
 		}
@@ -30,26 +30,26 @@ func TestReloadValidatesLikeStartup(t *testing.T) {
 	}{
 		"another cluster ID": {func(f *Folder, files Files) error {
 			f.SetClusterID(clusterID + 1)
-			_, err := issue(f, files, self, ValidFor(time.Hour))
+			_, err := writeCert(f, files, nodeName, ValidFor(time.Hour))
 			return err
 		}, "0000000000000008, want 0000000000000007"},
 		"not yet valid": {func(f *Folder, files Files) error {
-			_, err := issue(f, files, self, Validity{time.Now().Add(time.Hour), time.Now().Add(2 * time.Hour)})
+			_, err := writeCert(f, files, nodeName, Validity{time.Now().Add(time.Hour), time.Now().Add(2 * time.Hour)})
 			return err
 		}, string(ReasonExpired)},
 		"client": {func(f *Folder, files Files) error {
-			_, err := issue(f, files, ClientName("c", "app"), ValidFor(time.Hour))
+			_, err := writeCert(f, files, ClientName("c", "app"), ValidFor(time.Hour))
 			return err
 		}, string(ReasonRole)},
 		"revoked": {func(f *Folder, files Files) error {
-			cert, err := issue(f, files, self, ValidFor(time.Hour))
+			cert, err := writeCert(f, files, nodeName, ValidFor(time.Hour))
 			if err != nil {
 				return err
 			}
 			return f.Revoke(Serial(cert), "")
 		}, string(ReasonRevoked)},
 		"not ECDSA": {func(f *Folder, files Files) error {
-			template, err := issue(f, files, self, ValidFor(time.Hour))
+			template, err := writeCert(f, files, nodeName, ValidFor(time.Hour))
 			if err != nil {
 				return err
 			}
@@ -57,7 +57,7 @@ func TestReloadValidatesLikeStartup(t *testing.T) {
 		}, "want ECDSA"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newCertDir(t, self, PeerName("c", 2))
+			f := newCertDir(t, nodeName, PeerName("c", 2))
 			files := FilesIn(f.dir, 1)
 			id, log := openNode1(t, f, time.Hour)
 			peer, err := LoadFiles(FilesIn(f.dir, 2))
@@ -67,11 +67,11 @@ func TestReloadValidatesLikeStartup(t *testing.T) {
 			if err := errors.Join(id.OfCluster(clusterID), peer.OfCluster(clusterID), c.replace(f, files)); err != nil {
 				t.Fatal(err)
 			}
-			working := id.Status().Serial
+			originalSerial := id.Status().Serial
 
-			started, err := LoadFiles(files)
+			restartedNode, err := LoadFiles(files)
 			if err == nil {
-				err = started.OfCluster(clusterID)
+				err = restartedNode.OfCluster(clusterID)
 			}
 			if err == nil {
 				t.Fatal("startup accepted the certificate, want an error")
@@ -79,15 +79,15 @@ func TestReloadValidatesLikeStartup(t *testing.T) {
 			if changed, err := id.Reread(); changed || err == nil {
 				t.Errorf("Reread: got changed = %v and error %v, want false and an error", changed, err)
 			}
-			if s := id.Status(); s.Serial != working || s.RereadsFailed != 1 || !strings.Contains(s.Broken, c.reason) {
-				t.Errorf("got status %+v, want serial %s and one failed reload because of %q", s, working, c.reason)
+			if s := id.Status(); s.Serial != originalSerial || s.RereadsFailed != 1 || !strings.Contains(s.Broken, c.reason) {
+				t.Errorf("got status %+v, want serial %s and one failed reload because of %q", s, originalSerial, c.reason)
 			}
 			if log.count("keeping the old ones") != 1 || !canConnect(t, id, peer) {
 				t.Error("want one error in the log, and a node that still connects to its peer")
 			}
 
 			f.SetClusterID(clusterID)
-			if _, err := issue(f, files, self, ValidFor(time.Hour)); err != nil {
+			if _, err := writeCert(f, files, nodeName, ValidFor(time.Hour)); err != nil {
 				t.Fatal(err)
 			}
 			reread(t, id, true)

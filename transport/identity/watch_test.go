@@ -24,10 +24,10 @@ func (b *lockedBuffer) Write(p []byte) (int, error) {
 	return b.text.Write(p)
 }
 
-func (b *lockedBuffer) count(words string) int {
+func (b *lockedBuffer) count(substring string) int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return strings.Count(b.text.String(), words)
+	return strings.Count(b.text.String(), substring)
 }
 
 // newCertDir creates a certificate directory with a CA for cluster "c", and issues a certificate for each name.
@@ -67,11 +67,11 @@ func reread(t *testing.T, id *Identity, want bool) {
 	}
 }
 
-func eventually(t *testing.T, what string, ok func() bool) {
+func eventually(t *testing.T, condition string, ok func() bool) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); !ok(); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting until %s", what)
+			t.Fatalf("timed out waiting until %s", condition)
 		}
 	}
 }
@@ -91,45 +91,45 @@ func canConnect(t *testing.T, a, b *Identity) bool {
 
 // The CA is rotated while two nodes run. One node always reloads before the other.
 func TestAuthorityIsReplacedWithoutRestart(t *testing.T) {
-	one, two := PeerName("c", 1), PeerName("c", 2)
-	f := newCertDir(t, one, two)
+	name1, name2 := PeerName("c", 1), PeerName("c", 2)
+	f := newCertDir(t, name1, name2)
 	a, _ := openNode1(t, f, time.Hour)
 	b, err := Open(Options{Files: FilesIn(f.dir, 2), RereadInterval: time.Hour})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = b.Close() }()
-	step := func(what string, change func() error) {
+	applyAndReload := func(label string, change func() error) {
 		t.Helper()
 		if err := change(); err != nil {
-			t.Fatalf("%s: %v", what, err)
+			t.Fatalf("%s: %v", label, err)
 		}
 		for _, id := range []*Identity{a, b} {
 			if !canConnect(t, a, b) {
-				t.Errorf("%s: the nodes refuse each other before node %d has reloaded", what, id.Node())
+				t.Errorf("%s: the nodes refuse each other before node %d has reloaded", label, id.Node())
 			}
 			if _, err := id.Reread(); err != nil {
-				t.Fatalf("%s: node %d: %v", what, id.Node(), err)
+				t.Fatalf("%s: node %d: %v", label, id.Node(), err)
 			}
 		}
 		if !canConnect(t, a, b) {
-			t.Errorf("%s: the nodes refuse each other", what)
+			t.Errorf("%s: the nodes refuse each other", label)
 		}
 	}
-	before := a.Status()
-	step("rotate", func() error { return f.Rotate(AuthorityLifetime) })
+	statusBefore := a.Status()
+	applyAndReload("rotate", func() error { return f.Rotate(AuthorityLifetime) })
 	if n := len(a.Status().Authorities); n != 2 {
 		t.Errorf("got %d trusted CAs, want 2", n)
 	}
-	step("renew node 2", func() error { _, err := f.Issue(two, time.Hour); return err })
-	step("renew node 1", func() error { _, err := f.Issue(one, 2*time.Hour); return err })
-	step("drop the old CA", f.DropOld)
-	after := a.Status()
-	if len(after.Authorities) != 1 || after.Authorities[0] == before.Authorities[0] || after.Serial == before.Serial {
-		t.Errorf("got status %+v before and %+v after the rotation, want a different CA and certificate", before, after)
+	applyAndReload("renew node 2", func() error { _, err := f.Issue(name2, time.Hour); return err })
+	applyAndReload("renew node 1", func() error { _, err := f.Issue(name1, 2*time.Hour); return err })
+	applyAndReload("drop the old CA", f.DropOld)
+	statusAfter := a.Status()
+	if len(statusAfter.Authorities) != 1 || statusAfter.Authorities[0] == statusBefore.Authorities[0] || statusAfter.Serial == statusBefore.Serial {
+		t.Errorf("got status %+v before and %+v after the rotation, want a different CA and certificate", statusBefore, statusAfter)
 	}
-	if !after.NotAfter.After(before.NotAfter) || after.Rereads != 3 || after.RereadsFailed != 0 {
-		t.Errorf("got %+v, want an expiry after %v and three reloads", after, before.NotAfter)
+	if !statusAfter.NotAfter.After(statusBefore.NotAfter) || statusAfter.Rereads != 3 || statusAfter.RereadsFailed != 0 {
+		t.Errorf("got %+v, want an expiry after %v and three reloads", statusAfter, statusBefore.NotAfter)
 	}
 }
 
@@ -140,8 +140,8 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, other := FilesIn(f.dir, 1), FilesIn(f.dir, 2)
-	past, err := f.authority.Sign(PeerName("c", 1), Validity{time.Now().Add(-2 * time.Hour), time.Now().Add(-time.Hour)})
+	files, peerFiles := FilesIn(f.dir, 1), FilesIn(f.dir, 2)
+	expiredPair, err := f.authority.Sign(PeerName("c", 1), Validity{time.Now().Add(-2 * time.Hour), time.Now().Add(-time.Hour)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,27 +152,27 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 		}
 		return os.WriteFile(to, text, 0o600)
 	}
-	failed := uint64(0)
+	failedReloads := uint64(0)
 	for _, c := range []struct {
-		name    string
-		corrupt func() error
-		reason  string
+		name       string
+		breakFiles func() error
+		reason     string
 	}{
 		{"no certificate", func() error { return os.Remove(files.Certificate) }, "no such file"},
 		{"torn", func() error { return os.WriteFile(files.Certificate, []byte("-----BEGIN"), 0o600) }, "PEM"},
-		{"another node's key", func() error { return copyFile(other.Key, files.Key) }, "private key does not match"},
+		{"another node's key", func() error { return copyFile(peerFiles.Key, files.Key) }, "private key does not match"},
 		{"another node", func() error {
-			return errors.Join(copyFile(other.Key, files.Key), copyFile(other.Certificate, files.Certificate))
+			return errors.Join(copyFile(peerFiles.Key, files.Key), copyFile(peerFiles.Certificate, files.Certificate))
 		}, "belongs to node 2"},
-		{"expired", func() error { return writePair(files.Certificate, files.Key, past) }, "expired"},
+		{"expired", func() error { return writePair(files.Certificate, files.Key, expiredPair) }, "expired"},
 		{"no CA", func() error { return os.WriteFile(files.Authority, nil, 0o600) }, "contains no certificate"},
 		{"bad list", func() error { return os.WriteFile(files.Revoked, []byte("# none\nwhat\n"), 0o600) }, "line 2"},
 	} {
-		saved, err := files.read()
+		savedFiles, err := files.read()
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := c.corrupt(); err != nil {
+		if err := c.breakFiles(); err != nil {
 			t.Fatal(err)
 		}
 		for range 3 { // a repeated failure counts once
@@ -180,16 +180,16 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 				t.Errorf("%s: Reread returned %v, want an error containing %q", c.name, err, c.reason)
 			}
 		}
-		failed++
-		if s := id.Status(); s.RereadsFailed != failed || !strings.Contains(s.Broken, c.reason) || s.Rereads != 0 {
-			t.Errorf("%s: got status %+v, want %d failed reloads and the reason in Broken", c.name, s, failed)
+		failedReloads++
+		if s := id.Status(); s.RereadsFailed != failedReloads || !strings.Contains(s.Broken, c.reason) || s.Rereads != 0 {
+			t.Errorf("%s: got status %+v, want %d failed reloads and the reason in Broken", c.name, s, failedReloads)
 		}
 		if !canConnect(t, id, peer) {
 			t.Errorf("%s: the node no longer connects to its peer", c.name)
 		}
 		for name, text := range map[string][]byte{
-			files.Authority: saved.authority, files.Certificate: saved.certificate, files.Key: saved.key,
-			files.Revoked: saved.revoked,
+			files.Authority: savedFiles.authority, files.Certificate: savedFiles.certificate, files.Key: savedFiles.key,
+			files.Revoked: savedFiles.revoked,
 		} {
 			if err := os.WriteFile(name, text, 0o600); err != nil {
 				t.Fatal(err)
@@ -200,8 +200,8 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 			t.Errorf("%s: the status still reports a failure after the files were restored: %s", c.name, s.Broken)
 		}
 	}
-	if n := log.count("keeping the old ones"); n != int(failed) {
-		t.Errorf("logged %d failed reloads, want %d", n, failed)
+	if n := log.count("keeping the old ones"); n != int(failedReloads) {
+		t.Errorf("logged %d failed reloads, want %d", n, failedReloads)
 	}
 }
 
@@ -209,20 +209,20 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 func TestPeriodicReloadToleratesSwapInProgress(t *testing.T) {
 	f := newCertDir(t, PeerName("c", 1))
 	id, log := openNode1(t, f, RereadIntervalMin)
-	slow := 0 // counts swaps slow enough for two polls to see mismatched files, as on a busy disk
+	slowSwaps := 0 // counts swaps slow enough for two polls to see mismatched files, as on a busy disk
 	for range 20 {
-		before, begun := id.Status().Serial, time.Now()
+		oldSerial, swapStart := id.Status().Serial, time.Now()
 		if _, err := f.Issue(PeerName("c", 1), time.Hour); err != nil {
 			t.Fatal(err)
 		}
-		if time.Since(begun) >= RereadIntervalMin {
-			slow++
+		if time.Since(swapStart) >= RereadIntervalMin {
+			slowSwaps++
 		}
-		eventually(t, "the new certificate is used", func() bool { return id.Status().Serial != before })
+		eventually(t, "the new certificate is used", func() bool { return id.Status().Serial != oldSerial })
 	}
-	logged := log.count("keeping the old ones")
-	if logged > slow {
-		t.Errorf("logged %d failed reloads, but only %d swaps were slow enough to cause one", logged, slow)
+	loggedFailures := log.count("keeping the old ones")
+	if loggedFailures > slowSwaps {
+		t.Errorf("logged %d failed reloads, but only %d swaps were slow enough to cause one", loggedFailures, slowSwaps)
 	}
 	if err := os.WriteFile(FilesIn(f.dir, 1).Key, []byte("nothing"), 0o600); err != nil {
 		t.Fatal(err)
@@ -231,7 +231,7 @@ func TestPeriodicReloadToleratesSwapInProgress(t *testing.T) {
 	if err := id.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if n := log.count("keeping the old ones") - logged; n != 1 {
+	if n := log.count("keeping the old ones") - loggedFailures; n != 1 {
 		t.Errorf("logged %d failed reloads, want 1", n)
 	}
 }
@@ -269,32 +269,32 @@ func TestRevocationSurvivesMissingOrPartialList(t *testing.T) {
 		}
 	}
 	id, log := openNode1(t, f, time.Hour)
-	list := FilesIn(f.dir, 1).Revoked
-	full, err := os.ReadFile(list)
+	listFile := FilesIn(f.dir, 1).Revoked
+	fullList, err := os.ReadFile(listFile)
 	if err != nil {
 		t.Fatal(err)
 	}
 	write := func(text string) {
 		t.Helper()
-		if err := os.WriteFile(list, []byte(text), 0o600); err != nil {
+		if err := os.WriteFile(listFile, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	revoked := func(what string, want int) {
+	wantRevokedCount := func(label string, want int) {
 		t.Helper()
 		if got := id.Status().Revoked; got != want {
-			t.Errorf("%s: got %d revoked certificates, want %d", what, got, want)
+			t.Errorf("%s: got %d revoked certificates, want %d", label, got, want)
 		}
 	}
-	wantDeferred := func(what string) {
+	wantShorterListIgnored := func(label string) {
 		t.Helper()
 		if changed, err := id.Reread(); changed || !errors.Is(err, errShorter) {
-			t.Errorf("%s: got changed = %v and error %v, want false and %v", what, changed, err, errShorter)
+			t.Errorf("%s: got changed = %v and error %v, want false and %v", label, changed, err, errShorter)
 		}
-		revoked(what, 2)
+		wantRevokedCount(label, 2)
 	}
 
-	if err := os.Remove(list); err != nil {
+	if err := os.Remove(listFile); err != nil {
 		t.Fatal(err)
 	}
 	for range 3 {
@@ -302,21 +302,21 @@ func TestRevocationSurvivesMissingOrPartialList(t *testing.T) {
 			t.Errorf("deleted list: got changed = %v and error %v, want false and %v", changed, err, errVanished)
 		}
 	}
-	revoked("deleted list", 2)
+	wantRevokedCount("deleted list", 2)
 	if s := id.Status(); s.Broken == "" || s.RereadsFailed != 1 {
 		t.Errorf("deleted list: got status %+v, want Broken to be set and one failed reload", s)
 	}
-	for _, partial := range []string{"", "abcd01\n", "abcd01\nabcd"} { // all differ, so no content is read twice
-		write(partial)
-		wantDeferred("partial copy")
+	for _, partialList := range []string{"", "abcd01\n", "abcd01\nabcd"} { // all differ, so no content is read twice
+		write(partialList)
+		wantShorterListIgnored("partial copy")
 	}
-	write(string(full))
+	write(string(fullList))
 	reread(t, id, false)
 	write("abcd01\nabcd")
-	wantDeferred("partial copy after a complete one")
-	write(string(full) + "abcd03\n")
+	wantShorterListIgnored("partial copy after a complete one")
+	write(string(fullList) + "abcd03\n")
 	reread(t, id, true)
-	revoked("longer list", 3)
+	wantRevokedCount("longer list", 3)
 	if n := log.count("has lost entries"); n != 0 {
 		t.Errorf("logged %d warnings about lost entries, want 0", n)
 	}
@@ -324,9 +324,9 @@ func TestRevocationSurvivesMissingOrPartialList(t *testing.T) {
 	if changed, err := id.Reread(); changed || !errors.Is(err, errShorter) {
 		t.Errorf("shorter list: got changed = %v and error %v, want false and %v", changed, err, errShorter)
 	}
-	revoked("shorter list, first read", 3)
+	wantRevokedCount("shorter list, first read", 3)
 	reread(t, id, true)
-	revoked("shorter list, second read", 1)
+	wantRevokedCount("shorter list, second read", 1)
 	if n := log.count("level=WARN msg=\"the list of revoked certificates has lost entries"); n != 1 {
 		t.Errorf("logged %d warnings about lost entries, want 1", n)
 	}

@@ -11,25 +11,25 @@ import (
 )
 
 func TestEncoderSharesLongChunks(t *testing.T) {
-	chunk := func(size int) raft.Message {
-		m := example(raft.MsgSnapshot)
+	snapshotMessage := func(size int) raft.Message {
+		m := exampleMessage(raft.MsgSnapshot)
 		m.Chunk.Data = bytes.Repeat([]byte("s"), size)
 		return m
 	}
-	long, short := chunk(256<<10), chunk(100)
-	both := chunk(5000) // real messages never have both a long chunk and long entries, but the encoding allows it
-	both.Span = raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 5000)}}}
-	both = decoded(both)
-	mixed := chunk(5000)
-	mixed.Span = decoded(example(raft.MsgAppend)).Span
-	want := []raft.Message{short, long, both, mixed, long}
+	longChunk, shortChunk := snapshotMessage(256<<10), snapshotMessage(100)
+	longChunkLongEntries := snapshotMessage(5000) // real messages never have both a long chunk and long entries, but the encoding allows it
+	longChunkLongEntries.Span = raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 5000)}}}
+	longChunkLongEntries = withEncodedSpan(longChunkLongEntries)
+	longChunkShortEntries := snapshotMessage(5000)
+	longChunkShortEntries.Span = withEncodedSpan(exampleMessage(raft.MsgAppend)).Span
+	want := []raft.Message{shortChunk, longChunk, longChunkLongEntries, longChunkShortEntries, longChunk}
 	var enc Encoder
 	enc.Reset()
 	for i := range want {
 		enc.Add(&want[i])
 	}
 	frame := enc.Frame()
-	if &frame[1][0] != &long.Chunk.Data[0] || &frame[len(frame)-1][0] != &long.Chunk.Data[0] {
+	if &frame[1][0] != &longChunk.Chunk.Data[0] || &frame[len(frame)-1][0] != &longChunk.Chunk.Data[0] {
 		t.Error("the data of a long chunk was copied")
 	}
 	if got := len(frame); got != 10 {
@@ -44,13 +44,13 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 		t.Error("messages differ after a round trip")
 	}
 	data := got[1].Chunk.Data
-	if at := bytes.Index(f.Payload, data); at < 0 || &f.Payload[at] != &data[0] {
+	if offset := bytes.Index(f.Payload, data); offset < 0 || &f.Payload[offset] != &data[0] {
 		t.Error("the data of a chunk was copied while decoding")
 	}
 	if !Aliases(&got[1]) {
 		t.Error("Aliases = false for a message with chunk data")
 	}
-	reply := example(raft.MsgSnapshotReply)
+	reply := exampleMessage(raft.MsgSnapshotReply)
 	if Aliases(&reply) {
 		t.Error("Aliases = true for a snapshot reply")
 	}
@@ -98,33 +98,33 @@ func TestMalformedChunksAreRefused(t *testing.T) {
 		}
 	}
 	unchanged := func(src []byte) []byte { return src }
-	withoutChunk := example(raft.MsgSnapshot)
+	withoutChunk := exampleMessage(raft.MsgSnapshot)
 	withoutChunk.Chunk = nil
 	wantRefused("InstallSnapshot without a chunk", withoutChunk, unchanged)
 	withoutChunk.Kind = raft.MsgSnapshotReply
 	wantRefused("reply without a chunk", withoutChunk, unchanged)
-	heartbeat := example(raft.MsgHeartbeat)
+	heartbeat := exampleMessage(raft.MsgHeartbeat)
 	heartbeat.Chunk = exampleChunk()
 	wantRefused("heartbeat with a chunk", heartbeat, unchanged)
 
-	bad := example(raft.MsgSnapshot)
-	bad.Chunk.Snapshot.Configuration.LastID = 5 // invalid: LastID is below a member's ID
-	wantRefused("invalid configuration", bad, unchanged)
-	wantRefused("Done flag with the value 2", example(raft.MsgSnapshotReply), func(src []byte) []byte {
+	invalidConfig := exampleMessage(raft.MsgSnapshot)
+	invalidConfig.Chunk.Snapshot.Configuration.LastID = 5 // invalid: LastID is below a member's ID
+	wantRefused("invalid configuration", invalidConfig, unchanged)
+	wantRefused("Done flag with the value 2", exampleMessage(raft.MsgSnapshotReply), func(src []byte) []byte {
 		src[len(src)-1] = 2
 		return src
 	})
-	wantRefused("truncated data", example(raft.MsgSnapshot), func(src []byte) []byte { return src[:len(src)-1] })
+	wantRefused("truncated data", exampleMessage(raft.MsgSnapshot), func(src []byte) []byte { return src[:len(src)-1] })
 
 	var u uvarints
 	u.src = append(u.src, 1, 1, 1, 0xff, 0xff, 0xff, 0xff, 0x0f) // declares a configuration length of 4 GiB
 	if _, err := decodeChunk(&u, raft.MsgSnapshot); !errors.Is(err, ErrFormat) {
 		t.Errorf("oversized configuration length: got %v, want %v", err, ErrFormat)
 	}
-	empty := example(raft.MsgSnapshot)
-	*empty.Chunk = raft.Chunk{}
+	emptyChunk := exampleMessage(raft.MsgSnapshot)
+	*emptyChunk.Chunk = raft.Chunk{}
 	var got raft.Message
-	if _, err := DecodeMessage(AppendMessage(nil, &empty), &got); err != nil || !reflect.DeepEqual(got, empty) {
+	if _, err := DecodeMessage(AppendMessage(nil, &emptyChunk), &got); err != nil || !reflect.DeepEqual(got, emptyChunk) {
 		t.Errorf("round trip of an empty chunk: got %+v, %v; want an empty chunk", got.Chunk, err)
 	}
 }

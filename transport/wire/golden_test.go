@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// versionRule is printed when the encoding changes.
-const versionRule = "Nodes of other builds read these bytes. If the change is intended, raise FrameVersion for " +
+// versioningAdvice is printed when the encoding changes.
+const versioningAdvice = "Nodes of other builds read these bytes. If the change is intended, raise FrameVersion for " +
 	"the header or ProtocolVersion otherwise. Keep reading the old bytes, or raise ProtocolMin so that old nodes are " +
 	"refused explicitly. Then run `go test ./transport/wire -update`. See \"Versioning\" in doc.go."
 
@@ -58,7 +58,7 @@ func fullMessage(kind raft.MessageKind) raft.Message {
 			m.Chunk.Data = []byte("state of the machine")
 		}
 	}
-	return decoded(m)
+	return withEncodedSpan(m)
 }
 
 // zeroMessage has only the fields that a message of its kind requires.
@@ -83,16 +83,16 @@ func TestGoldenBytes(t *testing.T) {
 		frames[name][3] = map[byte]byte{'h': byte(KindHello), 'w': byte(KindWelcome)}[name[0]]
 		frames[name] = fixChecksums(frames[name])
 	}
-	var all Encoder
-	all.Reset()
+	var encoder Encoder
+	encoder.Reset()
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
-		m := example(kind)
-		all.Add(&m)
-		frames["message_"+kind.String()] = frameOf(m)
-		frames["message_"+kind.String()+"_full"] = frameOf(fullMessage(kind))
-		frames["message_"+kind.String()+"_zero"] = frameOf(zeroMessage(kind))
+		m := exampleMessage(kind)
+		encoder.Add(&m)
+		frames["message_"+kind.String()] = encodeFrame(m)
+		frames["message_"+kind.String()+"_full"] = encodeFrame(fullMessage(kind))
+		frames["message_"+kind.String()+"_zero"] = encodeFrame(zeroMessage(kind))
 	}
-	frames["messages"] = bytes.Join(all.Frame(), nil)
+	frames["messages"] = bytes.Join(encoder.Frame(), nil)
 	for name, frame := range frames {
 		t.Run(name, func(t *testing.T) { compareGolden(t, name, frame) })
 	}
@@ -101,7 +101,7 @@ func TestGoldenBytes(t *testing.T) {
 	}
 }
 
-func frameOf(m raft.Message) []byte {
+func encodeFrame(m raft.Message) []byte {
 	var e Encoder
 	e.Reset()
 	e.Add(&m)
@@ -122,7 +122,7 @@ func compareGolden(t *testing.T, name string, frame []byte) {
 		t.Fatal(err)
 	}
 	if got != string(want) {
-		t.Errorf("the bytes of %s changed; got\n%swant\n%s%s", name, got, want, versionRule)
+		t.Errorf("the bytes of %s changed; got\n%swant\n%s%s", name, got, want, versioningAdvice)
 	}
 }
 
@@ -145,22 +145,22 @@ func checkNoUnusedGolden(t *testing.T, frames map[string][]byte) {
 func TestGoldenBytesDecode(t *testing.T) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		for suffix, want := range map[string]raft.Message{
-			"": decoded(example(kind)), "_full": fullMessage(kind), "_zero": zeroMessage(kind),
+			"": withEncodedSpan(exampleMessage(kind)), "_full": fullMessage(kind), "_zero": zeroMessage(kind),
 		} {
 			frame := goldenFrame(t, "message_"+kind.String()+suffix)
 			if got := decodeAll(t, frame.Payload); !reflect.DeepEqual(got, []raft.Message{want}) {
-				t.Errorf("%v%s: got %+v, want %+v; %s", kind, suffix, got, want, versionRule)
+				t.Errorf("%v%s: got %+v, want %+v; %s", kind, suffix, got, want, versioningAdvice)
 			}
 		}
 	}
 	if h, err := DecodeHello(goldenFrame(t, "hello").Payload); err != nil || !reflect.DeepEqual(h, exampleHello()) {
-		t.Errorf("hello: got %+v, %v; want the example hello. %s", h, err, versionRule)
+		t.Errorf("hello: got %+v, %v; want the example hello. %s", h, err, versioningAdvice)
 	}
 	if w, err := DecodeWelcome(goldenFrame(t, "welcome").Payload); err != nil || !reflect.DeepEqual(w, exampleWelcome()) {
-		t.Errorf("handshake reply: got %+v, %v; want the example reply. %s", w, err, versionRule)
+		t.Errorf("handshake reply: got %+v, %v; want the example reply. %s", w, err, versioningAdvice)
 	}
 	if f := goldenFrame(t, "keep_alive"); f.Kind != KindKeepAlive || len(f.Payload) > 0 {
-		t.Errorf("keep-alive: got %+v, want a frame without payload. %s", f, versionRule)
+		t.Errorf("keep-alive: got %+v, want a frame without payload. %s", f, versioningAdvice)
 	}
 }
 
@@ -177,7 +177,7 @@ func goldenFrame(t *testing.T, name string) Frame {
 	}
 	frame, err := NewReader(bytes.NewReader(raw), transport.FrameBytesLimit).Next()
 	if err != nil {
-		t.Fatalf("%s: %v; %s", name, err, versionRule)
+		t.Fatalf("%s: %v; %s", name, err, versioningAdvice)
 	}
 	return frame
 }

@@ -37,38 +37,38 @@ func TestVersionNegotiation(t *testing.T) {
 
 // The Head of a handshake (its version and feature fields) must be decodable in every protocol version, so that a node
 // can report a version mismatch.
-func TestHandshakeOfOtherVersions(t *testing.T) {
+func TestHandshakeHeadIsDecodableInEveryVersion(t *testing.T) {
 	for golden, want := range map[string]uint64{
 		"hello_of_protocol_2.golden": 2, "welcome_of_protocol_2.golden": 2,
 		"hello_of_protocol_3.golden": 3, "welcome_of_protocol_3.golden": 3,
 	} {
-		head, err := headOf(t, filepath.Join("testdata", golden))
+		head, err := readGoldenHead(t, filepath.Join("testdata", golden))
 		if err != nil || head != (Head{Protocol: want, ProtocolMin: want}) || head.Readable() {
 			t.Errorf("%s: got %+v, %v, want protocol %d, marked unreadable", golden, head, err, want)
 		}
 	}
-	incompatible := Head{Protocol: ProtocolVersion + 9, ProtocolMin: ProtocolVersion + 1, Required: 1, Optional: 2}
-	unknown := append(incompatible.appendTo(nil), byte(transport.RefusedVersion), 0xff, 0xff)
-	if got, err := DecodeHello(unknown); err != nil || !reflect.DeepEqual(got, Hello{Head: incompatible}) {
+	incompatibleHead := Head{Protocol: ProtocolVersion + 9, ProtocolMin: ProtocolVersion + 1, Required: 1, Optional: 2}
+	unknownVersionBytes := append(incompatibleHead.appendTo(nil), byte(transport.RefusedVersion), 0xff, 0xff)
+	if got, err := DecodeHello(unknownVersionBytes); err != nil || !reflect.DeepEqual(got, Hello{Head: incompatibleHead}) {
 		t.Errorf("hello of an unknown version: got %+v, %v; want only the Head", got, err)
 	}
-	want := Welcome{Head: incompatible, Refusal: transport.RefusedVersion}
-	if got, err := DecodeWelcome(unknown); err != nil || !reflect.DeepEqual(got, want) {
+	want := Welcome{Head: incompatibleHead, Refusal: transport.RefusedVersion}
+	if got, err := DecodeWelcome(unknownVersionBytes); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("reply of an unknown version: got %+v, %v; want only the Head and the refusal reason", got, err)
 	}
-	compatible := Head{Protocol: ProtocolVersion + 1, ProtocolMin: ProtocolVersion}
-	hello := Hello{Head: compatible, From: 1, To: 2, Cluster: "c"}
+	compatibleHead := Head{Protocol: ProtocolVersion + 1, ProtocolMin: ProtocolVersion}
+	hello := Hello{Head: compatibleHead, From: 1, To: 2, Cluster: "c"}
 	if got, err := DecodeHello(append(hello.Append(nil), "more"...)); err != nil || !reflect.DeepEqual(got, hello) {
 		t.Errorf("hello of a later, compatible version: got %+v, %v, want %+v", got, err, hello)
 	}
-	welcome := Welcome{Head: compatible, Node: 2, Cluster: "c"}
+	welcome := Welcome{Head: compatibleHead, Node: 2, Cluster: "c"}
 	if got, err := DecodeWelcome(append(welcome.Append(nil), "more"...)); err != nil || !reflect.DeepEqual(got, welcome) {
 		t.Errorf("reply of a later, compatible version: got %+v, %v, want %+v", got, err, welcome)
 	}
 }
 
 // A handshake of protocol 4 is still accepted. It lacks the cluster information in the Standing field.
-func TestHandshakeOfProtocol4(t *testing.T) {
+func TestProtocol4HandshakeIsAccepted(t *testing.T) {
 	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_4").Payload)
 	if want := exampleHello(); err != nil || hello.Protocol != 4 || hello.Cluster != want.Cluster ||
 		hello.Address != want.Address || hello.Standing != (transport.Standing{}) {
@@ -82,7 +82,7 @@ func TestHandshakeOfProtocol4(t *testing.T) {
 }
 
 // A handshake of protocol 5 lacks the state machine name and the address list.
-func TestHandshakeOfProtocol5(t *testing.T) {
+func TestProtocol5HandshakeIsAccepted(t *testing.T) {
 	want := exampleHello().Standing
 	want.Machine, want.Addresses = "", ""
 	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_5").Payload)

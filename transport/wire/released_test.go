@@ -4,7 +4,7 @@ import "testing"
 
 // The golden files of protocol 6 contain the handshake of release ea6dfe55. Unlike hello.golden and welcome.golden,
 // they are never rewritten.
-func TestHandshakeOfProtocol6(t *testing.T) {
+func TestProtocol6HandshakeIsAccepted(t *testing.T) {
 	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_6").Payload)
 	if err != nil || hello.Protocol != 6 || hello.Machine == "" || hello.Standing != exampleHello().Standing {
 		t.Errorf("hello: got %+v, %v; want protocol 6 with the example's cluster information", hello, err)

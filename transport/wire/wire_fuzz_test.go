@@ -14,7 +14,7 @@ import (
 // the code that runs after checksum verification. An accepted frame must re-encode to the same bytes.
 func FuzzFrames(f *testing.F) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
-		m := example(kind)
+		m := exampleMessage(kind)
 		f.Add(AppendFrame(nil, KindMessages, AppendMessage(nil, &m)), uint8(0))
 	}
 	f.Add(AppendFrame(nil, KindHello, exampleHello().Append(nil)), uint8(0))
@@ -22,12 +22,12 @@ func FuzzFrames(f *testing.F) {
 	truncated := AppendFrame(nil, KindMessages, make([]byte, 5000))
 	truncated[6] = 3 // declares a length of at least 196,608 bytes
 	f.Add(truncated, uint8(1))
-	f.Fuzz(func(t *testing.T, stream []byte, step uint8) {
-		if frames := readFrames(t, stream, int(step)); len(frames) > 0 && !bytes.HasPrefix(stream, join(frames)) {
+	f.Fuzz(func(t *testing.T, stream []byte, readSize uint8) {
+		if frames := readFrames(t, stream, int(readSize)); len(frames) > 0 && !bytes.HasPrefix(stream, encodeFrames(frames)) {
 			t.Errorf("%d accepted frames re-encode to different bytes", len(frames))
 		}
-		fixed := fixChecksums(stream)
-		for _, frame := range readFrames(t, fixed, int(step)) {
+		fixedStream := fixChecksums(stream)
+		for _, frame := range readFrames(t, fixedStream, int(readSize)) {
 			if frame.Kind == KindMessages {
 				checkPayload(t, frame.Payload)
 			}
@@ -36,17 +36,17 @@ func FuzzFrames(f *testing.F) {
 }
 
 // readFrames reads the stream in reads of at most step bytes, and checks the reader's memory use.
-func readFrames(t *testing.T, stream []byte, step int) (frames []Frame) {
-	if step == 0 {
-		step = len(stream) + 1
+func readFrames(t *testing.T, stream []byte, readSize int) (frames []Frame) {
+	if readSize == 0 {
+		readSize = len(stream) + 1
 	}
-	maximum := 0
-	allocation.AtMost(t, framesLimit(stream), func() {
+	maxBufferBytes := 0
+	allocation.AtMost(t, frameAllocationLimit(stream), func() {
 		frames = nil
-		r := NewReader(&stepReader{data: stream, step: step}, transport.FrameBytesLimit)
+		r := NewReader(&stepReader{data: stream, step: readSize}, transport.FrameBytesLimit)
 		for {
 			frame, err := r.Next()
-			maximum = max(maximum, cap(r.chunk))
+			maxBufferBytes = max(maxBufferBytes, cap(r.chunk))
 			if err != nil {
 				return
 			}
@@ -54,21 +54,21 @@ func readFrames(t *testing.T, stream []byte, step int) (frames []Frame) {
 			frames = append(frames, frame)
 		}
 	})
-	if limit := 2*len(stream) + allocation.Slack; maximum > limit {
-		t.Errorf("the reader's buffer has %d bytes for a stream of %d bytes, want at most %d", maximum, len(stream), limit)
+	if limit := 2*len(stream) + allocation.Slack; maxBufferBytes > limit {
+		t.Errorf("the reader's buffer has %d bytes for a stream of %d bytes, want at most %d", maxBufferBytes, len(stream), limit)
 	}
 	return frames
 }
 
-// framesLimit returns the maximum number of bytes that reading a stream may allocate. The reader's current buffer is at
+// frameAllocationLimit returns the maximum number of bytes that reading a stream may allocate. The reader's current buffer is at
 // most twice the bytes received, and each earlier buffer is half the size of the next. The test itself allocates the
 // frames' slice headers.
-func framesLimit(stream []byte) int {
+func frameAllocationLimit(stream []byte) int {
 	const frameBytes = 5 * 40 / HeaderBytes
 	return (4+frameBytes)*len(stream) + 2*allocation.Slack
 }
 
-func join(frames []Frame) (stream []byte) {
+func encodeFrames(frames []Frame) (stream []byte) {
 	for _, f := range frames {
 		stream = AppendFrame(stream, f.Kind, f.Payload)
 	}
@@ -77,8 +77,8 @@ func join(frames []Frame) (stream []byte) {
 
 // fixChecksums returns a copy of the stream with correct checksums.
 func fixChecksums(stream []byte) []byte {
-	fixed := bytes.Clone(stream)
-	for rest := fixed; len(rest) >= HeaderBytes; {
+	fixedStream := bytes.Clone(stream)
+	for rest := fixedStream; len(rest) >= HeaderBytes; {
 		h, err := parseHeader(rest, transport.FrameBytesLimit)
 		if err != nil || HeaderBytes+h.length > len(rest) {
 			break
@@ -87,13 +87,13 @@ func fixChecksums(stream []byte) []byte {
 		putHeader(h.kind, frame, h.length, nil)
 		rest = rest[len(frame):]
 	}
-	return fixed
+	return fixedStream
 }
 
 // FuzzMessages decodes arbitrary bytes as messages. Every decoded message must survive a round trip.
 func FuzzMessages(f *testing.F) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
-		for _, m := range []raft.Message{example(kind), fullMessage(kind), zeroMessage(kind)} {
+		for _, m := range []raft.Message{exampleMessage(kind), fullMessage(kind), zeroMessage(kind)} {
 			f.Add(AppendMessage(nil, &m))
 		}
 	}
@@ -106,7 +106,7 @@ func checkPayload(t *testing.T, payload []byte) {
 		var m raft.Message
 		var rest []byte
 		var err error
-		allocation.AtMost(t, messageLimit(payload), func() { rest, err = DecodeMessage(payload, &m) })
+		allocation.AtMost(t, messageAllocationLimit(payload), func() { rest, err = DecodeMessage(payload, &m) })
 		if err != nil {
 			return
 		}
@@ -118,9 +118,9 @@ func checkPayload(t *testing.T, payload []byte) {
 	}
 }
 
-// messageLimit returns the maximum number of bytes that decoding a message may allocate: twice the message's size. As
+// messageAllocationLimit returns the maximum number of bytes that decoding a message may allocate: twice the message's size. As
 // for queue limits, the size is the data plus raft.EntryOverheadBytes per entry.
-func messageLimit(payload []byte) int {
+func messageAllocationLimit(payload []byte) int {
 	const entryBytesMin = 3
 	entries := min(len(payload)/entryBytesMin, raft.MessageEntriesLimit)
 	return 2*(len(payload)+entries*raft.EntryOverheadBytes) + allocation.Slack
@@ -139,15 +139,15 @@ func FuzzGreetings(f *testing.F) {
 		allocation.AtMost(t, 2*len(src)+allocation.Slack, func() { h, err = DecodeHello(src) })
 		if err == nil && h.Readable() {
 			encoded := h.Append(nil)
-			if again, err := DecodeHello(encoded); err != nil || !reflect.DeepEqual(again, h) || len(encoded) > len(src) {
-				t.Errorf("round trip of hello %+v: got %+v, %v", h, again, err)
+			if redecoded, err := DecodeHello(encoded); err != nil || !reflect.DeepEqual(redecoded, h) || len(encoded) > len(src) {
+				t.Errorf("round trip of hello %+v: got %+v, %v", h, redecoded, err)
 			}
 		}
 		allocation.AtMost(t, 2*len(src)+allocation.Slack, func() { w, err = DecodeWelcome(src) })
 		if err == nil && w.Readable() {
 			encoded := w.Append(nil)
-			if again, err := DecodeWelcome(encoded); err != nil || !reflect.DeepEqual(again, w) || len(encoded) > len(src) {
-				t.Errorf("round trip of handshake reply %+v: got %+v, %v", w, again, err)
+			if redecoded, err := DecodeWelcome(encoded); err != nil || !reflect.DeepEqual(redecoded, w) || len(encoded) > len(src) {
+				t.Errorf("round trip of handshake reply %+v: got %+v, %v", w, redecoded, err)
 			}
 		}
 	})
@@ -165,10 +165,10 @@ func checkRoundTrip(t *testing.T, m raft.Message) {
 	if m.Span.Encoded != nil && len(m.Span.Entries) > len(m.Span.Encoded) {
 		t.Errorf("decoded %d entries from %d bytes", len(m.Span.Entries), len(m.Span.Encoded))
 	}
-	var again raft.Message
-	rest, err := DecodeMessage(AppendMessage(nil, &m), &again)
-	if err != nil || len(rest) != 0 || !reflect.DeepEqual(again, m) {
-		t.Errorf("round trip of %+v: got %+v, %d trailing bytes and error %v", m, again, len(rest), err)
+	var redecoded raft.Message
+	rest, err := DecodeMessage(AppendMessage(nil, &m), &redecoded)
+	if err != nil || len(rest) != 0 || !reflect.DeepEqual(redecoded, m) {
+		t.Errorf("round trip of %+v: got %+v, %d trailing bytes and error %v", m, redecoded, len(rest), err)
 	}
 }
 
@@ -194,7 +194,7 @@ func FuzzRoundTrip(f *testing.F) {
 			}
 			m.Span.Entries = append(m.Span.Entries, entry)
 		}
-		want := decoded(m)
+		want := withEncodedSpan(m)
 		for _, threshold := range []int{1, 1 << 30} {
 			enc := Encoder{SharedBytesMin: threshold}
 			enc.Reset()

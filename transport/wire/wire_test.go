@@ -20,8 +20,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-// example returns a message of the given kind, with the fields that the kind uses.
-func example(kind raft.MessageKind) raft.Message {
+// exampleMessage returns a message of the given kind, with the fields that the kind uses.
+func exampleMessage(kind raft.MessageKind) raft.Message {
 	m := raft.Message{Kind: kind, From: 1, To: 300, Term: 7}
 	switch kind {
 	case raft.MsgPreVote, raft.MsgVote:
@@ -56,21 +56,21 @@ func example(kind raft.MessageKind) raft.Message {
 }
 
 func exampleChunk() *raft.Chunk {
-	joint := raft.Configuration{LastID: 300, Members: []raft.Member{
+	jointConfig := raft.Configuration{LastID: 300, Members: []raft.Member{
 		{ID: 1, Voter: true, Outgoing: true, Priority: 2, Address: "127.0.0.1:7001"},
 		{ID: 2, Outgoing: true},
 		{ID: 300, Voter: true},
 		{ID: 301, Learner: true, Address: "[::1]:7301"},
 	}}
-	joint.LastID = 310
+	jointConfig.LastID = 310
 	return &raft.Chunk{
-		Snapshot: raft.Snapshot{Last: raft.EntryID{Term: 6, Index: 70_000}, Configuration: joint, ConfigurationIndex: 69_000},
+		Snapshot: raft.Snapshot{Last: raft.EntryID{Term: 6, Index: 70_000}, Configuration: jointConfig, ConfigurationIndex: 69_000},
 		Offset:   1 << 20, Done: true,
 	}
 }
 
-// decoded returns m as the decoder would: with Span.Encoded set.
-func decoded(m raft.Message) raft.Message {
+// withEncodedSpan returns m as the decoder would: with Span.Encoded set.
+func withEncodedSpan(m raft.Message) raft.Message {
 	if len(m.Span.Entries) > 0 {
 		m.Span.Encoded = raft.AppendEntries(nil, m.Span.Entries)
 	}
@@ -79,8 +79,8 @@ func decoded(m raft.Message) raft.Message {
 
 func TestMessagesOfEachKindRoundTrip(t *testing.T) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
-		want := decoded(example(kind))
-		for _, m := range []raft.Message{want, example(kind)} {
+		want := withEncodedSpan(exampleMessage(kind))
+		for _, m := range []raft.Message{want, exampleMessage(kind)} {
 			src := AppendMessage(nil, &m)
 			if len(src) > SizeBound(&m) {
 				t.Errorf("%v: SizeBound = %d, want at least %d", kind, SizeBound(&m), len(src))
@@ -138,16 +138,16 @@ func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 	if got, err := DecodeWelcome(src); err != nil || !reflect.DeepEqual(got, welcome) {
 		t.Errorf("handshake reply: got %+v, %v, want %+v", got, err, welcome)
 	}
-	longest := Hello{
+	longestHello := Hello{
 		Head: Head{Protocol: 1<<64 - 1, ProtocolMin: 1<<64 - 1, Required: 1<<64 - 1, Optional: 1<<64 - 1},
 		From: 1<<64 - 1, To: 1<<64 - 1, Previous: welcome.Previous, Cluster: welcome.Cluster, Address: welcome.Address,
 	}
-	if n := len(longest.Append(nil)); n > HelloBytesMax {
+	if n := len(longestHello.Append(nil)); n > HelloBytesMax {
 		t.Errorf("hello takes %d bytes, want at most %d", n, HelloBytesMax)
 	}
-	longest.Head, longest.Previous = OwnHead(), append(longest.Previous, 0)
-	if _, err := DecodeHello(longest.Append(nil)); !errors.Is(err, ErrFormat) {
-		t.Errorf("hello with %d previous nonces: got %v, want %v", len(longest.Previous), err, ErrFormat)
+	longestHello.Head, longestHello.Previous = OwnHead(), append(longestHello.Previous, 0)
+	if _, err := DecodeHello(longestHello.Append(nil)); !errors.Is(err, ErrFormat) {
+		t.Errorf("hello with %d previous nonces: got %v, want %v", len(longestHello.Previous), err, ErrFormat)
 	}
 	welcome.Address += "y"
 	if _, err := DecodeWelcome(welcome.Append(nil)); !errors.Is(err, ErrFormat) {
@@ -168,8 +168,8 @@ func exampleHead() Head {
 	return Head{Protocol: ProtocolVersion, ProtocolMin: ProtocolMin - 1, Optional: 1 << 40}
 }
 
-// headOf decodes the handshake in a golden file, and returns its head.
-func headOf(t *testing.T, path string) (Head, error) {
+// readGoldenHead decodes the handshake in a golden file, and returns its head.
+func readGoldenHead(t *testing.T, path string) (Head, error) {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -194,21 +194,21 @@ func headOf(t *testing.T, path string) (Head, error) {
 func TestEncoderSharesLongSpansAndCopiesShortOnes(t *testing.T) {
 	var enc Encoder
 	enc.Reset()
-	long := example(raft.MsgAppend)
-	long.Span.Entries[1].Data = bytes.Repeat([]byte("x"), 5000)
-	long = decoded(long)
-	short := decoded(example(raft.MsgAppend))
-	want := []raft.Message{short, long, short, long, long}
+	longAppend := exampleMessage(raft.MsgAppend)
+	longAppend.Span.Entries[1].Data = bytes.Repeat([]byte("x"), 5000)
+	longAppend = withEncodedSpan(longAppend)
+	shortAppend := withEncodedSpan(exampleMessage(raft.MsgAppend))
+	want := []raft.Message{shortAppend, longAppend, shortAppend, longAppend, longAppend}
 	for i := range want {
 		enc.Add(&want[i])
 	}
 	length := enc.Bytes()
 	frame := enc.Frame()
-	if &frame[1][0] != &long.Span.Encoded[0] {
+	if &frame[1][0] != &longAppend.Span.Encoded[0] {
 		t.Error("the encoder copied the encoded entries of a long span, want them shared")
 	}
-	if got, slices := len(bytes.Join(frame, nil)), len(frame); got != length || slices != 7 {
-		t.Errorf("got a frame of %d bytes in %d slices, want %d bytes in 7 slices", got, slices, length)
+	if got, sliceCount := len(bytes.Join(frame, nil)), len(frame); got != length || sliceCount != 7 {
+		t.Errorf("got a frame of %d bytes in %d slices, want %d bytes in 7 slices", got, sliceCount, length)
 	}
 	for name, src := range map[string]io.Reader{
 		"whole":  bytes.NewReader(bytes.Join(frame, nil)),
@@ -249,7 +249,7 @@ func TestReaderKeepsRetainedFramesIntact(t *testing.T) {
 	}
 	for _, step := range []int{1 << 30, 1000} {
 		r := NewReader(&stepReader{data: stream, step: step}, 2<<20)
-		var kept []Frame
+		var retainedFrames []Frame
 		for round := range rounds {
 			for i, size := range sizes {
 				f, err := r.Next()
@@ -261,14 +261,14 @@ func TestReaderKeepsRetainedFramesIntact(t *testing.T) {
 				}
 				if i%3 != 1 {
 					r.Retain()
-					kept = append(kept, f)
+					retainedFrames = append(retainedFrames, f)
 				}
 			}
 		}
 		if _, err := r.Next(); !errors.Is(err, io.EOF) {
 			t.Errorf("at the end of the stream: got %v, want io.EOF", err)
 		}
-		for n, f := range kept {
+		for n, f := range retainedFrames {
 			if len(f.Payload) > 0 && f.Payload[0] != f.Payload[len(f.Payload)-1] {
 				t.Fatalf("retained frame %d was overwritten", n)
 			}
@@ -312,14 +312,14 @@ func TestReaderReusesBufferIfNoFrameIsRetained(t *testing.T) {
 // Large frames that the receiver retains, such as those from a busy leader, use little more memory than their size.
 func TestRetainedLargeFramesWasteLittleMemory(t *testing.T) {
 	const count = 100
-	for _, longest := range []int{100_000, 1 << 20} {
+	for _, maxFrameBytes := range []int{100_000, 1 << 20} {
 		random := rand.New(rand.NewPCG(1, 2))
 		var frames []byte
 		for range count {
-			frames = AppendFrame(frames, KindMessages, make([]byte, longest/2+random.IntN(longest/2)))
+			frames = AppendFrame(frames, KindMessages, make([]byte, maxFrameBytes/2+random.IntN(maxFrameBytes/2)))
 		}
 		allocation.AtMost(t, len(frames)*5/4, func() {
-			r := NewReader(bytes.NewReader(frames), longest)
+			r := NewReader(bytes.NewReader(frames), maxFrameBytes)
 			for range count {
 				if _, err := r.Next(); err != nil {
 					t.Fatal(err)
@@ -331,28 +331,28 @@ func TestRetainedLargeFramesWasteLittleMemory(t *testing.T) {
 }
 
 func TestReaderRefusesBadFrames(t *testing.T) {
-	good := AppendFrame(nil, KindMessages, []byte("payload"))
-	flip := func(at int) []byte {
-		bad := bytes.Clone(good)
-		bad[at] ^= 0x10
-		return bad
+	validFrame := AppendFrame(nil, KindMessages, []byte("payload"))
+	flipBit := func(offset int) []byte {
+		corruptFrame := bytes.Clone(validFrame)
+		corruptFrame[offset] ^= 0x10
+		return corruptFrame
 	}
-	for at := range good {
-		_, err := NewReader(bytes.NewReader(flip(at)), 1<<20).Next()
+	for offset := range validFrame {
+		_, err := NewReader(bytes.NewReader(flipBit(offset)), 1<<20).Next()
 		want := ErrFormat
-		if at == 2 {
+		if offset == 2 {
 			want = ErrVersion
 		}
 		if !errors.Is(err, want) && !errors.Is(err, io.ErrUnexpectedEOF) {
-			t.Errorf("bit flipped in byte %d: got %v, want %v", at, err, want)
+			t.Errorf("bit flipped in byte %d: got %v, want %v", offset, err, want)
 		}
 	}
-	if _, err := NewReader(bytes.NewReader(good), 6).Next(); !errors.Is(err, ErrFormat) {
+	if _, err := NewReader(bytes.NewReader(validFrame), 6).Next(); !errors.Is(err, ErrFormat) {
 		t.Errorf("frame above the size limit: got %v, want %v", err, ErrFormat)
 	}
-	for n := 1; n < len(good); n++ {
-		if _, err := NewReader(bytes.NewReader(good[:n]), 1<<20).Next(); !errors.Is(err, io.ErrUnexpectedEOF) {
-			t.Errorf("frame truncated to %d of %d bytes: got %v, want io.ErrUnexpectedEOF", n, len(good), err)
+	for n := 1; n < len(validFrame); n++ {
+		if _, err := NewReader(bytes.NewReader(validFrame[:n]), 1<<20).Next(); !errors.Is(err, io.ErrUnexpectedEOF) {
+			t.Errorf("frame truncated to %d of %d bytes: got %v, want io.ErrUnexpectedEOF", n, len(validFrame), err)
 		}
 	}
 }

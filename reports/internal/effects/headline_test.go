@@ -8,19 +8,19 @@ import (
 )
 
 func TestHeadlineNamesVariedSettings(t *testing.T) {
-	const transport, titlePrefix = "transport=tcp,quic",
+	const transportAxis, titlePrefix = "transport=tcp,quic",
 		"With a 10 ms round trip, pipelining or batching raises throughput "
-	limits := []string{"inflight_messages_max=1,64", "message_entries_max=1,256", transport}
-	switches := []string{transport, "pipelining=on,off", "batching=on,off"}
+	limitAxes := []string{"inflight_messages_max=1,64", "message_entries_max=1,256", transportAxis}
+	switchAxes := []string{transportAxis, "pipelining=on,off", "batching=on,off"}
 	for name, c := range map[string]struct {
 		matrix      reporttest.Matrix
 		title, lead string
 	}{
-		"limits": {reporttest.Matrix{Axes: limits, Runs: 3}, titlePrefix + "21 to 30 times",
+		"limits": {reporttest.Matrix{Axes: limitAxes, Runs: 3}, titlePrefix + "21 to 30 times",
 			"TCP or QUIC changes it by less than 10%."},
-		"switches": {reporttest.Matrix{Axes: switches, Runs: 3}, titlePrefix + "21 to 30 times", "less than 10%."},
+		"switches": {reporttest.Matrix{Axes: switchAxes, Runs: 3}, titlePrefix + "21 to 30 times", "less than 10%."},
 		"round trip as an axis": {
-			reporttest.Matrix{Axes: append([]string{"rtt=0,10ms"}, switches...), Runs: 3}, titlePrefix + "21 to 30 times",
+			reporttest.Matrix{Axes: append([]string{"rtt=0,10ms"}, switchAxes...), Runs: 3}, titlePrefix + "21 to 30 times",
 			"With no added round trip, batching or pipelining raises it 4 to 8",
 		},
 		"round trip alone": {
@@ -28,17 +28,17 @@ func TestHeadlineNamesVariedSettings(t *testing.T) {
 			"Increasing round trip from 0 to 10ms lowers throughput 12 times", "",
 		},
 		"one run": {
-			reporttest.Matrix{Axes: switches, Runs: 1}, "(unconfirmed: one run per arm)", "unconfirmed",
+			reporttest.Matrix{Axes: switchAxes, Runs: 1}, "(unconfirmed: one run per arm)", "unconfirmed",
 		},
 		"no effect": {
-			reporttest.Matrix{Axes: []string{transport}, Runs: 5}, "the cluster commits 2500 ops/s (32 clients, 128 B)",
+			reporttest.Matrix{Axes: []string{transportAxis}, Runs: 5}, "the cluster commits 2500 ops/s (32 clients, 128 B)",
 			"TCP or QUIC changes throughput by less than 10%.",
 		},
 		"missing arm": {
-			reporttest.Matrix{Axes: switches[1:], Runs: 3, Without: "pipelining=off,batching=on"},
+			reporttest.Matrix{Axes: switchAxes[1:], Runs: 3, Without: "pipelining=off,batching=on"},
 			"times without batching", "",
 		},
-		"overload": {reporttest.Matrix{Axes: switches, Runs: 3, Offered: 1000}, "raises throughput at least 12 times", ""},
+		"overload": {reporttest.Matrix{Axes: switchAxes, Runs: 3, Offered: 1000}, "raises throughput at least 12 times", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -78,14 +78,14 @@ func TestOverloadedArmShowsLatencyAsLowerBound(t *testing.T) {
 }
 
 func TestUnusualMatricesRenderCleanly(t *testing.T) {
-	const eightLevels, switches = "=1,2,4,8,16,32,64,128", "batching=on,off"
+	const eightLevels, batchingAxis = "=1,2,4,8,16,32,64,128", "batching=on,off"
 	for name, m := range map[string]reporttest.Matrix{
 		"one level":        {Axes: []string{"transport=tcp"}, Runs: 3},
 		"64 noisy arms":    {Axes: []string{"keys" + eightLevels, "payload" + eightLevels}, Runs: 2, Noise: .3},
 		"two noisy runs":   {Axes: []string{"keys=1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16"}, Runs: 2, Noise: .9},
-		"missing arm":      {Axes: []string{switches, "pipelining=on,off"}, Runs: 3, Without: "batching=on,pipelining=off"},
-		"all overloaded":   {Axes: []string{switches}, Runs: 3, Offered: 1e6},
-		"hostile values":   {Axes: []string{"log=<script>x,a*b,[x](y),\x1b[2J", "pipelining=on,off", switches}, Runs: 3},
+		"missing arm":      {Axes: []string{batchingAxis, "pipelining=on,off"}, Runs: 3, Without: "batching=on,pipelining=off"},
+		"all overloaded":   {Axes: []string{batchingAxis}, Runs: 3, Offered: 1e6},
+		"hostile values":   {Axes: []string{"log=<script>x,a*b,[x](y),\x1b[2J", "pipelining=on,off", batchingAxis}, Runs: 3},
 		"hostile key":      {Axes: []string{"<i>%s=a*b,c*d"}, Runs: 1},
 		"odd numbers":      {Axes: []string{"rtt=-1,1e308,0x10"}, Runs: 2},
 		"names as numbers": {Axes: []string{"a=nan,infinity,%", "b=1,2"}, Runs: 2},

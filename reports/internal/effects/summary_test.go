@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// withP99 sets the p99 of each run of an arm, in milliseconds, and sets p50 to about 1 ms.
-func withP99(a *result.Arm, ms ...float64) {
+// setRunP99s sets the p99 of each run of an arm, in milliseconds, and sets p50 to about 1 ms.
+func setRunP99s(a *result.Arm, ms ...float64) {
 	for i := range a.SteadyRuns {
 		q := &a.SteadyRuns[i].ResponseUs
 		q.P50, q.P99 = new(1000+float64(i)), new(1000*ms[i])
@@ -21,13 +21,13 @@ func withP99(a *result.Arm, ms ...float64) {
 
 func TestOnlyProvenEquivalenceIsClaimed(t *testing.T) {
 	t.Parallel()
-	runs := map[string][]float64{
+	p99MsByArm := map[string][]float64{
 		"log=best": {1.19, 1.2, 1.21}, "log=same": {1.2, 1.21, 1.22}, "log=noisy": {2.3, 30.1, 2.8},
 		"log=far": {3, 11.8, 46.4}, "log=worse": {50, 51, 52},
 	}
 	m := reporttest.Matrix{
 		Axes: []string{"log=best,same,noisy,far,worse"}, Runs: 3, Offered: 1000,
-		Edit: func(a *result.Arm) { withP99(a, runs[a.Name]...) },
+		Edit: func(a *result.Arm) { setRunP99s(a, p99MsByArm[a.Name]...) },
 	}
 	dir := reporttest.Write(t, m.Write)
 	stored, err := result.Open(dir)
@@ -47,16 +47,16 @@ func TestOnlyProvenEquivalenceIsClaimed(t *testing.T) {
 	}
 }
 
-func TestSummaryOfTransportsByLoss(t *testing.T) {
-	const lossless = "with no added loss: TCP is equivalent to TLS ×1.00 and QUIC ×1.00; TLS is equivalent to QUIC\n"
+func TestSummaryComparesTransportsPerLossRate(t *testing.T) {
+	const losslessSummary = "with no added loss: TCP is equivalent to TLS ×1.00 and QUIC ×1.00; TLS is equivalent to QUIC\n"
 	for placement, want := range map[string]string{
-		"netns": "  p50 latency " + lossless +
+		"netns": "  p50 latency " + losslessSummary +
 			"  p50 latency with loss 1%: TCP is equivalent to TLS ×1.00 and QUIC ×1.00; TLS is equivalent to QUIC\n" +
-			"  p99 latency " + lossless +
+			"  p99 latency " + losslessSummary +
 			"  p99 latency with loss 1%: QUIC beats TCP ×2.00 and TLS ×2.00; TCP is equivalent to TLS\n",
-		"process": "  p50 latency " + lossless +
+		"process": "  p50 latency " + losslessSummary +
 			"  p50 latency with loss 1%: not comparable, because TCP's loss is modeled\n" +
-			"  p99 latency " + lossless +
+			"  p99 latency " + losslessSummary +
 			"  p99 latency with loss 1%: not comparable, because TCP's loss is modeled\n",
 	} {
 		t.Run(placement, func(t *testing.T) {
@@ -65,11 +65,11 @@ func TestSummaryOfTransportsByLoss(t *testing.T) {
 			m.Edit = func(a *result.Arm) {
 				_, values := analysis.Axes(a.Name)
 				a.Config["placement"], a.Config["transport"] = placement, values[1]
-				withP99(a, 20, 20.1, 20.2)
+				setRunP99s(a, 20, 20.1, 20.2)
 				if values[0] == "1%" {
 					a.Config["link"] = map[string]any{"delay": "5ms", "loss": .01}
 					if values[1] != "quic" {
-						withP99(a, 40, 40.2, 40.4)
+						setRunP99s(a, 40, 40.2, 40.4)
 					}
 				}
 			}

@@ -17,10 +17,10 @@ func newTrials(arms ...outages) *Trials {
 	s := &model.Study{Result: &result.Result{}, Kinds: []string{result.KindLeaderKill, result.KindFollowerSlow, "meteor"}}
 	for i, byKind := range arms {
 		a := &model.Arm{Label: []string{"tcp", "quic"}[i], Trials: map[string][]result.Trial{}}
-		for kind, all := range byKind {
-			for at, ms := range all {
+		for kind, outagesMs := range byKind {
+			for trialIndex, ms := range outagesMs {
 				a.Trials[kind] = append(a.Trials[kind],
-					result.Trial{Kind: kind, Trial: at + 1, OutageMs: ms, DetectUs: int64(900 * ms)})
+					result.Trial{Kind: kind, Trial: trialIndex + 1, OutageMs: ms, DetectUs: int64(900 * ms)})
 			}
 		}
 		s.Arms = append(s.Arms, a)
@@ -35,12 +35,12 @@ func outagesWithMedian(ms float64) []float64 {
 
 // Every number in a title belongs to some arm, and the title mentions only faults that were injected.
 func TestTitleStatesMedianOutageOfEachArm(t *testing.T) {
-	const kill, slow, start = result.KindLeaderKill, result.KindFollowerSlow, "kill the leader, and the median outage is "
+	const kill, slow, killPrefix = result.KindLeaderKill, result.KindFollowerSlow, "kill the leader, and the median outage is "
 	for want, arms := range map[string][]outages{
-		start + "206 ms":                                {{kill: outagesWithMedian(206)}},
-		start + "60 to 217 ms":                          {{kill: outagesWithMedian(217)}, {kill: outagesWithMedian(60)}},
-		start + "217 ms (TCP)":                          {{kill: outagesWithMedian(217)}, {}},
-		start + "190 ms to 2.1 s (n = 1)":               {{kill: {180, 200}}, {kill: {2100}}},
+		killPrefix + "206 ms":                           {{kill: outagesWithMedian(206)}},
+		killPrefix + "60 to 217 ms":                     {{kill: outagesWithMedian(217)}, {kill: outagesWithMedian(60)}},
+		killPrefix + "217 ms (TCP)":                     {{kill: outagesWithMedian(217)}, {}},
+		killPrefix + "190 ms to 2.1 s (n = 1)":          {{kill: {180, 200}}, {kill: {2100}}},
 		"inject meteor, and the median outage is 20 ms": {{"meteor": outagesWithMedian(20)}},
 		"": {{}},
 		"the median outage is 9.0 to 206 ms across 2 fault types": {{kill: outagesWithMedian(206),
@@ -60,12 +60,12 @@ func TestTitleStatesMedianOutageOfEachArm(t *testing.T) {
 // an arm with disconnect hints.
 func TestLeadParagraphAttributesOutageToElectionTimeout(t *testing.T) {
 	const kill, want = result.KindLeaderKill, "The election timeout, a setting, accounts for 90% of the outage "
-	hinted := newTrials(outages{kill: outagesWithMedian(217)}, outages{kill: outagesWithMedian(18)})
-	hinted.Arms[1].Config = map[string]any{"system": "raftmark", "raft": map[string]any{"disconnect_hints": true}}
-	several := newTrials(outages{kill: outagesWithMedian(217), result.KindFollowerSlow: outagesWithMedian(9)})
-	for end, s := range map[string]*Trials{"without hints.": hinted, "after leader-kill.": several} {
-		if got := s.Opening().Lead[0]; got != want+end {
-			t.Errorf("got %q, want %q", got, want+end)
+	withHintsArm := newTrials(outages{kill: outagesWithMedian(217)}, outages{kill: outagesWithMedian(18)})
+	withHintsArm.Arms[1].Config = map[string]any{"system": "raftmark", "raft": map[string]any{"disconnect_hints": true}}
+	withTwoFaults := newTrials(outages{kill: outagesWithMedian(217), result.KindFollowerSlow: outagesWithMedian(9)})
+	for suffix, s := range map[string]*Trials{"without hints.": withHintsArm, "after leader-kill.": withTwoFaults} {
+		if got := s.Opening().Lead[0]; got != want+suffix {
+			t.Errorf("got %q, want %q", got, want+suffix)
 		}
 	}
 }

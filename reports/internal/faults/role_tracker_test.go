@@ -9,13 +9,13 @@ import (
 // If an event kind were renamed only in the code that writes results, it would silently disappear from the diagrams.
 func TestRoleTrackerHandlesEveryEventKind(t *testing.T) {
 	for _, kind := range result.EventKinds() {
-		l := newRoleTracker([]result.Event{{Node: 1, TimeUs: 1, Kind: result.EventStart}}, 0, 10, 0)
-		if !l.take(&result.Event{Node: 1, TimeUs: 5, Kind: kind, Term: 2}) {
+		tracker := newRoleTracker([]result.Event{{Node: 1, TimeUs: 1, Kind: result.EventStart}}, 0, 10, 0)
+		if !tracker.take(&result.Event{Node: 1, TimeUs: 5, Kind: kind, Term: 2}) {
 			t.Errorf("the tracker does not handle event kind %q", kind)
 		}
 	}
-	l := newRoleTracker([]result.Event{{Node: 1, TimeUs: 1, Kind: result.EventStart}}, 0, 10, 0)
-	if l.take(&result.Event{Node: 1, TimeUs: 5, Kind: "another"}) {
+	tracker := newRoleTracker([]result.Event{{Node: 1, TimeUs: 1, Kind: result.EventStart}}, 0, 10, 0)
+	if tracker.take(&result.Event{Node: 1, TimeUs: 5, Kind: "another"}) {
 		t.Error("the tracker accepted an unknown event kind")
 	}
 }

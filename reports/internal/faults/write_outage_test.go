@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// storeKill writes a result with one leader kill at 1 s. Its stored outage of 300 ms ends with a read at 1.7 s.
-func storeKill(t *testing.T, readOutageMs float64, firstWriteUs int64, writesUs []int64) string {
+// writeLeaderKillResult writes a result with one leader kill at 1 s. Its stored outage of 300 ms ends with a read at 1.7 s.
+func writeLeaderKillResult(t *testing.T, readOutageMs float64, firstWriteUs int64, writesUs []int64) string {
 	t.Helper()
 	ms := 300.0
 	arm := result.Arm{Name: "system=mock", Faults: []result.FaultSummary{{
@@ -45,19 +45,19 @@ func storeKill(t *testing.T, readOutageMs float64, firstWriteUs int64, writesUs 
 // Earlier releases ended an outage at the first successful read. Opening such a result extends it to the first
 // write.
 func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
-	writes := []int64{0.9e6, 4e6, 4.9e6}
+	writeTimesUs := []int64{0.9e6, 4e6, 4.9e6}
 	for name, c := range map[string]struct {
-		dir    string
-		wantMs float64
-		code   result.FindingCode
-		shown  string
+		dir      string
+		wantMs   float64
+		code     result.FindingCode
+		wantText string
 	}{
-		"operations":            {storeKill(t, -1, 4e6, writes), 3100, finding.OutageCorrected, "3.10 s"},
-		"no hint in trials.csv": {storeKill(t, -1, 1.7e6, writes), 3100, finding.OutageCorrected, "3.10 s"},
-		"trials.csv":            {storeKill(t, -1, 4e6, nil), 2600, finding.OutageCorrectedBound, "2.60 s"},
-		"no later write":        {storeKill(t, -1, -1, []int64{2e6}), 3000, finding.OutageCorrectedBound, "3.00 s"},
-		"immaterial":            {storeKill(t, -1, 1.71e6, nil), 300, "", "300 ms"},
-		"current release":       {storeKill(t, 77, 4e6, writes), 300, "", "77.0 ms"},
+		"operations":            {writeLeaderKillResult(t, -1, 4e6, writeTimesUs), 3100, finding.OutageCorrected, "3.10 s"},
+		"no hint in trials.csv": {writeLeaderKillResult(t, -1, 1.7e6, writeTimesUs), 3100, finding.OutageCorrected, "3.10 s"},
+		"trials.csv":            {writeLeaderKillResult(t, -1, 4e6, nil), 2600, finding.OutageCorrectedBound, "2.60 s"},
+		"no later write":        {writeLeaderKillResult(t, -1, -1, []int64{2e6}), 3000, finding.OutageCorrectedBound, "3.00 s"},
+		"immaterial":            {writeLeaderKillResult(t, -1, 1.71e6, nil), 300, "", "300 ms"},
+		"current release":       {writeLeaderKillResult(t, 77, 4e6, writeTimesUs), 300, "", "77.0 ms"},
 	} {
 		r, err := result.Open(c.dir)
 		if err != nil {
@@ -67,9 +67,9 @@ func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 		for _, f := range r.Summary.Findings {
 			code += f.Code
 		}
-		if compared := analysis.Metrics(r, arm)[0].Values[0]; *arm.Faults[0].OutageMs.Max != c.wantMs ||
-			compared != 1e3*c.wantMs || code != c.code {
-			t.Errorf("%s: got outage %v µs and finding %q, want %v ms and finding %q", name, compared, code, c.wantMs, c.code)
+		if outageUs := analysis.Metrics(r, arm)[0].Values[0]; *arm.Faults[0].OutageMs.Max != c.wantMs ||
+			outageUs != 1e3*c.wantMs || code != c.code {
+			t.Errorf("%s: got outage %v µs and finding %q, want %v ms and finding %q", name, outageUs, code, c.wantMs, c.code)
 		}
 		if got := analysis.Metrics(r, arm)[0].LowerBound; got != (c.code == finding.OutageCorrectedBound) {
 			t.Errorf("%s: got LowerBound = %v, want the opposite", name, got)
@@ -79,8 +79,8 @@ func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 			t.Errorf("%s: got verdict %q, want it to mention a correction if and only if one was made", name, verdict)
 		}
 		console := rendered.Headline
-		if !strings.Contains(console, c.shown) || strings.Contains(console, "read outage") != (r.Trials[0].ReadOutageMs > 0) {
-			t.Errorf("%s: want %s, and a read outage only if it was measured; got\n%s", name, c.shown, console)
+		if !strings.Contains(console, c.wantText) || strings.Contains(console, "read outage") != (r.Trials[0].ReadOutageMs > 0) {
+			t.Errorf("%s: want %s, and a read outage only if it was measured; got\n%s", name, c.wantText, console)
 		}
 	}
 }

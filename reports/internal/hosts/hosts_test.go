@@ -10,11 +10,11 @@ import (
 // Host names are user input, so one host may appear under several names.
 func TestPlacementFromHostNames(t *testing.T) {
 	for _, c := range []struct {
-		clients     string
-		nodes       []string
-		hostCount   int
-		shared      []uint64
-		clientsName string
+		clientHost         string
+		nodeHosts          []string
+		hostCount          int
+		colocatedNodes     []uint64
+		wantClientHostName string
 	}{
 		{"", []string{"vm1", "vm2", "vm3"}, 3, nil, ""},
 		{"local", []string{"me@vm1", "vm1", "you@vm2"}, 2, nil, ""},
@@ -23,17 +23,17 @@ func TestPlacementFromHostNames(t *testing.T) {
 		{"pod/load", []string{"pod/a", "pod/b", "pod/c"}, 3, nil, "pod/load"},
 	} {
 		var m result.Manifest
-		for i, name := range c.nodes {
+		for i, name := range c.nodeHosts {
 			m.Hosts = append(m.Hosts, result.Host{Name: name, Node: uint64(i + 1)})
 		}
-		if c.clients != "" {
-			m.Hosts = append(m.Hosts, result.Host{Name: c.clients})
+		if c.clientHost != "" {
+			m.Hosts = append(m.Hosts, result.Host{Name: c.clientHost})
 		}
 		h := Of(&m)
-		if h.Machines != c.hostCount || !slices.Equal(h.Shared, c.shared) || h.ClientsName() != c.clientsName ||
+		if h.Machines != c.hostCount || !slices.Equal(h.Shared, c.colocatedNodes) || h.ClientsName() != c.wantClientHostName ||
 			len(h.All) != 3 {
 			t.Errorf("nodes on %v, clients on %q: got %d hosts, nodes %v on the clients' host, and client host name %q",
-				c.nodes, c.clients, h.Machines,
+				c.nodeHosts, c.clientHost, h.Machines,
 				h.Shared, h.ClientsName())
 		}
 	}

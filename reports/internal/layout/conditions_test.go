@@ -10,7 +10,7 @@ import (
 )
 
 // Each listed measurement condition summarizes all arms. Settings that the report does not recognize are shown too.
-func TestConditionsFollowFromTheConfiguration(t *testing.T) {
+func TestConditionsAreDerivedFromConfiguration(t *testing.T) {
 	r := &result.Result{}
 	r.Manifest.Environment.CPUs = 2
 	r.Summary.Arms = []result.Arm{

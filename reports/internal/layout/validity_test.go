@@ -11,18 +11,18 @@ import (
 )
 
 func TestIncompleteSafetyCheckAddsCautionInsteadOfPass(t *testing.T) {
-	for code, incomplete := range map[result.FindingCode]bool{
+	for code, wantIncomplete := range map[result.FindingCode]bool{
 		finding.KeysUnread: true, finding.TraceFull: true, finding.GeneratorLate: false,
 	} {
 		r := &result.Result{}
 		r.Summary.Arms = []result.Arm{{Name: "a", Safety: result.Safety{Acked: 4, Linearizable: result.SafetyOK}}}
 		r.Summary.Findings = []result.Finding{{Code: code, Arm: "a", Severity: result.SeverityOverload}}
 		s := model.New(r)
-		passed, cautions, rows := safetyChecks(s)+safetyPassed(s), safetyCautions(s), safetyTable(s).Rows
-		if (passed == "") != incomplete || (len(cautions) == 1) != incomplete ||
-			strings.Contains(fmt.Sprint(rows), "incomplete") != incomplete {
-			t.Errorf("%s: got pass text %q, cautions %q and table rows %v; want incomplete = %v", code, passed, cautions, rows,
-				incomplete)
+		passText, cautions, rows := safetyChecks(s)+safetyPassed(s), safetyCautions(s), safetyTable(s).Rows
+		if (passText == "") != wantIncomplete || (len(cautions) == 1) != wantIncomplete ||
+			strings.Contains(fmt.Sprint(rows), "incomplete") != wantIncomplete {
+			t.Errorf("%s: got pass text %q, cautions %q and table rows %v; want incomplete = %v", code, passText, cautions, rows,
+				wantIncomplete)
 		}
 	}
 }

@@ -26,16 +26,16 @@ func TestOperationsWithoutReplyHaveInfiniteLatency(t *testing.T) {
 			t.Errorf("%+v: got Waited = %v and GaveUp = %v, want %v and %v", c.op, latencyUs, gaveUpUs, c.latencyUs, c.gaveUpUs)
 		}
 	}
-	var l Latencies
+	var latencies Latencies
 	for i := range 100 {
 		op := result.OpRow{DoneUs: 1000, Outcome: "ok", SampledOneIn: 1}
 		if i < 20 {
 			op.Outcome = "unknown"
 		}
-		l.Add(&op, Waited(&op))
+		latencies.Add(&op, Waited(&op))
 	}
-	curve := Percentiles(&l.Response)
-	if last := curve[len(curve)-1]; last.Q > .8 || last.Q < .75 || last.Us != 1000 {
-		t.Errorf("20 of 100 operations without a reply: the percentile curve ends at %+v, want 1000 µs at p75 to p80", last)
+	curve := Percentiles(&latencies.Response)
+	if lastPoint := curve[len(curve)-1]; lastPoint.Q > .8 || lastPoint.Q < .75 || lastPoint.Us != 1000 {
+		t.Errorf("20 of 100 operations without a reply: the percentile curve ends at %+v, want 1000 µs at p75 to p80", lastPoint)
 	}
 }

@@ -39,12 +39,12 @@ func TestTimelineDoesNotInterpolateAcrossOutagesOrGaps(t *testing.T) {
 	if len(points) != 6 {
 		t.Fatalf("got %d columns, want one for each bin and one for the gap", len(points))
 	}
-	at := 0.0
+	previousEndS := 0.0
 	for i, p := range points {
-		if math.Abs(p.StartS-at) > 1e-9 {
-			t.Errorf("column %d starts at %v s, want %v, where the previous one ends", i, p.StartS, at)
+		if math.Abs(p.StartS-previousEndS) > 1e-9 {
+			t.Errorf("column %d starts at %v s, want %v, where the previous one ends", i, p.StartS, previousEndS)
 		}
-		at = p.StartS + p.WidthS
+		previousEndS = p.StartS + p.WidthS
 	}
 	for _, i := range []int{1, 2} {
 		if p := points[i]; p.OKPS != 0 || p.OfferedPS != 1000 || !math.IsNaN(p.MidUs) || !math.IsNaN(p.HighUs) {

@@ -56,9 +56,9 @@ func TestLibraryComparisonLabelsHints(t *testing.T) {
 		if mentioned := strings.Contains(text, "off by default"); mentioned != test.options.Hints {
 			t.Errorf("%+v: the report mentions that hints are off by default: got %v", test.options, mentioned)
 		}
-		plain, hinted := strings.Index(rendered.Headline, "\nraftmark  "), strings.Index(rendered.Headline, "\nraftmark "+
+		defaultRow, hintsRow := strings.Index(rendered.Headline, "\nraftmark  "), strings.Index(rendered.Headline, "\nraftmark "+
 			"with hints ")
-		if (hinted >= 0) != test.options.Hints || test.options.Default && (plain < 0 || plain > hinted) {
+		if (hintsRow >= 0) != test.options.Hints || test.options.Default && (defaultRow < 0 || defaultRow > hintsRow) {
 			t.Errorf("%+v: wrong or misordered rows:\n%s", test.options, rendered.Headline)
 		}
 	}
@@ -66,7 +66,7 @@ func TestLibraryComparisonLabelsHints(t *testing.T) {
 
 // The report must not flatter raftmark by comparing it only with the slowest system, or by showing an outage without
 // saying that disconnect hints were enabled.
-func TestEffectsCompareEverySystem(t *testing.T) {
+func TestReportComparesRaftmarkWithEverySystem(t *testing.T) {
 	text := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{Hints: true})).Markdown)
 	reporttest.Contains(t, text, "system raftmark → etcd-raft", "system raftmark → hashicorp-raft",
 		"raftmark → etcd-raft (raftmark with hints)", "throughput across all loads", "Safety: not checked")
@@ -76,7 +76,7 @@ func TestEffectsCompareEverySystem(t *testing.T) {
 // the measurement.
 func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
 	const (
-		inProcess         = "stopped in-process, which is not a crash"
+		inProcessCaveat   = "stopped in-process, which is not a crash"
 		hintsOffByDefault = "off by default. The other libraries have no such setting."
 		noDefaultArm      = "does not measure raftmark without hints"
 	)
@@ -84,8 +84,8 @@ func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
 		options   resulttest.ClosedOptions
 		mentioned map[string]bool
 	}{
-		{resulttest.ClosedOptions{}, map[string]bool{inProcess: true, hintsOffByDefault: false, noDefaultArm: false}},
-		{resulttest.ClosedOptions{Hints: true}, map[string]bool{inProcess: true, hintsOffByDefault: true,
+		{resulttest.ClosedOptions{}, map[string]bool{inProcessCaveat: true, hintsOffByDefault: false, noDefaultArm: false}},
+		{resulttest.ClosedOptions{Hints: true}, map[string]bool{inProcessCaveat: true, hintsOffByDefault: true,
 			noDefaultArm: true}},
 		{resulttest.ClosedOptions{Hints: true, Default: true}, map[string]bool{hintsOffByDefault: true, noDefaultArm: false}},
 	} {
@@ -107,10 +107,10 @@ func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
 // The report shows the tail latency ratio and its limit, and calls a ratio above the limit a "cliff". It also lists the
 // nodes' background work.
 func TestLatencyCliffIsReported(t *testing.T) {
-	normal := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{})).Markdown)
-	cliff := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{Cliff: true})).Markdown)
+	normalReport := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{})).Markdown)
+	cliffReport := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{Cliff: true})).Markdown)
 	for text, want := range map[string][2]string{
-		normal: {"1.33, at most 3", "a cliff"}, cliff: {"5.33, a cliff: above 3", "at most 3"},
+		normalReport: {"1.33, at most 3", "a cliff"}, cliffReport: {"5.33, a cliff: above 3", "at most 3"},
 	} {
 		if !strings.Contains(text, want[0]) || strings.Contains(text, want[1]) {
 			t.Errorf("want %q and not %q in the report", want[0], want[1])
@@ -123,11 +123,11 @@ func TestLatencyCliffIsReported(t *testing.T) {
 
 // The baseline is a replicated log without Raft. A system may match or exceed it without causing a warning.
 func TestExceedingBaselineAddsNoCaution(t *testing.T) {
-	plain := reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{}))
+	reference := reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{}))
 	for _, o := range []resulttest.ClosedOptions{{Beaten: true}, {Near: true}} {
 		rendered := reporttest.Render(t, writeResult(t, o))
 		if text := reporttest.Read(t, rendered.Markdown); !strings.Contains(text, "It is a reference, not a limit.") ||
-			len(rendered.Document.Cautions) != len(plain.Document.Cautions) {
+			len(rendered.Document.Cautions) != len(reference.Document.Cautions) {
 			t.Errorf("%+v: want a note on the baseline and no additional caution, got cautions %q", o,
 				rendered.Document.Cautions)
 		}

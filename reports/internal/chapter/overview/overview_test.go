@@ -16,8 +16,8 @@ import (
 	"github.com/raftmark/raftmark/reports/site"
 )
 
-// wantLinks checks that every file to which a page links exists.
-func wantLinks(t *testing.T, page string) {
+// wantLinkTargetsExist checks that every file to which a page links exists.
+func wantLinkTargetsExist(t *testing.T, page string) {
 	t.Helper()
 	for _, link := range regexp.MustCompile(`href="([^"#:]+)[#"]`).FindAllStringSubmatch(reporttest.Read(t, page), -1) {
 		if _, err := os.Stat(filepath.Join(filepath.Dir(page), link[1])); err != nil {
@@ -39,7 +39,7 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	reporttest.Contains(t, html, "4 of 4", `"fig-saturation"`, `"fig-rates"`, `"fig-overlay-leader-kill"`)
 	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "## What does a leader failure cost?", "figures/rates.svg")
 	reporttest.Accessible(t, html)
-	wantLinks(t, r.Page)
+	wantLinkTargetsExist(t, r.Page)
 	if r.Stamp != "" {
 		t.Errorf("got stamp %s, want no stamp", r.Stamp)
 	}
@@ -55,7 +55,7 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 		t.Error("the published page differs from the original by more than a link to the index")
 	}
 	reporttest.Contains(t, reporttest.Read(t, filepath.Join(out, "a-standard", "report", "index.html")), indexLink)
-	wantLinks(t, page)
+	wantLinkTargetsExist(t, page)
 	reporttest.Contains(t, reporttest.Read(t, published.Page), `href="fixture/report/index.html"`)
 }
 
@@ -79,17 +79,17 @@ func TestLowerBoundAndFailedRecoveryKeepOverviewValid(t *testing.T) {
 func TestOverviewReportsRepeatedAndSkippedMeasurements(t *testing.T) {
 	t.Parallel()
 	dir := reporttest.Write(t, reporttest.Overview{Loaded: func(s *result.Summary, _ *[]result.Trial) {
-		remeasured := result.NewFinding(finding.MeasuredAgain, 0, nil)
-		skipped := result.NewFinding(finding.NotSettled, 1, finding.Values{"done": 3, "trials": 6})
-		remeasured.Arm, skipped.Arm, skipped.Severity = s.Arms[0].Name, s.Arms[0].Name, result.SeverityWarning
-		s.Findings = []result.Finding{remeasured, remeasured, skipped}
+		remeasuredFinding := result.NewFinding(finding.MeasuredAgain, 0, nil)
+		skippedFinding := result.NewFinding(finding.NotSettled, 1, finding.Values{"done": 3, "trials": 6})
+		remeasuredFinding.Arm, skippedFinding.Arm, skippedFinding.Severity = s.Arms[0].Name, s.Arms[0].Name, result.SeverityWarning
+		s.Findings = []result.Finding{remeasuredFinding, remeasuredFinding, skippedFinding}
 	}}.Write)
 	// The page takes its description from the first part, so give that part the warning too.
-	standard := filepath.Join(dir, "..", "a-standard")
-	if err := os.RemoveAll(standard); err != nil {
+	standardDir := filepath.Join(dir, "..", "a-standard")
+	if err := os.RemoveAll(standardDir); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.CopyFS(standard, os.DirFS(filepath.Join(dir, "..", "a-failover-loaded"))); err != nil {
+	if err := os.CopyFS(standardDir, os.DirFS(filepath.Join(dir, "..", "a-failover-loaded"))); err != nil {
 		t.Fatal(err)
 	}
 	r := reporttest.Render(t, dir)
@@ -97,7 +97,7 @@ func TestOverviewReportsRepeatedAndSkippedMeasurements(t *testing.T) {
 	reporttest.Contains(t, r.Document.Lead, "!warning")
 }
 
-func TestFailedPartsDoNotHideValidParts(t *testing.T) {
+func TestOverviewShowsValidResultsDespiteFailedOnes(t *testing.T) {
 	t.Parallel()
 	dir := reporttest.Write(t, reporttest.Overview{Standard: result.VerdictInvalid}.Write)
 	if err := os.RemoveAll(filepath.Join(dir, "..", "a-failover-loaded")); err != nil {
@@ -111,7 +111,7 @@ func TestFailedPartsDoNotHideValidParts(t *testing.T) {
 		reporttest.Contains(t, text, "INVALID", "!median outage", "!waits-leader-kill", "did not run", "cannot be read",
 			"Raft commits", "no valid result for standard, throughput and failover-loaded", "!"+filepath.Dir(dir))
 	}
-	wantLinks(t, r.Page)
+	wantLinkTargetsExist(t, r.Page)
 	if r.Stamp != reports.StampInvalid {
 		t.Errorf("got stamp %q, want INVALID", r.Stamp)
 	}
@@ -121,10 +121,10 @@ func TestBriefRecoveryIsDistinguishedFromNoRecovery(t *testing.T) {
 	t.Parallel()
 	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{
 		Loaded: func(s *result.Summary, trials *[]result.Trial) {
-			first := (*trials)[slices.IndexFunc(*trials, func(t result.Trial) bool { return t.Kind != result.KindNoOp })]
+			firstFaultTrial := (*trials)[slices.IndexFunc(*trials, func(t result.Trial) bool { return t.Kind != result.KindNoOp })]
 			f := result.NewFinding(finding.NotRecovered, 1,
-				finding.Values{finding.Fault: first.Kind, finding.Trial: first.Trial})
-			f.Arm, f.Severity = first.Arm, result.SeverityWarning
+				finding.Values{finding.Fault: firstFaultTrial.Kind, finding.Trial: firstFaultTrial.Trial})
+			f.Arm, f.Severity = firstFaultTrial.Arm, result.SeverityWarning
 			s.FillFindings()
 			s.Findings = append(s.Findings, f)
 		},
@@ -135,10 +135,10 @@ func TestBriefRecoveryIsDistinguishedFromNoRecovery(t *testing.T) {
 func TestInvalidPartReportsHighCPUSteal(t *testing.T) {
 	t.Parallel()
 	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{Loaded: func(s *result.Summary, _ *[]result.Trial) {
-		invalid := result.NewFinding(finding.NothingMeasured, 0, nil)
-		steal := result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": 26.0})
-		invalid.Arm, steal.Arm = s.Arms[0].Name, s.Arms[0].Name
-		s.Verdict, s.Findings = result.VerdictInvalid, []result.Finding{invalid, steal}
+		invalidFinding := result.NewFinding(finding.NothingMeasured, 0, nil)
+		stealFinding := result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": 26.0})
+		invalidFinding.Arm, stealFinding.Arm = s.Arms[0].Name, s.Arms[0].Name
+		s.Verdict, s.Findings = result.VerdictInvalid, []result.Finding{invalidFinding, stealFinding}
 	}}.Write))
 	reporttest.Contains(t, r.Headline, "no valid result for failover-loaded", "took 26% of the CPU time")
 }

@@ -50,9 +50,9 @@ func TestLimitIsStableOnlyIfLowerRatesAreSustained(t *testing.T) {
 		"The limit is not stable", "8389 ops/s TCP · 3277 ops/s QUIC")
 	// A rate that the system failed to sustain is an upper bound. The limit is then not shown as "at least", even if the
 	// load generator was the bottleneck in another search.
-	both := reporttest.Render(t, writeResult(t,
+	document := reporttest.Render(t, writeResult(t,
 		resulttest.SaturationOptions{Unstable: true, LateGenerator: true})).Document
-	reporttest.Contains(t, both.Title+both.Numbers[0].Value, "!at least", "!≥")
+	reporttest.Contains(t, document.Title+document.Numbers[0].Value, "!at least", "!≥")
 }
 
 func TestSingleRunIsUnconfirmed(t *testing.T) {
@@ -73,10 +73,10 @@ func TestResultWithoutSustainedRateIsStamped(t *testing.T) {
 // Validation rejects inconsistent data, such as a row for an unknown arm, an unknown outcome, or a knee above a rate
 // that was not sustained.
 func TestInconsistentSearchIsRejected(t *testing.T) {
-	knee, next := 900.0, 800.0
+	knee, nextRate := 900.0, 800.0
 	s := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK, Arms: []result.Arm{{
 		Name: "a", Saturation: &result.Saturation{
-			Runs:   []result.SaturationRun{{Run: 1, KneePerS: &knee, NextPerS: &next, Bound: "nobody"}},
+			Runs:   []result.SaturationRun{{Run: 1, KneePerS: &knee, NextPerS: &nextRate, Bound: "nobody"}},
 			Points: []result.SaturationPoint{{OfferedPerS: 800, P50Us: 5, P99Us: 4}, {OfferedPerS: 500}},
 		},
 	}}}

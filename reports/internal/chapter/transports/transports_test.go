@@ -44,12 +44,12 @@ func TestQUICIsComparedWithTLS(t *testing.T) {
 
 // If heartbeat latency exceeds its limit, the findings and the table row say so. The result stays valid.
 func TestExceededHeartbeatLimitIsReported(t *testing.T) {
-	onTime := reporttest.Render(t, writeResult(t, resulttest.ExchangeOptions{}))
-	late := reporttest.Render(t, writeResult(t, resulttest.ExchangeOptions{Late: true}))
+	withinLimitReport := reporttest.Render(t, writeResult(t, resulttest.ExchangeOptions{}))
+	overLimitReport := reporttest.Render(t, writeResult(t, resulttest.ExchangeOptions{Late: true}))
 	for _, c := range []struct {
 		rendered reports.Rendered
 		want     bool
-	}{{onTime, false}, {late, true}} {
+	}{{withinLimitReport, false}, {overLimitReport, true}} {
 		text := reporttest.Read(t, c.rendered.Markdown)
 		if got := strings.Contains(text, "heartbeats EXCEED the limit"); got != c.want {
 			t.Errorf("the findings report an exceeded limit: got %v, want %v", got, c.want)

@@ -20,11 +20,11 @@ func TestRunToRunRangeSpansFastestToSlowestRun(t *testing.T) {
 			a.run(run).Add(&op, float64(100*(run+1))+float64(i)/float64(n))
 		}
 	}
-	band := runBand(a.runs)
-	if len(band) != len(plot.SpectrumQuantiles(100)) {
-		t.Fatalf("got %d percentiles, want as many as the shortest run supports", len(band))
+	runRanges := runBand(a.runs)
+	if len(runRanges) != len(plot.SpectrumQuantiles(100)) {
+		t.Fatalf("got %d percentiles, want as many as the shortest run supports", len(runRanges))
 	}
-	for _, r := range band {
+	for _, r := range runRanges {
 		if r.LowUs < 100 || r.LowUs > 101 || r.HighUs < 300 || r.HighUs > 301 {
 			t.Errorf("got %+v, want a range from about 100 µs (first run) to about 300 µs (third run)", r)
 		}

@@ -13,7 +13,7 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 
 // The title states the injected fsync delay, and the report notes that the calibrated fsync time excludes that delay.
 // The key numbers are medians of the per-run values, even if the p99 of all runs pooled is much higher.
-func TestSlowDiskWithoutTrials(t *testing.T) {
+func TestSlowDiskReportWithoutFaultTrials(t *testing.T) {
 	t.Parallel()
 	o := reporttest.Small()
 	o.Arms, o.Runs = []string{"transport=tcp"}, 3
