@@ -24,7 +24,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// armValue is the value of one metric for one arm, in ops/s or µs.
+// armValue is the value of one metric for one arm (benchmarked configuration), in ops/s or µs.
 type armValue struct {
 	arm, label string
 	rttUs, x   float64
@@ -65,7 +65,8 @@ func configuredUs(a result.Arm, section, key string) float64 {
 	return float64(d.Microseconds())
 }
 
-// samplesByMetric returns the values of each run or trial, by metric. Outages have the key "outage/KIND", per fault kind.
+// samplesByMetric returns the values of each run or trial, by metric. The outages after each kind of fault have the key
+// "outage/KIND".
 func samplesByMetric(r *result.Result, a result.Arm) map[string][]float64 {
 	samples := map[string][]float64{
 		"round trip": {2 * configuredUs(a, "link", "delay")}, "hold": {configuredUs(a, "saturation", "hold")},
@@ -169,7 +170,7 @@ func roundsTo(x float64, text, metric string, lowerBound bool) bool {
 	return math.Abs(x-shown) <= step*(.5+1e-9) || lowerBound && shown <= x && x < shown+step
 }
 
-// disagreements returns the claims of a text that the data do not support, and the number of claims.
+// disagreements returns the numeric claims in text that the stored data do not support, and the total number of claims.
 func (data storedData) disagreements(text string) (mismatches []string, claims int) {
 	text = strings.ReplaceAll(text, "*", "")
 	for _, span := range quantityPattern.FindAllStringIndex(text, -1) {
@@ -207,7 +208,8 @@ func (data storedData) disagreements(text string) (mismatches []string, claims i
 			return m[1] != "" && d.rttUs != 1e3*parseNumber(m[1])
 		})
 		i := slices.IndexFunc(arms, func(d armValue) bool { return d.label == m[3] })
-		beatsClaimedBest := func(d armValue) bool { // the median may be better in an arm that the text calls equivalent or inconclusive
+		// Another arm may have a better median if the text calls that comparison equivalent or inconclusive.
+		beatsClaimedBest := func(d armValue) bool {
 			return d.label != m[4] && d.x != arms[i].x && (d.x > arms[i].x) == (m[2] == "throughput")
 		}
 		if claims++; i < 0 || slices.ContainsFunc(arms, beatsClaimedBest) {
@@ -231,8 +233,8 @@ func (data storedData) misformattedRates(text string) (mismatches []string) {
 	return mismatches
 }
 
-// wantSummaryMatchesData checks the numbers in a report's summary (title, lead, key numbers and first tables) against the result
-// stored in dir.
+// wantSummaryMatchesData checks the numbers in a report's summary (title, lead paragraph, key numbers and first tables)
+// against the result stored in dir.
 func wantSummaryMatchesData(t *testing.T, dir string, d page.Document) {
 	t.Helper()
 	data, texts, totalClaims := readStoredData(t, dir), []string{d.Title, d.Lead}, 0
@@ -256,7 +258,8 @@ func wantSummaryMatchesData(t *testing.T, dir string, d page.Document) {
 		}
 	}
 	if totalClaims == 0 || d.Stamp != "" {
-		t.Errorf("got %d numeric claims and the stamp %q, want at least one claim and no stamp", totalClaims, d.Stamp)
+		t.Errorf("got %d numeric claims and the warning stamp %q, want at least one claim and no warning stamp", totalClaims,
+			d.Stamp)
 	}
 	for _, c := range d.Conditions {
 		texts = append(texts, c.Value)
@@ -272,14 +275,14 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 	writers := map[string]func(dir string) error{}
 	for _, name := range []string{"throughput", "closed", "disconnect-hints", "cluster-sizes", "handover"} {
 		resultDirs, _ := filepath.Glob(filepath.Join("..", "docs", "results", "*Z-"+name))
-		for _, sourceDir := range resultDirs { // a downloaded module has no published results
+		for _, sourceDir := range resultDirs { // docs/results is absent from a downloaded Go module
 			writers[filepath.Base(sourceDir)] = func(dir string) error { return os.CopyFS(dir, os.DirFS(sourceDir)) }
 		}
 	}
 	for seed := range 4 {
 		random := rand.New(rand.NewPCG(52, uint64(seed)))
 		rate, noise := 1000+random.IntN(40_000), .002+.03*random.Float64()
-		configure := func(s *result.Summary, _ *[]result.Trial) { // random arrivals miss the configured rate slightly
+		configure := func(s *result.Summary, _ *[]result.Trial) { // with random arrivals, the measured rate is slightly off
 			for _, a := range s.Arms {
 				a.Config["load"] = map[string]any{"rate": fmt.Sprintf("%d/s", rate)}
 				a.Steady.OfferedPerS, a.Steady.AchievedPerS = 1.007*float64(rate), 1.007*float64(rate)
@@ -294,8 +297,8 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 			"closed":     reporttest.Matrix{Axes: axes, Runs: 3 + seed, Noise: noise}.Write,
 			"open":       reporttest.Matrix{Axes: axes, Runs: 3 + seed, Noise: noise, Offered: float64(rate)}.Write,
 			"overview": func(dir string) error {
-				// An overview quotes the median run from Arm.Closed, but Matrix stores the last run there. Negligible noise makes
-				// the two runs equal.
+				// The overview report reads Arm.Closed, which should be the median run, but reporttest.Matrix stores the last run
+				// there. With negligible noise, the two runs are equal.
 				partDir, partAxes := filepath.Join(dir, "..", "a-"+overview.Batching), append(axes[:2:2], "rtt=0,10ms")
 				return errors.Join(reporttest.Overview{Search: search, Loaded: configure}.Write(dir),
 					os.RemoveAll(partDir), reporttest.Matrix{Axes: partAxes, Runs: 3, Noise: 1e-9}.Write(partDir))
@@ -313,7 +316,7 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 				wantSummaryMatchesData(t, dir, d)
 			}
 			for _, a := range d.Answers {
-				for _, e := range a.Findings { // the link leads to PART/report/index.html
+				for _, e := range a.Findings { // each link leads to RESULT/report/index.html
 					wantSummaryMatchesData(t, filepath.Join(dir, result.ReportDir, e.Link.Href, "..", ".."), e.Document)
 				}
 			}
@@ -334,7 +337,8 @@ func TestAgreementCheckRejectsFalseClaims(t *testing.T) {
 		altered := strings.Replace(text, edit[0], edit[1], 1)
 		mismatches, _ := data.disagreements(altered)
 		if mismatches = append(mismatches, data.misformattedRates(altered)...); (len(mismatches) == 0) != (altered == text) {
-			t.Errorf("%q replaced with %q: got disagreements %q, want some if and only if the text was altered", edit[0],
+			t.Errorf("%q replaced with %q: got disagreements %q, want at least one for altered text and none for the original",
+				edit[0],
 				edit[1], mismatches)
 		}
 	}

@@ -11,7 +11,8 @@ import (
 )
 
 // If a result was measured without durable writes, a warning appears before the findings, in each chart caption and on
-// the console. A durable result has no such warning.
+// the console. A durable result has no such warning. The storage verdict "honest" means that fsync reaches stable
+// storage.
 func TestNonDurableResultIsMarkedProminently(t *testing.T) {
 	for _, c := range []struct {
 		name       string
@@ -52,7 +53,7 @@ func TestNonDurableResultIsMarkedProminently(t *testing.T) {
 			}
 			chartCount := strings.Count(page, "<figure")
 			if got := strings.Count(page, "NOT DURABLE: "); chartCount == 0 || got < chartCount {
-				t.Errorf("got %d captions with the warning, want one for each of %d charts", got, chartCount)
+				t.Errorf("got %d captions with the warning, want %d (one per chart)", got, chartCount)
 			}
 		})
 	}

@@ -42,7 +42,7 @@ func TestHeatMapAndScatterPlotData(t *testing.T) {
 	for _, row := range chartRows(t, dir, "latency-heat-map") {
 		count, err := strconv.Atoi(row[5])
 		if err != nil || count < 1 {
-			t.Errorf("row %v: want a positive operation count (parse error: %v)", row, err)
+			t.Errorf("got row %v (parse error: %v), want a row with a positive operation count", row, err)
 		}
 		got += count
 	}

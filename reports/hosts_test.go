@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// conditionsHTMLForHosts returns the part of the HTML summary that states where the result was measured.
+// conditionsHTMLForHosts returns the measurement conditions in the HTML page of a small report whose nodes ran on the
+// named hosts.
 func conditionsHTMLForHosts(t *testing.T, names ...string) string {
 	t.Helper()
 	o := reporttest.Small()
@@ -53,7 +54,8 @@ func TestMultiHostPage(t *testing.T) {
 		"--hosts vm1,vm2,vm3", "swapped 3 pages (host vm1)", "to the follower and back", "may be apart by up to 190 µs")
 	wantOmits(t, page, "me@", "one machine", "single host", "share one host", "Clients and servers share", "this host",
 		"this machine", "one monotonic clock", "All nodes read one clock", "acknowledgement: back")
-	wantContains(t, conditionsHTMLForHosts(t, "me@vm1", "me@vm2", "vm3"), "processes on 3 hosts", "times include these hosts")
+	wantContains(t, conditionsHTMLForHosts(t, "me@vm1", "me@vm2", "vm3"), "processes on 3 hosts",
+		"times include these hosts")
 	// A property that differs between the hosts gets its own column in the host table.
 	if !regexp.MustCompile(`\| node \| host \| file system \| +fsync`).MatchString(page) ||
 		!regexp.MustCompile(`\| +3 +\| vm3 +\| xfs `).MatchString(page) {

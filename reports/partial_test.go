@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// If only one of two arms has a value, the verdict names that arm.
+// If only one of two arms (benchmarked configurations) has a median latency, the verdict names that arm.
 func TestVerdictNamesTheOnlyArmWithAValue(t *testing.T) {
 	t.Parallel()
 	o := reporttest.Small()
@@ -34,7 +34,7 @@ func TestVerdictClaimsOnlyCheckedSafety(t *testing.T) {
 			"could be checked individually, and none was lost", false},
 		{"all writes overwritten", func(s *result.Summary) { s.Arms[0].Safety.Checkable, s.Arms[1].Safety.Checkable = 0, 0 },
 			"no acknowledged write could be checked individually", false},
-		{"unsafe verdict from runner", func(s *result.Summary) { s.Verdict = result.VerdictUnsafe }, "UNSAFE", true},
+		{"stored verdict is unsafe", func(s *result.Summary) { s.Verdict = result.VerdictUnsafe }, "UNSAFE", true},
 	} {
 		o := reporttest.Small()
 		o.Amend = func(s *result.Summary, _ *[]result.Trial) { c.amend(s) }
@@ -49,7 +49,7 @@ func TestVerdictClaimsOnlyCheckedSafety(t *testing.T) {
 	}
 }
 
-// If the title summarizes several samples, it states the size of the smallest one.
+// If the title summarizes the outages of several fault kinds, it states the smallest number of trials among them.
 func TestOverviewReportsSmallestSample(t *testing.T) {
 	t.Parallel()
 	o := manyArmsAndFaults()

@@ -12,15 +12,16 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// pageBytesMax limits the page of a standard run, so that it loads over slow connections.
+// pageBytesMax is the maximum size of the report page for the standard scenario, so that the page loads over slow
+// connections.
 const pageBytesMax = 300_000
 
-// Reports of results that earlier releases stored show the same numbers as the stored summaries.
+// For a result written by an earlier release, the report shows the same numbers as the result's stored summary.
 func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 	publishedSummaries, err := filepath.Glob(filepath.Join("..", "docs", "results", "*", result.SummaryFile))
 	if err != nil || len(publishedSummaries) == 0 {
 		if _, err := os.Lstat(filepath.Join("..", ".git")); errors.Is(err, fs.ErrNotExist) {
-			t.Skip("a downloaded module has no published results")
+			t.Skip("docs/results is absent from a downloaded Go module")
 		}
 		t.Fatalf("got %v, %v, want published results", publishedSummaries, err)
 	}
@@ -33,7 +34,7 @@ func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 			rendered := reporttest.Render(t, dir)
 			r, err := result.Open(dir)
 			if err != nil || rendered.Stamp != "" {
-				t.Fatalf("got error %v and stamp %q, want a valid result without a stamp", err, rendered.Stamp)
+				t.Fatalf("got error %v and warning stamp %q, want no error and no warning stamp", err, rendered.Stamp)
 			}
 			for i := range r.Summary.Arms {
 				reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), formattedKeyNumbers(&r.Summary.Arms[i])...)

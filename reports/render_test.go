@@ -21,7 +21,8 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// report is a fixture with its rendered report. Tests with equal options share it, and must not modify it.
+// report is a generated result with its rendered report. Tests that use equal options share one report, and must not
+// modify it.
 type report struct {
 	reports.Rendered
 	dir string
@@ -96,7 +97,8 @@ func TestRenderIsDeterministic(t *testing.T) {
 		render func(t *testing.T, dir string) reports.Rendered
 	}{
 		{reporttest.WriteTrials(t, reporttest.Small()), reporttest.Render},
-		{transportResultDir, reporttest.RenderAll}, // it has few charts, and rasterizing is slow
+		{transportResultDir, reporttest.RenderAll},
+		// includes PNG files, which are slow to draw, so use a result with few charts
 	} {
 		c.render(t, c.dir)
 		first := reportFiles(t, c.dir)
@@ -142,7 +144,7 @@ func TestInvalidAndUnsafeResultsAreStamped(t *testing.T) {
 		dir := reporttest.WriteTrials(t, o)
 		rendered := reporttest.Render(t, dir)
 		if rendered.Stamp != c.stamp {
-			t.Errorf("stamp: got %q, want %q", rendered.Stamp, c.stamp)
+			t.Errorf("got warning stamp %q, want %q", rendered.Stamp, c.stamp)
 		}
 		for _, path := range []string{rendered.Page, rendered.Markdown} {
 			text := reporttest.Read(t, path)
@@ -205,7 +207,8 @@ func TestIncompleteSafetyCheckIsNotReportedAsPassed(t *testing.T) {
 		text := reporttest.Read(t, reporttest.Render(t, dir).Markdown)
 		for _, want := range c.want {
 			if !strings.Contains(text, want) || strings.Contains(text, "none was lost") {
-				t.Errorf("%s: want %q and no claim that the checks passed", c.newText, want)
+				t.Errorf("summary with %s: want a report that contains %q and does not claim that the checks passed", c.newText,
+					want)
 			}
 		}
 	}
@@ -231,7 +234,7 @@ func TestRenderRejectsTruncatedResult(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := reports.Render(dir); !errors.Is(err, reports.ErrResult) || !strings.Contains(err.Error(), name) {
-			t.Errorf("%s truncated: got %v, want ErrResult that names it", name, err)
+			t.Errorf("%s truncated: got %v, want ErrResult that names the file", name, err)
 		}
 		if _, err := os.Stat(filepath.Join(dir, result.ReportDir)); !errors.Is(err, fs.ErrNotExist) {
 			t.Errorf("%s truncated: a report was written", name)
@@ -252,7 +255,7 @@ func TestRenderRejectsCorruptUnusedRecords(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := reports.Render(dir); !errors.Is(err, reports.ErrResult) || !strings.Contains(err.Error(), name) {
-			t.Errorf("%s: got %v, want ErrResult that names it", name, err)
+			t.Errorf("%s corrupted: got %v, want ErrResult that names the file", name, err)
 		}
 	}
 }
@@ -305,7 +308,7 @@ func TestEmptySummaryIsInvalid(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := reporttest.Render(t, dir).Stamp; got != reports.StampInvalid {
-		t.Errorf("got stamp %q, want INVALID", got)
+		t.Errorf("got warning stamp %q, want INVALID", got)
 	}
 }
 

@@ -28,7 +28,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-// outputs maps the name of an output to its data, without wording or layout.
+// outputs maps the name of a report output (an export, a table or a chart) to the data in that output, without wording
+// or layout.
 type outputs map[string]string
 
 // Every stored result yields the same exports, table values, chart data, effects and comparisons as when its golden
@@ -50,7 +51,7 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 		"../bench/result/testdata/*/summary.json", "../docs/network/cells", "testdata/ea6dfe55/*/summary.json",
 		filepath.Join(studyDir, "cells"),
 	} {
-		found, _ := filepath.Glob(pattern) // a downloaded module does not include the results under docs/
+		found, _ := filepath.Glob(pattern) // docs/ is absent from a downloaded Go module
 		for _, path := range found {
 			sourceDir := filepath.Dir(path)
 			t.Run(filepath.Base(sourceDir), func(t *testing.T) {
@@ -106,7 +107,7 @@ func (o outputs) addNetworkStudy(t *testing.T, dir string) {
 	o.addCharts(t, dir)
 }
 
-// addExports writes the result again, and adds the files that are derived from its summary.
+// addExports writes a copy of the result, and adds the export files (CSV and benchmark formats) of that copy to o.
 func (o outputs) addExports(t *testing.T, r *result.Result) {
 	t.Helper()
 	w, err := result.Create(t.TempDir())
@@ -188,7 +189,7 @@ func formatRounded(v *float64) string {
 	return strconv.FormatFloat(*v, 'g', 6, 64)
 }
 
-// check compares the outputs of a result with its golden file, and names each one that differs.
+// check compares the outputs of a result with the result's golden file, and reports each output that differs.
 func (o outputs) check(t *testing.T, id, artifacts string) {
 	t.Helper()
 	golden := filepath.Join("testdata", "stored", id+".golden")

@@ -24,7 +24,7 @@ func TestPageStaysShort(t *testing.T) {
 	rendered := cachedReport(t, manyArmsAndFaults())
 	verdict := strings.Join(rendered.Verdict, "\n")
 	if d := rendered.Document; len(verdict) > 1000 || len(d.Sections) > 8 || len(d.First) > 4 {
-		t.Errorf("got %d sections and %d charts, want at most 8 and 4, and a verdict of at most 1000 bytes:\n%s",
+		t.Errorf("got %d sections and %d charts, want at most 8 sections, 4 charts and 1000 bytes in the verdict:\n%s",
 			len(d.Sections), len(d.First), verdict)
 	}
 	reporttest.Contains(t, verdict, "across 5 fault types", "Without faults", "none was lost")
@@ -52,18 +52,20 @@ func TestManyFaultKindsGetOverviewChart(t *testing.T) {
 	}
 	for _, kind := range []string{"leader-pause", "power-loss", "follower-kill", "flapping"} {
 		if !strings.Contains(html, `<a href="#`+kind+`">`+kind+`</a>`) || !strings.Contains(html, `id="`+kind+`"`) {
-			t.Errorf("the section of %s or the link to it is missing", kind)
+			t.Errorf("the section for %s, or the link to that section, is missing", kind)
 		}
 	}
 	collapsedOffset := strings.Index(html, `<details class="figures">`)
-	if chartOffset := strings.Index(html, `id="fig-overlay-leader-pause"`); collapsedOffset < 0 || chartOffset < collapsedOffset {
+	if chartOffset := strings.Index(html, `id="fig-overlay-leader-pause"`); collapsedOffset < 0 ||
+		chartOffset < collapsedOffset {
 		t.Error("the charts of leader-pause are not collapsed")
 	}
 	if got, want := len(chartRows(t, rendered.dir, "outages-by-fault")), 4*(5*6+1); got != want {
 		t.Errorf("the overview has %d trials, want %d", got, want)
 	}
 	singleFaultPage := reporttest.Read(t, cachedReport(t, reporttest.Small()).Page)
-	if strings.Index(singleFaultPage, "fig-overlay-leader-kill") > strings.Index(singleFaultPage, `<details class="figures">`) ||
+	if strings.Index(singleFaultPage, "fig-overlay-leader-kill") > strings.Index(singleFaultPage,
+		`<details class="figures">`) ||
 		strings.Contains(singleFaultPage, "fig-outages-by-fault") {
 		t.Error("with a single fault kind, want expanded charts and no overview")
 	}

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// The Helm chart and the Kustomize manifests must not be changed independently.
+// The Helm chart and the Kustomize manifests describe the same deployment, so a change to one must be made in both.
 func TestHelmAndKustomizeRenderSameObjects(t *testing.T) {
 	for _, c := range []struct {
 		name   string
@@ -116,7 +116,8 @@ func TestPodsAreReplacedOnlyByEviction(t *testing.T) {
 				name, statefulSet.UpdateStrategy.Type, statefulSet.PodManagementPolicy)
 		}
 		budget := rendered["PodDisruptionBudget raftmark"].(*policyv1.PodDisruptionBudget).Spec
-		if budget.MaxUnavailable.String() != "1" || !maps.Equal(budget.Selector.MatchLabels, statefulSet.Selector.MatchLabels) {
+		if budget.MaxUnavailable.String() != "1" ||
+			!maps.Equal(budget.Selector.MatchLabels, statefulSet.Selector.MatchLabels) {
 			t.Errorf("%s: got disruption budget %v, want at most one unavailable pod among those that match %v", name, budget,
 				statefulSet.Selector)
 		}
@@ -136,7 +137,7 @@ func podTemplates(t *testing.T) map[string]corev1.PodTemplateSpec {
 		}
 	}
 	if len(pods) != 4 {
-		t.Fatalf("got %d pod templates, want 4: a node and a load client template each for serve and bench", len(pods))
+		t.Fatalf("got %d pod templates, want 4: one node and one client template in each of the two deployments", len(pods))
 	}
 	return pods
 }

@@ -42,14 +42,14 @@ func TestRolloutNeverStopsASecondPod(t *testing.T) {
 		wantSuccess         bool
 	}{
 		"healthy":                  {[3]string{outdated, outdated, outdated}, updated, "1", "db-3 db-2 db-1 ", true},
-		"resumed":                  {[3]string{outdated, outdated, updated}, updated, "1", "db-2 db-1 ", true},
+		"rollout is resumed":       {[3]string{outdated, outdated, updated}, updated, "1", "db-2 db-1 ", true},
 		"the update repairs a pod": {[3]string{outdatedUnready, outdated, outdated}, updated, "1", "db-1 db-3 db-2 ", true},
 		"a pod stays down":         {[3]string{outdatedUnready, outdated, outdated}, updatedUnready, "1", "db-1 ", false},
 		"a pod is missing":         {[3]string{missing, outdated, outdated}, updated, "1", "", false},
 		"a pod is terminating":     {[3]string{terminating, outdated, outdated}, updated, "1", "", false},
 		"two pods are down":        {[3]string{outdatedUnready, outdatedUnready, outdated}, updated, "1", "", false},
-		"bad update":               {[3]string{outdated, outdated, outdated}, updatedUnready, "1", "db-3 ", false},
-		"no budget":                {[3]string{outdated, outdated, outdated}, updated, "", "", false},
+		"the update breaks a pod":  {[3]string{outdated, outdated, outdated}, updatedUnready, "1", "db-3 ", false},
+		"no disruption budget":     {[3]string{outdated, outdated, outdated}, updated, "", "", false},
 	} {
 		dir := t.TempDir()
 		for file, text := range map[string]string{

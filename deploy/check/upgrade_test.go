@@ -22,8 +22,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// defaultStrategy is the updateStrategy that the API server fills in for the StatefulSet of chart 0.1.0, which omits
-// it.
+// defaultStrategy is the API server's default updateStrategy. It applies to a StatefulSet installed with chart 0.1.0,
+// because that chart does not set the field.
 const defaultStrategy = `{"type":"RollingUpdate","rollingUpdate":{"partition":0}}`
 
 // fakeAPIServer is a fake API server with the StatefulSet db in the namespace prod. The zero value has no StatefulSet.
@@ -77,8 +77,8 @@ func renderUpgrade(t *testing.T, version string, apiServer fakeAPIServer) (strin
 	return files["raftmark/templates/stateful_set.yaml"], err
 }
 
-// checkPatch applies a patch to the StatefulSet of chart 0.1.0 and checks the resulting update strategy. The API server
-// rejects the type OnDelete if the rollingUpdate field is still set.
+// checkPatch applies a patch to a StatefulSet installed with chart 0.1.0 and checks the resulting update strategy. The
+// API server rejects the type OnDelete if the rollingUpdate field is still set.
 func checkPatch(t *testing.T, patch []byte) {
 	t.Helper()
 	var statefulSet appsv1.StatefulSet
@@ -89,19 +89,21 @@ func checkPatch(t *testing.T, patch []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := statefulSet.Spec.UpdateStrategy; got.Type != appsv1.OnDeleteStatefulSetStrategyType || got.RollingUpdate != nil {
+	if got := statefulSet.Spec.UpdateStrategy; got.Type != appsv1.OnDeleteStatefulSetStrategyType ||
+		got.RollingUpdate != nil {
 		t.Errorf("got update strategy %v, want OnDelete without rollingUpdate", &got)
 	}
 }
 
-// TestClientSideUpgradeRemovesRollingUpdate computes the three-way merge patch of Helm 3 and kubectl apply.
+// TestClientSideUpgradeRemovesRollingUpdate computes the same three-way merge patch as Helm 3 and kubectl apply.
 func TestClientSideUpgradeRemovesRollingUpdate(t *testing.T) {
 	apiServer := fakeAPIServer{strategy: defaultStrategy, operation: "Update"}
 	chart, err := renderUpgrade(t, "v3.19.0", apiServer)
 	if err != nil {
 		t.Fatal(err)
 	}
-	serveManifests, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), "../kubernetes/serve")
+	serveManifests, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(),
+		"../kubernetes/serve")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -39,8 +39,10 @@ settings: {client.keys_max: 1000000, election_min: 300ms, raft.disconnect_hints:
 			t.Errorf("the nodes' arguments lack %s: %q", want, args)
 		}
 	}
-	if *statefulSet.Spec.Replicas != 5 || pod.Containers[0].Image != "registry.example/raftmark:1" || len(pod.Volumes) != 0 {
-		t.Errorf("got %d replicas, image %s and volumes %v; want 5, the configured image and no volumes", *statefulSet.Spec.Replicas,
+	if *statefulSet.Spec.Replicas != 5 || pod.Containers[0].Image != "registry.example/raftmark:1" ||
+		len(pod.Volumes) != 0 {
+		t.Errorf("got %d replicas, image %s and volumes %v; want 5, the configured image and no volumes",
+			*statefulSet.Spec.Replicas,
 			pod.Containers[0].Image, pod.Volumes)
 	}
 	if size := claim.Resources.Requests.Storage(); *claim.StorageClassName != "fast" || size.String() != "1Ti" {

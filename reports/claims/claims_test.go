@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/reports/site"
 )
 
-// fixture is a site directory that contains a Markdown file and a small result named "run".
+// fixture is a site directory that contains a Markdown file and a small result named "run". A claim is a value in the
+// Markdown file that is quoted from a result. The state claims.Holds means a match, and claims.Parted means a mismatch.
 type fixture struct {
 	t      *testing.T
 	dir    string
@@ -48,7 +49,7 @@ func (fx *fixture) write(text string) string {
 
 const header = "<!-- claims:\nrun = run\ntcp = run.arms[transport=tcp]\n-->\n"
 
-// check runs claims.Check on the text, after the header that defines the sources.
+// check writes the header, which defines the data sources, followed by text, and runs claims.Check on that file.
 func (fx *fixture) check(text string) ([]claims.Finding, error) {
 	return claims.Check([]string{fx.write(header + text)})
 }
@@ -126,7 +127,7 @@ func TestTemplateLoopsExpandToLines(t *testing.T) {
 	}
 	for i, f := range findings {
 		if f.State != claims.Holds || f.Line != findings[0].Line+i {
-			t.Errorf("value %d: got %+v, want a match, with one line per value", i, f)
+			t.Errorf("value %d: got %+v, want a match on the line after the previous value", i, f)
 		}
 	}
 	for _, line := range []string{"$n in: | {1 %d} |", "$n in 1 2", "$1 in 1: | {1 %d} |", "$n: | {1 %d} |"} {
@@ -141,7 +142,8 @@ func TestExpressions(t *testing.T) {
 	maxOutageMs, maxLeaderlessMs, kills := 0.0, 0.0, 0
 	for _, trial := range fx.result.Trials {
 		if trial.Arm == "transport=tcp" && trial.Kind == "leader-kill" {
-			maxOutageMs, maxLeaderlessMs, kills = max(maxOutageMs, trial.OutageMs), max(maxLeaderlessMs, trial.LeaderlessMs), kills+1
+			maxOutageMs, maxLeaderlessMs, kills = max(maxOutageMs, trial.OutageMs), max(maxLeaderlessMs, trial.LeaderlessMs),
+				kills+1
 		}
 	}
 	for expression, want := range map[string]string{
@@ -232,7 +234,8 @@ func TestInvalidResultCannotBeQuotedUnlessDeclared(t *testing.T) {
 	}
 }
 
-// An older release may have stored the verdict "ok" although the same summary says that the nodes' logs differ.
+// A summary written by an older release may have the verdict "ok" even though it also records that the nodes' logs
+// differ.
 func TestResultWithDifferentLogsIsNotQuoted(t *testing.T) {
 	fx := newFixture(t, "")
 	path := filepath.Join(fx.dir, "run", result.SummaryFile)

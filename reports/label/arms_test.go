@@ -14,21 +14,22 @@ func TestArmLabels(t *testing.T) {
 		axis        string
 		want        []string
 	}{
-		{"one axis of names", []string{"transport=tcp", "transport=quic"}, "transport", []string{"tcp", "quic"}},
+		{"one axis with named values", []string{"transport=tcp", "transport=quic"}, "transport", []string{"tcp", "quic"}},
 		{"one arm", []string{"transport=tcp"}, "transport", []string{"tcp"}},
-		{"switch includes its key", []string{"tracing=on", "tracing=off"}, "tracing",
+		{"on/off value is shown with its key", []string{"tracing=on", "tracing=off"}, "tracing",
 			[]string{"tracing on", "tracing off"}},
-		{"number includes its key", []string{"sync_delay=0s", "sync_delay=1ms"}, "sync delay",
+		{"numeric value is shown with its key", []string{"sync_delay=0s", "sync_delay=1ms"}, "sync delay",
 			[]string{"sync delay 0s", "sync delay 1ms"}},
 		{"shared settings are omitted", []string{"log=pebble,transport=tcp", "log=pebble,transport=quic"}, "transport",
 			[]string{"tcp", "quic"}},
-		{"two axes of numbers", []string{"inflight_messages_max=1,message_entries_max=1",
+		{"two numeric axes", []string{"inflight_messages_max=1,message_entries_max=1",
 			"inflight_messages_max=1,message_entries_max=16", "inflight_messages_max=4,message_entries_max=1"}, "arm",
 			[]string{"1 message, 1 entry", "1 message, 16 entries", "4 messages, 1 entry"}},
-		{"ambiguous value includes its key", []string{"log=mem,machine=pebble", "log=pebble,machine=mem"}, "arm",
+		{"ambiguous value is shown with its key", []string{"log=mem,machine=pebble", "log=pebble,machine=mem"}, "arm",
 			[]string{"log mem, machine pebble", "log pebble, machine mem"}},
 		{"free-form name is kept", []string{"base", "transport=tcp"}, "arm", []string{"base", "transport=tcp"}},
-		{"different keys are kept", []string{"log=mem", "transport=tcp"}, "arm", []string{"log=mem", "transport=tcp"}},
+		{"names with different keys are kept", []string{"log=mem", "transport=tcp"}, "arm",
+			[]string{"log=mem", "transport=tcp"}},
 		{"identical names are kept", []string{"log=mem", "log=mem"}, "arm", []string{"log=mem", "log=mem"}},
 		{"no arm", nil, "arm", nil},
 	} {

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// studyWithQUICRatio returns options for a study in which TCP's p99 is 100 ms and QUIC's p99 is 100 ms multiplied by
-// ratio.
+// studyWithQUICRatio returns options for a study, which compares QUIC with TCP on a grid of emulated networks. TCP's
+// p99 is 100 ms, and QUIC's p99 is 100 ms multiplied by ratio.
 func studyWithQUICRatio(ratio func(rtt, loss float64) float64) resulttest.NetworkOptions {
 	return resulttest.NetworkOptions{P99Ms: func(stack string, rtt, loss float64) float64 {
 		if stack == "quic" {
@@ -27,7 +27,7 @@ func constantRatio(ratio float64) func(rtt, loss float64) float64 {
 	return func(float64, float64) float64 { return ratio }
 }
 
-// ratioWhere returns a ratio function whose value is ratio for the matching networks and rest for the others.
+// ratioWhere returns a ratio function whose value is ratio for the matching networks and otherRatio for the others.
 func ratioWhere(matches func(rtt, loss float64) bool, ratio, otherRatio float64) func(rtt, loss float64) float64 {
 	return func(rtt, loss float64) float64 {
 		if matches(rtt, loss) {
@@ -84,7 +84,7 @@ func TestTitle(t *testing.T) {
 			"QUIC pays off from 3% loss",
 		},
 		{singleRun, titlePrefix + "inconclusive in 9 of 9 networks"},
-		{partlyInvalid, "QUIC pays off from 3% loss"}, // no advice for lower loss: half of those networks are invalid
+		{partlyInvalid, "QUIC pays off from 3% loss"}, // no advice below 3% loss: half of those results are invalid
 	} {
 		if got := studyTitle(t, c.options); got != c.want {
 			t.Errorf("\n got %s\nwant %s", got, c.want)

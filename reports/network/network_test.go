@@ -16,7 +16,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-// renderStudy writes a study and renders its page.
+// renderStudy writes a study (a comparison of QUIC and TCP on a grid of emulated networks) and renders its page.
 func renderStudy(t *testing.T, o resulttest.NetworkOptions) (dir, html string) {
 	t.Helper()
 	dir = t.TempDir()
@@ -77,7 +77,7 @@ func TestRenderIsIdempotent(t *testing.T) {
 	}
 }
 
-// Networks that have not been measured yet have empty cells in the chart, and the page states their number.
+// Networks that have not been measured yet have empty cells in the chart, and the page states how many there are.
 func TestIncompleteStudy(t *testing.T) {
 	t.Parallel()
 	o := resulttest.NetworkOptions{}

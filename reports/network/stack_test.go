@@ -19,7 +19,8 @@ func armWithP99s(runsMs ...float64) result.Arm {
 	return a
 }
 
-// A single outlier run must not determine the tail latency of a transport. With too few runs, the pooled p99 is used.
+// A single outlier run must not determine the tail latency of a transport. With too few runs for a median, the tail
+// latency is the p99 of all runs pooled.
 func TestTailLatencyIsMedianOfRuns(t *testing.T) {
 	for _, c := range []struct {
 		runs []float64

@@ -13,13 +13,15 @@ import (
 // timeout must be visible too, because the caption refers to it.
 func TestLogAxesShowAllOutagesAndElectionTimeout(t *testing.T) {
 	dashedLine := regexp.MustCompile(`stroke-dasharray="3 3" d="M([\d.]+) `)
-	shortOutages, longOutages := stat.Sorted([]float64{0, 0, 4, 5, 6, 7}), stat.Sorted([]float64{2e3, 2e3, 3e3, 3e3, 4e3, 9e4})
+	shortOutages, longOutages := stat.Sorted([]float64{0, 0, 4, 5, 6, 7}),
+		stat.Sorted([]float64{2e3, 2e3, 3e3, 3e3, 4e3, 9e4})
 	for _, f := range []Figure{
 		FaultDots("dots", []string{"a"}, []FaultRow{{Kind: "noop", Outages: []stat.Sample{shortOutages}, Control: true},
 			{Kind: "leader-kill", Outages: []stat.Sample{longOutages}}}, 150),
 		FaultDots("long", []string{"a"}, []FaultRow{{Kind: "leader-kill", Outages: []stat.Sample{longOutages}}}, 150),
 		OutageCDF("cdf", "leader-kill", []CDFArm{{Label: "a", Outages: longOutages}}, 150),
-		OutageCDF("control", "leader-kill", []CDFArm{{Label: "a", Outages: longOutages}, {Outages: shortOutages, Control: true}}, 150),
+		OutageCDF("control", "leader-kill", []CDFArm{{Label: "a", Outages: longOutages},
+			{Outages: shortOutages, Control: true}}, 150),
 	} {
 		svg := string(f.SVG(Wide))
 		if strings.Contains(svg, "NaN") || strings.Contains(svg, "Inf") {

@@ -7,7 +7,8 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// Each row is annotated with its caveats: lost writes, an invalid result, or an outage that did not end.
+// ServerWaits charts the outages of each server. Each row is annotated with its caveats: lost writes, an invalid result
+// (Void), or an outage that did not end (Endless).
 func TestServerOutageChartAnnotatesRows(t *testing.T) {
 	o := ServerOptions{
 		Name: "waits", Title: "waits", Servers: []string{"one", "two"}, Settings: []string{"default", "tuned"},
@@ -20,13 +21,14 @@ func TestServerOutageChartAnnotatesRows(t *testing.T) {
 		row                      ServerRow
 		wantTexts, unwantedTexts []string
 	}{
-		"plain": {
+		"no caveats": {
 			ServerRow{Ms: sample}, []string{">1.23 s<", "(3 trials each)", ">not measured<"}, []string{"lost", "not valid"},
 		},
-		"lost":    {ServerRow{Ms: sample, Lost: 12}, []string{">1.23 s, 12 lost<"}, nil},
-		"void":    {ServerRow{Ms: sample, Void: true}, []string{">not valid<"}, []string{">1.23 s<"}},
-		"endless": {ServerRow{Ms: sample, Endless: 2}, []string{"&gt; 1.23 s<", ">until the fault ended, or longer<"}, nil},
-		"nothing": {ServerRow{Ms: stat.Sample{0, 0}}, []string{"(2 trials each)"}, []string{"NaN", "Inf"}},
+		"lost writes":    {ServerRow{Ms: sample, Lost: 12}, []string{">1.23 s, 12 lost<"}, nil},
+		"invalid result": {ServerRow{Ms: sample, Void: true}, []string{">not valid<"}, []string{">1.23 s<"}},
+		"unfinished outages": {ServerRow{Ms: sample, Endless: 2},
+			[]string{"&gt; 1.23 s<", ">until the fault ended, or longer<"}, nil},
+		"outages of 0 ms": {ServerRow{Ms: stat.Sample{0, 0}}, []string{"(2 trials each)"}, []string{"NaN", "Inf"}},
 	} {
 		f := leaderKillChart(c.row)
 		for _, markup := range []string{string(f.SVG(Wide)), f.HTML()} {

@@ -64,7 +64,8 @@ func writeResultSeries(t *testing.T, n int) (dirs []string) {
 	return dirs
 }
 
-// wantSameAsFreshSite checks that the site in dir equals a new site to which the results were published in a single call.
+// wantSameAsFreshSite checks that the site in dir equals a new site to which the results were published in a single
+// call.
 func wantSameAsFreshSite(t *testing.T, dir string, results ...string) {
 	t.Helper()
 	want := t.TempDir()
@@ -130,7 +131,8 @@ func TestPublishKeepsUserFilesThatReplacedGeneratedOnes(t *testing.T) {
 	}
 }
 
-// Earlier releases did not mark README.md as generated, and listed every file in SHA256SUMS, including the user's.
+// In a site written by an earlier release, README.md is not marked as generated, and SHA256SUMS lists every file,
+// including the user's files.
 func TestPublishUpdatesSiteWrittenByEarlierRelease(t *testing.T) {
 	t.Parallel()
 	siteDir, results := t.TempDir(), writeResultSeries(t, 3)

@@ -17,7 +17,8 @@ import (
 
 var secretPattern = regexp.MustCompile(`dummy-\d\d`)
 
-// fileWithSecrets is a system file with 23 fake secrets, each written in a different syntax.
+// fileWithSecrets is a system file (the description of a server to benchmark) with 23 fake secrets, each written in a
+// different syntax.
 const fileWithSecrets = `version: 1 # was password=dummy-01
 name: store
 vars: {db_password: dummy-02, api_token: dummy-03}
@@ -51,7 +52,7 @@ write:
 read: {http: "GET /kv/{{key | url}}"}
 `
 
-// countSecrets returns the number of distinct planted secrets in the files below dir.
+// countSecrets returns the number of distinct fake secrets in the files below dir.
 func countSecrets(t *testing.T, dir string) int {
 	t.Helper()
 	found := map[string]bool{}
@@ -95,7 +96,7 @@ func TestSecretsAreNeitherStoredNorPublished(t *testing.T) {
 		t.Errorf("the stored result contains %d secrets, want 0", n)
 	}
 
-	// Simulate an earlier release, which stored the system file without redaction.
+	// Simulate a result written by an earlier release, in which the system file is not redacted.
 	name := result.SystemFile("store")
 	must(os.WriteFile(filepath.Join(oldResultDir, name), []byte(fileWithSecrets), 0o644))
 	sum, err := checksum.File(filepath.Join(oldResultDir, name))
@@ -105,10 +106,12 @@ func TestSecretsAreNeitherStoredNorPublished(t *testing.T) {
 	if p := publish(t, siteDir, site.Options{}, oldResultDir, w.Dir()); p.Results != 2 {
 		t.Errorf("got %+v, want two results with valid checksums", p)
 	}
-	if siteSecrets, originalSecrets := countSecrets(t, siteDir), countSecrets(t, oldResultDir); siteSecrets != 0 || originalSecrets != 23 {
-		t.Errorf("the site has %d secrets and the original %d, want 0 and 23", siteSecrets, originalSecrets)
+	if siteSecrets, originalSecrets := countSecrets(t, siteDir), countSecrets(t, oldResultDir); siteSecrets != 0 ||
+		originalSecrets != 23 {
+		t.Errorf("got %d secrets in the site and %d in the original result, want 0 and 23", siteSecrets, originalSecrets)
 	}
-	if got := read(t, siteDir, "old", name); got != strings.ReplaceAll(secretPattern.ReplaceAllString(fileWithSecrets, "REDACTED"),
+	if got := read(t, siteDir, "old", name); got != strings.ReplaceAll(secretPattern.ReplaceAllString(fileWithSecrets,
+		"REDACTED"),
 		"session=", "") {
 		t.Errorf("got\n%s\nwant the file with only its secrets masked", got)
 	}

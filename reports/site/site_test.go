@@ -143,16 +143,18 @@ func TestCheckFindsEachChange(t *testing.T) {
 		modify   func(siteDir string) error
 		wantText string
 	}{
-		"data": {
+		"truncated data file": {
 			func(siteDir string) error { return os.Truncate(filepath.Join(siteDir, "a/trials.csv"), 99) },
 			"a/trials.csv: changed",
 		},
-		"report": {
+		"truncated report": {
 			func(siteDir string) error { return os.Truncate(filepath.Join(siteDir, "a/report/report.md"), 0) },
 			"report.md: changed",
 		},
-		"missing": {func(siteDir string) error { return os.Remove(filepath.Join(siteDir, "README.md")) }, "README.md: missing"},
-		"extra":   {func(siteDir string) error { return os.WriteFile(filepath.Join(siteDir, "a/x"), nil, 0o644) }, "a/x: not listed"},
+		"missing file": {func(siteDir string) error { return os.Remove(filepath.Join(siteDir, "README.md")) },
+			"README.md: missing"},
+		"extra file": {func(siteDir string) error { return os.WriteFile(filepath.Join(siteDir, "a/x"), nil, 0o644) },
+			"a/x: not listed"},
 	} {
 		siteDir := filepath.Join(t.TempDir(), "site")
 		publish(t, siteDir, site.Options{}, a)
@@ -169,7 +171,8 @@ func TestCheckFindsEachChange(t *testing.T) {
 func TestIndexMarksCorruptResult(t *testing.T) {
 	baseDir := t.TempDir()
 	siteDir := filepath.Join(baseDir, "site")
-	publish(t, siteDir, site.Options{Compare: [][2]string{{"a", "b"}}}, makeResult(t, baseDir, "a", resulttest.Options{}, nil),
+	publish(t, siteDir, site.Options{Compare: [][2]string{{"a", "b"}}},
+		makeResult(t, baseDir, "a", resulttest.Options{}, nil),
 		makeResult(t, baseDir, "b", resulttest.Options{Seed: 2}, nil))
 	if err := os.Truncate(filepath.Join(siteDir, "a", result.SummaryFile), 999); err != nil {
 		t.Fatal(err)
@@ -184,7 +187,8 @@ func TestIndexMarksCorruptResult(t *testing.T) {
 			t.Errorf("the index does not contain %q", wantText)
 		}
 	}
-	if strings.Contains(index, `href="a/`) || strings.Contains(index, `href="compare/`) || strings.Contains(index, siteDir) {
+	if strings.Contains(index, `href="a/`) || strings.Contains(index, `href="compare/`) ||
+		strings.Contains(index, siteDir) {
 		t.Error("the index links to the corrupt result, or contains its local path")
 	}
 	if problems, err := site.Check(siteDir); err != nil || len(problems) == 0 {
@@ -198,7 +202,8 @@ func TestIndexShowsCardForEveryResult(t *testing.T) {
 	if err := resulttest.WriteSaturation(saturationDir, resulttest.SaturationOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	publish(t, siteDir, site.Options{}, saturationDir, makeResult(t, baseDir, "old", resulttest.Options{}, withNthCommit(1)),
+	publish(t, siteDir, site.Options{}, saturationDir,
+		makeResult(t, baseDir, "old", resulttest.Options{}, withNthCommit(1)),
 		makeResult(t, baseDir, "mem", resulttest.Options{Durability: result.DurabilityMem}, withNthCommit(2)),
 		makeResult(t, baseDir, "invalid", resulttest.Options{Verdict: result.VerdictInvalid}, withNthCommit(3)))
 	_, index, _ := strings.Cut(read(t, siteDir, "index.html"), `<ul class="cards">`)
@@ -217,7 +222,7 @@ func TestIndexShowsCardForEveryResult(t *testing.T) {
 			}
 		}
 		if hasChart := strings.Contains(cards[i], "<figure>"); hasChart == (want.name == "invalid") {
-			t.Errorf("%s: the card has a chart: got %v, want a chart on every card except the invalid result's", want.name,
+			t.Errorf("%s: got hasChart = %v, want a chart on the card of every valid result and on no other card", want.name,
 				hasChart)
 		}
 		if !strings.Contains(rows, href) {
@@ -229,7 +234,8 @@ func TestIndexShowsCardForEveryResult(t *testing.T) {
 	}
 }
 
-// The index labels a result with its scenario name, or with its directory name if another result has the same scenario.
+// The index labels a result with its scenario name. If two results have the same scenario, the index uses their
+// directory names instead.
 func TestIndexLabelsResultsByScenario(t *testing.T) {
 	baseDir := t.TempDir()
 	siteDir := filepath.Join(baseDir, "site")
@@ -269,7 +275,7 @@ func TestTrendIncludesOnlyComparableResults(t *testing.T) {
 	}
 	if len(rows) != 3 || !strings.HasPrefix(rows[0], "aaaaaaa,\"transport=tcp, fsync\"") ||
 		!strings.HasPrefix(rows[1], "eeeeeee,\"transport=tcp, fsync\"") || !strings.Contains(rows[2], "transport=tcp, mem") {
-		t.Errorf("got rows %q, want a series with both fsync results, a series with the mem result, and no invalid result",
+		t.Errorf("got rows %q, want two rows with durability fsync, one with durability mem, and none for the invalid result",
 			rows)
 	}
 	page := read(t, siteDir, "trends", "index.html")
@@ -298,21 +304,25 @@ func TestPublishRejectsInvalidInput(t *testing.T) {
 		o        site.Options
 		wantText string
 	}{
-		"no arguments":   {filepath.Join(baseDir, "n1"), nil, site.Options{}, "no result"},
-		"not a result":   {filepath.Join(baseDir, "n2"), []string{t.TempDir()}, site.Options{}, "manifest.json is missing"},
-		"foreign index":  {userDir, []string{a}, site.Options{}, "raftmark did not write"},
-		"into a result":  {a, []string{a}, site.Options{}, "is a result"},
-		"name in use":    {existingSite, []string{sameNameResult}, site.Options{}, "a different result named a"},
-		"duplicate name": {filepath.Join(baseDir, "n3"), []string{a, sameNameResult}, site.Options{}, "has the same name as"},
+		"no arguments": {filepath.Join(baseDir, "n1"), nil, site.Options{}, "no result"},
+		"not a result": {filepath.Join(baseDir, "n2"), []string{t.TempDir()}, site.Options{},
+			"manifest.json is missing"},
+		"index.html belongs to the user": {userDir, []string{a}, site.Options{}, "raftmark did not write"},
+		"output directory is a result":   {a, []string{a}, site.Options{}, "is a result"},
+		"name in use": {existingSite, []string{sameNameResult}, site.Options{},
+			"a different result named a"},
+		"duplicate name": {filepath.Join(baseDir, "n3"), []string{a, sameNameResult}, site.Options{},
+			"has the same name as"},
 		"invalid name": {
 			filepath.Join(baseDir, "n4"), []string{makeResult(t, baseDir, "x y", resulttest.Options{}, nil)}, site.Options{},
 			"letters",
 		},
-		"reserved": {
+		"reserved name": {
 			filepath.Join(baseDir, "n5"), []string{makeResult(t, baseDir, "trends", resulttest.Options{}, nil)}, site.Options{},
 			"is reserved",
 		},
-		"no such pair": {existingSite, nil, site.Options{Compare: [][2]string{{"a", "z"}}}, "no result named z"},
+		"comparison with an unknown result": {existingSite, nil, site.Options{Compare: [][2]string{{"a", "z"}}},
+			"no result named z"},
 	} {
 		_, err := site.Publish(c.siteDir, c.dirs, c.o)
 		if !errors.Is(err, site.ErrSource) || !strings.Contains(err.Error(), c.wantText) {
@@ -324,8 +334,8 @@ func TestPublishRejectsInvalidInput(t *testing.T) {
 	}
 }
 
-// A thin copy omits the per-operation records. It keeps its report page, and counts as the same result if the full
-// result is published later. Operation histories are copied only if Options.Histories is set.
+// A thin copy of a result omits the per-operation records but keeps the report page. If the full result is published
+// later, the site treats both as the same result. Operation histories are copied only if Options.Histories is set.
 func TestThinCopyKeepsReportPage(t *testing.T) {
 	baseDir := t.TempDir()
 	a := makeResult(t, baseDir, "a", resulttest.Options{}, nil)

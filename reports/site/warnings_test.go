@@ -18,6 +18,6 @@ func TestResultsWithoutACommitGetAWarning(t *testing.T) {
 		makeResult(t, baseDir, "c", resulttest.Options{}, nil))
 	if p.Results != 3 || len(p.Warnings) != 2 || !strings.HasPrefix(p.Warnings[0], "a records no commit") ||
 		!strings.HasPrefix(p.Warnings[1], "b was measured with uncommitted changes") {
-		t.Errorf("got %d results and the warnings %q, want 3, with warnings about a and b", p.Results, p.Warnings)
+		t.Errorf("got %d results and warnings %q, want 3 results and warnings about results a and b", p.Results, p.Warnings)
 	}
 }

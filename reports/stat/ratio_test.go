@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// outside returns the rank of the confidence interval's lower bound. The expected ranks are the tabulated critical
-// values of the two-sided rank-sum test at 5%, plus one.
+// The function outside returns the rank of the confidence interval's lower bound. The expected ranks are the tabulated
+// critical values of the two-sided rank-sum test at 5%, plus one.
 func TestIntervalRankMatchesCriticalValues(t *testing.T) {
 	for _, c := range []struct{ n, m, want int }{{3, 3, 0}, {4, 4, 1}, {5, 5, 3}, {6, 6, 6}, {10, 10, 24}, {20, 20, 128}} {
 		if got := outside(c.n, c.m, tail); got != c.want {

@@ -23,7 +23,8 @@ func sampleTable() *table.Table {
 
 func TestTableGolden(t *testing.T) {
 	for name, got := range map[string]string{
-		"table.golden.txt": sampleTable().Text(), "table.golden.md": sampleTable().Markdown(), "table.golden.html": sampleTable().HTML(),
+		"table.golden.txt": sampleTable().Text(), "table.golden.md": sampleTable().Markdown(),
+		"table.golden.html": sampleTable().HTML(),
 	} {
 		path := filepath.Join("testdata", name)
 		if *update {

@@ -11,6 +11,7 @@ import (
 )
 
 // checkGate evaluates the regression gate with a limit on one metric, and returns the outcome and its explanation.
+// GateHeld means that the gate passed, and GateUnknown means that the comparison is inconclusive.
 func checkGate(t *testing.T, c *versus.Comparison, metric string, limit float64) (versus.Gate, string) {
 	t.Helper()
 	gate, lines, err := c.Check([]versus.Limit{{Metric: metric, Most: limit}})
@@ -20,7 +21,7 @@ func checkGate(t *testing.T, c *versus.Comparison, metric string, limit float64)
 	return gate, strings.Join(lines, "\n")
 }
 
-// suggestedValue returns the maximum number that follows a prefix in text.
+// suggestedValue returns the largest number that follows prefix in text.
 func suggestedValue(t *testing.T, text, prefix string) (value int) {
 	t.Helper()
 	for _, m := range regexp.MustCompile(prefix+` (\d+)`).FindAllStringSubmatch(text, -1) {
@@ -51,7 +52,7 @@ func TestHugeDifferenceIsConclusiveWithSingleRun(t *testing.T) {
 				p99.Verdict, gate, lines)
 		}
 	}
-	// The latency of an overloaded result is a lower bound, so the comparison can find it worse, but not better.
+	// The latency of an overloaded result is only a lower bound, so its verdict can be Worse, but never Better.
 	for factor, want := range map[float64]versus.Verdict{383: versus.Worse, 1.0 / 383: versus.CannotResolve} {
 		candidate := gen.result(2, 1, factor)
 		candidate.Summary.Findings = []result.Finding{{Arm: "transport=tcp", Severity: result.SeverityOverload}}

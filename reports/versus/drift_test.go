@@ -18,7 +18,8 @@ func compareArms(t *testing.T, o versus.Options, r *result.Result) *versus.Compa
 	return c
 }
 
-// The noise floor (Options.Floor) is a repeat of the base result, which measures how much the host drifts.
+// The noise floor (Options.Floor) is a repeat run of the base result. The difference between the two runs measures how
+// much the host's performance drifts.
 func TestGateUsesNoiseFloor(t *testing.T) {
 	gen := newResultGenerator(t)
 	for _, c := range []struct {
@@ -53,7 +54,7 @@ func TestDriftAllowanceExcludesInjectedDelay(t *testing.T) {
 			t.Errorf("p50, with an estimated minimum latency of %v µs: got gate %v: %s", floorUs, gate, lines)
 		}
 		if gate, lines := checkGate(t, c, "response.p99",
-			.1); gate != versus.GateUnknown { // injected delay is a small part of p99
+			.1); gate != versus.GateUnknown { // the injected delay is a small part of the p99 latency
 			t.Errorf("p99, with an estimated minimum latency of %v µs: got gate %v, want GateUnknown: %s", floorUs, gate, lines)
 		}
 	}
@@ -114,7 +115,8 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 	}
 }
 
-// The storage check's verdict contains a measured time. Two verdicts that differ only in that time count as equal.
+// The result of the storage check (whether fsync is durable) includes a measured time. Two check results that differ
+// only in that time count as equal.
 func TestStorageCheckTimingsDoNotPreventComparison(t *testing.T) {
 	gen := newResultGenerator(t)
 	base, candidate := gen.result(1, 6, 1), gen.result(2, 6, 1)

@@ -50,11 +50,12 @@ func TestCompareDetectsDifferentServiceAndLinkSettings(t *testing.T) {
 			text = comparison.Text()
 		}
 		if c.wantErr != (err != nil) || !strings.Contains(text, c.want) {
-			t.Errorf("want refused = %v and %q, got %s", c.wantErr, c.want, text)
+			t.Errorf("want rejection = %v and output that contains %q, got output %s", c.wantErr, c.want, text)
 		}
 	}
 	noiseFloor := serviceResult(3, "redis 8", "a:1 b:1", nil)
-	if text := compare(t, versus.Options{Floor: noiseFloor}, base, base).Text(); !strings.Contains(text, "is not a repeat of") {
+	if text := compare(t, versus.Options{Floor: noiseFloor}, base, base).Text(); !strings.Contains(text,
+		"is not a repeat of") {
 		t.Errorf("got no warning that the noise floor was measured with another server version:\n%s", text)
 	}
 }
@@ -78,6 +79,6 @@ func TestArmsArePairedCaseInsensitivelyIfUnambiguous(t *testing.T) {
 	}
 	c = compare(t, versus.Options{}, base, resultWithArms(2, "true", "batching=on", "batching=ON", "batching=off"))
 	if len(c.Notes) != 1 || !strings.HasSuffix(c.Notes[0], "batching=on") {
-		t.Errorf("got %q, want only batching=on unpaired", c.Notes)
+		t.Errorf("got notes %q, want a single note, about the unpaired arm batching=on", c.Notes)
 	}
 }

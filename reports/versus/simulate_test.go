@@ -26,8 +26,8 @@ func heavyTailedNoise(random *rand.Rand, sigma float64) float64 {
 	return math.Exp(noise)
 }
 
-// noisyCopy returns a copy of base with the given number of runs per arm. Latencies and outages have heavy-tailed noise and
-// are scaled by factor.
+// noisyCopy returns a copy of base with the given number of runs per arm. Latencies and outages have heavy-tailed noise
+// and are scaled by factor.
 func noisyCopy(base *result.Result, random *rand.Rand, runs int, sigma, factor float64) *result.Result {
 	r := *base
 	r.Summary.Arms = append([]result.Arm{}, base.Summary.Arms...)
@@ -62,7 +62,7 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 		falsePositives, rows := 0, 0
 		for range c.pairs {
 			a, b := noisyCopy(base, random, c.runs, simulatedSigma, 1), noisyCopy(base, random, c.runs, simulatedSigma, 1)
-			comparison := compare(t, versus.Options{Floor: a}, a, b) // gives the minimum allowance for host drift
+			comparison := compare(t, versus.Options{Floor: a}, a, b) // a zero noise floor gives the minimum drift allowance
 			rows = len(comparison.Rows)
 			for i := range comparison.Rows {
 				if v := comparison.Rows[i].Verdict; v == versus.Better || v == versus.Worse {
@@ -100,12 +100,13 @@ func TestTrueShiftIsDetected(t *testing.T) {
 				t.Errorf("%d runs: an increase in latency got the verdict %s", c.runs, got.Verdict)
 			}
 			if c.runs == 5 && got.Verdict == versus.CannotResolve && got.Needed > 0 && got.Needed < 6 {
-				t.Errorf("5 runs: got a suggested sample size of %d, want more", got.Needed)
+				t.Errorf("5 runs: got a suggested sample size of %d, want at least 6", got.Needed)
 			}
 		}
 		t.Logf("%d runs: an increase of two standard deviations was detected in %d of %d pairs", c.runs, detections, c.pairs)
 		if detections < c.minDetections || detections > c.maxDetections {
-			t.Errorf("%d runs: detected in %d of %d pairs, want %d to %d", c.runs, detections, c.pairs, c.minDetections, c.maxDetections)
+			t.Errorf("%d runs: the increase was detected in %d of %d pairs, want %d to %d pairs", c.runs, detections, c.pairs,
+				c.minDetections, c.maxDetections)
 		}
 	}
 }
@@ -122,7 +123,7 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 		min, max   int // expected percentage of pairs reported as different
 	}{
 		{"identical code", "", 1, 0, 5},
-		{"identical code with a repeat", "repeat", 1, 0, 5},
+		{"identical code, with a repeat run as the noise floor", "repeat", 1, 0, 5},
 		{"control: a noise floor that hides the drift", "base", 1, 20, 100},
 		{"control: a real change", "", 2.5, 95, 100},
 	} {

@@ -40,7 +40,7 @@ func TestSystemFilesAreCompared(t *testing.T) {
 			text = comparison.Text()
 		}
 		if c.wantErr != (err != nil) || !strings.Contains(text, want) {
-			t.Errorf("want refused = %v and %q, got %s", c.wantErr, want, text)
+			t.Errorf("want rejection = %v and output that contains %q, got output %s", c.wantErr, want, text)
 		}
 	}
 }

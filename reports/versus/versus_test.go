@@ -121,8 +121,8 @@ func TestRatioMatchesRowValues(t *testing.T) {
 	}
 }
 
-// Host drift alone has made consecutive results of one commit differ by 2.8% (p = 0.03). A difference of that size must
-// not be reported as significant.
+// Host drift alone can make consecutive results for the same commit differ by 2.8% (p = 0.03). A difference of that
+// size must not be reported as significant.
 func TestSmallHostDriftIsNotSignificant(t *testing.T) {
 	gen := newResultGenerator(t)
 	base, candidate := gen.result(1, 40, 1), gen.result(2, 40, 1.03)
@@ -162,7 +162,7 @@ func TestNoiseFloorAndThresholdHideSmallDifferences(t *testing.T) {
 		want versus.Verdict
 	}{
 		{"unknown drift", versus.Options{}, versus.CannotResolve},
-		{"a steady host", versus.Options{Floor: gen.result(1, 8, 1.005)}, versus.Worse},
+		{"negligible drift", versus.Options{Floor: gen.result(1, 8, 1.005)}, versus.Worse},
 		{"noise floor larger than the difference", versus.Options{Floor: gen.result(3, 8, 1.3)}, versus.CannotResolve},
 		{"threshold below the difference", versus.Options{Floor: base, Threshold: .05}, versus.Worse},
 		{"threshold above the difference", versus.Options{Floor: base, Threshold: .4}, versus.Same},
@@ -179,7 +179,8 @@ func TestComparisonIsConclusiveWithThreeRunsButNotOne(t *testing.T) {
 		c := compare(t, versus.Options{}, gen.result(1, runs, 1), gen.result(2, runs, 3))
 		got := findRow(t, c, "transport=tcp", "response p50")
 		if got.Verdict != want || strings.Contains(c.Text(), "--runs 3") != (runs == 1) {
-			t.Errorf("%d runs: want verdict %s, and advice to use 3 runs only after a single run; got\n%s", runs, want, c.Text())
+			t.Errorf("%d runs: want verdict %s, and the advice --runs 3 only if there was a single run; got\n%s", runs, want,
+				c.Text())
 		}
 	}
 }
@@ -206,12 +207,13 @@ func TestCompareRejectsDifferentConditions(t *testing.T) {
 		}
 		c := compare(t, versus.Options{Anyway: true}, base, candidate)
 		if len(c.Warnings) != 1 || !strings.Contains(c.Text(), "WARNING: ") {
-			t.Errorf("%s, with Anyway: got warnings %q, want one", field, c.Warnings)
+			t.Errorf("different %s, with Options.Anyway: got warnings %q, want one warning", field, c.Warnings)
 		}
 	}
 }
 
-// The regression gate can fail, and an inconclusive comparison does not pass it.
+// The regression gate fails if a metric exceeds its limit and passes (GateHeld) if the metric is within the limit. An
+// inconclusive comparison gives GateUnknown.
 func TestGate(t *testing.T) {
 	gen := newResultGenerator(t)
 	base := gen.result(1, 8, 1)
@@ -252,7 +254,7 @@ func TestGate(t *testing.T) {
 	}
 }
 
-// Missing data must not count as a small value, and an invalid result passes no limit.
+// Missing data must not count as a small value, and an invalid result must not pass the gate.
 func TestMissingDataLeavesGateUnknown(t *testing.T) {
 	gen := newResultGenerator(t)
 	limit := []versus.Limit{{Most: 9}}
@@ -371,7 +373,8 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 			t.Errorf("limit %s: got gate %v and error %v, want GateFailed", text, gate, err)
 		}
 	}
-	c = compare(t, versus.Options{Floor: closedLoopResult(1, 20000), Threshold: .2}, closedLoopResult(1, 20000), closedLoopResult(2, 10000))
+	c = compare(t, versus.Options{Floor: closedLoopResult(1, 20000), Threshold: .2}, closedLoopResult(1, 20000),
+		closedLoopResult(2, 10000))
 	got = findRow(t, c, "transport=tcp", "service p50, 64 proposers of 128 B")
 	if got.Verdict != versus.Same {
 		t.Errorf("equal service times: got verdict %s, want Same", got.Verdict)
@@ -396,7 +399,8 @@ func TestKneesAreCompared(t *testing.T) {
 	}
 	const metric = "time a command at the knee"
 	base := saturationResult(1, result.BoundSystem, 20_000)
-	row := findRow(t, compare(t, versus.Options{}, base, saturationResult(2, result.BoundSystem, 10_000)), "transport=tcp", metric)
+	row := findRow(t, compare(t, versus.Options{}, base, saturationResult(2, result.BoundSystem, 10_000)),
+		"transport=tcp", metric)
 	if row.Ratio < 1.9 || row.Ratio > 2.1 {
 		t.Errorf("half the rate: got ratio %.2f, want 2", row.Ratio)
 	}

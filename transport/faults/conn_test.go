@@ -13,13 +13,14 @@ import (
 )
 
 // waitTimeout bounds the wait for an expected event. Data that does not arrive within quietPeriod counts as held back
-// by a fault rule.
+// by a fault rule. A Cut rule holds back all data until the rule is cleared, which heals the cut.
 const (
 	waitTimeout = time.Minute
 	quietPeriod = 30 * time.Millisecond
 )
 
-// connPair dials peer 2 through l. It returns the dialed connection and the peer's end, which has no fault injection.
+// connPair dials peer 2 through the fault injector l. It returns the dialed connection and the peer's end, which has no
+// fault injection.
 func connPair(t *testing.T, l *Links) (conn, peer net.Conn) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -214,7 +215,7 @@ func TestInboundConnectionIsCutAfterHandshake(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := Greeted(conn, 2, "append"); !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Fatalf("Greeted during a cut: got %v, want a timeout", err)
+		t.Fatalf("handshake (Greeted) during a cut: got %v, want a timeout", err)
 	}
 	if err := conn.SetDeadline(time.Now().Add(waitTimeout)); err != nil {
 		t.Fatal(err)
@@ -223,14 +224,14 @@ func TestInboundConnectionIsCutAfterHandshake(t *testing.T) {
 	go func() { handshakeErr <- Greeted(conn, 2, "append") }()
 	l.Clear("")
 	if err := <-handshakeErr; err != nil {
-		t.Errorf("Greeted after the cut: %v", err)
+		t.Errorf("handshake (Greeted) after the cut healed: got %v, want no error", err)
 	}
 	mustAdd(t, l, Rule{Direction: In, Action: Cut})
 	go func() { handshakeErr <- Greeted(conn, 2, "append") }()
 	eventually(t, "the cut rule has a hit", func() bool { return totalRuleHits(l) > 0 })
 	_ = conn.Close()
 	if err := <-handshakeErr; !errors.Is(err, net.ErrClosed) {
-		t.Errorf("Greeted on a closed connection: got %v, want net.ErrClosed", err)
+		t.Errorf("handshake (Greeted) on a closed connection: got %v, want net.ErrClosed", err)
 	}
 }
 
@@ -363,7 +364,7 @@ func TestDialObeysCutAndDelay(t *testing.T) {
 
 // The delays of consecutive writes overlap instead of adding up, as on a real link.
 func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
-	const delay, writes = 100 * time.Millisecond, 100 // serial delays would take 10 s, too long to blame on a busy host
+	const delay, writes = 100 * time.Millisecond, 100 // serial delays would take 10 s, far more than any host noise
 	for _, direction := range []Direction{Out, In} {
 		l := newLinks(t, Rule{Direction: direction, Action: Delay, Delay: Duration(delay), Jitter: Duration(delay / 2)})
 		conn, peer := connPairWithRules(t, l)

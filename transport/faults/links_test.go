@@ -145,13 +145,14 @@ func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 	passed, delays := sendDatagrams(l, 2, 1000) // a burst of 1.2 MB, of which about 100 kB fit into the queue
 	acceptedCount := slices.Index(passed, false)
 	if acceptedCount < 80 || acceptedCount > 150 || delays[acceptedCount-1] > QueueDelayMax {
-		t.Errorf("%d datagrams fit into the queue, want 80 to 150; the maximum delay is %v, and the last one's delay is %v",
+		t.Errorf("%d datagrams fit into the queue, want 80 to 150; the delay limit is %v, the last datagram has delay %v",
 			acceptedCount, QueueDelayMax, delays[acceptedCount-1])
 	}
 }
 
-// At connection level, a lost packet is delayed until one round trip after the next packet arrives, or until its
-// retransmission timeout.
+// At connection level, packet loss is modeled as a delay. A lost packet is delivered one round trip after the next
+// packet arrives, or at its retransmission timeout if that is earlier. The field again marks a packet that is lost
+// twice.
 func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 	now := time.Now()
 	chunkDueAfter := func(after time.Duration, lost, again bool) chunk {

@@ -21,7 +21,7 @@ const satelliteRTT = 800 * time.Millisecond
 type satelliteNode struct {
 	node
 	metrics func() transport.Metrics
-	// latest is the Seq of the last message that each lane delivered.
+	// lastSeq is the Seq of the last message that each lane (traffic class) delivered.
 	lastSeq [transport.LaneCount]atomic.Uint64
 }
 
@@ -73,9 +73,9 @@ func startSatellitePair(t *testing.T, kind string, o transport.Options) (nodes [
 	return nodes
 }
 
-// exchangeOnAllLanes sends messages on every lane in both directions, until each lane delivers one that was sent at least five
-// round trips after the start. That allows three round trips to connect, and two more in which a peer could wrongly
-// close the connection. The Seq field carries the send time.
+// exchangeOnAllLanes sends messages on every lane in both directions, until each lane delivers a message that was sent
+// at least five round trips after the start. That allows three round trips to connect, and two more in which a peer
+// could wrongly close the connection. The Seq field carries the send time.
 func exchangeOnAllLanes(t *testing.T, nodes [2]*satelliteNode) {
 	t.Helper()
 	tick := time.NewTicker(100 * time.Millisecond)
@@ -108,7 +108,10 @@ func TestLongRoundTrip(t *testing.T) {
 	defer cases.Wait()
 	for _, kind := range []string{"tcp", "tls", "quic"} {
 		cases.Go(func() {
-			t.Run(kind+"/defaults", func(t *testing.T) { exchangeOnAllLanes(t, startSatellitePair(t, kind, transport.Options{})) })
+			t.Run(kind+"/defaults", func(t *testing.T) {
+				exchangeOnAllLanes(t,
+					startSatellitePair(t, kind, transport.Options{}))
+			})
 		})
 		cases.Go(func() {
 			t.Run(kind+"/stable", func(t *testing.T) {

@@ -23,7 +23,7 @@ type node interface {
 }
 
 // startPair starts nodes 1 and 2 on the given transport, with fault injection on node 1. Each node delivers messages to
-// its channel in received. Both arrays are indexed by node ID.
+// its channel in inboxes. Both arrays are indexed by node ID.
 func startPair(t *testing.T, kind string) (l *faults.Links, nodes [3]node, inboxes [3]chan raft.Message) {
 	t.Helper()
 	level := faults.ConnectionLevel
@@ -178,7 +178,8 @@ func TestSlowLossyLink(t *testing.T) {
 			t.Fatal(err)
 		}
 		begin := time.Now()
-		if elapsed := sendUntilReceived(t, nodes[1], 1, 2, inboxes[2], 2); elapsed > waitTimeout || time.Since(begin) < delay {
+		if elapsed := sendUntilReceived(t, nodes[1], 1, 2, inboxes[2], 2); elapsed > waitTimeout ||
+			time.Since(begin) < delay {
 			t.Errorf("the heartbeat arrived after %v, want at least %v", time.Since(begin), delay)
 		}
 		for term := raft.Term(3); term < 100; term++ {
@@ -188,7 +189,7 @@ func TestSlowLossyLink(t *testing.T) {
 			select {
 			case m := <-inboxes[2]:
 				if m.Term < want-1 || m.Term > want {
-					t.Fatalf("got term %d after term %d: a message was lost or reordered within a lane", m.Term, want-1)
+					t.Fatalf("got term %d after term %d: a heartbeat was lost or reordered", m.Term, want-1)
 				}
 				want = m.Term + 1
 			case <-time.After(waitTimeout):

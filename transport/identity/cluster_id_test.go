@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Once a node knows its cluster ID, it refuses a certificate with another ID, even if the cluster name and CA match. A
-// certificate without an ID is valid in any cluster. Renewal keeps the ID.
+// Once a node knows its cluster ID (set with OfCluster), it refuses a certificate with another ID, even if the cluster
+// name and CA match. A certificate without an ID is valid in any cluster. A renewed certificate keeps the ID.
 func TestCertificateIsBoundToClusterID(t *testing.T) {
 	f, err := CreateFolder(t.TempDir(), "c", time.Hour)
 	if err != nil {

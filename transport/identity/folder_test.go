@@ -94,8 +94,8 @@ func TestRotationSurvivesCrashAtEveryStep(t *testing.T) {
 	}
 }
 
-// Revoking all certificates of a node (their holder) must work if the node's files are lost, since that is a common
-// reason to revoke.
+// RevokeHolder revokes all certificates that were issued to a node. It must work even if the node's files are lost,
+// since that is a common reason to revoke.
 func TestRevokeHolderWorksWithoutCertificateFile(t *testing.T) {
 	name1 := PeerName("c", 1)
 	for caseName, breakFile := range map[string]func(file string) error{

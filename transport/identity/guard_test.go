@@ -32,7 +32,8 @@ func connectTLS(t *testing.T, server, client *tls.Config) (serverSide, clientSid
 	return serverConn.ConnectionState(), clientConn.ConnectionState()
 }
 
-// guardConn registers a connection with id.Guard. The channel receives the error when Guard closes the connection.
+// guardConn registers a connection with id.Guard, which closes the connection if the peer's certificate expires or is
+// revoked. The returned channel then receives the error.
 func guardConn(id *Identity, state tls.ConnectionState) (closeErrs chan error, release func()) {
 	closeErrs = make(chan error, 2)
 	return closeErrs, id.Guard(state, func(err error) { closeErrs <- err })
@@ -84,7 +85,7 @@ func TestGuardClosesConnectionOfRevokedPeer(t *testing.T) {
 	wantClosed(t, "dialing side", dialedConn, ReasonRevoked)
 }
 
-// Revoking a replaced CA closes the connections whose certificates it signed.
+// Revoking a replaced CA closes the connections that use a certificate signed by that CA.
 func TestRevokingCARevokesItsCertificates(t *testing.T) {
 	f := newCertDir(t, PeerName("c", 1), PeerName("c", 2))
 	id, _ := openNode1(t, f, time.Hour)
@@ -159,7 +160,7 @@ func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 		t.Error("want a full handshake for the first connection, and resumption for the next two")
 	}
 	if dialResumes(otherClient) {
-		t.Error("a session of another node was resumed")
+		t.Error("one node resumed another node's session")
 	}
 	withoutResumption, _ := connectTLS(t, server.ServerTLS(basicOptions), client.ClientTLS(basicOptions, 1))
 	if withoutResumption.DidResume {

@@ -206,9 +206,11 @@ func TestIdentityFilesRoundTrip(t *testing.T) {
 		t.Fatal(err)
 	}
 	if node1.Cluster() != "c" || node1.Node() != 1 || node2.Node() != 2 {
-		t.Errorf("got nodes %d and %d in cluster %q, want nodes 1 and 2 in cluster c", node1.Node(), node2.Node(), node1.Cluster())
+		t.Errorf("got nodes %d and %d in cluster %q, want nodes 1 and 2 in cluster c", node1.Node(), node2.Node(),
+			node1.Cluster())
 	}
-	if peer, serverErr, clientErr := handshake(t, node2.ServerTLS(basicOptions), node1.ClientTLS(basicOptions, 2)); peer != 1 {
+	if peer, serverErr, clientErr := handshake(t, node2.ServerTLS(basicOptions),
+		node1.ClientTLS(basicOptions, 2)); peer != 1 {
 		t.Errorf("the handshake failed: server error %v, client error %v", serverErr, clientErr)
 	}
 	info, err := os.Stat(FilesIn(dir, 1).Key)
@@ -231,7 +233,7 @@ func TestMismatchedFilesAreRefused(t *testing.T) {
 		"missing key":                        func(f *Files) { f.Key += "x" },
 		"another node's key":                 func(f *Files) { f.Key = FilesIn(otherDir, 1).Key },
 		"another CA":                         func(f *Files) { f.Authority = FilesIn(otherDir, 1).Authority },
-		"no certificate":                     func(f *Files) { f.Authority = files.Key },
+		"CA file without a certificate":      func(f *Files) { f.Authority = files.Key },
 		"CA certificate as node certificate": func(f *Files) { f.Certificate = files.Authority },
 	} {
 		badFiles := files

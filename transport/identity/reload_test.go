@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// TestReloadRefusesCertificatesThatStartupRefuses replaces the certificate of a running node with certificates that would be refused at
-// startup, and checks that a reload refuses them too. The node learns its cluster ID only after it has started.
+// The test replaces the certificate of a running node with certificates that would be refused at startup, and checks
+// that a reload refuses them too. The node learns its cluster ID only after it has started.
 func TestReloadRefusesCertificatesThatStartupRefuses(t *testing.T) {
 	const clusterID = 7
 	nodeName := PeerName("c", 1)
@@ -37,7 +37,7 @@ func TestReloadRefusesCertificatesThatStartupRefuses(t *testing.T) {
 			_, err := writeCert(f, files, nodeName, Validity{time.Now().Add(time.Hour), time.Now().Add(2 * time.Hour)})
 			return err
 		}, string(ReasonExpired)},
-		"client": {func(f *Folder, files Files) error {
+		"client certificate": {func(f *Folder, files Files) error {
 			_, err := writeCert(f, files, ClientName("c", "app"), ValidFor(time.Hour))
 			return err
 		}, string(ReasonRole)},

@@ -45,7 +45,8 @@ func newCertDir(t *testing.T, nodes ...Name) *Folder {
 	return f
 }
 
-// openNode1 opens the identity of node 1 in f. With a long interval, it reloads only when the test calls Reread.
+// openNode1 opens the identity of node 1 in f. With a long polling interval, the identity is reloaded only when the
+// test calls Reread.
 func openNode1(t *testing.T, f *Folder, interval time.Duration) (*Identity, *lockedBuffer) {
 	t.Helper()
 	log := &lockedBuffer{}
@@ -125,8 +126,10 @@ func TestAuthorityIsReplacedWithoutRestart(t *testing.T) {
 	applyAndReload("renew node 1", func() error { _, err := f.Issue(name1, 2*time.Hour); return err })
 	applyAndReload("drop the old CA", f.DropOld)
 	statusAfter := a.Status()
-	if len(statusAfter.Authorities) != 1 || statusAfter.Authorities[0] == statusBefore.Authorities[0] || statusAfter.Serial == statusBefore.Serial {
-		t.Errorf("got status %+v before and %+v after the rotation, want a different CA and certificate", statusBefore, statusAfter)
+	if len(statusAfter.Authorities) != 1 || statusAfter.Authorities[0] == statusBefore.Authorities[0] ||
+		statusAfter.Serial == statusBefore.Serial {
+		t.Errorf("got status %+v before and %+v after the rotation, want a different CA and certificate", statusBefore,
+			statusAfter)
 	}
 	if !statusAfter.NotAfter.After(statusBefore.NotAfter) || statusAfter.Rereads != 3 || statusAfter.RereadsFailed != 0 {
 		t.Errorf("got %+v, want an expiry after %v and three reloads", statusAfter, statusBefore.NotAfter)
@@ -141,7 +144,8 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 		t.Fatal(err)
 	}
 	files, peerFiles := FilesIn(f.dir, 1), FilesIn(f.dir, 2)
-	expiredPair, err := f.authority.Sign(PeerName("c", 1), Validity{time.Now().Add(-2 * time.Hour), time.Now().Add(-time.Hour)})
+	expiredPair, err := f.authority.Sign(PeerName("c", 1),
+		Validity{time.Now().Add(-2 * time.Hour), time.Now().Add(-time.Hour)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -159,14 +163,16 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 		reason     string
 	}{
 		{"no certificate", func() error { return os.Remove(files.Certificate) }, "no such file"},
-		{"torn", func() error { return os.WriteFile(files.Certificate, []byte("-----BEGIN"), 0o600) }, "PEM"},
+		{"truncated certificate", func() error { return os.WriteFile(files.Certificate, []byte("-----BEGIN"), 0o600) },
+			"PEM"},
 		{"another node's key", func() error { return copyFile(peerFiles.Key, files.Key) }, "private key does not match"},
-		{"another node", func() error {
+		{"another node's certificate and key", func() error {
 			return errors.Join(copyFile(peerFiles.Key, files.Key), copyFile(peerFiles.Certificate, files.Certificate))
 		}, "belongs to node 2"},
 		{"expired", func() error { return writePair(files.Certificate, files.Key, expiredPair) }, "expired"},
 		{"no CA", func() error { return os.WriteFile(files.Authority, nil, 0o600) }, "contains no certificate"},
-		{"bad list", func() error { return os.WriteFile(files.Revoked, []byte("# none\nwhat\n"), 0o600) }, "line 2"},
+		{"malformed revocation list", func() error { return os.WriteFile(files.Revoked, []byte("# none\nwhat\n"), 0o600) },
+			"line 2"},
 	} {
 		savedFiles, err := files.read()
 		if err != nil {
@@ -182,7 +188,8 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 		}
 		failedReloads++
 		if s := id.Status(); s.RereadsFailed != failedReloads || !strings.Contains(s.Broken, c.reason) || s.Rereads != 0 {
-			t.Errorf("%s: got status %+v, want %d failed reloads and the reason in Broken", c.name, s, failedReloads)
+			t.Errorf("%s: got status %+v, want %d failed reloads and the failure reason in the Broken field", c.name, s,
+				failedReloads)
 		}
 		if !canConnect(t, id, peer) {
 			t.Errorf("%s: the node no longer connects to its peer", c.name)
@@ -205,7 +212,8 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 	}
 }
 
-// A certificate and its key are replaced one after the other. The brief mismatch must not be logged as an error.
+// A certificate file and its key file are replaced (swapped) one after the other. The brief mismatch must not be logged
+// as an error.
 func TestPeriodicReloadToleratesSwapInProgress(t *testing.T) {
 	f := newCertDir(t, PeerName("c", 1))
 	id, log := openNode1(t, f, RereadIntervalMin)
@@ -255,7 +263,7 @@ func TestNodeLogsOwnExpiryAndRevocation(t *testing.T) {
 	}
 	eventually(t, "the node logs its own revocation", func() bool { return log.count("certificate is revoked") == 1 })
 	if got := id.Status().Revoked; got != 1 {
-		t.Errorf("got %d revoked certificates, want 1: a revoked node must still load the list", got)
+		t.Errorf("got %d revoked certificates, want 1: a revoked node must still load the revocation list", got)
 	}
 }
 

@@ -17,8 +17,9 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 		return m
 	}
 	longChunk, shortChunk := snapshotMessage(256<<10), snapshotMessage(100)
-	longChunkLongEntries := snapshotMessage(5000) // real messages never have both a long chunk and long entries, but the encoding allows it
-	longChunkLongEntries.Span = raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 5000)}}}
+	longChunkLongEntries := snapshotMessage(5000) // encodable, although real messages never have both
+	longChunkLongEntries.Span = raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand,
+		Data: make([]byte, 5000)}}}
 	longChunkLongEntries = withEncodedSpan(longChunkLongEntries)
 	longChunkShortEntries := snapshotMessage(5000)
 	longChunkShortEntries.Span = withEncodedSpan(exampleMessage(raft.MsgAppend)).Span

@@ -126,7 +126,8 @@ func compareGolden(t *testing.T, name string, frame []byte) {
 	}
 }
 
-// checkNoUnusedGolden checks that every golden file is used. Other tests use the samples of old protocol versions.
+// checkNoUnusedGolden checks that every golden file is used. It skips the files for old protocol versions, which other
+// tests use.
 func checkNoUnusedGolden(t *testing.T, frames map[string][]byte) {
 	t.Helper()
 	paths, err := filepath.Glob(filepath.Join("testdata", "*.golden"))
@@ -141,7 +142,7 @@ func checkNoUnusedGolden(t *testing.T, frames map[string][]byte) {
 	}
 }
 
-// The decoders must accept the golden files, which represent the output of other builds.
+// The decoders must accept the golden files, which represent the bytes that other builds send.
 func TestGoldenBytesDecode(t *testing.T) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		for suffix, want := range map[string]raft.Message{

@@ -36,7 +36,7 @@ func TestVersionNegotiation(t *testing.T) {
 }
 
 // The Head of a handshake (its version and feature fields) must be decodable in every protocol version, so that a node
-// can report a version mismatch.
+// can report a version mismatch. A handshake consists of a Hello and its reply, a Welcome.
 func TestHandshakeHeadIsDecodableInEveryVersion(t *testing.T) {
 	for golden, want := range map[string]uint64{
 		"hello_of_protocol_2.golden": 2, "welcome_of_protocol_2.golden": 2,
@@ -50,24 +50,25 @@ func TestHandshakeHeadIsDecodableInEveryVersion(t *testing.T) {
 	incompatibleHead := Head{Protocol: ProtocolVersion + 9, ProtocolMin: ProtocolVersion + 1, Required: 1, Optional: 2}
 	unknownVersionBytes := append(incompatibleHead.appendTo(nil), byte(transport.RefusedVersion), 0xff, 0xff)
 	if got, err := DecodeHello(unknownVersionBytes); err != nil || !reflect.DeepEqual(got, Hello{Head: incompatibleHead}) {
-		t.Errorf("hello of an unknown version: got %+v, %v; want only the Head", got, err)
+		t.Errorf("hello with an unknown version: got %+v, %v; want only the Head", got, err)
 	}
 	want := Welcome{Head: incompatibleHead, Refusal: transport.RefusedVersion}
 	if got, err := DecodeWelcome(unknownVersionBytes); err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("reply of an unknown version: got %+v, %v; want only the Head and the refusal reason", got, err)
+		t.Errorf("handshake reply with an unknown version: got %+v, %v; want only the Head and the refusal reason", got, err)
 	}
 	compatibleHead := Head{Protocol: ProtocolVersion + 1, ProtocolMin: ProtocolVersion}
 	hello := Hello{Head: compatibleHead, From: 1, To: 2, Cluster: "c"}
 	if got, err := DecodeHello(append(hello.Append(nil), "more"...)); err != nil || !reflect.DeepEqual(got, hello) {
-		t.Errorf("hello of a later, compatible version: got %+v, %v, want %+v", got, err, hello)
+		t.Errorf("hello with a later, compatible version: got %+v, %v, want %+v", got, err, hello)
 	}
 	welcome := Welcome{Head: compatibleHead, Node: 2, Cluster: "c"}
 	if got, err := DecodeWelcome(append(welcome.Append(nil), "more"...)); err != nil || !reflect.DeepEqual(got, welcome) {
-		t.Errorf("reply of a later, compatible version: got %+v, %v, want %+v", got, err, welcome)
+		t.Errorf("handshake reply with a later, compatible version: got %+v, %v, want %+v", got, err, welcome)
 	}
 }
 
-// A handshake of protocol 4 is still accepted. It lacks the cluster information in the Standing field.
+// A handshake in protocol version 4 is still accepted. It lacks the Standing field, which describes the sender's
+// cluster.
 func TestProtocol4HandshakeIsAccepted(t *testing.T) {
 	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_4").Payload)
 	if want := exampleHello(); err != nil || hello.Protocol != 4 || hello.Cluster != want.Cluster ||
@@ -81,7 +82,7 @@ func TestProtocol4HandshakeIsAccepted(t *testing.T) {
 	}
 }
 
-// A handshake of protocol 5 lacks the state machine name and the address list.
+// A handshake in protocol version 5 lacks the state machine name and the address list.
 func TestProtocol5HandshakeIsAccepted(t *testing.T) {
 	want := exampleHello().Standing
 	want.Machine, want.Addresses = "", ""
@@ -95,7 +96,7 @@ func TestProtocol5HandshakeIsAccepted(t *testing.T) {
 	}
 }
 
-// Earlier versions read at most HelloBytesMax bytes of a handshake.
+// Nodes that run an earlier release read at most HelloBytesMax bytes of a handshake, so the longest hello must fit.
 func TestLongestHelloFitsHelloBytesMax(t *testing.T) {
 	h := exampleHello()
 	h.From, h.To, h.LeaseMax = math.MaxUint64, math.MaxUint64, transport.LeaseLimit

@@ -2,8 +2,8 @@ package wire
 
 import "testing"
 
-// The golden files of protocol 6 contain the handshake of release ea6dfe55. Unlike hello.golden and welcome.golden,
-// they are never rewritten.
+// The golden files for protocol version 6 contain the handshake that release ea6dfe55 sends. Unlike hello.golden and
+// welcome.golden, these files are never rewritten. The Standing field holds the cluster information.
 func TestProtocol6HandshakeIsAccepted(t *testing.T) {
 	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_6").Payload)
 	if err != nil || hello.Protocol != 6 || hello.Machine == "" || hello.Standing != exampleHello().Standing {

@@ -35,7 +35,7 @@ func FuzzFrames(f *testing.F) {
 	})
 }
 
-// readFrames reads the stream in reads of at most step bytes, and checks the reader's memory use.
+// readFrames reads the stream in reads of at most readSize bytes, and checks the reader's memory use.
 func readFrames(t *testing.T, stream []byte, readSize int) (frames []Frame) {
 	if readSize == 0 {
 		readSize = len(stream) + 1
@@ -55,14 +55,15 @@ func readFrames(t *testing.T, stream []byte, readSize int) (frames []Frame) {
 		}
 	})
 	if limit := 2*len(stream) + allocation.Slack; maxBufferBytes > limit {
-		t.Errorf("the reader's buffer has %d bytes for a stream of %d bytes, want at most %d", maxBufferBytes, len(stream), limit)
+		t.Errorf("the reader's buffer has %d bytes for a stream of %d bytes, want at most %d", maxBufferBytes, len(stream),
+			limit)
 	}
 	return frames
 }
 
-// frameAllocationLimit returns the maximum number of bytes that reading a stream may allocate. The reader's current buffer is at
-// most twice the bytes received, and each earlier buffer is half the size of the next. The test itself allocates the
-// frames' slice headers.
+// frameAllocationLimit returns the maximum number of bytes that reading a stream may allocate. The reader's current
+// buffer is at most twice the bytes received, and each earlier buffer is half the size of the next. The test itself
+// allocates the frames' slice headers.
 func frameAllocationLimit(stream []byte) int {
 	const frameBytes = 5 * 40 / HeaderBytes
 	return (4+frameBytes)*len(stream) + 2*allocation.Slack
@@ -118,8 +119,8 @@ func checkPayload(t *testing.T, payload []byte) {
 	}
 }
 
-// messageAllocationLimit returns the maximum number of bytes that decoding a message may allocate: twice the message's size. As
-// for queue limits, the size is the data plus raft.EntryOverheadBytes per entry.
+// messageAllocationLimit returns the maximum number of bytes that decoding a message may allocate: twice the message's
+// size. That size is the length of the data plus raft.EntryOverheadBytes per entry.
 func messageAllocationLimit(payload []byte) int {
 	const entryBytesMin = 3
 	entries := min(len(payload)/entryBytesMin, raft.MessageEntriesLimit)
@@ -139,14 +140,16 @@ func FuzzGreetings(f *testing.F) {
 		allocation.AtMost(t, 2*len(src)+allocation.Slack, func() { h, err = DecodeHello(src) })
 		if err == nil && h.Readable() {
 			encoded := h.Append(nil)
-			if redecoded, err := DecodeHello(encoded); err != nil || !reflect.DeepEqual(redecoded, h) || len(encoded) > len(src) {
+			if redecoded, err := DecodeHello(encoded); err != nil || !reflect.DeepEqual(redecoded, h) ||
+				len(encoded) > len(src) {
 				t.Errorf("round trip of hello %+v: got %+v, %v", h, redecoded, err)
 			}
 		}
 		allocation.AtMost(t, 2*len(src)+allocation.Slack, func() { w, err = DecodeWelcome(src) })
 		if err == nil && w.Readable() {
 			encoded := w.Append(nil)
-			if redecoded, err := DecodeWelcome(encoded); err != nil || !reflect.DeepEqual(redecoded, w) || len(encoded) > len(src) {
+			if redecoded, err := DecodeWelcome(encoded); err != nil || !reflect.DeepEqual(redecoded, w) ||
+				len(encoded) > len(src) {
 				t.Errorf("round trip of handshake reply %+v: got %+v, %v", w, redecoded, err)
 			}
 		}
@@ -172,8 +175,8 @@ func checkRoundTrip(t *testing.T, m raft.Message) {
 	}
 }
 
-// FuzzRoundTrip builds messages and checks that they survive a round trip, whether the encoder copies or shares their
-// data.
+// FuzzRoundTrip builds messages and checks that they survive a round trip, whether the encoder copies their data or
+// refers to it without copying.
 func FuzzRoundTrip(f *testing.F) {
 	f.Add(uint8(5), uint64(1), uint64(2), uint64(3), uint64(4), uint64(5), []byte("data"), uint8(3), true)
 	f.Add(uint8(8), uint64(1)<<63, uint64(200), uint64(1), uint64(2), uint64(127), []byte("state"), uint8(64), false)

@@ -64,12 +64,13 @@ func exampleChunk() *raft.Chunk {
 	}}
 	jointConfig.LastID = 310
 	return &raft.Chunk{
-		Snapshot: raft.Snapshot{Last: raft.EntryID{Term: 6, Index: 70_000}, Configuration: jointConfig, ConfigurationIndex: 69_000},
-		Offset:   1 << 20, Done: true,
+		Snapshot: raft.Snapshot{Last: raft.EntryID{Term: 6, Index: 70_000}, Configuration: jointConfig,
+			ConfigurationIndex: 69_000},
+		Offset: 1 << 20, Done: true,
 	}
 }
 
-// withEncodedSpan returns m as the decoder would: with Span.Encoded set.
+// withEncodedSpan returns m with Span.Encoded set, as the decoder would return it.
 func withEncodedSpan(m raft.Message) raft.Message {
 	if len(m.Span.Entries) > 0 {
 		m.Span.Encoded = raft.AppendEntries(nil, m.Span.Entries)
@@ -168,7 +169,7 @@ func exampleHead() Head {
 	return Head{Protocol: ProtocolVersion, ProtocolMin: ProtocolMin - 1, Optional: 1 << 40}
 }
 
-// readGoldenHead decodes the handshake in a golden file, and returns its head.
+// readGoldenHead decodes the handshake in a golden file, and returns its Head (the version and feature fields).
 func readGoldenHead(t *testing.T, path string) (Head, error) {
 	t.Helper()
 	text, err := os.ReadFile(path)
@@ -205,15 +206,15 @@ func TestEncoderSharesLongSpansAndCopiesShortOnes(t *testing.T) {
 	length := enc.Bytes()
 	frame := enc.Frame()
 	if &frame[1][0] != &longAppend.Span.Encoded[0] {
-		t.Error("the encoder copied the encoded entries of a long span, want them shared")
+		t.Error("the encoder copied the entries of a long message, want the frame to refer to them without copying")
 	}
 	if got, sliceCount := len(bytes.Join(frame, nil)), len(frame); got != length || sliceCount != 7 {
 		t.Errorf("got a frame of %d bytes in %d slices, want %d bytes in 7 slices", got, sliceCount, length)
 	}
 	for name, src := range map[string]io.Reader{
-		"whole":  bytes.NewReader(bytes.Join(frame, nil)),
-		"bytes":  iotest.OneByteReader(bytes.NewReader(bytes.Join(frame, nil))),
-		"halves": iotest.HalfReader(bytes.NewReader(bytes.Join(frame, nil))),
+		"single read":     bytes.NewReader(bytes.Join(frame, nil)),
+		"one-byte reads":  iotest.OneByteReader(bytes.NewReader(bytes.Join(frame, nil))),
+		"half-size reads": iotest.HalfReader(bytes.NewReader(bytes.Join(frame, nil))),
 	} {
 		f, err := NewReader(src, 1<<20).Next()
 		if err != nil {

@@ -16,14 +16,15 @@ func TestHeadlineNamesVariedSettings(t *testing.T) {
 		matrix      reporttest.Matrix
 		title, lead string
 	}{
-		"limits": {reporttest.Matrix{Axes: limitAxes, Runs: 3}, titlePrefix + "21 to 30 times",
+		"numeric limits as axes": {reporttest.Matrix{Axes: limitAxes, Runs: 3}, titlePrefix + "21 to 30 times",
 			"TCP or QUIC changes it by less than 10%."},
-		"switches": {reporttest.Matrix{Axes: switchAxes, Runs: 3}, titlePrefix + "21 to 30 times", "less than 10%."},
+		"on/off settings as axes": {reporttest.Matrix{Axes: switchAxes, Runs: 3}, titlePrefix + "21 to 30 times",
+			"less than 10%."},
 		"round trip as an axis": {
 			reporttest.Matrix{Axes: append([]string{"rtt=0,10ms"}, switchAxes...), Runs: 3}, titlePrefix + "21 to 30 times",
 			"With no added round trip, batching or pipelining raises it 4 to 8",
 		},
-		"round trip alone": {
+		"round trip as the only axis": {
 			reporttest.Matrix{Axes: []string{"rtt=10ms,0"}, Runs: 3},
 			"Increasing round trip from 0 to 10ms lowers throughput 12 times", "",
 		},
@@ -61,8 +62,8 @@ func TestMatrixGolden(t *testing.T) {
 	reporttest.Accessible(t, reporttest.Read(t, r.Page))
 }
 
-// An overloaded arm is a valid result. Its latency equals the clients' timeout, so it must be shown as a lower bound
-// and never as a measured value.
+// An overloaded arm (benchmarked configuration) is a valid result. Its latency equals the clients' timeout, so the
+// report must show that latency as a lower bound and never as a measured value.
 func TestOverloadedArmShowsLatencyAsLowerBound(t *testing.T) {
 	t.Parallel()
 	m := reporttest.Matrix{Axes: []string{"batching=on,off", "pipelining=on,off"}, Runs: 3, Offered: 1000}
@@ -70,7 +71,7 @@ func TestOverloadedArmShowsLatencyAsLowerBound(t *testing.T) {
 	if r.Stamp != reports.StampOverloaded || r.Document.Stamp != "" {
 		t.Errorf("got result stamp %q and page stamp %q, want OVERLOADED and no page stamp", r.Stamp, r.Document.Stamp)
 	}
-	reporttest.Contains(t, r.Document.Title, " or ") // titlePrefix batching or pipelining avoids the overload
+	reporttest.Contains(t, r.Document.Title, " or ") // either batching or pipelining avoids the overload
 	for _, text := range []string{r.Headline, reporttest.Read(t, r.Markdown)} {
 		reporttest.Contains(t, text, "OVERLOADED: “batching off, pipelining off” achieved 8", "of the 1000 ops/s offered",
 			"≥ 5 s", "!5.00 s", "!5.0 s", "!INVALID", "!quiet")
@@ -80,15 +81,19 @@ func TestOverloadedArmShowsLatencyAsLowerBound(t *testing.T) {
 func TestUnusualMatricesRenderCleanly(t *testing.T) {
 	const eightLevels, batchingAxis = "=1,2,4,8,16,32,64,128", "batching=on,off"
 	for name, m := range map[string]reporttest.Matrix{
-		"one level":        {Axes: []string{"transport=tcp"}, Runs: 3},
-		"64 noisy arms":    {Axes: []string{"keys" + eightLevels, "payload" + eightLevels}, Runs: 2, Noise: .3},
-		"two noisy runs":   {Axes: []string{"keys=1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16"}, Runs: 2, Noise: .9},
-		"missing arm":      {Axes: []string{batchingAxis, "pipelining=on,off"}, Runs: 3, Without: "batching=on,pipelining=off"},
-		"all overloaded":   {Axes: []string{batchingAxis}, Runs: 3, Offered: 1e6},
-		"hostile values":   {Axes: []string{"log=<script>x,a*b,[x](y),\x1b[2J", "pipelining=on,off", batchingAxis}, Runs: 3},
-		"hostile key":      {Axes: []string{"<i>%s=a*b,c*d"}, Runs: 1},
-		"odd numbers":      {Axes: []string{"rtt=-1,1e308,0x10"}, Runs: 2},
-		"names as numbers": {Axes: []string{"a=nan,infinity,%", "b=1,2"}, Runs: 2},
+		"axis with one value": {Axes: []string{"transport=tcp"}, Runs: 3},
+		"64 noisy arms": {Axes: []string{"keys" + eightLevels, "payload" + eightLevels}, Runs: 2,
+			Noise: .3},
+		"two noisy runs": {Axes: []string{"keys=1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16"}, Runs: 2,
+			Noise: .9},
+		"missing arm": {Axes: []string{batchingAxis, "pipelining=on,off"}, Runs: 3,
+			Without: "batching=on,pipelining=off"},
+		"all overloaded": {Axes: []string{batchingAxis}, Runs: 3, Offered: 1e6},
+		"markup in values": {Axes: []string{"log=<script>x,a*b,[x](y),\x1b[2J", "pipelining=on,off",
+			batchingAxis}, Runs: 3},
+		"markup in a key":                 {Axes: []string{"<i>%s=a*b,c*d"}, Runs: 1},
+		"unusual numbers":                 {Axes: []string{"rtt=-1,1e308,0x10"}, Runs: 2},
+		"values that parse as NaN or Inf": {Axes: []string{"a=nan,infinity,%", "b=1,2"}, Runs: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -43,11 +43,11 @@ func TestTwoNumericAxesProduceConfigMap(t *testing.T) {
 // cells.
 func TestConfigMapRequiresGridOfArms(t *testing.T) {
 	for name, arms := range map[string][]string{
-		"one setting":  {"nodes=1", "nodes=2", "nodes=3", "nodes=4", "nodes=5", "nodes=6"},
-		"too few arms": gridArms([]string{"1", "4"}, []string{"4", "64"}),
-		"single row":   gridArms([]string{"1"}, []string{"1", "2", "3", "4", "5", "6"}),
-		"other keys":   append(gridArms([]string{"1", "4", "64"}, []string{"4", "64"}), "nodes=3,transport=tcp"),
-		"non-numeric":  {"a=x,b=1", "a=y,b=1", "a=x,b=2", "a=y,b=2", "a=x,b=3", "a=y,b=3"},
+		"one setting":             {"nodes=1", "nodes=2", "nodes=3", "nodes=4", "nodes=5", "nodes=6"},
+		"too few arms":            gridArms([]string{"1", "4"}, []string{"4", "64"}),
+		"single row":              gridArms([]string{"1"}, []string{"1", "2", "3", "4", "5", "6"}),
+		"arm with other settings": append(gridArms([]string{"1", "4", "64"}, []string{"4", "64"}), "nodes=3,transport=tcp"),
+		"non-numeric":             {"a=x,b=1", "a=y,b=1", "a=x,b=2", "a=y,b=2", "a=x,b=3", "a=y,b=3"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

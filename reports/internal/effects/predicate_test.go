@@ -6,8 +6,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// The phrase for an effect includes the confidence interval or a bound if the point estimate alone would overstate
-// it.
+// If the point estimate alone would overstate an effect, the phrase that describes the effect includes the confidence
+// interval or a bound.
 func TestEffectPhraseDoesNotOverstateUncertainRatio(t *testing.T) {
 	for want, e := range map[string]result.Estimate{
 		"raises it 4.8 times":                     {Ratio: 4.8, Low: new(4.0), High: new(5.8)},

@@ -37,7 +37,8 @@ func TestOnlyProvenEquivalenceIsClaimed(t *testing.T) {
 	if _, best := analysis.Effects(stored); len(best) != 1 || best[0].Arm != "log=best" ||
 		!slices.Equal(best[0].Indistinguishable, []string{"log=same"}) ||
 		!slices.Equal(best[0].Inconclusive, []string{"log=noisy", "log=far"}) {
-		t.Errorf("got %+v, want log=best as the best arm, same as equivalent, and noisy and far as inconclusive", best)
+		t.Errorf("got %+v, want best arm log=best, equivalent arm log=same, and inconclusive arms log=noisy and log=far",
+			best)
 	}
 	r := reporttest.Render(t, dir)
 	reporttest.Contains(t, r.Headline, "best beats worse ×42.50", "is equivalent to same ×1.01",
@@ -48,7 +49,8 @@ func TestOnlyProvenEquivalenceIsClaimed(t *testing.T) {
 }
 
 func TestSummaryComparesTransportsPerLossRate(t *testing.T) {
-	const losslessSummary = "with no added loss: TCP is equivalent to TLS ×1.00 and QUIC ×1.00; TLS is equivalent to QUIC\n"
+	const losslessSummary = "with no added loss: TCP is equivalent to TLS ×1.00 and QUIC ×1.00; " +
+		"TLS is equivalent to QUIC\n"
 	for placement, want := range map[string]string{
 		"netns": "  p50 latency " + losslessSummary +
 			"  p50 latency with loss 1%: TCP is equivalent to TLS ×1.00 and QUIC ×1.00; TLS is equivalent to QUIC\n" +

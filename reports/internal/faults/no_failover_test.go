@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// Earlier releases stored an outage duration even for a trial in which no failover happened. The report must show a
-// lower bound instead of that duration.
+// Results written by earlier releases contain an outage duration even for a trial in which no failover happened. The
+// report must show a lower bound instead of that duration.
 func TestTrialWithoutFailoverIsReportedAsLowerBound(t *testing.T) {
 	o := reporttest.Small()
 	o.Service = []string{"a:1", "b:1", "c:1"}

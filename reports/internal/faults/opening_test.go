@@ -33,9 +33,11 @@ func outagesWithMedian(ms float64) []float64 {
 	return []float64{ms - 3, ms - 2, ms, ms, ms + 2, ms + 3}
 }
 
-// Every number in a title belongs to some arm, and the title mentions only faults that were injected.
+// Every number in a title is the median of one arm, and the title mentions only faults that were injected. "meteor"
+// stands for a fault kind that the report does not know.
 func TestTitleStatesMedianOutageOfEachArm(t *testing.T) {
-	const kill, slow, killPrefix = result.KindLeaderKill, result.KindFollowerSlow, "kill the leader, and the median outage is "
+	const kill, slow, killPrefix = result.KindLeaderKill, result.KindFollowerSlow,
+		"kill the leader, and the median outage is "
 	for want, arms := range map[string][]outages{
 		killPrefix + "206 ms":                           {{kill: outagesWithMedian(206)}},
 		killPrefix + "60 to 217 ms":                     {{kill: outagesWithMedian(217)}, {kill: outagesWithMedian(60)}},
@@ -56,8 +58,8 @@ func TestTitleStatesMedianOutageOfEachArm(t *testing.T) {
 	}
 }
 
-// If the election timeout dominates an outage, the lead paragraph says so, even if the result also has other faults or
-// an arm with disconnect hints.
+// If the election timeout dominates an outage, the lead paragraph says so. This also applies if the result has other
+// faults, or an arm with disconnect hints (followers start an election when the leader's connection closes).
 func TestLeadParagraphAttributesOutageToElectionTimeout(t *testing.T) {
 	const kill, want = result.KindLeaderKill, "The election timeout, a setting, accounts for 90% of the outage "
 	withHintsArm := newTrials(outages{kill: outagesWithMedian(217)}, outages{kill: outagesWithMedian(18)})
@@ -70,13 +72,15 @@ func TestLeadParagraphAttributesOutageToElectionTimeout(t *testing.T) {
 	}
 }
 
-// The report shows the median trial of the slower arm. The median of both arms pooled would be typical of neither.
+// The report shows the median trial of the slower arm, because the median of the pooled trials would not be typical of
+// either arm.
 func TestMedianTrialBelongsToSlowerArm(t *testing.T) {
 	s := newTrials(outages{result.KindLeaderKill: outagesWithMedian(217)},
 		outages{result.KindLeaderKill: outagesWithMedian(18)})
 	s.watchMedianAndWorst()
 	i := slices.IndexFunc(s.watching, func(w *watched) bool { return w.rank == medianRank })
 	if w := s.watching[i]; w.n != 6 || w.arm.Label != "tcp" || w.trial.OutageMs != 217 {
-		t.Errorf("got trial %d of %s with n = %d, want the median of the 6 TCP trials", w.trial.Trial, w.arm.Label, w.n)
+		t.Errorf("got trial %d of arm %s with %d trials, want the median trial of arm tcp with 6 trials", w.trial.Trial,
+			w.arm.Label, w.n)
 	}
 }

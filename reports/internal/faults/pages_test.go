@@ -10,12 +10,15 @@ import (
 // The page for each fault kind describes that fault's phases and caveats, instead of those of a leader kill. A phrase
 // that starts with "!" must be absent.
 func TestPageMatchesFaultKind(t *testing.T) {
-	const timeoutPhase, electionPhase, timeoutShare = "to the first election timeout", "lasting leader is elected", "accounts for"
+	const timeoutPhase, electionPhase, timeoutShare = "to the first election timeout", "lasting leader is elected",
+		"accounts for"
 	for kind, phrases := range map[string][]string{
-		result.KindLeaderDiskSlow:   {"while leader-disk-slow lasted", "at the affected leader", "!outage-cdf", "!" + electionPhase},
-		result.KindLeaderDiskStall:  {"detects the stalled disk", "phases-leader-disk-stall", "!first write"},
-		result.KindPowerLoss:        {"from the start command to the first write", "SIGKILL", "!" + timeoutShare, "! lasted"},
-		result.KindLeaderIsolate:    {timeoutPhase, timeoutShare, "phases-leader-isolate", "Links are cut inside the node", "!SIGKILL"},
+		result.KindLeaderDiskSlow: {"while leader-disk-slow lasted", "at the affected leader", "!outage-cdf", "!" +
+			electionPhase},
+		result.KindLeaderDiskStall: {"detects the stalled disk", "phases-leader-disk-stall", "!first write"},
+		result.KindPowerLoss:       {"from the start command to the first write", "SIGKILL", "!" + timeoutShare, "! lasted"},
+		result.KindLeaderIsolate: {timeoutPhase, timeoutShare, "phases-leader-isolate", "Links are cut inside the node",
+			"!SIGKILL"},
 		result.KindPartialPartition: {"from the end of the fault", "!outage-cdf", "!" + electionPhase},
 		result.KindFlapping:         {"Links are cut inside the node", "catch up"},
 		result.KindLeaderPause:      {"SIGSTOP", timeoutShare, "!SIGKILL"},

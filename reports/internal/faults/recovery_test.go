@@ -28,7 +28,8 @@ func TestRecoveryFromAKnownTimeline(t *testing.T) {
 	got := RecoveryOf(s, s.Arms[0], kind)
 	if got.Dip100ms != 1 || math.Abs(got.Dip1s-.3) > 1e-9 || got.BacklogText() != "300" || got.Us != 350_000 ||
 		got.Failure() != "" {
-		t.Errorf("got %+v, want throughput dips of 1 over 100 ms and 0.3 over 1 s, backlog 300, recovery in 350 ms",
+		t.Errorf("got %+v, want relative throughput drops of 1 (over 100 ms) and 0.3 (over 1 s), "+
+			"a backlog of 300 operations, and recovery in 350 ms",
 			got)
 	}
 	notRecovered := result.NewFinding(finding.NotRecovered, 1, finding.Values{finding.Fault: kind, finding.Trial: 1})

@@ -6,7 +6,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// If an event kind were renamed only in the code that writes results, it would silently disappear from the diagrams.
+// The role tracker derives the nodes' roles from events, for the timeline diagrams. An event kind that the tracker does
+// not handle, for example after a rename, would silently disappear from the diagrams.
 func TestRoleTrackerHandlesEveryEventKind(t *testing.T) {
 	for _, kind := range result.EventKinds() {
 		tracker := newRoleTracker([]result.Event{{Node: 1, TimeUs: 1, Kind: result.EventStart}}, 0, 10, 0)

@@ -11,7 +11,8 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// writeLeaderKillResult writes a result with one leader kill at 1 s. Its stored outage of 300 ms ends with a read at 1.7 s.
+// writeLeaderKillResult writes a result with one leader kill at 1 s. The stored outage of 300 ms ends with a read at
+// 1.7 s. A readOutageMs of -1 simulates a result written by an earlier release.
 func writeLeaderKillResult(t *testing.T, readOutageMs float64, firstWriteUs int64, writesUs []int64) string {
 	t.Helper()
 	ms := 300.0
@@ -42,8 +43,8 @@ func writeLeaderKillResult(t *testing.T, readOutageMs float64, firstWriteUs int6
 	})
 }
 
-// Earlier releases ended an outage at the first successful read. Opening such a result extends it to the first
-// write.
+// In results written by earlier releases, an outage ends at the first successful read. result.Open extends such an
+// outage to the first acknowledged write.
 func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 	writeTimesUs := []int64{0.9e6, 4e6, 4.9e6}
 	for name, c := range map[string]struct {
@@ -52,12 +53,16 @@ func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 		code     result.FindingCode
 		wantText string
 	}{
-		"operations":            {writeLeaderKillResult(t, -1, 4e6, writeTimesUs), 3100, finding.OutageCorrected, "3.10 s"},
-		"no hint in trials.csv": {writeLeaderKillResult(t, -1, 1.7e6, writeTimesUs), 3100, finding.OutageCorrected, "3.10 s"},
-		"trials.csv":            {writeLeaderKillResult(t, -1, 4e6, nil), 2600, finding.OutageCorrectedBound, "2.60 s"},
-		"no later write":        {writeLeaderKillResult(t, -1, -1, []int64{2e6}), 3000, finding.OutageCorrectedBound, "3.00 s"},
-		"immaterial":            {writeLeaderKillResult(t, -1, 1.71e6, nil), 300, "", "300 ms"},
-		"current release":       {writeLeaderKillResult(t, 77, 4e6, writeTimesUs), 300, "", "77.0 ms"},
+		"write times are in the operations file": {writeLeaderKillResult(t, -1, 4e6, writeTimesUs), 3100,
+			finding.OutageCorrected, "3.10 s"},
+		"trials.csv does not reveal the late write": {writeLeaderKillResult(t, -1, 1.7e6, writeTimesUs), 3100,
+			finding.OutageCorrected, "3.10 s"},
+		"write time is only in trials.csv": {writeLeaderKillResult(t, -1, 4e6, nil), 2600,
+			finding.OutageCorrectedBound, "2.60 s"},
+		"time of the first write is not stored": {writeLeaderKillResult(t, -1, -1, []int64{2e6}), 3000,
+			finding.OutageCorrectedBound, "3.00 s"},
+		"correction is negligible":       {writeLeaderKillResult(t, -1, 1.71e6, nil), 300, "", "300 ms"},
+		"written by the current release": {writeLeaderKillResult(t, 77, 4e6, writeTimesUs), 300, "", "77.0 ms"},
 	} {
 		r, err := result.Open(c.dir)
 		if err != nil {
@@ -69,18 +74,21 @@ func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 		}
 		if outageUs := analysis.Metrics(r, arm)[0].Values[0]; *arm.Faults[0].OutageMs.Max != c.wantMs ||
 			outageUs != 1e3*c.wantMs || code != c.code {
-			t.Errorf("%s: got outage %v µs and finding %q, want %v ms and finding %q", name, outageUs, code, c.wantMs, c.code)
+			t.Errorf("%s: got outage %v µs and finding %q, want outage %v ms and finding %q", name, outageUs, code, c.wantMs,
+				c.code)
 		}
 		if got := analysis.Metrics(r, arm)[0].LowerBound; got != (c.code == finding.OutageCorrectedBound) {
-			t.Errorf("%s: got LowerBound = %v, want the opposite", name, got)
+			t.Errorf("%s: got LowerBound = %v, want true only for the finding OutageCorrectedBound", name, got)
 		}
 		rendered := reporttest.Render(t, c.dir)
 		if verdict := strings.Join(rendered.Verdict, " "); strings.Contains(verdict, "were corrected") != (c.code != "") {
 			t.Errorf("%s: got verdict %q, want it to mention a correction if and only if one was made", name, verdict)
 		}
 		console := rendered.Headline
-		if !strings.Contains(console, c.wantText) || strings.Contains(console, "read outage") != (r.Trials[0].ReadOutageMs > 0) {
-			t.Errorf("%s: want %s, and a read outage only if it was measured; got\n%s", name, c.wantText, console)
+		if !strings.Contains(console, c.wantText) ||
+			strings.Contains(console, "read outage") != (r.Trials[0].ReadOutageMs > 0) {
+			t.Errorf("%s: want console output that contains %s, with a read outage only if one was measured; got\n%s",
+				name, c.wantText, console)
 		}
 	}
 }

@@ -30,7 +30,8 @@ func TestPlacementFromHostNames(t *testing.T) {
 			m.Hosts = append(m.Hosts, result.Host{Name: c.clientHost})
 		}
 		h := Of(&m)
-		if h.Machines != c.hostCount || !slices.Equal(h.Shared, c.colocatedNodes) || h.ClientsName() != c.wantClientHostName ||
+		if h.Machines != c.hostCount || !slices.Equal(h.Shared, c.colocatedNodes) ||
+			h.ClientsName() != c.wantClientHostName ||
 			len(h.All) != 3 {
 			t.Errorf("nodes on %v, clients on %q: got %d hosts, nodes %v on the clients' host, and client host name %q",
 				c.nodeHosts, c.clientHost, h.Machines,
@@ -50,6 +51,7 @@ func TestAliasesCountAsOneHost(t *testing.T) {
 		{Name: "c", Node: 3, Machine: "y"}, {Name: "local", Machine: "y"},
 	}})
 	if h.Machines != 2 || h.SharedText() != "node 3" || h.Named("ssh://me@b:22") != "ssh://b:22" {
-		t.Errorf("got %d hosts, %s on the clients' host, and display name %s; want 2, node 3 and ssh://b:22", h.Machines, h.SharedText(), h.Named("ssh://me@b:22"))
+		t.Errorf("got %d hosts, %s on the clients' host, and display name %s; want 2, node 3 and ssh://b:22",
+			h.Machines, h.SharedText(), h.Named("ssh://me@b:22"))
 	}
 }

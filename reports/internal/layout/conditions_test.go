@@ -36,7 +36,8 @@ func TestConditionsAreDerivedFromConfiguration(t *testing.T) {
 	}
 }
 
-// When an existing service is benchmarked, the settings in its system file are not applied to the servers.
+// When an existing service is benchmarked, the settings in the system file (which describes how to run the service) are
+// not applied to the servers.
 func TestSystemFileSettingsAreMarkedUnappliedForExistingService(t *testing.T) {
 	r := &result.Result{}
 	r.Manifest.Service = []result.Server{{Node: 1}}

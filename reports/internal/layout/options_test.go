@@ -2,7 +2,8 @@ package layout
 
 import "testing"
 
-// The page shows how many trials actually ran. The planned number in the scenario's description could contradict that.
+// The page shows how many trials actually ran. The planned number in the scenario's description could differ, so the
+// function asked, which returns the description, removes that number.
 func TestDescriptionOmitsPlannedTrialCount(t *testing.T) {
 	const scenario = "name: failures\ndescription: Every fault on five processes, TCP and QUIC, with 6 trials an arm, " +
 		"4 of " +

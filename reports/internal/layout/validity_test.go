@@ -32,7 +32,7 @@ func TestHighCPUStealAddsCaution(t *testing.T) {
 		r := &result.Result{}
 		r.Summary.Findings = []result.Finding{result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": percent})}
 		if got := HostCautions(model.New(r)); len(got) != want || want > 0 && !strings.Contains(got[0], "28%") {
-			t.Errorf("%v%% CPU steal: got cautions %q, want %d of them", percent, got, want)
+			t.Errorf("%v%% CPU steal: got cautions %q, want %d cautions", percent, got, want)
 		}
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// An operation without a successful reply counts as infinitely slow, however quickly it failed, so it is never omitted
-// and cannot improve a percentile. A scatter plot shows it at the time when its client gave up, not at the nominal
-// timeout.
+// The latency (Waited) of an operation without a successful reply is infinite, however quickly the operation failed.
+// Failures are therefore never omitted and cannot improve a percentile. A scatter plot shows a failure at the time when
+// the client gave up (GaveUp), not at the nominal timeout.
 func TestOperationsWithoutReplyHaveInfiniteLatency(t *testing.T) {
 	inf := math.Inf(1)
 	for _, c := range []struct {
@@ -36,6 +36,7 @@ func TestOperationsWithoutReplyHaveInfiniteLatency(t *testing.T) {
 	}
 	curve := Percentiles(&latencies.Response)
 	if lastPoint := curve[len(curve)-1]; lastPoint.Q > .8 || lastPoint.Q < .75 || lastPoint.Us != 1000 {
-		t.Errorf("20 of 100 operations without a reply: the percentile curve ends at %+v, want 1000 µs at p75 to p80", lastPoint)
+		t.Errorf("20 of 100 operations without a reply: the percentile curve ends at %+v, want 1000 µs at p75 to p80",
+			lastPoint)
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
-// The trip to the follower takes 70 µs, but clock error makes it appear as -20 µs and the return trip as 160 µs. Only
-// their sum is reliable, so the two stages are merged.
+// A message takes 70 µs to reach the follower and 70 µs to return, but clock error makes these stages appear as -20 µs
+// and 160 µs. Only their sum is reliable, so the two stages are merged.
 func TestClockErrorMergesNetworkStages(t *testing.T) {
 	group := result.StageGroup{Group: "all", N: 100, ByLeader: .5, TotalUs: 570}
 	for _, name := range result.StageParts() {

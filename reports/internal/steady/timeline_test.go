@@ -48,7 +48,7 @@ func TestTimelineDoesNotInterpolateAcrossOutagesOrGaps(t *testing.T) {
 	}
 	for _, i := range []int{1, 2} {
 		if p := points[i]; p.OKPS != 0 || p.OfferedPS != 1000 || !math.IsNaN(p.MidUs) || !math.IsNaN(p.HighUs) {
-			t.Errorf("during the outage: got %+v, want 1000/s offered, none acknowledged, no response time", p)
+			t.Errorf("during the outage: got %+v, want 1000 ops/s offered, 0 ops/s acknowledged and no response time", p)
 		}
 	}
 	if gap := points[4]; !math.IsNaN(gap.OKPS) || !math.IsNaN(gap.OfferedPS) || !math.IsNaN(gap.MidUs) {

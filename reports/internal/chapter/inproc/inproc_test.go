@@ -28,7 +28,8 @@ func TestClosedLoopReportGolden(t *testing.T) {
 	t.Run("self-contained", func(t *testing.T) { reporttest.SelfContained(t, dir, html) })
 }
 
-// A closed loop that adds clients until saturation may stop below its configured maximum (here at 9 of 32 clients).
+// A closed-loop benchmark that adds clients until saturation may stop below its configured maximum (here at 9 of 32
+// clients).
 func TestSaturatedClosedLoopShowsActiveClientCount(t *testing.T) {
 	m := reporttest.Matrix{Axes: []string{"batching=off,on"}, Runs: 3, Edit: func(a *result.Arm) {
 		a.Config["closed"], a.Closed[0].Active = map[string]any{"saturate": true}, 9
@@ -37,8 +38,8 @@ func TestSaturatedClosedLoopShowsActiveClientCount(t *testing.T) {
 	reporttest.Contains(t, text, " 9 |", "! 32 |", "throughput (up to 32 clients", "!(32 clients")
 }
 
-// Disconnect hints (followers react to the leader's closed connection) shorten outages but are off by default, so every
-// outage that they affect is labeled. The row for the default setting comes first.
+// With disconnect hints, followers start an election as soon as the leader's connection closes. Hints shorten outages
+// but are off by default, so the report labels every outage measured with hints. The row without hints comes first.
 func TestLibraryComparisonLabelsHints(t *testing.T) {
 	for _, test := range []struct {
 		options        resulttest.ClosedOptions
@@ -54,12 +55,15 @@ func TestLibraryComparisonLabelsHints(t *testing.T) {
 			t.Errorf("%+v: want %q and not %q in the report", test.options, test.want, test.unwanted)
 		}
 		if mentioned := strings.Contains(text, "off by default"); mentioned != test.options.Hints {
-			t.Errorf("%+v: the report mentions that hints are off by default: got %v", test.options, mentioned)
+			t.Errorf("%+v: the report says that hints are off by default = %v, want true only if hints were measured",
+				test.options, mentioned)
 		}
-		defaultRow, hintsRow := strings.Index(rendered.Headline, "\nraftmark  "), strings.Index(rendered.Headline, "\nraftmark "+
-			"with hints ")
+		defaultRow, hintsRow := strings.Index(rendered.Headline, "\nraftmark  "),
+			strings.Index(rendered.Headline, "\nraftmark "+
+				"with hints ")
 		if (hintsRow >= 0) != test.options.Hints || test.options.Default && (defaultRow < 0 || defaultRow > hintsRow) {
-			t.Errorf("%+v: wrong or misordered rows:\n%s", test.options, rendered.Headline)
+			t.Errorf("%+v: want a row with hints only if hints were measured, and after the row without hints; got:\n%s",
+				test.options, rendered.Headline)
 		}
 	}
 }
@@ -72,8 +76,8 @@ func TestReportComparesRaftmarkWithEverySystem(t *testing.T) {
 		"raftmark → etcd-raft (raftmark with hints)", "throughput across all loads", "Safety: not checked")
 }
 
-// The site index quotes the title and the verdict without the rest of the report, so both must state the conditions of
-// the measurement.
+// The index page of a results site quotes a report's title and verdict without the rest of the report, so both must
+// state the conditions of the measurement.
 func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
 	const (
 		inProcessCaveat   = "stopped in-process, which is not a crash"
@@ -94,7 +98,7 @@ func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
 		for phrase, want := range test.mentioned {
 			for _, text := range []string{strings.Join(d.Cautions, " "), strings.Join(rendered.Verdict, " ")} {
 				if strings.Contains(text, phrase) != want {
-					t.Errorf("%+v: presence of %q: want %v in the text %q", test.options, phrase, want, text)
+					t.Errorf("%+v: want contains(%q) = %v for the text %q", test.options, phrase, want, text)
 				}
 			}
 		}
@@ -104,8 +108,8 @@ func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
 	}
 }
 
-// The report shows the tail latency ratio and its limit, and calls a ratio above the limit a "cliff". It also lists the
-// nodes' background work.
+// The report shows the ratio of p99.9 to p99 latency and the limit for that ratio. It calls a ratio above the
+// limit a "cliff". The report also lists the nodes' background work.
 func TestLatencyCliffIsReported(t *testing.T) {
 	normalReport := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{})).Markdown)
 	cliffReport := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{Cliff: true})).Markdown)
@@ -128,7 +132,7 @@ func TestExceedingBaselineAddsNoCaution(t *testing.T) {
 		rendered := reporttest.Render(t, writeResult(t, o))
 		if text := reporttest.Read(t, rendered.Markdown); !strings.Contains(text, "It is a reference, not a limit.") ||
 			len(rendered.Document.Cautions) != len(reference.Document.Cautions) {
-			t.Errorf("%+v: want a note on the baseline and no additional caution, got cautions %q", o,
+			t.Errorf("%+v: got cautions %q, want a note about the baseline and no additional caution", o,
 				rendered.Document.Cautions)
 		}
 	}

@@ -22,14 +22,14 @@ func TestOperationalScenarioReportGolden(t *testing.T) {
 		rendered := reporttest.Render(t, dir)
 		reporttest.Golden(t, *update, o.Kind+".headline.golden.txt", rendered.Headline)
 		reporttest.Golden(t, *update, o.Kind+".golden.md", reporttest.Read(t, rendered.Markdown))
-		if o.Kind == "snapshot-catch-up" { // this chart has every element: marks, an axis break and segments
+		if o.Kind == "snapshot-catch-up" { // this chart has every element: event marks, an axis break and phases
 			reporttest.Golden(t, *update, o.Kind+".golden.svg",
 				reporttest.Read(t, dir, "report", "figures", "course-snapshot-catch-up-run-1.svg"))
 		}
 	}
 }
 
-// The chart omits the phase that builds up the follower's backlog from the time axis, and labels the axis break.
+// The chart's time axis skips the phase in which the follower falls behind, and the axis break is labeled.
 func TestScenarioChartOmitsBacklogPhase(t *testing.T) {
 	dir := writeResult(t, resulttest.CourseOptions{Kind: "snapshot-catch-up"})
 	reporttest.Render(t, dir)

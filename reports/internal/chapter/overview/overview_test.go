@@ -26,7 +26,8 @@ func wantLinkTargetsExist(t *testing.T, page string) {
 	}
 }
 
-// An overview combines four results (its parts) into one page, which must be unchanged after publishing.
+// An overview combines four benchmark results, called its parts, into one page. Publishing must not change that page,
+// except to add a link to the index.
 func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	t.Parallel()
 	dir := reporttest.Write(t, reporttest.Overview{}.Write)
@@ -41,7 +42,7 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	reporttest.Accessible(t, html)
 	wantLinkTargetsExist(t, r.Page)
 	if r.Stamp != "" {
-		t.Errorf("got stamp %s, want no stamp", r.Stamp)
+		t.Errorf("got warning stamp %s, want none", r.Stamp)
 	}
 
 	out := t.TempDir()
@@ -72,7 +73,7 @@ func TestLowerBoundAndFailedRecoveryKeepOverviewValid(t *testing.T) {
 	reporttest.Contains(t, r.Headline, "sustains at least", "that knee is a lower bound",
 		"ops/s, the cluster did not recover in 3 of 3 trials", "!median recovery time", "!Inf")
 	if r.Stamp != "" {
-		t.Errorf("got stamp %s, want no stamp", r.Stamp)
+		t.Errorf("got warning stamp %s, want none", r.Stamp)
 	}
 }
 
@@ -81,10 +82,11 @@ func TestOverviewReportsRepeatedAndSkippedMeasurements(t *testing.T) {
 	dir := reporttest.Write(t, reporttest.Overview{Loaded: func(s *result.Summary, _ *[]result.Trial) {
 		remeasuredFinding := result.NewFinding(finding.MeasuredAgain, 0, nil)
 		skippedFinding := result.NewFinding(finding.NotSettled, 1, finding.Values{"done": 3, "trials": 6})
-		remeasuredFinding.Arm, skippedFinding.Arm, skippedFinding.Severity = s.Arms[0].Name, s.Arms[0].Name, result.SeverityWarning
+		remeasuredFinding.Arm, skippedFinding.Arm, skippedFinding.Severity = s.Arms[0].Name, s.Arms[0].Name,
+			result.SeverityWarning
 		s.Findings = []result.Finding{remeasuredFinding, remeasuredFinding, skippedFinding}
 	}}.Write)
-	// The page takes its description from the first part, so give that part the warning too.
+	// The overview takes its description from its first part, so copy the result with the warning over that part.
 	standardDir := filepath.Join(dir, "..", "a-standard")
 	if err := os.RemoveAll(standardDir); err != nil {
 		t.Fatal(err)
@@ -113,7 +115,7 @@ func TestOverviewShowsValidResultsDespiteFailedOnes(t *testing.T) {
 	}
 	wantLinkTargetsExist(t, r.Page)
 	if r.Stamp != reports.StampInvalid {
-		t.Errorf("got stamp %q, want INVALID", r.Stamp)
+		t.Errorf("got warning stamp %q, want INVALID", r.Stamp)
 	}
 }
 
@@ -121,7 +123,8 @@ func TestBriefRecoveryIsDistinguishedFromNoRecovery(t *testing.T) {
 	t.Parallel()
 	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{
 		Loaded: func(s *result.Summary, trials *[]result.Trial) {
-			firstFaultTrial := (*trials)[slices.IndexFunc(*trials, func(t result.Trial) bool { return t.Kind != result.KindNoOp })]
+			firstFaultTrial := (*trials)[slices.IndexFunc(*trials,
+				func(t result.Trial) bool { return t.Kind != result.KindNoOp })]
 			f := result.NewFinding(finding.NotRecovered, 1,
 				finding.Values{finding.Fault: firstFaultTrial.Kind, finding.Trial: firstFaultTrial.Trial})
 			f.Arm, f.Severity = firstFaultTrial.Arm, result.SeverityWarning

@@ -38,18 +38,19 @@ func TestGeneratorLimitedKneeIsLowerBound(t *testing.T) {
 		"the generator was late: send lag p99 90000 µs", "QUIC (knee: a lower bound)")
 	reporttest.Contains(t, rendered.Headline, "≥ ", "the load generator", "sustains at least", "inconclusive", "!lowers")
 	if rendered.Stamp != "" {
-		t.Errorf("got stamp %q, want no stamp", rendered.Stamp)
+		t.Errorf("got warning stamp %q, want none", rendered.Stamp)
 	}
 }
 
-// The rate that a search found is not a stable limit if the system later fails to sustain a lower rate.
+// The maximum rate that a saturation search found is not a stable limit if the system later fails to sustain a lower
+// rate.
 func TestLimitIsStableOnlyIfLowerRatesAreSustained(t *testing.T) {
 	reporttest.Contains(t, reporttest.Render(t, writeResult(t, resulttest.SaturationOptions{})).Headline,
 		"Switching from TCP to QUIC lowers maximum throughput", "8389 ops/s TCP · 5243 ops/s QUIC", "!not stable", "!≥")
 	reporttest.Contains(t, reporttest.Render(t, writeResult(t, resulttest.SaturationOptions{Unstable: true})).Headline,
 		"The limit is not stable", "8389 ops/s TCP · 3277 ops/s QUIC")
-	// A rate that the system failed to sustain is an upper bound. The limit is then not shown as "at least", even if the
-	// load generator was the bottleneck in another search.
+	// A rate that the system failed to sustain is an upper bound on its limit. The report then does not show the limit as
+	// "at least", even if the load generator was the bottleneck in another search.
 	document := reporttest.Render(t, writeResult(t,
 		resulttest.SaturationOptions{Unstable: true, LateGenerator: true})).Document
 	reporttest.Contains(t, document.Title+document.Numbers[0].Value, "!at least", "!≥")
@@ -63,7 +64,8 @@ func TestSingleRunIsUnconfirmed(t *testing.T) {
 func TestResultWithoutSustainedRateIsStamped(t *testing.T) {
 	rendered := reporttest.Render(t, writeResult(t, resulttest.SaturationOptions{NoKnee: true}))
 	if rendered.Stamp == "" || len(rendered.Reasons) < 2 {
-		t.Errorf("got stamp %q and reasons %q, want a stamp and at least 2 reasons", rendered.Stamp, rendered.Reasons)
+		t.Errorf("got warning stamp %q and reasons %q, want a warning stamp and at least 2 reasons", rendered.Stamp,
+			rendered.Reasons)
 	}
 	if text := reporttest.Read(t, rendered.Markdown); !strings.Contains(text, "No rate was sustained") {
 		t.Error("the findings do not state that no rate was sustained")

@@ -32,7 +32,7 @@ func TestTransportReportGolden(t *testing.T) {
 	t.Run("accessible", func(t *testing.T) { reporttest.Accessible(t, html) })
 }
 
-// QUIC is compared with the other encrypted transport, across all loads and at each size.
+// QUIC is compared with TLS, the other encrypted transport, both across all loads and at each message size.
 func TestQUICIsComparedWithTLS(t *testing.T) {
 	dir := writeResult(t, resulttest.ExchangeOptions{})
 	d := reporttest.Render(t, dir).Document
@@ -58,7 +58,7 @@ func TestExceededHeartbeatLimitIsReported(t *testing.T) {
 			t.Errorf("the table row is marked EXCEEDED: got %v, want %v", got, c.want)
 		}
 		if c.rendered.Stamp != "" {
-			t.Errorf("got stamp %q, want no stamp", c.rendered.Stamp)
+			t.Errorf("got warning stamp %q, want none", c.rendered.Stamp)
 		}
 	}
 }
@@ -67,11 +67,13 @@ func TestInvalidTransportResultIsStamped(t *testing.T) {
 	rendered := reporttest.Render(t, writeResult(t, resulttest.ExchangeOptions{Verdict: result.VerdictInvalid}))
 	reasons := strings.Join(rendered.Reasons, " ")
 	if rendered.Stamp != reports.StampInvalid || !strings.Contains(reasons, "other pro") {
-		t.Errorf("got stamp %q and reasons %q, want INVALID because of other processes", rendered.Stamp, rendered.Reasons)
+		t.Errorf("got warning stamp %q and reasons %q, want INVALID and a reason about other processes", rendered.Stamp,
+			rendered.Reasons)
 	}
 }
 
-// Missing counters are omitted. So are confidence intervals, because five runs are too few to compute them.
+// The report omits counters that were not recorded. It also omits confidence intervals, because five runs are too few
+// to compute them.
 func TestMissingCountersAndIntervalsAreOmitted(t *testing.T) {
 	dir := writeResult(t, resulttest.ExchangeOptions{Uncounted: true, Runs: 5})
 	text := reporttest.Read(t, reporttest.Render(t, dir).Markdown)

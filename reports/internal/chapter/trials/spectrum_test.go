@@ -34,8 +34,9 @@ func TestRunToRunRangeSpansFastestToSlowestRun(t *testing.T) {
 	}
 }
 
-// Operations that a kill interrupts were scheduled before the kill, and fail before the process has exited. The chart
-// of latency during faults must include them, so its time window starts when the kill command is issued.
+// Operations that a leader kill interrupts were scheduled before the kill, and fail before the process has exited. The
+// chart of latency during faults must include these operations, so each time window (returned by faults.Struck) starts
+// when the kill command is issued.
 func TestFaultWindowIncludesInFlightOperations(t *testing.T) {
 	a := &model.Arm{Trials: map[string][]result.Trial{
 		"leader-kill":   {{CommandUs: 1_000_000, InjectUs: 1_005_000, EndUs: 3_000_000}},
