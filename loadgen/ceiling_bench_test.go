@@ -14,7 +14,7 @@ import (
 // BenchmarkNullTarget measures the generator alone, on one core, against a target that replies immediately. It reports
 // the achieved rate, the send lag and the cost per operation. Run it with -benchtime=1x.
 func BenchmarkNullTarget(b *testing.B) {
-	mixed := Workload{ReadShare: 0.5, IncrShare: 0.1, CASShare: 0.1, KeyDist: KeysZipfian, Sizes: Sizes{
+	mixedWorkload := Workload{ReadShare: 0.5, IncrShare: 0.1, CASShare: 0.1, KeyDist: KeysZipfian, Sizes: Sizes{
 		Dist: SizesLognormal, Min: 16, Max: 4096, Median: 128, Sigma: 1,
 	}}
 	for _, c := range []struct {
@@ -24,7 +24,7 @@ func BenchmarkNullTarget(b *testing.B) {
 		{"const", Options{Rate: 100_000}},
 		{"poisson", Options{Rate: 100_000, Schedule: SchedulePoisson}},
 		{"ramp", Options{Schedule: ScheduleRamp, Rate: 50_000, RampTo: 150_000}},
-		{"mixed", Options{Rate: 100_000, Workload: mixed}},
+		{"mixed", Options{Rate: 100_000, Workload: mixedWorkload}},
 		{"const-200k", Options{Rate: 200_000}},
 		{"closed", Options{Closed: true, Clients: 1}},
 	} {
@@ -49,14 +49,14 @@ func benchNull(b *testing.B, opts Options) {
 		}
 		cpu = processTime(b) - cpu
 		runtime.ReadMemStats(&after)
-		s, all := h.Stats(), float64(g.Counters().Offered)
+		s, opCount := h.Stats(), float64(g.Counters().Offered)
 		b.ReportMetric(s.AchievedPerS, "ops/s")
 		b.ReportMetric(*s.SendLagUs.P50, "lag-p50-µs")
 		b.ReportMetric(*s.SendLagUs.P99, "lag-p99-µs")
 		b.ReportMetric(*s.SendLagUs.Max, "lag-max-µs")
 		b.ReportMetric(100*float64(s.Late)/float64(s.Offered), "late-%")
-		b.ReportMetric(float64(cpu.Nanoseconds())/1000/all, "cpu-µs/op")
-		b.ReportMetric(float64(after.Mallocs-before.Mallocs)/all, "allocs/op")
+		b.ReportMetric(float64(cpu.Nanoseconds())/1000/opCount, "cpu-µs/op")
+		b.ReportMetric(float64(after.Mallocs-before.Mallocs)/opCount, "allocs/op")
 		b.ReportMetric(0, "ns/op")
 	}
 }

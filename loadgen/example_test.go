@@ -15,18 +15,18 @@ func ExampleTargetFunc() {
 		return nil
 	})
 	histograms := loadgen.NewHistograms()
-	load, err := loadgen.New(loadgen.Options{Rate: 1000, Duration: 500 * time.Millisecond}, target, histograms)
+	generator, err := loadgen.New(loadgen.Options{Rate: 1000, Duration: 500 * time.Millisecond}, target, histograms)
 	if err != nil {
 		fmt.Println(err)
 		return
 	}
-	if err := load.Run(context.Background()); err != nil {
+	if err := generator.Run(context.Background()); err != nil {
 		fmt.Println(err)
 	}
 	stats := histograms.Stats()
-	p99, enough := stats.ResponseUs.At(.99)
+	p99, hasEnoughSamples := stats.ResponseUs.At(.99)
 	fmt.Println(stats.OK, "calls ended ok,", stats.NotOK(), "did not")
-	fmt.Println("p99 is 2 ms or more:", enough && p99 >= 2000)
+	fmt.Println("p99 is 2 ms or more:", hasEnoughSamples && p99 >= 2000)
 	// Output:
 	// 500 calls ended ok, 0 did not
 	// p99 is 2 ms or more: true

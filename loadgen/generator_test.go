@@ -12,9 +12,9 @@ import (
 
 // delayTarget acknowledges every operation after a fixed delay, or never if the delay is negative.
 type delayTarget struct {
-	clock clock.Clock
-	after time.Duration
-	close func()
+	clock   clock.Clock
+	delay   time.Duration
+	onClose func()
 }
 
 func (d delayTarget) Submit(op *Op, done func(*Op)) {
@@ -24,16 +24,16 @@ func (d delayTarget) Submit(op *Op, done func(*Op)) {
 		done(op)
 	}
 	switch {
-	case d.after == 0:
+	case d.delay == 0:
 		reply()
-	case d.after > 0:
-		time.AfterFunc(d.after, reply)
+	case d.delay > 0:
+		time.AfterFunc(d.delay, reply)
 	}
 }
 
 func (d delayTarget) Close() error {
-	if d.close != nil {
-		d.close()
+	if d.onClose != nil {
+		d.onClose()
 	}
 	return nil
 }
@@ -53,8 +53,8 @@ func TestWarmupBacklogDoesNotCarryOver(t *testing.T) {
 			trace.Record(op)
 		}
 	}
-	blocked := &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 200*time.Millisecond}
-	g, err := New(opts, blocked, Tee(window.recorderFunc,
+	target := &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 200*time.Millisecond}
+	g, err := New(opts, target, Tee(window.recorderFunc,
 		windowStartRecorder(func(from time.Duration) { window.from = from })))
 	if err != nil {
 		t.Fatal(err)
@@ -80,8 +80,8 @@ type blockingTarget struct {
 }
 
 func (b *blockingTarget) Submit(op *Op, done func(*Op)) {
-	if rest := b.until - b.clock.Now(); rest > 0 {
-		time.Sleep(rest)
+	if remainingTime := b.until - b.clock.Now(); remainingTime > 0 {
+		time.Sleep(remainingTime)
 	}
 	b.delayTarget.Submit(op, done)
 }
@@ -120,7 +120,7 @@ func TestLateOperationsKeepTheirIntendedStart(t *testing.T) {
 func TestShedOperationsAreCounted(t *testing.T) {
 	opts := Options{Rate: 2000, Duration: 500 * time.Millisecond, InflightMax: 10, Timeout: 3 * time.Second}
 	s, entries := runInVirtualTime(t, opts, func(clk clock.Clock) Target {
-		return delayTarget{clock: clk, after: 100 * time.Millisecond}
+		return delayTarget{clock: clk, delay: 100 * time.Millisecond}
 	})
 	if s.Offered != 1000 || s.OK+s.Shed != 1000 || s.Shed < 900 {
 		t.Errorf("got %d offered, %d ok and %d shed, want 1000 offered and at least 900 shed", s.Offered, s.OK, s.Shed)
@@ -137,24 +137,24 @@ func TestShedOperationsAreCounted(t *testing.T) {
 
 // Run returns even if the target never replies. See measurement trap T1 in docs/explanation/testing.md.
 func TestRunReturnsWhenTargetIsStuck(t *testing.T) {
-	for _, closed := range []bool{false, true} {
+	for _, closedLoop := range []bool{false, true} {
 		clk := clock.New()
-		closes := make(chan struct{}, 1)
-		target := delayTarget{clock: clk, after: -1, close: func() { closes <- struct{}{} }}
+		closeCalls := make(chan struct{}, 1)
+		target := delayTarget{clock: clk, delay: -1, onClose: func() { closeCalls <- struct{}{} }}
 		g, err := New(Options{
-			Rate: 100, Closed: closed, Clients: 3, Duration: 50 * time.Millisecond, Timeout: 100 * time.Millisecond,
+			Rate: 100, Closed: closedLoop, Clients: 3, Duration: 50 * time.Millisecond, Timeout: 100 * time.Millisecond,
 			Drain: 50 * time.Millisecond, Clock: clk,
 		}, target, NewHistograms())
 		if err != nil {
 			t.Fatal(err)
 		}
 		if err := g.Run(t.Context()); !errors.Is(err, ErrStuck) {
-			t.Errorf("closed loop = %v: got %v, want %v", closed, err, ErrStuck)
+			t.Errorf("closed loop = %v: got %v, want %v", closedLoop, err, ErrStuck)
 		}
 		select {
-		case <-closes:
+		case <-closeCalls:
 		default:
-			t.Errorf("closed loop = %v: the target was not closed", closed)
+			t.Errorf("closed loop = %v: the target was not closed", closedLoop)
 		}
 	}
 }
@@ -162,7 +162,7 @@ func TestRunReturnsWhenTargetIsStuck(t *testing.T) {
 func TestClosedLoopKeepsItsClientsBusy(t *testing.T) {
 	opts := Options{Closed: true, Clients: 8, Duration: 400 * time.Millisecond, Warmup: 50 * time.Millisecond}
 	s, _ := runInVirtualTime(t, opts, func(clk clock.Clock) Target {
-		return delayTarget{clock: clk, after: 2 * time.Millisecond}
+		return delayTarget{clock: clk, delay: 2 * time.Millisecond}
 	})
 	if s.OK != s.Offered || s.OK != 8*200 {
 		t.Errorf("%d of %d operations succeeded, want all 1600 (8 clients, 200 each)", s.OK, s.Offered)
@@ -191,13 +191,13 @@ func TestCanceledContextStopsRun(t *testing.T) {
 
 func TestCountersUpdateDuringRun(t *testing.T) {
 	clk := clock.New()
-	g, err := New(Options{Rate: 2000, Clock: clk}, delayTarget{clock: clk, after: time.Millisecond}, NewHistograms())
+	g, err := New(Options{Rate: 2000, Clock: clk}, delayTarget{clock: clk, delay: time.Millisecond}, NewHistograms())
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	var run sync.WaitGroup
-	run.Go(func() {
+	var wg sync.WaitGroup
+	wg.Go(func() {
 		if err := g.Run(ctx); err != nil {
 			t.Error(err)
 		}
@@ -210,7 +210,7 @@ func TestCountersUpdateDuringRun(t *testing.T) {
 		time.Sleep(10 * time.Millisecond)
 	}
 	cancel()
-	run.Wait()
+	wg.Wait()
 	if c := g.Counters(); c.InFlight != 0 || c.OK != c.Offered {
 		t.Errorf("after the run: got counters %+v, want all operations successful and none in flight", c)
 	}

@@ -21,18 +21,18 @@ func TestQuantilesMatchExactValues(t *testing.T) {
 	h := NewHistograms()
 	random := rand.New(rand.NewPCG(1, 2))
 	const n = 1_000_000
-	exact := make([]time.Duration, n)
-	for i := range exact {
-		exact[i] = time.Duration(random.ExpFloat64() * float64(3*time.Millisecond)) // a mean of 3 ms and a long tail
-		h.Record(okOp(0, exact[i]))
+	latencies := make([]time.Duration, n)
+	for i := range latencies {
+		latencies[i] = time.Duration(random.ExpFloat64() * float64(3*time.Millisecond)) // a mean of 3 ms and a long tail
+		h.Record(okOp(0, latencies[i]))
 	}
-	slices.Sort(exact)
+	slices.Sort(latencies)
 	q := h.Stats().ResponseUs
 	for _, c := range []struct {
 		q   float64
 		got *float64
 	}{{0.5, q.P50}, {0.9, q.P90}, {0.95, q.P95}, {0.99, q.P99}, {0.999, q.P999}, {1, q.Max}} {
-		want := float64(exact[max(0, int(c.q*n)-1)].Microseconds())
+		want := float64(latencies[max(0, int(c.q*n)-1)].Microseconds())
 		if *c.got < want*0.999-1 || *c.got > want*1.001+2 {
 			t.Errorf("p%v: got %v µs, exact %v µs", c.q*100, *c.got, want)
 		}
@@ -54,10 +54,10 @@ func TestErrorsNeverImproveAPercentile(t *testing.T) {
 			op.Outcome = outcome
 			withErrors.Record(op)
 		}
-		a, b := withoutErrors.Stats().ResponseUs, withErrors.Stats().ResponseUs
-		if *b.P50 < *a.P50 || *b.P90 < *a.P90 || *b.P99 < *a.P99 || *b.P999 < *a.P999 {
-			t.Errorf("%v outcomes improved a percentile: p50 went from %v to %v, p99 from %v to %v", outcome, *a.P50, *b.P50,
-				*a.P99, *b.P99)
+		baseline, degraded := withoutErrors.Stats().ResponseUs, withErrors.Stats().ResponseUs
+		if *degraded.P50 < *baseline.P50 || *degraded.P90 < *baseline.P90 || *degraded.P99 < *baseline.P99 || *degraded.P999 < *baseline.P999 {
+			t.Errorf("%v outcomes improved a percentile: p50 went from %v to %v, p99 from %v to %v", outcome, *baseline.P50, *degraded.P50,
+				*baseline.P99, *degraded.P99)
 		}
 		if s := withErrors.Stats(); s.Censored != 5000 || s.OK != 10_000 || s.Offered != 15_000 {
 			t.Errorf("%v: got %d censored, %d ok and %d offered, want 5000, 10000 and 15000", outcome, s.Censored, s.OK,
@@ -118,10 +118,10 @@ func TestQuantilesRequireMinimumSample(t *testing.T) {
 
 func TestWindowExcludesOtherOperations(t *testing.T) {
 	trace, h := NewTrace(1, 0), NewHistograms()
-	both := Tee(h, trace)
-	both.(Windowed).SetWindow(time.Second, 2*time.Second)
+	recorder := Tee(h, trace)
+	recorder.(Windowed).SetWindow(time.Second, 2*time.Second)
 	for i := range 3000 {
-		both.Record(okOp(time.Duration(i)*time.Millisecond, 500*time.Microsecond))
+		recorder.Record(okOp(time.Duration(i)*time.Millisecond, 500*time.Microsecond))
 	}
 	for name, s := range map[string]Stats{
 		"live": h.Stats(), "from the trace": StatsOf(trace.Entries(), time.Second, 2*time.Second),

@@ -18,23 +18,23 @@ import (
 func TestMixMatchesConfiguredShares(t *testing.T) {
 	const n = 100_000
 	w := Workload{ReadShare: 0.4, IncrShare: 0.2, CASShare: 0.1, HotShare: 0.5, Keys: 1000, PayloadBytes: 16}
-	kinds, hot := map[OpKind]int{}, 0
+	countByKind, hotKeyOps := map[OpKind]int{}, 0
 	for _, op := range generateOps(t, w, 5, n) {
 		number, ok := KeyNumber(op.Key)
 		if !ok || IsCounter(number) != (op.Kind == Incr) {
 			t.Fatalf("operation %d is a %v of key %s, want counter keys for INCR and only for INCR", op.Seq, op.Kind, op.Key)
 		}
-		if kinds[op.Kind]++; number%counterKeys == 0 {
-			hot++
+		if countByKind[op.Kind]++; number%counterKeys == 0 {
+			hotKeyOps++
 		}
 	}
 	// The generator has not seen any value, so every CAS becomes a SET.
 	for kind, want := range map[OpKind]float64{Get: 0.4, Incr: 0.2, Set: 0.4} {
-		if got := float64(kinds[kind]) / n; math.Abs(got-want) > 0.01 {
+		if got := float64(countByKind[kind]) / n; math.Abs(got-want) > 0.01 {
 			t.Errorf("%v: share %v, want %v", kind, got, want)
 		}
 	}
-	if got := float64(hot) / n; math.Abs(got-0.5) > 0.02 {
+	if got := float64(hotKeyOps) / n; math.Abs(got-0.5) > 0.02 {
 		t.Errorf("the hot key got a share of %v of all operations, want 0.5", got)
 	}
 }
@@ -64,16 +64,16 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 		}
 		apply(&op)
 	}
-	cas := 0
+	casCount := 0
 	for seq := range uint64(5000) {
 		op := Op{Seq: seq}
 		if source.fill(&op); op.Kind == CAS {
-			cas++
+			casCount++
 		}
 		apply(&op)
 	}
-	if cas < 2300 || cas > 2700 {
-		t.Errorf("%d of 5000 operations are CAS, want about half", cas)
+	if casCount < 2300 || casCount > 2700 {
+		t.Errorf("%d of 5000 operations are CAS, want about half", casCount)
 	}
 	// After a CAS that did not swap, the value of the key is unknown until another operation reveals it.
 	failedCAS := Op{Kind: CAS, Key: []byte(w.Key(3)), Outcome: OK}
@@ -104,11 +104,11 @@ func TestValueSizeDistributions(t *testing.T) {
 			return diffExact(s[0], 64, s[n*88/100], 64, s[n*92/100], 1024, s[n*98/100], 1024, s[n-1], 8192)
 		},
 	} {
-		fixed, sizes, err := ParseSizes(text)
+		fixedSize, sizes, err := ParseSizes(text)
 		if err != nil {
 			t.Fatal(err)
 		}
-		w := Workload{PayloadBytes: fixed, Sizes: sizes, Filler: FillerConstant}
+		w := Workload{PayloadBytes: fixedSize, Sizes: sizes, Filler: FillerConstant}
 		lengths := make([]int, 0, n)
 		for _, op := range generateOps(t, w, 4, n) {
 			lengths = append(lengths, len(op.Value))
@@ -120,8 +120,8 @@ func TestValueSizeDistributions(t *testing.T) {
 		if lengths[n-1] > w.PayloadMax() {
 			t.Errorf("%s: %d bytes, above the maximum of %d", text, lengths[n-1], w.PayloadMax())
 		}
-		again, reparsedSizes, err := ParseSizes(w.withDefaults(1).PayloadText())
-		if err != nil || again != fixed || reparsedSizes.String() != sizes.String() {
+		reparsedFixedSize, reparsedSizes, err := ParseSizes(w.withDefaults(1).PayloadText())
+		if err != nil || reparsedFixedSize != fixedSize || reparsedSizes.String() != sizes.String() {
 			t.Errorf("%s: does not round-trip through its text form %s", text, w.PayloadText())
 		}
 	}
@@ -132,10 +132,10 @@ func TestValueSizeDistributions(t *testing.T) {
 func diffExact(pairs ...int) string  { return diffWithin(0, pairs) }
 func diffApprox(pairs ...int) string { return diffWithin(0.03, pairs) }
 
-func diffWithin(share float64, pairs []int) string {
+func diffWithin(tolerance float64, pairs []int) string {
 	for i := 0; i < len(pairs); i += 2 {
-		if got, want := float64(pairs[i]), float64(pairs[i+1]); math.Abs(got-want) > share*want {
-			return fmt.Sprintf("checked quantile number %d is %v, want %v ± %v%%", i/2, got, want, share*100)
+		if got, want := float64(pairs[i]), float64(pairs[i+1]); math.Abs(got-want) > tolerance*want {
+			return fmt.Sprintf("checked quantile number %d is %v, want %v ± %v%%", i/2, got, want, tolerance*100)
 		}
 	}
 	return ""
@@ -145,35 +145,35 @@ func TestLatestDistributionFavorsRecentWrites(t *testing.T) {
 	for _, preload := range []bool{false, true} {
 		const keys = 1000
 		w := Workload{KeyDist: KeysLatest, ReadShare: 0.9, Keys: keys, ZipfS: 1.2, PayloadBytes: 16, Preload: preload}
-		written := map[uint64]int{} // maps each key to its position in the write order
+		writePositions := map[uint64]int{} // maps each key to its position in the write order
 		if preload {
 			for n := range uint64(keys) {
-				written[n] = len(written)
+				writePositions[n] = len(writePositions)
 			}
 		}
-		reads, hits, newest := 0, 0, 0
+		reads, hits, recentHits := 0, 0, 0
 		for _, op := range generateOps(t, w, 6, 50_000) {
 			key, _ := KeyNumber(op.Key)
 			if op.Kind == Set {
-				if _, again := written[key]; again {
+				if _, isDuplicate := writePositions[key]; isDuplicate {
 					t.Fatalf("key %d is written twice", key)
 				}
-				written[key] = len(written)
+				writePositions[key] = len(writePositions)
 				continue
 			}
 			reads++
-			if position, ok := written[key]; ok {
+			if position, ok := writePositions[key]; ok {
 				hits++
-				if age := len(written) - 1 - position; age < 10 {
-					newest++
+				if age := len(writePositions) - 1 - position; age < 10 {
+					recentHits++
 				}
 			}
 		}
 		// The sum of k^-1.2 is 2.47 for k up to 10 and 4.34 for k up to 1000, so 57 % of the reads should hit the last ten
 		// writes. The generator estimates the position of the latest write, with an error that depends on the mix.
-		if float64(hits) < 0.99*float64(reads) || math.Abs(float64(newest)/float64(reads)-0.57) > 0.03 {
+		if float64(hits) < 0.99*float64(reads) || math.Abs(float64(recentHits)/float64(reads)-0.57) > 0.03 {
 			t.Errorf("preload = %v: of %d reads, %d hit a written key and %d one of the last ten; want shares 0.99 and 0.57",
-				preload, reads, hits, newest)
+				preload, reads, hits, recentHits)
 		}
 	}
 }
@@ -238,17 +238,17 @@ func TestAllOperationKindsSucceedAfterPreload(t *testing.T) {
 	if s := h.Stats(); s.Offered != 1000 || s.OK != 1000 || trace.Len() != 1100 {
 		t.Errorf("offered %d, ok %d, recorded %d, want 1000, 1000 and 1100", s.Offered, s.OK, trace.Len())
 	}
-	kinds := map[OpKind]int{}
+	countByKind := map[OpKind]int{}
 	for _, e := range trace.Entries() {
-		kinds[e.Kind]++
+		countByKind[e.Kind]++
 		switch {
 		case e.Kind == Get && e.Value < 0, e.Kind == CAS && (!e.Swapped || e.Old < 0), e.Kind == Incr && e.Value < 1:
 			t.Fatalf("got %+v, want a GET that finds a value, a CAS that swaps or an INCR with a positive result", e)
 		}
 	}
-	for kind, atLeast := range map[OpKind]int{Get: 200, Set: 300, Incr: 200, CAS: 200} {
-		if kinds[kind] < atLeast {
-			t.Errorf("got %d operations of kind %v, want at least %d", kinds[kind], kind, atLeast)
+	for kind, minimum := range map[OpKind]int{Get: 200, Set: 300, Incr: 200, CAS: 200} {
+		if countByKind[kind] < minimum {
+			t.Errorf("got %d operations of kind %v, want at least %d", countByKind[kind], kind, minimum)
 		}
 	}
 }
@@ -257,7 +257,7 @@ func TestAllOperationKindsSucceedAfterPreload(t *testing.T) {
 func TestFailedPreloadAbortsRun(t *testing.T) {
 	clk := clock.New()
 	opts := Options{Rate: 10, Duration: time.Second, Timeout: time.Second, Clock: clk, Workload: Workload{Preload: true}}
-	g, err := New(opts, refusingTarget{clk}, NewHistograms())
+	g, err := New(opts, rejectingTarget{clk}, NewHistograms())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -276,12 +276,12 @@ func TestFailedPreloadAbortsRun(t *testing.T) {
 }
 
 // refusingTarget fails every operation immediately.
-type refusingTarget struct{ clock clock.Clock }
+type rejectingTarget struct{ clock clock.Clock }
 
-func (r refusingTarget) Submit(op *Op, done func(*Op)) {
+func (r rejectingTarget) Submit(op *Op, done func(*Op)) {
 	op.Sent, op.Attempts = r.clock.Now(), 1
 	op.Done, op.Outcome, op.Err = op.Sent, Failed, fmt.Errorf("no")
 	done(op)
 }
 
-func (refusingTarget) Close() error { return nil }
+func (rejectingTarget) Close() error { return nil }

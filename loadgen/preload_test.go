@@ -14,21 +14,21 @@ import (
 // hangingTarget rejects the first write and leaves all others pending. Close fails the pending writes, unless
 // ignoreClose is set.
 type hangingTarget struct {
-	refusingTarget
-	ignoreClose bool
-	refused     bool
-	closed      bool
-	pending     []func()
+	rejectingTarget
+	ignoreClose        bool
+	firstWriteRejected bool
+	closed             bool
+	pending            []func()
 }
 
 func (s *hangingTarget) Submit(op *Op, done func(*Op)) {
-	refuse := func() { s.refusingTarget.Submit(op, done) }
-	if !s.refused {
-		s.refused = true
-		time.AfterFunc(time.Millisecond, refuse)
+	reject := func() { s.rejectingTarget.Submit(op, done) }
+	if !s.firstWriteRejected {
+		s.firstWriteRejected = true
+		time.AfterFunc(time.Millisecond, reject)
 		return
 	}
-	s.pending = append(s.pending, refuse)
+	s.pending = append(s.pending, reject)
 }
 
 func (s *hangingTarget) Close() error {
@@ -36,8 +36,8 @@ func (s *hangingTarget) Close() error {
 	if s.ignoreClose {
 		return nil
 	}
-	for _, refuse := range s.pending {
-		refuse()
+	for _, reject := range s.pending {
+		reject()
 	}
 	s.pending = nil
 	return nil
@@ -50,22 +50,22 @@ func TestPreloadReturnsWhenTargetIsStuck(t *testing.T) {
 		keys        int
 		interrupted bool
 		ignoreClose bool
-		limit       time.Duration
+		timeLimit   time.Duration
 		want        []error
 		wantText    string
 	}{
-		"interrupted":           {keys: 1000, interrupted: true, limit: 2 * time.Second, want: []error{context.Canceled}},
-		"interrupted, draining": {keys: 2, interrupted: true, limit: 2 * time.Second, want: []error{context.Canceled}},
+		"interrupted":           {keys: 1000, interrupted: true, timeLimit: 2 * time.Second, want: []error{context.Canceled}},
+		"interrupted, draining": {keys: 2, interrupted: true, timeLimit: 2 * time.Second, want: []error{context.Canceled}},
 		"interrupted, Close ignored": {
-			keys: 2, interrupted: true, ignoreClose: true, limit: 3 * time.Second, want: []error{context.Canceled, ErrStuck},
+			keys: 2, interrupted: true, ignoreClose: true, timeLimit: 3 * time.Second, want: []error{context.Canceled, ErrStuck},
 		},
-		"timeout": {keys: 2, limit: 61 * time.Second, wantText: "ended failed: no"},
+		"timeout": {keys: 2, timeLimit: 61 * time.Second, wantText: "ended failed: no"},
 		"Close ignored": {
-			keys: 2, ignoreClose: true, limit: 62 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no",
+			keys: 2, ignoreClose: true, timeLimit: 62 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no",
 		},
 		// All in-flight slots stay occupied, so the preload waits for two timeouts.
 		"all slots busy": {
-			keys: 1000, ignoreClose: true, limit: 123 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no",
+			keys: 1000, ignoreClose: true, timeLimit: 123 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no",
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -75,19 +75,19 @@ func TestPreloadReturnsWhenTargetIsStuck(t *testing.T) {
 				time.AfterFunc(time.Second, cancel)
 			}
 			clk := clock.New()
-			target := &hangingTarget{refusingTarget: refusingTarget{clk}, ignoreClose: c.ignoreClose}
+			target := &hangingTarget{rejectingTarget: rejectingTarget{clk}, ignoreClose: c.ignoreClose}
 			g, err := New(Options{
 				Duration: time.Second, Timeout: time.Minute, Clock: clk, Workload: Workload{Preload: true, Keys: c.keys},
 			}, target, NewHistograms())
 			if err != nil {
 				t.Fatal(err)
 			}
-			began := clk.Now()
+			start := clk.Now()
 			err = g.Run(ctx)
-			took := clk.Now() - began
+			elapsed := clk.Now() - start
 			synctest.Wait() // the target is closed in a separate goroutine
-			if took > c.limit || !target.closed {
-				t.Errorf("%s: took %v, target closed: %v; want at most %v and a closed target", name, took, target.closed, c.limit)
+			if elapsed > c.timeLimit || !target.closed {
+				t.Errorf("%s: took %v, target closed: %v; want at most %v and a closed target", name, elapsed, target.closed, c.timeLimit)
 			}
 			if err == nil || !strings.Contains(err.Error(), c.wantText) {
 				t.Errorf("%s: got %v, want %q", name, err, c.wantText)

@@ -50,9 +50,9 @@ func TestTraceGroupsErrorsAndCountsLimits(t *testing.T) {
 	for i, key := range []string{"k:0a1", "k:ff2", "k:3"} {
 		trace.Record(&Op{Intended: time.Duration(i), Outcome: Failed, Err: fmt.Errorf("no quota for %s", key)})
 	}
-	retried := &Op{}
-	retried.NoteLimit(fmt.Errorf("dial: %w", syscall.EMFILE))
-	trace.Record(retried)
+	retriedOp := &Op{}
+	retriedOp.NoteLimit(fmt.Errorf("dial: %w", syscall.EMFILE))
+	trace.Record(retriedOp)
 	if got := joinReasons(slices.Collect(maps.Values(trace.Reasons(1, Forever)))); got != "2 failed: no quota for k:0a1" {
 		t.Errorf("got reasons %s, want one group of 2 failures", got)
 	}
@@ -62,9 +62,9 @@ func TestTraceGroupsErrorsAndCountsLimits(t *testing.T) {
 	}
 }
 
-func joinReasons(all []Reason) string {
+func joinReasons(reasons []Reason) string {
 	var texts []string
-	for _, r := range all {
+	for _, r := range reasons {
 		texts = append(texts, r.String())
 	}
 	return strings.Join(texts, "|")

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-func schedule(o Options) *Schedule { return NewSchedule(o.WithDefaults(), 0) }
+func scheduleFromOptions(o Options) *Schedule { return NewSchedule(o.WithDefaults(), 0) }
 
 func TestConstScheduleNeverDrifts(t *testing.T) {
 	s := NewSchedule(Options{Rate: 3}.WithDefaults(), time.Minute)
@@ -20,20 +20,20 @@ func TestConstScheduleNeverDrifts(t *testing.T) {
 }
 
 func TestPoissonScheduleMeanAndDeviation(t *testing.T) {
-	s := schedule(Options{Schedule: SchedulePoisson, Rate: 1000, Seed: 7})
+	s := scheduleFromOptions(Options{Schedule: SchedulePoisson, Rate: 1000, Seed: 7})
 	const n = 200_000
-	var last time.Duration
-	var sum, squares float64
+	var previousDue time.Duration
+	var sum, sumOfSquares float64
 	for range n {
 		due := s.Next()
-		if due < last {
-			t.Fatalf("due time %v is earlier than the previous one, %v", due, last)
+		if due < previousDue {
+			t.Fatalf("due time %v is earlier than the previous one, %v", due, previousDue)
 		}
-		gap := (due - last).Seconds()
-		sum, squares, last = sum+gap, squares+gap*gap, due
+		gap := (due - previousDue).Seconds()
+		sum, sumOfSquares, previousDue = sum+gap, sumOfSquares+gap*gap, due
 	}
 	mean := sum / n
-	deviation := math.Sqrt(squares/n - mean*mean)
+	deviation := math.Sqrt(sumOfSquares/n - mean*mean)
 	if math.Abs(mean-0.001) > 0.00002 || math.Abs(deviation-mean) > 0.03*mean {
 		t.Errorf("inter-arrival times have mean %v s and standard deviation %v s, want 0.001 for both", mean, deviation)
 	}
@@ -41,38 +41,38 @@ func TestPoissonScheduleMeanAndDeviation(t *testing.T) {
 
 // allSchedules returns one schedule of each kind and spacing. Each averages 200,000/s in its first second.
 func allSchedules() map[string]Options {
-	const k = 200
-	steps := []Step{{1000 * k, 1500 * time.Millisecond}, {3000 * k, time.Second}, {500 * k, time.Second}}
-	ramp := Options{Schedule: ScheduleRamp, Rate: 900 * k, RampTo: 2900 * k, Duration: 10 * time.Second}
-	poisson := ramp
-	poisson.Spacing = SchedulePoisson
+	const rateScale = 200
+	steps := []Step{{1000 * rateScale, 1500 * time.Millisecond}, {3000 * rateScale, time.Second}, {500 * rateScale, time.Second}}
+	ramp := Options{Schedule: ScheduleRamp, Rate: 900 * rateScale, RampTo: 2900 * rateScale, Duration: 10 * time.Second}
+	poissonRamp := ramp
+	poissonRamp.Spacing = SchedulePoisson
 	return map[string]Options{
-		"const":        {Schedule: ScheduleConst, Rate: 1000 * k},
-		"poisson":      {Schedule: SchedulePoisson, Rate: 1000 * k},
+		"const":        {Schedule: ScheduleConst, Rate: 1000 * rateScale},
+		"poisson":      {Schedule: SchedulePoisson, Rate: 1000 * rateScale},
 		"step":         {Schedule: ScheduleStep, Steps: steps},
 		"step poisson": {Schedule: ScheduleStep, Steps: steps, Spacing: SchedulePoisson},
 		"ramp":         ramp,
-		"ramp poisson": poisson,
+		"ramp poisson": poissonRamp,
 	}
 }
 
 func TestScheduleIsDeterministicPerSeed(t *testing.T) {
 	for name, o := range allSchedules() {
-		a, b := schedule(o), schedule(o)
+		a, b := scheduleFromOptions(o), scheduleFromOptions(o)
 		o.Seed = 6
-		other := schedule(o)
-		same := 0
+		reseededSchedule := scheduleFromOptions(o)
+		equalCount := 0
 		for range 1000 {
 			want := a.Next()
 			if got := b.Next(); got != want {
 				t.Fatalf("%s: got %v, want %v", name, got, want)
 			}
-			if other.Next() == want {
-				same++
+			if reseededSchedule.Next() == want {
+				equalCount++
 			}
 		}
-		if poisson := strings.Contains(name, "poisson"); poisson && same > 20 || !poisson && same != 1000 {
-			t.Errorf("%s: %d of 1000 due times are the same with another seed", name, same)
+		if isPoisson := strings.Contains(name, "poisson"); isPoisson && equalCount > 20 || !isPoisson && equalCount != 1000 {
+			t.Errorf("%s: %d of 1000 due times are the same with another seed", name, equalCount)
 		}
 	}
 }
@@ -81,11 +81,11 @@ func TestScheduleIsDeterministicPerSeed(t *testing.T) {
 // is within 1% of the configured rate. See measurement trap T3 in docs/explanation/testing.md.
 func TestReanchoredScheduleStartsAtConfiguredRate(t *testing.T) {
 	for name, o := range allSchedules() {
-		s := schedule(o)
+		s := scheduleFromOptions(o)
 		s.Warm(time.Second)
-		warm := countUntil(t, s, time.Second, 3*time.Second) // longer than the first step
-		if want := 2 * o.WithDefaults().FirstRate(); math.Abs(float64(warm)-want) > 0.01*want {
-			t.Errorf("%s: %d operations in two seconds of warm-up, want %v ± 1 %%", name, warm, want)
+		warmupOps := countUntil(t, s, time.Second, 3*time.Second) // longer than the first step
+		if want := 2 * o.WithDefaults().FirstRate(); math.Abs(float64(warmupOps)-want) > 0.01*want {
+			t.Errorf("%s: %d operations in two seconds of warm-up, want %v ± 1 %%", name, warmupOps, want)
 		}
 		s.Reanchor(5 * time.Second)
 		if n := countUntil(t, s, 5*time.Second, 6*time.Second); n < 198_000 || n > 202_000 {
@@ -97,19 +97,19 @@ func TestReanchoredScheduleStartsAtConfiguredRate(t *testing.T) {
 // countUntil returns the number of operations due in [from, to). It fails if a due time is before from or out of order.
 func countUntil(t *testing.T, s *Schedule, from, to time.Duration) (n int) {
 	t.Helper()
-	last := from
+	previousDue := from
 	for due := s.Next(); due < to; due = s.Next() {
-		if due < last {
-			t.Fatalf("due time %v is earlier than the previous one, %v", due, last)
+		if due < previousDue {
+			t.Fatalf("due time %v is earlier than the previous one, %v", due, previousDue)
 		}
-		last = due
+		previousDue = due
 		n++
 	}
 	return n
 }
 
 func TestStepScheduleRunsStepsInOrder(t *testing.T) {
-	s := schedule(Options{Schedule: ScheduleStep, Steps: []Step{
+	s := scheduleFromOptions(Options{Schedule: ScheduleStep, Steps: []Step{
 		{100, time.Second}, {1000, 2 * time.Second}, {10, time.Second},
 	}})
 	for i, want := range []int{100, 1000, 1000, 10, 10, 10} { // the last rate continues
@@ -126,21 +126,21 @@ func TestStepScheduleRunsStepsInOrder(t *testing.T) {
 
 // peek returns the next due time without advancing the schedule.
 func (s *Schedule) peek() time.Duration {
-	next := *s
-	return next.Next()
+	clone := *s
+	return clone.Next()
 }
 
 // The rate of a ramp is linear, so the number of operations due by time t equals the area under that line.
 func TestRampIsLinear(t *testing.T) {
 	for _, c := range []struct{ from, to float64 }{{100, 5000}, {5000, 100}, {1000, 1000}, {0.5, 2000}} {
 		o := Options{Schedule: ScheduleRamp, Rate: c.from, RampTo: c.to, Duration: 10 * time.Second}
-		s := schedule(o)
+		s := scheduleFromOptions(o)
 		n := 0.0
 		for due := s.Next(); due < 12*time.Second; due = s.Next() {
-			at := due.Seconds()
-			area := c.from*at + (c.to-c.from)/10*at*at/2
-			if at > 10 {
-				area = (c.from+c.to)/2*10 + c.to*(at-10)
+			dueSeconds := due.Seconds()
+			area := c.from*dueSeconds + (c.to-c.from)/10*dueSeconds*dueSeconds/2
+			if dueSeconds > 10 {
+				area = (c.from+c.to)/2*10 + c.to*(dueSeconds-10)
 			}
 			if math.Abs(area-n) > 0.001 {
 				t.Fatalf("ramp from %v/s to %v/s: operation %v is due at %v, when %v operations should have been due", c.from,

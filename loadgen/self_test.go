@@ -15,26 +15,26 @@ func TestSelfMonitorDetectsGCPausesAndClockSteps(t *testing.T) {
 	for range 5 {
 		runtime.GC()
 	}
-	if self := w.end(); self.GCPauses < 5 || self.GCPauseMaxUs <= 0 || self.GCPauseMaxUs < self.GCPauseP99Us ||
-		len((Stats{Self: &self}).Disturbed()) != 0 {
-		t.Errorf("got %+v and disturbances %v, want the pauses of 5 garbage collections and no disturbance", self,
-			Stats{Self: &self}.Disturbed())
+	if health := w.end(); health.GCPauses < 5 || health.GCPauseMaxUs <= 0 || health.GCPauseMaxUs < health.GCPauseP99Us ||
+		len((Stats{Self: &health}).Disturbed()) != 0 {
+		t.Errorf("got %+v and disturbances %v, want the pauses of 5 garbage collections and no disturbance", health,
+			Stats{Self: &health}.Disturbed())
 	}
 	for _, step := range []time.Duration{-time.Second, 50 * time.Millisecond} {
 		w := newSelfWatch(clock.New())
 		w.begin()
 		w.wall = func() time.Time { return time.Now().Add(step) }
-		self := w.end()
-		moved := time.Duration(self.ClockStepUs) * time.Microsecond
-		if (moved-step).Abs() > 10*time.Millisecond || len((Stats{Self: &self}).Disturbed()) != 1 {
-			t.Errorf("clock step of %v: measured %v with disturbances %v, want the step and one disturbance", step, moved,
-				Stats{Self: &self}.Disturbed())
+		health := w.end()
+		measuredStep := time.Duration(health.ClockStepUs) * time.Microsecond
+		if (measuredStep-step).Abs() > 10*time.Millisecond || len((Stats{Self: &health}).Disturbed()) != 1 {
+			t.Errorf("clock step of %v: measured %v with disturbances %v, want the step and one disturbance", step, measuredStep,
+				Stats{Self: &health}.Disturbed())
 		}
 	}
 }
 
 func TestGCPauseQuantiles(t *testing.T) {
-	edges := []float64{0, 0.0001, 0.002, 0.1, 1}
+	bucketEdges := []float64{0, 0.0001, 0.002, 0.1, 1}
 	for _, c := range []struct {
 		counts   []uint64
 		p99, max float64 // µs
@@ -44,10 +44,10 @@ func TestGCPauseQuantiles(t *testing.T) {
 		{[]uint64{0, 199, 1, 0}, 100, 2000},
 		{[]uint64{0, 195, 4, 1}, 2000, 100_000},
 	} {
-		var self Self
-		self.pauses(c.counts, edges)
-		if self.GCPauseP99Us != c.p99 || self.GCPauseMaxUs != c.max {
-			t.Errorf("bucket counts %v: got %+v, want p99 %v and maximum %v", c.counts, self, c.p99, c.max)
+		var health Self
+		health.pauses(c.counts, bucketEdges)
+		if health.GCPauseP99Us != c.p99 || health.GCPauseMaxUs != c.max {
+			t.Errorf("bucket counts %v: got %+v, want p99 %v and maximum %v", c.counts, health, c.p99, c.max)
 		}
 	}
 }
@@ -56,11 +56,11 @@ func TestGCPauseQuantiles(t *testing.T) {
 // docs/explanation/methodology.md.
 func TestEachViolatedConditionInvalidatesResult(t *testing.T) {
 	us := func(v float64) *float64 { return &v }
-	good := Stats{
+	validStats := Stats{
 		OK: 1000, Offered: 1000, OfferedPerS: 1000, AchievedPerS: 1000, ResponseUs: Quantiles{P50: us(500)},
 		ServiceUs: Quantiles{P50: us(450)}, SendLagUs: Quantiles{N: 1000, P99: us(5000)}, Self: &Self{},
 	}
-	if got := good.Invalid(); len(got) != 0 {
+	if got := validStats.Invalid(); len(got) != 0 {
 		t.Fatalf("valid stats: Invalid() = %q, want no reasons", got)
 	}
 	for _, c := range []struct {
@@ -73,7 +73,7 @@ func TestEachViolatedConditionInvalidatesResult(t *testing.T) {
 		{func(s *Stats) { s.Early = 1 }, "dispatched early"},
 		{func(s *Stats) { s.OK = 0 }, "none of"},
 	} {
-		s := good
+		s := validStats
 		c.violate(&s)
 		if got := s.Invalid(); len(got) != 1 || !strings.Contains(got[0], c.want) {
 			t.Errorf("got %q, want only %q", got, c.want)

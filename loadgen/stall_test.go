@@ -19,11 +19,11 @@ type stallingTarget struct {
 
 func (s stallingTarget) Submit(op *Op, done func(*Op)) {
 	op.Sent, op.Attempts = s.clock.Now(), 1
-	at := op.Sent + time.Millisecond
-	if at > s.from && op.Sent < s.to {
-		at = s.to + time.Millisecond
+	replyAt := op.Sent + time.Millisecond
+	if replyAt > s.from && op.Sent < s.to {
+		replyAt = s.to + time.Millisecond
 	}
-	time.AfterFunc(at-op.Sent, func() {
+	time.AfterFunc(replyAt-op.Sent, func() {
 		op.Done, op.Outcome = s.clock.Now(), OK
 		done(op)
 	})
@@ -67,18 +67,18 @@ func runInVirtualTime(
 // average. See measurement trap T4 in docs/explanation/testing.md.
 func TestStallDelaysOnlyOperationsDueDuringIt(t *testing.T) {
 	stats, entries := runWithStall(t, Options{Rate: 1000, Duration: 10 * time.Second})
-	var delayed int
+	var delayedCount int
 	var sum time.Duration
 	for _, e := range entries {
-		if response := e.Done - e.Intended; response > 2*time.Millisecond {
-			delayed++
-			sum += response
+		if responseTime := e.Done - e.Intended; responseTime > 2*time.Millisecond {
+			delayedCount++
+			sum += responseTime
 		}
 	}
-	if stats.OK != 10_000 || delayed < 998 || delayed > 1000 {
-		t.Errorf("ok %d, delayed %d, want 10000 and 1000", stats.OK, delayed)
+	if stats.OK != 10_000 || delayedCount < 998 || delayedCount > 1000 {
+		t.Errorf("ok %d, delayed %d, want 10000 and 1000", stats.OK, delayedCount)
 	}
-	if mean := sum / time.Duration(max(1, delayed)); (mean - 501*time.Millisecond).Abs() > 2*time.Millisecond {
+	if mean := sum / time.Duration(max(1, delayedCount)); (mean - 501*time.Millisecond).Abs() > 2*time.Millisecond {
 		t.Errorf("mean response time of the delayed operations is %v, want 501 ms", mean)
 	}
 	// 1 % of all operations, those due in the first tenth of the stall, wait for 0.9 s or more.
@@ -104,12 +104,12 @@ func TestReadBackReturnsWhenInterrupted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		clk := clock.New()
 		ctx, cancel := context.WithCancel(t.Context())
-		began := clk.Now()
+		start := clk.Now()
 		time.AfterFunc(time.Second, cancel)
-		target := delayTarget{clock: clk, after: time.Minute}
+		target := delayTarget{clock: clk, delay: time.Minute}
 		err := ReadBack(ctx, target, []string{"a", "b"}, 0, time.Minute, clk, NewTrace(1, 0))
-		if took := clk.Now() - began; !errors.Is(err, context.Canceled) || took > time.Second+interruptedDrain {
-			t.Errorf("got error %v after %v, want %v within 2 s", err, took, context.Canceled)
+		if elapsed := clk.Now() - start; !errors.Is(err, context.Canceled) || elapsed > time.Second+interruptedDrain {
+			t.Errorf("got error %v after %v, want %v within 2 s", err, elapsed, context.Canceled)
 		}
 		time.Sleep(time.Minute) // let the operations in flight complete
 	})
@@ -140,8 +140,8 @@ func TestWaitInTargetCountsOnlyAsResponseTime(t *testing.T) {
 	stats, entries := runInVirtualTime(t, opts, func(clk clock.Clock) Target {
 		return waitingTarget{clock: clk, delay: 50 * time.Millisecond}
 	})
-	if response, service := *stats.ResponseUs.P50, *stats.ServiceUs.Max; response < 50_900 || service > 1001 {
-		t.Errorf("response p50 %v µs, service max %v µs, want 51000 and 1000", response, service)
+	if responseTime, serviceTime := *stats.ResponseUs.P50, *stats.ServiceUs.Max; responseTime < 50_900 || serviceTime > 1001 {
+		t.Errorf("response p50 %v µs, service max %v µs, want 51000 and 1000", responseTime, serviceTime)
 	}
 	if stats.OK != 1000 || stats.Late != 0 || *stats.SendLagUs.Max != 1 {
 		t.Errorf("ok %d, late %d, max lag %v µs, want 1000, 0 and 1", stats.OK, stats.Late, *stats.SendLagUs.Max)

@@ -16,8 +16,8 @@ func TestStepStatsAreSeparatePerStep(t *testing.T) {
 			Warmup: time.Second, Clock: clock.New(),
 		}
 		steps := NewStepStats(opts.Steps)
-		from := opts.Clock.Now() + 2500*time.Millisecond
-		target := stallingTarget{clock: opts.Clock, from: from, to: from + 300*time.Millisecond}
+		stallStart := opts.Clock.Now() + 2500*time.Millisecond
+		target := stallingTarget{clock: opts.Clock, from: stallStart, to: stallStart + 300*time.Millisecond}
 		g, err := New(opts, target, steps)
 		if err != nil {
 			t.Fatal(err)
@@ -34,11 +34,11 @@ func TestStepStatsAreSeparatePerStep(t *testing.T) {
 		}
 		for i, want := range opts.Steps {
 			s := got[i]
-			n, delayed := int64(want.Rate*want.For.Seconds()), *s.ResponseUs.Max > 100_000
-			if s.Offered != n || s.OK != n || s.DurationS != want.For.Seconds() || delayed != (i == 1) {
+			wantOps, sawStall := int64(want.Rate*want.For.Seconds()), *s.ResponseUs.Max > 100_000
+			if s.Offered != wantOps || s.OK != wantOps || s.DurationS != want.For.Seconds() || sawStall != (i == 1) {
 				t.Errorf("step %d: got %d operations in %v s with a maximum of %v µs, want %d in %v and a stall only in step 1", i,
 					s.Offered, s.DurationS,
-					*s.ResponseUs.Max, n, want.For)
+					*s.ResponseUs.Max, wantOps, want.For)
 			}
 		}
 	})

@@ -7,31 +7,31 @@ import (
 
 // A stream delivers every operation in order while the run is in progress, and counts those that the sink rejects.
 func TestStreamDeliversAllOperationsInOrder(t *testing.T) {
-	const ops = 10*traceChunk + 7
-	full := errors.New("disk full")
-	for _, capacity := range []int{ops, 3 * traceChunk} {
-		var kept []Entry
-		delivered := make(chan struct{}, 16)
+	const opCount = 10*traceChunk + 7
+	errDiskFull := errors.New("disk full")
+	for _, capacity := range []int{opCount, 3 * traceChunk} {
+		var storedEntries []Entry
+		deliveries := make(chan struct{}, 16)
 		s := newStream(1, func(entries []Entry) error {
-			if len(kept)+len(entries) > capacity {
-				return full
+			if len(storedEntries)+len(entries) > capacity {
+				return errDiskFull
 			}
-			kept = append(kept, entries...)
-			delivered <- struct{}{}
+			storedEntries = append(storedEntries, entries...)
+			deliveries <- struct{}{}
 			return nil
 		}, 0)
-		for seq := range uint64(ops) {
+		for seq := range uint64(opCount) {
 			s.Record(&Op{Seq: seq})
 			if seq == 2*traceChunk {
-				<-delivered // chunks are delivered before Close
+				<-deliveries // chunks are delivered before Close
 			}
 		}
-		dropped, err := s.Close()
-		if int(dropped) != ops-capacity || (err != nil) != (capacity < ops) || len(kept) != capacity {
+		droppedCount, err := s.Close()
+		if int(droppedCount) != opCount-capacity || (err != nil) != (capacity < opCount) || len(storedEntries) != capacity {
 			t.Errorf("sink capacity %d: got %d kept, %d dropped and error %v, want drops and an error only on overflow",
-				capacity, len(kept), dropped, err)
+				capacity, len(storedEntries), droppedCount, err)
 		}
-		for i, e := range kept {
+		for i, e := range storedEntries {
 			if e.Seq != uint64(i) {
 				t.Fatalf("operation %d is at position %d", e.Seq, i)
 			}

@@ -36,13 +36,13 @@ func TestGeneratorFillsInMissingTimestamps(t *testing.T) {
 	if s.Negative > 0 || s.OK == 0 {
 		t.Errorf("got %v, want successful operations and no negative latency", s)
 	}
-	var read []*Op
-	record := recorderFunc(func(op *Op) { read = append(read, op) })
-	if err := ReadBack(t.Context(), noTimestampsTarget{}, []string{"a"}, 0, time.Second, Clock{}, record); err != nil {
+	var reads []*Op
+	recorder := recorderFunc(func(op *Op) { reads = append(reads, op) })
+	if err := ReadBack(t.Context(), noTimestampsTarget{}, []string{"a"}, 0, time.Second, Clock{}, recorder); err != nil {
 		t.Fatal(err)
 	}
-	if took := read[0].Done - read[0].Sent; took < 2*time.Millisecond || took > time.Minute {
-		t.Errorf("ReadBack: got a service time of %v, want 2 ms or a little more", took)
+	if serviceTime := reads[0].Done - reads[0].Sent; serviceTime < 2*time.Millisecond || serviceTime > time.Minute {
+		t.Errorf("ReadBack: got a service time of %v, want 2 ms or a little more", serviceTime)
 	}
 }
 

@@ -34,19 +34,19 @@ func (failingTarget) Close() error { return nil }
 // docs/explanation/testing.md.
 func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 	opts := Options{Rate: 1000, Duration: 5 * time.Second, Timeout: 3 * time.Second}
-	run := func(burst time.Duration) (Stats, []Entry) {
+	runWithErrorBurst := func(burstLength time.Duration) (Stats, []Entry) {
 		return runInVirtualTime(t, opts, func(clk clock.Clock) Target {
 			from := clk.Now() + 2*time.Second
-			return failingTarget{clock: clk, from: from, to: from + burst}
+			return failingTarget{clock: clk, from: from, to: from + burstLength}
 		})
 	}
-	_, faultFree := run(0)
-	total, entries := run(time.Second)
-	from := total.From
+	_, faultFreeEntries := runWithErrorBurst(0)
+	totalStats, entries := runWithErrorBurst(time.Second)
+	from := totalStats.From
 	for second := range time.Duration(5) {
-		at := from + second*time.Second
-		got, want := StatsOf(entries, at, at+time.Second), StatsOf(faultFree, faultFree[0].Intended+second*time.Second,
-			faultFree[0].Intended+(second+1)*time.Second)
+		secondStart := from + second*time.Second
+		got, want := StatsOf(entries, secondStart, secondStart+time.Second), StatsOf(faultFreeEntries, faultFreeEntries[0].Intended+second*time.Second,
+			faultFreeEntries[0].Intended+(second+1)*time.Second)
 		if second == 2 {
 			// The last operation before the errors takes 1 ms, so it may complete within this second.
 			if got.OK != 0 || got.Failed != 1000 || got.ServiceUs.N != 0 || got.AchievedPerS > 1 ||
@@ -61,10 +61,10 @@ func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 				second, got.OK, *got.ResponseUs.P99, got.Censored, want.OK, *want.ResponseUs.P99)
 		}
 	}
-	if total.OK != 4000 || total.Failed != 1000 || total.ServiceUs.N != 4000 || *total.ServiceUs.Max > 1001 {
+	if totalStats.OK != 4000 || totalStats.Failed != 1000 || totalStats.ServiceUs.N != 4000 || *totalStats.ServiceUs.Max > 1001 {
 		t.Errorf("whole run: got %d ok, %d failed and %d service times up to %v µs, want 4000, 1000, 4000 and 1000",
-			total.OK, total.Failed, total.ServiceUs.N,
-			*total.ServiceUs.Max)
+			totalStats.OK, totalStats.Failed, totalStats.ServiceUs.N,
+			*totalStats.ServiceUs.Max)
 	}
 }
 
@@ -88,10 +88,10 @@ func TestStalledWarmupLeavesNoBacklog(t *testing.T) {
 		stats, entries := runInVirtualTime(t, o, func(clk clock.Clock) Target {
 			return &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 450*time.Millisecond}
 		})
-		first := StatsOf(entries, stats.From, stats.From+time.Second)
-		if n := float64(first.Offered); n < 0.99*want || n > 1.01*want || first.Late != 0 {
+		firstSecond := StatsOf(entries, stats.From, stats.From+time.Second)
+		if n := float64(firstSecond.Offered); n < 0.99*want || n > 1.01*want || firstSecond.Late != 0 {
 			t.Errorf("%s: got %v operations in the first second, want %v ± 1%%; got %d late operations, want 0", name, n, want,
-				first.Late)
+				firstSecond.Late)
 		}
 	}
 }

@@ -24,17 +24,17 @@ func generateOps(t *testing.T, w Workload, seed uint64, n uint64) []Op {
 }
 
 func TestValuesAreUniqueAndIdentifyTheirWriter(t *testing.T) {
-	seen := map[string]bool{}
+	seenIDs := map[string]bool{}
 	for _, seed := range []uint64{1, 2} {
 		for _, op := range generateOps(t, Workload{PayloadBytes: 40}, seed, 5000) {
 			run, seq, ok := ValueID(op.Value)
 			if !ok || run != RunID(seed) || seq != op.Seq || len(op.Value) != 40 {
 				t.Fatalf("value %q of operation %d has the ID %x/%d, want its run and sequence number", op.Value, op.Seq, run, seq)
 			}
-			if id := string(op.Value[:IDBytes]); seen[id] || id != FormatValueID(run, seq) {
+			if id := string(op.Value[:IDBytes]); seenIDs[id] || id != FormatValueID(run, seq) {
 				t.Fatalf("id %q is a duplicate or differs from FormatValueID", id)
 			} else {
-				seen[id] = true
+				seenIDs[id] = true
 			}
 		}
 	}
@@ -58,20 +58,20 @@ func TestOperationDependsOnlyOnSeedAndSeq(t *testing.T) {
 }
 
 func TestSequentialKeysAreWrittenOnceAndReadsHit(t *testing.T) {
-	written := map[string]bool{}
+	writtenKeys := map[string]bool{}
 	reads, hits := 0, 0
 	for _, op := range generateOps(t, Workload{KeyDist: KeysSequential, ReadShare: 0.3}, 3, 10_000) {
 		key := string(op.Key)
 		switch {
 		case op.Kind == Get:
 			reads++
-			if written[key] {
+			if writtenKeys[key] {
 				hits++
 			}
-		case written[key]:
+		case writtenKeys[key]:
 			t.Fatalf("key %s written twice", key)
 		default:
-			written[key] = true
+			writtenKeys[key] = true
 		}
 	}
 	if reads < 2700 || reads > 3300 || float64(hits) < 0.99*float64(reads) {
@@ -81,7 +81,7 @@ func TestSequentialKeysAreWrittenOnceAndReadsHit(t *testing.T) {
 
 func TestKeyDistributions(t *testing.T) {
 	const n, keys = 100_000, 100
-	counts := func(dist KeyDist) []float64 {
+	keyFrequencies := func(dist KeyDist) []float64 {
 		c := make([]float64, keys)
 		for _, op := range generateOps(t, Workload{KeyDist: dist, Keys: keys, ZipfS: 1.5, PayloadBytes: 16}, 4, n) {
 			number, ok := KeyNumber(op.Key)
@@ -92,17 +92,17 @@ func TestKeyDistributions(t *testing.T) {
 		}
 		return c
 	}
-	chi := 0.0
-	for _, c := range counts(KeysUniform) {
-		chi += (c - n/keys) * (c - n/keys) / (n / keys)
+	chiSquare := 0.0
+	for _, c := range keyFrequencies(KeysUniform) {
+		chiSquare += (c - n/keys) * (c - n/keys) / (n / keys)
 	}
-	if chi > 170 { // 99 degrees of freedom: p < 0.00001
-		t.Errorf("uniform: got a chi-square statistic of %v, want at most 170", chi)
+	if chiSquare > 170 { // 99 degrees of freedom: p < 0.00001
+		t.Errorf("uniform: got a chi-square statistic of %v, want at most 170", chiSquare)
 	}
-	zipf := counts(KeysZipfian)
+	zipfFrequencies := keyFrequencies(KeysZipfian)
 	for k := 1; k < 8; k++ { // P(k) ~ (1+k)^-s
 		want := math.Pow(1/float64(k+1), 1.5)
-		if got := zipf[k] / zipf[0]; math.Abs(got-want) > 0.1*want+0.005 {
+		if got := zipfFrequencies[k] / zipfFrequencies[0]; math.Abs(got-want) > 0.1*want+0.005 {
 			t.Errorf("zipfian: key %d has %.4f times the frequency of key 0, want %.4f", k, got, want)
 		}
 	}
@@ -130,11 +130,11 @@ func TestDefaultInflightMaxFitsEveryPayload(t *testing.T) {
 		"128B": 1 << 16, "64B..4KiB": 1 << 16, "lognormal(256B,1.2,64KiB)": 1 << 15, "128B:90,4KiB:9,64KiB:1": 1 << 15,
 		"64MiB": 32,
 	} {
-		fixed, sizes, err := ParseSizes(text)
+		fixedSize, sizes, err := ParseSizes(text)
 		if err != nil {
 			t.Fatal(err)
 		}
-		o := Options{Workload: Workload{PayloadBytes: fixed, Sizes: sizes}}.WithDefaults()
+		o := Options{Workload: Workload{PayloadBytes: fixedSize, Sizes: sizes}}.WithDefaults()
 		if err := o.Validate(); err != nil || o.InflightMax != want {
 			t.Errorf("%s: got InflightMax %d and error %v, want %d", text, o.InflightMax, err, want)
 		}

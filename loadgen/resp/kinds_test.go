@@ -33,21 +33,21 @@ func TestIncrAndCASReturnServerResults(t *testing.T) {
 	}
 	for want := int64(1); want <= 3; want++ {
 		op := incr()
-		if wantOutcome(t, op, loadgen.OK); op.Number != want {
+		if checkOutcome(t, op, loadgen.OK); op.Number != want {
 			t.Errorf("INCR returned %d, want %d", op.Number, want)
 		}
 	}
-	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "a", 5*time.Second), loadgen.OK)
+	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "a", 5*time.Second), loadgen.OK)
 	for _, c := range []struct {
 		old, value string
 		want       bool
 	}{{"a", "b", true}, {"a", "c", false}, {"b", "c", true}} {
 		op := cas(c.old, c.value)
-		if wantOutcome(t, op, loadgen.OK); op.Swapped != c.want {
+		if checkOutcome(t, op, loadgen.OK); op.Swapped != c.want {
 			t.Errorf("CAS from %s to %s: swapped %v, want %v", c.old, c.value, op.Swapped, c.want)
 		}
 	}
-	wantOutcome(t, submitOpAndWait(target, &loadgen.Op{Kind: loadgen.Incr, Key: []byte("k")}, 5*time.Second),
+	checkOutcome(t, submitOpAndWait(target, &loadgen.Op{Kind: loadgen.Incr, Key: []byte("k")}, 5*time.Second),
 		loadgen.Failed)
 }
 
@@ -55,12 +55,12 @@ func TestIncrAndCASReturnServerResults(t *testing.T) {
 func TestIncrAndCASAreNotResent(t *testing.T) {
 	for _, kind := range []loadgen.OpKind{loadgen.Incr, loadgen.CAS} {
 		server := startServer(t)
-		var arrived atomic.Int64
+		var requestCount atomic.Int64
 		server.Answer(func(r resptest.Request) []byte {
 			if string(r.Name) == "GET" {
 				return nil
 			}
-			arrived.Add(1)
+			requestCount.Add(1)
 			return []byte{}
 		})
 		target := startTarget(t, Options{Addrs: []string{server.Addr()}, Clock: clock.New()})
@@ -68,8 +68,8 @@ func TestIncrAndCASAreNotResent(t *testing.T) {
 		op := submitOpAndWait(target, &loadgen.Op{
 			Kind: kind, Key: []byte("k"), Old: []byte("a"), Value: []byte("b"),
 		}, 150*time.Millisecond)
-		wantOutcome(t, op, loadgen.Unknown)
-		if n := arrived.Load(); n != 1 || op.Attempts != 1 {
+		checkOutcome(t, op, loadgen.Unknown)
+		if n := requestCount.Load(); n != 1 || op.Attempts != 1 {
 			t.Errorf("%v: the server received %d requests and the client made %d attempts, want 1 each", kind, n, op.Attempts)
 		}
 	}

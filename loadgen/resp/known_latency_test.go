@@ -18,7 +18,7 @@ import (
 // runWithDelay runs the load opts against a server that delays each request by delay. It returns the statistics,
 // and each operation paired with the server's record of it. If begin is not nil, it is called just before the load
 // starts.
-func runWithDelay(t *testing.T, opts loadgen.Options, conns int, delay resptest.Delay, begin func(*resptest.Known)) (
+func runWithDelay(t *testing.T, opts loadgen.Options, conns int, delay resptest.Delay, beforeLoad func(*resptest.Known)) (
 	loadgen.Stats, []measuredOp,
 ) {
 	t.Helper()
@@ -35,8 +35,8 @@ func runWithDelay(t *testing.T, opts loadgen.Options, conns int, delay resptest.
 	if err != nil {
 		t.Fatal(err)
 	}
-	if begin != nil {
-		begin(server)
+	if beforeLoad != nil {
+		beforeLoad(server)
 	}
 	if err := g.Run(t.Context()); err != nil {
 		t.Fatal(err)
@@ -45,15 +45,15 @@ func runWithDelay(t *testing.T, opts loadgen.Options, conns int, delay resptest.
 	for _, e := range server.Exchanges() {
 		exchanges[e.Value] = e
 	}
-	var all []measuredOp
+	var ops []measuredOp
 	for _, e := range trace.Entries() {
 		exchange, ok := exchanges[loadgen.FormatValueID(trace.Run(), e.Seq)]
 		if !ok || e.Outcome != loadgen.OK {
 			t.Fatalf("operation %d has outcome %v; recorded by the server: %v", e.Seq, e.Outcome, ok)
 		}
-		all = append(all, measuredOp{e, exchange})
+		ops = append(ops, measuredOp{e, exchange})
 	}
-	return h.Stats(), all
+	return h.Stats(), ops
 }
 
 // measuredOp pairs the client's and the server's record of one operation.
@@ -62,8 +62,8 @@ type measuredOp struct {
 	server resptest.Exchange
 }
 
-func (m measuredOp) service() time.Duration  { return m.Done - m.Sent }
-func (m measuredOp) inServer() time.Duration { return m.server.Answered - m.server.Arrived }
+func (m measuredOp) serviceTime() time.Duration  { return m.Done - m.Sent }
+func (m measuredOp) timeInServer() time.Duration { return m.server.Answered - m.server.Arrived }
 
 // exactQuantile returns the order statistic of rank ceil(q·n).
 func exactQuantile(sorted []time.Duration, q float64) time.Duration {
@@ -73,22 +73,22 @@ func exactQuantile(sorted []time.Duration, q float64) time.Duration {
 // quantileUpperBound returns an upper bound on quantile q of injected + added, for any pairing of the two sorted
 // samples. Ignoring the k largest added delays shifts the rank by at most k. So each k gives a bound: the injected
 // value k ranks higher, plus the largest remaining added delay.
-func quantileUpperBound(injected, added []time.Duration, q float64) time.Duration {
+func quantileUpperBound(injectedDelays, addedDelays []time.Duration, q float64) time.Duration {
 	bound := loadgen.Forever
-	rank := int(math.Ceil(q*float64(len(injected)))) - 1
-	for k := 0; rank+k < len(injected); k++ {
-		bound = min(bound, injected[rank+k]+added[len(added)-1-k])
+	rank := int(math.Ceil(q*float64(len(injectedDelays)))) - 1
+	for k := 0; rank+k < len(injectedDelays); k++ {
+		bound = min(bound, injectedDelays[rank+k]+addedDelays[len(addedDelays)-1-k])
 	}
 	return bound
 }
 
-func sortedBy(all []measuredOp, metric func(measuredOp) time.Duration) []time.Duration {
-	out := make([]time.Duration, len(all))
-	for i, m := range all {
-		out[i] = metric(m)
+func sortedBy(ops []measuredOp, metric func(measuredOp) time.Duration) []time.Duration {
+	values := make([]time.Duration, len(ops))
+	for i, m := range ops {
+		values[i] = metric(m)
 	}
-	slices.Sort(out)
-	return out
+	slices.Sort(values)
+	return values
 }
 
 // With one request in flight, the measured latency distribution must match the injected one.
@@ -102,15 +102,15 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			opts := loadgen.Options{Closed: true, Clients: 1, Duration: 1800 * ms}
-			stats, all := runWithDelay(t, opts, 1, delay, nil)
-			for _, m := range all {
-				if m.Sent > m.server.Arrived || m.server.Answered > m.Done || m.inServer() < m.server.Delay {
+			stats, ops := runWithDelay(t, opts, 1, delay, nil)
+			for _, m := range ops {
+				if m.Sent > m.server.Arrived || m.server.Answered > m.Done || m.timeInServer() < m.server.Delay {
 					t.Fatalf("operation %d: the measured latency is below the actual one: %+v", m.Seq, m)
 				}
 			}
-			injected := sortedBy(all, func(m measuredOp) time.Duration { return m.server.Delay })
-			inServer := sortedBy(all, measuredOp.inServer)
-			added := sortedBy(all, func(m measuredOp) time.Duration { return m.service() - m.server.Delay })
+			injectedDelays := sortedBy(ops, func(m measuredOp) time.Duration { return m.server.Delay })
+			serverTimes := sortedBy(ops, measuredOp.timeInServer)
+			addedDelays := sortedBy(ops, func(m measuredOp) time.Duration { return m.serviceTime() - m.server.Delay })
 			for _, c := range []struct {
 				q   float64
 				got *float64
@@ -120,22 +120,22 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 				}
 				got := time.Duration(*c.got * float64(time.Microsecond))
 				// Histograms have a precision of 0.1 % and round up to whole microseconds.
-				low, high := exactQuantile(inServer, c.q), quantileUpperBound(injected, added, c.q)
+				low, high := exactQuantile(serverTimes, c.q), quantileUpperBound(injectedDelays, addedDelays, c.q)
 				if c.q == 0.5 { // the median may lie between the two middle samples
-					high = quantileUpperBound(injected, added, min(1, 0.5+1/float64(len(all))))
+					high = quantileUpperBound(injectedDelays, addedDelays, min(1, 0.5+1/float64(len(ops))))
 				}
 				if float64(got) < 0.999*float64(low) || float64(got) > 1.001*float64(high)+2000 ||
-					low < exactQuantile(injected, c.q) {
+					low < exactQuantile(injectedDelays, c.q) {
 					t.Errorf("p%v: measured %v, want between %v (time in the server) and %v", c.q*100, got, low, high)
 				}
 			}
-			if median := exactQuantile(added, 0.5); median > 20*ms {
+			if median := exactQuantile(addedDelays, 0.5); median > 20*ms {
 				t.Errorf("the host added a median delay of %v, too much for a meaningful comparison", median)
 			}
-			t.Logf("%d operations: p50 %v (injected %v), p95 %v (injected %v), added p50 %v, p95 %v", len(all),
-				exactQuantile(sortedBy(all, measuredOp.service), 0.5), exactQuantile(injected, 0.5),
-				exactQuantile(sortedBy(all, measuredOp.service), 0.95), exactQuantile(injected, 0.95),
-				exactQuantile(added, 0.5), exactQuantile(added, 0.95))
+			t.Logf("%d operations: p50 %v (injected %v), p95 %v (injected %v), added p50 %v, p95 %v", len(ops),
+				exactQuantile(sortedBy(ops, measuredOp.serviceTime), 0.5), exactQuantile(injectedDelays, 0.5),
+				exactQuantile(sortedBy(ops, measuredOp.serviceTime), 0.95), exactQuantile(injectedDelays, 0.95),
+				exactQuantile(addedDelays, 0.5), exactQuantile(addedDelays, 0.95))
 		})
 	}
 }
@@ -145,39 +145,39 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 // measurement trap T4 in docs/explanation/testing.md.
 func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
 	const ms = time.Millisecond
-	var gap resptest.Gap
+	var stall resptest.Gap
 	scheduleStall := func(server *resptest.Known) {
 		now := server.Now()
-		gap = resptest.Gap{From: now + 500*ms, To: now + 700*ms}
-		server.SetGap(gap)
+		stall = resptest.Gap{From: now + 500*ms, To: now + 700*ms}
+		server.SetGap(stall)
 	}
-	stats, all := runWithDelay(t, loadgen.Options{Rate: 1000, Duration: 2 * time.Second}, 4,
+	stats, ops := runWithDelay(t, loadgen.Options{Rate: 1000, Duration: 2 * time.Second}, 4,
 		resptest.Constant(ms), scheduleStall)
-	due := 0
-	for _, m := range all {
-		response := m.Done - m.Intended
-		if response < m.server.Answered-m.Intended {
+	dueDuringStall := 0
+	for _, m := range ops {
+		responseTime := m.Done - m.Intended
+		if responseTime < m.server.Answered-m.Intended {
 			t.Fatalf("operation %d: response time %v is too short for a reply sent at %v: %+v",
-				m.Seq, response, m.server.Answered, m)
+				m.Seq, responseTime, m.server.Answered, m)
 		}
-		if m.Intended >= gap.From && m.Intended < gap.To {
-			due++
-			if response < gap.To-m.Intended {
+		if m.Intended >= stall.From && m.Intended < stall.To {
+			dueDuringStall++
+			if responseTime < stall.To-m.Intended {
 				t.Fatalf("operation %d was due %v before the end of the stall, but waited only %v",
-					m.Seq, gap.To-m.Intended, response)
+					m.Seq, stall.To-m.Intended, responseTime)
 			}
 		}
 	}
-	if due < 199 || due > 201 || len(all) != 2000 {
-		t.Errorf("%d of %d operations were due during the stall, want 200 of 2000", due, len(all))
+	if dueDuringStall < 199 || dueDuringStall > 201 || len(ops) != 2000 {
+		t.Errorf("%d of %d operations were due during the stall, want 200 of 2000", dueDuringStall, len(ops))
 	}
 	if p99 := *stats.ResponseUs.P99; p99 < 179_000 {
 		t.Errorf("response p99 %v µs, want 180000 or more", p99)
 	}
 	t.Logf("open loop: p50 %.0f µs, p99 %.0f µs", *stats.ResponseUs.P50, *stats.ResponseUs.P99)
 
-	closed := loadgen.Options{Closed: true, Clients: 4, Duration: time.Second}
-	stats, _ = runWithDelay(t, closed, 4, resptest.Constant(ms), scheduleStall)
+	closedLoopOpts := loadgen.Options{Closed: true, Clients: 4, Duration: time.Second}
+	stats, _ = runWithDelay(t, closedLoopOpts, 4, resptest.Constant(ms), scheduleStall)
 	if n := stats.ServiceUs.N; n > 1000 && *stats.ServiceUs.P99 > 100_000 {
 		t.Errorf("closed loop: p99 %v µs of %d operations, want it unaffected by the stall", *stats.ServiceUs.P99, n)
 	}

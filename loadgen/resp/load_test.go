@@ -16,7 +16,7 @@ import (
 
 // runLoad runs the load opts against addrs and returns the result. If meanwhile is not nil, it runs concurrently. A run
 // without a duration stops when meanwhile returns.
-func runLoad(t *testing.T, opts loadgen.Options, addrs []string, meanwhile func(*loadgen.Generator)) (
+func runLoad(t *testing.T, opts loadgen.Options, addrs []string, duringLoad func(*loadgen.Generator)) (
 	loadgen.Stats, []loadgen.Entry,
 ) {
 	t.Helper()
@@ -31,9 +31,9 @@ func runLoad(t *testing.T, opts loadgen.Options, addrs []string, meanwhile func(
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	var background sync.WaitGroup
-	if meanwhile != nil {
+	if duringLoad != nil {
 		background.Go(func() {
-			if meanwhile(g); opts.Duration == 0 {
+			if duringLoad(g); opts.Duration == 0 {
 				stop()
 			}
 		})
@@ -58,10 +58,10 @@ func waitOffered(g *loadgen.Generator, n int64) {
 // If the server dies permanently, Run still returns, and every operation has an outcome and a completion time. See
 // measurement traps T1 and T2 in docs/explanation/testing.md.
 func TestRunReturnsWhenServerDies(t *testing.T) {
-	for _, closed := range []bool{false, true} {
+	for _, closedLoop := range []bool{false, true} {
 		server := startServer(t)
 		stats, entries := runLoad(t, loadgen.Options{
-			Rate: 2000, Closed: closed, Clients: 4, Timeout: 300 * time.Millisecond,
+			Rate: 2000, Closed: closedLoop, Clients: 4, Timeout: 300 * time.Millisecond,
 			Drain: time.Minute, // a busy host may notice a timeout late
 		}, []string{server.Addr()}, func(g *loadgen.Generator) {
 			// Wait for the counters instead of sleeping, because a busy host can stall for any length of time.
@@ -72,7 +72,7 @@ func TestRunReturnsWhenServerDies(t *testing.T) {
 			waitOffered(g, g.Counters().Offered+1) // this operation cannot succeed
 		})
 		if stats.Failed+stats.Unknown == 0 || stats.OK == 0 {
-			t.Errorf("closed loop = %v: got %d ok, %d failed and %d unknown, want both successes and errors", closed, stats.OK,
+			t.Errorf("closed loop = %v: got %d ok, %d failed and %d unknown, want both successes and errors", closedLoop, stats.OK,
 				stats.Failed, stats.Unknown)
 		}
 		for _, e := range entries {
@@ -114,16 +114,16 @@ func TestErrorBurst(t *testing.T) {
 
 // Operations that are due during a leader outage wait for the new leader, and no write is applied twice.
 func TestLoadSurvivesLeaderChange(t *testing.T) {
-	a, b := startServer(t), startServer(t)
-	down := func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN no leader") }
-	b.Answer(down)
+	oldLeader, newLeader := startServer(t), startServer(t)
+	replyClusterDown := func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN no leader") }
+	newLeader.Answer(replyClusterDown)
 	stats, entries := runLoad(t, loadgen.Options{
 		Rate: 2000, Duration: time.Second, Workload: loadgen.Workload{KeyDist: loadgen.KeysSequential},
-	}, []string{a.Addr(), b.Addr()}, func(g *loadgen.Generator) {
+	}, []string{oldLeader.Addr(), newLeader.Addr()}, func(g *loadgen.Generator) {
 		waitOffered(g, 500)
-		_ = a.Close()
+		_ = oldLeader.Close()
 		time.Sleep(100 * time.Millisecond) // the election
-		b.Answer(nil)
+		newLeader.Answer(nil)
 	})
 	if stats.Failed != 0 || stats.Unknown > 1000 || stats.OK+stats.Unknown != 2000 {
 		t.Errorf("got %d ok, %d unknown and %d failed, want 2000 in total, at most 1000 unknown and none failed", stats.OK,
@@ -131,12 +131,12 @@ func TestLoadSurvivesLeaderChange(t *testing.T) {
 	}
 	w := loadgen.Workload{KeyPrefix: loadgen.Options{}.WithDefaults().Workload.KeyPrefix}
 	for _, e := range entries {
-		_, onA := a.Value(w.Key(e.Key))
-		_, onB := b.Value(w.Key(e.Key))
+		_, onOldLeader := oldLeader.Value(w.Key(e.Key))
+		_, onNewLeader := newLeader.Value(w.Key(e.Key))
 		switch {
-		case onA && onB:
+		case onOldLeader && onNewLeader:
 			t.Fatalf("operation %d (%v) was written to both servers", e.Seq, e.Outcome)
-		case e.Outcome == loadgen.OK && !onA && !onB:
+		case e.Outcome == loadgen.OK && !onOldLeader && !onNewLeader:
 			t.Fatalf("operation %d was acknowledged, but neither server has it", e.Seq)
 		}
 	}

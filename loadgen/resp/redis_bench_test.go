@@ -22,10 +22,10 @@ import (
 var redisTargets = flag.String("redis-targets", "", "addresses for BenchmarkBesideRedisBenchmark, comma separated")
 
 const (
-	compareRounds   = 5
-	compareDuration = 2 * time.Second
-	comparePayload  = 128
-	compareKeys     = 10_000
+	comparisonRounds = 5
+	roundDuration    = 2 * time.Second
+	payloadBytes     = 128
+	keyCount         = 10_000
 )
 
 // roundResult is the result of one client in one round.
@@ -41,12 +41,12 @@ func BenchmarkBesideRedisBenchmark(b *testing.B) {
 	}
 	for _, clients := range []int{1, 16, 64} {
 		b.Run(fmt.Sprintf("clients=%d", clients), func(b *testing.B) {
-			target, addr := compareTarget(b, clients)
+			target, addr := newComparisonTarget(b, clients)
 			for range b.N {
 				perS := measureClosedLoop(b, target, clients).perS // also serves as the warm-up
-				requests := max(1000, int(perS*compareDuration.Seconds()))
+				requests := max(1000, int(perS*roundDuration.Seconds()))
 				var redisResults, loadgenResults []roundResult
-				for round := range compareRounds {
+				for round := range comparisonRounds {
 					if round%2 == 0 {
 						redisResults = append(redisResults, measureRedisBenchmark(b, tool, addr, clients, requests))
 					}
@@ -63,8 +63,8 @@ func BenchmarkBesideRedisBenchmark(b *testing.B) {
 	}
 }
 
-// compareTarget returns a Target with one connection per client, and the leader's address.
-func compareTarget(b *testing.B, clients int) (target *Target, addr string) {
+// newComparisonTarget returns a Target with one connection per client, and the leader's address.
+func newComparisonTarget(b *testing.B, clients int) (target *Target, addr string) {
 	addrs := strings.Split(*redisTargets, ",")
 	if *redisTargets == "" {
 		server, err := resptest.Start()
@@ -88,8 +88,8 @@ func compareTarget(b *testing.B, clients int) (target *Target, addr string) {
 func measureClosedLoop(b *testing.B, target *Target, clients int) roundResult {
 	h := loadgen.NewHistograms()
 	g, err := loadgen.New(loadgen.Options{
-		Closed: true, Clients: clients, Duration: compareDuration, Clock: target.clock, Seed: uint64(target.clock.Now()),
-		Workload: loadgen.Workload{PayloadBytes: comparePayload, Keys: compareKeys},
+		Closed: true, Clients: clients, Duration: roundDuration, Clock: target.clock, Seed: uint64(target.clock.Now()),
+		Workload: loadgen.Workload{PayloadBytes: payloadBytes, Keys: keyCount},
 	}, target, h)
 	if err != nil {
 		b.Fatal(err)
@@ -104,14 +104,14 @@ func measureClosedLoop(b *testing.B, target *Target, clients int) roundResult {
 	return roundResult{perS: s.AchievedPerS, p50: *s.ServiceUs.P50 / 1000, p99: *s.ServiceUs.P99 / 1000}
 }
 
-func measureRedisBenchmark(b *testing.B, tool, addr string, clients, requests int) (f roundResult) {
+func measureRedisBenchmark(b *testing.B, tool, addr string, clients, requests int) (result roundResult) {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil {
 		b.Fatal(err)
 	}
 	out, err := exec.CommandContext(b.Context(), tool, "-h", host, "-p", port, "-t", "set", "--csv",
-		"-c", strconv.Itoa(clients), "-n", strconv.Itoa(requests), "-d", strconv.Itoa(comparePayload),
-		"-r", strconv.Itoa(compareKeys)).Output()
+		"-c", strconv.Itoa(clients), "-n", strconv.Itoa(requests), "-d", strconv.Itoa(payloadBytes),
+		"-r", strconv.Itoa(keyCount)).Output()
 	if err != nil {
 		b.Fatalf("redis-benchmark: %v\n%s", err, out)
 	}
@@ -119,27 +119,27 @@ func measureRedisBenchmark(b *testing.B, tool, addr string, clients, requests in
 	if err != nil || len(rows) != 2 || len(rows[0]) != len(rows[1]) {
 		b.Fatalf("cannot parse the output of redis-benchmark %q: %v", out, err)
 	}
-	for column, into := range map[string]*float64{"rps": &f.perS, "p50_latency_ms": &f.p50, "p99_latency_ms": &f.p99} {
-		at := slices.Index(rows[0], column)
-		if at < 0 {
+	for column, field := range map[string]*float64{"rps": &result.perS, "p50_latency_ms": &result.p50, "p99_latency_ms": &result.p99} {
+		columnIndex := slices.Index(rows[0], column)
+		if columnIndex < 0 {
 			b.Fatalf("the output of redis-benchmark has no column %s, only %q", column, rows[0])
 		}
-		if *into, err = strconv.ParseFloat(rows[1][at], 64); err != nil {
+		if *field, err = strconv.ParseFloat(rows[1][columnIndex], 64); err != nil {
 			b.Fatal(err)
 		}
 	}
-	return f
+	return result
 }
 
 func reportResults(b *testing.B, client string, results []roundResult) {
 	for unit, metric := range map[string]func(roundResult) float64{
-		"ops/s":  func(f roundResult) float64 { return f.perS },
-		"p50-ms": func(f roundResult) float64 { return f.p50 },
-		"p99-ms": func(f roundResult) float64 { return f.p99 },
+		"ops/s":  func(result roundResult) float64 { return result.perS },
+		"p50-ms": func(result roundResult) float64 { return result.p50 },
+		"p99-ms": func(result roundResult) float64 { return result.p99 },
 	} {
 		values := make([]float64, len(results))
-		for i, f := range results {
-			values[i] = metric(f)
+		for i, result := range results {
+			values[i] = metric(result)
 		}
 		slices.Sort(values)
 		b.ReportMetric(values[len(values)/2], client+"-"+unit)

@@ -43,29 +43,29 @@ func TestWritesFindThePrimary(t *testing.T) {
 	target := startTarget(t, Options{Addrs: []string{serverA.Addr(), serverB.Addr()}, Writes: true})
 	waitReady(t, target)
 	op := submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second)
-	wantOutcome(t, op, loadgen.OK)
+	checkOutcome(t, op, loadgen.OK)
 	if op.Attempts != 1 || target.Leader() != serverB.Addr() {
 		t.Errorf("%d attempts, leader %s, want 1 and %s", op.Attempts, target.Leader(), serverB.Addr())
 	}
 	serverB.Answer(replyAsReplica)
 	serverA.Answer(nil)
-	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "w", 5*time.Second), loadgen.OK)
+	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "w", 5*time.Second), loadgen.OK)
 	if _, ok := serverA.Value("k"); !ok || target.Leader() != serverA.Addr() {
 		t.Errorf("leader %s, want %s", target.Leader(), serverA.Addr())
 	}
 	// A replica can serve a read-only load.
 	target = startTarget(t, Options{Addrs: []string{serverB.Addr()}})
 	waitReady(t, target)
-	wantOutcome(t, submitAndWait(target, loadgen.Get, "k", "", 5*time.Second), loadgen.OK)
+	checkOutcome(t, submitAndWait(target, loadgen.Get, "k", "", 5*time.Second), loadgen.OK)
 }
 
 // If a server is reachable but does not serve, the error of WaitReady quotes its reply. A missing password is reported
 // immediately.
 func TestWaitReadyQuotesServerReply(t *testing.T) {
 	for _, c := range []struct {
-		reply    string
-		refused  bool
-		wantText string
+		reply       string
+		wantRefused bool
+		wantText    string
 	}{
 		{"-LOADING Redis is loading the dataset in memory\r\n", true, "LOADING Redis is loading"},
 		{"-" + readOnlyError + "\r\n", true, readOnlyError},
@@ -99,13 +99,13 @@ func TestWaitReadyQuotesServerReply(t *testing.T) {
 			}
 		}()
 		target := startTarget(t, Options{Addrs: []string{listener.Addr().String()}, Writes: true})
-		withGrowingTimeout(func(within time.Duration) bool {
-			ctx, cancel := context.WithTimeout(t.Context(), within)
+		withGrowingTimeout(func(timeout time.Duration) bool {
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
 			defer cancel()
 			err = target.WaitReady(ctx)
 			return err == nil || strings.Contains(err.Error(), c.wantText)
 		})
-		if err == nil || !strings.Contains(err.Error(), c.wantText) || errors.Is(err, loadgen.ErrRefused) != c.refused ||
+		if err == nil || !strings.Contains(err.Error(), c.wantText) || errors.Is(err, loadgen.ErrRefused) != c.wantRefused ||
 			!strings.Contains(err.Error(), listener.Addr().String()) {
 			t.Errorf("%q: got %v, want %q", c.reply, err, c.wantText)
 		}
@@ -128,28 +128,28 @@ func TestPassword(t *testing.T) {
 		}
 		return nil
 	})
-	wrong := startTarget(t, Options{Addrs: []string{server.Addr()}, Password: "guess"})
-	if err := wrong.WaitReady(t.Context()); err == nil || !strings.Contains(err.Error(), "WRONGPASS") {
+	wrongPasswordTarget := startTarget(t, Options{Addrs: []string{server.Addr()}, Password: "guess"})
+	if err := wrongPasswordTarget.WaitReady(t.Context()); err == nil || !strings.Contains(err.Error(), "WRONGPASS") {
 		t.Errorf("wrong password: got %v, want a WRONGPASS error", err)
 	}
 	target := startTarget(t, Options{Addrs: []string{server.Addr()}, Conns: 1, User: "bench", Password: "s3cret"})
 	waitReady(t, target)
-	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second), loadgen.OK)
+	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second), loadgen.OK)
 }
 
 // If servers shard the keys without publishing a slot map, each operation succeeds after a few redirects.
 func TestRedirectRetriesAreBounded(t *testing.T) {
 	serverA, serverB := startServer(t), startServer(t)
-	owner := func(own, other *resptest.Server, parity byte) resptest.Answer {
+	serveKeysWithParity := func(server, otherServer *resptest.Server, parity byte) resptest.Answer {
 		return func(r resptest.Request) []byte {
 			if key := r.Args[0]; key[len(key)-1]%2 != parity {
-				return redcon.AppendError(nil, "MOVED 1 "+other.Addr())
+				return redcon.AppendError(nil, "MOVED 1 "+otherServer.Addr())
 			}
 			return nil
 		}
 	}
-	serverA.Answer(owner(serverA, serverB, 0))
-	serverB.Answer(owner(serverB, serverA, 1))
+	serverA.Answer(serveKeysWithParity(serverA, serverB, 0))
+	serverB.Answer(serveKeysWithParity(serverB, serverA, 1))
 	opts := loadgen.Options{Rate: 500, Duration: 400 * time.Millisecond}
 	stats, _ := runLoad(t, opts, []string{serverA.Addr(), serverB.Addr()}, nil)
 	if stats.OK != 200 || stats.Attempts > 1000 {
@@ -174,25 +174,25 @@ func TestClusterRoutesBySlot(t *testing.T) {
 	for range 3 {
 		servers = append(servers, startServer(t))
 	}
-	owner := func(slot int) int { return min(slot/5000, 2) }
-	slots := redcon.AppendArray(nil, len(servers))
+	slotOwner := func(slot int) int { return min(slot/5000, 2) }
+	slotsReply := redcon.AppendArray(nil, len(servers))
 	for i, server := range servers {
-		last := (i+1)*5000 - 1
+		lastSlot := (i+1)*5000 - 1
 		if i == 2 {
-			last = slot.Count - 1
+			lastSlot = slot.Count - 1
 		}
 		_, port, _ := net.SplitHostPort(server.Addr())
-		slots = redcon.AppendInt(redcon.AppendInt(redcon.AppendArray(slots, 3), int64(i*5000)), int64(last))
-		slots = redcon.AppendBulkString(redcon.AppendArray(slots, 3), "") // the node does not know its own address
-		slots = redcon.AppendBulkString(append(slots, ":"+port+"\r\n"...), "id")
+		slotsReply = redcon.AppendInt(redcon.AppendInt(redcon.AppendArray(slotsReply, 3), int64(i*5000)), int64(lastSlot))
+		slotsReply = redcon.AppendBulkString(redcon.AppendArray(slotsReply, 3), "") // the node does not know its own address
+		slotsReply = redcon.AppendBulkString(append(slotsReply, ":"+port+"\r\n"...), "id")
 	}
 	for i, server := range servers {
 		server.Answer(func(r resptest.Request) []byte {
 			if string(r.Name) == "CLUSTER" {
-				return slots
+				return slotsReply
 			}
-			if at := slot.Of(r.Args[0]); owner(at) != i {
-				return redcon.AppendError(nil, fmt.Sprintf("MOVED %d %s", at, servers[owner(at)].Addr()))
+			if keySlot := slot.Of(r.Args[0]); slotOwner(keySlot) != i {
+				return redcon.AppendError(nil, fmt.Sprintf("MOVED %d %s", keySlot, servers[slotOwner(keySlot)].Addr()))
 			}
 			return nil
 		})
@@ -243,18 +243,18 @@ func TestClusterFallsBackToStandaloneServer(t *testing.T) {
 
 func TestWaitReadyToleratesSlowProbesAndLogins(t *testing.T) {
 	for _, password := range []string{"", "password"} {
-		server, loading := startServer(t), startServer(t)
-		loading.Answer(func(resptest.Request) []byte { return []byte("-LOADING\r\n") })
+		server, loadingServer := startServer(t), startServer(t)
+		loadingServer.Answer(func(resptest.Request) []byte { return []byte("-LOADING\r\n") })
 		server.Answer(replySlowly)
-		const short = 10 * time.Millisecond
-		target := startTarget(t, Options{Addrs: []string{loading.Addr()}, Password: password, DialTimeout: short})
-		target.replyTimeout.Store(int64(short))
+		const shortTimeout = 10 * time.Millisecond
+		target := startTarget(t, Options{Addrs: []string{loadingServer.Addr()}, Password: password, DialTimeout: shortTimeout})
+		target.replyTimeout.Store(int64(shortTimeout))
 		target.Know(server.Addr()) // added last, so that its first request already has the short timeout
 		waitReady(t, target)
-		learned := target.loginTimeout()
-		if target.timedOut(time.Hour); learned <= short || target.loginTimeout() >= time.Hour {
+		timeoutWhenReady := target.loginTimeout()
+		if target.timedOut(time.Hour); timeoutWhenReady <= shortTimeout || target.loginTimeout() >= time.Hour {
 			t.Errorf("password %q: got login timeout %v when ready and %v after a 1 h timeout, want above 10ms and below 1h",
-				password, learned, target.loginTimeout())
+				password, timeoutWhenReady, target.loginTimeout())
 		}
 	}
 }

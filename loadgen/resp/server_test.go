@@ -19,9 +19,9 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 	}
 	currentReply := atomic.Pointer[string]{}
 	server.Answer(func(resptest.Request) []byte { return []byte(*currentReply.Load()) })
-	probed := NewServer(server.Addr(), Options{})
-	defer probed.Close()
-	if probed.Alive(t.Context()) {
+	client := NewServer(server.Addr(), Options{})
+	defer client.Close()
+	if client.Alive(t.Context()) {
 		t.Error("Alive() = true before the first connection")
 	}
 	for _, c := range []struct {
@@ -33,7 +33,7 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 		{"*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$4\r\nsync\r\n:7\r\n", Role{}},
 	} {
 		currentReply.Store(&c.reply)
-		if role, err := probed.Role(t.Context()); err != nil || role != c.want {
+		if role, err := client.Role(t.Context()); err != nil || role != c.want {
 			t.Errorf("reply %q: got the wrong role %+v or error %v", c.reply, role, err)
 		}
 	}
@@ -41,13 +41,13 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 		"redis_version:7.2.4\r\nos:Linux": "redis 7.2.4", "redis_version:7.2.4\r\nserver_name:raftmark": "raftmark",
 		"redis_version:7.2.4\r\nserver_name:valkey\r\nvalkey_version:8.0.1": "valkey 8.0.1",
 	} {
-		bulk := string(redcon.AppendBulkString(nil, reply))
-		currentReply.Store(&bulk)
-		if got := probed.Program(t.Context()); got != want {
+		bulkReply := string(redcon.AppendBulkString(nil, reply))
+		currentReply.Store(&bulkReply)
+		if got := client.Program(t.Context()); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	if !probed.Alive(t.Context()) {
+	if !client.Alive(t.Context()) {
 		t.Error("Alive() = false although the server replies")
 	}
 	addr := server.Addr()
@@ -59,7 +59,7 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer replacement.Close()
-	if probed.Alive(t.Context()) {
+	if client.Alive(t.Context()) {
 		t.Error("Alive() = true for a new server at the address of the stopped one")
 	}
 }
@@ -81,28 +81,28 @@ func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 			t.Fatal("no write succeeded")
 		}
 	}
-	restarted, err := resptest.StartAt(serverA.Addr())
+	restartedPrimary, err := resptest.StartAt(serverA.Addr())
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer restarted.Close()
-	restarted.Put("k", []byte("old"))
-	probed := make(chan struct{}, 1<<10)
-	restarted.Answer(func(r resptest.Request) []byte {
+	defer restartedPrimary.Close()
+	restartedPrimary.Put("k", []byte("old"))
+	probes := make(chan struct{}, 1<<10)
+	restartedPrimary.Answer(func(r resptest.Request) []byte {
 		select {
-		case probed <- struct{}{}:
+		case probes <- struct{}{}:
 		default:
 		}
 		return replyAsReplica(r)
 	})
 	serverB.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN for a moment") })
 	go func() { // the new primary recovers after the old one has been probed
-		<-probed
-		<-probed
+		<-probes
+		<-probes
 		serverB.Answer(nil)
 	}()
 	op := submitAndWait(target, loadgen.Get, "k", "", time.Minute)
-	if wantOutcome(t, op, loadgen.OK); string(op.Value) != "new" || target.Leader() != serverB.Addr() {
+	if checkOutcome(t, op, loadgen.OK); string(op.Value) != "new" || target.Leader() != serverB.Addr() {
 		t.Errorf("read %q from %s, want the value \"new\" from %s", op.Value, target.Leader(), serverB.Addr())
 	}
 }

@@ -46,8 +46,8 @@ func waitReady(t *testing.T, target *Target) {
 }
 
 // withGrowingTimeout calls try with increasing timeouts until it returns true, so that tests also pass on a busy host.
-func withGrowingTimeout(try func(within time.Duration) (done bool)) {
-	for within := 300 * time.Millisecond; !try(within) && within < time.Minute; within *= 4 {
+func withGrowingTimeout(try func(timeout time.Duration) (done bool)) {
+	for timeout := 300 * time.Millisecond; !try(timeout) && timeout < time.Minute; timeout *= 4 {
 	}
 }
 
@@ -66,11 +66,11 @@ func submitAndWait(target *Target, kind loadgen.OpKind, key, value string, timeo
 	return op
 }
 
-// wantOutcome checks the outcome of op, and that its timestamps and attempt count are consistent.
-func wantOutcome(t *testing.T, op *loadgen.Op, want loadgen.Outcome) {
+// checkOutcome checks the outcome of op, and that its timestamps and attempt count are consistent.
+func checkOutcome(t *testing.T, op *loadgen.Op, want loadgen.Outcome) {
 	t.Helper()
-	sent := op.Sent == -1 && op.Attempts == 0 || op.Sent >= op.Intended && op.Attempts > 0
-	if op.Outcome != want || op.Done < op.Sent || !sent {
+	attemptsConsistent := op.Sent == -1 && op.Attempts == 0 || op.Sent >= op.Intended && op.Attempts > 0
+	if op.Outcome != want || op.Done < op.Sent || !attemptsConsistent {
 		t.Errorf("got %v (%v, %d attempts, intended %v, sent %v, done %v), want %v",
 			op.Outcome, op.Err, op.Attempts, op.Intended, op.Sent, op.Done, want)
 	}
@@ -79,15 +79,15 @@ func wantOutcome(t *testing.T, op *loadgen.Op, want loadgen.Outcome) {
 func TestSetAndGet(t *testing.T) {
 	server := startServer(t)
 	target := startTarget(t, Options{Addrs: []string{server.Addr()}})
-	missing := submitAndWait(target, loadgen.Get, "k", "", 5*time.Second)
-	wantOutcome(t, missing, loadgen.OK)
-	if missing.Value != nil {
-		t.Errorf("GET of a missing key: got %q, want nil", missing.Value)
+	missingKeyRead := submitAndWait(target, loadgen.Get, "k", "", 5*time.Second)
+	checkOutcome(t, missingKeyRead, loadgen.OK)
+	if missingKeyRead.Value != nil {
+		t.Errorf("GET of a missing key: got %q, want nil", missingKeyRead.Value)
 	}
 	for _, value := range []string{"v", "", strings.Repeat("long", 100_000)} {
-		wantOutcome(t, submitAndWait(target, loadgen.Set, "k", value, 5*time.Second), loadgen.OK)
+		checkOutcome(t, submitAndWait(target, loadgen.Set, "k", value, 5*time.Second), loadgen.OK)
 		read := submitAndWait(target, loadgen.Get, "k", "", 5*time.Second)
-		wantOutcome(t, read, loadgen.OK)
+		checkOutcome(t, read, loadgen.OK)
 		if string(read.Value) != value || read.Value == nil {
 			t.Errorf("got %.20q of %d bytes, want %.20q of %d", read.Value, len(read.Value), value, len(value))
 		}
@@ -98,7 +98,7 @@ func TestMovedRedirectsAllLaterOperations(t *testing.T) {
 	leader, follower := startServer(t), startServer(t)
 	follower.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+leader.Addr()) })
 	target := startTarget(t, Options{Addrs: []string{follower.Addr()}}) // the leader is not in the list
-	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second), loadgen.OK)
+	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second), loadgen.OK)
 	if got := target.Leader(); got != leader.Addr() {
 		t.Errorf("leader is %q, want %q", got, leader.Addr())
 	}
@@ -106,7 +106,7 @@ func TestMovedRedirectsAllLaterOperations(t *testing.T) {
 	leader.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+follower.Addr()) })
 	follower.Answer(nil)
 	op := submitAndWait(target, loadgen.Set, "k", "w", 5*time.Second)
-	wantOutcome(t, op, loadgen.OK)
+	checkOutcome(t, op, loadgen.OK)
 	if op.Redirects != 1 || op.Attempts != 2 {
 		t.Errorf("%d redirects, %d attempts, want 1 and 2", op.Redirects, op.Attempts)
 	}
@@ -128,24 +128,24 @@ func TestServiceTimeExcludesWaitForLeader(t *testing.T) {
 		Deadline: now + 10*time.Second,
 	}
 	target.Submit(op, func(op *loadgen.Op) { completed <- op })
-	began := target.clock.Now()
+	serverStart := target.clock.Now()
 	server, err := resptest.StartAt(addr)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = server.Close() }()
-	wantOutcome(t, <-completed, loadgen.OK)
-	if op.Sent < began {
-		t.Errorf("the operation's send time is %v earlier than the server's start", began-op.Sent)
+	checkOutcome(t, <-completed, loadgen.OK)
+	if op.Sent < serverStart {
+		t.Errorf("the operation's send time is %v earlier than the server's start", serverStart-op.Sent)
 	}
 }
 
 func TestErrorReplies(t *testing.T) {
 	for _, c := range []struct {
-		reply string
-		kind  loadgen.OpKind
-		want  loadgen.Outcome
-		tries int // maximum number of attempts; 0 means that retries are expected
+		reply       string
+		kind        loadgen.OpKind
+		want        loadgen.Outcome
+		maxAttempts int // maximum number of attempts; 0 means that retries are expected
 	}{
 		{"ERR no such command", loadgen.Set, loadgen.Failed, 1},
 		{"UNKNOWN outcome not known", loadgen.Set, loadgen.Unknown, 1},
@@ -163,13 +163,13 @@ func TestErrorReplies(t *testing.T) {
 			return redcon.AppendError(nil, c.reply)
 		})
 		var op *loadgen.Op
-		withGrowingTimeout(func(within time.Duration) bool {
-			op = submitAndWait(target, c.kind, "k", "v", within)
-			return op.Attempts > 1 || c.tries > 0 && op.Attempts > 0
+		withGrowingTimeout(func(timeout time.Duration) bool {
+			op = submitAndWait(target, c.kind, "k", "v", timeout)
+			return op.Attempts > 1 || c.maxAttempts > 0 && op.Attempts > 0
 		})
-		wantOutcome(t, op, c.want)
-		if c.tries > 0 && op.Attempts > c.tries || c.tries == 0 && op.Attempts < 2 {
-			t.Errorf("reply %s to %v: got %d attempts, want %d (0 means at least 2)", c.reply, c.kind, op.Attempts, c.tries)
+		checkOutcome(t, op, c.want)
+		if c.maxAttempts > 0 && op.Attempts > c.maxAttempts || c.maxAttempts == 0 && op.Attempts < 2 {
+			t.Errorf("reply %s to %v: got %d attempts, want %d (0 means at least 2)", c.reply, c.kind, op.Attempts, c.maxAttempts)
 		}
 		if op.Err == nil || !strings.Contains(op.Err.Error(), c.reply) {
 			t.Errorf("reply %s: got error %v, want it to quote the reply", c.reply, op.Err)
@@ -182,75 +182,75 @@ func TestBrokenConnection(t *testing.T) {
 	server := startServer(t)
 	target := startTarget(t, Options{Addrs: []string{server.Addr()}})
 	waitReady(t, target)
-	arrived := make(chan struct{}, 16)
+	arrivals := make(chan struct{}, 16)
 	server.Answer(func(r resptest.Request) []byte {
-		arrived <- struct{}{}
+		arrivals <- struct{}{}
 		return []byte{}
 	})
 	var ops sync.WaitGroup
 	var write, read *loadgen.Op
 	ops.Go(func() { write = submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second) })
 	ops.Go(func() { read = submitAndWait(target, loadgen.Get, "k", "", 5*time.Second) })
-	<-arrived
-	<-arrived
+	<-arrivals
+	<-arrivals
 	addr := server.Addr()
 	if err := server.Close(); err != nil {
 		t.Fatal(err)
 	}
-	restarted, err := resptest.StartAt(addr)
+	restartedServer, err := resptest.StartAt(addr)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = restarted.Close() }()
+	defer func() { _ = restartedServer.Close() }()
 	ops.Wait()
-	wantOutcome(t, write, loadgen.Unknown)
-	wantOutcome(t, read, loadgen.OK)
+	checkOutcome(t, write, loadgen.Unknown)
+	checkOutcome(t, read, loadgen.OK)
 	if write.Attempts != 1 || read.Attempts != 2 || !errors.Is(write.Err, ErrBroken) {
 		t.Errorf("got %d write attempts, %d read attempts and write error %v, want 1, 2 and ErrBroken", write.Attempts,
 			read.Attempts, write.Err)
 	}
-	if _, ok := restarted.Value("k"); ok {
+	if _, ok := restartedServer.Value("k"); ok {
 		t.Error("the write was sent again")
 	}
 }
 
 func TestOutcomesWhenDeadlineExpires(t *testing.T) {
-	silent := startServer(t)
-	target := startTarget(t, Options{Addrs: []string{silent.Addr()}})
+	unresponsiveServer := startServer(t)
+	target := startTarget(t, Options{Addrs: []string{unresponsiveServer.Addr()}})
 	waitReady(t, target)
-	silent.Answer(func(resptest.Request) []byte { return []byte{} })
-	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 150*time.Millisecond),
+	unresponsiveServer.Answer(func(resptest.Request) []byte { return []byte{} })
+	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 150*time.Millisecond),
 		loadgen.Unknown) // sent, but no reply
-	wantOutcome(t, submitAndWait(target, loadgen.Get, "k", "", 150*time.Millisecond),
+	checkOutcome(t, submitAndWait(target, loadgen.Get, "k", "", 150*time.Millisecond),
 		loadgen.Failed) // a read has no effect
 
-	dead := startServer(t)
-	if err := dead.Close(); err != nil {
+	closedServer := startServer(t)
+	if err := closedServer.Close(); err != nil {
 		t.Fatal(err)
 	}
-	target = startTarget(t, Options{Addrs: []string{dead.Addr()}})
+	target = startTarget(t, Options{Addrs: []string{closedServer.Addr()}})
 	op := submitAndWait(target, loadgen.Set, "k", "v", 150*time.Millisecond) // never sent
-	wantOutcome(t, op, loadgen.Failed)
+	checkOutcome(t, op, loadgen.Failed)
 	if op.Attempts != 0 || op.Sent != -1 || !errors.Is(op.Err, ErrDeadline) {
 		t.Errorf("got %d attempts, send time %v and error %v, want 0, -1 and ErrDeadline", op.Attempts, op.Sent, op.Err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if err := target.WaitReady(ctx); err == nil || !strings.Contains(err.Error(), dead.Addr()) {
+	if err := target.WaitReady(ctx); err == nil || !strings.Contains(err.Error(), closedServer.Addr()) {
 		t.Errorf("got %v, want an error that names the unreachable address", err)
 	}
 }
 
 // A paused leader keeps its connections open. The target must probe the other nodes before its operations time out.
 func TestTargetSwitchesAwayFromPausedLeader(t *testing.T) {
-	paused, other := startServer(t), startServer(t)
-	other.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+paused.Addr()) })
-	target := startTarget(t, Options{Addrs: []string{paused.Addr(), other.Addr()}, SuspectAfter: 20 * time.Millisecond})
+	pausedLeader, otherServer := startServer(t), startServer(t)
+	otherServer.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+pausedLeader.Addr()) })
+	target := startTarget(t, Options{Addrs: []string{pausedLeader.Addr(), otherServer.Addr()}, SuspectAfter: 20 * time.Millisecond})
 	waitReady(t, target)
-	paused.Answer(func(resptest.Request) []byte { return []byte{} })
-	other.Answer(nil)
-	wantOutcome(t, submitAndWait(target, loadgen.Get, "k", "", 10*time.Second), loadgen.OK)
-	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 10*time.Second), loadgen.OK)
+	pausedLeader.Answer(func(resptest.Request) []byte { return []byte{} })
+	otherServer.Answer(nil)
+	checkOutcome(t, submitAndWait(target, loadgen.Get, "k", "", 10*time.Second), loadgen.OK)
+	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 10*time.Second), loadgen.OK)
 }
 
 // After the leader dies, the target probes the other nodes repeatedly, and finds the new leader long before an
@@ -258,47 +258,47 @@ func TestTargetSwitchesAwayFromPausedLeader(t *testing.T) {
 func TestTargetFindsNewLeaderAfterCrash(t *testing.T) {
 	const electionTime = 100 * time.Millisecond
 	clk := clock.New()
-	leader, next, third := startServer(t), startServer(t), startServer(t)
-	down := func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN no leader") }
-	next.Answer(down)
-	third.Answer(down)
-	target := startTarget(t, Options{Addrs: []string{third.Addr(), next.Addr(), leader.Addr()}, Clock: clk})
+	leader, nextLeader, follower := startServer(t), startServer(t), startServer(t)
+	replyClusterDown := func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN no leader") }
+	nextLeader.Answer(replyClusterDown)
+	follower.Answer(replyClusterDown)
+	target := startTarget(t, Options{Addrs: []string{follower.Addr(), nextLeader.Addr(), leader.Addr()}, Clock: clk})
 	waitReady(t, target)
 	_ = leader.Close()
-	killed := clk.Now()
-	var elected time.Duration
+	killedAt := clk.Now()
+	var electedAt time.Duration
 	time.AfterFunc(electionTime, func() {
-		elected = clk.Now()
-		next.Answer(nil)
+		electedAt = clk.Now()
+		nextLeader.Answer(nil)
 	})
 	op := submitAndWait(target, loadgen.Set, "k", "v", time.Minute)
 	if op.Outcome == loadgen.Unknown { // it was in flight when the leader died
 		op = submitAndWait(target, loadgen.Set, "k", "v", time.Minute)
 	}
-	wantOutcome(t, op, loadgen.OK)
-	if late := op.Done - elected; op.Done < killed+electionTime || late > 10*time.Second {
-		t.Errorf("the reply arrived %v after the election, want between 0 and 10 s", late)
+	checkOutcome(t, op, loadgen.OK)
+	if replyDelay := op.Done - electedAt; op.Done < killedAt+electionTime || replyDelay > 10*time.Second {
+		t.Errorf("the reply arrived %v after the election, want between 0 and 10 s", replyDelay)
 	}
-	t.Logf("the reply arrived %v after the election", op.Done-elected)
+	t.Logf("the reply arrived %v after the election", op.Done-electedAt)
 }
 
 func TestCloseCompletesAllOperations(t *testing.T) {
-	silent := startServer(t)
-	target := startTarget(t, Options{Addrs: []string{silent.Addr()}})
+	unresponsiveServer := startServer(t)
+	target := startTarget(t, Options{Addrs: []string{unresponsiveServer.Addr()}})
 	waitReady(t, target)
-	arrived := make(chan struct{}, 64)
-	silent.Answer(func(resptest.Request) []byte { arrived <- struct{}{}; return []byte{} })
+	arrivals := make(chan struct{}, 64)
+	unresponsiveServer.Answer(func(resptest.Request) []byte { arrivals <- struct{}{}; return []byte{} })
 	var ops sync.WaitGroup
 	var write, read *loadgen.Op
 	ops.Go(func() { write = submitAndWait(target, loadgen.Set, "k", "v", time.Minute) })
 	ops.Go(func() { read = submitAndWait(target, loadgen.Get, "k", "", time.Minute) })
-	<-arrived
-	<-arrived
+	<-arrivals
+	<-arrivals
 	_ = target.Close()
 	ops.Wait()
-	wantOutcome(t, write, loadgen.Unknown)
-	wantOutcome(t, read, loadgen.Failed)
-	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", time.Minute), loadgen.Failed)
+	checkOutcome(t, write, loadgen.Unknown)
+	checkOutcome(t, read, loadgen.Failed)
+	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", time.Minute), loadgen.Failed)
 }
 
 func TestWaitQueueIsBounded(t *testing.T) {
@@ -326,28 +326,28 @@ func TestWaitQueueIsBounded(t *testing.T) {
 
 func TestNextReply(t *testing.T) {
 	for _, c := range []struct {
-		in string
-		n  int
-		ok bool
+		input string
+		n     int
+		ok    bool
 	}{
 		{"", 0, true}, {"+OK", 0, true}, {"+OK\r\n", 5, true}, {"$-1\r\n", 5, true}, {"$1\r\nx", 0, true},
 		{"$1\r\nx\r\n:1\r\n", 7, true}, {"-ERR x\r\n", 8, true}, {"*1\r\n", 0, false}, {"HTTP/1.1 400", 0, false},
 		{"+OK\n", 0, false}, {"$9223372036854775800\r\n", 0, false}, {"$92233720368547758", 0, false},
 	} {
-		if n, _, ok := nextReply([]byte(c.in)); n != c.n || ok != c.ok {
-			t.Errorf("nextReply(%q): got length %d and ok = %v, want %d and %v", c.in, n, ok, c.n, c.ok)
+		if n, _, ok := nextReply([]byte(c.input)); n != c.n || ok != c.ok {
+			t.Errorf("nextReply(%q): got length %d and ok = %v, want %d and %v", c.input, n, ok, c.n, c.ok)
 		}
 	}
 }
 
 func TestMovedToParsesRedirectAddress(t *testing.T) {
-	for in, want := range map[string]string{
+	for input, want := range map[string]string{
 		"MOVED 0 10.0.0.1:7": "10.0.0.1:7", "MOVED 0 :7": "127.0.0.1:7",
 		"MOVED 3999 ::1:6381": "[::1]:6381", "MOVED 0 [fe80::2]:7": "[fe80::2]:7", "MOVED 0 ?:7": "127.0.0.1:7",
 		"MOVED 0": "", "MOVED 0 nowhere": "", "MOVED 0 x:": "",
 	} {
-		if got := movedTo([]byte(in), "127.0.0.1:5"); got != want {
-			t.Errorf("%q: got %q, want %q", in, got, want)
+		if got := movedTo([]byte(input), "127.0.0.1:5"); got != want {
+			t.Errorf("%q: got %q, want %q", input, got, want)
 		}
 	}
 }

@@ -17,8 +17,8 @@ func TestChoicesAcceptAnyCase(t *testing.T) {
 	if _, err := Load("YCSB-A"); err != nil {
 		t.Error(err)
 	}
-	free := []string{"description", "sizes"}
-	if got := choice.Untagged(reflect.TypeFor[document]()); !slices.Equal(got, free) {
-		t.Errorf("got keys without a choice tag %v, want only the free-text keys %v", got, free)
+	freeTextKeys := []string{"description", "sizes"}
+	if got := choice.Untagged(reflect.TypeFor[document]()); !slices.Equal(got, freeTextKeys) {
+		t.Errorf("got keys without a choice tag %v, want only the free-text keys %v", got, freeTextKeys)
 	}
 }

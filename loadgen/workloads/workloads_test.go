@@ -11,7 +11,7 @@ import (
 )
 
 func TestBuiltInWorkloadsMatchYCSBMixes(t *testing.T) {
-	presets, err := Presets()
+	builtIns, err := Presets()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -22,12 +22,12 @@ func TestBuiltInWorkloadsMatchYCSBMixes(t *testing.T) {
 		"ycsb-d": {ReadShare: 0.95, KeyDist: loadgen.KeysLatest},
 		"ycsb-f": {ReadShare: 0.5, CASShare: 0.5, KeyDist: loadgen.KeysZipfian},
 	}
-	sets := map[string]float64{"ycsb-a": 0.5, "ycsb-b": 0.05, "ycsb-c": 0, "ycsb-d": 0.05, "ycsb-f": 0}
-	for _, p := range presets {
+	wantSetShares := map[string]float64{"ycsb-a": 0.5, "ycsb-b": 0.05, "ycsb-c": 0, "ycsb-d": 0.05, "ycsb-f": 0}
+	for _, p := range builtIns {
 		w, ok := want[p.Name]
 		got := p.Workload
 		if !ok || got.ReadShare != w.ReadShare || got.CASShare != w.CASShare || got.KeyDist != w.KeyDist ||
-			math.Abs(got.SetShare()-sets[p.Name]) > 1e-9 || !got.Preload || got.PayloadBytes != 1000 {
+			math.Abs(got.SetShare()-wantSetShares[p.Name]) > 1e-9 || !got.Preload || got.PayloadBytes != 1000 {
 			t.Errorf("%s: got %+v, want the YCSB operation mix with a preload and 1000 B values", p.Name, got)
 		}
 		if !strings.HasPrefix(p.Description, "YCSB "+strings.ToUpper(p.Name[5:])) {
@@ -37,8 +37,8 @@ func TestBuiltInWorkloadsMatchYCSBMixes(t *testing.T) {
 			t.Errorf("Load(%s) = %+v, %v; want the built-in workload", p.Name, loaded, err)
 		}
 	}
-	if len(presets) != len(want) {
-		t.Errorf("%d presets, want %d", len(presets), len(want))
+	if len(builtIns) != len(want) {
+		t.Errorf("%d presets, want %d", len(builtIns), len(want))
 	}
 }
 

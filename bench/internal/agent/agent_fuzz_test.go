@@ -56,7 +56,7 @@ func FuzzReceive(f *testing.F) {
 		s := &stream{in: bufio.NewReader(strings.NewReader(text))}
 		var got, want request
 		err := s.receive(&got)
-		line, rest, hasNewline := strings.Cut(text, "\n")
+		line, remainder, hasNewline := strings.Cut(text, "\n")
 		wantErr := json.Unmarshal([]byte(line), &want)
 		if !hasNewline || len(line) > lineMax {
 			if err == nil {
@@ -67,8 +67,8 @@ func FuzzReceive(f *testing.F) {
 		if (err == nil) != (wantErr == nil) || got.Do != want.Do || string(got.With) != string(want.With) {
 			t.Errorf("line %q: got request %+v and error %v, want %+v and %v", line, got, err, want, wantErr)
 		}
-		if next, _ := s.in.ReadString(0); next != strings.SplitAfter(rest, "\x00")[0] {
-			t.Errorf("unread input after the first line: got %q, want %q", next, rest)
+		if unreadInput, _ := s.in.ReadString(0); unreadInput != strings.SplitAfter(remainder, "\x00")[0] {
+			t.Errorf("unread input after the first line: got %q, want %q", unreadInput, remainder)
 		}
 	})
 }

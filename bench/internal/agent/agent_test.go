@@ -62,16 +62,16 @@ func startLocalAgent(t *testing.T) *Client {
 	if err != nil {
 		t.Fatal(err)
 	}
-	all, err := ReachAll(t.Context(), []Host{{Name: Local, Dir: t.TempDir()}}, Options{Program: executable})
+	clients, err := ReachAll(t.Context(), []Host{{Name: Local, Dir: t.TempDir()}}, Options{Program: executable})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(all[0].Close)
-	return all[0]
+	t.Cleanup(clients[0].Close)
+	return clients[0]
 }
 
-// start starts the test binary in the given role through the agent, and returns when it has printed its first line.
-func start(t *testing.T, c *Client, role string) child.Running {
+// startProcess starts the test binary in the given role through the agent, and returns when it has printed its first line.
+func startProcess(t *testing.T, c *Client, role string) child.Running {
 	t.Helper()
 	log := path.Join(c.Hello().Dir, role+".log")
 	p, err := c.Start(child.Spec{Args: []string{role}, Log: log, Env: []string{"OF=tests"}})
@@ -92,10 +92,10 @@ func start(t *testing.T, c *Client, role string) child.Running {
 // processExited reports whether no process with this ID exists.
 func processExited(pid int) bool { return errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) }
 
-func TestProcessIsStartedStoppedAndKilled(t *testing.T) {
+func TestAgentStartsPausesAndKillsProcess(t *testing.T) {
 	t.Parallel()
 	c := startLocalAgent(t)
-	p := start(t, c, roleNode)
+	p := startProcess(t, c, roleNode)
 	for _, step := range []struct {
 		signal syscall.Signal
 		want   bool
@@ -113,17 +113,17 @@ func TestProcessIsStartedStoppedAndKilled(t *testing.T) {
 			}
 		}
 	}
-	before := time.Now()
+	killTime := time.Now()
 	if err := p.Signal(syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
 	<-p.Done()
-	end, bound := p.End(), c.ClockBound()+time.Millisecond
-	if end.How != "signal: killed" || end.Code >= 0 {
-		t.Errorf("got exit status %+v, want termination by SIGKILL", end)
+	exitStatus, errorBound := p.End(), c.ClockBound()+time.Millisecond
+	if exitStatus.How != "signal: killed" || exitStatus.Code >= 0 {
+		t.Errorf("got exit status %+v, want termination by SIGKILL", exitStatus)
 	}
-	if end.At.Before(before.Add(-bound)) || end.At.After(time.Now().Add(bound)) {
-		t.Errorf("got exit time %v, want a time between the SIGKILL at %v and now", end.At, before)
+	if exitStatus.At.Before(killTime.Add(-errorBound)) || exitStatus.At.After(time.Now().Add(errorBound)) {
+		t.Errorf("got exit time %v, want a time between the SIGKILL at %v and now", exitStatus.At, killTime)
 	}
 	if err := p.Signal(syscall.SIGKILL); !errors.Is(err, os.ErrProcessDone) {
 		t.Errorf("signaling an exited process: got %v, want os.ErrProcessDone", err)
@@ -140,14 +140,14 @@ func TestCloseCleansUpSession(t *testing.T) {
 		t.Run(fmt.Sprintf("keep=%v", keep), func(t *testing.T) {
 			t.Parallel()
 			c := startLocalAgent(t)
-			node, unresponsive := start(t, c, roleNode), start(t, c, roleUnresponsive)
+			node, unresponsiveProcess := startProcess(t, c, roleNode), startProcess(t, c, roleUnresponsive)
 			if keep {
 				if err := c.Keep(); err != nil {
 					t.Fatal(err)
 				}
 			}
 			c.Close()
-			if !processExited(node.Pid()) || !processExited(unresponsive.Pid()) {
+			if !processExited(node.Pid()) || !processExited(unresponsiveProcess.Pid()) {
 				t.Error("a process is still running after Close")
 			}
 			if _, err := os.Stat(c.Hello().Dir); keep != (err == nil) {
@@ -191,7 +191,7 @@ func TestAgentExitsOnSIGTERMWithOpenStdin(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	node := start(t, c, roleNode)
+	node := startProcess(t, c, roleNode)
 	if err := agentCmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
@@ -208,25 +208,25 @@ func TestAgentExitsOnSIGTERMWithOpenStdin(t *testing.T) {
 func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 	t.Parallel()
 	c := startLocalAgent(t)
-	dir, other := c.Hello().Dir, t.TempDir()
-	large := strings.Repeat("x", 1<<20) // still being sent when the agent refuses it
+	dir, outsideDir := c.Hello().Dir, t.TempDir()
+	largeContent := strings.Repeat("x", 1<<20) // still being sent when the agent refuses it
 	name := path.Join(dir, "a", "b")
-	if err := c.Write(name, []byte(large)); err != nil {
+	if err := c.Write(name, []byte(largeContent)); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := c.Read(name); err != nil || string(got) != large {
+	if got, err := c.Read(name); err != nil || string(got) != largeContent {
 		t.Errorf("got %d bytes and error %v, want the written content", len(got), err)
 	}
-	if err := os.Symlink(other, path.Join(dir, "out")); err != nil {
+	if err := os.Symlink(outsideDir, path.Join(dir, "out")); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(path.Join(other, "secret"), nil, 0o600); err != nil {
+	if err := os.WriteFile(path.Join(outsideDir, "secret"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{
-		path.Join(other, "secret"), dir + "/../secret", path.Join(dir, "out", "secret"), "secret", dir,
+		path.Join(outsideDir, "secret"), dir + "/../secret", path.Join(dir, "out", "secret"), "secret", dir,
 	} {
-		if err := c.Write(name, []byte(large)); err == nil || !strings.Contains(err.Error(), "host local: write") {
+		if err := c.Write(name, []byte(largeContent)); err == nil || !strings.Contains(err.Error(), "host local: write") {
 			t.Errorf("write %s: got %v, want an error that names the host", name, err)
 		}
 		if _, err := c.Read(name); err == nil || errors.Is(err, fs.ErrNotExist) {
@@ -248,14 +248,14 @@ func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 func TestClockConversionStaysWithinErrorBound(t *testing.T) {
 	t.Parallel()
 	c, localClock := startLocalAgent(t), clock.New()
-	if bound := c.ClockBound(); bound <= 0 || bound > time.Second {
-		t.Errorf("got a clock error bound of %v, want above 0 and at most 1s", bound)
+	if errorBound := c.ClockBound(); errorBound <= 0 || errorBound > time.Second {
+		t.Errorf("got a clock error bound of %v, want above 0 and at most 1s", errorBound)
 	}
 	now := localClock.Now()
-	for _, at := range []time.Duration{now - time.Minute, now, now + time.Minute} {
-		localTime, bound := c.Here(at)
-		if off := (localTime - at).Abs(); off > bound+localClock.Error() {
-			t.Errorf("timestamp %v from now: the conversion is off by %v, want at most the error bound %v", at-now, off, bound)
+	for _, timestamp := range []time.Duration{now - time.Minute, now, now + time.Minute} {
+		localTime, errorBound := c.Here(timestamp)
+		if conversionError := (localTime - timestamp).Abs(); conversionError > errorBound+localClock.Error() {
+			t.Errorf("timestamp %v from now: the conversion is off by %v, want at most the error bound %v", timestamp-now, conversionError, errorBound)
 		}
 	}
 }
@@ -278,13 +278,13 @@ func TestTunnelCarriesDataInBothDirections(t *testing.T) {
 			t.Fatal(err)
 		}
 		ends := []net.Conn{localEnd, remoteEnd}
-		for i, from := range ends {
-			word, to := make([]byte, 4), ends[1-i]
-			if _, err := from.Write([]byte("word")); err != nil {
+		for i, sender := range ends {
+			received, receiver := make([]byte, 4), ends[1-i]
+			if _, err := sender.Write([]byte("word")); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := io.ReadFull(to, word); err != nil || string(word) != "word" {
-				t.Errorf("read through the tunnel: got %q and error %v, want the written bytes", word, err)
+			if _, err := io.ReadFull(receiver, received); err != nil || string(received) != "word" {
+				t.Errorf("read through the tunnel: got %q and error %v, want the written bytes", received, err)
 			}
 		}
 		if remoteCloses {
@@ -304,24 +304,24 @@ func TestTunnelCarriesDataInBothDirections(t *testing.T) {
 func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 	t.Parallel()
 	c := startLocalAgent(t)
-	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	occupyingListener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = taken.Close() }()
-	wanted := taken.Addr().(*net.TCPAddr).Port
-	ports, claim, err := c.Claim("127.0.0.1", wanted)
+	defer func() { _ = occupyingListener.Close() }()
+	occupiedPort := occupyingListener.Addr().(*net.TCPAddr).Port
+	ports, claim, err := c.Claim("127.0.0.1", occupiedPort)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if ports[0] <= wanted || ports[0] >= wanted+portTries {
-		t.Errorf("got port %d, want a port shortly after the occupied port %d", ports[0], wanted)
+	if ports[0] <= occupiedPort || ports[0] >= occupiedPort+portTries {
+		t.Errorf("got port %d, want a port shortly after the occupied port %d", ports[0], occupiedPort)
 	}
 	address := fmt.Sprintf("127.0.0.1:%d", ports[0])
 	for _, network := range []string{"tcp", "udp"} {
-		trips, err := c.RoundTrips(network, address, 300) // more round trips than a one-byte counter can number
-		if err != nil || len(trips) != 300 || trips[0] <= 0 {
-			t.Errorf("%s: got %d round trips and error %v, want 300 with positive durations", network, len(trips), err)
+		roundTripTimes, err := c.RoundTrips(network, address, 300) // more round trips than a one-byte counter can number
+		if err != nil || len(roundTripTimes) != 300 || roundTripTimes[0] <= 0 {
+			t.Errorf("%s: got %d round trips and error %v, want 300 with positive durations", network, len(roundTripTimes), err)
 		}
 	}
 	if err := claim.Close(); err != nil {
@@ -337,7 +337,7 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 	}
 	_ = udp.Close()
 	// This address is reserved for documentation, so no host has it.
-	if _, _, err := c.Claim("192.0.2.1", wanted); err == nil || !strings.Contains(err.Error(), "local=10.0.0.5") {
+	if _, _, err := c.Claim("192.0.2.1", occupiedPort); err == nil || !strings.Contains(err.Error(), "local=10.0.0.5") {
 		t.Errorf("non-local address: got %v, want an error that suggests a fix", err)
 	}
 }
@@ -358,16 +358,16 @@ func TestAgentRejectsInvalidRequests(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		call, sent := newStream(conn), make(chan struct{})
+		requestStream, writeDone := newStream(conn), make(chan struct{})
 		go func() {
-			_, _ = io.WriteString(call, r.text) // the agent may not read all of it
-			close(sent)
+			_, _ = io.WriteString(requestStream, r.text) // the agent may not read all of it
+			close(writeDone)
 		}()
-		if err := call.replied(nil); err == nil || !strings.Contains(err.Error(), r.want) {
+		if err := requestStream.replied(nil); err == nil || !strings.Contains(err.Error(), r.want) {
 			t.Errorf("%.40s: got %v, want %s", r.text, err, r.want)
 		}
-		_ = call.Close()
-		<-sent
+		_ = requestStream.Close()
+		<-writeDone
 	}
 	if err := c.call("hello", nil, nil); err != nil {
 		t.Errorf("a valid request after the invalid ones failed: %v", err)

@@ -14,7 +14,9 @@ import (
 )
 
 // fakeSSH returns a fake ssh that runs the remote command in a local shell, after the given login commands.
-func fakeSSH(login string) string { return `sh -c 'shift 4; ` + login + ` exec sh -c "$1"' ssh` }
+func fakeSSH(loginCommands string) string {
+	return `sh -c 'shift 4; ` + loginCommands + ` exec sh -c "$1"' ssh`
+}
 
 // wrapperScript returns a wrapper script for this binary, which is quick to upload.
 func wrapperScript(t *testing.T) string {
@@ -38,16 +40,16 @@ func TestProgramIsUploadedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
-	var uploaded os.FileInfo
+	var firstUpload os.FileInfo
 	for range 2 {
-		all, err := ReachAll(t.Context(), []Host{{Name: "vm1", Dir: t.TempDir() + "/it's new"}}, Options{
+		clients, err := ReachAll(t.Context(), []Host{{Name: "vm1", Dir: t.TempDir() + "/it's new"}}, Options{
 			Program: program, SSH: fakeSSH(`echo; seq -s " " 5000; echo "Welcome to vm1"; printf "no line end";`),
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		start(t, all[0], roleNode)
-		all[0].Close()
+		startProcess(t, clients[0], roleNode)
+		clients[0].Close()
 		files, err := filepath.Glob(os.Getenv("XDG_CACHE_HOME") + "/raftmark/*")
 		if err != nil || len(files) != 1 || !strings.HasSuffix(files[0], "raftmark-"+hash[:16]) {
 			t.Fatalf("got cached files %q and error %v, want only the program", files, err)
@@ -56,10 +58,10 @@ func TestProgramIsUploadedOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if uploaded != nil && !os.SameFile(uploaded, info) {
+		if firstUpload != nil && !os.SameFile(firstUpload, info) {
 			t.Error("the program was uploaded twice")
 		}
-		uploaded = info
+		firstUpload = info
 	}
 }
 
@@ -110,15 +112,15 @@ func TestReachAllCanBeCanceled(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cause := errors.New("given up")
-	asked := filepath.Join(t.TempDir(), "asked")
-	if err := exec.Command("mkfifo", asked).Run(); err != nil {
+	startedFIFO := filepath.Join(t.TempDir(), "asked")
+	if err := exec.Command("mkfifo", startedFIFO).Run(); err != nil {
 		t.Fatal(err)
 	}
 	go func() {
-		_, _ = os.ReadFile(asked) // blocks until the fake ssh has started
+		_, _ = os.ReadFile(startedFIFO) // blocks until the fake ssh has started
 		cancel(cause)
 	}()
-	_, err := ReachAll(ctx, []Host{{Name: "vm1"}}, Options{Program: wrapperScript(t), SSH: "echo >" + asked + "; cat #"})
+	_, err := ReachAll(ctx, []Host{{Name: "vm1"}}, Options{Program: wrapperScript(t), SSH: "echo >" + startedFIFO + "; cat #"})
 	if !errors.Is(err, cause) || err.Error() != cause.Error() {
 		t.Errorf("got %v, want %v", err, cause)
 	}

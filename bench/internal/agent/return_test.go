@@ -24,15 +24,15 @@ func startPod(t *testing.T, signal string) (*Client, string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pods := t.TempDir()
-	all, err := ReachAll(t.Context(), []Host{{Name: "pod/a", Address: "127.0.0.1"}}, Options{
-		Program: executable, Kubectl: fmt.Sprintf("env SIGNAL=%s sh testdata/kubectl.sh %s %s", signal, pods, executable),
+	podsDir := t.TempDir()
+	clients, err := ReachAll(t.Context(), []Host{{Name: "pod/a", Address: "127.0.0.1"}}, Options{
+		Program: executable, Kubectl: fmt.Sprintf("env SIGNAL=%s sh testdata/kubectl.sh %s %s", signal, podsDir, executable),
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(all[0].Close)
-	return all[0], filepath.Join(pods, "a")
+	t.Cleanup(clients[0].Close)
+	return clients[0], filepath.Join(podsDir, "a")
 }
 
 // The replacement of a deleted pod has a new agent, and the data that the previous agent stored.
@@ -53,21 +53,21 @@ func testPodReplacement(t *testing.T, signal string) {
 		t.Fatal(err)
 	}
 	c.before = busy{1000 * time.Hour, hostinfo.Changes{StealPercent: 40}, []string{"a warning"}}
-	unresponsive := start(t, c, roleUnresponsive)
-	before := c.clock.Now()
-	requestedAt, ended, err := c.Delete(t.Context())
+	unresponsiveProcess := startProcess(t, c, roleUnresponsive)
+	startTime := c.clock.Now()
+	requestedAt, completedAt, err := c.Delete(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if requestedAt < before || ended < requestedAt || ended > c.clock.Now() {
-		t.Errorf("deletion requested at %v and completed at %v, want both in that order after %v", requestedAt, ended, before)
+	if requestedAt < startTime || completedAt < requestedAt || completedAt > c.clock.Now() {
+		t.Errorf("deletion requested at %v and completed at %v, want both in that order after %v", requestedAt, completedAt, startTime)
 	}
-	<-unresponsive.Done()
+	<-unresponsiveProcess.Done()
 	// The pod's processes exit asynchronously. An exited process has no command line, even before it is reaped.
-	if ended, err := await.Until(t.Context(), time.Minute, func() bool {
-		cmdline, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", unresponsive.Pid()))
+	if exited, err := await.Until(t.Context(), time.Minute, func() bool {
+		cmdline, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", unresponsiveProcess.Pid()))
 		return len(cmdline) == 0
-	}); !ended {
+	}); !exited {
 		t.Errorf("a process of the deleted pod is still running: %v", err)
 	}
 	if _, err := c.Read(name); !errors.Is(err, ErrLost) || !c.Deleted() {
@@ -75,28 +75,28 @@ func testPodReplacement(t *testing.T, signal string) {
 	}
 	h := c.host
 	h.Dir = c.Hello().Dir
-	first, err := startAgent(t.Context(), h, c.options, nil) // a failed connection attempt must also keep the data
+	discardedClient, err := startAgent(t.Context(), h, c.options, nil) // a failed connection attempt must also keep the data
 	if err != nil {
 		t.Fatal(err)
 	}
-	first.Close()
-	next, err := c.Return(t.Context())
+	discardedClient.Close()
+	newClient, err := c.Return(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer next.Close()
-	if got, err := next.Read(name); err != nil || string(got) != "stored" || next.Deleted() {
+	defer newClient.Close()
+	if got, err := newClient.Read(name); err != nil || string(got) != "stored" || newClient.Deleted() {
 		t.Errorf("reading from the replacement pod: got %q and error %v, want the stored data", got, err)
 	}
-	known, err := next.Facts()
-	const steal = "warning: CPU steal time was 40.0%"
-	if e := known.Environment; err != nil || e.StealPercent < 39 ||
-		!slices.Equal(known.Notes, []string{steal, "a warning"}) {
+	facts, err := newClient.Facts()
+	const stealWarning = "warning: CPU steal time was 40.0%"
+	if e := facts.Environment; err != nil || e.StealPercent < 39 ||
+		!slices.Equal(facts.Notes, []string{stealWarning, "a warning"}) {
 		t.Errorf("got CPU steal %v percent, notes %q and error %v, want the values from the deleted pod to carry over",
-			e.StealPercent, known.Notes, err)
+			e.StealPercent, facts.Notes, err)
 	}
-	start(t, next, roleNode)
-	next.Close()
+	startProcess(t, newClient, roleNode)
+	newClient.Close()
 	if _, err := os.Stat(c.Hello().Dir); !os.IsNotExist(err) {
 		t.Errorf("stat of the session directory after Close: got %v, want it removed", err)
 	}
@@ -106,11 +106,11 @@ func testPodReplacement(t *testing.T, signal string) {
 func TestPodWithoutReplacementIsRejected(t *testing.T) {
 	t.Parallel()
 	c, pod := startPod(t, "KILL")
-	const owned = `"metadata": {"ownerReferences": [{"kind": "StatefulSet"}]}`
+	const statefulSetOwner = `"metadata": {"ownerReferences": [{"kind": "StatefulSet"}]}`
 	for _, r := range []struct{ json, want string }{
 		{`{"metadata": {"ownerReferences": [{"kind": "ReplicaSet"}]}}`, "does not belong to a StatefulSet"},
-		{`{` + owned + `}`, "deleted with the pod"},
-		{`{` + owned + `, "spec": {"volumes": [{"name": "data", "emptyDir": {}}], "containers": [{"volumeMounts": [` +
+		{`{` + statefulSetOwner + `}`, "deleted with the pod"},
+		{`{` + statefulSetOwner + `, "spec": {"volumes": [{"name": "data", "emptyDir": {}}], "containers": [{"volumeMounts": [` +
 			`{"name": "data", "mountPath": "` + pod + `"}]}]}}`, "put it on a persistent volume"},
 		{`{garbled`, "get the pod"},
 	} {

@@ -39,54 +39,54 @@ func TestParseHostFormats(t *testing.T) {
 }
 
 // connectToFakeHost connects to a fake host whose shell first runs the commands in login.
-func connectToFakeHost(t *testing.T, h Host, login string) (*Client, error) {
+func connectToFakeHost(t *testing.T, h Host, loginCommands string) (*Client, error) {
 	t.Helper()
-	all, err := ReachAll(t.Context(), []Host{h}, Options{Program: wrapperScript(t), SSH: fakeSSH(login)})
+	clients, err := ReachAll(t.Context(), []Host{h}, Options{Program: wrapperScript(t), SSH: fakeSSH(loginCommands)})
 	if err != nil {
 		return nil, err
 	}
-	t.Cleanup(all[0].Close)
-	return all[0], nil
+	t.Cleanup(clients[0].Close)
+	return clients[0], nil
 }
 
 func TestAgentHandlesReadOnlyAndNoexecHome(t *testing.T) {
 	t.Parallel()
 	home, tmp := t.TempDir(), t.TempDir()
-	login := "unset XDG_CACHE_HOME; export TMPDIR=" + tmp + " HOME="
-	c, err := connectToFakeHost(t, Host{Name: "vm1", Dir: "~/data"}, login+home+";")
+	loginCommands := "unset XDG_CACHE_HOME; export TMPDIR=" + tmp + " HOME="
+	c, err := connectToFakeHost(t, Host{Name: "vm1", Dir: "~/data"}, loginCommands+home+";")
 	if err != nil || filepath.Dir(c.Hello().Dir) != home+"/data" {
 		t.Fatalf("directory ~/data: got error %v, want a session directory below it", err)
 	}
-	c, err = connectToFakeHost(t, Host{Name: "vm1"}, login+os.DevNull+";") // not even root can create files in /dev/null
+	c, err = connectToFakeHost(t, Host{Name: "vm1"}, loginCommands+os.DevNull+";") // not even root can create files in /dev/null
 	if err != nil || !strings.HasPrefix(c.Hello().Dir, tmp) {
 		t.Fatalf("read-only home directory: got error %v, want a session directory in TMPDIR", err)
 	}
 	// As on a noexec mount, no file in the home directory becomes executable.
 	home, bin := t.TempDir(), t.TempDir()
-	addCmd(t, bin, "chmod", `case $2 in `+home+`/*) ;; *) exec /bin/chmod "$@";; esac`)
-	c, err = connectToFakeHost(t, Host{Name: "vm1"}, login+home+" PATH="+bin+":$PATH;")
+	writeScript(t, bin, "chmod", `case $2 in `+home+`/*) ;; *) exec /bin/chmod "$@";; esac`)
+	c, err = connectToFakeHost(t, Host{Name: "vm1"}, loginCommands+home+" PATH="+bin+":$PATH;")
 	if err != nil || !strings.HasPrefix(c.Hello().Dir, home) {
 		t.Fatalf("noexec home: got %v, want the data in the home directory", err)
 	}
 }
 
-// addCmd writes an executable shell script with the given name to dir.
-func addCmd(t *testing.T, dir, name, script string) {
+// writeScript writes an executable shell script with the given name to dir.
+func writeScript(t *testing.T, dir, name, script string) {
 	t.Helper()
 	if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func TestHostOfAnotherPlatformUsesInstalledBinary(t *testing.T) {
+func TestHostWithDifferentPlatformUsesInstalledBinary(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ version, want string }{
 		{version.Of().String(), ""},
 		{"v0.0.1, go1.26", "it has raftmark v0.0.1: install raftmark"},
 	} {
 		bin := t.TempDir()
-		addCmd(t, bin, "uname", "echo Linux mips")
-		addCmd(t, bin, "raftmark", `[ "$1" = version ] && exec echo "raftmark `+c.version+`"; exec `+wrapperScript(t)+` "$@"`)
+		writeScript(t, bin, "uname", "echo Linux mips")
+		writeScript(t, bin, "raftmark", `[ "$1" = version ] && exec echo "raftmark `+c.version+`"; exec `+wrapperScript(t)+` "$@"`)
 		_, err := connectToFakeHost(t, Host{Name: "vm1", Dir: t.TempDir()}, "export PATH="+bin+":$PATH;")
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want %q", c.version, err, c.want)
@@ -105,8 +105,8 @@ func TestBinariesAreMatchedByPlatformAndVersion(t *testing.T) {
 	if CheckPrograms([]string{executable, executable}) == nil || CheckPrograms([]string{wrapperScript(t)}) == nil {
 		t.Error("CheckPrograms accepted two binaries for one platform, or a shell script")
 	}
-	all := images{{file: "given", platform: "linux/arm64"}, {file: "own", platform: "darwin/arm64"}}
-	if b, _ := all.runningOn("Linux aarch64"); b.file != "given" {
+	binaries := images{{file: "given", platform: "linux/arm64"}, {file: "own", platform: "darwin/arm64"}}
+	if b, _ := binaries.runningOn("Linux aarch64"); b.file != "given" {
 		t.Errorf("got the binary %q for Linux aarch64, want the one built for linux/arm64", b.file)
 	}
 	if versionWarning("v1.0.0, go1.26", "v1.0.0, go1.27") != "" || versionWarning("v1.0.0", "v1.0.1") == "" ||

@@ -10,14 +10,14 @@ import (
 // TestOrderIsABBA checks that the order of the arms changes from round to round, so that drift affects all arms
 // equally.
 func TestOrderIsABBA(t *testing.T) {
-	letters := func(arms, runs int) string {
+	armSequence := func(arms, runs int) string {
 		var b strings.Builder
-		var all []*Arm
+		var allArms []*Arm
 		for _, name := range "ABC"[:arms] {
-			all = append(all, NewArm(scenario.Arm{Name: string(name)}))
+			allArms = append(allArms, NewArm(scenario.Arm{Name: string(name)}))
 		}
 		for run := range runs {
-			for _, arm := range order(all, run+1) {
+			for _, arm := range order(allArms, run+1) {
 				b.WriteString(arm.Name)
 			}
 		}
@@ -27,7 +27,7 @@ func TestOrderIsABBA(t *testing.T) {
 		arms, runs int
 		want       string
 	}{{1, 3, "AAA"}, {2, 2, "ABBA"}, {2, 4, "ABBABAAB"}, {3, 2, "ABCCBA"}, {3, 4, "ABCCBABCAACB"}} {
-		if got := letters(c.arms, c.runs); got != c.want {
+		if got := armSequence(c.arms, c.runs); got != c.want {
 			t.Errorf("%d arms, %d runs: got %s, want %s", c.arms, c.runs, got, c.want)
 		}
 	}

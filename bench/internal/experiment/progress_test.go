@@ -34,12 +34,12 @@ func TestProgressShowsKeyFieldsIn80Columns(t *testing.T) {
 // that run has exceeded its estimated duration.
 func TestRemainingTimeTracksCurrentRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var remaining []string
-		var last Update
+		var remainingTexts []string
+		var lastUpdate Update
 		p := StartProgress(func(u Update) {
-			last = u
+			lastUpdate = u
 			_, text, _ := strings.Cut(u.String(), "calibrate")
-			remaining = append(remaining, strings.TrimSpace(text))
+			remainingTexts = append(remainingTexts, strings.TrimSpace(text))
 		}, 130*time.Second, 2)
 		p.Phase("calibrate", 0, 0)
 		time.Sleep(10*time.Second + time.Millisecond)
@@ -52,13 +52,13 @@ func TestRemainingTimeTracksCurrentRun(t *testing.T) {
 		time.Sleep(60 * time.Second) // 10 s longer than the first run
 		p.Leader(1, 2)
 		p.Stop()
-		if got := last.String(); got != " 120s  run 2/2  write" {
+		if got := lastUpdate.String(); got != " 120s  run 2/2  write" {
 			t.Errorf("got the last update %q, want one without a remaining time", got)
 		}
 		for second, want := range map[int]string{
 			1: "2m9s left", 60: "1m10s left", 61: "49s left", 90: "20s left", 107: "3s left", 115: "", 120: "",
 		} {
-			if got := remaining[second-1]; got != want {
+			if got := remainingTexts[second-1]; got != want {
 				t.Errorf("remaining time after %d s: got %q, want %q", second, got, want)
 			}
 		}

@@ -50,13 +50,13 @@ func TestKeepDataAppliesToOneRun(t *testing.T) {
 	e := &Experiment{Dir: t.TempDir(), Scenario: scenario.Default(), Runs: 2, Progress: StartProgress(nil, 0, 2)}
 	defer e.Progress.Stop()
 	e.Scenario.Runs, e.Arms = 2, []*Arm{NewArm(scenario.Arm{Name: "a"})}
-	err := e.EachRun(t.Context(), func(_ context.Context, arm *Arm, number int, _ string) error {
-		if number == 1 {
+	err := e.EachRun(t.Context(), func(_ context.Context, arm *Arm, runNumber int, _ string) error {
+		if runNumber == 1 {
 			arm.KeepData = true
 		}
 		return nil
 	})
-	if kept, _ := os.ReadDir(e.DataDir()); err != nil || len(kept) != 1 || kept[0].Name() != "run1-a" {
-		t.Errorf("got kept directories %v and error %v, want only run1-a", kept, err)
+	if keptDirs, _ := os.ReadDir(e.DataDir()); err != nil || len(keptDirs) != 1 || keptDirs[0].Name() != "run1-a" {
+		t.Errorf("got kept directories %v and error %v, want only run1-a", keptDirs, err)
 	}
 }

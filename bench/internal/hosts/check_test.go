@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-func TestAliasesIgnoreTheLoadHost(t *testing.T) {
+func TestAliasWarningIgnoresLoadGeneratorHost(t *testing.T) {
 	got := Aliases([]result.Host{
 		{Node: 1, Name: "a", Machine: "x"}, {Node: 2, Name: "b", Machine: "y"}, {Node: 3, Name: "c", Machine: "x"},
 		{Name: "load", Machine: "y"},

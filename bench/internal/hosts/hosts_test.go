@@ -77,20 +77,20 @@ func TestBlockedPathsAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	closed := listener.Addr().String()
+	closedAddress := listener.Addr().String()
 	if err := listener.Close(); err != nil {
 		t.Fatal(err)
 	}
-	endpoints[1].peers, endpoints[2].clients = closed, closed
+	endpoints[1].peers, endpoints[2].clients = closedAddress, closedAddress
 	f := Found{Hosts: make([]result.Host, 3), Trips: [][]time.Duration{make([]time.Duration, 3), nil, nil}}
 	f.Trips[1], f.Trips[2] = slices.Clone(f.Trips[0]), slices.Clone(f.Trips[0])
 	f.checkPaths(t.Context(), h, endpoints, []string{"tcp", "udp"}, true)
 	want := []string{
-		"the load host cannot reach vm3 at " + closed + " over tcp: check the firewall. To run the clients elsewhere",
-		"vm1 cannot reach vm2 at " + closed + " over tcp: check the firewall.",
-		"vm1 cannot reach vm2 at " + closed + " over udp: check the firewall.",
-		"vm3 cannot reach vm2 at " + closed + " over tcp: check the firewall.",
-		"vm3 cannot reach vm2 at " + closed + " over udp: check the firewall.",
+		"the load host cannot reach vm3 at " + closedAddress + " over tcp: check the firewall. To run the clients elsewhere",
+		"vm1 cannot reach vm2 at " + closedAddress + " over tcp: check the firewall.",
+		"vm1 cannot reach vm2 at " + closedAddress + " over udp: check the firewall.",
+		"vm3 cannot reach vm2 at " + closedAddress + " over tcp: check the firewall.",
+		"vm3 cannot reach vm2 at " + closedAddress + " over udp: check the firewall.",
 	}
 	if !slices.EqualFunc(f.Missing, want, strings.HasPrefix) {
 		t.Errorf("got %q, want %q", f.Missing, want)
@@ -107,19 +107,19 @@ func TestBlockedPathsAreReported(t *testing.T) {
 // address, so that other tests cannot take the released ports.
 func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 	t.Parallel()
-	p := openFakeHostsAt(t, "127.0.1.1", "vm1", "vm2").Place("run1")
+	placement := openFakeHostsAt(t, "127.0.1.1", "vm1", "vm2").Place("run1")
 	var addresses []string
 	for _, id := range []raft.NodeID{101, 102, 103} {
-		peer, err := p.Addresses(id)
+		nodeAddresses, err := placement.Addresses(id)
 		if err != nil {
 			t.Fatal(err)
 		}
-		addresses = append(addresses, peer.Peer, peer.Client, peer.Admin)
+		addresses = append(addresses, nodeAddresses.Peer, nodeAddresses.Client, nodeAddresses.Admin)
 	}
-	if err := p.Write(103, path.Join(p.Folder(103), "node.yaml"), nil); err != nil {
+	if err := placement.Write(103, path.Join(placement.Folder(103), "node.yaml"), nil); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.Run(103, child.Spec{Args: []string{"node"}, Log: path.Join(p.Folder(103), "node.log")}); err != nil {
+	if _, err := placement.Run(103, child.Spec{Args: []string{"node"}, Log: path.Join(placement.Folder(103), "node.log")}); err != nil {
 		t.Fatal(err)
 	}
 	for _, address := range addresses {
@@ -136,16 +136,16 @@ func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 func TestKeepSkipsDisconnectedHosts(t *testing.T) {
 	t.Parallel()
 	h := openFakeHosts(t, "vm1", "vm2")
-	p := h.Place("run1")
-	name := path.Join(p.Folder(1), "node.log")
-	if err := p.Write(1, name, nil); err != nil {
+	placement := h.Place("run1")
+	name := path.Join(placement.Folder(1), "node.log")
+	if err := placement.Write(1, name, nil); err != nil {
 		t.Fatal(err)
 	}
 	h.agents[0].Close()
 	if err := h.Keep(); err != nil {
 		t.Error(err)
 	}
-	if _, err := p.Read(1, name); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := placement.Read(1, name); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("reading from a disconnected host: got %v, want %v", err, fs.ErrNotExist)
 	}
 	h.Close()

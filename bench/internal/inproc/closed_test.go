@@ -40,10 +40,10 @@ func TestClosedLoopMeasuresRateAndLatency(t *testing.T) {
 }
 
 // stallingProposer takes 1 ms per proposal, and 500 ms after a given time.
-type stallingProposer struct{ from time.Time }
+type stallingProposer struct{ stallStart time.Time }
 
 func (p stallingProposer) Propose(ctx context.Context, _ []byte) error {
-	if time.Now().After(p.from) {
+	if time.Now().After(p.stallStart) {
 		return await.Pause(ctx, 500*ms)
 	}
 	return await.Pause(ctx, ms)
@@ -53,7 +53,7 @@ func (p stallingProposer) Propose(ctx context.Context, _ []byte) error {
 // flight at the start or end of the window.
 func TestClosedLoopMeasuresStallAtEndOfWindow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := stallingProposer{from: time.Now().Add(300*ms - ms/2)} // the last millisecond of the window
+		p := stallingProposer{stallStart: time.Now().Add(300*ms - ms/2)} // the last millisecond of the window
 		point, _, err := closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil {
 			t.Fatal(err)
@@ -64,7 +64,7 @@ func TestClosedLoopMeasuresStallAtEndOfWindow(t *testing.T) {
 		if point.PerS != 8000 {
 			t.Errorf("got %v commands/s, want 8000 (8 proposers at 1 ms per command)", point.PerS)
 		}
-		stall := stallingProposer{from: time.Now().Add(190 * ms)}
+		stall := stallingProposer{stallStart: time.Now().Add(190 * ms)}
 		if point, _, err = closedPoint(t.Context(), stall, 8, 1, 64, 100*ms, 100*ms, false); err != nil {
 			t.Fatal(err)
 		}
@@ -75,13 +75,13 @@ func TestClosedLoopMeasuresStallAtEndOfWindow(t *testing.T) {
 }
 
 // electingProposer fails during an interval, like a system that has lost its leader.
-type electingProposer struct{ from, to time.Time }
+type leaderlessProposer struct{ from, to time.Time }
 
-var errElecting = errors.New("no leader")
+var errNoLeader = errors.New("no leader")
 
-func (p electingProposer) Propose(ctx context.Context, _ []byte) error {
+func (p leaderlessProposer) Propose(ctx context.Context, _ []byte) error {
 	if now := time.Now(); !now.Before(p.from) && now.Before(p.to) {
-		return errElecting
+		return errNoLeader
 	}
 	return await.Pause(ctx, ms)
 }
@@ -91,9 +91,9 @@ func (p electingProposer) Propose(ctx context.Context, _ []byte) error {
 func TestClosedLoopSurvivesElection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
-		p := electingProposer{from: start.Add(120 * ms), to: start.Add(170 * ms)}
+		p := leaderlessProposer{from: start.Add(120 * ms), to: start.Add(170 * ms)}
 		point, _, err := closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 100*ms, false)
-		if err != nil || point.Why != "" || point.Failed != 8*5 || point.Failure != errElecting.Error() {
+		if err != nil || point.Why != "" || point.Failed != 8*5 || point.Failure != errNoLeader.Error() {
 			t.Errorf("got %+v and error %v, want 40 failures (8 proposers retrying every 10 ms for 50 ms)", point, err)
 		}
 		if point.P99Us == nil || *point.P99Us < 50_000 {
@@ -102,9 +102,9 @@ func TestClosedLoopSurvivesElection(t *testing.T) {
 		if point.PerS != 4000 {
 			t.Errorf("got %v commands/s, want 4000 (8 proposers served for 50 of 100 ms)", point.PerS)
 		}
-		p = electingProposer{from: start, to: start.Add(time.Hour)}
+		p = leaderlessProposer{from: start, to: start.Add(time.Hour)}
 		point, _, err = closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 200*ms, false)
-		if err != nil || point.Why == "" || point.Failure != errElecting.Error() || point.PerS != 0 {
+		if err != nil || point.Why == "" || point.Failure != errNoLeader.Error() || point.PerS != 0 {
 			t.Errorf("endless election: got %+v and error %v, want no measurements and a failure reason", point, err)
 		}
 	})
@@ -121,9 +121,9 @@ func TestClosedLoopStopsWhenContextExpires(t *testing.T) {
 }
 
 // silentProposer replies until a given time, and then blocks.
-type silentProposer struct{ until time.Time }
+type unresponsiveProposer struct{ until time.Time }
 
-func (p silentProposer) Propose(ctx context.Context, _ []byte) error {
+func (p unresponsiveProposer) Propose(ctx context.Context, _ []byte) error {
 	if time.Now().Before(p.until) {
 		return await.Pause(ctx, ms)
 	}
@@ -136,15 +136,15 @@ func (p silentProposer) Propose(ctx context.Context, _ []byte) error {
 func TestClosedLoopReportsUnresponsiveSystem(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
-		point, _, err := closedPoint(t.Context(), silentProposer{}, 8, 1, 64, 100*ms, 200*ms, false)
+		point, _, err := closedPoint(t.Context(), unresponsiveProposer{}, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil || point.Why == "" || point.PerS != 0 || point.N != 0 || point.P99Us != nil {
 			t.Errorf("got %+v and error %v, want no measurements and a failure reason", point, err)
 		}
-		if took := time.Since(start); took != 300*ms+closedDrainMax {
-			t.Errorf("took %v, want the warm-up and the window plus the drain timeout of %v", took, closedDrainMax)
+		if elapsed := time.Since(start); elapsed != 300*ms+closedDrainMax {
+			t.Errorf("took %v, want the warm-up and the window plus the drain timeout of %v", elapsed, closedDrainMax)
 		}
-		stopsHalfway := silentProposer{until: time.Now().Add(200 * ms)} // each proposer has 101 commands in the window
-		point, _, err = closedPoint(t.Context(), stopsHalfway, 8, 1, 64, 100*ms, 200*ms, false)
+		halfwayProposer := unresponsiveProposer{until: time.Now().Add(200 * ms)} // each proposer has 101 commands in the window
+		point, _, err = closedPoint(t.Context(), halfwayProposer, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil || point.Why == "" || point.PerS != 4040 || point.N != 808 {
 			t.Errorf("got %+v and error %v, want 808 commands, including the 8 without a reply", point, err)
 		}
@@ -171,10 +171,10 @@ func TestSaturatingAndFixedLoopThroughput(t *testing.T) {
 		perS             float64
 	}{{1, 4096, true, 100}, {256, 4096, true, 25_600}, {256, 64, false, 6400}} {
 		synctest.Test(t, func(t *testing.T) {
-			got, queueing, err := closedPoint(t.Context(), make(queueProposer, c.slots), c.proposers, 1, 64, 505*ms,
+			got, queueingFactor, err := closedPoint(t.Context(), make(queueProposer, c.slots), c.proposers, 1, 64, 505*ms,
 				time.Second, c.saturate)
-			if err != nil || got.PerS != c.perS || (queueing >= 3) != c.saturate || got.P50Us > 300_000 {
-				t.Errorf("case %+v: got result %+v, queueing factor %.1f and error %v", c, got, queueing, err)
+			if err != nil || got.PerS != c.perS || (queueingFactor >= 3) != c.saturate || got.P50Us > 300_000 {
+				t.Errorf("case %+v: got result %+v, queueing factor %.1f and error %v", c, got, queueingFactor, err)
 			}
 		})
 	}

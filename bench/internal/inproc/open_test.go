@@ -13,16 +13,16 @@ import (
 // measurement at that rate is invalid.
 func TestRateThatNoArmSustainedIsInvalid(t *testing.T) {
 	type arm struct {
-		rates     []scenario.Rate
-		sustained []int // per rate, how many of the three runs sustained it
+		rates              []scenario.Rate
+		sustainedRunCounts []int // per rate, how many of the three runs sustained it
 	}
-	unsustained := func(arms ...arm) map[scenario.Rate]bool {
+	findUnsustainedRates := func(arms ...arm) map[scenario.Rate]bool {
 		k := &Kind{arms: map[*experiment.Arm]*armRuns{}}
 		for _, a := range arms {
-			sums := &armRuns{}
+			runResults := &armRuns{}
 			for run := range 3 {
 				var points []result.OpenPoint
-				for _, n := range a.sustained {
+				for _, n := range a.sustainedRunCounts {
 					p := result.OpenPoint{OfferedPerS: 100, P99Us: float64(run + 1), Runs: 1}
 					if run < n {
 						p.Held = 1
@@ -31,18 +31,18 @@ func TestRateThatNoArmSustainedIsInvalid(t *testing.T) {
 					}
 					points = append(points, p)
 				}
-				sums.open = append(sums.open, points)
+				runResults.open = append(runResults.open, points)
 			}
-			k.arms[experiment.NewArm(scenario.Arm{Scenario: scenario.Scenario{Open: &scenario.Open{Rates: a.rates}}})] = sums
+			k.arms[experiment.NewArm(scenario.Arm{Scenario: scenario.Scenario{Open: &scenario.Open{Rates: a.rates}}})] = runResults
 		}
 		return k.unsustainedRates()
 	}
 	rates := []scenario.Rate{100, 200, 400}
-	if got := unsustained(arm{rates, []int{3, 1, 0}}, arm{rates, []int{0, 1, 2}}); len(got) != 1 || !got[200] {
+	if got := findUnsustainedRates(arm{rates, []int{3, 1, 0}}, arm{rates, []int{0, 1, 2}}); len(got) != 1 || !got[200] {
 		t.Errorf("got unsustained rates %v, want only 200/s, which each arm sustained in just 1 of 3 runs", got)
 	}
 	// Arms with different rates are matched by rate, not by position.
-	if got := unsustained(arm{rates[:2], []int{3, 3}}, arm{[]scenario.Rate{300}, []int{0}}); len(got) != 1 || !got[300] {
+	if got := findUnsustainedRates(arm{rates[:2], []int{3, 3}}, arm{[]scenario.Rate{300}, []int{0}}); len(got) != 1 || !got[300] {
 		t.Errorf("got unsustained rates %v, want only 300/s, which one arm offered and did not sustain", got)
 	}
 }
@@ -50,9 +50,9 @@ func TestRateThatNoArmSustainedIsInvalid(t *testing.T) {
 // A run that did not sustain its rate ranks as the slowest regardless of its p99, since it may have shed slow
 // operations.
 func TestMedianLatencyCountsUnsustainedRuns(t *testing.T) {
-	sustained := func(p99 float64) []result.OpenPoint { return []result.OpenPoint{{P99Us: p99, Runs: 1, Held: 1}} }
-	overloaded := []result.OpenPoint{{P99Us: 1, Runs: 1, Why: "too slow"}}
-	p := openPoints([][]result.OpenPoint{sustained(10), overloaded, sustained(30)})[0]
+	sustainedRun := func(p99 float64) []result.OpenPoint { return []result.OpenPoint{{P99Us: p99, Runs: 1, Held: 1}} }
+	overloadedRun := []result.OpenPoint{{P99Us: 1, Runs: 1, Why: "too slow"}}
+	p := openPoints([][]result.OpenPoint{sustainedRun(10), overloadedRun, sustainedRun(30)})[0]
 	if p.Runs != 3 || p.Held != 2 || p.P99Us != 30 || p.Why != "too slow" || !p.Valid() {
 		t.Errorf("got %+v, want the slower of the 2 sustained runs, which is the median of 3", p)
 	}
@@ -62,8 +62,8 @@ func TestMedianLatencyCountsUnsustainedRuns(t *testing.T) {
 // warning.
 func TestHighTailLatencyRatioCausesWarning(t *testing.T) {
 	arm := &experiment.Arm{}
-	tail := 9000.0
-	point := result.OpenPoint{OfferedPerS: 100, P99Us: 1000, P999Us: &tail, TailMax: 3, Held: 1}
+	p999Us := 9000.0
+	point := result.OpenPoint{OfferedPerS: 100, P99Us: 1000, P999Us: &p999Us, TailMax: 3, Held: 1}
 	judgeTail(arm, 2, 100, point)
 	const want = "warning: run 2: open loop of 100/s: the p99.9 is 9.00 times the p99, above 3"
 	if len(arm.Findings) != 1 || !strings.Contains(arm.Findings[0].Line(), want) {

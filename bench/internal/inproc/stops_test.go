@@ -18,9 +18,9 @@ import (
 // up.
 type slowRestartSystem struct {
 	System
-	restart, catchUp time.Duration
-	killed           bool
-	caughtUp         time.Time
+	restartTime, catchUpTime time.Duration
+	killed                   bool
+	caughtUpAt               time.Time
 }
 
 func (s *slowRestartSystem) Leader(context.Context) (uint64, error) {
@@ -36,33 +36,33 @@ func (s *slowRestartSystem) Kill(uint64) error {
 }
 
 func (s *slowRestartSystem) Restart(ctx context.Context, _ uint64) error {
-	s.caughtUp = time.Now().Add(s.restart + s.catchUp)
-	return await.Pause(ctx, s.restart)
+	s.caughtUpAt = time.Now().Add(s.restartTime + s.catchUpTime)
+	return await.Pause(ctx, s.restartTime)
 }
 
 func (s *slowRestartSystem) Applied(node uint64) uint64 {
-	if node == 1 && time.Now().Before(s.caughtUp) {
+	if node == 1 && time.Now().Before(s.caughtUpAt) {
 		return 0
 	}
 	return 1
 }
 
-func TestEachStepOfLeaderStopHasSeparateTimeout(t *testing.T) {
+func TestLeaderKillTrialHasSeparateTimeoutPerStep(t *testing.T) {
 	for name, c := range map[string]struct {
-		settle, restart, catchUp time.Duration
-		want                     string // expected substring of the error; empty for success
+		settleTime, restartTime, catchUpTime time.Duration
+		want                                 string // expected substring of the error; empty for success
 	}{
-		"slow restart": {restart: 100 * time.Second, catchUp: 50 * time.Second},
-		"long settle":  {settle: 2 * time.Minute, catchUp: time.Second},
-		"hung restart": {restart: time.Hour, want: "restart node 1"},
-		"no catch-up":  {catchUp: time.Hour, want: "node 1 did not catch up"},
+		"slow restart": {restartTime: 100 * time.Second, catchUpTime: 50 * time.Second},
+		"long settle":  {settleTime: 2 * time.Minute, catchUpTime: time.Second},
+		"hung restart": {restartTime: time.Hour, want: "restart node 1"},
+		"no catch-up":  {catchUpTime: time.Hour, want: "node 1 did not catch up"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				k := &Kind{Experiment: &experiment.Experiment{Clock: clock.New()}}
-				served := &observe.Recent{} // holds one acknowledgement that is later than the end of the trial
-				served.Record(&loadgen.Op{Kind: loadgen.Set, Outcome: loadgen.OK, Done: k.Clock.Now() + time.Hour})
-				_, err := k.stopLeader(t.Context(), &slowRestartSystem{restart: c.restart, catchUp: c.catchUp}, served, c.settle)
+				recentOps := &observe.Recent{} // holds one acknowledgement that is later than the end of the trial
+				recentOps.Record(&loadgen.Op{Kind: loadgen.Set, Outcome: loadgen.OK, Done: k.Clock.Now() + time.Hour})
+				_, err := k.stopLeader(t.Context(), &slowRestartSystem{restartTime: c.restartTime, catchUpTime: c.catchUpTime}, recentOps, c.settleTime)
 				if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 					t.Errorf("got error %v, want %q", err, c.want)
 				}

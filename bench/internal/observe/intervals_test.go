@@ -21,25 +21,25 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, err := w.NewIntervalsWriter()
+	intervalsWriter, err := w.NewIntervalsWriter()
 	if err != nil {
 		t.Fatal(err)
 	}
-	from, entries := time.Hour, []loadgen.Entry{}
-	const gap = 10 * time.Millisecond
+	startTime, entries := time.Hour, []loadgen.Entry{}
+	const opSpacing = 10 * time.Millisecond
 	for n := range 200 { // two seconds, with nothing due from 0.5 s to 1 s
-		at := from + time.Duration(n)*gap
+		intendedAt := startTime + time.Duration(n)*opSpacing
 		if n >= 50 && n < 100 {
 			continue
 		}
-		e := loadgen.Entry{Kind: loadgen.Set, Intended: at, Done: at + time.Millisecond, Deadline: at + 5*time.Second}
+		e := loadgen.Entry{Kind: loadgen.Set, Intended: intendedAt, Done: intendedAt + time.Millisecond, Deadline: intendedAt + 5*time.Second}
 		if n%10 == 0 {
 			e.Outcome = loadgen.Failed
 		}
 		entries = append(entries, e)
 	}
-	arm := Clock{Name: "x", offset: time.Hour - 3*time.Second}
-	if err := errors.Join(WriteIntervals(out, arm, entries, from), out.Close()); err != nil {
+	armClock := Clock{Name: "x", offset: time.Hour - 3*time.Second}
+	if err := errors.Join(WriteIntervals(intervalsWriter, armClock, entries, startTime), intervalsWriter.Close()); err != nil {
 		t.Fatal(err)
 	}
 	type intervalStats struct {
@@ -66,18 +66,18 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 		got[h.Tag()][h.StartTimeMs()] = intervalStats{h.TotalCount(), time.Duration(h.Max()).Round(time.Millisecond)}
 	}
 	for interval := range int64(8) {
-		at, ok, failed := 3000+250*interval, intervalStats{22, time.Millisecond}, intervalStats{3, 5 * time.Second}
+		startMs, wantOK, wantFailed := 3000+250*interval, intervalStats{22, time.Millisecond}, intervalStats{3, 5 * time.Second}
 		switch {
 		case interval == 2 || interval == 3:
-			ok, failed = intervalStats{}, intervalStats{}
+			wantOK, wantFailed = intervalStats{}, intervalStats{}
 		case interval%2 == 1:
-			ok.n, failed.n = 23, 2
+			wantOK.n, wantFailed.n = 23, 2
 		}
-		gotFailed := got["x/failed/set"][at]
+		gotFailed := got["x/failed/set"][startMs]
 		gotFailed.maximum = gotFailed.maximum.Round(100 * time.Millisecond) // the histogram has three significant digits
-		if got["x/ok/set"][at] != ok || gotFailed != failed {
-			t.Errorf("interval at %d ms: got {count, maximum} %v for ok and %v for failed operations, want %v and %v", at,
-				got["x/ok/set"][at], gotFailed, ok, failed)
+		if got["x/ok/set"][startMs] != wantOK || gotFailed != wantFailed {
+			t.Errorf("interval at %d ms: got {count, maximum} %v for ok and %v for failed operations, want %v and %v", startMs,
+				got["x/ok/set"][startMs], gotFailed, wantOK, wantFailed)
 		}
 	}
 	if n := len(got["x/ok/set"]); n != 8 {

@@ -10,8 +10,8 @@ import (
 
 const ms = time.Millisecond
 
-// base is the steady-state baseline of the operations in these tests.
-var base = Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
+// steadyBaseline is the steady-state baseline of the operations in these tests.
+var steadyBaseline = Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
 
 func TestOutageIsTheLongestGapThatOverlapsTheTrial(t *testing.T) {
 	o := Observations{acks: []time.Duration{10 * ms, 900 * ms, 1000 * ms, 1100 * ms, 1400 * ms, 1500 * ms, 4000 * ms}}
@@ -42,7 +42,7 @@ func TestRecoveryWaitsForBacklog(t *testing.T) {
 				e.Done = 1900 * ms
 			}
 		}
-	}), nil, base)
+	}), nil, steadyBaseline)
 	if got := o.Recovery(500*ms, 1400*ms, 3000*ms); got != 1900*ms {
 		t.Errorf("got recovery at %v, want 1.9s", got)
 	}
@@ -53,7 +53,7 @@ func TestPersistentFailuresNeverRecover(t *testing.T) {
 		if e.Intended >= 1000*ms && e.Seq%20 == 0 { // 5 failures in each 100 ms window
 			e.Outcome, e.Done = loadgen.Failed, e.Intended+ms/10
 		}
-	}), nil, base)
+	}), nil, steadyBaseline)
 	if got := o.Recovery(500*ms, 1400*ms, 3000*ms); got != Never {
 		t.Errorf("got recovery at %v, want Never, because every window has failed operations", got)
 	}

@@ -19,18 +19,18 @@ type queueModel struct {
 }
 
 // entries returns the operations of a phase at 1000 ops/s.
-func (q queueModel) entries(phase time.Duration) (all []loadgen.Entry) {
+func (q queueModel) entries(phaseLength time.Duration) (ops []loadgen.Entry) {
 	var freeAt time.Duration
 	var inflight []time.Duration
-	for due := time.Duration(0); due < phase; due += time.Millisecond {
-		now := due
-		if sinceStallStart := (due + q.period/2) % q.period; sinceStallStart < q.stall {
+	for dueAt := time.Duration(0); dueAt < phaseLength; dueAt += time.Millisecond {
+		now := dueAt
+		if sinceStallStart := (dueAt + q.period/2) % q.period; sinceStallStart < q.stall {
 			now += q.stall - sinceStallStart
 		}
 		for len(inflight) > 0 && inflight[0] <= now {
 			inflight = inflight[1:]
 		}
-		e := loadgen.Entry{Intended: due, Dispatched: -1, Done: now, Deadline: due + 30*time.Second, Outcome: loadgen.Shed}
+		e := loadgen.Entry{Intended: dueAt, Dispatched: -1, Done: now, Deadline: dueAt + 30*time.Second, Outcome: loadgen.Shed}
 		if len(inflight) < q.inflightMax {
 			freeAt = max(freeAt, now) + q.serviceTime
 			e.Dispatched, e.Sent, e.Done, e.Outcome = now, now, freeAt, loadgen.OK
@@ -39,28 +39,28 @@ func (q queueModel) entries(phase time.Duration) (all []loadgen.Entry) {
 			}
 			inflight = append(inflight, e.Done)
 		}
-		all = append(all, e)
+		ops = append(ops, e)
 	}
-	return all
+	return ops
 }
 
 func TestOverloadIsDistinguishedFromLateGenerator(t *testing.T) {
-	const us, ms, phase = time.Microsecond, time.Millisecond, 8 * time.Second
+	const us, ms, phaseLength = time.Microsecond, time.Millisecond, 8 * time.Second
 	for name, c := range map[string]struct {
 		q    queueModel
 		want string
 	}{
 		"saturated nodes delay the generator": {queueModel{1050 * us, 0, 40 * ms, time.Second, 8192},
 			"rate-not-achieved/overload"},
-		"one stall sheds operations": {queueModel{100 * us, 0, 60 * ms, phase, 16}, "not-acknowledged/invalid"},
+		"one stall sheds operations": {queueModel{100 * us, 0, 60 * ms, phaseLength, 16}, "not-acknowledged/invalid"},
 		"many stalls shed operations": {queueModel{100 * us, 0, 60 * ms, 400 * ms, 16},
 			"not-acknowledged/invalid rate-not-achieved/invalid generator-late/invalid"},
-		"the server times out before the client": {queueModel{10 * ms, 1500 * ms, 0, phase, 8192},
+		"the server times out before the client": {queueModel{10 * ms, 1500 * ms, 0, phaseLength, 8192},
 			"not-acknowledged/overload/1500000 rate-not-achieved/overload/1500000"},
 	} {
 		s := NewSteady()
 		s.Moves = true
-		s.Add(1, c.q.entries(phase), 0, phase, nil)
+		s.Add(1, c.q.entries(phaseLength), 0, phaseLength, nil)
 		_, findings := s.Summary()
 		result.AttributeOverload(findings)
 		var got []string

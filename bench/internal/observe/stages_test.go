@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-const micro = time.Microsecond
+const microsecond = time.Microsecond
 
 func threeVoters() []raft.NodeID { return []raft.NodeID{1, 2, 3} }
 
@@ -21,25 +21,25 @@ func threeVoters() []raft.NodeID { return []raft.NodeID{1, 2, 3} }
 // write took 900 µs on the leader, 300 µs on node 2 and 400 µs on node 3.
 func threeNodeTraces() (leader server.StagesAnswer, followers []server.StagesAnswer) {
 	id := raft.EntryID{Term: 4, Index: 70}
-	at := func(d time.Duration) time.Duration { return 5*time.Second + d }
+	leaderTime := func(d time.Duration) time.Duration { return 5*time.Second + d }
 	leader = server.StagesAnswer{Node: 1, StartedNs: 1e9, ClockErrorNs: 300, Voters: threeVoters()}
 	leader.Traces = []replica.Trace{{
-		ID: id, Proposed: at(0), Batched: at(10 * micro), Appended: at(30 * micro), Received: replica.NotSeen,
-		Writing: at(50 * micro), Durable: at(950 * micro), Committed: at(620 * micro), Applied: at(1000 * micro),
-		Answered: at(1010 * micro), Batch: 7, Written: 9,
+		ID: id, Proposed: leaderTime(0), Batched: leaderTime(10 * microsecond), Appended: leaderTime(30 * microsecond), Received: replica.NotSeen,
+		Writing: leaderTime(50 * microsecond), Durable: leaderTime(950 * microsecond), Committed: leaderTime(620 * microsecond), Applied: leaderTime(1000 * microsecond),
+		Answered: leaderTime(1010 * microsecond), Batch: 7, Written: 9,
 		Peers: []replica.TracePeer{
-			{ID: 2, Sent: at(40 * micro), Acked: at(500 * micro), Inflight: 3},
-			{ID: 3, Sent: at(45 * micro), Acked: at(610 * micro), Inflight: 1},
+			{ID: 2, Sent: leaderTime(40 * microsecond), Acked: leaderTime(500 * microsecond), Inflight: 3},
+			{ID: 3, Sent: leaderTime(45 * microsecond), Acked: leaderTime(610 * microsecond), Inflight: 1},
 		},
 	}}
-	follower := func(node raft.NodeID, startedNs int64, received, writing, durable time.Duration) server.StagesAnswer {
-		base := 5*time.Second + time.Second - time.Duration(startedNs) // the leader's proposal, on this node's clock
+	followerTraces := func(node raft.NodeID, startedNs int64, received, writing, durable time.Duration) server.StagesAnswer {
+		proposalTime := 5*time.Second + time.Second - time.Duration(startedNs) // the leader's proposal, on this node's clock
 		return server.StagesAnswer{Node: node, StartedNs: startedNs, ClockErrorNs: 200, Traces: []replica.Trace{{
-			ID: id, Proposed: replica.NotSeen, Received: base + received, Writing: base + writing, Durable: base + durable,
+			ID: id, Proposed: replica.NotSeen, Received: proposalTime + received, Writing: proposalTime + writing, Durable: proposalTime + durable,
 		}}}
 	}
 	return leader, []server.StagesAnswer{
-		follower(2, 7e8, 100*micro, 120*micro, 420*micro), follower(3, 2e9, 130*micro, 150*micro, 550*micro),
+		followerTraces(2, 7e8, 100*microsecond, 120*microsecond, 420*microsecond), followerTraces(3, 2e9, 130*microsecond, 150*microsecond, 550*microsecond),
 	}
 }
 
@@ -71,8 +71,8 @@ func TestStagesOfAllNodesAreJoined(t *testing.T) {
 // follower are kept.
 func TestStagesOutOfCausalOrderAreCounted(t *testing.T) {
 	for _, offset := range []time.Duration{
-		61 * micro, 70 * micro, time.Millisecond, 100 * time.Millisecond, time.Second, time.Hour,
-		-81 * micro, -130 * micro, -time.Millisecond, -time.Second, -time.Hour,
+		61 * microsecond, 70 * microsecond, time.Millisecond, 100 * time.Millisecond, time.Second, time.Hour,
+		-81 * microsecond, -130 * microsecond, -time.Millisecond, -time.Second, -time.Hour,
 	} {
 		leader, followers := threeNodeTraces()
 		followers[0].StartedNs -= offset.Nanoseconds()
@@ -82,16 +82,16 @@ func TestStagesOutOfCausalOrderAreCounted(t *testing.T) {
 			t.Errorf("clock offset %v: got %d of %d steps out of order and findings %q, want 1 of 8 and a warning",
 				offset, record.Disordered, record.Steps, record.Findings)
 		}
-		skewed, unskewed := record.Followers[0], record.Followers[1]
-		times := [...]int64{skewed.ReceivedUs, skewed.WritingUs, skewed.DurableUs, skewed.SentUs, skewed.AckedUs}
+		skewedFollower, accurateFollower := record.Followers[0], record.Followers[1]
+		times := [...]int64{skewedFollower.ReceivedUs, skewedFollower.WritingUs, skewedFollower.DurableUs, skewedFollower.SentUs, skewedFollower.AckedUs}
 		if times != [...]int64{-1, -1, -1, 40, 500} {
-			t.Errorf("clock offset %v: got %+v for node 2, want only the timestamps that the leader took", offset, skewed)
+			t.Errorf("clock offset %v: got %+v for node 2, want only the timestamps that the leader took", offset, skewedFollower)
 		}
-		if unskewed.ReceivedUs != 130 || unskewed.DurableUs != 550 {
-			t.Errorf("clock offset %v: got %+v for node 3, want its timestamps unchanged", offset, unskewed)
+		if accurateFollower.ReceivedUs != 130 || accurateFollower.DurableUs != 550 {
+			t.Errorf("clock offset %v: got %+v for node 3, want its timestamps unchanged", offset, accurateFollower)
 		}
 	}
-	for _, offset := range []time.Duration{60 * micro, -80 * micro} { // small enough to preserve the causal order
+	for _, offset := range []time.Duration{60 * microsecond, -80 * microsecond} { // small enough to preserve the causal order
 		leader, followers := threeNodeTraces()
 		followers[0].StartedNs -= offset.Nanoseconds()
 		var record StageRecord
@@ -106,17 +106,17 @@ func TestStagesOutOfCausalOrderAreCounted(t *testing.T) {
 // them once.
 func TestCausalOrderIsCheckedOnlyForStoredProposals(t *testing.T) {
 	leader, followers := threeNodeTraces()
-	before := leader.Traces[0]
-	before.ID.Index--
-	leader.Traces = append([]replica.Trace{before}, leader.Traces...)
-	early := followers[0].Traces[0]
-	early.ID.Index--
-	early.Received -= time.Second
-	followers[0].Traces = append(followers[0].Traces, early)
+	earlierTrace := leader.Traces[0]
+	earlierTrace.ID.Index--
+	leader.Traces = append([]replica.Trace{earlierTrace}, leader.Traces...)
+	outOfOrderTrace := followers[0].Traces[0]
+	outOfOrderTrace.ID.Index--
+	outOfOrderTrace.Received -= time.Second
+	followers[0].Traces = append(followers[0].Traces, outOfOrderTrace)
 	sample := JoinStages(leader, followers)
 	var record StageRecord
-	record.TakeSteady(sample, 1, uint64(before.ID.Index), uint64(before.ID.Index)+1)
-	record.Take(sample.Of(1).Between(uint64(before.ID.Index)+1, 0), 1, "leader-disk-slow")
+	record.TakeSteady(sample, 1, uint64(earlierTrace.ID.Index), uint64(earlierTrace.ID.Index)+1)
+	record.Take(sample.Of(1).Between(uint64(earlierTrace.ID.Index)+1, 0), 1, "leader-disk-slow")
 	record.Take(sample.Of(2), 1, "leader-disk-slow")
 	if len(record.Rows) != 1 || len(record.Followers) != 2 || record.Steps != 8 || record.Disordered != 0 {
 		t.Errorf("got %+v, want only the last proposal, with 8 steps for its two followers", record)
@@ -158,32 +158,32 @@ func TestEntriesBeforeCurrentConfigurationHaveNoQuorumTime(t *testing.T) {
 	}
 }
 
-func TestQuorumIsTheMajority(t *testing.T) {
-	first := func(n int) (voters []raft.NodeID) {
+func TestQuorumTimeIsWhenMajorityOfVotersIsDurable(t *testing.T) {
+	firstNodes := func(n int) (voters []raft.NodeID) {
 		for id := range raft.NodeID(n) {
 			voters = append(voters, id+1)
 		}
 		return voters
 	}
 	for _, c := range []struct {
-		durable []replicaDurable
-		voters  []raft.NodeID
-		us      int64
-		by      uint64
+		durable  []replicaDurable
+		voters   []raft.NodeID
+		wantUs   int64
+		wantNode uint64
 	}{
-		{[]replicaDurable{{1, 900}, {2, 300}, {3, 400}}, first(3), 400, 3},
-		{[]replicaDurable{{1, 350}, {2, 300}, {3, 400}}, first(3), 350, 1},
-		{[]replicaDurable{{1, 900}, {2, 300}, {3, -1}}, first(3), 900, 1},
-		{[]replicaDurable{{1, 900}, {2, -1}, {3, -1}}, first(3), -1, 0},
-		{[]replicaDurable{{1, 900}}, first(1), 900, 1},
-		{[]replicaDurable{{1, 1}, {2, 2}, {3, 3}, {4, 4}, {5, 5}}, first(5), 3, 3},
-		{[]replicaDurable{{1, 1}, {2, 2}, {3, 3}, {4, 4}}, first(4), 3, 3},
-		{[]replicaDurable{{1, 900}, {2, 700}, {3, 800}, {4, 100}}, first(3), 800, 3}, // node 4 is a learner
+		{[]replicaDurable{{1, 900}, {2, 300}, {3, 400}}, firstNodes(3), 400, 3},
+		{[]replicaDurable{{1, 350}, {2, 300}, {3, 400}}, firstNodes(3), 350, 1},
+		{[]replicaDurable{{1, 900}, {2, 300}, {3, -1}}, firstNodes(3), 900, 1},
+		{[]replicaDurable{{1, 900}, {2, -1}, {3, -1}}, firstNodes(3), -1, 0},
+		{[]replicaDurable{{1, 900}}, firstNodes(1), 900, 1},
+		{[]replicaDurable{{1, 1}, {2, 2}, {3, 3}, {4, 4}, {5, 5}}, firstNodes(5), 3, 3},
+		{[]replicaDurable{{1, 1}, {2, 2}, {3, 3}, {4, 4}}, firstNodes(4), 3, 3},
+		{[]replicaDurable{{1, 900}, {2, 700}, {3, 800}, {4, 100}}, firstNodes(3), 800, 3}, // node 4 is a learner
 		{[]replicaDurable{{1, 900}, {2, 300}}, nil, -1, 0},
 	} {
-		if us, by := quorumOf(c.durable, c.voters); us != c.us || by != c.by {
+		if quorumUs, node := quorumOf(c.durable, c.voters); quorumUs != c.wantUs || node != c.wantNode {
 			t.Errorf("durable times %+v, voters %v: got a quorum at %d µs completed by node %d, want %d µs and node %d",
-				c.durable, c.voters, us, by, c.us, c.by)
+				c.durable, c.voters, quorumUs, node, c.wantUs, c.wantNode)
 		}
 	}
 }
@@ -194,17 +194,17 @@ func TestStageLatenciesAddUpToTotal(t *testing.T) {
 	var rows []result.StageRow
 	var followers []result.FollowerStageRow
 	for i := range 3000 {
-		step := func() int64 { return random.Int64N(300) }
-		r := result.StageRow{Run: i % 3, Term: 1, Index: uint64(i), Node: 1, Phase: PhaseSteady, BatchedUs: step(), Batch: 4}
-		r.AppendedUs = r.BatchedUs + step()
-		r.WritingUs = r.AppendedUs + step()
-		r.DurableUs = r.WritingUs + step()
+		randomDelay := func() int64 { return random.Int64N(300) }
+		r := result.StageRow{Run: i % 3, Term: 1, Index: uint64(i), Node: 1, Phase: PhaseSteady, BatchedUs: randomDelay(), Batch: 4}
+		r.AppendedUs = r.BatchedUs + randomDelay()
+		r.WritingUs = r.AppendedUs + randomDelay()
+		r.DurableUs = r.WritingUs + randomDelay()
 		f := result.FollowerStageRow{Run: r.Run, Term: 1, Index: r.Index, Node: 2, Phase: PhaseSteady, InFlight: 2}
-		f.SentUs = r.AppendedUs + step()
-		f.ReceivedUs = f.SentUs + step()
-		f.WritingUs = f.ReceivedUs + step()
-		f.DurableUs = f.WritingUs + step()
-		f.AckedUs = f.DurableUs + step()
+		f.SentUs = r.AppendedUs + randomDelay()
+		f.ReceivedUs = f.SentUs + randomDelay()
+		f.WritingUs = f.ReceivedUs + randomDelay()
+		f.DurableUs = f.WritingUs + randomDelay()
+		f.AckedUs = f.DurableUs + randomDelay()
 		r.QuorumUs, r.QuorumBy = quorumOf([]replicaDurable{{1, r.DurableUs}, {2, f.AckedUs}}, threeVoters())
 		switch i % 10 {
 		case 3:
@@ -212,16 +212,16 @@ func TestStageLatenciesAddUpToTotal(t *testing.T) {
 		case 5:
 			r.QuorumUs, r.QuorumBy = -1, 0
 		}
-		r.CommitUs = max(r.QuorumUs, r.AppendedUs) + step()
-		r.AppliedUs = max(r.CommitUs, r.DurableUs) + step()
-		r.AnsweredUs = r.AppliedUs + step()
+		r.CommitUs = max(r.QuorumUs, r.AppendedUs) + randomDelay()
+		r.AppliedUs = max(r.CommitUs, r.DurableUs) + randomDelay()
+		r.AnsweredUs = r.AppliedUs + randomDelay()
 		rows, followers = append(rows, r), append(followers, f)
 	}
 	groups := StageGroupsOf(rows, followers, PhaseSteady)
 	if len(groups) != len(stageGroupsWanted()) || groups[0].N != len(rows) {
 		t.Fatalf("got %+v, want every latency group, with all proposals in the first", groups)
 	}
-	before := 0.0
+	previousTotalUs := 0.0
 	for _, g := range groups {
 		sum := 0.0
 		for _, p := range g.Parts {
@@ -234,16 +234,16 @@ func TestStageLatenciesAddUpToTotal(t *testing.T) {
 			t.Errorf("group %s: the parts %+v add up to %v µs, want %v", g.Group, g.Parts, sum, g.TotalUs)
 		}
 		if g.Group != "all" {
-			if g.TotalUs <= before {
-				t.Errorf("group %s has a total of %v µs, want more than the previous group's %v µs", g.Group, g.TotalUs, before)
+			if g.TotalUs <= previousTotalUs {
+				t.Errorf("group %s has a total of %v µs, want more than the previous group's %v µs", g.Group, g.TotalUs, previousTotalUs)
 			}
-			before = g.TotalUs
+			previousTotalUs = g.TotalUs
 		}
 		if g.Batch != 4 {
 			t.Errorf("group %s: got a batch size of %v, want 4", g.Group, g.Batch)
 		}
 	}
-	if few := StageGroupsOf(rows[:100], followers, PhaseSteady); few[3].N != 3 || few[3].Parts != nil {
-		t.Errorf("got %+v for a group of three proposals, want a count but no latency breakdown", few[3])
+	if smallGroups := StageGroupsOf(rows[:100], followers, PhaseSteady); smallGroups[3].N != 3 || smallGroups[3].Parts != nil {
+		t.Errorf("got %+v for a group of three proposals, want a count but no latency breakdown", smallGroups[3])
 	}
 }

@@ -12,8 +12,8 @@ import (
 // R16 in docs/explanation/methodology.md.
 func TestGeneratorHealthIsCheckedPerRun(t *testing.T) {
 	for name, c := range map[string]struct {
-		self loadgen.Self
-		want string
+		processHealth loadgen.Self
+		want          string
 	}{
 		"healthy": {loadgen.Self{GCPauses: 200, GCPauseP99Us: 300, GCPauseMaxUs: 900, ClockStepUs: 40}, ""},
 		"clock":   {loadgen.Self{ClockStepUs: -3e6}, "run 2: the wall clock moved by -3000 ms"},
@@ -21,9 +21,9 @@ func TestGeneratorHealthIsCheckedPerRun(t *testing.T) {
 		s := NewSteady()
 		entries := benchtest.Ops(0, 4000*ms, func(*loadgen.Entry) {})
 		s.Add(1, entries, 0, 4000*ms, &loadgen.Self{})
-		s.Add(2, entries, 0, 4000*ms, &c.self)
-		_, invalid := s.Summary()
-		text := benchtest.Text(invalid)
+		s.Add(2, entries, 0, 4000*ms, &c.processHealth)
+		_, findings := s.Summary()
+		text := benchtest.Text(findings)
 		if c.want == "" && text != "" || !strings.Contains(text, c.want) || strings.Contains(text, "run 1:") {
 			t.Errorf("%s: got findings %q, want %q for run 2 only", name, text, c.want)
 		}

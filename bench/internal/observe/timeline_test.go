@@ -12,8 +12,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// phasesOf returns a log of consecutive phases. Only the end time of the last span is used.
-func phasesOf(spans ...span) *PhaseLog {
+// newPhaseLog returns a log of consecutive phases. Only the end time of the last span is used.
+func newPhaseLog(spans ...span) *PhaseLog {
 	p := &PhaseLog{}
 	for _, s := range spans {
 		p.Begin(s.name, s.from)
@@ -30,8 +30,8 @@ func TestTimelineIncludesBinsWithoutCompletions(t *testing.T) {
 			e.Done = 2000*ms + 5*ms
 		}
 	})
-	log := phasesOf(span{"warmup", 0, 0}, span{"steady", 500 * ms, 0}, span{"leader-kill", 1000 * ms, 3000 * ms})
-	bins := Timeline(entries, log, Clock{Name: "a"}, 0, 3000*ms)
+	phaseLog := newPhaseLog(span{"warmup", 0, 0}, span{"steady", 500 * ms, 0}, span{"leader-kill", 1000 * ms, 3000 * ms})
+	bins := Timeline(entries, phaseLog, Clock{Name: "a"}, 0, 3000*ms)
 	if len(bins) != 300 {
 		t.Fatalf("got %d bins, want 300", len(bins))
 	}
@@ -55,25 +55,25 @@ func TestTimelineIncludesBinsWithoutCompletions(t *testing.T) {
 	if b := bins[200]; b.P99Us < 0 || b.OK != 1010 || b.MaxUs != 1_005_000 || b.InFlight != 0 {
 		t.Errorf("bin after the outage: got %+v, want 1010 ok and a maximum latency of 1005 ms", b)
 	}
-	for at, want := range map[int]string{
+	for binIndex, want := range map[int]string{
 		0: "warmup", 49: "warmup", 50: "steady", 99: "steady", 100: "leader-kill", 299: "leader-kill",
 	} {
-		if bins[at].Phase != want {
-			t.Errorf("bin %d: got phase %q, want %q", at, bins[at].Phase, want)
+		if bins[binIndex].Phase != want {
+			t.Errorf("bin %d: got phase %q, want %q", binIndex, bins[binIndex].Phase, want)
 		}
 	}
 }
 
 func TestArmClockContinuesAcrossRuns(t *testing.T) {
-	first := Clock{Name: "a"}.Next(7*time.Hour, 0)
-	if got := first.Us(7*time.Hour + time.Second); got != 1_000_000 {
+	firstRunClock := Clock{Name: "a"}.Next(7*time.Hour, 0)
+	if got := firstRunClock.Us(7*time.Hour + time.Second); got != 1_000_000 {
 		t.Errorf("1 s into the first run: got %d µs on the arm's clock, want 1 s", got)
 	}
-	second := first.Next(9*time.Hour, 60*time.Second)
-	if got := second.Us(9 * time.Hour); got != 60_000_000 {
+	secondRunClock := firstRunClock.Next(9*time.Hour, 60*time.Second)
+	if got := secondRunClock.Us(9 * time.Hour); got != 60_000_000 {
 		t.Errorf("start of the second run: got %d µs on the arm's clock, want 60 s", got)
 	}
-	if got := second.Us(Never); got != -1 {
+	if got := secondRunClock.Us(Never); got != -1 {
 		t.Errorf("Us(Never) = %d, want -1", got)
 	}
 }
@@ -83,12 +83,12 @@ func TestSteadyPhaseSelectsOperationsByIntendedStart(t *testing.T) {
 	s := NewSteady()
 	s.Add(1, entries, 1000*ms, 3000*ms, nil)
 	s.Add(2, entries, 0, 1000*ms, nil)
-	got, invalid := s.Summary()
+	got, findings := s.Summary()
 	if got.OK != 3000 || got.DurationS != 3 || got.OfferedPerS != 1000 || got.AchievedPerS < 999 {
 		t.Errorf("got %+v, want 3000 operations in 3 s", got)
 	}
-	if len(invalid) != 0 {
-		t.Errorf("got findings %q, want none", invalid)
+	if len(findings) != 0 {
+		t.Errorf("got findings %q, want none", findings)
 	}
 	if *got.ResponseUs.P50 != 500 {
 		t.Errorf("got p50 %v us, want 500", *got.ResponseUs.P50)
@@ -97,8 +97,8 @@ func TestSteadyPhaseSelectsOperationsByIntendedStart(t *testing.T) {
 
 func TestSteadyPhaseValidityConditions(t *testing.T) {
 	for name, c := range map[string]struct {
-		end  func(e *loadgen.Entry)
-		want string
+		modifyOp func(e *loadgen.Entry)
+		want     string
 	}{
 		"shed":     {func(e *loadgen.Entry) { benchtest.End(e, e.Seq%100 == 0, loadgen.Shed) }, "shed"},
 		"failed":   {func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Failed) }, "1 failed"},
@@ -111,17 +111,17 @@ func TestSteadyPhaseValidityConditions(t *testing.T) {
 		"none":  {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Failed) }, "none of"},
 	} {
 		s := NewSteady()
-		s.Add(1, benchtest.Ops(0, 4000*ms, c.end), 0, 4000*ms, nil)
-		if _, invalid := s.Summary(); !strings.Contains(benchtest.Text(invalid), c.want) {
-			t.Errorf("%s: got %q, want %q", name, invalid, c.want)
+		s.Add(1, benchtest.Ops(0, 4000*ms, c.modifyOp), 0, 4000*ms, nil)
+		if _, findings := s.Summary(); !strings.Contains(benchtest.Text(findings), c.want) {
+			t.Errorf("%s: got %q, want %q", name, findings, c.want)
 		}
 	}
 }
 
 // A run that violates a validity condition is named, however many valid runs it is pooled with.
 func TestValidityConditionsApplyToEachRun(t *testing.T) {
-	good := func(*loadgen.Entry) {}
-	for want, bad := range map[string]func(e *loadgen.Entry){
+	leaveUnchanged := func(*loadgen.Entry) {}
+	for want, violateCondition := range map[string]func(e *loadgen.Entry){
 		"run 2: send lag added up to 5003 µs to the p99": func(e *loadgen.Entry) {
 			if e.Seq%80 == 0 { // 1.25% of this run's operations, 0.1% of all runs
 				e.Dispatched, e.Sent, e.Done = e.Dispatched+5*ms, e.Sent+5*ms, e.Done+5*ms
@@ -133,15 +133,15 @@ func TestValidityConditionsApplyToEachRun(t *testing.T) {
 	} {
 		s := NewSteady()
 		for run := range 10 {
-			end := good
+			modifyOp := leaveUnchanged
 			if run+1 == 2 {
-				end = bad
+				modifyOp = violateCondition
 			}
-			s.Add(run+1, benchtest.Ops(0, 4000*ms, end), 0, 4000*ms, nil)
+			s.Add(run+1, benchtest.Ops(0, 4000*ms, modifyOp), 0, 4000*ms, nil)
 		}
-		_, invalid := s.Summary()
-		if text := benchtest.Text(invalid); !strings.Contains(text, want) || strings.Contains(text, "run 1:") {
-			t.Errorf("got %q, want %q and no finding for other runs", invalid, want)
+		_, findings := s.Summary()
+		if text := benchtest.Text(findings); !strings.Contains(text, want) || strings.Contains(text, "run 1:") {
+			t.Errorf("got %q, want %q and no finding for other runs", findings, want)
 		}
 	}
 }
@@ -176,16 +176,16 @@ func TestQuantilesAreOmittedForSmallSamples(t *testing.T) {
 
 func TestRecentTracksSuccessfulWritesAndLatency(t *testing.T) {
 	r := &Recent{}
-	add := func(at, response time.Duration, kind loadgen.OpKind, outcome loadgen.Outcome) {
-		r.Record(&loadgen.Op{Intended: at - response, Done: at, Kind: kind, Outcome: outcome})
+	recordOp := func(doneAt, responseTime time.Duration, kind loadgen.OpKind, outcome loadgen.Outcome) {
+		r.Record(&loadgen.Op{Intended: doneAt - responseTime, Done: doneAt, Kind: kind, Outcome: outcome})
 	}
-	add(100*ms, ms, loadgen.Set, loadgen.OK)
-	add(200*ms, ms, loadgen.Get, loadgen.OK)
-	add(210*ms, ms, loadgen.Set, loadgen.Failed)
+	recordOp(100*ms, ms, loadgen.Set, loadgen.OK)
+	recordOp(200*ms, ms, loadgen.Get, loadgen.OK)
+	recordOp(210*ms, ms, loadgen.Set, loadgen.Failed)
 	if r.WroteSince(150 * ms) {
 		t.Error("a read or a failed write was counted as a successful write")
 	}
-	add(300*ms, 90*ms, loadgen.Set, loadgen.OK)
+	recordOp(300*ms, 90*ms, loadgen.Set, loadgen.OK)
 	if !r.WroteSince(150 * ms) {
 		t.Error("the write at 300 ms was not seen")
 	}

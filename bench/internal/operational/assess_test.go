@@ -18,9 +18,9 @@ import (
 const ms = time.Millisecond
 
 // base is the steady-state baseline of the operations in these tests.
-var base = observe.Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
+var steadyBaseline = observe.Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
 
-func TestLeaderlessTimes(t *testing.T) {
+func TestLeaderlessPeriodsAreDerivedFromEvents(t *testing.T) {
 	event := func(at time.Duration, node uint64, kind replica.EventKind) observe.Event {
 		return observe.Event{At: at, Node: node, Event: replica.Event{Kind: kind}}
 	}
@@ -33,15 +33,15 @@ func TestLeaderlessTimes(t *testing.T) {
 		event(107*ms, 2, replica.EventTermCommitted),
 		event(500*ms, 3, replica.EventTermCommitted),
 	}}
-	killed := []run.Action{
+	killActions := []run.Action{
 		{At: 300 * ms, Node: 1, Kind: "kill"}, {At: 400 * ms, Node: 2, Kind: "kill"}, {At: 450 * ms, Kind: "phase"},
 	}
-	got := leaderless(o, killed, 0, 600*ms)
+	got := leaderless(o, killActions, 0, 600*ms)
 	want := []observe.Gap{{From: 100 * ms, To: 107 * ms}, {From: 400 * ms, To: 500 * ms}}
 	if !slices.Equal(got, want) {
 		t.Errorf("got leaderless periods %+v, want %+v", got, want)
 	}
-	if got := leaderless(o, killed[:2], 0, 450*ms); len(got) != 2 || got[1].From != 400*ms {
+	if got := leaderless(o, killActions[:2], 0, 450*ms); len(got) != 2 || got[1].From != 400*ms {
 		t.Errorf("got leaderless periods %+v, want two, including the one that extends past the window", got)
 	}
 }
@@ -58,7 +58,7 @@ func TestStepStatistics(t *testing.T) {
 			e.Outcome = loadgen.Unknown
 		}
 	})
-	o := observe.New(entries, nil, base)
+	o := observe.New(entries, nil, steadyBaseline)
 	s := stepRecord{kind: stepPromote, name: "promote 4", from: 950 * ms, to: 960 * ms, end: 1900 * ms}
 	got := stepOf(o, s, []observe.Gap{{From: 900 * ms, To: 970 * ms}, {From: 1890 * ms, To: 2000 * ms}}, observe.Clock{})
 	if got.OutageMs != 100.5 || got.LeaderlessMs != 30 || got.NotOK != 1 {
@@ -73,22 +73,22 @@ func TestStepStatistics(t *testing.T) {
 func TestCatchUpWithoutSnapshotIsInvalid(t *testing.T) {
 	s := scenario.Scenario{Course: &scenario.Course{Backlog: scenario.Backlog{Entries: 1000}}}
 	r := &courseRun{Run: &run.Run{Number: 2, Scenario: s}}
-	good := result.CatchUp{Behind: 1000, AppliedAtStop: 50, LogFirst: 900, CaughtUpUs: 7, Snapshots: 1}
-	if r.judgeCatchUp(&good); len(r.Findings) != 0 {
+	validCatchUp := result.CatchUp{Behind: 1000, AppliedAtStop: 50, LogFirst: 900, CaughtUpUs: 7, Snapshots: 1}
+	if r.judgeCatchUp(&validCatchUp); len(r.Findings) != 0 {
 		t.Errorf("valid catch-up: got findings %q, want none", r.Findings)
 	}
-	for name, violate := range map[string]func(*result.CatchUp){
+	for wantText, violate := range map[string]func(*result.CatchUp){
 		"did not catch up": func(u *result.CatchUp) { u.CaughtUpUs = -1 },
 		"999 entries":      func(u *result.CatchUp) { u.Behind = 999 },
 		"needed no":        func(u *result.CatchUp) { u.LogFirst = 49 },
 		"installed no":     func(u *result.CatchUp) { u.Snapshots = 0 },
 	} {
-		bad := good
-		violate(&bad)
+		invalidCatchUp := validCatchUp
+		violate(&invalidCatchUp)
 		r.Findings = nil
-		r.judgeCatchUp(&bad)
-		if got := r.Findings; benchtest.Count(got, result.SeverityInvalid) != 1 || !strings.Contains(got[0].String(), name) {
-			t.Errorf("got findings %q, want one invalid finding that contains %q", got, name)
+		r.judgeCatchUp(&invalidCatchUp)
+		if got := r.Findings; benchtest.Count(got, result.SeverityInvalid) != 1 || !strings.Contains(got[0].String(), wantText) {
+			t.Errorf("got findings %q, want one invalid finding that contains %q", got, wantText)
 		}
 	}
 }
@@ -106,13 +106,13 @@ func TestSegmentWithALateGeneratorIsInvalid(t *testing.T) {
 		lag  time.Duration
 		want int
 	}{{ms / 2, 0}, {2 * ms, 0}, {5 * ms, 1}} {
-		if _, findings := segmentOf(observe.New(opsWithSendLag(c.lag), nil, base), s, observe.Clock{},
+		if _, findings := segmentOf(observe.New(opsWithSendLag(c.lag), nil, steadyBaseline), s, observe.Clock{},
 			nil); len(findings) != c.want {
 			t.Errorf("send lag %v: got findings %q, want %d findings", c.lag, findings, c.want)
 		}
 	}
 	s.control, s.name = true, segmentAfter
-	if _, findings := segmentOf(observe.New(opsWithSendLag(5*ms), nil, base), s, observe.Clock{},
+	if _, findings := segmentOf(observe.New(opsWithSendLag(5*ms), nil, steadyBaseline), s, observe.Clock{},
 		nil); len(findings) == 0 {
 		t.Error("got no finding for a control segment with a late generator")
 	}

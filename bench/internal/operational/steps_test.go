@@ -38,10 +38,10 @@ func TestNodesThatNeverCatchUpFailTheStep(t *testing.T) {
 		if err := r.caughtUpWith(t.Context(), []uint64{1}); err != nil {
 			t.Errorf("node that has caught up: got %v, want no error", err)
 		}
-		stopped := errors.New("stopped")
+		cancelCause := errors.New("stopped")
 		ctx, cancel := context.WithCancelCause(t.Context())
-		cancel(stopped)
-		if err := r.caughtUpWith(ctx, []uint64{4}); !errors.Is(err, stopped) {
+		cancel(cancelCause)
+		if err := r.caughtUpWith(ctx, []uint64{4}); !errors.Is(err, cancelCause) {
 			t.Errorf("canceled context: got %v, want the cancellation cause", err)
 		}
 	})

@@ -9,23 +9,23 @@ import (
 )
 
 // silentLeader is a cluster whose leader is missing from the first few status replies.
-type silentLeader struct {
+type unresponsiveLeaderCluster struct {
 	System
 	missedReplies int
 }
 
-func (c *silentLeader) Status(context.Context, bool) []NodeStatus {
-	follower := []NodeStatus{{Node: 1}}
+func (c *unresponsiveLeaderCluster) Status(context.Context, bool) []NodeStatus {
+	followerStatuses := []NodeStatus{{Node: 1}}
 	if c.missedReplies--; c.missedReplies >= 0 {
-		return follower
+		return followerStatuses
 	}
-	return append(follower, NodeStatus{Node: 2, Leads: true, Term: 1})
+	return append(followerStatuses, NodeStatus{Node: 2, Leads: true, Term: 1})
 }
 
 func TestFollowerLookupWaitsForLeaderStatus(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for missedReplies, want := range map[int]uint64{0: 1, 3: 1, 1 << 30: 0} {
-			r := &Run{Sys: &silentLeader{missedReplies: missedReplies}, Progress: &experiment.Progress{}}
+			r := &Run{Sys: &unresponsiveLeaderCluster{missedReplies: missedReplies}, Progress: &experiment.Progress{}}
 			if got, err := r.Follower(t.Context()); got != want || (err != nil) != (want == 0) {
 				t.Errorf("leader missing from %d status replies: got follower %d and error %v, want follower %d", missedReplies,
 					got, err,

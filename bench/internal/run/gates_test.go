@@ -21,59 +21,59 @@ const ms = time.Millisecond
 // fields must match the table in bench/testdata/gates.txt.
 type validityCondition struct {
 	name, violation string
-	ops             func(e *loadgen.Entry)
-	self            loadgen.Self
-	run             func(r *Run)
+	modifyOp        func(e *loadgen.Entry)
+	processHealth   loadgen.Self
+	modifyRun       func(r *Run)
 }
 
 func validityConditions(t *testing.T) []validityCondition {
-	late := func(by time.Duration, one uint64) func(e *loadgen.Entry) {
+	delaySends := func(delay time.Duration, everyNth uint64) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) {
-			if e.Seq%one == 0 {
-				e.Dispatched, e.Sent, e.Done = e.Dispatched+by, e.Sent+by, e.Done+by
+			if e.Seq%everyNth == 0 {
+				e.Dispatched, e.Sent, e.Done = e.Dispatched+delay, e.Sent+delay, e.Done+delay
 			}
 		}
 	}
-	setOutcome := func(one uint64, outcome loadgen.Outcome) func(e *loadgen.Entry) {
-		return func(e *loadgen.Entry) { benchtest.End(e, e.Seq == one, outcome) }
+	setOutcome := func(seq uint64, outcome loadgen.Outcome) func(e *loadgen.Entry) {
+		return func(e *loadgen.Entry) { benchtest.End(e, e.Seq == seq, outcome) }
 	}
 	return []validityCondition{
-		{name: "send lag", violation: "one send in 80 is 5 ms late", ops: late(5*ms, 80)},
-		{name: "late sends", violation: "every send is 2 ms late", ops: late(2*ms, 1)},
+		{name: "send lag", violation: "one send in 80 is 5 ms late", modifyOp: delaySends(5*ms, 80)},
+		{name: "late sends", violation: "every send is 2 ms late", modifyOp: delaySends(2*ms, 1)},
 		{name: "achieved rate", violation: "a server 100 ms away does 984/s of 1000/s",
-			ops: func(e *loadgen.Entry) { e.Done += 100*ms + e.Intended/60 }},
-		{name: "failed", violation: "one operation of 4000 is refused", ops: setOutcome(7, loadgen.Failed)},
-		{name: "unknown", violation: "one has no answer", ops: setOutcome(7, loadgen.Unknown)},
-		{name: "shed", violation: "one is over the in-flight cap", ops: setOutcome(7, loadgen.Shed)},
+			modifyOp: func(e *loadgen.Entry) { e.Done += 100*ms + e.Intended/60 }},
+		{name: "failed", violation: "one operation of 4000 is refused", modifyOp: setOutcome(7, loadgen.Failed)},
+		{name: "unknown", violation: "one has no answer", modifyOp: setOutcome(7, loadgen.Unknown)},
+		{name: "shed", violation: "one is over the in-flight cap", modifyOp: setOutcome(7, loadgen.Shed)},
 		{name: "steady", violation: "the second half answers 4 ms later",
-			ops: func(e *loadgen.Entry) { e.Done += 4 * ms * (e.Intended / (2000 * ms)) }},
-		{name: "clock step", violation: "the clock is set back by 20 ms", self: loadgen.Self{ClockStepUs: -20_000}},
+			modifyOp: func(e *loadgen.Entry) { e.Done += 4 * ms * (e.Intended / (2000 * ms)) }},
+		{name: "clock step", violation: "the clock is set back by 20 ms", processHealth: loadgen.Self{ClockStepUs: -20_000}},
 		{name: "telemetry", violation: "a node says that it dropped 3 events",
-			run: func(r *Run) { r.noteDropped([]NodeStatus{{Node: 2, dropped: 3}}) }},
-		{name: "CPU quota", violation: "a container has used up its 1.5 processors in 3 of 40 periods", run: func(r *Run) {
-			after := fakeroot.Files{
+			modifyRun: func(r *Run) { r.noteDropped([]NodeStatus{{Node: 2, dropped: 3}}) }},
+		{name: "CPU quota", violation: "a container has used up its 1.5 processors in 3 of 40 periods", modifyRun: func(r *Run) {
+			throttledCgroupFiles := fakeroot.Files{
 				"proc/self/mountinfo": "30 23 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n", "proc/self/cgroup": "0::/\n",
 				"sys/fs/cgroup/cpu.max": "150000 100000\n", "sys/fs/cgroup/cpu.stat": "nr_periods 40\nnr_throttled 3\n",
 			}
-			r.judgeLimits(hostinfo.Limits{}, hostinfo.ReadLimits(after.Root(t)))
+			r.judgeLimits(hostinfo.Limits{}, hostinfo.ReadLimits(throttledCgroupFiles.Root(t)))
 		}},
 	}
 }
 
 // findings violates the gate in a steady phase of 4 s at 1000/s, and returns the arm's findings.
-func (g validityCondition) findings() []result.Finding {
+func (condition validityCondition) findings() []result.Finding {
 	arm := experiment.NewArm(scenario.Arm{Name: "transport=tcp", Scenario: scenario.Default()})
 	c := NewClusters(&experiment.Experiment{Arms: []*experiment.Arm{arm}}, nil)
-	if g.ops == nil {
-		g.ops = func(*loadgen.Entry) {}
+	if condition.modifyOp == nil {
+		condition.modifyOp = func(*loadgen.Entry) {}
 	}
 	r := &Run{Number: 1, dropped: map[uint64]uint64{}}
-	if g.run != nil {
-		g.run(r)
+	if condition.modifyRun != nil {
+		condition.modifyRun(r)
 	}
 	r.judgeEvents()
 	c.records[arm].runs, arm.Findings = 1, r.Findings
-	c.records[arm].steady.Add(1, benchtest.Ops(0, 4000*ms, g.ops), 0, 4000*ms, &g.self)
+	c.records[arm].steady.Add(1, benchtest.Ops(0, 4000*ms, condition.modifyOp), 0, 4000*ms, &condition.processHealth)
 	c.Summarise(arm, &result.Arm{})
 	result.AttributeOverload(arm.Findings)
 	return arm.Findings
@@ -85,52 +85,52 @@ func TestEveryViolatedValidityConditionIsReported(t *testing.T) {
 	if findings := (validityCondition{}).findings(); len(findings) > 0 {
 		t.Fatalf("no condition violated: got findings %q, want none", findings)
 	}
-	for _, g := range validityConditions(t) {
-		findings := g.findings()
+	for _, condition := range validityConditions(t) {
+		findings := condition.findings()
 		if len(findings) == 0 {
-			t.Fatalf("%s: no finding", g.name)
+			t.Fatalf("%s: no finding", condition.name)
 		}
-		benchtest.Documented(t, "../../testdata/gates.txt", g.name, g.violation, findings[0].Severity,
+		benchtest.Documented(t, "../../testdata/gates.txt", condition.name, condition.violation, findings[0].Severity,
 			benchtest.Lines(findings))
 	}
 }
 
 // A throughput shortfall is an overload if the system under test causes it, and an invalid measurement otherwise.
 func TestOverloadIsDistinguishedFromFailedMeasurement(t *testing.T) {
-	lag := func(e *loadgen.Entry, by time.Duration) {
-		e.Dispatched, e.Sent, e.Done = e.Dispatched+by, e.Sent+by, e.Done+by
+	addSendLag := func(e *loadgen.Entry, delay time.Duration) {
+		e.Dispatched, e.Sent, e.Done = e.Dispatched+delay, e.Sent+delay, e.Done+delay
 	}
-	fail := func(e *loadgen.Entry, outcome loadgen.Outcome, after time.Duration) {
-		e.Outcome, e.Done, e.Deadline = outcome, e.Intended+after, e.Intended+5000*ms
+	failOp := func(e *loadgen.Entry, outcome loadgen.Outcome, latency time.Duration) {
+		e.Outcome, e.Done, e.Deadline = outcome, e.Intended+latency, e.Intended+5000*ms
 	}
 	for _, c := range []struct {
-		name string
-		ops  func(*loadgen.Entry)
-		want string
+		name     string
+		modifyOp func(*loadgen.Entry)
+		want     string
 	}{
 		{"a queue grows in the system", func(e *loadgen.Entry) { e.Done += e.Intended },
 			"rate-not-achieved/overload latency-drift/overload"},
-		{"a queue grows in the generator", func(e *loadgen.Entry) { lag(e, e.Intended) },
+		{"a queue grows in the generator", func(e *loadgen.Entry) { addSendLag(e, e.Intended) },
 			"rate-not-achieved/invalid generator-late/invalid latency-drift/invalid"},
-		{"a busy system delays the generator slightly", func(e *loadgen.Entry) { lag(e, 2*ms); e.Done += e.Intended },
+		{"a busy system delays the generator slightly", func(e *loadgen.Entry) { addSendLag(e, 2*ms); e.Done += e.Intended },
 			"rate-not-achieved/overload latency-drift/overload"},
-		{"all operations time out", func(e *loadgen.Entry) { fail(e, loadgen.Unknown, 5000*ms) },
+		{"all operations time out", func(e *loadgen.Entry) { failOp(e, loadgen.Unknown, 5000*ms) },
 			"none-acknowledged/overload"},
-		{"all operations are refused", func(e *loadgen.Entry) { fail(e, loadgen.Failed, ms) }, "none-acknowledged/invalid"},
+		{"all operations are refused", func(e *loadgen.Entry) { failOp(e, loadgen.Failed, ms) }, "none-acknowledged/invalid"},
 		{"a tenth of the operations are refused", func(e *loadgen.Entry) {
 			if e.Seq%10 == 0 {
-				fail(e, loadgen.Failed, ms)
+				failOp(e, loadgen.Failed, ms)
 			}
 		}, "not-acknowledged/invalid rate-not-achieved/invalid"},
 		{"the generator stalls and sheds overdue operations", func(e *loadgen.Entry) {
 			if e.Intended < 100*ms {
-				lag(e, 100*ms-e.Intended)
+				addSendLag(e, 100*ms-e.Intended)
 				benchtest.End(e, e.Seq%50 == 0, loadgen.Shed)
 			}
 		}, "not-acknowledged/invalid generator-late/invalid"},
 	} {
 		var got []string
-		for _, f := range (validityCondition{ops: c.ops}).findings() {
+		for _, f := range (validityCondition{modifyOp: c.modifyOp}).findings() {
 			got = append(got, fmt.Sprintf("%s/%s", f.Code, f.Severity))
 		}
 		if strings.Join(got, " ") != c.want {
@@ -140,13 +140,13 @@ func TestOverloadIsDistinguishedFromFailedMeasurement(t *testing.T) {
 }
 
 func TestFollowerOfExcludesCurrentLeader(t *testing.T) {
-	old, leader := NodeStatus{Node: 1, Leads: true, Term: 2}, NodeStatus{Node: 2, Leads: true, Term: 3}
-	third := NodeStatus{Node: 3}
+	deposedLeader, leader := NodeStatus{Node: 1, Leads: true, Term: 2}, NodeStatus{Node: 2, Leads: true, Term: 3}
+	follower := NodeStatus{Node: 3}
 	for _, c := range []struct {
 		statuses []NodeStatus
 		want     uint64
 	}{
-		{[]NodeStatus{leader, third}, 3}, {[]NodeStatus{old, leader}, 1}, {[]NodeStatus{leader}, 0}, {[]NodeStatus{third}, 0},
+		{[]NodeStatus{leader, follower}, 3}, {[]NodeStatus{deposedLeader, leader}, 1}, {[]NodeStatus{leader}, 0}, {[]NodeStatus{follower}, 0},
 	} {
 		if got, err := FollowerOf(c.statuses); got != c.want || (err != nil) != (c.want == 0) {
 			t.Errorf("FollowerOf(%+v) = %d, %v; want %d", c.statuses, got, err, c.want)

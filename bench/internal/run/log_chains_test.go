@@ -35,8 +35,8 @@ func corruptLogEntry(t *testing.T, p *processes, node uint64, n raft.Index) raft
 	if err != nil {
 		t.Fatal(err)
 	}
-	last := state.Last.Index
-	span, err := log.Read(last-n, last, 1<<20)
+	lastIndex := state.Last.Index
+	span, err := log.Read(lastIndex-n, lastIndex, 1<<20)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,14 +44,14 @@ func corruptLogEntry(t *testing.T, p *processes, node uint64, n raft.Index) raft
 	data := append([]byte{}, span.Entries[0].Data...)
 	data[len(data)-1]++
 	span.Entries[0].Data = data
-	wait, err := log.Append(nil, []raft.Span{span})
+	waitForSync, err := log.Append(nil, []raft.Span{span})
 	if err == nil {
-		err = wait()
+		err = waitForSync()
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	return last - n + 1
+	return lastIndex - n + 1
 }
 
 // corruptingCluster is a cluster that corrupts one follower's log when the state hashes are requested at the end of the
@@ -62,23 +62,23 @@ type corruptingCluster struct {
 	corruptedIndex raft.Index // index of the corrupted entry; 0 until then
 }
 
-func (f *corruptingCluster) Status(ctx context.Context, hash bool) []NodeStatus {
-	if hash && f.corruptedIndex == 0 {
-		statuses := f.processes.Status(ctx, false)
+func (c *corruptingCluster) Status(ctx context.Context, hash bool) []NodeStatus {
+	if hash && c.corruptedIndex == 0 {
+		statuses := c.processes.Status(ctx, false)
 		leader, _ := LeaderOf(statuses)
 		node := statuses[0].Node
 		if node == leader.Node {
 			node = statuses[1].Node
 		}
-		if _, _, err := f.Stop(ctx, node); err != nil {
-			f.t.Fatal(err)
+		if _, _, err := c.Stop(ctx, node); err != nil {
+			c.t.Fatal(err)
 		}
-		f.corruptedIndex = corruptLogEntry(f.t, f.processes, node, 5)
-		if err := f.Restart(ctx, node); err != nil {
-			f.t.Fatal(err)
+		c.corruptedIndex = corruptLogEntry(c.t, c.processes, node, 5)
+		if err := c.Restart(ctx, node); err != nil {
+			c.t.Fatal(err)
 		}
 	}
-	return f.processes.Status(ctx, hash)
+	return c.processes.Status(ctx, hash)
 }
 
 // idleProcedure is a procedure that does nothing after the steady phase.
@@ -103,11 +103,11 @@ func TestDivergentLogIsReportedAsSafetyViolation(t *testing.T) {
 	defer progress.Stop()
 	r := New(s, 1, clk, progress)
 	err := r.execute(t.Context(), func(ctx context.Context) (System, error) {
-		started, err := startProcesses(ctx, &experiment.Experiment{Executable: program, Clock: clk}, dir, s, 1)
+		startedSystem, err := startProcesses(ctx, &experiment.Experiment{Executable: program, Clock: clk}, dir, s, 1)
 		if err != nil {
 			return nil, err
 		}
-		nodes, _ := started.(*processes)
+		nodes, _ := startedSystem.(*processes)
 		sys = &corruptingCluster{processes: nodes, t: t}
 		return sys, nil
 	}, idleProcedure{r})

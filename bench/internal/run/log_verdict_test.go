@@ -15,34 +15,34 @@ import (
 // storedLog describes an idle node. Its log starts after the index first, and each byte of the entries field is one log
 // entry.
 type storedLog struct {
-	node, first, applied uint64
-	entries, hash        string
+	node, compactedIndex, appliedIndex uint64
+	entries, stateHash                 string
 }
 
 // storedLogs is a cluster of storedLog nodes. It supports only status and log hash chain queries.
-type storedLogs struct {
+type storedLogCluster struct {
 	System
 	nodes []storedLog
 }
 
-func (c *storedLogs) Status(context.Context, bool) []NodeStatus {
+func (c *storedLogCluster) Status(context.Context, bool) []NodeStatus {
 	statuses := make([]NodeStatus, 0, len(c.nodes))
 	for _, n := range c.nodes {
-		statuses = append(statuses, NodeStatus{Node: n.node, First: n.first, Applied: n.applied, hash: n.hash})
+		statuses = append(statuses, NodeStatus{Node: n.node, First: n.compactedIndex, Applied: n.appliedIndex, hash: n.stateHash})
 	}
 	return statuses
 }
 
-func (c *storedLogs) LogChain(_ context.Context, node, after, upto uint64) (string, error) {
+func (c *storedLogCluster) LogChain(_ context.Context, node, after, upto uint64) (string, error) {
 	n := c.nodes[slices.IndexFunc(c.nodes, func(n storedLog) bool { return n.node == node })]
-	if after < n.first || upto > n.first+uint64(len(n.entries)) || after > upto {
+	if after < n.compactedIndex || upto > n.compactedIndex+uint64(len(n.entries)) || after > upto {
 		return "", fmt.Errorf("node %d does not hold (%d, %d]", node, after, upto)
 	}
-	return n.entries[after-n.first : upto-n.first], nil // the entries themselves stand in for their hash chain
+	return n.entries[after-n.compactedIndex : upto-n.compactedIndex], nil // the entries themselves stand in for their hash chain
 }
 
 func TestSingleNodePassesLogComparison(t *testing.T) {
-	r := &Run{Number: 1, Sys: &storedLogs{nodes: []storedLog{{1, 0, 4, "abcd", "s"}}}}
+	r := &Run{Number: 1, Sys: &storedLogCluster{nodes: []storedLog{{1, 0, 4, "abcd", "s"}}}}
 	r.Scenario.Nodes = 1
 	if err := r.checkLogs(t.Context()); err != nil || r.safety.Logs != "ok" || len(r.Findings) > 0 {
 		t.Errorf("got log verdict %q, findings %q and error %v, want ok and no findings", r.safety.Logs, r.Findings, err)
@@ -53,10 +53,10 @@ func TestSingleNodePassesLogComparison(t *testing.T) {
 // reported as equal.
 func TestLogComparisonVerdicts(t *testing.T) {
 	for _, c := range []struct {
-		name    string
-		nodes   []storedLog
-		logs    string
-		message string // expected substring of the findings
+		name        string
+		nodes       []storedLog
+		wantVerdict string
+		wantMessage string // expected substring of the findings
 	}{
 		{"equal", []storedLog{{1, 0, 4, "abcd", "s"}, {2, 0, 4, "abcd", "s"}, {3, 2, 4, "cd", "s"}}, "ok",
 			"the first 2 log entries had been compacted, so the state hashes were compared"},
@@ -84,17 +84,17 @@ func TestLogComparisonVerdicts(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				r := &Run{Number: 1, Sys: &storedLogs{nodes: c.nodes}}
+				r := &Run{Number: 1, Sys: &storedLogCluster{nodes: c.nodes}}
 				r.Scenario.Nodes = 3
 				if err := r.checkLogs(t.Context()); err != nil {
 					t.Fatal(err)
 				}
 				findings := benchtest.Text(r.Findings)
-				if r.safety.Logs != c.logs || !strings.Contains(findings, c.message) {
-					t.Errorf("got verdict %q with findings %s, want %q with %s", r.safety.Logs, findings, c.logs, c.message)
+				if r.safety.Logs != c.wantVerdict || !strings.Contains(findings, c.wantMessage) {
+					t.Errorf("got verdict %q with findings %s, want %q with %s", r.safety.Logs, findings, c.wantVerdict, c.wantMessage)
 				}
-				if unsafe := benchtest.Count(r.Findings, result.SeverityUnsafe) > 0; unsafe != (c.logs == "violation") {
-					t.Errorf("got verdict %q and findings %q, want an unsafe finding only for a violation", c.logs, r.Findings)
+				if hasUnsafeFinding := benchtest.Count(r.Findings, result.SeverityUnsafe) > 0; hasUnsafeFinding != (c.wantVerdict == "violation") {
+					t.Errorf("got verdict %q and findings %q, want an unsafe finding only for a violation", c.wantVerdict, r.Findings)
 				}
 			})
 		})

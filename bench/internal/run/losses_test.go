@@ -16,8 +16,8 @@ func TestLostWritesAreGroupedByCurrentAndNextFault(t *testing.T) {
 		{At: 50 * ms, Kind: result.EventOrderStop},
 	}
 	for _, c := range []struct {
-		sent []time.Duration
-		want string
+		sendTimes []time.Duration
+		want      string
 	}{
 		{nil, ""},
 		{[]time.Duration{19 * ms}, "1 before leader-kill (by up to 1ms)"},
@@ -26,8 +26,8 @@ func TestLostWritesAreGroupedByCurrentAndNextFault(t *testing.T) {
 			"3 before leader-kill (by up to 15ms), 2 before leader-shutdown (by up to 15ms), " +
 			"1 during leader-shutdown and before the end of the run"},
 	} {
-		if got := lossesText(c.sent, actions); got != c.want {
-			t.Errorf("writes sent at %v: got %q, want %q", c.sent, got, c.want)
+		if got := lossesText(c.sendTimes, actions); got != c.want {
+			t.Errorf("writes sent at %v: got %q, want %q", c.sendTimes, got, c.want)
 		}
 	}
 	if got := lossesText([]time.Duration{ms}, nil); got != "" {
@@ -40,19 +40,19 @@ func TestLostWritesAreGroupedByCurrentAndNextFault(t *testing.T) {
 func TestWitnessListsOverlappingFaults(t *testing.T) {
 	const us = time.Microsecond
 	r := &Run{Number: 2, from: 1000 * us}
-	act := func(at time.Duration, node uint64, kind, note string) {
+	addAction := func(at time.Duration, node uint64, kind, note string) {
 		r.Actions = append(r.Actions, Action{At: r.from + at*us, Node: node, Kind: kind, Note: note})
 	}
-	act(1, 1, result.EventKill, "leader-kill") // before the first witness operation
-	act(2, 1, result.EventRestart, "")
-	act(20, 1, result.EventKill, "power-loss")
-	act(20, 2, result.EventKill, "power-loss")
-	act(25, 1, result.EventRestart, "")
-	act(25, 2, result.EventRestart, "")
-	act(30, 1, result.EventCutLinks, "leader-isolate") // never healed
-	act(31, 1, result.EventPause, "a note")
-	act(35, 1, result.EventResume, "")
-	act(60, 2, result.EventKill, "leader-kill") // after the last witness operation
+	addAction(1, 1, result.EventKill, "leader-kill") // before the first witness operation
+	addAction(2, 1, result.EventRestart, "")
+	addAction(20, 1, result.EventKill, "power-loss")
+	addAction(20, 2, result.EventKill, "power-loss")
+	addAction(25, 1, result.EventRestart, "")
+	addAction(25, 2, result.EventRestart, "")
+	addAction(30, 1, result.EventCutLinks, "leader-isolate") // never healed
+	addAction(31, 1, result.EventPause, "a note")
+	addAction(35, 1, result.EventResume, "")
+	addAction(60, 2, result.EventKill, "leader-kill") // after the last witness operation
 	got := r.locate(&result.Witness{Ops: []result.WitnessOp{{SentUs: 1010, DoneUs: 1011}, {SentUs: 1040, DoneUs: 1041}}})
 	want := &result.Witness{
 		Run: 2, Ops: []result.WitnessOp{{SentUs: 10, DoneUs: 11}, {SentUs: 40, DoneUs: 41}},

@@ -16,7 +16,7 @@ func TestLoadStepsAreSummarizedSeparately(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := newRecord(experiment.NewArm(scenario.Arm{Name: "a", Scenario: s}))
+	armRecord := newRecord(experiment.NewArm(scenario.Arm{Name: "a", Scenario: s}))
 	r := &Run{Scenario: s, Number: 2, SteadyTo: 4000 * ms}
 	r.window.SetWindow(0, 4000*ms)
 	r.Entries = benchtest.Ops(0, 4000*ms, func(e *loadgen.Entry) {
@@ -24,14 +24,14 @@ func TestLoadStepsAreSummarizedSeparately(t *testing.T) {
 			e.Done += 50 * ms
 		}
 	})
-	a.recordSteps(r)
-	if len(a.steps) != 2 || a.steps[0].Run != 2 || a.steps[1].ResponseUs.N != 3000 ||
-		*a.steps[0].ResponseUs.P50 >= 50_000 || *a.steps[1].ResponseUs.P50 < 50_000 {
-		t.Errorf("got steps %+v, want a fast step of 1000 operations and a slow step of 3000", a.steps)
+	armRecord.recordSteps(r)
+	if len(armRecord.steps) != 2 || armRecord.steps[0].Run != 2 || armRecord.steps[1].ResponseUs.N != 3000 ||
+		*armRecord.steps[0].ResponseUs.P50 >= 50_000 || *armRecord.steps[1].ResponseUs.P50 < 50_000 {
+		t.Errorf("got steps %+v, want a fast step of 1000 operations and a slow step of 3000", armRecord.steps)
 	}
-	a.steady.Add(2, r.Entries, 0, 4000*ms, nil)
-	_, notes := a.steady.Summary()
-	if text := benchtest.Text(notes); strings.Contains(text, "not steady") {
+	armRecord.steady.Add(2, r.Entries, 0, 4000*ms, nil)
+	_, findings := armRecord.steady.Summary()
+	if text := benchtest.Text(findings); strings.Contains(text, "not steady") {
 		t.Errorf("got findings %q, want no latency drift finding for a stepped load", text)
 	}
 }

@@ -12,29 +12,29 @@ import (
 )
 
 // failingTasks is a system whose maintenance tasks fail.
-type failingTasks struct {
+type failingMaintenanceSystem struct {
 	System
-	called chan struct{}
+	calls chan struct{}
 }
 
-func (s failingTasks) Maintain(context.Context, string) error {
-	s.called <- struct{}{}
+func (s failingMaintenanceSystem) Maintain(context.Context, string) error {
+	s.calls <- struct{}{}
 	return errors.New("no space")
 }
 
 func TestFailedMaintenanceIsReported(t *testing.T) {
-	for earlier, want := range map[string]result.Severity{
+	for precedingEvent, want := range map[string]result.Severity{
 		result.EventPhase: result.SeverityInvalid, result.EventKill: result.SeverityWarning,
 	} {
-		sys := failingTasks{called: make(chan struct{}, 100)}
+		sys := failingMaintenanceSystem{calls: make(chan struct{}, 100)}
 		r := New(scenario.Scenario{Load: scenario.Load{Maintenance: "compact:100ms"}}, 1, clock.New(), nil)
-		r.Sys, r.Actions = sys, []Action{{Kind: earlier}}
+		r.Sys, r.Actions = sys, []Action{{Kind: precedingEvent}}
 		stop := r.maintain(t.Context())
-		<-sys.called
+		<-sys.calls
 		stop()
 		if f := r.Findings; len(f) != 1 || f[0].Code != finding.MaintenanceFailed || f[0].Severity != want ||
 			r.Actions[1].Kind != result.EventMaintenance {
-			t.Errorf("after a %s event: got findings %+v and events %+v, want a maintenance event and severity %s", earlier, f,
+			t.Errorf("after a %s event: got findings %+v and events %+v, want a maintenance event and severity %s", precedingEvent, f,
 				r.Actions, want)
 		}
 	}

@@ -7,24 +7,24 @@ import (
 )
 
 func TestNetworkCostPerCommitNeedsTwoValidReadings(t *testing.T) {
-	before := wireReading{ok: true, commit: 100, messages: 10, socket: transport.SocketMetrics{
+	firstReading := wireReading{ok: true, commit: 100, messages: 10, socket: transport.SocketMetrics{
 		Sends: 10, Receives: 20, SendSegments: 30, SendBytes: 1000}}
-	after := wireReading{ok: true, commit: 200, messages: 410, socket: transport.SocketMetrics{
+	secondReading := wireReading{ok: true, commit: 200, messages: 410, socket: transport.SocketMetrics{
 		Sends: 210, Receives: 220, SendSegments: 330, SendBytes: 51_000}}
 	r := &Run{}
-	r.noteWire(before, after)
+	r.noteWire(firstReading, secondReading)
 	cost := r.wire.perCommit()
 	if cost == nil || cost.Commits != 100 || cost.Messages != 4 || cost.Bytes != 500 || *cost.Segments != 3 ||
 		cost.Calls != 4 {
 		t.Errorf("got %+v, want 100 commits, each with 4 messages, 500 bytes, 3 segments and 4 system calls", cost)
 	}
-	for name, pair := range map[string][2]wireReading{
-		"a node did not reply":  {before, {commit: 200, socket: after.socket}},
-		"nothing was committed": {before, {ok: true, commit: 100, socket: after.socket}},
-		"a node restarted":      {after, {ok: true, commit: 300, socket: before.socket}},
+	for name, readings := range map[string][2]wireReading{
+		"a node did not reply":  {firstReading, {commit: 200, socket: secondReading.socket}},
+		"nothing was committed": {firstReading, {ok: true, commit: 100, socket: secondReading.socket}},
+		"a node restarted":      {secondReading, {ok: true, commit: 300, socket: firstReading.socket}},
 	} {
 		r := &Run{}
-		r.noteWire(pair[0], pair[1])
+		r.noteWire(readings[0], readings[1])
 		if cost := r.wire.perCommit(); cost != nil {
 			t.Errorf("%s: got %+v, want no cost per commit", name, cost)
 		}

@@ -10,29 +10,29 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-func TestRunWithoutReadsAfterFirstFaultGetsFinding(t *testing.T) {
-	for sent, findings := range map[time.Duration]int{1: 1, 2: 0, 9: 0} {
+func TestRunWithoutReadsAfterFirstFaultIsReported(t *testing.T) {
+	for readSentAt, wantFindings := range map[time.Duration]int{1: 1, 2: 0, 9: 0} {
 		arm := &experiment.Arm{}
 		r := search{
 			Run: &run.Run{}, episodes: []episode{{name: "power-loss", from: 2, to: 3}},
 			kind: &Kind{coverage: map[*experiment.Arm][]result.FaultCoverage{arm: {{Fault: "power-loss"}}}},
 		}
-		r.Entries = []loadgen.Entry{{Kind: loadgen.Get, Outcome: loadgen.OK, Sent: sent}}
-		if r.Record(arm); len(r.Findings) != findings {
-			t.Errorf("first fault at 2 ns, only read sent at %d ns: got findings %v, want %d findings", sent, r.Findings,
-				findings)
+		r.Entries = []loadgen.Entry{{Kind: loadgen.Get, Outcome: loadgen.OK, Sent: readSentAt}}
+		if r.Record(arm); len(r.Findings) != wantFindings {
+			t.Errorf("first fault at 2 ns, only read sent at %d ns: got findings %v, want %d findings", readSentAt, r.Findings,
+				wantFindings)
 		}
 	}
 }
 
 func TestDeposedLeaderCoverageRequiresPartition(t *testing.T) {
-	for row, want := range map[result.FaultCoverage]bool{
+	for coverage, want := range map[result.FaultCoverage]bool{
 		{Fault: "leader-isolate+leader-pause", ToDeposed: 1}: true,
 		{Fault: "leader-isolate", Injected: 1}:               false,
 		{Fault: "leader-kill", ToDeposed: 1}:                 false,
 	} {
-		if got := testedDeposed(row); got != want {
-			t.Errorf("testedDeposed(%+v) = %t, want %t", row, got, want)
+		if got := testedDeposed(coverage); got != want {
+			t.Errorf("testedDeposed(%+v) = %t, want %t", coverage, got, want)
 		}
 	}
 }

@@ -20,35 +20,35 @@ type modelServer struct {
 	random *rand.Rand
 	// bug reorders the commands of the first connection. If merged is set, it reorders the interleaved commands of both
 	// connections instead. It may be nil.
-	bug    func([]*loadgen.Op)
-	merged bool
+	reorder                func([]*loadgen.Op)
+	reorderBothConnections bool
 }
 
 func (m modelServer) Pipelines(_ context.Context, a, b []*loadgen.Op) {
 	queues := [][]*loadgen.Op{slices.Clone(a), slices.Clone(b)}
-	if m.bug != nil && !m.merged {
-		m.bug(queues[0])
+	if m.reorder != nil && !m.reorderBothConnections {
+		m.reorder(queues[0])
 	}
-	var order []*loadgen.Op
-	for len(order) < len(a)+len(b) {
+	var executionOrder []*loadgen.Op
+	for len(executionOrder) < len(a)+len(b) {
 		if q := &queues[m.random.IntN(2)]; len(*q) > 0 {
-			order, *q = append(order, (*q)[0]), (*q)[1:]
+			executionOrder, *q = append(executionOrder, (*q)[0]), (*q)[1:]
 		}
 	}
-	if m.merged {
-		m.bug(order)
+	if m.reorderBothConnections {
+		m.reorder(executionOrder)
 	}
 	state := map[string][]byte{}
-	for len(order) > 0 {
-		op, roll := order[0], m.random.IntN(8)
-		switch order = order[1:]; {
+	for len(executionOrder) > 0 {
+		op, roll := executionOrder[0], m.random.IntN(8)
+		switch executionOrder = executionOrder[1:]; {
 		case op.Outcome == loadgen.Unknown: // a delayed write
 		case roll == 0:
 			op.Outcome = loadgen.Failed
 			continue
 		case roll < 3 && op.Kind.Writes():
 			if op.Outcome = loadgen.Unknown; roll == 1 {
-				order = slices.Insert(order, m.random.IntN(len(order)+1), op)
+				executionOrder = slices.Insert(executionOrder, m.random.IntN(len(executionOrder)+1), op)
 			}
 			continue
 		}
@@ -79,8 +79,8 @@ func TestPipelineCheckAcceptsOrderPreservingServer(t *testing.T) {
 func TestPipelineCheckDetectsEveryKindOfReordering(t *testing.T) {
 	moveToFront := func(kind loadgen.OpKind) func([]*loadgen.Op) {
 		return func(ops []*loadgen.Op) {
-			rest := slices.DeleteFunc(slices.Clone(ops), func(op *loadgen.Op) bool { return op.Kind == kind })
-			copy(ops[len(slices.DeleteFunc(ops, func(op *loadgen.Op) bool { return op.Kind != kind })):], rest)
+			otherOps := slices.DeleteFunc(slices.Clone(ops), func(op *loadgen.Op) bool { return op.Kind == kind })
+			copy(ops[len(slices.DeleteFunc(ops, func(op *loadgen.Op) bool { return op.Kind != kind })):], otherOps)
 		}
 	}
 	swapPairs := func(kind loadgen.OpKind) func([]*loadgen.Op) {
@@ -94,7 +94,7 @@ func TestPipelineCheckDetectsEveryKindOfReordering(t *testing.T) {
 	}
 	// Each read is moved after a following write to a different key. The history of each single key stays valid, so only a
 	// check across keys finds the anomaly.
-	lateAcrossKeys := func(ops []*loadgen.Op) {
+	delayReadsAcrossKeys := func(ops []*loadgen.Op) {
 		for i := range len(ops) - 1 {
 			if ops[i].Kind == loadgen.Get && ops[i+1].Kind == loadgen.Set && string(ops[i].Key) != string(ops[i+1].Key) {
 				ops[i], ops[i+1] = ops[i+1], ops[i]
@@ -102,11 +102,11 @@ func TestPipelineCheckDetectsEveryKindOfReordering(t *testing.T) {
 		}
 	}
 	for name, m := range map[string]modelServer{
-		"a read sees a later write":                      {bug: moveToFront(loadgen.Set), merged: true},
-		"a read sees a later write via the other client": {bug: lateAcrossKeys},
-		"a read misses an earlier write":                 {bug: moveToFront(loadgen.Get)},
-		"writes are reordered":                           {bug: swapPairs(loadgen.Set)},
-		"reads are reordered":                            {bug: swapPairs(loadgen.Get)},
+		"a read sees a later write":                      {reorder: moveToFront(loadgen.Set), reorderBothConnections: true},
+		"a read sees a later write via the other client": {reorder: delayReadsAcrossKeys},
+		"a read misses an earlier write":                 {reorder: moveToFront(loadgen.Get)},
+		"writes are reordered":                           {reorder: swapPairs(loadgen.Set)},
+		"reads are reordered":                            {reorder: swapPairs(loadgen.Get)},
 	} {
 		p := runRounds(t, m, 3000)
 		t.Logf("%s: %d rounds had a violation", name, p.wrong)
@@ -118,14 +118,14 @@ func TestPipelineCheckDetectsEveryKindOfReordering(t *testing.T) {
 }
 
 func TestPipelineCheckSkipsRoundsWithoutSuccessfulWrite(t *testing.T) {
-	refuseWrites := func(ops []*loadgen.Op) {
+	rejectWrites := func(ops []*loadgen.Op) {
 		for i, op := range ops {
 			if op.Kind.Writes() {
 				op.Outcome, ops[i] = loadgen.Failed, &loadgen.Op{}
 			}
 		}
 	}
-	if p := runRounds(t, modelServer{bug: refuseWrites, merged: true}, 10); len(p.checked) > 0 || len(p.history.Ops) > 0 {
+	if p := runRounds(t, modelServer{reorder: rejectWrites, reorderBothConnections: true}, 10); len(p.checked) > 0 || len(p.history.Ops) > 0 {
 		t.Errorf("got %d checked rounds, want none", len(p.checked))
 	}
 }

@@ -14,16 +14,16 @@ func (instantTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) { done(op) }
 func TestReadsCoverTheKeysOfAllAttempts(t *testing.T) {
 	target := wholeState{Target: instantTarget{}}
 	for _, prefix := range []string{"a", "b"} {
-		p := newAttempt(func(e *loadgen.Entry) { e.Kind, e.Key = loadgen.Set, e.Seq })
-		p.keyPrefix, target.earlier = prefix, append(target.earlier, p)
+		attempt := newAttempt(func(e *loadgen.Entry) { e.Kind, e.Key = loadgen.Set, e.Seq })
+		attempt.keyPrefix, target.earlier = prefix, append(target.earlier, attempt)
 	}
-	reads := map[byte]int{}
+	readsByPrefix := map[byte]int{}
 	for seq := uint64(2400); seq < 5600; seq++ { // this attempt averages 4000 operations, like each earlier one
 		for _, kind := range []loadgen.OpKind{loadgen.Get, loadgen.Set} {
 			originalKey := loadgen.Workload{KeyPrefix: "c"}.Key(seq)
 			target.Submit(&loadgen.Op{Seq: seq, Kind: kind, Key: []byte(originalKey)}, func(op *loadgen.Op) {
 				if key, _ := loadgen.KeyNumber(op.Key); kind == loadgen.Get && !sampled(key) && !sampled(seq) {
-					reads[op.Key[0]]++
+					readsByPrefix[op.Key[0]]++
 				} else if string(op.Key) != originalKey {
 					t.Fatalf("%v of key %s was redirected to key %s, want the key unchanged", kind, originalKey, op.Key)
 				}
@@ -31,7 +31,7 @@ func TestReadsCoverTheKeysOfAllAttempts(t *testing.T) {
 		}
 	}
 	for _, prefix := range []byte("abc") {
-		if n := reads[prefix]; n < 900 || n > 1100 {
+		if n := readsByPrefix[prefix]; n < 900 || n > 1100 {
 			t.Errorf("the keys of attempt %c got %d of about 3000 reads, want a third", prefix, n)
 		}
 	}

@@ -20,23 +20,23 @@ const ms = time.Millisecond
 
 // runSearch runs the rate search against a function that models the system. It returns the finished search and the
 // number of attempts.
-func runSearch(t *testing.T, o scenario.Saturation, system func(rate float64, attempt int) string) (*rateSearch, int) {
+func runSearch(t *testing.T, o scenario.Saturation, simulatedSystem func(rate float64, attempt int) string) (*rateSearch, int) {
 	t.Helper()
 	s := newRateSearch(&o)
-	points := 0
+	attempts := 0
 	for {
-		number, attempt, more := s.next()
-		if !more {
-			return s, points
+		rateIndex, attempt, hasNext := s.next()
+		if !hasNext {
+			return s, attempts
 		}
-		if number < 0 || number > topOf(&o) || attempt > 3 {
-			t.Fatalf("got rate index %d (maximum %d) and attempt %d (maximum 3), want both within range", number, topOf(&o),
+		if rateIndex < 0 || rateIndex > topOf(&o) || attempt > 3 {
+			t.Fatalf("got rate index %d (maximum %d) and attempt %d (maximum 3), want both within range", rateIndex, topOf(&o),
 				attempt)
 		}
-		if points++; points > 1000 {
+		if attempts++; attempts > 1000 {
 			t.Fatal("the search does not end")
 		}
-		s.learn(system(rateOf(&o, number), attempt))
+		s.learn(simulatedSystem(rateOf(&o, rateIndex), attempt))
 		if s.low >= s.high {
 			t.Fatalf("got search interval from %d to %d, want the lower end below the upper end", s.low, s.high)
 		}
@@ -52,7 +52,7 @@ func TestSearchFindsTheLimit(t *testing.T) {
 		o.From, o.Growth = scenario.Rate(10+random.Float64()*1000), 1.05+random.Float64()*3
 		o.To, o.Refine = o.From*scenario.Rate(1.01+random.Float64()*100), random.IntN(7)
 		limit := float64(o.From) * math.Pow(float64(o.To/o.From)*1.2, random.Float64()*1.1-0.05)
-		s, points := runSearch(t, o, func(rate float64, _ int) string {
+		s, attempts := runSearch(t, o, func(rate float64, _ int) string {
 			if rate <= limit {
 				return result.OutcomeHeld
 			}
@@ -60,8 +60,8 @@ func TestSearchFindsTheLimit(t *testing.T) {
 		})
 		// The search needs the ramp-up, two attempts at the rate that ends the ramp-up, and at most two attempts per
 		// bisection.
-		if pointsMax := topOf(&o)/strideOf(&o) + 4 + 2*o.Refine; points > pointsMax {
-			t.Fatalf("%+v: got %d attempts, want at most %d", o, points, pointsMax)
+		if attemptsMax := topOf(&o)/strideOf(&o) + 4 + 2*o.Refine; attempts > attemptsMax {
+			t.Fatalf("%+v: got %d attempts, want at most %d", o, attempts, attemptsMax)
 		}
 		knee, ok := s.knee()
 		switch {
@@ -83,10 +83,10 @@ func TestSearchFindsTheLimit(t *testing.T) {
 func TestSearchDecidesEachRateByMajorityOfThreeAttempts(t *testing.T) {
 	o := scenario.DefaultSaturation()
 	for name, c := range map[string]struct {
-		outcomes    []string // outcomes of the attempts at the second rate
-		held        bool
-		bound       string
-		wantedTries int
+		outcomes      []string // outcomes of the attempts at the second rate
+		wantSustained bool
+		bound         string
+		wantAttempts  int
 	}{
 		"one chance failure": {[]string{"missed", "held", "held"}, true, "", 3},
 		"one chance success": {[]string{"missed", "held", "missed"}, false, result.BoundSystem, 3},
@@ -97,21 +97,21 @@ func TestSearchDecidesEachRateByMajorityOfThreeAttempts(t *testing.T) {
 		"late, held, missed": {[]string{"invalid", "held", "missed"}, false, result.BoundGenerator, 3},
 	} {
 		s := newRateSearch(&o)
-		number, _, _ := s.next()
+		firstIndex, _, _ := s.next()
 		s.learn(result.OutcomeHeld)
-		first, _, _ := s.next()
-		if first != number+strideOf(&o) {
-			t.Fatalf("%s: got rate index %d after %d, want one ramp-up step higher", name, first, number)
+		secondIndex, _, _ := s.next()
+		if secondIndex != firstIndex+strideOf(&o) {
+			t.Fatalf("%s: got rate index %d after %d, want one ramp-up step higher", name, secondIndex, firstIndex)
 		}
 		for i, outcome := range c.outcomes {
-			if at, attempt, _ := s.next(); at != first || attempt != i+1 {
-				t.Errorf("%s: got rate index %d and attempt %d, want %d and %d", name, at, attempt, first, i+1)
+			if rateIndex, attempt, _ := s.next(); rateIndex != secondIndex || attempt != i+1 {
+				t.Errorf("%s: got rate index %d and attempt %d, want %d and %d", name, rateIndex, attempt, secondIndex, i+1)
 			}
 			s.learn(outcome)
 		}
-		if c.held != (s.low == first) || !c.held && (s.high != first || s.bound != c.bound) {
+		if c.wantSustained != (s.low == secondIndex) || !c.wantSustained && (s.high != secondIndex || s.bound != c.bound) {
 			t.Errorf("%s: got search interval %d to %d, limited by %s, after the attempts at rate index %d", name, s.low,
-				s.high, s.bound, first)
+				s.high, s.bound, secondIndex)
 		}
 	}
 }
@@ -139,8 +139,8 @@ func TestNoiseDoesNotBiasKnee(t *testing.T) {
 }
 
 // newAttempt returns one attempt of 4 s at 1000 ops/s. The function end may modify each operation.
-func newAttempt(end func(e *loadgen.Entry)) *heldPoint {
-	entries := benchtest.Ops(0, 4000*ms, end)
+func newAttempt(modifyOp func(e *loadgen.Entry)) *heldPoint {
+	entries := benchtest.Ops(0, 4000*ms, modifyOp)
 	return &heldPoint{
 		from: 0, to: 4000 * ms, entries: entries, stats: loadgen.StatsOf(entries, 0, 4000*ms),
 		phase: result.SaturationSearch, share: -1, rate: 1000,
@@ -149,10 +149,10 @@ func newAttempt(end func(e *loadgen.Entry)) *heldPoint {
 
 // An attempt that misses its rate counts against the system only if the generator was on time.
 func TestAttemptOutcomes(t *testing.T) {
-	later := func(d time.Duration) func(e *loadgen.Entry) {
+	delayReplies := func(d time.Duration) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) { e.Done += d }
 	}
-	lateBy := func(d time.Duration, everyNth uint64) func(e *loadgen.Entry) {
+	delaySends := func(d time.Duration, everyNth uint64) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) {
 			if e.Seq%everyNth == 0 {
 				e.Dispatched, e.Sent, e.Done = e.Dispatched+d, e.Sent+d, e.Done+d
@@ -160,12 +160,12 @@ func TestAttemptOutcomes(t *testing.T) {
 		}
 	}
 	for name, c := range map[string]struct {
-		end            func(e *loadgen.Entry)
-		outcome        string
-		want, unwanted string
+		modifyOp           func(e *loadgen.Entry)
+		outcome            string
+		want, unwantedText string
 	}{
 		"healthy": {func(*loadgen.Entry) {}, result.OutcomeHeld, "", ""},
-		"slow":    {later(20 * ms), result.OutcomeMissed, "p99", "generator"},
+		"slow":    {delayReplies(20 * ms), result.OutcomeMissed, "p99", "generator"},
 		"failed": {
 			func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Failed) }, result.OutcomeMissed, "1 failed", "",
 		},
@@ -174,23 +174,23 @@ func TestAttemptOutcomes(t *testing.T) {
 		"none": {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Unknown) },
 			result.OutcomeMissed, "none of 4000", ""},
 		"backlog":       {func(e *loadgen.Entry) { e.Done += e.Intended / 600 }, result.OutcomeMissed, "not steady", ""},
-		"slightly late": {lateBy(2*ms, 10), result.OutcomeHeld, "", ""},
+		"slightly late": {delaySends(2*ms, 10), result.OutcomeHeld, "", ""},
 		"too late": {
-			lateBy(15*ms, 10), result.OutcomeInvalid, "send lag", "achieved",
+			delaySends(15*ms, 10), result.OutcomeInvalid, "send lag", "achieved",
 		},
 		"overload with a comparatively small lag": {
-			func(e *loadgen.Entry) { lateBy(2*ms, 10)(e); e.Done += e.Intended / 4 },
+			func(e *loadgen.Entry) { delaySends(2*ms, 10)(e); e.Done += e.Intended / 4 },
 			result.OutcomeMissed, "achieved", "generator",
 		},
 	} {
-		p := newAttempt(c.end)
+		p := newAttempt(c.modifyOp)
 		p.judge(10*ms, 0, nil)
-		why := observe.Messages(p.why)
-		if p.outcome != c.outcome || !strings.Contains(why, c.want) || c.unwanted != "" && strings.Contains(why, c.unwanted) {
-			t.Errorf("%s: got %s because of %q, want %s because of %q", name, p.outcome, why, c.outcome, c.want)
+		messages := observe.Messages(p.why)
+		if p.outcome != c.outcome || !strings.Contains(messages, c.want) || c.unwantedText != "" && strings.Contains(messages, c.unwantedText) {
+			t.Errorf("%s: got %s because of %q, want %s because of %q", name, p.outcome, messages, c.outcome, c.want)
 		}
 	}
-	p := newAttempt(later(20 * ms))
+	p := newAttempt(delayReplies(20 * ms))
 	p.stats.Self = &loadgen.Self{ClockStepUs: 1e6}
 	if p.judge(10*ms, 0, nil); p.outcome != result.OutcomeInvalid {
 		t.Errorf("got %s after a clock step, want invalid", p.outcome)
@@ -200,20 +200,20 @@ func TestAttemptOutcomes(t *testing.T) {
 // At a fraction of the knee, a p99 above the SLO is a valid result. A late generator or an unachieved rate is invalid.
 // Only the last attempt at each fraction counts.
 func TestFractionsOfKneeMustMeetValidityConditions(t *testing.T) {
-	share := func(share float64, end func(e *loadgen.Entry)) *heldPoint {
-		p := newAttempt(end)
+	attemptAtFraction := func(share float64, modifyOp func(e *loadgen.Entry)) *heldPoint {
+		p := newAttempt(modifyOp)
 		p.phase, p.share = result.SaturationShare, share
 		p.judge(10*ms, 0, nil)
 		return p
 	}
-	late := func(e *loadgen.Entry) {
+	delaySend := func(e *loadgen.Entry) {
 		e.Dispatched, e.Sent, e.Done = e.Dispatched+2*ms, e.Sent+2*ms, e.Done+2*ms
 	}
 	findings := shareFaults(2, []*heldPoint{
-		share(0.3, late), share(0.3, func(*loadgen.Entry) {}),
-		share(0.5, func(e *loadgen.Entry) { e.Done += 20 * ms }),
-		share(0.6, late),
-		share(0.8, func(e *loadgen.Entry) { benchtest.End(e, e.Seq%50 == 0, loadgen.Shed) }),
+		attemptAtFraction(0.3, delaySend), attemptAtFraction(0.3, func(*loadgen.Entry) {}),
+		attemptAtFraction(0.5, func(e *loadgen.Entry) { e.Done += 20 * ms }),
+		attemptAtFraction(0.6, delaySend),
+		attemptAtFraction(0.8, func(e *loadgen.Entry) { benchtest.End(e, e.Seq%50 == 0, loadgen.Shed) }),
 	})
 	text := benchtest.Text(findings)
 	for _, want := range []string{
@@ -230,17 +230,17 @@ func TestFractionsOfKneeMustMeetValidityConditions(t *testing.T) {
 
 func TestBacklogCountsDueOperationsWithoutReply(t *testing.T) {
 	p := newAttempt(func(e *loadgen.Entry) { e.Done = e.Intended + 100*ms })
-	if from, to := backlogAt(p.entries, 0), backlogAt(p.entries, 4000*ms); from != 0 || to != 100 {
-		t.Errorf("got a backlog of %d at the start and %d at the end, want 0 and 100", from, to)
+	if startBacklog, endBacklog := backlogAt(p.entries, 0), backlogAt(p.entries, 4000*ms); startBacklog != 0 || endBacklog != 100 {
+		t.Errorf("got a backlog of %d at the start and %d at the end, want 0 and 100", startBacklog, endBacklog)
 	}
 }
 
 func TestSearchReportsWhyRateWasNotSustained(t *testing.T) {
 	points := []*heldPoint{
-		{number: 3, outcome: result.OutcomeInvalid, why: reasons("late")},
+		{number: 3, outcome: result.OutcomeInvalid, why: findingsWithCodes("late")},
 		{number: 3, outcome: result.OutcomeHeld},
-		{number: 3, outcome: result.OutcomeMissed, why: reasons("slow", "full")},
-		{number: 4, outcome: result.OutcomeMissed, why: reasons("another")},
+		{number: 3, outcome: result.OutcomeMissed, why: findingsWithCodes("slow", "full")},
+		{number: 4, outcome: result.OutcomeMissed, why: findingsWithCodes("another")},
 	}
 	if got := observe.Messages(whyNotHeld(points, 3, result.BoundGenerator)); got != "late" {
 		t.Errorf("got %q, want the generator's reason", got)
@@ -275,10 +275,10 @@ func TestSaturationSummary(t *testing.T) {
 			{Run: 2, KneePerS: knee(640), NextPerS: knee(800), Bound: result.BoundGenerator},
 		},
 	}
-	got, invalid := s.summary(&o)
-	if len(invalid) != 0 || got.MaxPerS != 570 || got.Knee.N != 2 || got.Knee.Low != nil || !got.LowerBound {
+	got, findings := s.summary(&o)
+	if len(findings) != 0 || got.MaxPerS != 570 || got.Knee.N != 2 || got.Knee.Low != nil || !got.LowerBound {
 		t.Errorf("got %+v and findings %q, want a knee of at least 570/s from 2 runs, without a confidence interval", got,
-			invalid)
+			findings)
 	}
 	if p := got.Points[1]; p.Missed != 2 || p.Invalid != 2 || p.Runs != 2 || p.P50Us != 210 || p.P50OverUs.N != 2 {
 		t.Errorf("got %+v, want latencies only from the two attempts whose generator was on time", p)
@@ -294,7 +294,7 @@ func TestSaturationSummary(t *testing.T) {
 }
 
 // reasons returns findings whose messages are their codes.
-func reasons(codes ...result.FindingCode) (findings []result.Finding) {
+func findingsWithCodes(codes ...result.FindingCode) (findings []result.Finding) {
 	for _, code := range codes {
 		findings = append(findings, result.NewFinding(code, 0, nil))
 	}
@@ -302,12 +302,12 @@ func reasons(codes ...result.FindingCode) (findings []result.Finding) {
 }
 
 func TestMissedFirstRateIsAnOverloadUnlessTheGeneratorWasLate(t *testing.T) {
-	for bound, want := range map[string]result.Severity{
+	for limitingCause, want := range map[string]result.Severity{
 		result.BoundSystem: result.SeverityOverload, result.BoundGenerator: result.SeverityInvalid,
 	} {
-		f := noKnee(result.SaturationRun{Run: 1, NextPerS: new(float64), Bound: bound}, nil)
-		if f.Severity != want || strings.Contains(f.Advice(), "quieter") != (bound == result.BoundGenerator) {
-			t.Errorf("search limited by %s: got severity %s and advice %q", bound, f.Severity, f.Advice())
+		f := noKnee(result.SaturationRun{Run: 1, NextPerS: new(float64), Bound: limitingCause}, nil)
+		if f.Severity != want || strings.Contains(f.Advice(), "quieter") != (limitingCause == result.BoundGenerator) {
+			t.Errorf("search limited by %s: got severity %s and advice %q", limitingCause, f.Severity, f.Advice())
 		}
 	}
 }
@@ -315,7 +315,7 @@ func TestMissedFirstRateIsAnOverloadUnlessTheGeneratorWasLate(t *testing.T) {
 func TestMissedRateOnBusyHostIsInvalid(t *testing.T) {
 	for delay, want := range map[time.Duration]string{0: result.OutcomeHeld, 20 * ms: result.OutcomeInvalid} {
 		p := newAttempt(func(e *loadgen.Entry) { e.Done += delay })
-		p.disturbed = reasons("host-busy")
+		p.disturbed = findingsWithCodes("host-busy")
 		if p.judge(10*ms, 0, nil); p.outcome != want {
 			t.Errorf("delay %v: got %s, want %s", delay, p.outcome, want)
 		}
@@ -325,7 +325,7 @@ func TestMissedRateOnBusyHostIsInvalid(t *testing.T) {
 func TestSearchIgnoresLimitedNumberOfHostDisturbedAttempts(t *testing.T) {
 	o := scenario.DefaultSaturation()
 	r := &search{Run: &run.Run{Scenario: scenario.Scenario{Saturation: &o}, Repeatable: true}}
-	disturbed := &heldPoint{outcome: result.OutcomeInvalid, disturbed: reasons("cpu-steal"), to: 5 * time.Second}
+	disturbed := &heldPoint{outcome: result.OutcomeInvalid, disturbed: findingsWithCodes("cpu-steal"), to: 5 * time.Second}
 	for _, p := range []*heldPoint{
 		{outcome: result.OutcomeMissed}, {outcome: result.OutcomeInvalid},
 		{outcome: result.OutcomeHeld, disturbed: disturbed.disturbed},
@@ -345,9 +345,9 @@ func TestSearchIgnoresLimitedNumberOfHostDisturbedAttempts(t *testing.T) {
 // the highest rate that a short attempt sustains.
 func TestStallsDoNotEndBurstRateSearch(t *testing.T) {
 	for name, c := range map[string]struct {
-		stalls         []int   // indexes of the attempts with a stall; negated if it delays all operations
-		tail, overload float64 // the rates above which p99 and p50 exceed the limit
-		want           float64
+		stalls                     []int   // indexes of the attempts with a stall; negated if it delays all operations
+		p99LimitRate, p50LimitRate float64 // the rates above which p99 and p50 exceed the limit
+		want                       float64
 	}{
 		"quiet":            {nil, 40_000, 50_000, 38_100},
 		"first rates":      {[]int{0, 1, 2}, 40_000, 50_000, 38_100},
@@ -360,14 +360,14 @@ func TestStallsDoNotEndBurstRateSearch(t *testing.T) {
 		o.SLOP99 = scenario.Duration(10 * ms)
 		r := &search{Run: &run.Run{Scenario: scenario.Scenario{Saturation: &o}}, rates: newRateSearch(&o)}
 		for i := range 15 {
-			number, attempt, more := r.rates.next()
-			if !more {
+			rateIndex, attempt, hasNext := r.rates.next()
+			if !hasNext {
 				break
 			}
-			rate := rateOf(&o, number)
+			rate := rateOf(&o, rateIndex)
 			p := newAttempt(func(e *loadgen.Entry) {
-				long := i > 0 && slices.Contains(c.stalls, -i)
-				if rate > c.overload || long || e.Seq%10 == 0 && (rate > c.tail || slices.Contains(c.stalls, i)) {
+				inLongStall := i > 0 && slices.Contains(c.stalls, -i)
+				if rate > c.p50LimitRate || inLongStall || e.Seq%10 == 0 && (rate > c.p99LimitRate || slices.Contains(c.stalls, i)) {
 					e.Done += 20 * ms
 				}
 			})

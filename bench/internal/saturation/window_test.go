@@ -16,37 +16,37 @@ import (
 func TestAttemptIsExtendedOnlyForHostInterference(t *testing.T) {
 	const s = time.Second
 	for name, c := range map[string]struct {
-		busy, slow hostwatch.Span
-		end        time.Duration
-		replace    bool
-		gap        time.Duration // slow operations are gap + 1 ms apart
+		busySpan, slowSpan   hostwatch.Span
+		wantEnd              time.Duration
+		excludesInterference bool
+		extraGap             time.Duration // slow operations are gap + 1 ms apart
 	}{
-		"quiet":           {end: 30 * s, replace: true},
-		"system stall":    {slow: hostwatch.Span{From: 5 * s, To: 7 * s}, end: 6 * s, replace: true},
+		"quiet":           {wantEnd: 30 * s, excludesInterference: true},
+		"system stall":    {slowSpan: hostwatch.Span{From: 5 * s, To: 7 * s}, wantEnd: 6 * s, excludesInterference: true},
 		"host stall":      {hostwatch.Span{From: 5 * s, To: 7 * s}, hostwatch.Span{From: 5 * s, To: 8 * s}, 35 * s, true, 0},
-		"one short stall": {slow: hostwatch.Span{From: 20 * s, To: 20*s + 250*ms}, end: 30 * s, replace: true},
-		"slow at the end": {slow: hostwatch.Span{From: 20 * s, To: 30 * s}, gap: 39 * ms, end: 29 * s, replace: true},
-		"always busy":     {busy: hostwatch.Span{To: 60 * s}, end: 30 * s},
+		"one short stall": {slowSpan: hostwatch.Span{From: 20 * s, To: 20*s + 250*ms}, wantEnd: 30 * s, excludesInterference: true},
+		"slow at the end": {slowSpan: hostwatch.Span{From: 20 * s, To: 30 * s}, extraGap: 39 * ms, wantEnd: 29 * s, excludesInterference: true},
+		"always busy":     {busySpan: hostwatch.Span{To: 60 * s}, wantEnd: 30 * s},
 	} {
 		w := &window{host: &hostwatch.Meter{}, length: 30 * s, slo: 50 * ms, slowMax: 300}
 		w.SetWindow(0, loadgen.Forever)
 		for at := time.Duration(0); at < 60*s; at += s {
 			sample := hostwatch.Sample{Span: hostwatch.Span{From: at, To: at + s}}
-			if at >= c.busy.From && at < c.busy.To {
+			if at >= c.busySpan.From && at < c.busySpan.To {
 				sample.Others = 0.5
 			}
 			w.host.Add(sample)
 		}
-		for at := c.slow.From; at < c.slow.To; at += ms + c.gap {
+		for at := c.slowSpan.From; at < c.slowSpan.To; at += ms + c.extraGap {
 			w.Record(&loadgen.Op{Intended: at, Done: at + s, Outcome: loadgen.OK})
 		}
-		now, over, replace := time.Duration(0), false, false
-		for !over {
+		now, finished, excludesInterference := time.Duration(0), false, false
+		for !finished {
 			now += s
-			over, replace = w.over(now)
+			finished, excludesInterference = w.over(now)
 		}
-		if now != c.end || replace != c.replace {
-			t.Errorf("%s: the attempt ended at %v with replace = %v, want %v and %v", name, now, replace, c.end, c.replace)
+		if now != c.wantEnd || excludesInterference != c.excludesInterference {
+			t.Errorf("%s: the attempt ended at %v with replace = %v, want %v and %v", name, now, excludesInterference, c.wantEnd, c.excludesInterference)
 		}
 	}
 	stall := []hostwatch.Span{{From: s, To: 2 * s}}
@@ -60,25 +60,25 @@ func TestAttemptIsExtendedOnlyForHostInterference(t *testing.T) {
 	}
 }
 
-// TestConfirmationLowersBurstToSustainableRate checks that long attempts (confirmations) correct the rate found by
+// TestLongAttemptsFindSustainableRate checks that long attempts (confirmations) correct the rate found by
 // short attempts (the burst rate) to one that the system sustains.
-func TestConfirmationLowersBurstToSustainableRate(t *testing.T) {
+func TestLongAttemptsFindSustainableRate(t *testing.T) {
 	o := scenario.DefaultSaturation()
-	within := func(limit, rate float64) string {
+	outcomeAtRate := func(limit, rate float64) string {
 		return map[bool]string{true: result.OutcomeHeld, false: result.OutcomeMissed}[rate <= limit]
 	}
-	for _, sustainable := range []float64{500, 1000, 5000, 13_000, 19_000, 30_000, 40_000, 70_000} {
-		s, _ := runSearch(t, o, func(rate float64, _ int) string { return within(32_000, rate) })
+	for _, sustainableRate := range []float64{500, 1000, 5000, 13_000, 19_000, 30_000, 40_000, 70_000} {
+		s, _ := runSearch(t, o, func(rate float64, _ int) string { return outcomeAtRate(32_000, rate) })
 		attempts := 1
 		s.beginConfirmation()
-		farFromLimit := func() bool { return max(rateOf(&o, s.low)/sustainable, sustainable/rateOf(&o, s.low)) > 1.5 }
-		for ; s.low >= 0 && !s.confirm(within(sustainable, rateOf(&o, s.low)), farFromLimit()); attempts++ {
+		farFromLimit := func() bool { return max(rateOf(&o, s.low)/sustainableRate, sustainableRate/rateOf(&o, s.low)) > 1.5 }
+		for ; s.low >= 0 && !s.confirm(outcomeAtRate(sustainableRate, rateOf(&o, s.low)), farFromLimit()); attempts++ {
 		}
 		knee, ok := s.knee()
-		if ok != (sustainable >= 1000) || ok && (rateOf(&o, knee) > sustainable || s.high != knee+1) ||
-			rateOf(&o, s.high) <= sustainable ||
-			attempts > 15 || sustainable == 70_000 && rateOf(&o, knee) < 45_000 {
-			t.Errorf("sustainable rate %v/s: got knee index %d and upper index %d after %d attempts", sustainable, knee, s.high,
+		if ok != (sustainableRate >= 1000) || ok && (rateOf(&o, knee) > sustainableRate || s.high != knee+1) ||
+			rateOf(&o, s.high) <= sustainableRate ||
+			attempts > 15 || sustainableRate == 70_000 && rateOf(&o, knee) < 45_000 {
+			t.Errorf("sustainable rate %v/s: got knee index %d and upper index %d after %d attempts", sustainableRate, knee, s.high,
 				attempts)
 		}
 	}

@@ -29,9 +29,9 @@ func TestDurabilityAxisReplacesLogAxis(t *testing.T) {
 // A payload axis with one size replaces all payload sizes of the scenario.
 func TestPayloadAxisReplacesScenarioPayloads(t *testing.T) {
 	s := Default()
-	closed := DefaultClosed()
-	closed.Payloads = []Size{1 << 10}
-	s.Closed = &closed
+	closedLoop := DefaultClosed()
+	closedLoop.Payloads = []Size{1 << 10}
+	s.Closed = &closedLoop
 	if err := s.Axis("payload=64B"); err != nil {
 		t.Fatal(err)
 	}

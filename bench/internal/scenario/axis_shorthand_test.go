@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// armsOf parses a scenario and returns its arms by name.
-func armsOf(t *testing.T, text string) map[string]Scenario {
+// parseArms parses a scenario and returns its arms by name.
+func parseArms(t *testing.T, text string) map[string]Scenario {
 	t.Helper()
 	arms, err := Arms(mustParse(t, text))
 	if err != nil {
@@ -24,8 +24,8 @@ func armsOf(t *testing.T, text string) map[string]Scenario {
 func TestShorthandAxesReachTheNodes(t *testing.T) {
 	const axes = "\nraft: {message_entries_max: 16, inflight_messages_max: 1}\n" +
 		"axes: {batching: [on, off], pipelining: [true, false], rtt: [0, 10ms]}"
-	for _, kind := range []string{"placement: process", "placement: netns", "placement: inproc\nclosed: {}"} {
-		arms := armsOf(t, kind+axes)
+	for _, placementText := range []string{"placement: process", "placement: netns", "placement: inproc\nclosed: {}"} {
+		arms := parseArms(t, placementText+axes)
 		for name, want := range map[string]struct {
 			entries, messages int
 			rtt               time.Duration
@@ -43,23 +43,23 @@ func TestShorthandAxesReachTheNodes(t *testing.T) {
 			}
 			rtt += s.majorityTrip()
 			if c.Raft.MessageEntriesMax != want.entries || c.Raft.InflightMessagesMax != want.messages || rtt != want.rtt {
-				t.Errorf("%q, arm %s: got Raft settings %+v and RTT %v, want %+v", kind, name, c.Raft, rtt, want)
+				t.Errorf("%q, arm %s: got Raft settings %+v and RTT %v, want %+v", placementText, name, c.Raft, rtt, want)
 			}
 			if want := s.Placement != PlacementNetns; c.EnableFaults != want {
-				t.Errorf("%q, %s: got fault injection %v, want %v in every arm", kind, name, c.EnableFaults, want)
+				t.Errorf("%q, %s: got fault injection %v, want %v in every arm", placementText, name, c.EnableFaults, want)
 			}
 		}
 	}
 }
 
 func TestRTTArmsShareTheirTimeouts(t *testing.T) {
-	arms := armsOf(t, "placement: netns\nlink: {profile: ocean}\naxes: {rtt: [0, 100ms]}")
-	near, far := arms["rtt=0"], arms["rtt=100ms"]
-	if near.Election.Min != Duration(time.Second) || near.Election != far.Election || near.Heartbeat != far.Heartbeat {
-		t.Errorf("got election timeouts %v and %v, want both equal, with a minimum of 1s", near.Election, far.Election)
+	arms := parseArms(t, "placement: netns\nlink: {profile: ocean}\naxes: {rtt: [0, 100ms]}")
+	zeroRTTArm, highRTTArm := arms["rtt=0"], arms["rtt=100ms"]
+	if zeroRTTArm.Election.Min != Duration(time.Second) || zeroRTTArm.Election != highRTTArm.Election || zeroRTTArm.Heartbeat != highRTTArm.Heartbeat {
+		t.Errorf("got election timeouts %v and %v, want both equal, with a minimum of 1s", zeroRTTArm.Election, highRTTArm.Election)
 	}
-	if near.Link.Delay != 0 {
-		t.Errorf("arm rtt=0: got link delay %v, want 0 instead of the link profile's delay", near.Link.Delay)
+	if zeroRTTArm.Link.Delay != 0 {
+		t.Errorf("arm rtt=0: got link delay %v, want 0 instead of the link profile's delay", zeroRTTArm.Link.Delay)
 	}
 }
 
@@ -96,18 +96,18 @@ func TestSLOBelowRoundTripTimeIsAcceptedWithoutRTTAxis(t *testing.T) {
 		"axes: {link.delay: [0s, 5ms]}", "link: {delay: 5ms}", // accepted because earlier releases accepted them
 		"link: {delay: 5ms}\naxes: {slo_p99: [50ms, 100ms]}", "axes: {rtt: [0, 10ms], slo_p99: [50ms, 100ms]}",
 	} {
-		armsOf(t, "saturation: {}\n"+text)
+		parseArms(t, "saturation: {}\n"+text)
 	}
 }
 
 func TestStoredShorthandAxesYieldSameArms(t *testing.T) {
 	const axes = "\naxes: {batching: [on, off], pipelining: [true, false], rtt: [0, 60ms]}"
-	for _, kind := range []string{"placement: process", "placement: netns\nlink: {profile: ocean}"} {
-		stored, err := Marshal(mustParse(t, kind+axes))
+	for _, placementText := range []string{"placement: process", "placement: netns\nlink: {profile: ocean}"} {
+		storedText, err := Marshal(mustParse(t, placementText+axes))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, want := armsOf(t, string(stored)), armsOf(t, kind+axes); !reflect.DeepEqual(got, want) {
+		if got, want := parseArms(t, string(storedText)), parseArms(t, placementText+axes); !reflect.DeepEqual(got, want) {
 			t.Errorf("got %+v, want %+v", got, want)
 		}
 	}

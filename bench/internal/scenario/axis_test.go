@@ -11,13 +11,13 @@ func TestElectionAxisSetsTimeoutsHeartbeatAndTick(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	first := arms[0].Scenario
+	firstArm := arms[0].Scenario
 	want := Election{Min: Duration(12 * time.Millisecond), Max: Duration(24 * time.Millisecond)}
-	if len(arms) != 5 || first.Election != want || first.Heartbeat != Duration(6*time.Millisecond) {
+	if len(arms) != 5 || firstArm.Election != want || firstArm.Heartbeat != Duration(6*time.Millisecond) {
 		t.Errorf("got %d arms, the first with election timeout %v and heartbeat %v; want 5 arms, 12ms to 24ms and 6ms",
-			len(arms), first.Election, first.Heartbeat)
+			len(arms), firstArm.Election, firstArm.Heartbeat)
 	}
-	options := ClusterOptions(first, t.TempDir(), "raftmark").Config
+	options := ClusterOptions(firstArm, t.TempDir(), "raftmark").Config
 	if options.TickInterval != time.Millisecond {
 		t.Errorf("tick: got %v, want 1ms", options.TickInterval)
 	}

@@ -12,19 +12,19 @@ import (
 
 // Every string key either has a choice tag, which lists its allowed values, or is known to be free text.
 func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
-	for of, free := range map[reflect.Type]string{
+	for structType, freeTextKeys := range map[reflect.Type]string{
 		reflect.TypeFor[Scenario](): "axes description kind maintenance name node system vars",
 		reflect.TypeFor[server.Config](): "admin admin_listen client client_listen cluster data_dir name path peer " +
 			"peer_listen tls_dir",
 	} {
-		if got := strings.Join(choice.Untagged(of), " "); got != free {
-			t.Errorf("%v: got these keys without a choice tag:\n%s\nwant only the free-text keys:\n%s", of, got, free)
+		if got := strings.Join(choice.Untagged(structType), " "); got != freeTextKeys {
+			t.Errorf("%v: got these keys without a choice tag:\n%s\nwant only the free-text keys:\n%s", structType, got, freeTextKeys)
 		}
 	}
 }
 
 func TestAxesAcceptAnyCase(t *testing.T) {
-	covered := map[string]bool{}
+	testedKeys := map[string]bool{}
 	for _, axis := range []string{
 		"transport=tcp,quic", "log=pebble,segments", "machine=pebble,null", "sync=fsync,none", "tracing=on,off",
 		"durability=fsync,mem", "stack=tls/cubic/rto=10ms,quic/datagrams", "schedule=const,poisson",
@@ -32,21 +32,21 @@ func TestAxesAcceptAnyCase(t *testing.T) {
 		"routing=leader,all", "system=raftmark,floor", "node.reads=index,lease",
 	} {
 		key, values, _ := strings.Cut(axis, "=")
-		covered[key] = true
-		single, _, _ := strings.Cut(values, ",")
-		for _, values := range []string{values, single} {
-			lower, upper := Default(), Default()
-			if err := lower.Axis(key + "=" + values); err != nil {
+		testedKeys[key] = true
+		firstValue, _, _ := strings.Cut(values, ",")
+		for _, values := range []string{values, firstValue} {
+			lowercaseScenario, uppercaseScenario := Default(), Default()
+			if err := lowercaseScenario.Axis(key + "=" + values); err != nil {
 				t.Fatal(err)
 			}
-			capitals := strings.ReplaceAll(strings.ToUpper(values), "1S", "1s") // units are case-sensitive
-			if err := upper.Axis(key + "=" + capitals); err != nil || !reflect.DeepEqual(upper, lower) {
-				t.Errorf("%s=%s: got scenario %+v and error %v, want %+v", key, capitals, upper, err, lower)
+			uppercaseValues := strings.ReplaceAll(strings.ToUpper(values), "1S", "1s") // units are case-sensitive
+			if err := uppercaseScenario.Axis(key + "=" + uppercaseValues); err != nil || !reflect.DeepEqual(uppercaseScenario, lowercaseScenario) {
+				t.Errorf("%s=%s: got scenario %+v and error %v, want %+v", key, uppercaseValues, uppercaseScenario, err, lowercaseScenario)
 			}
 		}
 	}
 	for key, target := range setters(&Scenario{}) {
-		if _, isText := target.(*string); isText && !covered[key] && key != "load.maintenance" {
+		if _, isText := target.(*string); isText && !testedKeys[key] && key != "load.maintenance" {
 			t.Errorf("the axis %s is missing from this test", key)
 		}
 	}
@@ -92,7 +92,7 @@ func TestNodeConfigurationAcceptsChoicesInAnyCase(t *testing.T) {
 	}
 }
 
-func TestSwitchesKeepTheirSpellingInArmNames(t *testing.T) {
+func TestBooleanValuesKeepTheirSpellingInArmNames(t *testing.T) {
 	for _, axis := range []string{
 		"batching=ON,OFF", "disconnect_hints=True,False", "node.heartbeat_datagrams=False,True",
 	} {

@@ -71,7 +71,7 @@ func builtinScenarios(t *testing.T) map[string]Scenario {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found %d scenario files with error %v, want at least one", len(files), err)
 	}
-	all := map[string]Scenario{}
+	scenarios := map[string]Scenario{}
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -81,7 +81,7 @@ func builtinScenarios(t *testing.T) map[string]Scenario {
 		if err != nil {
 			t.Fatal(err)
 		}
-		all[s.Name] = s
+		scenarios[s.Name] = s
 	}
-	return all
+	return scenarios
 }

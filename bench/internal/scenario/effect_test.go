@@ -28,35 +28,35 @@ load.preload=off,on load.maintenance=none,compact:1s`
 // until it is added to axisSamples and to these lists.
 func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 	const (
-		peers = "adaptive_timeout adaptive_window disconnect_hints inflight_bytes_max inflight_messages_max " +
+		peerAxes = "adaptive_timeout adaptive_window disconnect_hints inflight_bytes_max inflight_messages_max " +
 			"message_entries_max snapshot_inflight_bytes transport stack link.bandwidth link.delay link.loss loss " +
 			"batching pipelining rtt "
-		timeouts = "election election.max election.min heartbeat nodes "
-		node     = timeouts + "durability log machine sync sync_delay tracing message_bytes_max snapshot_log_bytes " +
+		timeoutAxes = "election election.max election.min heartbeat nodes "
+		nodeAxes    = timeoutAxes + "durability log machine sync sync_delay tracing message_bytes_max snapshot_log_bytes " +
 			"snapshot_log_entries uncommitted_entries_max "
-		process = "disk_stall_max tick node.reads "
-		clients = "key_dist keys max_inflight payload read_share schedule timeout "
-		state   = "load.preload load.maintenance "
-		steady  = peers + node + process + clients + "rate slow_follower " + state
-		inproc  = "placement: inproc\nclosed: {}\n"
+		processAxes = "disk_stall_max tick node.reads "
+		clientAxes  = "key_dist keys max_inflight payload read_share schedule timeout "
+		stateAxes   = "load.preload load.maintenance "
+		steadyAxes  = peerAxes + nodeAxes + processAxes + clientAxes + "rate slow_follower " + stateAxes
+		inproc      = "placement: inproc\nclosed: {}\n"
 	)
-	kinds := map[string]string{
-		"nodes: 3":                           steady + "congestion",
-		"nodes: 1":                           node + process + clients + state + "rate",
-		"placement: remote":                  steady + "congestion",
-		"transport: quic":                    steady + "append_streams heartbeat_datagrams",
-		"faults: [{kind: leader-kill}]":      steady + "congestion",
-		"faults: [{kind: leader-disk-slow}]": withoutKeys(steady, "durability sync sync_delay") + " congestion disk_delay",
-		"load: {key_dist: sequential}":       withoutKeys(steady, "keys load.preload") + " congestion",
-		"course: {kind: restart-time}":       steady + "congestion backlog_entries",
-		"course: {kind: members}":            withoutKeys(steady, "nodes") + " congestion backlog_entries",
-		"saturation: {}":                     withoutKeys(steady, state+"rate slow_follower") + " congestion slo_p99",
+	acceptedAxesByScenario := map[string]string{
+		"nodes: 3":                           steadyAxes + "congestion",
+		"nodes: 1":                           nodeAxes + processAxes + clientAxes + stateAxes + "rate",
+		"placement: remote":                  steadyAxes + "congestion",
+		"transport: quic":                    steadyAxes + "append_streams heartbeat_datagrams",
+		"faults: [{kind: leader-kill}]":      steadyAxes + "congestion",
+		"faults: [{kind: leader-disk-slow}]": withoutKeys(steadyAxes, "durability sync sync_delay") + " congestion disk_delay",
+		"load: {key_dist: sequential}":       withoutKeys(steadyAxes, "keys load.preload") + " congestion",
+		"course: {kind: restart-time}":       steadyAxes + "congestion backlog_entries",
+		"course: {kind: members}":            withoutKeys(steadyAxes, "nodes") + " congestion backlog_entries",
+		"saturation: {}":                     withoutKeys(steadyAxes, stateAxes+"rate slow_follower") + " congestion slo_p99",
 		"exchange: {}":                       "transport stack congestion payload",
-		"placement: service":                 clients + state + "rate routing",
-		inproc:                               peers + node + "batch payload system",
+		"placement: service":                 clientAxes + stateAxes + "rate routing",
+		inproc:                               peerAxes + nodeAxes + "batch payload system",
 		inproc + "system: floor":             "nodes batch payload system",
-		inproc + "stops: {trials: 1, rate: 100, settle: 1s}": peers + node + "batch payload system max_inflight",
-		"placement: netns\nlink: {delay: 1ms, loss: 1%, bandwidth: 10MB/s}": steady +
+		inproc + "stops: {trials: 1, rate: 100, settle: 1s}": peerAxes + nodeAxes + "batch payload system max_inflight",
+		"placement: netns\nlink: {delay: 1ms, loss: 1%, bandwidth: 10MB/s}": steadyAxes +
 			" congestion retransmit_min link.burst link.jitter link.profile link.queue link.reorder",
 	}
 	samples := strings.Fields(axisSamples)
@@ -65,19 +65,19 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 			t.Errorf("the axis %s is missing from axisSamples", key)
 		}
 	}
-	for text, accepted := range kinds {
-		kind, err := Parse("kind", []byte(text))
+	for text, acceptedAxes := range acceptedAxesByScenario {
+		baseScenario, err := Parse("kind", []byte(text))
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, sample := range samples {
-			s := kind.Clone()
+			s := baseScenario.Clone()
 			if err := s.Axis(sample); err != nil {
 				t.Fatal(err)
 			}
 			key, _, _ := strings.Cut(sample, "=")
 			_, err := Arms(s)
-			if want := slices.Contains(strings.Fields(accepted), key); want != (err == nil) {
+			if want := slices.Contains(strings.Fields(acceptedAxes), key); want != (err == nil) {
 				t.Errorf("scenario %q with axis %s: got error %v, want accepted = %v", text, sample, err, want)
 			}
 		}
@@ -85,9 +85,9 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 }
 
 // withoutKeys returns the space-separated keys of all that are not in some.
-func withoutKeys(all, some string) string {
-	return strings.Join(slices.DeleteFunc(strings.Fields(all), func(key string) bool {
-		return slices.Contains(strings.Fields(some), key)
+func withoutKeys(keys, excludedKeys string) string {
+	return strings.Join(slices.DeleteFunc(strings.Fields(keys), func(key string) bool {
+		return slices.Contains(strings.Fields(excludedKeys), key)
 	}), " ")
 }
 
@@ -141,9 +141,9 @@ func TestIneffectiveKeyMessagesExplainAndSuggestAlternative(t *testing.T) {
 		if err != nil {
 			notes = []string{err.Error()}
 		}
-		compares := strings.Contains(text, "axes") && !strings.Contains(text, "[64]")
+		comparesArms := strings.Contains(text, "axes") && !strings.Contains(text, "[64]")
 		if got := strings.Join(notes, "\n"); (want == "") != (got == "") || !strings.Contains(got, want) ||
-			(err != nil) != (compares && want != "") {
+			(err != nil) != (comparesArms && want != "") {
 			t.Errorf("scenario %q: got messages %q and error %v, want a message with %q", text, got, err, want)
 		}
 	}
@@ -153,13 +153,13 @@ func TestEffectRulesReferToExistingKeys(t *testing.T) {
 	s := Default()
 	s.Closed, s.Open, s.Stops, s.Course = &Closed{}, &Open{}, &Stops{}, &Course{}
 	s.Exchange, s.Saturation, s.Node = &Exchange{}, &Saturation{}, map[string]string{"reads": "log"}
-	known := append(AxisKeys(), "trials")
+	knownKeys := append(AxisKeys(), "trials")
 	for key := range valuesOf(s) {
-		known = append(known, key)
+		knownKeys = append(knownKeys, key)
 	}
 	for _, rule := range s.effectRules() {
 		for _, name := range strings.Fields(strings.ReplaceAll(rule.keys, ">", " ")) {
-			if !slices.ContainsFunc(known, func(key string) bool { return within(key, name) }) {
+			if !slices.ContainsFunc(knownKeys, func(key string) bool { return within(key, name) }) {
 				t.Errorf("the rule %q names %s, which is not a key", rule.why, name)
 			}
 		}
@@ -167,7 +167,7 @@ func TestEffectRulesReferToExistingKeys(t *testing.T) {
 }
 
 func TestPublishedScenariosAreValid(t *testing.T) {
-	found := 0
+	scenarioCount := 0
 	err := filepath.WalkDir("../../../docs", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || filepath.Base(path) != "scenario.yaml" {
 			return err
@@ -180,7 +180,7 @@ func TestPublishedScenariosAreValid(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		found++
+		scenarioCount++
 		arms, err := Arms(s, s.Axes["system"]...) // raftmark-peers has more systems
 		if err != nil {
 			t.Errorf("%s: %v", path, err)
@@ -189,7 +189,7 @@ func TestPublishedScenariosAreValid(t *testing.T) {
 		}
 		return nil
 	})
-	if err != nil || found == 0 {
-		t.Fatalf("found %d published scenarios with error %v, want at least one", found, err)
+	if err != nil || scenarioCount == 0 {
+		t.Fatalf("found %d published scenarios with error %v, want at least one", scenarioCount, err)
 	}
 }

@@ -8,14 +8,14 @@ import (
 )
 
 func TestMinimumLatencyUsesArmTransport(t *testing.T) {
-	q := func(p50 float64) result.Quantiles { return result.Quantiles{N: 1000, P50: &p50} }
+	withMedian := func(p50 float64) result.Quantiles { return result.Quantiles{N: 1000, P50: &p50} }
 	c := result.Calibration{
-		FsyncUs: q(1000), RTTUs: q(10), Transports: []result.TransportRTT{
-			{Name: "tcp", PayloadBytes: 128, RTTUs: q(50)}, {Name: "quic", PayloadBytes: 128, RTTUs: q(100)},
-			{Name: "tcp", PayloadBytes: 128, Link: "delay 5ms", RTTUs: q(10_050)}, {Name: "tls", PayloadBytes: 128},
+		FsyncUs: withMedian(1000), RTTUs: withMedian(10), Transports: []result.TransportRTT{
+			{Name: "tcp", PayloadBytes: 128, RTTUs: withMedian(50)}, {Name: "quic", PayloadBytes: 128, RTTUs: withMedian(100)},
+			{Name: "tcp", PayloadBytes: 128, Link: "delay 5ms", RTTUs: withMedian(10_050)}, {Name: "tls", PayloadBytes: 128},
 		},
 	}
-	base := Scenario{System: SystemRaftmark, Nodes: 3, Transport: "tcp", Load: Load{Payload: 128}}
+	baseScenario := Scenario{System: SystemRaftmark, Nodes: 3, Transport: "tcp", Load: Load{Payload: 128}}
 	for _, test := range []struct {
 		name   string
 		change func(*Scenario)
@@ -35,19 +35,19 @@ func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 		{"another system", func(s *Scenario) { s.System, s.Closed = SystemFloor, &Closed{Payload: 128} }, 0},
 		{"transport benchmark", func(s *Scenario) { s.Exchange = &Exchange{} }, 0},
 	} {
-		s := base
+		s := baseScenario
 		test.change(&s)
 		got := FloorUs(s, &c)
 		if (got == nil) != (test.want == 0) || got != nil && *got != test.want {
 			t.Errorf("%s: got an estimated minimum latency of %v µs, want %v", test.name, valueOrNil(got), test.want)
 		}
 	}
-	for _, missing := range []result.Calibration{
+	for _, incompleteCalibration := range []result.Calibration{
 		{RTTUs: c.RTTUs, Transports: c.Transports}, {FsyncUs: c.FsyncUs, Transports: c.Transports},
 		{FsyncUs: c.FsyncUs, RTTUs: c.RTTUs},
 	} {
-		if got := FloorUs(base, &missing); got != nil {
-			t.Errorf("incomplete calibration %+v: got a minimum latency of %v, want no estimate", missing, *got)
+		if got := FloorUs(baseScenario, &incompleteCalibration); got != nil {
+			t.Errorf("incomplete calibration %+v: got a minimum latency of %v, want no estimate", incompleteCalibration, *got)
 		}
 	}
 }

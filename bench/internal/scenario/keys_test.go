@@ -24,11 +24,11 @@ func defaultsOfAllKeys() map[string]any {
 	addValues(values, "faults", reflect.ValueOf(FaultPlan{Trials: 1}))
 	addValues(values, "links", reflect.ValueOf(PairLink{}))
 	for _, key := range slices.Collect(maps.Keys(values)) {
-		section, rest, _ := strings.Cut(key, ".")
+		section, subkey, _ := strings.Cut(key, ".")
 		if i := strings.LastIndexByte(key, '.'); i > 0 {
 			values[key[:i]] = nil
 		}
-		if _, isLinkKey := values["link."+rest]; isLinkKey && (section == "links" || section == "client_link") {
+		if _, isLinkKey := values["link."+subkey]; isLinkKey && (section == "links" || section == "client_link") {
 			delete(values, key)
 		}
 	}

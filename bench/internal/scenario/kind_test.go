@@ -6,7 +6,7 @@ import (
 )
 
 // A program may change a scenario after parsing it, so the kind and the placement must follow the fields.
-func TestKindAndPlacementFollowTheFields(t *testing.T) {
+func TestKindAndPlacementAreDerivedFromCurrentFields(t *testing.T) {
 	s, err := Parse("f", []byte("saturation: {}"))
 	if err != nil {
 		t.Fatal(err)
@@ -25,7 +25,7 @@ func TestKindAndPlacementFollowTheFields(t *testing.T) {
 	}
 }
 
-func TestEveryKindIsComplete(t *testing.T) {
+func TestEveryScenarioKindDefinesRequiredFields(t *testing.T) {
 	for _, kind := range sectionKinds() {
 		parsed, err := decodeScenario([]byte(kind.Section + ": {}"))
 		if err != nil {
@@ -42,8 +42,8 @@ func TestEveryKindIsComplete(t *testing.T) {
 		if kind.validate == nil || kind.planned(s) <= 0 || len(kind.ignores(s)) == 0 {
 			t.Errorf("%s lacks its validation, duration estimate or ignored keys", kind.Section)
 		}
-		_, known := valuesOf(s)[kind.payloadKey]
-		if has := kind.payloadKey != ""; known != has || (kind.copyPayload != nil) != has {
+		_, keyExists := valuesOf(s)[kind.payloadKey]
+		if hasPayloadKey := kind.payloadKey != ""; keyExists != hasPayloadKey || (kind.copyPayload != nil) != hasPayloadKey {
 			t.Errorf("%s: the payload key %q must exist and have a copyPayload function, or both must be unset", kind.Section,
 				kind.payloadKey)
 		}

@@ -40,16 +40,16 @@ func TestLinkConditions(t *testing.T) {
 	if err != nil || reparsed.Link != s.Link {
 		t.Errorf("got link %+v and error %v, want the original link after parsing\n%s", reparsed.Link, err, text)
 	}
-	for _, bad := range []string{
+	for _, invalidAxis := range []string{
 		"link.delay=100ms", "link.jitter=6ms", "link.loss=0.9", "link.bandwidth=1kB/s", "transport=mem",
 	} {
-		broken := s.Clone()
-		err := broken.Axis(bad)
+		invalidScenario := s.Clone()
+		err := invalidScenario.Axis(invalidAxis)
 		if err == nil {
-			err = broken.Validate()
+			err = invalidScenario.Validate()
 		}
 		if err == nil {
-			t.Errorf("%s was accepted", bad)
+			t.Errorf("%s was accepted", invalidAxis)
 		}
 	}
 }

@@ -10,9 +10,9 @@ import (
 // The load settings of a scenario are converted to a valid schedule for the load generator.
 func TestStepsAndRampsReachTheGenerator(t *testing.T) {
 	for name, c := range map[string]struct {
-		text       string
-		operations float64 // expected total, including a warm-up of 1 s
-		want       loadgen.Options
+		text           string
+		wantOperations float64 // expected total, including a warm-up of 1 s
+		want           loadgen.Options
 	}{
 		"step": {
 			"name: x\nwarmup: 1s\nsteady: 3s\nload:\n  schedule: step\n  steps: 100/s:1s,300/s:2s\n", 800,
@@ -36,8 +36,8 @@ func TestStepsAndRampsReachTheGenerator(t *testing.T) {
 		if err := got.WithDefaults().Validate(); err != nil {
 			t.Errorf("%s: the generator rejects the options: %v", name, err)
 		}
-		if n := s.Load.operations(time.Duration(s.Warmup), time.Duration(s.Steady)); n != c.operations {
-			t.Errorf("%s: got %v operations, want %v", name, n, c.operations)
+		if n := s.Load.operations(time.Duration(s.Warmup), time.Duration(s.Steady)); n != c.wantOperations {
+			t.Errorf("%s: got %v operations, want %v", name, n, c.wantOperations)
 		}
 	}
 }

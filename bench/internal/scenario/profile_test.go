@@ -26,8 +26,8 @@ func TestEachLinkProfileYieldsValidLabPlan(t *testing.T) {
 			t.Errorf("%s: %v", p.Name, err)
 		}
 		want := p.Link.wire().WithDefaults()
-		if nodes, clients := plan.Between(1, 2), plan.Between(netlab.ClientHost, 1); nodes != want || clients != want {
-			t.Errorf("%s: got node link %+v and client link %+v, want %+v for both", p.Name, nodes, clients, want)
+		if nodeLink, clientLink := plan.Between(1, 2), plan.Between(netlab.ClientHost, 1); nodeLink != want || clientLink != want {
+			t.Errorf("%s: got node link %+v and client link %+v, want %+v for both", p.Name, nodeLink, clientLink, want)
 		}
 		if electionMin := max(150*time.Millisecond, 20*want.Delay); armScenario.Election.Min != Duration(electionMin) {
 			t.Errorf("%s: election.min is %v, want %v", p.Name, armScenario.Election.Min, electionMin)
@@ -46,24 +46,24 @@ func TestEachLinkProfileYieldsValidLabPlan(t *testing.T) {
 // Every value of a profile cites a source or is marked as assumed.
 func TestProfilesHaveSources(t *testing.T) {
 	for _, p := range LinkProfiles() {
-		var sourced []string
+		var keysWithSource []string
 		for _, source := range p.Sources {
-			sourced = append(sourced, strings.Split(source.Values, ", ")...)
+			keysWithSource = append(keysWithSource, strings.Split(source.Values, ", ")...)
 			if !strings.Contains(source.Says, "](https://") && !strings.HasPrefix(source.Says, "assumed") &&
 				!strings.HasPrefix(source.Says, "as ") {
 				t.Errorf("%s: %s: %q names no source", p.Name, source.Values, source.Says)
 			}
 		}
-		var values []string
+		var keysWithValue []string
 		for _, v := range p.Link.values() {
 			if !v.value.IsZero() {
-				values = append(values, v.key)
+				keysWithValue = append(keysWithValue, v.key)
 			}
 		}
-		slices.Sort(sourced)
-		slices.Sort(values)
-		if !reflect.DeepEqual(sourced, values) {
-			t.Errorf("%s: got sources for the keys %v, want sources for %v", p.Name, sourced, values)
+		slices.Sort(keysWithSource)
+		slices.Sort(keysWithValue)
+		if !reflect.DeepEqual(keysWithSource, keysWithValue) {
+			t.Errorf("%s: got sources for the keys %v, want sources for %v", p.Name, keysWithSource, keysWithValue)
 		}
 	}
 }

@@ -13,11 +13,11 @@ func FuzzScenario(f *testing.F) {
 	if err != nil || len(files) == 0 {
 		f.Fatalf("found %d scenario files with error %v, want at least one", len(files), err)
 	}
-	bad, err := filepath.Glob(filepath.Join("testdata", "bad", "*.yaml"))
+	invalidFiles, err := filepath.Glob(filepath.Join("testdata", "bad", "*.yaml"))
 	if err != nil {
 		f.Fatal(err)
 	}
-	for _, name := range append(files, bad...) {
+	for _, name := range append(files, invalidFiles...) {
 		text, err := os.ReadFile(name)
 		if err != nil {
 			f.Fatal(err)

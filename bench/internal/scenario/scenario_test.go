@@ -24,7 +24,7 @@ func TestAbsentFieldsAreDefaults(t *testing.T) {
 	}
 }
 
-func TestScenarioOfVersionOneKeepsTheDefaults(t *testing.T) {
+func TestExplicitVersionOneKeepsDefaults(t *testing.T) {
 	got, err := Parse("x", []byte("version: 1\nnodes: 5\n"))
 	want := Default()
 	want.Nodes = 5
@@ -158,8 +158,8 @@ func TestDurabilityAxis(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, arm := range arms {
-		if class := string(DurabilityOf(arm.Scenario)); "durability="+class != arm.Name {
-			t.Errorf("arm %s has durability %s, want the one in its name", arm.Name, class)
+		if durability := string(DurabilityOf(arm.Scenario)); "durability="+durability != arm.Name {
+			t.Errorf("arm %s has durability %s, want the one in its name", arm.Name, durability)
 		}
 	}
 	if err := s.Axis("durability=fsync,paper"); err == nil || !strings.Contains(err.Error(), "fsync, none or mem") {

@@ -2,7 +2,7 @@ package scenario
 
 import "testing"
 
-func TestArmNamesHaveNoSecret(t *testing.T) {
+func TestSecretsAreRedactedInArmNames(t *testing.T) {
 	arms, err := expand(Scenario{Axes: map[string][]string{"vars.db_password": {"one", "two"}}})
 	if err != nil {
 		t.Fatal(err)

@@ -12,14 +12,14 @@ func TestServiceScenarioOmitsNodeSettings(t *testing.T) {
 	s.Name, s.Description, s.Transport, s.Heartbeat = "mine", "Three processes.", "quic", Duration(20*time.Millisecond)
 	s.Faults = []FaultPlan{{Kind: "leader-kill", Trials: 3}}
 	s.Axes = map[string][]string{"transport": {"tcp", "quic"}, "rate": {"100/s", "200/s"}}
-	adapted := OnService(s, 5)
-	text, err := Marshal(adapted)
+	serviceScenario := OnService(s, 5)
+	text, err := Marshal(serviceScenario)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, removed := range []string{"transport", "heartbeat", "election", "log:", "Three processes"} {
-		if strings.Contains(string(text), removed) {
-			t.Errorf("the stored scenario contains %s, want it removed:\n%s", removed, text)
+	for _, removedText := range []string{"transport", "heartbeat", "election", "log:", "Three processes"} {
+		if strings.Contains(string(text), removedText) {
+			t.Errorf("the stored scenario contains %s, want it removed:\n%s", removedText, text)
 		}
 	}
 	reparsed, err := Parse("service.yaml", text)
@@ -33,9 +33,9 @@ func TestServiceScenarioOmitsNodeSettings(t *testing.T) {
 	if err != nil || len(arms) != 2 || arms[0].Name != "rate=100/s" || arms[0].Scenario.Nodes != 5 {
 		t.Errorf("got arms %+v and error %v, want two arms of five servers", arms, err)
 	}
-	if DurabilityOf(adapted) != "" || FaultWithin(adapted) != time.Second {
-		t.Errorf("got durability %q and FaultWithin = %v, want no durability and 1s", DurabilityOf(adapted),
-			FaultWithin(adapted))
+	if DurabilityOf(serviceScenario) != "" || FaultWithin(serviceScenario) != time.Second {
+		t.Errorf("got durability %q and FaultWithin = %v, want no durability and 1s", DurabilityOf(serviceScenario),
+			FaultWithin(serviceScenario))
 	}
 }
 

@@ -34,11 +34,11 @@ func TestSyncDelayDelaysCommits(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	begun := time.Now()
+	start := time.Now()
 	if _, err := leader.Replica().ProposeWait(t.Context(), []byte("a command")); err != nil {
 		t.Fatal(err)
 	}
-	if took := time.Since(begun); took < 20*time.Millisecond {
-		t.Errorf("a commit took %v, want 20ms or more", took)
+	if commitLatency := time.Since(start); commitLatency < 20*time.Millisecond {
+		t.Errorf("a commit took %v, want 20ms or more", commitLatency)
 	}
 }

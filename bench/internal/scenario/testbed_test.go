@@ -14,16 +14,16 @@ func TestTestbedScenarioDropsRaftmarkNodeSettings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	adapted, dropped := OnTestbed(s, "etcd")
-	if want := []string{"heartbeat", "axes.transport"}; !slices.Equal(dropped, want) {
-		t.Errorf("got dropped keys %v, want %v", dropped, want)
+	testbedScenario, droppedKeys := OnTestbed(s, "etcd")
+	if want := []string{"heartbeat", "axes.transport"}; !slices.Equal(droppedKeys, want) {
+		t.Errorf("got dropped keys %v, want %v", droppedKeys, want)
 	}
 	for _, axis := range []string{"heartbeat=10,100", "rtt=0,400ms", "vars.rate=7"} {
-		if err := adapted.Axis(axis); err != nil {
+		if err := testbedScenario.Axis(axis); err != nil {
 			t.Fatal(err)
 		}
 	}
-	text, err := Marshal(adapted)
+	text, err := Marshal(testbedScenario)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,12 +40,12 @@ func TestTestbedScenarioDropsRaftmarkNodeSettings(t *testing.T) {
 	if err != nil || len(arms) != 8 || !InLab(reparsed) {
 		t.Fatalf("got %d arms, error %v and InLab = %v, want 8 arms in the network lab", len(arms), err, InLab(reparsed))
 	}
-	last := arms[7].Scenario
-	if arms[7].Name != "heartbeat=100,nodes=5,rtt=400ms" || last.System != "etcd" || last.Vars["heartbeat"] != "100" ||
-		last.Vars["rate"] != "7" || last.Heartbeat != Default().Heartbeat || last.Load.Rate != s.Load.Rate {
-		t.Errorf("got arm %s: %+v; want heartbeat and rate as variables of the etcd system file only", arms[7].Name, last)
+	lastArm := arms[7].Scenario
+	if arms[7].Name != "heartbeat=100,nodes=5,rtt=400ms" || lastArm.System != "etcd" || lastArm.Vars["heartbeat"] != "100" ||
+		lastArm.Vars["rate"] != "7" || lastArm.Heartbeat != Default().Heartbeat || lastArm.Load.Rate != s.Load.Rate {
+		t.Errorf("got arm %s: %+v; want heartbeat and rate as variables of the etcd system file only", arms[7].Name, lastArm)
 	}
-	if DurabilityOf(last) != "" || NeedsFaultPorts(last) || last.hasFloor() {
+	if DurabilityOf(lastArm) != "" || NeedsFaultPorts(lastArm) || lastArm.hasFloor() {
 		t.Error("the arm has a durability, fault injection or a latency estimate, which only raftmark nodes have")
 	}
 }

@@ -25,11 +25,11 @@ func TestTuningReachesTheNodes(t *testing.T) {
 	if reparsed, err := Parse("again", text); err != nil || reparsed.Tuning != s.Tuning {
 		t.Errorf("got tuning %+v and error %v, want the original tuning after parsing\n%s", reparsed.Tuning, err, text)
 	}
-	tcp := Default()
-	if err := tcp.Axis("congestion=reno,cubic"); err != nil {
+	tcpScenario := Default()
+	if err := tcpScenario.Axis("congestion=reno,cubic"); err != nil {
 		t.Fatal(err)
 	}
-	arms, err := Arms(tcp)
+	arms, err := Arms(tcpScenario)
 	if err != nil || len(arms) != 2 || ClusterOptions(arms[0].Scenario, "", "").Config.Congestion != "reno" {
 		t.Errorf("got arms %+v and error %v, want two arms, the first with congestion control reno", arms, err)
 	}

@@ -26,7 +26,7 @@ func TestCommandQuotesSubstitutedValues(t *testing.T) {
 }
 
 // A value without special characters can also appear inside the quotes of a remote command.
-func TestCommandWithinQuotes(t *testing.T) {
+func TestCommandSubstitutesPlainValuesInsideQuotes(t *testing.T) {
 	command, _ := Command(`ssh {host} 'kill $(cat /run/{port}.pid)' # "{address}"`, "10.0.0.1:6379", 1)
 	if want := `ssh 10.0.0.1 'kill $(cat /run/6379.pid)' # "10.0.0.1:6379"`; command != want {
 		t.Errorf("got %s, want %s", command, want)
@@ -35,13 +35,13 @@ func TestCommandWithinQuotes(t *testing.T) {
 
 // A command returns when its shell exits, even if a server that it started keeps its output open.
 func TestCommandReturnsWhileBackgroundServerRuns(t *testing.T) {
-	began := time.Now()
-	out, err := runCommand(t.Context(), redact.New(), "sleep 60 & echo $!", nil)
-	if took := time.Since(began); err != nil || took > 30*time.Second {
-		t.Errorf("got error %v after %v, want an immediate return", err, took)
+	start := time.Now()
+	pid, err := runCommand(t.Context(), redact.New(), "sleep 60 & echo $!", nil)
+	if elapsed := time.Since(start); err != nil || elapsed > 30*time.Second {
+		t.Errorf("got error %v after %v, want an immediate return", err, elapsed)
 	}
-	if killOutput, err := exec.Command("kill", "-9", out).CombinedOutput(); err != nil {
-		t.Errorf("the background process %q is not running: kill returned %v: %s", out, err, killOutput)
+	if killOutput, err := exec.Command("kill", "-9", pid).CombinedOutput(); err != nil {
+		t.Errorf("the background process %q is not running: kill returned %v: %s", pid, err, killOutput)
 	}
 }
 

@@ -18,13 +18,13 @@ import (
 
 // Replies to ROLE.
 const (
-	master  = "*3\r\n$6\r\nmaster\r\n:7\r\n*0\r\n"
-	replica = "*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$9\r\nconnected\r\n:7\r\n"
-	syncing = "*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$4\r\nsync\r\n:0\r\n"
+	masterReply  = "*3\r\n$6\r\nmaster\r\n:7\r\n*0\r\n"
+	replicaReply = "*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$9\r\nconnected\r\n:7\r\n"
+	syncingReply = "*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$4\r\nsync\r\n:0\r\n"
 )
 
 // startRoleServers starts one server per ROLE reply. The test can change the replies through the returned values.
-func startRoleServers(t *testing.T, replies ...string) (o Options, all []*atomic.Value) {
+func startRoleServers(t *testing.T, replies ...string) (o Options, roleReplies []*atomic.Value) {
 	t.Helper()
 	for _, reply := range replies {
 		server, err := resptest.Start()
@@ -40,42 +40,42 @@ func startRoleServers(t *testing.T, replies ...string) (o Options, all []*atomic
 			}
 			return nil
 		})
-		o.Targets, all = append(o.Targets, server.Addr()), append(all, roleReply)
+		o.Targets, roleReplies = append(o.Targets, server.Addr()), append(roleReplies, roleReply)
 	}
-	return o, all
+	return o, roleReplies
 }
 
 // describeRoles lists the nodes that Look reports, with the leader's term, such as "1, 2 leads in 1, 3".
 func describeRoles(t *testing.T, s *Servers) string {
 	t.Helper()
-	var all []string
-	for _, seen := range s.Look(t.Context()) {
-		text := fmt.Sprintf("%d", seen.Node)
-		if seen.Leads {
-			text += fmt.Sprintf(" leads in %d", seen.Term)
+	var descriptions []string
+	for _, status := range s.Look(t.Context()) {
+		text := fmt.Sprintf("%d", status.Node)
+		if status.Leads {
+			text += fmt.Sprintf(" leads in %d", status.Term)
 		}
-		all = append(all, text)
+		descriptions = append(descriptions, text)
 	}
-	return strings.Join(all, ", ")
+	return strings.Join(descriptions, ", ")
 }
 
 // A restarted leader that does not know its successor yet counts as neither leader nor follower.
-func TestLookTracksFailover(t *testing.T) {
-	o, roleReply := startRoleServers(t, replica, master, replica)
+func TestReportedRolesTrackFailover(t *testing.T) {
+	o, roleReplies := startRoleServers(t, replicaReply, masterReply, replicaReply)
 	s, err := Open(t.Context(), o)
 	if err != nil || !s.Found()[1].Leads || s.Found()[0].Leads {
 		t.Fatalf("got error %+v, want success with node 2 as the leader", err)
 	}
 	defer s.Close()
 	for _, step := range []struct{ node1Reply, node2Reply, want string }{
-		{replica, master, "1, 2 leads in 1, 3"},
-		{replica, syncing, ""}, // no leader, so the followers are not checked
-		{master, syncing, "1 leads in 2, 3"},
-		{master, master, "1 leads in 2, 3"},
-		{master, replica, "1 leads in 2, 2, 3"},
+		{replicaReply, masterReply, "1, 2 leads in 1, 3"},
+		{replicaReply, syncingReply, ""}, // no leader, so the followers are not checked
+		{masterReply, syncingReply, "1 leads in 2, 3"},
+		{masterReply, masterReply, "1 leads in 2, 3"},
+		{masterReply, replicaReply, "1 leads in 2, 2, 3"},
 	} {
-		roleReply[0].Store(step.node1Reply)
-		roleReply[1].Store(step.node2Reply)
+		roleReplies[0].Store(step.node1Reply)
+		roleReplies[1].Store(step.node2Reply)
 		if got := describeRoles(t, s); got != step.want && step.want != "" || step.want == "" &&
 			strings.Contains(got, "leads") {
 			t.Errorf("got %q, want %q", got, step.want)
@@ -86,9 +86,9 @@ func TestLookTracksFailover(t *testing.T) {
 // Open rejects an unusable deployment before any load or fault.
 func TestOpenRejectsUnusableServers(t *testing.T) {
 	for want, replies := range map[string][]string{
-		"all report that they are the leader":                      {master, master},
-		"no server reports that it is the leader":                  {replica, replica},
-		"it is a Redis Sentinel: want the servers that it watches": {master, "*2\r\n$8\r\nsentinel\r\n*0\r\n"},
+		"all report that they are the leader":                      {masterReply, masterReply},
+		"no server reports that it is the leader":                  {replicaReply, replicaReply},
+		"it is a Redis Sentinel: want the servers that it watches": {masterReply, "*2\r\n$8\r\nsentinel\r\n*0\r\n"},
 		"NOAUTH Authentication required.: give the password in":    {"-NOAUTH Authentication required.\r\n"},
 	} {
 		o, _ := startRoleServers(t, replies...)
@@ -133,7 +133,7 @@ func TestLeaderOfCommandDeterminesLeader(t *testing.T) {
 
 // A kill command that fails is an error, not a fault that the system survived.
 func TestFailedKillCommandIsAnError(t *testing.T) {
-	o, _ := startRoleServers(t, master)
+	o, _ := startRoleServers(t, masterReply)
 	o.Kill, o.Start = "exit 1", "true"
 	s, err := Open(t.Context(), o)
 	if err != nil {
@@ -154,8 +154,8 @@ func TestReleaseRestartsKilledServers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server.Answer(func(resptest.Request) []byte { return []byte(master) })
-	o, _ := startRoleServers(t, replica)
+	server.Answer(func(resptest.Request) []byte { return []byte(masterReply) })
+	o, _ := startRoleServers(t, replicaReply)
 	dir := t.TempDir()
 	o.Targets = append(o.Targets, server.Addr())
 	o.Kill, o.Start = "touch "+dir+"/killed-{node}", "touch "+dir+"/started-{node}"
@@ -164,16 +164,16 @@ func TestReleaseRestartsKilledServers(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	ended := make(chan error, 1)
+	serverExit := make(chan error, 1)
 	go func() { // the server exits some time after the command, as if it had been sent a signal
 		_, err := await.Until(t.Context(), time.Minute, func() bool {
 			_, err := os.Stat(dir + "/killed-2")
 			return err == nil
 		})
-		ended <- errors.Join(err, server.Close())
+		serverExit <- errors.Join(err, server.Close())
 	}()
 	commandedAt, exitedAt, err := s.Kill(t.Context(), 2)
-	if err = errors.Join(err, <-ended); err != nil || exitedAt <= commandedAt || s.Running(2) {
+	if err = errors.Join(err, <-serverExit); err != nil || exitedAt <= commandedAt || s.Running(2) {
 		t.Fatalf("got kill command at %v, server exit at %v and error %v, want the server down after the command",
 			commandedAt,
 			exitedAt, err)
@@ -181,23 +181,23 @@ func TestReleaseRestartsKilledServers(t *testing.T) {
 	if err := s.Release(); err != nil || !s.Running(2) {
 		t.Errorf("after Release: got error %v and node down = %v, want the node running", err, !s.Running(2))
 	}
-	if started, _ := filepath.Glob(dir + "/started-*"); len(started) != 1 || filepath.Base(started[0]) != "started-2" {
-		t.Errorf("got start markers %q, want only node 2 to be started", started)
+	if startMarkers, _ := filepath.Glob(dir + "/started-*"); len(startMarkers) != 1 || filepath.Base(startMarkers[0]) != "started-2" {
+		t.Errorf("got start markers %q, want only node 2 to be started", startMarkers)
 	}
 }
 
 // The fault is timed when the server's connection closes, even if the kill command returns later. Down lists every
 // server that is down, including one that the benchmark did not mean to kill.
 func TestSlowKillCommandReportsExitTimeAndAllStoppedServers(t *testing.T) {
-	o, _ := startRoleServers(t, master)
-	var victims []*resptest.Server
+	o, _ := startRoleServers(t, masterReply)
+	var replicas []*resptest.Server
 	for range 2 {
 		server, err := resptest.Start()
 		if err != nil {
 			t.Fatal(err)
 		}
-		server.Answer(func(resptest.Request) []byte { return []byte(replica) })
-		o.Targets, victims = append(o.Targets, server.Addr()), append(victims, server)
+		server.Answer(func(resptest.Request) []byte { return []byte(replicaReply) })
+		o.Targets, replicas = append(o.Targets, server.Addr()), append(replicas, server)
 	}
 	fifo := filepath.Join(t.TempDir(), "fifo")
 	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
@@ -209,32 +209,32 @@ func TestSlowKillCommandReportsExitTimeAndAllStoppedServers(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if down := s.Down(t.Context()); len(down) > 0 {
-		t.Errorf("before the fault: Down() = %q, want no servers", down)
+	if downServers := s.Down(t.Context()); len(downServers) > 0 {
+		t.Errorf("before the fault: Down() = %q, want no servers", downServers)
 	}
-	returns := make(chan time.Duration, 1)
+	returnTimes := make(chan time.Duration, 1)
 	go func() {
-		command, _ := os.OpenFile(fifo, os.O_WRONLY, 0) // blocks until the kill command opens the FIFO
-		defer command.Close()
-		_ = errors.Join(victims[0].Close(), victims[1].Close())
+		fifoWriter, _ := os.OpenFile(fifo, os.O_WRONLY, 0) // blocks until the kill command opens the FIFO
+		defer fifoWriter.Close()
+		_ = errors.Join(replicas[0].Close(), replicas[1].Close())
 		_ = await.Pause(t.Context(), time.Second) // delays the return of the kill command
-		returns <- s.clock.Now()
+		returnTimes <- s.clock.Now()
 	}()
 	_, exitedAt, err := s.Kill(t.Context(), 2)
-	if returned := <-returns; err != nil || exitedAt >= returned {
+	if returnedAt := <-returnTimes; err != nil || exitedAt >= returnedAt {
 		t.Errorf("got error %v and server exit at %v, want an exit before the command returned at %v", err, exitedAt,
-			returned)
+			returnedAt)
 	}
-	if down := s.Down(t.Context()); !slices.Equal(down, []string{o.label(2), o.label(3)}) {
-		t.Errorf("Down() = %q, want nodes 2 and 3", down)
+	if downServers := s.Down(t.Context()); !slices.Equal(downServers, []string{o.label(2), o.label(3)}) {
+		t.Errorf("Down() = %q, want nodes 2 and 3", downServers)
 	}
 }
 
 func TestUnknownFaultsAreUnavailable(t *testing.T) {
 	o := Options{Kill: "x", Stop: "y", Start: "z"}
-	for kind, available := range map[string]bool{"leader-kill": true, "leader-kil": false, "leader-stop": false} {
-		if reason := o.Lacks(kind); (reason == "") != available {
-			t.Errorf("%s: got the reason %q, want available %v", kind, reason, available)
+	for kind, wantAvailable := range map[string]bool{"leader-kill": true, "leader-kil": false, "leader-stop": false} {
+		if reason := o.Lacks(kind); (reason == "") != wantAvailable {
+			t.Errorf("%s: got the reason %q, want available %v", kind, reason, wantAvailable)
 		}
 	}
 }

@@ -20,15 +20,15 @@ const ms = time.Millisecond
 // Each arm is measured first and last equally often, because its position in the order may affect the measurement.
 func TestArmOrderIsBalanced(t *testing.T) {
 	const arms, runs, points = 3, 6, 36
-	first, last := map[int]int{}, map[int]int{}
+	timesFirst, timesLast := map[int]int{}, map[int]int{}
 	for run := range runs {
 		for point := range points {
 			var order []int
-			for place := range arms {
-				order = append(order, turn(place, arms, run, point))
+			for position := range arms {
+				order = append(order, turn(position, arms, run, point))
 			}
-			first[order[0]]++
-			last[order[arms-1]]++
+			timesFirst[order[0]]++
+			timesLast[order[arms-1]]++
 			slices.Sort(order)
 			if !slices.Equal(order, []int{0, 1, 2}) {
 				t.Fatalf("run %d, point %d: got %v, want each arm once", run, point, order)
@@ -36,53 +36,53 @@ func TestArmOrderIsBalanced(t *testing.T) {
 		}
 	}
 	for arm := range arms {
-		if want := runs * points / arms; first[arm] != want || last[arm] != want {
-			t.Errorf("arm %d was first %d times and last %d times, want %d each", arm, first[arm], last[arm], want)
+		if want := runs * points / arms; timesFirst[arm] != want || timesLast[arm] != want {
+			t.Errorf("arm %d was first %d times and last %d times, want %d each", arm, timesFirst[arm], timesLast[arm], want)
 		}
 	}
 }
 
 // newExchangeRecord returns the record of a transport benchmark with one echo row and one stream row per run. Each row
 // has n round trips, and other processes used the fraction otherCPU of the CPU.
-func newExchangeRecord(runs int, otherCPU float64, n int64) *record {
+func newExchangeRecord(runs int, otherCPU float64, roundTrips int64) *record {
 	s := scenario.Default()
 	s.Exchange, s.Runs = &scenario.Exchange{Sizes: []scenario.Size{64}, InFlight: []int{1}}, runs
-	x := newRecord(experiment.NewArm(scenario.Arm{Name: "transport=tcp", Scenario: s}))
+	armRecord := newRecord(experiment.NewArm(scenario.Arm{Name: "transport=tcp", Scenario: s}))
 	for run := range runs {
 		for _, mode := range []string{result.ModeEcho, result.ModeStream} {
 			row := newRow("transport=tcp", run+1)
-			row.Mode, row.SizeBytes, row.InFlight, row.N, row.Foreign = mode, 64, 1, n, otherCPU
+			row.Mode, row.SizeBytes, row.InFlight, row.N, row.Foreign = mode, 64, 1, roundTrips, otherCPU
 			if mode == result.ModeStream {
 				row.InFlight = exchange.StreamWindow(64)
 			}
 			row.P50Us = float64(10 + run)
-			x.rows = append(x.rows, *row)
+			armRecord.rows = append(armRecord.rows, *row)
 		}
 	}
-	return x
+	return armRecord
 }
 
 // A closed loop silently slows down on a busy host, so the CPU use of other processes decides its validity.
 func TestExchangeValidityConditions(t *testing.T) {
 	for _, c := range []struct {
-		name     string
-		otherCPU float64
-		n        int64
-		want     string // expected substring of the findings
+		name       string
+		otherCPU   float64
+		roundTrips int64
+		want       string // expected substring of the findings
 	}{
 		{"quiet", 0.01, 1000, ""},
 		{"a little noise", 0.19, 1000, ""},
 		{"a busy host", 0.4, 1000, "12 of 12 rows were excluded because other processes used more than 20%"},
 		{"too few round trips", 0.01, 5, "only 5 round trips"},
 	} {
-		x := newExchangeRecord(6, c.otherCPU, c.n)
-		_, findings := x.summary()
+		armRecord := newExchangeRecord(6, c.otherCPU, c.roundTrips)
+		_, findings := armRecord.summary()
 		if got := benchtest.Text(findings); (c.want == "") != (got == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
-		warned := benchtest.Count(x.arm.Findings, result.SeverityWarning) > 0
-		if warned {
-			t.Errorf("%s: got warnings %q", c.name, x.arm.Findings)
+		hasWarning := benchtest.Count(armRecord.arm.Findings, result.SeverityWarning) > 0
+		if hasWarning {
+			t.Errorf("%s: got warnings %q", c.name, armRecord.arm.Findings)
 		}
 	}
 	if _, findings := newExchangeRecord(0, 0, 0).summary(); len(findings) == 0 {
@@ -94,58 +94,58 @@ func TestExchangeValidityConditions(t *testing.T) {
 func TestDisturbedRowsAreLeftOut(t *testing.T) {
 	for _, c := range []struct {
 		disturbedRuns int // number of disturbed runs in echo mode
-		invalid       bool
+		wantInvalid   bool
 	}{{0, false}, {1, false}, {2, true}, {3, true}} { // 2 of 12 rows are more than a tenth
-		x := newExchangeRecord(6, 0.01, 1000)
+		armRecord := newExchangeRecord(6, 0.01, 1000)
 		for i := range c.disturbedRuns {
-			x.rows[2*i].Foreign, x.rows[2*i].P50Us = 0.21, 1e6
+			armRecord.rows[2*i].Foreign, armRecord.rows[2*i].P50Us = 0.21, 1e6
 		}
-		s, findings := x.summary()
-		echo := s.Cells[0]
-		if echo.Disturbed != c.disturbedRuns || echo.P50Us.N != 6-c.disturbedRuns || *echo.P50Us.Median > 15 ||
+		s, findings := armRecord.summary()
+		echoCell := s.Cells[0]
+		if echoCell.Disturbed != c.disturbedRuns || echoCell.P50Us.N != 6-c.disturbedRuns || *echoCell.P50Us.Median > 15 ||
 			s.Cells[1].Disturbed != 0 {
-			t.Errorf("%d disturbed rows: got %+v, want those rows counted and excluded from the median", c.disturbedRuns, echo)
+			t.Errorf("%d disturbed rows: got %+v, want those rows counted and excluded from the median", c.disturbedRuns, echoCell)
 		}
-		warned := strings.Contains(benchtest.Text(x.arm.Findings), "warning: 1 of 12 rows")
-		if (len(findings) > 0) != c.invalid || warned != (c.disturbedRuns == 1) {
-			t.Errorf("%d disturbed rows: got findings %q and warnings %q", c.disturbedRuns, findings, x.arm.Findings)
+		hasWarning := strings.Contains(benchtest.Text(armRecord.arm.Findings), "warning: 1 of 12 rows")
+		if (len(findings) > 0) != c.wantInvalid || hasWarning != (c.disturbedRuns == 1) {
+			t.Errorf("%d disturbed rows: got findings %q and warnings %q", c.disturbedRuns, findings, armRecord.arm.Findings)
 		}
 	}
 }
 
 func TestSocketSummaryCoversAllSockets(t *testing.T) {
-	l := ledgerOf(exchange.Facts{TLS: "TLS 1.3", Sockets: []exchange.Socket{
+	socketSummary := ledgerOf(exchange.Facts{TLS: "TLS 1.3", Sockets: []exchange.Socket{
 		{Network: "tcp", Congestion: "cubic", SendBufferBytes: 5, ReceiveBufferBytes: 7, SegmentBytes: 1448},
 		{Network: "tcp", Congestion: "cubic", SendBufferBytes: 3, ReceiveBufferBytes: 9, SegmentBytes: 1400},
 	}})
-	if l.SendBufferBytes != [2]int{3, 5} || l.ReceiveBufferBytes != [2]int{7, 9} || l.SegmentBytes != 1448 ||
-		l.Congestion != "cubic (kernel)" || l.Connections != 2 {
-		t.Errorf("got %+v, want both sockets counted, with their buffer size ranges and maximum segment size", l)
+	if socketSummary.SendBufferBytes != [2]int{3, 5} || socketSummary.ReceiveBufferBytes != [2]int{7, 9} || socketSummary.SegmentBytes != 1448 ||
+		socketSummary.Congestion != "cubic (kernel)" || socketSummary.Connections != 2 {
+		t.Errorf("got %+v, want both sockets counted, with their buffer size ranges and maximum segment size", socketSummary)
 	}
 }
 
 // The slowest heartbeat of all runs is compared with the limit HeartbeatMax. A lost heartbeat exceeds any limit.
 func TestSlowestHeartbeatIsCheckedAgainstLimit(t *testing.T) {
 	for _, c := range []struct {
-		name    string
-		slowest time.Duration
-		lost    int
-		want    bool
+		name           string
+		slowestLatency time.Duration
+		lostCount      int
+		want           bool
 	}{{"within", 49 * ms, 0, true}, {"beyond", 51 * ms, 0, false}, {"lost", 2 * ms, 1, false}} {
-		x := newExchangeRecord(1, 0.01, 1000)
-		x.arm.Scenario.Exchange.HeartbeatMax = scenario.Duration(50 * ms)
+		armRecord := newExchangeRecord(1, 0.01, 1000)
+		armRecord.arm.Scenario.Exchange.HeartbeatMax = scenario.Duration(50 * ms)
 		for _, background := range []exchange.Background{exchange.Append, exchange.OneLane} {
-			times, lag := hdrhistogram.New(100, int64(time.Minute), 3), hdrhistogram.New(100, int64(time.Minute), 3)
+			latencies, sendLags := hdrhistogram.New(100, int64(time.Minute), 3), hdrhistogram.New(100, int64(time.Minute), 3)
 			for range 500 {
-				_ = times.RecordValue(int64(ms))
-				_ = lag.RecordValue(int64(ms / 100))
+				_ = latencies.RecordValue(int64(ms))
+				_ = sendLags.RecordValue(int64(ms / 100))
 			}
-			_ = times.RecordValue(int64(c.slowest))
+			_ = latencies.RecordValue(int64(c.slowestLatency))
 			o := exchange.Beat{Background: background, Every: ms, Duration: 500 * ms}
-			b := exchange.Beats{Sent: 501 + c.lost, Lost: c.lost, Times: lag, Lag: lag, FromDue: times}
-			x.addBeats(newRow("transport=tcp", 1), &o, b)
+			b := exchange.Beats{Sent: 501 + c.lostCount, Lost: c.lostCount, Times: sendLags, Lag: sendLags, FromDue: latencies}
+			armRecord.addBeats(newRow("transport=tcp", 1), &o, b)
 		}
-		s, findings := x.summary()
+		s, findings := armRecord.summary()
 		for _, h := range s.Heartbeats {
 			switch h.Beside {
 			case result.BesideAppend:
@@ -167,16 +167,16 @@ func TestSlowestHeartbeatIsCheckedAgainstLimit(t *testing.T) {
 // If heartbeats are sent late, they may miss the periods in which the transport is slow. The heartbeat latency limit
 // then cannot be checked.
 func TestLateHeartbeatsInvalidateResult(t *testing.T) {
-	x := newExchangeRecord(1, 0.01, 1000)
-	x.arm.Scenario.Exchange.HeartbeatMax = scenario.Duration(50 * ms)
-	times, lag := hdrhistogram.New(100, int64(time.Minute), 3), hdrhistogram.New(100, int64(time.Minute), 3)
+	armRecord := newExchangeRecord(1, 0.01, 1000)
+	armRecord.arm.Scenario.Exchange.HeartbeatMax = scenario.Duration(50 * ms)
+	latencies, sendLags := hdrhistogram.New(100, int64(time.Minute), 3), hdrhistogram.New(100, int64(time.Minute), 3)
 	for range 500 {
-		_ = times.RecordValue(int64(ms))
-		_ = lag.RecordValue(int64(30 * ms))
+		_ = latencies.RecordValue(int64(ms))
+		_ = sendLags.RecordValue(int64(30 * ms))
 	}
 	o := exchange.Beat{Background: exchange.Append, Every: ms, Duration: 500 * ms}
-	x.addBeats(newRow("transport=tcp", 1), &o, exchange.Beats{Sent: 500, Times: times, Lag: lag, FromDue: lag})
-	if _, findings := x.summary(); len(findings) != 1 || !strings.Contains(findings[0].String(), "sent 30.0 ms late") {
+	armRecord.addBeats(newRow("transport=tcp", 1), &o, exchange.Beats{Sent: 500, Times: latencies, Lag: sendLags, FromDue: sendLags})
+	if _, findings := armRecord.summary(); len(findings) != 1 || !strings.Contains(findings[0].String(), "sent 30.0 ms late") {
 		t.Errorf("got findings %q, want one about heartbeats sent 30 ms late", findings)
 	}
 }

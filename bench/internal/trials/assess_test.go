@@ -62,7 +62,7 @@ func failoverEvents() []observe.Event {
 func TestAssessComputesPhasesOfKnownFailover(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, delayDuringOutage)
 	o := observe.New(entries, failoverEvents(), steadyBaseline)
-	row, anomaly := assess(o, leaderKillTrial(), observe.Clock{Name: "transport=tcp"})
+	row, findings := assess(o, leaderKillTrial(), observe.Clock{Name: "transport=tcp"})
 	want := result.Trial{
 		Arm: "transport=tcp", Kind: "leader-kill", Trial: 1, Node: 2, PhaseUs: 17_000,
 		CommandUs: 999_000, InjectUs: 1_000_000, LastAckUs: 999_500, DetectUs: 1_250_000, ElectUs: 1_380_000,
@@ -70,17 +70,17 @@ func TestAssessComputesPhasesOfKnownFailover(t *testing.T) {
 		EndUs: 3_000_000, FirstWriteUs: 1_400_000,
 		Rounds: 3, Terms: 3, OutageMs: 400.5, LeaderlessMs: 390, OK: 2001, // counted from the command at 999 ms
 	}
-	debt := row.LatencyDebtOpS
+	latencyDebt := row.LatencyDebtOpS
 	row.LatencyDebtOpS = 0
 	if row != want {
 		t.Errorf("got\n%+v\nwant\n%+v", row, want)
 	}
 	// 400 operations waited 400, 399, ... 1 ms. The latency debt is the sum of their waits above the 0.5 ms baseline.
-	if wantDebt := (400*401/2 - 400*0.5) / 1000; math.Abs(debt-wantDebt) > 1e-6 {
-		t.Errorf("got a latency debt of %v, want %v", debt, wantDebt)
+	if wantDebt := (400*401/2 - 400*0.5) / 1000; math.Abs(latencyDebt-wantDebt) > 1e-6 {
+		t.Errorf("got a latency debt of %v, want %v", latencyDebt, wantDebt)
 	}
-	if anomaly.text() != "" {
-		t.Errorf("got anomaly %v, want none", anomaly)
+	if findings.text() != "" {
+		t.Errorf("got anomaly %v, want none", findings)
 	}
 	got := row.PhasesMs()
 	for name, want := range map[string]float64{
@@ -113,12 +113,12 @@ func TestNoOpHasNoOutageAndNoPhases(t *testing.T) {
 	trial := leaderKillTrial()
 	trial.kind, trial.node = "noop", 0
 	o := observe.New(benchtest.Ops(0, 3000*ms, func(*loadgen.Entry) {}), failoverEvents()[:2], steadyBaseline)
-	row, anomaly := assess(o, trial, observe.Clock{})
+	row, findings := assess(o, trial, observe.Clock{})
 	if row.OutageMs != 1 || row.LeaderlessMs != 0 || row.DetectUs != -1 || row.CommitUs != -1 || row.LatencyDebtOpS != 0 {
 		t.Errorf("got %+v, want only an outage of 1 ms (the gap between two operations) and no failover", row)
 	}
-	if len(row.PhasesMs()) != 0 || anomaly.text() != "" {
-		t.Errorf("got phases %v, anomaly %v; want none", row.PhasesMs(), anomaly)
+	if len(row.PhasesMs()) != 0 || findings.text() != "" {
+		t.Errorf("got phases %v, anomaly %v; want none", row.PhasesMs(), findings)
 	}
 }
 
@@ -142,7 +142,7 @@ func TestLateTimeoutsDoNotLengthenOutage(t *testing.T) {
 // Error replies do not count as service: fast failures neither shorten the outage nor lower the latency debt.
 func TestErrorsNeverImproveATrial(t *testing.T) {
 	o := observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), failoverEvents(), steadyBaseline)
-	waited, _ := assess(o, leaderKillTrial(), observe.Clock{})
+	trialWithoutErrors, _ := assess(o, leaderKillTrial(), observe.Clock{})
 	for _, outcome := range []loadgen.Outcome{loadgen.Failed, loadgen.Unknown, loadgen.Shed} {
 		entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 			if e.Intended >= 1000*ms && e.Intended < 1400*ms {
@@ -150,9 +150,9 @@ func TestErrorsNeverImproveATrial(t *testing.T) {
 			}
 		})
 		row, _ := assess(observe.New(entries, failoverEvents(), steadyBaseline), leaderKillTrial(), observe.Clock{})
-		if row.OutageMs < waited.OutageMs || row.LatencyDebtOpS < waited.LatencyDebtOpS {
+		if row.OutageMs < trialWithoutErrors.OutageMs || row.LatencyDebtOpS < trialWithoutErrors.LatencyDebtOpS {
 			t.Errorf("%v: got an outage of %v ms and a latency debt of %v, want at least %v and %v", outcome,
-				row.OutageMs, row.LatencyDebtOpS, waited.OutageMs, waited.LatencyDebtOpS)
+				row.OutageMs, row.LatencyDebtOpS, trialWithoutErrors.OutageMs, trialWithoutErrors.LatencyDebtOpS)
 		}
 	}
 }
@@ -189,10 +189,10 @@ func TestOutageThatDidNotEndIsAnomalous(t *testing.T) {
 			e.Outcome = loadgen.Failed
 		}
 	})
-	row, anomaly := assess(observe.New(entries, nil, steadyBaseline), leaderKillTrial(), observe.Clock{})
-	if row.OutageMs != 2000.5 || row.FirstAckUs != -1 || !anomaly.invalid() {
+	row, findings := assess(observe.New(entries, nil, steadyBaseline), leaderKillTrial(), observe.Clock{})
+	if row.OutageMs != 2000.5 || row.FirstAckUs != -1 || !findings.invalid() {
 		t.Errorf("got outage %v ms, first acknowledgement at %d and findings %v, want 2000.5, -1 and an invalid trial",
-			row.OutageMs, row.FirstAckUs, anomaly)
+			row.OutageMs, row.FirstAckUs, findings)
 	}
 	if row.LeaderlessMs != -1 {
 		t.Errorf("got a leaderless time of %v ms, want -1 (not observed)", row.LeaderlessMs)
@@ -208,14 +208,14 @@ func TestNoOpWithLateGapIsNotAnomalous(t *testing.T) {
 			e.Done = 2980 * ms
 		}
 	})
-	row, anomaly := assess(observe.New(entries, nil, steadyBaseline), trial, observe.Clock{})
-	if row.RecoverUs != -1 || anomaly.text() != "" {
-		t.Errorf("got recovery at %d µs and findings %v, want no recovery time and no findings", row.RecoverUs, anomaly)
+	row, findings := assess(observe.New(entries, nil, steadyBaseline), trial, observe.Clock{})
+	if row.RecoverUs != -1 || findings.text() != "" {
+		t.Errorf("got recovery at %d µs and findings %v, want no recovery time and no findings", row.RecoverUs, findings)
 	}
 }
 
 // A trial ends once clients are served, which can be at any time between two acknowledgements.
-func TestOutageOfATrialThatEndsBetweenTwoAcknowledgements(t *testing.T) {
+func TestOutageIsMeasuredPastEndOfTrial(t *testing.T) {
 	trial := leaderKillTrial()
 	trial.kind, trial.node, trial.command, trial.inject, trial.heal = fault.NoOp, 0, 1000*ms, 1000*ms, observe.Never
 	trial.end = 1000*ms + 200*time.Microsecond
@@ -224,10 +224,10 @@ func TestOutageOfATrialThatEndsBetweenTwoAcknowledgements(t *testing.T) {
 			e.Done = 1010 * ms
 		}
 	})
-	row, anomaly := assess(observe.New(entries, nil, steadyBaseline), trial, observe.Clock{})
-	if row.OutageMs != 10.5 || row.FirstAckUs < 0 || anomaly.invalid() {
+	row, findings := assess(observe.New(entries, nil, steadyBaseline), trial, observe.Clock{})
+	if row.OutageMs != 10.5 || row.FirstAckUs < 0 || findings.invalid() {
 		t.Errorf("got outage %v ms, first acknowledgement at %d µs and findings %+v, want a valid outage of 10.5 ms",
-			row.OutageMs, row.FirstAckUs, anomaly)
+			row.OutageMs, row.FirstAckUs, findings)
 	}
 }
 
@@ -236,10 +236,10 @@ func TestTrialThatDidNotRecoverIsInvalid(t *testing.T) {
 	trial := leaderKillTrial()
 	trial.caughtUp, trial.recover = observe.Never, observe.Never
 	o := observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), failoverEvents(), steadyBaseline)
-	row, anomaly := assess(o, trial, observe.Clock{})
-	if row.CaughtUpUs != -1 || !anomaly.invalid() {
+	row, findings := assess(o, trial, observe.Clock{})
+	if row.CaughtUpUs != -1 || !findings.invalid() {
 		t.Errorf("got catch-up at %d µs and findings %+v, want no catch-up time and an invalid trial", row.CaughtUpUs,
-			anomaly)
+			findings)
 	}
 }
 

@@ -12,12 +12,12 @@ import (
 // commit after its first acknowledgement. Client-side times are unaffected. A phase that is measured across two clocks
 // is omitted if it is shorter than the error bound.
 func TestClockSkewOmitsShortPhases(t *testing.T) {
-	const ahead, errorBound = 12 * ms, 12500 * time.Microsecond
+	const clockSkew, errorBound = 12 * ms, 12500 * time.Microsecond
 	entries := benchtest.Ops(0, 3000*ms, delayDuringOutage)
-	exact, _ := assess(observe.New(entries, failoverEvents(), steadyBaseline), leaderKillTrial(), observe.Clock{})
+	rowWithoutSkew, _ := assess(observe.New(entries, failoverEvents(), steadyBaseline), leaderKillTrial(), observe.Clock{})
 	events := failoverEvents()
 	for i := range events {
-		events[i].At, events[i].ClockBound = events[i].At+ahead, errorBound
+		events[i].At, events[i].ClockBound = events[i].At+clockSkew, errorBound
 	}
 	row, findings := assess(observe.New(entries, events, steadyBaseline), leaderKillTrial(), observe.Clock{})
 	if findings.text() != "" {
@@ -27,13 +27,13 @@ func TestClockSkewOmitsShortPhases(t *testing.T) {
 		t.Fatalf("got the commit at %d µs and the first reply at %d µs, want the commit to appear later", row.CommitUs,
 			row.FirstAckUs)
 	}
-	if row.OutageMs != exact.OutageMs || row.LastAckUs != exact.LastAckUs || row.FirstAckUs != exact.FirstAckUs ||
-		row.RecoverUs != exact.RecoverUs {
-		t.Errorf("got\n%+v\nwant the same client times as with one clock\n%+v", row, exact)
+	if row.OutageMs != rowWithoutSkew.OutageMs || row.LastAckUs != rowWithoutSkew.LastAckUs || row.FirstAckUs != rowWithoutSkew.FirstAckUs ||
+		row.RecoverUs != rowWithoutSkew.RecoverUs {
+		t.Errorf("got\n%+v\nwant the same client times as with one clock\n%+v", row, rowWithoutSkew)
 	}
-	if row.ClockBoundUs != 12500 || exact.ClockBoundUs != 0 {
+	if row.ClockBoundUs != 12500 || rowWithoutSkew.ClockBoundUs != 0 {
 		t.Errorf("got clock error bounds of %d µs with skew and %d µs without, want 12500 and 0", row.ClockBoundUs,
-			exact.ClockBoundUs)
+			rowWithoutSkew.ClockBoundUs)
 	}
 	phases := row.PhasesMs()
 	if _, ok := phases["client"]; ok || phases["elect"] != 130 || phases["first_commit"] != 10 || phases["detect"] != 262 {

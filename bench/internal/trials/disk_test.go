@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// trialOf returns a trial of the given kind: injected at 1 s, healed at 2 s and ended at 3 s.
-func trialOf(kind string) trialRecord {
+// trialWithFault returns a trial of the given kind: injected at 1 s, healed at 2 s and ended at 3 s.
+func trialWithFault(kind string) trialRecord {
 	trial := leaderKillTrial()
 	trial.kind = kind
 	return trial
@@ -30,7 +30,7 @@ func TestStallWithANewLeader(t *testing.T) {
 		At: 1200 * ms, Node: 2, Event: replica.Event{Kind: replica.EventDiskStall, Term: 3},
 	})
 	o := observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), events, steadyBaseline)
-	row, findings := assess(o, trialOf(fault.LeaderDiskStall), observe.Clock{})
+	row, findings := assess(o, trialWithFault(fault.LeaderDiskStall), observe.Clock{})
 	if row.DetectUs != 1_200_000 || row.CommitUs != 1_390_000 || row.FirstAckUs != 1_400_000 || findings.text() != "" {
 		t.Errorf("got trial %+v and findings %+v, want detection at the disk stall event and no findings", row, findings)
 	}
@@ -47,7 +47,7 @@ func TestStallWithoutLeaderChange(t *testing.T) {
 			e.Done = 2005 * ms
 		}
 	})
-	row, findings := assess(observe.New(entries, failoverEvents()[:2], steadyBaseline), trialOf(fault.LeaderDiskStall),
+	row, findings := assess(observe.New(entries, failoverEvents()[:2], steadyBaseline), trialWithFault(fault.LeaderDiskStall),
 		observe.Clock{})
 	if row.OutageMs != 1001 || row.LeaderlessMs != -1 || row.FirstAckUs != 2_000_500 || findings.text() != "" {
 		t.Errorf("got trial %+v and findings %+v, want an outage of 1 s, no new leader and no findings", row, findings)
@@ -65,7 +65,7 @@ func TestSlowDisk(t *testing.T) {
 		}
 	})
 	o := observe.New(entries, failoverEvents()[:2], steadyBaseline)
-	row, findings := assess(o, trialOf(fault.LeaderDiskSlow), observe.Clock{})
+	row, findings := assess(o, trialWithFault(fault.LeaderDiskSlow), observe.Clock{})
 	if row.RecoverUs < 2_000_000 || row.RecoverUs > 2_030_000 || findings.text() != "" {
 		t.Errorf("got recovery at %d µs and findings %+v, want recovery just after the fault ends at 2 s", row.RecoverUs,
 			findings)
@@ -74,7 +74,7 @@ func TestSlowDisk(t *testing.T) {
 		t.Errorf("got phases %v, want %v", got, want)
 	}
 	o = observe.New(entries, failoverEvents(), steadyBaseline)
-	if _, findings := assess(o, trialOf(fault.LeaderDiskSlow), observe.Clock{}); findings.text() == "" ||
+	if _, findings := assess(o, trialWithFault(fault.LeaderDiskSlow), observe.Clock{}); findings.text() == "" ||
 		findings.invalid() {
 		t.Errorf("after a leader change: got findings %+v, want a finding that does not invalidate the trial", findings)
 	}
@@ -96,7 +96,7 @@ func TestPowerLossTrialHasRestartAndFirstWritePhases(t *testing.T) {
 			e.Kind = loadgen.Get
 		}
 	})
-	row, findings := assess(observe.New(entries, events, steadyBaseline), trialOf(fault.PowerLoss), observe.Clock{})
+	row, findings := assess(observe.New(entries, events, steadyBaseline), trialWithFault(fault.PowerLoss), observe.Clock{})
 	if row.Unknown != 1 || findings.text() != "" {
 		t.Errorf("got %d unknown outcomes and findings %+v, want 1 (the operation in flight) and no findings", row.Unknown,
 			findings)
@@ -112,14 +112,14 @@ func TestPowerLossTrialHasRestartAndFirstWritePhases(t *testing.T) {
 	if _, ok := got["detect"]; ok {
 		t.Error("got a detect phase although all nodes were down")
 	}
-	if _, findings := assess(observe.New(entries, nil, steadyBaseline), trialOf(fault.PowerLoss),
+	if _, findings := assess(observe.New(entries, nil, steadyBaseline), trialWithFault(fault.PowerLoss),
 		observe.Clock{}); !findings.invalid() {
 		t.Errorf("without a new leader: got findings %+v, want an invalid trial", findings)
 	}
 }
 
 // Package result lists the phases of each fault kind independently of package fault. The two must agree.
-func TestPhasesOfEveryFaultKindMatchItsTraits(t *testing.T) {
+func TestResultAndFaultPackagesAgreeOnFaultKinds(t *testing.T) {
 	row := result.Trial{
 		InjectUs: 1, DetectUs: 2, ElectUs: 3, CommitUs: 4, FirstAckUs: 5, RecoverUs: 7,
 		HealUs: 1, CaughtUpUs: 8, FirstWriteUs: 6,
@@ -127,16 +127,16 @@ func TestPhasesOfEveryFaultKindMatchItsTraits(t *testing.T) {
 	for _, kind := range fault.Kinds() {
 		row.Kind = kind
 		phases := row.PhasesMs()
-		_, elects := phases[result.PhaseElect]
+		_, hasElectPhase := phases[result.PhaseElect]
 		if want := fault.Of(kind).Election == fault.ElectionSure; result.ElectionFollows(kind) != want {
 			t.Errorf("result.ElectionFollows(%s) disagrees with package fault, want %v", kind, want)
 		}
-		if want := fault.Of(kind).Election != fault.ElectionNone && !fault.Of(kind).Mixed; elects != want {
+		if want := fault.Of(kind).Election != fault.ElectionNone && !fault.Of(kind).Mixed; hasElectPhase != want {
 			t.Errorf("%s: got phases %v, want an election phase: %v", kind, phases, want)
 		}
-		all := fault.Of(kind).All && !fault.Of(kind).Mixed
-		if _, restarts := phases[result.PhaseRestart]; restarts != all {
-			t.Errorf("%s: got phases %v, want a restart phase: %v", kind, phases, all)
+		affectsAllNodes := fault.Of(kind).All && !fault.Of(kind).Mixed
+		if _, hasRestartPhase := phases[result.PhaseRestart]; hasRestartPhase != affectsAllNodes {
+			t.Errorf("%s: got phases %v, want a restart phase: %v", kind, phases, affectsAllNodes)
 		}
 		traits := fault.Of(kind)
 		if result.HitsFollower(kind) != traits.Follower || result.HandsOver(kind) != traits.Orderly ||

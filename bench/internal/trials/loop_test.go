@@ -37,35 +37,35 @@ func TestRecoveryWindowStartsAtHeal(t *testing.T) {
 		Sys: s, Clock: s.clock, Progress: &experiment.Progress{}, Recent: &observe.Recent{}, Baseline: steadyBaseline,
 		Scenario: singleNode,
 	}}
-	healed := s.clock.Now()
+	healedAt := s.clock.Now()
 	for range 1000 { // far in the future, so the window is always full
-		r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: healed + time.Hour, Done: healed + time.Hour})
+		r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: healedAt + time.Hour, Done: healedAt + time.Hour})
 	}
-	var caughtUp time.Duration
-	ok, err := r.recovered(t.Context(), healed, &caughtUp)
-	if took := s.clock.Now() - healed; !ok || err != nil || took < recoveredWindow {
-		t.Errorf("got recovered = %t and error %v after %v, want recovery after at least %v", ok, err, took, recoveredWindow)
+	var caughtUpAt time.Duration
+	ok, err := r.recovered(t.Context(), healedAt, &caughtUpAt)
+	if elapsed := s.clock.Now() - healedAt; !ok || err != nil || elapsed < recoveredWindow {
+		t.Errorf("got recovered = %t and error %v after %v, want recovery after at least %v", ok, err, elapsed, recoveredWindow)
 	}
-	if len(s.requestTimes) < 2 || caughtUp > s.requestTimes[1] {
-		t.Errorf("got catch-up at %v with status requests at %v, want the time of the first status reply", caughtUp,
+	if len(s.requestTimes) < 2 || caughtUpAt > s.requestTimes[1] {
+		t.Errorf("got catch-up at %v with status requests at %v, want the time of the first status reply", caughtUpAt,
 			s.requestTimes)
 	}
 }
 
 func TestLatencyWithinAcceptedLimitCountsAsRecovered(t *testing.T) {
 	for _, c := range []struct {
-		accepted, response time.Duration
-		acknowledged       int
-		want               bool
+		acceptedP99, responseTime time.Duration
+		ackCount                  int
+		want                      bool
 	}{
 		{0, steadyBaseline.P99, 1000, true}, {0, 100 * ms, 1000, false}, {100 * ms, 100 * ms, 1000, true},
 		{99 * ms, 100 * ms, 1000, false}, {1, steadyBaseline.P99, 1000, true}, {100 * ms, steadyBaseline.P99, 1, false},
 	} {
 		r := &trials{Run: &run.Run{Clock: clock.New(), Recent: &observe.Recent{}, Baseline: steadyBaseline}}
-		r.Baseline.Accepted = c.accepted
-		done := r.Clock.Now() + time.Hour // always inside the window
-		for range c.acknowledged {
-			r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: done - c.response, Done: done})
+		r.Baseline.Accepted = c.acceptedP99
+		doneAt := r.Clock.Now() + time.Hour // always inside the window
+		for range c.ackCount {
+			r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: doneAt - c.responseTime, Done: doneAt})
 		}
 		if got := r.servedAsBefore(); got != c.want {
 			t.Errorf("case %+v: servedAsBefore() = %t", c, got)
@@ -75,15 +75,15 @@ func TestLatencyWithinAcceptedLimitCountsAsRecovered(t *testing.T) {
 
 func TestRecoveryOptionalDowngradesOnlyRecoveryFindings(t *testing.T) {
 	for _, c := range []struct {
-		code              result.FindingCode
-		optional, invalid bool
-		trials            int
+		code                      result.FindingCode
+		recoveryOptional, invalid bool
+		trials                    int
 	}{
 		{finding.NotRecovered, false, true, 1}, {finding.NotRecovered, true, false, 1}, {finding.NotSettled, true, false, 1},
 		{finding.NotSettled, true, true, 0}, {finding.NoNewLeader, true, true, 1},
 	} {
 		r := &trials{Run: &run.Run{}, records: make([]trialRecord, c.trials)}
-		r.Scenario.Trial.RecoveryOptional = c.optional
+		r.Scenario.Trial.RecoveryOptional = c.recoveryOptional
 		if got := anomalies(r.tolerate(anomaly(c.code, nil)...)).invalid(); got != c.invalid {
 			t.Errorf("case %+v: got invalid = %t", c, got)
 		}

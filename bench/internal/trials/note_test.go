@@ -10,24 +10,24 @@ import (
 
 func TestFaultProgressLineShowsNodeAndOutage(t *testing.T) {
 	recent, trial := &observe.Recent{}, leaderKillTrial()
-	serve := func(from, to, every time.Duration) {
-		for at := from; at <= to; at += every {
+	recordSuccesses := func(from, to, interval time.Duration) {
+		for at := from; at <= to; at += interval {
 			recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: at, Done: at})
 		}
 	}
-	wantLine := func(line string) {
+	checkLine := func(want string) {
 		t.Helper()
-		if got := faultLine(&trial, recent); got != line {
-			t.Errorf("got %q, want %q", got, line)
+		if got := faultLine(&trial, recent); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	serve(0, 990*ms, ms)
+	recordSuccesses(0, 990*ms, ms)
 	trial.recover = observe.Never
-	wantLine("node 2, outage ≥ 2.01s, not recovered")
-	serve(1400*ms, 2000*ms, ms)
-	serve(2000*ms, 2990*ms, ms)
+	checkLine("node 2, outage ≥ 2.01s, not recovered")
+	recordSuccesses(1400*ms, 2000*ms, ms)
+	recordSuccesses(2000*ms, 2990*ms, ms)
 	trial = leaderKillTrial()
-	wantLine("node 2, outage 410ms")
-	serve(2990*ms, 3000*ms, 20*time.Nanosecond) // enough operations to push the outage out of the buffer
-	wantLine("node 2")
+	checkLine("node 2, outage 410ms")
+	recordSuccesses(2990*ms, 3000*ms, 20*time.Nanosecond) // enough operations to push the outage out of the buffer
+	checkLine("node 2")
 }

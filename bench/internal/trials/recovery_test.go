@@ -21,14 +21,14 @@ func drainBacklog(e *loadgen.Entry) {
 
 func TestRecoveryTimeIsIndependentOfPollTime(t *testing.T) {
 	trial := leaderKillTrial()
-	for _, polled := range []time.Duration{1700 * ms, 2300 * ms, 2900 * ms} {
-		trial.caughtUp, trial.recover = polled, polled
+	for _, pollTime := range []time.Duration{1700 * ms, 2300 * ms, 2900 * ms} {
+		trial.caughtUp, trial.recover = pollTime, pollTime
 		row, findings := assess(observe.New(benchtest.Ops(0, 3000*ms, drainBacklog), failoverEvents(), steadyBaseline),
 			trial, observe.Clock{})
 		// The last operation of the outage gets its reply at 1599.5 ms.
-		if row.RecoverUs != 1_600_000 || row.CaughtUpUs != polled.Microseconds() || findings.text() != "" {
+		if row.RecoverUs != 1_600_000 || row.CaughtUpUs != pollTime.Microseconds() || findings.text() != "" {
 			t.Errorf("polled at %v: got recovery at %d µs, catch-up at %d µs and findings %q; want 1.6 s, poll time, none",
-				polled, row.RecoverUs, row.CaughtUpUs, findings.text())
+				pollTime, row.RecoverUs, row.CaughtUpUs, findings.text())
 		}
 	}
 }
