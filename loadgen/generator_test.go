@@ -103,34 +103,35 @@ func TestLateOperationsKeepTheirIntendedStart(t *testing.T) {
 		return &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 300*time.Millisecond}
 	})
 	if s.Offered != 1000 || s.OK != 1000 {
-		t.Errorf("offered %d, ok %d, want 1000 each", s.Offered, s.OK)
+		t.Errorf("got %d offered and %d successful operations, want 1000 each", s.Offered, s.OK)
 	}
 	if p90 := *s.ResponseUs.P90; p90 < 199_000 || p90 > 201_000 || *s.ServiceUs.Max != 1 {
-		t.Errorf("response p90 %v µs, service max %v µs; want 200000 and 1", p90, *s.ServiceUs.Max)
+		t.Errorf("got p90 response time %v µs and maximum service time %v µs, want 200000 and 1", p90, *s.ServiceUs.Max)
 	}
-	// Of the 300 operations due during the stall, two are not late: the first one, and the last one, whose lag of 1 ms
-	// equals the threshold.
+	// Of the 300 operations due during the stall, two do not count as late. The first is dispatched on time, and the send
+	// lag of the last equals the 1 ms threshold.
 	if s.Late != 298 || len(s.Invalid()) == 0 {
 		t.Errorf("got %d late operations and invalidity reasons %v, want 298 and an invalid result", s.Late, s.Invalid())
 	}
 }
 
-// Operations that the in-flight limit sheds are counted, and they raise the percentiles. See measurement trap T8 in
-// docs/explanation/testing.md.
+// Operations that are shed at the in-flight limit are counted, and they raise the response time percentiles. See
+// measurement trap T8 in docs/explanation/testing.md.
 func TestShedOperationsAreCounted(t *testing.T) {
 	opts := Options{Rate: 2000, Duration: 500 * time.Millisecond, InflightMax: 10, Timeout: 3 * time.Second}
 	s, entries := runInVirtualTime(t, opts, func(clk clock.Clock) Target {
 		return delayTarget{clock: clk, delay: 100 * time.Millisecond}
 	})
 	if s.Offered != 1000 || s.OK+s.Shed != 1000 || s.Shed < 900 {
-		t.Errorf("got %d offered, %d ok and %d shed, want 1000 offered and at least 900 shed", s.Offered, s.OK, s.Shed)
+		t.Errorf("got %d offered, %d successful and %d shed operations, want 1000 offered and at least 900 shed", s.Offered,
+			s.OK, s.Shed)
 	}
 	if *s.ResponseUs.P50 < 3_000_000*0.999 {
-		t.Errorf("response p50 is %v µs although 9 of 10 operations were shed, want the timeout", *s.ResponseUs.P50)
+		t.Errorf("9 of 10 operations shed: got a median response time of %v µs, want the timeout of 3 s", *s.ResponseUs.P50)
 	}
 	for _, e := range entries {
 		if e.Outcome == Shed && (e.Sent != -1 || e.Dispatched != -1) {
-			t.Fatalf("shed operation %d was dispatched at %v and sent at %v", e.Seq, e.Dispatched, e.Sent)
+			t.Fatalf("shed operation %d: got dispatch time %v and send time %v, want both unset", e.Seq, e.Dispatched, e.Sent)
 		}
 	}
 }
@@ -181,10 +182,11 @@ func TestCanceledContextStopsRun(t *testing.T) {
 		err = g.Run(ctx)
 		cancel()
 		if want := duration > 0; want != (err != nil) {
-			t.Errorf("duration %v: got error %v, want an error: %v", duration, err, want)
+			t.Errorf("duration %v: got error %v, want error present = %v", duration, err, want)
 		}
 		if s := h.Stats(); s.DurationS > 2 || s.OfferedPerS < 980 || s.OfferedPerS > 1020 {
-			t.Errorf("duration %v: offered %.1f/s for %v s, want 1000/s for about 0.2 s", duration, s.OfferedPerS, s.DurationS)
+			t.Errorf("duration %v: got an offered rate of %.1f/s for %v s, want 1000/s for about 0.2 s", duration,
+				s.OfferedPerS, s.DurationS)
 		}
 	}
 }

@@ -34,7 +34,7 @@ func TestQuantilesMatchExactValues(t *testing.T) {
 	}{{0.5, q.P50}, {0.9, q.P90}, {0.95, q.P95}, {0.99, q.P99}, {0.999, q.P999}, {1, q.Max}} {
 		want := float64(latencies[max(0, int(c.q*n)-1)].Microseconds())
 		if *c.got < want*0.999-1 || *c.got > want*1.001+2 {
-			t.Errorf("p%v: got %v µs, exact %v µs", c.q*100, *c.got, want)
+			t.Errorf("p%v: got %v µs, want the exact quantile of %v µs", c.q*100, *c.got, want)
 		}
 	}
 }
@@ -55,13 +55,14 @@ func TestErrorsNeverImproveAPercentile(t *testing.T) {
 			withErrors.Record(op)
 		}
 		baseline, degraded := withoutErrors.Stats().ResponseUs, withErrors.Stats().ResponseUs
-		if *degraded.P50 < *baseline.P50 || *degraded.P90 < *baseline.P90 || *degraded.P99 < *baseline.P99 || *degraded.P999 < *baseline.P999 {
-			t.Errorf("%v outcomes improved a percentile: p50 went from %v to %v, p99 from %v to %v", outcome, *baseline.P50, *degraded.P50,
-				*baseline.P99, *degraded.P99)
+		if *degraded.P50 < *baseline.P50 || *degraded.P90 < *baseline.P90 || *degraded.P99 < *baseline.P99 ||
+			*degraded.P999 < *baseline.P999 {
+			t.Errorf("adding operations with outcome %v lowered a percentile: p50 went from %v to %v, p99 from %v to %v",
+				outcome, *baseline.P50, *degraded.P50, *baseline.P99, *degraded.P99)
 		}
 		if s := withErrors.Stats(); s.Censored != 5000 || s.OK != 10_000 || s.Offered != 15_000 {
-			t.Errorf("%v: got %d censored, %d ok and %d offered, want 5000, 10000 and 15000", outcome, s.Censored, s.OK,
-				s.Offered)
+			t.Errorf("outcome %v: got %d censored, %d successful and %d offered operations, want 5000, 10000 and 15000",
+				outcome, s.Censored, s.OK, s.Offered)
 		}
 	}
 }
@@ -89,7 +90,7 @@ func TestNegativeLatencyIsCounted(t *testing.T) {
 			s.Negative, *s.SendLagUs.Max)
 	}
 	if len(s.Invalid()) == 0 {
-		t.Error("the result is valid despite an early send")
+		t.Error("got a valid result despite an early send, want an invalid result")
 	}
 }
 
@@ -124,7 +125,7 @@ func TestWindowExcludesOtherOperations(t *testing.T) {
 		recorder.Record(okOp(time.Duration(i)*time.Millisecond, 500*time.Microsecond))
 	}
 	for name, s := range map[string]Stats{
-		"live": h.Stats(), "from the trace": StatsOf(trace.Entries(), time.Second, 2*time.Second),
+		"from the histograms": h.Stats(), "from the trace": StatsOf(trace.Entries(), time.Second, 2*time.Second),
 	} {
 		if s.Offered != 1000 || s.OfferedPerS != 1000 || s.AchievedPerS != 1000 || s.DurationS != 1 {
 			t.Errorf("%s: got %+v, want 1000 operations in 1 s", name, s)

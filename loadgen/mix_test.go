@@ -22,24 +22,26 @@ func TestMixMatchesConfiguredShares(t *testing.T) {
 	for _, op := range generateOps(t, w, 5, n) {
 		number, ok := KeyNumber(op.Key)
 		if !ok || IsCounter(number) != (op.Kind == Incr) {
-			t.Fatalf("operation %d is a %v of key %s, want counter keys for INCR and only for INCR", op.Seq, op.Kind, op.Key)
+			t.Fatalf("operation %d: got kind %v with key %s, want a counter key if and only if the kind is INCR", op.Seq,
+				op.Kind, op.Key)
 		}
 		if countByKind[op.Kind]++; number%counterKeys == 0 {
 			hotKeyOps++
 		}
 	}
-	// The generator has not seen any value, so every CAS becomes a SET.
+	// The generator has not seen a value for any key, so it replaces every CAS with a SET.
 	for kind, want := range map[OpKind]float64{Get: 0.4, Incr: 0.2, Set: 0.4} {
 		if got := float64(countByKind[kind]) / n; math.Abs(got-want) > 0.01 {
-			t.Errorf("%v: share %v, want %v", kind, got, want)
+			t.Errorf("kind %v: got a share of %v, want %v", kind, got, want)
 		}
 	}
 	if got := float64(hotKeyOps) / n; math.Abs(got-0.5) > 0.02 {
-		t.Errorf("the hot key got a share of %v of all operations, want 0.5", got)
+		t.Errorf("got a share of %v for operations on the hot key, want 0.5", got)
 	}
 }
 
-// A CAS expects the exact bytes that the generator last saw for the key, regardless of their length.
+// The expected value of a CAS is exactly the value that the generator last saw for the key, whatever the value's
+// length.
 func TestCASExpectsLastSeenValue(t *testing.T) {
 	w := Workload{
 		CASShare: 0.5, Keys: 50, Preload: true, KeyDist: KeysZipfian, Sizes: Sizes{Dist: SizesUniform, Min: 16, Max: 300},
@@ -50,7 +52,8 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 		key := string(op.Key)
 		switch {
 		case op.Kind == CAS && !bytes.Equal(state[key], op.Old):
-			t.Fatalf("operation %d expects %q of key %s, which has %q", op.Seq, op.Old, op.Key, state[key])
+			t.Fatalf("operation %d: CAS expects the value %q for key %s, but the stored value is %q", op.Seq, op.Old, op.Key,
+				state[key])
 		case op.Kind == CAS:
 			op.Swapped = true
 		}
@@ -60,7 +63,8 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 	for n := range uint64(w.Keys) {
 		op := Op{Seq: preloadSeq + n}
 		if source.fill(&op); op.Kind != Set || string(op.Key) != w.Key(n) {
-			t.Fatalf("preload operation %d is %v %s, want a SET of the key with that number", n, op.Kind, op.Key)
+			t.Fatalf("preload operation %d: got %v of key %s, want a SET of the key whose number is the operation's index", n,
+				op.Kind, op.Key)
 		}
 		apply(&op)
 	}
@@ -79,12 +83,13 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 	failedCAS := Op{Kind: CAS, Key: []byte(w.Key(3)), Outcome: OK}
 	source.seen.learn(&failedCAS, source.run)
 	if _, known := source.seen.writer(3); known {
-		t.Error("the old value is still expected after a failed CAS")
+		t.Error("after a failed CAS: the generator still treats the key's value as known")
 	}
 	read := Op{Kind: Get, Key: failedCAS.Key, Value: source.appendValueOf(nil, 77)}
 	source.seen.learn(&read, source.run)
 	if writer, known := source.seen.writer(3); !known || writer != 77 {
-		t.Errorf("after a read: got writer %d and known = %v, want writer 77", writer, known)
+		t.Errorf("after a read: got a value written by operation %d and known = %v, want operation 77 and true", writer,
+			known)
 	}
 }
 
@@ -118,11 +123,11 @@ func TestValueSizeDistributions(t *testing.T) {
 			t.Errorf("%s: %s", text, diff)
 		}
 		if lengths[n-1] > w.PayloadMax() {
-			t.Errorf("%s: %d bytes, above the maximum of %d", text, lengths[n-1], w.PayloadMax())
+			t.Errorf("sizes %s: got a value of %d bytes, want at most %d", text, lengths[n-1], w.PayloadMax())
 		}
 		reparsedFixedSize, reparsedSizes, err := ParseSizes(w.withDefaults(1).PayloadText())
 		if err != nil || reparsedFixedSize != fixedSize || reparsedSizes.String() != sizes.String() {
-			t.Errorf("%s: does not round-trip through its text form %s", text, w.PayloadText())
+			t.Errorf("sizes %s changed after formatting them as %s and parsing again", text, w.PayloadText())
 		}
 	}
 }
@@ -135,7 +140,7 @@ func diffApprox(pairs ...int) string { return diffWithin(0.03, pairs) }
 func diffWithin(tolerance float64, pairs []int) string {
 	for i := 0; i < len(pairs); i += 2 {
 		if got, want := float64(pairs[i]), float64(pairs[i+1]); math.Abs(got-want) > tolerance*want {
-			return fmt.Sprintf("checked quantile number %d is %v, want %v ± %v%%", i/2, got, want, tolerance*100)
+			return fmt.Sprintf("comparison %d: got size %v, want %v ± %v%%", i/2, got, want, tolerance*100)
 		}
 	}
 	return ""
@@ -169,11 +174,11 @@ func TestLatestDistributionFavorsRecentWrites(t *testing.T) {
 				}
 			}
 		}
-		// The sum of k^-1.2 is 2.47 for k up to 10 and 4.34 for k up to 1000, so 57 % of the reads should hit the last ten
-		// writes. The generator estimates the position of the latest write, with an error that depends on the mix.
+		// The sum of k^-1.2 is 2.47 for k up to 10 and 4.34 for k up to 1000, so 57% of the reads should hit the ten most
+		// recently written keys. The tolerance is needed because the generator only estimates which key was written last.
 		if float64(hits) < 0.99*float64(reads) || math.Abs(float64(recentHits)/float64(reads)-0.57) > 0.03 {
-			t.Errorf("preload = %v: of %d reads, %d hit a written key and %d one of the last ten; want shares 0.99 and 0.57",
-				preload, reads, hits, recentHits)
+			t.Errorf("preload = %v: of %d reads, %d hit a written key and %d hit one of the ten newest keys, "+
+				"want 0.99 and 0.57 of them", preload, reads, hits, recentHits)
 		}
 	}
 }
@@ -236,7 +241,8 @@ func TestAllOperationKindsSucceedAfterPreload(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s := h.Stats(); s.Offered != 1000 || s.OK != 1000 || trace.Len() != 1100 {
-		t.Errorf("offered %d, ok %d, recorded %d, want 1000, 1000 and 1100", s.Offered, s.OK, trace.Len())
+		t.Errorf("got %d offered, %d successful and %d traced operations, want 1000, 1000 and 1100", s.Offered, s.OK,
+			trace.Len())
 	}
 	countByKind := map[OpKind]int{}
 	for _, e := range trace.Entries() {
@@ -275,7 +281,7 @@ func TestFailedPreloadAbortsRun(t *testing.T) {
 	}
 }
 
-// refusingTarget fails every operation immediately.
+// rejectingTarget fails every operation immediately.
 type rejectingTarget struct{ clock clock.Clock }
 
 func (r rejectingTarget) Submit(op *Op, done func(*Op)) {

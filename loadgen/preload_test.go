@@ -43,8 +43,8 @@ func (s *hangingTarget) Close() error {
 	return nil
 }
 
-// A preload returns even if the target never replies. If it is interrupted, it returns after one second. It then closes
-// the target, and reports the error of the first failed write.
+// A preload returns even if the target never replies. If the preload is interrupted, it returns after one second.
+// Before returning, it closes the target. Its error includes the error of the first failed write.
 func TestPreloadReturnsWhenTargetIsStuck(t *testing.T) {
 	for name, c := range map[string]struct {
 		keys        int
@@ -54,17 +54,18 @@ func TestPreloadReturnsWhenTargetIsStuck(t *testing.T) {
 		want        []error
 		wantText    string
 	}{
-		"interrupted":           {keys: 1000, interrupted: true, timeLimit: 2 * time.Second, want: []error{context.Canceled}},
-		"interrupted, draining": {keys: 2, interrupted: true, timeLimit: 2 * time.Second, want: []error{context.Canceled}},
-		"interrupted, Close ignored": {
+		"interrupted": {keys: 1000, interrupted: true, timeLimit: 2 * time.Second, want: []error{context.Canceled}},
+		"interrupted while waiting for the last replies": {keys: 2, interrupted: true, timeLimit: 2 * time.Second,
+			want: []error{context.Canceled}},
+		"interrupted, and target ignores Close": {
 			keys: 2, interrupted: true, ignoreClose: true, timeLimit: 3 * time.Second, want: []error{context.Canceled, ErrStuck},
 		},
 		"timeout": {keys: 2, timeLimit: 61 * time.Second, wantText: "ended failed: no"},
-		"Close ignored": {
+		"target ignores Close": {
 			keys: 2, ignoreClose: true, timeLimit: 62 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no",
 		},
 		// All in-flight slots stay occupied, so the preload waits for two timeouts.
-		"all slots busy": {
+		"in-flight limit reached": {
 			keys: 1000, ignoreClose: true, timeLimit: 123 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no",
 		},
 	} {
@@ -87,7 +88,8 @@ func TestPreloadReturnsWhenTargetIsStuck(t *testing.T) {
 			elapsed := clk.Now() - start
 			synctest.Wait() // the target is closed in a separate goroutine
 			if elapsed > c.timeLimit || !target.closed {
-				t.Errorf("%s: took %v, target closed: %v; want at most %v and a closed target", name, elapsed, target.closed, c.timeLimit)
+				t.Errorf("%s: got duration %v and target closed = %v, want at most %v and true", name, elapsed, target.closed,
+					c.timeLimit)
 			}
 			if err == nil || !strings.Contains(err.Error(), c.wantText) {
 				t.Errorf("%s: got %v, want %q", name, err, c.wantText)

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// Failure reasons quote the server's error text. Errors that differ only in numbers are grouped, and control characters
-// are replaced, so that they cannot affect a terminal.
+// Failure reasons quote the server's error text. Errors that differ only in numbers are grouped. Control characters are
+// replaced with spaces, so that they cannot affect the user's terminal.
 func TestReasonsQuoteServerErrors(t *testing.T) {
 	h := NewHistograms()
 	record := func(outcome Outcome, err error) {
@@ -37,7 +37,7 @@ func TestReasonsQuoteServerErrors(t *testing.T) {
 		n += r.N
 	}
 	if got := len(*h.Stats().Reasons); got != reasonsMax || n != 105 {
-		t.Errorf("%d reasons covering %d operations, want %d covering 105", got, n, reasonsMax)
+		t.Errorf("got %d reasons for %d operations, want %d reasons for 105 operations", got, n, reasonsMax)
 	}
 	s = Stats{Offered: 7, Reasons: &[]Reason{{Outcome: "failed", Text: "NOAUTH", N: 7}}}
 	if got := strings.Join(s.Invalid(), "\n"); !strings.Contains(got, "acknowledged: NOAUTH") {
@@ -57,7 +57,7 @@ func TestTraceGroupsErrorsAndCountsLimits(t *testing.T) {
 		t.Errorf("got reasons %s, want one group of 2 failures", got)
 	}
 	if got := StatsOf(trace.Entries(), 0, 1); got.Limited != 1 || len(got.Disturbed()) != 1 {
-		t.Errorf("got %d operations that hit a resource limit and disturbances %q, want one of each", got.Limited,
+		t.Errorf("got %d operations that hit a resource limit and disturbance warnings %q, want one of each", got.Limited,
 			got.Disturbed())
 	}
 }

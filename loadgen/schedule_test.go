@@ -39,10 +39,12 @@ func TestPoissonScheduleMeanAndDeviation(t *testing.T) {
 	}
 }
 
-// allSchedules returns one schedule of each kind and spacing. Each averages 200,000/s in its first second.
+// allSchedules returns the options for each kind of schedule, with constant and with Poisson inter-arrival times. Each
+// schedule averages 200,000 operations/s in its first second.
 func allSchedules() map[string]Options {
 	const rateScale = 200
-	steps := []Step{{1000 * rateScale, 1500 * time.Millisecond}, {3000 * rateScale, time.Second}, {500 * rateScale, time.Second}}
+	steps := []Step{{1000 * rateScale, 1500 * time.Millisecond}, {3000 * rateScale, time.Second},
+		{500 * rateScale, time.Second}}
 	ramp := Options{Schedule: ScheduleRamp, Rate: 900 * rateScale, RampTo: 2900 * rateScale, Duration: 10 * time.Second}
 	poissonRamp := ramp
 	poissonRamp.Spacing = SchedulePoisson
@@ -72,7 +74,8 @@ func TestScheduleIsDeterministicPerSeed(t *testing.T) {
 			}
 		}
 		if isPoisson := strings.Contains(name, "poisson"); isPoisson && equalCount > 20 || !isPoisson && equalCount != 1000 {
-			t.Errorf("%s: %d of 1000 due times are the same with another seed", name, equalCount)
+			t.Errorf("%s: got %d of 1000 equal due times with a different seed, "+
+				"want at most 20 for Poisson schedules and 1000 otherwise", name, equalCount)
 		}
 	}
 }
@@ -83,13 +86,13 @@ func TestReanchoredScheduleStartsAtConfiguredRate(t *testing.T) {
 	for name, o := range allSchedules() {
 		s := scheduleFromOptions(o)
 		s.Warm(time.Second)
-		warmupOps := countUntil(t, s, time.Second, 3*time.Second) // longer than the first step
+		warmupOps := countUntil(t, s, time.Second, 3*time.Second) // the warm-up lasts longer than the first step
 		if want := 2 * o.WithDefaults().FirstRate(); math.Abs(float64(warmupOps)-want) > 0.01*want {
-			t.Errorf("%s: %d operations in two seconds of warm-up, want %v ± 1 %%", name, warmupOps, want)
+			t.Errorf("%s: got %d operations in two seconds of warm-up, want %v ± 1%%", name, warmupOps, want)
 		}
 		s.Reanchor(5 * time.Second)
 		if n := countUntil(t, s, 5*time.Second, 6*time.Second); n < 198_000 || n > 202_000 {
-			t.Errorf("%s: %d operations in the first second, want 200000 ± 1 %%", name, n)
+			t.Errorf("%s: got %d operations in the first second, want 200000 ± 1%%", name, n)
 		}
 	}
 }
@@ -112,14 +115,14 @@ func TestStepScheduleRunsStepsInOrder(t *testing.T) {
 	s := scheduleFromOptions(Options{Schedule: ScheduleStep, Steps: []Step{
 		{100, time.Second}, {1000, 2 * time.Second}, {10, time.Second},
 	}})
-	for i, want := range []int{100, 1000, 1000, 10, 10, 10} { // the last rate continues
+	for i, want := range []int{100, 1000, 1000, 10, 10, 10} { // the rate of the last step continues after that step ends
 		got := 0
 		for s.peek() < time.Duration(i+1)*time.Second {
 			s.Next()
 			got++
 		}
 		if got != want {
-			t.Errorf("second %d has %d operations, want %d", i, got, want)
+			t.Errorf("second %d: got %d operations, want %d", i, got, want)
 		}
 	}
 }
@@ -130,7 +133,7 @@ func (s *Schedule) peek() time.Duration {
 	return clone.Next()
 }
 
-// The rate of a ramp is linear, so the number of operations due by time t equals the area under that line.
+// The rate of a ramp changes linearly, so the number of operations due by time t equals the area under the rate curve.
 func TestRampIsLinear(t *testing.T) {
 	for _, c := range []struct{ from, to float64 }{{100, 5000}, {5000, 100}, {1000, 1000}, {0.5, 2000}} {
 		o := Options{Schedule: ScheduleRamp, Rate: c.from, RampTo: c.to, Duration: 10 * time.Second}
@@ -143,7 +146,7 @@ func TestRampIsLinear(t *testing.T) {
 				area = (c.from+c.to)/2*10 + c.to*(dueSeconds-10)
 			}
 			if math.Abs(area-n) > 0.001 {
-				t.Fatalf("ramp from %v/s to %v/s: operation %v is due at %v, when %v operations should have been due", c.from,
+				t.Fatalf("ramp from %v/s to %v/s: got %v operations due before %v, want %v", c.from,
 					c.to, n, due, area)
 			}
 			n++

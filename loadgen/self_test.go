@@ -17,7 +17,7 @@ func TestSelfMonitorDetectsGCPausesAndClockSteps(t *testing.T) {
 	}
 	if health := w.end(); health.GCPauses < 5 || health.GCPauseMaxUs <= 0 || health.GCPauseMaxUs < health.GCPauseP99Us ||
 		len((Stats{Self: &health}).Disturbed()) != 0 {
-		t.Errorf("got %+v and disturbances %v, want the pauses of 5 garbage collections and no disturbance", health,
+		t.Errorf("got health data %+v and warnings %v, want at least 5 GC pauses and no warning", health,
 			Stats{Self: &health}.Disturbed())
 	}
 	for _, step := range []time.Duration{-time.Second, 50 * time.Millisecond} {
@@ -27,8 +27,8 @@ func TestSelfMonitorDetectsGCPausesAndClockSteps(t *testing.T) {
 		health := w.end()
 		measuredStep := time.Duration(health.ClockStepUs) * time.Microsecond
 		if (measuredStep-step).Abs() > 10*time.Millisecond || len((Stats{Self: &health}).Disturbed()) != 1 {
-			t.Errorf("clock step of %v: measured %v with disturbances %v, want the step and one disturbance", step, measuredStep,
-				Stats{Self: &health}.Disturbed())
+			t.Errorf("clock step of %v: got a measured step of %v and warnings %v, want a matching step and one warning", step,
+				measuredStep, Stats{Self: &health}.Disturbed())
 		}
 	}
 }
@@ -52,7 +52,7 @@ func TestGCPauseQuantiles(t *testing.T) {
 	}
 }
 
-// Each validity condition of the generator invalidates the result on its own. See rule R16 in
+// Violating any single validity condition of the generator invalidates the result. See rule R16 in
 // docs/explanation/methodology.md.
 func TestEachViolatedConditionInvalidatesResult(t *testing.T) {
 	us := func(v float64) *float64 { return &v }

@@ -63,8 +63,8 @@ func runInVirtualTime(
 	return stats, entries
 }
 
-// A server stall of 1 s at 1,000/s delays exactly the 1,000 operations that are due during it, by half a second on
-// average. See measurement trap T4 in docs/explanation/testing.md.
+// At 1,000 operations/s, a server stall of 1 s delays exactly the 1,000 operations that are due during the stall, by
+// half a second on average. See measurement trap T4 in docs/explanation/testing.md.
 func TestStallDelaysOnlyOperationsDueDuringIt(t *testing.T) {
 	stats, entries := runWithStall(t, Options{Rate: 1000, Duration: 10 * time.Second})
 	var delayedCount int
@@ -76,30 +76,30 @@ func TestStallDelaysOnlyOperationsDueDuringIt(t *testing.T) {
 		}
 	}
 	if stats.OK != 10_000 || delayedCount < 998 || delayedCount > 1000 {
-		t.Errorf("ok %d, delayed %d, want 10000 and 1000", stats.OK, delayedCount)
+		t.Errorf("got %d successful and %d delayed operations, want 10000 and 1000", stats.OK, delayedCount)
 	}
 	if mean := sum / time.Duration(max(1, delayedCount)); (mean - 501*time.Millisecond).Abs() > 2*time.Millisecond {
 		t.Errorf("mean response time of the delayed operations is %v, want 501 ms", mean)
 	}
-	// 1 % of all operations, those due in the first tenth of the stall, wait for 0.9 s or more.
+	// The operations due in the first 100 ms of the stall are 1% of all operations, and they wait for at least 0.9 s.
 	if p50, p99 := *stats.ResponseUs.P50, *stats.ResponseUs.P99; p50 > 1001 || p99 < 895_000 || p99 > 905_000 {
-		t.Errorf("response p50 %v µs, p99 %v µs, want 1000 and 901000", p50, p99)
+		t.Errorf("got response times of %v µs at p50 and %v µs at p99, want 1000 and 901000", p50, p99)
 	}
 }
 
-// In a closed loop, the same stall delays only one operation per client, so the percentiles do not show it. This is
+// In a closed loop, a stall delays only one operation per client, so the percentiles do not show the stall. This is
 // coordinated omission.
 func TestClosedLoopPercentilesHideStall(t *testing.T) {
 	stats, _ := runWithStall(t, Options{Closed: true, Clients: 4, Duration: 10 * time.Second})
 	if p999, maximum := *stats.ResponseUs.P999, *stats.ResponseUs.Max; p999 > 1001 || maximum < 1_000_000 {
-		t.Errorf("response p99.9 %v µs, max %v µs, want 1000 and above 1000000", p999, maximum)
+		t.Errorf("got a p99.9 response time of %v µs and a maximum of %v µs, want 1000 and above 1000000", p999, maximum)
 	}
 	if stats.OK < 35_990 || stats.OK > 36_010 {
 		t.Errorf("got %d operations, want 36000, because none start during the stall", stats.OK)
 	}
 }
 
-// An interrupted ReadBack returns within a second, even if the cluster does not reply.
+// ReadBack returns within a second of being canceled, even if the target does not reply.
 func TestReadBackReturnsWhenInterrupted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		clk := clock.New()
@@ -140,11 +140,14 @@ func TestWaitInTargetCountsOnlyAsResponseTime(t *testing.T) {
 	stats, entries := runInVirtualTime(t, opts, func(clk clock.Clock) Target {
 		return waitingTarget{clock: clk, delay: 50 * time.Millisecond}
 	})
-	if responseTime, serviceTime := *stats.ResponseUs.P50, *stats.ServiceUs.Max; responseTime < 50_900 || serviceTime > 1001 {
-		t.Errorf("response p50 %v µs, service max %v µs, want 51000 and 1000", responseTime, serviceTime)
+	if responseTime, serviceTime := *stats.ResponseUs.P50, *stats.ServiceUs.Max; responseTime < 50_900 ||
+		serviceTime > 1001 {
+		t.Errorf("got median response time %v µs and maximum service time %v µs, want 51000 and 1000", responseTime,
+			serviceTime)
 	}
 	if stats.OK != 1000 || stats.Late != 0 || *stats.SendLagUs.Max != 1 {
-		t.Errorf("ok %d, late %d, max lag %v µs, want 1000, 0 and 1", stats.OK, stats.Late, *stats.SendLagUs.Max)
+		t.Errorf("got %d successful operations, %d late operations and a maximum send lag of %v µs, want 1000, 0 and 1",
+			stats.OK, stats.Late, *stats.SendLagUs.Max)
 	}
 	recomputed := StatsOf(entries, stats.From, stats.To)
 	if *recomputed.ServiceUs.P50 != *stats.ServiceUs.P50 || *recomputed.SendLagUs.Max != *stats.SendLagUs.Max {

@@ -30,14 +30,14 @@ func TestStepStatsAreSeparatePerStep(t *testing.T) {
 		}
 		got := steps.Stats()
 		if len(got) != 3 {
-			t.Fatalf("%d steps, want 3", len(got))
+			t.Fatalf("got %d steps, want 3", len(got))
 		}
 		for i, want := range opts.Steps {
 			s := got[i]
 			wantOps, sawStall := int64(want.Rate*want.For.Seconds()), *s.ResponseUs.Max > 100_000
 			if s.Offered != wantOps || s.OK != wantOps || s.DurationS != want.For.Seconds() || sawStall != (i == 1) {
-				t.Errorf("step %d: got %d operations in %v s with a maximum of %v µs, want %d in %v and a stall only in step 1", i,
-					s.Offered, s.DurationS,
+				t.Errorf("step %d: got %d operations in %v s and a maximum latency of %v µs, "+
+					"want %d operations in %v, with a stall only in step 1", i, s.Offered, s.DurationS,
 					*s.ResponseUs.Max, wantOps, want.For)
 			}
 		}

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// A stream delivers every operation in order while the run is in progress, and counts those that the sink rejects.
+// A stream delivers every operation to its sink in order while the run is in progress. It counts the operations that
+// the sink rejects.
 func TestStreamDeliversAllOperationsInOrder(t *testing.T) {
 	const opCount = 10*traceChunk + 7
 	errDiskFull := errors.New("disk full")
@@ -28,12 +29,12 @@ func TestStreamDeliversAllOperationsInOrder(t *testing.T) {
 		}
 		droppedCount, err := s.Close()
 		if int(droppedCount) != opCount-capacity || (err != nil) != (capacity < opCount) || len(storedEntries) != capacity {
-			t.Errorf("sink capacity %d: got %d kept, %d dropped and error %v, want drops and an error only on overflow",
-				capacity, len(storedEntries), droppedCount, err)
+			t.Errorf("sink capacity %d: got %d stored entries, %d dropped entries and error %v, "+
+				"want drops and an error only if the sink is full", capacity, len(storedEntries), droppedCount, err)
 		}
 		for i, e := range storedEntries {
 			if e.Seq != uint64(i) {
-				t.Fatalf("operation %d is at position %d", e.Seq, i)
+				t.Fatalf("got operation %d at position %d, want the operations in sequence order", e.Seq, i)
 			}
 		}
 	}

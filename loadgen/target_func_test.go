@@ -52,9 +52,9 @@ func TestTargetFuncOutcomes(t *testing.T) {
 		f    func(context.Context, *Op) error
 		want Outcome
 	}{
-		{"nil", func(context.Context, *Op) error { return nil }, OK},
+		{"no error", func(context.Context, *Op) error { return nil }, OK},
 		{"error", func(context.Context, *Op) error { return errors.New("broken") }, Unknown},
-		{"error with outcome Failed", func(_ context.Context, op *Op) error {
+		{"error after setting the outcome to Failed", func(_ context.Context, op *Op) error {
 			op.Outcome = Failed
 			return errors.New("refused")
 		}, Failed},

@@ -29,8 +29,8 @@ func (f failingTarget) Submit(op *Op, done func(*Op)) {
 
 func (failingTarget) Close() error { return nil }
 
-// A second in which every operation fails has no service times, no throughput, and response times of at least the
-// timeout. The statistics of the other seconds match those of a fault-free run. See measurement trap T2 in
+// During a second in which every operation fails, no service time or throughput is recorded, and the response times
+// equal the timeout. The statistics of the other seconds match those of a fault-free run. See measurement trap T2 in
 // docs/explanation/testing.md.
 func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 	opts := Options{Rate: 1000, Duration: 5 * time.Second, Timeout: 3 * time.Second}
@@ -45,8 +45,9 @@ func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 	from := totalStats.From
 	for second := range time.Duration(5) {
 		secondStart := from + second*time.Second
-		got, want := StatsOf(entries, secondStart, secondStart+time.Second), StatsOf(faultFreeEntries, faultFreeEntries[0].Intended+second*time.Second,
-			faultFreeEntries[0].Intended+(second+1)*time.Second)
+		got, want := StatsOf(entries, secondStart, secondStart+time.Second),
+			StatsOf(faultFreeEntries, faultFreeEntries[0].Intended+second*time.Second,
+				faultFreeEntries[0].Intended+(second+1)*time.Second)
 		if second == 2 {
 			// The last operation before the errors takes 1 ms, so it may complete within this second.
 			if got.OK != 0 || got.Failed != 1000 || got.ServiceUs.N != 0 || got.AchievedPerS > 1 ||
@@ -57,23 +58,26 @@ func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 		}
 		if got.OK != want.OK || *got.ResponseUs.P99 != *want.ResponseUs.P99 || *got.ServiceUs.Max != *want.ServiceUs.Max ||
 			got.Failed != 0 || got.Censored != 0 {
-			t.Errorf("second %d: ok %d, p99 %v µs, %d censored; without errors: ok %d, p99 %v µs",
+			t.Errorf("second %d: got %d successful operations, a p99 of %v µs and %d censored latencies, "+
+				"want %d, %v µs and 0, as in the fault-free run",
 				second, got.OK, *got.ResponseUs.P99, got.Censored, want.OK, *want.ResponseUs.P99)
 		}
 	}
-	if totalStats.OK != 4000 || totalStats.Failed != 1000 || totalStats.ServiceUs.N != 4000 || *totalStats.ServiceUs.Max > 1001 {
-		t.Errorf("whole run: got %d ok, %d failed and %d service times up to %v µs, want 4000, 1000, 4000 and 1000",
-			totalStats.OK, totalStats.Failed, totalStats.ServiceUs.N,
+	if totalStats.OK != 4000 || totalStats.Failed != 1000 || totalStats.ServiceUs.N != 4000 ||
+		*totalStats.ServiceUs.Max > 1001 {
+		t.Errorf("whole run: got %d successes, %d failures, %d service times and a maximum service time of %v µs, "+
+			"want 4000, 1000, 4000 and 1000", totalStats.OK, totalStats.Failed, totalStats.ServiceUs.N,
 			*totalStats.ServiceUs.Max)
 	}
 }
 
-// For every schedule, even if the generator stalls for most of the warm-up, no backlog carries over. The first measured
-// second is within 1 % of the configured rate. See measurement trap T3 in docs/explanation/testing.md.
+// Even if the generator stalls for most of the warm-up, no backlog carries over into the measurement. For every
+// schedule, the rate in the first measured second is within 1% of the configured rate. See measurement trap T3 in
+// docs/explanation/testing.md.
 func TestStalledWarmupLeavesNoBacklog(t *testing.T) {
 	for name, o := range map[string]Options{
 		"const":   {Rate: 5000},
-		"poisson": {Rate: 20_000, Schedule: SchedulePoisson, Seed: 2}, // high enough to keep the variation within 1 %
+		"poisson": {Rate: 20_000, Schedule: SchedulePoisson, Seed: 2}, // a high rate keeps the random variation below 1%
 		"step":    {Schedule: ScheduleStep, Steps: []Step{{5000, time.Second}, {50_000, 100 * time.Millisecond}}},
 		"ramp":    {Schedule: ScheduleRamp, Rate: 2000, RampTo: 8000},
 	} {

@@ -11,14 +11,14 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// server describes a remote server that executes operations serially.
+// serverModel describes a remote server that executes operations serially.
 type serverModel struct {
 	rtt         time.Duration // round-trip time
 	jitter      time.Duration // maximum extra round-trip time
 	serviceTime time.Duration // execution time per operation; 0 means no queueing
 }
 
-// queueingTarget simulates a server.
+// queueingTarget simulates the server that its serverModel describes.
 type queueingTarget struct {
 	serverModel
 	clock clock.Clock
@@ -43,7 +43,7 @@ func (q *queueingTarget) Submit(op *Op, done func(*Op)) {
 func (*queueingTarget) Close() error { return nil }
 
 // A rate is sustained if replies arrive as fast as operations are due, regardless of the round-trip time and the length
-// of the phase. A server that is 3 % too slow does not sustain it.
+// of the run. A server that is 3% too slow does not sustain the rate.
 func TestValidityRequiresSustainedRate(t *testing.T) {
 	distantServer := serverModel{rtt: 60 * time.Millisecond, jitter: 30 * time.Millisecond}
 	slowServer := serverModel{rtt: 60 * time.Millisecond, serviceTime: 1030 * time.Microsecond}
@@ -66,8 +66,9 @@ func TestValidityRequiresSustainedRate(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			reasons := invalidReasons(t, c.opts, c.serverModel)
-			if sustained := len(reasons) == 0; sustained != c.sustained || !sustained && !strings.Contains(reasons[0], "below 99%") {
-				t.Errorf("got %q, want sustained = %v", reasons, c.sustained)
+			if sustained := len(reasons) == 0; sustained != c.sustained || !sustained &&
+				!strings.Contains(reasons[0], "below 99%") {
+				t.Errorf("got invalidity reasons %q, want rate sustained = %v", reasons, c.sustained)
 			}
 		})
 	}
@@ -117,7 +118,7 @@ func (r failEveryNthTarget) Submit(op *Op, done func(*Op)) {
 
 func (failEveryNthTarget) Close() error { return nil }
 
-// In both open and closed loops, a single unsuccessful operation invalidates the phase.
+// In both open and closed loops, a single unsuccessful operation invalidates the result.
 func TestErrorsInvalidateOpenAndClosedLoops(t *testing.T) {
 	for _, closedLoop := range []bool{false, true} {
 		opts := Options{Rate: 1000, Duration: time.Second}

@@ -29,10 +29,11 @@ func TestValuesAreUniqueAndIdentifyTheirWriter(t *testing.T) {
 		for _, op := range generateOps(t, Workload{PayloadBytes: 40}, seed, 5000) {
 			run, seq, ok := ValueID(op.Value)
 			if !ok || run != RunID(seed) || seq != op.Seq || len(op.Value) != 40 {
-				t.Fatalf("value %q of operation %d has the ID %x/%d, want its run and sequence number", op.Value, op.Seq, run, seq)
+				t.Fatalf("value %q written by operation %d: got run ID %x and sequence number %d, want those of the operation",
+					op.Value, op.Seq, run, seq)
 			}
 			if id := string(op.Value[:IDBytes]); seenIDs[id] || id != FormatValueID(run, seq) {
-				t.Fatalf("id %q is a duplicate or differs from FormatValueID", id)
+				t.Fatalf("value ID %q is a duplicate or differs from the result of FormatValueID", id)
 			} else {
 				seenIDs[id] = true
 			}
@@ -116,7 +117,7 @@ func TestValidateReportsEveryInvalidField(t *testing.T) {
 	}
 	for _, want := range []string{"Rate = -3", "Schedule", "PayloadBytes = 3", "ReadShare = 1.5", "Keys = -1"} {
 		if !strings.Contains(err.Error(), want) {
-			t.Errorf("%q is not named in:\n%v", want, err)
+			t.Errorf("got an error that does not contain %q:\n%v", want, err)
 		}
 	}
 	if err := (Options{}).WithDefaults().Validate(); err != nil {

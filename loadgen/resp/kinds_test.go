@@ -44,7 +44,7 @@ func TestIncrAndCASReturnServerResults(t *testing.T) {
 	}{{"a", "b", true}, {"a", "c", false}, {"b", "c", true}} {
 		op := cas(c.old, c.value)
 		if checkOutcome(t, op, loadgen.OK); op.Swapped != c.want {
-			t.Errorf("CAS from %s to %s: swapped %v, want %v", c.old, c.value, op.Swapped, c.want)
+			t.Errorf("CAS from %s to %s: got Swapped = %v, want %v", c.old, c.value, op.Swapped, c.want)
 		}
 	}
 	checkOutcome(t, submitOpAndWait(target, &loadgen.Op{Kind: loadgen.Incr, Key: []byte("k")}, 5*time.Second),

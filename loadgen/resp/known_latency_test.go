@@ -15,10 +15,12 @@ import (
 // latencies. A busy host can only add delay, so the injected latency is always a lower bound. For the upper bound, the
 // tests measure the additional delay of each operation, using the server's own timestamps.
 
-// runWithDelay runs the load opts against a server that delays each request by delay. It returns the statistics,
-// and each operation paired with the server's record of it. If begin is not nil, it is called just before the load
+// runWithDelay runs the load described by opts against a server that delays each request. It returns the statistics and
+// the client's and server's records of each operation. If beforeLoad is not nil, it is called just before the load
 // starts.
-func runWithDelay(t *testing.T, opts loadgen.Options, conns int, delay resptest.Delay, beforeLoad func(*resptest.Known)) (
+func runWithDelay(
+	t *testing.T, opts loadgen.Options, conns int, delay resptest.Delay, beforeLoad func(*resptest.Known),
+) (
 	loadgen.Stats, []measuredOp,
 ) {
 	t.Helper()
@@ -49,7 +51,7 @@ func runWithDelay(t *testing.T, opts loadgen.Options, conns int, delay resptest.
 	for _, e := range trace.Entries() {
 		exchange, ok := exchanges[loadgen.FormatValueID(trace.Run(), e.Seq)]
 		if !ok || e.Outcome != loadgen.OK {
-			t.Fatalf("operation %d has outcome %v; recorded by the server: %v", e.Seq, e.Outcome, ok)
+			t.Fatalf("operation %d: got outcome %v and recorded by the server = %v, want OK and true", e.Seq, e.Outcome, ok)
 		}
 		ops = append(ops, measuredOp{e, exchange})
 	}
@@ -70,9 +72,9 @@ func exactQuantile(sorted []time.Duration, q float64) time.Duration {
 	return sorted[int(math.Ceil(q*float64(len(sorted))))-1]
 }
 
-// quantileUpperBound returns an upper bound on quantile q of injected + added, for any pairing of the two sorted
-// samples. Ignoring the k largest added delays shifts the rank by at most k. So each k gives a bound: the injected
-// value k ranks higher, plus the largest remaining added delay.
+// quantileUpperBound returns an upper bound on quantile q of the sum of the injected and added delays, for any pairing
+// of the two sorted samples. Ignoring the k largest added delays shifts the rank by at most k. So for each k, the
+// quantile is at most the injected delay at rank+k plus the largest remaining added delay.
 func quantileUpperBound(injectedDelays, addedDelays []time.Duration, q float64) time.Duration {
 	bound := loadgen.Forever
 	rank := int(math.Ceil(q*float64(len(injectedDelays)))) - 1
@@ -105,7 +107,7 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 			stats, ops := runWithDelay(t, opts, 1, delay, nil)
 			for _, m := range ops {
 				if m.Sent > m.server.Arrived || m.server.Answered > m.Done || m.timeInServer() < m.server.Delay {
-					t.Fatalf("operation %d: the measured latency is below the actual one: %+v", m.Seq, m)
+					t.Fatalf("operation %d: the latency measured by the client is below the latency in the server: %+v", m.Seq, m)
 				}
 			}
 			injectedDelays := sortedBy(ops, func(m measuredOp) time.Duration { return m.server.Delay })
@@ -126,7 +128,7 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 				}
 				if float64(got) < 0.999*float64(low) || float64(got) > 1.001*float64(high)+2000 ||
 					low < exactQuantile(injectedDelays, c.q) {
-					t.Errorf("p%v: measured %v, want between %v (time in the server) and %v", c.q*100, got, low, high)
+					t.Errorf("p%v: got %v, want between %v (the time spent in the server) and %v", c.q*100, got, low, high)
 				}
 			}
 			if median := exactQuantile(addedDelays, 0.5); median > 20*ms {
@@ -140,9 +142,9 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 	}
 }
 
-// Over real sockets, a stall of 0.2 s at 1,000/s delays the 200 operations that are due during it by 100 ms on average,
-// and p99 is about 0.18 s. The percentiles of a closed loop, which other tools measure, do not show the stall. See
-// measurement trap T4 in docs/explanation/testing.md.
+// This test uses real sockets. At 1,000 operations/s, a server stall of 0.2 s delays 200 operations by 100 ms on
+// average, so the open-loop p99 is about 0.18 s. Closed-loop percentiles, which other tools report, do not show the
+// stall. See measurement trap T4 in docs/explanation/testing.md.
 func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
 	const ms = time.Millisecond
 	var stall resptest.Gap
@@ -172,17 +174,18 @@ func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
 		t.Errorf("%d of %d operations were due during the stall, want 200 of 2000", dueDuringStall, len(ops))
 	}
 	if p99 := *stats.ResponseUs.P99; p99 < 179_000 {
-		t.Errorf("response p99 %v µs, want 180000 or more", p99)
+		t.Errorf("open loop: got a p99 response time of %v µs, want 180000 or more", p99)
 	}
 	t.Logf("open loop: p50 %.0f µs, p99 %.0f µs", *stats.ResponseUs.P50, *stats.ResponseUs.P99)
 
 	closedLoopOpts := loadgen.Options{Closed: true, Clients: 4, Duration: time.Second}
 	stats, _ = runWithDelay(t, closedLoopOpts, 4, resptest.Constant(ms), scheduleStall)
 	if n := stats.ServiceUs.N; n > 1000 && *stats.ServiceUs.P99 > 100_000 {
-		t.Errorf("closed loop: p99 %v µs of %d operations, want it unaffected by the stall", *stats.ServiceUs.P99, n)
+		t.Errorf("closed loop: got a p99 of %v µs over %d operations, want a p99 that the stall does not affect",
+			*stats.ServiceUs.P99, n)
 	}
 	if *stats.ServiceUs.Max < 190_000 {
-		t.Errorf("closed loop: max %v µs, want at least the length of the stall", *stats.ServiceUs.Max)
+		t.Errorf("closed loop: got a maximum latency of %v µs, want at least the length of the stall", *stats.ServiceUs.Max)
 	}
 	t.Logf("closed loop: %d operations, max %.0f µs", stats.ServiceUs.N, *stats.ServiceUs.Max)
 }

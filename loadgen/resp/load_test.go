@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// runLoad runs the load opts against addrs and returns the result. If meanwhile is not nil, it runs concurrently. A run
-// without a duration stops when meanwhile returns.
+// runLoad runs the load described by opts against addrs and returns the result. If duringLoad is not nil, it runs
+// concurrently with the load. If opts has no duration, the load stops when duringLoad returns.
 func runLoad(t *testing.T, opts loadgen.Options, addrs []string, duringLoad func(*loadgen.Generator)) (
 	loadgen.Stats, []loadgen.Entry,
 ) {
@@ -69,11 +69,11 @@ func TestRunReturnsWhenServerDies(t *testing.T) {
 				time.Sleep(time.Millisecond)
 			}
 			_ = server.Close()
-			waitOffered(g, g.Counters().Offered+1) // this operation cannot succeed
+			waitOffered(g, g.Counters().Offered+1) // wait for one more operation, which must fail
 		})
 		if stats.Failed+stats.Unknown == 0 || stats.OK == 0 {
-			t.Errorf("closed loop = %v: got %d ok, %d failed and %d unknown, want both successes and errors", closedLoop, stats.OK,
-				stats.Failed, stats.Unknown)
+			t.Errorf("closed loop = %v: got %d successful, %d failed and %d unknown outcomes, want both successes and errors",
+				closedLoop, stats.OK, stats.Failed, stats.Unknown)
 		}
 		for _, e := range entries {
 			if e.Done < e.Intended {
@@ -101,10 +101,11 @@ func TestErrorBurst(t *testing.T) {
 	opts := loadgen.Options{Rate: 1000, Duration: time.Second, Timeout: 5 * time.Second}
 	stats, _ := runLoad(t, opts, []string{server.Addr()}, nil)
 	if stats.Failed != 200 || stats.OK != 800 {
-		t.Errorf("ok %d, failed %d, want 800 and 200", stats.OK, stats.Failed)
+		t.Errorf("got %d successful and %d failed operations, want 800 and 200", stats.OK, stats.Failed)
 	}
 	if *stats.ResponseUs.P90 < 4_990_000 {
-		t.Errorf("response p90 is %v µs although 2 of 10 operations failed, want the timeout", *stats.ResponseUs.P90)
+		t.Errorf("2 of 10 operations failed: got a p90 response time of %v µs, want the timeout of 5 s",
+			*stats.ResponseUs.P90)
 	}
 	if *stats.ServiceUs.P50 > 2_000_000 || *stats.FailedUs.P50 > 2_000_000 {
 		t.Errorf("got a p50 of %v µs for successes and %v µs for failures, want both well below the timeout",
@@ -122,12 +123,12 @@ func TestLoadSurvivesLeaderChange(t *testing.T) {
 	}, []string{oldLeader.Addr(), newLeader.Addr()}, func(g *loadgen.Generator) {
 		waitOffered(g, 500)
 		_ = oldLeader.Close()
-		time.Sleep(100 * time.Millisecond) // the election
+		time.Sleep(100 * time.Millisecond) // simulate the time that an election takes
 		newLeader.Answer(nil)
 	})
 	if stats.Failed != 0 || stats.Unknown > 1000 || stats.OK+stats.Unknown != 2000 {
-		t.Errorf("got %d ok, %d unknown and %d failed, want 2000 in total, at most 1000 unknown and none failed", stats.OK,
-			stats.Unknown, stats.Failed)
+		t.Errorf("got %d successful, %d unknown and %d failed outcomes, "+
+			"want 2000 in total, at most 1000 unknown and none failed", stats.OK, stats.Unknown, stats.Failed)
 	}
 	w := loadgen.Workload{KeyPrefix: loadgen.Options{}.WithDefaults().Workload.KeyPrefix}
 	for _, e := range entries {
@@ -168,6 +169,6 @@ func TestReadBackReadsEveryKey(t *testing.T) {
 		}
 	}
 	if trace.Len() != 1000 {
-		t.Errorf("%d reads, want 1000", trace.Len())
+		t.Errorf("got %d reads, want 1000", trace.Len())
 	}
 }

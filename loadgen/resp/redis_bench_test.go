@@ -18,7 +18,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// redisTargets lists the servers on which the two clients are compared. The default is an in-process test server.
+// redisTargets lists the servers against which redis-benchmark and loadgen are compared. The default is an in-process
+// test server.
 var redisTargets = flag.String("redis-targets", "", "addresses for BenchmarkBesideRedisBenchmark, comma separated")
 
 const (
@@ -28,7 +29,7 @@ const (
 	keyCount         = 10_000
 )
 
-// roundResult is the result of one client in one round.
+// roundResult is the result of one tool (redis-benchmark or loadgen) in one round.
 type roundResult struct{ perS, p50, p99 float64 } // latencies are in milliseconds
 
 // BenchmarkBesideRedisBenchmark compares redis-benchmark with loadgen's closed loop on the same server, alternating
@@ -99,7 +100,7 @@ func measureClosedLoop(b *testing.B, target *Target, clients int) roundResult {
 	}
 	s := h.Stats()
 	if s.OK != s.Offered || s.ServiceUs.P99 == nil {
-		b.Fatalf("%d of %d operations succeeded, want all of them and enough for a p99", s.OK, s.Offered)
+		b.Fatalf("got %d successful operations out of %d, want no failures and enough samples for a p99", s.OK, s.Offered)
 	}
 	return roundResult{perS: s.AchievedPerS, p50: *s.ServiceUs.P50 / 1000, p99: *s.ServiceUs.P99 / 1000}
 }
@@ -119,7 +120,8 @@ func measureRedisBenchmark(b *testing.B, tool, addr string, clients, requests in
 	if err != nil || len(rows) != 2 || len(rows[0]) != len(rows[1]) {
 		b.Fatalf("cannot parse the output of redis-benchmark %q: %v", out, err)
 	}
-	for column, field := range map[string]*float64{"rps": &result.perS, "p50_latency_ms": &result.p50, "p99_latency_ms": &result.p99} {
+	for column, field := range map[string]*float64{"rps": &result.perS, "p50_latency_ms": &result.p50,
+		"p99_latency_ms": &result.p99} {
 		columnIndex := slices.Index(rows[0], column)
 		if columnIndex < 0 {
 			b.Fatalf("the output of redis-benchmark has no column %s, only %q", column, rows[0])

@@ -34,8 +34,8 @@ func replySlowly(resptest.Request) []byte {
 	return nil
 }
 
-// The leader is the server that accepts writes, even though a replica usually replies to a read probe first. After a
-// failover, the target finds the new primary without a redirect.
+// The target treats the server that accepts writes (the Redis primary) as the leader, even if a replica replies to a
+// read probe first. After a failover, the target finds the new leader without a redirect.
 func TestWritesFindThePrimary(t *testing.T) {
 	serverA, serverB := startServer(t), startServer(t)
 	serverA.Answer(replyAsReplica)
@@ -45,13 +45,13 @@ func TestWritesFindThePrimary(t *testing.T) {
 	op := submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second)
 	checkOutcome(t, op, loadgen.OK)
 	if op.Attempts != 1 || target.Leader() != serverB.Addr() {
-		t.Errorf("%d attempts, leader %s, want 1 and %s", op.Attempts, target.Leader(), serverB.Addr())
+		t.Errorf("got %d attempts and leader %s, want 1 attempt and leader %s", op.Attempts, target.Leader(), serverB.Addr())
 	}
 	serverB.Answer(replyAsReplica)
 	serverA.Answer(nil)
 	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "w", 5*time.Second), loadgen.OK)
 	if _, ok := serverA.Value("k"); !ok || target.Leader() != serverA.Addr() {
-		t.Errorf("leader %s, want %s", target.Leader(), serverA.Addr())
+		t.Errorf("after the failover: got leader %s, want %s", target.Leader(), serverA.Addr())
 	}
 	// A replica can serve a read-only load.
 	target = startTarget(t, Options{Addrs: []string{serverB.Addr()}})
@@ -59,8 +59,8 @@ func TestWritesFindThePrimary(t *testing.T) {
 	checkOutcome(t, submitAndWait(target, loadgen.Get, "k", "", 5*time.Second), loadgen.OK)
 }
 
-// If a server is reachable but does not serve, the error of WaitReady quotes its reply. A missing password is reported
-// immediately.
+// If a server is reachable but does not serve requests, WaitReady returns an error that quotes the server's reply. A
+// missing password is reported immediately.
 func TestWaitReadyQuotesServerReply(t *testing.T) {
 	for _, c := range []struct {
 		reply       string
@@ -107,7 +107,7 @@ func TestWaitReadyQuotesServerReply(t *testing.T) {
 		})
 		if err == nil || !strings.Contains(err.Error(), c.wantText) || errors.Is(err, loadgen.ErrRefused) != c.wantRefused ||
 			!strings.Contains(err.Error(), listener.Addr().String()) {
-			t.Errorf("%q: got %v, want %q", c.reply, err, c.wantText)
+			t.Errorf("reply %q: got error %v, want an error that contains %q and the server's address", c.reply, err, c.wantText)
 		}
 	}
 }
@@ -168,7 +168,7 @@ func TestRedirectRetriesAreBounded(t *testing.T) {
 	}
 }
 
-// In a Redis Cluster, the first attempt of each operation goes to the master that owns the slot of its key.
+// In a Redis Cluster, the first attempt of each operation goes to the primary that owns the key's hash slot.
 func TestClusterRoutesBySlot(t *testing.T) {
 	var servers []*resptest.Server
 	for range 3 {
@@ -183,7 +183,8 @@ func TestClusterRoutesBySlot(t *testing.T) {
 		}
 		_, port, _ := net.SplitHostPort(server.Addr())
 		slotsReply = redcon.AppendInt(redcon.AppendInt(redcon.AppendArray(slotsReply, 3), int64(i*5000)), int64(lastSlot))
-		slotsReply = redcon.AppendBulkString(redcon.AppendArray(slotsReply, 3), "") // the node does not know its own address
+		slotsReply = redcon.AppendBulkString(redcon.AppendArray(slotsReply, 3),
+			"") // an empty host means the address that was queried
 		slotsReply = redcon.AppendBulkString(append(slotsReply, ":"+port+"\r\n"...), "id")
 	}
 	for i, server := range servers {
@@ -214,7 +215,7 @@ func TestClusterRoutesBySlot(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s := h.Stats(); s.OK != 300 || s.Attempts != 300 || cluster.Masters() != 3 {
-		t.Errorf("got %d successful operations, %d attempts and %d masters, want 300, 300 and 3", s.OK, s.Attempts,
+		t.Errorf("got %d successful operations, %d attempts and %d primaries, want 300, 300 and 3", s.OK, s.Attempts,
 			cluster.Masters())
 	}
 	if got := strings.Count(cluster.Leader(), ","); got != 2 {
@@ -247,14 +248,15 @@ func TestWaitReadyToleratesSlowProbesAndLogins(t *testing.T) {
 		loadingServer.Answer(func(resptest.Request) []byte { return []byte("-LOADING\r\n") })
 		server.Answer(replySlowly)
 		const shortTimeout = 10 * time.Millisecond
-		target := startTarget(t, Options{Addrs: []string{loadingServer.Addr()}, Password: password, DialTimeout: shortTimeout})
+		target := startTarget(t, Options{Addrs: []string{loadingServer.Addr()}, Password: password,
+			DialTimeout: shortTimeout})
 		target.replyTimeout.Store(int64(shortTimeout))
-		target.Know(server.Addr()) // added last, so that its first request already has the short timeout
+		target.Know(server.Addr()) // added late, so that the first request to it uses the short timeout
 		waitReady(t, target)
 		timeoutWhenReady := target.loginTimeout()
 		if target.timedOut(time.Hour); timeoutWhenReady <= shortTimeout || target.loginTimeout() >= time.Hour {
-			t.Errorf("password %q: got login timeout %v when ready and %v after a 1 h timeout, want above 10ms and below 1h",
-				password, timeoutWhenReady, target.loginTimeout())
+			t.Errorf("password %q: got login timeout %v after WaitReady and %v after reporting a 1 h timeout, "+
+				"want the first above 10 ms and the second below 1 h", password, timeoutWhenReady, target.loginTimeout())
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// A Server reports the role and the program of a node, and detects that the process was replaced.
+// A Server reports the role and the software version of a node, and detects when a new process has replaced the node.
 func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 	server, err := resptest.Start()
 	if err != nil {
@@ -34,7 +34,7 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 	} {
 		currentReply.Store(&c.reply)
 		if role, err := client.Role(t.Context()); err != nil || role != c.want {
-			t.Errorf("reply %q: got the wrong role %+v or error %v", c.reply, role, err)
+			t.Errorf("ROLE reply %q: got role %+v and error %v, want the role that the reply describes", c.reply, role, err)
 		}
 	}
 	for reply, want := range map[string]string{
@@ -64,8 +64,8 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 	}
 }
 
-// A primary that is killed and returns as a replica serves stale reads. The target must not use it as the leader, even
-// while the new primary is unavailable.
+// A primary that is killed and restarts as a replica serves stale reads. The target must not send reads to that
+// replica, even while the new primary is unavailable.
 func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 	serverA, serverB := startServer(t), startServer(t)
 	serverB.Answer(replyAsReplica)
@@ -76,7 +76,7 @@ func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 	}
 	serverB.Answer(nil)
 	for submitAndWait(target, loadgen.Set, "k", "new",
-		time.Minute).Outcome != loadgen.OK { // may fail on the old connection
+		time.Minute).Outcome != loadgen.OK { // a write may fail on the connection to the old primary
 		if t.Context().Err() != nil {
 			t.Fatal("no write succeeded")
 		}
@@ -103,6 +103,6 @@ func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 	}()
 	op := submitAndWait(target, loadgen.Get, "k", "", time.Minute)
 	if checkOutcome(t, op, loadgen.OK); string(op.Value) != "new" || target.Leader() != serverB.Addr() {
-		t.Errorf("read %q from %s, want the value \"new\" from %s", op.Value, target.Leader(), serverB.Addr())
+		t.Errorf("got value %q from %s, want value \"new\" from %s", op.Value, target.Leader(), serverB.Addr())
 	}
 }

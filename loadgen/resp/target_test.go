@@ -66,12 +66,12 @@ func submitAndWait(target *Target, kind loadgen.OpKind, key, value string, timeo
 	return op
 }
 
-// checkOutcome checks the outcome of op, and that its timestamps and attempt count are consistent.
+// checkOutcome checks that op has the wanted outcome, and that its timestamps and attempt count are consistent.
 func checkOutcome(t *testing.T, op *loadgen.Op, want loadgen.Outcome) {
 	t.Helper()
 	attemptsConsistent := op.Sent == -1 && op.Attempts == 0 || op.Sent >= op.Intended && op.Attempts > 0
 	if op.Outcome != want || op.Done < op.Sent || !attemptsConsistent {
-		t.Errorf("got %v (%v, %d attempts, intended %v, sent %v, done %v), want %v",
+		t.Errorf("got outcome %v (error %v, %d attempts, intended at %v, sent at %v, done at %v), want outcome %v",
 			op.Outcome, op.Err, op.Attempts, op.Intended, op.Sent, op.Done, want)
 	}
 }
@@ -89,7 +89,7 @@ func TestSetAndGet(t *testing.T) {
 		read := submitAndWait(target, loadgen.Get, "k", "", 5*time.Second)
 		checkOutcome(t, read, loadgen.OK)
 		if string(read.Value) != value || read.Value == nil {
-			t.Errorf("got %.20q of %d bytes, want %.20q of %d", read.Value, len(read.Value), value, len(value))
+			t.Errorf("got value %.20q (%d bytes), want %.20q (%d bytes)", read.Value, len(read.Value), value, len(value))
 		}
 	}
 }
@@ -100,7 +100,7 @@ func TestMovedRedirectsAllLaterOperations(t *testing.T) {
 	target := startTarget(t, Options{Addrs: []string{follower.Addr()}}) // the leader is not in the list
 	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second), loadgen.OK)
 	if got := target.Leader(); got != leader.Addr() {
-		t.Errorf("leader is %q, want %q", got, leader.Addr())
+		t.Errorf("got leader %q, want %q", got, leader.Addr())
 	}
 	// Leadership moves to the other server. One MOVED reply redirects all later operations.
 	leader.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+follower.Addr()) })
@@ -108,10 +108,10 @@ func TestMovedRedirectsAllLaterOperations(t *testing.T) {
 	op := submitAndWait(target, loadgen.Set, "k", "w", 5*time.Second)
 	checkOutcome(t, op, loadgen.OK)
 	if op.Redirects != 1 || op.Attempts != 2 {
-		t.Errorf("%d redirects, %d attempts, want 1 and 2", op.Redirects, op.Attempts)
+		t.Errorf("got %d redirects and %d attempts, want 1 and 2", op.Redirects, op.Attempts)
 	}
 	if op := submitAndWait(target, loadgen.Set, "k", "x", 5*time.Second); op.Redirects != 0 || op.Attempts != 1 {
-		t.Errorf("%d redirects, %d attempts, want 0 and 1", op.Redirects, op.Attempts)
+		t.Errorf("got %d redirects and %d attempts, want 0 and 1", op.Redirects, op.Attempts)
 	}
 }
 
@@ -136,7 +136,7 @@ func TestServiceTimeExcludesWaitForLeader(t *testing.T) {
 	defer func() { _ = server.Close() }()
 	checkOutcome(t, <-completed, loadgen.OK)
 	if op.Sent < serverStart {
-		t.Errorf("the operation's send time is %v earlier than the server's start", serverStart-op.Sent)
+		t.Errorf("got a send time %v before the server started, want a send time after the start", serverStart-op.Sent)
 	}
 }
 
@@ -169,7 +169,8 @@ func TestErrorReplies(t *testing.T) {
 		})
 		checkOutcome(t, op, c.want)
 		if c.maxAttempts > 0 && op.Attempts > c.maxAttempts || c.maxAttempts == 0 && op.Attempts < 2 {
-			t.Errorf("reply %s to %v: got %d attempts, want %d (0 means at least 2)", c.reply, c.kind, op.Attempts, c.maxAttempts)
+			t.Errorf("reply %s to %v: got %d attempts, want %d (0 means at least 2)", c.reply, c.kind, op.Attempts,
+				c.maxAttempts)
 		}
 		if op.Err == nil || !strings.Contains(op.Err.Error(), c.reply) {
 			t.Errorf("reply %s: got error %v, want it to quote the reply", c.reply, op.Err)
@@ -177,7 +178,8 @@ func TestErrorReplies(t *testing.T) {
 	}
 }
 
-// If the connection breaks while a reply is pending, a write is Unknown and is not resent. A read is retried.
+// If the connection breaks while a reply is pending, a write has the outcome Unknown and is not resent. A read is
+// retried.
 func TestBrokenConnection(t *testing.T) {
 	server := startServer(t)
 	target := startTarget(t, Options{Addrs: []string{server.Addr()}})
@@ -222,7 +224,7 @@ func TestOutcomesWhenDeadlineExpires(t *testing.T) {
 	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 150*time.Millisecond),
 		loadgen.Unknown) // sent, but no reply
 	checkOutcome(t, submitAndWait(target, loadgen.Get, "k", "", 150*time.Millisecond),
-		loadgen.Failed) // a read has no effect
+		loadgen.Failed) // a read has no side effects, so its outcome is Failed rather than Unknown
 
 	closedServer := startServer(t)
 	if err := closedServer.Close(); err != nil {
@@ -245,7 +247,8 @@ func TestOutcomesWhenDeadlineExpires(t *testing.T) {
 func TestTargetSwitchesAwayFromPausedLeader(t *testing.T) {
 	pausedLeader, otherServer := startServer(t), startServer(t)
 	otherServer.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+pausedLeader.Addr()) })
-	target := startTarget(t, Options{Addrs: []string{pausedLeader.Addr(), otherServer.Addr()}, SuspectAfter: 20 * time.Millisecond})
+	target := startTarget(t, Options{Addrs: []string{pausedLeader.Addr(), otherServer.Addr()},
+		SuspectAfter: 20 * time.Millisecond})
 	waitReady(t, target)
 	pausedLeader.Answer(func(resptest.Request) []byte { return []byte{} })
 	otherServer.Answer(nil)
@@ -272,7 +275,7 @@ func TestTargetFindsNewLeaderAfterCrash(t *testing.T) {
 		nextLeader.Answer(nil)
 	})
 	op := submitAndWait(target, loadgen.Set, "k", "v", time.Minute)
-	if op.Outcome == loadgen.Unknown { // it was in flight when the leader died
+	if op.Outcome == loadgen.Unknown { // the write was in flight when the leader died
 		op = submitAndWait(target, loadgen.Set, "k", "v", time.Minute)
 	}
 	checkOutcome(t, op, loadgen.OK)

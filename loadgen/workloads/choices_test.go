@@ -19,6 +19,7 @@ func TestChoicesAcceptAnyCase(t *testing.T) {
 	}
 	freeTextKeys := []string{"description", "sizes"}
 	if got := choice.Untagged(reflect.TypeFor[document]()); !slices.Equal(got, freeTextKeys) {
-		t.Errorf("got keys without a choice tag %v, want only the free-text keys %v", got, freeTextKeys)
+		t.Errorf("got keys %v without a \"choice\" struct tag (a list of allowed values), want only the free-text keys %v",
+			got, freeTextKeys)
 	}
 }

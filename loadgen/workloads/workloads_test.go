@@ -38,7 +38,7 @@ func TestBuiltInWorkloadsMatchYCSBMixes(t *testing.T) {
 		}
 	}
 	if len(builtIns) != len(want) {
-		t.Errorf("%d presets, want %d", len(builtIns), len(want))
+		t.Errorf("got %d built-in workloads, want %d", len(builtIns), len(want))
 	}
 }
 
@@ -93,7 +93,7 @@ func TestBadFilesAreRefused(t *testing.T) {
 		}
 	}
 	if w, err := Parse("w", []byte("version: 1\nkeys: 5")); err != nil || w.Keys != 5 {
-		t.Errorf("version 1: got %+v, %v", w, err)
+		t.Errorf("file with version 1: got workload %+v and error %v, want 5 keys and no error", w, err)
 	}
 	if _, err := Load("ycsb-e"); err == nil || !strings.Contains(err.Error(), "ycsb-a, ycsb-b") {
 		t.Errorf("Load(ycsb-e) returned %v, want an error that lists the built-in workloads", err)

@@ -60,7 +60,7 @@ func FuzzReceive(f *testing.F) {
 		wantErr := json.Unmarshal([]byte(line), &want)
 		if !hasNewline || len(line) > lineMax {
 			if err == nil {
-				t.Errorf("got %+v from an incomplete or overlong line", got)
+				t.Errorf("got request %+v from an incomplete or overlong line, want an error", got)
 			}
 			return
 		}

@@ -70,7 +70,8 @@ func startLocalAgent(t *testing.T) *Client {
 	return clients[0]
 }
 
-// startProcess starts the test binary in the given role through the agent, and returns when it has printed its first line.
+// startProcess starts the test binary in the given role through the agent. It returns once the process has printed its
+// first line.
 func startProcess(t *testing.T, c *Client, role string) child.Running {
 	t.Helper()
 	log := path.Join(c.Hello().Dir, role+".log")
@@ -133,8 +134,8 @@ func TestAgentStartsPausesAndKillsProcess(t *testing.T) {
 	}
 }
 
-// Closing a session ends all its processes, even one that ignores stdin. It also removes the session directory, unless
-// Keep was called.
+// Closing a session terminates all of its processes, including one that ignores stdin. Closing also removes the session
+// directory, unless Keep was called.
 func TestCloseCleansUpSession(t *testing.T) {
 	for _, keep := range []bool{false, true} {
 		t.Run(fmt.Sprintf("keep=%v", keep), func(t *testing.T) {
@@ -151,7 +152,7 @@ func TestCloseCleansUpSession(t *testing.T) {
 				t.Error("a process is still running after Close")
 			}
 			if _, err := os.Stat(c.Hello().Dir); keep != (err == nil) {
-				t.Errorf("stat of the session directory after Close: got error %v, want it to exist: %v", err, keep)
+				t.Errorf("stat of the session directory after Close: got error %v, want directory exists = %v", err, keep)
 			}
 			<-node.Done()
 			if _, err := c.Read(path.Join(c.Hello().Dir, "x")); !errors.Is(err, ErrLost) {
@@ -195,12 +196,12 @@ func TestAgentExitsOnSIGTERMWithOpenStdin(t *testing.T) {
 	if err := agentCmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	<-c.Lost() // all output was read
+	<-c.Lost() // wait until all of the agent's output has been read
 	if err := agentCmd.Wait(); err != nil {
 		t.Errorf("the agent exited with %v, want success", err)
 	}
 	if _, err := os.Stat(c.Hello().Dir); !processExited(node.Pid()) || !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("after SIGTERM: stat of the session directory returned %v, node exited: %v; want no directory and no node",
+		t.Errorf("after SIGTERM: got stat error %v for the session directory and node exited = %v, want ErrNotExist and true",
 			err, processExited(node.Pid()))
 	}
 }
@@ -209,7 +210,7 @@ func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 	t.Parallel()
 	c := startLocalAgent(t)
 	dir, outsideDir := c.Hello().Dir, t.TempDir()
-	largeContent := strings.Repeat("x", 1<<20) // still being sent when the agent refuses it
+	largeContent := strings.Repeat("x", 1<<20) // so large that it is still being sent when the agent rejects the path
 	name := path.Join(dir, "a", "b")
 	if err := c.Write(name, []byte(largeContent)); err != nil {
 		t.Fatal(err)
@@ -255,7 +256,8 @@ func TestClockConversionStaysWithinErrorBound(t *testing.T) {
 	for _, timestamp := range []time.Duration{now - time.Minute, now, now + time.Minute} {
 		localTime, errorBound := c.Here(timestamp)
 		if conversionError := (localTime - timestamp).Abs(); conversionError > errorBound+localClock.Error() {
-			t.Errorf("timestamp %v from now: the conversion is off by %v, want at most the error bound %v", timestamp-now, conversionError, errorBound)
+			t.Errorf("timestamp %v from now: got a conversion error of %v, want at most the clock error bound of %v",
+				timestamp-now, conversionError, errorBound)
 		}
 	}
 }
@@ -292,7 +294,7 @@ func TestTunnelCarriesDataInBothDirections(t *testing.T) {
 		}
 		_ = localEnd.Close()
 		if n, err := remoteEnd.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
-			t.Errorf("after the other end closed: got %d bytes, %v, want %v", n, err, io.EOF)
+			t.Errorf("read after the other end closed: got %d bytes and error %v, want error %v", n, err, io.EOF)
 		}
 		_ = remoteEnd.Close()
 	}
@@ -319,7 +321,8 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 	}
 	address := fmt.Sprintf("127.0.0.1:%d", ports[0])
 	for _, network := range []string{"tcp", "udp"} {
-		roundTripTimes, err := c.RoundTrips(network, address, 300) // more round trips than a one-byte counter can number
+		roundTripTimes, err := c.RoundTrips(network, address,
+			300) // more than 256, so that a one-byte sequence number would overflow
 		if err != nil || len(roundTripTimes) != 300 || roundTripTimes[0] <= 0 {
 			t.Errorf("%s: got %d round trips and error %v, want 300 with positive durations", network, len(roundTripTimes), err)
 		}
@@ -336,7 +339,7 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = udp.Close()
-	// This address is reserved for documentation, so no host has it.
+	// 192.0.2.1 is reserved for documentation, so no local interface has this address.
 	if _, _, err := c.Claim("192.0.2.1", occupiedPort); err == nil || !strings.Contains(err.Error(), "local=10.0.0.5") {
 		t.Errorf("non-local address: got %v, want an error that suggests a fix", err)
 	}
@@ -364,7 +367,7 @@ func TestAgentRejectsInvalidRequests(t *testing.T) {
 			close(writeDone)
 		}()
 		if err := requestStream.replied(nil); err == nil || !strings.Contains(err.Error(), r.want) {
-			t.Errorf("%.40s: got %v, want %s", r.text, err, r.want)
+			t.Errorf("request %.40s: got error %v, want an error that contains %s", r.text, err, r.want)
 		}
 		_ = requestStream.Close()
 		<-writeDone

@@ -32,7 +32,7 @@ func wrapperScript(t *testing.T) string {
 	return name
 }
 
-// The program is uploaded only once to a host that lacks it, even if the login shell prints a banner first.
+// The program is uploaded only on the first connection to a host, even if the login shell prints a banner.
 func TestProgramIsUploadedOnce(t *testing.T) {
 	program := wrapperScript(t)
 	hash, err := checksum.File(program)
@@ -88,20 +88,20 @@ func TestTruncatedUploadIsDiscarded(t *testing.T) {
 func TestAgentStartErrorNamesHostAndCause(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, ssh, want string }{
-		{"refused", `sh -c 'echo "vm1: Permission denied (publickey)." >&2; exit 255'`,
+		{"authentication fails", `sh -c 'echo "vm1: Permission denied (publickey)." >&2; exit 255'`,
 			"host vm1: vm1: Permission denied (publickey)."},
-		{"silent", "true", "host vm1: the connection closed before the agent's handshake"},
-		{"no ssh", "/no/ssh", "host vm1: "},
-		{"another version", `sh -c 'echo "raftmark agent 999"; cat'`, "protocol 999, here 1"},
-		{"another system", `sh -c 'echo "raftmark wanted Plan9 mips"; cat'`,
+		{"ssh exits without output", "true", "host vm1: the connection closed before the agent's handshake"},
+		{"ssh is not installed", "/no/ssh", "host vm1: "},
+		{"different protocol version", `sh -c 'echo "raftmark agent 999"; cat'`, "protocol 999, here 1"},
+		{"different platform", `sh -c 'echo "raftmark wanted Plan9 mips"; cat'`,
 			"it is Plan9 mips, and this program is for " + runtime.GOOS},
-		{"no agent", "seq 200", "no agent handshake"},
+		{"output is not a handshake", "seq 200", "no agent handshake"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			_, err := ReachAll(t.Context(), []Host{{Name: "vm1"}}, Options{Program: wrapperScript(t), SSH: c.ssh + " #"})
 			if err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "\n") {
-				t.Errorf("got %v, want one line with %s", err, c.want)
+				t.Errorf("got error %v, want a one-line error that contains %s", err, c.want)
 			}
 		})
 	}
@@ -120,7 +120,8 @@ func TestReachAllCanBeCanceled(t *testing.T) {
 		_, _ = os.ReadFile(startedFIFO) // blocks until the fake ssh has started
 		cancel(cause)
 	}()
-	_, err := ReachAll(ctx, []Host{{Name: "vm1"}}, Options{Program: wrapperScript(t), SSH: "echo >" + startedFIFO + "; cat #"})
+	_, err := ReachAll(ctx, []Host{{Name: "vm1"}},
+		Options{Program: wrapperScript(t), SSH: "echo >" + startedFIFO + "; cat #"})
 	if !errors.Is(err, cause) || err.Error() != cause.Error() {
 		t.Errorf("got %v, want %v", err, cause)
 	}

@@ -35,10 +35,11 @@ func startPod(t *testing.T, signal string) (*Client, string) {
 	return clients[0], filepath.Join(podsDir, "a")
 }
 
-// The replacement of a deleted pod has a new agent, and the data that the previous agent stored.
+// After a pod is deleted, its replacement runs a new agent and still has the data that the previous agent stored.
 func TestClientReconnectsToReplacementPod(t *testing.T) {
 	t.Parallel()
-	for _, signal := range []string{"KILL", "TERM"} { // after TERM the agent could delete its data, but must not
+	// SIGTERM gives the agent time to delete its data, which it must not do.
+	for _, signal := range []string{"KILL", "TERM"} {
 		t.Run(signal, func(t *testing.T) { testPodReplacement(t, signal) })
 	}
 }
@@ -60,7 +61,8 @@ func testPodReplacement(t *testing.T, signal string) {
 		t.Fatal(err)
 	}
 	if requestedAt < startTime || completedAt < requestedAt || completedAt > c.clock.Now() {
-		t.Errorf("deletion requested at %v and completed at %v, want both in that order after %v", requestedAt, completedAt, startTime)
+		t.Errorf("got deletion request at %v and completion at %v, want them in that order and after the start at %v",
+			requestedAt, completedAt, startTime)
 	}
 	<-unresponsiveProcess.Done()
 	// The pod's processes exit asynchronously. An exited process has no command line, even before it is reaped.
@@ -75,7 +77,8 @@ func testPodReplacement(t *testing.T, signal string) {
 	}
 	h := c.host
 	h.Dir = c.Hello().Dir
-	discardedClient, err := startAgent(t.Context(), h, c.options, nil) // a failed connection attempt must also keep the data
+	discardedClient, err := startAgent(t.Context(), h, c.options,
+		nil) // a discarded connection must not delete the data either
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,8 +95,8 @@ func testPodReplacement(t *testing.T, signal string) {
 	const stealWarning = "warning: CPU steal time was 40.0%"
 	if e := facts.Environment; err != nil || e.StealPercent < 39 ||
 		!slices.Equal(facts.Notes, []string{stealWarning, "a warning"}) {
-		t.Errorf("got CPU steal %v percent, notes %q and error %v, want the values from the deleted pod to carry over",
-			e.StealPercent, facts.Notes, err)
+		t.Errorf("got CPU steal %v percent, notes %q and error %v, "+
+			"want the steal time and notes recorded for the deleted pod", e.StealPercent, facts.Notes, err)
 	}
 	startProcess(t, newClient, roleNode)
 	newClient.Close()
@@ -102,7 +105,7 @@ func testPodReplacement(t *testing.T, signal string) {
 	}
 }
 
-// A pod that would not be replaced, or would lose its data, is detected before the load starts.
+// ExpectReturn rejects a pod that Kubernetes would not replace after deletion, or whose data would be lost.
 func TestPodWithoutReplacementIsRejected(t *testing.T) {
 	t.Parallel()
 	c, pod := startPod(t, "KILL")
@@ -110,7 +113,8 @@ func TestPodWithoutReplacementIsRejected(t *testing.T) {
 	for _, r := range []struct{ json, want string }{
 		{`{"metadata": {"ownerReferences": [{"kind": "ReplicaSet"}]}}`, "does not belong to a StatefulSet"},
 		{`{` + statefulSetOwner + `}`, "deleted with the pod"},
-		{`{` + statefulSetOwner + `, "spec": {"volumes": [{"name": "data", "emptyDir": {}}], "containers": [{"volumeMounts": [` +
+		{`{` + statefulSetOwner + `, "spec": {"volumes": [{"name": "data", "emptyDir": {}}], ` +
+			`"containers": [{"volumeMounts": [` +
 			`{"name": "data", "mountPath": "` + pod + `"}]}]}}`, "put it on a persistent volume"},
 		{`{garbled`, "get the pod"},
 	} {
@@ -119,7 +123,7 @@ func TestPodWithoutReplacementIsRejected(t *testing.T) {
 		}
 		err := c.ExpectReturn(t.Context())
 		if err == nil || !strings.HasPrefix(err.Error(), "host pod/a: ") || !strings.Contains(err.Error(), r.want) {
-			t.Errorf("%s: got %v, want %s", r.json, err, r.want)
+			t.Errorf("pod manifest %s: got error %v, want an error that contains %s", r.json, err, r.want)
 		}
 	}
 	if err := c.ExpectReturn(t.Context()); err == nil {

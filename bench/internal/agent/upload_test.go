@@ -11,7 +11,7 @@ import (
 )
 
 func TestParseHostFormats(t *testing.T) {
-	for text, want := range map[string]string{ // maps a host to "ssh arguments|directory", or to part of the error
+	for text, want := range map[string]string{ // value: "ssh arguments|directory", or a substring of the error
 		"ssh://me@vm1:2222":             "-p 2222 me@vm1|",
 		"ssh://vm1/data":                "vm1|/data",
 		"ssh://[::1]:22/~/data":         "-p 22 ::1|~/data",
@@ -27,18 +27,18 @@ func TestParseHostFormats(t *testing.T) {
 		h, err := ParseHost(text)
 		if err != nil {
 			if !strings.Contains(err.Error(), want) {
-				t.Errorf("%s: got %v, want %s", text, err, want)
+				t.Errorf("host %s: got error %v, want %s", text, err, want)
 			}
 			continue
 		}
 		command := h.command(Options{}, nil)
 		if got := strings.Join(command[4:len(command)-1], " ") + "|" + h.Dir; got != want || command[0] != "sh" {
-			t.Errorf("%s: got %s with the program %s, want %s with sh", text, got, command[0], want)
+			t.Errorf("host %s: got arguments %s and program %s, want arguments %s and program sh", text, got, command[0], want)
 		}
 	}
 }
 
-// connectToFakeHost connects to a fake host whose shell first runs the commands in login.
+// connectToFakeHost connects to a fake host whose shell first runs loginCommands.
 func connectToFakeHost(t *testing.T, h Host, loginCommands string) (*Client, error) {
 	t.Helper()
 	clients, err := ReachAll(t.Context(), []Host{h}, Options{Program: wrapperScript(t), SSH: fakeSSH(loginCommands)})
@@ -55,18 +55,19 @@ func TestAgentHandlesReadOnlyAndNoexecHome(t *testing.T) {
 	loginCommands := "unset XDG_CACHE_HOME; export TMPDIR=" + tmp + " HOME="
 	c, err := connectToFakeHost(t, Host{Name: "vm1", Dir: "~/data"}, loginCommands+home+";")
 	if err != nil || filepath.Dir(c.Hello().Dir) != home+"/data" {
-		t.Fatalf("directory ~/data: got error %v, want a session directory below it", err)
+		t.Fatalf("host directory ~/data: got error %v, want a session directory under ~/data", err)
 	}
-	c, err = connectToFakeHost(t, Host{Name: "vm1"}, loginCommands+os.DevNull+";") // not even root can create files in /dev/null
+	c, err = connectToFakeHost(t, Host{Name: "vm1"},
+		loginCommands+os.DevNull+";") // not even root can create files in /dev/null
 	if err != nil || !strings.HasPrefix(c.Hello().Dir, tmp) {
 		t.Fatalf("read-only home directory: got error %v, want a session directory in TMPDIR", err)
 	}
-	// As on a noexec mount, no file in the home directory becomes executable.
+	// Simulate a noexec mount with a chmod that ignores files in the home directory.
 	home, bin := t.TempDir(), t.TempDir()
 	writeScript(t, bin, "chmod", `case $2 in `+home+`/*) ;; *) exec /bin/chmod "$@";; esac`)
 	c, err = connectToFakeHost(t, Host{Name: "vm1"}, loginCommands+home+" PATH="+bin+":$PATH;")
 	if err != nil || !strings.HasPrefix(c.Hello().Dir, home) {
-		t.Fatalf("noexec home: got %v, want the data in the home directory", err)
+		t.Fatalf("noexec home directory: got error %v, want a session directory under the home directory", err)
 	}
 }
 
@@ -86,10 +87,11 @@ func TestHostWithDifferentPlatformUsesInstalledBinary(t *testing.T) {
 	} {
 		bin := t.TempDir()
 		writeScript(t, bin, "uname", "echo Linux mips")
-		writeScript(t, bin, "raftmark", `[ "$1" = version ] && exec echo "raftmark `+c.version+`"; exec `+wrapperScript(t)+` "$@"`)
+		writeScript(t, bin, "raftmark",
+			`[ "$1" = version ] && exec echo "raftmark `+c.version+`"; exec `+wrapperScript(t)+` "$@"`)
 		_, err := connectToFakeHost(t, Host{Name: "vm1", Dir: t.TempDir()}, "export PATH="+bin+":$PATH;")
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: got %v, want %q", c.version, err, c.want)
+			t.Errorf("installed version %s: got error %v, want error text %q (empty means no error)", c.version, err, c.want)
 		}
 	}
 }

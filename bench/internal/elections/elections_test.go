@@ -7,8 +7,7 @@ import (
 	electionsim "github.com/raftmark/raftmark/bench/election"
 )
 
-// electionTrials returns n trials with election times of 1 to n ms, except that the first leaderless trials elect no
-// leader.
+// electionTrials returns n trials with election times of 1 to n ms. The first leaderlessCount trials elect no leader.
 func electionTrials(n, leaderlessCount int) []electionsim.Trial {
 	trials := make([]electionsim.Trial, n)
 	for i := range trials {
@@ -37,8 +36,8 @@ func TestElectionQuantilesNeedMinimumSample(t *testing.T) {
 func TestTrialsWithoutALeaderCountAsLongest(t *testing.T) {
 	q, mean, leaderlessCount := timesOf(electionTrials(100, 60))
 	if leaderlessCount != 60 || q.N != 100 || q.P50 != nil || q.Max != nil || mean != nil {
-		t.Errorf("got quantiles %+v, mean %v and %d leaderless trials, want no median, maximum or mean, and 60", q, mean,
-			leaderlessCount)
+		t.Errorf("got quantiles %+v, mean %v and %d leaderless trials, "+
+			"want no median, no maximum, no mean and 60 leaderless trials", q, mean, leaderlessCount)
 	}
 	if q.Min == nil || *q.Min != 61 {
 		t.Errorf("minimum election time: got %v, want 61", q.Min)

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// A terminal of 80 columns shows the leader and the p99, however long the names are.
+// The first 80 columns of the progress line show the leader and the p99, even if the arm and phase names are long.
 func TestProgressShowsKeyFieldsIn80Columns(t *testing.T) {
 	u := Update{
 		ElapsedS: 12_345, Run: 100, Runs: 240, Arm: strings.Repeat("a", 60), Phase: "64 proposers, 128B", Trial: 100,
@@ -30,8 +30,8 @@ func TestProgressShowsKeyFieldsIn80Columns(t *testing.T) {
 	}
 }
 
-// The displayed remaining time tracks the current run. In the last run it decreases steadily, and it disappears once
-// that run has exceeded its estimated duration.
+// The displayed remaining time includes the progress of the current run. During the last run, the remaining time
+// decreases steadily. It is hidden once that run exceeds its estimated duration.
 func TestRemainingTimeTracksCurrentRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var remainingTexts []string
@@ -53,7 +53,7 @@ func TestRemainingTimeTracksCurrentRun(t *testing.T) {
 		p.Leader(1, 2)
 		p.Stop()
 		if got := lastUpdate.String(); got != " 120s  run 2/2  write" {
-			t.Errorf("got the last update %q, want one without a remaining time", got)
+			t.Errorf("last update: got %q, want an update without a remaining time", got)
 		}
 		for second, want := range map[int]string{
 			1: "2m9s left", 60: "1m10s left", 61: "49s left", 90: "20s left", 107: "3s left", 115: "", 120: "",

@@ -37,10 +37,12 @@ func newBudgetedExperiment(t *testing.T, budget time.Duration, inconclusiveUntil
 	return e
 }
 
+// In the cases below, runs lists the arms that each round measures, with an uppercase letter for a run that includes
+// fault trials. finalArms lists the arms that were still being measured when the time budget ran out.
 func TestLaterRoundsMeasureOnlyInconclusiveComparisons(t *testing.T) {
 	for _, c := range []struct {
 		budget          time.Duration
-		runs, finalArms string // the arms run in each round (uppercase: with fault trials), and Experiment.Final
+		runs, finalArms string
 	}{{time.Hour, "ABC cba cb BC", ""}, {0, "ABC", "abc"}} {
 		e := newBudgetedExperiment(t, c.budget, map[string]int{"a b tail_mean": 1, "b c tail_mean": 2, "b c outage": 3})
 		armsByRound := map[int]string{}
@@ -51,9 +53,10 @@ func TestLaterRoundsMeasureOnlyInconclusiveComparisons(t *testing.T) {
 			armsByRound[round] += map[bool]string{true: arm.Name, false: strings.ToUpper(arm.Name)}[arm.SteadyOnly]
 			return nil
 		})
-		runs := strings.TrimSpace(fmt.Sprintln(armsByRound[1], armsByRound[2], armsByRound[3], armsByRound[4], armsByRound[5]))
+		runs := strings.TrimSpace(fmt.Sprintln(armsByRound[1], armsByRound[2], armsByRound[3], armsByRound[4],
+			armsByRound[5]))
 		if finalArms := strings.Join(e.Final, ""); err != nil || runs != c.runs || finalArms != c.finalArms {
-			t.Errorf("budget %v: got runs %q, final arms %q and error %v; want runs %q and final arms %q", c.budget, runs,
+			t.Errorf("budget %v: got runs %q, final arms %q and error %v, want runs %q and final arms %q", c.budget, runs,
 				finalArms, err, c.runs, c.finalArms)
 		}
 	}
@@ -65,8 +68,8 @@ func TestExperimentStopsIfFirstRoundUsesHalfTheBudgetWithoutResult(t *testing.T)
 		e.Scenario.Budget, e.Scenario.Runs = scenario.Duration(time.Hour), 3
 		err := e.EachRound(t.Context(), func(int, []*Arm) error { rounds++; return nil })
 		if err != nil || rounds != want {
-			t.Errorf("no valid comparison, %v of a 1 h budget remaining: got %d rounds and error %v, want %d rounds", remainingBudget,
-				rounds, err, want)
+			t.Errorf("no valid comparison, %v of a 1 h budget remaining: got %d rounds and error %v, want %d rounds",
+				remainingBudget, rounds, err, want)
 		}
 	}
 }
@@ -82,9 +85,8 @@ func TestRunsAreNotRepeatedIfFirstRoundUsesHalfTheBudget(t *testing.T) {
 			return nil
 		})
 		if err != nil || !slices.Equal(repeatableByRound, want) {
-			t.Errorf("%v of a 1 h budget remaining: got repeatable per round = %v and error %v, want %v", remainingBudget, repeatableByRound,
-				err,
-				want)
+			t.Errorf("%v of a 1 h budget remaining: got repeats allowed per round = %v and error %v, want %v", remainingBudget,
+				repeatableByRound, err, want)
 		}
 	}
 }

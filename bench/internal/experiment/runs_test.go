@@ -21,7 +21,7 @@ func TestArmsHaveDistinctFileNames(t *testing.T) {
 	}
 }
 
-// A repeated run starts immediately in an empty directory, before the remaining runs.
+// If a run returns ErrAgain, it is repeated in an empty directory before any other run starts.
 func TestRepeatedRunStartsImmediately(t *testing.T) {
 	e := &Experiment{Dir: t.TempDir(), Scenario: scenario.Default(), Runs: 4, Progress: StartProgress(nil, 0, 4)}
 	defer e.Progress.Stop()
@@ -42,10 +42,11 @@ func TestRepeatedRunStartsImmediately(t *testing.T) {
 		t.Errorf("got run order %v and error %v, want %v", armOrder, err, want)
 	}
 	if u := e.Progress.current(); u.Run != 5 || u.Runs != 5 {
-		t.Errorf("the progress is at run %d of %d, want 5 of 5", u.Run, u.Runs)
+		t.Errorf("got progress at run %d of %d, want run 5 of 5", u.Run, u.Runs)
 	}
 }
 
+// Setting Arm.KeepData preserves the data directory of the current run only.
 func TestKeepDataAppliesToOneRun(t *testing.T) {
 	e := &Experiment{Dir: t.TempDir(), Scenario: scenario.Default(), Runs: 2, Progress: StartProgress(nil, 0, 2)}
 	defer e.Progress.Stop()

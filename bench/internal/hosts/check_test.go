@@ -7,6 +7,8 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
+// Aliases warns if nodes with different host names run on the same host. The load generator may share a host with a
+// node.
 func TestAliasWarningIgnoresLoadGeneratorHost(t *testing.T) {
 	got := Aliases([]result.Host{
 		{Node: 1, Name: "a", Machine: "x"}, {Node: 2, Name: "b", Machine: "y"}, {Node: 3, Name: "c", Machine: "x"},

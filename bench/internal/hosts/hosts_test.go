@@ -20,7 +20,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestMain runs the test binary as an agent or as a node, if its arguments say so.
+// TestMain runs the test binary as an agent or as a node, if the first argument selects one of these roles.
 func TestMain(m *testing.M) {
 	switch {
 	case len(os.Args) < 2 || strings.HasPrefix(os.Args[1], "-"):
@@ -103,8 +103,8 @@ func TestBlockedPathsAreReported(t *testing.T) {
 	}
 }
 
-// Nodes that share a host get distinct ports, which are released when the first node starts. The test has its own IP
-// address, so that other tests cannot take the released ports.
+// Nodes that share a host get distinct ports. The ports stay reserved until the first node starts. This test uses a
+// dedicated loopback address, so that other tests cannot take the released ports.
 func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 	t.Parallel()
 	placement := openFakeHostsAt(t, "127.0.1.1", "vm1", "vm2").Place("run1")
@@ -119,7 +119,8 @@ func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 	if err := placement.Write(103, path.Join(placement.Folder(103), "node.yaml"), nil); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := placement.Run(103, child.Spec{Args: []string{"node"}, Log: path.Join(placement.Folder(103), "node.log")}); err != nil {
+	if _, err := placement.Run(103, child.Spec{Args: []string{"node"},
+		Log: path.Join(placement.Folder(103), "node.log")}); err != nil {
 		t.Fatal(err)
 	}
 	for _, address := range addresses {
@@ -128,11 +129,11 @@ func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 			t.Errorf("listening on a node's address: got %v, want the port to be released", err)
 			continue
 		}
-		defer func() { _ = l.Close() }() // stay open until the test ends, so that listening on a duplicate address fails
+		defer func() { _ = l.Close() }() // keep listening, so that a duplicate address fails to bind
 	}
 }
 
-// Keep preserves the session directories only of hosts that are still connected, and Kept lists only those directories.
+// Keep preserves a session directory only if its host is still connected. Kept lists the preserved directories.
 func TestKeepSkipsDisconnectedHosts(t *testing.T) {
 	t.Parallel()
 	h := openFakeHosts(t, "vm1", "vm2")
@@ -155,7 +156,7 @@ func TestKeepSkipsDisconnectedHosts(t *testing.T) {
 	}
 	for i, c := range h.agents {
 		if _, err := os.Stat(c.Hello().Dir); (err == nil) != (i == 1) {
-			t.Errorf("stat of the session directory on %s: got %v, want it to exist only on vm2", c.Name(), err)
+			t.Errorf("stat of the session directory on %s: got error %v, want the directory to exist only on vm2", c.Name(), err)
 		}
 	}
 }

@@ -28,7 +28,7 @@ func TestClosedLoopMeasuresRateAndLatency(t *testing.T) {
 		t.Fatal(err)
 	}
 	if point.Proposers != 4 || point.PayloadBytes != 64 {
-		t.Errorf("got %+v, want 4 proposers of 64 B", point)
+		t.Errorf("got %+v, want 4 proposers and a payload of 64 B", point)
 	}
 	// Four proposers at 5 ms per command reach at most 800/s, and at least a quarter of that on a busy host.
 	if point.PerS > 800 || point.PerS < 200 || point.P50Us < 5000 {
@@ -39,7 +39,7 @@ func TestClosedLoopMeasuresRateAndLatency(t *testing.T) {
 	}
 }
 
-// stallingProposer takes 1 ms per proposal, and 500 ms after a given time.
+// stallingProposer takes 1 ms per proposal until stallStart, and 500 ms per proposal afterwards.
 type stallingProposer struct{ stallStart time.Time }
 
 func (p stallingProposer) Propose(ctx context.Context, _ []byte) error {
@@ -74,7 +74,7 @@ func TestClosedLoopMeasuresStallAtEndOfWindow(t *testing.T) {
 	})
 }
 
-// electingProposer fails during an interval, like a system that has lost its leader.
+// leaderlessProposer fails all proposals in the interval [from, to), like a system that is electing a leader.
 type leaderlessProposer struct{ from, to time.Time }
 
 var errNoLeader = errors.New("no leader")
@@ -87,7 +87,7 @@ func (p leaderlessProposer) Propose(ctx context.Context, _ []byte) error {
 }
 
 // An election under load reduces throughput but does not fail the experiment. If the election never ends, the result
-// has no measurements and states why.
+// contains a failure reason instead of measurements.
 func TestClosedLoopSurvivesElection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
@@ -120,7 +120,7 @@ func TestClosedLoopStopsWhenContextExpires(t *testing.T) {
 	}
 }
 
-// silentProposer replies until a given time, and then blocks.
+// unresponsiveProposer replies until a given time, and then blocks.
 type unresponsiveProposer struct{ until time.Time }
 
 func (p unresponsiveProposer) Propose(ctx context.Context, _ []byte) error {
@@ -131,8 +131,8 @@ func (p unresponsiveProposer) Propose(ctx context.Context, _ []byte) error {
 	return ctx.Err()
 }
 
-// If a system stops replying, the result states why it is invalid, and the experiment neither hangs nor fails. The
-// latency of a command without a reply is the time that the proposer waited for it.
+// If a system stops replying, the result contains a failure reason, and the experiment neither hangs nor fails. For a
+// command without a reply, the recorded latency is the time that the proposer waited.
 func TestClosedLoopReportsUnresponsiveSystem(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
@@ -141,9 +141,11 @@ func TestClosedLoopReportsUnresponsiveSystem(t *testing.T) {
 			t.Errorf("got %+v and error %v, want no measurements and a failure reason", point, err)
 		}
 		if elapsed := time.Since(start); elapsed != 300*ms+closedDrainMax {
-			t.Errorf("took %v, want the warm-up and the window plus the drain timeout of %v", elapsed, closedDrainMax)
+			t.Errorf("got a duration of %v, want 300 ms (warm-up and measurement) plus the drain timeout of %v", elapsed,
+				closedDrainMax)
 		}
-		halfwayProposer := unresponsiveProposer{until: time.Now().Add(200 * ms)} // each proposer has 101 commands in the window
+		// Each proposer has 101 commands in the window.
+		halfwayProposer := unresponsiveProposer{until: time.Now().Add(200 * ms)}
 		point, _, err = closedPoint(t.Context(), halfwayProposer, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil || point.Why == "" || point.PerS != 4040 || point.N != 808 {
 			t.Errorf("got %+v and error %v, want 808 commands, including the 8 without a reply", point, err)
@@ -164,6 +166,8 @@ func (q queueProposer) Propose(context.Context, []byte) error {
 	return nil
 }
 
+// A saturating loop adjusts the number of proposers, up to the given maximum, until commands queue. The queueing factor
+// is the median service time divided by the minimum service time.
 func TestSaturatingAndFixedLoopThroughput(t *testing.T) {
 	for _, c := range []struct {
 		slots, proposers int
@@ -174,7 +178,8 @@ func TestSaturatingAndFixedLoopThroughput(t *testing.T) {
 			got, queueingFactor, err := closedPoint(t.Context(), make(queueProposer, c.slots), c.proposers, 1, 64, 505*ms,
 				time.Second, c.saturate)
 			if err != nil || got.PerS != c.perS || (queueingFactor >= 3) != c.saturate || got.P50Us > 300_000 {
-				t.Errorf("case %+v: got result %+v, queueing factor %.1f and error %v", c, got, queueingFactor, err)
+				t.Errorf("case %+v: got result %+v, queueing factor %.1f and error %v, "+
+					"want the case's rate, and a factor of at least 3 only when saturating", c, got, queueingFactor, err)
 			}
 		})
 	}

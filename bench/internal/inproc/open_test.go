@@ -14,7 +14,7 @@ import (
 func TestRateThatNoArmSustainedIsInvalid(t *testing.T) {
 	type arm struct {
 		rates              []scenario.Rate
-		sustainedRunCounts []int // per rate, how many of the three runs sustained it
+		sustainedRunCounts []int // for each rate, the number of runs (out of 3) that sustained it
 	}
 	findUnsustainedRates := func(arms ...arm) map[scenario.Rate]bool {
 		k := &Kind{arms: map[*experiment.Arm]*armRuns{}}
@@ -33,7 +33,9 @@ func TestRateThatNoArmSustainedIsInvalid(t *testing.T) {
 				}
 				runResults.open = append(runResults.open, points)
 			}
-			k.arms[experiment.NewArm(scenario.Arm{Scenario: scenario.Scenario{Open: &scenario.Open{Rates: a.rates}}})] = runResults
+			k.arms[experiment.NewArm(scenario.Arm{
+				Scenario: scenario.Scenario{Open: &scenario.Open{Rates: a.rates}},
+			})] = runResults
 		}
 		return k.unsustainedRates()
 	}
@@ -42,19 +44,20 @@ func TestRateThatNoArmSustainedIsInvalid(t *testing.T) {
 		t.Errorf("got unsustained rates %v, want only 200/s, which each arm sustained in just 1 of 3 runs", got)
 	}
 	// Arms with different rates are matched by rate, not by position.
-	if got := findUnsustainedRates(arm{rates[:2], []int{3, 3}}, arm{[]scenario.Rate{300}, []int{0}}); len(got) != 1 || !got[300] {
+	if got := findUnsustainedRates(arm{rates[:2], []int{3, 3}}, arm{[]scenario.Rate{300}, []int{0}}); len(got) != 1 ||
+		!got[300] {
 		t.Errorf("got unsustained rates %v, want only 300/s, which one arm offered and did not sustain", got)
 	}
 }
 
-// A run that did not sustain its rate ranks as the slowest regardless of its p99, since it may have shed slow
-// operations.
+// A run that did not sustain its rate ranks as the slowest run regardless of its p99, because the run may have shed
+// slow operations.
 func TestMedianLatencyCountsUnsustainedRuns(t *testing.T) {
 	sustainedRun := func(p99 float64) []result.OpenPoint { return []result.OpenPoint{{P99Us: p99, Runs: 1, Held: 1}} }
 	overloadedRun := []result.OpenPoint{{P99Us: 1, Runs: 1, Why: "too slow"}}
 	p := openPoints([][]result.OpenPoint{sustainedRun(10), overloadedRun, sustainedRun(30)})[0]
 	if p.Runs != 3 || p.Held != 2 || p.P99Us != 30 || p.Why != "too slow" || !p.Valid() {
-		t.Errorf("got %+v, want the slower of the 2 sustained runs, which is the median of 3", p)
+		t.Errorf("got %+v, want a median p99 of 30 µs, from the slower of the 2 sustained runs", p)
 	}
 }
 

@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// slowRestartSystem is a system whose node 1 is the leader until it is killed, and needs time to restart and to catch
-// up.
+// slowRestartSystem is a fake system in which node 1 is the leader until it is killed. Node 1 then takes restartTime to
+// restart and catchUpTime to catch up.
 type slowRestartSystem struct {
 	System
 	restartTime, catchUpTime time.Duration
@@ -52,19 +52,20 @@ func TestLeaderKillTrialHasSeparateTimeoutPerStep(t *testing.T) {
 		settleTime, restartTime, catchUpTime time.Duration
 		want                                 string // expected substring of the error; empty for success
 	}{
-		"slow restart": {restartTime: 100 * time.Second, catchUpTime: 50 * time.Second},
-		"long settle":  {settleTime: 2 * time.Minute, catchUpTime: time.Second},
-		"hung restart": {restartTime: time.Hour, want: "restart node 1"},
-		"no catch-up":  {catchUpTime: time.Hour, want: "node 1 did not catch up"},
+		"slow restart":          {restartTime: 100 * time.Second, catchUpTime: 50 * time.Second},
+		"long settle time":      {settleTime: 2 * time.Minute, catchUpTime: time.Second},
+		"hung restart":          {restartTime: time.Hour, want: "restart node 1"},
+		"node never catches up": {catchUpTime: time.Hour, want: "node 1 did not catch up"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				k := &Kind{Experiment: &experiment.Experiment{Clock: clock.New()}}
-				recentOps := &observe.Recent{} // holds one acknowledgement that is later than the end of the trial
+				recentOps := &observe.Recent{} // holds one acknowledgement from after the trial, so service appears restored
 				recentOps.Record(&loadgen.Op{Kind: loadgen.Set, Outcome: loadgen.OK, Done: k.Clock.Now() + time.Hour})
-				_, err := k.stopLeader(t.Context(), &slowRestartSystem{restartTime: c.restartTime, catchUpTime: c.catchUpTime}, recentOps, c.settleTime)
+				_, err := k.stopLeader(t.Context(), &slowRestartSystem{restartTime: c.restartTime, catchUpTime: c.catchUpTime},
+					recentOps, c.settleTime)
 				if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
-					t.Errorf("got error %v, want %q", err, c.want)
+					t.Errorf("got error %v, want error text %q (empty means no error)", err, c.want)
 				}
 			})
 		})

@@ -20,7 +20,8 @@ func TestErrorGroupsMergeRunsAndKeepTheMostFrequent(t *testing.T) {
 		for i, err := range errs {
 			trace.Record(&loadgen.Op{Intended: time.Duration(i), Outcome: loadgen.Failed, Err: err})
 		}
-		allErrors, steadyErrors = append(allErrors, trace.Reasons(0, loadgen.Forever)), append(steadyErrors, trace.Reasons(1, 2))
+		allErrors, steadyErrors = append(allErrors, trace.Reasons(0, loadgen.Forever)),
+			append(steadyErrors, trace.Reasons(1, 2))
 	}
 	statusError := func(status int, key string) error {
 		return driver.WithStatus(fmt.Errorf("%d for %s", status, key), status)

@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Each operation is recorded by outcome in the interval of its intended start. The latency of a failed operation is the
-// time until its deadline.
+// Each operation is recorded in the histogram for its outcome and for the interval that contains its intended start.
+// The latency of a failed operation is the time until its deadline.
 func TestIntervalsRecordEveryOperation(t *testing.T) {
 	w, err := result.Create(filepath.Join(t.TempDir(), "r"))
 	if err != nil {
@@ -27,19 +27,21 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 	}
 	startTime, entries := time.Hour, []loadgen.Entry{}
 	const opSpacing = 10 * time.Millisecond
-	for n := range 200 { // two seconds, with nothing due from 0.5 s to 1 s
+	for n := range 200 { // two seconds of load, with no operations from 0.5 s to 1 s
 		intendedAt := startTime + time.Duration(n)*opSpacing
 		if n >= 50 && n < 100 {
 			continue
 		}
-		e := loadgen.Entry{Kind: loadgen.Set, Intended: intendedAt, Done: intendedAt + time.Millisecond, Deadline: intendedAt + 5*time.Second}
+		e := loadgen.Entry{Kind: loadgen.Set, Intended: intendedAt, Done: intendedAt + time.Millisecond,
+			Deadline: intendedAt + 5*time.Second}
 		if n%10 == 0 {
 			e.Outcome = loadgen.Failed
 		}
 		entries = append(entries, e)
 	}
 	armClock := Clock{Name: "x", offset: time.Hour - 3*time.Second}
-	if err := errors.Join(WriteIntervals(intervalsWriter, armClock, entries, startTime), intervalsWriter.Close()); err != nil {
+	if err := errors.Join(WriteIntervals(intervalsWriter, armClock, entries, startTime),
+		intervalsWriter.Close()); err != nil {
 		t.Fatal(err)
 	}
 	type intervalStats struct {
@@ -66,7 +68,8 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 		got[h.Tag()][h.StartTimeMs()] = intervalStats{h.TotalCount(), time.Duration(h.Max()).Round(time.Millisecond)}
 	}
 	for interval := range int64(8) {
-		startMs, wantOK, wantFailed := 3000+250*interval, intervalStats{22, time.Millisecond}, intervalStats{3, 5 * time.Second}
+		startMs, wantOK, wantFailed := 3000+250*interval, intervalStats{22, time.Millisecond},
+			intervalStats{3, 5 * time.Second}
 		switch {
 		case interval == 2 || interval == 3:
 			wantOK, wantFailed = intervalStats{}, intervalStats{}
@@ -76,8 +79,8 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 		gotFailed := got["x/failed/set"][startMs]
 		gotFailed.maximum = gotFailed.maximum.Round(100 * time.Millisecond) // the histogram has three significant digits
 		if got["x/ok/set"][startMs] != wantOK || gotFailed != wantFailed {
-			t.Errorf("interval at %d ms: got {count, maximum} %v for ok and %v for failed operations, want %v and %v", startMs,
-				got["x/ok/set"][startMs], gotFailed, wantOK, wantFailed)
+			t.Errorf("interval at %d ms: got {count, maximum} %v for successful and %v for failed operations, want %v and %v",
+				startMs, got["x/ok/set"][startMs], gotFailed, wantOK, wantFailed)
 		}
 	}
 	if n := len(got["x/ok/set"]); n != 8 {

@@ -10,7 +10,7 @@ import (
 
 const ms = time.Millisecond
 
-// steadyBaseline is the steady-state baseline of the operations in these tests.
+// steadyBaseline holds the steady-state latency and throughput of the operations in these tests.
 var steadyBaseline = Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
 
 func TestOutageIsTheLongestGapThatOverlapsTheTrial(t *testing.T) {
@@ -33,7 +33,7 @@ func TestOutageIsTheLongestGapThatOverlapsTheTrial(t *testing.T) {
 	}
 }
 
-// The system has not recovered while old operations still wait, even if new ones are fast again.
+// The system has not recovered while earlier operations are still pending, even if new operations are fast again.
 func TestRecoveryWaitsForBacklog(t *testing.T) {
 	o := New(benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 1400*ms {

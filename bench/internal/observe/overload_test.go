@@ -18,7 +18,7 @@ type queueModel struct {
 	inflightMax                int
 }
 
-// entries returns the operations of a phase at 1000 ops/s.
+// entries returns the operations that the model produces at 1000 ops/s during phaseLength.
 func (q queueModel) entries(phaseLength time.Duration) (ops []loadgen.Entry) {
 	var freeAt time.Duration
 	var inflight []time.Duration
@@ -30,7 +30,8 @@ func (q queueModel) entries(phaseLength time.Duration) (ops []loadgen.Entry) {
 		for len(inflight) > 0 && inflight[0] <= now {
 			inflight = inflight[1:]
 		}
-		e := loadgen.Entry{Intended: dueAt, Dispatched: -1, Done: now, Deadline: dueAt + 30*time.Second, Outcome: loadgen.Shed}
+		e := loadgen.Entry{Intended: dueAt, Dispatched: -1, Done: now, Deadline: dueAt + 30*time.Second,
+			Outcome: loadgen.Shed}
 		if len(inflight) < q.inflightMax {
 			freeAt = max(freeAt, now) + q.serviceTime
 			e.Dispatched, e.Sent, e.Done, e.Outcome = now, now, freeAt, loadgen.OK

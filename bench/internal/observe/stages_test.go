@@ -24,22 +24,28 @@ func threeNodeTraces() (leader server.StagesAnswer, followers []server.StagesAns
 	leaderTime := func(d time.Duration) time.Duration { return 5*time.Second + d }
 	leader = server.StagesAnswer{Node: 1, StartedNs: 1e9, ClockErrorNs: 300, Voters: threeVoters()}
 	leader.Traces = []replica.Trace{{
-		ID: id, Proposed: leaderTime(0), Batched: leaderTime(10 * microsecond), Appended: leaderTime(30 * microsecond), Received: replica.NotSeen,
-		Writing: leaderTime(50 * microsecond), Durable: leaderTime(950 * microsecond), Committed: leaderTime(620 * microsecond), Applied: leaderTime(1000 * microsecond),
+		ID: id, Proposed: leaderTime(0), Batched: leaderTime(10 * microsecond), Appended: leaderTime(30 * microsecond),
+		Received: replica.NotSeen,
+		Writing:  leaderTime(50 * microsecond), Durable: leaderTime(950 * microsecond),
+		Committed: leaderTime(620 * microsecond), Applied: leaderTime(1000 * microsecond),
 		Answered: leaderTime(1010 * microsecond), Batch: 7, Written: 9,
 		Peers: []replica.TracePeer{
 			{ID: 2, Sent: leaderTime(40 * microsecond), Acked: leaderTime(500 * microsecond), Inflight: 3},
 			{ID: 3, Sent: leaderTime(45 * microsecond), Acked: leaderTime(610 * microsecond), Inflight: 1},
 		},
 	}}
-	followerTraces := func(node raft.NodeID, startedNs int64, received, writing, durable time.Duration) server.StagesAnswer {
-		proposalTime := 5*time.Second + time.Second - time.Duration(startedNs) // the leader's proposal, on this node's clock
+	followerTraces := func(node raft.NodeID, startedNs int64, received, writing,
+		durable time.Duration) server.StagesAnswer {
+		// The time of the proposal on this follower's clock.
+		proposalTime := 5*time.Second + time.Second - time.Duration(startedNs)
 		return server.StagesAnswer{Node: node, StartedNs: startedNs, ClockErrorNs: 200, Traces: []replica.Trace{{
-			ID: id, Proposed: replica.NotSeen, Received: proposalTime + received, Writing: proposalTime + writing, Durable: proposalTime + durable,
+			ID: id, Proposed: replica.NotSeen, Received: proposalTime + received, Writing: proposalTime + writing,
+			Durable: proposalTime + durable,
 		}}}
 	}
 	return leader, []server.StagesAnswer{
-		followerTraces(2, 7e8, 100*microsecond, 120*microsecond, 420*microsecond), followerTraces(3, 2e9, 130*microsecond, 150*microsecond, 550*microsecond),
+		followerTraces(2, 7e8, 100*microsecond, 120*microsecond, 420*microsecond),
+		followerTraces(3, 2e9, 130*microsecond, 150*microsecond, 550*microsecond),
 	}
 }
 
@@ -47,7 +53,7 @@ func TestStagesOfAllNodesAreJoined(t *testing.T) {
 	leader, followers := threeNodeTraces()
 	sample := JoinStages(leader, followers)
 	if len(sample.rows) != 1 || len(sample.followers) != 2 {
-		t.Fatalf("got %+v, want one proposal at two followers", sample)
+		t.Fatalf("got %+v, want one proposal row and two follower rows", sample)
 	}
 	want := result.StageRow{
 		Node: 1, Term: 4, Index: 70, BatchedUs: 10, AppendedUs: 30, WritingUs: 50, DurableUs: 950, QuorumUs: 610,
@@ -67,8 +73,8 @@ func TestStagesOfAllNodesAreJoined(t *testing.T) {
 	}
 }
 
-// If a follower's clock is off by more than its reported error, its timestamps are dropped. The timestamps of the other
-// follower are kept.
+// If a follower's clock offset exceeds the clock error that it reports, that follower's timestamps are dropped. The
+// timestamps of the other follower are kept.
 func TestStagesOutOfCausalOrderAreCounted(t *testing.T) {
 	for _, offset := range []time.Duration{
 		61 * microsecond, 70 * microsecond, time.Millisecond, 100 * time.Millisecond, time.Second, time.Hour,
@@ -79,19 +85,22 @@ func TestStagesOutOfCausalOrderAreCounted(t *testing.T) {
 		var record StageRecord
 		record.Take(JoinStages(leader, followers), 1, PhaseSteady)
 		if record.Disordered != 1 || record.Steps != 8 || len(record.Findings) != 1 {
-			t.Errorf("clock offset %v: got %d of %d steps out of order and findings %q, want 1 of 8 and a warning",
+			t.Errorf("clock offset %v: got %d of %d timestamp pairs out of order and findings %q, want 1 of 8 and a warning",
 				offset, record.Disordered, record.Steps, record.Findings)
 		}
 		skewedFollower, accurateFollower := record.Followers[0], record.Followers[1]
-		times := [...]int64{skewedFollower.ReceivedUs, skewedFollower.WritingUs, skewedFollower.DurableUs, skewedFollower.SentUs, skewedFollower.AckedUs}
+		times := [...]int64{skewedFollower.ReceivedUs, skewedFollower.WritingUs, skewedFollower.DurableUs,
+			skewedFollower.SentUs, skewedFollower.AckedUs}
 		if times != [...]int64{-1, -1, -1, 40, 500} {
-			t.Errorf("clock offset %v: got %+v for node 2, want only the timestamps that the leader took", offset, skewedFollower)
+			t.Errorf("clock offset %v: got %+v for node 2, want only the timestamps recorded by the leader", offset,
+				skewedFollower)
 		}
 		if accurateFollower.ReceivedUs != 130 || accurateFollower.DurableUs != 550 {
 			t.Errorf("clock offset %v: got %+v for node 3, want its timestamps unchanged", offset, accurateFollower)
 		}
 	}
-	for _, offset := range []time.Duration{60 * microsecond, -80 * microsecond} { // small enough to preserve the causal order
+	for _, offset := range []time.Duration{60 * microsecond,
+		-80 * microsecond} { // small enough to preserve the causal order
 		leader, followers := threeNodeTraces()
 		followers[0].StartedNs -= offset.Nanoseconds()
 		var record StageRecord
@@ -102,8 +111,8 @@ func TestStagesOutOfCausalOrderAreCounted(t *testing.T) {
 	}
 }
 
-// A step is a pair of timestamps whose causal order is checked. Only the steps of stored proposals are counted, each of
-// them once.
+// StageRecord.Steps counts the timestamp pairs whose causal order was checked. A pair is counted once, and only if its
+// proposal is stored in the record.
 func TestCausalOrderIsCheckedOnlyForStoredProposals(t *testing.T) {
 	leader, followers := threeNodeTraces()
 	earlierTrace := leader.Traces[0]
@@ -119,11 +128,12 @@ func TestCausalOrderIsCheckedOnlyForStoredProposals(t *testing.T) {
 	record.Take(sample.Of(1).Between(uint64(earlierTrace.ID.Index)+1, 0), 1, "leader-disk-slow")
 	record.Take(sample.Of(2), 1, "leader-disk-slow")
 	if len(record.Rows) != 1 || len(record.Followers) != 2 || record.Steps != 8 || record.Disordered != 0 {
-		t.Errorf("got %+v, want only the last proposal, with 8 steps for its two followers", record)
+		t.Errorf("got %+v, want only the last proposal, with 8 timestamp pairs for its two followers", record)
 	}
 }
 
-// Traces that a node has evicted are not inferred from other nodes. A warning says how much of the phase is covered.
+// If a node has evicted old traces, they are not inferred from other nodes. A warning reports the fraction of the phase
+// that the remaining traces cover.
 func TestPartialStageCoverageCausesWarning(t *testing.T) {
 	leader, followers := threeNodeTraces()
 	followers[1].KeptAfter = 60
@@ -145,7 +155,8 @@ func TestPartialStageCoverageCausesWarning(t *testing.T) {
 	}
 }
 
-// Entries from before the current configuration get no quorum time, because other voters may have committed them.
+// An entry that precedes the current configuration has no quorum time, because a different set of voters may have
+// committed it.
 func TestEntriesBeforeCurrentConfigurationHaveNoQuorumTime(t *testing.T) {
 	leader, followers := threeNodeTraces()
 	leader.VotersFrom = 69
@@ -195,7 +206,8 @@ func TestStageLatenciesAddUpToTotal(t *testing.T) {
 	var followers []result.FollowerStageRow
 	for i := range 3000 {
 		randomDelay := func() int64 { return random.Int64N(300) }
-		r := result.StageRow{Run: i % 3, Term: 1, Index: uint64(i), Node: 1, Phase: PhaseSteady, BatchedUs: randomDelay(), Batch: 4}
+		r := result.StageRow{Run: i % 3, Term: 1, Index: uint64(i), Node: 1, Phase: PhaseSteady, BatchedUs: randomDelay(),
+			Batch: 4}
 		r.AppendedUs = r.BatchedUs + randomDelay()
 		r.WritingUs = r.AppendedUs + randomDelay()
 		r.DurableUs = r.WritingUs + randomDelay()
@@ -219,7 +231,7 @@ func TestStageLatenciesAddUpToTotal(t *testing.T) {
 	}
 	groups := StageGroupsOf(rows, followers, PhaseSteady)
 	if len(groups) != len(stageGroupsWanted()) || groups[0].N != len(rows) {
-		t.Fatalf("got %+v, want every latency group, with all proposals in the first", groups)
+		t.Fatalf("got %+v, want all latency groups, with every proposal in the first group", groups)
 	}
 	previousTotalUs := 0.0
 	for _, g := range groups {
@@ -227,7 +239,7 @@ func TestStageLatenciesAddUpToTotal(t *testing.T) {
 		for _, p := range g.Parts {
 			sum += p.MeanUs
 			if p.MeanUs < 0 {
-				t.Errorf("group %s: part %s has the negative mean %v µs", g.Group, p.Name, p.MeanUs)
+				t.Errorf("group %s, part %s: got a mean of %v µs, want a non-negative mean", g.Group, p.Name, p.MeanUs)
 			}
 		}
 		if math.Abs(sum-g.TotalUs) > 1e-6 || g.Parts[9].Name != result.PartNotDivided || g.Parts[9].MeanUs == 0 {
@@ -235,7 +247,8 @@ func TestStageLatenciesAddUpToTotal(t *testing.T) {
 		}
 		if g.Group != "all" {
 			if g.TotalUs <= previousTotalUs {
-				t.Errorf("group %s has a total of %v µs, want more than the previous group's %v µs", g.Group, g.TotalUs, previousTotalUs)
+				t.Errorf("group %s has a total of %v µs, want more than the previous group's %v µs", g.Group, g.TotalUs,
+					previousTotalUs)
 			}
 			previousTotalUs = g.TotalUs
 		}
@@ -243,7 +256,8 @@ func TestStageLatenciesAddUpToTotal(t *testing.T) {
 			t.Errorf("group %s: got a batch size of %v, want 4", g.Group, g.Batch)
 		}
 	}
-	if smallGroups := StageGroupsOf(rows[:100], followers, PhaseSteady); smallGroups[3].N != 3 || smallGroups[3].Parts != nil {
+	if smallGroups := StageGroupsOf(rows[:100], followers, PhaseSteady); smallGroups[3].N != 3 ||
+		smallGroups[3].Parts != nil {
 		t.Errorf("got %+v for a group of three proposals, want a count but no latency breakdown", smallGroups[3])
 	}
 }

@@ -15,8 +15,8 @@ func TestGeneratorHealthIsCheckedPerRun(t *testing.T) {
 		processHealth loadgen.Self
 		want          string
 	}{
-		"healthy": {loadgen.Self{GCPauses: 200, GCPauseP99Us: 300, GCPauseMaxUs: 900, ClockStepUs: 40}, ""},
-		"clock":   {loadgen.Self{ClockStepUs: -3e6}, "run 2: the wall clock moved by -3000 ms"},
+		"healthy":    {loadgen.Self{GCPauses: 200, GCPauseP99Us: 300, GCPauseMaxUs: 900, ClockStepUs: 40}, ""},
+		"clock step": {loadgen.Self{ClockStepUs: -3e6}, "run 2: the wall clock moved by -3000 ms"},
 	} {
 		s := NewSteady()
 		entries := benchtest.Ops(0, 4000*ms, func(*loadgen.Entry) {})

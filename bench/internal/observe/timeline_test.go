@@ -12,7 +12,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// newPhaseLog returns a log of consecutive phases. Only the end time of the last span is used.
+// newPhaseLog returns a log of consecutive phases. Each phase ends when the next begins, and the last ends at its own
+// end time.
 func newPhaseLog(spans ...span) *PhaseLog {
 	p := &PhaseLog{}
 	for _, s := range spans {
@@ -22,7 +23,7 @@ func newPhaseLog(spans ...span) *PhaseLog {
 	return p
 }
 
-// A second without completions still has its 100 bins, filled with zeros. See measurement trap T10 in
+// A second in which no operation completes still has 100 bins, with zero completions each. See measurement trap T10 in
 // docs/explanation/testing.md.
 func TestTimelineIncludesBinsWithoutCompletions(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
@@ -38,22 +39,23 @@ func TestTimelineIncludesBinsWithoutCompletions(t *testing.T) {
 	var offered, ok int64
 	for i, b := range bins {
 		if b.StartUs != int64(i)*10_000 || b.WidthUs != 10_000 {
-			t.Fatalf("bin %d starts at %d us and is %d us wide", i, b.StartUs, b.WidthUs)
+			t.Fatalf("bin %d: got start %d µs and width %d µs, want consecutive bins of 10 ms", i, b.StartUs, b.WidthUs)
 		}
 		offered, ok = offered+b.Offered, ok+b.OK
 	}
 	if offered != 3000 || ok != 3000 {
-		t.Errorf("got %d offered and %d ok, want 3000 each", offered, ok)
+		t.Errorf("got %d offered and %d successful operations, want 3000 each", offered, ok)
 	}
 	outageBin := bins[150]
 	if outageBin.OK != 0 || outageBin.Offered != 10 || outageBin.P99Us != -1 || outageBin.InFlight != 510 {
-		t.Errorf("bin during the outage: got %+v, want 10 offered, 0 ok, no p99 and 510 in flight", outageBin)
+		t.Errorf("bin during the outage: got %+v, want 10 offered, 0 successful and 510 in-flight operations, and no p99",
+			outageBin)
 	}
 	if b := bins[20]; b.OK != 10 || b.P99Us != -1 || b.P50Us < 0 || b.MaxUs < 0 {
 		t.Errorf("got %+v in a steady bin, want a median and a maximum, but no p99 for 10 operations", b)
 	}
 	if b := bins[200]; b.P99Us < 0 || b.OK != 1010 || b.MaxUs != 1_005_000 || b.InFlight != 0 {
-		t.Errorf("bin after the outage: got %+v, want 1010 ok and a maximum latency of 1005 ms", b)
+		t.Errorf("bin after the outage: got %+v, want 1010 successful operations and a maximum latency of 1005 ms", b)
 	}
 	for binIndex, want := range map[int]string{
 		0: "warmup", 49: "warmup", 50: "steady", 99: "steady", 100: "leader-kill", 299: "leader-kill",
@@ -100,25 +102,25 @@ func TestSteadyPhaseValidityConditions(t *testing.T) {
 		modifyOp func(e *loadgen.Entry)
 		want     string
 	}{
-		"shed":     {func(e *loadgen.Entry) { benchtest.End(e, e.Seq%100 == 0, loadgen.Shed) }, "shed"},
-		"failed":   {func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Failed) }, "1 failed"},
-		"unknown":  {func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Unknown) }, "1 ended unknown"},
-		"achieved": {func(e *loadgen.Entry) { benchtest.End(e, e.Seq%50 == 0, loadgen.Failed) }, "below 99%"},
-		"late": {func(e *loadgen.Entry) {
+		"shed operations":   {func(e *loadgen.Entry) { benchtest.End(e, e.Seq%100 == 0, loadgen.Shed) }, "shed"},
+		"failed operation":  {func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Failed) }, "1 failed"},
+		"unknown outcome":   {func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Unknown) }, "1 ended unknown"},
+		"rate not achieved": {func(e *loadgen.Entry) { benchtest.End(e, e.Seq%50 == 0, loadgen.Failed) }, "below 99%"},
+		"late generator": {func(e *loadgen.Entry) {
 			e.Dispatched, e.Sent, e.Done = e.Dispatched+2*ms, e.Sent+2*ms, e.Done+2*ms
 		}, "generator was late"},
-		"drift": {func(e *loadgen.Entry) { e.Done += e.Intended / 100 }, "was not steady"},
-		"none":  {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Failed) }, "none of"},
+		"latency drift":           {func(e *loadgen.Entry) { e.Done += e.Intended / 100 }, "was not steady"},
+		"no successful operation": {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Failed) }, "none of"},
 	} {
 		s := NewSteady()
 		s.Add(1, benchtest.Ops(0, 4000*ms, c.modifyOp), 0, 4000*ms, nil)
 		if _, findings := s.Summary(); !strings.Contains(benchtest.Text(findings), c.want) {
-			t.Errorf("%s: got %q, want %q", name, findings, c.want)
+			t.Errorf("%s: got findings %q, want a finding that contains %q", name, findings, c.want)
 		}
 	}
 }
 
-// A run that violates a validity condition is named, however many valid runs it is pooled with.
+// A finding names the run that violates a validity condition, even if that run is pooled with many valid runs.
 func TestValidityConditionsApplyToEachRun(t *testing.T) {
 	leaveUnchanged := func(*loadgen.Entry) {}
 	for want, violateCondition := range map[string]func(e *loadgen.Entry){
@@ -153,7 +155,8 @@ func TestErrorsRaiseResponseTime(t *testing.T) {
 	s.Add(1, entries, 0, 4000*ms, nil)
 	got, _ := s.Summary()
 	if *got.ResponseUs.P99 < 9e6 {
-		t.Errorf("got a p99 of %v µs with 5%% failed operations, want their 10 s deadline", *got.ResponseUs.P99)
+		t.Errorf("got a p99 of %v µs with 5%% failed operations, want about 10 s, the deadline of those operations",
+			*got.ResponseUs.P99)
 	}
 }
 
@@ -168,8 +171,8 @@ func TestQuantilesAreOmittedForSmallSamples(t *testing.T) {
 		q := QuantilesOf(values)
 		got := [3]bool{q.P50 != nil, q.P95 != nil, q.P99 != nil}
 		if got != want || *q.Min != 1 || *q.Max != float64(n) {
-			t.Errorf("n = %d: presence of p50, p95 and p99 is %v, want %v; minimum %v and maximum %v, want 1 and n", n, got,
-				want, *q.Min, *q.Max)
+			t.Errorf("n = %d: got presence of {p50, p95, p99} = %v, want %v; got minimum %v and maximum %v, want 1 and n", n,
+				got, want, *q.Min, *q.Max)
 		}
 	}
 }

@@ -17,7 +17,7 @@ import (
 
 const ms = time.Millisecond
 
-// base is the steady-state baseline of the operations in these tests.
+// steadyBaseline holds the steady-state latency and throughput of the operations in these tests.
 var steadyBaseline = observe.Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
 
 func TestLeaderlessPeriodsAreDerivedFromEvents(t *testing.T) {
@@ -46,7 +46,7 @@ func TestLeaderlessPeriodsAreDerivedFromEvents(t *testing.T) {
 	}
 }
 
-// A step covers only the operations between its start and the start of the next step.
+// The statistics of a scenario step cover only the operations between its start and the start of the next step.
 func TestStepStatistics(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		switch {
@@ -65,7 +65,7 @@ func TestStepStatistics(t *testing.T) {
 		t.Errorf("got %+v, want an outage of 100.5 ms, 30 ms without a leader and 1 unsuccessful operation", got)
 	}
 	if got.FromUs != 950_000 || got.DoneUs != 960_000 || got.EndUs != 1_900_000 || got.ResponseUs.N != 950 {
-		t.Errorf("got %+v, want the timestamps and the 950 operations that were due", got)
+		t.Errorf("got %+v, want timestamps of 950, 960 and 1900 ms, and 950 operations", got)
 	}
 }
 
@@ -87,8 +87,9 @@ func TestCatchUpWithoutSnapshotIsInvalid(t *testing.T) {
 		violate(&invalidCatchUp)
 		r.Findings = nil
 		r.judgeCatchUp(&invalidCatchUp)
-		if got := r.Findings; benchtest.Count(got, result.SeverityInvalid) != 1 || !strings.Contains(got[0].String(), wantText) {
-			t.Errorf("got findings %q, want one invalid finding that contains %q", got, wantText)
+		if got := r.Findings; benchtest.Count(got, result.SeverityInvalid) != 1 ||
+			!strings.Contains(got[0].String(), wantText) {
+			t.Errorf("got findings %q, want one finding of severity invalid that contains %q", got, wantText)
 		}
 	}
 }
@@ -114,6 +115,6 @@ func TestSegmentWithALateGeneratorIsInvalid(t *testing.T) {
 	s.control, s.name = true, segmentAfter
 	if _, findings := segmentOf(observe.New(opsWithSendLag(5*ms), nil, steadyBaseline), s, observe.Clock{},
 		nil); len(findings) == 0 {
-		t.Error("got no finding for a control segment with a late generator")
+		t.Error("got no finding for a late generator in a control segment (a period without steps), want one")
 	}
 }

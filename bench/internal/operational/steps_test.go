@@ -21,7 +21,7 @@ func (laggingCluster) Status(context.Context, bool) []run.NodeStatus {
 	return []run.NodeStatus{{Node: 1, Leads: true, Commit: 9, Applied: 9}, {Node: 4, Commit: 9, Applied: 8}}
 }
 
-// A wait that times out or is canceled fails its step.
+// A scenario step fails if its wait for the nodes to catch up times out or is canceled.
 func TestNodesThatNeverCatchUpFailTheStep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		progress := experiment.StartProgress(nil, time.Minute, 1)

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 )
 
-// silentLeader is a cluster whose leader is missing from the first few status replies.
+// unresponsiveLeaderCluster is a cluster whose leader is missing from the first missedReplies status replies.
 type unresponsiveLeaderCluster struct {
 	System
 	missedReplies int
@@ -28,8 +28,7 @@ func TestFollowerLookupWaitsForLeaderStatus(t *testing.T) {
 			r := &Run{Sys: &unresponsiveLeaderCluster{missedReplies: missedReplies}, Progress: &experiment.Progress{}}
 			if got, err := r.Follower(t.Context()); got != want || (err != nil) != (want == 0) {
 				t.Errorf("leader missing from %d status replies: got follower %d and error %v, want follower %d", missedReplies,
-					got, err,
-					want)
+					got, err, want)
 			}
 		}
 	})

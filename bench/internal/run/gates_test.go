@@ -50,17 +50,18 @@ func validityConditions(t *testing.T) []validityCondition {
 		{name: "clock step", violation: "the clock is set back by 20 ms", processHealth: loadgen.Self{ClockStepUs: -20_000}},
 		{name: "telemetry", violation: "a node says that it dropped 3 events",
 			modifyRun: func(r *Run) { r.noteDropped([]NodeStatus{{Node: 2, dropped: 3}}) }},
-		{name: "CPU quota", violation: "a container has used up its 1.5 processors in 3 of 40 periods", modifyRun: func(r *Run) {
-			throttledCgroupFiles := fakeroot.Files{
-				"proc/self/mountinfo": "30 23 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n", "proc/self/cgroup": "0::/\n",
-				"sys/fs/cgroup/cpu.max": "150000 100000\n", "sys/fs/cgroup/cpu.stat": "nr_periods 40\nnr_throttled 3\n",
-			}
-			r.judgeLimits(hostinfo.Limits{}, hostinfo.ReadLimits(throttledCgroupFiles.Root(t)))
-		}},
+		{name: "CPU quota", violation: "a container has used up its 1.5 processors in 3 of 40 periods",
+			modifyRun: func(r *Run) {
+				throttledCgroupFiles := fakeroot.Files{
+					"proc/self/mountinfo": "30 23 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n", "proc/self/cgroup": "0::/\n",
+					"sys/fs/cgroup/cpu.max": "150000 100000\n", "sys/fs/cgroup/cpu.stat": "nr_periods 40\nnr_throttled 3\n",
+				}
+				r.judgeLimits(hostinfo.Limits{}, hostinfo.ReadLimits(throttledCgroupFiles.Root(t)))
+			}},
 	}
 }
 
-// findings violates the gate in a steady phase of 4 s at 1000/s, and returns the arm's findings.
+// findings simulates a steady phase of 4 s at 1000/s that violates the condition, and returns the resulting findings.
 func (condition validityCondition) findings() []result.Finding {
 	arm := experiment.NewArm(scenario.Arm{Name: "transport=tcp", Scenario: scenario.Default()})
 	c := NewClusters(&experiment.Experiment{Arms: []*experiment.Arm{arm}}, nil)
@@ -88,14 +89,15 @@ func TestEveryViolatedValidityConditionIsReported(t *testing.T) {
 	for _, condition := range validityConditions(t) {
 		findings := condition.findings()
 		if len(findings) == 0 {
-			t.Fatalf("%s: no finding", condition.name)
+			t.Fatalf("%s: got no finding, want at least one", condition.name)
 		}
 		benchtest.Documented(t, "../../testdata/gates.txt", condition.name, condition.violation, findings[0].Severity,
 			benchtest.Lines(findings))
 	}
 }
 
-// A throughput shortfall is an overload if the system under test causes it, and an invalid measurement otherwise.
+// A throughput shortfall is classified as an overload if the system under test causes it. Otherwise it is classified as
+// an invalid measurement.
 func TestOverloadIsDistinguishedFromFailedMeasurement(t *testing.T) {
 	addSendLag := func(e *loadgen.Entry, delay time.Duration) {
 		e.Dispatched, e.Sent, e.Done = e.Dispatched+delay, e.Sent+delay, e.Done+delay
@@ -146,7 +148,8 @@ func TestFollowerOfExcludesCurrentLeader(t *testing.T) {
 		statuses []NodeStatus
 		want     uint64
 	}{
-		{[]NodeStatus{leader, follower}, 3}, {[]NodeStatus{deposedLeader, leader}, 1}, {[]NodeStatus{leader}, 0}, {[]NodeStatus{follower}, 0},
+		{[]NodeStatus{leader, follower}, 3}, {[]NodeStatus{deposedLeader, leader}, 1}, {[]NodeStatus{leader}, 0},
+		{[]NodeStatus{follower}, 0},
 	} {
 		if got, err := FollowerOf(c.statuses); got != c.want || (err != nil) != (c.want == 0) {
 			t.Errorf("FollowerOf(%+v) = %d, %v; want %d", c.statuses, got, err, c.want)

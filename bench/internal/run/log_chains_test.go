@@ -59,7 +59,7 @@ func corruptLogEntry(t *testing.T, p *processes, node uint64, n raft.Index) raft
 type corruptingCluster struct {
 	*processes
 	t              *testing.T
-	corruptedIndex raft.Index // index of the corrupted entry; 0 until then
+	corruptedIndex raft.Index // 0 until the log has been corrupted
 }
 
 func (c *corruptingCluster) Status(ctx context.Context, hash bool) []NodeStatus {
@@ -90,8 +90,8 @@ func (c idleProcedure) Do(ctx context.Context) error {
 func (idleProcedure) Record(*experiment.Arm)   {}
 func (idleProcedure) Whole(time.Duration) bool { return false }
 
-// A one-byte difference in one node's log is detected and its index is reported, although the state machine applied the
-// correct entry and no client was affected.
+// A one-byte difference in one node's log is detected, and the index of the entry is reported. This holds even if the
+// state machine applied the correct entry and no client was affected.
 func TestDivergentLogIsReportedAsSafetyViolation(t *testing.T) {
 	s := scenario.Default()
 	s.Load.Rate, s.Warmup, s.Steady = 200, scenario.Duration(500*time.Millisecond), scenario.Duration(500*time.Millisecond)

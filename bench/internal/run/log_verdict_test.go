@@ -12,14 +12,14 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// storedLog describes an idle node. Its log starts after the index first, and each byte of the entries field is one log
-// entry.
+// storedLog describes an idle node. The node's log starts after compactedIndex, and each byte of entries represents one
+// log entry.
 type storedLog struct {
 	node, compactedIndex, appliedIndex uint64
 	entries, stateHash                 string
 }
 
-// storedLogs is a cluster of storedLog nodes. It supports only status and log hash chain queries.
+// storedLogCluster is a cluster of storedLog nodes. It implements only Status and LogChain.
 type storedLogCluster struct {
 	System
 	nodes []storedLog
@@ -28,7 +28,8 @@ type storedLogCluster struct {
 func (c *storedLogCluster) Status(context.Context, bool) []NodeStatus {
 	statuses := make([]NodeStatus, 0, len(c.nodes))
 	for _, n := range c.nodes {
-		statuses = append(statuses, NodeStatus{Node: n.node, First: n.compactedIndex, Applied: n.appliedIndex, hash: n.stateHash})
+		statuses = append(statuses, NodeStatus{Node: n.node, First: n.compactedIndex, Applied: n.appliedIndex,
+			hash: n.stateHash})
 	}
 	return statuses
 }
@@ -38,7 +39,7 @@ func (c *storedLogCluster) LogChain(_ context.Context, node, after, upto uint64)
 	if after < n.compactedIndex || upto > n.compactedIndex+uint64(len(n.entries)) || after > upto {
 		return "", fmt.Errorf("node %d does not hold (%d, %d]", node, after, upto)
 	}
-	return n.entries[after-n.compactedIndex : upto-n.compactedIndex], nil // the entries themselves stand in for their hash chain
+	return n.entries[after-n.compactedIndex : upto-n.compactedIndex], nil // the raw entries serve as the hash
 }
 
 func TestSingleNodePassesLogComparison(t *testing.T) {
@@ -49,8 +50,8 @@ func TestSingleNodePassesLogComparison(t *testing.T) {
 	}
 }
 
-// Any difference is a violation, even if the nodes never reach the same index. Logs that were not compared are not
-// reported as equal.
+// Any difference between logs is a safety violation, even if the nodes never reach the same index. If the logs could
+// not be compared, the verdict is "unknown" rather than "ok".
 func TestLogComparisonVerdicts(t *testing.T) {
 	for _, c := range []struct {
 		name        string
@@ -58,7 +59,7 @@ func TestLogComparisonVerdicts(t *testing.T) {
 		wantVerdict string
 		wantMessage string // expected substring of the findings
 	}{
-		{"equal", []storedLog{{1, 0, 4, "abcd", "s"}, {2, 0, 4, "abcd", "s"}, {3, 2, 4, "cd", "s"}}, "ok",
+		{"equal logs", []storedLog{{1, 0, 4, "abcd", "s"}, {2, 0, 4, "abcd", "s"}, {3, 2, 4, "cd", "s"}}, "ok",
 			"the first 2 log entries had been compacted, so the state hashes were compared"},
 		{"lagging node with a different log", []storedLog{{1, 0, 6, "abcdef", "s"}, {2, 0, 6, "abcdef", "s"},
 			{3, 0, 4, "abXd", "x"}},
@@ -66,7 +67,7 @@ func TestLogComparisonVerdicts(t *testing.T) {
 		{"lagging node with an equal prefix", []storedLog{{1, 0, 6, "abcdef", "s"}, {2, 0, 6, "abcdef", "s"},
 			{3, 0, 4, "abcd", "q"}},
 			"unknown", "did not reach the same index"},
-		{"lagging node, and the other states differ",
+		{"one node lags, and the state hashes of the other two differ",
 			[]storedLog{{1, 0, 6, "abcdef", "s"}, {2, 0, 6, "abcdef", "y"}, {3, 0, 4, "abcd", "q"}},
 			"violation", "at index 6 node 2 has state y and node 1 has s"},
 		{"one node does not reply, and the other logs differ", []storedLog{{1, 0, 4, "abcd", ""}, {2, 0, 4, "aXcd", ""}},
@@ -76,9 +77,9 @@ func TestLogComparisonVerdicts(t *testing.T) {
 		{"one node has only a snapshot",
 			[]storedLog{{1, 0, 4, "abcd", "s"}, {2, 0, 4, "abcd", "s"}, {3, 4, 4, "", "s"}},
 			"ok", "the first 4 log entries had been compacted, so the state hashes were compared"},
-		{"only a snapshot, and no state hash",
+		{"one node has only a snapshot, and no state hashes are available",
 			[]storedLog{{1, 0, 4, "abcd", ""}, {2, 0, 4, "abcd", ""}, {3, 4, 4, "", ""}}, "unknown", "no entry that all nodes"},
-		{"lagging node is behind another node's compacted log",
+		{"lagging node's log ends before another node's log starts",
 			[]storedLog{{1, 5, 6, "f", "s"}, {2, 0, 6, "abcdef", "s"}, {3, 0, 4, "abcd", "q"}},
 			"unknown", "compacted its log up to 5"},
 	} {
@@ -93,7 +94,8 @@ func TestLogComparisonVerdicts(t *testing.T) {
 				if r.safety.Logs != c.wantVerdict || !strings.Contains(findings, c.wantMessage) {
 					t.Errorf("got verdict %q with findings %s, want %q with %s", r.safety.Logs, findings, c.wantVerdict, c.wantMessage)
 				}
-				if hasUnsafeFinding := benchtest.Count(r.Findings, result.SeverityUnsafe) > 0; hasUnsafeFinding != (c.wantVerdict == "violation") {
+				if hasUnsafeFinding := benchtest.Count(r.Findings,
+					result.SeverityUnsafe) > 0; hasUnsafeFinding != (c.wantVerdict == "violation") {
 					t.Errorf("got verdict %q and findings %q, want an unsafe finding only for a violation", c.wantVerdict, r.Findings)
 				}
 			})

@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Each step is summarized by intended start time, and a changing rate does not count as drift.
+// Operations are assigned to load steps by their intended start time. A latency change between steps is not reported as
+// latency drift.
 func TestLoadStepsAreSummarizedSeparately(t *testing.T) {
 	s, err := scenario.Parse("x", []byte("name: x\nsteady: 4s\nload:\n  schedule: step\n  steps: 1000/s:1s,1000/s:3s\n"))
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// A run is repeated only if the host disturbed the measurement, never because of the system's own behavior.
+// A run is repeated only if the host disturbed the measurement, never because of the behavior of the system under test.
 func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 	delaySend := func(e *loadgen.Entry) {
 		e.Dispatched, e.Sent, e.Done = e.Dispatched+5*ms, e.Sent+5*ms, e.Done+5*ms

@@ -16,7 +16,7 @@ func TestUndecidedLinearizabilityIsInvalid(t *testing.T) {
 	r.judge("", check.LostReport{Acked: 10, Checkable: 10, Keys: 10},
 		check.Result{Verdict: check.VerdictUnknown, Ops: 12, Checked: 7})
 	if got := benchtest.Text(r.Findings); !strings.Contains(got, "run 3: linearizability of 5 of 12 operations") {
-		t.Errorf("got %q, want a finding about the undecided operations", got)
+		t.Errorf("got findings %q, want one about the 5 operations whose linearizability is undecided", got)
 	}
 	want := result.Safety{Acked: 10, Checkable: 10, CheckedOps: 7, Linearizable: "unknown"}
 	if r.safety != want || len(r.Findings) != 1 || r.Findings[0].Severity != result.SeverityInvalid {
@@ -24,7 +24,7 @@ func TestUndecidedLinearizabilityIsInvalid(t *testing.T) {
 	}
 }
 
-// Failover phases are derived from node events, so dropped events may hide a failover's timestamps.
+// Failover phases are derived from node events. If a node dropped events, the phases may be wrong.
 func TestDroppedNodeEventsInvalidateRun(t *testing.T) {
 	r := New(scenario.Scenario{}, 3, clock.New(), nil)
 	r.noteDropped([]NodeStatus{{Node: 1}, {Node: 2, dropped: 4}})

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// failingTasks is a system whose maintenance tasks fail.
+// failingMaintenanceSystem is a system whose maintenance tasks fail.
 type failingMaintenanceSystem struct {
 	System
 	calls chan struct{}
@@ -22,6 +22,7 @@ func (s failingMaintenanceSystem) Maintain(context.Context, string) error {
 	return errors.New("no space")
 }
 
+// A failed maintenance task invalidates a fault-free run. After a node was killed, the failure is only a warning.
 func TestFailedMaintenanceIsReported(t *testing.T) {
 	for precedingEvent, want := range map[string]result.Severity{
 		result.EventPhase: result.SeverityInvalid, result.EventKill: result.SeverityWarning,
@@ -34,8 +35,8 @@ func TestFailedMaintenanceIsReported(t *testing.T) {
 		stop()
 		if f := r.Findings; len(f) != 1 || f[0].Code != finding.MaintenanceFailed || f[0].Severity != want ||
 			r.Actions[1].Kind != result.EventMaintenance {
-			t.Errorf("after a %s event: got findings %+v and events %+v, want a maintenance event and severity %s", precedingEvent, f,
-				r.Actions, want)
+			t.Errorf("after a %s event: got findings %+v and events %+v, "+
+				"want one finding of severity %s and a maintenance event", precedingEvent, f, r.Actions, want)
 		}
 	}
 }

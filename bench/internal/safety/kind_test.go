@@ -19,12 +19,14 @@ func TestRunWithoutReadsAfterFirstFaultIsReported(t *testing.T) {
 		}
 		r.Entries = []loadgen.Entry{{Kind: loadgen.Get, Outcome: loadgen.OK, Sent: readSentAt}}
 		if r.Record(arm); len(r.Findings) != wantFindings {
-			t.Errorf("first fault at 2 ns, only read sent at %d ns: got findings %v, want %d findings", readSentAt, r.Findings,
+			t.Errorf("first fault at 2 ns, single read sent at %d ns: got findings %v, want %d findings", readSentAt, r.Findings,
 				wantFindings)
 		}
 	}
 }
 
+// A run counts as having tested a deposed leader only if operations were sent to that leader during a network
+// partition.
 func TestDeposedLeaderCoverageRequiresPartition(t *testing.T) {
 	for coverage, want := range map[result.FaultCoverage]bool{
 		{Fault: "leader-isolate+leader-pause", ToDeposed: 1}: true,

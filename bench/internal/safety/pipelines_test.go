@@ -13,13 +13,13 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// modelServer is a server that interleaves two pipelines at random, and rejects, abandons and delays some of the
-// commands.
+// modelServer is a fake server that interleaves the commands of two pipelined connections at random. It also rejects,
+// drops or delays some commands at random.
 type modelServer struct {
 	product.Conn
 	random *rand.Rand
-	// bug reorders the commands of the first connection. If merged is set, it reorders the interleaved commands of both
-	// connections instead. It may be nil.
+	// reorder, if not nil, injects a bug by reordering the commands of the first connection. If reorderBothConnections is
+	// set, reorder is applied to the interleaved commands of both connections instead.
 	reorder                func([]*loadgen.Op)
 	reorderBothConnections bool
 }
@@ -60,6 +60,7 @@ func (m modelServer) Pipelines(_ context.Context, a, b []*loadgen.Op) {
 	}
 }
 
+// runRounds runs the pipeline ordering check against m for the given number of rounds.
 func runRounds(t *testing.T, m modelServer, rounds int) *pipelines {
 	p := &pipelines{seed: 1, clock: clock.New(), timeout: time.Minute}
 	m.random = rand.New(rand.NewPCG(1, 2))
@@ -92,8 +93,8 @@ func TestPipelineCheckDetectsEveryKindOfReordering(t *testing.T) {
 			}
 		}
 	}
-	// Each read is moved after a following write to a different key. The history of each single key stays valid, so only a
-	// check across keys finds the anomaly.
+	// Each read is moved after a following write to a different key. The history of each individual key stays
+	// linearizable, so only a check across keys finds the anomaly.
 	delayReadsAcrossKeys := func(ops []*loadgen.Op) {
 		for i := range len(ops) - 1 {
 			if ops[i].Kind == loadgen.Get && ops[i+1].Kind == loadgen.Set && string(ops[i].Key) != string(ops[i+1].Key) {
@@ -125,7 +126,8 @@ func TestPipelineCheckSkipsRoundsWithoutSuccessfulWrite(t *testing.T) {
 			}
 		}
 	}
-	if p := runRounds(t, modelServer{reorder: rejectWrites, reorderBothConnections: true}, 10); len(p.checked) > 0 || len(p.history.Ops) > 0 {
+	if p := runRounds(t, modelServer{reorder: rejectWrites, reorderBothConnections: true}, 10); len(p.checked) > 0 ||
+		len(p.history.Ops) > 0 {
 		t.Errorf("got %d checked rounds, want none", len(p.checked))
 	}
 }

@@ -11,6 +11,8 @@ type instantTarget struct{ loadgen.Target }
 
 func (instantTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) { done(op) }
 
+// An attempt is one measurement at one rate, and each attempt writes keys with its own prefix. Reads are spread evenly
+// over the keys written by the current attempt and by all earlier attempts.
 func TestReadsCoverTheKeysOfAllAttempts(t *testing.T) {
 	target := wholeState{Target: instantTarget{}}
 	for _, prefix := range []string{"a", "b"} {
@@ -18,7 +20,8 @@ func TestReadsCoverTheKeysOfAllAttempts(t *testing.T) {
 		attempt.keyPrefix, target.earlier = prefix, append(target.earlier, attempt)
 	}
 	readsByPrefix := map[byte]int{}
-	for seq := uint64(2400); seq < 5600; seq++ { // this attempt averages 4000 operations, like each earlier one
+	// Sequence numbers average 4000, the operation count of each earlier attempt.
+	for seq := uint64(2400); seq < 5600; seq++ {
 		for _, kind := range []loadgen.OpKind{loadgen.Get, loadgen.Set} {
 			originalKey := loadgen.Workload{KeyPrefix: "c"}.Key(seq)
 			target.Submit(&loadgen.Op{Seq: seq, Kind: kind, Key: []byte(originalKey)}, func(op *loadgen.Op) {
@@ -32,7 +35,7 @@ func TestReadsCoverTheKeysOfAllAttempts(t *testing.T) {
 	}
 	for _, prefix := range []byte("abc") {
 		if n := readsByPrefix[prefix]; n < 900 || n > 1100 {
-			t.Errorf("the keys of attempt %c got %d of about 3000 reads, want a third", prefix, n)
+			t.Errorf("key prefix %c: got %d reads, want about 1000 (a third of all reads)", prefix, n)
 		}
 	}
 }

@@ -18,9 +18,11 @@ import (
 
 const ms = time.Millisecond
 
-// runSearch runs the rate search against a function that models the system. It returns the finished search and the
-// number of attempts.
-func runSearch(t *testing.T, o scenario.Saturation, simulatedSystem func(rate float64, attempt int) string) (*rateSearch, int) {
+// runSearch runs the rate search against simulatedSystem, which returns the outcome of each attempt (one measurement at
+// one rate). It returns the finished search and the number of attempts.
+func runSearch(
+	t *testing.T, o scenario.Saturation, simulatedSystem func(rate float64, attempt int) string,
+) (*rateSearch, int) {
 	t.Helper()
 	s := newRateSearch(&o)
 	attempts := 0
@@ -34,7 +36,7 @@ func runSearch(t *testing.T, o scenario.Saturation, simulatedSystem func(rate fl
 				attempt)
 		}
 		if attempts++; attempts > 1000 {
-			t.Fatal("the search does not end")
+			t.Fatal("the search did not finish within 1000 attempts")
 		}
 		s.learn(simulatedSystem(rateOf(&o, rateIndex), attempt))
 		if s.low >= s.high {
@@ -44,7 +46,7 @@ func runSearch(t *testing.T, o scenario.Saturation, simulatedSystem func(rate fl
 }
 
 // For any throughput limit of the system, the knee (the highest sustained rate) is at or below the limit, and the next
-// higher rate is above it.
+// higher rate is above the limit.
 func TestSearchFindsTheLimit(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 2000 {
@@ -58,8 +60,8 @@ func TestSearchFindsTheLimit(t *testing.T) {
 			}
 			return result.OutcomeMissed
 		})
-		// The search needs the ramp-up, two attempts at the rate that ends the ramp-up, and at most two attempts per
-		// bisection.
+		// The maximum number of attempts covers the ramp-up, two attempts at the rate that ends the ramp-up, and two attempts
+		// per bisection step.
 		if attemptsMax := topOf(&o)/strideOf(&o) + 4 + 2*o.Refine; attempts > attemptsMax {
 			t.Fatalf("%+v: got %d attempts, want at most %d", o, attempts, attemptsMax)
 		}
@@ -70,16 +72,15 @@ func TestSearchFindsTheLimit(t *testing.T) {
 		case ok && rateOf(&o, knee) > limit:
 			t.Fatalf("%+v: got knee %v above the limit %v", o, rateOf(&o, knee), limit)
 		case ok && knee < topOf(&o) && (rateOf(&o, knee+1) <= limit || s.bound != result.BoundSystem):
-			t.Fatalf("%+v: got knee %v limited by %s and next rate %v, want the system as cause and a next rate above %v", o,
-				rateOf(&o, knee), s.bound,
-				rateOf(&o, knee+1), limit)
+			t.Fatalf("%+v: got knee %v, limiting cause %s and next rate %v, "+
+				"want the system as the cause and a next rate above %v", o, rateOf(&o, knee), s.bound, rateOf(&o, knee+1), limit)
 		case ok && knee == topOf(&o) && s.bound != result.BoundRange:
-			t.Fatalf("%+v: the knee is the maximum rate and is limited by %s, want it limited by the search range", o, s.bound)
+			t.Fatalf("%+v: knee at the maximum rate: got limiting cause %s, want the search range", o, s.bound)
 		}
 	}
 }
 
-// One chance failure does not end the ramp-up, and one chance success does not raise the knee.
+// A single random failure does not end the ramp-up, and a single random success does not raise the knee.
 func TestSearchDecidesEachRateByMajorityOfThreeAttempts(t *testing.T) {
 	o := scenario.DefaultSaturation()
 	for name, c := range map[string]struct {
@@ -88,13 +89,17 @@ func TestSearchDecidesEachRateByMajorityOfThreeAttempts(t *testing.T) {
 		bound         string
 		wantAttempts  int
 	}{
-		"one chance failure": {[]string{"missed", "held", "held"}, true, "", 3},
-		"one chance success": {[]string{"missed", "held", "missed"}, false, result.BoundSystem, 3},
-		"over the limit":     {[]string{"missed", "missed"}, false, result.BoundSystem, 2},
-		"a late generator":   {[]string{"invalid", "invalid"}, false, result.BoundGenerator, 2},
-		"late, then missed":  {[]string{"invalid", "missed"}, false, result.BoundGenerator, 2},
-		"late once":          {[]string{"invalid", "held", "held"}, true, "", 3},
-		"late, held, missed": {[]string{"invalid", "held", "missed"}, false, result.BoundGenerator, 3},
+		"one random failure": {[]string{"missed", "held", "held"}, true, "", 3},
+		"one random success": {[]string{"missed", "held", "missed"}, false,
+			result.BoundSystem, 3},
+		"rate missed twice": {[]string{"missed", "missed"}, false, result.BoundSystem, 2},
+		"generator late twice": {[]string{"invalid", "invalid"}, false,
+			result.BoundGenerator, 2},
+		"generator late, then rate missed": {[]string{"invalid", "missed"}, false,
+			result.BoundGenerator, 2},
+		"generator late once": {[]string{"invalid", "held", "held"}, true, "", 3},
+		"generator late, sustained, missed": {[]string{"invalid", "held", "missed"}, false,
+			result.BoundGenerator, 3},
 	} {
 		s := newRateSearch(&o)
 		firstIndex, _, _ := s.next()
@@ -110,8 +115,8 @@ func TestSearchDecidesEachRateByMajorityOfThreeAttempts(t *testing.T) {
 			s.learn(outcome)
 		}
 		if c.wantSustained != (s.low == secondIndex) || !c.wantSustained && (s.high != secondIndex || s.bound != c.bound) {
-			t.Errorf("%s: got search interval %d to %d, limited by %s, after the attempts at rate index %d", name, s.low,
-				s.high, s.bound, secondIndex)
+			t.Errorf("%s: got the unexpected search interval %d to %d or limiting cause %s after the attempts at rate index %d",
+				name, s.low, s.high, s.bound, secondIndex)
 		}
 	}
 }
@@ -134,11 +139,11 @@ func TestNoiseDoesNotBiasKnee(t *testing.T) {
 	}
 	m := observe.MedianOf(knees)
 	if len(knees) < 499 || *m.Median < 4000/1.12 || *m.Median > 4000*1.12 {
-		t.Errorf("got a median knee of %v of %d runs, want 4000 within 12 %%", *m.Median, len(knees))
+		t.Errorf("got a median knee of %v/s over %d searches, want 4000/s ± 12%%", *m.Median, len(knees))
 	}
 }
 
-// newAttempt returns one attempt of 4 s at 1000 ops/s. The function end may modify each operation.
+// newAttempt returns one attempt of 4 s at 1000 ops/s, after applying modifyOp to each operation.
 func newAttempt(modifyOp func(e *loadgen.Entry)) *heldPoint {
 	entries := benchtest.Ops(0, 4000*ms, modifyOp)
 	return &heldPoint{
@@ -147,7 +152,7 @@ func newAttempt(modifyOp func(e *loadgen.Entry)) *heldPoint {
 	}
 }
 
-// An attempt that misses its rate counts against the system only if the generator was on time.
+// An attempt that misses its rate is attributed to the system only if the generator sent the operations on time.
 func TestAttemptOutcomes(t *testing.T) {
 	delayReplies := func(d time.Duration) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) { e.Done += d }
@@ -164,21 +169,21 @@ func TestAttemptOutcomes(t *testing.T) {
 		outcome            string
 		want, unwantedText string
 	}{
-		"healthy": {func(*loadgen.Entry) {}, result.OutcomeHeld, "", ""},
-		"slow":    {delayReplies(20 * ms), result.OutcomeMissed, "p99", "generator"},
-		"failed": {
+		"healthy":      {func(*loadgen.Entry) {}, result.OutcomeHeld, "", ""},
+		"slow replies": {delayReplies(20 * ms), result.OutcomeMissed, "p99", "generator"},
+		"failed operation": {
 			func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Failed) }, result.OutcomeMissed, "1 failed", "",
 		},
-		"shed": {func(e *loadgen.Entry) { benchtest.End(e, e.Seq%200 == 7, loadgen.Shed) },
+		"shed operations": {func(e *loadgen.Entry) { benchtest.End(e, e.Seq%200 == 7, loadgen.Shed) },
 			result.OutcomeMissed, "shed", ""},
-		"none": {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Unknown) },
+		"no successful operation": {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Unknown) },
 			result.OutcomeMissed, "none of 4000", ""},
-		"backlog":       {func(e *loadgen.Entry) { e.Done += e.Intended / 600 }, result.OutcomeMissed, "not steady", ""},
-		"slightly late": {delaySends(2*ms, 10), result.OutcomeHeld, "", ""},
-		"too late": {
+		"growing backlog": {func(e *loadgen.Entry) { e.Done += e.Intended / 600 }, result.OutcomeMissed, "not steady", ""},
+		"small send lag":  {delaySends(2*ms, 10), result.OutcomeHeld, "", ""},
+		"large send lag": {
 			delaySends(15*ms, 10), result.OutcomeInvalid, "send lag", "achieved",
 		},
-		"overload with a comparatively small lag": {
+		"overload with a small send lag": {
 			func(e *loadgen.Entry) { delaySends(2*ms, 10)(e); e.Done += e.Intended / 4 },
 			result.OutcomeMissed, "achieved", "generator",
 		},
@@ -186,8 +191,10 @@ func TestAttemptOutcomes(t *testing.T) {
 		p := newAttempt(c.modifyOp)
 		p.judge(10*ms, 0, nil)
 		messages := observe.Messages(p.why)
-		if p.outcome != c.outcome || !strings.Contains(messages, c.want) || c.unwantedText != "" && strings.Contains(messages, c.unwantedText) {
-			t.Errorf("%s: got %s because of %q, want %s because of %q", name, p.outcome, messages, c.outcome, c.want)
+		if p.outcome != c.outcome || !strings.Contains(messages, c.want) || c.unwantedText != "" &&
+			strings.Contains(messages, c.unwantedText) {
+			t.Errorf("%s: got outcome %s with reason %q, want outcome %s with reason %q", name, p.outcome, messages, c.outcome,
+				c.want)
 		}
 	}
 	p := newAttempt(delayReplies(20 * ms))
@@ -197,8 +204,8 @@ func TestAttemptOutcomes(t *testing.T) {
 	}
 }
 
-// At a fraction of the knee, a p99 above the SLO is a valid result. A late generator or an unachieved rate is invalid.
-// Only the last attempt at each fraction counts.
+// After the search, latency is measured at fractions of the knee rate. There, a p99 above the SLO is a valid result,
+// but a late generator or a missed rate makes the result invalid. Only the last attempt at each fraction counts.
 func TestFractionsOfKneeMustMeetValidityConditions(t *testing.T) {
 	attemptAtFraction := func(share float64, modifyOp func(e *loadgen.Entry)) *heldPoint {
 		p := newAttempt(modifyOp)
@@ -230,7 +237,8 @@ func TestFractionsOfKneeMustMeetValidityConditions(t *testing.T) {
 
 func TestBacklogCountsDueOperationsWithoutReply(t *testing.T) {
 	p := newAttempt(func(e *loadgen.Entry) { e.Done = e.Intended + 100*ms })
-	if startBacklog, endBacklog := backlogAt(p.entries, 0), backlogAt(p.entries, 4000*ms); startBacklog != 0 || endBacklog != 100 {
+	if startBacklog, endBacklog := backlogAt(p.entries, 0), backlogAt(p.entries, 4000*ms); startBacklog != 0 ||
+		endBacklog != 100 {
 		t.Errorf("got a backlog of %d at the start and %d at the end, want 0 and 100", startBacklog, endBacklog)
 	}
 }
@@ -281,7 +289,7 @@ func TestSaturationSummary(t *testing.T) {
 			findings)
 	}
 	if p := got.Points[1]; p.Missed != 2 || p.Invalid != 2 || p.Runs != 2 || p.P50Us != 210 || p.P50OverUs.N != 2 {
-		t.Errorf("got %+v, want latencies only from the two attempts whose generator was on time", p)
+		t.Errorf("got %+v, want latencies only from the two attempts in which the generator was on time", p)
 	}
 	if p := got.Shares[0]; p.P50Us.N != 2 || *p.P50Us.Median != 75 || p.P999Us.Median != nil || p.MaxUs != 720 {
 		t.Errorf("got %+v, want latencies from the last attempt of each run", p)
@@ -293,7 +301,7 @@ func TestSaturationSummary(t *testing.T) {
 	}
 }
 
-// reasons returns findings whose messages are their codes.
+// findingsWithCodes returns one finding per code. The message of each finding is its code.
 func findingsWithCodes(codes ...result.FindingCode) (findings []result.Finding) {
 	for _, code := range codes {
 		findings = append(findings, result.NewFinding(code, 0, nil))
@@ -307,7 +315,8 @@ func TestMissedFirstRateIsAnOverloadUnlessTheGeneratorWasLate(t *testing.T) {
 	} {
 		f := noKnee(result.SaturationRun{Run: 1, NextPerS: new(float64), Bound: limitingCause}, nil)
 		if f.Severity != want || strings.Contains(f.Advice(), "quieter") != (limitingCause == result.BoundGenerator) {
-			t.Errorf("search limited by %s: got severity %s and advice %q", limitingCause, f.Severity, f.Advice())
+			t.Errorf("search limited by %s: got the wrong severity %s or advice %q; "+
+				"only a late generator should suggest a quieter host", limitingCause, f.Severity, f.Advice())
 		}
 	}
 }
@@ -322,6 +331,7 @@ func TestMissedRateOnBusyHostIsInvalid(t *testing.T) {
 	}
 }
 
+// The search ignores and repeats an attempt that host interference made invalid, but only up to a total time limit.
 func TestSearchIgnoresLimitedNumberOfHostDisturbedAttempts(t *testing.T) {
 	o := scenario.DefaultSaturation()
 	r := &search{Run: &run.Run{Scenario: scenario.Scenario{Saturation: &o}, Repeatable: true}}
@@ -331,7 +341,7 @@ func TestSearchIgnoresLimitedNumberOfHostDisturbedAttempts(t *testing.T) {
 		{outcome: result.OutcomeHeld, disturbed: disturbed.disturbed},
 	} {
 		if r.excuse(p) {
-			t.Errorf("attempt %+v is ignored as disturbed, want it to count", p)
+			t.Errorf("attempt %+v: got ignored = true, want false", p)
 		}
 	}
 	for i, want := range []bool{true, true, true, false} {
@@ -345,16 +355,16 @@ func TestSearchIgnoresLimitedNumberOfHostDisturbedAttempts(t *testing.T) {
 // the highest rate that a short attempt sustains.
 func TestStallsDoNotEndBurstRateSearch(t *testing.T) {
 	for name, c := range map[string]struct {
-		stalls                     []int   // indexes of the attempts with a stall; negated if it delays all operations
+		stalls                     []int   // indexes of the attempts that stall; negative for a long stall
 		p99LimitRate, p50LimitRate float64 // the rates above which p99 and p50 exceed the limit
 		want                       float64
 	}{
-		"quiet":            {nil, 40_000, 50_000, 38_100},
-		"first rates":      {[]int{0, 1, 2}, 40_000, 50_000, 38_100},
-		"long stall":       {[]int{-1}, 40_000, 50_000, 38_100},
-		"below the knee":   {[]int{5}, 50_000, 100_000, 45_300},
-		"never overloaded": {nil, 2500, 1e9, 2380},
-		"none sustained":   {nil, 0, 5000, 0},
+		"no stalls":                       {nil, 40_000, 50_000, 38_100},
+		"stalls at the first three rates": {[]int{0, 1, 2}, 40_000, 50_000, 38_100},
+		"long stall":                      {[]int{-1}, 40_000, 50_000, 38_100},
+		"stall below the knee":            {[]int{5}, 50_000, 100_000, 45_300},
+		"never overloaded":                {nil, 2500, 1e9, 2380},
+		"no rate is sustained":            {nil, 0, 5000, 0},
 	} {
 		o := scenario.Saturation{From: 1000, To: 256_000, Growth: 2, Refine: 2, Confirm: 1}
 		o.SLOP99 = scenario.Duration(10 * ms)
@@ -367,7 +377,8 @@ func TestStallsDoNotEndBurstRateSearch(t *testing.T) {
 			rate := rateOf(&o, rateIndex)
 			p := newAttempt(func(e *loadgen.Entry) {
 				inLongStall := i > 0 && slices.Contains(c.stalls, -i)
-				if rate > c.p50LimitRate || inLongStall || e.Seq%10 == 0 && (rate > c.p99LimitRate || slices.Contains(c.stalls, i)) {
+				if rate > c.p50LimitRate || inLongStall || e.Seq%10 == 0 &&
+					(rate > c.p99LimitRate || slices.Contains(c.stalls, i)) {
 					e.Done += 20 * ms
 				}
 			})

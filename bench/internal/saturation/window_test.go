@@ -19,14 +19,18 @@ func TestAttemptIsExtendedOnlyForHostInterference(t *testing.T) {
 		busySpan, slowSpan   hostwatch.Span
 		wantEnd              time.Duration
 		excludesInterference bool
-		extraGap             time.Duration // slow operations are gap + 1 ms apart
+		extraGap             time.Duration // slow operations are 1 ms + extraGap apart
 	}{
-		"quiet":           {wantEnd: 30 * s, excludesInterference: true},
-		"system stall":    {slowSpan: hostwatch.Span{From: 5 * s, To: 7 * s}, wantEnd: 6 * s, excludesInterference: true},
-		"host stall":      {hostwatch.Span{From: 5 * s, To: 7 * s}, hostwatch.Span{From: 5 * s, To: 8 * s}, 35 * s, true, 0},
-		"one short stall": {slowSpan: hostwatch.Span{From: 20 * s, To: 20*s + 250*ms}, wantEnd: 30 * s, excludesInterference: true},
-		"slow at the end": {slowSpan: hostwatch.Span{From: 20 * s, To: 30 * s}, extraGap: 39 * ms, wantEnd: 29 * s, excludesInterference: true},
-		"always busy":     {busySpan: hostwatch.Span{To: 60 * s}, wantEnd: 30 * s},
+		"no interference": {wantEnd: 30 * s, excludesInterference: true},
+		"system stall": {slowSpan: hostwatch.Span{From: 5 * s, To: 7 * s}, wantEnd: 6 * s,
+			excludesInterference: true},
+		"host stall": {hostwatch.Span{From: 5 * s, To: 7 * s}, hostwatch.Span{From: 5 * s, To: 8 * s},
+			35 * s, true, 0},
+		"one short stall": {slowSpan: hostwatch.Span{From: 20 * s, To: 20*s + 250*ms}, wantEnd: 30 * s,
+			excludesInterference: true},
+		"slow operations at the end": {slowSpan: hostwatch.Span{From: 20 * s, To: 30 * s}, extraGap: 39 * ms,
+			wantEnd: 29 * s, excludesInterference: true},
+		"host is always busy": {busySpan: hostwatch.Span{To: 60 * s}, wantEnd: 30 * s},
 	} {
 		w := &window{host: &hostwatch.Meter{}, length: 30 * s, slo: 50 * ms, slowMax: 300}
 		w.SetWindow(0, loadgen.Forever)
@@ -46,7 +50,8 @@ func TestAttemptIsExtendedOnlyForHostInterference(t *testing.T) {
 			finished, excludesInterference = w.over(now)
 		}
 		if now != c.wantEnd || excludesInterference != c.excludesInterference {
-			t.Errorf("%s: the attempt ended at %v with replace = %v, want %v and %v", name, now, excludesInterference, c.wantEnd, c.excludesInterference)
+			t.Errorf("%s: got end time %v and excludesInterference = %v, want %v and %v", name, now, excludesInterference,
+				c.wantEnd, c.excludesInterference)
 		}
 	}
 	stall := []hostwatch.Span{{From: s, To: 2 * s}}
@@ -60,8 +65,7 @@ func TestAttemptIsExtendedOnlyForHostInterference(t *testing.T) {
 	}
 }
 
-// TestLongAttemptsFindSustainableRate checks that long attempts (confirmations) correct the rate found by
-// short attempts (the burst rate) to one that the system sustains.
+// Long attempts correct the rate that the short attempts found to a rate that the system can sustain.
 func TestLongAttemptsFindSustainableRate(t *testing.T) {
 	o := scenario.DefaultSaturation()
 	outcomeAtRate := func(limit, rate float64) string {
@@ -78,8 +82,8 @@ func TestLongAttemptsFindSustainableRate(t *testing.T) {
 		if ok != (sustainableRate >= 1000) || ok && (rateOf(&o, knee) > sustainableRate || s.high != knee+1) ||
 			rateOf(&o, s.high) <= sustainableRate ||
 			attempts > 15 || sustainableRate == 70_000 && rateOf(&o, knee) < 45_000 {
-			t.Errorf("sustainable rate %v/s: got knee index %d and upper index %d after %d attempts", sustainableRate, knee, s.high,
-				attempts)
+			t.Errorf("sustainable rate %v/s: got knee index %d and upper index %d after %d attempts, "+
+				"want adjacent indexes that enclose the rate, within 15 attempts", sustainableRate, knee, s.high, attempts)
 		}
 	}
 }

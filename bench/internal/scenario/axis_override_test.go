@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// The durability axis replaces an earlier log axis, so that each arm matches its name.
+// The durability axis replaces a log axis that was set earlier, so that the log of each arm matches the arm's name.
 func TestDurabilityAxisReplacesLogAxis(t *testing.T) {
 	s := Default()
 	s.Machine = "mem"

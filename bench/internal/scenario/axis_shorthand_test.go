@@ -21,6 +21,7 @@ func parseArms(t *testing.T, text string) map[string]Scenario {
 	return byName
 }
 
+// The shorthand axes batching, pipelining and rtt are translated into the underlying Raft and link settings.
 func TestShorthandAxesReachTheNodes(t *testing.T) {
 	const axes = "\nraft: {message_entries_max: 16, inflight_messages_max: 1}\n" +
 		"axes: {batching: [on, off], pipelining: [true, false], rtt: [0, 10ms]}"
@@ -46,7 +47,7 @@ func TestShorthandAxesReachTheNodes(t *testing.T) {
 				t.Errorf("%q, arm %s: got Raft settings %+v and RTT %v, want %+v", placementText, name, c.Raft, rtt, want)
 			}
 			if want := s.Placement != PlacementNetns; c.EnableFaults != want {
-				t.Errorf("%q, %s: got fault injection %v, want %v in every arm", placementText, name, c.EnableFaults, want)
+				t.Errorf("%q, arm %s: got EnableFaults = %v, want %v", placementText, name, c.EnableFaults, want)
 			}
 		}
 	}
@@ -55,8 +56,10 @@ func TestShorthandAxesReachTheNodes(t *testing.T) {
 func TestRTTArmsShareTheirTimeouts(t *testing.T) {
 	arms := parseArms(t, "placement: netns\nlink: {profile: ocean}\naxes: {rtt: [0, 100ms]}")
 	zeroRTTArm, highRTTArm := arms["rtt=0"], arms["rtt=100ms"]
-	if zeroRTTArm.Election.Min != Duration(time.Second) || zeroRTTArm.Election != highRTTArm.Election || zeroRTTArm.Heartbeat != highRTTArm.Heartbeat {
-		t.Errorf("got election timeouts %v and %v, want both equal, with a minimum of 1s", zeroRTTArm.Election, highRTTArm.Election)
+	if zeroRTTArm.Election.Min != Duration(time.Second) || zeroRTTArm.Election != highRTTArm.Election ||
+		zeroRTTArm.Heartbeat != highRTTArm.Heartbeat {
+		t.Errorf("got election timeouts %v and %v, want equal timeouts with a minimum of 1s", zeroRTTArm.Election,
+			highRTTArm.Election)
 	}
 	if zeroRTTArm.Link.Delay != 0 {
 		t.Errorf("arm rtt=0: got link delay %v, want 0 instead of the link profile's delay", zeroRTTArm.Link.Delay)
@@ -93,7 +96,7 @@ func TestInvalidShorthandAxesGiveOneLineErrors(t *testing.T) {
 
 func TestSLOBelowRoundTripTimeIsAcceptedWithoutRTTAxis(t *testing.T) {
 	for _, text := range []string{
-		"axes: {link.delay: [0s, 5ms]}", "link: {delay: 5ms}", // accepted because earlier releases accepted them
+		"axes: {link.delay: [0s, 5ms]}", "link: {delay: 5ms}", // must stay valid for backward compatibility
 		"link: {delay: 5ms}\naxes: {slo_p99: [50ms, 100ms]}", "axes: {rtt: [0, 10ms], slo_p99: [50ms, 100ms]}",
 	} {
 		parseArms(t, "saturation: {}\n"+text)

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Every string key either has a choice tag, which lists its allowed values, or is known to be free text.
+// Every string key either lists its allowed values in a "choice" struct tag, or is listed here as free text.
 func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
 	for structType, freeTextKeys := range map[reflect.Type]string{
 		reflect.TypeFor[Scenario](): "axes description kind maintenance name node system vars",
@@ -18,7 +18,8 @@ func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
 			"peer_listen tls_dir",
 	} {
 		if got := strings.Join(choice.Untagged(structType), " "); got != freeTextKeys {
-			t.Errorf("%v: got these keys without a choice tag:\n%s\nwant only the free-text keys:\n%s", structType, got, freeTextKeys)
+			t.Errorf("%v: got these keys without a choice tag:\n%s\nwant only the free-text keys:\n%s", structType, got,
+				freeTextKeys)
 		}
 	}
 }
@@ -40,8 +41,10 @@ func TestAxesAcceptAnyCase(t *testing.T) {
 				t.Fatal(err)
 			}
 			uppercaseValues := strings.ReplaceAll(strings.ToUpper(values), "1S", "1s") // units are case-sensitive
-			if err := uppercaseScenario.Axis(key + "=" + uppercaseValues); err != nil || !reflect.DeepEqual(uppercaseScenario, lowercaseScenario) {
-				t.Errorf("%s=%s: got scenario %+v and error %v, want %+v", key, uppercaseValues, uppercaseScenario, err, lowercaseScenario)
+			if err := uppercaseScenario.Axis(key + "=" + uppercaseValues); err != nil ||
+				!reflect.DeepEqual(uppercaseScenario, lowercaseScenario) {
+				t.Errorf("%s=%s: got scenario %+v and error %v, want %+v", key, uppercaseValues, uppercaseScenario, err,
+					lowercaseScenario)
 			}
 		}
 	}
@@ -62,7 +65,8 @@ func TestFileAcceptsChoicesInAnyCase(t *testing.T) {
 		t.Fatalf("uppercase file: got %+v and error %v, want %+v and error %v", got, err, want, wantErr)
 	}
 	if arms, err := Arms(got); err != nil || got.Name != "Mine" || arms[0].Name != "rate=1K,transport=tcp" {
-		t.Errorf("got arms %+v and error %v, want lowercase choices, with the name and units unchanged", arms, err)
+		t.Errorf("got arms %+v and error %v, want lowercase transport values, and the scenario name and rate unit unchanged",
+			arms, err)
 	}
 	got.Axes["transport"] = []string{"tcp", "TCP"}
 	if _, err := Arms(got); err == nil || !strings.Contains(err.Error(), "listed once") {
@@ -103,7 +107,7 @@ func TestBooleanValuesKeepTheirSpellingInArmNames(t *testing.T) {
 		}
 		want, _, _ := strings.Cut(axis, ",")
 		if arms, err := expand(s); err != nil || arms[0].Name != want {
-			t.Errorf("got %+v and %v, want the arm %s", arms, err, want)
+			t.Errorf("got arms %+v and error %v, want a first arm named %s", arms, err, want)
 		}
 	}
 }
@@ -116,7 +120,7 @@ func TestErrorsShowValuesAsTyped(t *testing.T) {
 	} {
 		_, err := Parse("a.yaml", []byte("name: a\n"+strings.Replace(line, "X", "MyDB.yaml", 1)))
 		if err == nil || !strings.Contains(err.Error(), `"MyDB.yaml"`) {
-			t.Errorf("%s: got %v, want an error with the value", line, err)
+			t.Errorf("%s: got error %v, want an error that quotes the value in its original case", line, err)
 		}
 	}
 }
@@ -137,6 +141,6 @@ func TestListedChoicesAreNormalized(t *testing.T) {
 	s = Default()
 	s.Axes = map[string][]string{"system": {"ETCD", "Mine"}}
 	if got := s.matchSystems("etcd", "Mine").Axes["system"]; got[0] != "etcd" || got[1] != "Mine" {
-		t.Errorf("got %v, want the names of the caller's systems", got)
+		t.Errorf("got system names %v, want them spelled as in the arguments of matchSystems", got)
 	}
 }

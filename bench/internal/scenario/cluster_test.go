@@ -25,7 +25,7 @@ func TestNodesEnableFaultInjectionOnlyWhenNeeded(t *testing.T) {
 	}
 }
 
-// If a run has more operations than it can record, the user is warned before it starts.
+// If a run would produce more operations than can be recorded, the user gets a warning before the run starts.
 func TestTooManyOperationsCauseWarning(t *testing.T) {
 	const text = "name: x\nload: {rate: 1000/s}\ntrial: {settle: 5s, watch: 5s}\nfaults: [{kind: leader-kill, trials: "
 	if got := TooMany(mustParse(t, text+"100}]\n")); got != "" {

@@ -24,8 +24,8 @@ transport=tcp,tls uncommitted_entries_max=10000,20000 node.reads=index,log
 batching=on,off pipelining=on,off rtt=0,8ms slo_p99=20ms,30ms routing=leader,all
 load.preload=off,on load.maintenance=none,compact:1s`
 
-// The test lists the axes that each kind of scenario accepts, independently of effectRules. A new axis fails the test
-// until it is added to axisSamples and to these lists.
+// This test lists the axes that each kind of scenario accepts, independently of effectRules. A new axis makes the test
+// fail until the axis is added to axisSamples and to the lists below.
 func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 	const (
 		peerAxes = "adaptive_timeout adaptive_window disconnect_hints inflight_bytes_max inflight_messages_max " +
@@ -41,20 +41,21 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		inproc      = "placement: inproc\nclosed: {}\n"
 	)
 	acceptedAxesByScenario := map[string]string{
-		"nodes: 3":                           steadyAxes + "congestion",
-		"nodes: 1":                           nodeAxes + processAxes + clientAxes + stateAxes + "rate",
-		"placement: remote":                  steadyAxes + "congestion",
-		"transport: quic":                    steadyAxes + "append_streams heartbeat_datagrams",
-		"faults: [{kind: leader-kill}]":      steadyAxes + "congestion",
-		"faults: [{kind: leader-disk-slow}]": withoutKeys(steadyAxes, "durability sync sync_delay") + " congestion disk_delay",
-		"load: {key_dist: sequential}":       withoutKeys(steadyAxes, "keys load.preload") + " congestion",
-		"course: {kind: restart-time}":       steadyAxes + "congestion backlog_entries",
-		"course: {kind: members}":            withoutKeys(steadyAxes, "nodes") + " congestion backlog_entries",
-		"saturation: {}":                     withoutKeys(steadyAxes, stateAxes+"rate slow_follower") + " congestion slo_p99",
-		"exchange: {}":                       "transport stack congestion payload",
-		"placement: service":                 clientAxes + stateAxes + "rate routing",
-		inproc:                               peerAxes + nodeAxes + "batch payload system",
-		inproc + "system: floor":             "nodes batch payload system",
+		"nodes: 3":                      steadyAxes + "congestion",
+		"nodes: 1":                      nodeAxes + processAxes + clientAxes + stateAxes + "rate",
+		"placement: remote":             steadyAxes + "congestion",
+		"transport: quic":               steadyAxes + "append_streams heartbeat_datagrams",
+		"faults: [{kind: leader-kill}]": steadyAxes + "congestion",
+		"faults: [{kind: leader-disk-slow}]": withoutKeys(steadyAxes, "durability sync sync_delay") +
+			" congestion disk_delay",
+		"load: {key_dist: sequential}": withoutKeys(steadyAxes, "keys load.preload") + " congestion",
+		"course: {kind: restart-time}": steadyAxes + "congestion backlog_entries",
+		"course: {kind: members}":      withoutKeys(steadyAxes, "nodes") + " congestion backlog_entries",
+		"saturation: {}":               withoutKeys(steadyAxes, stateAxes+"rate slow_follower") + " congestion slo_p99",
+		"exchange: {}":                 "transport stack congestion payload",
+		"placement: service":           clientAxes + stateAxes + "rate routing",
+		inproc:                         peerAxes + nodeAxes + "batch payload system",
+		inproc + "system: floor":       "nodes batch payload system",
 		inproc + "stops: {trials: 1, rate: 100, settle: 1s}": peerAxes + nodeAxes + "batch payload system max_inflight",
 		"placement: netns\nlink: {delay: 1ms, loss: 1%, bandwidth: 10MB/s}": steadyAxes +
 			" congestion retransmit_min link.burst link.jitter link.profile link.queue link.reorder",
@@ -84,7 +85,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 	}
 }
 
-// withoutKeys returns the space-separated keys of all that are not in some.
+// withoutKeys removes excludedKeys from keys. Both arguments and the result are space-separated lists.
 func withoutKeys(keys, excludedKeys string) string {
 	return strings.Join(slices.DeleteFunc(strings.Fields(keys), func(key string) bool {
 		return slices.Contains(strings.Fields(excludedKeys), key)
@@ -131,7 +132,7 @@ func TestIneffectiveKeyMessagesExplainAndSuggestAlternative(t *testing.T) {
 		netns + "nodes: 1": "did you mean client_link?",
 		"axes: {stack: [tls/cubic, tls/reno], transport: [tcp, tls]}": "",
 
-		// A key is valid if one arm uses it.
+		// A key is accepted if it has an effect in at least one arm.
 		inproc + "axes: {system: [floor, raftmark], log: [pebble, segments]}": "",
 		"load: {keys: 5}\naxes: {key_dist: [sequential, uniform]}":            "",
 		"placement: inproc\nclosed: {payload: 1KB}\nload: {payload: 1KB}":     "",
@@ -181,7 +182,8 @@ func TestPublishedScenariosAreValid(t *testing.T) {
 			return err
 		}
 		scenarioCount++
-		arms, err := Arms(s, s.Axes["system"]...) // raftmark-peers has more systems
+		// The published scenarios also name systems that only raftmark-peers provides.
+		arms, err := Arms(s, s.Axes["system"]...)
 		if err != nil {
 			t.Errorf("%s: %v", path, err)
 		} else if keys := ineffectiveKeys(s, arms); len(keys) > 0 {

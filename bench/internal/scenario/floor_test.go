@@ -7,6 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
+// FloorUs estimates the minimum latency of a write from the calibrated round-trip and fsync times.
 func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 	withMedian := func(p50 float64) result.Quantiles { return result.Quantiles{N: 1000, P50: &p50} }
 	c := result.Calibration{
@@ -24,15 +25,15 @@ func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 		{"tcp", func(*Scenario) {}, 10 + 50 + 1000},
 		{"quic", func(s *Scenario) { s.Transport = "quic" }, 10 + 100 + 1000},
 		{"one node", func(s *Scenario) { s.Nodes, s.Transport = 1, "mem" }, 10 + 1000},
-		{"slow link", func(s *Scenario) { s.Link.Delay = Duration(5 * time.Millisecond) }, 10 + 10_050 + 1000},
-		{"slow disks", func(s *Scenario) { s.SyncDelay = Duration(2 * time.Millisecond) }, 10 + 50 + 3000},
-		{"memory", func(s *Scenario) { s.Log = "mem" }, 10 + 50},
+		{"link delay", func(s *Scenario) { s.Link.Delay = Duration(5 * time.Millisecond) }, 10 + 10_050 + 1000},
+		{"sync delay", func(s *Scenario) { s.SyncDelay = Duration(2 * time.Millisecond) }, 10 + 50 + 3000},
+		{"in-memory log", func(s *Scenario) { s.Log = "mem" }, 10 + 50},
 		{"closed loop", func(s *Scenario) { s.Closed = &Closed{Payload: 128} }, 50 + 1000},
 		{"uncalibrated payload size", func(s *Scenario) { s.Load.Payload = 4096 }, 0},
 		{"calibration without a median", func(s *Scenario) { s.Transport = "tls" }, 0},
 		{"uncalibrated congestion control", func(s *Scenario) { s.Congestion = "reno" }, 0},
 		{"uncalibrated transport", func(s *Scenario) { s.Transport = "mem" }, 0},
-		{"another system", func(s *Scenario) { s.System, s.Closed = SystemFloor, &Closed{Payload: 128} }, 0},
+		{"system other than raftmark", func(s *Scenario) { s.System, s.Closed = SystemFloor, &Closed{Payload: 128} }, 0},
 		{"transport benchmark", func(s *Scenario) { s.Exchange = &Exchange{} }, 0},
 	} {
 		s := baseScenario
@@ -76,6 +77,6 @@ func TestCalibrationCoversTheArms(t *testing.T) {
 	got := Transports(arms)
 	if len(got) != 4 || got[0].Name != "tcp" || got[1].Name != "quic" || got[2].PayloadBytes != 4096 ||
 		got[3].Link != "delay 1ms" || len(got[3].Links) != 1 {
-		t.Errorf("got %+v, want tcp, quic, tcp with 4096 B, and tcp with the delay and without loss", got)
+		t.Errorf("got %+v, want four calibrations: tcp, quic, tcp with 4096 B, and tcp with a 1 ms delay but no loss", got)
 	}
 }

@@ -41,7 +41,8 @@ func TestEveryKeyIsDocumentedWithItsDefault(t *testing.T) {
 		want, exists := defaults[e.Name]
 		delete(defaults, e.Name)
 		if !exists || e.Unit == "" || e.Meaning == "" || e.Default == "" && want != nil {
-			t.Errorf("documentation entry %+v: want an existing key, listed once, with a unit, a default and a meaning", e)
+			t.Errorf("documentation entry %+v: want a key that exists, is listed once, and has a unit, "+
+				"a default and a description", e)
 		}
 		if want == nil || reflect.ValueOf(want).IsZero() {
 			continue
@@ -62,10 +63,10 @@ func TestEveryAxisIsDocumented(t *testing.T) {
 	for _, e := range scenariodoc.Axes() {
 		names = append(names, e.Name)
 		if e.Unit == "" || e.Default == "" || e.Meaning == "" {
-			t.Errorf("documentation entry %+v: want a unit, a default and a meaning", e)
+			t.Errorf("documentation entry %+v: want a unit, a default and a description", e)
 		}
 		if keys := Default().keysOfAxis(e.Name); e.Key != "" && !slices.Equal(keys, []string{e.Key}) {
-			t.Errorf("%s is documented to set %s, but sets %v", e.Name, e.Key, keys)
+			t.Errorf("axis %s: the documentation says that it sets the key %s, but it sets %v", e.Name, e.Key, keys)
 		}
 	}
 	want := append(AxisKeys(), "node.KEY")

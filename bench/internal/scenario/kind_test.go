@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// A program may change a scenario after parsing it, so the kind and the placement must follow the fields.
+// A program may modify a scenario after parsing it, so the kind and the placement must be computed from the current
+// field values.
 func TestKindAndPlacementAreDerivedFromCurrentFields(t *testing.T) {
 	s, err := Parse("f", []byte("saturation: {}"))
 	if err != nil {
@@ -34,18 +35,18 @@ func TestEveryScenarioKindDefinesRequiredFields(t *testing.T) {
 		s := Default()
 		kind.defaults(&s)
 		if !reflect.DeepEqual(s, parsed) {
-			t.Errorf("%s: got the defaults %+v, want those of an empty section, %+v", kind.Section, s, parsed)
+			t.Errorf("section %s: got defaults %+v, want %+v, the result of parsing an empty section", kind.Section, s, parsed)
 		}
 		if got := KindOf(s).Section; got != kind.Section {
-			t.Errorf("a scenario with the section %s has the kind %q, want the section's name", kind.Section, got)
+			t.Errorf("section %s: got kind %q, want the name of the section", kind.Section, got)
 		}
 		if kind.validate == nil || kind.planned(s) <= 0 || len(kind.ignores(s)) == 0 {
-			t.Errorf("%s lacks its validation, duration estimate or ignored keys", kind.Section)
+			t.Errorf("scenario kind %s has no validation function, duration estimate or list of ignored keys", kind.Section)
 		}
 		_, keyExists := valuesOf(s)[kind.payloadKey]
 		if hasPayloadKey := kind.payloadKey != ""; keyExists != hasPayloadKey || (kind.copyPayload != nil) != hasPayloadKey {
-			t.Errorf("%s: the payload key %q must exist and have a copyPayload function, or both must be unset", kind.Section,
-				kind.payloadKey)
+			t.Errorf("scenario kind %s, payload key %q: want either an existing key with a copyPayload function, or neither",
+				kind.Section, kind.payloadKey)
 		}
 	}
 }

@@ -26,7 +26,7 @@ func TestElectionTimeoutsScaleWithRoundTripTime(t *testing.T) {
 		text                                string
 		heartbeat, electionMin, electionMax time.Duration
 	}{
-		{"link: {delay: 5ms}", 50 * ms, 150 * ms, 300 * ms}, // the defaults already exceed ten round trips
+		{"link: {delay: 5ms}", 50 * ms, 150 * ms, 300 * ms}, // the default timeouts already exceed ten round-trip times
 		{"link: {delay: 75ms}", 500 * ms, 1500 * ms, 3000 * ms},
 		{"link: {delay: 75ms}\nelection: {round_trips: 4}", 200 * ms, 600 * ms, 1200 * ms},
 		{"links: [{from: 3, delay: 75ms}]", 500 * ms, 1500 * ms, 3000 * ms}, // the slowest link sets the timeouts
@@ -40,8 +40,7 @@ func TestElectionTimeoutsScaleWithRoundTripTime(t *testing.T) {
 		want := Election{Min: Duration(c.electionMin), Max: Duration(c.electionMax), RoundTrips: s.Election.RoundTrips}
 		if s.Heartbeat != Duration(c.heartbeat) || s.Election != want {
 			t.Errorf("%s: got heartbeat %v and election timeout %v to %v, want %v and %v to %v", c.text, s.Heartbeat,
-				s.Election.Min,
-				s.Election.Max, c.heartbeat, c.electionMin, c.electionMax)
+				s.Election.Min, s.Election.Max, c.heartbeat, c.electionMin, c.electionMax)
 		}
 	}
 }
@@ -68,7 +67,8 @@ func TestLabPlanMatchesScenarioLinks(t *testing.T) {
 		t.Errorf("link from node 2 to node 1: got %+v, want the scenario's loss, burst, bandwidth and queue", l)
 	}
 	if c := ClusterOptions(s, "", "").Config; len(c.LinkFaults) > 0 || c.EnableFaults {
-		t.Errorf("got link faults %+v in the nodes, want none, because the network lab emulates the links", c.LinkFaults)
+		t.Errorf("got link faults %+v in the node configuration, want none, because the network lab emulates the links",
+			c.LinkFaults)
 	}
 }
 

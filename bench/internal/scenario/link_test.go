@@ -11,7 +11,7 @@ import (
 func TestLinkConditions(t *testing.T) {
 	s := Default()
 	if ClusterOptions(s, "", "").Config.EnableFaults || s.Link.rules() != nil {
-		t.Error("the default links enable fault injection")
+		t.Error("got fault injection enabled for the default link settings, want it disabled")
 	}
 	for key, value := range map[string]string{
 		"link.delay": "5ms", "link.jitter": "1ms", "link.loss": "0.01", "link.bandwidth": "100MB/s",
@@ -49,7 +49,7 @@ func TestLinkConditions(t *testing.T) {
 			err = invalidScenario.Validate()
 		}
 		if err == nil {
-			t.Errorf("%s was accepted", invalidAxis)
+			t.Errorf("axis %s: got no error, want a validation error", invalidAxis)
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// A scenario or an axis can set any node setting, without a dedicated field.
+// A scenario file or an axis can set any node setting, even if Scenario has no field for that setting.
 func TestNodeSettingsReachTheNodes(t *testing.T) {
 	s, err := Parse("s", []byte("name: s\nnode:\n  dead_peer_timeout: 700ms\n  client.keys_max: 100\n"))
 	if err != nil {
@@ -23,7 +23,8 @@ func TestNodeSettingsReachTheNodes(t *testing.T) {
 		c := ClusterOptions(arms[i].Scenario, "", "").Config
 		if arms[i].Name != "node.reads="+want || c.Reads != want || c.DeadPeerTimeout != 700*time.Millisecond ||
 			c.Client.KeysMax != 100 {
-			t.Errorf("%s: got %+v, want reads %s and both settings from the file", arms[i].Name, c, want)
+			t.Errorf("arm %s: got configuration %+v, want read mode %s, a dead peer timeout of 700ms and a key limit of 100",
+				arms[i].Name, c, want)
 		}
 	}
 	text, err := Marshal(s)

@@ -26,7 +26,8 @@ func TestEachLinkProfileYieldsValidLabPlan(t *testing.T) {
 			t.Errorf("%s: %v", p.Name, err)
 		}
 		want := p.Link.wire().WithDefaults()
-		if nodeLink, clientLink := plan.Between(1, 2), plan.Between(netlab.ClientHost, 1); nodeLink != want || clientLink != want {
+		if nodeLink, clientLink := plan.Between(1, 2), plan.Between(netlab.ClientHost, 1); nodeLink != want ||
+			clientLink != want {
 			t.Errorf("%s: got node link %+v and client link %+v, want %+v for both", p.Name, nodeLink, clientLink, want)
 		}
 		if electionMin := max(150*time.Millisecond, 20*want.Delay); armScenario.Election.Min != Duration(electionMin) {
@@ -34,7 +35,7 @@ func TestEachLinkProfileYieldsValidLabPlan(t *testing.T) {
 		}
 		text, err := Marshal(armScenario)
 		if err != nil || !strings.Contains(string(text), "profile: "+p.Name) {
-			t.Errorf("%s: the stored arm lacks the profile name: %v\n%s", p.Name, err, text)
+			t.Errorf("%s: got error %v and this marshaled scenario, want it to contain the profile name:\n%s", p.Name, err, text)
 		}
 		var stored struct{ Link map[string]any }
 		if err := yaml.Unmarshal(text, &stored); err != nil || stored.Link["loss"] != p.Link.Loss {
@@ -43,7 +44,7 @@ func TestEachLinkProfileYieldsValidLabPlan(t *testing.T) {
 	}
 }
 
-// Every value of a profile cites a source or is marked as assumed.
+// Every value in a link profile cites a source or is marked as an assumption.
 func TestProfilesHaveSources(t *testing.T) {
 	for _, p := range LinkProfiles() {
 		var keysWithSource []string
@@ -51,7 +52,7 @@ func TestProfilesHaveSources(t *testing.T) {
 			keysWithSource = append(keysWithSource, strings.Split(source.Values, ", ")...)
 			if !strings.Contains(source.Says, "](https://") && !strings.HasPrefix(source.Says, "assumed") &&
 				!strings.HasPrefix(source.Says, "as ") {
-				t.Errorf("%s: %s: %q names no source", p.Name, source.Values, source.Says)
+				t.Errorf("profile %s, keys %s: the note %q cites no source", p.Name, source.Values, source.Says)
 			}
 		}
 		var keysWithValue []string
@@ -89,7 +90,7 @@ func TestExplicitLinkValuesOverrideProfile(t *testing.T) {
 		}
 		reparsed, err := Parse("stored", text)
 		if err != nil || !reflect.DeepEqual(reparsed, s) {
-			t.Errorf("%s\nchanged in a round trip: got %+v and error %v after parsing\n%s", c.text, reparsed, err, text)
+			t.Errorf("%s\nchanged in a marshal and parse round trip: got %+v and error %v from\n%s", c.text, reparsed, err, text)
 		}
 		arms, err := Arms(reparsed)
 		if err != nil {

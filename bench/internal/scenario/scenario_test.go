@@ -29,7 +29,7 @@ func TestExplicitVersionOneKeepsDefaults(t *testing.T) {
 	want := Default()
 	want.Nodes = 5
 	if err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v, %v, want %+v", got, err, want)
+		t.Errorf("got scenario %+v and error %v, want %+v", got, err, want)
 	}
 }
 
@@ -49,7 +49,7 @@ func TestUnits(t *testing.T) {
 func TestBadScenarios(t *testing.T) {
 	files, err := filepath.Glob("testdata/bad/*.yaml")
 	if err != nil || len(files) == 0 {
-		t.Fatalf("no cases: %v", err)
+		t.Fatalf("found no files in testdata/bad: %v", err)
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
@@ -159,7 +159,7 @@ func TestDurabilityAxis(t *testing.T) {
 	}
 	for _, arm := range arms {
 		if durability := string(DurabilityOf(arm.Scenario)); "durability="+durability != arm.Name {
-			t.Errorf("arm %s has durability %s, want the one in its name", arm.Name, durability)
+			t.Errorf("arm %s: got durability %s, want the durability in the arm's name", arm.Name, durability)
 		}
 	}
 	if err := s.Axis("durability=fsync,paper"); err == nil || !strings.Contains(err.Error(), "fsync, none or mem") {

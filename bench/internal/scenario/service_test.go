@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// A scenario adapted to an external service is stored without raftmark's node settings, and can be read back.
+// OnService adapts a scenario to an external service. The adapted scenario is stored without raftmark's node settings,
+// and can be parsed again.
 func TestServiceScenarioOmitsNodeSettings(t *testing.T) {
 	s := Default()
 	s.Name, s.Description, s.Transport, s.Heartbeat = "mine", "Three processes.", "quic", Duration(20*time.Millisecond)
@@ -31,7 +32,7 @@ func TestServiceScenarioOmitsNodeSettings(t *testing.T) {
 	}
 	arms, err := Arms(reparsed)
 	if err != nil || len(arms) != 2 || arms[0].Name != "rate=100/s" || arms[0].Scenario.Nodes != 5 {
-		t.Errorf("got arms %+v and error %v, want two arms of five servers", arms, err)
+		t.Errorf("got arms %+v and error %v, want two arms with five nodes each", arms, err)
 	}
 	if DurabilityOf(serviceScenario) != "" || FaultWithin(serviceScenario) != time.Second {
 		t.Errorf("got durability %q and FaultWithin = %v, want no durability and 1s", DurabilityOf(serviceScenario),

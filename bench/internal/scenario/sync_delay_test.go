@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Each commit waits for a delayed sync, on the leader or on a majority.
+// Each commit waits for at least one delayed fsync, either on the leader or on a majority of the nodes.
 func TestSyncDelayDelaysCommits(t *testing.T) {
 	s := Default()
 	if err := s.Axis("sync_delay=20ms"); err != nil {

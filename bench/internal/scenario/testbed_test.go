@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestTestbedScenarioDropsRaftmarkNodeSettings checks that adapting a scenario to a testbed (another system, described
-// by a system file) drops the settings that apply only to raftmark nodes.
+// A testbed runs a system other than raftmark, which a system file describes. Adapting a scenario to a testbed drops
+// the settings that apply only to raftmark nodes.
 func TestTestbedScenarioDropsRaftmarkNodeSettings(t *testing.T) {
 	s, err := Parse("s.yaml", []byte("heartbeat: 20ms\nlink: {delay: 1ms}\nfaults: [{kind: leader-kill}]\n"+
 		"axes: {transport: [tcp, quic], nodes: [3, 5]}\n"))
@@ -41,12 +41,15 @@ func TestTestbedScenarioDropsRaftmarkNodeSettings(t *testing.T) {
 		t.Fatalf("got %d arms, error %v and InLab = %v, want 8 arms in the network lab", len(arms), err, InLab(reparsed))
 	}
 	lastArm := arms[7].Scenario
-	if arms[7].Name != "heartbeat=100,nodes=5,rtt=400ms" || lastArm.System != "etcd" || lastArm.Vars["heartbeat"] != "100" ||
+	if arms[7].Name != "heartbeat=100,nodes=5,rtt=400ms" || lastArm.System != "etcd" ||
+		lastArm.Vars["heartbeat"] != "100" ||
 		lastArm.Vars["rate"] != "7" || lastArm.Heartbeat != Default().Heartbeat || lastArm.Load.Rate != s.Load.Rate {
-		t.Errorf("got arm %s: %+v; want heartbeat and rate as variables of the etcd system file only", arms[7].Name, lastArm)
+		t.Errorf("got arm %s with scenario %+v, "+
+			"want heartbeat and rate to be set only in Vars, not in raftmark's own settings", arms[7].Name, lastArm)
 	}
 	if DurabilityOf(lastArm) != "" || NeedsFaultPorts(lastArm) || lastArm.hasFloor() {
-		t.Error("the arm has a durability, fault injection or a latency estimate, which only raftmark nodes have")
+		t.Error("the testbed arm has a durability setting, fault injection or a latency estimate, " +
+			"want these only for raftmark")
 	}
 }
 

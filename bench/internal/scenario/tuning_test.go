@@ -35,7 +35,7 @@ func TestTuningReachesTheNodes(t *testing.T) {
 	}
 }
 
-// A transport rejects a setting that it does not support, and the error names the setting.
+// A setting that the chosen transport does not support is rejected, and the error names the setting.
 func TestUnsupportedTuningIsRejected(t *testing.T) {
 	for axes, field := range map[string]string{
 		"transport=quic congestion=cubic":             "congestion",

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// A value parses the same in every YAML notation, and the units match those of the flags.
+// A value with a unit is parsed identically in every YAML notation. Scenario files and flags accept the same units.
 func TestUnitsInScenarios(t *testing.T) {
 	for _, text := range []string{
 		"load: {rate: 5000, payload: 64000, keys: 2000}\nsteady: 150s\n",

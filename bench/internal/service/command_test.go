@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
-// Substituted values reach the program unchanged, whatever characters they contain. Other text is left as it is.
+// Values that replace placeholders reach the program unchanged, whatever characters they contain. Unknown placeholders
+// are not replaced.
 func TestCommandQuotesSubstitutedValues(t *testing.T) {
 	for _, host := range []string{"10.0.0.1", "db-1.example", "::1", "my host", "it's", `a "b" $HOME`, "x;echo y", "*"} {
 		address := "[" + host + "]:6379"
@@ -33,7 +34,7 @@ func TestCommandSubstitutesPlainValuesInsideQuotes(t *testing.T) {
 	}
 }
 
-// A command returns when its shell exits, even if a server that it started keeps its output open.
+// runCommand returns when the shell exits, even if a background server still holds the shell's output pipe open.
 func TestCommandReturnsWhileBackgroundServerRuns(t *testing.T) {
 	start := time.Now()
 	pid, err := runCommand(t.Context(), redact.New(), "sleep 60 & echo $!", nil)

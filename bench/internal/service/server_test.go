@@ -29,7 +29,7 @@ func TestRoleQueryTimeoutScalesWithConfiguredTimeout(t *testing.T) {
 				s.Close()
 			}
 			if (err == nil) != wantSuccess {
-				t.Errorf("timeout %v: got error %v, want success only with the 1 min timeout", timeout, err)
+				t.Errorf("timeout %v: got error %v, want success only for a timeout of 1 min", timeout, err)
 			}
 		}
 	})

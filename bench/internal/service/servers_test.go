@@ -16,14 +16,15 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// Replies to ROLE.
+// Replies to the Redis ROLE command.
 const (
 	masterReply  = "*3\r\n$6\r\nmaster\r\n:7\r\n*0\r\n"
 	replicaReply = "*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$9\r\nconnected\r\n:7\r\n"
 	syncingReply = "*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$4\r\nsync\r\n:0\r\n"
 )
 
-// startRoleServers starts one server per ROLE reply. The test can change the replies through the returned values.
+// startRoleServers starts one server per ROLE reply. A test can change a server's reply by storing a new one in
+// roleReplies.
 func startRoleServers(t *testing.T, replies ...string) (o Options, roleReplies []*atomic.Value) {
 	t.Helper()
 	for _, reply := range replies {
@@ -45,7 +46,8 @@ func startRoleServers(t *testing.T, replies ...string) (o Options, roleReplies [
 	return o, roleReplies
 }
 
-// describeRoles lists the nodes that Look reports, with the leader's term, such as "1, 2 leads in 1, 3".
+// describeRoles formats the nodes that Look reports. For example, "1, 2 leads in 1, 3" means that nodes 1 and 3 are
+// followers and node 2 is the leader in term 1.
 func describeRoles(t *testing.T, s *Servers) string {
 	t.Helper()
 	var descriptions []string
@@ -59,7 +61,8 @@ func describeRoles(t *testing.T, s *Servers) string {
 	return strings.Join(descriptions, ", ")
 }
 
-// A restarted leader that does not know its successor yet counts as neither leader nor follower.
+// A former leader that has restarted and is still synchronizing with the new leader counts as neither leader nor
+// follower.
 func TestReportedRolesTrackFailover(t *testing.T) {
 	o, roleReplies := startRoleServers(t, replicaReply, masterReply, replicaReply)
 	s, err := Open(t.Context(), o)
@@ -98,7 +101,8 @@ func TestOpenRejectsUnusableServers(t *testing.T) {
 	}
 }
 
-// The --leader-of command decides the leader in each of its output formats, even for servers without ROLE.
+// The output of the --leader-of command identifies the leader, even if the servers do not support ROLE. Each supported
+// output format is tested.
 func TestLeaderOfCommandDeterminesLeader(t *testing.T) {
 	o, _ := startRoleServers(t, "-ERR unknown command\r\n", "-ERR unknown command\r\n")
 	if _, err := Open(t.Context(), o); err == nil || !strings.Contains(err.Error(), "--leader-of") {
@@ -144,11 +148,11 @@ func TestFailedKillCommandIsAnError(t *testing.T) {
 		t.Errorf("Kill returned %v, want an error with the command's exit status", err)
 	}
 	if err := s.Release(); err != nil || !s.Running(1) {
-		t.Errorf("after Release: got error %v and node down = %v, want the node running", err, !s.Running(1))
+		t.Errorf("after Release: got error %v and node down = %v, want no error and a running node", err, !s.Running(1))
 	}
 }
 
-// Release restarts exactly the servers that an aborted trial left down.
+// Release restarts the servers that an aborted trial left down, and no others.
 func TestReleaseRestartsKilledServers(t *testing.T) {
 	server, err := resptest.Start()
 	if err != nil {
@@ -175,19 +179,19 @@ func TestReleaseRestartsKilledServers(t *testing.T) {
 	commandedAt, exitedAt, err := s.Kill(t.Context(), 2)
 	if err = errors.Join(err, <-serverExit); err != nil || exitedAt <= commandedAt || s.Running(2) {
 		t.Fatalf("got kill command at %v, server exit at %v and error %v, want the server down after the command",
-			commandedAt,
-			exitedAt, err)
+			commandedAt, exitedAt, err)
 	}
 	if err := s.Release(); err != nil || !s.Running(2) {
-		t.Errorf("after Release: got error %v and node down = %v, want the node running", err, !s.Running(2))
+		t.Errorf("after Release: got error %v and node down = %v, want no error and a running node", err, !s.Running(2))
 	}
-	if startMarkers, _ := filepath.Glob(dir + "/started-*"); len(startMarkers) != 1 || filepath.Base(startMarkers[0]) != "started-2" {
+	if startMarkers, _ := filepath.Glob(dir + "/started-*"); len(startMarkers) != 1 ||
+		filepath.Base(startMarkers[0]) != "started-2" {
 		t.Errorf("got start markers %q, want only node 2 to be started", startMarkers)
 	}
 }
 
-// The fault is timed when the server's connection closes, even if the kill command returns later. Down lists every
-// server that is down, including one that the benchmark did not mean to kill.
+// The exit time of a killed server is the time at which its connection closes, even if the kill command returns later.
+// Down lists every server that is down, including one that the benchmark did not intend to kill.
 func TestSlowKillCommandReportsExitTimeAndAllStoppedServers(t *testing.T) {
 	o, _ := startRoleServers(t, masterReply)
 	var replicas []*resptest.Server
@@ -234,7 +238,7 @@ func TestUnknownFaultsAreUnavailable(t *testing.T) {
 	o := Options{Kill: "x", Stop: "y", Start: "z"}
 	for kind, wantAvailable := range map[string]bool{"leader-kill": true, "leader-kil": false, "leader-stop": false} {
 		if reason := o.Lacks(kind); (reason == "") != wantAvailable {
-			t.Errorf("%s: got the reason %q, want available %v", kind, reason, wantAvailable)
+			t.Errorf("fault %s: got unavailability reason %q, want available = %v", kind, reason, wantAvailable)
 		}
 	}
 }

@@ -42,8 +42,8 @@ func TestArmOrderIsBalanced(t *testing.T) {
 	}
 }
 
-// newExchangeRecord returns the record of a transport benchmark with one echo row and one stream row per run. Each row
-// has n round trips, and other processes used the fraction otherCPU of the CPU.
+// newExchangeRecord returns the record of a transport benchmark, with one row (measurement) in echo mode and one in
+// stream mode per run. During each measurement, other processes used the fraction otherCPU of the CPU.
 func newExchangeRecord(runs int, otherCPU float64, roundTrips int64) *record {
 	s := scenario.Default()
 	s.Exchange, s.Runs = &scenario.Exchange{Sizes: []scenario.Size{64}, InFlight: []int{1}}, runs
@@ -62,7 +62,8 @@ func newExchangeRecord(runs int, otherCPU float64, roundTrips int64) *record {
 	return armRecord
 }
 
-// A closed loop silently slows down on a busy host, so the CPU use of other processes decides its validity.
+// A closed loop slows down without errors on a busy host. So a measurement is valid only if other processes used little
+// CPU.
 func TestExchangeValidityConditions(t *testing.T) {
 	for _, c := range []struct {
 		name       string
@@ -70,9 +71,9 @@ func TestExchangeValidityConditions(t *testing.T) {
 		roundTrips int64
 		want       string // expected substring of the findings
 	}{
-		{"quiet", 0.01, 1000, ""},
-		{"a little noise", 0.19, 1000, ""},
-		{"a busy host", 0.4, 1000, "12 of 12 rows were excluded because other processes used more than 20%"},
+		{"idle host", 0.01, 1000, ""},
+		{"other processes just below the CPU limit", 0.19, 1000, ""},
+		{"busy host", 0.4, 1000, "12 of 12 rows were excluded because other processes used more than 20%"},
 		{"too few round trips", 0.01, 5, "only 5 round trips"},
 	} {
 		armRecord := newExchangeRecord(6, c.otherCPU, c.roundTrips)
@@ -82,7 +83,7 @@ func TestExchangeValidityConditions(t *testing.T) {
 		}
 		hasWarning := benchtest.Count(armRecord.arm.Findings, result.SeverityWarning) > 0
 		if hasWarning {
-			t.Errorf("%s: got warnings %q", c.name, armRecord.arm.Findings)
+			t.Errorf("%s: got warnings %q, want none", c.name, armRecord.arm.Findings)
 		}
 	}
 	if _, findings := newExchangeRecord(0, 0, 0).summary(); len(findings) == 0 {
@@ -90,7 +91,8 @@ func TestExchangeValidityConditions(t *testing.T) {
 	}
 }
 
-// Disturbed rows are excluded from the medians. A few cause a warning, and more make the result invalid.
+// A row is disturbed if other processes used too much CPU. Disturbed rows are excluded from the medians. Up to 10% of
+// them cause a warning, and more make the result invalid.
 func TestDisturbedRowsAreLeftOut(t *testing.T) {
 	for _, c := range []struct {
 		disturbedRuns int // number of disturbed runs in echo mode
@@ -104,11 +106,13 @@ func TestDisturbedRowsAreLeftOut(t *testing.T) {
 		echoCell := s.Cells[0]
 		if echoCell.Disturbed != c.disturbedRuns || echoCell.P50Us.N != 6-c.disturbedRuns || *echoCell.P50Us.Median > 15 ||
 			s.Cells[1].Disturbed != 0 {
-			t.Errorf("%d disturbed rows: got %+v, want those rows counted and excluded from the median", c.disturbedRuns, echoCell)
+			t.Errorf("%d disturbed rows: got %+v, want those rows counted and excluded from the median", c.disturbedRuns,
+				echoCell)
 		}
 		hasWarning := strings.Contains(benchtest.Text(armRecord.arm.Findings), "warning: 1 of 12 rows")
 		if (len(findings) > 0) != c.wantInvalid || hasWarning != (c.disturbedRuns == 1) {
-			t.Errorf("%d disturbed rows: got findings %q and warnings %q", c.disturbedRuns, findings, armRecord.arm.Findings)
+			t.Errorf("%d disturbed rows: got findings %q and warnings %q, "+
+				"want a warning for 1 row and an invalid result for more", c.disturbedRuns, findings, armRecord.arm.Findings)
 		}
 	}
 }
@@ -118,7 +122,8 @@ func TestSocketSummaryCoversAllSockets(t *testing.T) {
 		{Network: "tcp", Congestion: "cubic", SendBufferBytes: 5, ReceiveBufferBytes: 7, SegmentBytes: 1448},
 		{Network: "tcp", Congestion: "cubic", SendBufferBytes: 3, ReceiveBufferBytes: 9, SegmentBytes: 1400},
 	}})
-	if socketSummary.SendBufferBytes != [2]int{3, 5} || socketSummary.ReceiveBufferBytes != [2]int{7, 9} || socketSummary.SegmentBytes != 1448 ||
+	if socketSummary.SendBufferBytes != [2]int{3, 5} || socketSummary.ReceiveBufferBytes != [2]int{7, 9} ||
+		socketSummary.SegmentBytes != 1448 ||
 		socketSummary.Congestion != "cubic (kernel)" || socketSummary.Connections != 2 {
 		t.Errorf("got %+v, want both sockets counted, with their buffer size ranges and maximum segment size", socketSummary)
 	}
@@ -131,7 +136,8 @@ func TestSlowestHeartbeatIsCheckedAgainstLimit(t *testing.T) {
 		slowestLatency time.Duration
 		lostCount      int
 		want           bool
-	}{{"within", 49 * ms, 0, true}, {"beyond", 51 * ms, 0, false}, {"lost", 2 * ms, 1, false}} {
+	}{{"below the limit", 49 * ms, 0, true}, {"above the limit", 51 * ms, 0, false},
+		{"lost heartbeat", 2 * ms, 1, false}} {
 		armRecord := newExchangeRecord(1, 0.01, 1000)
 		armRecord.arm.Scenario.Exchange.HeartbeatMax = scenario.Duration(50 * ms)
 		for _, background := range []exchange.Background{exchange.Append, exchange.OneLane} {
@@ -150,11 +156,12 @@ func TestSlowestHeartbeatIsCheckedAgainstLimit(t *testing.T) {
 			switch h.Beside {
 			case result.BesideAppend:
 				if h.Held == nil || *h.Held != c.want || h.BoundUs != 50_000 {
-					t.Errorf("%s: got %+v, want Held = %v", c.name, h, c.want)
+					t.Errorf("%s: got %+v, want Held (limit met) = %v", c.name, h, c.want)
 				}
 			default:
 				if h.Held != nil {
-					t.Errorf("%s: background traffic %s has no heartbeat limit, but got Held = %v", c.name, h.Beside, *h.Held)
+					t.Errorf("%s, background traffic %s: got Held (limit met) = %v, want nil, because no limit applies", c.name,
+						h.Beside, *h.Held)
 				}
 			}
 		}
@@ -175,8 +182,10 @@ func TestLateHeartbeatsInvalidateResult(t *testing.T) {
 		_ = sendLags.RecordValue(int64(30 * ms))
 	}
 	o := exchange.Beat{Background: exchange.Append, Every: ms, Duration: 500 * ms}
-	armRecord.addBeats(newRow("transport=tcp", 1), &o, exchange.Beats{Sent: 500, Times: latencies, Lag: sendLags, FromDue: sendLags})
-	if _, findings := armRecord.summary(); len(findings) != 1 || !strings.Contains(findings[0].String(), "sent 30.0 ms late") {
+	armRecord.addBeats(newRow("transport=tcp", 1), &o,
+		exchange.Beats{Sent: 500, Times: latencies, Lag: sendLags, FromDue: sendLags})
+	if _, findings := armRecord.summary(); len(findings) != 1 ||
+		!strings.Contains(findings[0].String(), "sent 30.0 ms late") {
 		t.Errorf("got findings %q, want one about heartbeats sent 30 ms late", findings)
 	}
 }
@@ -193,6 +202,6 @@ func TestMediansOverRuns(t *testing.T) {
 	}
 	s, _ = newExchangeRecord(5, 0, 1000).summary()
 	if m := s.Cells[0].P50Us; m.Median == nil || m.Low != nil {
-		t.Errorf("5 runs: got %+v, want a median without an interval", m)
+		t.Errorf("5 runs: got %+v, want a median without a confidence interval", m)
 	}
 }

@@ -22,8 +22,8 @@ const ms = time.Millisecond
 // steadyBaseline is the steady-state baseline of the operations in these tests.
 var steadyBaseline = observe.Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
 
-// leaderKillTrial returns the default trial of these tests: leader killed at 1 s, service restored at 1.4 s, end at 3
-// s.
+// leaderKillTrial returns the default trial of these tests. The leader is killed at 1 s, service is restored at 1.4 s,
+// and the trial ends at 3 s.
 func leaderKillTrial() trialRecord {
 	return trialRecord{
 		kind: "leader-kill", number: 1, node: 2, term: 3, injected: true, wait: 17 * ms,
@@ -32,7 +32,8 @@ func leaderKillTrial() trialRecord {
 	}
 }
 
-// delayDuringOutage delays every operation due in the outage to its end.
+// delayDuringOutage delays the reply to every operation that is due during the outage (1 s to 1.4 s) until the outage
+// ends.
 func delayDuringOutage(e *loadgen.Entry) {
 	if e.Intended >= 1000*ms && e.Intended < 1400*ms {
 		e.Done = 1400 * ms
@@ -68,19 +69,19 @@ func TestAssessComputesPhasesOfKnownFailover(t *testing.T) {
 		CommandUs: 999_000, InjectUs: 1_000_000, LastAckUs: 999_500, DetectUs: 1_250_000, ElectUs: 1_380_000,
 		CommitUs: 1_390_000, FirstAckUs: 1_400_000, RecoverUs: 1_400_000, HealUs: 2_000_000, CaughtUpUs: 2_300_000,
 		EndUs: 3_000_000, FirstWriteUs: 1_400_000,
-		Rounds: 3, Terms: 3, OutageMs: 400.5, LeaderlessMs: 390, OK: 2001, // counted from the command at 999 ms
+		Rounds: 3, Terms: 3, OutageMs: 400.5, LeaderlessMs: 390, OK: 2001, // counted from the kill command
 	}
 	latencyDebt := row.LatencyDebtOpS
 	row.LatencyDebtOpS = 0
 	if row != want {
 		t.Errorf("got\n%+v\nwant\n%+v", row, want)
 	}
-	// 400 operations waited 400, 399, ... 1 ms. The latency debt is the sum of their waits above the 0.5 ms baseline.
+	// 400 operations waited 400, 399, ... 1 ms. The latency debt is the total latency in excess of the 0.5 ms baseline.
 	if wantDebt := (400*401/2 - 400*0.5) / 1000; math.Abs(latencyDebt-wantDebt) > 1e-6 {
 		t.Errorf("got a latency debt of %v, want %v", latencyDebt, wantDebt)
 	}
 	if findings.text() != "" {
-		t.Errorf("got anomaly %v, want none", findings)
+		t.Errorf("got findings %v, want none", findings)
 	}
 	got := row.PhasesMs()
 	for name, want := range map[string]float64{
@@ -118,7 +119,7 @@ func TestNoOpHasNoOutageAndNoPhases(t *testing.T) {
 		t.Errorf("got %+v, want only an outage of 1 ms (the gap between two operations) and no failover", row)
 	}
 	if len(row.PhasesMs()) != 0 || findings.text() != "" {
-		t.Errorf("got phases %v, anomaly %v; want none", row.PhasesMs(), findings)
+		t.Errorf("got phases %v and findings %v, want neither", row.PhasesMs(), findings)
 	}
 }
 
@@ -139,7 +140,7 @@ func TestLateTimeoutsDoNotLengthenOutage(t *testing.T) {
 	}
 }
 
-// Error replies do not count as service: fast failures neither shorten the outage nor lower the latency debt.
+// Error replies do not end an outage, so fast failures neither shorten the outage nor lower the latency debt.
 func TestErrorsNeverImproveATrial(t *testing.T) {
 	o := observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), failoverEvents(), steadyBaseline)
 	trialWithoutErrors, _ := assess(o, leaderKillTrial(), observe.Clock{})
@@ -157,8 +158,8 @@ func TestErrorsNeverImproveATrial(t *testing.T) {
 	}
 }
 
-// Operations in flight at the kill command belong to the trial, because their connections break before the process
-// exits. Operations that ended earlier, or were due before the trial, do not.
+// Operations that are in flight when the kill command is issued belong to the trial, because their connections break
+// before the process exits. Operations that ended earlier, or were due before the trial, are excluded.
 func TestOperationsInFlightAtKillBelongToTrial(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		delayDuringOutage(e)
@@ -166,17 +167,18 @@ func TestOperationsInFlightAtKillBelongToTrial(t *testing.T) {
 		case e.Intended >= 990*ms && e.Intended < 1000*ms:
 			e.Outcome, e.Done = loadgen.Unknown, 999*ms+ms/2 // after the kill command, before the process exits
 		case e.Intended == 980*ms:
-			e.Outcome = loadgen.Unknown // abandoned before the command
+			e.Outcome = loadgen.Unknown // timed out before the kill command
 		case e.Intended == 400*ms:
 			e.Outcome, e.Done = loadgen.Unknown, 2000*ms // belongs to an earlier trial
 		}
 	})
 	row, _ := assess(observe.New(entries, failoverEvents(), steadyBaseline), leaderKillTrial(), observe.Clock{})
 	if row.Unknown != 10 || row.OK != 2000 {
-		t.Errorf("got %d unknown and %d successful operations, want 10 interrupted by the kill and 2000 after it",
+		t.Errorf("got %d operations with an unknown outcome and %d successful operations, want 10 and 2000",
 			row.Unknown, row.OK)
 	}
-	// The 10 operations due at 990 to 999 ms waited until 1400 ms, like the 400 of the outage; subtract 0.5 ms each.
+	// The 10 interrupted operations count as waiting until 1400 ms, like the 400 operations due during the outage. The 0.5
+	// ms baseline is subtracted from each of the 410 latencies.
 	want := (400*401/2 + 10*400 + 10*11/2 - 410*0.5) / 1000
 	if math.Abs(row.LatencyDebtOpS-want) > 1e-6 {
 		t.Errorf("got a latency debt of %v, want %v", row.LatencyDebtOpS, want)
@@ -199,7 +201,8 @@ func TestOutageThatDidNotEndIsAnomalous(t *testing.T) {
 	}
 }
 
-// A no-op trial has nothing to recover from, wherever its longest gap is.
+// A no-op trial injects no fault, so it has no recovery time, even if the longest gap between acknowledgements is near
+// its end.
 func TestNoOpWithLateGapIsNotAnomalous(t *testing.T) {
 	trial := leaderKillTrial()
 	trial.kind, trial.node = fault.NoOp, 0
@@ -214,7 +217,7 @@ func TestNoOpWithLateGapIsNotAnomalous(t *testing.T) {
 	}
 }
 
-// A trial ends once clients are served, which can be at any time between two acknowledgements.
+// A trial can end between two acknowledgements. The outage then lasts until the second acknowledgement.
 func TestOutageIsMeasuredPastEndOfTrial(t *testing.T) {
 	trial := leaderKillTrial()
 	trial.kind, trial.node, trial.command, trial.inject, trial.heal = fault.NoOp, 0, 1000*ms, 1000*ms, observe.Never
@@ -280,7 +283,7 @@ func ksUniform(sample []float64) (d float64) {
 	return d
 }
 
-// Clients are served again only because the benchmark restarts the old leader at 2 s.
+// No new leader is elected. Clients are served again only because the benchmark restarts the old leader at 2 s.
 func TestTrialWithoutAFailover(t *testing.T) {
 	trial := leaderKillTrial()
 	trial.silent, trial.gaveUp = true, true
@@ -293,8 +296,7 @@ func TestTrialWithoutAFailover(t *testing.T) {
 	if row.NoFailoverMs != 1000 || !findings.invalid() || !strings.HasPrefix(findings.text(), "no failover within 1 s") {
 		t.Errorf("got NoFailoverMs = %v and findings %+v, want 1000 and an invalid trial", row.NoFailoverMs, findings)
 	}
-	// If clients were served before the restart, a failover did happen, even if the leader query still names the old
-	// leader.
+	// If clients were served before the restart, a failover did happen, even if the system still reports the old leader.
 	row, findings = assess(observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), nil, steadyBaseline), trial,
 		observe.Clock{})
 	if row.NoFailoverMs != 0 || findings.invalid() {

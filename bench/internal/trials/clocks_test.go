@@ -8,9 +8,9 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 )
 
-// The node clocks are ahead of the load generator's clock by almost the clock error bound, so the new leader seems to
-// commit after its first acknowledgement. Client-side times are unaffected. A phase that is measured across two clocks
-// is omitted if it is shorter than the error bound.
+// The node clocks are ahead of the load generator's clock by almost the clock error bound. As a result, the new leader
+// appears to commit after the client has received the first acknowledgement. Client-side times are unaffected. A
+// failover phase that is measured across two clocks is omitted if it is shorter than the clock error bound.
 func TestClockSkewOmitsShortPhases(t *testing.T) {
 	const clockSkew, errorBound = 12 * ms, 12500 * time.Microsecond
 	entries := benchtest.Ops(0, 3000*ms, delayDuringOutage)
@@ -21,15 +21,16 @@ func TestClockSkewOmitsShortPhases(t *testing.T) {
 	}
 	row, findings := assess(observe.New(entries, events, steadyBaseline), leaderKillTrial(), observe.Clock{})
 	if findings.text() != "" {
-		t.Errorf("got %q, want no anomaly", findings.text())
+		t.Errorf("got findings %q, want none", findings.text())
 	}
 	if row.CommitUs <= row.FirstAckUs {
-		t.Fatalf("got the commit at %d µs and the first reply at %d µs, want the commit to appear later", row.CommitUs,
-			row.FirstAckUs)
+		t.Fatalf("got the commit at %d µs and the first acknowledgement at %d µs, want the commit to appear later",
+			row.CommitUs, row.FirstAckUs)
 	}
-	if row.OutageMs != rowWithoutSkew.OutageMs || row.LastAckUs != rowWithoutSkew.LastAckUs || row.FirstAckUs != rowWithoutSkew.FirstAckUs ||
+	if row.OutageMs != rowWithoutSkew.OutageMs || row.LastAckUs != rowWithoutSkew.LastAckUs ||
+		row.FirstAckUs != rowWithoutSkew.FirstAckUs ||
 		row.RecoverUs != rowWithoutSkew.RecoverUs {
-		t.Errorf("got\n%+v\nwant the same client times as with one clock\n%+v", row, rowWithoutSkew)
+		t.Errorf("got\n%+v\nwant the same client-side times as without clock skew:\n%+v", row, rowWithoutSkew)
 	}
 	if row.ClockBoundUs != 12500 || rowWithoutSkew.ClockBoundUs != 0 {
 		t.Errorf("got clock error bounds of %d µs with skew and %d µs without, want 12500 and 0", row.ClockBoundUs,
@@ -41,8 +42,8 @@ func TestClockSkewOmitsShortPhases(t *testing.T) {
 	}
 }
 
-// A follower campaigns as soon as its connection breaks. If its clock is behind, the campaign seems to precede the
-// fault.
+// A follower campaigns as soon as its connection to the leader breaks. If the follower's clock is behind, the campaign
+// appears to precede the fault.
 func TestClockSkewPutsDetectionBeforeFault(t *testing.T) {
 	events := failoverEvents()
 	events[2].At = 999 * ms

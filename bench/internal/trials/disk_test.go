@@ -15,7 +15,8 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// trialWithFault returns a trial of the given kind: injected at 1 s, healed at 2 s and ended at 3 s.
+// trialWithFault returns a trial in which a fault of the given kind is injected at 1 s and healed at 2 s. The trial
+// ends at 3 s.
 func trialWithFault(kind string) trialRecord {
 	trial := leaderKillTrial()
 	trial.kind = kind
@@ -24,7 +25,7 @@ func trialWithFault(kind string) trialRecord {
 
 func phaseNamesOf(row result.Trial) []string { return slices.Sorted(maps.Keys(row.PhasesMs())) }
 
-// With disk_stall_max, the leader detects its own disk stall and another node takes over: a failover without a crash.
+// If disk_stall_max is set, the leader detects its own disk stall, and another node becomes the leader without a crash.
 func TestStallWithANewLeader(t *testing.T) {
 	events := slices.Insert(failoverEvents(), 2, observe.Event{
 		At: 1200 * ms, Node: 2, Event: replica.Event{Kind: replica.EventDiskStall, Term: 3},
@@ -40,14 +41,15 @@ func TestStallWithANewLeader(t *testing.T) {
 	}
 }
 
-// Without disk_stall_max, a leader that waits for its own fsync stays the leader and sends no replies.
+// If disk_stall_max is not set, a leader that waits for its own fsync remains the leader and sends no replies.
 func TestStallWithoutLeaderChange(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 2000*ms {
 			e.Done = 2005 * ms
 		}
 	})
-	row, findings := assess(observe.New(entries, failoverEvents()[:2], steadyBaseline), trialWithFault(fault.LeaderDiskStall),
+	row, findings := assess(observe.New(entries, failoverEvents()[:2], steadyBaseline),
+		trialWithFault(fault.LeaderDiskStall),
 		observe.Clock{})
 	if row.OutageMs != 1001 || row.LeaderlessMs != -1 || row.FirstAckUs != 2_000_500 || findings.text() != "" {
 		t.Errorf("got trial %+v and findings %+v, want an outage of 1 s, no new leader and no findings", row, findings)
@@ -57,7 +59,8 @@ func TestStallWithoutLeaderChange(t *testing.T) {
 	}
 }
 
-// A slow disk is not an outage: recovery is measured from the end of the fault, and a leader change is an anomaly.
+// A slow disk causes no outage. Recovery is measured from the end of the fault, and a leader change is reported as a
+// finding.
 func TestSlowDisk(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 2000*ms {
@@ -118,7 +121,8 @@ func TestPowerLossTrialHasRestartAndFirstWritePhases(t *testing.T) {
 	}
 }
 
-// Package result lists the phases of each fault kind independently of package fault. The two must agree.
+// The result package and the fault package each describe the properties of every fault kind. The two descriptions must
+// agree.
 func TestResultAndFaultPackagesAgreeOnFaultKinds(t *testing.T) {
 	row := result.Trial{
 		InjectUs: 1, DetectUs: 2, ElectUs: 3, CommitUs: 4, FirstAckUs: 5, RecoverUs: 7,
@@ -129,19 +133,19 @@ func TestResultAndFaultPackagesAgreeOnFaultKinds(t *testing.T) {
 		phases := row.PhasesMs()
 		_, hasElectPhase := phases[result.PhaseElect]
 		if want := fault.Of(kind).Election == fault.ElectionSure; result.ElectionFollows(kind) != want {
-			t.Errorf("result.ElectionFollows(%s) disagrees with package fault, want %v", kind, want)
+			t.Errorf("result.ElectionFollows(%s) disagrees with the fault package, want %v", kind, want)
 		}
 		if want := fault.Of(kind).Election != fault.ElectionNone && !fault.Of(kind).Mixed; hasElectPhase != want {
-			t.Errorf("%s: got phases %v, want an election phase: %v", kind, phases, want)
+			t.Errorf("%s: got phases %v, want election phase present = %v", kind, phases, want)
 		}
 		affectsAllNodes := fault.Of(kind).All && !fault.Of(kind).Mixed
 		if _, hasRestartPhase := phases[result.PhaseRestart]; hasRestartPhase != affectsAllNodes {
-			t.Errorf("%s: got phases %v, want a restart phase: %v", kind, phases, affectsAllNodes)
+			t.Errorf("%s: got phases %v, want restart phase present = %v", kind, phases, affectsAllNodes)
 		}
 		traits := fault.Of(kind)
 		if result.HitsFollower(kind) != traits.Follower || result.HandsOver(kind) != traits.Orderly ||
 			result.Mixed(kind) != traits.Mixed || result.CutsLinks(kind) != traits.Links {
-			t.Errorf("%s: package result disagrees with the traits %+v", kind, traits)
+			t.Errorf("%s: the result package disagrees with the fault's properties %+v", kind, traits)
 		}
 		for name := range phases {
 			if !slices.Contains(result.PhaseNames(), name) {

@@ -31,11 +31,13 @@ func TestSendLagIsToleratedIfSmallRelativeToOutage(t *testing.T) {
 				result.FaultSummary{Kind: result.KindLeaderKill, OutageMs: result.Quantiles{P50: &c.outageMs}})
 		}
 		if weighLag(got, faults); got.invalid() != c.invalid {
-			t.Errorf("case %+v: got findings %q with the wrong severity", c, benchtest.Lines(got))
+			t.Errorf("case %+v: got findings %q, want an invalid result only if the case has invalid = true", c,
+				benchtest.Lines(got))
 		}
 	}
 }
 
+// The onset of a leader kill is the leader's last reply, which can precede the confirmed exit of its process.
 func TestKillTakesEffectWhenLeaderStopsReplying(t *testing.T) {
 	const ms = time.Millisecond
 	entries := benchtest.Ops(0, 1000*ms, func(e *loadgen.Entry) {

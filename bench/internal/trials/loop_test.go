@@ -15,7 +15,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// healthySystem is a single leader that has caught up. It records the time of each status request.
+// healthySystem is a single-node cluster that has applied all committed entries. It records the time of each status
+// request.
 type healthySystem struct {
 	run.System
 	clock        clock.Clock
@@ -27,8 +28,8 @@ func (s *healthySystem) Status(context.Context, bool) []run.NodeStatus {
 	return []run.NodeStatus{{Node: 1, Leads: true, Commit: 1, Applied: 1}}
 }
 
-// Recovery requires a full window of normal service after the fault has ended. The catch-up time is recorded without
-// waiting for that window.
+// A system has recovered once it has served clients normally for recoveredWindow after the fault was healed. The
+// catch-up time is recorded earlier, as soon as all nodes have caught up.
 func TestRecoveryWindowStartsAtHeal(t *testing.T) {
 	s := &healthySystem{clock: clock.New()}
 	singleNode := scenario.Scenario{Nodes: 1}
@@ -38,13 +39,14 @@ func TestRecoveryWindowStartsAtHeal(t *testing.T) {
 		Scenario: singleNode,
 	}}
 	healedAt := s.clock.Now()
-	for range 1000 { // far in the future, so the window is always full
+	for range 1000 { // these operations complete far in the future, so they are always inside the recovery window
 		r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: healedAt + time.Hour, Done: healedAt + time.Hour})
 	}
 	var caughtUpAt time.Duration
 	ok, err := r.recovered(t.Context(), healedAt, &caughtUpAt)
 	if elapsed := s.clock.Now() - healedAt; !ok || err != nil || elapsed < recoveredWindow {
-		t.Errorf("got recovered = %t and error %v after %v, want recovery after at least %v", ok, err, elapsed, recoveredWindow)
+		t.Errorf("got recovered = %t and error %v after %v, want recovery after at least %v", ok, err, elapsed,
+			recoveredWindow)
 	}
 	if len(s.requestTimes) < 2 || caughtUpAt > s.requestTimes[1] {
 		t.Errorf("got catch-up at %v with status requests at %v, want the time of the first status reply", caughtUpAt,
@@ -63,16 +65,18 @@ func TestLatencyWithinAcceptedLimitCountsAsRecovered(t *testing.T) {
 	} {
 		r := &trials{Run: &run.Run{Clock: clock.New(), Recent: &observe.Recent{}, Baseline: steadyBaseline}}
 		r.Baseline.Accepted = c.acceptedP99
-		doneAt := r.Clock.Now() + time.Hour // always inside the window
+		doneAt := r.Clock.Now() + time.Hour // always inside the recovery window
 		for range c.ackCount {
 			r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: doneAt - c.responseTime, Done: doneAt})
 		}
 		if got := r.servedAsBefore(); got != c.want {
-			t.Errorf("case %+v: servedAsBefore() = %t", c, got)
+			t.Errorf("case %+v: got servedAsBefore() = %t, want the value of the case's want field", c, got)
 		}
 	}
 }
 
+// If RecoveryOptional is set, a failure to recover after a trial no longer invalidates the result. Other findings still
+// do.
 func TestRecoveryOptionalDowngradesOnlyRecoveryFindings(t *testing.T) {
 	for _, c := range []struct {
 		code                      result.FindingCode
@@ -85,7 +89,7 @@ func TestRecoveryOptionalDowngradesOnlyRecoveryFindings(t *testing.T) {
 		r := &trials{Run: &run.Run{}, records: make([]trialRecord, c.trials)}
 		r.Scenario.Trial.RecoveryOptional = c.recoveryOptional
 		if got := anomalies(r.tolerate(anomaly(c.code, nil)...)).invalid(); got != c.invalid {
-			t.Errorf("case %+v: got invalid = %t", c, got)
+			t.Errorf("case %+v: got invalid = %t, want the value of the case's invalid field", c, got)
 		}
 	}
 }

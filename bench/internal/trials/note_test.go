@@ -28,6 +28,6 @@ func TestFaultProgressLineShowsNodeAndOutage(t *testing.T) {
 	recordSuccesses(2000*ms, 2990*ms, ms)
 	trial = leaderKillTrial()
 	checkLine("node 2, outage 410ms")
-	recordSuccesses(2990*ms, 3000*ms, 20*time.Nanosecond) // enough operations to push the outage out of the buffer
+	recordSuccesses(2990*ms, 3000*ms, 20*time.Nanosecond) // so many operations that Recent evicts those around the outage
 	checkLine("node 2")
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// drainBacklog drains the backlog of the outage between 1.4 s and 1.6 s.
+// drainBacklog sets completion times so that the operations delayed by the outage complete between 1.4 s and 1.6 s.
 func drainBacklog(e *loadgen.Entry) {
 	switch {
 	case e.Intended >= 1000*ms && e.Intended < 1400*ms:
@@ -25,9 +25,10 @@ func TestRecoveryTimeIsIndependentOfPollTime(t *testing.T) {
 		trial.caughtUp, trial.recover = pollTime, pollTime
 		row, findings := assess(observe.New(benchtest.Ops(0, 3000*ms, drainBacklog), failoverEvents(), steadyBaseline),
 			trial, observe.Clock{})
-		// The last operation of the outage gets its reply at 1599.5 ms.
+		// The last operation that the outage delayed gets its reply at 1599.5 ms.
 		if row.RecoverUs != 1_600_000 || row.CaughtUpUs != pollTime.Microseconds() || findings.text() != "" {
-			t.Errorf("polled at %v: got recovery at %d µs, catch-up at %d µs and findings %q; want 1.6 s, poll time, none",
+			t.Errorf("polled at %v: got recovery at %d µs, catch-up at %d µs and findings %q, "+
+				"want recovery at 1.6 s, catch-up at the poll time and no findings",
 				pollTime, row.RecoverUs, row.CaughtUpUs, findings.text())
 		}
 	}

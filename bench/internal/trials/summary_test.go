@@ -17,7 +17,8 @@ func TestSummaryOmitsUnobservedValues(t *testing.T) {
 		{Kind: result.KindNoOp, OutageMs: 99},
 	}
 	faultSummary := new(Kind).faults(&arm)[0]
-	if faultSummary.Trials != 2 || faultSummary.OutageMs.N != 2 || faultSummary.LeaderlessMs.N != 1 || faultSummary.LatencyDebtOpS.N != 2 ||
+	if faultSummary.Trials != 2 || faultSummary.OutageMs.N != 2 || faultSummary.LeaderlessMs.N != 1 ||
+		faultSummary.LatencyDebtOpS.N != 2 ||
 		*faultSummary.OutageMs.Max != 30 || *faultSummary.LeaderlessMs.Max != 20 || *faultSummary.LatencyDebtOpS.Max != 4 {
 		t.Errorf("got %+v, want 2 leader-kill trials, of which only 1 has a leaderless time", faultSummary)
 	}
