@@ -16,31 +16,31 @@ import (
 )
 
 // commandList is a test state machine that records all applied commands.
-type commandList struct{ all []string }
+type commandList struct{ commands []string }
 
-func (w *commandList) Apply(command []byte) []byte {
-	w.all = append(w.all, string(command))
-	return fmt.Append(nil, len(w.all))
+func (list *commandList) Apply(command []byte) []byte {
+	list.commands = append(list.commands, string(command))
+	return fmt.Append(nil, len(list.commands))
 }
 
-func (w *commandList) Save() ([]byte, error) { return []byte(strings.Join(w.all, " ")), nil }
+func (list *commandList) Save() ([]byte, error) { return []byte(strings.Join(list.commands, " ")), nil }
 
-func (w *commandList) Load(saved []byte) error {
-	w.all = strings.Fields(string(saved))
+func (list *commandList) Load(saved []byte) error {
+	list.commands = strings.Fields(string(saved))
 	if bytes.Contains(saved, []byte("?")) {
 		return errors.New("invalid word")
 	}
 	return nil
 }
 
-func open(t *testing.T, dir string) (*machine.Machine, *commandList) {
+func openMachine(t *testing.T, dir string) (*machine.Machine, *commandList) {
 	t.Helper()
-	w := &commandList{}
-	m, err := machine.Open(dir, w)
+	list := &commandList{}
+	m, err := machine.Open(dir, list)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return m, w
+	return m, list
 }
 
 // apply applies a no-op followed by commands, and returns the results of the commands.
@@ -62,33 +62,33 @@ func apply(t *testing.T, m *machine.Machine, commands ...string) [][]byte {
 }
 
 // wantState checks the applied index of m and the commands in its state.
-func wantState(t *testing.T, m *machine.Machine, w *commandList, index raft.Index, state string) {
+func wantState(t *testing.T, m *machine.Machine, list *commandList, index raft.Index, wantCommands string) {
 	t.Helper()
 	applied, err := m.Applied()
-	if got := strings.Join(w.all, " "); err != nil || applied != index || got != state {
-		t.Errorf("got state %q at index %d (error %v), want state %q at index %d", got, applied, err, state, index)
+	if got := strings.Join(list.commands, " "); err != nil || applied != index || got != wantCommands {
+		t.Errorf("got state %q at index %d (error %v), want state %q at index %d", got, applied, err, wantCommands, index)
 	}
 }
 
 func TestPersistedStateSurvivesRestart(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "new", "machine")
-	m, w := open(t, dir)
+	m, list := openMachine(t, dir)
 	if got := apply(t, m, "a", "b"); string(got[1]) != "2" {
 		t.Errorf("result of the second command: got %q, want 2", got[1])
 	}
-	v, err := m.Snapshot()
+	snapshot, err := m.Snapshot()
 	if err != nil {
 		t.Fatal(err)
 	}
 	apply(t, m, "later")
-	wantState(t, m, w, 5, "a b later")
-	if err := errors.Join(v.Persist(), v.Close(), m.Close()); err != nil {
+	wantState(t, m, list, 5, "a b later")
+	if err := errors.Join(snapshot.Persist(), snapshot.Close(), m.Close()); err != nil {
 		t.Fatal(err)
 	}
-	m, w = open(t, dir)
-	wantState(t, m, w, 3, "a b")
+	m, list = openMachine(t, dir)
+	wantState(t, m, list, 3, "a b")
 	apply(t, m, "later")
-	wantState(t, m, w, 5, "a b later")
+	wantState(t, m, list, 5, "a b later")
 }
 
 // lastCommand is a test state machine that stores only the last command. Its Save returns a slice that aliases the live
@@ -106,12 +106,12 @@ func TestSnapshotIsUnaffectedByLaterApply(t *testing.T) {
 		t.Fatal(err)
 	}
 	apply(t, m, "a")
-	v, err := m.Snapshot()
+	snapshot, err := m.Snapshot()
 	if err != nil {
 		t.Fatal(err)
 	}
 	apply(t, m, "b")
-	if err := errors.Join(v.Persist(), v.Close(), m.Close()); err != nil {
+	if err := errors.Join(snapshot.Persist(), snapshot.Close(), m.Close()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := machine.Open(dir, state); err != nil || state.text != [1]byte{'a'} {
@@ -122,7 +122,7 @@ func TestSnapshotIsUnaffectedByLaterApply(t *testing.T) {
 
 func TestRestoreIsAtomicAndDurable(t *testing.T) {
 	dir := t.TempDir()
-	m, w := open(t, dir)
+	m, list := openMachine(t, dir)
 	apply(t, m, "old")
 	if err := m.Restore(9, strings.NewReader("new ?")); err == nil {
 		t.Error("Restore succeeded, although Load rejects the snapshot")
@@ -130,16 +130,16 @@ func TestRestoreIsAtomicAndDurable(t *testing.T) {
 	if err := m.Restore(9, io.MultiReader(strings.NewReader("half"), failingReader{})); !errors.Is(err, io.ErrClosedPipe) {
 		t.Errorf("Restore from a failing reader: got %v, want %v", err, io.ErrClosedPipe)
 	}
-	wantState(t, m, w, 2, "old")
+	wantState(t, m, list, 2, "old")
 	if err := m.Restore(9, strings.NewReader("new words")); err != nil {
 		t.Fatal(err)
 	}
-	wantState(t, m, w, 9, "new words")
+	wantState(t, m, list, 9, "new words")
 	if err := m.Close(); err != nil {
 		t.Fatal(err)
 	}
-	m, w = open(t, dir)
-	wantState(t, m, w, 9, "new words")
+	m, list = openMachine(t, dir)
+	wantState(t, m, list, 9, "new words")
 }
 
 type failingReader struct{}
@@ -148,20 +148,20 @@ func (failingReader) Read([]byte) (int, error) { return 0, io.ErrClosedPipe }
 
 func TestOpenDetectsEveryCorruption(t *testing.T) {
 	dir := t.TempDir()
-	m, _ := open(t, dir)
+	m, _ := openMachine(t, dir)
 	if err := m.Restore(300, strings.NewReader("state")); err != nil {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, "STATE")
-	intact, err := os.ReadFile(path)
+	intactFile, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := range intact {
-		flipped := bytes.Clone(intact)
-		flipped[i] ^= 1
-		for kind, text := range map[string][]byte{"cut": intact[:i], "flipped": flipped} {
-			if err := os.WriteFile(path, text, 0o600); err != nil {
+	for i := range intactFile {
+		flippedFile := bytes.Clone(intactFile)
+		flippedFile[i] ^= 1
+		for kind, content := range map[string][]byte{"cut": intactFile[:i], "flipped": flippedFile} {
+			if err := os.WriteFile(path, content, 0o600); err != nil {
 				t.Fatal(err)
 			}
 			want := storage.ErrCorrupt
@@ -175,7 +175,7 @@ func TestOpenDetectsEveryCorruption(t *testing.T) {
 	}
 }
 
-func TestOpenRejectsEmptyDir(t *testing.T) {
+func TestOpenRejectsEmptyDirectoryName(t *testing.T) {
 	if _, err := machine.Open("", &commandList{}); err == nil || !strings.Contains(err.Error(), `dir = ""`) {
 		t.Errorf("got error %v, want an error that names the empty dir argument", err)
 	}

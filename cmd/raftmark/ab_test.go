@@ -35,18 +35,18 @@ func TestABRejectsBadArguments(t *testing.T) {
 }
 
 func TestABExitCodes(t *testing.T) {
-	broken := func(arm ab.Arm) error { return &ab.ArmError{Arm: arm, Err: errors.New("broken")} }
+	armError := func(arm ab.Arm) error { return &ab.ArmError{Arm: arm, Err: errors.New("broken")} }
 	for _, c := range []struct {
-		err           error
-		plain, bisect exit.Code
+		err                      error
+		wantCode, wantBisectCode exit.Code
 	}{
 		{abOutcomeError(ab.Pass), 0, 0}, {abOutcomeError(ab.Regression), 3, 1}, {abOutcomeError(ab.Inconclusive), 4, 125},
-		{abOutcomeError(ab.Invalid), 5, 125}, {broken(ab.New), 1, 125}, {broken(ab.Control), 1, 128},
+		{abOutcomeError(ab.Invalid), 5, 125}, {armError(ab.New), 1, 125}, {armError(ab.Control), 1, 128},
 	} {
-		plain, bisect := exit.Of((&abFlags{}).exitError(c.err)), exit.Of((&abFlags{bisect: true}).exitError(c.err))
-		if plain != c.plain || bisect != c.bisect {
-			t.Errorf("%v: got exit codes %d without and %d with --bisect, want %d and %d", c.err, plain, bisect, c.plain,
-				c.bisect)
+		code, bisectCode := exit.Of((&abFlags{}).exitError(c.err)), exit.Of((&abFlags{bisect: true}).exitError(c.err))
+		if code != c.wantCode || bisectCode != c.wantBisectCode {
+			t.Errorf("%v: got exit codes %d without and %d with --bisect, want %d and %d", c.err, code, bisectCode, c.wantCode,
+				c.wantBisectCode)
 		}
 	}
 }
@@ -61,7 +61,7 @@ func TestABComparesRealClusters(t *testing.T) {
 	if err := os.WriteFile(scenario, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	code, stdout, stderr := raftmarkRun(t.Context(), "ab", scenario, "--base", os.Args[0], "--new", os.Args[0], "-o", dir,
+	code, stdout, stderr := runInProcess(t.Context(), "ab", scenario, "--base", os.Args[0], "--new", os.Args[0], "-o", dir,
 		"--rounds", "2", "--turn", "5ms", "--clients", "4", "--budget", "1s", "--open-loop", "100ms", "--cpu-profile", "0s")
 	var got report.Report
 	data, err := os.ReadFile(filepath.Join(dir, report.ReportFile))

@@ -19,7 +19,7 @@ const initEnv = "RAFTMARK_TEST_WAITS"
 
 func TestInitProcessReapsOrphans(t *testing.T) {
 	if os.Getenv(initEnv) != "" {
-		reapOrphan(t)
+		runInitWithOrphan(t)
 		return
 	}
 	t.Parallel()
@@ -34,16 +34,16 @@ func TestInitProcessReapsOrphans(t *testing.T) {
 		t.Fatal(err)
 	}
 	line, err := bufio.NewReader(stdout).ReadString('\n')
-	orphan := strings.TrimSpace(line)
-	if err != nil || orphan == "" {
+	orphanPID := strings.TrimSpace(line)
+	if err != nil || orphanPID == "" {
 		t.Fatalf("reading the orphan's PID: got %q, error %v", line, err)
 	}
-	for end := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
-		if _, err := os.Stat("/proc/" + orphan); errors.Is(err, os.ErrNotExist) {
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
+		if _, err := os.Stat("/proc/" + orphanPID); errors.Is(err, os.ErrNotExist) {
 			break
 		}
-		if time.Now().After(end) {
-			t.Fatalf("the orphan %s was not reaped", orphan)
+		if time.Now().After(deadline) {
+			t.Fatalf("the orphan %s was not reaped", orphanPID)
 		}
 	}
 	if err := child.Process.Signal(syscall.SIGTERM); err != nil {
@@ -55,7 +55,7 @@ func TestInitProcessReapsOrphans(t *testing.T) {
 }
 
 // reapOrphan runs as the init process. It starts a shell that leaves an orphan, and prints the orphan's PID.
-func reapOrphan(t *testing.T) {
+func runInitWithOrphan(t *testing.T) {
 	ctx, stop := signal.NotifyContext(t.Context(), syscall.SIGTERM)
 	defer stop()
 	time.AfterFunc(time.Minute, func() { os.Exit(1) }) // in case the parent test has died

@@ -9,19 +9,19 @@ import (
 // TestHelpAndDocsUseOneSpellingPerFlag checks that no help text or document uses a flag's alias instead of its
 // preferred name.
 func TestHelpAndDocsUseOneSpellingPerFlag(t *testing.T) {
-	preferred := map[string]string{}
+	flagByAlias := map[string]string{}
 	for _, a := range flagAliases() {
-		preferred["--"+a.alias] = "--" + a.flag
+		flagByAlias["--"+a.alias] = "--" + a.flag
 	}
-	flag := regexp.MustCompile(`--[a-z][a-z-]*`)
-	check := func(place, text string) {
+	flagPattern := regexp.MustCompile(`--[a-z][a-z-]*`)
+	check := func(source, text string) {
 		for line := range strings.Lines(text) {
 			if words := strings.Fields(line); len(words) > 1 && words[0] == "$" && externalPrograms[words[1]] {
 				continue // the flags belong to another program, as in kubectl wait --for
 			}
-			for _, found := range flag.FindAllString(line, -1) {
-				if want := preferred[found]; want != "" {
-					t.Errorf("%s: write %s instead of %s in %q", place, want, found, line)
+			for _, usedFlag := range flagPattern.FindAllString(line, -1) {
+				if want := flagByAlias[usedFlag]; want != "" {
+					t.Errorf("%s: write %s instead of %s in %q", source, want, usedFlag, line)
 				}
 			}
 		}
@@ -38,10 +38,10 @@ func TestHelpAndDocsUseOneSpellingPerFlag(t *testing.T) {
 
 // An alias is subject to the same checks as its flag.
 func TestAliasIsValidatedLikeItsFlag(t *testing.T) {
-	const set = "--set: machine is also set by --state-machine"
+	const conflictError = "--set: machine is also set by --state-machine"
 	for args, want := range map[string]string{
-		"node --machine mem --set machine=mem":                       set,
-		"node --state-machine mem --set machine=mem":                 set,
+		"node --machine mem --set machine=mem":                       conflictError,
+		"node --state-machine mem --set machine=mem":                 conflictError,
 		"node --adopt-copied-folder --set adopt_copied_folder=false": "is also set by --adopt-copied-dir",
 		"node --config node.yaml --data d":                           "--data cannot be combined with --config",
 		"restore backup --dir d --data d":                            "--data-dir cannot be combined with --dir",

@@ -12,16 +12,16 @@ import (
 )
 
 func TestInconclusiveResultSuggestsLargerBudget(t *testing.T) {
-	inconclusive, decided := result.Estimate{Outcome: "inconclusive"}, result.Estimate{Outcome: "worse"}
+	inconclusiveEstimate, conclusiveEstimate := result.Estimate{Outcome: "inconclusive"}, result.Estimate{Outcome: "worse"}
 	args := strings.Fields("raftmark bench -o a --budget=5m -ob quick")
 	for _, c := range []struct {
 		summary result.Summary
 		want    string
 	}{
-		{result.Summary{Effects: []result.Effect{{Metric: "response.p50", Estimate: decided}}}, ""},
-		{result.Summary{Effects: []result.Effect{{Metric: "response.p50", Estimate: inconclusive}}}, "some comparisons"},
-		{result.Summary{Sequential: &result.Sequential{Pairs: []result.Pair{{Estimate: decided}}}}, ""},
-		{result.Summary{Sequential: &result.Sequential{Pairs: []result.Pair{{Estimate: decided}, {Estimate: inconclusive}}}},
+		{result.Summary{Effects: []result.Effect{{Metric: "response.p50", Estimate: conclusiveEstimate}}}, ""},
+		{result.Summary{Effects: []result.Effect{{Metric: "response.p50", Estimate: inconclusiveEstimate}}}, "some comparisons"},
+		{result.Summary{Sequential: &result.Sequential{Pairs: []result.Pair{{Estimate: conclusiveEstimate}}}}, ""},
+		{result.Summary{Sequential: &result.Sequential{Pairs: []result.Pair{{Estimate: conclusiveEstimate}, {Estimate: inconclusiveEstimate}}}},
 			"1 of 2 comparisons"},
 	} {
 		var out strings.Builder
@@ -35,8 +35,8 @@ func TestInconclusiveResultSuggestsLargerBudget(t *testing.T) {
 	}
 }
 
-func TestBudgetBelowOneRoundPrintsNote(t *testing.T) {
-	for budget, notes := range map[time.Duration]int{20 * time.Second: 1, time.Hour: 0} {
+func TestBudgetTooShortForOneRunPerArmPrintsNote(t *testing.T) {
+	for budget, wantNotes := range map[time.Duration]int{20 * time.Second: 1, time.Hour: 0} {
 		s, err := bench.ParseScenario("s.yaml", []byte("name: s\nsteady: 1m\naxes: {transport: [tcp, quic]}"))
 		if err != nil {
 			t.Fatal(err)
@@ -44,9 +44,9 @@ func TestBudgetBelowOneRoundPrintsNote(t *testing.T) {
 		var f benchFlags
 		s.Budget = bench.Duration(budget)
 		err = f.overrideBudget(&cobra.Command{}, "s.yaml", &s)
-		if err != nil || len(f.notes) != notes || s.Planned() < 2*time.Minute {
+		if err != nil || len(f.notes) != wantNotes || s.Planned() < 2*time.Minute {
 			t.Errorf("budget %v: got notes %q, planned duration %v, error %v; want %d notes and at least 2m planned", budget,
-				f.notes, s.Planned(), err, notes)
+				f.notes, s.Planned(), err, wantNotes)
 		}
 	}
 }

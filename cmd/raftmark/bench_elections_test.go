@@ -25,7 +25,7 @@ func TestElectionStudyIsDeterministic(t *testing.T) {
 		t.Skip("too slow with the race detector; the tests of package election check the workers for races")
 	}
 	var dirs []string
-	var headline string
+	var summaryText string
 	for _, workers := range []int{1, 2} {
 		dir := filepath.Join(t.TempDir(), "result")
 		_, err := bench.RunElections(t.Context(), bench.ElectionOptions{Dir: dir, Study: election.Options{
@@ -39,11 +39,11 @@ func TestElectionStudyIsDeterministic(t *testing.T) {
 		if workers > 1 {
 			render = reports.RenderVectors // skip the PNG charts, which the test does not compare
 		}
-		rendered, err := render(dir)
+		report, err := render(dir)
 		if err != nil {
 			t.Fatal(err)
 		}
-		headline = rendered.Headline
+		summaryText = report.Headline
 		dirs = append(dirs, dir)
 	}
 	for _, name := range []string{
@@ -56,18 +56,18 @@ func TestElectionStudyIsDeterministic(t *testing.T) {
 			t.Errorf("%s is empty, or differs between the two runs", name)
 		}
 	}
-	golden := filepath.Join("testdata", "elections.golden.txt")
+	goldenPath := filepath.Join("testdata", "elections.golden.txt")
 	if *update {
 		if err := os.MkdirAll("testdata", 0o755); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(golden, []byte(headline), 0o644); err != nil {
+		if err := os.WriteFile(goldenPath, []byte(summaryText), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
 	// The output depends on the CPU architecture, because random times are drawn with floating-point arithmetic.
-	if want := readFile(t, golden); runtime.GOARCH == "amd64" && headline != string(want) {
-		t.Errorf("got\n%s\nwant\n%s", headline, want)
+	if want := readFile(t, goldenPath); runtime.GOARCH == "amd64" && summaryText != string(want) {
+		t.Errorf("got\n%s\nwant\n%s", summaryText, want)
 	}
 }
 
@@ -80,14 +80,14 @@ func readFile(t *testing.T, path string) []byte {
 	return data
 }
 
-func TestElectionsFlagsAreChecked(t *testing.T) {
+func TestBenchElectionsRejectsInvalidFlags(t *testing.T) {
 	for _, args := range [][]string{
 		{"--trials", "0"}, {"--hours", "-1"}, {"--tick", "3ms"}, {"--label", "x"}, {"stray"}, {"--trials", "many"},
 	} {
-		var out, errs bytes.Buffer
-		all := append([]string{"bench", "elections", "-o", t.TempDir()}, args...)
-		if code := run(t.Context(), all, &out, &errs); code != 2 {
-			t.Errorf("%v: got exit code %d, want 2: %s", args, code, errs.String())
+		var stdout, stderr bytes.Buffer
+		fullArgs := append([]string{"bench", "elections", "-o", t.TempDir()}, args...)
+		if code := run(t.Context(), fullArgs, &stdout, &stderr); code != 2 {
+			t.Errorf("%v: got exit code %d, want 2: %s", args, code, stderr.String())
 		}
 	}
 }

@@ -74,7 +74,7 @@ func TestLinkProfileOverridesScenarioLinkSettings(t *testing.T) {
 func TestLossAxisUsesNetworkLabIfAvailable(t *testing.T) {
 	for _, c := range []struct {
 		f               benchFlags
-		lab             error
+		labErr          error
 		placement, note string
 	}{
 		{benchFlags{axes: []string{"loss=0,1%"}}, nil, bench.PlacementNetns, ""},
@@ -83,15 +83,15 @@ func TestLossAxisUsesNetworkLabIfAvailable(t *testing.T) {
 		{benchFlags{axes: []string{"link.loss=0,1%"}}, nil, bench.PlacementProcess, ""},
 	} {
 		s := bench.DefaultScenario()
-		c.f.preferLab(&s, func() error { return c.lab })
-		notes, faults := strings.Join(c.f.notes, ""), c.f.overrideAxes(&s)
+		c.f.preferLab(&s, func() error { return c.labErr })
+		notes, axisErrs := strings.Join(c.f.notes, ""), c.f.overrideAxes(&s)
 		arms, err := bench.Arms(s)
-		if err = errors.Join(append(faults, err)...); err != nil {
+		if err = errors.Join(append(axisErrs, err)...); err != nil {
 			t.Fatal(err)
 		}
 		if s.Placement != c.placement || !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") ||
 			len(arms) != 2 || arms[0].Scenario.Link.Loss != 0 || arms[1].Scenario.Link.Loss != .01 {
-			t.Errorf("axes %v, network lab error %v: got placement %s, notes %q, arms %+v", c.f.axes, c.lab, s.Placement, notes,
+			t.Errorf("axes %v, network lab error %v: got placement %s, notes %q, arms %+v", c.f.axes, c.labErr, s.Placement, notes,
 				arms)
 		}
 	}
@@ -99,11 +99,11 @@ func TestLossAxisUsesNetworkLabIfAvailable(t *testing.T) {
 
 // If a system file defines a variable named loss, -L loss sets that variable instead of the packet loss.
 func TestSystemVariableNamedLossOverridesLossAxis(t *testing.T) {
-	const file = "version: 1\nname: own\nvars: {%[1]s: x}\nports: [client]\nstart: server {{%[1]s}}\n" +
+	const systemTemplate = "version: 1\nname: own\nvars: {%[1]s: x}\nports: [client]\nstart: server {{%[1]s}}\n" +
 		"write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
 	for _, c := range []struct {
 		variable, axes, want string
-		lab                  bool
+		wantNeedsLab         bool
 	}{
 		{"loss", "loss=a,b", "loss=b: b, 0", false},
 		{"loss", "link.loss=0,1% loss=a,b", "link.loss=1%,loss=b: b, 0.01", true},
@@ -111,7 +111,7 @@ func TestSystemVariableNamedLossOverridesLossAxis(t *testing.T) {
 	} {
 		f := benchFlags{axes: strings.Fields(c.axes), noFaults: true}
 		f.system.names = []string{filepath.Join(t.TempDir(), "own.yaml")}
-		if err := os.WriteFile(f.system.names[0], fmt.Appendf(nil, file, c.variable), 0o600); err != nil {
+		if err := os.WriteFile(f.system.names[0], fmt.Appendf(nil, systemTemplate, c.variable), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		s, err := f.scenario(&cobra.Command{}, "quick")
@@ -119,15 +119,15 @@ func TestSystemVariableNamedLossOverridesLossAxis(t *testing.T) {
 			t.Fatal(err)
 		}
 		arms, _ := bench.Arms(s) // f.scenario has already validated the arms
-		last := arms[len(arms)-1]
-		got := fmt.Sprintf("%s: %s, %v", last.Name, last.Scenario.Vars["loss"], last.Scenario.Link.Loss)
-		if got != c.want || bench.NeedsLab(s) != c.lab {
+		lastArm := arms[len(arms)-1]
+		got := fmt.Sprintf("%s: %s, %v", lastArm.Name, lastArm.Scenario.Vars["loss"], lastArm.Scenario.Link.Loss)
+		if got != c.want || bench.NeedsLab(s) != c.wantNeedsLab {
 			t.Errorf("case %+v: got last arm %q, needs the network lab: %v", c, got, bench.NeedsLab(s))
 		}
 	}
 }
 
-func TestNoFaultsRemovesTheTrials(t *testing.T) {
+func TestNoFaultsFlagRemovesFaultsFromScenario(t *testing.T) {
 	f := benchFlags{noFaults: true}
 	s, err := f.scenario(&cobra.Command{}, "leader-disk-slow")
 	if err != nil || len(s.Faults) > 0 || len(f.notes) > 0 {
@@ -149,17 +149,17 @@ func TestInterdependentAxesAreAccepted(t *testing.T) {
 	}
 }
 
-func TestScenarioIsValidatedWithItsFlags(t *testing.T) {
+func TestScenarioIsValidatedAfterFlagsAreApplied(t *testing.T) {
 	race.SkipSequential(t)
-	const sequential = "load: {key_dist: sequential, keys: 500}"
-	const elections = "axes: {election: [1s..2s/10ms, 1s..2s/20ms, 2s..3s/10ms]}"
+	const sequentialKeysYAML = "load: {key_dist: sequential, keys: 500}"
+	const electionAxisYAML = "axes: {election: [1s..2s/10ms, 1s..2s/20ms, 2s..3s/10ms]}"
 	for _, c := range []struct {
 		scenario, flags string // scenario is the name of a built-in scenario, or the text of a scenario file
 		code            exit.Code
-		substr          []string
+		wantSubstrings  []string
 	}{
-		{sequential, "-L key_dist=uniform,zipfian", exit.OK, []string{"of 2 arms"}},
-		{sequential, "-L nodes=3,5", exit.OK, []string{"load.keys has no effect"}},
+		{sequentialKeysYAML, "-L key_dist=uniform,zipfian", exit.OK, []string{"of 2 arms"}},
+		{sequentialKeysYAML, "-L nodes=3,5", exit.OK, []string{"load.keys has no effect"}},
 		{"quick", "-L keys=10", exit.OK, []string{"did you mean key_dist?"}},
 		{"load: {read_share: 1}", "--payload 1KiB", exit.OK, []string{"--payload has no effect"}},
 		{"elections-real", "-L heartbeat=5ms", exit.OK, []string{"set it there, as election=MIN..MAX/HEARTBEAT"}},
@@ -170,7 +170,7 @@ func TestScenarioIsValidatedWithItsFlags(t *testing.T) {
 		{"nodes: 1\ntransport: tls", "-L nodes=3,5", exit.OK, []string{"of 2 arms"}},
 		{"nodes: 1\naxes: {transport: [tcp, tls]}", "-L nodes=3", exit.OK, []string{"of 2 arms"}},
 		{"nodes: 1\naxes: {transport: [tcp, tls]}", "-L log=segments", exit.UsageError, []string{":2: axes.transport"}},
-		{elections, "-L heartbeat=30ms,40ms", exit.OK, []string{"of 4 arms", "reduced to 1s..2s/10ms,2s..3s/10ms"}},
+		{electionAxisYAML, "-L heartbeat=30ms,40ms", exit.OK, []string{"of 4 arms", "reduced to 1s..2s/10ms,2s..3s/10ms"}},
 		{"saturation", "-L nodes=1", exit.OK, []string{"of 1 arm,", "saturation: the axis transport is reduced to tcp"}},
 		{"saturation", "-L nodes=1,3", exit.OK, []string{"of 4 arms"}},
 		{"slow-links", "-L nodes=1", exit.OK, []string{"of 1 arm,", "loss is reduced to 0", "link.delay has no effect"}},
@@ -190,7 +190,7 @@ func TestScenarioIsValidatedWithItsFlags(t *testing.T) {
 		}
 		var out bytes.Buffer
 		got := run(t.Context(), append([]string{"bench", "--dry-run", name}, strings.Fields(c.flags)...), &out, &out)
-		for _, want := range c.substr {
+		for _, want := range c.wantSubstrings {
 			if got != int(c.code) || !strings.Contains(out.String(), want) {
 				t.Errorf("%q %s: exit code %d, %q; want %d and %q", c.scenario, c.flags, got, out.String(), c.code, want)
 			}

@@ -21,34 +21,34 @@ import (
 // bench overview runs a fixed sequence of scenarios, called parts. Each case injects an event into one part, and
 // checks which scenarios run and the exit code. The knee is the maximum sustainable throughput.
 func TestOverviewRunsItsParts(t *testing.T) {
-	const all = "standard throughput batching-pipelining failover-loaded@6300/s"
+	const allScenarios = "standard throughput batching-pipelining failover-loaded@6300/s"
 	for _, c := range []struct {
-		part, event, ran string
-		code             exit.Code
+		affectedPart, event, wantScenarios string
+		code                               exit.Code
 	}{
-		{"", "", all, exit.OK},
-		{overview.Standard, "invalid", all, exit.Invalid},
-		{overview.Standard, "unsafe", all, exit.Unsafe},
-		{overview.Standard, "overload", all, exit.Invalid},
-		{overview.Loaded, "overload", all, exit.OK},
-		{overview.Loaded, "invalid", all, exit.Invalid},
-		{overview.Batching, "error", all, exit.RunError},
+		{"", "", allScenarios, exit.OK},
+		{overview.Standard, "invalid", allScenarios, exit.Invalid},
+		{overview.Standard, "unsafe", allScenarios, exit.Unsafe},
+		{overview.Standard, "overload", allScenarios, exit.Invalid},
+		{overview.Loaded, "overload", allScenarios, exit.OK},
+		{overview.Loaded, "invalid", allScenarios, exit.Invalid},
+		{overview.Batching, "error", allScenarios, exit.RunError},
 		{overview.Throughput, "no knee", "standard throughput batching-pipelining", exit.Invalid},
 		{overview.Throughput, "interrupt", "standard throughput", exit.Interrupted},
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
-		var ran []string
+		var scenariosRun []string
 		noWait := func(context.Context) error { return nil }
 		cmd := newOverviewCommand(noWait, func(_ context.Context, o bench.Options) (bench.Outcome, error) {
-			if ran = append(ran, o.Scenario.Name); o.Scenario.Name == overview.Loaded {
-				ran[len(ran)-1] += "@" + o.Scenario.Load.Rate.String()
+			if scenariosRun = append(scenariosRun, o.Scenario.Name); o.Scenario.Name == overview.Loaded {
+				scenariosRun[len(scenariosRun)-1] += "@" + o.Scenario.Load.Rate.String()
 			}
 			summary := result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{
 				{Config: map[string]any{"transport": "quic"}, Saturation: &result.Saturation{MaxPerS: 9000}},
 				{Config: map[string]any{"transport": "tcp"}, Saturation: &result.Saturation{MaxPerS: 20_000}},
 			}}
 			switch {
-			case o.Scenario.Name != c.part:
+			case o.Scenario.Name != c.affectedPart:
 			case c.event == "error":
 				return bench.Outcome{}, errors.New("no disk")
 			case c.event == "no knee":
@@ -71,9 +71,9 @@ func TestOverviewRunsItsParts(t *testing.T) {
 		cmd.SetErr(io.Discard)
 		err := cmd.ExecuteContext(ctx)
 		cancel()
-		if got := strings.Join(ran, " "); got != c.ran || exit.Of(err) != c.code {
+		if got := strings.Join(scenariosRun, " "); got != c.wantScenarios || exit.Of(err) != c.code {
 			t.Errorf("event %s: ran the scenarios %q with exit code %d (error %v), want the scenarios %q and exit code %d",
-				c.event, got, exit.Of(err), err, c.ran, c.code)
+				c.event, got, exit.Of(err), err, c.wantScenarios, c.code)
 		}
 		if want := "report: " + filepath.Join(dir, "report", "index.html") + "\n"; !strings.HasSuffix(out.String(), want) {
 			t.Errorf("%s: got %q, want it to end with %q", c.event, out.String(), want)
@@ -92,10 +92,10 @@ func TestOverviewDryRunAndUsageErrors(t *testing.T) {
 func TestFindingAdviceNamesOnlyOverviewFlags(t *testing.T) {
 	flags := newOverviewCommand(nil, nil).Flags()
 	for _, kind := range finding.Catalog() {
-		exempt := slices.Contains([]string{finding.HostVersion, finding.HostBuild, finding.ServerDown}, kind.Code) ||
+		isExempt := slices.Contains([]string{finding.HostVersion, finding.HostBuild, finding.ServerDown}, kind.Code) ||
 			kind.Code == finding.SafetyUntested
 		for _, flag := range regexp.MustCompile(`--([a-z-]+)`).FindAllStringSubmatch(kind.Advice+finding.AdviceOverload, -1) {
-			if !exempt && flags.Lookup(flag[1]) == nil {
+			if !isExempt && flags.Lookup(flag[1]) == nil {
 				t.Errorf("the advice for finding %s names the flag %s, which the overview command rejects", kind.Code, flag[0])
 			}
 		}

@@ -13,7 +13,7 @@ import (
 // TestCertificateLifecycle follows an operator through the lifecycle of a certificate directory.
 func TestCertificateLifecycle(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "tls")
-	certs := func(code exit.Code, substr string, args ...string) string {
+	runCerts := func(code exit.Code, substr string, args ...string) string {
 		t.Helper()
 		var stdout, stderr strings.Builder
 		got := run(t.Context(), append([]string{"certs", "--dir", dir}, args...), &stdout, &stderr)
@@ -23,7 +23,7 @@ func TestCertificateLifecycle(t *testing.T) {
 		}
 		return stdout.String()
 	}
-	key := func() string {
+	readCAKey := func() string {
 		t.Helper()
 		text, err := os.ReadFile(filepath.Join(dir, identity.AuthorityKeyFile))
 		if err != nil {
@@ -31,41 +31,41 @@ func TestCertificateLifecycle(t *testing.T) {
 		}
 		return string(text)
 	}
-	certs(exit.UsageError, "raftmark certs init", "issue", "1")
-	certs(exit.OK, "next: raftmark certs issue", "init", "--cluster", "orders")
-	first := key()
-	certs(exit.RunError, "a certificate authority already exists", "init", "--cluster", "orders")
-	certs(exit.OK, "raftmark://orders/peer/2", "issue", "1", "2", "--client", "ops", "--days", "90")
-	certs(exit.UsageError, "a certificate already exists", "issue", "2")
-	certs(exit.UsageError, "--days: 0, want 1", "renew", "--days", "0")
-	certs(exit.UsageError, "no node or client given", "issue")
-	certs(exit.UsageError, "client \"a b\"", "issue", "--client", "a b")
-	certs(exit.UsageError, "no certificate to renew", "renew", "9")
-	if key() != first {
+	runCerts(exit.UsageError, "raftmark certs init", "issue", "1")
+	runCerts(exit.OK, "next: raftmark certs issue", "init", "--cluster", "orders")
+	originalKey := readCAKey()
+	runCerts(exit.RunError, "a certificate authority already exists", "init", "--cluster", "orders")
+	runCerts(exit.OK, "raftmark://orders/peer/2", "issue", "1", "2", "--client", "ops", "--days", "90")
+	runCerts(exit.UsageError, "a certificate already exists", "issue", "2")
+	runCerts(exit.UsageError, "--days: 0, want 1", "renew", "--days", "0")
+	runCerts(exit.UsageError, "no node or client given", "issue")
+	runCerts(exit.UsageError, "client \"a b\"", "issue", "--client", "a b")
+	runCerts(exit.UsageError, "no certificate to renew", "renew", "9")
+	if readCAKey() != originalKey {
 		t.Error("the key of the certificate authority was replaced")
 	}
-	certs(exit.OK, "raftmark://orders/peer/2", "renew", "2")
-	if output := certs(exit.OK, "revoked", "revoke", "2"); strings.Count(output, "revoked\n") != 2 {
+	runCerts(exit.OK, "raftmark://orders/peer/2", "renew", "2")
+	if output := runCerts(exit.OK, "revoked", "revoke", "2"); strings.Count(output, "revoked\n") != 2 {
 		t.Errorf("revoke printed %q, want both the old and the renewed certificate", output)
 	}
-	certs(exit.UsageError, "already revoked", "revoke", "2")
-	certs(exit.UsageError, "want a serial number", "revoke", "not-a-number")
+	runCerts(exit.UsageError, "already revoked", "revoke", "2")
+	runCerts(exit.UsageError, "want a serial number", "revoke", "not-a-number")
 	if _, err := identity.LoadFiles(identity.FilesIn(dir, 2)); err == nil {
 		t.Error("a revoked certificate was loaded")
 	}
-	certs(exit.OK, "certificates reloaded", "rotate")
-	certs(exit.UsageError, "are in use", "rotate", "--finish")
-	certs(exit.OK, "node-2.crt: raftmark://orders/peer/2 is revoked and was skipped", "renew")
-	certs(exit.UsageError, "client/ops: a certificate already exists", "issue", "--client", "other", "--client", "ops")
-	certs(exit.OK, "only the newest CA is trusted", "rotate", "--finish")
-	certs(exit.OK, "raftmark://orders/peer/2", "renew", "2")
-	shown := certs(exit.OK, "cluster orders, 2 revoked", "show")
-	if lines := strings.Split(shown, "\n"); len(lines) != 7 || strings.Count(shown, " ok ") != 4 {
-		t.Errorf("show printed\n%s\nwant the certificates of the CA, two nodes and a client, each with status ok", shown)
+	runCerts(exit.OK, "certificates reloaded", "rotate")
+	runCerts(exit.UsageError, "are in use", "rotate", "--finish")
+	runCerts(exit.OK, "node-2.crt: raftmark://orders/peer/2 is revoked and was skipped", "renew")
+	runCerts(exit.UsageError, "client/ops: a certificate already exists", "issue", "--client", "other", "--client", "ops")
+	runCerts(exit.OK, "only the newest CA is trusted", "rotate", "--finish")
+	runCerts(exit.OK, "raftmark://orders/peer/2", "renew", "2")
+	showOutput := runCerts(exit.OK, "cluster orders, 2 revoked", "show")
+	if lines := strings.Split(showOutput, "\n"); len(lines) != 7 || strings.Count(showOutput, " ok ") != 4 {
+		t.Errorf("show printed\n%s\nwant the certificates of the CA, two nodes and a client, each with status ok", showOutput)
 	}
-	certs(exit.RunError, "belong to cluster", "--cluster", "another")
-	checkRevokeArguments(t, dir, certs)
-	certs(exit.OK, "nodes 1 to 3", "--cluster", "orders", "--nodes", "3")
+	runCerts(exit.RunError, "belong to cluster", "--cluster", "another")
+	checkRevokeArguments(t, dir, runCerts)
+	runCerts(exit.OK, "nodes 1 to 3", "--cluster", "orders", "--nodes", "3")
 	for _, name := range []string{"node-1.key", "node-3.key", "client-ops.key", identity.AuthorityKeyFile} {
 		info, err := os.Stat(filepath.Join(dir, name))
 		if err != nil || info.Mode().Perm() != 0o600 {
@@ -75,9 +75,9 @@ func TestCertificateLifecycle(t *testing.T) {
 }
 
 // checkRevokeArguments checks certs revoke with numeric and mistyped arguments. The CA in dir must have been rotated.
-func checkRevokeArguments(t *testing.T, dir string, certs func(exit.Code, string, ...string) string) {
+func checkRevokeArguments(t *testing.T, dir string, runCerts func(exit.Code, string, ...string) string) {
 	t.Helper()
-	list := func() string {
+	readRevocationList := func() string {
 		t.Helper()
 		text, err := os.ReadFile(filepath.Join(dir, identity.RevokedFile))
 		if err != nil {
@@ -85,31 +85,31 @@ func checkRevokeArguments(t *testing.T, dir string, certs func(exit.Code, string
 		}
 		return string(text)
 	}
-	before := list()
-	for _, mistyped := range []string{"9", "1234567890123", "18446744073709551615", "abcdef0123456789", "not-a-number"} {
-		certs(exit.UsageError, mistyped, "revoke", mistyped)
+	listBefore := readRevocationList()
+	for _, unknownID := range []string{"9", "1234567890123", "18446744073709551615", "abcdef0123456789", "not-a-number"} {
+		runCerts(exit.UsageError, unknownID, "revoke", unknownID)
 	}
-	if list() != before {
-		t.Errorf("an unknown certificate was revoked:\n%s", list())
+	if readRevocationList() != listBefore {
+		t.Errorf("an unknown certificate was revoked:\n%s", readRevocationList())
 	}
-	const long = "1234567890123456789" // more digits than a typical node ID
-	certs(exit.OK, "peer/"+long, "issue", long)
-	if err := os.Remove(filepath.Join(dir, "node-"+long+".crt")); err != nil {
+	const longNodeID = "1234567890123456789" // more digits than a typical node ID
+	runCerts(exit.OK, "peer/"+longNodeID, "issue", longNodeID)
+	if err := os.Remove(filepath.Join(dir, "node-"+longNodeID+".crt")); err != nil {
 		t.Fatal(err)
 	}
-	output := certs(exit.OK, "peer/"+long+": serial", "revoke", long)
+	output := runCerts(exit.OK, "peer/"+longNodeID+": serial", "revoke", longNodeID)
 	fields := strings.Fields(output)
-	if len(fields) < 3 || !strings.Contains(list(), fields[2]+" # ") {
-		t.Errorf("revoke printed %q, but the revocation list is\n%s", output, list())
+	if len(fields) < 3 || !strings.Contains(readRevocationList(), fields[2]+" # ") {
+		t.Errorf("revoke printed %q, but the revocation list is\n%s", output, readRevocationList())
 	}
-	issued, err := os.ReadFile(filepath.Join(dir, "issued.txt"))
+	issuedList, err := os.ReadFile(filepath.Join(dir, "issued.txt"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, line, _ := strings.Cut(string(issued), "/authority ")
+	_, line, _ := strings.Cut(string(issuedList), "/authority ")
 	if fields = strings.Fields(line); len(fields) == 0 {
-		t.Fatalf("issued.txt lists no CA certificate:\n%s", issued)
+		t.Fatalf("issued.txt lists no CA certificate:\n%s", issuedList)
 	}
-	certs(exit.OK, fields[0]+": revoked", "revoke", fields[0]) // the CA certificate from before the rotation
-	certs(exit.OK, ": revoked", "revoke", "sha256:"+strings.Repeat("ab", 32))
+	runCerts(exit.OK, fields[0]+": revoked", "revoke", fields[0]) // the CA certificate from before the rotation
+	runCerts(exit.OK, ": revoked", "revoke", "sha256:"+strings.Repeat("ab", 32))
 }

@@ -30,12 +30,12 @@ func TestCheckVerifiesPublishedHistories(t *testing.T) {
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
 		t.Fatal(err)
 	}
-	lost := check.History{Ops: []check.Op{
+	lostWriteHistory := check.History{Ops: []check.Op{
 		{Seq: 1, Kind: loadgen.Set, Key: "k", Value: "1", Sent: 1000, Done: 2000},
 		{Seq: 2, Key: "k", Sent: 3000, Done: 4000, Final: true},
 	}}
-	history := filepath.Join(dir, result.HistoryDir, "run1-a"+result.HistorySuffix)
-	if err := errors.Join(os.Mkdir(filepath.Dir(history), 0o755), lost.WriteFile(history)); err != nil {
+	historyPath := filepath.Join(dir, result.HistoryDir, "run1-a"+result.HistorySuffix)
+	if err := errors.Join(os.Mkdir(filepath.Dir(historyPath), 0o755), lostWriteHistory.WriteFile(historyPath)); err != nil {
 		t.Fatal(err)
 	}
 	wantRun(t, int(exit.Unsafe), "lost: 1", "check", dir)

@@ -21,23 +21,23 @@ const (
 )
 
 func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {
-	listed := strings.Fields(customParserFlags + " " + freeTextFlags)
+	exemptFlags := strings.Fields(customParserFlags + " " + freeTextFlags)
 	var visit func(*cobra.Command)
 	visit = func(cmd *cobra.Command) {
 		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if _, alias := f.Value.(aliasValue); alias || !strings.HasPrefix(f.Value.Type(), "string") {
+			if _, isAlias := f.Value.(aliasValue); isAlias || !strings.HasPrefix(f.Value.Type(), "string") {
 				return
 			}
-			names := choicesOf(f)
-			if names == nil && !slices.Contains(listed, f.Name) {
+			choices := choicesOf(f)
+			if choices == nil && !slices.Contains(exemptFlags, f.Name) {
 				t.Errorf("%s --%s has no allowed values: list them in the flag's help, or add the flag to freeTextFlags",
 					cmd.CommandPath(), f.Name)
 			}
-			for _, name := range names {
-				for _, given := range []string{strings.ToUpper(name), strings.ToLower(name)} {
-					if err := f.Value.Set(given); err != nil || f.Value.String() != name {
-						t.Errorf("%s --%s %s: got value %s and error %v, want value %s", cmd.CommandPath(), f.Name, given, f.Value, err,
-							name)
+			for _, choice := range choices {
+				for _, spelling := range []string{strings.ToUpper(choice), strings.ToLower(choice)} {
+					if err := f.Value.Set(spelling); err != nil || f.Value.String() != choice {
+						t.Errorf("%s --%s %s: got value %s and error %v, want value %s", cmd.CommandPath(), f.Name, spelling, f.Value, err,
+							choice)
 					}
 				}
 			}
@@ -50,7 +50,7 @@ func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {
 }
 
 func TestArgumentValuesAreCaseInsensitive(t *testing.T) {
-	out := t.TempDir()
+	outputDir := t.TempDir()
 	for _, command := range []string{
 		"bench QUICK --dry-run -L transport=TCP,QUIC --profile PAPER --schedule CONST --rate 60000/MIN",
 		"bench quick --dry-run -L stack=TLS/CUBIC,QUIC -L node.reads=LEASE --threshold OUTAGE.P95[LEADER-KILL]<1s",
@@ -60,7 +60,7 @@ func TestArgumentValuesAreCaseInsensitive(t *testing.T) {
 		run := func(command string) string {
 			args := strings.Fields(command)
 			if args[0] == "bench" { // set the output directory, because its default name contains the current time
-				args = append(args, "-o", out)
+				args = append(args, "-o", outputDir)
 			}
 			return wantRun(t, 0, "", args...)
 		}

@@ -21,9 +21,9 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 	dir := t.TempDir()
 	run := func(want int, substr, args string) string {
 		t.Helper()
-		return program(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
+		return runAsProcess(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
 	}
-	node := func() server.Config {
+	readNodeConfig := func() server.Config {
 		t.Helper()
 		c, err := server.ReadConfig(filepath.Join(dir, clusterDirDefault, "node-1", "node.yaml"))
 		if err != nil {
@@ -49,7 +49,7 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 	if out := run(0, "over tls", "cluster up --detach"); strings.Contains(out, "Changed") {
 		t.Errorf("no flag was given, but the output reports changed settings:\n%s", out)
 	}
-	if c := node(); c.Cluster != "blue" || c.LogStorage != server.StorageSegments || c.Heartbeat != 20*time.Millisecond ||
+	if c := readNodeConfig(); c.Cluster != "blue" || c.LogStorage != server.StorageSegments || c.Heartbeat != 20*time.Millisecond ||
 		!c.EnableFaults || c.DiskReserve == 0 || c.Client.KeysMax != 77 || !c.Raft.NoPreVote {
 		t.Errorf("got %+v, want the settings of the first start", c)
 	}
@@ -61,31 +61,31 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 			"--enable-faults=false --disk-reserve 1MiB --set raft.no_pre_vote=false")
 	run(0, "stopped", "cluster down")
 	run(0, "over tcp", "cluster up --detach")
-	if c := node(); c.EnableFaults || c.Raft.NoPreVote || c.DiskReserve != 1<<20 || c.Client.KeysMax != 77 {
+	if c := readNodeConfig(); c.EnableFaults || c.Raft.NoPreVote || c.DiskReserve != 1<<20 || c.Client.KeysMax != 77 {
 		t.Errorf("got %+v, want the new values of the changed settings and the old values of all others", c)
 	}
 	run(0, "hello", "ctl get greeting")
 }
 
-func TestClusterInMemoryStaysInMemory(t *testing.T) {
+func TestInMemoryClusterRejectsDurableLogStorage(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	t.Cleanup(func() { program(t, dir, 0, nil, "cluster", "down") })
+	t.Cleanup(func() { runAsProcess(t, dir, 0, nil, "cluster", "down") })
 	for range 2 {
-		program(t, dir, 0, nil, "cluster", "up", "--detach", "-n", "1", "--log-storage", "mem")
-		program(t, dir, 0, nil, "cluster", "down")
-		program(t, dir, 2, []string{"created with mem"}, "cluster", "up", "--detach", "--log-storage", "pebble")
+		runAsProcess(t, dir, 0, nil, "cluster", "up", "--detach", "-n", "1", "--log-storage", "mem")
+		runAsProcess(t, dir, 0, nil, "cluster", "down")
+		runAsProcess(t, dir, 2, []string{"created with mem"}, "cluster", "up", "--detach", "--log-storage", "pebble")
 	}
 }
 
 // dropInapplicable removes the saved settings that the new transport or fault settings do not support.
 func TestInapplicableSettingsAreDropped(t *testing.T) {
 	type config = server.Config
-	allLanes := linkfaults.Rule{Direction: linkfaults.Out, Action: linkfaults.Drop, Probability: 0.5}
-	oneLane := allLanes
-	oneLane.Lane = "append"
-	rules := []linkfaults.Rule{oneLane, allLanes}
-	for _, c := range []struct{ merged, want config }{
+	allLanesRule := linkfaults.Rule{Direction: linkfaults.Out, Action: linkfaults.Drop, Probability: 0.5}
+	oneLaneRule := allLanesRule
+	oneLaneRule.Lane = "append"
+	rules := []linkfaults.Rule{oneLaneRule, allLanesRule}
+	for _, c := range []struct{ input, want config }{
 		{config{Transport: "tcp", AppendStreams: 4, HeartbeatDatagrams: true}, config{Transport: "tcp"}},
 		{config{Transport: "tls", Congestion: "reno"}, config{Transport: "tls", Congestion: "reno"}},
 		{config{Transport: "quic", Congestion: "reno", AppendStreams: 4}, config{Transport: "quic", AppendStreams: 4}},
@@ -95,8 +95,8 @@ func TestInapplicableSettingsAreDropped(t *testing.T) {
 			config{Transport: "quic", EnableFaults: true, LinkFaults: rules[1:]},
 		},
 	} {
-		if dropInapplicable(&c.merged, config{}); !reflect.DeepEqual(c.merged, c.want) {
-			t.Errorf("got %+v, want %+v", c.merged, c.want)
+		if dropInapplicable(&c.input, config{}); !reflect.DeepEqual(c.input, c.want) {
+			t.Errorf("got %+v, want %+v", c.input, c.want)
 		}
 	}
 }

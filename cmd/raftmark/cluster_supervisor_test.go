@@ -15,42 +15,42 @@ func TestLocalClusterSurvivesClosedOutputPipe(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	p := startWithClosedOutput(t, dir, "cluster", "up", "-n", "1", "--set", "wal_prime_bytes=-1")
-	var admin string
+	var adminAddr string
 	p.awaitWhileRunning(t, "the cluster is up", func() bool {
 		state, ok, _ := localcluster.Read(filepath.Join(dir, clusterDirDefault))
 		if ok {
-			admin = state.Nodes[0].Admin
+			adminAddr = state.Nodes[0].Admin
 		}
 		return ok
 	})
-	node := &faultyNode{t: t, config: server.Config{AdminListen: admin}}
+	node := &faultyNode{t: t, config: server.Config{AdminListen: adminAddr}}
 	if err := syscall.Kill(node.status().PID, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	ready := func() bool { return strings.HasPrefix(readiness(server.Peer{Admin: admin}), "ok") }
-	p.awaitWhileRunning(t, "the node is down", func() bool { return !ready() })
-	p.awaitWhileRunning(t, "the node is restarted", ready)
+	isReady := func() bool { return strings.HasPrefix(readiness(server.Peer{Admin: adminAddr}), "ok") }
+	p.awaitWhileRunning(t, "the node is down", func() bool { return !isReady() })
+	p.awaitWhileRunning(t, "the node is restarted", isReady)
 }
 
 // Restarting the only node without its data directory would replace the lost cluster with an empty one.
 func TestLocalClusterDoesNotRestartANodeWithoutItsData(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	t.Cleanup(func() { program(t, dir, 0, nil, "cluster", "down") })
-	program(t, dir, 0, nil, "cluster", "up", "-n", "1", "--detach", "--set", "wal_prime_bytes=-1")
-	data := filepath.Join(dir, clusterDirDefault, "node-1", "data")
-	if err := os.Rename(data, data+".old"); err != nil {
+	t.Cleanup(func() { runAsProcess(t, dir, 0, nil, "cluster", "down") })
+	runAsProcess(t, dir, 0, nil, "cluster", "up", "-n", "1", "--detach", "--set", "wal_prime_bytes=-1")
+	dataDir := filepath.Join(dir, clusterDirDefault, "node-1", "data")
+	if err := os.Rename(dataDir, dataDir+".old"); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "the supervisor logs that it does not restart the node", func() bool {
 		text, _ := os.ReadFile(filepath.Join(dir, clusterDirDefault, localcluster.LogFile))
 		return strings.Contains(string(text), "node 1 is not restarted")
 	})
-	if err := os.Rename(data+".old", data); err != nil {
+	if err := os.Rename(dataDir+".old", dataDir); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "the node is restarted with its data", func() bool {
-		code, _, _ := raftmarkRun(t.Context(), "cluster", "status", "--dir", filepath.Join(dir, clusterDirDefault))
+		code, _, _ := runInProcess(t.Context(), "cluster", "status", "--dir", filepath.Join(dir, clusterDirDefault))
 		return code == 0
 	})
 }

@@ -35,8 +35,8 @@ var (
 )
 
 func TestMain(m *testing.M) {
-	if locked := os.Getenv(programEnv); locked != "" {
-		go exitWithParent(locked)
+	if lockPath := os.Getenv(programEnv); lockPath != "" {
+		go exitWithParent(lockPath)
 		if os.Getenv(faultEnv) != "" {
 			if err := startFaultyProxy(); err != nil {
 				fmt.Fprintln(os.Stderr, err)
@@ -45,12 +45,12 @@ func TestMain(m *testing.M) {
 		}
 		main()
 	}
-	os.Exit(runLocked(m))
+	os.Exit(runTestsWithLock(m))
 }
 
 // runLocked runs the tests while it holds a file lock. Child processes wait for that lock to detect that the tests have
 // exited.
-func runLocked(m *testing.M) int {
+func runTestsWithLock(m *testing.M) int {
 	file, err := os.CreateTemp("", "raftmark-test-")
 	if err == nil {
 		defer func() { _ = os.Remove(file.Name()) }()
@@ -72,8 +72,8 @@ func runLocked(m *testing.M) int {
 
 // exitWithParent sends SIGTERM to this process once the parent test has exited and thereby released the lock. Otherwise
 // a detached cluster would outlive a killed test.
-func exitWithParent(locked string) {
-	if file, err := os.Open(locked); err == nil {
+func exitWithParent(lockPath string) {
+	if file, err := os.Open(lockPath); err == nil {
 		defer func() { _ = file.Close() }()
 		for err = unix.EINTR; errors.Is(err, unix.EINTR); {
 			err = unix.Flock(int(file.Fd()), unix.LOCK_SH)
@@ -84,26 +84,26 @@ func exitWithParent(locked string) {
 	os.Exit(int(exit.RunError))
 }
 
-// program runs raftmark as a separate process in dir, and checks its exit code and output.
-func program(t *testing.T, dir string, want int, substr []string, args ...string) string {
+// runAsProcess runs raftmark as a separate process in dir, and checks its exit code and output.
+func runAsProcess(t *testing.T, dir string, wantCode int, wantSubstrings []string, args ...string) string {
 	t.Helper()
-	self, err := os.Executable()
+	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(self, args...)
+	cmd := exec.Command(executable, args...)
 	cmd.Dir = dir
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil {
 		t.Fatal(err)
 	}
-	for _, words := range substr {
-		if !strings.Contains(string(out), words) {
-			t.Errorf("raftmark %s: want %q in\n%s", strings.Join(args, " "), words, out)
+	for _, wantText := range wantSubstrings {
+		if !strings.Contains(string(out), wantText) {
+			t.Errorf("raftmark %s: want %q in\n%s", strings.Join(args, " "), wantText, out)
 		}
 	}
-	if code := cmd.ProcessState.ExitCode(); code != want {
-		t.Fatalf("raftmark %s: got exit code %d, want %d\n%s", strings.Join(args, " "), code, want, out)
+	if code := cmd.ProcessState.ExitCode(); code != wantCode {
+		t.Fatalf("raftmark %s: got exit code %d, want %d\n%s", strings.Join(args, " "), code, wantCode, out)
 	}
 	return string(out)
 }
@@ -114,7 +114,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	dir := t.TempDir()
 	run := func(want int, substr, args string) string {
 		t.Helper()
-		return program(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
+		return runAsProcess(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
 	}
 	t.Cleanup(func() { run(0, "", "cluster down") })
 	// --election-min is long because it is also the timeout of a leadership transfer.
@@ -138,16 +138,16 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	run(0, "members 2 3 4", "ctl members list")
 
 	// The status of a killed node still shows its ID and ports.
-	var victim []string
+	var followerFields []string
 	for line := range strings.Lines(status) {
 		if fields := strings.Fields(line); len(fields) > 2 && fields[1] == "follower" {
-			victim = fields
+			followerFields = fields
 		}
 	}
-	if victim == nil {
+	if followerFields == nil {
 		t.Fatalf("no follower in\n%s", status)
 	}
-	pid, err := strconv.Atoi(victim[len(victim)-1])
+	pid, err := strconv.Atoi(followerFields[len(followerFields)-1])
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -160,24 +160,24 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	if err := errors.Join(syscall.Kill(state.PID, syscall.SIGSTOP), syscall.Kill(pid, syscall.SIGKILL)); err != nil {
 		t.Fatal(err)
 	}
-	if hint := run(1, "unreachable", "ctl status"); strings.Contains(hint, "raftmark cluster up") {
-		t.Errorf("two of three nodes respond, but the output suggests starting a cluster:\n%s", hint)
+	if output := run(1, "unreachable", "ctl status"); strings.Contains(output, "raftmark cluster up") {
+		t.Errorf("two of three nodes respond, but the output suggests starting a cluster:\n%s", output)
 	}
-	killed := run(1, "unreachable", "cluster status")
-	for line := range strings.Lines(killed) {
+	statusAfterKill := run(1, "unreachable", "cluster status")
+	for line := range strings.Lines(statusAfterKill) {
 		if fields := strings.Fields(line); len(fields) > 1 && fields[1] == "unreachable" &&
-			(fields[0] != victim[0] || !strings.Contains(line, victim[len(victim)-3]) ||
-				!strings.Contains(line, victim[len(victim)-2])) {
-			t.Errorf("got %q, want node %s with its ports", line, victim[0])
+			(fields[0] != followerFields[0] || !strings.Contains(line, followerFields[len(followerFields)-3]) ||
+				!strings.Contains(line, followerFields[len(followerFields)-2])) {
+			t.Errorf("got %q, want node %s with its ports", line, followerFields[0])
 		}
 	}
 }
 
 // A killed test cannot clean up, so the processes that it started must exit on their own.
 func TestKilledTestLeavesNoProcesses(t *testing.T) {
-	const abortedEnv = "RAFTMARK_TEST_ABORTED"
-	if dir := os.Getenv(abortedEnv); dir != "" {
-		program(t, dir, 0, nil, "cluster", "up", "-n", "1", "--detach")
+	const childDirEnv = "RAFTMARK_TEST_ABORTED"
+	if dir := os.Getenv(childDirEnv); dir != "" {
+		runAsProcess(t, dir, 0, nil, "cluster", "up", "-n", "1", "--detach")
 		fmt.Println("up")
 		select {}
 	}
@@ -185,7 +185,7 @@ func TestKilledTestLeavesNoProcesses(t *testing.T) {
 	childTest := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
 	isProgramEnv := func(v string) bool { return strings.HasPrefix(v, programEnv+"=") }
 	childTest.Env = append(slices.DeleteFunc(os.Environ(), isProgramEnv),
-		abortedEnv+"="+dir, "TMPDIR="+dir)
+		childDirEnv+"="+dir, "TMPDIR="+dir)
 	out, err := childTest.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -194,32 +194,32 @@ func TestKilledTestLeavesNoProcesses(t *testing.T) {
 		t.Fatal(err)
 	}
 	line, err := bufio.NewReader(out).ReadString('\n')
-	killed := childTest.Process.Kill()
+	killErr := childTest.Process.Kill()
 	_ = childTest.Wait() // Wait reports the kill as an error
-	if err := errors.Join(err, killed); err != nil || line != "up\n" {
+	if err := errors.Join(err, killErr); err != nil || line != "up\n" {
 		t.Fatalf("the child test printed %q (error %v), want the line \"up\"", line, err)
 	}
 	s, _, err := localcluster.Read(filepath.Join(dir, clusterDirDefault))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
-		_, running, err := localcluster.Running(filepath.Join(dir, clusterDirDefault))
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+		_, supervisorRunning, err := localcluster.Running(filepath.Join(dir, clusterDirDefault))
 		if err != nil {
 			t.Fatal(err)
 		}
-		listening := false
+		nodeListening := false
 		for _, address := range s.Admins() {
 			if c, err := net.Dial("tcp", address); err == nil {
-				listening = true
+				nodeListening = true
 				_ = c.Close()
 			}
 		}
-		if !running && !listening {
+		if !supervisorRunning && !nodeListening {
 			break
 		}
-		if time.Now().After(end) {
-			t.Fatalf("a minute after the test was killed: supervisor running %v, node running %v", running, listening)
+		if time.Now().After(deadline) {
+			t.Fatalf("a minute after the test was killed: supervisor running %v, node running %v", supervisorRunning, nodeListening)
 		}
 	}
 }
@@ -232,13 +232,13 @@ func TestDetachedClusterIsStartedOnce(t *testing.T) {
 		"--detach=True --",
 	} {
 		dir := ""
-		up := newClusterUpCommand(&dir)
-		if err := up.ParseFlags(attached(strings.Fields(flags))); err != nil {
+		upCommand := newClusterUpCommand(&dir)
+		if err := upCommand.ParseFlags(attached(strings.Fields(flags))); err != nil {
 			t.Fatalf("%s: %v", flags, err)
 		}
-		if detach, err := up.Flags().GetBool("detach"); err != nil || detach || len(up.Flags().Args()) > 0 {
+		if detach, err := upCommand.Flags().GetBool("detach"); err != nil || detach || len(upCommand.Flags().Args()) > 0 {
 			t.Errorf("%s: the child gets detach=%v (error %v) and arguments %q, want false and no arguments", flags, detach, err,
-				up.Flags().Args())
+				upCommand.Flags().Args())
 		}
 	}
 }
@@ -250,7 +250,7 @@ func TestClusterKeepsItsMembers(t *testing.T) {
 	dir := t.TempDir()
 	run := func(want int, substr, args string) string {
 		t.Helper()
-		return program(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
+		return runAsProcess(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
 	}
 	t.Cleanup(func() { run(0, "", "cluster down") })
 	run(0, "3 nodes over tcp", fmt.Sprint("cluster up --detach=1 --set wal_prime_bytes=", race.WALPrimeBytesSmall))
@@ -267,9 +267,9 @@ func TestClusterKeepsItsMembers(t *testing.T) {
 	run(0, "members 1 2 3 4", "ctl members")
 	run(0, "node 2 is removed", "cluster remove 2")
 	run(0, "node 5  redis", "cluster add")
-	for _, removed := range []string{"1", "3"} { // removes the last of the initial members
-		run(0, "is removed and stopped", "cluster remove "+removed)
-		if err := os.RemoveAll(filepath.Join(dir, clusterDirDefault, "node-"+removed)); err != nil {
+	for _, nodeID := range []string{"1", "3"} { // removes the last of the initial members
+		run(0, "is removed and stopped", "cluster remove "+nodeID)
+		if err := os.RemoveAll(filepath.Join(dir, clusterDirDefault, "node-"+nodeID)); err != nil {
 			t.Fatal(err)
 		}
 	}

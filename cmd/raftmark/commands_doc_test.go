@@ -14,25 +14,25 @@ import (
 // TestCommandsPage checks docs/reference/commands.md against the help of the commands. -update rewrites it.
 func TestCommandsPage(t *testing.T) {
 	root := newRootCommand()
-	described := map[string]string{}
-	var commands, codes strings.Builder
+	commandByRow := map[string]string{}
+	var commandTables, exitCodeTable strings.Builder
 	for _, group := range append(root.Groups(), &cobra.Group{Title: "Other"}) {
-		fmt.Fprintf(&commands, "## %s\n\n| command or flag | meaning |\n| --- | --- |\n",
+		fmt.Fprintf(&commandTables, "## %s\n\n| command or flag | meaning |\n| --- | --- |\n",
 			strings.TrimSuffix(group.Title, ":"))
-		for _, top := range root.Commands() {
-			if top.IsAvailableCommand() && top.GroupID == group.ID {
-				for _, cmd := range visibleCommands(top) {
-					commands.WriteString(commandRows(cmd, described))
+		for _, topLevelCommand := range root.Commands() {
+			if topLevelCommand.IsAvailableCommand() && topLevelCommand.GroupID == group.ID {
+				for _, cmd := range visibleCommands(topLevelCommand) {
+					commandTables.WriteString(commandRows(cmd, commandByRow))
 				}
 			}
 		}
-		commands.WriteString("\n")
+		commandTables.WriteString("\n")
 	}
-	codes.WriteString("| code | meaning |\n| --- | --- |\n")
+	exitCodeTable.WriteString("| code | meaning |\n| --- | --- |\n")
 	for _, c := range exitCodes() {
-		fmt.Fprintf(&codes, "| %d | %s |\n", c.code, c.text)
+		fmt.Fprintf(&exitCodeTable, "| %d | %s |\n", c.code, c.text)
 	}
-	checkPage(t, "reference/commands.md", map[string]string{"commands": commands.String(), "exit codes": codes.String()})
+	checkGeneratedTables(t, "reference/commands.md", map[string]string{"commands": commandTables.String(), "exit codes": exitCodeTable.String()})
 }
 
 // visibleCommands returns cmd and the commands below it that --help shows, depth first.
@@ -48,9 +48,9 @@ func visibleCommands(cmd *cobra.Command) []*cobra.Command {
 
 // commandRows returns the table rows of a command and its flags. described maps each flag row that is already in the
 // table to the command that it appears under. A repeated flag gets a reference to that command instead of a row.
-func commandRows(cmd *cobra.Command, described map[string]string) string {
+func commandRows(cmd *cobra.Command, commandByRow map[string]string) string {
 	var rows string
-	repeated := map[string][]string{}
+	repeatedFlagsByCommand := map[string][]string{}
 	cmd.NonInheritedFlags().VisitAll(func(f *pflag.Flag) {
 		if f.Hidden {
 			return
@@ -65,19 +65,19 @@ func commandRows(cmd *cobra.Command, described map[string]string) string {
 			usage += "; also applies to the subcommands"
 		}
 		row := fmt.Sprintf("| `%s` | %s |\n", name, usage)
-		if first, ok := described[row]; ok {
-			repeated[first] = append(repeated[first], "`--"+f.Name+"`")
+		if firstCommand, ok := commandByRow[row]; ok {
+			repeatedFlagsByCommand[firstCommand] = append(repeatedFlagsByCommand[firstCommand], "`--"+f.Name+"`")
 			return
 		}
-		described[row] = strings.TrimPrefix(cmd.CommandPath(), "raftmark ")
+		commandByRow[row] = strings.TrimPrefix(cmd.CommandPath(), "raftmark ")
 		rows += row
 	})
-	meaning := "**" + tableCell(cmd.Short) + ".**"
-	for _, first := range slices.Sorted(maps.Keys(repeated)) {
-		meaning += fmt.Sprintf(" As in `%s`: %s.", first, strings.Join(repeated[first], ", "))
+	description := "**" + tableCell(cmd.Short) + ".**"
+	for _, firstCommand := range slices.Sorted(maps.Keys(repeatedFlagsByCommand)) {
+		description += fmt.Sprintf(" As in `%s`: %s.", firstCommand, strings.Join(repeatedFlagsByCommand[firstCommand], ", "))
 	}
 	use := strings.ReplaceAll(cmd.Use, "|", `\|`)
-	return fmt.Sprintf("| **`%s %s`** | %s |\n%s", cmd.Parent().CommandPath(), use, meaning, rows)
+	return fmt.Sprintf("| **`%s %s`** | %s |\n%s", cmd.Parent().CommandPath(), use, description, rows)
 }
 
 // tableCell escapes plain text for a cell of a Markdown table.

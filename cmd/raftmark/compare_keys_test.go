@@ -17,7 +17,7 @@ import (
 )
 
 // scenarioKeyPaths returns the path of each value that a scenario file can have.
-func scenarioKeyPaths(t reflect.Type, path []string) (all [][]string) {
+func scenarioKeyPaths(t reflect.Type, path []string) (paths [][]string) {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
@@ -27,10 +27,10 @@ func scenarioKeyPaths(t reflect.Type, path []string) (all [][]string) {
 	for i := range t.NumField() {
 		if f := t.Field(i); f.IsExported() {
 			name, _, _ := strings.Cut(f.Tag.Get("yaml"), ",")
-			all = append(all, scenarioKeyPaths(f.Type, slices.Concat(path, strings.Fields(name)))...)
+			paths = append(paths, scenarioKeyPaths(f.Type, slices.Concat(path, strings.Fields(name)))...)
 		}
 	}
-	return all
+	return paths
 }
 
 // Package versus must not import the scenario type (import rule L3 in docs/architecture.md), so this test checks that
@@ -41,7 +41,7 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50}); err != nil {
 		t.Fatal(err)
 	}
-	stored, err := result.Open(dir)
+	storedResult, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 		for _, name := range slices.Backward(path) {
 			value = map[string]any{name: value}
 		}
-		r := *stored
+		r := *storedResult
 		r.Summary.Arms = slices.Clone(r.Summary.Arms[:1])
 		r.Summary.Arms[0].Config, _ = value.(map[string]any)
 		return &r
@@ -63,10 +63,10 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 	for _, path := range append(scenarioKeyPaths(reflect.TypeFor[bench.Scenario](), nil), []string{"new_key"}) {
 		key := strings.Join(path, ".")
 		c, err := versus.Compare(resultWith(path, "old"), []*result.Result{resultWith(path, "new")}, versus.Options{})
-		var conditions *versus.ConditionsError
+		var conditionsErr *versus.ConditionsError
 		text := ""
 		switch {
-		case errors.As(err, &conditions):
+		case errors.As(err, &conditionsErr):
 			text = err.Error()
 		case err != nil:
 			t.Fatal(err)
@@ -75,8 +75,8 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 		default:
 			text = c.Text()
 		}
-		if reported := strings.Contains(text, key+" new, not old"); reported == slices.Contains(unreportedKeys, key) {
-			t.Errorf("key %s: difference reported = %v, want the opposite, in\n%s", key, reported, text)
+		if isReported := strings.Contains(text, key+" new, not old"); isReported == slices.Contains(unreportedKeys, key) {
+			t.Errorf("key %s: difference reported = %v, want the opposite, in\n%s", key, isReported, text)
 		}
 	}
 }

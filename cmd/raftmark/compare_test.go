@@ -22,18 +22,18 @@ func TestCompareExitCodes(t *testing.T) {
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 8, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
 		t.Fatal(err)
 	}
-	other := filepath.Join(t.TempDir(), "other")
-	otherOptions := resulttest.Options{Trials: 8, Noops: 1, RatePS: 60, SteadyS: 1, Durability: "none"}
-	if err := resulttest.Write(other, otherOptions); err != nil {
+	noFsyncDir := filepath.Join(t.TempDir(), "other")
+	noFsyncOptions := resulttest.Options{Trials: 8, Noops: 1, RatePS: 60, SteadyS: 1, Durability: "none"}
+	if err := resulttest.Write(noFsyncDir, noFsyncOptions); err != nil {
 		t.Fatal(err)
 	}
 	repeatDir := filepath.Join(t.TempDir(), "again")
-	repeat := resulttest.Options{Trials: 8, Noops: 1, RatePS: 50, SteadyS: 1, Seed: 99}
-	if err := resulttest.Write(repeatDir, repeat); err != nil {
+	repeatOptions := resulttest.Options{Trials: 8, Noops: 1, RatePS: 50, SteadyS: 1, Seed: 99}
+	if err := resulttest.Write(repeatDir, repeatOptions); err != nil {
 		t.Fatal(err)
 	}
-	page := filepath.Join(t.TempDir(), "page")
-	const outage = "outage after leader-kill="
+	reportDir := filepath.Join(t.TempDir(), "page")
+	const outageLimitPrefix = "outage after leader-kill="
 	for _, c := range []struct {
 		args   []string
 		want   exit.Code
@@ -42,16 +42,16 @@ func TestCompareExitCodes(t *testing.T) {
 		{[]string{dir}, exit.OK, "--runs 3"},
 		{[]string{dir, repeatDir}, exit.OK, "inconclusive: try bench --trials "},
 		{[]string{dir, dir, "--max-regression", "0%"}, exit.OK, "is the same measurement as the base"},
-		{[]string{dir, dir, "-o", page}, exit.OK, "index.html"},
-		{[]string{dir, repeatDir, "--max-regression", outage + "900%"}, exit.OK, "quic"},
-		{[]string{dir, repeatDir, "--max-regression", outage + "0%"}, exit.CannotResolve, "a limit is inconclusive"},
+		{[]string{dir, dir, "-o", reportDir}, exit.OK, "index.html"},
+		{[]string{dir, repeatDir, "--max-regression", outageLimitPrefix + "900%"}, exit.OK, "quic"},
+		{[]string{dir, repeatDir, "--max-regression", outageLimitPrefix + "0%"}, exit.CannotResolve, "a limit is inconclusive"},
 		{[]string{dir, dir, "--threshold", "outage.p50<1ms"}, exit.Threshold, "failed with"},
 		{[]string{dir, dir, "--threshold", "outage.p99<9s"}, exit.CannotResolve, "too small"},
 		{[]string{dir, dir, "--max-regression", "outtage=5%"}, exit.UsageError, "no such metric"},
 		{[]string{dir, dir, "--max-regression", "much"}, exit.UsageError, "10%"},
 		{[]string{dir, dir, "--matters", "2"}, exit.UsageError, "threshold = 2"},
-		{[]string{dir, other}, exit.UsageError, "durability none, not fsync"},
-		{[]string{dir, other, "--anyway"}, exit.OK, "WARNING"},
+		{[]string{dir, noFsyncDir}, exit.UsageError, "durability none, not fsync"},
+		{[]string{dir, noFsyncDir, "--anyway"}, exit.OK, "WARNING"},
 		{[]string{dir, t.TempDir()}, exit.UsageError, "not a result"},
 		{[]string{dir, dir, "--floor", t.TempDir()}, exit.UsageError, "not a result"},
 		{[]string{dir, dir, "--noise-floor", dir}, exit.OK, "±0.0%"},
@@ -70,27 +70,27 @@ func TestCompareExitCodes(t *testing.T) {
 // result, but not for a repeat run of the base.
 func TestCompareDetectsKnownRegression(t *testing.T) {
 	race.SkipSequential(t)
-	home := t.TempDir()
+	root := t.TempDir()
 	options := resulttest.Options{Trials: 24, Noops: 1, RatePS: 40, SteadyS: 1}
-	base, repeatDir, slower := filepath.Join(home, "base"), filepath.Join(home, "again"), filepath.Join(home, "slower")
-	for dir, seed := range map[string]uint64{base: 1, repeatDir: 2, slower: 3} {
+	baseDir, repeatDir, slowerDir := filepath.Join(root, "base"), filepath.Join(root, "again"), filepath.Join(root, "slower")
+	for dir, seed := range map[string]uint64{baseDir: 1, repeatDir: 2, slowerDir: 3} {
 		options.Seed = seed
 		if err := resulttest.Write(dir, options); err != nil {
 			t.Fatal(err)
 		}
 	}
-	edit(t, slower, result.TrialsFile, func(data []byte) []byte { return scaleColumn(t, data, "outage_ms", 1.5) })
-	if err := os.Remove(filepath.Join(slower, result.ChecksumsFile)); err != nil { // the checksums are now wrong
+	editFile(t, slowerDir, result.TrialsFile, func(data []byte) []byte { return scaleColumn(t, data, "outage_ms", 1.5) })
+	if err := os.Remove(filepath.Join(slowerDir, result.ChecksumsFile)); err != nil { // the checksums are now wrong
 		t.Fatal(err)
 	}
 	const limit = "outage after leader-kill=10%"
-	for newDir, want := range map[string]exit.Code{slower: exit.Threshold, repeatDir: exit.CannotResolve} {
+	for newDir, want := range map[string]exit.Code{slowerDir: exit.Threshold, repeatDir: exit.CannotResolve} {
 		var stdout, stderr bytes.Buffer
-		got := run(t.Context(), []string{"compare", base, newDir, "--max-regression", limit}, &stdout, &stderr)
+		got := run(t.Context(), []string{"compare", baseDir, newDir, "--max-regression", limit}, &stdout, &stderr)
 		if got != int(want) {
 			t.Errorf("%s: exit code %d, want %d; %s%s", filepath.Base(newDir), got, want, &stdout, &stderr)
 		}
-		if worse := strings.Contains(stdout.String(), "worse"); worse != (newDir == slower) {
+		if reportsWorse := strings.Contains(stdout.String(), "worse"); reportsWorse != (newDir == slowerDir) {
 			t.Errorf("%s: want the word \"worse\" only for the slower result, got\n%s", filepath.Base(newDir), &stdout)
 		}
 	}
@@ -103,13 +103,13 @@ func scaleColumn(t *testing.T, data []byte, column string, factor float64) []byt
 	if err != nil {
 		t.Fatal(err)
 	}
-	at := slices.Index(rows[0], column)
+	columnIndex := slices.Index(rows[0], column)
 	for _, row := range rows[1:] {
-		value, err := strconv.ParseFloat(row[at], 64)
+		value, err := strconv.ParseFloat(row[columnIndex], 64)
 		if err != nil {
 			t.Fatal(err)
 		}
-		row[at] = strconv.FormatFloat(value*factor, 'g', -1, 64)
+		row[columnIndex] = strconv.FormatFloat(value*factor, 'g', -1, 64)
 	}
 	var b bytes.Buffer
 	if err := csv.NewWriter(&b).WriteAll(rows); err != nil {

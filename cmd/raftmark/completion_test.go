@@ -12,9 +12,9 @@ import (
 func TestCompletions(t *testing.T) {
 	race.SkipSequential(t)
 	for _, c := range []struct {
-		line string // the last word is the one to complete
-		want string // the expected completions; if only is set, there must be no others
-		only bool
+		line       string // the last word is the one to complete
+		want       string // the expected completions; if only is set, there must be no others
+		exactMatch bool
 	}{
 		{"cl", "cluster", true},
 		{"bench qu", "quick", true},
@@ -35,7 +35,7 @@ func TestCompletions(t *testing.T) {
 		{"cluster up --disk-reserve ", "", true},
 	} {
 		words := strings.Split(c.line, " ")
-		code, stdout, stderr := raftmarkRun(t.Context(), append([]string{"__complete"}, words...)...)
+		code, stdout, stderr := runInProcess(t.Context(), append([]string{"__complete"}, words...)...)
 		var got []string
 		for line := range strings.Lines(stdout) {
 			word, _, _ := strings.Cut(strings.TrimSpace(line), "\t")
@@ -45,8 +45,8 @@ func TestCompletions(t *testing.T) {
 			}
 		}
 		want := strings.Fields(c.want)
-		missing := slices.ContainsFunc(want, func(word string) bool { return !slices.Contains(got, word) })
-		if code != 0 || missing || c.only && len(got) != len(want) {
+		hasMissingWord := slices.ContainsFunc(want, func(word string) bool { return !slices.Contains(got, word) })
+		if code != 0 || hasMissingWord || c.exactMatch && len(got) != len(want) {
 			t.Errorf("%q: exit code %d, got %q, want %q; %s", c.line, code, got, want, stderr)
 		}
 	}

@@ -31,7 +31,7 @@ func TestCtlManagesLinkFaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = n.Abort() }()
-	run := func(args string, want ...string) {
+	checkRules := func(args string, want ...string) {
 		t.Helper()
 		command := strings.Fields("ctl faults " + args + " --admin " + n.AdminAddr())
 		stdout := strings.Join(strings.Fields(wantRun(t, 0, "no faults", command...)), " ")
@@ -44,16 +44,16 @@ func TestCtlManagesLinkFaults(t *testing.T) {
 			}
 		}
 	}
-	cut := "1 1 c all both all cut connection 0"
-	run("links")
-	run("links add --cut --name c", cut)
-	run("links add --node 2 --direction out --lane append --delay 5ms --jitter 1ms --drop 0.01 --bandwidth 100MB/s", cut,
+	cutRuleRow := "1 1 c all both all cut connection 0"
+	checkRules("links")
+	checkRules("links add --cut --name c", cutRuleRow)
+	checkRules("links add --node 2 --direction out --lane append --delay 5ms --jitter 1ms --drop 0.01 --bandwidth 100MB/s", cutRuleRow,
 		"1 2 - 2 out append delay 5ms ± 1ms connection 0", "1 3 - 2 out append drop 0.01, stalls 200ms connection 0",
 		"1 4 - 2 out append bandwidth 100000000 B/s connection 0")
-	run("links add --cut --flap 1m-1m", cut, "1 5 - all both all cut, flapping 1m0s-1m0s connection 0")
-	run("clear", cut)
-	run("links clear --name c", "1 1 - 2 out append delay")
-	run("links clear")
+	checkRules("links add --cut --flap 1m-1m", cutRuleRow, "1 5 - all both all cut, flapping 1m0s-1m0s connection 0")
+	checkRules("clear", cutRuleRow)
+	checkRules("links clear --name c", "1 1 - 2 out append delay")
+	checkRules("links clear")
 	wantRun(t, int(exit.RunError), "probability: 1, want less than 1", "ctl", "faults", "links", "add", "--drop", "1",
 		"--admin", n.AdminAddr())
 }

@@ -17,15 +17,15 @@ import (
 
 // newFakeStartingNode starts a fake admin server that behaves like a starting node. It aborts the first two requests,
 // reports no leader for two more, and then reports itself as the leader. It counts and aborts all mutating requests.
-func newFakeStartingNode(t *testing.T, client string) (address string, changes *atomic.Int32) {
+func newFakeStartingNode(t *testing.T, clientAddr string) (address string, mutations *atomic.Int32) {
 	var requests atomic.Int32
-	changes = new(atomic.Int32)
+	mutations = new(atomic.Int32)
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		reply, n := server.MembersAnswer{Node: 1}, requests.Add(1)
-		reply.Members = []server.Member{{ID: 1, Peer: server.Peer{Client: client}}}
+		reply.Members = []server.Member{{ID: 1, Peer: server.Peer{Client: clientAddr}}}
 		switch {
 		case r.Method != http.MethodGet && !strings.HasPrefix(r.URL.Path, "/backup"):
-			changes.Add(1)
+			mutations.Add(1)
 			panic(http.ErrAbortHandler)
 		case n <= 2:
 			panic(http.ErrAbortHandler)
@@ -38,16 +38,16 @@ func newFakeStartingNode(t *testing.T, client string) (address string, changes *
 		_ = json.NewEncoder(w).Encode(reply)
 	}))
 	t.Cleanup(node.Close)
-	return node.Listener.Addr().String(), changes
+	return node.Listener.Addr().String(), mutations
 }
 
-func TestCtlWaitsForLeaderAndSendsChangesOnce(t *testing.T) {
+func TestCtlWaitsForLeaderAndNeverRetriesMutations(t *testing.T) {
 	store := startRESPServer(t)
 	store.Put("old", []byte("value"))
 	for _, c := range []struct {
 		command, substr string
 		code            exit.Code
-		changes         int32
+		mutations       int32
 	}{
 		{"set k v", "OK", 0, 0}, {"get old", "value", 0, 0}, {"members", "NODE", 0, 0},
 		{"backup " + filepath.Join(t.TempDir(), "b"), "reached the node", exit.RunError, 0},
@@ -56,10 +56,10 @@ func TestCtlWaitsForLeaderAndSendsChangesOnce(t *testing.T) {
 		{"faults add --op sync --stall", "outcome unknown", exit.RunError, 1},
 	} {
 		t.Run(strings.Fields(c.command)[0], func(t *testing.T) {
-			admin, changes := newFakeStartingNode(t, store.Addr())
-			wantRun(t, int(c.code), c.substr, strings.Fields("ctl "+c.command+" --timeout 1m --admin "+admin)...)
-			if got := changes.Load(); got != c.changes {
-				t.Errorf("the node received %d mutating requests, want %d", got, c.changes)
+			adminAddr, mutations := newFakeStartingNode(t, store.Addr())
+			wantRun(t, int(c.code), c.substr, strings.Fields("ctl "+c.command+" --timeout 1m --admin "+adminAddr)...)
+			if got := mutations.Load(); got != c.mutations {
+				t.Errorf("the node received %d mutating requests, want %d", got, c.mutations)
 			}
 		})
 	}
@@ -68,25 +68,25 @@ func TestCtlWaitsForLeaderAndSendsChangesOnce(t *testing.T) {
 func TestCtlRetriesNodeThatDoesNotListenYet(t *testing.T) {
 	var ports loopback.Ports
 	t.Cleanup(func() { _ = ports.Close() })
-	late, err := ports.Addresses(1)
+	lateAddrs, err := ports.Addresses(1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantRun(t, int(exit.RunError), "no node answers", "ctl", "set", "k", "v", "--timeout", "100ms", "--admin", late[0])
+	wantRun(t, int(exit.RunError), "no node answers", "ctl", "set", "k", "v", "--timeout", "100ms", "--admin", lateAddrs[0])
 
 	var requests atomic.Int32
 	var node http.Server
 	node.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		if requests.Add(1) == 1 { // the late node is first in --admin, so ctl has already failed to connect to it
-			if l, err := net.Listen("tcp", late[0]); err == nil {
+			if l, err := net.Listen("tcp", lateAddrs[0]); err == nil {
 				go func() { _ = node.Serve(l) }()
 			}
 		}
 		_ = json.NewEncoder(w).Encode(server.SnapshotAnswer{})
 	})
-	early := httptest.NewServer(node.Handler)
-	t.Cleanup(func() { early.Close(); _ = node.Close() })
-	wantRun(t, 0, "compacted", "ctl", "snapshot", "--admin", late[0]+","+early.Listener.Addr().String())
+	earlyNode := httptest.NewServer(node.Handler)
+	t.Cleanup(func() { earlyNode.Close(); _ = node.Close() })
+	wantRun(t, 0, "compacted", "ctl", "snapshot", "--admin", lateAddrs[0]+","+earlyNode.Listener.Addr().String())
 	if got := requests.Load(); got != 2 {
 		t.Errorf("got %d requests, want one per node", got)
 	}

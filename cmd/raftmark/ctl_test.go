@@ -15,12 +15,12 @@ import (
 )
 
 // The test replaces each command's RunE function with one that records the effective --timeout.
-func TestCtlTimeoutsMatchHelp(t *testing.T) {
+func TestCtlUsesPerCommandDefaultTimeouts(t *testing.T) {
 	for command, want := range map[string]time.Duration{
 		"transfer": 10 * time.Second, "snapshot": time.Minute, "members": 5 * time.Second, "members list": 5 * time.Second,
 		"members add": 5 * time.Minute, "members replace": 5 * time.Minute, "members remove": time.Minute,
 	} {
-		for given, want := range map[string]time.Duration{"": want, "7s": 7 * time.Second} {
+		for flagValue, want := range map[string]time.Duration{"": want, "7s": 7 * time.Second} {
 			args := append([]string{"ctl"}, strings.Fields(command)...)
 			root := newRootCommand()
 			cmd, _, err := root.Find(args)
@@ -33,8 +33,8 @@ func TestCtlTimeoutsMatchHelp(t *testing.T) {
 				got, err = cmd.Flags().GetDuration("timeout")
 				return err
 			}
-			if given != "" {
-				args = append(args, "--timeout", given)
+			if flagValue != "" {
+				args = append(args, "--timeout", flagValue)
 			}
 			root.SetArgs(args)
 			if err := root.ExecuteContext(t.Context()); err != nil {
@@ -53,10 +53,10 @@ func TestCtlReportsNonAdminPort(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	served := make(chan struct{})
-	t.Cleanup(func() { _ = l.Close(); <-served })
+	serverDone := make(chan struct{})
+	t.Cleanup(func() { _ = l.Close(); <-serverDone })
 	go func() {
-		defer close(served)
+		defer close(serverDone)
 		for {
 			conn, err := l.Accept()
 			if err != nil {
@@ -69,7 +69,7 @@ func TestCtlReportsNonAdminPort(t *testing.T) {
 	}()
 	for _, command := range []string{"status", "members", "members remove 1", "transfer", "snapshot"} {
 		args := strings.Fields(fmt.Sprintf("ctl %s --admin %s", command, l.Addr()))
-		code, _, stderr := raftmarkRun(t.Context(), args...)
+		code, _, stderr := runInProcess(t.Context(), args...)
 		if code != int(exit.RunError) || !strings.Contains(stderr, "is not an admin port") ||
 			strings.Count(stderr, "\n") != 1 {
 			t.Errorf("%v: got exit code %d and %q, want %d and one line about the port", args, code, stderr, exit.RunError)

@@ -40,12 +40,12 @@ func podArguments(t *testing.T, file string) []string {
 
 // The test appends one invalid flag to the command of each Kubernetes manifest. That flag must be the only error.
 func TestManifestsUseValidFlags(t *testing.T) {
-	for _, c := range []struct{ file, wrong, want string }{
+	for _, c := range []struct{ file, invalidFlag, want string }{
 		{"serve/node.yaml", "--heartbeat=1s", "heartbeat: 1s, want less than election_min 150ms"},
 		{"load/job.yaml", "--keys=0", "--keys = 0: want above 0"},
 	} {
-		args := append(podArguments(t, c.file), c.wrong)
-		code, _, stderr := raftmarkRun(t.Context(), args...)
+		args := append(podArguments(t, c.file), c.invalidFlag)
+		code, _, stderr := runInProcess(t.Context(), args...)
 		if code != int(exit.UsageError) || !strings.Contains(stderr, c.want) || strings.Count(stderr, "want") != 1 {
 			t.Errorf("%s: got exit code %d and %q, want only %q", c.file, code, stderr, c.want)
 		}

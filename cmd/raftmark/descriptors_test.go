@@ -39,38 +39,38 @@ func TestIdleConnectionsDoNotExhaustDescriptors(t *testing.T) {
 	node := newFaultyNode(t)
 	node.startWithDescriptorLimit(limit)
 	eventually(t, "the node is ready", func() bool { return strings.HasPrefix(readiness(node.config.Peers[1]), "ok") })
-	var idle []net.Conn
-	release := func() {
-		for _, c := range idle {
+	var idleConns []net.Conn
+	closeIdleConns := func() {
+		for _, c := range idleConns {
 			_ = c.Close()
 		}
 	}
-	defer release()
+	defer closeIdleConns()
 	node.withClient(func(send func(string) string) {
-		for _, port := range []string{node.config.ClientListen, node.config.AdminListen} {
+		for _, addr := range []string{node.config.ClientListen, node.config.AdminListen} {
 			for range 2 * limit {
-				c, err := net.Dial("tcp", port)
+				c, err := net.Dial("tcp", addr)
 				if err != nil {
 					t.Fatal(err)
 				}
-				idle = append(idle, c)
+				idleConns = append(idleConns, c)
 			}
-			last, reply := idle[len(idle)-1], make([]byte, 100)
-			_ = last.SetReadDeadline(time.Now().Add(time.Minute))
-			n, err := last.Read(reply)
+			lastConn, reply := idleConns[len(idleConns)-1], make([]byte, 100)
+			_ = lastConn.SetReadDeadline(time.Now().Add(time.Minute))
+			n, err := lastConn.Read(reply)
 			if got := string(reply[:n]); !strings.HasPrefix(got, "-ERR max number of clients reached: ") &&
 				!strings.HasPrefix(got, "HTTP/1.1 503 ") {
-				t.Errorf("%s: got %q, %v, want a refusal", port, got, err)
+				t.Errorf("%s: got %q, %v, want a refusal", addr, got, err)
 			}
 		}
 		for i := range 20 { // each round opens files of the state machine and the log
 			if got := send(fmt.Sprintf("SET k%d v", i)); got != "+OK" {
-				t.Fatalf("with %d idle connections: got %q\n%s", len(idle), got, &node.process.stderr)
+				t.Fatalf("with %d idle connections: got %q\n%s", len(idleConns), got, &node.process.stderr)
 			}
-			node.compact()
+			node.requestSnapshot()
 		}
 	})
-	release()
+	closeIdleConns()
 	eventually(t, "a new client is served", func() bool { return node.write(1) == 1 })
 	s := node.status().Descriptors
 	if s.Limit != limit || s.InUse < 20 || s.InUse >= limit || s.Kept < 16 || s.Refused < 2*limit {

@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// repository is the repository root, relative to this package.
-const repository = "../.."
+// repoRoot is the repository root, relative to this package.
+const repoRoot = "../.."
 
 // raftmarkPaths lists the paths of the raftmark binary that appear in documented commands.
 var raftmarkPaths = []string{"bin/raftmark", "./bin/raftmark", "./raftmark-base", "./raftmark-new"}
@@ -45,17 +45,17 @@ var externalPrograms = map[string]bool{
 func TestDocumentedCommands(t *testing.T) {
 	race.SkipSequential(t)
 	commands := documentedCommands(t)
-	seen := map[string]bool{}
+	seenPrograms := map[string]bool{}
 	for _, c := range commands {
-		t.Run(c.place+" "+c.text, func(t *testing.T) {
-			for _, words := range simpleCommands(c.text) {
-				seen[words[0]] = true
+		t.Run(c.source+" "+c.text, func(t *testing.T) {
+			for _, words := range splitCommandLine(c.text) {
+				seenPrograms[words[0]] = true
 				checkDocumentedCommand(t, words)
 			}
 		})
 	}
 	for _, want := range []string{"make", "raftmark"} {
-		if !seen[want] {
+		if !seenPrograms[want] {
 			t.Errorf("found no documented command that starts with %q; the extraction may be broken", want)
 		}
 	}
@@ -88,15 +88,15 @@ func checkRaftmarkCommand(t *testing.T, args []string) {
 	if err := cmd.ParseFlags(rest); err != nil && !strings.Contains(err.Error(), "help requested") {
 		t.Fatal(err)
 	}
-	positional := cmd.Flags().Args()
-	if err := cmd.ValidateArgs(positional); err != nil {
+	positionalArgs := cmd.Flags().Args()
+	if err := cmd.ValidateArgs(positionalArgs); err != nil {
 		t.Fatal(err)
 	}
 	if err := cmd.ValidateRequiredFlags(); err != nil {
 		t.Fatal(err)
 	}
-	help := cmd.Flags().Changed("help")
-	if cmd.Name() == "bench" && !help {
+	wantsHelp := cmd.Flags().Changed("help")
+	if cmd.Name() == "bench" && !wantsHelp {
 		axes, err := cmd.Flags().GetStringArray("axis")
 		if err != nil {
 			t.Fatal(err)
@@ -105,10 +105,10 @@ func checkRaftmarkCommand(t *testing.T, args []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		checkBuiltinScenarios(t, positional, withoutSystemVars(t, systems, axes))
+		checkBuiltinScenarios(t, positionalArgs, withoutSystemVars(t, systems, axes))
 	}
 	// No other command is run, because it might connect to a port that an unrelated process listens on.
-	if help || cmd.CommandPath() == "raftmark list" || cmd.Name() == "help" || !cmd.HasParent() {
+	if wantsHelp || cmd.CommandPath() == "raftmark list" || cmd.Name() == "help" || !cmd.HasParent() {
 		var stdout, stderr strings.Builder
 		if code := run(t.Context(), args, &stdout, &stderr); code != 0 || stdout.Len() == 0 {
 			t.Errorf("exit code %d, standard output of %d bytes, standard error %q", code, stdout.Len(), stderr.String())
@@ -174,13 +174,13 @@ func checkBuiltinScenarios(t *testing.T, names, axes []string) {
 func checkMakeCommand(t *testing.T, args []string) {
 	t.Helper()
 	cmd := exec.Command("make", append([]string{"-n", "--no-print-directory"}, args...)...)
-	cmd.Dir = repository
+	cmd.Dir = repoRoot
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("make -n %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
-	included, _ := filepath.Glob(filepath.Join(repository, "mk", "*.mk")) // the pattern is valid
+	includedFiles, _ := filepath.Glob(filepath.Join(repoRoot, "mk", "*.mk")) // the pattern is valid
 	var makefile []byte
-	for _, path := range append(included, filepath.Join(repository, "Makefile")) {
+	for _, path := range append(includedFiles, filepath.Join(repoRoot, "Makefile")) {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
@@ -197,7 +197,7 @@ func checkMakeCommand(t *testing.T, args []string) {
 
 func checkGoCommand(t *testing.T, args []string) {
 	t.Helper()
-	found := false
+	hasPackage := false
 	for _, arg := range args {
 		dir, ok := strings.CutPrefix(arg, "./")
 		if !ok {
@@ -206,13 +206,13 @@ func checkGoCommand(t *testing.T, args []string) {
 			}
 			dir, _, _ = strings.Cut(dir, "@")
 		}
-		found = true
+		hasPackage = true
 		dir = strings.TrimSuffix(strings.TrimSuffix(dir, "..."), "/")
-		if info, err := os.Stat(filepath.Join(repository, dir)); err != nil || !info.IsDir() {
+		if info, err := os.Stat(filepath.Join(repoRoot, dir)); err != nil || !info.IsDir() {
 			t.Errorf("no package directory %s", arg)
 		}
 	}
-	if !found {
+	if !hasPackage {
 		t.Errorf("go %s names no package", strings.Join(args, " "))
 	}
 }
@@ -220,19 +220,19 @@ func checkGoCommand(t *testing.T, args []string) {
 // checkCISteps checks that the script .ci/run defines the given steps.
 func checkCISteps(t *testing.T, steps []string) {
 	t.Helper()
-	gate, err := os.ReadFile(filepath.Join(repository, ".ci", "run"))
+	script, err := os.ReadFile(filepath.Join(repoRoot, ".ci", "run"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, step := range steps {
-		if !strings.Contains(string(gate), "\nstep_"+step+"()") {
+		if !strings.Contains(string(script), "\nstep_"+step+"()") {
 			t.Errorf(".ci/run has no step %s", step)
 		}
 	}
 }
 
 // documentedCommand is one command line and the file that contains it.
-type documentedCommand struct{ place, text string }
+type documentedCommand struct{ source, text string }
 
 // documentedCommands returns all command lines of Markdown files and package comments.
 func documentedCommands(t *testing.T) []documentedCommand {
@@ -240,13 +240,13 @@ func documentedCommands(t *testing.T) []documentedCommand {
 	var commands []documentedCommand
 	eachDocument(t, func(path, text string) {
 		if filepath.Base(path) == "doc.go" {
-			commands = append(commands, commandsOfComment(path, text)...)
+			commands = append(commands, commandsInComment(path, text)...)
 			return
 		}
 		for _, block := range fencedBlocks(text) {
 			switch block.language {
 			case "console":
-				commands = append(commands, commandsOfBlock(path, block.lines)...)
+				commands = append(commands, commandsInBlock(path, block.lines)...)
 			case "sh", "bash", "shell", "zsh":
 				t.Errorf("%s: a %s block cannot be checked; use a console block, and start each command with \"$ \"", path,
 					block.language)
@@ -257,19 +257,19 @@ func documentedCommands(t *testing.T) []documentedCommand {
 }
 
 // parseDocumented parses a YAML block as a workflow, a system file or a scenario, according to its keys.
-func parseDocumented(path, text string) error {
+func validateYAMLBlock(path, text string) error {
 	var keys map[string]any
 	if err := yaml.Unmarshal([]byte(text), &keys); err != nil || keys["jobs"] != nil {
 		return err
 	}
-	excerpt := keys["login"] != nil || keys["maintenance"] != nil || keys["tls"] != nil
-	if excerpt { // the block is part of a system file, so add the required keys
+	isExcerpt := keys["login"] != nil || keys["maintenance"] != nil || keys["tls"] != nil
+	if isExcerpt { // the block is part of a system file, so add the required keys
 		text += "\nversion: 1\nname: excerpt\nports: [client]\nstart: server {{client}}\nread: {http: 'GET /{{key}}'}\n"
 	}
-	if excerpt && keys["write"] == nil {
+	if isExcerpt && keys["write"] == nil {
 		text += "write: {http: 'PUT /{{key}}', body: '{{value}}'}\n"
 	}
-	if keys["start"] != nil || excerpt {
+	if keys["start"] != nil || isExcerpt {
 		_, err := systemfile.Parse(path, []byte(text))
 		return err
 	}
@@ -283,32 +283,32 @@ func parseDocumented(path, text string) error {
 // TestDocumentedScenarios parses every YAML block.
 func TestDocumentedScenarios(t *testing.T) {
 	race.SkipSequential(t)
-	found := 0
+	blockCount := 0
 	eachDocument(t, func(path, text string) {
 		for _, block := range fencedBlocks(text) {
 			if block.language != "yaml" {
 				continue
 			}
-			found++
-			if err := parseDocumented(path, strings.Join(block.lines, "\n")); err != nil {
+			blockCount++
+			if err := validateYAMLBlock(path, strings.Join(block.lines, "\n")); err != nil {
 				t.Errorf("%s: %v", path, err)
 			}
 		}
 	})
-	if found == 0 {
+	if blockCount == 0 {
 		t.Error("found no documented scenario; the extraction may be broken")
 	}
 }
 
 // TestDocumentedNodeConfigsAreValid checks every YAML block that is the configuration of a node.
 func TestDocumentedNodeConfigsAreValid(t *testing.T) {
-	found := 0
+	blockCount := 0
 	eachDocument(t, func(path, text string) {
 		for _, block := range fencedBlocks(text) {
 			if block.language != "yaml node" {
 				continue
 			}
-			found++
+			blockCount++
 			config, err := server.ParseConfig([]byte(strings.Join(block.lines, "\n")))
 			if err == nil {
 				err = config.WithDefaults().Validate()
@@ -318,30 +318,30 @@ func TestDocumentedNodeConfigsAreValid(t *testing.T) {
 			}
 		}
 	})
-	if found == 0 {
+	if blockCount == 0 {
 		t.Error("found no documented node configuration; the extraction may be broken")
 	}
 }
 
 // TestReadmeStaysShort limits the length of README.md, so that its commands are easy to find. Details belong in docs/.
 func TestReadmeStaysShort(t *testing.T) {
-	const linesMax = 130
-	text, err := os.ReadFile(filepath.Join(repository, "README.md"))
-	if lines := strings.Count(string(text), "\n"); err != nil || lines > linesMax {
-		t.Errorf("README.md has %d lines (error %v), want at most %d", lines, err, linesMax)
+	const maxLines = 130
+	text, err := os.ReadFile(filepath.Join(repoRoot, "README.md"))
+	if lines := strings.Count(string(text), "\n"); err != nil || lines > maxLines {
+		t.Errorf("README.md has %d lines (error %v), want at most %d", lines, err, maxLines)
 	}
 }
 
 // eachDocument calls visit for each Markdown file and each doc.go of the repository.
 func eachDocument(t *testing.T, visit func(path, text string)) {
 	t.Helper()
-	err := filepath.WalkDir(repository, func(path string, entry fs.DirEntry, err error) error {
+	err := filepath.WalkDir(repoRoot, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
 		name := entry.Name()
 		if entry.IsDir() {
-			if path != repository && (strings.HasPrefix(name, ".") || name == "results" || name == "bin" || name == "testdata") {
+			if path != repoRoot && (strings.HasPrefix(name, ".") || name == "results" || name == "bin" || name == "testdata") {
 				return fs.SkipDir
 			}
 			return nil
@@ -353,11 +353,11 @@ func eachDocument(t *testing.T, visit func(path, text string)) {
 		if err != nil {
 			return err
 		}
-		place, err := filepath.Rel(repository, path)
+		source, err := filepath.Rel(repoRoot, path)
 		if err != nil {
 			return err
 		}
-		visit(filepath.ToSlash(place), string(text))
+		visit(filepath.ToSlash(source), string(text))
 		return nil
 	})
 	if err != nil {
@@ -373,17 +373,17 @@ type fencedBlock struct {
 
 func fencedBlocks(text string) []fencedBlock {
 	var blocks []fencedBlock
-	open := false
+	inBlock := false
 	for line := range strings.Lines(text) {
 		line = strings.TrimRight(line, "\r\n")
-		mark, isFence := strings.CutPrefix(strings.TrimSpace(line), "```")
+		infoString, isFence := strings.CutPrefix(strings.TrimSpace(line), "```")
 		switch {
-		case isFence && !open:
-			blocks = append(blocks, fencedBlock{language: strings.TrimSpace(mark)})
-			open = true
+		case isFence && !inBlock:
+			blocks = append(blocks, fencedBlock{language: strings.TrimSpace(infoString)})
+			inBlock = true
 		case isFence:
-			open = false
-		case open:
+			inBlock = false
+		case inBlock:
 			last := &blocks[len(blocks)-1]
 			last.lines = append(last.lines, line)
 		}
@@ -392,7 +392,7 @@ func fencedBlocks(text string) []fencedBlock {
 }
 
 // commandsOfBlock returns the lines that start with "$ ", joined with their backslash continuation lines.
-func commandsOfBlock(path string, lines []string) []documentedCommand {
+func commandsInBlock(path string, lines []string) []documentedCommand {
 	var commands []documentedCommand
 	for i := 0; i < len(lines); i++ {
 		text, ok := strings.CutPrefix(lines[i], "$ ")
@@ -403,45 +403,45 @@ func commandsOfBlock(path string, lines []string) []documentedCommand {
 			i++
 			text = strings.TrimSuffix(text, "\\") + strings.TrimSpace(lines[i])
 		}
-		commands = append(commands, documentedCommand{place: path, text: text})
+		commands = append(commands, documentedCommand{source: path, text: text})
 	}
 	return commands
 }
 
-func commandsOfComment(path, text string) []documentedCommand {
+func commandsInComment(path, text string) []documentedCommand {
 	var lines []string
 	for line := range strings.Lines(text) {
 		lines = append(lines, strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(line), "//")))
 	}
-	return commandsOfBlock(path, lines)
+	return commandsInBlock(path, lines)
 }
 
 // simpleCommands splits a command line at pipes, && and ;, drops comments, variables and redirections, and returns the
 // words of each command. It replaces each of raftmarkPaths with "raftmark".
-func simpleCommands(text string) [][]string {
+func splitCommandLine(text string) [][]string {
 	var commands [][]string
-	var current []string
-	end := func() {
-		if len(current) > 0 {
-			commands = append(commands, current)
+	var currentWords []string
+	finishCommand := func() {
+		if len(currentWords) > 0 {
+			commands = append(commands, currentWords)
 		}
-		current = nil
+		currentWords = nil
 	}
 	words := shellWords(text)
 	for i := 0; i < len(words); i++ {
 		switch word := words[i]; {
 		case word == "|" || word == "&&" || word == ";" || word == "&":
-			end()
+			finishCommand()
 		case word == ">" || word == "<":
 			i++
-		case len(current) == 0 && strings.Contains(word, "="):
-		case len(current) == 0 && slices.Contains(raftmarkPaths, word):
-			current = append(current, "raftmark")
+		case len(currentWords) == 0 && strings.Contains(word, "="):
+		case len(currentWords) == 0 && slices.Contains(raftmarkPaths, word):
+			currentWords = append(currentWords, "raftmark")
 		default:
-			current = append(current, word)
+			currentWords = append(currentWords, word)
 		}
 	}
-	end()
+	finishCommand()
 	return commands
 }
 
@@ -475,7 +475,7 @@ func shellWords(text string) []string {
 	return words
 }
 
-func TestSimpleCommands(t *testing.T) {
+func TestSplitCommandLine(t *testing.T) {
 	cases := []struct{ text, want string }{
 		{"make bench  # six minutes", "make|bench"},
 		{"bin/raftmark bench x.yaml -L 'transport=tcp,quic'", "raftmark|bench|x.yaml|-L|transport=tcp,quic"},
@@ -484,7 +484,7 @@ func TestSimpleCommands(t *testing.T) {
 	}
 	for _, c := range cases {
 		var parts []string
-		for _, words := range simpleCommands(c.text) {
+		for _, words := range splitCommandLine(c.text) {
 			parts = append(parts, strings.Join(words, "|"))
 		}
 		if got := strings.Join(parts, "||"); got != c.want {

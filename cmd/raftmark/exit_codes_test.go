@@ -19,16 +19,16 @@ import (
 
 // TestEveryExitCodeOccursAndIsDocumented causes each exit code, and checks that the command reference lists it.
 func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
-	stored := filepath.Join(t.TempDir(), "result")
-	if err := resulttest.Write(stored, resulttest.Options{Trials: 8, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
+	resultDir := filepath.Join(t.TempDir(), "result")
+	if err := resulttest.Write(resultDir, resulttest.Options{Trials: 8, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
 		t.Fatal(err)
 	}
-	text, err := os.ReadFile("../../docs/reference/commands.md")
+	referencePage, err := os.ReadFile("../../docs/reference/commands.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	load := func(server *resptest.Server, more ...string) []string {
-		return append([]string{"load", "--targets", server.Addr(), "-r", "500/s", "-d", "200ms", "-w", "0s", "-q"}, more...)
+	loadArgs := func(server *resptest.Server, extraArgs ...string) []string {
+		return append([]string{"load", "--targets", server.Addr(), "-r", "500/s", "-d", "200ms", "-w", "0s", "-q"}, extraArgs...)
 	}
 	for _, c := range []struct {
 		code             exit.Code
@@ -36,7 +36,7 @@ func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 		run              func(t *testing.T) int
 	}{
 		{exit.OK, "success", "a result compared with itself", func(t *testing.T) int {
-			return exitCodeOf(t.Context(), "compare", stored, stored)
+			return exitCodeOf(t.Context(), "compare", resultDir, resultDir)
 		}},
 		{exit.RunError, "the command failed", "`load` on a closed port", func(t *testing.T) int {
 			return exitCodeOf(t.Context(), "load", "--targets", "127.0.0.1:1", "--connect-timeout", "50ms")
@@ -46,22 +46,22 @@ func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 			func(t *testing.T) int { return exitCodeOf(t.Context(), "bench", "mixed", "--trials", "3") }},
 		{exit.Threshold, "a threshold or regression limit failed", "`compare --threshold 'outage.p50<1ms'`",
 			func(t *testing.T) int {
-				return exitCodeOf(t.Context(), "compare", stored, stored, "--threshold", "outage.p50<1ms")
+				return exitCodeOf(t.Context(), "compare", resultDir, resultDir, "--threshold", "outage.p50<1ms")
 			}},
 		{exit.CannotResolve, "a threshold or regression limit is inconclusive",
 			"`compare --threshold 'outage.p99<9s'` with 8 trials",
 			func(t *testing.T) int {
-				return exitCodeOf(t.Context(), "compare", stored, stored, "--threshold", "outage.p99<9s")
+				return exitCodeOf(t.Context(), "compare", resultDir, resultDir, "--threshold", "outage.p99<9s")
 			}},
 		{exit.Invalid, "the measurement is invalid, or the system was overloaded",
 			"`load` on a server that refuses every write",
 			func(t *testing.T) int {
-				return exitCodeOf(t.Context(), load(fixedReplyServer(t, "SET", redcon.AppendError(nil, "ERR no")))...)
+				return exitCodeOf(t.Context(), loadArgs(fixedReplyServer(t, "SET", redcon.AppendError(nil, "ERR no")))...)
 			}},
 		{exit.Unsafe, "a safety check failed",
 			"`load --verify` on a server that stores nothing",
 			func(t *testing.T) int {
-				return exitCodeOf(t.Context(), load(fixedReplyServer(t, "SET", redcon.AppendOK(nil)), "--verify")...)
+				return exitCodeOf(t.Context(), loadArgs(fixedReplyServer(t, "SET", redcon.AppendOK(nil)), "--verify")...)
 			}},
 		{exit.Storage, "a node's disk failed", "`node` on a disk that cannot be written", func(t *testing.T) int {
 			node := newFaultyNode(t)
@@ -84,13 +84,13 @@ func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 				}
 				return nil
 			})
-			return exitCodeOf(ctx, load(server, "-d", "1h")...)
+			return exitCodeOf(ctx, loadArgs(server, "-d", "1h")...)
 		}},
 	} {
 		if got := c.run(t); got != int(c.code) {
 			t.Errorf("%s: exit code %d, want %d (%s)", c.trigger, got, c.code, c.meaning)
 		}
-		if !strings.Contains(string(text), fmt.Sprintf("\n| %d | ", c.code)) {
+		if !strings.Contains(string(referencePage), fmt.Sprintf("\n| %d | ", c.code)) {
 			t.Errorf("docs/reference/commands.md does not list exit code %d", c.code)
 		}
 	}
@@ -98,7 +98,7 @@ func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 
 // exitCodeOf runs raftmark in this process, and returns its exit code.
 func exitCodeOf(ctx context.Context, args ...string) int {
-	code, _, _ := raftmarkRun(ctx, args...)
+	code, _, _ := runInProcess(ctx, args...)
 	return code
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-func TestExplainSystem(t *testing.T) {
+func TestExplainDiagnosesExternalSystemFromMetrics(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodGet {
 			t.Errorf("got %s %s, want only GET", r.Method, r.URL)
@@ -20,8 +20,8 @@ func TestExplainSystem(t *testing.T) {
 		fmt.Fprintln(w, "etcd_server_has_leader 0")
 	}))
 	defer server.Close()
-	saved, etcd := filepath.Join(t.TempDir(), "saved"), "--system etcd --targets "+server.URL
-	for _, args := range [][]string{append(strings.Fields(etcd), "-d", "100ms", "--save", saved), {saved}} {
+	savePath, etcdArgs := filepath.Join(t.TempDir(), "saved"), "--system etcd --targets "+server.URL
+	for _, args := range [][]string{append(strings.Fields(etcdArgs), "-d", "100ms", "--save", savePath), {savePath}} {
 		var out bytes.Buffer
 		code := run(t.Context(), append([]string{"explain", "--json"}, args...), &out, &out)
 		if code != 0 || !strings.Contains(out.String(), `"no-leader"`) || !strings.Contains(out.String(), `"named": true`) {
@@ -29,8 +29,8 @@ func TestExplainSystem(t *testing.T) {
 		}
 	}
 	for _, args := range []string{
-		"--system etcd", "--targets " + server.URL, etcd + " dir", etcd + " -d 0s", etcd + "," + server.URL,
-		etcd + " --system redis", strings.Replace(etcd, "//", "//u:hunter2@", 1) + "/metrics",
+		"--system etcd", "--targets " + server.URL, etcdArgs + " dir", etcdArgs + " -d 0s", etcdArgs + "," + server.URL,
+		etcdArgs + " --system redis", strings.Replace(etcdArgs, "//", "//u:hunter2@", 1) + "/metrics",
 	} {
 		var out bytes.Buffer
 		code := run(t.Context(), strings.Fields("explain "+args), &out, &out)

@@ -15,29 +15,29 @@ import (
 )
 
 // Results of earlier releases contain only sampled stage latencies, and lack the other telemetry that explain uses.
-func TestExplainReadsResultOfEarlierRelease(t *testing.T) {
-	var out, notes bytes.Buffer
+func TestExplainReadsResultWrittenByEarlierRelease(t *testing.T) {
+	var out, stderr bytes.Buffer
 	dir := filepath.Join("testdata", "result-4c592123")
-	code := run(t.Context(), []string{"explain", dir, "--json", "--trace", filepath.Join(t.TempDir(), "t")}, &out, &notes)
+	code := run(t.Context(), []string{"explain", dir, "--json", "--trace", filepath.Join(t.TempDir(), "t")}, &out, &stderr)
 	var arms []struct {
 		Arm    string
 		Causes []diagnosis.Cause
 	}
 	if err := json.Unmarshal(out.Bytes(), &arms); code != 0 || err != nil || len(arms) != 2 || len(arms[0].Causes) < 3 {
 		t.Fatalf("got exit code %d and JSON error %v, want two arms, the first with at least three causes:\n%s%s", code, err,
-			&out, &notes)
+			&out, &stderr)
 	}
-	if !strings.Contains(notes.String(), "Only stage samples") {
-		t.Errorf("got %q, want a note about the missing data", &notes)
+	if !strings.Contains(stderr.String(), "Only stage samples") {
+		t.Errorf("got %q, want a note about the missing data", &stderr)
 	}
 }
 
 func TestExplainReadsSavedTelemetry(t *testing.T) {
-	var out, notes bytes.Buffer
+	var out, stderr bytes.Buffer
 	file := "../../internal/analysis/diagnosis/testdata/stopped-and-slow-disk.json.gz"
-	if code := run(t.Context(), []string{"explain", file, "--json"}, &out, &notes); code != 0 ||
+	if code := run(t.Context(), []string{"explain", file, "--json"}, &out, &stderr); code != 0 ||
 		strings.Count(out.String(), `"named": true`) != 2 {
-		t.Errorf("got exit code %d, want 0 and two causes marked as named:\n%s%s", code, &out, &notes)
+		t.Errorf("got exit code %d, want 0 and two causes marked as named:\n%s%s", code, &out, &stderr)
 	}
 }
 
@@ -48,11 +48,11 @@ func TestExplainWithoutALeaderPrintsTheDiagnosisAndFails(t *testing.T) {
 	}))
 	defer node.Close()
 	for _, format := range []string{"--json", "--json=false"} {
-		var out, notes bytes.Buffer
+		var out, stderr bytes.Buffer
 		code := run(t.Context(), []string{"explain", "--admin", node.Listener.Addr().String(), "-d", "100ms", format},
-			&out, &notes)
+			&out, &stderr)
 		if code != int(exit.RunError) || !strings.Contains(out.String(), string(diagnosis.NoLeader)) {
-			t.Errorf("%s: got exit code %d, want 1 and the cause no-leader:\n%s%s", format, code, &out, &notes)
+			t.Errorf("%s: got exit code %d, want 1 and the cause no-leader:\n%s%s", format, code, &out, &stderr)
 		}
 	}
 }

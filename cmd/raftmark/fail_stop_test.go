@@ -21,10 +21,10 @@ import (
 
 // faultyNode is a single-node cluster in a separate process, with fault injection enabled.
 type faultyNode struct {
-	t       *testing.T
-	config  server.Config
-	process *nodeProcess
-	acked   []string // the keys of all acknowledged writes
+	t         *testing.T
+	config    server.Config
+	process   *nodeProcess
+	ackedKeys []string // the keys of all acknowledged writes
 }
 
 func newFaultyNode(t *testing.T) *faultyNode {
@@ -97,17 +97,17 @@ func (node *faultyNode) withClient(session func(send func(command string) string
 }
 
 // write writes up to n new keys, stops at the first failure, and returns the number of acknowledged writes.
-func (node *faultyNode) write(n int) (acked int) {
+func (node *faultyNode) write(n int) (ackedCount int) {
 	node.withClient(func(send func(string) string) {
-		for ; acked < n; acked++ {
-			key := fmt.Sprintf("key-%d", len(node.acked))
+		for ; ackedCount < n; ackedCount++ {
+			key := fmt.Sprintf("key-%d", len(node.ackedKeys))
 			if send("SET "+key+" value-of-"+key) != "+OK" {
 				return
 			}
-			node.acked = append(node.acked, key)
+			node.ackedKeys = append(node.ackedKeys, key)
 		}
 	})
-	return acked
+	return ackedCount
 }
 
 // injectDiskFault adds a disk fault rule with raftmark ctl.
@@ -117,8 +117,8 @@ func (node *faultyNode) injectDiskFault(flags string) {
 	wantRun(node.t, 0, "HITS", args...)
 }
 
-// compact requests a snapshot, which flushes the state machine. It ignores errors, because the node may fail.
-func (node *faultyNode) compact() {
+// requestSnapshot requests a snapshot, which flushes the state machine. It ignores errors, because the node may fail.
+func (node *faultyNode) requestSnapshot() {
 	r, err := http.Post("http://"+node.config.AdminListen+"/snapshot", "application/json", strings.NewReader("{}"))
 	if err == nil {
 		_ = r.Body.Close()
@@ -126,7 +126,7 @@ func (node *faultyNode) compact() {
 }
 
 // wantStorageFailure waits for the process to exit, and checks that it reports an error in the given storage component.
-func (node *faultyNode) wantStorageFailure(part, reason string) {
+func (node *faultyNode) wantStorageFailure(component, reason string) {
 	node.t.Helper()
 	select {
 	case <-node.process.exited:
@@ -136,7 +136,7 @@ func (node *faultyNode) wantStorageFailure(part, reason string) {
 	if code := node.process.cmd.ProcessState.ExitCode(); code != int(exit.Storage) {
 		node.t.Errorf("exit code %d, want %d", code, exit.Storage)
 	}
-	for _, want := range []string{"storage failed: " + part, reason} {
+	for _, want := range []string{"storage failed: " + component, reason} {
 		if !node.process.logged(want) {
 			node.t.Errorf("the output lacks %q:\n%s", want, &node.process.stderr)
 		}
@@ -144,29 +144,29 @@ func (node *faultyNode) wantStorageFailure(part, reason string) {
 }
 
 // wantStorageFailedEvent checks that the node has recorded why it stopped.
-func (node *faultyNode) wantStorageFailedEvent(part string) {
+func (node *faultyNode) wantStorageFailedEvent(component string) {
 	node.t.Helper()
 	events, err := os.ReadFile(filepath.Join(node.config.DataDir, server.EventsFile))
-	failed, want := strings.Count(string(events), `"kind":"storage_failed"`), fmt.Sprintf(`"part":%q`, part)
-	if err != nil || failed != 1 || !strings.Contains(string(events), want) {
-		node.t.Errorf("got %d storage_failed events, want one that contains %s (read error %v)\n%s", failed, want, err,
+	eventCount, want := strings.Count(string(events), `"kind":"storage_failed"`), fmt.Sprintf(`"part":%q`, component)
+	if err != nil || eventCount != 1 || !strings.Contains(string(events), want) {
+		node.t.Errorf("got %d storage_failed events, want one that contains %s (read error %v)\n%s", eventCount, want, err,
 			events)
 	}
 }
 
-// wantAckedWrites restarts the node without faults, and checks that it has every acknowledged write.
-func (node *faultyNode) wantAckedWrites() {
+// restartAndCheckAckedWrites restarts the node without faults, and checks that it has every acknowledged write.
+func (node *faultyNode) restartAndCheckAckedWrites() {
 	node.t.Helper()
 	node.config.EnableFaults, node.config.DiskFaults = false, nil
 	node.start()
 	node.withClient(func(send func(string) string) {
-		for _, key := range node.acked {
+		for _, key := range node.ackedKeys {
 			if got, want := send("GET "+key), "value-of-"+key; got != want {
 				node.t.Fatalf("GET %s = %s, want %s", key, got, want)
 			}
 		}
 	})
-	node.process.end(node.t, syscall.SIGTERM)
+	node.process.signalAndWait(node.t, syscall.SIGTERM)
 	if code := node.process.cmd.ProcessState.ExitCode(); code != 0 {
 		node.t.Errorf("healthy node after SIGTERM: got exit code %d, want 0", code)
 	}
@@ -175,26 +175,26 @@ func (node *faultyNode) wantAckedWrites() {
 // The first disk error terminates the process with a dedicated exit code. No write is acknowledged after the error, and
 // no acknowledged write is lost.
 func TestDiskErrorTerminatesTheProcess(t *testing.T) {
-	writes := func(node *faultyNode) {
+	wantWriteRejected := func(node *faultyNode) {
 		if n := node.write(1); n != 0 {
 			node.t.Error("a write was acknowledged despite the log error")
 		}
 	}
-	for what, c := range map[string]struct {
-		flags, part, reason string
-		do                  func(*faultyNode)
+	for name, c := range map[string]struct {
+		flags, component, reason string
+		triggerError             func(*faultyNode)
 	}{
-		"log sync":        {"--op sync --path log/ --error EIO", "log", "input/output error", writes},
-		"log write":       {"--op write --path log/ --error ENOSPC", "log", "no space left on device", writes},
-		"short log write": {"--op write --path log/ --short", "log", "no space left on device", writes},
+		"log sync":        {"--op sync --path log/ --error EIO", "log", "input/output error", wantWriteRejected},
+		"log write":       {"--op write --path log/ --error ENOSPC", "log", "no space left on device", wantWriteRejected},
+		"short log write": {"--op write --path log/ --short", "log", "no space left on device", wantWriteRejected},
 		"state machine sync": {
-			"--op sync --path kv/ --error EIO", "machine", "input/output error", (*faultyNode).compact,
+			"--op sync --path kv/ --error EIO", "machine", "input/output error", (*faultyNode).requestSnapshot,
 		},
 		"state machine write": {
-			"--op write --path kv/ --error ENOSPC", "machine", "no space left on device", (*faultyNode).compact,
+			"--op write --path kv/ --error ENOSPC", "machine", "no space left on device", (*faultyNode).requestSnapshot,
 		},
 		"short state machine write": {
-			"--op write --path kv/ --short", "machine", "no space left on device", (*faultyNode).compact,
+			"--op write --path kv/ --short", "machine", "no space left on device", (*faultyNode).requestSnapshot,
 		},
 		"read of the state": {"--op read --path kv/ --error EIO", "machine", "input/output error", func(node *faultyNode) {
 			node.withClient(func(send func(string) string) {
@@ -204,14 +204,14 @@ func TestDiskErrorTerminatesTheProcess(t *testing.T) {
 			})
 		}},
 	} {
-		t.Run(what, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			node := newFaultyNode(t)
 			node.start()
 			if n := node.write(50); n != 50 {
 				t.Fatalf("%d writes were acknowledged, want 50", n)
 			}
-			if strings.HasPrefix(what, "read") {
+			if strings.HasPrefix(name, "read") {
 				// Make the GET read from disk. A restart empties the caches, but reloads the first block of keys, so fill that
 				// block with other keys.
 				node.withClient(func(send func(string) string) {
@@ -219,31 +219,31 @@ func TestDiskErrorTerminatesTheProcess(t *testing.T) {
 						send(fmt.Sprintf("SET a%d %01000d", i, i))
 					}
 				})
-				node.process.end(t, syscall.SIGTERM)
+				node.process.signalAndWait(t, syscall.SIGTERM)
 				node.start()
 			}
 			node.injectDiskFault(c.flags)
-			c.do(node)
-			node.wantStorageFailure(c.part, c.reason)
-			node.wantStorageFailedEvent(c.part)
-			node.wantAckedWrites()
+			c.triggerError(node)
+			node.wantStorageFailure(c.component, c.reason)
+			node.wantStorageFailedEvent(c.component)
+			node.restartAndCheckAckedWrites()
 		})
 	}
 }
 
 // An unreadable log makes the start fail with the exit code for storage errors.
-func TestUnreadableLogFailsStart(t *testing.T) {
+func TestNodeFailsToStartWithUnreadableLog(t *testing.T) {
 	t.Parallel()
 	node := newFaultyNode(t)
 	node.start()
 	if n := node.write(50); n != 50 {
 		t.Fatalf("%d writes were acknowledged, want 50", n)
 	}
-	node.process.end(t, syscall.SIGKILL)
+	node.process.signalAndWait(t, syscall.SIGKILL)
 	node.config.DiskFaults = []faultfs.Rule{{Op: faultfs.Read, Path: "log/", Action: faultfs.Error}}
 	node.process = startProcess(t, node.config)
 	node.wantStorageFailure("log", "input/output error")
-	node.wantAckedWrites()
+	node.restartAndCheckAckedWrites()
 }
 
 // A sync that hangs forever does not prevent the process from exiting after a disk error.
@@ -255,9 +255,9 @@ func TestFailedProcessExitsDespiteHungSync(t *testing.T) {
 		t.Fatalf("%d writes were acknowledged, want 50", n)
 	}
 	node.injectDiskFault("--op sync --path log/ --stall")
-	hung := make(chan struct{})
+	writerDone := make(chan struct{})
 	go func() {
-		defer close(hung)
+		defer close(writerDone)
 		c, err := net.Dial("tcp", node.config.ClientListen)
 		if err != nil {
 			t.Error(err)
@@ -269,14 +269,14 @@ func TestFailedProcessExitsDespiteHungSync(t *testing.T) {
 		}
 	}()
 	eventually(t, "a sync hangs", func() bool {
-		_, stdout, _ := raftmarkRun(t.Context(), "ctl", "faults", "--admin", node.config.AdminListen)
+		_, stdout, _ := runInProcess(t.Context(), "ctl", "faults", "--admin", node.config.AdminListen)
 		return !strings.HasSuffix(strings.TrimSpace(stdout), " 0") && strings.Contains(stdout, "stall")
 	})
 	node.injectDiskFault("--op write --path kv/ --error EIO")
-	node.compact()
+	node.requestSnapshot()
 	node.wantStorageFailure("machine", "input/output error")
-	<-hung
-	node.wantAckedWrites()
+	<-writerDone
+	node.restartAndCheckAckedWrites()
 }
 
 func TestCtlManagesDiskFaults(t *testing.T) {
@@ -302,7 +302,7 @@ func TestCtlManagesDiskFaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = n.Abort() }()
-	run := func(want string, args string) {
+	checkRules := func(want string, args string) {
 		t.Helper()
 		command := strings.Fields("ctl faults --admin " + n.AdminAddr() + " " + args)
 		stdout := wantRun(t, 0, "NODE", command...)
@@ -312,19 +312,19 @@ func TestCtlManagesDiskFaults(t *testing.T) {
 			}
 		}
 	}
-	run("1 - no faults", "")
-	run("1 1 sync log/ delay 20ms 0 all 0 0 0", "add --op sync --path log/ --delay 20ms")
-	run("1 1 sync|1 2 write all error ENOSPC 3 1 0 0 0", "add --op write --error ENOSPC --after 3 --count 1")
-	run("1 1 sync|1 2 write|1 3 write kv/ short EIO 0 all", "add --op write --path kv/ --short --error EIO")
-	run("1 1 sync|1 2 write|1 3 write", "list")
-	run("1 - no faults", "clear")
-	faultsDisabled, err := server.Start(server.Config{
+	checkRules("1 - no faults", "")
+	checkRules("1 1 sync log/ delay 20ms 0 all 0 0 0", "add --op sync --path log/ --delay 20ms")
+	checkRules("1 1 sync|1 2 write all error ENOSPC 3 1 0 0 0", "add --op write --error ENOSPC --after 3 --count 1")
+	checkRules("1 1 sync|1 2 write|1 3 write kv/ short EIO 0 all", "add --op write --path kv/ --short --error EIO")
+	checkRules("1 1 sync|1 2 write|1 3 write", "list")
+	checkRules("1 - no faults", "clear")
+	nodeWithoutFaults, err := server.Start(server.Config{
 		Node: 1, DataDir: t.TempDir(), LogStorage: server.StorageMem, AdminListen: "127.0.0.1:0", PeerListen: "127.0.0.1:0",
 		Peers: map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:1"}},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = faultsDisabled.Abort() }()
-	wantRun(t, int(exit.RunError), "--enable-faults", "ctl", "faults", "--admin", faultsDisabled.AdminAddr())
+	defer func() { _ = nodeWithoutFaults.Abort() }()
+	wantRun(t, int(exit.RunError), "--enable-faults", "ctl", "faults", "--admin", nodeWithoutFaults.AdminAddr())
 }

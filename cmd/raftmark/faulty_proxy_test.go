@@ -23,38 +23,38 @@ const (
 	faultEnv       = "RAFTMARK_TEST_LIES"
 	noFault        = "honest"
 	faultLostWrite = "forgets"    // every 40th SET is acknowledged, but written to another key
-	faultStale     = "reads-past" // every 40th GET returns nil, as if its key had never been written
+	faultStaleRead = "reads-past" // every 40th GET returns nil, as if its key had never been written
 	faultPipeline  = "pipelines"  // every GET of the pipeline-order check misses the earlier writes
-	faultEvery     = 40
+	faultInterval  = 40
 )
 
 // startFaultyProxy starts the proxy on the client port of the node that this process is about to run, and moves the
 // node to another port.
 func startFaultyProxy() error {
-	configArg := slices.Index(os.Args, "--config") + 1
-	if configArg == 0 || configArg == len(os.Args) {
+	configIndex := slices.Index(os.Args, "--config") + 1
+	if configIndex == 0 || configIndex == len(os.Args) {
 		return nil // not a cluster node
 	}
 	var mode string
-	for _, name := range []string{faultLostWrite, faultStale, faultPipeline} {
-		if strings.Contains(os.Args[configArg], "/"+name+"/") {
+	for _, name := range []string{faultLostWrite, faultStaleRead, faultPipeline} {
+		if strings.Contains(os.Args[configIndex], "/"+name+"/") {
 			mode = name
 		}
 	}
 	if mode == "" {
 		return nil // no fault is selected
 	}
-	text, err := os.ReadFile(os.Args[configArg])
+	text, err := os.ReadFile(os.Args[configIndex])
 	if err != nil {
 		return err
 	}
 	var proxyAddr string
 	lines := strings.Split(string(text), "\n")
-	spare, err := net.Listen("tcp", "127.0.0.1:0")
+	portReservation, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
 	}
-	nodeAddr := spare.Addr().String()
+	nodeAddr := portReservation.Addr().String()
 	for i, line := range lines {
 		if rest, ok := strings.CutPrefix(line, "client_listen:"); ok {
 			proxyAddr = strings.Trim(rest, ` "`)
@@ -62,32 +62,32 @@ func startFaultyProxy() error {
 		}
 	}
 	if proxyAddr == "" {
-		return fmt.Errorf("no client_listen in %s", os.Args[configArg])
+		return fmt.Errorf("no client_listen in %s", os.Args[configIndex])
 	}
 	listener, err := net.Listen("tcp", proxyAddr)
 	if err != nil {
 		return err
 	}
-	path := filepath.Join(filepath.Dir(os.Args[configArg]), "lying.yaml")
+	path := filepath.Join(filepath.Dir(os.Args[configIndex]), "lying.yaml")
 	if err := os.WriteFile(path, []byte(strings.Join(lines, "\n")), 0o644); err != nil {
 		return err
 	}
-	os.Args[configArg] = path
+	os.Args[configIndex] = path
 	go func() {
-		var count atomic.Int64
+		var affectedCount atomic.Int64
 		for {
 			client, err := listener.Accept()
 			if err != nil {
 				return
 			}
-			go proxyClient(client, nodeAddr, mode, &count)
+			go proxyClient(client, nodeAddr, mode, &affectedCount)
 		}
 	}()
-	return spare.Close() // frees the port for the node
+	return portReservation.Close() // frees the port for the node
 }
 
 // proxyClient forwards a client's commands to the node, and changes the key of some. It forwards the replies unchanged.
-func proxyClient(client net.Conn, nodeAddr, mode string, count *atomic.Int64) {
+func proxyClient(client net.Conn, nodeAddr, mode string, affectedCount *atomic.Int64) {
 	defer func() { _ = client.Close() }()
 	node, err := net.Dial("tcp", nodeAddr)
 	if err != nil {
@@ -105,10 +105,10 @@ func proxyClient(client net.Conn, nodeAddr, mode string, count *atomic.Int64) {
 			return
 		}
 		name := strings.ToUpper(string(command.Args[0]))
-		faulty := mode == faultLostWrite && name == "SET" || mode == faultStale && name == "GET" ||
+		isAffected := mode == faultLostWrite && name == "SET" || mode == faultStaleRead && name == "GET" ||
 			mode == faultPipeline && name == "GET" && strings.HasPrefix(string(command.Args[1]), "pipeline:")
-		if faulty && !strings.HasPrefix(string(command.Args[1]), "raftmark:") &&
-			(mode == faultPipeline || count.Add(1)%faultEvery == 0) {
+		if isAffected && !strings.HasPrefix(string(command.Args[1]), "raftmark:") &&
+			(mode == faultPipeline || affectedCount.Add(1)%faultInterval == 0) {
 			command.Args[1] = []byte("nobody's")
 		}
 		out := redcon.AppendArray(nil, len(command.Args))
@@ -122,7 +122,7 @@ func proxyClient(client net.Conn, nodeAddr, mode string, count *atomic.Int64) {
 }
 
 // faultyScenario runs one second of load. Its format arguments are the key distribution and the read share.
-const faultyScenario = `name: lie
+const scenarioTemplate = `name: lie
 nodes: 3
 load: {rate: 400/s, key_dist: %s, read_share: %v}
 warmup: 200ms
@@ -138,40 +138,40 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 	}
 	t.Setenv(faultEnv, "1")
 	for _, c := range []struct {
-		mode, keys string
-		reads      float64
-		want       []exit.Code // a busy host can cause exit.Invalid
-		substr     string
+		mode, keyDist string
+		readShare     float64
+		want          []exit.Code // a busy host can cause exit.Invalid
+		substr        string
 	}{
 		{noFault, "uniform, keys: 20", .5, []exit.Code{exit.OK, exit.Invalid}, "linearizable: ok"},
 		{faultLostWrite, "sequential", 0, []exit.Code{exit.Unsafe}, "lost writes: violation"},
-		{faultStale, "uniform, keys: 20", .5, []exit.Code{exit.Unsafe}, "linearizable: violation"},
+		{faultStaleRead, "uniform, keys: 20", .5, []exit.Code{exit.Unsafe}, "linearizable: violation"},
 	} {
 		t.Run(c.mode, func(t *testing.T) {
 			t.Parallel() // each subtest spends most of its time calibrating
 			dir := t.TempDir()
-			scenario, results := filepath.Join(dir, "lie.yaml"), filepath.Join(dir, c.mode, "result")
-			if err := os.Mkdir(filepath.Dir(results), 0o755); err != nil {
+			scenario, resultDir := filepath.Join(dir, "lie.yaml"), filepath.Join(dir, c.mode, "result")
+			if err := os.Mkdir(filepath.Dir(resultDir), 0o755); err != nil {
 				t.Fatal(err)
 			}
-			text := walPrefillYAML + fmt.Sprintf(faultyScenario, c.keys, c.reads)
+			text := walPrefillYAML + fmt.Sprintf(scenarioTemplate, c.keyDist, c.readShare)
 			if err := os.WriteFile(scenario, []byte(text), 0o644); err != nil {
 				t.Fatal(err)
 			}
-			code, stdout, stderr := raftmarkRun(t.Context(), "bench", "-q", "-o", results, scenario)
+			code, stdout, stderr := runInProcess(t.Context(), "bench", "-q", "-o", resultDir, scenario)
 			if !slices.Contains(c.want, exit.Code(code)) {
 				t.Fatalf("bench: got exit code %d, want one of %d\n%s%s", code, c.want, stdout, stderr)
 			}
-			verdict := exit.OK
+			wantCheckCode := exit.OK
 			if c.mode != noFault {
-				verdict = exit.Unsafe
+				wantCheckCode = exit.Unsafe
 			}
-			checked := wantRun(t, int(verdict), c.substr, "check", results)
-			if !strings.Contains(checked, "logs: ok: ") || !strings.Contains(checked, "run1-") {
-				t.Errorf("check printed\n%s\nwant matching logs and the history of run 1", checked)
+			checkOutput := wantRun(t, int(wantCheckCode), c.substr, "check", resultDir)
+			if !strings.Contains(checkOutput, "logs: ok: ") || !strings.Contains(checkOutput, "run1-") {
+				t.Errorf("check printed\n%s\nwant matching logs and the history of run 1", checkOutput)
 			}
 			if c.mode == noFault {
-				corruptHistories(t, filepath.Join(results, "history"))
+				corruptHistories(t, filepath.Join(resultDir, "history"))
 			}
 		})
 	}
@@ -183,7 +183,7 @@ func TestBenchDetectsReorderedPipelinedRead(t *testing.T) {
 	}
 	t.Setenv(faultEnv, "1")
 	dir := filepath.Join(t.TempDir(), faultPipeline)
-	scenario, results := dir+".yaml", filepath.Join(dir, "result")
+	scenario, resultDir := dir+".yaml", filepath.Join(dir, "result")
 	text := walPrefillYAML +
 		"name: lie\nnodes: 1\nload: {rate: 100/s, keys: 8, read_share: 0.5, timeout: 5s}\nwarmup: 0s\n" +
 		"steady: 2s\nsafety: {duration: 1ms}\nfaults: [{kind: power-loss}]\ntrial: {watch: 200ms, recover: 2m}\n"
@@ -191,8 +191,8 @@ func TestBenchDetectsReorderedPipelinedRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, output := range []string{
-		wantRun(t, int(exit.Unsafe), "[pipeline-reordered]", "bench", "-q", "-o", results, scenario),
-		wantRun(t, int(exit.Unsafe), "pipeline order: violation", "check", results),
+		wantRun(t, int(exit.Unsafe), "[pipeline-reordered]", "bench", "-q", "-o", resultDir, scenario),
+		wantRun(t, int(exit.Unsafe), "pipeline order: violation", "check", resultDir),
 	} {
 		if !strings.Contains(output, "read no value") || !strings.Contains(output, "; it missed the write of #") ||
 			strings.Contains(output, "not linearizable") || strings.Contains(output, "linearizable: violation") {
@@ -223,9 +223,9 @@ func corruptHistories(t *testing.T, historyDir string) {
 	}
 	wantRun(t, int(exit.OK), "verdict: ok", "check", historyDir)
 	lines := strings.SplitAfter(logs, "\n")
-	last := strings.Split(lines[3], ",") // line 0 is the header, so this is the last of the three nodes
-	last[6] = strings.Repeat("0", 64)
-	write("logs.csv", strings.Join(append(lines[:3:3], strings.Join(last, ",")), ""))
+	lastRow := strings.Split(lines[3], ",") // line 0 is the header, so this is the last of the three nodes
+	lastRow[6] = strings.Repeat("0", 64)
+	write("logs.csv", strings.Join(append(lines[:3:3], strings.Join(lastRow, ",")), ""))
 	wantRun(t, int(exit.Unsafe), "hold different entries", "check", historyDir)
 	write("logs.csv", strings.Join(lines[:3], ""))
 	wantRun(t, int(exit.CannotResolve), "2 of 3 nodes answered", "check", historyDir)

@@ -17,28 +17,28 @@ import (
 // and warnings that a result can have. -update rewrites the page.
 func TestFindingsAreDocumented(t *testing.T) {
 	placeholder, tables := regexp.MustCompile(`\{(\w+)[^}]*\}`), map[string]string{}
-	first := map[string]string{} // maps each advice text to the first finding code that uses it
+	codeByAdvice := map[string]string{} // maps each advice text to the first finding code that uses it
 	for _, k := range finding.Catalog() {
-		fix := k.Advice
-		if code := first[fix]; code != "" && fix != "" {
-			fix = "As for `" + code + "`."
+		advice := k.Advice
+		if code := codeByAdvice[advice]; code != "" && advice != "" {
+			advice = "As for `" + code + "`."
 		} else {
-			first[fix] = k.Code
+			codeByAdvice[advice] = k.Code
 		}
-		mark, severity := "failures", k.Severity
+		tableName, severity := "failures", k.Severity
 		if !result.Severity(severity).Fails() {
-			mark = "warnings and notes"
+			tableName = "warnings and notes"
 		}
 		if k.Symptom {
 			severity += " or overload"
 		}
-		if tables[mark] == "" {
-			tables[mark] = "| code | severity | message | fix |\n| --- | --- | --- | --- |\n"
+		if tables[tableName] == "" {
+			tables[tableName] = "| code | severity | message | fix |\n| --- | --- | --- | --- |\n"
 		}
-		tables[mark] += fmt.Sprintf("| `%s` | %s | %s | %s |\n", k.Code, severity,
-			placeholder.ReplaceAllString(k.Message, "`$1`"), fix)
+		tables[tableName] += fmt.Sprintf("| `%s` | %s | %s | %s |\n", k.Code, severity,
+			placeholder.ReplaceAllString(k.Message, "`$1`"), advice)
 	}
-	checkPage(t, "reference/findings.md", tables)
+	checkGeneratedTables(t, "reference/findings.md", tables)
 }
 
 func TestOutputDistinguishesOverloadFromBusyHost(t *testing.T) {
@@ -46,13 +46,13 @@ func TestOutputDistinguishesOverloadFromBusyHost(t *testing.T) {
 	steady := &result.Steady{
 		OfferedPerS: 1000, AchievedPerS: 25, ResponseUs: result.Quantiles{P50: &p50, P99: &timeout}, OK: 90, Shed: 10,
 	}
-	for _, c := range []struct{ line, want, unwanted string }{
+	for _, c := range []struct{ reason, want, unwanted string }{
 		{"run 1: achieved 25.0/s of 1000.0/s offered: below 99 %",
 			"slow: OVERLOADED: completed 25 of 1000 ops/s, response time p50 ≥ 2.00 s, 10% of operations not ack", "quieter"},
 		{"run 1: the generator was late", "quieter", "OVERLOADED"},
 	} {
 		s := result.Summary{Verdict: result.VerdictInvalid, Arms: []result.Arm{
-			{Name: "fast"}, {Name: "slow", Steady: steady, Validity: []string{c.line}},
+			{Name: "fast"}, {Name: "slow", Steady: steady, Validity: []string{c.reason}},
 		}}
 		s.FillFindings()
 		var out strings.Builder
@@ -61,22 +61,22 @@ func TestOutputDistinguishesOverloadFromBusyHost(t *testing.T) {
 		text := fmt.Sprint(&out, err)
 		if exit.Of(err) != exit.Invalid || !strings.Contains(text, c.want) || strings.Contains(text, c.unwanted) ||
 			strings.Contains(text, "fast") || !strings.Contains(err.Error(), " in slow ") {
-			t.Errorf("validity reason %s: got exit code %d and output\n%s", c.line, exit.Of(err), text)
+			t.Errorf("validity reason %s: got exit code %d and output\n%s", c.reason, exit.Of(err), text)
 		}
 	}
 }
 
-func TestNoThresholdPassesOnAnInvalidResult(t *testing.T) {
+func TestThresholdNeverPassesOnInvalidResult(t *testing.T) {
 	threshold, err := bench.ParseThreshold("throughput>1/s")
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := &result.Result{Summary: result.Summary{Arms: []result.Arm{{Steady: &result.Steady{AchievedPerS: 25}}}}}
 	for _, r.Summary.Verdict = range []result.Verdict{result.VerdictOK, result.VerdictInvalid} {
-		gate, lines, err := checkThresholds([]bench.Threshold{threshold}, r)
-		if err != nil || (gate == versus.GateHeld) != (r.Summary.Verdict == result.VerdictOK) {
+		gateResult, lines, err := checkThresholds([]bench.Threshold{threshold}, r)
+		if err != nil || (gateResult == versus.GateHeld) != (r.Summary.Verdict == result.VerdictOK) {
 			t.Errorf("verdict %s: got gate result %v, output %q, error %v; want a pass only for a valid result",
-				r.Summary.Verdict, gate, lines, err)
+				r.Summary.Verdict, gateResult, lines, err)
 		}
 	}
 }

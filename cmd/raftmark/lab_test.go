@@ -15,8 +15,8 @@ import (
 func TestBenchInTheNetworkLab(t *testing.T) {
 	need.Lab(t)
 	dir := t.TempDir()
-	file, out := filepath.Join(dir, "lab.yaml"), filepath.Join(dir, "out")
-	if err := os.WriteFile(file, []byte(walPrefillYAML+`name: lab
+	scenarioPath, resultDir := filepath.Join(dir, "lab.yaml"), filepath.Join(dir, "out")
+	if err := os.WriteFile(scenarioPath, []byte(walPrefillYAML+`name: lab
 placement: netns
 link: {delay: 4ms, loss: 0.02}
 load: {rate: 100/s, payload: 64B, key_dist: sequential, timeout: 5s}
@@ -28,12 +28,12 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	self, err := os.Executable()
+	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	output, err := exec.Command(self, "bench", file, "-o", out, "-q").CombinedOutput()
-	r, openErr := result.Open(out)
+	output, err := exec.Command(executable, "bench", scenarioPath, "-o", resultDir, "-q").CombinedOutput()
+	r, openErr := result.Open(resultDir)
 	if openErr != nil {
 		t.Fatalf("%v\n%v\n%s", openErr, err, output)
 	}
@@ -45,9 +45,9 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 	if len(arm.Network) != 1 {
 		t.Fatalf("got %d network measurements, want 1 for the single run\n%s", len(arm.Network), output)
 	}
-	n := arm.Network[0]
-	if n.ConfiguredRTTUs != 8000 || n.RTTUs.Min == nil || *n.RTTUs.Min < 8000 || n.LostByChance == 0 || n.LostToCut == 0 {
-		t.Errorf("got %+v, want an RTT of 8 ms, random packet loss, and packet loss from the cut link", n)
+	network := arm.Network[0]
+	if network.ConfiguredRTTUs != 8000 || network.RTTUs.Min == nil || *network.RTTUs.Min < 8000 || network.LostByChance == 0 || network.LostToCut == 0 {
+		t.Errorf("got %+v, want an RTT of 8 ms, random packet loss, and packet loss from the cut link", network)
 	}
 	if p50 := arm.Steady.ResponseUs.P50; p50 == nil || *p50 < 8000 {
 		t.Errorf("got a p50 of %v us, want at least the RTT of 8000 us", p50)

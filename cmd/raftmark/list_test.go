@@ -18,33 +18,33 @@ func TestListIsAligned(t *testing.T) {
 		if strings.HasPrefix(line, "      ") { // a continuation line that explains a key
 			continue
 		}
-		_, description, row := strings.Cut(strings.TrimPrefix(line, "  "), " ")
-		if !row || !strings.HasPrefix(line, "  ") {
+		_, description, isRow := strings.Cut(strings.TrimPrefix(line, "  "), " ")
+		if !isRow || !strings.HasPrefix(line, "  ") {
 			column = 0
 			continue
 		}
-		at := len(line) - len(strings.TrimLeft(description, " "))
-		if column != 0 && at != column {
-			t.Errorf("%q begins at column %d, want %d", description, at, column)
+		descriptionColumn := len(line) - len(strings.TrimLeft(description, " "))
+		if column != 0 && descriptionColumn != column {
+			t.Errorf("%q begins at column %d, want %d", description, descriptionColumn, column)
 		}
-		column = at
+		column = descriptionColumn
 	}
 }
 
 func TestListShowsMainScenariosInGroups(t *testing.T) {
 	race.SkipSequential(t)
 	text := wantRun(t, 0, "raftmark list --all", "list")
-	shown := 0
-	for _, q := range questions() {
-		_, group, _ := strings.Cut(text, "\n"+q.text)
-		group, _, _ = strings.Cut(group, "\n\n")
-		for _, name := range q.scenarios {
-			if shown++; !strings.Contains(group, "\n  "+name+"  ") {
-				t.Errorf("%s is missing under %q in\n%s", name, q.text, text)
+	scenarioCount := 0
+	for _, group := range questions() {
+		_, section, _ := strings.Cut(text, "\n"+group.text)
+		section, _, _ = strings.Cut(section, "\n\n")
+		for _, name := range group.scenarios {
+			if scenarioCount++; !strings.Contains(section, "\n  "+name+"  ") {
+				t.Errorf("%s is missing under %q in\n%s", name, group.text, text)
 			}
 		}
 	}
-	if shown > 14 || strings.Contains(text, "tracing-cost") {
+	if scenarioCount > 14 || strings.Contains(text, "tracing-cost") {
 		t.Errorf("want a short list of at most 14 main scenarios, got\n%s", text)
 	}
 	for line := range strings.SplitSeq(text, "\n") {

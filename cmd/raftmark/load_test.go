@@ -18,8 +18,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// raftmarkRun runs raftmark in this process.
-func raftmarkRun(ctx context.Context, args ...string) (code int, stdout, stderr string) {
+// runInProcess runs raftmark in this process.
+func runInProcess(ctx context.Context, args ...string) (code int, stdout, stderr string) {
 	var out, err bytes.Buffer
 	code = run(ctx, args, &out, &err)
 	return code, out.String(), err.String()
@@ -29,7 +29,7 @@ func raftmarkRun(ctx context.Context, args ...string) (code int, stdout, stderr 
 // standard output.
 func wantRun(t *testing.T, want int, substr string, args ...string) string {
 	t.Helper()
-	code, stdout, stderr := raftmarkRun(t.Context(), args...)
+	code, stdout, stderr := runInProcess(t.Context(), args...)
 	if code != want || !strings.Contains(stdout+stderr, substr) {
 		t.Fatalf("raftmark %s: got exit code %d, want %d with %q\n%s%s",
 			strings.Join(args, " "), code, want, substr, stdout, stderr)
@@ -50,46 +50,46 @@ func startRESPServer(t *testing.T) *resptest.Server {
 
 func TestLoadVerifyAndCheckGiveSameVerdict(t *testing.T) {
 	server := startRESPServer(t)
-	history := filepath.Join(t.TempDir(), "history.csv.gz")
+	historyPath := filepath.Join(t.TempDir(), "history.csv.gz")
 	args := []string{"load", "--targets", server.Addr(), "-r", "1000/s", "-d", "400ms", "-w", "100ms", "-q",
-		"--keys", "50", "--read-share", "0.3", "--verify", "--history", history}
+		"--keys", "50", "--read-share", "0.3", "--verify", "--history", historyPath}
 	// A busy host may invalidate the measurements, but must not affect the safety verdict.
-	code, stdout, stderr := raftmarkRun(t.Context(), args...)
+	code, stdout, stderr := runInProcess(t.Context(), args...)
 	if code != int(exit.OK) && code != int(exit.Invalid) || !strings.Contains(stdout, "lost: 0, phantom: 0") {
 		t.Fatalf("got exit code %d\n%s%s", code, stdout, stderr)
 	}
-	wantRun(t, int(exit.OK), "linearizable: ok", "check", history)
+	wantRun(t, int(exit.OK), "linearizable: ok", "check", historyPath)
 }
 
 // The verification covers all operation types, with a stepped rate and preloaded keys. The test uses many keys, so that
 // few operations on one key overlap if the host stalls. Otherwise the linearizability check would not finish.
 func TestLoadVerifiesAllOperationTypes(t *testing.T) {
 	server := startRESPServer(t)
-	history := filepath.Join(t.TempDir(), "history.csv.gz")
-	code, stdout, stderr := raftmarkRun(t.Context(), "load", "--targets", server.Addr(), "-w", "100ms", "-q",
+	historyPath := filepath.Join(t.TempDir(), "history.csv.gz")
+	code, stdout, stderr := runInProcess(t.Context(), "load", "--targets", server.Addr(), "-w", "100ms", "-q",
 		"--steps", "1000/s:200ms,3000/s:200ms", "--spacing", "poisson", "--workload", "ycsb-f", "--keys", "200",
-		"--mix", "get=0.3,set=0.2,incr=0.2,cas=0.3", "--payload", "16B..200B", "--verify", "--history", history)
+		"--mix", "get=0.3,set=0.2,incr=0.2,cas=0.3", "--payload", "16B..200B", "--verify", "--history", historyPath)
 	if code != int(exit.OK) && code != int(exit.Invalid) || !strings.Contains(stdout, "lost: 0, phantom: 0") ||
 		!strings.Contains(stdout, "steps 1000/s:200ms,3000/s:200ms poisson") ||
 		!strings.Contains(stdout, "not ok  lag p99") || !strings.Contains(stdout, "failed 0 ") {
 		t.Fatalf("got exit code %d\n%s%s", code, stdout, stderr)
 	}
-	wantRun(t, int(exit.OK), "linearizable: ok", "check", history)
+	wantRun(t, int(exit.OK), "linearizable: ok", "check", historyPath)
 }
 
 // Repeating a run with the same seed, on a server that still has the first run's keys, reports no lost writes or
 // increments.
-func TestLoadRepeatedWithSameSeedVerifies(t *testing.T) {
+func TestRepeatedLoadWithSameSeedPassesVerification(t *testing.T) {
 	server := startRESPServer(t)
-	history := filepath.Join(t.TempDir(), "history.csv.gz")
+	historyPath := filepath.Join(t.TempDir(), "history.csv.gz")
 	for range 2 {
-		code, stdout, stderr := raftmarkRun(t.Context(), "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "300ms",
+		code, stdout, stderr := runInProcess(t.Context(), "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "300ms",
 			"-w", "0s", "-q", "--seed", "7", "--keys", "20", "--mix", "get=0.4,set=0.2,incr=0.2,cas=0.2", "--verify",
-			"--history", history)
+			"--history", historyPath)
 		if code != int(exit.OK) && code != int(exit.Invalid) || !strings.Contains(stdout, "lost: 0, phantom: 0") {
 			t.Fatalf("got exit code %d\n%s%s", code, stdout, stderr)
 		}
-		wantRun(t, int(exit.OK), "linearizable: ok", "check", history)
+		wantRun(t, int(exit.OK), "linearizable: ok", "check", historyPath)
 	}
 }
 
@@ -116,7 +116,7 @@ func TestLoadAuthenticatesWithPassword(t *testing.T) {
 	}
 	for _, passwordArgs := range [][]string{{"--password-file", file}, nil} {
 		authenticated.Store(false)
-		code, stdout, stderr := raftmarkRun(t.Context(), append(args, passwordArgs...)...)
+		code, stdout, stderr := runInProcess(t.Context(), append(args, passwordArgs...)...)
 		if !strings.Contains(stdout, `"ok": 10,`) || strings.Contains(stdout+stderr, "s3cret") {
 			t.Errorf("%v: got exit code %d\n%s%s", passwordArgs, code, stdout, stderr)
 		}
@@ -127,9 +127,9 @@ func TestLoadAuthenticatesWithPassword(t *testing.T) {
 // An INCR that was acknowledged but not applied is a lost write.
 func TestLoadFindsLostIncrements(t *testing.T) {
 	server := startRESPServer(t)
-	var incrs atomic.Int64
+	var incrCount atomic.Int64
 	server.Answer(func(r resptest.Request) []byte {
-		if string(r.Name) == "INCR" && incrs.Add(1) == 100 {
+		if string(r.Name) == "INCR" && incrCount.Add(1) == 100 {
 			return redcon.AppendInt(nil, 1)
 		}
 		return nil
@@ -140,17 +140,17 @@ func TestLoadFindsLostIncrements(t *testing.T) {
 
 func TestLoadFindsLostWrites(t *testing.T) {
 	server := startRESPServer(t)
-	var sets atomic.Int64
+	var setCount atomic.Int64
 	server.Answer(func(r resptest.Request) []byte {
-		if string(r.Name) == "SET" && sets.Add(1)%100 == 0 {
+		if string(r.Name) == "SET" && setCount.Add(1)%100 == 0 {
 			return redcon.AppendOK(nil) // acknowledged, but not stored
 		}
 		return nil
 	})
-	history := filepath.Join(t.TempDir(), "history.csv.gz")
+	historyPath := filepath.Join(t.TempDir(), "history.csv.gz")
 	wantRun(t, int(exit.Unsafe), "lost: 5", "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "500ms", "-w", "0s",
-		"-q", "--key-dist", "sequential", "--verify", "--history", history)
-	stdout := wantRun(t, int(exit.Unsafe), `"lost": 5`, "check", "--json", history)
+		"-q", "--key-dist", "sequential", "--verify", "--history", historyPath)
+	stdout := wantRun(t, int(exit.Unsafe), `"lost": 5`, "check", "--json", historyPath)
 	var report checkReport
 	if err := json.Unmarshal([]byte(stdout), &report); err != nil {
 		t.Fatal(err)
@@ -198,9 +198,9 @@ func TestLoadReportsShedOperations(t *testing.T) {
 // An invalid step is reported, even if the totals over all steps are valid.
 func TestLoadValidatesEachStep(t *testing.T) {
 	server := startRESPServer(t)
-	var sets atomic.Int64
+	var setCount atomic.Int64
 	server.Answer(func(r resptest.Request) []byte {
-		if string(r.Name) == "SET" && sets.Add(1) > 1000 {
+		if string(r.Name) == "SET" && setCount.Add(1) > 1000 {
 			return redcon.AppendError(nil, "ERR no")
 		}
 		return nil
@@ -215,7 +215,7 @@ func TestLoadValidatesEachStep(t *testing.T) {
 
 // The examples in the help are valid.
 func TestLoadExamplesRun(t *testing.T) {
-	flags := func(args []string) error {
+	validateFlags := func(args []string) error {
 		cmd := newLoadCommand()
 		if err := cmd.ParseFlags(args); err != nil {
 			return err
@@ -223,7 +223,7 @@ func TestLoadExamplesRun(t *testing.T) {
 		return cmd.PreRunE(cmd, nil)
 	}
 	for line := range strings.Lines(newLoadCommand().Example) {
-		if err := flags(strings.Fields(line)[2:]); err != nil {
+		if err := validateFlags(strings.Fields(line)[2:]); err != nil {
 			t.Errorf("%s: %v", strings.TrimSpace(line), err)
 		}
 	}
@@ -231,7 +231,7 @@ func TestLoadExamplesRun(t *testing.T) {
 	usage := newLoadCommand().Flags().Lookup("payload").Usage
 	_, examples, _ := strings.Cut(strings.Replace(usage, " or ", ", ", 1), ": ")
 	for payload := range strings.SplitSeq(examples, ", ") {
-		code, stdout, stderr := raftmarkRun(t.Context(), "load", "--targets", server.Addr(), "-r", "200/s", "-d", "50ms",
+		code, stdout, stderr := runInProcess(t.Context(), "load", "--targets", server.Addr(), "-r", "200/s", "-d", "50ms",
 			"-w", "0s", "-q", "--payload", payload)
 		if code != int(exit.OK) && code != int(exit.Invalid) || !strings.Contains(stdout, "failed 0  unknown 0") {
 			t.Errorf("--payload %s: got exit code %d\n%s%s", payload, code, stdout, stderr)
@@ -239,7 +239,7 @@ func TestLoadExamplesRun(t *testing.T) {
 	}
 }
 
-func TestLoadInterruptedKeepsPartialResults(t *testing.T) {
+func TestInterruptedLoadKeepsPartialResults(t *testing.T) {
 	server := startRESPServer(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -249,13 +249,13 @@ func TestLoadInterruptedKeepsPartialResults(t *testing.T) {
 		}
 		return nil
 	})
-	code, stdout, _ := raftmarkRun(ctx, "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "1h", "-w", "0s", "-q")
+	code, stdout, _ := runInProcess(ctx, "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "1h", "-w", "0s", "-q")
 	if code != int(exit.Interrupted) || !strings.Contains(stdout, "INTERRUPTED") {
 		t.Errorf("got exit code %d\n%s", code, stdout)
 	}
 }
 
-func TestLoadInterruptedDuringVerification(t *testing.T) {
+func TestInterruptedVerificationGivesUnknownVerdict(t *testing.T) {
 	server := startRESPServer(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -265,7 +265,7 @@ func TestLoadInterruptedDuringVerification(t *testing.T) {
 		}
 		return nil
 	})
-	code, stdout, stderr := raftmarkRun(ctx, "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "1s", "-w", "0s",
+	code, stdout, stderr := runInProcess(ctx, "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "1s", "-w", "0s",
 		"-q", "--key-dist", "sequential", "--verify")
 	if code != int(exit.Interrupted) || !strings.Contains(stdout, "INTERRUPTED") ||
 		!strings.Contains(stdout, "→ unknown") {
@@ -320,7 +320,7 @@ func TestLoadRefusesBadInput(t *testing.T) {
 		{[]string{"--targets", "h:1", "--password-file", "/no/such/file"}, "--password-file: open /no"},
 		{[]string{"--targets", "h:1", "--user", "bench"}, "--user without a password"},
 	} {
-		code, stdout, stderr := raftmarkRun(t.Context(), append([]string{"load"}, c.args...)...)
+		code, stdout, stderr := runInProcess(t.Context(), append([]string{"load"}, c.args...)...)
 		if code != int(exit.UsageError) || !strings.Contains(stderr, c.substr) || strings.Count(stderr, "\n") != 1 ||
 			stdout != "" {
 			t.Errorf("%q: got exit code %d, want a usage error on one line of standard error\n%s%s", c.args, code, stdout,
@@ -329,9 +329,9 @@ func TestLoadRefusesBadInput(t *testing.T) {
 	}
 	wantRun(t, int(exit.UsageError), "no such file", "check", filepath.Join(t.TempDir(), "none"))
 	wantRun(t, int(exit.UsageError), "0 arguments", "check")
-	began := time.Now()
+	start := time.Now()
 	wantRun(t, int(exit.RunError), "connection refused", "load", "--targets", "127.0.0.1:1", "--connect-timeout", "100ms")
-	if took := time.Since(began); took > 5*time.Second {
-		t.Errorf("load on a closed port failed after %v, want at most 5s", took)
+	if elapsed := time.Since(start); elapsed > 5*time.Second {
+		t.Errorf("load on a closed port failed after %v, want at most 5s", elapsed)
 	}
 }

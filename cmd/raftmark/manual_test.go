@@ -35,10 +35,10 @@ func TestManualListsAllCommandsAndFlags(t *testing.T) {
 		}
 	}
 	visit(root)
-	known := []string{"TH", "SH", "SS", "TP", "PP", "EX", "EE", "B", "I", "RI", "BR", "nr", "ad"}
+	knownRequests := []string{"TH", "SH", "SS", "TP", "PP", "EX", "EE", "B", "I", "RI", "BR", "nr", "ad"}
 	for line := range strings.Lines(page) {
 		if request, isRequest := strings.CutPrefix(line, "."); isRequest &&
-			!slices.Contains(known, strings.Fields(request + " ")[0]) {
+			!slices.Contains(knownRequests, strings.Fields(request + " ")[0]) {
 			t.Errorf("unknown roff request: %q", line)
 		}
 	}

@@ -22,6 +22,6 @@ func TestNetworkPage(t *testing.T) {
 			}
 		}
 	}
-	checkPage(t, "how-to/emulate-a-network.md",
+	checkGeneratedTables(t, "how-to/emulate-a-network.md",
 		map[string]string{"profiles": profiles.String(), "sources": sources.String()})
 }

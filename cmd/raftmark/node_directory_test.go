@@ -41,10 +41,10 @@ func (p *nodeProcess) Write(b []byte) (int, error) {
 }
 
 // logged reports whether the standard error of the process contains the given text.
-func (p *nodeProcess) logged(words string) bool {
+func (p *nodeProcess) logged(substr string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return bytes.Contains(p.stderr.Bytes(), []byte(words))
+	return bytes.Contains(p.stderr.Bytes(), []byte(substr))
 }
 
 // startNode runs the node of c as a process. Its configuration file is written next to the data directory.
@@ -77,12 +77,12 @@ func startProcess(t *testing.T, c server.Config, wrapper ...string) *nodeProcess
 		_ = p.cmd.Wait() // the tests read ProcessState
 		close(p.exited)
 	}()
-	t.Cleanup(func() { p.end(t, syscall.SIGKILL) })
+	t.Cleanup(func() { p.signalAndWait(t, syscall.SIGKILL) })
 	return p
 }
 
 // end sends a signal to the process, and waits for it to exit.
-func (p *nodeProcess) end(t *testing.T, signal os.Signal) {
+func (p *nodeProcess) signalAndWait(t *testing.T, signal os.Signal) {
 	t.Helper()
 	if err := p.cmd.Process.Signal(signal); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		t.Fatal(err)
@@ -91,11 +91,11 @@ func (p *nodeProcess) end(t *testing.T, signal os.Signal) {
 }
 
 // eventually polls until ok returns true, for at most a minute.
-func eventually(t *testing.T, what string, ok func() bool) {
+func eventually(t *testing.T, description string, ok func() bool) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); !ok(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("timed out after a minute waiting for: %s", what)
+	for deadline := time.Now().Add(time.Minute); !ok(); time.Sleep(5 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("timed out after a minute waiting for: %s", description)
 		}
 	}
 }
@@ -163,42 +163,42 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 	for id := range peers {
 		nodes[id] = startNode(t, config(id))
 	}
-	ready := func() {
+	awaitClusterReady := func() {
 		t.Helper()
 		for id, peer := range peers {
 			eventually(t, fmt.Sprintf("node %d is ready", id), func() bool { return strings.HasPrefix(readiness(peer), "ok") })
 		}
 		eventually(t, "a write is acknowledged", func() bool { return tryWrite(peers, "before") })
 	}
-	ready()
+	awaitClusterReady()
 
 	// Copy the directory of a stopped node.
-	victim := config(3)
-	nodes[3].end(t, syscall.SIGTERM)
-	copied := victim
-	copied.DataDir = filepath.Join(dir, "copy")
-	if err := os.CopyFS(copied.DataDir, os.DirFS(victim.DataDir)); err != nil {
+	originalConfig := config(3)
+	nodes[3].signalAndWait(t, syscall.SIGTERM)
+	copyConfig := originalConfig
+	copyConfig.DataDir = filepath.Join(dir, "copy")
+	if err := os.CopyFS(copyConfig.DataDir, os.DirFS(originalConfig.DataDir)); err != nil {
 		t.Fatal(err)
 	}
-	wantCopyRefused(t, copied, "the directory is inode")
+	wantCopyRefused(t, copyConfig, "the directory is inode")
 
 	// Run the original twice more, and then roll it back to the copy.
 	for range 2 {
-		nodes[3] = startNode(t, victim)
-		ready()
-		nodes[3].end(t, syscall.SIGTERM)
+		nodes[3] = startNode(t, originalConfig)
+		awaitClusterReady()
+		nodes[3].signalAndWait(t, syscall.SIGTERM)
 	}
-	overwrite(t, victim.DataDir, copied.DataDir)
-	wantCopyRefused(t, victim, "INCARNATION is inode")
+	overwriteFromBackup(t, originalConfig.DataDir, copyConfig.DataDir)
+	wantCopyRefused(t, originalConfig, "INCARNATION is inode")
 
 	// Force the start.
-	victim.AdoptCopiedFolder = true
-	rolledBack := startNode(t, victim)
+	originalConfig.AdoptCopiedFolder = true
+	rolledBackNode := startNode(t, originalConfig)
 	eventually(t, "/readyz reports the rollback", func() bool {
 		return strings.Contains(readiness(peers[3]), "was rolled back or copied")
 	})
 	eventually(t, "the node logs that it adopted the copy and is quarantined, and a peer logs its refusal", func() bool {
-		return rolledBack.logged("copied data directory adopted") && rolledBack.logged("node quarantined") &&
+		return rolledBackNode.logged("copied data directory adopted") && rolledBackNode.logged("node quarantined") &&
 			(nodes[1].logged("peer refused") || nodes[2].logged("peer refused"))
 	})
 	delete(peers, 3)
@@ -209,7 +209,7 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 }
 
 // wantCopyRefused starts the node of c, and checks that it exits with a usage error that explains the cause.
-func wantCopyRefused(t *testing.T, c server.Config, found string) {
+func wantCopyRefused(t *testing.T, c server.Config, evidence string) {
 	t.Helper()
 	p := startNode(t, c)
 	select {
@@ -220,20 +220,20 @@ func wantCopyRefused(t *testing.T, c server.Config, found string) {
 	if code := p.cmd.ProcessState.ExitCode(); code != int(exit.UsageError) {
 		t.Errorf("got exit code %d, want %d", code, exit.UsageError)
 	}
-	for _, words := range []string{
-		"data directory is a copy", found, "a copy can vote twice", "raftmark ctl members add",
+	for _, substr := range []string{
+		"data directory is a copy", evidence, "a copy can vote twice", "raftmark ctl members add",
 		"--adopt-copied-dir",
 	} {
-		if !p.logged(words) {
-			t.Errorf("want %q in\n%s", words, p.stderr.String())
+		if !p.logged(substr) {
+			t.Errorf("want %q in\n%s", substr, p.stderr.String())
 		}
 	}
 }
 
 // overwrite replaces the files of dir with those of backup. As with cp, existing files keep their inodes.
-func overwrite(t *testing.T, dir, backup string) {
+func overwriteFromBackup(t *testing.T, dir, backup string) {
 	t.Helper()
-	for name := range filesOf(t, dir) {
+	for name := range readAllFiles(t, dir) {
 		if _, err := os.Stat(filepath.Join(backup, name)); errors.Is(err, os.ErrNotExist) {
 			err = os.Remove(filepath.Join(dir, name))
 			if err != nil {
@@ -241,7 +241,7 @@ func overwrite(t *testing.T, dir, backup string) {
 			}
 		}
 	}
-	for name, text := range filesOf(t, backup) {
+	for name, text := range readAllFiles(t, backup) {
 		if err := os.WriteFile(filepath.Join(dir, name), text, 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -249,7 +249,7 @@ func overwrite(t *testing.T, dir, backup string) {
 }
 
 // filesOf returns all files below dir.
-func filesOf(t *testing.T, dir string) map[string][]byte {
+func readAllFiles(t *testing.T, dir string) map[string][]byte {
 	t.Helper()
 	files, tree := map[string][]byte{}, os.DirFS(dir)
 	err := fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -275,17 +275,17 @@ func TestReplacementNodeReusesAddressesOfDeadNode(t *testing.T) {
 	}
 	start(1, peers)
 	start(2, peers)
-	old, oldAddrs := start(3, peers), peers[3]
+	oldNode, oldAddrs := start(3, peers), peers[3]
 	eventually(t, "node 3 is ready", func() bool { return strings.HasPrefix(readiness(oldAddrs), "ok") })
 	replace := func() (int, string) {
-		code, stdout, stderr := raftmarkRun(t.Context(), "ctl", "members", "replace", "3", "4", "--admin", peers[1].Admin,
+		code, stdout, stderr := runInProcess(t.Context(), "ctl", "members", "replace", "3", "4", "--admin", peers[1].Admin,
 			"--peer", oldAddrs.Peer, "--client", oldAddrs.Client, "--node-admin", oldAddrs.Admin)
 		return code, stdout + stderr
 	}
 	if code, text := replace(); code == 0 || strings.Contains(text, "no longer a member") {
 		t.Fatalf("replacing a running node: got exit code %d, want a failure that keeps the node a member: %s", code, text)
 	}
-	old.end(t, syscall.SIGKILL)
+	oldNode.signalAndWait(t, syscall.SIGKILL)
 	start(4, map[raft.NodeID]server.Peer{4: oldAddrs})
 	eventually(t, "node 4 has replaced node 3", func() bool {
 		code, text := replace()

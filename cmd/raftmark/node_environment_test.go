@@ -20,12 +20,12 @@ import (
 // startWithClosedOutput starts raftmark in dir. Its standard output and error go to a pipe whose read end is closed.
 func startWithClosedOutput(t *testing.T, dir string, args ...string) *nodeProcess {
 	t.Helper()
-	self, selfErr := os.Executable()
+	executable, executableErr := os.Executable()
 	r, w, err := os.Pipe()
-	if err = errors.Join(err, selfErr); err != nil {
+	if err = errors.Join(err, executableErr); err != nil {
 		t.Fatal(err)
 	}
-	p := &nodeProcess{cmd: exec.Command(self, args...), exited: make(chan struct{})}
+	p := &nodeProcess{cmd: exec.Command(executable, args...), exited: make(chan struct{})}
 	p.cmd.Dir, p.cmd.Stdout, p.cmd.Stderr = dir, w, w
 	p.cmd.Env = append(os.Environ(), "TMPDIR="+dir)
 	if err := errors.Join(r.Close(), p.cmd.Start(), w.Close()); err != nil {
@@ -35,7 +35,7 @@ func startWithClosedOutput(t *testing.T, dir string, args ...string) *nodeProces
 		_ = p.cmd.Wait() // the tests read ProcessState
 		close(p.exited)
 	}()
-	t.Cleanup(func() { p.end(t, syscall.SIGTERM) })
+	t.Cleanup(func() { p.signalAndWait(t, syscall.SIGTERM) })
 	return p
 }
 
@@ -49,11 +49,11 @@ func (p *nodeProcess) hasExited() bool {
 }
 
 // awaitWhileRunning polls ok, and fails the test if the process exits first.
-func (p *nodeProcess) awaitWhileRunning(t *testing.T, what string, ok func() bool) {
+func (p *nodeProcess) awaitWhileRunning(t *testing.T, description string, ok func() bool) {
 	t.Helper()
-	eventually(t, what, func() bool {
+	eventually(t, description, func() bool {
 		if p.hasExited() {
-			t.Fatalf("%s: the process has exited: %v", what, p.cmd.ProcessState)
+			t.Fatalf("%s: the process has exited: %v", description, p.cmd.ProcessState)
 		}
 		return ok()
 	})
@@ -68,12 +68,12 @@ func TestNodeSurvivesClosedLogPipe(t *testing.T) {
 	p.awaitWhileRunning(t, "a write is acknowledged and a log line is dropped", func() bool {
 		return node.write(1) == 1 && node.status().LogLinesDropped > 0
 	})
-	if p.end(t, syscall.SIGTERM); !p.cmd.ProcessState.Success() {
+	if p.signalAndWait(t, syscall.SIGTERM); !p.cmd.ProcessState.Success() {
 		t.Errorf("after SIGTERM: got %v, want exit code 0", p.cmd.ProcessState)
 	}
 }
 
-func TestPrintingCommandExitsOnSIGPIPE(t *testing.T) {
+func TestListCommandExitsOnSIGPIPE(t *testing.T) {
 	t.Parallel()
 	p := startWithClosedOutput(t, t.TempDir(), "list")
 	<-p.exited
@@ -87,12 +87,12 @@ func TestPrintingCommandExitsOnSIGPIPE(t *testing.T) {
 func TestSystemCheckSurvivesClosedOutputPipe(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	script, marker := filepath.Join(dir, "server.sh"), filepath.Join(dir, "status")
-	system := "version: 1\nname: exits\nports: [client]\nstart: sh " + script + "\n" +
+	script, statusFile := filepath.Join(dir, "server.sh"), filepath.Join(dir, "status")
+	systemFile := "version: 1\nname: exits\nports: [client]\nstart: sh " + script + "\n" +
 		"write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
-	probe := fmt.Sprintf("sh -c 'kill -PIPE $$'; echo $? >%[1]s.$$; mv %[1]s.$$ %[1]s; exit 3", marker)
+	scriptText := fmt.Sprintf("sh -c 'kill -PIPE $$'; echo $? >%[1]s.$$; mv %[1]s.$$ %[1]s; exit 3", statusFile)
 	if err := errors.Join(
-		os.WriteFile(filepath.Join(dir, "system.yaml"), []byte(system), 0o644), os.WriteFile(script, []byte(probe), 0o644),
+		os.WriteFile(filepath.Join(dir, "system.yaml"), []byte(systemFile), 0o644), os.WriteFile(script, []byte(scriptText), 0o644),
 	); err != nil {
 		t.Fatal(err)
 	}
@@ -100,7 +100,7 @@ func TestSystemCheckSurvivesClosedOutputPipe(t *testing.T) {
 	if <-p.exited; p.cmd.ProcessState.ExitCode() != int(exit.RunError) {
 		t.Errorf("got %v, want exit code %d", p.cmd.ProcessState, exit.RunError)
 	}
-	if status, err := os.ReadFile(marker); string(status) != fmt.Sprintln(128+int(syscall.SIGPIPE)) {
+	if status, err := os.ReadFile(statusFile); string(status) != fmt.Sprintln(128+int(syscall.SIGPIPE)) {
 		t.Errorf("SIGPIPE did not kill a child process: exit status %q, %v", status, err)
 	}
 }
@@ -109,11 +109,11 @@ func TestLostDataDirectoryStopsTheNode(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		script, reason string
-		untouched      bool // the directory must stay empty
+		wantEmptyDir   bool // the directory must stay empty
 	}{
 		"removed":  {script: "rm -rf data", reason: "data was removed"},
-		"emptied":  {script: "rm -rf data/*", reason: "log was removed", untouched: true},
-		"replaced": {script: "mkdir new; mv data old; mv new data", reason: "data was replaced", untouched: true},
+		"emptied":  {script: "rm -rf data/*", reason: "log was removed", wantEmptyDir: true},
+		"replaced": {script: "mkdir new; mv data old; mv new data", reason: "data was replaced", wantEmptyDir: true},
 		"log":      {script: "rm -rf data/log/*", reason: "log was emptied"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -124,15 +124,15 @@ func TestLostDataDirectoryStopsTheNode(t *testing.T) {
 			eventually(t, "the node has stored its cluster ID", func() bool {
 				return node.write(1) == 1 && node.status().ClusterID != 0
 			})
-			change := exec.Command("sh", "-ec", test.script)
-			change.Dir = filepath.Dir(node.config.DataDir)
-			if out, err := change.CombinedOutput(); err != nil {
+			scriptCmd := exec.Command("sh", "-ec", test.script)
+			scriptCmd.Dir = filepath.Dir(node.config.DataDir)
+			if out, err := scriptCmd.CombinedOutput(); err != nil {
 				t.Fatalf("%v: %s", err, out)
 			}
-			changed := time.Now()
+			changeTime := time.Now()
 			node.wantStorageFailure(server.PartData, test.reason)
-			t.Logf("the process exited after %v", time.Since(changed))
-			if entries, _ := os.ReadDir(node.config.DataDir); test.untouched && len(entries) > 0 {
+			t.Logf("the process exited after %v", time.Since(changeTime))
+			if entries, _ := os.ReadDir(node.config.DataDir); test.wantEmptyDir && len(entries) > 0 {
 				t.Errorf("the node created %v in the data directory, want no files", entries)
 			}
 		})
@@ -196,13 +196,13 @@ func TestClusterServesWhileAllNodesAreAtConnectionLimit(t *testing.T) {
 	t.Parallel()
 	const limit = 128
 	nodes := startThreeNodeCluster(t, "sh", "-c", fmt.Sprintf(`ulimit -n %d; exec "$0" "$@"`, limit))
-	var all []net.Conn
-	release := func() {
-		for _, c := range all {
+	var conns []net.Conn
+	closeConns := func() {
+		for _, c := range conns {
 			_ = c.Close()
 		}
 	}
-	defer release()
+	defer closeConns()
 	for _, node := range nodes {
 		for range limit {
 			c, err := net.Dial("tcp", node.config.ClientListen)
@@ -210,19 +210,19 @@ func TestClusterServesWhileAllNodesAreAtConnectionLimit(t *testing.T) {
 				t.Fatal(err)
 			}
 			_ = c.SetDeadline(time.Now().Add(time.Minute))
-			all = append(all, c)
+			conns = append(conns, c)
 		}
-		if line, err := bufio.NewReader(all[len(all)-1]).ReadString('\n'); !strings.HasPrefix(line, "-ERR max number") {
+		if line, err := bufio.NewReader(conns[len(conns)-1]).ReadString('\n'); !strings.HasPrefix(line, "-ERR max number") {
 			t.Fatalf("got %q, %v, want a refusal", line, err)
 		}
 	}
 	eventually(t, "a write succeeds on an established connection", func() (ok bool) {
 		for i, node := range nodes {
-			c := all[i*limit]
+			c := conns[i*limit]
 			ok = ok || node.roundTrip(c, bufio.NewReader(c), "SET key during") == "+OK"
 		}
 		return ok
 	})
-	release()
+	closeConns()
 	eventually(t, "a write succeeds on a new connection", func() bool { return tryWrite(nodes[0].config.Peers, "after") })
 }

@@ -10,7 +10,7 @@ import (
 // raftmark adjusts the Linux timer slack only for a node whose peers all have loopback addresses. startsLocalNode
 // recognizes the command line of such a node.
 func TestOnlyLocalNodesGetTimerSlack(t *testing.T) {
-	config := func(peer string) []string {
+	argsWithPeerConfig := func(peer string) []string {
 		path := filepath.Join(t.TempDir(), "node.yaml")
 		if err := os.WriteFile(path, []byte("peers: {1: {peer: '"+peer+"'}}"), 0o600); err != nil {
 			t.Fatal(err)
@@ -19,10 +19,10 @@ func TestOnlyLocalNodesGetTimerSlack(t *testing.T) {
 	}
 	for want, cases := range map[bool][][]string{
 		true: {
-			{"node"}, config("127.0.0.1:1"), strings.Fields("node -v --id 2 --peer 1=localhost:1 --peer=2=[::1]:2"),
+			{"node"}, argsWithPeerConfig("127.0.0.1:1"), strings.Fields("node -v --id 2 --peer 1=localhost:1 --peer=2=[::1]:2"),
 		},
 		false: {
-			nil, {"bench"}, {"node", "--help"}, config("192.0.2.1:1"), {"node", "--config", os.DevNull},
+			nil, {"bench"}, {"node", "--help"}, argsWithPeerConfig("192.0.2.1:1"), {"node", "--config", os.DevNull},
 			strings.Fields("node --peer 1=127.0.0.1:1 --insecure --peer 2=192.0.2.1:2"),
 		},
 	} {

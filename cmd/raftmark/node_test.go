@@ -14,16 +14,16 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/stored"
 )
 
-func TestNodeUsage(t *testing.T) {
+func TestNodeAndClusterCommandsRejectInvalidArguments(t *testing.T) {
 	dir := t.TempDir()
-	bad := filepath.Join(dir, "bad.yaml")
-	if err := os.WriteFile(bad, []byte("nodde: 1\n"), 0o644); err != nil {
+	badConfig := filepath.Join(dir, "bad.yaml")
+	if err := os.WriteFile(badConfig, []byte("nodde: 1\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ want, args string }{
-		{`unknown field "nodde"`, "node --config " + bad},
-		{"no such file", "node --config " + bad + "x"},
-		{"--id cannot be combined with --config", "node --id 2 --config " + bad},
+		{`unknown field "nodde"`, "node --config " + badConfig},
+		{"no such file", "node --config " + badConfig + "x"},
+		{"--id cannot be combined with --config", "node --id 2 --config " + badConfig},
 		{`--peer: "x", want ID=PEER/CLIENT/ADMIN`, "node --peer x"},
 		{"--peer: node 1 is listed twice", "node --peer 1=a:1 --peer 1=a:2"},
 		{"node: 7 is not one of the peers [1]", "node --id 7 --peer 1=127.0.0.1:1"},
@@ -62,7 +62,7 @@ func TestNodeUsage(t *testing.T) {
 		{`priority: "300", want 0 to 255`, "ctl members priority 1 300"},
 		{"--timeout: 0s, want more than 0", "ctl members --timeout 0s"},
 	} {
-		code, stdout, stderr := raftmarkRun(t.Context(), strings.Fields(c.args)...)
+		code, stdout, stderr := runInProcess(t.Context(), strings.Fields(c.args)...)
 		if code != int(exit.UsageError) || !strings.Contains(stderr, c.want) || strings.Count(stderr, "\n") != 1 ||
 			stdout != "" {
 			t.Errorf("raftmark %s: got exit code %d, %q, want %d and one line with %q", c.args, code, stderr,
@@ -79,36 +79,36 @@ func TestNodeRunsUntilItIsInterrupted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	admin := l.Addr().String()
+	adminAddr := l.Addr().String()
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	ended := make(chan int, 1)
+	exitCode := make(chan int, 1)
 	go func() {
-		code, _, _ := raftmarkRun(ctx, "node", "--peer", "1=127.0.0.1:0//"+admin,
+		code, _, _ := runInProcess(ctx, "node", "--peer", "1=127.0.0.1:0//"+adminAddr,
 			"--log-storage", "mem", "--set", "client.keys_max=7", "--data", filepath.Join(t.TempDir(), "data"))
-		ended <- code
+		exitCode <- code
 	}()
-	for end := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
-		code, stdout, stderr := raftmarkRun(t.Context(), "ctl", "status", "--admin", admin)
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+		code, stdout, stderr := runInProcess(t.Context(), "ctl", "status", "--admin", adminAddr)
 		if code == 0 && strings.Contains(stdout, "leader  yes") {
 			break
 		}
-		if time.Now().After(end) {
+		if time.Now().After(deadline) {
 			t.Fatalf("no leader after a minute: ctl status exited with code %d\n%s%s", code, stdout, stderr)
 		}
 	}
-	wantRun(t, 0, `"cluster": "raftmark"`, "ctl", "status", "--json", "--admin", admin)
-	wantRun(t, 0, `"keys_max": 7`, "ctl", "status", "--json", "--admin", admin)
-	wantRun(t, int(exit.RunError), "no member has a client port", "ctl", "get", "x", "--admin", admin)
-	code, _, stderr := raftmarkRun(t.Context(), "node", "--peer", "1=127.0.0.1:0//"+admin, "--data", t.TempDir())
-	if code != int(exit.RunError) || !strings.Contains(stderr, "admin_listen: listen tcp "+admin) {
+	wantRun(t, 0, `"cluster": "raftmark"`, "ctl", "status", "--json", "--admin", adminAddr)
+	wantRun(t, 0, `"keys_max": 7`, "ctl", "status", "--json", "--admin", adminAddr)
+	wantRun(t, int(exit.RunError), "no member has a client port", "ctl", "get", "x", "--admin", adminAddr)
+	code, _, stderr := runInProcess(t.Context(), "node", "--peer", "1=127.0.0.1:0//"+adminAddr, "--data", t.TempDir())
+	if code != int(exit.RunError) || !strings.Contains(stderr, "admin_listen: listen tcp "+adminAddr) {
 		t.Errorf("admin port in use: got exit code %d and %s, want a listen error", code, stderr)
 	}
 	cancel()
-	if code := <-ended; code != 0 {
+	if code := <-exitCode; code != 0 {
 		t.Errorf("got exit code %d, want 0", code)
 	}
 }
@@ -116,7 +116,7 @@ func TestNodeRunsUntilItIsInterrupted(t *testing.T) {
 func TestClusterStateIsValidOnlyWhileLocked(t *testing.T) {
 	dir := t.TempDir()
 	wantRun(t, int(exit.RunError), "no cluster is running in "+dir, "cluster", "status", "--dir", dir)
-	release, ok, err := localcluster.Lock(dir)
+	unlock, ok, err := localcluster.Lock(dir)
 	if err != nil || !ok {
 		t.Fatalf("Lock: got ok = %v, error %v, want the lock", ok, err)
 	}
@@ -144,7 +144,7 @@ func TestClusterStateIsValidOnlyWhileLocked(t *testing.T) {
 		t.Errorf("state file of the first release: got state %+v, running = %v, error %v; want 3 running nodes", s, running,
 			err)
 	}
-	release()
+	unlock()
 	if _, running, err := localcluster.Running(dir); err != nil || running {
 		t.Errorf("state file without a lock, as after a crash: got running = %v, error %v; want false", running, err)
 	}
@@ -154,12 +154,12 @@ func TestClusterStateIsValidOnlyWhileLocked(t *testing.T) {
 func TestCertsReusesExistingCA(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "tls")
 	wantRun(t, 0, "nodes 1 to 2 of cluster demo", "certs", "--dir", dir, "--cluster", "demo", "-n", "2")
-	authority, err := os.ReadFile(filepath.Join(dir, "ca.crt"))
+	caBefore, err := os.ReadFile(filepath.Join(dir, "ca.crt"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	wantRun(t, 0, "nodes 1 to 3", "certs", "--dir", dir, "--cluster", "demo", "-n", "3")
-	if reread, err := os.ReadFile(filepath.Join(dir, "ca.crt")); err != nil || string(reread) != string(authority) {
+	if caAfter, err := os.ReadFile(filepath.Join(dir, "ca.crt")); err != nil || string(caAfter) != string(caBefore) {
 		t.Errorf("the CA certificate was replaced (read error %v)", err)
 	}
 	wantRun(t, int(exit.RunError), `belong to cluster "demo"`, "certs", "--dir", dir, "--cluster", "other")

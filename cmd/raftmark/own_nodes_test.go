@@ -13,33 +13,33 @@ import (
 )
 
 // This tests package ownnodes. It is in package main because only this test binary can run as a node.
-func TestHealingKeepsUnrelatedFaultRules(t *testing.T) {
+func TestHealingFaultsKeepsUnrelatedFaultRules(t *testing.T) {
 	t.Parallel()
-	self, err := os.Executable()
+	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := cluster.Options{Nodes: 1, Dir: t.TempDir(), Binary: self, ReadyTimeout: 2 * time.Minute}
+	o := cluster.Options{Nodes: 1, Dir: t.TempDir(), Binary: executable, ReadyTimeout: 2 * time.Minute}
 	o.Config.EnableFaults, o.Config.DiskFaults = true, []faultfs.Rule{ownnodes.SyncCounter()}
 	ctx := t.Context()
 	c, err := cluster.Start(ctx, o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	healed, other := &ownnodes.System{Cluster: c, Rules: "own"}, &ownnodes.System{Cluster: c, Rules: "other"}
-	defer func() { _ = healed.Release() }()
-	wantRules := func(disk, links int, errs ...error) {
+	healedSystem, otherSystem := &ownnodes.System{Cluster: c, Rules: "own"}, &ownnodes.System{Cluster: c, Rules: "other"}
+	defer func() { _ = healedSystem.Release() }()
+	wantRules := func(diskRules, linkRules int, errs ...error) {
 		t.Helper()
 		faults, err := c.Control().Faults(ctx, c.Node(1).AdminAddr())
-		if err = errors.Join(append(errs, err)...); err != nil || len(faults.Rules) != disk || len(faults.Links) != links ||
+		if err = errors.Join(append(errs, err)...); err != nil || len(faults.Rules) != diskRules || len(faults.Links) != linkRules ||
 			faults.Rules[0].After != faultfs.CountMax || faults.Links[0].Name != "other" {
-			t.Fatalf("got faults %+v and error %v, want %d disk rules and %d link rules", faults, err, disk, links)
+			t.Fatalf("got faults %+v and error %v, want %d disk rules and %d link rules", faults, err, diskRules, linkRules)
 		}
 	}
-	wantRules(2, 2, other.CutLinks(ctx, 1, fault.LinkCut{Send: true}), healed.DelayLinks(ctx, time.Millisecond),
-		healed.BreakDisk(ctx, 1, fault.DiskFault{Delay: time.Millisecond}))
-	wantRules(1, 1, healed.DelayLinks(ctx, 0), healed.HealDisk(ctx, 1))
-	if _, _, err := healed.Kill(ctx, 9); err == nil || healed.Running(9) {
+	wantRules(2, 2, otherSystem.CutLinks(ctx, 1, fault.LinkCut{Send: true}), healedSystem.DelayLinks(ctx, time.Millisecond),
+		healedSystem.BreakDisk(ctx, 1, fault.DiskFault{Delay: time.Millisecond}))
+	wantRules(1, 1, healedSystem.DelayLinks(ctx, 0), healedSystem.HealDisk(ctx, 1))
+	if _, _, err := healedSystem.Kill(ctx, 9); err == nil || healedSystem.Running(9) {
 		t.Error("killing node 9 succeeded, or the node counts as running, but it is not a member")
 	}
 }

@@ -17,35 +17,35 @@ import (
 // The test installs the Debian package for this architecture, and runs raftmark bench quick as a new user would. "make
 // test-package" sets RAFTMARK_PACKAGES to the directory of the packages.
 func TestDebianPackageRunsBenchmark(t *testing.T) {
-	packages := os.Getenv("RAFTMARK_PACKAGES")
-	if packages == "" {
+	packageDir := os.Getenv("RAFTMARK_PACKAGES")
+	if packageDir == "" {
 		t.Skip("RAFTMARK_PACKAGES is not set, see make test-package")
 	}
 	dpkg, err := exec.LookPath("dpkg")
 	if err != nil {
 		t.Skip("dpkg is not installed")
 	}
-	found, err := filepath.Glob(filepath.Join(packages, "*_"+runtime.GOARCH+".deb"))
-	if err != nil || len(found) != 1 {
-		t.Fatalf("got packages %v (error %v) in %s, want one package for %s", found, err, packages, runtime.GOARCH)
+	debFiles, err := filepath.Glob(filepath.Join(packageDir, "*_"+runtime.GOARCH+".deb"))
+	if err != nil || len(debFiles) != 1 {
+		t.Fatalf("got packages %v (error %v) in %s, want one package for %s", debFiles, err, packageDir, runtime.GOARCH)
 	}
 	root := t.TempDir()
-	installPackage(t, dpkg, root, found[0])
-	program := filepath.Join(root, "usr/bin/raftmark")
-	version, err := exec.Command(program, "version").Output()
+	installPackage(t, dpkg, root, debFiles[0])
+	binary := filepath.Join(root, "usr/bin/raftmark")
+	version, err := exec.Command(binary, "version").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	empty := t.TempDir()
-	cmd := exec.CommandContext(t.Context(), program, "bench", "quick")
-	cmd.Dir = empty
+	workDir := t.TempDir()
+	cmd := exec.CommandContext(t.Context(), binary, "bench", "quick")
+	cmd.Dir = workDir
 	out, err := cmd.CombinedOutput()
 	var exitErr *exec.ExitError
 	if err != nil && !(errors.As(err, &exitErr) && exitErr.ExitCode() == int(exit.Invalid)) {
 		t.Fatalf("raftmark bench quick: %v\n%s", err, out)
 	}
-	pages, err := filepath.Glob(filepath.Join(empty, "results/*-quick/report/index.html"))
+	pages, err := filepath.Glob(filepath.Join(workDir, "results/*-quick/report/index.html"))
 	if err != nil || len(pages) != 1 {
 		t.Fatalf("got report pages %v (error %v), want one\n%s", pages, err, out)
 	}

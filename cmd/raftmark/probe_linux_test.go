@@ -16,18 +16,18 @@ import (
 // those counts, but can only increase latencies, so the test checks that each latency is at least the injected delay.
 func TestProbeDelaysWritesAndDetectsLoss(t *testing.T) {
 	t.Parallel()
-	noFUSE := lacksFUSE(t)
-	if noFUSE != nil {
+	fuseErr := fuseUnavailableError(t)
+	if fuseErr != nil {
 		need.Lab(t) // without FUSE, the network lab can still test the network delays
 	}
 	for _, durability := range []string{"hardened", "none"} {
 		t.Run(durability, func(t *testing.T) {
 			t.Parallel()
 			for attempt := 1; attempt <= attemptsMax && !t.Failed(); attempt++ {
-				p, output := probeOnce(t, durability)
+				p, output := runProbe(t, durability)
 				switch {
-				case p != nil && noFUSE != nil:
-					t.Skipf("the power loss was not tested: %v", noFUSE)
+				case p != nil && fuseErr != nil:
+					t.Skipf("the power loss was not tested: %v", fuseErr)
 				case p == nil || p.PowerLoss == nil || p.PowerLoss.Checked == 0:
 					t.Logf("attempt %d did not test the power loss:\n%s", attempt, output)
 				case (p.PowerLoss.Lost > 0) != (durability == "none"):
@@ -42,14 +42,14 @@ func TestProbeDelaysWritesAndDetectsLoss(t *testing.T) {
 }
 
 // probeOnce probes raftmark, and checks the latencies under each delay. It returns nil if the cluster was not stable.
-func probeOnce(t *testing.T, durability string) (p *record.Probe, output string) {
+func runProbe(t *testing.T, durability string) (p *record.Probe, output string) {
 	t.Helper()
-	builtin, err := systemfile.Load("raftmark")
+	builtinFile, err := systemfile.Load("raftmark")
 	if err != nil {
 		t.Fatal(err)
 	}
 	// Make the leader wait for its own fsync, so that a delay on any node's disk increases the write latency.
-	text := strings.Replace(string(builtin.Text()), " node ", " node --set raft.await_leader_sync=true ", 1)
+	text := strings.Replace(string(builtinFile.Text()), " node ", " node --set raft.await_leader_sync=true ", 1)
 	text = strings.Replace(text, `durable: durability != "none"`, "durable: true", 1)
 	dir := writeFiles(t, map[string]string{"waits.yaml": text})
 	code, out, stderr := runWithLeakCheck(t, dir, "probe", "--system", "waits.yaml", "--set", "durability="+durability,
@@ -66,8 +66,8 @@ func probeOnce(t *testing.T, durability string) (p *record.Probe, output string)
 	}
 	for _, c := range p.Write().Counts {
 		for _, round := range c.RoundsUs {
-			waits := durability == "hardened" || c.Of == record.RoundTrips
-			if waits && (round[1] < p.DelaysUs[0] || round[2] < p.DelaysUs[1]) {
+			delayApplies := durability == "hardened" || c.Of == record.RoundTrips
+			if delayApplies && (round[1] < p.DelaysUs[0] || round[2] < p.DelaysUs[1]) {
 				t.Errorf("%s: got latencies of %v µs, want at least the injected delays of %v µs", c.Of, round[1:], p.DelaysUs)
 			}
 		}

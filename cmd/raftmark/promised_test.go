@@ -20,12 +20,12 @@ import (
 // TestReleasedCommandsAndKeysStillExist checks backward compatibility: all commands, flags, file keys, scenarios, axes
 // and fault kinds that a release had must still exist. Package promise reads their list from testdata/promised.
 func TestReleasedCommandsAndKeysStillExist(t *testing.T) {
-	promises, err := promise.Read(os.DirFS("testdata/promised"))
+	releasedNames, err := promise.Read(os.DirFS("testdata/promised"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	current := map[string]string{}
-	addCommands(current, newRootCommand())
+	currentNames := map[string]string{}
+	addCommands(currentNames, newRootCommand())
 	for file, typ := range map[string]any{
 		"scenario": bench.Scenario{}, "configuration": server.Config{}, "status": server.Status{},
 		"members": server.MembersAnswer{}, "stages": server.StagesAnswer{},
@@ -35,22 +35,22 @@ func TestReleasedCommandsAndKeysStillExist(t *testing.T) {
 		if file == "scenario" || file == "configuration" {
 			tag = "yaml"
 		}
-		addKeys(current, file+" ", tag, reflect.TypeOf(typ), nil)
+		addKeys(currentNames, file+" ", tag, reflect.TypeOf(typ), nil)
 	}
 	scenarios, err := bench.Builtin()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, s := range scenarios {
-		current["raftmark bench "+s.Name] = "scenario"
+		currentNames["raftmark bench "+s.Name] = "scenario"
 	}
 	for _, key := range bench.AxisKeys() {
-		current["raftmark bench -L "+key] = "axis"
+		currentNames["raftmark bench -L "+key] = "axis"
 	}
 	for _, kind := range fault.Kinds() {
-		current["scenario faults.kind "+string(kind)] = "fault"
+		currentNames["scenario faults.kind "+string(kind)] = "fault"
 	}
-	if err := promises.Broken(current, nil); err != nil {
+	if err := releasedNames.Broken(currentNames, nil); err != nil {
 		t.Error(err)
 	}
 }
@@ -63,14 +63,14 @@ func addCommands(names map[string]string, cmd *cobra.Command) {
 		names[strings.TrimSuffix(path, cmd.Name())+alias] = "command"
 	}
 	add := func(f *pflag.Flag) {
-		what := "flag"
+		description := "flag"
 		if f.Shorthand != "" {
-			what += ", -" + f.Shorthand
+			description += ", -" + f.Shorthand
 		}
 		if f.NoOptDefVal == "" {
-			what += ", with a value"
+			description += ", with a value"
 		}
-		names[path+" --"+f.Name] = what
+		names[path+" --"+f.Name] = description
 	}
 	cmd.LocalFlags().VisitAll(add)
 	cmd.InheritedFlags().VisitAll(add)
@@ -79,19 +79,19 @@ func addCommands(names map[string]string, cmd *cobra.Command) {
 	}
 }
 
-var marshaler = reflect.TypeFor[encoding.TextMarshaler]()
+var textMarshalerType = reflect.TypeFor[encoding.TextMarshaler]()
 
 // addKeys adds the keys of a type's encoded form. For a list, it adds the keys of the element type.
 func addKeys(names map[string]string, prefix, tag string, typ reflect.Type, parents []reflect.Type) {
 	for typ.Kind() == reflect.Pointer || typ.Kind() == reflect.Slice || typ.Kind() == reflect.Map {
 		typ = typ.Elem()
 	}
-	for _, a := range parents {
-		if a == typ {
+	for _, parent := range parents {
+		if parent == typ {
 			return
 		}
 	}
-	if typ.Kind() != reflect.Struct || typ.Implements(marshaler) {
+	if typ.Kind() != reflect.Struct || typ.Implements(textMarshalerType) {
 		return
 	}
 	for _, f := range reflect.VisibleFields(typ) {

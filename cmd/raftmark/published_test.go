@@ -13,22 +13,22 @@ import (
 // list of committed files from SHA256SUMS instead of the file system.
 func TestPublishedResultsNeedOnlyCommittedFiles(t *testing.T) {
 	const dir = "../../docs/results"
-	sums, err := os.ReadFile(filepath.Join(dir, "SHA256SUMS"))
-	if _, checkout := os.Lstat("../../.git"); checkout != nil && errors.Is(err, fs.ErrNotExist) {
+	checksums, err := os.ReadFile(filepath.Join(dir, "SHA256SUMS"))
+	if _, gitDirErr := os.Lstat("../../.git"); gitDirErr != nil && errors.Is(err, fs.ErrNotExist) {
 		t.Skip("a downloaded module has no published results")
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	committed := map[string]bool{"SHA256SUMS": true}
-	for _, line := range regexp.MustCompile(`(?m)^\w+  (.+)$`).FindAllSubmatch(sums, -1) {
-		committed[string(line[1])] = true
+	committedFiles := map[string]bool{"SHA256SUMS": true}
+	for _, line := range regexp.MustCompile(`(?m)^\w+  (.+)$`).FindAllSubmatch(checksums, -1) {
+		committedFiles[string(line[1])] = true
 	}
-	rendered := regexp.MustCompile(`\.html$|/figures/.*\.(csv|png)$`)
-	link := regexp.MustCompile(`\]\(([^)#:]+)(?:#[^)]*)?\)`)
-	links := 0
-	for name := range committed {
-		if rendered.MatchString(name) {
+	renderedFilePattern := regexp.MustCompile(`\.html$|/figures/.*\.(csv|png)$`)
+	linkPattern := regexp.MustCompile(`\]\(([^)#:]+)(?:#[^)]*)?\)`)
+	linkCount := 0
+	for name := range committedFiles {
+		if renderedFilePattern.MatchString(name) {
 			t.Errorf("SHA256SUMS lists %s, which is not committed: run make publish", name)
 		}
 		if filepath.Ext(name) != ".md" {
@@ -38,14 +38,14 @@ func TestPublishedResultsNeedOnlyCommittedFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, match := range link.FindAllSubmatch(text, -1) {
-			links++
-			if !committed[filepath.Join(filepath.Dir(name), string(match[1]))] {
+		for _, match := range linkPattern.FindAllSubmatch(text, -1) {
+			linkCount++
+			if !committedFiles[filepath.Join(filepath.Dir(name), string(match[1]))] {
 				t.Errorf("%s links to %s, which is not committed: run make publish", name, match[1])
 			}
 		}
 	}
-	if links == 0 {
+	if linkCount == 0 {
 		t.Error("found no links in the published Markdown files")
 	}
 }

@@ -32,8 +32,8 @@ func TestReportExitCodes(t *testing.T) {
 		if text := stdout.String(); !strings.Contains(text, page) || !strings.Contains(text, "quic") {
 			t.Errorf("%s: got %q, want the summary of the result and the report's path %s", verdict, text, page)
 		}
-		stamp := strings.ToUpper(string(verdict))
-		if verdict != result.VerdictOK && !strings.HasPrefix(stdout.String(), stamp) {
+		verdictPrefix := strings.ToUpper(string(verdict))
+		if verdict != result.VerdictOK && !strings.HasPrefix(stdout.String(), verdictPrefix) {
 			t.Errorf("%s: got %q, want the output to start with the verdict", verdict, stdout.String())
 		}
 	}

@@ -20,10 +20,10 @@ import (
 // -update rewrites its generated tables.
 func TestResultFormatPage(t *testing.T) {
 	s := readResultSource(t, "bench/result")
-	var rows []string
-	for _, name := range s.order {
+	var csvRowStructs []string
+	for _, name := range s.structNames {
 		if slices.ContainsFunc(s.structs[name].Fields.List, func(f *ast.Field) bool { return tagOf(f, "csv") != "" }) {
-			rows = append(rows, name)
+			csvRowStructs = append(csvRowStructs, name)
 		}
 	}
 	versions := fmt.Sprintf("| file | version | stored in |\n| --- | --- | --- |\n"+
@@ -32,17 +32,17 @@ func TestResultFormatPage(t *testing.T) {
 		"| client histories | `%s` | the first line |\n",
 		s.constants["SummarySchema"], s.constants["ManifestSchema"], s.constants["ElectionsSchema"],
 		s.constants["csvVersion"], readResultSource(t, "bench/check").constants["fileSchema"])
-	checkPage(t, "reference/result-format.md", map[string]string{
+	checkGeneratedTables(t, "reference/result-format.md", map[string]string{
 		"versions": versions, "summary": s.table("Summary"), "manifest": s.table("Manifest"),
-		"records": s.table(append(rows, "Event")...), "elections": s.table("Elections"),
+		"records": s.table(append(csvRowStructs, "Event")...), "elections": s.table("Elections"),
 	})
-	page, err := os.ReadFile(filepath.Join(repository, "docs", "reference", "result-format.md"))
+	page, err := os.ReadFile(filepath.Join(repoRoot, "docs", "reference", "result-format.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, _, _ := strings.Cut(string(page), "<!--")
+	introduction, _, _ := strings.Cut(string(page), "<!--")
 	for name, value := range s.constants {
-		if ast.IsExported(name) && strings.HasSuffix(name, "File") && !strings.Contains(files, value+"`") {
+		if ast.IsExported(name) && strings.HasSuffix(name, "File") && !strings.Contains(introduction, value+"`") {
 			t.Errorf("the table of files lacks %s", value)
 		}
 	}
@@ -50,21 +50,21 @@ func TestResultFormatPage(t *testing.T) {
 
 // resultSource holds the declarations of a package.
 type resultSource struct {
-	order     []string // the struct names, in order of declaration
-	structs   map[string]*ast.StructType
-	docs      map[string]string
-	constants map[string]string
-	keys      map[string]string // JSON or CSV keys, indexed by field name and by "Type.Field"
-	described map[string]bool   // the structs that are already in a table
+	structNames      []string // the struct names, in order of declaration
+	structs          map[string]*ast.StructType
+	docs             map[string]string
+	constants        map[string]string
+	keys             map[string]string // JSON or CSV keys, indexed by field name and by "Type.Field"
+	describedStructs map[string]bool   // the structs that are already in a table
 }
 
 func readResultSource(t *testing.T, dir string) *resultSource {
 	t.Helper()
 	s := &resultSource{
 		structs: map[string]*ast.StructType{}, docs: map[string]string{}, constants: map[string]string{},
-		keys: map[string]string{}, described: map[string]bool{},
+		keys: map[string]string{}, describedStructs: map[string]bool{},
 	}
-	paths, _ := filepath.Glob(filepath.Join(repository, dir, "*.go")) // the pattern is valid
+	paths, _ := filepath.Glob(filepath.Join(repoRoot, dir, "*.go")) // the pattern is valid
 	for _, path := range slices.DeleteFunc(paths, func(p string) bool { return strings.HasSuffix(p, "_test.go") }) {
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.ParseComments)
 		if err != nil {
@@ -92,7 +92,7 @@ func (s *resultSource) add(decl *ast.GenDecl) {
 				continue
 			}
 			name := spec.Name.Name
-			s.order, s.structs[name], s.docs[name] = append(s.order, name), fields, decl.Doc.Text()
+			s.structNames, s.structs[name], s.docs[name] = append(s.structNames, name), fields, decl.Doc.Text()
 			for _, f := range fields.Fields.List {
 				if key := keyOf(f); key != "" {
 					s.keys[f.Names[0].Name], s.keys[name+"."+f.Names[0].Name] = key, key
@@ -123,7 +123,7 @@ var obviousKeys = regexp.MustCompile(`^(Quantiles\..*|Steady\.(ok|failed|unknown
 	`.*\.(arm|schema|proposers|latency_debt_op_s)|FaultSummary\.kind|Manifest\.(name|version))$`)
 
 // goRemarks rewrites the parts of comments that concern only Go programs.
-var goRemarks = strings.NewReplacer(" It is never nil in a result from Open.", "", "nil, and null in JSON,", "null",
+var commentReplacer = strings.NewReplacer(" It is never nil in a result from Open.", "", "nil, and null in JSON,", "null",
 	"the field's name", "the key", "Summary.Findings", "`findings`", " (float64)", "", "; see [StageParts]", "",
 	"; see PhaseNames", " ([phases](faults.md#how-an-outage-is-measured))", "From and To", "`from` and `to`",
 	"PeakMemoryBytes and DiskBytes are", "this and `disk_bytes` are", " It is empty in older results.", "")
@@ -135,39 +135,39 @@ func (s *resultSource) table(queue ...string) string {
 	b.WriteString("| key | meaning |\n| --- | --- |\n")
 	for ; len(queue) > 0; queue = queue[1:] {
 		name := queue[0]
-		if s.described[name] {
+		if s.describedStructs[name] {
 			continue
 		}
-		s.described[name] = true
+		s.describedStructs[name] = true
 		title := cmp.Or(regexp.MustCompile(`(?:row|line) of ([\w./-]+):`).FindString(s.docs[name]), "of "+name+":")
 		_, title, _ = strings.Cut(strings.TrimSuffix(title, ":"), "of ")
 		title = strings.Replace(title, "summaryRow", "summary.csv", 1)
-		var plain, rows []string
+		var keysWithoutDescription, rows []string
 		for _, f := range s.structs[name].Fields.List {
 			key, text := "`"+keyOf(f)+"`", f.Doc.Text()+f.Comment.Text()
 			goType := strings.TrimPrefix(types.ExprString(f.Type), "*")
-			inner := goType[strings.LastIndexAny(goType, "]*")+1:]
-			if s.structs[inner] != nil && (f.Names == nil || keyOf(f) != "") {
-				queue = append(queue, inner)
+			elementType := goType[strings.LastIndexAny(goType, "]*")+1:]
+			if s.structs[elementType] != nil && (f.Names == nil || keyOf(f) != "") {
+				queue = append(queue, elementType)
 				key += " (" + strings.NewReplacer("[]", "list of ", "map[string]", "map of ").Replace(goType) + ")"
 			}
 			switch {
 			case f.Names == nil:
-				plain = append(plain, "the keys of "+inner)
+				keysWithoutDescription = append(keysWithoutDescription, "the keys of "+elementType)
 			case keyOf(f) == "":
 			case text == "" || keysOnlyStructs.MatchString(name) || obviousKeys.MatchString(name+"."+keyOf(f)):
-				plain = append(plain, key)
+				keysWithoutDescription = append(keysWithoutDescription, key)
 			default:
 				rows = append(rows, fmt.Sprintf("| %s | %s |\n", key, s.commentToCell(name, f.Names[0].Name, text)))
 			}
 		}
-		about := "*" + s.commentToCell(name, name, s.docs[name]) + "*"
+		description := "*" + s.commentToCell(name, name, s.docs[name]) + "*"
 		if len(rows) == 0 {
-			about += " Keys: " + strings.Join(plain, ", ")
-		} else if len(plain) > 0 {
-			rows = append(rows, "| other keys | "+strings.Join(plain, ", ")+" |\n")
+			description += " Keys: " + strings.Join(keysWithoutDescription, ", ")
+		} else if len(keysWithoutDescription) > 0 {
+			rows = append(rows, "| other keys | "+strings.Join(keysWithoutDescription, ", ")+" |\n")
 		}
-		fmt.Fprintf(&b, "| **%s** | %s |\n%s", title, about, strings.Join(rows, ""))
+		fmt.Fprintf(&b, "| **%s** | %s |\n%s", title, description, strings.Join(rows, ""))
 	}
 	return b.String()
 }
@@ -176,22 +176,22 @@ func (s *resultSource) table(queue ...string) string {
 // It drops the leading Go name, and replaces field names with their keys.
 func (s *resultSource) commentToCell(structName, subject, comment string) string {
 	text := regexp.MustCompile(`^`+subject+` (is a (row|line) of \S+ |(is|holds|has|lists|describes|summarizes) )?`).
-		ReplaceAllString(goRemarks.Replace(tableCell(comment)), "")
+		ReplaceAllString(commentReplacer.Replace(tableCell(comment)), "")
 	// A capitalized word is a field name if it has inner capitals, or if it does not begin a sentence.
 	return regexp.MustCompile(`(\. |\.)?\b[A-Z]\w*`).ReplaceAllStringFunc(text, func(match string) string {
 		word := strings.TrimLeft(match, ". ")
-		before, key := strings.TrimSuffix(match, word), s.keys[structName+"."+word]
-		switch compound := word[1:] != strings.ToLower(word[1:]); {
+		prefix, key := strings.TrimSuffix(match, word), s.keys[structName+"."+word]
+		switch hasInnerCapital := word[1:] != strings.ToLower(word[1:]); {
 		case word == "CSV" || word == "CPUs":
 			key = ""
-		case compound && s.structs[word] == nil && word != strings.ToUpper(word):
+		case hasInnerCapital && s.structs[word] == nil && word != strings.ToUpper(word):
 			key = cmp.Or(key, s.keys[word], s.constants[word])
-		case before != "" || s.structs[word] != nil:
+		case prefix != "" || s.structs[word] != nil:
 			key = ""
 		}
 		if key == "" {
 			return match
 		}
-		return before + "`" + key + "`"
+		return prefix + "`" + key + "`"
 	})
 }

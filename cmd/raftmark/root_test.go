@@ -6,14 +6,14 @@ import (
 )
 
 func TestHelpGroupsCommands(t *testing.T) {
-	_, help, _ := raftmarkRun(t.Context(), "--help")
+	_, help, _ := runInProcess(t.Context(), "--help")
 	for _, want := range []string{"Measure:\n  ab ", "Analyze:\n", "Run a cluster:\n", "Develop:\n  learn "} {
 		if !strings.Contains(help, want) {
 			t.Errorf("the help lacks %q:\n%s", want, help)
 		}
 	}
 	for _, name := range []string{"agent", "carried", "wire", "exchange-end", "man"} {
-		code, commandHelp, _ := raftmarkRun(t.Context(), name, "--help")
+		code, commandHelp, _ := runInProcess(t.Context(), name, "--help")
 		if code != 0 || !strings.Contains(commandHelp, "raftmark "+name) || strings.Contains(help, "\n  "+name+" ") {
 			t.Errorf("command %s must exist, but be hidden in the main help: got exit code %d and help %q", name, code,
 				commandHelp)
@@ -22,7 +22,7 @@ func TestHelpGroupsCommands(t *testing.T) {
 }
 
 func TestVersionNamesTheToolchain(t *testing.T) {
-	code, stdout, _ := raftmarkRun(t.Context(), "--version")
+	code, stdout, _ := runInProcess(t.Context(), "--version")
 	if code != 0 || !strings.HasPrefix(stdout, "raftmark version ") || !strings.Contains(stdout, ", go") {
 		t.Errorf("got exit code %d and %q, want 0 and the version", code, stdout)
 	}

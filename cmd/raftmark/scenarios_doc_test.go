@@ -17,10 +17,10 @@ import (
 // bench.Scenario. -update rewrites them.
 func TestScenariosPage(t *testing.T) {
 	race.SkipSequential(t)
-	checkPage(t, "reference/scenarios.md", map[string]string{
+	checkGeneratedTables(t, "reference/scenarios.md", map[string]string{
 		"scenarios": scenarioTable(t), "keys": keyTable(), "axes": axisTable(),
 	})
-	file, want := filepath.Join(repository, "bench", "scenario.go"), scenarioSource()
+	file, want := filepath.Join(repoRoot, "bench", "scenario.go"), scenarioSource()
 	if *update {
 		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
@@ -31,26 +31,26 @@ func TestScenariosPage(t *testing.T) {
 	}
 }
 
-// checkPage compares the tables of a page in docs/ with the generated ones. Each table is between the markers <!-- NAME
+// checkGeneratedTables compares the tables of a page in docs/ with the generated ones. Each table is between the markers <!-- NAME
 // --> and <!-- /NAME -->, where NAME is its key in tables. -update rewrites the page.
-func checkPage(t *testing.T, name string, tables map[string]string) {
+func checkGeneratedTables(t *testing.T, name string, tables map[string]string) {
 	t.Helper()
-	page := filepath.Join(repository, "docs", name)
+	page := filepath.Join(repoRoot, "docs", name)
 	data, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
 	}
 	text := string(data)
-	for mark, table := range tables {
-		begin, end := "<!-- "+mark+" -->\n", "<!-- /"+mark+" -->"
-		head, rest, found := strings.Cut(text, begin)
-		old, tail, ended := strings.Cut(rest, end)
-		if !found || !ended {
+	for marker, table := range tables {
+		begin, end := "<!-- "+marker+" -->\n", "<!-- /"+marker+" -->"
+		head, rest, foundBegin := strings.Cut(text, begin)
+		currentTable, tail, foundEnd := strings.Cut(rest, end)
+		if !foundBegin || !foundEnd {
 			t.Fatalf("the page lacks the markers %s and %s", begin, end)
 		}
-		if old != table && !*update {
+		if currentTable != table && !*update {
 			t.Errorf("the %s of docs/%s are out of date: go test ./cmd/raftmark -run %s -update",
-				mark, name, t.Name())
+				marker, name, t.Name())
 		}
 		text = head + begin + table + end + tail
 	}
@@ -94,19 +94,19 @@ func keyTable() string {
 // are listed below the table.
 func axisTable() string {
 	var b strings.Builder
-	var plain []string
+	var keyAxes []string
 	b.WriteString("| axis | unit | default | meaning |\n| --- | --- | --- | --- |\n")
 	for _, e := range scenariodoc.Axes() {
 		switch {
 		case e.Meaning != scenariodoc.Find(scenariodoc.Keys(), e.Key).Meaning:
 			fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", e.Name, e.Unit, e.Default, e.Meaning)
 		case e.Name == e.Key:
-			plain = append(plain, "`"+e.Name+"`")
+			keyAxes = append(keyAxes, "`"+e.Name+"`")
 		default:
-			plain = append(plain, fmt.Sprintf("`%s` (`%s`)", e.Name, e.Key))
+			keyAxes = append(keyAxes, fmt.Sprintf("`%s` (`%s`)", e.Name, e.Key))
 		}
 	}
-	return b.String() + "\nThe other axes each set one [key](#keys): " + strings.Join(plain, ", ") + ".\n"
+	return b.String() + "\nThe other axes each set one [key](#keys): " + strings.Join(keyAxes, ", ") + ".\n"
 }
 
 // scenarioSource returns the generated text of bench/scenario.go. Its doc comment lists the fields of Scenario, because
@@ -138,7 +138,7 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 
 // writeFields writes one list item per field of a struct, recursively. path and section are the prefixes of the field
 // names and of the YAML keys.
-func writeFields(b *strings.Builder, path, section string, typ reflect.Type) {
+func writeFields(b *strings.Builder, fieldPrefix, keyPrefix string, typ reflect.Type) {
 	for typ.Kind() == reflect.Pointer || typ.Kind() == reflect.Slice {
 		typ = typ.Elem()
 	}
@@ -148,11 +148,11 @@ func writeFields(b *strings.Builder, path, section string, typ reflect.Type) {
 	keys := scenariodoc.Keys()
 	for _, field := range reflect.VisibleFields(typ) {
 		key, _, _ := strings.Cut(field.Tag.Get("yaml"), ",")
-		e := scenariodoc.Find(keys, section+key)
+		e := scenariodoc.Find(keys, keyPrefix+key)
 		if e.Name == "" { // an embedded struct, or a key that is documented under link
 			continue
 		}
-		text := fmt.Sprintf("%s%s %s (%s): %s", path, field.Name, strings.TrimPrefix(field.Type.String(), "scenario."),
+		text := fmt.Sprintf("%s%s %s (%s): %s", fieldPrefix, field.Name, strings.TrimPrefix(field.Type.String(), "scenario."),
 			e.Name, strings.ReplaceAll(e.Meaning, "`", ""))
 		if e.Default == "required" {
 			text += " Required."
@@ -160,6 +160,6 @@ func writeFields(b *strings.Builder, path, section string, typ reflect.Type) {
 			text += " Default: " + e.Default + "."
 		}
 		fmt.Fprintf(b, "//   - %s\n", strings.Join(wrapWords(text, 113), "\n//     "))
-		writeFields(b, path+field.Name+".", e.Name+".", field.Type)
+		writeFields(b, fieldPrefix+field.Name+".", e.Name+".", field.Type)
 	}
 }

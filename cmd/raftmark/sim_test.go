@@ -20,16 +20,16 @@ func runSim(t *testing.T, args ...string) (int, string, string) {
 }
 
 func TestSimIsDeterministic(t *testing.T) {
-	code, first, _ := runSim(t, "--seed", "3", "--seconds", "2")
-	if code != 0 || !strings.Contains(first, "hash") ||
-		!strings.Contains(first, "violations                                0\n") {
-		t.Fatalf("got exit code %d and\n%s\nwant exit code 0, a run hash and no violations", code, first)
+	code, firstOutput, _ := runSim(t, "--seed", "3", "--seconds", "2")
+	if code != 0 || !strings.Contains(firstOutput, "hash") ||
+		!strings.Contains(firstOutput, "violations                                0\n") {
+		t.Fatalf("got exit code %d and\n%s\nwant exit code 0, a run hash and no violations", code, firstOutput)
 	}
-	if _, second, _ := runSim(t, "--seed", "3", "--seconds", "2"); first != second {
-		t.Errorf("two simulations with the same seed differ:\n%s\n%s", first, second)
+	if _, secondOutput, _ := runSim(t, "--seed", "3", "--seconds", "2"); firstOutput != secondOutput {
+		t.Errorf("two simulations with the same seed differ:\n%s\n%s", firstOutput, secondOutput)
 	}
-	_, traced, _ := runSim(t, "--seed", "3", "--seconds", "2", "--trace")
-	if !strings.Contains(traced, "is leader in term") {
+	_, traceOutput, _ := runSim(t, "--seed", "3", "--seconds", "2", "--trace")
+	if !strings.Contains(traceOutput, "is leader in term") {
 		t.Error("the 2-second trace shows no leader")
 	}
 }
@@ -68,9 +68,9 @@ func TestSimWritesRegressionFile(t *testing.T) {
 	if err := printSimFailure(&out, &simFlags{out: dir}, r); exit.Of(err) != exit.Unsafe {
 		t.Fatalf("got %v, want exit code %d", err, exit.Unsafe)
 	}
-	for _, part := range []string{"last\n", "VIOLATION a rule: what", "--seed 9 ", "--without crash,torn"} {
-		if !strings.Contains(out.String(), part) {
-			t.Errorf("%q is not in\n%s", part, out.String())
+	for _, substr := range []string{"last\n", "VIOLATION a rule: what", "--seed 9 ", "--without crash,torn"} {
+		if !strings.Contains(out.String(), substr) {
+			t.Errorf("%q is not in\n%s", substr, out.String())
 		}
 	}
 	file, err := os.Open(filepath.Join(dir, "seed_9.txt"))

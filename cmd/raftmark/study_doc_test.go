@@ -14,28 +14,28 @@ import (
 // the README. "raftmark report docs/network" rewrites the HTML page and the charts.
 func TestPublishedStudy(t *testing.T) {
 	race.SkipSequential(t)
-	published, dir := filepath.Join(repository, "docs", "network"), t.TempDir()
-	if err := os.CopyFS(filepath.Join(dir, "cells"), os.DirFS(filepath.Join(published, "cells"))); err != nil {
+	publishedDir, dir := filepath.Join(repoRoot, "docs", "network"), t.TempDir()
+	if err := os.CopyFS(filepath.Join(dir, "cells"), os.DirFS(filepath.Join(publishedDir, "cells"))); err != nil {
 		t.Fatal(err)
 	}
 	s, err := network.Read(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	title, advice, slowest := s.Finding()
-	checkPage(t, "network/README.md", map[string]string{
-		"finding": "**" + title + ".** " + advice + "\n", "slowest": slowest.Markdown(),
+	title, details, p99Table := s.Finding()
+	checkGeneratedTables(t, "network/README.md", map[string]string{
+		"finding": "**" + title + ".** " + details + "\n", "slowest": p99Table.Markdown(),
 	})
 	if _, err := s.Write(); err != nil {
 		t.Fatal(err)
 	}
 	for _, pattern := range []string{"index.html", "figures/*"} {
-		rendered, err := filepath.Glob(filepath.Join(dir, filepath.FromSlash(pattern)))
-		if err != nil || len(rendered) == 0 {
-			t.Fatalf("pattern %s: got files %v and error %v, want at least one rendered file", pattern, rendered, err)
+		renderedFiles, err := filepath.Glob(filepath.Join(dir, filepath.FromSlash(pattern)))
+		if err != nil || len(renderedFiles) == 0 {
+			t.Fatalf("pattern %s: got files %v and error %v, want at least one rendered file", pattern, renderedFiles, err)
 		}
-		for _, name := range rendered {
-			relative, err := filepath.Rel(dir, name)
+		for _, name := range renderedFiles {
+			relativePath, err := filepath.Rel(dir, name)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -43,8 +43,8 @@ func TestPublishedStudy(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got, err := os.ReadFile(filepath.Join(published, relative)); err != nil || !bytes.Equal(got, want) {
-				t.Errorf("docs/network/%s is out of date (%v): run raftmark report docs/network", relative, err)
+			if got, err := os.ReadFile(filepath.Join(publishedDir, relativePath)); err != nil || !bytes.Equal(got, want) {
+				t.Errorf("docs/network/%s is out of date (%v): run raftmark report docs/network", relativePath, err)
 			}
 		}
 	}

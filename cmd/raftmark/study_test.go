@@ -55,7 +55,7 @@ func TestReportRejectsSingleNetworkOfStudy(t *testing.T) {
 	if err != nil || len(networks) == 0 {
 		t.Fatalf("got %d network directories (error %v), want at least one", len(networks), err)
 	}
-	code, _, stderr := raftmarkRun(t.Context(), "report", filepath.Join(dir, study.CellsDir, networks[0].Name()))
+	code, _, stderr := runInProcess(t.Context(), "report", filepath.Join(dir, study.CellsDir, networks[0].Name()))
 	if code != int(exit.UsageError) || !strings.HasSuffix(stderr, ": raftmark report "+dir+"\n") ||
 		strings.Count(stderr, "\n") != 1 {
 		t.Errorf("got exit code %d and %q, want %d and one line that names the study", code, stderr, exit.UsageError)

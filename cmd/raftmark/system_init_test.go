@@ -26,9 +26,9 @@ func executeSubcommand(cmd *cobra.Command, args ...string) ([]byte, error) {
 }
 
 func TestSystemInitWritesValidFileAndNeverOverwrites(t *testing.T) {
-	for _, from := range append(systemfile.Builtin(), "") {
+	for _, template := range append(systemfile.Builtin(), "") {
 		name := filepath.Join(t.TempDir(), "s.yaml")
-		if _, err := executeSubcommand(newSystemInitCommand(), "--from", from, name); err != nil {
+		if _, err := executeSubcommand(newSystemInitCommand(), "--from", template, name); err != nil {
 			t.Fatal(err)
 		}
 		file, err := systemfile.Load(name)
@@ -36,10 +36,10 @@ func TestSystemInitWritesValidFileAndNeverOverwrites(t *testing.T) {
 			_, err = file.Product(nil)
 		}
 		if err != nil {
-			t.Errorf("--from %q: %v", from, err)
+			t.Errorf("--from %q: %v", template, err)
 		}
 		if _, err := executeSubcommand(newSystemInitCommand(), name); err == nil {
-			t.Errorf("--from %q: the file was overwritten", from)
+			t.Errorf("--from %q: the file was overwritten", template)
 		}
 	}
 	if out, err := executeSubcommand(newSystemInitCommand(), "-"); err != nil || !bytes.Equal(out, systemfile.Starter()) {
@@ -65,7 +65,7 @@ func TestLoadWithSystemFileQuotesErrorReply(t *testing.T) {
 	defer server.Close()
 	var stderr string
 	for _, timeout := range []string{"200ms", "2s", "20s"} { // a busy host may need longer for one reply
-		_, _, stderr = raftmarkRun(t.Context(), "load", "--system", "etcd", "--targets", server.URL,
+		_, _, stderr = runInProcess(t.Context(), "load", "--system", "etcd", "--targets", server.URL,
 			"--set", "durability=none", "--connect-timeout", timeout)
 		if strings.Contains(stderr, "write: got HTTP 403 read-only (with durability=none, election_timeout=1000, "+
 			"reads=linearizable;") {

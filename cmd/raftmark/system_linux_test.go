@@ -27,19 +27,19 @@ import (
 // child process or a mount outlives raftmark.
 func runWithLeakCheck(t *testing.T, dir string, args ...string) (code exit.Code, stdout, stderr string) {
 	t.Helper()
-	self, err := os.Executable()
+	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out, errOut bytes.Buffer
-	cmd, mark := exec.Command(self, args...), "TMPDIR="+dir
-	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = dir, append(os.Environ(), mark), &out, &errOut
+	cmd, envMarker := exec.Command(executable, args...), "TMPDIR="+dir
+	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = dir, append(os.Environ(), envMarker), &out, &errOut
 	if err := cmd.Run(); cmd.ProcessState == nil {
 		t.Fatal(err)
 	}
 	environments, _ := filepath.Glob("/proc/[0-9]*/environ")
 	for _, path := range environments {
-		if text, _ := os.ReadFile(path); bytes.Contains(text, []byte(mark+"\x00")) {
+		if text, _ := os.ReadFile(path); bytes.Contains(text, []byte(envMarker+"\x00")) {
 			command, _ := os.ReadFile(filepath.Join(filepath.Dir(path), "cmdline"))
 			t.Errorf("a child process is still running: %s %q", path, command)
 		}
@@ -64,49 +64,49 @@ func writeFiles(t *testing.T, files map[string]string) (dir string) {
 
 const (
 	// idleServer is the start of a system file whose server runs, but listens on no port.
-	idleServer     = "version: 1\nname: broken\nports: [client]\nstart: sh server.sh\n"
-	respOperations = "write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
+	idleServerYAML     = "version: 1\nname: broken\nports: [client]\nstart: sh server.sh\n"
+	respOperationsYAML = "write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
 	// clientProcess adds a client program to a system file, and makes its server always count as ready.
-	clientProcess = "client: sh client.sh\nready: {run: 'true'}\n"
-	shortScenario = "name: short\nplacement: testbed\nload: {rate: 100/s, key_dist: sequential, timeout: 2s}\n" +
+	clientProgramYAML = "client: sh client.sh\nready: {run: 'true'}\n"
+	shortScenario     = "name: short\nplacement: testbed\nload: {rate: 100/s, key_dist: sequential, timeout: 2s}\n" +
 		"warmup: 200ms\nsteady: 1s\n"
 )
 
-func TestBrokenSystemFileGetsOneErrorAndLeavesNoProcess(t *testing.T) {
+func TestBrokenSystemFileReportsOneErrorAndLeaksNoProcess(t *testing.T) {
 	t.Parallel()
-	const idle = "echo waiting for nothing; sleep 600 & wait"
+	const idleScript = "echo waiting for nothing; sleep 600 & wait"
 	for name, c := range map[string]struct {
-		operations, server, client, timeout string
-		substr, wantStdout                  string
+		clientYAML, serverScript, clientScript, timeout string
+		wantError, wantStdout                           string
 	}{
-		"wrong port": {respOperations, idle, "", "2s", "connection refused", "node1.log"},
+		"wrong port": {respOperationsYAML, idleScript, "", "2s", "connection refused", "node1.log"},
 		"server exits": {
-			respOperations, "sleep 600 & echo unknown flag >&2; exit 3", "", "1m", "sh exited with status 3", "unknown flag",
+			respOperationsYAML, "sleep 600 & echo unknown flag >&2; exit 3", "", "1m", "sh exited with status 3", "unknown flag",
 		},
-		"client hangs":          {clientProcess, idle, "sleep 600 & wait", "4s", "did not reply to init", "FAIL  write"},
-		"client prints garbage": {clientProcess, idle, "echo hello; sleep 600", "1m", "hello", "FAIL  write"},
+		"client hangs":          {clientProgramYAML, idleScript, "sleep 600 & wait", "4s", "did not reply to init", "FAIL  write"},
+		"client prints garbage": {clientProgramYAML, idleScript, "echo hello; sleep 600", "1m", "hello", "FAIL  write"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dir := writeFiles(t, map[string]string{"server.sh": c.server, "client.sh": c.client})
-			text := strings.Replace(idleServer, "server.sh", filepath.Join(dir, "server.sh"), 1) + c.operations
+			dir := writeFiles(t, map[string]string{"server.sh": c.serverScript, "client.sh": c.clientScript})
+			text := strings.Replace(idleServerYAML, "server.sh", filepath.Join(dir, "server.sh"), 1) + c.clientYAML
 			if err := errors.Join(
 				os.WriteFile(filepath.Join(dir, "broken.yaml"), []byte(text), 0o600),
 				os.WriteFile(filepath.Join(dir, "short.yaml"), []byte(shortScenario+"trial: {recover: "+c.timeout+"}"), 0o600),
 			); err != nil {
 				t.Fatal(err)
 			}
-			runs := [][]string{{"system", "check", "broken.yaml", "--timeout", c.timeout}}
-			if c.client == "" && c.timeout == "1m" || strings.HasPrefix(c.client, "echo") { // bench is slow for the other cases
-				runs = append(runs, []string{"bench", "short.yaml", "--system", "broken.yaml", "-q"})
+			commands := [][]string{{"system", "check", "broken.yaml", "--timeout", c.timeout}}
+			if c.clientScript == "" && c.timeout == "1m" || strings.HasPrefix(c.clientScript, "echo") { // bench is slow for the other cases
+				commands = append(commands, []string{"bench", "short.yaml", "--system", "broken.yaml", "-q"})
 			}
-			for i, args := range runs {
-				code, out, errText := runWithLeakCheck(t, dir, args...)
-				if code != exit.RunError || strings.Count(errText, "\n") != 1 || !strings.Contains(errText, c.substr) ||
+			for i, args := range commands {
+				code, out, stderrText := runWithLeakCheck(t, dir, args...)
+				if code != exit.RunError || strings.Count(stderrText, "\n") != 1 || !strings.Contains(stderrText, c.wantError) ||
 					i == 0 && !strings.Contains(out, c.wantStdout) {
 					t.Errorf("%s: got exit code %d and\n%s%s\nwant a one-line error with %q, and output with %q", args[0], code, out,
-						errText,
-						c.substr, c.wantStdout)
+						stderrText,
+						c.wantError, c.wantStdout)
 				}
 			}
 		})
@@ -119,7 +119,7 @@ func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
 	dir := writeFiles(t, map[string]string{
 		"own.yaml": "transport: quic",
 		"absent.yaml": "version: 1\nname: absent\ninstall: make it\nports: [client]\n" +
-			"start: no-such-server\n" + respOperations,
+			"start: no-such-server\n" + respOperationsYAML,
 	})
 	for args, want := range map[string]string{
 		"quick --system raftmark -L transport=tcp,quic": "transport applies only to raftmark's own nodes",
@@ -132,9 +132,9 @@ func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
 		"leader-power-loss":                             "name it with --system",
 		"quick --system absent.yaml":                    "no-such-server not found on PATH; to install it: make it",
 	} {
-		code, _, errText := runWithLeakCheck(t, dir, append([]string{"bench"}, strings.Fields(args)...)...)
-		if code == exit.OK || !strings.Contains(errText, want) {
-			t.Errorf("%s: got exit code %d and %s, want %s", args, code, errText, want)
+		code, _, stderrText := runWithLeakCheck(t, dir, append([]string{"bench"}, strings.Fields(args)...)...)
+		if code == exit.OK || !strings.Contains(stderrText, want) {
+			t.Errorf("%s: got exit code %d and %s, want %s", args, code, stderrText, want)
 		}
 	}
 	if _, err := os.Stat(filepath.Join(dir, "results")); err == nil {
@@ -144,7 +144,7 @@ func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
 
 func TestSystemFileCombinesWithScenarioAndAxes(t *testing.T) {
 	dir := writeFiles(t, map[string]string{
-		"s.yaml":     "version: 1\nname: s\nnodes: 5\nvars: {used: a, idle: a}\nstart: sh {{used}}\n" + respOperations,
+		"s.yaml":     "version: 1\nname: s\nnodes: 5\nvars: {used: a, idle: a}\nstart: sh {{used}}\n" + respOperationsYAML,
 		"plain.yaml": shortScenario, "three.yaml": shortScenario + "nodes: 3\n",
 	})
 	t.Chdir(dir)
@@ -161,7 +161,7 @@ func TestSystemFileCombinesWithScenarioAndAxes(t *testing.T) {
 			_, err = bench.CheckSystems(t.Context(), f.options(s))
 		}
 		got := fmt.Sprint(err)
-		if arms, errArms := bench.Arms(s); err == nil && errArms == nil {
+		if arms, armsErr := bench.Arms(s); err == nil && armsErr == nil {
 			var values []string
 			for _, arm := range arms {
 				values = append(values, arm.Scenario.Vars["used"])
@@ -178,8 +178,8 @@ func TestSystemFileCombinesWithScenarioAndAxes(t *testing.T) {
 // disturb one attempt, but a bug disturbs all of them.
 const attemptsMax = 3
 
-// lacksFUSE returns the reason why this host cannot mount a FUSE disk, or nil. Any other error fails the test.
-func lacksFUSE(t *testing.T) error {
+// fuseUnavailableError returns the reason why this host cannot mount a FUSE disk, or nil. Any other error fails the test.
+func fuseUnavailableError(t *testing.T) error {
 	t.Helper()
 	err := testbed.Unavailable(t.Context(), []string{fault.PowerLoss})
 	if err != nil && (!errors.Is(err, fusedisk.ErrUnavailable) || os.Getenv("RAFTMARK_REQUIRE_FUSE") != "") {
@@ -196,17 +196,17 @@ func benchPowerLoss(t *testing.T, durability, faults string) (r *result.Result, 
 	for attempt := 1; ; attempt++ {
 		dir := writeFiles(t, map[string]string{"power.yaml": shortScenario +
 			fmt.Sprintf("faults: [%s]\ntrial: {settle: 100ms, watch: 100ms, recover: 2m, recovered_p99: 1s}\n", faults)})
-		code, out, errText := runWithLeakCheck(t, dir, "bench", "power.yaml", "--system", "raftmark", "--set",
+		code, out, stderrText := runWithLeakCheck(t, dir, "bench", "power.yaml", "--system", "raftmark", "--set",
 			"durability="+durability, "-o", filepath.Join(dir, "out"), "-q")
 		r, err := result.Open(filepath.Join(dir, "out"))
 		if err != nil {
-			t.Fatalf("%v\n%s%s", err, out, errText)
+			t.Fatalf("%v\n%s%s", err, out, stderrText)
 		}
-		unsettled := slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool {
+		neverStable := slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool {
 			return f.Code == finding.NotSettled
 		})
-		if len(r.Trials) > 0 || !unsettled || code == exit.Unsafe || attempt == attemptsMax {
-			return r, code, out + errText
+		if len(r.Trials) > 0 || !neverStable || code == exit.Unsafe || attempt == attemptsMax {
+			return r, code, out + stderrText
 		}
 		t.Logf("attempt %d: the cluster did not settle:\n%s", attempt, out)
 	}
@@ -215,7 +215,7 @@ func benchPowerLoss(t *testing.T, durability, faults string) (r *result.Result, 
 // This is the positive control of the lost-write check: without fsync, a power loss must lose acknowledged writes.
 func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
 	t.Parallel()
-	if err := lacksFUSE(t); err != nil {
+	if err := fuseUnavailableError(t); err != nil {
 		t.Skip(err)
 	}
 	for durability, faults := range map[string]string{
@@ -224,15 +224,15 @@ func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
 		t.Run(durability, func(t *testing.T) {
 			t.Parallel()
 			r, code, output := benchPowerLoss(t, durability, faults)
-			safety, loses := r.Summary.Arms[0].Safety, durability == "none"
-			if len(r.Trials) == 0 || safety.Checkable == 0 || (safety.Lost > 0) != loses || (code == exit.Unsafe) != loses {
+			safety, wantLoss := r.Summary.Arms[0].Safety, durability == "none"
+			if len(r.Trials) == 0 || safety.Checkable == 0 || (safety.Lost > 0) != wantLoss || (code == exit.Unsafe) != wantLoss {
 				t.Errorf("got exit code %d, %d trials and safety result %+v, want lost writes: %v\n%s", code, len(r.Trials),
-					safety, loses,
+					safety, wantLoss,
 					output)
 			}
 			if code, out, _ := runWithLeakCheck(t, filepath.Dir(r.Dir), "check", "out"); !strings.Contains(out,
 				"logs: not compared") ||
-				strings.Contains(out, result.LogChainsFile) || (code == exit.Unsafe) != loses {
+				strings.Contains(out, result.LogChainsFile) || (code == exit.Unsafe) != wantLoss {
 				t.Errorf("check: got exit code %d and\n%s", code, out)
 			}
 			system := r.Manifest.Systems[0]

@@ -22,10 +22,10 @@ import (
 )
 
 // toyStore is the first argument that turns the test binary into a node of a key-value store.
-const toyStore = "toy-store"
+const toyStoreArg = "toy-store"
 
 func init() {
-	if len(os.Args) > 1 && os.Args[1] == toyStore {
+	if len(os.Args) > 1 && os.Args[1] == toyStoreArg {
 		log.Fatal(serveToyStore(os.Args[2:]))
 	}
 }
@@ -33,7 +33,7 @@ func init() {
 // serveToyStore runs a node. The nodes of a cluster share a directory. Only the leader executes operations, and a node
 // without --join is the leader of its own cluster. Like many servers, it reports errors with HTTP status 200.
 func serveToyStore(args []string) error {
-	flags := flag.NewFlagSet(toyStore, flag.ExitOnError)
+	flags := flag.NewFlagSet(toyStoreArg, flag.ExitOnError)
 	id, listen, join := flags.String("id", "", ""), flags.String("listen", "", ""), flags.String("join", "", "")
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -70,7 +70,7 @@ func serveToyStore(args []string) error {
 	return http.ListenAndServe(*listen, nil)
 }
 
-const correctFile = `version: 1
+const correctSystemFile = `version: 1
 name: store
 ports: [client, peer]
 start: >
@@ -94,9 +94,9 @@ leader:
 // of the mistake. For a multi-line command, that is the command's first line. For a wrong body or an omitted key, it is
 // the line of the request.
 var mistakes = map[string]struct {
-	right, wrong string
-	line         int
-	substr       string
+	correctText, wrongText string
+	line                   int
+	substr                 string
 }{
 	"misspelled key":       {"  leads:", "  leader_if:", 18, "unknown field"},
 	"wrong indentation":    {"  value: json", "value: json", 13, ""},
@@ -122,25 +122,25 @@ var mistakes = map[string]struct {
 	"no node leads":        {`role == "leader"`, `role == "Leader"`, 18, "0 of 3 nodes"},
 	"all nodes lead":       {`json.role == "leader"`, "json.leader", 18, "3 of 3 nodes"},
 	"nodes do not join": {
-		correctFile[strings.Index(correctFile, " --join"):],
-		correctFile[strings.Index(correctFile, "\nwrite:"):strings.Index(correctFile, "leader:\n")], 4, "one cluster",
+		correctSystemFile[strings.Index(correctSystemFile, " --join"):],
+		correctSystemFile[strings.Index(correctSystemFile, "\nwrite:"):strings.Index(correctSystemFile, "leader:\n")], 4, "one cluster",
 	},
 }
 
 // benchStore runs a short benchmark of a system file. limit is the timeout of each startup stage.
-func benchStore(t *testing.T, file string, limit time.Duration) (dir string, code exit.Code, output string) {
+func benchStore(t *testing.T, file string, timeout time.Duration) (dir string, code exit.Code, output string) {
 	dir = writeFiles(t, map[string]string{
-		"store.yaml": file, "short.yaml": fmt.Sprintf("%strial: {recover: %v}", shortScenario, limit),
+		"store.yaml": file, "short.yaml": fmt.Sprintf("%strial: {recover: %v}", shortScenario, timeout),
 	})
 	code, out, stderr := runWithLeakCheck(t, dir, "bench", "short.yaml", "--system", "store.yaml", "-o", "out", "-q")
 	return dir, code, out + stderr
 }
 
-var mistakesByCommand = flag.Bool("mistakes-by-command", false, "run the whole bench command for every planted mistake")
+var benchAllMistakes = flag.Bool("mistakes-by-command", false, "run the whole bench command for every planted mistake")
 
 // startStore loads a system file and starts its cluster, as bench does before it measures. It skips the calibrations,
 // which take seconds of CPU time. It returns [exit.OK] if the cluster starts.
-func startStore(t *testing.T, file string, limit time.Duration) (dir string, code exit.Code, output string) {
+func startStore(t *testing.T, file string, timeout time.Duration) (dir string, code exit.Code, output string) {
 	dir = writeFiles(t, map[string]string{"store.yaml": file})
 	f, err := systemfile.Load(filepath.Join(dir, "store.yaml"))
 	if err != nil {
@@ -150,7 +150,7 @@ func startStore(t *testing.T, file string, limit time.Duration) (dir string, cod
 	if err = cmp.Or(err, testbed.Installed(p)); err != nil {
 		return dir, exit.UsageError, err.Error()
 	}
-	c, err := testbed.Start(t.Context(), testbed.Options{Product: p, Dir: filepath.Join(dir, "data"), StartWithin: limit})
+	c, err := testbed.Start(t.Context(), testbed.Options{Product: p, Dir: filepath.Join(dir, "data"), StartWithin: timeout})
 	if err != nil {
 		return dir, exit.RunError, err.Error()
 	}
@@ -159,21 +159,21 @@ func startStore(t *testing.T, file string, limit time.Duration) (dir string, cod
 
 func TestSystemFileErrorsNameTheLine(t *testing.T) {
 	t.Parallel()
-	var all sync.WaitGroup // the subtests mostly wait, so more of them run at once than t.Parallel would allow
-	defer all.Wait()
+	var subtests sync.WaitGroup // the subtests mostly wait, so more of them run at once than t.Parallel would allow
+	defer subtests.Wait()
 	slots := make(chan struct{}, 8)
-	run := func(name string, test func(*testing.T)) {
+	runConcurrently := func(name string, test func(*testing.T)) {
 		slots <- struct{}{}
-		all.Go(func() {
+		subtests.Go(func() {
 			defer func() { <-slots }()
 			t.Run(name, test)
 		})
 	}
-	run("control", func(t *testing.T) {
-		if _, code, output := startStore(t, correctFile, time.Minute); code != exit.OK {
+	runConcurrently("control", func(t *testing.T) {
+		if _, code, output := startStore(t, correctSystemFile, time.Minute); code != exit.OK {
 			t.Errorf("the correct system file does not start: %s", output)
 		}
-		dir, code, output := benchStore(t, correctFile, time.Minute)
+		dir, code, output := benchStore(t, correctSystemFile, time.Minute)
 		r, err := result.Open(filepath.Join(dir, "out"))
 		if err != nil || code != exit.OK && code != exit.Invalid || // a busy host invalidates the timing
 			r.Summary.Arms[0].Safety.Checkable == 0 {
@@ -181,20 +181,20 @@ func TestSystemFileErrorsNameTheLine(t *testing.T) {
 		}
 	})
 	for name, m := range mistakes {
-		run(name, func(t *testing.T) {
-			try := startStore
-			if *mistakesByCommand || name == "wrong read path" {
-				try = benchStore
+		runConcurrently(name, func(t *testing.T) {
+			start := startStore
+			if *benchAllMistakes || name == "wrong read path" {
+				start = benchStore
 			}
-			line := regexp.MustCompile(fmt.Sprintf(`store\.yaml:%d\b`, m.line))
+			linePattern := regexp.MustCompile(fmt.Sprintf(`store\.yaml:%d\b`, m.line))
 			// On a busy host, a short timeout can expire before the mistake takes effect, so retry with longer ones.
-			for limit := time.Second; ; limit *= 4 {
-				_, code, output := try(t, strings.Replace(correctFile, m.right, m.wrong, 1), limit)
-				refused := code == exit.UsageError || code == exit.RunError
-				if refused && line.MatchString(output) && strings.Contains(output, m.substr) {
+			for timeout := time.Second; ; timeout *= 4 {
+				_, code, output := start(t, strings.Replace(correctSystemFile, m.correctText, m.wrongText, 1), timeout)
+				isRejected := code == exit.UsageError || code == exit.RunError
+				if isRejected && linePattern.MatchString(output) && strings.Contains(output, m.substr) {
 					return
 				}
-				if !refused || limit > 10*time.Second {
+				if !isRejected || timeout > 10*time.Second {
 					t.Fatalf("got exit code %d, want an error with line %d and %q\n%s", code, m.line, m.substr, output)
 				}
 			}

@@ -14,7 +14,7 @@ import (
 )
 
 // trace runs raftmark trace, and returns its output and the data file of its first chart.
-func trace(t *testing.T, args ...string) (printed, data string) {
+func runTrace(t *testing.T, args ...string) (output, data string) {
 	t.Helper()
 	out := t.TempDir()
 	var stdout, stderr bytes.Buffer
@@ -40,22 +40,22 @@ func trace(t *testing.T, args ...string) (printed, data string) {
 	return stdout.String(), string(text)
 }
 
-func wantContains(t *testing.T, what, text string, words ...string) {
+func wantContains(t *testing.T, label, text string, substrs ...string) {
 	t.Helper()
-	for _, w := range words {
+	for _, w := range substrs {
 		if !strings.Contains(text, w) {
-			t.Errorf("%s: want %q in\n%.2000s", what, w, text)
+			t.Errorf("%s: want %q in\n%.2000s", label, w, text)
 		}
 	}
 }
 
 func TestTraceChartsRaftTestScript(t *testing.T) {
 	race.SkipSequential(t)
-	path := filepath.Join(repository, "raft", "testdata", "split_vote.txt")
-	printed, data := trace(t, "--script", path)
-	wantContains(t, "title", printed, "split_vote")
+	path := filepath.Join(repoRoot, "raft", "testdata", "split_vote.txt")
+	output, data := runTrace(t, "--script", path)
+	wantContains(t, "title", output, "split_vote")
 	wantContains(t, "data", data, "message,1,3,", "PreVote", ",rejected", "role,1,", "leader", "timeout 1")
-	_, secondData := trace(t, "--script", path)
+	_, secondData := runTrace(t, "--script", path)
 	if secondData != data {
 		t.Error("a second run produced different data")
 	}
@@ -63,13 +63,13 @@ func TestTraceChartsRaftTestScript(t *testing.T) {
 
 func TestTraceChartsSeededSimulation(t *testing.T) {
 	race.SkipSequential(t)
-	printed, data := trace(t, "--seed", "3", "--seconds", "5")
-	wantContains(t, "title", printed, "seed 3")
+	output, data := runTrace(t, "--seed", "3", "--seconds", "5")
+	wantContains(t, "title", output, "seed 3")
 	wantContains(t, "data", data, "message,", "role,", "leader")
-	_, part := trace(t, "--seed", "3", "--seconds", "5", "--from", "1s", "--to", "1100ms", "--messages", "1000000")
-	for _, line := range strings.Split(strings.TrimSpace(part), "\n")[1:] {
+	_, rangeData := runTrace(t, "--seed", "3", "--seconds", "5", "--from", "1s", "--to", "1100ms", "--messages", "1000000")
+	for _, line := range strings.Split(strings.TrimSpace(rangeData), "\n")[1:] {
 		fields := strings.Split(line, ",")
-		if at, err := strconv.ParseFloat(fields[3], 64); fields[0] != "message" && (err != nil || at < 1000 || at > 1100) {
+		if timeMs, err := strconv.ParseFloat(fields[3], 64); fields[0] != "message" && (err != nil || timeMs < 1000 || timeMs > 1100) {
 			t.Errorf("the chart has an event outside the requested range of 1000 to 1100 ms: %s", line)
 		}
 	}
@@ -81,18 +81,18 @@ func TestTraceChartsBenchmarkTrial(t *testing.T) {
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 3, Noops: 1, RatePS: 100, SteadyS: 1}); err != nil {
 		t.Fatal(err)
 	}
-	printed, data := trace(t, dir)
-	wantContains(t, "title", printed, "of quic, the median outage of 3 trials", "the longest outage of 6 trials")
+	output, data := runTrace(t, dir)
+	wantContains(t, "title", output, "of quic, the median outage of 3 trials", "the longest outage of 6 trials")
 	wantContains(t, "data", data, "role,", "killed", "answer,")
 	if strings.Contains(data, "message,") {
 		t.Error("the chart shows a Raft message, but the trial recorded none")
 	}
-	printed, _ = trace(t, dir, "--trial", "2", "--arm", "transport=quic")
-	wantContains(t, "title", printed, "trial 2 of quic")
-	printed, _ = trace(t, dir, "--trial", "2", "--arm", "transport=QUIC")
-	wantContains(t, "title", printed, "trial 2 of quic")
-	printed, _ = trace(t, dir, "--trial", "2", "--arm", "quic") // the arm's name in the report
-	wantContains(t, "title", printed, "trial 2 of quic")
+	output, _ = runTrace(t, dir, "--trial", "2", "--arm", "transport=quic")
+	wantContains(t, "title", output, "trial 2 of quic")
+	output, _ = runTrace(t, dir, "--trial", "2", "--arm", "transport=QUIC")
+	wantContains(t, "title", output, "trial 2 of quic")
+	output, _ = runTrace(t, dir, "--trial", "2", "--arm", "quic") // the arm's name in the report
+	wantContains(t, "title", output, "trial 2 of quic")
 }
 
 func TestTraceRejectsInvalidArguments(t *testing.T) {
@@ -115,20 +115,20 @@ func TestTraceRejectsInvalidArguments(t *testing.T) {
 }
 
 // The script reproduces Figure 7 of the Raft paper, where follower f (node 7) loses its entries of terms 2 and 3.
-func TestTraceOfBuiltinScriptShowsRaftLogs(t *testing.T) {
+func TestTracingBuiltinScriptShowsRaftLogs(t *testing.T) {
 	race.SkipSequential(t)
-	_, data := trace(t, "figure_7")
-	const repaired = "term 1 to 3; term 4 to 5; term 5 to 7; term 6 to 10; term 8 to 11; commit 11"
+	_, data := runTrace(t, "figure_7")
+	const repairedLog = "term 1 to 3; term 4 to 5; term 5 to 7; term 6 to 10; term 8 to 11; commit 11"
 	var logs []string
 	for line := range strings.Lines(data) {
 		if strings.HasPrefix(line, "log,7,") {
 			logs = append(logs, strings.TrimSpace(line[strings.LastIndex(line, ",")+1:]))
 		}
 	}
-	if len(logs) != 2 || logs[0] != "term 1 to 3; term 2 to 6; term 3 to 11; commit 0" || logs[1] != repaired {
+	if len(logs) != 2 || logs[0] != "term 1 to 3; term 2 to 6; term 3 to 11; commit 0" || logs[1] != repairedLog {
 		t.Errorf("got logs %q for node 7, want its initial log and its repaired log", logs)
 	}
-	if _, fromFile := trace(t, "../../raft/testdata/figure_7.txt"); !strings.Contains(fromFile, repaired) {
+	if _, dataFromFile := runTrace(t, "../../raft/testdata/figure_7.txt"); !strings.Contains(dataFromFile, repairedLog) {
 		t.Error("tracing the script by its file path does not show the repaired log")
 	}
 	wantRun(t, 0, "figure_8", "list", "scripts")

@@ -13,7 +13,7 @@ import (
 // docs/track-record reproduces publicly reported behaviors of other systems. Each of its system and scenario files
 // must load, and must appear in a command of its README.
 func TestTrackRecordFilesAreValidAndUsed(t *testing.T) {
-	dir := filepath.Join(repository, "docs", "track-record")
+	dir := filepath.Join(repoRoot, "docs", "track-record")
 	page, err := os.ReadFile(filepath.Join(dir, "README.md"))
 	if err != nil {
 		t.Fatal(err)

@@ -17,8 +17,8 @@ func TestNewClusterRefusesToOverwriteUserFiles(t *testing.T) {
 		if err := os.WriteFile(path, []byte("{}"), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		raftmarkRun(t.Context(), "cluster", "status", "--dir", dir) // must not mark dir as a cluster directory
-		code, _, stderr := raftmarkRun(t.Context(), "cluster", "up", "--dir", dir)
+		runInProcess(t.Context(), "cluster", "status", "--dir", dir) // must not mark dir as a cluster directory
+		code, _, stderr := runInProcess(t.Context(), "cluster", "up", "--dir", dir)
 		if code != 2 || !strings.Contains(stderr, path) {
 			t.Errorf("%s: got exit code %d and %q, want a usage error that names the file", name, code, stderr)
 		}

@@ -22,11 +22,11 @@ func documentFiles(t *testing.T) []string {
 	t.Helper()
 	files := []string{"../../README.md"}
 	for _, pattern := range []string{"../../docs/*.md", "../../docs/*/*.md"} {
-		more, err := filepath.Glob(pattern)
-		if err != nil || len(more) == 0 {
-			t.Fatalf("%s: got %d files, %v", pattern, len(more), err)
+		matches, err := filepath.Glob(pattern)
+		if err != nil || len(matches) == 0 {
+			t.Fatalf("%s: got %d files, %v", pattern, len(matches), err)
 		}
-		files = append(files, more...)
+		files = append(files, matches...)
 	}
 	return files
 }
@@ -66,9 +66,9 @@ func TestDocumentedNumbersMatchResults(t *testing.T) {
 // The test corrupts a result in several ways. Every command must reject it, and print none of its numbers.
 func TestCommandsRejectCorruptResults(t *testing.T) {
 	race.SkipSequential(t)
-	intact := filepath.Join(t.TempDir(), "run")
+	intactDir := filepath.Join(t.TempDir(), "run")
 	options := resulttest.Options{Trials: 6, Noops: 1, RatePS: 40, SteadyS: 1}
-	if err := resulttest.Write(intact, options); err != nil {
+	if err := resulttest.Write(intactDir, options); err != nil {
 		t.Fatal(err)
 	}
 	base := filepath.Join(t.TempDir(), "base")
@@ -77,22 +77,22 @@ func TestCommandsRejectCorruptResults(t *testing.T) {
 	}
 	for _, c := range corruptions() {
 		t.Run(c.name, func(t *testing.T) {
-			home := t.TempDir()
-			dir := filepath.Join(home, "run")
-			if err := os.CopyFS(dir, os.DirFS(intact)); err != nil {
+			root := t.TempDir()
+			dir := filepath.Join(root, "run")
+			if err := os.CopyFS(dir, os.DirFS(intactDir)); err != nil {
 				t.Fatal(err)
 			}
-			c.do(t, dir)
-			text := filepath.Join(home, "text.md")
-			quote := "<!-- claims:\nrun = run\n-->\n<!-- claim: run.arms.count -->2<!-- /claim -->\n"
-			if err := os.WriteFile(text, []byte(quote), 0o644); err != nil {
+			c.corrupt(t, dir)
+			documentPath := filepath.Join(root, "text.md")
+			claimMarkup := "<!-- claims:\nrun = run\n-->\n<!-- claim: run.arms.count -->2<!-- /claim -->\n"
+			if err := os.WriteFile(documentPath, []byte(claimMarkup), 0o644); err != nil {
 				t.Fatal(err)
 			}
 			for _, args := range [][]string{
 				{"report", dir}, {"compare", base, dir}, {"compare", dir, base},
-				{"publish", dir, "-o", filepath.Join(home, "site")}, {"verify", text}, {"verify", "--write", text},
+				{"publish", dir, "-o", filepath.Join(root, "site")}, {"verify", documentPath}, {"verify", "--write", documentPath},
 			} {
-				if c.opsOnly && args[0] != "report" && args[0] != "publish" {
+				if c.onlyOpsReaders && args[0] != "report" && args[0] != "publish" {
 					continue // the other commands do not read the corrupt file
 				}
 				var stdout, stderr bytes.Buffer
@@ -102,9 +102,9 @@ func TestCommandsRejectCorruptResults(t *testing.T) {
 						c.substr, &stderr, &stdout)
 				}
 			}
-			for _, made := range []string{filepath.Join(dir, result.ReportDir), filepath.Join(home, "site")} {
-				if _, err := os.Stat(made); err == nil {
-					t.Errorf("%s was created", made)
+			for _, outputDir := range []string{filepath.Join(dir, result.ReportDir), filepath.Join(root, "site")} {
+				if _, err := os.Stat(outputDir); err == nil {
+					t.Errorf("%s was created", outputDir)
 				}
 			}
 		})
@@ -114,15 +114,15 @@ func TestCommandsRejectCorruptResults(t *testing.T) {
 // corruption is one way to corrupt a result directory.
 type corruption struct {
 	name, substr string
-	do           func(t *testing.T, dir string)
+	corrupt      func(t *testing.T, dir string)
 	// opsOnly is set if only the commands that read ops.csv.gz can detect the corruption.
-	opsOnly bool
+	onlyOpsReaders bool
 }
 
 func corruptions() []corruption {
 	truncate := func(name string) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
-			edit(t, dir, name, func(data []byte) []byte { return data[:len(data)*2/3] })
+			editFile(t, dir, name, func(data []byte) []byte { return data[:len(data)*2/3] })
 		}
 	}
 	remove := func(names ...string) func(*testing.T, string) {
@@ -134,10 +134,10 @@ func corruptions() []corruption {
 			}
 		}
 	}
-	replaced := func(name, old, replacement string) func(*testing.T, string) {
+	replaceText := func(name, old, replacement string) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
 			remove(result.ChecksumsFile)(t, dir) // otherwise the checksum would catch the change
-			edit(t, dir, name, func(data []byte) []byte {
+			editFile(t, dir, name, func(data []byte) []byte {
 				if !bytes.Contains(data, []byte(old)) {
 					t.Fatalf("%s has no %q", name, old)
 				}
@@ -145,42 +145,42 @@ func corruptions() []corruption {
 			})
 		}
 	}
-	withoutSums := func(do func(*testing.T, string)) func(*testing.T, string) {
+	withoutChecksums := func(corrupt func(*testing.T, string)) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
 			remove(result.ChecksumsFile)(t, dir)
-			do(t, dir)
+			corrupt(t, dir)
 		}
 	}
 	return []corruption{
-		{name: "no manifest", substr: "manifest.json is missing", do: remove(result.ManifestFile)},
-		{name: "no summary", substr: "summary.json is missing", do: remove(result.SummaryFile)},
-		{name: "trials missing", substr: "trials.csv: missing", do: remove(result.TrialsFile)},
-		{name: "trials missing, no sums", substr: "trials", do: remove(result.TrialsFile, result.ChecksumsFile)},
-		{name: "summary truncated", substr: "summary.json", do: truncate(result.SummaryFile)},
-		{name: "summary truncated, no sums", substr: "summary.json", do: withoutSums(truncate(result.SummaryFile))},
-		{name: "trials truncated", substr: "trials.csv: truncated or changed", do: truncate(result.TrialsFile)},
-		{name: "trials truncated, no sums", substr: "trials.csv", do: withoutSums(truncate(result.TrialsFile))},
-		{name: "timeline truncated, no sums", substr: "timeline.csv", do: withoutSums(truncate(result.TimelineFile))},
-		{name: "events truncated, no sums", substr: "events.jsonl", do: withoutSums(truncate(result.EventsFile))},
-		{name: "ops truncated", substr: "ops.csv.gz: truncated or changed", do: truncate(result.OpsFile)},
-		{name: "ops truncated, no sums", substr: "ops.csv.gz", do: withoutSums(truncate(result.OpsFile)), opsOnly: true},
-		{name: "bit flip", substr: "summary.json", do: func(t *testing.T, dir string) {
-			edit(t, dir, result.SummaryFile, func(data []byte) []byte { data[len(data)/2] ^= 1; return data })
+		{name: "no manifest", substr: "manifest.json is missing", corrupt: remove(result.ManifestFile)},
+		{name: "no summary", substr: "summary.json is missing", corrupt: remove(result.SummaryFile)},
+		{name: "trials missing", substr: "trials.csv: missing", corrupt: remove(result.TrialsFile)},
+		{name: "trials missing, no sums", substr: "trials", corrupt: remove(result.TrialsFile, result.ChecksumsFile)},
+		{name: "summary truncated", substr: "summary.json", corrupt: truncate(result.SummaryFile)},
+		{name: "summary truncated, no sums", substr: "summary.json", corrupt: withoutChecksums(truncate(result.SummaryFile))},
+		{name: "trials truncated", substr: "trials.csv: truncated or changed", corrupt: truncate(result.TrialsFile)},
+		{name: "trials truncated, no sums", substr: "trials.csv", corrupt: withoutChecksums(truncate(result.TrialsFile))},
+		{name: "timeline truncated, no sums", substr: "timeline.csv", corrupt: withoutChecksums(truncate(result.TimelineFile))},
+		{name: "events truncated, no sums", substr: "events.jsonl", corrupt: withoutChecksums(truncate(result.EventsFile))},
+		{name: "ops truncated", substr: "ops.csv.gz: truncated or changed", corrupt: truncate(result.OpsFile)},
+		{name: "ops truncated, no sums", substr: "ops.csv.gz", corrupt: withoutChecksums(truncate(result.OpsFile)), onlyOpsReaders: true},
+		{name: "bit flip", substr: "summary.json", corrupt: func(t *testing.T, dir string) {
+			editFile(t, dir, result.SummaryFile, func(data []byte) []byte { data[len(data)/2] ^= 1; return data })
 		}},
 		{name: "newer summary schema", substr: "raftmark.summary/2",
-			do: replaced(result.SummaryFile, "raftmark.summary/1", "raftmark.summary/2")},
+			corrupt: replaceText(result.SummaryFile, "raftmark.summary/1", "raftmark.summary/2")},
 		{name: "newer manifest schema", substr: "raftmark.manifest/9",
-			do: replaced(result.ManifestFile, "raftmark.manifest/1", "raftmark.manifest/9")},
+			corrupt: replaceText(result.ManifestFile, "raftmark.manifest/1", "raftmark.manifest/9")},
 		{name: "schema of another tool", substr: "k6.summary/1",
-			do: replaced(result.SummaryFile, "raftmark.summary/1", "k6.summary/1")},
+			corrupt: replaceText(result.SummaryFile, "raftmark.summary/1", "k6.summary/1")},
 		{name: "trials of another run", substr: "trials.csv",
-			do: replaced(result.TrialsFile, "transport=tcp", "transport=udp")},
-		{name: "no schema", substr: "schema", do: replaced(result.SummaryFile, `"schema"`, `"scheme"`)},
+			corrupt: replaceText(result.TrialsFile, "transport=tcp", "transport=udp")},
+		{name: "no schema", substr: "schema", corrupt: replaceText(result.SummaryFile, `"schema"`, `"scheme"`)},
 	}
 }
 
-// edit rewrites a file in dir with the result of change.
-func edit(t *testing.T, dir, name string, change func([]byte) []byte) {
+// editFile rewrites a file in dir with the result of change.
+func editFile(t *testing.T, dir, name string, change func([]byte) []byte) {
 	t.Helper()
 	path := filepath.Join(dir, name)
 	data, err := os.ReadFile(path)

@@ -10,15 +10,15 @@ import (
 
 // During a rolling upgrade, ctl status shows the version of each node.
 func TestStatusShowsNodeVersions(t *testing.T) {
-	node := func(id raft.NodeID, version string) answer {
+	statusReply := func(id raft.NodeID, version string) answer {
 		return answer{status: server.Status{Node: id, Version: version}}
 	}
 	for _, c := range []struct {
 		answers []answer
 		want    []string
 	}{
-		{[]answer{node(1, "v1.2.0, go1.26.0"), node(2, "v1.2.0, go1.26.0")}, []string{"raftmark v1.2.0, go1.26.0"}},
-		{[]answer{node(1, "v1.2.0, go1.26.0"), node(2, "")},
+		{[]answer{statusReply(1, "v1.2.0, go1.26.0"), statusReply(2, "v1.2.0, go1.26.0")}, []string{"raftmark v1.2.0, go1.26.0"}},
+		{[]answer{statusReply(1, "v1.2.0, go1.26.0"), statusReply(2, "")},
 			[]string{"node 1 runs raftmark v1.2.0, go1.26.0", "node 2 runs raftmark (first release)"}},
 		{[]answer{{err: errParentGone}}, nil},
 	} {
