@@ -61,7 +61,7 @@ func apply(t *testing.T, m *machine.Machine, commands ...string) [][]byte {
 	return results[1:]
 }
 
-// wantState checks the applied index of m and the commands in its state.
+// wantState checks the applied index of m and the commands that list has recorded.
 func wantState(t *testing.T, m *machine.Machine, list *commandList, index raft.Index, wantCommands string) {
 	t.Helper()
 	applied, err := m.Applied()
@@ -91,8 +91,8 @@ func TestPersistedStateSurvivesRestart(t *testing.T) {
 	wantState(t, m, list, 5, "a b later")
 }
 
-// lastCommand is a test state machine that stores only the last command. Its Save returns a slice that aliases the live
-// state.
+// lastCommand is a test state machine that stores only the last command. Its Save method returns a slice that aliases
+// the live state.
 type lastCommand struct{ text [1]byte }
 
 func (l *lastCommand) Apply(command []byte) []byte { copy(l.text[:], command); return nil }
@@ -160,7 +160,7 @@ func TestOpenDetectsEveryCorruption(t *testing.T) {
 	for i := range intactFile {
 		flippedFile := bytes.Clone(intactFile)
 		flippedFile[i] ^= 1
-		for kind, content := range map[string][]byte{"cut": intactFile[:i], "flipped": flippedFile} {
+		for kind, content := range map[string][]byte{"truncated": intactFile[:i], "flipped": flippedFile} {
 			if err := os.WriteFile(path, content, 0o600); err != nil {
 				t.Fatal(err)
 			}

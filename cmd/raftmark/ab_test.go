@@ -34,6 +34,7 @@ func TestABRejectsBadArguments(t *testing.T) {
 	}
 }
 
+// With --bisect, ab uses the exit codes of git bisect run: 1 means bad, 125 means skip, and 128 means abort.
 func TestABExitCodes(t *testing.T) {
 	armError := func(arm ab.Arm) error { return &ab.ArmError{Arm: arm, Err: errors.New("broken")} }
 	for _, c := range []struct {
@@ -45,14 +46,14 @@ func TestABExitCodes(t *testing.T) {
 	} {
 		code, bisectCode := exit.Of((&abFlags{}).exitError(c.err)), exit.Of((&abFlags{bisect: true}).exitError(c.err))
 		if code != c.wantCode || bisectCode != c.wantBisectCode {
-			t.Errorf("%v: got exit codes %d without and %d with --bisect, want %d and %d", c.err, code, bisectCode, c.wantCode,
-				c.wantBisectCode)
+			t.Errorf("error %v: got exit code %d without --bisect and %d with it, want %d and %d", c.err, code, bisectCode,
+				c.wantCode, c.wantBisectCode)
 		}
 	}
 }
 
-// The time budget allows only one block of rounds, which is too short for a verdict. The test therefore checks only
-// that ab measures every metric on real nodes.
+// raftmark ab compares two builds in alternating rounds. The time budget here allows too few rounds to decide whether
+// there is a regression, so the test checks only that ab measures every metric on real nodes.
 func TestABComparesRealClusters(t *testing.T) {
 	t.Parallel()
 	dir, scenario := t.TempDir(), filepath.Join(t.TempDir(), "toy.yaml")

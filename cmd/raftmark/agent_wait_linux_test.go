@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// initEnv makes the test binary act as an init process (PID 1). An init process reaps all of its children, including
-// those of other tests, so it must run as a separate process.
+// initEnv is the environment variable that makes the test binary act as an init process (PID 1). An init process reaps
+// all of its children, including those of other tests, so it must run as a separate process.
 const initEnv = "RAFTMARK_TEST_WAITS"
 
 func TestInitProcessReapsOrphans(t *testing.T) {
@@ -54,7 +54,7 @@ func TestInitProcessReapsOrphans(t *testing.T) {
 	}
 }
 
-// reapOrphan runs as the init process. It starts a shell that leaves an orphan, and prints the orphan's PID.
+// runInitWithOrphan runs as the init process. It starts a shell that leaves an orphan, and prints the orphan's PID.
 func runInitWithOrphan(t *testing.T) {
 	ctx, stop := signal.NotifyContext(t.Context(), syscall.SIGTERM)
 	defer stop()

@@ -36,7 +36,7 @@ func TestHelpAndDocsUseOneSpellingPerFlag(t *testing.T) {
 	})
 }
 
-// An alias is subject to the same checks as its flag.
+// A flag passed by its alias is validated in the same way as a flag passed by its preferred name.
 func TestAliasIsValidatedLikeItsFlag(t *testing.T) {
 	const conflictError = "--set: machine is also set by --state-machine"
 	for args, want := range map[string]string{

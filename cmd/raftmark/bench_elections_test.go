@@ -18,8 +18,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-// Two runs of a small study, with different numbers of workers, produce identical data and charts. The tables match the
-// golden file.
+// The test runs a small simulation of leader elections twice, with different numbers of workers. Both runs must produce
+// identical data and charts, and the summary text must match the golden file.
 func TestElectionStudyIsDeterministic(t *testing.T) {
 	if race.Enabled {
 		t.Skip("too slow with the race detector; the tests of package election check the workers for races")

@@ -48,7 +48,8 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 		var stdout, stderr bytes.Buffer
 		got := run(t.Context(), strings.Fields(c.args), &stdout, &stderr)
 		if got != int(exit.UsageError) || !strings.Contains(stderr.String(), c.substr) {
-			t.Errorf("%s: exit code %d, %q; want 2 and %q", c.args, got, stderr.String(), c.substr)
+			t.Errorf("%s: got exit code %d and error %q, want exit code 2 and an error that contains %q", c.args, got,
+				stderr.String(), c.substr)
 		}
 	}
 }
@@ -69,8 +70,9 @@ func TestLinkProfileOverridesScenarioLinkSettings(t *testing.T) {
 	}
 }
 
-// The network lab runs the nodes in Linux network namespaces, where it can drop real packets. -L loss uses the lab if
-// it is available, and otherwise prints a note.
+// The network lab runs the nodes in Linux network namespaces, where it can drop real packets. The -L flag defines an
+// axis, which is a setting that the benchmark varies. The loss axis uses the lab if possible, and otherwise prints a
+// note.
 func TestLossAxisUsesNetworkLabIfAvailable(t *testing.T) {
 	for _, c := range []struct {
 		f               benchFlags
@@ -91,13 +93,14 @@ func TestLossAxisUsesNetworkLabIfAvailable(t *testing.T) {
 		}
 		if s.Placement != c.placement || !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") ||
 			len(arms) != 2 || arms[0].Scenario.Link.Loss != 0 || arms[1].Scenario.Link.Loss != .01 {
-			t.Errorf("axes %v, network lab error %v: got placement %s, notes %q, arms %+v", c.f.axes, c.labErr, s.Placement, notes,
-				arms)
+			t.Errorf("axes %v, network lab error %v: got placement %s, notes %q, arms %+v", c.f.axes, c.labErr, s.Placement,
+				notes, arms)
 		}
 	}
 }
 
-// If a system file defines a variable named loss, -L loss sets that variable instead of the packet loss.
+// A system file describes how to run an external system. If the file defines a variable named loss, -L loss sets that
+// variable instead of the packet loss.
 func TestSystemVariableNamedLossOverridesLossAxis(t *testing.T) {
 	const systemTemplate = "version: 1\nname: own\nvars: {%[1]s: x}\nports: [client]\nstart: server {{%[1]s}}\n" +
 		"write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
@@ -118,11 +121,11 @@ func TestSystemVariableNamedLossOverridesLossAxis(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		arms, _ := bench.Arms(s) // f.scenario has already validated the arms
+		arms, _ := bench.Arms(s) // f.scenario has already validated the arms (one per axis value)
 		lastArm := arms[len(arms)-1]
 		got := fmt.Sprintf("%s: %s, %v", lastArm.Name, lastArm.Scenario.Vars["loss"], lastArm.Scenario.Link.Loss)
 		if got != c.want || bench.NeedsLab(s) != c.wantNeedsLab {
-			t.Errorf("case %+v: got last arm %q, needs the network lab: %v", c, got, bench.NeedsLab(s))
+			t.Errorf("case %+v: got last arm %q and NeedsLab = %v", c, got, bench.NeedsLab(s))
 		}
 	}
 }
@@ -135,7 +138,7 @@ func TestNoFaultsFlagRemovesFaultsFromScenario(t *testing.T) {
 	}
 }
 
-// An axis is checked for an effect only after all -L flags have been applied to the scenario.
+// bench rejects an axis that has no effect, but decides that only after it has applied all -L flags to the scenario.
 func TestInterdependentAxesAreAccepted(t *testing.T) {
 	for name, axes := range map[string][]string{
 		"quick":      {"keys=10,20", "key_dist=uniform"},
@@ -192,7 +195,8 @@ func TestScenarioIsValidatedAfterFlagsAreApplied(t *testing.T) {
 		got := run(t.Context(), append([]string{"bench", "--dry-run", name}, strings.Fields(c.flags)...), &out, &out)
 		for _, want := range c.wantSubstrings {
 			if got != int(c.code) || !strings.Contains(out.String(), want) {
-				t.Errorf("%q %s: exit code %d, %q; want %d and %q", c.scenario, c.flags, got, out.String(), c.code, want)
+				t.Errorf("scenario %q, flags %s: got exit code %d and output %q, want exit code %d and output that contains %q",
+					c.scenario, c.flags, got, out.String(), c.code, want)
 			}
 		}
 	}

@@ -18,8 +18,9 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// bench overview runs a fixed sequence of scenarios, called parts. Each case injects an event into one part, and
-// checks which scenarios run and the exit code. The knee is the maximum sustainable throughput.
+// bench overview runs a fixed sequence of scenarios, called parts. Each case injects an event into one part, and checks
+// which scenarios run and the exit code. In the event "no knee", the search for the maximum sustainable throughput (the
+// knee) finds none.
 func TestOverviewRunsItsParts(t *testing.T) {
 	const allScenarios = "standard throughput batching-pipelining failover-loaded@6300/s"
 	for _, c := range []struct {
@@ -76,7 +77,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 				c.event, got, exit.Of(err), err, c.wantScenarios, c.code)
 		}
 		if want := "report: " + filepath.Join(dir, "report", "index.html") + "\n"; !strings.HasSuffix(out.String(), want) {
-			t.Errorf("%s: got %q, want it to end with %q", c.event, out.String(), want)
+			t.Errorf("event %s: got output %q, want output that ends with %q", c.event, out.String(), want)
 		}
 	}
 }
@@ -87,8 +88,9 @@ func TestOverviewDryRunAndUsageErrors(t *testing.T) {
 	wantRun(t, 2, "its parts are standard, throughput", "list", "scenarios", "overview")
 }
 
-// make bench runs the overview command, which accepts few flags, so the advice of a finding must name only those flags.
-// Findings that cannot occur in an overview are exempt.
+// A finding is an error or warning in a result, with advice on how to fix it. "make bench" runs the overview command,
+// which accepts few flags, so the advice must name only those flags. Findings that cannot occur in an overview are
+// exempt.
 func TestFindingAdviceNamesOnlyOverviewFlags(t *testing.T) {
 	flags := newOverviewCommand(nil, nil).Flags()
 	for _, kind := range finding.Catalog() {

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
-// TestCertificateLifecycle follows an operator through the lifecycle of a certificate directory.
+// TestCertificateLifecycle creates a certificate authority (CA), and issues, renews, revokes and rotates certificates.
 func TestCertificateLifecycle(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "tls")
 	runCerts := func(code exit.Code, substr string, args ...string) string {
@@ -18,7 +18,7 @@ func TestCertificateLifecycle(t *testing.T) {
 		var stdout, stderr strings.Builder
 		got := run(t.Context(), append([]string{"certs", "--dir", dir}, args...), &stdout, &stderr)
 		if text := stdout.String() + stderr.String(); exit.Code(got) != code || !strings.Contains(text, substr) {
-			t.Fatalf("certs %s: exit code %d, want %d; output %q, want %q",
+			t.Fatalf("certs %s: got exit code %d, want %d; got output %q, want output that contains %q",
 				strings.Join(args, " "), got, code, text, substr)
 		}
 		return stdout.String()
@@ -69,7 +69,7 @@ func TestCertificateLifecycle(t *testing.T) {
 	for _, name := range []string{"node-1.key", "node-3.key", "client-ops.key", identity.AuthorityKeyFile} {
 		info, err := os.Stat(filepath.Join(dir, name))
 		if err != nil || info.Mode().Perm() != 0o600 {
-			t.Errorf("%s: %v, %v, want mode 0600", name, info.Mode(), err)
+			t.Errorf("%s: got mode %v (error %v), want mode 0600", name, info.Mode(), err)
 		}
 	}
 }
@@ -100,7 +100,7 @@ func checkRevokeArguments(t *testing.T, dir string, runCerts func(exit.Code, str
 	output := runCerts(exit.OK, "peer/"+longNodeID+": serial", "revoke", longNodeID)
 	fields := strings.Fields(output)
 	if len(fields) < 3 || !strings.Contains(readRevocationList(), fields[2]+" # ") {
-		t.Errorf("revoke printed %q, but the revocation list is\n%s", output, readRevocationList())
+		t.Errorf("revoke printed %q, want a serial number that is in the revocation list:\n%s", output, readRevocationList())
 	}
 	issuedList, err := os.ReadFile(filepath.Join(dir, "issued.txt"))
 	if err != nil {

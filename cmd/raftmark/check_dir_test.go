@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// By default, publish omits the client histories of a result, so check cannot verify the result's safety.
+// By default, raftmark publish omits the client histories of a result, so raftmark check cannot verify its safety.
 func TestCheckReportsUnpublishedHistories(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "result")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
@@ -35,7 +35,8 @@ func TestCheckVerifiesPublishedHistories(t *testing.T) {
 		{Seq: 2, Key: "k", Sent: 3000, Done: 4000, Final: true},
 	}}
 	historyPath := filepath.Join(dir, result.HistoryDir, "run1-a"+result.HistorySuffix)
-	if err := errors.Join(os.Mkdir(filepath.Dir(historyPath), 0o755), lostWriteHistory.WriteFile(historyPath)); err != nil {
+	if err := errors.Join(os.Mkdir(filepath.Dir(historyPath), 0o755),
+		lostWriteHistory.WriteFile(historyPath)); err != nil {
 		t.Fatal(err)
 	}
 	wantRun(t, int(exit.Unsafe), "lost: 1", "check", dir)

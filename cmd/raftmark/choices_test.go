@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// These are the string flags for which choicesOf finds no allowed values. The flags in customParserFlags have a custom
-// parser that accepts their values in any letter case. The flags in freeTextFlags accept arbitrary text.
+// These constants list the string flags that have no fixed set of allowed values. The flags in customParserFlags have a
+// custom parser that accepts values in any letter case. The flags in freeTextFlags accept arbitrary text.
 const (
 	customParserFlags = "axis ignore max-regression mix only pauses payload rate script set system " +
 		"threshold what-if without workload"
@@ -30,14 +30,14 @@ func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {
 			}
 			choices := choicesOf(f)
 			if choices == nil && !slices.Contains(exemptFlags, f.Name) {
-				t.Errorf("%s --%s has no allowed values: list them in the flag's help, or add the flag to freeTextFlags",
+				t.Errorf("%s --%s has no fixed set of values: list the values in the flag's help, or add the flag to freeTextFlags",
 					cmd.CommandPath(), f.Name)
 			}
 			for _, choice := range choices {
 				for _, spelling := range []string{strings.ToUpper(choice), strings.ToLower(choice)} {
 					if err := f.Value.Set(spelling); err != nil || f.Value.String() != choice {
-						t.Errorf("%s --%s %s: got value %s and error %v, want value %s", cmd.CommandPath(), f.Name, spelling, f.Value, err,
-							choice)
+						t.Errorf("%s --%s %s: got value %s and error %v, want value %s", cmd.CommandPath(), f.Name, spelling, f.Value,
+							err, choice)
 					}
 				}
 			}

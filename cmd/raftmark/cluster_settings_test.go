@@ -38,8 +38,8 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 	run(0, "OK", "ctl set greeting hello")
 	run(0, "stopped", "cluster down")
 
-	// Simulate an earlier release, which saved the settings only in the nodes' configuration files. The failed starts
-	// below overwrite those files, but must not lose the settings.
+	// Simulate a cluster created by an earlier release, which saved the settings only in the nodes' configuration files.
+	// The failed starts below overwrite those files, but must not lose the settings.
 	if err := os.Remove(filepath.Join(dir, clusterDirDefault, localcluster.SettingsFile)); err != nil {
 		t.Fatal(err)
 	}
@@ -49,9 +49,10 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 	if out := run(0, "over tls", "cluster up --detach"); strings.Contains(out, "Changed") {
 		t.Errorf("no flag was given, but the output reports changed settings:\n%s", out)
 	}
-	if c := readNodeConfig(); c.Cluster != "blue" || c.LogStorage != server.StorageSegments || c.Heartbeat != 20*time.Millisecond ||
+	if c := readNodeConfig(); c.Cluster != "blue" || c.LogStorage != server.StorageSegments ||
+		c.Heartbeat != 20*time.Millisecond ||
 		!c.EnableFaults || c.DiskReserve == 0 || c.Client.KeysMax != 77 || !c.Raft.NoPreVote {
-		t.Errorf("got %+v, want the settings of the first start", c)
+		t.Errorf("got configuration %+v, want the settings that the cluster was first started with", c)
 	}
 	run(0, "stopped", "cluster down")
 
@@ -62,7 +63,7 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 	run(0, "stopped", "cluster down")
 	run(0, "over tcp", "cluster up --detach")
 	if c := readNodeConfig(); c.EnableFaults || c.Raft.NoPreVote || c.DiskReserve != 1<<20 || c.Client.KeysMax != 77 {
-		t.Errorf("got %+v, want the new values of the changed settings and the old values of all others", c)
+		t.Errorf("got configuration %+v, want new values for the changed settings and old values for all others", c)
 	}
 	run(0, "hello", "ctl get greeting")
 }

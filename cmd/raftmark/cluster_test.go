@@ -23,12 +23,12 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// programEnv makes this test binary act as raftmark, for tests that start processes. Its value is the path of a file
-// that the parent test has locked; see exitWithParent.
+// programEnv is the environment variable that makes this test binary act as raftmark, for tests that start processes.
+// The variable holds the path of a file that the parent test has locked; see exitWithParent.
 const programEnv = "RAFTMARK_TEST_PROGRAM"
 
-// These settings reduce how much of the write-ahead log a node prefills at startup. walPrefillFlag sets
-// [race.WALPrimeBytes] on a command line. walPrefillYAML sets [race.WALPrimeBytesSmall] in a scenario file.
+// These settings reduce how much of the write-ahead log a node preallocates at startup. walPrefillFlag is for command
+// lines, and walPrefillYAML is for scenario files.
 var (
 	walPrefillFlag = race.Pick("", fmt.Sprintf(" --set wal_prime_bytes=%d", race.WALPrimeBytes()))
 	walPrefillYAML = fmt.Sprintf("node: {wal_prime_bytes: %d}\n", race.WALPrimeBytesSmall)
@@ -48,8 +48,8 @@ func TestMain(m *testing.M) {
 	os.Exit(runTestsWithLock(m))
 }
 
-// runLocked runs the tests while it holds a file lock. Child processes wait for that lock to detect that the tests have
-// exited.
+// runTestsWithLock runs the tests while holding a file lock. Child processes wait for that lock to detect that the test
+// process has exited.
 func runTestsWithLock(m *testing.M) int {
 	file, err := os.CreateTemp("", "raftmark-test-")
 	if err == nil {
@@ -117,7 +117,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 		return runAsProcess(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
 	}
 	t.Cleanup(func() { run(0, "", "cluster down") })
-	// --election-min is long because it is also the timeout of a leadership transfer.
+	// --election-min is long because its value is also the timeout of a leadership transfer.
 	run(0, "3 nodes over tcp", "cluster up -n 3 --detach --election-min 1s"+walPrefillFlag)
 	run(0, "node 4  redis 127.0.0.1:", "cluster add")
 	run(0, "members 1 2 3 4, since index|committed", "ctl members")
@@ -151,7 +151,8 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Pause the supervisor. On a busy host, it could restart the node before the status command has queried it.
+	// Pause the supervisor process. On a busy host, the supervisor could otherwise restart the killed node before the
+	// status command has queried that node.
 	state, ok, err := localcluster.Read(filepath.Join(dir, "raftmark-cluster"))
 	if err != nil || !ok {
 		t.Fatalf("cannot read the cluster's state file: %v", err)
@@ -168,7 +169,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 		if fields := strings.Fields(line); len(fields) > 1 && fields[1] == "unreachable" &&
 			(fields[0] != followerFields[0] || !strings.Contains(line, followerFields[len(followerFields)-3]) ||
 				!strings.Contains(line, followerFields[len(followerFields)-2])) {
-			t.Errorf("got %q, want node %s with its ports", line, followerFields[0])
+			t.Errorf("got status line %q, want a line that shows node %s and its ports", line, followerFields[0])
 		}
 	}
 }
@@ -219,7 +220,8 @@ func TestKilledTestLeavesNoProcesses(t *testing.T) {
 			break
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("a minute after the test was killed: supervisor running %v, node running %v", supervisorRunning, nodeListening)
+			t.Fatalf("a minute after the test was killed: supervisor running = %v, node listening = %v; want both false",
+				supervisorRunning, nodeListening)
 		}
 	}
 }
@@ -243,8 +245,8 @@ func TestDetachedClusterIsStartedOnce(t *testing.T) {
 	}
 }
 
-// The stored data determines the members, regardless of -n. If a node's directory was deleted, the cluster neither
-// bootstraps again nor starts that node with an empty disk.
+// The stored data determines the members, regardless of the node count in -n. If a node's directory was deleted, the
+// cluster neither bootstraps again nor starts that node with an empty disk.
 func TestClusterKeepsItsMembers(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -267,7 +269,7 @@ func TestClusterKeepsItsMembers(t *testing.T) {
 	run(0, "members 1 2 3 4", "ctl members")
 	run(0, "node 2 is removed", "cluster remove 2")
 	run(0, "node 5  redis", "cluster add")
-	for _, nodeID := range []string{"1", "3"} { // removes the last of the initial members
+	for _, nodeID := range []string{"1", "3"} { // after this loop, no initial member remains
 		run(0, "is removed and stopped", "cluster remove "+nodeID)
 		if err := os.RemoveAll(filepath.Join(dir, clusterDirDefault, "node-"+nodeID)); err != nil {
 			t.Fatal(err)

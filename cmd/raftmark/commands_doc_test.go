@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// TestCommandsPage checks docs/reference/commands.md against the help of the commands. -update rewrites it.
+// TestCommandsPage checks docs/reference/commands.md against the commands' help texts. -update rewrites the page.
 func TestCommandsPage(t *testing.T) {
 	root := newRootCommand()
 	commandByRow := map[string]string{}
@@ -32,10 +32,11 @@ func TestCommandsPage(t *testing.T) {
 	for _, c := range exitCodes() {
 		fmt.Fprintf(&exitCodeTable, "| %d | %s |\n", c.code, c.text)
 	}
-	checkGeneratedTables(t, "reference/commands.md", map[string]string{"commands": commandTables.String(), "exit codes": exitCodeTable.String()})
+	checkGeneratedTables(t, "reference/commands.md",
+		map[string]string{"commands": commandTables.String(), "exit codes": exitCodeTable.String()})
 }
 
-// visibleCommands returns cmd and the commands below it that --help shows, depth first.
+// visibleCommands returns cmd and all of its subcommands that --help shows, depth first.
 func visibleCommands(cmd *cobra.Command) []*cobra.Command {
 	all := []*cobra.Command{cmd}
 	for _, sub := range cmd.Commands() {
@@ -46,8 +47,9 @@ func visibleCommands(cmd *cobra.Command) []*cobra.Command {
 	return all
 }
 
-// commandRows returns the table rows of a command and its flags. described maps each flag row that is already in the
-// table to the command that it appears under. A repeated flag gets a reference to that command instead of a row.
+// commandRows returns the table rows for a command and its flags. commandByRow maps each flag row that is already in
+// the table to the command that first listed the flag. A repeated flag gets a reference to that command instead of a
+// row.
 func commandRows(cmd *cobra.Command, commandByRow map[string]string) string {
 	var rows string
 	repeatedFlagsByCommand := map[string][]string{}

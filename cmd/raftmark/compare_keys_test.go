@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// scenarioKeyPaths returns the path of each value that a scenario file can have.
+// scenarioKeyPaths returns the path of every leaf key in a scenario file, such as ["load", "rate"].
 func scenarioKeyPaths(t reflect.Type, path []string) (paths [][]string) {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
@@ -33,8 +33,8 @@ func scenarioKeyPaths(t reflect.Type, path []string) (paths [][]string) {
 	return paths
 }
 
-// Package versus must not import the scenario type (import rule L3 in docs/architecture.md), so this test checks that
-// versus reports a difference in each scenario key.
+// Package versus, which compares results, must not import the scenario type (see docs/architecture.md). This test
+// therefore checks that the package reports a difference in each scenario key.
 func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 	race.SkipSequential(t)
 	dir := filepath.Join(t.TempDir(), "result")
@@ -55,7 +55,8 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 		r.Summary.Arms[0].Config, _ = value.(map[string]any)
 		return &r
 	}
-	// Package versus reads placement, vars and routing from the manifest instead, and its own tests cover them.
+	// Differences in these keys are not reported. The exceptions placement, vars and routing are reported from the
+	// result's manifest instead, which the tests of package versus cover.
 	unreportedKeys := strings.Fields("name description seed runs budget axes require_stable " +
 		"open.tail_max exchange.heartbeat_max placement vars routing")
 	incomparableKeys := strings.Fields("nodes system load link links client_link sync_delay disk_delay " +
@@ -71,12 +72,13 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 		case err != nil:
 			t.Fatal(err)
 		case slices.Contains(incomparableKeys, path[0]):
-			t.Errorf("results that differ in %s were compared, want a ConditionsError", key)
+			t.Errorf("Compare accepted results that differ in %s, want a ConditionsError", key)
 		default:
 			text = c.Text()
 		}
 		if isReported := strings.Contains(text, key+" new, not old"); isReported == slices.Contains(unreportedKeys, key) {
-			t.Errorf("key %s: difference reported = %v, want the opposite, in\n%s", key, isReported, text)
+			t.Errorf("key %s: difference reported = %v, want true unless the key is in unreportedKeys; output:\n%s", key,
+				isReported, text)
 		}
 	}
 }

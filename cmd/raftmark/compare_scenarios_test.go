@@ -31,7 +31,8 @@ func TestRecommendedScenariosHaveEnoughRuns(t *testing.T) {
 					s.Runs, _ = strconv.Atoi(flag[1])
 				}
 				if scenarioCount++; err != nil || s.Runs < minRuns {
-					t.Errorf("%s recommends %s with %d runs, want at least %d: %v", page, m[1], s.Runs, minRuns, err)
+					t.Errorf("%s recommends scenario %s with %d runs, want at least %d runs (load error %v)", page, m[1], s.Runs,
+						minRuns, err)
 				}
 			}
 		}
@@ -41,12 +42,14 @@ func TestRecommendedScenariosHaveEnoughRuns(t *testing.T) {
 	}
 }
 
+// The baseline, named "floor" in scenarios and messages, is a replicated log without Raft.
 func TestBenchWarnsThatBaselineIgnoresLinkDelay(t *testing.T) {
 	const warning = "the link settings do not apply to the system floor"
 	for setting, want := range map[string]bool{"rtt=10ms": true, "link.delay=5ms": true, "nodes=5": false} {
 		code, stdout, stderr := runInProcess(t.Context(), "bench", "closed-floor", "-L", setting, "--dry-run")
 		if got := regexp.MustCompile(warning).MatchString(stdout + stderr); code != 0 || got != want {
-			t.Errorf("-L %s: got exit code %d, warning printed: %t; output: %s%s", setting, code, got, stdout, stderr)
+			t.Errorf("-L %s: got exit code %d and warning printed = %t, want 0 and a warning only for link settings: %s%s",
+				setting, code, got, stdout, stderr)
 		}
 	}
 }

@@ -44,7 +44,8 @@ func TestCompareExitCodes(t *testing.T) {
 		{[]string{dir, dir, "--max-regression", "0%"}, exit.OK, "is the same measurement as the base"},
 		{[]string{dir, dir, "-o", reportDir}, exit.OK, "index.html"},
 		{[]string{dir, repeatDir, "--max-regression", outageLimitPrefix + "900%"}, exit.OK, "quic"},
-		{[]string{dir, repeatDir, "--max-regression", outageLimitPrefix + "0%"}, exit.CannotResolve, "a limit is inconclusive"},
+		{[]string{dir, repeatDir, "--max-regression", outageLimitPrefix + "0%"}, exit.CannotResolve,
+			"a limit is inconclusive"},
 		{[]string{dir, dir, "--threshold", "outage.p50<1ms"}, exit.Threshold, "failed with"},
 		{[]string{dir, dir, "--threshold", "outage.p99<9s"}, exit.CannotResolve, "too small"},
 		{[]string{dir, dir, "--max-regression", "outtage=5%"}, exit.UsageError, "no such metric"},
@@ -61,18 +62,20 @@ func TestCompareExitCodes(t *testing.T) {
 		var stdout, stderr bytes.Buffer
 		got := run(t.Context(), append([]string{"compare"}, c.args...), &stdout, &stderr)
 		if output := stdout.String() + stderr.String(); got != int(c.want) || !strings.Contains(output, c.substr) {
-			t.Errorf("%q: exit code %d, want %d and %q; %s", c.args, got, c.want, c.substr, output)
+			t.Errorf("%q: got exit code %d, want exit code %d and output that contains %q; output: %s", c.args, got, c.want,
+				c.substr, output)
 		}
 	}
 }
 
-// The test makes every outage of a stored result 50% longer. compare --max-regression must report a regression for that
-// result, but not for a repeat run of the base.
+// The test makes every outage in a stored result 50% longer. compare --max-regression must report a regression for that
+// result, but not for an unmodified repeat of the base run.
 func TestCompareDetectsKnownRegression(t *testing.T) {
 	race.SkipSequential(t)
 	root := t.TempDir()
 	options := resulttest.Options{Trials: 24, Noops: 1, RatePS: 40, SteadyS: 1}
-	baseDir, repeatDir, slowerDir := filepath.Join(root, "base"), filepath.Join(root, "again"), filepath.Join(root, "slower")
+	baseDir, repeatDir, slowerDir := filepath.Join(root, "base"), filepath.Join(root, "again"),
+		filepath.Join(root, "slower")
 	for dir, seed := range map[string]uint64{baseDir: 1, repeatDir: 2, slowerDir: 3} {
 		options.Seed = seed
 		if err := resulttest.Write(dir, options); err != nil {
@@ -88,7 +91,7 @@ func TestCompareDetectsKnownRegression(t *testing.T) {
 		var stdout, stderr bytes.Buffer
 		got := run(t.Context(), []string{"compare", baseDir, newDir, "--max-regression", limit}, &stdout, &stderr)
 		if got != int(want) {
-			t.Errorf("%s: exit code %d, want %d; %s%s", filepath.Base(newDir), got, want, &stdout, &stderr)
+			t.Errorf("%s: got exit code %d, want %d; output: %s%s", filepath.Base(newDir), got, want, &stdout, &stderr)
 		}
 		if reportsWorse := strings.Contains(stdout.String(), "worse"); reportsWorse != (newDir == slowerDir) {
 			t.Errorf("%s: want the word \"worse\" only for the slower result, got\n%s", filepath.Base(newDir), &stdout)

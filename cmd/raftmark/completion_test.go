@@ -8,12 +8,12 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// TestCompletions requests completions as the shell scripts do.
+// TestCompletions requests completions in the same way as the shell completion scripts.
 func TestCompletions(t *testing.T) {
 	race.SkipSequential(t)
 	for _, c := range []struct {
 		line       string // the last word is the one to complete
-		want       string // the expected completions; if only is set, there must be no others
+		want       string // the expected completions; if exactMatch is set, there must be no others
 		exactMatch bool
 	}{
 		{"cl", "cluster", true},
@@ -47,7 +47,8 @@ func TestCompletions(t *testing.T) {
 		want := strings.Fields(c.want)
 		hasMissingWord := slices.ContainsFunc(want, func(word string) bool { return !slices.Contains(got, word) })
 		if code != 0 || hasMissingWord || c.exactMatch && len(got) != len(want) {
-			t.Errorf("%q: exit code %d, got %q, want %q; %s", c.line, code, got, want, stderr)
+			t.Errorf("%q: got exit code %d and completions %q, want exit code 0 and completions %q; standard error: %s", c.line,
+				code, got, want, stderr)
 		}
 	}
 }

@@ -36,7 +36,8 @@ func TestCtlManagesLinkFaults(t *testing.T) {
 		command := strings.Fields("ctl faults " + args + " --admin " + n.AdminAddr())
 		stdout := strings.Join(strings.Fields(wantRun(t, 0, "no faults", command...)), " ")
 		if got := strings.Contains(stdout, "LINK RULE"); got != (len(want) > 0) {
-			t.Errorf("ctl faults %s: table of link rules shown = %v, want the opposite, in %s", args, got, stdout)
+			t.Errorf("ctl faults %s: table of link rules shown = %v, want the table only if link rules exist; output: %s", args,
+				got, stdout)
 		}
 		for _, line := range want {
 			if !strings.Contains(stdout, line) {
@@ -47,7 +48,8 @@ func TestCtlManagesLinkFaults(t *testing.T) {
 	cutRuleRow := "1 1 c all both all cut connection 0"
 	checkRules("links")
 	checkRules("links add --cut --name c", cutRuleRow)
-	checkRules("links add --node 2 --direction out --lane append --delay 5ms --jitter 1ms --drop 0.01 --bandwidth 100MB/s", cutRuleRow,
+	checkRules("links add --node 2 --direction out --lane append --delay 5ms --jitter 1ms --drop 0.01 "+
+		"--bandwidth 100MB/s", cutRuleRow,
 		"1 2 - 2 out append delay 5ms ± 1ms connection 0", "1 3 - 2 out append drop 0.01, stalls 200ms connection 0",
 		"1 4 - 2 out append bandwidth 100000000 B/s connection 0")
 	checkRules("links add --cut --flap 1m-1m", cutRuleRow, "1 5 - all both all cut, flapping 1m0s-1m0s connection 0")

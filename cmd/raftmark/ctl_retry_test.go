@@ -15,8 +15,9 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// newFakeStartingNode starts a fake admin server that behaves like a starting node. It aborts the first two requests,
-// reports no leader for two more, and then reports itself as the leader. It counts and aborts all mutating requests.
+// newFakeStartingNode starts a fake admin server that behaves like a starting node. The server aborts the first two
+// requests, reports no leader in the next two replies, and then reports itself as the leader. It counts and aborts all
+// mutating requests.
 func newFakeStartingNode(t *testing.T, clientAddr string) (address string, mutations *atomic.Int32) {
 	var requests atomic.Int32
 	mutations = new(atomic.Int32)
@@ -72,12 +73,13 @@ func TestCtlRetriesNodeThatDoesNotListenYet(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantRun(t, int(exit.RunError), "no node answers", "ctl", "set", "k", "v", "--timeout", "100ms", "--admin", lateAddrs[0])
+	wantRun(t, int(exit.RunError), "no node answers", "ctl", "set", "k", "v", "--timeout", "100ms", "--admin",
+		lateAddrs[0])
 
 	var requests atomic.Int32
 	var node http.Server
 	node.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		if requests.Add(1) == 1 { // the late node is first in --admin, so ctl has already failed to connect to it
+		if requests.Add(1) == 1 { // --admin lists lateAddrs[0] first, so ctl has already failed to connect there
 			if l, err := net.Listen("tcp", lateAddrs[0]); err == nil {
 				go func() { _ = node.Serve(l) }()
 			}

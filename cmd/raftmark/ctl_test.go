@@ -47,7 +47,7 @@ func TestCtlUsesPerCommandDefaultTimeouts(t *testing.T) {
 	}
 }
 
-// The test passes the address of a RESP port as --admin.
+// The test passes the address of a Redis protocol port as --admin.
 func TestCtlReportsNonAdminPort(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -72,7 +72,8 @@ func TestCtlReportsNonAdminPort(t *testing.T) {
 		code, _, stderr := runInProcess(t.Context(), args...)
 		if code != int(exit.RunError) || !strings.Contains(stderr, "is not an admin port") ||
 			strings.Count(stderr, "\n") != 1 {
-			t.Errorf("%v: got exit code %d and %q, want %d and one line about the port", args, code, stderr, exit.RunError)
+			t.Errorf("%v: got exit code %d and error %q, want exit code %d and a one-line error about the port", args, code,
+				stderr, exit.RunError)
 		}
 	}
 }

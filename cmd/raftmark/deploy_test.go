@@ -47,7 +47,8 @@ func TestManifestsUseValidFlags(t *testing.T) {
 		args := append(podArguments(t, c.file), c.invalidFlag)
 		code, _, stderr := runInProcess(t.Context(), args...)
 		if code != int(exit.UsageError) || !strings.Contains(stderr, c.want) || strings.Count(stderr, "want") != 1 {
-			t.Errorf("%s: got exit code %d and %q, want only %q", c.file, code, stderr, c.want)
+			t.Errorf("%s: got exit code %d and error %q, want a usage error with only the message %q", c.file, code, stderr,
+				c.want)
 		}
 	}
 }

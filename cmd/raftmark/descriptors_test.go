@@ -32,8 +32,8 @@ func (node *faultyNode) status() (s server.Status) {
 	return s
 }
 
-// Clients leak connections on both ports. The node reserves descriptors for its files, refuses further clients with an
-// error, and accepts clients again once the idle connections are closed.
+// Clients leak connections on the client and admin ports. The node reserves descriptors for its files, refuses further
+// clients with an error, and accepts clients again once the idle connections are closed.
 func TestIdleConnectionsDoNotExhaustDescriptors(t *testing.T) {
 	const limit = 128
 	node := newFaultyNode(t)
@@ -60,12 +60,12 @@ func TestIdleConnectionsDoNotExhaustDescriptors(t *testing.T) {
 			n, err := lastConn.Read(reply)
 			if got := string(reply[:n]); !strings.HasPrefix(got, "-ERR max number of clients reached: ") &&
 				!strings.HasPrefix(got, "HTTP/1.1 503 ") {
-				t.Errorf("%s: got %q, %v, want a refusal", addr, got, err)
+				t.Errorf("%s: got reply %q (error %v), want a reply that refuses the connection", addr, got, err)
 			}
 		}
-		for i := range 20 { // each round opens files of the state machine and the log
+		for i := range 20 { // each snapshot opens new state machine and log files
 			if got := send(fmt.Sprintf("SET k%d v", i)); got != "+OK" {
-				t.Fatalf("with %d idle connections: got %q\n%s", len(idleConns), got, &node.process.stderr)
+				t.Fatalf("SET with %d idle connections: got reply %q, want +OK\n%s", len(idleConns), got, &node.process.stderr)
 			}
 			node.requestSnapshot()
 		}
@@ -74,7 +74,8 @@ func TestIdleConnectionsDoNotExhaustDescriptors(t *testing.T) {
 	eventually(t, "a new client is served", func() bool { return node.write(1) == 1 })
 	s := node.status().Descriptors
 	if s.Limit != limit || s.InUse < 20 || s.InUse >= limit || s.Kept < 16 || s.Refused < 2*limit {
-		t.Errorf("got descriptor status %+v, want the configured limit, usage below it, a reserve and refused clients", s)
+		t.Errorf("got descriptor status %+v, want the configured limit, usage below the limit, "+
+			"at least 16 reserved descriptors, and refused clients", s)
 	}
 }
 

@@ -35,7 +35,7 @@ var externalPrograms = map[string]bool{
 // TestDocumentedCommands checks every command that the documentation shows: each line that starts with "$ " in a
 // console block of a Markdown file, or in a package comment.
 //
-//	raftmark ...    parsed by the real command tree: command, flags, number of arguments. A scenario that is named is
+//	raftmark ...    parsed by the real command tree: command, flags, number of arguments. A named scenario is
 //	                loaded, and its axes are applied. Only help, version and list are run.
 //	make ...        run with -n, so that the target and its variables must exist
 //	go ...          its packages must exist
@@ -61,7 +61,7 @@ func TestDocumentedCommands(t *testing.T) {
 	}
 }
 
-// checkDocumentedCommand checks one documented command, depending on its program.
+// checkDocumentedCommand checks one documented command. The program's name selects the check.
 func checkDocumentedCommand(t *testing.T, words []string) {
 	t.Helper()
 	switch name, args := words[0], words[1:]; {
@@ -78,7 +78,7 @@ func checkDocumentedCommand(t *testing.T, words []string) {
 	}
 }
 
-// checkRaftmarkCommand parses args as the program would, and runs the commands that exit immediately.
+// checkRaftmarkCommand parses args as raftmark would. It also runs the command, if the command exits immediately.
 func checkRaftmarkCommand(t *testing.T, args []string) {
 	t.Helper()
 	cmd, rest, err := newRootCommand().Find(args)
@@ -111,13 +111,14 @@ func checkRaftmarkCommand(t *testing.T, args []string) {
 	if wantsHelp || cmd.CommandPath() == "raftmark list" || cmd.Name() == "help" || !cmd.HasParent() {
 		var stdout, stderr strings.Builder
 		if code := run(t.Context(), args, &stdout, &stderr); code != 0 || stdout.Len() == 0 {
-			t.Errorf("exit code %d, standard output of %d bytes, standard error %q", code, stdout.Len(), stderr.String())
+			t.Errorf("got exit code %d, %d bytes of standard output and standard error %q; want exit code 0 and some output",
+				code, stdout.Len(), stderr.String())
 		}
 	}
 }
 
-// withoutSystemVars validates each axis that sets a variable of one of the given built-in systems, and returns the
-// remaining axes.
+// An axis (-L key=values) is a setting that a benchmark varies. withoutSystemVars validates each axis that sets a
+// variable of one of the given built-in systems, and returns the remaining axes.
 func withoutSystemVars(t *testing.T, systems, axes []string) []string {
 	t.Helper()
 	return slices.DeleteFunc(slices.Clone(axes), func(axis string) (isVar bool) {
@@ -147,8 +148,8 @@ func withoutSystemVars(t *testing.T, systems, axes []string) []string {
 	})
 }
 
-// checkBuiltinScenarios loads the named built-in scenarios and applies the axes. It skips YAML files, which stand for
-// files that the reader writes.
+// checkBuiltinScenarios loads the named built-in scenarios and applies the axes. It skips names that end in .yaml,
+// which are placeholders for the reader's files.
 func checkBuiltinScenarios(t *testing.T, names, axes []string) {
 	t.Helper()
 	for _, name := range names {
@@ -188,7 +189,7 @@ func checkMakeCommand(t *testing.T, args []string) {
 		makefile = append(makefile, text...)
 	}
 	for _, arg := range args {
-		// make accepts any variable, so one that the Makefile does not use is an error in the documentation.
+		// make accepts any variable without an error, so check that the Makefile uses the documented variable.
 		if name, _, ok := strings.Cut(arg, "="); ok && !strings.Contains(string(makefile), "$("+name+")") {
 			t.Errorf("the Makefile does not use %s", name)
 		}
@@ -234,7 +235,7 @@ func checkCISteps(t *testing.T, steps []string) {
 // documentedCommand is one command line and the file that contains it.
 type documentedCommand struct{ source, text string }
 
-// documentedCommands returns all command lines of Markdown files and package comments.
+// documentedCommands returns all command lines in Markdown files and package comments.
 func documentedCommands(t *testing.T) []documentedCommand {
 	t.Helper()
 	var commands []documentedCommand
@@ -256,7 +257,7 @@ func documentedCommands(t *testing.T) []documentedCommand {
 	return commands
 }
 
-// parseDocumented parses a YAML block as a workflow, a system file or a scenario, according to its keys.
+// validateYAMLBlock parses a YAML block as a CI workflow, a system file or a scenario, depending on the block's keys.
 func validateYAMLBlock(path, text string) error {
 	var keys map[string]any
 	if err := yaml.Unmarshal([]byte(text), &keys); err != nil || keys["jobs"] != nil {
@@ -416,8 +417,8 @@ func commandsInComment(path, text string) []documentedCommand {
 	return commandsInBlock(path, lines)
 }
 
-// simpleCommands splits a command line at pipes, && and ;, drops comments, variables and redirections, and returns the
-// words of each command. It replaces each of raftmarkPaths with "raftmark".
+// splitCommandLine splits a command line at pipes, && and ;, drops comments, variables and redirections, and returns
+// the words of each command. It replaces any path in raftmarkPaths with "raftmark".
 func splitCommandLine(text string) [][]string {
 	var commands [][]string
 	var currentWords []string

@@ -28,7 +28,8 @@ func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	loadArgs := func(server *resptest.Server, extraArgs ...string) []string {
-		return append([]string{"load", "--targets", server.Addr(), "-r", "500/s", "-d", "200ms", "-w", "0s", "-q"}, extraArgs...)
+		return append([]string{"load", "--targets", server.Addr(), "-r", "500/s", "-d", "200ms", "-w", "0s", "-q"},
+			extraArgs...)
 	}
 	for _, c := range []struct {
 		code             exit.Code
@@ -88,7 +89,7 @@ func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 		}},
 	} {
 		if got := c.run(t); got != int(c.code) {
-			t.Errorf("%s: exit code %d, want %d (%s)", c.trigger, got, c.code, c.meaning)
+			t.Errorf("%s: got exit code %d, want %d (%s)", c.trigger, got, c.code, c.meaning)
 		}
 		if !strings.Contains(string(referencePage), fmt.Sprintf("\n| %d | ", c.code)) {
 			t.Errorf("docs/reference/commands.md does not list exit code %d", c.code)
@@ -102,7 +103,7 @@ func exitCodeOf(ctx context.Context, args ...string) int {
 	return code
 }
 
-// fixedReplyServer returns a server that gives a fixed reply to the named command, and executes all others.
+// fixedReplyServer returns a server that gives a fixed reply to the named command, and executes all other commands.
 func fixedReplyServer(t *testing.T, name string, reply []byte) *resptest.Server {
 	server := startRESPServer(t)
 	server.Answer(func(r resptest.Request) []byte {

@@ -25,7 +25,7 @@ func TestExplainDiagnosesExternalSystemFromMetrics(t *testing.T) {
 		var out bytes.Buffer
 		code := run(t.Context(), append([]string{"explain", "--json"}, args...), &out, &out)
 		if code != 0 || !strings.Contains(out.String(), `"no-leader"`) || !strings.Contains(out.String(), `"named": true`) {
-			t.Errorf("%v: got exit code %d, want 0 and the cause no-leader: %s", args, code, &out)
+			t.Errorf("%v: got exit code %d, want exit code 0 and the diagnosis no-leader; output: %s", args, code, &out)
 		}
 	}
 	for _, args := range []string{

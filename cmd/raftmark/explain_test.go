@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
-// Results of earlier releases contain only sampled stage latencies, and lack the other telemetry that explain uses.
+// Results written by earlier releases contain only sampled latencies of the request stages. They lack the other
+// telemetry that raftmark explain uses.
 func TestExplainReadsResultWrittenByEarlierRelease(t *testing.T) {
 	var out, stderr bytes.Buffer
 	dir := filepath.Join("testdata", "result-4c592123")
@@ -24,11 +25,11 @@ func TestExplainReadsResultWrittenByEarlierRelease(t *testing.T) {
 		Causes []diagnosis.Cause
 	}
 	if err := json.Unmarshal(out.Bytes(), &arms); code != 0 || err != nil || len(arms) != 2 || len(arms[0].Causes) < 3 {
-		t.Fatalf("got exit code %d and JSON error %v, want two arms, the first with at least three causes:\n%s%s", code, err,
-			&out, &stderr)
+		t.Fatalf("got exit code %d and JSON error %v, want diagnoses for two configurations, "+
+			"the first with at least three latency causes:\n%s%s", code, err, &out, &stderr)
 	}
 	if !strings.Contains(stderr.String(), "Only stage samples") {
-		t.Errorf("got %q, want a note about the missing data", &stderr)
+		t.Errorf("got standard error %q, want a note about the missing telemetry", &stderr)
 	}
 }
 
@@ -37,7 +38,8 @@ func TestExplainReadsSavedTelemetry(t *testing.T) {
 	file := "../../internal/analysis/diagnosis/testdata/stopped-and-slow-disk.json.gz"
 	if code := run(t.Context(), []string{"explain", file, "--json"}, &out, &stderr); code != 0 ||
 		strings.Count(out.String(), `"named": true`) != 2 {
-		t.Errorf("got exit code %d, want 0 and two causes marked as named:\n%s%s", code, &out, &stderr)
+		t.Errorf("got exit code %d, want exit code 0 and two causes that the headline mentions (\"named\": true):\n%s%s",
+			code, &out, &stderr)
 	}
 }
 
@@ -52,7 +54,7 @@ func TestExplainWithoutALeaderPrintsTheDiagnosisAndFails(t *testing.T) {
 		code := run(t.Context(), []string{"explain", "--admin", node.Listener.Addr().String(), "-d", "100ms", format},
 			&out, &stderr)
 		if code != int(exit.RunError) || !strings.Contains(out.String(), string(diagnosis.NoLeader)) {
-			t.Errorf("%s: got exit code %d, want 1 and the cause no-leader:\n%s%s", format, code, &out, &stderr)
+			t.Errorf("%s: got exit code %d, want exit code 1 and the diagnosis no-leader:\n%s%s", format, code, &out, &stderr)
 		}
 	}
 }

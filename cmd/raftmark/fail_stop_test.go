@@ -96,7 +96,7 @@ func (node *faultyNode) withClient(session func(send func(command string) string
 	session(func(command string) string { return node.roundTrip(c, r, command) })
 }
 
-// write writes up to n new keys, stops at the first failure, and returns the number of acknowledged writes.
+// write sets up to n new keys, stops at the first failure, and returns the number of acknowledged writes.
 func (node *faultyNode) write(n int) (ackedCount int) {
 	node.withClient(func(send func(string) string) {
 		for ; ackedCount < n; ackedCount++ {
@@ -117,7 +117,7 @@ func (node *faultyNode) injectDiskFault(flags string) {
 	wantRun(node.t, 0, "HITS", args...)
 }
 
-// requestSnapshot requests a snapshot, which flushes the state machine. It ignores errors, because the node may fail.
+// requestSnapshot makes the node flush its state machine to disk. Errors are ignored, because the node may fail.
 func (node *faultyNode) requestSnapshot() {
 	r, err := http.Post("http://"+node.config.AdminListen+"/snapshot", "application/json", strings.NewReader("{}"))
 	if err == nil {
@@ -125,7 +125,8 @@ func (node *faultyNode) requestSnapshot() {
 	}
 }
 
-// wantStorageFailure waits for the process to exit, and checks that it reports an error in the given storage component.
+// wantStorageFailure waits for the process to exit, and checks that its output reports an error in the given storage
+// component.
 func (node *faultyNode) wantStorageFailure(component, reason string) {
 	node.t.Helper()
 	select {
@@ -134,7 +135,7 @@ func (node *faultyNode) wantStorageFailure(component, reason string) {
 		node.t.Fatalf("the node did not exit:\n%s", &node.process.stderr)
 	}
 	if code := node.process.cmd.ProcessState.ExitCode(); code != int(exit.Storage) {
-		node.t.Errorf("exit code %d, want %d", code, exit.Storage)
+		node.t.Errorf("got exit code %d, want %d", code, exit.Storage)
 	}
 	for _, want := range []string{"storage failed: " + component, reason} {
 		if !node.process.logged(want) {
@@ -143,7 +144,7 @@ func (node *faultyNode) wantStorageFailure(component, reason string) {
 	}
 }
 
-// wantStorageFailedEvent checks that the node has recorded why it stopped.
+// wantStorageFailedEvent checks that the node's event log records the failure of the given storage component.
 func (node *faultyNode) wantStorageFailedEvent(component string) {
 	node.t.Helper()
 	events, err := os.ReadFile(filepath.Join(node.config.DataDir, server.EventsFile))
@@ -199,7 +200,7 @@ func TestDiskErrorTerminatesTheProcess(t *testing.T) {
 		"read of the state": {"--op read --path kv/ --error EIO", "machine", "input/output error", func(node *faultyNode) {
 			node.withClient(func(send func(string) string) {
 				if got := send("GET key-0"); strings.HasPrefix(got, "value") {
-					node.t.Errorf("GET = %s on a disk that cannot be read", got)
+					node.t.Errorf("GET returned %s although the disk cannot be read, want an error", got)
 				}
 			})
 		}},
@@ -231,7 +232,7 @@ func TestDiskErrorTerminatesTheProcess(t *testing.T) {
 	}
 }
 
-// An unreadable log makes the start fail with the exit code for storage errors.
+// If the log is unreadable, the node exits at startup with the exit code for storage errors.
 func TestNodeFailsToStartWithUnreadableLog(t *testing.T) {
 	t.Parallel()
 	node := newFaultyNode(t)

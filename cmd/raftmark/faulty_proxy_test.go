@@ -17,14 +17,14 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// faultEnv puts a faulty proxy in front of each node whose directory path contains one of the fault names below. The
-// node behind the proxy is real.
+// If the environment variable faultEnv is set, a faulty proxy runs in front of each node whose directory path contains
+// one of the fault names below. The node behind the proxy is real.
 const (
-	faultEnv       = "RAFTMARK_TEST_LIES"
-	noFault        = "honest"
-	faultLostWrite = "forgets"    // every 40th SET is acknowledged, but written to another key
-	faultStaleRead = "reads-past" // every 40th GET returns nil, as if its key had never been written
-	faultPipeline  = "pipelines"  // every GET of the pipeline-order check misses the earlier writes
+	faultEnv       = "RAFTMARK_TEST_FAULTY_PROXY"
+	noFault        = "no-fault"
+	faultLostWrite = "lost-write" // every 40th SET is acknowledged, but written to another key
+	faultStaleRead = "stale-read" // every 40th GET returns nil, as if its key had never been written
+	faultPipeline  = "pipelines"  // every GET that tests the order of pipelined commands misses earlier writes
 	faultInterval  = 40
 )
 
@@ -86,7 +86,8 @@ func startFaultyProxy() error {
 	return portReservation.Close() // frees the port for the node
 }
 
-// proxyClient forwards a client's commands to the node, and changes the key of some. It forwards the replies unchanged.
+// proxyClient forwards a client's commands to the node. To inject a fault, it redirects a command to an unused key.
+// Replies are forwarded unchanged.
 func proxyClient(client net.Conn, nodeAddr, mode string, affectedCount *atomic.Int64) {
 	defer func() { _ = client.Close() }()
 	node, err := net.Dial("tcp", nodeAddr)
@@ -121,7 +122,7 @@ func proxyClient(client net.Conn, nodeAddr, mode string, affectedCount *atomic.I
 	}
 }
 
-// faultyScenario runs one second of load. Its format arguments are the key distribution and the read share.
+// scenarioTemplate describes one second of load. Its format arguments are the key distribution and the read share.
 const scenarioTemplate = `name: lie
 nodes: 3
 load: {rate: 400/s, key_dist: %s, read_share: %v}
@@ -130,8 +131,9 @@ steady: 1s
 runs: 1
 `
 
-// If a cluster loses a write or serves a stale read, bench exits with code 6 (exit.Unsafe), regardless of the
-// measurements, and so does raftmark check on the result. Without a fault, both commands find no violation.
+// If a cluster loses a write or serves a stale read, raftmark bench exits with code 6 (exit.Unsafe), regardless of the
+// measurements. raftmark check gives the same exit code for the stored result. Without a fault, neither command finds a
+// violation.
 func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes and takes many seconds")
@@ -168,7 +170,7 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 			}
 			checkOutput := wantRun(t, int(wantCheckCode), c.substr, "check", resultDir)
 			if !strings.Contains(checkOutput, "logs: ok: ") || !strings.Contains(checkOutput, "run1-") {
-				t.Errorf("check printed\n%s\nwant matching logs and the history of run 1", checkOutput)
+				t.Errorf("raftmark check printed\n%s\nwant a report of matching node logs and the history of run 1", checkOutput)
 			}
 			if c.mode == noFault {
 				corruptHistories(t, filepath.Join(resultDir, "history"))
@@ -201,7 +203,7 @@ func TestBenchDetectsReorderedPipelinedRead(t *testing.T) {
 	}
 }
 
-// corruptHistories removes and corrupts the files that check needs, and verifies that check notices.
+// corruptHistories removes and corrupts the history files, and verifies that raftmark check detects each change.
 func corruptHistories(t *testing.T, historyDir string) {
 	t.Helper()
 	read := func(name string) string {

@@ -61,7 +61,8 @@ func TestOutputDistinguishesOverloadFromBusyHost(t *testing.T) {
 		text := fmt.Sprint(&out, err)
 		if exit.Of(err) != exit.Invalid || !strings.Contains(text, c.want) || strings.Contains(text, c.unwanted) ||
 			strings.Contains(text, "fast") || !strings.Contains(err.Error(), " in slow ") {
-			t.Errorf("validity reason %s: got exit code %d and output\n%s", c.reason, exit.Of(err), text)
+			t.Errorf("result invalid because %s: got exit code %d and output\n%s\n"+
+				"want advice that fits this reason, only for the configuration named slow", c.reason, exit.Of(err), text)
 		}
 	}
 }
@@ -75,7 +76,7 @@ func TestThresholdNeverPassesOnInvalidResult(t *testing.T) {
 	for _, r.Summary.Verdict = range []result.Verdict{result.VerdictOK, result.VerdictInvalid} {
 		gateResult, lines, err := checkThresholds([]bench.Threshold{threshold}, r)
 		if err != nil || (gateResult == versus.GateHeld) != (r.Summary.Verdict == result.VerdictOK) {
-			t.Errorf("verdict %s: got gate result %v, output %q, error %v; want a pass only for a valid result",
+			t.Errorf("verdict %s: got threshold outcome %v, output %q, error %v; want a pass only for a valid result",
 				r.Summary.Verdict, gateResult, lines, err)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 )
 
+// An axis (-L name=values) is a setting that a benchmark varies.
 func TestUnknownFlagOrAxisSuggestsCorrectAxis(t *testing.T) {
 	for args, want := range map[string]string{
 		"--transport tcp,quic":            "use -L transport=",
@@ -13,7 +14,7 @@ func TestUnknownFlagOrAxisSuggestsCorrectAxis(t *testing.T) {
 		root := newRootCommand()
 		root.SetArgs(append([]string{"bench", "quick", "--dry-run"}, strings.Fields(args)...))
 		if err := root.ExecuteContext(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: got %v, want %q", args, err, want)
+			t.Errorf("%s: got error %v, want an error that contains %q", args, err, want)
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// The network lab runs the nodes in Linux network namespaces. The scenario takes the leader's host down, on a network
-// with delay and packet loss.
+// The network lab runs the nodes in Linux network namespaces. The scenario simulates the failure of the leader's host,
+// on a network with delay and packet loss.
 func TestBenchInTheNetworkLab(t *testing.T) {
 	need.Lab(t)
 	dir := t.TempDir()
@@ -46,8 +46,10 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 		t.Fatalf("got %d network measurements, want 1 for the single run\n%s", len(arm.Network), output)
 	}
 	network := arm.Network[0]
-	if network.ConfiguredRTTUs != 8000 || network.RTTUs.Min == nil || *network.RTTUs.Min < 8000 || network.LostByChance == 0 || network.LostToCut == 0 {
-		t.Errorf("got %+v, want an RTT of 8 ms, random packet loss, and packet loss from the cut link", network)
+	if network.ConfiguredRTTUs != 8000 || network.RTTUs.Min == nil || *network.RTTUs.Min < 8000 ||
+		network.LostByChance == 0 || network.LostToCut == 0 {
+		t.Errorf("got network measurements %+v, want an RTT of 8 ms, random packet loss, "+
+			"and packets dropped during the host failure", network)
 	}
 	if p50 := arm.Steady.ResponseUs.P50; p50 == nil || *p50 < 8000 {
 		t.Errorf("got a p50 of %v us, want at least the RTT of 8000 us", p50)

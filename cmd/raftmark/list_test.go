@@ -45,7 +45,7 @@ func TestListShowsMainScenariosInGroups(t *testing.T) {
 		}
 	}
 	if scenarioCount > 14 || strings.Contains(text, "tracing-cost") {
-		t.Errorf("want a short list of at most 14 main scenarios, got\n%s", text)
+		t.Errorf("want at most 14 main scenarios, without specialized ones such as tracing-cost; got\n%s", text)
 	}
 	for line := range strings.SplitSeq(text, "\n") {
 		if utf8.RuneCountInString(line) > listWidth {
@@ -54,7 +54,8 @@ func TestListShowsMainScenariosInGroups(t *testing.T) {
 	}
 }
 
-// list --all shows every scenario on one line, the introductory ones first, and names the other topics.
+// list --all shows each scenario on a line of its own, starting with the introductory scenarios. It also names the
+// other topics that can be listed.
 func TestListAllShowsOneLinePerScenario(t *testing.T) {
 	race.SkipSequential(t)
 	lines := strings.Split(wantRun(t, 0, "raftmark list TOPIC", "list", "--all"), "\n")
@@ -63,7 +64,8 @@ func TestListAllShowsOneLinePerScenario(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(lines) > len(scenarios)+7 {
-		t.Errorf("got %d lines for %d scenarios, want one line per scenario and at most 7 others", len(lines), len(scenarios))
+		t.Errorf("got %d lines for %d scenarios, want one line per scenario and at most 7 other lines", len(lines),
+			len(scenarios))
 	}
 	for _, s := range scenarios {
 		if !strings.Contains(strings.Join(lines, "\n"), "\n  "+s.Name+" ") {
@@ -72,7 +74,7 @@ func TestListAllShowsOneLinePerScenario(t *testing.T) {
 	}
 	for i, want := range []string{"  quick ", "  standard ", "  overview "} {
 		if !strings.HasPrefix(lines[i+1], want) {
-			t.Errorf("got %q, want %q", lines[i+1], want)
+			t.Errorf("got line %q, want a line that starts with %q", lines[i+1], want)
 		}
 	}
 	for _, line := range lines {
@@ -85,7 +87,7 @@ func TestListAllShowsOneLinePerScenario(t *testing.T) {
 func TestListShowsOneTopic(t *testing.T) {
 	race.SkipSequential(t)
 	if faults := wantRun(t, 0, "leader-kill", "list", "faults"); strings.Contains(faults, "pebble") {
-		t.Errorf("got %q, want faults only", faults)
+		t.Errorf("got output %q, want it to list only faults", faults)
 	}
 	wantRun(t, 2, `unknown topic "fault": want scenarios, faults,`, "list", "fault")
 	wantRun(t, 0, "on or off, default on\n      Whether an AppendEntries", "list", "axes")
@@ -101,7 +103,7 @@ func TestListedScenarioRoundTrips(t *testing.T) {
 	for _, want := range scenarios {
 		got, err := bench.ParseScenario("mine.yaml", []byte(wantRun(t, 0, "name:", "list", "scenarios", want.Name)))
 		if err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("got %+v, %v, want %+v", got, err, want)
+			t.Errorf("parsing the listed scenario: got %+v (error %v), want %+v", got, err, want)
 		}
 	}
 	wantRun(t, 2, `unknown scenario "../quick"`, "list", "scenarios", "../quick")

@@ -2,6 +2,7 @@ package main
 
 import "testing"
 
+// Both the --live flag and the learn command serve a web page.
 func TestLiveFlagAndLearnCommandRejectInvalidUse(t *testing.T) {
 	wantRun(t, 2, "--live: cannot be used with --detach", "cluster", "up", "--live", "--detach", "--dir", t.TempDir())
 	wantRun(t, 2, "--live: cannot be used in the network lab", "bench", "network", "--live")

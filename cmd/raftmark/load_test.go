@@ -56,13 +56,14 @@ func TestLoadVerifyAndCheckGiveSameVerdict(t *testing.T) {
 	// A busy host may invalidate the measurements, but must not affect the safety verdict.
 	code, stdout, stderr := runInProcess(t.Context(), args...)
 	if code != int(exit.OK) && code != int(exit.Invalid) || !strings.Contains(stdout, "lost: 0, phantom: 0") {
-		t.Fatalf("got exit code %d\n%s%s", code, stdout, stderr)
+		t.Fatalf("got exit code %d, want a completed run with no lost or phantom writes\n%s%s", code, stdout, stderr)
 	}
 	wantRun(t, int(exit.OK), "linearizable: ok", "check", historyPath)
 }
 
-// The verification covers all operation types, with a stepped rate and preloaded keys. The test uses many keys, so that
-// few operations on one key overlap if the host stalls. Otherwise the linearizability check would not finish.
+// The verification covers all operation types, with a rate that increases in steps and with preloaded keys. The test
+// uses many keys, so that few operations on one key overlap if the host stalls. Otherwise the linearizability check
+// would not finish.
 func TestLoadVerifiesAllOperationTypes(t *testing.T) {
 	server := startRESPServer(t)
 	historyPath := filepath.Join(t.TempDir(), "history.csv.gz")
@@ -72,7 +73,8 @@ func TestLoadVerifiesAllOperationTypes(t *testing.T) {
 	if code != int(exit.OK) && code != int(exit.Invalid) || !strings.Contains(stdout, "lost: 0, phantom: 0") ||
 		!strings.Contains(stdout, "steps 1000/s:200ms,3000/s:200ms poisson") ||
 		!strings.Contains(stdout, "not ok  lag p99") || !strings.Contains(stdout, "failed 0 ") {
-		t.Fatalf("got exit code %d\n%s%s", code, stdout, stderr)
+		t.Fatalf("got exit code %d, want a completed run with per-step results and no failed, lost or phantom writes\n%s%s",
+			code, stdout, stderr)
 	}
 	wantRun(t, int(exit.OK), "linearizable: ok", "check", historyPath)
 }
@@ -87,13 +89,14 @@ func TestRepeatedLoadWithSameSeedPassesVerification(t *testing.T) {
 			"-w", "0s", "-q", "--seed", "7", "--keys", "20", "--mix", "get=0.4,set=0.2,incr=0.2,cas=0.2", "--verify",
 			"--history", historyPath)
 		if code != int(exit.OK) && code != int(exit.Invalid) || !strings.Contains(stdout, "lost: 0, phantom: 0") {
-			t.Fatalf("got exit code %d\n%s%s", code, stdout, stderr)
+			t.Fatalf("got exit code %d, want a completed run with no lost or phantom writes\n%s%s", code, stdout, stderr)
 		}
 		wantRun(t, int(exit.OK), "linearizable: ok", "check", historyPath)
 	}
 }
 
-// The password comes from a file or the environment. If it is missing, load reports that before it starts.
+// The password comes from a file or the environment. If the password is missing, raftmark load reports an error before
+// it generates any load.
 func TestLoadAuthenticatesWithPassword(t *testing.T) {
 	server := startRESPServer(t)
 	var authenticated atomic.Bool
@@ -118,7 +121,8 @@ func TestLoadAuthenticatesWithPassword(t *testing.T) {
 		authenticated.Store(false)
 		code, stdout, stderr := runInProcess(t.Context(), append(args, passwordArgs...)...)
 		if !strings.Contains(stdout, `"ok": 10,`) || strings.Contains(stdout+stderr, "s3cret") {
-			t.Errorf("%v: got exit code %d\n%s%s", passwordArgs, code, stdout, stderr)
+			t.Errorf("arguments %v: got exit code %d, want 10 successful operations and no password in the output\n%s%s",
+				passwordArgs, code, stdout, stderr)
 		}
 		t.Setenv(passwordVariable, "s3cret")
 	}
@@ -174,12 +178,12 @@ func TestLoadReportsInvalidResult(t *testing.T) {
 	if err := json.Unmarshal([]byte(stdout), &report); err != nil {
 		t.Fatal(err)
 	}
-	if len(report.Invalid) == 0 || report.Stats.Censored != 200 { // a busy host can add more reasons
+	if len(report.Invalid) == 0 || report.Stats.Censored != 200 { // a busy host can add more reasons for an invalid result
 		t.Errorf("got report %+v, want an invalid result with 200 censored operations", report)
 	}
 }
 
-// Operations that the in-flight limit sheds appear in the summary, and invalidate the result.
+// Operations that are shed (not sent) because of the in-flight limit appear in the summary, and invalidate the result.
 func TestLoadReportsShedOperations(t *testing.T) {
 	server := startRESPServer(t)
 	server.Answer(func(r resptest.Request) []byte {
@@ -195,7 +199,8 @@ func TestLoadReportsShedOperations(t *testing.T) {
 	}
 }
 
-// An invalid step is reported, even if the totals over all steps are valid.
+// --steps runs a sequence of rates. A step with an invalid measurement is reported, even if the totals over all steps
+// are valid.
 func TestLoadValidatesEachStep(t *testing.T) {
 	server := startRESPServer(t)
 	var setCount atomic.Int64
@@ -205,7 +210,7 @@ func TestLoadValidatesEachStep(t *testing.T) {
 		}
 		return nil
 	})
-	// A single connection keeps the requests in order, so that only those of the second step fail.
+	// A single connection keeps the requests in order, so that only the second step's requests fail.
 	stdout := wantRun(t, int(exit.Invalid), "INVALID: step 2: none of 2 operations was acknowledged", "load",
 		"--targets", server.Addr(), "--conns", "1", "--steps", "2000/s:500ms,20/s:100ms", "-w", "0s", "-q")
 	if strings.Contains(stdout, "INVALID: none") || strings.Contains(stdout, "INVALID: achieved") {
@@ -234,7 +239,8 @@ func TestLoadExamplesRun(t *testing.T) {
 		code, stdout, stderr := runInProcess(t.Context(), "load", "--targets", server.Addr(), "-r", "200/s", "-d", "50ms",
 			"-w", "0s", "-q", "--payload", payload)
 		if code != int(exit.OK) && code != int(exit.Invalid) || !strings.Contains(stdout, "failed 0  unknown 0") {
-			t.Errorf("--payload %s: got exit code %d\n%s%s", payload, code, stdout, stderr)
+			t.Errorf("--payload %s: got exit code %d, want a completed run in which every operation succeeds\n%s%s", payload,
+				code, stdout, stderr)
 		}
 	}
 }
@@ -251,7 +257,7 @@ func TestInterruptedLoadKeepsPartialResults(t *testing.T) {
 	})
 	code, stdout, _ := runInProcess(ctx, "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "1h", "-w", "0s", "-q")
 	if code != int(exit.Interrupted) || !strings.Contains(stdout, "INTERRUPTED") {
-		t.Errorf("got exit code %d\n%s", code, stdout)
+		t.Errorf("got exit code %d, want an interrupted run that prints partial results\n%s", code, stdout)
 	}
 }
 
@@ -269,7 +275,7 @@ func TestInterruptedVerificationGivesUnknownVerdict(t *testing.T) {
 		"-q", "--key-dist", "sequential", "--verify")
 	if code != int(exit.Interrupted) || !strings.Contains(stdout, "INTERRUPTED") ||
 		!strings.Contains(stdout, "→ unknown") {
-		t.Errorf("got exit code %d\n%s%s", code, stdout, stderr)
+		t.Errorf("got exit code %d, want an interrupted run with the verdict unknown\n%s%s", code, stdout, stderr)
 	}
 }
 

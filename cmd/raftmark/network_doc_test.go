@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/bench"
 )
 
-// TestNetworkPage checks the tables of docs/how-to/emulate-a-network.md against the link profiles. -update rewrites
-// them.
+// TestNetworkPage checks the tables in docs/how-to/emulate-a-network.md against the link profiles, which are predefined
+// network conditions. -update rewrites the tables.
 func TestNetworkPage(t *testing.T) {
 	var profiles, sources strings.Builder
 	profiles.WriteString("| profile | what it is | one way |\n| --- | --- | --- |\n")
@@ -17,7 +17,7 @@ func TestNetworkPage(t *testing.T) {
 	for _, p := range bench.LinkProfiles() {
 		fmt.Fprintf(&profiles, "| `%s` | %s | %s |\n", p.Name, p.About, p.Link)
 		for _, source := range p.Sources {
-			if source.Says != "assumed" { // the table omits values without a source; the page says that they are assumptions
+			if source.Says != "assumed" { // the table of sources omits assumed values, which have no source
 				fmt.Fprintf(&sources, "| `%s` | %s | %s |\n", p.Name, source.Values, source.Says)
 			}
 		}

@@ -47,7 +47,8 @@ func (p *nodeProcess) logged(substr string) bool {
 	return bytes.Contains(p.stderr.Bytes(), []byte(substr))
 }
 
-// startNode runs the node of c as a process. Its configuration file is written next to the data directory.
+// startNode runs a node with configuration c as a process. The configuration file is written next to the data
+// directory.
 func startNode(t *testing.T, c server.Config) *nodeProcess {
 	t.Helper()
 	addrs := c.Peers[c.Node]
@@ -81,7 +82,7 @@ func startProcess(t *testing.T, c server.Config, wrapper ...string) *nodeProcess
 	return p
 }
 
-// end sends a signal to the process, and waits for it to exit.
+// signalAndWait sends a signal to the process, and waits for it to exit.
 func (p *nodeProcess) signalAndWait(t *testing.T, signal os.Signal) {
 	t.Helper()
 	if err := p.cmd.Process.Signal(signal); err != nil && !errors.Is(err, os.ErrProcessDone) {
@@ -100,8 +101,8 @@ func eventually(t *testing.T, description string, ok func() bool) {
 	}
 }
 
-// freeNodeAddresses returns currently free addresses for n nodes. The ports are below the ephemeral range and below
-// those that local clusters use.
+// freeNodeAddresses returns currently free addresses for n nodes. The ports are below both the ephemeral range and the
+// range that local clusters use.
 func freeNodeAddresses(t *testing.T, n int) map[raft.NodeID]server.Peer {
 	t.Helper()
 	var addresses []string
@@ -182,7 +183,7 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 	}
 	wantCopyRefused(t, copyConfig, "the directory is inode")
 
-	// Run the original twice more, and then roll it back to the copy.
+	// Start and stop the node twice on its original directory, and then roll that directory back to the copy.
 	for range 2 {
 		nodes[3] = startNode(t, originalConfig)
 		awaitClusterReady()
@@ -208,7 +209,8 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 	}
 }
 
-// wantCopyRefused starts the node of c, and checks that it exits with a usage error that explains the cause.
+// wantCopyRefused starts a node with configuration c, and checks that the node exits with a usage error. The error must
+// include evidence, the text that says how the copy was detected.
 func wantCopyRefused(t *testing.T, c server.Config, evidence string) {
 	t.Helper()
 	p := startNode(t, c)
@@ -230,7 +232,7 @@ func wantCopyRefused(t *testing.T, c server.Config, evidence string) {
 	}
 }
 
-// overwrite replaces the files of dir with those of backup. As with cp, existing files keep their inodes.
+// overwriteFromBackup replaces the files in dir with those in backup. As with cp, existing files keep their inodes.
 func overwriteFromBackup(t *testing.T, dir, backup string) {
 	t.Helper()
 	for name := range readAllFiles(t, dir) {
@@ -248,7 +250,7 @@ func overwriteFromBackup(t *testing.T, dir, backup string) {
 	}
 }
 
-// filesOf returns all files below dir.
+// readAllFiles returns the contents of all files below dir, by relative path.
 func readAllFiles(t *testing.T, dir string) map[string][]byte {
 	t.Helper()
 	files, tree := map[string][]byte{}, os.DirFS(dir)

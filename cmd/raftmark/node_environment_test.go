@@ -53,7 +53,7 @@ func (p *nodeProcess) awaitWhileRunning(t *testing.T, description string, ok fun
 	t.Helper()
 	eventually(t, description, func() bool {
 		if p.hasExited() {
-			t.Fatalf("%s: the process has exited: %v", description, p.cmd.ProcessState)
+			t.Fatalf("the process exited while the test waited until %s: %v", description, p.cmd.ProcessState)
 		}
 		return ok()
 	})
@@ -82,8 +82,8 @@ func TestListCommandExitsOnSIGPIPE(t *testing.T) {
 	}
 }
 
-// raftmark system check keeps running if its output is closed. Its child processes must not inherit an ignored
-// SIGPIPE.
+// raftmark system check ignores SIGPIPE, so that it keeps running if its output is closed. Its child processes must
+// still be killed by SIGPIPE.
 func TestSystemCheckSurvivesClosedOutputPipe(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -92,7 +92,8 @@ func TestSystemCheckSurvivesClosedOutputPipe(t *testing.T) {
 		"write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
 	scriptText := fmt.Sprintf("sh -c 'kill -PIPE $$'; echo $? >%[1]s.$$; mv %[1]s.$$ %[1]s; exit 3", statusFile)
 	if err := errors.Join(
-		os.WriteFile(filepath.Join(dir, "system.yaml"), []byte(systemFile), 0o644), os.WriteFile(script, []byte(scriptText), 0o644),
+		os.WriteFile(filepath.Join(dir, "system.yaml"), []byte(systemFile), 0o644),
+		os.WriteFile(script, []byte(scriptText), 0o644),
 	); err != nil {
 		t.Fatal(err)
 	}
@@ -101,7 +102,7 @@ func TestSystemCheckSurvivesClosedOutputPipe(t *testing.T) {
 		t.Errorf("got %v, want exit code %d", p.cmd.ProcessState, exit.RunError)
 	}
 	if status, err := os.ReadFile(statusFile); string(status) != fmt.Sprintln(128+int(syscall.SIGPIPE)) {
-		t.Errorf("SIGPIPE did not kill a child process: exit status %q, %v", status, err)
+		t.Errorf("got child exit status %q (read error %v), want the status of a process killed by SIGPIPE", status, err)
 	}
 }
 
@@ -109,17 +110,17 @@ func TestLostDataDirectoryStopsTheNode(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		script, reason string
-		wantEmptyDir   bool // the directory must stay empty
+		wantEmptyDir   bool // the node must create no files in the data directory
 	}{
-		"removed":  {script: "rm -rf data", reason: "data was removed"},
-		"emptied":  {script: "rm -rf data/*", reason: "log was removed", wantEmptyDir: true},
-		"replaced": {script: "mkdir new; mv data old; mv new data", reason: "data was replaced", wantEmptyDir: true},
-		"log":      {script: "rm -rf data/log/*", reason: "log was emptied"},
+		"removed":     {script: "rm -rf data", reason: "data was removed"},
+		"emptied":     {script: "rm -rf data/*", reason: "log was removed", wantEmptyDir: true},
+		"replaced":    {script: "mkdir new; mv data old; mv new data", reason: "data was replaced", wantEmptyDir: true},
+		"log emptied": {script: "rm -rf data/log/*", reason: "log was emptied"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			node := newFaultyNode(t)
-			node.config.WALPrimeBytes = -1 // prefilling the WAL creates files, and could hit the missing directory first
+			node.config.WALPrimeBytes = -1 // prefilling the WAL creates files, so it could fail before the node detects the loss
 			node.start()
 			eventually(t, "the node has stored its cluster ID", func() bool {
 				return node.write(1) == 1 && node.status().ClusterID != 0
@@ -213,7 +214,7 @@ func TestClusterServesWhileAllNodesAreAtConnectionLimit(t *testing.T) {
 			conns = append(conns, c)
 		}
 		if line, err := bufio.NewReader(conns[len(conns)-1]).ReadString('\n'); !strings.HasPrefix(line, "-ERR max number") {
-			t.Fatalf("got %q, %v, want a refusal", line, err)
+			t.Fatalf("got reply %q (error %v), want a reply that refuses the connection", line, err)
 		}
 	}
 	eventually(t, "a write succeeds on an established connection", func() (ok bool) {

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// raftmark adjusts the Linux timer slack only for a node whose peers all have loopback addresses. startsLocalNode
-// recognizes the command line of such a node.
+// Timer slack is the time by which Linux may delay a timer. raftmark adjusts the slack only for a node whose peers all
+// have loopback addresses. startsLocalNode recognizes the command line of such a node.
 func TestOnlyLocalNodesGetTimerSlack(t *testing.T) {
 	argsWithPeerConfig := func(peer string) []string {
 		path := filepath.Join(t.TempDir(), "node.yaml")

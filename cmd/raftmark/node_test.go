@@ -65,8 +65,8 @@ func TestNodeAndClusterCommandsRejectInvalidArguments(t *testing.T) {
 		code, stdout, stderr := runInProcess(t.Context(), strings.Fields(c.args)...)
 		if code != int(exit.UsageError) || !strings.Contains(stderr, c.want) || strings.Count(stderr, "\n") != 1 ||
 			stdout != "" {
-			t.Errorf("raftmark %s: got exit code %d, %q, want %d and one line with %q", c.args, code, stderr,
-				exit.UsageError, c.want)
+			t.Errorf("raftmark %s: got exit code %d and error %q, want exit code %d and a one-line error that contains %q",
+				c.args, code, stderr, exit.UsageError, c.want)
 		}
 	}
 	if files, err := filepath.Glob(filepath.Join(dir, "*")); err != nil || len(files) != 1 {
@@ -118,7 +118,7 @@ func TestClusterStateIsValidOnlyWhileLocked(t *testing.T) {
 	wantRun(t, int(exit.RunError), "no cluster is running in "+dir, "cluster", "status", "--dir", dir)
 	unlock, ok, err := localcluster.Lock(dir)
 	if err != nil || !ok {
-		t.Fatalf("Lock: got ok = %v, error %v, want the lock", ok, err)
+		t.Fatalf("Lock: got ok = %v and error %v, want ok = true and no error", ok, err)
 	}
 	if err := os.WriteFile(filepath.Join(dir, localcluster.StateFile), []byte(`{"pid": 4711}`), 0o644); err != nil {
 		t.Fatal(err)
@@ -141,12 +141,13 @@ func TestClusterStateIsValidOnlyWhileLocked(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s, running, err := localcluster.Running(dir); err != nil || !running || len(s.Nodes) != 3 || s.Node(3).Admin == "" {
-		t.Errorf("state file of the first release: got state %+v, running = %v, error %v; want 3 running nodes", s, running,
-			err)
+		t.Errorf("state file written by the first release: got state %+v, running = %v, error %v; want 3 running nodes", s,
+			running, err)
 	}
 	unlock()
 	if _, running, err := localcluster.Running(dir); err != nil || running {
-		t.Errorf("state file without a lock, as after a crash: got running = %v, error %v; want false", running, err)
+		t.Errorf("state file without a lock, as after a crash: got running = %v, error %v; want running = false", running,
+			err)
 	}
 	wantRun(t, 0, "no cluster is running in "+dir, "cluster", "down", "--dir", dir)
 }

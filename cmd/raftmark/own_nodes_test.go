@@ -12,7 +12,8 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// This tests package ownnodes. It is in package main because only this test binary can run as a node.
+// Healing an injected fault must remove only the fault rules that the same ownnodes.System added. Package ownnodes
+// injects faults into raftmark nodes. The test is in package main because only this test binary can run as a node.
 func TestHealingFaultsKeepsUnrelatedFaultRules(t *testing.T) {
 	t.Parallel()
 	executable, err := os.Executable()
@@ -31,15 +32,17 @@ func TestHealingFaultsKeepsUnrelatedFaultRules(t *testing.T) {
 	wantRules := func(diskRules, linkRules int, errs ...error) {
 		t.Helper()
 		faults, err := c.Control().Faults(ctx, c.Node(1).AdminAddr())
-		if err = errors.Join(append(errs, err)...); err != nil || len(faults.Rules) != diskRules || len(faults.Links) != linkRules ||
+		if err = errors.Join(append(errs, err)...); err != nil || len(faults.Rules) != diskRules ||
+			len(faults.Links) != linkRules ||
 			faults.Rules[0].After != faultfs.CountMax || faults.Links[0].Name != "other" {
 			t.Fatalf("got faults %+v and error %v, want %d disk rules and %d link rules", faults, err, diskRules, linkRules)
 		}
 	}
-	wantRules(2, 2, otherSystem.CutLinks(ctx, 1, fault.LinkCut{Send: true}), healedSystem.DelayLinks(ctx, time.Millisecond),
+	wantRules(2, 2, otherSystem.CutLinks(ctx, 1, fault.LinkCut{Send: true}),
+		healedSystem.DelayLinks(ctx, time.Millisecond),
 		healedSystem.BreakDisk(ctx, 1, fault.DiskFault{Delay: time.Millisecond}))
 	wantRules(1, 1, healedSystem.DelayLinks(ctx, 0), healedSystem.HealDisk(ctx, 1))
 	if _, _, err := healedSystem.Kill(ctx, 9); err == nil || healedSystem.Running(9) {
-		t.Error("killing node 9 succeeded, or the node counts as running, but it is not a member")
+		t.Error("node 9 is not a member, so Kill must fail and Running must return false")
 	}
 }

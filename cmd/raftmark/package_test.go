@@ -15,7 +15,7 @@ import (
 )
 
 // The test installs the Debian package for this architecture, and runs raftmark bench quick as a new user would. "make
-// test-package" sets RAFTMARK_PACKAGES to the directory of the packages.
+// test-package" sets RAFTMARK_PACKAGES to the directory that contains the packages.
 func TestDebianPackageRunsBenchmark(t *testing.T) {
 	packageDir := os.Getenv("RAFTMARK_PACKAGES")
 	if packageDir == "" {

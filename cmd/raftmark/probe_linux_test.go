@@ -12,13 +12,14 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// The probe injects network and fsync delays to count the round trips and fsyncs of a request. A busy host distorts
-// those counts, but can only increase latencies, so the test checks that each latency is at least the injected delay.
+// raftmark probe injects network and fsync delays to count the round trips and fsyncs per request, and then simulates a
+// power loss. A busy host distorts the counts, but can only increase latencies, so the test checks that each latency is
+// at least the injected delay.
 func TestProbeDelaysWritesAndDetectsLoss(t *testing.T) {
 	t.Parallel()
 	fuseErr := fuseUnavailableError(t)
 	if fuseErr != nil {
-		need.Lab(t) // without FUSE, the network lab can still test the network delays
+		need.Lab(t) // without FUSE, network delays can still be tested in network namespaces
 	}
 	for _, durability := range []string{"hardened", "none"} {
 		t.Run(durability, func(t *testing.T) {
@@ -41,7 +42,8 @@ func TestProbeDelaysWritesAndDetectsLoss(t *testing.T) {
 	}
 }
 
-// probeOnce probes raftmark, and checks the latencies under each delay. It returns nil if the cluster was not stable.
+// runProbe runs raftmark probe against raftmark's nodes, and checks the latencies under each delay. It returns a nil
+// probe result if the cluster was not stable.
 func runProbe(t *testing.T, durability string) (p *record.Probe, output string) {
 	t.Helper()
 	builtinFile, err := systemfile.Load("raftmark")
@@ -62,7 +64,7 @@ func runProbe(t *testing.T, durability string) (p *record.Probe, output string) 
 		want = exit.Unsafe
 	}
 	if code != want || err != nil {
-		t.Fatalf("got exit code %d and %v, want %d\n%s%s", code, err, want, out, stderr)
+		t.Fatalf("got exit code %d (read error %v), want exit code %d\n%s%s", code, err, want, out, stderr)
 	}
 	for _, c := range p.Write().Counts {
 		for _, round := range c.RoundsUs {
@@ -90,7 +92,7 @@ func TestProbeAndWhatIfRefuseBadInput(t *testing.T) {
 	} {
 		if code, _, stderr := runWithLeakCheck(t, dir, strings.Fields(args)...); code != exit.UsageError ||
 			!strings.Contains(stderr, want) {
-			t.Errorf("%s: got exit code %d and %s, want %s", args, code, stderr, want)
+			t.Errorf("%s: got exit code %d and error %s, want a usage error that contains %s", args, code, stderr, want)
 		}
 	}
 }

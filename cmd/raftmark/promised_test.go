@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// TestReleasedCommandsAndKeysStillExist checks backward compatibility: all commands, flags, file keys, scenarios, axes
-// and fault kinds that a release had must still exist. Package promise reads their list from testdata/promised.
+// TestReleasedCommandsAndKeysStillExist checks backward compatibility: every command, flag, file key, scenario, axis
+// and fault kind that was ever released must still exist. The released names are listed in testdata/promised.
 func TestReleasedCommandsAndKeysStillExist(t *testing.T) {
 	releasedNames, err := promise.Read(os.DirFS("testdata/promised"))
 	if err != nil {
@@ -55,7 +55,7 @@ func TestReleasedCommandsAndKeysStillExist(t *testing.T) {
 	}
 }
 
-// addCommands adds a command and its flags, and recursively its subcommands.
+// addCommands records a command, its flags and all of its subcommands in names.
 func addCommands(names map[string]string, cmd *cobra.Command) {
 	path := cmd.CommandPath()
 	names[path] = "command"
@@ -81,7 +81,8 @@ func addCommands(names map[string]string, cmd *cobra.Command) {
 
 var textMarshalerType = reflect.TypeFor[encoding.TextMarshaler]()
 
-// addKeys adds the keys of a type's encoded form. For a list, it adds the keys of the element type.
+// addKeys records the JSON or YAML keys of a type in names. For a slice or map, it records the keys of the element
+// type.
 func addKeys(names map[string]string, prefix, tag string, typ reflect.Type, parents []reflect.Type) {
 	for typ.Kind() == reflect.Pointer || typ.Kind() == reflect.Slice || typ.Kind() == reflect.Map {
 		typ = typ.Elem()

@@ -30,11 +30,11 @@ func TestReportExitCodes(t *testing.T) {
 		}
 		page := filepath.Join(dir, "report", "index.html")
 		if text := stdout.String(); !strings.Contains(text, page) || !strings.Contains(text, "quic") {
-			t.Errorf("%s: got %q, want the summary of the result and the report's path %s", verdict, text, page)
+			t.Errorf("%s: got output %q, want output with the result's summary and the report's path %s", verdict, text, page)
 		}
 		verdictPrefix := strings.ToUpper(string(verdict))
 		if verdict != result.VerdictOK && !strings.HasPrefix(stdout.String(), verdictPrefix) {
-			t.Errorf("%s: got %q, want the output to start with the verdict", verdict, stdout.String())
+			t.Errorf("%s: got output %q, want output that starts with the verdict", verdict, stdout.String())
 		}
 	}
 }
@@ -46,7 +46,7 @@ func TestReportRejectsInvalidArguments(t *testing.T) {
 			t.Errorf("%v: got exit code %d, want %d", args, got, exit.UsageError)
 		}
 		if strings.Count(stderr.String(), "\n") != 1 {
-			t.Errorf("%v: got %q, want one line", args, stderr.String())
+			t.Errorf("%v: got error %q, want a one-line error", args, stderr.String())
 		}
 	}
 }

@@ -77,11 +77,12 @@ func TestRestoreFromStandardInput(t *testing.T) {
 			cmd.SetErr(out)
 			err := cmd.ExecuteContext(ctx)
 			if entries, _ := os.ReadDir(dir); !strings.Contains(out.String(), substr) || len(entries) != wantFiles {
-				t.Errorf("%s: got error %v, output %q and files %v, want output with %q and %d files", flag, err, out, entries,
-					substr, wantFiles)
+				t.Errorf("%s: got error %v, output %q and files %v; want output that contains %q, and %d files", flag, err, out,
+					entries, substr, wantFiles)
 			}
 		}
-		restore(t.Context(), bytes.NewReader(backupData.Bytes()[:backupData.Len()-1]), "standard input: backup is truncated", 0)
+		restore(t.Context(), bytes.NewReader(backupData.Bytes()[:backupData.Len()-1]), "standard input: backup is truncated",
+			0)
 		restore(t.Context(), iotest.ErrReader(errors.New("broken input")), "broken input", 0)
 		ctx, interrupt := context.WithCancel(t.Context())
 		stalledReader, w := io.Pipe()

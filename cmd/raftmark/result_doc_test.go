@@ -16,8 +16,8 @@ import (
 	"testing"
 )
 
-// TestResultFormatPage checks docs/reference/result-format.md against the declarations and comments of bench/result.
-// -update rewrites its generated tables.
+// TestResultFormatPage checks docs/reference/result-format.md against the declarations and comments in package
+// bench/result. -update rewrites the page's generated tables.
 func TestResultFormatPage(t *testing.T) {
 	s := readResultSource(t, "bench/result")
 	var csvRowStructs []string
@@ -48,7 +48,7 @@ func TestResultFormatPage(t *testing.T) {
 	}
 }
 
-// resultSource holds the declarations of a package.
+// resultSource holds the declarations parsed from a package's source files.
 type resultSource struct {
 	structNames      []string // the struct names, in order of declaration
 	structs          map[string]*ast.StructType
@@ -79,6 +79,7 @@ func readResultSource(t *testing.T, dir string) *resultSource {
 	return s
 }
 
+// add records the constants and struct types that decl declares.
 func (s *resultSource) add(decl *ast.GenDecl) {
 	for _, spec := range decl.Specs {
 		switch spec := spec.(type) {
@@ -102,6 +103,7 @@ func (s *resultSource) add(decl *ast.GenDecl) {
 	}
 }
 
+// tagOf returns the key in the struct tag of f for the given format, such as "json".
 func tagOf(f *ast.Field, format string) string {
 	if f.Tag == nil {
 		return ""
@@ -122,8 +124,9 @@ var keysOnlyStructs = regexp.MustCompile(`^(Exchange.*|LaneDelay|ConnectCost|Tra
 var obviousKeys = regexp.MustCompile(`^(Quantiles\..*|Steady\.(ok|failed|unknown|shed|.*_per_s|.*_us)|OpenPoint\.n|` +
 	`.*\.(arm|schema|proposers|latency_debt_op_s)|FaultSummary\.kind|Manifest\.(name|version))$`)
 
-// goRemarks rewrites the parts of comments that concern only Go programs.
-var commentReplacer = strings.NewReplacer(" It is never nil in a result from Open.", "", "nil, and null in JSON,", "null",
+// commentReplacer removes or rewrites the parts of doc comments that concern only Go programmers.
+var commentReplacer = strings.NewReplacer(" It is never nil in a result from Open.", "", "nil, and null in JSON,",
+	"null",
 	"the field's name", "the key", "Summary.Findings", "`findings`", " (float64)", "", "; see [StageParts]", "",
 	"; see PhaseNames", " ([phases](faults.md#how-an-outage-is-measured))", "From and To", "`from` and `to`",
 	"PeakMemoryBytes and DiskBytes are", "this and `disk_bytes` are", " It is empty in older results.", "")
@@ -172,8 +175,8 @@ func (s *resultSource) table(queue ...string) string {
 	return b.String()
 }
 
-// commentToCell converts the doc comment of subject, which is structName or one of its fields, into a table cell.
-// It drops the leading Go name, and replaces field names with their keys.
+// commentToCell converts a doc comment into a table cell. subject is the documented name: structName or one of its
+// fields. The conversion drops the leading Go name, and replaces field names with their JSON or CSV keys.
 func (s *resultSource) commentToCell(structName, subject, comment string) string {
 	text := regexp.MustCompile(`^`+subject+` (is a (row|line) of \S+ |(is|holds|has|lists|describes|summarizes) )?`).
 		ReplaceAllString(commentReplacer.Replace(tableCell(comment)), "")

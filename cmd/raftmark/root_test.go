@@ -24,6 +24,7 @@ func TestHelpGroupsCommands(t *testing.T) {
 func TestVersionNamesTheToolchain(t *testing.T) {
 	code, stdout, _ := runInProcess(t.Context(), "--version")
 	if code != 0 || !strings.HasPrefix(stdout, "raftmark version ") || !strings.Contains(stdout, ", go") {
-		t.Errorf("got exit code %d and %q, want 0 and the version", code, stdout)
+		t.Errorf("got exit code %d and output %q, want exit code 0 and output with the raftmark and Go versions", code,
+			stdout)
 	}
 }

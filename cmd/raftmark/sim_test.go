@@ -34,16 +34,17 @@ func TestSimIsDeterministic(t *testing.T) {
 	}
 }
 
-// The simulations are too short to exercise every Raft rule. sim reports such coverage gaps as an error after many
-// simulations, but only as a note after a few.
+// The simulations are too short to exercise every Raft rule. raftmark sim reports such coverage gaps as an error if it
+// ran many simulations, and as a note if it ran only a few.
 func TestSimReportsInsufficientCoverage(t *testing.T) {
 	code, _, stderr := runSim(t, "--seeds", "100", "--seconds", "0.1")
 	if code != int(exit.Invalid) || !strings.Contains(stderr, "never exercised") {
-		t.Errorf("got exit code %d and %q; want %d and the coverage gaps", code, stderr, exit.Invalid)
+		t.Errorf("got exit code %d and standard error %q, want exit code %d and an error about the coverage gaps", code,
+			stderr, exit.Invalid)
 	}
 	code, _, stderr = runSim(t, "--seeds", "1", "--seconds", "0.2")
 	if code != 0 || !strings.Contains(stderr, "note: 1 runs") || !strings.Contains(stderr, "never exercised") {
-		t.Errorf("got exit code %d and %q; want 0 and a note on the coverage gaps", code, stderr)
+		t.Errorf("got exit code %d and standard error %q, want exit code 0 and a note about the coverage gaps", code, stderr)
 	}
 }
 
@@ -53,12 +54,14 @@ func TestSimRefusesBadFlags(t *testing.T) {
 		{"--seeds", "0"}, {"--trace"}, {"--seed", "3", "--seeds", "5"}, {"--seed", "3", "--from", "5"},
 	} {
 		if code, _, stderr := runSim(t, args...); code != int(exit.UsageError) || stderr == "" {
-			t.Errorf("%v: got exit code %d and %q, want %d and an error message", args, code, stderr, exit.UsageError)
+			t.Errorf("%v: got exit code %d and standard error %q, want exit code %d and an error message", args, code, stderr,
+				exit.UsageError)
 		}
 	}
 }
 
-// TestSimWritesRegressionFile prints a fabricated failure, and reads back its regression file.
+// TestSimWritesRegressionFile reports a fabricated simulation failure. It then reads back the regression file, which
+// stores the options that reproduce the failure.
 func TestSimWritesRegressionFile(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "regressions")
 	want := sim.Options{Seed: 9, Without: sim.Crash | sim.Torn}.WithDefaults()
@@ -66,7 +69,7 @@ func TestSimWritesRegressionFile(t *testing.T) {
 	r := sim.Result{Options: want, Violation: violation, Tail: []string{"last"}}
 	var out bytes.Buffer
 	if err := printSimFailure(&out, &simFlags{out: dir}, r); exit.Of(err) != exit.Unsafe {
-		t.Fatalf("got %v, want exit code %d", err, exit.Unsafe)
+		t.Fatalf("got error %v, want an error with exit code %d", err, exit.Unsafe)
 	}
 	for _, substr := range []string{"last\n", "VIOLATION a rule: what", "--seed 9 ", "--without crash,torn"} {
 		if !strings.Contains(out.String(), substr) {

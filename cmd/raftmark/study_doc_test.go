@@ -10,8 +10,9 @@ import (
 	"github.com/raftmark/raftmark/reports/network"
 )
 
-// TestPublishedStudy checks that the network study in docs/network matches its stored measurements. -update rewrites
-// the README. "raftmark report docs/network" rewrites the HTML page and the charts.
+// The network study in docs/network compares transports on emulated networks. TestPublishedStudy checks that its pages
+// match the stored measurements. -update rewrites the README. "raftmark report docs/network" rewrites the HTML page and
+// the charts.
 func TestPublishedStudy(t *testing.T) {
 	race.SkipSequential(t)
 	publishedDir, dir := filepath.Join(repoRoot, "docs", "network"), t.TempDir()

@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// A study is a set of results, one per emulated network. raftmark report renders a study's directory, and prints its
-// conclusion and the path of the HTML page.
+// A study is a set of results, one per emulated network. raftmark report renders a study's directory, and prints the
+// study's conclusion and the path of the HTML page.
 func TestReportRendersStudy(t *testing.T) {
 	race.SkipSequential(t)
 	for verdict, want := range map[result.Verdict]struct {
@@ -39,7 +39,7 @@ func TestReportRendersStudy(t *testing.T) {
 		}
 		page := "report: " + filepath.Join(dir, "index.html")
 		if text := stdout.String(); !strings.Contains(text, want.substr) || !strings.Contains(text, page) {
-			t.Errorf("%s: got %q, want %q and %q", verdict, text, want.substr, page)
+			t.Errorf("%s: got output %q, want output that contains %q and %q", verdict, text, want.substr, page)
 		}
 	}
 }
@@ -58,6 +58,7 @@ func TestReportRejectsSingleNetworkOfStudy(t *testing.T) {
 	code, _, stderr := runInProcess(t.Context(), "report", filepath.Join(dir, study.CellsDir, networks[0].Name()))
 	if code != int(exit.UsageError) || !strings.HasSuffix(stderr, ": raftmark report "+dir+"\n") ||
 		strings.Count(stderr, "\n") != 1 {
-		t.Errorf("got exit code %d and %q, want %d and one line that names the study", code, stderr, exit.UsageError)
+		t.Errorf("got exit code %d and error %q, want exit code %d and a one-line error that names the study", code, stderr,
+			exit.UsageError)
 	}
 }

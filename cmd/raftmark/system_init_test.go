@@ -39,7 +39,7 @@ func TestSystemInitWritesValidFileAndNeverOverwrites(t *testing.T) {
 			t.Errorf("--from %q: %v", template, err)
 		}
 		if _, err := executeSubcommand(newSystemInitCommand(), name); err == nil {
-			t.Errorf("--from %q: the file was overwritten", template)
+			t.Errorf("--from %q: a second system init succeeded, want a refusal to overwrite the file", template)
 		}
 	}
 	if out, err := executeSubcommand(newSystemInitCommand(), "-"); err != nil || !bytes.Equal(out, systemfile.Starter()) {

@@ -63,10 +63,11 @@ func writeFiles(t *testing.T, files map[string]string) (dir string) {
 }
 
 const (
-	// idleServer is the start of a system file whose server runs, but listens on no port.
+	// idleServerYAML is the first part of a system file, which describes how to run an external system. This system's
+	// server runs, but listens on no port.
 	idleServerYAML     = "version: 1\nname: broken\nports: [client]\nstart: sh server.sh\n"
 	respOperationsYAML = "write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
-	// clientProcess adds a client program to a system file, and makes its server always count as ready.
+	// clientProgramYAML adds a client program to a system file, and a readiness check that always succeeds.
 	clientProgramYAML = "client: sh client.sh\nready: {run: 'true'}\n"
 	shortScenario     = "name: short\nplacement: testbed\nload: {rate: 100/s, key_dist: sequential, timeout: 2s}\n" +
 		"warmup: 200ms\nsteady: 1s\n"
@@ -83,7 +84,8 @@ func TestBrokenSystemFileReportsOneErrorAndLeaksNoProcess(t *testing.T) {
 		"server exits": {
 			respOperationsYAML, "sleep 600 & echo unknown flag >&2; exit 3", "", "1m", "sh exited with status 3", "unknown flag",
 		},
-		"client hangs":          {clientProgramYAML, idleScript, "sleep 600 & wait", "4s", "did not reply to init", "FAIL  write"},
+		"client hangs": {clientProgramYAML, idleScript, "sleep 600 & wait", "4s", "did not reply to init",
+			"FAIL  write"},
 		"client prints garbage": {clientProgramYAML, idleScript, "echo hello; sleep 600", "1m", "hello", "FAIL  write"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -97,7 +99,8 @@ func TestBrokenSystemFileReportsOneErrorAndLeaksNoProcess(t *testing.T) {
 				t.Fatal(err)
 			}
 			commands := [][]string{{"system", "check", "broken.yaml", "--timeout", c.timeout}}
-			if c.clientScript == "" && c.timeout == "1m" || strings.HasPrefix(c.clientScript, "echo") { // bench is slow for the other cases
+			if c.clientScript == "" && c.timeout == "1m" ||
+				strings.HasPrefix(c.clientScript, "echo") { // bench is slow in the other cases
 				commands = append(commands, []string{"bench", "short.yaml", "--system", "broken.yaml", "-q"})
 			}
 			for i, args := range commands {
@@ -105,8 +108,7 @@ func TestBrokenSystemFileReportsOneErrorAndLeaksNoProcess(t *testing.T) {
 				if code != exit.RunError || strings.Count(stderrText, "\n") != 1 || !strings.Contains(stderrText, c.wantError) ||
 					i == 0 && !strings.Contains(out, c.wantStdout) {
 					t.Errorf("%s: got exit code %d and\n%s%s\nwant a one-line error with %q, and output with %q", args[0], code, out,
-						stderrText,
-						c.wantError, c.wantStdout)
+						stderrText, c.wantError, c.wantStdout)
 				}
 			}
 		})
@@ -134,7 +136,8 @@ func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
 	} {
 		code, _, stderrText := runWithLeakCheck(t, dir, append([]string{"bench"}, strings.Fields(args)...)...)
 		if code == exit.OK || !strings.Contains(stderrText, want) {
-			t.Errorf("%s: got exit code %d and %s, want %s", args, code, stderrText, want)
+			t.Errorf("%s: got exit code %d and error %s, want a failure with an error that contains %s", args, code, stderrText,
+				want)
 		}
 	}
 	if _, err := os.Stat(filepath.Join(dir, "results")); err == nil {
@@ -174,11 +177,11 @@ func TestSystemFileCombinesWithScenarioAndAxes(t *testing.T) {
 	}
 }
 
-// attemptsMax is the maximum number of attempts for a test whose cluster does not become stable. A busy host can
-// disturb one attempt, but a bug disturbs all of them.
+// attemptsMax limits how often a test runs if its cluster does not become stable. A busy host can make one attempt
+// fail, but a bug makes all of them fail.
 const attemptsMax = 3
 
-// fuseUnavailableError returns the reason why this host cannot mount a FUSE disk, or nil. Any other error fails the test.
+// fuseUnavailableError returns an error if this host cannot mount a FUSE disk. Any other error fails the test.
 func fuseUnavailableError(t *testing.T) error {
 	t.Helper()
 	err := testbed.Unavailable(t.Context(), []string{fault.PowerLoss})
@@ -188,9 +191,9 @@ func fuseUnavailableError(t *testing.T) error {
 	return err
 }
 
-// benchPowerLoss runs a benchmark with power-loss trials. If the cluster never becomes stable enough for a trial, and
-// no safety check failed, it retries. trial.recover is long because it also limits the startup, which is slow on a busy
-// host.
+// benchPowerLoss runs a benchmark that injects power losses. If the cluster never becomes stable enough for a fault,
+// and no safety check failed, the benchmark is retried. The scenario's trial.recover timeout is long because it also
+// limits the startup, which is slow on a busy host.
 func benchPowerLoss(t *testing.T, durability, faults string) (r *result.Result, code exit.Code, output string) {
 	t.Helper()
 	for attempt := 1; ; attempt++ {
@@ -225,21 +228,22 @@ func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
 			t.Parallel()
 			r, code, output := benchPowerLoss(t, durability, faults)
 			safety, wantLoss := r.Summary.Arms[0].Safety, durability == "none"
-			if len(r.Trials) == 0 || safety.Checkable == 0 || (safety.Lost > 0) != wantLoss || (code == exit.Unsafe) != wantLoss {
-				t.Errorf("got exit code %d, %d trials and safety result %+v, want lost writes: %v\n%s", code, len(r.Trials),
-					safety, wantLoss,
-					output)
+			if len(r.Trials) == 0 || safety.Checkable == 0 || (safety.Lost > 0) != wantLoss ||
+				(code == exit.Unsafe) != wantLoss {
+				t.Errorf("got exit code %d, %d trials and safety result %+v; want at least one trial, and writes lost = %v\n%s",
+					code, len(r.Trials), safety, wantLoss, output)
 			}
 			if code, out, _ := runWithLeakCheck(t, filepath.Dir(r.Dir), "check", "out"); !strings.Contains(out,
 				"logs: not compared") ||
 				strings.Contains(out, result.LogChainsFile) || (code == exit.Unsafe) != wantLoss {
-				t.Errorf("check: got exit code %d and\n%s", code, out)
+				t.Errorf("raftmark check: got exit code %d and output\n%s\nwant the same verdict as bench, and no log comparison",
+					code, out)
 			}
 			system := r.Manifest.Systems[0]
 			if _, err := os.Stat(filepath.Join(r.Dir, system.File)); err != nil || !system.FUSE ||
 				system.Vars["durability"] != durability || r.Summary.Arms[0].Config["transport"] != nil {
-				t.Errorf("got system %+v (error %v) and settings %v, want a stored system file, FUSE and no transport", system,
-					err, r.Summary.Arms[0].Config)
+				t.Errorf("got system %+v (error %v) and settings %v; "+
+					"want a stored system file, a FUSE disk and no transport setting", system, err, r.Summary.Arms[0].Config)
 			}
 		})
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
-// toyStore is the first argument that turns the test binary into a node of a key-value store.
+// toyStoreArg is the first argument that turns the test binary into a node of a minimal key-value store.
 const toyStoreArg = "toy-store"
 
 func init() {
@@ -31,7 +31,8 @@ func init() {
 }
 
 // serveToyStore runs a node. The nodes of a cluster share a directory. Only the leader executes operations, and a node
-// without --join is the leader of its own cluster. Like many servers, it reports errors with HTTP status 200.
+// without --join is the leader of its own cluster. Like many real servers, the node reports errors with HTTP status
+// 200.
 func serveToyStore(args []string) error {
 	flags := flag.NewFlagSet(toyStoreArg, flag.ExitOnError)
 	id, listen, join := flags.String("id", "", ""), flags.String("listen", "", ""), flags.String("join", "", "")
@@ -90,44 +91,45 @@ leader:
   leads: json.role == "leader"
 `
 
-// Each of the mistakes replaces the first occurrence of a text in correctFile. The resulting error must name the line
-// of the mistake. For a multi-line command, that is the command's first line. For a wrong body or an omitted key, it is
-// the line of the request.
+// A system file describes how to run an external system. Each mistake replaces the first occurrence of correctText in
+// correctSystemFile with wrongText. The resulting error must name the line of the mistake. For a multi-line command,
+// the error names the command's first line. For a wrong body or an omitted key, the error names the request's line.
 var mistakes = map[string]struct {
 	correctText, wrongText string
 	line                   int
 	substr                 string
 }{
-	"misspelled key":       {"  leads:", "  leader_if:", 18, "unknown field"},
-	"wrong indentation":    {"  value: json", "value: json", 13, ""},
-	"unquoted template":    {`'{"value": "{{value | base64}}"}'`, "{{value}}", 9, "needs quotes"},
-	"unknown placeholder":  {"{{client}}", "{{address}}", 4, "unknown name"},
-	"unknown filter":       {"unbase64", "b64decode", 13, "b64decode"},
-	"no method":            {"GET /kv", "/kv", 12, "want a method"},
-	"assignment":           {`role == "leader"`, `role = "leader"`, 18, "want an operator"},
-	"unquoted text":        {`role == "leader"`, "role == leader", 18, "text in quotes"},
-	"shell redirection":    {"{{first.id}}", "{{first.id}} > log", 4, "do not run in a shell"},
-	"wrong program":        {"{{raftmark}} toy-store", "no-such-store", 4, "not found on PATH"},
-	"wrong flag":           {"--listen", "--addr", 4, "exited with status 2"},
-	"wrong port":           {"{{client}}", "{{peer}}", 4, "listens on this port"},
-	"wrong write path":     {"PUT /kv", "PUT /keys", 8, "404"},
-	"wrong write body":     {`{"value":`, `{"val":`, 8, "no value"},
-	"rejection is ok":      {"ok: not json.error", "ok: not json.err", 10, "not leader"},
-	"wrong read path":      {"GET /kv", "GET /v1/kv", 12, "404"},
-	"wrong value":          {"json.value", "json.data", 13, "found no value"},
-	"no unbase64":          {" | unbase64", "", 13, "found the value"},
-	"rejection is absence": {"  ok: not json.error\ndefinite", "definite", 12, "not leader"},
-	"single braces":        {"PUT /kv/{{key | url}}", "PUT /kv/{key}", 8, "found no value"},
-	"wrong leader path":    {"/status", "/health", 17, "404"},
-	"no node leads":        {`role == "leader"`, `role == "Leader"`, 18, "0 of 3 nodes"},
-	"all nodes lead":       {`json.role == "leader"`, "json.leader", 18, "3 of 3 nodes"},
+	"misspelled key":                      {"  leads:", "  leader_if:", 18, "unknown field"},
+	"wrong indentation":                   {"  value: json", "value: json", 13, ""},
+	"unquoted template":                   {`'{"value": "{{value | base64}}"}'`, "{{value}}", 9, "needs quotes"},
+	"unknown placeholder":                 {"{{client}}", "{{address}}", 4, "unknown name"},
+	"unknown filter":                      {"unbase64", "b64decode", 13, "b64decode"},
+	"no HTTP method":                      {"GET /kv", "/kv", 12, "want a method"},
+	"assignment operator":                 {`role == "leader"`, `role = "leader"`, 18, "want an operator"},
+	"unquoted text":                       {`role == "leader"`, "role == leader", 18, "text in quotes"},
+	"shell redirection":                   {"{{first.id}}", "{{first.id}} > log", 4, "do not run in a shell"},
+	"wrong program":                       {"{{raftmark}} toy-store", "no-such-store", 4, "not found on PATH"},
+	"wrong flag":                          {"--listen", "--addr", 4, "exited with status 2"},
+	"wrong port":                          {"{{client}}", "{{peer}}", 4, "listens on this port"},
+	"wrong write path":                    {"PUT /kv", "PUT /keys", 8, "404"},
+	"wrong write body":                    {`{"value":`, `{"val":`, 8, "no value"},
+	"rejected write counts as success":    {"ok: not json.error", "ok: not json.err", 10, "not leader"},
+	"wrong read path":                     {"GET /kv", "GET /v1/kv", 12, "404"},
+	"wrong value field":                   {"json.value", "json.data", 13, "found no value"},
+	"missing base64 decoding":             {" | unbase64", "", 13, "found the value"},
+	"rejected read counts as missing key": {"  ok: not json.error\ndefinite", "definite", 12, "not leader"},
+	"single braces":                       {"PUT /kv/{{key | url}}", "PUT /kv/{key}", 8, "found no value"},
+	"wrong leader path":                   {"/status", "/health", 17, "404"},
+	"no node matches as leader":           {`role == "leader"`, `role == "Leader"`, 18, "0 of 3 nodes"},
+	"all nodes match as leader":           {`json.role == "leader"`, "json.leader", 18, "3 of 3 nodes"},
 	"nodes do not join": {
 		correctSystemFile[strings.Index(correctSystemFile, " --join"):],
-		correctSystemFile[strings.Index(correctSystemFile, "\nwrite:"):strings.Index(correctSystemFile, "leader:\n")], 4, "one cluster",
+		correctSystemFile[strings.Index(correctSystemFile, "\nwrite:"):strings.Index(correctSystemFile, "leader:\n")], 4,
+		"one cluster",
 	},
 }
 
-// benchStore runs a short benchmark of a system file. limit is the timeout of each startup stage.
+// benchStore runs a short benchmark of the system that file describes. The timeout applies to each startup stage.
 func benchStore(t *testing.T, file string, timeout time.Duration) (dir string, code exit.Code, output string) {
 	dir = writeFiles(t, map[string]string{
 		"store.yaml": file, "short.yaml": fmt.Sprintf("%strial: {recover: %v}", shortScenario, timeout),
@@ -136,10 +138,10 @@ func benchStore(t *testing.T, file string, timeout time.Duration) (dir string, c
 	return dir, code, out + stderr
 }
 
-var benchAllMistakes = flag.Bool("mistakes-by-command", false, "run the whole bench command for every planted mistake")
+var benchAllMistakes = flag.Bool("mistakes-by-command", false, "run the full bench command for every mistake")
 
-// startStore loads a system file and starts its cluster, as bench does before it measures. It skips the calibrations,
-// which take seconds of CPU time. It returns [exit.OK] if the cluster starts.
+// startStore loads a system file and starts its cluster, as bench does before measuring. Unlike bench, startStore skips
+// the host calibration, which takes seconds of CPU time. It returns [exit.OK] if the cluster starts.
 func startStore(t *testing.T, file string, timeout time.Duration) (dir string, code exit.Code, output string) {
 	dir = writeFiles(t, map[string]string{"store.yaml": file})
 	f, err := systemfile.Load(filepath.Join(dir, "store.yaml"))
@@ -150,7 +152,8 @@ func startStore(t *testing.T, file string, timeout time.Duration) (dir string, c
 	if err = cmp.Or(err, testbed.Installed(p)); err != nil {
 		return dir, exit.UsageError, err.Error()
 	}
-	c, err := testbed.Start(t.Context(), testbed.Options{Product: p, Dir: filepath.Join(dir, "data"), StartWithin: timeout})
+	c, err := testbed.Start(t.Context(), testbed.Options{Product: p, Dir: filepath.Join(dir, "data"),
+		StartWithin: timeout})
 	if err != nil {
 		return dir, exit.RunError, err.Error()
 	}
@@ -159,7 +162,7 @@ func startStore(t *testing.T, file string, timeout time.Duration) (dir string, c
 
 func TestSystemFileErrorsNameTheLine(t *testing.T) {
 	t.Parallel()
-	var subtests sync.WaitGroup // the subtests mostly wait, so more of them run at once than t.Parallel would allow
+	var subtests sync.WaitGroup // the subtests mostly wait, so run more at once than t.Parallel would allow
 	defer subtests.Wait()
 	slots := make(chan struct{}, 8)
 	runConcurrently := func(name string, test func(*testing.T)) {
@@ -169,7 +172,7 @@ func TestSystemFileErrorsNameTheLine(t *testing.T) {
 			t.Run(name, test)
 		})
 	}
-	runConcurrently("control", func(t *testing.T) {
+	runConcurrently("correct file", func(t *testing.T) {
 		if _, code, output := startStore(t, correctSystemFile, time.Minute); code != exit.OK {
 			t.Errorf("the correct system file does not start: %s", output)
 		}
@@ -177,7 +180,7 @@ func TestSystemFileErrorsNameTheLine(t *testing.T) {
 		r, err := result.Open(filepath.Join(dir, "out"))
 		if err != nil || code != exit.OK && code != exit.Invalid || // a busy host invalidates the timing
 			r.Summary.Arms[0].Safety.Checkable == 0 {
-			t.Errorf("got exit code %d and %v, want a result with checked writes\n%s", code, err, output)
+			t.Errorf("got exit code %d (read error %v), want a result whose writes were checked for loss\n%s", code, err, output)
 		}
 	})
 	for name, m := range mistakes {
@@ -195,7 +198,7 @@ func TestSystemFileErrorsNameTheLine(t *testing.T) {
 					return
 				}
 				if !isRejected || timeout > 10*time.Second {
-					t.Fatalf("got exit code %d, want an error with line %d and %q\n%s", code, m.line, m.substr, output)
+					t.Fatalf("got exit code %d, want an error that names line %d and contains %q\n%s", code, m.line, m.substr, output)
 				}
 			}
 		})

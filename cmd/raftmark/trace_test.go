@@ -13,13 +13,13 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// trace runs raftmark trace, and returns its output and the data file of its first chart.
+// runTrace runs raftmark trace, and returns its output and the CSV data of the first chart.
 func runTrace(t *testing.T, args ...string) (output, data string) {
 	t.Helper()
 	out := t.TempDir()
 	var stdout, stderr bytes.Buffer
 	if code := run(context.Background(), append([]string{"trace", "-o", out}, args...), &stdout, &stderr); code != 0 {
-		t.Fatalf("trace %v: exit %d: %s", args, code, &stderr)
+		t.Fatalf("trace %v: got exit code %d, want 0: %s", args, code, &stderr)
 	}
 	files, err := filepath.Glob(filepath.Join(out, "*.csv"))
 	if err != nil || len(files) == 0 {
@@ -40,6 +40,7 @@ func runTrace(t *testing.T, args ...string) (output, data string) {
 	return stdout.String(), string(text)
 }
 
+// wantContains checks that text contains each substring. label identifies the text in failure messages.
 func wantContains(t *testing.T, label, text string, substrs ...string) {
 	t.Helper()
 	for _, w := range substrs {
@@ -69,7 +70,8 @@ func TestTraceChartsSeededSimulation(t *testing.T) {
 	_, rangeData := runTrace(t, "--seed", "3", "--seconds", "5", "--from", "1s", "--to", "1100ms", "--messages", "1000000")
 	for _, line := range strings.Split(strings.TrimSpace(rangeData), "\n")[1:] {
 		fields := strings.Split(line, ",")
-		if timeMs, err := strconv.ParseFloat(fields[3], 64); fields[0] != "message" && (err != nil || timeMs < 1000 || timeMs > 1100) {
+		if timeMs, err := strconv.ParseFloat(fields[3], 64); fields[0] != "message" &&
+			(err != nil || timeMs < 1000 || timeMs > 1100) {
 			t.Errorf("the chart has an event outside the requested range of 1000 to 1100 ms: %s", line)
 		}
 	}
@@ -91,7 +93,7 @@ func TestTraceChartsBenchmarkTrial(t *testing.T) {
 	wantContains(t, "title", output, "trial 2 of quic")
 	output, _ = runTrace(t, dir, "--trial", "2", "--arm", "transport=QUIC")
 	wantContains(t, "title", output, "trial 2 of quic")
-	output, _ = runTrace(t, dir, "--trial", "2", "--arm", "quic") // the arm's name in the report
+	output, _ = runTrace(t, dir, "--trial", "2", "--arm", "quic") // the short name that the report uses
 	wantContains(t, "title", output, "trial 2 of quic")
 }
 
@@ -109,12 +111,13 @@ func TestTraceRejectsInvalidArguments(t *testing.T) {
 		var stdout, stderr bytes.Buffer
 		out := t.TempDir()
 		if code := run(context.Background(), append([]string{"trace", "-o", out}, args...), &stdout, &stderr); code != 2 {
-			t.Errorf("trace %v: exit %d, want 2: %s%s", args, code, &stdout, &stderr)
+			t.Errorf("trace %v: got exit code %d, want 2: %s%s", args, code, &stdout, &stderr)
 		}
 	}
 }
 
-// The script reproduces Figure 7 of the Raft paper, where follower f (node 7) loses its entries of terms 2 and 3.
+// The script reproduces Figure 7 of the Raft paper, where the leader overwrites the entries from terms 2 and 3 on
+// follower f (node 7).
 func TestTracingBuiltinScriptShowsRaftLogs(t *testing.T) {
 	race.SkipSequential(t)
 	_, data := runTrace(t, "figure_7")
@@ -126,7 +129,7 @@ func TestTracingBuiltinScriptShowsRaftLogs(t *testing.T) {
 		}
 	}
 	if len(logs) != 2 || logs[0] != "term 1 to 3; term 2 to 6; term 3 to 11; commit 0" || logs[1] != repairedLog {
-		t.Errorf("got logs %q for node 7, want its initial log and its repaired log", logs)
+		t.Errorf("got logs %q for node 7, want its log before and after the leader repairs it", logs)
 	}
 	if _, dataFromFile := runTrace(t, "../../raft/testdata/figure_7.txt"); !strings.Contains(dataFromFile, repairedLog) {
 		t.Error("tracing the script by its file path does not show the repaired log")

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
-// docs/track-record reproduces publicly reported behaviors of other systems. Each of its system and scenario files
-// must load, and must appear in a command of its README.
+// docs/track-record reproduces publicly reported behaviors of other systems. Each system file and scenario file in that
+// directory must load, and must be used by a command in the directory's README.
 func TestTrackRecordFilesAreValidAndUsed(t *testing.T) {
 	dir := filepath.Join(repoRoot, "docs", "track-record")
 	page, err := os.ReadFile(filepath.Join(dir, "README.md"))

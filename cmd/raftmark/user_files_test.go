@@ -20,7 +20,7 @@ func TestNewClusterRefusesToOverwriteUserFiles(t *testing.T) {
 		runInProcess(t.Context(), "cluster", "status", "--dir", dir) // must not mark dir as a cluster directory
 		code, _, stderr := runInProcess(t.Context(), "cluster", "up", "--dir", dir)
 		if code != 2 || !strings.Contains(stderr, path) {
-			t.Errorf("%s: got exit code %d and %q, want a usage error that names the file", name, code, stderr)
+			t.Errorf("%s: got exit code %d and error %q, want a usage error that names the file", name, code, stderr)
 		}
 		if got, err := os.ReadFile(path); string(got) != "{}" {
 			t.Errorf("%s: got content %q and error %v, want the user's file unchanged", name, got, err)

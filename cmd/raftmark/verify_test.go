@@ -24,7 +24,7 @@ func documentFiles(t *testing.T) []string {
 	for _, pattern := range []string{"../../docs/*.md", "../../docs/*/*.md"} {
 		matches, err := filepath.Glob(pattern)
 		if err != nil || len(matches) == 0 {
-			t.Fatalf("%s: got %d files, %v", pattern, len(matches), err)
+			t.Fatalf("pattern %s: got %d files (error %v), want at least one", pattern, len(matches), err)
 		}
 		files = append(files, matches...)
 	}
@@ -63,7 +63,7 @@ func TestDocumentedNumbersMatchResults(t *testing.T) {
 	}
 }
 
-// The test corrupts a result in several ways. Every command must reject it, and print none of its numbers.
+// The test corrupts a result in several ways. Every command must reject the result, and print none of its measurements.
 func TestCommandsRejectCorruptResults(t *testing.T) {
 	race.SkipSequential(t)
 	intactDir := filepath.Join(t.TempDir(), "run")
@@ -115,7 +115,7 @@ func TestCommandsRejectCorruptResults(t *testing.T) {
 type corruption struct {
 	name, substr string
 	corrupt      func(t *testing.T, dir string)
-	// opsOnly is set if only the commands that read ops.csv.gz can detect the corruption.
+	// onlyOpsReaders is set if only the commands that read ops.csv.gz can detect the corruption.
 	onlyOpsReaders bool
 }
 
@@ -155,15 +155,20 @@ func corruptions() []corruption {
 		{name: "no manifest", substr: "manifest.json is missing", corrupt: remove(result.ManifestFile)},
 		{name: "no summary", substr: "summary.json is missing", corrupt: remove(result.SummaryFile)},
 		{name: "trials missing", substr: "trials.csv: missing", corrupt: remove(result.TrialsFile)},
-		{name: "trials missing, no sums", substr: "trials", corrupt: remove(result.TrialsFile, result.ChecksumsFile)},
+		{name: "trials missing, no checksums", substr: "trials", corrupt: remove(result.TrialsFile, result.ChecksumsFile)},
 		{name: "summary truncated", substr: "summary.json", corrupt: truncate(result.SummaryFile)},
-		{name: "summary truncated, no sums", substr: "summary.json", corrupt: withoutChecksums(truncate(result.SummaryFile))},
+		{name: "summary truncated, no checksums", substr: "summary.json",
+			corrupt: withoutChecksums(truncate(result.SummaryFile))},
 		{name: "trials truncated", substr: "trials.csv: truncated or changed", corrupt: truncate(result.TrialsFile)},
-		{name: "trials truncated, no sums", substr: "trials.csv", corrupt: withoutChecksums(truncate(result.TrialsFile))},
-		{name: "timeline truncated, no sums", substr: "timeline.csv", corrupt: withoutChecksums(truncate(result.TimelineFile))},
-		{name: "events truncated, no sums", substr: "events.jsonl", corrupt: withoutChecksums(truncate(result.EventsFile))},
+		{name: "trials truncated, no checksums", substr: "trials.csv",
+			corrupt: withoutChecksums(truncate(result.TrialsFile))},
+		{name: "timeline truncated, no checksums", substr: "timeline.csv",
+			corrupt: withoutChecksums(truncate(result.TimelineFile))},
+		{name: "events truncated, no checksums", substr: "events.jsonl",
+			corrupt: withoutChecksums(truncate(result.EventsFile))},
 		{name: "ops truncated", substr: "ops.csv.gz: truncated or changed", corrupt: truncate(result.OpsFile)},
-		{name: "ops truncated, no sums", substr: "ops.csv.gz", corrupt: withoutChecksums(truncate(result.OpsFile)), onlyOpsReaders: true},
+		{name: "ops truncated, no checksums", substr: "ops.csv.gz", corrupt: withoutChecksums(truncate(result.OpsFile)),
+			onlyOpsReaders: true},
 		{name: "bit flip", substr: "summary.json", corrupt: func(t *testing.T, dir string) {
 			editFile(t, dir, result.SummaryFile, func(data []byte) []byte { data[len(data)/2] ^= 1; return data })
 		}},
@@ -173,7 +178,7 @@ func corruptions() []corruption {
 			corrupt: replaceText(result.ManifestFile, "raftmark.manifest/1", "raftmark.manifest/9")},
 		{name: "schema of another tool", substr: "k6.summary/1",
 			corrupt: replaceText(result.SummaryFile, "raftmark.summary/1", "k6.summary/1")},
-		{name: "trials of another run", substr: "trials.csv",
+		{name: "trials from another run", substr: "trials.csv",
 			corrupt: replaceText(result.TrialsFile, "transport=tcp", "transport=udp")},
 		{name: "no schema", substr: "schema", corrupt: replaceText(result.SummaryFile, `"schema"`, `"scheme"`)},
 	}

@@ -17,7 +17,8 @@ func TestStatusShowsNodeVersions(t *testing.T) {
 		answers []answer
 		want    []string
 	}{
-		{[]answer{statusReply(1, "v1.2.0, go1.26.0"), statusReply(2, "v1.2.0, go1.26.0")}, []string{"raftmark v1.2.0, go1.26.0"}},
+		{[]answer{statusReply(1, "v1.2.0, go1.26.0"), statusReply(2, "v1.2.0, go1.26.0")},
+			[]string{"raftmark v1.2.0, go1.26.0"}},
 		{[]answer{statusReply(1, "v1.2.0, go1.26.0"), statusReply(2, "")},
 			[]string{"node 1 runs raftmark v1.2.0, go1.26.0", "node 2 runs raftmark (first release)"}},
 		{[]answer{{err: errParentGone}}, nil},
