@@ -14,17 +14,17 @@ import (
 // Replication reuses all of its slices, so it allocates nothing in the steady state. BenchmarkCoreReplicate measures
 // the same code path.
 func TestReplicationAllocatesNothingPerEntry(t *testing.T) {
-	n := newThreeNodeCluster(t, raft.Config{TailEntriesMax: 64})
+	cluster := newThreeNodeCluster(t, raft.Config{TailEntriesMax: 64})
 	entries, data := make([]raft.Entry, 1), make([]byte, 128)
-	step := func() {
+	replicateEntry := func() {
 		entries[0] = raft.Entry{Data: data}
-		n.cores[0].Propose(entries)
-		n.settle(t)
+		cluster.cores[0].Propose(entries)
+		cluster.settle(t)
 	}
 	for range 1000 {
-		step()
+		replicateEntry()
 	}
-	if got := testing.AllocsPerRun(5000, step); got > 0 {
+	if got := testing.AllocsPerRun(5000, replicateEntry); got > 0 {
 		t.Errorf("got %v allocations per entry across three Raft cores, want 0", got)
 	}
 }

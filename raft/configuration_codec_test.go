@@ -62,7 +62,7 @@ func TestConfigurationsRoundTrip(t *testing.T) {
 }
 
 func TestDecodeConfigurationRejectsMalformedInput(t *testing.T) {
-	good := raft.NewConfiguration(1, 2, 3).AppendTo(nil)
+	validInput := raft.NewConfiguration(1, 2, 3).AppendTo(nil)
 	for _, c := range []struct{ name, hex, want string }{
 		{"empty input", "", "truncated"},
 		{"version 0", "000000", "version 0, want 1 or 2"},
@@ -90,9 +90,9 @@ func TestDecodeConfigurationRejectsMalformedInput(t *testing.T) {
 				c.want)
 		}
 	}
-	for n := range good {
-		if _, err := raft.DecodeConfiguration(good[:n]); !errors.Is(err, raft.ErrConfigurationEncoding) {
-			t.Errorf("input truncated to %d of %d bytes: got %v, want ErrConfigurationEncoding", n, len(good), err)
+	for n := range validInput {
+		if _, err := raft.DecodeConfiguration(validInput[:n]); !errors.Is(err, raft.ErrConfigurationEncoding) {
+			t.Errorf("input truncated to %d of %d bytes: got %v, want ErrConfigurationEncoding", n, len(validInput), err)
 		}
 	}
 }

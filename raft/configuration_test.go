@@ -18,35 +18,35 @@ type setModel struct {
 	lastID           raft.NodeID
 }
 
-func (r setModel) clone() setModel {
-	return setModel{voters: maps.Clone(r.voters), learners: maps.Clone(r.learners), lastID: r.lastID}
+func (model setModel) clone() setModel {
+	return setModel{voters: maps.Clone(model.voters), learners: maps.Clone(model.learners), lastID: model.lastID}
 }
 
 // with applies the changes in order to a copy of r, or returns the first error.
-func (r setModel) with(changes []raft.Change) (setModel, error) {
-	next := r.clone()
-	named := map[raft.NodeID]bool{}
+func (model setModel) withChanges(changes []raft.Change) (setModel, error) {
+	next := model.clone()
+	changedIDs := map[raft.NodeID]bool{}
 	for _, c := range changes {
-		member := r.voters[c.ID] || r.learners[c.ID]
+		isMember := model.voters[c.ID] || model.learners[c.ID]
 		switch {
-		case named[c.ID]:
+		case changedIDs[c.ID]:
 			return setModel{}, raft.ErrBadChange
-		case c.Kind == raft.AddLearner && member:
+		case c.Kind == raft.AddLearner && isMember:
 			return setModel{}, raft.ErrMember
-		case c.Kind == raft.AddLearner && c.ID <= r.lastID:
+		case c.Kind == raft.AddLearner && c.ID <= model.lastID:
 			return setModel{}, raft.ErrIDUsed
-		case c.Kind != raft.AddLearner && !member:
+		case c.Kind != raft.AddLearner && !isMember:
 			return setModel{}, raft.ErrNotMember
 		}
-		named[c.ID] = true
+		changedIDs[c.ID] = true
 		switch {
 		case c.Kind == raft.AddLearner:
 			next.learners[c.ID] = true
 			next.lastID = max(next.lastID, c.ID)
-		case c.Kind == raft.Promote && r.learners[c.ID]:
+		case c.Kind == raft.Promote && model.learners[c.ID]:
 			delete(next.learners, c.ID)
 			next.voters[c.ID] = true
-		case c.Kind == raft.Demote && r.voters[c.ID]:
+		case c.Kind == raft.Demote && model.voters[c.ID]:
 			delete(next.voters, c.ID)
 			next.learners[c.ID] = true
 		case c.Kind == raft.Remove:
@@ -64,7 +64,7 @@ func (r setModel) with(changes []raft.Change) (setModel, error) {
 }
 
 // matches reports whether a non-joint configuration equals the model.
-func (r setModel) matches(c raft.Configuration) bool {
+func (model setModel) matches(c raft.Configuration) bool {
 	voters, learners := map[raft.NodeID]bool{}, map[raft.NodeID]bool{}
 	for _, m := range c.Members {
 		if m.Voter {
@@ -74,7 +74,7 @@ func (r setModel) matches(c raft.Configuration) bool {
 			learners[m.ID] = true
 		}
 	}
-	return maps.Equal(voters, r.voters) && maps.Equal(learners, r.learners) && c.LastID == r.lastID
+	return maps.Equal(voters, model.voters) && maps.Equal(learners, model.learners) && c.LastID == model.lastID
 }
 
 // randomChanges returns up to four random changes, which may be invalid.
@@ -99,7 +99,7 @@ var changeErrors = []error{raft.ErrBadChange, raft.ErrMember, raft.ErrIDUsed, ra
 // than one voter changes. The quorums of consecutive configurations always intersect (Raft paper §6, Raft thesis §4.1).
 func TestChangesMatchSetModel(t *testing.T) {
 	rng := rand.New(rand.NewPCG(11, 12))
-	accepted, joint := 0, 0
+	acceptedCount, jointCount := 0, 0
 	for range 2000 {
 		n := 1 + rng.IntN(5)
 		var ids []raft.NodeID
@@ -112,7 +112,7 @@ func TestChangesMatchSetModel(t *testing.T) {
 		for range 20 {
 			changes := randomChanges(rng, model.lastID)
 			next, err := configuration.With(changes)
-			want, wantErr := model.with(changes)
+			want, wantErr := model.withChanges(changes)
 			if wantErr != nil || err != nil {
 				if !errors.Is(err, wantErr) || wantErr == nil || len(next.Members) != 0 {
 					t.Fatalf("%v after changes %v: got configuration %v and error %v, want error %v", configuration,
@@ -120,20 +120,20 @@ func TestChangesMatchSetModel(t *testing.T) {
 				}
 				continue
 			}
-			accepted++
-			changed := 0
+			acceptedCount++
+			changedVoters := 0
 			for id := range want.lastID + 1 {
 				if model.voters[id] != want.voters[id] {
-					changed++
+					changedVoters++
 				}
 			}
-			if next.Joint() != (changed > 1) {
+			if next.Joint() != (changedVoters > 1) {
 				t.Fatalf("%v after changes %v: got %v with %d changed voters, want joint only for two or more", configuration,
-					changes, next, changed)
+					changes, next, changedVoters)
 			}
 			checkQuorumsIntersect(t, configuration, next)
 			if next.Joint() {
-				joint++
+				jointCount++
 				checkJoint(t, model, want, next)
 				checkQuorumsIntersect(t, next, next.Left())
 				next = next.Left()
@@ -145,8 +145,8 @@ func TestChangesMatchSetModel(t *testing.T) {
 			configuration, model = next, want
 		}
 	}
-	if accepted < 5000 || joint < 500 {
-		t.Errorf("too little coverage: %d changes accepted, %d of them joint", accepted, joint)
+	if acceptedCount < 5000 || jointCount < 500 {
+		t.Errorf("too little coverage: %d changes accepted, %d of them joint", acceptedCount, jointCount)
 	}
 }
 
@@ -169,19 +169,19 @@ func checkJoint(t *testing.T, old, next setModel, c raft.Configuration) {
 
 // isQuorum reports whether set, a bit mask of server IDs, is a quorum of c. It counts the voters directly.
 func isQuorum(c raft.Configuration, set uint64) bool {
-	next, old, voters, outgoing := 0, 0, 0, 0
+	newVotes, oldVotes, newVoters, oldVoters := 0, 0, 0, 0
 	for _, m := range c.Members {
-		in := int(set >> m.ID & 1)
+		vote := int(set >> m.ID & 1)
 		if m.Voter {
-			voters++
-			next += in
+			newVoters++
+			newVotes += vote
 		}
 		if m.Outgoing {
-			outgoing++
-			old += in
+			oldVoters++
+			oldVotes += vote
 		}
 	}
-	return 2*next > voters && (outgoing == 0 || 2*old > outgoing)
+	return 2*newVotes > newVoters && (oldVoters == 0 || 2*oldVotes > oldVoters)
 }
 
 // checkQuorumsIntersect checks that every quorum of a intersects every quorum of b.
@@ -197,13 +197,13 @@ func checkQuorumsIntersect(t *testing.T, a, b raft.Configuration) {
 		return // too many subsets to enumerate
 	}
 	for bits := range uint64(1) << len(ids) {
-		set, rest := uint64(0), uint64(0)
+		set, complement := uint64(0), uint64(0)
 		for i, id := range ids {
 			set |= bits >> i & 1 << id
-			rest |= (^bits >> i & 1) << id
+			complement |= (^bits >> i & 1) << id
 		}
-		if isQuorum(a, set) && isQuorum(b, rest) {
-			t.Fatalf("disjoint quorums: %b in %v, and %b in %v", set, a, rest, b)
+		if isQuorum(a, set) && isQuorum(b, complement) {
+			t.Fatalf("disjoint quorums: %b in %v, and %b in %v", set, a, complement, b)
 		}
 	}
 }
@@ -214,7 +214,7 @@ func TestChangePreservesOtherMemberFields(t *testing.T) {
 	for i := range c.Members {
 		c.Members[i].Address, c.Members[i].Priority = fmt.Sprintf("host%d:1", i+1), uint8(i+1)
 	}
-	before := c.String()
+	originalText := c.String()
 	next, err := c.With([]raft.Change{
 		{Kind: raft.Remove, ID: 1}, {Kind: raft.Demote, ID: 2}, {Kind: raft.Reprioritize, ID: 3, Priority: 9},
 		{Kind: raft.AddLearner, ID: 4, Address: "host4:1", Priority: 7},
@@ -222,8 +222,8 @@ func TestChangePreservesOtherMemberFields(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, want := next.String(), "1 2 3 → +2 3 +4"; got != want || c.String() != before {
-		t.Errorf("got result %q and original configuration %q, want %q and %q", got, c, want, before)
+	if got, want := next.String(), "1 2 3 → +2 3 +4"; got != want || c.String() != originalText {
+		t.Errorf("got result %q and original configuration %q, want %q and %q", got, c, want, originalText)
 	}
 	want := []raft.Member{
 		{ID: 2, Learner: true, Priority: 2, Address: "host2:1"}, {ID: 3, Voter: true, Priority: 9, Address: "host3:1"},
@@ -239,21 +239,21 @@ func TestChangePreservesOtherMemberFields(t *testing.T) {
 
 // With returns one sentinel error per cause. The message names the server and the violated bound.
 func TestChangeErrorsStateTheCause(t *testing.T) {
-	members := raft.NewConfiguration(1, 2, 3)
-	members, err := members.With([]raft.Change{{Kind: raft.AddLearner, ID: 7}})
+	base := raft.NewConfiguration(1, 2, 3)
+	base, err := base.With([]raft.Change{{Kind: raft.AddLearner, ID: 7}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	members, err = members.With([]raft.Change{{Kind: raft.Remove, ID: 7}})
+	base, err = base.With([]raft.Change{{Kind: raft.Remove, ID: 7}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	maxMembers := raft.Configuration{}
+	fullConfiguration := raft.Configuration{}
 	for id := range raft.NodeID(raft.MembersMax) {
-		maxMembers.Members = append(maxMembers.Members, raft.Member{ID: id + 1, Voter: true})
+		fullConfiguration.Members = append(fullConfiguration.Members, raft.Member{ID: id + 1, Voter: true})
 	}
-	maxMembers.LastID = raft.MembersMax
-	joint, err := members.With([]raft.Change{{Kind: raft.Remove, ID: 1}, {Kind: raft.Remove, ID: 2}})
+	fullConfiguration.LastID = raft.MembersMax
+	joint, err := base.With([]raft.Change{{Kind: raft.Remove, ID: 1}, {Kind: raft.Remove, ID: 2}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -264,37 +264,37 @@ func TestChangeErrorsStateTheCause(t *testing.T) {
 		wantErr error
 		want    string
 	}{
-		{"no changes", members, nil, raft.ErrBadChange, "changes nothing"},
+		{"no changes", base, nil, raft.ErrBadChange, "changes nothing"},
 		{"joint", joint, []raft.Change{{Kind: raft.Remove, ID: 3}}, raft.ErrChangePending, "1 2 3 → 3 is joint"},
-		{"no kind", members, []raft.Change{{ID: 1}}, raft.ErrBadChange, "ChangeKind(0) 1 of 1 2 3"},
-		{"kind 8", members, []raft.Change{{Kind: 8, ID: 1}}, raft.ErrBadChange, "ChangeKind(8) 1"},
-		{"no cluster", members, []raft.Change{{Kind: raft.NameCluster}}, raft.ErrBadChange, "name cluster 0000000000000000"},
-		{"same server changed twice", members, []raft.Change{{Kind: raft.Demote, ID: 2}, {Kind: raft.Remove, ID: 2}},
+		{"no kind", base, []raft.Change{{ID: 1}}, raft.ErrBadChange, "ChangeKind(0) 1 of 1 2 3"},
+		{"kind 8", base, []raft.Change{{Kind: 8, ID: 1}}, raft.ErrBadChange, "ChangeKind(8) 1"},
+		{"no cluster", base, []raft.Change{{Kind: raft.NameCluster}}, raft.ErrBadChange, "name cluster 0000000000000000"},
+		{"same server changed twice", base, []raft.Change{{Kind: raft.Demote, ID: 2}, {Kind: raft.Remove, ID: 2}},
 			raft.ErrBadChange,
 			"server 2 twice"},
-		{"add an existing member", members, []raft.Change{{Kind: raft.AddLearner, ID: 3}}, raft.ErrMember, "add learner 3"},
-		{"add a removed ID", members, []raft.Change{{Kind: raft.AddLearner, ID: 7}}, raft.ErrIDUsed, "want an ID above 7"},
-		{"add an ID below a removed ID", members, []raft.Change{{Kind: raft.AddLearner, ID: 5}}, raft.ErrIDUsed,
+		{"add an existing member", base, []raft.Change{{Kind: raft.AddLearner, ID: 3}}, raft.ErrMember, "add learner 3"},
+		{"add a removed ID", base, []raft.Change{{Kind: raft.AddLearner, ID: 7}}, raft.ErrIDUsed, "want an ID above 7"},
+		{"add an ID below a removed ID", base, []raft.Change{{Kind: raft.AddLearner, ID: 5}}, raft.ErrIDUsed,
 			"add learner 5"},
-		{"ID 0", members, []raft.Change{{Kind: raft.AddLearner}}, raft.ErrIDUsed, "add learner 0"},
-		{"not a member", members, []raft.Change{{Kind: raft.Remove, ID: 9}}, raft.ErrNotMember,
+		{"ID 0", base, []raft.Change{{Kind: raft.AddLearner}}, raft.ErrIDUsed, "add learner 0"},
+		{"not a member", base, []raft.Change{{Kind: raft.Remove, ID: 9}}, raft.ErrNotMember,
 			"remove 9; the members are 1 2 3"},
-		{"promote a voter", members, []raft.Change{{Kind: raft.Promote, ID: 2}}, raft.ErrBadChange, "promote 2 of 1 2 3"},
-		{"no voter left", members, []raft.Change{
+		{"promote a voter", base, []raft.Change{{Kind: raft.Promote, ID: 2}}, raft.ErrBadChange, "promote 2 of 1 2 3"},
+		{"no voter left", base, []raft.Change{
 			{Kind: raft.Demote, ID: 1}, {Kind: raft.Remove, ID: 2}, {Kind: raft.Remove, ID: 3},
 		}, raft.ErrBadChange, "voter"},
-		{"long address", members, []raft.Change{{Kind: raft.AddLearner, ID: 8, Address: strings.Repeat("x", 1025)}},
+		{"long address", base, []raft.Change{{Kind: raft.AddLearner, ID: 8, Address: strings.Repeat("x", 1025)}},
 			raft.ErrBadChange, "address of 8 has 1025 bytes; want at most 1024"},
-		{"too many members", maxMembers, []raft.Change{{Kind: raft.AddLearner, ID: 99}}, raft.ErrBadChange,
+		{"too many members", fullConfiguration, []raft.Change{{Kind: raft.AddLearner, ID: 99}}, raft.ErrBadChange,
 			"65 servers; want at most 64"},
 	} {
 		_, err := c.base.With(c.changes)
 		if !errors.Is(err, c.wantErr) || !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("%s: got error %v, want %v containing %q", c.name, err, c.wantErr, c.want)
 		}
-		for _, other := range changeErrors {
-			if !errors.Is(other, c.wantErr) && errors.Is(err, other) {
-				t.Errorf("%s: got %v, which also matches %v", c.name, err, other)
+		for _, otherErr := range changeErrors {
+			if !errors.Is(otherErr, c.wantErr) && errors.Is(err, otherErr) {
+				t.Errorf("%s: got %v, which also matches %v", c.name, err, otherErr)
 			}
 		}
 	}
@@ -358,16 +358,17 @@ func TestConfigurationValidateReportsEachError(t *testing.T) {
 
 // The cluster ID is set once, and all later configurations inherit it, including joint ones.
 func TestClusterIDIsSetOnce(t *testing.T) {
-	named, err := raft.NewConfiguration(1, 2, 3).With([]raft.Change{{Kind: raft.NameCluster, ClusterID: 7}})
-	if err != nil || named.ClusterID != 7 || named.Joint() || named.String() != "1 2 3" {
-		t.Fatalf("got configuration %+v and error %v, want voters 1 2 3 and cluster ID 7", named, err)
+	withClusterID, err := raft.NewConfiguration(1, 2, 3).With([]raft.Change{{Kind: raft.NameCluster, ClusterID: 7}})
+	if err != nil || withClusterID.ClusterID != 7 || withClusterID.Joint() || withClusterID.String() != "1 2 3" {
+		t.Fatalf("got configuration %+v and error %v, want voters 1 2 3 and cluster ID 7", withClusterID, err)
 	}
-	joint, err := named.With([]raft.Change{{Kind: raft.Remove, ID: 1}, {Kind: raft.Remove, ID: 2}})
+	joint, err := withClusterID.With([]raft.Change{{Kind: raft.Remove, ID: 1}, {Kind: raft.Remove, ID: 2}})
 	if err != nil || !joint.Joint() || joint.ClusterID != 7 || joint.Left().ClusterID != 7 {
 		t.Errorf("got joint configuration %+v (error %v) and final configuration %+v, want cluster ID 7 in both", joint, err,
 			joint.Left())
 	}
-	if _, err := named.With([]raft.Change{{Kind: raft.NameCluster, ClusterID: 8}}); !errors.Is(err, raft.ErrBadChange) {
+	if _, err := withClusterID.With([]raft.Change{{Kind: raft.NameCluster, ClusterID: 8}}); !errors.Is(err,
+		raft.ErrBadChange) {
 		t.Errorf("second cluster ID: got %v, want %v", err, raft.ErrBadChange)
 	}
 }

@@ -17,48 +17,48 @@ type threeNodeCluster struct {
 
 func newThreeNodeCluster(tb testing.TB, cfg raft.Config) *threeNodeCluster {
 	tb.Helper()
-	n := &threeNodeCluster{}
+	cluster := &threeNodeCluster{}
 	cfg.Voters, cfg.ElectionTicksMin = []raft.NodeID{1, 2, 3}, electionTicks
-	for i := range n.cores {
+	for i := range cluster.cores {
 		cfg.ID = raft.NodeID(i + 1)
 		core, err := raft.New(cfg, raft.Boot{})
 		if err != nil {
 			tb.Fatal(err)
 		}
-		n.cores[i] = core
+		cluster.cores[i] = core
 	}
-	for n.cores[0].Role() != raft.Leader {
-		n.cores[0].Tick()
-		n.settle(tb)
+	for cluster.cores[0].Role() != raft.Leader {
+		cluster.cores[0].Tick()
+		cluster.settle(tb)
 	}
-	return n
+	return cluster
 }
 
 // settle delivers messages and processes each Ready until no work is left.
-func (n *threeNodeCluster) settle(tb testing.TB) {
+func (cluster *threeNodeCluster) settle(tb testing.TB) {
 	for busy := true; busy; {
 		busy = false
-		for i, core := range n.cores {
-			for j := range n.inbox[i] {
-				if err := core.Step(n.inbox[i][j]); err != nil {
+		for i, core := range cluster.cores {
+			for j := range cluster.inbox[i] {
+				if err := core.Step(cluster.inbox[i][j]); err != nil {
 					tb.Fatal(err)
 				}
 			}
-			n.inbox[i] = n.inbox[i][:0]
-			for core.Ready(&n.ready) {
+			cluster.inbox[i] = cluster.inbox[i][:0]
+			for core.Ready(&cluster.ready) {
 				busy = true
-				n.handleReady(core)
+				cluster.handleReady(core)
 			}
 		}
 	}
 }
 
-func (n *threeNodeCluster) handleReady(core *raft.Core) {
-	r := &n.ready
+func (cluster *threeNodeCluster) handleReady(core *raft.Core) {
+	r := &cluster.ready
 	for _, sends := range [2][]raft.Message{r.SendNow, r.SendAfterSync} {
 		for i := range sends {
-			to := int(sends[i].To) - 1
-			n.inbox[to] = append(n.inbox[to], sends[i])
+			receiver := int(sends[i].To) - 1
+			cluster.inbox[receiver] = append(cluster.inbox[receiver], sends[i])
 		}
 	}
 	if r.Write != 0 {
@@ -72,24 +72,24 @@ func (n *threeNodeCluster) handleReady(core *raft.Core) {
 // BenchmarkCoreReplicate measures the full path of an entry through three Raft cores: propose, send, write,
 // acknowledge, commit and apply. The in-memory log tail is bounded, so memory does not grow during the run.
 func BenchmarkCoreReplicate(b *testing.B) {
-	for _, batch := range []int{1, 16, 256} {
-		b.Run(fmt.Sprintf("batch=%d", batch), func(b *testing.B) {
-			n := newThreeNodeCluster(b, raft.Config{TailEntriesMax: 1024})
+	for _, batchSize := range []int{1, 16, 256} {
+		b.Run(fmt.Sprintf("batch=%d", batchSize), func(b *testing.B) {
+			cluster := newThreeNodeCluster(b, raft.Config{TailEntriesMax: 1024})
 			data := make([]byte, 128)
-			entries := make([]raft.Entry, batch)
+			entries := make([]raft.Entry, batchSize)
 			b.ReportAllocs()
 			b.ResetTimer()
-			for done := 0; done < b.N; done += batch {
+			for proposed := 0; proposed < b.N; proposed += batchSize {
 				for i := range entries {
 					entries[i] = raft.Entry{Data: data}
 				}
-				if got := n.cores[0].Propose(entries); got != batch {
-					b.Fatalf("Propose accepted %d of %d entries", got, batch)
+				if got := cluster.cores[0].Propose(entries); got != batchSize {
+					b.Fatalf("Propose accepted %d of %d entries", got, batchSize)
 				}
-				n.settle(b)
+				cluster.settle(b)
 			}
 			b.StopTimer()
-			if got := n.cores[0].CommitIndex(); got < raft.Index(b.N) {
+			if got := cluster.cores[0].CommitIndex(); got < raft.Index(b.N) {
 				b.Fatalf("got commit index %d, want at least %d", got, b.N)
 			}
 		})

@@ -16,15 +16,15 @@ import (
 func newSoleLeader(t *testing.T, cfg raft.Config) *testNode {
 	t.Helper()
 	cfg.ID, cfg.Voters = 1, []raft.NodeID{1}
-	l := newTestNode(t, cfg, raft.Boot{})
-	for l.core.Role() != raft.Leader {
-		l.core.Tick()
-		l.handleReady()
+	node := newTestNode(t, cfg, raft.Boot{})
+	for node.core.Role() != raft.Leader {
+		node.core.Tick()
+		node.handleReady()
 	}
-	if got, want := l.core.CommitIndex(), raft.Index(1); got != want {
+	if got, want := node.core.CommitIndex(), raft.Index(1); got != want {
 		t.Fatalf("got commit index %d, want %d", got, want)
 	}
-	return l
+	return node
 }
 
 // commands returns n entries with size bytes of data each.
@@ -38,10 +38,10 @@ func commands(n, size int) []raft.Entry {
 
 func TestProposeAcceptsPrefixUpToCap(t *testing.T) {
 	for _, c := range []struct {
-		name              string
-		cfg               raft.Config
-		offered, accepted int
-		acceptedLater     int // entries accepted by a second Propose call, with no commit in between
+		name                        string
+		cfg                         raft.Config
+		proposalCount, wantAccepted int
+		wantAcceptedNext            int // entries accepted by a second Propose call, with no commit in between
 	}{
 		{"entry cap", raft.Config{UncommittedEntriesMax: 5}, 7, 5, 0},
 		{"entry cap, reached in the second call", raft.Config{UncommittedEntriesMax: 5}, 3, 3, 2},
@@ -49,47 +49,47 @@ func TestProposeAcceptsPrefixUpToCap(t *testing.T) {
 		{"one entry larger than the cap", raft.Config{UncommittedBytesMax: 1}, 7, 1, 0},
 		{"no cap reached", raft.Config{}, 7, 7, 7},
 	} {
-		l := newSoleLeader(t, c.cfg)
-		entries := commands(c.offered, 10)
+		node := newSoleLeader(t, c.cfg)
+		entries := commands(c.proposalCount, 10)
 		entries[0].Data[0] = 'a'
-		if got := l.core.Propose(entries); got != c.accepted {
-			t.Errorf("%s: accepted %d of %d entries, want %d", c.name, got, c.offered, c.accepted)
+		if got := node.core.Propose(entries); got != c.wantAccepted {
+			t.Errorf("%s: accepted %d of %d entries, want %d", c.name, got, c.proposalCount, c.wantAccepted)
 		}
-		if got := l.core.Propose(commands(7, 10)); got != c.acceptedLater {
-			t.Errorf("%s: the second call accepted %d of 7 entries, want %d", c.name, got, c.acceptedLater)
+		if got := node.core.Propose(commands(7, 10)); got != c.wantAcceptedNext {
+			t.Errorf("%s: the second call accepted %d of 7 entries, want %d", c.name, got, c.wantAcceptedNext)
 		}
-		l.handleReady()
-		want := raft.Index(1 + c.accepted + c.acceptedLater)
-		if got := l.core.CommitIndex(); got != want {
+		node.handleReady()
+		want := raft.Index(1 + c.wantAccepted + c.wantAcceptedNext)
+		if got := node.core.CommitIndex(); got != want {
 			t.Errorf("%s: got commit index %d, want %d", c.name, got, want)
 		}
-		if len(l.log) < 2 || l.log[1].Data[0] != 'a' || l.log[1].Kind != raft.EntryCommand || l.log[1].Term != 1 {
-			t.Errorf("%s: got log %v, want the first proposal at index 2", c.name, l.log)
+		if len(node.log) < 2 || node.log[1].Data[0] != 'a' || node.log[1].Kind != raft.EntryCommand || node.log[1].Term != 1 {
+			t.Errorf("%s: got log %v, want the first proposal at index 2", c.name, node.log)
 		}
-		if got := l.core.Propose(commands(1, 10)); got != 1 {
+		if got := node.core.Propose(commands(1, 10)); got != 1 {
 			t.Errorf("%s: after all entries were committed, accepted %d proposals, want 1", c.name, got)
 		}
 	}
 }
 
 func TestFollowerRejectsProposals(t *testing.T) {
-	l := newTestNode(t, raft.Config{}, raft.Boot{})
-	if got := l.core.Propose(commands(3, 1)); got != 0 || l.core.LastIndex() != 0 {
-		t.Errorf("a follower accepted %d proposals and its log ends at %d, want 0 and 0", got, l.core.LastIndex())
+	node := newTestNode(t, raft.Config{}, raft.Boot{})
+	if got := node.core.Propose(commands(3, 1)); got != 0 || node.core.LastIndex() != 0 {
+		t.Errorf("a follower accepted %d proposals and its log ends at %d, want 0 and 0", got, node.core.LastIndex())
 	}
 }
 
 func TestTailIsBounded(t *testing.T) {
 	for _, cfg := range []raft.Config{{TailEntriesMax: 8}, {TailBytesMax: 8 * (10 + raft.EntryOverheadBytes)}} {
-		l := newSoleLeader(t, cfg)
+		node := newSoleLeader(t, cfg)
 		for range 100 {
-			l.core.Propose(commands(7, 10))
-			l.handleReady()
-			if s := l.core.Status(); s.TailEntries > 8 {
+			node.core.Propose(commands(7, 10))
+			node.handleReady()
+			if s := node.core.Status(); s.TailEntries > 8 {
 				t.Fatalf("%d committed entries (%d bytes) in memory, want at most 8", s.TailEntries, s.TailBytes)
 			}
 		}
-		if got, want := l.applied, raft.Index(701); got != want {
+		if got, want := node.applied, raft.Index(701); got != want {
 			t.Errorf("got applied index %d, want %d", got, want)
 		}
 	}
@@ -97,20 +97,20 @@ func TestTailIsBounded(t *testing.T) {
 
 // A leader with a larger cap on uncommitted entries than its follower must not be able to fill the follower's memory.
 func TestFollowerCapsUncommittedEntries(t *testing.T) {
-	l := newTestNode(t, raft.Config{UncommittedEntriesMax: 4}, raft.Boot{})
+	node := newTestNode(t, raft.Config{UncommittedEntriesMax: 4}, raft.Boot{})
 	entries := []raft.Entry{{Term: 1, Kind: raft.EntryNoop}}
 	for range 9 {
 		entries = append(entries, raft.Entry{Term: 1, Kind: raft.EntryCommand})
 	}
 	m := raft.Message{Kind: raft.MsgAppend, From: 2, To: 1, Term: 1, Span: raft.Span{Entries: entries}}
-	if err := l.core.Step(m); err != nil {
+	if err := node.core.Step(m); err != nil {
 		t.Fatal(err)
 	}
-	l.handleReady()
-	if got, want := l.core.LastIndex(), raft.Index(4); got != want {
+	node.handleReady()
+	if got, want := node.core.LastIndex(), raft.Index(4); got != want {
 		t.Errorf("the follower holds %d uncommitted entries, want %d", got, want)
 	}
-	if sent := l.takeSent(); len(sent) != 1 || sent[0].Reject || sent[0].Match != 4 {
+	if sent := node.takeSent(); len(sent) != 1 || sent[0].Reject || sent[0].Match != 4 {
 		t.Errorf("got replies %+v, want one with match 4", sent)
 	}
 }
@@ -118,16 +118,16 @@ func TestFollowerCapsUncommittedEntries(t *testing.T) {
 // Lowering the cap on uncommitted entries must not block commitment. The follower exceeds the cap to accept entries of
 // earlier terms, and also the current term's no-op, which commits those entries (Raft paper §5.4.2).
 func TestLoweredCapAdmitsEntriesOfEarlierTerms(t *testing.T) {
-	l := newTestNode(t, raft.Config{UncommittedEntriesMax: 4, UncommittedBytesMax: 100}, raft.Boot{})
+	node := newTestNode(t, raft.Config{UncommittedEntriesMax: 4, UncommittedBytesMax: 100}, raft.Boot{})
 	prev := raft.EntryID{}
 	for range 40 {
 		span := raft.Span{Prev: prev, Entries: entriesOf(slices.Repeat([]raft.Term{1}, 10)...)}
-		l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: span})
+		node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: span})
 		prev = span.Last()
 	}
 	noop := raft.Span{Prev: prev, Entries: []raft.Entry{{Term: 2, Kind: raft.EntryNoop}}}
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: noop})
-	if got := l.core.LastIndex(); got != 401 {
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: noop})
+	if got := node.core.LastIndex(); got != 401 {
 		t.Errorf("the log ends at %d, want 401", got)
 	}
 }
@@ -135,28 +135,28 @@ func TestLoweredCapAdmitsEntriesOfEarlierTerms(t *testing.T) {
 // A leader with a stalled disk and a full write queue still steps down when it hears from a newer leader.
 func TestLeaderWithFullWriteQueueStepsDown(t *testing.T) {
 	const limit = 300 // pending writes
-	l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, UncommittedEntriesMax: limit}, raft.Boot{})
-	l.becomeLeader(t, 3)
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: l.core.Term(), Match: 1})
+	node := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, UncommittedEntriesMax: limit}, raft.Boot{})
+	node.becomeLeader(t, 3)
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: node.core.Term(), Match: 1})
 	for range limit {
-		l.core.Propose(entriesOf(1))
-		l.core.Ready(&raft.Ready{}) // one write per entry, and none completes
+		node.core.Propose(entriesOf(1))
+		node.core.Ready(&raft.Ready{}) // one write per entry, and none completes
 	}
-	term := l.core.Term()
-	farAhead := raft.EntryID{Term: term, Index: 999}
+	term := node.core.Term()
+	lastOfLongerLog := raft.EntryID{Term: term, Index: 999}
 	for _, c := range []struct {
 		m    raft.Message
 		want raft.Role
 	}{
-		{raft.Message{Kind: raft.MsgPreVote, From: 2, To: 1, Term: term + 1, Last: farAhead}, raft.Leader},
-		{raft.Message{Kind: raft.MsgVote, From: 2, To: 1, Term: term + 1, Last: farAhead}, raft.Leader},
+		{raft.Message{Kind: raft.MsgPreVote, From: 2, To: 1, Term: term + 1, Last: lastOfLongerLog}, raft.Leader},
+		{raft.Message{Kind: raft.MsgVote, From: 2, To: 1, Term: term + 1, Last: lastOfLongerLog}, raft.Leader},
 		{raft.Message{Kind: raft.MsgHeartbeat, From: 2, To: 1, Term: term + 1}, raft.Follower},
 	} {
-		if err := l.core.Step(c.m); err != nil {
+		if err := node.core.Step(c.m); err != nil {
 			t.Fatal(err)
 		}
-		if got := l.core.Role(); got != c.want || l.core.Term() != term {
-			t.Errorf("after %v: %v in term %d, want %v in term %d", c.m.Kind, got, l.core.Term(), c.want, term)
+		if got := node.core.Role(); got != c.want || node.core.Term() != term {
+			t.Errorf("after %v: %v in term %d, want %v in term %d", c.m.Kind, got, node.core.Term(), c.want, term)
 		}
 	}
 }
@@ -164,22 +164,23 @@ func TestLeaderWithFullWriteQueueStepsDown(t *testing.T) {
 // A follower that truncates its log appends at least one entry, even if that exceeds its cap on uncommitted entries.
 // Otherwise the log on disk would be longer than the log in memory.
 func TestTruncationIsAlwaysWritten(t *testing.T) {
-	terms := []raft.Entry{{Term: 1, Kind: raft.EntryCommand}, {Term: 1, Kind: raft.EntryCommand}}
+	entries := []raft.Entry{{Term: 1, Kind: raft.EntryCommand}, {Term: 1, Kind: raft.EntryCommand}}
 	boot := raft.Boot{
 		Log:  raft.LogState{HardState: raft.HardState{Term: 1}, Last: raft.EntryID{Term: 1, Index: 2}},
-		Tail: raft.Span{Entries: terms},
+		Tail: raft.Span{Entries: entries},
 	}
-	l := newTestNode(t, raft.Config{UncommittedEntriesMax: 1}, boot)
-	l.log = slices.Clone(terms)
+	node := newTestNode(t, raft.Config{UncommittedEntriesMax: 1}, boot)
+	node.log = slices.Clone(entries)
 	m := raft.Message{Kind: raft.MsgAppend, From: 2, To: 1, Term: 2, Span: raft.Span{
 		Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(2, 2),
 	}}
-	if err := l.core.Step(m); err != nil {
+	if err := node.core.Step(m); err != nil {
 		t.Fatal(err)
 	}
-	l.handleReady()
-	if got, want := l.terms(), "[1 2]"; got != want || l.core.LastIndex() != 2 {
-		t.Errorf("got terms %s on disk and last index %d in memory, want terms %s and last index 2", got, l.core.LastIndex(),
+	node.handleReady()
+	if got, want := node.terms(), "[1 2]"; got != want || node.core.LastIndex() != 2 {
+		t.Errorf("got terms %s on disk and last index %d in memory, want terms %s and last index 2", got,
+			node.core.LastIndex(),
 			want)
 	}
 }
@@ -187,12 +188,12 @@ func TestTruncationIsAlwaysWritten(t *testing.T) {
 // Entries that are truncated before a Ready has returned them are never written. Entries that a Ready has returned are
 // not modified.
 func TestTruncatedPendingEntriesAreNotWritten(t *testing.T) {
-	l := newTestNode(t, raft.Config{}, raft.Boot{})
+	node := newTestNode(t, raft.Config{}, raft.Boot{})
 	deliver := func(term raft.Term, prev raft.EntryID, terms ...raft.Term) {
 		t.Helper()
 		m := raft.Message{Kind: raft.MsgAppend, From: 2, To: 1, Term: term}
 		m.Span = raft.Span{Prev: prev, Entries: entriesOf(terms...)}
-		if err := l.core.Step(m); err != nil {
+		if err := node.core.Step(m); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -200,7 +201,7 @@ func TestTruncatedPendingEntriesAreNotWritten(t *testing.T) {
 	deliver(1, raft.EntryID{Term: 1, Index: 3}, 1, 1)
 	deliver(2, raft.EntryID{Term: 1, Index: 2}, 2)
 	var r raft.Ready
-	l.core.Ready(&r)
+	node.core.Ready(&r)
 	var got []string
 	for _, s := range r.Append {
 		got = append(got, fmt.Sprintf("%d entries after %v", len(s.Entries), s.Prev))
@@ -213,18 +214,18 @@ func TestTruncatedPendingEntriesAreNotWritten(t *testing.T) {
 // A deposed leader that overwrites its log must not modify the entries that it has sent, because the transport may
 // still refer to them.
 func TestSentEntriesNeverChange(t *testing.T) {
-	l := newServer(t, 3)
-	l.becomeLeader(t, 3)
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
+	node := newServer(t, 3)
+	node.becomeLeader(t, 3)
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
 	for range 3 {
-		l.core.Propose(commands(1, 1)) // one at a time, so that the log's array has spare capacity
-		l.handleReady()
+		node.core.Propose(commands(1, 1)) // one at a time, so that the log's array has spare capacity
+		node.handleReady()
 	}
-	sent := l.takeSent()
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 3, Term: 2, Span: raft.Span{
+	sent := node.takeSent()
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 3, Term: 2, Span: raft.Span{
 		Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(2, 2, 2),
 	}})
-	if got, want := l.terms(), "[1 2 2 2]"; got != want {
+	if got, want := node.terms(), "[1 2 2 2]"; got != want {
 		t.Fatalf("got log %s, want %s", got, want)
 	}
 	for _, m := range sent {
@@ -271,17 +272,17 @@ func TestOwnVoteCountsWhenDurable(t *testing.T) {
 // A candidate whose disk is slower than the election timeout waits for its vote to be durable. If it restarted the
 // election instead, it would never win.
 func TestCandidateWaitsForSlowVoteWrite(t *testing.T) {
-	l := newTestNode(t, raft.Config{Voters: []raft.NodeID{1}, ElectionTicksMin: 5}, raft.Boot{})
+	node := newTestNode(t, raft.Config{Voters: []raft.NodeID{1}, ElectionTicksMin: 5}, raft.Boot{})
 	var r raft.Ready
 	for range 100 {
-		l.core.Tick()
-		l.core.Ready(&r)
+		node.core.Tick()
+		node.core.Ready(&r)
 	}
-	if got := l.core.Term(); got != 1 {
+	if got := node.core.Term(); got != 1 {
 		t.Errorf("got term %d while the vote of term 1 is being written, want 1", got)
 	}
-	l.core.Synced(1)
-	if got := l.core.Role(); got != raft.Leader {
+	node.core.Synced(1)
+	if got := node.core.Role(); got != raft.Leader {
 		t.Errorf("got %v with a durable vote, want a leader", got)
 	}
 }
@@ -316,8 +317,8 @@ func TestMaximumLimitsDoNotOverflow(t *testing.T) {
 }
 
 func TestConfigValidationReportsEachError(t *testing.T) {
-	good := raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}}
-	if err := good.WithDefaults().Validate(); err != nil {
+	validConfig := raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}}
+	if err := validConfig.WithDefaults().Validate(); err != nil {
 		t.Fatalf("the defaults are invalid: %v", err)
 	}
 	for _, c := range []struct {
@@ -352,7 +353,7 @@ func TestConfigValidationReportsEachError(t *testing.T) {
 			"UncommittedEntriesMax: -5", "UncommittedBytesMax: -6", "TailEntriesMax: -7", "TailBytesMax: -8",
 			"ApplyBytesMax: -9"}},
 	} {
-		cfg := good
+		cfg := validConfig
 		c.change(&cfg)
 		_, err := raft.New(cfg, raft.Boot{})
 		if err == nil {
@@ -381,7 +382,7 @@ func TestWithDefaultsDoesNotModifyReceiver(t *testing.T) {
 
 func TestNewRejectsInconsistentBootState(t *testing.T) {
 	entries := []raft.Entry{{Term: 1, Kind: raft.EntryNoop}, {Term: 2, Kind: raft.EntryNoop}}
-	good := raft.Boot{
+	validBoot := raft.Boot{
 		Log: raft.LogState{
 			HardState: raft.HardState{Term: 3, Vote: 2, Commit: 1}, Last: raft.EntryID{Term: 2, Index: 2},
 		},
@@ -389,7 +390,7 @@ func TestNewRejectsInconsistentBootState(t *testing.T) {
 		Applied: 1,
 	}
 	cfg := raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}}
-	if _, err := raft.New(cfg, good); err != nil {
+	if _, err := raft.New(cfg, validBoot); err != nil {
 		t.Fatal(err)
 	}
 	for name, change := range map[string]func(*raft.Boot){
@@ -400,7 +401,7 @@ func TestNewRejectsInconsistentBootState(t *testing.T) {
 		"tail ends before the log": func(b *raft.Boot) { b.Tail.Entries = nil },
 		"tail of another log":      func(b *raft.Boot) { b.Tail.Entries = entries[:1] },
 	} {
-		boot := good
+		boot := validBoot
 		change(&boot)
 		if _, err := raft.New(cfg, boot); err == nil {
 			t.Errorf("%s: got no error", name)
@@ -422,22 +423,23 @@ func TestLeaderRetriesFailedFetch(t *testing.T) {
 		c.Settle()
 	}
 	c.Restart(3)
-	failed := 0
+	failedFetches := 0
 	for range 100 {
-		if c.Node(1).Fetches() > 0 && failed < 3 {
-			failed++
+		if c.Node(1).Fetches() > 0 && failedFetches < 3 {
+			failedFetches++
 			c.Fetch(1, errors.New("disk on fire"))
 		}
 		for range c.Packets() {
 			c.Deliver(0)
 		}
-		if failed == 3 {
+		if failedFetches == 3 {
 			c.Settle()
 		}
 		c.Tick(1)
 	}
-	if failed != 3 || c.Node(3).Durable() != c.Node(1).Durable() {
-		t.Errorf("after %d failed fetches, the last durable entry of node 3 is %v, want %v", failed, c.Node(3).Durable(),
+	if failedFetches != 3 || c.Node(3).Durable() != c.Node(1).Durable() {
+		t.Errorf("after %d failed fetches, the last durable entry of node 3 is %v, want %v", failedFetches,
+			c.Node(3).Durable(),
 			c.Node(1).Durable())
 	}
 	if err := c.Err(); err != nil {

@@ -63,7 +63,7 @@ func requireSameEntries(t *testing.T, got, want []raft.Entry) {
 }
 
 func TestDecodeEntriesRejectsMalformedInput(t *testing.T) {
-	good := raft.AppendEntries(nil, []raft.Entry{
+	validInput := raft.AppendEntries(nil, []raft.Entry{
 		{Term: 7, Kind: raft.EntryCommand, Data: []byte("abc")}, {Term: 7, Kind: raft.EntryNoop},
 	})
 	for _, c := range []struct {
@@ -94,9 +94,9 @@ func TestDecodeEntriesRejectsMalformedInput(t *testing.T) {
 			t.Errorf("%s: got %v, want ErrEntryEncoding containing %q", c.name, err, c.want)
 		}
 	}
-	for n := range good {
-		if _, err := raft.DecodeEntries(good[:n], 2); !errors.Is(err, raft.ErrEntryEncoding) {
-			t.Errorf("input truncated to %d of %d bytes: got %v, want ErrEntryEncoding", n, len(good), err)
+	for n := range validInput {
+		if _, err := raft.DecodeEntries(validInput[:n], 2); !errors.Is(err, raft.ErrEntryEncoding) {
+			t.Errorf("input truncated to %d of %d bytes: got %v, want ErrEntryEncoding", n, len(validInput), err)
 		}
 	}
 }

@@ -19,22 +19,22 @@ func TestStepSurvivesArbitraryMessages(t *testing.T) {
 	if testing.Short() || race.Enabled {
 		seeds = 200
 	}
-	dropped := uint64(0)
+	droppedCount := uint64(0)
 	for seed := range seeds {
 		if *seedFlag == 0 || *seedFlag == seed {
-			dropped += stepRandomMessages(t, seed)
+			droppedCount += stepRandomMessages(t, seed)
 		}
 		if t.Failed() {
 			return
 		}
 	}
-	if dropped == 0 {
+	if droppedCount == 0 {
 		t.Error("no message was dropped, so the generator produces no invalid messages")
 	}
 }
 
 // stepRandomMessages drives one server with random calls and messages, and returns how many messages it dropped.
-func stepRandomMessages(t *testing.T, seed uint64) (dropped uint64) {
+func stepRandomMessages(t *testing.T, seed uint64) (droppedCount uint64) {
 	t.Helper()
 	var m raft.Message
 	defer func() {
@@ -44,37 +44,37 @@ func stepRandomMessages(t *testing.T, seed uint64) (dropped uint64) {
 		}
 	}()
 	rng := rand.New(rand.NewPCG(seed, 1))
-	lease := int64(rng.IntN(2))
-	l := newTestNode(t, raft.Config{
-		ElectionTicksMin: 3, NoCheckQuorum: lease == 0 && rng.IntN(2) == 0, NoPreVote: rng.IntN(2) == 0, Seed: seed,
+	leaseNanos := int64(rng.IntN(2))
+	node := newTestNode(t, raft.Config{
+		ElectionTicksMin: 3, NoCheckQuorum: leaseNanos == 0 && rng.IntN(2) == 0, NoPreVote: rng.IntN(2) == 0, Seed: seed,
 		UncommittedEntriesMax: 1 + rng.IntN(20), TailEntriesMax: 1 + rng.IntN(20), MessageEntriesMax: 1 + rng.IntN(5),
 		InflightMessagesMax: 1 + rng.IntN(3),
-		SnapshotChunkBytes:  1 + rng.IntN(4), SnapshotInflightBytes: 1 + rng.IntN(9), LeaseNanos: lease,
+		SnapshotChunkBytes:  1 + rng.IntN(4), SnapshotInflightBytes: 1 + rng.IntN(9), LeaseNanos: leaseNanos,
 		AdaptiveWindow: rng.IntN(2) == 0,
 	}, raft.Boot{})
 	for i := range int64(300) {
 		switch rng.IntN(10) {
 		case 0:
-			l.core.Tick()
-			l.core.SetClock(i)
+			node.core.Tick()
+			node.core.SetClock(i)
 		case 8:
-			l.core.ReadIndex(uint64(i))
-			l.core.Transfer(raft.NodeID(rng.IntN(5)))
+			node.core.ReadIndex(uint64(i))
+			node.core.Transfer(raft.NodeID(rng.IntN(5)))
 		case 9:
-			l.core.ChangeConfig([]raft.Change{{Kind: raft.ChangeKind(rng.IntN(7)), ID: raft.NodeID(rng.IntN(6))}})
-			if term, ok := l.core.TermAt(l.applied); ok {
-				l.core.Compact(raft.EntryID{Term: term, Index: l.applied})
+			node.core.ChangeConfig([]raft.Change{{Kind: raft.ChangeKind(rng.IntN(7)), ID: raft.NodeID(rng.IntN(6))}})
+			if term, ok := node.core.TermAt(node.applied); ok {
+				node.core.Compact(raft.EntryID{Term: term, Index: node.applied})
 			}
 		case 1:
-			l.core.Propose([]raft.Entry{{Data: []byte("x")}, {Data: []byte("y")}})
+			node.core.Propose([]raft.Entry{{Data: []byte("x")}, {Data: []byte("y")}})
 		case 2, 3:
-			l.handleReady()
+			node.handleReady()
 		default:
-			m = randomMessage(rng, l.core)
-			invalidSender := isInvalidSender(l.core, m)
-			before := l.core.Status()
-			err := l.core.Step(m)
-			after := l.core.Status()
+			m = randomMessage(rng, node.core)
+			invalidSender := isInvalidSender(node.core, m)
+			before := node.core.Status()
+			err := node.core.Step(m)
+			after := node.core.Status()
 			if invalidSender && (err == nil || after.Term != before.Term || after.LastIndex != before.LastIndex) {
 				t.Fatalf("accepted a message from %d, which is not a peer: %+v", m.From, m)
 			}
@@ -86,7 +86,7 @@ func stepRandomMessages(t *testing.T, seed uint64) (dropped uint64) {
 			}
 		}
 	}
-	return l.core.Status().Dropped
+	return node.core.Status().Dropped
 }
 
 // isInvalidSender reports whether the core must reject m because of its sender.
@@ -103,7 +103,7 @@ func isInvalidSender(c *raft.Core, m raft.Message) bool {
 
 // randomMessage returns a random message. Most of its numbers are close to plausible values.
 func randomMessage(rng *rand.Rand, c *raft.Core) raft.Message {
-	number := func(near uint64) uint64 {
+	number := func(base uint64) uint64 {
 		switch rng.IntN(12) {
 		case 0:
 			return math.MaxUint64 - rng.Uint64N(3)
@@ -112,7 +112,7 @@ func randomMessage(rng *rand.Rand, c *raft.Core) raft.Message {
 		case 2:
 			return 0
 		default:
-			return near + rng.Uint64N(5) - min(near, 2)
+			return base + rng.Uint64N(5) - min(base, 2)
 		}
 	}
 	term := func() raft.Term { return raft.Term(number(uint64(c.Term()))) }
@@ -145,22 +145,22 @@ func randomMessage(rng *rand.Rand, c *raft.Core) raft.Message {
 	if rng.IntN(20) == 0 {
 		m.From = raft.NodeID(rng.IntN(6))
 	}
-	entry := m.Span.Prev.Term
+	entryTerm := m.Span.Prev.Term
 	for range rng.IntN(6) {
 		if rng.IntN(3) == 0 {
-			entry += raft.Term(rng.IntN(2))
+			entryTerm += raft.Term(rng.IntN(2))
 		}
 		if rng.IntN(30) == 0 {
-			entry = term()
+			entryTerm = term()
 		}
-		e := raft.Entry{Term: entry, Kind: raft.EntryKind(rng.IntN(5)), Data: fmt.Append(nil, rng.IntN(9))}
+		e := raft.Entry{Term: entryTerm, Kind: raft.EntryKind(rng.IntN(5)), Data: fmt.Append(nil, rng.IntN(9))}
 		if e.Kind == raft.EntryConfig && rng.IntN(8) > 0 {
 			e.Data = raft.NewConfiguration([]raft.NodeID{1, 2, 3, 4}[rng.IntN(3):]...).AppendTo(nil)
 		}
 		m.Span.Entries = append(m.Span.Entries, e)
 	}
-	if rng.IntN(2) == 0 && entry < 1<<40 {
-		m.Term = max(m.Term, entry)
+	if rng.IntN(2) == 0 && entryTerm < 1<<40 {
+		m.Term = max(m.Term, entryTerm)
 	}
 	return m
 }

@@ -12,55 +12,55 @@ import (
 // fuzzDriver drives one Raft core whose peers are malicious. Its disk and state machine are correct, but make progress
 // only when the fuzz program (see FuzzHostilePeer) says so.
 type fuzzDriver struct {
-	t    *testing.T
-	in   []byte
-	at   int
-	cfg  raft.Config
-	core *raft.Core
+	t             *testing.T
+	program       []byte
+	programOffset int
+	cfg           raft.Config
+	core          *raft.Core
 
 	// The work that the core has requested. Invariant: spans and writes become durable in the order of the requests.
-	base    raft.EntryID // the entry just before the first one in entries
-	entries []raft.Entry
-	writes  []pendingWrite
-	applies []raft.Apply
-	restore []raft.Snapshot // snapshots to restore before the pending applies
-	fetches []raft.Fetch
-	reads   []raft.ReadChunk
-	stores  []raft.StoreChunk
+	base        raft.EntryID // the entry just before the first one in entries
+	entries     []raft.Entry
+	writes      []pendingWrite
+	applies     []raft.Apply
+	restores    []raft.Snapshot // snapshots to restore before the pending applies
+	fetches     []raft.Fetch
+	chunkReads  []raft.ReadChunk
+	chunkWrites []raft.StoreChunk
 
-	hard    raft.HardState // last durable hard state
-	durable raft.Index
-	applied raft.Index
+	hardState    raft.HardState // last durable hard state
+	durableIndex raft.Index
+	applied      raft.Index
 
-	sent       []raft.Message // most recent messages sent
-	last       raft.Message   // last message passed to Step
-	lastAction any            // last action, for failure messages
-	seq        uint64         // highest Seq of any message sent
-	accepted   uint64         // bytes received of the incoming snapshot
-	token      uint64
-	steps      int
-	ticked     uint64
-	heardAt    uint64
-	starts     uint64
-	term       raft.Term
-	vote       raft.NodeID
-	commit     raft.Index
+	sent              []raft.Message // most recent messages sent
+	lastMessage       raft.Message   // last message passed to Step
+	lastAction        any            // last action, for failure messages
+	seq               uint64         // highest Seq of any message sent
+	snapshotOffset    uint64         // bytes received of the incoming snapshot
+	token             uint64
+	steps             int
+	ticks             uint64
+	leaderContactTick uint64
+	startCount        uint64
+	term              raft.Term
+	vote              raft.NodeID
+	commit            raft.Index
 }
 
 type pendingWrite struct {
-	id    raft.WriteID
-	hard  raft.HardState
-	upto  raft.Index
-	sends int // number of messages that wait for this write
+	id              raft.WriteID
+	hardState       raft.HardState
+	upto            raft.Index
+	waitingMessages int // number of messages that wait for this write
 }
 
 // sentMax limits how many sent messages are kept for replyHonestly.
 const sentMax = 64
 
 func newFuzzDriver(t *testing.T, program []byte) *fuzzDriver {
-	h := &fuzzDriver{t: t, in: program}
-	options := h.byte()
-	h.cfg = raft.Config{
+	d := &fuzzDriver{t: t, program: program}
+	options := d.nextByte()
+	d.cfg = raft.Config{
 		ID: 1, Voters: []raft.NodeID{1, 2, 3}, ElectionTicksMin: 10, HeartbeatTicks: 2, Seed: uint64(options),
 		UncommittedEntriesMax: 8, UncommittedBytesMax: 2 << 10, TailEntriesMax: 8, TailBytesMax: 2 << 10,
 		MessageEntriesMax: 4, MessageBytesMax: 1 << 10, InflightMessagesMax: 4, InflightBytesMax: 2 << 10,
@@ -68,234 +68,234 @@ func newFuzzDriver(t *testing.T, program []byte) *fuzzDriver {
 		NoPreVote: options&1 != 0, AdaptiveWindow: options&2 != 0,
 	}
 	if options&4 != 0 {
-		h.cfg.LeaseNanos = 1
+		d.cfg.LeaseNanos = 1
 	}
 	if options&8 != 0 {
-		h.cfg.Voters = nil // a joining server
+		d.cfg.Voters = nil // a joining server
 	}
-	h.start(raft.Boot{})
-	return h
+	d.start(raft.Boot{})
+	return d
 }
 
-func (h *fuzzDriver) start(boot raft.Boot) {
-	h.starts++
-	h.cfg.Incarnation = h.starts
-	core, err := raft.New(h.cfg, boot)
+func (d *fuzzDriver) start(boot raft.Boot) {
+	d.startCount++
+	d.cfg.Incarnation = d.startCount
+	core, err := raft.New(d.cfg, boot)
 	if err != nil {
-		h.t.Fatalf("start %d: %v", h.starts, err)
+		d.t.Fatalf("start %d: %v", d.startCount, err)
 	}
-	h.core = core
-	h.term, h.vote, h.commit = core.Term(), core.Status().Vote, core.CommitIndex()
-	h.ticked, h.heardAt = 0, math.MaxUint64
+	d.core = core
+	d.term, d.vote, d.commit = core.Term(), core.Status().Vote, core.CommitIndex()
+	d.ticks, d.leaderContactTick = 0, math.MaxUint64
 }
 
-func (h *fuzzDriver) hasInput() bool { return h.at < len(h.in) }
+func (d *fuzzDriver) hasInput() bool { return d.programOffset < len(d.program) }
 
 // byte returns the program's next byte, and zeros after its end.
-func (h *fuzzDriver) byte() byte {
-	if !h.hasInput() {
+func (d *fuzzDriver) nextByte() byte {
+	if !d.hasInput() {
 		return 0
 	}
-	h.at++
-	return h.in[h.at-1]
+	d.programOffset++
+	return d.program[d.programOffset-1]
 }
 
-func (h *fuzzDriver) bytes(n int) []byte {
-	b := h.in[min(h.at, len(h.in)):min(h.at+n, len(h.in))]
-	h.at += len(b)
+func (d *fuzzDriver) nextBytes(n int) []byte {
+	b := d.program[min(d.programOffset, len(d.program)):min(d.programOffset+n, len(d.program))]
+	d.programOffset += len(b)
 	return b
 }
 
 // number decodes a number from the program. Any value is possible, but most are close to the argument.
-func (h *fuzzDriver) number(near uint64) uint64 {
-	b := h.byte()
-	small := uint64(b >> 4)
+func (d *fuzzDriver) nextNumber(base uint64) uint64 {
+	b := d.nextByte()
+	delta := uint64(b >> 4)
 	switch b & 0xf {
 	case 0:
-		return small
+		return delta
 	case 1:
-		return math.MaxUint64 - small
+		return math.MaxUint64 - delta
 	case 2:
-		return 1<<62 + small - 8
+		return 1<<62 + delta - 8
 	case 3:
-		return 1<<63 + small - 8
+		return 1<<63 + delta - 8
 	case 4:
 		var raw [8]byte
-		copy(raw[:], h.bytes(8))
+		copy(raw[:], d.nextBytes(8))
 		return binary.LittleEndian.Uint64(raw[:])
 	case 5:
-		return near + 1000*small
+		return base + 1000*delta
 	case 6, 7:
-		return near + small - 8
+		return base + delta - 8
 	case 8, 9:
-		return near - small
+		return base - delta
 	default:
-		return near + small/8
+		return base + delta/8
 	}
 }
 
 // size decodes a payload size from the program.
-func (h *fuzzDriver) size() int {
-	return []int{0, 1, 10, 100, 128, 512, 1000, 8000}[h.byte()%8]
+func (d *fuzzDriver) nextSize() int {
+	return []int{0, 1, 10, 100, 128, 512, 1000, 8000}[d.nextByte()%8]
 }
 
 // hasRecentLeader reports whether the core heard from a leader within the minimum election timeout.
-func (h *fuzzDriver) hasRecentLeader() bool {
-	if h.core.Leader() == h.cfg.ID {
+func (d *fuzzDriver) hasRecentLeader() bool {
+	if d.core.Leader() == d.cfg.ID {
 		return true
 	}
-	return h.core.Leader() != raft.None && h.heardAt <= h.ticked &&
-		h.ticked-h.heardAt < uint64(h.cfg.ElectionTicksMin)
+	return d.core.Leader() != raft.None && d.leaderContactTick <= d.ticks &&
+		d.ticks-d.leaderContactTick < uint64(d.cfg.ElectionTicksMin)
 }
 
 // handleReady collects all pending work from the core. A driver must do this after every call (see doc.go).
-func (h *fuzzDriver) handleReady() {
+func (d *fuzzDriver) handleReady() {
 	var r raft.Ready
-	for h.core.Ready(&r) {
-		h.record(&r)
+	for d.core.Ready(&r) {
+		d.queueWork(&r)
 	}
-	h.checkInvariants()
+	d.checkInvariants()
 }
 
 // record queues the work of a Ready, and checks that its appends are valid.
-func (h *fuzzDriver) record(r *raft.Ready) {
-	h.sent = append(append(h.sent, r.SendNow...), r.SendAfterSync...)
-	for i := range h.sent {
-		h.seq = max(h.seq, h.sent[i].Seq)
+func (d *fuzzDriver) queueWork(r *raft.Ready) {
+	d.sent = append(append(d.sent, r.SendNow...), r.SendAfterSync...)
+	for i := range d.sent {
+		d.seq = max(d.seq, d.sent[i].Seq)
 	}
-	h.sent = h.sent[max(0, len(h.sent)-sentMax):]
+	d.sent = d.sent[max(0, len(d.sent)-sentMax):]
 	if r.Restore != nil {
-		h.restore = append(h.restore, *r.Restore)
-		h.base, h.entries, h.applies = r.Restore.Last, nil, nil
+		d.restores = append(d.restores, *r.Restore)
+		d.base, d.entries, d.applies = r.Restore.Last, nil, nil
 	}
 	for _, s := range r.Append {
-		if s.Prev.Index < h.base.Index || s.Prev != h.id(s.Prev.Index) {
-			h.t.Fatalf("after %+v: got an append after entry %v, which is not in the log range (%v, %d]", h.lastAction, s.Prev,
-				h.base, h.lastIndex())
+		if s.Prev.Index < d.base.Index || s.Prev != d.entryID(s.Prev.Index) {
+			d.t.Fatalf("after %+v: got an append after entry %v, which is not in the log range (%v, %d]", d.lastAction, s.Prev,
+				d.base, d.lastIndex())
 		}
-		if s.Prev.Index < h.commit && h.lastIndex() > s.Prev.Index && s.Prev.Index < h.lastIndex() {
-			h.t.Fatalf("after %+v: truncated the log after index %d, but the commit index is %d", h.lastAction, s.Prev.Index,
-				h.commit)
+		if s.Prev.Index < d.commit && d.lastIndex() > s.Prev.Index && s.Prev.Index < d.lastIndex() {
+			d.t.Fatalf("after %+v: truncated the log after index %d, but the commit index is %d", d.lastAction, s.Prev.Index,
+				d.commit)
 		}
-		h.durable = min(h.durable, s.Prev.Index)
-		for i := range h.writes {
-			h.writes[i].upto = min(h.writes[i].upto, s.Prev.Index)
+		d.durableIndex = min(d.durableIndex, s.Prev.Index)
+		for i := range d.writes {
+			d.writes[i].upto = min(d.writes[i].upto, s.Prev.Index)
 		}
-		n := s.Prev.Index - h.base.Index
-		h.entries = append(h.entries[:n:n], s.Entries...)
+		n := s.Prev.Index - d.base.Index
+		d.entries = append(d.entries[:n:n], s.Entries...)
 	}
 	if r.Write != 0 {
-		h.writes = append(h.writes, pendingWrite{id: r.Write, hard: *r.HardState, upto: h.lastIndex()})
+		d.writes = append(d.writes, pendingWrite{id: r.Write, hardState: *r.HardState, upto: d.lastIndex()})
 	}
-	if n := len(h.writes); n > 0 {
-		h.writes[n-1].sends += len(r.SendAfterSync)
+	if n := len(d.writes); n > 0 {
+		d.writes[n-1].waitingMessages += len(r.SendAfterSync)
 	}
-	h.applies = append(h.applies, r.Apply...)
-	h.fetches = append(h.fetches, r.Fetch...)
-	h.reads = append(h.reads, r.ReadChunks...)
+	d.applies = append(d.applies, r.Apply...)
+	d.fetches = append(d.fetches, r.Fetch...)
+	d.chunkReads = append(d.chunkReads, r.ReadChunks...)
 	for i := range r.StoreChunks {
-		h.accepted = r.StoreChunks[i].Chunk.Offset + uint64(len(r.StoreChunks[i].Chunk.Data))
-		h.stores = append(h.stores, r.StoreChunks[i])
+		d.snapshotOffset = r.StoreChunks[i].Chunk.Offset + uint64(len(r.StoreChunks[i].Chunk.Data))
+		d.chunkWrites = append(d.chunkWrites, r.StoreChunks[i])
 	}
 }
 
-func (h *fuzzDriver) lastIndex() raft.Index { return h.base.Index + raft.Index(len(h.entries)) }
+func (d *fuzzDriver) lastIndex() raft.Index { return d.base.Index + raft.Index(len(d.entries)) }
 
-func (h *fuzzDriver) id(index raft.Index) raft.EntryID {
-	if index == h.base.Index {
-		return h.base
+func (d *fuzzDriver) entryID(index raft.Index) raft.EntryID {
+	if index == d.base.Index {
+		return d.base
 	}
-	if index < h.base.Index || index > h.lastIndex() {
-		h.t.Fatalf("after %+v: index %d is outside the log range (%v, %d]", h.lastAction, index, h.base, h.lastIndex())
+	if index < d.base.Index || index > d.lastIndex() {
+		d.t.Fatalf("after %+v: index %d is outside the log range (%v, %d]", d.lastAction, index, d.base, d.lastIndex())
 	}
-	return raft.EntryID{Term: h.entries[index-h.base.Index-1].Term, Index: index}
+	return raft.EntryID{Term: d.entries[index-d.base.Index-1].Term, Index: index}
 }
 
 // sync makes the n oldest pending writes durable.
-func (h *fuzzDriver) sync(n int) {
-	n = min(n, len(h.writes))
+func (d *fuzzDriver) sync(n int) {
+	n = min(n, len(d.writes))
 	if n == 0 {
 		return
 	}
-	w := h.writes[n-1]
-	h.durable, h.hard = max(h.durable, w.upto), w.hard
-	h.writes = slices.Delete(h.writes, 0, n)
-	h.core.Synced(w.id)
-	h.handleReady()
+	w := d.writes[n-1]
+	d.durableIndex, d.hardState = max(d.durableIndex, w.upto), w.hardState
+	d.writes = slices.Delete(d.writes, 0, n)
+	d.core.Synced(w.id)
+	d.handleReady()
 }
 
 // apply restores any pending snapshot, and then applies all pending entries.
-func (h *fuzzDriver) apply() {
-	if n := len(h.restore); n > 0 && len(h.writes) == 0 {
-		h.applied = h.restore[n-1].Last.Index
-		h.restore = nil
-		h.core.Applied(h.applied)
-		h.handleReady()
+func (d *fuzzDriver) apply() {
+	if n := len(d.restores); n > 0 && len(d.writes) == 0 {
+		d.applied = d.restores[n-1].Last.Index
+		d.restores = nil
+		d.core.Applied(d.applied)
+		d.handleReady()
 	}
-	if len(h.restore) > 0 {
+	if len(d.restores) > 0 {
 		return // the log must be reset first
 	}
-	for _, a := range h.applies {
-		if a.Span.Prev.Index != h.applied || a.Upto < h.applied || a.Upto > h.lastIndex() {
-			h.t.Fatalf("after %+v: invalid apply range (%d, %d] with applied index %d and last log index %d",
-				h.lastAction, a.Span.Prev.Index, a.Upto, h.applied, h.lastIndex())
+	for _, a := range d.applies {
+		if a.Span.Prev.Index != d.applied || a.Upto < d.applied || a.Upto > d.lastIndex() {
+			d.t.Fatalf("after %+v: invalid apply range (%d, %d] with applied index %d and last log index %d",
+				d.lastAction, a.Span.Prev.Index, a.Upto, d.applied, d.lastIndex())
 		}
-		h.applied = a.Upto
+		d.applied = a.Upto
 	}
-	h.applies = nil
-	h.core.Applied(h.applied)
-	h.handleReady()
+	d.applies = nil
+	d.core.Applied(d.applied)
+	d.handleReady()
 }
 
 // fetch completes all pending entry fetches, with an error unless ok is set.
-func (h *fuzzDriver) fetch(ok bool) {
-	fetches := h.fetches
-	h.fetches = nil
+func (d *fuzzDriver) completeFetches(ok bool) {
+	fetches := d.fetches
+	d.fetches = nil
 	for _, f := range fetches {
 		var span raft.Span
 		err := error(raft.ErrOutOfRange)
-		if ok && f.After >= h.base.Index && f.After < h.lastIndex() {
-			n := f.After - h.base.Index
-			span = raft.Span{Prev: h.id(f.After), Entries: h.entries[n : n+1 : n+1]}
+		if ok && f.After >= d.base.Index && f.After < d.lastIndex() {
+			n := f.After - d.base.Index
+			span = raft.Span{Prev: d.entryID(f.After), Entries: d.entries[n : n+1 : n+1]}
 			err = nil
 		}
-		h.core.Fetched(f, span, err)
-		h.handleReady()
+		d.core.Fetched(f, span, err)
+		d.handleReady()
 	}
 }
 
 // store completes all pending chunk writes, with an error unless ok is set.
-func (h *fuzzDriver) store(ok bool) {
-	stores := h.stores
-	h.stores = nil
+func (d *fuzzDriver) completeChunkWrites(ok bool) {
+	stores := d.chunkWrites
+	d.chunkWrites = nil
 	for _, s := range stores {
 		var err error
 		if !ok {
 			err = raft.ErrOutOfRange
 		}
-		h.core.ChunkStored(s, err)
-		h.handleReady()
+		d.core.ChunkStored(s, err)
+		d.handleReady()
 	}
 }
 
 // readChunk completes all pending chunk reads, with an error unless ok is set.
-func (h *fuzzDriver) readChunk(ok bool) {
-	reads := h.reads
-	h.reads = nil
+func (d *fuzzDriver) completeChunkReads(ok bool) {
+	reads := d.chunkReads
+	d.chunkReads = nil
 	for _, r := range reads {
 		snapshotID := r.Of
-		if snapshotID == (raft.EntryID{}) && h.applied >= h.base.Index && h.applied <= h.lastIndex() {
-			snapshotID = h.id(h.applied)
+		if snapshotID == (raft.EntryID{}) && d.applied >= d.base.Index && d.applied <= d.lastIndex() {
+			snapshotID = d.entryID(d.applied)
 		}
-		snapshot, known := h.core.SnapshotOf(snapshotID)
+		snapshot, known := d.core.SnapshotOf(snapshotID)
 		if !ok || !known || r.Offset > snapshotStreamBytes {
-			h.core.ChunkRead(r, raft.Chunk{}, raft.ErrOutOfRange)
+			d.core.ChunkRead(r, raft.Chunk{}, raft.ErrOutOfRange)
 		} else {
 			n := min(uint64(r.BytesMax), snapshotStreamBytes-r.Offset)
-			h.core.ChunkRead(r, raft.Chunk{Snapshot: snapshot, Offset: r.Offset, Data: make([]byte, n),
+			d.core.ChunkRead(r, raft.Chunk{Snapshot: snapshot, Offset: r.Offset, Data: make([]byte, n),
 				Done: r.Offset+n == snapshotStreamBytes}, nil)
 		}
-		h.handleReady()
+		d.handleReady()
 	}
 }
 
@@ -303,49 +303,50 @@ func (h *fuzzDriver) readChunk(ok bool) {
 const snapshotStreamBytes = 2000
 
 // settle completes all pending work, for a few rounds.
-func (h *fuzzDriver) settle() {
+func (d *fuzzDriver) settle() {
 	for range 4 {
-		h.sync(len(h.writes))
-		h.store(true)
-		h.apply()
-		h.fetch(true)
-		h.readChunk(true)
+		d.sync(len(d.writes))
+		d.completeChunkWrites(true)
+		d.apply()
+		d.completeFetches(true)
+		d.completeChunkReads(true)
 	}
 }
 
-func (h *fuzzDriver) compact(force bool) {
-	if h.applied <= h.base.Index || len(h.restore) > 0 || h.applied > h.durable {
+func (d *fuzzDriver) compact(force bool) {
+	if d.applied <= d.base.Index || len(d.restores) > 0 || d.applied > d.durableIndex {
 		return
 	}
-	do := h.core.Compact
+	compactLog := d.core.Compact
 	if force {
-		do = h.core.ForceCompact
+		compactLog = d.core.ForceCompact
 	}
-	if s, ok := do(h.id(h.applied)); ok {
-		h.entries = slices.Clone(h.entries[s.Last.Index-h.base.Index:])
-		h.base = s.Last
+	if s, ok := compactLog(d.entryID(d.applied)); ok {
+		d.entries = slices.Clone(d.entries[s.Last.Index-d.base.Index:])
+		d.base = s.Last
 	}
 }
 
 // restart restarts the core from its durable state. It does nothing if work is pending, because then the log in
 // h.entries may differ from the one on disk.
-func (h *fuzzDriver) restart() {
-	h.settle()
-	if len(h.writes)+len(h.restore)+len(h.applies)+len(h.stores) > 0 || h.base.Index > 0 {
+func (d *fuzzDriver) restart() {
+	d.settle()
+	if len(d.writes)+len(d.restores)+len(d.applies)+len(d.chunkWrites) > 0 || d.base.Index > 0 {
 		return
 	}
-	log := raft.LogState{HardState: h.hard, Last: h.id(h.lastIndex())}
-	at := max(h.hard.Commit, h.applied)
-	boot := raft.Boot{Log: log, Applied: h.applied, Tail: raft.Span{Prev: h.id(at), Entries: slices.Clone(h.entries[at:])}}
-	for i, e := range h.entries {
+	log := raft.LogState{HardState: d.hardState, Last: d.entryID(d.lastIndex())}
+	tailStart := max(d.hardState.Commit, d.applied)
+	boot := raft.Boot{Log: log, Applied: d.applied,
+		Tail: raft.Span{Prev: d.entryID(tailStart), Entries: slices.Clone(d.entries[tailStart:])}}
+	for i, e := range d.entries {
 		if e.Kind == raft.EntryConfig {
 			c, err := raft.DecodeConfiguration(e.Data)
 			if err != nil {
-				h.t.Fatalf("entry %d: %v", i+1, err)
+				d.t.Fatalf("entry %d: %v", i+1, err)
 			}
 			boot.Configurations = append(boot.Configurations, raft.ConfigurationAt{Index: raft.Index(i + 1), Configuration: c})
 		}
 	}
-	h.fetches, h.reads, h.sent = nil, nil, nil
-	h.start(boot)
+	d.fetches, d.chunkReads, d.sent = nil, nil, nil
+	d.start(boot)
 }

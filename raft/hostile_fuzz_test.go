@@ -24,11 +24,11 @@ func FuzzHostilePeer(f *testing.F) {
 		if len(program) > programBytesMax {
 			return
 		}
-		h := newFuzzDriver(t, program)
-		for h.hasInput() && h.steps < stepsMax {
-			h.operation()
+		d := newFuzzDriver(t, program)
+		for d.hasInput() && d.steps < stepsMax {
+			d.runNextOperation()
 		}
-		h.settle()
+		d.settle()
 	})
 }
 
@@ -45,148 +45,148 @@ const (
 	opSync
 	opApply
 	opFetch
-	opStore
-	opRead
+	opStoreChunk
+	opReadChunk
 	opSettle
 	opPropose
 	opReadIndex
 	opTransfer
 	opChange
 	opCompact
-	opHonest
+	opReplyHonestly
 	opRepeat
 	opRestart
 	opMessage
 )
 
 // operation decodes and runs the next operation of the program.
-func (h *fuzzDriver) operation() {
-	h.lastAction = h.at
-	switch op := h.byte(); op {
+func (d *fuzzDriver) runNextOperation() {
+	d.lastAction = d.programOffset
+	switch op := d.nextByte(); op {
 	case opTick:
-		for range 1 + h.byte()%8 {
-			h.core.Tick()
-			h.handleReady()
+		for range 1 + d.nextByte()%8 {
+			d.core.Tick()
+			d.handleReady()
 		}
 	case opTimeout:
 		for range 40 {
-			h.core.Tick()
-			h.handleReady()
+			d.core.Tick()
+			d.handleReady()
 		}
 	case opSync:
-		h.sync(1 + int(h.byte()%4))
+		d.sync(1 + int(d.nextByte()%4))
 	case opApply:
-		h.apply()
+		d.apply()
 	case opFetch:
-		h.fetch(h.byte()%4 > 0)
-	case opStore:
-		h.store(h.byte()%8 > 0)
-	case opRead:
-		h.readChunk(h.byte()%8 > 0)
+		d.completeFetches(d.nextByte()%4 > 0)
+	case opStoreChunk:
+		d.completeChunkWrites(d.nextByte()%8 > 0)
+	case opReadChunk:
+		d.completeChunkReads(d.nextByte()%8 > 0)
 	case opSettle:
-		h.settle()
+		d.settle()
 	case opPropose:
-		size := h.size()
-		h.core.Propose([]raft.Entry{{Data: make([]byte, size)}, {}, {Data: []byte("x")}})
+		size := d.nextSize()
+		d.core.Propose([]raft.Entry{{Data: make([]byte, size)}, {}, {Data: []byte("x")}})
 	case opReadIndex:
-		h.token++
-		h.core.ReadIndex(h.token)
+		d.token++
+		d.core.ReadIndex(d.token)
 	case opTransfer:
-		_ = h.core.Transfer(raft.NodeID(h.byte() % 6)) // errors are expected
+		_ = d.core.Transfer(raft.NodeID(d.nextByte() % 6)) // errors are expected
 	case opChange:
-		first := raft.Change{Kind: raft.ChangeKind(h.byte() % 7), ID: raft.NodeID(h.number(4))}
-		second := raft.Change{Kind: raft.ChangeKind(h.byte() % 7), ID: 3}
-		_ = h.core.ChangeConfig([]raft.Change{first, second}[:1+h.byte()%2])
+		first := raft.Change{Kind: raft.ChangeKind(d.nextByte() % 7), ID: raft.NodeID(d.nextNumber(4))}
+		second := raft.Change{Kind: raft.ChangeKind(d.nextByte() % 7), ID: 3}
+		_ = d.core.ChangeConfig([]raft.Change{first, second}[:1+d.nextByte()%2])
 	case opCompact:
-		h.compact(h.byte()%2 == 0)
-	case opHonest:
-		h.replyHonestly(int(h.byte()))
+		d.compact(d.nextByte()%2 == 0)
+	case opReplyHonestly:
+		d.replyHonestly(int(d.nextByte()))
 	case opRepeat:
-		h.repeat(1<<(h.byte()%12), h.byte())
+		d.repeatLastMessage(1<<(d.nextByte()%12), d.nextByte())
 	case opRestart:
-		h.restart()
+		d.restart()
 	default:
-		h.last = h.message(op)
-		h.step(h.last)
+		d.lastMessage = d.nextMessage(op)
+		d.step(d.lastMessage)
 	}
-	h.handleReady()
+	d.handleReady()
 }
 
 // step passes a message to the core and checks its effect.
-func (h *fuzzDriver) step(m raft.Message) {
-	h.steps++
-	h.lastAction = m
-	before := h.core.Status()
-	removed := before.Committed.Removed(m.From)
-	_, member := before.Configuration.Member(m.From)
+func (d *fuzzDriver) step(m raft.Message) {
+	d.steps++
+	d.lastAction = m
+	before := d.core.Status()
+	isRemoved := before.Committed.Removed(m.From)
+	_, isMember := before.Configuration.Member(m.From)
 	fromLeader := m.From == before.Leader && m.Term == before.Term
-	heard, full := h.hasRecentLeader(), len(h.writes) >= 256 || h.waitingMessages() >= 256
-	err := h.core.Step(m)
-	after := h.core.Status()
+	hadRecentLeader, queueWasFull := d.hasRecentLeader(), len(d.writes) >= 256 || d.waitingMessages() >= 256
+	err := d.core.Step(m)
+	after := d.core.Status()
 	unchanged := after.Term == before.Term && after.Vote == before.Vote && after.LastIndex == before.LastIndex &&
 		after.CommitIndex == before.CommitIndex && after.Role == before.Role
 	switch {
 	case err != nil && !unchanged:
-		h.t.Fatalf("a rejected message (%v) changed the core:\n%+v\n%+v", err, before, after)
-	case (m.From == before.ID || m.From == raft.None || (removed && !member && !fromLeader)) && err == nil:
-		h.t.Fatalf("accepted a message from %d, which cannot be a peer in %v", m.From, before.Configuration)
-	case !member && !fromLeader && heard && !unchanged:
-		h.t.Fatalf("a non-member of %v changed the state of a server that follows %d:\n%+v\n%+v",
+		d.t.Fatalf("a rejected message (%v) changed the core:\n%+v\n%+v", err, before, after)
+	case (m.From == before.ID || m.From == raft.None || (isRemoved && !isMember && !fromLeader)) && err == nil:
+		d.t.Fatalf("accepted a message from %d, which cannot be a peer in %v", m.From, before.Configuration)
+	case !isMember && !fromLeader && hadRecentLeader && !unchanged:
+		d.t.Fatalf("a non-member of %v changed the state of a server that follows %d:\n%+v\n%+v",
 			before.Configuration, before.Leader, before, after)
 	}
 	if m.Kind == raft.MsgAppend || m.Kind == raft.MsgHeartbeat || m.Kind == raft.MsgSnapshot {
 		if err == nil && after.Leader == m.From && m.Term == after.Term &&
-			!full { // with a full write queue, the core may drop m
-			h.heardAt = h.ticked
+			!queueWasFull { // with a full write queue, the core may drop m
+			d.leaderContactTick = d.ticks
 		}
 	}
 }
 
 // repeat resends the last message many times. The bits of change select the fields to increment.
-func (h *fuzzDriver) repeat(times int, change byte) {
-	m := h.last
-	for i := 0; i < times && h.steps < stepsMax; i++ {
-		if change&1 != 0 {
+func (d *fuzzDriver) repeatLastMessage(times int, fieldMask byte) {
+	m := d.lastMessage
+	for i := 0; i < times && d.steps < stepsMax; i++ {
+		if fieldMask&1 != 0 {
 			m.Seq++
 		}
-		if change&2 != 0 {
+		if fieldMask&2 != 0 {
 			m.Term++
 		}
-		if change&4 != 0 {
+		if fieldMask&4 != 0 {
 			m.Span.Prev = m.Span.Last()
 		}
-		if change&8 != 0 {
+		if fieldMask&8 != 0 {
 			m.Commit, m.Match = m.Commit+1, m.Match+1
 		}
-		if change&16 != 0 && m.Chunk != nil {
+		if fieldMask&16 != 0 && m.Chunk != nil {
 			chunk := *m.Chunk
 			chunk.Offset += uint64(len(chunk.Data))
 			m.Chunk = &chunk
 		}
-		if change&32 != 0 && m.Chunk != nil {
+		if fieldMask&32 != 0 && m.Chunk != nil {
 			chunk := *m.Chunk
 			chunk.Snapshot.Last.Index++
 			m.Chunk = &chunk
 		}
-		if change&64 != 0 {
+		if fieldMask&64 != 0 {
 			m.Last.Index++
 			m.Reject = !m.Reject
 		}
-		h.step(m)
-		h.handleReady()
-		if change&128 != 0 {
-			h.sync(len(h.writes))
+		d.step(m)
+		d.handleReady()
+		if fieldMask&128 != 0 {
+			d.sync(len(d.writes))
 		}
 	}
 }
 
 // replyHonestly replies to a recently sent message as a correct follower or voter would. back selects the message,
 // counting from the newest.
-func (h *fuzzDriver) replyHonestly(back int) {
-	if len(h.sent) == 0 {
+func (d *fuzzDriver) replyHonestly(offsetFromNewest int) {
+	if len(d.sent) == 0 {
 		return
 	}
-	sent := h.sent[len(h.sent)-1-back%len(h.sent)]
+	sent := d.sent[len(d.sent)-1-offsetFromNewest%len(d.sent)]
 	m := raft.Message{From: sent.To, To: sent.From, Term: sent.Term, Seq: sent.Seq}
 	switch sent.Kind {
 	case raft.MsgPreVote:
@@ -203,48 +203,48 @@ func (h *fuzzDriver) replyHonestly(back int) {
 			Offset: sent.Chunk.Offset + uint64(len(sent.Chunk.Data))}
 		m.Match = sent.Chunk.Snapshot.Last.Index
 	case raft.MsgReadIndex, raft.MsgRecover:
-		m.Kind, m.Commit = raft.MsgReadIndexReply, h.core.CommitIndex()
+		m.Kind, m.Commit = raft.MsgReadIndexReply, d.core.CommitIndex()
 	default:
 		return
 	}
-	h.last = m
-	h.step(m)
+	d.lastMessage = m
+	d.step(m)
 }
 
 // message decodes a message from the program. Its numbers are arbitrary, but most are close to plausible values.
-func (h *fuzzDriver) message(op byte) raft.Message {
+func (d *fuzzDriver) nextMessage(op byte) raft.Message {
 	m := raft.Message{
-		Kind: raft.MessageKind(op % 17), From: h.sender(), To: 1, Term: raft.Term(h.number(uint64(h.core.Term()))),
+		Kind: raft.MessageKind(op % 17), From: d.nextSender(), To: 1, Term: raft.Term(d.nextNumber(uint64(d.core.Term()))),
 	}
 	if op >= 0xf0 {
-		m.To = raft.NodeID(h.byte() % 5)
+		m.To = raft.NodeID(d.nextByte() % 5)
 	}
-	last, commit := uint64(h.core.LastIndex()), uint64(h.core.CommitIndex())
-	flags := h.byte()
+	last, commit := uint64(d.core.LastIndex()), uint64(d.core.CommitIndex())
+	flags := d.nextByte()
 	if flags&1 != 0 {
-		m.Last = raft.EntryID{Term: raft.Term(h.number(uint64(h.core.Term()))), Index: raft.Index(h.number(last))}
+		m.Last = raft.EntryID{Term: raft.Term(d.nextNumber(uint64(d.core.Term()))), Index: raft.Index(d.nextNumber(last))}
 	}
 	if flags&2 != 0 {
-		m.Span = h.span(last, commit, m.Term)
+		m.Span = d.nextSpan(last, commit, m.Term)
 	}
 	if flags&4 != 0 {
-		m.Match = raft.Index(h.number(last))
+		m.Match = raft.Index(d.nextNumber(last))
 	}
 	if flags&8 != 0 {
-		m.Commit = raft.Index(h.number(commit))
+		m.Commit = raft.Index(d.nextNumber(commit))
 	}
 	if flags&16 != 0 {
-		m.Seq = h.number(h.seq)
+		m.Seq = d.nextNumber(d.seq)
 	}
 	m.Reject, m.Transfer = flags&32 != 0, flags&128 != 0
 	if flags&64 != 0 {
-		m.Chunk = h.chunk(last, m.Term)
+		m.Chunk = d.nextChunk(last, m.Term)
 	}
 	return m
 }
 
-func (h *fuzzDriver) sender() raft.NodeID {
-	switch b := h.byte(); {
+func (d *fuzzDriver) nextSender() raft.NodeID {
+	switch b := d.nextByte(); {
 	case b < 0x80:
 		return 2
 	case b < 0xc0:
@@ -252,39 +252,39 @@ func (h *fuzzDriver) sender() raft.NodeID {
 	case b < 0xf0:
 		return raft.NodeID(b % 8)
 	default:
-		return raft.NodeID(h.number(math.MaxUint64))
+		return raft.NodeID(d.nextNumber(math.MaxUint64))
 	}
 }
 
 // span decodes the entries of an AppendEntries message from the program.
-func (h *fuzzDriver) span(last, commit uint64, messageTerm raft.Term) raft.Span {
-	shape := h.byte()
-	near := last
+func (d *fuzzDriver) nextSpan(last, commit uint64, messageTerm raft.Term) raft.Span {
+	shape := d.nextByte()
+	baseIndex := last
 	if shape&0x80 != 0 {
-		near = commit
+		baseIndex = commit
 	}
-	index := raft.Index(h.number(near))
+	index := raft.Index(d.nextNumber(baseIndex))
 	prev := raft.EntryID{Index: index}
-	if term, ok := h.core.TermAt(index); ok && shape&0x40 == 0 {
+	if term, ok := d.core.TermAt(index); ok && shape&0x40 == 0 {
 		prev.Term = term // pass the consistency check
 	} else {
-		prev.Term = raft.Term(h.number(uint64(h.core.Term())))
+		prev.Term = raft.Term(d.nextNumber(uint64(d.core.Term())))
 	}
 	s := raft.Span{Prev: prev}
 	term := prev.Term
 	for range shape % 9 {
-		bits := h.byte()
+		bits := d.nextByte()
 		if bits&0x80 != 0 {
-			term = raft.Term(h.number(uint64(h.core.Term())))
+			term = raft.Term(d.nextNumber(uint64(d.core.Term())))
 		} else if bits&0x40 != 0 {
 			term = messageTerm
 		}
 		e := raft.Entry{Term: term, Kind: raft.EntryKind(bits % 5)}
 		switch {
 		case e.Kind == raft.EntryConfig:
-			e.Data = h.configuration(bits)
+			e.Data = d.nextConfigurationData(bits)
 		case bits&0x20 != 0:
-			e.Data = make([]byte, h.size())
+			e.Data = make([]byte, d.nextSize())
 		}
 		s.Entries = append(s.Entries, e)
 	}
@@ -292,16 +292,16 @@ func (h *fuzzDriver) span(last, commit uint64, messageTerm raft.Term) raft.Span 
 }
 
 // configuration returns an encoded configuration, or arbitrary bytes.
-func (h *fuzzDriver) configuration(bits byte) []byte {
+func (d *fuzzDriver) nextConfigurationData(bits byte) []byte {
 	if bits&0x10 != 0 {
-		return h.bytes(int(h.byte() % 32))
+		return d.nextBytes(int(d.nextByte() % 32))
 	}
-	return h.randomConfiguration().AppendTo(nil)
+	return d.nextConfiguration().AppendTo(nil)
 }
 
-func (h *fuzzDriver) randomConfiguration() raft.Configuration {
+func (d *fuzzDriver) nextConfiguration() raft.Configuration {
 	var c raft.Configuration
-	members, flags := h.byte(), h.byte()
+	members, flags := d.nextByte(), d.nextByte()
 	for id := raft.NodeID(1); id <= 8; id++ {
 		if members&(1<<(id-1)) == 0 {
 			continue
@@ -313,7 +313,7 @@ func (h *fuzzDriver) randomConfiguration() raft.Configuration {
 		c.LastID = id
 	}
 	if flags&4 != 0 {
-		c.LastID = raft.NodeID(h.number(uint64(c.LastID)))
+		c.LastID = raft.NodeID(d.nextNumber(uint64(c.LastID)))
 	}
 	if flags&8 != 0 {
 		for len(c.Members) < raft.MembersMax {
@@ -325,18 +325,18 @@ func (h *fuzzDriver) randomConfiguration() raft.Configuration {
 }
 
 // chunk decodes a snapshot chunk from the program.
-func (h *fuzzDriver) chunk(last uint64, messageTerm raft.Term) *raft.Chunk {
-	if h.byte()%16 == 0 {
+func (d *fuzzDriver) nextChunk(last uint64, messageTerm raft.Term) *raft.Chunk {
+	if d.nextByte()%16 == 0 {
 		return &raft.Chunk{}
 	}
-	c := &raft.Chunk{Offset: h.number(h.accepted), Done: h.byte()%4 == 0, Data: make([]byte, h.size())}
-	term, index := raft.Term(h.number(uint64(messageTerm))), raft.Index(h.number(last+4))
+	c := &raft.Chunk{Offset: d.nextNumber(d.snapshotOffset), Done: d.nextByte()%4 == 0, Data: make([]byte, d.nextSize())}
+	term, index := raft.Term(d.nextNumber(uint64(messageTerm))), raft.Index(d.nextNumber(last+4))
 	c.Snapshot = raft.Snapshot{
-		Last: raft.EntryID{Term: term, Index: index}, ConfigurationIndex: raft.Index(h.number(0)),
+		Last: raft.EntryID{Term: term, Index: index}, ConfigurationIndex: raft.Index(d.nextNumber(0)),
 		Configuration: raft.NewConfiguration(1, 2, 3),
 	}
-	if h.byte()%4 == 0 {
-		c.Snapshot.Configuration = h.randomConfiguration()
+	if d.nextByte()%4 == 0 {
+		c.Snapshot.Configuration = d.nextConfiguration()
 	}
 	return c
 }

@@ -7,39 +7,43 @@ import (
 )
 
 // Operands that hostile.number decodes as the current value, and as the current value plus one.
-const hostileNear, hostileNext = 0x0a, 0x8a
+const operandCurrent, operandNext = 0x0a, 0x8a
 
 // hostileSeeds returns the seed corpus of FuzzHostilePeer. The first programs reach the main states of a Raft core.
 // Each of the others stresses one memory limit, by sending hundreds of messages while the disk is stalled.
 func hostileSeeds() map[string][]byte {
-	const near, next = hostileNear, hostileNext
-	elect := []byte{opTimeout, opHonest, 0, opSync, 1, opHonest, 0, opHonest, 1, opSettle}
-	electDirectly := []byte{opTimeout, opSync, 1, opHonest, 0, opSettle}
+	const current, next = operandCurrent, operandNext
+	elect := []byte{opTimeout, opReplyHonestly, 0, opSync, 1, opReplyHonestly, 0, opReplyHonestly, 1, opSettle}
+	electWithoutPreVote := []byte{opTimeout, opSync, 1, opReplyHonestly, 0, opSettle}
 	// A message is encoded as opcode and kind, sender, term and flags, followed by the fields that the flags select.
-	heartbeat := []byte{0x18, 2, near, 8, near}
-	follow := []byte{0x5a, 2, next, 2 | 8, 3, near, 0x43, 0x42, 0x60, 2, next}
-	config := []byte{0x5a, 2, near, 2 | 8, 1, near, 0x44, 0x0f, 0, next}
-	vote := []byte{0x14, 2, next, 1, near, near}
-	stale := []byte{0x14, 2, near, 1, 0, 0} // a rejected vote request, whose reply waits for the disk
+	heartbeat := []byte{0x18, 2, current, 8, current}
+	appendEntries := []byte{0x5a, 2, next, 2 | 8, 3, current, 0x43, 0x42, 0x60, 2, next}
+	appendConfiguration := []byte{0x5a, 2, current, 2 | 8, 1, current, 0x44, 0x0f, 0, next}
+	vote := []byte{0x14, 2, next, 1, current, current}
+	rejectedVote := []byte{0x14, 2, current, 1, 0, 0} // a rejected vote request, whose reply waits for the disk
 	// Eight entries of a term older than the message's.
-	older := []byte{0x5a, 2, next, 2, 8, near, 1, 1, 1, 1, 1, 1, 1, 1}
-	snapshot := []byte{0x1a, 2, next, 64, 1, 0, 1, 3, near, near, 0, 1}
+	appendOldEntries := []byte{0x5a, 2, next, 2, 8, current, 1, 1, 1, 1, 1, 1, 1, 1}
+	snapshot := []byte{0x1a, 2, next, 64, 1, 0, 1, 3, current, current, 0, 1}
 	return map[string][]byte{
-		"lead":        program(0, elect, []byte{opPropose, 3, opHonest, 0, opSettle, opHonest, 0, opSettle, opCompact, 0}),
-		"lead, read":  program(1, electDirectly, []byte{opPropose, 3, opHonest, 0, opReadIndex, opHonest, 0, opTransfer, 2}),
-		"lead, grow":  program(2, elect, []byte{opHonest, 0, opSettle, opChange, 1, near, 2, 0, opHonest, 0, opSettle}),
-		"follow":      program(0, follow, heartbeat, []byte{opSettle, opRepeat, 8, 4}),
-		"join":        program(8, follow, config, []byte{opSettle, opRepeat, 8, 4, opRestart}),
-		"take":        program(4, snapshot, []byte{opStore, 1, opRepeat, 6, 16, opSettle}),
+		"lead": program(0, elect, []byte{opPropose, 3, opReplyHonestly, 0, opSettle, opReplyHonestly, 0, opSettle,
+			opCompact, 0}),
+		"lead, read": program(1, electWithoutPreVote,
+			[]byte{opPropose, 3, opReplyHonestly, 0, opReadIndex, opReplyHonestly, 0, opTransfer, 2}),
+		"lead, grow": program(2, elect, []byte{opReplyHonestly, 0, opSettle, opChange, 1, current, 2, 0, opReplyHonestly, 0,
+			opSettle}),
+		"follow":      program(0, appendEntries, heartbeat, []byte{opSettle, opRepeat, 8, 4}),
+		"join":        program(8, appendEntries, appendConfiguration, []byte{opSettle, opRepeat, 8, 4, opRestart}),
+		"take":        program(4, snapshot, []byte{opStoreChunk, 1, opRepeat, 6, 16, opSettle}),
 		"terms":       program(0, vote, []byte{opRepeat, 9, 2}),
-		"answers":     program(0, vote, stale, []byte{opRepeat, 9, 0}),
+		"answers":     program(0, vote, rejectedVote, []byte{opRepeat, 9, 0}),
 		"silent":      program(0, []byte{0x15, 2, next, 0, opRepeat, 9, 2}),
-		"older":       program(0, follow, older, []byte{opRepeat, 9, 4 | 128}),
-		"uncommitted": program(0, follow, []byte{opRepeat, 9, 4}),
-		"committed":   program(0, follow, []byte{0x5a, 2, near, 2 | 8, 3, near, 0x42, 0x42, 0x42, 1, opRepeat, 9, 4}),
-		"snapshots":   program(0, snapshot, []byte{opRepeat, 9, 32}),
-		"chunks":      program(0, snapshot, []byte{opRepeat, 9, 16}),
-		"ends":        program(0, []byte{0x1a, 2, next, 64, 1, 0x00, 0, 0, near, near, 0, 1, opRepeat, 9, 0}),
+		"older":       program(0, appendEntries, appendOldEntries, []byte{opRepeat, 9, 4 | 128}),
+		"uncommitted": program(0, appendEntries, []byte{opRepeat, 9, 4}),
+		"committed": program(0, appendEntries,
+			[]byte{0x5a, 2, current, 2 | 8, 3, current, 0x42, 0x42, 0x42, 1, opRepeat, 9, 4}),
+		"snapshots": program(0, snapshot, []byte{opRepeat, 9, 32}),
+		"chunks":    program(0, snapshot, []byte{opRepeat, 9, 16}),
+		"ends":      program(0, []byte{0x1a, 2, next, 64, 1, 0x00, 0, 0, current, current, 0, 1, opRepeat, 9, 0}),
 	}
 }
 
@@ -54,19 +58,19 @@ func program(options byte, parts ...[]byte) []byte {
 
 // The seed programs are raw bytes, so a change to the program encoding could silently alter what they do.
 func TestHostileSeedProgramsReachIntendedStates(t *testing.T) {
-	for name, reached := range map[string]func(h *fuzzDriver) bool{
-		"lead":       func(h *fuzzDriver) bool { return h.core.Role() == raft.Leader && h.core.FirstIndex() > 0 },
-		"lead, grow": func(h *fuzzDriver) bool { return len(h.core.Status().Configuration.Members) == 4 },
-		"follow":     func(h *fuzzDriver) bool { return h.core.Leader() == 2 && h.core.CommitIndex() > 0 },
-		"join":       func(h *fuzzDriver) bool { return len(h.core.Status().Configuration.Members) > 0 },
-		"take":       func(h *fuzzDriver) bool { return h.accepted > 100 },
+	for name, reached := range map[string]func(d *fuzzDriver) bool{
+		"lead":       func(d *fuzzDriver) bool { return d.core.Role() == raft.Leader && d.core.FirstIndex() > 0 },
+		"lead, grow": func(d *fuzzDriver) bool { return len(d.core.Status().Configuration.Members) == 4 },
+		"follow":     func(d *fuzzDriver) bool { return d.core.Leader() == 2 && d.core.CommitIndex() > 0 },
+		"join":       func(d *fuzzDriver) bool { return len(d.core.Status().Configuration.Members) > 0 },
+		"take":       func(d *fuzzDriver) bool { return d.snapshotOffset > 100 },
 	} {
-		h := newFuzzDriver(t, hostileSeeds()[name])
-		for h.hasInput() {
-			h.operation()
+		d := newFuzzDriver(t, hostileSeeds()[name])
+		for d.hasInput() {
+			d.runNextOperation()
 		}
-		if !reached(h) {
-			t.Errorf("%s: unexpected final state %+v", name, h.core.Status())
+		if !reached(d) {
+			t.Errorf("%s: unexpected final state %+v", name, d.core.Status())
 		}
 	}
 }
@@ -78,21 +82,21 @@ func TestUnknownServerCannotDisruptFollower(t *testing.T) {
 		{Kind: raft.MsgHeartbeat}, {Kind: raft.MsgAppend}, {Kind: raft.MsgVote, Transfer: true},
 		{Kind: raft.MsgSnapshot, Chunk: chunkOf(snapshotUpto(5, 9), 0, "x", true)}, {Kind: raft.MsgTimeoutNow},
 	} {
-		l := newFollowerOf2(t)
+		node := newFollowerOfServer2(t)
 		m.From, m.To, m.Term = 9, 1, 77
-		before := l.core.Status()
-		if err := l.core.Step(m); err != nil {
+		before := node.core.Status()
+		if err := node.core.Step(m); err != nil {
 			t.Errorf("%v: got %v, want no error: the sender may be a member that is not known yet", m.Kind, err)
 		}
-		if after := l.core.Status(); after.Term != before.Term || after.Leader != before.Leader {
+		if after := node.core.Status(); after.Term != before.Term || after.Leader != before.Leader {
 			t.Errorf("%v: got term %d and leader %d, want the unchanged term %d and leader %d", m.Kind, after.Term,
 				after.Leader, before.Term, before.Leader)
 		}
 		for range 20 {
-			l.core.Tick()
+			node.core.Tick()
 		}
-		if err := l.core.Step(m); err != nil || l.core.Term() != 77 {
-			t.Errorf("%v after the leader fell silent: got %v and term %d, want term 77", m.Kind, err, l.core.Term())
+		if err := node.core.Step(m); err != nil || node.core.Term() != 77 {
+			t.Errorf("%v after the leader fell silent: got %v and term %d, want term 77", m.Kind, err, node.core.Term())
 		}
 	}
 }
@@ -101,20 +105,20 @@ func TestUnknownServerCannotDisruptFollower(t *testing.T) {
 // memory. Server 3 has not replied in this term.
 func newLeaderWithLaggingFollower(t *testing.T) *testNode {
 	t.Helper()
-	l := newTestNode(t, raft.Config{TailEntriesMax: 1, MessageEntriesMax: 1}, raft.Boot{})
-	l.becomeLeader(t, 2)
+	node := newTestNode(t, raft.Config{TailEntriesMax: 1, MessageEntriesMax: 1}, raft.Boot{})
+	node.becomeLeader(t, 2)
 	for range 20 {
-		l.core.Propose(commands(1, 1))
-		l.handleReady()
-		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: l.core.LastIndex()})
+		node.core.Propose(commands(1, 1))
+		node.handleReady()
+		node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: node.core.LastIndex()})
 	}
-	return l
+	return node
 }
 
 // discardReady takes all pending work without performing it, and counts the requested disk reads.
-func (l *testNode) discardReady() (fetches, chunks int) {
+func (node *testNode) discardReady() (fetches, chunks int) {
 	var r raft.Ready
-	for l.core.Ready(&r) {
+	for node.core.Ready(&r) {
 		fetches, chunks = fetches+len(r.Fetch), chunks+len(r.ReadChunks)
 	}
 	return fetches, chunks
@@ -123,65 +127,65 @@ func (l *testNode) discardReady() (fetches, chunks int) {
 // A follower's replies may request new entries or snapshots faster than the leader's disk can read them. The number of
 // pending disk reads for that follower must stay bounded.
 func TestPendingReadsPerFollowerAreBounded(t *testing.T) {
-	l, total := newLeaderWithLaggingFollower(t), 0
+	node, pendingReads := newLeaderWithLaggingFollower(t), 0
 	for range 100 {
-		next := l.core.Status().Peers[1].Next
-		l.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true, Match: next - 1,
+		next := node.core.Status().Peers[1].Next
+		node.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true, Match: next - 1,
 			Last: raft.EntryID{Term: 1, Index: 1}, Seq: 1})
-		fetches, _ := l.discardReady()
-		total += fetches
+		fetches, _ := node.discardReady()
+		pendingReads += fetches
 	}
-	if total == 0 || total > 4 {
-		t.Errorf("got %d pending fetches for one follower, want 1 to 4", total)
+	if pendingReads == 0 || pendingReads > 4 {
+		t.Errorf("got %d pending fetches for one follower, want 1 to 4", pendingReads)
 	}
 
-	l, total = newLeaderWithLaggingFollower(t), 0
-	l.compact(t, 18)
-	l.step(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 3, Term: 1, Seq: 1})
-	l.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true,
-		Match: l.core.Status().Peers[1].Next - 1, Seq: 1})
+	node, pendingReads = newLeaderWithLaggingFollower(t), 0
+	node.compact(t, 18)
+	node.step(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 3, Term: 1, Seq: 1})
+	node.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true,
+		Match: node.core.Status().Peers[1].Next - 1, Seq: 1})
 	for i := range uint64(100) {
-		_, chunks := l.discardReady()
-		total += chunks
-		done := raft.Message{Kind: raft.MsgSnapshotReply, From: 3, Term: 1, Match: 0, Seq: i}
-		done.Chunk = &raft.Chunk{Done: true}
-		l.step(t, done) // start the next snapshot
+		_, chunks := node.discardReady()
+		pendingReads += chunks
+		finalReply := raft.Message{Kind: raft.MsgSnapshotReply, From: 3, Term: 1, Match: 0, Seq: i}
+		finalReply.Chunk = &raft.Chunk{Done: true}
+		node.step(t, finalReply) // start the next snapshot
 	}
-	if total == 0 || total > 4 {
-		t.Errorf("got %d snapshot chunk reads for one follower, want 1 to 4", total)
+	if pendingReads == 0 || pendingReads > 4 {
+		t.Errorf("got %d snapshot chunk reads for one follower, want 1 to 4", pendingReads)
 	}
 }
 
 // Rejections of messages that were never sent must not cause retransmissions.
 func TestBogusRejectionsDoNotResendChunks(t *testing.T) {
-	l := newLeaderWithLaggingFollower(t)
-	l.compact(t, 18)
-	l.step(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 3, Term: 1, Seq: 1})
-	l.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true,
-		Match: l.core.Status().Peers[1].Next - 1, Seq: 1})
-	l.handleReady()
-	sent := 0
+	node := newLeaderWithLaggingFollower(t)
+	node.compact(t, 18)
+	node.step(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 3, Term: 1, Seq: 1})
+	node.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true,
+		Match: node.core.Status().Peers[1].Next - 1, Seq: 1})
+	node.handleReady()
+	chunksSent := 0
 	for i := range uint64(100) {
-		last := raft.Snapshot{}
-		for _, m := range l.takeSent() {
+		lastSnapshot := raft.Snapshot{}
+		for _, m := range node.takeSent() {
 			if m.Kind == raft.MsgSnapshot {
-				sent++
-				last = m.Chunk.Snapshot
+				chunksSent++
+				lastSnapshot = m.Chunk.Snapshot
 			}
 		}
-		l.step(t, raft.Message{Kind: raft.MsgSnapshotReply, From: 3, Term: 1, Reject: true, Seq: 1<<40 + i,
-			Chunk: &raft.Chunk{Snapshot: last, Offset: i % 2}})
-		l.handleReady()
+		node.step(t, raft.Message{Kind: raft.MsgSnapshotReply, From: 3, Term: 1, Reject: true, Seq: 1<<40 + i,
+			Chunk: &raft.Chunk{Snapshot: lastSnapshot, Offset: i % 2}})
+		node.handleReady()
 	}
-	if sent == 0 || sent > 4 {
-		t.Errorf("%d chunks were sent, want 1 to 4", sent)
+	if chunksSent == 0 || chunksSent > 4 {
+		t.Errorf("%d chunks were sent, want 1 to 4", chunksSent)
 	}
 }
 
-func (l *testNode) step(t *testing.T, m raft.Message) {
+func (node *testNode) step(t *testing.T, m raft.Message) {
 	t.Helper()
 	m.To = 1
-	if err := l.core.Step(m); err != nil {
+	if err := node.core.Step(m); err != nil {
 		t.Fatalf("Step(%+v): %v", m, err)
 	}
 }
@@ -198,21 +202,21 @@ func TestMaliciousLeaderCannotExhaustMemory(t *testing.T) {
 	}{
 		{"old term, stalled disk", true, 0}, {"old term", false, 0}, {"committed, stalled disk", true, 1 << 40},
 	} {
-		l := newTestNode(t, raft.Config{UncommittedBytesMax: 1 << 20}, raft.Boot{})
+		node := newTestNode(t, raft.Config{UncommittedBytesMax: 1 << 20}, raft.Boot{})
 		prev := raft.EntryID{}
 		for range 100 {
 			entries := []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: data}}
-			l.step(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Commit: c.commit,
+			node.step(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Commit: c.commit,
 				Span: raft.Span{Prev: prev, Entries: entries}})
-			prev = raft.EntryID{Term: 1, Index: l.core.LastIndex()}
+			prev = raft.EntryID{Term: 1, Index: node.core.LastIndex()}
 			if c.stalled {
-				l.discardReady()
+				node.discardReady()
 			} else {
-				l.handleReady()
+				node.handleReady()
 			}
 		}
-		held := l.core.Held()
-		if got := max(held.UncommittedBytes, held.DiskBytes); got < limit-2*size || got > limit+2*size {
+		usage := node.core.MemoryUsage()
+		if got := max(usage.UncommittedBytes, usage.DiskBytes); got < limit-2*size || got > limit+2*size {
 			t.Errorf("%s: the follower retains %d bytes, want about %d", c.name, got, limit)
 		}
 	}

@@ -11,75 +11,75 @@ import (
 // newLeaseHolder returns the leader of three servers at time 1000, with a lease that lasts until 1100.
 func newLeaseHolder(t *testing.T) *testNode {
 	t.Helper()
-	l := newLeader(t, raft.Config{LeaseNanos: 100}, 3)
-	l.core.SetClock(1000)
-	l.ackRound(t, 2, l.heartbeat(t))
-	return l
+	node := newLeader(t, raft.Config{LeaseNanos: 100}, 3)
+	node.core.SetClock(1000)
+	node.ackRound(t, 2, node.heartbeat(t))
+	return node
 }
 
 // heartbeat ticks for one heartbeat interval, and returns the Seq of the heartbeats sent.
-func (l *testNode) heartbeat(t *testing.T) uint64 {
+func (node *testNode) heartbeat(t *testing.T) uint64 {
 	t.Helper()
 	for range electionTicks / 3 {
-		l.core.Tick()
+		node.core.Tick()
 	}
-	l.handleReady()
-	return roundSeq(t, l.takeSent(), 2)
+	node.handleReady()
+	return roundSeq(t, node.takeSent(), 2)
 }
 
 // readsLocally reports whether a read is served without sending a message.
-func (l *testNode) readsLocally(token uint64) bool {
-	l.reads = nil
-	l.core.ReadIndex(token)
-	l.handleReady()
-	return len(l.reads) == 1 && l.reads[0].Err == nil && l.reads[0].Token == token && len(l.takeSent()) == 0
+func (node *testNode) readsLocally(token uint64) bool {
+	node.reads = nil
+	node.core.ReadIndex(token)
+	node.handleReady()
+	return len(node.reads) == 1 && node.reads[0].Err == nil && node.reads[0].Token == token && len(node.takeSent()) == 0
 }
 
 // "Once the leader's heartbeats were acknowledged by a majority of the cluster, the leader would extend its lease to
 // start + election timeout / clock drift bound". The start is when the heartbeats were sent, not when they were
 // acknowledged.
 func TestLeaseStartsWhenHeartbeatsAreSent(t *testing.T) {
-	l := newLeader(t, raft.Config{LeaseNanos: 100}, 3)
-	l.core.SetClock(1000)
-	seq := l.heartbeat(t)
-	if l.readsLocally(1) {
+	node := newLeader(t, raft.Config{LeaseNanos: 100}, 3)
+	node.core.SetClock(1000)
+	seq := node.heartbeat(t)
+	if node.readsLocally(1) {
 		t.Fatal("got a lease before any follower replied")
 	}
-	l.core.SetClock(1090)
-	l.ackRound(t, 2, seq)
-	if !l.readsLocally(2) {
+	node.core.SetClock(1090)
+	node.ackRound(t, 2, seq)
+	if !node.readsLocally(2) {
 		t.Error("no lease at time 1090, although the heartbeats sent at time 1000 were acknowledged")
 	}
-	l.core.SetClock(1099)
-	if !l.readsLocally(3) {
+	node.core.SetClock(1099)
+	if !node.readsLocally(3) {
 		t.Error("no lease at time 1099, want it valid until time 1100")
 	}
-	l.core.SetClock(1100)
-	if l.readsLocally(4) {
+	node.core.SetClock(1100)
+	if node.readsLocally(4) {
 		t.Error("a lease of 100 ns that started at time 1000 is still valid at time 1100")
 	}
 }
 
 // The core ignores a backward clock jump, which would otherwise extend the lease.
 func TestLeaseIgnoresBackwardClock(t *testing.T) {
-	l := newLeaseHolder(t)
-	l.core.SetClock(1100)
-	l.core.SetClock(1001)
-	if l.readsLocally(1) {
+	node := newLeaseHolder(t)
+	node.core.SetClock(1100)
+	node.core.SetClock(1001)
+	if node.readsLocally(1) {
 		t.Error("an expired lease became valid again after the clock went backward")
 	}
 }
 
 // Any round of heartbeats that a majority acknowledges renews the lease, including the periodic ones.
 func TestHeartbeatsRenewTheLease(t *testing.T) {
-	l := newLeaseHolder(t)
+	node := newLeaseHolder(t)
 	for now := int64(1050); now < 3000; now += 50 {
-		l.core.SetClock(now)
-		seq := l.heartbeat(t)
-		l.core.SetClock(now + 20)
-		l.ackRound(t, 3, seq)
-		l.core.SetClock(now + 99)
-		if !l.readsLocally(uint64(now)) {
+		node.core.SetClock(now)
+		seq := node.heartbeat(t)
+		node.core.SetClock(now + 20)
+		node.ackRound(t, 3, seq)
+		node.core.SetClock(now + 99)
+		if !node.readsLocally(uint64(now)) {
 			t.Fatalf("no lease at time %d, although the heartbeats sent at time %d were acknowledged", now+99, now)
 		}
 	}
@@ -87,21 +87,21 @@ func TestHeartbeatsRenewTheLease(t *testing.T) {
 
 // Leases rely on clocks, so they must be enabled explicitly.
 func TestNoLeaseByDefault(t *testing.T) {
-	l := newLeader(t, raft.Config{}, 3)
-	l.core.SetClock(1000)
-	l.ackRound(t, 2, l.heartbeat(t))
-	if l.readsLocally(1) {
+	node := newLeader(t, raft.Config{}, 3)
+	node.core.SetClock(1000)
+	node.ackRound(t, 2, node.heartbeat(t))
+	if node.readsLocally(1) {
 		t.Error("a read was served without a round of heartbeats")
 	}
 }
 
 // Raft paper §8 also applies with a lease: the leader serves no read before it has committed an entry of its term.
 func TestNoLeaseBeforeTheNoopIsCommitted(t *testing.T) {
-	l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, raft.Boot{})
-	l.becomeLeader(t, 3)
-	l.core.SetClock(1000)
-	l.ackRound(t, 2, l.heartbeat(t))
-	if l.readsLocally(1) {
+	node := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, raft.Boot{})
+	node.becomeLeader(t, 3)
+	node.core.SetClock(1000)
+	node.ackRound(t, 2, node.heartbeat(t))
+	if node.readsLocally(1) {
 		t.Error("a read was served before an entry of the term was committed")
 	}
 }
@@ -109,41 +109,41 @@ func TestNoLeaseBeforeTheNoopIsCommitted(t *testing.T) {
 // A lease assumes that no other server becomes leader. TimeoutNow asks another server to campaign, so sending it ends
 // the lease.
 func TestTransferEndsTheLease(t *testing.T) {
-	l := newLeaseHolder(t)
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
-	if err := l.core.Transfer(2); err != nil {
+	node := newLeaseHolder(t)
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
+	if err := node.core.Transfer(2); err != nil {
 		t.Fatal(err)
 	}
-	l.handleReady()
-	requireOne(t, l.takeSent(), raft.MsgTimeoutNow)
-	if l.readsLocally(1) {
+	node.handleReady()
+	requireOne(t, node.takeSent(), raft.MsgTimeoutNow)
+	if node.readsLocally(1) {
 		t.Error("the lease is still valid after TimeoutNow was sent")
 	}
 	for range electionTicks {
-		l.core.Tick()
+		node.core.Tick()
 	}
-	l.handleReady()
-	l.takeSent()
-	l.core.SetClock(1010)
-	l.ackRound(t, 3, l.heartbeat(t))
-	if l.core.Role() != raft.Leader || l.core.TransferTo() != raft.None {
-		t.Fatalf("got %+v, want a leader that has aborted the transfer", l.core.Status())
+	node.handleReady()
+	node.takeSent()
+	node.core.SetClock(1010)
+	node.ackRound(t, 3, node.heartbeat(t))
+	if node.core.Role() != raft.Leader || node.core.TransferTo() != raft.None {
+		t.Fatalf("got %+v, want a leader that has aborted the transfer", node.core.Status())
 	}
-	if l.readsLocally(2) {
+	if node.readsLocally(2) {
 		t.Error("got a new lease in this term, although TimeoutNow may still be in flight")
 	}
 }
 
 // Until TimeoutNow is sent, no server has been asked to campaign, so the lease stays valid.
 func TestLeaseStaysValidUntilTimeoutNowIsSent(t *testing.T) {
-	l := newLeaseHolder(t)
-	l.core.Propose(commands(1, 1))
-	l.handleReady()
-	l.takeSent()
-	if err := l.core.Transfer(2); err != nil {
+	node := newLeaseHolder(t)
+	node.core.Propose(commands(1, 1))
+	node.handleReady()
+	node.takeSent()
+	if err := node.core.Transfer(2); err != nil {
 		t.Fatal(err)
 	}
-	if !l.readsLocally(1) {
+	if !node.readsLocally(1) {
 		t.Error("the lease ended while the target was still catching up, before TimeoutNow was sent")
 	}
 }
@@ -151,36 +151,36 @@ func TestLeaseStaysValidUntilTimeoutNowIsSent(t *testing.T) {
 // A lease is safe only if every voter honors it. After TrustLeases(false), reads need a round of heartbeats. After
 // TrustLeases(true), only newly sent heartbeats can start a lease.
 func TestLeaseIsSuspendedWhileNotTrusted(t *testing.T) {
-	l := newLeaseHolder(t)
-	l.core.TrustLeases(false)
-	l.ackRound(t, 2, l.heartbeat(t))
-	if l.readsLocally(1) {
+	node := newLeaseHolder(t)
+	node.core.TrustLeases(false)
+	node.ackRound(t, 2, node.heartbeat(t))
+	if node.readsLocally(1) {
 		t.Error("the lease is used although leases are not trusted")
 	}
-	l.takeSent()
-	seq := l.heartbeat(t)
-	l.core.TrustLeases(true)
-	l.ackRound(t, 3, seq)
-	if l.readsLocally(2) {
+	node.takeSent()
+	seq := node.heartbeat(t)
+	node.core.TrustLeases(true)
+	node.ackRound(t, 3, seq)
+	if node.readsLocally(2) {
 		t.Error("a heartbeat sent while leases were not trusted started a lease")
 	}
-	l.takeSent()
-	l.core.SetClock(1010)
-	l.ackRound(t, 3, l.heartbeat(t))
-	if !l.readsLocally(3) {
+	node.takeSent()
+	node.core.SetClock(1010)
+	node.ackRound(t, 3, node.heartbeat(t))
+	if !node.readsLocally(3) {
 		t.Error("no lease from a round sent after leases were trusted again")
 	}
 }
 
 // A lease belongs to one term, and does not carry over if the leader is reelected.
 func TestLeaseEndsWithTheLeadership(t *testing.T) {
-	l := newLeaseHolder(t)
-	l.core.StepDown()
-	l.takeSent()
-	l.becomeLeader(t, 3)
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
-	l.takeSent()
-	if l.readsLocally(1) {
+	node := newLeaseHolder(t)
+	node.core.StepDown()
+	node.takeSent()
+	node.becomeLeader(t, 3)
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
+	node.takeSent()
+	if node.readsLocally(1) {
 		t.Error("the lease from term 1 is still used in term 2")
 	}
 }
@@ -191,33 +191,33 @@ func TestLeaseEndsWithTheLeadership(t *testing.T) {
 func TestRestartedServerWithholdsVoteDuringLease(t *testing.T) {
 	boot := raft.Boot{Log: raft.LogState{HardState: raft.HardState{Term: 3}}}
 	for _, lease := range []int64{0, 100} {
-		l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: lease}, boot)
+		node := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: lease}, boot)
 		for range electionTicks - 1 {
-			l.core.Tick()
+			node.core.Tick()
 		}
-		sent := l.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 4})
+		sent := node.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 4})
 		if voted := len(sent) == 1 && !sent[0].Reject; voted != (lease == 0) {
 			t.Errorf("LeaseNanos %d, %d ticks after the restart: got vote granted = %v", lease, electionTicks-1, voted)
 		}
-		sent = l.recv(t, raft.Message{Kind: raft.MsgPreVote, From: 3, Term: 6})
+		sent = node.recv(t, raft.Message{Kind: raft.MsgPreVote, From: 3, Term: 6})
 		if granted := len(sent) == 1 && !sent[0].Reject; granted != (lease == 0) {
 			t.Errorf("LeaseNanos %d, %d ticks after the restart: got pre-vote granted = %v", lease, electionTicks-1, granted)
 		}
-		if sent = l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 7, Transfer: true}); len(sent) != 1 ||
+		if sent = node.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 7, Transfer: true}); len(sent) != 1 ||
 			sent[0].Reject {
 			t.Errorf("LeaseNanos %d: got %+v, want a vote for the transfer target", lease, sent)
 		}
 	}
-	l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, boot)
+	node := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, boot)
 	for range electionTicks {
-		l.core.Tick()
+		node.core.Tick()
 	}
-	l.takeSent()
-	if sent := l.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 5}); len(sent) != 1 || sent[0].Reject {
+	node.takeSent()
+	if sent := node.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 5}); len(sent) != 1 || sent[0].Reject {
 		t.Errorf("got %+v, want a vote after the promise has expired", sent)
 	}
-	fresh := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, raft.Boot{})
-	if sent := fresh.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 1}); len(sent) != 1 || sent[0].Reject {
+	newNode := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, raft.Boot{})
+	if sent := newNode.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 1}); len(sent) != 1 || sent[0].Reject {
 		t.Errorf("got %+v from a new server, want a vote", sent)
 	}
 }
@@ -226,17 +226,17 @@ func TestRestartedServerWithholdsVoteDuringLease(t *testing.T) {
 // promise (QuietTicks) longer than the election timeout. The server does not campaign until the promise expires.
 func TestRestartedServerDoesNotCampaignDuringLease(t *testing.T) {
 	for _, noPreVote := range []bool{false, true} {
-		l := newTestNode(t, raft.Config{
+		node := newTestNode(t, raft.Config{
 			ElectionTicksMin: electionTicks, QuietTicks: 5 * electionTicks, NoPreVote: noPreVote,
 		}, raft.Boot{Log: raft.LogState{HardState: raft.HardState{Term: 3}}})
 		for range 5*electionTicks - 1 {
-			l.core.Tick()
+			node.core.Tick()
 		}
-		if role := l.core.Status().Role; role != raft.Follower {
+		if role := node.core.Status().Role; role != raft.Follower {
 			t.Errorf("NoPreVote %v: became %v before the promise expired", noPreVote, role)
 		}
-		l.core.Tick()
-		if role := l.core.Status().Role; role == raft.Follower {
+		node.core.Tick()
+		if role := node.core.Status().Role; role == raft.Follower {
 			t.Errorf("NoPreVote %v: did not campaign after the promise expired", noPreVote)
 		}
 	}
@@ -245,20 +245,20 @@ func TestRestartedServerDoesNotCampaignDuringLease(t *testing.T) {
 // A lease needs a majority. In a joint configuration it needs both majorities, and learners do not count (see
 // TestLearnersDoNotCountTowardQuorum).
 func TestLeaseNeedsAMajority(t *testing.T) {
-	l := newLeader(t, raft.Config{LeaseNanos: 100}, 5)
-	l.core.SetClock(1000)
+	node := newLeader(t, raft.Config{LeaseNanos: 100}, 5)
+	node.core.SetClock(1000)
 	for range electionTicks / 3 {
-		l.core.Tick()
+		node.core.Tick()
 	}
-	l.handleReady()
-	seq := roundSeq(t, l.takeSent(), 4)
-	l.ackRound(t, 2, seq)
-	if l.readsLocally(1) {
+	node.handleReady()
+	seq := roundSeq(t, node.takeSent(), 4)
+	node.ackRound(t, 2, seq)
+	if node.readsLocally(1) {
 		t.Error("got a lease with acknowledgements from only two of five servers")
 	}
-	l.reads = nil
-	l.ackRound(t, 3, seq)
-	if !l.readsLocally(2) {
+	node.reads = nil
+	node.ackRound(t, 3, seq)
+	if !node.readsLocally(2) {
 		t.Error("got no lease with acknowledgements from three of five servers")
 	}
 }
@@ -272,18 +272,18 @@ func TestStrayMessagesDoNotBreakLeasePromise(t *testing.T) {
 		{Kind: raft.MsgReadIndex}, {Kind: raft.MsgReadIndexReply},
 		{Kind: raft.MsgSnapshotReply, Chunk: &raft.Chunk{}},
 	} {
-		l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 5}, raft.Boot{})
-		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 5, Seq: 1})
+		node := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 5}, raft.Boot{})
+		node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 5, Seq: 1})
 		stray.From, stray.Term = 3, 7
-		l.recv(t, stray)
+		node.recv(t, stray)
 		for _, term := range []raft.Term{7, 8} {
-			for _, m := range l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: term}) {
+			for _, m := range node.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: term}) {
 				if m.Kind == raft.MsgVoteReply && !m.Reject {
 					t.Errorf("after a heartbeat and a stray %v of term 7, the follower voted in term %d", stray.Kind, term)
 				}
 			}
 		}
-		if s := l.core.Status(); s.Term != 5 || s.Leader != 2 {
+		if s := node.core.Status(); s.Term != 5 || s.Leader != 2 {
 			t.Errorf("%v of term 7: got term %d and leader %d, want term 5 and leader 2", stray.Kind, s.Term, s.Leader)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // elections.
 
 // appends returns the AppendEntries messages in sent that are addressed to the given server.
-func appends(sent []raft.Message, to raft.NodeID) []raft.Message {
+func appendsTo(sent []raft.Message, to raft.NodeID) []raft.Message {
 	return slices.DeleteFunc(slices.Clone(sent), func(m raft.Message) bool {
 		return m.Kind != raft.MsgAppend ||
 			m.To != to
@@ -36,9 +36,9 @@ func TestPartitionDoesNotIncreaseTerms(t *testing.T) {
 				partitioned = ids[n-n/2:]
 			}
 			symmetric, inbound := rng.IntN(3) > 0, rng.IntN(2) == 0
-			c.cut = func(m raft.Message) bool {
-				from, to := slices.Contains(partitioned, m.From), slices.Contains(partitioned, m.To)
-				return from != to && (symmetric || to == inbound)
+			c.shouldDrop = func(m raft.Message) bool {
+				senderIsolated, receiverIsolated := slices.Contains(partitioned, m.From), slices.Contains(partitioned, m.To)
+				return senderIsolated != receiverIsolated && (symmetric || receiverIsolated == inbound)
 			}
 			c.tick(1 + rng.IntN(5*electionTicks))
 			c.propose(1, 1)
@@ -59,13 +59,13 @@ func TestPartitionDoesNotIncreaseTerms(t *testing.T) {
 // §5.3: "the leader retries AppendEntries RPCs indefinitely". After the loss of any single message, all logs converge
 // within a few heartbeats, without a new election.
 func TestClusterRecoversFromAnySingleLostMessage(t *testing.T) {
-	for lost := range 60 {
+	for dropIndex := range 60 {
 		c := newTestCluster(t,
-			raft.Config{MessageEntriesMax: 2, InflightMessagesMax: 2, AdaptiveWindow: lost%2 == 0}, 1, 2, 3)
+			raft.Config{MessageEntriesMax: 2, InflightMessagesMax: 2, AdaptiveWindow: dropIndex%2 == 0}, 1, 2, 3)
 		c.elect(1)
 		c.tick(electionTicks)
-		n := 0
-		c.cut = func(raft.Message) bool { n++; return n == lost+1 }
+		messageCount := 0
+		c.shouldDrop = func(raft.Message) bool { messageCount++; return messageCount == dropIndex+1 }
 		for range 3 {
 			c.propose(1, 5)
 			c.settle()
@@ -74,11 +74,11 @@ func TestClusterRecoversFromAnySingleLostMessage(t *testing.T) {
 		c.tick(4 * (electionTicks / 3))
 		c.requireSameLogs(1, 2, 3)
 		if len(c.nodes[1].reads) != 1 || c.nodes[1].reads[0].Err != nil || c.core(1).Term() != 1 {
-			t.Errorf("after losing message %d: got reads %+v and term %d, want one successful read and term 1", lost+1,
+			t.Errorf("after losing message %d: got reads %+v and term %d, want one successful read and term 1", dropIndex+1,
 				c.nodes[1].reads, c.core(1).Term())
 		}
 		if t.Failed() {
-			t.Fatalf("the cluster did not recover from the loss of message %d", lost+1)
+			t.Fatalf("the cluster did not recover from the loss of message %d", dropIndex+1)
 		}
 	}
 }
@@ -87,25 +87,25 @@ func TestClusterRecoversFromAnySingleLostMessage(t *testing.T) {
 // replication forever (etcd's replicate_pause). A follower that is merely slow receives no entry twice.
 func TestLeaderResendsLostWindow(t *testing.T) {
 	for _, window := range []int{1, 2, 64} {
-		l := newLeader(t, raft.Config{InflightMessagesMax: window, MessageEntriesMax: 1}, 3)
-		l.core.Propose(commands(5, 1))
-		l.handleReady()
-		first := appends(l.takeSent(), 2)
-		if len(first) != min(window, 5) {
+		node := newLeader(t, raft.Config{InflightMessagesMax: window, MessageEntriesMax: 1}, 3)
+		node.core.Propose(commands(5, 1))
+		node.handleReady()
+		initialAppends := appendsTo(node.takeSent(), 2)
+		if len(initialAppends) != min(window, 5) {
 			t.Fatalf("window size %d: got %d messages in flight, want as many of the 5 entries as the window allows", window,
-				len(first))
+				len(initialAppends))
 		}
 		// Slow follower: it replies to two heartbeats before the entries are durable. The leader probes it with an empty
 		// AppendEntries, and resends nothing.
 		var probes []raft.Message
 		for range 2 {
 			for range electionTicks / 3 {
-				l.core.Tick()
+				node.core.Tick()
 			}
-			l.handleReady()
-			for _, m := range l.takeSent() {
+			node.handleReady()
+			for _, m := range node.takeSent() {
 				if m.To == 2 && m.Kind == raft.MsgHeartbeat {
-					probes = append(probes, appends(l.recv(t, raft.Message{
+					probes = append(probes, appendsTo(node.recv(t, raft.Message{
 						Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq,
 					}), 2)...)
 				}
@@ -116,11 +116,11 @@ func TestLeaderResendsLostWindow(t *testing.T) {
 				probes)
 		}
 		// Lost window: the follower rejects the probe, and the leader resends from the first entry.
-		sent := l.recv(t, raft.Message{
+		sent := node.recv(t, raft.Message{
 			Kind: raft.MsgAppendReply, From: 2, Term: 1, Seq: probes[0].Seq, Reject: true,
 			Match: probes[0].Span.Prev.Index, Last: raft.EntryID{Term: 1, Index: 1},
 		})
-		resent := appends(sent, 2)
+		resent := appendsTo(sent, 2)
 		if len(resent) != 1 || resent[0].Span.Prev.Index != 1 || len(resent[0].Span.Entries) != 1 {
 			t.Errorf("window size %d: got %+v, want the first entry resent", window, resent)
 		}
@@ -130,14 +130,14 @@ func TestLeaderResendsLostWindow(t *testing.T) {
 // A full window blocks new messages. As soon as an acknowledgement frees a slot, the leader sends the next message,
 // without waiting for a tick.
 func TestAcknowledgementFreesWindowSlot(t *testing.T) {
-	l := newLeader(t, raft.Config{InflightMessagesMax: 2, MessageEntriesMax: 1}, 3)
-	l.core.Propose(commands(9, 1))
-	l.handleReady()
-	if got := len(appends(l.takeSent(), 2)); got != 2 {
+	node := newLeader(t, raft.Config{InflightMessagesMax: 2, MessageEntriesMax: 1}, 3)
+	node.core.Propose(commands(9, 1))
+	node.handleReady()
+	if got := len(appendsTo(node.takeSent(), 2)); got != 2 {
 		t.Fatalf("%d messages in flight, want 2", got)
 	}
 	for match := raft.Index(2); match <= 8; match++ {
-		sent := appends(l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: match}), 2)
+		sent := appendsTo(node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: match}), 2)
 		if len(sent) != 1 || sent[0].Span.LastIndex() != match+2 {
 			t.Fatalf("after the acknowledgement of index %d: sent %+v, want one message with entry %d", match, sent, match+2)
 		}
@@ -146,35 +146,35 @@ func TestAcknowledgementFreesWindowSlot(t *testing.T) {
 
 // One acknowledgement ends the probe state. After that, entries are pipelined.
 func TestAcknowledgementEndsProbeState(t *testing.T) {
-	l := newServer(t, 3, 1, 1, 1)
-	l.becomeLeader(t, 3)
+	node := newServer(t, 3, 1, 1, 1)
+	node.becomeLeader(t, 3)
 	reject := func(index raft.Index, hint raft.EntryID) []raft.Message {
-		return appends(l.recv(t, raft.Message{
+		return appendsTo(node.recv(t, raft.Message{
 			Kind: raft.MsgAppendReply, From: 2, Term: 2, Reject: true, Match: index, Last: hint, Seq: 1,
 		}), 2)
 	}
 	sent := reject(3, raft.EntryID{Term: 1, Index: 1})
-	if len(sent) != 1 || sent[0].Span.Prev.Index != 1 || l.core.Status().Peers[0].State != "probe" {
+	if len(sent) != 1 || sent[0].Span.Prev.Index != 1 || node.core.Status().Peers[0].State != "probe" {
 		t.Fatalf("got %+v, want a probe after entry 1", sent)
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 4})
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 4})
 	for i := range 3 {
-		l.core.Propose(commands(1, 1))
-		l.handleReady()
-		if got := len(appends(l.takeSent(), 2)); got != 1 || l.core.Status().Peers[0].State != "replicate" {
+		node.core.Propose(commands(1, 1))
+		node.handleReady()
+		if got := len(appendsTo(node.takeSent(), 2)); got != 1 || node.core.Status().Peers[0].State != "replicate" {
 			t.Errorf("command %d: sent %d messages in state %s, want 1 message in state replicate", i, got,
-				l.core.Status().Peers[0].State)
+				node.core.Status().Peers[0].State)
 		}
 	}
 }
 
 // The core never waits to fill a batch: a single command is sent with the next Ready.
 func TestSingleCommandIsSentImmediately(t *testing.T) {
-	l := newLeader(t, raft.Config{}, 3)
-	l.core.Propose(commands(1, 1))
+	node := newLeader(t, raft.Config{}, 3)
+	node.core.Propose(commands(1, 1))
 	var r raft.Ready
-	l.core.Ready(&r)
-	if len(appends(r.SendNow, 2)) != 1 || len(appends(r.SendNow, 3)) != 1 || len(r.Append) != 1 {
+	node.core.Ready(&r)
+	if len(appendsTo(r.SendNow, 2)) != 1 || len(appendsTo(r.SendNow, 3)) != 1 || len(r.Append) != 1 {
 		t.Errorf("got %+v, want the command sent and written", r)
 	}
 }
@@ -186,7 +186,7 @@ func TestReorderedPipelineConverges(t *testing.T) {
 		c := newTestCluster(t, raft.Config{MessageEntriesMax: 1, InflightMessagesMax: 1 + rng.IntN(8)}, 1, 2, 3)
 		c.elect(1)
 		var delayed []raft.Message
-		c.cut = func(m raft.Message) bool {
+		c.shouldDrop = func(m raft.Message) bool {
 			delayed = append(delayed, m)
 			return true
 		}
@@ -216,16 +216,16 @@ func TestReorderedPipelineConverges(t *testing.T) {
 // The leader never backs off its heartbeats to a silent server. Otherwise that server would time out when it
 // reconnects.
 func TestHeartbeatsToSilentFollowerDoNotBackOff(t *testing.T) {
-	l := newLeader(t, raft.Config{}, 3)
+	node := newLeader(t, raft.Config{}, 3)
 	heartbeats := map[raft.NodeID]int{}
 	for range 100 * electionTicks {
-		l.core.Tick()
-		l.handleReady()
-		for _, m := range l.takeSent() {
+		node.core.Tick()
+		node.handleReady()
+		for _, m := range node.takeSent() {
 			if m.Kind == raft.MsgHeartbeat {
 				heartbeats[m.To]++
 				if m.To == 2 {
-					l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
+					node.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
 				}
 			}
 		}
@@ -237,16 +237,16 @@ func TestHeartbeatsToSilentFollowerDoNotBackOff(t *testing.T) {
 
 // Any message from the leader resets the election timer, even a snapshot chunk that the follower rejects.
 func TestRejectedChunksResetElectionTimer(t *testing.T) {
-	l := newServer(t, 3, 1)
+	node := newServer(t, 3, 1)
 	for i := range uint64(20) {
 		for range electionTicks - 1 {
-			l.core.Tick()
+			node.core.Tick()
 		}
-		sent := l.recv(t, raft.Message{
+		sent := node.recv(t, raft.Message{
 			Kind: raft.MsgSnapshot, From: 2, Term: 1, Seq: i, Chunk: chunkOf(snapshotUpto(1, 9), 5+i, "x", false),
 		})
-		if m := requireOne(t, sent, raft.MsgSnapshotReply); !m.Reject || m.Chunk.Offset != 0 || l.core.Leader() != 2 {
-			t.Fatalf("got %+v and leader %d, want a rejection at offset 0 and leader 2", m, l.core.Leader())
+		if m := requireOne(t, sent, raft.MsgSnapshotReply); !m.Reject || m.Chunk.Offset != 0 || node.core.Leader() != 2 {
+			t.Fatalf("got %+v and leader %d, want a rejection at offset 0 and leader 2", m, node.core.Leader())
 		}
 	}
 }
@@ -288,20 +288,20 @@ func TestRemovedServerCampaignsUntilRemovalIsCommitted(t *testing.T) {
 // The driver calls StepDown if the leader's disk stalls. The leader becomes a follower, keeps its vote, and waits for
 // an election timeout so that another server can campaign first.
 func TestStepDownRevertsLeaderToFollower(t *testing.T) {
-	l := newLeader(t, raft.Config{}, 3)
-	l.core.StepDown()
-	if s := l.core.Status(); s.Role != raft.Follower || s.Leader != raft.None || s.Term != 1 || s.Vote != 1 {
+	node := newLeader(t, raft.Config{}, 3)
+	node.core.StepDown()
+	if s := node.core.Status(); s.Role != raft.Follower || s.Leader != raft.None || s.Term != 1 || s.Vote != 1 {
 		t.Errorf("got %+v, want a follower without a leader that voted for itself", s)
 	}
 	for range electionTicks - 1 {
-		l.core.Tick()
+		node.core.Tick()
 	}
-	if got := l.core.Role(); got != raft.Follower {
+	if got := node.core.Role(); got != raft.Follower {
 		t.Errorf("got %v before an election timeout has passed, want a follower", got)
 	}
-	before := l.core.Status()
-	l.core.StepDown()
-	if after := l.core.Status(); after.Role != before.Role || after.Term != before.Term {
+	before := node.core.Status()
+	node.core.StepDown()
+	if after := node.core.Status(); after.Role != before.Role || after.Term != before.Term {
 		t.Errorf("StepDown changed a follower to %+v", after)
 	}
 }
@@ -309,52 +309,52 @@ func TestStepDownRevertsLeaderToFollower(t *testing.T) {
 // If a follower rejects entries that it has already acknowledged, it must have lost its disk. For the rest of the term,
 // it counts toward neither commits nor reads, receives no entries, and cannot be a transfer target.
 func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
-	l := newLeader(t, raft.Config{}, 5)
+	node := newLeader(t, raft.Config{}, 5)
 	ack := func(from raft.NodeID) {
-		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: from, Term: 1, Match: 4})
+		node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: from, Term: 1, Match: 4})
 	}
-	l.core.Propose(commands(3, 1))
-	l.handleReady()
+	node.core.Propose(commands(3, 1))
+	node.handleReady()
 	ack(2)
 	rejection := raft.Message{
 		Kind: raft.MsgAppendReply, From: 2, Term: 1, Reject: true, Match: 4, Last: raft.EntryID{Term: 1, Index: 1},
 	}
-	for _, stale := range []uint64{0, 1} { // Seqs from an older term, or from before the acknowledgement
-		rejection.Seq = stale
-		if l.recv(t, rejection); l.core.Status().Peers[0].Lost {
-			t.Fatalf("a stale rejection with Seq %d was treated as a lost disk", stale)
+	for _, staleSeq := range []uint64{0, 1} { // Seqs from an older term, or from before the acknowledgement
+		rejection.Seq = staleSeq
+		if node.recv(t, rejection); node.core.Status().Peers[0].Lost {
+			t.Fatalf("a stale rejection with Seq %d was treated as a lost disk", staleSeq)
 		}
 	}
-	l.core.Propose(commands(1, 1))
-	l.handleReady()
-	rejection.Seq = appends(l.takeSent(), 2)[0].Seq
-	l.recv(t, rejection)
-	if p := l.core.Status().Peers[0]; !p.Lost {
+	node.core.Propose(commands(1, 1))
+	node.handleReady()
+	rejection.Seq = appendsTo(node.takeSent(), 2)[0].Seq
+	node.recv(t, rejection)
+	if p := node.core.Status().Peers[0]; !p.Lost {
 		t.Fatalf("got peer status %+v, want Lost set", p)
 	}
 	ack(3)
-	if got := l.core.CommitIndex(); got != 1 {
+	if got := node.core.CommitIndex(); got != 1 {
 		t.Errorf("got commit index %d, want 1: of five servers, only the leader and server 3 still have the entries", got)
 	}
-	l.reads = nil
-	seq := l.read(t, 1, 4)
-	l.ackRound(t, 2, seq)
-	if got := l.ackRound(t, 3, seq); len(got) > 0 {
+	node.reads = nil
+	seq := node.read(t, 1, 4)
+	node.ackRound(t, 2, seq)
+	if got := node.ackRound(t, 3, seq); len(got) > 0 {
 		t.Errorf("got %+v, want no read: the server that lost its disk must not count", got)
 	}
-	if got := l.ackRound(t, 4, seq); confirmedTokens(got) != "[1]" {
+	if got := node.ackRound(t, 4, seq); confirmedTokens(got) != "[1]" {
 		t.Errorf("got %+v, want read 1 confirmed", got)
 	}
-	if err := l.core.Transfer(2); !errors.Is(err, raft.ErrNoQuorum) {
+	if err := node.core.Transfer(2); !errors.Is(err, raft.ErrNoQuorum) {
 		t.Errorf("transfer to the server that lost its disk: got %v, want %v", err, raft.ErrNoQuorum)
 	}
-	l.core.Propose(commands(1, 1))
-	l.handleReady()
-	if sent := appends(l.takeSent(), 2); len(sent) > 0 {
+	node.core.Propose(commands(1, 1))
+	node.handleReady()
+	if sent := appendsTo(node.takeSent(), 2); len(sent) > 0 {
 		t.Errorf("sent %+v to the server that lost its disk, want nothing", sent)
 	}
 	ack(4)
-	if got := l.core.CommitIndex(); got != 4 {
+	if got := node.core.CommitIndex(); got != 4 {
 		t.Errorf("got commit index %d, want 4: three servers have that entry", got)
 	}
 }

@@ -28,16 +28,16 @@ func mustApplyChanges(t *testing.T, c raft.Configuration, changes ...raft.Change
 }
 
 // jointOf returns the joint configuration C_old,new for the given old and new voters.
-func jointOf(old, next []raft.NodeID) raft.Configuration {
+func jointConfiguration(oldVoters, newVoters []raft.NodeID) raft.Configuration {
 	members := map[raft.NodeID]*raft.Member{}
 	c := raft.Configuration{}
 	for id := range raft.NodeID(20) {
 		members[id] = &raft.Member{ID: id}
 	}
-	for _, id := range old {
+	for _, id := range oldVoters {
 		members[id].Outgoing = true
 	}
-	for _, id := range next {
+	for _, id := range newVoters {
 		members[id].Voter = true
 	}
 	for id := range raft.NodeID(20) {
@@ -53,25 +53,25 @@ func configEntry(term raft.Term, c raft.Configuration) raft.Entry {
 }
 
 // campaignWith ticks until the server starts an election, and grants its pre-vote on behalf of the given peers.
-func (l *testNode) campaignWith(t *testing.T, others []raft.NodeID) {
+func (node *testNode) campaignWithPreVotesFrom(t *testing.T, peers []raft.NodeID) {
 	t.Helper()
 	for range 2*electionTicks + 1 {
-		if l.core.Role() == raft.Follower {
-			l.core.Tick()
+		if node.core.Role() == raft.Follower {
+			node.core.Tick()
 		}
 	}
-	l.handleReady()
-	term := l.core.Term() + 1
-	for _, id := range others {
-		if l.core.Role() == raft.PreCandidate {
-			l.recv(t, raft.Message{Kind: raft.MsgPreVoteReply, From: id, Term: term})
+	node.handleReady()
+	term := node.core.Term() + 1
+	for _, id := range peers {
+		if node.core.Role() == raft.PreCandidate {
+			node.recv(t, raft.Message{Kind: raft.MsgPreVoteReply, From: id, Term: term})
 		}
 	}
-	l.takeSent()
+	node.takeSent()
 }
 
-func (l *testNode) configuration() string {
-	c, _ := l.core.Configuration()
+func (node *testNode) configuration() string {
+	c, _ := node.core.Configuration()
 	return c.String()
 }
 
@@ -88,16 +88,16 @@ func TestConfigurationTakesEffectWhenAppended(t *testing.T) {
 		t.Errorf("leader: got configuration %q at index %d and commit index %d, want the uncommitted configuration 1 2 3 4",
 			s.Configuration, s.ConfigurationIndex, s.CommitIndex)
 	}
-	l := newServer(t, 3, 1)
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
-		Prev: l.id(1), Entries: []raft.Entry{configEntry(1, raft.NewConfiguration(1, 2, 3, 4, 5))},
+	node := newServer(t, 3, 1)
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
+		Prev: node.entryID(1), Entries: []raft.Entry{configEntry(1, raft.NewConfiguration(1, 2, 3, 4, 5))},
 	}})
-	if got, want := l.configuration(), "1 2 3 4 5"; got != want {
+	if got, want := node.configuration(), "1 2 3 4 5"; got != want {
 		t.Errorf("follower: got %q, want %q", got, want)
 	}
-	l.campaignWith(t, []raft.NodeID{2, 3}) // together with its own pre-vote, three of five pre-votes
-	l.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: 2, Term: 2})
-	if got := l.core.Role(); got != raft.Candidate {
+	node.campaignWithPreVotesFrom(t, []raft.NodeID{2, 3}) // together with its own pre-vote, three of five pre-votes
+	node.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: 2, Term: 2})
+	if got := node.core.Role(); got != raft.Candidate {
 		t.Errorf("got %v with two of five votes, want a candidate", got)
 	}
 }
@@ -105,21 +105,24 @@ func TestConfigurationTakesEffectWhenAppended(t *testing.T) {
 // thesis §4.1: "a server must be prepared to fall back to the previous configuration in its log". Configuration entries
 // can be truncated like any others, even several in a row.
 func TestTruncationRevertsConfiguration(t *testing.T) {
-	l := newServer(t, 3, 1)
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{Prev: l.id(1), Entries: []raft.Entry{
-		configEntry(1, raft.NewConfiguration(1, 2, 3, 4)), {Term: 1, Kind: raft.EntryCommand},
-		configEntry(1, raft.NewConfiguration(1, 2, 3, 4, 5)),
-	}}})
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 3, Term: 2, Span: raft.Span{Prev: l.id(3), Entries: entriesOf(2)}})
-	if got, want := l.configuration(), "1 2 3 4"; got != want {
+	node := newServer(t, 3, 1)
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1,
+		Span: raft.Span{Prev: node.entryID(1), Entries: []raft.Entry{
+			configEntry(1, raft.NewConfiguration(1, 2, 3, 4)), {Term: 1, Kind: raft.EntryCommand},
+			configEntry(1, raft.NewConfiguration(1, 2, 3, 4, 5)),
+		}}})
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 3, Term: 2,
+		Span: raft.Span{Prev: node.entryID(3), Entries: entriesOf(2)}})
+	if got, want := node.configuration(), "1 2 3 4"; got != want {
 		t.Errorf("after truncating the second configuration: got %q, want %q", got, want)
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 3, Span: raft.Span{Prev: l.id(1), Entries: entriesOf(3)}})
-	if got, want := l.configuration(), "1 2 3"; got != want {
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 3,
+		Span: raft.Span{Prev: node.entryID(1), Entries: entriesOf(3)}})
+	if got, want := node.configuration(), "1 2 3"; got != want {
 		t.Errorf("after truncating both configurations: got %q, want %q", got, want)
 	}
-	if _, at := l.core.Configuration(); at != 0 {
-		t.Errorf("got index %d for the bootstrap configuration, want 0", at)
+	if _, index := node.core.Configuration(); index != 0 {
+		t.Errorf("got index %d for the bootstrap configuration, want 0", index)
 	}
 }
 
@@ -137,20 +140,21 @@ func TestConfigurationSurvivesRestart(t *testing.T) {
 			{Index: 3, Configuration: raft.NewConfiguration(1, 2, 3, 4, 5)},
 		},
 	}
-	l := newTestNode(t, raft.Config{}, boot)
-	l.log = log
-	if got, want := l.configuration(), "1 2 3 4 5"; got != want {
+	node := newTestNode(t, raft.Config{}, boot)
+	node.log = log
+	if got, want := node.configuration(), "1 2 3 4 5"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: raft.Span{Prev: l.id(2), Entries: entriesOf(2)}})
-	if got, want := l.configuration(), "1 2 3 4"; got != want {
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2,
+		Span: raft.Span{Prev: node.entryID(2), Entries: entriesOf(2)}})
+	if got, want := node.configuration(), "1 2 3 4"; got != want {
 		t.Errorf("after truncating the uncommitted entry: got %q, want %q", got, want)
 	}
 	boot.Log.First, boot.Applied = raft.EntryID{Term: 1, Index: 2}, 2
 	boot.Log.Configuration, boot.Log.ConfigurationIndex = raft.NewConfiguration(1, 7), 2
 	boot.Configurations = nil
-	if l = newTestNode(t, raft.Config{}, boot); l.configuration() != "1 7" {
-		t.Errorf("got %q, want 1 7, the configuration of the compacted prefix", l.configuration())
+	if node = newTestNode(t, raft.Config{}, boot); node.configuration() != "1 7" {
+		t.Errorf("got %q, want 1 7, the configuration of the compacted prefix", node.configuration())
 	}
 }
 
@@ -277,20 +281,20 @@ func TestOneChangeAtATime(t *testing.T) {
 // This is the fix for the bug in thesis §4.1, from the raft-dev mailing list (2015): "a leader may not append a new
 // configuration entry until it has committed an entry from its current term".
 func TestChangeRequiresCommitInCurrentTerm(t *testing.T) {
-	l := newServer(t, 3, 1)
-	l.becomeLeader(t, 3)
+	node := newServer(t, 3, 1)
+	node.becomeLeader(t, 3)
 	change := []raft.Change{{Kind: raft.AddLearner, ID: 4}}
-	err := l.core.ChangeConfig(change)
-	if !errors.Is(err, raft.ErrTermNotCommitted) || l.core.LastIndex() != 2 {
-		t.Errorf("got error %v and last index %d, want error %v and last index 2", err, l.core.LastIndex(),
+	err := node.core.ChangeConfig(change)
+	if !errors.Is(err, raft.ErrTermNotCommitted) || node.core.LastIndex() != 2 {
+		t.Errorf("got error %v and last index %d, want error %v and last index 2", err, node.core.LastIndex(),
 			raft.ErrTermNotCommitted)
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 1})
-	if err := l.core.ChangeConfig(change); !errors.Is(err, raft.ErrTermNotCommitted) {
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 1})
+	if err := node.core.ChangeConfig(change); !errors.Is(err, raft.ErrTermNotCommitted) {
 		t.Errorf("with only an older term's entry on a majority: got %v, want %v", err, raft.ErrTermNotCommitted)
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
-	if err := l.core.ChangeConfig(change); err != nil {
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
+	if err := node.core.ChangeConfig(change); err != nil {
 		t.Errorf("after the no-op was committed: got %v, want no error", err)
 	}
 }
@@ -299,15 +303,15 @@ func TestChangeRequiresCommitInCurrentTerm(t *testing.T) {
 // configuration", and "A server also grants its vote to a candidate that is not part of the server's latest
 // configuration". The reason is that the server's own configuration may be outdated.
 func TestRequestsFromNonMembersAreProcessed(t *testing.T) {
-	l := newServer(t, 3, 1)
-	sent := l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 9, Term: 2,
-		Span: raft.Span{Prev: l.id(1), Entries: entriesOf(2)}})
-	if m := requireOne(t, sent, raft.MsgAppendReply); m.Reject || m.To != 9 || m.Match != 2 || l.core.Leader() != 9 {
-		t.Errorf("got %+v and leader %d, want entry 2 accepted from leader 9", m, l.core.Leader())
+	node := newServer(t, 3, 1)
+	sent := node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 9, Term: 2,
+		Span: raft.Span{Prev: node.entryID(1), Entries: entriesOf(2)}})
+	if m := requireOne(t, sent, raft.MsgAppendReply); m.Reject || m.To != 9 || m.Match != 2 || node.core.Leader() != 9 {
+		t.Errorf("got %+v and leader %d, want entry 2 accepted from leader 9", m, node.core.Leader())
 	}
 	for _, kind := range []raft.MessageKind{raft.MsgPreVote, raft.MsgVote} {
 		follower := newServer(t, 3, 1)
-		sent = follower.recv(t, raft.Message{Kind: kind, From: 9, Term: 2, Last: follower.id(1)})
+		sent = follower.recv(t, raft.Message{Kind: kind, From: 9, Term: 2, Last: follower.entryID(1)})
 		if len(sent) != 1 || sent[0].Reject || sent[0].To != 9 {
 			t.Errorf("%v from a non-member: got %+v, want it granted", kind, sent)
 		}
@@ -319,28 +323,29 @@ func TestRequestsFromNonMembersAreProcessed(t *testing.T) {
 func TestLearnerVotesButNeverCampaigns(t *testing.T) {
 	c := mustApplyChanges(t, raft.NewConfiguration(2, 3), raft.Change{Kind: raft.AddLearner, ID: 4})
 	cfg := raft.Config{ID: 4, ElectionTicksMin: electionTicks, Bootstrap: c}
-	l := newTestNode(t, cfg, raft.Boot{})
+	node := newTestNode(t, cfg, raft.Boot{})
 	for range 10 * electionTicks {
-		l.core.Tick()
+		node.core.Tick()
 	}
-	l.handleReady()
-	if s := l.core.Status(); s.Role != raft.Follower || s.Term != 0 || len(l.takeSent()) != 0 {
+	node.handleReady()
+	if s := node.core.Status(); s.Role != raft.Follower || s.Term != 0 || len(node.takeSent()) != 0 {
 		t.Errorf("learner without a leader: got %+v, want a silent follower in term 0", s)
 	}
-	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 1}), raft.MsgVoteReply); m.Reject {
+	if m := requireOne(t, node.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 1}), raft.MsgVoteReply); m.Reject {
 		t.Error("a learner rejected a vote request")
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
-	if sent := l.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1}); len(sent) > 0 ||
-		l.core.Role() != raft.Follower {
-		t.Errorf("learner after TimeoutNow: got %v that sent %+v, want a silent follower", l.core.Role(), sent)
+	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+	if sent := node.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1}); len(sent) > 0 ||
+		node.core.Role() != raft.Follower {
+		t.Errorf("learner after TimeoutNow: got %v that sent %+v, want a silent follower", node.core.Role(), sent)
 	}
-	joining := newTestNode(t, raft.Config{ID: 7, Voters: []raft.NodeID{}, ElectionTicksMin: electionTicks}, raft.Boot{})
+	joiningServer := newTestNode(t, raft.Config{ID: 7, Voters: []raft.NodeID{}, ElectionTicksMin: electionTicks},
+		raft.Boot{})
 	for range 10 * electionTicks {
-		joining.core.Tick()
+		joiningServer.core.Tick()
 	}
-	joining.handleReady()
-	if got := joining.core.Role(); got != raft.Follower || len(joining.takeSent()) > 0 {
+	joiningServer.handleReady()
+	if got := joiningServer.core.Role(); got != raft.Follower || len(joiningServer.takeSent()) > 0 {
 		t.Errorf("server with an empty configuration: got %v, want a silent follower", got)
 	}
 }
@@ -402,12 +407,12 @@ func TestPromotionRequiresCaughtUpLearner(t *testing.T) {
 	if got, want := c.configuration(1), "1 2 3 4"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	silent := newTestCluster(t, raft.Config{}, 1, 2, 3)
-	silent.elect(1)
-	silent.join(1, 4)
-	silent.isolate(4)
-	silent.tick(3 * electionTicks)
-	if err := silent.core(1).ChangeConfig(promote); !errors.Is(err, raft.ErrNotCaughtUp) {
+	secondCluster := newTestCluster(t, raft.Config{}, 1, 2, 3)
+	secondCluster.elect(1)
+	secondCluster.join(1, 4)
+	secondCluster.isolate(4)
+	secondCluster.tick(3 * electionTicks)
+	if err := secondCluster.core(1).ChangeConfig(promote); !errors.Is(err, raft.ErrNotCaughtUp) {
 		t.Errorf("unreachable learner: got %v, want %v", err, raft.ErrNotCaughtUp)
 	}
 }
@@ -435,7 +440,7 @@ func TestRemovedServerCannotDisruptCluster(t *testing.T) {
 	for _, noPreVote := range []bool{false, true} {
 		c := newTestCluster(t, raft.Config{NoPreVote: noPreVote}, 1, 2, 3, 4)
 		c.elect(1)
-		c.cut = func(m raft.Message) bool { return m.To == 4 } // server 4 never learns of its removal
+		c.shouldDrop = func(m raft.Message) bool { return m.To == 4 } // server 4 never learns of its removal
 		c.change(1, raft.Change{Kind: raft.Remove, ID: 4})
 		c.settle()
 		c.heal()
@@ -474,43 +479,44 @@ func TestRemovedServerCannotDisruptCluster(t *testing.T) {
 
 // Messages from a removed server are accepted until its removal is committed, because that commit may need the server.
 func TestRemovedServerIsAcceptedUntilRemovalIsCommitted(t *testing.T) {
-	l := newServer(t, 3, 1)
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
-		Prev: l.id(1), Entries: []raft.Entry{configEntry(1, raft.Configuration{
+	node := newServer(t, 3, 1)
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
+		Prev: node.entryID(1), Entries: []raft.Entry{configEntry(1, raft.Configuration{
 			Members: []raft.Member{{ID: 1, Voter: true}, {ID: 2, Voter: true}}, LastID: 3,
 		})},
 	}})
 	vote := raft.Message{Kind: raft.MsgVote, From: 3, To: 1, Term: 2, Last: raft.EntryID{Term: 1, Index: 2}}
 	for range electionTicks {
-		l.core.Tick()
+		node.core.Tick()
 	}
-	l.takeSent()
-	if m := requireOne(t, l.recv(t, vote), raft.MsgVoteReply); m.Reject {
+	node.takeSent()
+	if m := requireOne(t, node.recv(t, vote), raft.MsgVoteReply); m.Reject {
 		t.Error("server 3 was rejected, although its removal is not committed")
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 3, Span: raft.Span{Prev: l.id(2)}, Commit: 2})
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 3, Span: raft.Span{Prev: node.entryID(2)}, Commit: 2})
 	vote.Term = 4
-	if err := l.core.Step(vote); err == nil || l.core.Term() != 3 {
-		t.Errorf("got %v and term %d, want an error and term 3: the removal of server 3 is committed", err, l.core.Term())
+	if err := node.core.Step(vote); err == nil || node.core.Term() != 3 {
+		t.Errorf("got %v and term %d, want an error and term 3: the removal of server 3 is committed", err, node.core.Term())
 	}
 }
 
 // The current leader is an exception to thesis §4.2.3: its followers still accept its messages after its removal is
 // committed, so that it can transfer leadership.
 func TestRemovedLeaderIsFollowedUntilItStepsDown(t *testing.T) {
-	l := newServer(t, 3, 1)
+	node := newServer(t, 3, 1)
 	withoutLeader := raft.Configuration{Members: []raft.Member{{ID: 1, Voter: true}, {ID: 3, Voter: true}}, LastID: 3}
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 2, Span: raft.Span{
-		Prev: l.id(1), Entries: []raft.Entry{configEntry(1, withoutLeader)},
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 2, Span: raft.Span{
+		Prev: node.entryID(1), Entries: []raft.Entry{configEntry(1, withoutLeader)},
 	}})
-	if got := l.core.CommitIndex(); got != 2 {
+	if got := node.core.CommitIndex(); got != 2 {
 		t.Fatalf("got commit index %d, want 2, the entry that removes the leader", got)
 	}
-	m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1, Seq: 5}), raft.MsgHeartbeatReply)
+	m := requireOne(t, node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1, Seq: 5}),
+		raft.MsgHeartbeatReply)
 	if m.Seq != 5 {
 		t.Errorf("got %+v, want a reply to the outgoing leader", m)
 	}
-	if sent := l.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1}); len(sent) != 1 ||
+	if sent := node.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1}); len(sent) != 1 ||
 		sent[0].Kind != raft.MsgVote {
 		t.Errorf("got %+v, want an immediate RequestVote to the remaining voter", sent)
 	}
@@ -519,25 +525,25 @@ func TestRemovedLeaderIsFollowedUntilItStepsDown(t *testing.T) {
 // thesis §4.2.1: a new server must catch up before it becomes a voter. A learner that has never replied is not
 // promoted, however short the log is.
 func TestSilentLearnerIsNotPromoted(t *testing.T) {
-	l := newServer(t, 3)
-	l.becomeLeader(t, 3)
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: l.core.Term(), Match: l.core.LastIndex()})
-	l.handleReady()
-	if err := l.core.ChangeConfig([]raft.Change{{Kind: raft.AddLearner, ID: 4}}); err != nil {
+	node := newServer(t, 3)
+	node.becomeLeader(t, 3)
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: node.core.Term(), Match: node.core.LastIndex()})
+	node.handleReady()
+	if err := node.core.ChangeConfig([]raft.Change{{Kind: raft.AddLearner, ID: 4}}); err != nil {
 		t.Fatal(err)
 	}
-	l.handleReady()
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: l.core.Term(), Match: l.core.LastIndex()})
+	node.handleReady()
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: node.core.Term(), Match: node.core.LastIndex()})
 	promote := []raft.Change{{Kind: raft.Promote, ID: 4}}
-	if err := l.core.ChangeConfig(promote); !errors.Is(err, raft.ErrNotCaughtUp) {
+	if err := node.core.ChangeConfig(promote); !errors.Is(err, raft.ErrNotCaughtUp) {
 		t.Errorf("learner that never replied: got %v, want ErrNotCaughtUp", err)
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 4, Term: l.core.Term(), Seq: 1})
-	if err := l.core.ChangeConfig(promote); !errors.Is(err, raft.ErrNotCaughtUp) {
+	node.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 4, Term: node.core.Term(), Seq: 1})
+	if err := node.core.ChangeConfig(promote); !errors.Is(err, raft.ErrNotCaughtUp) {
 		t.Errorf("learner with an unknown log: got %v, want ErrNotCaughtUp", err)
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 4, Term: l.core.Term(), Match: l.core.LastIndex()})
-	if err := l.core.ChangeConfig(promote); err != nil {
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 4, Term: node.core.Term(), Match: node.core.LastIndex()})
+	if err := node.core.ChangeConfig(promote); err != nil {
 		t.Errorf("learner that has caught up: got %v", err)
 	}
 }

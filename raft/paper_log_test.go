@@ -9,17 +9,17 @@ import (
 // Raft paper §5.3: "If followers crash or run slowly, or if network packets are lost, the leader retries AppendEntries
 // RPCs indefinitely."
 func TestLeaderRetriesAppends(t *testing.T) {
-	l := newServer(t, 3)
-	l.becomeLeader(t, 3)
+	node := newServer(t, 3)
+	node.becomeLeader(t, 3)
 	retries := 0
 	for i := range 50 * electionTicks {
-		l.core.Tick()
-		l.handleReady()
+		node.core.Tick()
+		node.handleReady()
 		if i%electionTicks == 0 {
-			l.core.Step(raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, To: 1, Term: 1})
-			l.handleReady()
+			node.core.Step(raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, To: 1, Term: 1})
+			node.handleReady()
 		}
-		for _, m := range l.takeSent() {
+		for _, m := range node.takeSent() {
 			if m.Kind == raft.MsgAppend && m.To == 2 {
 				retries++
 			}
@@ -35,13 +35,13 @@ func TestLeaderRetriesAppends(t *testing.T) {
 // that follow it" (Figure 2).
 func TestFollowerEnforcesLogMatching(t *testing.T) {
 	for _, c := range []struct {
-		name     string
-		log      []raft.Term
-		prev     raft.EntryID
-		entries  []raft.Term
-		want     string
-		match    raft.Index
-		rejected bool
+		name       string
+		log        []raft.Term
+		prev       raft.EntryID
+		entries    []raft.Term
+		want       string
+		wantMatch  raft.Index
+		wantReject bool
 	}{
 		{"append", []raft.Term{1}, raft.EntryID{Term: 1, Index: 1}, []raft.Term{1, 2}, "[1 1 2]", 3, false},
 		{"empty log", nil, raft.EntryID{}, []raft.Term{1, 2}, "[1 2]", 2, false},
@@ -54,18 +54,18 @@ func TestFollowerEnforcesLogMatching(t *testing.T) {
 		{"delayed message", []raft.Term{1, 2, 2, 2}, raft.EntryID{}, []raft.Term{1, 2}, "[1 2 2 2]", 2, false},
 		{"without entries", []raft.Term{1, 2, 2}, raft.EntryID{Term: 1, Index: 1}, nil, "[1 2 2]", 1, false},
 	} {
-		l := newServer(t, 3, c.log...)
-		reply := requireOne(t, l.recv(t, raft.Message{
+		node := newServer(t, 3, c.log...)
+		reply := requireOne(t, node.recv(t, raft.Message{
 			Kind: raft.MsgAppend, From: 2, Term: 5, Span: raft.Span{Prev: c.prev, Entries: entriesOf(c.entries...)},
 		}), raft.MsgAppendReply)
-		if reply.Reject != c.rejected || reply.Match != c.match {
+		if reply.Reject != c.wantReject || reply.Match != c.wantMatch {
 			t.Errorf("%s: got Reject %v and Match %d, want Reject %v and Match %d", c.name, reply.Reject, reply.Match,
-				c.rejected, c.match)
+				c.wantReject, c.wantMatch)
 		}
-		if got := l.terms(); got != c.want {
+		if got := node.terms(); got != c.want {
 			t.Errorf("%s: got log %s, want %s", c.name, got, c.want)
 		}
-		if got, want := l.core.LastIndex(), raft.Index(len(l.log)); got != want {
+		if got, want := node.core.LastIndex(), raft.Index(len(node.log)); got != want {
 			t.Errorf("%s: the last index is %d in memory, but %d on disk", c.name, got, want)
 		}
 	}
@@ -81,10 +81,10 @@ func TestFollowerCommitsOnlyUpToLastNewEntry(t *testing.T) {
 	}{
 		{[]raft.Term{1}, 1, 1}, {[]raft.Term{1}, 9, 1}, {[]raft.Term{1, 1}, 1, 1}, {[]raft.Term{1, 1}, 3, 2}, {nil, 3, 0},
 	} {
-		l := newServer(t, 3, 1, 1, 1)
+		node := newServer(t, 3, 1, 1, 1)
 		span := raft.Span{Entries: entriesOf(c.entries...)}
-		l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: span, Commit: c.commit})
-		if got := l.core.CommitIndex(); got != c.want {
+		node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: span, Commit: c.commit})
+		if got := node.core.CommitIndex(); got != c.want {
 			t.Errorf("%d new entries, leaderCommit %d: got commit index %d, want %d", len(c.entries), c.commit, got, c.want)
 		}
 	}
@@ -92,15 +92,15 @@ func TestFollowerCommitsOnlyUpToLastNewEntry(t *testing.T) {
 
 // §5.2: a heartbeat has no consistency check, so its commit index must not exceed the follower's match index.
 func TestHeartbeatCommitIndexIsCappedByMatch(t *testing.T) {
-	l := newServer(t, 3, 1, 1)
-	l.becomeLeader(t, 3)
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 3})
-	l.takeSent()
+	node := newServer(t, 3, 1, 1)
+	node.becomeLeader(t, 3)
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 3})
+	node.takeSent()
 	for range electionTicks / 3 {
-		l.core.Tick()
+		node.core.Tick()
 	}
-	l.handleReady()
-	for _, m := range l.takeSent() {
+	node.handleReady()
+	for _, m := range node.takeSent() {
 		if want := map[raft.NodeID]raft.Index{2: 3, 3: 0}[m.To]; m.Kind == raft.MsgHeartbeat && m.Commit != want {
 			t.Errorf("heartbeat to server %d: got commit index %d, want %d", m.To, m.Commit, want)
 		}
@@ -111,18 +111,18 @@ func TestHeartbeatCommitIndexIsCappedByMatch(t *testing.T) {
 // the servers."
 func TestLeaderCommitsOnAMajority(t *testing.T) {
 	for voters := 1; voters <= 5; voters++ {
-		l := newServer(t, voters)
-		l.becomeLeader(t, voters)
-		for others := range voters {
+		node := newServer(t, voters)
+		node.becomeLeader(t, voters)
+		for followerAcks := range voters {
 			want := raft.Index(0)
-			if 2*(others+1) > voters {
+			if 2*(followerAcks+1) > voters {
 				want = 1
 			}
-			if got := l.core.CommitIndex(); got != want {
-				t.Errorf("durable on %d of %d servers: got commit index %d, want %d", others+1, voters, got, want)
+			if got := node.core.CommitIndex(); got != want {
+				t.Errorf("durable on %d of %d servers: got commit index %d, want %d", followerAcks+1, voters, got, want)
 			}
-			if others+1 < voters {
-				l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: raft.NodeID(others + 2), Term: 1, Match: 1})
+			if followerAcks+1 < voters {
+				node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: raft.NodeID(followerAcks + 2), Term: 1, Match: 1})
 			}
 		}
 	}
@@ -131,11 +131,11 @@ func TestLeaderCommitsOnAMajority(t *testing.T) {
 // §5.3: acknowledgements may be delayed, duplicated or reordered. matchIndex never decreases (Figure 2: "increases
 // monotonically"), and an acknowledgement from an older term is ignored.
 func TestLeaderIgnoresStaleAcknowledgements(t *testing.T) {
-	l := newServer(t, 3, 1, 1)
-	l.becomeLeader(t, 3)
-	match := func() raft.Index { return l.core.Status().Peers[0].Match }
+	node := newServer(t, 3, 1, 1)
+	node.becomeLeader(t, 3)
+	match := func() raft.Index { return node.core.Status().Peers[0].Match }
 	ack := func(term raft.Term, index raft.Index, reject bool) {
-		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: term, Match: index, Reject: reject})
+		node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: term, Match: index, Reject: reject})
 	}
 	ack(1, 2, false)
 	if got := match(); got != 0 {
@@ -156,15 +156,15 @@ func TestLeaderIgnoresStaleAcknowledgements(t *testing.T) {
 
 // thesis §10.2.1 (pipelining): sending advances nextIndex, but only an acknowledgement advances matchIndex.
 func TestSendingDoesNotAdvanceMatchIndex(t *testing.T) {
-	l := newServer(t, 3)
-	l.becomeLeader(t, 3)
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
-	l.core.Propose(commands(3, 1))
-	l.handleReady()
-	if p := l.core.Status().Peers[0]; p.Match != 1 || p.Next != 5 {
+	node := newServer(t, 3)
+	node.becomeLeader(t, 3)
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
+	node.core.Propose(commands(3, 1))
+	node.handleReady()
+	if p := node.core.Status().Peers[0]; p.Match != 1 || p.Next != 5 {
 		t.Errorf("got match %d, next %d; want 1, 5", p.Match, p.Next)
 	}
-	if got, want := l.core.CommitIndex(), raft.Index(1); got != want {
+	if got, want := node.core.CommitIndex(), raft.Index(1); got != want {
 		t.Errorf("got commit index %d, want %d: no follower acknowledged more", got, want)
 	}
 }
@@ -187,8 +187,8 @@ func TestVoteRequiresUpToDateLog(t *testing.T) {
 		{[]raft.Term{2}, raft.EntryID{}, false},
 	} {
 		for _, kind := range []raft.MessageKind{raft.MsgPreVote, raft.MsgVote} {
-			l := newServer(t, 3, c.voterLog...)
-			sent := l.recv(t, raft.Message{Kind: kind, From: 2, Term: 7, Last: c.last})
+			node := newServer(t, 3, c.voterLog...)
+			sent := node.recv(t, raft.Message{Kind: kind, From: 2, Term: 7, Last: c.last})
 			if len(sent) != 1 || sent[0].Reject == c.want {
 				t.Errorf("%v with last entry %v, voter's log %v: got %+v, want granted = %v", kind, c.last, c.voterLog, sent,
 					c.want)
@@ -200,34 +200,34 @@ func TestVoteRequiresUpToDateLog(t *testing.T) {
 // §5.4.2: "Raft never commits log entries from previous terms by counting replicas. Only log entries from the
 // leader's current term are committed by counting replicas."
 func TestLeaderCommitsOnlyCurrentTerm(t *testing.T) {
-	l := newServer(t, 5, 1, 2)
-	l.becomeLeader(t, 5)
+	node := newServer(t, 5, 1, 2)
+	node.becomeLeader(t, 5)
 	for id := raft.NodeID(2); id <= 5; id++ {
-		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 3, Match: 2})
+		node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 3, Match: 2})
 	}
-	if got := l.core.CommitIndex(); got != 0 {
+	if got := node.core.CommitIndex(); got != 0 {
 		t.Errorf("got commit index %d, want 0: entry 2 is on all servers, but belongs to an older term", got)
 	}
 	for id := raft.NodeID(2); id <= 3; id++ {
-		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 3, Match: 3})
+		node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 3, Match: 3})
 	}
-	if got, want := l.core.CommitIndex(), raft.Index(3); got != want {
+	if got, want := node.core.CommitIndex(), raft.Index(3); got != want {
 		t.Errorf("got commit index %d, want %d, which includes the older entries", got, want)
 	}
 }
 
 // §8: "each leader commit[s] a blank no-op entry into the log at the start of its term."
 func TestNewLeaderAppendsNoop(t *testing.T) {
-	l := newServer(t, 3, 1)
-	l.becomeLeader(t, 3)
-	if last := l.log[len(l.log)-1]; len(l.log) != 2 || last.Kind != raft.EntryNoop || last.Term != 2 {
-		t.Errorf("the new leader of term 2 has log %+v, want a no-op appended", l.log)
+	node := newServer(t, 3, 1)
+	node.becomeLeader(t, 3)
+	if last := node.log[len(node.log)-1]; len(node.log) != 2 || last.Kind != raft.EntryNoop || last.Term != 2 {
+		t.Errorf("the new leader of term 2 has log %+v, want a no-op appended", node.log)
 	}
-	if l.core.TermCommitted() {
+	if node.core.TermCommitted() {
 		t.Error("the no-op is committed before any follower has it")
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
-	if !l.core.TermCommitted() {
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
+	if !node.core.TermCommitted() {
 		t.Error("the no-op is durable on two of three servers, but not committed")
 	}
 }
@@ -236,30 +236,30 @@ func TestNewLeaderAppendsNoop(t *testing.T) {
 // current leader, it does not update its term or grant its vote." This also applies to the leader itself.
 func TestServerWithActiveLeaderGrantsNoVote(t *testing.T) {
 	for _, isLeader := range []bool{false, true} {
-		l := newServer(t, 3)
+		node := newServer(t, 3)
 		if isLeader {
-			l.becomeLeader(t, 3)
+			node.becomeLeader(t, 3)
 		} else {
-			l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+			node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 		}
 		request := raft.Message{From: 3, Term: 2, Last: raft.EntryID{Term: 1, Index: 9}}
 		request.Kind = raft.MsgVote
-		if sent := l.recv(t, request); len(sent) != 0 || l.core.Term() != 1 {
-			t.Errorf("isLeader %v, RequestVote: got %+v and term %d, want no reply and term 1", isLeader, sent, l.core.Term())
+		if sent := node.recv(t, request); len(sent) != 0 || node.core.Term() != 1 {
+			t.Errorf("isLeader %v, RequestVote: got %+v and term %d, want no reply and term 1", isLeader, sent, node.core.Term())
 		}
 		request.Kind = raft.MsgPreVote
-		if sent := l.recv(t, request); len(sent) != 1 || !sent[0].Reject || l.core.Term() != 1 {
-			t.Errorf("isLeader %v, PreVote: got %+v and term %d, want a rejection and term 1", isLeader, sent, l.core.Term())
+		if sent := node.recv(t, request); len(sent) != 1 || !sent[0].Reject || node.core.Term() != 1 {
+			t.Errorf("isLeader %v, PreVote: got %+v and term %d, want a rejection and term 1", isLeader, sent, node.core.Term())
 		}
 		if isLeader {
 			continue
 		}
 		for range electionTicks {
-			l.core.Tick()
+			node.core.Tick()
 		}
-		l.takeSent()
+		node.takeSent()
 		request.Kind = raft.MsgVote
-		if sent := l.recv(t, request); len(sent) != 1 || sent[0].Reject {
+		if sent := node.recv(t, request); len(sent) != 1 || sent[0].Reject {
 			t.Errorf("RequestVote %d ticks after the last heartbeat: got %+v, want a vote", electionTicks, sent)
 		}
 	}
@@ -268,21 +268,21 @@ func TestServerWithActiveLeaderGrantsNoVote(t *testing.T) {
 // thesis §6.2: "a leader [...] steps down if an election timeout elapses without a successful round of
 // heartbeats to a majority of its cluster."
 func TestLeaderWithoutAMajorityStepsDown(t *testing.T) {
-	for replying := range 4 {
-		l := newServer(t, 5)
-		l.becomeLeader(t, 5)
+	for replyingFollowers := range 4 {
+		node := newServer(t, 5)
+		node.becomeLeader(t, 5)
 		for range 5 * electionTicks {
-			l.core.Tick()
-			l.handleReady()
-			for i := range replying {
-				m := raft.Message{Kind: raft.MsgHeartbeatReply, From: raft.NodeID(2 + i), To: 1, Term: l.core.Term()}
-				if err := l.core.Step(m); err != nil {
+			node.core.Tick()
+			node.handleReady()
+			for i := range replyingFollowers {
+				m := raft.Message{Kind: raft.MsgHeartbeatReply, From: raft.NodeID(2 + i), To: 1, Term: node.core.Term()}
+				if err := node.core.Step(m); err != nil {
 					t.Fatal(err)
 				}
 			}
 		}
-		if got, want := l.core.Role() == raft.Leader, replying >= 2; got != want {
-			t.Errorf("%d of 4 followers reply: got leader = %v, want %v", replying, got, want)
+		if got, want := node.core.Role() == raft.Leader, replyingFollowers >= 2; got != want {
+			t.Errorf("%d of 4 followers reply: got leader = %v, want %v", replyingFollowers, got, want)
 		}
 	}
 }
@@ -290,12 +290,12 @@ func TestLeaderWithoutAMajorityStepsDown(t *testing.T) {
 // thesis §9.6: "the Pre-Vote phase [...] a candidate only increments its term if it first learns from a
 // majority of the cluster that they would be willing to grant the candidate their votes."
 func TestPreVoteDoesNotIncreaseTerm(t *testing.T) {
-	l := newServer(t, 3, 1)
+	node := newServer(t, 3, 1)
 	for range 100 * electionTicks {
-		l.core.Tick()
-		l.handleReady()
+		node.core.Tick()
+		node.handleReady()
 	}
-	if got := l.core.Term(); got != 1 {
+	if got := node.core.Term(); got != 1 {
 		t.Errorf("an isolated server is in term %d, want 1", got)
 	}
 	follower := newServer(t, 3, 1)
@@ -321,13 +321,13 @@ func TestRepliesWaitForDurableState(t *testing.T) {
 			Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(2),
 		}}, raft.MsgAppendReply},
 	} {
-		l := newServer(t, 3, 1)
+		node := newServer(t, 3, 1)
 		c.m.From, c.m.To = 2, 1
-		if err := l.core.Step(c.m); err != nil {
+		if err := node.core.Step(c.m); err != nil {
 			t.Fatal(err)
 		}
 		var r raft.Ready
-		if !l.core.Ready(&r) || len(r.SendNow) != 0 || r.Write == 0 || r.HardState == nil {
+		if !node.core.Ready(&r) || len(r.SendNow) != 0 || r.Write == 0 || r.HardState == nil {
 			t.Fatalf("%s: got %+v, want a write and nothing to be sent now", c.name, r)
 		}
 		if len(r.SendAfterSync) != 1 || r.SendAfterSync[0].Kind != c.want || r.HardState.Term != 2 {
@@ -338,10 +338,10 @@ func TestRepliesWaitForDurableState(t *testing.T) {
 			emptyAppend := raft.Message{Kind: raft.MsgAppend, From: 2, To: 1, Term: 2, Span: raft.Span{
 				Prev: raft.EntryID{Term: 2, Index: 2},
 			}}
-			if err := l.core.Step(emptyAppend); err != nil {
+			if err := node.core.Step(emptyAppend); err != nil {
 				t.Fatal(err)
 			}
-			if !l.core.Ready(&r) || len(r.SendNow) != 0 || len(r.SendAfterSync) != 1 || r.Write != 0 {
+			if !node.core.Ready(&r) || len(r.SendNow) != 0 || len(r.SendAfterSync) != 1 || r.Write != 0 {
 				t.Errorf("empty AppendEntries: got %+v, want a reply in SendAfterSync", r)
 			}
 		}
@@ -352,36 +352,36 @@ func TestRepliesWaitForDurableState(t *testing.T) {
 // toward the majority only when its write is durable, so "the leader may even commit an entry before it has been
 // written to its own disk".
 func TestLeaderWritesInParallel(t *testing.T) {
-	l := newServer(t, 3)
-	l.becomeLeader(t, 3)
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Match: 1})
-	l.core.Propose(commands(1, 1))
+	node := newServer(t, 3)
+	node.becomeLeader(t, 3)
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Match: 1})
+	node.core.Propose(commands(1, 1))
 	var r raft.Ready
-	if !l.core.Ready(&r) || len(r.SendNow) != 2 || len(r.Append) != 1 || len(r.SendAfterSync) != 0 {
+	if !node.core.Ready(&r) || len(r.SendNow) != 2 || len(r.Append) != 1 || len(r.SendAfterSync) != 0 {
 		t.Fatalf("got %+v, want two AppendEntries sent concurrently with the write", r)
 	}
 	ack := raft.Message{Kind: raft.MsgAppendReply, From: 2, To: 1, Term: 1, Match: 2}
-	if err := l.core.Step(ack); err != nil {
+	if err := node.core.Step(ack); err != nil {
 		t.Fatal(err)
 	}
-	if got := l.core.CommitIndex(); got != 1 {
+	if got := node.core.CommitIndex(); got != 1 {
 		t.Errorf("got commit index %d, want 1: the entry is durable on one follower, and the leader's write is pending", got)
 	}
 	ack.From = 3
-	if err := l.core.Step(ack); err != nil {
+	if err := node.core.Step(ack); err != nil {
 		t.Fatal(err)
 	}
-	if got := l.core.CommitIndex(); got != 2 {
+	if got := node.core.CommitIndex(); got != 2 {
 		t.Errorf("got commit index %d, want 2: the entry is durable on both followers, which form a majority", got)
 	}
 	write := r.Write
-	l.core.Ready(&r)
+	node.core.Ready(&r)
 	if len(r.Apply) != 0 {
 		t.Errorf("got %+v to apply before the leader's own write is durable", r.Apply)
 	}
-	l.core.Synced(write)
-	if !l.core.Ready(&r) || len(r.Apply) != 1 || r.Apply[0].Upto != 2 {
+	node.core.Synced(write)
+	if !node.core.Ready(&r) || len(r.Apply) != 1 || r.Apply[0].Upto != 2 {
 		t.Errorf("got %+v, want entry 2 to be applied", r.Apply)
 	}
 }
@@ -389,13 +389,13 @@ func TestLeaderWritesInParallel(t *testing.T) {
 // Figure 3, Leader Append-Only: "a leader never overwrites or deletes entries in its log; it only appends new
 // entries."
 func TestLeaderRejectsAppendEntriesInOwnTerm(t *testing.T) {
-	l := newServer(t, 3, 1)
-	l.becomeLeader(t, 3)
-	err := l.core.Step(raft.Message{
+	node := newServer(t, 3, 1)
+	node.becomeLeader(t, 3)
+	err := node.core.Step(raft.Message{
 		Kind: raft.MsgAppend, From: 2, To: 1, Term: 2, Span: raft.Span{Entries: entriesOf(2)},
 	})
-	if err == nil || l.core.Role() != raft.Leader || l.core.LastIndex() != 2 {
+	if err == nil || node.core.Role() != raft.Leader || node.core.LastIndex() != 2 {
 		t.Errorf("got error %v, role %v and last index %d; want an error and an unchanged leader",
-			err, l.core.Role(), l.core.LastIndex())
+			err, node.core.Role(), node.core.LastIndex())
 	}
 }

@@ -26,58 +26,58 @@ func newServer(t *testing.T, voters int, terms ...raft.Term) *testNode {
 		boot.Log.HardState.Term = term
 	}
 	boot.Log.Last = boot.Tail.Last()
-	l := newTestNode(t, cfg, boot)
-	l.log = append(l.log, boot.Tail.Entries...)
-	return l
+	node := newTestNode(t, cfg, boot)
+	node.log = append(node.log, boot.Tail.Entries...)
+	return node
 }
 
 // recv delivers a message to the server, processes the resulting work, and returns the messages that it sends.
-func (l *testNode) recv(t *testing.T, m raft.Message) []raft.Message {
+func (node *testNode) recv(t *testing.T, m raft.Message) []raft.Message {
 	t.Helper()
-	m.To = l.core.Status().ID
-	if err := l.core.Step(m); err != nil {
+	m.To = node.core.Status().ID
+	if err := node.core.Step(m); err != nil {
 		t.Fatalf("Step(%+v): %v", m, err)
 	}
-	l.handleReady()
-	return l.takeSent()
+	node.handleReady()
+	return node.takeSent()
 }
 
 // campaign makes the server a candidate: it ticks until the election timeout, and grants the pre-vote.
-func (l *testNode) campaign(t *testing.T, voters int) {
+func (node *testNode) campaign(t *testing.T, voters int) {
 	t.Helper()
-	term := l.core.Term()
+	term := node.core.Term()
 	for range 10 * electionTicks {
-		if l.core.Role() != raft.Follower {
+		if node.core.Role() != raft.Follower {
 			break
 		}
-		l.core.Tick()
+		node.core.Tick()
 	}
-	l.handleReady()
-	for id := 2; id <= voters && l.core.Role() == raft.PreCandidate; id++ {
-		l.recv(t, raft.Message{Kind: raft.MsgPreVoteReply, From: raft.NodeID(id), Term: term + 1})
+	node.handleReady()
+	for id := 2; id <= voters && node.core.Role() == raft.PreCandidate; id++ {
+		node.recv(t, raft.Message{Kind: raft.MsgPreVoteReply, From: raft.NodeID(id), Term: term + 1})
 	}
-	if l.core.Role() == raft.PreCandidate || l.core.Term() != term+1 {
-		t.Fatalf("got %v in term %d, want a candidate in term %d", l.core.Role(), l.core.Term(), term+1)
+	if node.core.Role() == raft.PreCandidate || node.core.Term() != term+1 {
+		t.Fatalf("got %v in term %d, want a candidate in term %d", node.core.Role(), node.core.Term(), term+1)
 	}
 }
 
 // becomeLeader makes the server the leader of the next term.
-func (l *testNode) becomeLeader(t *testing.T, voters int) {
+func (node *testNode) becomeLeader(t *testing.T, voters int) {
 	t.Helper()
-	l.campaign(t, voters)
-	for id := 2; id <= voters && l.core.Role() == raft.Candidate; id++ {
-		l.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: raft.NodeID(id), Term: l.core.Term()})
+	node.campaign(t, voters)
+	for id := 2; id <= voters && node.core.Role() == raft.Candidate; id++ {
+		node.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: raft.NodeID(id), Term: node.core.Term()})
 	}
-	if l.core.Role() != raft.Leader {
-		t.Fatalf("got %v, want a leader", l.core.Role())
+	if node.core.Role() != raft.Leader {
+		t.Fatalf("got %v, want a leader", node.core.Role())
 	}
-	l.takeSent()
+	node.takeSent()
 }
 
 // terms formats the terms of the log entries, such as "[1 1 2]".
-func (l *testNode) terms() string {
+func (node *testNode) terms() string {
 	var terms []raft.Term
-	for _, e := range l.log {
+	for _, e := range node.log {
 		terms = append(terms, e.Term)
 	}
 	return fmt.Sprint(terms)
@@ -107,15 +107,15 @@ func TestNewerTermRevertsServerToFollower(t *testing.T) {
 		for _, kind := range []raft.MessageKind{
 			raft.MsgAppend, raft.MsgAppendReply, raft.MsgHeartbeat, raft.MsgHeartbeatReply, raft.MsgVoteReply,
 		} {
-			l := newServer(t, 3, 1)
+			node := newServer(t, 3, 1)
 			switch role {
 			case raft.Candidate:
-				l.campaign(t, 3)
+				node.campaign(t, 3)
 			case raft.Leader:
-				l.becomeLeader(t, 3)
+				node.becomeLeader(t, 3)
 			}
-			l.recv(t, raft.Message{Kind: kind, From: 2, Term: 7, Reject: true})
-			if s := l.core.Status(); s.Role != raft.Follower || s.Term != 7 || s.Vote != raft.None {
+			node.recv(t, raft.Message{Kind: kind, From: 2, Term: 7, Reject: true})
+			if s := node.core.Status(); s.Role != raft.Follower || s.Term != 7 || s.Vote != raft.None {
 				t.Errorf("%v after %v of term 7: %v in term %d, vote %d; want a follower in term 7 that has not voted",
 					role, kind, s.Role, s.Term, s.Vote)
 			}
@@ -126,17 +126,17 @@ func TestNewerTermRevertsServerToFollower(t *testing.T) {
 // §5.1: "If a server receives a request with a stale term number, it rejects the request."
 func TestStaleTermRequestsAreRejected(t *testing.T) {
 	for _, kind := range []raft.MessageKind{raft.MsgPreVote, raft.MsgVote, raft.MsgAppend, raft.MsgHeartbeat} {
-		l := newServer(t, 3, 1, 5)
-		sent := l.recv(t, raft.Message{
+		node := newServer(t, 3, 1, 5)
+		sent := node.recv(t, raft.Message{
 			Kind: kind, From: 2, Term: 4, Last: raft.EntryID{Term: 4, Index: 9}, Commit: 2,
 			Span: raft.Span{Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(4)},
 		})
 		if len(sent) != 1 || !sent[0].Reject || sent[0].Term != 5 {
 			t.Errorf("%v of term 4 in term 5: got %+v, want a rejection with term 5", kind, sent)
 		}
-		s := l.core.Status()
-		if s.Term != 5 || s.Leader != raft.None || s.CommitIndex != 0 || s.Vote != raft.None || l.terms() != "[1 5]" {
-			t.Errorf("%v of term 4 changed the server to %+v, log %s", kind, s, l.terms())
+		s := node.core.Status()
+		if s.Term != 5 || s.Leader != raft.None || s.CommitIndex != 0 || s.Vote != raft.None || node.terms() != "[1 5]" {
+			t.Errorf("%v of term 4 changed the server to %+v, log %s", kind, s, node.terms())
 		}
 	}
 }
@@ -144,8 +144,8 @@ func TestStaleTermRequestsAreRejected(t *testing.T) {
 // §5.2: "When servers start up, they begin as followers". This includes a server that was the leader before it crashed.
 func TestServersStartAsFollowers(t *testing.T) {
 	boot := raft.Boot{Log: raft.LogState{HardState: raft.HardState{Term: 3, Vote: 1}}}
-	l := newTestNode(t, raft.Config{}, boot)
-	if s := l.core.Status(); s.Role != raft.Follower || s.Leader != raft.None || s.Vote != 1 {
+	node := newTestNode(t, raft.Config{}, boot)
+	if s := node.core.Status(); s.Role != raft.Follower || s.Leader != raft.None || s.Vote != 1 {
 		t.Errorf("got %+v, want a follower without a leader that remembers its vote", s)
 	}
 }
@@ -158,15 +158,15 @@ func TestLeaderMessagesPreventElection(t *testing.T) {
 		// A rejected AppendEntries also shows that the leader is alive.
 		{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{Prev: raft.EntryID{Term: 1, Index: 9}}},
 	} {
-		l := newServer(t, 3)
+		node := newServer(t, 3)
 		for range 20 {
 			for range electionTicks - 1 {
-				l.core.Tick()
+				node.core.Tick()
 			}
-			if got := l.core.Role(); got != raft.Follower {
+			if got := node.core.Role(); got != raft.Follower {
 				t.Fatalf("with %v every %d ticks: got role %v, want a follower", m.Kind, electionTicks-1, got)
 			}
-			l.recv(t, m)
+			node.recv(t, m)
 		}
 	}
 }
@@ -174,21 +174,21 @@ func TestLeaderMessagesPreventElection(t *testing.T) {
 // §5.2: "To begin an election, a follower increments its current term [...] votes for itself and issues RequestVote
 // RPCs in parallel to each of the other servers." With pre-vote (thesis §9.6), the election takes two rounds.
 func TestElectionTimeoutStartsElection(t *testing.T) {
-	l := newServer(t, 3, 1, 4)
+	node := newServer(t, 3, 1, 4)
 	for range 2 * electionTicks {
-		l.core.Tick()
+		node.core.Tick()
 	}
-	l.handleReady()
-	for i, m := range l.takeSent() {
+	node.handleReady()
+	for i, m := range node.takeSent() {
 		if want := (raft.EntryID{Term: 4, Index: 2}); m.Kind != raft.MsgPreVote || m.Term != 5 || m.Last != want {
 			t.Errorf("message %d: got %+v, want a pre-vote for term 5 with a log up to %v", i, m, want)
 		}
 	}
-	if s := l.core.Status(); s.Term != 4 || s.Vote != raft.None {
+	if s := node.core.Status(); s.Term != 4 || s.Vote != raft.None {
 		t.Errorf("the pre-vote changed the term to %d and the vote to %d", s.Term, s.Vote)
 	}
-	sent := l.recv(t, raft.Message{Kind: raft.MsgPreVoteReply, From: 2, Term: 5})
-	if s := l.core.Status(); s.Term != 5 || s.Vote != 1 || s.Role != raft.Candidate {
+	sent := node.recv(t, raft.Message{Kind: raft.MsgPreVoteReply, From: 2, Term: 5})
+	if s := node.core.Status(); s.Term != 5 || s.Vote != 1 || s.Role != raft.Candidate {
 		t.Errorf("got %+v, want a candidate in term 5 that voted for itself", s)
 	}
 	if len(sent) != 2 || sent[0].Kind != raft.MsgVote || sent[0].To != 2 || sent[1].To != 3 {
@@ -200,8 +200,8 @@ func TestElectionTimeoutStartsElection(t *testing.T) {
 // same term."
 func TestMajorityOfVotesWins(t *testing.T) {
 	for _, c := range []struct {
-		voters, yes, no int
-		want            raft.Role
+		voters, grants, rejections int
+		want                       raft.Role
 	}{
 		{1, 0, 0, raft.Leader},
 		{2, 0, 0, raft.Candidate}, {2, 1, 0, raft.Leader}, {2, 0, 1, raft.Follower},
@@ -209,27 +209,27 @@ func TestMajorityOfVotesWins(t *testing.T) {
 		{4, 1, 0, raft.Candidate}, {4, 2, 0, raft.Leader}, {4, 1, 2, raft.Follower},
 		{5, 1, 2, raft.Candidate}, {5, 2, 2, raft.Leader}, {5, 1, 3, raft.Follower},
 	} {
-		l := newServer(t, c.voters)
-		l.campaign(t, c.voters)
-		for i := range c.yes + c.no {
-			reply := raft.Message{Kind: raft.MsgVoteReply, From: raft.NodeID(i + 2), Term: 1, Reject: i >= c.yes}
-			if l.core.Role() == raft.Candidate {
-				l.recv(t, reply)
-				l.recv(t, reply) // a duplicate counts once
+		node := newServer(t, c.voters)
+		node.campaign(t, c.voters)
+		for i := range c.grants + c.rejections {
+			reply := raft.Message{Kind: raft.MsgVoteReply, From: raft.NodeID(i + 2), Term: 1, Reject: i >= c.grants}
+			if node.core.Role() == raft.Candidate {
+				node.recv(t, reply)
+				node.recv(t, reply) // a duplicate counts once
 			}
 		}
-		if got := l.core.Role(); got != c.want {
-			t.Errorf("%d of %d peers grant, %d reject: got %v, want %v", c.yes, c.voters-1, c.no, got, c.want)
+		if got := node.core.Role(); got != c.want {
+			t.Errorf("%d of %d peers grant, %d reject: got %v, want %v", c.grants, c.voters-1, c.rejections, got, c.want)
 		}
 	}
 }
 
 // §5.2: "Each server will vote for at most one candidate in a given term, on a first-come-first-served basis."
 func TestOneVotePerTerm(t *testing.T) {
-	l := newServer(t, 3)
+	node := newServer(t, 3)
 	requestVote := func(from raft.NodeID, term raft.Term) bool {
 		m := raft.Message{Kind: raft.MsgVote, From: from, Term: term}
-		return !requireOne(t, l.recv(t, m), raft.MsgVoteReply).Reject
+		return !requireOne(t, node.recv(t, m), raft.MsgVoteReply).Reject
 	}
 	if !requestVote(2, 1) {
 		t.Error("the first request in term 1 was rejected")
@@ -248,27 +248,27 @@ func TestOneVotePerTerm(t *testing.T) {
 // §5.2 and Figure 2 (votedFor): a server that steps down within a term keeps its vote for that term.
 func TestStepDownKeepsTheVote(t *testing.T) {
 	for _, role := range []raft.Role{raft.Candidate, raft.Leader} {
-		l := newServer(t, 3)
+		node := newServer(t, 3)
 		if role == raft.Candidate {
-			l.campaign(t, 3)
-			l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+			node.campaign(t, 3)
+			node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 		} else {
-			l.becomeLeader(t, 3)
+			node.becomeLeader(t, 3)
 			for range 2 * electionTicks { // no follower replies
-				l.core.Tick()
+				node.core.Tick()
 			}
-			l.handleReady()
+			node.handleReady()
 		}
 		for range electionTicks {
-			l.core.Tick() // let the server forget the current leader
+			node.core.Tick() // let the server forget the current leader
 		}
-		l.takeSent()
-		if s := l.core.Status(); s.Role == role || s.Term != 1 || s.Vote != 1 {
+		node.takeSent()
+		if s := node.core.Status(); s.Role == role || s.Term != 1 || s.Vote != 1 {
 			t.Fatalf("%v stepped down: got %+v, want a vote for itself in term 1", role, s)
 		}
-		l.core.Step(raft.Message{Kind: raft.MsgVote, From: 3, To: 1, Term: 1, Last: raft.EntryID{Term: 1, Index: 9}})
-		l.handleReady()
-		for _, m := range l.takeSent() {
+		node.core.Step(raft.Message{Kind: raft.MsgVote, From: 3, To: 1, Term: 1, Last: raft.EntryID{Term: 1, Index: 9}})
+		node.handleReady()
+		for _, m := range node.takeSent() {
 			if m.Kind == raft.MsgVoteReply && !m.Reject {
 				t.Errorf("a %v of term 1 stepped down and voted for another server in the same term", role)
 			}
@@ -282,10 +282,10 @@ func TestStepDownKeepsTheVote(t *testing.T) {
 func TestCandidateRecognizesLegitimateLeader(t *testing.T) {
 	for term, want := range map[raft.Term]raft.Role{1: raft.Candidate, 2: raft.Follower, 3: raft.Follower} {
 		for _, kind := range []raft.MessageKind{raft.MsgAppend, raft.MsgHeartbeat} {
-			l := newServer(t, 3, 1)
-			l.campaign(t, 3)
-			l.recv(t, raft.Message{Kind: kind, From: 2, Term: term})
-			if got := l.core.Role(); got != want {
+			node := newServer(t, 3, 1)
+			node.campaign(t, 3)
+			node.recv(t, raft.Message{Kind: kind, From: 2, Term: term})
+			if got := node.core.Role(); got != want {
 				t.Errorf("candidate in term 2, after %v of term %d: got role %v, want %v", kind, term, got, want)
 			}
 		}
@@ -295,23 +295,24 @@ func TestCandidateRecognizesLegitimateLeader(t *testing.T) {
 // §5.2: "Raft uses randomized election timeouts to ensure that split votes are rare [...] chosen randomly from a fixed
 // interval." The server draws a new timeout each time.
 func TestElectionTimeoutsAreRandom(t *testing.T) {
-	l := newServer(t, 3)
-	seen := map[int]int{}
+	node := newServer(t, 3)
+	countByTimeout := map[int]int{}
 	for range 1000 {
-		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: l.core.Term() + 1})
+		node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: node.core.Term() + 1})
 		ticks := 0
-		for l.core.Role() == raft.Follower {
-			l.core.Tick()
+		for node.core.Role() == raft.Follower {
+			node.core.Tick()
 			ticks++
 		}
-		seen[ticks]++
+		countByTimeout[ticks]++
 		if ticks < electionTicks || ticks > 2*electionTicks {
 			t.Fatalf("an election timeout of %d ticks, want %d to %d", ticks, electionTicks, 2*electionTicks)
 		}
 	}
 	for ticks := electionTicks; ticks <= 2*electionTicks; ticks++ {
-		if seen[ticks] < 1000/(electionTicks+1)/3 {
-			t.Errorf("only %d of 1000 election timeouts were %d ticks long, want a uniform distribution", seen[ticks], ticks)
+		if countByTimeout[ticks] < 1000/(electionTicks+1)/3 {
+			t.Errorf("only %d of 1000 election timeouts were %d ticks long, want a uniform distribution", countByTimeout[ticks],
+				ticks)
 		}
 	}
 }
@@ -319,7 +320,7 @@ func TestElectionTimeoutsAreRandom(t *testing.T) {
 // Figure 2: only a message from the leader or a granted vote resets the election timer. Otherwise a candidate that
 // cannot win, or a lost election, would delay the servers that can win.
 func TestOnlyLeaderOrGrantedVoteResetsElectionTimer(t *testing.T) {
-	const before = electionTicks - 1 // no timeout is shorter than electionTicks
+	const ticksBeforeEvent = electionTicks - 1 // no timeout is shorter than electionTicks
 	for _, c := range []struct {
 		name      string
 		event     raft.Message
@@ -336,15 +337,15 @@ func TestOnlyLeaderOrGrantedVoteResetsElectionTimer(t *testing.T) {
 		for seed := range uint64(rounds) {
 			boot := raft.Boot{Tail: raft.Span{Entries: []raft.Entry{{Term: 1}, {Term: 4}}}}
 			boot.Log.HardState.Term, boot.Log.Last = 4, boot.Tail.Last()
-			l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, Seed: seed}, boot)
-			l.log = append(l.log, boot.Tail.Entries...)
-			for range before {
-				l.core.Tick()
+			node := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, Seed: seed}, boot)
+			node.log = append(node.log, boot.Tail.Entries...)
+			for range ticksBeforeEvent {
+				node.core.Tick()
 			}
-			l.recv(t, c.event)
+			node.recv(t, c.event)
 			ticks := 0
-			for l.core.Role() == raft.Follower {
-				l.core.Tick()
+			for node.core.Role() == raft.Follower {
+				node.core.Tick()
 				ticks++
 			}
 			if ticks >= electionTicks { // the event restarted the timer
@@ -362,14 +363,14 @@ func TestOnlyLeaderOrGrantedVoteResetsElectionTimer(t *testing.T) {
 // §9.3 relies on servers having different timeouts, so they must differ even if the servers share a seed.
 func TestServersDrawDifferentTimeouts(t *testing.T) {
 	timeoutsOf := func(id raft.NodeID) (ticks [20]int) {
-		l := newTestNode(t, raft.Config{ID: id, ElectionTicksMin: 100, Seed: 1}, raft.Boot{})
+		node := newTestNode(t, raft.Config{ID: id, ElectionTicksMin: 100, Seed: 1}, raft.Boot{})
 		for i := range ticks {
-			m := raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, To: id, Term: l.core.Term() + 1}
-			if err := l.core.Step(m); err != nil {
+			m := raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, To: id, Term: node.core.Term() + 1}
+			if err := node.core.Step(m); err != nil {
 				t.Fatal(err)
 			}
-			for ; l.core.Role() == raft.Follower; ticks[i]++ {
-				l.core.Tick()
+			for ; node.core.Role() == raft.Follower; ticks[i]++ {
+				node.core.Tick()
 			}
 		}
 		return ticks
@@ -377,7 +378,7 @@ func TestServersDrawDifferentTimeouts(t *testing.T) {
 	if timeoutsOf(1) == timeoutsOf(2) || timeoutsOf(2) == timeoutsOf(3) {
 		t.Error("two servers draw the same election timeouts, so they would always campaign at the same time")
 	}
-	if repeated := timeoutsOf(1); repeated != timeoutsOf(1) {
+	if secondDraw := timeoutsOf(1); secondDraw != timeoutsOf(1) {
 		t.Error("the same server draws different timeouts from the same seed")
 	}
 }

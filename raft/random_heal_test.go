@@ -32,8 +32,8 @@ func (s *schedule) converged() bool {
 		return false
 	}
 	last := l.Core().LastIndex()
-	configuration, at := l.Core().Configuration()
-	if configuration.Joint() || at > l.Core().CommitIndex() || !configuration.IsVoter(l.ID()) {
+	configuration, configurationIndex := l.Core().Configuration()
+	if configuration.Joint() || configurationIndex > l.Core().CommitIndex() || !configuration.IsVoter(l.ID()) {
 		return false
 	}
 	for _, m := range configuration.Members {
@@ -46,7 +46,7 @@ func (s *schedule) converged() bool {
 }
 
 // await ticks all nodes and settles the cluster after each tick, until done returns true.
-func (s *schedule) await(what string, done func() bool) error {
+func (s *schedule) await(description string, done func() bool) error {
 	// Allow 20 maximum election timeouts, plus time for an empty server to catch up one entry at a time.
 	ticksMax := 600 + 4*int(s.c.Committed())
 	for range ticksMax {
@@ -63,5 +63,5 @@ func (s *schedule) await(what string, done func() bool) error {
 			s.c.Tick(id)
 		}
 	}
-	return fmt.Errorf("no %s within %d ticks", what, ticksMax)
+	return fmt.Errorf("no %s within %d ticks", description, ticksMax)
 }

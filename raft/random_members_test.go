@@ -8,16 +8,16 @@ import (
 // This file contains the actions of TestRandomSchedules for membership changes, snapshots, reads and transfers.
 
 // target returns the node that receives a request, which is usually the leader.
-func (s *schedule) target() *rafttest.Node {
+func (s *schedule) requestTarget() *rafttest.Node {
 	if l := s.c.Leader(); l != nil && s.rng.IntN(4) > 0 {
 		return l
 	}
-	return s.node()
+	return s.randomNode()
 }
 
 // change requests one to three membership changes, which may be invalid.
-func (s *schedule) change() {
-	n := s.target()
+func (s *schedule) changeMembership() {
+	n := s.requestTarget()
 	if !n.Up() {
 		return
 	}
@@ -29,14 +29,14 @@ func (s *schedule) change() {
 	if s.c.Change(n.ID(), changes...) != nil {
 		return
 	}
-	s.sum.Changes++
+	s.counts.Changes++
 	if next, _ := n.Core().Configuration(); next.Joint() {
-		s.sum.Joint++
+		s.counts.Joint++
 	}
 }
 
 func (s *schedule) randomChange(current raft.Configuration) raft.Change {
-	change := raft.Change{ID: s.node().ID(), Priority: uint8(s.rng.IntN(3))}
+	change := raft.Change{ID: s.randomNode().ID(), Priority: uint8(s.rng.IntN(3))}
 	switch m, ok := current.Member(change.ID); {
 	case !ok:
 		change.Kind = raft.AddLearner
@@ -53,52 +53,52 @@ func (s *schedule) randomChange(current raft.Configuration) raft.Change {
 }
 
 func (s *schedule) transfer() {
-	to := raft.None
+	target := raft.None
 	if s.rng.IntN(3) > 0 {
-		to = s.node().ID()
+		target = s.randomNode().ID()
 	}
-	if s.c.Transfer(s.target().ID(), to) == nil {
-		s.sum.Transfers++
+	if s.c.Transfer(s.requestTarget().ID(), target) == nil {
+		s.counts.Transfers++
 	}
 }
 
 func (s *schedule) read() {
 	if s.rng.IntN(2) == 0 {
-		s.c.Read(s.node().ID())
+		s.c.Read(s.randomNode().ID())
 		return
 	}
-	s.c.Read(s.target().ID())
+	s.c.Read(s.requestTarget().ID())
 }
 
 func (s *schedule) compact() {
-	n := s.node()
+	n := s.randomNode()
 	upto := n.Applied()
 	if s.rng.IntN(2) == 0 && upto > 0 {
 		upto -= raft.Index(s.rng.Uint64N(uint64(upto)))
 	}
 	if s.c.Compact(n.ID(), upto) {
-		s.sum.Compactions++
+		s.counts.Compactions++
 	}
 }
 
 // chunk completes a pending write or read of a snapshot chunk, occasionally with an error.
-func (s *schedule) chunk() {
+func (s *schedule) completeChunkIO() {
 	var err error
 	if s.rng.IntN(20) == 0 {
 		err = errInjected
 	}
-	n := s.node()
+	n := s.randomNode()
 	if n.ChunksToStore() > 0 {
-		s.sum.Chunks++
+		s.counts.Chunks++
 		s.c.StoreChunk(n.ID(), err)
 	} else {
 		s.c.ReadChunk(n.ID(), err)
 	}
 }
 
-func (s *schedule) install() {
-	if n := s.node(); n.Installs() {
-		s.sum.Installs++
+func (s *schedule) installSnapshot() {
+	if n := s.randomNode(); n.Installs() {
+		s.counts.Installs++
 		s.c.Install(n.ID())
 	}
 }

@@ -32,57 +32,57 @@ func TestRandomSchedules(t *testing.T) {
 	if race.Enabled {
 		seeds = max(1, seeds/5)
 	}
-	var sum totals
+	var counts eventCounts
 	for seed := range uint64(seeds) {
-		sum.add(runSeed(t, seed+1, steps, nil))
+		counts.add(runSeed(t, seed+1, steps, nil))
 		if t.Failed() {
 			return
 		}
 	}
-	t.Logf("%d seeds: %+v", seeds, sum)
-	sum.check(t, seeds)
+	t.Logf("%d seeds: %+v", seeds, counts)
+	counts.checkCoverage(t, seeds)
 }
 
-func runSeed(t *testing.T, seed uint64, steps int, trace func(string)) (sum totals) {
+func runSeed(t *testing.T, seed uint64, steps int, trace func(string)) (counts eventCounts) {
 	t.Helper()
-	repeat := fmt.Sprintf("go test ./raft -tags invariants -run 'TestRandomSchedules$' -v -seed=%d", seed)
+	replayCommand := fmt.Sprintf("go test ./raft -tags invariants -run 'TestRandomSchedules$' -v -seed=%d", seed)
 	defer func() {
 		if p := recover(); p != nil {
-			t.Fatalf("%v\n%s\n%s", p, debug.Stack(), repeat)
+			t.Fatalf("%v\n%s\n%s", p, debug.Stack(), replayCommand)
 		}
 	}()
 	s, err := newSchedule(seed, trace)
 	if err != nil {
-		t.Fatalf("%v\n%s", err, repeat)
+		t.Fatalf("%v\n%s", err, replayCommand)
 	}
 	for step := range steps {
 		s.step()
 		if err := s.c.Err(); err != nil {
-			t.Fatalf("step %d: %v\n%s", step, err, repeat)
+			t.Fatalf("step %d: %v\n%s", step, err, replayCommand)
 		}
 	}
 	if err := s.heal(); err != nil {
-		t.Fatalf("after all faults stopped: %v\n%s", err, repeat)
+		t.Fatalf("after all faults stopped: %v\n%s", err, replayCommand)
 	}
-	s.sum.Committed = int(s.c.Committed())
-	s.sum.Reads = s.c.SafeReads()
-	return s.sum
+	s.counts.Committed = int(s.c.Committed())
+	s.counts.Reads = s.c.SafeReads()
+	return s.counts
 }
 
 // schedule is one cluster and the weighted random actions that the test applies to it.
 type schedule struct {
-	c           *rafttest.Cluster
-	rng         *rand.Rand
-	ids         []raft.NodeID
-	actions     []action
-	totalWeight int
-	newest      int                 // deliveries out of 4 that pick the newest message, which delays older ones
-	slow        map[raft.NodeID]int // per node: one in this many attempts to persist succeeds
-	next        int
-	lease       bool  // if set, all nodes tick together
-	clock       int64 // shared clock, for leases
-	sum         totals
-	leader      map[raft.Term]bool
+	c                 *rafttest.Cluster
+	rng               *rand.Rand
+	ids               []raft.NodeID
+	actions           []action
+	totalWeight       int
+	newestFirstWeight int                 // deliveries out of 4 that pick the newest message, which delays older ones
+	persistOneIn      map[raft.NodeID]int // per node: one in this many attempts to persist succeeds
+	commandCount      int
+	usesLeases        bool  // if set, all nodes tick together
+	clock             int64 // shared clock, for leases
+	counts            eventCounts
+	termHadLeader     map[raft.Term]bool
 }
 
 type action struct {
@@ -106,39 +106,40 @@ func newSchedule(seed uint64, trace func(string)) (*schedule, error) {
 		return nil, err
 	}
 	s := &schedule{
-		c: c, rng: rng, leader: map[raft.Term]bool{}, slow: map[raft.NodeID]int{}, newest: []int{0, 0, 1, 3}[rng.IntN(4)],
-		lease: cfg.LeaseNanos > 0,
+		c: c, rng: rng, termHadLeader: map[raft.Term]bool{}, persistOneIn: map[raft.NodeID]int{},
+		newestFirstWeight: []int{0, 0, 1, 3}[rng.IntN(4)],
+		usesLeases:        cfg.LeaseNanos > 0,
 	}
 	for _, n := range c.Nodes() {
 		s.ids = append(s.ids, n.ID())
-		s.slow[n.ID()] = []int{1, 1, 1, 10}[rng.IntN(4)]
+		s.persistOneIn[n.ID()] = []int{1, 1, 1, 10}[rng.IntN(4)]
 	}
 	// Each fault class is disabled, rare or frequent for the whole run.
-	fault := func(weightMax int) int { return []int{0, 1, weightMax}[rng.IntN(3)] }
+	faultWeight := func(weightMax int) int { return []int{0, 1, weightMax}[rng.IntN(3)] }
 	s.actions = []action{
 		{20 + rng.IntN(200), (*schedule).tick},
 		{200, (*schedule).deliver},
 		{20 + rng.IntN(100), (*schedule).persist},
-		{60, (*schedule).report},
+		{60, (*schedule).reportDurableWrites},
 		{20 + rng.IntN(60), (*schedule).apply},
 		{20 + rng.IntN(60), (*schedule).fetch},
 		{10 + rng.IntN(50), (*schedule).propose},
-		{60, (*schedule).release},
-		{fault(30), (*schedule).hold},
-		{fault(30), (*schedule).drop},
-		{fault(20), (*schedule).duplicate},
-		{fault(60), (*schedule).reorder},
-		{fault(5), (*schedule).crash},
-		{fault(3), (*schedule).crashLeader},
-		{fault(3), (*schedule).isolateLeader},
+		{60, (*schedule).releaseReady},
+		{faultWeight(30), (*schedule).holdReady},
+		{faultWeight(30), (*schedule).drop},
+		{faultWeight(20), (*schedule).duplicate},
+		{faultWeight(60), (*schedule).reorder},
+		{faultWeight(5), (*schedule).crash},
+		{faultWeight(3), (*schedule).crashLeader},
+		{faultWeight(3), (*schedule).isolateLeader},
 		{8, (*schedule).restart},
-		{fault(20), (*schedule).compact},
-		{40, (*schedule).chunk},
-		{10, (*schedule).install},
-		{fault(10), (*schedule).change},
-		{fault(4), (*schedule).transfer},
-		{fault(30), (*schedule).read},
-		{fault(5), (*schedule).cut},
+		{faultWeight(20), (*schedule).compact},
+		{40, (*schedule).completeChunkIO},
+		{10, (*schedule).installSnapshot},
+		{faultWeight(10), (*schedule).changeMembership},
+		{faultWeight(4), (*schedule).transfer},
+		{faultWeight(30), (*schedule).read},
+		{faultWeight(5), (*schedule).cutLink},
 		{8, (*schedule).healLinks},
 	}
 	for _, a := range s.actions {
@@ -176,18 +177,18 @@ func (s *schedule) step() {
 			break
 		}
 	}
-	if l := s.c.Leader(); l != nil && !s.leader[l.Core().Term()] {
-		s.leader[l.Core().Term()] = true
-		s.sum.Leaders++
+	if l := s.c.Leader(); l != nil && !s.termHadLeader[l.Core().Term()] {
+		s.termHadLeader[l.Core().Term()] = true
+		s.counts.Leaders++
 	}
 }
 
-func (s *schedule) node() *rafttest.Node { return s.c.Node(s.ids[s.rng.IntN(len(s.ids))]) }
+func (s *schedule) randomNode() *rafttest.Node { return s.c.Node(s.ids[s.rng.IntN(len(s.ids))]) }
 
 // tick ticks one node. With leases, whose safety depends on clocks, it ticks all nodes.
 func (s *schedule) tick() {
-	if !s.lease {
-		s.c.Tick(s.node().ID())
+	if !s.usesLeases {
+		s.c.Tick(s.randomNode().ID())
 		return
 	}
 	if s.rng.IntN(len(s.ids)) > 0 {
@@ -206,7 +207,7 @@ func (s *schedule) deliver() {
 		return
 	}
 	i := 0
-	if s.rng.IntN(4) < s.newest {
+	if s.rng.IntN(4) < s.newestFirstWeight {
 		i = n - 1
 	}
 	s.countTruncation(i)
@@ -227,12 +228,12 @@ func (s *schedule) countTruncation(i int) {
 	if m.Kind != raft.MsgAppend {
 		return
 	}
-	to := s.c.Node(m.To)
-	entries := to.Entries()
+	receiver := s.c.Node(m.To)
+	entries := receiver.Entries()
 	for k, e := range m.Span.Entries {
-		index := int(m.Span.Prev.Index) + k - int(to.First().Index)
+		index := int(m.Span.Prev.Index) + k - int(receiver.First().Index)
 		if index >= 0 && index < len(entries) && entries[index].Term < e.Term {
-			s.sum.Truncations++
+			s.counts.Truncations++
 			return
 		}
 	}
@@ -240,21 +241,21 @@ func (s *schedule) countTruncation(i int) {
 
 func (s *schedule) duplicate() {
 	if n := s.c.Packets(); n > 0 {
-		s.sum.Duplicates++
+		s.counts.Duplicates++
 		s.c.Duplicate(s.rng.IntN(n))
 	}
 }
 
 func (s *schedule) drop() {
 	if n := s.c.Packets(); n > 0 {
-		s.sum.Drops++
+		s.counts.Drops++
 		s.c.Drop(s.rng.IntN(n))
 	}
 }
 
 func (s *schedule) persist() {
-	n := s.node()
-	if s.rng.IntN(s.slow[n.ID()]) > 0 {
+	n := s.randomNode()
+	if s.rng.IntN(s.persistOneIn[n.ID()]) > 0 {
 		return
 	}
 	s.c.Persist(n.ID(), 1+s.rng.IntN(3))
@@ -263,16 +264,16 @@ func (s *schedule) persist() {
 	}
 }
 
-func (s *schedule) report() { s.c.Report(s.node().ID()) }
+func (s *schedule) reportDurableWrites() { s.c.Report(s.randomNode().ID()) }
 
-func (s *schedule) apply() { s.c.Apply(s.node().ID()) }
+func (s *schedule) apply() { s.c.Apply(s.randomNode().ID()) }
 
 func (s *schedule) fetch() {
-	n := s.node()
+	n := s.randomNode()
 	if n.Fetches() == 0 {
 		return
 	}
-	s.sum.Fetches++
+	s.counts.Fetches++
 	if s.rng.IntN(10) == 0 {
 		s.c.Fetch(n.ID(), errInjected)
 		return
@@ -281,27 +282,27 @@ func (s *schedule) fetch() {
 }
 
 func (s *schedule) propose() {
-	to := s.node()
+	target := s.randomNode()
 	if l := s.c.Leader(); l != nil && s.rng.IntN(4) > 0 {
-		to = l
+		target = l
 	}
 	var commands []string
 	for range 1 + s.rng.IntN(4) {
-		s.next++
-		commands = append(commands, fmt.Sprintf("%d%*s", s.next, s.rng.IntN(40), ""))
+		s.commandCount++
+		commands = append(commands, fmt.Sprintf("%d%*s", s.commandCount, s.rng.IntN(40), ""))
 	}
-	s.c.Propose(to.ID(), commands...)
+	s.c.Propose(target.ID(), commands...)
 }
 
-func (s *schedule) hold() { s.c.Hold(s.node().ID()) }
+func (s *schedule) holdReady() { s.c.Hold(s.randomNode().ID()) }
 
-func (s *schedule) release() {
-	if n := s.node(); n.Held() {
+func (s *schedule) releaseReady() {
+	if n := s.randomNode(); n.Held() {
 		s.c.Release(n.ID())
 	}
 }
 
-func (s *schedule) crash() { s.crashNode(s.node()) }
+func (s *schedule) crash() { s.crashNode(s.randomNode()) }
 
 func (s *schedule) crashLeader() {
 	if l := s.c.Leader(); l != nil {
@@ -328,20 +329,20 @@ func (s *schedule) isolateLeader() {
 
 func (s *schedule) crashNode(n *rafttest.Node) {
 	if n.Up() {
-		s.sum.Crashes++
+		s.counts.Crashes++
 		s.c.Crash(n.ID(), s.rng.IntN(n.Writes()+1), n.Applied()-raft.Index(s.rng.Uint64N(uint64(n.Applied())+1)))
 	}
 }
 
 func (s *schedule) restart() {
-	if n := s.node(); !n.Up() {
-		s.sum.Restarts++
+	if n := s.randomNode(); !n.Up() {
+		s.counts.Restarts++
 		s.c.Restart(n.ID())
 	}
 }
 
-func (s *schedule) cut() {
-	a, b := s.node().ID(), s.node().ID()
+func (s *schedule) cutLink() {
+	a, b := s.randomNode().ID(), s.randomNode().ID()
 	s.c.Cut(a, b)
 	if s.rng.IntN(2) == 0 {
 		s.c.Cut(b, a)
@@ -353,5 +354,5 @@ func (s *schedule) healLinks() {
 		s.c.HealAll()
 		return
 	}
-	s.c.Heal(s.node().ID(), s.node().ID())
+	s.c.Heal(s.randomNode().ID(), s.randomNode().ID())
 }

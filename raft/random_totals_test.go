@@ -3,12 +3,12 @@ package raft_test
 import "testing"
 
 // totals counts the events that occurred in TestRandomSchedules, to verify that the test exercises every kind of fault.
-type totals struct {
+type eventCounts struct {
 	Leaders, Committed, Crashes, Restarts, Fetches, Truncations, Duplicates, Drops int
 	Changes, Joint, Compactions, Chunks, Installs, Transfers, Reads                int
 }
 
-func (s *totals) add(o totals) {
+func (s *eventCounts) add(o eventCounts) {
 	s.Leaders += o.Leaders
 	s.Committed += o.Committed
 	s.Crashes += o.Crashes
@@ -26,7 +26,7 @@ func (s *totals) add(o totals) {
 	s.Reads += o.Reads
 }
 
-func (s *totals) check(t *testing.T, seeds int) {
+func (s *eventCounts) checkCoverage(t *testing.T, seeds int) {
 	t.Helper()
 	if testing.Short() {
 		return

@@ -21,13 +21,13 @@ func newLeader(t *testing.T, cfg raft.Config, voters int) *testNode {
 	for id := range voters {
 		cfg.Voters = append(cfg.Voters, raft.NodeID(id+1))
 	}
-	l := newTestNode(t, cfg, raft.Boot{})
-	l.becomeLeader(t, voters)
+	node := newTestNode(t, cfg, raft.Boot{})
+	node.becomeLeader(t, voters)
 	for id := 2; id <= voters; id++ {
-		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: raft.NodeID(id), Term: 1, Match: 1})
+		node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: raft.NodeID(id), Term: 1, Match: 1})
 	}
-	l.takeSent()
-	return l
+	node.takeSent()
+	return node
 }
 
 // roundSeq returns the Seq of the heartbeats in sent, which must be exactly one round to all other servers.
@@ -49,57 +49,57 @@ func roundSeq(t *testing.T, sent []raft.Message, peers int) uint64 {
 }
 
 // read requests a read and returns the Seq of the round of heartbeats that it started.
-func (l *testNode) read(t *testing.T, token uint64, peers int) uint64 {
+func (node *testNode) read(t *testing.T, token uint64, peers int) uint64 {
 	t.Helper()
-	l.core.ReadIndex(token)
-	l.handleReady()
-	return roundSeq(t, l.takeSent(), peers)
+	node.core.ReadIndex(token)
+	node.handleReady()
+	return roundSeq(t, node.takeSent(), peers)
 }
 
 // ackRound delivers a heartbeat reply to the leader, and returns the reads that it completes.
-func (l *testNode) ackRound(t *testing.T, from raft.NodeID, seq uint64) []raft.Read {
+func (node *testNode) ackRound(t *testing.T, from raft.NodeID, seq uint64) []raft.Read {
 	t.Helper()
-	l.reads = nil
-	l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: from, Term: l.core.Term(), Seq: seq})
-	return l.reads
+	node.reads = nil
+	node.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: from, Term: node.core.Term(), Seq: seq})
+	return node.reads
 }
 
 // confirmedTokens formats the tokens of the successful reads, such as "[1 2]".
 func confirmedTokens(reads []raft.Read) string {
-	var list []uint64
+	var tokens []uint64
 	for _, r := range reads {
 		if r.Err == nil {
-			list = append(list, r.Token)
+			tokens = append(tokens, r.Token)
 		}
 	}
-	return fmt.Sprint(list)
+	return fmt.Sprint(tokens)
 }
 
 // §8: "a leader must have the latest information on which entries are committed. [...] Raft handles this by
 // having each leader commit a blank no-op entry into the log at the start of its term."
 func TestReadWaitsForTheNoop(t *testing.T) {
-	l := newServer(t, 3, 1)
-	l.becomeLeader(t, 3)
-	l.core.ReadIndex(1)
+	node := newServer(t, 3, 1)
+	node.becomeLeader(t, 3)
+	node.core.ReadIndex(1)
 	for seq := range uint64(20) {
-		l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 2, Seq: seq})
+		node.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 2, Seq: seq})
 	}
-	if len(l.reads) > 0 {
-		t.Fatalf("got %+v before an entry of the term was committed", l.reads)
+	if len(node.reads) > 0 {
+		t.Fatalf("got %+v before an entry of the term was committed", node.reads)
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 2, Match: 2})
-	if len(l.reads) > 0 {
-		t.Fatalf("got %+v, want no read: the round of heartbeats has only just started", l.reads)
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 2, Match: 2})
+	if len(node.reads) > 0 {
+		t.Fatalf("got %+v, want no read: the round of heartbeats has only just started", node.reads)
 	}
-	l.core.ReadIndex(2)
-	l.handleReady()
-	var last uint64
-	for _, m := range l.takeSent() {
-		last = max(last, m.Seq)
+	node.core.ReadIndex(2)
+	node.handleReady()
+	var lastSeq uint64
+	for _, m := range node.takeSent() {
+		lastSeq = max(lastSeq, m.Seq)
 	}
-	l.ackRound(t, 2, last)
-	if got := confirmedTokens(l.reads); got != "[1 2]" || l.reads[0].Index != 2 {
-		t.Errorf("got %+v, want both reads confirmed at index 2", l.reads)
+	node.ackRound(t, 2, lastSeq)
+	if got := confirmedTokens(node.reads); got != "[1 2]" || node.reads[0].Index != 2 {
+		t.Errorf("got %+v, want both reads confirmed at index 2", node.reads)
 	}
 }
 
@@ -108,19 +108,19 @@ func TestReadWaitsForTheNoop(t *testing.T) {
 // read-only requests."
 func TestReadNeedsARoundOfHeartbeats(t *testing.T) {
 	for voters := 1; voters <= 5; voters++ {
-		l := newLeader(t, raft.Config{}, voters)
-		l.core.ReadIndex(7)
-		l.handleReady()
+		node := newLeader(t, raft.Config{}, voters)
+		node.core.ReadIndex(7)
+		node.handleReady()
 		replies := 0
 		if voters > 1 {
-			seq := roundSeq(t, l.takeSent(), voters-1)
-			for len(l.reads) == 0 && replies < voters-1 {
+			seq := roundSeq(t, node.takeSent(), voters-1)
+			for len(node.reads) == 0 && replies < voters-1 {
 				replies++
-				l.ackRound(t, raft.NodeID(replies+1), seq-1) // a stale reply
-				if len(l.reads) > 0 {
+				node.ackRound(t, raft.NodeID(replies+1), seq-1) // a stale reply
+				if len(node.reads) > 0 {
 					t.Errorf("%d voters: a stale reply confirmed the read", voters)
 				}
-				l.ackRound(t, raft.NodeID(replies+1), seq)
+				node.ackRound(t, raft.NodeID(replies+1), seq)
 			}
 		}
 		if want := voters / 2; replies != want {
@@ -132,28 +132,28 @@ func TestReadNeedsARoundOfHeartbeats(t *testing.T) {
 // thesis §6.4, steps 2 and 3: the read index is the commit index when the round starts, and the round starts after the
 // read arrives. A reply to an earlier round, or a duplicate of one, does not confirm the read (etcd#20418).
 func TestStaleRepliesDoNotConfirmLaterRead(t *testing.T) {
-	l := newLeader(t, raft.Config{}, 5)
-	first := l.read(t, 1, 4)
-	l.core.Propose(commands(1, 1))
-	l.handleReady()
-	l.takeSent()
-	second := l.read(t, 2, 4)
-	if second <= first {
-		t.Fatalf("the second read's round has Seq %d, want more than the first round's Seq %d", second, first)
+	node := newLeader(t, raft.Config{}, 5)
+	firstSeq := node.read(t, 1, 4)
+	node.core.Propose(commands(1, 1))
+	node.handleReady()
+	node.takeSent()
+	secondSeq := node.read(t, 2, 4)
+	if secondSeq <= firstSeq {
+		t.Fatalf("the second read's round has Seq %d, want more than the first round's Seq %d", secondSeq, firstSeq)
 	}
 	for range 3 {
-		l.ackRound(t, 2, first)
+		node.ackRound(t, 2, firstSeq)
 	}
-	if got := l.ackRound(t, 3, first); confirmedTokens(got) != "[1]" || got[0].Index != 1 {
+	if got := node.ackRound(t, 3, firstSeq); confirmedTokens(got) != "[1]" || got[0].Index != 1 {
 		t.Errorf("got %+v, want the first read confirmed at index 1", got)
 	}
 	for id := raft.NodeID(2); id <= 5; id++ {
-		if got := l.ackRound(t, id, first); len(got) > 0 {
+		if got := node.ackRound(t, id, firstSeq); len(got) > 0 {
 			t.Errorf("duplicate replies to the first round: got %+v, want no read", got)
 		}
 	}
-	l.ackRound(t, 4, second)
-	if got := l.ackRound(t, 5, second); confirmedTokens(got) != "[2]" {
+	node.ackRound(t, 4, secondSeq)
+	if got := node.ackRound(t, 5, secondSeq); confirmedTokens(got) != "[2]" {
 		t.Errorf("got %+v, want the second read confirmed", got)
 	}
 }
@@ -161,23 +161,23 @@ func TestStaleRepliesDoNotConfirmLaterRead(t *testing.T) {
 // A reply to any message sent after a read confirms the read, because the follower still recognized this leader when it
 // replied.
 func TestReplyToAnyLaterMessageConfirmsRead(t *testing.T) {
-	l := newLeader(t, raft.Config{}, 3)
-	l.read(t, 1, 2)
-	l.core.Propose(commands(1, 1))
-	l.handleReady()
+	node := newLeader(t, raft.Config{}, 3)
+	node.read(t, 1, 2)
+	node.core.Propose(commands(1, 1))
+	node.handleReady()
 	var seq uint64
-	for _, m := range l.takeSent() {
+	for _, m := range node.takeSent() {
 		if m.Kind == raft.MsgAppend {
 			seq = m.Seq
 		}
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 2, Seq: seq})
-	if got := confirmedTokens(l.reads); got != "[1]" {
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 2, Seq: seq})
+	if got := confirmedTokens(node.reads); got != "[1]" {
 		t.Errorf("got confirmed reads %s, want [1]", got)
 	}
 	// A reply to a message that the leader never sent confirms no read.
-	l.read(t, 2, 2)
-	if got := l.ackRound(t, 2, 1<<40); len(got) > 0 {
+	node.read(t, 2, 2)
+	if got := node.ackRound(t, 2, 1<<40); len(got) > 0 {
 		t.Errorf("reply with an unknown Seq: got %+v, want no read", got)
 	}
 }
@@ -186,14 +186,14 @@ func TestReplyToAnyLaterMessageConfirmsRead(t *testing.T) {
 // old Seq for one of its own.
 func TestReplyToStaleTermHasNoSeq(t *testing.T) {
 	for _, kind := range []raft.MessageKind{raft.MsgAppend, raft.MsgHeartbeat, raft.MsgSnapshot} {
-		l := newServer(t, 3, 1, 5)
+		node := newServer(t, 3, 1, 5)
 		m := raft.Message{Kind: kind, From: 2, Term: 4, Seq: 9}
 		if kind == raft.MsgSnapshot {
 			m.Chunk = &raft.Chunk{Snapshot: raft.Snapshot{
 				Last: raft.EntryID{Term: 4, Index: 9}, Configuration: raft.NewConfiguration(1, 2, 3),
 			}}
 		}
-		reply := requireOne(t, l.recv(t, m), raft.MsgAppendReply)
+		reply := requireOne(t, node.recv(t, m), raft.MsgAppendReply)
 		if reply.Seq != 0 || !reply.Reject || reply.Term != 5 {
 			t.Errorf("%v: got %+v, want a rejection with term 5 and no Seq", kind, reply)
 		}
@@ -203,13 +203,13 @@ func TestReplyToStaleTermHasNoSeq(t *testing.T) {
 // thesis §6.4: "the leader can use a single round of heartbeats to satisfy any number of queries". While rounds are in
 // flight, further reads wait for the next one, so the number of rounds is bounded.
 func TestReadsShareHeartbeatRounds(t *testing.T) {
-	l := newLeader(t, raft.Config{}, 3)
+	node := newLeader(t, raft.Config{}, 3)
 	heartbeats := 0
 	for token := range uint64(1000) {
-		l.core.ReadIndex(token)
+		node.core.ReadIndex(token)
 		if token%10 == 0 {
-			l.handleReady()
-			for _, m := range l.takeSent() {
+			node.handleReady()
+			for _, m := range node.takeSent() {
 				if m.Kind == raft.MsgHeartbeat && m.To == 2 {
 					heartbeats++
 				}
@@ -220,26 +220,26 @@ func TestReadsShareHeartbeatRounds(t *testing.T) {
 		t.Errorf("got %d rounds in flight for 1000 reads, want at most 4", heartbeats)
 	}
 	for range 5 {
-		l.core.Tick()
-		l.handleReady()
-		for _, m := range l.takeSent() {
+		node.core.Tick()
+		node.handleReady()
+		for _, m := range node.takeSent() {
 			if m.Kind == raft.MsgHeartbeat && m.To == 2 {
-				l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
+				node.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
 			}
 		}
 	}
-	if got := len(l.reads); got != 1000 {
+	if got := len(node.reads); got != 1000 {
 		t.Errorf("%d reads completed, want 1000", got)
 	}
 }
 
 // A sole voter is its own majority, so it needs no round of heartbeats.
 func TestSoleVoterReadsImmediately(t *testing.T) {
-	l := newLeader(t, raft.Config{}, 1)
-	l.core.ReadIndex(3)
-	l.handleReady()
-	if got := confirmedTokens(l.reads); got != "[3]" || l.reads[0].Index != 1 {
-		t.Errorf("got %+v, want the read confirmed at index 1", l.reads)
+	node := newLeader(t, raft.Config{}, 1)
+	node.core.ReadIndex(3)
+	node.handleReady()
+	if got := confirmedTokens(node.reads); got != "[3]" || node.reads[0].Index != 1 {
+		t.Errorf("got %+v, want the read confirmed at index 1", node.reads)
 	}
 }
 
@@ -250,7 +250,7 @@ func TestJointReadNeedsBothMajorities(t *testing.T) {
 	c.join(1, 4)
 	c.join(1, 5)
 	c.tick(electionTicks)
-	c.cut = func(m raft.Message) bool { return m.Kind == raft.MsgAppendReply || m.From > 3 }
+	c.shouldDrop = func(m raft.Message) bool { return m.Kind == raft.MsgAppendReply || m.From > 3 }
 	c.change(1, raft.Change{Kind: raft.Promote, ID: 4}, raft.Change{Kind: raft.Promote, ID: 5},
 		raft.Change{Kind: raft.Remove, ID: 2}, raft.Change{Kind: raft.Remove, ID: 3})
 	c.core(1).ReadIndex(1)
@@ -258,7 +258,7 @@ func TestJointReadNeedsBothMajorities(t *testing.T) {
 	if got := c.nodes[1].reads; len(got) > 0 {
 		t.Errorf("the old servers alone confirmed %+v", got)
 	}
-	c.cut = func(m raft.Message) bool { return m.Kind == raft.MsgAppendReply || m.From == 2 || m.From == 3 }
+	c.shouldDrop = func(m raft.Message) bool { return m.Kind == raft.MsgAppendReply || m.From == 2 || m.From == 3 }
 	c.core(1).ReadIndex(2)
 	c.settle()
 	c.tick(electionTicks/3, 1)
@@ -275,25 +275,25 @@ func TestJointReadNeedsBothMajorities(t *testing.T) {
 // thesis §6.4: a deposed leader serves no reads. It fails each pending read exactly once.
 func TestDeposedLeaderFailsItsReads(t *testing.T) {
 	for name, depose := range map[string]func(*testNode){
-		"newer term": func(l *testNode) { l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2}) },
-		"no quorum": func(l *testNode) {
+		"newer term": func(node *testNode) { node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2}) },
+		"no quorum": func(node *testNode) {
 			for range 3 * electionTicks {
-				l.core.Tick()
+				node.core.Tick()
 			}
 		},
-		"StepDown": func(l *testNode) { l.core.StepDown() },
+		"StepDown": func(node *testNode) { node.core.StepDown() },
 	} {
-		l := newLeader(t, raft.Config{}, 3)
-		l.read(t, 1, 2)
-		l.core.ReadIndex(2) // no round of heartbeats has started for this read
-		l.recv(t, raft.Message{Kind: raft.MsgReadIndex, From: 3, Term: 1, Seq: 77})
-		depose(l)
-		l.handleReady()
-		if len(l.reads) != 2 || !errors.Is(l.reads[0].Err, raft.ErrNotLeader) ||
-			!errors.Is(l.reads[1].Err, raft.ErrNotLeader) {
-			t.Errorf("%s: got %+v, want both reads rejected", name, l.reads)
+		node := newLeader(t, raft.Config{}, 3)
+		node.read(t, 1, 2)
+		node.core.ReadIndex(2) // no round of heartbeats has started for this read
+		node.recv(t, raft.Message{Kind: raft.MsgReadIndex, From: 3, Term: 1, Seq: 77})
+		depose(node)
+		node.handleReady()
+		if len(node.reads) != 2 || !errors.Is(node.reads[0].Err, raft.ErrNotLeader) ||
+			!errors.Is(node.reads[1].Err, raft.ErrNotLeader) {
+			t.Errorf("%s: got %+v, want both reads rejected", name, node.reads)
 		}
-		rejected := slices.ContainsFunc(l.takeSent(), func(m raft.Message) bool {
+		rejected := slices.ContainsFunc(node.takeSent(), func(m raft.Message) bool {
 			return m.Kind == raft.MsgReadIndexReply && m.To == 3 && m.Seq == 77 && m.Reject
 		})
 		if name == "StepDown" && !rejected {
@@ -333,44 +333,44 @@ func TestFollowerReadsThroughItsLeader(t *testing.T) {
 // A forwarded read or its reply may be lost while heartbeats still arrive. The read then fails, so that the caller can
 // retry.
 func TestForwardedReadExpires(t *testing.T) {
-	l := newServer(t, 3, 1)
-	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
-	l.core.ReadIndex(1)
+	node := newServer(t, 3, 1)
+	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+	node.core.ReadIndex(1)
 	for tick := 1; tick <= electionTicks; tick++ {
-		if l.handleReady(); len(l.reads) > 0 {
-			t.Fatalf("tick %d: got %+v, want the read still pending", tick, l.reads)
+		if node.handleReady(); len(node.reads) > 0 {
+			t.Fatalf("tick %d: got %+v, want the read still pending", tick, node.reads)
 		}
-		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
-		l.core.Tick()
+		node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+		node.core.Tick()
 	}
-	l.handleReady()
-	if len(l.reads) != 1 || !errors.Is(l.reads[0].Err, raft.ErrNotLeader) ||
-		!strings.Contains(l.reads[0].Err.Error(), "server 2 does not answer") {
-		t.Errorf("got %+v, want the read to fail after an election timeout", l.reads)
+	node.handleReady()
+	if len(node.reads) != 1 || !errors.Is(node.reads[0].Err, raft.ErrNotLeader) ||
+		!strings.Contains(node.reads[0].Err.Error(), "server 2 does not answer") {
+		t.Errorf("got %+v, want the read to fail after an election timeout", node.reads)
 	}
 }
 
 // The follower adopts the leader's commit index only as far as its log is known to match the leader's.
 func TestReadReplyCommitsOnlyMatchingEntries(t *testing.T) {
-	l := newServer(t, 3, 1, 1, 1)
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: raft.Span{Prev: l.id(1)}})
-	l.core.ReadIndex(1)
-	l.handleReady()
-	m := requireOne(t, l.takeSent(), raft.MsgReadIndex)
+	node := newServer(t, 3, 1, 1, 1)
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: raft.Span{Prev: node.entryID(1)}})
+	node.core.ReadIndex(1)
+	node.handleReady()
+	m := requireOne(t, node.takeSent(), raft.MsgReadIndex)
 	reply := raft.Message{Kind: raft.MsgReadIndexReply, From: 2, Term: 2, Commit: 3, Seq: m.Seq}
-	for name, wrong := range map[string]raft.Message{
+	for name, invalidReply := range map[string]raft.Message{
 		"wrong Seq":      {Kind: raft.MsgReadIndexReply, From: 2, Term: 2, Commit: 3, Seq: m.Seq + 1},
 		"not the leader": {Kind: raft.MsgReadIndexReply, From: 3, Term: 2, Commit: 3, Seq: m.Seq},
 	} {
-		if l.recv(t, wrong); len(l.reads) > 0 {
-			t.Errorf("%s: got reads %+v, want none", name, l.reads)
+		if node.recv(t, invalidReply); len(node.reads) > 0 {
+			t.Errorf("%s: got reads %+v, want none", name, node.reads)
 		}
 	}
-	l.recv(t, reply)
-	l.recv(t, reply)
-	if len(l.reads) != 1 || l.reads[0].Index != 3 || l.core.CommitIndex() != 1 {
-		t.Errorf("got reads %+v and commit index %d, want one read at index 3 and commit index 1", l.reads,
-			l.core.CommitIndex())
+	node.recv(t, reply)
+	node.recv(t, reply)
+	if len(node.reads) != 1 || node.reads[0].Index != 3 || node.core.CommitIndex() != 1 {
+		t.Errorf("got reads %+v and commit index %d, want one read at index 3 and commit index 1", node.reads,
+			node.core.CommitIndex())
 	}
 }
 
@@ -379,13 +379,13 @@ func TestReadReplyCommitsOnlyMatchingEntries(t *testing.T) {
 func TestReadSeqIsUniqueAcrossIncarnations(t *testing.T) {
 	seen := map[uint64]bool{}
 	for incarnation := range uint64(3) {
-		l := newTestNode(t, raft.Config{Incarnation: incarnation}, raft.Boot{})
-		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+		node := newTestNode(t, raft.Config{Incarnation: incarnation}, raft.Boot{})
+		node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 		for token := range uint64(5) {
-			l.core.ReadIndex(token)
+			node.core.ReadIndex(token)
 		}
-		l.handleReady()
-		for _, m := range l.takeSent() {
+		node.handleReady()
+		for _, m := range node.takeSent() {
 			if seen[m.Seq] {
 				t.Errorf("Seq %d was used in two incarnations", m.Seq)
 			}
@@ -398,34 +398,35 @@ func TestReadSeqIsUniqueAcrossIncarnations(t *testing.T) {
 }
 
 func TestReadIndexErrors(t *testing.T) {
-	l := newTestNode(t, raft.Config{ReadsMax: 2}, raft.Boot{})
-	l.core.ReadIndex(1)
-	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+	node := newTestNode(t, raft.Config{ReadsMax: 2}, raft.Boot{})
+	node.core.ReadIndex(1)
+	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 	for token := uint64(2); token <= 4; token++ {
-		l.core.ReadIndex(token)
+		node.core.ReadIndex(token)
 	}
-	l.handleReady()
-	if len(l.reads) != 2 || !errors.Is(l.reads[0].Err, raft.ErrNotLeader) || l.reads[0].Token != 1 ||
-		!strings.Contains(l.reads[0].Err.Error(), "no leader is known") {
-		t.Fatalf("got %+v, want token 1 rejected because there is no leader", l.reads)
+	node.handleReady()
+	if len(node.reads) != 2 || !errors.Is(node.reads[0].Err, raft.ErrNotLeader) || node.reads[0].Token != 1 ||
+		!strings.Contains(node.reads[0].Err.Error(), "no leader is known") {
+		t.Fatalf("got %+v, want token 1 rejected because there is no leader", node.reads)
 	}
-	if r := l.reads[1]; r.Token != 4 || !errors.Is(r.Err, raft.ErrBusy) || !strings.Contains(r.Err.Error(), "limit is 2") {
+	if r := node.reads[1]; r.Token != 4 || !errors.Is(r.Err, raft.ErrBusy) ||
+		!strings.Contains(r.Err.Error(), "limit is 2") {
 		t.Errorf("got %+v, want token 4 rejected with ErrBusy and the limit", r)
 	}
 	// Reads forwarded by followers count toward the leader's limit.
-	l = newLeader(t, raft.Config{ReadsMax: 2}, 3)
+	node = newLeader(t, raft.Config{ReadsMax: 2}, 3)
 	for seq := uint64(1); seq <= 3; seq++ {
-		l.recv(t, raft.Message{Kind: raft.MsgReadIndex, From: 2, Term: 1, Seq: seq})
+		node.recv(t, raft.Message{Kind: raft.MsgReadIndex, From: 2, Term: 1, Seq: seq})
 	}
-	l.core.ReadIndex(9)
-	l.handleReady()
-	if len(l.reads) != 1 || !errors.Is(l.reads[0].Err, raft.ErrBusy) {
-		t.Errorf("got %+v, want %v", l.reads, raft.ErrBusy)
+	node.core.ReadIndex(9)
+	node.handleReady()
+	if len(node.reads) != 1 || !errors.Is(node.reads[0].Err, raft.ErrBusy) {
+		t.Errorf("got %+v, want %v", node.reads, raft.ErrBusy)
 	}
 	// A follower rejects a read that another follower forwards to it.
-	l = newServer(t, 3)
-	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
-	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgReadIndex, From: 3, Term: 1, Seq: 4}),
+	node = newServer(t, 3)
+	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+	if m := requireOne(t, node.recv(t, raft.Message{Kind: raft.MsgReadIndex, From: 3, Term: 1, Seq: 4}),
 		raft.MsgReadIndexReply); !m.Reject || m.Seq != 4 {
 		t.Errorf("got %+v, want a rejection with Seq 4", m)
 	}
@@ -433,32 +434,32 @@ func TestReadIndexErrors(t *testing.T) {
 
 // If the round-trip time spans many heartbeat intervals, a read still completes after one round trip.
 func TestReadsCompleteOnSlowNetwork(t *testing.T) {
-	l := newTestNode(t, raft.Config{ElectionTicksMin: 30, HeartbeatTicks: 1, LeaseNanos: 1 << 40}, raft.Boot{})
-	l.becomeLeader(t, 3)
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
-	l.takeSent()
-	l.core.ReadIndex(1)
-	l.handleReady()
+	node := newTestNode(t, raft.Config{ElectionTicksMin: 30, HeartbeatTicks: 1, LeaseNanos: 1 << 40}, raft.Boot{})
+	node.becomeLeader(t, 3)
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
+	node.takeSent()
+	node.core.ReadIndex(1)
+	node.handleReady()
 	var delayed [][]raft.Message
 	for tick := range 100 {
-		l.core.Tick()
-		l.handleReady()
-		delayed = append(delayed, l.takeSent())
+		node.core.Tick()
+		node.handleReady()
+		delayed = append(delayed, node.takeSent())
 		if len(delayed) <= 25 {
 			continue
 		}
 		for _, m := range delayed[0] {
 			if m.To == 2 && m.Kind == raft.MsgHeartbeat {
-				l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
+				node.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
 			}
 		}
 		delayed = delayed[1:]
-		if len(l.reads) != 1 {
-			t.Fatalf("tick %d: got reads %v, want one, confirmed by the heartbeats sent 25 ticks earlier", tick, l.reads)
+		if len(node.reads) != 1 {
+			t.Fatalf("tick %d: got reads %v, want one, confirmed by the heartbeats sent 25 ticks earlier", tick, node.reads)
 		}
 	}
-	if l.core.Role() != raft.Leader || !l.readsLocally(2) {
-		t.Errorf("got %v, want a leader with a lease from the acknowledged rounds", l.core.Role())
+	if node.core.Role() != raft.Leader || !node.readsLocally(2) {
+		t.Errorf("got %v, want a leader with a lease from the acknowledged rounds", node.core.Role())
 	}
 }
 
@@ -468,25 +469,25 @@ func TestReadsCompleteOnSlowNetwork(t *testing.T) {
 func TestReadsAreCorrectUnderRandomReplies(t *testing.T) {
 	rng := rand.New(rand.NewPCG(23, 24))
 	type request struct {
-		sent   uint64 // last Seq sent before the request
-		commit raft.Index
+		lastSeq uint64 // last Seq sent before the request
+		commit  raft.Index
 	}
-	confirmed := 0
+	confirmedCount := 0
 	for range 300 {
-		l := newLeader(t, raft.Config{ReadsMax: 1 + rng.IntN(30)}, 5)
-		waiting, completions := map[uint64]request{}, map[uint64]int{}
-		var sent uint64
+		node := newLeader(t, raft.Config{ReadsMax: 1 + rng.IntN(30)}, 5)
+		requests, completions := map[uint64]request{}, map[uint64]int{}
+		var lastSeq uint64
 		var inFlight []raft.Message
-		acked := map[raft.NodeID]uint64{}
+		ackedSeqs := map[raft.NodeID]uint64{}
 		for token := range uint64(200) {
 			switch rng.IntN(6) {
 			case 0, 1:
-				waiting[token] = request{sent: sent, commit: l.core.CommitIndex()}
-				l.core.ReadIndex(token)
+				requests[token] = request{lastSeq: lastSeq, commit: node.core.CommitIndex()}
+				node.core.ReadIndex(token)
 			case 2:
-				l.core.Propose(commands(1, 1))
+				node.core.Propose(commands(1, 1))
 			case 3:
-				l.core.Tick()
+				node.core.Tick()
 			default:
 				if len(inFlight) == 0 {
 					break
@@ -497,52 +498,52 @@ func TestReadsAreCorrectUnderRandomReplies(t *testing.T) {
 				if m.Kind == raft.MsgAppend {
 					reply.Kind, reply.Match = raft.MsgAppendReply, m.Span.LastIndex()
 				}
-				acked[m.To] = max(acked[m.To], m.Seq)
-				l.recv(t, reply)
-				inFlight = append(inFlight, l.takeSent()...)
+				ackedSeqs[m.To] = max(ackedSeqs[m.To], m.Seq)
+				node.recv(t, reply)
+				inFlight = append(inFlight, node.takeSent()...)
 				if rng.IntN(4) > 0 {
 					inFlight = slices.Delete(inFlight, i, i+1)
 				}
 			}
-			l.handleReady()
-			for _, m := range l.takeSent() {
-				sent = max(sent, m.Seq)
+			node.handleReady()
+			for _, m := range node.takeSent() {
+				lastSeq = max(lastSeq, m.Seq)
 				inFlight = append(inFlight, m)
 			}
 			for _, m := range inFlight {
-				sent = max(sent, m.Seq)
+				lastSeq = max(lastSeq, m.Seq)
 			}
-			for _, r := range l.reads {
+			for _, r := range node.reads {
 				completions[r.Token]++
 				if r.Err != nil {
 					continue
 				}
-				after := 0
-				for _, seq := range acked {
-					if seq > waiting[r.Token].sent {
-						after++
+				laterAcks := 0
+				for _, seq := range ackedSeqs {
+					if seq > requests[r.Token].lastSeq {
+						laterAcks++
 					}
 				}
-				if a := waiting[r.Token]; after < 2 || r.Index < a.commit {
+				if req := requests[r.Token]; laterAcks < 2 || r.Index < req.commit {
 					t.Fatalf("token %d, requested after Seq %d at commit index %d, got index %d with acknowledgements %v",
-						r.Token, a.sent, a.commit, r.Index, acked)
+						r.Token, req.lastSeq, req.commit, r.Index, ackedSeqs)
 				}
-				confirmed++
+				confirmedCount++
 			}
-			l.reads = nil
+			node.reads = nil
 		}
-		l.core.StepDown()
-		l.handleReady()
-		for _, r := range l.reads {
+		node.core.StepDown()
+		node.handleReady()
+		for _, r := range node.reads {
 			completions[r.Token]++
 		}
-		for token := range waiting {
+		for token := range requests {
 			if completions[token] != 1 {
 				t.Fatalf("read %d completed %d times, want once", token, completions[token])
 			}
 		}
 	}
-	if confirmed < 1000 {
-		t.Errorf("too little coverage: only %d reads were confirmed", confirmed)
+	if confirmedCount < 1000 {
+		t.Errorf("too little coverage: only %d reads were confirmed", confirmedCount)
 	}
 }

@@ -17,22 +17,22 @@ func TestScripts(t *testing.T) {
 		if !strings.HasSuffix(path, ".txt") {
 			return // skip fuzz corpus files
 		}
-		last := ""
+		lastCommand := ""
 		var script rafttest.Script
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			var args []string
 			for _, arg := range d.CmdArgs {
 				args = append(args, arg.String())
 			}
-			last = d.Cmd
+			lastCommand = d.Cmd
 			out, err := script.Run(d.Cmd, args, d.Input)
 			if err != nil {
 				d.Fatalf(t, "%v", err)
 			}
 			return out
 		})
-		if last != "check-invariants" {
-			t.Errorf("%s: the last command is %s, want check-invariants", path, last)
+		if lastCommand != "check-invariants" {
+			t.Errorf("%s: the last command is %s, want check-invariants", path, lastCommand)
 		}
 	})
 }
@@ -40,7 +40,7 @@ func TestScripts(t *testing.T) {
 // TestScriptsAreDocumented checks that docs/explanation/raft.md links to each script, and that each script begins with
 // a description.
 func TestScriptsAreDocumented(t *testing.T) {
-	list, err := os.ReadFile("../docs/explanation/raft.md")
+	document, err := os.ReadFile("../docs/explanation/raft.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +54,7 @@ func TestScriptsAreDocumented(t *testing.T) {
 	}
 	for _, path := range paths {
 		name := strings.TrimSuffix(filepath.Base(path), ".txt")
-		if !strings.Contains(string(list), "["+name+"](../../raft/"+path+")") {
+		if !strings.Contains(string(document), "["+name+"](../../raft/"+path+")") {
 			t.Errorf("docs/explanation/raft.md does not list %s", name)
 		}
 		script, err := os.ReadFile(path)

@@ -92,10 +92,10 @@ func TestAdaptiveTimeoutIsTwiceTheLongestPause(t *testing.T) {
 // longer the next time.
 func TestAdaptiveTimeoutGrowsAfterSpuriousElection(t *testing.T) {
 	c := newAdaptiveCluster(t)
-	var missed []raft.Message // messages queued for the paused leader
-	c.cut = func(m raft.Message) bool {
+	var queuedMessages []raft.Message // messages queued for the paused leader
+	c.shouldDrop = func(m raft.Message) bool {
 		if m.To == 1 {
-			missed = append(missed, m)
+			queuedMessages = append(queuedMessages, m)
 		}
 		return m.To == 1
 	}
@@ -104,7 +104,7 @@ func TestAdaptiveTimeoutGrowsAfterSpuriousElection(t *testing.T) {
 		t.Fatalf("server 3 is %v after 10 ticks without a heartbeat; want the leader", c.core(3).Role())
 	}
 	c.heal()
-	for _, m := range missed {
+	for _, m := range queuedMessages {
 		_ = c.core(1).Step(m)
 	}
 	c.settle()
@@ -120,9 +120,9 @@ func TestAdaptiveTimeoutGrowsAfterSpuriousElection(t *testing.T) {
 
 // The regular election timeout applies just after startup, and after the leader has paused for half of that timeout.
 func TestAdaptiveTimeoutFallsBackToRegularTimeout(t *testing.T) {
-	fresh := newTestCluster(t, adaptiveConfig(), 1, 2, 3)
-	fresh.elect(1)
-	if n := fresh.ticksUntilSuspected(3 * regularTimeout); n < regularTimeout-1 {
+	newCluster := newTestCluster(t, adaptiveConfig(), 1, 2, 3)
+	newCluster.elect(1)
+	if n := newCluster.ticksUntilSuspected(3 * regularTimeout); n < regularTimeout-1 {
 		t.Errorf("a leader that was never observed is suspected after %d ticks; want at least %d", n, regularTimeout-1)
 	}
 	c := newAdaptiveCluster(t)

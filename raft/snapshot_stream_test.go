@@ -22,35 +22,35 @@ type snapshotCluster struct {
 // disk, and restarts the follower, which loses its partial snapshot. The data in flight must stay within its bounds.
 // After the faults stop, the follower must catch up and have the exact bytes of the snapshot.
 func TestSnapshotTransferSurvivesRandomFaults(t *testing.T) {
-	seeds, restored, restarts := uint64(300), 0, 0
+	seeds, restoreCount, restarts := uint64(300), 0, 0
 	if testing.Short() || race.Enabled {
 		seeds = 40
 	}
 	for seed := range seeds {
 		rng := rand.New(rand.NewPCG(seed, 33))
 		s := &snapshotCluster{rng: rng}
-		chunk := 1 + rng.IntN(4)
+		chunkBytes := 1 + rng.IntN(4)
 		s.testCluster = newLaggingCluster(t, raft.Config{
-			SnapshotChunkBytes: chunk, SnapshotInflightBytes: 1 + rng.IntN(9), AdaptiveWindow: rng.IntN(2) == 0,
+			SnapshotChunkBytes: chunkBytes, SnapshotInflightBytes: 1 + rng.IntN(9), AdaptiveWindow: rng.IntN(2) == 0,
 		})
-		s.nodes[3].stall = true
+		s.nodes[3].diskStalled = true
 		for range 400 {
 			s.randomStep()
 			s.checkBounds(t, seed)
 		}
-		restored += len(s.nodes[3].restore)
-		s.finish(t, seed)
+		restoreCount += len(s.nodes[3].restores)
+		s.healAndCatchUp(t, seed)
 		restarts += s.restarts
 	}
-	if restarts < int(seeds) || restored == 0 {
-		t.Errorf("too little coverage: %d restarts, %d snapshots restored under faults", restarts, restored)
+	if restarts < int(seeds) || restoreCount == 0 {
+		t.Errorf("too little coverage: %d restarts, %d snapshots restored under faults", restarts, restoreCount)
 	}
 }
 
 // collect processes each Ready and queues the messages from and to server 3. Servers 1 and 2 have a reliable link.
-func (s *snapshotCluster) collect() {
-	for quiet := false; !quiet; {
-		quiet = true
+func (s *snapshotCluster) collectMessages() {
+	for idle := false; !idle; {
+		idle = true
 		for _, id := range s.ids {
 			s.nodes[id].handleReady()
 			for _, m := range s.nodes[id].takeSent() {
@@ -58,7 +58,7 @@ func (s *snapshotCluster) collect() {
 					s.inFlight = append(s.inFlight, m)
 					continue
 				}
-				quiet = false
+				idle = false
 				_ = s.nodes[m.To].core.Step(m)
 			}
 		}
@@ -66,7 +66,7 @@ func (s *snapshotCluster) collect() {
 }
 
 func (s *snapshotCluster) randomStep() {
-	l := s.nodes[3]
+	follower := s.nodes[3]
 	switch s.rng.IntN(12) {
 	case 0:
 		for _, id := range s.ids {
@@ -80,16 +80,16 @@ func (s *snapshotCluster) randomStep() {
 		}
 	case 3:
 		if s.rng.IntN(4) == 0 { // the leader compacts as far as it can
-			if c, ok := s.nodes[1].core.Compact(s.nodes[1].id(s.nodes[1].applied)); ok {
+			if c, ok := s.nodes[1].core.Compact(s.nodes[1].entryID(s.nodes[1].applied)); ok {
 				n := s.nodes[1]
 				n.log, n.base = slices.Clone(n.log[c.Last.Index-n.base.Index:]), c.Last
 			}
 		}
 	case 4, 5:
-		if len(l.unstored) > 0 {
-			c := l.unstored[0]
-			l.unstored = l.unstored[1:]
-			l.store(c)
+		if len(follower.pendingChunks) > 0 {
+			c := follower.pendingChunks[0]
+			follower.pendingChunks = follower.pendingChunks[1:]
+			follower.storeChunk(c)
 		}
 	default:
 		if len(s.inFlight) == 0 {
@@ -108,7 +108,7 @@ func (s *snapshotCluster) randomStep() {
 			_ = s.nodes[m.To].core.Step(m)
 		}
 	}
-	s.collect()
+	s.collectMessages()
 }
 
 // restart crashes and restarts server 3. It keeps its log, and loses any partially received snapshot.
@@ -119,30 +119,30 @@ func (s *snapshotCluster) restart() {
 	boot := raft.Boot{
 		Log: raft.LogState{
 			HardState: raft.HardState{Term: st.Term, Vote: st.Vote, Commit: st.CommitIndex},
-			First:     old.base, Last: old.id(st.LastIndex),
+			First:     old.base, Last: old.entryID(st.LastIndex),
 		},
-		Tail:    raft.Span{Prev: old.id(st.CommitIndex), Entries: slices.Clone(old.log[st.CommitIndex-old.base.Index:])},
+		Tail:    raft.Span{Prev: old.entryID(st.CommitIndex), Entries: slices.Clone(old.log[st.CommitIndex-old.base.Index:])},
 		Applied: old.applied,
 	}
-	if len(old.restore) > 0 {
-		boot.Log.Configuration = old.restore[len(old.restore)-1].Configuration
+	if len(old.restores) > 0 {
+		boot.Log.Configuration = old.restores[len(old.restores)-1].Configuration
 	}
 	cfg := s.cfg
 	cfg.ID, cfg.Voters, cfg.Incarnation = 3, []raft.NodeID{1, 2, 3}, uint64(s.restarts)
-	l := newTestNode(s.t, cfg, boot)
-	l.base, l.log, l.stall, l.restore = old.base, old.log, true, old.restore
-	s.nodes[3] = l
+	follower := newTestNode(s.t, cfg, boot)
+	follower.base, follower.log, follower.diskStalled, follower.restores = old.base, old.log, true, old.restores
+	s.nodes[3] = follower
 }
 
 func (s *snapshotCluster) checkBounds(t *testing.T, seed uint64) {
 	t.Helper()
 	capacity := s.cfg.SnapshotInflightBytes + s.cfg.SnapshotChunkBytes
-	unstored := 0
-	for _, c := range s.nodes[3].unstored {
-		unstored += len(c.Chunk.Data)
+	pendingBytes := 0
+	for _, c := range s.nodes[3].pendingChunks {
+		pendingBytes += len(c.Chunk.Data)
 	}
-	if unstored > 2*capacity {
-		t.Fatalf("seed %d: %d bytes wait for the follower's disk, want at most %d", seed, unstored, 2*capacity)
+	if pendingBytes > 2*capacity {
+		t.Fatalf("seed %d: %d bytes wait for the follower's disk, want at most %d", seed, pendingBytes, 2*capacity)
 	}
 	if p := s.nodes[1].core.Status(); p.Role == raft.Leader {
 		for _, m := range s.inFlight {
@@ -158,20 +158,20 @@ func (s *snapshotCluster) checkBounds(t *testing.T, seed uint64) {
 }
 
 // finish stops all faults, and requires the follower to catch up.
-func (s *snapshotCluster) finish(t *testing.T, seed uint64) {
+func (s *snapshotCluster) healAndCatchUp(t *testing.T, seed uint64) {
 	t.Helper()
-	l := s.nodes[3]
-	l.stall = false
-	for _, c := range l.unstored {
-		l.store(c)
+	follower := s.nodes[3]
+	follower.diskStalled = false
+	for _, c := range follower.pendingChunks {
+		follower.storeChunk(c)
 	}
 	for range 40 * electionTicks {
-		s.collect()
+		s.collectMessages()
 		for len(s.inFlight) > 0 {
 			m := s.inFlight[0]
 			s.inFlight = s.inFlight[1:]
 			_ = s.nodes[m.To].core.Step(m)
-			s.collect()
+			s.collectMessages()
 		}
 		proposed := 0
 		for _, id := range s.ids {
@@ -181,15 +181,15 @@ func (s *snapshotCluster) finish(t *testing.T, seed uint64) {
 				proposed++
 			}
 		}
-		if last := s.nodes[1].core.CommitIndex(); proposed > 0 && l.applied+5 > last && len(l.restore) > 0 {
-			if got := string(l.chunks); len(l.restore) > 0 && got != snapshotData && got != "" {
+		if last := s.nodes[1].core.CommitIndex(); proposed > 0 && follower.applied+5 > last && len(follower.restores) > 0 {
+			if got := string(follower.receivedData); len(follower.restores) > 0 && got != snapshotData && got != "" {
 				t.Fatalf("seed %d: restored the wrong snapshot data %q", seed, got)
 			}
 			return
 		}
 	}
 	t.Fatalf("seed %d (chunk size %d, window of %d bytes, %d restarts): server 3 did not catch up: %v; leader %+v",
-		seed, s.cfg.SnapshotChunkBytes, s.cfg.SnapshotInflightBytes, s.restarts, l.core.Status(),
+		seed, s.cfg.SnapshotChunkBytes, s.cfg.SnapshotInflightBytes, s.restarts, follower.core.Status(),
 		fmt.Sprintf("%+v", s.nodes[1].core.Status()))
 }
 
@@ -198,15 +198,15 @@ func (s *snapshotCluster) finish(t *testing.T, seed uint64) {
 func TestLeaderLimitsChunksToStalledFollower(t *testing.T) {
 	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 2})
 	c.heal()
-	c.nodes[3].stall = true
-	lost, chunks := map[uint64]bool{}, 0
-	c.cut = func(m raft.Message) bool {
+	c.nodes[3].diskStalled = true
+	seenOffsets, chunks := map[uint64]bool{}, 0
+	c.shouldDrop = func(m raft.Message) bool {
 		if m.Kind != raft.MsgSnapshot || len(m.Chunk.Data) == 0 {
 			return false
 		}
 		chunks++
-		seenBefore := lost[m.Chunk.Offset]
-		lost[m.Chunk.Offset] = true
+		seenBefore := seenOffsets[m.Chunk.Offset]
+		seenOffsets[m.Chunk.Offset] = true
 		return !seenBefore && (m.Chunk.Offset == 1 || m.Chunk.Offset == 2)
 	}
 	c.tick(20 * electionTicks) // fails if the cluster never becomes idle

@@ -28,49 +28,49 @@ func chunkOf(s raft.Snapshot, offset uint64, data string, done bool) *raft.Chunk
 // §7: "Each server takes snapshots independently, covering just the committed entries in its log", which the state
 // machine has applied. "Raft also includes [...] the last included index [and] the last included term".
 func TestCompactDiscardsAppliedEntries(t *testing.T) {
-	l := newSoleLeader(t, raft.Config{})
-	l.core.Propose(commands(5, 1))
-	l.handleReady()
+	node := newSoleLeader(t, raft.Config{})
+	node.core.Propose(commands(5, 1))
+	node.handleReady()
 	last := raft.EntryID{Term: 1, Index: 6}
 	for name, id := range map[string]raft.EntryID{
 		"zero ID": {}, "beyond the log": {Term: 1, Index: 7}, "far beyond": {Term: 1, Index: 1 << 60},
 	} {
-		if s, ok := l.core.Compact(id); ok || l.core.FirstIndex() != 0 {
+		if s, ok := node.core.Compact(id); ok || node.core.FirstIndex() != 0 {
 			t.Errorf("%s: Compact returned %+v, want no compaction", name, s)
 		}
 	}
-	s, ok := l.core.Compact(raft.EntryID{Term: 1, Index: 4})
-	if !ok || s.Last.Index != 4 || s.Configuration.String() != "1" || l.core.FirstIndex() != 4 {
-		t.Errorf("got snapshot %+v and first index %d, want both at index 4", s, l.core.FirstIndex())
+	s, ok := node.core.Compact(raft.EntryID{Term: 1, Index: 4})
+	if !ok || s.Last.Index != 4 || s.Configuration.String() != "1" || node.core.FirstIndex() != 4 {
+		t.Errorf("got snapshot %+v and first index %d, want both at index 4", s, node.core.FirstIndex())
 	}
-	if _, ok := l.core.Compact(raft.EntryID{Term: 1, Index: 4}); ok {
+	if _, ok := node.core.Compact(raft.EntryID{Term: 1, Index: 4}); ok {
 		t.Error("compacting to the same index again succeeded, want a no-op")
 	}
-	if _, ok := l.core.Compact(raft.EntryID{Term: 1, Index: 3}); ok {
+	if _, ok := node.core.Compact(raft.EntryID{Term: 1, Index: 3}); ok {
 		t.Error("compacting to a lower index succeeded, want a no-op")
 	}
-	if s, ok := l.core.Compact(last); !ok || s.Last != last {
+	if s, ok := node.core.Compact(last); !ok || s.Last != last {
 		t.Errorf("got snapshot %+v and ok = %v, want the whole log compacted", s, ok)
 	}
-	if n := l.core.Propose(commands(1, 1)); n != 1 || l.core.LastIndex() != 7 {
-		t.Errorf("accepted %d proposals and got last index %d, want 1 proposal and last index 7", n, l.core.LastIndex())
+	if n := node.core.Propose(commands(1, 1)); n != 1 || node.core.LastIndex() != 7 {
+		t.Errorf("accepted %d proposals and got last index %d, want 1 proposal and last index 7", n, node.core.LastIndex())
 	}
 }
 
 // Entries that are committed but not yet applied must stay in the log.
 func TestCompactKeepsUnappliedEntries(t *testing.T) {
-	l := newSoleLeader(t, raft.Config{})
-	l.core.Propose(commands(3, 1))
+	node := newSoleLeader(t, raft.Config{})
+	node.core.Propose(commands(3, 1))
 	var r raft.Ready
-	for l.core.Ready(&r) {
+	for node.core.Ready(&r) {
 		if r.Write != 0 {
-			l.core.Synced(r.Write)
+			node.core.Synced(r.Write)
 		}
 	}
-	if s := l.core.Status(); s.CommitIndex != 4 || s.LastApplied != 1 {
+	if s := node.core.Status(); s.CommitIndex != 4 || s.LastApplied != 1 {
 		t.Fatalf("got %+v, want commit index 4 and applied index 1", s)
 	}
-	if _, ok := l.core.Compact(raft.EntryID{Term: 1, Index: 2}); ok {
+	if _, ok := node.core.Compact(raft.EntryID{Term: 1, Index: 2}); ok {
 		t.Error("compacted entry 2 before it was applied")
 	}
 }
@@ -80,7 +80,7 @@ func TestCompactKeepsUnappliedEntries(t *testing.T) {
 func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 	rng := rand.New(rand.NewPCG(31, 32))
 	for range 300 {
-		l := newServer(t, 3)
+		node := newServer(t, 3)
 		configurationAt := map[raft.Index]raft.ConfigurationAt{0: {Configuration: raft.NewConfiguration(1, 2, 3)}}
 		latest := configurationAt[0]
 		for index := raft.Index(1); index <= 20; index++ {
@@ -89,17 +89,18 @@ func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 				latest = raft.ConfigurationAt{Index: index, Configuration: raft.NewConfiguration(1, 2, raft.NodeID(3+index))}
 				e = configEntry(1, latest.Configuration)
 			}
-			l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: index, Span: raft.Span{
-				Prev: l.id(index - 1), Entries: []raft.Entry{e},
+			node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: index, Span: raft.Span{
+				Prev: node.entryID(index - 1), Entries: []raft.Entry{e},
 			}})
 			configurationAt[index] = latest
 			if rng.IntN(6) == 0 {
-				l.compact(t, index-raft.Index(rng.IntN(int(index-l.base.Index))))
+				node.compact(t, index-raft.Index(rng.IntN(int(index-node.base.Index))))
 			}
 			for i := raft.Index(0); i <= index; i++ {
-				s, ok := l.core.SnapshotOf(raft.EntryID{Term: 1, Index: i})
-				if ok != (i >= l.base.Index) {
-					t.Fatalf("SnapshotOf(%d) with the log compacted up to index %d: got ok = %v, want the opposite", i, l.base.Index,
+				s, ok := node.core.SnapshotOf(raft.EntryID{Term: 1, Index: i})
+				if ok != (i >= node.base.Index) {
+					t.Fatalf("SnapshotOf(%d) with the log compacted up to index %d: got ok = %v, want the opposite", i,
+						node.base.Index,
 						ok)
 				}
 				if ok && (s.ConfigurationIndex != configurationAt[i].Index ||
@@ -114,13 +115,13 @@ func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 
 // Figure 13, step 1: "Reply immediately if term < currentTerm".
 func TestStaleTermSnapshotIsRejected(t *testing.T) {
-	l := newServer(t, 3, 1, 5)
-	reply := requireOne(t, l.recv(t, raft.Message{
+	node := newServer(t, 3, 1, 5)
+	reply := requireOne(t, node.recv(t, raft.Message{
 		Kind: raft.MsgSnapshot, From: 2, Term: 4, Chunk: chunkOf(snapshotUpto(4, 9), 0, snapshotData, true),
 	}), raft.MsgAppendReply)
-	if !reply.Reject || reply.Term != 5 || l.core.Leader() != raft.None || len(l.chunks) > 0 {
-		t.Errorf("got %+v, leader %d, %d bytes stored; want a rejection with term 5 and no effect", reply, l.core.Leader(),
-			len(l.chunks))
+	if !reply.Reject || reply.Term != 5 || node.core.Leader() != raft.None || len(node.receivedData) > 0 {
+		t.Errorf("got %+v, leader %d, %d bytes stored; want a rejection with term 5 and no effect", reply, node.core.Leader(),
+			len(node.receivedData))
 	}
 }
 
@@ -131,26 +132,28 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 	for name, terms := range map[string][]raft.Term{
 		"an empty log": nil, "a shorter log": {1, 1}, "a conflicting suffix": {1, 1, 2, 2, 2, 2, 2, 2},
 	} {
-		l := newServer(t, 3, terms...)
+		node := newServer(t, 3, terms...)
 		s := snapshotUpto(3, 6)
 		s.Configuration, s.ConfigurationIndex = raft.NewConfiguration(1, 2, 4), 5
-		for i, part := range []string{"the ", "sta", "te"} {
+		for i, data := range []string{"the ", "sta", "te"} {
 			offset := []uint64{0, 4, 7}[i]
-			sent := l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 4, Seq: uint64(i + 1),
-				Chunk: chunkOf(s, offset, part, i == 2)})
+			sent := node.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 4, Seq: uint64(i + 1),
+				Chunk: chunkOf(s, offset, data, i == 2)})
 			m := requireOne(t, sent, raft.MsgSnapshotReply)
 			switch {
-			case i < 2 && (m.Chunk.Done || m.Chunk.Offset != offset+uint64(len(part)) || m.Reject || m.Seq != uint64(i+1)):
+			case i < 2 && (m.Chunk.Done || m.Chunk.Offset != offset+uint64(len(data)) || m.Reject || m.Seq != uint64(i+1)):
 				t.Errorf("%s, chunk %d: got %+v %+v, want an acknowledgement of the stored bytes", name, i, m, m.Chunk)
-			case i < 2 && len(l.restore) > 0:
+			case i < 2 && len(node.restores) > 0:
 				t.Errorf("%s: restored an incomplete snapshot", name)
 			case i == 2 && (!m.Chunk.Done || m.Match != 6 || m.Chunk.Snapshot.Last != s.Last):
 				t.Errorf("%s: got %+v %+v, want Done with match 6", name, m, m.Chunk)
 			}
 		}
-		st := l.core.Status()
-		if len(l.restore) != 1 || l.restore[0].Last != s.Last || string(l.chunks) != snapshotData || l.applied != 6 {
-			t.Errorf("%s: restored snapshots %+v with data %q, want only the sent snapshot", name, l.restore, l.chunks)
+		st := node.core.Status()
+		if len(node.restores) != 1 || node.restores[0].Last != s.Last || string(node.receivedData) != snapshotData ||
+			node.applied != 6 {
+			t.Errorf("%s: restored snapshots %+v with data %q, want only the sent snapshot", name, node.restores,
+				node.receivedData)
 		}
 		if st.FirstIndex != 6 || st.LastIndex != 6 || st.CommitIndex != 6 || st.LastApplied != 6 || st.DurableIndex != 6 {
 			t.Errorf("%s: got %+v, want a log that begins and ends at 6", name, st)
@@ -160,10 +163,11 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 				st.ConfigurationIndex)
 		}
 		// The log continues after the snapshot.
-		l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 4, Span: raft.Span{Prev: s.Last, Entries: entriesOf(4)}})
-		if got, want := l.terms(), "[4]"; got != want || l.core.LastIndex() != 7 {
+		node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 4,
+			Span: raft.Span{Prev: s.Last, Entries: entriesOf(4)}})
+		if got, want := node.terms(), "[4]"; got != want || node.core.LastIndex() != 7 {
 			t.Errorf("%s: after the next append, got terms %s and last index %d, want terms %s and last index 7", name, got,
-				l.core.LastIndex(), want)
+				node.core.LastIndex(), want)
 		}
 	}
 }
@@ -172,13 +176,13 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 // entries following it and reply." §7: "log entries covered by the snapshot are deleted but entries following the
 // snapshot are still valid and must be retained." The state machine is not reset either.
 func TestSnapshotOfAPrefixRetainsTheLog(t *testing.T) {
-	l := newServer(t, 3, 1, 1, 1, 1)
-	m := requireOne(t, l.recv(t, raft.Message{
+	node := newServer(t, 3, 1, 1, 1, 1)
+	m := requireOne(t, node.recv(t, raft.Message{
 		Kind: raft.MsgSnapshot, From: 2, Term: 2, Seq: 3, Chunk: chunkOf(snapshotUpto(1, 3), 0, snapshotData, true),
 	}), raft.MsgSnapshotReply)
-	s := l.core.Status()
-	if len(l.restore) != 0 || l.terms() != "[1 1 1 1]" || s.LastIndex != 4 || s.CommitIndex != 3 {
-		t.Errorf("got %+v, restored %v; want an unchanged log and commit index 3", s, l.restore)
+	s := node.core.Status()
+	if len(node.restores) != 0 || node.terms() != "[1 1 1 1]" || s.LastIndex != 4 || s.CommitIndex != 3 {
+		t.Errorf("got %+v, restored %v; want an unchanged log and commit index 3", s, node.restores)
 	}
 	if !m.Chunk.Done || m.Match != 3 || m.Seq != 3 {
 		t.Errorf("got %+v %+v, want Done with match 3", m, m.Chunk)
@@ -188,43 +192,45 @@ func TestSnapshotOfAPrefixRetainsTheLog(t *testing.T) {
 // Figure 13, step 5: "discard any existing or partial snapshot with a smaller index". Conversely, a snapshot that is
 // older than the commit index has no effect.
 func TestOutdatedSnapshotIsIgnored(t *testing.T) {
-	l := newServer(t, 3, 1, 1, 1)
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 3, Span: raft.Span{Prev: l.id(3)}})
-	before := l.core.Status()
-	m := requireOne(t, l.recv(t, raft.Message{
+	node := newServer(t, 3, 1, 1, 1)
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 3, Span: raft.Span{Prev: node.entryID(3)}})
+	before := node.core.Status()
+	m := requireOne(t, node.recv(t, raft.Message{
 		Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 2), 0, snapshotData, true),
 	}), raft.MsgSnapshotReply)
-	if fmt.Sprint(l.core.Status()) != fmt.Sprint(before) || len(l.restore)+len(l.chunks) > 0 || !m.Chunk.Done ||
+	if fmt.Sprint(node.core.Status()) != fmt.Sprint(before) || len(node.restores)+len(node.receivedData) > 0 ||
+		!m.Chunk.Done ||
 		m.Match != 3 {
-		t.Errorf("got %+v, reply %+v; want no change, and Done with match 3", l.core.Status(), m)
+		t.Errorf("got %+v, reply %+v; want no change, and Done with match 3", node.core.Status(), m)
 	}
 	// A newer snapshot replaces a partially received one.
-	l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 9), 0, "abc", false)})
-	l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1,
+	node.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1,
+		Chunk: chunkOf(snapshotUpto(1, 9), 0, "abc", false)})
+	node.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1,
 		Chunk: chunkOf(snapshotUpto(1, 12), 0, snapshotData, true)})
-	if len(l.restore) != 1 || l.restore[0].Last.Index != 12 || string(l.chunks) != snapshotData {
-		t.Errorf("restored snapshots %+v with data %q, want only the newer snapshot", l.restore, l.chunks)
+	if len(node.restores) != 1 || node.restores[0].Last.Index != 12 || string(node.receivedData) != snapshotData {
+		t.Errorf("restored snapshots %+v with data %q, want only the newer snapshot", node.restores, node.receivedData)
 	}
 }
 
 // Installing a snapshot keeps the term and the vote (dragonboat#94), and each chunk resets the election timer (§5.2).
 func TestSnapshotKeepsTheVoteAndTheLeader(t *testing.T) {
-	l := newServer(t, 3, 1)
-	l.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 2, Last: l.id(1)})
+	node := newServer(t, 3, 1)
+	node.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 2, Last: node.entryID(1)})
 	for offset := range uint64(len(snapshotData)) {
 		for range electionTicks - 1 {
-			l.core.Tick()
+			node.core.Tick()
 		}
-		l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2, Seq: offset, Chunk: chunkOf(
+		node.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2, Seq: offset, Chunk: chunkOf(
 			snapshotUpto(2, 9), offset, snapshotData[offset:offset+1], int(offset) == len(snapshotData)-1)})
-		if s := l.core.Status(); s.Role != raft.Follower || s.Term != 2 || s.Vote != 2 || s.Leader != 2 {
+		if s := node.core.Status(); s.Role != raft.Follower || s.Term != 2 || s.Vote != 2 || s.Leader != 2 {
 			t.Fatalf("after chunk %d: got %+v, want a follower in term 2 whose leader and vote are server 2", offset, s)
 		}
 	}
-	if len(l.restore) != 1 {
-		t.Errorf("restored snapshots %+v, want exactly one", l.restore)
+	if len(node.restores) != 1 {
+		t.Errorf("restored snapshots %+v, want exactly one", node.restores)
 	}
-	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2,
+	if m := requireOne(t, node.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2,
 		Last: raft.EntryID{Term: 9, Index: 9}}),
 		raft.MsgVoteReply); !m.Reject {
 		t.Error("granted a second vote in term 2")
@@ -233,43 +239,44 @@ func TestSnapshotKeepsTheVoteAndTheLeader(t *testing.T) {
 
 // A candidate accepts a snapshot from the leader of its term, just as it accepts entries (nebula#1769).
 func TestCandidateAcceptsSnapshot(t *testing.T) {
-	l := newServer(t, 3, 1)
-	l.campaign(t, 3)
-	l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2,
+	node := newServer(t, 3, 1)
+	node.campaign(t, 3)
+	node.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2,
 		Chunk: chunkOf(snapshotUpto(1, 9), 0, snapshotData, true)})
-	if len(l.restore) != 1 || l.core.Role() != raft.Follower || l.core.Leader() != 2 {
-		t.Errorf("got restored snapshots %+v, role %v and leader %d; want one snapshot, a follower and leader 2", l.restore,
-			l.core.Role(), l.core.Leader())
+	if len(node.restores) != 1 || node.core.Role() != raft.Follower || node.core.Leader() != 2 {
+		t.Errorf("got restored snapshots %+v, role %v and leader %d; want one snapshot, a follower and leader 2",
+			node.restores,
+			node.core.Role(), node.core.Leader())
 	}
 }
 
 // A snapshot replaces the state machine and the log together, and only after the pending entries have been applied.
 func TestRestoreWaitsForPendingApplies(t *testing.T) {
-	l := newServer(t, 3, 1, 1)
+	node := newServer(t, 3, 1, 1)
 	step := func(m raft.Message) {
 		t.Helper()
 		m.From, m.To, m.Term = 2, 1, 1
-		if err := l.core.Step(m); err != nil {
+		if err := node.core.Step(m); err != nil {
 			t.Fatal(err)
 		}
 	}
 	var r raft.Ready
-	step(raft.Message{Kind: raft.MsgAppend, Commit: 1, Span: raft.Span{Prev: l.id(2)}})
-	if !l.core.Ready(&r) || len(r.Apply) != 1 {
+	step(raft.Message{Kind: raft.MsgAppend, Commit: 1, Span: raft.Span{Prev: node.entryID(2)}})
+	if !node.core.Ready(&r) || len(r.Apply) != 1 {
 		t.Fatalf("got %+v, want entry 1 to be applied", r)
 	}
 	step(raft.Message{Kind: raft.MsgSnapshot, Chunk: chunkOf(snapshotUpto(1, 9), 0, snapshotData, true)})
-	step(raft.Message{Kind: raft.MsgAppend, Commit: 2, Span: raft.Span{Prev: l.id(2)}})
-	l.core.Ready(&r)
+	step(raft.Message{Kind: raft.MsgAppend, Commit: 2, Span: raft.Span{Prev: node.entryID(2)}})
+	node.core.Ready(&r)
 	if len(r.StoreChunks) != 1 || r.Restore != nil {
 		t.Fatalf("got %+v, want a chunk to be stored first", r)
 	}
-	l.core.ChunkStored(r.StoreChunks[0], nil)
-	if l.core.Ready(&r); r.Restore != nil || len(r.Apply) > 0 {
+	node.core.ChunkStored(r.StoreChunks[0], nil)
+	if node.core.Ready(&r); r.Restore != nil || len(r.Apply) > 0 {
 		t.Fatalf("got %+v, want neither Restore nor Apply while the state machine is busy", r)
 	}
-	l.core.Applied(2)
-	l.core.Ready(&r)
+	node.core.Applied(2)
+	node.core.Ready(&r)
 	if r.Restore == nil || r.Write == 0 || len(r.SendAfterSync) != 1 || len(r.SendNow) != 0 {
 		t.Fatalf("got %+v, want the snapshot restored, and a reply after the sync", r)
 	}
@@ -295,14 +302,14 @@ func newLaggingCluster(t *testing.T, cfg raft.Config) *testCluster {
 // §7: "the leader must occasionally send snapshots to followers that lag behind. This happens when the
 // leader has already discarded the next log entry that it needs to send to a follower."
 func TestLeaderSendsSnapshotToLaggingFollower(t *testing.T) {
-	for _, chunk := range []int{1, 4, 100} {
-		c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: chunk, SnapshotInflightBytes: 2 * chunk})
+	for _, chunkBytes := range []int{1, 4, 100} {
+		c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: chunkBytes, SnapshotInflightBytes: 2 * chunkBytes})
 		c.heal()
 		c.propose(1, 5)
 		c.tick(3 * electionTicks)
-		if l := c.nodes[3]; len(l.restore) != 1 || string(l.chunks) != snapshotData {
-			t.Errorf("chunk size %d: restored snapshots %+v with data %q, want one complete snapshot", chunk, l.restore,
-				l.chunks)
+		if node := c.nodes[3]; len(node.restores) != 1 || string(node.receivedData) != snapshotData {
+			t.Errorf("chunk size %d: restored snapshots %+v with data %q, want one complete snapshot", chunkBytes, node.restores,
+				node.receivedData)
 		}
 		c.requireSameLogs(1, 2, 3)
 		if p := c.core(1).Status().Peers[1]; p.State != "replicate" {
@@ -316,7 +323,7 @@ func TestLeaderSendsSnapshotToLaggingFollower(t *testing.T) {
 func TestNoSnapshotForUnreachableFollower(t *testing.T) {
 	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
 	chunks := 0
-	c.seen = func(m raft.Message) {
+	c.onSend = func(m raft.Message) {
 		if m.Kind == raft.MsgSnapshot {
 			chunks++
 		}
@@ -326,7 +333,7 @@ func TestNoSnapshotForUnreachableFollower(t *testing.T) {
 		t.Errorf("%d chunks were sent to a server that has been silent for 10 election timeouts", chunks)
 	}
 	c.heal()
-	c.cut = func(m raft.Message) bool { return m.Kind == raft.MsgSnapshot && m.Chunk.Offset > 2 }
+	c.shouldDrop = func(m raft.Message) bool { return m.Kind == raft.MsgSnapshot && m.Chunk.Offset > 2 }
 	c.tick(electionTicks, 1, 2)
 	if p := c.core(1).Status().Peers[1]; p.State != "snapshot" || p.SnapshotBytes != 3 {
 		t.Errorf("got %+v, want a snapshot transfer with 3 bytes stored", p)
@@ -345,32 +352,32 @@ func TestNoSnapshotForUnreachableFollower(t *testing.T) {
 // operations restarts the snapshot transfer.
 func TestCompactionDoesNotRestartSnapshotTransfer(t *testing.T) {
 	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
-	starts := 0
-	c.seen = func(m raft.Message) {
+	firstChunkSends := 0
+	c.onSend = func(m raft.Message) {
 		if m.Kind == raft.MsgSnapshot && m.Chunk.Offset == 0 {
-			starts++
+			firstChunkSends++
 		}
 	}
-	slow := 0
-	c.cut = func(m raft.Message) bool { // deliver one chunk every one or two heartbeats
+	chunkCount := 0
+	c.shouldDrop = func(m raft.Message) bool { // deliver one chunk every one or two heartbeats
 		if m.Kind != raft.MsgSnapshot || len(m.Chunk.Data) == 0 {
 			return false
 		}
-		slow++
-		return slow%3 != 0
+		chunkCount++
+		return chunkCount%3 != 0
 	}
 	for range 20 * electionTicks {
 		c.tick(1)
 		c.propose(1, 2)
 		c.settle()
-		l := c.nodes[1]
-		if s, ok := l.core.Compact(l.id(l.applied)); ok {
-			l.log, l.base = slices.Clone(l.log[s.Last.Index-l.base.Index:]), s.Last
+		node := c.nodes[1]
+		if s, ok := node.core.Compact(node.entryID(node.applied)); ok {
+			node.log, node.base = slices.Clone(node.log[s.Last.Index-node.base.Index:]), s.Last
 		}
 	}
-	if len(c.nodes[3].restore) != 1 || starts > 3 { // the first chunk is dropped twice
+	if len(c.nodes[3].restores) != 1 || firstChunkSends > 3 { // the first chunk is dropped twice
 		t.Errorf("got %d restores and %d transmissions of the first chunk, want 1 restore and at most 3 transmissions",
-			len(c.nodes[3].restore), starts)
+			len(c.nodes[3].restores), firstChunkSends)
 	}
 	c.heal()
 	c.tick(electionTicks)
@@ -383,16 +390,16 @@ func TestCompactKeepsEntriesAfterSnapshotInFlight(t *testing.T) {
 	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
 	snapshotIndex := c.core(1).FirstIndex()
 	c.heal()
-	c.cut = func(m raft.Message) bool { return m.Kind == raft.MsgSnapshotReply }
+	c.shouldDrop = func(m raft.Message) bool { return m.Kind == raft.MsgSnapshotReply }
 	c.tick(electionTicks, 1, 2)
 	c.propose(1, 5)
 	c.settle()
-	if s, ok := c.core(1).Compact(c.nodes[1].id(c.nodes[1].applied)); ok {
+	if s, ok := c.core(1).Compact(c.nodes[1].entryID(c.nodes[1].applied)); ok {
 		t.Errorf("compacted up to %v while a snapshot up to %d is in flight", s.Last, snapshotIndex)
 	}
 	c.heal()
 	c.tick(3 * electionTicks)
-	if _, ok := c.core(1).Compact(c.nodes[1].id(c.nodes[1].applied)); !ok {
+	if _, ok := c.core(1).Compact(c.nodes[1].entryID(c.nodes[1].applied)); !ok {
 		t.Error("the log cannot be compacted, although the follower has caught up")
 	}
 }
@@ -401,16 +408,16 @@ func TestCompactKeepsEntriesAfterSnapshotInFlight(t *testing.T) {
 func TestForceCompactIgnoresSnapshotInFlight(t *testing.T) {
 	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
 	c.heal()
-	c.cut = func(m raft.Message) bool { return m.Kind == raft.MsgSnapshotReply }
+	c.shouldDrop = func(m raft.Message) bool { return m.Kind == raft.MsgSnapshotReply }
 	c.tick(electionTicks, 1, 2)
 	c.propose(1, 5)
 	c.settle()
-	l := c.nodes[1]
-	s, ok := l.core.ForceCompact(l.id(l.applied))
-	if !ok || s.Last != l.id(l.applied) {
-		t.Fatalf("ForceCompact: got last entry %v and ok = %v, want last entry %v", s.Last, ok, l.id(l.applied))
+	node := c.nodes[1]
+	s, ok := node.core.ForceCompact(node.entryID(node.applied))
+	if !ok || s.Last != node.entryID(node.applied) {
+		t.Fatalf("ForceCompact: got last entry %v and ok = %v, want last entry %v", s.Last, ok, node.entryID(node.applied))
 	}
-	l.log, l.base = slices.Clone(l.log[s.Last.Index-l.base.Index:]), s.Last
+	node.log, node.base = slices.Clone(node.log[s.Last.Index-node.base.Index:]), s.Last
 	c.heal()
 	c.tick(4 * electionTicks)
 	c.requireSameLogs(1, 2, 3)
@@ -420,21 +427,21 @@ func TestForceCompactIgnoresSnapshotInFlight(t *testing.T) {
 // nor gives up.
 func TestLeaderRetriesFailedSnapshotRead(t *testing.T) {
 	c := newLaggingCluster(t, raft.Config{})
-	l := c.nodes[1]
-	l.deferReads = 3
+	node := c.nodes[1]
+	node.chunkReadsToDefer = 3
 	c.heal()
-	tries := 0
+	failedReads := 0
 	for range 10 * electionTicks {
 		c.tick(1)
-		for _, r := range l.heldReads {
-			tries++
-			l.core.ChunkRead(r, raft.Chunk{}, errDisk)
+		for _, r := range node.deferredChunkReads {
+			failedReads++
+			node.core.ChunkRead(r, raft.Chunk{}, errDisk)
 		}
-		l.heldReads = nil
+		node.deferredChunkReads = nil
 	}
-	if tries != 3 || len(c.nodes[3].restore) != 1 {
-		t.Errorf("got %d failed snapshot reads and %d restores on server 3, want 3 failed reads and 1 restore", tries,
-			len(c.nodes[3].restore))
+	if failedReads != 3 || len(c.nodes[3].restores) != 1 {
+		t.Errorf("got %d failed snapshot reads and %d restores on server 3, want 3 failed reads and 1 restore", failedReads,
+			len(c.nodes[3].restores))
 	}
 	c.requireSameLogs(1, 2, 3)
 }
@@ -452,25 +459,25 @@ func TestLeaderDiscardsMismatchedChunkReads(t *testing.T) {
 		"for another snapshot": func(r *raft.ReadChunk, _ *raft.Chunk) { r.Of.Index = 5 },
 	} {
 		c := newLaggingCluster(t, raft.Config{})
-		l := c.nodes[1]
-		l.deferReads = 1
+		node := c.nodes[1]
+		node.chunkReadsToDefer = 1
 		c.heal()
 		c.tick(electionTicks)
-		if len(l.heldReads) != 1 {
-			t.Fatalf("%s: got %d chunk reads, want 1", name, len(l.heldReads))
+		if len(node.deferredChunkReads) != 1 {
+			t.Fatalf("%s: got %d chunk reads, want 1", name, len(node.deferredChunkReads))
 		}
-		r := l.heldReads[0]
-		chunk := chunkOf(raft.Snapshot{Last: l.base, Configuration: raft.NewConfiguration(1, 2, 3)}, 0, snapshotData, true)
+		r := node.deferredChunkReads[0]
+		chunk := chunkOf(raft.Snapshot{Last: node.base, Configuration: raft.NewConfiguration(1, 2, 3)}, 0, snapshotData, true)
 		corrupt(&r, chunk)
-		sent := 0
-		c.seen = func(m raft.Message) {
+		chunksSent := 0
+		c.onSend = func(m raft.Message) {
 			if m.Kind == raft.MsgSnapshot {
-				sent++
+				chunksSent++
 			}
 		}
-		l.core.ChunkRead(r, *chunk, nil)
+		node.core.ChunkRead(r, *chunk, nil)
 		c.settle()
-		if sent > 0 {
+		if chunksSent > 0 {
 			t.Errorf("%s: the chunk was sent", name)
 		}
 	}
@@ -478,32 +485,32 @@ func TestLeaderDiscardsMismatchedChunkReads(t *testing.T) {
 
 // If a chunk cannot be stored, the follower's reply asks the leader to restart the transfer.
 func TestFailedChunkWriteRestartsTransfer(t *testing.T) {
-	l := newServer(t, 3)
+	node := newServer(t, 3)
 	s := snapshotUpto(1, 9)
 	step := func(chunk *raft.Chunk, seq uint64) raft.Ready {
 		t.Helper()
-		if err := l.core.Step(raft.Message{Kind: raft.MsgSnapshot, From: 2, To: 1, Term: 1, Seq: seq,
+		if err := node.core.Step(raft.Message{Kind: raft.MsgSnapshot, From: 2, To: 1, Term: 1, Seq: seq,
 			Chunk: chunk}); err != nil {
 			t.Fatal(err)
 		}
 		var r raft.Ready
-		l.core.Ready(&r)
+		node.core.Ready(&r)
 		if r.Write != 0 {
-			l.core.Synced(r.Write)
+			node.core.Synced(r.Write)
 		}
 		return r
 	}
 	for _, done := range []bool{false, true} {
 		r := step(chunkOf(s, 0, snapshotData, done), 4)
-		stored := r.StoreChunks[0]
-		l.core.ChunkStored(stored, errDisk)
-		l.core.Ready(&r)
+		chunkWrite := r.StoreChunks[0]
+		node.core.ChunkStored(chunkWrite, errDisk)
+		node.core.Ready(&r)
 		m := requireOne(t, append(r.SendNow, r.SendAfterSync...), raft.MsgSnapshotReply)
 		if !m.Reject || m.Chunk.Offset != 0 || m.Chunk.Done || m.Seq != 4 || r.Restore != nil {
 			t.Errorf("done %v: got %+v %+v, want a rejection at offset 0", done, m, m.Chunk)
 		}
-		l.core.ChunkStored(stored, nil) // a late completion from the failed attempt
-		if l.core.Ready(&r); r.Restore != nil {
+		node.core.ChunkStored(chunkWrite, nil) // a late completion from the failed attempt
+		if node.core.Ready(&r); r.Restore != nil {
 			t.Errorf("done %v: restored a snapshot that could not be stored", done)
 		}
 	}
@@ -512,21 +519,21 @@ func TestFailedChunkWriteRestartsTransfer(t *testing.T) {
 // A snapshot stays valid if its sender is deposed while the follower stores it, because it contains only committed
 // entries.
 func TestSnapshotIsInstalledAfterLeaderChange(t *testing.T) {
-	l := newServer(t, 3, 1)
-	if err := l.core.Step(raft.Message{
+	node := newServer(t, 3, 1)
+	if err := node.core.Step(raft.Message{
 		Kind: raft.MsgSnapshot, From: 2, To: 1, Term: 1, Chunk: chunkOf(snapshotUpto(1, 9), 0, snapshotData, true),
 	}); err != nil {
 		t.Fatal(err)
 	}
 	var r raft.Ready
-	l.core.Ready(&r)
-	store := r.StoreChunks[0]
-	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 2})
-	l.core.ChunkStored(store, nil)
-	l.handleReady()
-	if sent := l.takeSent(); len(l.restore) != 1 || l.core.CommitIndex() != 9 || len(sent) > 0 {
+	node.core.Ready(&r)
+	chunkWrite := r.StoreChunks[0]
+	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 2})
+	node.core.ChunkStored(chunkWrite, nil)
+	node.handleReady()
+	if sent := node.takeSent(); len(node.restores) != 1 || node.core.CommitIndex() != 9 || len(sent) > 0 {
 		t.Errorf("got restores %v, commit index %d and replies %+v; want one restore, commit index 9 and no reply",
-			l.restore, l.core.CommitIndex(),
+			node.restores, node.core.CommitIndex(),
 			sent)
 	}
 }
@@ -534,21 +541,22 @@ func TestSnapshotIsInstalledAfterLeaderChange(t *testing.T) {
 // Figure 13, step 6: if the missing entries arrive while the snapshot is being stored, the follower keeps its log and
 // discards the snapshot.
 func TestSnapshotIsDiscardedIfLogCatchesUp(t *testing.T) {
-	l := newServer(t, 3, 1)
-	l.stall = true
-	l.recv(t, raft.Message{
+	node := newServer(t, 3, 1)
+	node.diskStalled = true
+	node.recv(t, raft.Message{
 		Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 3), 0, snapshotData, true),
 	})
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
-		Prev: l.id(1), Entries: entriesOf(1, 1, 1),
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
+		Prev: node.entryID(1), Entries: entriesOf(1, 1, 1),
 	}})
-	for _, c := range l.unstored {
-		l.store(c)
+	for _, c := range node.pendingChunks {
+		node.storeChunk(c)
 	}
-	l.handleReady()
-	m := requireOne(t, l.takeSent(), raft.MsgSnapshotReply)
-	if s := l.core.Status(); len(l.restore) > 0 || l.terms() != "[1 1 1 1]" || s.CommitIndex != 3 || s.LastIndex != 4 {
-		t.Errorf("got %+v, restored %v; want an unchanged log and commit index 3", s, l.restore)
+	node.handleReady()
+	m := requireOne(t, node.takeSent(), raft.MsgSnapshotReply)
+	if s := node.core.Status(); len(node.restores) > 0 || node.terms() != "[1 1 1 1]" || s.CommitIndex != 3 ||
+		s.LastIndex != 4 {
+		t.Errorf("got %+v, restored %v; want an unchanged log and commit index 3", s, node.restores)
 	}
 	if !m.Chunk.Done || m.Match != 3 {
 		t.Errorf("got %+v %+v, want Done with match 3", m, m.Chunk)

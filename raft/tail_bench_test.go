@@ -7,8 +7,8 @@ import (
 
 // BenchmarkTail measures the cost per entry of appending to a full in-memory log tail and evicting the oldest entries.
 func BenchmarkTail(b *testing.B) {
-	for _, kept := range []int{1024, 65536} {
-		b.Run(fmt.Sprintf("kept=%d", kept), func(b *testing.B) {
+	for _, entriesMax := range []int{1024, 65536} {
+		b.Run(fmt.Sprintf("kept=%d", entriesMax), func(b *testing.B) {
 			const batch = 64
 			entries, data := make([]Entry, batch), make([]byte, 128)
 			for i := range entries {
@@ -16,9 +16,9 @@ func BenchmarkTail(b *testing.B) {
 			}
 			var t tail
 			b.ReportAllocs()
-			for done := 0; done < b.N; done += batch {
+			for appended := 0; appended < b.N; appended += batch {
 				t.append(Span{Prev: t.last(), Entries: entries})
-				t.forget(t.last().Index, kept, 1<<30, 0, 0)
+				t.forget(t.last().Index, entriesMax, 1<<30, 0, 0)
 			}
 		})
 	}

@@ -9,14 +9,14 @@ import (
 // tailModel compares the in-memory log tail, which is stored in chunks, with a plain slice. It also records the spans
 // that the tail has returned.
 type tailModel struct {
-	t        *testing.T
-	rng      *rand.Rand
-	tail     tail
-	prev     EntryID
-	entries  []Entry
-	commit   Index
-	term     Term
-	returned []returnedSpan
+	t             *testing.T
+	rng           *rand.Rand
+	tail          tail
+	prev          EntryID
+	entries       []Entry
+	commit        Index
+	term          Term
+	returnedSpans []returnedSpan
 }
 
 type returnedSpan struct{ span, want Span }
@@ -47,22 +47,23 @@ func (m *tailModel) append() {
 // truncate drops uncommitted entries, often exactly at a chunk boundary.
 func (m *tailModel) truncate() {
 	m.term++
-	to := m.randomIndex(m.commit, m.last())
+	newLast := m.randomIndex(m.commit, m.last())
 	for _, c := range m.tail.chunks {
 		if c.prev >= m.commit && m.rng.IntN(2) == 0 {
-			to = c.prev
+			newLast = c.prev
 		}
 	}
-	m.tail.truncate(to)
-	m.entries = slices.Clone(m.entries[:to-m.prev.Index])
+	m.tail.truncate(newLast)
+	m.entries = slices.Clone(m.entries[:newLast-m.prev.Index])
 }
 
-func (m *tailModel) forget() {
+func (m *tailModel) evict() {
 	entriesMax, bytesMax := m.rng.IntN(2000), m.rng.IntN(600<<10)
-	kept, keptBytes := int(m.last()-m.commit), entriesSize(m.entries[m.commit-m.prev.Index:])
-	m.tail.forget(m.commit, entriesMax, bytesMax, kept, keptBytes)
+	uncommittedCount, uncommittedBytes := int(m.last()-m.commit), entriesSize(m.entries[m.commit-m.prev.Index:])
+	m.tail.forget(m.commit, entriesMax, bytesMax, uncommittedCount, uncommittedBytes)
 	bytes, n := entriesSize(m.entries), 0
-	for m.prev.Index+Index(n) < m.commit && (len(m.entries)-n-kept > entriesMax || bytes-keptBytes > bytesMax) {
+	for m.prev.Index+Index(n) < m.commit && (len(m.entries)-n-uncommittedCount > entriesMax ||
+		bytes-uncommittedBytes > bytesMax) {
 		bytes -= m.entries[n].Size()
 		n++
 	}
@@ -92,7 +93,7 @@ func (m *tailModel) read() {
 	if (len(span.Entries) == 0) != (n == 0) || len(span.Entries) > n {
 		m.t.Fatalf("span for range (%d, %d]: got %d entries, want 1 to %d", after, upto, len(span.Entries), n)
 	}
-	m.returned = append(m.returned, returnedSpan{message, want}, returnedSpan{span, want})
+	m.returnedSpans = append(m.returnedSpans, returnedSpan{message, want}, returnedSpan{span, want})
 }
 
 func (m *tailModel) check() {
@@ -115,16 +116,16 @@ func TestTailMatchesSliceModel(t *testing.T) {
 			m.prev = EntryID{Term: 1, Index: Index(seed)}
 			m.commit, m.tail.prev = m.prev.Index, m.prev
 		}
-		steps := []func(){m.append, m.append, m.truncate, m.forget, m.read, m.read}
+		steps := []func(){m.append, m.append, m.truncate, m.evict, m.read, m.read}
 		for range 120 {
 			steps[m.rng.IntN(len(steps))]()
 			m.commit = m.randomIndex(m.commit, m.last())
 			m.check()
 		}
-		for _, h := range m.returned {
-			for i := range h.span.Entries {
-				if got, want := h.span.Entries[i], h.want.Entries[i]; got.Term != want.Term || &got.Data[0] != &want.Data[0] {
-					t.Fatalf("seed %d: entry %d of the span after %v has changed", seed, i, h.span.Prev)
+		for _, r := range m.returnedSpans {
+			for i := range r.span.Entries {
+				if got, want := r.span.Entries[i], r.want.Entries[i]; got.Term != want.Term || &got.Data[0] != &want.Data[0] {
+					t.Fatalf("seed %d: entry %d of the span after %v has changed", seed, i, r.span.Prev)
 				}
 			}
 		}
@@ -133,21 +134,21 @@ func TestTailMatchesSliceModel(t *testing.T) {
 
 // A leader that repeatedly overwrites entries must not be able to fill the follower's memory.
 func TestTruncatedEntriesAreReleased(t *testing.T) {
-	var l tail
+	var logTail tail
 	for term := Term(1); term <= 100; term++ {
 		entries := make([]Entry, 1000)
 		for i := range entries {
 			entries[i] = Entry{Term: term, Data: make([]byte, 1000)}
 		}
-		l.append(Span{Prev: l.last(), Entries: entries})
-		l.truncate(l.lastIndex() - 999)
+		logTail.append(Span{Prev: logTail.last(), Entries: entries})
+		logTail.truncate(logTail.lastIndex() - 999)
 	}
-	held := 0
-	for _, c := range l.chunks {
-		held += c.bytes
+	retainedBytes := 0
+	for _, c := range logTail.chunks {
+		retainedBytes += c.bytes
 	}
-	if held > 2*l.bytes {
-		t.Errorf("the chunks retain %d KiB for %d KiB of live entries, want at most twice the live size", held>>10,
-			l.bytes>>10)
+	if retainedBytes > 2*logTail.bytes {
+		t.Errorf("the chunks retain %d KiB for %d KiB of live entries, want at most twice the live size", retainedBytes>>10,
+			logTail.bytes>>10)
 	}
 }

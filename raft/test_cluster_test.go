@@ -9,12 +9,12 @@ import (
 
 // testCluster connects test nodes by a network that preserves order and drops only the messages that the test selects.
 type testCluster struct {
-	t     *testing.T
-	cfg   raft.Config
-	ids   []raft.NodeID
-	nodes map[raft.NodeID]*testNode
-	cut   func(m raft.Message) bool // returns true to drop the message
-	seen  func(m raft.Message)      // if not nil, called for each message sent
+	t          *testing.T
+	cfg        raft.Config
+	ids        []raft.NodeID
+	nodes      map[raft.NodeID]*testNode
+	shouldDrop func(m raft.Message) bool // returns true to drop the message
+	onSend     func(m raft.Message)      // if not nil, called for each message sent
 }
 
 // newTestCluster returns a cluster in which all the given servers are voters.
@@ -55,11 +55,11 @@ func (c *testCluster) change(leader raft.NodeID, changes ...raft.Change) {
 	}
 }
 
-func (c *testCluster) heal() { c.cut = func(raft.Message) bool { return false } }
+func (c *testCluster) heal() { c.shouldDrop = func(raft.Message) bool { return false } }
 
 // isolate partitions the given servers from the rest. They can still reach each other.
 func (c *testCluster) isolate(ids ...raft.NodeID) {
-	c.cut = func(m raft.Message) bool { return slices.Contains(ids, m.From) != slices.Contains(ids, m.To) }
+	c.shouldDrop = func(m raft.Message) bool { return slices.Contains(ids, m.From) != slices.Contains(ids, m.To) }
 }
 
 // settle processes each Ready and delivers all messages until the cluster is idle. It ignores errors from Step, which
@@ -76,11 +76,11 @@ func (c *testCluster) settle() {
 			return
 		}
 		for _, m := range sent {
-			if c.seen != nil {
-				c.seen(m)
+			if c.onSend != nil {
+				c.onSend(m)
 			}
-			if to := c.nodes[m.To]; to != nil && !c.cut(m) {
-				_ = to.core.Step(m)
+			if receiver := c.nodes[m.To]; receiver != nil && !c.shouldDrop(m) {
+				_ = receiver.core.Step(m)
 			}
 		}
 	}
@@ -148,11 +148,11 @@ func (c *testCluster) configuration(id raft.NodeID) string {
 func (c *testCluster) requireSameLogs(ids ...raft.NodeID) {
 	c.t.Helper()
 	for _, id := range ids {
-		l, first := c.nodes[id], c.nodes[ids[0]]
+		node, first := c.nodes[id], c.nodes[ids[0]]
 		last := first.core.LastIndex()
-		if l.core.LastIndex() != last || l.core.CommitIndex() != last || l.applied != last ||
-			l.id(last) != first.id(last) {
-			c.t.Errorf("server %d: got %+v, want the full log of server %d, up to %d", id, l.core.Status(), ids[0], last)
+		if node.core.LastIndex() != last || node.core.CommitIndex() != last || node.applied != last ||
+			node.entryID(last) != first.entryID(last) {
+			c.t.Errorf("server %d: got %+v, want the full log of server %d, up to %d", id, node.core.Status(), ids[0], last)
 		}
 	}
 }

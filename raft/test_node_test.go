@@ -10,18 +10,18 @@ import (
 // testNode is one Raft core with an in-memory driver that completes all work immediately. It has no peers: the test
 // supplies the incoming messages and inspects the outgoing ones.
 type testNode struct {
-	core       *raft.Core
-	base       raft.EntryID // the entry just before the first one in log
-	log        []raft.Entry
-	sent       []raft.Message
-	applied    raft.Index
-	reads      []raft.Read
-	chunks     []byte          // data of the incoming snapshot
-	restore    []raft.Snapshot // snapshots that replaced the log
-	deferReads int             // number of upcoming chunk reads to defer into heldReads
-	heldReads  []raft.ReadChunk
-	stall      bool // if set, incoming chunks are queued in unstored
-	unstored   []raft.StoreChunk
+	core               *raft.Core
+	base               raft.EntryID // the entry just before the first one in log
+	log                []raft.Entry
+	sent               []raft.Message
+	applied            raft.Index
+	reads              []raft.Read
+	receivedData       []byte          // data of the incoming snapshot
+	restores           []raft.Snapshot // snapshots that replaced the log
+	chunkReadsToDefer  int             // number of upcoming chunk reads to defer into heldReads
+	deferredChunkReads []raft.ReadChunk
+	diskStalled        bool // if set, incoming chunks are queued in unstored
+	pendingChunks      []raft.StoreChunk
 }
 
 // snapshotData is the content of every snapshot that a testNode creates.
@@ -43,106 +43,106 @@ func newTestNode(t *testing.T, cfg raft.Config, boot raft.Boot) *testNode {
 }
 
 // handleReady processes each Ready until no work is pending. Outgoing messages are collected in sent.
-func (l *testNode) handleReady() {
+func (node *testNode) handleReady() {
 	var r raft.Ready
-	for l.core.Ready(&r) {
-		l.sent = append(append(l.sent, r.SendNow...), r.SendAfterSync...)
-		l.reads = append(l.reads, r.Reads...)
+	for node.core.Ready(&r) {
+		node.sent = append(append(node.sent, r.SendNow...), r.SendAfterSync...)
+		node.reads = append(node.reads, r.Reads...)
 		if r.Restore != nil {
-			l.restore = append(l.restore, *r.Restore)
-			l.base, l.log, l.applied = r.Restore.Last, nil, r.Restore.Last.Index
+			node.restores = append(node.restores, *r.Restore)
+			node.base, node.log, node.applied = r.Restore.Last, nil, r.Restore.Last.Index
 		}
 		for _, s := range r.Append {
-			if n := s.Prev.Index - l.base.Index; int(n) < len(l.log) {
-				l.log = l.log[:n:n] // force a copy, because the truncated entries may still be referenced
+			if n := s.Prev.Index - node.base.Index; int(n) < len(node.log) {
+				node.log = node.log[:n:n] // force a copy, because the truncated entries may still be referenced
 			}
-			l.log = append(l.log, s.Entries...)
+			node.log = append(node.log, s.Entries...)
 		}
 		stores, reads := slices.Clone(r.StoreChunks), slices.Clone(r.ReadChunks)
 		fetches := slices.Clone(r.Fetch)
 		for _, a := range r.Apply {
-			l.applied = a.Upto
+			node.applied = a.Upto
 		}
 		if r.Write != 0 {
-			l.core.Synced(r.Write)
+			node.core.Synced(r.Write)
 		}
-		l.core.Applied(l.applied)
+		node.core.Applied(node.applied)
 		for _, f := range fetches {
-			if f.After < l.base.Index {
-				l.core.Fetched(f, raft.Span{}, raft.ErrCompacted)
+			if f.After < node.base.Index {
+				node.core.Fetched(f, raft.Span{}, raft.ErrCompacted)
 				continue
 			}
-			n := f.After - l.base.Index
-			l.core.Fetched(f, raft.Span{Prev: l.id(f.After), Entries: slices.Clone(l.log[n : n+1])}, nil)
+			n := f.After - node.base.Index
+			node.core.Fetched(f, raft.Span{Prev: node.entryID(f.After), Entries: slices.Clone(node.log[n : n+1])}, nil)
 		}
 		for _, s := range stores {
-			if l.stall {
-				l.unstored = append(l.unstored, s)
+			if node.diskStalled {
+				node.pendingChunks = append(node.pendingChunks, s)
 				continue
 			}
-			l.store(s)
+			node.storeChunk(s)
 		}
 		for _, r := range reads {
-			l.readChunk(r)
+			node.readChunk(r)
 		}
 	}
 }
 
 // store completes a chunk write. It reports an error if there is a gap before the chunk.
-func (l *testNode) store(s raft.StoreChunk) {
-	if s.Chunk.Offset > uint64(len(l.chunks)) {
-		l.core.ChunkStored(s, raft.ErrOutOfRange)
+func (node *testNode) storeChunk(s raft.StoreChunk) {
+	if s.Chunk.Offset > uint64(len(node.receivedData)) {
+		node.core.ChunkStored(s, raft.ErrOutOfRange)
 		return
 	}
-	l.chunks = append(l.chunks[:s.Chunk.Offset:s.Chunk.Offset], s.Chunk.Data...)
-	l.core.ChunkStored(s, nil)
+	node.receivedData = append(node.receivedData[:s.Chunk.Offset:s.Chunk.Offset], s.Chunk.Data...)
+	node.core.ChunkStored(s, nil)
 }
 
 // readChunk completes a chunk read, from a snapshot at the last applied entry.
-func (l *testNode) readChunk(r raft.ReadChunk) {
-	if l.deferReads > 0 {
-		l.deferReads--
-		l.heldReads = append(l.heldReads, r)
+func (node *testNode) readChunk(r raft.ReadChunk) {
+	if node.chunkReadsToDefer > 0 {
+		node.chunkReadsToDefer--
+		node.deferredChunkReads = append(node.deferredChunkReads, r)
 		return
 	}
 	snapshotID := r.Of
 	if snapshotID == (raft.EntryID{}) {
-		snapshotID = l.id(l.applied)
+		snapshotID = node.entryID(node.applied)
 	}
-	snapshot, ok := l.core.SnapshotOf(snapshotID)
+	snapshot, ok := node.core.SnapshotOf(snapshotID)
 	if !ok || r.Offset > uint64(len(snapshotData)) {
-		l.core.ChunkRead(r, raft.Chunk{}, raft.ErrOutOfRange)
+		node.core.ChunkRead(r, raft.Chunk{}, raft.ErrOutOfRange)
 		return
 	}
 	end := min(r.Offset+uint64(r.BytesMax), uint64(len(snapshotData)))
-	l.core.ChunkRead(r, raft.Chunk{
+	node.core.ChunkRead(r, raft.Chunk{
 		Snapshot: snapshot, Offset: r.Offset, Data: []byte(snapshotData)[r.Offset:end],
 		Done: end == uint64(len(snapshotData)),
 	}, nil)
 }
 
 // id returns the ID of the entry at index, which must be in the log or be its base.
-func (l *testNode) id(index raft.Index) raft.EntryID {
-	if index == l.base.Index {
-		return l.base
+func (node *testNode) entryID(index raft.Index) raft.EntryID {
+	if index == node.base.Index {
+		return node.base
 	}
-	return raft.EntryID{Term: l.log[index-l.base.Index-1].Term, Index: index}
+	return raft.EntryID{Term: node.log[index-node.base.Index-1].Term, Index: index}
 }
 
 // compact discards the log up to an index, as after a snapshot of the state machine.
-func (l *testNode) compact(t *testing.T, upto raft.Index) raft.Snapshot {
+func (node *testNode) compact(t *testing.T, upto raft.Index) raft.Snapshot {
 	t.Helper()
-	s, ok := l.core.Compact(l.id(upto))
+	s, ok := node.core.Compact(node.entryID(upto))
 	if !ok {
-		t.Fatalf("server %d refuses to compact up to %d", l.core.Status().ID, upto)
+		t.Fatalf("server %d refuses to compact up to %d", node.core.Status().ID, upto)
 	}
-	l.log, l.base = slices.Clone(l.log[s.Last.Index-l.base.Index:]), s.Last
+	node.log, node.base = slices.Clone(node.log[s.Last.Index-node.base.Index:]), s.Last
 	return s
 }
 
 // takeSent returns the messages sent since the last call.
-func (l *testNode) takeSent() []raft.Message {
-	sent := l.sent
-	l.sent = nil
+func (node *testNode) takeSent() []raft.Message {
+	sent := node.sent
+	node.sent = nil
 	return sent
 }

@@ -24,33 +24,33 @@ func countByKind(sent []raft.Message) map[raft.MessageKind]int {
 // "1. The prior leader stops accepting new client requests. 2. The prior leader fully updates the target
 // server's log to match its own [...] 3. The prior leader sends a TimeoutNow request to the target server."
 func TestTransferCatchesUpTargetFirst(t *testing.T) {
-	l := newLeader(t, raft.Config{}, 3)
-	l.core.Propose(commands(2, 1))
-	if err := l.core.Transfer(2); err != nil {
+	node := newLeader(t, raft.Config{}, 3)
+	node.core.Propose(commands(2, 1))
+	if err := node.core.Transfer(2); err != nil {
 		t.Fatal(err)
 	}
-	if n := l.core.Propose(commands(1, 1)); n != 0 || l.core.TransferTo() != 2 {
-		t.Errorf("accepted %d commands with transfer target %d, want 0 commands and target 2", n, l.core.TransferTo())
+	if n := node.core.Propose(commands(1, 1)); n != 0 || node.core.TransferTo() != 2 {
+		t.Errorf("accepted %d commands with transfer target %d, want 0 commands and target 2", n, node.core.TransferTo())
 	}
-	l.handleReady()
-	if got := countByKind(l.takeSent()); got[raft.MsgTimeoutNow] > 0 || got[raft.MsgAppend] != 2 {
+	node.handleReady()
+	if got := countByKind(node.takeSent()); got[raft.MsgTimeoutNow] > 0 || got[raft.MsgAppend] != 2 {
 		t.Errorf("sent %v, want the entries and no TimeoutNow", got)
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Match: 3})
-	if got := countByKind(l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Match: 3})
+	if got := countByKind(node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
 		Match: 2})); got[raft.MsgTimeoutNow] > 0 {
 		t.Error("sent TimeoutNow to a server that lacks an entry")
 	}
-	sent := l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 3})
+	sent := node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 3})
 	if m := requireOne(t, sent, raft.MsgTimeoutNow); m.To != 2 || m.Term != 1 {
 		t.Errorf("got %+v, want TimeoutNow to 2 in term 1", m)
 	}
-	if got := countByKind(l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
+	if got := countByKind(node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
 		Match: 3})); got[raft.MsgTimeoutNow] > 0 {
 		t.Error("sent TimeoutNow twice")
 	}
-	l.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 2, Last: raft.EntryID{Term: 1, Index: 3}, Transfer: true})
-	if s := l.core.Status(); s.Role != raft.Follower || s.TransferTo != raft.None || s.Vote != 2 {
+	node.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 2, Last: raft.EntryID{Term: 1, Index: 3}, Transfer: true})
+	if s := node.core.Status(); s.Role != raft.Follower || s.TransferTo != raft.None || s.Vote != 2 {
 		t.Errorf("got %+v, want a follower that votes for its successor", s)
 	}
 }
@@ -58,10 +58,10 @@ func TestTransferCatchesUpTargetFirst(t *testing.T) {
 // "This request has the same effect as the target server's election timer firing: the target server starts a new
 // election (incrementing its term and becoming a candidate)." It skips the pre-vote (§9.6), and does not wait.
 func TestTimeoutNowStartsElection(t *testing.T) {
-	l := newServer(t, 3, 1)
-	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
-	sent := l.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1})
-	if s := l.core.Status(); s.Role != raft.Candidate || s.Term != 2 || s.Vote != 1 {
+	node := newServer(t, 3, 1)
+	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+	sent := node.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1})
+	if s := node.core.Status(); s.Role != raft.Candidate || s.Term != 2 || s.Vote != 1 {
 		t.Errorf("got %+v, want a candidate in term 2", s)
 	}
 	if got := countByKind(sent); got[raft.MsgVote] != 2 || len(got) != 1 {
@@ -74,10 +74,10 @@ func TestTimeoutNowStartsElection(t *testing.T) {
 	}
 	// If that election fails, the next one is a regular election.
 	for range 6 * electionTicks {
-		l.core.Tick()
-		l.handleReady()
+		node.core.Tick()
+		node.handleReady()
 	}
-	for _, m := range l.takeSent() {
+	for _, m := range node.takeSent() {
 		if m.Transfer || m.Kind == raft.MsgVote {
 			t.Errorf("next election: got %+v, want pre-votes", m)
 		}
@@ -90,22 +90,22 @@ func TestTimeoutNowFromNonLeaderIsIgnored(t *testing.T) {
 		"older term": {Kind: raft.MsgTimeoutNow, From: 2, Term: 1},
 		"newer term": {Kind: raft.MsgTimeoutNow, From: 3, Term: 3},
 	} {
-		l := newServer(t, 3, 1, 2)
-		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2})
-		l.recv(t, m)
-		if s := l.core.Status(); s.Role != raft.Follower || s.Vote != raft.None {
+		node := newServer(t, 3, 1, 2)
+		node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2})
+		node.recv(t, m)
+		if s := node.core.Status(); s.Role != raft.Follower || s.Vote != raft.None {
 			t.Errorf("%s: got %+v, want a follower", name, s)
 		}
 	}
-	l := newServer(t, 3, 1, 2)
-	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2})
-	if err := l.core.Step(raft.Message{Kind: raft.MsgTimeoutNow, From: 3, To: 1, Term: 2}); err == nil ||
-		l.core.Role() != raft.Follower {
-		t.Errorf("TimeoutNow from a non-leader: got %v and %v, want an error and a follower", err, l.core.Role())
+	node := newServer(t, 3, 1, 2)
+	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2})
+	if err := node.core.Step(raft.Message{Kind: raft.MsgTimeoutNow, From: 3, To: 1, Term: 2}); err == nil ||
+		node.core.Role() != raft.Follower {
+		t.Errorf("TimeoutNow from a non-leader: got %v and %v, want an error and a follower", err, node.core.Role())
 	}
-	alone := newServer(t, 3, 1)
-	alone.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1})
-	if got := alone.core.Role(); got != raft.Follower {
+	leaderless := newServer(t, 3, 1)
+	leaderless.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1})
+	if got := leaderless.core.Role(); got != raft.Follower {
 		t.Errorf("server without a leader: got %v, want a follower", got)
 	}
 }
@@ -115,17 +115,18 @@ func TestTimeoutNowFromNonLeaderIsIgnored(t *testing.T) {
 // include a special flag."
 func TestTransferFlagOverridesActiveLeader(t *testing.T) {
 	for _, transfer := range []bool{false, true} {
-		l := newServer(t, 3, 1)
-		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
-		sent := l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: l.id(1), Transfer: transfer})
+		node := newServer(t, 3, 1)
+		node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+		sent := node.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: node.entryID(1), Transfer: transfer})
 		if voted := len(sent) == 1 && !sent[0].Reject; voted != transfer {
 			t.Errorf("Transfer = %v: got %+v, want a vote only if the flag is set", transfer, sent)
 		}
 	}
 	// The flag does not bypass the election restriction.
-	l := newServer(t, 3, 1, 1)
-	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
-	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: l.id(1), Transfer: true}),
+	node := newServer(t, 3, 1, 1)
+	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+	if m := requireOne(t, node.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: node.entryID(1),
+		Transfer: true}),
 		raft.MsgVoteReply); !m.Reject {
 		t.Error("granted a vote to a candidate with a shorter log")
 	}
@@ -134,10 +135,10 @@ func TestTransferFlagOverridesActiveLeader(t *testing.T) {
 // "If leadership transfer does not complete after about an election timeout, the prior leader aborts the transfer and
 // resumes accepting client requests". Here, either the target cannot catch up, or TimeoutNow is lost.
 func TestTransferAbortsAfterElectionTimeout(t *testing.T) {
-	for _, lost := range []raft.MessageKind{raft.MsgAppend, raft.MsgTimeoutNow} {
+	for _, lostKind := range []raft.MessageKind{raft.MsgAppend, raft.MsgTimeoutNow} {
 		c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 		c.elect(1)
-		c.cut = func(m raft.Message) bool { return m.Kind == lost && (m.To == 2 || m.From == 2) }
+		c.shouldDrop = func(m raft.Message) bool { return m.Kind == lostKind && (m.To == 2 || m.From == 2) }
 		c.propose(1, 1)
 		if err := c.core(1).Transfer(2); err != nil {
 			t.Fatal(err)
@@ -152,16 +153,16 @@ func TestTransferAbortsAfterElectionTimeout(t *testing.T) {
 			ticks++
 		}
 		if ticks != electionTicks || c.core(1).Role() != raft.Leader {
-			t.Errorf("%v lost: got role %v and a pause of %d ticks in accepting commands, want a leader and %d ticks", lost,
+			t.Errorf("%v lost: got role %v and a pause of %d ticks in accepting commands, want a leader and %d ticks", lostKind,
 				c.core(1).Role(), ticks, electionTicks)
 		}
 		c.heal()
 		if err := c.core(1).Transfer(3); err != nil {
-			t.Errorf("%v lost, second transfer: %v", lost, err)
+			t.Errorf("%v lost, second transfer: %v", lostKind, err)
 		}
 		c.settle()
 		if c.core(3).Role() != raft.Leader {
-			t.Errorf("%v lost, second transfer: server 3 is %v, want leader", lost, c.core(3).Role())
+			t.Errorf("%v lost, second transfer: server 3 is %v, want leader", lostKind, c.core(3).Role())
 		}
 	}
 }
@@ -202,20 +203,20 @@ func TestTransferWithoutTargetPicksBestVoter(t *testing.T) {
 		for i := range configuration.Members {
 			configuration.Members[i].Priority = c.priorities[configuration.Members[i].ID]
 		}
-		l := newServerWithConfiguration(t, configuration)
-		for l.core.Role() == raft.Follower {
-			l.core.Tick()
+		node := newServerWithConfiguration(t, configuration)
+		for node.core.Role() == raft.Follower {
+			node.core.Tick()
 		}
-		l.handleReady()
-		l.becomeLeader(t, 4)
-		l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 5, Term: 1, Seq: 1})
-		l.core.Propose(commands(3, 1))
-		l.handleReady()
+		node.handleReady()
+		node.becomeLeader(t, 4)
+		node.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 5, Term: 1, Seq: 1})
+		node.core.Propose(commands(3, 1))
+		node.handleReady()
 		for id, match := range c.match {
-			l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 1, Match: match})
+			node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 1, Match: match})
 		}
-		if err := l.core.Transfer(raft.None); err != nil || l.core.TransferTo() != c.want {
-			t.Errorf("%s: got error %v and transfer target %d, want target %d", c.name, err, l.core.TransferTo(), c.want)
+		if err := node.core.Transfer(raft.None); err != nil || node.core.TransferTo() != c.want {
+			t.Errorf("%s: got error %v and transfer target %d, want target %d", c.name, err, node.core.TransferTo(), c.want)
 		}
 	}
 }
@@ -227,35 +228,35 @@ func TestTransferErrors(t *testing.T) {
 	c.isolate(4)
 	c.tick(3 * electionTicks)
 	last := c.core(1).LastIndex()
-	wantError := func(name string, server, to raft.NodeID, wantErr error, wantText string) {
+	checkTransferError := func(name string, server, target raft.NodeID, wantErr error, wantText string) {
 		t.Helper()
-		err := c.core(server).Transfer(to)
+		err := c.core(server).Transfer(target)
 		if !errors.Is(err, wantErr) || !strings.Contains(fmt.Sprint(err), wantText) ||
-			!strings.Contains(fmt.Sprint(err), fmt.Sprint(to)) {
+			!strings.Contains(fmt.Sprint(err), fmt.Sprint(target)) {
 			t.Errorf("%s: got error %v, want %v containing %q", name, err, wantErr, wantText)
 		}
 	}
-	wantError("at a follower", 2, 3, raft.ErrNotLeader, "transfer leadership to 3")
-	wantError("to a non-member", 1, 9, raft.ErrNotMember, "the members are 1 2 3 4 +5")
-	wantError("to itself", 1, 1, raft.ErrNotVoter, "it is already the leader")
-	wantError("to a learner", 1, 5, raft.ErrNotVoter, "the members are 1 2 3 4 +5")
-	wantError("to an unreachable server", 1, 4, raft.ErrNoQuorum, "is unreachable")
+	checkTransferError("at a follower", 2, 3, raft.ErrNotLeader, "transfer leadership to 3")
+	checkTransferError("to a non-member", 1, 9, raft.ErrNotMember, "the members are 1 2 3 4 +5")
+	checkTransferError("to itself", 1, 1, raft.ErrNotVoter, "it is already the leader")
+	checkTransferError("to a learner", 1, 5, raft.ErrNotVoter, "the members are 1 2 3 4 +5")
+	checkTransferError("to an unreachable server", 1, 4, raft.ErrNoQuorum, "is unreachable")
 	if got := c.core(1); got.TransferTo() != raft.None || got.LastIndex() != last || got.Role() != raft.Leader {
 		t.Errorf("rejected transfers changed the leader to %+v", got.Status())
 	}
-	c.cut = func(raft.Message) bool { return true }
+	c.shouldDrop = func(raft.Message) bool { return true }
 	c.propose(1, 1)
 	if err := c.core(1).Transfer(2); err != nil {
 		t.Fatal(err)
 	}
-	wantError("during another transfer", 1, 3, raft.ErrTransferring, "to 2")
+	checkTransferError("during another transfer", 1, 3, raft.ErrTransferring, "to 2")
 	if err := c.core(1).ChangeConfig([]raft.Change{{Kind: raft.AddLearner, ID: 6}}); !errors.Is(err,
 		raft.ErrTransferring) {
 		t.Errorf("ChangeConfig during a transfer: got %v, want %v", err, raft.ErrTransferring)
 	}
-	alone := newTestCluster(t, raft.Config{}, 1)
-	alone.elect(1)
-	if err := alone.core(1).Transfer(raft.None); !errors.Is(err, raft.ErrNoQuorum) {
+	singleServer := newTestCluster(t, raft.Config{}, 1)
+	singleServer.elect(1)
+	if err := singleServer.core(1).Transfer(raft.None); !errors.Is(err, raft.ErrNoQuorum) {
 		t.Errorf("transfer to None in a one-server cluster: got %v, want %v", err, raft.ErrNoQuorum)
 	}
 	if err := c.core(2).ChangeConfig(nil); !errors.Is(err, raft.ErrNotLeader) {
@@ -265,11 +266,11 @@ func TestTransferErrors(t *testing.T) {
 
 // newPrioritizedServer returns the given server of a three-server cluster. Server 3 has the highest priority, and
 // server 1 the lowest.
-func newPrioritizedServer(t *testing.T, own raft.NodeID) *testNode {
+func newPrioritizedServer(t *testing.T, id raft.NodeID) *testNode {
 	t.Helper()
 	c := raft.NewConfiguration(1, 2, 3)
 	c.Members[1].Priority, c.Members[2].Priority = 5, 200
-	return newTestNode(t, raft.Config{ID: own, ElectionTicksMin: electionTicks, ElectionTicksMax: electionTicks,
+	return newTestNode(t, raft.Config{ID: id, ElectionTicksMin: electionTicks, ElectionTicksMax: electionTicks,
 		Bootstrap: c}, raft.Boot{})
 }
 
@@ -277,28 +278,28 @@ func newPrioritizedServer(t *testing.T, own raft.NodeID) *testNode {
 // that, it campaigns like any other server, because the preferred servers may be down.
 func TestLowPriorityDelaysOnlyFirstCampaign(t *testing.T) {
 	for id, want := range map[raft.NodeID]int{3: 1, 2: 2, 1: 3} {
-		l := newPrioritizedServer(t, id)
-		timeouts := func() int {
+		node := newPrioritizedServer(t, id)
+		timeoutsUntilCampaign := func() int {
 			ticks := 0
-			for l.handleReady(); len(l.takeSent()) == 0; l.handleReady() {
-				l.core.Tick()
+			for node.handleReady(); len(node.takeSent()) == 0; node.handleReady() {
+				node.core.Tick()
 				if ticks++; ticks > 10*electionTicks {
 					t.Fatalf("server %d never campaigns", id)
 				}
 			}
 			return ticks / electionTicks
 		}
-		if got := timeouts(); got != want {
+		if got := timeoutsUntilCampaign(); got != want {
 			t.Errorf("server %d campaigns after %d election timeouts, want %d", id, got, want)
 		}
-		if got := timeouts(); got != 1 {
+		if got := timeoutsUntilCampaign(); got != 1 {
 			t.Errorf("server %d campaigns again after %d election timeouts, want 1", id, got)
 		}
 		// Hearing from a leader restores the extra wait.
-		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, Term: 1})
-		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, Term: 1})
-		l.takeSent()
-		if got := timeouts(); got != want {
+		node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, Term: 1})
+		node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, Term: 1})
+		node.takeSent()
+		if got := timeoutsUntilCampaign(); got != want {
 			t.Errorf("after a heartbeat, server %d campaigns after %d election timeouts, want %d", id, got, want)
 		}
 	}
@@ -306,13 +307,13 @@ func TestLowPriorityDelaysOnlyFirstCampaign(t *testing.T) {
 
 // Priority only delays campaigning. It never blocks a vote or a leadership transfer.
 func TestPriorityDoesNotRestrictVotes(t *testing.T) {
-	l := newPrioritizedServer(t, 3)
-	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgVote, From: 1, Term: 1}), raft.MsgVoteReply); m.Reject {
+	node := newPrioritizedServer(t, 3)
+	if m := requireOne(t, node.recv(t, raft.Message{Kind: raft.MsgVote, From: 1, Term: 1}), raft.MsgVoteReply); m.Reject {
 		t.Error("a high-priority server rejected a low-priority candidate")
 	}
-	low := newPrioritizedServer(t, 1)
-	low.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 1})
-	sent := low.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 3, Term: 1})
+	lowPriorityServer := newPrioritizedServer(t, 1)
+	lowPriorityServer.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 1})
+	sent := lowPriorityServer.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 3, Term: 1})
 	if !slices.ContainsFunc(sent, func(m raft.Message) bool { return m.Kind == raft.MsgVote }) {
 		t.Errorf("got %+v, want a low-priority server to campaign immediately after TimeoutNow", sent)
 	}

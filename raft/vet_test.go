@@ -11,11 +11,11 @@ import (
 
 // newFollowerOf2 returns server 1 of three, which follows server 2 in term 5. Its log has the terms 1 1 5 5, and three
 // entries are committed.
-func newFollowerOf2(t *testing.T) *testNode {
+func newFollowerOfServer2(t *testing.T) *testNode {
 	t.Helper()
-	l := newServer(t, 3, 1, 1, 5, 5)
-	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5, Commit: 3, Span: raft.Span{Prev: l.id(4)}})
-	return l
+	node := newServer(t, 3, 1, 1, 5, 5)
+	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5, Commit: 3, Span: raft.Span{Prev: node.entryID(4)}})
+	return node
 }
 
 // A message that no correct server would send changes nothing except Status.Dropped.
@@ -25,7 +25,7 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 	}
 	entryID := func(term raft.Term, index raft.Index) raft.EntryID { return raft.EntryID{Term: term, Index: index} }
 	config := func(data []byte) raft.Entry { return raft.Entry{Term: 5, Kind: raft.EntryConfig, Data: data} }
-	good := snapshotUpto(5, 9)
+	validSnapshot := snapshotUpto(5, 9)
 	invalidChunk := func(change func(s *raft.Snapshot)) *raft.Chunk {
 		s := snapshotUpto(5, 9)
 		change(&s)
@@ -54,7 +54,7 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 			Span: span(entryID(5, 4))}},
 		{"two leaders, heartbeat", "whose leader is 2", raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 5}},
 		{"two leaders, snapshot", "whose leader is 2", raft.Message{Kind: raft.MsgSnapshot, From: 3, Term: 5,
-			Chunk: chunkOf(good, 0, "x", true)}},
+			Chunk: chunkOf(validSnapshot, 0, "x", true)}},
 		{"two leaders, transfer", "whose leader is 2", raft.Message{Kind: raft.MsgTimeoutNow, From: 3, Term: 5}},
 		{"index out of range", fmt.Sprint(uint64(1)<<62 + 1), raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: span(entryID(5, 1<<62+1))}},
@@ -104,24 +104,24 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 		{"invalid snapshot configuration", "listed twice", raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5,
 			Chunk: invalidChunk(func(s *raft.Snapshot) { s.Configuration = raft.NewConfiguration(1, 1) })}},
 		{"chunk offset overflows", "1 bytes at 18446744073709551615 overflows",
-			raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5, Chunk: chunkOf(good, math.MaxUint64, "x", false)}},
+			raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5, Chunk: chunkOf(validSnapshot, math.MaxUint64, "x", false)}},
 	} {
-		l := newFollowerOf2(t)
-		before := l.core.Status()
+		node := newFollowerOfServer2(t)
+		before := node.core.Status()
 		if c.m.To == raft.None {
 			c.m.To = 1
 		}
-		err := l.core.Step(c.m)
+		err := node.core.Step(c.m)
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got error %v, want it to contain %q", c.name, err, c.want)
 		}
 		before.Dropped++
-		if got, want := fmt.Sprintf("%+v", l.core.Status()), fmt.Sprintf("%+v", before); got != want {
+		if got, want := fmt.Sprintf("%+v", node.core.Status()), fmt.Sprintf("%+v", before); got != want {
 			t.Errorf("%s: changed the server to\n%s, want\n%s", c.name, got, want)
 		}
-		l.handleReady()
-		if sent := l.takeSent(); len(sent) > 0 || len(l.chunks) > 0 || l.terms() != "[1 1 5 5]" {
-			t.Errorf("%s: got messages %+v and log %s, want no messages and an unchanged log", c.name, sent, l.terms())
+		node.handleReady()
+		if sent := node.takeSent(); len(sent) > 0 || len(node.receivedData) > 0 || node.terms() != "[1 1 5 5]" {
+			t.Errorf("%s: got messages %+v and log %s, want no messages and an unchanged log", c.name, sent, node.terms())
 		}
 	}
 }
@@ -144,9 +144,9 @@ func TestValidMessagesAreNotCountedAsDropped(t *testing.T) {
 			true)},
 		"non-member's vote request": {Kind: raft.MsgVote, From: 9, Term: 9},
 	} {
-		l := newFollowerOf2(t)
-		l.recv(t, m)
-		if s := l.core.Status(); s.Dropped != 0 || s.CommitIndex > s.LastIndex || s.LastIndex != 4 || s.Term != 5 {
+		node := newFollowerOfServer2(t)
+		node.recv(t, m)
+		if s := node.core.Status(); s.Dropped != 0 || s.CommitIndex > s.LastIndex || s.LastIndex != 4 || s.Term != 5 {
 			t.Errorf("%s: got %+v, want no dropped messages, and an unchanged log and term", name, s)
 		}
 	}
@@ -154,15 +154,15 @@ func TestValidMessagesAreNotCountedAsDropped(t *testing.T) {
 
 // An acknowledgement beyond the end of the log has no effect, and is counted as dropped.
 func TestLeaderDropsAcknowledgementBeyondLog(t *testing.T) {
-	l := newLeader(t, raft.Config{}, 3)
+	node := newLeader(t, raft.Config{}, 3)
 	for _, m := range []raft.Message{
 		{Kind: raft.MsgAppendReply, Match: 2}, {Kind: raft.MsgAppendReply, Match: math.MaxUint64},
 		{Kind: raft.MsgSnapshotReply, Match: 1 << 62, Chunk: &raft.Chunk{Done: true}},
 	} {
 		m.From, m.Term = 2, 1
-		l.recv(t, m)
+		node.recv(t, m)
 	}
-	if s := l.core.Status(); s.Dropped != 3 || s.Peers[0].Match != 1 || s.CommitIndex != 1 {
+	if s := node.core.Status(); s.Dropped != 3 || s.Peers[0].Match != 1 || s.CommitIndex != 1 {
 		t.Errorf("got %+v, want match index 1, commit index 1 and 3 dropped messages", s)
 	}
 }
@@ -171,11 +171,11 @@ func TestLeaderDropsAcknowledgementBeyondLog(t *testing.T) {
 func TestOutOfRangeTermsAreRejected(t *testing.T) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		for _, term := range []raft.Term{1<<62 + 1, math.MaxUint64} {
-			l := newFollowerOf2(t)
-			err := l.core.Step(raft.Message{Kind: kind, From: 3, To: 1, Term: term, Chunk: chunkOf(snapshotUpto(5, 9), 0, "",
+			node := newFollowerOfServer2(t)
+			err := node.core.Step(raft.Message{Kind: kind, From: 3, To: 1, Term: term, Chunk: chunkOf(snapshotUpto(5, 9), 0, "",
 				false)})
-			if err == nil || l.core.Term() != 5 {
-				t.Errorf("%v of term %d: got error %v and term %d, want an error and term 5", kind, term, err, l.core.Term())
+			if err == nil || node.core.Term() != 5 {
+				t.Errorf("%v of term %d: got error %v and term %d, want an error and term 5", kind, term, err, node.core.Term())
 			}
 		}
 	}

@@ -37,38 +37,38 @@ func TestScriptIsRecorded(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := s.Chronicle.Record()
-	fates := map[chronicle.Fate]int{}
+	countByFate := map[chronicle.Fate]int{}
 	for _, m := range r.Messages {
-		fates[m.Fate]++
+		countByFate[m.Fate]++
 		if m.Fate == chronicle.Received && m.Ended <= m.Sent {
 			t.Errorf("%v from node %d to node %d: got arrival time %d, want it after the send time %d", m.Kind, m.From, m.To,
 				m.Ended, m.Sent)
 		}
 	}
-	if fates[chronicle.Lost] != 1 || fates[chronicle.Received] < 10 {
-		t.Errorf("got message counts %v, want 1 lost message and at least 10 received messages", fates)
+	if countByFate[chronicle.Lost] != 1 || countByFate[chronicle.Received] < 10 {
+		t.Errorf("got message counts %v, want 1 lost message and at least 10 received messages", countByFate)
 	}
-	elected, crashed, last := false, false, time.Duration(0)
+	sawElection, sawCrash, previousTime := false, false, time.Duration(0)
 	for _, step := range r.Steps {
-		elected = elected || step.Kind == chronicle.StepRole && step.Role == raft.Leader && step.Node == 1
-		crashed = crashed || step.Kind == chronicle.StepDown && step.Node == 3
-		if step.At < last {
-			t.Errorf("the step time decreased from %d to %d", last, step.At)
+		sawElection = sawElection || step.Kind == chronicle.StepRole && step.Role == raft.Leader && step.Node == 1
+		sawCrash = sawCrash || step.Kind == chronicle.StepDown && step.Node == 3
+		if step.At < previousTime {
+			t.Errorf("the step time decreased from %d to %d", previousTime, step.At)
 		}
-		last = step.At
+		previousTime = step.At
 	}
-	if !elected || !crashed {
-		t.Errorf("election of node 1 recorded: %v, crash of node 3 recorded: %v; want both recorded", elected, crashed)
+	if !sawElection || !sawCrash {
+		t.Errorf("election of node 1 recorded: %v, crash of node 3 recorded: %v; want both recorded", sawElection, sawCrash)
 	}
-	commands := 0
+	commandRows := 0
 	for _, row := range r.Rows {
 		if row.Command {
-			commands++
+			commandRows++
 		}
 	}
-	if commands != 6 || len(r.Rows) <= commands {
+	if commandRows != 6 || len(r.Rows) <= commandRows {
 		t.Errorf("got %d command rows and %d rows in total, want 6 command rows and additional rows for delivered messages",
-			commands, len(r.Rows))
+			commandRows, len(r.Rows))
 	}
 }
 
@@ -83,27 +83,27 @@ func TestMalformedScriptIsRejected(t *testing.T) {
 // TestRecordingDoesNotAffectRun compares a run with a recorder and one without.
 func TestRecordingDoesNotAffectRun(t *testing.T) {
 	o := sim.Options{Seed: 7, Duration: 2 * time.Second}
-	plain, err := sim.Run(o)
+	unrecordedRun, err := sim.Run(o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	o.Chronicle = &chronicle.Recorder{}
-	recorded, err := sim.Run(o)
+	recordedRun, err := sim.Run(o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if plain.Hash != recorded.Hash {
-		t.Errorf("hash: got %#x with a recorder, want %#x", recorded.Hash, plain.Hash)
+	if unrecordedRun.Hash != recordedRun.Hash {
+		t.Errorf("hash: got %#x with a recorder, want %#x", recordedRun.Hash, unrecordedRun.Hash)
 	}
 	r := o.Chronicle.Record()
-	received := int64(0)
+	receivedCount := int64(0)
 	for _, m := range r.Messages {
 		if m.Fate == chronicle.Received {
-			received++
+			receivedCount++
 		}
 	}
-	if received == 0 || received > int64(len(r.Messages)) || r.End == 0 || len(r.Steps) == 0 {
+	if receivedCount == 0 || receivedCount > int64(len(r.Messages)) || r.End == 0 || len(r.Steps) == 0 {
 		t.Errorf("got %d received messages, %d messages in total, %d steps and end time %v; want a nonempty recording",
-			received, len(r.Messages), len(r.Steps), r.End)
+			receivedCount, len(r.Messages), len(r.Steps), r.End)
 	}
 }

@@ -10,23 +10,23 @@ import (
 // model simulates a leader, one follower, and a network with random faults. It tracks only indexes: the range (prev,
 // last] that each message carries, and the end of the follower's log.
 type model struct {
-	t            *testing.T
-	seed         uint64
-	rng          *rand.Rand
-	p            Progress
-	last         uint64 // last index of the leader's log
-	followerLast uint64 // last index that the follower has
-	fastest      uint64 // match index of the fastest follower
-	adaptive     bool
-	entries      uint64 // maximum entries per message
-	bytes        int    // bytes per entry
+	t                 *testing.T
+	seed              uint64
+	rng               *rand.Rand
+	p                 Progress
+	last              uint64 // last index of the leader's log
+	followerLast      uint64 // last index that the follower has
+	fastestMatch      uint64 // match index of the fastest follower
+	adaptive          bool
+	entriesPerMessage uint64 // maximum entries per message
+	bytesPerEntry     int    // bytes per entry
 
 	requests []request
 	replies  []reply
 
-	bytesMax    int
-	messagesMax int
-	full        int // how often the window was full
+	bytesMax        int
+	messagesMax     int
+	fullWindowCount int // how often the window was full
 }
 
 type request struct{ prev, last uint64 }
@@ -41,7 +41,8 @@ func newModel(t *testing.T, seed uint64) *model {
 	t.Helper()
 	rng := rand.New(rand.NewPCG(seed, 51))
 	m := &model{
-		t: t, seed: seed, rng: rng, last: rng.Uint64N(30), entries: 1 + rng.Uint64N(4), bytes: 1 + rng.IntN(20),
+		t: t, seed: seed, rng: rng, last: rng.Uint64N(30), entriesPerMessage: 1 + rng.Uint64N(4), bytesPerEntry: 1 +
+			rng.IntN(20),
 		messagesMax: []int{1, 2, 3, 8, 64, math.MaxInt}[rng.IntN(6)], bytesMax: 1 + rng.IntN(200),
 		adaptive: rng.IntN(2) == 0,
 	}
@@ -60,13 +61,13 @@ func (m *model) send() {
 		m.p.Sent(m.p.Next-1, 0)
 	}
 	for m.p.CanSend() && (m.p.Next <= m.last || m.p.State == Probe) {
-		r := request{prev: m.p.Next - 1, last: min(m.last, m.p.Next-1+m.entries)}
+		r := request{prev: m.p.Next - 1, last: min(m.last, m.p.Next-1+m.entriesPerMessage)}
 		m.requests = append(m.requests, r)
-		m.p.Sent(r.last, int(r.last-r.prev)*m.bytes)
+		m.p.Sent(r.last, int(r.last-r.prev)*m.bytesPerEntry)
 		m.checkBounds()
 	}
 	if m.p.State == Replicate && m.p.Window.Full() {
-		m.full++
+		m.fullWindowCount++
 	}
 }
 
@@ -80,7 +81,7 @@ func (m *model) checkBounds() {
 			m.messagesMax)
 	case w.Len() > m.messagesMax:
 		m.t.Fatalf("seed %d: %d messages in flight, want at most %d", m.seed, w.Len(), m.messagesMax)
-	case w.Len() > 1 && w.Bytes() >= m.bytesMax+int(m.entries)*m.bytes:
+	case w.Len() > 1 && w.Bytes() >= m.bytesMax+int(m.entriesPerMessage)*m.bytesPerEntry:
 		m.t.Fatalf("seed %d: %d bytes in flight, want at most %d plus one message", m.seed, w.Bytes(), m.bytesMax)
 	case m.p.Match > m.followerLast:
 		m.t.Fatalf("seed %d: match index %d exceeds the follower's last index %d", m.seed, m.p.Match, m.followerLast)
@@ -99,16 +100,16 @@ func (m *model) receive(r request) {
 	m.replies = append(m.replies, reply{match: r.last})
 }
 
-func (m *model) handleReply(a reply) {
+func (m *model) handleReply(response reply) {
 	switch {
-	case a.heartbeat:
+	case response.heartbeat:
 		m.p.Heard()
-	case a.reject:
-		m.p.Rejected(a.match, a.hint)
+	case response.reject:
+		m.p.Rejected(response.match, response.hint)
 	default:
-		if m.p.Accepted(a.match) && m.adaptive {
-			m.fastest = max(m.fastest, m.p.Match)
-			m.p.Adapt(m.fastest)
+		if m.p.Accepted(response.match) && m.adaptive {
+			m.fastestMatch = max(m.fastestMatch, m.p.Match)
+			m.p.Adapt(m.fastestMatch)
 		}
 	}
 	m.checkBounds()
@@ -119,13 +120,13 @@ func (m *model) randomStep() {
 	switch m.rng.IntN(8) {
 	case 0:
 		m.last += m.rng.Uint64N(4)
-		m.fastest = max(m.fastest, m.last-m.rng.Uint64N(min(m.last, 3)+1))
+		m.fastestMatch = max(m.fastestMatch, m.last-m.rng.Uint64N(min(m.last, 3)+1))
 	case 1:
 		m.replies = append(m.replies, reply{heartbeat: true})
 	case 2, 3, 4:
 		if i, n := m.pickMessage(len(m.requests)); n > 0 {
 			r := m.requests[i]
-			if m.deliverOnce() {
+			if m.shouldDequeue() {
 				m.requests = slices.Delete(m.requests, i, i+1)
 			}
 			if m.rng.IntN(5) > 0 {
@@ -134,12 +135,12 @@ func (m *model) randomStep() {
 		}
 	default:
 		if i, n := m.pickMessage(len(m.replies)); n > 0 {
-			a := m.replies[i]
-			if m.deliverOnce() {
+			response := m.replies[i]
+			if m.shouldDequeue() {
 				m.replies = slices.Delete(m.replies, i, i+1)
 			}
 			if m.rng.IntN(5) > 0 {
-				m.handleReply(a)
+				m.handleReply(response)
 			}
 		}
 	}
@@ -155,13 +156,13 @@ func (m *model) pickMessage(n int) (i, total int) {
 }
 
 // deliverOnce decides at random whether a message leaves the queue. A message that stays is duplicated.
-func (m *model) deliverOnce() bool { return m.rng.IntN(6) > 0 }
+func (m *model) shouldDequeue() bool { return m.rng.IntN(6) > 0 }
 
 // TestFlowControlSurvivesNetworkFaults drops, duplicates and reorders messages in both directions. Fixed and adaptive
 // windows must stay within their bounds, and the match index must never exceed the follower's log. After the faults
 // stop, the follower must catch up within a few heartbeats.
 func TestFlowControlSurvivesNetworkFaults(t *testing.T) {
-	full := 0
+	fullWindowCount := 0
 	for seed := range uint64(3000) {
 		m := newModel(t, seed)
 		for range 300 {
@@ -179,9 +180,9 @@ func TestFlowControlSurvivesNetworkFaults(t *testing.T) {
 					m.receive(r)
 				}
 				if len(m.replies) > 0 {
-					a := m.replies[0]
+					response := m.replies[0]
 					m.replies = m.replies[1:]
-					m.handleReply(a)
+					m.handleReply(response)
 				}
 				m.send()
 			}
@@ -190,10 +191,10 @@ func TestFlowControlSurvivesNetworkFaults(t *testing.T) {
 			t.Fatalf("seed %d: replication is stuck at match index %d; the follower has %d of %d entries: %+v",
 				seed, m.p.Match, m.followerLast, m.last, m.p)
 		}
-		full += m.full
+		fullWindowCount += m.fullWindowCount
 	}
-	if full < 1000 {
-		t.Errorf("too little coverage: windows were full only %d times", full)
+	if fullWindowCount < 1000 {
+		t.Errorf("too little coverage: windows were full only %d times", fullWindowCount)
 	}
 }
 
@@ -225,11 +226,11 @@ func TestAdaptiveWindowGrowsAndShrinks(t *testing.T) {
 	if p.Rejected(1, 0); p.Window.Limit() != 4 {
 		t.Errorf("after a rejection: got a limit of %d messages, want 4", p.Window.Limit())
 	}
-	fixed := New(0, 32, 1<<20)
-	fixed.Accepted(0)
-	for _, fastest := range []uint64{9, 0} {
-		if fixed.Adapt(fastest); fixed.Window.Limit() != 32 {
-			t.Errorf("a fixed window changed to %d messages, want 32", fixed.Window.Limit())
+	fixedProgress := New(0, 32, 1<<20)
+	fixedProgress.Accepted(0)
+	for _, fastestMatch := range []uint64{9, 0} {
+		if fixedProgress.Adapt(fastestMatch); fixedProgress.Window.Limit() != 32 {
+			t.Errorf("a fixed window changed to %d messages, want 32", fixedProgress.Window.Limit())
 		}
 	}
 	for _, limit := range []int{1, 3, 4, 5, math.MaxInt - 1, math.MaxInt} {

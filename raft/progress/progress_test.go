@@ -39,27 +39,27 @@ func TestWindowMatchesSliceModel(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	for range 300 {
 		w := NewWindow(1+rng.IntN(9), 1+rng.IntN(60))
-		var list []flight
+		var model []flight
 		last := uint64(0)
 		for range 300 {
 			if rng.IntN(3) > 0 && !w.Full() {
 				last += 1 + rng.Uint64N(5)
 				f := flight{last: last, bytes: rng.IntN(20)}
 				w.Add(f.last, f.bytes)
-				list = append(list, f)
+				model = append(model, f)
 			} else {
 				upto := last - min(last, rng.Uint64N(12))
 				w.FreeUpto(upto)
-				for len(list) > 0 && list[0].last <= upto {
-					list = list[1:]
+				for len(model) > 0 && model[0].last <= upto {
+					model = model[1:]
 				}
 			}
 			bytes := 0
-			for _, f := range list {
+			for _, f := range model {
 				bytes += f.bytes
 			}
-			if w.Len() != len(list) || w.Bytes() != bytes {
-				t.Fatalf("got %d messages, %d bytes; want %d, %d", w.Len(), w.Bytes(), len(list), bytes)
+			if w.Len() != len(model) || w.Bytes() != bytes {
+				t.Fatalf("got %d messages, %d bytes; want %d, %d", w.Len(), w.Bytes(), len(model), bytes)
 			}
 		}
 	}
@@ -110,9 +110,9 @@ func TestRejectionFallsBackToProbe(t *testing.T) {
 func TestStaleRejectionsAreIgnored(t *testing.T) {
 	p := newReplicating(11, 10)
 	p.Sent(12, 5)
-	for _, rejected := range []uint64{3, 11, 13, 1 << 60} {
-		if p.Rejected(rejected, 0) {
-			t.Errorf("the stale rejection of index %d was not ignored", rejected)
+	for _, rejectedIndex := range []uint64{3, 11, 13, 1 << 60} {
+		if p.Rejected(rejectedIndex, 0) {
+			t.Errorf("the stale rejection of index %d was not ignored", rejectedIndex)
 		}
 	}
 	probe := New(10, 4, 1<<20)

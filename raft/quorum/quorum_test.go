@@ -9,19 +9,19 @@ import (
 // committedByCounting implements the definition directly: the largest position p such that more than half of the voters
 // have reached p.
 func committedByCounting(positions []uint64) uint64 {
-	best := uint64(0)
+	committed := uint64(0)
 	for _, p := range positions {
-		reached := 0
+		votersAtPosition := 0
 		for _, q := range positions {
 			if q >= p {
-				reached++
+				votersAtPosition++
 			}
 		}
-		if 2*reached > len(positions) {
-			best = max(best, p)
+		if 2*votersAtPosition > len(positions) {
+			committed = max(committed, p)
 		}
 	}
-	return best
+	return committed
 }
 
 func TestCommittedEqualsItsDefinition(t *testing.T) {
@@ -80,12 +80,12 @@ func TestEmptyVoterSetDoesNotAffectJointResult(t *testing.T) {
 }
 
 func TestJointVoteNeedsBothMajorities(t *testing.T) {
-	for _, c := range []struct{ old, next, want Result }{
+	for _, c := range []struct{ oldSet, newSet, want Result }{
 		{Won, Won, Won}, {Won, Pending, Pending}, {Pending, Won, Pending}, {Lost, Won, Lost}, {Won, Lost, Lost},
 		{Pending, Lost, Lost}, {Pending, Pending, Pending},
 	} {
-		if got := Joint(c.old, c.next); got != c.want {
-			t.Errorf("Joint(%v, %v) = %v, want %v", c.old, c.next, got, c.want)
+		if got := Joint(c.oldSet, c.newSet); got != c.want {
+			t.Errorf("Joint(%v, %v) = %v, want %v", c.oldSet, c.newSet, got, c.want)
 		}
 	}
 }
@@ -97,34 +97,34 @@ func randomVoterSet(rng *rand.Rand, servers int) voterSet { return voterSet(rng.
 
 // hasMajority reports whether the bit mask set contains a majority of the servers in h. It is always true for an empty
 // h.
-func (h voterSet) hasMajority(set uint) bool {
-	in, all := 0, 0
+func (voters voterSet) hasMajority(set uint) bool {
+	votes, total := 0, 0
 	for i := range 16 {
-		if h>>i&1 == 1 {
-			all++
-			in += int(set >> i & 1)
+		if voters>>i&1 == 1 {
+			total++
+			votes += int(set >> i & 1)
 		}
 	}
-	return all == 0 || 2*in > all
+	return total == 0 || 2*votes > total
 }
 
-func (h voterSet) count(set uint) int {
+func (voters voterSet) count(set uint) int {
 	n := 0
 	for i := range 16 {
-		n += int(uint(h) & set >> i & 1)
+		n += int(uint(voters) & set >> i & 1)
 	}
 	return n
 }
 
 // outcome implements the definition of a joint vote (Raft paper §6) by enumerating the outstanding replies. The vote is
 // won if it has both majorities, and lost if no combination of the outstanding replies can win it.
-func outcome(old, next voterSet, servers int, yes, no uint) Result {
-	hasMajority := func(set uint) bool { return old.hasMajority(set) && next.hasMajority(set) }
-	if hasMajority(yes) {
+func jointVoteByEnumeration(oldSet, newSet voterSet, servers int, granted, rejected uint) Result {
+	hasMajority := func(set uint) bool { return oldSet.hasMajority(set) && newSet.hasMajority(set) }
+	if hasMajority(granted) {
 		return Won
 	}
 	for set := range uint(1 << servers) {
-		if set&yes == yes && set&no == 0 && hasMajority(set) {
+		if set&granted == granted && set&rejected == 0 && hasMajority(set) {
 			return Pending
 		}
 	}
@@ -136,12 +136,16 @@ func TestJointVoteEqualsItsDefinition(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 8))
 	for range 200_000 {
 		servers := 1 + rng.IntN(7)
-		old, next := randomVoterSet(rng, servers), randomVoterSet(rng, servers)
-		yes := uint(rng.Uint64N(1 << servers))
-		no := uint(rng.Uint64N(1<<servers)) &^ yes
-		tally := func(h voterSet) Result { return Tally(h.count(yes), h.count(no), h.count(^uint(0))) }
-		if got, want := Joint(tally(old), tally(next)), outcome(old, next, servers, yes, no); got != want {
-			t.Fatalf("old voters %b, new voters %b, granted %b, rejected %b: got %v, want %v", old, next, yes, no, got, want)
+		oldSet, newSet := randomVoterSet(rng, servers), randomVoterSet(rng, servers)
+		granted := uint(rng.Uint64N(1 << servers))
+		rejected := uint(rng.Uint64N(1<<servers)) &^ granted
+		tally := func(voters voterSet) Result {
+			return Tally(voters.count(granted), voters.count(rejected), voters.count(^uint(0)))
+		}
+		if got, want := Joint(tally(oldSet), tally(newSet)),
+			jointVoteByEnumeration(oldSet, newSet, servers, granted, rejected); got != want {
+			t.Fatalf("old voters %b, new voters %b, granted %b, rejected %b: got %v, want %v", oldSet, newSet, granted,
+				rejected, got, want)
 		}
 	}
 }
@@ -155,11 +159,11 @@ func TestJointCommittedEqualsItsDefinition(t *testing.T) {
 		for i := range positions {
 			positions[i] = rng.Uint64N(8)
 		}
-		old, next := randomVoterSet(rng, servers), randomVoterSet(rng, servers)|1
-		reached := func(h voterSet) uint64 {
+		oldSet, newSet := randomVoterSet(rng, servers), randomVoterSet(rng, servers)|1
+		committedBy := func(voters voterSet) uint64 {
 			var members []uint64
 			for i, p := range positions {
-				if h>>i&1 == 1 {
+				if voters>>i&1 == 1 {
 					members = append(members, p)
 				}
 			}
@@ -173,12 +177,13 @@ func TestJointCommittedEqualsItsDefinition(t *testing.T) {
 					set |= 1 << i
 				}
 			}
-			if old.hasMajority(set) && next.hasMajority(set) {
+			if oldSet.hasMajority(set) && newSet.hasMajority(set) {
 				want = p
 			}
 		}
-		if got := JointCommitted(reached(old), reached(next)); got != want {
-			t.Fatalf("old voters %b, new voters %b, positions %v: got commit index %d, want %d", old, next, positions, got, want)
+		if got := JointCommitted(committedBy(oldSet), committedBy(newSet)); got != want {
+			t.Fatalf("old voters %b, new voters %b, positions %v: got commit index %d, want %d", oldSet, newSet, positions, got,
+				want)
 		}
 	}
 }

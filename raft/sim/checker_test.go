@@ -67,22 +67,22 @@ func TestFinalChecksDetectViolations(t *testing.T) {
 // anything.
 func TestCoverageFlagsRunsWithoutFaults(t *testing.T) {
 	faultFree := CampaignOptions{Seeds: 4, Run: Options{Duration: 2 * time.Second, Without: classesAll}}
-	sum, err := Campaign(t.Context(), faultFree, time.Now)
-	if err != nil || len(sum.Failures) > 0 {
-		t.Fatal(err, sum.Failures)
+	summary, err := Campaign(t.Context(), faultFree, time.Now)
+	if err != nil || len(summary.Failures) > 0 {
+		t.Fatal(err, summary.Failures)
 	}
 	for _, want := range []string{"partitions", "crashes", "messages duplicated", "class loss", "snapshots installed"} {
-		if missing := strings.Join(sum.Coverage.Missing(), ","); !strings.Contains(missing, want) {
+		if missing := strings.Join(summary.Coverage.Missing(), ","); !strings.Contains(missing, want) {
 			t.Errorf("the missing coverage does not include %q: %s", want, missing)
 		}
 	}
 	o := Options{Seed: 1}.WithDefaults()
 	p := drawPlan(o)
 	p.classes, p.duration = classesAll, 2*time.Second
-	idle := newWorld(o, p)
-	idle.healed = true // disables every injector, although the plan includes all of them
-	idle.guarded(idle.runPhases)
-	if missing := idle.cov.Missing(); len(missing) == 0 {
+	inactiveWorld := newWorld(o, p)
+	inactiveWorld.healed = true // disables every injector, although the plan includes all of them
+	inactiveWorld.guarded(inactiveWorld.runPhases)
+	if missing := inactiveWorld.cov.Missing(); len(missing) == 0 {
 		t.Error("a run with disabled injectors has full coverage")
 	}
 }

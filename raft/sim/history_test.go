@@ -7,40 +7,40 @@ import (
 )
 
 // timedOp returns an operation on key 1, a register, with start and end times in seconds. Key 0 is a counter.
-func timedOp(kind opKind, from, to int, result outcome) *op {
+func timedOp(kind opKind, start, end int, result outcome) *op {
 	return &op{
-		kind: kind, key: 1, call: time.Duration(from) * time.Second, back: time.Duration(to) * time.Second,
+		kind: kind, key: 1, call: time.Duration(start) * time.Second, back: time.Duration(end) * time.Second,
 		result: result, done: true,
 	}
 }
 
-func set(value int64, from, to int, result outcome) *op {
-	o := timedOp(opSet, from, to, result)
+func set(value int64, start, end int, result outcome) *op {
+	o := timedOp(opSet, start, end, result)
 	o.value = value
 	return o
 }
 
-func get(value int64, from, to int) *op {
-	o := timedOp(opGet, from, to, ok)
+func get(value int64, start, end int) *op {
+	o := timedOp(opGet, start, end, ok)
 	o.got = value
 	return o
 }
 
-func cas(old, value, wrote int64, from, to int, result outcome) *op {
-	o := timedOp(opCAS, from, to, result)
-	o.old, o.value, o.got = old, value, wrote
+func cas(old, value, swapped int64, start, end int, result outcome) *op {
+	o := timedOp(opCAS, start, end, result)
+	o.old, o.value, o.got = old, value, swapped
 	return o
 }
 
-func incr(count int64, from, to int, result outcome) *op {
-	o := timedOp(opIncr, from, to, result)
+func incr(count int64, start, end int, result outcome) *op {
+	o := timedOp(opIncr, start, end, result)
 	o.key, o.got = 0, count
 	return o
 }
 
 // readCounter returns a read of the counter.
-func readCounter(value int64, from, to int) *op {
-	o := get(value, from, to)
+func readCounter(value int64, start, end int) *op {
+	o := get(value, start, end)
 	o.key = 0
 	return o
 }

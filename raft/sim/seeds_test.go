@@ -39,19 +39,19 @@ func TestSeeds(t *testing.T) {
 	if race.Enabled || testing.Short() {
 		o.Seeds, o.Run.Duration = min(o.Seeds, race.Pick(30, 8)), min(o.Run.Duration, 10*time.Second)
 	}
-	sum, err := Campaign(t.Context(), o, time.Now)
+	summary, err := Campaign(t.Context(), o, time.Now)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range sum.Failures {
+	for _, f := range summary.Failures {
 		reportFailure(t, f)
 	}
-	if err := sum.Coverage.Print(t.Output()); err != nil {
+	if err := summary.Coverage.Print(t.Output()); err != nil {
 		t.Error(err)
 	}
-	t.Logf("took %v, which is %.0f times as fast as real time", sum.Took,
-		sum.Coverage.Simulated.Seconds()/sum.Took.Seconds())
-	if missing := sum.Coverage.Missing(); len(missing) > 0 && len(sum.Failures) == 0 && o.Seeds >= 100 {
+	t.Logf("took %v, which is %.0f times as fast as real time", summary.Took,
+		summary.Coverage.Simulated.Seconds()/summary.Took.Seconds())
+	if missing := summary.Coverage.Missing(); len(missing) > 0 && len(summary.Failures) == 0 && o.Seeds >= 100 {
 		t.Errorf("never exercised: %s", strings.Join(missing, ", "))
 	}
 }
@@ -121,7 +121,7 @@ func TestRegressions(t *testing.T) {
 // TestCrashAtEveryPoint runs a scripted history of 200 operations, and injects a crash before, during and after each
 // durable write, on one server and on all.
 func TestCrashAtEveryPoint(t *testing.T) {
-	faultFree, points := RunCrashPoint(7, CrashPoint{}, nil)
+	faultFree, writeCount := RunCrashPoint(7, CrashPoint{}, nil)
 	if faultFree.Violation != nil {
 		t.Fatal(faultFree.Violation)
 	}
@@ -136,10 +136,10 @@ func TestCrashAtEveryPoint(t *testing.T) {
 	case race.Enabled || testing.Short():
 		stride = race.Pick(37, 149)
 	}
-	var list []CrashPoint
-	for n := 1; n <= points; n += stride {
+	var crashPoints []CrashPoint
+	for n := 1; n <= writeCount; n += stride {
 		for _, mode := range []CrashMode{CrashBefore, CrashTorn, CrashAfter} {
-			list = append(list, CrashPoint{n, mode, false}, CrashPoint{n, mode, true})
+			crashPoints = append(crashPoints, CrashPoint{n, mode, false}, CrashPoint{n, mode, true})
 		}
 	}
 	var workers sync.WaitGroup
@@ -148,20 +148,20 @@ func TestCrashAtEveryPoint(t *testing.T) {
 		workers.Go(func() {
 			for {
 				mu.Lock()
-				if len(list) == 0 || t.Failed() {
+				if len(crashPoints) == 0 || t.Failed() {
 					mu.Unlock()
 					return
 				}
-				at := list[0]
-				list = list[1:]
+				point := crashPoints[0]
+				crashPoints = crashPoints[1:]
 				mu.Unlock()
-				if r, _ := RunCrashPoint(7, at, nil); r.Violation != nil || r.Coverage.CrashPoints != 1 {
-					t.Errorf("crash point %v: got %d crashes and violation %v, want 1 crash and no violation", at,
+				if r, _ := RunCrashPoint(7, point, nil); r.Violation != nil || r.Coverage.CrashPoints != 1 {
+					t.Errorf("crash point %v: got %d crashes and violation %v, want 1 crash and no violation", point,
 						r.Coverage.CrashPoints, r.Violation)
 				}
 			}
 		})
 	}
 	workers.Wait()
-	t.Logf("the history has %d durable writes", points)
+	t.Logf("the history has %d durable writes", writeCount)
 }

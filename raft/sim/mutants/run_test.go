@@ -22,31 +22,31 @@ import (
 )
 
 var (
-	only    = flag.String("mutants", "", "comma-separated names of the mutants to run; default all")
-	seeds   = flag.Uint64("seeds", 500, "maximum number of simulated runs per mutant")
-	seconds = flag.Float64("seconds", 60, "virtual seconds per simulated run")
-	out     = flag.String("out", "", "output file for the Markdown table of results")
-	workers = flag.Int("workers", 2, "number of mutants to test concurrently")
+	mutantsFlag = flag.String("mutants", "", "comma-separated names of the mutants to run; default all")
+	seeds       = flag.Uint64("seeds", 500, "maximum number of simulated runs per mutant")
+	seconds     = flag.Float64("seconds", 60, "virtual seconds per simulated run")
+	outFlag     = flag.String("out", "", "output file for the Markdown table of results")
+	workersFlag = flag.Int("workers", 2, "number of mutants to test concurrently")
 )
 
 // verdict is the outcome of testing one mutant.
 type verdict struct {
-	mutant Mutant
-	seeds  uint64 // simulated runs until the first violation; 0 if there was none
-	limit  uint64 // maximum number of simulated runs
-	rule   string // the violation that the simulator reported
-	tests  []string
-	err    error
-	took   time.Duration
+	mutant      Mutant
+	runsToKill  uint64 // simulated runs until the first violation; 0 if there was none
+	runLimit    uint64 // maximum number of simulated runs
+	violation   string // the violation that the simulator reported
+	failedTests []string
+	err         error
+	duration    time.Duration
 }
 
-func (v *verdict) killed() bool { return v.seeds > 0 || len(v.tests) > 0 }
+func (v *verdict) killed() bool { return v.runsToKill > 0 || len(v.failedTests) > 0 }
 
 // ok reports whether the mutant was killed. A safety mutant must be killed by the simulator, unless it is marked
 // Scripted.
-func (v *verdict) ok() bool {
+func (v *verdict) passes() bool {
 	if v.mutant.Class == Safety && !v.mutant.Scripted {
-		return v.seeds > 0
+		return v.runsToKill > 0
 	}
 	return v.killed()
 }
@@ -59,12 +59,12 @@ func TestMutants(t *testing.T) {
 	}
 	var mutants []Mutant
 	for _, m := range all {
-		if *only == "" || slices.Contains(strings.Split(*only, ","), m.Name) {
+		if *mutantsFlag == "" || slices.Contains(strings.Split(*mutantsFlag, ","), m.Name) {
 			mutants = append(mutants, m)
 		}
 	}
 	verdicts := make([]verdict, len(mutants))
-	slots := make(chan struct{}, *workers)
+	slots := make(chan struct{}, *workersFlag)
 	var wg sync.WaitGroup
 	for i := range mutants {
 		wg.Go(func() {
@@ -72,23 +72,23 @@ func TestMutants(t *testing.T) {
 			defer func() { <-slots }()
 			begin := time.Now()
 			verdicts[i] = testMutant(t, mutants[i])
-			verdicts[i].took = time.Since(begin)
-			fmt.Fprintln(os.Stderr, row(&verdicts[i]))
+			verdicts[i].duration = time.Since(begin)
+			fmt.Fprintln(os.Stderr, tableRow(&verdicts[i]))
 		})
 	}
 	wg.Wait()
-	table := tableHead
+	table := tableHeader
 	for i := range verdicts {
 		v := &verdicts[i]
-		table += row(v) + "\n"
+		table += tableRow(v) + "\n"
 		if v.err != nil {
 			t.Errorf("%s: %v", v.mutant.Name, v.err)
-		} else if !v.ok() {
+		} else if !v.passes() {
 			t.Errorf("%s survives: %s", v.mutant.Name, v.mutant.Rule)
 		}
 	}
-	if *out != "" {
-		if err := os.WriteFile(*out, []byte(table), 0o644); err != nil {
+	if *outFlag != "" {
+		if err := os.WriteFile(*outFlag, []byte(table), 0o644); err != nil {
 			t.Error(err)
 		}
 	}
@@ -97,26 +97,27 @@ func TestMutants(t *testing.T) {
 // messageLengthMax limits the length of the simulator's message in a table row.
 const messageLengthMax = 120
 
-const tableHead = "| Mutant | Breaks | Rule broken on purpose | Seeds to kill | What the simulator said | Tests " +
+const tableHeader = "| Mutant | Breaks | Rule broken on purpose | Seeds to kill | What the simulator said | Tests " +
 	"that fail |\n" +
 	"|---|---|---|---|---|---|\n"
 
-func row(v *verdict) string {
-	message, n := v.rule, "–"
-	if v.seeds > 0 {
-		n = fmt.Sprint(v.seeds)
-	} else if len(v.mutant.Tests) == 0 && v.rule == "" {
-		n = fmt.Sprintf("> %d", v.limit)
+func tableRow(v *verdict) string {
+	message, n := v.violation, "–"
+	if v.runsToKill > 0 {
+		n = fmt.Sprint(v.runsToKill)
+	} else if len(v.mutant.Tests) == 0 && v.violation == "" {
+		n = fmt.Sprintf("> %d", v.runLimit)
 	}
-	tests := fmt.Sprintf("%d, such as %s", len(v.tests), strings.Join(v.tests[:min(2, len(v.tests))], ", "))
-	if len(v.tests) == 0 {
+	tests := fmt.Sprintf("%d, such as %s", len(v.failedTests),
+		strings.Join(v.failedTests[:min(2, len(v.failedTests))], ", "))
+	if len(v.failedTests) == 0 {
 		tests = "none"
 	}
-	if !v.ok() {
+	if !v.passes() {
 		message = "SURVIVES"
 	}
-	if short, _, cut := strings.Cut(message, ": "); cut && len(message) > messageLengthMax {
-		message = short + ": " + message[len(short)+2:messageLengthMax] + " …"
+	if prefix, _, found := strings.Cut(message, ": "); found && len(message) > messageLengthMax {
+		message = prefix + ": " + message[len(prefix)+2:messageLengthMax] + " …"
 	}
 	return fmt.Sprintf("| %s | %v | %s | %s | %s | %s |", v.mutant.Name, v.mutant.Class, v.mutant.Rule, n, message, tests)
 }
@@ -129,22 +130,22 @@ func testMutant(t *testing.T, m Mutant) (v verdict) {
 		v.err = err
 		return v
 	}
-	if v.tests, v.err = runTests(t.Context(), overlay, m); v.err != nil {
+	if v.failedTests, v.err = runTests(t.Context(), overlay, m); v.err != nil {
 		return v
 	}
 	if len(m.Tests) == 0 {
-		timeout := simulateMax
-		if v.limit = *seeds; v.ok() { // the tests killed the mutant, so simulate only briefly for the table
-			v.limit, timeout = (v.limit+briefRunDivisor-1)/briefRunDivisor, timeout/briefRunDivisor
+		timeout := simulationTimeout
+		if v.runLimit = *seeds; v.passes() { // the tests killed the mutant, so simulate only briefly for the table
+			v.runLimit, timeout = (v.runLimit+briefRunDivisor-1)/briefRunDivisor, timeout/briefRunDivisor
 		}
-		v.seeds, v.rule, v.err = simulate(t.Context(), t.TempDir(), overlay, v.limit, timeout)
+		v.runsToKill, v.violation, v.err = simulate(t.Context(), t.TempDir(), overlay, v.runLimit, timeout)
 	}
 	return v
 }
 
 // writeOverlay writes the mutated files and the compiler's overlay file, and returns the path of the latter.
 func writeOverlay(dir string, m Mutant) (string, error) {
-	changed, err := m.Apply(root)
+	mutatedFiles, err := m.Apply(root)
 	if err != nil {
 		return "", err
 	}
@@ -152,15 +153,15 @@ func writeOverlay(dir string, m Mutant) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	replace := map[string]string{}
-	for file, text := range changed {
+	replacements := map[string]string{}
+	for file, text := range mutatedFiles {
 		name := filepath.Join(dir, strings.ReplaceAll(file, "/", "_"))
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 			return "", err
 		}
-		replace[filepath.Join(abs, filepath.FromSlash(file))] = name
+		replacements[filepath.Join(abs, filepath.FromSlash(file))] = name
 	}
-	data, err := json.Marshal(map[string]any{"Replace": replace})
+	data, err := json.Marshal(map[string]any{"Replace": replacements})
 	if err != nil {
 		return "", err
 	}
@@ -169,7 +170,7 @@ func writeOverlay(dir string, m Mutant) (string, error) {
 }
 
 // failed finds the names of failed tests.
-var failed = regexp.MustCompile(`(?m)^\s*--- FAIL: (\S+)`)
+var failedTestPattern = regexp.MustCompile(`(?m)^\s*--- FAIL: (\S+)`)
 
 // runTests runs the tests of the Raft core, or the tests that the mutant names, and returns the names of those that
 // fail.
@@ -191,7 +192,7 @@ func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 		return nil, fmt.Errorf("does not compile:\n%s", output)
 	}
 	var tests []string
-	for _, match := range failed.FindAllStringSubmatch(string(output), -1) {
+	for _, match := range failedTestPattern.FindAllStringSubmatch(string(output), -1) {
 		tests = append(tests, match[1])
 	}
 	if len(tests) == 0 {
@@ -203,7 +204,7 @@ func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 // simulate builds the simulator with the mutant, and runs seeds until one reports a violation.
 func simulate(
 	ctx context.Context, dir, overlay string, limit uint64, timeout time.Duration,
-) (n uint64, rule string, err error) {
+) (n uint64, violation string, err error) {
 	binary := filepath.Join(dir, "probe")
 	build := exec.CommandContext(ctx, "go", "test", "-c", "-overlay", overlay, "-tags", "mutants", "-vet=off",
 		"-o", binary, "./raft/sim/mutants")
@@ -211,18 +212,18 @@ func simulate(
 	if output, err := build.CombinedOutput(); err != nil {
 		return 0, "", fmt.Errorf("build: %w\n%s", err, output)
 	}
-	bounded, cancel := context.WithTimeout(ctx, timeout)
+	timeoutCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	cmd := exec.CommandContext(bounded, binary, "-probe",
+	cmd := exec.CommandContext(timeoutCtx, binary, "-probe",
 		fmt.Sprintf("-seeds=%d", limit), fmt.Sprintf("-seconds=%g", *seconds))
 	output, err := cmd.CombinedOutput()
-	if bounded.Err() != nil && ctx.Err() == nil {
+	if timeoutCtx.Err() != nil && ctx.Err() == nil {
 		return 0, "timed out", nil // some mutants cause a message storm
 	}
 	if err != nil {
 		return 0, "", fmt.Errorf("simulate: %w\n%s", err, output)
 	}
-	if match := probeOutput.FindSubmatch(output); match != nil {
+	if match := violationPattern.FindSubmatch(output); match != nil {
 		_, err = fmt.Sscan(string(match[1]), &n)
 		return n, string(match[2]), err
 	}
@@ -230,13 +231,13 @@ func simulate(
 }
 
 // simulateMax is the wall-clock time limit for the simulation of one mutant.
-const simulateMax = 10 * time.Minute
+const simulationTimeout = 10 * time.Minute
 
 // briefRunDivisor divides the simulation's run limit and time limit if the tests have already killed the mutant.
 const briefRunDivisor = 20
 
 // probeOutput matches the output of the probe (see TestMain) if it found a violation.
-var probeOutput = regexp.MustCompile(`(?m)^noticed after (\d+) seeds: (.*)$`)
+var violationPattern = regexp.MustCompile(`(?m)^noticed after (\d+) seeds: (.*)$`)
 
 var probe = flag.Bool("probe", false, "run as the probe: simulate seeds until one reports a violation")
 
