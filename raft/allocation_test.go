@@ -29,7 +29,7 @@ func TestReplicationAllocatesNothingPerEntry(t *testing.T) {
 	}
 }
 
-// The input size bounds the decoder's allocations, whatever the length fields in the input say.
+// The decoder allocates in proportion to the input size, even if the length fields in the input are huge.
 func TestDecodeConfigurationAllocatesInProportionToInput(t *testing.T) {
 	for name, src := range map[string][]byte{
 		"64 members": {1, 64, 64}, "huge address length": {1, 1, 1, 1, 1, 0, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},

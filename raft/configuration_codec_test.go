@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Stored logs, snapshots and servers of other versions depend on these exact bytes.
+// Stored logs, stored snapshots and servers that run other releases depend on these exact bytes.
 func TestConfigurationEncodingIsStable(t *testing.T) {
 	c := raft.Configuration{LastID: 300, Members: []raft.Member{
 		{ID: 1, Voter: true, Outgoing: true, Priority: 2, Address: "a:1"}, {ID: 200, Learner: true, Outgoing: true},

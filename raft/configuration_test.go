@@ -22,7 +22,7 @@ func (model setModel) clone() setModel {
 	return setModel{voters: maps.Clone(model.voters), learners: maps.Clone(model.learners), lastID: model.lastID}
 }
 
-// with applies the changes in order to a copy of r, or returns the first error.
+// withChanges applies the changes in order to a copy of the model, or returns the first error.
 func (model setModel) withChanges(changes []raft.Change) (setModel, error) {
 	next := model.clone()
 	changedIDs := map[raft.NodeID]bool{}
@@ -128,7 +128,8 @@ func TestChangesMatchSetModel(t *testing.T) {
 				}
 			}
 			if next.Joint() != (changedVoters > 1) {
-				t.Fatalf("%v after changes %v: got %v with %d changed voters, want joint only for two or more", configuration,
+				t.Fatalf("%v after changes %v: got %v with %d changed voters, want a joint result only if two or more change",
+					configuration,
 					changes, next, changedVoters)
 			}
 			checkQuorumsIntersect(t, configuration, next)
@@ -150,7 +151,7 @@ func TestChangesMatchSetModel(t *testing.T) {
 	}
 }
 
-// checkJoint compares the halves of a joint configuration with the old and the new voters.
+// checkJoint compares both voter sets of a joint configuration with the models before and after the change.
 func checkJoint(t *testing.T, old, next setModel, c raft.Configuration) {
 	t.Helper()
 	for _, m := range c.Members {
@@ -233,11 +234,11 @@ func TestChangePreservesOtherMemberFields(t *testing.T) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 	if m, _ := next.Member(1); m.Address != "host1:1" || m.Priority != 1 {
-		t.Errorf("outgoing member: got %+v, want its address and priority kept", m)
+		t.Errorf("outgoing member: got %+v, want an unchanged address and priority", m)
 	}
 }
 
-// With returns one sentinel error per cause. The message names the server and the violated bound.
+// Configuration.With returns one sentinel error per cause. The message names the server and the violated limit.
 func TestChangeErrorsStateTheCause(t *testing.T) {
 	base := raft.NewConfiguration(1, 2, 3)
 	base, err := base.With([]raft.Change{{Kind: raft.AddLearner, ID: 7}})
@@ -265,10 +266,12 @@ func TestChangeErrorsStateTheCause(t *testing.T) {
 		want    string
 	}{
 		{"no changes", base, nil, raft.ErrBadChange, "changes nothing"},
-		{"joint", joint, []raft.Change{{Kind: raft.Remove, ID: 3}}, raft.ErrChangePending, "1 2 3 → 3 is joint"},
-		{"no kind", base, []raft.Change{{ID: 1}}, raft.ErrBadChange, "ChangeKind(0) 1 of 1 2 3"},
-		{"kind 8", base, []raft.Change{{Kind: 8, ID: 1}}, raft.ErrBadChange, "ChangeKind(8) 1"},
-		{"no cluster", base, []raft.Change{{Kind: raft.NameCluster}}, raft.ErrBadChange, "name cluster 0000000000000000"},
+		{"joint base configuration", joint, []raft.Change{{Kind: raft.Remove, ID: 3}}, raft.ErrChangePending,
+			"1 2 3 → 3 is joint"},
+		{"zero change kind", base, []raft.Change{{ID: 1}}, raft.ErrBadChange, "ChangeKind(0) 1 of 1 2 3"},
+		{"unknown change kind", base, []raft.Change{{Kind: 8, ID: 1}}, raft.ErrBadChange, "ChangeKind(8) 1"},
+		{"zero cluster ID", base, []raft.Change{{Kind: raft.NameCluster}}, raft.ErrBadChange,
+			"name cluster 0000000000000000"},
 		{"same server changed twice", base, []raft.Change{{Kind: raft.Demote, ID: 2}, {Kind: raft.Remove, ID: 2}},
 			raft.ErrBadChange,
 			"server 2 twice"},
@@ -305,7 +308,8 @@ func TestChangeCannotRemoveLastVoter(t *testing.T) {
 	for _, kind := range []raft.ChangeKind{raft.Remove, raft.Demote} {
 		next, err := raft.NewConfiguration(1).With([]raft.Change{{Kind: kind, ID: 1}})
 		if !errors.Is(err, raft.ErrBadChange) {
-			t.Errorf("%v the only member: got %q and %v, want %v", kind, next, err, raft.ErrBadChange)
+			t.Errorf("change %v on the only member: got configuration %q and error %v, want error %v", kind, next, err,
+				raft.ErrBadChange)
 		}
 	}
 }
@@ -322,10 +326,10 @@ func TestConfigurationMemberQueries(t *testing.T) {
 		9: {false, true}, 10: {false, false},
 	} {
 		if got := c.IsVoter(id); got != want.isVoter {
-			t.Errorf("server %d is a voter: %v, want %v", id, got, want.isVoter)
+			t.Errorf("IsVoter(%d) = %v, want %v", id, got, want.isVoter)
 		}
 		if got := c.Removed(id); got != want.removed {
-			t.Errorf("server %d was removed: %v, want %v", id, got, want.removed)
+			t.Errorf("Removed(%d) = %v, want %v", id, got, want.removed)
 		}
 	}
 	if got, want := c.String(), "2 3 → 3 +5 8"; got != want {

@@ -108,10 +108,10 @@ func TestFollowerCapsUncommittedEntries(t *testing.T) {
 	}
 	node.handleReady()
 	if got, want := node.core.LastIndex(), raft.Index(4); got != want {
-		t.Errorf("the follower holds %d uncommitted entries, want %d", got, want)
+		t.Errorf("got %d uncommitted entries on the follower, want %d", got, want)
 	}
 	if sent := node.takeSent(); len(sent) != 1 || sent[0].Reject || sent[0].Match != 4 {
-		t.Errorf("got replies %+v, want one with match 4", sent)
+		t.Errorf("got replies %+v, want one acknowledgement with match index 4", sent)
 	}
 }
 
@@ -128,7 +128,7 @@ func TestLoweredCapAdmitsEntriesOfEarlierTerms(t *testing.T) {
 	noop := raft.Span{Prev: prev, Entries: []raft.Entry{{Term: 2, Kind: raft.EntryNoop}}}
 	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: noop})
 	if got := node.core.LastIndex(); got != 401 {
-		t.Errorf("the log ends at %d, want 401", got)
+		t.Errorf("got last index %d, want 401", got)
 	}
 }
 
@@ -156,7 +156,7 @@ func TestLeaderWithFullWriteQueueStepsDown(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := node.core.Role(); got != c.want || node.core.Term() != term {
-			t.Errorf("after %v: %v in term %d, want %v in term %d", c.m.Kind, got, node.core.Term(), c.want, term)
+			t.Errorf("after %v: got role %v in term %d, want role %v in term %d", c.m.Kind, got, node.core.Term(), c.want, term)
 		}
 	}
 }
@@ -236,7 +236,7 @@ func TestSentEntriesNeverChange(t *testing.T) {
 		}
 	}
 	if len(sent) != 3 {
-		t.Errorf("got %d messages, want 3 to the follower that replied", len(sent))
+		t.Errorf("got %d messages, want 3 messages, all to the follower that replied", len(sent))
 	}
 }
 
@@ -261,11 +261,11 @@ func TestOwnVoteCountsWhenDurable(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := core.Role(); got != raft.Candidate {
-		t.Errorf("got %v in term 2 with only term 1 durable, want a candidate", got)
+		t.Errorf("only the write of term 1 is durable: got role %v in term 2, want candidate", got)
 	}
 	core.Synced(2)
 	if got := core.Role(); got != raft.Leader {
-		t.Errorf("got %v with the vote of term 2 durable, want a leader", got)
+		t.Errorf("the vote in term 2 is durable: got role %v, want leader", got)
 	}
 }
 
@@ -394,12 +394,12 @@ func TestNewRejectsInconsistentBootState(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, change := range map[string]func(*raft.Boot){
-		"applied beyond the log":   func(b *raft.Boot) { b.Applied = 3 },
-		"commit beyond the log":    func(b *raft.Boot) { b.Log.HardState.Commit = 3 },
-		"term older than the log":  func(b *raft.Boot) { b.Log.HardState.Term = 1 },
-		"tail too long":            func(b *raft.Boot) { b.Tail = raft.Span{Entries: entries} },
-		"tail ends before the log": func(b *raft.Boot) { b.Tail.Entries = nil },
-		"tail of another log":      func(b *raft.Boot) { b.Tail.Entries = entries[:1] },
+		"applied index beyond the log": func(b *raft.Boot) { b.Applied = 3 },
+		"commit index beyond the log":  func(b *raft.Boot) { b.Log.HardState.Commit = 3 },
+		"term below last log term":     func(b *raft.Boot) { b.Log.HardState.Term = 1 },
+		"tail too long":                func(b *raft.Boot) { b.Tail = raft.Span{Entries: entries} },
+		"tail ends before the log":     func(b *raft.Boot) { b.Tail.Entries = nil },
+		"tail differs from the log":    func(b *raft.Boot) { b.Tail.Entries = entries[:1] },
 	} {
 		boot := validBoot
 		change(&boot)
@@ -427,7 +427,7 @@ func TestLeaderRetriesFailedFetch(t *testing.T) {
 	for range 100 {
 		if c.Node(1).Fetches() > 0 && failedFetches < 3 {
 			failedFetches++
-			c.Fetch(1, errors.New("disk on fire"))
+			c.Fetch(1, errors.New("injected disk error"))
 		}
 		for range c.Packets() {
 			c.Deliver(0)

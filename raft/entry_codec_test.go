@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Stored logs and servers of other versions depend on these exact bytes.
+// Stored logs and servers that run other releases depend on these exact bytes.
 func TestEntryEncodingIsStable(t *testing.T) {
 	entries := []raft.Entry{
 		{Term: 1, Kind: raft.EntryNoop},
@@ -74,7 +74,7 @@ func TestDecodeEntriesRejectsMalformedInput(t *testing.T) {
 		{"negative count", "020100", -1, "count -1"},
 		{"more entries than could fit", "020100", 2, "count 2 in 3 bytes"},
 		{"huge count", "020100", math.MaxInt, "count"},
-		{"bytes with count 0", "020100", 0, "3 bytes after the last entry"},
+		{"input bytes with an entry count of 0", "020100", 0, "3 bytes after the last entry"},
 		{"bytes after the last entry", "020100ff", 1, "1 bytes after the last entry"},
 		{"kind 0", "000100", 1, "kind 0"},
 		{"kind 4", "040100", 1, "kind 4"},

@@ -76,10 +76,10 @@ func stepRandomMessages(t *testing.T, seed uint64) (droppedCount uint64) {
 			err := node.core.Step(m)
 			after := node.core.Status()
 			if invalidSender && (err == nil || after.Term != before.Term || after.LastIndex != before.LastIndex) {
-				t.Fatalf("accepted a message from %d, which is not a peer: %+v", m.From, m)
+				t.Fatalf("accepted a message from server %d, which is not a peer: %+v", m.From, m)
 			}
-			// Allow three extra entries: a message can make the server leader, which appends a no-op, and can commit a
-			// configuration, after which the leader appends the next configuration.
+			// Allow three extra entries. A message can make the server leader, and a new leader appends a no-op. A message can
+			// also commit a configuration, after which the leader appends the next configuration.
 			if m.Kind != raft.MsgSnapshot && after.LastIndex > before.LastIndex+raft.Index(len(m.Span.Entries))+3 {
 				t.Fatalf("the last index grew from %d to %d after a message with %d entries",
 					before.LastIndex, after.LastIndex, len(m.Span.Entries))

@@ -21,7 +21,7 @@ func (d *fuzzDriver) checkInvariants() {
 	d.term, d.vote, d.commit = s.Term, s.Vote, s.CommitIndex
 	for _, r := range d.resourceUsages(&s) {
 		if r.usage > r.limit {
-			d.t.Fatalf("after %+v: %d %s, want at most %d:\n%+v", d.lastAction, r.usage, r.resource, r.limit, s)
+			d.t.Fatalf("after %+v: got %d %s, want at most %d:\n%+v", d.lastAction, r.usage, r.resource, r.limit, s)
 		}
 	}
 }
@@ -39,8 +39,8 @@ type resourceUsage struct {
 	usage, limit int
 }
 
-// bounds returns the core's usage and limit for each resource (law L7 in docs/architecture.md). The limits on entries
-// include slack for one extra message.
+// resourceUsages returns the core's usage and limit for each resource (law L7 in docs/architecture.md). The limits on
+// entries include slack for one extra message.
 func (d *fuzzDriver) resourceUsages(s *raft.Status) []resourceUsage {
 	c := &d.cfg
 	usage := d.core.MemoryUsage()
@@ -49,7 +49,7 @@ func (d *fuzzDriver) resourceUsages(s *raft.Status) []resourceUsage {
 		chunkBytes += len(d.chunkWrites[i].Chunk.Data)
 	}
 	members := max(3, len(s.Configuration.Members))
-	// A configured cap below the default is raised to the default (see uncommittedLimits).
+	// The core raises a configured limit that is below the default to the default (see uncommittedLimits).
 	uncommittedBytes := 4*max(c.UncommittedBytesMax, 16<<20) + raft.EntryDataBytesMax + hostileMessageBytes
 	uncommittedEntries := 4*max(c.UncommittedEntriesMax, 1<<16) + 256 + 8 + 1
 	return []resourceUsage{

@@ -18,8 +18,8 @@ type fuzzDriver struct {
 	cfg           raft.Config
 	core          *raft.Core
 
-	// The work that the core has requested. Invariant: spans and writes become durable in the order of the requests.
-	base        raft.EntryID // the entry just before the first one in entries
+	// The work that the core has requested. Log entries and writes become durable in the order of the requests.
+	base        raft.EntryID // the entry that precedes entries[0]
 	entries     []raft.Entry
 	writes      []pendingWrite
 	applies     []raft.Apply
@@ -82,7 +82,7 @@ func (d *fuzzDriver) start(boot raft.Boot) {
 	d.cfg.Incarnation = d.startCount
 	core, err := raft.New(d.cfg, boot)
 	if err != nil {
-		d.t.Fatalf("start %d: %v", d.startCount, err)
+		d.t.Fatalf("start %d of the core: %v", d.startCount, err)
 	}
 	d.core = core
 	d.term, d.vote, d.commit = core.Term(), core.Status().Vote, core.CommitIndex()
@@ -91,7 +91,7 @@ func (d *fuzzDriver) start(boot raft.Boot) {
 
 func (d *fuzzDriver) hasInput() bool { return d.programOffset < len(d.program) }
 
-// byte returns the program's next byte, and zeros after its end.
+// nextByte returns the program's next byte, or 0 after the end of the program.
 func (d *fuzzDriver) nextByte() byte {
 	if !d.hasInput() {
 		return 0
@@ -106,7 +106,7 @@ func (d *fuzzDriver) nextBytes(n int) []byte {
 	return b
 }
 
-// number decodes a number from the program. Any value is possible, but most are close to the argument.
+// nextNumber decodes a number from the program. Any value is possible, but most values are close to base.
 func (d *fuzzDriver) nextNumber(base uint64) uint64 {
 	b := d.nextByte()
 	delta := uint64(b >> 4)
@@ -134,7 +134,7 @@ func (d *fuzzDriver) nextNumber(base uint64) uint64 {
 	}
 }
 
-// size decodes a payload size from the program.
+// nextSize decodes a payload size from the program.
 func (d *fuzzDriver) nextSize() int {
 	return []int{0, 1, 10, 100, 128, 512, 1000, 8000}[d.nextByte()%8]
 }
@@ -157,7 +157,7 @@ func (d *fuzzDriver) handleReady() {
 	d.checkInvariants()
 }
 
-// record queues the work of a Ready, and checks that its appends are valid.
+// queueWork queues the work of a Ready, and checks that the appended entries continue the log.
 func (d *fuzzDriver) queueWork(r *raft.Ready) {
 	d.sent = append(append(d.sent, r.SendNow...), r.SendAfterSync...)
 	for i := range d.sent {
@@ -233,7 +233,7 @@ func (d *fuzzDriver) apply() {
 		d.handleReady()
 	}
 	if len(d.restores) > 0 {
-		return // the log must be reset first
+		return // the write that resets the log must be durable before the snapshot is restored
 	}
 	for _, a := range d.applies {
 		if a.Span.Prev.Index != d.applied || a.Upto < d.applied || a.Upto > d.lastIndex() {
@@ -247,7 +247,7 @@ func (d *fuzzDriver) apply() {
 	d.handleReady()
 }
 
-// fetch completes all pending entry fetches, with an error unless ok is set.
+// completeFetches completes all pending entry fetches, with an error unless ok is set.
 func (d *fuzzDriver) completeFetches(ok bool) {
 	fetches := d.fetches
 	d.fetches = nil
@@ -264,7 +264,7 @@ func (d *fuzzDriver) completeFetches(ok bool) {
 	}
 }
 
-// store completes all pending chunk writes, with an error unless ok is set.
+// completeChunkWrites completes all pending chunk writes, with an error unless ok is set.
 func (d *fuzzDriver) completeChunkWrites(ok bool) {
 	stores := d.chunkWrites
 	d.chunkWrites = nil
@@ -278,7 +278,7 @@ func (d *fuzzDriver) completeChunkWrites(ok bool) {
 	}
 }
 
-// readChunk completes all pending chunk reads, with an error unless ok is set.
+// completeChunkReads completes all pending chunk reads, with an error unless ok is set.
 func (d *fuzzDriver) completeChunkReads(ok bool) {
 	reads := d.chunkReads
 	d.chunkReads = nil
@@ -302,7 +302,7 @@ func (d *fuzzDriver) completeChunkReads(ok bool) {
 // snapshotStreamBytes is the length of the snapshots that the core sends.
 const snapshotStreamBytes = 2000
 
-// settle completes all pending work, for a few rounds.
+// settle completes all pending work. It repeats this four times, because completed work can cause more work.
 func (d *fuzzDriver) settle() {
 	for range 4 {
 		d.sync(len(d.writes))
@@ -327,8 +327,8 @@ func (d *fuzzDriver) compact(force bool) {
 	}
 }
 
-// restart restarts the core from its durable state. It does nothing if work is pending, because then the log in
-// h.entries may differ from the one on disk.
+// restart restarts the core from its durable state. It does nothing if work is pending, because d.entries may then
+// differ from the log on disk.
 func (d *fuzzDriver) restart() {
 	d.settle()
 	if len(d.writes)+len(d.restores)+len(d.applies)+len(d.chunkWrites) > 0 || d.base.Index > 0 {

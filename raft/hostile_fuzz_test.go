@@ -15,7 +15,7 @@ import (
 //   - Nothing panics, and every disk operation that the core requests is valid.
 //   - Term and commit index never decrease, there is one vote per term, and no committed entry is removed.
 //   - Memory stays within its limits, however long the disk stalls (see hostile_bounds_test.go).
-//   - Non-members cannot change the term while the core hears from a leader, and removed servers never can.
+//   - A non-member cannot change the term while the core hears from a leader. A removed server can never change it.
 func FuzzHostilePeer(f *testing.F) {
 	for _, program := range hostileSeeds() {
 		f.Add(program)
@@ -34,7 +34,7 @@ func FuzzHostilePeer(f *testing.F) {
 
 const (
 	programBytesMax = 4 << 10
-	// stepsMax limits the number of messages per program, because opRepeat can send many.
+	// stepsMax limits the number of messages per program, because a single opRepeat can send thousands of messages.
 	stepsMax = 4 << 10
 )
 
@@ -59,7 +59,7 @@ const (
 	opMessage
 )
 
-// operation decodes and runs the next operation of the program.
+// runNextOperation decodes and runs the next operation of the program.
 func (d *fuzzDriver) runNextOperation() {
 	d.lastAction = d.programOffset
 	switch op := d.nextByte(); op {
@@ -129,9 +129,10 @@ func (d *fuzzDriver) step(m raft.Message) {
 	case err != nil && !unchanged:
 		d.t.Fatalf("a rejected message (%v) changed the core:\n%+v\n%+v", err, before, after)
 	case (m.From == before.ID || m.From == raft.None || (isRemoved && !isMember && !fromLeader)) && err == nil:
-		d.t.Fatalf("accepted a message from %d, which cannot be a peer in %v", m.From, before.Configuration)
+		d.t.Fatalf("accepted a message from server %d, which is not a valid peer in configuration %v", m.From,
+			before.Configuration)
 	case !isMember && !fromLeader && hadRecentLeader && !unchanged:
-		d.t.Fatalf("a non-member of %v changed the state of a server that follows %d:\n%+v\n%+v",
+		d.t.Fatalf("a server outside configuration %v changed the state of a follower of server %d:\n%+v\n%+v",
 			before.Configuration, before.Leader, before, after)
 	}
 	if m.Kind == raft.MsgAppend || m.Kind == raft.MsgHeartbeat || m.Kind == raft.MsgSnapshot {
@@ -142,7 +143,7 @@ func (d *fuzzDriver) step(m raft.Message) {
 	}
 }
 
-// repeat resends the last message many times. The bits of change select the fields to increment.
+// repeatLastMessage resends the last message many times. The bits of fieldMask select the fields to increment.
 func (d *fuzzDriver) repeatLastMessage(times int, fieldMask byte) {
 	m := d.lastMessage
 	for i := 0; i < times && d.steps < stepsMax; i++ {
@@ -180,8 +181,8 @@ func (d *fuzzDriver) repeatLastMessage(times int, fieldMask byte) {
 	}
 }
 
-// replyHonestly replies to a recently sent message as a correct follower or voter would. back selects the message,
-// counting from the newest.
+// replyHonestly replies to a recently sent message as a correct follower or voter would. offsetFromNewest selects that
+// message.
 func (d *fuzzDriver) replyHonestly(offsetFromNewest int) {
 	if len(d.sent) == 0 {
 		return
@@ -211,7 +212,7 @@ func (d *fuzzDriver) replyHonestly(offsetFromNewest int) {
 	d.step(m)
 }
 
-// message decodes a message from the program. Its numbers are arbitrary, but most are close to plausible values.
+// nextMessage decodes a message from the program. The numeric fields are arbitrary, but usually plausible.
 func (d *fuzzDriver) nextMessage(op byte) raft.Message {
 	m := raft.Message{
 		Kind: raft.MessageKind(op % 17), From: d.nextSender(), To: 1, Term: raft.Term(d.nextNumber(uint64(d.core.Term()))),
@@ -256,7 +257,7 @@ func (d *fuzzDriver) nextSender() raft.NodeID {
 	}
 }
 
-// span decodes the entries of an AppendEntries message from the program.
+// nextSpan decodes the entries of an AppendEntries message from the program.
 func (d *fuzzDriver) nextSpan(last, commit uint64, messageTerm raft.Term) raft.Span {
 	shape := d.nextByte()
 	baseIndex := last
@@ -291,7 +292,7 @@ func (d *fuzzDriver) nextSpan(last, commit uint64, messageTerm raft.Term) raft.S
 	return s
 }
 
-// configuration returns an encoded configuration, or arbitrary bytes.
+// nextConfigurationData returns an encoded configuration, or arbitrary bytes.
 func (d *fuzzDriver) nextConfigurationData(bits byte) []byte {
 	if bits&0x10 != 0 {
 		return d.nextBytes(int(d.nextByte() % 32))
@@ -324,7 +325,7 @@ func (d *fuzzDriver) nextConfiguration() raft.Configuration {
 	return c
 }
 
-// chunk decodes a snapshot chunk from the program.
+// nextChunk decodes a snapshot chunk from the program.
 func (d *fuzzDriver) nextChunk(last uint64, messageTerm raft.Term) *raft.Chunk {
 	if d.nextByte()%16 == 0 {
 		return &raft.Chunk{}

@@ -6,11 +6,12 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Operands that hostile.number decodes as the current value, and as the current value plus one.
+// Operands that fuzzDriver.nextNumber decodes as the current value, and as the current value plus one.
 const operandCurrent, operandNext = 0x0a, 0x8a
 
-// hostileSeeds returns the seed corpus of FuzzHostilePeer. The first programs reach the main states of a Raft core.
-// Each of the others stresses one memory limit, by sending hundreds of messages while the disk is stalled.
+// hostileSeeds returns the seed corpus of FuzzHostilePeer. Each seed is a program for fuzzDriver. The first six
+// programs bring a Raft core into its main states. Each "flood" program stresses one memory limit with hundreds of
+// messages.
 func hostileSeeds() map[string][]byte {
 	const current, next = operandCurrent, operandNext
 	elect := []byte{opTimeout, opReplyHonestly, 0, opSync, 1, opReplyHonestly, 0, opReplyHonestly, 1, opSettle}
@@ -20,34 +21,36 @@ func hostileSeeds() map[string][]byte {
 	appendEntries := []byte{0x5a, 2, next, 2 | 8, 3, current, 0x43, 0x42, 0x60, 2, next}
 	appendConfiguration := []byte{0x5a, 2, current, 2 | 8, 1, current, 0x44, 0x0f, 0, next}
 	vote := []byte{0x14, 2, next, 1, current, current}
-	rejectedVote := []byte{0x14, 2, current, 1, 0, 0} // a rejected vote request, whose reply waits for the disk
-	// Eight entries of a term older than the message's.
+	rejectedVote := []byte{0x14, 2, current, 1, 0, 0} // the reply to this request waits for the disk
+	// An AppendEntries message with eight entries from an earlier term.
 	appendOldEntries := []byte{0x5a, 2, next, 2, 8, current, 1, 1, 1, 1, 1, 1, 1, 1}
 	snapshot := []byte{0x1a, 2, next, 64, 1, 0, 1, 3, current, current, 0, 1}
 	return map[string][]byte{
-		"lead": program(0, elect, []byte{opPropose, 3, opReplyHonestly, 0, opSettle, opReplyHonestly, 0, opSettle,
-			opCompact, 0}),
-		"lead, read": program(1, electWithoutPreVote,
+		"leader compacts": program(0, elect,
+			[]byte{opPropose, 3, opReplyHonestly, 0, opSettle, opReplyHonestly, 0, opSettle, opCompact, 0}),
+		"leader reads": program(1, electWithoutPreVote,
 			[]byte{opPropose, 3, opReplyHonestly, 0, opReadIndex, opReplyHonestly, 0, opTransfer, 2}),
-		"lead, grow": program(2, elect, []byte{opReplyHonestly, 0, opSettle, opChange, 1, current, 2, 0, opReplyHonestly, 0,
-			opSettle}),
-		"follow":      program(0, appendEntries, heartbeat, []byte{opSettle, opRepeat, 8, 4}),
-		"join":        program(8, appendEntries, appendConfiguration, []byte{opSettle, opRepeat, 8, 4, opRestart}),
-		"take":        program(4, snapshot, []byte{opStoreChunk, 1, opRepeat, 6, 16, opSettle}),
-		"terms":       program(0, vote, []byte{opRepeat, 9, 2}),
-		"answers":     program(0, vote, rejectedVote, []byte{opRepeat, 9, 0}),
-		"silent":      program(0, []byte{0x15, 2, next, 0, opRepeat, 9, 2}),
-		"older":       program(0, appendEntries, appendOldEntries, []byte{opRepeat, 9, 4 | 128}),
-		"uncommitted": program(0, appendEntries, []byte{opRepeat, 9, 4}),
-		"committed": program(0, appendEntries,
+		"leader adds member": program(2, elect,
+			[]byte{opReplyHonestly, 0, opSettle, opChange, 1, current, 2, 0, opReplyHonestly, 0, opSettle}),
+		"follower commits": program(0, appendEntries, heartbeat, []byte{opSettle, opRepeat, 8, 4}),
+		"server joins": program(8, appendEntries, appendConfiguration,
+			[]byte{opSettle, opRepeat, 8, 4, opRestart}),
+		"snapshot arrives":        program(4, snapshot, []byte{opStoreChunk, 1, opRepeat, 6, 16, opSettle}),
+		"vote request flood":      program(0, vote, []byte{opRepeat, 9, 2}),
+		"rejected vote flood":     program(0, vote, rejectedVote, []byte{opRepeat, 9, 0}),
+		"vote reply flood":        program(0, []byte{0x15, 2, next, 0, opRepeat, 9, 2}),
+		"old-term entry flood":    program(0, appendEntries, appendOldEntries, []byte{opRepeat, 9, 4 | 128}),
+		"uncommitted entry flood": program(0, appendEntries, []byte{opRepeat, 9, 4}),
+		"committed entry flood": program(0, appendEntries,
 			[]byte{0x5a, 2, current, 2 | 8, 3, current, 0x42, 0x42, 0x42, 1, opRepeat, 9, 4}),
-		"snapshots": program(0, snapshot, []byte{opRepeat, 9, 32}),
-		"chunks":    program(0, snapshot, []byte{opRepeat, 9, 16}),
-		"ends":      program(0, []byte{0x1a, 2, next, 64, 1, 0x00, 0, 0, current, current, 0, 1, opRepeat, 9, 0}),
+		"snapshot flood": program(0, snapshot, []byte{opRepeat, 9, 32}),
+		"chunk flood":    program(0, snapshot, []byte{opRepeat, 9, 16}),
+		"final chunk flood": program(0, []byte{0x1a, 2, next, 64, 1, 0x00, 0, 0, current, current, 0, 1, opRepeat, 9,
+			0}),
 	}
 }
 
-// program concatenates the parts. The bits of the first byte select the options of the core (see newFuzzDriver).
+// program concatenates an options byte and the parts. The options configure the core (see newFuzzDriver).
 func program(options byte, parts ...[]byte) []byte {
 	out := []byte{options}
 	for _, p := range parts {
@@ -59,11 +62,11 @@ func program(options byte, parts ...[]byte) []byte {
 // The seed programs are raw bytes, so a change to the program encoding could silently alter what they do.
 func TestHostileSeedProgramsReachIntendedStates(t *testing.T) {
 	for name, reached := range map[string]func(d *fuzzDriver) bool{
-		"lead":       func(d *fuzzDriver) bool { return d.core.Role() == raft.Leader && d.core.FirstIndex() > 0 },
-		"lead, grow": func(d *fuzzDriver) bool { return len(d.core.Status().Configuration.Members) == 4 },
-		"follow":     func(d *fuzzDriver) bool { return d.core.Leader() == 2 && d.core.CommitIndex() > 0 },
-		"join":       func(d *fuzzDriver) bool { return len(d.core.Status().Configuration.Members) > 0 },
-		"take":       func(d *fuzzDriver) bool { return d.snapshotOffset > 100 },
+		"leader compacts":    func(d *fuzzDriver) bool { return d.core.Role() == raft.Leader && d.core.FirstIndex() > 0 },
+		"leader adds member": func(d *fuzzDriver) bool { return len(d.core.Status().Configuration.Members) == 4 },
+		"follower commits":   func(d *fuzzDriver) bool { return d.core.Leader() == 2 && d.core.CommitIndex() > 0 },
+		"server joins":       func(d *fuzzDriver) bool { return len(d.core.Status().Configuration.Members) > 0 },
+		"snapshot arrives":   func(d *fuzzDriver) bool { return d.snapshotOffset > 100 },
 	} {
 		d := newFuzzDriver(t, hostileSeeds()[name])
 		for d.hasInput() {
@@ -193,14 +196,15 @@ func (node *testNode) step(t *testing.T, m raft.Message) {
 // A malicious leader sends large entries that are either committed immediately or belong to an old term. The follower's
 // memory stays bounded, whether or not its disk is stalled.
 func TestMaliciousLeaderCannotExhaustMemory(t *testing.T) {
-	const limit, size = 4*(16<<20) + raft.EntryDataBytesMax, 1 << 20 // a lower cap counts as the default
+	const limit, size = 4*(16<<20) + raft.EntryDataBytesMax, 1 << 20 // the hard limit at the default settings
 	data := make([]byte, size)
 	for _, c := range []struct {
 		name    string
 		stalled bool
 		commit  raft.Index
 	}{
-		{"old term, stalled disk", true, 0}, {"old term", false, 0}, {"committed, stalled disk", true, 1 << 40},
+		{"old-term entries, stalled disk", true, 0}, {"old-term entries, working disk", false, 0},
+		{"committed entries, stalled disk", true, 1 << 40},
 	} {
 		node := newTestNode(t, raft.Config{UncommittedBytesMax: 1 << 20}, raft.Boot{})
 		prev := raft.EntryID{}

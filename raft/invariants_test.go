@@ -15,7 +15,7 @@ func TestDeepChecksOfLongTailAreAmortized(t *testing.T) {
 			}
 		}
 		if scans == 0 || scans*entries > calls*deepEntries {
-			t.Errorf("%d entries: got %d scans in %d calls, want at least one, and at most %d entries scanned per call",
+			t.Errorf("%d entries: got %d scans in %d calls, want at least 1 scan and at most %d scanned entries per call",
 				entries, scans, calls, deepEntries)
 		}
 		if entries <= deepEntries && scans != calls {

@@ -102,7 +102,7 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 		for _, id := range peersOf(c) {
 			match[id] = raft.Index(rng.IntN(7))
 			if node.core.CommitIndex() > 0 || match[id] == 0 {
-				match[id] = 0 // the first commit ends the joint phase
+				match[id] = 0 // send no acknowledgement; after the first commit, the joint phase is over
 				continue
 			}
 			ack := raft.Message{Kind: raft.MsgAppendReply, From: id, To: 1, Term: 1, Match: match[id]}
@@ -134,17 +134,17 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 	}
 }
 
-// A candidate's own vote counts only in the voter set that the candidate belongs to (scylladb#10618). The own vote of
-// an outgoing voter does not count toward C_new.
+// A candidate's vote for itself counts only in the voter set that the candidate belongs to (scylladb#10618). If the
+// candidate is only in C_old, that vote does not count toward C_new.
 func TestOwnVoteCountsOnlyInOwnVoterSet(t *testing.T) {
 	node := newServerWithConfiguration(t, jointConfiguration([]raft.NodeID{1}, []raft.NodeID{2}))
 	node.campaignWithPreVotesFrom(t, []raft.NodeID{2})
 	if got := node.core.Role(); got != raft.Candidate {
-		t.Errorf("got %v with only its own vote, want a candidate: C_new consists of server 2", got)
+		t.Errorf("after only its own vote: got role %v, want candidate, because C_new consists of server 2", got)
 	}
 	node.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: 2, Term: 1})
 	if got := node.core.Role(); got != raft.Leader {
-		t.Errorf("got %v with both votes, want a leader", got)
+		t.Errorf("after both votes: got role %v, want leader", got)
 	}
 }
 
@@ -180,7 +180,7 @@ func TestLeaderAppendsNewConfigurationAfterJointCommits(t *testing.T) {
 		c.change(1, changes...)
 		c.tick(2)
 		if joint, _ := c.core(1).Configuration(); !joint.Joint() || len(newConfigSenders) > 0 {
-			t.Fatalf("before the joint entry commits: got configuration %q and C_new senders %v, want joint and no senders",
+			t.Fatalf("before the commit: got configuration %q and C_new senders %v, want a joint configuration and no senders",
 				joint, newConfigSenders)
 		}
 		if successor != 1 {

@@ -6,8 +6,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Lag is measured in ticks, not in entries. A follower that keeps up with a busy leader has a small lag, however many
-// entries are in flight. The lag of a follower that receives heartbeats but no entries keeps growing.
+// A follower's lag behind its leader is measured in ticks, not in entries. A follower that keeps up with a busy leader
+// has a small lag, however many entries are in flight. If a follower receives heartbeats but no entries, its lag keeps
+// growing.
 func TestLagIsMeasuredInTime(t *testing.T) {
 	node := newTestNode(t, raft.Config{}, raft.Boot{})
 	step := func(m raft.Message) {
@@ -37,9 +38,9 @@ func TestLagIsMeasuredInTime(t *testing.T) {
 	checkLag("without a leader", raft.LagUnknown)
 	heartbeat(1, 100)
 	receiveEntries(2)
-	checkLag("at entry 2 of 100", raft.LagUnknown)
+	checkLag("after receiving 2 of 100 entries", raft.LagUnknown)
 	receiveEntries(100)
-	checkLag("at entry 100 of 100", 0)
+	checkLag("after receiving all 100 entries", 0)
 	for commit := raft.Index(200); commit <= 500; commit += 100 {
 		heartbeat(1, commit)
 		checkLag("one heartbeat behind", 1)
@@ -53,8 +54,8 @@ func TestLagIsMeasuredInTime(t *testing.T) {
 	checkLag("under a new leader", raft.LagUnknown)
 }
 
-// Abstain makes a server step down and stop campaigning. It must stop even a sole voter, which needs no peer and would
-// therefore keep committing if it were only disconnected.
+// Abstain makes a server step down and stop campaigning. This must also work for a sole voter, which needs no peer and
+// so cannot be stopped by a disconnection.
 func TestAbstainingSoleVoterCommitsNothing(t *testing.T) {
 	node := newTestNode(t, raft.Config{Voters: []raft.NodeID{1}}, raft.Boot{})
 	for _, abstains := range []bool{false, true, false} {

@@ -168,7 +168,7 @@ func TestLeaseIsSuspendedWhileNotTrusted(t *testing.T) {
 	node.core.SetClock(1010)
 	node.ackRound(t, 3, node.heartbeat(t))
 	if !node.readsLocally(3) {
-		t.Error("no lease from a round sent after leases were trusted again")
+		t.Error("got no lease, although the heartbeats were sent after leases were trusted again")
 	}
 }
 
@@ -185,9 +185,9 @@ func TestLeaseEndsWithTheLeadership(t *testing.T) {
 	}
 }
 
-// A lease relies on the followers' promise not to vote (thesis §4.2.3). A restarted server may have made that promise
-// just before its crash, so it withholds its vote after the restart. A leadership transfer is the exception (thesis
-// §3.10), because the leader gives up its lease first.
+// A lease relies on the followers' promise not to vote (Raft thesis §4.2.3). A restarted server may have made that
+// promise just before its crash, so it withholds its vote after the restart. A leadership transfer is the exception
+// (§3.10), because the leader gives up its lease first.
 func TestRestartedServerWithholdsVoteDuringLease(t *testing.T) {
 	boot := raft.Boot{Log: raft.LogState{HardState: raft.HardState{Term: 3}}}
 	for _, lease := range []int64{0, 100} {
@@ -222,8 +222,9 @@ func TestRestartedServerWithholdsVoteDuringLease(t *testing.T) {
 	}
 }
 
-// The promise not to vote also covers a server's vote for itself. The settings before the restart may have made the
-// promise (QuietTicks) longer than the election timeout. The server does not campaign until the promise expires.
+// The promise not to vote also covers a server's vote for itself. QuietTicks is the duration of the promise that the
+// server made before its restart, and may exceed the current election timeout. The server does not campaign until the
+// promise expires.
 func TestRestartedServerDoesNotCampaignDuringLease(t *testing.T) {
 	for _, noPreVote := range []bool{false, true} {
 		node := newTestNode(t, raft.Config{

@@ -12,7 +12,7 @@ import (
 // These tests check liveness rules. Without them, Raft would still be safe, but a cluster could stall or hold spurious
 // elections.
 
-// appends returns the AppendEntries messages in sent that are addressed to the given server.
+// appendsTo returns the AppendEntries messages in sent that are addressed to the given server.
 func appendsTo(sent []raft.Message, to raft.NodeID) []raft.Message {
 	return slices.DeleteFunc(slices.Clone(sent), func(m raft.Message) bool {
 		return m.Kind != raft.MsgAppend ||
@@ -20,8 +20,8 @@ func appendsTo(sent []raft.Message, to raft.NodeID) []raft.Message {
 	})
 }
 
-// thesis §9.6: a partitioned server "does not [...] disrupt the cluster when it rejoins". No term increases while a
-// majority hears from the leader, regardless of the members, duration and direction of the partition.
+// Raft thesis §9.6: a partitioned server "does not [...] disrupt the cluster when it rejoins". No term increases while
+// a majority hears from the leader, regardless of the members, duration and direction of the partition.
 func TestPartitionDoesNotIncreaseTerms(t *testing.T) {
 	for seed := range uint64(30) {
 		rng := rand.New(rand.NewPCG(seed, 41))
@@ -56,8 +56,8 @@ func TestPartitionDoesNotIncreaseTerms(t *testing.T) {
 	}
 }
 
-// §5.3: "the leader retries AppendEntries RPCs indefinitely". After the loss of any single message, all logs converge
-// within a few heartbeats, without a new election.
+// Raft paper §5.3: "the leader retries AppendEntries RPCs indefinitely". After the loss of any single message, all logs
+// converge within a few heartbeats, without a new election.
 func TestClusterRecoversFromAnySingleLostMessage(t *testing.T) {
 	for dropIndex := range 60 {
 		c := newTestCluster(t,
@@ -83,8 +83,9 @@ func TestClusterRecoversFromAnySingleLostMessage(t *testing.T) {
 	}
 }
 
-// The leader also recovers if all messages in flight are lost, at any pipeline depth: a full window does not block
-// replication forever (etcd's replicate_pause). A follower that is merely slow receives no entry twice.
+// The leader also recovers if all messages in flight are lost, at any pipeline depth: a full flow-control window does
+// not block replication forever (compare etcd's test replicate_pause). A follower that is merely slow receives no entry
+// twice.
 func TestLeaderResendsLostWindow(t *testing.T) {
 	for _, window := range []int{1, 2, 64} {
 		node := newLeader(t, raft.Config{InflightMessagesMax: window, MessageEntriesMax: 1}, 3)
@@ -144,7 +145,8 @@ func TestAcknowledgementFreesWindowSlot(t *testing.T) {
 	}
 }
 
-// One acknowledgement ends the probe state. After that, entries are pipelined.
+// A leader probes a follower with one message at a time. One acknowledgement ends the probe state, and the leader then
+// pipelines entries.
 func TestAcknowledgementEndsProbeState(t *testing.T) {
 	node := newServer(t, 3, 1, 1, 1)
 	node.becomeLeader(t, 3)
@@ -213,8 +215,8 @@ func TestReorderedPipelineConverges(t *testing.T) {
 	}
 }
 
-// The leader never backs off its heartbeats to a silent server. Otherwise that server would time out when it
-// reconnects.
+// The leader never reduces the rate of heartbeats to an unresponsive server. Otherwise that server's election timer
+// would expire after it reconnects.
 func TestHeartbeatsToSilentFollowerDoNotBackOff(t *testing.T) {
 	node := newLeader(t, raft.Config{}, 3)
 	heartbeats := map[raft.NodeID]int{}
@@ -251,7 +253,7 @@ func TestRejectedChunksResetElectionTimer(t *testing.T) {
 	}
 }
 
-// thesis §4.2.2: "a server that is not part of its own latest configuration should still start new
+// Raft thesis §4.2.2: "a server that is not part of its own latest configuration should still start new
 // elections, as it might still be needed until the C_new entry is committed. [...] It does not count its
 // own vote in elections unless it is part of its latest configuration."
 func TestRemovedServerCampaignsUntilRemovalIsCommitted(t *testing.T) {
@@ -291,7 +293,7 @@ func TestStepDownRevertsLeaderToFollower(t *testing.T) {
 	node := newLeader(t, raft.Config{}, 3)
 	node.core.StepDown()
 	if s := node.core.Status(); s.Role != raft.Follower || s.Leader != raft.None || s.Term != 1 || s.Vote != 1 {
-		t.Errorf("got %+v, want a follower without a leader that voted for itself", s)
+		t.Errorf("got %+v, want a follower that has no leader and has voted for itself", s)
 	}
 	for range electionTicks - 1 {
 		node.core.Tick()
@@ -307,7 +309,7 @@ func TestStepDownRevertsLeaderToFollower(t *testing.T) {
 }
 
 // If a follower rejects entries that it has already acknowledged, it must have lost its disk. For the rest of the term,
-// it counts toward neither commits nor reads, receives no entries, and cannot be a transfer target.
+// the follower does not count toward any quorum, receives no entries, and cannot be a transfer target.
 func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
 	node := newLeader(t, raft.Config{}, 5)
 	ack := func(from raft.NodeID) {
@@ -319,7 +321,7 @@ func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
 	rejection := raft.Message{
 		Kind: raft.MsgAppendReply, From: 2, Term: 1, Reject: true, Match: 4, Last: raft.EntryID{Term: 1, Index: 1},
 	}
-	for _, staleSeq := range []uint64{0, 1} { // Seqs from an older term, or from before the acknowledgement
+	for _, staleSeq := range []uint64{0, 1} { // sequence numbers from an older term, or from before the acknowledgement
 		rejection.Seq = staleSeq
 		if node.recv(t, rejection); node.core.Status().Peers[0].Lost {
 			t.Fatalf("a stale rejection with Seq %d was treated as a lost disk", staleSeq)

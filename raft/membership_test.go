@@ -27,7 +27,7 @@ func mustApplyChanges(t *testing.T, c raft.Configuration, changes ...raft.Change
 	return next
 }
 
-// jointOf returns the joint configuration C_old,new for the given old and new voters.
+// jointConfiguration returns the joint configuration C_old,new for the given old and new voters.
 func jointConfiguration(oldVoters, newVoters []raft.NodeID) raft.Configuration {
 	members := map[raft.NodeID]*raft.Member{}
 	c := raft.Configuration{}
@@ -52,7 +52,7 @@ func configEntry(term raft.Term, c raft.Configuration) raft.Entry {
 	return raft.Entry{Term: term, Kind: raft.EntryConfig, Data: c.AppendTo(nil)}
 }
 
-// campaignWith ticks until the server starts an election, and grants its pre-vote on behalf of the given peers.
+// campaignWithPreVotesFrom ticks until the server starts an election, and grants its pre-vote on behalf of the peers.
 func (node *testNode) campaignWithPreVotesFrom(t *testing.T, peers []raft.NodeID) {
 	t.Helper()
 	for range 2*electionTicks + 1 {
@@ -95,15 +95,15 @@ func TestConfigurationTakesEffectWhenAppended(t *testing.T) {
 	if got, want := node.configuration(), "1 2 3 4 5"; got != want {
 		t.Errorf("follower: got %q, want %q", got, want)
 	}
-	node.campaignWithPreVotesFrom(t, []raft.NodeID{2, 3}) // together with its own pre-vote, three of five pre-votes
+	node.campaignWithPreVotesFrom(t, []raft.NodeID{2, 3}) // with the server's own pre-vote, this is a majority of five
 	node.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: 2, Term: 2})
 	if got := node.core.Role(); got != raft.Candidate {
-		t.Errorf("got %v with two of five votes, want a candidate", got)
+		t.Errorf("after two of five votes: got role %v, want candidate", got)
 	}
 }
 
-// thesis §4.1: "a server must be prepared to fall back to the previous configuration in its log". Configuration entries
-// can be truncated like any others, even several in a row.
+// Raft thesis §4.1: "a server must be prepared to fall back to the previous configuration in its log". Configuration
+// entries can be truncated like any others, even several in a row.
 func TestTruncationRevertsConfiguration(t *testing.T) {
 	node := newServer(t, 3, 1)
 	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1,
@@ -154,14 +154,15 @@ func TestConfigurationSurvivesRestart(t *testing.T) {
 	boot.Log.Configuration, boot.Log.ConfigurationIndex = raft.NewConfiguration(1, 7), 2
 	boot.Configurations = nil
 	if node = newTestNode(t, raft.Config{}, boot); node.configuration() != "1 7" {
-		t.Errorf("got %q, want 1 7, the configuration of the compacted prefix", node.configuration())
+		t.Errorf("got configuration %q, want voters 1 and 7, the configuration of the compacted log prefix",
+			node.configuration())
 	}
 }
 
 // §6: "the cluster leader may not be part of the new configuration. In this case, the leader steps down (returns to
 // follower state) once it has committed the C_new log entry. [...] there will be a period of time (while it is
 // committing C_new) when the leader is managing a cluster that does not include itself; it replicates log entries but
-// does not count itself in majorities." It then transfers leadership (thesis §4.2.2, §3.10).
+// does not count itself in majorities." It then transfers leadership (Raft thesis §4.2.2, §3.10).
 func TestRemovedLeaderTransfersLeadership(t *testing.T) {
 	for _, changes := range [][]raft.Change{
 		{{Kind: raft.Remove, ID: 1}},
@@ -203,7 +204,7 @@ func TestRemovedLeaderTransfersLeadership(t *testing.T) {
 	}
 }
 
-// thesis §4.2.2: the leader steps down when its removal is committed, not when an earlier entry is.
+// Raft thesis §4.2.2: the leader steps down when its removal is committed, not when an earlier entry is.
 func TestLeaderStaysUntilItsRemovalIsCommitted(t *testing.T) {
 	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
@@ -245,7 +246,7 @@ func TestVoteRequestsCannotDeposeActiveLeader(t *testing.T) {
 	}
 }
 
-// thesis §4.1: "Raft [...] allows only one server to be added or removed from the cluster at once". A change is
+// Raft thesis §4.1: "Raft [...] allows only one server to be added or removed from the cluster at once". A change is
 // rejected until the previous one is committed, or, after a joint change, until the joint phase has ended.
 func TestOneChangeAtATime(t *testing.T) {
 	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
@@ -299,7 +300,7 @@ func TestChangeRequiresCommitInCurrentTerm(t *testing.T) {
 	}
 }
 
-// thesis §4.1: "A server accepts AppendEntries requests from a leader that is not part of the server's latest
+// Raft thesis §4.1: "A server accepts AppendEntries requests from a leader that is not part of the server's latest
 // configuration", and "A server also grants its vote to a candidate that is not part of the server's latest
 // configuration". The reason is that the server's own configuration may be outdated.
 func TestRequestsFromNonMembersAreProcessed(t *testing.T) {
@@ -318,8 +319,8 @@ func TestRequestsFromNonMembersAreProcessed(t *testing.T) {
 	}
 }
 
-// thesis §4.2.1: a learner receives the log, and never campaigns. It must still vote when asked, because an entry that
-// it has not received yet may have promoted it (raft-rs#57, etcd#10998).
+// Raft thesis §4.2.1: a learner receives the log, and never campaigns. It must still vote when asked, because an entry
+// that it has not received yet may have promoted it (raft-rs#57, etcd#10998).
 func TestLearnerVotesButNeverCampaigns(t *testing.T) {
 	c := mustApplyChanges(t, raft.NewConfiguration(2, 3), raft.Change{Kind: raft.AddLearner, ID: 4})
 	cfg := raft.Config{ID: 4, ElectionTicksMin: electionTicks, Bootstrap: c}
@@ -329,7 +330,7 @@ func TestLearnerVotesButNeverCampaigns(t *testing.T) {
 	}
 	node.handleReady()
 	if s := node.core.Status(); s.Role != raft.Follower || s.Term != 0 || len(node.takeSent()) != 0 {
-		t.Errorf("learner without a leader: got %+v, want a silent follower in term 0", s)
+		t.Errorf("learner without a leader: got %+v, want a follower in term 0 that sends no messages", s)
 	}
 	if m := requireOne(t, node.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 1}), raft.MsgVoteReply); m.Reject {
 		t.Error("a learner rejected a vote request")
@@ -337,7 +338,8 @@ func TestLearnerVotesButNeverCampaigns(t *testing.T) {
 	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 	if sent := node.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1}); len(sent) > 0 ||
 		node.core.Role() != raft.Follower {
-		t.Errorf("learner after TimeoutNow: got %v that sent %+v, want a silent follower", node.core.Role(), sent)
+		t.Errorf("learner after TimeoutNow: got role %v and messages %+v, want role follower and no messages",
+			node.core.Role(), sent)
 	}
 	joiningServer := newTestNode(t, raft.Config{ID: 7, Voters: []raft.NodeID{}, ElectionTicksMin: electionTicks},
 		raft.Boot{})
@@ -346,11 +348,11 @@ func TestLearnerVotesButNeverCampaigns(t *testing.T) {
 	}
 	joiningServer.handleReady()
 	if got := joiningServer.core.Role(); got != raft.Follower || len(joiningServer.takeSent()) > 0 {
-		t.Errorf("server with an empty configuration: got %v, want a silent follower", got)
+		t.Errorf("server with an empty configuration: got role %v, want a follower that sends no messages", got)
 	}
 }
 
-// thesis §4.2.1: "a new server joins the cluster as a non-voting member: the leader replicates log entries
+// Raft thesis §4.2.1: "a new server joins the cluster as a non-voting member: the leader replicates log entries
 // to it, but it is not yet counted towards majorities for voting or commitment purposes".
 func TestLearnersDoNotCountTowardQuorum(t *testing.T) {
 	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
@@ -381,7 +383,7 @@ func TestLearnersDoNotCountTowardQuorum(t *testing.T) {
 	}
 }
 
-// thesis §4.2.1: "the leader [...] waits for the new server to catch up" before it promotes that server.
+// Raft thesis §4.2.1: "the leader [...] waits for the new server to catch up" before it promotes that server.
 func TestPromotionRequiresCaughtUpLearner(t *testing.T) {
 	c := newTestCluster(t, raft.Config{PromoteLagMax: 5}, 1, 2, 3)
 	c.elect(1)
@@ -417,7 +419,7 @@ func TestPromotionRequiresCaughtUpLearner(t *testing.T) {
 	}
 }
 
-// thesis §4.4 (availability): a change is rejected unless a majority of the new configuration is reachable.
+// Raft thesis §4.4 (availability): a change is rejected unless a majority of the new configuration is reachable.
 func TestChangeRequiresReachableMajority(t *testing.T) {
 	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
@@ -434,8 +436,8 @@ func TestChangeRequiresReachableMajority(t *testing.T) {
 	}
 }
 
-// thesis §4.2.3: "servers that are not in C_new [...] will not receive heartbeats, so they will time out and start new
-// elections". They must not disrupt the cluster, even without pre-vote and however high their term gets.
+// Raft thesis §4.2.3: "servers that are not in C_new [...] will not receive heartbeats, so they will time out and start
+// new elections". They must not disrupt the cluster, even without pre-vote and however high their term gets.
 func TestRemovedServerCannotDisruptCluster(t *testing.T) {
 	for _, noPreVote := range []bool{false, true} {
 		c := newTestCluster(t, raft.Config{NoPreVote: noPreVote}, 1, 2, 3, 4)
@@ -477,7 +479,8 @@ func TestRemovedServerCannotDisruptCluster(t *testing.T) {
 	}
 }
 
-// Messages from a removed server are accepted until its removal is committed, because that commit may need the server.
+// Messages from a removed server are accepted until the removal is committed, because the commit may need that server's
+// vote.
 func TestRemovedServerIsAcceptedUntilRemovalIsCommitted(t *testing.T) {
 	node := newServer(t, 3, 1)
 	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
@@ -500,8 +503,8 @@ func TestRemovedServerIsAcceptedUntilRemovalIsCommitted(t *testing.T) {
 	}
 }
 
-// The current leader is an exception to thesis §4.2.3: its followers still accept its messages after its removal is
-// committed, so that it can transfer leadership.
+// The current leader is an exception to Raft thesis §4.2.3. Followers still accept messages from the leader after its
+// removal is committed, so that the leader can transfer leadership.
 func TestRemovedLeaderIsFollowedUntilItStepsDown(t *testing.T) {
 	node := newServer(t, 3, 1)
 	withoutLeader := raft.Configuration{Members: []raft.Member{{ID: 1, Voter: true}, {ID: 3, Voter: true}}, LastID: 3}
@@ -522,7 +525,7 @@ func TestRemovedLeaderIsFollowedUntilItStepsDown(t *testing.T) {
 	}
 }
 
-// thesis §4.2.1: a new server must catch up before it becomes a voter. A learner that has never replied is not
+// Raft thesis §4.2.1: a new server must catch up before it becomes a voter. A learner that has never replied is not
 // promoted, however short the log is.
 func TestSilentLearnerIsNotPromoted(t *testing.T) {
 	node := newServer(t, 3)
@@ -540,7 +543,7 @@ func TestSilentLearnerIsNotPromoted(t *testing.T) {
 	}
 	node.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 4, Term: node.core.Term(), Seq: 1})
 	if err := node.core.ChangeConfig(promote); !errors.Is(err, raft.ErrNotCaughtUp) {
-		t.Errorf("learner with an unknown log: got %v, want ErrNotCaughtUp", err)
+		t.Errorf("learner with an unknown match index: got %v, want ErrNotCaughtUp", err)
 	}
 	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 4, Term: node.core.Term(), Match: node.core.LastIndex()})
 	if err := node.core.ChangeConfig(promote); err != nil {

@@ -9,8 +9,10 @@ import (
 	"github.com/raftmark/raftmark/raft/rafttest"
 )
 
-// orderPause is the number of ticks for which a server yields to a competing pre-candidate (see order.go), given the
-// election timeouts of package rafttest.
+// These tests check pre-vote ordering (see order.go): if several servers time out together, each yields to a competitor
+// of higher rank, so that the vote does not split. Among equal logs, rank depends on priority and then on ID.
+//
+// yieldTicks is the number of ticks for which a server yields, given the election timeouts of package rafttest.
 const yieldTicks = 2
 
 // tiedCluster is a cluster without a leader. All election timeouts are 10 ticks, so all servers start a pre-vote
@@ -18,7 +20,7 @@ const yieldTicks = 2
 type tiedCluster struct {
 	*rafttest.Cluster
 	t             *testing.T
-	legacyServers []raft.NodeID // servers that behave like a release without pre-vote ordering
+	legacyServers []raft.NodeID // servers that run an older release without pre-vote ordering
 }
 
 // newTiedCluster starts the servers. If members is nonzero, each log contains it as an uncommitted configuration.
@@ -45,7 +47,7 @@ func newTiedCluster(t *testing.T, nodes int, members raft.Configuration, legacyS
 	return &tiedCluster{Cluster: c, t: t, legacyServers: legacyServers}
 }
 
-// deliver delivers the oldest message on the link of packet i, because links preserve order.
+// deliver delivers the oldest message that has the same sender and receiver as packet i, because links preserve order.
 func (c *tiedCluster) deliver(i int) {
 	m, oldest := c.Packet(i), 0
 	for c.Packet(oldest).From != m.From || c.Packet(oldest).To != m.To {
@@ -109,7 +111,7 @@ func TestSimultaneousPreVotesNeverSplitTheVote(t *testing.T) {
 				}
 			case 2:
 				if c.Release(id); rng.IntN(2) == 0 {
-					c.Hold(id) // one Ready covers several events, so a request can overtake a reply
+					c.Hold(id) // batch several events into one Ready, so that a request can overtake a reply
 				}
 			default:
 				if ticksLeft[id]--; ticksLeft[id] >= 0 {
@@ -129,7 +131,7 @@ func TestSimultaneousPreVotesNeverSplitTheVote(t *testing.T) {
 
 func TestTiedPreVotesElectALeaderInOneTerm(t *testing.T) {
 	joint := raft.NewConfiguration(1, 2, 3, 4, 5)
-	for i := range joint.Members { // from 1 2 3 to 3 4 5
+	for i := range joint.Members { // the old voters are 1 2 3, and the new voters are 3 4 5
 		joint.Members[i].Outgoing, joint.Members[i].Voter = i <= 2, i >= 2
 	}
 	prioritized := raft.NewConfiguration(1, 2, 3)
@@ -146,20 +148,20 @@ func TestTiedPreVotesElectALeaderInOneTerm(t *testing.T) {
 		{name: "three servers", nodes: 3, crashedServers: []raft.NodeID{1}, wantLeader: 3},
 		{name: "five servers with two down", nodes: 5, crashedServers: []raft.NodeID{1, 5}, wantLeader: 4},
 		{name: "joint configuration", nodes: 5, members: joint, crashedServers: []raft.NodeID{3}, wantLeader: 5},
-		{name: "priority before ID", nodes: 3, members: prioritized, crashedServers: []raft.NodeID{1}, wantLeader: 2},
-		{name: "preferred server runs an older release", nodes: 3, crashedServers: []raft.NodeID{1},
+		{name: "priority outranks ID", nodes: 3, members: prioritized, crashedServers: []raft.NodeID{1}, wantLeader: 2},
+		{name: "highest-ranked server runs an older release", nodes: 3, crashedServers: []raft.NodeID{1},
 			legacyServers: []raft.NodeID{3},
 			wantLeader:    3},
 		{name: "lower-ranked server runs an older release", nodes: 5, crashedServers: []raft.NodeID{1},
 			legacyServers: []raft.NodeID{2},
 			wantLeader:    2},
-		{name: "preferred server cannot send", nodes: 3, cutLinks: [][2]raft.NodeID{{3, 1}, {3, 2}}, wantLeader: 2},
+		{name: "highest-ranked server cannot send", nodes: 3, cutLinks: [][2]raft.NodeID{{3, 1}, {3, 2}}, wantLeader: 2},
 		{
-			name: "preferred server cannot receive", nodes: 3, cutLinks: [][2]raft.NodeID{{1, 3}, {2, 3}},
+			name: "highest-ranked server cannot receive", nodes: 3, cutLinks: [][2]raft.NodeID{{1, 3}, {2, 3}},
 			wantLeader: 2, wantDelay: yieldTicks,
 		},
 		{
-			name: "preferred server has no quorum, but its vote is needed", nodes: 5, crashedServers: []raft.NodeID{1, 2},
+			name: "highest-ranked server has no quorum, but its vote is needed", nodes: 5, crashedServers: []raft.NodeID{1, 2},
 			cutLinks: [][2]raft.NodeID{{5, 3}, {3, 5}}, wantLeader: 4, wantDelay: yieldTicks,
 		},
 	} {
@@ -187,8 +189,8 @@ func TestTiedPreVotesElectALeaderInOneTerm(t *testing.T) {
 	}
 }
 
-// A server of an older release does not yield to a higher-ranked pre-candidate, so simultaneous timeouts can still
-// split the vote. The next election succeeds.
+// A server that runs an older release does not yield to a higher-ranked pre-candidate, so simultaneous timeouts can
+// still split the vote. The next election succeeds.
 func TestOlderReleaseCanStillSplitTheVote(t *testing.T) {
 	c := newTiedCluster(t, 3, raft.Configuration{}, 2)
 	c.Crash(1, 0, 0)
@@ -204,12 +206,12 @@ func TestOlderReleaseCanStillSplitTheVote(t *testing.T) {
 }
 
 // Server 3 ranks higher than server 2 and requests pre-votes on every tick, but cannot win because it receives no
-// messages. Server 2 yields to it only for a bounded time.
+// messages. Server 2 yields to server 3 only for a bounded time.
 func TestCompetingPreVotesDelayElectionByBoundedTime(t *testing.T) {
 	c := newTiedCluster(t, 3, raft.Configuration{})
 	c.Cut(1, 3)
 	c.Cut(2, 3)
-	const ticksMax = 10 + yieldTicks + 2*(2*yieldTicks) // the election timeout, one pause, and two repeated pre-votes
+	const ticksMax = 10 + yieldTicks + 2*(2*yieldTicks) // the election timeout, one yield, and two repeated pre-votes
 	for range ticksMax {
 		c.Timeout(3)
 		c.Tick(2)

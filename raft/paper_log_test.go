@@ -139,22 +139,22 @@ func TestLeaderIgnoresStaleAcknowledgements(t *testing.T) {
 	}
 	ack(1, 2, false)
 	if got := match(); got != 0 {
-		t.Errorf("an acknowledgement of term 1 set match to %d in term 2", got)
+		t.Errorf("in term 2, an acknowledgement from term 1 set the match index to %d, want 0", got)
 	}
 	ack(2, 3, false)
 	ack(2, 1, false)
 	ack(2, 2, true)
 	ack(2, 1, true)
 	if got, want := match(), raft.Index(3); got != want {
-		t.Errorf("late replies set match to %d, want %d", got, want)
+		t.Errorf("after late replies: got match index %d, want %d", got, want)
 	}
 	ack(2, 99, false)
 	if got, want := match(), raft.Index(3); got != want {
-		t.Errorf("an acknowledgement beyond the log set match to %d, want %d", got, want)
+		t.Errorf("after an acknowledgement beyond the log: got match index %d, want %d", got, want)
 	}
 }
 
-// thesis §10.2.1 (pipelining): sending advances nextIndex, but only an acknowledgement advances matchIndex.
+// Raft thesis §10.2.1 (pipelining): sending advances nextIndex, but only an acknowledgement advances matchIndex.
 func TestSendingDoesNotAdvanceMatchIndex(t *testing.T) {
 	node := newServer(t, 3)
 	node.becomeLeader(t, 3)
@@ -162,10 +162,10 @@ func TestSendingDoesNotAdvanceMatchIndex(t *testing.T) {
 	node.core.Propose(commands(3, 1))
 	node.handleReady()
 	if p := node.core.Status().Peers[0]; p.Match != 1 || p.Next != 5 {
-		t.Errorf("got match %d, next %d; want 1, 5", p.Match, p.Next)
+		t.Errorf("got match index %d and next index %d, want match index 1 and next index 5", p.Match, p.Next)
 	}
 	if got, want := node.core.CommitIndex(), raft.Index(1); got != want {
-		t.Errorf("got commit index %d, want %d: no follower acknowledged more", got, want)
+		t.Errorf("got commit index %d, want %d: no follower acknowledged a later entry", got, want)
 	}
 }
 
@@ -232,7 +232,7 @@ func TestNewLeaderAppendsNoop(t *testing.T) {
 	}
 }
 
-// thesis §4.2.3: "if a server receives a RequestVote request within the minimum election timeout of hearing from a
+// Raft thesis §4.2.3: "if a server receives a RequestVote request within the minimum election timeout of hearing from a
 // current leader, it does not update its term or grant its vote." This also applies to the leader itself.
 func TestServerWithActiveLeaderGrantsNoVote(t *testing.T) {
 	for _, isLeader := range []bool{false, true} {
@@ -265,7 +265,7 @@ func TestServerWithActiveLeaderGrantsNoVote(t *testing.T) {
 	}
 }
 
-// thesis §6.2: "a leader [...] steps down if an election timeout elapses without a successful round of
+// Raft thesis §6.2: "a leader [...] steps down if an election timeout elapses without a successful round of
 // heartbeats to a majority of its cluster."
 func TestLeaderWithoutAMajorityStepsDown(t *testing.T) {
 	for replyingFollowers := range 4 {
@@ -287,7 +287,7 @@ func TestLeaderWithoutAMajorityStepsDown(t *testing.T) {
 	}
 }
 
-// thesis §9.6: "the Pre-Vote phase [...] a candidate only increments its term if it first learns from a
+// Raft thesis §9.6: "the Pre-Vote phase [...] a candidate only increments its term if it first learns from a
 // majority of the cluster that they would be willing to grant the candidate their votes."
 func TestPreVoteDoesNotIncreaseTerm(t *testing.T) {
 	node := newServer(t, 3, 1)
@@ -303,7 +303,7 @@ func TestPreVoteDoesNotIncreaseTerm(t *testing.T) {
 		Kind: raft.MsgPreVote, From: 2, Term: 9, Last: raft.EntryID{Term: 1, Index: 1},
 	}), raft.MsgPreVoteReply)
 	if s := follower.core.Status(); reply.Reject || reply.Term != 9 || s.Term != 1 || s.Vote != raft.None {
-		t.Errorf("got %+v, term %d, vote %d; want a pre-vote granted for term 9, and term 1 without a vote",
+		t.Errorf("got reply %+v, term %d and vote %d; want a pre-vote granted for term 9, term 1 and no vote",
 			reply, s.Term, s.Vote)
 	}
 }
@@ -348,8 +348,8 @@ func TestRepliesWaitForDurableState(t *testing.T) {
 	}
 }
 
-// thesis §10.2.1: "The leader can write to its disk in parallel with replicating to the followers". It counts itself
-// toward the majority only when its write is durable, so "the leader may even commit an entry before it has been
+// Raft thesis §10.2.1: "The leader can write to its disk in parallel with replicating to the followers". It counts
+// itself toward the majority only when its write is durable, so "the leader may even commit an entry before it has been
 // written to its own disk".
 func TestLeaderWritesInParallel(t *testing.T) {
 	node := newServer(t, 3)
@@ -378,7 +378,7 @@ func TestLeaderWritesInParallel(t *testing.T) {
 	write := r.Write
 	node.core.Ready(&r)
 	if len(r.Apply) != 0 {
-		t.Errorf("got %+v to apply before the leader's own write is durable", r.Apply)
+		t.Errorf("got apply work %+v, want none before the leader's own write is durable", r.Apply)
 	}
 	node.core.Synced(write)
 	if !node.core.Ready(&r) || len(r.Apply) != 1 || r.Apply[0].Upto != 2 {

@@ -8,7 +8,7 @@ import (
 )
 
 // These tests check the rules that the Raft paper and thesis state for a single server, in the order of those texts.
-// Each drives one Raft core directly. The scripts in testdata and random_test.go check the rules for clusters.
+// Each test drives one Raft core directly. The scripts in testdata and random_test.go check the rules for clusters.
 
 const electionTicks = 10
 
@@ -116,7 +116,7 @@ func TestNewerTermRevertsServerToFollower(t *testing.T) {
 			}
 			node.recv(t, raft.Message{Kind: kind, From: 2, Term: 7, Reject: true})
 			if s := node.core.Status(); s.Role != raft.Follower || s.Term != 7 || s.Vote != raft.None {
-				t.Errorf("%v after %v of term 7: %v in term %d, vote %d; want a follower in term 7 that has not voted",
+				t.Errorf("%v after %v from term 7: got role %v, term %d and vote %d; want a follower in term 7 that has not voted",
 					role, kind, s.Role, s.Term, s.Vote)
 			}
 		}
@@ -132,11 +132,11 @@ func TestStaleTermRequestsAreRejected(t *testing.T) {
 			Span: raft.Span{Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(4)},
 		})
 		if len(sent) != 1 || !sent[0].Reject || sent[0].Term != 5 {
-			t.Errorf("%v of term 4 in term 5: got %+v, want a rejection with term 5", kind, sent)
+			t.Errorf("%v from term 4 to a server in term 5: got %+v, want a rejection with term 5", kind, sent)
 		}
 		s := node.core.Status()
 		if s.Term != 5 || s.Leader != raft.None || s.CommitIndex != 0 || s.Vote != raft.None || node.terms() != "[1 5]" {
-			t.Errorf("%v of term 4 changed the server to %+v, log %s", kind, s, node.terms())
+			t.Errorf("%v from term 4 changed the server to status %+v and log %s", kind, s, node.terms())
 		}
 	}
 }
@@ -146,7 +146,7 @@ func TestServersStartAsFollowers(t *testing.T) {
 	boot := raft.Boot{Log: raft.LogState{HardState: raft.HardState{Term: 3, Vote: 1}}}
 	node := newTestNode(t, raft.Config{}, boot)
 	if s := node.core.Status(); s.Role != raft.Follower || s.Leader != raft.None || s.Vote != 1 {
-		t.Errorf("got %+v, want a follower without a leader that remembers its vote", s)
+		t.Errorf("got %+v, want a follower that has no leader and remembers its vote", s)
 	}
 }
 
@@ -172,7 +172,7 @@ func TestLeaderMessagesPreventElection(t *testing.T) {
 }
 
 // §5.2: "To begin an election, a follower increments its current term [...] votes for itself and issues RequestVote
-// RPCs in parallel to each of the other servers." With pre-vote (thesis §9.6), the election takes two rounds.
+// RPCs in parallel to each of the other servers." With pre-vote (Raft thesis §9.6), the election takes two rounds.
 func TestElectionTimeoutStartsElection(t *testing.T) {
 	node := newServer(t, 3, 1, 4)
 	for range 2 * electionTicks {
@@ -181,7 +181,7 @@ func TestElectionTimeoutStartsElection(t *testing.T) {
 	node.handleReady()
 	for i, m := range node.takeSent() {
 		if want := (raft.EntryID{Term: 4, Index: 2}); m.Kind != raft.MsgPreVote || m.Term != 5 || m.Last != want {
-			t.Errorf("message %d: got %+v, want a pre-vote for term 5 with a log up to %v", i, m, want)
+			t.Errorf("message %d: got %+v, want a pre-vote for term 5 with last entry %v", i, m, want)
 		}
 	}
 	if s := node.core.Status(); s.Term != 4 || s.Vote != raft.None {
@@ -192,7 +192,7 @@ func TestElectionTimeoutStartsElection(t *testing.T) {
 		t.Errorf("got %+v, want a candidate in term 5 that voted for itself", s)
 	}
 	if len(sent) != 2 || sent[0].Kind != raft.MsgVote || sent[0].To != 2 || sent[1].To != 3 {
-		t.Errorf("got %+v, want RequestVote to 2 and 3", sent)
+		t.Errorf("got %+v, want RequestVote to servers 2 and 3", sent)
 	}
 }
 
@@ -219,7 +219,8 @@ func TestMajorityOfVotesWins(t *testing.T) {
 			}
 		}
 		if got := node.core.Role(); got != c.want {
-			t.Errorf("%d of %d peers grant, %d reject: got %v, want %v", c.grants, c.voters-1, c.rejections, got, c.want)
+			t.Errorf("%d of %d peers grant their vote and %d reject it: got role %v, want %v", c.grants, c.voters-1,
+				c.rejections, got, c.want)
 		}
 	}
 }
@@ -306,7 +307,7 @@ func TestElectionTimeoutsAreRandom(t *testing.T) {
 		}
 		countByTimeout[ticks]++
 		if ticks < electionTicks || ticks > 2*electionTicks {
-			t.Fatalf("an election timeout of %d ticks, want %d to %d", ticks, electionTicks, 2*electionTicks)
+			t.Fatalf("got an election timeout of %d ticks, want %d to %d", ticks, electionTicks, 2*electionTicks)
 		}
 	}
 	for ticks := electionTicks; ticks <= 2*electionTicks; ticks++ {
@@ -318,7 +319,7 @@ func TestElectionTimeoutsAreRandom(t *testing.T) {
 }
 
 // Figure 2: only a message from the leader or a granted vote resets the election timer. Otherwise a candidate that
-// cannot win, or a lost election, would delay the servers that can win.
+// cannot win could delay the servers that can.
 func TestOnlyLeaderOrGrantedVoteResetsElectionTimer(t *testing.T) {
 	const ticksBeforeEvent = electionTicks - 1 // no timeout is shorter than electionTicks
 	for _, c := range []struct {
@@ -329,7 +330,7 @@ func TestOnlyLeaderOrGrantedVoteResetsElectionTimer(t *testing.T) {
 		{"heartbeat", raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 4}, true},
 		{"granted vote", raft.Message{Kind: raft.MsgVote, From: 2, Term: 5, Last: raft.EntryID{Term: 4, Index: 2}}, true},
 		{"rejected vote", raft.Message{Kind: raft.MsgVote, From: 2, Term: 5, Last: raft.EntryID{Term: 1, Index: 1}}, false},
-		{"reply of a newer term", raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 5, Reject: true}, false},
+		{"reply from a newer term", raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 5, Reject: true}, false},
 		{"pre-vote", raft.Message{Kind: raft.MsgPreVote, From: 2, Term: 5, Last: raft.EntryID{Term: 4, Index: 2}}, false},
 	} {
 		resets := 0
@@ -352,15 +353,16 @@ func TestOnlyLeaderOrGrantedVoteResetsElectionTimer(t *testing.T) {
 				resets++
 			}
 		}
-		// Timeouts range from electionTicks to 2*electionTicks. Even without a reset, a few runs therefore have electionTicks
-		// left after the event.
+		// Timeouts range from electionTicks to 2*electionTicks. In a few runs, the timer therefore expires electionTicks or
+		// more after the event even without a reset.
 		if c.wantReset && resets != rounds || !c.wantReset && resets > rounds/4 {
 			t.Errorf("%s: the timer was reset in %d of %d runs", c.name, resets, rounds)
 		}
 	}
 }
 
-// §9.3 relies on servers having different timeouts, so they must differ even if the servers share a seed.
+// Split votes are rare only if servers have different election timeouts (§9.3). The timeouts must therefore differ even
+// if the servers share a random seed.
 func TestServersDrawDifferentTimeouts(t *testing.T) {
 	timeoutsOf := func(id raft.NodeID) (ticks [20]int) {
 		node := newTestNode(t, raft.Config{ID: id, ElectionTicksMin: 100, Seed: 1}, raft.Boot{})

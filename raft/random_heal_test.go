@@ -19,7 +19,7 @@ func (s *schedule) heal() error {
 	}
 	if err := s.await("capacity for a proposal", func() bool {
 		l := s.c.Leader()
-		return l != nil && s.c.Propose(l.ID(), "last words") == 1
+		return l != nil && s.c.Propose(l.ID(), "final entry") == 1
 	}); err != nil {
 		return err
 	}
@@ -63,5 +63,5 @@ func (s *schedule) await(description string, done func() bool) error {
 			s.c.Tick(id)
 		}
 	}
-	return fmt.Errorf("no %s within %d ticks", description, ticksMax)
+	return fmt.Errorf("timed out waiting for the %s after %d ticks", description, ticksMax)
 }

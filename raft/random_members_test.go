@@ -7,7 +7,7 @@ import (
 
 // This file contains the actions of TestRandomSchedules for membership changes, snapshots, reads and transfers.
 
-// target returns the node that receives a request, which is usually the leader.
+// requestTarget picks the node that receives a request, which is usually the leader.
 func (s *schedule) requestTarget() *rafttest.Node {
 	if l := s.c.Leader(); l != nil && s.rng.IntN(4) > 0 {
 		return l
@@ -15,7 +15,7 @@ func (s *schedule) requestTarget() *rafttest.Node {
 	return s.randomNode()
 }
 
-// change requests one to three membership changes, which may be invalid.
+// changeMembership requests one to three membership changes, which may be invalid.
 func (s *schedule) changeMembership() {
 	n := s.requestTarget()
 	if !n.Up() {
@@ -81,7 +81,7 @@ func (s *schedule) compact() {
 	}
 }
 
-// chunk completes a pending write or read of a snapshot chunk, occasionally with an error.
+// completeChunkIO completes a pending write or read of a snapshot chunk, occasionally with an error.
 func (s *schedule) completeChunkIO() {
 	var err error
 	if s.rng.IntN(20) == 0 {

@@ -14,7 +14,7 @@ import (
 )
 
 var (
-	seedsFlag = flag.Int("seeds", 300, "random schedules to run")
+	seedsFlag = flag.Int("seeds", 300, "number of random schedules to run")
 	seedFlag  = flag.Uint64("seed", 0, "run only the random schedule with this seed, and print its trace")
 )
 
@@ -76,8 +76,8 @@ type schedule struct {
 	ids               []raft.NodeID
 	actions           []action
 	totalWeight       int
-	newestFirstWeight int                 // deliveries out of 4 that pick the newest message, which delays older ones
-	persistOneIn      map[raft.NodeID]int // per node: one in this many attempts to persist succeeds
+	newestFirstWeight int                 // out of 4 deliveries, how many pick the newest message
+	persistOneIn      map[raft.NodeID]int // per node: an attempt to persist succeeds with probability 1/n
 	commandCount      int
 	usesLeases        bool  // if set, all nodes tick together
 	clock             int64 // shared clock, for leases
@@ -222,7 +222,7 @@ func (s *schedule) reorder() {
 	}
 }
 
-// countTruncation counts a truncation if message i will make its receiver truncate its log.
+// countTruncation increments the truncation count if message i will make the receiver truncate its log.
 func (s *schedule) countTruncation(i int) {
 	m := s.c.Packet(i)
 	if m.Kind != raft.MsgAppend {

@@ -2,7 +2,7 @@ package raft_test
 
 import "testing"
 
-// totals counts the events that occurred in TestRandomSchedules, to verify that the test exercises every kind of fault.
+// eventCounts counts the events in TestRandomSchedules, to verify that the test exercises every kind of fault.
 type eventCounts struct {
 	Leaders, Committed, Crashes, Restarts, Fetches, Truncations, Duplicates, Drops int
 	Changes, Joint, Compactions, Chunks, Installs, Transfers, Reads                int
@@ -38,7 +38,8 @@ func (s *eventCounts) checkCoverage(t *testing.T, seeds int) {
 		{"leaders", s.Leaders}, {"committed entries", s.Committed}, {"crashes", s.Crashes}, {"restarts", s.Restarts},
 		{"fetches", s.Fetches}, {"truncations", s.Truncations}, {"duplicates", s.Duplicates}, {"drops", s.Drops},
 		{"membership changes", s.Changes}, {"joint configurations", s.Joint}, {"compactions", s.Compactions},
-		{"chunks stored", s.Chunks}, {"installs", s.Installs}, {"transfers", s.Transfers}, {"safe reads", s.Reads},
+		{"chunks stored", s.Chunks}, {"snapshot installations", s.Installs}, {"leadership transfers", s.Transfers},
+		{"confirmed reads", s.Reads},
 	} {
 		if c.count < max(1, seeds/30) {
 			t.Errorf("too little coverage: only %d %s in all schedules", c.count, c.name)

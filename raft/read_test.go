@@ -30,7 +30,8 @@ func newLeader(t *testing.T, cfg raft.Config, voters int) *testNode {
 	return node
 }
 
-// roundSeq returns the Seq of the heartbeats in sent, which must be exactly one round to all other servers.
+// roundSeq returns the sequence number (Seq) of the heartbeats in sent. They must form exactly one round, which is one
+// heartbeat to each peer.
 func roundSeq(t *testing.T, sent []raft.Message, peers int) uint64 {
 	t.Helper()
 	seqs := map[uint64]int{}
@@ -129,8 +130,8 @@ func TestReadNeedsARoundOfHeartbeats(t *testing.T) {
 	}
 }
 
-// thesis §6.4, steps 2 and 3: the read index is the commit index when the round starts, and the round starts after the
-// read arrives. A reply to an earlier round, or a duplicate of one, does not confirm the read (etcd#20418).
+// Raft thesis §6.4, steps 2 and 3: the read index is the commit index when the round starts, and the round starts after
+// the read arrives. A reply to an earlier round, or a duplicate of one, does not confirm the read (etcd#20418).
 func TestStaleRepliesDoNotConfirmLaterRead(t *testing.T) {
 	node := newLeader(t, raft.Config{}, 5)
 	firstSeq := node.read(t, 1, 4)
@@ -183,7 +184,7 @@ func TestReplyToAnyLaterMessageConfirmsRead(t *testing.T) {
 }
 
 // A reply to a request from an older term carries no Seq. Otherwise the leader of the current term could mistake the
-// old Seq for one of its own.
+// old Seq for one that it sent in this term.
 func TestReplyToStaleTermHasNoSeq(t *testing.T) {
 	for _, kind := range []raft.MessageKind{raft.MsgAppend, raft.MsgHeartbeat, raft.MsgSnapshot} {
 		node := newServer(t, 3, 1, 5)
@@ -200,8 +201,8 @@ func TestReplyToStaleTermHasNoSeq(t *testing.T) {
 	}
 }
 
-// thesis §6.4: "the leader can use a single round of heartbeats to satisfy any number of queries". While rounds are in
-// flight, further reads wait for the next one, so the number of rounds is bounded.
+// Raft thesis §6.4: "the leader can use a single round of heartbeats to satisfy any number of queries". While rounds
+// are in flight, further reads wait for the next one, so the number of rounds is bounded.
 func TestReadsShareHeartbeatRounds(t *testing.T) {
 	node := newLeader(t, raft.Config{}, 3)
 	heartbeats := 0
@@ -256,7 +257,7 @@ func TestJointReadNeedsBothMajorities(t *testing.T) {
 	c.core(1).ReadIndex(1)
 	c.settle()
 	if got := c.nodes[1].reads; len(got) > 0 {
-		t.Errorf("the old servers alone confirmed %+v", got)
+		t.Errorf("got reads %+v, want none: only the old voters have replied", got)
 	}
 	c.shouldDrop = func(m raft.Message) bool { return m.Kind == raft.MsgAppendReply || m.From == 2 || m.From == 3 }
 	c.core(1).ReadIndex(2)
@@ -272,7 +273,7 @@ func TestJointReadNeedsBothMajorities(t *testing.T) {
 	}
 }
 
-// thesis §6.4: a deposed leader serves no reads. It fails each pending read exactly once.
+// Raft thesis §6.4: a deposed leader serves no reads. It fails each pending read exactly once.
 func TestDeposedLeaderFailsItsReads(t *testing.T) {
 	for name, depose := range map[string]func(*testNode){
 		"newer term": func(node *testNode) { node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2}) },
@@ -302,7 +303,7 @@ func TestDeposedLeaderFailsItsReads(t *testing.T) {
 	}
 }
 
-// thesis §6.4: "followers [...] issue a request to the leader that just asked for the current readIndex;
+// Raft thesis §6.4: "followers [...] issue a request to the leader that just asked for the current readIndex;
 // the leader would execute steps 1–3".
 func TestFollowerReadsThroughItsLeader(t *testing.T) {
 	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
@@ -322,7 +323,7 @@ func TestFollowerReadsThroughItsLeader(t *testing.T) {
 	c.core(3).ReadIndex(6)
 	c.tick(1, 3)
 	if got := c.nodes[3].reads; len(got) > 0 {
-		t.Errorf("leader isolated: got %+v before the timeout", got)
+		t.Errorf("leader isolated: got reads %+v, want none before the election timeout", got)
 	}
 	c.tick(electionTicks, 3)
 	if got := c.nodes[3].reads; len(got) != 1 || !errors.Is(got[0].Err, raft.ErrNotLeader) {
@@ -374,8 +375,8 @@ func TestReadReplyCommitsOnlyMatchingEntries(t *testing.T) {
 	}
 }
 
-// Each incarnation of a server uses distinct read sequence numbers, so a reply to an earlier incarnation confirms
-// nothing.
+// Each incarnation (restart) of a server uses distinct read sequence numbers, so a reply to an earlier incarnation
+// confirms no read.
 func TestReadSeqIsUniqueAcrossIncarnations(t *testing.T) {
 	seen := map[uint64]bool{}
 	for incarnation := range uint64(3) {
@@ -411,7 +412,7 @@ func TestReadIndexErrors(t *testing.T) {
 	}
 	if r := node.reads[1]; r.Token != 4 || !errors.Is(r.Err, raft.ErrBusy) ||
 		!strings.Contains(r.Err.Error(), "limit is 2") {
-		t.Errorf("got %+v, want token 4 rejected with ErrBusy and the limit", r)
+		t.Errorf("got %+v, want token 4 rejected with an ErrBusy that states the limit", r)
 	}
 	// Reads forwarded by followers count toward the leader's limit.
 	node = newLeader(t, raft.Config{ReadsMax: 2}, 3)
@@ -459,7 +460,7 @@ func TestReadsCompleteOnSlowNetwork(t *testing.T) {
 		}
 	}
 	if node.core.Role() != raft.Leader || !node.readsLocally(2) {
-		t.Errorf("got %v, want a leader with a lease from the acknowledged rounds", node.core.Role())
+		t.Errorf("got role %v, want a leader that holds a lease from the acknowledged heartbeats", node.core.Role())
 	}
 }
 

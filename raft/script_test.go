@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/raft/rafttest"
 )
 
-// TestScripts runs the scripts in testdata. Package rafttest documents their language. After an intended change, run
-// the test with -rewrite and review the diff.
+// TestScripts runs the scripts in testdata. Package rafttest documents the script language. After an intended change,
+// run the test with -rewrite and review the diff.
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		if !strings.HasSuffix(path, ".txt") {

@@ -7,8 +7,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// These tests check raft.Config.AdaptiveTimeout. The leader sends a heartbeat every tick. A follower suspects that the
-// leader has failed after at least 4 missed heartbeats, whereas the regular election timeout is 100 to 200 ticks.
+// These tests check raft.Config.AdaptiveTimeout, with which a follower derives its election timeout from the longest
+// pause between heartbeats in a recent observation window. The leader sends a heartbeat every tick. A follower suspects
+// that the leader has failed after at least 4 missed heartbeats, whereas the regular election timeout is 100 to 200
+// ticks.
 const (
 	regularTimeout = 100
 	windowTicks    = 1024 // length of the first observation window, during which the regular timeout applies
@@ -18,7 +20,8 @@ func adaptiveConfig() raft.Config {
 	return raft.Config{ElectionTicksMin: regularTimeout, HeartbeatTicks: 1, AdaptiveTimeout: true}
 }
 
-// newAdaptiveCluster returns three servers whose followers have observed leader 1 for a full window.
+// newAdaptiveCluster returns three servers. Server 1 is the leader, and the followers have completed their first
+// observation window.
 func newAdaptiveCluster(t *testing.T) *testCluster {
 	t.Helper()
 	c := newTestCluster(t, adaptiveConfig(), 1, 2, 3)
@@ -30,7 +33,7 @@ func newAdaptiveCluster(t *testing.T) *testCluster {
 	}
 	c.tick(windowTicks + 1)
 	if c.core(3).Leader() != 1 {
-		t.Fatalf("server 3 follows %d, want 1", c.core(3).Leader())
+		t.Fatalf("server 3 follows server %d, want server 1", c.core(3).Leader())
 	}
 	return c
 }
@@ -88,8 +91,8 @@ func TestAdaptiveTimeoutIsTwiceTheLongestPause(t *testing.T) {
 	}
 }
 
-// If a leader was replaced because it paused, the followers learn the length of the pause when it resumes, and wait
-// longer the next time.
+// If a leader was replaced because it paused, the followers learn the length of the pause when that leader resumes.
+// They then wait longer before they suspect the next leader.
 func TestAdaptiveTimeoutGrowsAfterSpuriousElection(t *testing.T) {
 	c := newAdaptiveCluster(t)
 	var queuedMessages []raft.Message // messages queued for the paused leader
@@ -123,7 +126,8 @@ func TestAdaptiveTimeoutFallsBackToRegularTimeout(t *testing.T) {
 	newCluster := newTestCluster(t, adaptiveConfig(), 1, 2, 3)
 	newCluster.elect(1)
 	if n := newCluster.ticksUntilSuspected(3 * regularTimeout); n < regularTimeout-1 {
-		t.Errorf("a leader that was never observed is suspected after %d ticks; want at least %d", n, regularTimeout-1)
+		t.Errorf("during the first observation window, the leader is suspected after %d ticks; want at least %d", n,
+			regularTimeout-1)
 	}
 	c := newAdaptiveCluster(t)
 	for _, pause := range []int{3, 5, 9, 17, 33, 50} {
@@ -162,9 +166,9 @@ func TestFollowersWithDifferentTimeoutsElectLeader(t *testing.T) {
 	}
 }
 
-// thesis §6.4.1: a lease assumes that voters deny their votes for the minimum election timeout. AdaptiveTimeout breaks
-// that assumption, so it excludes leases. It also requires pre-vote and check quorum, without which an early suspicion
-// would disrupt the cluster.
+// Raft thesis §6.4.1: a lease assumes that voters deny their votes for the minimum election timeout. AdaptiveTimeout
+// breaks that assumption, so it cannot be combined with leases. It also requires pre-vote and check quorum, without
+// which a false suspicion would disrupt the cluster.
 func TestAdaptiveTimeoutRejectsIncompatibleSettings(t *testing.T) {
 	for name, change := range map[string]func(*raft.Config){
 		"a lease": func(c *raft.Config) { c.LeaseNanos = 1 }, "no pre-vote": func(c *raft.Config) { c.NoPreVote = true },

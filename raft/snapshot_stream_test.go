@@ -47,7 +47,8 @@ func TestSnapshotTransferSurvivesRandomFaults(t *testing.T) {
 	}
 }
 
-// collect processes each Ready and queues the messages from and to server 3. Servers 1 and 2 have a reliable link.
+// collectMessages processes each Ready and queues the messages from and to server 3. Messages between servers 1 and 2
+// are delivered immediately.
 func (s *snapshotCluster) collectMessages() {
 	for idle := false; !idle; {
 		idle = true
@@ -102,16 +103,16 @@ func (s *snapshotCluster) randomStep() {
 		m := s.inFlight[i]
 		fate := s.rng.IntN(10)
 		if fate > 0 {
-			s.inFlight = slices.Delete(s.inFlight, i, i+1) // with 0, the message stays in flight and is duplicated
+			s.inFlight = slices.Delete(s.inFlight, i, i+1) // if fate is 0, the message stays in flight
 		}
-		if fate > 1 { // with 0 or 1, the message is not delivered
+		if fate > 1 { // if fate is 0 or 1, the message is not delivered now
 			_ = s.nodes[m.To].core.Step(m)
 		}
 	}
 	s.collectMessages()
 }
 
-// restart crashes and restarts server 3. It keeps its log, and loses any partially received snapshot.
+// restart crashes and restarts server 3. The server keeps its log, and loses any partially received snapshot.
 func (s *snapshotCluster) restart() {
 	s.restarts++
 	old := s.nodes[3]
@@ -157,7 +158,7 @@ func (s *snapshotCluster) checkBounds(t *testing.T, seed uint64) {
 	}
 }
 
-// finish stops all faults, and requires the follower to catch up.
+// healAndCatchUp stops all faults, and requires the follower to catch up.
 func (s *snapshotCluster) healAndCatchUp(t *testing.T, seed uint64) {
 	t.Helper()
 	follower := s.nodes[3]
@@ -193,8 +194,8 @@ func (s *snapshotCluster) healAndCatchUp(t *testing.T, seed uint64) {
 		fmt.Sprintf("%+v", s.nodes[1].core.Status()))
 }
 
-// The leader sends a follower with a stalled disk no more than the follower can buffer, even after chunks were lost.
-// Chunks that the follower rejects for lack of capacity are not resent in a tight loop.
+// If a follower's disk is stalled, the leader sends no more chunks than the follower can buffer, even after chunks were
+// lost. Chunks that the follower rejects for lack of capacity are not resent in a tight loop.
 func TestLeaderLimitsChunksToStalledFollower(t *testing.T) {
 	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 2})
 	c.heal()

@@ -12,7 +12,7 @@ import (
 
 // These tests check the rules in §7 and Figure 13 of the Raft paper, and the transfer of snapshot chunks.
 
-var errDisk = errors.New("disk on fire")
+var errDisk = errors.New("injected disk error")
 
 // snapshotUpto returns the metadata of a snapshot of a three-server cluster.
 func snapshotUpto(term raft.Term, index raft.Index) raft.Snapshot {
@@ -99,8 +99,8 @@ func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 			for i := raft.Index(0); i <= index; i++ {
 				s, ok := node.core.SnapshotOf(raft.EntryID{Term: 1, Index: i})
 				if ok != (i >= node.base.Index) {
-					t.Fatalf("SnapshotOf(%d) with the log compacted up to index %d: got ok = %v, want the opposite", i,
-						node.base.Index,
+					t.Fatalf("SnapshotOf(%d) with the log compacted up to index %d: got ok = %v, want true only from that index on",
+						i, node.base.Index,
 						ok)
 				}
 				if ok && (s.ConfigurationIndex != configurationAt[i].Index ||
@@ -120,7 +120,8 @@ func TestStaleTermSnapshotIsRejected(t *testing.T) {
 		Kind: raft.MsgSnapshot, From: 2, Term: 4, Chunk: chunkOf(snapshotUpto(4, 9), 0, snapshotData, true),
 	}), raft.MsgAppendReply)
 	if !reply.Reject || reply.Term != 5 || node.core.Leader() != raft.None || len(node.receivedData) > 0 {
-		t.Errorf("got %+v, leader %d, %d bytes stored; want a rejection with term 5 and no effect", reply, node.core.Leader(),
+		t.Errorf("got reply %+v, leader %d and %d bytes stored; want a rejection with term 5, no leader and nothing stored",
+			reply, node.core.Leader(),
 			len(node.receivedData))
 	}
 }
@@ -142,11 +143,12 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 			m := requireOne(t, sent, raft.MsgSnapshotReply)
 			switch {
 			case i < 2 && (m.Chunk.Done || m.Chunk.Offset != offset+uint64(len(data)) || m.Reject || m.Seq != uint64(i+1)):
-				t.Errorf("%s, chunk %d: got %+v %+v, want an acknowledgement of the stored bytes", name, i, m, m.Chunk)
+				t.Errorf("%s, chunk %d: got reply %+v with chunk %+v, want an acknowledgement of the stored bytes", name, i, m,
+					m.Chunk)
 			case i < 2 && len(node.restores) > 0:
 				t.Errorf("%s: restored an incomplete snapshot", name)
 			case i == 2 && (!m.Chunk.Done || m.Match != 6 || m.Chunk.Snapshot.Last != s.Last):
-				t.Errorf("%s: got %+v %+v, want Done with match 6", name, m, m.Chunk)
+				t.Errorf("%s: got reply %+v with chunk %+v, want Done and match index 6", name, m, m.Chunk)
 			}
 		}
 		st := node.core.Status()
@@ -156,7 +158,7 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 				node.receivedData)
 		}
 		if st.FirstIndex != 6 || st.LastIndex != 6 || st.CommitIndex != 6 || st.LastApplied != 6 || st.DurableIndex != 6 {
-			t.Errorf("%s: got %+v, want a log that begins and ends at 6", name, st)
+			t.Errorf("%s: got %+v, want a log that begins and ends at index 6", name, st)
 		}
 		if st.Configuration.String() != "1 2 4" || st.ConfigurationIndex != 5 {
 			t.Errorf("%s: got configuration %v at index %d, want 1 2 4 at index 5", name, st.Configuration,
@@ -182,10 +184,10 @@ func TestSnapshotOfAPrefixRetainsTheLog(t *testing.T) {
 	}), raft.MsgSnapshotReply)
 	s := node.core.Status()
 	if len(node.restores) != 0 || node.terms() != "[1 1 1 1]" || s.LastIndex != 4 || s.CommitIndex != 3 {
-		t.Errorf("got %+v, restored %v; want an unchanged log and commit index 3", s, node.restores)
+		t.Errorf("got status %+v and restores %v; want an unchanged log, commit index 3 and no restore", s, node.restores)
 	}
 	if !m.Chunk.Done || m.Match != 3 || m.Seq != 3 {
-		t.Errorf("got %+v %+v, want Done with match 3", m, m.Chunk)
+		t.Errorf("got reply %+v with chunk %+v, want Done and match index 3", m, m.Chunk)
 	}
 }
 
@@ -201,7 +203,8 @@ func TestOutdatedSnapshotIsIgnored(t *testing.T) {
 	if fmt.Sprint(node.core.Status()) != fmt.Sprint(before) || len(node.restores)+len(node.receivedData) > 0 ||
 		!m.Chunk.Done ||
 		m.Match != 3 {
-		t.Errorf("got %+v, reply %+v; want no change, and Done with match 3", node.core.Status(), m)
+		t.Errorf("got status %+v and reply %+v; want an unchanged status, and a reply with Done and match index 3",
+			node.core.Status(), m)
 	}
 	// A newer snapshot replaces a partially received one.
 	node.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1,
@@ -281,7 +284,7 @@ func TestRestoreWaitsForPendingApplies(t *testing.T) {
 		t.Fatalf("got %+v, want the snapshot restored, and a reply after the sync", r)
 	}
 	if m := r.SendAfterSync[0]; m.Kind != raft.MsgSnapshotReply || m.Match != 9 {
-		t.Errorf("got %+v, want a snapshot reply with match 9", m)
+		t.Errorf("got %+v, want a snapshot reply with match index 9", m)
 	}
 }
 
@@ -450,13 +453,13 @@ func TestLeaderRetriesFailedSnapshotRead(t *testing.T) {
 // snapshot, or from another offset.
 func TestLeaderDiscardsMismatchedChunkReads(t *testing.T) {
 	for name, corrupt := range map[string]func(r *raft.ReadChunk, c *raft.Chunk){
-		"older than the log":   func(_ *raft.ReadChunk, c *raft.Chunk) { c.Snapshot.Last.Index = 20 },
-		"not committed":        func(_ *raft.ReadChunk, c *raft.Chunk) { c.Snapshot.Last.Index = 99 },
-		"from another offset":  func(_ *raft.ReadChunk, c *raft.Chunk) { c.Offset = 1 },
-		"for another term":     func(r *raft.ReadChunk, _ *raft.Chunk) { r.Term = 7 },
-		"for another server":   func(r *raft.ReadChunk, _ *raft.Chunk) { r.To = 2 },
-		"for a non-member":     func(r *raft.ReadChunk, _ *raft.Chunk) { r.To = 9 },
-		"for another snapshot": func(r *raft.ReadChunk, _ *raft.Chunk) { r.Of.Index = 5 },
+		"snapshot older than the log":  func(_ *raft.ReadChunk, c *raft.Chunk) { c.Snapshot.Last.Index = 20 },
+		"uncommitted snapshot":         func(_ *raft.ReadChunk, c *raft.Chunk) { c.Snapshot.Last.Index = 99 },
+		"chunk at another offset":      func(_ *raft.ReadChunk, c *raft.Chunk) { c.Offset = 1 },
+		"request from another term":    func(r *raft.ReadChunk, _ *raft.Chunk) { r.Term = 7 },
+		"request for another server":   func(r *raft.ReadChunk, _ *raft.Chunk) { r.To = 2 },
+		"request for a non-member":     func(r *raft.ReadChunk, _ *raft.Chunk) { r.To = 9 },
+		"request for another snapshot": func(r *raft.ReadChunk, _ *raft.Chunk) { r.Of.Index = 5 },
 	} {
 		c := newLaggingCluster(t, raft.Config{})
 		node := c.nodes[1]
@@ -507,17 +510,16 @@ func TestFailedChunkWriteRestartsTransfer(t *testing.T) {
 		node.core.Ready(&r)
 		m := requireOne(t, append(r.SendNow, r.SendAfterSync...), raft.MsgSnapshotReply)
 		if !m.Reject || m.Chunk.Offset != 0 || m.Chunk.Done || m.Seq != 4 || r.Restore != nil {
-			t.Errorf("done %v: got %+v %+v, want a rejection at offset 0", done, m, m.Chunk)
+			t.Errorf("Chunk.Done = %v: got reply %+v with chunk %+v, want a rejection at offset 0", done, m, m.Chunk)
 		}
 		node.core.ChunkStored(chunkWrite, nil) // a late completion from the failed attempt
 		if node.core.Ready(&r); r.Restore != nil {
-			t.Errorf("done %v: restored a snapshot that could not be stored", done)
+			t.Errorf("Chunk.Done = %v: restored a snapshot that could not be stored", done)
 		}
 	}
 }
 
-// A snapshot stays valid if its sender is deposed while the follower stores it, because it contains only committed
-// entries.
+// A snapshot contains only committed entries, so it stays valid if the sender is deposed while the follower stores it.
 func TestSnapshotIsInstalledAfterLeaderChange(t *testing.T) {
 	node := newServer(t, 3, 1)
 	if err := node.core.Step(raft.Message{
@@ -556,9 +558,9 @@ func TestSnapshotIsDiscardedIfLogCatchesUp(t *testing.T) {
 	m := requireOne(t, node.takeSent(), raft.MsgSnapshotReply)
 	if s := node.core.Status(); len(node.restores) > 0 || node.terms() != "[1 1 1 1]" || s.CommitIndex != 3 ||
 		s.LastIndex != 4 {
-		t.Errorf("got %+v, restored %v; want an unchanged log and commit index 3", s, node.restores)
+		t.Errorf("got status %+v and restores %v; want an unchanged log, commit index 3 and no restore", s, node.restores)
 	}
 	if !m.Chunk.Done || m.Match != 3 {
-		t.Errorf("got %+v %+v, want Done with match 3", m, m.Chunk)
+		t.Errorf("got reply %+v with chunk %+v, want Done and match index 3", m, m.Chunk)
 	}
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // tailModel compares the in-memory log tail, which is stored in chunks, with a plain slice. It also records the spans
-// that the tail has returned.
+// (ranges of entries) that the tail has returned.
 type tailModel struct {
 	t             *testing.T
 	rng           *rand.Rand

@@ -62,8 +62,8 @@ func (c *testCluster) isolate(ids ...raft.NodeID) {
 	c.shouldDrop = func(m raft.Message) bool { return slices.Contains(ids, m.From) != slices.Contains(ids, m.To) }
 }
 
-// settle processes each Ready and delivers all messages until the cluster is idle. It ignores errors from Step, which
-// the receivers count in Status.Dropped.
+// settle processes each Ready and delivers all messages until the cluster is idle. It ignores errors from Step, because
+// the receivers count those in Status.Dropped.
 func (c *testCluster) settle() {
 	c.t.Helper()
 	for range 100_000 {
@@ -109,7 +109,7 @@ func (c *testCluster) elect(id raft.NodeID) *raft.Core {
 		if core.Role() == raft.Leader {
 			return core
 		}
-		for _, other := range c.ids { // tick only until they would grant a vote
+		for _, other := range c.ids { // tick each follower only until it would grant a vote
 			for range electionTicks {
 				if o := c.nodes[other].core; other != id && o.Role() == raft.Follower && o.Leader() != raft.None {
 					o.Tick()

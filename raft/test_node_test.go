@@ -11,16 +11,16 @@ import (
 // supplies the incoming messages and inspects the outgoing ones.
 type testNode struct {
 	core               *raft.Core
-	base               raft.EntryID // the entry just before the first one in log
+	base               raft.EntryID // the entry that precedes log[0]
 	log                []raft.Entry
 	sent               []raft.Message
 	applied            raft.Index
 	reads              []raft.Read
 	receivedData       []byte          // data of the incoming snapshot
 	restores           []raft.Snapshot // snapshots that replaced the log
-	chunkReadsToDefer  int             // number of upcoming chunk reads to defer into heldReads
+	chunkReadsToDefer  int             // number of upcoming chunk reads to queue in deferredChunkReads
 	deferredChunkReads []raft.ReadChunk
-	diskStalled        bool // if set, incoming chunks are queued in unstored
+	diskStalled        bool // if set, incoming chunks are queued in pendingChunks
 	pendingChunks      []raft.StoreChunk
 }
 
@@ -42,7 +42,7 @@ func newTestNode(t *testing.T, cfg raft.Config, boot raft.Boot) *testNode {
 	return &testNode{core: core, applied: boot.Applied}
 }
 
-// handleReady processes each Ready until no work is pending. Outgoing messages are collected in sent.
+// handleReady processes each Ready until no work is pending. Outgoing messages are collected in node.sent.
 func (node *testNode) handleReady() {
 	var r raft.Ready
 	for node.core.Ready(&r) {
@@ -88,7 +88,7 @@ func (node *testNode) handleReady() {
 	}
 }
 
-// store completes a chunk write. It reports an error if there is a gap before the chunk.
+// storeChunk completes a chunk write. It reports an error if there is a gap before the chunk.
 func (node *testNode) storeChunk(s raft.StoreChunk) {
 	if s.Chunk.Offset > uint64(len(node.receivedData)) {
 		node.core.ChunkStored(s, raft.ErrOutOfRange)
@@ -121,7 +121,7 @@ func (node *testNode) readChunk(r raft.ReadChunk) {
 	}, nil)
 }
 
-// id returns the ID of the entry at index, which must be in the log or be its base.
+// entryID returns the ID of the entry at index, which must be in the log or be node.base.
 func (node *testNode) entryID(index raft.Index) raft.EntryID {
 	if index == node.base.Index {
 		return node.base

@@ -43,7 +43,7 @@ func TestTransferCatchesUpTargetFirst(t *testing.T) {
 	}
 	sent := node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 3})
 	if m := requireOne(t, sent, raft.MsgTimeoutNow); m.To != 2 || m.Term != 1 {
-		t.Errorf("got %+v, want TimeoutNow to 2 in term 1", m)
+		t.Errorf("got %+v, want TimeoutNow to server 2 in term 1", m)
 	}
 	if got := countByKind(node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
 		Match: 3})); got[raft.MsgTimeoutNow] > 0 {
@@ -101,7 +101,8 @@ func TestTimeoutNowFromNonLeaderIsIgnored(t *testing.T) {
 	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2})
 	if err := node.core.Step(raft.Message{Kind: raft.MsgTimeoutNow, From: 3, To: 1, Term: 2}); err == nil ||
 		node.core.Role() != raft.Follower {
-		t.Errorf("TimeoutNow from a non-leader: got %v and %v, want an error and a follower", err, node.core.Role())
+		t.Errorf("TimeoutNow from a non-leader: got error %v and role %v, want an error and role follower", err,
+			node.core.Role())
 	}
 	leaderless := newServer(t, 3, 1)
 	leaderless.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1})
@@ -110,7 +111,7 @@ func TestTimeoutNowFromNonLeaderIsIgnored(t *testing.T) {
 	}
 }
 
-// thesis §4.2.3: "the leadership transfer mechanism [...] In this case, a server should process the
+// Raft thesis §4.2.3: "the leadership transfer mechanism [...] In this case, a server should process the
 // RequestVote request even when it believes a current cluster leader exists. Those RequestVote requests can
 // include a special flag."
 func TestTransferFlagOverridesActiveLeader(t *testing.T) {
@@ -153,7 +154,7 @@ func TestTransferAbortsAfterElectionTimeout(t *testing.T) {
 			ticks++
 		}
 		if ticks != electionTicks || c.core(1).Role() != raft.Leader {
-			t.Errorf("%v lost: got role %v and a pause of %d ticks in accepting commands, want a leader and %d ticks", lostKind,
+			t.Errorf("%v lost: got role %v after commands were rejected for %d ticks, want role leader after %d ticks", lostKind,
 				c.core(1).Role(), ticks, electionTicks)
 		}
 		c.heal()
@@ -194,10 +195,11 @@ func TestTransferWithoutTargetPicksBestVoter(t *testing.T) {
 		match      map[raft.NodeID]raft.Index
 		want       raft.NodeID
 	}{
-		{"the longest log", nil, map[raft.NodeID]raft.Index{2: 2, 3: 3, 4: 1}, 3},
-		{"priority", map[raft.NodeID]uint8{4: 9}, map[raft.NodeID]raft.Index{2: 2, 3: 3, 4: 1}, 4},
-		{"equal priority", map[raft.NodeID]uint8{4: 9, 2: 9}, map[raft.NodeID]raft.Index{2: 2, 3: 3, 4: 1}, 2},
-		{"never a learner", map[raft.NodeID]uint8{5: 9}, map[raft.NodeID]raft.Index{2: 1, 3: 1, 4: 2, 5: 3}, 4},
+		{"longest log wins", nil, map[raft.NodeID]raft.Index{2: 2, 3: 3, 4: 1}, 3},
+		{"highest priority wins", map[raft.NodeID]uint8{4: 9}, map[raft.NodeID]raft.Index{2: 2, 3: 3, 4: 1}, 4},
+		{"longest log breaks a priority tie", map[raft.NodeID]uint8{4: 9, 2: 9},
+			map[raft.NodeID]raft.Index{2: 2, 3: 3, 4: 1}, 2},
+		{"learner is never picked", map[raft.NodeID]uint8{5: 9}, map[raft.NodeID]raft.Index{2: 1, 3: 1, 4: 2, 5: 3}, 4},
 	} {
 		configuration := mustApplyChanges(t, raft.NewConfiguration(1, 2, 3, 4), raft.Change{Kind: raft.AddLearner, ID: 5})
 		for i := range configuration.Members {
@@ -236,7 +238,7 @@ func TestTransferErrors(t *testing.T) {
 			t.Errorf("%s: got error %v, want %v containing %q", name, err, wantErr, wantText)
 		}
 	}
-	checkTransferError("at a follower", 2, 3, raft.ErrNotLeader, "transfer leadership to 3")
+	checkTransferError("requested on a follower", 2, 3, raft.ErrNotLeader, "transfer leadership to 3")
 	checkTransferError("to a non-member", 1, 9, raft.ErrNotMember, "the members are 1 2 3 4 +5")
 	checkTransferError("to itself", 1, 1, raft.ErrNotVoter, "it is already the leader")
 	checkTransferError("to a learner", 1, 5, raft.ErrNotVoter, "the members are 1 2 3 4 +5")
@@ -260,7 +262,7 @@ func TestTransferErrors(t *testing.T) {
 		t.Errorf("transfer to None in a one-server cluster: got %v, want %v", err, raft.ErrNoQuorum)
 	}
 	if err := c.core(2).ChangeConfig(nil); !errors.Is(err, raft.ErrNotLeader) {
-		t.Errorf("a change at a follower: got %v, want %v", err, raft.ErrNotLeader)
+		t.Errorf("ChangeConfig on a follower: got %v, want %v", err, raft.ErrNotLeader)
 	}
 }
 
@@ -274,8 +276,8 @@ func newPrioritizedServer(t *testing.T, id raft.NodeID) *testNode {
 		Bootstrap: c}, raft.Boot{})
 }
 
-// Before its first campaign, a server waits one extra election timeout for each higher priority in the cluster. After
-// that, it campaigns like any other server, because the preferred servers may be down.
+// Before its first campaign, a server waits one extra election timeout for each priority level above its own. After
+// that, it campaigns like any other server, because the servers with a higher priority may be down.
 func TestLowPriorityDelaysOnlyFirstCampaign(t *testing.T) {
 	for id, want := range map[raft.NodeID]int{3: 1, 2: 2, 1: 3} {
 		node := newPrioritizedServer(t, id)

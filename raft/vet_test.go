@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// newFollowerOf2 returns server 1 of three, which follows server 2 in term 5. Its log has the terms 1 1 5 5, and three
-// entries are committed.
+// newFollowerOfServer2 returns server 1 of three, which follows server 2 in term 5. Its log entries have the terms 1,
+// 1, 5 and 5, and the first three are committed.
 func newFollowerOfServer2(t *testing.T) *testNode {
 	t.Helper()
 	node := newServer(t, 3, 1, 1, 5, 5)
@@ -50,12 +50,13 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 			Reject: true}},
 		{"read from a non-member", "from 9", raft.Message{Kind: raft.MsgReadIndex, From: 9, Term: 5}},
 		{"read reply from a non-member", "from 9", raft.Message{Kind: raft.MsgReadIndexReply, From: 9, Term: 5}},
-		{"two leaders, append", "from 3 in term 5, whose leader is 2", raft.Message{Kind: raft.MsgAppend, From: 3, Term: 5,
-			Span: span(entryID(5, 4))}},
-		{"two leaders, heartbeat", "whose leader is 2", raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 5}},
-		{"two leaders, snapshot", "whose leader is 2", raft.Message{Kind: raft.MsgSnapshot, From: 3, Term: 5,
+		{"append from a second leader", "from 3 in term 5, whose leader is 2",
+			raft.Message{Kind: raft.MsgAppend, From: 3, Term: 5,
+				Span: span(entryID(5, 4))}},
+		{"heartbeat from a second leader", "whose leader is 2", raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 5}},
+		{"snapshot from a second leader", "whose leader is 2", raft.Message{Kind: raft.MsgSnapshot, From: 3, Term: 5,
 			Chunk: chunkOf(validSnapshot, 0, "x", true)}},
-		{"two leaders, transfer", "whose leader is 2", raft.Message{Kind: raft.MsgTimeoutNow, From: 3, Term: 5}},
+		{"TimeoutNow from a second leader", "whose leader is 2", raft.Message{Kind: raft.MsgTimeoutNow, From: 3, Term: 5}},
 		{"index out of range", fmt.Sprint(uint64(1)<<62 + 1), raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: span(entryID(5, 1<<62+1))}},
 		{"maximum index", "AppendEntries after", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
@@ -63,22 +64,23 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 		{"decreasing terms", "term 1 after term 5",
 			raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5, Span: span(entryID(5, 4),
 				entriesOf(5, 1)...)}},
-		{"a term below the previous one", "term 4 after term 5", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
+		{"entry term below Prev.Term", "term 4 after term 5", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: span(entryID(5, 4), entriesOf(4)...)}},
-		{"an entry of term 0", "term 0 after term 0", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
+		{"entry with term 0", "term 0 after term 0", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: span(raft.EntryID{}, entriesOf(0)...)}},
-		{"an entry of a later term", "of term 5 with an entry of term 6", raft.Message{Kind: raft.MsgAppend, From: 2,
+		{"entry term above message term", "of term 5 with an entry of term 6", raft.Message{Kind: raft.MsgAppend, From: 2,
 			Term: 5, Span: span(entryID(5, 4), entriesOf(6)...)}},
-		{"a previous entry of a later term", "of term 5 with an entry of term 6", raft.Message{Kind: raft.MsgAppend,
+		{"Prev.Term above message term", "of term 5 with an entry of term 6", raft.Message{Kind: raft.MsgAppend,
 			From: 2, Term: 5, Span: span(entryID(6, 4))}},
 		{"conflict with committed entry", "with 4.3 where 5.3 is committed", raft.Message{Kind: raft.MsgAppend, From: 2,
 			Term: 5, Span: span(entryID(1, 2), entriesOf(4, 5)...)}},
 		{"conflict with committed entry, in a newer term", "with 4.3 where 5.3 is committed",
 			raft.Message{Kind: raft.MsgAppend, From: 3,
 				Term: 7, Span: span(entryID(1, 2), entriesOf(4, 5)...)}},
-		{"no configuration", "with entry 5: malformed configuration", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
-			Span: span(entryID(5, 4), config(nil))}},
-		{"a broken configuration", "with entry 6: malformed", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
+		{"configuration entry without data", "with entry 5: malformed configuration",
+			raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
+				Span: span(entryID(5, 4), config(nil))}},
+		{"malformed configuration", "with entry 6: malformed", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: span(entryID(5, 4), entriesOf(5)[0], config([]byte{1, 9, 9, 9}))}},
 		{"an empty configuration", "without members", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: span(entryID(5, 4), config(raft.Configuration{}.AppendTo(nil)))}},
@@ -87,17 +89,18 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 				config(raft.Configuration{LastID: 1, Members: []raft.Member{{ID: 1, Learner: true}}}.AppendTo(nil)))}},
 		{"a snapshot without a chunk", "InstallSnapshot without a chunk", raft.Message{Kind: raft.MsgSnapshot, From: 2,
 			Term: 5}},
-		{"a reply without a chunk", "InstallSnapshotReply without a chunk", raft.Message{Kind: raft.MsgSnapshotReply,
+		{"snapshot reply without a chunk", "InstallSnapshotReply without a chunk", raft.Message{Kind: raft.MsgSnapshotReply,
 			From: 2, Term: 5}},
 		{"a snapshot at index 0", "up to 5.0", raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5,
 			Chunk: invalidChunk(func(s *raft.Snapshot) { s.Last.Index = 0 })}},
 		{"maximum snapshot index", "up to 5.18446744073709551615", raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5,
 			Chunk: invalidChunk(func(s *raft.Snapshot) { s.Last.Index = math.MaxUint64 })}},
-		{"a snapshot of term 0", "up to 0.9", raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5,
+		{"snapshot with term 0", "up to 0.9", raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5,
 			Chunk: invalidChunk(func(s *raft.Snapshot) { s.Last.Term = 0 })}},
-		{"a snapshot of a later term", "of term 5 with a snapshot up to 6.9", raft.Message{Kind: raft.MsgSnapshot, From: 2,
-			Term: 5, Chunk: invalidChunk(func(s *raft.Snapshot) { s.Last.Term = 6 })}},
-		{"a configuration after its snapshot", "configuration from 10", raft.Message{Kind: raft.MsgSnapshot, From: 2,
+		{"snapshot term above message term", "of term 5 with a snapshot up to 6.9",
+			raft.Message{Kind: raft.MsgSnapshot, From: 2,
+				Term: 5, Chunk: invalidChunk(func(s *raft.Snapshot) { s.Last.Term = 6 })}},
+		{"configuration index beyond snapshot", "configuration from 10", raft.Message{Kind: raft.MsgSnapshot, From: 2,
 			Term: 5, Chunk: invalidChunk(func(s *raft.Snapshot) { s.ConfigurationIndex = 10 })}},
 		{"a snapshot without a configuration", "without a configuration", raft.Message{Kind: raft.MsgSnapshot, From: 2,
 			Term: 5, Chunk: invalidChunk(func(s *raft.Snapshot) { s.Configuration = raft.Configuration{} })}},
@@ -117,7 +120,7 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 		}
 		before.Dropped++
 		if got, want := fmt.Sprintf("%+v", node.core.Status()), fmt.Sprintf("%+v", before); got != want {
-			t.Errorf("%s: changed the server to\n%s, want\n%s", c.name, got, want)
+			t.Errorf("%s: got status\n%s, want\n%s", c.name, got, want)
 		}
 		node.handleReady()
 		if sent := node.takeSent(); len(sent) > 0 || len(node.receivedData) > 0 || node.terms() != "[1 1 5 5]" {
@@ -130,16 +133,16 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 // it as dropped.
 func TestValidMessagesAreNotCountedAsDropped(t *testing.T) {
 	for name, m := range map[string]raft.Message{
-		"a gap": {Kind: raft.MsgAppend, From: 2, Term: 5,
+		"gap before the entries": {Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: raft.Span{Prev: raft.EntryID{Term: 5, Index: 9}}},
-		"commit beyond the log": {Kind: raft.MsgAppend, From: 2, Term: 5, Commit: 1 << 40,
+		"append with commit index beyond the log": {Kind: raft.MsgAppend, From: 2, Term: 5, Commit: 1 << 40,
 			Span: raft.Span{Prev: raft.EntryID{Term: 5, Index: 4}}},
-		"heartbeat beyond the log": {Kind: raft.MsgHeartbeat, From: 2, Term: 5, Commit: 1 << 60},
+		"heartbeat with commit index beyond the log": {Kind: raft.MsgHeartbeat, From: 2, Term: 5, Commit: 1 << 60},
 		"conflicting previous entry": {Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: raft.Span{Prev: raft.EntryID{Term: 4, Index: 4}}},
-		"an older leader":          {Kind: raft.MsgAppend, From: 3, Term: 4},
-		"unsolicited append reply": {Kind: raft.MsgAppendReply, From: 3, Term: 5, Match: 99},
-		"unsolicited vote reply":   {Kind: raft.MsgVoteReply, From: 3, Term: 5},
+		"append from an older term": {Kind: raft.MsgAppend, From: 3, Term: 4},
+		"unsolicited append reply":  {Kind: raft.MsgAppendReply, From: 3, Term: 5, Match: 99},
+		"unsolicited vote reply":    {Kind: raft.MsgVoteReply, From: 3, Term: 5},
 		"out-of-order chunk": {Kind: raft.MsgSnapshot, From: 2, Term: 5, Chunk: chunkOf(snapshotUpto(5, 9), 7, "x",
 			true)},
 		"non-member's vote request": {Kind: raft.MsgVote, From: 9, Term: 9},

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/raft/sim"
 )
 
-const script = `# One of three leads, and loses one message and one server.
+const script = `# Server 1 of 3 becomes leader. One message is dropped, and server 3 crashes.
 cluster
 ----
 
@@ -23,8 +23,8 @@ drop AppendEntries 1>2
 settle
 crash 3
 ----
-what was printed once
-is not looked at
+RunScript ignores
+this expected output
 
 check-invariants
 ----
@@ -80,7 +80,7 @@ func TestMalformedScriptIsRejected(t *testing.T) {
 	}
 }
 
-// TestRecordingDoesNotAffectRun compares a run with a recorder and one without.
+// TestRecordingDoesNotAffectRun checks that a simulation has the same hash with and without a recorder.
 func TestRecordingDoesNotAffectRun(t *testing.T) {
 	o := sim.Options{Seed: 7, Duration: 2 * time.Second}
 	unrecordedRun, err := sim.Run(o)

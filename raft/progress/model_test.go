@@ -155,7 +155,7 @@ func (m *model) pickMessage(n int) (i, total int) {
 	return m.rng.IntN(n), n
 }
 
-// deliverOnce decides at random whether a message leaves the queue. A message that stays is duplicated.
+// shouldDequeue decides at random whether a message leaves the queue. A message that stays can be delivered again.
 func (m *model) shouldDequeue() bool { return m.rng.IntN(6) > 0 }
 
 // TestFlowControlSurvivesNetworkFaults drops, duplicates and reorders messages in both directions. Fixed and adaptive
@@ -230,7 +230,7 @@ func TestAdaptiveWindowGrowsAndShrinks(t *testing.T) {
 	fixedProgress.Accepted(0)
 	for _, fastestMatch := range []uint64{9, 0} {
 		if fixedProgress.Adapt(fastestMatch); fixedProgress.Window.Limit() != 32 {
-			t.Errorf("a fixed window changed to %d messages, want 32", fixedProgress.Window.Limit())
+			t.Errorf("a fixed window changed its limit to %d messages, want 32", fixedProgress.Window.Limit())
 		}
 	}
 	for _, limit := range []int{1, 3, 4, 5, math.MaxInt - 1, math.MaxInt} {
@@ -238,11 +238,11 @@ func TestAdaptiveWindowGrowsAndShrinks(t *testing.T) {
 		w.MakeAdaptive()
 		for range 100 {
 			if w.Widen(); w.Limit() < 1 || w.Limit() > limit || w.Full() {
-				t.Fatalf("a window of at most %d messages was widened to %d", limit, w.Limit())
+				t.Fatalf("a window with a maximum of %d messages was widened to %d messages", limit, w.Limit())
 			}
 		}
 		if w.Limit() != limit {
-			t.Errorf("widened to %d messages, want %d", w.Limit(), limit)
+			t.Errorf("after repeated widening: got a limit of %d messages, want %d", w.Limit(), limit)
 		}
 	}
 }
@@ -260,7 +260,8 @@ func TestNarrowedWindowStaysFullUntilDrained(t *testing.T) {
 	for upto := uint64(1); upto <= 16; upto++ {
 		w.FreeUpto(upto)
 		if got, want := w.Full(), 16-int(upto) >= 4; got != want {
-			t.Errorf("%d messages in flight with a limit of %d: got Full() = %v, want the opposite", w.Len(), w.Limit(), got)
+			t.Errorf("%d messages in flight with a limit of %d: got Full() = %v, want true only at or above the limit", w.Len(),
+				w.Limit(), got)
 		}
 	}
 }
@@ -279,15 +280,15 @@ func TestSnapshotStateSendsNothing(t *testing.T) {
 		t.Errorf("got %+v, want state Snapshot with no empty AppendEntries requested", p)
 	}
 	if !p.Accepted(20) || p.State != Snapshot || p.Match != 20 || p.Next != 21 {
-		t.Errorf("got %+v, want match 20", p)
+		t.Errorf("got %+v, want state Snapshot, match index 20 and next index 21", p)
 	}
 	if p.FallBack(); p.State != Probe || p.Next != 21 || !p.CanSend() {
 		t.Errorf("got %+v, want a probe after index 20", p)
 	}
 }
 
-// The leader has no match index for a follower that has not replied in this term. If it probed from the start of the
-// log, every follower that returns after an outage would get a snapshot.
+// The leader has no match index for a follower that has not replied in this term. If the leader probed from the start
+// of the log, every follower that returns after an outage would get a snapshot.
 func TestProbeIsRetriedAtSameIndex(t *testing.T) {
 	p := New(100, 1, 1)
 	p.Sent(100, 0)
@@ -299,13 +300,13 @@ func TestProbeIsRetriedAtSameIndex(t *testing.T) {
 func TestRecentlyActiveCoversPreviousCheckInterval(t *testing.T) {
 	p := New(0, 1, 1)
 	if p.RecentlyActive() || p.CheckActive() {
-		t.Error("active before any reply")
+		t.Error("before any reply: got an active follower, want an inactive one")
 	}
 	p.Heard()
 	if !p.RecentlyActive() || !p.CheckActive() || !p.RecentlyActive() {
 		t.Error("after a reply: got inactive, want active before, during and after CheckActive")
 	}
 	if p.CheckActive() || p.RecentlyActive() {
-		t.Error("still active after a whole check interval without a reply")
+		t.Error("after a whole check interval without a reply: got an active follower, want an inactive one")
 	}
 }

@@ -16,11 +16,12 @@ func BenchmarkPipeline(b *testing.B) {
 		}
 		acked++
 		if !p.Accepted(acked) {
-			b.Fatalf("acknowledgement %d was treated as stale: match %d", acked, p.Match)
+			b.Fatalf("acknowledgement %d was treated as stale at match index %d", acked, p.Match)
 		}
 	}
 	if p.State != Replicate || sent-acked >= window {
-		b.Fatalf("got state %v, %d messages sent and %d acknowledged; want state Replicate within the window", p.State, sent,
+		b.Fatalf("got state %v, %d messages sent and %d acknowledged; want state Replicate and a free window slot", p.State,
+			sent,
 			acked)
 	}
 }

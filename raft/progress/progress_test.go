@@ -59,7 +59,7 @@ func TestWindowMatchesSliceModel(t *testing.T) {
 				bytes += f.bytes
 			}
 			if w.Len() != len(model) || w.Bytes() != bytes {
-				t.Fatalf("got %d messages, %d bytes; want %d, %d", w.Len(), w.Bytes(), len(model), bytes)
+				t.Fatalf("got %d messages and %d bytes, want %d messages and %d bytes", w.Len(), w.Bytes(), len(model), bytes)
 			}
 		}
 	}
@@ -91,7 +91,7 @@ func TestAcknowledgedProbeStartsPipelining(t *testing.T) {
 func TestMatchNeverRegresses(t *testing.T) {
 	p := newReplicating(11, 10)
 	if p.Accepted(5) || p.Match != 11 {
-		t.Errorf("a stale acknowledgement moved match to %d, want 11", p.Match)
+		t.Errorf("after a stale acknowledgement: got match index %d, want 11", p.Match)
 	}
 }
 
@@ -117,7 +117,7 @@ func TestStaleRejectionsAreIgnored(t *testing.T) {
 	}
 	probe := New(10, 4, 1<<20)
 	if probe.Rejected(9, 3) {
-		t.Error("the rejection of another probe was not ignored")
+		t.Error("the rejection of an index other than the probed one was not ignored")
 	}
 }
 
@@ -130,7 +130,8 @@ func TestRejectionNeverGoesBelowMatch(t *testing.T) {
 	}
 }
 
-// Progress.Ask tells the leader to send an empty AppendEntries, to detect whether the messages in flight were lost.
+// The Progress.Ask flag tells the leader to send an empty AppendEntries, to detect whether the messages in flight were
+// lost. Each call to Heard represents a heartbeat reply.
 func TestStalledWindowTriggersEmptyAppend(t *testing.T) {
 	p := newReplicating(11, 10)
 	p.Heard()

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// committedByCounting implements the definition directly: the largest position p such that more than half of the voters
-// have reached p.
+// committedByCounting is a reference implementation of Committed. It returns the largest log position p such that more
+// than half of the voters have reached p.
 func committedByCounting(positions []uint64) uint64 {
 	committed := uint64(0)
 	for _, p := range positions {
@@ -95,8 +95,8 @@ type voterSet uint
 
 func randomVoterSet(rng *rand.Rand, servers int) voterSet { return voterSet(rng.Uint64N(1 << servers)) }
 
-// hasMajority reports whether the bit mask set contains a majority of the servers in h. It is always true for an empty
-// h.
+// hasMajority reports whether the bit mask set contains a majority of the voters. It is always true if there are no
+// voters.
 func (voters voterSet) hasMajority(set uint) bool {
 	votes, total := 0, 0
 	for i := range 16 {
@@ -116,8 +116,8 @@ func (voters voterSet) count(set uint) int {
 	return n
 }
 
-// outcome implements the definition of a joint vote (Raft paper §6) by enumerating the outstanding replies. The vote is
-// won if it has both majorities, and lost if no combination of the outstanding replies can win it.
+// jointVoteByEnumeration implements the definition of a joint vote (Raft paper §6) by enumerating the outstanding
+// replies. The vote is won if it has both majorities, and lost if no combination of the outstanding replies can win it.
 func jointVoteByEnumeration(oldSet, newSet voterSet, servers int, granted, rejected uint) Result {
 	hasMajority := func(set uint) bool { return oldSet.hasMajority(set) && newSet.hasMajority(set) }
 	if hasMajority(granted) {

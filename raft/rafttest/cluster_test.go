@@ -22,7 +22,7 @@ func TestDiskValidationErrorsAreOrdered(t *testing.T) {
 	}
 }
 
-// The invariant checker must report a message that is modified in flight. The tests of package simworld cover the other
+// The invariant checker must report a message that is modified in flight. The tests in package simworld cover the other
 // invariants.
 func TestCheckerDetectsModifiedMessage(t *testing.T) {
 	c, err := New(Options{})

@@ -63,8 +63,8 @@ func TestFinalChecksDetectViolations(t *testing.T) {
 	}
 }
 
-// The coverage report must flag runs without faults, and runs whose fault injectors do nothing, because neither proves
-// anything.
+// The coverage report must flag runs without faults, and runs whose fault injectors do nothing, because such runs do
+// not test fault tolerance.
 func TestCoverageFlagsRunsWithoutFaults(t *testing.T) {
 	faultFree := CampaignOptions{Seeds: 4, Run: Options{Duration: 2 * time.Second, Without: classesAll}}
 	summary, err := Campaign(t.Context(), faultFree, time.Now)
@@ -83,7 +83,7 @@ func TestCoverageFlagsRunsWithoutFaults(t *testing.T) {
 	inactiveWorld.healed = true // disables every injector, although the plan includes all of them
 	inactiveWorld.guarded(inactiveWorld.runPhases)
 	if missing := inactiveWorld.cov.Missing(); len(missing) == 0 {
-		t.Error("a run with disabled injectors has full coverage")
+		t.Error("got no missing coverage for a run with disabled fault injectors")
 	}
 }
 
@@ -117,11 +117,11 @@ func TestEveryFaultClassOccurs(t *testing.T) {
 	c := &w.cov
 	for name, count := range map[string]uint64{
 		"messages lost": c.Dropped, "messages duplicated": c.Duplicates, "messages replayed": c.Replays,
-		"connections reset": c.Resets, "links clogged": c.Clogs, "one-way cuts": c.Cuts, "partitions": c.Partitions,
+		"connections reset": c.Resets, "links congested": c.Clogs, "one-way cuts": c.Cuts, "partitions": c.Partitions,
 		"flapping links": c.Flaps, "crashes": c.Crashes, "full-cluster crashes": c.CrashesAll, "disk stalls": c.Stalls,
-		"syncs failed": c.DiskErrors, "freezes": c.Freezes, "clock drifts": c.Drifts, "disks lost": c.Wipes,
+		"syncs failed": c.DiskErrors, "process pauses": c.Freezes, "clock drifts": c.Drifts, "disks lost": c.Wipes,
 		"changes requested": c.ChangesSimple + c.ChangesJoint + c.ChangesRefused, "transfers": c.Transfers,
-		"writes lost": c.LostWrites, "states persisted": c.Persists,
+		"writes lost": c.LostWrites, "state machines persisted": c.Persists,
 	} {
 		if count == 0 {
 			t.Errorf("no %s in three minutes with all fault classes", name)

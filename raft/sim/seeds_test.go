@@ -15,13 +15,14 @@ import (
 )
 
 var (
-	longFlag    = flag.Bool("long", false, "do ten times as many runs, and crash at every point instead of a sample")
+	longFlag    = flag.Bool("long", false, "run ten times as many simulations, and test every crash point")
 	seedsFlag   = flag.Int("seeds", 50, "number of simulated runs")
 	fromFlag    = flag.Uint64("from", 1, "seed of the first run")
 	secondsFlag = flag.Float64("seconds", 60, "virtual seconds per run")
 )
 
-// A simulation allocates a lot but retains little, so less frequent garbage collection saves a sixth of its CPU time.
+// A simulation allocates much memory but retains little. Less frequent garbage collection saves a sixth of the CPU
+// time.
 func TestMain(m *testing.M) {
 	debug.SetGCPercent(800)
 	m.Run()
@@ -119,7 +120,7 @@ func TestRegressions(t *testing.T) {
 }
 
 // TestCrashAtEveryPoint runs a scripted history of 200 operations, and injects a crash before, during and after each
-// durable write, on one server and on all.
+// durable write. Each crash point is tested once on a single server and once on all servers.
 func TestCrashAtEveryPoint(t *testing.T) {
 	faultFree, writeCount := RunCrashPoint(7, CrashPoint{}, nil)
 	if faultFree.Violation != nil {

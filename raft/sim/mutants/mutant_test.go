@@ -8,8 +8,8 @@ import (
 // root is the repository root, relative to this directory.
 const root = "../../.."
 
-// A mutant is a deliberate bug, given as edits to the source. Every mutant must still apply, so a change to the code
-// has to update the affected mutants.
+// A mutant is a deliberate bug, given as text edits to the source. The edits must match the current source, so a change
+// to the code has to update the affected mutants.
 func TestEveryMutantApplies(t *testing.T) {
 	all, err := All()
 	if err != nil {

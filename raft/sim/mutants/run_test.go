@@ -29,7 +29,8 @@ var (
 	workersFlag = flag.Int("workers", 2, "number of mutants to test concurrently")
 )
 
-// verdict is the outcome of testing one mutant.
+// verdict is the outcome of testing one mutant. A mutant is a deliberate bug, and is "killed" if a test or the
+// simulator detects it.
 type verdict struct {
 	mutant      Mutant
 	runsToKill  uint64 // simulated runs until the first violation; 0 if there was none
@@ -42,8 +43,8 @@ type verdict struct {
 
 func (v *verdict) killed() bool { return v.runsToKill > 0 || len(v.failedTests) > 0 }
 
-// ok reports whether the mutant was killed. A safety mutant must be killed by the simulator, unless it is marked
-// Scripted.
+// passes reports whether the mutant was killed in the required way. Only the simulator counts for a mutant that breaks
+// safety, unless Mutant.Scripted is set.
 func (v *verdict) passes() bool {
 	if v.mutant.Class == Safety && !v.mutant.Scripted {
 		return v.runsToKill > 0
@@ -84,7 +85,7 @@ func TestMutants(t *testing.T) {
 		if v.err != nil {
 			t.Errorf("%s: %v", v.mutant.Name, v.err)
 		} else if !v.passes() {
-			t.Errorf("%s survives: %s", v.mutant.Name, v.mutant.Rule)
+			t.Errorf("mutant %s was not detected; it breaks the rule: %s", v.mutant.Name, v.mutant.Rule)
 		}
 	}
 	if *outFlag != "" {
@@ -97,7 +98,7 @@ func TestMutants(t *testing.T) {
 // messageLengthMax limits the length of the simulator's message in a table row.
 const messageLengthMax = 120
 
-const tableHeader = "| Mutant | Breaks | Rule broken on purpose | Seeds to kill | What the simulator said | Tests " +
+const tableHeader = "| Mutant | Class | Broken rule | Simulated runs until detection | Reported violation | Tests " +
 	"that fail |\n" +
 	"|---|---|---|---|---|---|\n"
 
@@ -135,7 +136,7 @@ func testMutant(t *testing.T, m Mutant) (v verdict) {
 	}
 	if len(m.Tests) == 0 {
 		timeout := simulationTimeout
-		if v.runLimit = *seeds; v.passes() { // the tests killed the mutant, so simulate only briefly for the table
+		if v.runLimit = *seeds; v.passes() { // already killed, so simulate only briefly
 			v.runLimit, timeout = (v.runLimit+briefRunDivisor-1)/briefRunDivisor, timeout/briefRunDivisor
 		}
 		v.runsToKill, v.violation, v.err = simulate(t.Context(), t.TempDir(), overlay, v.runLimit, timeout)
@@ -143,7 +144,8 @@ func testMutant(t *testing.T, m Mutant) (v verdict) {
 	return v
 }
 
-// writeOverlay writes the mutated files and the compiler's overlay file, and returns the path of the latter.
+// writeOverlay writes the mutated files and a file for the compiler's -overlay flag, and returns the overlay file's
+// path.
 func writeOverlay(dir string, m Mutant) (string, error) {
 	mutatedFiles, err := m.Apply(root)
 	if err != nil {
@@ -169,7 +171,7 @@ func writeOverlay(dir string, m Mutant) (string, error) {
 	return overlay, os.WriteFile(overlay, data, 0o600)
 }
 
-// failed finds the names of failed tests.
+// failedTestPattern matches the names of failed tests in the output of go test.
 var failedTestPattern = regexp.MustCompile(`(?m)^\s*--- FAIL: (\S+)`)
 
 // runTests runs the tests of the Raft core, or the tests that the mutant names, and returns the names of those that
@@ -196,12 +198,12 @@ func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 		tests = append(tests, match[1])
 	}
 	if len(tests) == 0 {
-		tests = []string{"a test that does not end, or panics"}
+		tests = []string{"a test that hangs or panics"}
 	}
 	return tests, nil
 }
 
-// simulate builds the simulator with the mutant, and runs seeds until one reports a violation.
+// simulate builds the simulator with the mutant, and runs one simulation per seed until one reports a violation.
 func simulate(
 	ctx context.Context, dir, overlay string, limit uint64, timeout time.Duration,
 ) (n uint64, violation string, err error) {
@@ -230,16 +232,16 @@ func simulate(
 	return 0, "", nil
 }
 
-// simulateMax is the wall-clock time limit for the simulation of one mutant.
+// simulationTimeout is the wall-clock time limit for the simulation of one mutant.
 const simulationTimeout = 10 * time.Minute
 
 // briefRunDivisor divides the simulation's run limit and time limit if the tests have already killed the mutant.
 const briefRunDivisor = 20
 
-// probeOutput matches the output of the probe (see TestMain) if it found a violation.
+// violationPattern matches the output of the probe process (see TestMain) if it found a violation.
 var violationPattern = regexp.MustCompile(`(?m)^noticed after (\d+) seeds: (.*)$`)
 
-var probe = flag.Bool("probe", false, "run as the probe: simulate seeds until one reports a violation")
+var probe = flag.Bool("probe", false, "run simulations until one reports a violation, instead of running the tests")
 
 // TestMain runs the probe instead of the tests if -probe is set. The probe is a mutated test binary, started by
 // TestMutants, that runs simulations until one reports a violation.
