@@ -40,17 +40,17 @@ func validityConditions(t *testing.T) []validityCondition {
 	return []validityCondition{
 		{name: "send lag", violation: "one send in 80 is 5 ms late", modifyOp: delaySends(5*ms, 80)},
 		{name: "late sends", violation: "every send is 2 ms late", modifyOp: delaySends(2*ms, 1)},
-		{name: "achieved rate", violation: "a server 100 ms away does 984/s of 1000/s",
+		{name: "achieved rate", violation: "a server 100 ms away completes 984 of 1000 ops/s",
 			modifyOp: func(e *loadgen.Entry) { e.Done += 100*ms + e.Intended/60 }},
 		{name: "failed", violation: "one operation of 4000 is refused", modifyOp: setOutcome(7, loadgen.Failed)},
-		{name: "unknown", violation: "one has no answer", modifyOp: setOutcome(7, loadgen.Unknown)},
-		{name: "shed", violation: "one is over the in-flight cap", modifyOp: setOutcome(7, loadgen.Shed)},
-		{name: "steady", violation: "the second half answers 4 ms later",
+		{name: "unknown", violation: "one operation gets no reply", modifyOp: setOutcome(7, loadgen.Unknown)},
+		{name: "shed", violation: "one operation exceeds the in-flight limit", modifyOp: setOutcome(7, loadgen.Shed)},
+		{name: "steady", violation: "latency rises by 4 ms in the second half",
 			modifyOp: func(e *loadgen.Entry) { e.Done += 4 * ms * (e.Intended / (2000 * ms)) }},
 		{name: "clock step", violation: "the clock is set back by 20 ms", processHealth: loadgen.Self{ClockStepUs: -20_000}},
-		{name: "telemetry", violation: "a node says that it dropped 3 events",
+		{name: "telemetry", violation: "a node reports 3 dropped events",
 			modifyRun: func(r *Run) { r.noteDropped([]NodeStatus{{Node: 2, dropped: 3}}) }},
-		{name: "CPU quota", violation: "a container has used up its 1.5 processors in 3 of 40 periods",
+		{name: "CPU quota", violation: "a quota of 1.5 CPUs is exhausted in 3 of 40 periods",
 			modifyRun: func(r *Run) {
 				throttledCgroupFiles := fakeroot.Files{
 					"proc/self/mountinfo": "30 23 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n", "proc/self/cgroup": "0::/\n",
