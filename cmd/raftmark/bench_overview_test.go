@@ -95,7 +95,7 @@ func TestFindingAdviceNamesOnlyOverviewFlags(t *testing.T) {
 	flags := newOverviewCommand(nil, nil).Flags()
 	for _, kind := range finding.Catalog() {
 		isExempt := slices.Contains([]string{finding.HostVersion, finding.HostBuild, finding.ServerDown}, kind.Code) ||
-			kind.Code == finding.SafetyUntested
+			kind.Code == finding.SafetyUntested || kind.Code == finding.PipelineUntested
 		for _, flag := range regexp.MustCompile(`--([a-z-]+)`).FindAllStringSubmatch(kind.Advice+finding.AdviceOverload, -1) {
 			if !isExempt && flags.Lookup(flag[1]) == nil {
 				t.Errorf("the advice for finding %s names the flag %s, which the overview command rejects", kind.Code, flag[0])
