@@ -39,7 +39,7 @@ func TestBatchingSettingsAffectThroughput(t *testing.T) {
 		return int(a.Closed[0].PerS - b.Closed[0].PerS)
 	}).Name
 	if rates[fastestArm] < 3*rates[unbatchedArm] || strings.HasSuffix(fastestArm, "entries_max=1") {
-		t.Errorf("got throughputs %v, want a batched configuration to be the fastest, at 3 times the unbatched rate or more",
+		t.Errorf("got throughputs %v, want the fastest configuration to use batching and be at least 3x as fast as unbatched",
 			rates)
 	}
 }

@@ -74,7 +74,7 @@ func checkProcessFailovers(t *testing.T, r *result.Result) {
 	for _, kind := range []string{fault.LeaderShutdown, fault.LeaderTransfer} {
 		trial, summary := trialOf(t, r, kind)
 		if trial.CommandUs != trial.InjectUs || trial.CommitUs < trial.InjectUs || trial.Terms < 1 || summary.Under != nil {
-			t.Errorf("%s: got %+v, want a new leader after the command", kind, trial)
+			t.Errorf("%s: got %+v, want a new leader to commit after the fault was injected", kind, trial)
 		}
 		if healed := trial.HealUs >= 0; healed != (kind == fault.LeaderShutdown) {
 			t.Errorf("%s: got heal time %d us, want a heal time for a shutdown and none for a transfer", kind, trial.HealUs)
@@ -87,7 +87,7 @@ func checkProcessFailovers(t *testing.T, r *result.Result) {
 	}
 }
 
-// checkTrialsWithoutOutage checks the trials of the faults during which the cluster keeps serving clients.
+// checkTrialsWithoutOutage checks the trials of faults that should not interrupt service to clients.
 func checkTrialsWithoutOutage(t *testing.T, r *result.Result) {
 	t.Helper()
 	for _, kind := range []string{fault.FollowerKill, fault.FollowerSlow} {
@@ -96,7 +96,7 @@ func checkTrialsWithoutOutage(t *testing.T, r *result.Result) {
 			t.Logf("the leader changed unexpectedly in trial %+v", trial)
 		}
 		if trial.HealUs < trial.InjectUs+300_000 || summary.Under == nil || summary.Under.OK == 0 {
-			t.Errorf("%s: got %+v, want a fault of 0.3 s with client statistics", kind, trial)
+			t.Errorf("%s: got %+v, want a fault of at least 0.3 s during which client operations succeed", kind, trial)
 		}
 	}
 	for _, kind := range []string{fault.RollingRestart, fault.Chaos} {

@@ -124,7 +124,7 @@ func TestSnapshotScenarioCatchesUpFollower(t *testing.T) {
 	}
 	for _, message := range arm.Validity {
 		if strings.Contains(message, "snapshot") {
-			t.Errorf("got validity message %q, want none about snapshots", message)
+			t.Errorf("got validity problem %q, want no problem that mentions snapshots", message)
 		}
 	}
 }

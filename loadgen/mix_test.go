@@ -63,7 +63,7 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 	for n := range uint64(w.Keys) {
 		op := Op{Seq: preloadSeq + n}
 		if source.fill(&op); op.Kind != Set || string(op.Key) != w.Key(n) {
-			t.Fatalf("preload operation %d: got %v of key %s, want a SET of the key whose number is the operation's index", n,
+			t.Fatalf("preload operation %d: got %v of key %s, want a SET of the key with the same index", n,
 				op.Kind, op.Key)
 		}
 		apply(&op)
@@ -88,7 +88,7 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 	read := Op{Kind: Get, Key: failedCAS.Key, Value: source.appendValueOf(nil, 77)}
 	source.seen.learn(&read, source.run)
 	if writer, known := source.seen.writer(3); !known || writer != 77 {
-		t.Errorf("after a read: got a value written by operation %d and known = %v, want operation 77 and true", writer,
+		t.Errorf("after a read: got writer = operation %d, known = %v; want operation 77, true", writer,
 			known)
 	}
 }
@@ -178,7 +178,7 @@ func TestLatestDistributionFavorsRecentWrites(t *testing.T) {
 		// recently written keys. The tolerance is needed because the generator only estimates which key was written last.
 		if float64(hits) < 0.99*float64(reads) || math.Abs(float64(recentHits)/float64(reads)-0.57) > 0.03 {
 			t.Errorf("preload = %v: of %d reads, %d hit a written key and %d hit one of the ten newest keys, "+
-				"want 0.99 and 0.57 of them", preload, reads, hits, recentHits)
+				"want fractions of at least 0.99 and about 0.57, respectively", preload, reads, hits, recentHits)
 		}
 	}
 }

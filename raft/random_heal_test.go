@@ -11,19 +11,19 @@ func (s *schedule) heal() error {
 	for _, id := range s.ids {
 		s.c.Restart(id)
 	}
-	if err := s.await("leader that has committed in its term", func() bool {
+	if err := s.await("a leader to commit an entry in its term", func() bool {
 		l := s.c.Leader()
 		return l != nil && l.Core().TermCommitted()
 	}); err != nil {
 		return err
 	}
-	if err := s.await("capacity for a proposal", func() bool {
+	if err := s.await("the leader to accept a proposal", func() bool {
 		l := s.c.Leader()
 		return l != nil && s.c.Propose(l.ID(), "final entry") == 1
 	}); err != nil {
 		return err
 	}
-	return s.await("convergence of logs and state machines", s.converged)
+	return s.await("the logs and state machines to converge", s.converged)
 }
 
 func (s *schedule) converged() bool {
@@ -45,9 +45,9 @@ func (s *schedule) converged() bool {
 	return true
 }
 
-// await ticks all nodes and settles the cluster after each tick, until done returns true.
+// await runs the cluster until done returns true. Each round processes all pending work and then ticks every node.
 func (s *schedule) await(description string, done func() bool) error {
-	// Allow 20 maximum election timeouts, plus time for an empty server to catch up one entry at a time.
+	// Allow 20 times the maximum election timeout, plus time for a node with an empty log to catch up one entry at a time.
 	ticksMax := 600 + 4*int(s.c.Committed())
 	for range ticksMax {
 		s.c.Settle()
@@ -63,5 +63,5 @@ func (s *schedule) await(description string, done func() bool) error {
 			s.c.Tick(id)
 		}
 	}
-	return fmt.Errorf("timed out waiting for the %s after %d ticks", description, ticksMax)
+	return fmt.Errorf("timed out waiting for %s after %d ticks", description, ticksMax)
 }

@@ -168,7 +168,7 @@ func TestLeaderKill(t *testing.T) {
 		t.Fatal(err)
 	}
 	if injection.Node != 2 || injection.Effective <= injection.Commanded {
-		t.Errorf("got injection %+v, want it to target node 2 and take effect after the command", injection)
+		t.Errorf("got injection %+v, want node 2 as the target and Effective later than Commanded", injection)
 	}
 	if c.Running(2) || !c.Running(1) || !c.Running(3) {
 		t.Error("got the wrong set of running nodes, want only node 2 down")
@@ -224,7 +224,7 @@ func TestPowerLoss(t *testing.T) {
 		t.Errorf("after injection: got Check error %v and %d running processes, want neither", err, len(c.processes))
 	}
 	if injection.Node != 2 || injection.Effective <= injection.Commanded {
-		t.Errorf("got injection %+v, want it to target the leader and take effect after the command", injection)
+		t.Errorf("got injection %+v, want the leader as the target and Effective later than Commanded", injection)
 	}
 	if err := c.Restart(t.Context(), 3); err != nil {
 		t.Fatal(err)

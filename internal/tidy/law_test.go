@@ -16,7 +16,7 @@ type importRule struct {
 	Except []string
 	// Tests applies the rule to _test.go files too.
 	Tests bool
-	// Reach applies the rule to transitive imports through other packages of this module too.
+	// Reach extends the rule to packages that are imported indirectly, through other packages of this module.
 	Reach bool
 	Why   string
 }
@@ -47,8 +47,8 @@ var (
 	}
 )
 
-// importRules lists the import rules: the architecture laws L1 to L4 of docs/architecture.md, and the project's other
-// conventions for imports.
+// importRules encodes the architecture rules L1 to L4 of docs/architecture.md and the project's other import
+// conventions.
 var importRules = []importRule{
 	{
 		Name: "L1", In: []string{"raft", "raft/quorum", "raft/progress", "internal/valid"}, Only: raftCoreAllowedImports,
@@ -117,7 +117,7 @@ var importRules = []importRule{
 	},
 	{
 		Name: "kinds", In: []string{"bench/internal/..."}, Deny: experiments,
-		Why: "a kind of experiment is imported only by package bench, not by other experiments or by shared packages",
+		Why: "only package bench may import an experiment package; other experiments and shared packages must not",
 	},
 	{
 		Name: "kinds", In: []string{"bench/internal/scenario"}, Deny: []string{"./bench/internal/..."},
@@ -126,7 +126,7 @@ var importRules = []importRule{
 	{
 		Name: "kinds", In: []string{"bench/internal/observe"},
 		Deny: []string{"./bench/internal/...", "./bench/cluster", "os", "net/..."},
-		Why:  "statistics of records must be pure functions, so that the same operation records always give the same numbers",
+		Why:  "package observe must be pure, so that the same operation records always produce the same statistics",
 	},
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"transport/quic"},
@@ -181,7 +181,7 @@ var importRules = []importRule{
 			"internal/view/...", "internal/testkit/...",
 		},
 		Deny: append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, measurementCode...),
-		Why:  "packages directly below internal are general helpers and tables, which every layer may import",
+		Why:  "packages directly under internal are shared by all layers, so they must not depend on any layer",
 	},
 	{
 		Name: "layers", In: []string{"internal/node/..."},
@@ -198,12 +198,12 @@ var importRules = []importRule{
 		Name: "layers", In: []string{"internal/view/..."},
 		Deny:   append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, measurementCode...),
 		Except: []string{"./bench/result", "./internal/view/..."}, Tests: true,
-		Why: "formats, tables and charts are below reports in the layering: they must not depend on reports or commands",
+		Why: "internal/view is a lower layer than reports and commands, so it must not import them",
 	},
 	{
 		Name: "layers", In: []string{"internal/view/..."}, NotIn: []string{"internal/view/chart/..."},
 		Deny: []string{"./internal/view/chart/..."},
-		Why:  "charts use the formats of internal/view, so the formatting packages must not depend on charts",
+		Why:  "the chart packages import the formatting packages of internal/view, so the reverse is not allowed",
 	},
 	{
 		Name: "layers", In: []string{"internal/harness/..."}, Deny: []string{"./bench", "./reports/..."}, Reach: true,

@@ -107,9 +107,9 @@ func TestConvert(t *testing.T) {
 	}
 }
 
-// Release 5bacaed7 converted a log in several steps. The test builds the directory state that an interruption after
-// each step leaves: the staging directory renamed, the old log moved away, the new log moved into place, and the
-// watermark file moved into place. In each state, opening the log must fail, and Convert must complete the conversion.
+// Release 5bacaed7 converted a log in four steps: rename the staging directory, move the old log away, move the new log
+// into place, and move the watermark file into place. The test simulates an interruption after each step. In each case,
+// opening the log must fail, and Convert must complete the conversion.
 func TestConvertResumesInterruptedConversion(t *testing.T) {
 	for _, step := range []string{"renamed", "old log moved away", "log replaced", "watermark replaced"} {
 		o := testOptions(t.TempDir())
@@ -176,13 +176,13 @@ func TestSweepConvert(t *testing.T) {
 			return err
 		}
 		checkRecovery := func(disk *vfs.MemFS) error {
-			outcome := "refused until resumed"
+			outcome := "log does not open until the conversion is resumed"
 			defer func() { s.Outcome(outcome) }()
 			for _, kind := range []string{sourceKind, targetKind} {
 				if logkind.Check(disk.List, o.Dir, kind) != nil {
 					continue
 				}
-				outcome = "starts"
+				outcome = "log opens"
 				if err := checkContents(crashClone(disk, 100, 0), kind); err != nil {
 					return err
 				}
@@ -203,7 +203,7 @@ func TestSweepConvert(t *testing.T) {
 				mutations++
 				cloneCount := s.Pick(1, 6)
 				if strings.Contains(op.Path, "converting/") && mutations%s.Pick(race.Pick(8, 32), 1) != 0 {
-					cloneCount = 0 // without RAFTMARK_STORAGE=long, most staging directory writes are skipped
+					cloneCount = 0 // unless RAFTMARK_STORAGE=long, simulate a crash at only a sample of the staging writes
 				}
 				for i := range cloneCount {
 					clones = append(clones, crashClone(liveDisk, (mutations+i)%3*50, uint64(mutations+i)))
@@ -247,7 +247,7 @@ func newClosedLogDir(t *testing.T, kind string) (storage.Options, logmodel.State
 }
 
 // TestConvertKeepsLocationAndOwner converts a log whose directory is a symbolic link and also holds an unrelated file.
-// If the test runs as root, it first gives the files to another user.
+// If the test runs as root, it first changes the owner of the files to another user.
 func TestConvertKeepsLocationAndOwner(t *testing.T) {
 	o, model := newClosedLogDir(t, logkind.Pebble)
 	logTargetDir, uid, gid := filepath.Join(t.TempDir(), "disk"), os.Getuid(), os.Getgid()
@@ -358,7 +358,7 @@ func TestOpenRemovesFilesOfInterruptedConversion(t *testing.T) {
 		}
 		_, _, err = openLogOfKind(o, kind)
 		if found, _ := c.exists(c.staging()); err == nil || !found {
-			t.Fatalf("open during a conversion: got error %v, staging directory exists: %v; want an error and true",
+			t.Fatalf("open during a conversion: err = %v, staging directory exists = %v; want an error, exists = true",
 				err, found)
 		}
 		if err := claim.Close(); err != nil {
@@ -369,7 +369,7 @@ func TestOpenRemovesFilesOfInterruptedConversion(t *testing.T) {
 			t.Fatal(err)
 		}
 		if found, err := c.exists(c.staging()); errors.Join(err, l.Close()) != nil || found || !model.Is(state) {
-			t.Errorf("after opening: got staging directory: %v (error %v) and state %+v; want false and state %v",
+			t.Errorf("after opening: staging directory exists = %v (error %v), state = %+v; want exists = false, state = %v",
 				found, err, state, model)
 		}
 	})

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// defaultsOfAllKeys returns every key of a scenario file with its default value. Keys that name a section map to nil.
+// defaultsOfAllKeys maps each scenario file key to its default value. A section has no default, so its key maps to nil.
 func defaultsOfAllKeys() map[string]any {
 	s := Default()
 	s.Closed, s.Course, s.Exchange = new(DefaultClosed()), new(DefaultCourse()), new(DefaultExchange())

@@ -6,8 +6,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// steadyCluster returns a fault-free three-node cluster with some committed entries, its leader and a follower. The
-// nodes process each Ready immediately.
+// steadyCluster starts a fault-free three-node cluster and commits some entries. It returns the simulated world, the
+// leader and one follower. The nodes process each Ready immediately.
 func steadyCluster(t *testing.T) (w *World, leader, follower *Node) {
 	t.Helper()
 	var messages []raft.Message
@@ -71,7 +71,7 @@ type violationCase struct {
 	make func(w *World, leader, follower *Node)
 }
 
-// spanAppending returns a span (a sequence of consecutive log entries) that appends e to the node's log.
+// spanAppending returns a span that contains only e and starts right after the last entry of the node's log.
 func spanAppending(n *Node, e raft.Entry) []raft.Span {
 	return []raft.Span{{Prev: n.Log.Last(), Entries: []raft.Entry{e}}}
 }
@@ -81,7 +81,8 @@ func appendConfiguration(w *World, n *Node, c raft.Configuration) {
 	w.Check.appends(n, spanAppending(n, raft.Entry{Term: n.Core.Term(), Kind: raft.EntryConfig, Data: c.AppendTo(nil)}))
 }
 
-// In each case of this file, l is the leader and f is a follower.
+// logViolations returns the cases that violate election and log invariants. In every case in this file, the parameter l
+// is the leader and f is a follower.
 func logViolations() []violationCase {
 	return []violationCase{
 		{RuleElectionSafety, "two leaders in one term", func(w *World, l, f *Node) { w.Check.elected(f, l.Core.Term()) }},
