@@ -94,7 +94,7 @@ func TestThresholdChecksEveryFaultAndRun(t *testing.T) {
 // the run, and Threshold.CheckAll reports it after the run.
 func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
 	faultFree := scenario.Default()
-	faultFree.Name = "calm"
+	faultFree.Name = "fault-free"
 	withFaults := faultFree
 	withFaults.Faults = []scenario.FaultPlan{
 		{Kind: result.KindLeaderKill, Trials: 1}, {Kind: result.KindNoOp, Trials: 1},

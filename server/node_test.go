@@ -343,7 +343,7 @@ func TestReplicaErrorsMapToErrorReplies(t *testing.T) {
 		{fmt.Errorf("%w: %w", replica.ErrUnknown, raft.ErrClosed),
 			"UNKNOWN outcome not known: proposal outcome unknown: closed"},
 		{replica.ErrUnknown, "UNKNOWN outcome not known: proposal outcome unknown"},
-		{errors.New("odd"), "UNKNOWN outcome not known: odd"},
+		{errors.New("unexpected error"), "UNKNOWN outcome not known: unexpected error"},
 	} {
 		if got := s.refusal(c.err, nil); got != c.want {
 			t.Errorf("%v: got %q, want %q", c.err, got, c.want)

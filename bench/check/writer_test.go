@@ -179,7 +179,7 @@ func TestAbandonedWriterLeavesFilesUnchanged(t *testing.T) {
 	o := loadgen.Options{}.WithDefaults()
 	dir := t.TempDir()
 	existingFile := filepath.Join(dir, "old")
-	if err := os.WriteFile(existingFile, []byte("figures"), 0o644); err != nil {
+	if err := os.WriteFile(existingFile, []byte("content"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	for _, path := range []string{existingFile, filepath.Join(dir, "new")} {
@@ -191,13 +191,13 @@ func TestAbandonedWriterLeavesFilesUnchanged(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if text, err := os.ReadFile(existingFile); err != nil || string(text) != "figures" {
+	if text, err := os.ReadFile(existingFile); err != nil || string(text) != "content" {
 		t.Errorf("existing file: got content %q and error %v, want it unchanged", text, err)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "new")); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("new file: Stat returned %v, want ErrNotExist", err)
 	}
-	if _, err := Create(filepath.Join(dir, "no", "folder"), 1, o.Workload); err == nil ||
+	if _, err := Create(filepath.Join(dir, "missing", "file"), 1, o.Workload); err == nil ||
 		!strings.Contains(err.Error(), "no such file") {
 		t.Errorf("Create in a missing directory: got %v, want a no-such-file error", err)
 	}

@@ -59,7 +59,7 @@ func (s *fakeCluster) Now() time.Duration       { return time.Since(s.startTime)
 func (s *fakeCluster) Running(node uint64) bool { return s.processes[node] != nil }
 func (s *fakeCluster) Leader(context.Context) (uint64, error) {
 	if s.leader == 0 {
-		return 0, errors.New("nobody leads")
+		return 0, errors.New("no leader")
 	}
 	return s.leader, nil
 }
@@ -125,7 +125,7 @@ func (s *fakeCluster) HealDisk(_ context.Context, node uint64) error {
 
 func (s *fakeCluster) CutLinks(_ context.Context, node uint64, cuts ...LinkCut) error {
 	if s.processes[node] == nil {
-		return errors.New("it does not run")
+		return errors.New("the node is not running")
 	}
 	s.cuts[node] = cuts
 	return nil
@@ -275,9 +275,9 @@ func TestCheckFailsIfDiskFaultAffectsNoOperation(t *testing.T) {
 	if _, err := f.Inject(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeoutCause(t.Context(), 50*time.Millisecond, errors.New("nothing met it"))
+	ctx, cancel := context.WithTimeoutCause(t.Context(), 50*time.Millisecond, errors.New("test deadline expired"))
 	defer cancel()
-	if err := f.Check(ctx, c); err == nil || !strings.Contains(err.Error(), "met") {
+	if err := f.Check(ctx, c); err == nil || !strings.Contains(err.Error(), "test deadline expired") {
 		t.Errorf("Check with an idle disk: got %v, want the context's cancellation cause", err)
 	}
 }

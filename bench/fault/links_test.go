@@ -59,9 +59,9 @@ func TestIneffectiveLinkFaultsFail(t *testing.T) {
 	if _, err := f.Inject(t.Context(), s); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeoutCause(t.Context(), 50*time.Millisecond, errors.New("nothing met it"))
+	ctx, cancel := context.WithTimeoutCause(t.Context(), 50*time.Millisecond, errors.New("test deadline expired"))
 	defer cancel()
-	if err := f.Check(ctx, s); err == nil || !strings.Contains(err.Error(), "met") {
+	if err := f.Check(ctx, s); err == nil || !strings.Contains(err.Error(), "test deadline expired") {
 		t.Errorf("Check with idle links: got %v, want the context's cancellation cause", err)
 	}
 	fiveNodes := startFakeCluster(t, 5)

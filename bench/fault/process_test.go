@@ -198,7 +198,7 @@ func TestFollowerSlowFailsIfProcessExits(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeoutCause(t.Context(), 300*time.Millisecond, errors.New("not stopped again"))
+	ctx, cancel := context.WithTimeoutCause(t.Context(), 300*time.Millisecond, errors.New("test deadline expired"))
 	defer cancel()
 	if err := f.Check(ctx, c); err == nil {
 		t.Error("Check passed although the process is gone")

@@ -27,7 +27,7 @@ func startLog(t *testing.T, nodes int) (*floor.Log, string) {
 func TestAcknowledgedCommandIsStoredOnMajority(t *testing.T) {
 	for _, nodes := range []int{1, 2, 3, 4, 5} {
 		l, dir := startLog(t, nodes)
-		if err := l.Propose(t.Context(), []byte("what was acknowledged")); err != nil {
+		if err := l.Propose(t.Context(), []byte("an acknowledged entry")); err != nil {
 			t.Fatal(err)
 		}
 		copies := 0
@@ -40,7 +40,7 @@ func TestAcknowledgedCommandIsStoredOnMajority(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if strings.Contains(string(text), "what was acknowledged") {
+			if strings.Contains(string(text), "an acknowledged entry") {
 				copies++
 			}
 		}

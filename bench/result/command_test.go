@@ -14,13 +14,13 @@ import (
 
 func TestManifestCommandOmitsLocalPaths(t *testing.T) {
 	for commandLine, want := range map[string]string{
-		"raftmark bench standard -o /folder/x":           "raftmark bench standard",
-		"raftmark bench -o /folder/x standard -r 500/s":  "raftmark bench standard -r 500/s",
-		"raftmark bench standard --output /folder/x":     "raftmark bench standard",
-		"raftmark bench standard --output=/folder/x":     "raftmark bench standard",
-		"raftmark bench standard --out /folder/x --fast": "raftmark bench standard --fast",
-		"raftmark bench standard -o/folder/x":            "raftmark bench standard",
-		"raftmark bench standard -o=/folder/x":           "raftmark bench standard",
+		"raftmark bench standard -o /output/x":           "raftmark bench standard",
+		"raftmark bench -o /output/x standard -r 500/s":  "raftmark bench standard -r 500/s",
+		"raftmark bench standard --output /output/x":     "raftmark bench standard",
+		"raftmark bench standard --output=/output/x":     "raftmark bench standard",
+		"raftmark bench standard --out /output/x --fast": "raftmark bench standard --fast",
+		"raftmark bench standard -o/output/x":            "raftmark bench standard",
+		"raftmark bench standard -o=/output/x":           "raftmark bench standard",
 		"raftmark bench standard -o":                     "raftmark bench standard",
 		"raftmark bench standard --only x":               "raftmark bench standard --only x",
 		"raftmark bench -- -o x":                         "raftmark bench -- -o x",

@@ -68,7 +68,7 @@ func startFaultyProxy() error {
 	if err != nil {
 		return err
 	}
-	path := filepath.Join(filepath.Dir(os.Args[configIndex]), "lying.yaml")
+	path := filepath.Join(filepath.Dir(os.Args[configIndex]), "proxied.yaml")
 	if err := os.WriteFile(path, []byte(strings.Join(lines, "\n")), 0o644); err != nil {
 		return err
 	}
@@ -110,7 +110,7 @@ func proxyClient(client net.Conn, nodeAddr, mode string, affectedCount *atomic.I
 			mode == faultPipeline && name == "GET" && strings.HasPrefix(string(command.Args[1]), "pipeline:")
 		if isAffected && !strings.HasPrefix(string(command.Args[1]), "raftmark:") &&
 			(mode == faultPipeline || affectedCount.Add(1)%faultInterval == 0) {
-			command.Args[1] = []byte("nobody's")
+			command.Args[1] = []byte("wrongkey")
 		}
 		out := redcon.AppendArray(nil, len(command.Args))
 		for _, arg := range command.Args {
@@ -123,7 +123,7 @@ func proxyClient(client net.Conn, nodeAddr, mode string, affectedCount *atomic.I
 }
 
 // scenarioTemplate describes one second of load. Its format arguments are the key distribution and the read share.
-const scenarioTemplate = `name: lie
+const scenarioTemplate = `name: faulty
 nodes: 3
 load: {rate: 400/s, key_dist: %s, read_share: %v}
 warmup: 200ms
@@ -152,7 +152,7 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 		t.Run(c.mode, func(t *testing.T) {
 			t.Parallel() // each subtest spends most of its time calibrating
 			dir := t.TempDir()
-			scenario, resultDir := filepath.Join(dir, "lie.yaml"), filepath.Join(dir, c.mode, "result")
+			scenario, resultDir := filepath.Join(dir, "faulty.yaml"), filepath.Join(dir, c.mode, "result")
 			if err := os.Mkdir(filepath.Dir(resultDir), 0o755); err != nil {
 				t.Fatal(err)
 			}
@@ -187,7 +187,7 @@ func TestBenchDetectsReorderedPipelinedRead(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), faultPipeline)
 	scenario, resultDir := dir+".yaml", filepath.Join(dir, "result")
 	text := walPrefillYAML +
-		"name: lie\nnodes: 1\nload: {rate: 100/s, keys: 8, read_share: 0.5, timeout: 5s}\nwarmup: 0s\n" +
+		"name: faulty\nnodes: 1\nload: {rate: 100/s, keys: 8, read_share: 0.5, timeout: 5s}\nwarmup: 0s\n" +
 		"steady: 2s\nsafety: {duration: 1ms}\nfaults: [{kind: power-loss}]\ntrial: {watch: 200ms, recover: 2m}\n"
 	if err := errors.Join(os.Mkdir(dir, 0o755), os.WriteFile(scenario, []byte(text), 0o644)); err != nil {
 		t.Fatal(err)

@@ -72,7 +72,7 @@ func TestWorkerExitReportsStatusAndStderr(t *testing.T) {
 func TestUnresponsiveWorkerIsKilled(t *testing.T) {
 	c := startTestWorker(t, "nothing")
 	ctx, cancel := context.WithCancelCause(t.Context())
-	errCanceled := errors.New("enough")
+	errCanceled := errors.New("canceled by the test")
 	result := make(chan error, 1)
 	go func() { result <- c.Tell(ctx, 0, 1, new(int)) }()
 	cancel(errCanceled)

@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 	OutlivePipes()
 	_, _ = os.Stdout.WriteString("ready\n")
 	<-ctx.Done()
-	_, err := os.Stdout.WriteString("nobody reads this\n")
+	_, err := os.Stdout.WriteString("write to a closed pipe\n")
 	if !errors.Is(err, syscall.EPIPE) {
 		os.Exit(3)
 	}

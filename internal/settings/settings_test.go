@@ -13,13 +13,13 @@ type textLength int64
 func (l *textLength) UnmarshalText(text []byte) error { *l = textLength(len(text)); return nil }
 
 type inner struct {
-	Max int `yaml:"most"`
+	Max int `yaml:"max"`
 }
 
 type config struct {
 	Streams    int           `yaml:"streams,omitempty"`
 	Pause      time.Duration `yaml:"pause"`
-	Size       textLength    `yaml:"room"`
+	Size       textLength    `yaml:"size"`
 	Name       string        `yaml:"name"`
 	Link       string        `yaml:"link"`
 	On         bool          `yaml:"on"`
@@ -60,7 +60,7 @@ func TestPassMergesNestedStructs(t *testing.T) {
 func TestSetParsesValueByYAMLKey(t *testing.T) {
 	var c config
 	for key, text := range map[string]string{
-		"streams": "2", "pause": "50ms", "room": "off", "name": "a b", "on": "true", "inner.most": "7",
+		"streams": "2", "pause": "50ms", "size": "off", "name": "a b", "on": "true", "inner.max": "7",
 	} {
 		if err := Set(&c, key, text, true); err != nil {
 			t.Error(err)
@@ -89,7 +89,7 @@ func TestSetRejectsInvalidInput(t *testing.T) {
 	for _, c := range []struct{ key, text, want string }{
 		{"stream", "2", "stream: unknown node setting"},
 		{"inner.least", "2", "inner.least: unknown node setting"},
-		{"streams.most", "2", "streams.most: unknown node setting"},
+		{"streams.max", "2", "streams.max: unknown node setting"},
 		{"-", "2", "-: unknown node setting"},
 		{"", "2", ": unknown node setting"},
 		{"name", "b", `name: "b", but it is set already`},

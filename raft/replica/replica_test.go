@@ -258,7 +258,7 @@ func TestStateMachineErrorStopsTheNode(t *testing.T) {
 	withCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		leader.stateMachine.mu.Lock()
-		leader.stateMachine.injectedErr = errors.New("machine broken")
+		leader.stateMachine.injectedErr = errors.New("state machine failed")
 		leader.stateMachine.mu.Unlock()
 		_, err := leader.ProposeWait(context.Background(), []byte("x"))
 		if !errors.Is(err, replica.ErrUnknown) {

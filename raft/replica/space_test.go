@@ -166,7 +166,7 @@ func TestLeaderRefusesWritesIfFollowerDisksAreFull(t *testing.T) {
 		_, follower := c.follower()
 		follower.SetDisk(ampleDisk())
 		waitForHeartbeats()
-		c.mustPropose(leader, "two of three have room")
+		c.mustPropose(leader, "two of three have space")
 	})
 }
 

@@ -8,7 +8,7 @@ import (
 // A setting with too few trials has no median and therefore no point in the chart. The axes are still drawn.
 func TestFrontierWithoutPointsHasAxes(t *testing.T) {
 	lines := []FrontierLine{{Label: "as in the paper"}}
-	f := Frontier("frontier", "title", [2]FrontierPanel{{Title: "all", Lines: lines}, {Title: "needless", Lines: lines}})
+	f := Frontier("frontier", "title", [2]FrontierPanel{{Title: "all", Lines: lines}, {Title: "spurious", Lines: lines}})
 	if svg := f.SVG(Wide); !strings.Contains(string(svg), "100") {
 		t.Errorf("got %s, want axes with tick labels", svg)
 	}

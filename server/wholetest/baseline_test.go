@@ -187,7 +187,7 @@ func (s *scriptedCluster) forceTruncation(id raft.NodeID) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
 	defer cancel()
 	for range 3 {
-		_, _ = n.ProposeWait(ctx, kv.AppendSet(nil, []byte("nobody"), []byte("knows"), 0))
+		_, _ = n.ProposeWait(ctx, kv.AppendSet(nil, []byte("orphan"), []byte("value"), 0))
 	}
 	lastIndex := n.Status().LastIndex
 	if err := s.await("the leader changes", func() bool { l := s.leader(); return l != nil && l.id != id }); err != nil {

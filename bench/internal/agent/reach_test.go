@@ -111,7 +111,7 @@ func TestAgentStartErrorNamesHostAndCause(t *testing.T) {
 func TestReachAllCanBeCanceled(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancelCause(t.Context())
-	cause := errors.New("given up")
+	cause := errors.New("canceled by the test")
 	startedFIFO := filepath.Join(t.TempDir(), "asked")
 	if err := exec.Command("mkfifo", startedFIFO).Run(); err != nil {
 		t.Fatal(err)

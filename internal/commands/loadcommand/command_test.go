@@ -18,7 +18,7 @@ func TestCommandValidatesFlagsWithDestination(t *testing.T) {
 	var connOptions Reach
 	var loadOptions loadgen.Options
 	customFlag := ""
-	checkErr := errors.New("no way there")
+	checkErr := errors.New("host unreachable")
 	cmd := New(Destination{
 		AddressFlag: "somewhere", AddressUsage: "addresses",
 		Bind: func(cmd *cobra.Command) { cmd.Flags().StringVar(&customFlag, "own", "", "of this destination") },
@@ -33,7 +33,7 @@ func TestCommandValidatesFlagsWithDestination(t *testing.T) {
 		t.Fatal(err)
 	}
 	err = cmd.PreRunE(cmd, nil)
-	if exit.Of(err) != exit.UsageError || !strings.Contains(err.Error(), "no way there") ||
+	if exit.Of(err) != exit.UsageError || !strings.Contains(err.Error(), "host unreachable") ||
 		!strings.Contains(err.Error(), "--hot-share = 2") || strings.Contains(err.Error(), "\n") {
 		t.Errorf("PreRunE: got %v, want a one-line usage error that includes both validation errors", err)
 	}

@@ -49,7 +49,7 @@ func TestFinishedCellsAreNotMeasuredAgain(t *testing.T) {
 	for _, c := range plan.Cells[:3] {
 		writeCell(t, dir, plan, c, "{}")
 	}
-	errStop := errors.New("enough")
+	errStop := errors.New("stopped by the test")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	var startedCells []string
 	err := Run(ctx, Options{Dir: dir, Plan: plan, Begin: func(c Cell, finishedCount, cells int) {

@@ -97,11 +97,11 @@ func TestAccessByAnotherUser(t *testing.T) {
 		}
 		return nil
 	}
-	disk.must(runAsUser("umask 027; echo text > own/file; chmod 600 own/file; mkdir own/folder; mv own/file own/folder"))
+	disk.must(runAsUser("umask 027; echo text > own/file; chmod 600 own/file; mkdir own/subdir; mv own/file own/subdir"))
 	if err := runAsUser("echo text > other/file"); err == nil {
 		t.Error("the user can write to another user's directory")
 	}
-	info, err := os.Stat(disk.path("own/folder"))
+	info, err := os.Stat(disk.path("own/subdir"))
 	disk.must(err)
 	if st := info.Sys().(*syscall.Stat_t); st.Uid != userID || st.Gid != userID || info.Mode().Perm() != 0o750 {
 		t.Errorf("directory created by user %d: got owner %d:%d and mode %v, want that user as the owner and mode 0750",

@@ -78,13 +78,13 @@ func TestInconsistentSearchIsRejected(t *testing.T) {
 	knee, nextRate := 900.0, 800.0
 	s := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK, Arms: []result.Arm{{
 		Name: "a", Saturation: &result.Saturation{
-			Runs:   []result.SaturationRun{{Run: 1, KneePerS: &knee, NextPerS: &nextRate, Bound: "nobody"}},
+			Runs:   []result.SaturationRun{{Run: 1, KneePerS: &knee, NextPerS: &nextRate, Bound: "bogus"}},
 			Points: []result.SaturationPoint{{OfferedPerS: 800, P50Us: 5, P99Us: 4}, {OfferedPerS: 500}},
 		},
 	}}}
 	err := s.Validate()
 	for _, want := range []string{
-		`bound: "nobody"`, "the knee is not below", "p99_us: 4 is below p50 5", "offered_per_s: 500 is not above 800",
+		`bound: "bogus"`, "the knee is not below", "p99_us: 4 is below p50 5", "offered_per_s: 500 is not above 800",
 	} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
