@@ -58,12 +58,12 @@ func TestProcessFaultsEndToEnd(t *testing.T) {
 				want, eventCounts)
 		}
 	}
-	checkProcessFailovers(t, r)
+	checkLeaderChangeTrials(t, r)
 	checkTrialsWithoutOutage(t, r)
 }
 
-// checkProcessFailovers checks the trials of the faults that replace the leader.
-func checkProcessFailovers(t *testing.T, r *result.Result) {
+// checkLeaderChangeTrials checks the trials of the faults that replace the leader.
+func checkLeaderChangeTrials(t *testing.T, r *result.Result) {
 	t.Helper()
 	pauseTrial, summary := trialOf(t, r, fault.LeaderPause)
 	if pauseTrial.CommitUs < pauseTrial.InjectUs || pauseTrial.Terms < 1 || pauseTrial.OutageMs < 50 ||

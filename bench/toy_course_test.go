@@ -41,7 +41,7 @@ func runToyOperationalScenario(t *testing.T, name string) result.Arm {
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
 		Scenario: toyOperationalScenario(t, name), Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 20 * ms,
-		Report: func(catchUp Update) { t.Log(catchUp) },
+		Report: func(update Update) { t.Log(update) },
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -84,7 +84,7 @@ func sendHeartbeat(n node, from, to raft.NodeID, term raft.Term) {
 
 // sendUntilReceived sends heartbeats with the given term until one arrives, and returns the time since the last send.
 func sendUntilReceived(
-	t *testing.T, n node, from, to raft.NodeID, inboxes chan raft.Message, term raft.Term,
+	t *testing.T, n node, from, to raft.NodeID, inbox chan raft.Message, term raft.Term,
 ) time.Duration {
 	t.Helper()
 	tick := time.NewTicker(20 * time.Millisecond)
@@ -93,7 +93,7 @@ func sendUntilReceived(
 		sendTime := time.Now()
 		sendHeartbeat(n, from, to, term)
 		select {
-		case m := <-inboxes:
+		case m := <-inbox:
 			if m.Term == term {
 				return time.Since(sendTime)
 			}

@@ -66,19 +66,19 @@ func drainReady(w *World, n *Node) {
 
 // violationCase is a deliberate violation of one invariant.
 type violationCase struct {
-	rule Rule
-	name string
-	make func(w *World, leader, follower *Node)
+	rule    Rule
+	name    string
+	violate func(w *World, leader, follower *Node)
 }
 
-// spanAppending returns a span that contains only e and starts right after the last entry of the node's log.
-func spanAppending(n *Node, e raft.Entry) []raft.Span {
+// nextSpan returns a span that contains only e and starts right after the last entry of the node's log.
+func nextSpan(n *Node, e raft.Entry) []raft.Span {
 	return []raft.Span{{Prev: n.Log.Last(), Entries: []raft.Entry{e}}}
 }
 
 // appendConfiguration reports to the checker that the node appends a configuration entry.
 func appendConfiguration(w *World, n *Node, c raft.Configuration) {
-	w.Check.appends(n, spanAppending(n, raft.Entry{Term: n.Core.Term(), Kind: raft.EntryConfig, Data: c.AppendTo(nil)}))
+	w.Check.appends(n, nextSpan(n, raft.Entry{Term: n.Core.Term(), Kind: raft.EntryConfig, Data: c.AppendTo(nil)}))
 }
 
 // logViolations returns the cases that violate election and log invariants. In every case in this file, the parameter l
@@ -99,8 +99,8 @@ func logViolations() []violationCase {
 			w.Check.Observe(l)
 		}},
 		{RuleLogMatching, "two different entries with the same term and index", func(w *World, l, f *Node) {
-			w.Check.appends(l, spanAppending(l, raft.Entry{Term: 1, Data: []byte("a")}))
-			w.Check.appends(f, spanAppending(f, raft.Entry{Term: 1, Data: []byte("b")}))
+			w.Check.appends(l, nextSpan(l, raft.Entry{Term: 1, Data: []byte("a")}))
+			w.Check.appends(f, nextSpan(f, raft.Entry{Term: 1, Data: []byte("b")}))
 		}},
 		{RuleLogMatching, "gap in the log", func(w *World, _, f *Node) {
 			prev := raft.EntryID{Term: 1, Index: f.Log.LastIndex() + 7}
@@ -239,16 +239,16 @@ func membershipViolations() []violationCase {
 				_ = w.Start(f, f.Config) // the checker records the violation
 			}},
 		{RuleClusterID, "cluster ID changes", func(w *World, l, _ *Node) {
-			named := raft.ConfigurationAt{Index: 1, Configuration: raft.NewConfiguration(1, 2, 3)}
-			named.Configuration.ClusterID = 7
-			w.Check.configured(named)
+			withClusterID := raft.ConfigurationAt{Index: 1, Configuration: raft.NewConfiguration(1, 2, 3)}
+			withClusterID.Configuration.ClusterID = 7
+			w.Check.configured(withClusterID)
 			w.Check.configured(raft.ConfigurationAt{Index: 2, Configuration: raft.NewConfiguration(1, 2, 3)})
 		}},
 		{RuleStateMachineSafety, "snapshot of uncommitted entries", func(w *World, l, _ *Node) {
-			w.Check.named(l, raft.Snapshot{Last: raft.EntryID{Term: 1, Index: 99}})
+			w.Check.checkSnapshot(l, raft.Snapshot{Last: raft.EntryID{Term: 1, Index: 99}})
 		}},
 		{RuleConfigurations, "snapshot with the wrong configuration", func(w *World, l, _ *Node) {
-			w.Check.named(l, raft.Snapshot{Last: l.Log.ID(l.Applied), Configuration: raft.NewConfiguration(1)})
+			w.Check.checkSnapshot(l, raft.Snapshot{Last: l.Log.ID(l.Applied), Configuration: raft.NewConfiguration(1)})
 		}},
 		{RuleMatch, "snapshot install discards a matching log", func(w *World, l, f *Node) {
 			f.Seen.Commit = 4
@@ -267,7 +267,7 @@ func TestCheckerDetectsViolations(t *testing.T) {
 	for _, c := range append(append(logViolations(), protocolViolations()...), membershipViolations()...) {
 		t.Run(string(c.rule)+" "+c.name, func(t *testing.T) {
 			w, leader, follower := steadyCluster(t)
-			c.make(w, leader, follower)
+			c.violate(w, leader, follower)
 			if v := w.Check.Violation; v == nil || v.Rule != string(c.rule) {
 				t.Errorf("got %v, want a violation of %q", v, c.rule)
 			}

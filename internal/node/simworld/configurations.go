@@ -120,9 +120,9 @@ func (k *Checker) committedSum(n *Node, last raft.EntryID) (uint64, bool) {
 	return k.sumAt(last.Index), true
 }
 
-// named checks a snapshot's metadata: its last entry must be committed, and its configuration must be the one in effect
-// at that entry. It returns the prefix hash of the log that the snapshot covers.
-func (k *Checker) named(n *Node, s raft.Snapshot) uint64 {
+// checkSnapshot checks a snapshot's metadata: its last entry must be committed, and its configuration must be the one
+// in effect at that entry. It returns the prefix hash of the log that the snapshot covers.
+func (k *Checker) checkSnapshot(n *Node, s raft.Snapshot) uint64 {
 	sum, known := k.committedSum(n, s.Last)
 	want := asOf(k.configurations, s.Last.Index)
 	if known && (s.ConfigurationIndex != want.Index || !s.Configuration.Equal(want.Configuration)) {
@@ -135,7 +135,7 @@ func (k *Checker) named(n *Node, s raft.Snapshot) uint64 {
 // installs checks a snapshot that is about to replace a server's log, and returns its prefix hash. The snapshot must
 // contain entries that the server lacks, and must not replace a log that matches it (Figure 13).
 func (k *Checker) installs(n *Node, s raft.Snapshot) uint64 {
-	sum := k.named(n, s)
+	sum := k.checkSnapshot(n, s)
 	if s.Last.Index <= n.Seen.Commit {
 		k.breach(RuleOrder, "server %d installs a snapshot of %v, committed are %d", n.ID, s.Last, n.Seen.Commit)
 	}
@@ -150,7 +150,7 @@ func (k *Checker) installs(n *Node, s raft.Snapshot) uint64 {
 
 // compacts checks that a server compacts only entries that its state machine holds durably.
 func (k *Checker) compacts(n *Node, s raft.Snapshot) {
-	k.named(n, s)
+	k.checkSnapshot(n, s)
 	if s.Last.Index > n.Durable.Index || !n.Log.holds(s.Last) {
 		k.breach(RuleOrder, "server %d compacts up to %v, durable in the machine is %d", n.ID, s.Last, n.Durable.Index)
 	}

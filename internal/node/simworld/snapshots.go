@@ -109,7 +109,7 @@ func (w *World) makeSnapshot(n *Node) bool {
 	if !can {
 		return false
 	}
-	w.Check.named(n, s)
+	w.Check.checkSnapshot(n, s)
 	state := w.stateOf(n)
 	n.Store.Made = s
 	n.Store.madeBytes = binary.LittleEndian.AppendUint64(state[:len(state):len(state)], sumBytes(state))
