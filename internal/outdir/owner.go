@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"html"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -120,11 +121,22 @@ func linked(path string) bool {
 }
 
 // chartlessReport reports whether data is the Markdown version of a report without charts. Such a file has no
-// signature, so its heading and its HTML version identify it.
+// signature, but it has the same title as its HTML version.
 func chartlessReport(dir string, data []byte) bool {
 	page := generatedPage(dir)
-	return bytes.HasPrefix(data, []byte("# ")) && page != nil && !chartLink.Match(page)
+	pageTitle, title := htmlTitle.FindSubmatch(page), markdownTitle.FindSubmatch(data)
+	if pageTitle == nil || title == nil || chartLink.Match(page) {
+		return false
+	}
+	plain := func(text []byte) string { return punctuation.ReplaceAllString(html.UnescapeString(string(text)), "") }
+	return plain(pageTitle[1]) == plain(title[1])
 }
+
+var (
+	htmlTitle     = regexp.MustCompile(`<h1[^>]*>(.*?)</h1>`)
+	markdownTitle = regexp.MustCompile(`(?m)^# (.*)`)
+	punctuation   = regexp.MustCompile(`[^\pL\pN]`) // which the two formats escape differently
+)
 
 // unmarkedReadme reports whether data is the unedited README.md of a site or its trends, from a release that wrote no
 // Marker. The checksums of the site list such a file.
