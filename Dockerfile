@@ -6,7 +6,7 @@ RUN CGO_ENABLED=0 go build -trimpath -buildvcs=auto -ldflags '-s -w' -o /raftmar
 
 FROM scratch
 COPY --from=build /raftmark /usr/bin/raftmark
-# Results and data of nodes, in the current folder of a user without rights.
+# Results and data of nodes, in the working directory of an unprivileged user.
 COPY --from=build --chown=65532:65532 /data /data
 USER 65532:65532
 WORKDIR /data

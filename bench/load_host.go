@@ -74,7 +74,7 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 	outcome = ended.Outcome
 	if outcome.Dir != "" {
 		outcome.Dir = o.Dir
-		if err = there.ReadFolder(far, o.Dir); err != nil {
+		if err = there.ReadDirectory(far, o.Dir); err != nil {
 			err = left(err)
 		}
 	}

@@ -49,12 +49,12 @@ bench-generator: ## measure the maximum rate of the load generator on one core, 
 bench-compare: ## compare the write-path benchmarks with REF=main using benchstat, in ROUNDS=6 alternating rounds; HOT=bench BENCH=ClosedLoop measures the whole path
 	@dir=$$(mktemp -d) && trap 'git worktree remove --force "$$dir/tree"; rm -rf "$$dir"' EXIT && \
 	git worktree add --quiet --detach "$$dir/tree" '$(or $(REF),main)' && mkdir -p results && \
-	for room in $(HOT); do name=$$(echo $$room | tr / -); \
-		test ! -d "$$dir/tree/$$room" || (cd "$$dir/tree" && $(GO) test -c -o "$$dir/old-$$name" ./$$room) || exit 1; \
-		$(GO) test -c -o "$$dir/new-$$name" ./$$room || exit 1; \
-	done && for round in $$(seq $(ROUNDS)); do for room in $(HOT); do for side in old new; do \
-		name=$$side-$$(echo $$room | tr / -); test -x "$$dir/$$name" || continue; \
-		(cd $$room && "$$dir/$$name" -test.run '^$$' -test.bench '$(BENCH)' -test.benchmem -test.benchtime $(BENCHTIME)) \
+	for pkg in $(HOT); do name=$$(echo $$pkg | tr / -); \
+		test ! -d "$$dir/tree/$$pkg" || (cd "$$dir/tree" && $(GO) test -c -o "$$dir/old-$$name" ./$$pkg) || exit 1; \
+		$(GO) test -c -o "$$dir/new-$$name" ./$$pkg || exit 1; \
+	done && for round in $$(seq $(ROUNDS)); do for pkg in $(HOT); do for side in old new; do \
+		name=$$side-$$(echo $$pkg | tr / -); test -x "$$dir/$$name" || continue; \
+		(cd $$pkg && "$$dir/$$name" -test.run '^$$' -test.bench '$(BENCH)' -test.benchmem -test.benchtime $(BENCHTIME)) \
 			>> "$$dir/$$side.txt" || exit 1; \
 	done; done; done && cp "$$dir/old.txt" results/bench-old.txt && cp "$$dir/new.txt" results/bench-new.txt && \
 	$(BENCHSTAT) old=results/bench-old.txt new=results/bench-new.txt > results/bench-compare.txt && \

@@ -392,7 +392,7 @@ func fencedBlocks(text string) []fencedBlock {
 	return blocks
 }
 
-// commandsOfBlock returns the lines that start with "$ ", joined with their backslash continuation lines.
+// commandsInBlock returns the lines that start with "$ ", joined with their backslash continuation lines.
 func commandsInBlock(path string, lines []string) []documentedCommand {
 	var commands []documentedCommand
 	for i := 0; i < len(lines); i++ {

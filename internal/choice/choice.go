@@ -53,6 +53,8 @@ func normalize(v reflect.Value, tag string) {
 	}
 }
 
+// plainName matches the possible names of a congestion control algorithm, which Linux limits to 15 characters, and the
+// other short keywords with the tag "lower". Any other text is left as typed, for the error message.
 var plainName = regexp.MustCompile(`^[\w-]{1,15}$`)
 
 func canonical(text, tag string) string {

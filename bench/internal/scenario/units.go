@@ -114,7 +114,7 @@ func (r Rate) MarshalText() ([]byte, error) { return []byte(r.String()), nil }
 func (r *Rate) UnmarshalText(text []byte) error {
 	parsed, ok := quantity.PerSecond(clean(text))
 	if !ok {
-		return syntaxError{clean(text), "a rate such as 2000, 2000/s or 2k/s"}
+		return syntaxError{clean(text), "a rate such as 2000, 2k/s or 300/min"}
 	}
 	*r = Rate(parsed)
 	return nil

@@ -12,7 +12,7 @@
 //		code, err := netlab.Enter()
 //		...
 //	}
-//	lab, err := netlab.Open(netlab.Options{Executable: "raftmark", Hosts: 3, Plan: wire.Plan{All: link}})
+//	lab, err := netlab.Open(netlab.Options{Executable: "raftmark", Hosts: 3, Plan: relay.Plan{All: link}})
 //	defer lab.Close()
 //	err = lab.Start(1, exec.Command("raftmark", "node", ...))
 //

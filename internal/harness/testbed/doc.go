@@ -18,6 +18,6 @@
 // A fault affects a whole node, as a host failure would. All of its processes, including helpers, are killed, shut down
 // or paused together. If the product does not identify its leader, faults target the nodes in turn.
 //
-// The calling program must call supervisor.Main, fusedisk.Main and wire.Main from the subcommands that package program
+// The calling program must call supervisor.Main, fusedisk.Main and relay.Main from the subcommands that package program
 // defines.
 package testbed

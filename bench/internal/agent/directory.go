@@ -26,8 +26,8 @@ func (s *server) sendDir(call *stream, f file) error {
 	return call.answer(nil, errors.Join(err, out.Close())) // lets the client tell completion from a disconnect
 }
 
-// ReadFolder downloads a subdirectory of the session directory. into is the local destination directory.
-func (c *Client) ReadFolder(name, into string) (err error) {
+// ReadDirectory downloads a subdirectory of the session directory. into is the local destination directory.
+func (c *Client) ReadDirectory(name, into string) (err error) {
 	call, err := c.open("folder", file{Name: name}, nil)
 	if err != nil {
 		return err
