@@ -89,8 +89,8 @@ func checkDiskFaultTrials(t *testing.T, r *result.Result) {
 	t.Helper()
 	stallTrial, summary := trialOf(t, r, fault.LeaderDiskStall)
 	// The exact time at which the leader steps down is not checked here, because on a busy host the stalled sync may start
-	// long before the fault is recorded, or an election may be in progress. TestLeadershipIsTransferredIfCompactionHangs and
-	// related tests check that time with a virtual clock.
+	// long before the fault is recorded, or an election may be in progress. TestLeadershipIsTransferredIfCompactionHangs
+	// and related tests check that time with a virtual clock.
 	if stallTrial.CommitUs < stallTrial.InjectUs || stallTrial.ElectUs < stallTrial.InjectUs || stallTrial.OutageMs <= 0 {
 		t.Errorf("got trial %+v, want a new leader after the disk stalls", stallTrial)
 	}
