@@ -52,6 +52,8 @@ type Sequential struct {
 	// are corrected.
 	Comparisons int    `json:"comparisons"`
 	Pairs       []Pair `json:"pairs"` // the comparisons that had to be decided
+	// Extensions is the number of times that rounds were added to the finished or interrupted result.
+	Extensions int `json:"extensions,omitempty"`
 }
 
 // Pair compares one metric of two arms that have the same load and impairments. The outcome rates To relative to From.
@@ -61,4 +63,6 @@ type Pair struct {
 	From   string `json:"from"`         // an arm
 	To     string `json:"to"`           // a later arm
 	Estimate
+	// NeedsLongRun is set if the pair is inconclusive only because its runs were too short to show a rare stall.
+	NeedsLongRun bool `json:"needs_long_run,omitempty"`
 }
