@@ -12,14 +12,15 @@ import (
 )
 
 // IntervalsFile holds the response times of all operations in the HdrHistogram interval log format, which
-// HistogramLogAnalyzer reads. Values are nanoseconds, and timestamps are seconds on the arm's clock.
+// HistogramLogAnalyzer reads. Values are nanoseconds, and timestamps are seconds on the arm's clock. The lines of all
+// arms are sorted by timestamp, because HdrHistogram's reader stops at the first line after the requested range.
 const IntervalsFile = "intervals.hlog"
 
-// IntervalsWriter streams intervals.hlog to disk.
+// IntervalsWriter writes intervals.hlog. It accepts the intervals in any order, and keeps them on disk until Close.
 type IntervalsWriter struct {
 	stream
-	log   *hdrhistogram.HistogramLogWriter
-	lines int
+	spool *spool
+	line  bytes.Buffer
 }
 
 // NewIntervalsWriter starts intervals.hlog. The file appears at Close.
@@ -28,18 +29,22 @@ func (w *Writer) NewIntervalsWriter() (*IntervalsWriter, error) {
 	if err != nil {
 		return nil, err
 	}
-	i := &IntervalsWriter{stream: file, log: hdrhistogram.NewHistogramLogWriter(file.buffered)}
+	header := hdrhistogram.NewHistogramLogWriter(file.buffered)
 	err = errors.Join(
-		i.log.OutputComment("[Response times in ns by intended start; tags are ARM/OUTCOME/OPERATION. What did not end "+
+		header.OutputComment("[Response times in ns by intended start; tags are ARM/OUTCOME/OPERATION. What did not end "+
 			"ok is censored: at least to its deadline]"),
-		i.log.OutputLogFormatVersion(),
-		i.log.OutputStartTime(0),
-		i.log.OutputLegend(),
+		header.OutputLogFormatVersion(),
+		header.OutputStartTime(0),
+		header.OutputLegend(),
 	)
 	if err != nil {
 		return nil, file.end(err)
 	}
-	return i, nil
+	lines, err := newSpool(w.dir)
+	if err != nil {
+		return nil, file.end(err)
+	}
+	return &IntervalsWriter{stream: file, spool: lines}, nil
 }
 
 // Write adds the histogram of the operations that have the given kind and outcome and were scheduled in [from, to). It
@@ -50,8 +55,12 @@ func (i *IntervalsWriter) Write(arm, outcome, kind string, from, to time.Duratio
 	h.SetTag(tagOf(arm + "/" + outcome + "/" + kind))
 	h.SetStartTimeMs(from.Round(time.Millisecond).Milliseconds())
 	h.SetEndTimeMs(to.Round(time.Millisecond).Milliseconds())
-	i.lines++
-	if err := i.log.OutputIntervalPackedHistogram(h); err != nil {
+	i.line.Reset()
+	err := hdrhistogram.NewHistogramLogWriter(&i.line).OutputIntervalPackedHistogram(h)
+	if err == nil {
+		err = i.spool.add(h.StartTimeMs(), i.line.Bytes())
+	}
+	if err != nil {
 		return fmt.Errorf("write %s: %w", IntervalsFile, err)
 	}
 	return nil
@@ -69,11 +78,18 @@ func tagOf(name string) string {
 
 // Close commits the file, unless it is empty.
 func (i *IntervalsWriter) Close() error {
-	if i.lines == 0 {
+	if i.spool.empty() {
 		i.Abort()
 		return nil
 	}
-	return i.end(nil)
+	defer i.spool.discard()
+	return i.end(i.spool.writeSorted(i.buffered))
+}
+
+// Abort discards the file.
+func (i *IntervalsWriter) Abort() {
+	i.spool.discard()
+	i.stream.Abort()
 }
 
 // Parameters of the .hgrm files: HdrHistogram's ticks per half distance, and microseconds per output unit.

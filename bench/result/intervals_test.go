@@ -71,6 +71,55 @@ func TestIntervalsAreReadBack(t *testing.T) {
 	}
 }
 
+// Arms take turns, and each has its own clock. HdrHistogram's reader stops at the first line after the requested range,
+// so it finds the range in all arms only if the lines are sorted.
+func TestTimeRangeCoversAllArms(t *testing.T) {
+	w := newWriter(t)
+	intervals, err := w.NewIntervalsWriter()
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := hdrhistogram.NewPacked(1000, int64(10*time.Minute), 3)
+	for _, run := range []struct {
+		arm      string
+		from, to time.Duration
+	}{{"a", 0, 3}, {"b", 0, 3}, {"b", 3, 6}, {"a", 3, 6}} {
+		for at := run.from * time.Second; at < run.to*time.Second; at += time.Second {
+			for _, kind := range []string{"get", "set"} {
+				if err := intervals.Write(run.arm, "ok", kind, at, at+time.Second, h); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+	}
+	if err := intervals.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if entries, err := os.ReadDir(w.Dir()); err != nil || len(entries) != 1 {
+		t.Errorf("got directory entries %v and error %v, want only the log", entries, err)
+	}
+	file, err := os.Open(filepath.Join(w.Dir(), result.IntervalsFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	var got []string
+	for reader := hdrhistogram.NewHistogramLogReader(file); ; {
+		next, err := reader.NextIntervalHistogramWithRange(2, 3, true)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if next == nil {
+			break
+		}
+		got = append(got, strconv.FormatInt(next.StartTimeMs()/1000, 10)+":"+next.Tag())
+	}
+	want := "2:a/ok/get 2:a/ok/set 2:b/ok/get 2:b/ok/set 3:b/ok/get 3:b/ok/set 3:a/ok/get 3:a/ok/set"
+	if strings.Join(got, " ") != want {
+		t.Errorf("got intervals %v, want %s", got, want)
+	}
+}
+
 func TestEmptyIntervalsWriteNoFile(t *testing.T) {
 	w := newWriter(t)
 	intervals, err := w.NewIntervalsWriter()
