@@ -20,7 +20,6 @@ const IntervalsFile = "intervals.hlog"
 type IntervalsWriter struct {
 	stream
 	spool *spool
-	line  bytes.Buffer
 }
 
 // NewIntervalsWriter starts intervals.hlog. The file appears at Close.
@@ -55,10 +54,10 @@ func (i *IntervalsWriter) Write(arm, outcome, kind string, from, to time.Duratio
 	h.SetTag(tagOf(arm + "/" + outcome + "/" + kind))
 	h.SetStartTimeMs(from.Round(time.Millisecond).Milliseconds())
 	h.SetEndTimeMs(to.Round(time.Millisecond).Milliseconds())
-	i.line.Reset()
-	err := hdrhistogram.NewHistogramLogWriter(&i.line).OutputIntervalPackedHistogram(h)
+	var line bytes.Buffer
+	err := hdrhistogram.NewHistogramLogWriter(&line).OutputIntervalPackedHistogram(h)
 	if err == nil {
-		err = i.spool.add(h.StartTimeMs(), i.line.Bytes())
+		err = i.spool.add(h.StartTimeMs(), line.Bytes())
 	}
 	if err != nil {
 		return fmt.Errorf("write %s: %w", IntervalsFile, err)
