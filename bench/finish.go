@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/internal/stats"
 )
 
 // finish writes the result, which may be partial. failed is the error that stopped the experiment, if any.
@@ -118,7 +120,7 @@ func (b *bench) analyze(s result.Summary) *result.Result {
 		r.Exchange = kind.Rows()
 	}
 	if b.Pairs != nil {
-		r.Summary.Sequential = &result.Sequential{Final: b.Final}
+		r.Summary.Sequential = &result.Sequential{Final: b.Final, Precision: cmp.Or(b.Scenario.Precision, stats.DefaultPrecision)}
 		analysis.Decide(r)
 	}
 	return r

@@ -165,9 +165,11 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //   - Trial.RecoveredP99 Duration (trial.recovered_p99): A p99 that is low enough to settle and recover, such as your
 //     latency objective. A higher p99 must be within a factor of 2, or 10 ms, of the steady phase's p99. Default: 0s.
 //   - Runs int (runs): Runs per arm, each on a fresh cluster, 1 to 1000. Default: 1.
-//   - Budget Duration (budget): Measure the arms in paired rounds until every comparison is decided or this time has
-//     passed, at most 24h. The first runs rounds measure all arms, if they fit. 0s means exactly runs rounds. Default:
-//     0s.
+//   - Budget Duration (budget): Measure the arms in paired rounds until every comparison is decided and within the
+//     precision, or this time has passed, at most 24h. The first runs rounds measure all arms, if they fit. 0s means
+//     exactly runs rounds. Default: 0s.
+//   - Precision float64 (precision): With a budget, the half-width to which the confidence intervals of the comparisons
+//     are narrowed, 0 to 1. 0 means 5%. Default: 0.
 //   - Seed uint64 (seed): Random seed for arrivals, keys, and the order and timing of faults. Default: 1.
 //   - System string (system): System under test. With closed, it can also be floor (the baseline: a replicated log
 //     without Raft) or a system of raftmark-peers; these ignore transport, log, machine, link and raft. With placement

@@ -9,6 +9,9 @@ type Estimate struct {
 	Outcome string `json:"outcome"`
 	// MoreRuns estimates how many more runs per arm (trials, for outages) would make the outcome conclusive.
 	MoreRuns int `json:"more_runs,omitempty"`
+	// NeedsLongRun is set if a tail latency is inconclusive only because no long runs, which can show a rare stall,
+	// confirm that it is equivalent.
+	NeedsLongRun bool `json:"needs_long_run,omitempty"`
 }
 
 // Effect is the change in a metric between two values of an axis, averaged over the other axes. From and To are the two
@@ -52,6 +55,9 @@ type Sequential struct {
 	// are corrected.
 	Comparisons int    `json:"comparisons"`
 	Pairs       []Pair `json:"pairs"` // the comparisons that had to be decided
+	// Precision is the relative half-width that the intervals had to reach, such as 0.05. It is absent in older results,
+	// whose rounds ended as soon as the pairs were decided.
+	Precision float64 `json:"precision,omitempty"`
 	// Extensions is the number of times that rounds were added to the finished or interrupted result.
 	Extensions int `json:"extensions,omitempty"`
 }
@@ -63,6 +69,6 @@ type Pair struct {
 	From   string `json:"from"`         // an arm
 	To     string `json:"to"`           // a later arm
 	Estimate
-	// NeedsLongRun is set if the pair is inconclusive only because its runs were too short to show a rare stall.
-	NeedsLongRun bool `json:"needs_long_run,omitempty"`
+	// Imprecise is set if more rounds are needed to reach the precision, whatever the outcome.
+	Imprecise bool `json:"imprecise,omitempty"`
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/live"
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/table"
@@ -29,6 +30,7 @@ type benchFlags struct {
 	rate, duration, warmup, payload, timeout, schedule string
 	clients                                            []int
 	runs, trials, maxInflight                          int
+	precision                                          quantity.ShareFlag
 	budget                                             time.Duration
 	seed                                               uint64
 	axes, labels, thresholds                           []string

@@ -23,7 +23,14 @@ func (f *benchFlags) overrideBudget(cmd *cobra.Command, name string, s *bench.Sc
 	if cmd.Flags().Changed("budget") {
 		s.Budget = bench.Duration(f.budget)
 	}
+	if cmd.Flags().Changed("precision") {
+		s.Precision = float64(f.precision)
+	}
 	switch {
+	case cmd.Flags().Changed("precision") && !(s.Precision > 0 && s.Precision <= 1):
+		return fmt.Errorf("--precision %v: must be above 0 and at most 100%%, such as 5%%", s.Precision)
+	case cmd.Flags().Changed("precision") && s.Budget == 0:
+		return fmt.Errorf("--precision %v: needs a time limit, such as --budget 10m", s.Precision)
 	case s.Budget > 0 && len(s.Axes) == 0:
 		return fmt.Errorf("--budget %v: needs arms to compare, such as -L transport=tcp,quic", s.Budget)
 	case s.Budget > 0 && bench.BuiltinYAML(name) != nil && s.UseShortRuns():

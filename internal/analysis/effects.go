@@ -116,12 +116,14 @@ func rules(r *result.Result, all []*series) func(*series) stats.Rule {
 			primary += n
 		}
 	}
-	if s := r.Summary.Sequential; s != nil { // one correction for all subsets of the arms, so that they agree
-		primary, total = s.Comparisons, max(total, s.Comparisons)
-	}
 	return func(s *series) stats.Rule {
 		rule := stats.Rule{Comparisons: primary, HigherIsBetter: s.HigherIsBetter()}
-		if r.Summary.Sequential == nil && s.secondary() || r.Summary.Sequential != nil && !s.decisive() {
+		switch sequential := r.Summary.Sequential; {
+		case sequential != nil && s.Decisive(): // one correction for all subsets of the arms, so that they agree
+			return PairRule(sequential, s.Key)
+		case sequential != nil:
+			rule.Comparisons = max(total, sequential.Comparisons)
+		case s.secondary():
 			rule.Comparisons = total
 		}
 		return rule
@@ -177,9 +179,17 @@ func withoutAxes(k Key, axes []string) Key {
 	return k
 }
 
+// Comparison is the inverse of [Estimate].
+func Comparison(e result.Estimate) stats.Comparison {
+	return stats.Comparison{
+		Ratio: e.Ratio, Low: orZero(e.Low), High: cmp.Or(orZero(e.High), math.Inf(1)), Outcome: stats.Outcome(e.Outcome),
+		MoreRuns: e.MoreRuns, NeedsLongRun: e.NeedsLongRun,
+	}
+}
+
 // Estimate converts a comparison to the form that results store. The ratio must not be NaN.
 func Estimate(c stats.Comparison) result.Estimate {
-	e := result.Estimate{Ratio: c.Ratio, Outcome: string(c.Outcome), MoreRuns: c.MoreRuns}
+	e := result.Estimate{Ratio: c.Ratio, Outcome: string(c.Outcome), MoreRuns: c.MoreRuns, NeedsLongRun: c.NeedsLongRun}
 	if c.Low > 0 {
 		e.Low = &c.Low
 	}

@@ -83,7 +83,26 @@ func orZero(v *float64) float64 {
 	return *v
 }
 
-// Metrics returns all comparable metrics of an arm. They have rounds only if the experiment had a budget.
+// Stopping returns what ended the rounds of an arm. paired is false if its runs are not compared by round.
+func Stopping(r *result.Result, arm *result.Arm) (st stats.Stopping, paired bool) {
+	if s := r.Summary.Sequential; s != nil {
+		return stats.Stopping{Precision: s.Precision, Extensions: s.Extensions}, true
+	}
+	sliced := arm.Config["interleave"] == "slices"
+	return stats.Stopping{Fixed: sliced}, sliced
+}
+
+// Method describes how the arms of a result are compared in pairs. It returns "" if they are not.
+func Method(r *result.Result) string {
+	for i := range r.Summary.Arms {
+		if st, paired := Stopping(r, &r.Summary.Arms[i]); paired {
+			return st.Method()
+		}
+	}
+	return ""
+}
+
+// Metrics returns all comparable metrics of an arm. They have rounds only if [Stopping] says that it is paired.
 func Metrics(r *result.Result, arm *result.Arm) []Metric {
 	ms := metrics{byKey: map[Key]*Metric{}}
 	ms.addClosed(arm)
@@ -93,16 +112,31 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 	ms.addExchange(r, arm)
 	var all []Metric
 	for _, m := range ms.all {
-		if s := r.Summary.Sequential; s != nil {
-			m.Final = slices.Contains(s.Final, arm.Name)
-		} else {
+		var paired bool
+		if m.Stopping, paired = Stopping(r, arm); !paired {
 			m.Rounds = nil
+		}
+		m.Final = r.Summary.Sequential != nil && slices.Contains(r.Summary.Sequential.Final, arm.Name)
+		if (m.Name == TailMean || m.Name == ResponseP99) && m.At == "" && (m.Stopping.Fixed || m.Stopping.Precision > 0) {
+			m.NeedsLong, m.Long = true, longRounds(arm, m.Rounds)
 		}
 		if len(m.Values) > 0 {
 			all = append(all, *m)
 		}
 	}
 	return all
+}
+
+// LongRunOperations is the minimum number of measured operations of a long run. A shorter run on a new cluster can miss
+// a stall that comes every 10,000 entries, such as a snapshot.
+const LongRunOperations = 12_000
+
+// longRounds returns those of the rounds in which the arm's steady phase was long.
+func longRounds(arm *result.Arm, rounds []int) []int {
+	runs := SteadyRuns(arm)
+	return slices.DeleteFunc(slices.Clone(rounds), func(round int) bool {
+		return runs[round-1].ResponseUs.N < LongRunOperations
+	})
 }
 
 // keptUpMin is the minimum fraction of the offered rate that a run must achieve to count as keeping up.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -47,10 +48,34 @@ func ModeledLoss(arms ...result.Arm) (modeled, mixed bool) {
 	return modeled, modeled && quic
 }
 
-// decisive reports whether an experiment with a budget must decide the metric. The mean of the tail stands in for p99,
+// Decisive reports whether an experiment with a budget must decide the metric. The mean of the tail stands in for p99,
 // which jumps between two values if about 1% of the operations are delayed.
-func (s *series) decisive() bool {
-	return s.At != AllPoints && (s.Definition().Robust || s.Name == TailMean || s.Name == Outage)
+func (k Key) Decisive() bool {
+	return k.At != AllPoints && (k.Definition().Robust || k.Name == TailMean || k.Name == Outage)
+}
+
+// robustWeight is the error rate of a comparison of medians or throughputs, relative to one of tails or outages. Only
+// the former can reveal a difference of a few percent within a usual budget.
+const robustWeight = 3
+
+// PairRule returns the rule by which an experiment with a budget compares a decisive metric.
+func PairRule(s *result.Sequential, k Key) stats.Rule {
+	rule := stats.Rule{Comparisons: s.Comparisons, HigherIsBetter: k.HigherIsBetter()}
+	if s.Precision == 0 || len(s.Pairs) == 0 {
+		return rule
+	}
+	weight := func(name string) float64 {
+		if metric.Named(name).Robust {
+			return robustWeight
+		}
+		return 1
+	}
+	sum := 0.0
+	for _, p := range s.Pairs {
+		sum += weight(p.Metric)
+	}
+	rule.Weight = weight(k.Name) * float64(len(s.Pairs)) / sum
+	return rule
 }
 
 // Decide completes r.Summary.Sequential. It compares each decisive metric between all valid arms with the same
@@ -64,7 +89,7 @@ func Decide(r *result.Result) {
 	conditions, pairs, effects := Conditions(arms), []result.Pair{}, 0
 	var groups [][2]stats.Group
 	_, all := seriesOf(r)
-	for _, s := range slices.DeleteFunc(all, func(s *series) bool { return !s.decisive() }) {
+	for _, s := range slices.DeleteFunc(all, func(s *series) bool { return !s.Decisive() }) {
 		effects += stats.NewMatrix(s.cells).Comparisons()
 		for a, from := range s.arms {
 			for b := a + 1; b < len(s.arms); b++ {
@@ -80,13 +105,20 @@ func Decide(r *result.Result) {
 	s := r.Summary.Sequential
 	s.Pairs, s.Comparisons = pairs, max(len(pairs), effects)
 	for i, g := range groups {
-		rule := stats.Rule{Comparisons: s.Comparisons, HigherIsBetter: Key{Name: pairs[i].Metric}.HigherIsBetter()}
-		pairs[i].Estimate = Estimate(rule.Compare(g[0], g[1]))
+		c := PairRule(s, Key{Name: pairs[i].Metric}).Compare(g[0], g[1])
+		pairs[i].Estimate, pairs[i].Imprecise = Estimate(c), c.Imprecise
 	}
 }
 
-// Open returns the pairs that are inconclusive.
+// Open returns the pairs that need more rounds, because they are inconclusive or have not reached the precision.
 func Open(pairs []result.Pair) []result.Pair {
+	return slices.DeleteFunc(slices.Clone(pairs), func(p result.Pair) bool {
+		return stats.Outcome(p.Outcome) != stats.Inconclusive && !p.Imprecise
+	})
+}
+
+// Inconclusive returns the pairs that are not decided.
+func Inconclusive(pairs []result.Pair) []result.Pair {
 	return slices.DeleteFunc(slices.Clone(pairs), func(p result.Pair) bool {
 		return stats.Outcome(p.Outcome) != stats.Inconclusive
 	})

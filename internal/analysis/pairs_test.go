@@ -57,3 +57,78 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 		t.Errorf("got conditions %q, want none, because the round-trip time is the only parameter left to compare", got)
 	}
 }
+
+// roundsResult returns a result with two arms whose latencies have the given ratio in each round. The rounds that long
+// lists have enough operations for a long run.
+func roundsResult(s *result.Sequential, ratios []float64, long ...int) *result.Result {
+	r := &result.Result{Summary: result.Summary{Sequential: s}}
+	for i, name := range []string{"v=a", "v=b"} {
+		arm := result.Arm{Name: name, Steady: &result.Steady{}}
+		for round, ratio := range ratios {
+			us := float64(1000+500*(round%7)) * math.Pow(ratio*(1+0.01*math.Sin(float64(round))), float64(i))
+			run := result.SteadyRun{Run: round + 1, TailMeanUs: 3 * us}
+			run.ResponseUs = result.Quantiles{N: LongRunOperations - 1, P50: ptr(us), P99: ptr(2 * us)}
+			if slices.Contains(long, round+1) {
+				run.ResponseUs.N++
+			}
+			arm.SteadyRuns = append(arm.SteadyRuns, run)
+		}
+		r.Summary.Arms = append(r.Summary.Arms, arm)
+	}
+	return r
+}
+
+func TestTailIsEquivalentOnlyIfLongRunsAgree(t *testing.T) {
+	quiet := func(n int) []float64 { return slices.Repeat([]float64{1}, n) }
+	for _, c := range []struct {
+		name      string
+		precision float64
+		ratios    []float64
+		long      []int
+		outcome   string
+		needsLong bool
+	}{
+		{"earlier release", 0, quiet(20), nil, "equivalent", false},
+		{"short rounds", 0.05, quiet(20), nil, "inconclusive", true},
+		{"short rounds that differ", 0.05, slices.Repeat([]float64{2}, 20), nil, "worse", false},
+		{"one long round", 0.05, quiet(20), []int{7}, "equivalent", false},
+		{"a stall and 60 short rounds", 0.05, append(quiet(60), 30), []int{61}, "inconclusive", false},
+		{"a stall and 900 short rounds", 0.05, append(quiet(900), 30), []int{901}, "inconclusive", true},
+	} {
+		r := roundsResult(&result.Sequential{Precision: c.precision}, c.ratios, c.long...)
+		Decide(r)
+		tail := r.Summary.Sequential.Pairs[1]
+		if tail.Outcome != c.outcome || tail.NeedsLongRun != c.needsLong || r.Summary.Sequential.Pairs[0].NeedsLongRun {
+			t.Errorf("%s: got %+v, want %s and NeedsLongRun = %t, for the tail only", c.name, r.Summary.Sequential.Pairs,
+				c.outcome, c.needsLong)
+		}
+		effects, _ := Effects(r)
+		for _, e := range effects {
+			if e.Metric != ResponseP50 && (e.Outcome != c.outcome || e.NeedsLongRun != c.needsLong) {
+				t.Errorf("%s: got effect %+v, want %s and NeedsLongRun = %t", c.name, e, c.outcome, c.needsLong)
+			}
+		}
+	}
+}
+
+func TestDecidedPairStaysOpenUntilItIsPrecise(t *testing.T) {
+	for precision, want := range map[float64]int{0: 0, 0.05: 2, 0.5: 0} {
+		r := roundsResult(&result.Sequential{Precision: precision}, slices.Repeat([]float64{1.8, 2.2}, 6))
+		Decide(r)
+		if pairs := r.Summary.Sequential.Pairs; len(Open(pairs)) != want || len(Inconclusive(pairs)) > 0 {
+			t.Errorf("precision %g: got %+v, want both pairs decided and %d open", precision, pairs, want)
+		}
+	}
+}
+
+func TestSlicesWithoutBudgetArePaired(t *testing.T) {
+	for interleave, want := range map[string]string{"slices": "worse", "runs": "inconclusive"} {
+		r := roundsResult(nil, []float64{1.2, 1.2, 1.2})
+		for i := range r.Summary.Arms {
+			r.Summary.Arms[i].Config = map[string]any{"interleave": interleave}
+		}
+		if effects, _ := Effects(r); effects[0].Outcome != want {
+			t.Errorf("%s: got %+v, want %s", interleave, effects[0], want)
+		}
+	}
+}

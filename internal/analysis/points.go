@@ -49,8 +49,8 @@ func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*ser
 					continue
 				}
 				cell.Values = append(cell.Values, math.Exp(center+sum/n))
-				if r.Summary.Sequential != nil {
-					cell.Rounds, cell.Final = append(cell.Rounds, round+1), points[0].cells[i].Final
+				if first := points[0].cells[i]; first.Rounds != nil {
+					cell.Rounds, cell.Final, cell.Stopping = append(cell.Rounds, round+1), first.Final, first.Stopping
 				}
 			}
 			mean.cells = append(mean.cells, cell)

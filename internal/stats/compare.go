@@ -29,11 +29,16 @@ type Group struct {
 	// Step is the ratio between adjacent values if they are quantized to a geometric grid, such as the rates of a
 	// saturation search. Zero means continuous values. The interval is widened by the quantization error.
 	Step float64
-	// Rounds, if set, has the positive round number of each value. Groups with rounds are compared in pairs, by a
-	// [Sequence], so the experiment may stop as soon as a comparison is decided.
+	// Rounds, if set, has the positive round number of each value. Groups with rounds are compared in pairs, with an
+	// interval that allows for their Stopping.
 	Rounds []int
 	// Final is set if the rounds ended for a reason that does not depend on their values. See [Sequence.LastLook].
-	Final bool
+	Final    bool
+	Stopping Stopping
+	// NeedsLong is set if a short run can miss a rare stall that would change the value. The group can then be
+	// equivalent to another only by the evidence of long runs. Long holds their round numbers.
+	NeedsLong bool
+	Long      []int
 }
 
 // Mean returns the geometric mean, which is the statistic that [Rule] compares.
@@ -54,7 +59,10 @@ const (
 // which lower is better.
 type Rule struct {
 	// Comparisons is the number of comparisons that are reported together, for the Bonferroni correction.
-	Comparisons    int
+	Comparisons int
+	// Weight multiplies this comparison's part of the error rate. The weights of all comparisons must average 1. Zero
+	// means 1.
+	Weight         float64
 	HigherIsBetter bool
 	// Margin is the relative difference within which groups are equivalent. Zero means DefaultMargin.
 	Margin float64
@@ -67,6 +75,12 @@ type Rule struct {
 	Speedup float64
 }
 
+// correction returns the factor by which the error rate of one comparison is below alpha.
+func (r Rule) correction() float64 { return max(1, float64(r.Comparisons)/cmp.Or(r.Weight, 1)) }
+
+// margin returns the logarithm of the ratio within which groups are equivalent.
+func (r Rule) margin() float64 { return math.Log1p(cmp.Or(r.Margin, DefaultMargin)) }
+
 // Comparison is a ratio with its confidence interval and the decision.
 type Comparison struct {
 	Ratio     float64 // NaN if a group is empty or has a value that is not positive and finite
@@ -75,6 +89,11 @@ type Comparison struct {
 	// MoreRuns estimates how many additional runs per group would decide an inconclusive comparison, if the ratio and the
 	// variance stay as measured. It is 0 if more runs would not help.
 	MoreRuns int
+	// NeedsLongRun is set if the outcome is inconclusive only because no long runs confirm the equivalence.
+	NeedsLongRun bool
+	// Imprecise is set if [Stopping.Precision] needs more rounds. It is never set for a lower bound, whose interval
+	// cannot become narrow.
+	Imprecise bool
 }
 
 // Differs reports whether the outcome is Better or Worse.
@@ -121,11 +140,11 @@ func (r Rule) P(a, b Group) float64 {
 	}
 	p := 0.0
 	if s, ok := paired(terms); ok {
-		p = s.p(math.Abs(center) - grid)
+		p = s.pValue(math.Abs(center)-grid, alpha/r.correction())
 	} else if deviation > 0 {
 		p = 2 * tSurvival((math.Abs(center)-grid)/deviation, freedom)
 	}
-	return min(1, p*float64(max(1, r.Comparisons)))
+	return min(1, p*r.correction())
 }
 
 func tSurvival(t, freedom float64) float64 {
@@ -140,6 +159,9 @@ type summary struct {
 	step           float64
 	byRound        []float64 // nil unless the group has rounds
 	final          bool
+	stopping       Stopping
+	needsLong      bool
+	long           []int
 }
 
 func summarize(g Group) summary {
@@ -153,6 +175,7 @@ func summarize(g Group) summary {
 	s := summary{n: len(logs), lowerBound: g.LowerBound, step: math.Log(max(1, g.Step))}
 	if s.n > 0 {
 		s.mean, s.byRound, s.final = stat.Mean(logs, nil), byRound(g.Rounds, logs), g.Final
+		s.stopping, s.needsLong, s.long = g.Stopping, g.NeedsLong, g.Long
 	}
 	if s.n > 1 {
 		s.variance = max(0, stat.Variance(logs, nil)) // rounding can make it negative for equal values
@@ -179,7 +202,14 @@ func estimate(terms []term) (sum float64) {
 
 // contrast estimates a weighted sum of log means whose weights add up to zero.
 func (r Rule) contrast(terms []term) Comparison {
-	return r.evaluate(terms, func(more int) Outcome { return r.decide(terms, more) })
+	c := r.evaluate(terms, func(more int) Outcome { return r.decide(terms, more) })
+	if c.Outcome == Equivalent && !longRunsAgree(terms, r.margin()) {
+		c.Outcome, c.NeedsLongRun = Inconclusive, true
+	}
+	if p, ok := paired(terms); ok && !slices.ContainsFunc(terms, func(t term) bool { return t.lowerBound }) {
+		c.Imprecise = !p.precise(alpha / r.correction())
+	}
+	return c
 }
 
 // evaluate estimates a contrast. The callback outcome returns the decision that would result if each group had the
@@ -190,7 +220,7 @@ func (r Rule) evaluate(terms []term, outcome func(more int) Outcome) Comparison 
 	}
 	low, high := r.interval(terms, 0)
 	c := Comparison{Ratio: math.Exp(estimate(terms)), Low: math.Exp(low), High: math.Exp(high), Outcome: outcome(0)}
-	if _, ok := paired(terms); ok || c.Outcome != Inconclusive || outcome(math.MaxInt32/2) == Inconclusive {
+	if p, ok := paired(terms); ok && !p.Fixed || c.Outcome != Inconclusive || outcome(math.MaxInt32/2) == Inconclusive {
 		return c
 	}
 	if n := slices.MinFunc(terms, func(a, b term) int { return a.n - b.n }).n; n < 2 {
@@ -218,17 +248,16 @@ func spread(terms []term, more int) (deviation, freedom, grid float64, ok bool) 
 	return math.Sqrt(variance), variance * variance / squares, grid, true
 }
 
-// interval returns the confidence interval of the log ratio, with the given number of extra runs per group. Paired
-// groups ignore that number.
+// interval returns the confidence interval of the log ratio, with the given number of extra runs per group.
 func (r Rule) interval(terms []term, more int) (low, high float64) {
 	deviation, freedom, half, ok := spread(terms, more)
 	if !ok {
 		return math.Inf(-1), math.Inf(1)
 	}
 	half += math.Log1p(r.Drift)
-	corrected, center := alpha/float64(max(1, r.Comparisons)), estimate(terms)
+	corrected, center := alpha/r.correction(), estimate(terms)
 	if s, ok := paired(terms); ok {
-		half += s.radius(corrected)
+		half += s.halfWidth(corrected, more)
 	} else if deviation > 0 {
 		half += tQuantile(1-corrected/2, freedom) * deviation
 	}
@@ -252,7 +281,7 @@ func (r Rule) decide(terms []term, more int) Outcome {
 	if r.Noise > 0 {
 		singleLow, singleHigh = Rule{Drift: r.Drift}.interval(terms, more)
 	}
-	margin, noise := math.Log1p(cmp.Or(r.Margin, DefaultMargin)), math.Log1p(r.Noise)
+	margin, noise := r.margin(), math.Log1p(r.Noise)
 	switch {
 	case low >= -margin && high <= margin:
 		return Equivalent

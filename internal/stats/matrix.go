@@ -87,7 +87,7 @@ func (m *Matrix) Effects(r Rule) []Effect {
 					break
 				}
 				if c := r.contrast(m.terms(m.match(axis, from, to), 1)); c.Outcome != Equivalent {
-					e.Outcome, e.MoreRuns = Inconclusive, c.MoreRuns
+					e.Outcome, e.MoreRuns, e.NeedsLongRun = Inconclusive, c.MoreRuns, c.NeedsLongRun
 				}
 			}
 		}

@@ -12,6 +12,8 @@ func (r Rule) Describe(c Comparison, unit string) string {
 	switch {
 	case c.Outcome == Equivalent:
 		return fmt.Sprintf("equivalent within %.3g%%", 100*cmp.Or(r.Margin, DefaultMargin))
+	case c.NeedsLongRun:
+		return "inconclusive, " + NeedsLongRun
 	case c.MoreRuns >= MoreRunsMax:
 		return fmt.Sprintf("inconclusive, %d or more %ss needed", MoreRunsMax, unit)
 	case c.MoreRuns == 1:
@@ -20,6 +22,19 @@ func (r Rule) Describe(c Comparison, unit string) string {
 		return fmt.Sprintf("inconclusive, about %d more %ss needed", c.MoreRuns, unit)
 	}
 	return string(c.Outcome)
+}
+
+// NeedsLongRun is the reason that reports give for [Comparison.NeedsLongRun].
+const NeedsLongRun = "no long run rules out rare stalls"
+
+// Wider returns a remark to follow a decided outcome whose interval is wider than the precision, and otherwise "". An
+// interval that is unbounded, and a precision of 0, need no remark.
+func (c Comparison) Wider(precision float64) string {
+	half := math.Sqrt(c.High/c.Low) - 1
+	if c.Outcome == Inconclusive || precision == 0 || !(half > precision) || math.IsInf(half, 1) {
+		return ""
+	}
+	return fmt.Sprintf(", but wider than ±%.3g%%", 100*precision)
 }
 
 // Bounds returns the confidence interval as text, such as "[0.91, 1.24]".
@@ -41,8 +56,22 @@ const Method = "Each run, or each trial of a fault, contributes one value. The r
 	"of comparisons. It assumes independent, roughly log-normal values; an outlier widens it. An interval within the " +
 	"margin means equivalent. Otherwise, one that excludes 1 means better or worse, and any other is inconclusive."
 
-// PairedMethod replaces [Method] for groups with rounds.
-const PairedMethod = "The arms were measured in rounds, with the same arrivals within a round, until the comparisons " +
-	"were decided or the budget was spent. The ratio is the geometric mean of the ratios in the rounds that both arms " +
-	"share. Its 95% confidence interval is a confidence sequence, which stays valid although the result was checked " +
-	"after every round, with Bonferroni's correction. It does not cover events that were too rare to occur."
+// Method describes the comparison of groups with rounds. It replaces the constant [Method].
+func (st Stopping) Method() string {
+	const ratio = "The ratio is the geometric mean of the ratios in the rounds that both arms share. "
+	const rare = "It does not cover events that were too rare to occur."
+	if st.Fixed {
+		return "The arms took turns within each round. " + ratio + "Its 95% confidence interval is the paired t interval " +
+			"on the logarithms, with Bonferroni's correction. " + rare
+	}
+	goal, interval := "decided", "a confidence sequence, which stays valid although the result was checked after every round"
+	if st.Precision > 0 {
+		goal = fmt.Sprintf("decided and within ±%.3g%%,", 100*st.Precision)
+	}
+	if st.byWidth() {
+		interval = "a paired t interval on the logarithms, widened if the rounds ended early or were extended"
+	}
+	return "The arms were measured in rounds, with the same arrivals within a round, until the comparisons were " + goal +
+		" or the budget was spent. " + ratio + "Its 95% confidence interval is " + interval + ", with Bonferroni's " +
+		"correction. " + rare
+}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 )
@@ -44,7 +45,7 @@ func (s *Study) compare(name string, payload int64) family {
 	for _, c := range cells {
 		rule := f.Rule
 		if s.paired() { // keep the rule by which the measurement stopped
-			rule.Comparisons = c.Summary.Sequential.Comparisons
+			rule = analysis.PairRule(c.Summary.Sequential, analysis.Key{Name: analysis.TailMean})
 		}
 		f.in[c] = rule.Compare(f.runs(c.stack(reference)), f.runs(c.stack(name)))
 	}
@@ -57,7 +58,8 @@ func (s *Study) medians() family {
 	for _, c := range s.validCells() {
 		tcp, quic := c.stack(s.plainTCP()), c.stack(quicStack)
 		if tcp.comparable() && quic.comparable() && tcp.medians.Values != nil && quic.medians.Values != nil {
-			f.in[c] = stats.Rule{Comparisons: c.Summary.Sequential.Comparisons}.Compare(tcp.medians, quic.medians)
+			rule := analysis.PairRule(c.Summary.Sequential, analysis.Key{Name: analysis.ResponseP50})
+			f.in[c] = rule.Compare(tcp.medians, quic.medians)
 		}
 	}
 	return f

@@ -56,9 +56,13 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 			FirstUs: math.NaN(), SecondUs: math.NaN(), Void: c.stamp != "", Text: "no ratio",
 		}
 		if k := f.in[c]; k.Ratio > 0 {
-			d.FirstUs, d.SecondUs = f.runs(quic).Mean(), f.runs(tcp).Mean()
+			first, second := stats.Shared(f.runs(quic), f.runs(tcp))
+			d.FirstUs, d.SecondUs = first.Mean(), second.Mean()
 			d.Estimate = plot.RatioRow{Ratio: k.Ratio, Low: k.Low, High: k.High}
 			d.Text, d.Notes = fmt.Sprintf("%.2f", k.Ratio), []string{k.Bounds(), string(k.Outcome)}
+			if k.NeedsLongRun {
+				d.Notes = append(d.Notes, "needs a long run")
+			}
 			d.Ahead = map[stats.Outcome]plot.Ahead{stats.Better: plot.FirstAhead, stats.Worse: plot.SecondAhead}[k.Outcome]
 		}
 		if !d.Void && (quic.overloaded || tcp.overloaded) {

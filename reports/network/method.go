@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/internal/analysis"
 	codes "github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -24,7 +25,7 @@ func (s *Study) method() page.Section {
 	rule := "the p99 of each run, or its p95 if runs have too few writes for a p99. " + stats.Method
 	correction := "The correction covers the networks of one stack and payload, not all stacks and payloads together."
 	if s.paired() {
-		rule = "the mean latency of the slowest 1% of each run. " + stats.PairedMethod
+		rule = "the mean latency of the slowest 1% of each run. " + analysis.Method(first.Result)
 		correction = "The correction covers the comparisons within one network, not all networks together."
 	}
 	items := []string{

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -26,7 +27,7 @@ func (r *Row) inconclusive(moreRuns int, wider string) string {
 		return "inconclusive: not comparable, because TCP's loss is modeled"
 	case r.BaseMissing != r.NewMissing:
 		return "inconclusive: the sides lack different numbers of values"
-	case r.paired() && !bounded:
+	case r.paired() && !r.base.Stopping.Fixed && !bounded:
 		bench = "a larger bench --budget"
 	case (moreRuns == 0 || needed > stats.MoreRunsMax) && r.drift > driftMin && !bounded:
 		return strings.TrimSuffix("inconclusive: may be drift; try a paired comparison, or "+wider, ", or ")
@@ -47,7 +48,7 @@ func (r *Row) inconclusive(moreRuns int, wider string) string {
 	return "inconclusive: more runs are unlikely to decide it"
 }
 
-// paired reports whether the sides were measured in the same rounds, with a budget.
+// paired reports whether the sides were measured in the same rounds.
 func (r *Row) paired() bool { return r.base.Rounds != nil && r.fresh.Rounds != nil }
 
 // percentAbove converts a factor to the next higher whole percentage, such as 1.123 to 13. It returns NaN for NaN.
@@ -60,8 +61,12 @@ func (c *Comparison) outcome(r *Row) string {
 		return "identical"
 	case r.byFactor:
 		return fmt.Sprintf("%s, over %d times", r.Verdict, grossFactor)
+	case r.Verdict != CannotResolve && c.sequential != nil && r.base.Decisive():
+		return c.rule(r).Describe(r.shown(), r.unit()) + r.shown().Wider(c.sequential.Precision)
 	case r.Verdict != CannotResolve:
 		return c.rule(r).Describe(r.shown(), r.unit())
+	case r.needsLong && !r.mixedLoss:
+		return fmt.Sprintf("inconclusive: %s; it takes %d operations", stats.NeedsLongRun, analysis.LongRunOperations)
 	case margin < 100 && r.drift < assumedDrift/2 && (r.Needed == 0 || r.Needed > stats.MoreRunsMax):
 		return r.inconclusive(0, fmt.Sprintf("compare --equivalence-margin %.0f%%", margin))
 	}

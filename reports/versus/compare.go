@@ -48,9 +48,11 @@ type Comparison struct {
 
 	options     Options
 	primaryRows int
-	interleaved bool     // the sides are arms of one result
-	changes     []string // the differences in settings and versions, one line per result
-	invalid     []string // the warnings about validity
+	interleaved bool               // the sides are arms of one result
+	sequential  *result.Sequential // of that result, if it was measured to a precision
+	method      string             // describes the comparison of that result's arms, if they are paired
+	changes     []string           // the differences in settings and versions, one line per result
+	invalid     []string           // the warnings about validity
 	unmatched   []unmatchedMetric
 }
 
@@ -122,7 +124,10 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 	if len(arms) < 2 {
 		return nil, fmt.Errorf("%s has only one arm: name a second result to compare it with", r.Dir)
 	}
-	c := &Comparison{Base: arms[0].Name, options: o, interleaved: true}
+	c := &Comparison{Base: arms[0].Name, options: o, interleaved: true, method: analysis.Method(r)}
+	if s := r.Summary.Sequential; s != nil && s.Precision > 0 {
+		c.sequential = s
+	}
 	c.checkValidity(r)
 	c.checkLoss(arms)
 	if o.Floor != nil {
@@ -173,7 +178,10 @@ func (c *Comparison) finish() (*Comparison, error) {
 // rule returns the parameters of the statistical test for a row.
 func (c *Comparison) rule(r *Row) stats.Rule {
 	rule := stats.Rule{Margin: c.options.Threshold, Comparisons: c.primaryRows, Drift: r.drift}
-	if r.secondary() {
+	if c.sequential != nil && r.base.Decisive() { // keep the correction by which the measurement stopped
+		stored := analysis.PairRule(c.sequential, r.base.Key)
+		rule.Comparisons, rule.Weight = stored.Comparisons, stored.Weight
+	} else if c.sequential != nil || r.secondary() {
 		rule.Comparisons = len(c.Rows)
 	}
 	if r.Floor > 0 && !c.interleaved {
@@ -284,6 +292,7 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair) {
 		if !c.interleaved { // the rounds of different results are not pairs
 			a.Rounds = nil
 		}
+		a.Group, now[i].Group = stats.Shared(a.Group, now[i].Group)
 		row := Row{
 			New: filepath.Base(fresh.Dir), Arm: p.fresh.Name, Metric: rowName(a.Key), base: a, fresh: now[i],
 			BaseValues: stat.Sorted(times(a)), NewValues: stat.Sorted(times(now[i])),

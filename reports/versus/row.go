@@ -28,7 +28,8 @@ const (
 // Row compares one metric of one arm. Lower values are always better. Times are in milliseconds for faults, and
 // otherwise in microseconds. Throughput is held as the time per operation; reports print it in operations per second.
 type Row struct {
-	New, Arm, Metric      string
+	New, Arm, Metric string
+	// BaseValues and NewValues have one value per run or trial. For paired arms, they cover only the shared rounds.
 	BaseValues, NewValues stat.Sample
 	// Ratio is the geometric mean of NewValues divided by that of BaseValues. Low and High are its confidence interval,
 	// which includes the drift between two results, or NaN where the data do not bound it.
@@ -47,6 +48,7 @@ type Row struct {
 	runs        int     // number of runs per side; the minimum if the sides differ
 	identical   bool    // both sides are the same measurement
 	mixedLoss   bool    // the packet loss was modeled on one side and real on the other
+	needsLong   bool    // see stats.Comparison.NeedsLongRun
 	byFactor    bool    // the verdict comes from grossFactor, not from the confidence interval
 }
 
@@ -135,6 +137,7 @@ func (r *Row) groups() (a, b stats.Group) {
 func (r *Row) decide(rule stats.Rule) {
 	c := rule.Compare(r.groups())
 	r.Ratio, r.Low, r.High, r.P = c.Ratio, cmp.Or(c.Low, math.NaN()), c.High, rule.P(r.groups())
+	r.needsLong = c.NeedsLongRun
 	if math.IsInf(r.High, 1) {
 		r.High = math.NaN()
 	}
@@ -142,7 +145,7 @@ func (r *Row) decide(rule stats.Rule) {
 	case r.identical:
 		r.Verdict, r.Low, r.High = Same, 1, 1
 	case r.mixedLoss:
-	case r.BaseMissing != r.NewMissing && r.base.Rounds == nil: // missing values may bias the remaining sample
+	case r.BaseMissing != r.NewMissing && !r.paired(): // missing values may bias the remaining sample
 	case c.Differs():
 		r.Verdict = Verdict(c.Outcome)
 	case c.Outcome == stats.Equivalent:

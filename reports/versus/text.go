@@ -1,6 +1,7 @@
 package versus
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"os"
@@ -19,12 +20,18 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
+// sharedRounds explains the values of paired arms.
+const sharedRounds = "Base and new cover only the rounds that both arms share, so the base can differ between arms."
+
 // Table returns a row for each metric of each arm.
 func (c *Comparison) Table() *table.Table {
 	t := &table.Table{
 		Columns: table.Columns("arm", "metric", "n", "base", "new", "change", "95% CI", "drift", "outcome"),
 		Caption: "Geometric means of runs or trials, and their change. The confidence intervals (CI) are corrected for " +
 			"multiple comparisons, and include the drift.",
+	}
+	if c.method != "" {
+		t.Caption += " " + sharedRounds
 	}
 	t.Columns[1].Text, t.Columns[8].Text = true, true
 	armLabel := c.armLabels()
@@ -206,8 +213,8 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 			How:     "Lower is better, except for throughput. A point is colored if its interval excludes 1.",
 			Not:     "The equivalence margin, which the outcomes in the table take into account.",
 		}, page.Table{Table: c.Table()}},
-		Sections: []page.Section{{ID: "method", Title: "Method", Blocks: []page.Block{page.Paragraph(stats.Method +
-			" Between separate results, the interval is widened by the drift of the host.")}}},
+		Sections: []page.Section{{ID: "method", Title: "Method", Blocks: []page.Block{page.Paragraph(cmp.Or(c.method,
+			stats.Method+" Between separate results, the interval is widened by the drift of the host."))}}},
 	}
 	for _, w := range c.Warnings {
 		if !slices.Contains(c.invalid, w) {

@@ -58,7 +58,7 @@ func (e *Experiment) Afford(number int, d time.Duration) error {
 
 // next returns the arms of the round after the given one. An arm that leaves never returns, so its run n is always in
 // round n. Beyond the scenario's runs, an arm skips its fault trials until the latencies under its conditions are
-// decided, because those need many short rounds.
+// decided, because those need many short rounds. It does not wait for their precision, which may be out of reach.
 func (e *Experiment) next(number int, arms []*Arm) []*Arm {
 	var open []result.Pair
 	if e.Pairs != nil {
@@ -68,7 +68,8 @@ func (e *Experiment) next(number int, arms []*Arm) []*Arm {
 			return nil
 		}
 		open = analysis.Open(pairs)
-		e.Progress.Round("round %d: %d of %d comparisons decided", number, len(pairs)-len(open), len(pairs))
+		e.Progress.Round("round %d: %d of %d comparisons decided, %d also precise", number,
+			len(pairs)-len(analysis.Inconclusive(pairs)), len(pairs), len(pairs)-len(open))
 	}
 	if number < e.Scenario.Runs {
 		return arms
@@ -77,9 +78,12 @@ func (e *Experiment) next(number int, arms []*Arm) []*Arm {
 	running := func(name string) bool { return slices.ContainsFunc(arms, func(a *Arm) bool { return a.Name == name }) }
 	open = slices.DeleteFunc(open, func(p result.Pair) bool { return !running(p.From) || !running(p.To) })
 	return slices.DeleteFunc(slices.Clone(arms), func(a *Arm) bool {
-		a.SteadyOnly = len(a.Scenario.Faults) > 0 && slices.ContainsFunc(open, func(p result.Pair) bool {
-			return p.Metric != analysis.Outage && conditions[p.From] == conditions[a.Name]
-		})
+		has := func(pairs []result.Pair, outage bool) bool {
+			return slices.ContainsFunc(pairs, func(p result.Pair) bool {
+				return (p.Metric == analysis.Outage) == outage && conditions[p.From] == conditions[a.Name]
+			})
+		}
+		a.SteadyOnly = len(a.Scenario.Faults) > 0 && (has(analysis.Inconclusive(open), false) || !has(open, true))
 		return !slices.ContainsFunc(open, func(p result.Pair) bool { return p.From == a.Name || p.To == a.Name })
 	})
 }

@@ -62,6 +62,22 @@ func TestLaterRoundsMeasureOnlyInconclusiveComparisons(t *testing.T) {
 	}
 }
 
+func TestImpreciseLatenciesDoNotStarveFaultTrials(t *testing.T) {
+	latency := result.Pair{From: "a", To: "b", Metric: "tail_mean", Imprecise: true}
+	latency.Outcome = "worse"
+	for _, outageOpen := range []bool{true, false} {
+		e := newBudgetedExperiment(t, time.Hour, nil)
+		outage := latency
+		outage.Metric, outage.Imprecise = "outage", outageOpen
+		e.Pairs = func() []result.Pair { return []result.Pair{latency, outage} }
+		e.Arms[0].Scenario.Faults = []scenario.FaultPlan{{}}
+		if arms := e.next(1, e.Arms); len(arms) != 2 || arms[0].SteadyOnly == outageOpen {
+			t.Errorf("outage open = %t: got arms %q with SteadyOnly = %t, want a and b, with trials only for an open outage",
+				outageOpen, names(arms), e.Arms[0].SteadyOnly)
+		}
+	}
+}
+
 func TestExperimentStopsIfFirstRoundUsesHalfTheBudgetWithoutResult(t *testing.T) {
 	for remainingBudget, want := range map[time.Duration]int{59 * time.Minute: 3, 30 * time.Minute: 1} {
 		e, rounds := newBudgetedExperiment(t, remainingBudget, nil), 0

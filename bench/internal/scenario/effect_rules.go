@@ -44,6 +44,7 @@ func (s Scenario) effectRules() (rules []effectRule) {
 	return append(rules, []effectRule{
 		{s.Closed == nil, "only a closed loop proposes in batches, and the scenario is an open loop",
 			"closed.batch>batching"},
+		{s.Budget == 0, "it needs a budget (--budget)", "precision"},
 		{!Foreign(s), "it needs a system file (--system)", AxisRouting},
 		{s.Saturation == nil, "only a saturation search has a latency objective", "saturation"},
 		{s.Course == nil, "only a scenario with a course section, such as restart-time, writes a backlog", "course"},

@@ -60,6 +60,7 @@ type Scenario struct {
 	Trial         TrialLimits         `yaml:"trial"`
 	Runs          int                 `yaml:"runs"`
 	Budget        Duration            `yaml:"budget,omitempty"`
+	Precision     float64             `yaml:"precision,omitempty" unit:"share"`
 	Seed          uint64              `yaml:"seed"`
 	System        string              `yaml:"system,omitempty"`
 	Vars          map[string]string   `yaml:"vars,omitempty"`
@@ -227,6 +228,7 @@ func (s Scenario) Validate(others ...string) error {
 	f.need(s.Election.Max <= Duration(time.Minute), "election.max", s.Election.Max, "1m or less")
 	f.need(s.Runs >= 1 && s.Runs <= RunsMax, "runs", s.Runs, "1 to %d", RunsMax)
 	f.need(s.Budget >= 0 && s.Budget <= phaseMax, "budget", s.Budget, "0s to %s", phaseMax)
+	f.need(s.Precision >= 0 && s.Precision <= 1, "precision", s.Precision, "0 to 1")
 	f.need(s.Budget == 0 || s.Safety == nil, "budget", s.Budget, "0s in a safety search, which compares nothing")
 	f.need(s.SlowFollower >= 0 && s.SlowFollower <= 0.9, "slow_follower", s.SlowFollower, "0 to 0.9")
 	f.need(s.SlowFollower == 0 || s.Nodes >= 3 && s.Closed == nil, "slow_follower", s.SlowFollower,

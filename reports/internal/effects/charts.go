@@ -41,7 +41,7 @@ func (e *Effects) addRows(t *table.Table, c change, rows []row) {
 			interval = table.Of("≤ " + format.Significant(*r.High))
 		}
 		t.Add(table.Of(r.label), table.Of(e.metricLabel(c.key)), table.Of("×"+format.Significant(r.Ratio)), interval,
-			table.Of(c.outcome(r.Estimate)))
+			table.Of(c.outcome(r.Estimate)+e.wider(c.key, analysis.Comparison(r.Estimate))))
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/label"
@@ -28,6 +29,14 @@ func (e *Effects) pairedKeys() (keys []analysis.Key) {
 		return min(0, slices.Index(e.metrics, b)) - min(0, slices.Index(e.metrics, a))
 	})
 	return keys
+}
+
+// wider returns a remark if a comparison is decided, but did not reach the precision that the experiment asked of it.
+func (e *Effects) wider(key analysis.Key, c stats.Comparison) string {
+	if s := e.result.Summary.Sequential; s != nil && key.Decisive() {
+		return c.Wider(s.Precision)
+	}
+	return ""
 }
 
 // pairedRows returns the stored pairs of one metric.

@@ -85,6 +85,23 @@ var relations = map[stats.Outcome]string{
 	stats.Worse: "beats", stats.Equivalent: "is equivalent to", stats.Inconclusive: "is inconclusive against",
 }
 
+// factorOf formats a rival's comparison as a factor in favor of the better arm, with its interval and any caveat.
+func (e *Effects) factorOf(key analysis.Key, c stats.Comparison) string {
+	if key.HigherIsBetter() {
+		c.Ratio, c.Low, c.High = 1/c.Ratio, 1/c.High, 1/c.Low
+	}
+	bounds := c.Bounds()
+	if c.Low > 0 && c.Low < min(1, c.Ratio/wideFactor) {
+		bounds = "[very wide]"
+	}
+	if wider := e.wider(key, c); wider != "" {
+		bounds += " (decided" + wider + ")"
+	} else if c.NeedsLongRun {
+		bounds += " (" + stats.NeedsLongRun + ")"
+	}
+	return fmt.Sprintf("×%.2f %s", c.Ratio, bounds)
+}
+
 // answer compares the best of the given arms with the others. With three arms, it covers every pair. With more, the
 // nearest arm with each outcome represents the rest.
 func (e *Effects) answer(key analysis.Key, arms []string) string {
@@ -105,15 +122,8 @@ func (e *Effects) answer(key analysis.Key, arms []string) string {
 	for _, outcome := range []stats.Outcome{stats.Worse, stats.Equivalent, stats.Inconclusive} {
 		var rivals []string
 		for _, other := range k.Others {
-			if c := other.Comparison; c.Outcome == outcome {
-				if key.HigherIsBetter() {
-					c.Ratio, c.Low, c.High = 1/c.Ratio, 1/c.High, 1/c.Low
-				}
-				bounds := c.Bounds()
-				if c.Low > 0 && c.Low < min(1, c.Ratio/wideFactor) {
-					bounds = "[very wide]"
-				}
-				rivals = append(rivals, fmt.Sprintf("%s ×%.2f %s", name(other.Arm), c.Ratio, bounds))
+			if other.Outcome == outcome {
+				rivals = append(rivals, name(other.Arm)+" "+e.factorOf(key, other.Comparison))
 			}
 		}
 		if len(rivals) > 1 && len(k.Others) > 2 {
@@ -127,6 +137,9 @@ func (e *Effects) answer(key analysis.Key, arms []string) string {
 	if len(k.Others) == 2 {
 		rest := e.ranking(key, k.Others[0].Arm, k.Others[1].Arm)
 		text += fmt.Sprintf("; %s %s %s", name(rest.Best), relations[rest.Others[0].Outcome], name(rest.Others[0].Arm))
+		if analysis.Method(e.result) != "" { // paired rounds are measured for the sizes
+			text += " " + e.factorOf(key, rest.Others[0].Comparison)
+		}
 	}
 	if n := len(arms) - 1 - len(k.Others); n > 0 {
 		text += "; " + format.Plural(n, "arm") + " without a value"

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -21,8 +21,8 @@ import (
 
 func methodSection(s *model.Study, c Chapter) page.Section {
 	items := slices.Clone(c.Method)
-	if c.Conditions == nil && s.Summary.Sequential != nil {
-		items = append(items, stats.PairedMethod, clockMethod(s))
+	if paired := analysis.Method(s.Result); c.Conditions == nil && paired != "" {
+		items = append(items, paired, clockMethod(s))
 	} else if c.Conditions == nil {
 		items = append(items, "Comparisons use one value per run, or per trial of a fault. The ratio of the geometric "+
 			"means has a Welch t interval with Bonferroni's correction for multiple comparisons. Inconclusive does "+
