@@ -120,7 +120,8 @@ func (b *bench) analyze(s result.Summary) *result.Result {
 		r.Exchange = kind.Rows()
 	}
 	if b.Pairs != nil {
-		r.Summary.Sequential = &result.Sequential{Final: b.Final, Precision: cmp.Or(b.Scenario.Precision, stats.DefaultPrecision)}
+		r.Summary.Sequential = &result.Sequential{Final: b.Final}
+		r.Summary.Sequential.Precision = cmp.Or(b.Scenario.Precision, stats.DefaultPrecision)
 		analysis.Decide(r)
 	}
 	return r

@@ -25,13 +25,23 @@
 // [Comparison.MoreRuns] assumes that the ratio and the variance stay as measured, so the suggested number of runs is
 // sufficient about half of the time. [Rule.Regression] is the one-sided form for gates.
 //
+// # Paired rounds
+//
+// Groups with rounds are compared by the log ratio in each round that they share; [Shared] returns those values.
+// [Stopping] says what ends the rounds. With a precision, that is the width of the interval, which for normal values is
+// independent of the estimate, so a t interval at half the error rate keeps its coverage. At the end of a budget, and
+// for a fixed number of rounds, the interval is the plain paired t interval. Otherwise it is that of a [Sequence]. The
+// tests measure coverage and power with heavy-tailed, skewed and unequally noisy rounds, and with arms that leave
+// early.
+//
 // # Sequential comparison
 //
-// [Rule] needs a sample size that is fixed in advance. [Sequence] is for an experiment that stops as soon as the result
-// is conclusive. Its sampling unit is the [Block], and its interval inverts the anytime-valid t test (the right-Haar
-// mixture of Lai, 1976). That test is exact for normally distributed blocks. Trimming within a block makes heavy-tailed
-// rounds approximately normal, and the tests measure the error rates with skewed, contaminated and unequally noisy
-// blocks. If the candidate is much noisier than the baseline, the error rates are up to three times their bounds.
+// Without rounds, [Rule] needs a sample size that is fixed in advance. [Sequence] is for an experiment that stops as
+// soon as the result is conclusive. Its sampling unit is the [Block], and its interval inverts the anytime-valid t test
+// (the right-Haar mixture of Lai, 1976). That test is exact for normally distributed blocks. Trimming within a block
+// makes heavy-tailed rounds approximately normal, and the tests measure the error rates with skewed, contaminated and
+// unequally noisy blocks. If the candidate is much noisier than the baseline, the error rates are up to three times
+// their bounds.
 //
 // # Matrices
 //

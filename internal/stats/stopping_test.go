@@ -131,7 +131,7 @@ func (e experiment) rate(t *testing.T, name string, event func([]judged) bool) f
 func (e experiment) checkErrors(t *testing.T, name string, limit float64) {
 	got := e.rate(t, name, func(all []judged) bool { return slices.ContainsFunc(all, e.missed) })
 	if got > limit+2*math.Sqrt(limit/float64(*attempts)) {
-		t.Errorf("%s, %+v: some interval missed in %.1f%% of the experiments, want at most %g%%", name, e, 100*got, 100*limit)
+		t.Errorf("%s, %+v: an interval missed in %.1f%% of the attempts, want at most %g%%", name, e, 100*got, 100*limit)
 	}
 }
 
@@ -163,7 +163,8 @@ func TestStoppingByWidthResolvesFivePercent(t *testing.T) {
 		})
 	}
 	found := func(all []judged) bool { // the last arm is slower than some other
-		return slices.ContainsFunc(all, func(j judged) bool { return j.metric == 0 && j.to == all[len(all)-1].to && j.Low > 1 })
+		last := all[len(all)-1].to
+		return slices.ContainsFunc(all, func(j judged) bool { return j.metric == 0 && j.to == last && j.Low > 1 })
 	}
 	for _, c := range []struct {
 		name               string
@@ -224,7 +225,8 @@ func TestIntervalDependsOnStopping(t *testing.T) {
 		got := Rule{}.Compare(a, b)
 		if errors := math.Log(got.High/got.Ratio) / (c.deviation / 3); math.Abs(errors-want) > 1e-6 ||
 			got.Imprecise != c.imprecise || got.Outcome != Worse {
-			t.Errorf("%s: got %+v, ±%.3f standard errors, want ±%.3f and Imprecise = %t", c.name, got, errors, want, c.imprecise)
+			t.Errorf("%s: got %+v, ±%.3f standard errors, want ±%.3f and Imprecise = %t",
+				c.name, got, errors, want, c.imprecise)
 		}
 	}
 	if c := (Rule{}).Compare(alternating(2, 1.5, 0.1, Stopping{Fixed: true})); c.MoreRuns != 1 || c.Low == 0 {

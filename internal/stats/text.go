@@ -64,7 +64,8 @@ func (st Stopping) Method() string {
 		return "The arms took turns within each round. " + ratio + "Its 95% confidence interval is the paired t interval " +
 			"on the logarithms, with Bonferroni's correction. " + rare
 	}
-	goal, interval := "decided", "a confidence sequence, which stays valid although the result was checked after every round"
+	goal := "decided"
+	interval := "a confidence sequence, which stays valid although the result was checked after every round"
 	if st.Precision > 0 {
 		goal = fmt.Sprintf("decided and within ±%.3g%%,", 100*st.Precision)
 	}

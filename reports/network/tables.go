@@ -35,6 +35,9 @@ func (s *Study) Ratios() *table.Table {
 			return string(k.Outcome) + "; no ratio under overload"
 		} else if k.Ratio > 0 {
 			text := fmt.Sprintf("%s: %.2f %s %s", f.quantile, k.Ratio, k.Bounds(), f.Describe(k, "run"))
+			if s.paired() {
+				text += k.Wider(c.Summary.Sequential.Precision)
+			}
 			return strings.TrimPrefix(strings.TrimPrefix(text, "p99: "), tailMean+": ")
 		} else if c.stamp != "" {
 			return "invalid"
