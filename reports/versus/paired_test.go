@@ -40,8 +40,8 @@ func TestChangeFollowsFromBaseAndNew(t *testing.T) {
 			r := &c.Rows[i]
 			if math.Abs(r.fresh.Mean()/r.base.Mean()-r.Ratio) > 1e-9 || len(r.BaseValues) != 10 ||
 				cells[3].Text != mean(r.base).Text {
-				t.Errorf("precision %g, %s: got %s to %s from %d base values, printed as %s", precision, r.name(), cells[3].Text,
-					cells[4].Text, len(r.BaseValues), cells[5].Text)
+				t.Errorf("precision %g, %s: got %s to %s from %d base values, printed as %s", precision, r.name(),
+					cells[3].Text, cells[4].Text, len(r.BaseValues), cells[5].Text)
 			}
 		}
 	}
