@@ -45,6 +45,29 @@ func TestIncreaseHandlesCounterResetAndFailedScrapes(t *testing.T) {
 	}
 }
 
+func TestParseAcceptsWhatPrometheusAccepts(t *testing.T) {
+	valid := fmt.Sprintf(prometheusText, 3)
+	want, err := Parse(valid, selectors)
+	if err != nil {
+		t.Fatal(err)
+	}
+	declaration, samples, _ := strings.Cut(valid, "\n")
+	for name, text := range map[string]string{
+		"an unused metric is declared twice": strings.Repeat("# HELP a x\n# TYPE a gauge\na 1\n", 2) + valid,
+		"an unused metric is not valid":      "# TYPE a info\na{ 1\n" + valid,
+		"the used metric appears twice":      valid + valid,
+		"the declaration is last":            samples + declaration,
+		"lines end with CRLF":                strings.ReplaceAll(valid, "\n", "\r\n"),
+	} {
+		if got, err := Parse(text, selectors); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: got %v and error %v, want %v", name, got, err, want)
+		}
+	}
+	if _, err := Parse("a 1\n\nio_a x\n"+valid, selectors); !strings.Contains(fmt.Sprint(err), "line 3 ") {
+		t.Errorf("a used metric is not valid: got %v, want an error about line 3", err)
+	}
+}
+
 func TestOversizedReplyIsRejected(t *testing.T) {
 	if _, err := Parse(fmt.Sprintf(prometheusText, 1)+strings.Repeat("\n", textBytesMax), selectors); err == nil {
 		t.Error("Parse accepted a reply above the size limit")
