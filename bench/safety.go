@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 // fitSafety removes from a safety search the faults and operations that this host or any arm does not support. It
@@ -38,7 +39,11 @@ func (o *Options) fitSafety(ctx context.Context, systems descriptions) (omitted 
 	i := slices.IndexFunc(systems, func(d described) bool { return !d.file.HasCAS() })
 	if i >= 0 && s.Safety.CASShare > 0 {
 		s.Safety.CASShare = 0
-		omit("CAS", "the system file "+systems[i].file.Name+" has no cas request")
+		why := "the system file " + systems[i].file.Name + " has no cas request"
+		if systems[i].file.Supports(loadgen.CAS) {
+			why += "; if its client process implements the message, add cas: {message: cas}"
+		}
+		omit("CAS", why)
 	}
 	o.Scenario = s
 	return omitted, nil

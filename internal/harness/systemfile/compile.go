@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -230,8 +231,10 @@ func (c *compiler) load() {
 	c.operations = map[loadgen.OpKind]*operation{}
 	if s.Client.given() {
 		c.client = c.command("client", s.Client, forNode)
-		c.check(s.Write == nil && s.Read == nil && s.CAS == nil && s.Definite == "" && s.Connections == nil, "client",
-			"a client process replaces write, read, cas, definite and connections: remove them")
+		c.check(s.Write == nil && s.Read == nil && s.Definite == "" && s.Connections == nil, "client",
+			"a client process replaces write, read, definite and connections: remove them")
+		c.check(s.CAS == nil || reflect.DeepEqual(*s.CAS, casSpec{Request: Request{Message: "cas"}}), "cas",
+			"want {message: cas}, which declares that the client process implements that message")
 		return
 	}
 	if !c.check(s.Write != nil, "write", "missing, want write and read, or client") ||

@@ -162,6 +162,20 @@ func TestBrokenClientProcessIsFatal(t *testing.T) {
 	}
 }
 
+func TestClientProcessDeclaresCAS(t *testing.T) {
+	for declaration, want := range map[string]bool{"": false, "cas: {message: cas}": true} {
+		if got := parse(t, fileHeader+"client: a\n"+declaration).HasCAS(); got != want {
+			t.Errorf("%q: got HasCAS() = %t, want %t", declaration, got, want)
+		}
+	}
+	for _, cas := range []string{"{message: swap}", "{http: PUT /a}", "{message: cas, swapped: body}"} {
+		_, err := Parse("a.yaml", []byte(fileHeader+"client: a\ncas: "+cas))
+		if err == nil || !strings.Contains(err.Error(), "want {message: cas}") {
+			t.Errorf("cas: %s: got %v, want an error that shows the declaration", cas, err)
+		}
+	}
+}
+
 func TestCalibrateMeasuresEachDriver(t *testing.T) {
 	const client = `client:
   - sh

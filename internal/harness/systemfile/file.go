@@ -193,8 +193,8 @@ func (f *File) Supports(kind loadgen.OpKind) bool {
 	return f.operations[kind] != nil || f.client != nil && kind != loadgen.Incr
 }
 
-// HasCAS reports whether the file has a cas request. A client process may or may not implement one.
-func (f *File) HasCAS() bool { return f.operations[loadgen.CAS] != nil }
+// HasCAS reports whether the file has a cas request, or declares that its client process implements one.
+func (f *File) HasCAS() bool { return f.spec.CAS != nil }
 
 // Spelling returns the value in a variable's one_of that equals value in any letter case, or else value.
 func (f *File) Spelling(name, value string) string {

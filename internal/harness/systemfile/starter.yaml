@@ -30,6 +30,7 @@ read: {http: "GET /kv/{{key | url}}"}
 #   read: {resp: "GET {{key}}"}
 # For any other protocol, replace write and read with a client process:
 #   client: python3 client.py
+#   cas: {message: cas} # if the client implements compare-and-set
 
 # Replies that guarantee that a write was not applied. raftmark retries those writes on another node.
 # definite: status == 307
