@@ -372,6 +372,9 @@ var catalog = []Kind{
 	{Code: RecoveryUnknown, Severity: note,
 		Message: "the recovery time is unknown: no window of {window_ms:d} had steady-state latency",
 		old:     []string{"no {window_ms:d} in which clients were served as before: recovery is not known"}},
+	{Code: RecoveryHeld, Severity: note,
+		Message: "the cluster served new operations normally within {cluster_ms:0} ms of the fault, but earlier " +
+			"operations extended the recovery time to {client_ms:0} ms"},
 	// Operational scenarios.
 	{Code: CatchUpIncomplete, Severity: invalid,
 		Message: "the follower did not catch up",

@@ -81,6 +81,7 @@ const (
 	OutageCorrected          = "outage-corrected"
 	OutageCorrectedBound     = "outage-corrected-bound"
 	RecoveryUnknown          = "recovery-unknown"
+	RecoveryHeld             = "recovery-held"
 	CatchUpIncomplete        = "catch-up-incomplete"
 	BacklogShort             = "backlog-short"
 	SnapshotNotNeeded        = "snapshot-not-needed"

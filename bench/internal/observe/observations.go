@@ -296,12 +296,18 @@ type Recent struct {
 	n    int // total acknowledgements recorded
 
 	writes bool // the load has writes
+
+	ended, next     uint64 // the number of operations with any outcome, and their highest sequence number plus 1
+	mark, overtaken uint64 // next at the last call of Mark, and the operations below it that are still in flight
 }
 
 // Record implements loadgen.Recorder.
 func (r *Recent) Record(op *loadgen.Op) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.ended, r.next = r.ended+1, max(r.next, op.Seq+1); op.Seq < r.mark && r.overtaken > 0 {
+		r.overtaken--
+	}
 	if r.writes = r.writes || op.Kind.Writes(); op.Outcome != loadgen.OK {
 		return
 	}
@@ -328,6 +334,26 @@ func (r *Recent) Window(t time.Duration) (n int, p99 time.Duration) {
 	}
 	slices.Sort(responses)
 	return len(responses), responses[stats.Rank(len(responses), 0.99)-1]
+}
+
+// Mark selects the operations that are in flight although a later operation has completed.
+func (r *Recent) Mark() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.mark, r.overtaken = r.next, r.next-min(r.next, r.ended)
+}
+
+// Drained reports whether the operations that Mark selected have completed, and no acknowledgement at or after t took
+// longer than limit.
+func (r *Recent) Drained(t, limit time.Duration) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for i := r.n - 1; i >= max(0, r.n-recentMax) && r.ring[i%recentMax].done >= t-time.Second; i-- {
+		if a := &r.ring[i%recentMax]; a.done >= t && a.response > limit {
+			return false
+		}
+	}
+	return r.overtaken == 0
 }
 
 // WroteSince reports whether a write was acknowledged at or after t.

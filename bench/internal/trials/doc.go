@@ -6,6 +6,7 @@
 // The cluster has settled, or recovered, once every node has applied the committed entries and the acknowledgements of
 // the last 400 ms resemble those of the steady phase. If it does not settle, the remaining trials of the run are
 // skipped. This check only paces the trials: the reported recovery time is computed from the recorded operations.
+// A trial also waits for the operations that its fault delayed.
 //
 // The delay before a fault is seeded and uniformly distributed over one heartbeat interval (see R10 in
 // docs/explanation/methodology.md). A fault's timestamp is the time at which it took effect (see R11 in

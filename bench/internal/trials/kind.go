@@ -117,7 +117,12 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 		}
 		return row, odd
 	}
-	return row, anomaliesOf(t, out, e, row.Terms, first, recovered)
+	odd = anomaliesOf(t, out, e, row.Terms, first, recovered)
+	if t.recover != observe.Never && recovered > t.recover+observe.RecoveryWindow {
+		odd = append(odd, anomaly(finding.RecoveryHeld,
+			finding.Values{"cluster_ms": t.recover - t.command, "client_ms": recovered - t.command})...)
+	}
+	return row, odd
 }
 
 // onset returns when a killed leader stopped serving (see R11 in docs/explanation/methodology.md). A process stops when

@@ -141,14 +141,16 @@ func (r *trials) afterFault(ctx context.Context, f fault.Fault, t *trialRecord) 
 	if err := f.Heal(ctx, r.Faults()); err != nil {
 		return err
 	}
-	recovered, err := r.recovered(ctx, r.Clock.Now(), &t.caughtUp)
+	healed := r.Clock.Now()
+	recovered, err := r.recovered(ctx, healed, &t.caughtUp)
+	if recovered {
+		t.recover = r.Clock.Now()
+		err = r.drain(ctx, time.Duration(r.Scenario.Trial.Recover)-(t.recover-healed))
+	}
 	if err != nil {
 		return err
 	}
 	t.end = r.Clock.Now()
-	if recovered {
-		t.recover = t.end
-	}
 	if leader, ok := run.LeaderOf(r.Look(ctx)); ok && t.silent {
 		t.seen = int(leader.Term - t.term)
 	}
@@ -250,6 +252,16 @@ func (r *trials) recovered(ctx context.Context, since time.Duration, at *time.Du
 		}
 		return r.Clock.Now()-since >= recoveredWindow && r.servedAsBefore()
 	})
+}
+
+// drain waits for the operations that a client still holds although the cluster serves new ones, such as those that it
+// sent to a dead node. It then observes one more recoveredWindow, because the recovery time ends with the last one.
+func (r *trials) drain(ctx context.Context, limit time.Duration) error {
+	r.Recent.Mark()
+	_, err := await.Until(ctx, limit, func() bool {
+		return r.Recent.Drained(r.Clock.Now()-recoveredWindow, max(recoveredWindow, r.Baseline.Limit()))
+	})
+	return err
 }
 
 // servedAsBefore reports whether the throughput and p99 of the last recoveredWindow match the steady phase.

@@ -3,6 +3,7 @@ package trials
 import (
 	"context"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
@@ -92,4 +93,24 @@ func TestRecoveryOptionalDowngradesOnlyRecoveryFindings(t *testing.T) {
 			t.Errorf("case %+v: got invalid = %t, want the value of the case's invalid field", c, got)
 		}
 	}
+}
+
+func TestTrialWaitsForOperationsThatTheClientHolds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := &trials{Run: &run.Run{Clock: clock.New(), Recent: &observe.Recent{}, Baseline: steadyBaseline}}
+		start := r.Clock.Now()
+		complete := func(seq uint64) {
+			r.Recent.Record(&loadgen.Op{Seq: seq, Outcome: loadgen.OK, Intended: start, Done: r.Clock.Now()})
+		}
+		complete(1)
+		time.AfterFunc(5*time.Second, func() { complete(0) })
+		for _, c := range []struct{ limit, want time.Duration }{
+			{time.Second, time.Second}, {time.Minute, 5*time.Second + recoveredWindow},
+		} {
+			err := r.drain(t.Context(), c.limit)
+			if got := r.Clock.Now() - start; err != nil || got < c.want || got > c.want+100*ms {
+				t.Errorf("limit %v: the wait ended at %v with error %v, want %v", c.limit, got, err, c.want)
+			}
+		}
+	})
 }

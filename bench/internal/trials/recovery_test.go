@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -46,5 +47,19 @@ func TestOutageUnrelatedToFailoverIsReported(t *testing.T) {
 	if row.OutageMs != 600.5 || findings.invalid() || findings.text() == "" {
 		t.Errorf("got an outage of %v ms and findings %+v, want 600.5 and a finding that does not invalidate the trial",
 			row.OutageMs, findings)
+	}
+}
+
+func TestDelayOfTheClientIsDistinguishedFromThatOfTheCluster(t *testing.T) {
+	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
+		if drainBacklog(e); e.Intended >= 1000*ms && e.Intended < 1005*ms {
+			e.Done = 2500 * ms
+		}
+	})
+	trial := leaderKillTrial()
+	trial.recover = 2000 * ms
+	row, findings := assess(observe.New(entries, failoverEvents(), steadyBaseline), trial, observe.Clock{})
+	if row.RecoverUs/100_000 != 25 || len(findings) != 1 || findings[0].Code != finding.RecoveryHeld {
+		t.Errorf("got recovery at %d µs and findings %q, want 2.5 s and recovery-held", row.RecoverUs, findings.text())
 	}
 }
