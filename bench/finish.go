@@ -27,6 +27,13 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 	b.manifest.Finished = time.Now().UTC()
 	b.manifest.Interrupted = interrupted
 	b.changes = hostinfo.Read("/").Since(b.before)
+	if e := b.opts.earlier; e != nil {
+		b.changes, e.extended = e.Changes.Worst(b.changes), b.Last != nil && b.Last.Rounds > e.Rounds
+	}
+	var rewindErr error
+	if interrupted {
+		rewindErr = b.rewind()
+	}
 	b.manifest.Environment.StealPercent = b.changes.StealPercent
 	b.manifest.Environment.ThrottledPercent = b.changes.ThrottledPercent
 	if b.Hosts != nil {
@@ -37,6 +44,7 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 	outcome.Summary, outcome.Noisy = r.Summary, noisy(r.Summary)
 	outcome.Summary.Effects, outcome.Summary.Best = analysis.Effects(r)
 	err := errors.Join(
+		rewindErr,
 		b.Writer.WriteManifest(b.manifest),
 		b.Writer.WriteSummary(outcome.Summary), // before the detail files, which may fill the disk
 		b.Ops.Close(),
@@ -44,6 +52,8 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 		b.WriteArms(),
 		b.kind.Write(b.Writer),
 		b.Writer.WriteSummary(outcome.Summary), // again, because some summary files depend on the details
+		b.trim(),
+		b.writeCheckpoint(outcome.Summary),
 		b.Writer.Close(),
 	)
 	if err != nil {
@@ -122,6 +132,9 @@ func (b *bench) analyze(s result.Summary) *result.Result {
 	if b.Pairs != nil {
 		r.Summary.Sequential = &result.Sequential{Final: b.Final}
 		r.Summary.Sequential.Precision = cmp.Or(b.Scenario.Precision, stats.DefaultPrecision)
+		if e := b.opts.earlier; e != nil {
+			r.Summary.Sequential.Extensions = e.Summary.Sequential.Extensions + 1
+		}
 		analysis.Decide(r)
 	}
 	return r
@@ -129,7 +142,9 @@ func (b *bench) analyze(s result.Summary) *result.Result {
 
 // stopped returns the findings for an interruption, an early failure, and external servers that are still unreachable.
 func (b *bench) stopped(interrupted bool, failed error) (findings []result.Finding) {
-	if interrupted {
+	if b.rewound {
+		findings = append(findings, result.NewFinding(finding.RoundsKept, 0, finding.Values{"round": b.Last.Rounds}))
+	} else if interrupted {
 		findings = append(findings, result.NewFinding(finding.Interrupted, 0, nil))
 	}
 	if failed != nil {

@@ -20,7 +20,7 @@ import (
 type Options struct {
 	// Scenario is the experiment. It must be valid.
 	Scenario Scenario
-	// Dir is the result directory, which must be new or empty. Required.
+	// Dir is the result directory, which must be new or empty unless Resume is set. Required.
 	Dir string
 	// Executable is the program that runs a node when called with the argument "node", as raftmark does. Default: this
 	// program, which must then support that argument.
@@ -61,6 +61,12 @@ type Options struct {
 	Again int
 	// Profile stores a CPU profile of each node process for each steady phase, as cpu-*.pprof in the result.
 	Profile bool
+	// Resume adds rounds to the result in Dir, and replaces its files at the end. Scenario must be the one that
+	// [Resumable] returns, with its Budget raised by the time to add.
+	Resume bool
+
+	// earlier is set while a resumed experiment runs in its working directory.
+	earlier *earlier
 
 	// If evenly is set, the nodes run at the same scheduling priority as this process. Tests set it, because they run
 	// concurrently with other tests and can tolerate send lag.

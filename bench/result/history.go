@@ -44,6 +44,12 @@ func (w *Writer) WriteHistory(run, part string, fill func(io.Writer) error) erro
 	return w.writeHistory(run+HistorySuffix, fill)
 }
 
+// RemoveHistory removes a history that w wrote. path is one of [Histories].
+func (w *Writer) RemoveHistory(path string) error {
+	delete(w.histories, filepath.Base(path))
+	return os.Remove(path)
+}
+
 // packedHistory is the suffix of a history compressed with Brotli, which is half the size of the gzip file.
 const packedHistory = ".csv.br"
 

@@ -34,7 +34,8 @@ const (
 // Verdict is the overall outcome of a result, which is the worst outcome among its arms.
 type Verdict string
 
-// The verdicts. An interrupted or overloaded result has VerdictInvalid; its findings distinguish the two cases.
+// The verdicts. An overloaded result has VerdictInvalid, and so does an interrupted one, unless it consists of complete
+// rounds of a budget. The findings distinguish the cases.
 const (
 	VerdictOK      Verdict = "ok"
 	VerdictInvalid Verdict = "invalid"

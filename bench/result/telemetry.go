@@ -13,13 +13,17 @@ import (
 // TelemetryFile holds the measurements from which raftmark explain and the report derive their diagnosis.
 const TelemetryFile = "telemetry.json.gz"
 
+// CheckpointFile holds the state from which the same build continues an experiment with a budget. Its format is private.
+const CheckpointFile = "checkpoint.gz"
+
 // ProfileSuffix is the suffix of the nodes' CPU profiles.
 const ProfileSuffix = ".pprof"
 
-// WriteAttachment writes TelemetryFile or a profile, whose content this package does not interpret.
+// WriteAttachment writes TelemetryFile, CheckpointFile or a profile, whose content this package does not interpret.
 func (w *Writer) WriteAttachment(name string, data []byte) error {
-	if name != TelemetryFile && (!strings.HasSuffix(name, ProfileSuffix) || name != filepath.Base(name)) {
-		return fmt.Errorf("write %q: want %s, or a file name that ends in %s", name, TelemetryFile, ProfileSuffix)
+	profile := strings.HasSuffix(name, ProfileSuffix) && name == filepath.Base(name)
+	if name != TelemetryFile && name != CheckpointFile && !profile {
+		return fmt.Errorf("write %q: want %s, %s or *%s", name, TelemetryFile, CheckpointFile, ProfileSuffix)
 	}
 	return w.write(name, func(out io.Writer) error {
 		_, err := out.Write(data)

@@ -34,7 +34,7 @@ type benchFlags struct {
 	budget                                             time.Duration
 	seed                                               uint64
 	axes, labels, thresholds                           []string
-	out, progress, profile                             string
+	out, progress, profile, resume                     string
 	quiet, dryRun, noFaults, pprof, live               bool
 	hosts, hostPrograms                                []string
 	loadHost, ssh, kubectl                             string
@@ -54,6 +54,7 @@ func newBenchCommand() *cobra.Command {
 A scenario is a YAML file or the name of a built-in scenario (see raftmark list). The default is ` +
 			bench.DefaultScenarioName + `.
 Flags override the scenario in all arms. Each result is written to its own directory.
+With --resume DIR and --budget, the benchmark adds rounds to an inconclusive or interrupted result that had a budget.
 raftmark bench overview runs four scenarios and sums them up on one page.
 
 With --system, the benchmark starts and measures another system, such as etcd, from a system file (see raftmark system).
@@ -76,6 +77,13 @@ Exit codes: 0 ok, 1 run error, 2 usage or configuration error, 3 threshold faile
 
 // run validates all scenarios, and then runs them in order.
 func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
+	load := f.scenario
+	if cmd.Flags().Changed("resume") {
+		if err := f.checkResume(cmd, args); err != nil {
+			return exit.Usage(err)
+		}
+		load, args = f.resumed, []string{f.resume}
+	}
 	if len(args) == 0 {
 		args = []string{bench.DefaultScenarioName}
 	}
@@ -88,7 +96,7 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 	}
 	scenarios := make([]bench.Scenario, len(args))
 	for i, name := range args {
-		if scenarios[i], err = f.scenario(cmd, name); err != nil {
+		if scenarios[i], err = load(cmd, name); err != nil {
 			return exit.Usage(err)
 		}
 		for _, t := range thresholds {
@@ -145,13 +153,13 @@ func severity(code exit.Code) int {
 func (f *benchFlags) one(
 	cmd *cobra.Command, s bench.Scenario, labels map[string]string, thresholds []bench.Threshold,
 ) error {
-	dir := outputDir(f.out, s.Name)
+	dir := cmp.Or(f.resume, outputDir(f.out, s.Name))
 	interrupt.OutlivePipes()
 	show := newProgressView(cmd.ErrOrStderr(), f.progress, f.quiet)
 	outcome, err := bench.Run(cmd.Context(), bench.Options{
 		Scenario: s, Dir: dir, Labels: labels, Report: alsoLive(cmd, show.update), Hosts: f.hosts, Profile: f.pprof,
 		LoadHost: f.loadHost, SSH: f.ssh, Kubectl: f.kubectl, Service: f.measured, HostPrograms: f.hostPrograms,
-		SystemFiles: f.system.names, Again: repeats(s),
+		SystemFiles: f.system.names, Again: repeats(s), Resume: f.resume != "",
 	})
 	show.clear()
 	if outcome.Dir == "" {
@@ -165,7 +173,7 @@ func (f *benchFlags) one(
 	outcome.Summary.FillFindings() // a load host may run an earlier release
 	printFindings(out, outcome.Summary)
 	if outcome.Summary.Verdict == result.VerdictOK {
-		printUndecided(out, s, outcome.Summary, secrets(os.Args, f.system.names...).Args(os.Args))
+		printUndecided(out, outcome.Summary, f.continuation(s, outcome))
 	}
 	if renderErr == nil {
 		fmt.Fprintf(out, "report: %s\n", rendered.Page)

@@ -1,14 +1,18 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
@@ -49,9 +53,8 @@ func (f *benchFlags) overrideBudget(cmd *cobra.Command, name string, s *bench.Sc
 // budgetAdvised is the budget that the advice for an inconclusive result starts with.
 const budgetAdvised = 10 * time.Minute
 
-// printUndecided prints the command that decides the comparisons that a valid result left open. args is the command
-// line that produced the result.
-func printUndecided(out io.Writer, s bench.Scenario, summary result.Summary, args []string) {
+// printUndecided prints the command that decides the comparisons that a valid result left open.
+func printUndecided(out io.Writer, summary result.Summary, command []string) {
 	open := "some comparisons"
 	_, mixed := analysis.ModeledLoss(summary.Arms...)
 	if summary.Sequential != nil {
@@ -64,9 +67,55 @@ func printUndecided(out io.Writer, s bench.Scenario, summary result.Summary, arg
 	}) {
 		return
 	}
-	fmt.Fprintf(out, "%s inconclusive; to measure until decided: %s --budget %v\n", open,
-		child.Quote(withoutFlags(args, "--budget", "--output", "-o")...),
-		max(budgetAdvised, 3*time.Duration(s.Budget)))
+	fmt.Fprintf(out, "%s inconclusive; to measure until decided: %s\n", open, child.Quote(command...))
+}
+
+// continuation returns the command that adds rounds to a result. If that is impossible, as for runs that were not paired
+// by a budget, it returns the command that starts again with a larger budget.
+func (f *benchFlags) continuation(s bench.Scenario, o bench.Outcome) []string {
+	budget, args := time.Duration(s.Budget), secrets(os.Args, f.system.names...).Args(os.Args)
+	if _, err := os.Stat(filepath.Join(o.Dir, result.CheckpointFile)); err == nil {
+		if budget = cmp.Or(f.budget, budget); !o.Interrupted {
+			budget *= 2
+		}
+		return []string{args[0], "bench", "--resume", o.Dir, "--budget", max(time.Minute, budget).String()}
+	}
+	if f.resume != "" {
+		if r, err := result.Open(o.Dir); err == nil {
+			args = r.Manifest.Command
+		}
+	}
+	return append(withoutFlags(args, "--budget", "--output", "-o"), "--budget", max(budgetAdvised, 3*budget).String())
+}
+
+// checkResume returns an error unless the command line leaves the scenario of the resumed result as it is.
+func (f *benchFlags) checkResume(cmd *cobra.Command, args []string) (err error) {
+	switch {
+	case f.resume == "":
+		return errors.New(`--resume "": must be a result directory`)
+	case len(args) > 0:
+		return fmt.Errorf("scenario %s: must be left out: --resume uses the scenario of %s", args[0], f.resume)
+	}
+	cmd.LocalNonPersistentFlags().VisitAll(func(flag *pflag.Flag) {
+		allowed := []string{"resume", "budget", "threshold", "live", "progress", "quiet"}
+		if flag.Changed && !slices.Contains(allowed, flag.Name) {
+			err = fmt.Errorf("--%s: must be left out: --resume uses the settings of %s", flag.Name, f.resume)
+		}
+	})
+	if err == nil && f.budget <= 0 {
+		err = fmt.Errorf("--resume %s: needs the time to add, such as --budget 5m", f.resume)
+	}
+	return err
+}
+
+// resumed returns the scenario of the result in dir, with the time of --budget added.
+func (f *benchFlags) resumed(_ *cobra.Command, dir string) (bench.Scenario, error) {
+	s, err := bench.Resumable(dir)
+	if err != nil {
+		return s, err
+	}
+	s.Budget += bench.Duration(f.budget)
+	return s, s.Validate()
 }
 
 // withoutFlags returns a command line without the given flags and their values.

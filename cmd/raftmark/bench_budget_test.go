@@ -1,6 +1,8 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -9,12 +11,13 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/exit"
 )
 
 // The budget is the time limit of a benchmark. If a comparison is inconclusive, bench suggests a longer run.
-func TestInconclusiveResultSuggestsLargerBudget(t *testing.T) {
+func TestOnlyInconclusiveResultSuggestsACommand(t *testing.T) {
 	inconclusiveEstimate, conclusiveEstimate := result.Estimate{Outcome: "inconclusive"}, result.Estimate{Outcome: "worse"}
-	args := strings.Fields("raftmark bench -o a --budget=5m -ob quick")
+	args := withoutFlags(strings.Fields("raftmark bench -o a --budget=5m -ob quick"), "--budget", "-o")
 	for _, c := range []struct {
 		summary result.Summary
 		want    string
@@ -28,9 +31,9 @@ func TestInconclusiveResultSuggestsLargerBudget(t *testing.T) {
 			"1 of 2 comparisons"},
 	} {
 		var out strings.Builder
-		printUndecided(&out, bench.Scenario{Budget: bench.Duration(5 * time.Minute)}, c.summary, args)
+		printUndecided(&out, c.summary, args)
 		if c.want != "" {
-			c.want += " inconclusive; to measure until decided: raftmark bench quick --budget 15m0s\n"
+			c.want += " inconclusive; to measure until decided: raftmark bench quick\n"
 		}
 		if out.String() != c.want {
 			t.Errorf("got %q, want %q", out.String(), c.want)
@@ -51,6 +54,35 @@ func TestBudgetTooShortForOneRunPerArmPrintsNote(t *testing.T) {
 		if err != nil || len(f.notes) != wantNotes || s.Planned() < 2*time.Minute {
 			t.Errorf("budget %v: got notes %q, planned duration %v, error %v; want %d notes and a duration of at least 2m",
 				budget, f.notes, s.Planned(), err, wantNotes)
+		}
+	}
+}
+
+func TestAdviceResumesOnlyAResultWithACheckpoint(t *testing.T) {
+	s, o := bench.Scenario{Budget: bench.Duration(5 * time.Minute)}, bench.Outcome{Dir: t.TempDir()}
+	advice := func() string { return strings.Join(new(benchFlags).continuation(s, o), " ") }
+	if got := advice(); strings.Contains(got, "--resume") || !strings.HasSuffix(got, " --budget 15m0s") {
+		t.Errorf("without a checkpoint: got %q, want the same command with a larger budget", got)
+	}
+	if err := os.WriteFile(filepath.Join(o.Dir, result.CheckpointFile), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := advice(), " bench --resume "+o.Dir+" --budget 10m0s"; !strings.HasSuffix(got, want) {
+		t.Errorf("got %q, want the suffix %q", got, want)
+	}
+}
+
+func TestResumeRejectsWhatWouldChangeTheScenario(t *testing.T) {
+	for flags, want := range map[string]string{
+		"--budget 1m quick": "scenario quick: must be left out", "--budget 1m -L nodes=3,5": "--axis: must be left out",
+		"--budget 1m -o x": "--output: must be left out", "-q": "needs the time to add",
+		"--budget 1m -q": "manifest.json is missing",
+	} {
+		cmd := newBenchCommand()
+		cmd.SilenceErrors, cmd.SilenceUsage, cmd.Args = true, true, cobra.ArbitraryArgs
+		cmd.SetArgs(append(strings.Fields(flags), "--resume", t.TempDir()))
+		if err := cmd.Execute(); exit.Of(err) != exit.UsageError || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want a usage error with %q", flags, err, want)
 		}
 	}
 }

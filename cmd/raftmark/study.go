@@ -40,6 +40,7 @@ ratios. Finished networks are kept in the output directory, so the same command 
   raftmark study                the whole grid, in four hours
   raftmark study --budget 3h    only QUIC against TLS at 128 B, each network until decided or its share is spent
 
+A larger --budget with the same directory adds rounds to the inconclusive networks.
 The command prints the finding and the path of the page. raftmark report DIR renders the page again.
 Only one study at a time can use a directory.
 

@@ -59,16 +59,25 @@ func finish(dir string) error {
 	if info, err := os.Lstat(pending); err != nil || !info.IsDir() {
 		return nil
 	}
-	entries, err := os.ReadDir(pending)
+	return merge(pending, dir)
+}
+
+// merge moves the files of from into dir, also into the subdirectories that both have, and removes from.
+func merge(from, dir string) error {
+	entries, err := os.ReadDir(from)
 	if err != nil {
 		return err
 	}
 	for _, e := range entries {
-		if err := os.Rename(filepath.Join(pending, e.Name()), filepath.Join(dir, e.Name())); err != nil {
+		move, to := os.Rename, filepath.Join(dir, e.Name())
+		if info, err := os.Lstat(to); err == nil && info.IsDir() && e.IsDir() {
+			move = merge
+		}
+		if err := move(filepath.Join(from, e.Name()), to); err != nil {
 			return err
 		}
 	}
-	return os.Remove(pending)
+	return os.Remove(from)
 }
 
 // Recover completes an interrupted ReplaceFiles in dir, and deletes the hidden temporary files and directories that a

@@ -99,6 +99,7 @@ const (
 	StagesDisordered         = "stages-disordered"
 	StagesPartial            = "stages-partial"
 	Interrupted              = "interrupted"
+	RoundsKept               = "rounds-kept"
 	EndedEarly               = "ended-early"
 	NothingMeasured          = "nothing-measured"
 	ServerDown               = "server-down"

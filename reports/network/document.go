@@ -32,7 +32,7 @@ func (s *Study) details() string {
 		}
 	}
 	if s.runsMin() < 3 && s.paired() {
-		text += " A network has fewer than three rounds: repeat the study with a larger `--budget` and a new `--output`."
+		text += " A network has fewer than three rounds: repeat the study with a larger `--budget`."
 	} else if s.runsMin() < 3 {
 		text += " There are fewer than three runs per stack: repeat the study with a higher `--runs`."
 	}

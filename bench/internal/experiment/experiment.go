@@ -65,6 +65,10 @@ type Experiment struct {
 	Deadline time.Duration
 	// Final lists the arms that were still being measured when the budget ran out.
 	Final []string
+	// Last is the state after the last complete round of a budget. It is nil before the first.
+	Last *Checkpoint
+	// Kind points to the state that the kind of experiment accumulates outside of Arms.
+	Kind any
 }
 
 // ErrAgain is returned by a run that recorded nothing and must be repeated.
@@ -117,9 +121,9 @@ func (e *Experiment) InDir(name string, do func(dir string) (well bool, err erro
 // Arm accumulates the records of one arm's runs, for the result files that several kinds of experiment share.
 // Timestamps use the arm's clock; see [observe.Clock].
 type Arm struct {
-	scenario.Arm
+	scenario.Arm `memento:"-"`
 	// Product is the system under test that the arm's system file defines, or nil if there is no system file.
-	Product *product.Product
+	Product *product.Product `memento:"-"`
 
 	suffix string // makes the file name unique
 
@@ -169,6 +173,9 @@ func (a *Arm) Follow(from, length time.Duration) {
 	a.Clock = a.Clock.Next(from, a.end)
 	a.end += length
 }
+
+// End returns the end of the last run, on the arm's clock.
+func (a *Arm) End() time.Duration { return a.end }
 
 // AddArm adds an arm without runs. Its file name differs from those of the others, even if case is ignored.
 func (e *Experiment) AddArm(a scenario.Arm) {

@@ -27,8 +27,8 @@ type RunFunc func(ctx context.Context, arm *Arm, number int, dir string) error
 // EachRound calls round with the arms to measure, until the experiment is complete. Without a budget, that is after the
 // scenario's number of runs. With one, further rounds measure the arms that have an open comparison.
 func (e *Experiment) EachRound(ctx context.Context, round func(number int, arms []*Arm) error) error {
-	arms := e.Arms
-	for number := 1; len(arms) > 0; number++ {
+	for number, arms := e.firstRound(); len(arms) > 0; number++ {
+		started := time.Now()
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -38,6 +38,7 @@ func (e *Experiment) EachRound(ctx context.Context, round func(number int, arms 
 		}
 		if err == nil {
 			arms = e.next(number, arms)
+			e.checkpoint(ctx, number, arms, time.Since(started))
 		}
 		if err != nil || number == scenario.RunsMax {
 			e.Final = names(arms)

@@ -21,7 +21,7 @@ import (
 // Kind implements the in-process experiment, in which all nodes run in this process.
 type Kind struct {
 	*experiment.Experiment
-	systems []Candidate
+	systems []Candidate `memento:"-"`
 	arms    map[*experiment.Arm]*armRuns
 }
 

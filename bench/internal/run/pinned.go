@@ -53,9 +53,11 @@ func (r *Run) AddPipelines(history *check.History, order check.Result) {
 }
 
 // checkUnfinished checks the history of a safety search that failed before its final reads. A node that crashes or
-// cannot restart must not hide an earlier violation.
+// cannot restart must not hide an earlier violation. It also checks an interrupted run of a budget, which is discarded
+// unless it has a violation.
 func (r *Run) checkUnfinished(ctx context.Context) {
-	if r.Scenario.Safety == nil || len(r.loads) == 0 || r.loads[0].history != nil {
+	discarded := r.Scenario.Budget > 0 && ctx.Err() != nil && r.Scenario.Machine != "null"
+	if r.Scenario.Safety == nil && !discarded || len(r.loads) == 0 || r.loads[0].history != nil {
 		return
 	}
 	l := r.loads[0]

@@ -6,12 +6,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/outdir"
 )
@@ -40,17 +42,6 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if stored, err := bench.ParseScenario(cell, has); err == nil && s.Budget > 0 {
-		s.Budget = max(s.Budget, stored.Budget) // the cell may have had more than its share
-	}
-	scenario, err := bench.MarshalScenario(s)
-	if err != nil {
-		return false, err
-	}
-	if !bytes.Equal(has, scenario) {
-		return false, errors.New("it was measured with another plan, such as other runs or a smaller budget: " +
-			"choose another directory with --output")
-	}
 	text, err := os.ReadFile(filepath.Join(dir, result.SummaryFile))
 	if err != nil {
 		return false, err
@@ -60,13 +51,28 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 		return false, fmt.Errorf("%s: %w", result.SummaryFile, err)
 	}
 	summary.FillFindings()
+	if stored, err := bench.ParseScenario(cell, has); err == nil && s.Budget > 0 {
+		s.Budget = max(s.Budget, stored.Budget) // the cell may have had more than its share
+		if q := summary.Sequential; q != nil && (len(analysis.Open(q.Pairs)) == 0 || resumable(dir)) {
+			s.Budget = stored.Budget // it needs no more time, or Extend adds it
+		}
+	}
+	scenario, err := bench.MarshalScenario(s)
+	if err != nil {
+		return false, err
+	}
+	if !bytes.Equal(has, scenario) {
+		return false, errors.New("it was measured with another plan, such as other runs or a smaller budget: " +
+			"choose another directory with --output")
+	}
 	// Keep a result with a safety violation even if the host was noisy, because a rerun might not reproduce it.
 	unsafe := slices.ContainsFunc(summary.Arms, func(arm result.Arm) bool { return arm.Safety.Violated() })
 	return unsafe || !slices.ContainsFunc(summary.Findings, result.Finding.Noise), nil
 }
 
 // Measure runs a cell in a working directory, and moves it to the finished cells if it completes. The files of a failed
-// cell, including the node logs, stay until the next cell starts. Measure overrides o.Dir.
+// cell, including the node logs, stay until the next cell starts. A cell to which rounds can be added keeps
+// all its files, even if it was interrupted. Measure overrides o.Dir.
 func (f Folder) Measure(ctx context.Context, cell string, o bench.Options) error {
 	scratch, err := outdir.Scratch(filepath.Join(f.Path, unfinishedDir))
 	if err != nil {
@@ -81,14 +87,65 @@ func (f Folder) Measure(ctx context.Context, cell string, o bench.Options) error
 	if err != nil {
 		return err
 	}
+	var interrupted error
 	if outcome.Interrupted {
-		return errors.Join(context.Cause(ctx), os.RemoveAll(scratch))
+		interrupted = context.Cause(ctx)
 	}
 	kept := append([]string{result.SummaryFile, result.ManifestFile, result.ScenarioFile}, f.Kept...)
+	if resumable(dir) {
+		if kept, err = fs.Glob(os.DirFS(dir), "*"); err != nil {
+			return err
+		}
+	} else if outcome.Interrupted && outcome.Summary.Verdict != result.VerdictUnsafe {
+		return errors.Join(interrupted, os.RemoveAll(scratch))
+	}
 	if err := store(dir, home, kept); err != nil {
 		return err
 	}
-	return os.RemoveAll(scratch)
+	return errors.Join(interrupted, os.RemoveAll(scratch))
+}
+
+// resumable reports whether the result in dir has a checkpoint.
+func resumable(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, result.CheckpointFile))
+	return err == nil
+}
+
+// Used returns how much of its budget a finished cell has used, if rounds must be added to reach the given budget.
+// Otherwise, ok is false. A cell that was only interrupted is not an error if it cannot continue, such as after a
+// rebuild: it keeps its rounds, so that the remaining cells can be measured.
+func (f Folder) Used(cell string, budget bench.Duration) (used bench.Duration, ok bool, err error) {
+	dir := filepath.Join(f.Path, CellsDir, cell)
+	if !resumable(dir) {
+		return 0, false, nil
+	}
+	r, err := result.Open(dir)
+	if err != nil {
+		return 0, false, err
+	}
+	stored, err := bench.ParseScenario(cell, r.Scenario)
+	if err != nil {
+		return 0, false, err
+	}
+	raised := budget > stored.Budget
+	if q := r.Summary.Sequential; !raised && !r.Manifest.Interrupted || q == nil || len(analysis.Open(q.Pairs)) == 0 {
+		return 0, false, nil
+	}
+	s, err := bench.Resumable(dir)
+	if err != nil && raised {
+		return 0, false, fmt.Errorf("%w: choose another directory with --output", err)
+	}
+	return s.Budget, err == nil && s.Budget < budget, nil
+}
+
+// Extend adds rounds to a finished cell, until it has used the budget of o.Scenario. Extend overrides o.Dir.
+func (f Folder) Extend(ctx context.Context, cell string, o bench.Options) error {
+	o.Dir, o.Resume = filepath.Join(f.Path, CellsDir, cell), true
+	outcome, err := bench.Run(ctx, o)
+	if err == nil && outcome.Interrupted {
+		return context.Cause(ctx)
+	}
+	return err
 }
 
 // store moves those of the named files that dir has to home, all at once. Other files in home stay.

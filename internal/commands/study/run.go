@@ -24,7 +24,10 @@ type Options struct {
 }
 
 // Run measures the unfinished cells, until ctx is done. A result that was invalidated by host noise is kept, and the
-// next call measures that cell again. If another Run is using the directory, the error wraps [ErrLocked].
+// next call measures that cell again. An inconclusive cell gets more rounds if it has used less than its share of the
+// budget.
+//
+// If another Run is using the directory, the error wraps [ErrLocked].
 func Run(ctx context.Context, o Options) error {
 	if err := o.Plan.possible(); err != nil {
 		return err
@@ -45,10 +48,15 @@ func Run(ctx context.Context, o Options) error {
 			return err
 		}
 		done, err := cellDir.Finished(c.Name(), s)
+		measure, used, extend := cellDir.Measure, bench.Duration(0), false
+		if done {
+			measure = cellDir.Extend
+			used, extend, err = cellDir.Used(c.Name(), s.Budget)
+		}
 		if err != nil {
 			return fmt.Errorf("cell %s: %w", c.Name(), err)
 		}
-		if done {
+		if done && !extend {
 			continue
 		}
 		if o.Begin != nil {
@@ -56,12 +64,12 @@ func Run(ctx context.Context, o Options) error {
 		}
 		s.Budget += bench.Duration((max(0, spare) / time.Duration(len(o.Plan.Cells)-i)).Truncate(time.Second))
 		began := time.Now()
-		if err := cellDir.Measure(ctx, c.Name(), bench.Options{
+		if err := measure(ctx, c.Name(), bench.Options{
 			Scenario: s, Executable: o.Executable, Report: o.Report, Again: max(1, len(c.Stacks)*o.Plan.Runs/againOneIn),
 		}); err != nil {
 			return fmt.Errorf("cell %s: %w", c.Name(), err)
 		}
-		spare += o.Plan.share - time.Since(began)
+		spare += o.Plan.share - time.Duration(used) - time.Since(began)
 	}
 	return nil
 }

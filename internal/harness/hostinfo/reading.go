@@ -58,6 +58,14 @@ func (c Changes) Findings() (findings []result.Finding) {
 	return append(findings, c.Events...)
 }
 
+// Worst combines the changes of two periods, so that the warnings of both remain.
+func (c Changes) Worst(other Changes) Changes {
+	return Changes{
+		StealPercent: max(c.StealPercent, other.StealPercent), Events: slices.Concat(c.Events, other.Events),
+		ThrottledPercent: max(c.ThrottledPercent, other.ThrottledPercent),
+	}
+}
+
 // Since returns the changes from before to r.
 func (r Reading) Since(before Reading) Changes {
 	return Changes{

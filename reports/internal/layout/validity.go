@@ -34,7 +34,8 @@ func Judge(s *model.Study) (stamp string, reasons []string) {
 	if len(reasons) == 0 && unsafe {
 		reasons = findings(s, result.SeverityUnsafe)
 	}
-	if s.Manifest.Interrupted {
+	roundsKept := func(f result.Finding) bool { return f.Code == finding.RoundsKept }
+	if s.Manifest.Interrupted && !slices.ContainsFunc(s.Summary.Findings, roundsKept) {
 		reasons = append(reasons, "The run was interrupted, so the data are partial.")
 	}
 	if len(s.Arms) == 0 {

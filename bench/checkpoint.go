@@ -1,0 +1,126 @@
+package bench
+
+import (
+	"bytes"
+	"compress/gzip"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/checksum"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/internal/program"
+)
+
+// checkpointBytesMax bounds the decompressed size of a checkpoint.
+const checkpointBytesMax = 4 << 30
+
+// checkpoint is the content of [result.CheckpointFile], which is gzip of one line of JSON and then State.
+type checkpoint struct {
+	identity
+	experiment.Checkpoint
+	Budget  scenario.Duration // as in the stored scenario
+	Used    time.Duration     // less than Budget after an interruption
+	Changes hostinfo.Changes
+	Profile bool
+}
+
+// identity is what all rounds of a result have in common, in addition to the scenario.
+type identity struct {
+	Build, Nodes string // the SHA-256 of this program, and of the one that runs the nodes
+	Host         string // the SHA-256 of the host's name and machine ID
+}
+
+// identify returns the identity of an experiment that starts now. executable runs the nodes, or is "".
+func identify(executable string) (id identity, err error) {
+	sum := func(path string) (string, error) {
+		image, err := program.LookPath(path)
+		if err != nil {
+			return "", err
+		}
+		return checksum.File(image)
+	}
+	own, err := program.Path()
+	if err == nil {
+		id.Build, err = sum(own)
+	}
+	if id.Nodes = id.Build; err == nil && executable != "" && executable != own {
+		id.Nodes, err = sum(executable)
+	}
+	if err != nil {
+		return identity{}, fmt.Errorf("hash the executable: %w", err)
+	}
+	name, _ := os.Hostname()                     // either may be unknown
+	machine, _ := os.ReadFile("/etc/machine-id") // Linux only
+	id.Host = fmt.Sprintf("%x", sha256.Sum256(append(machine, name...)))
+	return id, nil
+}
+
+// resumable reports whether the result and the identity determine the experiment. They do not if it depends on other
+// hosts or programs, or if secrets were removed from its scenario, whose text is given.
+func (b *bench) resumable(text []byte) bool {
+	stored, _ := os.ReadFile(filepath.Join(b.Dir, result.ScenarioFile))
+	return b.Pairs != nil && b.Hosts == nil && b.opts.Service == nil && b.opts.Servers == nil &&
+		len(b.opts.SystemFiles) == 0 && bytes.Equal(stored, text)
+}
+
+// unrepairable reports whether a summary has a failure that more rounds cannot remove.
+func unrepairable(s result.Summary) bool {
+	return slices.ContainsFunc(s.Findings, func(f result.Finding) bool {
+		return f.Severity == result.SeverityUnsafe || f.Severity == result.SeverityInvalid
+	})
+}
+
+// writeCheckpoint stores the last complete round, if more rounds can improve the result.
+func (b *bench) writeCheckpoint(s result.Summary) error {
+	last := b.Last
+	if b.identity == (identity{}) || last == nil || len(last.Next) == 0 || last.Rounds >= scenario.RunsMax ||
+		unrepairable(s) {
+		return nil
+	}
+	c := checkpoint{
+		identity: b.identity, Checkpoint: *last, Budget: b.Scenario.Budget, Used: time.Duration(b.Scenario.Budget),
+		Changes: b.changes, Profile: b.Profile,
+	}
+	if b.rewound {
+		c.Used -= min(c.Used, max(0, b.Deadline-b.Clock.Now()).Truncate(time.Second))
+	}
+	var data bytes.Buffer
+	zip := gzip.NewWriter(&data)
+	err := json.NewEncoder(zip).Encode(c)
+	_, stateErr := zip.Write(c.State)
+	if err := errors.Join(err, stateErr, zip.Close()); err != nil {
+		return fmt.Errorf("write %s: %w", result.CheckpointFile, err)
+	}
+	return b.Writer.WriteAttachment(result.CheckpointFile, data.Bytes())
+}
+
+// readCheckpoint reads the checkpoint of the result in dir.
+func readCheckpoint(dir string) (c checkpoint, err error) {
+	file, err := os.Open(filepath.Join(dir, result.CheckpointFile))
+	if err != nil {
+		return c, err
+	}
+	defer file.Close()
+	zip, err := gzip.NewReader(file)
+	if err != nil {
+		return c, err
+	}
+	data, err := io.ReadAll(io.LimitReader(zip, checkpointBytesMax))
+	if err != nil {
+		return c, err
+	}
+	header, state, _ := bytes.Cut(data, []byte("\n"))
+	c.State = state
+	err = json.Unmarshal(header, &c)
+	return c, err
+}

@@ -1,0 +1,61 @@
+package experiment
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/memento"
+)
+
+// Checkpoint is the state of an experiment with a budget after a complete round. An experiment continues only from
+// there, because the runs of a round are compared with each other and must be close in time.
+type Checkpoint struct {
+	Rounds int           // the number of complete rounds
+	Next   []string      // the arms of the next round
+	Took   time.Duration // the length of the last round
+	State  []byte        `json:"-"` // everything that the arms and the kind have accumulated
+}
+
+// state returns the arguments for package memento.
+func (e *Experiment) state() (shared, roots []any) {
+	shared, roots = []any{e, e.Host, e.Progress}, []any{e.Kind, &e.Measured}
+	for _, arm := range e.Arms {
+		shared, roots = append(shared, arm), append(roots, arm, &arm.Scenario.Runs)
+	}
+	return shared, roots
+}
+
+// checkpoint sets e.Last after a round of a budget, unless an interruption may have cut that round short.
+func (e *Experiment) checkpoint(ctx context.Context, number int, next []*Arm, took time.Duration) {
+	if e.Pairs == nil || e.Kind == nil || ctx.Err() != nil {
+		return
+	}
+	shared, roots := e.state()
+	state, err := memento.Save(shared, roots...)
+	e.Last = &Checkpoint{Rounds: number, Next: names(next), Took: took, State: state}
+	if err != nil {
+		e.Last = nil
+		e.Progress.Round("warning: round %d has no checkpoint: %v", number, err)
+	}
+}
+
+// Restore returns the experiment to a checkpoint, after which [Experiment.EachRound] continues.
+func (e *Experiment) Restore(c *Checkpoint) error {
+	e.Last, e.Final = c, nil
+	shared, roots := e.state()
+	if err := memento.Restore(c.State, shared, roots...); err != nil {
+		return fmt.Errorf("restore round %d: %w", c.Rounds, err)
+	}
+	return nil
+}
+
+// firstRound returns the round with which the measurement starts or continues.
+func (e *Experiment) firstRound() (number int, arms []*Arm) {
+	if e.Last == nil {
+		return 1, e.Arms
+	}
+	left := func(a *Arm) bool { return !slices.Contains(e.Last.Next, a.Name) }
+	return e.Last.Rounds + 1, slices.DeleteFunc(slices.Clone(e.Arms), left)
+}

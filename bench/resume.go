@@ -1,0 +1,249 @@
+package bench
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/atomicfile"
+	"github.com/raftmark/raftmark/internal/checksum"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/internal/outdir"
+)
+
+// earlier is a result to which rounds are added.
+type earlier struct {
+	*result.Result
+	checkpoint
+	extended bool // a further round is complete
+}
+
+// Resumable returns the scenario of the result in dir, for [Options.Resume]. Its Budget is the time that the result has
+// used. The error says why this program cannot add rounds to that result on this host.
+func Resumable(dir string) (Scenario, error) {
+	e, unlock, err := openEarlier(dir)
+	if err != nil {
+		return Scenario{}, err
+	}
+	defer unlock()
+	if err := e.checkIdentity(""); err != nil {
+		return Scenario{}, fmt.Errorf("resume %s: %w", dir, err)
+	}
+	s, err := ParseScenario(filepath.Join(dir, result.ScenarioFile), e.Scenario)
+	s.Budget = Duration(e.Used)
+	return s, err
+}
+
+// openEarlier locks and verifies a result, and reads its checkpoint.
+func openEarlier(dir string) (e *earlier, unlock func(), err error) {
+	if _, err := os.Stat(filepath.Join(dir, result.ManifestFile)); err != nil {
+		return nil, nil, fmt.Errorf("resume %s: %w: %s is missing", dir, result.ErrNotResult, result.ManifestFile)
+	}
+	if unlock, err = outdir.Lock(dir, false); err != nil {
+		return nil, nil, fmt.Errorf("resume %s: %w", dir, err)
+	}
+	e = &earlier{}
+	if err := e.read(dir); err != nil {
+		unlock()
+		return nil, nil, fmt.Errorf("resume %s: %w", dir, err)
+	}
+	return e, unlock, nil
+}
+
+func (e *earlier) read(dir string) (err error) {
+	if _, err := os.Stat(filepath.Join(dir, result.SummaryFile)); err == nil { // otherwise, the benchmark may be running
+		if err := atomicfile.Recover(dir); err != nil {
+			return err
+		}
+	}
+	if e.Result, err = result.Open(dir); err != nil {
+		return err
+	}
+	switch {
+	case e.Summary.Verdict == result.VerdictUnsafe:
+		return errors.New("the result has a safety violation")
+	case e.Summary.Sequential == nil:
+		return errors.New("the result was not measured in the paired rounds of a --budget")
+	case unrepairable(e.Summary):
+		return errors.New("the result is invalid, and more rounds cannot change that")
+	}
+	sums, err := listed(dir)
+	if err != nil {
+		return fmt.Errorf("verify the result: %w", err)
+	}
+	if sums[result.CheckpointFile] == "" {
+		return fmt.Errorf("the result has no %s: it is complete, a published copy, from an earlier release, "+
+			"or depends on other hosts or systems", result.CheckpointFile)
+	}
+	if e.checkpoint, err = readCheckpoint(dir); err != nil {
+		return fmt.Errorf("%s: %w", result.CheckpointFile, err)
+	}
+	return result.VerifyHistories(filepath.Join(dir, result.HistoryDir))
+}
+
+// listed returns the files of the result in dir, with their checksums.
+func listed(dir string) (checksum.List, error) {
+	sums, _, err := checksum.Read(filepath.Join(dir, result.ChecksumsFile), func(string) bool { return true })
+	return sums, err
+}
+
+// checkIdentity returns an error if the build or the host has changed. executable runs the nodes, or is "".
+func (e *earlier) checkIdentity(executable string) error {
+	id, err := identify(executable)
+	if err != nil {
+		return err
+	}
+	if executable == "" {
+		id.Nodes = e.Nodes
+	}
+	was := e.Manifest.Environment
+	is := hostinfo.Environment(e.Dir, was.Placement)
+	for _, c := range []struct {
+		name    string
+		was, is any
+	}{
+		{"the build differs: the SHA-256 of the executable", short(e.Build), short(id.Build)},
+		{"the build differs: the SHA-256 of the nodes' executable", short(e.Nodes), short(id.Nodes)},
+		{"the host differs: the hash of its name and machine ID", short(e.Host), short(id.Host)},
+		{"the host differs: its kernel", was.Kernel, is.Kernel},
+		{"the host differs: its CPU model", was.CPUModel, is.CPUModel},
+		{"the host differs: its number of CPUs", was.CPUs, is.CPUs},
+		{"the host differs: GOMAXPROCS", was.GOMAXPROCS, is.GOMAXPROCS},
+		{"the host differs: its CPU quota", was.CPUQuota, is.CPUQuota},
+		{"the host differs: its memory limit", was.MemoryLimitBytes, is.MemoryLimitBytes},
+		{"the host differs: the file system", was.Filesystem, is.Filesystem},
+	} {
+		if c.was != c.is {
+			return fmt.Errorf("%s is %v, and was %v", c.name, c.is, c.was)
+		}
+	}
+	return nil
+}
+
+// short abbreviates a hash.
+func short(sum string) string { return fmt.Sprintf("%.16s", sum) }
+
+// checkOptions returns an error unless o continues the same experiment.
+func (e *earlier) checkOptions(o Options) error {
+	if used := Duration(e.Used); o.Scenario.Budget <= used {
+		return fmt.Errorf("budget %v: must exceed the %v that the result has used", o.Scenario.Budget, used)
+	}
+	o.Scenario.Budget = e.Budget
+	text, err := scenario.Marshal(o.Scenario)
+	if err != nil {
+		return err
+	}
+	if !bytes.Equal(text, e.Scenario) {
+		return fmt.Errorf("the scenario differs from its %s", result.ScenarioFile)
+	}
+	return e.checkIdentity(o.Executable)
+}
+
+// resume continues the experiment in a hidden subdirectory of its result, and then replaces the result's files together.
+// If it fails without a safety violation, the result stays as it is, and the subdirectory is kept as evidence.
+func (o Options) resume(ctx context.Context) (outcome Outcome, err error) {
+	dir := o.Dir
+	e, unlock, err := openEarlier(dir)
+	if err != nil {
+		return Outcome{}, err
+	}
+	defer unlock()
+	if err := e.checkOptions(o); err != nil {
+		return Outcome{}, fmt.Errorf("resume %s: %w", dir, err)
+	}
+	o.Resume, o.earlier, o.Profile = false, e, e.Profile
+	unchanged := fmt.Errorf("resume %s: no round was completed within the budget, so the result is unchanged", dir)
+	var failed error
+	err = atomicfile.ReplaceFiles(dir, func(fresh string) error {
+		o.Dir = fresh
+		if outcome, failed = Run(ctx, o); outcome.Dir == "" {
+			return failed
+		}
+		outcome.Dir = dir
+		switch {
+		case outcome.Summary.Verdict == result.VerdictUnsafe && (failed == nil || opens(fresh)):
+		case failed != nil:
+			outcome.Dir = filepath.Join(dir, "failed-"+time.Now().UTC().Format("20060102T150405Z"))
+			return errors.Join(fmt.Errorf("resume %s: the result is unchanged: %w", dir, failed), os.Rename(fresh, outcome.Dir))
+		case !e.extended:
+			return unchanged
+		}
+		return nil
+	})
+	if errors.Is(err, unchanged) {
+		outcome.Summary, outcome.DataDir, outcome.Noisy = e.Summary, "", false
+		if outcome.Interrupted {
+			err = nil
+		}
+	}
+	if outcome.DataDir != "" {
+		outcome.DataDir = filepath.Join(outcome.Dir, filepath.Base(outcome.DataDir))
+	}
+	if err == nil {
+		err = errors.Join(failed, removeReplaced(dir))
+	}
+	return outcome, err
+}
+
+// opens reports whether dir has a readable result.
+func opens(dir string) bool {
+	_, err := result.Open(dir)
+	return err == nil
+}
+
+// removeReplaced removes the checkpoint and the profiles that the result in dir no longer lists.
+func removeReplaced(dir string) error {
+	sums, err := listed(dir)
+	if err != nil {
+		return err
+	}
+	profiles, err := fs.Glob(os.DirFS(dir), "cpu-run*"+result.ProfileSuffix)
+	for _, name := range append(profiles, result.CheckpointFile) {
+		if sums[name] == "" {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, name)))
+		}
+	}
+	return err
+}
+
+// measureMore takes over the complete rounds and the calibration of an earlier result, and executes further runs. Even a
+// small budget has room for one round.
+func (b *bench) measureMore(ctx context.Context, e *earlier) error {
+	b.Deadline = max(b.Deadline-e.Used, b.Clock.Now()+e.Took*3/2)
+	b.calibration = e.Calibration
+	if err := b.Restore(&e.Checkpoint); err != nil {
+		return err
+	}
+	histories, err := historiesOf(e.Dir)
+	for _, path := range histories {
+		if !b.afterCheckpoint(path) {
+			err = errors.Join(err, b.copyHistory(path))
+		}
+	}
+	if err := errors.Join(err, b.copyStreams(e.Result), b.Writer.WriteCalibration(e.Calibration)); err != nil {
+		return fmt.Errorf("copy the earlier rounds: %w", err)
+	}
+	return b.kind.Measure(ctx)
+}
+
+func (b *bench) copyHistory(path string) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	return b.Writer.WriteHistory(strings.TrimSuffix(filepath.Base(path), result.HistorySuffix), "",
+		func(out io.Writer) error {
+			_, err := io.Copy(out, file)
+			return err
+		})
+}
