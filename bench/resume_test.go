@@ -51,7 +51,8 @@ func interruptAfter(t *testing.T, o Options, rounds int) *result.Result {
 		o.Scenario.Budget += Duration(time.Hour)
 	}
 	if outcome, err := Run(ctx, o); err != nil || !outcome.Interrupted || outcome.Dir != o.Dir || outcome.DataDir != "" {
-		t.Fatalf("got %+v and the error %v, want an interrupted result without node data", outcome, err)
+		t.Fatalf("got the error %v, the node data %q and the findings %v, want an interrupted result without node data",
+			err, outcome.DataDir, outcome.Summary.Findings)
 	}
 	r, err := result.Open(o.Dir)
 	if err != nil {
@@ -72,7 +73,7 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 	t.Parallel()
 	s := toyScenario(t)
 	s.Faults, s.Axes = nil, map[string][]string{"batching": {"on", "off"}}
-	s.Election, s.Warmup, s.Steady, s.Load.LagTolerance = toyElection, Duration(100*ms), Duration(500*ms), Duration(time.Second)
+	s.Warmup, s.Load.LagTolerance = Duration(100*ms), Duration(time.Second)
 	o := endless(t, s)
 	first := interruptAfter(t, o, 1)
 	o.Resume = true
@@ -116,7 +117,7 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 
 func TestResumeRefusesAndLeavesTheResultUntouched(t *testing.T) {
 	t.Parallel()
-	s, err := ParseScenario("s.yaml", []byte(`{name: s, placement: inproc, log: mem, axes: {batching: [on, off]},
+	s, err := ParseScenario("s.yaml", []byte(`{name: s, placement: inproc, log: mem, machine: mem, axes: {batching: [on, off]},
   closed: {proposers: [1], warmup: 10ms, duration: 300ms}}`))
 	if err != nil {
 		t.Fatal(err)
