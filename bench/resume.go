@@ -148,7 +148,7 @@ func (e *earlier) checkOptions(o Options) error {
 	return e.checkIdentity(o.Executable)
 }
 
-// resume continues the experiment in a hidden subdirectory of its result, and then replaces the result's files together.
+// resume continues the experiment in a hidden subdirectory of its result, and then replaces all files together.
 // If it fails without a safety violation, the result stays as it is, and the subdirectory is kept as evidence.
 func (o Options) resume(ctx context.Context) (outcome Outcome, err error) {
 	dir := o.Dir
@@ -173,7 +173,8 @@ func (o Options) resume(ctx context.Context) (outcome Outcome, err error) {
 		case outcome.Summary.Verdict == result.VerdictUnsafe && (failed == nil || opens(fresh)):
 		case failed != nil:
 			outcome.Dir = filepath.Join(dir, "failed-"+time.Now().UTC().Format("20060102T150405Z"))
-			return errors.Join(fmt.Errorf("resume %s: the result is unchanged: %w", dir, failed), os.Rename(fresh, outcome.Dir))
+			failed = errors.Join(failed, os.Rename(fresh, outcome.Dir))
+			return fmt.Errorf("resume %s: the result is unchanged: %w", dir, failed)
 		case !e.extended:
 			return unchanged
 		}
@@ -215,8 +216,8 @@ func removeReplaced(dir string) error {
 	return err
 }
 
-// measureMore takes over the complete rounds and the calibration of an earlier result, and executes further runs. Even a
-// small budget has room for one round.
+// measureMore takes over the complete rounds and the calibration of an earlier result, and executes further runs.
+// Even a small budget has room for one round.
 func (b *bench) measureMore(ctx context.Context, e *earlier) error {
 	b.Deadline = max(b.Deadline-e.Used, b.Clock.Now()+e.Took*3/2)
 	b.calibration = e.Calibration

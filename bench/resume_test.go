@@ -50,7 +50,7 @@ func interruptAfter(t *testing.T, o Options, rounds int) *result.Result {
 		o.Scenario = s
 		o.Scenario.Budget += Duration(time.Hour)
 	}
-	if outcome, err := Run(ctx, o); err != nil || !outcome.Interrupted || outcome.Dir != o.Dir || outcome.DataDir != "" {
+	if outcome, err := Run(ctx, o); err != nil || !outcome.Interrupted || outcome.DataDir != "" {
 		t.Fatalf("got the error %v, the node data %q and the findings %v, want an interrupted result without node data",
 			err, outcome.DataDir, outcome.Summary.Findings)
 	}

@@ -70,8 +70,8 @@ func printUndecided(out io.Writer, summary result.Summary, command []string) {
 	fmt.Fprintf(out, "%s inconclusive; to measure until decided: %s\n", open, child.Quote(command...))
 }
 
-// continuation returns the command that adds rounds to a result. If that is impossible, as for runs that were not paired
-// by a budget, it returns the command that starts again with a larger budget.
+// continuation returns the command that adds rounds to a result. If that is impossible, as for a result without
+// a budget, it returns the command that starts again with a larger budget.
 func (f *benchFlags) continuation(s bench.Scenario, o bench.Outcome) []string {
 	budget, args := time.Duration(s.Budget), secrets(os.Args, f.system.names...).Args(os.Args)
 	if _, err := os.Stat(filepath.Join(o.Dir, result.CheckpointFile)); err == nil {

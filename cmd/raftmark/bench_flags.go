@@ -29,7 +29,7 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 	flags.DurationVar(&f.budget, "budget", 0,
 		"measure the arms in short paired rounds until each comparison is decided, or this time has passed, such as 10m")
 	flags.Var(&f.precision, "precision", "with --budget, the half-width that each interval must reach (default 5%)")
-	flags.StringVar(&f.resume, "resume", "", "result directory to which --budget adds rounds; needs the same build and host")
+	flags.StringVar(&f.resume, "resume", "", "result directory to which --budget adds rounds")
 	flags.IntVar(&f.trials, "trials", 0, "trials per fault and run")
 	flags.BoolVar(&f.noFaults, "no-faults", false, "skip the scenario's fault trials")
 	flags.BoolVar(&f.live, "live", false, "serve a read-only page that shows the benchmark as it runs")

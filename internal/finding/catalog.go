@@ -452,7 +452,7 @@ var catalog = []Kind{
 		old:     []string{"interrupted: what follows is partial"}},
 	{Code: RoundsKept, Severity: warning,
 		Message: "the benchmark was interrupted, so the result ends with round {round:0}",
-		Advice:  "Add rounds with raftmark bench --resume."},
+		Advice:  "If a comparison is inconclusive, resume the benchmark to add rounds."},
 	{Code: EndedEarly, Severity: invalid, Advice: adviceRepeat,
 		Message: "the benchmark stopped with an error",
 		old:     []string{"ended early"}},

@@ -127,8 +127,8 @@ func Facts(s *model.Study) []page.Fact {
 	m := s.Manifest
 	facts := []page.Fact{{Name: "run", Value: m.Started.UTC().Format("2006-01-02 15:04 UTC")}}
 	if q := s.Summary.Sequential; q != nil && q.Extensions > 0 {
-		facts = append(facts, page.Fact{Name: "resumed", Value: fmt.Sprintf("%s, until %s", format.Plural(q.Extensions, "time"),
-			m.Finished.UTC().Format("2006-01-02 15:04 MST"))})
+		until := m.Finished.UTC().Format("2006-01-02 15:04 MST")
+		facts = append(facts, page.Fact{Name: "resumed", Value: format.Plural(q.Extensions, "time") + ", until " + until})
 	} else if m.Finished.After(m.Started) {
 		facts = append(facts, page.Fact{Name: "took", Value: m.Finished.Sub(m.Started).Round(time.Second).String()})
 	}
