@@ -55,19 +55,27 @@ const budgetAdvised = 10 * time.Minute
 
 // printUndecided prints the command that decides the comparisons that a valid result left open.
 func printUndecided(out io.Writer, summary result.Summary, command []string) {
-	open := "some comparisons"
+	open, goal := "some comparisons inconclusive", "decided"
 	_, mixed := analysis.ModeledLoss(summary.Arms...)
-	if summary.Sequential != nil {
-		n := len(analysis.Open(summary.Sequential.Pairs))
-		if open = fmt.Sprintf("%d of %s", n, format.Plural(len(summary.Sequential.Pairs), "comparison")); n == 0 {
+	if s := summary.Sequential; s != nil {
+		total, undecided := format.Plural(len(s.Pairs), "comparison"), len(analysis.Inconclusive(s.Pairs))
+		wide := fmt.Sprintf("decided, but short of the precision of ±%.3g%%", 100*s.Precision)
+		switch imprecise := len(analysis.Open(s.Pairs)) - undecided; {
+		case undecided+imprecise == 0:
 			return
+		case undecided == 0:
+			open, goal = fmt.Sprintf("%d of %s %s", imprecise, total, wide), "precise"
+		case imprecise == 0:
+			open = fmt.Sprintf("%d of %s inconclusive", undecided, total)
+		default:
+			open = fmt.Sprintf("%d of %s inconclusive, and %d %s", undecided, total, imprecise, wide)
 		}
 	} else if mixed || !slices.ContainsFunc(summary.Effects, func(e result.Effect) bool {
 		return stats.Outcome(e.Outcome) == stats.Inconclusive && !analysis.Key{Name: e.Metric}.Definition().Secondary
 	}) {
 		return
 	}
-	fmt.Fprintf(out, "%s inconclusive; to measure until decided: %s\n", open, child.Quote(command...))
+	fmt.Fprintf(out, "%s; to measure until %s: %s\n", open, goal, child.Quote(command...))
 }
 
 // continuation returns the command that adds rounds to a result. If that is impossible, as for a result without

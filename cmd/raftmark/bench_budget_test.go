@@ -17,6 +17,7 @@ import (
 // The budget is the time limit of a benchmark. If a comparison is inconclusive, bench suggests a longer run.
 func TestOnlyInconclusiveResultSuggestsACommand(t *testing.T) {
 	inconclusiveEstimate, conclusiveEstimate := result.Estimate{Outcome: "inconclusive"}, result.Estimate{Outcome: "worse"}
+	imprecise := result.Pair{Estimate: conclusiveEstimate, Imprecise: true}
 	args := withoutFlags(strings.Fields("raftmark bench -o a --budget=5m -ob quick"), "--budget", "-o")
 	for _, c := range []struct {
 		summary result.Summary
@@ -24,16 +25,21 @@ func TestOnlyInconclusiveResultSuggestsACommand(t *testing.T) {
 	}{
 		{result.Summary{Effects: []result.Effect{{Metric: "response.p50", Estimate: conclusiveEstimate}}}, ""},
 		{result.Summary{Effects: []result.Effect{{Metric: "response.p50", Estimate: inconclusiveEstimate}}},
-			"some comparisons"},
+			"some comparisons inconclusive; to measure until decided"},
 		{result.Summary{Sequential: &result.Sequential{Pairs: []result.Pair{{Estimate: conclusiveEstimate}}}}, ""},
 		{result.Summary{Sequential: &result.Sequential{Pairs: []result.Pair{{Estimate: conclusiveEstimate},
 			{Estimate: inconclusiveEstimate}}}},
-			"1 of 2 comparisons"},
+			"1 of 2 comparisons inconclusive; to measure until decided"},
+		{result.Summary{Sequential: &result.Sequential{Precision: 0.05, Pairs: []result.Pair{imprecise}}},
+			"1 of 1 comparison decided, but short of the precision of ±5%; to measure until precise"},
+		{result.Summary{Sequential: &result.Sequential{Precision: 0.05, Pairs: []result.Pair{imprecise,
+			{Estimate: inconclusiveEstimate, Imprecise: true}}}},
+			"1 of 2 comparisons inconclusive, and 1 decided, but short of the precision of ±5%; to measure until decided"},
 	} {
 		var out strings.Builder
 		printUndecided(&out, c.summary, args)
 		if c.want != "" {
-			c.want += " inconclusive; to measure until decided: raftmark bench quick\n"
+			c.want += ": raftmark bench quick\n"
 		}
 		if out.String() != c.want {
 			t.Errorf("got %q, want %q", out.String(), c.want)
