@@ -3,17 +3,16 @@ package loadgen
 import (
 	"context"
 	"fmt"
-	"sync"
 	"time"
 )
-
-// readBackInflight is the number of reads that ReadBack keeps in flight.
-const readBackInflight = 128
 
 // ReadBack reads every key once after the load and records each read, so that lost writes can be detected. Sequence
 // numbers start at firstSeq. A failed read is recorded with its outcome, and its key counts as unread. If ctx is done,
 // ReadBack waits up to one second for reads in flight and returns the context's error. The recorder may still be called
 // until the target is closed.
+//
+// ReadBack keeps 128 reads in flight, and up to 2048 while that does not slow the replies. If a read fails with more
+// than 128 in flight, ReadBack returns to 128, repeats the read and records only the second one.
 func ReadBack(
 	ctx context.Context, target Target, keys []string, firstSeq uint64, timeout time.Duration, clk Clock,
 	recorder Recorder,
@@ -24,42 +23,120 @@ func ReadBack(
 	if clk == (Clock{}) {
 		clk = NewClock()
 	}
-	slots := make(chan struct{}, readBackInflight)
-	var reads sync.WaitGroup
-	done := func(op *Op) {
-		op.settle(clk)
-		recorder.Record(op)
-		<-slots
-		reads.Done()
-	}
-	for i, key := range keys {
-		select {
-		case <-ctx.Done():
-		case slots <- struct{}{}:
-		}
-		if ctx.Err() != nil {
-			break
-		}
-		now := clk.Now()
-		reads.Add(1)
+	replies := make(chan finalRead, readWindowMax) // never blocks the target
+	window := newReadWindow(timeout)
+	submit := func(key int) {
+		now, round, wide := clk.Now(), window.round, window.size > readWindowMin
 		target.Submit(&Op{
-			Seq: firstSeq + uint64(i), Kind: Get, Key: []byte(key),
+			Seq: firstSeq + uint64(key), Kind: Get, Key: []byte(keys[key]),
 			Intended: now, Dispatched: now, Sent: -1, Done: -1, Deadline: now + timeout,
-		}, done)
+		}, func(op *Op) {
+			op.settle(clk)
+			read := finalRead{key: key, round: round, took: clk.Now() - now, bytes: len(op.Value), ok: op.Outcome == OK}
+			if read.repeat = wide && !read.ok; !read.repeat {
+				recorder.Record(op)
+			}
+			replies <- read
+		})
 	}
-	all := make(chan struct{})
-	go func() { reads.Wait(); close(all) }()
-	stuck := time.After(timeout + stuckAfter)
-	select {
-	case <-all:
-		return ctx.Err()
-	case <-stuck:
-	case <-ctx.Done():
-		select {
-		case <-all:
-		case <-time.After(interruptedDrain):
+	stuck := time.NewTimer(timeout + stuckAfter)
+	defer stuck.Stop()
+	var repeat []int
+	for next, inflight := 0, 0; ; inflight-- {
+		for ; ctx.Err() == nil && inflight < window.size && (len(repeat) > 0 || next < len(keys)); inflight++ {
+			if len(repeat) > 0 {
+				submit(repeat[0])
+				repeat = repeat[1:]
+			} else {
+				submit(next)
+				next++
+			}
 		}
-		return ctx.Err()
+		if inflight == 0 || ctx.Err() != nil {
+			awaitReads(replies, inflight)
+			return ctx.Err()
+		}
+		stuck.Reset(timeout + stuckAfter)
+		select {
+		case read := <-replies:
+			if window.observe(read); read.repeat {
+				repeat = append(repeat, read.key)
+			}
+		case <-stuck.C:
+			return fmt.Errorf("read back %d keys: %w", len(keys), ErrStuck)
+		case <-ctx.Done():
+			awaitReads(replies, inflight)
+			return ctx.Err()
+		}
 	}
-	return fmt.Errorf("read back %d keys: %w", len(keys), ErrStuck)
+}
+
+// awaitReads waits for n replies, for at most interruptedDrain.
+func awaitReads(replies <-chan finalRead, n int) {
+	limit := time.After(interruptedDrain)
+	for range n {
+		select {
+		case <-replies:
+		case <-limit:
+			return
+		}
+	}
+}
+
+// finalRead is a completed read of ReadBack.
+type finalRead struct {
+	key    int // index into the keys
+	round  int // the window's round when the read was submitted
+	took   time.Duration
+	bytes  int // length of the value
+	ok     bool
+	repeat bool // the read may have failed because of a wide window, and was not recorded
+}
+
+// Bounds of a readWindow. The limit in bytes applies only above readWindowMin.
+const (
+	readWindowMin      = 128
+	readWindowMax      = 2048
+	readWindowBytesMax = 8 << 20
+)
+
+// readWindow is a delay-based congestion window for ReadBack. A round is one window of reads. If the latency is network
+// delay, it stays flat as the window grows. If the reads queue in the target, it doubles with the window.
+type readWindow struct {
+	size, round int
+	limit       int // maximum size; large values and failures lower it
+	timeout     time.Duration
+	best        time.Duration // minimum of the rounds' mean latencies
+
+	reads        int // completed in this round
+	sum, slowest time.Duration
+}
+
+func newReadWindow(timeout time.Duration) *readWindow {
+	return &readWindow{size: readWindowMin, limit: readWindowMax, timeout: timeout, best: Forever}
+}
+
+// observe adjusts the window after a read.
+func (w *readWindow) observe(read finalRead) {
+	if !read.ok {
+		w.limit = readWindowMin
+	}
+	w.limit = max(readWindowMin, min(w.limit, readWindowBytesMax/max(1, read.bytes)))
+	w.size = min(w.size, w.limit)
+	if read.round != w.round {
+		return
+	}
+	w.reads, w.sum, w.slowest = w.reads+1, w.sum+read.took, max(w.slowest, read.took)
+	if w.reads < w.size {
+		return
+	}
+	mean := w.sum / time.Duration(w.reads)
+	w.best = min(w.best, mean)
+	switch {
+	case mean > 3*w.best || w.slowest > w.timeout/4:
+		w.size = max(w.size/2, readWindowMin)
+	case mean < w.best*7/4 && w.slowest < w.timeout/10:
+		w.size = min(w.size*2, w.limit)
+	}
+	w.round, w.reads, w.sum, w.slowest = w.round+1, 0, 0, 0
 }
