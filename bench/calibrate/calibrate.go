@@ -20,12 +20,16 @@ const (
 	DurabilityVolatile = "volatile"
 )
 
+// briefMin is the duration below which the measurements on loopback are not shortened.
+const briefMin = 250 * time.Millisecond
+
 // Options configure the calibration.
 type Options struct {
 	// Dir is a directory on the disk to measure; it must exist. Default: the current directory.
 	Dir string
 	// Each is the duration of each measurement, including the durability probe. Default 1 s. A longer duration gives
-	// better tail estimates.
+	// better tail estimates. The loopback round trip and the generator yield many samples, and take a third of it, but at
+	// least min(Each, 250 ms).
 	Each time.Duration
 	// Transports lists the peer transports whose round-trip times are measured. Each measurement lasts min(Each,
 	// [TransportEachMax]). Default none.
@@ -55,6 +59,7 @@ func Run(ctx context.Context, opts Options) (result.Calibration, error) {
 	}
 	var c result.Calibration
 	var fsync, rtt []time.Duration
+	brief := max(opts.Each/3, min(opts.Each, briefMin))
 	steps := []struct {
 		name string
 		run  func() error
@@ -64,13 +69,13 @@ func Run(ctx context.Context, opts Options) (result.Calibration, error) {
 			fsync, err = measureWrites(ctx, opts.Dir, fsyncBytes, opts.Each, datasync.File)
 			return err
 		}},
-		{"round trip", func() (err error) { rtt, err = measureRoundTrip(ctx, opts.Each); return err }},
+		{"round trip", func() (err error) { rtt, err = measureRoundTrip(ctx, brief); return err }},
 		{"transports", func() (err error) {
 			c.Transports, err = measureTransports(ctx, opts.Dir, opts.Each, opts.Transports)
 			return err
 		}},
 		{"timer", func() error { return measureTimer(ctx, opts.Each, &c) }},
-		{"generator", func() (err error) { c.GeneratorMaxPerS, err = measureGenerator(ctx, opts.Each); return err }},
+		{"generator", func() (err error) { c.GeneratorMaxPerS, err = measureGenerator(ctx, brief); return err }},
 	}
 	for _, step := range steps {
 		if err := errors.Join(ctx.Err(), step.run()); err != nil {

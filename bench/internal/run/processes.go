@@ -32,6 +32,8 @@ const stagesTimeout = 2 * time.Second
 type processes struct {
 	ownnodes.System
 	lab *lab // nil if the nodes use loopback
+	// disposable is set if the run has passed its checks, so that its data will be deleted.
+	disposable bool
 }
 
 // startProcesses starts the scenario's cluster in dir.
@@ -194,8 +196,16 @@ func (p *processes) Change(ctx context.Context, changes ...server.MemberChange) 
 	return err
 }
 
-// Release stops all processes and waits for them to exit, because a cluster is used for only one run.
+// Release stops all processes and waits for them to exit, because a cluster is used for only one run. It kills
+// disposable nodes, because a graceful shutdown transfers leadership and flushes the state machine.
 func (p *processes) Release() error {
+	if p.disposable {
+		var nodes sync.WaitGroup
+		for _, node := range p.Cluster.Nodes() {
+			nodes.Go(func() { _, _, _ = node.Kill() }) // the call below stops a node that remains
+		}
+		nodes.Wait()
+	}
 	err := p.System.Release()
 	if p.lab != nil {
 		err = errors.Join(err, p.lab.Close())

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/check"
@@ -29,8 +30,13 @@ const (
 // checkSafety reads back every written key. It checks that no acknowledged write was lost, that the client history is
 // linearizable, and that the nodes have the same log and state (see R21 in docs/explanation/methodology.md).
 // writeHistories stores the evidence.
-func (r *Run) checkSafety(ctx context.Context) error {
+func (r *Run) checkSafety(ctx context.Context) (err error) {
 	r.Progress.Phase("check", 0, 0)
+	defer func() {
+		if p, ok := r.Sys.(*processes); ok {
+			p.disposable = err == nil && !slices.ContainsFunc(r.Findings, experiment.Unsafe)
+		}
+	}()
 	if r.Scenario.Machine == "null" {
 		r.safety.Linearizable = string(check.VerdictUnknown)
 		r.Report(finding.NullMachine, nil)
@@ -317,18 +323,17 @@ func (r *Run) chains(ctx context.Context, statuses []NodeStatus) ([]result.LogCh
 	if after > upto {
 		return nil, fmt.Errorf("a node has compacted its log up to %d, and another has applied no more than %d", after, upto)
 	}
-	rows := make([]result.LogChain, 0, len(statuses))
-	for _, s := range statuses {
-		sum, err := r.logChain(ctx, s.Node, after, upto)
-		if err != nil {
-			return nil, err
-		}
-		rows = append(rows, result.LogChain{
-			Run: r.Number, Nodes: r.Scenario.Nodes, Node: s.Node, After: after, Upto: upto, Chain: sum,
+	rows, errs := make([]result.LogChain, len(statuses)), make([]error, len(statuses))
+	var nodes sync.WaitGroup
+	for i, s := range statuses {
+		rows[i] = result.LogChain{
+			Run: r.Number, Nodes: r.Scenario.Nodes, Node: s.Node, After: after, Upto: upto,
 			StateIndex: s.Applied, State: s.hash,
-		})
+		}
+		nodes.Go(func() { rows[i].Chain, errs[i] = r.logChain(ctx, s.Node, after, upto) })
 	}
-	return rows, nil
+	nodes.Wait()
+	return rows, cmp.Or(errs...)
 }
 
 // firstDifference bisects to find the first index at which the logs of two nodes differ. It stops early if either node

@@ -1,8 +1,11 @@
 package netlab
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
+	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -13,26 +16,36 @@ const (
 	closedPort = 9
 	// probeLate is the extra time that a probe may take. The kernel retransmits a lost probe after one second.
 	probeLate = 500 * time.Millisecond
+	// probeGap is the minimum time between overlapping probes, so that they do not queue behind each other.
+	probeGap = 10 * time.Millisecond
 )
 
-// RoundTrips measures up to n consecutive round-trip times between two hosts, by timing TCP connection attempts to a
-// closed port. It omits probes that lost a packet or were interrupted.
-func (l *Lab) RoundTrips(from, to, n int, expected time.Duration) (times []time.Duration, err error) {
-	err = l.On(from, func() error {
-		for range n {
-			took, err := l.refused(to, expected+probeLate)
+// RoundTrips measures up to n round-trip times between two hosts, by timing TCP connection attempts to a closed port.
+// It omits probes that lost a packet or were interrupted. Each probe starts when the previous one has ended, or
+// earlier on a slow link: all probes then start within about one round trip.
+func (l *Lab) RoundTrips(from, to, n int, expected time.Duration) ([]time.Duration, error) {
+	times, errs := make([]time.Duration, n), make([]error, n)
+	var probes sync.WaitGroup
+	for i := range n {
+		ended := make(chan struct{})
+		probes.Go(func() {
+			defer close(ended)
+			err := l.On(from, func() (err error) { times[i], err = l.refused(to, expected+probeLate); return err })
 			// The probe timed out, or Go's scheduler sent a signal. The kernel does not restart a call that has a timeout.
-			if errors.Is(err, unix.EINPROGRESS) || errors.Is(err, unix.EINTR) {
-				continue
+			if !errors.Is(err, unix.EINPROGRESS) && !errors.Is(err, unix.EINTR) {
+				errs[i] = err
 			}
-			if err != nil {
-				return fmt.Errorf("probe host %d: %w", to, err)
-			}
-			times = append(times, took)
+		})
+		select {
+		case <-ended:
+		case <-time.After(max(probeGap, expected/time.Duration(n))):
 		}
-		return nil
-	})
-	return times, err
+	}
+	probes.Wait()
+	if err := cmp.Or(errs...); err != nil {
+		return nil, fmt.Errorf("probe host %d: %w", to, err)
+	}
+	return slices.DeleteFunc(times, func(d time.Duration) bool { return d == 0 }), nil
 }
 
 // refused returns how long a host takes to refuse a connection, or EINPROGRESS on timeout. It uses a blocking system
