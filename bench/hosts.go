@@ -117,6 +117,9 @@ func (o Options) openHosts(ctx context.Context) (*hosts.Hosts, HostsFound, error
 	if err == nil && len(found.Missing) > 0 {
 		err = errors.New(strings.Join(found.Missing, "\n"))
 	}
+	if err == nil {
+		err = o.preflightHosts(all, found.Slowest())
+	}
 	found.Hosts = append(found.Hosts, hosts.Here(cmp.Or(o.clientsOn, agent.Local)))
 	return all, found, err
 }

@@ -30,8 +30,8 @@ func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 func NeedsLab(s Scenario) bool { return scenario.InLab(s) }
 
 // CheckSystems performs the preflight checks of [Run], without starting or changing a node. With Options.Service, it
-// returns the servers that it found. With Options.SystemFiles, it verifies that the required programs are installed and
-// that this host can inject the faults.
+// returns the servers that it found. Otherwise it verifies that this host can start every arm and inject the faults.
+// [CheckHosts] does so for remote nodes.
 func CheckSystems(ctx context.Context, o Options) ([]ServerFound, error) {
 	all, err := o.describe()
 	if err != nil {
@@ -172,7 +172,10 @@ func (d *described) resolve(service *Service) (err error) {
 // fit checks that this host can run the systems and inject the faults. It removes the optional parts that it cannot,
 // and returns a finding for each.
 func (o *Options) fit(ctx context.Context, all descriptions) (omitted []result.Finding, err error) {
-	if omitted, err = o.fitSafety(ctx, all); err != nil || o.Scenario.Placement != PlacementTestbed {
+	if omitted, err = o.fitSafety(ctx, all); err == nil {
+		err = o.preflight(ctx)
+	}
+	if err != nil || o.Scenario.Placement != PlacementTestbed {
 		return omitted, err
 	}
 	for _, d := range all {

@@ -122,6 +122,9 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 	if f.dryRun {
 		return f.dry(cmd, scenarios)
 	}
+	if err := f.preflight(cmd, scenarios[1:]); err != nil { // bench.Run checks the first
+		return notBegun(cmd, err)
+	}
 	var worst error
 	for _, scenario := range scenarios {
 		err := f.one(cmd, scenario, labels, thresholds)

@@ -65,6 +65,20 @@ func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
 	return nil
 }
 
+// preflight returns an error for the first scenario that could not start.
+func (f *benchFlags) preflight(cmd *cobra.Command, scenarios []bench.Scenario) error {
+	for _, s := range scenarios {
+		_, err := bench.CheckSystems(cmd.Context(), f.options(s))
+		if err == nil && s.Placement == bench.PlacementRemote {
+			_, err = bench.CheckHosts(cmd.Context(), f.options(s))
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", s.Name, err)
+		}
+	}
+	return nil
+}
+
 // notBegun returns the command's error for a benchmark that could not start.
 func notBegun(cmd *cobra.Command, err error) error {
 	if err != nil && cmd.Context().Err() != nil {

@@ -25,25 +25,55 @@ func setCongestion(name string) func(network, address string, c syscall.RawConn)
 	}
 	return func(_, _ string, c syscall.RawConn) error {
 		var failed error
-		if err := c.Control(func(fd uintptr) {
-			failed = unix.SetsockoptString(int(fd), unix.IPPROTO_TCP, unix.TCP_CONGESTION, name)
-		}); err != nil {
+		if err := c.Control(func(fd uintptr) { failed = selectCongestion(int(fd), name) }); err != nil {
 			return err
 		}
-		if failed == nil {
-			return nil
-		}
-		file, whose := congestionAvailable, "this kernel has"
-		if errors.Is(failed, unix.EPERM) {
-			file, whose = congestionAllowed, "this user may choose"
-		}
-		names, err := os.ReadFile(file)
-		if err != nil {
+		if failed != nil {
 			return fmt.Errorf("Congestion = %q: %w", name, failed)
 		}
-		return fmt.Errorf("Congestion = %q: %w: %s %s", name, failed, whose, strings.TrimSpace(string(names)))
+		return nil
 	}
 }
+
+// CheckCongestion returns an error if this process cannot select the congestion control algorithm. The error lists the
+// alternatives. "" is the kernel's default.
+func CheckCongestion(name string) error {
+	if name == "" {
+		return nil
+	}
+	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return fmt.Errorf("create a socket: %w", err)
+	}
+	return errors.Join(selectCongestion(fd, name), unix.Close(fd))
+}
+
+func selectCongestion(fd int, name string) error {
+	failed := unix.SetsockoptString(fd, unix.IPPROTO_TCP, unix.TCP_CONGESTION, name)
+	if failed == nil {
+		return nil
+	}
+	file, whose, fix := congestionAvailable, "this kernel has", "if it is a module, run: sudo modprobe tcp_"+name
+	if errors.Is(failed, unix.EPERM) {
+		file, whose, fix = congestionAllowed, "this user may choose", "see net.ipv4.tcp_allowed_congestion_control"
+	}
+	names, err := os.ReadFile(file)
+	if err != nil {
+		return fmt.Errorf("want an algorithm that %s (%w); %s", whose, failed, fix)
+	}
+	list := strings.Join(strings.Fields(string(names)), ", ")
+	return refusedCongestion{fmt.Sprintf("want one that %s: %s; %s", whose, list, fix), failed}
+}
+
+// refusedCongestion wraps the errno without its text, which speaks of a missing file.
+type refusedCongestion struct {
+	text  string
+	errno error
+}
+
+func (r refusedCongestion) Error() string { return r.text }
+
+func (r refusedCongestion) Unwrap() error { return r.errno }
 
 // congestionOf returns a socket's congestion control algorithm, or "" if it is closed.
 func congestionOf(conn syscall.Conn) (name string) {

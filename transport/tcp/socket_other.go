@@ -16,8 +16,17 @@ func setCongestion(name string) func(network, address string, c syscall.RawConn)
 		return nil
 	}
 	return func(string, string, syscall.RawConn) error {
-		return fmt.Errorf("Congestion = %q: cannot be chosen on %s", name, runtime.GOOS)
+		return fmt.Errorf("Congestion = %q: %w", name, CheckCongestion(name))
 	}
+}
+
+// CheckCongestion returns an error if this process cannot select the congestion control algorithm. "" is the kernel's
+// default.
+func CheckCongestion(name string) error {
+	if name == "" {
+		return nil
+	}
+	return fmt.Errorf("want none: it cannot be chosen on %s", runtime.GOOS)
 }
 
 // setUserTimeout is a no-op without TCP_USER_TIMEOUT. Silent connections are still closed by Transport.listen.

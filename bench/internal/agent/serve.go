@@ -157,6 +157,8 @@ func (s *server) do(call *stream, r request) error {
 		return call.answer(s.name())
 	case "host":
 		return call.answer(s.host())
+	case "preflight":
+		return with(call, r, s.preflight)
 	case "write":
 		return with(call, r, s.write)
 	case "read":

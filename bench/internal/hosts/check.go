@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/server"
 )
 
 // checkTrips is the number of round trips to measure in each direction. It is enough to estimate a median.
@@ -70,6 +71,16 @@ func (h *Hosts) Check(ctx context.Context, networks []string, clientsHere bool) 
 		f.Hosts[i].ClockBoundUs = float64(c.ClockBound().Nanoseconds()) / 1000
 	}
 	return f, ctx.Err()
+}
+
+// Preflight returns an error if a node with the configuration could not start on one of the first n hosts.
+func (h *Hosts) Preflight(config server.Config, n int) error {
+	for _, c := range h.agents[:n] {
+		if err := c.Preflight(config); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // endpoint holds the peer and client addresses on which a host's node would listen.

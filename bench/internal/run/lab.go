@@ -37,12 +37,25 @@ const (
 	labProbes = 8
 )
 
-// openLab creates the network lab of a run, and measures its slowest link.
-func openLab(executable string, s scenario.Scenario, seed uint64) (*lab, error) {
-	opened, err := netlab.Open(netlab.Options{
+func labOptions(executable string, s scenario.Scenario, seed uint64) netlab.Options {
+	return netlab.Options{
 		Executable: executable, Hosts: s.Nodes, Plan: scenario.LabPlan(s, seed),
 		RetransmitMin: time.Duration(s.RetransmitMin),
-	})
+	}
+}
+
+// TryLab creates the network lab of an arm, and closes it again.
+func TryLab(executable string, s scenario.Scenario) error {
+	l, err := netlab.Open(labOptions(executable, s, s.Seed))
+	if err != nil {
+		return err
+	}
+	return l.Close()
+}
+
+// openLab creates the network lab of a run, and measures its slowest link.
+func openLab(executable string, s scenario.Scenario, seed uint64) (*lab, error) {
+	opened, err := netlab.Open(labOptions(executable, s, seed))
 	if err != nil {
 		return nil, err
 	}

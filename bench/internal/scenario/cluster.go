@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/settings"
+	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"
@@ -21,6 +23,28 @@ import (
 func ClusterOptions(s Scenario, dir, executable string) cluster.Options {
 	c, _ := s.processConfig() // Validate reports the error
 	return cluster.Options{Nodes: s.Nodes, Dir: dir, Binary: executable, Name: "bench", Config: c}
+}
+
+// SampleNode returns the configuration of an arm's first node, with placeholders for its addresses and certificates. If
+// the arm has no node processes, only its Raft and transport settings apply. ok is false for other systems.
+func SampleNode(s Scenario, dir string) (c server.Config, ok bool) {
+	if Foreign(s) || s.System != SystemRaftmark {
+		return c, false
+	}
+	if !NodeProcesses(s) {
+		plain := Default()
+		if s.Transport != server.TransportMem {
+			plain.Transport = s.Transport
+		}
+		plain.Raft, plain.Tuning = s.Raft, s.Tuning
+		s = plain
+	}
+	c, _ = s.processConfig() // Validate reports the error
+	c.Node, c.DataDir, c.TLSDir, c.Peers = 1, cmp.Or(dir, "."), "tls", map[raft.NodeID]server.Peer{}
+	for i := range s.Nodes {
+		c.Peers[raft.NodeID(i+1)] = server.Peer{Peer: "127.0.0.1:0", Client: "127.0.0.1:0", Admin: "127.0.0.1:0"}
+	}
+	return c, true
 }
 
 // processConfig returns the configuration of nodes that run as separate processes.

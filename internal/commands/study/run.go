@@ -3,9 +3,6 @@ package study
 import (
 	"context"
 	"fmt"
-	"os"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/bench"
@@ -29,7 +26,7 @@ type Options struct {
 //
 // If another Run is using the directory, the error wraps [ErrLocked].
 func Run(ctx context.Context, o Options) error {
-	if err := o.Plan.possible(); err != nil {
+	if err := o.preflight(ctx); err != nil {
 		return err
 	}
 	cellDir := Folder{Path: o.Dir}
@@ -74,20 +71,15 @@ func Run(ctx context.Context, o Options) error {
 	return nil
 }
 
-// possible returns an error if the kernel lacks a TCP congestion control algorithm that the plan needs.
-func (p Plan) possible() error {
-	const file = "/proc/sys/net/ipv4/tcp_available_congestion_control"
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return fmt.Errorf("read the congestion controls of TCP: %w", err)
-	}
-	for _, c := range p.Cells {
-		for _, stack := range c.Stacks {
-			parts := strings.Split(stack, "/")
-			if parts[0] == "tls" && len(parts) > 1 && !slices.Contains(strings.Fields(string(text)), parts[1]) {
-				return fmt.Errorf("stack %s: congestion control %s is not available; try: sudo modprobe tcp_%s", stack,
-					parts[1], parts[1])
-			}
+// preflight returns an error for the first cell that this host cannot measure.
+func (o Options) preflight(ctx context.Context) error {
+	for _, c := range o.Plan.Cells {
+		s, err := o.Plan.scenario(c)
+		if err == nil {
+			_, err = bench.CheckSystems(ctx, bench.Options{Scenario: s, Dir: o.Dir, Executable: o.Executable})
+		}
+		if err != nil {
+			return fmt.Errorf("cell %s: %w", c.Name(), err)
 		}
 	}
 	return nil
