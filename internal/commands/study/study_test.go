@@ -156,3 +156,19 @@ func TestCellIsFinishedIfMeasuredWithAtLeastRequestedBudget(t *testing.T) {
 		}
 	}
 }
+
+func TestDecidedCellIsFinishedWithALargerBudget(t *testing.T) {
+	storedPlan := Quick().WithBudget(time.Hour)
+	c := storedPlan.Cells[0]
+	s, err := Quick().WithBudget(2 * time.Hour).scenario(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for outcome, want := range map[string]bool{"worse": true, "inconclusive": false} {
+		dir := t.TempDir()
+		writeCell(t, dir, storedPlan, c, `{"sequential": {"pairs": [{"outcome": "`+outcome+`"}]}}`)
+		if got, err := (Folder{Path: dir}).Finished(c.Name(), s); got != want || (err == nil) != want {
+			t.Errorf("%s, without a checkpoint: got finished = %v and error %v, want finished = %v", outcome, got, err, want)
+		}
+	}
+}
