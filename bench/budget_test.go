@@ -4,9 +4,11 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // With a time budget, the benchmark measures the arms (configurations) in rounds and drops those that are clearly
@@ -31,6 +33,15 @@ func TestExhaustedTimeBudgetStopsAfterOneRound(t *testing.T) {
 			t.Errorf("arm %s: got safety report %+v and %d per-run statistics, want writes without violations and 0 statistics",
 				arm.Name,
 				arm.Safety, len(arm.SteadyRuns))
+		}
+		// A busy host can cause a backlog, after which the round is repeated in whole runs.
+		codes := map[result.FindingCode]bool{}
+		for _, f := range r.Summary.FindingsOf(arm.Name) {
+			codes[f.Code] = true
+		}
+		if codes[finding.InSlices] == codes[finding.WholeRuns] || arm.Steady.DurationS < time.Duration(s.Steady).Seconds() {
+			t.Errorf("arm %s: got findings %v and a steady phase of %v s, want slices or the reason for whole runs, and %v",
+				arm.Name, codes, arm.Steady.DurationS, s.Steady)
 		}
 		if r.Summary.Verdict == result.VerdictOK && !slices.Contains(r.Summary.Sequential.Final, arm.Name) {
 			t.Errorf("arm %s was dropped from the comparison after only one round: %+v", arm.Name, r.Summary.Sequential)

@@ -24,8 +24,8 @@
 //
 //  1. Every scheduled operation completes exactly once, as ok, failed, unknown or shed. Only warm-up operations that
 //     are still overdue when the warm-up ends are skipped.
-//  2. The intended start (Op.Intended) depends only on the schedule. A late operation is sent immediately, and the
-//     delay counts as response time.
+//  2. The intended start (Op.Intended) depends only on the schedule and on [Generator.Pause]. A late operation is
+//     sent immediately, and the delay counts as response time.
 //  3. The content and the due time of operation n depend only on the seed and n. The exception is CAS: it expects the
 //     value that the generator last saw for the key, and becomes a SET if there is none.
 //  4. The measured phase starts a new schedule, so no backlog carries over from the warm-up. The warm-up runs at the

@@ -30,6 +30,7 @@ type Generator struct {
 	done     func(*Op) // g.finish, stored to avoid an allocation per operation
 	sleeper  func(clock.Clock) (sleepUntil func(time.Duration), release func())
 	watch    *selfWatch
+	pause    *pause
 	self     atomic.Pointer[Self]
 	seq      atomic.Uint64
 	ran      atomic.Bool
@@ -60,6 +61,7 @@ func New(opts Options, target Target, recorder Recorder) (*Generator, error) {
 		idle:     make(chan struct{}, 1),
 		sleeper:  sleep.NewPacer,
 		watch:    newSelfWatch(opts.Clock),
+		pause:    newPause(),
 
 		stoppedAt: Forever,
 	}
@@ -93,6 +95,7 @@ func (g *Generator) Counters() Counters {
 // to stop. Run waits up to Options.Drain for operations in flight, or up to one second after an interruption.
 func (g *Generator) Run(ctx context.Context) error {
 	invariant.Check(!g.ran.Swap(true), "a Generator runs once")
+	defer g.pause.end()
 	if g.opts.Workload.Preload {
 		if err := g.preload(ctx); err != nil {
 			return fmt.Errorf("preload: %w", err)
@@ -139,6 +142,7 @@ func (g *Generator) stop() {
 	defer g.mu.Unlock()
 	g.stoppedAt = g.clock.Now()
 	g.stopped.Store(true)
+	g.pause.end()
 	g.tellWindow()
 }
 

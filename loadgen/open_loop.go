@@ -67,7 +67,8 @@ func (p *pacer) run(end, giveUp time.Duration) {
 			p.waitUntil(end)
 			return
 		}
-		if !p.waitUntil(due) {
+		due, ok := p.waitUntil(due)
+		if !ok {
 			return
 		}
 		switch {
@@ -81,17 +82,19 @@ func (p *pacer) run(end, giveUp time.Duration) {
 	}
 }
 
-// waitUntil sleeps until the given time. It returns false if the generator was stopped before that time.
+// waitUntil sleeps until the given time, and returns it, delayed by any pause. It returns false if the generator was
+// stopped before that time.
 //
 // It does not busy-wait for the last microseconds, because that would take a CPU core from the cluster. The resulting
 // delay is measured as send lag, and is part of the response time.
-func (p *pacer) waitUntil(due time.Duration) bool {
+func (p *pacer) waitUntil(due time.Duration) (time.Duration, bool) {
 	for {
+		due += p.hold(due)
 		if p.g.stopped.Load() && due >= p.g.stopAt() {
-			return false
+			return due, false
 		}
 		if p.now >= due {
-			return true
+			return due, true
 		}
 		p.now = p.g.clock.Now()
 		if p.now < due {

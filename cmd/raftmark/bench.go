@@ -31,6 +31,7 @@ type benchFlags struct {
 	clients                                            []int
 	runs, trials, maxInflight                          int
 	precision                                          quantity.ShareFlag
+	interleave                                         string
 	budget                                             time.Duration
 	seed                                               uint64
 	axes, labels, thresholds                           []string

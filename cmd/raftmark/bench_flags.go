@@ -30,6 +30,8 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 		"measure the arms in short paired rounds until each comparison is decided, or this time has passed, such as 10m")
 	flags.Var(&f.precision, "precision", "with --budget, the half-width that each interval must reach (default 5%)")
 	flags.StringVar(&f.resume, "resume", "", "result directory to which --budget adds rounds")
+	flags.StringVar(&f.interleave, "interleave", "auto",
+		"how the arms take turns: slices (short turns on running clusters), runs or auto (slices with --budget)")
 	flags.IntVar(&f.trials, "trials", 0, "trials per fault and run")
 	flags.BoolVar(&f.noFaults, "no-faults", false, "skip the scenario's fault trials")
 	flags.BoolVar(&f.live, "live", false, "serve a read-only page that shows the benchmark as it runs")
@@ -162,6 +164,9 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 	}
 	if given("runs") {
 		s.Runs = f.runs
+	}
+	if given("interleave") {
+		s.Interleave = f.interleave
 	}
 	if given("max-inflight") {
 		delete(s.Axes, "max_inflight")

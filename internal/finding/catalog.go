@@ -273,6 +273,10 @@ var catalog = []Kind{
 		Message: "the host runs another build of raftmark {version}, whose sources may differ"},
 	{Code: MeasuredAgain, Severity: note,
 		Message: "measured again"},
+	{Code: InSlices, Severity: note,
+		Message: "the arms took turns in slices of {slice_ms:0} ms, each after {lead_ms:0} ms of uncounted load"},
+	{Code: WholeRuns, Severity: note,
+		Message: "from round {round:0} on, the arms were measured in whole runs, because slices would mislead"},
 	// Network lab.
 	{Code: WireLate, Severity: invalid, Noise: true, Advice: adviceNoise,
 		Message: "the network lab delivered packets {late_ms:1} ms late at p99, above {limit_ms:1} ms",

@@ -58,6 +58,8 @@ const (
 	HostVersion              = "host-version"
 	HostBuild                = "host-build"
 	MeasuredAgain            = "measured-again"
+	InSlices                 = "interleaved-slices"
+	WholeRuns                = "whole-runs"
 	WireLate                 = "lab-late"
 	WireSlow                 = "lab-round-trip"
 	WireLoss                 = "lab-loss"

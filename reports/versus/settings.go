@@ -31,7 +31,8 @@ func roleOf(key string) role {
 		})
 	}
 	switch {
-	case in("name description seed runs budget precision axes require_stable open.tail_max exchange.heartbeat_max"),
+	case in("name description seed runs budget precision interleave axes require_stable"),
+		in("open.tail_max exchange.heartbeat_max"),
 		in("placement vars routing"): // compared through the manifest
 		return bookkeeping
 	case in("node.reads"):

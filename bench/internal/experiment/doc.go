@@ -4,4 +4,6 @@
 //	EachRun ──ABBA──► arm, run, directory ──► the kind's procedure ──► Arm: trials, timeline, events, findings
 //
 // With a budget, [Experiment.EachRound] continues until [Experiment.Pairs] has no open comparison.
+//
+// In interleaved slices, the runs of a round execute concurrently, and each passes its [Load] to [Seat.TakeTurns].
 package experiment

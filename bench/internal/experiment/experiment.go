@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
@@ -76,17 +77,44 @@ var ErrAgain = errors.New("the run will be repeated")
 
 // Replace reports whether a run should be repeated because of host interference, which the parameter why describes. If
 // so, it decrements e.Again and adds a note to the arm. summary describes the measurements of the discarded run, for
-// that note.
+// that note. Runs that took turns in slices are repeated together, and record one after another once Replace returns.
 func (e *Experiment) Replace(arm *Arm, run int, why []result.Finding, summary string, values finding.Values) bool {
+	own := len(why) > 0
+	if s := arm.Seat; s != nil {
+		if s.leave(why, false, false); s.group.abandoned() {
+			return true
+		}
+		why = s.group.disturbed
+	} else if !e.spendRepeat(why) {
+		why = nil
+	}
+	if len(why) == 0 {
+		return false
+	}
+	values["replaced_run"] = run
+	values[finding.Detail] = fmt.Sprintf("run %d: %s; it had measured %s", run, observe.Messages(why), summary)
+	arm.Report(finding.MeasuredAgain, 0, values)
+	if own {
+		e.Note(arm, "repeating the run: %s", observe.Messages(why))
+	}
+	return true
+}
+
+// spendRepeat reports whether there is a reason to repeat a run, and a repeat left for it.
+func (e *Experiment) spendRepeat(why []result.Finding) bool {
 	if e.Again == 0 || len(why) == 0 {
 		return false
 	}
 	e.Again--
-	values["replaced_run"] = run
-	values[finding.Detail] = fmt.Sprintf("run %d: %s; it had measured %s", run, observe.Messages(why), summary)
-	arm.Report(finding.MeasuredAgain, 0, values)
-	e.Progress.Note("repeating the run: %s", observe.Messages(why))
 	return true
+}
+
+// Note reports a message about an arm's current run.
+func (e *Experiment) Note(arm *Arm, format string, args ...any) {
+	if arm.Seat != nil { // the progress line names no single arm
+		format, args = "%s  "+format, append([]any{arm.Name}, args...)
+	}
+	e.Progress.Note(format, args...)
 }
 
 // DataDir returns the directory for the nodes' data. It exists only while runs need it.
@@ -141,9 +169,30 @@ type Arm struct {
 
 	// KeepData is set by a run to keep the nodes' logs and data in the result directory.
 	KeepData bool
+	// Seat is set during a run that takes turns with those of other arms.
+	Seat *Seat `memento:"-"`
+	// long makes the next run long enough to show rare stalls; see [analysis.LongRunOperations].
+	long bool
 	// SteadyOnly tells the next run to skip its fault trials.
 	SteadyOnly bool
 	took       map[bool]time.Duration // length of the last run, by SteadyOnly
+}
+
+// ScenarioOfRun returns the scenario of the arm's next run.
+func (a *Arm) ScenarioOfRun() scenario.Scenario {
+	s := a.Scenario
+	if a.long {
+		const margin = 1.05 // for random arrivals
+		seconds := margin * analysis.LongRunOperations / float64(s.Load.Rate)
+		s.Steady = max(s.Steady, scenario.Duration(seconds*float64(time.Second)))
+	}
+	return s
+}
+
+// expected estimates the length of the arm's next run.
+func (a *Arm) expected() time.Duration {
+	const leadIns = 1 + 2.0/sliceLeads
+	return a.took[a.SteadyOnly] + time.Duration(leadIns*float64(a.ScenarioOfRun().Steady-a.Scenario.Steady))
 }
 
 // Report adds a finding with the default severity for its code.

@@ -78,7 +78,7 @@ func (e *Experiment) next(number int, arms []*Arm) []*Arm {
 	conditions := e.conditions()
 	running := func(name string) bool { return slices.ContainsFunc(arms, func(a *Arm) bool { return a.Name == name }) }
 	open = slices.DeleteFunc(open, func(p result.Pair) bool { return !running(p.From) || !running(p.To) })
-	return slices.DeleteFunc(slices.Clone(arms), func(a *Arm) bool {
+	arms = slices.DeleteFunc(slices.Clone(arms), func(a *Arm) bool {
 		has := func(pairs []result.Pair, outage bool) bool {
 			return slices.ContainsFunc(pairs, func(p result.Pair) bool {
 				return (p.Metric == analysis.Outage) == outage && conditions[p.From] == conditions[a.Name]
@@ -87,6 +87,8 @@ func (e *Experiment) next(number int, arms []*Arm) []*Arm {
 		a.SteadyOnly = len(a.Scenario.Faults) > 0 && (has(analysis.Inconclusive(open), false) || !has(open, true))
 		return !slices.ContainsFunc(open, func(p result.Pair) bool { return p.From == a.Name || p.To == a.Name })
 	})
+	e.lengthen(arms, open)
+	return arms
 }
 
 // EachRun executes the runs of all rounds. It stops at the first error other than [ErrAgain]. A run's directory is
@@ -94,7 +96,11 @@ func (e *Experiment) next(number int, arms []*Arm) []*Arm {
 func (e *Experiment) EachRun(ctx context.Context, run RunFunc) error {
 	return e.EachRound(ctx, func(number int, arms []*Arm) error {
 		for _, group := range e.groups(arms) {
-			for _, arm := range order(group, number) {
+			whole, err := e.runInSlices(ctx, group, number, run)
+			if err != nil {
+				return err
+			}
+			for _, arm := range order(whole, number) {
 				if err := e.runArm(ctx, arm, number, run); err != nil {
 					return err
 				}
@@ -104,9 +110,9 @@ func (e *Experiment) EachRun(ctx context.Context, run RunFunc) error {
 	})
 }
 
-// conditions returns the [analysis.Conditions] of the arms, or nil without a budget.
+// conditions returns the [analysis.Conditions] of the arms, or nil with neither a budget nor slices.
 func (e *Experiment) conditions() map[string]string {
-	if e.Pairs == nil {
+	if e.Pairs == nil && !scenario.WantsSlices(e.Scenario) {
 		return nil
 	}
 	return analysis.Conditions(names(e.Arms))
@@ -136,7 +142,7 @@ func (e *Experiment) groups(arms []*Arm) (groups [][]*Arm) {
 // in docs/explanation/methodology.md). Every second round is reversed (ABBA), and the order rotates by one arm after
 // each pair of rounds.
 func order(arms []*Arm, number int) []*Arm {
-	first := (number - 1) / 2 % len(arms)
+	first := (number - 1) / 2 % max(1, len(arms))
 	round := slices.Concat(arms[first:], arms[:first])
 	if number%2 == 0 {
 		slices.Reverse(round)
@@ -144,28 +150,79 @@ func order(arms []*Arm, number int) []*Arm {
 	return round
 }
 
-// runArm executes an arm's run of one round, and repeats it while it returns ErrAgain.
-func (e *Experiment) runArm(ctx context.Context, arm *Arm, number int, run RunFunc) error {
-	for {
-		if err := cmp.Or(ctx.Err(), e.Afford(number, arm.took[arm.SteadyOnly])); err != nil {
-			return err
+// runArm executes an arm's whole run of one round, and repeats it while it returns ErrAgain.
+func (e *Experiment) runArm(ctx context.Context, arm *Arm, number int, run RunFunc) (err error) {
+	for arms := []*Arm{arm}; len(arms) > 0 && err == nil; {
+		arms, err = e.runTogether(ctx, arms, number, func() ([]bool, error) {
+			again, err := e.runOnce(ctx, arm, number, run)
+			return []bool{again}, err
+		})
+	}
+	return err
+}
+
+// runTogether executes one run of each arm by calling run, if the budget allows it. It returns the arms whose run must
+// be repeated.
+func (e *Experiment) runTogether(
+	ctx context.Context, arms []*Arm, number int, run func() (again []bool, err error),
+) (repeat []*Arm, err error) {
+	if err := cmp.Or(ctx.Err(), e.Afford(number, expected(arms))); err != nil {
+		return nil, err
+	}
+	if e.Pairs != nil {
+		if e.Again = 1; e.givesUp(number) {
+			e.Again = 0
 		}
-		if e.Pairs != nil {
-			if e.Again = 1; e.givesUp(number) {
-				e.Again = 0
+	}
+	started, name := time.Now(), arms[0].Name
+	if len(arms) > 1 {
+		name = fmt.Sprintf("%d arms", len(arms))
+	}
+	for range arms {
+		e.Progress.BeginRun(name)
+	}
+	again, err := run()
+	if err != nil {
+		return nil, err
+	}
+	took := time.Since(started) / time.Duration(len(arms))
+	for i, arm := range arms {
+		if e.Progress.EndRun(took); !arm.long {
+			arm.took[arm.SteadyOnly] = took
+		}
+		if again[i] {
+			e.Progress.OneMore()
+			repeat = append(repeat, arm)
+		}
+	}
+	return repeat, nil
+}
+
+// expected estimates the time for the next run of all arms.
+func expected(arms []*Arm) (sum time.Duration) {
+	for _, arm := range arms {
+		sum += arm.expected()
+	}
+	return sum
+}
+
+// lengthen makes the next runs long under the conditions where a pair needs that, as far as the budget allows.
+func (e *Experiment) lengthen(arms []*Arm, open []result.Pair) {
+	for _, arm := range arms {
+		arm.long = false
+	}
+	for _, group := range e.groups(arms) {
+		needed := slices.ContainsFunc(open, func(p result.Pair) bool {
+			return p.NeedsLongRun && slices.Contains(names(group), p.From)
+		})
+		for _, long := range []bool{needed, false} {
+			for _, arm := range group {
+				arm.long = long && !scenario.Moves(arm.Scenario.Load)
+			}
+			if e.Clock.Now()+expected(arms) <= e.Deadline {
+				break
 			}
 		}
-		started := time.Now()
-		e.Progress.BeginRun(arm.Name)
-		again, err := e.runOnce(ctx, arm, number, run)
-		if err != nil {
-			return err
-		}
-		arm.took[arm.SteadyOnly] = time.Since(started)
-		if e.Progress.EndRun(arm.took[arm.SteadyOnly]); !again {
-			return nil
-		}
-		e.Progress.OneMore()
 	}
 }
 

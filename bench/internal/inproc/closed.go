@@ -13,6 +13,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -42,26 +43,41 @@ const closedRetry = 10 * time.Millisecond
 // errNotAnswered cancels the commands that are still in flight after closedDrainMax.
 var errNotAnswered = fmt.Errorf("commands were not answered within %v", closedDrainMax)
 
-// closedPoint measures one concurrency level: n proposers, each with one command in flight. The measurement window
-// starts after the warm-up and lasts for duration. Throughput counts the commands applied in the window. Latency covers
-// all commands proposed in the window, so that the slowest are included. Failed commands are counted and retried. If
-// nothing is committed or commands time out, the result's Why field gives the reason. An error is returned only if ctx
-// is done. CPU time and allocations cover the whole process: all nodes and the loop itself.
-//
-// If saturate is set, n is the maximum number of proposers; see closedLoop.queued. The second result is the ratio of
-// the median service time to the minimum service time. The minimum includes the warm-up.
-func closedPoint(
-	ctx context.Context, p proposer, n, batch, payload int, warmup, duration time.Duration, saturate bool,
-) (result.ClosedPoint, float64, error) {
+// newClosedLoop returns a loop of n proposers, each with one command in flight. If saturate is set, n is the maximum
+// number of proposers; see closedLoop.queued.
+func newClosedLoop(p proposer, n, batch, payload int, saturate bool) *closedLoop {
 	loop := &closedLoop{
-		proposer: p, proposers: n, batch: batch, payload: payload, from: time.Now().Add(warmup),
+		proposer: p, proposers: n, batch: batch, payload: payload, saturate: saturate,
 		responses: hdrhistogram.New(1000, int64(time.Minute), 3),
 	}
-	loop.to = loop.from.Add(duration)
 	loop.fastest.Store(math.MaxInt64)
+	return loop
+}
+
+// measure applies the load, in slices if seat is not nil. The measurement starts after the warm-up and lasts for
+// duration. Throughput counts the commands applied in that window. Latency covers all commands proposed in it, so that
+// the slowest are included. Failed commands are counted and retried, and cause no error.
+func (l *closedLoop) measure(ctx context.Context, seat *experiment.Seat, warmup, duration time.Duration) error {
+	if seat != nil {
+		return l.inSlices(ctx, seat, warmup, duration)
+	}
+	_, err := l.turn(ctx, warmup, duration, closedDrainMax)
+	return err
+}
+
+// turn applies the load for a warm-up and a measurement window, waits for the commands in flight, and returns the time
+// that it measured. If that wait exceeds drainMax, the system has stalled, and the window extends to the last reply.
+func (l *closedLoop) turn(ctx context.Context, warmup, duration, drainMax time.Duration) (time.Duration, error) {
+	l.from = time.Now().Add(warmup)
+	l.to, l.late = l.from.Add(duration), 0
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	for loop.start(ctx) && (!saturate || warmup == 0) {
+	active := l.started.Swap(0) // as in the previous turn, if any
+	if l.growing = l.saturate && active == 0 && warmup > 0; active == 0 && !l.growing {
+		active = int64(l.proposers)
+	}
+	for range max(1, active) {
+		l.start(ctx)
 	}
 	err := await.Pause(ctx, warmup)
 	var before, after resources
@@ -72,21 +88,35 @@ func closedPoint(
 	}
 	drain := time.AfterFunc(closedDrainMax, func() { cancel(errNotAnswered) })
 	defer drain.Stop()
-	loop.workers.Wait()
+	l.workers.Wait()
 	if err == nil {
 		err = context.Cause(ctx)
 	}
-	if err != nil && !errors.Is(err, errNotAnswered) {
-		return result.ClosedPoint{}, 0, fmt.Errorf("closed loop of %d: %w", n, err)
+	switch {
+	case errors.Is(err, errNotAnswered):
+		l.unanswered = true
+	case err != nil:
+		return 0, fmt.Errorf("closed loop of %d: %w", l.proposers, err)
+	case l.last.Sub(l.to) > drainMax:
+		duration, after, l.completed = l.last.Sub(l.from), readResources(), l.completed+l.late
 	}
-	point := loop.point(n, duration, before, after)
-	if err != nil {
-		point.Why = err.Error()
+	l.measured += duration
+	l.used = resources{cpu: l.used.cpu + after.cpu - before.cpu, mallocs: l.used.mallocs + after.mallocs - before.mallocs}
+	return duration, nil
+}
+
+// result summarizes all turns. If nothing was committed or commands timed out, point.Why gives the reason. CPU time and
+// allocations cover the whole process: all nodes and the loop itself. queueing is the ratio of the median service time
+// to the minimum service time, which includes the warm-up.
+func (l *closedLoop) result() (point result.ClosedPoint, queueing float64) {
+	point = l.point()
+	if l.unanswered {
+		point.Why = errNotAnswered.Error()
 	}
-	if saturate {
-		point.Active = min(n, int(loop.started.Load()))
+	if l.saturate {
+		point.Active = min(l.proposers, int(l.started.Load()))
 	}
-	return point, 1000 * point.P50Us / float64(max(1, loop.fastest.Load())), nil
+	return point, 1000 * point.P50Us / float64(max(1, l.fastest.Load()))
 }
 
 // closedLoop is the state shared by the workers at one concurrency level.
@@ -94,7 +124,13 @@ type closedLoop struct {
 	proposer proposer
 	batch    int // commands per proposal
 	payload  int
-	from, to time.Time
+	saturate bool
+
+	from, to   time.Time // the window of the current turn
+	growing    bool      // its warm-up adds proposers
+	measured   time.Duration
+	used       resources
+	unanswered bool
 
 	proposers int
 	workers   sync.WaitGroup
@@ -104,6 +140,8 @@ type closedLoop struct {
 	mu        sync.Mutex
 	responses *hdrhistogram.Histogram // latency of commands proposed in the window, in nanoseconds
 	completed int64                   // commands completed in the window, even if proposed earlier
+	late      int64                   // commands completed after the current window
+	last      time.Time               // the last completion
 	failed    int64
 	failure   error // the first failure
 }
@@ -135,15 +173,16 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 	key := binary.BigEndian.AppendUint64(nil, uint64(worker))
 	value := make([]byte, l.payload)
 	var own []time.Duration // one latency per batch, shared by its commands
-	var completed int64
+	var completed, late int64
+	var end time.Time
 	for {
 		start := time.Now()
 		if !start.Before(l.to) || ctx.Err() != nil {
 			break
 		}
 		err := l.commit(ctx, key, value)
-		end := time.Now()
-		if err == nil && !l.queued(end.Sub(start)) && end.Before(l.from) {
+		end = time.Now()
+		if err == nil && !l.queued(end.Sub(start)) && l.growing && end.Before(l.from) {
 			l.start(ctx)
 		}
 		if !start.Before(l.from) {
@@ -151,11 +190,16 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 		}
 		if err == nil && !end.Before(l.from) && end.Before(l.to) {
 			completed += int64(l.batch)
+		} else if err == nil && !end.Before(l.to) {
+			late += int64(l.batch)
 		}
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.completed += completed
+	l.completed, l.late = l.completed+completed, l.late+late
+	if end.After(l.last) {
+		l.last = end
+	}
 	for _, d := range own {
 		_ = l.responses.RecordValues(min(int64(d), int64(time.Minute)), int64(l.batch)) // always within range
 	}
@@ -203,8 +247,8 @@ func (l *closedLoop) fail(err error) {
 }
 
 // point summarizes the loop. If nothing was committed, it omits latencies and resource usage.
-func (l *closedLoop) point(n int, duration time.Duration, before, after resources) result.ClosedPoint {
-	point := result.ClosedPoint{Proposers: n, PayloadBytes: l.payload, Failed: l.failed}
+func (l *closedLoop) point() result.ClosedPoint {
+	point := result.ClosedPoint{Proposers: l.proposers, PayloadBytes: l.payload, Failed: l.failed}
 	if l.batch > 1 {
 		point.Batch = l.batch
 	}
@@ -216,13 +260,13 @@ func (l *closedLoop) point(n int, duration time.Duration, before, after resource
 		return point
 	}
 	us := func(q float64) float64 { return stats.InHistogram(l.responses, q) / 1000 }
-	point.PerS, point.N, point.P50Us = float64(l.completed)/duration.Seconds(), l.responses.TotalCount(), us(0.5)
+	point.PerS, point.N, point.P50Us = float64(l.completed)/l.measured.Seconds(), l.responses.TotalCount(), us(0.5)
 	if point.N >= int64(loadgen.MinimumSample(0.99)) {
 		p99 := us(0.99)
 		point.P99Us = &p99
 	}
-	point.CPUUsPerOp = float64((after.cpu - before.cpu).Microseconds()) / float64(l.completed)
-	point.AllocsPerOp = float64(after.mallocs-before.mallocs) / float64(l.completed)
+	point.CPUUsPerOp = float64(l.used.cpu.Microseconds()) / float64(l.completed)
+	point.AllocsPerOp = float64(l.used.mallocs) / float64(l.completed)
 	return point
 }
 

@@ -7,10 +7,36 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
 )
 
 const ms = time.Millisecond
+
+// closedPoint measures one concurrency level in a whole run.
+func closedPoint(
+	ctx context.Context, p proposer, n, batch, payload int, warmup, duration time.Duration, saturate bool,
+) (result.ClosedPoint, float64, error) {
+	loop := newClosedLoop(p, n, batch, payload, saturate)
+	err := loop.measure(ctx, nil, warmup, duration)
+	point, queueing := loop.result()
+	return point, queueing, err
+}
+
+// A stall that outlasts a slice must lower the throughput as it would in a whole run.
+func TestClosedLoopSliceExtendsToEndOfStall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		loop := newClosedLoop(stallingProposer{stallStart: time.Now().Add(200*ms - ms/2)}, 8, 1, 64, false)
+		for _, want := range []time.Duration{100 * ms, 580 * ms} { // the stall begins 80 ms into the second slice
+			if took, err := loop.turn(t.Context(), 10*ms, 100*ms, 10*ms); took != want || err != nil {
+				t.Fatalf("got a slice of %v and error %v, want %v", took, err, want)
+			}
+		}
+		if point, _ := loop.result(); point.PerS < 2100 || point.PerS > 2160 {
+			t.Errorf("got %v commands/s, want about 2140 (8,000/s for 180 of 680 ms)", point.PerS)
+		}
+	})
+}
 
 // slowProposer takes a fixed time for each proposal.
 type slowProposer struct {

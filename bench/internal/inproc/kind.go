@@ -116,7 +116,10 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 		}
 	}()
 	from, sums, findings := k.Clock.Now(), *k.arms[arm], len(arm.Findings)
-	if err := k.runClosed(ctx, arm, number, system); err != nil {
+	if err := k.runClosed(ctx, arm, number, system); errors.Is(err, errAbandoned) {
+		*k.arms[arm], arm.Findings = sums, arm.Findings[:findings]
+		return experiment.ErrAgain
+	} else if err != nil {
 		return err
 	}
 	host, points, own := k.Host.Between(from, k.Clock.Now()), k.arms[arm].closed[len(sums.closed)], len(arm.Findings)
@@ -156,15 +159,15 @@ func (k *Kind) runClosed(ctx context.Context, arm *experiment.Arm, number int, s
 	for at, payload := range scenario.SizesOf(closed) {
 		for _, n := range closed.Proposers {
 			k.Progress.Phase(fmt.Sprintf("%d proposers, %s", n, payload), 0, 0)
-			point, queueing, err := closedPoint(ctx, system, n, max(1, closed.Batch), int(payload),
-				time.Duration(closed.Warmup), time.Duration(closed.Duration), closed.Saturate)
-			if err != nil {
+			loop := newClosedLoop(system, n, max(1, closed.Batch), int(payload), closed.Saturate)
+			if err := loop.measure(ctx, arm.Seat, time.Duration(closed.Warmup), time.Duration(closed.Duration)); err != nil {
 				return err
 			}
+			point, queueing := loop.result()
 			if at == 0 && n == slices.Max(closed.Proposers) && point.N > 0 {
 				sums.queueing = append(sums.queueing, queueing)
 			}
-			k.Progress.Note("%d proposers, %s: %s", cmp.Or(point.Active, n), payload, closedNote(point))
+			k.Note(arm, "%d proposers, %s: %s", cmp.Or(point.Active, n), payload, closedNote(point))
 			points = append(points, point)
 			// These findings concern one system, so the measurement continues.
 			at := fmt.Sprintf("closed loop of %d proposers, %s", n, payload)

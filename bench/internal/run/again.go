@@ -15,6 +15,7 @@ import (
 // repeated, and neither is one that failed with err.
 func (c *Clusters) again(arm *experiment.Arm, r *Run, err error) bool {
 	if err != nil || slices.ContainsFunc(r.Findings, experiment.Unsafe) {
+		arm.Seat.Keep(err != nil)
 		return false
 	}
 	why := r.abandoned

@@ -5,5 +5,7 @@
 //	                                            │
 //	           UnderLoad: warm-up │ steady │ experiment steps │ drain       under one continuous load
 //
+// In interleaved slices, the warm-up and the steady phase run in turns with other arms instead; see slicedLoad.
+//
 // Each kind of experiment supplies a [Procedure]. If a run fails, its partial results are recorded.
 package run

@@ -225,12 +225,12 @@ func NewClusters(e *experiment.Experiment, p func(*Run) Procedure) *Clusters {
 // Measure executes all runs. It also records the partial results of a failed run.
 func (c *Clusters) Measure(ctx context.Context) error {
 	return c.EachRun(ctx, func(ctx context.Context, arm *experiment.Arm, number int, dir string) error {
-		r := New(arm.Scenario, number, c.Clock, c.Progress)
+		r := New(arm.ScenarioOfRun(), number, c.Clock, c.Progress)
 		if c.Service != nil {
 			r.serve(c.Service)
 		}
 		r.Host, r.Repeatable, r.product, r.profile = c.Host, c.Again > 0, arm.Product, c.Profile
-		r.steadyOnly = arm.SteadyOnly
+		r.steadyOnly, r.seat = arm.SteadyOnly, arm.Seat
 		p := c.procedure(r)
 		err := r.execute(ctx, func(ctx context.Context) (System, error) {
 			if c.Service != nil {
@@ -248,8 +248,11 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		if timed {
 			c.Measured = append(c.Measured, c.Host.Between(r.SteadyFrom, r.To)...)
 		}
+		if r.sliced != nil {
+			r.sliced.stitch()
+		}
 		if timed && c.Pairs == nil {
-			c.Progress.Note("steady state: %s", experiment.Summary(loadgen.StatsOf(r.Entries, r.SteadyFrom, r.SteadyTo)))
+			c.Note(arm, "steady state: %s", experiment.Summary(loadgen.StatsOf(r.Entries, r.SteadyFrom, r.SteadyTo)))
 		}
 		before := len(arm.Findings)
 		err = errors.Join(err, c.records[arm].take(r, p, c.Ops))

@@ -123,10 +123,15 @@ func (r *Run) takeProfile(ctx context.Context, t *Telemetry, p *processes, id ui
 
 // Digest stops the collection, and summarizes the telemetry for the operations scheduled in [from, to).
 func (t *Telemetry) Digest(entries []loadgen.Entry, from, to time.Duration) Recorded {
+	return t.digest(entries, from, to, 0)
+}
+
+// digest is like Digest. If loaded is not 0, the load ran for only that part of the interval.
+func (t *Telemetry) digest(entries []loadgen.Entry, from, to, loaded time.Duration) Recorded {
 	t.Stop()
 	o := diagnosis.Observation{
 		From: from, To: to, Journals: t.collector.Journals(), LeaderChanged: t.leaderChanged,
-		Operations: []diagnosis.Operation{},
+		Operations: []diagnosis.Operation{}, Loaded: loaded,
 	}
 	for i := range entries {
 		e := &entries[i]

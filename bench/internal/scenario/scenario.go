@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -61,6 +62,7 @@ type Scenario struct {
 	Runs          int                 `yaml:"runs"`
 	Budget        Duration            `yaml:"budget,omitempty"`
 	Precision     float64             `yaml:"precision,omitempty" unit:"share"`
+	Interleave    string              `yaml:"interleave,omitempty" choice:"auto,slices,runs"`
 	Seed          uint64              `yaml:"seed"`
 	System        string              `yaml:"system,omitempty"`
 	Vars          map[string]string   `yaml:"vars,omitempty"`
@@ -230,6 +232,7 @@ func (s Scenario) Validate(others ...string) error {
 	f.need(s.Budget >= 0 && s.Budget <= phaseMax, "budget", s.Budget, "0s to %s", phaseMax)
 	f.need(s.Precision >= 0 && s.Precision <= 1, "precision", s.Precision, "0 to 1")
 	f.need(s.Budget == 0 || s.Safety == nil, "budget", s.Budget, "0s in a safety search, which compares nothing")
+	f.oneOf("interleave", cmp.Or(s.Interleave, InterleaveAuto), InterleaveAuto, InterleaveSlices, InterleaveRuns)
 	f.need(s.SlowFollower >= 0 && s.SlowFollower <= 0.9, "slow_follower", s.SlowFollower, "0 to 0.9")
 	f.need(s.SlowFollower == 0 || s.Nodes >= 3 && s.Closed == nil, "slow_follower", s.SlowFollower,
 		"0 with fewer than 3 nodes, and with a closed section")

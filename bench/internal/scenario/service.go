@@ -25,6 +25,7 @@ func OnService(s Scenario, servers int) Scenario {
 	on.Load, on.Warmup, on.Steady, on.Faults, on.Trial = s.Load, s.Warmup, s.Steady, s.Faults, s.Trial
 	on.Runs, on.Seed, on.Axes = s.Runs, s.Seed, maps.Clone(s.Axes)
 	on.Vars, on.Routing, on.Budget, on.Precision = maps.Clone(s.Vars), s.Routing, s.Budget, s.Precision
+	on.Interleave = s.Interleave
 	on.Trial.Recover = max(on.Trial.Recover, serviceRecover)
 	on.Closed, on.Course, on.Exchange, on.Saturation = s.Closed, s.Course, s.Exchange, s.Saturation // see Validate
 	on.Safety = s.Safety

@@ -32,7 +32,7 @@ func (r *Recording) shortOfCPU() bool {
 
 // rate returns a node's total for one kind of telemetry, divided by the length of the recorded interval.
 func (r *Recording) rate(n Node, kind telemetry.Kind) float64 {
-	return float64(n.Totals[kind]) / float64(max(1, r.To-r.From))
+	return float64(n.Totals[kind]) / float64(r.length())
 }
 
 // shortOfCPUInTail reports whether the CPUs were contended while the slow requests were in progress.

@@ -29,6 +29,7 @@ type Operation struct {
 // Observation holds all raw measurements of an interval.
 type Observation struct {
 	From, To time.Duration
+	Loaded   time.Duration // see Recording.Loaded
 	// Operations may include operations outside the interval. If it is nil, the leader's commits are analyzed instead.
 	Operations []Operation
 	Journals   []Journal // in chronological order for each node
@@ -40,6 +41,7 @@ type Observation struct {
 func Digest(o Observation) Recording {
 	t := newTimeline(o.Journals)
 	r := Recording{From: micros(o.From), To: micros(o.To), Clients: o.Operations != nil, Remote: t.clockError > 0}
+	r.Loaded = micros(o.Loaded)
 	var all, reads []Request
 	if r.Clients {
 		all, reads = r.requestsOf(o.Operations)
@@ -211,7 +213,7 @@ func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span 
 			s.From = min(s.From, s.To-Micros(s.Amount))
 		}
 		if s.To > r.From && s.To <= r.To {
-			node.Totals[key.kind] += total
+			node.Totals[key.kind] += r.whileLoaded(key, total)
 			node.Counts[key.kind]++
 		}
 		if !stage && !sized && key.kind != telemetry.HostBusy && key.kind != telemetry.IOPressure {
@@ -219,6 +221,16 @@ func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span 
 		}
 	}
 	return spans
+}
+
+// whileLoaded returns the part of a total that belongs to this cluster's turns. A node works only in those, whereas the
+// host and the load generator work in the turns of all clusters.
+func (r *Recording) whileLoaded(key seriesKey, total int64) int64 {
+	shared := []telemetry.Kind{telemetry.HostBusy, telemetry.IOPressure, telemetry.Steal, telemetry.Throttled}
+	if r.Loaded == 0 || key.node != 0 && !slices.Contains(shared, key.kind) {
+		return total
+	}
+	return int64(float64(total) * float64(r.Loaded) / float64(max(1, r.To-r.From)))
 }
 
 // keepSpans stores the spans that can affect a sampled request. If there are more than spansMax, it drops the smallest.

@@ -31,7 +31,7 @@ func factsOf(recordings []*Recording) facts {
 			f.request = "read"
 		}
 		f.reads += r.Reads
-		f.duration, f.offered, f.completed = f.duration+r.To-r.From, f.offered+r.Offered, f.completed+r.Completed
+		f.duration, f.offered, f.completed = f.duration+r.length(), f.offered+r.Offered, f.completed+r.Completed
 		for _, n := range r.Nodes {
 			for kind, total := range n.Totals {
 				if f.totals[kind] == nil {

@@ -32,7 +32,7 @@ func formatBytes(n float64) string {
 }
 
 func (r *Recording) perSecond(n int64) float64 {
-	return float64(n) * 1e6 / float64(max(1, r.To-r.From))
+	return float64(n) * 1e6 / float64(r.length())
 }
 
 // saturated reports whether a link is limited by its bandwidth. On such a link, the transit time of a message is

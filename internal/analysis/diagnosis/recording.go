@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -34,6 +35,8 @@ type Recording struct {
 	Run  int    `json:"run"`
 	From Micros `json:"from_us"`
 	To   Micros `json:"to_us"`
+	// Loaded is the time under load, if the cluster took turns with others during the interval.
+	Loaded Micros `json:"loaded_us,omitempty"`
 	// Limit is set if a saturation search found that the rate was not sustained.
 	Limit bool `json:"limit,omitempty"`
 	// Clients is set if the requests were timed by a client. Otherwise a request is a commit at the leader.
@@ -69,6 +72,9 @@ type Recording struct {
 	// NoLeader is set if the cluster had no working leader at the end of the interval.
 	NoLeader bool `json:"no_leader,omitempty"`
 }
+
+// length returns the time under load, to which rates refer.
+func (r *Recording) length() Micros { return max(1, cmp.Or(r.Loaded, r.To-r.From)) }
 
 // Member is the state of one member of the cluster.
 type Member struct {

@@ -12,8 +12,8 @@
 //   - Interference from other processes affects all turns of a round equally, and cancels in their ratio.
 //   - The turns of a round have the same seed and the same number of operations. The clusters therefore flush and
 //     compact at about the same time, and their counters include the same idle time.
-//   - After a turn with many clients, the runner waits until the cluster is idle, so that its background work does not
-//     slow down the next cluster. Counters cover the whole phase, and so include that work.
+//   - After a turn with many clients, package turns waits until the cluster is idle, so that its background work does
+//     not slow down the next cluster. Counters cover the whole phase, and so include that work.
 //   - The leader, the memory layout and the position of files on disk are fixed for a cluster's lifetime, so the
 //     rounds of a block are not independent. The statistical unit is therefore the block, and the control measures
 //     the noise between blocks.

@@ -8,6 +8,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/harness/turns"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -18,9 +19,6 @@ const (
 	ordersCount = 6
 	// turnStretchMax limits a [Turn] to this multiple of Options.Turn, so that a very slow build is rejected quickly.
 	turnStretchMax = 2
-	// settleStep is how often the runner checks whether a cluster is idle. It is at least one scheduler tick on common
-	// kernels, which is the resolution of another process's CPU time.
-	settleStep = 4 * time.Millisecond
 	// The open loop offers each cluster the fraction openShare of the base's throughput, and 1 to openRateMax
 	// operations per second, so that three clusters fit on the host at once. It lasts for at least openOperationsMin.
 	openShare, openRateMax, openOperationsMin = 0.05, 400, 30
@@ -56,16 +54,8 @@ func (l *load) size() (operations int, limit time.Duration) {
 	return max(4*l.Clients, int(median(l.rates)*l.turn.Seconds())), turnStretchMax * l.turn
 }
 
-// orders returns the order of the arms in each of n rounds. Six consecutive rounds use all six orders, so each arm
-// runs equally often in each position and after each other arm.
-func (r *runner) orders(n int) (all [][arms]Arm) {
-	for len(all) < n {
-		six := [][arms]Arm{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}}
-		r.random.Shuffle(len(six), func(i, j int) { six[i], six[j] = six[j], six[i] })
-		all = append(all, six...)
-	}
-	return all[:n]
-}
+// orders returns the order of the arms in each of n rounds. Six consecutive rounds use all six orders.
+func (r *runner) orders(n int) [][]int { return turns.Orders(r.random, int(arms), n) }
 
 func (r *runner) phase(ctx context.Context, all clusters, l *load) (p Phase, err error) {
 	for _, order := range r.orders(warmupRounds) {
@@ -133,39 +123,27 @@ func (r *runner) openPhase(ctx context.Context, all clusters, concurrent *load, 
 
 // round gives each running cluster one turn, and returns their operations.
 func (r *runner) round(
-	ctx context.Context, all clusters, l *load, order [arms]Arm,
+	ctx context.Context, all clusters, l *load, order []int,
 ) (round Round, measured [arms][]operation, err error) {
-	round.Order, l.Seed = order, r.random.Uint64()
+	round.Order, l.Seed = [arms]Arm{Arm(order[0]), Arm(order[1]), Arm(order[2])}, r.random.Uint64()
 	operations, limit := l.size()
-	for _, arm := range order {
-		c := all[arm]
+	_, err = turns.Cycle(order, l.turn, func(i int) (busy []int, err error) {
+		arm, c := Arm(i), all[i]
 		if c == nil {
-			continue
+			return nil, nil
 		}
-		round.Turns[arm], measured[arm], err = runTurn(ctx, c, l.Options, operations, limit)
-		if err != nil {
-			return round, measured, blame(arm, err)
+		if round.Turns[arm], measured[arm], err = runTurn(ctx, c, l.Options, operations, limit); err != nil {
+			return nil, blame(arm, err)
 		}
 		if arm != New {
 			l.rates = append(l.rates, round.Turns[arm].throughput())
 		}
-		if l.Clients > 1 {
-			settle(c.PIDs(), l.turn)
+		if l.Clients == 1 { // a single client leaves no background work
+			return nil, nil
 		}
-	}
-	return round, measured, nil
-}
-
-// settle waits until the processes use less than a quarter of a core, or for at most limit.
-func settle(pids []int, limit time.Duration) {
-	used, ok := cpuTime(pids)
-	for began := time.Now(); ok && time.Since(began) < limit; {
-		time.Sleep(settleStep)
-		earlier := used
-		if used, ok = cpuTime(pids); used-earlier < settleStep/4 {
-			return
-		}
-	}
+		return c.PIDs(), nil
+	})
+	return round, measured, err
 }
 
 // readCounts returns the counters of each cluster and of its processes.

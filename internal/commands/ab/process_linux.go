@@ -1,24 +1,10 @@
 package ab
 
 import (
-	"time"
-
 	"github.com/prometheus/procfs"
-	"golang.org/x/sys/unix"
-)
 
-// cpuTime returns the total CPU time of the processes. It reads their CPU clocks, which have a higher resolution than
-// the tick counts in /proc.
-func cpuTime(pids []int) (total time.Duration, ok bool) {
-	for _, pid := range pids {
-		var t unix.Timespec
-		if unix.ClockGettime(int32(^pid<<3|2), &t) != nil { // the ID that clock_getcpuclockid(3) returns
-			return 0, false
-		}
-		total += time.Duration(t.Nano())
-	}
-	return total, len(pids) > 0
-}
+	"github.com/raftmark/raftmark/internal/harness/turns"
+)
 
 // processCounts sums the kernel's counters over the processes. It omits a counter that is unreadable for any process.
 func processCounts(pids []int) map[string]float64 {
@@ -36,7 +22,7 @@ func processCounts(pids []int) map[string]float64 {
 		counts[Syscalls] += float64(io.SyscR + io.SyscW)
 		counts[WrittenBytes] += float64(io.WChar)
 	}
-	if used, ok := cpuTime(pids); ok {
+	if used, ok := turns.CPUTime(pids); ok {
 		counts[CPU] = float64(used.Microseconds())
 	}
 	return counts

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/stats"
 )
@@ -21,7 +22,7 @@ const (
 // hostPauses returns the spans since from in which the host or its disk stopped. It waits for the samples up to to.
 func (r *runner) hostPauses(from, to time.Duration) []hostwatch.Span {
 	for r.Host != nil && len(r.Host.Between(to, math.MaxInt64)) == 0 && r.clock.Now() < to+hostDelayMax {
-		time.Sleep(settleStep)
+		time.Sleep(await.Every)
 	}
 	return r.Host.Between(from, math.MaxInt64).Stopped()
 }

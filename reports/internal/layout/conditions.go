@@ -25,7 +25,7 @@ var defaults = map[string]string{
 // described lists the settings and setting groups that are never reported as non-default. They either have their own
 // entry in Conditions or only control the schedule of the experiment.
 var described = []string{
-	"name", "description", "seed", "runs", "budget", "precision",
+	"name", "description", "seed", "runs", "budget", "precision", "interleave",
 	"warmup", "steady", "faults", "trial", "require_stable", "version",
 	"placement", "nodes", "transport", "log", "sync", "machine", "system", "settings", "vars", "routing",
 	"load.rate", "load.payload", "load.read_share", "closed", "open", "stops", "course", "exchange", "saturation",

@@ -1,0 +1,212 @@
+package experiment
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/internal/harness/live"
+)
+
+// Limits on the clusters that run at once. They may use half of the memory.
+const (
+	nodesPerCPUMax = 12 // an idle node still sends heartbeats
+	nodeBytes      = 256 << 20
+	operationBytes = 400 // in the load generator, until the history is checked
+)
+
+// wholeRuns explains why the arms cannot take turns in slices, or returns "".
+func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
+	var nodes, bytes float64
+	for _, arm := range arms {
+		s := arm.Scenario
+		if why := scenario.NeedsWholeRuns(s); why != "" {
+			return why
+		}
+		state := 0.0
+		if s.Load.Preload {
+			state = float64(s.Load.Keys) * float64(s.Load.Payload)
+		}
+		nodes, bytes = nodes+float64(s.Nodes), bytes+float64(s.Nodes)*(nodeBytes+state)
+		if s.Closed == nil {
+			bytes += operationBytes * float64(s.Load.Rate) * time.Duration(s.Warmup+s.Steady).Seconds()
+		}
+	}
+	host := hostinfo.Environment(e.Dir, "")
+	memory := float64(min(host.MemoryBytes, cmp.Or(host.MemoryLimitBytes, host.MemoryBytes)))
+	switch {
+	case e.Profile || live.From(ctx) != nil:
+		return "--pprof and --live follow one cluster at a time"
+	case memory > 0 && bytes > memory/2:
+		return fmt.Sprintf("%.0f nodes may need %.1f GiB, and the host has %.1f GiB", nodes, bytes/(1<<30), memory/(1<<30))
+	case nodes > nodesPerCPUMax*host.CPUQuota:
+		return fmt.Sprintf("%.0f nodes are too many for %g CPUs", nodes, host.CPUQuota)
+	}
+	return ""
+}
+
+// runInSlices executes one round of arms that are compared with each other, if they can take turns in slices. It
+// returns the arms that need a whole run instead.
+func (e *Experiment) runInSlices(ctx context.Context, arms []*Arm, number int, run RunFunc) ([]*Arm, error) {
+	if !scenario.WantsSlices(e.Scenario) || len(arms) < 2 || slices.ContainsFunc(arms, has(finding.WholeRuns)) {
+		return arms, nil
+	}
+	why := e.wholeRuns(ctx, arms)
+	for why == "" && len(arms) > 0 {
+		g := &group{e: e, random: rand.New(rand.NewPCG(e.Scenario.Seed, uint64(number))), active: len(arms)}
+		g.changed.L = &g.mu
+		var err error
+		arms, err = e.runTogether(ctx, arms, number, func() (again []bool, err error) {
+			return g.run(ctx, arms, number, run)
+		})
+		if err != nil {
+			return nil, err
+		}
+		why = g.misleading
+	}
+	for _, arm := range arms {
+		arm.Report(finding.WholeRuns, 0, finding.Values{"round": number, finding.Detail: why})
+	}
+	if len(arms) > 0 {
+		e.Progress.Round("measuring in whole runs, because slices would mislead: %s", why)
+	}
+	return arms, nil
+}
+
+// has returns a function that reports whether an arm has a finding with the given code.
+func has(code result.FindingCode) func(*Arm) bool {
+	return func(a *Arm) bool {
+		return slices.ContainsFunc(a.Findings, func(f result.Finding) bool { return f.Code == code })
+	}
+}
+
+// group coordinates the concurrent runs of one round. They start their clusters and check their histories at the same
+// time, take turns in between, and record their results one after another.
+type group struct {
+	e      *Experiment
+	random *rand.Rand
+
+	mu      sync.Mutex
+	changed sync.Cond
+	active  int     // runs that may still take turns
+	waiting []*Seat // runs that wait for their turns
+	slicing slicing
+
+	disturbed  []result.Finding // host interference for which all runs are repeated
+	recorded   bool             // a run must be recorded, so the round cannot be repeated
+	failed     bool             // a run failed, so the others are incomplete
+	misleading string           // why the round must be repeated in whole runs
+}
+
+// Seat is the place of one run in a round that is measured in slices.
+type Seat struct {
+	group    *group
+	arm      *Arm
+	previous <-chan struct{} // closed when the previous arm has recorded its run
+	load     *Load           // set until the turns are over
+	err      error
+	left     bool
+}
+
+// run executes the runs concurrently, and reports which of them recorded nothing.
+func (g *group) run(ctx context.Context, arms []*Arm, number int, run RunFunc) (again []bool, err error) {
+	again, errs := make([]bool, len(arms)), make([]error, len(arms))
+	previous := make(chan struct{})
+	close(previous)
+	for i, arm := range arms {
+		seat, done := &Seat{group: g, arm: arm, previous: previous}, make(chan struct{})
+		arm.Seat, previous = seat, done
+		go func() {
+			defer close(done)
+			again[i], errs[i] = g.e.runOnce(ctx, arm, number, run)
+			seat.leave(nil, !again[i], errs[i] != nil)
+			if arm.Seat = nil; !again[i] && errs[i] == nil && g.slicing.slice > 0 && !has(finding.InSlices)(arm) {
+				arm.Report(finding.InSlices, 0, finding.Values{"slice_ms": g.slicing.slice, "lead_ms": g.slicing.lead})
+			}
+		}()
+	}
+	<-previous
+	return again, cmp.Or(errs...)
+}
+
+// TakeTurns waits for the other runs, and measures the load in turns with theirs. If it returns false, the round was
+// abandoned, and the caller must return [ErrAgain] unless it has found a violation of safety.
+func (s *Seat) TakeTurns(l Load) (complete bool, err error) {
+	g := s.group
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	s.load, s.err, g.waiting = &l, nil, append(g.waiting, s)
+	for s.load != nil {
+		if len(g.waiting) == g.active {
+			g.takeTurns()
+		} else {
+			g.changed.Wait()
+		}
+	}
+	return !g.abandoned(), s.err
+}
+
+// abandoned reports whether the turns were not completed.
+func (g *group) abandoned() bool { return g.failed || g.misleading != "" }
+
+// takeTurns measures the waiting runs, and releases them.
+func (g *group) takeTurns() {
+	seats := g.waiting
+	if !g.abandoned() {
+		var loads []Load
+		for _, s := range seats {
+			loads = append(loads, *s.load)
+		}
+		slicing, i, err := takeTurns(g.random, loads)
+		if m, ok := errors.AsType[*MisleadingError](err); ok {
+			g.misleading = seats[i].arm.Name + ": " + m.Why
+		} else if err != nil {
+			seats[i].err, g.failed = err, true
+		}
+		g.slicing = slicing
+	}
+	for _, s := range seats {
+		s.load = nil
+	}
+	g.waiting = nil
+	g.changed.Broadcast()
+}
+
+// Keep replaces [Experiment.Replace] for a run that must be recorded, because it failed or violated safety. It does
+// nothing if s is nil.
+func (s *Seat) Keep(failed bool) {
+	if s != nil {
+		s.leave(nil, true, failed)
+	}
+}
+
+// leave ends the run's turns, and waits until all runs have left and the earlier ones are recorded.
+func (s *Seat) leave(disturbed []result.Finding, recorded, failed bool) {
+	g := s.group
+	g.mu.Lock()
+	if !s.left {
+		s.left, g.active = true, g.active-1
+		if len(g.disturbed) == 0 {
+			g.disturbed = disturbed
+		}
+		g.recorded, g.failed = g.recorded || recorded, g.failed || failed
+		if g.active == 0 && (g.recorded || g.abandoned() || !g.e.spendRepeat(g.disturbed)) {
+			g.disturbed = nil
+		}
+		g.changed.Broadcast()
+	}
+	for g.active > 0 {
+		g.changed.Wait()
+	}
+	g.mu.Unlock()
+	<-s.previous
+}

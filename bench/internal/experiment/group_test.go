@@ -1,0 +1,168 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/finding"
+)
+
+const ms = time.Millisecond
+
+// sliceScript runs an experiment in slices, without clusters. Its log has an arm's name for each slice, and the name in
+// uppercase for each recorded run.
+type sliceScript struct {
+	*Experiment
+	log       string
+	latency   time.Duration
+	slice     func(arm string, length time.Duration) (time.Duration, error)
+	disturbed func(arm string) bool
+	startErr  map[string]error
+}
+
+func newSliceScript(t *testing.T) *sliceScript {
+	s := &sliceScript{
+		Experiment: newBudgetedExperiment(t, 0, nil), disturbed: func(string) bool { return false },
+		slice: func(_ string, length time.Duration) (time.Duration, error) { return length, nil },
+	}
+	s.Pairs, s.Scenario.Interleave = nil, scenario.InterleaveSlices
+	for _, arm := range s.Arms {
+		arm.Scenario.Nodes = 1
+	}
+	return s
+}
+
+func (s *sliceScript) run(_ context.Context, arm *Arm, number int, _ string) error {
+	if err := s.startErr[arm.Name]; err != nil {
+		return err
+	}
+	if arm.Seat != nil {
+		_, err := arm.Seat.TakeTurns(Load{
+			Length: 480 * ms, WarmUp: func() (time.Duration, error) { return s.latency, nil },
+			Slice: func(_, length time.Duration) (time.Duration, error) {
+				s.log += arm.Name
+				return s.slice(arm.Name, length)
+			},
+		})
+		if err != nil {
+			return err
+		}
+	}
+	var why []result.Finding
+	if s.disturbed(arm.Name) {
+		why = append(why, result.NewFinding(finding.HostBusy, 0, nil))
+	}
+	if s.Replace(arm, number, why, "", finding.Values{}) {
+		return ErrAgain
+	}
+	s.log += strings.ToUpper(arm.Name)
+	return nil
+}
+
+func (s *sliceScript) allHave(code result.FindingCode) bool {
+	return !slices.ContainsFunc(s.Arms, func(a *Arm) bool { return !has(code)(a) })
+}
+
+func TestArmsTakeTurnsInSlicesThatAreLongComparedWithLatency(t *testing.T) {
+	for latency, cycles := range map[time.Duration]int{ms: 4, 2 * ms: 2, 50 * ms: 1} {
+		s := newSliceScript(t)
+		s.latency = latency
+		if err := s.EachRun(t.Context(), s.run); err != nil || len(s.log) != 3*cycles+3 || !s.allHave(finding.InSlices) {
+			t.Fatalf("latency %v: got %q and error %v, want %d cycles, and a note for each arm", latency, s.log, err, cycles)
+		}
+		for cycle := range slices.Chunk([]byte(s.log), 3) {
+			if sorted := string(slices.Sorted(slices.Values(cycle))); sorted != "abc" && string(cycle) != "ABC" {
+				t.Errorf("latency %v: got %q, want one turn per arm in each cycle, and then the records in order", latency, s.log)
+			}
+		}
+	}
+}
+
+func TestExtendedSliceShortensLaterOnes(t *testing.T) {
+	s, measured := newSliceScript(t), map[string]time.Duration{}
+	s.slice = func(arm string, length time.Duration) (time.Duration, error) {
+		if arm == "b" && measured[arm] == 0 {
+			length += 200 * ms
+		}
+		measured[arm] += length
+		return length, nil
+	}
+	err := s.EachRun(t.Context(), s.run)
+	if err != nil || measured["a"] != 480*ms || measured["b"] != 480*ms || strings.Count(s.log, "b") != 3 {
+		t.Errorf("got %q, times %v and error %v, want 480 ms per arm, and three turns for b", s.log, measured, err)
+	}
+}
+
+func TestMisleadingSlicesAreReplacedByWholeRuns(t *testing.T) {
+	s := newSliceScript(t)
+	s.Scenario.Runs = 2
+	s.slice = func(string, time.Duration) (time.Duration, error) { return 0, &MisleadingError{"a backlog"} }
+	err := s.EachRun(t.Context(), s.run)
+	if err != nil || s.log[1:] != "ABCCBA" || !s.allHave(finding.WholeRuns) || has(finding.InSlices)(s.Arms[0]) {
+		t.Errorf("got %q, findings %v and error %v, want one slice, two rounds of whole runs, and a note about those",
+			s.log, s.Arms[0].Findings, err)
+	}
+}
+
+func TestUnsuitableScenarioIsMeasuredInWholeRuns(t *testing.T) {
+	for name, change := range map[string]func(*scenario.Scenario){
+		"faults":  func(s *scenario.Scenario) { s.Faults = []scenario.FaultPlan{{}} },
+		"ramp":    func(s *scenario.Scenario) { s.Load.Schedule = "ramp" },
+		"remote":  func(s *scenario.Scenario) { s.Placement = scenario.PlacementRemote },
+		"too big": func(s *scenario.Scenario) { s.Nodes = 1 << 20 },
+	} {
+		s := newSliceScript(t)
+		change(&s.Arms[1].Scenario)
+		if err := s.EachRun(t.Context(), s.run); err != nil || s.log != "ABC" || !s.allHave(finding.WholeRuns) {
+			t.Errorf("%s: got %q and error %v, want whole runs, and a note about those", name, s.log, err)
+		}
+	}
+}
+
+func TestDisturbedRoundIsRepeatedForAllArms(t *testing.T) {
+	s := newSliceScript(t)
+	s.Again, s.latency, s.disturbed = 1, 50*ms, func(arm string) bool { return arm == "b" }
+	err := s.EachRun(t.Context(), s.run)
+	if err != nil || len(s.log) != 9 || !strings.HasSuffix(s.log, "ABC") || !s.allHave(finding.MeasuredAgain) {
+		t.Errorf("got %q and error %v, want two cycles, of which the second is recorded, and a note for each arm", s.log, err)
+	}
+}
+
+func TestFailureOfOneArmEndsRoundWithoutRecordingOthers(t *testing.T) {
+	failure := errors.New("failure")
+	atStart, inSlice := newSliceScript(t), newSliceScript(t)
+	atStart.startErr = map[string]error{"b": failure}
+	inSlice.slice = func(arm string, length time.Duration) (time.Duration, error) {
+		return length, map[string]error{"b": failure}[arm]
+	}
+	for _, s := range []*sliceScript{atStart, inSlice} {
+		err := s.EachRun(t.Context(), s.run)
+		if !errors.Is(err, failure) || !strings.Contains(fmt.Sprint(err), "of b") || s.log != strings.ToLower(s.log) {
+			t.Errorf("got %q and error %v, want the failure of b, and no recorded run", s.log, err)
+		}
+	}
+}
+
+func TestRoundIsLongIfPairNeedsItAndBudgetAllows(t *testing.T) {
+	for budget, want := range map[time.Duration]bool{time.Hour: true, time.Minute: false} {
+		e := newBudgetedExperiment(t, budget, nil)
+		for _, arm := range e.Arms {
+			arm.Scenario.Load.Rate = 100
+		}
+		pair := result.Pair{From: "a", To: "b"}
+		pair.NeedsLongRun = true
+		e.lengthen(e.Arms, []result.Pair{pair})
+		operations := 100 * time.Duration(e.Arms[0].ScenarioOfRun().Steady).Seconds()
+		if long := operations > analysis.LongRunOperations; long != want {
+			t.Errorf("budget %v: got a run of %.0f operations, want a long one: %v", budget, operations, want)
+		}
+	}
+}

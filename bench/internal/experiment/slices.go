@@ -1,0 +1,99 @@
+package experiment
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/harness/turns"
+)
+
+const (
+	// A slice follows a lead-in, whose load is not counted: caches are cold after a pause, and TCP restarts with a small
+	// congestion window. A lead-in lasts for leadLatencies times the highest median latency, within the bounds.
+	leadLatencies, leadMin, leadMax = 8, 10 * time.Millisecond, 2 * time.Second
+	// sliceLeads is the length of a slice in lead-ins.
+	sliceLeads = 12
+	// idleMax bounds the wait for a cluster's background work after each turn.
+	idleMax = time.Second
+	// backgroundMax is the fraction of its measured time for which a cluster may work between its turns. That work does
+	// not compete with the cluster's load, as it would in a whole run.
+	backgroundMax = 0.1
+)
+
+// Load is the load of one run that takes turns with others. Its cluster is idle between the calls.
+type Load struct {
+	// Length is the time to measure, in all slices together.
+	Length time.Duration
+	// PIDs are the processes that do the cluster's background work.
+	PIDs []int
+	// WarmUp takes the first turn. It returns the median latency, or the time between two requests if that is more
+	// relevant.
+	WarmUp func() (time.Duration, error)
+	// Slice takes a turn, and returns the time that it measured. That exceeds length if the cluster had a backlog.
+	Slice func(lead, length time.Duration) (time.Duration, error)
+	// Check, if set, is called after the last slice.
+	Check func() error
+}
+
+// MisleadingError is returned by the functions of a [Load] if slices would change what is measured.
+type MisleadingError struct{ Why string }
+
+// Error implements error.
+func (m *MisleadingError) Error() string { return m.Why }
+
+// slicing holds the lengths of a slice and its lead-in.
+type slicing struct{ slice, lead time.Duration }
+
+// takeTurns warms the loads up, and measures them in interleaved slices. After an error, failed is the index of the
+// load that caused it.
+func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err error) {
+	var length time.Duration
+	var slowest int
+	s.lead = leadMin
+	_, err = turns.Cycle(turns.Orders(random, len(loads), 1)[0], idleMax, func(i int) ([]int, error) {
+		latency, err := loads[i].WarmUp()
+		if failed, length = i, max(length, loads[i].Length); leadLatencies*latency > s.lead {
+			s.lead, slowest = leadLatencies*latency, i
+		}
+		return loads[i].PIDs, err
+	})
+	if err != nil {
+		return s, failed, err
+	}
+	if s.lead > leadMax {
+		return s, slowest, &MisleadingError{fmt.Sprintf("a lead-in would take more than %v", leadMax)}
+	}
+	cycles := max(1, length/(sliceLeads*s.lead))
+	s.slice = length / cycles
+	measured, background := make([]time.Duration, len(loads)), make([]time.Duration, len(loads))
+	for cycle, order := range turns.Orders(random, len(loads), int(cycles)) {
+		busy, err := turns.Cycle(order, idleMax, func(i int) ([]int, error) {
+			due := loads[i].Length - loads[i].Length/cycles*(cycles-1-time.Duration(cycle)) - measured[i]
+			if due <= 0 { // a backlog has extended an earlier slice
+				return nil, nil
+			}
+			took, err := loads[i].Slice(s.lead, due)
+			failed, measured[i] = i, measured[i]+took
+			return loads[i].PIDs, err
+		})
+		if err != nil {
+			return s, failed, err
+		}
+		for i := range busy {
+			background[i] += busy[i]
+		}
+	}
+	for i, l := range loads {
+		if share := background[i].Seconds() / measured[i].Seconds(); cycles > 1 && share > backgroundMax {
+			why := fmt.Sprintf("the cluster kept working between its slices, for %.0f%% of their length", 100*share)
+			return s, i, &MisleadingError{why}
+		}
+		if l.Check != nil {
+			if err := l.Check(); err != nil {
+				return s, i, err
+			}
+		}
+	}
+	return s, 0, nil
+}

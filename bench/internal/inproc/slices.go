@@ -1,0 +1,47 @@
+package inproc
+
+import (
+	"context"
+	"errors"
+	"os"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/experiment"
+)
+
+// errAbandoned ends a run whose round was abandoned because of another run, or because slices would mislead.
+var errAbandoned = errors.New("the round was abandoned")
+
+// probeLength is how long the warm-up measures the latency, on which the length of a slice depends.
+const probeLength = 50 * time.Millisecond
+
+// inSlices measures the loop in turns with the other arms of the round. All their nodes run in this process.
+func (l *closedLoop) inSlices(ctx context.Context, seat *experiment.Seat, warmup, duration time.Duration) error {
+	served := func(err error) error {
+		if err == nil && (l.unanswered || l.failed > 0) {
+			return &experiment.MisleadingError{Why: "commands failed"}
+		}
+		return err
+	}
+	complete, err := seat.TakeTurns(experiment.Load{
+		Length: duration, PIDs: []int{os.Getpid()},
+		WarmUp: func() (time.Duration, error) {
+			_, err := l.turn(ctx, warmup, probeLength, closedDrainMax)
+			latency := time.Duration(l.responses.ValueAtQuantile(50))
+			if l.responses.TotalCount() == 0 { // no command started in the window
+				latency = l.last.Sub(l.from)
+			}
+			l.responses.Reset()
+			l.completed, l.measured, l.used = 0, 0, resources{}
+			return latency, served(err)
+		},
+		Slice: func(lead, length time.Duration) (time.Duration, error) {
+			took, err := l.turn(ctx, lead, length, lead)
+			return took, served(err)
+		},
+	})
+	if err == nil && !complete {
+		return errAbandoned
+	}
+	return err
+}

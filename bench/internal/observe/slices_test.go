@@ -1,0 +1,52 @@
+package observe
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+func TestOperationBelongsToSliceInWhichItWasDue(t *testing.T) {
+	s := NewStitch([]hostwatch.Span{{From: 100, To: 200}, {From: 500, To: 600}})
+	op := func(due, done time.Duration) loadgen.Entry {
+		return loadgen.Entry{Intended: due, Dispatched: due, Sent: -1, Done: done, Deadline: due + 1000}
+	}
+	got := s.Entries([]loadgen.Entry{op(199, 550), op(200, 210), op(499, 510), op(500, 900), op(600, 610)})
+	if want := []loadgen.Entry{op(199, 550), op(200, 600)}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+	for at, want := range map[time.Duration]time.Duration{150: 150, 300: 200, 550: 250, 700: 300} {
+		if got := s.At(at); got != want {
+			t.Errorf("time %d: got %d, want %d", at, got, want)
+		}
+	}
+}
+
+func TestTrendWithinSlicesIsDetected(t *testing.T) {
+	for name, c := range map[string]struct {
+		latency func(slice, position time.Duration) time.Duration
+		trend   bool
+	}{
+		"constant":             {func(_, _ time.Duration) time.Duration { return 100 }, false},
+		"drift between slices": {func(slice, _ time.Duration) time.Duration { return 100 + 50*slice }, false},
+		"growing queue":        {func(_, position time.Duration) time.Duration { return 100 + position }, true},
+		"slow start":           {func(_, position time.Duration) time.Duration { return 200 - position }, true},
+		"half of the slices":   {func(slice, at time.Duration) time.Duration { return 100 + slice%2*9*at }, false},
+	} {
+		var entries []loadgen.Entry
+		var slices []hostwatch.Span
+		for slice := range time.Duration(8) {
+			slices = append(slices, hostwatch.Span{From: 1000 * slice, To: 1000*slice + 90})
+			for position := range time.Duration(90) {
+				due := 1000*slice + position
+				entries = append(entries, loadgen.Entry{Intended: due, Done: due + c.latency(slice, position)})
+			}
+		}
+		if ratio := TrendWithin(entries, slices); (ratio != 0) != c.trend {
+			t.Errorf("%s: got ratio %v, want a trend: %v", name, ratio, c.trend)
+		}
+	}
+}

@@ -1,0 +1,212 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+)
+
+const (
+	// backlogMax is how long a backlog may extend a slice. A longer one means that the cluster is near saturation.
+	backlogMax = 2 * time.Second
+	// warmupMin is enough load to estimate the latency, on which the length of a slice depends.
+	warmupMin = 100 * time.Millisecond
+)
+
+// slicedLoad is an open loop that runs only in its own turns.
+//
+//	turn:  lead-in │ slice │ extension, while there is a backlog │ lead-out, until the slice's operations are complete
+//
+// The operations that are due in the slice and its extension are counted, however late their replies.
+type slicedLoad struct {
+	*Run
+	completed completions
+	resume    func()
+	startLoad func()
+	ended     chan error
+
+	ready  time.Duration  // when the cluster began to wait for its first turn
+	warmup hostwatch.Span // from the start of the first turn, including any preload
+	slices []hostwatch.Span
+	loaded time.Duration // the length of all turns after the warm-up
+	before counters
+}
+
+// inSlices applies the warm-up and the steady phase in turns with the other arms of the round.
+func (r *Run) inSlices(ctx context.Context) (err error) {
+	l := &slicedLoad{Run: r, ready: r.Clock.Now(), ended: make(chan error, 1)}
+	l.completed.later = map[uint64]bool{}
+	o := r.LoadOptions()
+	o.Warmup = 0 // the first turn is the warm-up
+	if err := r.newGenerator(o, &l.completed); err != nil {
+		return err
+	}
+	load, stopLoad := context.WithCancel(context.Background())
+	defer stopLoad()
+	r.sliced, l.startLoad = l, func() { go func() { l.ended <- r.generator.Run(load) }() }
+	pids, err := r.pids()
+	if err != nil {
+		return err
+	}
+	complete, err := r.seat.TakeTurns(experiment.Load{
+		Length: time.Duration(r.Scenario.Steady), PIDs: pids,
+		WarmUp: func() (time.Duration, error) { return l.warmUp(ctx) },
+		Slice:  func(lead, length time.Duration) (time.Duration, error) { return l.slice(ctx, lead, length) },
+		Check:  l.check,
+	})
+	if n := len(l.slices); n > 0 {
+		r.SteadyFrom, r.SteadyTo = l.slices[0].From, l.slices[n-1].To
+	}
+	if complete {
+		err = r.endSteady(ctx, l.before, 0)
+	}
+	r.Begin(observe.PhaseDrain)
+	if stopLoad(); l.warmup.From > 0 {
+		err = errors.Join(err, <-l.ended)
+	}
+	r.endLoad()
+	return err
+}
+
+// pids returns the processes of the nodes.
+func (r *Run) pids() (pids []int, err error) {
+	switch s := r.Sys.(type) {
+	case *processes:
+		for _, node := range s.Cluster.Nodes() {
+			pids = append(pids, node.Pid())
+		}
+	case *productNodes:
+		return s.PIDs()
+	}
+	return pids, nil
+}
+
+// warmUp takes the first turn. At a low rate, it returns half the time between two operations, so that a lead-in has
+// several.
+func (l *slicedLoad) warmUp(ctx context.Context) (time.Duration, error) {
+	s := l.Scenario
+	l.warmup.From = l.Clock.Now()
+	l.startLoad()
+	if loaded, err := l.awaitPreload(ctx, l.ended); !loaded {
+		return 0, errors.Join(err, errors.New("the preload did not finish"))
+	}
+	l.telemetry = l.StartTelemetry(ctx, 0, 0)
+	l.Begin(observe.PhaseWarmup)
+	from := l.Clock.Now()
+	err := await.Pause(ctx, max(warmupMin, time.Duration(s.Warmup)))
+	l.resume, l.warmup.To = l.generator.Pause(), l.Clock.Now()
+	if err == nil {
+		err = l.drain(ctx)
+	}
+	if err != nil {
+		return 0, err
+	}
+	l.before, err = l.readCounters(ctx)
+	p50 := observe.BaselineOf(l.trace.Entries(), from, l.warmup.To).P50
+	return max(p50, time.Duration(float64(time.Second)/float64(s.Load.Rate))/2), err
+}
+
+// slice takes one turn, and returns the time that it measured. While the cluster has a backlog, the load continues and
+// counts, as it would in a whole run.
+func (l *slicedLoad) slice(ctx context.Context, lead, length time.Duration) (time.Duration, error) {
+	l.Progress.Phase("slices", 0, 0)
+	began := l.Clock.Now()
+	l.resume()
+	if err := await.Pause(ctx, lead+length); err != nil {
+		return 0, err
+	}
+	s := hostwatch.Span{From: began + lead, To: l.Clock.Now()}
+	for s.Length() < length+backlogMax && ctx.Err() == nil && l.backlog(ctx, s.To, lead) {
+		s.To = l.Clock.Now()
+	}
+	l.resume = l.generator.Pause()
+	paused := l.Clock.Now()
+	if l.backlog(ctx, paused, lead) { // a stall began in the lead-out, and must not be lost
+		s.To = paused
+	}
+	l.slices, l.loaded = append(l.slices, s), l.loaded+paused-began
+	if s.Length() >= length+backlogMax {
+		return 0, &experiment.MisleadingError{Why: fmt.Sprintf("a backlog lasted for more than %v", backlogMax)}
+	}
+	return s.Length(), l.drain(ctx)
+}
+
+// backlog waits for the operations in flight, and reports whether they were not complete within lead after since.
+func (l *slicedLoad) backlog(ctx context.Context, since, lead time.Duration) bool {
+	return !l.completed.await(ctx, l.started(), lead) || l.Clock.Now()-since > lead
+}
+
+// started returns the number of operations that the generator has started.
+func (l *slicedLoad) started() uint64 { return uint64(l.generator.Counters().Offered) }
+
+// drain waits for the operations in flight, which must all succeed.
+func (l *slicedLoad) drain(ctx context.Context) error {
+	done := l.completed.await(ctx, l.started(), backlogMax+time.Duration(l.Scenario.Election.Max))
+	switch c := l.generator.Counters(); {
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	case !done || c.OK < c.Offered:
+		return &experiment.MisleadingError{Why: "the cluster did not serve its load"}
+	}
+	return nil
+}
+
+// check verifies that the latency does not depend on the position within a slice.
+func (l *slicedLoad) check() error {
+	if ratio := observe.TrendWithin(l.trace.Entries(), l.slices); ratio != 0 {
+		why := fmt.Sprintf("the median latency at the end of a slice was %.2g times that at its start", ratio)
+		return &experiment.MisleadingError{Why: why}
+	}
+	return nil
+}
+
+// stitch removes the time between the slices from the run's records, and the operations that were due in it. The run
+// then has one continuous steady phase. The history and the telemetry keep the host's clock.
+func (l *slicedLoad) stitch() {
+	spans := []hostwatch.Span{{From: l.from, To: l.ready}}
+	if l.warmup.To > 0 {
+		spans = append(append(spans, l.warmup), l.slices...)
+	}
+	kept := observe.NewStitch(spans)
+	if len(l.slices) > 0 {
+		l.Recorded = append(l.Recorded, l.telemetry.digest(l.Entries, l.SteadyFrom, l.SteadyTo, l.loaded))
+		l.telemetry = nil
+		paused := hostwatch.Sample{Span: hostwatch.Span{From: kept.At(l.SteadyFrom), To: kept.At(l.SteadyTo)}}
+		for _, sample := range l.Host.Between(l.SteadyFrom, l.To) {
+			paused.Pauses = append(paused.Pauses, slices.DeleteFunc(slices.Clone(sample.Pauses), func(p hostwatch.Span) bool {
+				return kept.At(p.From) == kept.At(p.To)
+			})...)
+		}
+		l.Host = &hostwatch.Meter{}
+		l.Host.Add(paused)
+		l.SteadyFrom, l.SteadyTo = paused.From, paused.To
+	}
+	l.Entries, l.To = kept.Entries(l.Entries), kept.At(l.To)
+	for i := range l.Entries {
+		l.To = max(l.To, l.Entries[i].Done)
+	}
+	for i := range l.Events {
+		l.Events[i].At = kept.At(l.Events[i].At)
+	}
+	if l.SteadyTo > 0 {
+		l.Actions = append(l.Actions, Action{At: l.slices[0].From, Kind: result.EventPhase, Note: observe.PhaseSteady})
+	}
+	slices.SortStableFunc(l.Actions, func(a, b Action) int { return cmp.Compare(a.At, b.At) })
+	l.Phases = observe.PhaseLog{}
+	for i := range l.Actions {
+		a := &l.Actions[i]
+		if a.At = kept.At(a.At); a.Kind == result.EventPhase {
+			l.Phases.Begin(a.Note, a.At)
+		}
+	}
+	l.Phases.End(l.To)
+}

@@ -1,0 +1,37 @@
+package scenario
+
+import "github.com/raftmark/raftmark/internal/harness/product"
+
+// The values of Scenario.Interleave.
+const (
+	InterleaveAuto   = "auto"
+	InterleaveSlices = "slices"
+	InterleaveRuns   = "runs"
+)
+
+// WantsSlices reports whether the arms are to take turns in slices where that is possible.
+func WantsSlices(s Scenario) bool {
+	return s.Interleave == InterleaveSlices || s.Interleave != InterleaveRuns && s.Budget > 0
+}
+
+// NeedsWholeRuns explains why an arm cannot be measured in slices. It returns "" if the scenario allows them.
+func NeedsWholeRuns(s Scenario) string {
+	tasks, _ := product.ParseTasks(s.Load.Maintenance)
+	switch section := KindOf(s).Section; {
+	case section != "" && section != SectionClosed:
+		return "the scenario has a " + section + " section"
+	case len(s.Faults) > 0 || s.Stops != nil:
+		return "the scenario has faults; --no-faults removes them"
+	case s.SlowFollower > 0:
+		return "a slow follower would catch up between its slices"
+	case s.Open != nil:
+		return "the scenario has an open section"
+	case s.Closed == nil && Moves(s.Load):
+		return "the rate changes over time"
+	case len(tasks) > 0:
+		return "maintenance tasks would run during the slices of other arms"
+	case s.Closed == nil && !PlacementOf(s).Local:
+		return "the background work of nodes on other hosts cannot be observed"
+	}
+	return ""
+}
