@@ -81,7 +81,7 @@ func (e *earlier) read(dir string) (err error) {
 		return fmt.Errorf("verify the result: %w", err)
 	}
 	if sums[result.CheckpointFile] == "" {
-		return fmt.Errorf("the result has no %s: it is complete, a published copy, from an earlier release, "+
+		return fmt.Errorf("the result has no %s: it is complete, a packed copy, from an earlier release, "+
 			"or depends on other hosts or systems", result.CheckpointFile)
 	}
 	if e.checkpoint, err = readCheckpoint(dir); err != nil {

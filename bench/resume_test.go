@@ -117,8 +117,8 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 
 func TestResumeRefusesAndLeavesTheResultUntouched(t *testing.T) {
 	t.Parallel()
-	s, err := ParseScenario("s.yaml", []byte(`{name: s, placement: inproc, log: mem, machine: mem, axes: {batching: [on, off]},
-  closed: {proposers: [1], warmup: 10ms, duration: 300ms}}`))
+	s, err := ParseScenario("s.yaml", []byte(`{name: s, placement: inproc, log: mem, machine: mem,
+  axes: {batching: [on, off]}, closed: {proposers: [1], warmup: 10ms, duration: 300ms}}`))
 	if err != nil {
 		t.Fatal(err)
 	}

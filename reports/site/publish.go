@@ -236,7 +236,7 @@ func pack(dir string, thin bool) error {
 		switch {
 		case name == result.ChecksumsFile:
 			continue
-		case thin && omittedWhenThin(name), name == result.CheckpointFile: // a copy is not resumed
+		case thin && omittedWhenThin(name), name == result.CheckpointFile: // a packed copy is not resumed
 			if err := os.Remove(path); err != nil {
 				return err
 			}

@@ -7,7 +7,6 @@ import (
 	"math"
 	"reflect"
 	"slices"
-	"sync"
 )
 
 // The first number of a pointer or an interface. A larger number selects a shared pointer or one of scalars.
@@ -29,12 +28,13 @@ var errMismatch = errors.New("the data does not match the values")
 type codec struct {
 	data   []byte
 	shared []any
+	fields map[reflect.Type][]int // caches fieldsOf, because a timeline has many thousands of rows
 	err    error
 }
 
 // Save returns the state of the values that roots point to.
 func Save(shared []any, roots ...any) ([]byte, error) {
-	c := &codec{shared: shared}
+	c := &codec{shared: shared, fields: map[reflect.Type][]int{}}
 	for _, root := range roots {
 		c.save(reflect.ValueOf(root).Elem())
 	}
@@ -43,7 +43,7 @@ func Save(shared []any, roots ...any) ([]byte, error) {
 
 // Restore is the inverse of [Save]. After an error, the values are undefined.
 func Restore(data []byte, shared []any, roots ...any) error {
-	c := &codec{data: data, shared: shared}
+	c := &codec{data: data, shared: shared, fields: map[reflect.Type][]int{}}
 	for _, root := range roots {
 		c.restore(reflect.ValueOf(root).Elem())
 	}
@@ -53,13 +53,10 @@ func Restore(data []byte, shared []any, roots ...any) error {
 	return c.err
 }
 
-// fields caches fieldsOf, because a timeline has many thousands of rows.
-var fields sync.Map
-
 // fieldsOf returns the indexes of a struct's fields that hold state.
-func fieldsOf(t reflect.Type) (indexes []int) {
-	if cached, ok := fields.Load(t); ok {
-		return cached.([]int)
+func (c *codec) fieldsOf(t reflect.Type) (indexes []int) {
+	if cached, ok := c.fields[t]; ok {
+		return cached
 	}
 	for i := range t.NumField() {
 		f := t.Field(i)
@@ -67,13 +64,13 @@ func fieldsOf(t reflect.Type) (indexes []int) {
 			indexes = append(indexes, i)
 		}
 	}
-	fields.Store(t, indexes)
+	c.fields[t] = indexes
 	return indexes
 }
 
 // eachField calls do with the fields of a struct that hold state. They are settable if the struct is addressable.
-func eachField(v reflect.Value, do func(reflect.Value)) {
-	for _, i := range fieldsOf(v.Type()) {
+func (c *codec) eachField(v reflect.Value, do func(reflect.Value)) {
+	for _, i := range c.fieldsOf(v.Type()) {
 		field := v.Field(i)
 		if field.CanAddr() && !field.CanSet() {
 			field = reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem()
@@ -107,7 +104,7 @@ func (c *codec) save(v reflect.Value) {
 		c.put(uint64(v.Len()))
 		c.data = append(c.data, v.String()...)
 	case kind == reflect.Struct:
-		eachField(v, c.save)
+		c.eachField(v, c.save)
 	case kind == reflect.Array, kind == reflect.Slice && c.putBool(!v.IsNil()):
 		c.put(uint64(v.Len()))
 		for i := range v.Len() {
@@ -178,7 +175,7 @@ func (c *codec) restore(v reflect.Value) {
 		v.SetString(string(c.data[:n]))
 		c.data = c.data[n:]
 	case kind == reflect.Struct:
-		eachField(v, c.restore)
+		c.eachField(v, c.restore)
 	case kind == reflect.Array, kind == reflect.Slice && c.get(1) == 1:
 		if n := c.getLength(); kind == reflect.Slice {
 			v.Set(reflect.MakeSlice(v.Type(), n, n))
