@@ -28,13 +28,14 @@ func (w *Writer) writeBenchfmt(out io.Writer, s Summary) error {
 		b.closed(arm)
 		b.open(arm)
 		b.saturation(arm)
+		b.steps(arm)
 		for _, t := range w.trials {
 			// If any trial had no failover, omit the other trials of its kind: their mean or median would be too low.
 			censored := slices.ContainsFunc(arm.Faults, func(f FaultSummary) bool {
 				return f.Kind == t.Kind && f.NoFailover != nil
 			})
 			if t.Arm == arm.Name && t.NoFailoverMs > 0 {
-				b.line(benchName(t.Kind)+subNames(t.Arm), 1, benchValue(t.NoFailoverMs/1e3, "no-failover-within-sec"))
+				b.line(benchName(t.Kind)+subNames(t.Arm), 1, benchValue(t.NoFailoverMs/1e3, noFailoverUnit))
 			} else if t.Arm == arm.Name && !censored {
 				b.record(benchName(t.Kind)+subNames(t.Arm), 1, metric.Fault, &t)
 			}
@@ -42,8 +43,15 @@ func (w *Writer) writeBenchfmt(out io.Writer, s Summary) error {
 	}
 	b.exchange(w.exchange)
 	b.shares(w.saturation)
+	b.elections(w.elections)
 	return b.err
 }
+
+// The units that belong to no metric. Lower is better for both.
+const (
+	durationUnit   = "sec/op" // the duration of an election or of a step
+	noFailoverUnit = "no-failover-within-sec"
+)
 
 type benchWriter struct {
 	w io.Writer
@@ -95,7 +103,7 @@ func (m *Manifest) processors() string {
 
 // units writes the unit metadata lines.
 func (b *benchWriter) units() {
-	better := map[string]string{}
+	better := map[string]string{durationUnit: "lower", noFailoverUnit: "lower"}
 	for source := range metric.Sources {
 		for _, f := range source.Fields() {
 			if better[f.Benchfmt] = "lower"; f.HigherIsBetter {
@@ -119,15 +127,19 @@ func (b *benchWriter) line(name string, iterations int64, values string) {
 
 // record writes a line with the metrics of a record, unless it has none.
 func (b *benchWriter) record(name string, iterations int64, source metric.Source, record any) {
+	if values := benchValues(source, record); values != "" {
+		b.line(name, iterations, values)
+	}
+}
+
+func benchValues(source metric.Source, record any) string {
 	var values strings.Builder
 	for _, f := range source.Fields() {
 		if v, ok := f.Value(record); ok {
 			values.WriteString(benchValue(v/f.Unit.InSecond(), f.Benchfmt))
 		}
 	}
-	if values.Len() > 0 {
-		b.line(name, iterations, values.String())
-	}
+	return values.String()
 }
 
 // steady writes one line per run of the steady phase. Without per-run data, it writes the pooled values, including

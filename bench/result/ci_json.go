@@ -53,8 +53,17 @@ func (c *ciEntries) record(at string, fields []metric.Field, record any, n int64
 	}
 }
 
+// medians adds the tracked metrics of a source as medians over runs. byPath has the median of each struct field.
+func (c *ciEntries) medians(at string, source metric.Source, byPath map[string]Median) {
+	for _, f := range source.Fields() {
+		if m := byPath[f.Path]; f.CI != "" {
+			c.add(at+" / "+f.CI, f.Metric, m.Median, int64(m.N))
+		}
+	}
+}
+
 // ciEntriesOf lists the metrics to track.
-func ciEntriesOf(s Summary) ciEntries {
+func (w *Writer) ciEntriesOf(s Summary) ciEntries {
 	var c ciEntries
 	for i := range s.Arms {
 		arm := &s.Arms[i]
@@ -64,9 +73,12 @@ func ciEntriesOf(s Summary) ciEntries {
 		for _, p := range arm.Closed {
 			c.record(fmt.Sprintf("%s / %d proposers, %d B", arm.Name, p.Proposers, p.PayloadBytes), p.measured(), &p, p.N)
 		}
-		if arm.Saturation != nil {
-			c.add(arm.Name+" / highest rate", metric.Named(metric.Throughput), &arm.Saturation.MaxPerS, 0)
+		for _, p := range arm.Open {
+			c.record(fmt.Sprintf("%s / open loop, %.0f op/s", arm.Name, p.OfferedPerS), metric.Open.Fields(), &p, int64(p.N))
 		}
+		c.saturation(arm)
+		c.exchange(arm)
+		c.steps(arm)
 		for _, fault := range arm.Faults {
 			for _, f := range metric.Fault.Fields() {
 				name, q := arm.Name+" / "+fault.Kind+" / "+f.CI, fault.quantiles(f)
@@ -75,6 +87,7 @@ func ciEntriesOf(s Summary) ciEntries {
 			}
 		}
 	}
+	c.elections(w.elections)
 	return c
 }
 
@@ -117,7 +130,7 @@ func (c *ciEntries) judge(s Summary) {
 func (w *Writer) writeCI(s Summary) error {
 	var c ciEntries
 	if s.Verdict == VerdictOK {
-		c = ciEntriesOf(s)
+		c = w.ciEntriesOf(s)
 	}
 	c.judge(s)
 	return errors.Join(w.writeJSON(SmallerIsBetterFile, c.smaller), w.writeJSON(BiggerIsBetterFile, c.bigger))

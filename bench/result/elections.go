@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
@@ -113,9 +114,11 @@ type ElectionHour struct {
 	WithoutUs int64   `csv:"without_leader_us"` // time without a running leader
 }
 
-// WriteElections writes the three files of an election study. An empty Schema is filled in.
+// WriteElections writes the three files of an election study. An empty Schema is filled in. Call it before
+// WriteSummary.
 func (w *Writer) WriteElections(e Elections, trials []ElectionTrial, hours []ElectionHour) error {
 	e.Schema = cmp.Or(e.Schema, ElectionsSchema)
+	w.elections = electionStudy{e.Arms, trials}
 	return errors.Join(e.validate(), w.writeJSON(ElectionsFile, e), writeCSV(w, ElectionsTrialsFile, trials),
 		writeCSV(w, ElectionsHoursFile, hours))
 }
@@ -194,4 +197,34 @@ func (e *Elections) checkRows(trials []ElectionTrial, hours []ElectionHour) erro
 		}
 	}
 	return nil
+}
+
+// electionStudy holds the measurements of an election study for the exports, because the summary has none.
+type electionStudy struct {
+	arms   []ElectionArm
+	trials []ElectionTrial
+}
+
+// elections adds the time to elect a leader to the CI files.
+func (c *ciEntries) elections(study electionStudy) {
+	took := metric.Metric{Unit: metric.Millis}
+	for i := range study.arms {
+		a := &study.arms[i]
+		c.add(a.Name+" / election time p50", took, a.TimeMs.P50, int64(a.TimeMs.N))
+		c.add(a.Name+" / election time p95", took, a.TimeMs.P95, int64(a.TimeMs.N))
+	}
+}
+
+// elections writes one line per trial. It omits an arm in which any trial elected no leader, because the median of the
+// other trials would be too low.
+func (b *benchWriter) elections(study electionStudy) {
+	censored := map[string]bool{}
+	for _, t := range study.trials {
+		censored[t.Arm] = censored[t.Arm] || t.ElectUs < 0
+	}
+	for _, t := range study.trials {
+		if !censored[t.Arm] {
+			b.line("Election"+subNames(t.Arm), 1, benchValue(float64(t.ElectUs)/1e6, durationUnit))
+		}
+	}
 }

@@ -294,6 +294,26 @@ func (t *summaryTable) exchange(arm Arm) {
 	}
 }
 
+// exchange adds an arm's transport measurements to the CI files.
+func (c *ciEntries) exchange(arm *Arm) {
+	if arm.Exchange == nil {
+		return
+	}
+	for _, cell := range arm.Exchange.Cells {
+		c.medians(fmt.Sprintf("%s / %s, %d B, %d in flight", arm.Name, cell.Mode, cell.SizeBytes, cell.InFlight),
+			metric.Exchange,
+			map[string]Median{"P50Us": cell.P50Us, "P99Us": cell.P99Us, "PerS": cell.PerS, "CPUUs": cell.CPUUsPerMessage})
+	}
+	for _, h := range arm.Exchange.Heartbeats {
+		c.add(arm.Name+" / heartbeat, "+h.Beside+" / round trip p99", metric.Named(metric.ServiceP99), h.RoundTripUs.P99,
+			int64(h.RoundTripUs.N))
+	}
+	for _, cost := range arm.Exchange.Connections {
+		c.add(arm.Name+" / connect, "+cost.How+" / p50", metric.Named(metric.ServiceP50), cost.TookUs.P50,
+			int64(cost.TookUs.N))
+	}
+}
+
 // exchange writes one line per measurement and run, so that benchstat treats each run as one sample. It skips rows for
 // which Disturbed is true.
 func (b *benchWriter) exchange(rows []ExchangeRow) {

@@ -214,6 +214,18 @@ func (t *summaryTable) saturation(arm Arm) {
 	}
 }
 
+// saturation adds an arm's knee, and the latency at each fraction of it, to the CI files.
+func (c *ciEntries) saturation(arm *Arm) {
+	if arm.Saturation == nil {
+		return
+	}
+	c.add(arm.Name+" / highest rate", metric.Named(metric.Throughput), &arm.Saturation.MaxPerS, 0)
+	for _, s := range arm.Saturation.Shares {
+		c.medians(arm.Name+" / "+formatFloat(s.Share)+" of the highest rate", metric.Share,
+			map[string]Median{"P50Us": s.P50Us, "P99Us": s.P99Us})
+	}
+}
+
 // saturation writes one line for each run's knee, so that benchstat treats each run as one sample.
 func (b *benchWriter) saturation(arm Arm) {
 	if arm.Saturation == nil {

@@ -21,6 +21,7 @@ type Writer struct {
 	trials     []Trial
 	exchange   []ExchangeRow
 	saturation []SaturationRow
+	elections  electionStudy
 	checksums  map[string]string // file name to hexadecimal SHA-256
 	histories  map[string]string // like checksums, for the files in HistoryDir
 	redactor   redact.Redactor

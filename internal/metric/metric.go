@@ -98,7 +98,7 @@ func (m Metric) PerRun() bool { return m.Name == m.Family() && !m.In(Fault) }
 // Source is a kind of record in package result.
 type Source int
 
-// The sources, each with its types in package result. Open, Share and Exchange are exported only to benchfmt.txt.
+// The sources, each with its types in package result. Open, Share, Exchange and Step are only exported.
 const (
 	Steady   Source = iota // Steady and SteadyRun
 	Closed                 // ClosedPoint
@@ -107,6 +107,7 @@ const (
 	Open                   // OpenPoint
 	Share                  // SaturationRow
 	Exchange               // ExchangeRow
+	Step                   // Step
 	Sources                // the number of sources
 )
 
@@ -123,8 +124,8 @@ func (s Source) Family(family string) (found []Field) {
 	return found
 }
 
-// Field describes how one source stores a metric, and the metric's name in each export format. A steady-state or
-// closed-loop field with an empty CI name is omitted from the CI files. All other names are required.
+// Field describes how one source stores a metric, and the metric's name in each export format. A field with an
+// empty CI name is omitted from the CI files.
 type Field struct {
 	Metric
 	Path     string // struct field name, such as "PerS" or "ResponseUs.P50"

@@ -35,7 +35,7 @@ func TestEveryMetricFieldExistsInItsResultRecord(t *testing.T) {
 	records := map[metric.Source]any{
 		metric.Steady: &result.Steady{}, metric.Closed: &result.ClosedPoint{}, metric.Knee: &result.SaturationRun{},
 		metric.Fault: &result.Trial{}, metric.Open: &result.OpenPoint{}, metric.Share: &result.SaturationRow{},
-		metric.Exchange: &result.ExchangeRow{},
+		metric.Exchange: &result.ExchangeRow{}, metric.Step: &result.Step{},
 	}
 	for source := range metric.Sources {
 		for _, f := range source.Fields() {
