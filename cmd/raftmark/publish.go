@@ -29,7 +29,7 @@ func newPublishCommand() *cobra.Command {
 		Use:   "publish [DIR...] -o SITE | --check SITE",
 		Short: "Publish results as a static site, or verify a site",
 		Long: `Add results to a static site and regenerate its pages. The site has an index with a card for each result,
-each result's report and data, trends over commits, and a SHA256SUMS file. It works from any directory or
+each result's report and data, trends over time, and a SHA256SUMS file. It works from any directory or
 web server and loads nothing from the network.
 
 Publishing into an existing site adds results and keeps the existing ones. Without DIR, publish only

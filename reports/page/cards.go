@@ -16,6 +16,7 @@ type Card struct {
 	Figure              *plot.Figure // optional
 	Caution             string       // a caveat shown below the title
 	Conditions          string       // the setup of the experiment
+	Body                Block        // optional; a card with a body spans the width of the page
 }
 
 // Cards is a list of cards.
@@ -36,18 +37,21 @@ func (c Cards) html(w *writer) {
 	w.printf("<ul class=\"cards\">\n")
 	for _, card := range c {
 		href := html.EscapeString(card.Href)
-		w.printf("<li>\n<div>\n<p class=\"kicker\">%s</p>\n<h2><a href=\"%s\">%s</a></h2>\n", inline(card.Kicker), href,
-			inline(card.Title))
+		w.printf("<li%s>\n<div>\n<p class=\"kicker\">%s</p>\n<h2><a href=\"%s\">%s</a></h2>\n",
+			class(map[bool]string{true: "wide"}[card.Body != nil]), inline(card.Kicker), href, inline(card.Title))
+		if card.Body != nil {
+			card.Body.html(w)
+		}
 		if card.Caution != "" {
 			w.printf("<p class=\"caution\">%s</p>\n", inline(card.Caution))
-		}
-		if card.Conditions != "" {
-			w.printf("<p class=\"trust\">%s</p>\n", inline(card.Conditions))
 		}
 		w.printf("</div>\n")
 		if card.Figure != nil {
 			w.printf("<figure>\n<figcaption>%s</figcaption>\n%s</figure>\n", inline(card.Figure.Title),
 				quoted(*card.Figure, card.Href))
+		}
+		if card.Conditions != "" {
+			w.printf("<p class=\"trust\">%s</p>\n", inline(card.Conditions))
 		}
 		w.printf("</li>\n")
 	}
@@ -57,6 +61,9 @@ func (c Cards) html(w *writer) {
 func (c Cards) markdown(w *writer) {
 	for _, card := range c {
 		w.printf("## [%s](%s)\n\n%s\n\n", plain(card.Title), markdown.Target(card.Href), plain(card.Kicker))
+		if card.Body != nil {
+			card.Body.markdown(w)
+		}
 		if card.Caution != "" {
 			w.printf("> %s\n\n", plain(card.Caution))
 		}

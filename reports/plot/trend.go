@@ -2,11 +2,13 @@ package plot
 
 import (
 	"math"
+	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // TrendSeries holds one value per result, in chronological order. A missing value is NaN.
@@ -16,42 +18,61 @@ type TrendSeries struct {
 }
 
 // Trend plots a metric over results in chronological order, at equal spacing. It connects consecutive results that both
-// have a value. The vertical axis begins at zero.
+// have a value. The vertical axis begins at zero. The name of a result may have several lines.
 func Trend(name, title, yLabel string, results []string, series []TrendSeries) Figure {
 	d := chart.NewData(title+". ", "result", "series", "value")
 	// Filled glyphs keep isolated points visible.
 	filled := [...]draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}}
 	var panel chart.Panel
+	unit := chart.Plain
 	for i, one := range series {
 		s := chart.Series{Style: chart.ArmStyle(i, one.Label)}
 		s.Width, s.Glyph = 1.75, filled[i%len(filled)]
 		for at, value := range one.Values {
 			if s.Add(float64(at), value); !math.IsNaN(value) {
-				d.Row(results[at], one.Label, value)
-				d.Sayf("%s, %s: %.3g. ", one.Label, results[at], value)
+				if value >= 10_000 {
+					unit = chart.Count
+				}
+				result := strings.ReplaceAll(results[at], "\n", " · ")
+				d.Row(result, one.Label, value)
+				d.Sayf("%s, %s: %s. ", one.Label, result, format.Significant(value))
 			}
 		}
 		panel.Series = append(panel.Series, s)
 	}
+	last := float64(len(results) - 1)
+	margin := max(.5, last/4) // space for the last label on a phone screen
 	return d.Figure(name, title, chart.Lines{
 		X: chart.Axis{
-			Label: "commit, in the order of the measurements", Min: -.5, Max: float64(len(results)) - .5,
+			Label: "results, oldest first", Min: -margin / 2, Max: last + margin,
 			Ticks: trendTicks(results), NoGrid: true,
 		},
-		Y: chart.Axis{Label: yLabel, Unit: chart.Plain, Pad: .05, Count: 5}, Panels: []chart.Panel{panel},
+		Y: chart.Axis{Label: yLabel, Unit: unit, Pad: .05, Count: 5}, Panels: []chart.Panel{panel},
 	}.Draw)
 }
 
-// trendTicks returns one tick per result, and labels at most 12 of them.
+// trendTicks returns one tick per result, and labels at most 12 of them, including the newest.
 func trendTicks(results []string) plot.ConstantTicks {
 	every := max(1, int(math.Ceil(float64(len(results))/float64(12))))
 	var ticks []plot.Tick
 	for i, label := range results {
 		tick := plot.Tick{Value: float64(i)}
-		if i%every == 0 {
-			tick.Label = label
+		if (len(results)-1-i)%every == 0 {
+			tick.Label = shortened(label)
 		}
 		ticks = append(ticks, tick)
 	}
 	return ticks
+}
+
+// shortened limits the length of each line of a tick label, so that two labels fit on a phone screen.
+func shortened(label string) string {
+	const lengthMax = 22
+	lines := strings.Split(label, "\n")
+	for i, line := range lines {
+		if text := []rune(line); len(text) > lengthMax { // keep the end, where versions differ
+			lines[i] = string(text[:lengthMax/2-1]) + "…" + string(text[len(text)-lengthMax/2:])
+		}
+	}
+	return strings.Join(lines, "\n")
 }

@@ -1,8 +1,8 @@
 // Package site publishes results as a static site.
 //
-//	SITE/index.html, README.md         a card and a table row for each result
+//	SITE/index.html, README.md         a card for each overview and each other result, and a table of all results
 //	SITE/NAME/                         the files of a result, and its regenerated report
-//	SITE/trends/index.html             metrics over commits
+//	SITE/trends/index.html             metrics over results
 //	SITE/compare/BASE..NEW/index.html  the comparisons of Options.Compare
 //	SITE/SHA256SUMS                    checksums of these files, in the format of sha256sum(1)
 //

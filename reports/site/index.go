@@ -14,46 +14,41 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/hosts"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
 //go:embed side_by_side.js
 var sideBySideScript string
 
-// index returns the front page: a card for each readable result, then a table of all results.
-func (s *pages) index(overviews page.Links, comparisons []page.Block, trends int) page.Document {
+const defaultTitle = "raftmark: results"
+
+// index returns the front page: the cards, then a table of all results.
+func (s *pages) index(overviews []summary, comparisons []page.Block, trends int) page.Document {
 	d := page.Document{
-		Title: cmp.Or(s.options.Title, "raftmark: results"), Kicker: s.count(),
-		Lead: "Benchmark results, newest first. Each headline links to its report. Numbers from different hosts, " +
-			"scenarios or durability classes are not comparable.",
+		Title: cmp.Or(s.options.Title, defaultTitle), Kicker: s.count(),
+		Lead: "Each headline links to its report, which lists all conditions. Numbers from different hosts, scenarios " +
+			"or durability classes are not comparable.",
 	}
 	t := format.Table("Validity and origin of each result.", 7,
 		"result", "started (UTC)", "validity", "safety", "durability", "host", "commit")
-	var cards page.Cards
 	for _, e := range s.entries {
 		t.Add(e.row(s.entries)...)
 		if e.err != nil {
 			d.Cautions = append(d.Cautions, fmt.Sprintf("`%s` is corrupt and cannot be read: %v", e.name, e.err))
-		} else {
-			cards = append(cards, e.card())
 		}
 	}
-	if len(overviews) > 0 {
-		d.Next = append(d.Next, overviews)
+	if trends > 0 {
+		d.Next = append(d.Next, page.Links{{
+			Href: trendsDir + "/" + pageFile, Text: "Trends",
+			Note: format.Plural(trends, "configuration") + " measured more than once under the same conditions",
+		}})
 	}
-	d.Next = append(d.Next, cards)
+	d.Next = append(d.Next, s.cards(overviews)...)
 	d.Sections = []page.Section{
 		{ID: "results", Title: "All results", Blocks: []page.Block{page.Table{Table: t}, page.Script(sideBySideScript)}},
 	}
 	if len(comparisons) > 0 {
 		d.Sections = append(d.Sections, page.Section{ID: "comparisons", Title: "Comparisons", Blocks: comparisons})
-	}
-	if trends > 0 {
-		d.Sections = append(d.Sections, page.Section{ID: "trends", Title: "Trends", Blocks: []page.Block{page.Links{{
-			Href: trendsDir + "/" + pageFile, Text: "Metrics over commits",
-			Note: format.Plural(trends, "configuration") + " measured more than once under the same conditions",
-		}}}})
 	}
 	d.Sections = append(d.Sections, page.Section{ID: "check", Title: "Verify the files", Blocks: []page.Block{
 		page.Paragraph("Run either command in the directory that `raftmark publish` wrote. Both detect changed files. " +
@@ -74,43 +69,6 @@ func (s *pages) count() string {
 		text += fmt.Sprintf(" · %d %s", counts[validity], validity)
 	}
 	return text
-}
-
-// card returns a short preview of the report. For an invalid or unsafe result, it shows the reason instead of the
-// finding and the chart.
-func (e *entry) card() page.Card {
-	d := e.rendered.Document
-	c := page.Card{
-		Kicker: e.scenario() + " · " + e.result.Manifest.Started.UTC().Format("2 January 2006"), Href: e.page(),
-		Title: d.Title, Figure: firstFigure(d),
-	}
-	var cautions, conditions []string
-	if d.Stamp != "" {
-		c.Title, c.Figure, cautions = d.Stamp, nil, slices.Clone(d.Reasons[:min(1, len(d.Reasons))])
-		for i, reason := range cautions {
-			cautions[i] = strings.TrimSuffix(reason, ".") + "."
-		}
-	} else if d.Overloaded {
-		c.Kicker += " · " + e.rendered.Stamp
-	}
-	if len(d.Warnings) > 0 {
-		cautions = append(cautions, "NOT DURABLE: "+d.Warnings[0])
-	}
-	for _, fact := range d.Conditions {
-		conditions = append(conditions, fact.Name+": "+fact.Value)
-	}
-	c.Caution = strings.Join(append(cautions, d.Cautions...), " ")
-	c.Conditions = strings.Join(conditions, " · ")
-	return c
-}
-
-func firstFigure(d page.Document) *plot.Figure {
-	for _, b := range d.First {
-		if f, ok := b.(page.Figure); ok {
-			return &f.Figure
-		}
-	}
-	return nil
 }
 
 // timestamped matches the default name of a result's directory.

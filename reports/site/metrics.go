@@ -1,51 +1,109 @@
 package site
 
 import (
+	"fmt"
 	"math"
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/label"
 )
 
-// metric is a quantity that is tracked over commits.
-type metric struct{ name, unit string }
+// metric is a quantity that is tracked over results.
+type metric struct {
+	name, unit     string
+	higherIsBetter bool
+}
 
 // measured is a value of a metric. It is NaN if the sample was too small.
 type measured struct {
 	metric
-	value float64
+	value      float64
+	lowerBound bool
 }
 
-// measuredOf returns an arm's values for all tracked metrics. Lower is better for all of them.
-func measuredOf(arm *result.Arm) []measured {
-	var all []measured
-	add := func(name, unit string, value *float64, per float64) {
-		m := measured{metric: metric{name, unit}, value: math.NaN()}
-		if value != nil {
-			m.value = *value / per
-		}
-		all = append(all, m)
+// measurements collects the values of an arm.
+type measurements []measured
+
+// cost adds a metric for which lower is better. per is the number of stored units in one unit.
+func (all *measurements) cost(name, unit string, value *float64, per float64) {
+	m := measured{metric: metric{name: name, unit: unit}, value: math.NaN()}
+	if value != nil {
+		m.value = *value / per
+	}
+	*all = append(*all, m)
+}
+
+// rate adds a throughput. A throughput of 0 leaves a gap.
+func (all *measurements) rate(name, unit string, perS float64, lowerBound bool) {
+	if perS <= 0 {
+		perS, lowerBound = math.NaN(), false
+	}
+	*all = append(*all, measured{metric{name, unit, true}, perS, lowerBound})
+}
+
+// measuredOf returns an arm's values for all tracked metrics. The throughput of an open loop is not among them, because
+// the scenario sets it.
+func measuredOf(arm *result.Arm) (all measurements) {
+	if s := arm.Saturation; s != nil {
+		all.rate("sustained throughput", "ops/s", s.MaxPerS, s.LowerBound)
 	}
 	if s := arm.Steady; s != nil {
-		add("response p50", "ms", s.ResponseUs.P50, 1000)
-		add("response p99", "ms", s.ResponseUs.P99, 1000)
+		all.cost("response p50", "ms", s.ResponseUs.P50, 1000)
+		all.cost("response p99", "ms", s.ResponseUs.P99, 1000)
 	}
+	all.closed(arm.Closed)
 	for _, f := range arm.Faults {
 		if f.Kind != result.KindNoOp {
-			add("outage p50 after "+f.Kind, "ms", f.OutageMs.P50, 1)
-			add("leaderless p50 after "+f.Kind, "ms", f.LeaderlessMs.P50, 1)
+			all.cost("outage p50 after "+f.Kind, "ms", f.OutageMs.P50, 1)
+			all.cost("leaderless p50 after "+f.Kind, "ms", f.LeaderlessMs.P50, 1)
 		}
 	}
 	if arm.Exchange != nil {
-		for _, c := range arm.Exchange.Cells {
-			if c.Mode == result.ModeEcho && c.SizeBytes == 256 && c.InFlight == 1 {
-				add("round trip p50, 256 B, 1 in flight", "µs", c.P50Us.Median, 1)
-				add("CPU per message, 256 B, 1 in flight", "µs", c.CPUUsPerMessage.Median, 1)
-			}
-		}
+		all.exchange(arm.Exchange.Cells)
 	}
 	return all
+}
+
+// closed adds, for each payload size, the throughput with the most clients and the latency with the fewest.
+func (all *measurements) closed(points []result.ClosedPoint) {
+	for _, p := range points {
+		most, fewest := true, true
+		for _, other := range points {
+			if other.PayloadBytes == p.PayloadBytes {
+				most, fewest = most && other.Proposers <= p.Proposers, fewest && other.Proposers >= p.Proposers
+			}
+		}
+		load := fmt.Sprintf(", %s, %s", format.Plural(p.Proposers, "client"), format.Bytes(float64(p.PayloadBytes)))
+		if most {
+			all.rate("throughput"+load, "ops/s", p.PerS, false)
+		}
+		if fewest && p.N > 0 {
+			all.cost("service p50"+load, "ms", &p.P50Us, 1000)
+		}
+	}
+}
+
+// exchange adds the cost of one small message, and the throughput with the most small messages in flight.
+func (all *measurements) exchange(cells []result.ExchangeCell) {
+	var busiest *result.ExchangeCell
+	for i := range cells {
+		c := &cells[i]
+		if c.Mode != result.ModeEcho || c.SizeBytes != 256 {
+			continue
+		}
+		if c.InFlight == 1 {
+			all.cost("round trip p50, 256 B, 1 in flight", "µs", c.P50Us.Median, 1)
+			all.cost("CPU per message, 256 B, 1 in flight", "µs", c.CPUUsPerMessage.Median, 1)
+		}
+		if c.PerS.Median != nil && (busiest == nil || c.InFlight > busiest.InFlight) {
+			busiest = c
+		}
+	}
+	if busiest != nil {
+		all.rate(fmt.Sprintf("throughput, 256 B, %d in flight", busiest.InFlight), "messages/s", *busiest.PerS.Median, false)
+	}
 }
 
 // lines returns the metrics of a family of results, and one trend line per metric, arm and configuration.
@@ -67,6 +125,9 @@ func (f *family) lines() ([]metric, []*line) {
 				c := find(&all, calls, arm, m.name, class, len(f.entries))
 				if e.rendered.Stamp == "" {
 					c.values[at] = m.value
+					if m.lowerBound {
+						c.lowerBounds = append(c.lowerBounds, at)
+					}
 				}
 			}
 		}

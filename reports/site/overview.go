@@ -6,11 +6,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/outdir"
-	"github.com/raftmark/raftmark/reports/page"
 )
 
 // splitOverviews replaces each overview directory in dirs with the result directories that it refers to. It also
@@ -46,20 +44,44 @@ func looksLikeOverview(dir string) bool {
 	return overview.Is(dir) && (outdir.Generated(filepath.Join(dir, "overview.json")) || hasReport(dir))
 }
 
-// overviews renders the site's overviews and returns links to them, in reverse order of their names.
-func (s *pages) overviews() (links page.Links, err error) {
-	all, err := os.ReadDir(s.dir)
-	for _, f := range slices.Backward(all) {
-		if looksLikeOverview(filepath.Join(s.dir, f.Name())) {
-			e := &entry{name: f.Name()}
-			if err := s.report(e); err != nil {
-				return nil, fmt.Errorf("publish %s: %w", f.Name(), err)
-			}
-			links = append(links, page.Link{
-				Href: e.page(), Text: "Overview: " + e.rendered.Document.Title,
-				Note: strings.TrimSpace(e.name + " " + e.rendered.Stamp),
-			})
-		}
+// summary is an overview in the site.
+type summary struct {
+	*entry                   // has no result
+	parts  map[string]*entry // the results that it summarizes, by the name of the part
+}
+
+func (o summary) has(e *entry) bool { return slices.Contains(slices.Collect(maps.Values(o.parts)), e) }
+
+// part returns the result of a part, or nil if it is missing or unreadable.
+func (o summary) part(name string) *entry {
+	if e := o.parts[name]; e != nil && e.err == nil {
+		return e
 	}
-	return links, err
+	return nil
+}
+
+// overviews renders the site's overviews.
+func (s *pages) overviews() (found []summary, err error) {
+	all, err := os.ReadDir(s.dir)
+	for _, f := range all {
+		dir := filepath.Join(s.dir, f.Name())
+		if !looksLikeOverview(dir) {
+			continue
+		}
+		o := summary{entry: &entry{name: f.Name()}, parts: map[string]*entry{}}
+		x, err := overview.Read(dir)
+		if err == nil {
+			err = s.report(o.entry)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("publish %s: %w", f.Name(), err)
+		}
+		for part, name := range x.Parts {
+			if i := slices.IndexFunc(s.entries, func(e *entry) bool { return e.name == name }); i >= 0 {
+				o.parts[part] = s.entries[i]
+			}
+		}
+		found = append(found, o)
+	}
+	return found, err
 }

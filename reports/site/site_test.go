@@ -23,9 +23,14 @@ func makeResult(t *testing.T, dir, name string, o resulttest.Options, change fun
 	if err := resulttest.Write(path, o); err != nil {
 		t.Fatal(err)
 	}
-	if change == nil {
-		return path
+	if change != nil {
+		changeManifest(t, path, change)
 	}
+	return path
+}
+
+func changeManifest(t *testing.T, path string, change func(*result.Manifest)) {
+	t.Helper()
 	manifest := filepath.Join(path, result.ManifestFile)
 	data, err := os.ReadFile(manifest)
 	if err != nil {
@@ -42,7 +47,6 @@ func makeResult(t *testing.T, dir, name string, o resulttest.Options, change fun
 	if err != nil {
 		t.Fatal(err)
 	}
-	return path
 }
 
 func publish(t *testing.T, siteDir string, o site.Options, dirs ...string) *site.Published {
@@ -66,7 +70,7 @@ func read(t *testing.T, parts ...string) string {
 // withNthCommit returns a manifest change that gives the n-th result of a scenario its own commit and time.
 func withNthCommit(n int) func(*result.Manifest) {
 	return func(m *result.Manifest) {
-		m.Commit = strings.Repeat(string(rune('a'+n)), 40)
+		m.Version, m.Commit = "(devel)", strings.Repeat(string(rune('a'+n)), 40)
 		m.Started = m.Started.Add(time.Duration(n) * time.Hour)
 		m.Finished = m.Finished.Add(time.Duration(n) * time.Hour)
 	}
@@ -213,10 +217,10 @@ func TestIndexShowsCardForEveryResult(t *testing.T) {
 		t.Fatalf("got %d cards, want 4", len(cards))
 	}
 	for i, want := range []struct{ name, text string }{
-		{"invalid", ">INVALID</a>"}, {"mem", "NOT DURABLE"}, {"old", "outage"}, {"saturation", "Durability: fsync"},
+		{"invalid", ">INVALID</a>"}, {"mem", "NOT DURABLE"}, {"old", "outage"}, {"saturation", "ops/s"},
 	} {
 		href := `<a href="` + want.name + `/report/index.html">`
-		for _, text := range []string{href, want.text, "Placement: "} {
+		for _, text := range []string{href, want.text} {
 			if !strings.Contains(cards[i], text) {
 				t.Errorf("card %d does not contain %q", i, text)
 			}
@@ -273,8 +277,9 @@ func TestTrendIncludesOnlyComparableResults(t *testing.T) {
 			rows = append(rows, line)
 		}
 	}
-	if len(rows) != 3 || !strings.HasPrefix(rows[0], "aaaaaaa,\"transport=tcp, fsync\"") ||
-		!strings.HasPrefix(rows[1], "eeeeeee,\"transport=tcp, fsync\"") || !strings.Contains(rows[2], "transport=tcp, mem") {
+	if len(rows) != 3 || !strings.Contains(rows[0], "raftmark aaaaaaa,\"transport=tcp, fsync\"") ||
+		!strings.Contains(rows[1], "raftmark eeeeeee,\"transport=tcp, fsync\"") ||
+		!strings.Contains(rows[2], "transport=tcp, mem") {
 		t.Errorf("got rows %q, want two rows with durability fsync, one with durability mem, and none for the invalid result",
 			rows)
 	}

@@ -1,6 +1,7 @@
 package site
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -27,21 +28,23 @@ type family struct {
 
 // line is the trend of one metric for one arm, over results that were measured under the same conditions.
 type line struct {
-	label      string // display label
-	name       string // name in CSV files
-	arm        string
-	durability result.Durability
-	metric     string
-	class      string // identifies the measurement conditions; see classOf
-	values     []float64
+	label       string // display label
+	name        string // name in CSV files
+	arm         string
+	durability  result.Durability
+	metric      string
+	class       string // identifies the measurement conditions; see classOf
+	values      []float64
+	lowerBounds []int // the indexes of the values that are only lower bounds
 }
 
 // trends writes the trends page, if there is any trend, and returns the number of configurations on it.
 func (s *pages) trends() (int, error) {
 	dir := filepath.Join(s.dir, trendsDir)
 	d := page.Document{
-		Title:       "Trends over commits",
-		Question:    "How did a metric change from commit to commit, on the same host and under the same conditions?",
+		Title:       "Trends",
+		Kicker:      cmp.Or(s.options.Title, defaultTitle),
+		Question:    "How did a metric change from result to result, on the same host and under the same conditions?",
 		VectorsOnly: true,
 		Verdict: []string{
 			"A line connects only results with the same scenario, host, storage, durability class and configuration. Use " +
@@ -127,21 +130,21 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 		Blocks: []page.Block{page.Paragraph("Host: " + f.host + ".")},
 	}
 	metrics, lines := f.lines()
-	var commits []string
-	for _, e := range f.entries {
-		commit := e.result.Manifest.Commit
-		commits = append(commits, commit[:min(7, len(commit))])
-	}
+	points := f.points()
 	var figures []plot.Figure
 	joined, names := map[string]bool{}, map[string]string{}
 	for i, metric := range metrics {
 		var series []plot.TrendSeries
+		var bounds []string
 		worth := false
 		for _, c := range lines {
 			if c.metric != metric.name {
 				continue
 			}
 			series, names[c.label] = append(series, plot.TrendSeries{Label: c.label, Values: c.values}), c.name
+			for _, at := range c.lowerBounds {
+				bounds = append(bounds, c.label+" on "+points[at].date)
+			}
 			if c.count() > 1 {
 				worth, joined[c.class+c.label] = true, true
 			}
@@ -149,19 +152,29 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 		if !worth {
 			continue
 		}
-		figure := plot.Trend(fmt.Sprintf("trend-%d-%d", number, i+1), fmt.Sprintf("%s: %s (%s), %d results", f.scenario,
-			metric.name, metric.unit, len(f.entries)), metric.unit, commits, series).Named(names)
+		figure := plot.Trend(fmt.Sprintf("trend-%d-%d", number, i+1), fmt.Sprintf("%s: %s, %d results", f.scenario,
+			metric.name, len(f.entries)), metric.unit, namesOf(points), series).Named(names)
 		figures = append(figures, figure)
-		section.Blocks = append(section.Blocks, page.Figure{
-			Figure:  figure,
-			Caption: fmt.Sprintf("%s of %s, in %s, over commits.", metric.name, f.scenario, metric.unit),
-			How: "Each point is a result, and each line is one arm under fixed conditions. Lower is better. An invalid " +
-				"result, or one with too few samples, leaves a gap.",
-			Not: "The chart does not show the time between results, their spread, or whether a change is significant.",
-		})
+		section.Blocks = append(section.Blocks, metric.captioned(figure, bounds))
 	}
-	section.Blocks = append(section.Blocks, page.Table{Table: f.table()})
+	section.Blocks = append(section.Blocks, page.Table{Table: f.table(points)})
 	return section, figures, len(joined)
+}
+
+// captioned explains the chart of a metric. bounds names the points that are only lower bounds.
+func (m metric) captioned(figure plot.Figure, bounds []string) page.Figure {
+	caption := fmt.Sprintf("%s, in %s. %s is better.", format.Titled(m.name), m.unit,
+		map[bool]string{false: "Lower", true: "Higher"}[m.higherIsBetter])
+	if len(bounds) > 0 {
+		figure.Title += ", with lower bounds"
+		caption += " The search found only a lower bound for " + strings.Join(bounds, "; ") + "."
+	}
+	return page.Figure{
+		Figure: figure, Caption: caption,
+		How: "Each point is a result, and each line is one arm under fixed conditions. An invalid result, or one with " +
+			"too few samples, leaves a gap.",
+		Not: "The chart does not show the time between results, their spread, or whether a change is significant.",
+	}
 }
 
 // nameOf returns the label of a trend line: the arm and its durability class. The second and later configurations of an
@@ -188,10 +201,13 @@ func (c *line) count() int {
 }
 
 // table lists the source result of each data point.
-func (f *family) table() *table.Table {
-	t := format.Table("The results, oldest first. Only valid results are plotted.", 3, "commit", "result", "validity")
-	for _, e := range f.entries {
-		t.Add(e.commit(), table.Cell{Text: e.name, Href: "../" + e.page()}, e.validity())
+func (f *family) table(points []point) *table.Table {
+	t := format.Table("The results, oldest first. Only valid results are plotted.", 6,
+		"started (UTC)", "labels", "measured system", "validity", "result", "raftmark commit")
+	for i, e := range f.entries {
+		m := &e.result.Manifest
+		t.Add(table.Cell{Text: points[i].date, Href: "../" + e.page()}, table.Of(cmp.Or(labelsOf(m.Labels), "–")),
+			table.Of(points[i].system), e.validity(), table.Of(e.name), e.commit())
 	}
 	return t
 }
