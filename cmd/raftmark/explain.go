@@ -281,12 +281,13 @@ func writeSlowest(path string, all []explained) error {
 // printCauses prints the causes as JSON, and the notes to standard error.
 func printCauses(cmd *cobra.Command, all []explained) error {
 	type arm struct {
-		Arm    string            `json:"arm"`
-		Causes []diagnosis.Cause `json:"causes"`
+		Arm     string            `json:"arm"`
+		Causes  []diagnosis.Cause `json:"causes"`
+		Healthy bool              `json:"healthy,omitempty"`
 	}
 	var arms []arm
 	for _, e := range all {
-		arms = append(arms, arm{e.arm, e.Causes()})
+		arms = append(arms, arm{e.arm, e.Causes(), e.Healthy()})
 		for _, note := range e.Notes {
 			wrapLine(cmd.ErrOrStderr(), "note: ", e.arm+": "+note)
 		}

@@ -14,8 +14,10 @@ import (
 
 func TestExplainDiagnosesExternalSystemFromMetrics(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method != http.MethodGet {
-			t.Errorf("got %s %s, want only GET", r.Method, r.URL)
+		switch r.Method + " " + r.URL.Path {
+		case "GET /metrics", "OPTIONS /version", "POST /v3/maintenance/status", "POST /v3/cluster/member/list":
+		default:
+			t.Errorf("got %s %s, want only requests that change nothing", r.Method, r.URL)
 		}
 		fmt.Fprintln(w, "etcd_server_has_leader 0")
 	}))

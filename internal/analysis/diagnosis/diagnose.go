@@ -30,6 +30,11 @@ const (
 	LargeValues  Code = "large-values"
 	LargeReads   Code = "large-reads"
 	DatabaseSize Code = "db-size" // the database is near its quota
+
+	Alarm          Code = "alarm" // the server has raised an alarm
+	FailedRequests Code = "failed-requests"
+	Defrag         Code = "defrag"
+	Watchers       Code = "watchers"
 )
 
 // The causes of the metric [Health]. They take precedence over the others.
@@ -42,7 +47,8 @@ const (
 // Codes returns all codes.
 func Codes() []Code {
 	return []Code{Disk, LinkDelay, LinkLoss, Window, Batching, CPU, Apply, GC, Compaction, Snapshot, Election, Client,
-		Pause, Bandwidth, LargeValues, LargeReads, DatabaseSize, NoQuorum, NoLeader, MemberDown, Unknown}
+		Pause, Bandwidth, LargeValues, LargeReads, DatabaseSize, Alarm, FailedRequests, Defrag, Watchers,
+		NoQuorum, NoLeader, MemberDown, Unknown}
 }
 
 // Metric identifies the measurement that is being diagnosed.

@@ -223,6 +223,11 @@ func (m Metric) Title() string {
 	}[m]
 }
 
+// Healthy reports whether the headline claims that nothing is wrong.
+func (d *Diagnosis) Healthy() bool {
+	return d.healthy && d.Trials == "" && len(d.Findings) > 0 && len(d.Reasons()) == 0
+}
+
 // Headline returns the diagnosis in a sentence or two.
 func (d *Diagnosis) Headline() string {
 	if d.Trials != "" {

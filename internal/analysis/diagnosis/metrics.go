@@ -72,17 +72,19 @@ func (d *Diagnosis) addMetrics(recordings []Recording) {
 	}
 	in.writes = in.maximum(func(t target) float64 { return t.Rate(scraped.Writes) })
 	in.checkHealth()
+	in.checkAlarms()
 	in.checkQuota()
 	if len(in.causes) == 0 || in.causes[0].Code != NoQuorum && in.causes[0].Code != NoLeader {
 		in.checkLatency()
 	}
+	in.checkRequests()
 	// Keep the findings from the client's measurements only if they name a cause. The rest is "100% unknown".
 	own := Finding{Metric: Exported, Causes: in.causes, Summary: in.summary(), cost: math.Inf(1)}
 	d.Findings = append([]Finding{own}, slices.DeleteFunc(d.Findings, func(f Finding) bool {
 		return !f.Named && !slices.ContainsFunc(f.Causes, func(c Cause) bool { return c.Named })
 	})...)
 	if len(in.causes) > 0 || len(d.Findings) == 1 {
-		d.verdict = in.verdict(d.Reasons())
+		d.verdict, d.healthy = in.verdict(d.Reasons()), len(in.doubts) == 0
 	}
 	d.Notes = append(in.doubts, in.blindSpots()...)
 	if len(all) > 1 {
@@ -120,6 +122,14 @@ func (in *inspection) values(of func(target) float64) (values []float64) {
 
 func (in *inspection) maximum(of func(target) float64) float64 {
 	return slices.Max(append(in.values(of), 0))
+}
+
+// total returns the growth of a counter, summed over the members.
+func (in *inspection) total(q scraped.Quantity) (sum float64) {
+	for _, t := range in.up {
+		sum += t.growth(q).Sum
+	}
+	return sum
 }
 
 func (in *inspection) has(q scraped.Quantity) bool {
@@ -164,58 +174,12 @@ var generalAdvice = map[Code]string{
 	Apply:     "Look for expensive requests, such as large transactions, and for a running compaction.",
 	LinkDelay: "Measure the round trip between the members with ping, and put the leader near a majority.",
 	Election:  "Read the old leader's log for the reason. If it was only slow, raise the election timeout.",
-}
+	Pause:     "Look for a stopped process, swapping, or a snapshot or migration of the member's virtual machine.",
+	Alarm:     "Remove the reason for the alarm, and then clear the alarm.",
+	Defrag:    "A member serves no requests while it defragments. Move its clients and the leadership away first.",
+	Watchers:  "Find the clients with many watches on the same keys. Narrow the watches, or share them through a proxy.",
 
-func (in *inspection) checkHealth() {
-	size, reachable, complete := float64(len(in.Metrics.Members)), float64(len(in.up)), false
-	for _, t := range in.up {
-		if peers, ok := t.Last(scraped.PeersConnected); ok {
-			size, reachable = max(size, float64(peers.Series+1)), max(reachable, peers.Sum+1)
-			complete = complete || peers.Sum+1 >= size
-		}
-	}
-	led := in.maximum(func(t target) float64 { return t.gauge(scraped.HasLeader) }) > 0
-	code := MemberDown
-	if leaderless := !led && in.has(scraped.HasLeader); !led && 2*reachable <= size {
-		code = NoQuorum
-		in.report(code, target{}, "Only %.0f of %.0f members are reachable", reachable, size)
-		if unseen := size - float64(len(in.Metrics.Members)); 2*unseen > size {
-			in.doubt("The %.0f members that are not targets may have a quorum among themselves", unseen)
-		}
-	} else if leaderless {
-		code = NoLeader
-		in.report(code, target{}, "None of the %d members that replied has a leader", len(in.up))
-	}
-	for _, t := range in.down {
-		if complete && t.Seconds() == 0 {
-			in.doubt("Check the address of %v: it does not reply, but all members are connected: %s", t, t.failure())
-		} else {
-			in.report(code, t, "it does not reply (%s)", t.failure())
-		}
-	}
-	for _, t := range in.up {
-		if leader, ok := t.Last(scraped.HasLeader); ok && led && leader.Sum == 0 {
-			in.report(MemberDown, t, "it has no leader, although other members have one")
-		} else if _, reset := t.Increase(scraped.CPU); reset {
-			in.report(MemberDown, t, "it restarted during the observation")
-		} else if i := slices.IndexFunc(t.Scrapes, func(s scraped.Scrape) bool { return s.Error != "" }); i >= 0 {
-			in.doubt("A scrape of %v failed: %s", t, t.Scrapes[i].Error)
-		}
-	}
-	for _, t := range in.up {
-		peers, _ := t.Last(scraped.PeersConnected)
-		lost, failures := float64(peers.Series)-peers.Sum, t.growth(scraped.SendFailures).Sum
-		if lost > 0 && len(in.causes) == 0 && failures > 0 { // the series of a removed member stays at 0 too
-			in.report(MemberDown, target{}, "%.0f of the %d peers of %v are disconnected, and %.0f messages failed", lost,
-				peers.Series, t, failures)
-		} else if _, ok := in.leader(); lost > 0 && len(in.causes) == 0 && !ok { // a follower rarely sends to another
-			in.doubt("%.0f of the %d peers of %v are down or were removed: add the leader to the targets", lost,
-				peers.Series, t)
-		}
-	}
-	if reachable > float64(len(in.Metrics.Members)) {
-		in.doubt("The targets include only %d of the %.0f connected members", len(in.Metrics.Members), reachable)
-	}
+	FailedRequests: "Read the errors in the logs of the clients and the members.",
 }
 
 func (in *inspection) verdict(reasons []Cause) string {
@@ -230,10 +194,14 @@ func (in *inspection) verdict(reasons []Cause) string {
 		return "The main cause is " + join(". A further cause is ", subjects) + "."
 	case len(in.doubts) > 0:
 		return "No cause stands out in the metrics, but see the notes."
-	case in.writes == 0 && in.has(scraped.Writes):
-		return "Nothing is wrong in the metrics, but without writes they cannot show a slow disk or link."
 	}
-	return "Nothing is wrong in the metrics."
+	ran, missing := in.checks()
+	text := fmt.Sprintf("Nothing is wrong in %v of metrics: %d of %d checks passed, and %d could not run.",
+		inSeconds(in.maximum(target.Seconds)), len(ran), len(ran)+len(missing), len(missing))
+	if in.writes == 0 && in.has(scraped.Writes) {
+		text += " Without writes, the metrics cannot show a slow disk or link."
+	}
+	return text
 }
 
 // summary lists the measurements, whether or not they indicate a problem.
@@ -250,7 +218,8 @@ func (in *inspection) summary() string {
 		parts = append(parts, fmt.Sprintf("median service time %v", inSeconds(in.serviceTime(0.5))))
 	}
 	var maxima []string
-	for _, q := range []scraped.Quantity{scraped.LogFsync, scraped.StateCommit, scraped.PeerRoundTrip} {
+	for _, q := range []scraped.Quantity{scraped.RequestTime, scraped.LogFsync, scraped.StateCommit,
+		scraped.PeerRoundTrip} {
 		if mean := in.maximum(func(t target) float64 { return t.growth(q).Mean() }); mean > 0 {
 			maxima = append(maxima, fmt.Sprintf("mean %s %v", spelled(q), inSeconds(mean)))
 		}
@@ -281,26 +250,55 @@ func (in *inspection) leader() (target, bool) {
 
 func (in *inspection) blindSpots() []string {
 	notes := []string{"The metrics cannot divide a request's latency among causes, or tell a slow disk from a shared " +
-		"one. They do not show packet loss, link capacity, a link delay below about 20 ms, slow reads or the " +
+		"one. They do not show packet loss, link capacity, a link delay below about 20 ms, or the " +
 		"clients' own delays."}
 	if !in.has(scraped.RunQueue) && slices.ContainsFunc(in.up, func(t target) bool { return len(t.Pings) == 0 }) {
 		notes = append(notes, "CPU waits are not measured on a member that is not pinged or rejects pings, so a CPU "+
 			"limit can appear as a slow disk or link.")
 	}
-	var missing []string
-	for _, q := range []scraped.Quantity{scraped.LogFsync, scraped.StateCommit, scraped.PeerRoundTrip} {
-		if in.maximum(func(t target) float64 { return t.growth(q).Count }) == 0 {
-			missing = append(missing, spelled(q))
-		}
-	}
-	for _, q := range []scraped.Quantity{scraped.HasLeader, scraped.LeaderChanges, scraped.Pending, scraped.BytesSent,
-		scraped.GC, scraped.DatabaseQuota} {
-		if !in.has(q) {
-			missing = append(missing, spelled(q))
-		}
+	ran, missing := in.checks()
+	if len(in.causes)+len(in.doubts) == 0 {
+		notes = append(notes, "Checks that passed: "+join(", ", ran)+".")
 	}
 	if len(missing) > 0 {
-		notes = append(notes, "Not measured during the observation: "+join(", ", missing)+".")
+		notes = append(notes, "Checks that could not run, for lack of data: "+join(", ", missing)+".")
 	}
 	return notes
+}
+
+// checks divides the checks into those that had data during the observation, and the others.
+func (in *inspection) checks() (ran, missing []string) {
+	add := func(name string, ok bool) {
+		if ok {
+			ran = append(ran, name)
+		} else {
+			missing = append(missing, name)
+		}
+	}
+	observed := func(q scraped.Quantity) bool {
+		return in.maximum(func(t target) float64 { return t.growth(q).Count }) > 0
+	}
+	pinged := !slices.ContainsFunc(in.up, func(t target) bool { return len(t.Pings) == 0 })
+	_, alarms := in.list(scraped.Alarms)
+	members, _ := in.list(scraped.Members)
+	add("replies of the targets", true)
+	add("leader", in.has(scraped.HasLeader))
+	add("member list", len(members) > 0)
+	add("alarms", alarms)
+	add("failed requests", in.has(scraped.FailedRequests) && in.total(scraped.Requests) > 0)
+	add("slow requests", in.has(scraped.SlowRequests))
+	add("request latency", observed(scraped.RequestTime))
+	add("database quota", in.has(scraped.DatabaseQuota))
+	add("value size", in.has(scraped.BytesSent) && in.writes > 0)
+	for _, q := range []scraped.Quantity{scraped.LogFsync, scraped.StateCommit, scraped.PeerRoundTrip} {
+		add(spelled(q), observed(q))
+	}
+	add("pending proposals", in.has(scraped.Pending))
+	add("CPU waits", pinged || in.has(scraped.RunQueue))
+	add("pauses", pinged && len(in.up) > 1 && in.maximum(func(t target) float64 { return t.Scrapes[0].Took }) > 0)
+	add("GC", in.has(scraped.GC))
+	add("defragmentation", in.has(scraped.DefragTime) || in.has(scraped.DefragRunning))
+	add("watchers", in.has(scraped.WatchEvents))
+	add("elections", in.has(scraped.LeaderChanges))
+	return ran, missing
 }

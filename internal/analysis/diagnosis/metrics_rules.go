@@ -21,6 +21,10 @@ const (
 	busyCores                           = 0.8 // above this, one saturated thread can explain a queue
 	// Values are large from a mean of largeEntry bytes, or of a quarter of that at largeTraffic bytes per second.
 	largeEntry, largeTraffic = 16 << 10, 512 << 10
+	// A member has stalled if a reply takes stallMin. One stall, or the defragmentations, are a cause from twice that.
+	stallMin = 0.250
+	// Watchers load a member from watchEventsMin events per second, and from fanOutMin events per write.
+	watchEventsMin, fanOutMin = 5000, 50
 )
 
 // limit returns the system file's limit for a quantity, or a default.
@@ -85,6 +89,9 @@ func (in *inspection) checkQuota() {
 func (in *inspection) checkLatency() {
 	before, large := len(in.causes), in.checkValues()
 	for _, t := range in.up {
+		in.checkWork(t)
+	}
+	for _, t := range in.up {
 		in.checkDisk(t, large)
 	}
 	explained := len(in.causes) > before
@@ -105,12 +112,92 @@ func (in *inspection) checkLatency() {
 				inSeconds(rankOf(t.Pings, 0)), inSeconds(rankOf(t.Pings, 0.95)), 100*t.cores())
 		}
 	}
-	changes := in.maximum(func(t target) float64 { return t.growth(scraped.LeaderChanges).Sum })
-	if len(in.causes) == 0 && changes == 0 {
+	if len(in.causes) == before {
+		for _, t := range in.up {
+			in.checkStalls(t)
+		}
+	}
+	if len(in.causes) == 0 && in.total(scraped.LeaderChanges) == 0 {
 		in.checkQueues()
 	}
-	if changes > 0 && before == 0 {
-		in.report(Election, target{}, "Leader changes during the observation: %.0f", changes)
+	if before == 0 {
+		in.checkElections()
+	}
+}
+
+// checkElections uses the leader's count of leader changes. A follower also counts finding the same leader again.
+func (in *inspection) checkElections() {
+	changes := func(t target) float64 { return t.growth(scraped.LeaderChanges).Sum }
+	n, explained := in.maximum(changes), len(in.causes) > 0
+	if leader, ok := in.leader(); ok {
+		n = changes(leader)
+	}
+	if n > 0 {
+		in.report(Election, target{}, "Leader changes during the observation: %.0f", n)
+		return
+	}
+	for _, t := range in.up {
+		if changes(t) > 0 && !explained {
+			in.report(MemberDown, t, "it lost contact with the leader and found the same leader again (times: %.0f)",
+				changes(t))
+		}
+	}
+}
+
+// checkWork names expensive work other than the clients' reads and writes.
+func (in *inspection) checkWork(t target) {
+	running := slices.DeleteFunc(slices.Clone(t.Scrapes), func(s scraped.Scrape) bool {
+		return s.Values[scraped.DefragRunning].Sum == 0
+	})
+	took := t.growth(scraped.DefragTime).Sum
+	if len(running) > 0 { // the histogram lacks a defragmentation that has not finished
+		took = max(took, t.Seconds()*float64(len(running)-1)/float64(len(t.Scrapes)))
+	}
+	if took >= 2*stallMin {
+		in.report(Defrag, t, "it defragmented its database for at least %v", inSeconds(took))
+	} else if took >= stallMin/2 || t.gauge(scraped.DefragRunning) > 0 {
+		in.doubt("A defragmentation briefly blocked %v", t)
+	}
+	if events := t.Rate(scraped.WatchEvents); events >= max(watchEventsMin, fanOutMin*in.writes) {
+		text := fmt.Sprintf("sends %.0f watch events/s for %.0f writes/s, and uses %.0f%% of a core", events, in.writes,
+			100*t.cores())
+		if t.cores() >= busyCores/2 || t.starved() > 0 {
+			in.report(Watchers, t, "it %s", text)
+		} else {
+			in.doubt("Watchers are numerous: %v %s", t, text)
+		}
+	}
+}
+
+// checkStalls looks for long pauses, which delay too few pings to count as a lack of CPU time. It names only a stall
+// during which another member replied quickly, because the observer can stall too.
+func (in *inspection) checkStalls(t target) {
+	var own, longestOwn, longest float64
+	for _, waitOf := range []func(scraped.Scrape) float64{
+		func(s scraped.Scrape) float64 { return s.Took }, func(s scraped.Scrape) float64 { return s.PingMax },
+	} {
+		var waits []float64
+		for _, s := range t.Scrapes {
+			waits = append(waits, waitOf(s))
+		}
+		bound := max(stallMin, 3*rankOf(waits, 0.25))
+		for round, wait := range waits {
+			if wait < bound {
+				continue
+			}
+			if longest = max(longest, wait); slices.ContainsFunc(in.up, func(other target) bool {
+				return round < len(other.Scrapes) && waitOf(other.Scrapes[round]) < wait/3
+			}) {
+				own, longestOwn = own+1, max(longestOwn, wait)
+			}
+		}
+	}
+	switch {
+	case len(t.Pings) > 0 && (own > 1 || longestOwn >= 2*stallMin):
+		in.report(Pause, t, "it did not reply for up to %v while other members did (stalls in %v: %.0f)",
+			inSeconds(longestOwn), inSeconds(t.Seconds()), own)
+	case longest > 0:
+		in.doubt("A reply of %v took %v. The member, the network or this host stalled", t, inSeconds(longest))
 	}
 }
 

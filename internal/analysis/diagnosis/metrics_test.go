@@ -12,7 +12,11 @@ import (
 // etcdScrapes returns Prometheus metrics that were scraped from a three-member etcd 3.4.16 cluster, keyed by the name
 // of the incident.
 func etcdScrapes(t *testing.T) map[string]Recording {
-	recordings, err := Read("testdata/etcd.scrapes.gz")
+	return scrapesIn(t, "testdata/etcd.scrapes.gz")
+}
+
+func scrapesIn(t *testing.T, path string) map[string]Recording {
+	recordings, err := Read(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +38,7 @@ func checkReportedCauses(t *testing.T, name string, r Recording, want string) {
 			t.Errorf("%s: cause %s has no advice", name, c.Code)
 		}
 	}
-	if strings.HasPrefix(d.Headline(), "Nothing is wrong") {
+	if d.Healthy() {
 		got = append(got, "nothing")
 	}
 	if strings.Join(got, ", ") != want {
@@ -116,7 +120,14 @@ func TestDiagnosisAfterAlteringOneMembersMetrics(t *testing.T) {
 		{"GC pauses", "gc (node 2)", addToMetric(scraped.GC, 0, 0.3)},
 		{"long run-queue wait", "cpu (node 2)", addToMetric(scraped.RunQueue, 0, 2)},
 		{"moderate run-queue wait on a shared host", "nothing", addToMetric(scraped.RunQueue, 0, 0.7)},
-		{"leader changes", "election", addToMetric(scraped.LeaderChanges, 0, 1)},
+		{"a follower finds the same leader again", "member-down (node 2)", addToMetric(scraped.LeaderChanges, 0, 1)},
+		{"requests are slow", "", addToMetric(scraped.SlowRequests, 0, 1)},
+		{"request latency is high", "", func(s *scraped.Scrape) {
+			s.Values[scraped.RequestTime] = scraped.Value{Sum: s.At, Count: 10 * s.At}
+		}},
+		{"a few requests fail", "", addToMetric(scraped.FailedRequests, 0, 0.1)},
+		{"messages to a peer fail", "", addToMetric(scraped.SendFailures, 0, 10)},
+		{"a defragmentation does not finish", "defrag (node 2)", addToMetric(scraped.DefragRunning, 1, 0)},
 		{"applied index lags", "apply (node 2)", addToMetric(scraped.AppliedIndex, -50, 0)},
 		{"commit index lags", "link-delay (to node 2)", addToMetric(scraped.CommitIndex, -3, 0)},
 		{"slow peer round trip", "link-delay (to node 2)", func(s *scraped.Scrape) {
@@ -131,5 +142,55 @@ func TestDiagnosisAfterAlteringOneMembersMetrics(t *testing.T) {
 			members[1].Scrapes = append(members[1].Scrapes, s)
 		}
 		checkReportedCauses(t, c.name, Recording{Metrics: &scraped.Cluster{Members: members}}, c.want)
+	}
+}
+
+// The recordings are from clusters of etcd 3.4.23 (alarm, pauses, watchers), 3.5.37 (unstarted) and 3.7.5.
+// Node 1 is the leader.
+func TestDiagnosisOfOperatorsIncidents(t *testing.T) {
+	recordings := scrapesIn(t, "testdata/etcd-operators.scrapes.gz")
+	for name, want := range map[string][2]string{
+		"healthy":   {"nothing", ""},
+		"removed":   {"nothing", ""},
+		"alarm":     {"alarm", "client requests failed or were rejected"},
+		"unstarted": {"member-down", "3 of 4 voters work. Further failures that the cluster survives: 0."},
+		"hung":      {"member-down (node 2)", "accepts connections, but does not reply"},
+		"pauses":    {"pause (node 1)", "while other members did"},
+		"defrag":    {"defrag (node 2)", "defragmented"},
+		"watchers":  {"watchers (node 2), cpu (node 2)", "watch events/s"},
+	} {
+		r := recordings[name]
+		checkReportedCauses(t, r.Arm, r, want[0])
+		d := Diagnose([]Recording{r})
+		if c, _ := d.Reason(); !strings.Contains(c.Evidence, want[1]) {
+			t.Errorf("%s: got evidence %q, want %q", r.Arm, c.Evidence, want[1])
+		}
+	}
+}
+
+func TestDiagnosisAfterAlteringAllMembersMetrics(t *testing.T) {
+	for _, c := range []struct {
+		name, base, want string
+		alter            func(*scraped.Member, *scraped.Scrape)
+	}{
+		{"the leader changes", "healthy", "election", func(_ *scraped.Member, s *scraped.Scrape) {
+			s.Values[scraped.LeaderChanges] = scraped.Value{Sum: s.At}
+		}},
+		{"the observer stalls", "healthy", "", func(m *scraped.Member, _ *scraped.Scrape) { m.Scrapes[1].PingMax = 1 }},
+		{"the alarms are not readable", "alarm", "failed-requests", func(m *scraped.Member, _ *scraped.Scrape) {
+			m.Lists = nil
+		}},
+		{"removed members remain as series", "removed", "no-leader", func(_ *scraped.Member, s *scraped.Scrape) {
+			s.Values[scraped.HasLeader] = scraped.Value{}
+			s.Values[scraped.PeersConnected] = scraped.Value{Series: 3, Sum: 1}
+		}},
+	} {
+		r := scrapesIn(t, "testdata/etcd-operators.scrapes.gz")[c.base]
+		for i := range r.Metrics.Members {
+			for m, j := &r.Metrics.Members[i], 0; j < len(m.Scrapes); j++ {
+				c.alter(m, &m.Scrapes[j])
+			}
+		}
+		checkReportedCauses(t, c.name, r, c.want)
 	}
 }

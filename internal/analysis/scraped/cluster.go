@@ -25,6 +25,13 @@ const (
 	GC             Quantity = "gc"
 	DatabaseSize   Quantity = "db_size"
 	DatabaseQuota  Quantity = "db_quota"
+	Requests       Quantity = "requests"
+	FailedRequests Quantity = "failed_requests"
+	SlowRequests   Quantity = "slow_requests"
+	RequestTime    Quantity = "request_time"
+	DefragTime     Quantity = "defrag_time"
+	DefragRunning  Quantity = "defrag_running"
+	WatchEvents    Quantity = "watch_events"
 )
 
 // The quantities that raftmark reads from /proc if it started the server.
@@ -38,7 +45,8 @@ const (
 func Mappable() []Quantity {
 	return []Quantity{LogFsync, StateCommit, PeerRoundTrip, HasLeader, IsLeader, LeaderChanges, PeersConnected,
 		SendFailures, Writes, Pending, CommitIndex, AppliedIndex, BytesSent, RequestBytes, CPU, GC,
-		DatabaseSize, DatabaseQuota}
+		DatabaseSize, DatabaseQuota, Requests, FailedRequests, SlowRequests, RequestTime, DefragTime, DefragRunning,
+		WatchEvents}
 }
 
 // Cluster is one observation. The scrapes with the same index were taken concurrently.
@@ -65,6 +73,24 @@ type Member struct {
 	Scrapes []Scrape `json:"scrapes"`
 	// Pings has the response times of a trivial request, in seconds.
 	Pings []float64 `json:"pings,omitempty"`
+	// Lists has the lists that the member returned at the end of the observation.
+	Lists map[List][]Item `json:"lists,omitempty"`
+}
+
+// List names a list that a server returns outside its metrics.
+type List string
+
+// The lists.
+const (
+	Alarms  List = "alarms"
+	Members List = "members"
+)
+
+// Item is an alarm, or a member of the cluster's configuration.
+type Item struct {
+	Name      string `json:"name"`
+	Unstarted bool   `json:"unstarted,omitempty"`
+	Learner   bool   `json:"learner,omitempty"`
 }
 
 // Scrape is one reading of a member's metrics.
@@ -73,6 +99,12 @@ type Scrape struct {
 	Error  string             `json:"error,omitempty"`
 	Pinged bool               `json:"pinged,omitempty"` // the member answered a ping before the next scrape
 	Values map[Quantity]Value `json:"values,omitempty"`
+	// Hung is set if the member accepted the request, but did not reply in time.
+	Hung bool `json:"hung,omitempty"`
+	// Took is the duration of the scrape, and PingMax the longest wait for a ping before the next scrape. Both include
+	// the observer's own stalls, which therefore appear at all members.
+	Took    float64 `json:"took_s,omitempty"`
+	PingMax float64 `json:"ping_max_s,omitempty"`
 }
 
 // Value is the sum of the series of one quantity.

@@ -33,6 +33,8 @@ type Source struct {
 	// Ping sends a request that needs no disk or peer. It is optional. After a [product.Fatal] error, the member gets no
 	// further ping, because rejected requests can fill its log or raise an alert.
 	Ping func(ctx context.Context, member int) error
+	// Lists returns the lists that a member provides. It is optional.
+	Lists func(ctx context.Context, member int) map[scraped.List][]scraped.Item
 	// PIDs returns a member's processes on this host. It is optional.
 	PIDs func(member int) []int
 }
@@ -63,6 +65,7 @@ func Start(s *Source) *Observer {
 
 // Round scrapes all members concurrently. It returns an error if a request is wrong, or if no member has ever replied.
 func (o *Observer) Round(ctx context.Context) error {
+	start := time.Now()
 	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("timeout after %v", timeout))
 	defer cancel()
 	var all sync.WaitGroup
@@ -71,8 +74,8 @@ func (o *Observer) Round(ctx context.Context) error {
 		all.Go(func() {
 			values, err := o.source.Scrape(ctx, i)
 			m, s := &o.Members[i], scraped.Scrape{At: time.Since(o.start).Seconds(), Values: values}
-			if err != nil {
-				s.Error = err.Error()
+			if s.Took = seconds(time.Since(start)); err != nil {
+				s.Error, s.Hung = err.Error(), await.Expired(ctx) && !product.IsRefused(err)
 			} else if o.source.PIDs != nil {
 				readProc(o.source.PIDs(i), values)
 			}
@@ -126,10 +129,13 @@ func Observe(ctx context.Context, s *Source, duration time.Duration) (*scraped.C
 		for i := range o.Members {
 			own := rand.New(rand.NewPCG(random.Uint64(), 0))
 			all.Go(func() {
-				for await.Pause(gap, jitter(own, max(pingEvery, duration/pings))) == nil {
-					if s.Ping != nil && !rejected[i] {
+				last := &o.Members[i].Scrapes[len(o.Members[i].Scrapes)-1]
+				for gap.Err() == nil {
+					due := time.Now().Add(jitter(own, max(pingEvery, duration/pings)))
+					if await.Pause(gap, time.Until(due)) == nil && s.Ping != nil && !rejected[i] {
 						rejected[i] = product.IsFatal(o.ping(ctx, i))
 					}
+					last.PingMax = max(last.PingMax, seconds(time.Since(due)))
 				}
 			})
 		}
@@ -139,8 +145,24 @@ func Observe(ctx context.Context, s *Source, duration time.Duration) (*scraped.C
 		_ = o.Round(ctx) // the scrapes have the errors
 		took = time.Since(start)
 	}
+	o.readLists(ctx)
 	return &o.Cluster, context.Cause(ctx)
 }
+
+// readLists asks the members whose last scrape succeeded.
+func (o *Observer) readLists(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	var all sync.WaitGroup
+	for i := range o.Members {
+		if m := &o.Members[i]; o.source.Lists != nil && m.Scrapes[len(m.Scrapes)-1].Error == "" {
+			all.Go(func() { m.Lists = o.source.Lists(ctx, i) })
+		}
+	}
+	all.Wait()
+}
+
+func seconds(d time.Duration) float64 { return d.Round(time.Microsecond).Seconds() }
 
 func jitter(r *rand.Rand, mean time.Duration) time.Duration {
 	return mean/2 + time.Duration(r.Int64N(int64(mean)))
@@ -153,7 +175,7 @@ func (o *Observer) ping(ctx context.Context, i int) error {
 	err := o.source.Ping(ctx, i)
 	if err == nil {
 		m.Scrapes[len(m.Scrapes)-1].Pinged = true
-		m.Pings = append(m.Pings, time.Since(start).Round(time.Microsecond).Seconds())
+		m.Pings = append(m.Pings, seconds(time.Since(start)))
 	}
 	return err
 }

@@ -24,8 +24,8 @@ const textBytesMax = 16 << 20
 // Selector selects the series of one quantity.
 type Selector struct {
 	Name   *regexp.Regexp
-	Labels map[string]string
-	Scale  float64 // converts the metric's unit to the quantity's
+	Labels map[string]*regexp.Regexp // an absent label has the value ""
+	Scale  float64                   // converts the metric's unit to the quantity's
 }
 
 // Values holds the quantities of one scrape.
@@ -95,11 +95,12 @@ func Parse(text string, selectors map[scraped.Quantity]Selector) (Values, error)
 				continue
 			}
 			for _, m := range families[name].GetMetric() {
-				matches, h := 0, m.GetHistogram()
+				labels, matches, h := map[string]string{}, true, m.GetHistogram()
 				for _, l := range m.GetLabel() {
-					if want, ok := s.Labels[l.GetName()]; ok && want == l.GetValue() {
-						matches++
-					}
+					labels[l.GetName()] = l.GetValue()
+				}
+				for label, want := range s.Labels {
+					matches = matches && want.MatchString(labels[label])
 				}
 				v := scraped.Value{ // a series has one type, and the other getters return 0
 					Sum: s.Scale * (m.GetCounter().GetValue() + m.GetGauge().GetValue() + m.GetUntyped().GetValue() +
@@ -111,7 +112,7 @@ func Parse(text string, selectors map[scraped.Quantity]Selector) (Values, error)
 						v.Buckets = append(v.Buckets, scraped.Bucket{Max: bound, Count: float64(b.GetCumulativeCount())})
 					}
 				}
-				if total := values[q]; matches == len(s.Labels) && math.Abs(v.Sum) < valueMax {
+				if total := values[q]; matches && math.Abs(v.Sum) < valueMax {
 					total.Add(v, 1)
 					total.Series++
 					values[q] = total

@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -27,7 +28,9 @@ io_broken{op="sync"} NaN
 `
 
 var selectors = map[scraped.Quantity]Selector{
-	scraped.LogFsync: {Name: regexp.MustCompile("io_.*"), Labels: map[string]string{"op": "sync"}, Scale: 1e-3},
+	scraped.LogFsync: {
+		Name: regexp.MustCompile("io_.*"), Labels: map[string]*regexp.Regexp{"op": regexp.MustCompile("sync")}, Scale: 1e-3,
+	},
 }
 
 func TestIncreaseHandlesCounterResetAndFailedScrapes(t *testing.T) {
@@ -89,6 +92,41 @@ func TestRejectedPingIsNotRepeated(t *testing.T) {
 			pingCounts[2] != 1 {
 			t.Errorf("got ping counts %v for the replying, timing-out and rejecting nodes (error: %v), "+
 				"want repeated pings for the first two nodes, and a single ping for the rejecting node", pingCounts, err)
+		}
+	})
+}
+
+func TestObserveRecordsStallsHungMembersAndLists(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var once sync.Once
+		got, err := Observe(t.Context(), &Source{
+			Addresses: []string{"stalls", "hangs", "is unreachable"},
+			Scrape: func(ctx context.Context, i int) (Values, error) {
+				if i > 0 {
+					<-ctx.Done()
+				}
+				return nil, []error{nil, ctx.Err(), product.Refused(context.DeadlineExceeded)}[i]
+			},
+			Ping: func(_ context.Context, i int) error {
+				if i == 0 {
+					once.Do(func() { time.Sleep(time.Second) })
+				}
+				return nil
+			},
+			Lists: func(context.Context, int) map[scraped.List][]scraped.Item {
+				return map[scraped.List][]scraped.Item{scraped.Alarms: nil}
+			},
+		}, 10*time.Second)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i, m := range got.Members {
+			if m.Scrapes[0].Hung != (i == 1) || (m.Lists != nil) != (i == 0) {
+				t.Errorf("the member that %s: got hung = %t and lists %v", m.Address, m.Scrapes[0].Hung, m.Lists)
+			}
+		}
+		if s := got.Members[0].Scrapes; s[0].PingMax != 1 || s[1].PingMax != 0 {
+			t.Errorf("got waits of %v s and %v s in the first two rounds, want 1 and 0", s[0].PingMax, s[1].PingMax)
 		}
 	})
 }

@@ -80,13 +80,14 @@ func TestErrorsNameLineFieldAndValue(t *testing.T) {
 		"leader: {http: GET /, port: p}":  `leader.port: "p", want one of client`,
 
 		"metrics: {}": "metrics.quantities: missing",
-		"metrics: {quantities: {fsync: {metric: a}}}":                `"fsync", want one of`,
-		"metrics: {quantities: {gc: {metric: (}}}":                   `gc.metric: "("`,
-		"metrics: {quantities: {gc: {metric: a, unit: h}}}":          `gc.unit: "h"`,
-		"metrics: {quantities: {gc: {metric: a, limit: 1s}}}":        "applies only to",
-		"metrics: {quantities: {log_fsync: {metric: a, limit: 10}}}": `limit: "10", want a duration`,
-		"metrics: {tls_env: [A], quantities: {gc: {metric: a}}}":     "tls_env: 1 names, want 3",
-		"metrics: {path: POST /, quantities: {gc: {metric: a}}}":     `metrics.path: "POST /"`,
+		"metrics: {quantities: {fsync: {metric: a}}}":                 `"fsync", want one of`,
+		"metrics: {quantities: {gc: {metric: (}}}":                    `gc.metric: "("`,
+		"metrics: {quantities: {gc: {metric: a, unit: h}}}":           `gc.unit: "h"`,
+		"metrics: {quantities: {gc: {metric: a, limit: 1s}}}":         "applies only to",
+		"metrics: {quantities: {log_fsync: {metric: a, limit: 10}}}":  `limit: "10", want a duration`,
+		"metrics: {tls_env: [A], quantities: {gc: {metric: a}}}":      "tls_env: 1 names, want 3",
+		"metrics: {alarms: {post: /}, quantities: {gc: {metric: a}}}": "metrics.alarms: want both post and field",
+		"metrics: {path: POST /, quantities: {gc: {metric: a}}}":      `metrics.path: "POST /"`,
 	} {
 		_, err := Parse("s.yaml", []byte(fileHeader+line+"\n"+httpKVSpec))
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {

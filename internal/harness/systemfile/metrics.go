@@ -27,7 +27,9 @@ type metricsSpec struct {
 	Path       string                  `yaml:"path" doc:"The path of the Prometheus endpoint. The default is /metrics."`
 	Port       string                  `yaml:"port" doc:"The name of the port. The default is the first one."`
 	Headers    map[string]string       `yaml:"headers" doc:"HTTP headers."`
-	Ping       string                  `yaml:"ping" doc:"A path whose reply needs no disk or peer."`
+	Ping       string                  `yaml:"ping" doc:"A path, or OPTIONS PATH, that needs no disk or peer."`
+	Alarms     *listSpec               `yaml:"alarms" doc:"The list of active alarms."`
+	Members    *listSpec               `yaml:"members" doc:"The list of the cluster's members."`
 	TLSEnv     []string                `yaml:"tls_env" doc:"Environment variables with the paths of ca, cert and key."`
 	Quantities map[string]quantitySpec `yaml:"quantities" doc:"The metric of each quantity, such as log_fsync."`
 	Advice     map[string]string       `yaml:"advice" doc:"The advice for each cause, such as disk."`
@@ -35,7 +37,7 @@ type metricsSpec struct {
 
 type quantitySpec struct {
 	Metric string            `yaml:"metric" doc:"A regular expression for the metric's whole name."`
-	Labels map[string]string `yaml:"labels" doc:"The label values that a series must have."`
+	Labels map[string]string `yaml:"labels" doc:"Regular expressions for the label values of a series."`
 	Unit   string            `yaml:"unit" choice:"s,ms,us,ns" doc:"The unit of a time: s (the default), ms, us or ns."`
 	Limit  string            `yaml:"limit" doc:"The documented maximum: a p99 such as 10ms, or a share of db_quota."`
 	Source string            `yaml:"source" doc:"The document that states the limit."`
@@ -44,27 +46,42 @@ type quantitySpec struct {
 // endpoint is the compiled section "metrics".
 type endpoint struct {
 	get, ping *request
+	lists     map[scraped.List]list
 	selectors map[scraped.Quantity]scrape.Selector
 	guidance  scraped.Guidance
 }
 
-// endpoint compiles the section "metrics". The file cannot choose the method, so that a diagnosis stays read-only.
+// endpoint compiles the section "metrics". The file cannot choose a body, so that a diagnosis writes no data.
 func (c *compiler) endpoint(s *metricsSpec) *endpoint {
 	if s == nil {
 		return nil
 	}
-	get := func(field, path string) *request {
+	request := func(field, method, path string) *request {
 		if path == "" || !c.check(path[0] == '/', field, "%.60q, want a path that starts with /", path) {
 			return nil
 		}
-		return c.request("metrics", requestSpec{HTTP: "GET " + path, Port: s.Port, Headers: s.Headers}, forNode)
+		return c.request("metrics", requestSpec{HTTP: method + path, Port: s.Port, Headers: s.Headers}, forNode)
 	}
 	e := &endpoint{
-		get: get("metrics.path", cmp.Or(s.Path, "/metrics")), selectors: map[scraped.Quantity]scrape.Selector{},
+		get: request("metrics.path", "GET ", cmp.Or(s.Path, "/metrics")), selectors: map[scraped.Quantity]scrape.Selector{},
 		guidance: scraped.Guidance{Limits: map[scraped.Quantity]scraped.Limit{}, Advice: s.Advice},
 	}
 	if len(c.errs) == 0 { // do not repeat an error about the port or the headers
-		e.ping = get("metrics.ping", s.Ping)
+		if path, ok := strings.CutPrefix(s.Ping, "OPTIONS "); ok {
+			e.ping = request("metrics.ping", "OPTIONS ", path)
+		} else {
+			e.ping = request("metrics.ping", "GET ", path)
+		}
+		e.lists = map[scraped.List]list{}
+		for _, name := range []scraped.List{scraped.Alarms, scraped.Members} {
+			l, field := s.Alarms, "metrics."+string(name)
+			if name == scraped.Members {
+				l = s.Members
+			}
+			if l != nil && c.check(l.Post != "" && l.Field != "", field, "want both post and field") {
+				e.lists[name] = list{*l, request(field+".post", "POST ", l.Post)}
+			}
+		}
 	}
 	c.check(len(s.TLSEnv) == 0 || len(s.TLSEnv) == 3, "metrics.tls_env", "%d names, want 3: for ca, cert and key",
 		len(s.TLSEnv))
@@ -79,7 +96,7 @@ func (c *compiler) endpoint(s *metricsSpec) *endpoint {
 		c.check(err == nil && m.Metric != "", field+".metric", "%.60q, want a name or a regular expression", m.Metric)
 		scale := map[string]float64{"": 1, "s": 1, "ms": 1e-3, "us": 1e-6, "ns": 1e-9}[m.Unit]
 		c.check(scale > 0, field+".unit", "%.60q, want s, ms, us or ns", m.Unit)
-		if e.selectors[q] = (scrape.Selector{Name: pattern, Labels: m.Labels, Scale: scale}); m.Limit != "" {
+		if e.selectors[q] = (scrape.Selector{Name: pattern, Labels: patterns(m.Labels), Scale: scale}); m.Limit != "" {
 			e.guidance.Limits[q] = scraped.Limit{Max: c.limit(field+".limit", q, m.Limit), Source: m.Source}
 		}
 	}
@@ -88,6 +105,20 @@ func (c *compiler) endpoint(s *metricsSpec) *endpoint {
 			diagnosis.Codes())
 	}
 	return e
+}
+
+// patterns compiles label values. A value also matches itself, even if it is not a valid regular expression.
+func patterns(labels map[string]string) map[string]*regexp.Regexp {
+	all := map[string]*regexp.Regexp{}
+	for name, value := range labels {
+		literal := "^" + regexp.QuoteMeta(value) + "$"
+		pattern, err := regexp.Compile(literal + "|^(?:" + value + ")$")
+		if err != nil {
+			pattern = regexp.MustCompile(strings.ToValidUTF8(literal, "."))
+		}
+		all[name] = pattern
+	}
+	return all
 }
 
 func (c *compiler) limit(field string, q scraped.Quantity, text string) float64 {
@@ -174,7 +205,7 @@ func (c *cluster) Metrics() *scrape.Source {
 	if e == nil {
 		return nil
 	}
-	s := &scrape.Source{Guidance: e.guidance}
+	s := &scrape.Source{Guidance: e.guidance, Lists: c.lists}
 	s.Scrape = func(ctx context.Context, i int) (scrape.Values, error) { return c.scrape(ctx, e.get, c.nodes[i]) }
 	for _, n := range c.nodes {
 		s.Addresses = append(s.Addresses, n.Address(0))

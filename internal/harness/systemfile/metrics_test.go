@@ -92,3 +92,27 @@ func TestMetricsExampleIsValid(t *testing.T) {
 		t.Error("the example has no metrics")
 	}
 }
+
+func TestEtcdListsAndLabelPatterns(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprintln(w, map[string]string{
+			"POST /v3/maintenance/status": `{"errors": ["alarm:NOSPACE "]}`,
+			"POST /v3/cluster/member/list": `{"members": [{"name": "a", "peerURLs": ["a:1"]},
+				{"peerURLs": ["b:1"], "isLearner": true}]}`,
+			"GET /metrics": `grpc_server_handled_total{grpc_code="OK",grpc_service="etcdserverpb.KV",grpc_type="unary"} 1
+				grpc_server_handled_total{grpc_code="Unavailable",grpc_service="etcdserverpb.KV",grpc_type="unary"} 2
+				grpc_server_handled_total{grpc_code="Unavailable",grpc_service="etcdserverpb.Watch"} 4`,
+		}[r.Method+" "+r.URL.Path])
+	}))
+	defer server.Close()
+	source, release, err := must(Load("etcd"))(t).AttachMetrics([]string{server.URL})
+	must(0, err)(t)
+	if v := must(source.Scrape(t.Context(), 0))(t); v[scraped.Requests].Sum != 3 || v[scraped.FailedRequests].Sum != 2 {
+		t.Errorf("got %v, want 3 requests, of which 2 failed", v)
+	}
+	const want = "map[alarms:[{alarm:NOSPACE false false}] members:[{[a:1] false false} {[b:1] true true}]]"
+	if got := fmt.Sprint(source.Lists(t.Context(), 0)); got != want {
+		t.Errorf("got lists %s, want %s", got, want)
+	}
+	must(0, release())(t)
+}

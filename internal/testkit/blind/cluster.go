@@ -2,10 +2,8 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -121,6 +119,9 @@ func (h harness) measureCluster(ctx context.Context, r *run, input string) (err 
 			return limitErr
 		}
 	}
+	if err := c.prepareEtcd(ctx); err != nil {
+		return err
+	}
 	before, err := c.revision(ctx)
 	if err := errors.Join(err, c.inject(ctx)); err != nil {
 		return err
@@ -133,6 +134,7 @@ func (h harness) measureCluster(ctx context.Context, r *run, input string) (err 
 		group.Go(func() error { return c.generate(loading, p.Outside.Other.options(p.Seed+1), &second) })
 	}
 	group.Go(func() error { return p.Outside.disturb(loading, h.work, func() error { return c.strike(ctx, pids) }) })
+	group.Go(func() error { return c.occupyEtcd(loading) })
 	_ = await.Pause(ctx, warmup) // the caller reports a canceled context
 	r.Answer, r.Took = explain(ctx, h.raftmark, append(c.explainFlags(), "--save", input)...)
 	stop()
@@ -245,31 +247,4 @@ func (c *cluster) explainFlags() []string {
 	default:
 	}
 	return []string{"--admin", strings.Join(c.addresses(adminPort, ids...), ","), "--duration", observe.String()}
-}
-
-// revision returns etcd's revision from a linearizable read, or 0 for raftmark.
-func (c *cluster) revision(ctx context.Context) (int64, error) {
-	if c.plant.Via != viaMetrics {
-		return 0, nil
-	}
-	url := "http://" + c.nodes[c.leader-1].Address(clientPort) + "/v3/kv/range"
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, strings.NewReader(`{"key": "AA=="}`))
-	if err != nil {
-		return 0, err
-	}
-	request.Close = true
-	reply, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return 0, fmt.Errorf("read etcd's revision: %w", err)
-	}
-	defer func() { _ = reply.Body.Close() }()
-	var body struct {
-		Header struct {
-			Revision int64 `json:",string"`
-		}
-	}
-	if json.NewDecoder(reply.Body).Decode(&body) != nil || body.Header.Revision == 0 {
-		return 0, fmt.Errorf("read etcd's revision: the reply (%s) has none", reply.Status)
-	}
-	return body.Header.Revision, nil
 }

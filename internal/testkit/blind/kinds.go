@@ -148,5 +148,17 @@ func etcdKinds() []kind {
 		{"etcd-large-values", 3, "large-values", func(d *draft) {
 			d.Outside.Other = load{Rate: d.count(7, 10), Bytes: d.count(600<<10, 1<<20), Keys: 2}
 		}},
+		{"etcd-pause", 2, "pause", func(d *draft) {
+			d.Member, d.Outside.Pause, d.Outside.Period = leader, d.ms(400, 700), d.ms(3000, 5000)
+		}},
+		{"etcd-hung", 2, "member-down", func(d *draft) { d.Member, d.Outside.Hang = follower, follower }},
+		{"etcd-alarm", 2, "alarm", func(d *draft) { d.Outside.Alarm = true }},
+		{"etcd-unstarted", 2, "member-down", func(d *draft) { d.Outside.Unstarted = true }},
+		{"etcd-defrag", 2, "defrag", func(d *draft) {
+			d.Member, d.Means, d.Outside.Defrag = follower, []string{"disk"}, d.count(100, 200)
+		}},
+		{"etcd-watchers", 2, "watchers", func(d *draft) {
+			d.Member, d.Means, d.Outside.Watchers = follower, []string{"cpu"}, d.count(400, 800)
+		}},
 	}
 }

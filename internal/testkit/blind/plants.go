@@ -73,6 +73,12 @@ type faults struct {
 	OnParent   bool          `json:",omitzero"` // the quota belongs to the parent of the leader's cgroup
 	Other      load          `json:",omitzero"` // a second client
 
+	// These apply only to etcd.
+	Alarm     bool `json:",omitzero"` // the NOSPACE alarm is on
+	Unstarted bool `json:",omitzero"` // a voter is added, but not started
+	Defrag    int  `json:",omitzero"` // MiB of data, which a follower defragments repeatedly
+	Watchers  int  `json:",omitzero"` // watches of all keys at a follower
+
 	// Once per Period, the leader or the load generator gets SIGSTOP for Pause, or the leader is killed and restarted.
 	Period, Pause    time.Duration `json:",omitzero"`
 	Generator, Crash bool          `json:",omitzero"`

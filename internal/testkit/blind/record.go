@@ -46,6 +46,8 @@ type run struct {
 type answer struct {
 	Named []cause
 	Error string `json:",omitzero"` // set if the command printed no diagnosis
+	// Healthy is set if the diagnosis claimed that nothing is wrong.
+	Healthy bool `json:",omitzero"`
 }
 
 type cause struct {
@@ -140,11 +142,15 @@ func explain(ctx context.Context, raftmark string, args ...string) (a answer, to
 	cmd, began := exec.CommandContext(ctx, raftmark, append([]string{"explain", "--json"}, args...)...), time.Now()
 	cmd.Stderr = &notes
 	out, err := cmd.Output()
-	var arms []struct{ Causes []cause }
+	var arms []struct {
+		Causes  []cause
+		Healthy bool
+	}
 	if decodeErr := json.Unmarshal(out, &arms); decodeErr != nil {
 		a.Error = strings.Join(strings.Fields(fmt.Sprint(cmp.Or(err, decodeErr), ": ", &notes)), " ")
 	}
 	for _, arm := range arms {
+		a.Healthy = a.Healthy || arm.Healthy
 		for _, c := range arm.Causes {
 			if c.Named && c.Code != "unknown" {
 				a.Named = append(a.Named, c)

@@ -13,7 +13,7 @@ import (
 // The targets. Those of raftmark exclude the controls, and those of etcd include them.
 const (
 	rightMin, wrongMax         = 90, 3
-	etcdRightMin, etcdWrongMax = 17, 1
+	etcdRightMin, etcdWrongMax = 28, 1
 	tookMax                    = 30 * time.Second
 )
 
@@ -175,6 +175,10 @@ func scoreEtcd(out io.Writer, runs []run) error {
 		fmt.Fprintf(out, "In %d runs, this check is inconclusive, because some writes had an unknown outcome.\n", n)
 	}
 	err := checkTargets(runs, "etcd", etcdRightMin, etcdWrongMax)
+	for _, r := range where(runs, func(r run) bool { return r.Answer.Healthy && !r.control() }) {
+		fmt.Fprintf(out, "For %s, the diagnosis claimed that nothing is wrong.\n", r.Plant.Name)
+		err = errors.Join(err, fmt.Errorf("%s: the diagnosis claimed that nothing is wrong", r.Plant.Name))
+	}
 	if took > tookMax {
 		err = errors.Join(err, fmt.Errorf("etcd: a diagnosis took %v, want at most %v", took, tookMax))
 	}

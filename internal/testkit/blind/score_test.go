@@ -35,9 +35,9 @@ func TestPlanHasDocumentedRunCounts(t *testing.T) {
 	liveRuns := where(faultRuns, func(r run) bool { return r.Plant.Via != viaResult })
 	names := distinct(append(allRuns, correctlyDiagnosedRuns("etcd")...), func(r run) string { return r.Plant.Name })
 	if len(allRuns) != 112 || len(faultRuns) != 100 || len(externalFaultRuns) < 50 || len(liveRuns) < 50 ||
-		len(names) != 132 {
+		len(names) != 144 {
 		t.Errorf("got %d runs, %d with a fault, %d with an external fault, %d diagnosed on the live cluster, "+
-			"and %d distinct run names for raftmark and etcd; want 112, 100, at least 50, at least 50 and 132", len(allRuns),
+			"and %d distinct run names for raftmark and etcd; want 112, 100, at least 50, at least 50 and 144", len(allRuns),
 			len(faultRuns), len(externalFaultRuns), len(liveRuns), len(names))
 	}
 	if !reflect.DeepEqual(plan("raftmark", 1), plan("raftmark", 1)) {
@@ -96,7 +96,8 @@ func TestScoreFailsAboveAllowedNumberOfIncorrectRuns(t *testing.T) {
 	}{
 		{"raftmark", reportNoCause, 10},
 		{"raftmark", reportWrongCause, 3},
-		{"etcd", reportNoCause, 3},
+		{"etcd", reportNoCause, 4},
+		{"etcd", func(r *run) { r.Answer.Healthy = true }, 0},
 		{"etcd", reportWrongCause, 1},
 		{"etcd", func(r *run) { r.Took = 31 * time.Second }, 0},
 		{"etcd", func(r *run) { r.ExtraRevisions = 1 }, 0},

@@ -42,7 +42,9 @@ maintenance:
       body: '{"revision": {{revision}}, "physical": true}'
       ok: status == 200 or json.code == 11 # out of range: nothing was written since the last compaction
 metrics:
-  ping: /version
+  ping: OPTIONS /version # from 3.6, a GET waits for the backend's lock
+  alarms: {post: /v3/maintenance/status, field: errors}
+  members: {post: /v3/cluster/member/list, field: members, name: peerURLs, started: name, learner: isLearner}
   tls_env: [ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY]
   quantities:
     log_fsync: {metric: etcd_disk_wal_fsync_duration_seconds, limit: 10ms, source: etcd's FAQ}
@@ -63,7 +65,26 @@ metrics:
     gc: {metric: go_gc_duration_seconds}
     db_size: {metric: etcd_mvcc_db_total_size_in_bytes, limit: 95%, source: etcd's alert etcdDatabaseQuotaLowSpace}
     db_quota: {metric: etcd_server_quota_backend_bytes}
+    requests:
+      metric: grpc_server_handled_total
+      labels: {grpc_service: etcdserverpb.(KV|Lease), grpc_type: unary}
+    failed_requests: # the codes of etcd's alert etcdHighNumberOfFailedGRPCRequests
+      metric: grpc_server_handled_total
+      labels:
+        grpc_service: etcdserverpb.(KV|Lease)
+        grpc_type: unary
+        grpc_code: Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded
+    slow_requests: {metric: etcd_server_slow_(apply|read_indexes)_total}
+    request_time: # older versions have only the second metric, and only with --metrics extensive
+      metric: etcd_server_request_duration_seconds|grpc_server_handling_seconds
+      labels: {type: (Put|Range|DeleteRange|.*Txn)?, grpc_method: (Put|Range|DeleteRange|Txn)?}
+    defrag_time: {metric: etcd_disk_backend_defrag_duration_seconds}
+    defrag_running: {metric: etcd_disk_defrag_inflight}
+    watch_events: {metric: etcd_debugging_mvcc_events_total}
   advice:
+    alarm: >-
+      For NOSPACE, run etcdctl compact and etcdctl defrag, or raise --quota-backend-bytes. Then run etcdctl alarm disarm:
+      the alarm does not end by itself. For CORRUPT, replace the member first.
     disk: Look for other users of the disk (iostat -x, pidstat -d). etcd's FAQ recommends a dedicated or a faster disk.
     link-delay: >-
       Measure the round trip between the members with ping. If the distance is intended, put the leader near a majority
