@@ -112,9 +112,9 @@ func (in *inspection) checkLatency() {
 				inSeconds(rankOf(t.Pings, 0)), inSeconds(rankOf(t.Pings, 0.95)), 100*t.cores())
 		}
 	}
-	if len(in.causes) == before {
+	if named := in.causes[before:]; !slices.ContainsFunc(named, func(c Cause) bool { return c.Code != Disk }) {
 		for _, t := range in.up {
-			in.checkStalls(t)
+			in.checkStalls(t, len(named) > 0)
 		}
 	}
 	if len(in.causes) == 0 && in.total(scraped.LeaderChanges) == 0 {
@@ -170,12 +170,15 @@ func (in *inspection) checkWork(t target) {
 }
 
 // checkStalls looks for long pauses, which delay too few pings to count as a lack of CPU time. It names only a stall
-// during which another member replied quickly, because the observer can stall too.
-func (in *inspection) checkStalls(t target) {
+// during which another member replied quickly, because the observer can stall too. A slow disk can block a scrape, but
+// not a ping.
+func (in *inspection) checkStalls(t target, slowDisk bool) {
 	var own, longestOwn, longest float64
-	for _, waitOf := range []func(scraped.Scrape) float64{
-		func(s scraped.Scrape) float64 { return s.Took }, func(s scraped.Scrape) float64 { return s.PingMax },
-	} {
+	requests := []func(scraped.Scrape) float64{func(s scraped.Scrape) float64 { return s.PingMax }}
+	if !slowDisk {
+		requests = append(requests, func(s scraped.Scrape) float64 { return s.Took })
+	}
+	for _, waitOf := range requests {
 		var waits []float64
 		for _, s := range t.Scrapes {
 			waits = append(waits, waitOf(s))

@@ -176,6 +176,9 @@ func TestDiagnosisAfterAlteringAllMembersMetrics(t *testing.T) {
 		{"the leader changes", "healthy", "election", func(_ *scraped.Member, s *scraped.Scrape) {
 			s.Values[scraped.LeaderChanges] = scraped.Value{Sum: s.At}
 		}},
+		{"the disks are slow too", "pauses", "disk, pause (node 1)", func(_ *scraped.Member, s *scraped.Scrape) {
+			s.Values[scraped.LogFsync] = scraped.Value{Sum: s.At / 2, Count: 10 * s.At}
+		}},
 		{"the observer stalls", "healthy", "", func(m *scraped.Member, _ *scraped.Scrape) { m.Scrapes[1].PingMax = 1 }},
 		{"the alarms are not readable", "alarm", "failed-requests", func(m *scraped.Member, _ *scraped.Scrape) {
 			m.Lists = nil

@@ -155,7 +155,7 @@ func etcdKinds() []kind {
 		{"etcd-alarm", 2, "alarm", func(d *draft) { d.Outside.Alarm = true }},
 		{"etcd-unstarted", 2, "member-down", func(d *draft) { d.Outside.Unstarted = true }},
 		{"etcd-defrag", 2, "defrag", func(d *draft) {
-			d.Member, d.Means, d.Outside.Defrag = follower, []string{"disk"}, d.count(100, 200)
+			d.Member, d.Means, d.Outside.Defrag = follower, []string{"disk"}, d.count(40, 80)
 		}},
 		{"etcd-watchers", 2, "watchers", func(d *draft) {
 			d.Member, d.Means, d.Outside.Watchers = follower, []string{"cpu"}, d.count(400, 800)
