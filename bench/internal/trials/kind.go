@@ -117,12 +117,16 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 		}
 		return row, odd
 	}
-	odd = anomaliesOf(t, out, e, row.Terms, first, recovered)
-	if t.recover != observe.Never && recovered > t.recover+observe.RecoveryWindow {
-		odd = append(odd, anomaly(finding.RecoveryHeld,
-			finding.Values{"cluster_ms": t.recover - t.command, "client_ms": recovered - t.command})...)
+	return row, append(anomaliesOf(t, out, e, row.Terms, first, recovered), t.held(recovered)...)
+}
+
+// held returns a note if earlier operations delayed the recovery after the cluster had begun to serve new ones.
+func (t *trialRecord) held(recovered time.Duration) anomalies {
+	if t.recover == observe.Never || recovered <= t.recover+observe.RecoveryWindow {
+		return nil
 	}
-	return row, odd
+	return anomaly(finding.RecoveryHeld,
+		finding.Values{"cluster_ms": t.recover - t.command, "client_ms": recovered - t.command})
 }
 
 // onset returns when a killed leader stopped serving (see R11 in docs/explanation/methodology.md). A process stops when
