@@ -68,11 +68,13 @@ func trendTicks(results []string) plot.ConstantTicks {
 // shortened limits the length of each line of a tick label, so that two labels fit on a phone screen.
 func shortened(label string) string {
 	const lengthMax = 22
+	const padding = "\u00a0\u00a0" // keeps long labels apart if the browser's font is wider than the measured one
 	lines := strings.Split(label, "\n")
 	for i, line := range lines {
 		if text := []rune(line); len(text) > lengthMax { // keep the end, where versions differ
 			lines[i] = string(text[:lengthMax/2-1]) + "…" + string(text[len(text)-lengthMax/2:])
 		}
+		lines[i] = padding + lines[i] + padding
 	}
 	return strings.Join(lines, "\n")
 }
