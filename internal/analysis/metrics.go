@@ -119,6 +119,9 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 		m.Final = r.Summary.Sequential != nil && slices.Contains(r.Summary.Sequential.Final, arm.Name)
 		if (m.Name == TailMean || m.Name == ResponseP99) && m.At == "" && (m.Stopping.Fixed || m.Stopping.Precision > 0) {
 			m.NeedsLong, m.Long = true, longRounds(arm, m.Rounds)
+			if slices.ContainsFunc(r.Summary.FindingsOf(arm.Name), stallDiscarded) {
+				m.Long = nil // no run can rule out a stall that was seen
+			}
 		}
 		if len(m.Values) > 0 {
 			all = append(all, *m)
@@ -126,6 +129,8 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 	}
 	return all
 }
+
+func stallDiscarded(f result.Finding) bool { return f.Code == finding.StallDiscarded }
 
 // LongRunOperations is the minimum number of measured operations of a long run. A shorter run on a new cluster can miss
 // a stall that comes every 10,000 entries, such as a snapshot.

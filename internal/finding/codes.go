@@ -59,6 +59,7 @@ const (
 	HostBuild                = "host-build"
 	MeasuredAgain            = "measured-again"
 	InSlices                 = "interleaved-slices"
+	StallDiscarded           = "stall-discarded"
 	WholeRuns                = "whole-runs"
 	WireLate                 = "lab-late"
 	WireSlow                 = "lab-round-trip"

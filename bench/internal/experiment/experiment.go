@@ -109,6 +109,15 @@ func (e *Experiment) spendRepeat(why []result.Finding) bool {
 	return true
 }
 
+// AddMeasured adds host samples to e.Measured. Runs in slices share their samples, which count once.
+func (e *Experiment) AddMeasured(w hostwatch.Window) {
+	for _, s := range w {
+		if n := len(e.Measured); n == 0 || s.From >= e.Measured[n-1].To {
+			e.Measured = append(e.Measured, s)
+		}
+	}
+}
+
 // Note reports a message about an arm's current run.
 func (e *Experiment) Note(arm *Arm, format string, args ...any) {
 	if arm.Seat != nil { // the progress line names no single arm

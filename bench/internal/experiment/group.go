@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/harness/live"
+	"github.com/raftmark/raftmark/internal/harness/turns"
 )
 
 // Limits on the clusters that run at once. They may use half of the memory.
@@ -23,6 +25,9 @@ const (
 	nodeBytes      = 256 << 20
 	operationBytes = 400 // in the load generator, until the history is checked
 )
+
+// hostLag extends a window, so that it includes the sample in which a pause of the host ended.
+const hostLag = time.Second
 
 // wholeRuns explains why the arms cannot take turns in slices, or returns "".
 func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
@@ -43,7 +48,9 @@ func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
 	}
 	host := hostinfo.Environment(e.Dir, "")
 	memory := float64(min(host.MemoryBytes, cmp.Or(host.MemoryLimitBytes, host.MemoryBytes)))
-	switch {
+	switch _, observable := turns.CPUTime([]int{os.Getpid()}); {
+	case !observable:
+		return "the nodes' background work can be observed only on Linux"
 	case e.Profile || live.From(ctx) != nil:
 		return "--pprof and --live follow one cluster at a time"
 	case memory > 0 && bytes > memory/2:
@@ -61,7 +68,7 @@ func (e *Experiment) runInSlices(ctx context.Context, arms []*Arm, number int, r
 		return arms, nil
 	}
 	why := e.wholeRuns(ctx, arms)
-	for why == "" && len(arms) > 0 {
+	for excused := false; why == "" && len(arms) > 0; {
 		g := &group{e: e, random: rand.New(rand.NewPCG(e.Scenario.Seed, uint64(number))), active: len(arms)}
 		g.changed.L = &g.mu
 		var err error
@@ -71,7 +78,15 @@ func (e *Experiment) runInSlices(ctx context.Context, arms []*Arm, number int, r
 		if err != nil {
 			return nil, err
 		}
-		why = g.misleading
+		switch m := g.misleading; {
+		case m == nil:
+		case !excused && len(e.Host.Between(g.from, g.to+hostLag).Disturbances()) > 0: // the host may be to blame
+			excused = true
+		default:
+			if why = g.culprit.Name + ": " + m.Why; m.Stalled {
+				g.culprit.Report(finding.StallDiscarded, 0, finding.Values{finding.Detail: m.Why})
+			}
+		}
 	}
 	for _, arm := range arms {
 		arm.Report(finding.WholeRuns, 0, finding.Values{"round": number, finding.Detail: why})
@@ -95,16 +110,19 @@ type group struct {
 	e      *Experiment
 	random *rand.Rand
 
-	mu      sync.Mutex
-	changed sync.Cond
-	active  int     // runs that may still take turns
-	waiting []*Seat // runs that wait for their turns
-	slicing slicing
+	mu       sync.Mutex
+	changed  sync.Cond
+	active   int     // runs that may still take turns
+	waiting  []*Seat // runs that wait for their turns
+	slicing  slicing
+	from, to time.Duration // the last turns
 
-	disturbed  []result.Finding // host interference for which all runs are repeated
-	recorded   bool             // a run must be recorded, so the round cannot be repeated
-	failed     bool             // a run failed, so the others are incomplete
-	misleading string           // why the round must be repeated in whole runs
+	disturbed []result.Finding // host interference for which all runs are repeated
+	recorded  bool             // a run must be recorded, so the round cannot be repeated
+	failed    bool             // a run failed, so the others are incomplete
+
+	misleading *MisleadingError // why the round must be repeated in whole runs
+	culprit    *Arm             // the arm that caused it
 }
 
 // Seat is the place of one run in a round that is measured in slices.
@@ -156,7 +174,7 @@ func (s *Seat) TakeTurns(l Load) (complete bool, err error) {
 }
 
 // abandoned reports whether the turns were not completed.
-func (g *group) abandoned() bool { return g.failed || g.misleading != "" }
+func (g *group) abandoned() bool { return g.failed || g.misleading != nil }
 
 // takeTurns measures the waiting runs, and releases them.
 func (g *group) takeTurns() {
@@ -166,13 +184,14 @@ func (g *group) takeTurns() {
 		for _, s := range seats {
 			loads = append(loads, *s.load)
 		}
+		g.from = g.e.Clock.Now()
 		slicing, i, err := takeTurns(g.random, loads)
 		if m, ok := errors.AsType[*MisleadingError](err); ok {
-			g.misleading = seats[i].arm.Name + ": " + m.Why
+			g.misleading, g.culprit = m, seats[i].arm
 		} else if err != nil {
 			seats[i].err, g.failed = err, true
 		}
-		g.slicing = slicing
+		g.slicing, g.to = slicing, g.e.Clock.Now()
 	}
 	for _, s := range seats {
 		s.load = nil

@@ -1,3 +1,5 @@
+//go:build linux
+
 package experiment
 
 import (
@@ -104,11 +106,18 @@ func TestExtendedSliceShortensLaterOnes(t *testing.T) {
 func TestMisleadingSlicesAreReplacedByWholeRuns(t *testing.T) {
 	s := newSliceScript(t)
 	s.Scenario.Runs = 2
-	s.slice = func(string, time.Duration) (time.Duration, error) { return 0, &MisleadingError{"a backlog"} }
+	s.slice = func(string, time.Duration) (time.Duration, error) {
+		return 0, &MisleadingError{Why: "a backlog", Stalled: true}
+	}
 	err := s.EachRun(t.Context(), s.run)
 	if err != nil || s.log[1:] != "ABCCBA" || !s.allHave(finding.WholeRuns) || has(finding.InSlices)(s.Arms[0]) {
 		t.Errorf("got %q, findings %v and error %v, want one slice, two rounds of whole runs, and a note about those",
 			s.log, s.Arms[0].Findings, err)
+	}
+	for _, arm := range s.Arms {
+		if stalled := arm.Name == s.log[:1]; has(finding.StallDiscarded)(arm) != stalled {
+			t.Errorf("arm %s: got findings %v, want a warning about a discarded stall: %v", arm.Name, arm.Findings, stalled)
+		}
 	}
 }
 

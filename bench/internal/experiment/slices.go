@@ -37,7 +37,10 @@ type Load struct {
 }
 
 // MisleadingError is returned by the functions of a [Load] if slices would change what is measured.
-type MisleadingError struct{ Why string }
+type MisleadingError struct {
+	Why     string
+	Stalled bool // the cluster stalled or failed, which the repeated round may not show
+}
 
 // Error implements error.
 func (m *MisleadingError) Error() string { return m.Why }
@@ -62,7 +65,7 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 		return s, failed, err
 	}
 	if s.lead > leadMax {
-		return s, slowest, &MisleadingError{fmt.Sprintf("a lead-in would take more than %v", leadMax)}
+		return s, slowest, &MisleadingError{Why: fmt.Sprintf("a lead-in would take more than %v", leadMax)}
 	}
 	cycles := max(1, length/(sliceLeads*s.lead))
 	s.slice = length / cycles
@@ -80,15 +83,15 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 		if err != nil {
 			return s, failed, err
 		}
-		for i := range busy {
-			background[i] += busy[i]
+		for i, l := range loads {
+			if background[i] += busy[i]; cycles > 1 && background[i].Seconds() > backgroundMax*l.Length.Seconds() {
+				why := fmt.Sprintf("the cluster kept working between its slices, for %v after %v of load",
+					background[i].Round(time.Millisecond), measured[i].Round(time.Millisecond))
+				return s, i, &MisleadingError{Why: why}
+			}
 		}
 	}
 	for i, l := range loads {
-		if share := background[i].Seconds() / measured[i].Seconds(); cycles > 1 && share > backgroundMax {
-			why := fmt.Sprintf("the cluster kept working between its slices, for %.0f%% of their length", 100*share)
-			return s, i, &MisleadingError{why}
-		}
 		if l.Check != nil {
 			if err := l.Check(); err != nil {
 				return s, i, err

@@ -72,7 +72,7 @@ func (l *closedLoop) turn(ctx context.Context, warmup, duration, drainMax time.D
 	l.to, l.late = l.from.Add(duration), 0
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	active := l.started.Swap(0) // as in the previous turn, if any
+	active := min(l.started.Swap(0), int64(l.proposers)) // as in the previous turn, if any
 	if l.growing = l.saturate && active == 0 && warmup > 0; active == 0 && !l.growing {
 		active = int64(l.proposers)
 	}

@@ -128,7 +128,7 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 		*k.arms[arm], arm.Findings = sums, slices.Delete(arm.Findings, findings, own)
 		return experiment.ErrAgain
 	}
-	k.Measured = append(k.Measured, host...)
+	k.AddMeasured(host)
 	if err := k.runOpen(ctx, arm, number, system); err != nil {
 		return err
 	}

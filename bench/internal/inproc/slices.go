@@ -19,7 +19,7 @@ const probeLength = 50 * time.Millisecond
 func (l *closedLoop) inSlices(ctx context.Context, seat *experiment.Seat, warmup, duration time.Duration) error {
 	served := func(err error) error {
 		if err == nil && (l.unanswered || l.failed > 0) {
-			return &experiment.MisleadingError{Why: "commands failed"}
+			return &experiment.MisleadingError{Why: "commands failed", Stalled: true}
 		}
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -51,5 +52,14 @@ func (r *Run) disturbances() []result.Finding {
 	for i := range why {
 		why[i].Run = 0
 	}
-	return append(why, r.Host.Between(r.SteadyFrom, r.SteadyTo).Disturbances()...)
+	return append(why, r.hostUntil(r.SteadyTo).Disturbances()...)
+}
+
+// hostUntil returns the host's samples from the start of the steady phase to the given time. For a run in slices, they
+// cover the turns of all arms.
+func (r *Run) hostUntil(to time.Duration) hostwatch.Window {
+	if r.sliced != nil {
+		return r.sliced.host
+	}
+	return r.Host.Between(r.SteadyFrom, to)
 }

@@ -7,12 +7,14 @@ import (
 	"net"
 	"net/netip"
 	"os/exec"
+	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 	"github.com/raftmark/raftmark/raft"
@@ -130,14 +132,18 @@ func (r *Run) judgeNetwork(n result.Network) {
 
 // steadyElections returns the length of the steady phase and the number of elections in it, which are all spurious.
 func (r *Run) steadyElections() (time.Duration, int) {
-	n := 0
+	n, spans := 0, []hostwatch.Span{{From: r.SteadyFrom, To: r.SteadyTo}}
+	if r.sliced != nil {
+		spans = r.sliced.slices
+	}
 	for i := range r.Events {
 		e := &r.Events[i]
-		if e.Event.Kind == replica.EventLeader && e.At >= r.SteadyFrom && e.At < r.SteadyTo {
+		during := func(s hostwatch.Span) bool { return e.At >= s.From && e.At < s.To }
+		if e.Event.Kind == replica.EventLeader && slices.ContainsFunc(spans, during) {
 			n++
 		}
 	}
-	return r.SteadyTo - r.SteadyFrom, n
+	return hostwatch.Total(spans), n
 }
 
 // lab returns the nodes' network lab, or nil.

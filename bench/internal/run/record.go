@@ -241,15 +241,15 @@ func (c *Clusters) Measure(ctx context.Context) error {
 			}
 			return startProcesses(ctx, c.Experiment, dir, arm.Scenario, r.Seed)
 		}, p)
+		if r.sliced != nil {
+			r.sliced.stitch()
+		}
 		if c.again(arm, r, err) {
 			return experiment.ErrAgain
 		}
 		timed := r.SteadyTo > r.SteadyFrom && arm.Scenario.Safety == nil
 		if timed {
-			c.Measured = append(c.Measured, c.Host.Between(r.SteadyFrom, r.To)...)
-		}
-		if r.sliced != nil {
-			r.sliced.stitch()
+			c.AddMeasured(r.hostUntil(r.To))
 		}
 		if timed && c.Pairs == nil {
 			c.Note(arm, "steady state: %s", experiment.Summary(loadgen.StatsOf(r.Entries, r.SteadyFrom, r.SteadyTo)))

@@ -34,11 +34,13 @@ type slicedLoad struct {
 	startLoad func()
 	ended     chan error
 
-	ready  time.Duration  // when the cluster began to wait for its first turn
-	warmup hostwatch.Span // from the start of the first turn, including any preload
-	slices []hostwatch.Span
-	loaded time.Duration // the length of all turns after the warm-up
-	before counters
+	ready   time.Duration  // when the cluster began to wait for its first turn
+	warmup  hostwatch.Span // from the start of the first turn, including any preload
+	slices  []hostwatch.Span
+	loaded  time.Duration // the length of all turns after the warm-up
+	before  counters
+	traffic wireCost         // of the sampled turns
+	host    hostwatch.Window // set by stitch
 }
 
 // inSlices applies the warm-up and the steady phase in turns with the other arms of the round.
@@ -60,7 +62,7 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 	complete, err := r.seat.TakeTurns(experiment.Load{
 		Length: time.Duration(r.Scenario.Steady), PIDs: pids,
 		WarmUp: func() (time.Duration, error) { return l.warmUp(ctx) },
-		Slice:  func(lead, length time.Duration) (time.Duration, error) { return l.slice(ctx, lead, length) },
+		Slice:  func(lead, length time.Duration) (time.Duration, error) { return l.turn(ctx, lead, length) },
 		Check:  l.check,
 	})
 	if n := len(l.slices); n > 0 {
@@ -68,6 +70,7 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 	}
 	if complete {
 		err = r.endSteady(ctx, l.before, 0)
+		r.wire = l.traffic
 	}
 	r.Begin(observe.PhaseDrain)
 	if stopLoad(); l.warmup.From > 0 {
@@ -115,8 +118,23 @@ func (l *slicedLoad) warmUp(ctx context.Context) (time.Duration, error) {
 	return max(p50, time.Duration(float64(time.Second)/float64(s.Load.Rate))/2), err
 }
 
-// slice takes one turn, and returns the time that it measured. While the cluster has a backlog, the load continues and
-// counts, as it would in a whole run.
+// turn measures one slice. The traffic per commit comes from some of the turns, because an idle cluster sends
+// heartbeats too, and reading the counters takes time.
+func (l *slicedLoad) turn(ctx context.Context, lead, length time.Duration) (time.Duration, error) {
+	const sampledOneIn = 6
+	if len(l.slices)%sampledOneIn != 0 {
+		return l.slice(ctx, lead, length)
+	}
+	before := l.readWire(ctx)
+	took, err := l.slice(ctx, lead, length)
+	l.wire = wireCost{}
+	l.noteWire(before, l.readWire(ctx))
+	l.traffic.add(l.wire)
+	return took, err
+}
+
+// slice applies the load of one turn, and returns the time that it measured. While the cluster has a backlog, the load
+// continues and counts, as it would in a whole run.
 func (l *slicedLoad) slice(ctx context.Context, lead, length time.Duration) (time.Duration, error) {
 	l.Progress.Phase("slices", 0, 0)
 	began := l.Clock.Now()
@@ -135,7 +153,8 @@ func (l *slicedLoad) slice(ctx context.Context, lead, length time.Duration) (tim
 	}
 	l.slices, l.loaded = append(l.slices, s), l.loaded+paused-began
 	if s.Length() >= length+backlogMax {
-		return 0, &experiment.MisleadingError{Why: fmt.Sprintf("a backlog lasted for more than %v", backlogMax)}
+		why := fmt.Sprintf("a backlog lasted for more than %v", backlogMax)
+		return 0, &experiment.MisleadingError{Why: why, Stalled: true}
 	}
 	return s.Length(), l.drain(ctx)
 }
@@ -155,7 +174,8 @@ func (l *slicedLoad) drain(ctx context.Context) error {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case !done || c.OK < c.Offered:
-		return &experiment.MisleadingError{Why: "the cluster did not serve its load"}
+		why := fmt.Sprintf("%d of %d requests failed or were late", c.Offered-c.OK, c.Offered)
+		return &experiment.MisleadingError{Why: why, Stalled: true}
 	}
 	return nil
 }
@@ -181,7 +201,8 @@ func (l *slicedLoad) stitch() {
 		l.Recorded = append(l.Recorded, l.telemetry.digest(l.Entries, l.SteadyFrom, l.SteadyTo, l.loaded))
 		l.telemetry = nil
 		paused := hostwatch.Sample{Span: hostwatch.Span{From: kept.At(l.SteadyFrom), To: kept.At(l.SteadyTo)}}
-		for _, sample := range l.Host.Between(l.SteadyFrom, l.To) {
+		l.host = l.Host.Between(l.SteadyFrom, l.SteadyTo)
+		for _, sample := range l.host {
 			paused.Pauses = append(paused.Pauses, slices.DeleteFunc(slices.Clone(sample.Pauses), func(p hostwatch.Span) bool {
 				return kept.At(p.From) == kept.At(p.To)
 			})...)
