@@ -87,8 +87,9 @@ metrics:
       the alarm does not end by itself. For CORRUPT, replace the member first.
     disk: Look for other users of the disk (iostat -x, pidstat -d). etcd's FAQ recommends a dedicated or a faster disk.
     link-delay: >-
-      Measure the round trip between the members with ping. If the distance is intended, put the leader near a majority
-      (etcdctl move-leader). etcd's tuning guide recommends a --heartbeat-interval of about one round trip.
+      Measure the round trip between the members with ping, because etcd's own probes can report twice as much.
+      If the distance is intended, put the leader near a majority (etcdctl move-leader).
+      etcd's tuning guide recommends a --heartbeat-interval of about one round trip.
     large-values: >-
       etcd is designed for small values, and large ones delay other requests. Store the data elsewhere and a reference
       in etcd. --max-request-bytes enforces a maximum.
