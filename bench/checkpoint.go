@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"bufio"
 	"bytes"
 	"compress/gzip"
 	"crypto/sha256"
@@ -21,8 +22,8 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// checkpointBytesMax bounds the decompressed size of a checkpoint.
-const checkpointBytesMax = 4 << 30
+// Bounds on the decompressed parts of a checkpoint.
+const checkpointHeaderMax, checkpointStateMax = 1 << 20, 4 << 30
 
 // checkpoint is the content of [result.CheckpointFile], which is gzip of one line of JSON and then State.
 type checkpoint struct {
@@ -32,6 +33,8 @@ type checkpoint struct {
 	Used    time.Duration     // less than Budget after an interruption
 	Changes hostinfo.Changes
 	Profile bool
+
+	Finished time.Time // as in the manifest, which ties the checkpoint to its result
 }
 
 // identity is what all rounds of a result have in common, in addition to the scenario.
@@ -89,7 +92,7 @@ func (b *bench) writeCheckpoint(s result.Summary) error {
 	}
 	c := checkpoint{
 		identity: b.identity, Checkpoint: *last, Budget: b.Scenario.Budget, Used: time.Duration(b.Scenario.Budget),
-		Changes: b.changes, Profile: b.Profile,
+		Changes: b.changes, Profile: b.Profile, Finished: b.manifest.Finished,
 	}
 	if b.rewound {
 		c.Used -= min(c.Used, max(0, b.Deadline-b.Clock.Now()).Truncate(time.Second))
@@ -104,8 +107,8 @@ func (b *bench) writeCheckpoint(s result.Summary) error {
 	return b.Writer.WriteAttachment(result.CheckpointFile, data.Bytes())
 }
 
-// readCheckpoint reads the checkpoint of the result in dir.
-func readCheckpoint(dir string) (c checkpoint, err error) {
+// readCheckpoint reads the checkpoint of the result in dir, which finished at the given time.
+func readCheckpoint(dir string, finished time.Time) (c checkpoint, err error) {
 	file, err := os.Open(filepath.Join(dir, result.CheckpointFile))
 	if err != nil {
 		return c, err
@@ -115,12 +118,17 @@ func readCheckpoint(dir string) (c checkpoint, err error) {
 	if err != nil {
 		return c, err
 	}
-	data, err := io.ReadAll(io.LimitReader(zip, checkpointBytesMax))
-	if err != nil {
-		return c, err
+	data := bufio.NewReaderSize(zip, checkpointHeaderMax)
+	header, err := data.ReadSlice('\n')
+	if err == nil {
+		err = json.Unmarshal(header, &c)
 	}
-	header, state, _ := bytes.Cut(data, []byte("\n"))
-	c.State = state
-	err = json.Unmarshal(header, &c)
+	if err != nil {
+		return c, fmt.Errorf("read the header: %w", err)
+	}
+	if !c.Finished.Equal(finished) {
+		return c, errors.New("the file belongs to another result")
+	}
+	c.State, err = io.ReadAll(io.LimitReader(data, checkpointStateMax))
 	return c, err
 }

@@ -81,10 +81,10 @@ func (e *earlier) read(dir string) (err error) {
 		return fmt.Errorf("verify the result: %w", err)
 	}
 	if sums[result.CheckpointFile] == "" {
-		return fmt.Errorf("the result has no %s: it is complete, a packed copy, from an earlier release, "+
+		return fmt.Errorf("the result has no %s: it is complete, a published copy, from an earlier release, "+
 			"or depends on other hosts or systems", result.CheckpointFile)
 	}
-	if e.checkpoint, err = readCheckpoint(dir); err != nil {
+	if e.checkpoint, err = readCheckpoint(dir, e.Manifest.Finished); err != nil {
 		return fmt.Errorf("%s: %w", result.CheckpointFile, err)
 	}
 	return result.VerifyHistories(filepath.Join(dir, result.HistoryDir))
@@ -217,9 +217,7 @@ func removeReplaced(dir string) error {
 }
 
 // measureMore takes over the complete rounds and the calibration of an earlier result, and executes further runs.
-// Even a small budget has room for one round.
 func (b *bench) measureMore(ctx context.Context, e *earlier) error {
-	b.Deadline = max(b.Deadline-e.Used, b.Clock.Now()+e.Took*3/2)
 	b.calibration = e.Calibration
 	if err := b.Restore(&e.Checkpoint); err != nil {
 		return err
@@ -233,6 +231,8 @@ func (b *bench) measureMore(ctx context.Context, e *earlier) error {
 	if err := errors.Join(err, b.copyStreams(e.Result), b.Writer.WriteCalibration(e.Calibration)); err != nil {
 		return fmt.Errorf("copy the earlier rounds: %w", err)
 	}
+	b.Deadline -= e.Used
+	b.FitNextRound()
 	return b.kind.Measure(ctx)
 }
 

@@ -155,6 +155,9 @@ func TestResumeRefusesAndLeavesTheResultUntouched(t *testing.T) {
 	if err := e.read(o.Dir); err != nil {
 		t.Fatal(err)
 	}
+	if _, err := readCheckpoint(o.Dir, first.Manifest.Finished); err == nil {
+		t.Error("got no error for the checkpoint of another result")
+	}
 	if e.Host = "another"; e.checkIdentity("") == nil {
 		t.Error("got no error for another host")
 	}

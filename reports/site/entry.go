@@ -157,8 +157,8 @@ func copyResult(dir, fresh string, names []string, o Options) error {
 			return err
 		}
 	}
-	if o.Pack || o.Thin {
-		return pack(fresh, o.Thin)
+	if o.Pack || o.Thin || slices.Contains(names, result.CheckpointFile) {
+		return reduce(fresh, o)
 	}
 	return nil
 }

@@ -216,16 +216,16 @@ func omittedWhenThin(name string) bool {
 	}, name)
 }
 
-// packed reports whether pack compresses the file.
+// packed reports whether Options.Pack compresses the file.
 func packed(name string) bool {
 	return slices.Contains([]string{
 		result.TimelineFile, result.StagesFile, result.FollowersFile, result.EventsFile, result.ExchangeFile,
 	}, name)
 }
 
-// pack compresses the CSV files of a copied result and rewrites its checksums. If thin is set, it also deletes the
-// files that Options.Thin omits.
-func pack(dir string, thin bool) error {
+// reduce applies Options.Pack and Options.Thin to a copied result, and rewrites its checksums. It always deletes the
+// checkpoint, which identifies the host and cannot be redacted.
+func reduce(dir string, o Options) error {
 	names, err := filesOf(dir)
 	if err != nil {
 		return err
@@ -236,12 +236,12 @@ func pack(dir string, thin bool) error {
 		switch {
 		case name == result.ChecksumsFile:
 			continue
-		case thin && omittedWhenThin(name), name == result.CheckpointFile: // a packed copy is not resumed
+		case o.Thin && omittedWhenThin(name), name == result.CheckpointFile:
 			if err := os.Remove(path); err != nil {
 				return err
 			}
 			continue
-		case packed(name):
+		case (o.Pack || o.Thin) && packed(name):
 			if err := result.Pack(path); err != nil {
 				return err
 			}

@@ -1,8 +1,10 @@
 package site_test
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -390,6 +392,26 @@ func TestPublishSkipsFilesThatAreNotPartOfResult(t *testing.T) {
 	}
 	if strings.Contains(read(t, siteDir, "a/report/index.html"), ".png\"") {
 		t.Error("the report links to PNG files that were not published")
+	}
+}
+
+func TestPublishOmitsTheCheckpoint(t *testing.T) {
+	baseDir := t.TempDir()
+	a := makeResult(t, baseDir, "a", resulttest.Options{}, nil)
+	sums := read(t, a, result.ChecksumsFile) + fmt.Sprintf("%x  %s\n", sha256.Sum256(nil), result.CheckpointFile)
+	if err := errors.Join(os.WriteFile(filepath.Join(a, result.CheckpointFile), nil, 0o644),
+		os.WriteFile(filepath.Join(a, result.ChecksumsFile), []byte(sums), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	siteDir := filepath.Join(baseDir, "site")
+	publish(t, siteDir, site.Options{}, a)
+	if p := publish(t, siteDir, site.Options{}, a); len(p.Added) != 0 || p.Results != 1 {
+		t.Errorf("publishing again: got %+v, want the same readable result", p)
+	}
+	for name, want := range map[string]bool{result.CheckpointFile: false, result.TimelineFile: true} {
+		if _, err := os.Stat(filepath.Join(siteDir, "a", name)); (err == nil) != want {
+			t.Errorf("%s exists in the copy: got %v, want %v", name, err == nil, want)
+		}
 	}
 }
 

@@ -51,6 +51,24 @@ func (e *Experiment) Restore(c *Checkpoint) error {
 	return nil
 }
 
+// FitNextRound prepares a restored experiment for a new deadline. If the next round does not fit, its runs are short.
+// Even a small budget has time for one such round.
+func (e *Experiment) FitNextRound() {
+	_, arms := e.firstRound()
+	if e.Clock.Now()+expected(arms) > e.Deadline {
+		e.lengthen(arms, nil)
+	}
+	var round time.Duration
+	for _, arm := range arms {
+		took, known := arm.took[arm.SteadyOnly]
+		if round += took; !known {
+			round = e.Last.Took
+			break
+		}
+	}
+	e.Deadline = max(e.Deadline, e.Clock.Now()+round*3/2)
+}
+
 // firstRound returns the round with which the measurement starts or continues.
 func (e *Experiment) firstRound() (number int, arms []*Arm) {
 	if e.Last == nil {

@@ -175,3 +175,20 @@ func TestRoundIsLongIfPairNeedsItAndBudgetAllows(t *testing.T) {
 		}
 	}
 }
+
+func TestResumedRoundIsShortIfALongOneDoesNotFit(t *testing.T) {
+	for budget, want := range map[time.Duration]bool{24 * time.Hour: true, 0: false} {
+		e := newBudgetedExperiment(t, budget, nil)
+		e.Last = &Checkpoint{Rounds: 2, Next: names(e.Arms), Took: time.Hour} // that round was long too
+		for _, arm := range e.Arms {
+			arm.Scenario.Load.Rate, arm.long, arm.took[false] = 100, true, time.Minute
+		}
+		e.FitNextRound()
+		if err := e.Afford(3, expected(e.Arms)); err != nil || e.Arms[0].long != want {
+			t.Errorf("budget %v: got the error %v, want a round that fits, and is long: %v", budget, err, want)
+		}
+		if left := e.Deadline - e.Clock.Now(); left > max(budget, 5*time.Minute) {
+			t.Errorf("budget %v: got %v, want no more than one short round needs", budget, left)
+		}
+	}
+}
