@@ -42,3 +42,15 @@ func TestImpossibleArmIsRefusedBeforeResultIsCreated(t *testing.T) {
 		}
 	}
 }
+
+func TestPreflightWantsNoDiskSpaceForAnArmInMemory(t *testing.T) {
+	s, err := ParseScenario("s.yaml", []byte(`{name: s, placement: inproc, log: mem, machine: mem,
+  closed: {proposers: [1], warmup: 10ms, duration: 300ms}}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	// procfs has no free space.
+	if _, err := CheckSystems(t.Context(), Options{Scenario: s, Dir: "/proc/result"}); err != nil {
+		t.Error(err)
+	}
+}

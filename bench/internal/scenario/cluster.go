@@ -31,7 +31,8 @@ func SampleNode(s Scenario, dir string) (c server.Config, ok bool) {
 	if Foreign(s) || s.System != SystemRaftmark {
 		return c, false
 	}
-	if !NodeProcesses(s) {
+	processes := NodeProcesses(s)
+	if !processes {
 		plain := Default()
 		if s.Transport != server.TransportMem {
 			plain.Transport = s.Transport
@@ -40,6 +41,9 @@ func SampleNode(s Scenario, dir string) (c server.Config, ok bool) {
 		s = plain
 	}
 	c, _ = s.processConfig() // Validate reports the error
+	if !processes {
+		c.DiskReserve = server.BytesOff // the default log is not the arm's, which may need no disk
+	}
 	c.Node, c.DataDir, c.TLSDir, c.Peers = 1, cmp.Or(dir, "."), "tls", map[raft.NodeID]server.Peer{}
 	for i := range s.Nodes {
 		c.Peers[raft.NodeID(i+1)] = server.Peer{Peer: "127.0.0.1:0", Client: "127.0.0.1:0", Admin: "127.0.0.1:0"}
