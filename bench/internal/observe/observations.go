@@ -288,6 +288,9 @@ const (
 // recentMax is the number of acknowledgements that Recent keeps. It must cover a trial's recovery window at any rate.
 const recentMax = 1 << 18
 
+// preloadSeq is the sequence number of the first preload write, as in package loadgen. The load itself counts from 0.
+const preloadSeq = 1 << 39
+
 // Recent is a loadgen.Recorder that keeps the latest acknowledgements, so that the run loop can detect when a cluster
 // serves again. Published results are computed afterwards from the full trace.
 type Recent struct {
@@ -305,7 +308,10 @@ type Recent struct {
 func (r *Recent) Record(op *loadgen.Op) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.ended, r.next = r.ended+1, max(r.next, op.Seq+1); op.Seq < r.mark && r.overtaken > 0 {
+	if op.Seq < preloadSeq {
+		r.ended, r.next = r.ended+1, max(r.next, op.Seq+1)
+	}
+	if op.Seq < r.mark && r.overtaken > 0 {
 		r.overtaken--
 	}
 	if r.writes = r.writes || op.Kind.Writes(); op.Outcome != loadgen.OK {

@@ -114,3 +114,28 @@ func TestTrialWaitsForOperationsThatTheClientHolds(t *testing.T) {
 		}
 	})
 }
+
+// instantTarget acknowledges every operation at once.
+type instantTarget struct{}
+
+func (instantTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
+	op.Outcome = loadgen.OK
+	done(op)
+}
+
+func (instantTarget) Close() error { return nil }
+
+func TestTrialDoesNotWaitAfterAPreload(t *testing.T) {
+	recent, o := &observe.Recent{}, scenario.LoadOptions(scenario.Default())
+	o.Warmup, o.Duration, o.Workload.Preload, o.Workload.Keys = 0, 10*ms, true, 4
+	g, err := loadgen.New(o, instantTarget{}, recent)
+	if err == nil {
+		err = g.Run(t.Context())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if recent.Mark(); !recent.Drained(0, time.Hour) {
+		t.Error("all operations have completed, but some count as in flight")
+	}
+}
