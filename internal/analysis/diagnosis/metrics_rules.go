@@ -171,21 +171,21 @@ func (in *inspection) checkWork(t target) {
 
 // checkStalls looks for long pauses, which delay too few pings to count as a lack of CPU time. It names only a stall
 // during which another member replied quickly, because the observer can stall too. A slow disk can block a scrape, but
-// not a ping.
+// not a ping. The first scrape does not count, because it includes the name lookup, the handshake and the login.
 func (in *inspection) checkStalls(t target, slowDisk bool) {
 	var own, longestOwn, longest float64
 	requests := []func(scraped.Scrape) float64{func(s scraped.Scrape) float64 { return s.PingMax }}
 	if !slowDisk {
 		requests = append(requests, func(s scraped.Scrape) float64 { return s.Took })
 	}
-	for _, waitOf := range requests {
+	for i, waitOf := range requests {
 		var waits []float64
 		for _, s := range t.Scrapes {
 			waits = append(waits, waitOf(s))
 		}
 		bound := max(stallMin, 3*rankOf(waits, 0.25))
 		for round, wait := range waits {
-			if wait < bound {
+			if firstScrape := i > 0 && round == 0; wait < bound || firstScrape {
 				continue
 			}
 			if longest = max(longest, wait); slices.ContainsFunc(in.up, func(other target) bool {

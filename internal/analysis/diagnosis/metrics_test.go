@@ -180,6 +180,9 @@ func TestDiagnosisAfterAlteringAllMembersMetrics(t *testing.T) {
 			s.Values[scraped.LogFsync] = scraped.Value{Sum: s.At / 2, Count: 10 * s.At}
 		}},
 		{"the observer stalls", "healthy", "", func(m *scraped.Member, _ *scraped.Scrape) { m.Scrapes[1].PingMax = 1 }},
+		{"one connection opens slowly", "healthy", "nothing", func(m *scraped.Member, _ *scraped.Scrape) {
+			m.Scrapes[0].Took = max(m.Scrapes[0].Took, 5*target{Member: m}.gauge(scraped.IsLeader))
+		}},
 		{"the alarms are not readable", "alarm", "failed-requests", func(m *scraped.Member, _ *scraped.Scrape) {
 			m.Lists = nil
 		}},
