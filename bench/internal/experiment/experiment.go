@@ -79,7 +79,6 @@ var ErrAgain = errors.New("the run will be repeated")
 // so, it decrements e.Again and adds a note to the arm. summary describes the measurements of the discarded run, for
 // that note. Runs that took turns in slices are repeated together, and record one after another once Replace returns.
 func (e *Experiment) Replace(arm *Arm, run int, why []result.Finding, summary string, values finding.Values) bool {
-	own := len(why) > 0
 	if s := arm.Seat; s != nil {
 		if s.leave(why, false, false); s.group.abandoned() {
 			return true
@@ -94,9 +93,6 @@ func (e *Experiment) Replace(arm *Arm, run int, why []result.Finding, summary st
 	values["replaced_run"] = run
 	values[finding.Detail] = fmt.Sprintf("run %d: %s; it had measured %s", run, observe.Messages(why), summary)
 	arm.Report(finding.MeasuredAgain, 0, values)
-	if own {
-		e.Note(arm, "repeating the run: %s", observe.Messages(why))
-	}
 	return true
 }
 
@@ -106,6 +102,7 @@ func (e *Experiment) spendRepeat(why []result.Finding) bool {
 		return false
 	}
 	e.Again--
+	e.Progress.Note("repeating the run: %s", observe.Messages(why))
 	return true
 }
 
