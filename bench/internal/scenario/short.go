@@ -1,13 +1,17 @@
 package scenario
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // The phases of a short run. A steady phase is longer if it would have fewer than shortOperations, of which the
 // slowest 1% form the tail.
 const (
-	shortWarmup, shortSteady = Duration(time.Second), Duration(4 * time.Second)
-	pointWarmup, pointLength = Duration(300 * time.Millisecond), Duration(700 * time.Millisecond)
-	shortOperations          = 1200
+	shortWarmup, shortSteady   = Duration(time.Second), Duration(4 * time.Second)
+	slicedWarmup, slicedSteady = Duration(300 * time.Millisecond), Duration(2 * time.Second) // on loopback
+	pointWarmup, pointLength   = Duration(300 * time.Millisecond), Duration(700 * time.Millisecond)
+	shortOperations            = 1200
 )
 
 // UseShortRuns sets the phases of an open or a closed loop for an experiment with a budget, in which many short rounds
@@ -18,9 +22,22 @@ func (s *Scenario) UseShortRuns() bool {
 		s.Closed.Warmup, s.Closed.Duration = min(s.Closed.Warmup, pointWarmup), min(s.Closed.Duration, pointLength)
 	case KindOf(*s).Section == "" && s.Load.Rate > 0 && !Moves(s.Load) && s.Axes["rate"] == nil:
 		enough := time.Duration(min(shortOperations/float64(s.Load.Rate), 600)) * time.Second
-		s.Warmup, s.Steady = min(s.Warmup, shortWarmup), max(shortSteady, Duration(enough))
+		warmup, steady := shortWarmup, shortSteady
+		if s.inShortSlices() {
+			warmup, steady = slicedWarmup, slicedSteady
+		}
+		s.Warmup, s.Steady = min(s.Warmup, warmup), max(steady, Duration(enough))
 	default:
 		return false
 	}
 	return true
+}
+
+// inShortSlices reports whether the arms take turns without emulated links, so that a short run has many slices.
+func (s Scenario) inShortSlices() bool {
+	arms, err := expand(s)
+	return err == nil && WantsSlices(s) && !slices.ContainsFunc(arms, func(arm Arm) bool {
+		a := arm.Scenario
+		return NeedsWholeRuns(a) != "" || InLab(a) || !a.Link.IsZero()
+	})
 }
