@@ -31,6 +31,9 @@ func (s Scenario) Planned(systems ...string) time.Duration {
 	for _, arm := range arms {
 		round += KindOf(arm.Scenario).planned(arm.Scenario)
 	}
+	if s.inShortSlices() && s.Closed == nil { // the clusters start and are checked at the same time
+		round -= time.Duration(len(arms)-1) * runOverhead
+	}
 	if s.Budget > 0 && len(arms) > 1 { // the first round always runs
 		return max(time.Duration(s.Budget), calibrationPlanned(arms)+round)
 	}
