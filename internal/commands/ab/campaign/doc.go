@@ -6,6 +6,7 @@
 // Each known slowdown is patched into a copy of a source file, so production code needs no flag for it. A
 // background load uses the CPUs at random times during all measurements, to simulate a noisy neighbor.
 //
-// The package contains only tests. The measurement has the build tag "campaign", and so has the comparison of the
-// transports that make release-check runs. An ordinary test checks that each patch still applies to the source.
+// The package contains only tests. The measurement has the build tag "campaign", as have the one for the budgets of
+// raftmark bench, and the comparison of the transports that make release-check runs. An ordinary test checks that each
+// patch still applies to the source.
 package campaign

@@ -3,6 +3,7 @@ package campaign
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/raft/sim/mutants"
 )
@@ -72,6 +73,24 @@ func slowdownMutant(percent int) mutants.Mutant {
 		plantedLast = plantedtime.Now()`, percent))
 }
 
+// armMutant injects a regression into single arms of raftmark bench, which all run one executable. A node recognizes
+// its arm by the name of its directory, which includes the election timeout. With a maximum of 302 ms, the leader
+// busy-waits before each Apply. With 303 ms, it stalls for 400 ms per 10,000 entries.
+func armMutant(delay time.Duration) mutants.Mutant {
+	m := injectBeforeApply("arms", fmt.Sprintf(`
+		for began := plantedtime.Now(); plantedSlow && wanted != nil && plantedtime.Since(began) < %d; {
+		}
+		if plantedStall && wanted != nil && span.Prev.Index/10000 != span.LastIndex()/10000 {
+			plantedtime.Sleep(400 * plantedtime.Millisecond)
+		}`, delay))
+	m.Edits[0].New += "\tplantedos \"os\"\n\tplantedstrings \"strings\"\n"
+	m.Edits[1].New = `var plantedArgs = plantedstrings.Join(plantedos.Args, " ")
+var plantedSlow = plantedstrings.Contains(plantedArgs, "..302ms")
+var plantedStall = plantedstrings.Contains(plantedArgs, "..303ms")
+` + m.Edits[1].New
+	return m
+}
+
 // injectBeforeApply returns a mutant that runs code before each call of the state machine's Apply method.
 func injectBeforeApply(name, code string) mutants.Mutant {
 	const (
@@ -88,7 +107,7 @@ func injectBeforeApply(name, code string) mutants.Mutant {
 }
 
 func TestRegressionMutantsApplyToSource(t *testing.T) {
-	for _, mutant := range regressionMutants() {
+	for _, mutant := range append(regressionMutants(), armMutant(0)) {
 		if _, err := mutant.Apply(repositoryRoot); err != nil {
 			t.Error(err)
 		}
