@@ -57,7 +57,7 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 	}
 	// Differences in these keys are not reported. The exceptions placement, vars and routing are reported from the
 	// result's manifest instead, which the tests of package versus cover.
-	unreportedKeys := strings.Fields("name description seed runs budget interleave axes require_stable " +
+	unreportedKeys := strings.Fields("name description seed runs budget precision interleave axes require_stable " +
 		"open.tail_max exchange.heartbeat_max placement vars routing")
 	incomparableKeys := strings.Fields("nodes system load link links client_link sync_delay disk_delay " +
 		"slow_follower course new_key")

@@ -277,7 +277,7 @@ var catalog = []Kind{
 		Message: "the arms took turns in slices of {slice_ms:0} ms, each after {lead_ms:0} ms of uncounted load"},
 	{Code: StallDiscarded, Severity: warning,
 		Message: "a round in slices was discarded because of this arm, so its tail may be worse than reported",
-		Advice:  "Unless the arm is overloaded, look for the stall in longer runs, with --duration."},
+		Advice:  "Unless the arm is overloaded, look for the stall in a longer steady phase."},
 	{Code: WholeRuns, Severity: note,
 		Message: "from round {round:0} on, the arms were measured in whole runs, because slices would mislead"},
 	// Network lab.
