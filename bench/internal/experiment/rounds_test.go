@@ -20,6 +20,7 @@ func newBudgetedExperiment(t *testing.T, budget time.Duration, inconclusiveUntil
 		Dir: t.TempDir(), Scenario: scenario.Default(), Progress: StartProgress(nil, 0, 0), Clock: clock.New(),
 	}
 	t.Cleanup(e.Progress.Stop)
+	e.Scenario.Interleave = scenario.InterleaveRuns
 	for _, name := range []string{"a", "b", "c"} {
 		e.AddArm(scenario.Arm{Name: name, Scenario: e.Scenario})
 	}
