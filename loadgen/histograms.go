@@ -18,12 +18,15 @@ const (
 const lateAfter = time.Millisecond
 
 // Histograms is a Recorder of latency distributions for the operations scheduled within the measurement window:
-// response time (in total and by outcome), service time and send lag. It uses a fixed amount of memory, about 1 MB.
+// response time (in total, by outcome, and of reads and writes), service time and send lag. It uses a fixed amount of
+// memory, about 1.5 MB.
 type Histograms struct {
 	mu       sync.Mutex
 	from, to time.Duration
 
 	response  *hdrhistogram.Histogram // all operations; unsuccessful ones are censored samples
+	read      *hdrhistogram.Histogram // the reads in response
+	write     *hdrhistogram.Histogram // the writes in response
 	service   *hdrhistogram.Histogram // successful operations only
 	lag       *hdrhistogram.Histogram // all dispatched operations
 	byOutcome [Shed + 1]*hdrhistogram.Histogram
@@ -39,6 +42,7 @@ type Histograms struct {
 func NewHistograms() *Histograms {
 	h := &Histograms{
 		to: Forever, response: newHistogram(), service: newHistogram(), lag: newHistogram(), why: new(reasons),
+		read: newHistogram(), write: newHistogram(),
 	}
 	for outcome := range h.byOutcome {
 		h.byOutcome[outcome] = newHistogram()
@@ -91,7 +95,11 @@ func (h *Histograms) Record(op *Op) {
 	if op.Dispatched >= 0 {
 		h.recordLag(op.Dispatched - op.Intended)
 	}
-	h.record(h.response, h.waited(op))
+	ofKind := h.read
+	if op.Kind.Writes() {
+		ofKind = h.write
+	}
+	_ = ofKind.RecordValue(h.record(h.response, h.waited(op))) // cannot fail, because the value is clamped
 	h.record(h.byOutcome[op.Outcome], op.Done-op.Intended)
 }
 
@@ -116,8 +124,8 @@ func (h *Histograms) recordLag(lag time.Duration) {
 }
 
 // record adds d to the histogram, rounded up to whole microseconds and to at least 1, so that a latency is never
-// understated. A negative duration should not occur; it is counted and treated as zero.
-func (h *Histograms) record(into *hdrhistogram.Histogram, d time.Duration) {
+// understated. A negative duration should not occur; it is counted and treated as zero. It returns the recorded value.
+func (h *Histograms) record(into *hdrhistogram.Histogram, d time.Duration) int64 {
 	if d < 0 {
 		h.stats.Negative++
 		d = 0
@@ -130,6 +138,7 @@ func (h *Histograms) record(into *hdrhistogram.Histogram, d time.Duration) {
 	if err := into.RecordValue(us); err != nil {
 		h.stats.Capped++ // unreachable: d is within the range
 	}
+	return us
 }
 
 // Response returns a copy of the response time histogram of all outcomes, in microseconds.
@@ -164,6 +173,9 @@ func (h *Histograms) Stats() Stats {
 	}
 	s.setWindow(h.from, to, h.acked, h.trend.growth())
 	s.ResponseUs = quantilesOf(h.response)
+	if h.read.TotalCount() > 0 && h.write.TotalCount() > 0 {
+		s.ReadResponseUs, s.WriteResponseUs = quantilesOf(h.read), quantilesOf(h.write)
+	}
 	s.ServiceUs = quantilesOf(h.service)
 	s.SendLagUs = quantilesOf(h.lag)
 	s.FailedUs = quantilesOf(h.byOutcome[Failed])

@@ -56,6 +56,9 @@ type Stats struct {
 	Negative     int64         `json:"negative"` // negative latencies, which were recorded as zero
 	Capped       int64         `json:"capped"`   // latencies clamped to HistogramMax
 	Censored     int64         `json:"censored"` // response time samples that are only lower bounds
+	// ReadResponseUs and WriteResponseUs divide ResponseUs by operation. They are empty unless there were both.
+	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
+	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
 	// Limited counts the operations that a resource limit of the generator delayed or failed; see [Op.NoteLimit].
 	Limited int64 `json:"limited,omitempty"`
 	// Reasons lists the errors of failed and unknown operations, most frequent first, or is nil. It is a pointer so
@@ -88,20 +91,4 @@ func (s *Stats) setWindow(from, to time.Duration, acked int64, growth float64) {
 // MinimumSample returns the minimum sample size that gives quantile q a finite two-sided 95% confidence interval.
 func MinimumSample(q float64) int { return stats.MinSample(q) }
 
-func quantilesOf(h *hdrhistogram.Histogram) Quantiles {
-	q := Quantiles{N: int(h.TotalCount())}
-	if q.N == 0 {
-		return q
-	}
-	at := func(quantile float64) *float64 {
-		if q.N < MinimumSample(quantile) {
-			return nil
-		}
-		value := stats.InHistogram(h, quantile)
-		return &value
-	}
-	least, most := float64(h.Min()), float64(h.Max())
-	q.Min, q.Max = &least, &most
-	q.P50, q.P90, q.P95, q.P99, q.P999 = at(0.5), at(0.9), at(0.95), at(0.99), at(0.999)
-	return q
-}
+func quantilesOf(h *hdrhistogram.Histogram) Quantiles { return Quantiles(stats.OrderOfHistogram(h)) }

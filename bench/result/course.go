@@ -8,6 +8,9 @@ type SteadyRun struct {
 	ResponseUs   Quantiles `json:"response_us"`
 	Inflated     string    `json:"inflated,omitempty"`     // see Steady
 	TailMeanUs   float64   `json:"tail_mean_us,omitempty"` // see Steady; omitted if the run is too short for a p99
+	// ReadResponseUs and WriteResponseUs are as in Steady.
+	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
+	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
 	// PeakMemoryBytes and DiskBytes are the maxima over the nodes; see NodeUsage.
 	PeakMemoryBytes float64 `json:"peak_memory_bytes,omitempty"`
 	DiskBytes       float64 `json:"disk_bytes,omitempty"`
@@ -42,6 +45,9 @@ type Segment struct {
 	OfferedPerS  float64   `json:"offered_per_s"`
 	AchievedPerS float64   `json:"achieved_per_s"`
 	ResponseUs   Quantiles `json:"response_us"`
+	// ReadResponseUs and WriteResponseUs are as in Steady.
+	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
+	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
 	// GapMs is the longest outage that overlaps the segment.
 	GapMs   float64 `json:"gap_ms"`
 	OK      int64   `json:"ok"`

@@ -61,6 +61,7 @@ func (r *Result) read() error {
 	r.Summary.FillFindings()
 	r.correctOutages()
 	r.findNoFailovers()
+	r.splitResponses()
 	return nil
 }
 

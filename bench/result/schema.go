@@ -183,6 +183,10 @@ type Steady struct {
 	Failed       int64     `json:"failed"`         // known not to have taken effect
 	Unknown      int64     `json:"unknown"`        // may or may not have taken effect
 	Shed         int64     `json:"shed"`           // never sent, because of the in-flight limit
+	// ReadResponseUs and WriteResponseUs divide ResponseUs by operation. They are empty unless there were both. For an
+	// earlier release, [Open] derives them from [Result.SteadyHistograms].
+	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
+	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
 	// Inflated names the lowest quantile of ResponseUs that send lag significantly increased in any run, such as "p99".
 	// That quantile and the higher ones are upper bounds.
 	Inflated string `json:"inflated,omitempty"`
@@ -203,6 +207,9 @@ type SteadyStep struct {
 	AchievedPerS float64   `json:"achieved_per_s"` // acknowledgements per second during the step
 	ResponseUs   Quantiles `json:"response_us"`
 	NotOK        int64     `json:"not_ok"` // failed, unknown or shed
+	// ReadResponseUs and WriteResponseUs are as in Steady.
+	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
+	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
 }
 
 // ClosedPoint is the result of an in-process, closed-loop benchmark at one concurrency and payload size.

@@ -75,6 +75,8 @@ func (a Arm) validate(at string) error {
 	if a.Steady != nil {
 		faults = append(faults,
 			a.Steady.ResponseUs.validate(at+".steady.response_us"),
+			a.Steady.ReadResponseUs.validate(at+".steady.read_response_us"),
+			a.Steady.WriteResponseUs.validate(at+".steady.write_response_us"),
 			a.Steady.ServiceUs.validate(at+".steady.service_us"),
 			a.Steady.SendLagUs.validate(at+".steady.send_lag_us"))
 	}

@@ -62,3 +62,22 @@ func InHistogram(h *hdrhistogram.Histogram, q float64) float64 {
 	}
 	return at(rank)
 }
+
+// OrderOfHistogram is [OrderOf] for the values in a histogram.
+func OrderOfHistogram(h *hdrhistogram.Histogram) Order {
+	q := Order{N: int(h.TotalCount())}
+	if q.N == 0 {
+		return q
+	}
+	at := func(quantile float64) *float64 {
+		if q.N < MinSample(quantile) {
+			return nil
+		}
+		value := InHistogram(h, quantile)
+		return &value
+	}
+	low, high := float64(h.Min()), float64(h.Max())
+	q.Min, q.Max = &low, &high
+	q.P50, q.P90, q.P95, q.P99, q.P999 = at(0.5), at(0.9), at(0.95), at(0.99), at(0.999)
+	return q
+}

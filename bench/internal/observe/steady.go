@@ -43,6 +43,7 @@ func (s *Steady) Add(run int, entries []loadgen.Entry, from, to time.Duration, s
 	findings := Tolerate(s.Host.Check(one), s.LagTolerance)
 	s.Runs = append(s.Runs, result.SteadyRun{
 		Run: run, OfferedPerS: one.OfferedPerS, AchievedPerS: one.AchievedPerS, ResponseUs: result.Quantiles(one.ResponseUs),
+		ReadResponseUs: result.Quantiles(one.ReadResponseUs), WriteResponseUs: result.Quantiles(one.WriteResponseUs),
 		Inflated: Inflated(findings), TailMeanUs: tailMeanUs(entries, from, to),
 	})
 	if one.NotOK() > 0 {
@@ -142,6 +143,7 @@ func (s *Steady) Sums() *result.Steady {
 	return &result.Steady{
 		DurationS: stats.DurationS, OfferedPerS: stats.OfferedPerS, AchievedPerS: stats.AchievedPerS,
 		ResponseUs: result.Quantiles(stats.ResponseUs), ServiceUs: result.Quantiles(stats.ServiceUs),
+		ReadResponseUs: result.Quantiles(stats.ReadResponseUs), WriteResponseUs: result.Quantiles(stats.WriteResponseUs),
 		SendLagUs: result.Quantiles(stats.SendLagUs), Inflated: Inflated(s.findings),
 		OK: stats.OK, Failed: stats.Failed, Unknown: stats.Unknown, Shed: stats.Shed,
 	}

@@ -78,6 +78,7 @@ func segmentOf(
 	segment := result.Segment{
 		Name: s.name, Control: s.control, FromUs: arm.Us(s.from), ToUs: arm.Us(s.to),
 		OfferedPerS: stats.OfferedPerS, AchievedPerS: stats.AchievedPerS, ResponseUs: result.Quantiles(stats.ResponseUs),
+		ReadResponseUs: result.Quantiles(stats.ReadResponseUs), WriteResponseUs: result.Quantiles(stats.WriteResponseUs),
 		GapMs: observe.Milliseconds(gap.To - gap.From),
 		OK:    stats.OK, Failed: stats.Failed, Unknown: stats.Unknown, Shed: stats.Shed,
 	}

@@ -204,6 +204,7 @@ func (a *record) recordSteps(r *Run) {
 		a.steps = append(a.steps, result.SteadyStep{
 			Run: r.Number, Step: i + 1, RatePerS: step.Rate, OfferedPerS: stats.OfferedPerS, AchievedPerS: stats.AchievedPerS,
 			ResponseUs: result.Quantiles(stats.ResponseUs), NotOK: stats.NotOK(),
+			ReadResponseUs: result.Quantiles(stats.ReadResponseUs), WriteResponseUs: result.Quantiles(stats.WriteResponseUs),
 		})
 		from = end
 	}
