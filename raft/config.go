@@ -53,7 +53,8 @@ type Config struct {
 	// more head-of-line blocking.
 	MessageEntriesMax, MessageBytesMax int
 	// InflightMessagesMax and InflightBytesMax limit the unacknowledged data per follower. Defaults 64 and 8 MiB. Lower
-	// values produce larger batches. A limit of one message disables pipelining.
+	// values produce larger batches. A limit of one message disables pipelining. On a long link, the leader spreads the
+	// messages over the round trip.
 	InflightMessagesMax, InflightBytesMax int
 	// AdaptiveWindow varies each follower's window between 4 messages and InflightMessagesMax. The window shrinks, which
 	// enlarges batches, while the follower keeps up with the fastest one, and grows while it lags. Default: fixed at the

@@ -193,6 +193,9 @@ func (c *Core) tickLeader() {
 	if c.role != Leader {
 		return
 	}
+	for i := range c.peers {
+		c.peers[i].progress.Window.Tick()
+	}
 	c.heartbeatElapsed++
 	if c.heartbeatElapsed >= c.cfg.HeartbeatTicks {
 		c.heartbeatElapsed = 0

@@ -52,9 +52,18 @@ func (c *Core) sendEntries(p *peer) bool {
 		})
 		return false
 	}
+	if p.progress.Window.Paced() && !c.fillsMessage(after) {
+		return false // later entries can join this message, whereas a full one gains nothing by waiting
+	}
 	span, bytes := c.tail.message(after, c.lastIndex(), c.cfg.MessageEntriesMax, c.cfg.MessageBytesMax)
 	c.sendAppend(p, span, bytes)
 	return p.progress.State == progress.Replicate
+}
+
+// fillsMessage reports whether the entries after an index in the tail reach a limit of one message.
+func (c *Core) fillsMessage(after Index) bool {
+	last := c.lastIndex()
+	return last-after >= Index(c.cfg.MessageEntriesMax) || c.tail.size(after, last) >= c.cfg.MessageBytesMax
 }
 
 // sendEmptyAppend sends an empty AppendEntries behind the messages in flight. A rejection shows that those messages

@@ -12,6 +12,8 @@
 // one. In Snapshot, the follower needs compacted entries (§7), and package raft streams it a snapshot until it
 // acknowledges an index within the log.
 //
+// On a long link, the window reserves messages for the rest of the round trip; see [Window.Paced].
+//
 // The optional adaptive window, as in rabbitmq/ra, shrinks for a follower that keeps up, which enlarges batches, and
 // grows for one that lags.
 //

@@ -12,11 +12,14 @@ type Window struct {
 	bytes       int
 	ring        []flight // grows on demand up to messagesMax
 	start, n    int
+	pace        pace
 }
 
 type flight struct {
 	last  uint64
 	bytes int
+	sent  uint64 // in ticks
+	extra bool   // not the first message of its pacing interval
 }
 
 // NewWindow returns an empty window. Both limits must be at least 1.
@@ -71,7 +74,7 @@ func (w *Window) Add(last uint64, bytes int) {
 	if w.n == len(w.ring) {
 		w.grow()
 	}
-	w.ring[(w.start+w.n)%len(w.ring)] = flight{last: last, bytes: bytes}
+	w.ring[(w.start+w.n)%len(w.ring)] = flight{last: last, bytes: bytes, sent: w.pace.now, extra: w.pace.add(w.limit)}
 	w.n++
 	w.bytes += bytes
 }
@@ -80,13 +83,14 @@ func (w *Window) Add(last uint64, bytes int) {
 func (w *Window) FreeUpto(index uint64) {
 	for w.n > 0 && w.ring[w.start].last <= index {
 		w.bytes -= w.ring[w.start].bytes
+		w.pace.free(w.ring[w.start])
 		w.start = (w.start + 1) % len(w.ring)
 		w.n--
 	}
 }
 
 // Reset empties the window.
-func (w *Window) Reset() { w.start, w.n, w.bytes = 0, 0, 0 }
+func (w *Window) Reset() { w.start, w.n, w.bytes, w.pace.extras = 0, 0, 0, 0 }
 
 func (w *Window) grow() {
 	ring := make([]flight, min(max(4, 2*len(w.ring)), w.messagesMax))

@@ -1,0 +1,100 @@
+package raft_test
+
+import (
+	"testing"
+
+	"github.com/raftmark/raftmark/raft"
+)
+
+// linkLoad is a steady load on a leader whose follower acknowledges each message after a fixed time.
+type linkLoad struct {
+	cfg       raft.Config
+	every     int // steps between two proposals
+	roundTrip int // in steps
+}
+
+const stepsPerTick = 15
+
+// run returns the longest time, in steps, that an entry waited to be sent, and the most messages in flight. Both
+// exclude the first round trip, in which the leader cannot know the link yet, and the recovery from it.
+func (l linkLoad) run(t *testing.T) (waitMax, inflightMax int) {
+	t.Helper()
+	l.cfg.NoCheckQuorum = true
+	node := newLeader(t, l.cfg, 2)
+	type acknowledgement struct {
+		at    int
+		match raft.Index
+	}
+	var inflight []acknowledgement
+	proposed := map[raft.Index]int{}
+	for now := range 5*l.roundTrip + 4*stepsPerTick {
+		for ; len(inflight) > 0 && inflight[0].at <= now; inflight = inflight[1:] {
+			node.core.Step(raft.Message{Kind: raft.MsgAppendReply, From: 2, To: 1, Term: 1, Match: inflight[0].match})
+		}
+		if now%stepsPerTick == 0 {
+			node.core.Tick()
+		}
+		if now%l.every == 0 {
+			node.core.Propose(commands(1, 1))
+			proposed[node.core.LastIndex()] = now
+		}
+		node.handleReady()
+		for _, m := range appendsTo(node.takeSent(), 2) {
+			inflight = append(inflight, acknowledgement{now + l.roundTrip, m.Span.LastIndex()})
+			if at := proposed[m.Span.Prev.Index+1]; at >= 2*l.roundTrip {
+				waitMax, inflightMax = max(waitMax, now-at), max(inflightMax, len(inflight))
+			}
+		}
+	}
+	return waitMax, inflightMax
+}
+
+// On a long link, an entry waits for a tick or a small part of the round trip, and the message limit still applies.
+func TestWindowIsSpreadOverLongRoundTrip(t *testing.T) {
+	for _, c := range []struct{ limit, roundTrip, waitTicks int }{
+		{64, 10 * stepsPerTick, 1}, {64, 30 * stepsPerTick, 1}, {64, 30*stepsPerTick + 7, 1}, {64, 60 * stepsPerTick, 2},
+		{16, 30 * stepsPerTick, 4},
+	} {
+		wait, inflight := linkLoad{raft.Config{InflightMessagesMax: c.limit}, 1, c.roundTrip}.run(t)
+		if wait > c.waitTicks*stepsPerTick || inflight == 0 || inflight > c.limit {
+			t.Errorf("%+v: an entry waited %d steps, with up to %d messages in flight; want at most %d steps and %d messages",
+				c, wait, inflight, c.waitTicks*stepsPerTick, c.limit)
+		}
+	}
+}
+
+// Pacing delays nothing where it cannot help. The leader then uses as much of the window as the load needs.
+func TestWindowIsNotPacedNeedlessly(t *testing.T) {
+	for name, c := range map[string]struct {
+		linkLoad
+		wait, inflight int
+	}{
+		"round trip below a tick": {linkLoad{raft.Config{InflightMessagesMax: 16}, 1, stepsPerTick - 1}, 0, 14},
+		"even load that fits":     {linkLoad{raft.Config{}, 8, 480}, 0, 60},
+		"small window":            {linkLoad{raft.Config{InflightMessagesMax: 4}, 1, 150}, 146, 4},
+	} {
+		if wait, inflight := c.run(t); wait != c.wait || inflight != c.inflight {
+			t.Errorf("%s: got a wait of %d steps and %d messages in flight, want %d and %d", name, wait, inflight, c.wait,
+				c.inflight)
+		}
+	}
+}
+
+// A backlog of full messages takes the whole window at once, also on a long link.
+func TestFullMessagesAreNotPaced(t *testing.T) {
+	for _, cfg := range []raft.Config{{MessageEntriesMax: 1}, {MessageBytesMax: 1}} {
+		cfg.NoCheckQuorum = true
+		node := newLeader(t, cfg, 2)
+		node.core.Propose(commands(1, 1))
+		node.handleReady()
+		for range 30 {
+			node.core.Tick()
+		}
+		node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 2})
+		node.core.Propose(commands(100, 1))
+		node.handleReady()
+		if got := len(appendsTo(node.takeSent(), 2)); got != 64 {
+			t.Errorf("%+v: sent %d messages, want 64", cfg, got)
+		}
+	}
+}
