@@ -25,17 +25,38 @@ const (
 	disconnectHeartbeats = 2
 	// preVoteDelayTicks is how long a server delays its own pre-vote after granting one to a higher-ranked server.
 	preVoteDelayTicks = 2
+	// probesPerHeartbeat is how often a follower probes a silent leader per heartbeat interval.
+	probesPerHeartbeat = 5
+	// probeTicksMin is the minimum silence before a probe. A single tick may directly follow a message.
+	probeTicksMin = 2
 )
 
 // Disconnected tells a follower that its connections to the server id broke, as happens when a process exits. It has no
 // effect unless [Config.DisconnectHints] is set and id is the leader.
 func (c *Core) Disconnected(id NodeID) {
-	lasts := min(disconnectHeartbeats*c.cfg.HeartbeatTicks, c.cfg.ElectionTicksMin)
-	if !c.cfg.DisconnectHints || c.role != Follower || id == None || c.leader != id || c.electionElapsed >= lasts {
+	if id != c.leader || !c.acceptsHint() {
 		return
 	}
-	c.loseLeader(lasts)
+	c.loseLeader(c.hintTicks())
 	c.check()
+}
+
+// ProbeDue reports whether the driver should now check that the leader's process still runs, and call
+// [Core.Disconnected] if it does not. A driver whose connections do not break when a process exits calls it after each
+// Tick. It is true at regular intervals while the leader is silent and a hint would have an effect.
+func (c *Core) ProbeDue() bool {
+	every := max(probeTicksMin, c.cfg.HeartbeatTicks/probesPerHeartbeat)
+	return c.acceptsHint() && c.electionElapsed > 0 && c.electionElapsed%every == 0
+}
+
+// hintTicks returns how long a hint is valid.
+func (c *Core) hintTicks() int {
+	return min(disconnectHeartbeats*c.cfg.HeartbeatTicks, c.cfg.ElectionTicksMin)
+}
+
+// acceptsHint reports whether a hint about the leader would have an effect.
+func (c *Core) acceptsHint() bool {
+	return c.cfg.DisconnectHints && c.role == Follower && c.leader != None && c.electionElapsed < c.hintTicks()
 }
 
 // loseLeader treats the leader as failed, and requests pre-votes for the given number of ticks.

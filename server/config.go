@@ -253,7 +253,8 @@ type RaftLimits struct {
 	// ApplyBytesMax is the maximum size of the entries queued for the state machine. Default: 4MiB.
 	ApplyBytesMax int `yaml:"apply_bytes_max,omitempty" json:"apply_bytes_max"`
 	// DisconnectHints makes a follower campaign as soon as its connections to the leader break, which shortens failover
-	// after a process crash. It needs pre-vote and CheckQuorum, and no node may use lease reads. Default: false.
+	// after a process crash. Over QUIC, the signal is ICMP port unreachable (Linux only). It needs pre-vote and
+	// CheckQuorum, and no node may use lease reads. Default: false.
 	DisconnectHints bool `yaml:"disconnect_hints,omitempty" json:"disconnect_hints"`
 	// AdaptiveTimeout makes a follower campaign when the leader has been silent for twice the longest recent silence,
 	// and for at least four heartbeats. It needs the same [Config.Heartbeat] on all nodes, below a quarter of

@@ -162,6 +162,7 @@ func (n *Node) open() (err error) {
 	}()
 	o := n.config.replicaOptions()
 	o.Log, o.Transport, o.Machine, o.Snapshots = p.log, n.reach, p.machine, p.snapshots
+	o.Prober, _ = p.transport.(replica.Prober)
 	o.Logger, o.Observe = n.config.Logger.With("node", uint64(n.config.Node)), n.observe
 	o.Telemetry, o.Procs = p.telemetry.Handle(), n.config.procs.Handle()
 	o.OldestDiskOperation = func() time.Duration { return p.watch.Oldest().Age() }

@@ -37,6 +37,7 @@ type work struct {
 	compactions  []*compaction
 	peers        []peerHint
 	disconnected []raft.NodeID      // peers whose last connection broke, each listed once
+	closedPorts  []raft.NodeID      // reports of Options.Prober
 	disk         *Disk              // set by SetDisk
 	commands     []func(*loop)      // run before the next Ready
 	inspect      []func(*raft.Core) // run after the next Ready
@@ -204,5 +205,6 @@ func (w *work) reset() {
 		fetched: emptied(w.fetched), chunksRead: emptied(w.chunksRead), chunksStored: emptied(w.chunksStored),
 		installed: w.installed[:0], compactions: emptied(w.compactions), peers: w.peers[:0],
 		disconnected: w.disconnected[:0], commands: emptied(w.commands), inspect: emptied(w.inspect),
+		closedPorts: w.closedPorts[:0],
 	}
 }

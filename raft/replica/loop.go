@@ -48,6 +48,7 @@ type loop struct {
 
 	lazy    lazyApply
 	stall   stall
+	probing probing
 	size    logMeter
 	space   space
 	seen    seen
@@ -99,6 +100,7 @@ func (l *loop) turn(ticked bool) {
 	l.read(ticked)
 	l.traceCommit()
 	l.observePeers()
+	l.observePorts()
 	for l.core.Ready(&l.ready) {
 		l.handleReady()
 	}
@@ -243,6 +245,7 @@ func (l *loop) tick() {
 	l.tickStall()
 	if !l.abstainsForSpace() {
 		l.core.Tick()
+		l.tickProbe()
 	}
 	l.tickApply()
 	l.tickDiskSpace()

@@ -29,6 +29,9 @@ type Options struct {
 	Transport Transport
 	Machine   Machine
 	Snapshots Snapshots
+	// Prober supplies disconnect hints if the transport's connections outlive a peer's process. Default: Transport, if
+	// it is a Prober.
+	Prober Prober
 
 	// EncodeSnapshot, if not nil, encodes a snapshot into out. It must produce the bytes that Snapshots.Read would return
 	// after Snapshots.Create. A leader then sends each [StreamableView] without a file. Default: every snapshot goes
@@ -131,6 +134,9 @@ const DiskStallIgnored time.Duration = -1
 
 // WithDefaults returns a copy in which zero fields have their defaults.
 func (o Options) WithDefaults() Options {
+	if o.Prober == nil {
+		o.Prober, _ = o.Transport.(Prober)
+	}
 	o.Core = o.Core.WithDefaults()
 	o.TickInterval = cmp.Or(o.TickInterval, 5*time.Millisecond)
 	o.DiskStallMax = cmp.Or(o.DiskStallMax, time.Second)

@@ -85,6 +85,11 @@ func Start(o Options) (*Replica, error) {
 	defer logqueue.Flush(o.Logger)
 	r := newReplica(o)
 	booted, err := r.boot(o.Core)
+	var prober Prober
+	if err == nil && o.Core.DisconnectHints && o.Prober != nil {
+		prober = o.Prober
+		prober.WatchPorts(r.inbox.portClosed)
+	}
 	if err == nil {
 		err = r.transport.Start(r.deliver, r.inbox.peerHint)
 	}
@@ -98,7 +103,7 @@ func Start(o Options) (*Replica, error) {
 	l := &loop{
 		Replica: r, core: booted.core, appliedIndex: booted.applied.Index, size: booted.size,
 		proposalHold: hold{max: o.HoldMax}, readHold: hold{max: o.HoldMax},
-		catchUps: map[raft.NodeID]*catchUp{},
+		catchUps: map[raft.NodeID]*catchUp{}, probing: probing{prober: prober},
 	}
 	l.lazy = newLazyApply(o)
 	l.abstainFor = 2 * time.Duration(o.Core.ElectionTicksMax) * o.TickInterval

@@ -24,7 +24,7 @@
 //
 // # Dead peers
 //
-// UDP does not report that a peer's process has exited. The old connection closes in one of three ways:
+// A connection outlives the peer's process. It closes in one of three ways:
 //
 //  1. The restarted peer connects with a newer incarnation.
 //  2. The restarted peer answers with a stateless reset. The reset key is derived from the node's private key, so it
@@ -37,6 +37,12 @@
 // retransmitted only after a delay.
 //
 // TLS sessions are resumed, and their certificates are checked again. 0-RTT is disabled.
+//
+// # Closed ports
+//
+// After [Transport.WatchPorts], on Linux, the transport reports a connected peer whose host answers a datagram with
+// ICMP port unreachable. [Transport.ProbePort] provokes that answer. The message must quote a recent datagram, but is
+// not authenticated, so it closes nothing and quic-go never sees it. A replica uses it as a disconnect hint.
 //
 // # The socket
 //

@@ -41,6 +41,8 @@ type socket struct {
 	gate  Gate // nil if fault injection is disabled
 	late  late // datagrams delayed by fault injection
 
+	icmp *icmp // nil unless ICMP errors are received
+
 	sends, sendSegments, sendBytes atomic.Uint64
 	_                              [40]byte // padding to keep the send and receive counters on separate cache lines
 	receives, receiveSegments      atomic.Uint64
@@ -126,6 +128,9 @@ func (s *socket) write(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, e
 	s.sends.Add(1)
 	s.sendSegments.Add(uint64(segments))
 	s.sendBytes.Add(uint64(len(b)))
+	if s.icmp != nil {
+		return s.icmp.write(b, oob, size, to)
+	}
 	return s.UDPConn.WriteMsgUDP(b, oob, to)
 }
 
@@ -154,11 +159,14 @@ func (s *socket) ReadBatch(ms []ipv4.Message, _ int) (int, error) {
 	}
 }
 
-// again reports whether to retry a read after err. It is true for temporary errors and for interruptions by
-// socket.wake.
+// again reports whether to retry a read after err. It is true for temporary errors, ICMP errors and
+// interruptions by socket.wake.
 func (s *socket) again(err error) bool {
 	if errors.Is(err, os.ErrDeadlineExceeded) { // a timeout is a temporary error, but quic-go uses it to stop reading
 		return s.woken()
+	}
+	if s.icmp != nil && s.icmp.absorb(err) {
+		return true
 	}
 	var passing interface{ Temporary() bool }
 	return errors.As(err, &passing) && passing.Temporary()

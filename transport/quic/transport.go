@@ -56,6 +56,8 @@ type Transport struct {
 	retryLimiter retryLimiter
 	// tokens stores the address validation tokens from peers, with their round-trip times, for reconnects.
 	tokens quicgo.TokenStore
+	// probes holds the peer to probe next. It is nil without WatchPorts.
+	probes chan raft.NodeID
 
 	mu       sync.Mutex
 	sessions map[raft.NodeID]*session
