@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
@@ -17,7 +18,28 @@ func (n *Node) newTelemetry() *telemetry.Recorder {
 	if n.config.TraceOneIn == replica.TraceOff {
 		return nil
 	}
-	return telemetry.NewRecorder(uint64(n.config.Node), clock.New().Now(), n.retransmits)
+	return telemetry.NewRecorder(uint64(n.config.Node), clock.New().Now(), networkCounters{n})
+}
+
+// networkCounters implements telemetry.Network.
+type networkCounters struct{ n *Node }
+
+// Retransmits implements telemetry.Network.
+func (c networkCounters) Retransmits() uint64 { return c.n.retransmits() }
+
+// Congested implements telemetry.Network.
+func (c networkCounters) Congested() map[uint64]time.Duration {
+	t, ok := c.n.transport.(interface {
+		CongestionLimited() map[raft.NodeID]time.Duration
+	})
+	if !ok {
+		return nil
+	}
+	byPeer := map[uint64]time.Duration{}
+	for peer, limited := range t.CongestionLimited() {
+		byPeer[uint64(peer)] = limited
+	}
+	return byPeer
 }
 
 // retransmits returns the number of packets that the transport retransmitted. It includes the packets dropped by link

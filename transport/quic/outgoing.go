@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"sync/atomic"
 	"time"
 
 	quicgo "github.com/quic-go/quic-go"
@@ -35,6 +36,7 @@ type outgoing struct {
 	datagrams   bool // whether to send heartbeats as datagrams
 	probes      bool // whether this lane sends the connection's keep-alives
 	encoder     wire.Encoder
+	writing     atomic.Bool // a write to a stream is in progress
 }
 
 // dial implements link.Dial. It opens the lane's streams on the peer's shared connection.
@@ -59,6 +61,9 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 			_ = o.Close()
 			return nil, fmt.Errorf("open %v stream to node %d: %w", lane, peer.ID(), err)
 		}
+	}
+	if lane == transport.LaneAppend {
+		t.node.Go(func() { t.watchCongestion(o, peer.ID()) })
 	}
 	return o, nil
 }
@@ -148,6 +153,8 @@ func (o *outgoing) Write(messages []raft.Message) (int, error) {
 	if err := stream.SetWriteDeadline(time.Now().Add(allowed)); err != nil {
 		return 0, fmt.Errorf("set write deadline: %w", err)
 	}
+	o.writing.Store(true)
+	defer o.writing.Store(false)
 	written := 0
 	for _, part := range frame {
 		n, err := stream.Write(part)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/internal/congestion"
 	"github.com/raftmark/raftmark/transport/link"
 )
 
@@ -48,6 +49,8 @@ func isCrossing(err error) bool {
 
 // Transport is one node's QUIC transport.
 type Transport struct {
+	congestion congestion.Monitor
+
 	node         *link.Node
 	options      transport.Options
 	socket       *socket

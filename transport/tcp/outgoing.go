@@ -74,6 +74,9 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 		_ = o.Close()
 		return nil, fmt.Errorf("dial node %d: %w", peer.ID(), raft.ErrClosed)
 	}
+	if lane == transport.LaneAppend {
+		t.node.Go(func() { t.watchCongestion(o, peer.ID()) })
+	}
 	return o, nil
 }
 

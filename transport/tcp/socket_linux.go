@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/raftmark/raftmark/transport/internal/congestion"
 )
 
 // Files that list the available congestion control algorithms, and those allowed for unprivileged users.
@@ -97,6 +99,22 @@ func segmentsOf(conn *net.TCPConn) (s segments) {
 		info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)
 		if err == nil {
 			s = segments{sent: uint64(info.Segs_out), received: uint64(info.Segs_in), again: uint64(info.Total_retrans)}
+		}
+		return err
+	})
+	return s
+}
+
+// sampleOf returns the kernel's view of the sending side of conn, or zero if it is closed.
+func sampleOf(conn *net.TCPConn) (s congestion.Sample) {
+	_ = control(conn, func(fd int) error {
+		info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)
+		if err == nil {
+			s = congestion.Sample{
+				Window: uint64(info.Snd_cwnd) * uint64(info.Snd_mss), Sent: info.Bytes_sent, Lost: info.Bytes_retrans,
+				RoundTrip: time.Duration(info.Rtt) * time.Microsecond, Waiting: info.Notsent_bytes > 0,
+				RoundTripMin: time.Duration(info.Min_rtt) * time.Microsecond,
+			}
 		}
 		return err
 	})

@@ -8,6 +8,8 @@ import (
 	"runtime"
 	"syscall"
 	"time"
+
+	"github.com/raftmark/raftmark/transport/internal/congestion"
 )
 
 // setCongestion rejects any non-empty name, because only Linux supports selecting a congestion control algorithm.
@@ -34,6 +36,9 @@ func setUserTimeout(*net.TCPConn, time.Duration) error { return nil }
 
 // segmentsOf returns zero, because TCP segment counters are not supported on this platform.
 func segmentsOf(*net.TCPConn) segments { return segments{} }
+
+// sampleOf returns zero, because the congestion window cannot be queried on this platform.
+func sampleOf(*net.TCPConn) congestion.Sample { return congestion.Sample{} }
 
 // congestionOf returns "", because the congestion control algorithm cannot be queried on this platform.
 func congestionOf(syscall.Conn) string { return "" }

@@ -7,6 +7,7 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/internal/congestion"
 	"github.com/raftmark/raftmark/transport/link"
 )
 
@@ -16,6 +17,8 @@ type Transport struct {
 	options  transport.Options
 	listener *net.TCPListener
 	sockets  sockets
+
+	congestion congestion.Monitor
 }
 
 // protocol is the ALPN protocol name.

@@ -38,7 +38,7 @@ type accountant struct {
 	// scarce is set if the CPUs were contended throughout the interval.
 	scarce      bool
 	retransmits map[uint64]int64 // per node, without the spurious ones
-	full        map[uint64]bool  // per follower: whether the link to it is saturated
+	limit       map[uint64]Code  // per follower: Bandwidth or CongestionWindow, if either limits the link to it
 }
 
 type spanKey struct {
@@ -57,7 +57,7 @@ const anyNode = ^uint64(0)
 func newAccountant(r *Recording) *accountant {
 	a := &accountant{
 		Recording: r, spans: map[spanKey][]Span{}, reach: map[spanKey]Micros{}, scarce: r.shortOfCPU(),
-		retransmits: map[uint64]int64{}, full: map[uint64]bool{},
+		retransmits: map[uint64]int64{}, limit: map[uint64]Code{},
 	}
 	for _, s := range r.Spans {
 		if s.Kind != telemetry.Retransmits {
@@ -77,7 +77,11 @@ func newAccountant(r *Recording) *accountant {
 		}
 	}
 	for _, l := range r.Links {
-		a.full[l.Node] = a.full[l.Node] || a.saturated(l)
+		if a.congested(l) {
+			a.limit[l.Node] = CongestionWindow
+		} else if a.saturated(l) {
+			a.limit[l.Node] = Bandwidth
+		}
 	}
 	a.findFloors()
 	for _, kind := range []telemetry.Kind{telemetry.Snapshot, telemetry.Compaction} {

@@ -70,7 +70,9 @@ func (b *bill) chargeElection(r *Request) {
 // chargeQueue attributes the time spent waiting on a flow-control limit. The part that corresponds to a normal round
 // trip goes to the limit itself. The rest goes to the causes that delayed the requests ahead in the queue.
 func (b *bill) chargeQueue(ahead []charge, limit item) {
-	usual := func(c charge) bool { return c.code != LinkLoss && c.code != Bandwidth && c.code != Pause }
+	usual := func(c charge) bool {
+		return c.code != LinkLoss && c.code != Bandwidth && c.code != CongestionWindow && c.code != Pause
+	}
 	total := 0.0
 	for _, c := range ahead {
 		if usual(c) {
@@ -117,7 +119,7 @@ func (b *bill) chargeStage() {
 	case write, writeQueue, apply, applyQueue:
 		b.chargeBlocked(telemetry.WriteStall, b.node, Compaction, "in a write stall of the storage engine")
 	case transit, confirm:
-		if own.code == Bandwidth {
+		if own.code == Bandwidth || own.code == CongestionWindow {
 			b.charge(own, b.left)
 		} else if fraction, _ := b.covered(telemetry.Retransmits, b.node, b.from, b.to); fraction > 0 {
 			b.charge(item{LinkLoss, own.node, "between the nodes during retransmissions"}, b.left)
@@ -154,8 +156,10 @@ func (b *bill) resource() item {
 		it.code, it.node = CPU, b.node
 	case transit:
 		it.code, it.node = LinkDelay, b.follower()
-		if b.full[it.node] {
-			it.code, it.how = Bandwidth, "queued on a saturated link"
+		if limit := b.limit[it.node]; limit == Bandwidth {
+			it.code, it.how = limit, "queued on a saturated link"
+		} else if limit == CongestionWindow && !b.reply {
+			it.code, it.how = limit, "queued behind the congestion window"
 		}
 	case confirm:
 		it.code = LinkDelay

@@ -31,6 +31,8 @@ const (
 	LargeReads   Code = "large-reads"
 	DatabaseSize Code = "db-size" // the database is near its quota
 
+	CongestionWindow Code = "congestion-window" // packet loss keeps the transport's congestion window small
+
 	Alarm          Code = "alarm" // the server has raised an alarm
 	FailedRequests Code = "failed-requests"
 	Defrag         Code = "defrag"
@@ -47,7 +49,7 @@ const (
 // Codes returns all codes.
 func Codes() []Code {
 	return []Code{Disk, LinkDelay, LinkLoss, Window, Batching, CPU, Apply, GC, Compaction, Snapshot, Election, Client,
-		Pause, Bandwidth, LargeValues, LargeReads, DatabaseSize, Alarm, FailedRequests, Defrag, Watchers,
+		Pause, Bandwidth, CongestionWindow, LargeValues, LargeReads, DatabaseSize, Alarm, FailedRequests, Defrag, Watchers,
 		NoQuorum, NoLeader, MemberDown, Unknown}
 }
 

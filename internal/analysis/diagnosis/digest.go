@@ -196,7 +196,7 @@ func (r *Recording) sample(all []Request, complete func(*Request)) {
 // series' intervals to spans.
 func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span {
 	stage, sized := key.kind.PerBatch(), key.kind == telemetry.LargeWrite || key.kind == telemetry.LargeRead
-	if stage && key.kind != telemetry.Wrote && key.kind != telemetry.Applied {
+	if key.kind == telemetry.Congested || stage && key.kind != telemetry.Wrote && key.kind != telemetry.Applied {
 		return spans
 	}
 	node := r.Nodes[slices.IndexFunc(r.Nodes, func(n Node) bool { return n.ID == key.node })]

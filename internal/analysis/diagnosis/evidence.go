@@ -79,7 +79,7 @@ func (f facts) context(code Code) []string {
 		return []string{f.percent("flushes and compactions ran %.0f%% of the time", telemetry.Compaction)}
 	case Snapshot:
 		return []string{f.percent("snapshots ran %.0f%% of the time", telemetry.Snapshot)}
-	case LinkLoss:
+	case LinkLoss, CongestionWindow:
 		var count int64
 		for _, total := range f.totals[telemetry.Retransmits] {
 			count += total
@@ -205,7 +205,8 @@ func (c Cause) Subject() string {
 	switch {
 	case c.Node == 0:
 		return string(c.Code)
-	case slices.Contains([]Code{LinkDelay, LinkLoss, Bandwidth, Batching}, c.Code) || c.how == windowWait.String():
+	case slices.Contains([]Code{LinkDelay, LinkLoss, Bandwidth, CongestionWindow, Batching}, c.Code) ||
+		c.how == windowWait.String():
 		return fmt.Sprintf("%s (to node %d)", c.Code, c.Node)
 	case c.Code == Election:
 		return fmt.Sprintf("%s (won by node %d)", c.Code, c.Node)

@@ -33,6 +33,9 @@ func TestDiagnosisOfRecordedIncidents(t *testing.T) {
 		"shaped-link":              {[]Code{Bandwidth}, "MB/s"},
 		"closed-loop-on-slow-link": {[]Code{Bandwidth}, "kB/s"},
 		"full-link-queue":          {[]Code{Bandwidth}, "kB/s"},
+		"narrow-long-link":         {[]Code{Bandwidth, CPU}, "kB/s"},
+		"lossy-link-cubic":         {[]Code{CongestionWindow, LinkLoss, CPU}, "queued behind the congestion window"},
+		"lossy-link-bbr":           {[]Code{LinkDelay, LinkLoss, CPU}, "retransmitted"},
 		"stopped-during-steal":     {[]Code{Pause}, "19 times"},
 		"starved-log-writer":       {[]Code{CPU}, "for a CPU"},
 		"delay-and-one-stall":      {[]Code{LinkDelay}, "A message takes"},
@@ -154,5 +157,23 @@ func TestTimelineDerivesPausesMessagesAndMembers(t *testing.T) {
 	}
 	if got := tl.members(0, 2e6); got[0].Down || got[1].Down || !got[2].Down {
 		t.Errorf("got members %+v, want only node 3 to be down", got)
+	}
+}
+
+func TestDigestKeepsCongestedTimePerLink(t *testing.T) {
+	stage := []telemetry.Mark{{Term: 1, Index: 1, At: 2500 * ms, Until: 2500 * ms}}
+	o := Observation{From: 2 * time.Second, To: 4 * time.Second, Journals: []Journal{{Journal: telemetry.Journal{
+		Node: 1, Now: time.Hour, Series: []telemetry.Series{
+			{Kind: telemetry.Sent, Peer: 2, Marks: stage}, {Kind: telemetry.Sent, Peer: 3, Marks: stage},
+			{Kind: telemetry.Congested, Peer: 2, Marks: []telemetry.Mark{{At: time.Second, Until: 3500 * ms}}},
+		},
+	}}}}
+	for _, node := range []uint64{2, 3} {
+		o.Journals = append(o.Journals, Journal{Journal: telemetry.Journal{
+			Node: node, Now: time.Hour, Series: []telemetry.Series{{Kind: telemetry.Received, Marks: stage}},
+		}})
+	}
+	if links := Digest(o).Links; len(links) != 2 || links[0].Congested != 1_500_000 || links[1].Congested != 0 {
+		t.Errorf("got links %+v, want 1.5 s of congestion to node 2 and none to node 3", links)
 	}
 }

@@ -35,6 +35,10 @@ func (r *Recording) perSecond(n int64) float64 {
 	return float64(n) * 1e6 / float64(r.length())
 }
 
+// congested reports whether the congestion window limited a link for half of the time. Its messages then queue as on a
+// saturated link, but at the sender.
+func (a *accountant) congested(l Link) bool { return 2*l.Congested >= a.length() }
+
 // saturated reports whether a link is limited by its bandwidth. On such a link, the transit time of a message is
 // proportional to the bytes ahead of it. A propagation delay is independent of them, and in a stall the first message
 // waits longest.
@@ -47,11 +51,15 @@ func (a *accountant) saturated(l Link) bool {
 	)
 	// Heavy packet loss also limits the rate. A full queue drops packets too, but only in the loaded direction.
 	resent := a.retransmits[l.Leader]
-	lossy := float64(resent)*segmentBytes > resentMax*float64(l.Delivered) && resent < oneWay*a.retransmits[l.Node]
+	behind := l.Delivered > standingQueue && l.Delivered < l.Offered*9/10
+	// Lighter loss causes queues too, but they drain.
+	drains := !behind && a.retransmits[l.Node] >= stallsMin && len(l.Messages) >= messagesMin &&
+		quantileOf(l.Messages, 0.1, Message.out) < 2*medianOf(l.Messages, Message.back)
+	lossy := resent < oneWay*a.retransmits[l.Node] &&
+		(drains || float64(resent)*segmentBytes > resentMax*float64(l.Delivered))
 	if lossy || a.scarce && !a.Remote && a.perSecond(l.Delivered) > localRateMax {
 		return false
 	}
-	behind := l.Delivered > standingQueue && l.Delivered < l.Offered*9/10
 	if len(l.Messages) < messagesMin { // the queue may be longer than the interval
 		return behind && len(a.spans[spanKey{Silent, l.Node}]) == 0 && len(a.spans[spanKey{Leaderless, anyNode}]) == 0
 	}
@@ -83,13 +91,17 @@ func (a *accountant) delayed(l Link) bool {
 		quantileOf(l.Messages, 0, Message.roundTrip) >= 2*slowLink)
 }
 
-// checkLinks reports saturated, long and lossy links, whether or not the quorum waits for them.
+// checkLinks reports congested, saturated, long and lossy links, whether or not the quorum waits for them.
 func (a *accountant) checkLinks(c *conditions) {
 	for _, l := range a.Links {
 		out, back := medianOf(l.Messages, Message.out), medianOf(l.Messages, Message.back)
 		carried := formatBytes(a.perSecond(l.Delivered)) + "/s"
 		switch {
-		case a.full[l.Node]:
+		case a.congested(l):
+			c.add(CongestionWindow, l.Node, "Packet loss kept the congestion window from node %d to node %d too small for "+
+				"%.0f%% of the time: the link carries %s of commands, and %s/s are offered.", l.Leader, l.Node,
+				min(100, 100*float64(l.Congested)/float64(a.length())), carried, formatBytes(a.perSecond(l.Offered)))
+		case a.limit[l.Node] == Bandwidth:
 			c.add(Bandwidth, l.Node, "The link from node %d to node %d carries %s of commands, and %s/s are offered.",
 				l.Leader, l.Node, carried, formatBytes(a.perSecond(l.Offered)))
 			if len(l.Messages) > 0 {

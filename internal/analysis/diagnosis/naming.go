@@ -88,6 +88,8 @@ var symptoms = map[Code][]Code{
 	MemberDown:  {LinkLoss, Election},
 	NoLeader:    Codes(),
 	NoQuorum:    Codes(),
+
+	CongestionWindow: {Bandwidth, LinkDelay, Window, Batching, Client, Election},
 }
 
 // independent reports whether a cause has evidence that the other cause cannot produce.

@@ -94,6 +94,8 @@ type Link struct {
 	Offered   int64     `json:"offered"`
 	Delivered int64     `json:"delivered"`
 	Messages  []Message `json:"messages"` // evenly spaced, oldest first
+	// Congested is the time in which packet loss kept the leader's congestion window too small for the entries to send.
+	Congested Micros `json:"congested_us,omitempty"`
 }
 
 // Message is one AppendEntries on a [Link].

@@ -136,6 +136,9 @@ func (t *timeline) links(from, to Micros) (links []Link) {
 				continue
 			}
 			l := Link{Leader: leader, Node: node, Offered: size(appended), Delivered: size(received)}
+			for _, m := range t.of(leader, telemetry.Congested, node) {
+				l.Congested += max(0, min(m.until, to)-max(m.at, from))
+			}
 			for i, n := 0, min(len(sent), messagesMax); i < n; i++ {
 				m := sent[i*len(sent)/n]
 				arrived := len(received) - len(endingAfter(received, m.until))

@@ -160,9 +160,16 @@ func (a Answer) transports() string {
 func (a Answer) window() string {
 	n := a.Options.Network
 	carried := float64(windowBytes) / n.RoundTrip.Seconds()
-	if n.Bandwidth > 0 && float64(n.Bandwidth) > carried {
+	narrow, product := float64(n.Bandwidth) > carried, int64(float64(n.Bandwidth)*n.RoundTrip.Seconds())
+	switch congestion := n.congestion(); {
+	case congestion != "" && narrow:
+		return fmt.Sprintf("%s\nWindow: only after that, set raft.inflight_bytes_max: %d, the bandwidth-delay product of "+
+			"this link.", congestion, product)
+	case congestion != "":
+		return congestion + "\nWindow: keep the default. The congestion window limits the rate first."
+	case narrow:
 		return fmt.Sprintf("Window: set raft.inflight_bytes_max: %d, the bandwidth-delay product of this link. The "+
-			"default of 8 MiB allows only %.0f MB/s.", int64(float64(n.Bandwidth)*n.RoundTrip.Seconds()), carried/1e6)
+			"default of 8 MiB allows only %.0f MB/s.", product, carried/1e6)
 	}
 	return fmt.Sprintf("Window: keep the default. With 8 MiB in flight, each follower can receive up to %.0f MB/s at "+
 		"this round-trip time.", carried/1e6)

@@ -64,6 +64,8 @@ const (
 	HostBusy    Kind = "host-busy"   // non-idle time of the host, averaged over the CPUs
 	IOPressure  Kind = "io-pressure" // time in which at least one task on the host waited for I/O
 	Retransmits Kind = "retransmits" // number of TCP segments retransmitted and QUIC packets lost, to all peers
+	// Congested is per follower: time in which packet loss kept the congestion window too small for the entries to send.
+	Congested Kind = "congested"
 )
 
 // Mark records one commit stage, activity or counter sample. Its times are on the host's monotonic clock.

@@ -11,7 +11,7 @@ import (
 const (
 	stageMarksMax = 1 << 15 // ring buffer size per commit stage and follower (1 MiB)
 	otherMarksMax = 1 << 12 // ring buffer size of the other series (100 s of samples)
-	seriesMax     = 56      // enough for 15 nodes; the marks of further series are dropped
+	seriesMax     = 70      // enough for 15 nodes; the marks of further series are dropped
 	// idleAfter is how long a recorder stays active after its journal was read.
 	idleAfter = time.Minute
 	// overlap is how long before the requested time a journal starts. It is needed because a mark is added shortly after
@@ -21,10 +21,10 @@ const (
 
 // Recorder keeps the recent measurements ([Mark]) of one process. Its methods are safe for concurrent use.
 type Recorder struct {
-	node        uint64
-	origin      time.Time
-	base        time.Duration // the host's clock at origin
-	retransmits func() uint64
+	node    uint64
+	origin  time.Time
+	base    time.Duration // the host's clock at origin
+	network Network
 
 	active atomic.Bool
 	mu     sync.Mutex // guards the rings and since
@@ -55,10 +55,15 @@ type ring struct {
 	added int
 }
 
-// NewRecorder returns an idle recorder. now is the current time on the host's monotonic clock. retransmits, if not nil,
-// returns the cumulative value of the [Retransmits] counter.
-func NewRecorder(node uint64, now time.Duration, retransmits func() uint64) *Recorder {
-	return &Recorder{node: node, origin: time.Now(), base: now, retransmits: retransmits, stop: make(chan struct{})}
+// Network provides the cumulative values of a transport's counters.
+type Network interface {
+	Retransmits() uint64
+	Congested() map[uint64]time.Duration // by peer; a value may restart at 0
+}
+
+// NewRecorder returns an idle recorder. now is the current time on the host's monotonic clock. network may be nil.
+func NewRecorder(node uint64, now time.Duration, network Network) *Recorder {
+	return &Recorder{node: node, origin: time.Now(), base: now, network: network, stop: make(chan struct{})}
 }
 
 // Active reports whether the recorder is recording marks.

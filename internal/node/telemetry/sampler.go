@@ -29,8 +29,9 @@ type counter struct {
 // sampler reads the counters while its recorder is active.
 type sampler struct {
 	*Recorder
-	proc     *proc
-	counters []counter
+	proc      *proc
+	counters  []counter
+	congested map[uint64]time.Duration // the last sample of [Congested]
 }
 
 // newSampler takes the first sample, and drops the counters that the platform does not provide.
@@ -43,8 +44,9 @@ func newSampler(r *Recorder) *sampler {
 		{kind: HostBusy, every: hostEvery, read: p.hostBusy}, {kind: Steal, every: hostEvery, read: p.steal},
 		{kind: IOPressure, every: hostEvery, read: p.ioPressure},
 	}
-	if r.retransmits != nil {
-		read := func() (uint64, bool) { return r.retransmits(), true }
+	if r.network != nil {
+		s.congested = r.network.Congested()
+		read := func() (uint64, bool) { return r.network.Retransmits(), true }
 		all = append(all, counter{kind: Retransmits, every: socketsEvery, read: read})
 	}
 	p.findThreads()
@@ -93,7 +95,21 @@ func (s *sampler) run() {
 	}
 }
 
+// sampleCongested records each peer's increase of [Congested] as an interval that ends now.
+func (s *sampler) sampleCongested(now time.Duration) {
+	before := s.congested
+	s.congested = s.network.Congested()
+	for peer, total := range s.congested {
+		if more := total - before[peer]; more > 0 {
+			s.Add(Congested, peer, Mark{Index: uint64(more), At: now - more, Until: now})
+		}
+	}
+}
+
 func (s *sampler) sample(n int, now time.Duration) {
+	if s.network != nil && n%socketsEvery == 0 {
+		s.sampleCongested(now)
+	}
 	for i := range s.counters {
 		c := &s.counters[i]
 		if n%c.every != 0 {

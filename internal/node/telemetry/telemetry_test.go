@@ -125,3 +125,20 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+// congestedPeers is a Network with fixed counters.
+type congestedPeers map[uint64]time.Duration
+
+func (congestedPeers) Retransmits() uint64                   { return 0 }
+func (c congestedPeers) Congested() map[uint64]time.Duration { return c }
+
+func TestSamplerRecordsIncreaseOfCongestedTimePerPeer(t *testing.T) {
+	r := NewRecorder(1, 0, congestedPeers{2: 3 * time.Second, 3: time.Second, 4: time.Second})
+	r.active.Store(true)
+	s := sampler{Recorder: r, congested: congestedPeers{2: time.Second, 3: time.Second, 4: time.Minute}}
+	s.sample(socketsEvery, time.Hour)
+	want := Mark{Index: uint64(2 * time.Second), At: time.Hour - 2*time.Second, Until: time.Hour}
+	if len(r.rings) != 1 || r.rings[0].kind != Congested || r.rings[0].peer != 2 || r.rings[0].marks[0] != want {
+		t.Errorf("got %d series, want only the mark %+v for peer 2", len(r.rings), want)
+	}
+}

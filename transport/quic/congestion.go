@@ -1,0 +1,30 @@
+package quic
+
+import (
+	"time"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/transport/internal/congestion"
+)
+
+// watchCongestion monitors the append lane of a connection until it closes.
+func (t *Transport) watchCongestion(o *outgoing, peer raft.NodeID) {
+	t.congestion.Watch(congestion.Connection{
+		Node: t.options.Self, Peer: peer, Done: o.Done(), Logger: t.options.Logger, Sample: o.sample,
+		Remedy: "set quic_fec: true on both nodes, or use transport: tls with congestion: bbr",
+	})
+}
+
+// sample returns the state of the connection. A write to a stream returns when its last packet is about to be sent, so
+// a write in progress means that data is waiting.
+func (o *outgoing) sample() congestion.Sample {
+	s := o.conn.ConnectionStats()
+	return congestion.Sample{
+		Window: s.CongestionWindow, RoundTrip: s.SmoothedRTT, RoundTripMin: s.MinRTT, Sent: s.BytesSent, Lost: s.BytesLost,
+		Waiting: o.writing.Load(),
+	}
+}
+
+// CongestionLimited returns, per peer, for how long packet loss has kept the congestion window of the current
+// connection too small for the entries to send.
+func (t *Transport) CongestionLimited() map[raft.NodeID]time.Duration { return t.congestion.Limited() }
