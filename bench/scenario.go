@@ -25,6 +25,8 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //     head-of-line blocking after a loss, but can reorder messages. Default: 1.
 //   - HeartbeatDatagrams bool (heartbeat_datagrams): Send heartbeats as QUIC datagrams instead of on a stream. Default:
 //     false.
+//   - FEC bool (quic_fec): Add forward error correction to QUIC, so that a lost packet needs no retransmission.
+//     Default: false.
 //   - Log string (log): Storage engine of the Raft log: pebble, segments or mem. Default: pebble.
 //   - Sync string (sync): Whether log writes wait for the disk: fsync or none. Default: fsync.
 //   - RequireStable bool (require_stable): Invalidate the result if calibration finds that the storage does not persist

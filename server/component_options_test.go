@@ -21,9 +21,11 @@ func TestSettingsReachComponentOptions(t *testing.T) {
 	}
 	checkPassedToComponents(t, c.Client, enforcedByNode, c.respOptions())
 
+	c.FEC = true
 	c.DeadPeerTimeout, c.Congestion, c.AppendStreams, c.HeartbeatDatagrams = time.Second, "bbr", 3, true
 	c.Insecure, c.TickInterval, c.DiskStallMax, c.LogBytesMax, c.TraceOneIn = true, time.Minute, 5, 6, 7
 	if got := c.transportOptions(); got.DeadPeerTimeout != time.Second || got.Congestion != "bbr" ||
+		!got.FEC ||
 		got.AppendStreams != 3 || !got.HeartbeatDatagrams || !got.Insecure || got.Cluster != c.Cluster || got.Self != c.Node {
 		t.Errorf("got the transport options %+v, want the configured values", got)
 	}

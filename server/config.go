@@ -129,6 +129,9 @@ type Config struct {
 	AppendStreams int `yaml:"append_streams,omitempty" json:"append_streams,omitempty"`
 	// HeartbeatDatagrams sends heartbeats as QUIC datagrams, which earlier packet loss cannot delay. Default: false.
 	HeartbeatDatagrams bool `yaml:"heartbeat_datagrams,omitempty" json:"heartbeat_datagrams,omitempty"`
+	// FEC adds forward error correction to QUIC, between nodes that both set it. A lost packet then costs neither a round
+	// trip nor the congestion window, at the price of more bytes. Default: false.
+	FEC bool `yaml:"quic_fec,omitempty" json:"quic_fec,omitempty"`
 	// LogStorage is the storage engine of the Raft log: pebble, segments (append-only files), or mem (not durable, for
 	// benchmarks only). The node refuses a data directory with another engine's log. Default: pebble.
 	LogStorage string `yaml:"log_storage" json:"log_storage" choice:"pebble,segments,mem"`

@@ -99,6 +99,9 @@ func collectStatus(out chan<- prometheus.Metric, s Status) {
 func collectTransport(out chan<- prometheus.Metric, m transport.Metrics) {
 	collectFields(out, "raftmark_transport", m)
 	collectFields(out, "raftmark_transport_socket", m.Socket)
+	if m.FEC != nil {
+		collectFields(out, "raftmark_transport_fec", *m.FEC)
+	}
 	if m.Handshakes != nil {
 		collectFields(out, "raftmark_transport_handshakes", *m.Handshakes)
 	}

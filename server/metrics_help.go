@@ -105,6 +105,13 @@ transport_dead_peers_total Peer connections closed after dead_peer_timeout of si
 transport_dials_failed_total Failed attempts to connect to a peer.
 transport_disconnects_total Peer connections that were closed or replaced.
 transport_drops_total Messages dropped before sending, by reason.
+transport_fec_congested_total Unrepaired packets that were left to QUIC on purpose, because the path was congested.
+transport_fec_overhead_bytes_total Bytes of FEC headers and repair packets sent.
+transport_fec_peers Peers that use forward error correction (FEC) with this node. FEC metrics need quic_fec.
+transport_fec_repair_packets_total Repair packets sent.
+transport_fec_repaired_total Lost inbound packets that FEC reconstructed.
+transport_fec_source_packets_total Packets sent with FEC protection.
+transport_fec_unrepaired_total Lost inbound packets that FEC left to QUIC's retransmission.
 transport_greetings Incoming peer connections whose handshake is in progress.
 transport_greetings_most Maximum number of concurrent incoming handshakes.
 transport_handshakes_done_total TLS handshakes completed, in both directions.

@@ -164,7 +164,7 @@ func TestDocumentedDefaults(t *testing.T) {
 	}
 }
 
-// optionalMetricsCollector is a collector for the metrics that a node exports only if it has a follower, TLS or a
+// optionalMetricsCollector is a collector for the metrics that a node exports only if it has a follower, TLS, FEC or a
 // refused connection.
 type optionalMetricsCollector struct{ nodeCollector }
 
@@ -173,7 +173,7 @@ func (optionalMetricsCollector) Collect(out chan<- prometheus.Metric) {
 	collectStatus(out, Status{
 		Raft: Raft{Peers: []raft.PeerStatus{{ID: 2}}}, Identity: &identity.Status{},
 		Transport: &transport.Metrics{Handshakes: &identity.Handshakes{}, Drops: oneCount, Refusals: oneCount,
-			RefusedBy: oneCount},
+			RefusedBy: oneCount, FEC: &transport.FECMetrics{}},
 	})
 }
 

@@ -172,6 +172,7 @@ func (c Config) checkTransport(errs *valid.Errors) {
 		"append_streams: %d, want 1 unless transport is quic", c.AppendStreams)
 	errs.Check(!c.HeartbeatDatagrams || c.Transport == TransportQUIC,
 		"heartbeat_datagrams: true, want false unless transport is quic")
+	errs.Check(!c.FEC || c.Transport == TransportQUIC, "quic_fec: true, want false unless transport is quic")
 	if c.Transport != TransportMem {
 		errs.Check(c.DeadPeerTimeout >= transport.DeadPeerTimeoutMin && c.DeadPeerTimeout <= transport.DeadPeerTimeoutLimit,
 			"dead_peer_timeout: %v, want %v to %v",

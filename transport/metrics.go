@@ -34,6 +34,8 @@ type Metrics struct {
 	Greetings, GreetingsMost int
 	// Socket holds socket-level counters, which include the overhead of TLS, QUIC and probes.
 	Socket SocketMetrics
+	// FEC holds the counters of forward error correction. It is nil without Options.FEC.
+	FEC *FECMetrics `json:",omitempty"`
 	// Handshakes counts TLS handshakes in both directions, and how many resumed a session. It is nil without an identity.
 	Handshakes *identity.Handshakes `json:",omitempty"`
 	// Peers is the current number of configured peers. LearnedPeers is the number of unconfigured nodes that became peers
@@ -63,6 +65,20 @@ type SocketMetrics struct {
 	Retransmits uint64
 }
 
+// FECMetrics counts the work of forward error correction, summed over all peers.
+type FECMetrics struct {
+	// Peers is the current number of peers that have agreed to use it.
+	Peers int
+	// SourcePackets counts the protected packets sent, and RepairPackets the redundant ones.
+	SourcePackets, RepairPackets uint64
+	// OverheadBytes counts the headers and repair packets sent. SocketMetrics.SendBytes includes them.
+	OverheadBytes uint64
+	// Repaired and Unrepaired count the lost inbound packets that were reconstructed, and those that were left to QUIC.
+	Repaired, Unrepaired uint64
+	// Congested counts the unrepaired packets that were left to QUIC on purpose, because the path was congested.
+	Congested uint64
+}
+
 // String returns the metrics as an aligned table.
 func (m Metrics) String() string {
 	var b strings.Builder
@@ -80,6 +96,11 @@ func (m Metrics) String() string {
 	fmt.Fprintf(&b, "socket: %d sends of %d bytes in %d segments, %d retransmitted; %d receives of %d bytes in %d "+
 		"segments\n",
 		s.Sends, s.SendBytes, s.SendSegments, s.Retransmits, s.Receives, s.ReceiveBytes, s.ReceiveSegments)
+	if f := m.FEC; f != nil {
+		fmt.Fprintf(&b, "fec: %d peers, %d source and %d repair packets, %d bytes of overhead; %d repaired, %d unrepaired, "+
+			"%d of them in congestion\n",
+			f.Peers, f.SourcePackets, f.RepairPackets, f.OverheadBytes, f.Repaired, f.Unrepaired, f.Congested)
+	}
 	if h := m.Handshakes; h != nil {
 		fmt.Fprintf(&b, "handshakes %d, resumed %d, the latest %s\n", h.Done, h.Resumed, h.Latest)
 	}

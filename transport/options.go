@@ -118,6 +118,10 @@ type Options struct {
 	// retransmitted nor blocked by earlier losses. The TCP transport rejects this option. By default, heartbeats use the
 	// control lane's stream.
 	HeartbeatDatagrams bool
+	// FEC makes QUIC use forward error correction with each peer that also sets it. A lost packet then costs neither a
+	// round trip nor the congestion window, at the price of more bytes. The TCP transport rejects this option. By
+	// default, QUIC retransmits.
+	FEC bool `json:",omitempty"`
 	// ReceiveWindowBytes is the flow control window of a QUIC stream. It must cover the bandwidth-delay product. A lower
 	// value holds less memory for a slow reader. TCP uses the kernel's window. Default 8 MiB.
 	ReceiveWindowBytes int

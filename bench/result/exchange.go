@@ -215,6 +215,18 @@ type WirePerCommit struct {
 	// Segments counts TCP segments or UDP datagrams. It is null if they are not counted.
 	Segments *float64 `json:"segments"`
 	Calls    float64  `json:"calls"` // send and receive system calls
+	// FEC holds the totals of forward error correction. It is absent if no node used it.
+	FEC *FEC `json:"fec,omitempty"`
+}
+
+// FEC is the work of QUIC's forward error correction in the steady phases, summed over all nodes.
+type FEC struct {
+	SourcePackets int64 `json:"source_packets"` // protected packets sent
+	RepairPackets int64 `json:"repair_packets"` // redundant packets sent
+	OverheadBytes int64 `json:"overhead_bytes"` // headers and repair packets sent
+	Repaired      int64 `json:"repaired"`       // lost packets that were reconstructed
+	Unrepaired    int64 `json:"unrepaired"`     // lost packets that were left to QUIC
+	Congested     int64 `json:"congested"`      // unrepaired packets that were left to QUIC because the path was congested
 }
 
 // WriteExchange writes exchange.csv. Call it before WriteSummary.
@@ -265,6 +277,11 @@ func (t *summaryTable) exchange(arm Arm) {
 			t.number(arm.Name, "wire", "", "segments_per_commit", "1", *w.Segments)
 		}
 		t.number(arm.Name, "wire", "", "calls_per_commit", "1", w.Calls)
+		if f := w.FEC; f != nil {
+			t.number(arm.Name, "wire", "", "fec_overhead_bytes", "B", float64(f.OverheadBytes))
+			t.number(arm.Name, "wire", "", "fec_repaired", "1", float64(f.Repaired))
+			t.number(arm.Name, "wire", "", "fec_unrepaired", "1", float64(f.Unrepaired))
+		}
 	}
 	if arm.Exchange == nil {
 		return

@@ -50,7 +50,7 @@ func dropInapplicable(c *server.Config, given server.Config) {
 	if c.Transport == server.TransportQUIC {
 		c.Congestion, level = given.Congestion, linkfaults.DatagramLevel
 	} else {
-		c.AppendStreams, c.HeartbeatDatagrams = given.AppendStreams, given.HeartbeatDatagrams
+		c.AppendStreams, c.HeartbeatDatagrams, c.FEC = given.AppendStreams, given.HeartbeatDatagrams, given.FEC
 	}
 	if !c.EnableFaults {
 		c.DiskFaults, c.LinkFaults = given.DiskFaults, given.LinkFaults

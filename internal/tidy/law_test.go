@@ -134,6 +134,11 @@ var importRules = []importRule{
 		Why: "only transport/quic may import quic-go",
 	},
 	{
+		Name: "L4", In: []string{"..."}, NotIn: []string{"transport/internal/fec"},
+		Deny: []string{"github.com/klauspost/reedsolomon/..."}, Tests: true,
+		Why: "only transport/internal/fec may import reedsolomon",
+	},
+	{
 		Name: "L4", In: []string{"..."},
 		NotIn: []string{
 			"storage/pebble", "storage/segments", "storage/internal/watermark", "storage/faultfs", "storage/snapshot",

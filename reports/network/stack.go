@@ -87,6 +87,8 @@ func words(name string) string {
 			text += ", resends after " + spaced(least)
 		case part == "bbr":
 			text += " BBR"
+		case part == "fec":
+			text += " with FEC"
 		case part == "datagrams":
 			text += ", heartbeats as datagrams"
 		default:

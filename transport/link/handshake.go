@@ -16,11 +16,20 @@ import (
 // Hello returns this node's handshake for a connection to peer.
 func (n *Node) Hello(peer raft.NodeID, lane transport.Lane) wire.Hello {
 	return wire.Hello{
-		Head: wire.OwnHead(), Lane: lane, From: n.options.Self, To: peer,
+		Head: n.head(), Lane: lane, From: n.options.Self, To: peer,
 		Incarnation: n.options.Incarnation, Instance: n.instance, Disk: n.options.Disk,
 		Nonce: n.options.Nonce, Previous: n.options.Previous,
 		Cluster: n.options.Cluster, Address: n.options.Advertise, Standing: n.localState(),
 	}
+}
+
+// head returns this node's versions, and the features that its options enable.
+func (n *Node) head() wire.Head {
+	h := wire.OwnHead()
+	if n.options.FEC {
+		h.Optional |= wire.FeatureFEC
+	}
+	return h
 }
 
 func (n *Node) localState() transport.Standing {
@@ -33,26 +42,33 @@ func (n *Node) localState() transport.Standing {
 // Greet performs the handshake on an outbound connection and returns the peer's incarnation. The caller must set a
 // deadline. If either side refuses the connection, the error wraps a *transport.RefusedError.
 func (n *Node) Greet(conn io.ReadWriter, peer raft.NodeID, lane transport.Lane) (incarnation uint64, err error) {
+	w, err := n.Handshake(conn, peer, lane)
+	return w.Incarnation, err
+}
+
+// Handshake is like Greet, but returns the whole reply.
+func (n *Node) Handshake(conn io.ReadWriter, peer raft.NodeID, lane transport.Lane) (wire.Welcome, error) {
 	hello := wire.AppendFrame(nil, wire.KindHello, n.Hello(peer, lane).Append(nil))
 	if _, err := conn.Write(hello); err != nil {
-		return 0, fmt.Errorf("write handshake: %w", err)
+		return wire.Welcome{}, fmt.Errorf("write handshake: %w", err)
 	}
 	frame, err := wire.NewReader(conn, wire.HelloBytesMax).Next()
 	if err != nil {
-		return 0, fmt.Errorf("read handshake reply: %w", n.refusedByTLS(refusalOf(err), peer))
+		return wire.Welcome{}, fmt.Errorf("read handshake reply: %w", n.refusedByTLS(refusalOf(err), peer))
 	}
 	if frame.Kind != wire.KindWelcome {
-		return 0, transport.Refused(transport.RefusedMalformed, "%v frame instead of a handshake reply", frame.Kind)
+		return wire.Welcome{}, transport.Refused(transport.RefusedMalformed, "%v frame instead of a handshake reply",
+			frame.Kind)
 	}
 	w, err := wire.DecodeWelcome(frame.Payload)
 	if err != nil {
-		return 0, fmt.Errorf("decode handshake reply: %w", refusalOf(err))
+		return wire.Welcome{}, fmt.Errorf("decode handshake reply: %w", refusalOf(err))
 	}
 	err = n.CheckWelcome(w, peer)
 	if transport.OwnReasonOf(err) != transport.RefusedNone {
 		_ = n.WriteWelcome(conn, err) // best effort: tell the peer the reason
 	}
-	return w.Incarnation, err
+	return w, err
 }
 
 // refusedByTLS converts a TLS alert into a refusal of this node's certificate. The alert arrives on a read, because the
@@ -171,7 +187,7 @@ func (n *Node) ReadHello(r *wire.Reader, authenticated raft.NodeID) (wire.Hello,
 // Welcome returns this node's handshake reply. If err is a refusal by this node, the reply carries its reason.
 func (n *Node) Welcome(err error) wire.Welcome {
 	return wire.Welcome{
-		Head: wire.OwnHead(), Refusal: transport.OwnReasonOf(err), Node: n.options.Self,
+		Head: n.head(), Refusal: transport.OwnReasonOf(err), Node: n.options.Self,
 		Incarnation: n.options.Incarnation, Instance: n.instance, Disk: n.options.Disk,
 		Nonce: n.options.Nonce, Previous: n.options.Previous,
 		Cluster: n.options.Cluster, Address: n.options.Advertise, Standing: n.localState(),

@@ -23,6 +23,12 @@ func TestConformanceWithStreams(t *testing.T) {
 	})
 }
 
+func TestConformanceWithFEC(t *testing.T) {
+	transporttest.Run(t, newNetwork, transporttest.Config{
+		Secure: true, Proxy: transporttest.ProxyUDP, Change: func(o *transport.Options) { o.FEC = true },
+	})
+}
+
 func BenchmarkRoundTrip(b *testing.B) {
 	transporttest.RoundTrip(b, newNetwork(), transporttest.Config{Secure: true})
 }

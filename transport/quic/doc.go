@@ -57,4 +57,10 @@
 //
 // With Options.HeartbeatDatagrams, heartbeats and their replies that fit in a packet are not retransmitted, and bypass
 // a blocked control lane. A node accepts such datagrams even if it does not set the option.
+//
+// # Forward error correction
+//
+// With Options.FEC, a layer between quic-go and the socket adds repair packets, and repairs lost packets before quic-go
+// notices them. It is used with each peer that also offers wire.FeatureFEC in its handshake, and keeps state only for
+// authenticated connections. The package transport/internal/fec describes the code and its congestion guard.
 package quic

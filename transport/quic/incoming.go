@@ -94,6 +94,9 @@ func (t *Transport) welcome(conn *quicgo.Conn) (hello wire.Hello, err error) {
 		_ = conn.CloseWithError(codeCrossed, "")
 		return hello, errCrossed
 	}
+	if err == nil {
+		t.fec.attach(conn).negotiate(hello.Head)
+	}
 	if answered := t.node.WriteWelcome(stream, err); err == nil {
 		err = answered
 	}

@@ -71,17 +71,19 @@ func (r *mtuLimitedRelay) packetSize(id int) (size int) {
 func TestPacketSizeFollowsPathMTU(t *testing.T) {
 	for name, c := range map[string]struct {
 		maxPayload, wantPacketSize int
-		faults                     bool
+		faults, fec                bool
 	}{
-		"QUIC minimum": {1200, 1200, false}, "VPN": {1252, 1220, false},
-		"Ethernet": {1472, 1400, false}, "Ethernet with fault injection": {1472, 1400, true},
+		"QUIC minimum": {1200, 1200, false, false}, "VPN": {1252, 1220, false, false},
+		"Ethernet": {1472, 1400, false, false}, "Ethernet with fault injection": {1472, 1400, true, false},
+		"QUIC minimum with FEC": {1200, 1200, false, true}, "VPN with FEC": {1252, 1220, false, true},
+		"Ethernet with FEC": {1472, 1400, false, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newNodePair(t)
 			for id := 1; id <= 2; id++ {
 				o := transport.Options{
 					Self: raft.NodeID(id), Cluster: "pair", Incarnation: 1, Identity: p.identities[id], HeartbeatDatagrams: true,
-					DeadPeerTimeout: transporttest.Patience(),
+					DeadPeerTimeout: transporttest.Patience(), FEC: c.fec,
 				}
 				if c.faults {
 					o.Faults = faults.New(faults.DatagramLevel, 1)

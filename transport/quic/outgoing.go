@@ -120,7 +120,12 @@ func (t *Transport) greet(ctx context.Context, conn *quicgo.Conn, peer raft.Node
 	if err := stream.SetDeadline(time.Now().Add(t.options.HandshakeTimeout)); err != nil {
 		return 0, fmt.Errorf("set deadline: %w", err)
 	}
-	return t.node.Greet(stream, peer, transport.LaneControl)
+	protection := t.fec.attach(conn) // the handshake reply is already protected
+	welcome, err := t.node.Handshake(stream, peer, transport.LaneControl)
+	if err == nil {
+		protection.negotiate(welcome.Head)
+	}
+	return welcome.Incarnation, err
 }
 
 // open opens a stream for the lane. It fails instead of waiting if the peer's stream limit is reached, so that a

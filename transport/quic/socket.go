@@ -49,6 +49,8 @@ type socket struct {
 	receiveBytes                   atomic.Uint64
 	_                              [40]byte
 
+	interruptible bool // whether an interrupted ReadBatch returns an empty batch; quic-go is then not its caller
+
 	mu       sync.Mutex
 	owners   map[netip.AddrPort]raft.NodeID // known peers by address
 	deadline time.Time                      // read deadline set by quic-go
@@ -143,10 +145,13 @@ func (s *socket) ReadBatch(ms []ipv4.Message, _ int) (int, error) {
 		n := s.split(ms)
 		if n == 0 {
 			if err := s.read(); err != nil {
-				if s.again(err) {
-					continue
+				if !s.again(err) {
+					return 0, err
 				}
-				return 0, err
+				if s.interruptible {
+					return 0, nil
+				}
+				continue
 			}
 			n = s.split(ms)
 		}

@@ -21,17 +21,32 @@ func forceBuffers(fd int) {
 
 // segmentSize returns the GSO segment size in oob, or 0 for a single datagram.
 func segmentSize(oob []byte) int {
+	if field := segmentField(oob); field != nil {
+		return int(binary.NativeEndian.Uint16(field))
+	}
+	return 0
+}
+
+// setSegmentSize changes the GSO segment size in oob, if it has one. A size of 0 means a single datagram.
+func setSegmentSize(oob []byte, size int) {
+	if field := segmentField(oob); field != nil {
+		binary.NativeEndian.PutUint16(field, uint16(size))
+	}
+}
+
+// segmentField returns the part of oob that holds the GSO segment size, or nil.
+func segmentField(oob []byte) []byte {
 	for len(oob) > 0 {
 		header, data, rest, err := unix.ParseOneSocketControlMessage(oob)
 		if err != nil {
-			return 0
+			return nil
 		}
 		if header.Level == unix.IPPROTO_UDP && header.Type == unix.UDP_SEGMENT && len(data) >= 2 {
-			return int(binary.NativeEndian.Uint16(data))
+			return data
 		}
 		oob = rest
 	}
-	return 0
+	return nil
 }
 
 // joinedSize returns the GRO segment size in oob, or 0 for a single datagram.

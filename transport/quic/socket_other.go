@@ -15,6 +15,8 @@ func forceBuffers(int) {}
 // segmentSize returns 0, because GSO is not supported.
 func segmentSize([]byte) int { return 0 }
 
+func setSegmentSize([]byte, int) {}
+
 // joinedSize returns 0, because GRO is not supported.
 func joinedSize([]byte) int { return 0 }
 

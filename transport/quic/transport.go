@@ -54,6 +54,7 @@ type Transport struct {
 	node         *link.Node
 	options      transport.Options
 	socket       *socket
+	fec          *fecSocket // nil without Options.FEC
 	quic         *quicgo.Transport
 	listener     *quicgo.Listener
 	retryLimiter retryLimiter
@@ -95,6 +96,10 @@ func New(options transport.Options) (*Transport, error) {
 	t.quic = &quicgo.Transport{
 		Conn: t.socket, ConnectionIDLength: connectionIDBytes, StatelessResetKey: &resetKey,
 		VerifySourceAddress: t.verifySource, ConnContext: t.enter,
+	}
+	if t.options.FEC {
+		t.fec = newFECSocket(t.socket)
+		t.quic.Conn = t.fec
 	}
 	t.warnOfBuffers()
 	return t, nil
@@ -149,7 +154,7 @@ func (t *Transport) Reconnect() { t.node.Reconnect() }
 // Metrics returns the counters accumulated since the transport was created.
 func (t *Transport) Metrics() transport.Metrics {
 	m := t.node.Metrics()
-	m.Socket = t.socket.metrics()
+	m.Socket, m.FEC = t.socket.metrics(), t.fec.fecMetrics()
 	return m
 }
 

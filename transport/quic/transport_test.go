@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/faults"
 	"github.com/raftmark/raftmark/transport/identity"
 	"github.com/raftmark/raftmark/transport/quic"
 	"github.com/raftmark/raftmark/transport/transporttest"
@@ -22,6 +23,8 @@ type nodePair struct {
 	delivered     [3]chan raft.Message
 	nodes         [3]*quic.Transport
 	deliveryHooks [3]func(raft.Message) // optional; called before each delivery, and may block it
+	fec           [3]bool
+	faults        [3]*faults.Links
 }
 
 func newNodePair(t *testing.T) *nodePair {
@@ -44,7 +47,7 @@ func (p *nodePair) open(id int, incarnation uint64, listenAddr string) *quic.Tra
 	p.t.Helper()
 	node, err := quic.New(transport.Options{
 		Self: raft.NodeID(id), Cluster: "pair", Incarnation: incarnation, Listen: listenAddr, Identity: p.identities[id],
-		DeadPeerTimeout: transporttest.Patience(),
+		DeadPeerTimeout: transporttest.Patience(), FEC: p.fec[id], Faults: p.faults[id],
 	})
 	if err != nil {
 		p.t.Fatal(err)

@@ -80,6 +80,7 @@ func checkOptions(o transport.Options) error {
 		"setting",
 		o.Congestion)
 	errs.Check(!o.HeartbeatDatagrams, "HeartbeatDatagrams = true: want false: TCP has no datagrams")
+	errs.Check(!o.FEC, "FEC = true: want false: TCP has no forward error correction")
 	return errs.Err()
 }
 

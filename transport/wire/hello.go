@@ -21,7 +21,10 @@ const (
 // Features is a bit set of capabilities that are independent of the protocol version.
 type Features uint64
 
-// FeaturesKnown is the set of supported features. None is defined yet.
+// FeatureFEC is optional: the sender uses forward error correction below QUIC with each peer that also offers it.
+const FeatureFEC Features = 1 << 0
+
+// FeaturesKnown is the set of features that a peer may require. There is none yet.
 const FeaturesKnown Features = 0
 
 // HelloBytesMax is the maximum payload size of a handshake or handshake reply.

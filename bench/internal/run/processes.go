@@ -120,6 +120,7 @@ func statusOf(a *server.Status) NodeStatus {
 	}
 	if t := a.Transport; t != nil {
 		s.socket = t.Socket
+		s.fec = t.FEC
 		for _, lane := range t.Lanes {
 			s.messagesSent += lane.MessagesSent
 		}
@@ -254,6 +255,7 @@ type NodeStatus struct {
 	writes       uint64                  // synced log writes since the process started
 	messagesSent uint64                  // to other nodes, of all message types
 	socket       transport.SocketMetrics // zero if the transport has no socket metrics
+	fec          *transport.FECMetrics   // nil without forward error correction
 }
 
 // LeaderOf returns the leader with the highest term among statuses, or false if there is none.

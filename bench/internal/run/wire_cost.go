@@ -16,6 +16,7 @@ type wireReading struct {
 	writes   map[uint64]uint64 // synced log writes, by node
 	leader   uint64
 	socket   transport.SocketMetrics // bytes are counted at the sender only
+	fec      result.FEC
 }
 
 // readWire sums the counters of all nodes.
@@ -33,14 +34,32 @@ func (r *Run) readWire(ctx context.Context) wireReading {
 		reading.socket.Receives += s.socket.Receives
 		reading.socket.SendSegments += s.socket.SendSegments
 		reading.socket.SendBytes += s.socket.SendBytes
+		if f := s.fec; f != nil {
+			addFEC(&reading.fec, 1, result.FEC{
+				SourcePackets: int64(f.SourcePackets), RepairPackets: int64(f.RepairPackets),
+				OverheadBytes: int64(f.OverheadBytes), Repaired: int64(f.Repaired), Unrepaired: int64(f.Unrepaired),
+				Congested: int64(f.Congested),
+			})
+		}
 		reading.ok = reading.ok && s.socket != (transport.SocketMetrics{})
 	}
 	return reading
 }
 
+// addFEC adds factor times the counters of f to sum.
+func addFEC(sum *result.FEC, factor int64, f result.FEC) {
+	sum.SourcePackets += factor * f.SourcePackets
+	sum.RepairPackets += factor * f.RepairPackets
+	sum.OverheadBytes += factor * f.OverheadBytes
+	sum.Repaired += factor * f.Repaired
+	sum.Unrepaired += factor * f.Unrepaired
+	sum.Congested += factor * f.Congested
+}
+
 // wireCost is the transport activity between two readings, with the number of entries committed meanwhile.
 type wireCost struct {
 	commits, messages, bytes, segments, calls uint64
+	fec                                       result.FEC
 
 	logCommits, logWrites, leaderWrites uint64 // available even without socket metrics
 }
@@ -56,6 +75,8 @@ func (r *Run) noteWire(before, after wireReading) {
 	w.commits, w.messages = after.commit-before.commit, after.messages-before.messages
 	w.bytes, w.segments = a.SendBytes-b.SendBytes, a.SendSegments-b.SendSegments
 	w.calls = a.Sends + a.Receives - b.Sends - b.Receives
+	w.fec = after.fec
+	addFEC(&w.fec, -1, before.fec)
 }
 
 // noteLogWrites records the log syncs between two readings, if the leader and all processes stayed the same.
@@ -82,6 +103,7 @@ func (w *wireCost) add(other wireCost) {
 	w.bytes += other.bytes
 	w.segments += other.segments
 	w.calls += other.calls
+	addFEC(&w.fec, 1, other.fec)
 	w.logCommits += other.logCommits
 	w.logWrites += other.logWrites
 	w.leaderWrites += other.leaderWrites
@@ -111,6 +133,9 @@ func (w wireCost) perCommit() *result.WirePerCommit {
 	if w.segments > 0 {
 		segments := float64(w.segments) / n
 		cost.Segments = &segments
+	}
+	if w.fec.SourcePackets > 0 {
+		cost.FEC = &w.fec
 	}
 	return cost
 }

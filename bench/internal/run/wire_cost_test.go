@@ -3,6 +3,7 @@ package run
 import (
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/transport"
 )
 
@@ -34,5 +35,17 @@ func TestNetworkCostPerCommitNeedsTwoValidReadings(t *testing.T) {
 func TestSegmentCountIsNullIfNotMeasured(t *testing.T) {
 	if cost := (wireCost{commits: 2, bytes: 10}).perCommit(); cost.Segments != nil || cost.Bytes != 5 {
 		t.Errorf("got %+v, want 5 bytes per commit and no segment count", cost)
+	}
+}
+
+func TestFECCountersCoverOnlyTheSteadyPhases(t *testing.T) {
+	r, total := &Run{}, wireCost{}
+	r.noteWire(
+		wireReading{ok: true, commit: 1, fec: result.FEC{SourcePackets: 10, Repaired: 1, Unrepaired: 5}},
+		wireReading{ok: true, commit: 2, fec: result.FEC{SourcePackets: 110, Repaired: 4, Unrepaired: 5}})
+	total.add(r.wire)
+	total.add(r.wire)
+	if got, want := total.perCommit().FEC, (result.FEC{SourcePackets: 200, Repaired: 6}); got == nil || *got != want {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

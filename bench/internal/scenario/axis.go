@@ -65,6 +65,7 @@ func setters(s *Scenario) map[string]any {
 		"congestion":          &s.Congestion,
 		"append_streams":      &s.AppendStreams,
 		"heartbeat_datagrams": &s.HeartbeatDatagrams,
+		"quic_fec":            &s.FEC,
 
 		"sync_delay":     &s.SyncDelay,
 		"link.profile":   &s.Link.Profile,

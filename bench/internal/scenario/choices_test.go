@@ -28,7 +28,7 @@ func TestAxesAcceptAnyCase(t *testing.T) {
 	testedKeys := map[string]bool{}
 	for _, axis := range []string{
 		"transport=tcp,quic", "log=pebble,segments", "machine=pebble,null", "sync=fsync,none", "tracing=on,off",
-		"durability=fsync,mem", "stack=tls/cubic/rto=10ms,quic/datagrams", "schedule=const,poisson",
+		"durability=fsync,mem", "stack=tls/cubic/rto=10ms,quic/datagrams,quic/fec", "schedule=const,poisson",
 		"key_dist=uniform,zipfian", "congestion=cubic,reno", "link.profile=zones,wifi", "disk_stall_max=off,1s",
 		"routing=leader,all", "system=raftmark,floor", "node.reads=index,lease",
 	} {

@@ -77,7 +77,7 @@ func (s Scenario) effectRules() (rules []effectRule) {
 		{s.Nodes == 1, "a cluster of one node sends no messages between nodes",
 			link + " links transport congestion append_streams heartbeat_datagrams raft.message_entries_max " +
 				"raft.inflight_messages_max raft.inflight_bytes_max raft.adaptive_window raft.adaptive_timeout " +
-				"raft.disconnect_hints raft.snapshot_chunk_bytes raft.snapshot_inflight_bytes"},
+				"raft.disconnect_hints raft.snapshot_chunk_bytes raft.snapshot_inflight_bytes quic_fec"},
 	}...)
 }
 

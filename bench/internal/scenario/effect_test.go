@@ -17,6 +17,7 @@ heartbeat=20ms,50ms heartbeat_datagrams=false,true inflight_bytes_max=4194304,16
 key_dist=uniform,zipfian keys=10,20 link.bandwidth=10MB/s,20MB/s link.burst=2,3 link.delay=2ms,3ms link.jitter=0s,1ms
 link.loss=1%,2% loss=1%,2% link.profile=ocean,wifi link.queue=64KiB,128KiB link.reorder=1%,2% log=pebble,segments
 machine=pebble,mem max_inflight=10,20 message_bytes_max=2097152,4194304 message_entries_max=1,64 nodes=3,5
+quic_fec=false,true
 payload=64B,1KiB rate=100,200 read_share=0,50% retransmit_min=10ms,20ms schedule=const,poisson slow_follower=0,50%
 snapshot_inflight_bytes=4194304,8388608 snapshot_log_bytes=1048576,2097152 snapshot_log_entries=50000,90000
 stack=tls,quic sync=fsync,none sync_delay=0s,1ms system=floor,raftmark tick=1ms,2ms timeout=1s,2s tracing=on,off
@@ -44,7 +45,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		"nodes: 3":                      steadyAxes + "congestion",
 		"nodes: 1":                      nodeAxes + processAxes + clientAxes + stateAxes + "rate",
 		"placement: remote":             steadyAxes + "congestion",
-		"transport: quic":               steadyAxes + "append_streams heartbeat_datagrams",
+		"transport: quic":               steadyAxes + "append_streams heartbeat_datagrams quic_fec",
 		"faults: [{kind: leader-kill}]": steadyAxes + "congestion",
 		"faults: [{kind: leader-disk-slow}]": withoutKeys(steadyAxes, "durability sync sync_delay") +
 			" congestion disk_delay",

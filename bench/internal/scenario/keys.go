@@ -67,7 +67,7 @@ func (s Scenario) keysOfAxis(axis string) []string {
 	case axis == "durability":
 		return []string{"durability", "sync"} // "log" changes only when switching to or from mem
 	case axis == "stack":
-		return []string{"transport", "congestion", "append_streams", "heartbeat_datagrams", "retransmit_min"}
+		return []string{"transport", "congestion", "append_streams", "heartbeat_datagrams", "quic_fec", "retransmit_min"}
 	case axis == "election":
 		return []string{"election.min", "election.max", "heartbeat"}
 	}

@@ -114,6 +114,7 @@ type Tuning struct {
 	Congestion         string `yaml:"congestion,omitempty" choice:"lower"`
 	AppendStreams      int    `yaml:"append_streams,omitempty"`
 	HeartbeatDatagrams bool   `yaml:"heartbeat_datagrams,omitempty"`
+	FEC                bool   `yaml:"quic_fec,omitempty"`
 }
 
 var congestionName = regexp.MustCompile(`^[a-z0-9_-]{1,15}$`)
@@ -127,7 +128,7 @@ func (s Scenario) validateTransport(f *fieldErrors) {
 	overTCP := slices.Contains([]string{server.TransportTCP, server.TransportTLS}, s.Transport)
 	t := s.Tuning
 	f.need(t == Tuning{} || PlacementOf(s).processes, "placement", quoted(s.Placement),
-		"%s with congestion, append_streams or heartbeat_datagrams", PlacementProcess)
+		"%s with congestion, append_streams, heartbeat_datagrams or quic_fec", PlacementProcess)
 	f.need(t.Congestion == "" || congestionName.MatchString(t.Congestion), "congestion", quoted(t.Congestion),
 		"1 to 15 of a-z, 0-9, '-' and '_'")
 	f.need(t.Congestion == "" || overTCP, "congestion", quoted(t.Congestion),
@@ -138,4 +139,5 @@ func (s Scenario) validateTransport(f *fieldErrors) {
 		"1 unless transport is quic")
 	f.need(!t.HeartbeatDatagrams || s.Transport == server.TransportQUIC, "heartbeat_datagrams", t.HeartbeatDatagrams,
 		"false unless transport is quic")
+	f.need(!t.FEC || s.Transport == server.TransportQUIC, "quic_fec", t.FEC, "false unless transport is quic")
 }

@@ -9,7 +9,7 @@ import (
 
 // stackAxis sets a transport together with the settings that matter on a lossy link. "tls/cubic/rto=10ms" selects TLS
 // over kernel TCP, with CUBIC congestion control and a minimum retransmission timeout of 10 ms. "quic/datagrams"
-// selects QUIC with heartbeats sent as datagrams.
+// selects QUIC with heartbeats sent as datagrams, and "quic/fec" selects QUIC with forward error correction.
 type stackAxis struct{ scenario *Scenario }
 
 // UnmarshalText sets the transport and replaces its tuning.
@@ -27,11 +27,14 @@ func (a stackAxis) UnmarshalText(text []byte) error {
 			}
 		case part == "datagrams" && transport == server.TransportQUIC:
 			tuning.HeartbeatDatagrams = true
-		case transport != server.TransportQUIC && part != "datagrams" && tuning.Congestion == "" &&
+		case part == "fec" && transport == server.TransportQUIC:
+			tuning.FEC = true
+		case transport != server.TransportQUIC && part != "datagrams" && part != "fec" && tuning.Congestion == "" &&
 			congestionName.MatchString(part):
 			tuning.Congestion = part
 		default:
-			return syntaxError{string(text), "a stack such as tls, tls/cubic, tls/bbr/rto=10ms, quic or quic/datagrams"}
+			return syntaxError{string(text),
+				"a stack such as tls, tls/cubic, tls/bbr/rto=10ms, quic, quic/fec or quic/datagrams"}
 		}
 	}
 	a.scenario.Transport, a.scenario.Tuning, a.scenario.RetransmitMin = transport, tuning, retransmit

@@ -7,7 +7,7 @@ import (
 
 func TestTuningReachesTheNodes(t *testing.T) {
 	s := Default()
-	for _, axis := range []string{"transport=quic", "append_streams=4", "heartbeat_datagrams=true"} {
+	for _, axis := range []string{"transport=quic", "append_streams=4", "heartbeat_datagrams=true", "quic_fec=true"} {
 		if err := s.Axis(axis); err != nil {
 			t.Fatal(err)
 		}
@@ -15,8 +15,8 @@ func TestTuningReachesTheNodes(t *testing.T) {
 	if err := s.Validate(); err != nil {
 		t.Fatal(err)
 	}
-	if o := ClusterOptions(s, "", "").Config; o.AppendStreams != 4 || !o.HeartbeatDatagrams {
-		t.Errorf("got node configuration %+v, want 4 append streams and heartbeat datagrams", o)
+	if o := ClusterOptions(s, "", "").Config; o.AppendStreams != 4 || !o.HeartbeatDatagrams || !o.FEC {
+		t.Errorf("got node configuration %+v, want 4 append streams, heartbeat datagrams and FEC", o)
 	}
 	text, err := Marshal(s)
 	if err != nil {
@@ -43,6 +43,7 @@ func TestUnsupportedTuningIsRejected(t *testing.T) {
 		"transport=tls append_streams=2":              "append_streams",
 		"transport=quic append_streams=9":             "append_streams",
 		"transport=tcp heartbeat_datagrams=true":      "heartbeat_datagrams",
+		"transport=tls quic_fec=true":                 "quic_fec",
 		"placement=inproc transport=quic":             "",
 		"transport=quic append_streams=-1":            "append_streams",
 		"transport=tls,quic heartbeat_datagrams=true": "heartbeat_datagrams",

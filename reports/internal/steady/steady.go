@@ -228,7 +228,8 @@ func Section(s *model.Study) (page.Section, error) {
 	}
 	heat, err := heatFigure(s)
 	return page.Section{ID: "steady", Title: "Steady state", Blocks: append(layout.Tables(pooled, steps),
-		runsFigure(s), latencyThroughput(s), layout.Fold("Outcomes and network traffic", layout.Tables(counts, wire)...),
+		runsFigure(s), latencyThroughput(s),
+		layout.Fold("Outcomes and network traffic", layout.Tables(counts, wire, fecTable(s))...),
 		layout.Fold("Memory and disk use of each node", layout.Tables(usage)...),
 		layout.Fold("Throughput and latency over time", ThroughputTimeline(s), heat),
 	)}, err

@@ -1,0 +1,93 @@
+package fec
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	// The threshold for queueing delay is an eighth of the round-trip time within these bounds, much as in RFC 9406.
+	queueThresholdMin, queueThresholdMax = 5 * time.Millisecond, 16 * time.Millisecond
+	// A sample holds the one-way delays of samplePackets packets. Its median is the current delay. Its maximum is a
+	// candidate for the base delay: with jitter or reordering, the minimum is a delay that a busy path never reaches.
+	samplePackets = 8
+	// A queue means congestion once it has lasted for queueTime and queueSamples. A paused host causes a shorter one.
+	queueTime    = 100 * time.Millisecond
+	queueSamples = 4
+	// The base delay is the minimum over the last one to two baseLifetimes, so it follows clock drift and new routes.
+	baseLifetime = 15 * time.Second
+
+	// A loss rate above lossMax means congestion, even without delay: a policer or a small buffer builds no queue. The
+	// rate is a moving average over lossPackets packets. At most lossBurstMax consecutive losses count, so that an outage
+	// does not disable repairs afterwards.
+	lossMax      = 0.08
+	lossPackets  = 1024
+	lossBurstMax = 8
+)
+
+// guard detects congestion in one direction. Its delays include the offset between the two clocks, and wrap around, so
+// only their differences have a meaning.
+type guard struct {
+	queueMax time.Duration
+
+	sample    [samplePackets]uint16
+	packets   int       // in sample
+	base      [2]uint16 // of the current and the previous period
+	baseUntil time.Duration
+	queued    int // consecutive samples above the threshold, up to queueSamples
+	queuedAt  time.Duration
+	queue     bool
+
+	loss  float64
+	burst int
+}
+
+func (g *guard) congested() bool { return g.queue || g.loss > lossMax }
+
+// arrived records the one-way delay of a packet.
+func (g *guard) arrived(stamp uint16, now time.Duration) {
+	g.sample[g.packets] = stampOf(now) - stamp
+	if g.packets++; g.packets < samplePackets {
+		return
+	}
+	g.packets = 0
+	if g.queueingDelay(now) <= g.queueMax {
+		g.queued, g.queue = 0, false
+		return
+	}
+	if g.queued == 0 {
+		g.queuedAt = now
+	}
+	g.queued = min(g.queued+1, queueSamples)
+	g.queue = g.queued == queueSamples && now-g.queuedAt >= queueTime
+}
+
+// queueingDelay updates the base delay, and returns by how much the sample exceeds it.
+func (g *guard) queueingDelay(now time.Duration) time.Duration {
+	slices.SortFunc(g.sample[:], func(a, b uint16) int { return int(int16(a - b)) })
+	median, maximum := g.sample[samplePackets/2], g.sample[samplePackets-1]
+	if g.baseUntil == 0 {
+		g.base[0] = maximum
+	}
+	if now >= g.baseUntil {
+		g.base, g.baseUntil = [2]uint16{maximum, g.base[0]}, now+baseLifetime
+	}
+	if int16(maximum-g.base[0]) < 0 {
+		g.base[0] = maximum
+	}
+	return time.Duration(max(int16(median-g.base[0]), int16(median-g.base[1]))) * stampUnit
+}
+
+// count records whether the network lost the next packet.
+func (g *guard) count(lost bool) {
+	if !lost {
+		g.burst = 0
+		g.loss -= g.loss / lossPackets
+	} else if g.burst < lossBurstMax {
+		g.burst++
+		g.loss += (1 - g.loss) / lossPackets
+	}
+}
+
+// retract records that a packet which was counted as lost has arrived.
+func (g *guard) retract() { g.loss = max(0, g.loss-1.0/lossPackets) }

@@ -1,0 +1,190 @@
+package quic
+
+import (
+	"context"
+	"math/rand/v2"
+	"net"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	quicgo "github.com/quic-go/quic-go"
+	"golang.org/x/net/ipv4"
+
+	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/internal/fec"
+	"github.com/raftmark/raftmark/transport/wire"
+)
+
+// fecSocket adds forward error correction to a socket. It lies above the socket's fault injection, so injected loss is
+// repaired like real loss. It exists only with Options.FEC; otherwise quic-go uses the socket directly.
+type fecSocket struct {
+	*socket
+	origin   time.Time
+	counters fec.Counters
+
+	linksMu sync.RWMutex
+	links   map[netip.AddrPort]*fecLink // one per address with an authenticated connection
+
+	// Only the reading goroutine accesses the remaining fields.
+	batch   []ipv4.Message    // datagrams from the socket
+	ms      []ipv4.Message    // quic-go's buffers that are still empty
+	backlog []received        // packets that did not fit into ms
+	waiting map[*fecLink]bool // links that hold packets behind a gap
+	alarm   *time.Timer       // interrupts the read at alarmAt
+	alarmAt time.Duration     // 0 if the alarm is not set
+}
+
+// received is a packet that awaits quic-go's next read.
+type received struct {
+	packet, oob []byte
+	from        net.Addr
+}
+
+// fecBatch is the number of datagrams per read, as in quic-go. fecDatagramBytes holds the largest of them.
+const fecBatch, fecDatagramBytes = 8, fec.PacketBytesMax + fec.Overhead
+
+func newFECSocket(s *socket) *fecSocket {
+	s.interruptible = true
+	f := &fecSocket{
+		socket: s, origin: time.Now(), links: map[netip.AddrPort]*fecLink{}, waiting: map[*fecLink]bool{},
+		batch: make([]ipv4.Message, fecBatch), alarm: time.AfterFunc(time.Hour, s.wake),
+	}
+	f.alarm.Stop()
+	for i := range f.batch {
+		f.batch[i].Buffers, f.batch[i].OOB = [][]byte{make([]byte, fecDatagramBytes)}, make([]byte, len(s.inbox.oob))
+	}
+	return f
+}
+
+func (f *fecSocket) now() time.Duration { return time.Since(f.origin) }
+
+func (f *fecSocket) link(at *net.UDPAddr) *fecLink {
+	f.linksMu.RLock()
+	defer f.linksMu.RUnlock()
+	return f.links[plain(at.AddrPort())]
+}
+
+// attach keeps a link for the address of an authenticated connection until that closes. f may be nil.
+func (f *fecSocket) attach(conn *quicgo.Conn) *fecLink {
+	to, ok := conn.RemoteAddr().(*net.UDPAddr)
+	if f == nil || !ok {
+		return nil
+	}
+	key := plain(to.AddrPort())
+	f.linksMu.Lock()
+	defer f.linksMu.Unlock()
+	l := f.links[key]
+	if l == nil {
+		l = &fecLink{socket: f, to: to}
+		l.encoder, l.decoder = fec.New(uint16(rand.Uint32()), conn.ConnectionStats().MinRTT, &f.counters)
+		l.timer = time.AfterFunc(time.Hour, l.tick)
+		f.links[key] = l
+	}
+	l.connections++
+	context.AfterFunc(conn.Context(), func() {
+		f.linksMu.Lock()
+		defer f.linksMu.Unlock()
+		if l.connections--; l.connections == 0 {
+			delete(f.links, key)
+			l.negotiate(wire.Head{})
+		}
+	})
+	return l
+}
+
+// WriteMsgUDP protects the packets to a peer that has agreed to FEC. QUIC's handshake packets, which have a long
+// header, are always sent unchanged, because the process at the address may have been replaced.
+func (f *fecSocket) WriteMsgUDP(b, oob []byte, to *net.UDPAddr) (n, oobn int, err error) {
+	const longHeader = 0x80
+	l := f.link(to)
+	if l == nil || !l.agreed.Load() || len(b) == 0 || b[0]&longHeader != 0 {
+		return f.socket.WriteMsgUDP(b, oob, to)
+	}
+	if err := l.write(b, oob); err != nil {
+		return 0, 0, err
+	}
+	return len(b), len(oob), nil
+}
+
+// ReadBatch reads at least one packet.
+func (f *fecSocket) ReadBatch(ms []ipv4.Message, _ int) (int, error) {
+	n := min(len(ms), len(f.backlog))
+	for i, r := range f.backlog[:n] {
+		fill(&ms[i], r.packet, r.oob, r.from)
+	}
+	f.backlog, f.ms = slices.Delete(f.backlog, 0, n), ms[n:]
+	for len(f.ms) == len(ms) {
+		n, err := f.socket.ReadBatch(f.batch, 0)
+		if err != nil {
+			return 0, err
+		}
+		now := f.now()
+		for i := range f.batch[:n] {
+			f.receive(&f.batch[i], now)
+		}
+		if len(f.waiting) > 0 {
+			f.expire(now)
+		}
+	}
+	return len(ms) - len(f.ms), nil
+}
+
+func (f *fecSocket) receive(m *ipv4.Message, now time.Duration) {
+	from, _ := m.Addr.(*net.UDPAddr)
+	datagram, oob := m.Buffers[0][:m.N], m.OOB[:m.NN]
+	if l := f.link(from); l != nil {
+		l.decoder.Receive(datagram, oob, now, l.deliver)
+		if _, holds := l.decoder.Due(); holds {
+			f.waiting[l] = true
+		}
+	} else if packet := fec.Unwrap(datagram); packet != nil { // after a restart, quic-go answers with a stateless reset
+		f.deliver(packet, oob, from)
+	}
+}
+
+func (f *fecSocket) deliver(packet, oob []byte, from net.Addr) {
+	if len(f.ms) == 0 {
+		f.backlog = append(f.backlog, received{slices.Clone(packet), slices.Clone(oob), from})
+		return
+	}
+	fill(&f.ms[0], packet, oob, from)
+	f.ms = f.ms[1:]
+}
+
+// expire releases the packets that have waited long enough, and sets the alarm for the others.
+func (f *fecSocket) expire(now time.Duration) {
+	if f.alarmAt <= now {
+		f.alarmAt = 0
+	}
+	for l := range f.waiting {
+		l.decoder.Tick(now, l.deliver)
+		if due, holds := l.decoder.Due(); !holds {
+			delete(f.waiting, l)
+		} else if f.alarmAt == 0 || due < f.alarmAt {
+			f.alarmAt = due
+			f.alarm.Reset(due - now)
+		}
+	}
+}
+
+// fecMetrics returns the counters, or nil if f is nil.
+func (f *fecSocket) fecMetrics() *transport.FECMetrics {
+	if f == nil {
+		return nil
+	}
+	c := &f.counters
+	m := &transport.FECMetrics{
+		SourcePackets: c.SourcePackets.Load(), RepairPackets: c.RepairPackets.Load(), OverheadBytes: c.OverheadBytes.Load(),
+		Repaired: c.Repaired.Load(), Unrepaired: c.Unrepaired.Load(), Congested: c.Congested.Load(),
+	}
+	f.linksMu.RLock()
+	defer f.linksMu.RUnlock()
+	for _, l := range f.links {
+		if l.agreed.Load() {
+			m.Peers++
+		}
+	}
+	return m
+}
