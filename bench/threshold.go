@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -159,7 +160,7 @@ func (t Threshold) notMeasured() error {
 	}
 	if t.name.Metric == metric.Leaderless {
 		what += " for which the leaderless time is measured"
-	} else if t.name.Metric == metric.ReadOutage {
+	} else if t.name.Metric == metric.ReadOutage || t.name.Definition().PartOf != "" {
 		what += " under a load of reads and writes"
 	}
 	return fmt.Errorf("threshold %q: %w: there is no arm with %s", t.Text, ErrNotMeasured, what)
@@ -183,10 +184,36 @@ func (t Threshold) plannedTrials(s Scenario) map[string]int {
 	return trials
 }
 
+// armsOf returns the arms of a scenario, or the scenario itself if it has an error, which Run reports.
+func armsOf(s Scenario) []scenario.Arm {
+	arms, err := scenario.Arms(s)
+	if err != nil {
+		return []scenario.Arm{{Scenario: s}}
+	}
+	return arms
+}
+
+// partNouns names the operations that a family of metrics is restricted to.
+var partNouns = map[string]string{"read_response": "reads", "write_response": "writes"}
+
+// share returns the fraction of an arm's operations that the metric covers.
+func (t Threshold) share(arm Scenario) float64 {
+	switch reads := arm.Load.ReadShare; {
+	case t.name.Definition().PartOf == "":
+		return 1
+	case reads <= 0 || reads >= 1:
+		return 0
+	case partNouns[t.name.Metric] == "reads":
+		return reads
+	default:
+		return 1 - reads
+	}
+}
+
 // Possible returns an error that wraps ErrNotMeasured if no arm of the scenario will measure the metric.
 func (t Threshold) Possible(s Scenario) error {
 	m := t.name.Definition()
-	if s.Safety != nil {
+	if s.Safety != nil || !slices.ContainsFunc(armsOf(s), func(a scenario.Arm) bool { return t.share(a.Scenario) > 0 }) {
 		return fmt.Errorf("scenario %s: %w", s.Name, t.notMeasured())
 	}
 	closed := slices.ContainsFunc(metric.Closed.Fields(), func(f metric.Field) bool {
@@ -207,16 +234,12 @@ func (t Threshold) Decidable(s Scenario) error {
 	if !ok {
 		return nil
 	}
-	arms, err := scenario.Arms(s)
-	if err != nil { // Run reports this error
-		arms = []scenario.Arm{{Scenario: s}}
-	}
 	needed, runs := stats.MinSample(q), max(1, s.Runs)
 	refuse := func(n int, what, fix string) error {
 		return fmt.Errorf("threshold %q cannot be decided: %s needs %d %s per arm, and scenario %s has %d; %s, or raise "+
 			"--runs", t.Text, t.name.Statistic, needed, what, s.Name, n, fix)
 	}
-	for _, arm := range arms {
+	for _, arm := range armsOf(s) {
 		a := arm.Scenario
 		trials := t.plannedTrials(a)
 		for _, kind := range thresholdKinds() {
@@ -228,12 +251,12 @@ func (t Threshold) Decidable(s Scenario) error {
 				return refuse(n*runs, "trials of "+kind, fmt.Sprintf("set %s to %d", key, (needed+runs-1)/runs))
 			}
 		}
-		n := float64(runs) * loadgen.Options{
+		n := float64(runs) * t.share(a) * loadgen.Options{
 			Rate: float64(a.Load.Rate), RampTo: float64(a.Load.RampTo), Schedule: loadgen.ScheduleKind(a.Load.Schedule),
 			Steps: a.Load.Steps, Duration: time.Duration(a.Steady),
 		}.Operations()
-		if !t.name.OfFault() && scenario.HasSteady(a) && a.Course == nil && n < float64(needed) {
-			return refuse(int(n), "operations", "raise --duration or --rate")
+		if !t.name.OfFault() && scenario.HasSteady(a) && a.Course == nil && t.share(a) > 0 && n < float64(needed) {
+			return refuse(int(n), cmp.Or(partNouns[t.name.Metric], "operations"), "raise --duration or --rate")
 		}
 	}
 	return nil
@@ -284,10 +307,11 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 	add := func(name string, record any, inflated string, part bool) {
 		q, ok := t.quantiles(metric.Steady, record)
 		s := subject{name: name, q: q, part: part}
-		if t.name.Metric == "response" { // no other metric includes the send lag
+		ofKind := t.name.Definition().PartOf != ""
+		if t.name.Metric == "response" || ofKind { // no other metric includes the send lag
 			s.inflated, s.lag = inflated, arm.Steady.SendLagUs
 		}
-		if ok {
+		if ok && (!ofKind || q.N > 0) {
 			all = append(all, s)
 		}
 	}

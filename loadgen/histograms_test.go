@@ -146,3 +146,23 @@ func TestTraceDropsEntriesAboveLimit(t *testing.T) {
 		t.Error("entries are not sorted by intended start")
 	}
 }
+
+func TestReadsAndWritesAreSeparatedOnlyIfThereAreBoth(t *testing.T) {
+	h := NewHistograms()
+	h.Record(okOp(0, 100*time.Microsecond))
+	if s := h.Stats(); s.ReadResponseUs.N != 0 || s.WriteResponseUs.N != 0 {
+		t.Errorf("only reads: got %v, want no split", s)
+	}
+	for _, kind := range []OpKind{Set, Incr, CAS} {
+		op := okOp(0, time.Millisecond)
+		if op.Kind = kind; kind == CAS {
+			op.Outcome = Failed
+		}
+		h.Record(op)
+	}
+	s := h.Stats()
+	if read, write := s.ReadResponseUs, s.WriteResponseUs; read.N != 1 || *read.Max != 100 || write.N != 3 ||
+		*write.Min != 1000 || *write.Max < 10e6 {
+		t.Errorf("got the reads %v and the writes %v, want 1 of 100 µs, and 3 from 1 ms to the timeout", read, write)
+	}
+}

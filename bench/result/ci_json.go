@@ -48,7 +48,11 @@ func (c *ciEntries) add(name string, m metric.Metric, value *float64, n int64) {
 func (c *ciEntries) record(at string, fields []metric.Field, record any, n int64) {
 	for _, f := range fields {
 		if v, ok := f.Value(record); ok && f.CI != "" {
-			c.add(at+" / "+f.CI, f.Metric, &v, n)
+			sample := n
+			if q, ok := f.Pointer(record).(*Quantiles); ok {
+				sample = int64(q.N)
+			}
+			c.add(at+" / "+f.CI, f.Metric, &v, sample)
 		}
 	}
 }

@@ -69,6 +69,9 @@ type Step struct {
 	LeaderlessMs   float64   `json:"leaderless_ms"` // the total time without a leader
 	LatencyDebtOpS float64   `json:"latency_debt_op_s"`
 	NotOK          int64     `json:"not_ok"` // failed, unknown and shed
+	// ReadResponseUs and WriteResponseUs are as in Steady.
+	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
+	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
 }
 
 // Mark is a labeled point in time.

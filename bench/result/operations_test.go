@@ -48,8 +48,16 @@ func storeUnsplit(t *testing.T, kinds ...string) *result.Result {
 	arm := result.Arm{
 		Name: "a", Config: map[string]any{"load": map[string]any{"read_share": 0.5}},
 		Steady: &result.Steady{}, SteadyRuns: []result.SteadyRun{{Run: 1}, {Run: 2}},
+		Saturation: &result.Saturation{Shares: []result.SaturationShares{{Share: 0.5}}},
 	}
-	err = errors.Join(err, log.Close(), w.WriteManifest(result.Manifest{}), w.WriteTimeline(bins),
+	var rows []result.SaturationRow // the steady phases also serve as attempts at half the knee
+	for run := range int64(2) {
+		rows = append(rows, result.SaturationRow{
+			Arm: "a", Run: int(run + 1), Phase: result.SaturationShare, Share: 0.5, Outcome: result.OutcomeHeld,
+			FromUs: run*1_250_000 + 375_000, ToUs: run*1_250_000 + 1_125_000,
+		})
+	}
+	err = errors.Join(err, log.Close(), w.WriteManifest(result.Manifest{}), w.WriteTimeline(bins), w.WriteSaturation(rows),
 		w.WriteSummary(result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{arm}}), w.Close())
 	if err != nil {
 		t.Fatal(err)
@@ -76,6 +84,10 @@ func TestOpenSeparatesReadsFromWritesOfEarlierReleases(t *testing.T) {
 		if c.got.N != c.n || math.Abs(*c.got.Max-c.maxUs) > 1 {
 			t.Errorf("%s: got %v, want n = %d and a maximum of %v", name, c.got, c.n, c.maxUs)
 		}
+	}
+	if s := arm.Saturation.Shares[0]; s.ReadP50Us.N != 2 || math.Abs(*s.ReadP50Us.Median-150) > 10 ||
+		math.Abs(*s.WriteP50Us.Median-450) > 30 || s.WriteP99Us.N != 0 {
+		t.Errorf("half the knee: got %+v, want medians near 150 and 450 µs, and too few writes for a p99", s)
 	}
 }
 

@@ -86,6 +86,11 @@ type SaturationShares struct {
 	P99Us        Median  `json:"p99_us"`
 	P999Us       Median  `json:"p999_us"`
 	MaxUs        float64 `json:"max_us"` // the maximum over all runs
+	// ReadP50Us and the following medians separate reads from writes. They are omitted unless the load has both.
+	ReadP50Us  Median `json:"read_p50_us,omitzero"`
+	ReadP99Us  Median `json:"read_p99_us,omitzero"`
+	WriteP50Us Median `json:"write_p50_us,omitzero"`
+	WriteP99Us Median `json:"write_p99_us,omitzero"`
 }
 
 // OverRuns maps each Median field to a function that extracts its per-run value from a row. A negative value means that
@@ -97,6 +102,10 @@ func (s *SaturationShares) OverRuns() map[*Median]func(*SaturationRow) float64 {
 		&s.P50Us:        func(r *SaturationRow) float64 { return r.P50Us },
 		&s.P99Us:        func(r *SaturationRow) float64 { return r.P99Us },
 		&s.P999Us:       func(r *SaturationRow) float64 { return r.P999Us },
+		&s.ReadP50Us:    func(r *SaturationRow) float64 { return r.ReadP50Us },
+		&s.ReadP99Us:    func(r *SaturationRow) float64 { return r.ReadP99Us },
+		&s.WriteP50Us:   func(r *SaturationRow) float64 { return r.WriteP50Us },
+		&s.WriteP99Us:   func(r *SaturationRow) float64 { return r.WriteP99Us },
 	}
 }
 
@@ -134,6 +143,11 @@ type SaturationRow struct {
 	// ConfirmS is the planned duration of an attempt that confirms the knee, and 0 for other attempts. A failing
 	// confirmation stops early.
 	ConfirmS float64 `csv:"confirm_s,absent=0"`
+	// ReadP50Us and the following columns separate reads from writes. They are -1 unless the load has both.
+	ReadP50Us  float64 `csv:"read_p50_us,absent=-1"`
+	ReadP99Us  float64 `csv:"read_p99_us,absent=-1"`
+	WriteP50Us float64 `csv:"write_p50_us,absent=-1"`
+	WriteP99Us float64 `csv:"write_p99_us,absent=-1"`
 }
 
 // WriteSaturation writes saturation.csv. Call it before WriteSummary.
@@ -211,6 +225,10 @@ func (t *summaryTable) saturation(arm Arm) {
 		t.median(arm.Name, "saturation", subject, "offered", "1/s", p.OfferedPerS)
 		t.median(arm.Name, "saturation", subject, "response_p50", "us", p.P50Us)
 		t.median(arm.Name, "saturation", subject, "response_p99", "us", p.P99Us)
+		t.median(arm.Name, "saturation", subject, "read_response_p50", "us", p.ReadP50Us)
+		t.median(arm.Name, "saturation", subject, "read_response_p99", "us", p.ReadP99Us)
+		t.median(arm.Name, "saturation", subject, "write_response_p50", "us", p.WriteP50Us)
+		t.median(arm.Name, "saturation", subject, "write_response_p99", "us", p.WriteP99Us)
 	}
 }
 
@@ -221,8 +239,10 @@ func (c *ciEntries) saturation(arm *Arm) {
 	}
 	c.add(arm.Name+" / highest rate", metric.Named(metric.Throughput), &arm.Saturation.MaxPerS, 0)
 	for _, s := range arm.Saturation.Shares {
-		c.medians(arm.Name+" / "+formatFloat(s.Share)+" of the highest rate", metric.Share,
-			map[string]Median{"P50Us": s.P50Us, "P99Us": s.P99Us})
+		c.medians(arm.Name+" / "+formatFloat(s.Share)+" of the highest rate", metric.Share, map[string]Median{
+			"P50Us": s.P50Us, "P99Us": s.P99Us, "ReadP50Us": s.ReadP50Us, "ReadP99Us": s.ReadP99Us,
+			"WriteP50Us": s.WriteP50Us, "WriteP99Us": s.WriteP99Us,
+		})
 	}
 }
 

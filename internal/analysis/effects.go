@@ -109,10 +109,12 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []resul
 
 // rules returns a function that gives the rule for each series of a result.
 func rules(r *result.Result, all []*series) func(*series) stats.Rule {
-	primary, total := 0, 0
+	primary, total, parts := 0, 0, 0
 	for _, s := range all {
 		n := stats.NewMatrix(s.cells).Comparisons()
-		if total += n; !s.secondary() {
+		if s.Part() {
+			parts += n
+		} else if total += n; !s.secondary() {
 			primary += n
 		}
 	}
@@ -125,6 +127,9 @@ func rules(r *result.Result, all []*series) func(*series) stats.Rule {
 			rule.Comparisons = max(total, sequential.Comparisons)
 		case s.secondary():
 			rule.Comparisons = total
+		}
+		if s.Part() {
+			rule.Comparisons += parts
 		}
 		return rule
 	}

@@ -3,6 +3,7 @@ package analysis
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -30,6 +31,9 @@ type Key struct {
 
 // Definition returns the metric's row in the table of metrics.
 func (k Key) Definition() metric.Metric { return metric.Named(k.Name) }
+
+// Part reports whether the metric covers only the reads or only the writes.
+func (k Key) Part() bool { return k.Definition().PartOf != "" }
 
 // HigherIsBetter reports whether higher values of the metric are better.
 func (k Key) HigherIsBetter() bool { return k.Definition().HigherIsBetter }
@@ -117,7 +121,8 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 			m.Rounds = nil
 		}
 		m.Final = r.Summary.Sequential != nil && slices.Contains(r.Summary.Sequential.Final, arm.Name)
-		if (m.Name == TailMean || m.Name == ResponseP99) && m.At == "" && (m.Stopping.Fixed || m.Stopping.Precision > 0) {
+		tail := m.Name == TailMean || m.Name == ResponseP99 || m.Definition().PartOf == ResponseP99
+		if tail && m.At == "" && (m.Stopping.Fixed || m.Stopping.Precision > 0) {
 			m.NeedsLong, m.Long = true, longRounds(arm, m.Rounds)
 			if slices.ContainsFunc(r.Summary.FindingsOf(arm.Name), stallDiscarded) {
 				m.Long = nil // no run can rule out a stall that was seen
@@ -152,6 +157,7 @@ func SteadyRuns(arm *result.Arm) []result.SteadyRun {
 	if s := arm.Steady; s != nil && len(arm.SteadyRuns) == 0 {
 		return []result.SteadyRun{{
 			AchievedPerS: s.AchievedPerS, ResponseUs: s.ResponseUs, Inflated: s.Inflated, TailMeanUs: s.TailMeanUs,
+			ReadResponseUs: s.ReadResponseUs, WriteResponseUs: s.WriteResponseUs,
 		}}
 	}
 	return arm.SteadyRuns
@@ -200,9 +206,10 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 		ms.add(ResponseP50, "", known(run.ResponseUs.P50, finding.WaitedP50)).LowerBound = overloaded
 		ms.add(ResponseP99, "", known(run.ResponseUs.P99, finding.WaitedP99)).LowerBound = overloaded
 		ms.add(TailMean, "", run.TailMeanUs).LowerBound = overloaded
+		ms.addParts(&run, overloaded, byRun[max(1, run.Run)] != nil)
 	}
 	for _, f := range metric.Steady.Fields() {
-		if !f.Secondary || f.Name == TailMean {
+		if !f.Secondary || f.Name == TailMean || f.PartOf != "" {
 			continue // added above, with corrections
 		}
 		for i := range arm.SteadyRuns {
@@ -212,6 +219,21 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 		if len(arm.SteadyRuns) == 0 {
 			ms.addField(f, "", arm.Steady)
 		}
+	}
+}
+
+// addParts adds the response times of the reads and of the writes. A censored run has none: it records failed
+// operations at their timeout, and the time actually waited is not stored by operation.
+func (ms *metrics) addParts(run *result.SteadyRun, overloaded, censored bool) {
+	for _, f := range metric.Steady.Fields() {
+		if f.PartOf == "" {
+			continue
+		}
+		v, _ := f.Value(run)
+		if censored || !overloaded && finding.Inflates(run.Inflated, strings.TrimPrefix(f.Name, f.Family()+".")) {
+			v = 0
+		}
+		ms.add(f.Name, "", v).LowerBound = overloaded
 	}
 }
 

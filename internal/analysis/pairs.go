@@ -51,7 +51,7 @@ func ModeledLoss(arms ...result.Arm) (modeled, mixed bool) {
 // Decisive reports whether an experiment with a budget must decide the metric. The mean of the tail stands in for p99,
 // which jumps between two values if about 1% of the operations are delayed.
 func (k Key) Decisive() bool {
-	return k.At != AllPoints && (k.Definition().Robust || k.Name == TailMean || k.Name == Outage)
+	return k.At != AllPoints && !k.Part() && (k.Definition().Robust || k.Name == TailMean || k.Name == Outage)
 }
 
 // robustWeight is the error rate of a comparison of medians or throughputs, relative to one of tails or outages. Only

@@ -37,7 +37,10 @@ type Metric struct {
 	Secondary bool
 	// Optional is set if only some loads measure the metric. The others store 0, which the exports omit.
 	Optional bool
-	AB       *AB // nil if raftmark ab does not measure the metric
+	// PartOf is set if the metric covers only the reads or only the writes of a load that has both. It names the metric
+	// of all operations. Such parts widen the confidence interval of no other kind of metric.
+	PartOf string
+	AB     *AB // nil if raftmark ab does not measure the metric
 }
 
 // AB says how raftmark ab measures a metric.

@@ -5,6 +5,10 @@ const (
 	Throughput         = "throughput"
 	ResponseP50        = "response.p50"
 	ResponseP99        = "response.p99"
+	ReadResponseP50    = "read_response.p50"
+	ReadResponseP99    = "read_response.p99"
+	WriteResponseP50   = "write_response.p50"
+	WriteResponseP99   = "write_response.p99"
 	TailMean           = "tail_mean"
 	ServiceP50         = "service.p50"
 	ServiceP99         = "service.p99"
@@ -67,6 +71,17 @@ var metrics = []Metric{
 	{Name: Leaderless, Label: "leaderless time", Unit: Millis},
 	{Name: LatencyDebt, Label: "latency debt", Unit: OpSeconds, Secondary: true},
 	{Name: ReadOutage, Label: "read outage", Unit: Millis, Secondary: true, Optional: true},
+	part(ReadResponseP50, ResponseP50, "p50 read latency"),
+	part(ReadResponseP99, ResponseP99, "p99 read latency"),
+	part(WriteResponseP50, ResponseP50, "p50 write latency"),
+	part(WriteResponseP99, ResponseP99, "p99 write latency"),
+}
+
+// part returns the metric that restricts a response time to the reads or the writes.
+func part(name, whole, label string) Metric {
+	return Metric{
+		Name: name, PartOf: whole, Label: label, Unit: Micros, Robust: whole == ResponseP50, Secondary: true, Optional: true,
+	}
 }
 
 // fields lists the stored metrics of each record type, in export order. Each row gives the metric, the struct field,
@@ -81,6 +96,10 @@ var fields = map[Source][]Field{
 		field(TailMean, "TailMeanUs", "tail-mean-sec", "tail_mean", "tail mean"),
 		field(PeakMemory, "PeakMemoryBytes", "peak-memory-B", "peak_memory", "peak memory"),
 		field(DiskUse, "DiskBytes", "disk-B", "disk_use", "disk use"),
+		field(ReadResponseP50, "ReadResponseUs.P50", "read-response-p50-sec", "read_response", "read response p50"),
+		field(ReadResponseP99, "ReadResponseUs.P99", "read-response-p99-sec", "read_response", "read response p99"),
+		field(WriteResponseP50, "WriteResponseUs.P50", "write-response-p50-sec", "write_response", "write response p50"),
+		field(WriteResponseP99, "WriteResponseUs.P99", "write-response-p99-sec", "write_response", "write response p99"),
 	},
 	Closed: {
 		field(Throughput, "PerS", "op/s", "rate", "rate"),
@@ -109,6 +128,10 @@ var fields = map[Source][]Field{
 		field(ResponseP99, "P99Us", "response-p99-sec", "", "response p99"),
 		field(ServiceP50, "ServiceP50Us", "service-p50-sec", "", ""),
 		field(ServiceP99, "ServiceP99Us", "service-p99-sec", "", ""),
+		field(ReadResponseP50, "ReadP50Us", "read-response-p50-sec", "", "read response p50"),
+		field(ReadResponseP99, "ReadP99Us", "read-response-p99-sec", "", "read response p99"),
+		field(WriteResponseP50, "WriteP50Us", "write-response-p50-sec", "", "write response p50"),
+		field(WriteResponseP99, "WriteP99Us", "write-response-p99-sec", "", "write response p99"),
 	},
 	Exchange: {
 		field(ServiceP50, "P50Us", "p50-sec", "", "round trip p50"),
@@ -122,5 +145,9 @@ var fields = map[Source][]Field{
 		field(Outage, "OutageMs", "outage-sec", "", "outage"),
 		field(ResponseP50, "ResponseUs.P50", "response-p50-sec", "", "response p50"),
 		field(ResponseP99, "ResponseUs.P99", "response-p99-sec", "", "response p99"),
+		field(ReadResponseP50, "ReadResponseUs.P50", "read-response-p50-sec", "", "read response p50"),
+		field(ReadResponseP99, "ReadResponseUs.P99", "read-response-p99-sec", "", "read response p99"),
+		field(WriteResponseP50, "WriteResponseUs.P50", "write-response-p50-sec", "", "write response p50"),
+		field(WriteResponseP99, "WriteResponseUs.P99", "write-response-p99-sec", "", "write response p99"),
 	},
 }

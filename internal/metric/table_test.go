@@ -261,3 +261,33 @@ func TestSecondaryMetricsDoNotAffectPrimaryOnes(t *testing.T) {
 			"and the latency debt limit to be inconclusive")
 	}
 }
+
+// The split into reads and writes must not change the intervals of the other metrics, or what a budget has to decide.
+func TestPartsDoNotAffectOtherMetrics(t *testing.T) {
+	var got [2][]any
+	for i := range got {
+		r := syntheticResult("response")
+		for _, arm := range r.Summary.Arms[:2*i] {
+			for run := range arm.SteadyRuns {
+				arm.SteadyRuns[run].ReadResponseUs, arm.SteadyRuns[run].WriteResponseUs = result.Quantiles{}, result.Quantiles{}
+			}
+		}
+		c, err := versus.CompareArms(r, versus.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for j := range c.Rows {
+			if row := &c.Rows[j]; !strings.Contains(row.Metric, "_response") {
+				got[i] = append(got[i], row.High)
+			}
+		}
+		effects, _ := analysis.Effects(r)
+		effects = slices.DeleteFunc(effects, func(e result.Effect) bool { return analysis.Key{Name: e.Metric}.Part() })
+		r.Summary.Sequential = &result.Sequential{}
+		analysis.Decide(r)
+		got[i] = append(got[i], effects, r.Summary.Sequential)
+	}
+	if !reflect.DeepEqual(got[0], got[1]) {
+		t.Errorf("got %+v with the split and %+v without it, want the same", got[0], got[1])
+	}
+}

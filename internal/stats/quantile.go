@@ -2,6 +2,7 @@ package stats
 
 import (
 	"math"
+	"slices"
 	"sort"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -80,4 +81,25 @@ func OrderOfHistogram(h *hdrhistogram.Histogram) Order {
 	q.Min, q.Max = &low, &high
 	q.P50, q.P90, q.P95, q.P99, q.P999 = at(0.5), at(0.9), at(0.95), at(0.99), at(0.999)
 	return q
+}
+
+// Middle is a median with its 95% confidence interval. It converts to result.Median.
+type Middle struct {
+	N                 int
+	Median, Low, High *float64
+}
+
+// MiddleOf returns the median of values, and its interval if there are enough values.
+func MiddleOf(values []float64) Middle {
+	sorted := slices.Sorted(slices.Values(values))
+	m := Middle{N: len(sorted)}
+	if m.N == 0 {
+		return m
+	}
+	middle := Median(sorted)
+	m.Median = &middle
+	if low, high, ok := QuantileInterval(sorted, 0.5); ok {
+		m.Low, m.High = &low, &high
+	}
+	return m
 }

@@ -48,6 +48,7 @@ type Comparison struct {
 
 	options     Options
 	primaryRows int
+	partRows    int                // see metric.Metric.PartOf
 	interleaved bool               // the sides are arms of one result
 	sequential  *result.Sequential // of that result, if it was measured to a precision
 	method      string             // describes the comparison of that result's arms, if they are paired
@@ -165,6 +166,8 @@ func (c *Comparison) finish() (*Comparison, error) {
 	for i := range c.Rows {
 		if !c.Rows[i].secondary() {
 			c.primaryRows++
+		} else if c.Rows[i].base.Part() {
+			c.partRows++
 		}
 	}
 	for i := range c.Rows {
@@ -181,8 +184,10 @@ func (c *Comparison) rule(r *Row) stats.Rule {
 	if c.sequential != nil && r.base.Decisive() { // keep the correction by which the measurement stopped
 		stored := analysis.PairRule(c.sequential, r.base.Key)
 		rule.Comparisons, rule.Weight = stored.Comparisons, stored.Weight
-	} else if c.sequential != nil || r.secondary() {
+	} else if r.base.Part() {
 		rule.Comparisons = len(c.Rows)
+	} else if c.sequential != nil || r.secondary() {
+		rule.Comparisons = len(c.Rows) - c.partRows
 	}
 	if r.Floor > 0 && !c.interleaved {
 		rule.Speedup = r.Floor

@@ -86,7 +86,8 @@ func hasStorage(r *result.Result) bool { return storageClass(r) != result.Storag
 func (r *Row) allowForDrift(fixedUs, floorError float64) {
 	if r.drift = driftMin; !r.base.OfFault() && r.base.Definition().Unit != metric.Count {
 		r.drift = assumedDrift
-		if us := r.base.Mean(); r.base.Definition().Unit.IsTime() && !r.secondary() && us > fixedUs { // a latency
+		latency := r.base.Definition().Unit.IsTime() && (!r.secondary() || r.base.Part())
+		if us := r.base.Mean(); latency && us > fixedUs {
 			r.drift = max(driftMin, assumedDrift*(1-fixedUs/us))
 		}
 	}

@@ -1,8 +1,6 @@
 package observe
 
 import (
-	"slices"
-
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -37,19 +35,7 @@ func HistogramQuantiles(h *hdrhistogram.Histogram) result.Quantiles {
 }
 
 // MedianOf returns the median over runs, with its 95% confidence interval if there are enough runs.
-func MedianOf(values []float64) result.Median {
-	sorted := slices.Sorted(slices.Values(values))
-	m := result.Median{N: len(sorted)}
-	if m.N == 0 {
-		return m
-	}
-	middle := stats.Median(sorted)
-	m.Median = &middle
-	if low, high, ok := stats.QuantileInterval(sorted, 0.5); ok {
-		m.Low, m.High = &low, &high
-	}
-	return m
-}
+func MedianOf(values []float64) result.Median { return result.Median(stats.MiddleOf(values)) }
 
 // OrZero returns the median, or 0 if there is none.
 func OrZero(m result.Median) float64 {

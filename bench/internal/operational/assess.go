@@ -98,10 +98,12 @@ func stepOf(o observe.Observations, s stepRecord, gaps []observe.Gap, arm observ
 	}
 	outage := o.Outage(s.from, end)
 	byOutcome, debt := o.Tally(s.from, s.from, end)
+	stats := loadgen.StatsOf(o.Entries, s.from, end)
 	step := result.Step{
 		Kind: s.kind, Name: s.name, Nodes: s.nodes, FromUs: arm.Us(s.from), DoneUs: arm.Us(s.to), EndUs: arm.Us(end),
-		ResponseUs: result.Quantiles(loadgen.StatsOf(o.Entries, s.from, end).ResponseUs),
-		OutageMs:   observe.Milliseconds(outage.To - outage.From), LatencyDebtOpS: debt,
+		ResponseUs:     result.Quantiles(stats.ResponseUs),
+		ReadResponseUs: result.Quantiles(stats.ReadResponseUs), WriteResponseUs: result.Quantiles(stats.WriteResponseUs),
+		OutageMs: observe.Milliseconds(outage.To - outage.From), LatencyDebtOpS: debt,
 		NotOK: byOutcome[loadgen.Failed] + byOutcome[loadgen.Unknown] + byOutcome[loadgen.Shed],
 	}
 	for _, g := range gaps {

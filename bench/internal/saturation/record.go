@@ -143,6 +143,8 @@ func rowOf(a *experiment.Arm, run int, p *heldPoint) result.SaturationRow {
 		P50Us: or(s.ResponseUs.P50), P90Us: or(s.ResponseUs.P90), P99Us: or(s.ResponseUs.P99), P999Us: or(s.ResponseUs.P999),
 		MaxUs: or(s.ResponseUs.Max), ServiceP50Us: or(s.ServiceUs.P50), ServiceP99Us: or(s.ServiceUs.P99),
 		SendLagP99Us: or(s.SendLagUs.P99), Late: s.Late, OK: s.OK, Failed: s.Failed, Unknown: s.Unknown, Shed: s.Shed,
+		ReadP50Us: or(s.ReadResponseUs.P50), ReadP99Us: or(s.ReadResponseUs.P99),
+		WriteP50Us: or(s.WriteResponseUs.P50), WriteP99Us: or(s.WriteResponseUs.P99),
 		BacklogFrom: backlogAt(p.entries, p.from), BacklogTo: backlogAt(p.entries, p.to),
 		Outcome: p.outcome, Why: observe.Messages(p.why),
 	}

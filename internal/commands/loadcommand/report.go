@@ -191,7 +191,12 @@ func (r Report) table(b *strings.Builder) {
 			latency(q.P90), latency(q.P95), latency(q.P99), latency(q.P999), most)
 	}
 	s := r.Stats
-	row("response", s.ResponseUs, s.Censored > 0 || s.Capped > 0)
+	censored := s.Censored > 0 || s.Capped > 0
+	row("response", s.ResponseUs, censored)
+	if s.ReadResponseUs.N > 0 {
+		row("reads", s.ReadResponseUs, censored)
+		row("writes", s.WriteResponseUs, censored)
+	}
 	row("service", s.ServiceUs, s.Capped > 0)
 	row("send lag", s.SendLagUs, false)
 	if s.Failed > 0 {

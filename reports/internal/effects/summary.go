@@ -23,7 +23,7 @@ func (e *Effects) Summary() string {
 	groups := e.environments()
 	for _, key := range e.metrics {
 		for _, arms := range groups {
-			if len(lines) == answersMax {
+			if len(lines) == answersMax || key.Part() {
 				break
 			}
 			if text := e.answer(key, arms); text != "" {

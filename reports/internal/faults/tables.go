@@ -112,6 +112,16 @@ func (s *Trials) duringTable(kind string) *table.Table {
 	return t
 }
 
+func (s *Trials) duringOperations(kind string) *table.Table {
+	t := steady.OperationTable(s.Study, "Response time while "+kind+" lasted, by operation.")
+	for _, a := range s.Arms {
+		if u := summaryOf(a, kind).Under; u != nil {
+			steady.OperationRows(t, a, u.ReadResponseUs, u.WriteResponseUs)
+		}
+	}
+	return t
+}
+
 func (s *Trials) duringStages(kind string) *table.Table {
 	return stages.Table(s.Study, "Time from the proposal to each step at the affected leader during "+kind+".",
 		func(a *model.Arm) map[string]result.Quantiles { return summaryOf(a, kind).UnderStagesUs })

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/effects"
 	"github.com/raftmark/raftmark/reports/internal/layout"
@@ -48,6 +49,7 @@ func Load(s *model.Study, rate string) string {
 func Metrics() []analysis.Key {
 	return []analysis.Key{
 		{Name: analysis.Throughput}, {Name: analysis.ResponseP50}, {Name: analysis.TailMean}, {Name: analysis.ResponseP99},
+		{Name: metric.ReadResponseP50}, {Name: metric.WriteResponseP50},
 	}
 }
 
@@ -192,6 +194,7 @@ func Section(s *model.Study) (page.Section, error) {
 		"latency", "n", "p50", "p90", "p99", "p99.9", "max")
 	counts := s.Table("Operations by outcome.", 0, "duration", "ok", "failed", "unknown", "shed")
 	steps := s.Table("Steps of the load schedule.", 0, "run", "step", "offered", "achieved", "p50", "p99", "max", "errors")
+	stepOperations := OperationTable(s, "Response time in each step of the load schedule, by operation.", "run", "step")
 	wire := s.Table("Traffic between all nodes per commit, including heartbeats. Bytes exclude TCP, UDP and "+
 		"IP headers.", 0,
 		"commits", "messages", "bytes", "segments", "system calls")
@@ -211,6 +214,10 @@ func Section(s *model.Study) (page.Section, error) {
 			response := Quantiles(a, st.ResponseUs)
 			response[3].Text += a.Spread(model.P99)
 			a.Row(pooled, append([]table.Cell{table.Of("response")}, response...)...)
+			if mixed(a) {
+				a.Row(pooled, append([]table.Cell{table.Of("read response")}, Quantiles(a, st.ReadResponseUs)...)...)
+				a.Row(pooled, append([]table.Cell{table.Of("write response")}, Quantiles(a, st.WriteResponseUs)...)...)
+			}
 			a.Row(pooled, append([]table.Cell{table.Of("service")}, Quantiles(a, st.ServiceUs)...)...)
 			a.Row(pooled, append([]table.Cell{table.Of("send lag")}, format.Quantiles(st.SendLagUs)...)...)
 			a.Row(counts, table.Time(st.DurationS*1e6), format.Count(st.OK), format.Bad(st.Failed), format.Bad(st.Unknown),
@@ -220,6 +227,7 @@ func Section(s *model.Study) (page.Section, error) {
 			a.Row(steps, format.Count(p.Run), format.Count(p.Step), table.PerSecond(p.OfferedPerS),
 				table.PerSecond(p.AchievedPerS),
 				a.Latency(p.ResponseUs.P50), a.Latency(p.ResponseUs.P99), a.Latency(p.ResponseUs.Max), format.Bad(p.NotOK))
+			OperationRows(stepOperations, a, p.ReadResponseUs, p.WriteResponseUs, format.Count(p.Run), format.Count(p.Step))
 		}
 		if w := a.Wire; w != nil {
 			a.Row(wire, format.Count(w.Commits), table.Of(format.Significant(w.Messages)), table.Of(format.Significant(w.Bytes)),
@@ -227,12 +235,13 @@ func Section(s *model.Study) (page.Section, error) {
 		}
 	}
 	heat, err := heatFigure(s)
-	return page.Section{ID: "steady", Title: "Steady state", Blocks: append(layout.Tables(pooled, steps),
-		runsFigure(s), latencyThroughput(s),
+	operations, operationsErr := operationsFigure(s)
+	return page.Section{ID: "steady", Title: "Steady state", Blocks: append(layout.Tables(pooled, steps, stepOperations),
+		operations, runsFigure(s), latencyThroughput(s),
 		layout.Fold("Outcomes and network traffic", layout.Tables(counts, wire, fecTable(s))...),
 		layout.Fold("Memory and disk use of each node", layout.Tables(usage)...),
 		layout.Fold("Throughput and latency over time", ThroughputTimeline(s), heat),
-	)}, err
+	)}, cmp.Or(err, operationsErr)
 }
 
 // latencyThroughput plots p99 latency against throughput. It returns nil if all arms have a similar throughput.

@@ -28,9 +28,10 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	return layout.Chapter{
 		Opening: c.opening(), Question: "What do clients see during " + c.runs()[0].Kind + "?",
 		Load: steady.Load(s, ""), Metrics: steady.Metrics(),
-		Tables: []*table.Table{c.segmentsTable(), c.stepsTable(), c.catchUpTable(), c.restartsTable()},
+		Tables: []*table.Table{c.segmentsTable(), c.operationsTable(), c.stepsTable(), c.catchUpTable(), c.restartsTable()},
 		Sections: []page.Section{{ID: "course", Title: "Each run", Blocks: []page.Block{
-			page.Table{Table: c.runsTable()}, layout.Fold("Charts of the other runs", others...),
+			page.Table{Table: c.runsTable()}, layout.Fold("Reads and writes in each step", layout.Tables(c.stepOperations())...),
+			layout.Fold("Charts of the other runs", others...),
 			layout.Fold("Latency over the whole experiment", steady.LatencyTimeline(s)),
 		}}, details, stages.Section(s)},
 		Method: append(steady.Method(),

@@ -4,6 +4,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -49,6 +50,40 @@ func (s *courses) segmentsTable() *table.Table {
 			a.Row(t, table.Of(name), format.Over(offered, format.Rate), quantilesOver(all, .5, model.P50),
 				quantilesOver(all, .99, model.P99), quantilesOver(all, .999, p999), quantilesOver(all, .5, maximum),
 				format.Over(gaps, format.Milliseconds), format.Bad(failed))
+		}
+	}
+	return t
+}
+
+func (s *courses) operationsTable() *table.Table {
+	t := s.Table("Response time by segment and operation. A cell is the range over runs.", 2,
+		"segment", "operation", "p50", "p99")
+	for _, a := range s.arms {
+		for _, name := range a.segmentNames() {
+			var split [2][]result.Quantiles
+			for _, c := range a.courses {
+				if g := c.segment(name); g != nil && g.ReadResponseUs.N > 0 {
+					split[0], split[1] = append(split[0], g.ReadResponseUs), append(split[1], g.WriteResponseUs)
+				}
+			}
+			for i, all := range split {
+				if len(all) > 0 {
+					a.Row(t, table.Of(name), table.Of(steady.Operations()[i]), quantilesOver(all, .5, model.P50),
+						quantilesOver(all, .99, model.P99))
+				}
+			}
+		}
+	}
+	return t
+}
+
+func (s *courses) stepOperations() *table.Table {
+	t := steady.OperationTable(s.Study, "Response time by step, run and operation.", "step", "run")
+	for _, c := range s.runs() {
+		for i := range c.Steps {
+			step := &c.Steps[i]
+			steady.OperationRows(t, c.arm.Arm, step.ReadResponseUs, step.WriteResponseUs, table.Of(step.Name),
+				format.Count(c.Run))
 		}
 	}
 	return t

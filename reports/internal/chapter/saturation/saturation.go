@@ -66,7 +66,8 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		Opening: opening(s, all), Question: "What is the highest rate that the cluster sustains, and at what latency?",
 		Load:    steady.Load(s, "rising rates") + keys(s),
 		Metrics: []analysis.Key{{Name: analysis.Throughput, At: analysis.Knee}},
-		Tables:  []*table.Table{kneeTable(s, all), confirmTable(s), shareTable(s, all)}, Brief: curves(s, all, true),
+		Tables:  []*table.Table{kneeTable(s, all), confirmTable(s), shareTable(s, all), operationsTable(s, all)},
+		Brief:   curves(s, all, true),
 		Sections: []page.Section{{ID: "saturation", Title: "The search", Blocks: []page.Block{
 			page.Table{Table: runsTable(s, all)}, layout.Fold("Every rate", page.Table{Table: ratesTable(s, all)}),
 			layout.Fold("Throughput over time", steady.ThroughputTimeline(s)),

@@ -6,6 +6,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -51,6 +52,22 @@ func shareTable(s *model.Study, all []search) *table.Table {
 				x.Row(t, table.Ofn("%.0f%%", 100*p.Share), table.PerSecond(*p.OfferedPerS.Median),
 					format.Maybe(p.AchievedPerS.Median, format.Rate), format.Median(p.P50Us, table.Duration),
 					format.Median(p.P99Us, table.Duration), format.Median(p.P999Us, table.Duration), table.Time(p.MaxUs))
+			}
+		}
+	}
+	return t
+}
+
+func operationsTable(s *model.Study, all []search) *table.Table {
+	t := s.Table("Response time below the knee, by operation. Values are medians over runs.", 2,
+		"of the knee", "operation", "p50", "p99")
+	for _, x := range all {
+		for _, p := range x.Saturation.Shares {
+			for i, m := range [][2]result.Median{{p.ReadP50Us, p.ReadP99Us}, {p.WriteP50Us, p.WriteP99Us}} {
+				if m[0].Median != nil {
+					x.Row(t, table.Ofn("%.0f%%", 100*p.Share), table.Of(steady.Operations()[i]),
+						format.Maybe(m[0].Median, table.Duration), format.Maybe(m[1].Median, table.Duration))
+				}
 			}
 		}
 	}

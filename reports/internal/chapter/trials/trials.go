@@ -43,7 +43,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		Opening: o, Question: "What is the latency of a commit, and what does a fault cost?",
 		Load: steady.Load(s, ""), Metrics: append(f.Metrics(), steady.Metrics()...),
 		Brief:    f.Overlay(result.KindLeaderKill, true),
-		Tables:   []*table.Table{f.Headline(), steady.Headline(s)},
+		Tables:   []*table.Table{f.Headline(), steady.Headline(s), steady.OperationHeadline(s)},
 		Sections: []page.Section{f.Section(), details, stages.Section(s)},
 		Method:   append(steady.Method(), f.Method()...),
 	}, err
