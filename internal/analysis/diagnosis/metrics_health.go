@@ -27,13 +27,15 @@ func (t target) hung() bool { return len(t.Scrapes) > 0 && t.Scrapes[len(t.Scrap
 
 // membership counts the members of the cluster.
 type membership struct {
-	listed            bool // the counts are from a member list; otherwise they can include removed members
-	started, voters   int
-	learners          int // those that have started
-	reachable         int
-	allConnected      bool
-	unstartedVoters   []string
-	unstartedLearners []string
+	listed          bool // the counts are from a member list; otherwise they can include removed members
+	started, voters int
+	learners        int // those that have started
+	reachable       int // including learners
+	// Bounds of the reachable voters. The metrics do not show whether a connected peer is a learner.
+	votingMin, votingMax int
+	allConnected         bool
+	unstartedVoters      []string
+	unstartedLearners    []string
 }
 
 func (in *inspection) membership() membership {
@@ -58,25 +60,48 @@ func (in *inspection) membership() membership {
 			}
 		}
 	}
+	learnersUp, votersUp := 0, 0
+	for _, t := range in.up {
+		if learner, ok := t.Last(scraped.IsLearner); learner.Sum > 0 {
+			learnersUp++
+		} else if ok {
+			votersUp++
+		}
+	}
+	m.learners = max(m.learners, learnersUp)
 	hung := len(slices.DeleteFunc(slices.Clone(in.down), func(t target) bool { return !t.hung() }))
 	m.voters, m.allConnected = m.started-m.learners+len(m.unstartedVoters), connected >= m.started
 	m.reachable = max(len(in.up), min(connected, m.started-hung))
+	m.votingMin, m.votingMax = max(votersUp, m.reachable-m.learners), min(m.reachable-learnersUp, m.voters)
 	return m
+}
+
+// led reports whether the cluster has a leader. A learner never campaigns, so it keeps reporting a leader that is gone.
+// It counts only if no voter replied, and it may be connected to a quorum.
+func (in *inspection) led(m membership) bool {
+	witnesses := slices.DeleteFunc(slices.Clone(in.up), func(t target) bool { return t.gauge(scraped.IsLearner) > 0 })
+	if len(witnesses) == 0 && 2*m.votingMax > m.voters {
+		witnesses = in.up
+	}
+	return slices.ContainsFunc(witnesses, func(t target) bool { return t.gauge(scraped.HasLeader) > 0 })
 }
 
 func (in *inspection) checkHealth() {
 	m, targets := in.membership(), len(in.Metrics.Members)
-	led := in.maximum(func(t target) float64 { return t.gauge(scraped.HasLeader) }) > 0
+	led := in.led(m)
 	code := MemberDown
-	if leaderless := !led && in.has(scraped.HasLeader); !led && 2*m.reachable <= m.voters {
+	if leaderless := !led && in.has(scraped.HasLeader); !led && 2*m.votingMax <= m.voters {
 		code = NoQuorum
-		in.report(code, target{}, "Only %d of %d members are reachable", m.reachable, m.voters)
+		in.report(code, target{}, "Only %d of %d voters are reachable", m.votingMax, m.voters)
 		if unseen := m.started - targets; 2*unseen > m.voters {
 			in.doubt("The %d members that are not targets may have a quorum among themselves", unseen)
 		}
 	} else if leaderless {
 		code = NoLeader
-		in.report(code, target{}, "None of the %d members that replied has a leader", len(in.up))
+		in.report(code, target{}, "No voter among the %d members that replied has a leader", len(in.up))
+		if 2*m.votingMin <= m.voters {
+			in.doubt("The quorum may be lost, because a connected member may be a learner: add all members to the targets")
+		}
 	}
 	for _, t := range in.down {
 		switch {

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -198,5 +199,34 @@ func TestDiagnosisAfterAlteringAllMembersMetrics(t *testing.T) {
 			}
 		}
 		checkReportedCauses(t, c.name, r, c.want)
+	}
+}
+
+// The cluster has three voters, one learner and no leader. Two members are connected to each other. As in etcd, the
+// learner still reports its last leader.
+func TestLearnerDoesNotCountTowardQuorum(t *testing.T) {
+	for _, c := range []struct {
+		isLearner []float64 // by target
+		want      string
+		doubt     bool
+	}{
+		{[]float64{0, 1}, "no-quorum", false}, {[]float64{1}, "no-quorum", false},
+		{[]float64{0, 0}, "no-leader", false}, {[]float64{0}, "no-leader", true},
+	} {
+		r := etcdScrapes(t)["healthy"]
+		r.Metrics.Members = r.Metrics.Members[:len(c.isLearner)]
+		for i, learner := range c.isLearner {
+			m := &r.Metrics.Members[i]
+			m.Lists = map[scraped.List][]scraped.Item{scraped.Members: {{}, {}, {}, {Learner: true}}}
+			for _, s := range m.Scrapes {
+				s.Values[scraped.HasLeader], s.Values[scraped.IsLeader] = scraped.Value{Sum: learner}, scraped.Value{}
+				s.Values[scraped.IsLearner] = scraped.Value{Sum: learner}
+				s.Values[scraped.PeersConnected] = scraped.Value{Series: 3, Sum: 1}
+			}
+		}
+		checkReportedCauses(t, fmt.Sprint("learners ", c.isLearner), r, c.want)
+		if notes := Diagnose([]Recording{r}).Notes; strings.Contains(fmt.Sprint(notes), "may be a learner") != c.doubt {
+			t.Errorf("learners %v: got notes %q, want a doubt about the quorum: %v", c.isLearner, notes, c.doubt)
+		}
 	}
 }

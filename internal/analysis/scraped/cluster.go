@@ -12,6 +12,7 @@ const (
 	PeerRoundTrip  Quantity = "peer_round_trip"
 	HasLeader      Quantity = "has_leader"
 	IsLeader       Quantity = "is_leader"
+	IsLearner      Quantity = "is_learner"
 	LeaderChanges  Quantity = "leader_changes"
 	PeersConnected Quantity = "peers_connected"
 	SendFailures   Quantity = "send_failures"
@@ -46,7 +47,7 @@ func Mappable() []Quantity {
 	return []Quantity{LogFsync, StateCommit, PeerRoundTrip, HasLeader, IsLeader, LeaderChanges, PeersConnected,
 		SendFailures, Writes, Pending, CommitIndex, AppliedIndex, BytesSent, RequestBytes, CPU, GC,
 		DatabaseSize, DatabaseQuota, Requests, FailedRequests, SlowRequests, RequestTime, DefragTime, DefragRunning,
-		WatchEvents}
+		WatchEvents, IsLearner}
 }
 
 // Cluster is one observation. The scrapes with the same index were taken concurrently.

@@ -13,11 +13,12 @@ import (
 const itemsMax, itemBytesMax = 256, 200
 
 type listSpec struct {
-	Post    string `yaml:"post" doc:"The path that returns a JSON object for a POST without a body."`
-	Field   string `yaml:"field" doc:"The field of that object with the list."`
-	Name    string `yaml:"name" doc:"The field that identifies an element. The default is the whole element."`
-	Started string `yaml:"started" doc:"The field that is set once a member has started."`
-	Learner string `yaml:"learner" doc:"The field that is set if a member does not vote."`
+	Post     string `yaml:"post" doc:"The path that returns a JSON object for a POST without a body."`
+	Field    string `yaml:"field" doc:"The field of that object with the list."`
+	Requires string `yaml:"requires" doc:"A field that every valid reply has, even if the list is omitted."`
+	Name     string `yaml:"name" doc:"The field that identifies an element. The default is the whole element."`
+	Started  string `yaml:"started" doc:"The field that is set once a member has started."`
+	Learner  string `yaml:"learner" doc:"The field that is set if a member does not vote."`
 }
 
 // list is a compiled listSpec.
@@ -37,7 +38,8 @@ func (c *cluster) lists(ctx context.Context, i int) map[scraped.List][]scraped.I
 			continue
 		}
 		elements, ok := reply[l.Field].([]any)
-		if !ok && reply[l.Field] != nil { // servers omit an empty list
+		omitted := reply != nil && reply[l.Field] == nil // servers omit an empty list
+		if !ok && !omitted || l.Requires != "" && reply[l.Requires] == nil {
 			continue
 		}
 		all[name] = []scraped.Item{}

@@ -96,7 +96,7 @@ func TestMetricsExampleIsValid(t *testing.T) {
 func TestEtcdListsAndLabelPatterns(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintln(w, map[string]string{
-			"POST /v3/maintenance/status": `{"errors": ["alarm:NOSPACE "]}`,
+			"POST /v3/maintenance/status": `{"dbSize": "20480", "errors": ["alarm:NOSPACE "]}`,
 			"POST /v3/cluster/member/list": `{"members": [{"name": "a", "peerURLs": ["a:1"]},
 				{"peerURLs": ["b:1"], "isLearner": true}]}`,
 			"GET /metrics": `grpc_server_handled_total{grpc_code="OK",grpc_service="etcdserverpb.KV",grpc_type="unary"} 1
@@ -115,4 +115,19 @@ func TestEtcdListsAndLabelPatterns(t *testing.T) {
 		t.Errorf("got lists %s, want %s", got, want)
 	}
 	must(0, release())(t)
+}
+
+func TestAlarmsNeedStatusReply(t *testing.T) {
+	for body, want := range map[string]bool{
+		`{"dbSize": "20480"}`: true, `{}`: false, `null`: false, `{"status": "ok"}`: false, `{"errors": ["login"]}`: false,
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, body) }))
+		source, release, err := must(Load("etcd"))(t).AttachMetrics([]string{server.URL})
+		must(0, err)(t)
+		if _, got := source.Lists(t.Context(), 0)[scraped.Alarms]; got != want {
+			t.Errorf("reply %s: the alarms count as checked: got %v, want %v", body, got, want)
+		}
+		must(0, release())(t)
+		server.Close()
+	}
 }

@@ -59,7 +59,7 @@ const (
 	RunQueue    Kind = "run-queue"   // time waiting for a CPU, summed over the process's threads
 	CPUTime     Kind = "cpu-time"    // time on a CPU, summed over the process's threads
 	GC          Kind = "gc"          // GC pauses, assists and dedicated workers, divided by GOMAXPROCS
-	Throttled   Kind = "throttled"   // time throttled by the CPU quota of the cgroup or of an ancestor
+	Throttled   Kind = "throttled"   // wall time throttled by the CPU quota of the cgroup or of an ancestor
 	Steal       Kind = "steal"       // CPU time stolen by the hypervisor, averaged over the CPUs
 	HostBusy    Kind = "host-busy"   // non-idle time of the host, averaged over the CPUs
 	IOPressure  Kind = "io-pressure" // time in which at least one task on the host waited for I/O

@@ -5,7 +5,10 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
+
+	"github.com/raftmark/raftmark/internal/cpuset"
 )
 
 // threadsMax bounds the threads whose files are kept open. Further threads are not measured.
@@ -15,12 +18,13 @@ const threadsMax = 64
 // more than reading it. On other systems the files do not exist, and each counter reports that it is not available.
 type proc struct {
 	root                 string
+	cpus                 []int // the CPUs that the process may use
 	threads              map[string]*thread
 	waited, ran, stolen  uint64
 	stat, pressure, self *os.File // nil if missing; self is /proc/self/cgroup
 	membership           string   // the content of self from which cgroups was built
 	cgroups              []cgroup
-	withheld             uint64 // total time throttled
+	withheld             uint64 // total wall time throttled
 	buffer               [16 << 10]byte
 }
 
@@ -34,11 +38,12 @@ type thread struct {
 // throttled time.
 type cgroup struct {
 	file      *os.File
-	throttled uint64
+	throttled uint64 // in ns, summed over the CPUs
+	periods   uint64 // throttled periods
 }
 
 func openProc(root string) *proc {
-	p := &proc{root: root, threads: map[string]*thread{}}
+	p := &proc{root: root, cpus: cpuset.Allowed(root), threads: map[string]*thread{}}
 	p.stat, _ = os.Open(filepath.Join(root, "proc/stat"))
 	p.pressure, _ = os.Open(filepath.Join(root, "proc/pressure/io"))
 	p.self, _ = os.Open(filepath.Join(root, "proc/self/cgroup"))
@@ -65,8 +70,8 @@ func (p *proc) findCgroups() {
 			if err != nil {
 				continue
 			}
-			if ns, ok := throttledTime(p.read(file)); ok {
-				p.cgroups = append(p.cgroups, cgroup{file, ns})
+			if now, ok := p.readCgroup(file); ok {
+				p.cgroups = append(p.cgroups, now)
 			} else {
 				_ = file.Close()
 			}
@@ -134,21 +139,41 @@ func (p *proc) runQueue() (uint64, bool) {
 // cpuTime returns the total CPU time as of the last call to runQueue.
 func (p *proc) cpuTime() (uint64, bool) { return p.ran, len(p.threads) > 0 }
 
-// hostBusy reads the first line of /proc/stat: user, nice, system, idle, iowait, irq, softirq and steal.
+// hostBusy reads the mean busy time of the allowed CPUs from /proc/stat, or that of all CPUs if the file does not list
+// each of them. A line has the name, user, nice, system, idle, iowait, irq, softirq and steal.
 func (p *proc) hostBusy() (uint64, bool) {
 	const tick = 10_000_000 // USER_HZ is 100
-	text := p.read(p.stat)
-	line, _, _ := bytes.Cut(text, []byte("\n"))
-	fields, cpus := bytes.Fields(line), uint64(bytes.Count(text, []byte("\ncpu")))
-	if len(fields) < 9 || cpus == 0 {
+	var all, allowed struct{ busy, steal, cpus uint64 }
+	for line := range bytes.Lines(p.read(p.stat)) {
+		rest, ok := bytes.CutPrefix(line, []byte("cpu"))
+		if !ok {
+			break
+		}
+		sum := &all
+		if !bytes.HasPrefix(rest, []byte(" ")) { // a single CPU
+			if all.cpus++; !slices.Contains(p.cpus, int(leadingNumber(rest))) {
+				continue
+			}
+			sum = &allowed
+			sum.cpus++
+		}
+		fields := bytes.Fields(line)
+		if len(fields) < 9 {
+			return 0, false
+		}
+		for _, i := range []int{1, 2, 3, 6, 7, 8} {
+			sum.busy += leadingNumber(fields[i])
+		}
+		sum.steal += leadingNumber(fields[8])
+	}
+	if allowed.cpus > 0 && allowed.cpus == uint64(len(p.cpus)) {
+		all = allowed
+	}
+	if all.cpus == 0 {
 		return 0, false
 	}
-	var busy uint64
-	for _, i := range []int{1, 2, 3, 6, 7, 8} {
-		busy += leadingNumber(fields[i])
-	}
-	p.stolen = leadingNumber(fields[8]) * tick / cpus
-	return busy * tick / cpus, true
+	p.stolen = all.steal * tick / all.cpus
+	return all.busy * tick / all.cpus, true
 }
 
 // steal returns the steal time as of the last call to hostBusy.
@@ -164,19 +189,44 @@ func (p *proc) throttled() (uint64, bool) {
 	var largest uint64
 	for i := range p.cgroups {
 		g := &p.cgroups[i]
-		if ns, ok := throttledTime(p.read(g.file)); ok && ns > g.throttled {
-			largest, g.throttled = max(largest, ns-g.throttled), ns
+		if now, ok := p.readCgroup(g.file); ok && now.throttled > g.throttled {
+			largest, *g = max(largest, now.wallTimeSince(*g)), now
 		}
 	}
 	p.withheld += largest
 	return p.withheld, p.self != nil
 }
 
-func throttledTime(text []byte) (ns uint64, ok bool) {
+func (p *proc) readCgroup(file *os.File) (g cgroup, ok bool) {
+	text := p.read(file)
+	g.file = file
+	g.periods, _ = numberAfter(text, "nr_throttled ")
 	if us, ok := numberAfter(text, "throttled_usec "); ok {
-		return us * 1000, true
+		g.throttled = us * 1000
+		return g, true
 	}
-	return numberAfter(text, "throttled_time ") // cgroup v1
+	g.throttled, ok = numberAfter(text, "throttled_time ") // cgroup v1
+	return g, ok
+}
+
+// wallTimeSince estimates for how long the cgroup was throttled. The kernel adds up the time of each CPU on which the
+// cgroup had work. In a throttled period, each of those CPUs first runs and then waits, so their number is
+// (quota + throttled time) / period.
+func (g cgroup) wallTimeSince(before cgroup) uint64 {
+	read := func(name string) []byte {
+		text, _ := os.ReadFile(filepath.Join(filepath.Dir(g.file.Name()), name)) // each cgroup version lacks some
+		return text
+	}
+	quota, period, ok := bytes.Cut(read("cpu.max"), []byte(" "))
+	if !ok {
+		quota, period = read("cpu.cfs_quota_us"), read("cpu.cfs_period_us")
+	}
+	sum, cpus := float64(g.throttled-before.throttled), 1.0
+	if periodUs := float64(leadingNumber(period)); periodUs > 0 {
+		perPeriodUs := sum / 1000 / float64(max(1, g.periods-before.periods))
+		cpus = max(1, (float64(leadingNumber(quota))+perPeriodUs)/periodUs)
+	}
+	return uint64(sum / cpus)
 }
 
 func numberAfter(text []byte, key string) (uint64, bool) {

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/fstest"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
 )
 
 // marksOf returns the journal's marks (timed events) of the given kind.
@@ -108,6 +110,39 @@ func TestParentCgroupThrottlingIsDetectedAfterCgroupChange(t *testing.T) {
 		write(v.statAfter, "sys/fs/cgroup", v.mount, "pod/cpu.stat")
 		if got, ok := p.throttled(); got != 3000 || !ok {
 			t.Errorf("cgroup line %s: got a throttled time of %d ns, want 3000", v.line, got)
+		}
+		p.close()
+	}
+}
+
+// Eight CPUs exhaust a quota of 2 CPUs after 25 ms, and each then waits for 75 ms. That happens in two periods.
+func TestThrottledTimeIsWallTime(t *testing.T) {
+	for stat, files := range map[string]fakeroot.Files{
+		"throttled_usec 1200000": {"sys/fs/cgroup/cpu.max": "200000 100000\n"},
+		"throttled_time 1200000000": {
+			"sys/fs/cgroup/cpu.cfs_quota_us": "200000", "sys/fs/cgroup/cpu.cfs_period_us": "100000",
+		},
+	} {
+		files["proc/self/cgroup"], files["sys/fs/cgroup/cpu.stat"] = "0::/\n", "nr_throttled 5\nthrottled_time 0\n"
+		p := openProc(files.Root(t))
+		if err := os.WriteFile(p.cgroups[0].file.Name(), []byte("nr_throttled 7\n"+stat), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := p.throttled(); got != 150e6 {
+			t.Errorf("%s: got %d ns, want 150 ms", stat, got)
+		}
+		p.close()
+	}
+}
+
+func TestHostBusyCoversOnlyAllowedCPUs(t *testing.T) {
+	for mask, want := range map[string]uint64{"2": 20e6, "3": 50e6, "6": 50e6} {
+		p := openProc(fakeroot.Files{
+			"proc/self/status": "Cpus_allowed:\t" + mask + "\n",
+			"proc/stat":        "cpu  10 0 0 6 0 0 0 0\ncpu0 8 0 0 0 0 0 0 0\ncpu1 2 0 0 6 0 0 0 0\nintr 5\n",
+		}.Root(t))
+		if got, _ := p.hostBusy(); got != want {
+			t.Errorf("mask %s: got %d ns, want %d", mask, got, want)
 		}
 		p.close()
 	}

@@ -43,7 +43,7 @@ maintenance:
       ok: status == 200 or json.code == 11 # out of range: nothing was written since the last compaction
 metrics:
   ping: OPTIONS /version # from 3.6, a GET waits for the backend's lock
-  alarms: {post: /v3/maintenance/status, field: errors}
+  alarms: {post: /v3/maintenance/status, field: errors, requires: dbSize} # an empty list is omitted
   members: {post: /v3/cluster/member/list, field: members, name: peerURLs, started: name, learner: isLearner}
   tls_env: [ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY]
   quantities:
@@ -52,6 +52,7 @@ metrics:
     peer_round_trip: {metric: etcd_network_peer_round_trip_time_seconds, limit: 50ms, source: OpenShift's etcd guide}
     has_leader: {metric: etcd_server_has_leader}
     is_leader: {metric: etcd_server_is_leader}
+    is_learner: {metric: etcd_server_is_learner}
     leader_changes: {metric: etcd_server_leader_changes_seen_total}
     peers_connected: {metric: etcd_network_active_peers}
     send_failures: {metric: etcd_network_peer_sent_failures_total}
