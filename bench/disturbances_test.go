@@ -80,3 +80,18 @@ func TestUnstableStorageFindings(t *testing.T) {
 		}
 	}
 }
+
+func TestArmsWithDifferentRuntimesAreReported(t *testing.T) {
+	arm := func(procs string) result.Arm {
+		runtime := map[string]string{"GOMAXPROCS": procs}
+		return result.Arm{Name: "nodes=1", NodeSettings: []result.NodeSettings{{Runtime: runtime}}}
+	}
+	b, earlier := &bench{Experiment: &experiment.Experiment{}}, []result.Arm{{Name: "system=etcd"}, arm("2")}
+	const want = "the nodes ran with GOMAXPROCS 1, but with 2 in nodes=1"
+	if got := b.runtimeDifferences(earlier, arm("1")); len(got) != 1 || got[0].String() != want {
+		t.Errorf("got %v, want %q", got, want)
+	}
+	if got := append(b.runtimeDifferences(earlier, arm("2")), b.runtimeDifferences(earlier, earlier[0])...); got != nil {
+		t.Errorf("got %v for equal or unreported values, want none", got)
+	}
+}

@@ -27,6 +27,9 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 	b.manifest.Finished = time.Now().UTC()
 	b.manifest.Interrupted = interrupted
 	b.changes = hostinfo.Read("/").Since(b.before)
+	if len(b.Measured) > 0 { // calibration and the safety checks can exhaust a quota without changing any number
+		b.changes.ThrottledPercent = b.Measured.Throttled()
+	}
 	if e := b.opts.earlier; e != nil {
 		b.changes, e.extended = e.Changes.Worst(b.changes), b.Last != nil && b.Last.Rounds > e.Rounds
 	}
@@ -79,7 +82,7 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 		}
 		b.kind.Summarise(arm, &one)
 		findings := slices.Concat(arm.Findings, b.stopped(interrupted, failed), b.storage(arm.Scenario), b.disturbances(),
-			systemFindings(b.manifest.Systems, arm, &one), b.omitted)
+			systemFindings(b.manifest.Systems, arm, &one), b.omitted, b.runtimeDifferences(s.Arms, one))
 		result.AttributeOverload(findings)
 		slices.SortStableFunc(findings, func(a, b result.Finding) int { return rank(a) - rank(b) })
 		for _, f := range findings {
@@ -178,6 +181,25 @@ func (b *bench) disturbances() (findings []result.Finding) {
 	findings = slices.Concat(findings, hosts.Aliases(b.manifest.Hosts), b.Measured.Findings())
 	if shared {
 		findings = append(findings, result.NewFinding(finding.SharedHost, 0, nil))
+	}
+	return findings
+}
+
+// runtimeDifferences warns if the nodes of an arm ran with other runtime variables than those of the first arm that
+// reported any. A comparison would attribute their effect to the axes.
+func (b *bench) runtimeDifferences(earlier []result.Arm, arm result.Arm) (findings []result.Finding) {
+	first := slices.IndexFunc(earlier, func(a result.Arm) bool { return len(a.NodeSettings) > 0 })
+	if first < 0 || b.Scenario.Safety != nil {
+		return nil
+	}
+	_, theirs := analysis.NodeValues(earlier[first])
+	_, own := analysis.NodeValues(arm)
+	for _, name := range []string{"GOMAXPROCS", "GOGC", "GOMEMLIMIT", "GODEBUG"} {
+		if own[name] != theirs[name] && own[name] != "" && theirs[name] != "" {
+			findings = append(findings, result.NewFinding(finding.RuntimeDiffers, 0, finding.Values{
+				"variable": name, "value": own[name], "other_value": theirs[name], "other_arm": earlier[first].Name,
+			}))
+		}
 	}
 	return findings
 }

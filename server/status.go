@@ -58,6 +58,8 @@ type Status struct {
 	// Refused lists the peers whose data directory was wiped, copied or rolled back.
 	Refused []RefusedPeer `json:"refused,omitempty"`
 	Config  Config        `json:"config"`
+	// Runtime is nil in the status of a node of an earlier release.
+	Runtime *RuntimeStatus `json:"runtime,omitempty"`
 }
 
 // String returns the status as JSON on one line.
@@ -118,6 +120,7 @@ func (n *Node) Status() Status {
 		},
 		Disk:          n.diskStatus(),
 		Descriptors:   n.files.status(),
+		Runtime:       n.runtimeStatus(),
 		EventsDropped: n.recorder.dropped.Load(), Metrics: n.replica.Metrics(), Refused: n.gate.list(),
 		Insecure: n.config.exposures(), Config: n.config, LogLinesDropped: logqueue.Dropped(n.config.Logger),
 	}

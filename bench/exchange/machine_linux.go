@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/procfs"
 
+	"github.com/raftmark/raftmark/internal/cpuset"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 )
 
@@ -17,7 +18,8 @@ func readMachine(own ...int) counters {
 	if err != nil {
 		return m
 	}
-	if cpu := hostwatch.ReadCPU(proc); cpu.Total > 0 {
+	cpu := hostwatch.ReadCPU(proc, cpuset.Allowed("/"))
+	if cpu.Total > 0 {
 		m.busy, m.softirq, m.total = seconds(cpu.Busy), seconds(cpu.SoftIRQ), seconds(cpu.Total)
 	}
 	if devices, err := proc.NetDev(); err == nil {
@@ -25,7 +27,9 @@ func readMachine(own ...int) counters {
 			m.loBytes, m.loPackets = int64(lo.RxBytes), int64(lo.RxPackets)
 		}
 	}
-	m.others = timeOfOthers(proc, own)
+	if !cpu.Partial { // the time of a process includes CPUs that the measurement cannot use
+		m.others = timeOfOthers(proc, own)
+	}
 	return m
 }
 

@@ -136,6 +136,8 @@ type Arm struct {
 	SteadySteps []SteadyStep `json:"steady_steps,omitempty"`
 	Exchange    *Exchange    `json:"exchange,omitempty"` // transport benchmark results
 	Usage       []NodeUsage  `json:"usage,omitempty"`    // one per run and node
+	// NodeSettings has what the raftmark nodes really used. It is empty in older results.
+	NodeSettings []NodeSettings `json:"node_settings,omitempty"`
 	// Wire is the network cost per commit in the steady phases.
 	Wire *WirePerCommit `json:"wire,omitempty"`
 	// Network has one entry per run if the placement is netns.

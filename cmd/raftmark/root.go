@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/version"
@@ -100,7 +101,9 @@ func addSubcommands(root *cobra.Command) {
 		newDiskCommand(), newSupervisorCommand(),
 		newNATSClientCommand(), {
 			Use: "host-watch", Short: "Record host pauses and the CPU use of other processes (internal)", Args: noArguments,
-			RunE: func(cmd *cobra.Command, _ []string) error { return hostwatch.Main(cmd.OutOrStdout()) },
+			RunE: func(cmd *cobra.Command, _ []string) error {
+				return hostwatch.Main(cmd.OutOrStdout(), hostinfo.WatchQuota("/"))
+			},
 		},
 	} {
 		cmd.Hidden = true

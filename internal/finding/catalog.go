@@ -251,6 +251,17 @@ var catalog = []Kind{
 	{Code: MemoryLimit, Severity: warning,
 		Message: "the memory limit of {limit_mib:0} MiB was reached {times:0} times",
 		Advice:  "Raise the container's memory limit."},
+	{Code: UDPBuffersCapped, Severity: warning,
+		Message: "the kernel capped QUIC's socket buffers at {receive_bytes:0} bytes for receiving and {send_bytes:0} " +
+			"for sending, of {wanted_bytes:0} requested, so bursts may lose packets",
+		Advice: "Raise net.core.rmem_max and net.core.wmem_max (on macOS, kern.ipc.maxsockbuf) on the nodes' hosts."},
+	{Code: UDPOffloadMissing, Severity: warning,
+		Message: "QUIC ran with GSO {gso} and GRO {gro}, which costs more system calls",
+		Advice:  "Use Linux 5.0 or later, and do not set QUIC_GO_DISABLE_GSO."},
+	{Code: RuntimeDiffers, Severity: warning,
+		Message: "the nodes ran with {variable} {value}, but with {other_value} in {other_arm}",
+		Advice: "Set the variable in the environment, so that all arms use one value. Otherwise a node lowers " +
+			"GOMAXPROCS if its host has no more CPUs than nodes."},
 	{Code: SharedHost, Severity: note,
 		Message: "clients and servers share this host"},
 	{Code: MaintenanceFailed, Severity: invalid,

@@ -26,6 +26,15 @@ func Share(nodes int) *Limiter {
 	return nil
 }
 
+// Range returns the usual GOMAXPROCS, and its value while a caller borrows.
+func (l *Limiter) Range() (usual, borrowed int) {
+	if l == nil {
+		all := runtime.GOMAXPROCS(0)
+		return all, all
+	}
+	return 1, l.all
+}
+
 // Borrow restores the original GOMAXPROCS until the matching [Limiter.Return].
 func (l *Limiter) Borrow() { l.add(1) }
 

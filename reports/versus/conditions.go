@@ -101,6 +101,9 @@ func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
 			of.compare("durability", p.base.Durability, p.fresh.Durability)
 		}
 		of.compareSettings(p, r)
+		if r == variable {
+			of.compareNodes(p)
+		}
 		of.compareSystems(systemOf(base, p.base), systemOf(other, p.fresh), r)
 		for _, c := range of {
 			count[c]++

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/choice"
 )
 
@@ -57,6 +58,31 @@ func (all *changes) compareSettings(p pair, r role) {
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		if roleOf(key) == r {
 			all.compare(key, cmp.Or(was[key], defaultOf(key), unset), cmp.Or(now[key], defaultOf(key), unset))
+		}
+	}
+}
+
+// compareNodes compares what the nodes of two arms reported. It omits the values that only one side reports, and the
+// differences that all already lists as settings of the scenario.
+func (all *changes) compareNodes(p pair) {
+	wasConfig, wasRuntime := analysis.NodeValues(*p.base)
+	nowConfig, nowRuntime := analysis.NodeValues(*p.fresh)
+	if len(wasConfig) == 0 || len(nowConfig) == 0 {
+		return
+	}
+	keys, listed := maps.Clone(wasConfig), *all
+	maps.Copy(keys, nowConfig)
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		was, now := cmp.Or(wasConfig[key], unset), cmp.Or(nowConfig[key], unset)
+		if !slices.ContainsFunc(listed, func(c change) bool {
+			return strings.TrimPrefix(c.what, "node.") == key || c.was == was && c.now == now
+		}) {
+			all.compare("the nodes' "+key, was, now)
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(wasRuntime)) {
+		if now, ok := nowRuntime[key]; ok {
+			all.compare("the nodes' "+key, wasRuntime[key], now)
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/server"
@@ -84,6 +85,7 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 			return err
 		}
 		before, _ := workOf(system)
+		limits := hostinfo.ReadLimits("/")
 		if err := errors.Join(generator.Run(ctx), target.Close()); err != nil {
 			return fmt.Errorf("open loop of %s: %w", rate, err)
 		}
@@ -93,6 +95,7 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		// only if no arm sustains the rate; see unsustainedRates.
 		reasons := k.Host.Check(stats)
 		result.AttributeOverload(reasons)
+		reasons = append(reasons, hostinfo.ReadLimits("/").Exhausted(limits, 0)...)
 		sums.missed[rate] = append(sums.missed[rate], reasons...)
 		located := observe.In(number, finding.Values{finding.At: openLoopAt(rate)}, reasons...)
 		arm.Findings = append(arm.Findings, observe.As(result.SeverityWarning, located...)...)

@@ -30,6 +30,7 @@ type record struct {
 	recorded   []Recorded
 	safety     result.Safety
 	usage      []result.NodeUsage
+	settings   nodeSettings
 	runs       int // number of recorded runs
 
 	errors, steadyErrors observe.Errors
@@ -57,6 +58,9 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 	}
 	a.recordSteps(r)
 	a.usage = append(a.usage, r.usage...)
+	for i := range r.started {
+		a.settings.add(&r.started[i])
+	}
 	a.errors, a.steadyErrors = append(a.errors, r.Errors...), append(a.steadyErrors, r.steadyErrors...)
 	a.wire.add(r.wire)
 	if r.network != nil {
@@ -99,6 +103,7 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) {
 func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) {
 	a := c.records[arm]
 	sum.Safety, sum.Network = a.safety, a.network
+	sum.NodeSettings, arm.Findings = a.settings.groups, append(arm.Findings, observe.Copies(a.settings.warnings)...)
 	sum.Errors = observe.ErrorGroups(a.errors, a.steadyErrors)
 	if a.runs == 0 {
 		sum.Safety.Linearizable = "unknown"

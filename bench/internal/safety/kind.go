@@ -94,7 +94,7 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	arm.Findings = slices.DeleteFunc(arm.Findings, func(f result.Finding) bool {
 		return f.Noise() || slices.Contains([]result.FindingCode{
 			finding.WireLoss, finding.EventsDropped, finding.CPUQuotaExhausted, finding.ClientLimit,
-			finding.StagesDisordered, finding.StagesPartial,
+			finding.StagesDisordered, finding.StagesPartial, finding.UDPBuffersCapped, finding.UDPOffloadMissing,
 		}, f.Code)
 	})
 	var missed []string

@@ -1,6 +1,9 @@
 package hostinfo
 
 import (
+	"os"
+	"path/filepath"
+	"reflect"
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
@@ -26,12 +29,12 @@ func TestReadCgroupLimits(t *testing.T) {
 			"proc/self/mountinfo": cgroupV2Mount, "proc/self/cgroup": "0::/\n",
 			"sys/fs/cgroup/cpu.max": "150000 100000\n", "sys/fs/cgroup/memory.max": "1073741824\n",
 			"sys/fs/cgroup/cpu.stat": cpuStat, "sys/fs/cgroup/memory.events": "low 0\nhigh 0\nmax 7\noom 0\n",
-		}, Limits{processors: 1.5, memory: 1 << 30, periods: 200, throttled: 30, full: 7}},
+		}, Limits{processors: 1.5, memory: 1 << 30, quotas: []periods{{200, 30}}, full: 7}},
 		"cgroup v2, limit on the parent group": {fakeroot.Files{
 			"proc/self/mountinfo": cgroupV2Mount, "proc/self/cgroup": "0::/pod/main\n",
 			"sys/fs/cgroup/pod/cpu.max": "200000 100000\n", "sys/fs/cgroup/pod/main/cpu.max": "400000 100000\n",
 			"sys/fs/cgroup/pod/cpu.stat": cpuStat, "sys/fs/cgroup/pod/main/memory.max": "4096\n",
-		}, Limits{processors: 2, memory: 4096, periods: 200, throttled: 30}},
+		}, Limits{processors: 2, memory: 4096, quotas: []periods{{}, {200, 30}}}},
 		"cgroup v1, in a container that sees the host's cgroup paths": {fakeroot.Files{
 			"proc/self/mountinfo": "31 30 0:27 /docker/ab /sys/fs/cgroup/cpu,cpuacct ro - cgroup cgroup rw,cpu,cpuacct\n" +
 				"32 30 0:28 /docker/ab /sys/fs/cgroup/memory ro - cgroup cgroup rw,memory\n",
@@ -41,7 +44,7 @@ func TestReadCgroupLimits(t *testing.T) {
 			"sys/fs/cgroup/cpu,cpuacct/cpu.stat":          "nr_periods 10\nnr_throttled 4\nthrottled_time 900\n",
 			"sys/fs/cgroup/memory/memory.limit_in_bytes":  "536870912\n",
 			"sys/fs/cgroup/memory/memory.failcnt":         "3\n",
-		}, Limits{processors: .5, memory: 512 << 20, periods: 10, throttled: 4, full: 3}},
+		}, Limits{processors: .5, memory: 512 << 20, quotas: []periods{{10, 4}}, full: 3}},
 		"cgroup v1, without limits": {fakeroot.Files{
 			"proc/self/mountinfo": "31 30 0:27 / /sys/fs/cgroup/cpu rw - cgroup cgroup rw,cpu\n" +
 				"32 30 0:28 / /sys/fs/cgroup/memory rw - cgroup cgroup rw,memory\n",
@@ -51,7 +54,7 @@ func TestReadCgroupLimits(t *testing.T) {
 			"sys/fs/cgroup/memory/memory.limit_in_bytes": "9223372036854771712\n",
 		}, Limits{}},
 	} {
-		if got := ReadLimits(c.files.Root(t)); got != c.want {
+		if got := ReadLimits(c.files.Root(t)); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
 	}
@@ -70,5 +73,22 @@ func TestProcessorNameFromCPUInfo(t *testing.T) {
 		if got := processorOf(text); got != want {
 			t.Errorf("%q: got %q, want %q", text, got, want)
 		}
+	}
+}
+
+func TestUnusedQuotaOfParentDoesNotDiluteThrottling(t *testing.T) {
+	root := fakeroot.Files{
+		"proc/self/mountinfo": "30 23 0:26 / /cg rw - cgroup2 cgroup2 rw\n", "proc/self/cgroup": "0::/main\n",
+		"cg/cpu.max": "400000 100000\n", "cg/main/cpu.max": "100000 100000\n",
+		"cg/main/cpu.stat": "nr_periods 50\nnr_throttled 2\n",
+	}.Root(t)
+	throttled := WatchQuota(root)
+	for dir, text := range map[string]string{"cg": "nr_periods 100\n", "cg/main": "nr_periods 150\nnr_throttled 90\n"} {
+		if err := os.WriteFile(filepath.Join(root, dir, "cpu.stat"), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if first, second := throttled(), throttled(); first != 88 || second != 0 {
+		t.Errorf("got %v%% and then %v%%, want 88%% and then 0%%", first, second)
 	}
 }

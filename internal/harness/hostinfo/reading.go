@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/cpuset"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 )
@@ -33,7 +34,7 @@ type Reading struct {
 func Read(root string) Reading {
 	r := Reading{counts: readCounts(root), limits: ReadLimits(root)}
 	if proc, err := procfs.NewFS(filepath.Join(root, "proc")); err == nil {
-		r.cpu = hostwatch.ReadCPU(proc)
+		r.cpu = hostwatch.ReadCPU(proc, cpuset.Allowed(root))
 	}
 	return r
 }
@@ -52,10 +53,7 @@ func (c Changes) Findings() (findings []result.Finding) {
 	if c.StealPercent > stealWarning {
 		findings = append(findings, result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": c.StealPercent}))
 	}
-	if c.ThrottledPercent > throttledMax {
-		findings = append(findings, result.NewFinding(finding.CPUThrottled, 0, finding.Values{"percent": c.ThrottledPercent}))
-	}
-	return append(findings, c.Events...)
+	return slices.Concat(findings, hostwatch.Throttling(c.ThrottledPercent), c.Events)
 }
 
 // Worst combines the changes of two periods, so that the warnings of both remain.
@@ -128,22 +126,20 @@ func ProcessCPU() time.Duration {
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
-// throttledMax is the maximum acceptable percentage of throttled cgroup periods. Throttling pauses all processes for
-// the rest of the period, up to 100 ms, so more frequent throttling would dominate the p99.
-const throttledMax = 1.0
-
 // A cgroup v1 memory limit of memoryUnlimited or more means "unlimited".
 const memoryUnlimited = 1 << 60
 
 // Limits holds the cgroup limits of this process, including those of ancestor groups, and how often they were hit.
 // Values are zero if there is no limit or the OS is not Linux.
 type Limits struct {
-	processors float64 // CPU quota, in cores
-	memory     uint64  // bytes
-	periods    int64   // quota periods since the groups were created
-	throttled  int64   // periods in which the quota was exhausted
-	full       int64   // how often the memory limit was reached
+	processors float64   // CPU quota, in cores
+	memory     uint64    // bytes
+	quotas     []periods // one per group with a CPU quota, innermost first
+	full       int64     // how often the memory limit was reached
 }
+
+// periods counts the quota periods since a group was created, and those in which the quota was exhausted.
+type periods struct{ all, throttled int64 }
 
 // ReadLimits reads the cgroup v1 and v2 files below root. Both versions can be mounted at once.
 func ReadLimits(root string) (l Limits) {
@@ -213,7 +209,7 @@ func (l *Limits) read(dir string) {
 		l.memory = uint64(memory)
 	}
 	l.full += int64(number(words("memory.failcnt")[0]))
-	counts := words("memory.events")
+	counts, own := words("memory.events"), periods{}
 	if processors > 0 {
 		counts = append(counts, words("cpu.stat")...)
 	}
@@ -223,19 +219,42 @@ func (l *Limits) read(dir string) {
 		case "max":
 			l.full += n
 		case "nr_periods":
-			l.periods += n
+			own.all = n
 		case "nr_throttled":
-			l.throttled += n
+			own.throttled = n
 		}
+	}
+	if processors > 0 {
+		l.quotas = append(l.quotas, own)
 	}
 }
 
-// throttledSince returns the share of periods since before in which the quota was exhausted, in percent.
-func (l Limits) throttledSince(before Limits) float64 {
-	if l.periods <= before.periods {
-		return 0
+// throttledSince returns the share of periods since before in which the quota was exhausted, in percent. Of nested
+// quotas, such as those of a pod and its container, the one that was exhausted most often counts.
+func (l Limits) throttledSince(before Limits) (percent float64) {
+	for i, now := range l.quotas {
+		var was periods
+		if i < len(before.quotas) {
+			was = before.quotas[i]
+		}
+		if now.all > was.all {
+			percent = max(percent, 100*float64(now.throttled-was.throttled)/float64(now.all-was.all))
+		}
 	}
-	return 100 * float64(l.throttled-before.throttled) / float64(l.periods-before.periods)
+	return percent
+}
+
+// WatchQuota returns a function that returns the percentage of throttled periods since its previous call. If there is
+// no quota at the start, the function reads no files.
+func WatchQuota(root string) func() float64 {
+	last := ReadLimits(root)
+	return func() float64 {
+		before := last
+		if len(last.quotas) > 0 {
+			last = ReadLimits(root)
+		}
+		return last.throttledSince(before)
+	}
 }
 
 // since returns a warning if the memory limit was reached since before.
@@ -247,14 +266,14 @@ func (l Limits) since(before Limits) (events []result.Finding) {
 	return events
 }
 
-// Exhausted returns a finding if the CPU quota throttled too much of a run's steady phase (see R16 in
+// Exhausted returns a finding if the CPU quota throttled too much of a fixed-rate measurement (see R16 in
 // docs/explanation/methodology.md).
 func (l Limits) Exhausted(before Limits, run int) []result.Finding {
 	share := l.throttledSince(before)
-	if share <= throttledMax {
+	if share <= hostwatch.ThrottledMax {
 		return nil
 	}
 	return []result.Finding{result.NewFinding(finding.CPUQuotaExhausted, run, finding.Values{
-		"cpus": math.Round(100*l.processors) / 100, "percent": share, "limit_percent": throttledMax,
+		"cpus": math.Round(100*l.processors) / 100, "percent": share, "limit_percent": hostwatch.ThrottledMax,
 	})}
 }

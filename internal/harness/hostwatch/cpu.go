@@ -9,19 +9,33 @@ import (
 // tick is the unit of CPU times in /proc (USER_HZ), which is the same on all architectures that Go supports.
 const tick = 10 * time.Millisecond
 
-// CPUTimes holds CPU times since boot, in seconds, summed over all CPUs.
+// CPUTimes holds CPU times since boot, in seconds, summed over CPUs.
 type CPUTimes struct {
 	Busy           float64 // user and system time
 	SoftIRQ, Steal float64
 	Total          float64 // including idle time
+	Partial        bool    // the host has further CPUs
 }
 
-// ReadCPU reads the host's CPU times. They are zero if they are unavailable.
-func ReadCPU(proc procfs.FS) CPUTimes {
+// ReadCPU reads the times of the allowed CPUs, or of the whole host if it does not list each of them. They are zero if
+// they are unavailable.
+func ReadCPU(proc procfs.FS, allowed []int) (t CPUTimes) {
 	host, _ := proc.Stat()
-	c := host.CPUTotal
-	busy := c.User + c.Nice + c.System // User and Nice include the guest times
-	return CPUTimes{busy, c.SoftIRQ, c.Steal, busy + c.Idle + c.Iowait + c.IRQ + c.SoftIRQ + c.Steal}
+	var cpus []procfs.CPUStat
+	for _, number := range allowed {
+		if c, ok := host.CPU[int64(number)]; ok {
+			cpus = append(cpus, c)
+		}
+	}
+	if t.Partial = len(cpus) > 0 && len(cpus) == len(allowed) && len(cpus) < len(host.CPU); !t.Partial {
+		cpus = []procfs.CPUStat{host.CPUTotal}
+	}
+	for _, c := range cpus {
+		busy := c.User + c.Nice + c.System // User and Nice include the guest times
+		t.Busy, t.SoftIRQ, t.Steal = t.Busy+busy, t.SoftIRQ+c.SoftIRQ, t.Steal+c.Steal
+		t.Total += busy + c.Idle + c.Iowait + c.IRQ + c.SoftIRQ + c.Steal
+	}
+	return t
 }
 
 // Process is the status of a process.

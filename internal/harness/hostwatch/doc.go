@@ -1,5 +1,6 @@
 // Package hostwatch records interference from the host during a measurement: pauses of the whole host, disk stalls,
-// and the CPU usage of other processes. These measurements do not use the latency of the system under test.
+// the CPU quota, and other processes on the CPUs that the benchmark may use. These measurements do not use the latency
+// of the system under test.
 //
 //	raftmark host-watch ──one sample per 200 ms──► Meter ──Between──► Window ──► findings, repeated runs
 //

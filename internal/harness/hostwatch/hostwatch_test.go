@@ -136,3 +136,13 @@ func TestAwaitQuietFailsOnlyIfHostStaysBusy(t *testing.T) {
 		})
 	}
 }
+
+func TestThrottlingIsWeightedByTime(t *testing.T) {
+	w := Window{{Span: Span{0, time.Second}, Throttled: 50}, {Span: Span{time.Second, 4 * time.Second}}}
+	if got := w.Interruptions(); len(got) != 1 || got[0].Code != finding.CPUThrottled || got[0].Values["percent"] != 12.5 {
+		t.Errorf("got %v, want a warning about 12.5%% of the periods", got)
+	}
+	if got := append(w[1:].Interruptions(), w.Disturbances()...); len(got) > 0 {
+		t.Errorf("got %v, want no warning without throttling, and no repeated run", got)
+	}
+}

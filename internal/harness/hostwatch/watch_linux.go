@@ -8,6 +8,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"time"
 
@@ -15,11 +16,13 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/cpuset"
 	"github.com/raftmark/raftmark/internal/sleep"
 )
 
 // Main writes samples to out as JSON lines until a write fails, as it does once the parent process has exited.
-func Main(out io.Writer) error {
+// throttled returns [Sample.Throttled] for the time since its last call.
+func Main(out io.Writer, throttled func() float64) error {
 	proc, err := procfs.NewDefaultFS()
 	if err != nil {
 		return err
@@ -27,7 +30,7 @@ func Main(out io.Writer) error {
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(-1) // a GC cycle during a sleep would look like a host pause
 	clk, lines, thread, disks := clock.New(), json.NewEncoder(out), &sleeper{}, newDisks()
-	usage := usage{proc: proc, root: os.Getppid(), kernel: map[int]bool{}}
+	usage := usage{proc: proc, root: os.Getppid(), cpus: cpuset.Allowed("/"), kernel: map[int]bool{}}
 	usage.sample()
 	s, length := Sample{Span: Span{To: clk.Now()}}, sampleMin
 	for n := 1; ; n++ {
@@ -41,6 +44,7 @@ func Main(out io.Writer) error {
 		if s.Others, s.Top = usage.sample(); usage.total > total {
 			s.Own, s.Steal = (usage.own-own)/(usage.total-total), (usage.steal-steal)/(usage.total-total)
 		}
+		s.Throttled = throttled()
 		if err := lines.Encode(s); err != nil {
 			return fmt.Errorf("write a sample: %w", err)
 		}
@@ -100,17 +104,18 @@ func (s *sleeper) queued() time.Duration {
 type usage struct {
 	proc   procfs.FS
 	root   int
+	cpus   []int        // the CPUs that the benchmark may use
 	kernel map[int]bool // kernel threads, which mostly work for the system under test
 
 	total, busy, steal, own, others float64
 	byProcess                       map[int]float64
 }
 
-// sample returns the fraction of CPU capacity that other processes have used since the last call, and the name of the
-// process that used the most.
+// sample returns the fraction of the allowed CPUs that other processes have used since the last call, and the name of
+// the process that used the most. A process that last ran on an allowed CPU takes precedence.
 func (u *usage) sample() (share float64, top string) {
 	const kernelThread = 0x00200000 // PF_KTHREAD
-	before, most := *u, 0.0
+	before, most, topAllowed := *u, 0.0, false
 	u.own, u.others, u.byProcess, u.kernel = 0, 0, map[int]float64{}, map[int]bool{}
 	all := Processes(u.proc, func(pid int) bool {
 		u.kernel[pid] = before.kernel[pid]
@@ -126,17 +131,18 @@ func (u *usage) sample() (share float64, top string) {
 			u.own += used
 		} else if !u.kernel[pid] {
 			u.others, u.byProcess[pid] = u.others+used, stat.CPUTime()
-			if recent := stat.CPUTime() - before.byProcess[pid]; recent > most {
-				most, top = recent, stat.Comm
+			recent, allowed := stat.CPUTime()-before.byProcess[pid], slices.Contains(u.cpus, int(stat.Processor))
+			if recent > most && allowed == topAllowed || recent > 0 && allowed && !topAllowed {
+				most, top, topAllowed = recent, stat.Comm, allowed
 			}
 		}
 	}
-	host := ReadCPU(u.proc)
+	host := ReadCPU(u.proc, u.cpus)
 	if u.busy, u.steal, u.total = host.Busy, host.Steal, host.Total; u.total <= before.total {
 		return 0, ""
 	}
 	// Both estimates can be too high, so use the lower one. The per-process sum jumps if a process is reaped during the
-	// scan, and the host's total includes kernel work.
+	// scan, and it covers all CPUs. The total of the allowed CPUs includes kernel work.
 	others := min(u.others-before.others, u.busy-before.busy-(u.own-before.own))
 	return min(1, max(0, others)/(u.total-before.total)), top
 }

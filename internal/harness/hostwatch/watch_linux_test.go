@@ -1,9 +1,13 @@
 package hostwatch
 
 import (
+	"fmt"
+	"math"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -12,12 +16,13 @@ import (
 
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
 func TestMain(m *testing.M) {
 	if os.Args[len(os.Args)-1] == program.HostWatch {
-		_ = Main(os.Stdout)
+		_ = Main(os.Stdout, func() float64 { return 0 })
 		return
 	}
 	os.Exit(m.Run())
@@ -68,5 +73,42 @@ func TestCPUUsageOfOtherProcessesExcludesDescendants(t *testing.T) {
 		t.Errorf("busy process counted as interference: "+
 			"got %v if the benchmark is an unrelated process and %v if it is the parent, "+
 			"want true and false", countedByUnrelated, countedByParent)
+	}
+}
+
+// Process "far" saturates CPU 0, and process "near" uses a tenth of CPU 2.
+func TestOnlyAllowedCPUsAreJudged(t *testing.T) {
+	after := func(seconds int) procfs.FS {
+		process := func(name string, ticks, cpu int) string {
+			return fmt.Sprintf("1 (%s) R 0 %s%d %s%d%s\n", name, strings.Repeat("0 ", 9), seconds*ticks,
+				strings.Repeat("0 ", 24), cpu, strings.Repeat(" 0", 13))
+		}
+		times := func(name string, busy, idle int) string {
+			return fmt.Sprintf("%s %d 0 0 %d 0 0 0 0 0 0\n", name, seconds*busy, seconds*idle)
+		}
+		proc, err := procfs.NewFS(filepath.Join(fakeroot.Files{
+			"proc/7/stat": process("far", 100, 0), "proc/8/stat": process("near", 10, 2),
+			"proc/stat": times("cpu", 110, 290) + times("cpu0", 100, 0) + times("cpu1", 0, 100) + times("cpu2", 10, 90) +
+				times("cpu3", 0, 100),
+		}.Root(t), "proc"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return proc
+	}
+	for _, c := range []struct {
+		cpus  []int
+		share float64
+		top   string
+	}{
+		{nil, .275, "far"}, {[]int{0, 1, 2, 3}, .275, "far"}, {[]int{2, 3}, .05, "near"}, {[]int{0}, 1, "far"},
+		{[]int{0, 9}, .275, "far"},
+	} {
+		u := usage{proc: after(1), root: -1, cpus: c.cpus}
+		u.sample()
+		u.proc = after(2)
+		if share, top := u.sample(); math.Abs(share-c.share) > 1e-9 || top != c.top {
+			t.Errorf("CPUs %v: got %v used, most by %q, want %v and %q", c.cpus, share, top, c.share, c.top)
+		}
 	}
 }

@@ -8,4 +8,4 @@ import (
 )
 
 // Main is not supported on this system.
-func Main(io.Writer) error { return errors.ErrUnsupported }
+func Main(io.Writer, func() float64) error { return errors.ErrUnsupported }

@@ -24,6 +24,9 @@ const (
 	pausedMin = 0.005
 	// Steal of at least the fraction withheldMin, outside pauses, lowers the maximum throughput materially.
 	withheldMin = 0.1
+	// ThrottledMax is the maximum acceptable percentage of throttled cgroup periods. Throttling pauses all processes for
+	// the rest of the period, up to 100 ms, so more frequent throttling would dominate the p99.
+	ThrottledMax = 1.0
 )
 
 // Window is a sequence of samples in chronological order. It may have gaps.
@@ -106,10 +109,27 @@ func (w Window) Findings() []result.Finding {
 	return slices.Concat(w.busy(), w.paused(pausedMin), w.diskStalled())
 }
 
-// Interruptions returns warnings if the window has a long pause, a significant total pause time, a disk stall, or
-// enough steal to lower the maximum throughput.
+// Interruptions returns warnings if the window has a long pause, a significant total pause time, a disk stall, an
+// exhausted CPU quota, or enough steal to lower the maximum throughput.
 func (w Window) Interruptions() []result.Finding {
-	return slices.Concat(w.stolen(withheldMin), w.paused(pausedMin), w.diskStalled())
+	return slices.Concat(w.stolen(withheldMin), w.paused(pausedMin), w.diskStalled(), Throttling(w.Throttled()))
+}
+
+// Throttled returns the percentage of the window's periods in which the CPU quota was exhausted.
+func (w Window) Throttled() (percent float64) {
+	length := w.Length().Seconds()
+	for _, s := range w {
+		percent += s.Throttled * s.Length().Seconds() / length
+	}
+	return percent
+}
+
+// Throttling returns a warning if the percentage of throttled periods exceeds ThrottledMax.
+func Throttling(percent float64) []result.Finding {
+	if percent > ThrottledMax {
+		return []result.Finding{result.NewFinding(finding.CPUThrottled, 0, finding.Values{"percent": percent})}
+	}
+	return nil
 }
 
 func (w Window) diskStalled() []result.Finding {

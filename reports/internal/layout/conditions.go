@@ -53,6 +53,7 @@ func Conditions(s *model.Study, c Chapter) []page.Fact {
 	}
 	return slices.DeleteFunc(append([]page.Fact{
 		{Name: "Cluster", Value: cluster}, {Name: "Placement", Value: placement(s)},
+		{Name: "CPU quota", Value: cpuQuota(s.Manifest.Environment)}, {Name: "Nodes ran with", Value: nodeSurprises(s)},
 		{Name: "Load", Value: c.Load}, {Name: "Durability", Value: durable},
 		{Name: "Injected", Value: strings.Join(injected, ", ")}, {Name: "Non-default", Value: nonDefault(s)},
 		{Name: "Runs", Value: runs}, {Name: "Safety", Value: safety},

@@ -86,10 +86,14 @@ func EnvironmentSection(s *model.Study) page.Section {
 	if len(s.Hosts.All) > 0 || s.OfService() {
 		t.Caption, data = "Host of the load generator, and software.", ""
 	}
+	nodes, procs := nodeSettingsTable(s), "GOMAXPROCS"
+	if len(nodes.Rows) > 0 {
+		procs += " of the load generator"
+	}
 	for _, row := range [][2]string{
 		{"host", s.Hosts.ClientsName()},
 		{"processor", fmt.Sprintf("%s, %d CPUs, %s", cmp.Or(e.CPUModel, "unknown"), e.CPUs, e.Arch)},
-		{"GOMAXPROCS", strconv.Itoa(e.GOMAXPROCS)},
+		{procs, strconv.Itoa(e.GOMAXPROCS)},
 		{"memory", fmt.Sprintf("%.1f GiB", float64(e.MemoryBytes)/(1<<30))},
 		{"operating system", strings.TrimSpace(e.OS + " " + e.Kernel)},
 		{"file system of the data", data},
@@ -102,9 +106,8 @@ func EnvironmentSection(s *model.Study) page.Section {
 			t.Add(table.Of(row[0]), table.Of(row[1]))
 		}
 	}
-	if e.CPUQuota > 0 && e.CPUQuota != float64(e.CPUs) {
-		t.Add(table.Of("CPU quota"), table.Of(fmt.Sprintf("%.2f CPUs, throttled in %.1f%% of the periods",
-			e.CPUQuota, e.ThrottledPercent)))
+	if quota := cpuQuota(e); quota != "" {
+		t.Add(table.Of("CPU quota"), table.Of(quota))
 	}
 	if e.MemoryLimitBytes > 0 {
 		t.Add(table.Of("memory limit"), table.Ofn("%.1f GiB", float64(e.MemoryLimitBytes)/(1<<30)))
@@ -118,8 +121,17 @@ func EnvironmentSection(s *model.Study) page.Section {
 	}
 	return page.Section{ID: "environment", Title: "Environment", Blocks: Present(
 		page.Table{Table: servers}, page.Table{Table: s.Hosts.Table()}, page.Table{Table: t},
+		Fold("Settings of the nodes", page.Table{Table: nodes}),
 		Fold("Effective options", page.Code(optionsText(s))), Fold("Scenario", page.Code(string(s.Scenario))),
 	)}
+}
+
+// cpuQuota describes the CPU quota of a host. It returns "" if the host has none.
+func cpuQuota(e result.Environment) string {
+	if e.CPUQuota == 0 || e.CPUQuota == float64(e.CPUs) && e.ThrottledPercent == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%.2f CPUs, throttled in %.1f%% of the periods", e.CPUQuota, e.ThrottledPercent)
 }
 
 // Facts returns the date, version, seed and labels of a result.

@@ -148,6 +148,13 @@ func HostCautions(all ...*model.Study) (cautions []string) {
 		cautions = append(cautions, text+". Latencies include these pauses.")
 	}
 	cautions = append(cautions, StealCaution(all...)...)
+	if _, percent := worstWarning(all, finding.CPUThrottled, "percent"); percent > 0 {
+		cautions = append(cautions, fmt.Sprintf("The CPU quota was exhausted in %.0f%% of its periods. It limits the "+
+			"throughput, and latencies include the waits for the next period.", percent))
+	}
+	if _, wanted := worstWarning(all, finding.UDPBuffersCapped, "wanted_bytes"); wanted > 0 {
+		cautions = append(cautions, "The kernel capped QUIC's socket buffers, which can put QUIC at a disadvantage.")
+	}
 	if _, ms := worstWarning(all, finding.DiskStalled, "max_ms"); ms > 0 {
 		cautions = append(cautions, "A disk of the host stalled for up to "+format.Time(1000*ms)+" during the measured time.")
 	}

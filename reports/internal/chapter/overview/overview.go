@@ -99,8 +99,11 @@ func describe(r *layout.Report, parts map[string]Part) {
 		if trust := first.Report.Trust; len(trust) > 0 { // the last entry states how far the results generalize
 			r.Lead = format.Titled(trust[len(trust)-1]) + "."
 		}
-		for _, name := range []string{"Cluster", "Placement", "Durability"} {
+		for _, name := range []string{"Cluster", "Placement", "CPU quota", "Durability"} {
 			fact := page.Fact{Name: name, Value: condition(first, name)}
+			if fact.Value == "" && name == "CPU quota" {
+				continue
+			}
 			if slices.ContainsFunc(measured, func(p Part) bool { return condition(p, name) != fact.Value }) {
 				fact.Value += " (" + first.Name + "; other parts differ)"
 			}

@@ -1,0 +1,30 @@
+package versus
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+)
+
+func TestDifferencesInNodeSettingsAreListed(t *testing.T) {
+	type values = map[string]string
+	arm := func(log string, config, runtime values) *result.Arm {
+		config["log_storage"] = log
+		return &result.Arm{
+			Config: map[string]any{"log": log}, NodeSettings: []result.NodeSettings{{Config: config, Runtime: runtime}},
+		}
+	}
+	base := arm("pebble", values{"raft.hold_max": "4ms"}, values{"GOGC": "100", "udp.gso": "on"})
+	for want, fresh := range map[string]*result.Arm{
+		"log mem, not pebble; the nodes' GOGC 400, not 100": arm("mem", values{"raft.hold_max": "4ms"},
+			values{"GOGC": "400"}),
+		"the nodes' raft.hold_max (none), not 4ms": arm("pebble", values{}, nil), // nodes of an earlier release
+		"": {Config: base.Config}, // a result of an earlier release
+	} {
+		got := changeTexts(variables(&result.Result{}, &result.Result{}, []pair{{base: base, fresh: fresh}}))
+		if strings.Join(got, "; ") != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

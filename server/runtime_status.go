@@ -1,0 +1,55 @@
+package server
+
+import (
+	"math"
+	"os"
+	"runtime"
+	"runtime/metrics"
+	"strconv"
+
+	"github.com/raftmark/raftmark/transport/quic"
+)
+
+// RuntimeStatus holds the values that affect a node's performance, but come from its host and its environment.
+type RuntimeStatus struct {
+	GoVersion string `json:"go_version"`
+	CPUs      int    `json:"cpus"` // those that the process may use
+	// GOMAXPROCS is the usual value. A node that shares its CPUs raises it to GOMAXPROCSMax during background work.
+	GOMAXPROCS    int    `json:"gomaxprocs"`
+	GOMAXPROCSMax int    `json:"gomaxprocs_max"`
+	GOGC          int    `json:"gogc"`       // -1 if off
+	GOMEMLIMIT    int64  `json:"gomemlimit"` // in bytes; -1 if off
+	GODEBUG       string `json:"godebug"`
+	// UDP describes the socket of the QUIC transport. It is nil with other transports.
+	UDP *UDPStatus `json:"udp,omitempty"`
+}
+
+// UDPStatus holds what the kernel granted to a UDP socket.
+type UDPStatus struct {
+	ReceiveBufferBytes int  `json:"receive_buffer_bytes"`
+	SendBufferBytes    int  `json:"send_buffer_bytes"`
+	WantedBytes        int  `json:"wanted_bytes"` // the requested size of each buffer
+	GSO                bool `json:"gso"`
+	GRO                bool `json:"gro"`
+}
+
+func (n *Node) runtimeStatus() *RuntimeStatus {
+	gc := []metrics.Sample{{Name: "/gc/gogc:percent"}, {Name: "/gc/gomemlimit:bytes"}}
+	metrics.Read(gc)
+	s := &RuntimeStatus{
+		GoVersion: runtime.Version(), CPUs: runtime.NumCPU(), GODEBUG: os.Getenv("GODEBUG"),
+		GOGC: int(int64(gc[0].Value.Uint64())), GOMEMLIMIT: int64(gc[1].Value.Uint64()),
+	}
+	if s.GOMEMLIMIT == math.MaxInt64 {
+		s.GOMEMLIMIT = -1
+	}
+	s.GOMAXPROCS, s.GOMAXPROCSMax = n.config.procs.Range()
+	if t, ok := n.transport.(interface{ Status() (quic.Status, error) }); ok {
+		if q, err := t.Status(); err == nil { // it fails once the socket is closed
+			disabled, _ := strconv.ParseBool(os.Getenv("QUIC_GO_DISABLE_GSO")) // quic-go parses it in the same way
+			s.UDP = &UDPStatus{WantedBytes: q.Socket.WantedBytes, GSO: q.Socket.GSO && !disabled, GRO: q.Socket.GRO}
+			s.UDP.ReceiveBufferBytes, s.UDP.SendBufferBytes = q.Socket.Granted()
+		}
+	}
+	return s
+}
