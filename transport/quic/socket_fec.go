@@ -2,7 +2,6 @@ package quic
 
 import (
 	"context"
-	"math/rand/v2"
 	"net"
 	"net/netip"
 	"slices"
@@ -78,7 +77,8 @@ func (f *fecSocket) attach(conn *quicgo.Conn) *fecLink {
 	l := f.links[key]
 	if l == nil {
 		l = &fecLink{socket: f, to: to}
-		l.encoder, l.decoder = fec.New(uint16(rand.Uint32()), conn.ConnectionStats().MinRTT, &f.counters)
+		epoch := uint16(time.Now().UnixMicro())
+		l.encoder, l.decoder = fec.New(epoch, conn.ConnectionStats().MinRTT, &f.counters)
 		l.timer = time.AfterFunc(time.Hour, l.tick)
 		f.links[key] = l
 	}

@@ -26,8 +26,7 @@ type Arm struct {
 // setters maps each axis key to the destination that setText decodes the axis value into.
 func setters(s *Scenario) map[string]any {
 	// If a section is absent, its axes write to a dummy value. Such an axis is later rejected because it has no effect.
-	course, closed := cmp.Or(s.Course, &Course{}), cmp.Or(s.Closed, &Closed{})
-	search := cmp.Or(s.Saturation, &Saturation{})
+	course, closed, search := cmp.Or(s.Course, &Course{}), cmp.Or(s.Closed, &Closed{}), cmp.Or(s.Saturation, &Saturation{})
 	return map[string]any{
 		"backlog_entries": &course.Backlog.Entries,
 		"batch":           &closed.Batch,

@@ -180,7 +180,7 @@ func (d *Decoder) repair(h header, sum []byte, now time.Duration, deliver Delive
 	for n := h.number; n != end; n++ {
 		switch s := &d.ring[n%slots]; {
 		case s.number == n && s.present:
-			field.GalMulSliceXor(coefficient(h.row, n), s.symbol, e.value())
+			addTimes(coefficient(h.row, n), s.symbol, e.value())
 		case after(n, d.next) < 0:
 			return // the sum covers a packet that the decoder has given up
 		default:

@@ -117,7 +117,7 @@ func (e *Encoder) repair(now time.Duration, emit func(datagram []byte)) {
 	size := 0
 	for n := h.number; n != e.next; n++ {
 		s := e.recent[n%windowMax].symbol
-		field.GalMulSliceXor(coefficient(e.row, n), s, e.sum[:])
+		addTimes(coefficient(e.row, n), s, e.sum[:])
 		size = max(size, s.size())
 	}
 	if e.datagramBytesMax() < datagramBytesMin+Overhead && e.padded < paddedMax {

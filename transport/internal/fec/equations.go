@@ -23,7 +23,7 @@ func (e *equation) value() []byte { return e.row[slots:] }
 // eliminate removes the pivot of other from e.
 func (e *equation) eliminate(other *equation) {
 	if c := e.row[other.pivot]; c != 0 {
-		field.GalMulSliceXor(c, other.row[:], e.row[:])
+		addTimes(c, other.row[:], e.row[:])
 	}
 }
 
@@ -40,7 +40,7 @@ func (s *equations) add(e *equation) {
 	if e.pivot = slices.IndexFunc(e.weights(), nonzero); e.pivot < 0 || len(*s) == equationsMax {
 		return
 	}
-	field.GalMulSlice(reedsolomon.Inv(e.row[e.pivot]), e.row[:], e.row[:])
+	reedsolomon.LowLevel{}.GalMulSlice(reedsolomon.Inv(e.row[e.pivot]), e.row[:], e.row[:])
 	for _, other := range *s {
 		other.eliminate(e)
 	}
@@ -54,7 +54,7 @@ func (s *equations) substitute(slot int, known symbol) {
 		if c == 0 {
 			continue
 		}
-		field.GalMulSliceXor(c, known, e.value())
+		addTimes(c, known, e.value())
 		e.row[slot] = 0
 		if e.pivot == slot { // no other equation has this packet, and e needs a new pivot
 			*s = slices.Delete(*s, i, i+1)

@@ -98,8 +98,8 @@ func (s symbol) size() int { return int(binary.BigEndian.Uint16(s)) }
 
 func (s symbol) packet() []byte { return s[lengthBytes : lengthBytes+s.size()] }
 
-// field does arithmetic in GF(256), with SIMD instructions where available.
-var field reedsolomon.LowLevel
+// addTimes adds c times b to sum in GF(256), with SIMD instructions where available.
+func addTimes(c byte, b, sum []byte) { reedsolomon.LowLevel{}.GalMulSliceXor(c, b, sum) }
 
 // coefficient returns a packet's weight in a sum. It is an element of a Cauchy matrix, whose square submatrices are all
 // invertible: any n sums over the same n missing packets determine them.
