@@ -458,7 +458,8 @@ func (t Threshold) judge(s subject) (Held, string) {
 	lag := map[string]*float64{"p999": s.lag.P999, "max": s.lag.Max}[t.name.Statistic]
 	explained := lag != nil && finding.Material(*lag, v) && v-*lag < t.limit
 	if v >= t.limit && (explained || finding.Inflates(s.inflated, t.name.Statistic)) {
-		return HeldUnknown, fmt.Sprintf("%s: inconclusive, send lag makes %s an upper bound", s.name, t.format(v))
+		return HeldUnknown, fmt.Sprintf("%s: inconclusive, send lag or a late network lab makes %s an upper bound", s.name,
+			t.format(v))
 	}
 	if s.lowerBound && (v < t.limit || t.above && v == t.limit) {
 		return HeldUnknown, fmt.Sprintf("%s: inconclusive, %s is only a lower bound", s.name, t.format(v))

@@ -11,6 +11,8 @@ type SteadyRun struct {
 	// ReadResponseUs and WriteResponseUs are as in Steady.
 	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
 	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
+	// CommittedPerS is as in Steady.
+	CommittedPerS float64 `json:"committed_per_s,omitempty"`
 	// PeakMemoryBytes and DiskBytes are the maxima over the nodes; see NodeUsage.
 	PeakMemoryBytes float64 `json:"peak_memory_bytes,omitempty"`
 	DiskBytes       float64 `json:"disk_bytes,omitempty"`

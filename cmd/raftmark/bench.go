@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/live"
@@ -273,6 +274,10 @@ func overloadBounds(s *result.Steady) string {
 		return ""
 	}
 	text := fmt.Sprintf(": completed %.0f of %.0f ops/s", s.AchievedPerS, s.OfferedPerS)
+	if perS, ok := analysis.Committed(s); ok {
+		text = fmt.Sprintf(": committed %.0f writes/s, completed %.0f of %.0f ops/s in time", perS, s.AchievedPerS,
+			s.OfferedPerS)
+	}
 	// Omit a quantile that falls on unacknowledged operations: it would show the client's timeout, not a measurement.
 	lost := s.Failed + s.Unknown + s.Shed
 	if p50 := s.ResponseUs.P50; p50 != nil && lost < s.OK {

@@ -158,6 +158,7 @@ func SteadyRuns(arm *result.Arm) []result.SteadyRun {
 		return []result.SteadyRun{{
 			AchievedPerS: s.AchievedPerS, ResponseUs: s.ResponseUs, Inflated: s.Inflated, TailMeanUs: s.TailMeanUs,
 			ReadResponseUs: s.ReadResponseUs, WriteResponseUs: s.WriteResponseUs,
+			CommittedPerS: s.CommittedPerS,
 		}}
 	}
 	return arm.SteadyRuns
@@ -187,7 +188,10 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 		if ms.round = i + 1; tolerated {
 			run.Inflated = ""
 		}
-		if limited { // only a lower bound if the run kept up, or if timed-out operations were not counted
+		if _, late := Committed(arm.Steady); limited && late && committedMore(run.CommittedPerS, run.AchievedPerS) {
+			m := ms.add(Throughput, "", run.CommittedPerS)
+			m.LowerBound = m.LowerBound || !onlyWrites(arm)
+		} else if limited { // only a lower bound if the run kept up, or if timed-out operations were not counted
 			m, keptUp := ms.add(Throughput, "", run.AchievedPerS), run.AchievedPerS >= keptUpMin*run.OfferedPerS
 			m.LowerBound = m.LowerBound || !overloaded || abandoned || keptUp && run.OfferedPerS > 0
 		}

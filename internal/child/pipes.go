@@ -15,7 +15,9 @@ import (
 //
 // It does not use [exec.Cmd.StdoutPipe], because Wait would close that pipe during a read.
 func Pipes(cmd *exec.Cmd) (in io.WriteCloser, out *os.File, err error) {
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	if cmd.SysProcAttr == nil || !cmd.SysProcAttr.Setsid { // a new session is also a new process group
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	}
 	if in, err = cmd.StdinPipe(); err != nil {
 		return nil, nil, err
 	}
@@ -31,3 +33,6 @@ func Pipes(cmd *exec.Cmd) (in io.WriteCloser, out *os.File, err error) {
 	}
 	return in, out, nil
 }
+
+// OwnSession makes cmd start in a new session.
+func OwnSession(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} }

@@ -299,6 +299,9 @@ var catalog = []Kind{
 				"machine was too busy",
 			"the machine was too busy",
 		}},
+	{Code: WireInflated, Severity: warning, Advice: adviceNoise,
+		Message: "late packets in the network lab added up to {added_us:0} µs to the {quantile} of {response_us:0} µs, " +
+			"so that quantile and the higher ones are upper bounds"},
 	{Code: WireSlow, Severity: invalid, Noise: true, Advice: adviceNoise,
 		Message: "a round trip in the network lab took {rtt_ms:1} ms instead of the configured {configured_ms:1} ms",
 		old: []string{

@@ -64,6 +64,7 @@ const (
 	InSlices                 = "interleaved-slices"
 	StallDiscarded           = "stall-discarded"
 	WholeRuns                = "whole-runs"
+	WireInflated             = "lab-inflated"
 	WireLate                 = "lab-late"
 	WireSlow                 = "lab-round-trip"
 	WireLoss                 = "lab-loss"

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -111,7 +112,10 @@ func (s *stack) steadyCells() []table.Cell {
 	if n := len(s.p99s); n > 0 && !s.short() {
 		runs = table.Of(format.Span(table.Duration(s.p99s[0]), " to ", table.Duration(s.p99s[n-1])))
 	}
-	rate := table.PerSecond(s.Steady.AchievedPerS)
+	rate := table.PerSecond(analysis.Carried(s.Steady))
+	if _, ok := analysis.Committed(s.Steady); ok {
+		rate.Text += " committed"
+	}
 	if !s.sustainsRate() {
 		rate.Text, rate.Tone = rate.Text+" of "+format.Rate(s.Steady.OfferedPerS)+": overloaded", table.Bad
 	}

@@ -24,7 +24,7 @@ func Tolerate(findings []result.Finding, tolerance time.Duration) []result.Findi
 	return findings
 }
 
-// Inflated returns the lowest latency quantile that the findings report as inflated by send lag, or "".
+// Inflated returns the lowest latency quantile that the findings report as inflated, or "".
 func Inflated(findings []result.Finding) (lowest string) {
 	for _, f := range findings {
 		if q, _ := f.Values["quantile"].(string); q != "" && !finding.Inflates(lowest, q) {

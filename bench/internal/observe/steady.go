@@ -55,6 +55,16 @@ func (s *Steady) Add(run int, entries []loadgen.Entry, from, to time.Duration, s
 	s.findings = append(s.findings, In(run, nil, findings...)...)
 }
 
+// Amend adds what the clients cannot see to the latest run: the commit rate, and findings about inflated quantiles.
+func (s *Steady) Amend(committedPerS float64, inflated []result.Finding) {
+	run := &s.Runs[len(s.Runs)-1]
+	run.CommittedPerS = committedPerS
+	if q := Inflated(inflated); q != "" && !finding.Inflates(run.Inflated, q) {
+		run.Inflated = q
+	}
+	s.findings = append(s.findings, inflated...)
+}
+
 // tailMeanUs returns the mean of the slowest 1% of the times that clients waited for the operations scheduled in
 // [from, to). It returns 0 if there are too few operations for a p99.
 func tailMeanUs(entries []loadgen.Entry, from, to time.Duration) (mean float64) {
@@ -129,6 +139,11 @@ func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 	if !slices.ContainsFunc(s.Runs, func(r result.SteadyRun) bool { return r.TailMeanUs == 0 }) {
 		for _, r := range s.Runs {
 			sums.TailMeanUs += r.TailMeanUs / float64(len(s.Runs))
+		}
+	}
+	if !slices.ContainsFunc(s.Runs, func(r result.SteadyRun) bool { return r.CommittedPerS == 0 }) {
+		for _, r := range s.Runs {
+			sums.CommittedPerS += r.CommittedPerS / float64(len(s.Runs))
 		}
 	}
 	return sums, Copies(s.findings)

@@ -112,17 +112,10 @@ func (l *lab) record(number int, r, steady relay.Report) result.Network {
 	}
 }
 
-// labLateMin is the minimum tolerance for extra delay added by the emulator. On slow links, the tolerance is a tenth of
-// the round-trip time.
-const labLateMin = time.Millisecond
-
 // judgeNetwork checks that the lab emulated the configured network, without extra delay or loss.
 func (r *Run) judgeNetwork(n result.Network) {
-	allowed := max(float64(labLateMin.Microseconds()), n.ConfiguredRTTUs/10)
-	if n.LateUs.P99 > allowed {
-		r.Report(finding.WireLate, finding.Values{"late_ms": n.LateUs.P99 / 1000, "limit_ms": allowed / 1000})
-	}
-	if p50 := n.RTTUs.P50; p50 != nil && *p50 > n.ConfiguredRTTUs+allowed {
+	r.judgeLateness(r.steadyWire.Lateness.At, n.ConfiguredRTTUs)
+	if p50 := n.RTTUs.P50; p50 != nil && finding.Material(*p50-n.ConfiguredRTTUs, n.ConfiguredRTTUs) {
 		r.Report(finding.WireSlow, finding.Values{"rtt_ms": *p50 / 1000, "configured_ms": n.ConfiguredRTTUs / 1000})
 	}
 	if n.LostByWire > 0 {

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -55,6 +56,7 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 	if r.SteadyTo > r.SteadyFrom {
 		a.steady.Host = r.Host
 		a.steady.Add(r.Number, r.Entries, r.SteadyFrom, r.SteadyTo, r.self())
+		a.steady.Amend(r.committedPerS, r.inflated)
 	}
 	a.recordSteps(r)
 	a.usage = append(a.usage, r.usage...)
@@ -258,7 +260,7 @@ func (c *Clusters) Measure(ctx context.Context) error {
 			c.AddMeasured(r.hostUntil(r.To))
 		}
 		if timed && c.Pairs == nil {
-			c.Note(arm, "steady state: %s", experiment.Summary(loadgen.StatsOf(r.Entries, r.SteadyFrom, r.SteadyTo)))
+			c.Note(arm, "steady state: %s", r.steadySummary())
 		}
 		before := len(arm.Findings)
 		err = errors.Join(err, c.records[arm].take(r, p, c.Ops))
@@ -266,6 +268,19 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, r.Entries, r.from),
 			r.writeHistories(arm, c.Writer))
 	})
+}
+
+// steadySummary describes the steady phase in one line.
+func (r *Run) steadySummary() string {
+	s := loadgen.StatsOf(r.Entries, r.SteadyFrom, r.SteadyTo)
+	text := experiment.Summary(s)
+	if perS, ok := analysis.Committed(&result.Steady{
+		OfferedPerS: s.OfferedPerS, AchievedPerS: s.AchievedPerS, CommittedPerS: r.committedPerS,
+		Failed: s.Failed, Unknown: s.Unknown,
+	}); ok {
+		text = fmt.Sprintf("committed %.0f/s, acknowledged in time %s", perS, text)
+	}
+	return text
 }
 
 // Write writes the distributions of the steady phases.

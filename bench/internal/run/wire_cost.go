@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/transport"
@@ -9,6 +10,7 @@ import (
 
 // wireReading is a snapshot of the nodes' transport counters and of the commit index.
 type wireReading struct {
+	at       time.Duration
 	answered int
 	ok       bool // all nodes responded and have socket metrics
 	commit   uint64
@@ -23,6 +25,7 @@ type wireReading struct {
 func (r *Run) readWire(ctx context.Context) wireReading {
 	statuses := r.Look(ctx)
 	reading := wireReading{ok: len(statuses) == r.Scenario.Nodes, answered: len(statuses), writes: map[uint64]uint64{}}
+	reading.at = r.Clock.Now()
 	if leader, ok := LeaderOf(statuses); ok {
 		reading.leader = leader.Node
 	}
@@ -54,6 +57,14 @@ func addFEC(sum *result.FEC, factor int64, f result.FEC) {
 	sum.Repaired += factor * f.Repaired
 	sum.Unrepaired += factor * f.Unrepaired
 	sum.Congested += factor * f.Congested
+}
+
+// commitRate returns the entries committed per second between two readings, or 0 if no leader reported them.
+func commitRate(before, after wireReading) float64 {
+	if before.leader == 0 || after.leader == 0 || after.commit <= before.commit || after.at <= before.at {
+		return 0
+	}
+	return float64(after.commit-before.commit) / (after.at - before.at).Seconds()
 }
 
 // wireCost is the transport activity between two readings, with the number of entries committed meanwhile.

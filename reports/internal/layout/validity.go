@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -96,8 +97,12 @@ func findings(s *model.Study, severities ...result.Severity) (lines []string) {
 func overloads(s *model.Study) (lines []string) {
 	for _, a := range s.Arms {
 		if a.Overloaded && a.Steady != nil && a.Steady.AchievedPerS < .99*a.Steady.OfferedPerS {
-			lines = append(lines, fmt.Sprintf("OVERLOADED: “%s” achieved %s of the %s ops/s offered. Its latencies are "+
-				"lower bounds.", format.Arm(a.Label), format.Significant(a.Steady.AchievedPerS),
+			did := "achieved"
+			if perS, ok := analysis.Committed(a.Steady); ok {
+				did = "committed " + format.Significant(perS) + " writes per second, but acknowledged in time only"
+			}
+			lines = append(lines, fmt.Sprintf("OVERLOADED: “%s” %s %s of the %s ops/s offered. Its latencies are "+
+				"lower bounds.", format.Arm(a.Label), did, format.Significant(a.Steady.AchievedPerS),
 				format.Significant(a.Rate())))
 		} else if a.Overloaded {
 			lines = append(lines, fmt.Sprintf("OVERLOADED: “%s” did not keep up with the offered load.", format.Arm(a.Label)))
@@ -164,6 +169,10 @@ func HostCautions(all ...*model.Study) (cautions []string) {
 	if _, us := worstWarning(all, finding.LatencyInflated, "added_us"); us > 0 {
 		cautions = append(cautions, "Send lag added up to "+format.Time(us)+" to some latency quantiles, which are upper "+
 			"bounds. Validity lists them.")
+	}
+	if _, us := worstWarning(all, finding.WireInflated, "added_us"); us > 0 {
+		cautions = append(cautions, "Late packets in the network lab added up to "+format.Time(us)+" to some latency "+
+			"quantiles, which are upper bounds. Validity lists them.")
 	}
 	if _, us := worstWarning(all, finding.GeneratorLate, "lag_us"); us > 0 {
 		cautions = append(cautions, "The load generator sent up to "+format.Time(us)+" late (p99). Latencies include "+

@@ -72,8 +72,6 @@ func offered(s *model.Study) model.Values {
 	}, format.Offered)
 }
 
-func achieved(st *result.Steady) float64 { return st.AchievedPerS }
-
 // Overloaded reports whether any arm did not keep up in the steady state.
 func Overloaded(s *model.Study) bool {
 	return slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.Overloaded && a.Steady != nil })
@@ -82,7 +80,7 @@ func Overloaded(s *model.Study) bool {
 // Finding summarizes the steady state in one clause. It returns "" if no steady state was measured.
 func Finding(s *model.Study) string {
 	if Overloaded(s) {
-		return "the cluster achieves " + rates(s, achieved).Range() + " of the " + offered(s).Range() + " offered"
+		return "the cluster achieves " + rates(s, analysis.Carried).Range() + " of the " + offered(s).Range() + " offered"
 	}
 	p50, p99 := s.Range(s.Latencies(model.P50)), s.Range(s.Latencies(model.P99))
 	if p50 == "" {
@@ -101,7 +99,7 @@ func Opening(s *model.Study) layout.Opening {
 		s.Number("p99 latency"+OverRuns(s), s.Latencies(model.P99)),
 	}}
 	if Overloaded(s) {
-		o.Numbers[0] = s.Number("Achieved throughput", rates(s, achieved))
+		o.Numbers[0] = s.Number("Achieved throughput", rates(s, analysis.Carried))
 	}
 	o.Cautions = Unsteady(s)
 	if len(s.Arms) > 1 {
@@ -141,7 +139,7 @@ func bars(s *model.Study) page.Block {
 	for _, a := range s.Arms {
 		values := a.Runs(model.P50)
 		if overloaded && a.Steady != nil {
-			values = []float64{a.Steady.AchievedPerS}
+			values = []float64{analysis.Carried(a.Steady)}
 		}
 		if len(values) > 0 {
 			panel.Bars = append(panel.Bars, plot.Bar{Label: a.Label, Value: *model.Median(values), Runs: values})
@@ -159,7 +157,10 @@ func Headline(s *model.Study) *table.Table {
 		"shed operations.", 0, "offered", "achieved", "p50", "p99", "max", "errors")
 	for _, a := range s.Arms {
 		if st := a.Steady; st != nil {
-			rate := table.PerSecond(st.AchievedPerS)
+			rate := table.PerSecond(analysis.Carried(st))
+			if _, ok := analysis.Committed(st); ok {
+				rate.Text += " committed"
+			}
 			if a.Overloaded {
 				rate.Text, rate.Tone = rate.Text+" OVERLOADED", table.Bad
 			}
@@ -246,7 +247,7 @@ func Section(s *model.Study) (page.Section, error) {
 
 // latencyThroughput plots p99 latency against throughput. It returns nil if all arms have a similar throughput.
 func latencyThroughput(s *model.Study) page.Block {
-	all := rates(s, achieved)
+	all := rates(s, analysis.Carried)
 	if len(all) < 2 {
 		return nil
 	}
@@ -256,10 +257,10 @@ func latencyThroughput(s *model.Study) page.Block {
 	return effects.LatencyThroughput(s, "p99", "Each point is one arm: the median and the range of its runs' p99 "+
 		"response times. "+
 		"The latency of an overloaded arm is a lower bound.", func(a *model.Arm) []plot.PanelPoint {
-		if a.Steady == nil || a.Steady.AchievedPerS <= 0 {
+		if a.Steady == nil || analysis.Carried(a.Steady) <= 0 {
 			return nil
 		}
-		return []plot.PanelPoint{effects.Point(a.Steady.AchievedPerS, a.Runs(model.P99))}
+		return []plot.PanelPoint{effects.Point(analysis.Carried(a.Steady), a.Runs(model.P99))}
 	})
 }
 

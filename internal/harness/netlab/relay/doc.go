@@ -26,7 +26,8 @@
 // # Precision
 //
 // No packet is delivered early. How late it is depends on the host's load, and [Report.Lateness] measures that in each
-// run. The benchmarks measure the added round-trip time and the throughput of one TCP connection:
+// run. The relay runs in its own session and, if permitted, at real-time priority, so that busy nodes do not delay it.
+// The benchmarks measure the added round-trip time and the throughput of one TCP connection:
 //
 //	go test -run '^$' -bench . ./internal/harness/netlab/relay
 package relay

@@ -28,6 +28,7 @@ func Main(stdin io.Reader, stdout io.Writer) error {
 	if first.Start == nil {
 		return errors.New("the first command must be start: this process is for internal use")
 	}
+	raisePriority()
 	r, err := first.Start.relay()
 	if err != nil {
 		return errors.Join(err, answers.Encode(answer{Error: err.Error()}))

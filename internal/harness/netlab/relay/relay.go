@@ -24,6 +24,8 @@ type Wire struct{ child *child.Worker }
 // does not close the devices' files.
 func Start(executable string, devices []Device, plan Plan) (*Wire, error) {
 	cmd := exec.Command(executable, program.Wire)
+	// With autogroup scheduling, a session gets its own share of the CPUs. That needs no privilege; see raisePriority.
+	child.OwnSession(cmd)
 	first := start{Plan: plan}
 	for _, d := range devices {
 		first.Hosts = append(first.Hosts, d.Host)

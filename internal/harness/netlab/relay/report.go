@@ -83,10 +83,22 @@ func trimZeros(counts []int64) []int64 {
 	return counts
 }
 
-func latenessOf(counts []int64) Lateness {
+func histogramOf(counts []int64) *hdrhistogram.Histogram {
 	all := newLatenessHistogram().Export()
 	copy(all.Counts, counts)
-	h := hdrhistogram.Import(all)
+	return hdrhistogram.Import(all)
+}
+
+// At returns the quantile q in microseconds.
+func (l Lateness) At(q float64) float64 {
+	if len(l.Counts) == 0 {
+		return 0
+	}
+	return stats.InHistogram(histogramOf(l.Counts), q) / float64(time.Microsecond)
+}
+
+func latenessOf(counts []int64) Lateness {
+	h := histogramOf(counts)
 	l := Lateness{Counts: trimZeros(counts)}
 	if h.TotalCount() > 0 {
 		us := func(ns float64) float64 { return ns / float64(time.Microsecond) }

@@ -1,0 +1,83 @@
+package run
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// judgeLateness checks what the lab's late packets can have changed in the steady phase. As with send lag, a material
+// change of the median makes the run invalid, and one of the tail makes the tail an upper bound. Lateness that is
+// immaterial for a round trip, even at p99, needs no such check.
+func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs float64) {
+	p99 := late(.99)
+	if !finding.Material(p99, rttUs) {
+		return
+	}
+	invalid := func(why string) {
+		r.Report(finding.WireLate, finding.Values{
+			"late_ms": p99 / 1000, "limit_ms": max(finding.LagMinUs, finding.LagShareMin*rttUs) / 1000,
+			finding.Detail: why,
+		})
+	}
+	waited := r.steadyWaitsUs()
+	switch {
+	case finding.Material(2*late(.5), rttUs): // this lowers the throughput of a window, however long the latency is
+		invalid("the typical round trip was longer than configured")
+		return
+	case p99 > float64(time.Duration(r.Scenario.Heartbeat).Microseconds()):
+		invalid("a delay above the heartbeat interval can trigger timeouts")
+		return
+	case len(waited) == 0:
+		return // the run is invalid, because nothing was acknowledged
+	}
+	hops := 2 // from the leader to a follower, and back
+	if r.Scenario.ClientLink.Delay > 0 {
+		hops += 2
+	}
+	for _, q := range []float64{.5, .9, .95, .99} {
+		response := stats.Quantile(waited, q)
+		switch added := addedMax(waited, q, late, hops); {
+		case !finding.Material(added, response):
+			continue
+		case q == .5:
+			invalid(fmt.Sprintf("that can explain %.1f ms of the median response time of %.1f ms", added/1000, response/1000))
+		default:
+			r.inflated = append(r.inflated, result.NewFinding(finding.WireInflated, r.Number, finding.Values{
+				"added_us": added, "quantile": fmt.Sprintf("p%.0f", 100*q), "response_us": response,
+			}))
+		}
+		return
+	}
+}
+
+// addedMax returns an upper bound on what late packets added to the quantile q of the sorted response times. An
+// operation waits for hops packets in series, and late returns a quantile of the lateness of one packet.
+//
+// For any share e, at most e of the operations had a packet that was later than late(1-e/hops). Without them, the
+// quantile q is at least the quantile q-e, and each other operation lost at most hops times that lateness. This needs
+// no independence between packets, which a stall would violate.
+func addedMax(sorted []float64, q float64, late func(float64) float64, hops int) float64 {
+	n := float64(hops)
+	added := n * late(1)
+	for _, e := range []float64{.001, .002, .005, .01, .02, .05, .1, .2, .4} {
+		added = min(added, stats.Quantile(sorted, q)-stats.Quantile(sorted, q-e)+n*late(1-e/n))
+	}
+	return added
+}
+
+// steadyWaitsUs returns how long clients waited for the operations that were sent in the steady phase, sorted.
+func (r *Run) steadyWaitsUs() (waited []float64) {
+	for i := range r.Entries {
+		if e := &r.Entries[i]; e.Outcome != loadgen.Shed && e.Intended >= r.SteadyFrom && e.Intended < r.SteadyTo {
+			waited = append(waited, float64((e.Done - e.Intended).Microseconds()))
+		}
+	}
+	slices.Sort(waited)
+	return waited
+}
