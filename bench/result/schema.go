@@ -138,6 +138,8 @@ type Arm struct {
 	Usage       []NodeUsage  `json:"usage,omitempty"`    // one per run and node
 	// NodeSettings has what the raftmark nodes really used. It is empty in older results.
 	NodeSettings []NodeSettings `json:"node_settings,omitempty"`
+	// Leaders has one entry per run in which the leader is known.
+	Leaders []RunLeader `json:"leaders,omitempty"`
 	// Wire is the network cost per commit in the steady phases.
 	Wire *WirePerCommit `json:"wire,omitempty"`
 	// Network has one entry per run if the placement is netns.

@@ -18,6 +18,7 @@ func TestBenchInTheNetworkLab(t *testing.T) {
 	scenarioPath, resultDir := filepath.Join(dir, "lab.yaml"), filepath.Join(dir, "out")
 	if err := os.WriteFile(scenarioPath, []byte(walPrefillYAML+`name: lab
 placement: netns
+leader: 3
 link: {delay: 4ms, loss: 0.02}
 load: {rate: 100/s, payload: 64B, key_dist: sequential, timeout: 5s}
 election: {min: 600ms, max: 1200ms}
@@ -44,6 +45,9 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 	}
 	if len(arm.Network) != 1 {
 		t.Fatalf("got %d network measurements, want 1 for the single run\n%s", len(arm.Network), output)
+	}
+	if l := arm.Leaders; len(l) != 1 || l[0].QuorumRTTUs != 8000 || l[0].Nodes[0] != 3 {
+		t.Errorf("got leaders %+v, want node 3, with a round trip of 8 ms to its quorum", l)
 	}
 	network := arm.Network[0]
 	if network.ConfiguredRTTUs != 8000 || network.RTTUs.Min == nil || *network.RTTUs.Min < 8000 ||

@@ -302,6 +302,10 @@ var catalog = []Kind{
 	{Code: WireInflated, Severity: warning, Advice: adviceNoise,
 		Message: "late packets in the network lab added up to {added_us:0} µs to the {quantile} of {response_us:0} µs, " +
 			"so that quantile and the higher ones are upper bounds"},
+	{Code: LeaderVaried, Severity: warning,
+		Message: "the links are unequal, and the leader's place varied within or between runs or arms, which can " +
+			"change the latency",
+		Advice: "Set the scenario key leader, or make it an axis. If it is set, an election moved the leader."},
 	{Code: WireSlow, Severity: invalid, Noise: true, Advice: adviceNoise,
 		Message: "a round trip in the network lab took {rtt_ms:1} ms instead of the configured {configured_ms:1} ms",
 		old: []string{

@@ -64,6 +64,7 @@ const (
 	InSlices                 = "interleaved-slices"
 	StallDiscarded           = "stall-discarded"
 	WholeRuns                = "whole-runs"
+	LeaderVaried             = "leader-varied"
 	WireInflated             = "lab-inflated"
 	WireLate                 = "lab-late"
 	WireSlow                 = "lab-round-trip"

@@ -39,7 +39,7 @@ func roleOf(key string) role {
 	case in("node.reads"):
 		return condition
 	case in("transport congestion append_streams heartbeat_datagrams retransmit_min log sync machine heartbeat " +
-		"quic_fec election tick disk_stall_max tracing raft node"): // the configuration under test
+		"quic_fec election leader tick disk_stall_max tracing raft node"): // the configuration under test
 		return variable
 	case in("warmup steady faults trial saturation exchange open stops closed.proposers closed.payload " +
 		"closed.payloads closed.warmup closed.duration"): // which load levels are measured, and for how long

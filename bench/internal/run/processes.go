@@ -62,6 +62,11 @@ func startProcesses(
 		}
 		return nil, err
 	}
+	if s.Leader != 0 {
+		if err := p.placeLeader(ctx, uint64(s.Leader)); err != nil {
+			return nil, errors.Join(err, p.Release())
+		}
+	}
 	return p, nil
 }
 

@@ -25,8 +25,9 @@ type record struct {
 	*experiment.Arm
 	steady     *observe.Steady
 	steps      []result.SteadyStep
-	wire       wireCost           // network traffic of the steady phases
-	network    []result.Network   // one per run
+	wire       wireCost         // network traffic of the steady phases
+	network    []result.Network // one per run
+	leaders    []result.RunLeader
 	stageClock *result.StageClock // nil if no stages were traced
 	recorded   []Recorded
 	safety     result.Safety
@@ -70,6 +71,7 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 	}
 	a.Timeline = append(a.Timeline, observe.Timeline(r.Entries, &r.Phases, a.Clock, r.from, r.To)...)
 	p.Record(a.Arm)
+	a.recordLeaders(r)
 	a.recordEvents(r)
 	a.recordStages(&r.Stages)
 	a.recordTelemetry(r)
@@ -104,8 +106,9 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) {
 // SummariseClusters fills in the parts of the summary that do not depend on the kind of load.
 func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) {
 	a := c.records[arm]
-	sum.Safety, sum.Network = a.safety, a.network
 	sum.NodeSettings, arm.Findings = a.settings.groups, append(arm.Findings, observe.Copies(a.settings.warnings)...)
+	sum.Safety, sum.Network, sum.Leaders = a.safety, a.network, a.leaders
+	arm.Findings = append(arm.Findings, c.judgeLeaders(arm)...)
 	sum.Errors = observe.ErrorGroups(a.errors, a.steadyErrors)
 	if a.runs == 0 {
 		sum.Safety.Linearizable = "unknown"

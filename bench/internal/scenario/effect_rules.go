@@ -44,6 +44,8 @@ func (s Scenario) effectRules() (rules []effectRule) {
 	return append(rules, []effectRule{
 		{s.Closed == nil, "only a closed loop proposes in batches, and the scenario is an open loop",
 			"closed.batch>batching"},
+		{!NodeProcesses(s), "it needs a cluster with one process per node", "leader"},
+		{s.Nodes == 1, "the only node is always the leader", "leader"},
 		{s.Budget == 0, "it needs a budget (--budget)", "precision"},
 		{!Foreign(s), "it needs a system file (--system)", AxisRouting},
 		{s.Saturation == nil, "only a saturation search has a latency objective", "saturation"},

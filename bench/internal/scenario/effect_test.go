@@ -23,7 +23,7 @@ snapshot_inflight_bytes=4194304,8388608 snapshot_log_bytes=1048576,2097152 snaps
 stack=tls,quic sync=fsync,none sync_delay=0s,1ms system=floor,raftmark tick=1ms,2ms timeout=1s,2s tracing=on,off
 transport=tcp,tls uncommitted_entries_max=10000,20000 node.reads=index,log
 batching=on,off pipelining=on,off rtt=0,8ms slo_p99=20ms,30ms routing=leader,all
-load.preload=off,on load.maintenance=none,compact:1s`
+leader=1,2 load.preload=off,on load.maintenance=none,compact:1s`
 
 // This test lists the axes that each kind of scenario accepts, independently of effectRules. A new axis makes the test
 // fail until the axis is added to axisSamples and to the lists below.
@@ -38,7 +38,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		processAxes = "disk_stall_max tick node.reads "
 		clientAxes  = "key_dist keys max_inflight payload read_share schedule timeout "
 		stateAxes   = "load.preload load.maintenance "
-		steadyAxes  = peerAxes + nodeAxes + processAxes + clientAxes + "rate slow_follower " + stateAxes
+		steadyAxes  = peerAxes + nodeAxes + processAxes + clientAxes + "rate slow_follower leader " + stateAxes
 		inproc      = "placement: inproc\nclosed: {}\n"
 	)
 	acceptedAxesByScenario := map[string]string{

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/calibrate"
@@ -176,25 +175,4 @@ func (s Scenario) calibrated() calibrate.Transport {
 		t.Links, t.Link = s.Link.rules(), s.Link.String()
 	}
 	return t
-}
-
-// majorityTrip returns the emulated round trip from a leader to its nearest quorum, for the best-placed leader.
-func (s Scenario) majorityTrip() time.Duration {
-	if !PlacementOf(s).lab || s.Nodes < 2 {
-		return 0
-	}
-	plan, nearest := LabPlan(s, 0), time.Duration(-1)
-	for leader := 1; leader <= s.Nodes; leader++ {
-		var trips []time.Duration
-		for node := 1; node <= s.Nodes; node++ {
-			if node != leader {
-				trips = append(trips, plan.Between(leader, node).Delay+plan.Between(node, leader).Delay)
-			}
-		}
-		slices.Sort(trips)
-		if last := trips[s.Nodes/2-1]; nearest < 0 || last < nearest {
-			nearest = last
-		}
-	}
-	return nearest
 }

@@ -174,6 +174,12 @@ func HostCautions(all ...*model.Study) (cautions []string) {
 		cautions = append(cautions, "Late packets in the network lab added up to "+format.Time(us)+" to some latency "+
 			"quantiles, which are upper bounds. Validity lists them.")
 	}
+	if slices.ContainsFunc(all, func(s *model.Study) bool {
+		return slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.LeaderVaried })
+	}) {
+		cautions = append(cautions, "The links are unequal and the leader's place varied, which can explain differences "+
+			"between runs and arms. The scenario key leader fixes the place.")
+	}
 	if _, us := worstWarning(all, finding.GeneratorLate, "lag_us"); us > 0 {
 		cautions = append(cautions, "The load generator sent up to "+format.Time(us)+" late (p99). Latencies include "+
 			"that delay.")

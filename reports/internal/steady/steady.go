@@ -165,10 +165,7 @@ func Headline(s *model.Study) *table.Table {
 				rate.Text, rate.Tone = rate.Text+" OVERLOADED", table.Bad
 			}
 			median := func(of func(result.Quantiles) *float64) table.Cell {
-				cell := a.Latency(model.Median(a.Runs(of)))
-				if a.Inflated(of) && !a.Overloaded && !cell.Blank {
-					cell.Text = "≤ " + cell.Text
-				}
+				cell := runsCell(a, a.Runs(of), of)
 				cell.Text += a.Spread(of)
 				return cell
 			}
@@ -177,6 +174,15 @@ func Headline(s *model.Study) *table.Table {
 		}
 	}
 	return t
+}
+
+// runsCell returns the median of a quantile over runs, marked if it is only a bound.
+func runsCell(a *model.Arm, runs []float64, of func(result.Quantiles) *float64) table.Cell {
+	cell := a.Latency(model.Median(runs))
+	if a.Inflated(of) && !a.Overloaded && !cell.Blank {
+		cell.Text = "≤ " + cell.Text
+	}
+	return cell
 }
 
 // Quantiles is like [format.Quantiles], but marks the response times as lower bounds if the arm is overloaded.
@@ -237,7 +243,8 @@ func Section(s *model.Study) (page.Section, error) {
 	}
 	heat, err := heatFigure(s)
 	operations, operationsErr := operationsFigure(s)
-	return page.Section{ID: "steady", Title: "Steady state", Blocks: append(layout.Tables(pooled, steps, stepOperations),
+	tables := layout.Tables(leaders(s), pooled, steps, stepOperations)
+	return page.Section{ID: "steady", Title: "Steady state", Blocks: append(tables,
 		operations, runsFigure(s), latencyThroughput(s),
 		layout.Fold("Outcomes and network traffic", layout.Tables(counts, wire, fecTable(s))...),
 		layout.Fold("Memory and disk use of each node", layout.Tables(usage)...),

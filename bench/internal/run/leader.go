@@ -1,0 +1,100 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/replica"
+)
+
+// placeLeader transfers leadership to a node, and waits until that node has committed in its term.
+func (p *processes) placeLeader(ctx context.Context, node uint64) error {
+	boot, cancel := context.WithTimeout(ctx, experiment.BootMax)
+	defer cancel()
+	var last error
+	placed, err := await.Until(boot, experiment.BootMax, func() bool {
+		leader, ok := LeaderOf(p.Status(boot, false))
+		if ok && leader.Node != node { // a transfer fails if the node does not catch up within an election timeout
+			_, last = p.Cluster.Transfer(boot, raft.NodeID(node))
+		}
+		return ok && leader.Node == node
+	})
+	if placed {
+		return nil
+	}
+	return fmt.Errorf("make node %d the leader: %w", node, cmp.Or(context.Cause(ctx), last, err, context.DeadlineExceeded))
+}
+
+// leaders returns the nodes that led during the measurement, in order, from the polled statuses and from the events
+// between them.
+func (r *Run) leaders() []uint64 {
+	from, to := r.SteadyFrom, r.SteadyTo
+	if to == 0 {
+		from, to = r.readyAt, r.Clock.Now()
+	}
+	nodes := []uint64{r.firstLeader}
+	for i := range r.Events {
+		if e := &r.Events[i]; e.Event.Kind == replica.EventLeader && e.At >= from && e.At < to {
+			nodes = append(nodes, e.Node)
+		}
+	}
+	return slices.Compact(slices.DeleteFunc(append(nodes, r.lastLeader), func(node uint64) bool { return node == 0 }))
+}
+
+// recordLeaders adds the leaders of a run, if they are known.
+func (a *record) recordLeaders(r *Run) {
+	if len(r.led) > 0 {
+		trip := scenario.QuorumTrip(a.Scenario, int(r.led[0]))
+		a.leaders = append(a.leaders, result.RunLeader{
+			Run: r.Number, Nodes: r.led, QuorumRTTUs: float64(trip.Nanoseconds()) / 1000,
+		})
+	}
+}
+
+// judgeLeaders warns if an arm's leader was not always in the same place on unequal links: the place that the scenario
+// asks for, or else that of the leaders in the arms with which it is compared.
+func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
+	s, own := arm.Scenario, c.records[arm].leaders
+	var expected []uint64
+	if s.Leader != 0 {
+		expected = []uint64{uint64(s.Leader)}
+	}
+	for _, other := range c.Arms {
+		if o := other.Scenario; s.Leader == 0 && o.Leader == 0 && o.Nodes == s.Nodes && o.System == s.System {
+			for _, run := range c.records[other].leaders {
+				expected = append(expected, run.Nodes...)
+			}
+		}
+	}
+	slices.Sort(expected)
+	expected = slices.Compact(expected)
+	runs, varied := map[uint64]int{}, false
+	for _, run := range own {
+		for _, node := range slices.Compact(slices.Sorted(slices.Values(run.Nodes))) {
+			runs[node]++
+		}
+	}
+	var parts []string
+	for _, node := range slices.Sorted(maps.Keys(runs)) {
+		parts = append(parts, fmt.Sprintf("node %d led in %d of %d runs", node, runs[node], len(own)))
+		varied = varied || slices.ContainsFunc(expected, func(e uint64) bool {
+			return !scenario.SamePlace(s, int(e), int(node))
+		})
+	}
+	if !varied {
+		return nil
+	}
+	return []result.Finding{
+		result.NewFinding(finding.LeaderVaried, 0, finding.Values{finding.Detail: strings.Join(parts, ", ")}),
+	}
+}

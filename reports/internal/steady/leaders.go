@@ -1,0 +1,56 @@
+package steady
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// leaders returns the latency for each place of the leader. The table is empty unless the place matters or was chosen.
+func leaders(s *model.Study) *table.Table {
+	t := s.Table("Latency by the leader's place, as medians over runs. A write waits for the round trip from the leader "+
+		"to its nearest quorum.", 1, "leader", "runs", "round trip to quorum", "p50", "p99")
+	if s.Setting("links") == "" && s.Setting("leader") == "" {
+		return t
+	}
+	type place struct {
+		runs       int
+		tripUs     float64
+		p50s, p99s []float64
+	}
+	for _, a := range s.Arms {
+		places, runs := map[string]place{}, analysis.SteadyRuns(&a.Arm)
+		for _, led := range a.Leaders {
+			name := "node " + strings.ReplaceAll(strings.Trim(fmt.Sprint(led.Nodes), "[]"), " ", ", then ")
+			p := places[name]
+			p.runs, p.tripUs = p.runs+1, led.QuorumRTTUs
+			for i := range runs {
+				if q := runs[i].ResponseUs; runs[i].Run == led.Run || len(a.SteadyRuns) == 0 {
+					p.p50s, p.p99s = appendKnown(p.p50s, q.P50), appendKnown(p.p99s, q.P99)
+				}
+			}
+			places[name] = p
+		}
+		for _, name := range slices.Sorted(maps.Keys(places)) {
+			p, trip := places[name], format.Missing()
+			if p.tripUs > 0 {
+				trip = table.Time(p.tripUs)
+			}
+			a.Row(t, table.Of(name), format.Count(p.runs), trip, runsCell(a, p.p50s, model.P50), runsCell(a, p.p99s, model.P99))
+		}
+	}
+	return t
+}
+
+func appendKnown(values []float64, value *float64) []float64 {
+	if value == nil {
+		return values
+	}
+	return append(values, *value)
+}
