@@ -17,6 +17,8 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //     see --hosts), service (an existing cluster, see --targets) or testbed (the nodes of a system file, see --system).
 //     Default: process.
 //   - Nodes int (nodes): Cluster size, 1 to 9. Default: 3.
+//   - Leader int (leader): The node to which leadership is transferred before the load of each run, 1 to nodes. 0 keeps
+//     the winner of the election. Faults can move it later. Default: 0.
 //   - Transport string (transport): Transport between nodes: tcp, tls, quic, or mem (placement inproc only). Default:
 //     tcp.
 //   - Congestion string (congestion): Congestion control algorithm for tcp and tls, such as cubic or bbr. Linux only.

@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -46,8 +47,11 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 	if len(arm.Network) != 1 {
 		t.Fatalf("got %d network measurements, want 1 for the single run\n%s", len(arm.Network), output)
 	}
-	if l := arm.Leaders; len(l) != 1 || l[0].QuorumRTTUs != 8000 || l[0].Nodes[0] != 3 {
-		t.Errorf("got leaders %+v, want node 3, with a round trip of 8 ms to its quorum", l)
+	placed := slices.ContainsFunc(r.Events, func(e result.Event) bool {
+		return e.Kind == result.EventLeader && e.Node == 3
+	})
+	if l := arm.Leaders; !placed || len(l) != 1 || l[0].QuorumRTTUs != 8000 {
+		t.Errorf("got leaders %+v, want node 3 to have led, and a round trip of 8 ms to the quorum", l)
 	}
 	network := arm.Network[0]
 	if network.ConfiguredRTTUs != 8000 || network.RTTUs.Min == nil || *network.RTTUs.Min < 8000 ||

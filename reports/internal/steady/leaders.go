@@ -15,7 +15,7 @@ import (
 // leaders returns the latency for each place of the leader. The table is empty unless the place matters or was chosen.
 func leaders(s *model.Study) *table.Table {
 	t := s.Table("Latency by the leader's place, as medians over runs. A write waits for the round trip from the leader "+
-		"to its nearest quorum.", 1, "leader", "runs", "round trip to quorum", "p50", "p99")
+		"to its nearest quorum.", 1, "led by", "runs", "round trip to quorum", "p50", "p99")
 	if s.Setting("links") == "" && s.Setting("leader") == "" {
 		return t
 	}
