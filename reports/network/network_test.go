@@ -148,10 +148,10 @@ func TestOverloadedTransportHasNoRatio(t *testing.T) {
 		if loss == 3 && rtt == 50 {
 			s.Arms[0].Steady.AchievedPerS = 120
 			late := s.Arms[1].Steady
-			late.AchievedPerS, late.CommittedPerS, late.Unknown = 0, 85, 1000
+			late.AchievedPerS, late.CommittedPerS, late.Unknown = 0, 105, 1000
 		}
 	}})
-	contains(t, html, "no ratio", "120/s of 200/s: overloaded", "85/s committed of 200/s: overloaded")
+	contains(t, html, "no ratio", "120/s of 200/s: overloaded", "105/s committed of 200/s: overloaded")
 	data := reporttest.Read(t, dir, "figures", "quic-over-tcp.csv")
 	if !strings.Contains(data, "50,3,,,,,true") {
 		t.Errorf("the chart data has a ratio for an overloaded network:\n%s", data)
