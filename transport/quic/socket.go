@@ -20,6 +20,9 @@ import (
 // during bursts that last only a few milliseconds.
 const BufferBytesWanted = 7 << 20
 
+// longHeader is the bit of a datagram's first byte that marks the packets of QUIC's handshake (RFC 9000 §17.2).
+const longHeader = 0x80
+
 // Gate injects link faults into this node's datagrams.
 type Gate interface {
 	// Active reports whether any fault is active.

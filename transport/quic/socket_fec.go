@@ -97,7 +97,6 @@ func (f *fecSocket) attach(conn *quicgo.Conn) *fecLink {
 // WriteMsgUDP protects the packets to a peer that has agreed to FEC. QUIC's handshake packets, which have a long
 // header, are always sent unchanged, because the process at the address may have been replaced.
 func (f *fecSocket) WriteMsgUDP(b, oob []byte, to *net.UDPAddr) (n, oobn int, err error) {
-	const longHeader = 0x80
 	l := f.link(to)
 	if l == nil || !l.agreed.Load() || len(b) == 0 || b[0]&longHeader != 0 {
 		return f.socket.WriteMsgUDP(b, oob, to)

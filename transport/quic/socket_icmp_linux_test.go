@@ -119,6 +119,15 @@ func TestICMPMessageMustQuoteASentDatagramOnce(t *testing.T) {
 	}
 }
 
+// A long header echoes connection IDs that an unauthenticated sender chose, as in a Version Negotiation packet.
+func TestICMPMessageMustNotQuoteALongHeader(t *testing.T) {
+	f := newICMPFixture(t, "127.0.0.1:0", "127.0.0.1")
+	f.provoke(f.WriteMsgUDP, append([]byte{0xc0, 0, 0, 0, 0, quoteBytes}, make([]byte, quoteBytes)...), nil)
+	if f.send(); len(f.reported) != 0 {
+		t.Errorf("reported %v, want nothing", f.reported)
+	}
+}
+
 func TestSocketReceivesNoICMPErrorsWithoutHints(t *testing.T) {
 	s := openSocket(t)
 	raw, _ := s.SyscallConn()
