@@ -245,8 +245,8 @@ func (l *loop) tick() {
 	l.tickStall()
 	if !l.abstainsForSpace() {
 		l.core.Tick()
-		l.tickProbe()
 	}
+	l.tickProbe()
 	l.tickApply()
 	l.tickDiskSpace()
 	l.tickCatchUps()

@@ -47,7 +47,7 @@ func (l *loop) observePorts() {
 	}
 }
 
-// tickProbe probes a silent leader. It follows each tick of the core.
+// tickProbe expires the last report and probes a silent leader. It also runs while the core's timers are suspended.
 func (l *loop) tickProbe() {
 	p := &l.probing
 	p.ticks = max(0, p.ticks-1)

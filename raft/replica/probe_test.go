@@ -17,6 +17,11 @@ type portTransport struct {
 	report     func(raft.NodeID)
 	deliver    func(raft.Message)
 	probes     atomic.Int64
+	noTransfer atomic.Bool // makes leadership transfers fail
+}
+
+func (p *portTransport) Send(m raft.Message) bool {
+	return (m.Kind != raft.MsgTimeoutNow || !p.noTransfer.Load()) && p.Transport.Send(m)
 }
 
 func (p *portTransport) Start(deliver func(raft.Message), _ func(raft.NodeID, bool)) error {
@@ -89,6 +94,22 @@ func TestClosedPortOutlastsLateMessageOfLeader(t *testing.T) {
 		}
 		if time.Sleep(failover); c.currentLeader() == nil {
 			c.t.Errorf("no leader within %v", failover)
+		}
+	})
+}
+
+// A node that stepped down for lack of space suspends the core's timers while it has no leader.
+func TestReportExpiresWhileNodeAbstains(t *testing.T) {
+	withProbers(t, true, func(c *cluster, ports map[raft.NodeID]*portTransport) {
+		id, full := c.leader()
+		waitForHeartbeats()
+		ports[id].noTransfer.Store(true)
+		full.SetDisk(lowDisk())
+		c.await("another leader", func() bool { l := full.Status().Leader; return l != id && l != raft.None })
+		leader := full.Status().Leader
+		ports[id].report(leader)
+		if waitForHeartbeats(); full.Status().Leader != leader {
+			c.t.Errorf("after one false report: got the leader %d, want %d", full.Status().Leader, leader)
 		}
 	})
 }
