@@ -102,8 +102,8 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //   - Raft.TailBytesMax int (raft.tail_bytes_max): Maximum committed data cached in memory. Default: 33554432.
 //   - Raft.ApplyBytesMax int (raft.apply_bytes_max): Maximum data passed to the state machine and not yet applied.
 //     Default: 4194304.
-//   - Raft.DisconnectHints bool (raft.disconnect_hints): Start an election as soon as the connections to the leader
-//     break, without waiting for the timeout. Default: false.
+//   - Raft.DisconnectHints bool (raft.disconnect_hints): Start an election without waiting for the timeout if the
+//     connections to the leader break or, over QUIC on Linux, its port is unreachable. Default: false.
 //   - Raft.AdaptiveTimeout bool (raft.adaptive_timeout): Start an election early if the leader is silent for twice its
 //     longest recent silence and at least four heartbeats. Requires a heartbeat below a quarter of election.min.
 //     Default: false.

@@ -31,8 +31,8 @@ const (
 	probeTicksMin = 2
 )
 
-// Disconnected tells a follower that its connections to the server id broke, as happens when a process exits. It has no
-// effect unless [Config.DisconnectHints] is set and id is the leader.
+// Disconnected tells a follower that its connections to the server id broke or that the server's port is closed, as
+// happens when a process exits. It has no effect unless [Config.DisconnectHints] is set and id is the leader.
 func (c *Core) Disconnected(id NodeID) {
 	if id != c.leader || !c.acceptsHint() {
 		return

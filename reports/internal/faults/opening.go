@@ -126,8 +126,8 @@ func (s *Trials) caveats() []string {
 		parts = append(parts, "The leader was stopped in-process, which is not a crash.")
 	}
 	if i := slices.IndexFunc(s.Arms, model.Hints); i >= 0 && len(s.Kinds) > 0 {
-		parts = append(parts, "With disconnect hints, a follower campaigns as soon as its connection to the leader closes; "+
-			"the setting is off by default.")
+		parts = append(parts, "With disconnect hints, a follower campaigns as soon as the leader's connection or, over "+
+			"QUIC, its port closes; the setting is off by default.")
 		if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.System() != s.Arms[i].System() && !a.Baseline() }) {
 			parts = append(parts, "The other libraries have no such setting. They wait for their election timeout.")
 			if s.Default(s.Arms[i]) == nil {
@@ -146,8 +146,8 @@ func (s *Trials) control() string {
 }
 
 // timeoutShare describes the share of the outage time that is spent waiting for the election timeout. It covers only
-// the fault kinds that involve this wait. It omits arms with disconnect hints, where a closed connection triggers the
-// election early.
+// the fault kinds that involve this wait. It omits arms with disconnect hints, where a closed connection or port
+// triggers the election early.
 func (s *Trials) timeoutShare(kinds ...string) string {
 	var shares model.Values
 	var covered []string

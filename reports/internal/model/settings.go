@@ -7,7 +7,7 @@ import (
 )
 
 // withHints is appended to the name of a system that runs with disconnect hints, which trigger an early election when
-// the connection to the leader closes.
+// the leader's connection or port closes.
 const withHints = " with hints"
 
 // labelHints adds withHints to the labels of such arms if the result compares several systems. The setting is off by
