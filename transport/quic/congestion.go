@@ -1,6 +1,7 @@
 package quic
 
 import (
+	"net"
 	"time"
 
 	"github.com/raftmark/raftmark/raft"
@@ -11,8 +12,19 @@ import (
 func (t *Transport) watchCongestion(o *outgoing, peer raft.NodeID) {
 	t.congestion.Watch(congestion.Connection{
 		Node: t.options.Self, Peer: peer, Done: o.Done(), Logger: t.options.Logger, Sample: o.sample,
-		Remedy: "set quic_fec: true on both nodes, or use transport: tls with congestion: bbr",
+		Remedy: t.remedy(o.conn.RemoteAddr()),
 	})
+}
+
+// remedy names the settings that enlarge the congestion window to a peer, except one that is already in effect.
+func (t *Transport) remedy(peer net.Addr) string {
+	const bbr = "use transport: tls with congestion: bbr"
+	if at, ok := peer.(*net.UDPAddr); ok && t.fec != nil {
+		if l := t.fec.link(at); l != nil && l.agreed.Load() {
+			return bbr
+		}
+	}
+	return "set quic_fec: true on both nodes, or " + bbr
 }
 
 // sample returns the state of the connection. A write to a stream returns when its last packet is about to be sent, so

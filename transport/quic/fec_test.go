@@ -2,6 +2,7 @@ package quic_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -27,6 +28,9 @@ func TestFECIsUsedOnlyIfBothNodesOfferIt(t *testing.T) {
 			m, both := p.nodes[id].Metrics().FEC, fec[1] && fec[2]
 			if (m != nil) != fec[id] || m != nil && ((m.Peers == 1) != both || (m.SourcePackets > 0) != both) {
 				t.Errorf("FEC set on %v: node %d has the FEC metrics %+v", fec[1:], id, m)
+			}
+			if remedy := p.nodes[id].Remedy(raft.NodeID(3 - id)); strings.Contains(remedy, "quic_fec") == both {
+				t.Errorf("FEC set on %v: node %d would advise %q", fec[1:], id, remedy)
 			}
 		}
 	}
