@@ -9,6 +9,7 @@ links: # each way
 load: # the clients are next to the leader
   rate: 500/s
   payload: 128B
+  key_dist: sequential # every acknowledged write is read back
 warmup: 2s
 steady: 5s
 runs: 3
