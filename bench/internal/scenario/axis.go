@@ -59,9 +59,8 @@ func setters(s *Scenario) map[string]any {
 		"max_inflight":    &s.Load.MaxInflight,
 		"timeout":         &s.Load.Timeout,
 
-		"load.preload":     &s.Load.Preload, // the prefix keeps these from hiding a variable of a system file
-		"load.maintenance": &s.Load.Maintenance,
-
+		"load.preload":        &s.Load.Preload, // the prefix keeps these from hiding a variable of a system file
+		"load.maintenance":    &s.Load.Maintenance,
 		"congestion":          &s.Congestion,
 		"append_streams":      &s.AppendStreams,
 		"heartbeat_datagrams": &s.HeartbeatDatagrams,
