@@ -188,6 +188,7 @@ func (data storedData) disagreements(text string) (mismatches []string, claims i
 		values := slices.SortedFunc(slices.Values(data[metric]), func(a, b armValue) int { return cmp.Compare(a.x, b.x) })
 		if i := slices.IndexFunc(values, func(d armValue) bool {
 			return strings.HasPrefix(after, " "+d.label) || strings.HasPrefix(after, " ("+d.label+")") ||
+				strings.HasPrefix(after, " over "+d.label) ||
 				d.arm == combinationArms[m[5]+m[6]]+",rtt=10ms"
 		}); i >= 0 { // the text names an arm
 			values = values[i : i+1]
@@ -300,7 +301,7 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 				// The overview report reads Arm.Closed, which should be the median run, but reporttest.Matrix stores the last run
 				// there. With negligible noise, the two runs are equal.
 				partDir, partAxes := filepath.Join(dir, "..", "a-"+overview.Batching), append(axes[:2:2], "rtt=0,10ms")
-				return errors.Join(reporttest.Overview{Search: search, Loaded: configure}.Write(dir),
+				return errors.Join(reporttest.Overview{Search: search, Loaded: configure, Released: true}.Write(dir),
 					os.RemoveAll(partDir), reporttest.Matrix{Axes: partAxes, Runs: 3, Noise: 1e-9}.Write(partDir))
 			},
 		} {
@@ -315,7 +316,7 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 			if len(d.Answers) == 0 {
 				wantSummaryMatchesData(t, dir, d)
 			}
-			for _, a := range d.Answers {
+			for _, a := range d.Answers[min(1, len(d.Answers)):] { // package overview checks the commit latency
 				for _, e := range a.Findings { // each link leads to RESULT/report/index.html
 					wantSummaryMatchesData(t, filepath.Join(dir, result.ReportDir, e.Link.Href, "..", ".."), e.Document)
 				}

@@ -18,8 +18,8 @@ func renderOverview(dir string, vectorsOnly bool) (Rendered, error) {
 	if err != nil {
 		return Rendered{}, fmt.Errorf("%w: %w", ErrResult, err)
 	}
-	parts := map[string]overview.Part{}
-	for _, name := range index.Parts() {
+	var parts []overview.Part
+	for _, name := range x.Listed() {
 		p := overview.Part{Name: name, Missing: "The part did not run, or its directory `" + x.Parts[name] + "` is missing."}
 		if path := x.Find(dir, name); path != "" {
 			s, chapter, err := open(filepath.Join(dir, path))
@@ -33,7 +33,7 @@ func renderOverview(dir string, vectorsOnly bool) (Rendered, error) {
 				}
 			}
 		}
-		parts[name] = p
+		parts = append(parts, p)
 	}
 	return write(dir, overview.New(parts), vectorsOnly)
 }

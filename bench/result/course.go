@@ -6,6 +6,7 @@ type SteadyRun struct {
 	OfferedPerS  float64   `json:"offered_per_s"`
 	AchievedPerS float64   `json:"achieved_per_s"`
 	ResponseUs   Quantiles `json:"response_us"`
+	CommitUs     Quantiles `json:"commit_us,omitzero"`     // see Steady
 	Inflated     string    `json:"inflated,omitempty"`     // see Steady
 	TailMeanUs   float64   `json:"tail_mean_us,omitempty"` // see Steady; omitted if the run is too short for a p99
 	// ReadResponseUs and WriteResponseUs are as in Steady.

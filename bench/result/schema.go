@@ -115,6 +115,7 @@ type Arm struct {
 	Closed []ClosedPoint `json:"closed"`
 	// Open has the results of an in-process, open-loop benchmark.
 	Open       []OpenPoint     `json:"open,omitempty"`
+	OpenRuns   [][]OpenPoint   `json:"open_runs,omitempty"`   // the open-loop results of each run
 	ClosedRuns [][]ClosedPoint `json:"closed_runs,omitempty"` // the closed-loop results of each run
 	// Saturation is the result of a search for the maximum rate, or null.
 	Saturation *Saturation    `json:"saturation"`
@@ -196,6 +197,11 @@ type Steady struct {
 	CommittedPerS float64 `json:"committed_per_s,omitempty"`
 	// Inflated names the lowest quantile of ResponseUs that send lag or a late network lab significantly increased in
 	// any run, such as "p99". That quantile and the higher ones are upper bounds.
+	// CommitUs is the commit latency of the traced writes: from the proposal to the reply, at the leader. It is empty if
+	// none were traced, and in results of earlier releases.
+	CommitUs Quantiles `json:"commit_us,omitzero"`
+	// Inflated names the lowest quantile of ResponseUs that send lag significantly increased in any run, such as "p99".
+	// That quantile and the higher ones are upper bounds.
 	Inflated string `json:"inflated,omitempty"`
 	// TailMeanUs is the mean response time of the slowest 1% of a run's operations, averaged over the runs.
 	TailMeanUs float64 `json:"tail_mean_us,omitempty"`

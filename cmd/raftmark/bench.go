@@ -42,8 +42,9 @@ type benchFlags struct {
 	loadHost, ssh, kubectl                             string
 	service                                            serviceFlags
 	system                                             systemFlags
-	measured                                           *bench.Service // nil unless --targets names running servers
-	notes                                              []string       // notes about settings that have no effect
+	measured                                           *bench.Service        // nil unless --targets names running servers
+	amend                                              func(*bench.Scenario) // if set, changes a scenario before the flags do
+	notes                                              []string              // notes about settings that have no effect
 }
 
 func newBenchCommand() *cobra.Command {
@@ -57,7 +58,7 @@ A scenario is a YAML file or the name of a built-in scenario (see raftmark list)
 			bench.DefaultScenarioName + `.
 Flags override the scenario in all arms. Each result is written to its own directory.
 With --resume DIR and --budget, the benchmark adds rounds to an inconclusive or interrupted result that had a budget.
-raftmark bench overview runs four scenarios and sums them up on one page.
+raftmark bench overview runs five scenarios and sums them up on one page.
 
 With --system, the benchmark starts and measures another system, such as etcd, from a system file (see raftmark system).
 The variables of that file are axes.

@@ -70,6 +70,9 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 		return bench.Scenario{}, err
 	}
 	s, notes, err := bench.LoadScenarioWith(name, func(s *bench.Scenario) error {
+		if f.amend != nil {
+			f.amend(s)
+		}
 		if len(f.hosts) > 0 && s.Placement == bench.PlacementProcess {
 			s.Placement = bench.PlacementRemote
 		}

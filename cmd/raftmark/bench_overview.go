@@ -21,9 +21,9 @@ import (
 	"github.com/raftmark/raftmark/reports"
 )
 
-const overviewDescription = "Throughput, batching and pipelining, and failover, from four scenarios on one page."
+const overviewDescription = "Commit latency, throughput, batching and pipelining, and failover, on one page."
 
-// overviewCommand implements raftmark bench overview, which runs four scenarios. Each scenario is called a part.
+// overviewCommand implements raftmark bench overview, which runs five scenarios. Each scenario is called a part.
 type overviewCommand struct {
 	benchFlags
 	measure    func(context.Context, bench.Options) (bench.Outcome, error)
@@ -36,10 +36,11 @@ func newOverviewCommand(
 	o := &overviewCommand{measure: measure, awaitQuiet: awaitQuiet}
 	cmd := &cobra.Command{
 		Use:   overview.Name + " [FILE.yaml ...]",
-		Short: "Measure throughput, batching and pipelining, and failover, and show them on one page",
-		Long: `Run four built-in scenarios, and answer three questions on one page:
+		Short: "Measure commit latency, throughput, batching and pipelining, and failover, and show them on one page",
+		Long: `Run short versions of five built-in scenarios, and answer four questions on one page:
 
-  How fast is it?                       throughput
+  How long does a commit take?          latency
+  How much does it sustain?             throughput
   What do batching and pipelining buy?  batching-pipelining
   What does a leader failure cost?      standard, and failover-loaded at 70% of the sustained rate
 
@@ -50,6 +51,7 @@ they keep the host busy for the first 15 seconds, nothing is measured, and the e
 The exit code is the most severe one of the parts; see raftmark bench --help. A cluster that does not keep up or
 recover in failover-loaded is a result, not an error.`,
 		Example: `  raftmark bench overview --dry-run
+  raftmark bench overview -L log=segments
   raftmark list scenarios throughput > mine.yaml
   raftmark bench overview mine.yaml`,
 		Args: cobra.ArbitraryArgs,
@@ -58,6 +60,8 @@ recover in failover-loaded is a result, not an error.`,
 	flags := cmd.Flags()
 	flags.StringVarP(&o.out, "output", "o", "",
 		"directory for the page and its parts, new or empty (default results/<utc>-overview, with the parts next to it)")
+	flags.StringArrayVarP(&o.axes, "axis", "L", nil,
+		"setting of all parts that do not vary it, such as log=segments (repeatable; see raftmark list axes)")
 	flags.Uint64Var(&o.seed, "seed", 0, "random seed of all parts")
 	flags.StringArrayVar(&o.labels, "label", nil, "key=value to record in the manifests (repeatable)")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "check the scenarios, print the parts and the expected duration, and exit")
@@ -70,8 +74,14 @@ recover in failover-loaded is a result, not an error.`,
 func (o *overviewCommand) scenarios(cmd *cobra.Command, files []string) ([]bench.Scenario, error) {
 	parts := overview.Parts()
 	all := make([]bench.Scenario, len(parts))
-	for _, source := range slices.Concat(parts, files) {
-		s, err := o.scenario(cmd, source)
+	for _, setting := range o.axes {
+		if strings.Contains(setting, ",") {
+			return nil, fmt.Errorf("-L %s: must have one value; to compare several, run raftmark bench %s -L %[1]s", setting,
+				overview.Latency)
+		}
+	}
+	for n, source := range slices.Concat(parts, files) {
+		s, err := o.part(cmd, source, n < len(parts))
 		if err != nil {
 			return nil, err
 		}
@@ -83,6 +93,21 @@ func (o *overviewCommand) scenarios(cmd *cobra.Command, files []string) ([]bench
 		all[i] = s
 	}
 	return all, nil
+}
+
+// part loads one part, and applies the settings of -L that the part does not vary.
+func (o *overviewCommand) part(cmd *cobra.Command, source string, builtin bool) (bench.Scenario, error) {
+	f := o.benchFlags
+	f.amend = func(s *bench.Scenario) {
+		if builtin {
+			sequence.Shorten(s)
+		}
+		f.axes = slices.DeleteFunc(slices.Clone(o.axes), func(setting string) bool {
+			axis, _, _ := strings.Cut(setting, "=")
+			return s.Axes[axis] != nil
+		})
+	}
+	return f.scenario(cmd, source)
 }
 
 func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {

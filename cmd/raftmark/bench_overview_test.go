@@ -22,7 +22,7 @@ import (
 // which scenarios run and the exit code. In the event "no knee", the search for the maximum sustainable throughput (the
 // knee) finds none.
 func TestOverviewRunsItsParts(t *testing.T) {
-	const allScenarios = "standard throughput batching-pipelining failover-loaded@6300/s"
+	const allScenarios = "latency batching-pipelining standard throughput failover-loaded@14000/s"
 	for _, c := range []struct {
 		affectedPart, event, wantScenarios string
 		code                               exit.Code
@@ -34,8 +34,8 @@ func TestOverviewRunsItsParts(t *testing.T) {
 		{overview.Loaded, "overload", allScenarios, exit.OK},
 		{overview.Loaded, "invalid", allScenarios, exit.Invalid},
 		{overview.Batching, "error", allScenarios, exit.RunError},
-		{overview.Throughput, "no knee", "standard throughput batching-pipelining", exit.Invalid},
-		{overview.Throughput, "interrupt", "standard throughput", exit.Interrupted},
+		{overview.Throughput, "no knee", "latency batching-pipelining standard throughput", exit.Invalid},
+		{overview.Batching, "interrupt", "latency batching-pipelining", exit.Interrupted},
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
 		var scenariosRun []string
@@ -83,9 +83,24 @@ func TestOverviewRunsItsParts(t *testing.T) {
 }
 
 func TestOverviewDryRunAndUsageErrors(t *testing.T) {
-	wantRun(t, 0, "overview: 4 parts, expected duration 7m", "bench", "overview", "--dry-run")
+	wantRun(t, 0, "overview: 5 parts, expected duration 5m", "bench", "overview", "--dry-run")
 	wantRun(t, 2, `name "quick": must be the part that it replaces`, "bench", "overview", "--dry-run", "quick")
-	wantRun(t, 2, "its parts are standard, throughput", "list", "scenarios", "overview")
+	wantRun(t, 2, "its parts are latency, batching-pipelining", "list", "scenarios", "overview")
+	wantRun(t, 2, "-L log=pebble,mem: must have one value", "bench", "overview", "--dry-run", "-L", "log=pebble,mem")
+}
+
+func TestOverviewSettingAppliesToPartsThatDoNotVaryIt(t *testing.T) {
+	o := &overviewCommand{benchFlags: benchFlags{axes: []string{"transport=quic", "log=segments"}}}
+	all, err := o.scenarios(newOverviewCommand(nil, nil), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range all {
+		varies := s.Name == overview.Latency || s.Name == overview.Standard
+		if s.Log != "segments" || varies != (len(s.Axes["transport"]) > 1) || !varies && s.Transport != "quic" {
+			t.Errorf("%s: got log %s, transport %s and axes %v", s.Name, s.Log, s.Transport, s.Axes)
+		}
+	}
 }
 
 // A finding is an error or warning in a result, with advice on how to fix it. "make bench" runs the overview command,

@@ -5,14 +5,17 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/quantity"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
@@ -32,6 +35,7 @@ func newCompareCommand() *cobra.Command {
 		Use:   "compare BASE NEW [NEW...]",
 		Short: "Compare stored results, or the arms of one result, and gate on regressions",
 		Long: `Compare each metric of each arm of NEW with BASE. With one result, compare its arms with the first arm.
+Two directories of raftmark bench overview give one table for its four questions.
 
 Each row has the change in percent, its 95% confidence interval, and an outcome: better, worse,
 equivalent within 10%, or inconclusive, with what would decide it, such as --runs 8. Each run or fault
@@ -76,24 +80,11 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 	if f.anyway && len(args) == 1 {
 		return exit.Usage(errors.New("--anyway: must be left out with one result, whose arms share their conditions"))
 	}
-	var all []*result.Result
-	for _, dir := range args {
-		r, err := result.Open(dir)
-		if err != nil {
-			return exit.Usage(err)
-		}
-		all = append(all, r)
-	}
 	options := versus.Options{Threshold: f.matters, Anyway: f.anyway}
 	if err := options.Validate(); err != nil {
 		return exit.Usage(fmt.Errorf("--equivalence-margin: %w", err))
 	}
-	if f.floor != "" {
-		if options.Floor, err = result.Open(f.floor); err != nil {
-			return exit.Usage(err)
-		}
-	}
-	comparison, err := compareResults(all, options)
+	comparison, checked, err := f.compare(args, options)
 	if other := (*versus.ConditionsError)(nil); errors.As(err, &other) {
 		err = fmt.Errorf("%w (pass --anyway to compare them regardless)", err)
 	}
@@ -112,7 +103,7 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
-	for _, r := range all[min(1, len(all)-1):] {
+	for _, r := range checked {
 		answer, more, err := checkThresholds(thresholds, r)
 		if err != nil {
 			return exit.Usage(fmt.Errorf("%s: %w", filepath.Base(r.Dir), err))
@@ -125,11 +116,45 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 	return gateError(gate, lines, cmd)
 }
 
-func compareResults(all []*result.Result, o versus.Options) (*versus.Comparison, error) {
-	if len(all) == 1 {
-		return versus.CompareArms(all[0], o)
+// compare compares results or overviews. It also returns the results to which thresholds apply.
+func (f *compareFlags) compare(dirs []string, o versus.Options) (c *versus.Comparison, _ []*result.Result, err error) {
+	if slices.ContainsFunc(dirs, overview.Is) {
+		c, err = f.compareOverviews(dirs, o)
+		return c, nil, err
 	}
-	return versus.Compare(all[0], all[1:], o)
+	all := make([]*result.Result, len(dirs))
+	for i, dir := range dirs {
+		if all[i], err = result.Open(dir); err != nil {
+			return nil, nil, err
+		}
+	}
+	if f.floor != "" {
+		if o.Floor, err = result.Open(f.floor); err != nil {
+			return nil, nil, err
+		}
+	}
+	if len(all) == 1 {
+		c, err = versus.CompareArms(all[0], o)
+		return c, all, err
+	}
+	c, err = versus.Compare(all[0], all[1:], o)
+	return c, all[1:], err
+}
+
+func (f *compareFlags) compareOverviews(dirs []string, o versus.Options) (*versus.Comparison, error) {
+	if len(dirs) != 2 {
+		return nil, fmt.Errorf("got %s: an overview must be compared with exactly one other overview",
+			format.Plural(len(dirs), "argument"))
+	}
+	for _, dir := range format.Distinct(dirs[0], dirs[1], f.floor) {
+		if !overview.Is(dir) {
+			return nil, fmt.Errorf("%s: must be an overview, like the other directory", dir)
+		}
+	}
+	if len(f.threshold) > 0 {
+		return nil, fmt.Errorf("--threshold %s: must be applied to the result of one part, not to an overview", f.threshold[0])
+	}
+	return versus.CompareOverviews(dirs[0], dirs[1], f.floor, o)
 }
 
 func (f *compareFlags) gates() ([]versus.Limit, []bench.Threshold, error) {

@@ -221,7 +221,7 @@ func explainOverview(dir string) (all []explained, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, part := range overview.Parts() {
+	for _, part := range index.Listed() {
 		if path := index.Find(dir, part); path != "" && part != overview.Batching {
 			arms, partErr := explainResult(filepath.Join(dir, path))
 			for _, e := range arms {

@@ -16,10 +16,12 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	sequence "github.com/raftmark/raftmark/internal/commands/overview"
 	"github.com/raftmark/raftmark/internal/commands/spacetime"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 const (
@@ -209,23 +211,11 @@ func entryRows(entries []scenariodoc.Entry) (rows [][]string) {
 			heading += ", default " + e.Default
 		}
 		rows = append(rows, []string{heading})
-		for _, line := range wrapWords(strings.ReplaceAll(e.Meaning, "`", ""), listWidth-2*len(indent)) {
+		for _, line := range format.Lines(strings.ReplaceAll(e.Meaning, "`", ""), listWidth-2*len(indent)) {
 			rows = append(rows, []string{indent + line})
 		}
 	}
 	return rows
-}
-
-// wrapWords breaks text into lines of at most width bytes.
-func wrapWords(text string, width int) (lines []string) {
-	for word := range strings.FieldsSeq(text) {
-		if last := len(lines) - 1; last >= 0 && len(lines[last])+1+len(word) <= width {
-			lines[last] += " " + word
-		} else {
-			lines = append(lines, word)
-		}
-	}
-	return lines
 }
 
 // scenarioRows returns the scenarios sorted by name, except that quick, the default scenario and overview come first.
@@ -239,6 +229,7 @@ func scenarioRows() ([][]string, error) {
 	for _, s := range scenarios {
 		rows = append(rows, []string{s.Name, about(s.Planned()), s.Description})
 		if slices.Contains(overview.Parts(), s.Name) {
+			sequence.Shorten(&s)
 			parts += s.Planned()
 		}
 	}
@@ -262,7 +253,7 @@ type question struct {
 func questions() []question {
 	return []question{
 		{"Where do I start?", []string{quickScenario, bench.DefaultScenarioName, overview.Name}},
-		{"How fast is it?", []string{"throughput", "closed", "versus-redis"}},
+		{"How fast is it?", []string{"latency", "throughput", "closed", "versus-redis"}},
 		{"What do batching, pipelining and the transport change?", []string{"batching-pipelining", "network"}},
 		{"What does a failure cost?", []string{"failover", "failures", "power-loss"}},
 		{"Is it linearizable under faults?", []string{"safety"}},
@@ -298,7 +289,7 @@ func writeQuestions(text *strings.Builder, scenarios topic) {
 			row := scenarios.rows[slices.IndexFunc(scenarios.rows, func(row []string) bool { return row[0] == name })]
 			left := fmt.Sprintf("  %-21s%-8s", name, row[1])
 			sentence, _, _ := strings.Cut(strings.TrimSuffix(row[2], "."), ". ")
-			lines := wrapWords(sentence+".", listWidth-len(left))
+			lines := format.Lines(sentence+".", listWidth-len(left))
 			fmt.Fprintln(text, left+strings.Join(lines, "\n"+strings.Repeat(" ", len(left))))
 		}
 	}

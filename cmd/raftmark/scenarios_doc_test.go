@@ -159,7 +159,7 @@ func writeFields(b *strings.Builder, fieldPrefix, keyPrefix string, typ reflect.
 		} else if e.Default != "" {
 			text += " Default: " + e.Default + "."
 		}
-		fmt.Fprintf(b, "//   - %s\n", strings.Join(wrapWords(text, 113), "\n//     "))
+		fmt.Fprintf(b, "//   - %s\n", strings.Join(format.Lines(text, 113), "\n//     "))
 		writeFields(b, fieldPrefix+field.Name+".", e.Name+".", field.Type)
 	}
 }

@@ -31,6 +31,8 @@ const (
 	ReadOutage         = "read_outage"
 	Leaderless         = "leaderless"
 	LatencyDebt        = "latency_debt"
+	CommitP50          = "commit.p50"
+	CommitP99          = "commit.p99"
 )
 
 // The units.
@@ -67,6 +69,8 @@ var metrics = []Metric{
 	{Name: PeakMemory, Label: "peak memory per node", Unit: Bytes, Secondary: true, Optional: true},
 	{Name: DiskUse, Label: "disk use per node", Unit: Bytes, Secondary: true, Optional: true,
 		AB: &AB{Unit: "MiB", Minimum: 1, Load: AllLoads}},
+	{Name: CommitP50, Label: "p50 commit latency", Unit: Micros, Secondary: true, Optional: true},
+	{Name: CommitP99, Label: "p99 commit latency", Unit: Micros, Secondary: true, Optional: true},
 	{Name: Outage, Label: "outage", Unit: Millis},
 	{Name: Leaderless, Label: "leaderless time", Unit: Millis},
 	{Name: LatencyDebt, Label: "latency debt", Unit: OpSeconds, Secondary: true},
@@ -100,6 +104,8 @@ var fields = map[Source][]Field{
 		field(ReadResponseP99, "ReadResponseUs.P99", "read-response-p99-sec", "read_response", "read response p99"),
 		field(WriteResponseP50, "WriteResponseUs.P50", "write-response-p50-sec", "write_response", "write response p50"),
 		field(WriteResponseP99, "WriteResponseUs.P99", "write-response-p99-sec", "write_response", "write response p99"),
+		field(CommitP50, "CommitUs.P50", "commit-p50-sec", "commit", "commit p50"),
+		field(CommitP99, "CommitUs.P99", "commit-p99-sec", "commit", "commit p99"),
 	},
 	Closed: {
 		field(Throughput, "PerS", "op/s", "rate", "rate"),

@@ -45,17 +45,29 @@ func (w *writer) excerpt(e Excerpt) {
 	} else {
 		w.printf("<p class=\"title\">%s</p>\n", inline(e.Title))
 		if e.Lead != "" {
-			Paragraph(e.Lead).html(w)
+			w.printf("<p class=\"because\">%s</p>\n", inline(e.Lead))
 		}
-		for _, b := range e.First {
-			b.html(w)
-		}
+		w.blocks(e.First)
 		w.numbers(e.Numbers)
 		w.conditions(e.Document)
 		w.trust(e.Document)
 	}
 	if e.Link.Href != "" {
 		w.printf("<p class=\"trust\"><a href=\"%s\">%s</a></p>\n", html.EscapeString(e.Link.Href), inline(e.Link.Text))
+	}
+	w.printf("</div>\n")
+}
+
+// blocks writes charts and tables side by side, if the page is wide enough.
+func (w *writer) blocks(blocks []Block) {
+	if len(blocks) == 0 {
+		return
+	}
+	w.printf("<div class=\"blocks\">\n")
+	for _, b := range blocks {
+		w.printf("<div>\n")
+		b.html(w)
+		w.printf("</div>\n")
 	}
 	w.printf("</div>\n")
 }

@@ -29,7 +29,7 @@ func splitOverviews(dirs []string) (results []string, overviews map[string]overv
 			return nil, nil, fmt.Errorf("%w: %s: %w", ErrSource, dir, err)
 		}
 		overviews[name] = x
-		for _, part := range overview.Parts() {
+		for _, part := range x.Listed() {
 			given := func(path string) bool { return filepath.Base(path) == x.Parts[part] }
 			if path := x.Find(dir, part); path != "" && !slices.ContainsFunc(results, given) {
 				results = append(results, filepath.Join(dir, path))

@@ -1,6 +1,7 @@
 package versus
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -54,6 +55,7 @@ type Comparison struct {
 	method      string             // describes the comparison of that result's arms, if they are paired
 	changes     []string           // the differences in settings and versions, one line per result
 	invalid     []string           // the warnings about validity
+	leftOut     []string           // the parts of two overviews that are not compared, and why
 	unmatched   []unmatchedMetric
 }
 
@@ -67,43 +69,62 @@ type unmatchedMetric struct {
 // differ, and an error if the results have no metric in common.
 func Compare(base *result.Result, news []*result.Result, o Options) (*Comparison, error) {
 	c := &Comparison{Base: filepath.Base(base.Dir), options: o}
-	c.checkValidity(base)
-	if o.Floor != nil {
-		c.checkValidity(o.Floor)
-		pairs, _ := pairArms(base, o.Floor)
-		if differ := variables(base, o.Floor, pairs); len(differ) > 0 {
-			c.Warnings = append(c.Warnings, fmt.Sprintf("the noise floor %s is not a repeat of %s: it has %s",
-				filepath.Base(o.Floor.Dir), c.Base, strings.Join(changeTexts(differ), "; ")))
-		}
-		if err := c.accept(o.Floor, differences(base, o.Floor, pairs)); err != nil {
-			return nil, err
-		}
+	if err := c.addBase(base); err != nil {
+		return nil, err
 	}
 	for _, fresh := range news {
-		name := filepath.Base(fresh.Dir)
-		c.News = append(c.News, name)
-		c.checkValidity(fresh)
-		pairs, unpaired := pairArms(base, fresh)
-		c.Notes = append(c.Notes, unpaired...)
-		c.checkLoss(slices.Concat(base.Summary.Arms, fresh.Summary.Arms))
-		if err := c.accept(fresh, differences(base, fresh, pairs)); err != nil {
+		c.News = append(c.News, filepath.Base(fresh.Dir))
+		changed, err := c.addNew(base, fresh, metricsOf)
+		if err != nil {
 			return nil, err
 		}
-		c.checkCalibrations(base, fresh, pairs)
-		changed := changeTexts(append(variables(base, fresh, pairs), versions(base, fresh)...))
-		unchanged, first := len(changed) == 0, len(c.Rows)
-		if unchanged {
-			changed = []string{"the same settings under test and versions"}
-		}
-		c.changes = append(c.changes, name+" has "+strings.Join(changed, "; ")+".")
-		for _, p := range pairs {
-			c.addRows(base, fresh, p)
-		}
-		if unchanged && base.Manifest.Started.Equal(fresh.Manifest.Started) {
-			c.markIdentical(name, c.Rows[first:])
-		}
+		c.describeChanges(filepath.Base(fresh.Dir), changed)
 	}
 	return c.finish()
+}
+
+// addBase checks the base result and its repeat.
+func (c *Comparison) addBase(base *result.Result) error {
+	c.checkValidity(base)
+	floor := c.options.Floor
+	if floor == nil {
+		return nil
+	}
+	c.checkValidity(floor)
+	pairs, _ := pairArms(base, floor)
+	if differ := variables(base, floor, pairs); len(differ) > 0 {
+		c.Warnings = append(c.Warnings, fmt.Sprintf("the noise floor %s is not a repeat of %s: it has %s",
+			filepath.Base(floor.Dir), c.Base, strings.Join(changeTexts(differ), "; ")))
+	}
+	return c.accept(floor, differences(base, floor, pairs))
+}
+
+// selection returns the metrics of an arm that are compared.
+type selection func(*result.Result, *result.Arm) []analysis.Metric
+
+// addNew adds the rows of a new result, and returns the settings and versions in which it differs from the base.
+func (c *Comparison) addNew(base, fresh *result.Result, metrics selection) (changed []string, err error) {
+	c.checkValidity(fresh)
+	pairs, unpaired := pairArms(base, fresh)
+	c.Notes = append(c.Notes, unpaired...)
+	c.checkLoss(slices.Concat(base.Summary.Arms, fresh.Summary.Arms))
+	if err := c.accept(fresh, differences(base, fresh, pairs)); err != nil {
+		return nil, err
+	}
+	c.checkCalibrations(base, fresh, pairs)
+	changed, first := changeTexts(append(variables(base, fresh, pairs), versions(base, fresh)...)), len(c.Rows)
+	for _, p := range pairs {
+		c.addRows(base, fresh, p, metrics)
+	}
+	if len(changed) == 0 && base.Manifest.Started.Equal(fresh.Manifest.Started) {
+		c.markIdentical(filepath.Base(fresh.Dir), c.Rows[first:])
+	}
+	return changed, nil
+}
+
+func (c *Comparison) describeChanges(name string, changed []string) {
+	c.changes = append(c.changes,
+		name+" has "+cmp.Or(strings.Join(changed, "; "), "the same settings under test and versions")+".")
 }
 
 // markIdentical flags the rows if a result is compared with itself or with a copy. The statistical test assumes
@@ -136,7 +157,7 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 	}
 	for i := 1; i < len(arms); i++ {
 		c.News = append(c.News, arms[i].Name)
-		c.addRows(r, r, pair{&arms[0], &arms[i]})
+		c.addRows(r, r, pair{&arms[0], &arms[i]}, metricsOf)
 	}
 	return c.finish()
 }
@@ -265,11 +286,11 @@ func armsLike(r *result.Result, name string) (arms []*result.Arm) {
 	return arms
 }
 
-func (c *Comparison) addRows(base, fresh *result.Result, p pair) {
-	was, now := metricsOf(base, p.base), metricsOf(fresh, p.fresh)
+func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selection) {
+	was, now := metrics(base, p.base), metrics(fresh, p.fresh)
 	var repeat []analysis.Metric
 	if floor := c.options.Floor; floor != nil && counterpart(base, floor, p.base.Name) != nil {
-		repeat = metricsOf(floor, counterpart(base, floor, p.base.Name))
+		repeat = metrics(floor, counterpart(base, floor, p.base.Name))
 	}
 	index := func(all []analysis.Metric, m analysis.Metric) int {
 		return slices.IndexFunc(all, func(other analysis.Metric) bool { return other.Key == m.Key })

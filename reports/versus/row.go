@@ -43,13 +43,14 @@ type Row struct {
 	// other rows.
 	Needed int
 
-	base, fresh analysis.Metric
-	drift       float64 // see stats.Rule
-	runs        int     // number of runs per side; the minimum if the sides differ
-	identical   bool    // both sides are the same measurement
-	mixedLoss   bool    // the packet loss was modeled on one side and real on the other
-	needsLong   bool    // see stats.Comparison.NeedsLongRun
-	byFactor    bool    // the verdict comes from grossFactor, not from the confidence interval
+	base, fresh     analysis.Metric
+	question, label string  // set if two overviews are compared
+	drift           float64 // see stats.Rule
+	runs            int     // number of runs per side; the minimum if the sides differ
+	identical       bool    // both sides are the same measurement
+	mixedLoss       bool    // the packet loss was modeled on one side and real on the other
+	needsLong       bool    // see stats.Comparison.NeedsLongRun
+	byFactor        bool    // the verdict comes from grossFactor, not from the confidence interval
 }
 
 // grossFactor is the ratio above which a row gets a verdict even if it has too few runs for a useful confidence
@@ -170,7 +171,10 @@ func (r *Row) shown() stats.Comparison {
 
 func (r *Row) name() string { return cmp.Or(r.base.Key.String(), r.Metric) }
 
-func (r *Row) secondary() bool { return r.base.Definition().Secondary }
+func (r *Row) caption() string { return cmp.Or(r.label, r.name()) }
+
+// secondary reports whether only a limit that names the metric applies to it. An overview shows only main metrics.
+func (r *Row) secondary() bool { return r.question == "" && r.base.Definition().Secondary }
 
 func (r *Row) size() int { return min(len(r.BaseValues), len(r.NewValues)) }
 

@@ -33,6 +33,9 @@ func (c *Comparison) Table() *table.Table {
 	if c.method != "" {
 		t.Caption += " " + sharedRounds
 	}
+	if c.ofOverviews() {
+		t.Columns[0].Name = "question"
+	}
 	t.Columns[1].Text, t.Columns[8].Text = true, true
 	armLabel := c.armLabels()
 	for i := range c.Rows {
@@ -45,7 +48,7 @@ func (c *Comparison) Table() *table.Table {
 			drift = table.Ofn("±%.1f%%", 100*r.drift)
 		}
 		tone := map[Verdict]table.Tone{Better: table.Good, Worse: table.Bad}[r.Verdict]
-		t.Add(table.Of(armLabel(r)), table.Of(r.name()), count, mean(r.base), mean(r.fresh),
+		t.Add(table.Of(armLabel(r)), table.Of(r.caption()), count, mean(r.base), mean(r.fresh),
 			table.Of(percentChange(shown.Ratio)), table.Of(interval(shown)), drift,
 			table.Cell{Text: c.outcome(r), Tone: tone})
 	}
@@ -112,6 +115,9 @@ func (c *Comparison) armLabels() func(*Row) string {
 	}
 	labels := label.Of(names)
 	return func(r *Row) string {
+		if r.question != "" {
+			return r.question
+		}
 		if len(c.News) > 1 && !c.interleaved {
 			return r.New + ": " + labels.Of(r.Arm)
 		}
@@ -151,7 +157,7 @@ func (c *Comparison) Sentences() (lines []string) {
 	for i := range c.Rows {
 		if r := &c.Rows[i]; r.shown().Differs() {
 			lines = append(lines, fmt.Sprintf("%s: %s is %s, %s instead of %s (n = %d and %d), a change of %s %s.",
-				format.Arm(armLabel(r)), r.name(), r.Verdict, mean(r.fresh).Text, mean(r.base).Text, len(r.NewValues),
+				format.Arm(armLabel(r)), r.caption(), r.Verdict, mean(r.fresh).Text, mean(r.base).Text, len(r.NewValues),
 				len(r.BaseValues), percentChange(r.shown().Ratio), interval(r.shown())))
 		}
 	}
@@ -161,7 +167,8 @@ func (c *Comparison) Sentences() (lines []string) {
 // caveats returns the sentences that qualify the table.
 func (c *Comparison) caveats() (lines []string) {
 	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.size() < 2 && !r.paired() }) {
-		lines = append(lines, "A single run or trial has no confidence interval. Measure with `--runs 3` or more.")
+		lines = append(lines, "A single run or trial has no confidence interval. Measure "+
+			map[bool]string{true: "that part alone "}[c.ofOverviews()]+"with `--runs 3` or more.")
 	}
 	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.byFactor }) {
 		lines = append(lines, fmt.Sprintf("If all runs of one side are over %d times those of the other, a median or "+
@@ -171,7 +178,7 @@ func (c *Comparison) caveats() (lines []string) {
 	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Verdict == CannotResolve }) {
 		lines = append(lines, "Inconclusive does not mean equal: the true change may be anywhere in the interval.")
 	}
-	return slices.Concat(lines, c.driftSentences(), c.Notes)
+	return slices.Concat(lines, c.driftSentences(), c.Notes, c.leftOut)
 }
 
 // Text returns the comparison for a terminal. Each metric of an arm appears once.
@@ -179,6 +186,9 @@ func (c *Comparison) Text() string {
 	lines := append([]string{c.title()}, c.changes...)
 	for _, w := range c.Warnings {
 		lines = append(lines, "WARNING: "+w)
+	}
+	if c.ofOverviews() {
+		return format.Wrap("", lines...) + "\n" + c.questionsText() + "\n" + format.Wrap("", c.caveats()...)
 	}
 	t := c.Table()
 	if drift := 7; !slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[drift].Blank }) {
@@ -201,7 +211,7 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 		}
 		last, shown := &panels[len(panels)-1], r.shown()
 		last.Rows = append(last.Rows, plot.RatioRow{
-			Label: r.name(), Ratio: shown.Ratio, Low: shown.Low, High: shown.High, HigherIsBetter: r.base.HigherIsBetter(),
+			Label: r.caption(), Ratio: shown.Ratio, Low: shown.Low, High: shown.High, HigherIsBetter: r.base.HigherIsBetter(),
 		})
 	}
 	figure := plot.Ratios("ratios", "New divided by base, with 95% confidence intervals", panels, 1)

@@ -49,7 +49,8 @@ func (k *Kind) Measure(ctx context.Context) error { return k.EachRun(ctx, k.runI
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	sums := k.arms[arm]
 	sum.Closed, sum.ClosedRuns = result.ClosedMedians(sums.closed), sums.closed
-	sum.Open, sum.Faults = openPoints(sums.open), stopsOf(arm.Trials)
+	sum.Open, sum.OpenRuns = openPoints(sums.open), sums.open
+	sum.Faults = stopsOf(arm.Trials)
 	if len(sums.settings) > 0 {
 		sum.Config["settings"] = sums.settings
 	}

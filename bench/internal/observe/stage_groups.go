@@ -187,3 +187,18 @@ func StageQuantiles(
 	}
 	return quantiles
 }
+
+// CommitsByRun returns the commit latency of the traced writes in the steady phase of each run.
+func CommitsByRun(rows []result.StageRow) map[int]result.Quantiles {
+	values := map[int][]float64{}
+	for i := range rows {
+		if r := &rows[i]; r.Phase == PhaseSteady && r.AnsweredUs >= 0 {
+			values[r.Run] = append(values[r.Run], float64(r.AnsweredUs))
+		}
+	}
+	commits := map[int]result.Quantiles{}
+	for run, us := range values {
+		commits[run] = QuantilesOf(us)
+	}
+	return commits
+}

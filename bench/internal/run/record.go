@@ -93,10 +93,13 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	sum.Wire, sum.SteadySteps, sum.Usage = a.wire.perCommit(), a.steps, a.usage
 	if steady != nil {
 		steady.PeakMemoryBytes, steady.DiskBytes = peakUsage(a.usage, 0)
+		steady.CommitUs = sum.StagesUs["answered"]
 	}
+	commits := observe.CommitsByRun(a.Stages)
 	for i := range a.steady.Runs {
 		run := &a.steady.Runs[i]
 		run.PeakMemoryBytes, run.DiskBytes = peakUsage(a.usage, run.Run)
+		run.CommitUs = commits[run.Run]
 	}
 	if a.runs > 1 {
 		sum.SteadyRuns = a.steady.Runs

@@ -85,8 +85,11 @@ func TransportConfig(s Scenario) server.Config {
 
 // traceOneIn converts Tracing to server.Config.TraceOneIn.
 func (s Scenario) traceOneIn() int {
-	if s.Tracing == TracingOff {
+	switch s.Tracing {
+	case TracingOff:
 		return replica.TraceOff
+	case TracingAll:
+		return 1
 	}
 	return 0
 }

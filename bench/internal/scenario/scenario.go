@@ -26,6 +26,7 @@ const (
 const (
 	TracingOn  = "on"
 	TracingOff = "off"
+	TracingAll = "all"
 )
 
 // Scenario describes one experiment. Start from [Default]. The doc comment of bench.Scenario lists the fields.
@@ -47,7 +48,7 @@ type Scenario struct {
 	DiskStallMax  StallLimit          `yaml:"disk_stall_max"`
 	DiskDelay     Duration            `yaml:"disk_delay,omitempty"`
 	SyncDelay     Duration            `yaml:"sync_delay,omitempty"`
-	Tracing       string              `yaml:"tracing,omitempty" choice:"on,off"`
+	Tracing       string              `yaml:"tracing,omitempty" choice:"on,off,all"`
 	Link          Link                `yaml:"link,omitempty"`
 	Links         []PairLink          `yaml:"links,omitempty"`
 	ClientLink    Link                `yaml:"client_link,omitempty"`
@@ -214,7 +215,7 @@ func (s Scenario) Validate(others ...string) error {
 		"a node, 1 to %d, or 0 for the winner of the election", s.Nodes)
 	s.validateTransport(&f)
 	f.oneOf("log", s.Log, server.StoragePebble, server.StorageSegments, server.StorageMem)
-	f.oneOf("tracing", s.Tracing, TracingOn, TracingOff)
+	f.oneOf("tracing", s.Tracing, TracingOn, TracingOff, TracingAll)
 	f.oneOf("sync", s.Sync, string(storage.SyncFsync), string(storage.SyncNone))
 	f.oneOf("machine", s.Machine, "pebble", "mem", "null")
 	f.need(!processes || s.Log != server.StorageMem || s.Machine != server.StoragePebble, "machine",

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/atomicfile"
@@ -16,14 +17,23 @@ const Name = "overview"
 
 // The parts of an overview, which are the benchmarks that it summarizes. Each is named after its built-in scenario.
 const (
+	Latency    = "latency" // absent from the overviews of earlier releases
 	Standard   = "standard"
 	Throughput = "throughput"
 	Batching   = "batching-pipelining"
 	Loaded     = "failover-loaded"
 )
 
+// The questions that an overview answers.
+const (
+	QuestionLatency    = "How long does a commit take, and where does the time go?"
+	QuestionThroughput = "How much does it sustain?"
+	QuestionBatching   = "What do batching and pipelining buy?"
+	QuestionFailover   = "What does a leader failure cost?"
+)
+
 // Parts returns the parts in the order in which they run.
-func Parts() []string { return []string{Standard, Throughput, Batching, Loaded} }
+func Parts() []string { return []string{Latency, Batching, Standard, Throughput, Loaded} }
 
 const (
 	indexFile = "overview.json"
@@ -35,6 +45,11 @@ type Index struct {
 	Schema string `json:"schema"`
 	// Parts maps each part to the name of its result directory. The directory does not exist if the part did not run.
 	Parts map[string]string `json:"parts"`
+}
+
+// Listed returns the parts that the overview consists of.
+func (x Index) Listed() []string {
+	return slices.DeleteFunc(Parts(), func(part string) bool { return part == Latency && x.Parts[part] == "" })
 }
 
 // Is reports whether dir is an overview directory. A result directory never is, even if the user has put a file named
@@ -71,7 +86,7 @@ func Read(dir string) (Index, error) {
 	if x.Schema != schema {
 		return x, fmt.Errorf("%s: schema %q: must be %s", file, x.Schema, schema)
 	}
-	for _, part := range Parts() {
+	for _, part := range x.Listed() {
 		if name := x.Parts[part]; !filepath.IsLocal(name) || name != filepath.Base(name) || name == "." {
 			return x, fmt.Errorf("%s: parts.%s %q: must be the name of a directory, without a path", file, part, name)
 		}

@@ -18,7 +18,7 @@ import (
 const (
 	// loadedShare is the load during the failover-loaded scenario, as a fraction of the maximum sustained rate.
 	loadedShare = 0.7
-	// shortCalibration is the duration of each calibration step in all scenarios except standard.
+	// shortCalibration is the duration of each calibration step in all parts except latency.
 	shortCalibration = 300 * time.Millisecond
 )
 
@@ -34,7 +34,7 @@ func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []er
 				format.Plural(len(parts)-i, "part"))})
 		}
 		name := part.Scenario.Name
-		if name != overview.Standard {
+		if name != overview.Latency {
 			part.CalibrateEach = shortCalibration
 		}
 		var err error

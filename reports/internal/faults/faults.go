@@ -101,7 +101,7 @@ func (s *Trials) Section() page.Section {
 		details := append([]page.Block{s.cdfFigure(kind), s.phaseFigure(kind), s.scatterFigure(kind)},
 			s.spaceTimeFigures(kind)...)
 		blocks := append(layout.Tables(s.outageTable(kind), s.recoveryTable(kind), s.duringTable(kind),
-			s.duringOperations(kind), s.phaseTable(kind)), s.Overlay(kind, false))
+			s.duringOperations(kind), s.phaseTable(kind)), s.Overlay(kind))
 		if len(s.Kinds) > 1 {
 			blocks, details = blocks[:len(blocks)-1], append([]page.Block{blocks[len(blocks)-1]}, details...)
 		}

@@ -13,7 +13,7 @@ import (
 
 // Overlay plots throughput and response time around the faults of one kind. It returns nil if no operations were
 // recorded.
-func (s *Trials) Overlay(kind string, compact bool) page.Block {
+func (s *Trials) Overlay(kind string) page.Block {
 	few, offered := false, 0.0
 	var aligned []*model.Arm
 	for _, a := range s.Arms {
@@ -42,7 +42,7 @@ func (s *Trials) Overlay(kind string, compact bool) page.Block {
 	return page.Figure{
 		Figure: plot.FaultOverlay(plot.OverlayOptions{
 			Name: "overlay-" + format.Slug(kind), Kind: kind, Alt: "Throughput and response time around the fault.",
-			BinMs: binMs, OfferedPS: offered, RateBand: bandName, ResponseBand: "p10 to p90", Compact: compact,
+			BinMs: binMs, OfferedPS: offered, RateBand: bandName, ResponseBand: "p10 to p90",
 		}, arms),
 		Caption: "All trials, with the fault at 0. Top: throughput, as the median over trials; an overshoot is the backlog " +
 			"draining. Bottom: response time of the operations due in each bin. Operations without a response count as " +

@@ -40,8 +40,6 @@ type Chapter struct {
 	Metrics  []analysis.Key // the metrics by which arms are compared, most important first
 	Tables   []*table.Table // the main tables, which are also printed to the console
 	Sections []page.Section
-	// Brief is a compact version of the main chart, for the overview page.
-	Brief page.Block
 	// Diagnosis names the main cause of latency, for the summary. The section with ID DiagnosisID has the details.
 	Diagnosis string
 

@@ -1,8 +1,10 @@
 package reporttest
 
 import (
+	"cmp"
 	"errors"
 	"path/filepath"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
@@ -15,6 +17,10 @@ type Overview struct {
 	// Standard is the verdict of the "standard" part. Loaded modifies the result of the "loaded" part.
 	Standard result.Verdict
 	Loaded   func(*result.Summary, *[]result.Trial)
+	// QUIC is the latency of QUIC as a multiple of that of TCP and TLS, whose median commit takes 800 µs. 0 means 1.25.
+	QUIC float64
+	// Released omits what the overviews of earlier releases lack: the part "latency", hints and the fixed rate.
+	Released bool
 }
 
 // Write writes the overview to dir, and its parts to sibling directories.
@@ -24,11 +30,61 @@ func (o Overview) Write(dir string) error {
 		index.Parts[name] = "a-" + name
 		return filepath.Join(dir, "..", index.Parts[name])
 	}
-	standard, loaded := Small(), Small()
+	standard, loaded, latency := Small(), Small(), Small()
 	standard.Verdict, loaded.Arms, loaded.Amend = o.Standard, []string{"transport=tcp"}, o.Loaded
-	return errors.Join(
+	matrix := Matrix{Axes: []string{"batching=off,on", "pipelining=off,on", "rtt=0,10ms"}, Runs: 3}
+	var errs []error
+	if !o.Released {
+		standard.Arms = []string{"disconnect_hints=false,transport=tcp", "disconnect_hints=true,transport=tcp"}
+		standard.Amend = markHints
+		matrix.Axes, matrix.Edit = matrix.Axes[:2], addFixedRate
+		latency.Arms, latency.Amend = []string{"transport=tcp", "transport=tls", "transport=quic"}, o.setLatencies
+		errs = append(errs, resulttest.Write(part(overview.Latency), latency))
+	}
+	return errors.Join(append(errs,
 		resulttest.Write(part(overview.Standard), standard), resulttest.WriteSaturation(part(overview.Throughput), o.Search),
-		Matrix{Axes: []string{"batching=off,on", "pipelining=off,on", "rtt=0,10ms"}, Runs: 3}.Write(part(overview.Batching)),
-		resulttest.Write(part(overview.Loaded), loaded), index.Write(dir),
-	)
+		matrix.Write(part(overview.Batching)), resulttest.Write(part(overview.Loaded), loaded), index.Write(dir),
+	)...)
+}
+
+func markHints(s *result.Summary, _ *[]result.Trial) {
+	for i, a := range s.Arms {
+		a.Config["system"], a.Config["raft"] = "raftmark", map[string]any{"disconnect_hints": i == 1}
+	}
+}
+
+// addFixedRate adds an open loop of 1000 ops/s, whose median is 11 ms with pipelining and 16 ms without.
+func addFixedRate(a *result.Arm) {
+	point := result.OpenPoint{OfferedPerS: 1000, AchievedPerS: 1000, P50Us: 11_000, P99Us: 20_000, N: 400, Runs: 1, Held: 1}
+	if strings.Contains(a.Name, "pipelining=off") {
+		point.P50Us = 16_000
+	}
+	if capacity := a.Closed[0].PerS; capacity < point.OfferedPerS {
+		point.AchievedPerS, point.Held = capacity, 0
+	}
+	a.Open = []result.OpenPoint{point}
+	a.OpenRuns = [][]result.OpenPoint{a.Open, a.Open, a.Open}
+}
+
+// setLatencies gives each transport six runs, which differ by up to 5%.
+func (o Overview) setLatencies(s *result.Summary, _ *[]result.Trial) {
+	quantiles := func(p50 float64) result.Quantiles {
+		return result.Quantiles{N: 4000, Min: new(p50 / 2), P50: &p50, P99: new(3 * p50), P999: new(5 * p50), Max: new(6 * p50)}
+	}
+	for i := range s.Arms {
+		a, us := &s.Arms[i], 800.0
+		if a.Name == "transport=quic" {
+			us *= cmp.Or(o.QUIC, 1.25)
+		}
+		a.StagesUs["answered"], a.Steady.CommitUs = quantiles(us), quantiles(us)
+		a.Steady.ResponseUs, a.Steady.WriteResponseUs = quantiles(1.4*us), quantiles(1.5*us)
+		a.Steady.ReadResponseUs, a.SteadyRuns = quantiles(us/2), nil
+		for run := range 6 {
+			us := us * (1 + .01*float64((run+i)%6))
+			a.SteadyRuns = append(a.SteadyRuns, result.SteadyRun{
+				Run: run + 1, OfferedPerS: 100, AchievedPerS: 100, ResponseUs: quantiles(1.4 * us), CommitUs: quantiles(us),
+				WriteResponseUs: quantiles(1.5 * us), ReadResponseUs: quantiles(us / 2),
+			})
+		}
+	}
 }

@@ -1,12 +1,10 @@
 package overview
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -16,71 +14,76 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Part is the result and the report of one experiment in an overview.
-type Part struct {
-	*model.Study // nil if the part has no result
-	Name         string
-	Missing      string // why the result is missing
-	Href         string // link to the part's page, relative to the overview's page
-	Chapter      layout.Chapter
-	Report       layout.Report
-}
-
-// valid reports whether the part's numbers may be quoted. An overloaded part counts as valid.
-func (p Part) valid() bool { return p.Study != nil && p.Report.Document.Stamp == "" }
-
-// brief returns the part's compact chart, followed by the blocks in more.
-func (p Part) brief(more ...page.Block) []page.Block {
-	f, ok := p.Chapter.Brief.(page.Figure)
-	if !ok {
-		return layout.Present(more...)
-	}
-	f.Figure, f.Page = f.Named(p.Calls.Names()), p.Href
-	return layout.Present(append([]page.Block{f}, more...)...)
-}
-
 // New builds the overview report. It takes the most severe validity stamp of its parts. A part without a result counts
 // as invalid.
-func New(parts map[string]Part) layout.Report {
-	search, matrix := parts[overview.Throughput], parts[overview.Batching]
-	standard, loaded := parts[overview.Standard], parts[overview.Loaded]
+func New(parts []Part) layout.Report {
+	named := map[string]Part{}
+	for _, p := range parts {
+		named[p.Name] = p
+	}
+	search, matrix := named[overview.Throughput], named[overview.Batching]
+	standard, loaded := named[overview.Standard], named[overview.Loaded]
+	light, ok := named[overview.Latency]
+	if !ok { // an overview of an earlier release
+		light = standard
+	}
 	if loaded.Study == nil && !search.valid() {
 		loaded.Missing += " This part needs a maximum rate from the part " + search.Name + "."
 	}
 	var r layout.Report
-	r.Kicker, r.Title = "raftmark, a benchmark of Raft clusters · overview", "Throughput, batching and failover"
+	r.Kicker, r.Title = "raftmark, a benchmark of Raft clusters · overview", title(light, search, standard)
 	r.Answers = []page.Answer{
-		{Question: "How fast is it?", Findings: []page.Excerpt{search.excerpt(search.speed)}},
-		{Question: "What do batching and pipelining buy?", Findings: []page.Excerpt{matrix.excerpt(matrix.batching)}},
-		{Question: "What does a leader failure cost?", Findings: []page.Excerpt{
-			loaded.excerpt(func(d *page.Document) { loaded.recovery(d, search) }), standard.excerpt(standard.outage),
+		{Question: overview.QuestionLatency, Findings: []page.Excerpt{light.excerpt(light.latency)}},
+		{Question: overview.QuestionThroughput, Findings: []page.Excerpt{search.excerpt(search.speed)}},
+		{Question: overview.QuestionBatching, Findings: []page.Excerpt{matrix.excerpt(matrix.batching)}},
+		{Question: overview.QuestionFailover, Findings: []page.Excerpt{
+			standard.excerpt(standard.outage), loaded.excerpt(func(d *page.Document) { loaded.recovery(d, search) }),
 		}},
 	}
-	if chart, ok := layout.Figure(standard.Report.Document, "waits-"+result.KindLeaderKill); ok && standard.valid() {
-		chart.Page = standard.Href
-		r.Sections = []page.Section{{ID: "failover", Title: "Each kill under light load", Blocks: []page.Block{chart}}}
-	}
-	r.Sections = append(r.Sections, partsSection(parts))
+	r.Sections = append(loaded.loadedSection(), partsSection(parts))
 	describe(&r, parts)
 	r.Headline = console(r.Document)
 	return r
 }
 
+// title states the main number of each of the parts, if they are valid and their first arms agree.
+func title(light, search, standard Part) string {
+	const plain = "Commit latency, throughput and failover"
+	for _, p := range []Part{light, search, standard} {
+		if !p.valid() || len(p.Arms[0].Injected()) > 0 {
+			return plain
+		}
+	}
+	same := func(p Part) *model.Arm {
+		i := slices.IndexFunc(p.Arms, func(a *model.Arm) bool { return name(a) == name(search.Arms[0]) })
+		if i < 0 {
+			return &model.Arm{}
+		}
+		return p.Arms[i]
+	}
+	us, rate, outage := commit(same(light)).P50, sustained(search.Arms[0]), medianOutage(same(standard))
+	if us == nil || rate == "" || outage == "" {
+		return plain
+	}
+	return fmt.Sprintf("Over %s, a commit takes %s, the cluster sustains %s, and a leader kill stops writes for %s",
+		name(search.Arms[0]), format.Time(*us), rate, outage)
+}
+
 // describe adds the combined validity and setup of all parts to r.
-func describe(r *layout.Report, parts map[string]Part) {
+func describe(r *layout.Report, parts []Part) {
 	severity := []string{"", layout.StampOverloaded, layout.StampInvalid, layout.StampUnsafe}
 	var measured []Part
 	var void []string
 	var quoted []*model.Study
 	replaced := 0
-	for _, name := range overview.Parts() {
-		p, stamp := parts[name], layout.StampInvalid
+	for _, p := range parts {
+		stamp := layout.StampInvalid
 		if p.Study != nil {
 			measured, stamp = append(measured, p), p.Report.Stamp
 			r.Warnings = format.Distinct(append(r.Warnings, p.Report.Warnings...)...)
 		}
 		if !p.valid() {
-			void = append(void, name)
+			void = append(void, p.Name)
 		} else {
 			quoted, replaced = append(quoted, p.Study), replaced+p.count(finding.MeasuredAgain)
 		}
@@ -125,11 +128,11 @@ func condition(p Part, name string) string {
 	return ""
 }
 
-func partsSection(parts map[string]Part) page.Section {
+func partsSection(parts []Part) page.Section {
 	t := format.Table("Each part is a result with its own report, method and data.", 5,
 		"part", "validity", "cluster", "placement", "acknowledged writes lost")
-	for _, name := range overview.Parts() {
-		p, lost := parts[name], "not checked"
+	for _, p := range parts {
+		lost := "not checked"
 		validity := table.Cell{Text: "NO RESULT", Tone: table.Bad}
 		if p.Study != nil {
 			validity.Text = p.Report.Stamp
@@ -140,35 +143,13 @@ func partsSection(parts map[string]Part) page.Section {
 		if validity.Text == "" {
 			validity = table.Cell{Text: "valid", Tone: table.Good}
 		}
-		t.Add(table.Cell{Text: name, Href: p.Href}, validity, table.Of(condition(p, "Cluster")),
+		t.Add(table.Cell{Text: p.Name, Href: p.Href}, validity, table.Of(condition(p, "Cluster")),
 			table.Of(condition(p, "Placement")), table.Of(lost))
 	}
 	return page.Section{ID: "parts", Title: "Parts", Blocks: []page.Block{
 		page.Table{Table: t},
 		page.Paragraph("The parts are short, so their numbers are a first estimate. For more precision, run the scenarios " +
-			"`saturation`, `batching` and `failover`. To change a part, edit its scenario and keep its name:"),
-		page.Code("raftmark list scenarios throughput > mine.yaml\nraftmark bench overview mine.yaml"),
+			"`saturation`, `batching` and `failover`. To change a setting in all parts, and to compare the outcome:"),
+		page.Code("raftmark bench overview -L log=segments\nraftmark compare BEFORE AFTER"),
 	}}
-}
-
-// console renders the overview as plain text.
-func console(d page.Document) string {
-	var b strings.Builder
-	for _, a := range d.Answers {
-		fmt.Fprintf(&b, "%s\n", a.Question)
-		for _, e := range a.Findings {
-			lines := e.Lines()
-			for _, block := range e.First {
-				if t, ok := block.(page.Table); ok {
-					lines = append(strings.Split(t.Caption+"\n"+strings.TrimSuffix(t.Text(), "\n"), "\n"), lines...)
-				}
-			}
-			fmt.Fprintf(&b, "  %s\n    %s\n", cmp.Or(e.Stamp, e.Title), strings.Join(lines, "\n    "))
-		}
-		b.WriteString("\n")
-	}
-	if len(d.Warnings) > 0 {
-		fmt.Fprintf(&b, "NOT DURABLE\n  %s\n\n", strings.Join(d.Warnings, "\n  "))
-	}
-	return format.Words(b.String() + strings.Join(slices.Concat(d.Cautions, []string{d.Lead}), "\n") + "\n")
 }

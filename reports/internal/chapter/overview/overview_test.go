@@ -26,18 +26,17 @@ func wantLinkTargetsExist(t *testing.T, page string) {
 	}
 }
 
-// An overview combines four benchmark results, called its parts, into one page. Publishing must not change that page,
+// An overview combines five benchmark results, called its parts, into one page. Publishing must not change that page,
 // except to add a link to the index.
 func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	t.Parallel()
 	dir := reporttest.Write(t, reporttest.Overview{}.Write)
 	r := reporttest.Render(t, dir)
 	html := reporttest.Read(t, r.Page)
-	reporttest.Contains(t, r.Headline, "How fast is it?\n  The cluster sustains", "Through the client port", "!at least",
+	reporttest.Contains(t, unwrapped(r), "How much does it sustain? The cluster sustains", "Through the client port", "!at least",
 		"With a 10 ms round trip, Raft commits", "with pipelining",
-		"not through the client port", "the median outage is", "median recovery time", "peak backlog",
-		"peak latency", "unknown outcomes", "!INVALID")
-	reporttest.Contains(t, html, "4 of 4", `"fig-saturation"`, `"fig-rates"`, `"fig-overlay-leader-kill"`)
+		"not through the client port", "the median outage is", "median recovery time", "!INVALID")
+	reporttest.Contains(t, html, "5 of 5", `"fig-sustained-rate"`, `"fig-rates"`, `"fig-overlay-leader-kill"`)
 	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "## What does a leader failure cost?", "figures/rates.svg")
 	reporttest.Accessible(t, html)
 	wantLinkTargetsExist(t, r.Page)
@@ -47,8 +46,8 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 
 	out := t.TempDir()
 	published, err := site.Publish(out, []string{filepath.Join(dir, "..", "a-standard"), dir}, site.Options{})
-	if err != nil || published.Results != 4 {
-		t.Fatalf("got %+v, %v; want 4 published results, one per part", published, err)
+	if err != nil || published.Results != 5 {
+		t.Fatalf("got %+v, %v; want 5 published results, one per part", published, err)
 	}
 	page := filepath.Join(out, "fixture", "report", "index.html")
 	const indexLink = `<p class="back"><a href="../../index.html">← All results</a></p>` + "\n"
@@ -70,7 +69,7 @@ func TestLowerBoundAndFailedRecoveryKeepOverviewValid(t *testing.T) {
 			}
 		},
 	}.Write))
-	reporttest.Contains(t, r.Headline, "sustains at least", "that knee is a lower bound",
+	reporttest.Contains(t, unwrapped(r), "sustains at least", "that knee is a lower bound",
 		"ops/s, the cluster did not recover in 3 of 3 trials", "!median recovery time", "!Inf")
 	if r.Stamp != "" {
 		t.Errorf("got warning stamp %s, want none", r.Stamp)
@@ -87,15 +86,15 @@ func TestOverviewReportsRepeatedAndSkippedMeasurements(t *testing.T) {
 		s.Findings = []result.Finding{remeasuredFinding, remeasuredFinding, skippedFinding}
 	}}.Write)
 	// The overview takes its description from its first part, so copy the result with the warning over that part.
-	standardDir := filepath.Join(dir, "..", "a-standard")
-	if err := os.RemoveAll(standardDir); err != nil {
+	firstDir := filepath.Join(dir, "..", "a-latency")
+	if err := os.RemoveAll(firstDir); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.CopyFS(standardDir, os.DirFS(filepath.Join(dir, "..", "a-failover-loaded"))); err != nil {
+	if err := os.CopyFS(firstDir, os.DirFS(filepath.Join(dir, "..", "a-failover-loaded"))); err != nil {
 		t.Fatal(err)
 	}
 	r := reporttest.Render(t, dir)
-	reporttest.Contains(t, r.Headline, "replaced 4 measurements", "remaining trials were skipped")
+	reporttest.Contains(t, unwrapped(r), "replaced 4 measurements", "remaining trials were skipped")
 	reporttest.Contains(t, r.Document.Lead, "!warning")
 }
 
@@ -109,8 +108,8 @@ func TestOverviewShowsValidResultsDespiteFailedOnes(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := reporttest.Render(t, dir)
-	for _, text := range []string{r.Headline, reporttest.Read(t, r.Page), reporttest.Read(t, r.Markdown)} {
-		reporttest.Contains(t, text, "INVALID", "!median outage", "!waits-leader-kill", "did not run", "cannot be read",
+	for _, text := range []string{unwrapped(r), reporttest.Read(t, r.Page), reporttest.Read(t, r.Markdown)} {
+		reporttest.Contains(t, text, "INVALID", "!median outage", "!fig-outages", "did not run", "cannot be read",
 			"Raft commits", "no valid result for standard, throughput and failover-loaded", "!"+filepath.Dir(dir))
 	}
 	wantLinkTargetsExist(t, r.Page)
@@ -132,7 +131,7 @@ func TestBriefRecoveryIsDistinguishedFromNoRecovery(t *testing.T) {
 			s.Findings = append(s.Findings, f)
 		},
 	}.Write))
-	reporttest.Contains(t, r.Headline, "recovered only briefly in 1 of 3 trials", "!did not recover")
+	reporttest.Contains(t, unwrapped(r), "recovered only briefly in 1 of 3 trials", "!did not recover")
 }
 
 func TestInvalidPartReportsHighCPUSteal(t *testing.T) {
@@ -143,5 +142,5 @@ func TestInvalidPartReportsHighCPUSteal(t *testing.T) {
 		invalidFinding.Arm, stealFinding.Arm = s.Arms[0].Name, s.Arms[0].Name
 		s.Verdict, s.Findings = result.VerdictInvalid, []result.Finding{invalidFinding, stealFinding}
 	}}.Write))
-	reporttest.Contains(t, r.Headline, "no valid result for failover-loaded", "took 26% of the CPU time")
+	reporttest.Contains(t, unwrapped(r), "no valid result for failover-loaded", "took 26% of the CPU time")
 }

@@ -11,10 +11,9 @@ import (
 )
 
 // curves draws latency against offered load.
-func curves(s *model.Study, all []search, compact bool) page.Block {
+func curves(s *model.Study, all []search) page.Block {
 	o := plot.SaturationOptions{
 		Name: "saturation", Title: "Latency against offered load", SLOUs: all[0].Saturation.SLOP99Us,
-		Compact: compact,
 	}
 	if len(all[0].Saturation.Runs) > 1 {
 		o.IntervalOfKnees = "median and range of the runs"

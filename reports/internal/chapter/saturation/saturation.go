@@ -67,7 +67,6 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		Load:    steady.Load(s, "rising rates") + keys(s),
 		Metrics: []analysis.Key{{Name: analysis.Throughput, At: analysis.Knee}},
 		Tables:  []*table.Table{kneeTable(s, all), confirmTable(s), shareTable(s, all), operationsTable(s, all)},
-		Brief:   curves(s, all, true),
 		Sections: []page.Section{{ID: "saturation", Title: "The search", Blocks: []page.Block{
 			page.Table{Table: runsTable(s, all)}, layout.Fold("Every rate", page.Table{Table: ratesTable(s, all)}),
 			layout.Fold("Throughput over time", steady.ThroughputTimeline(s)),
@@ -181,7 +180,7 @@ func opening(s *model.Study, all []search) (o layout.Opening) {
 	}
 	o.Numbers = slices.Concat([]page.Number{s.Number(name, sustained)}, bracket(s),
 		[]page.Number{s.Number("p50 latency under light load", light)})
-	o.Charts = []page.Block{curves(s, all, false), attempts(s, all)}
+	o.Charts = []page.Block{curves(s, all), attempts(s, all)}
 	return o
 }
 

@@ -3,7 +3,6 @@ package trials
 import (
 	"slices"
 
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/internal/faults"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -42,7 +41,6 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	return layout.Chapter{
 		Opening: o, Question: "What is the latency of a commit, and what does a fault cost?",
 		Load: steady.Load(s, ""), Metrics: append(f.Metrics(), steady.Metrics()...),
-		Brief:    f.Overlay(result.KindLeaderKill, true),
 		Tables:   []*table.Table{f.Headline(), steady.Headline(s), steady.OperationHeadline(s)},
 		Sections: []page.Section{f.Section(), details, stages.Section(s)},
 		Method:   append(steady.Method(), f.Method()...),

@@ -1,0 +1,34 @@
+package overview
+
+import (
+	"time"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
+)
+
+// Shorten reduces the built-in scenario of a part to what the overview's page shows, so that all parts together take
+// about six minutes.
+func Shorten(s *bench.Scenario) {
+	switch s.Name {
+	case overview.Throughput, overview.Loaded: // one search per transport takes minutes, and cannot rank them
+		s.Transport, s.Axes = "tcp", nil
+		s.Description = map[string]string{
+			overview.Throughput: "The throughput that the cluster sustains for 30 s, from one search.",
+			overview.Loaded:     "Throughput dip, backlog and recovery time after a leader kill under heavy load.",
+		}[s.Name]
+	case overview.Batching:
+		s.Description = "Throughput, and latency at a fixed rate, with and without batching and pipelining. Three nodes " +
+			"run in one process."
+		s.Link.Delay = bench.Duration(5 * time.Millisecond)
+		delete(s.Axes, "rtt")
+		s.Open = &bench.Open{Rates: []bench.Rate{1000}, Duration: bench.Duration(400 * time.Millisecond)}
+	case overview.Standard:
+		s.Description = "Outage of TCP and QUIC after a leader kill under a light load, with and without disconnect hints."
+		s.Runs, s.Warmup, s.Steady = 1, bench.Duration(500*time.Millisecond), bench.Duration(2*time.Second)
+		s.Faults = []bench.FaultPlan{{Kind: result.KindLeaderKill, Trials: 6}} // the minimum for an interval of the median
+		s.Trial.Settle, s.Trial.Watch = bench.Duration(300*time.Millisecond), bench.Duration(300*time.Millisecond)
+		s.Axes["disconnect_hints"] = []string{"false", "true"}
+	}
+}

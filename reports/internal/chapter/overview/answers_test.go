@@ -1,0 +1,63 @@
+package overview_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/raftmark/raftmark/reports"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+)
+
+// unwrapped returns the console output on one line, with single spaces.
+func unwrapped(r reports.Rendered) string { return strings.Join(strings.Fields(r.Headline), " ") }
+
+func TestOverviewAnswersFourQuestionsInOrder(t *testing.T) {
+	t.Parallel()
+	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{}.Write))
+	rest := unwrapped(r)
+	for _, want := range []string{
+		"How long does a commit take", "the median commit takes 800 µs over TCP, and its largest part is fsync (62%)",
+		"TLS is the faster encrypted transport: the median response time of QUIC is 1.25 times", "TCP is not encrypted",
+		"commit QUIC 1.00 ms 3.00 ms 5.00 ms", "write response TLS 1.20 ms", "read response TCP 400 µs",
+		"commit p50 1.00 [", "1.25 [",
+		"How much does it sustain?",
+		"What do batching and pipelining buy?", "p50 is 16 ms (batching) and 11 ms (both)",
+		"What does a leader failure cost?", "over TCP With `disconnect_hints`", "over TCP with hints",
+	} {
+		var found bool
+		if _, rest, found = strings.Cut(rest, want); !found {
+			t.Fatalf("got no %q after the previous phrase in:\n%s", want, r.Headline)
+		}
+	}
+	for line := range strings.Lines(r.Headline) {
+		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > 80 {
+			t.Errorf("got %d columns, want at most 80: %s", n, line)
+		}
+	}
+	figures := filepath.Join(filepath.Dir(r.Page), "figures")
+	reporttest.Contains(t, reporttest.Read(t, filepath.Join(figures, "commit-breakdown.csv")),
+		"typical commit,queueing,114\n", "typical commit,fsync,514\n", "typical commit,network,175\n",
+		"typical commit,apply,24\n", "slowest 1%,queueing,3284\n", "host minimum")
+	reporttest.Contains(t, reporttest.Read(t, filepath.Join(figures, "fixed-rate.svg")), "cannot carry this rate")
+}
+
+func TestFasterEncryptedTransportFollowsInterval(t *testing.T) {
+	t.Parallel()
+	for factor, want := range map[float64]string{
+		.8:    "QUIC is the faster encrypted transport: the median response time of QUIC is 0.80 times",
+		1.001: "The encrypted transports are equivalent within 10%",
+	} {
+		r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{QUIC: factor}.Write))
+		reporttest.Contains(t, unwrapped(r), want, "!TLS is the faster")
+	}
+}
+
+func TestOverviewOfEarlierReleaseStatesLatencyAndEncryption(t *testing.T) {
+	t.Parallel()
+	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{Released: true}.Write))
+	reporttest.Contains(t, unwrapped(r), "p50 p99 p99.9", "QUIC is encrypted and TCP is not", "!NO RESULT",
+		"do not rank the transports")
+	reporttest.Contains(t, reporttest.Read(t, r.Page), "4 of 4")
+}

@@ -1,0 +1,130 @@
+package overview
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+)
+
+// The stage groups that stand for a typical and a slow commit.
+const (
+	groupTypical = "p49 to p51"
+	groupSlow    = "p99 and above"
+)
+
+// The causes into which the overview merges the stages of a commit.
+const (
+	queueing = iota
+	fsync
+	network
+	apply
+	untraced
+	causeCount
+)
+
+func causes() [causeCount]chart.Style {
+	return [causeCount]chart.Style{
+		queueing: {Label: "queueing", Tint: chart.Purple, Box: true}, fsync: {Label: "fsync", Tint: chart.Orange, Box: true},
+		network: {Label: "network", Tint: chart.Sky, Box: true}, apply: {Label: "apply", Tint: chart.Ink, Box: true},
+		untraced: {Label: "not traced", Tint: chart.Muted, Box: true},
+	}
+}
+
+func causeOf(stage string) int {
+	switch stage {
+	case result.PartLeaderSync, result.PartFollowerSync, result.PartOwnDisk:
+		return fsync
+	case result.PartToFollower, result.PartAck:
+		return network
+	case result.PartApply, result.PartAnswer:
+		return apply
+	case result.PartNotDivided:
+		return untraced
+	}
+	return queueing
+}
+
+// division holds the microseconds of a commit by cause.
+type division [causeCount]float64
+
+func (v division) total() (us float64) {
+	for _, part := range v {
+		us += part
+	}
+	return us
+}
+
+// largest returns the largest cause with its share, such as "fsync (52%)".
+func (v division) largest() string {
+	cause := slices.Index(v[:], slices.Max(v[:]))
+	return fmt.Sprintf("%s (%.0f%%)", causes()[cause].Label, 100*v[cause]/v.total())
+}
+
+// divide returns the mean time by cause of the commits in a stage group. It is zero if the group has too few.
+func divide(a *model.Arm, group string) (v division) {
+	if i := slices.IndexFunc(a.StageGroups, func(g result.StageGroup) bool { return g.Group == group }); i >= 0 {
+		for _, part := range a.StageGroups[i].Parts {
+			v[causeOf(part.Name)] += part.MeanUs
+		}
+	}
+	return v
+}
+
+// minimum returns the calibrated time of one fsync and one round trip of the arm's transport.
+func (p Part) minimum(a *model.Arm) (v division) {
+	c := p.Summary.Calibration
+	if a.FloorUs == nil || c.RTTUs.P50 == nil || c.FsyncUs.P50 == nil {
+		return v
+	}
+	if a.Durability == result.DurabilityFsync {
+		v[fsync] = *c.FsyncUs.P50
+	}
+	v[network] = max(0, *a.FloorUs-*c.RTTUs.P50-v[fsync]) // FloorUs includes the client's round trip
+	return v
+}
+
+// breakdown draws a typical and a slow commit of the first arm by cause, next to the host's minimum.
+func (p Part) breakdown() page.Block {
+	a, styles := p.Arms[0], causes()
+	minimum := p.minimum(a)
+	d := chart.NewData("Stacked bars of the time in a commit. ", "arm", "commit", "cause", "us")
+	var panel chart.RowPanel
+	for _, bar := range []struct {
+		label string
+		division
+	}{
+		{"typical commit", divide(a, groupTypical)}, {"slowest 1%", divide(a, groupSlow)},
+		{"host minimum, " + format.Time(minimum.total()), minimum},
+	} {
+		if bar.total() <= 0 {
+			continue
+		}
+		var lane chart.Lane
+		end := 0.0
+		for cause, us := range bar.division {
+			if us > 0 {
+				d.Row(a.Name, bar.label, styles[cause].Label, us)
+				lane.AddRange(styles[cause], end, end+us)
+				end += us
+			}
+		}
+		d.Sayf("%s: %s. ", bar.label, format.Time(end))
+		panel.Rows = append(panel.Rows, chart.Row{Label: bar.label, Value: bar.largest(), Lanes: []chart.Lane{lane}})
+	}
+	rows := chart.Rows{
+		X:      chart.Axis{Label: "mean time at the leader, over " + name(a), Unit: chart.Microseconds, Count: 4},
+		Panels: []chart.RowPanel{panel}, Lane: 26, Gap: 28, Above: true,
+	}
+	return page.Figure{
+		Figure: d.Figure("commit-breakdown", "Where the time of a commit goes", rows.Draw),
+		Caption: "A typical commit lies between p49 and p51 of its run. Queueing is the wait for an event loop, the " +
+			"window or an earlier disk write. The fsync and the network are those of the node that completed the majority; " +
+			"the network includes the transport's code and its wait for a CPU. The minimum is one fsync and one round " +
+			"trip, each timed on the idle host.",
+	}
+}

@@ -1,0 +1,121 @@
+package overview
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/faults"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+)
+
+// medianOutage returns the median outage of an arm after a leader kill, or "" if it has none.
+func medianOutage(a *model.Arm) string {
+	if ms := model.Median(a.Outages(result.KindLeaderKill)); ms != nil {
+		return format.TimeMs(*ms)
+	}
+	return ""
+}
+
+// outage describes the outage under a light load, with and without disconnect hints.
+func (p Part) outage(d *page.Document) {
+	plain := slices.DeleteFunc(slices.Clone(p.Arms), model.Hints)
+	hinted := slices.DeleteFunc(slices.Clone(p.Arms), func(a *model.Arm) bool { return !model.Hints(a) })
+	if len(plain) == 0 {
+		plain, hinted = hinted, nil
+	}
+	if outages := each(plain, medianOutage); outages != "" && p.Arms[0].Steady != nil {
+		d.Title = p.sentence("at " + format.Offered(p.Arms[0].Rate()) + ", the median outage after a leader kill is " + outages)
+	}
+	if outages := each(hinted, medianOutage); outages != "" {
+		d.Lead = "With `disconnect_hints`, a follower that sees its leader crash does not wait for the election timeout. " +
+			"The outage is then " + outages + ". A leader whose host fails silently gives no hint."
+	} else if len(p.Chapter.Lead) > 0 {
+		d.Lead = p.Chapter.Lead[0]
+	}
+	d.First = []page.Block{p.outages(slices.Concat(plain, hinted))}
+}
+
+// outages draws the outage of each trial.
+func (p Part) outages(arms []*model.Arm) page.Block {
+	d := chart.NewData("The median outage of each arm, and a dot per trial. ", "arm", "outage_ms")
+	var panel chart.RowPanel
+	for i, a := range arms {
+		sample, tint := a.Outages(result.KindLeaderKill), chart.ArmTint(i, name(a))
+		if len(sample) == 0 {
+			continue
+		}
+		var lane chart.Lane
+		lane.AddRange(chart.Style{Tint: tint, Box: true, Alpha: .4}, 0, 1e3**model.Median(sample))
+		for _, ms := range sample {
+			d.Row(a.Name, ms)
+			lane.Add(chart.Style{Tint: tint, Glyph: draw.CircleGlyph{}, Radius: 2.5}, 1e3*ms)
+		}
+		d.Sayf("%s: %s. ", name(a), medianOutage(a))
+		panel.Rows = append(panel.Rows, chart.Row{Label: name(a), Value: medianOutage(a), Lanes: []chart.Lane{lane}})
+	}
+	rows := chart.Rows{
+		X:      chart.Axis{Label: "outage: median, and a dot per kill", Unit: chart.Microseconds, Pad: .25, Count: 4},
+		Panels: []chart.RowPanel{panel}, Lane: 18, Gap: 10,
+	}
+	return page.Figure{
+		Figure: d.Figure("outages", "Outage after a leader kill", rows.Draw),
+		Caption: "The outage is the longest time between two acknowledged writes. The election timeout is random, so a " +
+			"few kills do not rank the transports.",
+	}
+}
+
+// recovery describes a leader kill under a heavy load. search is the saturation search from which the offered rate was
+// derived.
+func (p Part) recovery(d *page.Document, search Part) {
+	var slowest faults.Recovery
+	var transports []string
+	var arm *model.Arm
+	outages := each(p.Arms, func(a *model.Arm) string {
+		r := faults.RecoveryOf(p.Study, a, result.KindLeaderKill)
+		if r.Trials == 0 || a.Steady == nil {
+			return ""
+		}
+		if transports = append(transports, transport(a)); r.Us >= slowest.Us {
+			slowest, arm = r, a
+		}
+		return medianOutage(a)
+	})
+	if arm == nil { // keep the original title, which reports that no failover happened
+		return
+	}
+	rate := "At " + format.Offered(arm.Rate())
+	if search.valid() {
+		if perS, lowerBound := overview.Maximum(search.Summary, transports...); perS > 0 {
+			of := map[bool]string{false: "sustained rate", true: "highest measured rate"}[lowerBound]
+			if len(transports) > 1 {
+				of = "lower " + of
+			}
+			rate += fmt.Sprintf(" (%.0f%% of the %s)", 5*math.Round(20*arm.Rate()/perS), of)
+		}
+	}
+	d.Title = rate + ", " + cmp.Or(slowest.Failure(), "the median outage is "+outages+
+		", and the median recovery time is "+format.Time(slowest.Us)+map[bool]string{true: " or less"}[len(transports) > 1])
+	d.Cautions = slices.DeleteFunc(d.Cautions, func(c string) bool { // already in the title
+		return c == format.Titled(slowest.Failure())+"."
+	})
+}
+
+// loadedSection shows throughput and latency around a leader kill under a heavy load.
+func (p Part) loadedSection() []page.Section {
+	overlay, ok := layout.Figure(p.Report.Document, "overlay-"+result.KindLeaderKill)
+	if !ok || !p.valid() {
+		return nil
+	}
+	overlay.Page = p.Href
+	return []page.Section{{ID: "failover", Title: "A leader kill under heavy load", Blocks: []page.Block{overlay}}}
+}

@@ -1,0 +1,109 @@
+package overview
+
+import (
+	"cmp"
+	"fmt"
+
+	"gonum.org/v1/plot"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/stat"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// commit returns the commit latency of an arm: from a proposal to its reply, at the leader.
+func commit(a *model.Arm) result.Quantiles { return a.StagesUs["answered"] }
+
+// latency describes how long a commit takes, what it consists of, and how the transports differ.
+func (p Part) latency(d *page.Document) {
+	a := p.Arms[0]
+	if a.Steady == nil {
+		return
+	}
+	at := "at " + format.Offered(a.Rate()) + ", "
+	if us := commit(a).P50; us != nil {
+		text := at + "the median commit takes " + format.Time(*us) + " over " + name(a)
+		if typical := divide(a, groupTypical); typical.total() > 0 {
+			text += ", and its largest part is " + typical.largest()
+		}
+		d.Title = p.sentence(text)
+	}
+	d.Lead = p.fasterEncrypted()
+	d.First = []page.Block{p.percentiles(), p.breakdown(), page.Table{Table: p.latencies()}, page.Table{Table: p.ratios()}}
+}
+
+func (p Part) latencies() *table.Table {
+	t := format.Table("A commit is timed at the leader, from the proposal to the reply. A write and a read are timed at "+
+		"the client, from their intended start.", 2, "latency", "transport", "p50", "p99", "p99.9")
+	for _, row := range []struct {
+		name string
+		of   func(*model.Arm) result.Quantiles
+	}{
+		{"commit", commit},
+		{"write response", func(a *model.Arm) result.Quantiles { return a.Steady.WriteResponseUs }},
+		{"read response", func(a *model.Arm) result.Quantiles { return a.Steady.ReadResponseUs }},
+		{"response", func(a *model.Arm) (undivided result.Quantiles) {
+			if a.Steady.WriteResponseUs.N == 0 {
+				return a.Steady.ResponseUs
+			}
+			return undivided
+		}},
+	} {
+		for _, a := range p.Arms {
+			if a.Steady == nil || row.of(a).N == 0 {
+				continue
+			}
+			q := row.of(a)
+			cells := []table.Cell{table.Of(row.name), table.Of(name(a)), a.Latency(q.P50), a.Latency(q.P99), a.Latency(q.P999)}
+			for i, us := range []*float64{q.P50, q.P99, q.P999} {
+				if us == nil {
+					cells[2+i] = format.Absent("too few")
+				}
+			}
+			t.Add(cells...)
+		}
+	}
+	return t
+}
+
+// percentiles draws the commit latency of each arm against the percentile.
+func (p Part) percentiles() page.Block {
+	d := chart.NewData("Commit latency against percentile, one line per transport. ", "arm", "quantile", "us")
+	var panel chart.Panel
+	for i, a := range p.Arms {
+		var sample stat.Weighted
+		for k := range p.Stages {
+			if row := &p.Stages[k]; row.Arm == a.Name && row.Phase == "steady" && row.AnsweredUs >= 0 {
+				sample.Add(float64(row.AnsweredUs), 1)
+			}
+		}
+		line := chart.Series{Style: chart.Style{Label: name(a), Tint: chart.ArmTint(i, name(a))}}
+		for _, pt := range model.Percentiles(&sample) {
+			if pt.Q >= .1 && pt.Q < .9991 {
+				d.Row(a.Name, fmt.Sprintf("%.6f", pt.Q), pt.Us)
+				line.Add(1/(1-pt.Q), max(pt.Us, 1))
+			}
+		}
+		if us := commit(a).P50; us != nil {
+			d.Sayf("%s: p50 %s. ", name(a), format.Time(*us))
+		}
+		panel.Series = append(panel.Series, line)
+	}
+	l := chart.Lines{
+		X: chart.Axis{Label: "percentile", Log: true, Ends: chart.Tight, Ticks: plot.ConstantTicks{
+			{Value: 2, Label: "p50"}, {Value: 10, Label: "p90"}, {Value: 100, Label: "p99"}, {Value: 1e3, Label: "p99.9"},
+		}},
+		Y:      chart.Axis{Label: "commit latency at the leader (log)", Unit: chart.Microseconds, Log: true, Ends: chart.Steps},
+		Panels: []chart.Panel{panel}, Height: 250, EndLabels: true,
+	}
+	return page.Figure{
+		Figure: d.Figure("commit-percentiles", "Commit latency by percentile", l.Draw),
+		Caption: "The traced writes of all runs, " + cmp.Or(each(p.Arms, func(a *model.Arm) string {
+			return format.Grouped(int64(commit(a).N))
+		}), "none") + ". A line ends at the highest percentile for which its sample is large enough.",
+	}
+}

@@ -1,0 +1,117 @@
+package overview
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+)
+
+// reasonsMax is the number of invalidity reasons that the overview quotes for each of its experiments (parts).
+const reasonsMax = 2
+
+// Part is the result and the report of one experiment in an overview.
+type Part struct {
+	*model.Study // nil if the part has no result
+	Name         string
+	Missing      string // why the result is missing
+	Href         string // link to the part's page, relative to the overview's page
+	Chapter      layout.Chapter
+	Report       layout.Report
+}
+
+// valid reports whether the part's numbers may be quoted. An overloaded part counts as valid.
+func (p Part) valid() bool { return p.Study != nil && p.Report.Document.Stamp == "" }
+
+// excerpt returns the summary of the part's report. If the part is valid, amend is called to adjust the summary.
+func (p Part) excerpt(amend func(*page.Document)) page.Excerpt {
+	e := page.Excerpt{Link: page.Link{Href: p.Href, Text: "Report of " + p.Name}}
+	if p.Study == nil {
+		e.Stamp, e.Reasons = "NO RESULT", []string{p.Missing}
+		return e
+	}
+	d := p.Report.Document
+	if !p.valid() {
+		e.Stamp, e.Reasons = d.Stamp, d.Reasons
+		if more := len(d.Reasons) - reasonsMax; more > 1 {
+			e.Reasons = append(d.Reasons[:reasonsMax:reasonsMax], "The part's report has more reasons, and advice.")
+		}
+		e.Reasons = slices.Concat(e.Reasons, layout.StealCaution(p.Study))
+		return e
+	}
+	e.Title = p.sentence(cmp.Or(p.Chapter.Title, "nothing was measured"))
+	shared := layout.HostCautions(p.Study) // the overview lists these cautions once for all parts
+	e.Cautions = slices.DeleteFunc(slices.Clone(d.Cautions), func(c string) bool { return slices.Contains(shared, c) })
+	if p.count(finding.NotSettled) > 0 {
+		e.Cautions = append(e.Cautions, "The cluster did not settle after a fault, so the remaining trials were skipped.")
+	}
+	e.Overloaded, e.Trust = d.Overloaded, []string{p.setup()}
+	amend(&e.Document)
+	e.First = layout.Present(e.First...)
+	return e
+}
+
+// sentence capitalizes a finding, and prefixes it with the impairments that all arms share.
+func (p Part) sentence(text string) string { return p.Sentence(model.Under(p.Arms, text)) }
+
+// count returns the number of the part's findings that have the given code.
+func (p Part) count(code result.FindingCode) (n int) {
+	for _, f := range p.Summary.Findings {
+		if f.Code == code {
+			n++
+		}
+	}
+	return n
+}
+
+// setup describes where the load enters the cluster, the load itself, and the number of runs.
+func (p Part) setup() string {
+	where, load := "Through the client port", p.Chapter.Load
+	if slices.ContainsFunc(p.Arms, func(a *model.Arm) bool { return len(a.Closed) > 0 }) {
+		where = "At the Raft core, not through the client port"
+		load = strings.Replace(load, "; headline numbers at", ",", 1) + ", one process" +
+			layout.Settings(p.Study, "machine", ", %s state machine") +
+			layout.Settings(p.Study, "closed.duration", ", %s per load")
+	}
+	runs := "%s runs"
+	if p.Setting("runs") == "1" {
+		runs = "%s run"
+	}
+	if p.Setting("interleave") == "slices" {
+		runs += " in interleaved slices"
+	}
+	return where + ": " + strings.Join(format.Distinct(layout.Settings(p.Study, "transport", "%s"), load,
+		layout.Settings(p.Study, "runs", runs)), ", ")
+}
+
+// transport returns the transport of an arm, such as "tcp".
+func transport(a *model.Arm) string {
+	name, _ := a.Config["transport"].(string)
+	axes, values := analysis.Axes(a.Name)
+	if i := slices.Index(axes, "transport"); i >= 0 {
+		return values[i]
+	}
+	return name
+}
+
+// name returns the name that follows each number of an arm, such as "QUIC with hints".
+func name(a *model.Arm) string { return cmp.Or(overview.ArmName(&a.Arm), a.Label) }
+
+// each lists a value for each arm that has one, such as "186 ms over TCP and 208 ms over QUIC".
+func each(arms []*model.Arm, text func(*model.Arm) string) string {
+	var phrases []string
+	for _, a := range arms {
+		if value := text(a); value != "" {
+			phrases = append(phrases, value+" over "+name(a))
+		}
+	}
+	return format.Listed(phrases)
+}

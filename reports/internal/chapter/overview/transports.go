@@ -1,0 +1,82 @@
+package overview
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// ratio returns a metric over transport to, divided by the same metric over transport from.
+func (p Part) ratio(name, from, to string) (c stats.Comparison, ok bool) {
+	effects, _ := analysis.EffectsAmong(p.Result, func(arm string) bool {
+		return slices.ContainsFunc(p.Arms, func(a *model.Arm) bool {
+			return a.Name == arm && (transport(a) == from || transport(a) == to)
+		})
+	})
+	for _, e := range effects {
+		if e.Metric != name || e.At != "" || e.Axis != "transport" {
+			continue
+		}
+		if c = analysis.Comparison(e.Estimate); e.From != from {
+			c.Ratio, c.Low, c.High = 1/c.Ratio, 1/c.High, 1/c.Low
+		}
+		return c, true
+	}
+	return c, false
+}
+
+// fasterEncrypted compares QUIC with TLS, and says which transports are encrypted.
+func (p Part) fasterEncrypted() string {
+	has := func(name string) bool {
+		return slices.ContainsFunc(p.Arms, func(a *model.Arm) bool { return transport(a) == name })
+	}
+	plain := ""
+	if has("tcp") {
+		plain = " TCP is not encrypted."
+	}
+	c, ok := p.ratio(metric.ResponseP50, "tls", "quic")
+	if !ok {
+		if has("tcp") && has("quic") {
+			return "QUIC is encrypted and TCP is not, so their difference includes the cost of encryption."
+		}
+		return ""
+	}
+	verdict := "This run does not decide which encrypted transport is faster"
+	switch {
+	case c.Low > 1:
+		verdict = "TLS is the faster encrypted transport"
+	case c.High < 1:
+		verdict = "QUIC is the faster encrypted transport"
+	case c.Outcome == stats.Equivalent:
+		verdict = "The encrypted transports are equivalent within 10%"
+	}
+	return fmt.Sprintf("%s: the median response time of QUIC is %.2f times that of TLS, with a 95%% confidence "+
+		"interval of %s.%s", verdict, c.Ratio, c.Bounds(), plain)
+}
+
+// ratios shows the cost of encryption, and the difference between the encrypted transports.
+func (p Part) ratios() *table.Table {
+	t := format.Table("Ratios with 95% confidence intervals. An interval that includes 1 is inconclusive.", 1,
+		"latency", "TLS ÷ TCP", "QUIC ÷ TLS")
+	for _, row := range [][2]string{
+		{"commit p50", metric.CommitP50}, {"commit p99", metric.CommitP99},
+		{"response p50", metric.ResponseP50}, {"response p99", metric.ResponseP99},
+	} {
+		cells := []table.Cell{table.Of(row[0]), format.Missing(), format.Missing()}
+		for i, pair := range [][2]string{{"tcp", "tls"}, {"tls", "quic"}} {
+			if c, ok := p.ratio(row[1], pair[0], pair[1]); ok {
+				cells[1+i] = table.Ofn("%.2f %s", c.Ratio, c.Bounds())
+			}
+		}
+		if !cells[1].Blank || !cells[2].Blank {
+			t.Add(cells...)
+		}
+	}
+	return t
+}

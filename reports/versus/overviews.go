@@ -1,0 +1,196 @@
+package versus
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// topic is a part of an overview, with the metrics by which it answers a question.
+type topic struct {
+	question, part string
+	metrics        []string
+}
+
+func topics() []topic {
+	return []topic{
+		{overview.QuestionLatency, overview.Latency, []string{
+			metric.CommitP50, metric.WriteResponseP50, metric.WriteResponseP99, metric.ReadResponseP50,
+			metric.ResponseP50, metric.ResponseP99,
+		}},
+		{overview.QuestionThroughput, overview.Throughput, []string{metric.Throughput}},
+		{overview.QuestionBatching, overview.Batching, []string{metric.Throughput, metric.ResponseP50}},
+		{overview.QuestionFailover, overview.Standard, []string{metric.Outage}},
+		{overview.QuestionFailover, overview.Loaded, []string{metric.Outage}},
+	}
+}
+
+// of returns the topic's metrics of an arm. If reads and writes are divided, it omits their common response time.
+func (t topic) of(r *result.Result, arm *result.Arm) (kept []analysis.Metric) {
+	all := append(metricsOf(r, arm), fixedRate(arm)...)
+	divided := slices.ContainsFunc(all, func(m analysis.Metric) bool { return m.Name == metric.WriteResponseP50 })
+	for _, name := range t.metrics {
+		for _, m := range all {
+			if m.Name == name && (!divided || name != metric.ResponseP50 && name != metric.ResponseP99) {
+				kept = append(kept, m)
+			}
+		}
+	}
+	return kept
+}
+
+// fixedRate returns the median latency of each run at the first rate of an in-process open loop. A run that did not
+// keep up gives a lower bound.
+func fixedRate(arm *result.Arm) []analysis.Metric {
+	if len(arm.OpenRuns) == 0 {
+		return nil
+	}
+	m := analysis.Metric{Key: analysis.Key{Name: metric.ResponseP50}}
+	for _, run := range arm.OpenRuns {
+		if len(run) == 0 || run[0].P50Us <= 0 {
+			m.Missing++
+			continue
+		}
+		m.Values, m.LowerBound = append(m.Values, run[0].P50Us), m.LowerBound || run[0].AchievedPerS < run[0].OfferedPerS/2
+	}
+	return []analysis.Metric{m}
+}
+
+// label names a row of the topic within its question.
+func (t topic) label(arm *result.Arm, k analysis.Key) string {
+	name := overview.ArmName(arm)
+	switch i, ok := overview.Combination(arm.Name); {
+	case ok && strings.Count(arm.Name, "=") == 2:
+		return overview.Combinations()[i] + map[bool]string{true: " ops/s", false: " p50"}[k.Name == metric.Throughput]
+	case t.part == overview.Loaded:
+		return name + ", heavy load"
+	case len(t.metrics) == 1:
+		return cmp.Or(name, k.Name)
+	}
+	return name + " " + strings.NewReplacer("_response", "", ".", " ").Replace(k.Name)
+}
+
+// openPart returns the result of a part, or nil if the overview in dir does not have it. In an overview of an earlier
+// release, the part standard also has the latency.
+func openPart(dir, part string) (*result.Result, error) {
+	x, err := overview.Read(dir)
+	if err != nil {
+		return nil, err
+	}
+	if !slices.Contains(x.Listed(), part) {
+		part = overview.Standard
+	}
+	path := x.Find(dir, part)
+	if path == "" {
+		return nil, nil
+	}
+	return result.Open(filepath.Join(dir, path))
+}
+
+// CompareOverviews is like [Compare] for two directories of "raftmark bench overview". It compares the metrics that
+// answer the overview's questions. floor is the directory of a repeat of base, or empty; it replaces Options.Floor.
+func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error) {
+	c := &Comparison{Base: filepath.Base(base), News: []string{filepath.Base(fresh)}, options: o}
+	var changed []string
+	for _, t := range topics() {
+		was, errWas := openPart(base, t.part)
+		now, errNow := openPart(fresh, t.part)
+		var errFloor error
+		if c.options.Floor = nil; floor != "" {
+			c.options.Floor, errFloor = openPart(floor, t.part)
+		}
+		if err := cmp.Or(errWas, errNow, errFloor); err != nil {
+			return nil, err
+		}
+		if c.leaveOut(t, was, now) {
+			continue
+		}
+		if f := c.options.Floor; f != nil && t.part == overview.Loaded && rateOf(f) != rateOf(was) {
+			c.options.Floor = nil
+		}
+		first := len(c.Rows)
+		if err := c.addBase(was); err != nil {
+			return nil, err
+		}
+		own, err := c.addNew(was, now, t.of)
+		if err != nil {
+			return nil, err
+		}
+		changed = append(changed, own...)
+		for i := range c.Rows[first:] {
+			r := &c.Rows[first+i]
+			r.New, r.question, r.label = c.News[0], t.question, t.label(counterpart(now, now, r.Arm), r.base.Key)
+		}
+	}
+	if len(c.Rows) == 0 && len(c.Notes) > 0 {
+		return nil, errors.New("nothing to compare: " + c.Notes[0])
+	}
+	c.describeChanges(c.News[0], format.Distinct(changed...))
+	c.Warnings = format.Distinct(c.Warnings...)
+	return c.finish()
+}
+
+// leaveOut reports whether a part cannot be compared, and records the reason.
+func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
+	out := "The part " + t.part + " is left out: "
+	switch {
+	case was == nil && now == nil:
+		c.leftOut = append(c.leftOut, out+"neither overview has it.")
+	case was == nil || now == nil:
+		c.Notes = append(c.Notes, out+"only one overview has it.")
+	case t.part == overview.Loaded && rateOf(was) != rateOf(now):
+		c.leftOut = append(c.leftOut, fmt.Sprintf("%sits rate follows the sustained rate, and was %s in %s but %s in %s.",
+			out, rateOf(was), c.Base, rateOf(now), c.News[0]))
+	case was.Manifest.Name != now.Manifest.Name || !slices.ContainsFunc(now.Summary.Arms, func(a result.Arm) bool {
+		return len(was.Summary.Arms) == 1 && len(now.Summary.Arms) == 1 || counterpart(now, was, a.Name) != nil
+	}):
+		c.Notes = append(c.Notes, out+"the overviews measured it with different scenarios or arms.")
+	default:
+		return false
+	}
+	return true
+}
+
+// rateOf returns the configured rate of a result's first arm.
+func rateOf(r *result.Result) string {
+	if len(r.Summary.Arms) == 0 {
+		return ""
+	}
+	load, _ := r.Summary.Arms[0].Config["load"].(map[string]any)
+	return fmt.Sprint(load["rate"])
+}
+
+// ofOverviews reports whether the comparison comes from CompareOverviews.
+func (c *Comparison) ofOverviews() bool { return len(c.Rows) > 0 && c.Rows[0].question != "" }
+
+// questionsText returns the table for a terminal, with the rows grouped below their questions.
+func (c *Comparison) questionsText() string {
+	t := format.Table("", 1, "", "base", "new", "change", "95% CI", "outcome")
+	t.Columns[5].Text = true
+	for i := range c.Rows {
+		r, shown := &c.Rows[i], c.Rows[i].shown()
+		t.Add(table.Of("  "+r.label), mean(r.base), mean(r.fresh), table.Of(percentChange(shown.Ratio)),
+			table.Of(interval(shown)), table.Of(string(cmp.Or(shown.Outcome, stats.Inconclusive))))
+	}
+	const header = 2
+	lines := slices.Collect(strings.Lines(t.Text()))
+	text := strings.Join(lines[:header], "")
+	for i := range c.Rows {
+		if i == 0 || c.Rows[i].question != c.Rows[i-1].question {
+			text += c.Rows[i].question + "\n"
+		}
+		text += lines[header+i]
+	}
+	return text
+}
