@@ -45,7 +45,7 @@ func FuzzRead(f *testing.F) {
 			t.Fatal(err)
 		}
 		index, err := Read(dir)
-		for _, part := range Parts() {
+		for _, part := range index.Listed() {
 			if err == nil && filepath.Dir(filepath.Join(dir, index.Parts[part])) != dir {
 				t.Errorf("Read accepted the directory name %q, which is not a direct subdirectory", index.Parts[part])
 			}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
 // unwrapped returns the console output on one line, with single spaces.
@@ -56,8 +57,9 @@ func TestFasterEncryptedTransportFollowsInterval(t *testing.T) {
 
 func TestOverviewOfEarlierReleaseStatesLatencyAndEncryption(t *testing.T) {
 	t.Parallel()
-	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{Released: true}.Write))
-	reporttest.Contains(t, unwrapped(r), "p50 p99 p99.9", "QUIC is encrypted and TCP is not", "!NO RESULT",
+	released := reporttest.Overview{Released: true, Search: resulttest.SaturationOptions{Runs: 1}}
+	r := reporttest.Render(t, reporttest.Write(t, released.Write))
+	reporttest.Contains(t, unwrapped(r), "the p50 response time is", "QUIC is encrypted and TCP is not", "!NO RESULT",
 		"do not rank the transports")
 	reporttest.Contains(t, reporttest.Read(t, r.Page), "4 of 4")
 }

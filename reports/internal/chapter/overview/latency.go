@@ -31,6 +31,8 @@ func (p Part) latency(d *page.Document) {
 			text += ", and its largest part is " + typical.largest()
 		}
 		d.Title = p.sentence(text)
+	} else if us := a.Steady.ResponseUs.P50; us != nil { // no write was traced
+		d.Title = p.sentence(at + "the p50 response time is " + a.Latency(us).Text + " over " + name(a))
 	}
 	d.Lead = p.fasterEncrypted()
 	d.First = []page.Block{p.percentiles(), p.breakdown(), page.Table{Table: p.latencies()}, page.Table{Table: p.ratios()}}
