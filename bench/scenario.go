@@ -52,8 +52,8 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //   - SyncDelay Duration (sync_delay): Latency added to every log fsync on every node, at most a quarter of
 //     election.min. Not allowed with disk faults. With a system file, it delays every fsync by at most 1s, is not an
 //     axis, and is left out with a warning on a host without FUSE. Default: 0s.
-//   - Tracing string (tracing): Whether nodes record stage timings and the telemetry for raftmark explain: on or off.
-//     Default: on.
+//   - Tracing string (tracing): Whether nodes record stage timings and the telemetry for raftmark explain: on (a sample
+//     of the writes), all (every write, for light loads) or off. Default: on.
 //   - Link Link (link): Emulated network conditions on each direction of every link between nodes. Clients are not
 //     affected.
 //   - Link.Profile string (link.profile): A named network from raftmark list networks. Other keys of the link override

@@ -43,7 +43,7 @@ type benchFlags struct {
 	service                                            serviceFlags
 	system                                             systemFlags
 	measured                                           *bench.Service        // nil unless --targets names running servers
-	amend                                              func(*bench.Scenario) // if set, changes a scenario before the flags do
+	amend                                              func(*bench.Scenario) // if set, applied before the flags
 	notes                                              []string              // notes about settings that have no effect
 }
 

@@ -152,7 +152,7 @@ func (f *compareFlags) compareOverviews(dirs []string, o versus.Options) (*versu
 		}
 	}
 	if len(f.threshold) > 0 {
-		return nil, fmt.Errorf("--threshold %s: must be applied to the result of one part, not to an overview", f.threshold[0])
+		return nil, fmt.Errorf("--threshold %s: must be applied to one part, not to an overview", f.threshold[0])
 	}
 	return versus.CompareOverviews(dirs[0], dirs[1], f.floor, o)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // TestScenariosPage checks the generated tables of docs/reference/scenarios.md and the generated doc comment of

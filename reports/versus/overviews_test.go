@@ -28,7 +28,8 @@ func loadedAt(rate string) func(*result.Summary, *[]result.Trial) {
 func TestOverviewsAreComparedByQuestion(t *testing.T) {
 	t.Parallel()
 	base := reporttest.Write(t, reporttest.Overview{Loaded: loadedAt("7000/s")}.Write)
-	c, text := compareOverviews(t, base, reporttest.Write(t, reporttest.Overview{QUIC: 5, Loaded: loadedAt("9000/s")}.Write))
+	slower := reporttest.Write(t, reporttest.Overview{QUIC: 5, Loaded: loadedAt("9000/s")}.Write)
+	c, text := compareOverviews(t, base, slower)
 	reporttest.Contains(t, text, "How long does a commit take", "QUIC commit p50 1.02 ms 4.10 ms +300%", "TLS read p50",
 		"How much does it sustain?", "batching p50 16.0 ms 16.0 ms", "both ops/s", "TCP with hints", "!TCP, heavy load",
 		"failover-loaded is left out: its rate follows the sustained rate, and was 7000/s")

@@ -55,7 +55,7 @@ func markHints(s *result.Summary, _ *[]result.Trial) {
 
 // addFixedRate adds an open loop of 1000 ops/s, whose median is 11 ms with pipelining and 16 ms without.
 func addFixedRate(a *result.Arm) {
-	point := result.OpenPoint{OfferedPerS: 1000, AchievedPerS: 1000, P50Us: 11_000, P99Us: 20_000, N: 400, Runs: 1, Held: 1}
+	point := result.OpenPoint{OfferedPerS: 1e3, AchievedPerS: 1e3, P50Us: 11e3, P99Us: 20e3, N: 400, Runs: 1, Held: 1}
 	if strings.Contains(a.Name, "pipelining=off") {
 		point.P50Us = 16_000
 	}
@@ -69,7 +69,9 @@ func addFixedRate(a *result.Arm) {
 // setLatencies gives each transport six runs, which differ by up to 5%.
 func (o Overview) setLatencies(s *result.Summary, _ *[]result.Trial) {
 	quantiles := func(p50 float64) result.Quantiles {
-		return result.Quantiles{N: 4000, Min: new(p50 / 2), P50: &p50, P99: new(3 * p50), P999: new(5 * p50), Max: new(6 * p50)}
+		return result.Quantiles{
+			N: 4000, Min: new(p50 / 2), P50: &p50, P99: new(3 * p50), P999: new(5 * p50), Max: new(6 * p50),
+		}
 	}
 	for i := range s.Arms {
 		a, us := &s.Arms[i], 800.0

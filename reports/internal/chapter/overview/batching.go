@@ -54,7 +54,7 @@ func (p Part) batching(d *page.Document) {
 	d.Title = fmt.Sprintf("%s, Raft commits %s ops/s with neither, %s with pipelining, %s with batching and %s with both",
 		last.condition, text(neither), text(pipelining), text(batching), text(both))
 	d.First = []page.Block{page.Figure{
-		Figure: plot.Bars("rates", "Throughput with and without batching and pipelining", "maximum throughput, ops/s", panels),
+		Figure: plot.Bars("rates", "Throughput with and without batching and pipelining", "maximum ops/s", panels),
 		Caption: "A bar is the median over runs, and a dot is one run. Without batching, a message carries one entry. " +
 			"Without pipelining, one message is in flight per follower.",
 	}}

@@ -34,7 +34,8 @@ func (p Part) outage(d *page.Document) {
 		plain, hinted = hinted, nil
 	}
 	if outages := each(plain, medianOutage); outages != "" && p.Arms[0].Steady != nil {
-		d.Title = p.sentence("at " + format.Offered(p.Arms[0].Rate()) + ", the median outage after a leader kill is " + outages)
+		d.Title = p.sentence("at " + format.Offered(p.Arms[0].Rate()) + ", the median outage after a leader kill is " +
+			outages)
 	}
 	if outages := each(hinted, medianOutage); outages != "" {
 		d.Lead = "With `disconnect_hints`, a follower that sees its leader crash does not wait for the election timeout. " +

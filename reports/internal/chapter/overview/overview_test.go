@@ -33,8 +33,8 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	dir := reporttest.Write(t, reporttest.Overview{}.Write)
 	r := reporttest.Render(t, dir)
 	html := reporttest.Read(t, r.Page)
-	reporttest.Contains(t, unwrapped(r), "How much does it sustain? The cluster sustains", "Through the client port", "!at least",
-		"With a 10 ms round trip, Raft commits", "with pipelining",
+	reporttest.Contains(t, unwrapped(r), "How much does it sustain? The cluster sustains", "Through the client port",
+		"!at least", "With a 10 ms round trip, Raft commits", "with pipelining",
 		"not through the client port", "the median outage is", "median recovery time", "!INVALID")
 	reporttest.Contains(t, html, "5 of 5", `"fig-sustained-rate"`, `"fig-rates"`, `"fig-overlay-leader-kill"`)
 	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "## What does a leader failure cost?", "figures/rates.svg")
