@@ -11,6 +11,9 @@ const (
 	// slots is the size of the ring of packets: the held ones, and the delivered ones that a sum can still cover.
 	slots = 512
 	_     = uint(slots - heldMax - windowMax)
+	// straysMax limits the consecutive datagrams that precede the ring. Fewer are merely late. More mean that the decoder
+	// has followed a wrong number, or that a new encoder has the epoch of the previous one.
+	straysMax = heldMax
 )
 
 // Deliver receives a packet with the control messages of the datagram that carried or repaired it. It must not retain
@@ -35,6 +38,7 @@ type Decoder struct {
 
 	started bool
 	epoch   uint16
+	strays  int
 	// next is the number of the next packet to deliver, and end follows the highest known number.
 	//
 	// Invariant: 0 <= end-next <= heldMax, and the equations contain only missing packets in that range.
@@ -51,9 +55,20 @@ func (d *Decoder) Receive(datagram, oob []byte, now time.Duration, deliver Deliv
 		deliver(datagram, oob)
 		return
 	}
-	if !d.started || h.epoch != d.epoch || after(h.number, d.next) < -slots {
+	switch {
+	case !d.started || h.epoch != d.epoch:
 		d.restart(h, deliver)
+		d.guard = guard{queueMax: d.guard.queueMax} // the peer's clock may have a new origin
+	case after(h.number, d.next) >= -slots:
+	case d.strays == straysMax:
+		d.restart(h, deliver)
+	default:
+		if d.strays++; h.kind != kindRepair {
+			deliver(body, oob)
+		}
+		return
 	}
+	d.strays = 0
 	raise(&d.feedback.largest, uint32(len(datagram)))
 	if h.kind != kindRepair {
 		raise(&d.feedback.peerLargest, uint32(h.largest))
@@ -61,7 +76,9 @@ func (d *Decoder) Receive(datagram, oob []byte, now time.Duration, deliver Deliv
 	}
 	switch h.kind {
 	case kindSource:
-		d.guard.arrived(h.stamp, now)
+		if after(h.number, d.end) <= 0 { // a packet that overtook others would lower the base delay
+			d.guard.arrived(h.stamp, now)
+		}
 		d.source(h.number, body, oob, now, deliver)
 	case kindRepair:
 		d.repair(h, body, now, deliver)
@@ -101,8 +118,9 @@ func (d *Decoder) restart(h header, deliver Deliver) {
 	for i := range d.ring {
 		d.ring[i].present = false
 	}
-	d.started, d.epoch, d.guard = true, h.epoch, guard{queueMax: d.guard.queueMax}
-	if d.next = h.number; h.number < windowMin {
+	d.started, d.epoch = true, h.epoch
+	d.next = h.number + uint32(h.count) // the packets in a sum were sent before the decoder followed this encoder
+	if d.next < windowMin {
 		d.next = 0 // the encoder's first packets can still be repaired
 	}
 	d.end = d.next

@@ -175,6 +175,63 @@ func TestDecoderSurvivesOutageAndRestart(t *testing.T) {
 	}
 }
 
+func TestVeryLateDatagramsDoNotResetTheDecoder(t *testing.T) {
+	p := newPath(t, 1)
+	p.send(100, 100, busy)
+	sent := 0
+	p.fate = func(int) (time.Duration, bool) {
+		if sent++; sent <= 10 {
+			return 2 * slots * busy, true
+		}
+		return 2 * oneWay, true // a queue, which a reset guard would take for the base delay
+	}
+	p.send(3*slots, 100, busy)
+	if missing, lost := p.missing(), p.counters.Unrepaired.Load(); missing != 0 || lost > 10 {
+		t.Errorf("%d packets are missing and %d counted as lost, want none and at most the 10 late ones", missing, lost)
+	}
+	if !p.decoder.guard.congested() {
+		t.Error("the decoder no longer reports the queue")
+	}
+}
+
+func TestRepairsResumeAfterAWrongNumber(t *testing.T) {
+	p := newPath(t, 1)
+	p.send(100, 100, 2*busy)
+	wrong := header{kind: kindSource, epoch: p.encoder.epoch, number: 1 << 30}
+	p.emit(append(wrong.append(nil), p.sent[0]...))
+	p.send(2*slots, 100, busy)
+	p.fate = p.lossy(0.02, 1)
+	p.send(500, 100, busy)
+	if missing := p.missing(); missing != 0 {
+		t.Errorf("%d packets are missing, want none", missing)
+	}
+}
+
+// A restarted node meets an encoder that has already sent packets to the previous process.
+func TestNewDecoderDoesNotWaitForEarlierPackets(t *testing.T) {
+	p := newPath(t, 1)
+	p.send(100, 100, busy)
+	p.wait(oneWay + repairDelay) // only repair datagrams are still in flight
+	p.reply, p.decoder = New(3, 2*oneWay, &p.counters)
+	if missing, lost := p.missing(), p.counters.Unrepaired.Load(); missing != 0 || lost != 0 || !p.decoder.started {
+		t.Errorf("%d packets are missing and %d counted as lost, want none", missing, lost)
+	}
+}
+
+// After a pause, the packets of a burst that overtake the others arrive in a row.
+func TestEarlyPacketsDoNotLowerTheBaseDelay(t *testing.T) {
+	p, sent := newPath(t, 1), 0
+	p.send(100, 100, busy)
+	p.wait(time.Second)
+	p.fate = func(int) (time.Duration, bool) { sent++; return oneWay * time.Duration(min(1, sent%7)), true }
+	p.send(180, 100, 0)
+	p.fate = p.lossy(0.01, 1)
+	p.send(1000, 100, busy)
+	if missing := p.missing(); missing != 0 || p.decoder.guard.congested() {
+		t.Errorf("%d packets are missing, congested: %v; want neither", missing, p.decoder.guard.congested())
+	}
+}
+
 // FuzzDecoder reads the input as datagrams, each preceded by its length and the milliseconds since the previous one.
 func FuzzDecoder(f *testing.F) {
 	for _, first := range []uint32{0, math.MaxUint32 - 5} {
