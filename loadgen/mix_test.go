@@ -61,7 +61,7 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 		source.seen.learn(op, source.run)
 	}
 	for n := range uint64(w.Keys) {
-		op := Op{Seq: preloadSeq + n}
+		op := Op{Seq: PreloadSeq + n}
 		if source.fill(&op); op.Kind != Set || string(op.Key) != w.Key(n) {
 			t.Fatalf("preload operation %d: got %v of key %s, want a SET of the key with the same index", n,
 				op.Kind, op.Key)

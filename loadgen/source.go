@@ -9,9 +9,9 @@ import (
 // fillerBytes is the number of possible start offsets in the shared filler block, from which values are padded.
 const fillerBytes = 1 << 16
 
-// preloadSeq is the sequence number of the first preload write. It fits in the 40 bits of a value's ID. Regular
+// PreloadSeq is the sequence number of the first preload write. It fits in the 40 bits of a value's ID. Regular
 // operations are numbered from 0 and never reach it.
-const preloadSeq = 1 << 39
+const PreloadSeq = 1 << 39
 
 // lookBackMax is the maximum number of earlier operations that writeBefore searches for a SET.
 const lookBackMax = 2000
@@ -95,7 +95,7 @@ func (s *source) fill(op *Op) {
 // any other random choice for that operation.
 func (s *source) kind(seq uint64) OpKind {
 	s.pcg.Seed(s.seed, scramble(seq))
-	if seq >= preloadSeq {
+	if seq >= PreloadSeq {
 		return Set
 	}
 	w, drawn := &s.workload, s.random.Float64()
@@ -112,8 +112,8 @@ func (s *source) kind(seq uint64) OpKind {
 
 // key chooses the operation's key number. It must be called right after kind.
 func (s *source) key(kind OpKind, seq uint64) uint64 {
-	if seq >= preloadSeq {
-		return seq - preloadSeq
+	if seq >= PreloadSeq {
+		return seq - PreloadSeq
 	}
 	if kind == Incr {
 		return counterKeys + s.chosen()

@@ -2,6 +2,7 @@ package loadgen
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -45,22 +46,30 @@ const (
 	traceEntriesMax = 1 << 22
 )
 
-// Trace is a Recorder that keeps every operation in memory, up to a limit. An entry takes 88 B and omits the payload.
+// Trace is a Recorder that keeps every operation without its payload, in about 25 B: in memory up to a limit, or in a
+// [Store].
 type Trace struct {
-	run uint64
-	max int
+	run   uint64
+	max   int
+	store Store // nil if the blocks stay in memory
 
 	mu      sync.Mutex
-	chunks  [][]Entry // all chunks except the last are full
+	blocks  []block
+	open    openBlock
 	n       int
 	dropped int64
 	why     reasons
 }
 
 // NewTrace returns an empty trace for the run with the given seed. It keeps at most entriesMax operations and counts
-// the rest as dropped. If entriesMax is 0, the limit is 2^22 operations (352 MiB).
+// the rest as dropped. If entriesMax is 0, the limit is 2^22 operations.
 func NewTrace(seed uint64, entriesMax int) *Trace {
 	return &Trace{run: RunID(seed), max: cmp.Or(entriesMax, traceEntriesMax)}
+}
+
+// NewStoredTrace returns an empty trace without a limit, which keeps its operations in store.
+func NewStoredTrace(seed uint64, store Store) *Trace {
+	return &Trace{run: RunID(seed), max: math.MaxInt, store: store}
 }
 
 // entryOf converts an operation of the given run to an Entry.
@@ -94,12 +103,7 @@ func (t *Trace) Record(op *Op) {
 	if e.flags = t.why.add(op, group); op.limited {
 		e.flags |= entryLimited
 	}
-	if t.n%traceChunk == 0 {
-		t.chunks = append(t.chunks, make([]Entry, 0, traceChunk))
-	}
-	last := len(t.chunks) - 1
-	t.chunks[last] = append(t.chunks[last], e)
-	t.n++
+	t.add(&e)
 }
 
 func valueOf(op *Op, run uint64, counter bool) int64 {
@@ -154,15 +158,10 @@ func (t *Trace) Run() uint64 { return t.run }
 
 // Entries returns a copy of the entries, sorted by Intended and then by Seq.
 func (t *Trace) Entries() []Entry {
-	t.mu.Lock()
-	all := make([]Entry, 0, t.n)
-	for _, chunk := range t.chunks {
-		all = append(all, chunk...)
+	all := make([]Entry, 0, t.Len())
+	for e := range t.Between(-Forever, Forever) {
+		all = append(all, *e)
 	}
-	t.mu.Unlock()
-	slices.SortFunc(all, func(a, b Entry) int {
-		return cmp.Or(cmp.Compare(a.Intended, b.Intended), cmp.Compare(a.Seq, b.Seq))
-	})
 	return all
 }
 
@@ -170,17 +169,20 @@ func (t *Trace) Entries() []Entry {
 // the reasons of different traces that belong together.
 func (t *Trace) Reasons(from, to time.Duration) map[string]Reason {
 	t.mu.Lock()
-	defer t.mu.Unlock()
-	all := slices.Clone(t.why.all)
-	for _, chunk := range t.chunks {
-		for i := range chunk {
-			if at := chunk[i].flags &^ entryLimited; at > 0 && (chunk[i].Intended < from || chunk[i].Intended >= to) {
-				all[at-1].N--
+	all, index := slices.Clone(t.why.all), maps.Clone(t.why.index)
+	t.mu.Unlock()
+	if len(all) > 0 && (from > 0 || to < Forever) {
+		for i := range all {
+			all[i].N = 0
+		}
+		for e := range t.Between(from, to) {
+			if at := int(e.flags &^ entryLimited); at > 0 && at <= len(all) && e.Intended >= from {
+				all[at-1].N++
 			}
 		}
 	}
 	groups := map[string]Reason{}
-	for group, at := range t.why.index {
+	for group, at := range index {
 		if all[at].N > 0 {
 			groups[group] = all[at]
 		}
@@ -193,12 +195,16 @@ func StatsOf(entries []Entry, from, to time.Duration) Stats {
 	h := NewHistograms()
 	h.SetWindow(from, to)
 	for i := range entries {
-		e := &entries[i]
-		h.Record(&Op{
-			Seq: e.Seq, Kind: e.Kind, Intended: e.Intended, Dispatched: e.Dispatched, Sent: e.Sent, Done: e.Done,
-			Deadline: e.Deadline, Outcome: e.Outcome, Attempts: int(e.Attempts), Redirects: int(e.Redirects),
-			limited: e.flags&entryLimited != 0,
-		})
+		h.Add(&entries[i])
 	}
 	return h.Stats()
+}
+
+// Add is like Record, for an entry of a trace.
+func (h *Histograms) Add(e *Entry) {
+	h.Record(&Op{
+		Seq: e.Seq, Kind: e.Kind, Intended: e.Intended, Dispatched: e.Dispatched, Sent: e.Sent, Done: e.Done,
+		Deadline: e.Deadline, Outcome: e.Outcome, Attempts: int(e.Attempts), Redirects: int(e.Redirects),
+		limited: e.flags&entryLimited != 0,
+	})
 }

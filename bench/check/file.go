@@ -8,7 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -65,20 +67,36 @@ func (h *History) WriteFile(path string) (err error) {
 }
 
 // Write writes h to w.
-func (h *History) Write(w io.Writer) error {
+func (h *History) Write(w io.Writer) error { return write(w, h.Dropped, h.Pipelined(), slices.Values(h.Ops)) }
+
+// WriteTraces writes the history of a load and its final reads to out, without holding it in memory. w is the load's
+// effective workload.
+func WriteTraces(out io.Writer, load, final *loadgen.Trace, w loadgen.Workload) error {
+	return write(out, load.Dropped()+final.Dropped(), false, func(yield func(Op) bool) {
+		for _, trace := range []*loadgen.Trace{load, final} {
+			for e := range trace.Between(-loadgen.Forever, loadgen.Forever) {
+				if !yield(opOf(e, trace.Run(), w.Key(e.Key), trace == final)) {
+					return
+				}
+			}
+		}
+	})
+}
+
+func write(w io.Writer, dropped int64, pipelined bool, ops iter.Seq[Op]) error {
 	zipped, err := gzip.NewWriterLevel(w, gzip.BestSpeed)
 	if err != nil {
 		return err
 	}
-	if _, err := fmt.Fprintf(zipped, "# %s dropped=%d\n", fileSchema, h.Dropped); err != nil {
+	if _, err := fmt.Fprintf(zipped, "# %s dropped=%d\n", fileSchema, dropped); err != nil {
 		return err
 	}
 	table := csv.NewWriter(zipped)
-	if err := table.Write(fileColumns(h.Pipelined())); err != nil {
+	if err := table.Write(fileColumns(pipelined)); err != nil {
 		return err
 	}
-	for i := range h.Ops {
-		if err := table.Write(h.Ops[i].row()); err != nil {
+	for op := range ops {
+		if err := table.Write(op.row()); err != nil {
 			return err
 		}
 	}
@@ -148,7 +166,7 @@ func microseconds(at, roundUp time.Duration) string {
 // can contain many operations.
 type ReadLimits struct {
 	// OpsMax is the maximum number of operations to read. Further operations count as dropped, so no check returns ok.
-	// Default 8<<20 (about 2.5 GB), twice the number that one benchmark run records.
+	// Default 8<<20 (about 2.5 GB).
 	OpsMax int
 }
 

@@ -50,11 +50,8 @@ func (h *History) AddFinal(reads *loadgen.Trace, w loadgen.Workload) { h.add(rea
 
 func (h *History) add(trace *loadgen.Trace, w loadgen.Workload, final bool) {
 	names := map[uint64]string{}
-	h.Dropped += trace.Dropped()
-	entries := trace.Entries()
-	h.Ops = slices.Grow(h.Ops, len(entries))
-	for i := range entries {
-		e := &entries[i]
+	h.Ops = slices.Grow(h.Ops, trace.Len())
+	for e := range trace.Between(-loadgen.Forever, loadgen.Forever) {
 		name, ok := names[e.Key]
 		if !ok {
 			name = w.Key(e.Key)
@@ -62,6 +59,7 @@ func (h *History) add(trace *loadgen.Trace, w loadgen.Workload, final bool) {
 		}
 		h.Ops = append(h.Ops, opOf(e, trace.Run(), name, final))
 	}
+	h.Dropped += trace.Dropped()
 }
 
 // opOf converts the trace entry e to an operation on key.

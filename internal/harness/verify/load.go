@@ -1,0 +1,109 @@
+package verify
+
+import (
+	"context"
+	"io"
+	"math/rand/v2"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+const (
+	// partOps is the usual number of operations in a part. The checks need about 600 B per operation.
+	partOps = 1 << 16
+	// keyOpsMax is the maximum number of operations on one key. A key cannot be divided, so a larger one is skipped.
+	keyOpsMax = 1 << 22
+	// partsMax is the maximum number of parts that one pass creates. Each has a buffer.
+	partsMax = 512
+	// neighbors is the number of consecutive new keys that stay in one part, so that the final reads hit the same blocks.
+	neighbors = 1024
+	// readTimeout is the timeout of a final read. It is long enough to outlast an election.
+	readTimeout = 10 * time.Second
+)
+
+// Load is the record of a load whose keys no other load writes.
+type Load struct {
+	Trace *loadgen.Trace // the load's recorder
+	Final *loadgen.Trace // the reads of ReadBack
+
+	options            loadgen.Options
+	partOps, keyOpsMax int
+}
+
+// New returns an empty record for a load with the given options.
+func New(o loadgen.Options, store loadgen.Store) *Load {
+	return &Load{
+		Trace: loadgen.NewStoredTrace(o.Seed, store), Final: loadgen.NewStoredTrace(o.Seed, store),
+		options: o.WithDefaults(), partOps: partOps, keyOpsMax: keyOpsMax,
+	}
+}
+
+// Skipped counts what is in no part, because a single key has too many operations.
+type Skipped struct{ Keys, Ops, Acked int64 }
+
+// EachPart calls f with the history of each part, at least once, until f returns an error.
+func (l *Load) EachPart(f func(*check.History) error) (skipped Skipped, err error) {
+	err = l.eachPart(l.Trace, 0, &skipped, f)
+	return skipped, err
+}
+
+func (l *Load) eachPart(t *loadgen.Trace, depth uint64, skipped *Skipped, f func(*check.History) error) error {
+	w := l.options.Workload
+	if t.Len() <= l.partOps*3/2 || oneKey(t) {
+		if t.Len() > l.keyOpsMax {
+			skipped.add(t)
+			return f(&check.History{})
+		}
+		return f(check.FromTrace(t, w))
+	}
+	n, together := min(t.Len()/l.partOps+1, partsMax), uint64(1)
+	if depth < 2 && (w.KeyDist == loadgen.KeysSequential || w.KeyDist == loadgen.KeysLatest) {
+		together = neighbors
+	}
+	var hash rand.PCG
+	for _, part := range t.Split(n, func(key uint64) int {
+		hash.Seed(depth, key/together)
+		return int(hash.Uint64() % uint64(n))
+	}) {
+		if err := l.eachPart(part, depth+1, skipped, f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func oneKey(t *loadgen.Trace) bool {
+	keys := map[uint64]bool{}
+	for e := range t.Between(-loadgen.Forever, loadgen.Forever) {
+		if keys[e.Key] = true; len(keys) > 1 {
+			return false
+		}
+	}
+	return true
+}
+
+func (s *Skipped) add(key *loadgen.Trace) {
+	s.Keys, s.Ops = s.Keys+1, s.Ops+int64(key.Len())
+	for e := range key.Between(-loadgen.Forever, loadgen.Forever) {
+		if e.Outcome == loadgen.OK && e.Kind.Writes() && (e.Kind != loadgen.CAS || e.Swapped) {
+			s.Acked++
+		}
+	}
+}
+
+// ReadBack reads the written keys of a part, and adds the reads to it and to l.Final, even if it fails. It returns
+// those reads.
+func (l *Load) ReadBack(ctx context.Context, target loadgen.Target, part *check.History) (*loadgen.Trace, error) {
+	keys := part.WrittenKeys()
+	reads, next := loadgen.NewTrace(l.options.Seed, max(1, len(keys))), uint64(l.Trace.Len()+l.Final.Len())
+	err := loadgen.ReadBack(ctx, target, keys, next, readTimeout, l.options.Clock, loadgen.Tee(reads, l.Final))
+	part.AddFinal(reads, l.options.Workload)
+	return reads, err
+}
+
+// Write writes the history file, with the final reads so far.
+func (l *Load) Write(out io.Writer) error {
+	return check.WriteTraces(out, l.Trace, l.Final, l.options.Workload)
+}

@@ -1,0 +1,129 @@
+package spill
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"sync"
+)
+
+// MemoryBytes is the usual amount that a Store keeps in memory.
+const MemoryBytes = 32 << 20
+
+// queuedMax is the number of blocks that may wait for the disk before Put blocks.
+const queuedMax = 1024
+
+// Store holds blocks until it is closed. It is safe for concurrent use.
+type Store struct {
+	dir    string
+	failed func(error)
+
+	putting sync.Mutex // guards the next three fields, and is held while the queue is full
+	free    int        // bytes that may still stay in memory
+	queue   chan *block
+	closed  bool
+	written sync.WaitGroup
+
+	mu   sync.Mutex // guards the blocks too
+	file *os.File
+	err  error
+}
+
+type block struct {
+	data   []byte // nil once it is in the file
+	offset int64
+}
+
+// New returns a store that keeps memoryBytes in memory, and creates its file in dir when it needs one. It calls failed,
+// unless that is nil, with its first error. A block that cannot be written stays in memory.
+func New(dir string, memoryBytes int, failed func(error)) *Store {
+	return &Store{dir: dir, free: memoryBytes, failed: failed}
+}
+
+// Put takes ownership of data. The returned function reads it, and returns nil if that fails.
+func (s *Store) Put(data []byte) (get func() []byte) {
+	s.putting.Lock()
+	defer s.putting.Unlock()
+	b, size := &block{data: data}, len(data)
+	if s.free -= cap(data); s.free < 0 && !s.closed {
+		if s.queue == nil {
+			s.queue = make(chan *block, queuedMax)
+			s.written.Go(s.writeLoop)
+		}
+		s.queue <- b
+	}
+	return func() []byte { return s.read(b, size) }
+}
+
+func (s *Store) writeLoop() {
+	file, err := os.CreateTemp(s.dir, ".raftmark-operations-*")
+	if err == nil {
+		err = os.Remove(file.Name()) // the space is freed even after SIGKILL
+	}
+	s.mu.Lock()
+	s.file = file
+	s.mu.Unlock()
+	s.fail(err)
+	var offset int64
+	page := int64(os.Getpagesize())
+	for b := range s.queue {
+		if err != nil {
+			continue
+		}
+		size := int64(len(b.data))
+		if _, err = file.WriteAt(b.data, offset); err != nil {
+			s.fail(err)
+			continue
+		}
+		startWriteback(file, offset, size)
+		s.mu.Lock()
+		b.data, b.offset = nil, offset
+		s.mu.Unlock()
+		offset += (size + page - 1) / page * page // no page is written twice
+	}
+}
+
+func (s *Store) read(b *block, size int) []byte {
+	s.mu.Lock()
+	data, offset, file := b.data, b.offset, s.file
+	s.mu.Unlock()
+	if data != nil {
+		return data
+	}
+	data = make([]byte, size)
+	if _, err := file.ReadAt(data, offset); err != nil {
+		s.fail(err)
+		return nil
+	}
+	return data
+}
+
+// fail records the first error.
+func (s *Store) fail(err error) {
+	s.mu.Lock()
+	first := err != nil && s.err == nil
+	if first {
+		err = fmt.Errorf("store the operations in %s: %w", s.dir, err)
+		s.err = err
+	}
+	s.mu.Unlock()
+	if first && s.failed != nil {
+		s.failed(err)
+	}
+}
+
+// Close frees the file, and returns the store's first error. Call it once.
+func (s *Store) Close() error {
+	s.putting.Lock()
+	if s.closed = true; s.queue != nil {
+		close(s.queue)
+	}
+	s.putting.Unlock()
+	s.written.Wait()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.file == nil {
+		return s.err
+	}
+	return errors.Join(s.err, s.file.Close())
+}

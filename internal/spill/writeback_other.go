@@ -1,0 +1,7 @@
+//go:build !linux
+
+package spill
+
+import "os"
+
+func startWriteback(*os.File, int64, int64) {}

@@ -1,0 +1,183 @@
+package loadgen
+
+import (
+	"cmp"
+	"encoding/binary"
+	"iter"
+	"slices"
+	"sort"
+	"time"
+)
+
+// A block is a sequence of entries in the order of completion. Each entry is entryFields varints, about 25 B in all.
+// Most are differences from the previous entry of the block, or from another field. The format never leaves the process.
+const (
+	blockBytes    = 32 << 10
+	entryFields   = 14
+	entryBytesMax = entryFields * binary.MaxVarintLen64
+)
+
+// Store keeps the blocks of a [Trace], for example in a file.
+type Store interface {
+	// Put takes ownership of a block. The returned function reads the block, and returns nil if that fails. The
+	// operations of such a block count as dropped.
+	Put(block []byte) (get func() []byte)
+}
+
+// block describes the encoded entries that get returns.
+type block struct {
+	first, last time.Duration // the minimum intended start, and the maximum of that and the completion time
+	n           int
+	get         func() []byte
+}
+
+// openBlock is the block that is being filled.
+type openBlock struct {
+	block
+	data     []byte
+	previous Entry
+}
+
+func (b *openBlock) add(e *Entry) {
+	if b.n == 0 {
+		b.data, b.first, b.last = make([]byte, 0, blockBytes), e.Intended, e.Intended
+	}
+	b.n, b.first, b.last = b.n+1, min(b.first, e.Intended), max(b.last, e.Intended, e.Done)
+	p, data, class := &b.previous, b.data, int64(e.Kind)<<3|int64(e.Outcome)<<1
+	if e.Swapped {
+		class |= 1
+	}
+	for _, field := range &[entryFields]int64{
+		int64(e.Seq - p.Seq), int64(e.Intended - p.Intended), int64(e.Dispatched - e.Intended),
+		int64(e.Sent - e.Dispatched), int64(e.Done - e.Sent), int64(e.Deadline - e.Intended - (p.Deadline - p.Intended)),
+		int64(e.Key - p.Key), e.Value - int64(e.Seq), e.Old, int64(e.Node), int64(e.Attempts), int64(e.Redirects),
+		class, int64(e.flags),
+	} {
+		data = binary.AppendVarint(data, field)
+	}
+	b.data, b.previous = data, *e
+}
+
+// appendDecoded appends the entries of a block.
+func appendDecoded(entries []Entry, data []byte) []Entry {
+	var e Entry
+	var f [entryFields]int64
+	for len(data) > 0 {
+		for i := range f {
+			value, n := binary.Varint(data)
+			f[i], data = value, data[n:]
+		}
+		timeout := e.Deadline - e.Intended + time.Duration(f[5])
+		e.Seq, e.Intended, e.Key = e.Seq+uint64(f[0]), e.Intended+time.Duration(f[1]), e.Key+uint64(f[6])
+		e.Dispatched, e.Deadline = e.Intended+time.Duration(f[2]), e.Intended+timeout
+		e.Sent = e.Dispatched + time.Duration(f[3])
+		e.Done = e.Sent + time.Duration(f[4])
+		e.Value, e.Old, e.Node = f[7]+int64(e.Seq), f[8], uint64(f[9])
+		e.Attempts, e.Redirects, e.flags = uint16(f[10]), uint16(f[11]), uint8(f[13])
+		e.Kind, e.Outcome, e.Swapped = OpKind(f[12]>>3), Outcome(f[12]>>1&3), f[12]&1 != 0
+		entries = append(entries, e)
+	}
+	return entries
+}
+
+// add stores an entry. The caller holds t.mu, or is the only user of t.
+func (t *Trace) add(e *Entry) {
+	t.n++
+	if t.open.add(e); len(t.open.data) <= blockBytes-entryBytesMax {
+		return
+	}
+	b := t.open.closed()
+	if t.store != nil {
+		b.get = t.store.Put(t.open.data)
+	}
+	t.blocks, t.open = append(t.blocks, b), openBlock{}
+}
+
+// closed returns the entries that were added so far, in memory.
+func (b *openBlock) closed() block {
+	data := b.data
+	return block{first: b.first, last: b.last, n: b.n, get: func() []byte { return data }}
+}
+
+// blocksOf returns the blocks that may have an operation that was in flight in [from, to).
+func (t *Trace) blocksOf(from, to time.Duration) []block {
+	t.mu.Lock()
+	stored, open := t.blocks, t.open.closed()
+	t.mu.Unlock()
+	return slices.DeleteFunc(slices.Concat(stored, []block{open}), func(b block) bool {
+		return b.n == 0 || b.first >= to || b.last < from
+	})
+}
+
+// read appends the entries of a block.
+func (t *Trace) read(entries []Entry, b block) []Entry {
+	data := b.get()
+	if data == nil {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.dropped = max(t.dropped, int64(b.n))
+	}
+	return appendDecoded(entries, data)
+}
+
+// Between yields the operations that were scheduled before to, and scheduled or completed at or after from. They are
+// sorted by Intended and then by Seq. An entry is valid until the next one is yielded. The memory that this takes
+// depends on how many operations overtake one another, not on the length of the trace.
+func (t *Trace) Between(from, to time.Duration) iter.Seq[*Entry] {
+	return func(yield func(*Entry) bool) {
+		blocks := t.blocksOf(from, to)
+		slices.SortFunc(blocks, func(a, b block) int { return cmp.Compare(a.first, b.first) })
+		var waiting []Entry // sorted; a later block may still have earlier operations
+		for i, b := range blocks {
+			sorted := len(waiting)
+			waiting = t.read(waiting, b)
+			mergeTail(waiting, sorted)
+			next := to
+			if i+1 < len(blocks) {
+				next = blocks[i+1].first
+			}
+			n := 0
+			for ; n < len(waiting) && waiting[n].Intended < next; n++ {
+				if e := &waiting[n]; max(e.Intended, e.Done) >= from && !yield(e) {
+					return
+				}
+			}
+			waiting = slices.Delete(waiting, 0, n)
+		}
+	}
+}
+
+func bySchedule(a, b Entry) int {
+	if a.Intended != b.Intended {
+		return cmp.Compare(a.Intended, b.Intended)
+	}
+	return cmp.Compare(a.Seq, b.Seq)
+}
+
+// mergeTail sorts entries whose first n are sorted. It leaves alone those that precede all the others.
+func mergeTail(entries []Entry, n int) {
+	if n < len(entries) {
+		first := slices.MinFunc(entries[n:], bySchedule)
+		slices.SortFunc(entries[sort.Search(n, func(i int) bool { return bySchedule(entries[i], first) > 0 }):], bySchedule)
+	}
+}
+
+// Split distributes the operations over n new traces in the same store, by the index that partOf returns for their key
+// number. Each part reports all dropped operations, and no reasons.
+func (t *Trace) Split(n int, partOf func(key uint64) int) []*Trace {
+	parts := make([]*Trace, n)
+	for i := range parts {
+		parts[i] = &Trace{run: t.run, max: t.max, store: t.store}
+	}
+	var entries []Entry
+	for _, b := range t.blocksOf(-Forever, Forever) {
+		entries = t.read(entries[:0], b)
+		for i := range entries {
+			parts[partOf(entries[i].Key)].add(&entries[i])
+		}
+	}
+	for _, part := range parts {
+		part.dropped = t.Dropped()
+	}
+	return parts
+}
