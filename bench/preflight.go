@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
+	"github.com/raftmark/raftmark/storage"
 )
 
 // preflight returns an error for the first arm that could not start on this host. See preflightHosts for remote nodes.
@@ -20,6 +21,11 @@ func (o Options) preflight(ctx context.Context) error {
 	}
 	if o, err = o.WithDefaults(); err != nil {
 		return err
+	}
+	if space, err := storage.MeasureSpace(o.Dir); err == nil && o.LoadHost == "" {
+		if err := checkDiskSpace(arms, o.Dir, space.FreeBytes); err != nil {
+			return err
+		}
 	}
 	type labKind struct {
 		hosts         int

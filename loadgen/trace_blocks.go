@@ -2,10 +2,10 @@ package loadgen
 
 import (
 	"cmp"
+	"container/heap"
 	"encoding/binary"
 	"iter"
 	"slices"
-	"sort"
 	"time"
 )
 
@@ -117,7 +117,7 @@ func (t *Trace) read(entries []Entry, b block) []Entry {
 		defer t.mu.Unlock()
 		t.dropped = max(t.dropped, int64(b.n))
 	}
-	return appendDecoded(entries, data)
+	return appendDecoded(slices.Grow(entries, b.n), data)
 }
 
 // Between yields the operations that were scheduled before to, and scheduled or completed at or after from. They are
@@ -127,40 +127,54 @@ func (t *Trace) Between(from, to time.Duration) iter.Seq[*Entry] {
 	return func(yield func(*Entry) bool) {
 		blocks := t.blocksOf(from, to)
 		slices.SortFunc(blocks, func(a, b block) int { return cmp.Compare(a.first, b.first) })
-		var waiting []Entry // sorted; a later block may still have earlier operations
-		for i, b := range blocks {
-			sorted := len(waiting)
-			waiting = t.read(waiting, b)
-			mergeTail(waiting, sorted)
-			next := to
-			if i+1 < len(blocks) {
-				next = blocks[i+1].first
-			}
-			n := 0
-			for ; n < len(waiting) && waiting[n].Intended < next; n++ {
-				if e := &waiting[n]; max(e.Intended, e.Done) >= from && !yield(e) {
-					return
+		var reading cursors
+		var spare []Entry
+		for len(blocks) > 0 || len(reading) > 0 {
+			if len(blocks) > 0 && (len(reading) == 0 || blocks[0].first <= reading[0].entry().Intended) {
+				if entries := t.read(spare[:0], blocks[0]); len(entries) > 0 {
+					slices.SortFunc(entries, func(a, b Entry) int { return bySchedule(&a, &b) })
+					heap.Push(&reading, &cursor{entries: entries})
 				}
+				blocks, spare = blocks[1:], nil
+				continue
 			}
-			waiting = slices.Delete(waiting, 0, n)
+			c := reading[0]
+			if e := c.entry(); e.Intended >= to || max(e.Intended, e.Done) >= from && !yield(e) {
+				return
+			}
+			if c.at++; c.at < len(c.entries) {
+				heap.Fix(&reading, 0)
+			} else {
+				heap.Pop(&reading)
+				spare = c.entries
+			}
 		}
 	}
 }
 
-func bySchedule(a, b Entry) int {
+func bySchedule(a, b *Entry) int {
 	if a.Intended != b.Intended {
 		return cmp.Compare(a.Intended, b.Intended)
 	}
 	return cmp.Compare(a.Seq, b.Seq)
 }
 
-// mergeTail sorts entries whose first n are sorted. It leaves alone those that precede all the others.
-func mergeTail(entries []Entry, n int) {
-	if n < len(entries) {
-		first := slices.MinFunc(entries[n:], bySchedule)
-		slices.SortFunc(entries[sort.Search(n, func(i int) bool { return bySchedule(entries[i], first) > 0 }):], bySchedule)
-	}
+// cursor is a position in the sorted entries of a block.
+type cursor struct {
+	entries []Entry
+	at      int
 }
+
+func (c *cursor) entry() *Entry { return &c.entries[c.at] }
+
+// cursors implements heap.Interface, with the earliest entry first.
+type cursors []*cursor
+
+func (h *cursors) Len() int           { return len(*h) }
+func (h *cursors) Less(i, j int) bool { return bySchedule((*h)[i].entry(), (*h)[j].entry()) < 0 }
+func (h *cursors) Swap(i, j int)      { (*h)[i], (*h)[j] = (*h)[j], (*h)[i] }
+func (h *cursors) Push(c any)         { *h = append(*h, c.(*cursor)) }
+func (h *cursors) Pop() any           { *h = (*h)[:len(*h)-1]; return nil }
 
 // Split distributes the operations over n new traces in the same store, by the index that partOf returns for their key
 // number. Each part reports all dropped operations, and no reasons.

@@ -11,6 +11,7 @@ const (
 	LogsDiffer               = "logs-differ"
 	StatesDiffer             = "states-differ"
 	KeysUnread               = "keys-unread"
+	KeysSkipped              = "keys-skipped"
 	LinearizabilityUndecided = "linearizability-undecided"
 	ReplicasBehind           = "replicas-behind"
 	LogsUndecided            = "logs-undecided"

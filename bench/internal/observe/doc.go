@@ -1,9 +1,9 @@
 // Package observe computes the results of a run from its records: client operations, and the events and traces of the
 // nodes. It is deterministic: the same records give the same numbers.
 //
-//	[]loadgen.Entry ──┬──► Observations: outage, election, latency debt, recovery
+//	Ops ──────────────┬──► Records ──► Observations of one period: outage, election, latency debt, recovery
 //	[]Event ──────────┘
-//	[]loadgen.Entry ──────► Steady, Timeline, intervals, quantiles, findings
+//	Ops ──────────────────► Steady, Timeline, intervals, quantiles, findings
 //	node traces ──────────► Stages ──► the breakdown of commit latency
 //
 // Timestamps use the host's monotonic clock. A [Clock] converts them to the arm's clock for the result.
@@ -13,4 +13,5 @@
 //  1. Outages are computed from acknowledgements only, never from timeouts or latencies (see T12 in
 //     docs/explanation/methodology.md).
 //  2. An unsuccessful operation never lowers a latency, a latency debt or an outage.
+//  3. Operations are streamed. Only the assessment of a trial or a step holds values for each of its operations.
 package observe

@@ -40,7 +40,7 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 		entries = append(entries, e)
 	}
 	armClock := Clock{Name: "x", offset: time.Hour - 3*time.Second}
-	if err := errors.Join(WriteIntervals(intervalsWriter, armClock, entries, startTime),
+	if err := errors.Join(WriteIntervals(intervalsWriter, armClock, OpsOf(entries), startTime),
 		intervalsWriter.Close()); err != nil {
 		t.Fatal(err)
 	}

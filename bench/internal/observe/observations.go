@@ -7,45 +7,20 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// Observations holds the records of a run, indexed for the assessment of its trials.
+// Observations holds the records of a run, indexed for the assessment of one period; see [Records.Around].
 type Observations struct {
-	Entries  []loadgen.Entry // sorted by Intended
+	Ops      Ops             // of the whole run
 	acks     []time.Duration // like Writes if the load has writes; otherwise the successful reads
 	Writes   []time.Duration // sorted completion times of the successful writes
 	reads    []time.Duration // like Writes, for reads; nil unless the load has reads and writes
 	Events   []Event         // sorted by time
 	baseline Baseline
-}
-
-// New indexes the records of a run. entries must be sorted by intended start, and events by time.
-func New(entries []loadgen.Entry, events []Event, baseline Baseline) Observations {
-	o := Observations{Entries: entries, Events: events, baseline: baseline}
-	o.Writes, o.reads = completions(entries, true), completions(entries, false)
-	if o.acks = o.Writes; o.Writes == nil { // a cluster without a leader may still answer reads
-		o.acks, o.reads = o.reads, nil
-	}
-	return o
-}
-
-// completions returns the sorted completion times of the successful writes or reads, or nil if none was scheduled.
-func completions(entries []loadgen.Entry, writes bool) (done []time.Duration) {
-	for i := range entries {
-		if e := &entries[i]; e.Kind.Writes() == writes {
-			if done == nil {
-				done = []time.Duration{}
-			}
-			if e.Outcome == loadgen.OK {
-				done = append(done, e.Done)
-			}
-		}
-	}
-	slices.Sort(done)
-	return done
 }
 
 // ReadOutage is like [Observations.Outage] for the reads. It returns 0 unless the load has reads and writes.
@@ -164,25 +139,24 @@ func (o Observations) Outage(from, to time.Duration) Gap {
 // Note: abandoned operations do not count as pending. They count in Tally, and in the p99 of their own window.
 func (o Observations) Recovery(since, from, to time.Duration) time.Duration {
 	limit := o.baseline.Limit()
-	index := func(t time.Duration) int {
-		return sort.Search(len(o.Entries), func(i int) bool { return o.Entries[i].Intended >= t })
-	}
-	var slow []*loadgen.Entry
-	for i, end := index(since), index(to); i < end; i++ {
-		if e := &o.Entries[i]; e.Outcome == loadgen.OK && e.Done-e.Intended > limit {
-			slow = append(slow, e)
+	var due, responses []time.Duration
+	var slow []hostwatch.Span // from the time at which an operation became slow
+	for e := range o.Ops.Due(min(since, from), to) {
+		if e.Intended >= since && e.Outcome == loadgen.OK && e.Done-e.Intended > limit {
+			slow = append(slow, hostwatch.Span{From: e.Intended + limit, To: e.Done})
+		}
+		if e.Intended >= from {
+			due, responses = append(due, e.Intended), append(responses, responseOf(e))
 		}
 	}
 	for at := from; at+RecoveryWindow <= to; at += recoveryStep {
-		if slices.ContainsFunc(slow, func(e *loadgen.Entry) bool { return e.Intended+limit < at && e.Done > at }) {
+		if slices.ContainsFunc(slow, func(s hostwatch.Span) bool { return s.From < at && s.To > at }) {
 			continue
 		}
-		var responses []time.Duration
-		for i, end := index(at), index(at+RecoveryWindow); i < end; i++ {
-			responses = append(responses, responseOf(&o.Entries[i]))
-		}
-		slices.Sort(responses)
-		if n := len(responses); n > 0 && responses[stats.Rank(n, 0.99)-1] <= limit {
+		first, _ := slices.BinarySearch(due, at)
+		end, _ := slices.BinarySearch(due, at+RecoveryWindow)
+		window := slices.Sorted(slices.Values(responses[first:end]))
+		if len(window) > 0 && stats.Quantile(window, 0.99) <= limit {
 			return at
 		}
 	}
@@ -200,9 +174,7 @@ func (o Observations) Recovery(since, from, to time.Duration) time.Duration {
 // Note: from is when the fault was requested, not when it took effect. A dying process closes its connections before it
 // exits, so counting from the exit would leave those operations out of every trial.
 func (o Observations) Tally(since, from, to time.Duration) (byOutcome [loadgen.Shed + 1]int64, debt float64) {
-	first := sort.Search(len(o.Entries), func(i int) bool { return o.Entries[i].Intended >= since })
-	for i := first; i < len(o.Entries) && o.Entries[i].Intended < to; i++ {
-		e := &o.Entries[i]
+	for e := range o.Ops.Due(since, to) {
 		if e.Intended < from && e.Done < from {
 			continue
 		}
@@ -288,9 +260,6 @@ const (
 // recentMax is the number of acknowledgements that Recent keeps. It must cover a trial's recovery window at any rate.
 const recentMax = 1 << 18
 
-// preloadSeq is the sequence number of the first preload write, as in package loadgen. The load itself counts from 0.
-const preloadSeq = 1 << 39
-
 // Recent is a loadgen.Recorder that keeps the latest acknowledgements, so that the run loop can detect when a cluster
 // serves again. Published results are computed afterwards from the full trace.
 type Recent struct {
@@ -300,19 +269,22 @@ type Recent struct {
 
 	writes bool // the load has writes
 
-	ended, next     uint64 // the number of operations with any outcome, and their highest sequence number plus 1
-	mark, overtaken uint64 // next at the last call of Mark, and the operations below it that are still in flight
+	ended, next   uint64        // the number of operations with any outcome, and their highest sequence number plus 1
+	mark, pending uint64        // the operations below mark are selected, and pending of them have not completed
+	drained       chan struct{} // closed once pending is 0
 }
 
 // Record implements loadgen.Recorder.
 func (r *Recent) Record(op *loadgen.Op) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if op.Seq < preloadSeq {
+	if op.Seq < loadgen.PreloadSeq {
 		r.ended, r.next = r.ended+1, max(r.next, op.Seq+1)
 	}
-	if op.Seq < r.mark && r.overtaken > 0 {
-		r.overtaken--
+	if op.Seq < r.mark && r.pending > 0 {
+		if r.pending--; r.pending == 0 {
+			close(r.drained)
+		}
 	}
 	if r.writes = r.writes || op.Kind.Writes(); op.Outcome != loadgen.OK {
 		return
@@ -342,11 +314,16 @@ func (r *Recent) Window(t time.Duration) (n int, p99 time.Duration) {
 	return len(responses), responses[stats.Rank(len(responses), 0.99)-1]
 }
 
-// Mark selects the operations that are in flight although a later operation has completed.
-func (r *Recent) Mark() {
+// Mark selects the operations that are in flight although a later operation has completed, and the first n operations.
+// The channel is closed once they have completed, unless Mark is called again before then.
+func (r *Recent) Mark(n uint64) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.mark, r.overtaken = r.next, r.next-min(r.next, r.ended)
+	r.mark, r.drained = max(n, r.next), make(chan struct{})
+	if r.pending = r.mark - min(r.mark, r.ended); r.pending == 0 {
+		close(r.drained)
+	}
+	return r.drained
 }
 
 // Drained reports whether the operations that Mark selected have completed, and no acknowledgement at or after t took
@@ -359,7 +336,7 @@ func (r *Recent) Drained(t, limit time.Duration) bool {
 			return false
 		}
 	}
-	return r.overtaken == 0
+	return r.pending == 0
 }
 
 // WroteSince reports whether a write was acknowledged at or after t.

@@ -61,7 +61,7 @@ func TestOverloadIsDistinguishedFromLateGenerator(t *testing.T) {
 	} {
 		s := NewSteady()
 		s.Moves = true
-		s.Add(1, c.q.entries(phaseLength), 0, phaseLength, nil)
+		s.Add(1, OpsOf(c.q.entries(phaseLength)), 0, phaseLength, nil)
 		_, findings := s.Summary()
 		result.AttributeOverload(findings)
 		var got []string

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"iter"
 	"sort"
 	"time"
 
@@ -34,21 +35,28 @@ func (s Stitch) At(t time.Duration) time.Duration {
 	return min(t, s.spans[i].To) - s.removed[i]
 }
 
-// Entries returns the operations that were due in the spans. Each moves as a whole, and so keeps its latency.
-func (s Stitch) Entries(entries []loadgen.Entry) (kept []loadgen.Entry) {
-	for _, e := range entries {
-		i := spanAt(s.spans, e.Intended)
-		if e.Intended >= s.spans[i].To {
-			continue
-		}
-		for _, t := range []*time.Duration{&e.Intended, &e.Dispatched, &e.Sent, &e.Done, &e.Deadline} {
-			if *t >= 0 {
-				*t -= s.removed[i]
+// Ops returns the operations that were due in the spans. Each moves as a whole, and so keeps its latency.
+func (s Stitch) Ops(ops Ops) Ops {
+	return func(from, to time.Duration) iter.Seq[*loadgen.Entry] {
+		return func(yield func(*loadgen.Entry) bool) {
+			var e loadgen.Entry
+			for original := range ops.All() {
+				e = *original
+				i := spanAt(s.spans, e.Intended)
+				if e.Intended >= s.spans[i].To {
+					continue
+				}
+				for _, t := range []*time.Duration{&e.Intended, &e.Dispatched, &e.Sent, &e.Done, &e.Deadline} {
+					if *t >= 0 {
+						*t -= s.removed[i]
+					}
+				}
+				if inFlight(&e, from, to) && !yield(&e) {
+					return
+				}
 			}
 		}
-		kept = append(kept, e)
 	}
-	return kept
 }
 
 // A trend within slices is material if the median latency changes by a factor of trendMin, in the same direction in at
@@ -58,35 +66,32 @@ const trendMin, trendAgreement = 1.25, 0.75
 // TrendWithin compares the last third of the slices with their first third, and returns the ratio of the median
 // latencies if it is material, or else 0. A rising latency indicates a queue that the pauses empty, and a falling one
 // a lasting effect of the pause. A single slice has no pause to blame.
-func TrendWithin(entries []loadgen.Entry, slices []hostwatch.Span) float64 {
+func TrendWithin(ops Ops, slices []hostwatch.Span) float64 {
 	if len(slices) < 2 {
 		return 0
 	}
-	thirds := make([][3][]time.Duration, len(slices))
-	for i := range entries {
-		e := &entries[i]
-		n := spanAt(slices, e.Intended)
-		if s := slices[n]; e.Intended >= s.From && e.Intended < s.To {
-			third := 3 * (e.Intended - s.From) / s.Length()
-			thirds[n][third] = append(thirds[n][third], responseOf(e))
-		}
-	}
-	var first, last []time.Duration
+	var first, last distribution
 	var rising, falling float64
-	for _, t := range thirds {
+	for _, s := range slices {
+		var t [3][]time.Duration
+		for e := range ops.Due(s.From, s.To) {
+			third := 3 * (e.Intended - s.From) / s.Length()
+			t[third] = append(t[third], responseOf(e))
+		}
 		if len(t[0]) == 0 || len(t[2]) == 0 {
 			continue
 		}
-		if first, last = append(first, t[0]...), append(last, t[2]...); middle(t[2]) > middle(t[0]) {
+		first.add(t[0]...)
+		if last.add(t[2]...); middle(t[2]) > middle(t[0]) {
 			rising++
 		} else {
 			falling++
 		}
 	}
-	if len(first) == 0 {
+	if first.n == 0 {
 		return 0
 	}
-	ratio, enough := float64(middle(last))/float64(middle(first)), trendAgreement*(rising+falling)
+	ratio, enough := float64(last.quantile(0.5))/float64(first.quantile(0.5)), trendAgreement*(rising+falling)
 	if ratio >= trendMin && rising >= enough || ratio <= 1/trendMin && falling >= enough {
 		return ratio
 	}

@@ -14,7 +14,10 @@ func TestOperationBelongsToSliceInWhichItWasDue(t *testing.T) {
 	op := func(due, done time.Duration) loadgen.Entry {
 		return loadgen.Entry{Intended: due, Dispatched: due, Sent: -1, Done: done, Deadline: due + 1000}
 	}
-	got := s.Entries([]loadgen.Entry{op(199, 550), op(200, 210), op(499, 510), op(500, 900), op(600, 610)})
+	var got []loadgen.Entry
+	for e := range s.Ops(OpsOf([]loadgen.Entry{op(199, 550), op(200, 210), op(499, 510), op(500, 900), op(600, 610)})).All() {
+		got = append(got, *e)
+	}
 	if want := []loadgen.Entry{op(199, 550), op(200, 600)}; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
@@ -42,10 +45,10 @@ func TestTrendWithinSlicesIsDetected(t *testing.T) {
 			slices = append(slices, hostwatch.Span{From: 1000 * slice, To: 1000*slice + 90})
 			for position := range time.Duration(90) {
 				due := 1000*slice + position
-				entries = append(entries, loadgen.Entry{Intended: due, Done: due + c.latency(slice, position)})
+				entries = append(entries, loadgen.Entry{Intended: due, Done: due + 1000*c.latency(slice, position)})
 			}
 		}
-		if ratio := TrendWithin(entries, slices); (ratio != 0) != c.trend {
+		if ratio := TrendWithin(OpsOf(entries), slices); (ratio != 0) != c.trend {
 			t.Errorf("%s: got ratio %v, want a trend: %v", name, ratio, c.trend)
 		}
 	}

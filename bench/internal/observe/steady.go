@@ -37,20 +37,20 @@ func NewSteady() *Steady { return &Steady{Histograms: loadgen.NewHistograms()} }
 // Add records the steady phase of one run, [from, to), and checks its validity conditions (see R16 in
 // docs/explanation/methodology.md). Each run is checked separately, because pooling would hide a bad run. The parameter
 // self describes the load generator's process; it is nil if the run did not finish.
-func (s *Steady) Add(run int, entries []loadgen.Entry, from, to time.Duration, self *loadgen.Self) {
-	one := s.Window(entries, from, to)
+func (s *Steady) Add(run int, ops Ops, from, to time.Duration, self *loadgen.Self) {
+	one, waited := s.Window(ops, from, to), waitedOf(ops, from, to)
 	one.Self = self
 	findings := Tolerate(s.Host.Check(one), s.LagTolerance)
 	s.Runs = append(s.Runs, result.SteadyRun{
 		Run: run, OfferedPerS: one.OfferedPerS, AchievedPerS: one.AchievedPerS, ResponseUs: result.Quantiles(one.ResponseUs),
 		ReadResponseUs: result.Quantiles(one.ReadResponseUs), WriteResponseUs: result.Quantiles(one.WriteResponseUs),
-		Inflated: Inflated(findings), TailMeanUs: tailMeanUs(entries, from, to),
+		Inflated: Inflated(findings), TailMeanUs: tailMeanUs(waited),
 	})
 	if one.NotOK() > 0 {
-		findings = In(run, censoring(entries, from, to), findings...)
+		findings = In(run, censoring(ops, to, waited), findings...)
 	}
 	if !s.Moves {
-		findings = append(findings, DriftOf(entries, from, to)...)
+		findings = append(findings, DriftOf(ops, from, to)...)
 	}
 	s.findings = append(s.findings, In(run, nil, findings...)...)
 }
@@ -65,67 +65,56 @@ func (s *Steady) Amend(committedPerS float64, inflated []result.Finding) {
 	s.findings = append(s.findings, inflated...)
 }
 
-// tailMeanUs returns the mean of the slowest 1% of the times that clients waited for the operations scheduled in
-// [from, to). It returns 0 if there are too few operations for a p99.
-func tailMeanUs(entries []loadgen.Entry, from, to time.Duration) (mean float64) {
-	waited := waitedUs(entries, from, to)
-	if len(waited) < stats.MinSample(0.99) {
+// tailMeanUs returns the mean of the slowest 1% of the times that clients waited. It returns 0 if there are too few
+// operations for a p99.
+func tailMeanUs(waited distribution) float64 {
+	if waited.n < stats.MinSample(0.99) {
 		return 0
 	}
-	tail := waited[len(waited)-len(waited)/100:]
-	for _, us := range tail {
-		mean += float64(us) / float64(len(tail))
-	}
-	return mean
+	return waited.meanOfLargest(waited.n / 100)
 }
 
-// waitedUs returns how long clients waited for each operation that was scheduled in [from, to) and sent, sorted.
-func waitedUs(entries []loadgen.Entry, from, to time.Duration) (waited []int64) {
-	for i := range entries {
-		if e := &entries[i]; e.Outcome != loadgen.Shed && e.Intended >= from && e.Intended < to {
-			waited = append(waited, (e.Done - e.Intended).Microseconds())
+// waitedOf returns how long clients waited for the operations that were scheduled in [from, to) and sent.
+func waitedOf(ops Ops, from, to time.Duration) (waited distribution) {
+	for e := range ops.Due(from, to) {
+		if e.Outcome != loadgen.Shed {
+			waited.add(e.Done - e.Intended)
 		}
 	}
-	slices.Sort(waited)
 	return waited
 }
 
 // censoring returns the parameters of a finding about unacknowledged operations: whether any were abandoned, and the
 // p50 and p99 of the time that clients waited.
-func censoring(entries []loadgen.Entry, from, to time.Duration) finding.Values {
+func censoring(ops Ops, to time.Duration, waited distribution) finding.Values {
 	values := finding.Values{}
-	for i := range entries {
-		if e := &entries[i]; e.Outcome != loadgen.Shed && e.Outcome != loadgen.OK && e.Done < to {
+	for e := range ops.Due(0, to) {
+		if e.Outcome != loadgen.Shed && e.Outcome != loadgen.OK && e.Done < to {
 			values[finding.Abandoned] = true
+			break
 		}
 	}
-	if waited := waitedUs(entries, from, to); len(waited) > 0 {
-		values[finding.WaitedP50], values[finding.WaitedP99] = stats.Median(waited), stats.Quantile(waited, 0.99)
+	if waited.n > 0 {
+		values[finding.WaitedP50], values[finding.WaitedP99] = waited.quantile(0.5), waited.quantile(0.99)
 	}
 	return values
 }
 
 // AddDuring records a period with a fault, [from, to), and returns its findings.
-func (s *Steady) AddDuring(entries []loadgen.Entry, from, to time.Duration) []result.Finding {
-	findings := During(s.Window(entries, from, to), s.Host)
+func (s *Steady) AddDuring(ops Ops, from, to time.Duration) []result.Finding {
+	findings := During(s.Window(ops, from, to), s.Host)
 	s.findings = append(s.findings, findings...)
 	return findings
 }
 
 // Window adds the operations scheduled in [from, to), and returns the statistics of that window alone.
-func (s *Steady) Window(entries []loadgen.Entry, from, to time.Duration) loadgen.Stats {
-	one := loadgen.StatsOf(entries, from, to)
+func (s *Steady) Window(ops Ops, from, to time.Duration) loadgen.Stats {
+	one := ops.Stats(from, to)
 	s.acked += one.AchievedPerS * one.DurationS
 	s.Duration += to - from
 	s.Histograms.SetWindow(from, to)
-	for i := range entries {
-		e := &entries[i]
-		if e.Intended >= from && e.Intended < to {
-			s.Histograms.Record(&loadgen.Op{
-				Seq: e.Seq, Kind: e.Kind, Intended: e.Intended, Dispatched: e.Dispatched, Sent: e.Sent, Done: e.Done,
-				Deadline: e.Deadline, Outcome: e.Outcome, Attempts: int(e.Attempts), Redirects: int(e.Redirects),
-			})
-		}
+	for e := range ops.Due(from, to) {
+		s.Histograms.Add(e)
 	}
 	return one
 }
@@ -166,23 +155,22 @@ func (s *Steady) Sums() *result.Steady {
 
 // DriftOf compares the two halves of a phase by their per-second medians (see R6 in docs/explanation/methodology.md).
 // It returns nil if they agree.
-func DriftOf(entries []loadgen.Entry, from, to time.Duration) []result.Finding {
+func DriftOf(ops Ops, from, to time.Duration) []result.Finding {
 	seconds := int((to - from) / time.Second)
 	if seconds < 2 {
 		return nil
 	}
-	bySecond := make([][]time.Duration, seconds)
-	for i := range entries {
-		e := &entries[i]
-		if at := int((e.Intended - from) / time.Second); e.Intended >= from && at < seconds {
-			bySecond[at] = append(bySecond[at], responseOf(e))
+	var medians, responses []time.Duration
+	var current time.Duration // the second to which responses belong
+	for e := range ops.Due(from, from+time.Duration(seconds)*time.Second) {
+		at := (e.Intended - from) / time.Second
+		if at != current && len(responses) > 0 {
+			medians, responses = append(medians, middle(responses)), responses[:0]
 		}
+		current, responses = at, append(responses, responseOf(e))
 	}
-	medians := make([]time.Duration, 0, seconds)
-	for _, responses := range bySecond {
-		if len(responses) > 0 {
-			medians = append(medians, middle(responses))
-		}
+	if len(responses) > 0 {
+		medians = append(medians, middle(responses))
 	}
 	if len(medians) < 2 {
 		return nil
@@ -227,21 +215,16 @@ func (b Baseline) Limit() time.Duration {
 }
 
 // BaselineOf computes the baseline from the operations scheduled in [from, to).
-func BaselineOf(entries []loadgen.Entry, from, to time.Duration) Baseline {
-	var responses []time.Duration
-	for i := range entries {
-		if e := &entries[i]; e.Intended >= from && e.Intended < to {
-			responses = append(responses, responseOf(e))
-		}
+func BaselineOf(ops Ops, from, to time.Duration) Baseline {
+	var responses distribution
+	for e := range ops.Due(from, to) {
+		responses.add(responseOf(e))
 	}
-	if len(responses) == 0 {
+	if responses.n == 0 {
 		return Baseline{}
 	}
-	slices.Sort(responses)
-	n := len(responses)
-	return Baseline{
-		P50: stats.Median(responses), P99: responses[stats.Rank(n, 0.99)-1], PerS: float64(n) / (to - from).Seconds(),
-	}
+	at := func(q float64) time.Duration { return time.Duration(responses.quantile(q)) * time.Microsecond }
+	return Baseline{P50: at(0.5), P99: at(0.99), PerS: float64(responses.n) / (to - from).Seconds()}
 }
 
 // A p99 response time counts as recovered if it is within this factor or this margin of the steady-phase p99.

@@ -62,10 +62,9 @@ func (p *PhaseLog) at(t time.Duration) string {
 // Timeline returns all bins of a run, including empty ones (see T10 in docs/explanation/testing.md). Offered and
 // Shed are binned by intended start, and the other outcomes by completion time. InFlight is the count at the end of the
 // bin.
-func Timeline(entries []loadgen.Entry, phases *PhaseLog, arm Clock, from, to time.Duration) []result.TimelineBin {
+func Timeline(ops Ops, phases *PhaseLog, arm Clock, from, to time.Duration) []result.TimelineBin {
 	n := int((to - from + BinWidth - 1) / BinWidth)
 	bins := make([]result.TimelineBin, n)
-	responses := make([][]int64, n)
 	for i := range bins {
 		at := from + time.Duration(i)*BinWidth
 		bins[i] = result.TimelineBin{
@@ -77,22 +76,32 @@ func Timeline(entries []loadgen.Entry, phases *PhaseLog, arm Clock, from, to tim
 		i := int((at - from) / BinWidth)
 		return i, at >= from && i < n
 	}
-	started, ended := make([]int64, n+1), make([]int64, n+1)
-	for i := range entries {
-		e := &entries[i]
+	// A bin is complete once an operation is scheduled after it. Until then, its InFlight is the change within the bin.
+	responses, complete, inflight := map[int][]int64{}, 0, int64(0)
+	completeUpTo := func(end int) {
+		for ; complete < min(end, n); complete++ {
+			bin := &bins[complete]
+			inflight += bin.InFlight
+			bin.InFlight = max(0, inflight)
+			setLatencies(bin, responses[complete])
+			delete(responses, complete)
+		}
+	}
+	for e := range ops.InFlight(from, from+time.Duration(n)*BinWidth) {
 		if at, ok := index(e.Intended); ok {
+			completeUpTo(at)
 			bins[at].Offered++
 			if e.Outcome == loadgen.Shed {
 				bins[at].Shed++
 				continue
 			}
-			started[at]++
+			bins[at].InFlight++
 		}
 		at, ok := index(e.Done)
 		if !ok {
 			continue
 		}
-		ended[at]++
+		bins[at].InFlight--
 		switch e.Outcome {
 		case loadgen.OK:
 			bins[at].OK++
@@ -104,19 +113,18 @@ func Timeline(entries []loadgen.Entry, phases *PhaseLog, arm Clock, from, to tim
 		case loadgen.Shed:
 		}
 	}
-	var inflight int64
-	for i := range bins {
-		inflight += started[i] - ended[i]
-		bins[i].InFlight = max(0, inflight)
-		if r := responses[i]; len(r) > 0 {
-			slices.Sort(r)
-			bins[i].P50Us, bins[i].MaxUs = stats.Median(r), r[len(r)-1]
-			if len(r) >= loadgen.MinimumSample(0.99) {
-				bins[i].P99Us = r[stats.Rank(len(r), 0.99)-1]
-			}
+	completeUpTo(n)
+	return bins
+}
+
+func setLatencies(bin *result.TimelineBin, responsesUs []int64) {
+	if n := len(responsesUs); n > 0 {
+		slices.Sort(responsesUs)
+		bin.P50Us, bin.MaxUs = stats.Median(responsesUs), responsesUs[n-1]
+		if n >= loadgen.MinimumSample(0.99) {
+			bin.P99Us = stats.Quantile(responsesUs, 0.99)
 		}
 	}
-	return bins
 }
 
 // Clock converts the host's clock to an arm's clock: microseconds since the arm's epoch. Runs of different arms are
@@ -163,15 +171,13 @@ type intervals struct {
 	sums map[class]*hdrhistogram.PackedHistogram
 }
 
-// WriteIntervals writes a run's response time histograms, one set per interval. from is the start of the run. entries
-// must be sorted by intended start.
-func WriteIntervals(out *result.IntervalsWriter, arm Clock, entries []loadgen.Entry, from time.Duration) error {
+// WriteIntervals writes a run's response time histograms, one set per interval. from is the start of the run.
+func WriteIntervals(out *result.IntervalsWriter, arm Clock, ops Ops, from time.Duration) error {
 	i := intervals{
 		arm: arm.Name, out: out, from: from, sums: map[class]*hdrhistogram.PackedHistogram{},
 		at: func(at time.Duration) time.Duration { return time.Duration(arm.Us(at)) * time.Microsecond },
 	}
-	for n := range entries {
-		e := &entries[n]
+	for e := range ops.All() {
 		for e.Intended >= i.from+intervalWidth {
 			if err := i.flush(); err != nil {
 				return err

@@ -36,7 +36,7 @@ func (r *courseRun) Record(a *experiment.Arm) {
 	if c == nil {
 		return
 	}
-	o := observe.New(r.Entries, r.Events, r.Baseline)
+	o := observe.NewRecords(r.Ops, r.Events, r.Baseline).Around(c.segments[0].from, r.To)
 	gaps := leaderless(o, r.Actions, c.segments[0].from, c.end)
 	course := result.Course{
 		Kind: c.kind, Run: r.Number, FromUs: a.Clock.Us(c.segments[0].from), ToUs: a.Clock.Us(c.end),
@@ -73,7 +73,7 @@ func (r *courseRun) Record(a *experiment.Arm) {
 func segmentOf(
 	o observe.Observations, s segmentRecord, arm observe.Clock, host *hostwatch.Meter,
 ) (result.Segment, []result.Finding) {
-	stats := loadgen.StatsOf(o.Entries, s.from, s.to)
+	stats := o.Ops.Stats(s.from, s.to)
 	gap := o.Outage(s.from, s.to)
 	segment := result.Segment{
 		Name: s.name, Control: s.control, FromUs: arm.Us(s.from), ToUs: arm.Us(s.to),
@@ -98,7 +98,7 @@ func stepOf(o observe.Observations, s stepRecord, gaps []observe.Gap, arm observ
 	}
 	outage := o.Outage(s.from, end)
 	byOutcome, debt := o.Tally(s.from, s.from, end)
-	stats := loadgen.StatsOf(o.Entries, s.from, end)
+	stats := o.Ops.Stats(s.from, end)
 	step := result.Step{
 		Kind: s.kind, Name: s.name, Nodes: s.nodes, FromUs: arm.Us(s.from), DoneUs: arm.Us(s.to), EndUs: arm.Us(end),
 		ResponseUs:     result.Quantiles(stats.ResponseUs),

@@ -9,7 +9,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -192,15 +191,14 @@ func (r *courseRun) commitBacklog(ctx context.Context) (b backlogRecord, err err
 	}
 	defer func() { err = errors.Join(err, target.Close()) }()
 	seed := r.Seed ^ 0x6261636b6c6f67
-	trace := loadgen.NewTrace(seed, scenario.BacklogEntriesMax+scenario.BacklogClientsMax)
-	generator, err := loadgen.New(loadgen.Options{
+	o := loadgen.Options{
 		Closed: true, Clients: plan.Clients, Timeout: time.Duration(r.Scenario.Load.Timeout), Seed: seed, Clock: r.Clock,
 		Workload: loadgen.Workload{Keys: plan.Keys, PayloadBytes: int(plan.Payload)},
-	}, target, trace)
+	}
+	generator, err := loadgen.New(o, target, r.AddLoad("backlog", "backlog", o))
 	if err != nil {
 		return b, err
 	}
-	r.AddLoad("backlog", "backlog", trace, generator.Options())
 	load, stop := context.WithCancel(context.Background())
 	defer stop()
 	ended := make(chan error, 1)

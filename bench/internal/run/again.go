@@ -23,7 +23,7 @@ func (c *Clusters) again(arm *experiment.Arm, r *Run, err error) bool {
 	if len(why) == 0 {
 		why = r.disturbances()
 	}
-	s := loadgen.StatsOf(r.Entries, r.SteadyFrom, r.SteadyTo)
+	s := r.steady()
 	values := finding.Values{"achieved_per_s": s.AchievedPerS, "not_ok": s.NotOK()}
 	for name, us := range map[string]*float64{"p50_us": s.ResponseUs.P50, "p99_us": s.ResponseUs.P99} {
 		if us != nil {
@@ -44,7 +44,7 @@ func (r *Run) disturbances() []result.Finding {
 		}
 	}
 	if r.Scenario.Budget > 0 && r.SteadyTo > r.SteadyFrom { // one late run among hundreds must not invalidate the arm
-		late := r.Host.Check(loadgen.StatsOf(r.Entries, r.SteadyFrom, r.SteadyTo))
+		late := r.Host.Check(r.Ops.Stats(r.SteadyFrom, r.SteadyTo))
 		if observe.Tolerate(late, time.Duration(r.Scenario.Load.LagTolerance)); len(late) == 1 && late[0].Noise() {
 			why = append(why, late...)
 		}

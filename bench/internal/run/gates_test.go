@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
@@ -74,7 +75,7 @@ func (condition validityCondition) findings() []result.Finding {
 	}
 	r.judgeEvents()
 	c.records[arm].runs, arm.Findings = 1, r.Findings
-	c.records[arm].steady.Add(1, benchtest.Ops(0, 4000*ms, condition.modifyOp), 0, 4000*ms, &condition.processHealth)
+	c.records[arm].steady.Add(1, observe.OpsOf(benchtest.Ops(0, 4000*ms, condition.modifyOp)), 0, 4000*ms, &condition.processHealth)
 	c.Summarise(arm, &result.Arm{})
 	result.AttributeOverload(arm.Findings)
 	return arm.Findings

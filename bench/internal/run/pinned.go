@@ -47,7 +47,7 @@ func (r *Run) AddPipelines(history *check.History, order check.Result) {
 		r.safety.PipelineOrder = result.SafetyUnknown
 		return
 	}
-	r.loads = append(r.loads, &load{part: "pipelines", history: history})
+	r.pipelines = history
 	r.safety.Witness = r.locate(order.Witness)
 	r.safety.PipelineOrder, r.safety.PipelinedOps = string(order.Verdict), order.Checked
 }
@@ -57,12 +57,16 @@ func (r *Run) AddPipelines(history *check.History, order check.Result) {
 // unless it has a violation.
 func (r *Run) checkUnfinished(ctx context.Context) {
 	discarded := r.Scenario.Budget > 0 && ctx.Err() != nil && r.Scenario.Machine != "null"
-	if r.Scenario.Safety == nil && !discarded || len(r.loads) == 0 || r.loads[0].history != nil {
+	if r.Scenario.Safety == nil && !discarded || len(r.loads) == 0 || r.loads[0].readBack {
 		return
 	}
 	l := r.loads[0]
-	l.history = check.FromTrace(l.trace, l.options.Workload)
-	if linear := r.linearizable(ctx, l.history); linear.Verdict == check.VerdictViolation {
+	var linear check.Result
+	_, _ = l.EachPart(func(part *check.History) error {
+		linear = r.linearizable(ctx, linear, part)
+		return nil
+	})
+	if linear.Verdict == check.VerdictViolation {
 		r.judge(l.name, check.LostReport{}, linear)
 	}
 }

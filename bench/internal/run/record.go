@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/spill"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -56,7 +57,7 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 	a.runs++
 	if r.SteadyTo > r.SteadyFrom {
 		a.steady.Host = r.Host
-		a.steady.Add(r.Number, r.Entries, r.SteadyFrom, r.SteadyTo, r.self())
+		a.steady.Add(r.Number, r.Ops, r.SteadyFrom, r.SteadyTo, r.self())
 		a.steady.Amend(r.committedPerS, r.inflated)
 	}
 	a.recordSteps(r)
@@ -69,7 +70,7 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 	if r.network != nil {
 		a.network = append(a.network, *r.network)
 	}
-	a.Timeline = append(a.Timeline, observe.Timeline(r.Entries, &r.Phases, a.Clock, r.from, r.To)...)
+	a.Timeline = append(a.Timeline, observe.Timeline(r.Ops, &r.Phases, a.Clock, r.from, r.To)...)
 	p.Record(a.Arm)
 	a.recordLeaders(r)
 	a.recordEvents(r)
@@ -178,8 +179,7 @@ func (a *record) addSafety(s result.Safety) {
 
 // writeOps writes a run's operations: all of them where [Procedure.Whole] is true, and a sample elsewhere.
 func (a *record) writeOps(r *Run, p Procedure, ops *result.OpsWriter) error {
-	for i := range r.Entries {
-		e := &r.Entries[i]
+	for e := range r.Ops.All() {
 		oneIn := sampledOneIn
 		if p.Whole(e.Intended) {
 			oneIn = 1
@@ -213,7 +213,7 @@ func (a *record) recordSteps(r *Run) {
 		if end <= from {
 			return
 		}
-		stats := loadgen.StatsOf(r.Entries, from, end)
+		stats := r.Ops.Stats(from, end)
 		a.steps = append(a.steps, result.SteadyStep{
 			Run: r.Number, Step: i + 1, RatePerS: step.Rate, OfferedPerS: stats.OfferedPerS, AchievedPerS: stats.AchievedPerS,
 			ResponseUs: result.Quantiles(stats.ResponseUs), NotOK: stats.NotOK(),
@@ -238,15 +238,19 @@ func NewClusters(e *experiment.Experiment, p func(*Run) Procedure) *Clusters {
 
 // Measure executes all runs. It also records the partial results of a failed run.
 func (c *Clusters) Measure(ctx context.Context) error {
-	return c.EachRun(ctx, func(ctx context.Context, arm *experiment.Arm, number int, dir string) error {
+	return c.EachRun(ctx, func(ctx context.Context, arm *experiment.Arm, number int, dir string) (err error) {
 		r := New(arm.ScenarioOfRun(), number, c.Clock, c.Progress)
+		ctx, abort := context.WithCancelCause(ctx)
+		defer abort(nil)
+		r.store = spill.New(c.Writer.Dir(), spill.MemoryBytes, abort)
+		defer func() { err = including(err, r.store.Close()) }()
 		if c.Service != nil {
 			r.serve(c.Service)
 		}
 		r.Host, r.Repeatable, r.product, r.profile = c.Host, c.Again > 0, arm.Product, c.Profile
 		r.steadyOnly, r.seat = arm.SteadyOnly, arm.Seat
 		p := c.procedure(r)
-		err := r.execute(ctx, func(ctx context.Context) (System, error) {
+		err = r.execute(ctx, func(ctx context.Context) (System, error) {
 			if c.Service != nil {
 				return c.Service, nil
 			}
@@ -271,14 +275,14 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		before := len(arm.Findings)
 		err = errors.Join(err, c.records[arm].take(r, p, c.Ops))
 		arm.KeepData = arm.Product != nil && r.needsLogs(arm.Findings[before:])
-		return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, r.Entries, r.from),
+		return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, r.Ops, r.from),
 			r.writeHistories(arm, c.Writer))
 	})
 }
 
 // steadySummary describes the steady phase in one line.
 func (r *Run) steadySummary() string {
-	s := loadgen.StatsOf(r.Entries, r.SteadyFrom, r.SteadyTo)
+	s := r.steady()
 	text := experiment.Summary(s)
 	if perS, ok := analysis.Committed(&result.Steady{
 		OfferedPerS: s.OfferedPerS, AchievedPerS: s.AchievedPerS, CommittedPerS: r.committedPerS,

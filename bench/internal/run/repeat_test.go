@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -46,7 +47,7 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		arm := experiment.NewArm(scenario.Arm{Name: "a", Scenario: scenario.Default()})
 		e := &experiment.Experiment{Arms: []*experiment.Arm{arm}, Again: c.repeatsLeft}
 		e.Progress = experiment.StartProgress(nil, time.Second, 1)
-		r := &Run{Number: 3, SteadyTo: 4000 * ms, Entries: benchtest.Ops(0, 4000*ms, c.modifyOp)}
+		r := &Run{Number: 3, SteadyTo: 4000 * ms, Ops: observe.OpsOf(benchtest.Ops(0, 4000*ms, c.modifyOp))}
 		if r.Host = new(hostwatch.Meter); c.hostBusy {
 			r.Host.Add(hostwatch.Sample{Span: hostwatch.Span{To: time.Second}, Others: 0.5})
 		}

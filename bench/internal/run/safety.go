@@ -15,17 +15,10 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Timeouts of the checks after a run.
-const (
-	readBackTimeout   = 10 * time.Second
-	linearizableLimit = 10 * time.Second
-	safetySearchLimit = time.Minute // replaces linearizableLimit in a safety search
-	stateHashLimit    = 5 * time.Second
-)
+// stateHashLimit is the wait for all nodes to apply the same index.
+const stateHashLimit = 5 * time.Second
 
 // checkSafety reads back every written key. It checks that no acknowledged write was lost, that the client history is
 // linearizable, and that the nodes have the same log and state (see R21 in docs/explanation/methodology.md).
@@ -49,102 +42,7 @@ func (r *Run) checkSafety(ctx context.Context) (err error) {
 	return errors.Join(r.checkLoads(ctx), r.checkLogs(ctx))
 }
 
-// checkLoads stops at the first error, because the remaining reads would fail too.
-func (r *Run) checkLoads(ctx context.Context) error {
-	for _, l := range r.loads {
-		if l.history != nil {
-			continue // pipelined commands are checked during the run
-		}
-		if err := r.checkLoad(ctx, l); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// load is a client workload with its own keys, such as the run's main load or a backlog.
-type load struct {
-	part, name string // labels for the history file and for findings; "" for the main load
-	trace      *loadgen.Trace
-	options    loadgen.Options
-	history    *check.History // set once its keys are read back
-}
-
-// AddLoad registers a load whose keys are read back at the end of the run.
-func (r *Run) AddLoad(part, name string, trace *loadgen.Trace, o loadgen.Options) {
-	r.loads = append(r.loads, &load{part: part, name: name, trace: trace, options: o})
-}
-
-// Unchecked counts acknowledged writes that are not part of any checked history.
-func (r *Run) Unchecked(writes int64) { r.safety.Acked += writes }
-
-// checkLoad reads back the keys of one load and checks its history.
-func (r *Run) checkLoad(ctx context.Context, l *load) error {
-	history, err := r.readBack(ctx, l.trace, l.options)
-	if err != nil {
-		r.safety.Linearizable = worseOf(r.safety.Linearizable, string(check.VerdictUnknown))
-		return fmt.Errorf("read the keys of %s back: %w", cmp.Or(l.name, "the load"), err)
-	}
-	l.history, l.trace = history, nil
-	r.judge(l.name, check.LostWrites(history), r.linearizable(ctx, history))
-	return nil
-}
-
-// linearizable checks a history. A safety search gets more time, unless ctx is canceled before or during the check. The
-// abandoned check only reads the history, and stops at its own limit.
-func (r *Run) linearizable(ctx context.Context, h *check.History) check.Result {
-	if r.Scenario.Safety != nil && ctx.Err() == nil {
-		done := make(chan check.Result, 1)
-		go func() { done <- check.Linearizable(h, safetySearchLimit) }()
-		select {
-		case linear := <-done:
-			return linear
-		case <-ctx.Done():
-		}
-	}
-	return check.Linearizable(h, linearizableLimit)
-}
-
-// writeHistories writes the client histories of a run, for "raftmark check". If the main load's keys were not read
-// back, its history is written without the final reads.
-func (r *Run) writeHistories(arm *experiment.Arm, out *result.Writer) error {
-	var errs []error
-	for _, l := range r.loads {
-		if l.history == nil && l.part == "" {
-			l.history = check.FromTrace(l.trace, l.options.Workload)
-		}
-		if l.history != nil {
-			errs = append(errs, out.WriteHistory(fmt.Sprintf("run%d-%s", r.Number, arm.FileName()), l.part, l.history.Write))
-		}
-	}
-	r.loads = nil // free the large traces
-	return errors.Join(errs...)
-}
-
-// readBack returns the history of a load, followed by a final read of each written key.
-func (r *Run) readBack(ctx context.Context, trace *loadgen.Trace, o loadgen.Options) (*check.History, error) {
-	history := check.FromTrace(trace, o.Workload)
-	history.Began = r.from
-	final := loadgen.NewTrace(o.Seed, 0)
-	if target, ok := r.Target.(interface{ RouteFinalReads(leaderKnown bool) }); ok {
-		target.RouteFinalReads(!r.LeaderUnknown())
-	}
-	err := loadgen.ReadBack(ctx, r.Target, history.WrittenKeys(), uint64(trace.Len()), readBackTimeout, r.Clock, final)
-	if err != nil {
-		return nil, err
-	}
-	r.Errors = append(r.Errors, final.Reasons(0, loadgen.Forever))
-	history.AddFinal(final, o.Workload)
-	if r.product != nil && r.product.Routing == product.RouteEndpoint {
-		for i := range history.Ops {
-			history.Ops[i].Node = 0 // the client knows only the endpoint
-		}
-	}
-	return history, nil
-}
-
-// judge records the results of the checks of one load. An unfinished check invalidates the result, so that it cannot be
-// mistaken for a pass.
+// judge records the results of the checks of one load.
 func (r *Run) judge(name string, lost check.LostReport, linear check.Result) {
 	r.safety = sumOf(r.safety, result.Safety{
 		Acked: lost.Acked, Checkable: lost.Checkable, Lost: lost.Lost,
@@ -173,7 +71,7 @@ func (r *Run) judge(name string, lost check.LostReport, linear check.Result) {
 	case check.VerdictViolation:
 		report(finding.NotLinearizable, finding.Values{finding.Detail: linear.Violation})
 	case check.VerdictUnknown:
-		report(finding.LinearizabilityUndecided,
+		r.reportGap(name, finding.LinearizabilityUndecided,
 			finding.Values{"undecided": linear.Ops - linear.Checked, "operations": linear.Ops})
 	case check.VerdictOK:
 	}

@@ -11,16 +11,21 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-func TestUndecidedLinearizabilityIsInvalid(t *testing.T) {
-	r := &Run{Number: 3}
-	r.judge("", check.LostReport{Acked: 10, Checkable: 10, Keys: 10},
-		check.Result{Verdict: check.VerdictUnknown, Ops: 12, Checked: 7})
-	if got := benchtest.Text(r.Findings); !strings.Contains(got, "run 3: linearizability of 5 of 12 operations") {
-		t.Errorf("got findings %q, want one about the 5 operations whose linearizability is undecided", got)
-	}
-	want := result.Safety{Acked: 10, Checkable: 10, CheckedOps: 7, Linearizable: "unknown"}
-	if r.safety != want || len(r.Findings) != 1 || r.Findings[0].Severity != result.SeverityInvalid {
-		t.Errorf("got safety result %+v and findings %q, want %+v and one invalid finding", r.safety, r.Findings, want)
+// An unfinished check leaves the measurements valid, unless safety is all that the run tests.
+func TestUndecidedLinearizabilitySaysWhatItMissed(t *testing.T) {
+	for search, severity := range map[*scenario.Safety]result.Severity{
+		nil: result.SeverityWarning, {}: result.SeverityInvalid,
+	} {
+		r := &Run{Number: 3, Scenario: scenario.Scenario{Safety: search}}
+		r.judge("", check.LostReport{Acked: 10, Checkable: 10, Keys: 10},
+			check.Result{Verdict: check.VerdictUnknown, Ops: 12, Checked: 7})
+		if got := benchtest.Text(r.Findings); !strings.Contains(got, "run 3: linearizability of 5 of 12 operations") {
+			t.Errorf("got findings %q, want one about the 5 operations whose linearizability is undecided", got)
+		}
+		want := result.Safety{Acked: 10, Checkable: 10, CheckedOps: 7, Linearizable: "unknown"}
+		if r.safety != want || len(r.Findings) != 1 || r.Findings[0].Severity != severity {
+			t.Errorf("got safety result %+v and findings %q, want %+v and one %s", r.safety, r.Findings, want, severity)
+		}
 	}
 }
 

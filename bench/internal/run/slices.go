@@ -29,7 +29,6 @@ const (
 // The operations that are due in the slice and its extension are counted, however late their replies.
 type slicedLoad struct {
 	*Run
-	completed completions
 	resume    func()
 	startLoad func()
 	ended     chan error
@@ -46,10 +45,9 @@ type slicedLoad struct {
 // inSlices applies the warm-up and the steady phase in turns with the other arms of the round.
 func (r *Run) inSlices(ctx context.Context) (err error) {
 	l := &slicedLoad{Run: r, ready: r.Clock.Now(), ended: make(chan error, 1)}
-	l.completed.later = map[uint64]bool{}
 	o := r.LoadOptions()
 	o.Warmup = 0 // the first turn is the warm-up
-	if err := r.newGenerator(o, &l.completed); err != nil {
+	if err := r.newGenerator(o); err != nil {
 		return err
 	}
 	load, stopLoad := context.WithCancel(context.Background())
@@ -114,7 +112,7 @@ func (l *slicedLoad) warmUp(ctx context.Context) (time.Duration, error) {
 		return 0, err
 	}
 	l.before, err = l.readCounters(ctx)
-	p50 := observe.BaselineOf(l.trace.Entries(), from, l.warmup.To).P50
+	p50 := observe.BaselineOf(l.trace.Between, from, l.warmup.To).P50
 	return max(p50, time.Duration(float64(time.Second)/float64(s.Load.Rate))/2), err
 }
 
@@ -161,7 +159,23 @@ func (l *slicedLoad) slice(ctx context.Context, lead, length time.Duration) (tim
 
 // backlog waits for the operations in flight, and reports whether they were not complete within lead after since.
 func (l *slicedLoad) backlog(ctx context.Context, since, lead time.Duration) bool {
-	return !l.completed.await(ctx, l.started(), lead) || l.Clock.Now()-since > lead
+	return !l.completes(ctx, lead) || l.Clock.Now()-since > lead
+}
+
+// completes reports whether the operations that have started complete within limit.
+func (l *slicedLoad) completes(ctx context.Context, limit time.Duration) bool {
+	drained := l.Recent.Mark(l.started())
+	select {
+	case <-drained:
+	case <-time.After(limit):
+	case <-ctx.Done():
+	}
+	select {
+	case <-drained:
+		return true
+	default:
+		return false
+	}
 }
 
 // started returns the number of operations that the generator has started.
@@ -169,7 +183,7 @@ func (l *slicedLoad) started() uint64 { return uint64(l.generator.Counters().Off
 
 // drain waits for the operations in flight, which must all succeed.
 func (l *slicedLoad) drain(ctx context.Context) error {
-	done := l.completed.await(ctx, l.started(), backlogMax+time.Duration(l.Scenario.Election.Max))
+	done := l.completes(ctx, backlogMax+time.Duration(l.Scenario.Election.Max))
 	switch c := l.generator.Counters(); {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
@@ -182,7 +196,7 @@ func (l *slicedLoad) drain(ctx context.Context) error {
 
 // check verifies that the latency does not depend on the position within a slice.
 func (l *slicedLoad) check() error {
-	if ratio := observe.TrendWithin(l.trace.Entries(), l.slices); ratio != 0 {
+	if ratio := observe.TrendWithin(l.trace.Between, l.slices); ratio != 0 {
 		why := fmt.Sprintf("the median latency at the end of a slice was %.2g times that at its start", ratio)
 		return &experiment.MisleadingError{Why: why}
 	}
@@ -198,7 +212,7 @@ func (l *slicedLoad) stitch() {
 	}
 	kept := observe.NewStitch(spans)
 	if len(l.slices) > 0 {
-		l.Recorded = append(l.Recorded, l.telemetry.digest(l.Entries, l.SteadyFrom, l.SteadyTo, l.loaded))
+		l.Recorded = append(l.Recorded, l.telemetry.digest(l.Ops, l.SteadyFrom, l.SteadyTo, l.loaded))
 		l.telemetry = nil
 		paused := hostwatch.Sample{Span: hostwatch.Span{From: kept.At(l.SteadyFrom), To: kept.At(l.SteadyTo)}}
 		l.host = l.Host.Between(l.SteadyFrom, l.SteadyTo)
@@ -211,9 +225,9 @@ func (l *slicedLoad) stitch() {
 		l.Host.Add(paused)
 		l.SteadyFrom, l.SteadyTo = paused.From, paused.To
 	}
-	l.Entries, l.To = kept.Entries(l.Entries), kept.At(l.To)
-	for i := range l.Entries {
-		l.To = max(l.To, l.Entries[i].Done)
+	l.Ops, l.To = kept.Ops(l.Ops), kept.At(l.To)
+	for e := range l.Ops.All() {
+		l.To = max(l.To, e.Done)
 	}
 	for i := range l.Events {
 		l.Events[i].At = kept.At(l.Events[i].At)

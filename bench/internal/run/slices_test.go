@@ -25,7 +25,6 @@ func TestBacklogExtendsSlice(t *testing.T) {
 	s.Warmup, s.Load.Rate, s.Load.Schedule = 0, 1000, "const"
 	l := &slicedLoad{Run: New(s, 1, clock.New(), experiment.StartProgress(nil, 0, 0))}
 	defer l.Progress.Stop()
-	l.completed.later = map[uint64]bool{}
 	var last atomic.Uint64 // the operation that ends the stall
 	stalled := make(chan struct{})
 	l.Target = readyTarget{loadgen.TargetFunc(func(ctx context.Context, op *loadgen.Op) error {
@@ -39,7 +38,7 @@ func TestBacklogExtendsSlice(t *testing.T) {
 		return ctx.Err()
 	})}
 	defer l.Target.Close()
-	if err := l.newGenerator(l.LoadOptions(), &l.completed); err != nil {
+	if err := l.newGenerator(l.LoadOptions()); err != nil {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(t.Context())

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/adminhttp"
@@ -122,32 +123,29 @@ func (r *Run) takeProfile(ctx context.Context, t *Telemetry, p *processes, id ui
 }
 
 // Digest stops the collection, and summarizes the telemetry for the operations scheduled in [from, to).
-func (t *Telemetry) Digest(entries []loadgen.Entry, from, to time.Duration) Recorded {
-	return t.digest(entries, from, to, 0)
+func (t *Telemetry) Digest(ops observe.Ops, from, to time.Duration) Recorded {
+	return t.digest(ops, from, to, 0)
 }
 
 // digest is like Digest. If loaded is not 0, the load ran for only that part of the interval.
-func (t *Telemetry) digest(entries []loadgen.Entry, from, to, loaded time.Duration) Recorded {
+func (t *Telemetry) digest(ops observe.Ops, from, to, loaded time.Duration) Recorded {
 	t.Stop()
-	o := diagnosis.Observation{
-		From: from, To: to, Journals: t.collector.Journals(), LeaderChanged: t.leaderChanged,
-		Operations: []diagnosis.Operation{}, Loaded: loaded,
-	}
-	for i := range entries {
-		e := &entries[i]
-		if e.Intended >= to || max(e.Intended, e.Done) < from { // skip the many operations of the fault trials
-			continue
+	recording := diagnosis.DigestStream(diagnosis.Observation{
+		From: from, To: to, Journals: t.collector.Journals(), LeaderChanged: t.leaderChanged, Loaded: loaded,
+	}, func(yield func(diagnosis.Operation) bool) {
+		for e := range ops.InFlight(from, to) {
+			op := diagnosis.Operation{
+				Intended: e.Intended, Sent: e.Sent, Done: e.Done, Write: e.Kind != loadgen.Get, OK: e.Outcome == loadgen.OK,
+				Dispatched: e.Dispatched, Retried: e.Attempts > 1 || e.Redirects > 0,
+			}
+			if e.Outcome == loadgen.Shed {
+				op.Sent = 0
+			}
+			if !yield(op) {
+				return
+			}
 		}
-		op := diagnosis.Operation{
-			Intended: e.Intended, Sent: e.Sent, Done: e.Done, Write: e.Kind != loadgen.Get, OK: e.Outcome == loadgen.OK,
-			Dispatched: e.Dispatched, Retried: e.Attempts > 1 || e.Redirects > 0,
-		}
-		if e.Outcome == loadgen.Shed {
-			op.Sent = 0
-		}
-		o.Operations = append(o.Operations, op)
-	}
-	recording := diagnosis.Digest(o)
+	})
 	recording.Metrics = t.metrics
 	return Recorded{recording, t.profiles}
 }
@@ -155,7 +153,7 @@ func (t *Telemetry) digest(entries []loadgen.Entry, from, to, loaded time.Durati
 // recordTelemetry adds the recordings of a run.
 func (a *record) recordTelemetry(r *Run) {
 	if r.telemetry != nil && r.SteadyTo > r.SteadyFrom {
-		r.Recorded = append(r.Recorded, r.telemetry.Digest(r.Entries, r.SteadyFrom, r.SteadyTo))
+		r.Recorded = append(r.Recorded, r.telemetry.Digest(r.Ops, r.SteadyFrom, r.SteadyTo))
 	}
 	slowest := func(x Recorded) diagnosis.Micros {
 		if len(x.Slowest) == 0 {

@@ -12,7 +12,6 @@ import (
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
-	"github.com/raftmark/raftmark/loadgen"
 )
 
 // productNodes is a cluster that is started from a system file for a single run.
@@ -90,9 +89,7 @@ func (r *Run) FaultWithin() time.Duration {
 // failed, or a finding other than measurement noise makes the run invalid.
 func (r *Run) needsLogs(findings []result.Finding) bool {
 	pinned := r.Scenario.Safety != nil // followers refuse the operations of pinned clients
-	return !pinned && slices.ContainsFunc(r.Entries, func(e loadgen.Entry) bool {
-		return e.Outcome != loadgen.OK && e.Intended >= r.SteadyFrom && e.Intended < r.SteadyTo
-	}) || slices.ContainsFunc(findings, func(f result.Finding) bool {
+	return !pinned && r.steady().NotOK() > 0 || slices.ContainsFunc(findings, func(f result.Finding) bool {
 		return f.Severity == result.SeverityInvalid && !f.Noise()
 	})
 }

@@ -51,8 +51,7 @@ func (r *search) Record(a *experiment.Arm) {
 		}
 	}
 	reads := 0
-	for i := range r.Entries {
-		op := &r.Entries[i]
+	for op := range r.Ops.All() {
 		if op.Outcome == loadgen.OK && !op.Kind.Writes() && len(r.episodes) > 0 && op.Sent >= r.episodes[0].from {
 			reads++
 		}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/loadgen"
@@ -17,7 +18,7 @@ func TestRunWithoutReadsAfterFirstFaultIsReported(t *testing.T) {
 			Run: &run.Run{}, episodes: []episode{{name: "power-loss", from: 2, to: 3}},
 			kind: &Kind{coverage: map[*experiment.Arm][]result.FaultCoverage{arm: {{Fault: "power-loss"}}}},
 		}
-		r.Entries = []loadgen.Entry{{Kind: loadgen.Get, Outcome: loadgen.OK, Sent: readSentAt}}
+		r.Ops = observe.OpsOf([]loadgen.Entry{{Kind: loadgen.Get, Outcome: loadgen.OK, Sent: readSentAt}})
 		if r.Record(arm); len(r.Findings) != wantFindings {
 			t.Errorf("first fault at 2 ns, single read sent at %d ns: got findings %v, want %d findings", readSentAt, r.Findings,
 				wantFindings)

@@ -45,7 +45,8 @@ type heldPoint struct {
 	from, to time.Duration
 
 	keyPrefix string
-	entries   []loadgen.Entry
+	ops       observe.Ops
+	readable  []bool         // see noteReadable
 	telemetry *run.Telemetry // nil unless it may be needed for the diagnosis
 	stats     loadgen.Stats
 	outcome   string
@@ -227,13 +228,13 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	if r.kind.Again > 0 {
 		w.host = r.Host
 	}
-	trace := loadgen.NewTrace(o.Seed, math.MaxInt) // the measurement window bounds the trace size
-	checked, recorder := trace, loadgen.Tee(trace, w)
+	checked := r.AddLoad(fmt.Sprintf("point%d", number), scenario.Rate(p.rate).String(), o)
+	trace, recorder := checked, loadgen.Tee(checked, w)
 	if p.confirm {
 		w.slowMax = int(p.rate * length.Seconds() / 100)
 	}
 	if r.Scenario.Saturation.Confirm > 0 {
-		checked = loadgen.NewTrace(o.Seed, math.MaxInt)
+		trace = r.NewTrace(o.Seed)
 		recorder = loadgen.Tee(trace, w, keySample{checked})
 	}
 	var target loadgen.Target = r.Target
@@ -245,7 +246,6 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 		return err
 	}
 	r.points = append(r.points, p)
-	r.AddLoad(fmt.Sprintf("point%d", number), scenario.Rate(p.rate).String(), checked, generator.Options())
 	r.Begin(p.phase)
 	r.RecordAction(result.EventOffer, 0, fmt.Sprintf("%s, attempt %d", scenario.Rate(p.rate), p.attempt))
 	r.Progress.Load(generator.Counters)
@@ -263,7 +263,7 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	stop()
 	err = <-ended
 	r.Progress.Load(nil)
-	p.entries, r.Errors = trace.Entries(), append(r.Errors, trace.Reasons(0, loadgen.Forever))
+	p.ops, r.Errors = trace.Between, append(r.Errors, trace.Reasons(0, loadgen.Forever))
 	r.measured(p, w, replace)
 	p.stats.Self = generator.Self()
 	r.To = r.Clock.Now()
@@ -284,7 +284,7 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 		}
 		spans = nil
 	}
-	p.stats = statsWithout(p.entries, p.from, p.to, spans)
+	p.stats = statsWithout(p.ops, p.from, p.to, spans)
 	host = slices.DeleteFunc(slices.Clone(host), func(s hostwatch.Sample) bool {
 		return within(spans, s.From+s.Length()/2)
 	})
@@ -293,13 +293,18 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 		r.Findings = append(r.Findings, result.NewFinding(finding.MeasuredAgain, 0, finding.Values{
 			"replaced_s": replaced, finding.Detail: fmt.Sprintf(
 				"run %d: %.1f s at %s, because the host was disturbed; with that time, the attempt measured %s", r.Number,
-				replaced, scenario.Rate(p.rate), experiment.Summary(loadgen.StatsOf(p.entries, p.from, p.to))),
+				replaced, scenario.Rate(p.rate), experiment.Summary(p.ops.Stats(p.from, p.to))),
 		}))
 	}
-	for i := range p.entries {
-		e := &p.entries[i]
-		if r.Scenario.Saturation.Confirm > 0 && !sampled(e.Key) && e.Kind.Writes() && e.Outcome == loadgen.OK {
+	if r.Scenario.Saturation.Confirm == 0 {
+		return
+	}
+	for e := range p.ops.All() {
+		if !sampled(e.Key) && e.Kind.Writes() && e.Outcome == loadgen.OK {
 			r.Unchecked(1)
+		}
+		if r.Scenario.Load.KeyDist == string(loadgen.KeysSequential) {
+			p.noteReadable(e)
 		}
 	}
 }
@@ -354,7 +359,7 @@ func (p *heldPoint) over(slo time.Duration) (over []result.Finding) {
 	if over = append(over, unserved...); p.confirm || p.stats.DurationS < (p.to-p.from).Seconds() {
 		return over // no drift check: excluded periods skew it, and a confirmation detects a growing queue
 	}
-	return append(over, observe.DriftOf(p.entries, p.from, p.to)...)
+	return append(over, observe.DriftOf(p.ops, p.from, p.to)...)
 }
 
 // settleSaturated waits until every node has applied the committed entries, so that one attempt's backlog does not
@@ -377,22 +382,6 @@ func (r *search) settleSaturated(ctx context.Context) (bool, error) {
 			finding.Values{"limit": r.Scenario.Trial.Recover, "rate": scenario.Rate(last.rate)})
 	}
 	return settled, err
-}
-
-// saturationEntries returns the operations of all attempts, sorted by intended start. To save memory, each attempt's
-// entries become a subslice of the result.
-func (r *search) saturationEntries() []loadgen.Entry {
-	n := 0
-	for _, p := range r.points {
-		n += len(p.entries)
-	}
-	all := make([]loadgen.Entry, 0, n)
-	for _, p := range r.points {
-		first := len(all)
-		all = append(all, p.entries...)
-		p.entries = all[first:]
-	}
-	return all
 }
 
 // Kind implements the experiment that searches for the highest rate that a cluster sustains.
@@ -424,8 +413,13 @@ type search struct {
 
 // Do runs the search, and then collects the operations of all attempts.
 func (r *search) Do(ctx context.Context) error {
-	defer func() { r.Entries, r.Recorded = r.saturationEntries(), r.recordings() }()
-	return r.saturate(ctx)
+	err := r.saturate(ctx)
+	var all []observe.Ops
+	for _, p := range r.points {
+		all = append(all, p.ops)
+	}
+	r.Ops, r.Recorded = observe.Concat(all...), r.recordings()
+	return err
 }
 
 // Whole returns false: there are millions of operations, so only a sample is stored.

@@ -24,21 +24,30 @@ func (t wholeState) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	t.Target.Submit(op, done)
 }
 
+// noteReadable records, by key number, whether later attempts may read the key of e. Sequential keys are numbered like
+// the operations that write them.
+func (p *heldPoint) noteReadable(e *loadgen.Entry) {
+	if e.Kind == loadgen.Set && !sampled(e.Key) {
+		p.readable = append(p.readable, make([]bool, max(0, int(e.Key)+1-len(p.readable)))...)
+		p.readable[e.Key] = true
+	}
+}
+
 // spread draws one of the run's operations. If it belongs to an earlier attempt, op reads the key of the next write
 // that is not sampled.
 func (t wholeState) spread(op *loadgen.Op) {
 	operations := op.Seq + 1
 	for _, p := range t.earlier {
-		operations += uint64(len(p.entries))
+		operations += uint64(len(p.readable))
 	}
 	at := int(rand.NewPCG(t.seed, op.Seq).Uint64() % operations)
 	for _, p := range t.earlier {
-		for ; at < len(p.entries); at++ {
-			if e := &p.entries[at]; e.Kind == loadgen.Set && !sampled(e.Key) {
-				op.Key = []byte(loadgen.Workload{KeyPrefix: p.keyPrefix}.Key(e.Key))
+		for ; at < len(p.readable); at++ {
+			if p.readable[at] {
+				op.Key = []byte(loadgen.Workload{KeyPrefix: p.keyPrefix}.Key(uint64(at)))
 				return
 			}
 		}
-		at -= len(p.entries)
+		at -= len(p.readable)
 	}
 }

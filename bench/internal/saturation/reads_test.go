@@ -17,6 +17,9 @@ func TestReadsCoverTheKeysOfAllAttempts(t *testing.T) {
 	target := wholeState{Target: instantTarget{}}
 	for _, prefix := range []string{"a", "b"} {
 		attempt := newAttempt(func(e *loadgen.Entry) { e.Kind, e.Key = loadgen.Set, e.Seq })
+		for e := range attempt.ops.All() {
+			attempt.noteReadable(e)
+		}
 		attempt.keyPrefix, target.earlier = prefix, append(target.earlier, attempt)
 	}
 	readsByPrefix := map[byte]int{}

@@ -13,7 +13,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/loadgen"
 )
 
 // armSums accumulates the searches of an arm.
@@ -145,17 +144,15 @@ func rowOf(a *experiment.Arm, run int, p *heldPoint) result.SaturationRow {
 		SendLagP99Us: or(s.SendLagUs.P99), Late: s.Late, OK: s.OK, Failed: s.Failed, Unknown: s.Unknown, Shed: s.Shed,
 		ReadP50Us: or(s.ReadResponseUs.P50), ReadP99Us: or(s.ReadResponseUs.P99),
 		WriteP50Us: or(s.WriteResponseUs.P50), WriteP99Us: or(s.WriteResponseUs.P99),
-		BacklogFrom: backlogAt(p.entries, p.from), BacklogTo: backlogAt(p.entries, p.to),
+		BacklogFrom: backlogAt(p.ops, p.from), BacklogTo: backlogAt(p.ops, p.to),
 		Outcome: p.outcome, Why: observe.Messages(p.why),
 	}
 }
 
 // backlogAt counts the operations that were scheduled before t and completed at t or later.
-func backlogAt(entries []loadgen.Entry, t time.Duration) (n int64) {
-	for i := range entries {
-		if e := &entries[i]; e.Intended < t && e.Done >= t {
-			n++
-		}
+func backlogAt(ops observe.Ops, t time.Duration) (n int64) {
+	for range ops.InFlight(t, t) {
+		n++
 	}
 	return n
 }

@@ -147,7 +147,7 @@ func TestNoiseDoesNotBiasKnee(t *testing.T) {
 func newAttempt(modifyOp func(e *loadgen.Entry)) *heldPoint {
 	entries := benchtest.Ops(0, 4000*ms, modifyOp)
 	return &heldPoint{
-		from: 0, to: 4000 * ms, entries: entries, stats: loadgen.StatsOf(entries, 0, 4000*ms),
+		from: 0, to: 4000 * ms, ops: observe.OpsOf(entries), stats: loadgen.StatsOf(entries, 0, 4000*ms),
 		phase: result.SaturationSearch, share: -1, rate: 1000,
 	}
 }
@@ -237,7 +237,7 @@ func TestFractionsOfKneeMustMeetValidityConditions(t *testing.T) {
 
 func TestBacklogCountsDueOperationsWithoutReply(t *testing.T) {
 	p := newAttempt(func(e *loadgen.Entry) { e.Done = e.Intended + 100*ms })
-	if startBacklog, endBacklog := backlogAt(p.entries, 0), backlogAt(p.entries, 4000*ms); startBacklog != 0 ||
+	if startBacklog, endBacklog := backlogAt(p.ops, 0), backlogAt(p.ops, 4000*ms); startBacklog != 0 ||
 		endBacklog != 100 {
 		t.Errorf("got a backlog of %d at the start and %d at the end, want 0 and 100", startBacklog, endBacklog)
 	}

@@ -32,7 +32,7 @@ func (r *search) keepTelemetry(p *heldPoint) {
 func (r *search) recordings() (all []run.Recorded) {
 	for _, p := range []*heldPoint{r.knee, r.limit} {
 		if p != nil && p.telemetry != nil && (p == r.knee || r.knee == nil || p.rate > r.knee.rate) {
-			x := p.telemetry.Digest(p.entries, p.from, p.to)
+			x := p.telemetry.Digest(p.ops, p.from, p.to)
 			x.Limit = p == r.limit
 			all = append(all, x)
 		}

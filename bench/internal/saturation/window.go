@@ -92,12 +92,12 @@ func (w *window) over(now time.Duration) (over, replace bool) {
 }
 
 // statsWithout summarizes the operations that were scheduled in [from, to) but not in any of the spans.
-func statsWithout(entries []loadgen.Entry, from, to time.Duration, spans []hostwatch.Span) loadgen.Stats {
+func statsWithout(ops observe.Ops, from, to time.Duration, spans []hostwatch.Span) loadgen.Stats {
 	if len(spans) == 0 {
-		return loadgen.StatsOf(entries, from, to)
+		return ops.Stats(from, to)
 	}
-	kept := slices.DeleteFunc(slices.Clone(entries), func(e loadgen.Entry) bool { return within(spans, e.Intended) })
-	s, length := loadgen.StatsOf(kept, from, to), (to - from - hostwatch.Total(spans)).Seconds()
+	kept := ops.Where(func(e *loadgen.Entry) bool { return !within(spans, e.Intended) })
+	s, length := kept.Stats(from, to), (to - from - hostwatch.Total(spans)).Seconds()
 	s.OfferedPerS, s.AchievedPerS = s.OfferedPerS*s.DurationS/length, s.AchievedPerS*s.DurationS/length
 	s.DurationS = length
 	return s

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
+	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
@@ -55,11 +56,11 @@ func TestAttemptIsExtendedOnlyForHostInterference(t *testing.T) {
 		}
 	}
 	stall := []hostwatch.Span{{From: s, To: 2 * s}}
-	got := statsWithout(benchtest.Ops(0, 4*s, func(e *loadgen.Entry) {
+	got := statsWithout(observe.OpsOf(benchtest.Ops(0, 4*s, func(e *loadgen.Entry) {
 		if within(stall, e.Intended) {
 			e.Done += s
 		}
-	}), 0, 4*s, stall)
+	})), 0, 4*s, stall)
 	if got.DurationS != 3 || got.OfferedPerS != 1000 || *got.ResponseUs.Max > 50_000 || len(got.Violations()) > 0 {
 		t.Errorf("statistics excluding the stall: got %v, want 3 s at 1000/s without slow operations or violations", got)
 	}

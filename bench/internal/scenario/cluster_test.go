@@ -3,7 +3,6 @@ package scenario
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/fault"
@@ -22,31 +21,6 @@ func TestNodesEnableFaultInjectionOnlyWhenNeeded(t *testing.T) {
 	s.DiskStallMax, s.Sync = StallLimit(server.StallOff), "none"
 	if o := ClusterOptions(s, "", "").Config; !o.EnableFaults || o.DiskStallMax != server.StallOff || o.Sync != "none" {
 		t.Errorf("got %+v, want the scenario's settings", o)
-	}
-}
-
-// If a run would produce more operations than can be recorded, the user gets a warning before the run starts.
-func TestTooManyOperationsCauseWarning(t *testing.T) {
-	const text = "name: x\nload: {rate: 1000/s}\ntrial: {settle: 5s, watch: 5s}\nfaults: [{kind: leader-kill, trials: "
-	if got := TooMany(mustParse(t, text+"100}]\n")); got != "" {
-		t.Errorf("100 trials: got the warning %q, want none", got)
-	}
-	got := TooMany(mustParse(t, text+"1000}]\n"))
-	if !strings.Contains(got, "only the first 4.2 million are recorded") {
-		t.Errorf("1000 trials: got %q, want a warning about the recording limit", got)
-	}
-	for _, s := range builtinScenarios(t) {
-		for _, p := range Profiles() {
-			if len(s.Faults) == 0 {
-				break
-			}
-			if err := s.UseProfile(p.Name); err != nil {
-				t.Fatal(err)
-			}
-			if got := TooMany(s); got != "" {
-				t.Errorf("built-in scenario %s with profile %s: unexpected warning: %s", s.Name, p.Name, got)
-			}
-		}
 	}
 }
 

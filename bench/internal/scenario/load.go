@@ -122,11 +122,6 @@ func (s Scenario) validateLoad(f *fieldErrors) {
 		"load.timeout", l.Timeout, "10ms to 10m")
 	f.need(l.LagTolerance >= 0 && l.LagTolerance <= Duration(time.Second), "load.lag_tolerance", l.LagTolerance,
 		"0 to 1s")
-	ops := l.operations(time.Duration(s.Warmup), time.Duration(s.Steady))
-	f.need(s.Closed != nil || ops <= operationsPerRunMax, "load.rate", l.Rate,
-		"at most %.0f/s, so that a run of warmup+steady (%s) has %d operations or fewer",
-		float64(operationsPerRunMax)/max(1, time.Duration(s.Warmup+s.Steady).Seconds()),
-		s.Warmup+s.Steady, operationsPerRunMax)
 }
 
 // validateState validates the preload and the maintenance tasks.

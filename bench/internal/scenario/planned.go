@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -40,20 +39,14 @@ func (s Scenario) Planned(systems ...string) time.Duration {
 	return calibrationPlanned(arms) + time.Duration(s.Runs)*round
 }
 
-// TooMany returns a warning if a run is expected to exceed OperationsKeptMax, or else "". Validate limits only the
-// operations of the warm-up and the steady phase, not those of the trials.
-func TooMany(s Scenario) string {
+// PlannedOperations estimates the client operations of one run. It returns 0 if the scenario has no steady phase.
+func PlannedOperations(s Scenario) float64 {
 	if !HasSteady(s) {
-		return ""
+		return 0
 	}
 	warmup, steady := time.Duration(s.Warmup), time.Duration(s.Steady)
 	trials := KindOf(s).planned(s) - runOverhead - warmup - steady
-	ops := s.Load.operations(warmup, steady) + float64(s.Load.Rate)*trials.Seconds()
-	if ops <= OperationsKeptMax {
-		return ""
-	}
-	return fmt.Sprintf("a run has about %.1f million operations, and only the first %.1f million are recorded, so it "+
-		"will be invalid; use fewer trials per run or a lower load.rate", ops/1e6, OperationsKeptMax/1e6)
+	return s.Load.operations(warmup, steady) + float64(s.Load.Rate)*trials.Seconds()
 }
 
 // loadKeys are the axes that configure the client load.

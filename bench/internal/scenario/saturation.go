@@ -61,7 +61,7 @@ const (
 	saturationRefineMax = 6
 	saturationClimbMax  = 40 // maximum number of rate increases before bisecting
 	saturationSharesMax = 10
-	// confirmOperationsMax bounds the memory of an attempt, which keeps all its operations.
+	// confirmOperationsMax bounds a confirmation, which keeps the time of each slow operation in memory.
 	confirmOperationsMax = 30_000_000
 	// saturationTimeoutMax bounds the client timeout, because draining an overloaded cluster can take that long.
 	saturationTimeoutMax = Duration(30 * time.Second)
@@ -107,8 +107,9 @@ func (s Scenario) validateSaturation(f *fieldErrors) {
 			"long enough for the %d operations that a p99 needs, at %.0f/s", least, hold.rate)
 	}
 	length := time.Duration(o.Warmup + max(o.Hold, o.ShareHold)).Seconds()
-	f.need(float64(o.To)*length <= operationsPerRunMax, at+"to", o.To,
-		"at most %.0f/s, so that a point has %d operations or fewer", operationsPerRunMax/max(1, length), operationsPerRunMax)
+	f.need(float64(o.To)*length <= operationsPerPointMax, at+"to", o.To,
+		"at most %.0f/s, so that a point has %d operations or fewer", operationsPerPointMax/max(1, length),
+		operationsPerPointMax)
 	f.need(o.Confirm >= 0 && float64(o.To)*time.Duration(o.Confirm).Seconds() <= confirmOperationsMax, at+"confirm",
 		o.Confirm, "0s or more, and at most %d operations at saturation.to (%s)", confirmOperationsMax, o.To)
 	for i, share := range o.Shares {

@@ -152,13 +152,10 @@ const (
 	proposersMax    = 1 << 16
 	batchMax        = 1 << 10
 	armsMax         = 64
-	// operationsPerRunMax bounds the memory of a run, which keeps all its operations until the final checks.
-	operationsPerRunMax = 4_000_000
+	// operationsPerPointMax bounds a short attempt of a saturation search.
+	operationsPerPointMax = 4_000_000
 	// RunsMax bounds the runs of an arm, also with a budget.
 	RunsMax = 1000
-	// OperationsKeptMax is the hard limit on the operations that a run keeps in memory. It also covers the trials, whose
-	// length is unpredictable.
-	OperationsKeptMax = 1 << 22
 	// openCommandsMax bounds the commands per rate of an in-process open loop, which keeps only histograms.
 	openCommandsMax = 50_000_000
 	phaseMax        = Duration(24 * time.Hour)

@@ -236,8 +236,12 @@ func (r *trials) Whole(at time.Duration) bool {
 
 // Record adds a row for each trial, and reports its anomalies.
 func (r *trials) Record(a *experiment.Arm) {
-	o := observe.New(r.Entries, r.Events, r.Baseline)
+	if len(r.records) == 0 {
+		return
+	}
+	records := observe.NewRecords(r.Ops, r.Events, r.Baseline)
 	for _, t := range r.records {
+		o := records.Around(t.from, t.end)
 		t.number = 1
 		for _, earlier := range a.Trials {
 			if earlier.Kind == t.kind {
@@ -291,7 +295,7 @@ func (r *trials) recordUnder(a *experiment.Arm, t *trialRecord) {
 		under = observe.NewSteady()
 		under.Host, r.kind.under[a][t.kind] = r.Host, under
 	}
-	a.Findings = append(a.Findings, t.locate(r.Number, under.AddDuring(r.Entries, t.inject, t.heal))...)
+	a.Findings = append(a.Findings, t.locate(r.Number, under.AddDuring(r.Ops, t.inject, t.heal))...)
 }
 
 // Summarise adds the fault summaries to the common cluster summary.

@@ -257,7 +257,7 @@ func (r *trials) recovered(ctx context.Context, since time.Duration, at *time.Du
 // drain waits for the operations that a client still holds although the cluster serves new ones, such as those that it
 // sent to a dead node. It then observes one more recoveredWindow, because the recovery time ends with the last one.
 func (r *trials) drain(ctx context.Context, limit time.Duration) error {
-	r.Recent.Mark()
+	r.Recent.Mark(0)
 	_, err := await.Until(ctx, limit, func() bool {
 		return r.Recent.Drained(r.Clock.Now()-recoveredWindow, max(recoveredWindow, r.Baseline.Limit()))
 	})

@@ -135,7 +135,7 @@ func TestTrialDoesNotWaitAfterAPreload(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if recent.Mark(); !recent.Drained(0, time.Hour) {
+	if recent.Mark(0); !recent.Drained(0, time.Hour) {
 		t.Error("all operations have completed, but some count as in flight")
 	}
 }

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"sort"
 	"time"
@@ -15,7 +16,7 @@ const (
 	tailMax    = 100
 	slowestMax = 20
 	spansMax   = 20_000
-	// commitsMax limits the number of commits from which the samples are drawn.
+	// commitsMax limits the number of commits or operations from which the samples are drawn.
 	commitsMax = 1 << 18
 )
 
@@ -39,17 +40,25 @@ type Observation struct {
 
 // Digest summarizes an observation as a recording of bounded size.
 func Digest(o Observation) Recording {
+	if o.Operations == nil {
+		return DigestStream(o, nil)
+	}
+	return DigestStream(o, slices.Values(o.Operations))
+}
+
+// DigestStream is like Digest, but takes any number of operations instead of o.Operations. It reads them twice.
+func DigestStream(o Observation, operations iter.Seq[Operation]) Recording {
 	t := newTimeline(o.Journals)
-	r := Recording{From: micros(o.From), To: micros(o.To), Clients: o.Operations != nil, Remote: t.clockError > 0}
+	r := Recording{From: micros(o.From), To: micros(o.To), Clients: operations != nil, Remote: t.clockError > 0}
 	r.Loaded = micros(o.Loaded)
 	var all, reads []Request
-	if r.Clients {
-		all, reads = r.requestsOf(o.Operations)
-	} else {
-		all, reads = r.commitsOf(t), r.readsOf(t)
-	}
 	lost := func(q Request) bool {
 		return slices.ContainsFunc(t.gaps, func(g Span) bool { return q.Sent < g.To && q.Done > g.From })
+	}
+	if r.Clients {
+		all, reads = r.requestsOf(operations, lost)
+	} else {
+		all, reads = r.commitsOf(t), r.readsOf(t)
 	}
 	trace := func(q *Request) {
 		if q.Commit = t.longestCommit(q.Sent, q.Done); q.Commit == nil {
@@ -93,26 +102,48 @@ func Digest(o Observation) Recording {
 	return r
 }
 
-func (r *Recording) requestsOf(operations []Operation) (writes, reads []Request) {
-	for _, op := range operations {
-		q := Request{Intended: micros(op.Intended), Sent: micros(op.Sent), Done: micros(op.Done), Retried: op.Retried}
-		q.Dispatched = micros(op.Dispatched)
-		if op.OK && q.Done >= r.From && q.Done < r.To {
+// requestsOf counts the operations, and returns the requests of those that were sent in the interval. If there are more
+// than commitsMax writes or reads, it returns an evenly spaced sample of them, plus the slowest that are not lost.
+func (r *Recording) requestsOf(operations iter.Seq[Operation], lost func(Request) bool) (writes, reads []Request) {
+	for op := range operations {
+		if done := micros(op.Done); op.OK && done >= r.From && done < r.To {
 			r.Completed++
 		}
-		if q.Intended < r.From || q.Intended >= r.To {
-			continue
-		}
-		if !op.Write {
-			r.Reads++
-		}
-		if r.Offered++; q.Sent != 0 && op.Write {
-			writes = append(writes, q)
-		} else if q.Sent != 0 {
-			reads = append(reads, q)
+		if due := micros(op.Intended); due >= r.From && due < r.To {
+			if r.Offered++; !op.Write {
+				r.Reads++
+			}
 		}
 	}
-	return writes, reads
+	ofWrites, ofReads := thinned{oneIn: 1 + (r.Offered-r.Reads)/commitsMax}, thinned{oneIn: 1 + r.Reads/commitsMax}
+	for op := range operations {
+		q := Request{Intended: micros(op.Intended), Sent: micros(op.Sent), Done: micros(op.Done), Retried: op.Retried}
+		switch q.Dispatched = micros(op.Dispatched); {
+		case q.Intended < r.From || q.Intended >= r.To || q.Sent == 0:
+		case op.Write:
+			ofWrites.add(q, lost)
+		default:
+			ofReads.add(q, lost)
+		}
+	}
+	return append(ofWrites.kept, ofWrites.slowest...), append(ofReads.kept, ofReads.slowest...)
+}
+
+// thinned keeps one request in oneIn, and the slowestMax slowest of the others.
+type thinned struct {
+	oneIn, passed int
+	kept, slowest []Request // slowest is sorted, slowest first
+}
+
+func (t *thinned) add(q Request, lost func(Request) bool) {
+	if t.passed++; t.passed%t.oneIn == 0 {
+		t.kept = append(t.kept, q)
+		return
+	}
+	at := sort.Search(len(t.slowest), func(i int) bool { return t.slowest[i].latency() < q.latency() })
+	if at < slowestMax && !lost(q) {
+		t.slowest = slices.Insert(t.slowest[:min(len(t.slowest), slowestMax-1)], at, q)
+	}
 }
 
 // readsOf returns a request for the first read of each batch that a node served.

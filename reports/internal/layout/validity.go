@@ -223,6 +223,8 @@ func SafetyGaps(summary *result.Summary, arm string) (gaps []string) {
 		switch f.Code {
 		case finding.KeysUnread:
 			gaps = append(gaps, "some keys could not be read back")
+		case finding.KeysSkipped:
+			gaps = append(gaps, "some keys were too large to check")
 		case finding.TraceFull:
 			gaps = append(gaps, "some operations were not recorded")
 		}

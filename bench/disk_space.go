@@ -1,0 +1,32 @@
+package bench
+
+import (
+	"fmt"
+
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/internal/spill"
+)
+
+// Disk space per client operation. The result keeps the history, which includes the final reads. During a run, a
+// temporary file holds the operations, their copy that is split by key, and the final reads.
+const resultOpBytes, temporaryOpBytes = 30, 80
+
+// checkDiskSpace returns an error if the operations of the arms do not fit into the free space of the result directory.
+// It does not count the nodes' data, whose size depends on the system. With a budget, only one round is certain.
+func checkDiskSpace(arms []scenario.Arm, dir string, freeBytes uint64) error {
+	var operations, temporary float64
+	for _, arm := range arms {
+		perRun, runs := scenario.PlannedOperations(arm.Scenario), arm.Scenario.Runs
+		if arm.Scenario.Budget > 0 {
+			runs = 1
+		}
+		operations += perRun * float64(runs)
+		temporary = max(temporary, perRun*temporaryOpBytes-spill.MemoryBytes)
+	}
+	if needed := operations*resultOpBytes + temporary; needed > float64(freeBytes) {
+		return fmt.Errorf("recording %.1f million operations takes about %.0f MB, but %s has %.0f MB free: "+
+			"lower load.rate, steady or runs, or use another directory", operations/1e6, needed/1e6, dir,
+			float64(freeBytes)/1e6)
+	}
+	return nil
+}

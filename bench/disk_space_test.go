@@ -1,0 +1,26 @@
+package bench
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+)
+
+func TestLongRunNeedsOnlyDiskSpace(t *testing.T) {
+	s := scenario.Default()
+	s.Name, s.Load.Rate, s.Warmup, s.Steady, s.Runs = "long", 50_000, 0, Duration(10*time.Hour), 1
+	arms, err := scenario.Arms(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := checkDiskSpace(arms, "out", 1e12); err != nil {
+		t.Errorf("1 TB free: got %v, want no error", err)
+	}
+	err = checkDiskSpace(arms, "out", 1e9)
+	if err == nil || !strings.Contains(err.Error(), "1800.0 million operations") ||
+		!strings.Contains(err.Error(), "out has 1000 MB free") {
+		t.Errorf("1 GB free: got %v, want an error with the operations and the free space", err)
+	}
+}

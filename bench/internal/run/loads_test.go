@@ -1,0 +1,69 @@
+package run
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/spill"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// forgetful answers the final reads of a load whose operation n wrote key n. It has lost one key.
+type forgetful struct {
+	readyTarget
+	run, lost uint64
+}
+
+func (f forgetful) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
+	if key, _ := loadgen.KeyNumber(op.Key); key != f.lost {
+		op.Value = []byte(loadgen.FormatValueID(f.run, key))
+	}
+	done(op)
+}
+
+// The run has a write every 30 ms for an hour. Its operations are in a file, and are checked in parts.
+func TestWriteLostInFirstMinuteOfLongRunHasWitness(t *testing.T) {
+	const writes, lost, every = 120_000, 1000, 30 * time.Millisecond
+	s := scenario.Default()
+	s.Load.KeyDist = string(loadgen.KeysSequential)
+	r := New(s, 1, clock.New(), nil)
+	r.store = spill.New(t.TempDir(), 0, nil)
+	defer r.store.Close()
+	o := r.LoadOptions().WithDefaults()
+	trace := r.AddLoad("", "", o)
+	r.from = r.Clock.Now() - writes*every
+	for seq := range uint64(writes) {
+		at := r.from + time.Duration(seq)*every
+		trace.Record(&loadgen.Op{
+			Seq: seq, Kind: loadgen.Set, Key: []byte(o.Workload.Key(seq)), Intended: at, Sent: at, Done: at + 1, Node: 2,
+		})
+	}
+	r.Target = forgetful{run: trace.Run(), lost: lost}
+	if err := r.checkLoads(context.Background()); err != nil {
+		t.Fatal(err)
+	}
+	got, w := r.safety, r.safety.Witness
+	if got.Acked != writes || got.Checkable != writes || got.Lost != 1 || got.CheckedOps != 2*writes ||
+		!slices.ContainsFunc(r.Findings, func(f result.Finding) bool { return f.Code == finding.WritesLost }) {
+		t.Errorf("got %+v and findings %q, want all %d writes verified, and one lost", got, r.Findings, writes)
+	}
+	if w == nil || w.Kind != result.WitnessLost || w.Key != o.Workload.Key(lost) || w.Ops[0].Node != 2 ||
+		w.Ops[0].SentUs/1e6 < 29 || w.Ops[0].SentUs/1e6 > 30 {
+		t.Errorf("got witness %+v, want the write that node 2 acknowledged at 30 s", w)
+	}
+	var file bytes.Buffer
+	if err := r.loads[0].Write(&file); err != nil {
+		t.Fatal(err)
+	}
+	if h, err := check.Read(&file, check.ReadLimits{}); err != nil || len(h.Ops) != 2*writes || !h.Ops[writes].Final {
+		t.Errorf("got error %v or a wrong history, want %d writes and then their final reads", err, writes)
+	}
+}

@@ -1,0 +1,34 @@
+package verify
+
+import (
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// Every third write goes to key 0, which is too large. The other keys have two writes each.
+func TestEachKeyIsInOneSmallPartOrSkipped(t *testing.T) {
+	for _, dist := range []loadgen.KeyDist{loadgen.KeysUniform, loadgen.KeysSequential} {
+		l := New(loadgen.Options{Workload: loadgen.Workload{KeyDist: dist}}, nil)
+		l.partOps, l.keyOpsMax = 100, 500
+		for seq := range uint64(3000) {
+			key := (seq/3 + 1) * min(1, seq%3)
+			l.Trace.Record(&loadgen.Op{
+				Seq: seq, Kind: loadgen.Set, Key: []byte(l.options.Workload.Key(key)), Intended: time.Duration(seq),
+			})
+		}
+		var ops, keys int
+		skipped, err := l.EachPart(func(part *check.History) error {
+			if ops, keys = ops+len(part.Ops), keys+len(part.WrittenKeys()); len(part.Ops) > 150 {
+				t.Errorf("%s: got a part of %d operations, want at most 150", dist, len(part.Ops))
+			}
+			return nil
+		})
+		if want := (Skipped{Keys: 1, Ops: 1000, Acked: 1000}); err != nil || skipped != want || ops != 2000 || keys != 1000 {
+			t.Errorf("%s: got %d operations on %d keys, %+v and error %v, want 2000 on 1000 and %+v",
+				dist, ops, keys, skipped, err, want)
+		}
+	}
+}
