@@ -10,7 +10,7 @@ import (
 )
 
 // A block is a sequence of entries in the order of completion. Each entry is entryFields varints, about 25 B in all.
-// Most are differences from the previous entry of the block, or from another field. The format never leaves the process.
+// Most are differences from the previous entry of the block, or from another field. No other process reads them.
 const (
 	blockBytes    = 32 << 10
 	entryFields   = 14

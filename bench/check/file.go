@@ -67,7 +67,9 @@ func (h *History) WriteFile(path string) (err error) {
 }
 
 // Write writes h to w.
-func (h *History) Write(w io.Writer) error { return write(w, h.Dropped, h.Pipelined(), slices.Values(h.Ops)) }
+func (h *History) Write(w io.Writer) error {
+	return write(w, h.Dropped, h.Pipelined(), slices.Values(h.Ops))
+}
 
 // WriteTraces writes the history of a load and its final reads to out, without holding it in memory. w is the load's
 // effective workload.

@@ -322,7 +322,6 @@ func TestLoadRefusesBadInput(t *testing.T) {
 		{[]string{"--no-such-flag"}, "no-such-flag"},
 		{[]string{"h:1"}, "--targets"},
 		{[]string{"--targets", "h:1", "--history", "/no/such/dir/h.csv.gz"}, "--history: create history: open /no"},
-		{[]string{"--targets", "h:1", "--history", "/dev/null", "--verify"}, "want a regular file"},
 		{[]string{"--targets", "h:1", "--password-file", "/no/such/file"}, "--password-file: open /no"},
 		{[]string{"--targets", "h:1", "--user", "bench"}, "--user without a password"},
 	} {

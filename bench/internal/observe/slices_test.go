@@ -15,7 +15,9 @@ func TestOperationBelongsToSliceInWhichItWasDue(t *testing.T) {
 		return loadgen.Entry{Intended: due, Dispatched: due, Sent: -1, Done: done, Deadline: due + 1000}
 	}
 	var got []loadgen.Entry
-	for e := range s.Ops(OpsOf([]loadgen.Entry{op(199, 550), op(200, 210), op(499, 510), op(500, 900), op(600, 610)})).All() {
+	for e := range s.Ops(OpsOf([]loadgen.Entry{
+		op(199, 550), op(200, 210), op(499, 510), op(500, 900), op(600, 610),
+	})).All() {
 		got = append(got, *e)
 	}
 	if want := []loadgen.Entry{op(199, 550), op(200, 600)}; !reflect.DeepEqual(got, want) {

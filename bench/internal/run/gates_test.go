@@ -75,7 +75,8 @@ func (condition validityCondition) findings() []result.Finding {
 	}
 	r.judgeEvents()
 	c.records[arm].runs, arm.Findings = 1, r.Findings
-	c.records[arm].steady.Add(1, observe.OpsOf(benchtest.Ops(0, 4000*ms, condition.modifyOp)), 0, 4000*ms, &condition.processHealth)
+	c.records[arm].steady.Add(1, observe.OpsOf(benchtest.Ops(0, 4000*ms, condition.modifyOp)),
+		0, 4000*ms, &condition.processHealth)
 	c.Summarise(arm, &result.Arm{})
 	result.AttributeOverload(arm.Findings)
 	return arm.Findings
