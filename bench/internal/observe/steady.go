@@ -84,6 +84,16 @@ func waitedOf(ops Ops, from, to time.Duration) (waited distribution) {
 	return waited
 }
 
+// WaitedUs returns the quantile function of how long clients waited for the operations that were scheduled in
+// [from, to) and sent, or nil if there are none.
+func WaitedUs(ops Ops, from, to time.Duration) func(quantile float64) float64 {
+	waited := waitedOf(ops, from, to)
+	if waited.n == 0 {
+		return nil
+	}
+	return func(q float64) float64 { return float64(waited.quantile(q)) }
+}
+
 // censoring returns the parameters of a finding about unacknowledged operations: whether any were abandoned, and the
 // p50 and p99 of the time that clients waited.
 func censoring(ops Ops, to time.Duration, waited distribution) finding.Values {

@@ -2,13 +2,11 @@ package run
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/loadgen"
 )
 
 // judgeLateness checks what the lab's late packets can have changed in the steady phase. As with send lag, a material
@@ -25,7 +23,7 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 			finding.Detail: why,
 		})
 	}
-	waited := r.steadyWaitsUs()
+	waited := observe.WaitedUs(r.Ops, r.SteadyFrom, r.SteadyTo)
 	switch {
 	case finding.Material(2*late(.5), rttUs): // this lowers the throughput of a window, however long the latency is
 		invalid("the typical round trip was longer than configured")
@@ -33,7 +31,7 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 	case p99 > float64(time.Duration(r.Scenario.Heartbeat).Microseconds()):
 		invalid("a delay above the heartbeat interval can trigger timeouts")
 		return
-	case len(waited) == 0:
+	case waited == nil:
 		return // the run is invalid, because nothing was acknowledged
 	}
 	hops := 2 // from the leader to a follower, and back
@@ -41,7 +39,7 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 		hops += 2
 	}
 	for _, q := range []float64{.5, .9, .95, .99} {
-		response := stats.Quantile(waited, q)
+		response := waited(q)
 		switch added := addedMax(waited, q, late, hops); {
 		case !finding.Material(added, response):
 			continue
@@ -56,28 +54,17 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 	}
 }
 
-// addedMax returns an upper bound on what late packets added to the quantile q of the sorted response times. An
+// addedMax returns an upper bound on what late packets added to the quantile q of the response times. An
 // operation waits for hops packets in series, and late returns a quantile of the lateness of one packet.
 //
 // For any share e, at most e of the operations had a packet that was later than late(1-e/hops). Without them, the
 // quantile q is at least the quantile q-e, and each other operation lost at most hops times that lateness. This needs
 // no independence between packets, which a stall would violate.
-func addedMax(sorted []float64, q float64, late func(float64) float64, hops int) float64 {
+func addedMax(waited func(float64) float64, q float64, late func(float64) float64, hops int) float64 {
 	n := float64(hops)
 	added := n * late(1)
 	for _, e := range []float64{.001, .002, .005, .01, .02, .05, .1, .2, .4} {
-		added = min(added, stats.Quantile(sorted, q)-stats.Quantile(sorted, q-e)+n*late(1-e/n))
+		added = min(added, waited(q)-waited(q-e)+n*late(1-e/n))
 	}
 	return added
-}
-
-// steadyWaitsUs returns how long clients waited for the operations that were sent in the steady phase, sorted.
-func (r *Run) steadyWaitsUs() (waited []float64) {
-	for i := range r.Entries {
-		if e := &r.Entries[i]; e.Outcome != loadgen.Shed && e.Intended >= r.SteadyFrom && e.Intended < r.SteadyTo {
-			waited = append(waited, float64((e.Done - e.Intended).Microseconds()))
-		}
-	}
-	slices.Sort(waited)
-	return waited
 }

@@ -36,7 +36,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 		random := rand.New(rand.NewPCG(1, 2))
 		var packets, punctual []float64
 		r := &Run{Scenario: scenario.Default(), Number: 1, SteadyTo: 10_000 * ms}
-		r.Entries = benchtest.Ops(0, r.SteadyTo, func(e *loadgen.Entry) {
+		r.Ops = observe.OpsOf(benchtest.Ops(0, r.SteadyTo, func(e *loadgen.Entry) {
 			took := 11 * ms
 			if c.tail == 0 { // a queue
 				took = time.Second
@@ -52,7 +52,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 				packets, took = append(packets, float64(late.Microseconds())), took+late
 			}
 			e.Done = e.Intended + took
-		})
+		}))
 		slices.Sort(packets)
 		slices.Sort(punctual)
 		late := func(q float64) float64 { return stats.Quantile(packets, q) }
@@ -62,16 +62,16 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 			got = r.Findings[0].Code
 		}
 		steady := observe.NewSteady()
-		steady.Add(1, r.Entries, 0, r.SteadyTo, nil)
+		steady.Add(1, r.Ops, 0, r.SteadyTo, nil)
 		steady.Amend(0, r.inflated)
 		sum, _ := steady.Summary()
 		if got != c.want || sum.Inflated != c.inflated || steady.Runs[0].Inflated != c.inflated {
 			t.Errorf("%s: got finding %q and inflated quantile %q, want %q and %q", c.name, got, sum.Inflated, c.want,
 				c.inflated)
 		}
-		waited := r.steadyWaitsUs()
+		waited := observe.WaitedUs(r.Ops, 0, r.SteadyTo)
 		for _, q := range []float64{.5, .9, .95, .99} {
-			added := stats.Quantile(waited, q) - stats.Quantile(punctual, q)
+			added := waited(q) - stats.Quantile(punctual, q)
 			if bound := addedMax(waited, q, late, 2); bound < added {
 				t.Errorf("%s: got a bound of %v µs at quantile %v, but lateness added %v µs", c.name, bound, q, added)
 			}
@@ -81,7 +81,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 
 func TestRunWhoseRepliesAreAllLateReportsItsCommitRate(t *testing.T) {
 	r := &Run{SteadyTo: 2000 * ms}
-	r.Entries = benchtest.Ops(0, r.SteadyTo, func(e *loadgen.Entry) { e.Outcome = loadgen.Unknown })
+	r.Ops = observe.OpsOf(benchtest.Ops(0, r.SteadyTo, func(e *loadgen.Entry) { e.Outcome = loadgen.Unknown }))
 	before := wireReading{at: time.Second, leader: 1, commit: 30}
 	r.committedPerS = commitRate(before, wireReading{at: 3 * time.Second, leader: 1, commit: 600})
 	const want = "committed 285/s, acknowledged in time 0/s"
