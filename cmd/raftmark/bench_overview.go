@@ -18,6 +18,7 @@ import (
 	sequence "github.com/raftmark/raftmark/internal/commands/overview"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports"
 )
 
@@ -73,7 +74,7 @@ recover in failover-loaded is a result, not an error.`,
 // scenarios returns the scenario of each part, in order.
 func (o *overviewCommand) scenarios(cmd *cobra.Command, files []string) ([]bench.Scenario, error) {
 	parts := overview.Parts()
-	all := make([]bench.Scenario, len(parts))
+	all, custom := make([]bench.Scenario, len(parts)), map[string]bool{}
 	for _, setting := range o.axes {
 		if strings.Contains(setting, ",") {
 			return nil, fmt.Errorf("-L %s: must have one value; to compare several, run raftmark bench %s -L %[1]s", setting,
@@ -90,7 +91,14 @@ func (o *overviewCommand) scenarios(cmd *cobra.Command, files []string) ([]bench
 			return nil, fmt.Errorf("%s: name %q: must be the part that it replaces: %s", source, s.Name,
 				strings.Join(parts, ", "))
 		}
-		all[i] = s
+		all[i], custom[s.Name] = s, n >= len(parts)
+	}
+	// The rate of the loaded part comes from the search, so a built-in part follows the transports of a customized one.
+	search, loaded := &all[slices.Index(parts, overview.Throughput)], &all[slices.Index(parts, overview.Loaded)]
+	if custom[overview.Throughput] && !custom[overview.Loaded] {
+		sequence.CopyTransports(loaded, search)
+	} else if custom[overview.Loaded] && !custom[overview.Throughput] {
+		sequence.CopyTransports(search, loaded)
 	}
 	return all, nil
 }
@@ -104,10 +112,12 @@ func (o *overviewCommand) part(cmd *cobra.Command, source string, builtin bool) 
 		}
 		f.axes = slices.DeleteFunc(slices.Clone(o.axes), func(setting string) bool {
 			axis, _, _ := strings.Cut(setting, "=")
-			return s.Axes[axis] != nil
+			return s.Axes[axis] != nil || axis == "stack" && s.Axes["transport"] != nil
 		})
 	}
-	return f.scenario(cmd, source)
+	s, err := f.scenario(cmd, source)
+	o.notes = f.notes
+	return s, err
 }
 
 func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
@@ -118,6 +128,9 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	scenarios, err := o.scenarios(cmd, files)
 	if err != nil {
 		return exit.Usage(err)
+	}
+	for _, note := range format.Distinct(o.notes...) {
+		cmd.Printf("note: %s\n", note)
 	}
 	usual := outputDir("", overview.Name)
 	dir, parent := cmp.Or(o.out, usual), cmp.Or(o.out, filepath.Dir(usual))

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -100,6 +101,20 @@ func TestOverviewSettingAppliesToPartsThatDoNotVaryIt(t *testing.T) {
 		if s.Log != "segments" || varies != (len(s.Axes["transport"]) > 1) || !varies && s.Transport != "quic" {
 			t.Errorf("%s: got log %s, transport %s and axes %v", s.Name, s.Log, s.Transport, s.Axes)
 		}
+	}
+}
+
+func TestLoadedPartFollowsTransportsOfCustomSearch(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "mine.yaml")
+	if err := os.WriteFile(file, []byte("name: throughput\ntransport: quic\nsaturation: {}\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	all, err := new(overviewCommand).scenarios(newOverviewCommand(nil, nil), []string{file})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if loaded := all[len(all)-1]; loaded.Name != overview.Loaded || loaded.Transport != "quic" {
+		t.Errorf("got the last part %s over %s, want %s over quic", loaded.Name, loaded.Transport, overview.Loaded)
 	}
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -74,7 +75,7 @@ func (f *whatIfFlags) run(cmd *cobra.Command, dir string) error {
 		}
 	}
 	if index, err := overview.Read(dir); err == nil && overview.Is(dir) { // use the lightly loaded scenario
-		dir = filepath.Join(dir, index.Find(dir, overview.Standard))
+		dir = filepath.Join(dir, cmp.Or(index.Find(dir, overview.Latency), index.Find(dir, overview.Standard)))
 	}
 	r, err := result.Open(dir)
 	if err != nil {

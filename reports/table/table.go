@@ -43,7 +43,15 @@ func PerSecond(rate float64) Cell { return format.Exact(rate, "/s", format.Rate)
 func Duration(us float64) string { return format.Duration(us) }
 
 // Significant formats x with three significant digits. It keeps all integer digits, grouped as by [Count].
-func Significant(x float64) string { return strings.ReplaceAll(format.Significant(x), ",", "\u00a0") }
+func Significant(x float64) string { return spaced(format.Significant(x)) }
 
 // Count formats an integer in groups of three digits with no-break spaces: "1 234 567". Four digits are not grouped.
-func Count(n int64) string { return strings.ReplaceAll(format.Grouped(n), ",", "\u00a0") }
+func Count(n int64) string { return spaced(format.Grouped(n)) }
+
+// spaced replaces the thousands separators of a number with no-break spaces, and drops that of four digits.
+func spaced(number string) string {
+	if len(strings.TrimPrefix(number, "-")) == len("1,234") {
+		return strings.ReplaceAll(number, ",", "")
+	}
+	return strings.ReplaceAll(number, ",", "\u00a0")
+}

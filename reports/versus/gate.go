@@ -61,7 +61,7 @@ func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error
 		var others []string
 		for i := range c.Rows {
 			r := &c.Rows[i]
-			if !covers(r.base.Key) && l.Metric != r.Metric && (l.Metric != "" || r.secondary()) {
+			if l.Metric == "" && r.secondary() || l.Metric != "" && !covers(r.base.Key) && l.Metric != r.Metric {
 				others = append(others, r.name())
 				continue
 			}

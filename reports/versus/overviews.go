@@ -50,19 +50,19 @@ func (t topic) of(r *result.Result, arm *result.Arm) (kept []analysis.Metric) {
 	return kept
 }
 
-// fixedRate returns the median latency of each run at the first rate of an in-process open loop. A run that did not
-// keep up gives a lower bound.
+// fixedRate returns the median latency of each run at the first rate of an in-process open loop. An overloaded run
+// gives a lower bound.
 func fixedRate(arm *result.Arm) []analysis.Metric {
 	if len(arm.OpenRuns) == 0 {
 		return nil
 	}
 	m := analysis.Metric{Key: analysis.Key{Name: metric.ResponseP50}}
 	for _, run := range arm.OpenRuns {
-		if len(run) == 0 || run[0].P50Us <= 0 {
+		if len(run) == 0 || run[0].P50Us <= 0 || !run[0].Valid() && !overview.Overloaded(run[0]) {
 			m.Missing++
 			continue
 		}
-		m.Values, m.LowerBound = append(m.Values, run[0].P50Us), m.LowerBound || run[0].AchievedPerS < run[0].OfferedPerS/2
+		m.Values, m.LowerBound = append(m.Values, run[0].P50Us), m.LowerBound || overview.Overloaded(run[0])
 	}
 	return []analysis.Metric{m}
 }
@@ -114,6 +114,11 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 			return nil, err
 		}
 		if c.leaveOut(t, was, now) {
+			for _, r := range []*result.Result{was, now, c.options.Floor} {
+				if r != nil && r.Summary.Verdict == result.VerdictUnsafe {
+					c.checkValidity(r)
+				}
+			}
 			continue
 		}
 		if f := c.options.Floor; f != nil && t.part == overview.Loaded && rateOf(f) != rateOf(was) {
@@ -133,6 +138,10 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 			r.New, r.question, r.label = c.News[0], t.question, t.label(counterpart(now, now, r.Arm), r.base.Key)
 		}
 	}
+	for _, u := range c.unmatched { // an overview has no secondary metrics
+		c.Notes = append(c.Notes, u.note)
+	}
+	c.unmatched = nil
 	if len(c.Rows) == 0 && len(c.Notes) > 0 {
 		return nil, errors.New("nothing to compare: " + c.Notes[0])
 	}

@@ -64,3 +64,15 @@ func TestPartOfOnlyOneOverviewPassesNoLimit(t *testing.T) {
 		t.Errorf("got gate %d, want inconclusive", gate)
 	}
 }
+
+func TestUnsafePartIsReportedEvenIfLeftOut(t *testing.T) {
+	t.Parallel()
+	unsafe := reporttest.Overview{Loaded: func(s *result.Summary, trials *[]result.Trial) {
+		loadedAt("9000/s")(s, trials)
+		s.Verdict, s.Arms[0].Safety.Lost = result.VerdictUnsafe, 2
+	}}
+	c, _ := compareOverviews(t, reporttest.Write(t, reporttest.Overview{}.Write), reporttest.Write(t, unsafe.Write))
+	if len(c.Unsafe) != 1 {
+		t.Errorf("got the unsafe results %q, want the loaded part", c.Unsafe)
+	}
+}

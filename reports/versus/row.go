@@ -173,8 +173,14 @@ func (r *Row) name() string { return cmp.Or(r.base.Key.String(), r.Metric) }
 
 func (r *Row) caption() string { return cmp.Or(r.label, r.name()) }
 
-// secondary reports whether only a limit that names the metric applies to it. An overview shows only main metrics.
-func (r *Row) secondary() bool { return r.question == "" && r.base.Definition().Secondary }
+// secondary reports whether only a limit that names the metric applies to it. In an overview, that is so only for the
+// rate of a single search, which has no confidence interval.
+func (r *Row) secondary() bool {
+	if r.question != "" {
+		return r.base.At == analysis.Knee && r.size() < 2
+	}
+	return r.base.Definition().Secondary
+}
 
 func (r *Row) size() int { return min(len(r.BaseValues), len(r.NewValues)) }
 

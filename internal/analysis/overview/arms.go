@@ -45,3 +45,6 @@ func ArmName(arm *result.Arm) string {
 	}
 	return strings.TrimSpace(strings.ToUpper(name) + " " + strings.Join(rest, " "))
 }
+
+// Overloaded reports whether an open loop achieved less than half of its rate, which no late generator explains.
+func Overloaded(p result.OpenPoint) bool { return p.AchievedPerS < p.OfferedPerS/2 }

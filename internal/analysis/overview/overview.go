@@ -97,6 +97,9 @@ func Read(dir string) (Index, error) {
 // Find returns the directory of a part, relative to the overview's directory dir, or "" if it does not exist. Symbolic
 // links are ignored, because rendering a report writes into that directory.
 func (x Index) Find(dir, part string) string {
+	if x.Parts[part] == "" {
+		return ""
+	}
 	for _, path := range []string{x.Parts[part], filepath.Join("..", x.Parts[part])} {
 		if info, err := os.Lstat(filepath.Join(dir, path)); err == nil && info.IsDir() {
 			return path

@@ -32,3 +32,10 @@ func Shorten(s *bench.Scenario) {
 		s.Axes["disconnect_hints"] = []string{"false", "true"}
 	}
 }
+
+// CopyTransports makes a shortened scenario measure the transports of another one.
+func CopyTransports(to, from *bench.Scenario) {
+	if to.Transport = from.Transport; from.Axes["transport"] != nil {
+		to.Axes = map[string][]string{"transport": from.Axes["transport"]}
+	}
+}

@@ -184,7 +184,7 @@ func TestStoredOverviewIsRendered(t *testing.T) {
 	// An overview combines four benchmarks. The first three expected values are the maximum throughput, the throughput
 	// with pipelining and the outage, each from a different benchmark. The fourth benchmark is missing from the sample, so
 	// the headline must name the missing directory.
-	for _, want := range []string{"1000 ops/s", "2360", "345 ms", "20261227T050901Z-failover-loaded"} {
+	for _, want := range []string{"1,000 ops/s", "2,360", "345 ms", "20261227T050901Z-failover-loaded"} {
 		if !strings.Contains(r.Headline, want) {
 			t.Errorf("the headline does not contain %q:\n%s", want, r.Headline)
 		}

@@ -28,15 +28,12 @@ func Significant(x float64) string {
 	}
 }
 
-// Grouped formats an integer with thousands separators: "1,234,567". It does not group 4 digits.
+// Grouped formats an integer with thousands separators: "1,234,567".
 func Grouped(n int64) string {
 	digits := strconv.FormatInt(n, 10)
 	sign := ""
 	if digits[0] == '-' {
 		sign, digits = "-", digits[1:]
-	}
-	if len(digits) <= 4 {
-		return sign + digits
 	}
 	var groups []string
 	for len(digits) > 3 {

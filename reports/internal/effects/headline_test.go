@@ -32,7 +32,7 @@ func TestHeadlineNamesVariedSettings(t *testing.T) {
 			reporttest.Matrix{Axes: switchAxes, Runs: 1}, "(unconfirmed: one run per arm)", "unconfirmed",
 		},
 		"no effect": {
-			reporttest.Matrix{Axes: []string{transportAxis}, Runs: 5}, "the cluster commits 2500 ops/s (32 clients, 128 B)",
+			reporttest.Matrix{Axes: []string{transportAxis}, Runs: 5}, "the cluster commits 2,500 ops/s (32 clients, 128 B)",
 			"TCP or QUIC changes throughput by less than 10%.",
 		},
 		"missing arm": {
@@ -73,7 +73,7 @@ func TestOverloadedArmShowsLatencyAsLowerBound(t *testing.T) {
 	}
 	reporttest.Contains(t, r.Document.Title, " or ") // either batching or pipelining avoids the overload
 	for _, text := range []string{r.Headline, reporttest.Read(t, r.Markdown)} {
-		reporttest.Contains(t, text, "OVERLOADED: “batching off, pipelining off” achieved 8", "of the 1000 ops/s offered",
+		reporttest.Contains(t, text, "OVERLOADED: “batching off, pipelining off” achieved 8", "of the 1,000 ops/s offered",
 			"≥ 5 s", "!5.00 s", "!5.0 s", "!INVALID", "!quiet")
 	}
 }

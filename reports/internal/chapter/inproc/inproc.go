@@ -33,7 +33,10 @@ func (at point) size() string {
 	return format.Size(at.payload)
 }
 
-func (at point) String() string { return format.Plural(at.clients, "client") + ", " + at.size() }
+func (at point) String() string {
+	_, noun, _ := strings.Cut(format.Plural(at.clients, "client"), " ")
+	return format.Grouped(int64(at.clients)) + " " + noun + ", " + at.size()
+}
 
 func (at point) key(metric string) analysis.Key {
 	p := result.ClosedPoint{Proposers: at.clients, PayloadBytes: at.payload, Batch: at.batch}

@@ -20,11 +20,11 @@ func TestOverviewAnswersFourQuestionsInOrder(t *testing.T) {
 	rest := unwrapped(r)
 	for _, want := range []string{
 		"How long does a commit take", "the median commit takes 800 µs over TCP, and its largest part is fsync (62%)",
-		"TLS is the faster encrypted transport: the median response time of QUIC is 1.25 times", "TCP is not encrypted",
+		"TLS is the faster encrypted transport: the median commit latency of QUIC is 1.25 times", "TCP is not encrypted",
 		"commit QUIC 1.00 ms 3.00 ms 5.00 ms", "write response TLS 1.20 ms", "read response TCP 400 µs",
 		"commit p50 1.00 [", "1.25 [",
 		"How much does it sustain?",
-		"What do batching and pipelining buy?", "p50 is 16 ms (batching) and 11 ms (both)",
+		"What do batching and pipelining buy?", "16 ms with batching alone, and 11 ms with both",
 		"What does a leader failure cost?", "over TCP With `disconnect_hints`", "over TCP with hints",
 	} {
 		var found bool
@@ -47,7 +47,7 @@ func TestOverviewAnswersFourQuestionsInOrder(t *testing.T) {
 func TestFasterEncryptedTransportFollowsInterval(t *testing.T) {
 	t.Parallel()
 	for factor, want := range map[float64]string{
-		.8:    "QUIC is the faster encrypted transport: the median response time of QUIC is 0.80 times",
+		.8:    "QUIC is the faster encrypted transport: the median commit latency of QUIC is 0.80 times",
 		1.001: "The encrypted transports are equivalent within 10%",
 	} {
 		r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{QUIC: factor}.Write))

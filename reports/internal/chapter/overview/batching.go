@@ -63,10 +63,28 @@ func (p Part) batching(d *page.Document) {
 	}
 	rate := format.About(last.arms[both].Open[0].OfferedPerS, math.Round) + " ops/s"
 	d.First = append(d.First, last.latency(rate))
-	if waits, pipelined := last.arms[batching].Open[0], last.arms[both].Open[0]; waits.Valid() && pipelined.Valid() {
-		d.Lead = fmt.Sprintf("Pipelining spares a write the wait for the previous round trip: at %s, p50 is %s (batching) "+
-			"and %s (both).", rate, format.Time(waits.P50Us), format.Time(pipelined.P50Us))
+	if waits, pipelined := fixedRate(last.arms[batching]), fixedRate(last.arms[both]); waits > 0 && pipelined > 0 {
+		d.Lead = fmt.Sprintf("At %s, the median latency is %s with batching alone, and %s with both.", rate,
+			format.Time(waits), format.Time(pipelined))
+		if pipelined < waits {
+			d.Lead += " Pipelining spares a write the wait for the previous round trip."
+		}
 	}
+}
+
+// fixedRate returns the median p50 of an arm's valid runs at the first rate of the open loop. It is 0 unless most runs
+// are valid.
+func fixedRate(a *model.Arm) (us float64) {
+	var valid []float64
+	for _, run := range a.OpenRuns {
+		if len(run) > 0 && run[0].Valid() {
+			valid = append(valid, run[0].P50Us)
+		}
+	}
+	if !a.Open[0].Valid() {
+		return 0
+	}
+	return *cmp.Or(model.Median(valid), &a.Open[0].P50Us)
 }
 
 // combinations groups the arms by the axes other than batching and pipelining. It returns nil if a customized scenario
@@ -115,15 +133,15 @@ func (c combinations) throughput() plot.BarPanel {
 
 // latency draws the median latency of each combination at the first rate of the open loop.
 func (c combinations) latency(rate string) page.Block {
-	d := chart.NewData("One bar per combination. ", "arm", "p50_us", "p99_us")
+	d := chart.NewData("One bar per combination. ", "arm", "p50_us")
 	var panel chart.RowPanel
 	for i, a := range c.arms {
-		point, row := a.Open[0], chart.Row{Label: overview.Combinations()[i]}
-		lane := chart.Lane{Text: notHeld(point), Tint: chart.Muted}
-		if point.Valid() {
-			lane.AddRange(chart.Style{Tint: chart.SeriesTint(i), Box: true, Alpha: .4}, 0, point.P50Us)
-			lane.Text, row.Value = "", format.Time(point.P50Us)
-			d.Row(a.Name, point.P50Us, point.P99Us)
+		row := chart.Row{Label: overview.Combinations()[i]}
+		lane := chart.Lane{Text: notHeld(a.Open[0]), Tint: chart.Muted}
+		if us := fixedRate(a); us > 0 {
+			lane.AddRange(chart.Style{Tint: chart.SeriesTint(i), Box: true, Alpha: .4}, 0, us)
+			lane.Text, row.Value = "", format.Time(us)
+			d.Row(a.Name, us)
 		}
 		d.Sayf("%s: %s. ", row.Label, row.Value+lane.Text)
 		row.Lanes = []chart.Lane{lane}
@@ -135,13 +153,13 @@ func (c combinations) latency(rate string) page.Block {
 	}
 	return page.Figure{
 		Figure:  d.Figure("fixed-rate", "Latency with and without batching and pipelining", rows.Draw),
-		Caption: "An open loop, timed from the intended start of each command. A bar is the median run.",
+		Caption: "An open loop, timed from the intended start of each command. A bar is the median over runs.",
 	}
 }
 
 // notHeld says why a point of an open loop has no valid latency.
 func notHeld(point result.OpenPoint) string {
-	if point.AchievedPerS < point.OfferedPerS/2 {
+	if overview.Overloaded(point) {
 		return "cannot carry this rate"
 	}
 	return "no valid measurement"

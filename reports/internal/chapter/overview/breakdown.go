@@ -3,6 +3,7 @@ package overview
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/view/chart"
@@ -78,11 +79,12 @@ func divide(a *model.Arm, group string) (v division) {
 // minimum returns the calibrated time of one fsync and one round trip of the arm's transport.
 func (p Part) minimum(a *model.Arm) (v division) {
 	c := p.Summary.Calibration
-	if a.FloorUs == nil || c.RTTUs.P50 == nil || c.FsyncUs.P50 == nil {
+	if a.FloorUs == nil || a.Config["client_link"] != nil || c.RTTUs.P50 == nil || c.FsyncUs.P50 == nil {
 		return v
 	}
 	if a.Durability == result.DurabilityFsync {
-		v[fsync] = *c.FsyncUs.P50
+		delay, _ := time.ParseDuration(a.Settings()["sync_delay"]) // 0 if it is not set
+		v[fsync] = *c.FsyncUs.P50 + float64(delay.Microseconds())
 	}
 	v[network] = max(0, *a.FloorUs-*c.RTTUs.P50-v[fsync]) // FloorUs includes the client's round trip
 	return v

@@ -7,6 +7,7 @@ import (
 	"gonum.org/v1/plot"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/view/chart"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -60,10 +61,17 @@ func (p Part) latencies() *table.Table {
 				continue
 			}
 			q := row.of(a)
-			cells := []table.Cell{table.Of(row.name), table.Of(name(a)), a.Latency(q.P50), a.Latency(q.P99), a.Latency(q.P999)}
+			cells := []table.Cell{table.Of(row.name), table.Of(name(a))}
 			for i, us := range []*float64{q.P50, q.P99, q.P999} {
-				if us == nil {
-					cells[2+i] = format.Absent("too few")
+				switch {
+				case us == nil:
+					cells = append(cells, format.Absent("too few"))
+				case row.name == "commit": // timed at the leader, so neither a backlog at the client nor send lag is in it
+					cells = append(cells, table.Time(*us))
+				case !a.Overloaded && finding.Inflates(a.Steady.Inflated, []string{"p50", "p99", "p999"}[i]):
+					cells = append(cells, table.Of("≤ "+format.Duration(*us)))
+				default:
+					cells = append(cells, a.Latency(us))
 				}
 			}
 			t.Add(cells...)

@@ -50,7 +50,7 @@ func New(parts []Part) layout.Report {
 func title(light, search, standard Part) string {
 	const plain = "Commit latency, throughput and failover"
 	for _, p := range []Part{light, search, standard} {
-		if !p.valid() || len(p.Arms[0].Injected()) > 0 {
+		if !p.valid() || p.Report.Document.Overloaded || len(p.Arms[0].Injected()) > 0 {
 			return plain
 		}
 	}
@@ -65,8 +65,8 @@ func title(light, search, standard Part) string {
 	if us == nil || rate == "" || outage == "" {
 		return plain
 	}
-	return fmt.Sprintf("Over %s, a commit takes %s, the cluster sustains %s, and a leader kill stops writes for %s",
-		name(search.Arms[0]), format.Time(*us), rate, outage)
+	return fmt.Sprintf("Over %s, the cluster sustains %s; under light load, the median commit takes %s and the median "+
+		"outage %s", name(search.Arms[0]), rate, format.Time(*us), outage)
 }
 
 // describe adds the combined validity and setup of all parts to r.

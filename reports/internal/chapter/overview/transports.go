@@ -40,7 +40,12 @@ func (p Part) fasterEncrypted() string {
 	if has("tcp") {
 		plain = " TCP is not encrypted."
 	}
-	c, ok := p.ratio(metric.ResponseP50, "tls", "quic")
+	latency := "commit latency"
+	c, ok := p.ratio(metric.CommitP50, "tls", "quic")
+	if !ok {
+		latency = "response time"
+		c, ok = p.ratio(metric.ResponseP50, "tls", "quic")
+	}
 	if !ok {
 		if has("tcp") && has("quic") {
 			return "QUIC is encrypted and TCP is not, so their difference includes the cost of encryption."
@@ -56,8 +61,8 @@ func (p Part) fasterEncrypted() string {
 	case c.Outcome == stats.Equivalent:
 		verdict = "The encrypted transports are equivalent within 10%"
 	}
-	return fmt.Sprintf("%s: the median response time of QUIC is %.2f times that of TLS, with a 95%% confidence "+
-		"interval of %s.%s", verdict, c.Ratio, c.Bounds(), plain)
+	return fmt.Sprintf("%s: the median %s of QUIC is %.2f times that of TLS, with a 95%% confidence "+
+		"interval of %s.%s", verdict, latency, c.Ratio, c.Bounds(), plain)
 }
 
 // ratios shows the cost of encryption, and the difference between the encrypted transports.
@@ -66,7 +71,8 @@ func (p Part) ratios() *table.Table {
 		"latency", "TLS ÷ TCP", "QUIC ÷ TLS")
 	for _, row := range [][2]string{
 		{"commit p50", metric.CommitP50}, {"commit p99", metric.CommitP99},
-		{"response p50", metric.ResponseP50}, {"response p99", metric.ResponseP99},
+		{"write p50", metric.WriteResponseP50}, {"write p99", metric.WriteResponseP99}, {"read p50", metric.ReadResponseP50},
+		{"any request, p50", metric.ResponseP50}, {"any request, p99", metric.ResponseP99},
 	} {
 		cells := []table.Cell{table.Of(row[0]), format.Missing(), format.Missing()}
 		for i, pair := range [][2]string{{"tcp", "tls"}, {"tls", "quic"}} {

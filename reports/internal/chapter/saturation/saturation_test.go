@@ -46,9 +46,9 @@ func TestGeneratorLimitedKneeIsLowerBound(t *testing.T) {
 // rate.
 func TestLimitIsStableOnlyIfLowerRatesAreSustained(t *testing.T) {
 	reporttest.Contains(t, reporttest.Render(t, writeResult(t, resulttest.SaturationOptions{})).Headline,
-		"Switching from TCP to QUIC lowers maximum throughput", "8389 ops/s TCP · 5243 ops/s QUIC", "!not stable", "!≥")
+		"Switching from TCP to QUIC lowers maximum throughput", "8,389 ops/s TCP · 5,243 ops/s QUIC", "!not stable", "!≥")
 	reporttest.Contains(t, reporttest.Render(t, writeResult(t, resulttest.SaturationOptions{Unstable: true})).Headline,
-		"The limit is not stable", "8389 ops/s TCP · 3277 ops/s QUIC")
+		"The limit is not stable", "8,389 ops/s TCP · 3,277 ops/s QUIC")
 	// A rate that the system failed to sustain is an upper bound on its limit. The report then does not show the limit as
 	// "at least", even if the load generator was the bottleneck in another search.
 	document := reporttest.Render(t, writeResult(t,
