@@ -137,7 +137,7 @@ type Arm struct {
 	SteadySteps []SteadyStep `json:"steady_steps,omitempty"`
 	Exchange    *Exchange    `json:"exchange,omitempty"` // transport benchmark results
 	Usage       []NodeUsage  `json:"usage,omitempty"`    // one per run and node
-	// NodeSettings has what the raftmark nodes really used. It is empty in older results.
+	// NodeSettings has the settings that the raftmark nodes reported. It is empty in older results.
 	NodeSettings []NodeSettings `json:"node_settings,omitempty"`
 	// Leaders has one entry per run in which the leader is known.
 	Leaders []RunLeader `json:"leaders,omitempty"`

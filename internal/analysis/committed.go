@@ -22,8 +22,8 @@ func Carried(s *result.Steady) float64 {
 	return s.AchievedPerS
 }
 
-// onlyWrites reports whether the arm's load has no reads, so that the commit rate counts all of its operations.
-func onlyWrites(arm *result.Arm) bool {
+// OnlyWrites reports whether the arm's load has no reads, so that the commit rate counts all of its operations.
+func OnlyWrites(arm *result.Arm) bool {
 	load, _ := arm.Config["load"].(map[string]any)
 	return load["read_share"] == 0.0
 }

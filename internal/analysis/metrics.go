@@ -190,7 +190,7 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 		}
 		if _, late := Committed(arm.Steady); limited && late && committedMore(run.CommittedPerS, run.AchievedPerS) {
 			m := ms.add(Throughput, "", run.CommittedPerS)
-			m.LowerBound = m.LowerBound || !onlyWrites(arm)
+			m.LowerBound = m.LowerBound || !OnlyWrites(arm)
 		} else if limited { // only a lower bound if the run kept up, or if timed-out operations were not counted
 			m, keptUp := ms.add(Throughput, "", run.AchievedPerS), run.AchievedPerS >= keptUpMin*run.OfferedPerS
 			m.LowerBound = m.LowerBound || !overloaded || abandoned || keptUp && run.OfferedPerS > 0

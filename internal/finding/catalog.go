@@ -297,8 +297,9 @@ var catalog = []Kind{
 		Message: "from round {round:0} on, the arms were measured in whole runs, because slices would mislead"},
 	// Network lab.
 	{Code: WireLate, Severity: invalid, Noise: true, Advice: adviceNoise,
-		Message: "the network lab delivered packets {late_ms:1} ms late at p99, above {limit_ms:1} ms",
+		Message: "late packets in the network lab can have changed the result ({late_ms:1} ms late at p99)",
 		old: []string{
+			"the network lab delivered packets {late_ms:1} ms late at p99, above {limit_ms:1} ms",
 			"the wire of the network lab was late by {late_ms:1} ms at p99, and may be by {limit_ms:1} ms: the " +
 				"machine was too busy",
 			"the machine was too busy",
@@ -307,8 +308,8 @@ var catalog = []Kind{
 		Message: "late packets in the network lab added up to {added_us:0} µs to the {quantile} of {response_us:0} µs, " +
 			"so that quantile and the higher ones are upper bounds"},
 	{Code: LeaderVaried, Severity: warning,
-		Message: "the links are unequal, and the leader's place varied within or between runs or arms, which can " +
-			"change the latency",
+		Message: "the leader left the requested node, or its place on unequal links varied within or between runs or " +
+			"arms, which can change the latency",
 		Advice: "Set the scenario key leader, or make it an axis. If it is set, an election moved the leader."},
 	{Code: WireSlow, Severity: invalid, Noise: true, Advice: adviceNoise,
 		Message: "a round trip in the network lab took {rtt_ms:1} ms instead of the configured {configured_ms:1} ms",

@@ -12,8 +12,8 @@ const (
 // Material reports whether the send lag lagUs is material relative to the latency us. Both are in microseconds.
 func Material(lagUs, us float64) bool { return lagUs > max(LagMinUs, LagShareMin*us) }
 
-// Inflates reports whether send lag inflated a statistic. The parameter from is the lowest inflated quantile, such as
-// "p90", or empty if no quantile was inflated.
+// Inflates reports whether send lag or a late network lab inflated a statistic. The parameter from is the lowest
+// inflated quantile, such as "p90", or empty if no quantile was inflated.
 func Inflates(from, statistic string) bool {
 	order := []string{"min", "p50", "p90", "p95", "p99", "p999", "max"}
 	return from != "" && slices.Index(order, statistic) >= slices.Index(order, from)

@@ -1,6 +1,7 @@
 package versus
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 
@@ -10,7 +11,7 @@ import (
 func TestDifferencesInNodeSettingsAreListed(t *testing.T) {
 	type values = map[string]string
 	arm := func(log string, config, runtime values) *result.Arm {
-		config["log_storage"] = log
+		config["log_storage"], config["machine"] = log, cmp.Or(config["machine"], "pebble")
 		return &result.Arm{
 			Config: map[string]any{"log": log}, NodeSettings: []result.NodeSettings{{Config: config, Runtime: runtime}},
 		}
@@ -19,6 +20,8 @@ func TestDifferencesInNodeSettingsAreListed(t *testing.T) {
 	for want, fresh := range map[string]*result.Arm{
 		"log mem, not pebble; the nodes' GOGC 400, not 100": arm("mem", values{"raft.hold_max": "4ms"},
 			values{"GOGC": "400"}),
+		"log mem, not pebble; the nodes' machine mem, not pebble": arm("mem",
+			values{"raft.hold_max": "4ms", "machine": "mem"}, nil),
 		"the nodes' raft.hold_max (none), not 4ms": arm("pebble", values{}, nil), // nodes of an earlier release
 		"": {Config: base.Config}, // a result of an earlier release
 	} {

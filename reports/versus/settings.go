@@ -74,9 +74,7 @@ func (all *changes) compareNodes(p pair) {
 	maps.Copy(keys, nowConfig)
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		was, now := cmp.Or(wasConfig[key], unset), cmp.Or(nowConfig[key], unset)
-		if !slices.ContainsFunc(listed, func(c change) bool {
-			return strings.TrimPrefix(c.what, "node.") == key || c.was == was && c.now == now
-		}) {
+		if !slices.ContainsFunc(listed, func(c change) bool { return sets(c.what, key) }) {
 			all.compare("the nodes' "+key, was, now)
 		}
 	}
@@ -85,6 +83,15 @@ func (all *changes) compareNodes(p pair) {
 			all.compare("the nodes' "+key, wasRuntime[key], now)
 		}
 	}
+}
+
+// sets reports whether a scenario key determines a node's setting.
+func sets(key, setting string) bool {
+	renamed := map[string]string{
+		"log_storage": "log", "tick_interval": "tick", "trace_one_in": "tracing",
+		"election_min": "election.min", "election_max": "election.max",
+	}
+	return strings.TrimPrefix(key, "node.") == setting || key == renamed[setting]
 }
 
 // unset represents a value that is absent or zero. The two are equivalent, because a stored scenario omits most zeros.

@@ -85,8 +85,10 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 			return err
 		}
 		before, _ := workOf(system)
-		limits := hostinfo.ReadLimits("/")
-		if err := errors.Join(generator.Run(ctx), target.Close()); err != nil {
+		warmedUp := readAfter(load.Warmup, func() hostinfo.Limits { return hostinfo.ReadLimits("/") })
+		err = errors.Join(generator.Run(ctx), target.Close())
+		limits := warmedUp()
+		if err != nil {
 			return fmt.Errorf("open loop of %s: %w", rate, err)
 		}
 		stats := histograms.Stats()
@@ -116,6 +118,19 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		points = append(points, point)
 	}
 	return nil
+}
+
+// readAfter calls read after a delay. Call get once: it returns that reading, or a new one if the delay has not
+// passed.
+func readAfter[T any](delay time.Duration, read func() T) (get func() T) {
+	reading := make(chan T, 1)
+	timer := time.AfterFunc(delay, func() { reading <- read() })
+	return func() T {
+		if timer.Stop() {
+			return read()
+		}
+		return <-reading
+	}
 }
 
 func openLoopAt(rate scenario.Rate) string { return "open loop of " + rate.String() }

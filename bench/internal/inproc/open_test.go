@@ -3,6 +3,8 @@ package inproc
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
@@ -79,4 +81,17 @@ func TestHighTailLatencyRatioCausesWarning(t *testing.T) {
 	if len(arm.Findings) != 1 {
 		t.Errorf("got findings %q, want no new warning for an unsustained run or a tail within the limit", arm.Findings)
 	}
+}
+
+func TestQuotaIsFirstReadAfterTheWarmUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for ran, want := range map[time.Duration]time.Duration{time.Minute: time.Second, 5: 5} {
+			start := time.Now()
+			get := readAfter(time.Second, func() time.Duration { return time.Since(start) })
+			<-time.After(ran)
+			if got := get(); got != want {
+				t.Errorf("run of %v: got a reading at %v, want one at %v", ran, got, want)
+			}
+		}
+	})
 }

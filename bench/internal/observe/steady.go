@@ -140,10 +140,9 @@ func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 			sums.TailMeanUs += r.TailMeanUs / float64(len(s.Runs))
 		}
 	}
-	if !slices.ContainsFunc(s.Runs, func(r result.SteadyRun) bool { return r.CommittedPerS == 0 }) {
-		for _, r := range s.Runs {
-			sums.CommittedPerS += r.CommittedPerS / float64(len(s.Runs))
-		}
+	known := slices.DeleteFunc(slices.Clone(s.Runs), func(r result.SteadyRun) bool { return r.CommittedPerS == 0 })
+	for _, r := range known {
+		sums.CommittedPerS += r.CommittedPerS / float64(len(known))
 	}
 	return sums, Copies(s.findings)
 }

@@ -33,8 +33,9 @@ func (c *Clusters) again(arm *experiment.Arm, r *Run, err error) bool {
 	return c.Replace(arm, r.Number, why, experiment.Summary(s), values)
 }
 
-// disturbances returns the evidence of host interference with the steady phase or the network emulator. It ignores
-// operation latencies, because selecting runs by latency would bias the result in the system's favor. With a
+// disturbances returns the evidence of host interference with the steady phase or the network emulator. A high
+// latency is never evidence, because selecting runs by it would bias the result in the system's favor. Latencies only
+// decide whether the emulator's measured lateness can have changed the median (see judgeLateness). With a
 // budget, it includes a send lag that is material for the median of a run that is otherwise valid.
 func (r *Run) disturbances() []result.Finding {
 	why := slices.DeleteFunc(slices.Clone(r.Findings), func(f result.Finding) bool { return !f.Noise() })

@@ -114,7 +114,7 @@ func (l *lab) record(number int, r, steady relay.Report) result.Network {
 
 // judgeNetwork checks that the lab emulated the configured network, without extra delay or loss.
 func (r *Run) judgeNetwork(n result.Network) {
-	r.judgeLateness(r.steadyWire.Lateness.At, n.ConfiguredRTTUs)
+	r.judgeLateness(r.steadyWire.Lateness.At, r.quorumRTTUs(n.ConfiguredRTTUs))
 	if p50 := n.RTTUs.P50; p50 != nil && finding.Material(*p50-n.ConfiguredRTTUs, n.ConfiguredRTTUs) {
 		r.Report(finding.WireSlow, finding.Values{"rtt_ms": *p50 / 1000, "configured_ms": n.ConfiguredRTTUs / 1000})
 	}

@@ -10,41 +10,35 @@ import (
 )
 
 // judgeLateness checks what the lab's late packets can have changed in the steady phase. As with send lag, a material
-// change of the median makes the run invalid, and one of the tail makes the tail an upper bound. Lateness that is
-// immaterial for a round trip, even at p99, needs no such check.
+// change of the median makes the run invalid, and one of the tail makes the tail an upper bound. A p99 lateness of at
+// most [finding.LagMinUs] needs no such check.
 func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs float64) {
 	p99 := late(.99)
-	if !finding.Material(p99, rttUs) {
+	if p99 <= finding.LagMinUs {
 		return
 	}
 	invalid := func(why string) {
-		r.Report(finding.WireLate, finding.Values{
-			"late_ms": p99 / 1000, "limit_ms": max(finding.LagMinUs, finding.LagShareMin*rttUs) / 1000,
-			finding.Detail: why,
-		})
+		r.Report(finding.WireLate, finding.Values{"late_ms": p99 / 1000, finding.Detail: why})
 	}
 	waited := observe.WaitedUs(r.Ops, r.SteadyFrom, r.SteadyTo)
 	switch {
 	case finding.Material(2*late(.5), rttUs): // this lowers the throughput of a window, however long the latency is
 		invalid("the typical round trip was longer than configured")
 		return
-	case p99 > float64(time.Duration(r.Scenario.Heartbeat).Microseconds()):
+	case finding.Material(p99, rttUs) && p99 > float64(time.Duration(r.Scenario.Heartbeat).Microseconds()):
 		invalid("a delay above the heartbeat interval can trigger timeouts")
 		return
 	case waited == nil:
 		return // the run is invalid, because nothing was acknowledged
 	}
-	hops := 2 // from the leader to a follower, and back
-	if r.Scenario.ClientLink.Delay > 0 {
-		hops += 2
-	}
+	const hops = 4 // client, leader, follower and back: a link without delay also crosses the relay, and its stalls
 	for _, q := range []float64{.5, .9, .95, .99} {
 		response := waited(q)
 		switch added := addedMax(waited, q, late, hops); {
 		case !finding.Material(added, response):
 			continue
 		case q == .5:
-			invalid(fmt.Sprintf("that can explain %.1f ms of the median response time of %.1f ms", added/1000, response/1000))
+			invalid(fmt.Sprintf("they can explain %.1f ms of the median response time of %.1f ms", added/1000, response/1000))
 		default:
 			r.inflated = append(r.inflated, result.NewFinding(finding.WireInflated, r.Number, finding.Values{
 				"added_us": added, "quantile": fmt.Sprintf("p%.0f", 100*q), "response_us": response,

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -22,6 +23,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 		tail      time.Duration // the system's own latency, for one operation in 20; the others take 11 ms
 		lateShare float64
 		late      time.Duration
+		rttUs     float64 // the configured round trip, if it is not 10 ms
 		want      result.FindingCode
 		inflated  string
 	}{
@@ -31,6 +33,10 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 		{name: "visible in the tail", tail: 11 * ms, lateShare: .015, late: 5 * ms, inflated: "p99"},
 		{name: "visible in the median", tail: 11 * ms, lateShare: .4, late: 3 * ms, want: finding.WireLate},
 		{name: "every packet, behind a long queue", tail: 0, lateShare: 1, late: 2 * ms, want: finding.WireLate},
+		{name: "on a slower link", tail: 11 * ms, lateShare: .4, late: 3 * ms, rttUs: 150e3, want: finding.WireLate},
+		{name: "with the client's two packets", tail: 11 * ms, lateShare: .18, late: 3 * ms, want: finding.WireLate},
+		{name: "a noisy host", tail: 11 * ms, lateShare: .04, late: 5 * ms, inflated: "p95"},
+		{name: "a noisy host and a long link", tail: 0, lateShare: .04, late: 5 * ms, rttUs: 150e3},
 		{name: "longer than a heartbeat", tail: 11 * ms, lateShare: .02, late: 80 * ms, want: finding.WireLate},
 	} {
 		random := rand.New(rand.NewPCG(1, 2))
@@ -56,7 +62,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 		slices.Sort(packets)
 		slices.Sort(punctual)
 		late := func(q float64) float64 { return stats.Quantile(packets, q) }
-		r.judgeLateness(late, 10_000)
+		r.judgeLateness(late, cmp.Or(c.rttUs, 10_000))
 		var got result.FindingCode
 		if len(r.Findings) > 0 {
 			got = r.Findings[0].Code
@@ -89,6 +95,6 @@ func TestRunWhoseRepliesAreAllLateReportsItsCommitRate(t *testing.T) {
 		t.Errorf("got %q, want the prefix %q", got, want)
 	}
 	if got := commitRate(wireReading{}, before); got != 0 {
-		t.Errorf("got %v commits per second although no leader answered at first, want 0", got)
+		t.Errorf("got %v commits per second although no node answered at first, want 0", got)
 	}
 }

@@ -51,6 +51,17 @@ func (r *Run) leaders() []uint64 {
 	return slices.Compact(slices.DeleteFunc(append(nodes, r.lastLeader), func(node uint64) bool { return node == 0 }))
 }
 
+// quorumRTTUs returns the shortest round trip from a leader of the run to its quorum, or else that of the slowest link.
+func (r *Run) quorumRTTUs(slowestUs float64) float64 {
+	us := slowestUs
+	for _, node := range r.led {
+		if trip := scenario.QuorumTrip(r.Scenario, int(node)); trip > 0 || len(r.Scenario.Links) > 0 {
+			us = min(us, float64(trip.Nanoseconds())/1000)
+		}
+	}
+	return us
+}
+
 // recordLeaders adds the leaders of a run, if they are known.
 func (a *record) recordLeaders(r *Run) {
 	if len(r.led) > 0 {
@@ -61,8 +72,8 @@ func (a *record) recordLeaders(r *Run) {
 	}
 }
 
-// judgeLeaders warns if an arm's leader was not always in the same place on unequal links: the place that the scenario
-// asks for, or else that of the leaders in the arms with which it is compared.
+// judgeLeaders warns if an arm's leader was not always the node that the scenario asks for. Without such a node, it
+// warns if the links are unequal and the place differs from that of the leaders in the arms with which it is compared.
 func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 	s, own := arm.Scenario, c.records[arm].leaders
 	var expected []uint64
@@ -88,7 +99,7 @@ func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 	for _, node := range slices.Sorted(maps.Keys(runs)) {
 		parts = append(parts, fmt.Sprintf("node %d led in %d of %d runs", node, runs[node], len(own)))
 		varied = varied || slices.ContainsFunc(expected, func(e uint64) bool {
-			return !scenario.SamePlace(s, int(e), int(node))
+			return s.Leader != 0 && e != node || !scenario.SamePlace(s, int(e), int(node))
 		})
 	}
 	if !varied {

@@ -26,6 +26,8 @@ func TestLeaderThatVariesOnUnequalLinksIsReported(t *testing.T) {
 		{"only the loss differs", "links: [{from: 3, delay: 1ms, loss: 1%}]", [][][]uint64{{{1}, {3}}}, true},
 		{"as requested", oneFar + "leader: 3", [][][]uint64{{{3}}}, false},
 		{"not as requested", oneFar + "leader: 3", [][][]uint64{{{1}}}, true},
+		{"as requested, on equal links", "leader: 2", [][][]uint64{{{2}, {2}}}, false},
+		{"moved away, on equal links", "leader: 2", [][][]uint64{{{2, 1}}}, true},
 	} {
 		s, err := scenario.Parse("test", []byte("placement: netns\nlink: {delay: 1ms}\n"+c.keys))
 		if err != nil {
@@ -55,5 +57,17 @@ func TestLeadersAreThoseOfTheSteadyPhase(t *testing.T) {
 	}}
 	if got, want := r.leaders(), []uint64{1, 3, 1}; !slices.Equal(got, want) {
 		t.Errorf("got leaders %v, want %v", got, want)
+	}
+}
+
+func TestLatenessIsComparedWithTheQuorumRoundTrip(t *testing.T) {
+	s, err := scenario.Parse("test", []byte("placement: netns\nlink: {delay: 1ms}\nlinks: [{from: 3, delay: 40ms}]"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for want, led := range map[float64][]uint64{2000: {3, 1}, 80_000: nil} {
+		if got := (&Run{Scenario: s, led: led}).quorumRTTUs(80_000); got != want {
+			t.Errorf("leaders %v: got %v µs, want %v µs", led, got, want)
+		}
 	}
 }

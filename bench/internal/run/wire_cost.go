@@ -59,9 +59,10 @@ func addFEC(sum *result.FEC, factor int64, f result.FEC) {
 	sum.Congested += factor * f.Congested
 }
 
-// commitRate returns the entries committed per second between two readings, or 0 if no leader reported them.
+// commitRate returns the entries committed per second between two readings, or 0 if no node answered. A reading
+// needs no leader, because it has the highest commit index of all nodes.
 func commitRate(before, after wireReading) float64 {
-	if before.leader == 0 || after.leader == 0 || after.commit <= before.commit || after.at <= before.at {
+	if before.commit == 0 || after.commit <= before.commit || after.at <= before.at {
 		return 0
 	}
 	return float64(after.commit-before.commit) / (after.at - before.at).Seconds()

@@ -2,6 +2,7 @@ package run
 
 import (
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/transport"
@@ -47,5 +48,11 @@ func TestFECCountersCoverOnlyTheSteadyPhases(t *testing.T) {
 	total.add(r.wire)
 	if got, want := total.perCommit().FEC, (result.FEC{SourcePackets: 200, Repaired: 6}); got == nil || *got != want {
 		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestCommitRateNeedsNoLeader(t *testing.T) {
+	if got := commitRate(wireReading{commit: 10}, wireReading{at: 2 * time.Second, commit: 210}); got != 100 {
+		t.Errorf("got %v commits per second, want 100", got)
 	}
 }

@@ -25,7 +25,7 @@ type proc struct {
 	membership           string   // the content of self from which cgroups was built
 	cgroups              []cgroup
 	withheld             uint64 // total wall time throttled
-	buffer               [16 << 10]byte
+	buffer               []byte // grows to hold the largest file
 }
 
 type thread struct {
@@ -43,7 +43,7 @@ type cgroup struct {
 }
 
 func openProc(root string) *proc {
-	p := &proc{root: root, cpus: cpuset.Allowed(root), threads: map[string]*thread{}}
+	p := &proc{root: root, cpus: cpuset.Allowed(root), threads: map[string]*thread{}, buffer: make([]byte, 16<<10)}
 	p.stat, _ = os.Open(filepath.Join(root, "proc/stat"))
 	p.pressure, _ = os.Open(filepath.Join(root, "proc/pressure/io"))
 	p.self, _ = os.Open(filepath.Join(root, "proc/self/cgroup"))
@@ -98,12 +98,17 @@ func (p *proc) close() {
 	}
 }
 
-// read returns the start of a file, valid until the next call. It is empty if the file cannot be read.
+// read returns the content of a file, valid until the next call. It is empty if the file cannot be read.
 func (p *proc) read(f *os.File) []byte {
 	if f == nil {
 		return nil
 	}
-	return p.buffer[:readStart(f, p.buffer[:])]
+	for {
+		if n := readStart(f, p.buffer); n < len(p.buffer) {
+			return p.buffer[:n]
+		}
+		p.buffer = make([]byte, 2*len(p.buffer)) // /proc/stat has a line per CPU
+	}
 }
 
 func (p *proc) findThreads() {

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -145,6 +146,18 @@ func TestHostBusyCoversOnlyAllowedCPUs(t *testing.T) {
 			t.Errorf("mask %s: got %d ns, want %d", mask, got, want)
 		}
 		p.close()
+	}
+}
+
+func TestHostBusyReadsAllCPUsOfALargeHost(t *testing.T) {
+	stat := "cpu  4000 0 0 0 0 0 0 0\n"
+	for cpu := range 2000 {
+		stat += "cpu" + strconv.Itoa(cpu) + " 2 0 0 0 0 0 0 0\n"
+	}
+	p := openProc(fakeroot.Files{"proc/stat": stat}.Root(t))
+	defer p.close()
+	if got, ok := p.hostBusy(); !ok || got != 20e6 {
+		t.Errorf("got %d ns and ok = %v, want 20 ms", got, ok)
 	}
 }
 

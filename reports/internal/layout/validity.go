@@ -177,7 +177,7 @@ func HostCautions(all ...*model.Study) (cautions []string) {
 	if slices.ContainsFunc(all, func(s *model.Study) bool {
 		return slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.LeaderVaried })
 	}) {
-		cautions = append(cautions, "The links are unequal and the leader's place varied, which can explain differences "+
+		cautions = append(cautions, "The leader's place varied or was not as requested, which can explain differences "+
 			"between runs and arms. The scenario key leader fixes the place.")
 	}
 	if _, us := worstWarning(all, finding.GeneratorLate, "lag_us"); us > 0 {

@@ -142,7 +142,8 @@ func (s *Study) Latencies(of func(result.Quantiles) *float64) (all Values) {
 	return all
 }
 
-// Inflated reports whether send lag inflated a steady-state quantile of the arm, which makes it an upper bound.
+// Inflated reports whether send lag or a late network lab inflated a steady-state quantile of the arm, which makes it
+// an upper bound.
 func (a *Arm) Inflated(of func(result.Quantiles) *float64) bool {
 	if a.Steady == nil || a.Steady.Inflated == "" {
 		return false

@@ -62,6 +62,31 @@ func rates(s *model.Study, of func(*result.Steady) float64) model.Values {
 	}, format.Ops)
 }
 
+const achieved = "Achieved throughput"
+
+// counted returns the name and the verb for the arms' rates from [analysis.Carried]. The suffix bound is set if one of
+// them is a commit rate that omits reads.
+func counted(s *model.Study) (name, verb, bound string) {
+	var acknowledged, committed bool
+	for _, a := range s.Arms {
+		if a.Steady == nil {
+			continue
+		}
+		_, late := analysis.Committed(a.Steady)
+		acknowledged, committed = acknowledged || !late, committed || late
+		if late && !analysis.OnlyWrites(&a.Arm) {
+			bound = " (a lower bound: commits omit reads)"
+		}
+	}
+	switch {
+	case !committed:
+		return achieved, "achieves", ""
+	case acknowledged:
+		return "Achieved or committed throughput", "achieves or commits", bound
+	}
+	return "Committed throughput", "commits", bound
+}
+
 // offered returns the offered rate of each arm, formatted as in the setup section.
 func offered(s *model.Study) model.Values {
 	return s.Values(func(a *model.Arm) *float64 {
@@ -80,7 +105,9 @@ func Overloaded(s *model.Study) bool {
 // Finding summarizes the steady state in one clause. It returns "" if no steady state was measured.
 func Finding(s *model.Study) string {
 	if Overloaded(s) {
-		return "the cluster achieves " + rates(s, analysis.Carried).Range() + " of the " + offered(s).Range() + " offered"
+		_, verb, bound := counted(s)
+		return "the cluster " + verb + " " + rates(s, analysis.Carried).Range() + " of the " + offered(s).Range() +
+			" offered" + bound
 	}
 	p50, p99 := s.Range(s.Latencies(model.P50)), s.Range(s.Latencies(model.P99))
 	if p50 == "" {
@@ -99,7 +126,8 @@ func Opening(s *model.Study) layout.Opening {
 		s.Number("p99 latency"+OverRuns(s), s.Latencies(model.P99)),
 	}}
 	if Overloaded(s) {
-		o.Numbers[0] = s.Number("Achieved throughput", rates(s, analysis.Carried))
+		name, _, bound := counted(s)
+		o.Numbers[0] = s.Number(name+bound, rates(s, analysis.Carried))
 	}
 	o.Cautions = Unsteady(s)
 	if len(s.Arms) > 1 {
@@ -133,7 +161,8 @@ func OverRuns(s *model.Study) string {
 func bars(s *model.Study) page.Block {
 	title, unit, overloaded := "p50 latency of each arm", "p50 response time, µs", Overloaded(s)
 	if overloaded {
-		title, unit = "Achieved throughput of each arm, with "+offered(s).Range()+" offered", "ops/s"
+		name, _, bound := counted(s)
+		title, unit = name+" of each arm, with "+offered(s).Range()+" offered"+bound, "ops/s"
 	}
 	var panel plot.BarPanel
 	for _, a := range s.Arms {
@@ -159,7 +188,9 @@ func Headline(s *model.Study) *table.Table {
 		if st := a.Steady; st != nil {
 			rate := table.PerSecond(analysis.Carried(st))
 			if _, ok := analysis.Committed(st); ok {
-				rate.Text += " committed"
+				if rate.Text += " committed"; !analysis.OnlyWrites(&a.Arm) {
+					rate.Text = "≥ " + rate.Text
+				}
 			}
 			if a.Overloaded {
 				rate.Text, rate.Tone = rate.Text+" OVERLOADED", table.Bad
@@ -261,9 +292,12 @@ func latencyThroughput(s *model.Study) page.Block {
 	if least, most := all.Ends(); most.X < 1.2*least.X {
 		return nil
 	}
-	return effects.LatencyThroughput(s, "p99", "Each point is one arm: the median and the range of its runs' p99 "+
-		"response times. "+
-		"The latency of an overloaded arm is a lower bound.", func(a *model.Arm) []plot.PanelPoint {
+	caption := "Each point is one arm: the median and the range of its runs' p99 response times. " +
+		"The latency of an overloaded arm is a lower bound."
+	if name, _, bound := counted(s); name != achieved {
+		caption += " The chart shows " + strings.ToLower(name) + bound + "."
+	}
+	return effects.LatencyThroughput(s, "p99", caption, func(a *model.Arm) []plot.PanelPoint {
 		if a.Steady == nil || analysis.Carried(a.Steady) <= 0 {
 			return nil
 		}

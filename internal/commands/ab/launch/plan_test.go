@@ -49,3 +49,10 @@ func TestPlanOmitsSyncDelayWithoutFUSE(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanNotesThatTheLeaderIsNotPlaced(t *testing.T) {
+	p, err := NewPlan(DefaultScenario, "", []string{"leader=2"})
+	if err != nil || len(p.Notes) != 1 || !strings.HasPrefix(p.Notes[0], "leader 2 is ignored") {
+		t.Errorf("got notes %q and error %v, want one note about the leader", p.Notes, err)
+	}
+}
