@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/spill"
 )
 
@@ -15,13 +16,23 @@ const resultOpBytes, temporaryOpBytes = 30, 80
 // It does not count the nodes' data, whose size depends on the system. With a budget, only one round is certain.
 func checkDiskSpace(arms []scenario.Arm, dir string, freeBytes uint64) error {
 	var operations, temporary float64
+	var names []string
+	for _, arm := range arms {
+		names = append(names, arm.Name)
+	}
+	conditions, sliced := analysis.Conditions(names), map[string]float64{}
 	for _, arm := range arms {
 		perRun, runs := scenario.PlannedOperations(arm.Scenario), arm.Scenario.Runs
 		if arm.Scenario.Budget > 0 {
 			runs = 1
 		}
 		operations += perRun * float64(runs)
-		temporary = max(temporary, perRun*temporaryOpBytes-spill.MemoryBytes)
+		file := max(0, perRun*temporaryOpBytes-spill.MemoryBytes)
+		if scenario.WantsSlices(arm.Scenario) && scenario.NeedsWholeRuns(arm.Scenario) == "" {
+			sliced[conditions[arm.Name]] += file // arms with the same conditions run concurrently
+			file = sliced[conditions[arm.Name]]
+		}
+		temporary = max(temporary, file)
 	}
 	if needed := operations*resultOpBytes + temporary; needed > float64(freeBytes) {
 		return fmt.Errorf("recording %.1f million operations takes about %.0f MB, but %s has %.0f MB free: "+

@@ -24,3 +24,16 @@ func TestLongRunNeedsOnlyDiskSpace(t *testing.T) {
 		t.Errorf("1 GB free: got %v, want an error with the operations and the free space", err)
 	}
 }
+
+// Each arm has 100 million operations: 3 GB in the result, and 8 GB in its temporary file.
+func TestArmsInSlicesNeedTheirTemporaryFilesAtOnce(t *testing.T) {
+	for interleave, fits := range map[string]bool{scenario.InterleaveRuns: true, scenario.InterleaveSlices: false} {
+		s := scenario.Default()
+		s.Load.Rate, s.Warmup, s.Steady, s.Runs = 100_000, 0, Duration(1000*time.Second), 1
+		s.Faults, s.Interleave = nil, interleave
+		arms := []scenario.Arm{{Name: "tcp", Scenario: s}, {Name: "quic", Scenario: s}}
+		if err := checkDiskSpace(arms, "out", 18e9); (err == nil) != fits {
+			t.Errorf("interleave %s: got %v, want fits = %v", interleave, err, fits)
+		}
+	}
+}

@@ -68,13 +68,13 @@ func (h *History) WriteFile(path string) (err error) {
 
 // Write writes h to w.
 func (h *History) Write(w io.Writer) error {
-	return write(w, h.Dropped, h.Pipelined(), slices.Values(h.Ops))
+	return write(w, func() int64 { return h.Dropped }, h.Pipelined(), slices.Values(h.Ops))
 }
 
 // WriteTraces writes the history of a load and its final reads to out, without holding it in memory. w is the load's
-// effective workload.
+// effective workload. If stored operations cannot be read, it returns an error, and [Read] finds the output incomplete.
 func WriteTraces(out io.Writer, load, final *loadgen.Trace, w loadgen.Workload) error {
-	return write(out, load.Dropped()+final.Dropped(), false, func(yield func(Op) bool) {
+	return write(out, func() int64 { return load.Dropped() + final.Dropped() }, false, func(yield func(Op) bool) {
 		for _, trace := range []*loadgen.Trace{load, final} {
 			for e := range trace.Between(-loadgen.Forever, loadgen.Forever) {
 				if !yield(opOf(e, trace.Run(), w.Key(e.Key), trace == final)) {
@@ -85,12 +85,13 @@ func WriteTraces(out io.Writer, load, final *loadgen.Trace, w loadgen.Workload) 
 	})
 }
 
-func write(w io.Writer, dropped int64, pipelined bool, ops iter.Seq[Op]) error {
+func write(w io.Writer, dropped func() int64, pipelined bool, ops iter.Seq[Op]) error {
 	zipped, err := gzip.NewWriterLevel(w, gzip.BestSpeed)
 	if err != nil {
 		return err
 	}
-	if _, err := fmt.Fprintf(zipped, "# %s dropped=%d\n", fileSchema, dropped); err != nil {
+	declared := dropped()
+	if _, err := fmt.Fprintf(zipped, "# %s dropped=%d\n", fileSchema, declared); err != nil {
 		return err
 	}
 	table := csv.NewWriter(zipped)
@@ -103,6 +104,9 @@ func write(w io.Writer, dropped int64, pipelined bool, ops iter.Seq[Op]) error {
 		}
 	}
 	table.Flush()
+	if dropped() > declared { // omit the gzip trailer, so that the file reads as truncated
+		return errors.Join(errors.New("the history is incomplete: stored operations could not be read"), zipped.Flush())
+	}
 	return errors.Join(table.Error(), zipped.Close())
 }
 

@@ -79,11 +79,13 @@ var catalog = []Kind{
 			"logs."},
 	{Code: LinearizabilityUndecided, Severity: invalid, Symptom: true,
 		Message: "linearizability of {undecided:0} of {operations:0} operations was not decided",
-		Advice:  "The checker reached its time limit. Use more keys (load.keys), a lower rate or a shorter run."},
+		Advice: "The checker reached its time limit. Use more keys (load.keys), a lower rate or a shorter run. " +
+			"Outside a safety search, this is only a warning."},
 	{Code: KeysSkipped, Severity: invalid,
 		Message: "{keys:0} keys were too large to check: they have {operations:0} operations, with {acked:0} " +
 			"acknowledged writes",
-		Advice: "The check holds all operations of a key in memory. Use more keys (load.keys), or a shorter run."},
+		Advice: "The check holds all operations of a key in memory. Use more keys (load.keys), or a shorter run. " +
+			"Outside a safety search, this is only a warning."},
 	{Code: ReplicasBehind, Severity: invalid, Symptom: true,
 		Message: "the logs could not be compared in full: the nodes did not reach the same index within {limit_ms:d}",
 		Advice:  "A follower was still catching up or was stuck. Check its log, or lower the rate.",

@@ -13,6 +13,11 @@ const MemoryBytes = 32 << 20
 // queuedMax is the number of blocks that may wait for the disk before Put blocks.
 const queuedMax = 1024
 
+// ErrWrite marks a failure to write the file. No block is lost, but all further blocks stay in memory.
+var ErrWrite = errors.New("store the operations")
+
+var errRead = errors.New("read the stored operations")
+
 // Store holds blocks until it is closed. It is safe for concurrent use.
 type Store struct {
 	dir    string
@@ -35,7 +40,7 @@ type block struct {
 }
 
 // New returns a store that keeps memoryBytes in memory, and creates its file in dir when it needs one. It calls failed,
-// unless that is nil, with its first error. A block that cannot be written stays in memory.
+// unless that is nil, with its first write error and its first read error.
 func New(dir string, memoryBytes int, failed func(error)) *Store {
 	return &Store{dir: dir, free: memoryBytes, failed: failed}
 }
@@ -55,15 +60,29 @@ func (s *Store) Put(data []byte) (get func() []byte) {
 	return func() []byte { return s.read(b, size) }
 }
 
-func (s *Store) writeLoop() {
-	file, err := os.CreateTemp(s.dir, ".raftmark-operations-*")
-	if err == nil {
-		err = os.Remove(file.Name()) // the space is freed even after SIGKILL
+// Probe returns an error if a store cannot create its file in dir.
+func Probe(dir string) error {
+	file, err := create(dir)
+	if file == nil {
+		return err
 	}
+	return errors.Join(err, file.Close())
+}
+
+func create(dir string) (*os.File, error) {
+	file, err := os.CreateTemp(dir, ".raftmark-operations-*")
+	if err != nil {
+		return nil, err
+	}
+	return file, os.Remove(file.Name()) // the space is freed even after SIGKILL
+}
+
+func (s *Store) writeLoop() {
+	file, err := create(s.dir)
 	s.mu.Lock()
 	s.file = file
 	s.mu.Unlock()
-	s.fail(err)
+	s.fail(ErrWrite, err)
 	var offset int64
 	page := int64(os.Getpagesize())
 	for b := range s.queue {
@@ -72,7 +91,7 @@ func (s *Store) writeLoop() {
 		}
 		size := int64(len(b.data))
 		if _, err = file.WriteAt(b.data, offset); err != nil {
-			s.fail(err)
+			s.fail(ErrWrite, err)
 			continue
 		}
 		startWriteback(file, offset, size)
@@ -92,19 +111,19 @@ func (s *Store) read(b *block, size int) []byte {
 	}
 	data = make([]byte, size)
 	if _, err := file.ReadAt(data, offset); err != nil {
-		s.fail(err)
+		s.fail(errRead, err)
 		return nil
 	}
 	return data
 }
 
-// fail records the first error.
-func (s *Store) fail(err error) {
+// fail records the first error of each kind.
+func (s *Store) fail(kind, err error) {
 	s.mu.Lock()
-	first := err != nil && s.err == nil
+	first := err != nil && !errors.Is(s.err, kind)
 	if first {
-		err = fmt.Errorf("store the operations in %s: %w", s.dir, err)
-		s.err = err
+		err = fmt.Errorf("%w in %s: %w", kind, s.dir, err)
+		s.err = errors.Join(s.err, err)
 	}
 	s.mu.Unlock()
 	if first && s.failed != nil {
@@ -112,7 +131,7 @@ func (s *Store) fail(err error) {
 	}
 }
 
-// Close frees the file, and returns the store's first error. Call it once.
+// Close frees the file, and returns the errors that the store has reported. Call it once.
 func (s *Store) Close() error {
 	s.putting.Lock()
 	if s.closed = true; s.queue != nil {

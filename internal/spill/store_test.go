@@ -52,3 +52,16 @@ func TestOnlyLargeStoreNeedsDiskAndFailureLosesNothing(t *testing.T) {
 		wantBlocks(t, gets)
 	}
 }
+
+func TestWriteErrorDoesNotHideReadError(t *testing.T) {
+	var reported []error
+	s := New(t.TempDir(), 0, func(err error) { reported = append(reported, err) })
+	get := s.Put([]byte{1})
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	s.fail(ErrWrite, fs.ErrPermission)
+	if get(); len(reported) != 2 || errors.Is(reported[1], ErrWrite) {
+		t.Errorf("got %v, want a write error and then a read error", reported)
+	}
+}

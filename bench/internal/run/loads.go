@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/verify"
+	"github.com/raftmark/raftmark/internal/spill"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -27,6 +28,25 @@ type load struct {
 	*verify.Load
 	part, name string // labels for the history file and for findings; "" for the main load
 	readBack   bool   // its keys were read back and checked
+}
+
+// openStore creates the store of the traces. A read error aborts the run. A write error loses nothing, so it aborts the
+// run only during the load, whose operations could exhaust the memory. closeStore returns the error that aborted it.
+func (r *Run) openStore(dir string, memoryBytes int, abort func(error)) (closeStore func() error) {
+	failed, fail := context.WithCancelCause(context.Background())
+	r.store = spill.New(dir, memoryBytes, func(err error) {
+		if errors.Is(err, spill.ErrWrite) && r.loadsDone.Load() {
+			r.Progress.Note("warning: %v; the check continues in memory", err)
+			return
+		}
+		fail(err)
+		abort(err)
+	})
+	return func() error {
+		defer fail(nil)
+		_ = r.store.Close() // its errors were handled above
+		return context.Cause(failed)
+	}
 }
 
 // NewTrace returns a trace of any length, which is readable until the run is recorded.
@@ -70,7 +90,7 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 			}
 		}
 		lost.Add(check.LostWrites(part))
-		linear = r.linearizable(ctx, linear, part)
+		linear = r.linearizable(ctx, linear, part, linearizableLimit)
 		return nil
 	})
 	if err != nil && check.Worse(lost.Verdict(), linear.Verdict) != check.VerdictViolation {
@@ -98,9 +118,11 @@ func (r *Run) reportGap(name string, code result.FindingCode, values finding.Val
 	}
 }
 
-// linearizable checks a part, and adds the result to that of the earlier parts. A safety search gets more time, unless
-// ctx is canceled before or during the check. The abandoned check only reads the part, and stops at its own limit.
-func (r *Run) linearizable(ctx context.Context, sum check.Result, part *check.History) check.Result {
+// linearizable checks a part, and adds the result to that of the earlier parts. A safety search gets more than limit,
+// unless ctx is canceled before or during the check. The abandoned check only reads the part, and stops at its limit.
+func (r *Run) linearizable(
+	ctx context.Context, sum check.Result, part *check.History, limit time.Duration,
+) check.Result {
 	within := func(limit time.Duration) check.Result {
 		sum := sum
 		sum.Check(part, limit)
@@ -115,7 +137,7 @@ func (r *Run) linearizable(ctx context.Context, sum check.Result, part *check.Hi
 		case <-ctx.Done():
 		}
 	}
-	return within(linearizableLimit)
+	return within(limit)
 }
 
 // writeHistories writes the client histories of a run, for "raftmark check". The main load's history is written even if

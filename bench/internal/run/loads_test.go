@@ -3,11 +3,13 @@ package run
 import (
 	"bytes"
 	"context"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
@@ -65,5 +67,32 @@ func TestWriteLostInFirstMinuteOfLongRunHasWitness(t *testing.T) {
 	}
 	if h, err := check.Read(&file, check.ReadLimits{}); err != nil || len(h.Ops) != 2*writes || !h.Ops[writes].Final {
 		t.Errorf("got error %v or a wrong history, want %d writes and then their final reads", err, writes)
+	}
+}
+
+func TestStoreWriteErrorAbortsOnlyTheLoad(t *testing.T) {
+	for _, done := range []bool{false, true} {
+		r := New(scenario.Default(), 1, clock.New(), experiment.StartProgress(nil, time.Second, 1))
+		var aborted error
+		closeStore := r.openStore(filepath.Join(t.TempDir(), "missing"), 0, func(err error) { aborted = err })
+		r.loadsDone.Store(done)
+		r.store.Put([]byte{1})
+		if err := closeStore(); (err == nil) != done || (aborted == nil) != done {
+			t.Errorf("load done = %v: got error %v and abort %v, want them only during the load", done, err, aborted)
+		}
+		r.Progress.Stop()
+	}
+}
+
+func TestInterruptedCheckStopsAtSharedDeadline(t *testing.T) {
+	r := New(scenario.Default(), 1, clock.New(), nil)
+	o := r.LoadOptions().WithDefaults()
+	r.AddLoad("", "", o).Record(&loadgen.Op{Kind: loadgen.Set, Key: []byte(o.Workload.Key(0)), Done: 1})
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	for grace, want := range map[time.Duration]int64{0: 0, time.Hour: 1} {
+		if got := r.linearizableParts(ctx, r.loads[0], grace); got.Checked != want {
+			t.Errorf("grace %v: got %+v, want %d checked operations", grace, got, want)
+		}
 	}
 }

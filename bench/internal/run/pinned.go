@@ -3,6 +3,8 @@ package run
 import (
 	"context"
 	"errors"
+	"sync"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
@@ -61,12 +63,24 @@ func (r *Run) checkUnfinished(ctx context.Context) {
 		return
 	}
 	l := r.loads[0]
-	var linear check.Result
-	_, _ = l.EachPart(func(part *check.History) error {
-		linear = r.linearizable(ctx, linear, part)
-		return nil
-	})
-	if linear.Verdict == check.VerdictViolation {
+	if linear := r.linearizableParts(ctx, l, linearizableLimit); linear.Verdict == check.VerdictViolation {
 		r.judge(l.name, check.LostReport{}, linear)
 	}
+}
+
+// linearizableParts checks the parts of l. Once ctx is canceled, the remaining parts share the time limit grace.
+func (r *Run) linearizableParts(ctx context.Context, l *load, grace time.Duration) (linear check.Result) {
+	deadline := sync.OnceValue(func() time.Duration { return r.Clock.Now() + grace })
+	defer context.AfterFunc(ctx, func() { deadline() })()
+	_, _ = l.EachPart(func(part *check.History) error {
+		limit := linearizableLimit
+		if ctx.Err() != nil {
+			if limit = deadline() - r.Clock.Now(); limit <= 0 {
+				return ctx.Err()
+			}
+		}
+		linear = r.linearizable(ctx, linear, part, limit)
+		return nil
+	})
+	return linear
 }

@@ -242,8 +242,8 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		r := New(arm.ScenarioOfRun(), number, c.Clock, c.Progress)
 		ctx, abort := context.WithCancelCause(ctx)
 		defer abort(nil)
-		r.store = spill.New(c.Writer.Dir(), spill.MemoryBytes, abort)
-		defer func() { err = including(err, r.store.Close()) }()
+		closeStore := r.openStore(c.Writer.Dir(), spill.MemoryBytes, abort)
+		defer func() { err = including(err, closeStore()) }()
 		if c.Service != nil {
 			r.serve(c.Service)
 		}

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/verify"
 	"github.com/raftmark/raftmark/internal/spill"
 	"github.com/raftmark/raftmark/loadgen"
@@ -32,6 +33,11 @@ type history struct {
 
 // openHistory opens the file before the load starts, so that an unwritable path fails early.
 func openHistory(path string, verifies bool, load loadgen.Options) (h *history, err error) {
+	if verifies {
+		if err := spill.Probe(os.TempDir()); err != nil {
+			return nil, fmt.Errorf("--verify: %w; set TMPDIR to a writable directory", err)
+		}
+	}
 	h = &history{seed: load.Seed}
 	if path != "" {
 		if h.writer, err = check.Create(path, load.Seed, load.Workload); err != nil {
@@ -93,8 +99,8 @@ func (h *history) start() loadgen.Recorder {
 // end closes the history, unless the complete method has already done so. It removes the file if it was created for a
 // load that never started.
 func (h *history) end() {
-	if h.store != nil {
-		_ = h.store.Close() // operations that could not be written were in memory, and unreadable ones count as dropped
+	if h.store != nil && !h.completed {
+		_ = h.store.Close() // nothing was verified
 	}
 	switch {
 	case h.completed || h.writer == nil:
@@ -131,6 +137,12 @@ func (h *history) complete(ctx context.Context, r *loadRun) {
 		}
 		r.report.Verified = &lost
 	}
+	if h.store != nil {
+		// Operations that could not be written stayed in memory, and unreadable ones count as dropped.
+		if err := h.store.Close(); err != nil {
+			r.report.Warnings = append(r.report.Warnings, fmt.Sprintf("--verify: %v", exit.OneLine(err)))
+		}
+	}
 	if h.writer != nil {
 		err = cmp.Or(err, h.writer.Close(dropped+stuck))
 	}
@@ -152,6 +164,11 @@ func (h *history) readBack(ctx context.Context, r *loadRun, lost *check.LostRepo
 		}
 		return errors.Join(err, h.writer.Write(reads.Entries(), true), h.writer.Flush())
 	})
-	lost.Acked, lost.Dropped = lost.Acked+skipped.Acked, lost.Dropped+skipped.Ops
+	lost.Add(unread(skipped))
 	return err
+}
+
+// unread reports skipped keys as unread. Dropped operations would excuse a phantom value on any other key.
+func unread(skipped verify.Skipped) check.LostReport {
+	return check.LostReport{Acked: skipped.Acked, Keys: int(skipped.Keys), Unread: int(skipped.Keys)}
 }

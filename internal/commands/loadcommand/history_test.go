@@ -11,6 +11,8 @@ import (
 
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/verify"
+	"github.com/raftmark/raftmark/internal/spill"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -76,5 +78,33 @@ func TestHistoryWarnsAboutDiskSpace(t *testing.T) {
 		if got := strings.Contains(notes.String(), "it will be incomplete"); got != want {
 			t.Errorf("%s: got notes %q, want a disk space warning only for a regular file", path, notes.String())
 		}
+	}
+}
+
+func TestSkippedKeyHidesNoPhantom(t *testing.T) {
+	for phantom, want := range []check.Verdict{check.VerdictUnknown, check.VerdictViolation} {
+		lost := check.LostReport{Keys: 1, Phantom: int64(phantom)}
+		if lost.Add(unread(verify.Skipped{Keys: 1, Ops: 9, Acked: 9})); lost.Verdict() != want || lost.Keys != 2 {
+			t.Errorf("got %+v, want 2 keys and the verdict %s", lost, want)
+		}
+	}
+}
+
+func TestVerifyReportsUnwritableTemporaryDirectory(t *testing.T) {
+	missing := filepath.Join(t.TempDir(), "missing")
+	t.Setenv("TMPDIR", missing)
+	o := loadgen.Options{Rate: 1, Duration: time.Second}.WithDefaults()
+	if _, err := openHistory("", true, o); err == nil || !strings.Contains(err.Error(), "set TMPDIR") {
+		t.Errorf("at the start: got %v, want an error that names TMPDIR", err)
+	}
+	generator, err := loadgen.New(o, unresponsiveTarget{}, loadgen.NewHistograms())
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, r := &history{store: spill.New(missing, 0, nil)}, &loadRun{generator: generator}
+	h.store.Put([]byte{1})
+	h.complete(t.Context(), r)
+	if h.end(); len(r.report.Warnings) != 1 || len(r.report.Failures) != 0 {
+		t.Errorf("later: got warnings %q and failures %q, want one warning", r.report.Warnings, r.report.Failures)
 	}
 }

@@ -58,12 +58,19 @@ func (l *Load) eachPart(t *loadgen.Trace, depth uint64, skipped *Skipped, f func
 		}
 		return f(check.FromTrace(t, w))
 	}
-	n, together := min(t.Len()/l.partOps+1, partsMax), uint64(1)
+	hot, rest := map[uint64]int{}, t.Len()
+	if depth > 0 { // the whole load may have too many keys to count
+		hot, rest = l.hotKeys(t)
+	}
+	n, together := min(rest/l.partOps+1, partsMax-len(hot)), uint64(1)
 	if depth < 2 && (w.KeyDist == loadgen.KeysSequential || w.KeyDist == loadgen.KeysLatest) {
 		together = neighbors
 	}
 	var hash rand.PCG
-	for _, part := range t.Split(n, func(key uint64) int {
+	for _, part := range t.Split(n+len(hot), func(key uint64) int {
+		if i, ok := hot[key]; ok {
+			return n + i
+		}
 		hash.Seed(depth, key/together)
 		return int(hash.Uint64() % uint64(n))
 	}) {
@@ -72,6 +79,21 @@ func (l *Load) eachPart(t *loadgen.Trace, depth uint64, skipped *Skipped, f func
 		}
 	}
 	return nil
+}
+
+// hotKeys numbers the keys that fill a part of their own, and counts the operations on the other keys.
+func (l *Load) hotKeys(t *loadgen.Trace) (hot map[uint64]int, rest int) {
+	hot, ops := map[uint64]int{}, map[uint64]int{}
+	for e := range t.Between(-loadgen.Forever, loadgen.Forever) {
+		if ops[e.Key]++; ops[e.Key] == l.partOps && len(hot) < partsMax/2 {
+			hot[e.Key] = len(hot)
+		}
+	}
+	rest = t.Len()
+	for key := range hot {
+		rest -= ops[key]
+	}
+	return hot, rest
 }
 
 func oneKey(t *loadgen.Trace) bool {

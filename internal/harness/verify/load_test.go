@@ -32,3 +32,25 @@ func TestEachKeyIsInOneSmallPartOrSkipped(t *testing.T) {
 		}
 	}
 }
+
+type countingStore struct{ blocks int }
+
+func (s *countingStore) Put(block []byte) func() []byte {
+	s.blocks++
+	return func() []byte { return block }
+}
+
+// The hash keeps the hot key with its neighbors in the first two passes.
+func TestHotKeyIsCopiedAtMostTwice(t *testing.T) {
+	store := &countingStore{}
+	l := New(loadgen.Options{Workload: loadgen.Workload{KeyDist: loadgen.KeysLatest}}, store)
+	l.partOps, l.keyOpsMax = 100, 500
+	for seq := range uint64(20_000) {
+		l.Trace.Record(&loadgen.Op{Seq: seq, Kind: loadgen.Set, Key: []byte(l.options.Workload.Key(min(seq, 50)))})
+	}
+	recorded := store.blocks
+	skipped, err := l.EachPart(func(*check.History) error { return nil })
+	if copied := store.blocks - recorded; err != nil || skipped.Keys != 1 || copied > 2*recorded {
+		t.Errorf("got %d copies of %d blocks, %+v and error %v, want two each and one key", copied, recorded, skipped, err)
+	}
+}
