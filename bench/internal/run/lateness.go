@@ -2,6 +2,7 @@ package run
 
 import (
 	"fmt"
+	"sort"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/observe"
@@ -51,14 +52,23 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 // addedMax returns an upper bound on what late packets added to the quantile q of the response times. An
 // operation waits for hops packets in series, and late returns a quantile of the lateness of one packet.
 //
-// For any share e, at most e of the operations had a packet that was later than late(1-e/hops). Without them, the
-// quantile q is at least the quantile q-e, and each other operation lost at most hops times that lateness. This needs
-// no independence between packets, which a stall would violate.
+// For any share e, at most e of the operations had a packet that was later than late(1-e/hops), and each other
+// operation lost at most hops times that lateness. The late share can have moved the quantile only by those of its
+// operations that were close enough below it. This assumes that a stall is independent of an operation's own latency.
+// It needs no independence between packets, which a stall would violate.
 func addedMax(waited func(float64) float64, q float64, late func(float64) float64, hops int) float64 {
+	const steps = 10_000
+	above := func(us float64) float64 {
+		return 1 - float64(sort.Search(steps, func(i int) bool { return waited(float64(i+1)/steps) >= us }))/steps
+	}
 	n := float64(hops)
 	added := n * late(1)
-	for _, e := range []float64{.001, .002, .005, .01, .02, .05, .1, .2, .4} {
-		added = min(added, waited(q)-waited(q-e)+n*late(1-e/n))
+	for _, e := range []float64{.001, .002, .005, .01, .02, .05, .1, .15, .2, .3, .4} {
+		crossed := e
+		for range 4 { // each bound on the share that crossed the quantile gives a lower one
+			crossed = e * max(0, above(waited(q-crossed)-n*late(1))-(1-q))
+		}
+		added = min(added, waited(q)-waited(q-crossed)+n*late(1-e/n))
 	}
 	return added
 }

@@ -23,7 +23,8 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 		tail      time.Duration // the system's own latency, for one operation in 20; the others take 11 ms
 		lateShare float64
 		late      time.Duration
-		rttUs     float64 // the configured round trip, if it is not 10 ms
+		spread    time.Duration // the width of a uniform distribution that is added to the latency
+		rttUs     float64       // the configured round trip, if it is not 10 ms
 		want      result.FindingCode
 		inflated  string
 	}{
@@ -37,6 +38,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 		{name: "with the client's two packets", tail: 11 * ms, lateShare: .18, late: 3 * ms, want: finding.WireLate},
 		{name: "a noisy host", tail: 11 * ms, lateShare: .04, late: 5 * ms, inflated: "p95"},
 		{name: "a noisy host and a long link", tail: 0, lateShare: .04, late: 5 * ms, rttUs: 150e3},
+		{name: "a noisy host and a wide distribution", tail: 11 * ms, spread: 200 * ms, lateShare: .03, late: 5 * ms},
 		{name: "longer than a heartbeat", tail: 11 * ms, lateShare: .02, late: 80 * ms, want: finding.WireLate},
 	} {
 		random := rand.New(rand.NewPCG(1, 2))
@@ -48,6 +50,9 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 				took = time.Second
 			} else if e.Seq%20 == 0 {
 				took = c.tail
+			}
+			if c.spread > 0 {
+				took += time.Duration(random.Int64N(int64(c.spread)))
 			}
 			punctual = append(punctual, float64(took.Microseconds()))
 			for range 2 {

@@ -15,6 +15,10 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
+// HintsCaution is the caution of a result that has an arm with disconnect hints.
+const HintsCaution = "With disconnect hints, a follower campaigns as soon as the leader's connection or, over QUIC, " +
+	"its port closes; the setting is off by default."
+
 // medians returns each arm's median outage after a kind of fault.
 func (s *Trials) medians(kind string) model.Values {
 	return s.Values(func(a *model.Arm) *float64 { return model.Median(a.Outages(kind)) }, format.TimeMs)
@@ -126,8 +130,7 @@ func (s *Trials) caveats() []string {
 		parts = append(parts, "The leader was stopped in-process, which is not a crash.")
 	}
 	if i := slices.IndexFunc(s.Arms, model.Hints); i >= 0 && len(s.Kinds) > 0 {
-		parts = append(parts, "With disconnect hints, a follower campaigns as soon as the leader's connection or, over "+
-			"QUIC, its port closes; the setting is off by default.")
+		parts = append(parts, HintsCaution)
 		if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.System() != s.Arms[i].System() && !a.Baseline() }) {
 			parts = append(parts, "The other libraries have no such setting. They wait for their election timeout.")
 			if s.Default(s.Arms[i]) == nil {

@@ -21,11 +21,11 @@ func TestOverviewAnswersFourQuestionsInOrder(t *testing.T) {
 	for _, want := range []string{
 		"How long does a commit take", "the median commit takes 800 µs over TCP, and its largest part is fsync (62%)",
 		"TLS is the faster encrypted transport: the median commit latency of QUIC is 1.25 times", "TCP is not encrypted",
-		"commit QUIC 1.00 ms 3.00 ms 5.00 ms", "write response TLS 1.20 ms", "read response TCP 400 µs",
+		"commit, QUIC 1.00 ms 3.00 ms 5.00 ms", "write, TLS 1.20 ms", "read, TCP 400 µs",
 		"commit p50 1.00 [", "1.25 [",
 		"How much does it sustain?",
 		"What do batching and pipelining buy?", "16 ms with batching alone, and 11 ms with both",
-		"What does a leader failure cost?", "over TCP With `disconnect_hints`", "over TCP with hints",
+		"What does a leader failure cost?", "over TCP It is", "over TCP with hints. With the setting",
 	} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, want); !found {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/plot/vg/draw"
 
@@ -38,8 +39,12 @@ func (p Part) outage(d *page.Document) {
 			outages)
 	}
 	if outages := each(hinted, medianOutage); outages != "" {
-		d.Lead = "With `disconnect_hints`, a follower that sees its leader crash does not wait for the election timeout. " +
-			"The outage is then " + outages + ". A leader whose host fails silently gives no hint."
+		d.Lead = "It is " + outages + ". With the setting `disconnect_hints`, a follower that sees its leader crash " +
+			"does not wait for the election timeout. A host that fails silently gives no hint."
+		for i, text := range d.Cautions {
+			d.Cautions[i] = strings.TrimSpace(strings.Replace(text, faults.HintsCaution, "", 1))
+		}
+		d.Cautions = format.Distinct(d.Cautions...)
 	} else if len(p.Chapter.Lead) > 0 {
 		d.Lead = p.Chapter.Lead[0]
 	}

@@ -40,15 +40,15 @@ func (p Part) latency(d *page.Document) {
 }
 
 func (p Part) latencies() *table.Table {
-	t := format.Table("A commit is timed at the leader, from the proposal to the reply. A write and a read are timed at "+
-		"the client, from their intended start.", 2, "latency", "transport", "p50", "p99", "p99.9")
+	t := format.Table("All runs together. A commit is timed at the leader. A write and a read are response times at "+
+		"the client.", 1, "latency", "p50", "p99", "p99.9")
 	for _, row := range []struct {
 		name string
 		of   func(*model.Arm) result.Quantiles
 	}{
 		{"commit", commit},
-		{"write response", func(a *model.Arm) result.Quantiles { return a.Steady.WriteResponseUs }},
-		{"read response", func(a *model.Arm) result.Quantiles { return a.Steady.ReadResponseUs }},
+		{"write", func(a *model.Arm) result.Quantiles { return a.Steady.WriteResponseUs }},
+		{"read", func(a *model.Arm) result.Quantiles { return a.Steady.ReadResponseUs }},
 		{"response", func(a *model.Arm) (undivided result.Quantiles) {
 			if a.Steady.WriteResponseUs.N == 0 {
 				return a.Steady.ResponseUs
@@ -61,7 +61,7 @@ func (p Part) latencies() *table.Table {
 				continue
 			}
 			q := row.of(a)
-			cells := []table.Cell{table.Of(row.name), table.Of(name(a))}
+			cells := []table.Cell{table.Of(row.name + ", " + name(a))}
 			for i, us := range []*float64{q.P50, q.P99, q.P999} {
 				switch {
 				case us == nil:

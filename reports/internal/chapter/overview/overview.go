@@ -31,7 +31,7 @@ func New(parts []Part) layout.Report {
 		loaded.Missing += " This part needs a maximum rate from the part " + search.Name + "."
 	}
 	var r layout.Report
-	r.Kicker, r.Title = "raftmark, a benchmark of Raft clusters · overview", title(light, search, standard)
+	r.Kicker, r.Title = "raftmark, a benchmark of Raft clusters · overview", title(light, search)
 	r.Answers = []page.Answer{
 		{Question: overview.QuestionLatency, Findings: []page.Excerpt{light.excerpt(light.latency)}},
 		{Question: overview.QuestionThroughput, Findings: []page.Excerpt{search.excerpt(search.speed)}},
@@ -46,27 +46,22 @@ func New(parts []Part) layout.Report {
 	return r
 }
 
-// title states the main number of each of the parts, if they are valid and their first arms agree.
-func title(light, search, standard Part) string {
+// title states the commit latency and the sustained rate, if both are valid and belong to one transport.
+func title(light, search Part) string {
 	const plain = "Commit latency, throughput and failover"
-	for _, p := range []Part{light, search, standard} {
+	for _, p := range []Part{light, search} {
 		if !p.valid() || p.Report.Document.Overloaded || len(p.Arms[0].Injected()) > 0 {
 			return plain
 		}
 	}
-	same := func(p Part) *model.Arm {
-		i := slices.IndexFunc(p.Arms, func(a *model.Arm) bool { return name(a) == name(search.Arms[0]) })
-		if i < 0 {
-			return &model.Arm{}
+	over, rate := name(search.Arms[0]), sustained(search.Arms[0])
+	for _, a := range light.Arms {
+		if us := commit(a).P50; name(a) == over && us != nil && a.Steady != nil && rate != "" {
+			return fmt.Sprintf("Over %s, the median commit takes %s at %s, and the cluster sustains %s", over,
+				format.Time(*us), format.Offered(a.Rate()), rate)
 		}
-		return p.Arms[i]
 	}
-	us, rate, outage := commit(same(light)).P50, sustained(search.Arms[0]), medianOutage(same(standard))
-	if us == nil || rate == "" || outage == "" {
-		return plain
-	}
-	return fmt.Sprintf("Over %s, the cluster sustains %s; under light load, the median commit takes %s and the median "+
-		"outage %s", name(search.Arms[0]), rate, format.Time(*us), outage)
+	return plain
 }
 
 // describe adds the combined validity and setup of all parts to r.

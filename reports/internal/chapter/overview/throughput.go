@@ -66,7 +66,7 @@ func (p Part) search(s *result.Saturation) page.Block {
 			}
 			if n := len(line.Points); n > 0 {
 				line.Names = make([]string, n)
-				line.Names[map[bool]int{false: n / 4, true: n / 2}[long]] = name(a) + ", " + label
+				line.Names[map[bool]int{false: n / 4, true: n - 1}[long]] = name(a) + ", " + label
 			}
 			panel.Series = append(panel.Series, line)
 		}

@@ -67,13 +67,15 @@ func (p Part) fasterEncrypted() string {
 
 // ratios shows the cost of encryption, and the difference between the encrypted transports.
 func (p Part) ratios() *table.Table {
-	t := format.Table("Ratios with 95% confidence intervals. An interval that includes 1 is inconclusive.", 1,
-		"latency", "TLS ÷ TCP", "QUIC ÷ TLS")
-	for _, row := range [][2]string{
-		{"commit p50", metric.CommitP50}, {"commit p99", metric.CommitP99},
-		{"write p50", metric.WriteResponseP50}, {"write p99", metric.WriteResponseP99}, {"read p50", metric.ReadResponseP50},
-		{"any request, p50", metric.ResponseP50}, {"any request, p99", metric.ResponseP99},
-	} {
+	t := format.Table("The mean ratio over runs, with its 95% confidence interval. An interval that includes 1 is "+
+		"inconclusive.", 1, "latency", "TLS ÷ TCP", "QUIC ÷ TLS")
+	rows := [][2]string{{"response p50", metric.ResponseP50}, {"response p99", metric.ResponseP99}}
+	if p.Arms[0].Steady.WriteResponseUs.N > 0 {
+		rows = [][2]string{
+			{"write p50", metric.WriteResponseP50}, {"write p99", metric.WriteResponseP99}, {"read p50", metric.ReadResponseP50},
+		}
+	}
+	for _, row := range append([][2]string{{"commit p50", metric.CommitP50}, {"commit p99", metric.CommitP99}}, rows...) {
 		cells := []table.Cell{table.Of(row[0]), format.Missing(), format.Missing()}
 		for i, pair := range [][2]string{{"tcp", "tls"}, {"tls", "quic"}} {
 			if c, ok := p.ratio(row[1], pair[0], pair[1]); ok {
