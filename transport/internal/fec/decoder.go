@@ -78,6 +78,8 @@ func (d *Decoder) Receive(datagram, oob []byte, now time.Duration, deliver Deliv
 	case kindSource:
 		if after(h.number, d.end) <= 0 { // a packet that overtook others would lower the base delay
 			d.guard.arrived(h.stamp, now)
+		} else {
+			d.guard.gap(now)
 		}
 		d.source(h.number, body, oob, now, deliver)
 	case kindRepair:

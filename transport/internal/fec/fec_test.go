@@ -100,6 +100,24 @@ func TestCongestionIsNotHidden(t *testing.T) {
 	}
 }
 
+// The queue fills to 3 ms every 50 packets, which is below the threshold for its delay, and then drops one.
+func TestOverflowOfAShortQueueIsNotHidden(t *testing.T) {
+	p := newPath(t, 1)
+	p.fate = func(int) (time.Duration, bool) {
+		n := len(p.sent) % 50
+		return oneWay + time.Duration(n)*60*time.Microsecond, n != 49
+	}
+	p.send(3000, 100, busy)
+	repaired := p.counters.Repaired.Load()
+	if p.send(1000, 100, busy); p.counters.Repaired.Load() != repaired || p.counters.Congested.Load() == 0 {
+		t.Error("repairs continue, want every loss passed on")
+	}
+	p.fate = p.lossy(0.01, 1)
+	if p.send(3000, 100, busy); p.counters.Repaired.Load() == repaired {
+		t.Error("repairs did not resume after the congestion")
+	}
+}
+
 func TestNoiseIsNotCongestion(t *testing.T) {
 	var last time.Duration
 	for name, delay := range map[string]func(p *path) time.Duration{

@@ -23,6 +23,13 @@ const (
 	lossMax      = 0.08
 	lossPackets  = 1024
 	lossBurstMax = 8
+
+	// A queue drops packets when it is full, so its losses follow packets whose delay is above the mean. At most half of
+	// the random losses do. A share above overflowMax, averaged over overflowGaps gaps, therefore means congestion, even
+	// if the queue is too short for the threshold. The mean is over meanPackets packets.
+	overflowMax  = 0.75
+	overflowGaps = 32
+	meanPackets  = 256
 )
 
 // guard detects congestion in one direction. Its delays include the offset between the two clocks, and wrap around, so
@@ -40,13 +47,34 @@ type guard struct {
 
 	loss  float64
 	burst int
+
+	last          uint16  // the delay of the previous packet
+	aboveMean     float64 // by how many stamp units that delay exceeds the mean
+	overflow      float64 // the share of gaps that followed a delay above the mean
+	overflowUntil time.Duration
 }
 
-func (g *guard) congested() bool { return g.queue || g.loss > lossMax }
+func (g *guard) congested() bool { return g.queue || g.loss > lossMax || g.overflow > overflowMax }
+
+// gap records that packets are missing after the previous one.
+func (g *guard) gap(now time.Duration) {
+	if g.aboveMean > 1 {
+		g.overflow, g.overflowUntil = g.overflow+(1-g.overflow)/overflowGaps, now+baseLifetime
+	} else {
+		g.overflow -= g.overflow / overflowGaps
+	}
+}
 
 // arrived records the one-way delay of a packet.
 func (g *guard) arrived(stamp uint16, now time.Duration) {
-	g.sample[g.packets] = stampOf(now) - stamp
+	delay := stampOf(now) - stamp
+	if g.baseUntil > 0 {
+		g.aboveMean = (g.aboveMean + float64(int16(delay-g.last))) * (1 - 1.0/meanPackets)
+	}
+	if now >= g.overflowUntil {
+		g.overflow = 0
+	}
+	g.last, g.sample[g.packets] = delay, delay
 	if g.packets++; g.packets < samplePackets {
 		return
 	}
