@@ -99,6 +99,8 @@ func (c change) subject() string {
 		return name
 	case name != "":
 		return "enabling " + name
+	case c.Axis == "leader": // a node's number is a name, not a quantity
+		return fmt.Sprintf("moving the leader from node %s to node %s", c.From, c.To)
 	case numeric(c.From, c.To):
 		return fmt.Sprintf("increasing %s from %s to %s", axisName(c.Axis), c.From, c.To)
 	case c.Axis == "transport":

@@ -25,7 +25,7 @@ func TestOverviewAnswersFourQuestionsInOrder(t *testing.T) {
 		"commit p50 1.00 [", "1.25 [",
 		"How much does it sustain?",
 		"What do batching and pipelining buy?", "16 ms with batching alone, and 11 ms with both",
-		"What does a leader failure cost?", "over TCP It is", "over TCP with hints. With the setting",
+		"What does a leader failure cost?", "over TCP With the setting", "over TCP with hints",
 	} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, want); !found {

@@ -51,8 +51,8 @@ func (p Part) batching(d *page.Document) {
 	last, text := all[len(all)-1], func(i int) string { // rounded like the bar's label
 		return format.Grouped(int64(math.Round(chart.Round3(panels[len(all)-1].Bars[i].Value))))
 	}
-	d.Title = fmt.Sprintf("%s, Raft commits %s ops/s with neither, %s with pipelining, %s with batching and %s with both",
-		last.condition, text(neither), text(pipelining), text(batching), text(both))
+	d.Title = fmt.Sprintf("%s, the Raft core alone commits %s ops/s with neither, %s with pipelining, %s with batching "+
+		"and %s with both", last.condition, text(neither), text(pipelining), text(batching), text(both))
 	d.First = []page.Block{page.Figure{
 		Figure: plot.Bars("rates", "Throughput with and without batching and pipelining", "maximum ops/s", panels),
 		Caption: "A bar is the median over runs, and a dot is one run. Without batching, a message carries one entry. " +

@@ -39,8 +39,8 @@ func (p Part) outage(d *page.Document) {
 			outages)
 	}
 	if outages := each(hinted, medianOutage); outages != "" {
-		d.Lead = "It is " + outages + ". With the setting `disconnect_hints`, a follower that sees its leader crash " +
-			"does not wait for the election timeout. A host that fails silently gives no hint."
+		d.Lead = "With the setting `disconnect_hints`, a follower that sees its leader crash does not wait for the " +
+			"election timeout. The outage is then " + outages + ". A host that fails silently gives no hint."
 		for i, text := range d.Cautions {
 			d.Cautions[i] = strings.TrimSpace(strings.Replace(text, faults.HintsCaution, "", 1))
 		}

@@ -40,8 +40,8 @@ func (p Part) latency(d *page.Document) {
 }
 
 func (p Part) latencies() *table.Table {
-	t := format.Table("All runs together. A commit is timed at the leader. A write and a read are response times at "+
-		"the client.", 1, "latency", "p50", "p99", "p99.9")
+	t := format.Table("A commit is timed at the leader, a write and a read at the client. The runs are pooled, so one "+
+		"stall can dominate a tail. ≤ marks an upper bound.", 1, "latency", "p50", "p99", "p99.9")
 	for _, row := range []struct {
 		name string
 		of   func(*model.Arm) result.Quantiles

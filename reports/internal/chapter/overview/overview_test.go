@@ -34,7 +34,7 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	r := reporttest.Render(t, dir)
 	html := reporttest.Read(t, r.Page)
 	reporttest.Contains(t, unwrapped(r), "How much does it sustain? The cluster sustains", "Through the client port",
-		"!at least", "With a 10 ms round trip, Raft commits", "with pipelining",
+		"!at least", "With a 10 ms round trip, the Raft core alone", "with pipelining",
 		"not through the client port", "the median outage is", "median recovery time", "!INVALID")
 	reporttest.Contains(t, html, "5 of 5", `"fig-sustained-rate"`, `"fig-rates"`, `"fig-overlay-leader-kill"`)
 	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "## What does a leader failure cost?", "figures/rates.svg")
@@ -110,7 +110,7 @@ func TestOverviewShowsValidResultsDespiteFailedOnes(t *testing.T) {
 	r := reporttest.Render(t, dir)
 	for _, text := range []string{unwrapped(r), reporttest.Read(t, r.Page), reporttest.Read(t, r.Markdown)} {
 		reporttest.Contains(t, text, "INVALID", "!median outage", "!fig-outages", "did not run", "cannot be read",
-			"Raft commits", "no valid result for standard, throughput and failover-loaded", "!"+filepath.Dir(dir))
+			"core alone commits", "no valid result for standard, throughput and failover-loaded", "!"+filepath.Dir(dir))
 	}
 	wantLinkTargetsExist(t, r.Page)
 	if r.Stamp != reports.StampInvalid {

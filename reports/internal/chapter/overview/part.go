@@ -33,7 +33,7 @@ func (p Part) valid() bool { return p.Study != nil && p.Report.Document.Stamp ==
 
 // excerpt returns the summary of the part's report. If the part is valid, amend is called to adjust the summary.
 func (p Part) excerpt(amend func(*page.Document)) page.Excerpt {
-	e := page.Excerpt{Link: page.Link{Href: p.Href, Text: "Report of " + p.Name}}
+	e := page.Excerpt{Link: page.Link{Href: p.Href, Text: "Full report (" + p.Name + ")"}}
 	if p.Study == nil {
 		e.Stamp, e.Reasons = "NO RESULT", []string{p.Missing}
 		return e
