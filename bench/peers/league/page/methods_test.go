@@ -73,8 +73,8 @@ func TestLossesAsShipped(t *testing.T) {
 	if len(l.Losses()) != 0 || len(l.ShippedLosses()) != 1 || !strings.HasSuffix(l.Finding(), "3.0 s (Slow Copy)") {
 		t.Errorf("got %q, the losses %q, and as shipped %q", l.Finding(), l.Losses(), l.ShippedLosses())
 	}
-	wantTexts(t, dir, "As shipped, when all nodes lose power, Slow Copy lost acknowledged writes.", "41 of 5000 in 6 trials",
-		"0 of 5000 in 6 trials", "as shipped: in a cache", "https://example.com/sync", "hardened: sync always")
+	wantTexts(t, dir, "As shipped, when all nodes lose power, Slow Copy lost acknowledged writes.", "41 of 5,000 in 6 trials",
+		"0 of 5,000 in 6 trials", "as shipped: in a cache", "https://example.com/sync", "hardened: sync always")
 	if _, l = made(t, stock); !strings.HasPrefix(l.Finding(), "With shipped settings") {
 		t.Errorf("got the finding %q for a league of one row as shipped", l.Finding())
 	}
