@@ -12,7 +12,7 @@ load:
   read_share: 0.1
 warmup: 300ms
 steady: 2s
-runs: 7
+runs: 6
 interleave: slices
 axes:
   transport: [tcp, tls, quic]
