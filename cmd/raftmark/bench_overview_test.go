@@ -84,7 +84,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 }
 
 func TestOverviewDryRunAndUsageErrors(t *testing.T) {
-	wantRun(t, 0, "overview: 5 parts, expected duration 5m", "bench", "overview", "--dry-run")
+	wantRun(t, 0, "overview: 5 parts, expected duration 4m", "bench", "overview", "--dry-run")
 	wantRun(t, 2, `name "quick": must be the part that it replaces`, "bench", "overview", "--dry-run", "quick")
 	wantRun(t, 2, "its parts are latency, batching-pipelining", "list", "scenarios", "overview")
 	wantRun(t, 2, "-L log=pebble,mem: must have one value", "bench", "overview", "--dry-run", "-L", "log=pebble,mem")
