@@ -24,7 +24,7 @@ type Features uint64
 // FeatureFEC is optional: the sender uses forward error correction below QUIC with each peer that also offers it.
 const FeatureFEC Features = 1 << 0
 
-// FeaturesKnown is the set of features that a peer may require. There is none yet.
+// FeaturesKnown is the set of features that a peer may require. It is empty.
 const FeaturesKnown Features = 0
 
 // HelloBytesMax is the maximum payload size of a handshake or handshake reply.

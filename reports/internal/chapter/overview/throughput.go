@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// sustained returns the rate that an arm sustained in a long attempt, or "" if there is none.
+// sustained returns the rate that an arm sustained in a long attempt, or "" if no long attempt succeeded.
 func sustained(a *model.Arm) string {
 	switch s := a.Saturation; {
 	case s == nil || s.MaxPerS == 0 || s.ConfirmS == 0:
