@@ -51,7 +51,7 @@ test-catch-up: ## measure disk and memory use while an empty follower catches up
 	$(GOTEST) -v -count=1 -timeout 2h -run '^TestCatchUpUnderLoad$$' ./bench/cluster
 
 test-explain: build ## run the blind test of the diagnosis from SEED=1, or the runs that match PLANTS (10 minutes, as root on an idle host); writes results/explain-SEED/diagnosis.md
-test-explain-etcd: build ## run the blind test on etcd, which must be on PATH (8 minutes); adds to the same page
+test-explain-etcd: build ## run the blind test on the etcd on PATH (7 minutes); adds that version to the same page
 test-explain test-explain-etcd:
 	$(if $(filter-out 100,$(RUNS)),$(warning RUNS=$(RUNS) is ignored: the number of runs is fixed; select fewer with PLANTS, such as PLANTS=-1))
 	$(GO) build $(TRIMPATH) -o bin/blind ./internal/testkit/blind

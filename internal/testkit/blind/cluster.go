@@ -22,29 +22,46 @@ import (
 )
 
 // The indexes of the ports in the system files.
-const clientPort, adminPort = 0, 2
+const clientPort, etcdPeerPort, adminPort = 0, 1, 2
 
 // cluster is three running nodes of raftmark or etcd.
 type cluster struct {
 	*testbed.Cluster
 	plant  plant
 	nodes  []product.Node
-	leader uint64 // before the faults
+	leader uint64   // before the faults
+	args   []string // further arguments for each start of a node
 }
 
-// configured starts raftmark's nodes with further arguments.
+// configured starts the nodes with further arguments.
 type configured struct {
 	product.Cluster
-	args []string
+	args *[]string
 }
 
 // Commands implements product.Cluster.
 func (c configured) Commands(n product.Node) ([]product.Command, error) {
 	commands, err := c.Cluster.Commands(n)
 	if err == nil {
-		commands[0].Args = append(commands[0].Args, c.args...)
+		commands[0].Args = append(commands[0].Args, *c.args...)
 	}
 	return commands, err
+}
+
+// arguments returns the flags that a plant adds to the system file's command.
+func (p plant) arguments() (args []string) {
+	switch f := p.Outside; {
+	case p.Via != viaMetrics:
+		args = []string{"--election-max", fmt.Sprint(p.Election * 3 / 2)}
+		for key, value := range p.settings() {
+			args = append(args, "--set", fmt.Sprint(key, "=", value))
+		}
+	case f.Isolate > 0: // the default from 3.5; without it, the returning follower forces a real election
+		args = []string{"--pre-vote"}
+	case f.Unstarted || f.Replaced: // otherwise etcd refuses until its members have been connected for 5 s
+		args = []string{"--strict-reconfig-check=false"}
+	}
+	return args
 }
 
 func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
@@ -59,28 +76,27 @@ func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, place := &cluster{plant: p}, server.New
+	c, place := &cluster{plant: p, args: p.arguments()}, server.New
 	server.New = func(at product.Place) (product.Cluster, error) {
 		c.nodes = at.Nodes
 		servers, err := place(at)
-		if p.Via == viaMetrics || err != nil {
-			return servers, err
+		if err != nil {
+			return nil, err
 		}
-		args := []string{"--election-max", fmt.Sprint(p.Election * 3 / 2)}
-		for key, value := range p.settings() {
-			args = append(args, "--set", fmt.Sprint(key, "=", value))
-		}
-		return configured{servers, args}, nil
+		return configured{servers, &c.args}, nil
 	}
 	c.Cluster, err = testbed.Start(ctx, testbed.Options{
-		Product: server, Dir: h.work, Disks: p.Outside.Fsync > 0, Hosts: p.Outside.Link != relay.Link{}, SamePriority: true,
+		Product: server, Dir: h.work, Disks: p.Outside.Fsync > 0, SamePriority: true,
+		Hosts: p.Outside.Link != relay.Link{} || p.Outside.Isolate > 0,
 	})
 	return c, err
 }
 
 func (c *cluster) members(r role) []uint64 {
 	next, last := c.leader%3+1, (c.leader+1)%3+1
-	return map[role][]uint64{"": c.Members(), leader: {c.leader}, follower: {next}, followers: {next, last}}[r]
+	return map[role][]uint64{
+		"": c.Members(), leader: {c.leader}, follower: {next}, otherFollower: {last}, followers: {next, last},
+	}[r]
 }
 
 func (c *cluster) addresses(port int, ids ...uint64) (addresses []string) {
@@ -129,7 +145,9 @@ func (h harness) measureCluster(ctx context.Context, r *run, input string) (err 
 	var first, second samples
 	var group errgroup.Group
 	loading, stop := context.WithCancel(ctx)
-	group.Go(func() error { return c.generate(loading, p.Load.options(p.Seed), &first) })
+	if p.Load.Rate > 0 {
+		group.Go(func() error { return c.generate(loading, p.Load.options(p.Seed), &first) })
+	}
 	if p.Outside.Other.Rate > 0 {
 		group.Go(func() error { return c.generate(loading, p.Outside.Other.options(p.Seed+1), &second) })
 	}
@@ -216,9 +234,14 @@ func (c *cluster) inject(ctx context.Context) (err error) {
 	return c.Lab().Wire.Set(links)
 }
 
-// strike pauses or restarts the leader.
+// strike pauses or restarts the leader, or isolates a follower.
 func (c *cluster) strike(ctx context.Context, pids []int) (err error) {
 	id, f := c.leader, c.plant.Outside
+	if f.Isolate > 0 {
+		id = c.members(follower)[0]
+		err = c.CutLinks(ctx, id, fault.LinkCut{Send: true, Receive: true})
+		return errors.Join(err, await.Pause(ctx, f.Isolate), c.HealLinks(ctx, id))
+	}
 	if f.Crash || f.Pause > c.plant.Election { // an earlier strike has replaced the leader
 		_, _ = await.Until(ctx, observe, func() bool { id, err = c.Leader(ctx); return err == nil })
 	}
@@ -243,7 +266,7 @@ func (c *cluster) explainFlags() []string {
 	case viaLeader:
 		ids = c.members(leader)
 	case viaFollower:
-		ids = c.members(followers)[1:] // a fault of one follower affects the other one
+		ids = c.members(otherFollower)
 	default:
 	}
 	return []string{"--admin", strings.Join(c.addresses(adminPort, ids...), ","), "--duration", observe.String()}

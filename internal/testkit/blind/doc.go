@@ -11,6 +11,9 @@
 // A run's name is its kind and a number, so -1 selects one run of each kind. With RAFTMARK, list and score
 // diagnose the stored inputs again with that executable. docs/explanation/diagnosis.md defines the verdicts.
 //
+// An etcd run uses the etcd on PATH, and is stored in DIR/NAME@VERSION, so one DIR can hold several versions.
+// A run whose setup fails is attempted up to three times. If it still fails, the other runs continue.
+//
 // The verdicts depend only on the JSON output of explain. Choose a plant's strength by the clients' latency, and never
 // by the diagnosis.
 //

@@ -134,31 +134,42 @@ func benchmarkKinds() []kind {
 func etcdKinds() []kind {
 	return []kind{
 		{"etcd-control", 3, "", nothing},
-		{"etcd-disk", 3, "disk", func(d *draft) {
+		{"etcd-control-replaced", 1, "", func(d *draft) { d.Outside.Replaced = true }},
+		{"etcd-disk", 2, "disk", func(d *draft) {
 			d.Member = d.alternate(follower, leader)
 			d.Outside = faults{Fsync: d.ms(20, 80), FsyncOn: d.Member}
 		}},
 		{"etcd-neighbor", 2, "disk", func(d *draft) { d.Outside.Neighbor = d.count(32, 64) << 20 }},
-		{"etcd-quota", 3, "cpu", func(d *draft) { d.Member, d.Outside.Quota = leader, d.between(0.45, 0.65) }},
-		{"etcd-delay", 3, "link-delay", func(d *draft) {
+		{"etcd-quota", 2, "cpu", func(d *draft) { d.Member, d.Outside.Quota = leader, d.between(0.45, 0.65) }},
+		{"etcd-delay", 2, "link-delay", func(d *draft) {
 			d.Member = d.alternate(follower, "")
 			d.Outside.Link.Delay, d.Outside.LinkOf = d.ms(25, 80), d.Member
 		}},
-		{"etcd-member", 3, "member-down", func(d *draft) { deadMember(d); d.Member = follower }},
-		{"etcd-large-values", 3, "large-values", func(d *draft) {
+		{"etcd-member", 2, "member-down", func(d *draft) { deadMember(d); d.Member = follower }},
+		{"etcd-large-values", 2, "large-values", func(d *draft) {
 			d.Outside.Other = load{Rate: d.count(7, 10), Bytes: d.count(600<<10, 1<<20), Keys: 2}
 		}},
 		{"etcd-pause", 2, "pause", func(d *draft) {
 			d.Member, d.Outside.Pause, d.Outside.Period = leader, d.ms(400, 700), d.ms(3000, 5000)
 		}},
-		{"etcd-hung", 2, "member-down", func(d *draft) { d.Member, d.Outside.Hang = follower, follower }},
-		{"etcd-alarm", 2, "alarm", func(d *draft) { d.Outside.Alarm = true }},
-		{"etcd-unstarted", 2, "member-down", func(d *draft) { d.Outside.Unstarted = true }},
+		{"etcd-hung", 1, "member-down", func(d *draft) { d.Member, d.Outside.Hang = follower, follower }},
+		{"etcd-alarm", 1, "alarm", func(d *draft) { d.Outside.Alarm = true }},
+		{"etcd-unstarted", 1, "member-down", func(d *draft) { d.Outside.Unstarted = true }},
 		{"etcd-defrag", 2, "defrag", func(d *draft) {
 			d.Member, d.Means, d.Outside.Defrag = follower, []string{"disk"}, d.count(40, 80)
 		}},
 		{"etcd-watchers", 2, "watchers", func(d *draft) {
 			d.Member, d.Means, d.Outside.Watchers = follower, []string{"cpu"}, d.count(400, 800)
+		}},
+		// The partition outlasts the maximum election timeout, so the follower loses its leader and finds it again.
+		{"etcd-isolated", 2, "member-down", func(d *draft) {
+			d.Member, d.Outside = follower, faults{Isolate: d.ms(2200, 2800), Period: d.ms(2000, 4000), Times: 1}
+		}},
+		// Two of three voters are connected, but a vote takes longer than the maximum election timeout. Counting the removed
+		// member would make that two of four, which is not a quorum.
+		{"etcd-replaced-no-leader", 1, "no-leader", func(d *draft) {
+			d.Means, d.Load = []string{"member-down", "link-delay"}, load{}
+			d.Outside.Replaced, d.Outside.Kill, d.Outside.Link.Delay = true, leader, d.ms(1200, 1500)
 		}},
 	}
 }

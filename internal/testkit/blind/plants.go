@@ -27,9 +27,10 @@ const (
 type role string
 
 const (
-	leader    role = "leader"
-	follower  role = "follower"
-	followers role = "followers"
+	leader        role = "leader"
+	follower      role = "follower"
+	otherFollower role = "other follower" // a fault of one follower does not affect it
+	followers     role = "followers"
 )
 
 // plant describes one run and the causes that are injected into it.
@@ -76,11 +77,14 @@ type faults struct {
 	// These apply only to etcd.
 	Alarm     bool `json:",omitzero"` // the NOSPACE alarm is on
 	Unstarted bool `json:",omitzero"` // a voter is added, but not started
+	Replaced  bool `json:",omitzero"` // a follower was replaced by a new member before the other faults
 	Defrag    int  `json:",omitzero"` // MiB of data, which a follower defragments repeatedly
 	Watchers  int  `json:",omitzero"` // watches of all keys at a follower
 
-	// Once per Period, the leader or the load generator gets SIGSTOP for Pause, or the leader is killed and restarted.
+	// Once per Period, the leader or the load generator gets SIGSTOP for Pause, or the leader is killed and restarted,
+	// or a follower is partitioned from its peers for Isolate.
 	Period, Pause    time.Duration `json:",omitzero"`
+	Isolate          time.Duration `json:",omitzero"`
 	Generator, Crash bool          `json:",omitzero"`
 	Times            int           `json:",omitzero"` // 0 means until the end of the run
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -23,7 +24,8 @@ import (
 const (
 	warmup, observe    = 300 * time.Millisecond, 2500 * time.Millisecond
 	observeEtcd        = 10 * time.Second
-	runMax             = time.Minute
+	runMax             = 2 * time.Minute
+	attemptsMax        = 3
 	runFile, inputName = "run.json", "input"
 )
 
@@ -31,6 +33,7 @@ const (
 type run struct {
 	Plant      plant
 	Conditions string // the date, the seed, the build and the host
+	Version    string `json:",omitzero"` // etcd's version
 	Member     uint64 `json:",omitzero"` // the ID of Plant.Member
 	Client     latency
 	Steal      float64 // the share of the host's CPU time that the hypervisor withheld
@@ -40,6 +43,14 @@ type run struct {
 	// ExtraRevisions is the growth of etcd's revision minus the load's acknowledged writes. Up to UnknownWrites of them
 	// can belong to the load too.
 	ExtraRevisions, UnknownWrites int64 `json:",omitzero"`
+}
+
+// name returns the name of the run's directory.
+func (r run) name() string {
+	if r.Version == "" {
+		return r.Plant.Name
+	}
+	return r.Plant.Name + "@" + r.Version
 }
 
 // answer is the output of raftmark explain --json.
@@ -59,31 +70,47 @@ type cause struct {
 // harness holds the absolute paths of the executable under test and of a scratch directory.
 type harness struct{ raftmark, work string }
 
-// record measures the plants that are missing from dir.
+// record measures the plants that are missing from dir. A run that fails does not stop the others.
 func record(ctx context.Context, plants []plant, seed uint64, dir, raftmark string) error {
 	dir, dirErr := filepath.Abs(dir)
 	raftmark, err := filepath.Abs(raftmark)
 	if err := errors.Join(dirErr, err); err != nil {
 		return err
 	}
-	conditions, err := conditionsOf(ctx, plants[0].system(), seed, raftmark)
+	conditions, version, err := conditionsOf(ctx, plants[0].system(), seed, raftmark)
 	if err != nil {
 		return err
 	}
 	h := harness{raftmark, filepath.Join(dir, "work")}
 	var failed []error
 	for i, p := range plants {
-		if _, err := os.Stat(filepath.Join(dir, p.Name, runFile)); err == nil || ctx.Err() != nil {
+		r, began := run{Plant: p, Conditions: conditions, Version: version}, time.Now()
+		own := filepath.Join(dir, r.name())
+		if _, err := os.Stat(filepath.Join(own, runFile)); err == nil || ctx.Err() != nil {
 			continue
 		}
-		r, began := run{Plant: p, Conditions: conditions}, time.Now()
-		if err := h.recordRun(ctx, &r, filepath.Join(dir, p.Name)); err != nil {
-			failed = append(failed, fmt.Errorf("%s: %w", p.Name, err))
+		r, err := attempt(ctx, os.Stdout, r, func(r *run) error { return h.recordRun(ctx, r, own) })
+		if err != nil {
+			failed = append(failed, fmt.Errorf("%s: %w", r.name(), err))
 			continue
 		}
-		fmt.Printf("%3d of %d  %-21s %4.1f s  %v\n", i+1, len(plants), p.Name, time.Since(began).Seconds(), r.Client)
+		fmt.Printf("%3d of %d  %-25s %4.1f s  %v\n", i+1, len(plants), p.Name, time.Since(began).Seconds(), r.Client)
 	}
 	return errors.Join(append(failed, ctx.Err())...)
+}
+
+// attempt repeats a run whose setup fails. It never repeats a run that has a diagnosis, which would discard an answer.
+func attempt(ctx context.Context, log io.Writer, blank run, measure func(*run) error) (run, error) {
+	for n := 1; ; n++ {
+		r := blank
+		err := measure(&r)
+		if err != nil {
+			fmt.Fprintf(log, "%s: attempt %d failed: %v\n", r.name(), n, err)
+		}
+		if err == nil || r.Took > 0 || n == attemptsMax || ctx.Err() != nil {
+			return r, err
+		}
+	}
 }
 
 // recordRun measures a plant, and tests the advice in the first run of each kind of benchmark. It writes runFile last,
@@ -170,13 +197,15 @@ func versionOf(ctx context.Context, program, argument string) (string, error) {
 	return "`" + line + "`", nil
 }
 
-func conditionsOf(ctx context.Context, system string, seed uint64, raftmark string) (string, error) {
+// conditionsOf describes a campaign. For etcd, it also returns the version that is on PATH.
+func conditionsOf(ctx context.Context, system string, seed uint64, raftmark string) (text, version string, err error) {
 	build, err := versionOf(ctx, raftmark, "version")
 	target, window, model := "test-explain", observe, "unknown model"
 	if system == "etcd" && err == nil {
 		var etcd string
 		etcd, err = versionOf(ctx, "etcd", "--version")
-		build, target, window = build+" and "+etcd, "test-explain-etcd", observeEtcd
+		version = strings.Trim(etcd[strings.LastIndexByte(etcd, ' ')+1:], "`")
+		target, window = "test-explain-etcd", observeEtcd
 	}
 	info, _ := os.ReadFile("/proc/cpuinfo")
 	if m := regexp.MustCompile(`model name\s*: (.+)`).FindSubmatch(info); m != nil {
@@ -185,7 +214,7 @@ func conditionsOf(ctx context.Context, system string, seed uint64, raftmark stri
 	return fmt.Sprintf("Recorded on %s with `make %s SEED=%d`, using %s.\n"+
 		"Three nodes and their clients shared one %s/%s host with %d CPUs (%s). Each diagnosis covers %v.",
 		time.Now().UTC().Format(time.DateOnly), target, seed, build, runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), model,
-		window), err
+		window), version, err
 }
 
 // readRuns returns the complete runs in dir.
@@ -214,7 +243,7 @@ func diagnoseAgain(ctx context.Context, runs []run, dir, raftmark string) error 
 		return err
 	}
 	for i := range runs {
-		input := filepath.Join(dir, runs[i].Plant.Name, inputName)
+		input := filepath.Join(dir, runs[i].name(), inputName)
 		if _, err := os.Stat(input); err == nil {
 			runs[i].Answer, _ = explain(ctx, raftmark, input)
 			runs[i].Conditions += "\nThe stored inputs were diagnosed again with " + build + "."

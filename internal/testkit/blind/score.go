@@ -12,9 +12,9 @@ import (
 
 // The targets. Those of raftmark exclude the controls, and those of etcd include them.
 const (
-	rightMin, wrongMax         = 90, 3
-	etcdRightMin, etcdWrongMax = 28, 1
-	tookMax                    = 30 * time.Second
+	rightMin, wrongMax                = 90, 3
+	etcdRightPercentMin, etcdWrongMax = 85, 1 // per version
+	tookMax                           = 30 * time.Second
 )
 
 type verdict string
@@ -68,8 +68,8 @@ func (r run) named() string {
 }
 
 func (r run) String() string {
-	return strings.TrimSpace(fmt.Sprintf("%-21s %-7s via %-8s planted %s; named %s; %v; steal %.0f%% %s",
-		r.Plant.Name, r.verdict(), r.Plant.Via, r.planted(), r.named(), r.Client, 100*r.Steal, r.Answer.Error))
+	return strings.TrimSpace(fmt.Sprintf("%-32s %-7s via %-8s planted %s; named %s; %v; steal %.0f%% %s",
+		r.name(), r.verdict(), r.Plant.Via, r.planted(), r.named(), r.Client, 100*r.Steal, r.Answer.Error))
 }
 
 // distinct returns the different keys of the items, in the order of their first appearance.
@@ -120,15 +120,20 @@ func score(out io.Writer, all []run) (err error) {
 		if system == "etcd" {
 			err = errors.Join(err, scoreEtcd(out, runs))
 		} else {
-			err = errors.Join(err, scoreRaftmark(out, runs))
+			err = errors.Join(err, scoreRaftmark(out, runs), checkComplete(out, runs, system))
+			writeKinds(out, runs)
 		}
-		if want := len(plan(system, 0)); len(runs) != want {
-			fmt.Fprintf(out, "\nThe campaign is incomplete: %d of %d runs are recorded.\n", len(runs), want)
-			err = errors.Join(err, fmt.Errorf("%s: %d runs, want %d", system, len(runs), want))
-		}
-		writeKinds(out, runs)
 	}
 	return err
+}
+
+func checkComplete(out io.Writer, runs []run, title string) error {
+	want := len(plan(runs[0].Plant.system(), 0))
+	if len(runs) == want {
+		return nil
+	}
+	fmt.Fprintf(out, "\nThe campaign is incomplete: %d of %d runs are recorded.\n", len(runs), want)
+	return fmt.Errorf("%s: %d runs, want %d", title, len(runs), want)
 }
 
 func checkTargets(runs []run, system string, rightMin, wrongMax int) error {
@@ -164,7 +169,31 @@ func scoreRaftmark(out io.Writer, runs []run) error {
 	return checkTargets(planted, "raftmark", rightMin, wrongMax)
 }
 
-func scoreEtcd(out io.Writer, runs []run) error {
+// falselyHealthy reports whether the diagnosis claimed that nothing is wrong although a cause was planted.
+func (r run) falselyHealthy() bool { return r.Answer.Healthy && !r.control() }
+
+// scoreEtcd writes a table with one row per version, and then a section for each version.
+func scoreEtcd(out io.Writer, all []run) (err error) {
+	version := func(r run) string { return cmp.Or(r.Version, "(unknown version)") }
+	versions := distinct(all, version)
+	slices.Sort(versions)
+	fmt.Fprint(out, "| etcd | runs | right | wrong | partial | missed | \"nothing is wrong\" with a plant | "+
+		"controls right |\n| --- | --: | --: | --: | --: | --: | --: | --: |\n")
+	var sections strings.Builder
+	for _, v := range versions {
+		runs := where(all, func(r run) bool { return version(r) == v })
+		controls, title := where(runs, run.control), "etcd "+v
+		fmt.Fprintf(out, "| %s | %s | %d | %d of %d |\n", v, tally(runs), len(where(runs, run.falselyHealthy)),
+			count(controls, right), len(controls))
+		fmt.Fprintf(&sections, "\n### %s\n\n", title)
+		err = errors.Join(err, scoreVersion(&sections, runs, title), checkComplete(&sections, runs, title))
+		writeKinds(&sections, runs)
+	}
+	fmt.Fprint(out, sections.String())
+	return err
+}
+
+func scoreVersion(out io.Writer, runs []run, title string) error {
 	took := slices.MaxFunc(runs, func(a, b run) int { return cmp.Compare(a.Took, b.Took) }).Took
 	exact := where(runs, func(r run) bool { return r.ExtraRevisions == 0 })
 	changed := where(runs, func(r run) bool { return r.ExtraRevisions < 0 || r.ExtraRevisions > r.UnknownWrites })
@@ -174,16 +203,16 @@ func scoreEtcd(out io.Writer, runs []run) error {
 	if n := len(runs) - len(exact) - len(changed); n > 0 {
 		fmt.Fprintf(out, "In %d runs, this check is inconclusive, because some writes had an unknown outcome.\n", n)
 	}
-	err := checkTargets(runs, "etcd", etcdRightMin, etcdWrongMax)
-	for _, r := range where(runs, func(r run) bool { return r.Answer.Healthy && !r.control() }) {
+	err := checkTargets(runs, title, (etcdRightPercentMin*len(runs)+99)/100, etcdWrongMax)
+	for _, r := range where(runs, run.falselyHealthy) {
 		fmt.Fprintf(out, "For %s, the diagnosis claimed that nothing is wrong.\n", r.Plant.Name)
-		err = errors.Join(err, fmt.Errorf("%s: the diagnosis claimed that nothing is wrong", r.Plant.Name))
+		err = errors.Join(err, fmt.Errorf("%s: the diagnosis claimed that nothing is wrong", r.name()))
 	}
 	if took > tookMax {
-		err = errors.Join(err, fmt.Errorf("etcd: a diagnosis took %v, want at most %v", took, tookMax))
+		err = errors.Join(err, fmt.Errorf("%s: a diagnosis took %v, want at most %v", title, took, tookMax))
 	}
 	for _, r := range changed {
-		err = errors.Join(err, fmt.Errorf("%s: %d revisions beyond the acknowledged writes, want 0 to %d", r.Plant.Name,
+		err = errors.Join(err, fmt.Errorf("%s: %d revisions beyond the acknowledged writes, want 0 to %d", r.name(),
 			r.ExtraRevisions, r.UnknownWrites))
 	}
 	return err

@@ -2,11 +2,13 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -35,9 +37,9 @@ func TestPlanHasDocumentedRunCounts(t *testing.T) {
 	liveRuns := where(faultRuns, func(r run) bool { return r.Plant.Via != viaResult })
 	names := distinct(append(allRuns, correctlyDiagnosedRuns("etcd")...), func(r run) string { return r.Plant.Name })
 	if len(allRuns) != 112 || len(faultRuns) != 100 || len(externalFaultRuns) < 50 || len(liveRuns) < 50 ||
-		len(names) != 144 {
+		len(names) != 140 {
 		t.Errorf("got %d runs, %d with a fault, %d with an external fault, %d diagnosed on the live cluster, "+
-			"and %d distinct run names for raftmark and etcd; want 112, 100, at least 50, at least 50 and 144", len(allRuns),
+			"and %d distinct run names for raftmark and etcd; want 112, 100, at least 50, at least 50 and 140", len(allRuns),
 			len(faultRuns), len(externalFaultRuns), len(liveRuns), len(names))
 	}
 	if !reflect.DeepEqual(plan("raftmark", 1), plan("raftmark", 1)) {
@@ -116,14 +118,58 @@ func TestScoreFailsAboveAllowedNumberOfIncorrectRuns(t *testing.T) {
 	}
 }
 
+func TestEachEtcdVersionIsScoredSeparately(t *testing.T) {
+	var runs []run
+	for _, version := range []string{"3.7.5", "3.4.23"} {
+		for _, r := range correctlyDiagnosedRuns("etcd") {
+			r.Version = version
+			runs = append(runs, r)
+		}
+	}
+	if names := distinct(runs, run.name); len(names) != len(runs) {
+		t.Errorf("got %d directories for %d runs, want one per run", len(names), len(runs))
+	}
+	runs[0].Answer.Named, runs[28].Answer.Named = []cause{{Code: "gc"}}, []cause{{Code: "gc"}}
+	if err := score(io.Discard, runs); err != nil {
+		t.Errorf("one wrong cause per version: got error %v, want none", err)
+	}
+	runs[1].Answer = answer{Healthy: true}
+	var page strings.Builder
+	err := score(&page, runs)
+	const rows = "| 3.4.23 | 28 | 27 | 1 | 0 | 0 | 0 | 4 of 4 |\n| 3.7.5 | 28 | 26 | 1 | 0 | 1 | 1 | 4 of 4 |\n"
+	if err == nil || !strings.Contains(page.String(), rows) {
+		t.Errorf("got error %v and page\n%s\nwant an error and the rows\n%s", err, &page, rows)
+	}
+}
+
+func TestOnlyFailedSetupIsRepeated(t *testing.T) {
+	for _, c := range []struct {
+		failures, wantAttempts int
+		took                   time.Duration // of the diagnosis in a failed attempt
+		wantError              bool
+	}{{0, 1, 0, false}, {1, 2, 0, false}, {9, attemptsMax, 0, true}, {1, 1, time.Second, true}} {
+		attempts := 0
+		_, err := attempt(t.Context(), io.Discard, run{}, func(r *run) error {
+			if attempts++; attempts > c.failures {
+				return nil
+			}
+			r.Took = c.took
+			return errors.New("timeout")
+		})
+		if attempts != c.wantAttempts || (err != nil) != c.wantError {
+			t.Errorf("%+v: got %d attempts and error %v", c, attempts, err)
+		}
+	}
+}
+
 func TestStoredRunIsDiagnosedAgain(t *testing.T) {
 	dir := t.TempDir()
-	runJSON, _ := json.Marshal(run{Plant: plant{Name: "a", Causes: []string{"window"}}})
-	_ = os.Mkdir(filepath.Join(dir, "a"), 0o755) // if this fails, the WriteFile calls below fail too
+	runJSON, _ := json.Marshal(run{Plant: plant{Name: "a", Causes: []string{"window"}}, Version: "1"})
+	_ = os.Mkdir(filepath.Join(dir, "a@1"), 0o755) // if this fails, the WriteFile calls below fail too
 	for name, text := range map[string]string{
-		"raftmark":       "#!/bin/sh\ncat \"${3:-/dev/null}\"\n",
-		"a/" + runFile:   string(runJSON),
-		"a/" + inputName: `[{"causes": [{"code": "disk"}, {"code": "window", "named": true}]}]`,
+		"raftmark":         "#!/bin/sh\ncat \"${3:-/dev/null}\"\n",
+		"a@1/" + runFile:   string(runJSON),
+		"a@1/" + inputName: `[{"causes": [{"code": "disk"}, {"code": "window", "named": true}]}]`,
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o755); err != nil {
 			t.Fatal(err)
