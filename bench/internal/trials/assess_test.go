@@ -328,3 +328,20 @@ func TestReadsDoNotEndAnOutage(t *testing.T) {
 		}
 	}
 }
+
+// On a busy host, a fault may be confirmed only after the new leader has been elected, or has even served clients.
+func TestFaultConfirmedAfterTheElectionIsAFailover(t *testing.T) {
+	o := observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), failoverEvents(), steadyBaseline)
+	for _, kind := range []string{result.KindLeaderKill, result.KindLeaderPause} {
+		for _, confirmed := range []time.Duration{1385 * ms, 1395 * ms, 1600 * ms} {
+			trial := leaderKillTrial()
+			trial.kind, trial.inject = kind, confirmed
+			trial.inject = trial.onset(o)
+			row, findings := assess(o, trial, observe.Clock{})
+			if findings.text() != "" || row.InjectUs != 999_500 || row.DetectUs != 1_250_000 || row.CommitUs != 1_390_000 {
+				t.Errorf("%s confirmed at %v: got findings %q and %+v, want the whole failover from the last acknowledgement",
+					kind, confirmed, findings.text(), row)
+			}
+		}
+	}
+}

@@ -131,13 +131,23 @@ func (t *trialRecord) held(recovered time.Duration) anomalies {
 
 // onset returns when a killed leader stopped serving (see R11 in docs/explanation/methodology.md). A process stops when
 // SIGKILL arrives, but its exit is confirmed only once the kernel has freed its memory, which can take tens of
-// milliseconds.
+// milliseconds. On a busy host, any fault that deposes the leader may be confirmed only after the election.
 func (t *trialRecord) onset(o observe.Observations) time.Duration {
-	out := o.Outage(t.command, t.end)
-	if !t.traits().Kills || t.traits().Election != fault.ElectionSure || t.inTurn || out.To <= t.inject {
+	if t.traits().Election != fault.ElectionSure || t.inTurn {
 		return t.inject
 	}
-	return min(t.inject, max(t.command, out.From))
+	onset := t.inject
+	if out := o.Outage(t.command, t.end); t.traits().Kills && out.To > t.inject {
+		onset = min(onset, out.From)
+	}
+	slack := 2 * o.ClockBound(t.from, t.end)
+	if e := o.Election(t.term, t.command-slack, t.end); e.Elect != observe.Never && e.Elect < onset-slack {
+		onset = o.LastAck(e.Elect)
+		if e.Detect != observe.Never { // a reply of the old leader may arrive late
+			onset = min(onset, e.Detect)
+		}
+	}
+	return max(t.command, onset)
 }
 
 // noFailoverMs returns how long the trial waited for a failover that never happened, or 0. Availability is judged from
