@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"time"
@@ -26,35 +27,24 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 	outcome := Outcome{Dir: b.opts.Dir, Interrupted: interrupted, Down: b.down}
 	b.manifest.Finished = time.Now().UTC()
 	b.manifest.Interrupted = interrupted
-	b.changes = hostinfo.Read("/").Since(b.before)
-	if len(b.Measured) > 0 { // calibration and the safety checks can exhaust a quota without changing any number
-		b.changes.ThrottledPercent = b.Measured.Throttled()
-	}
+	b.readChanges()
 	if e := b.opts.earlier; e != nil {
-		b.changes, e.extended = e.Changes.Worst(b.changes), b.Last != nil && b.Last.Rounds > e.Rounds
+		e.extended = b.Last != nil && b.Last.Rounds > e.Rounds
 	}
 	var rewindErr error
 	if interrupted {
 		rewindErr = b.rewind()
 	}
-	b.manifest.Environment.StealPercent = b.changes.StealPercent
-	b.manifest.Environment.ThrottledPercent = b.changes.ThrottledPercent
 	if b.Hosts != nil {
 		_ = b.Hosts.Busy(b.manifest.Hosts) // a disconnected host has already failed the run
 		outcome.HostData = b.Hosts.Kept()
 	}
-	r := b.analyze(b.summary(interrupted, failed))
-	outcome.Summary, outcome.Noisy = r.Summary, noisy(r.Summary)
-	outcome.Summary.Effects, outcome.Summary.Best = analysis.Effects(r)
+	outcome.Summary = b.conclude(interrupted, failed)
+	outcome.Noisy = noisy(outcome.Summary)
 	err := errors.Join(
 		rewindErr,
-		b.Writer.WriteManifest(b.manifest),
-		b.Writer.WriteSummary(outcome.Summary), // before the detail files, which may fill the disk
-		b.Ops.Close(),
-		b.Intervals.Close(),
-		b.WriteArms(),
-		b.kind.Write(b.Writer),
-		b.Writer.WriteSummary(outcome.Summary), // again, because some summary files depend on the details
+		b.write(outcome.Summary, b.Ops, b.Intervals),
+		b.Writer.WriteManifest(b.manifest), // only now is a provisional result replaced
 		b.trim(),
 		b.writeCheckpoint(outcome.Summary),
 		b.Writer.Close(),
@@ -69,6 +59,42 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 		err = errors.Join(err, os.Remove(data))
 	}
 	return outcome, err
+}
+
+// readChanges records how the host's counters have changed since the start.
+func (b *bench) readChanges() {
+	b.changes = hostinfo.Read("/").Since(b.before)
+	if len(b.Measured) > 0 { // calibration and the safety checks can exhaust a quota without changing any number
+		b.changes.ThrottledPercent = b.Measured.Throttled()
+	}
+	if e := b.opts.earlier; e != nil {
+		b.changes = e.Changes.Worst(b.changes)
+	}
+	b.manifest.Environment.StealPercent = b.changes.StealPercent
+	b.manifest.Environment.ThrottledPercent = b.changes.ThrottledPercent
+}
+
+// conclude returns the summary with its comparisons, as it is stored.
+func (b *bench) conclude(interrupted bool, failed error) result.Summary {
+	r := b.analyze(b.summary(interrupted, failed))
+	s := r.Summary
+	s.Effects, s.Best = analysis.Effects(r)
+	return s
+}
+
+// write stores the manifest, the summary and the records, and closes the given streams. If the experiment has
+// provisional results, the manifest marks this one as such too, because the files disagree until all are replaced.
+func (b *bench) write(s result.Summary, streams ...io.Closer) error {
+	m := b.manifest
+	if b.Idle != nil {
+		m.Interrupted, m.Finished = true, time.Time{}
+	}
+	err := errors.Join(b.Writer.WriteManifest(m), b.Writer.WriteSummary(s)) // first, as the records may fill the disk
+	for _, stream := range streams {
+		err = errors.Join(err, stream.Close())
+	}
+	return errors.Join(err, b.WriteArms(), b.kind.Write(b.Writer),
+		b.Writer.WriteSummary(s)) // again, because some summary files depend on the records
 }
 
 // summary summarizes all arms, and derives the verdict from their findings.
@@ -116,11 +142,21 @@ func noisy(s result.Summary) bool {
 
 // pairs returns the comparisons of an experiment with a budget, as they would be stored if it ended now.
 func (b *bench) pairs() []result.Pair {
-	for _, arm := range b.Arms { // summary adds and changes findings
-		defer func(findings []result.Finding) { arm.Findings = findings }(arm.Findings)
-		arm.Findings = observe.Copies(arm.Findings)
-	}
+	defer b.copyFindings()()
 	return b.analyze(b.summary(false, nil)).Summary.Sequential.Pairs
+}
+
+// copyFindings gives the arms copies of their findings until restore is called, because summary adds and changes some.
+func (b *bench) copyFindings() (restore func()) {
+	originals := make([][]result.Finding, len(b.Arms))
+	for i, arm := range b.Arms {
+		originals[i], arm.Findings = arm.Findings, observe.Copies(arm.Findings)
+	}
+	return func() {
+		for i, arm := range b.Arms {
+			arm.Findings = originals[i]
+		}
+	}
 }
 
 // analyze returns the part of the result that comparisons need. With a budget, it also compares the pairs.
@@ -145,9 +181,12 @@ func (b *bench) analyze(s result.Summary) *result.Result {
 
 // stopped returns the findings for an interruption, an early failure, and external servers that are still unreachable.
 func (b *bench) stopped(interrupted bool, failed error) (findings []result.Finding) {
-	if b.rewound {
+	switch {
+	case b.provisional:
+		findings = append(findings, result.NewFinding(finding.Unfinished, 0, nil))
+	case b.rewound:
 		findings = append(findings, result.NewFinding(finding.RoundsKept, 0, finding.Values{"round": b.Last.Rounds}))
-	} else if interrupted {
+	case interrupted:
 		findings = append(findings, result.NewFinding(finding.Interrupted, 0, nil))
 	}
 	if failed != nil {

@@ -71,6 +71,8 @@ type Options struct {
 	// If evenly is set, the nodes run at the same scheduling priority as this process. Tests set it, because they run
 	// concurrently with other tests and can tolerate send lag.
 	evenly bool
+	// provisionalEvery replaces provisionalInterval in tests.
+	provisionalEvery time.Duration
 
 	// reach and clientsOn are set only on a load host. reach holds the options for connecting to the nodes' hosts, and
 	// clientsOn is the name of the load host.

@@ -60,7 +60,8 @@ func openEarlier(dir string) (e *earlier, unlock func(), err error) {
 }
 
 func (e *earlier) read(dir string) (err error) {
-	if _, err := os.Stat(filepath.Join(dir, result.SummaryFile)); err == nil { // otherwise, the benchmark may be running
+	// Without the file that is written last, the benchmark may be running, and needs its temporary files.
+	if _, err := os.Stat(filepath.Join(dir, result.ChecksumsFile)); err == nil {
 		if err := atomicfile.Recover(dir); err != nil {
 			return err
 		}
@@ -71,6 +72,8 @@ func (e *earlier) read(dir string) (err error) {
 	switch {
 	case e.Summary.Verdict == result.VerdictUnsafe:
 		return errors.New("the result has a safety violation")
+	case e.Manifest.Interrupted && e.Manifest.Finished.IsZero():
+		return errors.New("the benchmark was killed or is still running, so the result has no checkpoint")
 	case e.Summary.Sequential == nil:
 		return errors.New("the result was not measured in the paired rounds of a --budget")
 	case unrepairable(e.Summary):

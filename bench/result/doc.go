@@ -40,8 +40,9 @@
 //  1. manifest.json and summary.json exist, and their schemas have a known major version.
 //  2. Each file in SHA256SUMS is unchanged. A CSV file ends with a newline and has every required column. Columns are
 //     found by name, and unknown ones are ignored.
-//  3. Every record and finding belongs to an arm of the summary. The number of trials agrees with the summary. The
-//     timeline bins of an arm are ordered and do not overlap.
+//  3. Every record and finding belongs to an arm of the summary. The number of trials agrees with the summary, except
+//     in a provisional result (Manifest.Interrupted without Finished), whose verdict is never ok. The timeline bins of
+//     an arm are ordered and do not overlap.
 //  4. Quantiles are finite and ordered.
 //
 // A violation is a [*FileError] with the file, line and field. The rows of ops.csv.gz are validated as they are read.

@@ -54,6 +54,9 @@ func (r *Result) read() error {
 	if err := r.readStored(); err != nil {
 		return err
 	}
+	if r.Manifest.provisional() && r.Summary.Verdict == VerdictOK { // the final summary precedes its records
+		r.Summary.Verdict = VerdictInvalid
+	}
 	r.correctMedians()
 	// Redact first, because parsing a message may separate a secret from its context. Ignore the environment, so that a
 	// report depends only on the files.

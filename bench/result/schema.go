@@ -360,6 +360,9 @@ type Manifest struct {
 	Systems []System `json:"systems,omitempty"`
 }
 
+// provisional reports whether the benchmark was still running when it wrote m.
+func (m *Manifest) provisional() bool { return m.Interrupted && m.Finished.IsZero() }
+
 // Server is one server of a cluster that the benchmark did not start.
 type Server struct {
 	Node    uint64 `json:"node"`

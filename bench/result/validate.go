@@ -172,6 +172,9 @@ func (r *Result) checkTrials() error {
 		}
 		counts[key{t.Arm, t.Kind}]++
 	}
+	if r.Manifest.provisional() { // its files are replaced one at a time
+		return nil
+	}
 	for _, arm := range r.Summary.Arms {
 		for _, f := range arm.Faults {
 			if got := counts[key{arm.Name, f.Kind}]; got != f.Trials {

@@ -36,7 +36,7 @@ func (f *checkFlags) runDir(w io.Writer, dir string) error {
 	}
 	if _, err := os.Stat(filepath.Join(dir, result.ManifestFile)); err == nil && historyDir == dir {
 		return exit.Error{Code: exit.CannotResolve, Err: fmt.Errorf("%s: the histories of this result were not published, "+
-			"so its safety checks cannot be repeated", dir)}
+			"or no run was completed, so its safety checks cannot be repeated", dir)}
 	}
 	if len(names) == 0 {
 		return exit.Usage(fmt.Errorf("%s: no histories found; looked for *%s and %s/*%s", dir, result.HistorySuffix,

@@ -108,6 +108,7 @@ const (
 	StagesDisordered         = "stages-disordered"
 	StagesPartial            = "stages-partial"
 	Interrupted              = "interrupted"
+	Unfinished               = "unfinished"
 	RoundsKept               = "rounds-kept"
 	EndedEarly               = "ended-early"
 	NothingMeasured          = "nothing-measured"

@@ -68,6 +68,8 @@ type Experiment struct {
 	Final []string
 	// Last is the state after the last complete round of a budget. It is nil before the first.
 	Last *Checkpoint
+	// Idle, if set, is called before a run, while no load runs and the arms hold only runs that will be kept.
+	Idle func()
 	// Kind points to the state that the kind of experiment accumulates outside of Arms.
 	Kind any
 }

@@ -28,10 +28,11 @@ type RunFunc func(ctx context.Context, arm *Arm, number int, dir string) error
 // scenario's number of runs. With one, further rounds measure the arms that have an open comparison.
 func (e *Experiment) EachRound(ctx context.Context, round func(number int, arms []*Arm) error) error {
 	for number, arms := e.firstRound(); len(arms) > 0; number++ {
-		started := time.Now()
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+		e.idle()
+		started := time.Now()
 		err := round(number, arms)
 		if err != nil && !errors.Is(err, errSpent) {
 			return err
@@ -46,6 +47,12 @@ func (e *Experiment) EachRound(ctx context.Context, round func(number int, arms 
 		}
 	}
 	return nil
+}
+
+func (e *Experiment) idle() {
+	if e.Idle != nil {
+		e.Idle()
+	}
 }
 
 // Afford returns an error that ends [Experiment.EachRound] if less than d of a budget remains. The first round always
@@ -168,6 +175,9 @@ func (e *Experiment) runTogether(
 ) (repeat []*Arm, err error) {
 	if err := cmp.Or(ctx.Err(), e.Afford(number, expected(arms))); err != nil {
 		return nil, err
+	}
+	if e.Last == nil { // otherwise, an interruption would discard the runs of this round
+		e.idle()
 	}
 	if e.Pairs != nil {
 		if e.Again = 1; e.givesUp(number) {

@@ -1,0 +1,44 @@
+package bench
+
+import (
+	"cmp"
+	"time"
+)
+
+const (
+	// provisionalInterval is the minimum time between two provisional results. A shorter experiment writes none.
+	provisionalInterval = time.Minute
+	// provisionalPause is the minimum time until the next provisional result, as a multiple of the time that the last one
+	// took. Each rewrites all records, which grow with the experiment.
+	provisionalPause = 20
+)
+
+// planProvisional makes an experiment of the planned length write provisional results: before its first run, and then
+// between runs.
+func (b *bench) planProvisional(planned time.Duration) {
+	interval := cmp.Or(b.opts.provisionalEvery, provisionalInterval)
+	if planned < interval {
+		return
+	}
+	var due time.Time
+	b.Idle = func() {
+		started := time.Now()
+		if started.Before(due) {
+			return
+		}
+		if err := b.writeProvisional(); err != nil {
+			b.Progress.Round("warning: write a provisional result: %v", err)
+		}
+		due = time.Now().Add(cmp.Or(b.opts.provisionalEvery, max(interval, provisionalPause*time.Since(started))))
+	}
+}
+
+// writeProvisional stores the complete runs as an interrupted result, without changing the experiment. It writes no
+// checksums, and the streams stay open.
+func (b *bench) writeProvisional() error {
+	defer b.copyFindings()()
+	now := *b
+	now.provisional = true
+	now.readChanges()
+	return now.write(now.conclude(true, nil))
+}
