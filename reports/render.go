@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/reports/internal/causes"
 	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/longrun"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 )
@@ -69,6 +70,9 @@ func open(dir string) (*model.Study, layout.Chapter, error) {
 	chapter, err := chapterOf(s)
 	if err == nil && !chapter.Pinned {
 		err = causes.Add(s, &chapter)
+	}
+	if err == nil {
+		err = longrun.Add(s, &chapter)
 	}
 	if err == nil {
 		err = s.ReadRest()

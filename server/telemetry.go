@@ -90,7 +90,7 @@ func (n *Node) telemetryHandler() http.HandlerFunc {
 }
 
 // serveTelemetry responds with the telemetry recorded since the time in the after_ns parameter, and keeps the recording
-// active for a minute.
+// active for a minute. The parameter activities limits it to background activities.
 func (n *Node) serveTelemetry(w http.ResponseWriter, r *http.Request) {
 	if n.telemetry == nil {
 		http.Error(w, "telemetry is off because trace_one_in is -1", http.StatusConflict)
@@ -104,7 +104,11 @@ func (n *Node) serveTelemetry(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	journal := n.telemetry.Journal(time.Duration(after))
+	read := n.telemetry.Journal
+	if r.URL.Query().Has("activities") {
+		read = n.telemetry.Activities
+	}
+	journal := read(time.Duration(after))
 	for _, id := range votersOf(n.replica.Status().Configuration) {
 		journal.Voters = append(journal.Voters, uint64(id))
 	}

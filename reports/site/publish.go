@@ -220,6 +220,7 @@ func omittedWhenThin(name string) bool {
 func packed(name string) bool {
 	return slices.Contains([]string{
 		result.TimelineFile, result.StagesFile, result.FollowersFile, result.EventsFile, result.ExchangeFile,
+		result.SeriesFile,
 	}, name)
 }
 

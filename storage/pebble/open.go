@@ -256,7 +256,7 @@ func engineEvents(
 		WALCreated: func(pebble.WALCreateInfo) { wals.Add(1); full.Add(1) },
 		FlushBegin: func(info pebble.FlushInfo) { full.Store(int64(info.Input)) },
 		FlushEnd: func(info pebble.FlushInfo) {
-			telemetry.Of(o.Telemetry).Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
+			telemetry.Of(o.Telemetry).Flushed(time.Now().Add(-info.TotalDuration))
 		},
 		CompactionEnd: func(info pebble.CompactionInfo) {
 			telemetry.Of(o.Telemetry).Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))

@@ -7,15 +7,17 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/series"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
 // again reports whether a run must be repeated because of host interference. A run with a safety violation is never
-// repeated, and neither is one that failed with err.
+// repeated, and neither is one that failed with err. A long run is kept too, because a repeat would also be disturbed.
 func (c *Clusters) again(arm *experiment.Arm, r *Run, err error) bool {
-	if err != nil || slices.ContainsFunc(r.Findings, experiment.Unsafe) {
+	long := r.seat == nil && len(r.abandoned) == 0 && r.To-r.from >= series.LongRun
+	if err != nil || long || slices.ContainsFunc(r.Findings, experiment.Unsafe) {
 		arm.Seat.Keep(err != nil)
 		return false
 	}

@@ -19,11 +19,14 @@ func (r *Run) showLive(ctx context.Context) (stop func()) {
 	return func() {}
 }
 
-// markLive marks the start of a fault or an operational step on the live dashboard's timeline. Control trials are not
+// markFault marks a fault or an operational step on the live dashboard and in the series. Control trials are not
 // marked, because they inject no fault.
-func (r *Run) markLive(kind, note string) {
+func (r *Run) markFault(kind, note string) {
 	_, fault := faultkind.Find(note)
 	if kind == result.EventStep || kind == result.EventPhase && fault && note != faultkind.NoOp {
 		r.live.Fault(note)
+		r.series.setFault(note, r.Clock.Now())
+	} else if kind == result.EventStepDone || kind == result.EventPhase {
+		r.series.setFault("", r.Clock.Now())
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/analysis/series"
 	"github.com/raftmark/raftmark/internal/spill"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -247,8 +248,14 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		if c.Service != nil {
 			r.serve(c.Service)
 		}
-		r.Host, r.Repeatable, r.product, r.profile = c.Host, c.Again > 0, arm.Product, c.Profile
+		r.Host, r.product, r.profile = c.Host, arm.Product, c.Profile
+		r.Repeatable = c.Again > 0 && time.Duration(r.Scenario.Steady) < series.LongRun
 		r.steadyOnly, r.seat = arm.SteadyOnly, arm.Seat
+		closeSeries, err := c.openSeries(arm, r)
+		if err != nil {
+			return err
+		}
+		defer func() { err = including(err, closeSeries()) }()
 		p := c.procedure(r)
 		err = r.execute(ctx, func(ctx context.Context) (System, error) {
 			if c.Service != nil {

@@ -28,11 +28,13 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		findingCodes []result.FindingCode
 		repeatsLeft  int
 		hostBusy     bool
+		length       time.Duration
 		wantRepeat   bool
 	}{
 		{name: "no disturbance", modifyOp: leaveUnchanged, repeatsLeft: 1},
 		{name: "the generator was late", modifyOp: delaySend, repeatsLeft: 1},
 		{name: "other processes were busy", modifyOp: leaveUnchanged, hostBusy: true, repeatsLeft: 1, wantRepeat: true},
+		{name: "a long run was disturbed", modifyOp: leaveUnchanged, hostBusy: true, length: time.Hour, repeatsLeft: 1},
 		{name: "no repeats left", modifyOp: delaySend, hostBusy: true},
 		{name: "the emulated network delivered packets late", modifyOp: leaveUnchanged,
 			findingCodes: []result.FindingCode{finding.WireLate},
@@ -47,7 +49,7 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		arm := experiment.NewArm(scenario.Arm{Name: "a", Scenario: scenario.Default()})
 		e := &experiment.Experiment{Arms: []*experiment.Arm{arm}, Again: c.repeatsLeft}
 		e.Progress = experiment.StartProgress(nil, time.Second, 1)
-		r := &Run{Number: 3, SteadyTo: 4000 * ms, Ops: observe.OpsOf(benchtest.Ops(0, 4000*ms, c.modifyOp))}
+		r := &Run{Number: 3, To: c.length, SteadyTo: 4000 * ms, Ops: observe.OpsOf(benchtest.Ops(0, 4000*ms, c.modifyOp))}
 		if r.Host = new(hostwatch.Meter); c.hostBusy {
 			r.Host.Add(hostwatch.Sample{Span: hostwatch.Span{To: time.Second}, Others: 0.5})
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -83,13 +84,24 @@ func TransportConfig(s Scenario) server.Config {
 	return c
 }
 
-// traceOneIn converts Tracing to server.Config.TraceOneIn.
+// tracesWanted is the number of traces that a long steady phase is sampled with. A node keeps its last 8,192.
+const tracesWanted = 7000
+
+// traceOneIn converts Tracing to server.Config.TraceOneIn. It samples a long steady phase so sparsely that the nodes
+// keep the traces of all of it.
 func (s Scenario) traceOneIn() int {
 	switch s.Tracing {
 	case TracingOff:
 		return replica.TraceOff
 	case TracingAll:
 		return 1
+	}
+	if !HasSteady(s) {
+		return 0
+	}
+	writes := s.Load.operations(0, time.Duration(s.Steady)) * (1 - s.Load.ReadShare)
+	if oneIn := int(min(writes/tracesWanted, math.MaxInt32)); oneIn > replica.TraceOneInDefault {
+		return oneIn
 	}
 	return 0
 }

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/result"
@@ -58,4 +59,16 @@ func builtinScenarios(t *testing.T) map[string]Scenario {
 		scenarios[s.Name] = s
 	}
 	return scenarios
+}
+
+func TestTracesOfTheWholeSteadyPhaseFitInANode(t *testing.T) {
+	s := Default()
+	s.Load.Rate, s.Load.ReadShare = 5000, 0
+	for _, steady := range []time.Duration{time.Second, 30 * time.Second, time.Hour, 24 * time.Hour} {
+		s.Steady = Duration(steady)
+		traces := 5000 * steady.Seconds() / float64(max(s.traceOneIn(), 16))
+		if traces > 7500 || steady > time.Second && traces < 6000 {
+			t.Errorf("%v at 5,000 writes per second gives %.0f traces, want about 7,000", steady, traces)
+		}
+	}
 }

@@ -39,6 +39,9 @@ func (s Scenario) Planned(systems ...string) time.Duration {
 	return calibrationPlanned(arms) + time.Duration(s.Runs)*round
 }
 
+// PlannedRun estimates the length of one run of a scenario without axes.
+func PlannedRun(s Scenario) time.Duration { return KindOf(s).planned(s) }
+
 // PlannedOperations estimates the client operations of one run. It returns 0 if the scenario has no steady phase.
 func PlannedOperations(s Scenario) float64 {
 	if !HasSteady(s) {

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/series"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/loadgen"
@@ -312,8 +313,11 @@ func (r *trials) recordUnder(a *experiment.Arm, t *trialRecord) {
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	k.Clusters.Summarise(arm, sum)
 	sum.Faults = k.faults(arm)
-	for i, f := range arm.Findings { // under heavy load, a single flush or compaction can cause drift
-		if f.Code == finding.LatencyDrift && arm.Scenario.Trial.RecoveryOptional && len(arm.Trials) > 0 {
+	// Under heavy load, a single flush or compaction can cause drift. In a long run, drift is a result.
+	mayDrift := arm.Scenario.Trial.RecoveryOptional && len(arm.Trials) > 0 ||
+		time.Duration(arm.Scenario.Steady) >= series.LongRun
+	for i, f := range arm.Findings {
+		if f.Code == finding.LatencyDrift && mayDrift {
 			arm.Findings[i].Severity = result.SeverityWarning
 		}
 	}

@@ -1,6 +1,7 @@
 package usage
 
 import (
+	"cmp"
 	"io/fs"
 	"path/filepath"
 	"syscall"
@@ -10,6 +11,10 @@ import (
 
 // Node is the usage of one node. A value that could not be measured is 0.
 type Node struct {
+	// PID is the lowest ID of the node's running processes.
+	PID int
+	// MemoryBytes is the sum of their resident set sizes. It needs Linux.
+	MemoryBytes float64
 	// PeakMemoryBytes is the sum of the peak resident set sizes (VmHWM) of the processes. It needs Linux.
 	PeakMemoryBytes float64
 	// DiskBytes is the space allocated to the files. It includes preallocated space, and excludes holes.
@@ -22,6 +27,8 @@ func Of(pids []int, dir string) (n Node) {
 		if process, err := procfs.NewProc(pid); err == nil {
 			status, _ := process.NewStatus()
 			n.PeakMemoryBytes += float64(status.VmHWM)
+			n.MemoryBytes += float64(status.VmRSS)
+			n.PID = min(pid, cmp.Or(n.PID, pid))
 		}
 	}
 	_ = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {

@@ -44,7 +44,7 @@ const (
 // LargeBytes is the size from which a request is recorded individually.
 const LargeBytes = 32 << 10
 
-// Background activities and pauses. Their marks use only At and Until.
+// Background activities and pauses. Their marks use only At and Until, except for [IsFlush].
 const (
 	Compaction Kind = "compaction"  // a background flush or compaction in a storage engine
 	WriteStall Kind = "write-stall" // a storage engine blocked writes until a flush or compaction had finished
@@ -52,7 +52,13 @@ const (
 	Truncation Kind = "truncation"  // the log writer removed the entries that a snapshot covers
 	View       Kind = "view"        // the state machine created a snapshot view, or was restored from a snapshot
 	Pause      Kind = "pause"       // the process was paused, as shown by an overdue sample
+	SlowWrite  Kind = "slow-write"  // a copy of a [Wrote] mark of at least slowWrite, which outlives it in its own ring
 )
+
+// IsFlush is the Mark.Index of a [Compaction] that was a flush.
+const IsFlush = 1
+
+const slowWrite = 10 * time.Millisecond
 
 // Counters. Mark.Index holds the increase between At and Until, in nanoseconds unless noted.
 const (

@@ -11,7 +11,7 @@ import (
 const (
 	stageMarksMax = 1 << 15 // ring buffer size per commit stage and follower (1 MiB)
 	otherMarksMax = 1 << 12 // ring buffer size of the other series (100 s of samples)
-	seriesMax     = 70      // enough for 15 nodes; the marks of further series are dropped
+	seriesMax     = 72      // enough for 15 nodes; the marks of further series are dropped
 	// idleAfter is how long a recorder stays active after its journal was read.
 	idleAfter = time.Minute
 	// overlap is how long before the requested time a journal starts. It is needed because a mark is added shortly after
@@ -84,6 +84,9 @@ func (r *Recorder) Add(kind Kind, peer uint64, m Mark) {
 	if !r.Active() {
 		return
 	}
+	if kind == Wrote && m.Until-m.At >= slowWrite {
+		r.Add(SlowWrite, 0, m)
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if g := r.ring(kind, peer); g != nil {
@@ -96,6 +99,13 @@ func (r *Recorder) Add(kind Kind, peer uint64, m Mark) {
 func (r *Recorder) Finished(kind Kind, began time.Time) {
 	if r.Active() {
 		r.Add(kind, 0, Mark{At: r.At(began), Until: r.now()})
+	}
+}
+
+// Flushed records a flush that began at the given time and ends now.
+func (r *Recorder) Flushed(began time.Time) {
+	if r.Active() {
+		r.Add(Compaction, 0, Mark{Index: IsFlush, At: r.At(began), Until: r.now()})
 	}
 }
 
@@ -128,6 +138,18 @@ func (k Kind) PerBatch() bool {
 
 // Journal returns the marks that ended after the given time, and keeps the recorder active for another minute.
 func (r *Recorder) Journal(after time.Duration) Journal {
+	return r.journal(after, func(Kind) bool { return true })
+}
+
+// Activities is like [Recorder.Journal], but has only the background activities, pauses and garbage collections. It is
+// much cheaper.
+func (r *Recorder) Activities(after time.Duration) Journal {
+	return r.journal(after, func(k Kind) bool {
+		return slices.Contains([]Kind{Compaction, WriteStall, Snapshot, Truncation, View, Pause, SlowWrite, GC}, k)
+	})
+}
+
+func (r *Recorder) journal(after time.Duration, wanted func(Kind) bool) Journal {
 	j := Journal{Node: r.node, Measured: r.activate()}
 	r.mu.Lock()
 	j.Now, j.From = r.now(), max(after, r.since)
@@ -135,6 +157,9 @@ func (r *Recorder) Journal(after time.Duration) Journal {
 	r.mu.Unlock()
 	var proposed, applied []Mark
 	for _, g := range rings {
+		if !wanted(g.kind) {
+			continue
+		}
 		marks, overwritten := r.copyAfter(g, after-overlap)
 		if overwritten && len(marks) > 0 && g.kind.IsStage() {
 			j.From = max(j.From, marks[0].Until)

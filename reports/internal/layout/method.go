@@ -215,7 +215,7 @@ func filesSection(s *model.Study) page.Section {
 		{result.TrialsFile, "one row per trial"}, {result.TimelineFile, "one row per time bin"},
 		{result.StagesFile, "sampled proposals at the leader"}, {result.FollowersFile, "the same at each follower"},
 		{result.TelemetryFile, "input of the diagnosis"}, {"*" + result.ProfileSuffix, "CPU profile, for go tool pprof"},
-		{result.EventsFile, "events of the nodes and the benchmark"},
+		{result.EventsFile, "events of the nodes and the benchmark"}, {result.SeriesFile, "the intervals of long runs"},
 		{result.OpsFile, "all operations around faults, and a sample of the others"},
 		{result.SaturationFile, "one row per attempted rate"}, {result.ExchangeFile, "one row per point and run"},
 		{result.ElectionsFile, "simulation settings and quantiles"}, {result.ElectionsTrialsFile, "one row per crash"},

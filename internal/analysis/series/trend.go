@@ -1,0 +1,127 @@
+package series
+
+import (
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+// A trend is judged on Blocks consecutive parts of a run, because neighboring intervals are not independent.
+const (
+	Blocks = 10
+	// blockMin is the minimum number of intervals in a block.
+	blockMin = 3
+	// kendallMin is the Mann-Kendall statistic that ten independent values reach with a probability below 1%.
+	kendallMin = 29
+	// ChangeMin is the smallest change that counts as a trend, as a fraction of the median block.
+	ChangeMin = 0.1
+)
+
+// Trend describes how a quantity changed during a run.
+type Trend struct {
+	Span
+	First, Last float64 // the values of the first and the last block
+	Direction   int     // 1 if it rose, -1 if it fell, 0 if no trend was detected
+}
+
+// Trends are those of one run. A trend is absent if there are too few data to judge it.
+type Trends struct {
+	Latency map[float64]Trend // by quantile, outside of faults
+	Memory  map[uint64]Trend  // by node, in its longest time without a restart
+}
+
+// TrendsOf returns the trends of a run's memory use, and of the given quantiles of its response time.
+func TrendsOf(run []Interval, quantiles ...float64) Trends {
+	all := Trends{Latency: map[float64]Trend{}, Memory: map[uint64]Trend{}}
+	faultFree := slices.DeleteFunc(slices.Clone(run), func(i Interval) bool { return i.Faulty() })
+	for _, q := range quantiles {
+		if t, ok := trendOf(faultFree, func(block []Interval) float64 { return Merge(block).Quantile(q) }); ok {
+			all.Latency[q] = t
+		}
+	}
+	for _, id := range NodeIDs(run) {
+		if t, ok := trendOf(longestIncarnation(run, id), func(block []Interval) float64 {
+			var bytes []float64
+			for k := range block {
+				bytes = append(bytes, float64(block[k].Node(id).MemoryBytes))
+			}
+			slices.Sort(bytes)
+			return stats.Median(bytes)
+		}); ok {
+			all.Memory[id] = t
+		}
+	}
+	return all
+}
+
+// trendOf applies the Mann-Kendall test to the blocks, and estimates the change with the Theil-Sen slope. Neither
+// reacts to a single unusual block, such as the first one, in which caches fill.
+func trendOf(intervals []Interval, value func([]Interval) float64) (t Trend, ok bool) {
+	if len(intervals) < Blocks*blockMin {
+		return t, false
+	}
+	var values, slopes []float64
+	kendall := 0
+	for _, block := range Split(intervals, Blocks) {
+		v := value(block)
+		if math.IsNaN(v) || math.IsInf(v, 0) {
+			return t, false
+		}
+		for k, earlier := range values {
+			slopes = append(slopes, (v-earlier)/float64(len(values)-k))
+			if v > earlier {
+				kendall++
+			} else if v < earlier {
+				kendall--
+			}
+		}
+		values = append(values, v)
+	}
+	t.Span = Span{intervals[0].FromUs, intervals[len(intervals)-1].ToUs}
+	t.First, t.Last = values[0], values[Blocks-1]
+	slices.Sort(slopes)
+	slices.Sort(values)
+	switch change := stats.Median(slopes) * (Blocks - 1) / stats.Median(values); {
+	case kendall >= kendallMin && change >= ChangeMin:
+		t.Direction = 1
+	case kendall <= -kendallMin && change <= -ChangeMin:
+		t.Direction = -1
+	}
+	return t, true
+}
+
+// longestIncarnation returns the longest sequence of intervals in which a node had the same process.
+func longestIncarnation(run []Interval, id uint64) (longest []Interval) {
+	from := 0
+	for k := range run {
+		pid := run[k].Node(id).PID
+		if pid != run[from].Node(id).PID {
+			from = k
+		}
+		if pid != 0 && k+1-from > len(longest) {
+			longest = run[from : k+1]
+		}
+	}
+	return longest
+}
+
+// Node returns the state of a node, or the zero value if it was not measured.
+func (i *Interval) Node(id uint64) Node {
+	if at := slices.IndexFunc(i.Nodes, func(n Node) bool { return n.ID == id }); at >= 0 {
+		return i.Nodes[at]
+	}
+	return Node{}
+}
+
+// NodeIDs returns the nodes that were measured in any interval, in order.
+func NodeIDs(intervals []Interval) []uint64 {
+	ids := map[uint64]bool{}
+	for k := range intervals {
+		for _, n := range intervals[k].Nodes {
+			ids[n.ID] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(ids))
+}

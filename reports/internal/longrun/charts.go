@@ -1,0 +1,233 @@
+package longrun
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/raftmark/raftmark/internal/analysis/series"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/page"
+)
+
+// The columns of one arm's chart, and of all arms together, are limited so that the page stays small.
+const columnsMax, allColumnsMax = 240, 1200
+
+// column is a group of consecutive intervals of one run. An empty column separates two runs.
+type column []series.Interval
+
+// timeScale is the unit of the time axis.
+type timeScale struct {
+	axis chart.Axis
+	us   float64
+}
+
+func scaleOf(arms []arm) timeScale {
+	end := int64(0)
+	for _, a := range arms {
+		end = max(end, a.intervals[len(a.intervals)-1].ToUs)
+	}
+	unit, us := "minutes", 60e6
+	if end > 3*3600e6 {
+		unit, us = "hours", 3600e6
+	}
+	return timeScale{
+		chart.Axis{Label: unit + " since the start", Unit: chart.Plain, Max: float64(end) / us, Count: 12, NoGrid: true}, us,
+	}
+}
+
+func (s timeScale) span(c column) (from, to float64) {
+	return float64(c[0].FromUs) / s.us, float64(c[len(c)-1].ToUs) / s.us
+}
+
+// line returns the series of a value of each column.
+func (s timeScale) line(style chart.Style, columns []column, value func(column) float64) chart.Series {
+	line := chart.Series{Style: style}
+	for _, c := range columns {
+		x, y := math.NaN(), math.NaN()
+		if len(c) > 0 {
+			from, to := s.span(c)
+			x, y = (from+to)/2, value(c)
+		}
+		if math.IsInf(y, 0) {
+			y = math.NaN()
+		}
+		line.Add(x, y)
+	}
+	return line
+}
+
+func (a arm) columns(arms int) (columns []column) {
+	wanted := min(columnsMax, max(1, allColumnsMax/arms))
+	for _, run := range series.Runs(a.intervals) {
+		for c := range slices.Chunk(run, (len(a.intervals)+wanted-1)/wanted) {
+			columns = append(columns, c)
+		}
+		columns = append(columns, nil)
+	}
+	return columns
+}
+
+func (a arm) title(arms []arm) string {
+	if len(arms) == 1 {
+		return ""
+	}
+	return a.Label
+}
+
+func latencyFigure(arms []arm) page.Block {
+	scale := scaleOf(arms)
+	l := chart.Lines{
+		X: scale.axis, Y: chart.Axis{Label: "response time (log)", Unit: chart.Microseconds, Log: true}, Height: 200,
+	}
+	for _, a := range arms {
+		columns := a.columns(len(arms))
+		p := chart.Panel{Title: a.title(arms), Strips: strips(a, columns, scale)}
+		p.Series = append(p.Series, scale.line(chart.Style{Label: "slowest", Tint: chart.Muted, Width: .75}, columns,
+			func(c column) float64 { return nonZero(series.Merge(c).SlowestUs) }))
+		for _, band := range []struct {
+			q     float64
+			style chart.Style
+		}{
+			{.999, chart.Style{Label: "p99.9", Tint: chart.Orange, Width: 1}},
+			{.99, chart.Style{Label: "p99", Tint: chart.Purple, Width: 1.5}},
+			{.5, chart.Style{Label: "p50", Tint: chart.Blue, Width: 2}},
+		} {
+			p.Series = append(p.Series,
+				scale.line(band.style, columns, func(c column) float64 { return series.Merge(c).Quantile(band.q) }))
+		}
+		l.Panels = append(l.Panels, p)
+	}
+	return page.Figure{
+		Figure: l.Figure("long-run-latency", "Response time over the whole load, and what the cluster was doing",
+			"Percentiles of the response time over time.", "percentile", "time"),
+		Caption: "Percentiles of the operations that completed in each column. A line has a gap where the sample is too " +
+			"small, or reaches the unsuccessful operations. In a strip, a darker shade means more time in that activity.",
+	}
+}
+
+func nonZero(n int64) float64 {
+	if n == 0 {
+		return math.NaN()
+	}
+	return float64(n)
+}
+
+// strips returns one strip for each kind of activity that occurred.
+func strips(a arm, columns []column, scale timeScale) (all []chart.Strip) {
+	for _, row := range []struct {
+		kind  series.Kind
+		label string
+		tint  chart.Tint
+	}{
+		{series.Fault, "faults", chart.Danger}, {series.Election, "elections", chart.Ink},
+		{series.Snapshot, "snapshots", chart.Green}, {series.Flush, "flushes", chart.Sky},
+		{series.Compaction, "compactions", chart.Vermilion},
+	} {
+		strip, event := chart.Strip{Label: row.label}, row.kind == series.Fault || row.kind == series.Election
+		if total := busyShare(a.intervals, row.kind); !event {
+			strip.Label += " (" + format.Percent(total) + " of a node's time)"
+		}
+		for _, c := range columns {
+			share := busyShare(c, row.kind)
+			if share == 0 {
+				continue
+			}
+			alpha := min(1, .25+.25*math.Floor(4*math.Sqrt(share)))
+			if event {
+				alpha = 1
+			}
+			from, to := scale.span(c)
+			if n := len(strip.Segments); n > 0 && strip.Segments[n-1].To == from &&
+				strip.Segments[n-1].Fill == row.tint.Alpha(alpha) {
+				strip.Segments[n-1].To = to
+				continue
+			}
+			strip.Segments = append(strip.Segments, chart.Segment{From: from, To: to, Fill: row.tint.Alpha(alpha)})
+		}
+		all = append(all, strip)
+	}
+	return all
+}
+
+// busyShare returns the fraction of the time that the average node with this activity spent on it.
+func busyShare(intervals []series.Interval, kind series.Kind) float64 {
+	busy, length, nodes := int64(0), int64(0), map[uint64]bool{}
+	for k := range intervals {
+		length += intervals[k].Us()
+		for _, a := range intervals[k].Activities {
+			if nodes[a.Node] = true; a.Kind == kind {
+				busy += max(1, a.BusyUs)
+			}
+		}
+	}
+	if delete(nodes, 0); busy == 0 {
+		return 0
+	}
+	return float64(busy) / float64(length) / float64(max(1, len(nodes), len(intervals[0].Nodes)))
+}
+
+func resourceFigure(arms []arm) page.Block {
+	scale := scaleOf(arms)
+	newChart := func(label string, unit chart.Unit) chart.Lines {
+		return chart.Lines{X: scale.axis, Y: chart.Axis{Label: label, Unit: unit}, Height: 110}
+	}
+	charts := []chart.Lines{
+		newChart("throughput (ops/s)", chart.Count), newChart("resident memory", chart.Bytes),
+		newChart("disk space", chart.Bytes),
+	}
+	d := chart.NewData("Throughput, and each node's memory and disk space over time.", "arm", "quantity", "series",
+		"time", "value")
+	for _, a := range arms {
+		for i, lines := range resources(a, a.columns(len(arms)), scale) {
+			if len(lines) > 0 {
+				charts[i].Panels = append(charts[i].Panels, chart.Panel{Title: a.title(arms), Series: lines})
+			}
+			for _, line := range lines {
+				for _, pt := range line.Points {
+					if !math.IsNaN(pt.Y) {
+						d.Row(a.Label, charts[i].Y.Label, line.Label, pt.X, pt.Y)
+					}
+				}
+			}
+		}
+	}
+	charts = slices.DeleteFunc(charts, func(l chart.Lines) bool { return len(l.Panels) == 0 })
+	for i := range charts[1:] {
+		charts[i].X.Label = ""
+	}
+	return page.Figure{
+		Figure: d.Figure("long-run-resources", "Throughput, memory and disk space over the whole load", func(s *chart.Sheet) {
+			for _, l := range charts {
+				l.Draw(s)
+			}
+		}),
+		Caption: "The mean rate and the highest usage in each column. Usage is measured only for nodes on this host.",
+	}
+}
+
+// resources returns the lines of an arm's throughput, memory and disk space.
+func resources(a arm, columns []column, scale timeScale) (lines [3][]chart.Series) {
+	lines[0] = []chart.Series{
+		scale.line(chart.Style{Label: "acknowledged", Tint: chart.Ink}, columns,
+			func(c column) float64 { t := series.Merge(c); return t.PerS(t.OK) }),
+		scale.line(chart.Style{Label: "failed, unknown or shed", Tint: chart.Danger, Width: 1}, columns,
+			func(c column) float64 { t := series.Merge(c); return t.PerS(t.NotOK) }),
+	}
+	for k, id := range series.NodeIDs(a.intervals) {
+		style := chart.Style{Label: fmt.Sprintf("node %d", id), Tint: chart.SeriesTint(k), Dash: chart.SeriesDash(k)}
+		for i, bytes := range []func(series.Node) int64{
+			func(n series.Node) int64 { return n.MemoryBytes }, func(n series.Node) int64 { return n.DiskBytes },
+		} {
+			lines[1+i] = append(lines[1+i], scale.line(style, columns, func(c column) float64 {
+				highest := int64(0)
+				for j := range c {
+					highest = max(highest, bytes(c[j].Node(id)))
+				}
+				return nonZero(highest)
+			}))
+		}
+	}
+	return lines
+}

@@ -1,0 +1,122 @@
+package longrun
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/analysis/series"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// arm is an arm that has intervals.
+type arm struct {
+	*model.Arm
+	intervals []series.Interval
+	longest   []series.Interval // the longest run
+	trends    series.Trends     // of that run
+}
+
+// Add adds the section on long runs to a report, if the result has any.
+func Add(s *model.Study, c *layout.Chapter) error {
+	all, err := series.Read(s.Result)
+	if err != nil {
+		return err
+	}
+	var arms []arm
+	leads := s.Manifest.Interrupted
+	for i, intervals := range all {
+		if len(intervals) == 0 {
+			continue
+		}
+		longest := slices.MaxFunc(series.Runs(intervals), func(a, b []series.Interval) int { return len(a) - len(b) })
+		arms = append(arms, arm{s.Arms[i], intervals, longest, series.TrendsOf(longest, .5, .99)})
+		leads = leads || series.Merge(longest).Us >= (series.LongRun-time.Second).Microseconds()
+	}
+	if len(arms) == 0 {
+		return nil
+	}
+	section := page.Section{ID: "over-time", Title: "Over time"}
+	charts, whole := []page.Block{latencyFigure(arms), resourceFigure(arms)}, wholeTable(arms)
+	if leads {
+		c.Tables = append([]*table.Table{whole}, c.Tables...)
+		at := min(len(c.Charts), len(s.Arms)-1, 1) // after the chart that compares the arms
+		c.Charts, charts = slices.Insert(c.Charts, at, charts...), nil
+		if len(s.Arms) == 1 {
+			c.Lead = slices.Insert(c.Lead, 0, arms[0].summary())
+		}
+	} else {
+		charts = append(layout.Tables(whole), charts...)
+	}
+	section.Blocks = append(charts, layout.Tables(trendTable(arms), worstTable(arms, false), worstTable(arms, true))...)
+	if leads {
+		c.Sections = slices.Insert(c.Sections, 0, section)
+	} else {
+		c.Sections = append(c.Sections, section)
+	}
+	return nil
+}
+
+// summary describes the whole time under load, and its trends.
+func (a arm) summary() string {
+	t, faults := series.Merge(a.intervals), ""
+	if slices.ContainsFunc(a.intervals, func(i series.Interval) bool { return i.Faulty() }) {
+		faults = " including the faults"
+	}
+	text := ""
+	if p99 := t.Quantile(.99); p99 < math.Inf(1) {
+		text = fmt.Sprintf("Over %s%s, p99 was %s and the slowest operation took %s. ", length(t.Us), faults,
+			format.Duration(p99), format.Duration(float64(t.SlowestUs)))
+	}
+	return text + trendSentence(a.trends)
+}
+
+// wholeTable summarizes all intervals of each arm.
+func wholeTable(arms []arm) *table.Table {
+	t := format.Table("Response time over the whole load. It includes the faults, and excludes the warm-up. "+
+		"Unsuccessful operations rank above all others.", 1,
+		"arm", "time", "acknowledged", "not ok", "p50", "p99", "p99.9", "p99.99", "slowest")
+	for _, a := range arms {
+		all := series.Merge(a.intervals)
+		row := []table.Cell{table.Of(a.Label), table.Of(length(all.Us)), format.Count(all.OK), format.Bad(all.NotOK)}
+		for _, q := range []float64{.5, .99, .999, .9999} {
+			row = append(row, quantileCell(all, q))
+		}
+		t.Rows = append(t.Rows, append(row, format.Exact(float64(all.SlowestUs), "µs", format.Duration)))
+	}
+	return t
+}
+
+func quantileCell(t series.Total, q float64) table.Cell {
+	switch us := t.Quantile(q); {
+	case math.IsNaN(us):
+		return format.TooFew(int(t.OK+t.NotOK), q)
+	case math.IsInf(us, 1):
+		return format.Absent("not ok")
+	default:
+		return format.Exact(us, "µs", format.Duration)
+	}
+}
+
+// length formats the length of a run.
+func length(us int64) string {
+	switch d := time.Duration(us) * time.Microsecond; {
+	case d < 2*time.Minute:
+		return fmt.Sprintf("%.0f s", d.Seconds())
+	case d < 3*time.Hour:
+		return fmt.Sprintf("%.0f min", d.Minutes())
+	default:
+		return fmt.Sprintf("%.1f h", d.Hours())
+	}
+}
+
+// clock formats a time since the start as h:mm:ss.
+func clock(us int64) string {
+	s := us / 1e6
+	return fmt.Sprintf("%d:%02d:%02d", s/3600, s/60%60, s%60)
+}
