@@ -40,7 +40,8 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 		entries = append(entries, e)
 	}
 	armClock := Clock{Name: "x", offset: time.Hour - 3*time.Second}
-	if err := errors.Join(WriteIntervals(intervalsWriter, armClock, OpsOf(entries), startTime),
+	resolution := withoutFaults(&PhaseLog{}, startTime, startTime+2*time.Second)
+	if err := errors.Join(WriteIntervals(intervalsWriter, armClock, OpsOf(entries), resolution),
 		intervalsWriter.Close()); err != nil {
 		t.Fatal(err)
 	}

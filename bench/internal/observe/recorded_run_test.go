@@ -72,7 +72,8 @@ func TestStreamedRunGivesTheNumbersOfOneInMemory(t *testing.T) {
 	turns := []hostwatch.Span{{From: s, To: 7 * s}, {From: 8 * s, To: 19 * s}}
 	fmt.Fprintf(&got, "trend %.3g\n", TrendWithin(ops, turns))
 	for _, of := range []Ops{ops, NewStitch(turns).Ops(ops)} {
-		fmt.Fprintf(&got, "timeline %x\n", sha256.Sum256(fmt.Append(nil, Timeline(of, &PhaseLog{}, Clock{}, 2*s, 40*s))))
+		bins := Timeline(of, withoutFaults(&PhaseLog{}, 2*s, 40*s), Clock{})
+		fmt.Fprintf(&got, "timeline %x\n", sha256.Sum256(fmt.Append(nil, bins)))
 	}
 	if want, err := os.ReadFile("testdata/recorded_run.txt"); err != nil || got.String() != string(want) {
 		t.Errorf("got\n%s\nwant\n%s (%v)", &got, want, err)

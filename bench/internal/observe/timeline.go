@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// BinWidth is the resolution of the timeline.
+// BinWidth is the full resolution of the timeline; see [Resolution].
 const BinWidth = 10 * time.Millisecond
 
 // Names of the fault-free phases. A fault phase is named after its fault.
@@ -62,19 +62,26 @@ func (p *PhaseLog) at(t time.Duration) string {
 // Timeline returns all bins of a run, including empty ones (see T10 in docs/explanation/testing.md). Offered and
 // Shed are binned by intended start, and the other outcomes by completion time. InFlight is the count at the end of the
 // bin.
-func Timeline(ops Ops, phases *PhaseLog, arm Clock, from, to time.Duration) []result.TimelineBin {
-	n := int((to - from + BinWidth - 1) / BinWidth)
-	bins := make([]result.TimelineBin, n)
-	for i := range bins {
-		at := from + time.Duration(i)*BinWidth
-		bins[i] = result.TimelineBin{
-			Arm: arm.Name, StartUs: arm.Us(at), WidthUs: BinWidth.Microseconds(), Phase: phases.at(at),
+func Timeline(ops Ops, r Resolution, arm Clock) []result.TimelineBin {
+	bins, edges := []result.TimelineBin{}, []time.Duration{r.from} // bin i is [edges[i], edges[i+1])
+	for at := r.from; at < r.to; {
+		end := r.end(at, BinWidth)
+		bins = append(bins, result.TimelineBin{
+			Arm: arm.Name, StartUs: arm.Us(at), WidthUs: (end - at).Microseconds(), Phase: r.phases.at(at),
 			P50Us: -1, P99Us: -1, MaxUs: -1,
-		}
+		})
+		at, edges = end, append(edges, end)
 	}
+	n, recent := len(bins), 0
 	index := func(at time.Duration) (int, bool) {
-		i := int((at - from) / BinWidth)
-		return i, at >= from && i < n
+		if at < r.from || at >= edges[n] {
+			return 0, false
+		}
+		if at < edges[recent] || at >= edges[recent+1] {
+			next, _ := slices.BinarySearch(edges, at+1)
+			recent = next - 1
+		}
+		return recent, true
 	}
 	// A bin is complete once an operation is scheduled after it. Until then, its InFlight is the change within the bin.
 	responses, complete, inflight := map[int][]int64{}, 0, int64(0)
@@ -87,7 +94,7 @@ func Timeline(ops Ops, phases *PhaseLog, arm Clock, from, to time.Duration) []re
 			delete(responses, complete)
 		}
 	}
-	for e := range ops.InFlight(from, from+time.Duration(n)*BinWidth) {
+	for e := range ops.InFlight(r.from, edges[n]) {
 		if at, ok := index(e.Intended); ok {
 			completeUpTo(at)
 			bins[at].Offered++
@@ -150,7 +157,7 @@ func (c Clock) Us(at time.Duration) int64 {
 	return (at - c.offset).Microseconds()
 }
 
-// intervalWidth is the time covered by one line of intervals.hlog (see R7 in docs/explanation/methodology.md). It is
+// intervalWidth is the full resolution of intervals.hlog (see R7 in docs/explanation/methodology.md). It is
 // long enough to yield a latency distribution at a few hundred operations per second, and short enough to isolate an
 // outage.
 const intervalWidth = 250 * time.Millisecond
@@ -163,22 +170,24 @@ type class struct {
 
 // intervals aggregates operations by class and by the interval of their intended start.
 type intervals struct {
-	arm  string
-	at   func(time.Duration) time.Duration // converts a host timestamp to the arm's clock
-	out  *result.IntervalsWriter
-	from time.Duration // start of the current interval
-	seen []class       // classes seen in this run; each gets a line even in an empty interval
-	sums map[class]*hdrhistogram.PackedHistogram
+	arm      string
+	at       func(time.Duration) time.Duration // converts a host timestamp to the arm's clock
+	out      *result.IntervalsWriter
+	res      Resolution
+	from, to time.Duration // the current interval
+	seen     []class       // classes seen in this run; each gets a line even in an empty interval
+	sums     map[class]*hdrhistogram.PackedHistogram
 }
 
-// WriteIntervals writes a run's response time histograms, one set per interval. from is the start of the run.
-func WriteIntervals(out *result.IntervalsWriter, arm Clock, ops Ops, from time.Duration) error {
+// WriteIntervals writes a run's response time histograms, one set per interval.
+func WriteIntervals(out *result.IntervalsWriter, arm Clock, ops Ops, r Resolution) error {
 	i := intervals{
-		arm: arm.Name, out: out, from: from, sums: map[class]*hdrhistogram.PackedHistogram{},
-		at: func(at time.Duration) time.Duration { return time.Duration(arm.Us(at)) * time.Microsecond },
+		arm: arm.Name, out: out, res: r, from: r.from, to: r.end(r.from, intervalWidth),
+		sums: map[class]*hdrhistogram.PackedHistogram{},
+		at:   func(at time.Duration) time.Duration { return time.Duration(arm.Us(at)) * time.Microsecond },
 	}
 	for e := range ops.All() {
-		for e.Intended >= i.from+intervalWidth {
+		for e.Intended >= i.to {
 			if err := i.flush(); err != nil {
 				return err
 			}
@@ -207,12 +216,12 @@ func (i *intervals) add(e *loadgen.Entry) {
 func (i *intervals) flush() error {
 	for _, c := range i.seen {
 		h := i.sums[c]
-		err := i.out.Write(i.arm, c.outcome.String(), c.kind.String(), i.at(i.from), i.at(i.from+intervalWidth), h)
+		err := i.out.Write(i.arm, c.outcome.String(), c.kind.String(), i.at(i.from), i.at(i.to), h)
 		if err != nil {
 			return err
 		}
 		h.Reset()
 	}
-	i.from += intervalWidth
+	i.from, i.to = i.to, i.res.end(i.to, intervalWidth)
 	return nil
 }

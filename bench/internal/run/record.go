@@ -19,9 +19,6 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// sampledOneIn is the sampling ratio for storing operations when no fault or operational step is active.
-const sampledOneIn = 20
-
 // record accumulates the measurements of an arm's runs.
 type record struct {
 	*experiment.Arm
@@ -71,7 +68,7 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 	if r.network != nil {
 		a.network = append(a.network, *r.network)
 	}
-	a.Timeline = append(a.Timeline, observe.Timeline(r.Ops, &r.Phases, a.Clock, r.from, r.To)...)
+	a.Timeline = append(a.Timeline, observe.Timeline(r.Ops, r.resolution(p), a.Clock)...)
 	p.Record(a.Arm)
 	a.recordLeaders(r)
 	a.recordEvents(r)
@@ -178,13 +175,16 @@ func (a *record) addSafety(s result.Safety) {
 	a.safety = sumOf(a.safety, s)
 }
 
+// resolution returns how much detail is stored of a run that has ended.
+func (r *Run) resolution(p Procedure) observe.Resolution {
+	return observe.NewResolution(&r.Phases, p.Whole, r.from, r.To)
+}
+
 // writeOps writes a run's operations: all of them where [Procedure.Whole] is true, and a sample elsewhere.
 func (a *record) writeOps(r *Run, p Procedure, ops *result.OpsWriter) error {
+	ratio := r.resolution(p).Sampler()
 	for e := range r.Ops.All() {
-		oneIn := sampledOneIn
-		if p.Whole(e.Intended) {
-			oneIn = 1
-		}
+		oneIn := ratio(e.Intended)
 		if e.Seq%uint64(oneIn) != 0 {
 			continue
 		}
@@ -282,7 +282,7 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		before := len(arm.Findings)
 		err = errors.Join(err, c.records[arm].take(r, p, c.Ops))
 		arm.KeepData = arm.Product != nil && r.needsLogs(arm.Findings[before:])
-		return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, r.Ops, r.from),
+		return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, r.Ops, r.resolution(p)),
 			r.writeHistories(arm, c.Writer))
 	})
 }
