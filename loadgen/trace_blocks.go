@@ -64,6 +64,10 @@ func appendDecoded(entries []Entry, data []byte) []Entry {
 	var f [entryFields]int64
 	for len(data) > 0 {
 		for i := range f {
+			if b := data[0]; b < 0x80 { // most fields have one byte
+				f[i], data = int64(b>>1)^-int64(b&1), data[1:]
+				continue
+			}
 			value, n := binary.Varint(data)
 			f[i], data = value, data[n:]
 		}

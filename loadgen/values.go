@@ -14,18 +14,17 @@ const counterKeys = 900_000_000_000
 func IsCounter(n uint64) bool { return n >= counterKeys && n < counterKeys+KeysMax }
 
 // Key returns the key with number n.
-func (w Workload) Key(n uint64) string { return string(appendKey(nil, w.KeyPrefix, n)) }
+func (w Workload) Key(n uint64) string { return string(appendKey(make([]byte, 0, 64), w.KeyPrefix, n)) }
 
 func appendKey(b []byte, prefix string, n uint64) []byte {
 	b = append(b, prefix...)
 	return appendDigits(b, n, keyDigits, 10)
 }
 
+// appendDigits appends the last digits of n, at most 16, with leading zeros.
 func appendDigits(b []byte, n uint64, digits int, base uint64) []byte {
 	at := len(b)
-	for range digits {
-		b = append(b, '0')
-	}
+	b = append(b, "0000000000000000"[:digits]...)
 	for i := at + digits - 1; i >= at && n > 0; i-- {
 		b[i] = "0123456789abcdef"[n%base]
 		n /= base
@@ -66,7 +65,7 @@ func ValueID(value []byte) (run, seq uint64, ok bool) {
 }
 
 // FormatValueID formats an ID as it appears in values and history files.
-func FormatValueID(run, seq uint64) string { return string(appendValueID(nil, run, seq)) }
+func FormatValueID(run, seq uint64) string { return string(appendValueID(make([]byte, 0, IDBytes), run, seq)) }
 
 func appendValueID(b []byte, run, seq uint64) []byte {
 	return appendDigits(appendDigits(b, run, 6, 16), seq, IDBytes-6, 16)

@@ -52,6 +52,8 @@ func fileColumns(pipelined bool) []string {
 	return columns
 }
 
+func headerRow(pipelined bool) string { return strings.Join(fileColumns(pipelined), ",") + "\n" }
+
 // WriteFile writes h to path.
 func (h *History) WriteFile(path string) (err error) {
 	f, err := os.Create(path)
@@ -94,33 +96,43 @@ func write(w io.Writer, dropped func() int64, pipelined bool, ops iter.Seq[Op]) 
 	if _, err := fmt.Fprintf(zipped, "# %s dropped=%d\n", fileSchema, declared); err != nil {
 		return err
 	}
-	table := csv.NewWriter(zipped)
-	if err := table.Write(fileColumns(pipelined)); err != nil {
+	table := bufio.NewWriterSize(zipped, 1<<16)
+	if _, err := table.WriteString(headerRow(pipelined)); err != nil {
 		return err
 	}
 	for op := range ops {
-		if err := table.Write(op.row()); err != nil {
+		if _, err := table.Write(op.appendRow(table.AvailableBuffer())); err != nil {
 			return err
 		}
 	}
-	table.Flush()
+	err = table.Flush()
 	if dropped() > declared { // omit the gzip trailer, so that the file reads as truncated
 		return errors.Join(errors.New("the history is incomplete: stored operations could not be read"), zipped.Flush())
 	}
-	return errors.Join(table.Error(), zipped.Close())
+	return errors.Join(err, zipped.Close())
 }
 
-// row returns the operation as a CSV row.
-func (op *Op) row() []string {
+// appendRow appends the operation as a CSV row. An hour has tens of millions, for which encoding/csv is too slow.
+func (op *Op) appendRow(b []byte) []byte {
 	kind, value := op.columns()
-	row := []string{
-		strconv.FormatUint(op.Seq, 10), kind, op.Key, value,
-		microseconds(op.Sent, 0), microseconds(op.Done, time.Microsecond-1), op.Outcome.String(),
-	}
+	b = append(append(strconv.AppendUint(b, op.Seq, 10), ','), kind...)
+	b = appendText(appendText(b, op.Key), value)
+	b = appendMicroseconds(appendMicroseconds(b, op.Sent, 0), op.Done, time.Microsecond-1)
+	b = append(append(b, ','), op.Outcome.String()...)
 	if op.Round > 0 {
-		return append(row, fmt.Sprint(op.Round), fmt.Sprint(op.Connection))
+		b = fmt.Appendf(b, ",%d,%d", op.Round, op.Connection)
 	}
-	return row
+	return append(b, '\n')
+}
+
+// appendText appends a comma and a field, which it quotes if necessary.
+func appendText(b []byte, text string) []byte {
+	for i := range len(text) {
+		if c := text[i]; c == ',' || c == '"' || c == '\n' || c == '\r' {
+			return append(b, `,"`+strings.ReplaceAll(text, `"`, `""`)+`"`...)
+		}
+	}
+	return append(append(b, ','), text...)
 }
 
 // columns returns the contents of the kind and value columns.
@@ -161,11 +173,12 @@ func (op *Op) setKind(kind string) error {
 	return nil
 }
 
-func microseconds(at, roundUp time.Duration) string {
+// appendMicroseconds appends a comma and a time.
+func appendMicroseconds(b []byte, at, roundUp time.Duration) []byte {
 	if at < 0 {
-		return "-1"
+		return append(b, ",-1"...)
 	}
-	return strconv.FormatInt(int64((at+roundUp)/time.Microsecond), 10)
+	return strconv.AppendInt(append(b, ','), int64((at+roundUp)/time.Microsecond), 10)
 }
 
 // ReadLimits bounds the memory used to read a history. Each operation takes about 300 B, and a small compressed file

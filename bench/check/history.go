@@ -48,14 +48,18 @@ func FromTrace(trace *loadgen.Trace, w loadgen.Workload) *History {
 // AddFinal adds the final reads, given as a trace of loadgen.ReadBack.
 func (h *History) AddFinal(reads *loadgen.Trace, w loadgen.Workload) { h.add(reads, w, true) }
 
+// sharedNamesMax bounds the key names that operations share. Sharing saves nothing if most keys occur once.
+const sharedNamesMax = 1 << 12
+
 func (h *History) add(trace *loadgen.Trace, w loadgen.Workload, final bool) {
 	names := map[uint64]string{}
 	h.Ops = slices.Grow(h.Ops, trace.Len())
 	for e := range trace.Between(-loadgen.Forever, loadgen.Forever) {
 		name, ok := names[e.Key]
 		if !ok {
-			name = w.Key(e.Key)
-			names[e.Key] = name
+			if name = w.Key(e.Key); len(names) < sharedNamesMax {
+				names[e.Key] = name
+			}
 		}
 		h.Ops = append(h.Ops, opOf(e, trace.Run(), name, final))
 	}
@@ -89,7 +93,7 @@ func valueName(run uint64, value int64, counter bool) string {
 
 // WrittenKeys returns the sorted keys that a write may have changed. Each of them needs a final read.
 func (h *History) WrittenKeys() []string {
-	seen := map[string]bool{}
+	seen := make(map[string]bool, min(len(h.Ops), presizedKeysMax))
 	var keys []string
 	for i := range h.Ops {
 		if op := &h.Ops[i]; op.mayHaveWritten() && !seen[op.Key] {
@@ -138,19 +142,28 @@ func hasIncr(ops []*Op) bool {
 	return slices.ContainsFunc(ops, func(op *Op) bool { return op.Kind == loadgen.Incr })
 }
 
+// presizedKeysMax bounds the initial size of a map by key, because a long history may have few keys.
+const presizedKeysMax = 1 << 16
+
 // byKey groups the operations by key. Groups are sorted by key, and operations by send time.
 func (h *History) byKey() [][]*Op {
-	index := map[string]int{}
-	var groups [][]*Op
+	index, groupOf := make(map[string]int, min(len(h.Ops), presizedKeysMax)), make([]int, len(h.Ops))
+	var sizes []int
 	for i := range h.Ops {
-		op := &h.Ops[i]
-		at, ok := index[op.Key]
+		at, ok := index[h.Ops[i].Key]
 		if !ok {
-			at = len(groups)
-			index[op.Key] = at
-			groups = append(groups, nil)
+			at, sizes = len(sizes), append(sizes, 0)
+			index[h.Ops[i].Key] = at
 		}
-		groups[at] = append(groups[at], op)
+		groupOf[i] = at
+		sizes[at]++
+	}
+	groups, free := make([][]*Op, len(sizes)), make([]*Op, len(h.Ops))
+	for at, size := range sizes {
+		groups[at], free = free[:0:size], free[size:]
+	}
+	for i, at := range groupOf {
+		groups[at] = append(groups[at], &h.Ops[i])
 	}
 	slices.SortFunc(groups, func(a, b []*Op) int { return cmp.Compare(a[0].Key, b[0].Key) })
 	for _, ops := range groups {

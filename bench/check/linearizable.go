@@ -97,6 +97,9 @@ func checkOrder(ops []*Op, deadline time.Time) (Verdict, int64) {
 		}
 		return VerdictOK, n
 	}
+	if legalInSequence(ops) && time.Now().Before(deadline) {
+		return VerdictOK, int64(len(ops))
+	}
 	if hasIncr(ops) {
 		// INCR derives one value from another, so any unanswered write may be the source of any later value.
 		all := registerOps(ops, nil, true)
@@ -116,6 +119,23 @@ func checkOrder(ops []*Op, deadline time.Time) (Verdict, int64) {
 		}
 	}
 	return verdict, int64(len(constraining))
+}
+
+// legalInSequence reports whether ops are successful GETs and SETs that never overlap, and each GET returns the latest
+// value. That is true of most keys if a load has millions, and is decided without an allocation.
+func legalInSequence(ops []*Op) bool {
+	state := ""
+	for i, op := range ops {
+		switch {
+		case op.Outcome != loadgen.OK || op.Done < op.Sent || i > 0 && op.Sent <= ops[i-1].Done:
+			return false
+		case op.Kind == loadgen.Set:
+			state = op.Value
+		case op.Kind != loadgen.Get || op.Value != state:
+			return false
+		}
+	}
+	return true
 }
 
 // access is the input of one register operation. The model's state is the ID of the value, or "" if it is missing.

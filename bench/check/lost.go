@@ -82,7 +82,7 @@ func LostWrites(h *History) LostReport {
 }
 
 func (r *LostReport) checkKey(h *History, ops []*Op) {
-	var writes, acked []*Op // sorted, like ops
+	writes, acked := make([]*Op, 0, 4), make([]*Op, 0, 4) // sorted, like ops
 	var final *Op
 	for _, op := range ops {
 		switch {

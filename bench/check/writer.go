@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"cmp"
 	"compress/gzip"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
@@ -31,7 +30,7 @@ type Writer struct {
 
 	buffered *bufio.Writer
 	zipped   *gzip.Writer
-	table    *csv.Writer // nil between gzip members
+	table    *bufio.Writer // nil between gzip members
 }
 
 // Create opens path for the history of the run with the given seed. w is the workload, with defaults applied. An
@@ -84,14 +83,15 @@ func (w *Writer) begin() error {
 	if err := w.header(w.buffered, missing); err != nil {
 		return err
 	}
-	return w.member().Write(fileColumns(false))
+	_, err := w.member().WriteString(headerRow(false))
+	return err
 }
 
-// member returns the CSV writer of the current gzip member.
-func (w *Writer) member() *csv.Writer {
+// member returns the writer of the current gzip member.
+func (w *Writer) member() *bufio.Writer {
 	if w.table == nil {
 		w.zipped.Reset(w.buffered)
-		w.table = csv.NewWriter(w.zipped)
+		w.table = bufio.NewWriter(w.zipped)
 	}
 	return w.table
 }
@@ -106,7 +106,7 @@ func (w *Writer) Write(entries []loadgen.Entry, final bool) error {
 	table := w.member()
 	for i := range entries {
 		op := opOf(&entries[i], w.run, w.workload.Key(entries[i].Key), final)
-		if err := table.Write(op.row()); err != nil {
+		if _, err := table.Write(op.appendRow(table.AvailableBuffer())); err != nil {
 			return fmt.Errorf("write history %s: %w", w.Path(), err)
 		}
 	}
@@ -123,8 +123,7 @@ func (w *Writer) Flush() error {
 	if w.table == nil {
 		return nil
 	}
-	w.table.Flush()
-	err := cmp.Or(w.table.Error(), w.zipped.Close(), w.buffered.Flush()) // later errors follow from the first
+	err := cmp.Or(w.table.Flush(), w.zipped.Close(), w.buffered.Flush()) // later errors follow from the first
 	w.table = nil
 	if err != nil {
 		w.broken = true

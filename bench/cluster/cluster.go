@@ -24,6 +24,8 @@ const (
 	statusTimeout = time.Second
 	// hashTimeout bounds the hashing of a state, which has gigabytes after a saturation search.
 	hashTimeout = 2 * time.Minute
+	// hashTimePerEntry extends the time limits of a state hash and a log chain, so that they grow with the run.
+	hashTimePerEntry = 10 * time.Microsecond
 	// startTriesMax is the maximum number of start attempts. Start retries if a port is already in use.
 	startTriesMax = 3
 )

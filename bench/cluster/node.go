@@ -181,18 +181,21 @@ func (n *Node) Status(ctx context.Context) (server.Status, error) {
 // StatusWithHash is like Status, but the node also reads and hashes its whole state.
 func (n *Node) StatusWithHash(ctx context.Context) (server.Status, error) {
 	var s server.Status
-	if _, err := n.Status(ctx); err != nil { // a hung node fails here, long before hashTimeout
+	before, err := n.Status(ctx)
+	if err != nil { // a hung node fails here, long before hashTimeout
 		return s, err
 	}
 	client := n.AdminClient()
-	client.Timeout = hashTimeout
+	client.Timeout = hashTimeout + time.Duration(before.Raft.LastApplied)*hashTimePerEntry
 	return s, n.askWith(ctx, client, http.MethodGet, "/status?hash=1", nil, &s)
 }
 
 // LogChain returns the chain hash over the stored entries (after, upto].
 func (n *Node) LogChain(ctx context.Context, after, upto raft.Index) (server.LogChain, error) {
 	var c server.LogChain
-	return c, n.get(ctx, fmt.Sprintf("/log/chain?after=%d&upto=%d", after, upto), &c)
+	client := n.AdminClient()
+	client.Timeout = n.cluster.http.Timeout + time.Duration(upto-min(after, upto))*hashTimePerEntry
+	return c, n.askWith(ctx, client, http.MethodGet, fmt.Sprintf("/log/chain?after=%d&upto=%d", after, upto), nil, &c)
 }
 
 // Stages returns the node's timings of the sampled entries.

@@ -47,7 +47,7 @@ func (r *Run) disturbances() []result.Finding {
 		}
 	}
 	if r.Scenario.Budget > 0 && r.SteadyTo > r.SteadyFrom { // one late run among hundreds must not invalidate the arm
-		late := r.Host.Check(r.Ops.Stats(r.SteadyFrom, r.SteadyTo))
+		late := r.Host.Check(r.steady())
 		if observe.Tolerate(late, time.Duration(r.Scenario.Load.LagTolerance)); len(late) == 1 && late[0].Noise() {
 			why = append(why, late...)
 		}

@@ -280,10 +280,11 @@ func (c *Clusters) Measure(ctx context.Context) error {
 			c.Note(arm, "steady state: %s", r.steadySummary())
 		}
 		before := len(arm.Findings)
+		histories := make(chan error, 1) // they take as long as all other records
+		go func() { histories <- r.writeHistories(arm, c.Writer) }()
 		err = errors.Join(err, c.records[arm].take(r, p, c.Ops))
 		arm.KeepData = arm.Product != nil && r.needsLogs(arm.Findings[before:])
-		return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, r.Ops, r.resolution(p)),
-			r.writeHistories(arm, c.Writer))
+		return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, r.Ops, r.resolution(p)), <-histories)
 	})
 }
 

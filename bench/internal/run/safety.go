@@ -113,14 +113,16 @@ func (r *Run) checkLogs(ctx context.Context) error {
 		return nil // other systems do not expose their logs
 	}
 	var statuses []NodeStatus
-	aligned, err := await.Until(ctx, stateHashLimit, func() bool {
-		statuses = r.status(ctx, true)
+	allAligned := func(hash bool) bool {
+		statuses = r.status(ctx, hash)
 		return len(statuses) == r.Scenario.Nodes && sameApplied(statuses)
-	})
+	}
+	// Hash only once the nodes are aligned, because one hash of a large state takes longer than the limit.
+	aligned, err := await.Until(ctx, stateHashLimit, func() bool { return allAligned(false) && allAligned(true) })
 	if err != nil {
 		return err
 	}
-	if !aligned {
+	if !aligned && !allAligned(true) {
 		r.undecidedLogs(finding.ReplicasBehind, finding.Values{"limit_ms": stateHashLimit})
 	}
 	r.compareStates(statuses)
