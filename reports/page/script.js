@@ -91,7 +91,7 @@
       all(".near-tick", p.element).forEach(function (t) { t.remove(); });
       p.words.forEach(function (w) { w.style.display = view ? "none" : ""; });
       if (!view || !p.words.length) return;
-      var step = [.01, .02, .05, .1, .2, .5, 1, 2, 5, 10, 20].find(function (s) { return (b - a) / s <= 6; }) || 50;
+      var step = [.01, .02, .05, .1, .2, .5, 1, 2, 5, 10, 20].find(function (s) { return (b - a) / s <= 6; }) || 50 * Math.ceil((b - a) / 300);
       for (var at = Math.ceil(a / step); at * step <= b; at++) {
         var tick = p.words[0].cloneNode();
         tick.style.display = "";

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
@@ -141,9 +142,29 @@ func describeTimeline(arms []TimelineArm) string {
 	return text
 }
 
-// secondsAxis returns the time axis of a run that ends at end.
+// secondsAxis returns the time axis of a run that ends at end. Its values are seconds. The ticks of a long run are
+// labeled in minutes or hours.
 func secondsAxis(end float64) chart.Axis {
-	return chart.Axis{Label: "seconds since the start", Unit: chart.Plain, Max: max(end, 1), Count: 12, NoGrid: true}
+	a := chart.Axis{Label: "seconds since the start", Unit: chart.Plain, Max: max(end, 1), Count: 12, NoGrid: true}
+	if name, _, seconds := timeUnit(end); seconds > 1 {
+		ticks := chart.LinearTicks(a.Count, chart.Decimal)(0, end/seconds)
+		for i := range ticks {
+			ticks[i].Value *= seconds
+		}
+		a.Label, a.Ticks = name+" since the start", plot.ConstantTicks(ticks)
+	}
+	return a
+}
+
+// timeUnit returns the unit of the time axis of a run that ends at end.
+func timeUnit(end float64) (name, symbol string, seconds float64) {
+	switch {
+	case end > 3*3600:
+		return "hours", "h", 3600
+	case end > 30*60:
+		return "minutes", "min", 60
+	}
+	return "seconds", "s", 1
 }
 
 // timelineEnd returns the latest end time over all arms.
@@ -217,7 +238,8 @@ func Slowest(name, title string, arms []TimelineArm) Figure {
 	d := chart.NewData("Maximum response time over time, one panel per arm. "+describeTimeline(arms),
 		"arm", "start_s", "width_s", "slowest_us")
 	l := chart.Lines{X: secondsAxis(timelineEnd(arms)), Y: logTime(""), Height: 118}
-	l.X.Label, l.X.Count, l.X.Suffix = "", 10, " s"
+	_, symbol, _ := timeUnit(l.X.Max)
+	l.X.Label, l.X.Count, l.X.Suffix = "", 10, " "+symbol
 	for i, arm := range arms {
 		s := chart.Series{Style: chart.Style{Tint: chart.ArmTint(i, arm.Label), Width: 1.25}}
 		for _, pt := range arm.Points {

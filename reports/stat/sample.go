@@ -82,52 +82,67 @@ func (s Sample) ECDF() []Step {
 func DKW(n int) float64 { return stats.DKW(n) }
 
 // Weighted is a sample with weights: an operation that was sampled at a rate of one in k has the weight k.
+// Its size depends on the number of distinct values.
 type Weighted struct {
-	values []weightedValue
-	sorted bool
+	weights map[float64]float64 // the sum for each value
+	n       int
 }
 
-type weightedValue struct{ x, weight float64 }
-
 // Add adds a value with its weight.
-func (w *Weighted) Add(x, weight float64) {
-	w.values = append(w.values, weightedValue{x, weight})
-	w.sorted = false
+func (w *Weighted) Add(x, weight float64) { w.AddN(x, weight, 1) }
+
+// AddN is like n calls of Add.
+func (w *Weighted) AddN(x, weight float64, n int) {
+	if n > 0 {
+		w.add(x, weight*float64(n))
+		w.n += n
+	}
+}
+
+func (w *Weighted) add(x, weight float64) {
+	if w.weights == nil {
+		w.weights = map[float64]float64{}
+	}
+	w.weights[x] += weight
 }
 
 // Merge adds all values of another sample.
 func (w *Weighted) Merge(other *Weighted) {
-	w.values = append(w.values, other.values...)
-	w.sorted = false
+	for x, weight := range other.weights {
+		w.add(x, weight)
+	}
+	w.n += other.n
 }
 
 // Len is the number of values that were added.
-func (w *Weighted) Len() int { return len(w.values) }
+func (w *Weighted) Len() int { return w.n }
 
 // Quantiles returns the weighted quantiles for qs, which must be in ascending order. The caller must check [MinSample].
 func (w *Weighted) Quantiles(qs []float64) []float64 {
-	if len(w.values) == 0 {
+	if w.n == 0 {
 		return nil
 	}
-	if !w.sorted {
-		slices.SortFunc(w.values, func(a, b weightedValue) int { return cmp.Compare(a.x, b.x) })
-		w.sorted = true
+	type weightedValue struct{ x, weight float64 }
+	values := make([]weightedValue, 0, len(w.weights))
+	for x, weight := range w.weights {
+		values = append(values, weightedValue{x, weight})
 	}
+	slices.SortFunc(values, func(a, b weightedValue) int { return cmp.Compare(a.x, b.x) })
 	total := 0.0
-	for _, v := range w.values {
+	for _, v := range values {
 		total += v.weight
 	}
 	var (
 		result = make([]float64, 0, len(qs))
 		i      = 0
-		sum    = w.values[0].weight
+		sum    = values[0].weight
 	)
 	for _, q := range qs {
-		for i < len(w.values)-1 && sum < math.Min(q*total, total) {
+		for i < len(values)-1 && sum < math.Min(q*total, total) {
 			i++
-			sum += w.values[i].weight
+			sum += values[i].weight
 		}
-		result = append(result, w.values[i].x)
+		result = append(result, values[i].x)
 	}
 	return result
 }

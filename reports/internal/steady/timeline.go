@@ -26,7 +26,7 @@ func timelineArms(s *model.Study, most float64) []plot.TimelineArm {
 		if len(a.Bins) == 0 {
 			continue
 		}
-		perColumn := max(1, int(math.Ceil(float64(longest)/float64(a.Bins[0].WidthUs)/most)))
+		perColumn := max(1, int(math.Ceil(float64(longest)/float64(widestBinUs(a))/most)))
 		arms = append(arms, plot.TimelineArm{
 			Label: a.Label, Points: columns(a, perColumn), Faults: faultMarks(a), Steady: seconds(a.Calm), Lanes: s.Lanes(a),
 			MaintenanceS: maintenanceMarks(s, a),
@@ -52,19 +52,33 @@ func seconds(windows []model.Window) []plot.Span {
 	return spans
 }
 
-// columns merges up to perColumn consecutive bins into each chart column. It inserts an empty column where the timeline
-// has a gap.
+// widestBinUs returns the width of the bins outside faults. A long run has narrower bins around each fault.
+func widestBinUs(a *model.Arm) (us int64) {
+	for i := range a.Bins {
+		us = max(us, a.Bins[i].WidthUs)
+	}
+	return us
+}
+
+// columns merges consecutive bins into chart columns that are as wide as perColumn of the widest bins. It inserts an
+// empty column where the timeline has a gap.
 func columns(a *model.Arm, perColumn int) []plot.TimelinePoint {
 	var points []plot.TimelinePoint
+	follows := func(i int) bool { return i > 0 && a.Bins[i].StartUs == a.Bins[i-1].StartUs+a.Bins[i-1].WidthUs }
+	width, end := int64(perColumn)*widestBinUs(a), int64(0)
 	for i := 0; i < len(a.Bins); {
+		if !follows(i) {
+			end = a.Bins[i].StartUs
+		}
+		end += width
 		j := i + 1
-		for j < len(a.Bins) && j-i < perColumn && a.Bins[j].StartUs == a.Bins[j-1].StartUs+a.Bins[j-1].WidthUs {
+		for j < len(a.Bins) && a.Bins[j].StartUs < end && follows(j) {
 			j++
 		}
-		if n := len(points); n > 0 && i > 0 && a.Bins[i].StartUs > a.Bins[i-1].StartUs+a.Bins[i-1].WidthUs {
-			end := points[n-1].StartS + points[n-1].WidthS
+		if n := len(points); n > 0 && !follows(i) {
+			from := points[n-1].StartS + points[n-1].WidthS
 			points = append(points, plot.TimelinePoint{
-				StartS: end, WidthS: float64(a.Bins[i].StartUs)/1e6 - end, MidUs: math.NaN(), HighUs: math.NaN(),
+				StartS: from, WidthS: float64(a.Bins[i].StartUs)/1e6 - from, MidUs: math.NaN(), HighUs: math.NaN(),
 				OfferedPS: math.NaN(), OKPS: math.NaN(), NotOKPS: math.NaN(),
 			})
 		}
@@ -76,12 +90,13 @@ func columns(a *model.Arm, perColumn int) []plot.TimelinePoint {
 
 func column(a *model.Arm, i, j int) plot.TimelinePoint {
 	var offered, ok, notOK int64
-	var mids []float64
+	var mids, negated stat.Weighted // by width, so that the narrow bins of a fault do not dominate
 	high := math.NaN()
 	for _, b := range a.Bins[i:j] {
 		offered, ok, notOK = offered+b.Offered, ok+b.OK, notOK+b.Failed+b.Unknown+b.Shed
 		if b.P50Us >= 0 {
-			mids = append(mids, float64(max(1, b.P50Us)))
+			mids.Add(float64(max(1, b.P50Us)), float64(b.WidthUs))
+			negated.Add(-float64(max(1, b.P50Us)), float64(b.WidthUs))
 			if slowest := float64(max(1, b.MaxUs)); !(slowest <= high) {
 				high = slowest
 			}
@@ -93,8 +108,8 @@ func column(a *model.Arm, i, j int) plot.TimelinePoint {
 		StartS: float64(from) / 1e6, WidthS: width, MidUs: math.NaN(), HighUs: high,
 		OfferedPS: float64(offered) / width, OKPS: float64(ok) / width, NotOKPS: float64(notOK) / width,
 	}
-	if len(mids) > 0 {
-		p.MidUs = stat.Sorted(mids).OrderStatistic(.5)
+	if half := []float64{.5}; mids.Len() > 0 { // the mean of the lower and the upper median
+		p.MidUs = (mids.Quantiles(half)[0] - negated.Quantiles(half)[0]) / 2
 	}
 	return p
 }

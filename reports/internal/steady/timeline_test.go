@@ -55,3 +55,21 @@ func TestTimelineDoesNotInterpolateAcrossOutagesOrGaps(t *testing.T) {
 		t.Errorf("unrecorded period: got %+v, want NaN values", gap)
 	}
 }
+
+// The narrow bins around a fault neither shorten a column nor outweigh its other bins.
+func TestTimelineMergesBinsOfMixedWidthByTime(t *testing.T) {
+	a, at := &model.Arm{}, int64(0)
+	for _, width := range []int64{40, 10, 10, 10, 10, 40, 40, 40, 40} {
+		a.Bins = append(a.Bins, result.TimelineBin{StartUs: at, WidthUs: width * 1000, OK: width, P50Us: 4000 / width})
+		at += width * 1000
+	}
+	points := columns(a, 3)
+	if len(points) != 2 {
+		t.Fatalf("got %+v, want two columns", points)
+	}
+	for _, p := range points {
+		if p.WidthS != .12 || math.Round(p.OKPS) != 1000 || p.MidUs != 100 {
+			t.Errorf("got %+v, want 120 ms at 1000 ops/s with a median of 100 µs", p)
+		}
+	}
+}

@@ -143,9 +143,7 @@ func (x *spectrum) fromIntervals() error {
 			if i.Outcome != "ok" {
 				us = math.Inf(1) // the file records a failed operation at its deadline
 			}
-			for range count {
-				of.Response.Add(us, 1)
-			}
+			of.Response.AddN(us, 1, int(count))
 		}
 	}
 	for a, all := range counted {
