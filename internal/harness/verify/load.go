@@ -17,8 +17,10 @@ const (
 	keyOpsMax = 1 << 22
 	// partsMax is the maximum number of parts that one pass creates. Each has a buffer.
 	partsMax = 512
-	// neighbors is the number of consecutive new keys that stay in one part, so that the final reads hit the same blocks.
+	// neighbors is the number of consecutive keys that stay in one part, so that the final reads hit the same blocks.
 	neighbors = 1024
+	// manyKeys is the size from which a fixed key space has enough groups of neighbors to fill the parts evenly.
+	manyKeys = 4 * partsMax * neighbors
 	// readTimeout is the timeout of a final read. It is long enough to outlast an election.
 	readTimeout = 10 * time.Second
 )
@@ -63,7 +65,7 @@ func (l *Load) eachPart(t *loadgen.Trace, depth uint64, skipped *Skipped, f func
 		hot, rest = l.hotKeys(t)
 	}
 	n, together := min(rest/l.partOps+1, partsMax-len(hot)), uint64(1)
-	if depth < 2 && (w.KeyDist == loadgen.KeysSequential || w.KeyDist == loadgen.KeysLatest) {
+	if depth < 2 && (w.KeyDist == loadgen.KeysSequential || w.KeyDist == loadgen.KeysLatest || w.Keys >= manyKeys) {
 		together = neighbors
 	}
 	var hash rand.PCG
