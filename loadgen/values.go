@@ -65,7 +65,9 @@ func ValueID(value []byte) (run, seq uint64, ok bool) {
 }
 
 // FormatValueID formats an ID as it appears in values and history files.
-func FormatValueID(run, seq uint64) string { return string(appendValueID(make([]byte, 0, IDBytes), run, seq)) }
+func FormatValueID(run, seq uint64) string {
+	return string(appendValueID(make([]byte, 0, IDBytes), run, seq))
+}
 
 func appendValueID(b []byte, run, seq uint64) []byte {
 	return appendDigits(appendDigits(b, run, 6, 16), seq, IDBytes-6, 16)
