@@ -23,7 +23,7 @@ func TestReportOfADayStaysSmall(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rendered := reporttest.Render(t, reporttest.Write(t, func(dir string) error { return writeDay(dir, short) }))
+	rendered := reporttest.Render(t, reporttest.Write(t, func(dir string) error { return stretchToDay(dir, short) }))
 	page := reporttest.Read(t, rendered.Page)
 	if len(page) > 1_400_000 {
 		t.Errorf("the page has %d bytes, want at most 1.4 MB", len(page))
@@ -37,8 +37,8 @@ const (
 	dayActive, dayPeriod, dayUs = 4_000_000, 300_000_000, 290 * dayPeriod
 )
 
-// writeDay stretches a result with a trial every 4 s to one with a trial every five minutes.
-func writeDay(dir string, r *result.Result) error {
+// stretchToDay stretches a result with a trial every 4 s to one with a trial every five minutes.
+func stretchToDay(dir string, r *result.Result) error {
 	stretch := func(times ...*int64) {
 		for _, us := range times {
 			if *us > 0 {
