@@ -109,6 +109,9 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 		b.kind.Summarise(arm, &one)
 		findings := slices.Concat(arm.Findings, b.stopped(interrupted, failed), b.storage(arm.Scenario), b.disturbances(),
 			systemFindings(b.manifest.Systems, arm, &one), b.omitted, b.runtimeDifferences(s.Arms, one))
+		findings = slices.DeleteFunc(findings, func(f result.Finding) bool {
+			return b.provisional && f.Code == finding.NothingMeasured // its first run may be in progress
+		})
 		result.AttributeOverload(findings)
 		slices.SortStableFunc(findings, func(a, b result.Finding) int { return rank(a) - rank(b) })
 		for _, f := range findings {
