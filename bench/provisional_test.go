@@ -67,7 +67,7 @@ func TestKilledBenchmarkKeepsItsCompleteRuns(t *testing.T) {
 		t.Fatal(err)
 	}
 	summary := filepath.Join(dir, result.SummaryFile)
-	var first []byte // the summary without runs
+	var first []byte                                                              // the summary without runs
 	for lines := bufio.NewScanner(out); lines.Scan() && lines.Text() != "true"; { // until later nodes run
 		if first == nil {
 			first, _ = os.ReadFile(summary)
