@@ -127,7 +127,7 @@ func strips(a arm, columns []column, scale timeScale) (all []chart.Strip) {
 	} {
 		strip, event := chart.Strip{Label: row.label}, row.kind == series.Fault || row.kind == series.Election
 		if total := busyShare(a.intervals, row.kind); !event {
-			strip.Label += " (" + format.Percent(total) + " of a node's time)"
+			strip.Label += fmt.Sprintf(" (%.1f%% of a node's time)", 100*total)
 		}
 		for _, c := range columns {
 			share := busyShare(c, row.kind)
@@ -170,12 +170,9 @@ func busyShare(intervals []series.Interval, kind series.Kind) float64 {
 
 func resourceFigure(arms []arm) page.Block {
 	scale := scaleOf(arms)
-	newChart := func(label string, unit chart.Unit) chart.Lines {
-		return chart.Lines{X: scale.axis, Y: chart.Axis{Label: label, Unit: unit}, Height: 110}
-	}
-	charts := []chart.Lines{
-		newChart("throughput (ops/s)", chart.Count), newChart("resident memory", chart.Bytes),
-		newChart("disk space", chart.Bytes),
+	var charts []chart.Lines
+	for _, label := range []string{"throughput (ops/s)", "resident memory (MiB)", "disk space (MiB)"} {
+		charts = append(charts, chart.Lines{X: scale.axis, Y: chart.Axis{Label: label, Unit: chart.Count}, Height: 120})
 	}
 	d := chart.NewData("Throughput, and each node's memory and disk space over time.", "arm", "quantity", "series",
 		"time", "value")
@@ -201,6 +198,7 @@ func resourceFigure(arms []arm) page.Block {
 		Figure: d.Figure("long-run-resources", "Throughput, memory and disk space over the whole load", func(s *chart.Sheet) {
 			for _, l := range charts {
 				l.Draw(s)
+				s.Gap(8)
 			}
 		}),
 		Caption: "The mean rate and the highest usage in each column. Usage is measured only for nodes on this host.",
@@ -225,7 +223,7 @@ func resources(a arm, columns []column, scale timeScale) (lines [3][]chart.Serie
 				for j := range c {
 					highest = max(highest, bytes(c[j].Node(id)))
 				}
-				return nonZero(highest)
+				return nonZero(highest) / (1 << 20)
 			}))
 		}
 	}
