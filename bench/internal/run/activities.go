@@ -90,7 +90,9 @@ func (s *activitySampler) addNodes(ctx context.Context, p *processes, i *series.
 		})
 	}
 	if leader, ok := LeaderOf(p.Status(ctx, false)); ok && leader.Term > s.term {
-		i.Add(series.Activity{Kind: series.Election, Node: leader.Node}, i.Span)
+		if s.term > 0 {
+			i.Add(series.Activity{Kind: series.Election, Node: leader.Node}, i.Span)
+		}
 		s.term = leader.Term
 	}
 	polls.Wait()

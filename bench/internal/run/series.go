@@ -38,6 +38,8 @@ type seriesLog struct {
 	clock    observe.Clock
 	width    time.Duration
 
+	stopped, done chan struct{} // nil before the start
+
 	mu         sync.Mutex
 	current    series.Interval
 	responses  *hdrhistogram.Histogram
@@ -123,29 +125,49 @@ func (l *seriesLog) next(now time.Duration) (series.Interval, *hdrhistogram.Hist
 	return ended, responses
 }
 
-// startSeries appends an interval to the run's series periodically, and a last one when stop is called.
-func (r *Run) startSeries(ctx context.Context) (stop func()) {
+// collecting marks the time until end is called as the benchmark's own work, which can delay operations.
+func (r *Run) collecting() (end func()) {
+	from := r.Clock.Now()
+	return func() {
+		if l := r.series; l != nil {
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			l.current.Add(series.Activity{Kind: series.Collection}, l.span(from, r.Clock.Now()))
+		}
+	}
+}
+
+// stop appends the last interval, if the series was started.
+func (l *seriesLog) stop() {
+	if l != nil && l.stopped != nil {
+		close(l.stopped)
+		<-l.done
+	}
+}
+
+// startSeries appends an interval to the run's series periodically, until [seriesLog.stop].
+func (r *Run) startSeries(ctx context.Context) {
 	l := r.series
 	if l == nil {
-		return func() {}
+		return
 	}
 	ctx = context.WithoutCancel(ctx) // an interrupted run keeps its last interval
-	stopped, done := make(chan struct{}), make(chan struct{})
+	l.stopped, l.done = make(chan struct{}), make(chan struct{})
 	l.next(r.Clock.Now()) // discard the warm-up
 	go func() {
-		defer close(done)
+		defer close(l.done)
 		ticker := time.NewTicker(l.width)
 		defer ticker.Stop()
 		sampler := newActivitySampler(ctx, r)
 		for last := false; !last; {
 			select {
 			case <-ticker.C:
-			case <-stopped:
+			case <-l.stopped:
 				last = true
 			}
 			i, responses := l.next(r.Clock.Now())
-			if last && time.Duration(i.Us())*time.Microsecond < l.width/10 && !i.Faulty() {
-				return // too short for a rate
+			if i.Us() == 0 {
+				continue
 			}
 			sampler.addTo(ctx, &i)
 			line, err := i.Line(responses)
@@ -158,5 +180,4 @@ func (r *Run) startSeries(ctx context.Context) (stop func()) {
 			}
 		}
 	}()
-	return func() { close(stopped); <-done }
 }

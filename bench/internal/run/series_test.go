@@ -39,12 +39,12 @@ func TestSeriesIsReadableBeforeTheResultIsWritten(t *testing.T) {
 	now := r.Clock.Now()
 	r.series.begin(now - time.Second)
 	r.series.Record(&loadgen.Op{Intended: now - time.Second, Done: now}) // in the warm-up
-	stop := r.startSeries(context.Background())
+	r.startSeries(context.Background())
 	r.Begin(result.KindLeaderKill)
 	r.series.Record(&loadgen.Op{Intended: now, Dispatched: now + time.Millisecond, Done: now + 5*time.Millisecond})
 	r.series.Record(&loadgen.Op{Intended: now, Done: now + time.Second, Outcome: loadgen.Shed})
 	r.Begin(observe.PhaseSettle)
-	stop()
+	r.series.stop()
 
 	arms, err := series.Read(&result.Result{Dir: dir, Summary: result.Summary{Arms: make([]result.Arm, 1)}})
 	if err != nil {

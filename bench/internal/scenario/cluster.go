@@ -88,7 +88,7 @@ func TransportConfig(s Scenario) server.Config {
 const tracesWanted = 7000
 
 // traceOneIn converts Tracing to server.Config.TraceOneIn. It samples a long steady phase so sparsely that the nodes
-// keep the traces of all of it.
+// keep the traces of all of it, unless the short trials of a disk fault need traces too.
 func (s Scenario) traceOneIn() int {
 	switch s.Tracing {
 	case TracingOff:
@@ -96,7 +96,7 @@ func (s Scenario) traceOneIn() int {
 	case TracingAll:
 		return 1
 	}
-	if !HasSteady(s) {
+	if !HasSteady(s) || slices.ContainsFunc(s.Faults, func(f FaultPlan) bool { return fault.Of(f.Kind).Disk }) {
 		return 0
 	}
 	writes := s.Load.operations(0, time.Duration(s.Steady)) * (1 - s.Load.ReadShare)

@@ -78,6 +78,7 @@ const (
 	HostPause  Kind = "host-pause"
 	HostBusy   Kind = "host-busy"
 	DiskStall  Kind = "disk-stall"
+	Collection Kind = "collection" // the benchmark read the records of the steady phase
 )
 
 // Activity sums up the occurrences of one kind on one node that ended in an interval.

@@ -44,8 +44,13 @@ func (t Total) Quantile(q float64) float64 {
 	return float64(min(t.SlowestUs, t.responses.ValueAtQuantile(100*float64(rank)/float64(t.OK))))
 }
 
-// PerS converts a number of operations to a rate.
-func (t Total) PerS(n int64) float64 { return 1e6 * float64(n) / float64(t.Us) }
+// PerS converts a number of operations to a rate. It is NaN for less than a second, such as the last interval of a run.
+func (t Total) PerS(n int64) float64 {
+	if t.Us < 1e6 {
+		return math.NaN()
+	}
+	return 1e6 * float64(n) / float64(t.Us)
+}
 
 // Split divides items into n consecutive parts whose lengths differ by at most one. It omits empty parts.
 func Split[T any](items []T, n int) (parts [][]T) {

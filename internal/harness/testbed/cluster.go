@@ -176,14 +176,14 @@ func (c *Cluster) Maintain(ctx context.Context, task string) (err error) {
 }
 
 // Usage returns the resource usage of a node, or zeros if it is down.
-func (c *Cluster) Usage(id uint64) (u usage.Node) {
+func (c *Cluster) Usage(id uint64) usage.Node {
 	n := c.nodes[id-1]
-	_ = n.does(func(run *supervisor.Node) error {
-		pids, err := run.PIDs()
-		u = usage.Of(pids, n.at.Dir)
+	var pids []int
+	_ = n.does(func(run *supervisor.Node) (err error) { // a node that is down has no processes
+		pids, err = run.PIDs()
 		return err
 	})
-	return u
+	return usage.Of(pids, n.at.Dir)
 }
 
 // Metrics implements the interface of [scrape.SourceOf].

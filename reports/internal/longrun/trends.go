@@ -1,6 +1,7 @@
 package longrun
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -34,37 +35,36 @@ func memoryTrends(all series.Trends) (named []namedTrend) {
 
 func (t namedTrend) verb() string { return [...]string{"fell", "none detected", "rose"}[t.Direction+1] }
 
-// trendSentence names the trends of the latency, and the strongest trend of a node's memory.
+// trendSentence names the trends of the latency, and the memory trend that was observed for the longest time.
 func trendSentence(all series.Trends) string {
-	var found, none []string
-	for _, group := range []struct {
-		name    string
-		trends  []namedTrend
-		largest bool
-	}{{"latency", latencyTrends(all), false}, {"the nodes' memory", memoryTrends(all), true}} {
-		if len(group.trends) == 0 {
-			continue
-		}
-		detected := slices.DeleteFunc(group.trends, func(t namedTrend) bool { return t.Direction == 0 })
-		if len(detected) == 0 {
-			none = append(none, group.name)
-		} else if group.largest {
-			detected = []namedTrend{slices.MaxFunc(detected, func(a, b namedTrend) int {
-				return int((a.Last - a.First) - (b.Last - b.First))
-			})}
-		}
-		for _, t := range detected {
-			found = append(found, fmt.Sprintf("%s %s from %s to %s", t.name, t.verb(), t.format(t.First), t.format(t.Last)))
+	var sentences, none, changes []string
+	for _, t := range latencyTrends(all) {
+		if t.Direction != 0 {
+			changes = append(changes, t.change())
 		}
 	}
-	var sentences []string
-	if len(found) > 0 {
-		sentences = append(sentences, "During the run, "+format.Listed(found)+".")
+	if len(changes) > 0 {
+		sentences = append(sentences, "Outside of faults, "+format.Listed(changes)+".")
+	} else if len(all.Latency) > 0 {
+		none = append(none, "latency")
+	}
+	memory := slices.DeleteFunc(memoryTrends(all), func(t namedTrend) bool { return t.Direction == 0 })
+	if len(memory) > 0 {
+		t := slices.MaxFunc(memory, func(a, b namedTrend) int {
+			return cmp.Or(cmp.Compare(a.Us(), b.Us()), cmp.Compare(a.Last, b.Last))
+		})
+		sentences = append(sentences, fmt.Sprintf("In %s without a restart, %s.", length(t.Us()), t.change()))
+	} else if len(all.Memory) > 0 {
+		none = append(none, "the nodes' memory")
 	}
 	if len(none) > 0 {
 		sentences = append(sentences, "No trend was detected in "+strings.Join(none, " or ")+".")
 	}
 	return strings.Join(sentences, " ")
+}
+
+func (t namedTrend) change() string {
+	return fmt.Sprintf("%s %s from %s to %s", t.name, t.verb(), t.format(t.First), t.format(t.Last))
 }
 
 func trendTable(arms []arm) *table.Table {

@@ -67,12 +67,13 @@ func coincided(stall series.Stall) string {
 func phrase(a series.Activity, nodes []string) string {
 	name := cmp.Or(a.Name, map[series.Kind]string{
 		series.GC: "garbage collection", series.Pause: "process pause", series.HostBusy: "other processes",
+		series.Collection: "the benchmark reading its records",
 	}[a.Kind], strings.ReplaceAll(string(a.Kind), "-", " "))
 	switch {
 	case a.Kind == series.Fault:
 		return name
 	case a.Kind == series.Election:
-		return "election of node " + format.Listed(nodes)
+		return "election of node " + format.Listed(nodes) + " in this interval"
 	case len(nodes) == 1:
 		name += " on node " + nodes[0]
 	case len(nodes) > 1:
