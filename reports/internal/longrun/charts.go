@@ -7,7 +7,6 @@ import (
 
 	"github.com/raftmark/raftmark/internal/analysis/series"
 	"github.com/raftmark/raftmark/internal/view/chart"
-	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
