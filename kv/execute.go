@@ -30,6 +30,8 @@ type executor struct {
 	replies []byte
 	// repliesBytes is the size of the last span's replies, as a size hint for the next.
 	repliesBytes int
+	// spare is the unused rest of a small reply buffer, for the next span.
+	spare []byte
 	// shared caches the large Get replies by key. It is cleared by each write command.
 	shared map[string][]byte
 	// silent is set if no client waits for the replies.
@@ -46,13 +48,19 @@ func checkResults(span raft.Span, results [][]byte) {
 // replyBytesGuess is the expected size of a reply that contains no value.
 const replyBytesGuess = 4
 
+// repliesBytesMin is the minimum size of a reply buffer. Consecutive short spans share a buffer of this size.
+const repliesBytesMin = 512
+
 // run executes the entries of span in order, and stores the reply to entry i in results[i]. If results is nil, it
 // builds no replies.
 func (x *executor) run(span raft.Span, results [][]byte) error {
 	if results == nil {
 		return x.runSilently(span)
 	}
-	x.replies = make([]byte, 0, min(max(replyBytesGuess*len(span.Entries), x.repliesBytes), repliesChunkBytes))
+	x.replies, x.spare = x.spare, nil
+	if size := min(max(replyBytesGuess*len(span.Entries), x.repliesBytes), repliesChunkBytes); size > cap(x.replies) {
+		x.replies = make([]byte, 0, max(size, repliesBytesMin))
+	}
 	total := 0
 	x.limit.beginSpan()
 	for i := range span.Entries {
@@ -75,6 +83,9 @@ func (x *executor) run(span raft.Span, results [][]byte) error {
 			// Growing the buffer further would copy replies that were already returned.
 			x.replies = make([]byte, 0, repliesChunkBytes)
 		}
+	}
+	if cap(x.replies) <= repliesBytesMin {
+		x.spare = x.replies[len(x.replies):]
 	}
 	x.replies, x.repliesBytes = nil, total
 	clear(x.shared)

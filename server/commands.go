@@ -2,6 +2,7 @@ package server
 
 import (
 	"fmt"
+	"sync"
 	"sync/atomic"
 
 	"github.com/raftmark/raftmark/server/resp"
@@ -21,6 +22,8 @@ type commands struct {
 	served    atomic.Uint64
 	redirects atomic.Uint64
 	unknown   atomic.Uint64
+
+	earlyPool sync.Pool // of *earlyReplies
 }
 
 // commandNameMax is the maximum length of a command name.

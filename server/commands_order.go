@@ -1,6 +1,7 @@
 package server
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -33,10 +34,32 @@ type readOrder struct {
 	keys    int  // of all reads in the batch
 	guarded bool // a write has this batch or a later one as its barrier
 
-	mu       sync.Mutex // held while reads are evaluated, so that the applier cannot pass them
-	next     int        // the first read that the connection has not answered
-	reserved int        // bytes reserved for early
-	early    [][]byte   // the replies to the last reads of the batch, built by Run
+	mu       sync.Mutex    // held while reads are evaluated, so that the applier cannot pass them
+	next     int           // the first read that the connection has not answered
+	reserved int           // bytes reserved for early
+	early    *earlyReplies // nil unless Run has built replies that are not sent yet
+}
+
+// earlyReplies holds the replies to the last reads of a batch, which the applier has built.
+type earlyReplies struct {
+	data    []byte
+	offsets []int // reply i is data[offsets[i]:offsets[i+1]]
+}
+
+// pooledReplyBytes is the maximum size of the earlyReplies that commands.earlyPool recycles.
+const pooledReplyBytes = 1 << 10
+
+// takeEarly appends the next early reply, given the number of unanswered reads. b.order.mu must be held.
+func (b *readBatch) takeEarly(dst []byte, unanswered int) []byte {
+	e := b.order.early
+	i := len(e.offsets) - 1 - unanswered
+	dst = append(dst, e.data[e.offsets[i]:e.offsets[i+1]]...)
+	if unanswered == 1 {
+		if b.order.early = nil; cap(e.data) <= pooledReplyBytes {
+			b.commands.earlyPool.Put(e)
+		}
+	}
+	return dst
 }
 
 func (o *readOrder) finish() {
@@ -116,9 +139,8 @@ func (b *readBatch) AppendReplies(dst []byte, p resp.Protocol, from, limit int) 
 	o := &b.order
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if i := from - (len(b.reads) - len(o.early)); i >= 0 {
-		out, o.early[i] = append(dst, o.early[i]...), nil
-		return out, 1, 0
+	if o.early != nil {
+		return b.takeEarly(dst, len(b.reads)-from), 1, 0
 	}
 	if b.read.Err != nil {
 		out, n = resp.AppendError(dst, b.commands.refusal(b.read.Err, b.command(from).data)), 1
@@ -149,14 +171,18 @@ func (b *readBatch) Run() {
 	if !b.Pending() {
 		return
 	}
-	available, size := o.reserved+b.commands.node.clients.ReplyBytesAvailable(), 0
-	o.early = make([][]byte, len(b.reads)-o.next)
-	for i := range o.early {
-		o.early[i] = b.earlyReply(o.next+i, available-size)
-		size += len(o.early[i])
+	available := o.reserved + b.commands.node.clients.ReplyBytesAvailable()
+	e, ok := b.commands.earlyPool.Get().(*earlyReplies)
+	if !ok {
+		e = new(earlyReplies)
 	}
-	if size > o.reserved {
-		b.call.Charge(size - o.reserved)
+	e.data, e.offsets = slices.Grow(e.data[:0], o.reserved), append(e.offsets[:0], 0)
+	for i := o.next; i < len(b.reads); i++ {
+		e.data = b.appendEarlyReply(e.data, i, available-len(e.data))
+		e.offsets = append(e.offsets, len(e.data))
+	}
+	if o.early = e; len(e.data) > o.reserved {
+		b.call.Charge(len(e.data) - o.reserved)
 	}
 	b.data = nil
 	o.finish()
@@ -165,18 +191,18 @@ func (b *readBatch) Run() {
 // unlimitedReplyBytes is the size up to which an early reply is built even if memory is low, as for a logged read.
 const unlimitedReplyBytes = 4 << 10
 
-// earlyReply evaluates read number i. The applier cannot wait for memory, so a reply that has outgrown the available
-// bytes becomes an error.
-func (b *readBatch) earlyReply(i, available int) []byte {
+// appendEarlyReply evaluates read number i. The applier cannot wait for memory, so a reply that has outgrown the
+// available bytes becomes an error.
+func (b *readBatch) appendEarlyReply(dst []byte, i, available int) []byte {
 	if b.order.abandoned.Load() {
-		return resp.AppendError(nil, abandonedRead)
+		return resp.AppendError(dst, abandonedRead)
 	}
-	reply, _, need := b.evaluate(nil, b.protocol, i, i+1, unlimitedReplyBytes)
+	out, _, need := b.evaluate(dst, b.protocol, i, i+1, unlimitedReplyBytes)
 	if need > 0 && need > available {
-		return resp.AppendError(nil, kv.ReplyOmitted+notExecuted)
+		return resp.AppendError(dst, kv.ReplyOmitted+notExecuted)
 	}
 	if need > 0 {
-		reply, _, _ = b.evaluate(nil, b.protocol, i, i+1, need)
+		out, _, _ = b.evaluate(dst, b.protocol, i, i+1, need)
 	}
-	return reply
+	return out
 }

@@ -273,8 +273,31 @@ func TestEarlyReplyIsRejectedWithoutMemory(t *testing.T) {
 		readIndex, availableBytes int
 		want                      string
 	}{{0, 9_000, "-" + kv.ReplyOmitted}, {0, 11_000, "$10000\r\n"}, {1, -1, "$1\r\nv"}} {
-		if got := string(b.earlyReply(test.readIndex, test.availableBytes)); !strings.HasPrefix(got, test.want) {
+		got := string(b.appendEarlyReply(nil, test.readIndex, test.availableBytes))
+		if !strings.HasPrefix(got, test.want) {
 			t.Errorf("read %d with %d bytes available: got %.50q, want %q", test.readIndex, test.availableBytes, got, test.want)
 		}
+	}
+}
+
+func TestSmallEarlyRepliesReuseTheirMemory(t *testing.T) {
+	n := startCluster(t, 1, func(c *Config) { c.LogStorage = StoragePebble })[1]
+	c := dial(t, n.ClientAddr())
+	c.sendLines("SET a 1", "SET b 22")
+	c.expect("+OK", "+OK")
+	b := &readBatch{commands: n.commands, reads: []batchedRead{{end: 1}, {begin: 1, end: 2}}}
+	keys := []byte("ab")
+	var out []byte
+	// AllocsPerRun rounds down, which hides the node's background work and the pool's occasional misses.
+	allocations := testing.AllocsPerRun(2000, func() {
+		b.data, b.order = keys, readOrder{reserved: 64}
+		b.Run()
+		out = out[:0]
+		for i := range b.reads {
+			out, _, _ = b.AppendReplies(out, b.protocol, i, 1<<10)
+		}
+	})
+	if want := "$1\r\n1\r\n$2\r\n22\r\n"; string(out) != want || allocations > 1 {
+		t.Errorf("got %q with %v allocations, want %q with at most 1", out, allocations, want)
 	}
 }
