@@ -120,7 +120,10 @@ func (h harness) recordRun(ctx context.Context, r *run, dir string) error {
 		return err
 	}
 	if err := h.measure(ctx, r, filepath.Join(dir, inputName)); err != nil {
-		return err
+		if r.Took == 0 || ctx.Err() != nil {
+			return err
+		}
+		r.Answer.Error = "after the diagnosis: " + err.Error() // the run is kept, and cannot be right
 	}
 	if r.Plant.Via == viaResult && r.Plant.Name == r.Plant.Kind+"-1" {
 		if err := h.followAdvice(ctx, r, dir); err != nil {

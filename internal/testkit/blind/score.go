@@ -38,6 +38,8 @@ func (r run) verdict() verdict {
 		}
 	}
 	switch {
+	case r.control() && r.Plant.system() == "etcd" && !r.Answer.Healthy:
+		return missed
 	case len(found) == len(r.Plant.Causes) && r.Answer.Error == "":
 		return right
 	case len(r.Answer.Named) > 0:
@@ -154,12 +156,7 @@ func scoreRaftmark(out io.Writer, runs []run) error {
 	row("diagnosed through a follower", where(planted, func(r run) bool { return r.Plant.Via == viaFollower }))
 	row("with two causes", where(planted, func(r run) bool { return len(r.Plant.Causes) > 1 }))
 	row("**controls**", where(runs, run.control))
-	strict := slices.Clone(planted)
-	for i := range strict {
-		strict[i].Plant.Means = nil
-	}
-	fmt.Fprintf(out, "\nIf naming the fault that produces a cause counts as wrong, %d runs are right and %d are wrong.\n",
-		count(strict, right), count(strict, wrong))
+	writeStrict(out, planted)
 	advised := where(runs, func(r run) bool { return r.Advice != nil })
 	followed := where(advised, func(r run) bool { return len(r.Advice.Settings) > 0 })
 	helped := where(followed, func(r run) bool { return r.Advice.After <= r.Advice.Before*3/4 })
@@ -167,6 +164,16 @@ func scoreRaftmark(out io.Writer, runs []run) error {
 		"helped in %d, and did not help in %d.\n",
 		len(advised), len(advised)-len(followed), len(helped), len(followed)-len(helped))
 	return checkTargets(planted, "raftmark", rightMin, wrongMax)
+}
+
+// writeStrict writes the score without the allowance of plant.Means.
+func writeStrict(out io.Writer, runs []run) {
+	strict := slices.Clone(runs)
+	for i := range strict {
+		strict[i].Plant.Means = nil
+	}
+	fmt.Fprintf(out, "\nIf naming the fault that produces a cause counts as wrong, %d runs are right and %d are wrong.\n",
+		count(strict, right), count(strict, wrong))
 }
 
 // falselyHealthy reports whether the diagnosis claimed that nothing is wrong although a cause was planted.
@@ -203,6 +210,7 @@ func scoreVersion(out io.Writer, runs []run, title string) error {
 	if n := len(runs) - len(exact) - len(changed); n > 0 {
 		fmt.Fprintf(out, "In %d runs, this check is inconclusive, because some writes had an unknown outcome.\n", n)
 	}
+	writeStrict(out, runs)
 	err := checkTargets(runs, title, (etcdRightPercentMin*len(runs)+99)/100, etcdWrongMax)
 	for _, r := range where(runs, run.falselyHealthy) {
 		fmt.Fprintf(out, "For %s, the diagnosis claimed that nothing is wrong.\n", r.Plant.Name)
