@@ -124,7 +124,7 @@ func (s *activitySampler) addJournal(i *series.Interval, node *cluster.Node, j *
 // activityOf returns the activity that a telemetry mark shows, or "".
 func activityOf(kind telemetry.Kind, m telemetry.Mark) series.Kind {
 	switch {
-	case kind == telemetry.Compaction && m.Index == telemetry.IsFlush:
+	case kind == telemetry.Compaction && m.Term == telemetry.IsFlush:
 		return series.Flush
 	case kind == telemetry.GC && time.Duration(m.Index) < gcMin:
 		return ""

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/check"
@@ -80,6 +81,7 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 		target.RouteFinalReads(!r.LeaderUnknown())
 	}
 	lost, linear := check.LostReport{}, check.Result{Verdict: check.VerdictOK}
+	var checking sync.WaitGroup // a part is checked while the next one is read back
 	skipped, err := l.EachPart(func(part *check.History) error {
 		if _, err := l.ReadBack(ctx, r.Target, part); err != nil {
 			return err
@@ -89,10 +91,14 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 				part.Ops[i].Node = 0 // the client knows only the endpoint
 			}
 		}
-		lost.Add(check.LostWrites(part))
-		linear = r.linearizable(ctx, linear, part, linearizableLimit)
+		checking.Wait()
+		checking.Go(func() {
+			lost.Add(check.LostWrites(part))
+			linear = r.linearizable(ctx, linear, part, linearizableLimit)
+		})
 		return nil
 	})
+	checking.Wait()
 	if err != nil && check.Worse(lost.Verdict(), linear.Verdict) != check.VerdictViolation {
 		return err
 	}

@@ -47,6 +47,15 @@ func newTimeline(journals []Journal) *timeline {
 	newest, read := map[seriesKey]time.Duration{}, map[uint64]time.Duration{}
 	var end Micros
 	var proposed bool
+	counts := map[seriesKey]int{} // growing the series would double the peak memory of a benchmark
+	for _, j := range journals {
+		for _, s := range j.Series {
+			counts[seriesKey{j.Node, s.Kind, s.Peer}] += len(s.Marks)
+		}
+	}
+	for key, n := range counts {
+		t.series[key] = make([]mark, 0, n)
+	}
 	for _, j := range journals {
 		t.measured[j.Node], t.clockError = j.Measured, max(t.clockError, micros(j.ClockError))
 		for _, s := range j.Series {

@@ -18,8 +18,9 @@ const (
 	// fillTarget is the fraction of a node's buffers that may fill between two polls.
 	fillTarget     = 0.6
 	requestTimeout = 2 * time.Second
-	// keptMax limits a collector's memory use in bytes. The function thin enforces it.
-	keptMax = 32 << 20
+	// keptMax limits the bytes that a collector keeps. The function thin enforces it. Their analysis needs ten times as
+	// much memory.
+	keptMax = 12 << 20
 )
 
 // Source provides the telemetry of one process.

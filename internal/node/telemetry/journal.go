@@ -52,10 +52,10 @@ const (
 	Truncation Kind = "truncation"  // the log writer removed the entries that a snapshot covers
 	View       Kind = "view"        // the state machine created a snapshot view, or was restored from a snapshot
 	Pause      Kind = "pause"       // the process was paused, as shown by an overdue sample
-	SlowWrite  Kind = "slow-write"  // a copy of a [Wrote] mark of at least slowWrite, which outlives it in its own ring
+	SlowWrite  Kind = "slow-write"  // a [Wrote] mark of at least slowWrite; only in [Recorder.Activities]
 )
 
-// IsFlush is the Mark.Index of a [Compaction] that was a flush.
+// IsFlush is the Mark.Term of a [Compaction] that was a flush.
 const IsFlush = 1
 
 const slowWrite = 10 * time.Millisecond

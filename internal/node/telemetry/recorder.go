@@ -105,7 +105,7 @@ func (r *Recorder) Finished(kind Kind, began time.Time) {
 // Flushed records a flush that began at the given time and ends now.
 func (r *Recorder) Flushed(began time.Time) {
 	if r.Active() {
-		r.Add(Compaction, 0, Mark{Index: IsFlush, At: r.At(began), Until: r.now()})
+		r.Add(Compaction, 0, Mark{Term: IsFlush, At: r.At(began), Until: r.now()})
 	}
 }
 
@@ -138,7 +138,7 @@ func (k Kind) PerBatch() bool {
 
 // Journal returns the marks that ended after the given time, and keeps the recorder active for another minute.
 func (r *Recorder) Journal(after time.Duration) Journal {
-	return r.journal(after, func(Kind) bool { return true })
+	return r.journal(after, func(k Kind) bool { return k != SlowWrite })
 }
 
 // Activities is like [Recorder.Journal], but has only the background activities, pauses and garbage collections. It is

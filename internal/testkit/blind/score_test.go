@@ -20,7 +20,7 @@ import (
 // Control runs have no fault, and are sorted last.
 func correctlyDiagnosedRuns(system string) (runs []run) {
 	for _, p := range plan(system, 7) {
-		r := run{Plant: p}
+		r := run{Plant: p, Answer: answer{Healthy: len(p.Causes) == 0}}
 		for _, code := range p.Causes {
 			r.Answer.Named = append(r.Answer.Named, cause{Code: code})
 		}
