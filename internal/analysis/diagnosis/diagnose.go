@@ -37,6 +37,7 @@ const (
 	FailedRequests Code = "failed-requests"
 	Defrag         Code = "defrag"
 	Watchers       Code = "watchers"
+	Diverged       Code = "diverged" // a member has other data, or belongs to another cluster
 )
 
 // The causes of the metric [Health]. They take precedence over the others.
@@ -50,7 +51,7 @@ const (
 func Codes() []Code {
 	return []Code{Disk, LinkDelay, LinkLoss, Window, Batching, CPU, Apply, GC, Compaction, Snapshot, Election, Client,
 		Pause, Bandwidth, CongestionWindow, LargeValues, LargeReads, DatabaseSize, Alarm, FailedRequests, Defrag, Watchers,
-		NoQuorum, NoLeader, MemberDown, Unknown}
+		Diverged, NoQuorum, NoLeader, MemberDown, Unknown}
 }
 
 // Metric identifies the measurement that is being diagnosed.

@@ -71,10 +71,12 @@ func (d *Diagnosis) addMetrics(recordings []Recording) {
 		}
 	}
 	in.writes = in.maximum(func(t target) float64 { return t.Rate(scraped.Writes) })
+	in.checkClusters()
 	in.checkHealth()
+	in.checkRevisions()
 	in.checkAlarms()
 	in.checkQuota()
-	if len(in.causes) == 0 || in.causes[0].Code != NoQuorum && in.causes[0].Code != NoLeader {
+	if !slices.ContainsFunc(in.causes, func(c Cause) bool { return c.Code == NoQuorum || c.Code == NoLeader }) {
 		in.checkLatency()
 	}
 	in.checkRequests()
@@ -149,7 +151,7 @@ func (in *inspection) report(code Code, t target, format string, args ...any) {
 		return
 	}
 	c := Cause{Code: code, Metric: Exported, Node: t.node, Named: true, Evidence: evidence}
-	if code == NoQuorum || code == NoLeader || code == MemberDown {
+	if code == NoQuorum || code == NoLeader || code == MemberDown || code == Diverged {
 		c.Metric = Health
 	}
 	c.Advice = cmp.Or(in.Metrics.Advice[string(code)], generalAdvice[code])
@@ -179,6 +181,8 @@ var generalAdvice = map[Code]string{
 	Defrag:    "A member serves no requests while it defragments. Move its clients and the leadership away first.",
 	Watchers:  "Find the clients with many watches on the same keys. Narrow the watches, or share them through a proxy.",
 
+	Diverged: "Check the targets, and keep clients away from the member. Save its data, remove it from the cluster, and " +
+		"add it again with an empty data directory.",
 	FailedRequests: "Read the errors in the logs of the clients and the members.",
 }
 
@@ -284,6 +288,7 @@ func (in *inspection) checks() (ran, missing []string) {
 	add("replies of the targets", true)
 	add("leader", in.has(scraped.HasLeader))
 	add("member list", len(members) > 0)
+	add("equal revisions", in.revisionsComparable())
 	add("alarms", alarms)
 	add("failed requests", in.has(scraped.FailedRequests) && in.total(scraped.Requests) > 0)
 	add("slow requests", in.has(scraped.SlowRequests))
@@ -299,6 +304,7 @@ func (in *inspection) checks() (ran, missing []string) {
 	add("GC", in.has(scraped.GC))
 	add("defragmentation", in.has(scraped.DefragTime) || in.has(scraped.DefragRunning))
 	add("watchers", in.has(scraped.WatchEvents))
+	add("lease expiry", in.has(scraped.ExpiredLeases))
 	add("elections", in.has(scraped.LeaderChanges))
 	return ran, missing
 }

@@ -25,6 +25,7 @@ const (
 	stallMin = 0.250
 	// Watchers load a member from watchEventsMin events per second, and from fanOutMin events per write.
 	watchEventsMin, fanOutMin = 5000, 50
+	expiriesMin               = 100 // leases per second; each expiry is a proposal that deletes keys
 )
 
 // limit returns the system file's limit for a quantity, or a default.
@@ -107,9 +108,13 @@ func (in *inspection) checkLatency() {
 		case typical > 0 && in.maximum(func(t target) float64 { return t.lostTime(scraped.LogFsync, latePing/2) }) == 0:
 			in.doubt("%.0f%% of the pings to %v were late, but no fsync was: check this host and its network", 100*starved, t)
 		default:
+			why := "the process is throttled, starved or paused"
+			if t.cores() >= busyCores {
+				why = "it has more work than CPU time, so look for expensive requests such as large ranges or logins"
+			}
 			in.report(CPU, t, "%.0f%% of %d trivial requests were over %v late (minimum %v, p95 %v), while it used %.0f%% "+
-				"of a core: the process is throttled, starved or paused", 100*starved, len(t.Pings), inSeconds(latePing),
-				inSeconds(rankOf(t.Pings, 0)), inSeconds(rankOf(t.Pings, 0.95)), 100*t.cores())
+				"of a core: %s", 100*starved, len(t.Pings), inSeconds(latePing),
+				inSeconds(rankOf(t.Pings, 0)), inSeconds(rankOf(t.Pings, 0.95)), 100*t.cores(), why)
 		}
 	}
 	if named := in.causes[before:]; !slices.ContainsFunc(named, func(c Cause) bool { return c.Code != Disk }) {
@@ -157,6 +162,9 @@ func (in *inspection) checkWork(t target) {
 		in.report(Defrag, t, "it defragmented its database for at least %v", inSeconds(took))
 	} else if took >= stallMin/2 || t.gauge(scraped.DefragRunning) > 0 {
 		in.doubt("A defragmentation briefly blocked %v", t)
+	}
+	if rate := t.Rate(scraped.ExpiredLeases); rate >= expiriesMin {
+		in.doubt("On %v, %.0f leases expired per second. Leases that expire together delay other writes", t, rate)
 	}
 	if events := t.Rate(scraped.WatchEvents); events >= max(watchEventsMin, fanOutMin*in.writes) {
 		text := fmt.Sprintf("sends %.0f watch events/s for %.0f writes/s, and uses %.0f%% of a core", events, in.writes,

@@ -126,6 +126,7 @@ func TestDiagnosisAfterAlteringOneMembersMetrics(t *testing.T) {
 		{"request latency is high", "", func(s *scraped.Scrape) {
 			s.Values[scraped.RequestTime] = scraped.Value{Sum: s.At, Count: 10 * s.At}
 		}},
+		{"many leases expire", "", addToMetric(scraped.ExpiredLeases, 0, 200)},
 		{"a few requests fail", "", addToMetric(scraped.FailedRequests, 0, 0.1)},
 		{"messages to a peer fail", "", addToMetric(scraped.SendFailures, 0, 10)},
 		{"a defragmentation does not finish", "defrag (node 2)", addToMetric(scraped.DefragRunning, 1, 0)},
@@ -200,6 +201,42 @@ func TestDiagnosisAfterAlteringAllMembersMetrics(t *testing.T) {
 		}
 		checkReportedCauses(t, c.name, r, c.want)
 	}
+}
+
+func TestMemberWithOtherDataIsNamed(t *testing.T) {
+	for _, c := range []struct {
+		name, want string
+		second     func(round int) (applied, revision float64) // how far the second member is ahead
+	}{
+		{"equal", "nothing", func(int) (float64, float64) { return 0, 0 }},
+		{"it skipped entries", "diverged (node 2)", func(int) (float64, float64) { return 0, -1 }},
+		{"it lags", "nothing", func(int) (float64, float64) { return -3, -3 }},
+		{"most scrapes catch it applying", "nothing", func(round int) (float64, float64) { return 0, float64(round % 8) }},
+	} {
+		r := scrapesIn(t, "testdata/etcd-operators.scrapes.gz")["healthy"]
+		for i, m := range r.Metrics.Members {
+			for round, s := range m.Scrapes {
+				applied, revision := 0.0, 0.0
+				if i == 1 {
+					applied, revision = c.second(round)
+				}
+				s.Values[scraped.AppliedIndex] = scraped.Value{Sum: 1e6 + float64(round) + applied}
+				s.Values[scraped.Revision] = scraped.Value{Sum: 500 + float64(round) + revision}
+			}
+		}
+		checkReportedCauses(t, c.name, r, c.want)
+	}
+}
+
+func TestLeaderOfAnotherClusterIsNamed(t *testing.T) {
+	r := scrapesIn(t, "testdata/etcd-operators.scrapes.gz")["healthy"]
+	second := &r.Metrics.Members[1]
+	second.Lists[scraped.Members] = second.Lists[scraped.Members][:1]
+	checkReportedCauses(t, "only its member list differs", r, "nothing")
+	for _, s := range second.Scrapes {
+		s.Values[scraped.IsLeader] = scraped.Value{Sum: 1}
+	}
+	checkReportedCauses(t, "it also leads", r, "diverged (node 2)")
 }
 
 // The cluster has three voters, one learner and no leader. Two members are connected to each other. As in etcd, the

@@ -33,6 +33,8 @@ const (
 	DefragTime     Quantity = "defrag_time"
 	DefragRunning  Quantity = "defrag_running"
 	WatchEvents    Quantity = "watch_events"
+	Revision       Quantity = "revision"
+	ExpiredLeases  Quantity = "expired_leases"
 )
 
 // The quantities that raftmark reads from /proc if it started the server.
@@ -47,7 +49,7 @@ func Mappable() []Quantity {
 	return []Quantity{LogFsync, StateCommit, PeerRoundTrip, HasLeader, IsLeader, LeaderChanges, PeersConnected,
 		SendFailures, Writes, Pending, CommitIndex, AppliedIndex, BytesSent, RequestBytes, CPU, GC,
 		DatabaseSize, DatabaseQuota, Requests, FailedRequests, SlowRequests, RequestTime, DefragTime, DefragRunning,
-		WatchEvents, IsLearner}
+		WatchEvents, IsLearner, Revision, ExpiredLeases}
 }
 
 // Cluster is one observation. The scrapes with the same index were taken concurrently.

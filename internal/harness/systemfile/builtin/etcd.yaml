@@ -82,6 +82,8 @@ metrics:
     defrag_time: {metric: etcd_disk_backend_defrag_duration_seconds}
     defrag_running: {metric: etcd_disk_defrag_inflight}
     watch_events: {metric: etcd_debugging_mvcc_events_total}
+    revision: {metric: etcd_debugging_mvcc_current_revision}
+    expired_leases: {metric: etcd_debugging_server_lease_expired_total}
   advice:
     alarm: >-
       For NOSPACE, run etcdctl compact and etcdctl defrag, or raise --quota-backend-bytes. Then run etcdctl alarm disarm:
