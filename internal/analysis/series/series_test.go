@@ -158,6 +158,20 @@ func TestTrendsIgnoreFaultsAndRestarts(t *testing.T) {
 	}
 }
 
+func TestBecomingLeaderIsNotAMemoryTrend(t *testing.T) {
+	run := make([]Interval, 100)
+	for n := range run {
+		run[n].Nodes = []Node{{ID: 1, PID: 7, MemoryBytes: int64(2800 + n + n/60*1000)}}
+	}
+	if TrendsOf(run).Memory[1].Direction != 1 {
+		t.Error("without an election, the step must be a trend")
+	}
+	run[60].Activities = []Activity{{Kind: Election, Node: 1}}
+	if m, ok := TrendsOf(run).Memory[1]; !ok || m.Direction != 0 {
+		t.Errorf("with an election, got %+v, want no trend", m)
+	}
+}
+
 func FuzzDecode(f *testing.F) {
 	f.Add(lineOf(f, 0, 100, func(i *Interval) { i.Add(Activity{Kind: GC, Node: 1}, i.Span) }))
 	f.Fuzz(func(t *testing.T, data []byte) {

@@ -29,7 +29,7 @@ type Trend struct {
 // Trends are those of one run. A trend is absent if there are too few data to judge it.
 type Trends struct {
 	Latency map[float64]Trend // by quantile, outside of faults
-	Memory  map[uint64]Trend  // by node, in its longest time without a restart
+	Memory  map[uint64]Trend  // by node, in its longest time without a restart or a change of role
 }
 
 // TrendsOf returns the trends of a run's memory use, and of the given quantiles of its response time.
@@ -42,7 +42,7 @@ func TrendsOf(run []Interval, quantiles ...float64) Trends {
 		}
 	}
 	for _, id := range NodeIDs(run) {
-		if t, ok := trendOf(longestIncarnation(run, id), func(block []Interval) float64 {
+		if t, ok := trendOf(longestInOneRole(run, id), func(block []Interval) float64 {
 			var bytes []float64
 			for k := range block {
 				bytes = append(bytes, float64(block[k].Node(id).MemoryBytes))
@@ -92,12 +92,18 @@ func trendOf(intervals []Interval, value func([]Interval) float64) (t Trend, ok 
 	return t, true
 }
 
-// longestIncarnation returns the longest sequence of intervals in which a node had the same process.
-func longestIncarnation(run []Interval, id uint64) (longest []Interval) {
-	from := 0
+// longestInOneRole returns the longest sequence of intervals in which a node had the same process and the same role.
+// A leader needs more memory than a follower, so an election would look like a trend.
+func longestInOneRole(run []Interval, id uint64) (longest []Interval) {
+	from, leads := 0, false
 	for k := range run {
-		pid := run[k].Node(id).PID
-		if pid != run[from].Node(id).PID {
+		pid, led := run[k].Node(id).PID, leads
+		for _, a := range run[k].Activities {
+			if a.Kind == Election {
+				leads = a.Node == id
+			}
+		}
+		if pid != run[from].Node(id).PID || leads != led {
 			from = k
 		}
 		if pid != 0 && k+1-from > len(longest) {

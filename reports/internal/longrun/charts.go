@@ -126,7 +126,7 @@ func strips(a arm, columns []column, scale timeScale) (all []chart.Strip) {
 	} {
 		strip, event := chart.Strip{Label: row.label}, row.kind == series.Fault || row.kind == series.Election
 		if total := busyShare(a.intervals, row.kind); !event {
-			strip.Label += fmt.Sprintf(" (%.1f%% of a node's time)", 100*total)
+			strip.Label += fmt.Sprintf(" (%.2f%% of a node's time)", 100*total)
 		}
 		for _, c := range columns {
 			share := busyShare(c, row.kind)

@@ -70,7 +70,8 @@ func (t namedTrend) change() string {
 func trendTable(arms []arm) *table.Table {
 	t := format.Table(fmt.Sprintf("Trends in the longest run. The period is divided into %d blocks. A trend is a "+
 		"steady change over the blocks (Mann-Kendall test, 1%% level) of at least %.0f%%. Latency excludes the faults. "+
-		"Memory covers a node's longest time without a restart.", series.Blocks, 100*series.ChangeMin), 4,
+		"Memory covers a node's longest time without a restart or a change of role.", series.Blocks,
+		100*series.ChangeMin), 4,
 		"arm", "quantity", "trend", "period", "first block", "last block")
 	for _, a := range arms {
 		for _, n := range append(latencyTrends(a.trends), memoryTrends(a.trends)...) {
