@@ -70,8 +70,8 @@ func (d *Diagnosis) addMetrics(recordings []Recording) {
 			in.up = append(in.up, t)
 		}
 	}
-	in.writes = in.maximum(func(t target) float64 { return t.Rate(scraped.Writes) })
 	in.checkClusters()
+	in.writes = in.maximum(func(t target) float64 { return t.Rate(scraped.Writes) })
 	in.checkHealth()
 	in.checkRevisions()
 	in.checkAlarms()
@@ -181,8 +181,8 @@ var generalAdvice = map[Code]string{
 	Defrag:    "A member serves no requests while it defragments. Move its clients and the leadership away first.",
 	Watchers:  "Find the clients with many watches on the same keys. Narrow the watches, or share them through a proxy.",
 
-	Diverged: "Check the targets, and keep clients away from the member. Save its data, remove it from the cluster, and " +
-		"add it again with an empty data directory.",
+	Diverged: "Check the targets, and compare the members' cluster IDs and data hashes. Save each member's data before " +
+		"you replace one.",
 	FailedRequests: "Read the errors in the logs of the clients and the members.",
 }
 
@@ -210,8 +210,8 @@ func (in *inspection) verdict(reasons []Cause) string {
 
 // summary lists the measurements, whether or not they indicate a problem.
 func (in *inspection) summary() string {
-	parts := []string{fmt.Sprintf("%d of %d members replied, over %v", len(in.up), len(in.Metrics.Members),
-		inSeconds(in.maximum(target.Seconds)))}
+	parts := []string{fmt.Sprintf("%d of %d members replied, over %v", len(in.Metrics.Members)-len(in.down),
+		len(in.Metrics.Members), inSeconds(in.maximum(target.Seconds)))}
 	if leader, ok := in.leader(); ok {
 		parts = append(parts, leader.String()+" leads")
 	}

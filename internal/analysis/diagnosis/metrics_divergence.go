@@ -7,43 +7,51 @@ import (
 )
 
 // checkClusters names the targets that lead a cluster of their own, and removes them from the other checks. A deposed
-// leader can still claim to lead, and the member lists differ during a reconfiguration, so the rule needs both signs.
+// leader can still claim to lead with an old member list, but it commits nothing.
 func (in *inspection) checkClusters() {
+	sameList := func(a, b target) bool { return slices.Equal(a.Lists[scraped.Members], b.Lists[scraped.Members]) }
+	agreeing := func(t target) int {
+		return len(slices.DeleteFunc(slices.Clone(in.up), func(other target) bool { return !sameList(t, other) }))
+	}
 	leaders := slices.DeleteFunc(slices.Clone(in.up), func(t target) bool {
 		return len(t.Lists[scraped.Members]) == 0 || t.at(0, scraped.IsLeader) != 1 || t.gauge(scraped.IsLeader) != 1
 	})
 	if len(leaders) < 2 {
 		return
 	}
-	main := slices.MaxFunc(leaders, func(a, b target) int {
-		return len(a.Lists[scraped.Members]) - len(b.Lists[scraped.Members])
-	})
+	main := slices.MaxFunc(leaders, func(a, b target) int { return agreeing(a) - agreeing(b) })
 	for _, t := range leaders {
-		if own := t.Lists[scraped.Members]; !slices.Equal(own, main.Lists[scraped.Members]) {
-			in.report(Diverged, t, "it belongs to another cluster than %v: both lead, and their member lists differ "+
-				"(%d and %d members)", main, len(own), len(main.Lists[scraped.Members]))
-			in.up = slices.DeleteFunc(in.up, func(other target) bool {
-				return slices.Equal(other.Lists[scraped.Members], own)
-			})
+		active := t.growth(scraped.CommitIndex).Sum > 0 || len(t.Lists[scraped.Members]) == 1
+		switch {
+		case t.node == main.node:
+		case active && agreeing(t) < agreeing(main):
+			in.report(Diverged, t, "it belongs to another cluster than %v: both lead, and their member lists differ", main)
+			in.up = slices.DeleteFunc(in.up, func(other target) bool { return sameList(t, other) })
+		default:
+			in.doubt("Both %v and %v claim to lead. Check that they belong to one cluster", main, t)
 		}
 	}
 }
 
-// revisionGap compares the revisions of two members in the rounds in which both had applied the same index. A scrape
-// is not atomic, so a gap counts only if all those rounds show it. ok is false if there are too few of them.
+// revisionGap compares the revisions of two members in the rounds in which both had applied all entries up to the same
+// commit index. A scrape is not atomic, so a gap counts only if it is the same in all those rounds. ok is false if
+// there are too few of them.
 func revisionGap(a, b target) (gap float64, ok bool) {
 	var gaps []float64
 	for round := range a.Scrapes {
-		applied := a.at(round, scraped.AppliedIndex)
-		ours, theirs := a.at(round, scraped.Revision), b.at(round, scraped.Revision)
-		if applied > 0 && applied == b.at(round, scraped.AppliedIndex) && ours > 0 && theirs > 0 {
+		index, ours, theirs := a.at(round, scraped.CommitIndex), a.at(round, scraped.Revision), b.at(round, scraped.Revision)
+		if index > 0 && ours > 0 && theirs > 0 && index == b.at(round, scraped.CommitIndex) &&
+			index == a.at(round, scraped.AppliedIndex) && index == b.at(round, scraped.AppliedIndex) {
 			gaps = append(gaps, ours-theirs)
 		}
 	}
-	if len(gaps) < samplesMin {
+	switch {
+	case len(gaps) < samplesMin:
 		return 0, false
+	case slices.Min(gaps) == slices.Max(gaps):
+		return gaps[0], true
 	}
-	return max(0, slices.Min(gaps)) + min(0, slices.Max(gaps)), true
+	return 0, slices.Contains(gaps, 0)
 }
 
 // revisionsComparable reports whether the revision of each member can be compared with that of another.
@@ -56,22 +64,22 @@ func (in *inspection) revisionsComparable() bool {
 	})
 }
 
-// checkRevisions names the members that disagree with more members than they agree with.
+// checkRevisions names the members that disagree with most others. Of only two, either can be right.
 func (in *inspection) checkRevisions() {
 	for _, t := range in.up {
 		var differing []target
-		agreeing := 0
 		for _, other := range in.up {
-			if gap, ok := revisionGap(t, other); gap != 0 {
+			if gap, _ := revisionGap(t, other); gap != 0 {
 				differing = append(differing, other)
-			} else if ok && other.node != t.node {
-				agreeing++
 			}
 		}
-		if len(differing) > agreeing {
+		switch {
+		case 2*len(differing) > len(in.up):
 			gap, _ := revisionGap(t, differing[0])
-			in.report(Diverged, t, "at the same applied index, its revision differs from that of %v by %+.0f, so their "+
-				"data is inconsistent", differing[0], gap)
+			in.report(Diverged, t, "at the same applied index, its revision differs from that of %v by %+.0f",
+				differing[0], gap)
+		case len(differing) > 0 && differing[0].node > t.node:
+			in.doubt("At the same applied index, the revisions of %v and %v differ", t, differing[0])
 		}
 	}
 }

@@ -221,6 +221,7 @@ func TestMemberWithOtherDataIsNamed(t *testing.T) {
 					applied, revision = c.second(round)
 				}
 				s.Values[scraped.AppliedIndex] = scraped.Value{Sum: 1e6 + float64(round) + applied}
+				s.Values[scraped.CommitIndex] = scraped.Value{Sum: 1e6 + float64(round) + max(0, applied)}
 				s.Values[scraped.Revision] = scraped.Value{Sum: 500 + float64(round) + revision}
 			}
 		}

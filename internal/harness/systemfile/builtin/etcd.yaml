@@ -88,6 +88,9 @@ metrics:
     alarm: >-
       For NOSPACE, run etcdctl compact and etcdctl defrag, or raise --quota-backend-bytes. Then run etcdctl alarm disarm:
       the alarm does not end by itself. For CORRUPT, replace the member first.
+    diverged: >-
+      Check the targets, and confirm with etcdctl endpoint status and endpoint hashkv. Keep clients away from the member,
+      and save each member's data before you replace one.
     disk: Look for other users of the disk (iostat -x, pidstat -d). etcd's FAQ recommends a dedicated or a faster disk.
     link-delay: >-
       Measure the round trip between the members with ping, because etcd's own probes can report twice as much.
