@@ -66,6 +66,8 @@ func (in *inspection) revisionsComparable() bool {
 
 // checkRevisions names the members that disagree with most others. Of only two, either can be right.
 func (in *inspection) checkRevisions() {
+	var pair []target
+	causes := len(in.causes)
 	for _, t := range in.up {
 		var differing []target
 		for _, other := range in.up {
@@ -78,8 +80,11 @@ func (in *inspection) checkRevisions() {
 			gap, _ := revisionGap(t, differing[0])
 			in.report(Diverged, t, "at the same applied index, its revision differs from that of %v by %+.0f",
 				differing[0], gap)
-		case len(differing) > 0 && differing[0].node > t.node:
-			in.doubt("At the same applied index, the revisions of %v and %v differ", t, differing[0])
+		case len(differing) > 0:
+			pair = []target{t, differing[0]}
 		}
+	}
+	if pair != nil && len(in.causes) == causes {
+		in.doubt("At the same applied index, the revisions of %v and %v differ", pair[0], pair[1])
 	}
 }
