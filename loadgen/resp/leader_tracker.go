@@ -130,7 +130,7 @@ func (t *Target) probe(n *node, now time.Duration) {
 		return
 	}
 	n.probedAt.Store(int64(now))
-	c := &call{writes: n.readOnly.Load() || t.opts.Writes && !t.written.Load()}
+	c := &call{writes: n.mustWrite.Load() || t.opts.Writes && !t.written.Load()}
 	c.timeout = time.Duration(t.replyTimeout.Load())
 	if !n.push(c, now) {
 		n.probing.Store(false)
@@ -143,10 +143,10 @@ func (t *Target) probed(n *node, c *call, reply redcon.RESP, now time.Duration) 
 	switch classify(reply) {
 	case served, refused: // if the node rejects requests, the operations themselves will report the error
 		if c.writes {
+			n.mustWrite.Store(true)
 			t.written.Store(true)
-			n.readOnly.Store(false)
 		}
-		if !n.readOnly.Load() {
+		if c.writes || !n.mustWrite.Load() {
 			t.follow(n, now)
 		}
 		return
@@ -155,7 +155,7 @@ func (t *Target) probed(n *node, c *call, reply redcon.RESP, now time.Duration) 
 			t.nodeAt(addr)
 		}
 	case readOnly:
-		n.readOnly.Store(true)
+		n.mustWrite.Store(true)
 	case leaderless, tryAgain, unknown, denied:
 	}
 	said := error(ReplyError(reply.Data))
@@ -168,9 +168,11 @@ func (t *Target) follow(n *node, now time.Duration) {
 	if old == n || old != nil && !t.suspect.Load() || !t.leader.CompareAndSwap(old, n) {
 		return
 	}
+	if t.opts.Writes { // it may become a replica, which would serve stale reads
+		n.mustWrite.Store(true)
+	}
 	t.found.Store(true)
 	if old != nil {
-		t.requireWriteProbe(old)
 		t.suspect.Store(false)
 		for _, c := range old.conns {
 			c.reclaimReads(now)
@@ -182,15 +184,6 @@ func (t *Target) follow(n *node, now time.Duration) {
 // dropLeader clears the leader if it is n, and starts the search for a new one.
 func (t *Target) dropLeader(n *node) {
 	if t.leader.CompareAndSwap(n, nil) {
-		t.requireWriteProbe(n)
 		t.wakeTracker()
-	}
-}
-
-// requireWriteProbe marks a former leader so that it must accept a write probe before it is used again. The node may
-// have become a replica, which would serve stale reads.
-func (t *Target) requireWriteProbe(n *node) {
-	if t.opts.Writes {
-		n.readOnly.Store(true)
 	}
 }

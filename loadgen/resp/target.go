@@ -55,7 +55,10 @@ type node struct {
 	probing  atomic.Bool
 	probedAt atomic.Int64
 	lastErr  atomic.Pointer[error] // error of the last failed connection attempt or probe
-	readOnly atomic.Bool           // set for a replica or former leader, which must first accept a write probe
+
+	// mustWrite is set once the node has been a replica or a primary. From then on, only a write probe can make it the
+	// leader. It is never cleared, because the reply to a probe can be processed after the node's role has changed.
+	mustWrite atomic.Bool
 }
 
 // New starts connecting to the nodes and returns at once; WaitReady waits for a leader.
@@ -243,7 +246,7 @@ func (t *Target) answered(n *node, c *call, reply redcon.RESP, now time.Duration
 	case moved:
 		t.redirect(n, c, movedTo(reply.Data, n.addr), now)
 	case readOnly:
-		n.readOnly.Store(true)
+		n.mustWrite.Store(true)
 		t.redirect(n, c, "", now)
 	case leaderless:
 		t.dropLeader(n)
