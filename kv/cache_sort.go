@@ -19,33 +19,49 @@ const (
 	// of sortDepthMax bytes.
 	sortItemsMin = 64
 	sortDepthMax = 256
-	// prefetchRecords is how many records are loaded together, so that their CPU cache misses overlap.
-	prefetchRecords = 32
 )
 
 // sorted yields the latest record of each key, in key order.
 func (f *frozen) sorted() iter.Seq[cacheRecord] {
 	items := make([]sortItem, 0, len(f.records))
+	var shared []byte // the prefix of all keys; skipping it saves the sort a pass over the records per eight bytes
 	for _, at := range f.records {
-		if f.record(at).epoch() == f.epoch {
-			items = append(items, sortItem{at: at})
+		r := f.record(at)
+		if r.epoch() != f.epoch {
+			continue
 		}
+		if len(items) == 0 {
+			shared = r.key()
+		}
+		shared, items = commonPrefix(shared, r.key()), append(items, sortItem{at: at})
 	}
-	f.sort(items, make([]sortItem, len(items)), 0)
+	f.sort(items, make([]sortItem, len(items)), len(shared))
 	return func(yield func(cacheRecord) bool) {
 		var records [prefetchRecords]cacheRecord
 		for chunk := range slices.Chunk(items, prefetchRecords) {
 			for i, item := range chunk {
-				r := f.record(item.at)
-				records[i] = r[:r.size()]
+				records[i] = f.record(item.at)
 			}
+			prefetchHeads(records[:len(chunk)])
 			for _, r := range records[:len(chunk)] {
-				if !yield(r) {
+				if !yield(r[:r.size()]) {
 					return
 				}
 			}
 		}
 	}
+}
+
+// commonPrefix returns the longest prefix of a that is also a prefix of b.
+func commonPrefix(a, b []byte) []byte {
+	if bytes.HasPrefix(b, a) {
+		return a
+	}
+	n := 0
+	for n < len(b) && a[n] == b[n] {
+		n++
+	}
+	return a[:n]
 }
 
 // sort orders items by key. The first depth bytes of all keys, padded with zeros, must be equal. spare is scratch space

@@ -49,6 +49,7 @@ func TestCacheMatchesModel(t *testing.T) {
 				delayedFills[0]()
 				delayedFills = delayedFills[1:]
 			default:
+				c.prefetch([][]byte{key}) // must stay within the index and the segments in every state
 				value, found, cached := c.get(key)
 				if !cached {
 					engineValue, exists := engineValues[string(key)]
@@ -127,5 +128,26 @@ func TestStaleCacheFillIsDropped(t *testing.T) {
 	c.fill(&change{prefix: prefixData, key: key, value: []byte("new")}, c.mark())
 	if value, _, _ := c.get(key); string(value) != "new" {
 		t.Errorf("after an up-to-date fill: got value %q, want \"new\"", value)
+	}
+}
+
+// The sort skips the prefix that all keys share. Here that prefix is itself a key, and may exceed sortDepthMax.
+func TestFrozenRecordsWithSharedPrefixAreSorted(t *testing.T) {
+	for _, prefix := range []string{"", "key:000000", strings.Repeat("k", sortDepthMax+1)} {
+		c := newCache(64<<20, true)
+		var got, want []string
+		for _, n := range rand.New(rand.NewPCG(1, 1)).Perm(1000) {
+			key := prefix + strings.TrimPrefix(fmt.Sprint(n), "0")
+			c.put(&change{prefix: prefixData, key: []byte(key)})
+			want = append(want, key)
+		}
+		frozenRecords := c.freeze()
+		for r := range frozenRecords.sorted() {
+			got = append(got, string(r.key()[1:]))
+		}
+		if slices.Sort(want); !slices.Equal(got, want) {
+			t.Errorf("prefix %.12q: got %d keys, want the %d written keys in sorted order", prefix, len(got), len(want))
+		}
+		c.close()
 	}
 }

@@ -1,9 +1,6 @@
 package kv
 
-import (
-	"errors"
-	"runtime"
-)
+import "errors"
 
 // readOnly reports whether op changes nothing.
 func readOnly(op Op) bool { return op == OpGet || op == OpMGet || op == OpExists }
@@ -72,32 +69,14 @@ func (m *Pebble) GetCached(keys [][]byte, yield func(value []byte, found bool) b
 	if m.report() != nil { // an Apply may have failed halfway while this call waited for the lock
 		return
 	}
-	m.state.cache.prefetch(keys)
-	for _, key := range keys {
+	for i, key := range keys {
+		if i%prefetchRecords == 0 {
+			m.state.cache.prefetch(keys[i:])
+		}
 		if value, found, known := m.state.cache.get(key); !known || !yield(value, found) {
 			return
 		}
 	}
-}
-
-// prefetch loads the slots and records of the first keys in separate passes, so that their CPU cache misses overlap.
-func (c *cache) prefetch(keys [][]byte) {
-	var hashes [16]uint32
-	var slots [len(hashes)]slot
-	n, sum := min(len(keys), len(hashes)), 0
-	for i := range n {
-		hashes[i] = c.hash(keys[i])
-	}
-	for i := range n {
-		slots[i] = c.slots.get(int(hashes[i] >> c.shift))
-	}
-	for i := range n {
-		if slots[i].hash() == hashes[i] {
-			r := c.record(slots[i].location())
-			sum += int(r[0]) + int(r[min(len(r)-1, 64)]) + int(r[min(len(r)-1, 128)]) // three cache lines
-		}
-	}
-	runtime.KeepAlive(sum) // keeps the compiler from removing the loads
 }
 
 // read serves the command from the cache if possible. Otherwise it first loads the missing keys without holding
