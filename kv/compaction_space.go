@@ -63,9 +63,10 @@ type compactionOutput struct {
 func (f *compactionOutput) Write(p []byte) (int, error) {
 	if len(p) > f.allowed {
 		size := max(len(p), spaceCheckBytes)
-		if !f.fs.fits(size) {
+		need := size + compactionBufferBytes // buffered bytes do not occupy disk space yet
+		if !f.fs.fits(need) {
 			time.Sleep(spaceWait)
-			if !f.fs.fits(size) {
+			if !f.fs.fits(need) {
 				if aborted := f.fs.aborted.Load(); aborted != nil {
 					(*aborted)()
 				}

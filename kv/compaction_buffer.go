@@ -1,0 +1,62 @@
+package kv
+
+import (
+	"bufio"
+	"errors"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/internal/node/pace"
+)
+
+const compactionBufferBytes = pace.StepBytes
+
+// compactionBufferFS buffers the output of compactions. Pebble's own buffer is smaller than a block, so it makes up to
+// two system calls per block.
+type compactionBufferFS struct{ vfs.FS }
+
+// Unwrap implements vfs.FS.
+func (fs compactionBufferFS) Unwrap() vfs.FS { return fs.FS }
+
+// Create implements vfs.FS.
+func (fs compactionBufferFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	file, err := fs.FS.Create(name, category)
+	if err != nil || category != compactionCategory {
+		return file, err
+	}
+	return &bufferedTable{File: file, buffer: bufio.NewWriterSize(file, compactionBufferBytes)}, nil
+}
+
+// bufferedTable is a table that a compaction appends to. Pebble opens the file again to read it.
+type bufferedTable struct {
+	vfs.File
+	buffer *bufio.Writer
+	size   int64 // includes the buffered bytes
+}
+
+// Write implements vfs.File.
+func (t *bufferedTable) Write(p []byte) (int, error) {
+	n, err := t.buffer.Write(p)
+	t.size += int64(n)
+	return n, err
+}
+
+// SyncTo implements vfs.File. Pebble's writeback lags by more than the buffer's size, so writes stay aligned.
+func (t *bufferedTable) SyncTo(length int64) (fullSync bool, err error) {
+	if length > t.size-int64(t.buffer.Buffered()) {
+		if err := t.buffer.Flush(); err != nil {
+			return false, err
+		}
+	}
+	fullSync, err = t.File.SyncTo(length)
+	return fullSync && t.buffer.Buffered() == 0, err
+}
+
+// Sync implements vfs.File.
+func (t *bufferedTable) Sync() error { return errors.Join(t.buffer.Flush(), t.File.Sync()) }
+
+// SyncData implements vfs.File.
+func (t *bufferedTable) SyncData() error { return errors.Join(t.buffer.Flush(), t.File.SyncData()) }
+
+// Close implements vfs.File.
+func (t *bufferedTable) Close() error { return errors.Join(t.buffer.Flush(), t.File.Close()) }
