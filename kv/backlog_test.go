@@ -27,6 +27,16 @@ func TestFlushPacingIsSuspendedOnlyIfSeveralFlushesArePending(t *testing.T) {
 	}
 }
 
+func TestDeepLevel0SuspendsCompactionPacing(t *testing.T) {
+	m := openTestPebble(t, vfs.NewMem())
+	for sublevels, want := range map[int32]bool{sublevelsToHurry - 1: false, sublevelsToHurry: true} {
+		m.backlog.sublevels.Store(sublevels)
+		if got := m.urgent(compactionCategory); got != want {
+			t.Errorf("with %d sublevels: urgent = %v, want %v", sublevels, got, want)
+		}
+	}
+}
+
 func TestNearlyFullDiskSuspendsCompactionPacing(t *testing.T) {
 	m, err := OpenPebble(Options{Dir: t.TempDir(), KeepFreeBytes: 1 << 60})
 	if err != nil {
