@@ -74,6 +74,7 @@ func listen(address string) (*socket, error) {
 	}
 	s := &socket{UDPConn: udp, owners: map[netip.AddrPort]raft.NodeID{}}
 	s.inbox.buffer, s.inbox.oob = make([]byte, inboxBytes), make([]byte, 128)
+	s.inbox.senders = map[netip.AddrPort]*net.UDPAddr{}
 	s.prepare()
 	s.late.socket = s
 	return s, nil
@@ -136,7 +137,15 @@ func (s *socket) write(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, e
 	if s.icmp != nil {
 		return s.icmp.write(b, oob, size, to)
 	}
-	return s.UDPConn.WriteMsgUDP(b, oob, to)
+	return writeTo(s.UDPConn, b, oob, to)
+}
+
+// writeTo is conn.WriteMsgUDP without its allocation.
+func writeTo(conn *net.UDPConn, b, oob []byte, to *net.UDPAddr) (n, oobn int, err error) {
+	if at := plain(to.AddrPort()); at.IsValid() && !at.Addr().IsUnspecified() {
+		return conn.WriteMsgUDPAddrPort(b, oob, at)
+	}
+	return conn.WriteMsgUDP(b, oob, to) // it maps an unspecified address to the socket's address family
 }
 
 // ReadBatch reads at least one datagram. With GRO, one system call can return several.
@@ -183,13 +192,13 @@ func (s *socket) again(err error) bool {
 // inbox holds the result of one read. With GRO, this can be several datagrams of equal size, of which the last may be
 // shorter. Only the reading goroutine accesses it.
 type inbox struct {
-	buffer   []byte
-	oob      []byte
-	rest     []byte // unconsumed part of buffer
-	restOOB  []byte
-	size     int // size of each datagram
-	from     *net.UDPAddr
-	fromPort netip.AddrPort
+	buffer  []byte
+	oob     []byte
+	rest    []byte // unconsumed part of buffer
+	restOOB []byte
+	size    int // size of each datagram
+	from    *net.UDPAddr
+	senders map[netip.AddrPort]*net.UDPAddr // saves an allocation per read; at most ownersMax entries
 }
 
 // inboxBytes is the maximum size of a GRO batch.
@@ -202,8 +211,12 @@ func (s *socket) read() error {
 	if err != nil {
 		return err
 	}
-	if from != in.fromPort { // avoid an allocation if the sender is unchanged
-		in.from, in.fromPort = net.UDPAddrFromAddrPort(from), from
+	if in.from = in.senders[from]; in.from == nil {
+		if len(in.senders) >= ownersMax {
+			clear(in.senders)
+		}
+		in.from = net.UDPAddrFromAddrPort(from)
+		in.senders[from] = in.from
 	}
 	in.rest, in.restOOB = in.buffer[:n], in.oob[:oobn]
 	in.size = joinedSize(in.restOOB)

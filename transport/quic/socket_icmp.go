@@ -68,7 +68,7 @@ func (c *icmp) write(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, err
 		slot.Store(sum)
 	}
 	for range sendAttempts {
-		n, oobn, err = c.conn.WriteMsgUDP(b, oob, to)
+		n, oobn, err = writeTo(c.conn, b, oob, to)
 		if errors.Is(err, syscall.ENOBUFS) { // the device's queue is full; the kernel hides this without IP_RECVERR
 			break
 		}
