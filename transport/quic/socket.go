@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -196,7 +197,8 @@ type inbox struct {
 	oob     []byte
 	rest    []byte // unconsumed part of buffer
 	restOOB []byte
-	size    int // size of each datagram
+	size    int  // size of each datagram
+	lone    bool // the last read returned less than a full packet, so its sender had nothing more to send
 	from    *net.UDPAddr
 	senders map[netip.AddrPort]*net.UDPAddr // saves an allocation per read; at most ownersMax entries
 }
@@ -207,6 +209,11 @@ const inboxBytes = 64 << 10
 // read fills the inbox.
 func (s *socket) read() error {
 	in := &s.inbox
+	if in.lone {
+		// This read will probably find nothing. With one P, it would delay the goroutine that handles the last datagram.
+		in.lone = false
+		runtime.Gosched()
+	}
 	n, oobn, _, from, err := s.UDPConn.ReadMsgUDPAddrPort(in.buffer, in.oob)
 	if err != nil {
 		return err
@@ -223,6 +230,7 @@ func (s *socket) read() error {
 	if in.size == 0 || in.size > n {
 		in.size = n
 	}
+	in.lone = n < packetBytesFirst
 	segments := 1
 	if in.size > 0 {
 		segments = (n + in.size - 1) / in.size
