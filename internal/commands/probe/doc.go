@@ -12,6 +12,6 @@
 // network lab, which emulates links between network namespaces. If FUSE or the lab is unavailable, Run skips the
 // affected measurements, and the result's notes give the reason.
 //
-// The probe does not determine the order of the waits. docs/explanation/critical-path.md describes the method and its
+// The probe does not determine the order of the waits. docs/how-to/probe.md describes the method and its
 // limitations.
 package probe

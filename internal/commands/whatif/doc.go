@@ -10,6 +10,6 @@
 //
 // A seeded simulation gives the time that a write spends on disks and links. The prediction adds the part of the
 // measured median that the simulation does not explain. No parameter is fitted. validation.json records the measured
-// error, and make test-what-if measures it again. docs/explanation/critical-path.md describes the method and its
+// error, and make test-what-if measures it again. docs/how-to/probe.md describes the method and its
 // limitations.
 package whatif
