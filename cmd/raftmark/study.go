@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/outdir"
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/network"
 )
@@ -22,6 +23,8 @@ import (
 type studyFlags struct {
 	dir      string
 	quick    bool
+	rtt      time.Duration
+	loss     float64
 	runs     int
 	budget   time.Duration
 	progress string
@@ -32,26 +35,29 @@ func newStudyCommand() *cobra.Command {
 	f := &studyFlags{}
 	cmd := &cobra.Command{
 		Use:   "study",
-		Short: "Compare TCP with QUIC over a grid of round-trip times and packet loss (takes hours; resumable)",
-		Long: `Measure write latency and outages over TLS and QUIC in a grid of emulated networks, and draw a map of the
-ratios. Finished networks are kept in the output directory, so the same command resumes an interrupted study.
+		Short: "Find the transport to use for each round-trip time, packet loss and load (takes an hour; resumable)",
+		Long: `Measure TLS with CUBIC, TLS with BBR, QUIC, and QUIC with forward error correction on emulated networks,
+under a light and a heavy load. For each network and load, name the stack to use, its p99 and its capacity.
+Finished measurements are kept in the output directory, so the same command resumes an interrupted study.
 
-  raftmark study --quick        four networks in ten minutes; too few runs to decide most comparisons
-  raftmark study                the whole grid, in four hours
-  raftmark study --budget 3h    only QUIC against TLS at 128 B, each network until decided or its share is spent
+  raftmark study --rtt 30ms --loss 0.5%   your network, in about six minutes
+  raftmark study --quick                  four networks; too few runs to decide most of them
+  raftmark study                          nine networks, in about an hour
 
 A larger --budget with the same directory adds rounds to the inconclusive networks.
 The command prints the finding and the path of the page. raftmark report DIR renders the page again.
 Only one study at a time can use a directory.
 
-Exit codes are those of bench: 5 if all networks are invalid or overloaded, 6 if any has a safety violation.`,
+Exit codes are those of bench: 5 if no load has a valid result that a stack carries, 6 if any has a safety violation.`,
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.run(cmd) },
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&f.dir, "output", "o", "", "directory to create or resume (default results/network[-quick])")
-	flags.BoolVar(&f.quick, "quick", false, "measure four networks and three stacks, with two runs each")
-	flags.IntVar(&f.runs, "runs", 0, "runs per stack and network (default 6, with --quick 2, with --budget 1)")
+	flags.BoolVar(&f.quick, "quick", false, "measure four networks, with two runs each")
+	flags.DurationVar(&f.rtt, "rtt", 0, "measure only this round-trip time between nodes")
+	flags.Var((*quantity.ShareFlag)(&f.loss), "loss", "measure only this packet loss per direction, such as 0.01 or 1%")
+	flags.IntVar(&f.runs, "runs", 0, "runs per stack, network and load (default 6, with --quick 2, with --budget 1)")
 	flags.DurationVar(&f.budget, "budget", 0, "time for all networks, each of which is measured until it is decided")
 	flags.StringVar(&f.progress, "progress", "auto", "progress format: auto, plain or json")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "print only the result")
@@ -62,32 +68,23 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 	if err := checkProgress(f.progress); err != nil {
 		return exit.Usage(err)
 	}
+	plan, err := f.plan(cmd.Flags().Changed)
+	if err != nil {
+		return exit.Usage(err)
+	}
 	if here, err := inLab(); !here {
 		return err
 	}
-	plan, name := study.Full(), "network"
 	if f.quick {
-		plan, name = study.Quick(), "network-quick"
+		f.dir = cmp.Or(f.dir, filepath.Join("results", "network-quick"))
 	}
-	if f.budget < 0 || f.budget > 24*time.Hour {
-		return exit.Usage(fmt.Errorf("--budget %v: must be 0s to 24h", f.budget))
-	}
-	if f.budget > 0 {
-		plan = plan.WithBudget(f.budget)
-	}
-	if cmd.Flags().Changed("runs") {
-		if f.runs < 1 || f.runs > 100 {
-			return exit.Usage(fmt.Errorf("--runs %d: must be 1 to 100", f.runs))
-		}
-		plan.Runs = f.runs
-	}
-	f.dir = cmp.Or(f.dir, filepath.Join("results", name))
+	f.dir = cmp.Or(f.dir, filepath.Join("results", "network"))
 	interrupt.OutlivePipes()
 	show := newProgressView(cmd.ErrOrStderr(), f.progress, f.quiet)
-	err := study.Run(cmd.Context(), study.Options{
+	err = study.Run(cmd.Context(), study.Options{
 		Dir: f.dir, Plan: plan, Report: show.update,
 		Begin: func(c study.Cell, finished, total int) {
-			show.note(fmt.Sprintf("network %d of %d: %s", finished+1, total, c.Name()))
+			show.note(fmt.Sprintf("measurement %d of %d: %s", finished+1, total, c.Name()))
 		},
 	})
 	show.clear()
@@ -103,6 +100,37 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 	default:
 		return drawn
 	}
+}
+
+// plan returns the plan that the flags select. given reports whether the user set a flag.
+func (f *studyFlags) plan(given func(flag string) bool) (study.Plan, error) {
+	const rttMin, rttMax, lossMax = time.Millisecond, time.Second, 0.1
+	switch {
+	case f.budget < 0 || f.budget > 24*time.Hour:
+		return study.Plan{}, fmt.Errorf("--budget %v: must be 0s to 24h", f.budget)
+	case given("runs") && (f.runs < 1 || f.runs > 100):
+		return study.Plan{}, fmt.Errorf("--runs %d: must be 1 to 100", f.runs)
+	case given("rtt") && (f.rtt < rttMin || f.rtt > rttMax):
+		return study.Plan{}, fmt.Errorf("--rtt %v: must be %v to %v", f.rtt, rttMin, rttMax)
+	case !(f.loss >= 0 && f.loss <= lossMax):
+		return study.Plan{}, fmt.Errorf("--loss %.4g%%: must be 0 to %g%%", 100*f.loss, 100*lossMax)
+	}
+	grid := study.Full()
+	if f.quick {
+		grid = study.Quick()
+	}
+	if given("rtt") {
+		grid.RoundTrips = []time.Duration{f.rtt}
+	}
+	if given("loss") {
+		grid.Losses = []float64{f.loss}
+	}
+	plan := grid.Plan()
+	if f.budget > 0 {
+		plan = plan.WithBudget(f.budget)
+	}
+	plan.Runs = cmp.Or(f.runs, plan.Runs)
+	return plan, nil
 }
 
 // drawStudy renders the report for the network conditions measured so far, and prints its headline and path. The

@@ -62,3 +62,14 @@ func TestReportRejectsSingleNetworkOfStudy(t *testing.T) {
 			exit.UsageError)
 	}
 }
+
+func TestStudyRejectsNetworkOutOfBounds(t *testing.T) {
+	for flag, want := range map[string]string{
+		"--rtt=0s": "--rtt 0s: must be 1ms to 1s", "--loss=20%": "--loss 20%: must be 0 to 10%",
+	} {
+		code, _, stderr := runInProcess(t.Context(), "study", flag, "-o", t.TempDir())
+		if code != int(exit.UsageError) || !strings.Contains(stderr, want) {
+			t.Errorf("%s: got exit code %d and error %q, want %d and %q", flag, code, stderr, exit.UsageError, want)
+		}
+	}
+}

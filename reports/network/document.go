@@ -11,6 +11,9 @@ import (
 
 // Title returns the main finding in one sentence, or Stamp if that is set.
 func (s *Study) Title() string {
+	if s.advises() {
+		return cmp.Or(s.Stamp, s.rule())
+	}
 	return cmp.Or(s.Stamp, s.recommendation(), s.compare(quicStack, s.payload).title())
 }
 
@@ -25,6 +28,7 @@ func (s *Study) details() string {
 	}
 	text += fmt.Sprintf("Inconclusive does not mean equal. The reference is %s, writes have %s, and the build is %s.",
 		words(s.plainTCP()), format.Size(int(s.payload)), format.Listed(s.builds()))
+	text += " A heavier load can need another stack: `raftmark study` measures that."
 	var invalid []string
 	for _, c := range s.cells {
 		if c.stamp != "" {
@@ -57,6 +61,9 @@ func (s *Study) runsMin() (n int) {
 }
 
 func (s *Study) document() page.Document {
+	if s.advises() {
+		return s.adviceDocument()
+	}
 	measured := s.cells[0].Manifest.Started.UTC().Format("January 2006")
 	d := page.Document{
 		Title: s.Title(), Kicker: "raftmark · TCP compared with QUIC between the nodes of a Raft cluster · " + measured,

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/analysis/stacks"
 	codes "github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -16,12 +17,9 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// method returns the section on how the study was measured and how to reproduce it.
+// method returns the method section of a page of ratios.
 func (s *Study) method() page.Section {
 	first := s.cells[0].Study
-	environment, again := layout.EnvironmentSection(first), layout.ReproduceSection(first)
-	again.Blocks = append(again.Blocks[:2:2], page.Paragraph("`raftmark report DIR` renders this page again from the "+
-		"study's directory, byte for byte. Finished networks are not measured again."))
 	rule := "the p99 of each run, or its p95 if runs have too few writes for a p99. " + stats.Method
 	correction := "The correction covers the networks of one stack and payload, not all stacks and payloads together."
 	if s.paired() {
@@ -29,8 +27,6 @@ func (s *Study) method() page.Section {
 		correction = "The correction covers the comparisons within one network, not all networks together."
 	}
 	items := []string{
-		"Each node and the clients run in their own network namespace on one machine, with the kernel's TCP. An " +
-			"emulator delays each packet by half the round trip, and drops packets at random.",
 		"All stacks of a network are measured in interleaved order, each on a fresh cluster." + s.load(),
 		"Each stack is compared with " + words(s.plainTCP()) + " in the same network, by " + rule,
 		correction,
@@ -41,6 +37,19 @@ func (s *Study) method() page.Section {
 		items = append(items,
 			"The leader's process is killed, so its kernel still resets connections. A lost host is silent.")
 	}
+	return s.methodSection(items...)
+}
+
+// methodSection returns the section on how the study was measured and how to reproduce it, with the given rules.
+func (s *Study) methodSection(rules ...string) page.Section {
+	first := s.cells[0].Study
+	environment, again := layout.EnvironmentSection(first), layout.ReproduceSection(first)
+	again.Blocks = append(again.Blocks[:2:2], page.Paragraph("`raftmark report DIR` renders this page again from the "+
+		"study's directory, byte for byte. Finished networks are not measured again."))
+	items := append([]string{
+		"Each node and the clients run in their own network namespace on one machine, with the kernel's TCP. An " +
+			"emulator delays each packet by half the round trip, and drops packets at random.",
+	}, rules...)
 	if again := s.again(); len(again) > 0 {
 		items = append(items, "Runs in which the load generator or the network emulator was late were discarded and "+
 			"repeated: "+format.Listed(again)+".")
@@ -74,12 +83,12 @@ func (s *Study) again() (all []string) {
 	for _, c := range s.cells {
 		for _, f := range c.Summary.Findings {
 			if f.Code == codes.MeasuredAgain {
-				counts[strings.TrimPrefix(f.Arm, stackKey)]++
+				counts[strings.TrimPrefix(f.Arm, stacks.ArmPrefix)]++
 			}
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
-		all = append(all, fmt.Sprintf("%d with %s", counts[name], words(name)))
+		all = append(all, fmt.Sprintf("%d with %s", counts[name], s.nameOf(name)))
 	}
 	return all
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/stacks"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -31,6 +32,9 @@ type Study struct {
 	cells []*cell // sorted by payload, loss and round trip
 	// payload is the payload size of the main heat map: the size that was measured in the most networks.
 	payload int64
+	// advice has an entry for each network and load. It is empty for a study of an earlier release, which measured one
+	// load and is rendered as ratios of QUIC to TCP.
+	advice []*advice
 	// Stamp is UNSAFE if a safety check failed, INVALID if no network is valid, OVERLOADED if every valid network has an
 	// overloaded stack, and otherwise empty. Reasons explains it.
 	Stamp   string
@@ -44,6 +48,7 @@ type cell struct {
 	rttUs   float64
 	loss    float64 // fraction of packets dropped
 	payload int64   // bytes
+	load    string  // the name of a [stacks.Load], or "" in a study of an earlier release
 	stamp   string  // empty if the result is valid
 	reasons []string
 	stacks  []*stack
@@ -72,6 +77,11 @@ func Read(dir string) (*Study, error) {
 	slices.SortStableFunc(s.cells, func(a, b *cell) int {
 		return cmp.Or(cmp.Compare(a.payload, b.payload), cmp.Compare(a.loss, b.loss), cmp.Compare(a.rttUs, b.rttUs))
 	})
+	if slices.ContainsFunc(s.cells, func(c *cell) bool { return c.load != "" }) {
+		s.cells = slices.DeleteFunc(s.cells, func(c *cell) bool { return c.load == "" })
+		s.advise()
+		return s, nil
+	}
 	counts := map[int64]int{}
 	for _, c := range s.cells {
 		if counts[c.payload]++; counts[c.payload] > counts[s.payload] {
@@ -89,8 +99,13 @@ func readCell(dir, name string) (*cell, error) {
 		return nil, err
 	}
 	c := &cell{Study: model.New(r), name: name}
+	for _, load := range []stacks.Load{stacks.Light(), stacks.Heavy(), stacks.Capacity()} {
+		if strings.HasSuffix(name, "-"+load.Name) {
+			c.load = load.Name
+		}
+	}
 	for _, a := range c.Arms {
-		a.Label = words(strings.TrimPrefix(a.Name, stackKey))
+		a.Label = words(strings.TrimPrefix(a.Name, stacks.ArmPrefix))
 	}
 	if c.stamp, c.reasons = layout.Judge(c.Study); c.stamp == layout.StampOverloaded {
 		c.stamp, c.reasons = "", nil // a result; see stack.overloaded
@@ -143,8 +158,8 @@ func readResult(dir string) (*result.Result, error) {
 	return r, err
 }
 
-// judge sets s.Stamp if any network's result is unsafe, or if all results are invalid or overloaded.
-func (s *Study) judge() {
+// judgeSafety sets s.Stamp if any network's result is unsafe.
+func (s *Study) judgeSafety() {
 	for _, c := range s.cells {
 		if c.stamp == layout.StampUnsafe {
 			s.Stamp = c.stamp
@@ -153,6 +168,11 @@ func (s *Study) judge() {
 			}
 		}
 	}
+}
+
+// judge sets s.Stamp if any network's result is unsafe, or if all results are invalid or overloaded.
+func (s *Study) judge() {
+	s.judgeSafety()
 	if s.Stamp == "" && len(s.validCells()) == 0 {
 		s.Stamp, s.Reasons = layout.StampInvalid, []string{
 			fmt.Sprintf("No network is valid, of %d measured. The first reason: %s: %s", len(s.cells),

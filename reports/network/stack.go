@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/analysis/stacks"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/stat"
 )
@@ -25,14 +26,11 @@ type stack struct {
 	overloaded bool
 }
 
-// stackKey is the prefix of an arm's name.
-const stackKey = "stack="
-
 // medianRunsMin is the minimum number of runs for which stack.tail is computed as a median over runs.
 const medianRunsMin = 4
 
 func newStack(r *result.Result, a *result.Arm) *stack {
-	s := &stack{Arm: a, name: strings.TrimPrefix(a.Name, stackKey)}
+	s := &stack{Arm: a, name: strings.TrimPrefix(a.Name, stacks.ArmPrefix)}
 	s.overloaded = r.Summary.Has(a.Name, result.SeverityOverload)
 	for _, m := range analysis.Metrics(r, a) {
 		if m.Name == analysis.TailMean && m.Missing == 0 {

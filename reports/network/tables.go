@@ -15,6 +15,9 @@ import (
 // Finding summarizes the study for use on another page. It returns the title, the supporting details, and a table of
 // p99 latency by emulated network and stack (transport configuration).
 func (s *Study) Finding() (title, advice string, slowest *table.Table) {
+	if s.advises() {
+		return s.Title(), s.adviceLead(), s.p99Table()
+	}
 	return s.Title(), s.details(), s.byStack("", func(c *cell, st *stack) string {
 		switch {
 		case c.stamp != "":
@@ -28,8 +31,12 @@ func (s *Study) Finding() (title, advice string, slowest *table.Table) {
 	})
 }
 
-// Ratios compares the tail latency of each stack with that of the reference TCP stack, by network.
+// Ratios compares the tail latency of each stack with that of the stack to use, by network and load. In a study of an
+// earlier release, the reference is a TCP stack.
 func (s *Study) Ratios() *table.Table {
+	if s.advises() {
+		return s.ratioTable()
+	}
 	t := s.byStack(s.plainTCP(), func(c *cell, st *stack) string {
 		f := s.compare(st.name, c.payload)
 		if k := f.in[c]; k.Ratio > 0 && (st.overloaded || c.stack(s.plainTCP()).overloaded) {

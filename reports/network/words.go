@@ -13,8 +13,11 @@ func milliseconds(us float64) string { return fmt.Sprintf("%.3g ms", us/1000) }
 // words returns the display name of the network, such as "10 ms, 1% loss".
 func (c *cell) words() string { return milliseconds(c.rttUs) + ", " + percent(c.loss) + " loss" }
 
-// called returns the table label of a network. The label includes the payload size if that differs from the main one.
+// called returns the table label of a network. It includes the load, or a payload size that differs from the main one.
 func (s *Study) called(c *cell) string {
+	if c.load != "" {
+		return c.words() + ", " + c.load
+	}
 	if c.payload == s.payload {
 		return c.words()
 	}

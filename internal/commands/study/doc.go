@@ -4,8 +4,8 @@
 //	       ──Finished──► whether the cell already has a usable result for the same scenario
 //	       ──Measure───► DIR/unfinished ──bench.Run──► DIR/cells/NAME/ summary.json manifest.json scenario.yaml …
 //
-// [Run] runs the network study, in which a cell is one network: a round-trip time and a loss rate. A stack is a
-// transport with its settings. One scenario measures all stacks of a cell, interleaved, on an emulated network. Package
-// reports/network renders the cells. The failover comparison in bench/peers/league uses a
-// [Folder] for its own cells.
+// [Run] runs the network study, in which a cell is one load on one network: a round-trip time and a loss rate. A stack
+// is a transport with its settings. One scenario measures the stacks of a cell, interleaved, on an emulated network.
+// Package reports/network renders the cells. The failover comparison in bench/peers/league uses a [Folder] for its own
+// cells.
 package study

@@ -42,15 +42,10 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	text, err := os.ReadFile(filepath.Join(dir, result.SummaryFile))
+	summary, err := f.summary(cell)
 	if err != nil {
 		return false, err
 	}
-	var summary result.Summary
-	if err := json.Unmarshal(text, &summary); err != nil {
-		return false, fmt.Errorf("%s: %w", result.SummaryFile, err)
-	}
-	summary.FillFindings()
 	if stored, err := bench.ParseScenario(cell, has); err == nil && s.Budget > 0 {
 		s.Budget = max(s.Budget, stored.Budget) // the cell may have had more than its share
 		if q := summary.Sequential; q != nil && (len(analysis.Open(q.Pairs)) == 0 || resumable(dir)) {
@@ -68,6 +63,19 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 	// Keep a result with a safety violation even if the host was noisy, because a rerun might not reproduce it.
 	unsafe := slices.ContainsFunc(summary.Arms, func(arm result.Arm) bool { return arm.Safety.Violated() })
 	return unsafe || !slices.ContainsFunc(summary.Findings, result.Finding.Noise), nil
+}
+
+// summary reads the summary of a finished cell.
+func (f Folder) summary(cell string) (summary result.Summary, err error) {
+	text, err := os.ReadFile(filepath.Join(f.Path, CellsDir, cell, result.SummaryFile))
+	if err != nil {
+		return summary, err
+	}
+	if err := json.Unmarshal(text, &summary); err != nil {
+		return summary, fmt.Errorf("%s: %w", result.SummaryFile, err)
+	}
+	summary.FillFindings()
+	return summary, nil
 }
 
 // Measure runs a cell in a working directory, and moves it to the finished cells if it completes. The files of a failed

@@ -12,9 +12,9 @@ func TestSecondStudyInADirectoryIsRefused(t *testing.T) {
 	defer cancel()
 	emptyStudy := Options{Dir: filepath.Join(t.TempDir(), "new")}
 	firstStudy := emptyStudy
-	firstStudy.Plan = Quick()
+	firstStudy.Plan = Quick().Plan()
 	firstStudy.Plan.Cells = firstStudy.Plan.Cells[:1]
-	firstStudy.Plan.Cells[0].Stacks = []string{QUIC}
+	firstStudy.Plan.Cells[0].Stacks = []string{"quic"}
 	var secondStudyErr error
 	firstStudy.Begin = func(Cell, int, int) {
 		secondStudyErr = Run(ctx, emptyStudy)

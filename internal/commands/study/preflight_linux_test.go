@@ -6,8 +6,8 @@ import (
 )
 
 func TestImpossibleCellIsRefusedBeforeTheFirst(t *testing.T) {
-	plan := Quick()
-	plan.Cells[len(plan.Cells)-1].Stacks = []string{QUIC, "tls/qubic"}
+	plan := Quick().Plan()
+	plan.Cells[len(plan.Cells)-1].Stacks = []string{"quic", "tls/qubic"}
 	err := Run(t.Context(), Options{Dir: t.TempDir(), Plan: plan, Begin: func(c Cell, _, _ int) {
 		t.Fatalf("cell %s was started", c.Name())
 	}})

@@ -3,9 +3,11 @@ package study
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/analysis/stacks"
 )
 
 // Options select what to measure and where to store the results.
@@ -40,6 +42,10 @@ func Run(ctx context.Context, o Options) error {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
+		c, err := cellDir.withoutSlowStacks(c)
+		if err != nil {
+			return err
+		}
 		s, err := o.Plan.scenario(c)
 		if err != nil {
 			return err
@@ -59,16 +65,40 @@ func Run(ctx context.Context, o Options) error {
 		if o.Begin != nil {
 			o.Begin(c, i, len(o.Plan.Cells))
 		}
-		s.Budget += bench.Duration((max(0, spare) / time.Duration(len(o.Plan.Cells)-i)).Truncate(time.Second))
+		if s.Budget > 0 {
+			s.Budget += bench.Duration((max(0, spare) / time.Duration(len(o.Plan.Cells)-i)).Truncate(time.Second))
+		}
 		began := time.Now()
 		if err := measure(ctx, c.Name(), bench.Options{
-			Scenario: s, Executable: o.Executable, Report: o.Report, Again: max(1, len(c.Stacks)*o.Plan.Runs/againOneIn),
+			Scenario: s, Executable: o.Executable, Report: o.Report, Again: max(1, len(c.Stacks)*s.Runs/againOneIn),
 		}); err != nil {
 			return fmt.Errorf("cell %s: %w", c.Name(), err)
 		}
 		spare += o.Plan.share - time.Duration(used) - time.Since(began)
 	}
 	return nil
+}
+
+// withoutSlowStacks removes the stacks from a cell with the heavy load whose capacity on its network is far too low.
+// Their backlog would take most of the cell's time. A comparison needs two stacks, so BBR and FEC stay if fewer remain.
+func (f Folder) withoutSlowStacks(c Cell) (Cell, error) {
+	if c.Load != stacks.Heavy() {
+		return c, nil
+	}
+	capacity := c
+	capacity.Load = stacks.Capacity()
+	summary, err := f.summary(capacity.Name())
+	if err != nil {
+		return c, fmt.Errorf("cell %s: %w", capacity.Name(), err)
+	}
+	all := c.Stacks
+	c.Stacks = slices.DeleteFunc(slices.Clone(all), func(stack string) bool { return stacks.TooSlow(&summary, stack) })
+	if len(c.Stacks) < 2 {
+		c.Stacks = slices.DeleteFunc(slices.Clone(all), func(stack string) bool {
+			return stack != stacks.BBR && stack != stacks.FEC && !slices.Contains(c.Stacks, stack)
+		})
+	}
+	return c, nil
 }
 
 // preflight returns an error for the first cell that this host cannot measure.

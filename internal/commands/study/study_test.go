@@ -2,15 +2,18 @@ package study
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/stacks"
 )
 
 // A study measures a list of cells. A cell is one combination of network conditions and load.
@@ -19,17 +22,17 @@ func TestEachCellHasValidScenario(t *testing.T) {
 		plan        Plan
 		cells       int
 		maxDuration time.Duration
-	}{"quick": {Quick(), 4, 10 * time.Minute}, "full": {Full(), 26, 5 * time.Hour}} {
+	}{"quick": {Quick().Plan(), 12, 20 * time.Minute}, "full": {Full().Plan(), 27, 90 * time.Minute}} {
 		names, plannedDuration := map[string]bool{}, time.Duration(0)
 		for _, cell := range c.plan.Cells {
-			s, err := cell.Scenario(c.plan.Runs)
+			s, err := c.plan.scenario(cell)
 			if err != nil {
 				t.Fatalf("%s: %v", cell.Name(), err)
 			}
 			if err := s.Validate(); err != nil {
 				t.Errorf("%s: %v", cell.Name(), err)
 			}
-			if len(s.Axes["stack"]) != len(cell.Stacks) || s.Runs != c.plan.Runs {
+			if len(s.Axes["stack"]) != len(cell.Stacks) || s.Runs != c.plan.Runs && cell.Load != stacks.Capacity() {
 				t.Errorf("%s: got %d runs of the transport stacks %v, want %d runs of %v", cell.Name(), s.Runs, s.Axes["stack"],
 					c.plan.Runs, cell.Stacks)
 			}
@@ -45,7 +48,8 @@ func TestEachCellHasValidScenario(t *testing.T) {
 }
 
 func TestFinishedCellsAreNotMeasuredAgain(t *testing.T) {
-	dir, plan := t.TempDir(), Quick()
+	dir, plan := t.TempDir(), Quick().Plan()
+	plan.Cells = plan.Cells[:4]
 	for _, c := range plan.Cells[:3] {
 		writeCell(t, dir, plan, c, "{}")
 	}
@@ -84,7 +88,7 @@ func writeCell(t *testing.T, dir string, plan Plan, c Cell, summary string) {
 }
 
 func TestCellFromBusyHostIsMeasuredAgain(t *testing.T) {
-	dir, plan := t.TempDir(), Quick()
+	dir, plan := t.TempDir(), Quick().Plan()
 	plan.Cells = plan.Cells[:1]
 	writeCell(t, dir, plan, plan.Cells[0],
 		`{"arms": [{"validity": ["run 1: the wire was late: the machine was too busy"]}]}`)
@@ -104,7 +108,7 @@ func TestCellWithWarningsOrLostWritesIsNotMeasuredAgain(t *testing.T) {
 			"warning: host-loss trial 1: the generator was late"]}]}`,
 		`{"arms": [{"validity": ["run 1: the generator was late"], "safety": {"lost": 3}}]}`,
 	} {
-		dir, plan := t.TempDir(), Quick()
+		dir, plan := t.TempDir(), Quick().Plan()
 		plan.Cells = plan.Cells[:1]
 		writeCell(t, dir, plan, plan.Cells[0], summary)
 		err := Run(t.Context(), Options{Dir: dir, Plan: plan, Begin: func(Cell, int, int) {
@@ -117,37 +121,63 @@ func TestCellWithWarningsOrLostWritesIsNotMeasuredAgain(t *testing.T) {
 }
 
 func TestCellsFromDifferentPlanAreRejected(t *testing.T) {
-	dir, plan := t.TempDir(), Quick()
+	dir, plan := t.TempDir(), Quick().Plan()
 	writeCell(t, dir, plan, plan.Cells[0], "{}")
-	plan.Runs++
+	plan.Runs--
 	if err := Run(t.Context(), Options{Dir: dir, Plan: plan}); err == nil || !strings.Contains(err.Error(), "--output") {
 		t.Errorf("got %v, want a hint to use another directory", err)
 	}
 }
 
-func TestPlanWithTimeBudgetComparesTwoTransportsWithoutFaults(t *testing.T) {
-	plan := Full().WithBudget(time.Hour)
+func TestBudgetAppliesToLoadsButNotToCapacity(t *testing.T) {
+	plan := Quick().Plan().WithBudget(time.Hour)
 	for _, c := range plan.Cells {
-		s, err := plan.scenario(c)
-		if err = errors.Join(err, s.Validate()); err != nil || len(s.Axes["stack"]) != 2 || len(s.Faults) > 0 ||
-			s.Budget != bench.Duration(3*time.Minute) {
-			t.Errorf("%s: got axes %v, faults %v, budget %v and error %v; "+
-				"want two transport stacks, no faults and a budget of 3m", c.Name(), s.Axes, s.Faults, s.Budget, err)
+		want := bench.Duration(5 * time.Minute)
+		if c.Load == stacks.Capacity() {
+			want = 0
 		}
-		wantSteadyDurations := map[string]time.Duration{"128B-rtt150ms-loss0": 6 * time.Second,
-			"128B-rtt150ms-loss3": 21 * time.Second}
-		if want, ok := wantSteadyDurations[c.Name()]; ok && s.Steady != bench.Duration(want) {
-			t.Errorf("%s: got a steady-state duration of %v, want %v", c.Name(), s.Steady, want)
+		s, err := plan.scenario(c)
+		if err = errors.Join(err, s.Validate()); err != nil || s.Budget != want {
+			t.Errorf("%s: got a budget of %v and error %v, want %v", c.Name(), s.Budget, err, want)
+		}
+	}
+}
+
+func TestHeavyLoadSkipsStacksWithFarTooLittleCapacity(t *testing.T) {
+	for _, c := range []struct {
+		capacities []float64
+		want       []string
+	}{
+		{[]float64{1700, 7000, 1500, 7000}, []string{stacks.Cubic, stacks.BBR, stacks.FEC}},
+		{[]float64{100, 100, 100, 7000}, []string{stacks.BBR, stacks.FEC}},
+	} {
+		var summary result.Summary
+		for i, stack := range stacks.All() {
+			name := stacks.ArmPrefix + stack
+			summary.Arms = append(summary.Arms, result.Arm{
+				Name: name, Steady: &result.Steady{OfferedPerS: 8000, AchievedPerS: c.capacities[i]},
+				Validity: []string{"run 1: achieved 120.0/s of 200.0/s offered: below 99 %"},
+			})
+		}
+		text, err := json.Marshal(summary)
+		if err != nil {
+			t.Fatal(err)
+		}
+		dir, plan := t.TempDir(), Quick().Plan()
+		writeCell(t, dir, plan, plan.Cells[0], string(text))
+		got, err := Folder{Path: dir}.withoutSlowStacks(plan.Cells[1])
+		if err != nil || !slices.Equal(got.Stacks, c.want) {
+			t.Errorf("capacities %v: got stacks %v and error %v, want %v", c.capacities, got.Stacks, err, c.want)
 		}
 	}
 }
 
 func TestCellIsFinishedIfMeasuredWithAtLeastRequestedBudget(t *testing.T) {
-	dir, storedPlan := t.TempDir(), Quick().WithBudget(time.Hour)
-	c := storedPlan.Cells[0]
+	dir, storedPlan := t.TempDir(), Quick().Plan().WithBudget(time.Hour)
+	c := storedPlan.Cells[1]
 	writeCell(t, dir, storedPlan, c, "{}")
 	for budget, want := range map[time.Duration]bool{time.Minute: true, time.Hour: true, 2 * time.Hour: false} {
-		s, err := Quick().WithBudget(budget).scenario(c)
+		s, err := Quick().Plan().WithBudget(budget).scenario(c)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -158,9 +188,9 @@ func TestCellIsFinishedIfMeasuredWithAtLeastRequestedBudget(t *testing.T) {
 }
 
 func TestDecidedCellIsFinishedWithALargerBudget(t *testing.T) {
-	storedPlan := Quick().WithBudget(time.Hour)
-	c := storedPlan.Cells[0]
-	s, err := Quick().WithBudget(2 * time.Hour).scenario(c)
+	storedPlan := Quick().Plan().WithBudget(time.Hour)
+	c := storedPlan.Cells[1]
+	s, err := Quick().Plan().WithBudget(2 * time.Hour).scenario(c)
 	if err != nil {
 		t.Fatal(err)
 	}

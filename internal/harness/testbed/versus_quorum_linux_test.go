@@ -5,7 +5,6 @@ package testbed
 import (
 	"encoding/json"
 	"flag"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,71 +18,50 @@ import (
 var peersExecutable = flag.String("peers", "", "the raftmark-peers executable, which has etcd's native client")
 
 // TestVersusQuorum prints the table for "make bench-versus-quorum". It compares systems that acknowledge a write only
-// after replicating it to a second node. All systems receive the same closed-loop load.
+// after a second node has synced it. Redis needs version 7.2 or later for WAITAOF.
 func TestVersusQuorum(t *testing.T) {
-	names, clientCounts := []string{"raftmark", "redis", "etcd"}, []string{"1", "64"}
-	throughputs := map[[2]string][]float64{}
-	for round := range *rounds {
-		for i := range names {
-			name := names[(round+i)%len(names)]
-			for j, rate := range measureClosedLoops(t, name, clientCounts) {
-				key := [2]string{name, clientCounts[j]}
-				throughputs[key] = append(throughputs[key], rate)
-			}
-		}
+	own := must(must(systemfile.Load("raftmark"))(t).WithServer(longTimeouts(), *builds))(t)
+	// Redis needs a WAITAOF command after each write. Send raftmark a PING after each write, so that both systems use the
+	// same driver and the same number of round trips and connections.
+	const writeEntry = `write: {resp: "SET {{key}} {{value}}"`
+	before, after, found := strings.Cut(string(own.Text()), writeEntry)
+	path := filepath.Join(t.TempDir(), "ping.yaml")
+	if err := os.WriteFile(path, []byte(before+writeEntry+", then: [{resp: PING}]"+after), 0o600); err != nil || !found {
+		t.Fatalf("add PING to the write request: request found = %t, write error: %v", found, err)
 	}
-	fmt.Println("| Clients | System | Writes per second | Range | raftmark's ratio |\n| --: | --- | --: | --: | --: |")
-	for _, n := range clientCounts {
-		for i, name := range names {
-			rates, ratio := throughputs[[2]string{name, n}], ""
-			if i > 0 {
-				ratio = pairedRatio(rates, throughputs[[2]string{names[0], n}])
-			}
-			fmt.Printf("| %s | %s | %.0f | %.0f to %.0f | %s |\n", n, name, median(rates), slices.Min(rates),
-				slices.Max(rates), ratio)
-		}
-	}
+	compareInSlices(t, []string{"1 client", "64 clients"}, []*comparedSystem{
+		{name: "raftmark", file: own, vars: longTimeouts(), slice: closedLoop(*builds, "--system", path, "--targets")},
+		{
+			name: "Redis", file: must(systemfile.Load("redis"))(t), prepare: disableRewrites,
+			slice: closedLoop(*builds, "--system", "redis", "--targets"),
+		},
+		{
+			name: "etcd", file: must(systemfile.Load("etcd"))(t), vars: longTimeouts(),
+			slice: closedLoop(*peersExecutable, "--etcd"),
+		},
+	})
 }
 
-// measureClosedLoops starts a cluster of a built-in system, and returns its write throughput for each number of
-// clients.
-func measureClosedLoops(t *testing.T, name string, clientCounts []string) (throughputs []float64) {
-	file, dir := must(systemfile.Load(name))(t), t.TempDir()
-	program, loadArgs := *builds, []string(nil)
-	switch name {
-	case "raftmark":
-		file = must(file.WithServer(nil, program))(t)
-		// Redis needs a WAIT command after each write. Send raftmark a PING after each write, so that both systems use the
-		// same driver and the same number of round trips and connections.
-		const writeEntry = `write: {resp: "SET {{key}} {{value}}"`
-		before, after, found := strings.Cut(string(file.Text()), writeEntry)
-		path := filepath.Join(t.TempDir(), "ping.yaml")
-		if err := os.WriteFile(path, []byte(before+writeEntry+", then: [{resp: PING}]"+after), 0o600); err != nil || !found {
-			t.Fatalf("add PING to the write request: request found = %t, write error: %v", found, err)
-		}
-		loadArgs = []string{"load", "--system", path, "--targets"}
-	case "redis":
-		loadArgs = strings.Fields("load --system redis --set confirm=wait --targets")
-	case "etcd":
-		program, loadArgs = *peersExecutable, strings.Fields("load --etcd")
-	}
-	c := must(Start(t.Context(), Options{Product: must(file.Product(nil))(t), Dir: dir, SamePriority: true}))(t)
-	defer os.RemoveAll(dir)
-	defer c.Close()
-	leader := c.Found()[must(c.Leader(t.Context()))(t)-1].Address
-	for _, n := range clientCounts {
-		args := slices.Concat(loadArgs, strings.Fields(leader+" -r max -c "+n+" --keys 1000000 -w 1s -d 3s --json -q"))
+// closedLoop returns a slice of writes from the load command of a program. The last flag takes the leader's address.
+func closedLoop(program string, flags ...string) func(*testing.T, string, int) (perS, p99Ms float64) {
+	return func(t *testing.T, leader string, load int) (perS, p99Ms float64) {
+		args := slices.Concat([]string{"load"}, flags, []string{leader, "-c", []string{"1", "64"}[load]},
+			strings.Fields("-r max --keys 1000000 -w 100ms -d 700ms --json -q"))
 		cmd := exec.CommandContext(t.Context(), program, args...)
-		cmd.Stderr = os.Stderr
 		var summary struct {
 			Stats struct {
-				PerS float64 `json:"achieved_per_s"`
+				PerS      float64 `json:"achieved_per_s"`
+				ServiceUs struct {
+					P99 float64 `json:"p99"` // absent if the slice has too few operations
+				} `json:"service_us"`
 			} `json:"stats"`
 		}
-		if err := json.Unmarshal(must(cmd.Output())(t), &summary); err != nil || summary.Stats.PerS == 0 {
-			t.Fatalf("%s: the load command reported no throughput (decoding error: %v)", name, err)
+		var stderr strings.Builder
+		cmd.Stderr = &stderr
+		out, err := cmd.Output() // a short slice can be called unsteady, which does not affect its throughput
+		if json.Unmarshal(out, &summary) != nil || summary.Stats.PerS == 0 {
+			t.Fatalf("%s %v reported no throughput: %v: %s", program, args, err, &stderr)
 		}
-		throughputs = append(throughputs, summary.Stats.PerS)
+		return summary.Stats.PerS, summary.Stats.ServiceUs.P99 / 1000
 	}
-	return throughputs
 }

@@ -1,0 +1,77 @@
+package network
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/raftmark/raftmark/internal/analysis/stacks"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/page"
+)
+
+// loadWords describes a load, such as "Light load: 200 writes of 128 B per second".
+func loadWords(load stacks.Load) string {
+	return fmt.Sprintf("%s load: %s writes of %s per second", format.Titled(load.Name), format.Grouped(int64(load.PerS)),
+		format.Size(load.PayloadBytes))
+}
+
+// adviceMap draws the stack to use by round-trip time and packet loss, with one panel per load.
+func (s *Study) adviceMap() page.Figure {
+	grid := axesOf(s.cells)
+	labels := grid.options("", "")
+	g := chart.Grid{Across: labels.Across.Values, Up: labels.Up.Values, Label: labels.Across.Words, Row: 66}
+	for i := range g.Up {
+		g.Up[i] += " loss"
+	}
+	d := chart.NewData("The stack to use, with round-trip times as columns and packet loss as rows. ",
+		"load", "round_trip_ms", "loss_percent", "stack", "decided", "p99_us", "capacity_per_s")
+	for _, load := range []stacks.Load{stacks.Light(), stacks.Heavy()} {
+		panel := chart.GridPanel{Title: loadWords(load)}
+		for _, a := range s.advice {
+			if a.load != load.Name {
+				continue
+			}
+			cell := a.mapCell()
+			cell.Across, cell.Up = slices.Index(grid.rtts, a.rttUs), slices.Index(grid.losses, a.loss)
+			panel.Cells = append(panel.Cells, cell)
+			p99 := math.NaN()
+			if a.Stack != "" {
+				p99 = a.chosen().P99.Mean()
+			}
+			capacity, _ := a.capacity.carried(a.Stack)
+			d.Row(a.load, a.rttUs/1000, 100*a.loss, a.Stack, a.Decided, chart.NumberOrNone(p99), chart.NumberOrNone(capacity))
+			d.Sayf("%s: %s. ", s.called(a.cell), cell.Text)
+		}
+		g.Panels = append(g.Panels, panel)
+	}
+	return page.Figure{
+		Figure: d.Figure("stack-to-use", "The stack to use, its p99 and its capacity", g.Draw),
+		Caption: "p99 is the response time of a write. Capacity counts writes of " +
+			format.Size(stacks.Capacity().PayloadBytes) + ". A question mark means that the choice is not decided.",
+	}
+}
+
+func (a *advice) mapCell() chart.Cell {
+	if a.overloadsAll() {
+		return chart.Cell{Fill: chart.Shade.Light(), Text: "none", Notes: []string{"all overloaded"}}
+	} else if a.Stack == "" {
+		return chart.Cell{Void: true}
+	}
+	look := map[string]struct {
+		text string
+		tint chart.Tint
+	}{
+		stacks.Cubic: {"TLS, CUBIC", chart.Green}, stacks.BBR: {"TLS, BBR", chart.Blue},
+		stacks.QUIC: {"QUIC", chart.Orange}, stacks.FEC: {"QUIC, FEC", chart.Vermilion},
+	}[a.Stack]
+	_, capacity := a.capacity.carried(a.Stack)
+	cell := chart.Cell{
+		Fill: look.tint.Alpha(.35), Text: look.text, Bold: a.Decided, Notes: []string{"p99 " + a.p99(a.chosen()), capacity},
+	}
+	if !a.Decided {
+		cell.Fill, cell.Text = look.tint.Alpha(.12), cell.Text+"?"
+	}
+	return cell
+}

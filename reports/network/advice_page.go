@@ -1,0 +1,66 @@
+package network
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/raftmark/raftmark/internal/analysis/stacks"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/page"
+)
+
+// adviceLead says how the stacks were chosen, and where the default fails.
+func (s *Study) adviceLead() string {
+	decided, heavy, overloaded := 0, 0, 0
+	for _, a := range s.advice {
+		if a.Decided {
+			decided++
+		}
+		if a.load == stacks.Heavy().Name {
+			if heavy++; a.candidates[slices.Index(stacks.All(), stacks.Cubic)].Overloaded {
+				overloaded++
+			}
+		}
+	}
+	text := ""
+	if overloaded > 0 {
+		text = fmt.Sprintf("%s could not carry the heavy load on %d of %s. ", stackName(stacks.Cubic), overloaded,
+			format.Plural(heavy, "network"))
+	}
+	return text + fmt.Sprintf("The chart names the simplest stack that carries the load with at most %g times the p99 "+
+		"of any other. That choice is decided in %d of %s. FEC is forward error correction. The links are emulated, "+
+		"and one host ran all nodes.", 1+stacks.Margin, decided, format.Plural(len(s.advice), "cell"))
+}
+
+func (s *Study) adviceDocument() page.Document {
+	measured := s.cells[0].Manifest.Started.UTC().Format("January 2006")
+	tables := func(id, title string, blocks ...page.Block) page.Section {
+		return page.Section{ID: id, Title: title, Blocks: blocks}
+	}
+	d := page.Document{
+		Title: s.Title(), Kicker: "raftmark · Which transport to use between the nodes of a Raft cluster · " + measured,
+		Lead: s.adviceLead(), Stamp: s.Stamp, Reasons: s.Reasons, VectorsOnly: true,
+		First: []page.Block{s.adviceMap(), page.Table{Table: s.settingsTable()}},
+		Sections: []page.Section{
+			tables("p99", "p99 of every stack", page.Table{Table: s.p99Table()}, page.Table{Table: s.ratioTable()}),
+			tables("capacity", "Capacity of every stack", page.Table{Table: s.capacityTable()}),
+		},
+	}
+	if invalid := s.invalid(); len(invalid) > 0 {
+		d.Sections = append(d.Sections, tables("void", "Invalid measurements", page.List{Items: invalid}))
+	} else {
+		d.Trust = []string{"build " + format.Listed(s.builds())}
+	}
+	d.Sections = append(d.Sections, s.methodSection(
+		"The stacks of a network take turns, each on a fresh cluster in every round. The load is an open loop of writes. "+
+			"The election timeout is at least 1 s and ten round trips.",
+		"A stack is overloaded if it fell behind the offered rate in any round. A stack whose capacity is far below the "+
+			"heavy load is not measured under that load.",
+		fmt.Sprintf("The stacks are tried in the order of the table above. The first is chosen whose p99 is at most %g "+
+			"times that of every other, by the upper end of the 95%% confidence interval of their paired ratio. The choice "+
+			"is decided if each earlier stack is overloaded, or significantly slower than another. If no stack qualifies, "+
+			"the fastest is shown. The intervals are not corrected for the number of cells.", 1+stacks.Margin),
+		"≤ marks a p99 to which delays of the emulator or the load generator can have added. It is compared as measured.",
+	))
+	return d
+}

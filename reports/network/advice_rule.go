@@ -1,0 +1,61 @@
+package network
+
+import (
+	"slices"
+
+	"github.com/raftmark/raftmark/internal/analysis/stacks"
+	"github.com/raftmark/raftmark/internal/view/format"
+)
+
+// rule condenses the advice for all networks and loads into one sentence.
+//
+// It takes the smallest region of long and lossy networks that contains all in which CUBIC is ruled out, and the
+// simplest stack that is adequate in all of that region. The region's borders are the measured networks just outside
+// it, so that a network between two measured ones gets the more robust stack.
+func (s *Study) rule() string {
+	var cells, failed []*cell
+	for _, a := range s.advice {
+		cells = append(cells, a.cell)
+		if slices.Contains(a.RuledOut, stacks.Cubic) {
+			failed = append(failed, a.cell)
+		}
+	}
+	all := axesOf(cells)
+	inside := func(*advice) bool { return true }
+	var where []string
+	if from := axesOf(failed); len(failed) > 0 {
+		inside = func(a *advice) bool { return a.rttUs >= from.rtts[0] && a.loss >= from.losses[0] }
+		if i := slices.Index(all.losses, from.losses[0]); i > 0 && all.losses[i-1] == 0 {
+			where = append(where, "loses packets")
+		} else if i > 0 {
+			where = append(where, "loses more than "+percent(all.losses[i-1])+" of its packets")
+		}
+		if i := slices.Index(all.rtts, from.rtts[0]); i > 0 {
+			where = append(where, "has a round trip above "+milliseconds(all.rtts[i-1]))
+		}
+	}
+	stack := s.adequate(inside)
+	switch {
+	case stack == "" || s.adequate(func(a *advice) bool { return !inside(a) }) != stacks.Cubic:
+		return "The stack to use depends on the network and the load"
+	case len(where) > 0:
+		return "If a link " + format.Listed(where) + ", use " + stackName(stack) + "; otherwise, " +
+			stackName(stacks.Cubic) + " is enough"
+	case len(all.rtts)*len(all.losses) == 1:
+		return "At " + cells[0].words() + ", use " + stackName(stack)
+	}
+	return "On all measured networks, use " + stackName(stack)
+}
+
+// adequate returns the simplest stack that is adequate for all the selected networks and loads, or "" if there is none.
+// It skips those without a valid result.
+func (s *Study) adequate(selected func(*advice) bool) string {
+	for _, name := range stacks.All() {
+		if !slices.ContainsFunc(s.advice, func(a *advice) bool {
+			return selected(a) && (a.Stack != "" || a.overloadsAll()) && !slices.Contains(a.Adequate, name)
+		}) {
+			return name
+		}
+	}
+	return ""
+}

@@ -1,0 +1,179 @@
+package network_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/stacks"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/network"
+	"github.com/raftmark/raftmark/reports/resulttest"
+)
+
+// model returns the p99 of a stack in milliseconds, and its capacity in writes per second.
+type model func(stack string, rtt, loss float64) (p99, capacity float64)
+
+// windowLimited is a model in which only FEC avoids retransmissions, and only BBR and FEC keep their window.
+func windowLimited(stack string, rtt, loss float64) (p99, capacity float64) {
+	switch {
+	case loss == 0 || rtt == 10 || stack == stacks.FEC:
+		return rtt + 5, 8000
+	case stack == stacks.BBR:
+		return 2*rtt + 5, 6789
+	}
+	return 2*rtt + 5, 321
+}
+
+// writeAdvice writes a study with all loads for round trips of 10 and 50 ms, and the given loss rates in percent.
+func writeAdvice(t *testing.T, m model, amend func(stacks.Load, *result.Summary), losses ...float64) string {
+	t.Helper()
+	dir := t.TempDir()
+	for _, load := range []stacks.Load{stacks.Capacity(), stacks.Heavy(), stacks.Light()} {
+		part := t.TempDir()
+		err := resulttest.WriteNetworks(part, resulttest.NetworkOptions{
+			RoundTripsMs: []float64{10, 50}, LossPercent: losses, Stacks: stacks.All(),
+			P99Ms: func(stack string, rtt, loss float64) float64 {
+				p99, capacity := m(stack, rtt, loss)
+				if load == stacks.Heavy() && capacity < load.PerS {
+					return 0 // not measured
+				}
+				return p99
+			},
+			Amend: func(rtt, loss float64, s *result.Summary) {
+				for i := range s.Arms {
+					arm := &s.Arms[i]
+					_, capacity := m(strings.TrimPrefix(arm.Name, stacks.ArmPrefix), rtt, loss)
+					arm.Steady.OfferedPerS, arm.Steady.AchievedPerS = load.PerS, min(load.PerS, capacity)
+					if capacity < load.PerS {
+						s.Verdict = result.VerdictInvalid
+						arm.Validity = []string{"run 2: achieved 120.0/s of 200.0/s offered: below 99 %"}
+					}
+				}
+				if amend != nil {
+					amend(load, s)
+				}
+			},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		cells, _ := filepath.Glob(filepath.Join(part, "cells", "*"))
+		for _, cell := range cells {
+			if err := os.CopyFS(filepath.Join(dir, "cells", filepath.Base(cell)+"-"+load.Name), os.DirFS(cell)); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	return dir
+}
+
+func readStudy(t *testing.T, dir string) (s *network.Study, html string) {
+	t.Helper()
+	s, err := network.Read(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	page, err := s.Write()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s, reporttest.Read(t, page)
+}
+
+func TestAdviceNamesStackP99AndCapacity(t *testing.T) {
+	t.Parallel()
+	dir := writeAdvice(t, windowLimited, nil, 0, 1)
+	// The cells of an earlier release's study in the same directory are ignored.
+	if err := resulttest.WriteNetworks(dir, resulttest.NetworkOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	s, html := readStudy(t, dir)
+	contains(t, html, "✓ Valid", "could not carry the heavy load on 1 of 4 networks", "decided in 8 of 8 cells",
+		"320/s", "6,800/s", "≥ 8,000/s", "quic_fec: true")
+	contains(t, reporttest.Read(t, dir, "figures", "stack-to-use.csv"), "heavy,50,1,quic/fec,true,", "light,10,1,tls/cubic,true,")
+	_, _, p99s := s.Finding()
+	contains(t, p99s.Markdown(), "overloaded", "105 ms", "55.0 ms")
+	contains(t, s.Ratios().Markdown(), "1.91 [")
+}
+
+func TestAdviceTitle(t *testing.T) {
+	t.Parallel()
+	const otherwise = "; otherwise, TLS with CUBIC is enough"
+	where := func(applies func(rtt, loss float64) bool) model {
+		return func(stack string, rtt, loss float64) (float64, float64) {
+			if applies(rtt, loss) {
+				return windowLimited(stack, 50, 1)
+			}
+			return 55, 8000
+		}
+	}
+	for want, m := range map[string]model{
+		"If a link loses packets and has a round trip above 10 ms, use QUIC with FEC" + otherwise: windowLimited,
+		"If a link loses more than 0.1% of its packets, use QUIC with FEC" + otherwise: where(
+			func(_, loss float64) bool { return loss == 1 }),
+		"On all measured networks, use TLS with CUBIC": where(func(float64, float64) bool { return false }),
+		"On all measured networks, use QUIC with FEC":  where(func(float64, float64) bool { return true }),
+		// The light load alone would allow CUBIC.
+		"If a link loses packets, use TLS with BBR" + otherwise: func(stack string, _, loss float64) (float64, float64) {
+			if loss > 0 && stack == stacks.Cubic {
+				return 55, 1000
+			}
+			return 55, 8000
+		},
+		"The stack to use depends on the network and the load": func(stack string, rtt, _ float64) (float64, float64) {
+			if rtt == 10 && stack == stacks.BBR || rtt == 50 && stack == stacks.FEC {
+				return 55, 8000
+			}
+			return 200, 8000
+		},
+	} {
+		s, err := network.Read(writeAdvice(t, m, nil, 0, .1, 1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := s.Title(); got != want {
+			t.Errorf("\n got %s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestInvalidStackLeavesAdviceUndecided(t *testing.T) {
+	t.Parallel()
+	_, html := readStudy(t, writeAdvice(t, windowLimited, func(load stacks.Load, s *result.Summary) {
+		if load == stacks.Light() {
+			s.Verdict, s.Arms[3].Validity = result.VerdictInvalid, []string{"run 1: the machine was too busy"}
+		}
+	}, 0))
+	contains(t, html, "decided in 2 of 4 cells", "TLS with CUBIC?",
+		"10 ms, 0% loss, light, QUIC with FEC: run 1: the machine was too busy")
+}
+
+func TestAdviceStamps(t *testing.T) {
+	t.Parallel()
+	for want, dir := range map[string]string{
+		"UNSAFE": writeAdvice(t, windowLimited, func(load stacks.Load, s *result.Summary) {
+			if load == stacks.Capacity() {
+				s.Verdict, s.Arms[1].Safety.Lost = result.VerdictUnsafe, 2
+			}
+		}, 0),
+		"INVALID": writeAdvice(t, windowLimited, func(_ stacks.Load, s *result.Summary) {
+			for i := range s.Arms {
+				s.Verdict, s.Arms[i].Validity = result.VerdictInvalid, []string{"run 1: the machine was too busy"}
+			}
+		}, 0),
+		"OVERLOADED": writeAdvice(t, func(string, float64, float64) (float64, float64) { return 55, 8000 },
+			func(_ stacks.Load, s *result.Summary) {
+				for i := range s.Arms {
+					s.Verdict = result.VerdictInvalid
+					s.Arms[i].Validity = []string{"run 2: achieved 120.0/s of 200.0/s offered: below 99 %"}
+				}
+			}, 0),
+	} {
+		if s, _ := readStudy(t, dir); s.Title() != want || s.Stamp != want {
+			t.Errorf("got title %q and stamp %q, want %s", s.Title(), s.Stamp, want)
+		}
+	}
+}
