@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
@@ -16,6 +17,7 @@ import (
 
 // Two overviews have only the part "standard", and differ in its durability.
 func TestOverviewIsOneCard(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	siteDir, dirs := filepath.Join(baseDir, "site"), []string{}
 	for i, durability := range []result.Durability{result.DurabilityFsync, result.DurabilityMem} {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/outdir"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
 )
@@ -78,6 +79,7 @@ func wantSameAsFreshSite(t *testing.T, dir string, results ...string) {
 }
 
 func TestPublishKeepsUserFiles(t *testing.T) {
+	race.SkipSequential(t)
 	t.Parallel()
 	siteDir, results := t.TempDir(), writeResultSeries(t, 2)
 	userFiles := []string{
@@ -114,6 +116,7 @@ func TestPublishKeepsUserFiles(t *testing.T) {
 }
 
 func TestPublishKeepsUserFilesThatReplacedGeneratedOnes(t *testing.T) {
+	race.SkipSequential(t)
 	t.Parallel()
 	siteDir := t.TempDir()
 	publish(t, siteDir, site.Options{}, writeResultSeries(t, 2)...)
@@ -134,6 +137,7 @@ func TestPublishKeepsUserFilesThatReplacedGeneratedOnes(t *testing.T) {
 // In a site written by an earlier release, README.md is not marked as generated, and SHA256SUMS lists every file,
 // including the user's files.
 func TestPublishUpdatesSiteWrittenByEarlierRelease(t *testing.T) {
+	race.SkipSequential(t)
 	t.Parallel()
 	siteDir, results := t.TempDir(), writeResultSeries(t, 3)
 	publish(t, siteDir, site.Options{}, results[:2]...)
@@ -175,6 +179,7 @@ func TestConcurrentPublishesAllAddTheirResults(t *testing.T) {
 }
 
 func TestPublishCleansUpAfterInterruption(t *testing.T) {
+	race.SkipSequential(t)
 	t.Parallel()
 	siteDir, results := t.TempDir(), writeResultSeries(t, 2)
 	publish(t, siteDir, site.Options{}, results...)
@@ -198,6 +203,7 @@ func TestPublishCleansUpAfterInterruption(t *testing.T) {
 }
 
 func TestPublishResolvesRebaseConflictOfTwoClones(t *testing.T) {
+	race.SkipSequential(t)
 	t.Parallel()
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/checksum"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
 )
@@ -71,6 +72,7 @@ func countSecrets(t *testing.T, dir string) int {
 }
 
 func TestSecretsAreNeitherStoredNorPublished(t *testing.T) {
+	race.SkipSequential(t)
 	t.Setenv("DEPLOY_TOKEN", "dummy-09")
 	must := func(errs ...error) {
 		t.Helper()
@@ -119,6 +121,7 @@ func TestSecretsAreNeitherStoredNorPublished(t *testing.T) {
 }
 
 func TestSecretInStoredArmNameCausesWarning(t *testing.T) {
+	race.SkipSequential(t)
 	dir := t.TempDir()
 	for arm, want := range map[string]bool{"password=hunter2": true, "password=REDACTED-1": false} {
 		resultDir := makeResult(t, dir, arm[9:], resulttest.Options{Arms: []string{arm}}, nil)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
 )
@@ -79,6 +80,7 @@ func withNthCommit(n int) func(*result.Manifest) {
 }
 
 func TestSiteIsIndependentOfPublishOrder(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	a := makeResult(t, baseDir, "a", resulttest.Options{}, withNthCommit(0))
 	b := makeResult(t, baseDir, "b", resulttest.Options{Seed: 2}, withNthCommit(1))
@@ -111,6 +113,7 @@ func TestSiteIsIndependentOfPublishOrder(t *testing.T) {
 var linkPattern = regexp.MustCompile(`(?:href|src)="([^"#]+)"`)
 
 func TestLinksResolveWithinSite(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	siteDir := filepath.Join(baseDir, "site")
 	publish(t, siteDir, site.Options{Compare: [][2]string{{"a", "b"}}},
@@ -143,6 +146,7 @@ func TestLinksResolveWithinSite(t *testing.T) {
 }
 
 func TestCheckFindsEachChange(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	a := makeResult(t, baseDir, "a", resulttest.Options{}, nil)
 	for name, c := range map[string]struct {
@@ -175,6 +179,7 @@ func TestCheckFindsEachChange(t *testing.T) {
 }
 
 func TestIndexMarksCorruptResult(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	siteDir := filepath.Join(baseDir, "site")
 	publish(t, siteDir, site.Options{Compare: [][2]string{{"a", "b"}}},
@@ -203,6 +208,7 @@ func TestIndexMarksCorruptResult(t *testing.T) {
 }
 
 func TestIndexShowsCardForEveryResult(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	siteDir, saturationDir := filepath.Join(baseDir, "site"), filepath.Join(baseDir, "saturation")
 	if err := resulttest.WriteSaturation(saturationDir, resulttest.SaturationOptions{}); err != nil {
@@ -243,6 +249,7 @@ func TestIndexShowsCardForEveryResult(t *testing.T) {
 // The index labels a result with its scenario name. If two results have the same scenario, the index uses their
 // directory names instead.
 func TestIndexLabelsResultsByScenario(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	siteDir := filepath.Join(baseDir, "site")
 	withScenarioName := func(name string) func(*result.Manifest) { return func(m *result.Manifest) { m.Name = name } }
@@ -259,6 +266,7 @@ func TestIndexLabelsResultsByScenario(t *testing.T) {
 }
 
 func TestTrendIncludesOnlyComparableResults(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	siteDir := filepath.Join(baseDir, "site")
 	withCommitAndChange := func(n int, change func(*result.Manifest)) func(*result.Manifest) {
@@ -295,6 +303,7 @@ func TestTrendIncludesOnlyComparableResults(t *testing.T) {
 }
 
 func TestPublishRejectsInvalidInput(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	a := makeResult(t, baseDir, "a", resulttest.Options{}, nil)
 	userDir := filepath.Join(baseDir, "mine")
@@ -344,6 +353,7 @@ func TestPublishRejectsInvalidInput(t *testing.T) {
 // A thin copy of a result omits the per-operation records but keeps the report page. If the full result is published
 // later, the site treats both as the same result. Operation histories are copied only if Options.Histories is set.
 func TestThinCopyKeepsReportPage(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	a := makeResult(t, baseDir, "a", resulttest.Options{}, nil)
 	if err := errors.Join(os.Mkdir(filepath.Join(a, "history"), 0o755),
@@ -380,6 +390,7 @@ func TestThinCopyKeepsReportPage(t *testing.T) {
 }
 
 func TestPublishSkipsFilesThatAreNotPartOfResult(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	a := makeResult(t, baseDir, "a", resulttest.Options{}, nil)
 	if err := os.WriteFile(filepath.Join(a, "notes.txt"), []byte("secret"), 0o644); err != nil {
@@ -396,6 +407,7 @@ func TestPublishSkipsFilesThatAreNotPartOfResult(t *testing.T) {
 }
 
 func TestPublishOmitsTheCheckpoint(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	a := makeResult(t, baseDir, "a", resulttest.Options{}, nil)
 	sums := read(t, a, result.ChecksumsFile) + fmt.Sprintf("%x  %s\n", sha256.Sum256(nil), result.CheckpointFile)
@@ -417,6 +429,7 @@ func TestPublishOmitsTheCheckpoint(t *testing.T) {
 
 // The index flags diverged logs as prominently as a non-linearizable history. It also shows undecided checks.
 func TestIndexShowsSafetyCheckOutcomes(t *testing.T) {
+	race.SkipSequential(t)
 	for _, c := range []struct{ oldText, newText, want string }{
 		{`"logs": "ok"`, `"logs": "violation"`, ">LOGS DIFFER<"},
 		{`"linearizable": "ok"`, `"linearizable": "violation"`, ">NOT LINEARIZABLE<"},
@@ -440,6 +453,7 @@ func TestIndexShowsSafetyCheckOutcomes(t *testing.T) {
 
 // Like the report, the index shows the number of lost writes out of the number of writes that could be checked.
 func TestIndexCountsCheckedWrites(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	dir := makeResult(t, baseDir, "a", resulttest.Options{Amend: func(s *result.Summary, _ *[]result.Trial) {
 		s.Arms[0].Safety.Checkable, s.Arms[1].Safety.Checkable = 30, 12

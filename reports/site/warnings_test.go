@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
 )
 
 func TestResultsWithoutACommitGetAWarning(t *testing.T) {
+	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	p := publish(t, filepath.Join(baseDir, "site"), site.Options{},
 		makeResult(t, baseDir, "a", resulttest.Options{}, func(m *result.Manifest) { m.Commit = "" }),
