@@ -59,13 +59,29 @@
 // store is therefore closed and reopened before use. A few WALs are also prefilled (Options.WALPrimeBytes), because
 // overwriting a file syncs faster than extending it, and Pebble recycles only WALs that it created since it opened.
 // Open prefills a new store. After a restart, prefilling runs in the background and starts with the first appended
-// entry.
+// entry. It then writes 32 MiB, in a tenth of the disk's time.
+//
+// # Tuning
+//
+// The log does not share the state machine's instance, because only the log needs a WAL. That costs memory and file
+// descriptors. One key per run makes the overhead per batch instead of per entry, but a read decodes the whole run.
+// Memtables of 16 MiB mean fewer WAL switches and flushes, which delay syncs; they cost up to 48 MiB of memory, and as
+// much to replay. Files are preallocated. Tables are written once and rarely read, so they are not compressed.
+//
+// These features of Pebble v2.1.7 and Linux are not used:
+//
+//   - WALMinSyncInterval: batches already form during a sync, and a lone write would pay the whole delay.
+//   - sync_file_range instead of fdatasync: it flushes neither the device cache nor metadata.
+//   - Direct I/O for the WAL: Pebble does not support it, and each batch would need padding to a block.
+//   - WAL failover to a second disk: it hides stalls and errors that the node must act on.
+//   - DisableAutomaticCompactions: few run anyway, and the hard state's tables would accumulate.
 //
 // # Watermark
 //
 // Pebble treats corruption in the last 32 KiB block of a WAL as a torn write, and silently drops the rest of the WAL.
-// If batches are larger than a block, this can happen anywhere in the WAL. Load therefore compares the end record with
-// a separate watermark: see storage/internal/watermark.
+// Earlier blocks rely on each chunk's synced offset, in which v2.1.7 counts only partial blocks. With appends of 48 KiB
+// or more, most corrupt logs therefore open without an error, only shorter. Load compares the end record with a
+// separate watermark to detect this: see storage/internal/watermark.
 //
 // Opening Pebble for writing deletes the WALs that it replayed and the tables that its manifest does not list. So Open
 // first reads the whole log read-only. A corrupt log stays unmodified, and the files of a log that lost its tail are

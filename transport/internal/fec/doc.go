@@ -27,6 +27,11 @@
 // Repairs must not hide congestion (RFC 9265). While a queue persists or the loss rate is high, the decoder passes
 // every loss on at once, and the peer's encoder sends no repair datagrams.
 //
+// The thresholds are in guard.go, and the schedule of repair datagrams is in encoder.go. This test compares QUIC's
+// share of a bottleneck that also carries a TCP flow, with and without FEC:
+//
+//	go test -tags campaign ./internal/harness/netlab -run FECSharesABottleneck -v
+//
 // # Obligations of the caller
 //
 //  1. Serialize the calls to an Encoder, and those to a Decoder. The two may run concurrently.
