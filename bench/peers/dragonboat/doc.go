@@ -2,5 +2,5 @@
 //
 //	Propose ──► NodeHost.Propose ──► step worker ──► LogDB (Pebble v1 or tan), one sync per round ──► TCP ──► apply
 //
-// Each node is a NodeHost with one shard. docs/peers/dragonboat.md justifies each setting.
+// Each node is a NodeHost with one shard. docs/peers/README.md justifies each setting.
 package dragonboat

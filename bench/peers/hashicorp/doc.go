@@ -3,5 +3,5 @@
 //	Propose ──► Raft.Apply ──► WAL (one segment write and sync per batch) ──► NetworkTransport, TCP ──► FSM.ApplyBatch
 //
 // Each node has an on-disk log behind a LogCache, as in HashiCorp's products, and a state machine that discards
-// commands. docs/peers/hashicorp-raft.md justifies each setting.
+// commands. docs/peers/README.md justifies each setting.
 package hashicorp

@@ -10,5 +10,7 @@
 // set of network namespaces with emulated links. DIR/cells holds only finished cells, and Run measures the remaining
 // ones.
 //
-// To add a server, add a package here with a [product.Product], an entry in Products, and a page in docs/peers/league.
+// To add a server, add a package here with a [product.Product], an entry in Products, and a page with its name in
+// docs/peers/league. The product can come from an embedded system file, as for etcd, NATS, Redis Sentinel and raftmark,
+// unless it needs a client library.
 package league

@@ -47,7 +47,7 @@ func TestSettingsByServer(t *testing.T) {
 	}
 }
 
-// The periods are those in the table of docs/peers/league/README.md: by default, and with a timeout of 1 s.
+// The periods are those of the method in docs/peers/league/README.md: by default, and with a timeout of 1 s.
 func TestRenewalPeriods(t *testing.T) {
 	want := map[string][2]time.Duration{
 		"raftmark": {50, 100}, "etcd": {100, 100}, "nats": {1000, 0}, "patroni": {10_000, 1000}, "rabbitmq": {5000, 1000},

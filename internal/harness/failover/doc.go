@@ -12,7 +12,7 @@
 //  4. A [product.Fatal] error fails all later operations, and [Target.Err] returns it.
 //  5. After [Route], the first attempt goes to the leader, to the followers in turn, or to all nodes in turn. Rule 1
 //     applies to retries, and while those nodes are unknown, silent or failing. The roles are queried every second, or
-//     every 100 ms after a failure.
+//     every 100 ms after a failure. A node is failing after three failed requests in a row.
 //  6. Rules 1, 2 and 5 do not apply to a [Pinned] client, which searches for safety violations.
 //
 // The end of an outage is therefore detected within about 10 ms for every server. A server's own client library may be

@@ -5,7 +5,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
@@ -134,10 +133,7 @@ func TestDocumentedPythonClient(t *testing.T) {
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip("python3 is not installed")
 	}
-	_, code, _ := strings.Cut(string(must(os.ReadFile(referencePage))(t)), "```python\n")
-	code, _, _ = strings.Cut(code, "```")
-	script := filepath.Join(t.TempDir(), "client.py")
-	must(0, os.WriteFile(script, []byte(code), 0o600))(t)
+	script := must(filepath.Abs("../../../docs/examples/http_client.py"))(t)
 	server := httptest.NewServer(&fakeStore{})
 	defer server.Close()
 	conn := dial(t, "client: [python3, '"+script+"']", server.URL)

@@ -176,7 +176,7 @@ func TestDocumentedCommands(t *testing.T) {
 			}
 		}
 	}
-	for _, place := range []string{"the help", "doc.go", "../../../../docs/peers/etcd.md"} {
+	for _, place := range []string{"the help", "doc.go", "../../../../docs/peers/README.md"} {
 		if found[place] == 0 {
 			t.Errorf("no command in %s: the search has lost its way", place)
 		}

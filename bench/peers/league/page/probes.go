@@ -36,12 +36,12 @@ func (l *League) readProbes() error {
 	return nil
 }
 
-// probesFigure returns the critical-path diagram for the first probe run of each system.
-func (l *League) probesFigure() page.Figure {
-	return view.Figure(slices.CompactFunc(slices.Clone(l.probes), func(a, b *record.Probe) bool {
-		return a.Label() == b.Label()
-	})...)
+// firstProbes returns the first probe run of each system.
+func (l *League) firstProbes() []*record.Probe {
+	return slices.CompactFunc(slices.Clone(l.probes), func(a, b *record.Probe) bool { return a.Label() == b.Label() })
 }
+
+func (l *League) probesFigure() page.Figure { return view.Figure(l.firstProbes()...) }
 
 func (l *League) probesSection() page.Section {
 	return page.Section{ID: "probes", Title: probesTitle, Blocks: []page.Block{
@@ -49,11 +49,12 @@ func (l *League) probesSection() page.Section {
 	}}
 }
 
+// markdownProbes omits repeated runs, which the full report lists.
 func (l *League) markdownProbes() string {
 	if len(l.probes) == 0 {
 		return ""
 	}
 	f := l.probesFigure()
 	return fmt.Sprintf("%s\n\n![%s](%s/%s.svg)\n\n%s", f.Caption, probesTitle, figuresDir, f.Figure.Name,
-		view.Summary(l.probes...).Markdown())
+		view.Summary(l.firstProbes()...).Markdown())
 }

@@ -26,7 +26,7 @@ import (
 // DataFile is the file that holds all results of a failover comparison.
 const DataFile = "league.json"
 
-// The versions of DataFile. docs/peers/league/data.md describes them.
+// The versions of DataFile. The package comment describes them.
 const (
 	schema1 = "raftmark.league/1"
 	schema2 = "raftmark.league/2"

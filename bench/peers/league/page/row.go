@@ -23,7 +23,7 @@ type Row struct {
 	Fault   string `json:"fault"`
 	Planned int    `json:"planned"` // number of planned trials
 	// WaitsMs holds the longest time without an acknowledgement in each trial. Endless lists the trials, numbered from 1,
-	// whose outage lasted until the fault was healed or never ended.
+	// whose outage lasted until the fault was healed or never ended, and so is a lower bound.
 	WaitsMs []float64 `json:"waits_ms"`
 	Endless []int     `json:"endless,omitempty"`
 	Acked   int64     `json:"acked"` // acknowledged writes
