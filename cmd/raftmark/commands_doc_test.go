@@ -47,11 +47,29 @@ func visibleCommands(cmd *cobra.Command) []*cobra.Command {
 	return all
 }
 
+// settingFlags lists, by command, the flags that only set a key that another page describes. They share one row.
+var settingFlags = map[string]struct{ flags, meaning string }{
+	"bench": {"interleave max-inflight payload precision runs schedule seed timeout warmup",
+		"set the [scenario keys](scenarios.md#keys) of the same names, some of which are in `load`"},
+	"cluster up": {clusterSettingFlags, nodeSettingsMeaning},
+	"node":       {clusterSettingFlags + " cluster insecure join tls-dir", nodeSettingsMeaning},
+}
+
+const (
+	clusterSettingFlags = "disk-reserve disk-stall-max election-max election-min enable-faults heartbeat lease " +
+		"log-bytes-max log-storage reads transport"
+	nodeSettingsMeaning = "set the [node settings](node-settings.md) of the same names"
+	// ctlTimeoutUsage is the help text of --timeout in most ctl commands. The page states it once.
+	ctlTimeoutUsage = "maximum time to wait, including retries"
+)
+
 // commandRows returns the table rows for a command and its flags. commandByRow maps each flag row that is already in
 // the table to the command that first listed the flag. A repeated flag gets a reference to that command instead of a
 // row.
 func commandRows(cmd *cobra.Command, commandByRow map[string]string) string {
-	var rows string
+	var rows, timeout string
+	var settings []string
+	path := strings.TrimPrefix(cmd.CommandPath(), "raftmark ")
 	repeatedFlagsByCommand := map[string][]string{}
 	cmd.NonInheritedFlags().VisitAll(func(f *pflag.Flag) {
 		if f.Hidden {
@@ -62,6 +80,15 @@ func commandRows(cmd *cobra.Command, commandByRow map[string]string) string {
 		if f.Shorthand != "" {
 			name = "-" + f.Shorthand + ", " + name
 		}
+		if slices.Contains(strings.Fields(settingFlags[path].flags), f.Name) {
+			flagName, _, _ := strings.Cut(name, f.Name)
+			settings = append(settings, "`"+flagName+f.Name+"`")
+			return
+		}
+		if f.Name == "timeout" && usage == ctlTimeoutUsage {
+			timeout = " `--timeout`: " + f.DefValue + "."
+			return
+		}
 		usage = tableCell(usage + defaultNote(f))
 		if cmd.PersistentFlags().Lookup(f.Name) != nil {
 			usage += "; also applies to the subcommands"
@@ -71,10 +98,13 @@ func commandRows(cmd *cobra.Command, commandByRow map[string]string) string {
 			repeatedFlagsByCommand[firstCommand] = append(repeatedFlagsByCommand[firstCommand], "`--"+f.Name+"`")
 			return
 		}
-		commandByRow[row] = strings.TrimPrefix(cmd.CommandPath(), "raftmark ")
+		commandByRow[row] = path
 		rows += row
 	})
-	description := "**" + tableCell(cmd.Short) + ".**"
+	if len(settings) > 0 {
+		rows += fmt.Sprintf("| %s | %s |\n", strings.Join(settings, ", "), settingFlags[path].meaning)
+	}
+	description := "**" + tableCell(cmd.Short) + ".**" + timeout
 	for _, firstCommand := range slices.Sorted(maps.Keys(repeatedFlagsByCommand)) {
 		description += fmt.Sprintf(" As in `%s`: %s.", firstCommand, strings.Join(repeatedFlagsByCommand[firstCommand], ", "))
 	}

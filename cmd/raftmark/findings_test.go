@@ -2,7 +2,9 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,27 +18,35 @@ import (
 // TestFindingsAreDocumented checks docs/reference/findings.md against the catalog of findings, which are the errors
 // and warnings that a result can have. -update rewrites the page.
 func TestFindingsAreDocumented(t *testing.T) {
-	placeholder, tables := regexp.MustCompile(`\{(\w+)[^}]*\}`), map[string]string{}
-	codeByAdvice := map[string]string{} // maps each advice text to the first finding code that uses it
+	placeholder, kindsBySeverity := regexp.MustCompile(`\{(\w+)[^}]*\}`), map[string][]finding.Kind{}
 	for _, k := range finding.Catalog() {
-		advice := k.Advice
-		if code := codeByAdvice[advice]; code != "" && advice != "" {
-			advice = "As for `" + code + "`."
-		} else {
-			codeByAdvice[advice] = k.Code
-		}
-		tableName, severity := "failures", k.Severity
-		if !result.Severity(severity).Fails() {
-			tableName = "warnings and notes"
-		}
+		severity := k.Severity
 		if k.Symptom {
 			severity += " or overload"
 		}
-		if tables[tableName] == "" {
-			tables[tableName] = "| code | severity | message | fix |\n| --- | --- | --- | --- |\n"
+		kindsBySeverity[severity] = append(kindsBySeverity[severity], k)
+	}
+	tables := map[string]string{}
+	codeByAdvice := map[string]string{} // maps each advice text to the first finding code that uses it
+	for _, severity := range slices.Sorted(maps.Keys(kindsBySeverity)) {
+		kinds := kindsBySeverity[severity]
+		// If all findings of a severity have the same advice, it precedes the table instead of filling a column.
+		adviceVaries := slices.ContainsFunc(kinds, func(k finding.Kind) bool { return k.Advice != kinds[0].Advice })
+		table := strings.TrimLeft(kinds[0].Advice+"\n\n| code | message |\n| --- | --- |\n", "\n")
+		if adviceVaries {
+			table = "| code | message | fix |\n| --- | --- | --- |\n"
 		}
-		tables[tableName] += fmt.Sprintf("| `%s` | %s | %s | %s |\n", k.Code, severity,
-			placeholder.ReplaceAllString(k.Message, "`$1`"), advice)
+		for _, k := range kinds {
+			table += fmt.Sprintf("| `%s` | %s |", k.Code, placeholder.ReplaceAllString(k.Message, "`$1`"))
+			if code := codeByAdvice[k.Advice]; adviceVaries && code != "" && k.Advice != "" {
+				table += " See `" + code + "`. |"
+			} else if adviceVaries {
+				table += " " + k.Advice + " |"
+				codeByAdvice[k.Advice] = k.Code
+			}
+			table += "\n"
+		}
+		tables[severity] = table
 	}
 	checkGeneratedTables(t, "reference/findings.md", tables)
 }

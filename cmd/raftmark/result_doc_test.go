@@ -32,10 +32,18 @@ func TestResultFormatPage(t *testing.T) {
 		"| client histories | `%s` | the first line |\n",
 		s.constants["SummarySchema"], s.constants["ManifestSchema"], s.constants["ElectionsSchema"],
 		s.constants["csvVersion"], readResultSource(t, "bench/check").constants["fileSchema"])
-	checkGeneratedTables(t, "reference/result-format.md", map[string]string{
+	tables := map[string]string{
 		"versions": versions, "summary": s.table("Summary"), "manifest": s.table("Manifest"),
-		"records": s.table(append(csvRowStructs, "Event")...), "elections": s.table("Elections"),
-	})
+		"records": s.table(append(csvRowStructs, "Event")...),
+	}
+	s.table("Elections") // adds the objects of elections.json to goDocStructs
+	for _, name := range s.goDocStructs {
+		if !ast.IsExported(name) || s.docs[name] == "" {
+			t.Errorf("neither the page nor go doc describes the keys of %s: export it and add a doc comment", name)
+		}
+	}
+	tables["other objects"] = strings.Join(slices.Sorted(slices.Values(s.goDocStructs)), ", ") + ".\n"
+	checkGeneratedTables(t, "reference/result-format.md", tables)
 	page, err := os.ReadFile(filepath.Join(repoRoot, "docs", "reference", "result-format.md"))
 	if err != nil {
 		t.Fatal(err)
@@ -55,7 +63,8 @@ type resultSource struct {
 	docs             map[string]string
 	constants        map[string]string
 	keys             map[string]string // JSON or CSV keys, indexed by field name and by "Type.Field"
-	describedStructs map[string]bool   // the structs that are already in a table
+	describedStructs map[string]bool   // the structs that are already in a table or in goDocStructs
+	goDocStructs     []string          // the structs that the page only names
 }
 
 func readResultSource(t *testing.T, dir string) *resultSource {
@@ -114,25 +123,31 @@ func tagOf(f *ast.Field, format string) string {
 
 func keyOf(f *ast.Field) string { return cmp.Or(tagOf(f, "json"), tagOf(f, "csv")) }
 
-// keysOnlyStructs matches the structs for which the page lists the keys without descriptions.
-var keysOnlyStructs = regexp.MustCompile(`^(Exchange.*|LaneDelay|ConnectCost|Transport.*|Election.*|` +
-	`Stage(Clock|Group)|Witness.*|FaultCoverage|Storage|Host|Server|System|OpenPoint|` +
-	`Saturation(Run|Point|Shares)|SteadyStep|SteadyRun|Pair|` +
-	`Course|Segment|Step|CatchUp|Restart|Network|HostNetwork|OpenWork|LogWrites|WirePerCommit)$`)
+// tabulatedStructs matches the JSON objects that scripts commonly read. The page describes these and the record files,
+// and refers to go doc for the other objects.
+var tabulatedStructs = regexp.MustCompile(
+	`^(Summary|Arm|Finding|Quantiles|Median|Steady|ClosedPoint|Saturation|FaultSummary|Safety|Manifest)$`)
 
-// obviousKeys matches the keys that need no description, because their names or the page's conventions explain them.
-var obviousKeys = regexp.MustCompile(`^(Quantiles\..*|Steady\.(ok|failed|unknown|shed|.*_per_s|.*_us)|OpenPoint\.n|` +
-	`.*\.(arm|schema|proposers|latency_debt_op_s)|FaultSummary\.kind|Manifest\.(name|version))$`)
+// keysOnlyStructs matches the records for which the page lists the columns without descriptions.
+var keysOnlyStructs = regexp.MustCompile(`^(Exchange|Election)`)
+
+// obviousKeys matches the keys that need no description, because their names, the conventions or findings.md explain
+// them.
+var obviousKeys = regexp.MustCompile(`^(Quantiles\..*|Steady\.(ok|failed|unknown|shed|.*_per_s|.*_us)|` +
+	`.*\.(arm|schema|proposers|latency_debt_op_s)|FaultSummary\.kind|Manifest\.(name|version)|` +
+	`Finding\.(code|severity|values)|Arm\.validity|ClosedPoint\.p99_us|Median\.median|` +
+	`Sat\w+\.(offered_per_s|slo_p99_us)|Trial\.(outage|leaderless)_ms)$`)
 
 // commentReplacer removes or rewrites the parts of doc comments that concern only Go programmers.
-var commentReplacer = strings.NewReplacer(" It is never nil in a result from Open.", "", "nil, and null in JSON,",
-	"null",
-	"the field's name", "the key", "Summary.Findings", "`findings`", " (float64)", "", "; see [StageParts]", "",
+var commentReplacer = strings.NewReplacer(" It is never nil in a result from Open.", "", "nil (null in JSON)", "null",
+	"the enclosing field's name", "the enclosing key", "Summary.Findings", "`findings`", " (float64)", "",
+	"; see [StageParts]", "",
 	"; see PhaseNames", " ([phases](faults.md#how-an-outage-is-measured))", "From and To", "`from` and `to`",
+	"ReadP50Us and the following", "this and the other `read_` and `write_`",
 	"PeakMemoryBytes and DiskBytes are", "this and `disk_bytes` are", " It is empty in older results.", "")
 
 // table returns a Markdown table of the given structs and their nested structs. It omits structs that an earlier table
-// describes.
+// describes, and adds the specialized ones to goDocStructs instead.
 func (s *resultSource) table(queue ...string) string {
 	var b strings.Builder
 	b.WriteString("| key | meaning |\n| --- | --- |\n")
@@ -158,11 +173,17 @@ func (s *resultSource) table(queue ...string) string {
 			case f.Names == nil:
 				keysWithoutDescription = append(keysWithoutDescription, "the keys of "+elementType)
 			case keyOf(f) == "":
-			case text == "" || keysOnlyStructs.MatchString(name) || obviousKeys.MatchString(name+"."+keyOf(f)):
+			// Go doc describes the keys that hold a specialized object, except for a fault's no_failover.
+			case s.structs[elementType] != nil && !tabulatedStructs.MatchString(elementType) && name != "FaultSummary",
+				text == "" || keysOnlyStructs.MatchString(name) || obviousKeys.MatchString(name+"."+keyOf(f)):
 				keysWithoutDescription = append(keysWithoutDescription, key)
 			default:
 				rows = append(rows, fmt.Sprintf("| %s | %s |\n", key, s.commentToCell(name, f.Names[0].Name, text)))
 			}
+		}
+		if title == name && !tabulatedStructs.MatchString(name) {
+			s.goDocStructs = append(s.goDocStructs, name)
+			continue
 		}
 		description := "*" + s.commentToCell(name, name, s.docs[name]) + "*"
 		if len(rows) == 0 {

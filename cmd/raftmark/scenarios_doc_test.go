@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -77,37 +79,58 @@ func scenarioTable(t *testing.T) string {
 	return b.String()
 }
 
+// nodeSettingKeys are the scenario keys that the node settings of the same names describe in full.
+var nodeSettingKeys = []string{"congestion", "heartbeat_datagrams", "quic_fec", "disk_stall_max"}
+
 func keyTable() string {
 	var b strings.Builder
-	b.WriteString("| key | unit | default | meaning |\n| --- | --- | --- | --- |\n")
+	b.WriteString("| key | default | meaning |\n| --- | --- | --- |\n")
 	for _, e := range scenariodoc.Keys() {
 		if e.Name == "raft" {
 			e.Meaning += " The keys are those of the [node settings](node-settings.md#raft)."
 		}
+		if slices.Contains(nodeSettingKeys, e.Name) {
+			e.Meaning = "See the [node settings](node-settings.md#node)."
+		}
 		if !strings.HasPrefix(e.Name, "raft.") {
-			fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", e.Name, e.Unit, e.Default, e.Meaning)
+			fmt.Fprintf(&b, "| `%s` | %s | %s |\n", e.Name, defaultCell(e.Default, e.Unit), e.Meaning)
 		}
 	}
 	return b.String()
+}
+
+// showsUnit matches the defaults that need no unit: numbers, lists of numbers and switches.
+var showsUnit = regexp.MustCompile(`^(\[?\d[^ ]*(, .*)?|true|false|on|auto)$`)
+
+// defaultCell returns the default of a key or an axis, followed by the unit if the default does not show it.
+func defaultCell(value, unit string) string {
+	if slices.Contains([]string{"choice", "text", "varies"}, unit) || showsUnit.MatchString(value) {
+		return value
+	}
+	return strings.TrimSpace(value + " (" + unit + ")")
 }
 
 // axisTable returns a table of the axes (settings that a benchmark can vary) that have their own description. The other
 // axes only set a scenario key, and are listed below the table.
 func axisTable() string {
 	var b strings.Builder
-	var keyAxes []string
-	b.WriteString("| axis | unit | default | meaning |\n| --- | --- | --- | --- |\n")
+	var keyAxes, shortAxes []string
+	b.WriteString("| axis | default | meaning |\n| --- | --- | --- |\n")
 	for _, e := range scenariodoc.Axes() {
 		switch {
 		case e.Meaning != scenariodoc.Find(scenariodoc.Keys(), e.Key).Meaning:
-			fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", e.Name, e.Unit, e.Default, e.Meaning)
+			fmt.Fprintf(&b, "| `%s` | %s | %s |\n", e.Name, defaultCell(e.Default, e.Unit), e.Meaning)
 		case e.Name == e.Key:
 			keyAxes = append(keyAxes, "`"+e.Name+"`")
+		case strings.HasSuffix(e.Key, "."+e.Name):
+			shortAxes = append(shortAxes, "`"+e.Key+"`")
 		default:
 			keyAxes = append(keyAxes, fmt.Sprintf("`%s` (`%s`)", e.Name, e.Key))
 		}
 	}
-	return b.String() + "\nThe other axes each set one [key](#keys): " + strings.Join(keyAxes, ", ") + ".\n"
+	return b.String() + "\nThe other axes each set one [key](#keys): " + strings.Join(keyAxes, ", ") + ".\n" +
+		"\nFor these keys, the axis omits the section, as in `-L rate=500/s`: " +
+		strings.Join(shortAxes, ", ") + ".\n"
 }
 
 // scenarioSource returns the generated text of bench/scenario.go. The generated doc comment lists the fields of
