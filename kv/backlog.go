@@ -19,15 +19,15 @@ func (b *backlog) suspendPacing() (done func()) {
 	return func() { b.waiters.Add(-1) }
 }
 
-// pacingSpaceMin is the free space, beyond Options.KeepFreeBytes, below which nothing may delay freeing more. It
+// pacingSpaceMin returns the free space, beyond Options.KeepFreeBytes, below which nothing may delay freeing more. It
 // leaves space to compact a level 0 of sublevelsToHurry flushes.
-const pacingSpaceMin = 2 * sublevelsToHurry * MemTableBytesDefault
+func (m *Pebble) pacingSpaceMin() int { return max(512<<20, 2*sublevelsToHurry*m.flushBytes) }
 
 // urgent reports whether pacing is suspended: a caller other than Persist waits, the disk is nearly full, or too much
 // work is pending. The last happens well before the cache or level 0 is full.
 func (m *Pebble) urgent(category vfs.DiskWriteCategory) bool {
 	switch b := &m.backlog; {
-	case b.waiters.Load() > 0, m.space.keep > 0 && !m.space.fits(pacingSpaceMin):
+	case b.waiters.Load() > 0, m.space.keep > 0 && !m.space.fits(m.pacingSpaceMin()):
 		return true
 	case category == compactionCategory:
 		return b.sublevels.Load() >= sublevelsToHurry

@@ -32,6 +32,9 @@ type bufferedTable struct {
 	vfs.File
 	buffer *bufio.Writer
 	size   int64 // includes the buffered bytes
+	// syncsFully is set if the file system has no partial writeback. SyncTo must then cover the buffer too, or Pebble would
+	// call it five times as often.
+	syncsFully bool
 }
 
 // Write implements vfs.File.
@@ -43,13 +46,13 @@ func (t *bufferedTable) Write(p []byte) (int, error) {
 
 // SyncTo implements vfs.File. Pebble's writeback lags by more than the buffer's size, so writes stay aligned.
 func (t *bufferedTable) SyncTo(length int64) (fullSync bool, err error) {
-	if length > t.size-int64(t.buffer.Buffered()) {
+	if t.syncsFully || length > t.size-int64(t.buffer.Buffered()) {
 		if err := t.buffer.Flush(); err != nil {
 			return false, err
 		}
 	}
-	fullSync, err = t.File.SyncTo(length)
-	return fullSync && t.buffer.Buffered() == 0, err
+	t.syncsFully, err = t.File.SyncTo(length)
+	return t.syncsFully && t.buffer.Buffered() == 0, err
 }
 
 // Sync implements vfs.File.

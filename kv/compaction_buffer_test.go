@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"bufio"
 	"bytes"
 	"testing"
 
@@ -47,3 +48,42 @@ func TestCompactionOutputIsBufferedUntilSynced(t *testing.T) {
 		}
 	}
 }
+
+// fullSyncFile is a file on a file system without sync_file_range.
+type fullSyncFile struct {
+	vfs.File
+	syncs int
+}
+
+func (f *fullSyncFile) SyncTo(int64) (bool, error) {
+	f.syncs++
+	return true, nil
+}
+
+func TestBufferAddsAtMostOneFullSync(t *testing.T) {
+	syncs := func(buffered bool) int {
+		file, err := vfs.NewMem().Create("1.sst", compactionCategory)
+		if err != nil {
+			t.Fatal(err)
+		}
+		counted := &fullSyncFile{File: file}
+		if file = counted; buffered {
+			file = &bufferedTable{File: counted, buffer: bufio.NewWriterSize(counted, compactionBufferBytes)}
+		}
+		file = vfs.NewSyncingFile(withDescriptor{file}, vfs.SyncingFileOptions{BytesPerSync: compactionBufferBytes})
+		for range 1000 {
+			if _, err := file.Write(make([]byte, 10_000)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		return counted.syncs
+	}
+	if got, want := syncs(true), syncs(false); want == 0 || got > want+1 {
+		t.Errorf("got %d full syncs with the buffer and %d without, want at most one more", got, want)
+	}
+}
+
+// withDescriptor makes Pebble treat a file in memory like one on a disk.
+type withDescriptor struct{ vfs.File }
+
+func (withDescriptor) Fd() uintptr { return 3 }

@@ -210,12 +210,11 @@ func compactionInputs(levels [][]tableSpan, step tableSpan) (inputs []tableSpan)
 
 // splitOverlapBytes returns an upper bound on the bytes in level that a table overlaps after it was compacted into the
 // empty level above. Pebble splits such a table when its overlap reaches ten times the target table size. The target
-// size is 4 MiB for a level of up to 64 MiB, and doubles each time the level size grows by levelMultiplier. The bound
-// includes a safety factor of two.
+// size is 4 MiB for a level of up to 64 MiB, and doubles each time the level size grows tenfold. The bound includes a
+// safety factor of two.
 func splitOverlapBytes(level []tableSpan) uint64 {
 	target := uint64(4 << 20)
-	size := tableSpan{last: []byte{prefixEnd}}.expand(level).bytes
-	for above := size / levelMultiplier; above > 64<<20; above /= levelMultiplier {
+	for above := (tableSpan{last: []byte{prefixEnd}}).expand(level).bytes / 10; above > 64<<20; above /= 10 {
 		target *= 2
 	}
 	return 20 * target
