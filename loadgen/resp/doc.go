@@ -16,8 +16,8 @@
 // measured to within one probe interval and one round trip. After a MOVED reply, the target stops using the sender and
 // immediately probes the node that the reply names.
 //
-// A Redis replica also answers GET. With Options.Writes, the first leader must therefore accept a write (a DEL of the
-// probe key), and a node that has answered READONLY must accept one before it is used again.
+// A Redis replica also answers GET. With Options.Writes, a node must therefore accept a write (a DEL of the probe key)
+// before it is used. After the first leader, a read is enough for a follower that has answered MOVED or CLUSTERDOWN.
 //
 // # Sharding
 //

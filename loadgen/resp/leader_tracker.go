@@ -130,7 +130,7 @@ func (t *Target) probe(n *node, now time.Duration) {
 		return
 	}
 	n.probedAt.Store(int64(now))
-	c := &call{writes: n.mustWrite.Load() || t.opts.Writes && !t.written.Load()}
+	c := &call{writes: n.mustWrite.Load() || t.opts.Writes && !(t.written.Load() && n.refusesReads.Load())}
 	c.timeout = time.Duration(t.replyTimeout.Load())
 	if !n.push(c, now) {
 		n.probing.Store(false)
@@ -151,12 +151,15 @@ func (t *Target) probed(n *node, c *call, reply redcon.RESP, now time.Duration) 
 		}
 		return
 	case moved:
+		n.refusesReads.Store(true)
 		if addr := movedTo(reply.Data, n.addr); addr != "" {
 			t.nodeAt(addr)
 		}
 	case readOnly:
 		n.mustWrite.Store(true)
-	case leaderless, tryAgain, unknown, denied:
+	case leaderless:
+		n.refusesReads.Store(true)
+	case tryAgain, unknown, denied:
 	}
 	said := error(ReplyError(reply.Data))
 	n.lastErr.Store(&said)

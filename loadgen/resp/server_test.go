@@ -106,3 +106,25 @@ func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 		t.Errorf("got value %q from %s, want value \"new\" from %s", op.Value, target.Leader(), serverB.Addr())
 	}
 }
+
+// A replica that was not probed before the primary was found must not receive reads after the primary fails.
+func TestReplicaThatConnectsLateIsNotUsedForReads(t *testing.T) {
+	primary, replica := startServer(t), startServer(t)
+	target := startTarget(t, Options{Addrs: []string{primary.Addr()}, Writes: true})
+	waitReady(t, target)
+	firstProbe := make(chan string, 1)
+	replica.Answer(func(r resptest.Request) []byte {
+		select {
+		case firstProbe <- string(r.Name):
+		default:
+		}
+		return replyAsReplica(r)
+	})
+	target.Know(replica.Addr())
+	if err := primary.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if name := <-firstProbe; name != "DEL" {
+		t.Errorf("the replica was probed with %s, want a write", name)
+	}
+}

@@ -59,6 +59,8 @@ type node struct {
 	// mustWrite is set once the node has been a replica or a primary. From then on, only a write probe can make it the
 	// leader. It is never cleared, because the reply to a probe can be processed after the node's role has changed.
 	mustWrite atomic.Bool
+	// refusesReads is set once the node has answered MOVED or CLUSTERDOWN, so it serves reads only as the leader.
+	refusesReads atomic.Bool
 }
 
 // New starts connecting to the nodes and returns at once; WaitReady waits for a leader.
