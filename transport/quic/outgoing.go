@@ -173,7 +173,8 @@ func (o *outgoing) Write(messages []raft.Message) (int, error) {
 }
 
 // TryWrite passes a message that fits in a packet to quic-go without blocking. It declines if the connection has sent
-// nothing since the previous call. Bursts and backlogs therefore go to the lane's queue, which batches and limits them.
+// nothing since the previous call. Bursts therefore go to the lane's queue, which batches and limits them.
+// A congested stream can hold further messages, up to its flow control window.
 func (o *outgoing) TryWrite(m raft.Message) (int, bool) {
 	sent := o.conn.ConnectionStats().BytesSent
 	if sent == o.sentAtTry || o.datagrams || wire.SizeBound(&m) > packetBytesFirst {
