@@ -25,6 +25,7 @@ const (
 
 // pipelines tests the order within a connection. In each round, two connections to one node each send a pipeline of
 // random reads and writes on new keys. The rounds are independent, so a timeout or a lost write affects no later round.
+// No command is retried.
 type pipelines struct {
 	seed    uint64
 	clock   loadgen.Clock
