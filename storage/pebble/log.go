@@ -152,6 +152,8 @@ func (l *Log) Append(hs *raft.HardState, spans []raft.Span) (wait func() error, 
 // Pebble marks ApplyNoSyncWait as experimental. The alternative is to call Apply with Sync inside the wait function,
 // which costs one sync per batch: a batch would be neither ordered nor visible until that function is called, and a
 // second batch could not enter the WAL while the first syncs.
+//
+// The watermark may run ahead of an earlier batch's pending wait: with one WAL, everything below it is durable.
 func (l *Log) commit(batch *pebble.Batch, synced bool, m watermark.Mark) (wait func() error, err error) {
 	var otherWait func() error
 	err = l.guard(func() (err error) {
