@@ -32,8 +32,8 @@ type bufferedTable struct {
 	vfs.File
 	buffer *bufio.Writer
 	size   int64 // includes the buffered bytes
-	// syncsFully is set if the file system has no partial writeback. SyncTo must then cover the buffer too, or Pebble would
-	// call it five times as often.
+	// syncsFully is set if the file system has no partial writeback. SyncTo must then cover the buffer too, or Pebble
+	// would call it five times as often.
 	syncsFully bool
 }
 

@@ -35,14 +35,14 @@ func newStudyCommand() *cobra.Command {
 	f := &studyFlags{}
 	cmd := &cobra.Command{
 		Use:   "study",
-		Short: "Find the transport to use for each round-trip time, packet loss and load (takes an hour; resumable)",
+		Short: "Find the transport to use for each round-trip time, packet loss and load (takes hours; resumable)",
 		Long: `Measure TLS with CUBIC, TLS with BBR, QUIC, and QUIC with forward error correction on emulated networks,
 under a light and a heavy load. For each network and load, name the stack to use, its p99 and its capacity.
 Finished measurements are kept in the output directory, so the same command resumes an interrupted study.
 
-  raftmark study --rtt 30ms --loss 0.5%   your network, in about six minutes
+  raftmark study --rtt 30ms --loss 0.5%   your network, in about ten minutes
   raftmark study --quick                  four networks; too few runs to decide most of them
-  raftmark study                          nine networks, in about an hour
+  raftmark study                          nine networks, in an hour and a half
 
 A larger --budget with the same directory adds rounds to the inconclusive networks.
 The command prints the finding and the path of the page. raftmark report DIR renders the page again.
@@ -53,11 +53,12 @@ Exit codes are those of bench: 5 if no load has a valid result that a stack carr
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.run(cmd) },
 	}
 	flags := cmd.Flags()
-	flags.StringVarP(&f.dir, "output", "o", "", "directory to create or resume (default results/network[-quick])")
+	flags.StringVarP(&f.dir, "output", "o", "",
+		"directory to create or resume (default results/network, plus a suffix for --quick, --rtt and --loss)")
 	flags.BoolVar(&f.quick, "quick", false, "measure four networks, with two runs each")
 	flags.DurationVar(&f.rtt, "rtt", 0, "measure only this round-trip time between nodes")
 	flags.Var((*quantity.ShareFlag)(&f.loss), "loss", "measure only this packet loss per direction, such as 0.01 or 1%")
-	flags.IntVar(&f.runs, "runs", 0, "runs per stack, network and load (default 6, with --quick 2, with --budget 1)")
+	flags.IntVar(&f.runs, "runs", 0, "runs per stack, network and load (default 5, with --quick 2, with --budget 1)")
 	flags.DurationVar(&f.budget, "budget", 0, "time for all networks, each of which is measured until it is decided")
 	flags.StringVar(&f.progress, "progress", "auto", "progress format: auto, plain or json")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "print only the result")
@@ -75,10 +76,16 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 	if here, err := inLab(); !here {
 		return err
 	}
-	if f.quick {
-		f.dir = cmp.Or(f.dir, filepath.Join("results", "network-quick"))
+	name := "network"
+	for _, flag := range []string{"rtt", "loss"} {
+		if cmd.Flags().Changed(flag) {
+			name += "-" + flag + cmd.Flags().Lookup(flag).Value.String()
+		}
 	}
-	f.dir = cmp.Or(f.dir, filepath.Join("results", "network"))
+	if f.quick {
+		name += "-quick"
+	}
+	f.dir = cmp.Or(f.dir, filepath.Join("results", name))
 	interrupt.OutlivePipes()
 	show := newProgressView(cmd.ErrOrStderr(), f.progress, f.quiet)
 	err = study.Run(cmd.Context(), study.Options{

@@ -11,25 +11,24 @@ import (
 
 // adviceLead says how the stacks were chosen, and where the default fails.
 func (s *Study) adviceLead() string {
-	decided, heavy, overloaded := 0, 0, 0
+	heavy, overloaded := 0, 0
 	for _, a := range s.advice {
-		if a.Decided {
-			decided++
-		}
 		if a.load == stacks.Heavy().Name {
 			if heavy++; a.candidates[slices.Index(stacks.All(), stacks.Cubic)].Overloaded {
 				overloaded++
 			}
 		}
 	}
-	text := ""
+	text, grid := "", axesOf(s.cells)
 	if overloaded > 0 {
 		text = fmt.Sprintf("%s could not carry the heavy load on %d of %s. ", stackName(stacks.Cubic), overloaded,
 			format.Plural(heavy, "network"))
 	}
 	return text + fmt.Sprintf("The chart names the simplest stack that carries the load with at most %g times the p99 "+
 		"of any other. That choice is decided in %d of %s. FEC is forward error correction. The links are emulated, "+
-		"and one host ran all nodes.", 1+stacks.Margin, decided, format.Plural(len(s.advice), "cell"))
+		"and one host ran all nodes. The advice covers round trips up to %s and loss up to %s.", 1+stacks.Margin,
+		s.decided(), format.Plural(len(s.advice), "cell"), milliseconds(slices.Max(grid.rtts)),
+		percent(slices.Max(grid.losses)))
 }
 
 func (s *Study) adviceDocument() page.Document {
@@ -51,13 +50,17 @@ func (s *Study) adviceDocument() page.Document {
 	} else {
 		d.Trust = []string{"build " + format.Listed(s.builds())}
 	}
+	if s.ignored > 0 {
+		d.First = append(d.First, page.Paragraph("Left out: "+format.Plural(s.ignored, "network")+" of an earlier "+
+			"release's study. Move their cells to another directory to render them."))
+	}
 	d.Sections = append(d.Sections, s.methodSection(
-		"The stacks of a network take turns, each on a fresh cluster in every round. The load is an open loop of writes. "+
-			"The election timeout is at least 1 s and ten round trips.",
-		"A stack is overloaded if it fell behind the offered rate in any round. A stack whose capacity is far below the "+
+		"The stacks of a network take turns, each on a fresh cluster in every run. The load is an open loop of writes. "+
+			"The election timeout is at least 500 ms and ten round trips.",
+		"A stack is overloaded if it fell behind the offered rate in any run. A stack whose capacity is far below the "+
 			"heavy load is not measured under that load.",
 		fmt.Sprintf("The stacks are tried in the order of the table above. The first is chosen whose p99 is at most %g "+
-			"times that of every other, by the upper end of the 95%% confidence interval of their paired ratio. The choice "+
+			"times that of every other, by the upper end of the 95%% confidence interval of their ratio. The choice "+
 			"is decided if each earlier stack is overloaded, or significantly slower than another. If no stack qualifies, "+
 			"the fastest is shown. The intervals are not corrected for the number of cells.", 1+stacks.Margin),
 		"≤ marks a p99 to which delays of the emulator or the load generator can have added. It is compared as measured.",

@@ -7,6 +7,32 @@ import (
 	"github.com/raftmark/raftmark/internal/view/format"
 )
 
+// adviceTitle returns the rule. It is provisional unless most cells are decided, and every network has a valid result
+// under the heavy load.
+func (s *Study) adviceTitle() string {
+	complete := 2*s.decided() > len(s.advice)
+	for _, c := range s.cells {
+		complete = complete && slices.ContainsFunc(s.advice, func(a *advice) bool {
+			return a.rttUs == c.rttUs && a.loss == c.loss && a.load == stacks.Heavy().Name && a.hasResult()
+		})
+	}
+	if !complete {
+		return s.rule() + " (provisional)"
+	}
+	return s.rule()
+}
+
+func (s *Study) decided() (n int) {
+	for _, a := range s.advice {
+		if a.Decided {
+			n++
+		}
+	}
+	return n
+}
+
+func (a *advice) hasResult() bool { return a.Stack != "" || a.overloadsAll() }
+
 // rule condenses the advice for all networks and loads into one sentence.
 //
 // It takes the smallest region of long and lossy networks that contains all in which CUBIC is ruled out, and the
@@ -52,7 +78,7 @@ func (s *Study) rule() string {
 func (s *Study) adequate(selected func(*advice) bool) string {
 	for _, name := range stacks.All() {
 		if !slices.ContainsFunc(s.advice, func(a *advice) bool {
-			return selected(a) && (a.Stack != "" || a.overloadsAll()) && !slices.Contains(a.Adequate, name)
+			return selected(a) && a.hasResult() && !slices.Contains(a.Adequate, name)
 		}) {
 			return name
 		}

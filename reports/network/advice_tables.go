@@ -45,7 +45,7 @@ func (s *Study) adviceTable(caption string, text func(*advice, stacks.Candidate)
 }
 
 func (s *Study) p99Table() *table.Table {
-	return s.adviceTable("p99 response time: the geometric mean of the rounds.", (*advice).p99)
+	return s.adviceTable("p99 response time: the geometric mean of the runs.", (*advice).p99)
 }
 
 func (s *Study) ratioTable() *table.Table {

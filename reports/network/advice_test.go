@@ -92,8 +92,9 @@ func TestAdviceNamesStackP99AndCapacity(t *testing.T) {
 	}
 	s, html := readStudy(t, dir)
 	contains(t, html, "✓ Valid", "could not carry the heavy load on 1 of 4 networks", "decided in 8 of 8 cells",
-		"320/s", "6,800/s", "≥ 8,000/s", "quic_fec: true")
-	contains(t, reporttest.Read(t, dir, "figures", "stack-to-use.csv"), "heavy,50,1,quic/fec,true,", "light,10,1,tls/cubic,true,")
+		"320/s", "6,800/s", "≥ 8,000/s", "quic_fec: true", "Left out: 9 networks")
+	contains(t, reporttest.Read(t, dir, "figures", "stack-to-use.csv"),
+		"heavy,50,1,quic/fec,true,", "light,10,1,tls/cubic,true,")
 	_, _, p99s := s.Finding()
 	contains(t, p99s.Markdown(), "overloaded", "105 ms", "55.0 ms")
 	contains(t, s.Ratios().Markdown(), "1.91 [")
@@ -147,8 +148,18 @@ func TestInvalidStackLeavesAdviceUndecided(t *testing.T) {
 			s.Verdict, s.Arms[3].Validity = result.VerdictInvalid, []string{"run 1: the machine was too busy"}
 		}
 	}, 0))
-	contains(t, html, "decided in 2 of 4 cells", "TLS with CUBIC?",
+	contains(t, html, "decided in 2 of 4 cells", "TLS with CUBIC?", "(provisional)",
 		"10 ms, 0% loss, light, QUIC with FEC: run 1: the machine was too busy")
+}
+
+func TestAdviceWithoutHeavyLoadIsProvisional(t *testing.T) {
+	t.Parallel()
+	dir := writeAdvice(t, windowLimited, nil, 0)
+	if err := os.RemoveAll(filepath.Join(dir, "cells", "128B-rtt50ms-loss0-heavy")); err != nil {
+		t.Fatal(err)
+	}
+	_, html := readStudy(t, dir)
+	contains(t, html, "decided in 3 of 3 cells", "use TLS with CUBIC (provisional)")
 }
 
 func TestAdviceStamps(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 // Title returns the main finding in one sentence, or Stamp if that is set.
 func (s *Study) Title() string {
 	if s.advises() {
-		return cmp.Or(s.Stamp, s.rule())
+		return cmp.Or(s.Stamp, s.adviceTitle())
 	}
 	return cmp.Or(s.Stamp, s.recommendation(), s.compare(quicStack, s.payload).title())
 }

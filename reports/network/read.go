@@ -35,6 +35,8 @@ type Study struct {
 	// advice has an entry for each network and load. It is empty for a study of an earlier release, which measured one
 	// load and is rendered as ratios of QUIC to TCP.
 	advice []*advice
+	// ignored counts the cells of an earlier release in the directory of a study with advice.
+	ignored int
 	// Stamp is UNSAFE if a safety check failed, INVALID if no network is valid, OVERLOADED if every valid network has an
 	// overloaded stack, and otherwise empty. Reasons explains it.
 	Stamp   string
@@ -78,7 +80,9 @@ func Read(dir string) (*Study, error) {
 		return cmp.Or(cmp.Compare(a.payload, b.payload), cmp.Compare(a.loss, b.loss), cmp.Compare(a.rttUs, b.rttUs))
 	})
 	if slices.ContainsFunc(s.cells, func(c *cell) bool { return c.load != "" }) {
+		all := len(s.cells)
 		s.cells = slices.DeleteFunc(s.cells, func(c *cell) bool { return c.load == "" })
+		s.ignored = all - len(s.cells)
 		s.advise()
 		return s, nil
 	}

@@ -1,7 +1,6 @@
 package stacks
 
 import (
-	"math"
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/stats"
@@ -75,15 +74,18 @@ func Choose(candidates []Candidate) Choice {
 
 // worstRatio returns the maximum estimate and bounds of the p99 of candidate i divided by that of any other.
 //
-// The intervals are not corrected. A stack is within the margin only if all its comparisons say so, which needs no
-// correction (an intersection-union test).
+// A stack is within the margin only if all its comparisons say so, so the upper bound needs no correction (an
+// intersection-union test). Any one comparison can show that it is slower, so the lower bound is corrected.
 func worstRatio(candidates []Candidate, i int) (worst stats.Comparison) {
-	for k, other := range candidates {
-		if k != i && other.measured() {
-			c := stats.Rule{}.Compare(other.P99, candidates[i].P99)
-			worst.Ratio, worst.Low = math.Max(worst.Ratio, c.Ratio), math.Max(worst.Low, c.Low)
-			worst.High = math.Max(worst.High, c.High)
-		}
+	own := candidates[i]
+	others := slices.DeleteFunc(slices.Clone(candidates), func(c Candidate) bool {
+		return c.Stack == own.Stack || !c.measured()
+	})
+	for _, other := range others {
+		single := stats.Rule{}.Compare(other.P99, own.P99)
+		worst.Ratio = max(worst.Ratio, single.Ratio)
+		worst.High = max(worst.High, single.High)
+		worst.Low = max(worst.Low, stats.Rule{Comparisons: len(others)}.Compare(other.P99, own.P99).Low)
 	}
 	return worst
 }

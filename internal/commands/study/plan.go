@@ -37,7 +37,7 @@ type Grid struct {
 // Full returns the grid of the published study.
 func Full() Grid {
 	const ms = time.Millisecond
-	return Grid{RoundTrips: []time.Duration{10 * ms, 50 * ms, 150 * ms}, Losses: []float64{0, 0.001, 0.01}, Runs: 6}
+	return Grid{RoundTrips: []time.Duration{10 * ms, 50 * ms, 150 * ms}, Losses: []float64{0, 0.001, 0.01}, Runs: 5}
 }
 
 // Quick returns a grid of four networks, with too few runs to decide most of them.
@@ -78,12 +78,25 @@ const (
 	// warmupRoundTrips lets slow start end. steadyRoundTrips gives a long link about as many losses per round trip as a
 	// short one.
 	warmupRoundTrips, steadyRoundTrips = 10, 20
+	// warmupLosses is the number of lost packets after which a congestion window is near its steady size.
+	warmupLosses, packetBytes, lossWarmupMax = 8, 1400, 6 * time.Second
 )
 
+// warmup returns the warm-up of a cell. Under the light load, the congestion window does not matter.
+func (c Cell) warmup() time.Duration {
+	warmup := time.Second + warmupRoundTrips*c.RoundTrip
+	if heavy := stacks.Heavy(); c.Loss > 0 && c.Load != stacks.Light() {
+		lossesPerS := c.Loss * heavy.PerS * float64(heavy.PayloadBytes) / packetBytes
+		warmup += time.Duration(min(warmupLosses/lossesPerS, lossWarmupMax.Seconds()) * float64(time.Second))
+	}
+	return warmup.Round(100 * time.Millisecond)
+}
+
 // scenario returns the scenario of one of the plan's cells. Few keys keep compactions out of the measurement, and long
-// election timeouts keep the leader through a retransmission timeout.
+// election timeouts keep the leader through a retransmission timeout. The stacks are measured in whole runs, because
+// CUBIC's window would decay between its slices, and BBR's would not.
 func (p Plan) scenario(c Cell) (bench.Scenario, error) {
-	election := max(time.Second, 10*c.RoundTrip)
+	election := max(500*time.Millisecond, 10*c.RoundTrip)
 	text := fmt.Sprintf(`name: network-%s
 description: Commits over a round trip of %s that loses %s%% of packets.
 placement: netns
@@ -94,8 +107,9 @@ election: {min: %s, max: %s}
 warmup: %s
 steady: %s
 runs: %d
+interleave: runs
 `, c.Name(), c.RoundTrip, c.lossPercent(), c.RoundTrip/2, c.Loss, c.Load.PerS, c.Load.PayloadBytes, election/10,
-		election, 2*election, time.Second+warmupRoundTrips*c.RoundTrip, 4*time.Second+steadyRoundTrips*c.RoundTrip, p.Runs)
+		election, 2*election, c.warmup(), 4*time.Second+steadyRoundTrips*c.RoundTrip, p.Runs)
 	s, err := bench.ParseScenario(c.Name(), []byte(text))
 	if err != nil {
 		return s, err
@@ -107,8 +121,6 @@ runs: %d
 		s.Runs = min(s.Runs, capacityRuns)
 	case p.share > 0:
 		s.Budget = bench.Duration(p.share)
-	default:
-		s.Interleave = "slices"
 	}
 	return s, s.Axis("stack=" + strings.Join(c.Stacks, ","))
 }

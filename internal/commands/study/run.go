@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/bench"
@@ -83,6 +84,13 @@ func Run(ctx context.Context, o Options) error {
 // Their backlog would take most of the cell's time. A comparison needs two stacks, so BBR and FEC stay if fewer remain.
 func (f Folder) withoutSlowStacks(c Cell) (Cell, error) {
 	if c.Load != stacks.Heavy() {
+		return c, nil
+	}
+	if stored, err := f.summary(c.Name()); err == nil && len(stored.Arms) > 0 { // its capacity may be a repeat
+		c.Stacks = nil
+		for i := range stored.Arms {
+			c.Stacks = append(c.Stacks, strings.TrimPrefix(stored.Arms[i].Name, stacks.ArmPrefix))
+		}
 		return c, nil
 	}
 	capacity := c

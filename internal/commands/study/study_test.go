@@ -169,6 +169,11 @@ func TestHeavyLoadSkipsStacksWithFarTooLittleCapacity(t *testing.T) {
 		if err != nil || !slices.Equal(got.Stacks, c.want) {
 			t.Errorf("capacities %v: got stacks %v and error %v, want %v", c.capacities, got.Stacks, err, c.want)
 		}
+		// A finished cell keeps its stacks if the capacity is measured again.
+		writeCell(t, dir, plan, plan.Cells[1], `{"arms": [{"name": "stack=quic"}]}`)
+		if got, err := (Folder{Path: dir}).withoutSlowStacks(plan.Cells[1]); !slices.Equal(got.Stacks, []string{"quic"}) {
+			t.Errorf("finished cell: got stacks %v and error %v, want only quic", got.Stacks, err)
+		}
 	}
 }
 

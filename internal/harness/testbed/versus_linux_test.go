@@ -36,9 +36,9 @@ type comparedSystem struct {
 	vars    map[string]string
 	prepare func(t *testing.T, c *Cluster) // may be nil
 	// slice runs a load against the leader for a fraction of a second.
-	slice func(t *testing.T, leader string, load int) (perS, p99Ms float64)
+	slice func(t *testing.T, leader string, load int) (operations, perS, p99Ms float64)
 
-	rates, p99s     map[int][]float64 // by load and round: the mean rate and the median p99 of the slices
+	rates, p99s     map[int][]float64 // by load and round: the rate over all slices, and their median p99
 	peakResidentMiB float64           // of any one process
 }
 
@@ -53,7 +53,8 @@ func compareInSlices(t *testing.T, loads []string, systems []*comparedSystem) {
 			return
 		}
 	}
-	fmt.Printf("| Load | System | ops/s | p99 (ms) | %s ÷ system |\n| --- | --- | --: | --: | --: |\n", systems[0].name)
+	fmt.Printf("| Load | System | ops/s | Median p99 of a slice (ms) | %s ÷ system |\n", systems[0].name)
+	fmt.Println("| --- | --- | --: | --: | --: |")
 	for i, load := range loads {
 		for k, s := range systems {
 			ratio := ""
@@ -89,19 +90,23 @@ func measureRound(t *testing.T, loads int, systems []*comparedSystem) {
 		defer c.signal(syscall.SIGCONT)
 	}
 	for load := range loads {
-		rates, p99s := make([]float64, len(clusters)), make([][]float64, len(clusters))
+		operations, seconds := make([]float64, len(clusters)), make([]float64, len(clusters))
+		p99s := make([][]float64, len(clusters))
 		for slice := range 1 + slicesPerLoad {
 			for _, i := range rand.Perm(len(clusters)) {
 				clusters[i].signal(syscall.SIGCONT)
-				rate, p99 := clusters[i].slice(t, clusters[i].leader, load)
+				n, rate, p99 := clusters[i].slice(t, clusters[i].leader, load)
 				clusters[i].signal(syscall.SIGSTOP)
 				if slice > 0 {
-					rates[i], p99s[i] = rates[i]+rate/slicesPerLoad, append(p99s[i], p99)
+					operations[i] += n
+					seconds[i] += n / rate
+					p99s[i] = append(p99s[i], p99)
 				}
 			}
 		}
 		for i, c := range clusters {
-			c.rates[load], c.p99s[load] = append(c.rates[load], rates[i]), append(c.p99s[load], median(p99s[i]))
+			c.rates[load] = append(c.rates[load], operations[i]/seconds[i])
+			c.p99s[load] = append(c.p99s[load], median(p99s[i]))
 		}
 	}
 	for _, c := range clusters {

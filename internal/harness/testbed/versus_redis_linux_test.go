@@ -18,18 +18,18 @@ import (
 // "make bench-versus-redis". The loads run in this order on one cluster, so about a third of the GETs find a key.
 func TestVersusRedis(t *testing.T) {
 	loads := []string{"SET, 1 connection", "SET, 64 connections", "SET, 64 × 16 pipelined", "GET, 64 × 16 pipelined"}
-	arguments := []string{
-		"-t set -c 1 -P 1 -n 500", "-t set -c 64 -P 1 -n 8000", "-t set -c 64 -P 16 -n 50000", "-t get -c 64 -P 16 -n 150000",
-	}
-	slice := func(t *testing.T, leader string, load int) (perS, p99Ms float64) {
+	arguments := []string{"-t set -c 1 -P 1", "-t set -c 64 -P 1", "-t set -c 64 -P 16", "-t get -c 64 -P 16"}
+	requests := []int{500, 8000, 50_000, 150_000}
+	slice := func(t *testing.T, leader string, load int) (operations, perS, p99Ms float64) {
 		host, port, _ := strings.Cut(leader, ":")
-		args := append(strings.Fields(arguments[load]), "-h", host, "-p", port, "-d", "128", "-r", "1000000", "--csv")
+		args := append(strings.Fields(arguments[load]), "-h", host, "-p", port, "-d", "128", "-r", "1000000", "--csv",
+			"-n", strconv.Itoa(requests[load]))
 		out := must(exec.CommandContext(t.Context(), "redis-benchmark", args...).Output())(t) // fails on an error reply
 		rows := must(csv.NewReader(strings.NewReader(string(out))).ReadAll())(t)
 		column := func(name string) float64 {
 			return must(strconv.ParseFloat(rows[len(rows)-1][slices.Index(rows[0], name)], 64))(t)
 		}
-		return column("rps"), column("p99_latency_ms")
+		return float64(requests[load]), column("rps"), column("p99_latency_ms")
 	}
 	var systems []*comparedSystem
 	for build := range strings.SplitSeq(*builds, ",") {
