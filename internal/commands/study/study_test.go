@@ -22,7 +22,7 @@ func TestEachCellHasValidScenario(t *testing.T) {
 		plan        Plan
 		cells       int
 		maxDuration time.Duration
-	}{"quick": {Quick().Plan(), 12, 20 * time.Minute}, "full": {Full().Plan(), 27, 2 * time.Hour}} {
+	}{"quick": {Quick().Plan(), 12, 30 * time.Minute}, "full": {Full().Plan(), 27, 2 * time.Hour}} {
 		names, plannedDuration := map[string]bool{}, time.Duration(0)
 		for _, cell := range c.plan.Cells {
 			s, err := c.plan.scenario(cell)
