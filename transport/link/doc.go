@@ -2,7 +2,6 @@
 // receivers, the handshake and admission. A transport adds only dialing, accepting and writing bytes.
 //
 //	outbound  Send ─► Queue ─► sender (one goroutine per peer and lane) ─► Outgoing.Write
-//	          Send ─► TryWrite, if the lane is idle and the transport can write without blocking
 //	inbound   accepted connection ─► ReadHello ─► Admit ─► Peer.Receive ─► deliver
 //
 // # Peers

@@ -151,11 +151,7 @@ func (n *Node) Send(m raft.Message) bool {
 	if size > n.options.FrameBytesMax-wire.HeaderBytes {
 		return n.Dropped(transport.DropTooLarge, 1)
 	}
-	s := peer.senders[transport.LaneOf(m.Kind)]
-	if s.writeDirect(&m) {
-		return true
-	}
-	if reason, ok := s.queue.Put(&m, size); !ok {
+	if reason, ok := peer.senders[transport.LaneOf(m.Kind)].queue.Put(&m, size); !ok {
 		if reason == transport.DropClosed {
 			reason = n.dropWhenGone()
 		}

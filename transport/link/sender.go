@@ -17,8 +17,6 @@ type sender struct {
 	// kicked has capacity 1, and is signaled to skip the backoff before the next attempt.
 	kicked chan struct{}
 
-	direct direct
-
 	// Guarded by peer.mu.
 	out     Outgoing
 	abandon context.CancelFunc // cancels the attempt in progress
@@ -219,28 +217,19 @@ func (s *sender) pump(out Outgoing) error {
 	for {
 		batch = s.queue.Take(batch)
 		if len(batch.Messages) == 0 {
-			s.direct.open(out)
-			ticked, stopped := false, false
 			select {
 			case <-s.queue.Wake():
 			case <-tick:
-				ticked = true
-			case <-out.Done():
-				stopped = true
-			case <-s.peer.ctx.Done():
-				stopped = true
-			}
-			wrote = s.direct.close() || wrote
-			if stopped {
-				return s.peer.ctx.Err()
-			}
-			if ticked {
 				if !wrote {
 					if err := prober.Probe(); err != nil {
 						return err
 					}
 				}
 				wrote = !wrote // a probe counts as a write, so the next one is due in two ticks
+			case <-out.Done():
+				return nil
+			case <-s.peer.ctx.Done():
+				return s.peer.ctx.Err()
 			}
 			continue
 		}

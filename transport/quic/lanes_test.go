@@ -181,34 +181,3 @@ func TestUnsupportedOptionsAreRefused(t *testing.T) {
 		t.Errorf("New with a listener: got %v, want an error that names Listener", err)
 	}
 }
-
-// Small messages bypass the queue of an idle lane, and large ones never do. Neither may overtake the other.
-func TestDirectAndQueuedMessagesStayInOrder(t *testing.T) {
-	p := newNodePair(t)
-	p.connectNodes(func(*transport.Options) {})
-	var sent, received uint64
-	for round := range 200 {
-		for i := range 1 + round%5 {
-			sent++
-			data := make([]byte, []int{10, 3000, 10}[(round+i)%3])
-			if !p.nodes[1].Send(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Seq: sent, Span: raft.Span{
-				Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: data}},
-			}}) {
-				t.Fatalf("message %d was dropped", sent)
-			}
-		}
-		for received < sent {
-			select {
-			case m := <-p.delivered[2]:
-				if m.Kind != raft.MsgAppend || len(m.Span.Entries) == 0 {
-					continue
-				}
-				if received++; m.Seq != received {
-					t.Fatalf("got message %d, want %d", m.Seq, received)
-				}
-			case <-time.After(transporttest.Patience()):
-				t.Fatalf("message %d did not arrive", received+1)
-			}
-		}
-	}
-}

@@ -37,7 +37,6 @@ type outgoing struct {
 	probes      bool // whether this lane sends the connection's keep-alives
 	encoder     wire.Encoder
 	writing     atomic.Bool // a write to a stream is in progress
-	sentAtTry   uint64      // the connection's sent bytes at the last successful TryWrite
 }
 
 // dial implements link.Dial. It opens the lane's streams on the peer's shared connection.
@@ -170,24 +169,6 @@ func (o *outgoing) Write(messages []raft.Message) (int, error) {
 		}
 	}
 	return written, nil
-}
-
-// TryWrite passes a message that fits in a packet to quic-go without blocking. It declines if the connection has sent
-// nothing since the previous call. Bursts therefore go to the lane's queue, which batches and limits them.
-// A congested stream can hold further messages, up to its flow control window.
-func (o *outgoing) TryWrite(m raft.Message) (int, bool) {
-	sent := o.conn.ConnectionStats().BytesSent
-	if sent == o.sentAtTry || o.datagrams || wire.SizeBound(&m) > packetBytesFirst {
-		return 0, false
-	}
-	o.encoder.Reset()
-	o.encoder.Add(&m)
-	frame := o.encoder.Frame()[0] // the only part, because the message is smaller than sharedBytesMin
-	if o.streams[o.next].TryWriteAll(frame) != nil {
-		return 0, false
-	}
-	o.next, o.sentAtTry = (o.next+1)%len(o.streams), sent
-	return len(frame), true
 }
 
 func (o *outgoing) Done() <-chan struct{} { return o.conn.Context().Done() }

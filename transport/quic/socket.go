@@ -6,7 +6,6 @@ import (
 	"net"
 	"net/netip"
 	"os"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -197,8 +196,7 @@ type inbox struct {
 	oob     []byte
 	rest    []byte // unconsumed part of buffer
 	restOOB []byte
-	size    int  // size of each datagram
-	lone    bool // the last read returned less than a full packet, so its sender had nothing more to send
+	size    int // size of each datagram
 	from    *net.UDPAddr
 	senders map[netip.AddrPort]*net.UDPAddr // saves an allocation per read; at most ownersMax entries
 }
@@ -209,11 +207,6 @@ const inboxBytes = 64 << 10
 // read fills the inbox.
 func (s *socket) read() error {
 	in := &s.inbox
-	if in.lone {
-		// This read will probably find nothing. With one P, it would delay the goroutine that handles the last datagram.
-		in.lone = false
-		runtime.Gosched()
-	}
 	n, oobn, _, from, err := s.UDPConn.ReadMsgUDPAddrPort(in.buffer, in.oob)
 	if err != nil {
 		return err
@@ -230,7 +223,6 @@ func (s *socket) read() error {
 	if in.size == 0 || in.size > n {
 		in.size = n
 	}
-	in.lone = n < packetBytesFirst
 	segments := 1
 	if in.size > 0 {
 		segments = (n + in.size - 1) / in.size
