@@ -37,10 +37,13 @@ type outputs map[string]string
 // and after the change, and compare the two directories.
 func TestStoredResultsKeepTheirData(t *testing.T) {
 	artifacts := t.ArtifactDir()
-	studyDir := filepath.Join(t.TempDir(), "study")
-	if archive, err := zip.OpenReader("testdata/ea6dfe55/study.zip"); !errors.Is(err, os.ErrNotExist) {
+	studies := t.TempDir()
+	archives, _ := filepath.Glob("testdata/*/study*.zip")
+	for _, path := range archives {
+		archive, err := zip.OpenReader(path)
 		if err == nil {
-			err = errors.Join(os.CopyFS(studyDir, archive), archive.Close())
+			dir := filepath.Join(studies, strings.TrimSuffix(filepath.Base(path), ".zip"))
+			err = errors.Join(os.CopyFS(dir, archive), archive.Close())
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -49,7 +52,7 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 	for _, pattern := range []string{
 		"../docs/results/*/summary.json", "../cmd/raftmark/testdata/result-*/summary.json",
 		"../bench/result/testdata/*/summary.json", "../docs/network/cells", "testdata/ea6dfe55/*/summary.json",
-		filepath.Join(studyDir, "cells"),
+		filepath.Join(studies, "*", "cells"),
 	} {
 		found, _ := filepath.Glob(pattern) // docs/ is absent from a downloaded Go module
 		for _, path := range found {

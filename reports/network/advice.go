@@ -119,23 +119,30 @@ func (a *advice) chosen() stacks.Candidate { return a.candidates[slices.Index(st
 // carried returns the writes per second that a stack carried in a capacity cell, which may be nil, and that rate as
 // text. The rate is NaN without a valid result.
 func (c *cell) carried(name string) (perS float64, text string) {
-	if c == nil || !c.valid(c.stack(name)) {
+	if c == nil || !c.valid(c.stack(name)) && !c.boundsCapacity(c.stack(name)) {
 		return math.NaN(), "n/a"
 	}
 	st := c.stack(name)
-	if !st.overloaded {
-		return st.Steady.OfferedPerS, "≥ " + format.Rate(stacks.Capacity().PerS)
+	perS = min(analysis.Carried(st.Steady), stacks.Capacity().PerS)
+	const nearOffered = 0.9 // above this share, a burst at the in-flight limit can explain the missing writes
+	if !c.valid(st) || perS >= nearOffered*stacks.Capacity().PerS {
+		text = "≥ "
 	}
-	perS = analysis.Carried(st.Steady)
 	unit := math.Pow(10, max(0, math.Floor(math.Log10(max(perS, 1)))-1)) // two runs give two digits at most
-	return perS, format.Grouped(int64(math.Round(perS/unit)*unit)) + "/s"
+	return perS, text + format.Grouped(int64(math.Round(perS/unit)*unit)) + "/s"
+}
+
+// boundsCapacity reports whether the cell has a lower bound for a stack's capacity, even if the result is invalid. A
+// late emulator or shed requests spoil the latencies, but the stack did carry the acknowledged writes. st may be nil.
+func (c *cell) boundsCapacity(st *stack) bool {
+	return c.load == stacks.Capacity().Name && st != nil && st.Steady != nil && !st.Safety.Violated()
 }
 
 // invalid lists each invalid measurement of a stack with its first reason.
 func (s *Study) invalid() (all []string) {
 	for _, c := range s.cells {
 		for _, st := range c.stacks {
-			if c.valid(st) {
+			if c.valid(st) || c.boundsCapacity(st) {
 				continue
 			}
 			reason := "it has no result"

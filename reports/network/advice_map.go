@@ -25,6 +25,9 @@ func (s *Study) adviceMap() page.Figure {
 	for i := range g.Up {
 		g.Up[i] += " loss"
 	}
+	for i := range g.Across {
+		g.Across[i] += " RTT"
+	}
 	d := chart.NewData("The stack to use, with round-trip times as columns and packet loss as rows. ",
 		"load", "round_trip_ms", "loss_percent", "stack", "decided", "p99_us", "capacity_per_s")
 	for _, load := range []stacks.Load{stacks.Light(), stacks.Heavy()} {
@@ -48,7 +51,7 @@ func (s *Study) adviceMap() page.Figure {
 	}
 	return page.Figure{
 		Figure: d.Figure("stack-to-use", "The stack to use, its p99 and its capacity", g.Draw),
-		Caption: "p99 is the response time of a write. Capacity counts writes of " +
+		Caption: "RTT is the round-trip time between nodes. p99 is the response time of a write. Capacity counts writes of " +
 			format.Size(stacks.Capacity().PayloadBytes) + ". A question mark means that the choice is not decided.",
 	}
 }

@@ -63,7 +63,8 @@ func (s *Study) ratioTable() *table.Table {
 
 func (s *Study) capacityTable() *table.Table {
 	offered := stacks.Capacity()
-	t := stackTable(fmt.Sprintf("Writes of %s per second that were committed when %s were offered.",
+	t := stackTable(fmt.Sprintf("Writes of %s per second that were committed when %s were offered. ≥ marks a "+
+		"rate that the offered load or the host may have limited.",
 		format.Size(offered.PayloadBytes), format.Grouped(int64(offered.PerS))), "network")
 	for _, c := range s.capacities() {
 		row := []table.Cell{c.summaryLink(c.words())}

@@ -152,6 +152,26 @@ func TestInvalidStackLeavesAdviceUndecided(t *testing.T) {
 		"10 ms, 0% loss, light, QUIC with FEC: run 1: the machine was too busy")
 }
 
+func TestOneSlowRunDoesNotChangeTheTitle(t *testing.T) {
+	t.Parallel()
+	s, _ := readStudy(t, writeAdvice(t, windowLimited, func(load stacks.Load, s *result.Summary) {
+		if load == stacks.Light() && s.Arms[3].Network[0].ConfiguredRTTUs == 10_000 {
+			*s.Arms[0].SteadyRuns[0].ResponseUs.P99 *= 20
+		}
+	}, 0, 1))
+	contains(t, s.Title(), "use QUIC with FEC; otherwise, TLS with CUBIC is enough")
+}
+
+func TestInvalidCapacityIsALowerBound(t *testing.T) {
+	t.Parallel()
+	_, html := readStudy(t, writeAdvice(t, windowLimited, func(load stacks.Load, s *result.Summary) {
+		if load == stacks.Capacity() {
+			s.Verdict, s.Arms[1].Validity = result.VerdictInvalid, []string{"run 1: the machine was too busy"}
+		}
+	}, 1))
+	contains(t, html, "≥ 6,800/s", "✓ Valid")
+}
+
 func TestAdviceWithoutHeavyLoadIsProvisional(t *testing.T) {
 	t.Parallel()
 	dir := writeAdvice(t, windowLimited, nil, 0)

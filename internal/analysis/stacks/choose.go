@@ -28,7 +28,8 @@ type Choice struct {
 	Decided bool
 	// RuledOut lists the stacks that are simpler than Stack, and overloaded or significantly slower than another.
 	RuledOut []string
-	// Adequate lists the stacks whose estimated p99 is within the margin of every other, whatever its interval.
+	// Adequate lists the stacks that carry the load, unless their p99 is both significantly higher than another's and
+	// estimated to be beyond the margin.
 	Adequate []string
 }
 
@@ -43,7 +44,7 @@ func Choose(candidates []Candidate) Choice {
 		}
 		worst := worstRatio(candidates, i)
 		slower[i] = worst.Low > 1
-		if worst.Ratio <= 1+Margin {
+		if worst.Ratio <= 1+Margin || !slower[i] {
 			choice.Adequate = append(choice.Adequate, c.Stack)
 		}
 		if chosen < 0 && worst.High <= 1+Margin {

@@ -1,0 +1,43 @@
+name: network-rtt10ms-loss0-capacity
+description: Commits over a round trip of 10ms that loses 0% of packets.
+placement: netns
+nodes: 3
+transport: tcp
+log: pebble
+sync: fsync
+machine: pebble
+heartbeat: 50ms
+election:
+  min: 500ms
+  max: 1s
+disk_stall_max: 1s
+disk_delay: 20ms
+tracing: "on"
+link:
+  delay: 5ms
+  loss: 0
+load:
+  rate: 8000/s
+  schedule: poisson
+  payload: 1024B
+  keys: 200
+  key_dist: uniform
+  read_share: 0.0
+  max_inflight: 960
+  timeout: 10s
+warmup: 1.1s
+steady: 4.2s
+trial:
+  settle: 500ms
+  watch: 1s
+  recover: 15s
+runs: 2
+interleave: runs
+seed: 1
+system: raftmark
+axes:
+  stack:
+    - tls/cubic
+    - tls/bbr
+    - quic
+    - quic/fec

@@ -1,0 +1,43 @@
+name: network-rtt150ms-loss1-capacity
+description: Commits over a round trip of 150ms that loses 1% of packets.
+placement: netns
+nodes: 3
+transport: tcp
+log: pebble
+sync: fsync
+machine: pebble
+heartbeat: 150ms
+election:
+  min: 1.5s
+  max: 3s
+disk_stall_max: 1s
+disk_delay: 20ms
+tracing: "on"
+link:
+  delay: 75ms
+  loss: 0.01
+load:
+  rate: 8000/s
+  schedule: poisson
+  payload: 1024B
+  keys: 200
+  key_dist: uniform
+  read_share: 0.0
+  max_inflight: 3200
+  timeout: 10s
+warmup: 3s
+steady: 7s
+trial:
+  settle: 500ms
+  watch: 1s
+  recover: 15s
+runs: 2
+interleave: runs
+seed: 1
+system: raftmark
+axes:
+  stack:
+    - tls/cubic
+    - tls/bbr
+    - quic
+    - quic/fec
