@@ -18,10 +18,10 @@ import (
 var peersExecutable = flag.String("peers", "", "the raftmark-peers executable, which has etcd's native client")
 
 // TestVersusQuorum prints the table for "make bench-versus-quorum". It compares systems that acknowledge a write only
-// after a second node has synced it.
+// after replicating it to a second node.
 func TestVersusQuorum(t *testing.T) {
 	own := must(must(systemfile.Load("raftmark"))(t).WithServer(longTimeouts(), *builds))(t)
-	// Redis needs a WAITAOF command after each write. Send raftmark a PING after each write, so that both systems use the
+	// Redis needs a WAIT command after each write. Send raftmark a PING after each write, so that both systems use the
 	// same driver and the same number of round trips and connections.
 	const writeEntry = `write: {resp: "SET {{key}} {{value}}"`
 	before, after, found := strings.Cut(string(own.Text()), writeEntry)
@@ -32,24 +32,14 @@ func TestVersusQuorum(t *testing.T) {
 	compareInSlices(t, []string{"1 client", "64 clients"}, []*comparedSystem{
 		{name: "raftmark", file: own, vars: longTimeouts(), slice: closedLoop(*builds, "--system", path, "--targets")},
 		{
-			name: "Redis", file: must(systemfile.Load("redis"))(t), prepare: requireWaitAOF,
-			slice: closedLoop(*builds, "--system", "redis", "--targets"),
+			name: "Redis", file: must(systemfile.Load("redis"))(t), prepare: disableRewrites,
+			slice: closedLoop(*builds, "--system", "redis", "--set", "confirm=wait", "--targets"),
 		},
 		{
 			name: "etcd", file: must(systemfile.Load("etcd"))(t), vars: longTimeouts(),
 			slice: closedLoop(*peersExecutable, "--etcd"),
 		},
 	})
-}
-
-// requireWaitAOF fails for a Redis before 7.2, which can confirm only that a replica has received a write.
-func requireWaitAOF(t *testing.T, c *Cluster) {
-	disableRewrites(t, c)
-	leader := c.Found()[must(c.Leader(t.Context()))(t)-1].Address
-	cmd := exec.CommandContext(t.Context(), "redis-cli", "-e", "-u", "redis://"+leader, "WAITAOF", "0", "0", "1")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("WAITAOF needs Redis 7.2 or later: %v: %s", err, out)
-	}
 }
 
 // closedLoop returns a slice of writes from the load command of a program. The last flag takes the leader's address.
@@ -71,7 +61,7 @@ func closedLoop(program string, flags ...string) func(*testing.T, string, int) (
 		cmd.Stderr = &stderr
 		out, err := cmd.Output() // a short slice can be called unsteady, which does not affect its throughput
 		if json.Unmarshal(out, &summary) != nil || summary.Stats.OK == 0 || summary.Stats.Failed+summary.Stats.Unknown > 0 {
-			t.Fatalf("%s %v reported errors or no throughput: %v: %s", program, args, err, &stderr)
+			t.Fatalf("%s %v reported errors or no throughput: %v: %s%s", program, args, err, &stderr, out)
 		}
 		return summary.Stats.OK, summary.Stats.PerS, summary.Stats.ServiceUs.P99 / 1000
 	}
