@@ -73,8 +73,8 @@ func (s *Study) rule() string {
 	return "On all measured networks, use " + stackName(stack)
 }
 
-// adequate returns the simplest stack that is adequate for all the selected networks and loads, or "" if there is none.
-// It skips those without a valid result.
+// adequate returns the simplest stack that is adequate for all the selected networks and loads, or "". It skips
+// those without a valid result.
 func (s *Study) adequate(selected func(*advice) bool) string {
 	for _, name := range stacks.All() {
 		if !slices.ContainsFunc(s.advice, func(a *advice) bool {

@@ -21,8 +21,8 @@ func (c Candidate) measured() bool { return !c.Overloaded && len(c.P99.Values) >
 
 // Choice is the stack to use on one network, under one load.
 type Choice struct {
-	// Stack is the simplest stack whose p99 is shown to be within the [Margin] of every other. If there is none, it is the
-	// one with the lowest p99. It is empty if no stack has a valid result that carries the load.
+	// Stack is the simplest stack whose p99 is shown to be within the [Margin] of every other. If no stack qualifies,
+	// it is the one with the lowest p99. It is empty if no stack has a valid result that carries the load.
 	Stack string
 	// Decided is set if Stack is shown to be within the margin, and every simpler stack is in RuledOut.
 	Decided bool
