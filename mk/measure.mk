@@ -34,7 +34,7 @@ bench-redis: build ## compare redis-benchmark with the load generator in alterna
 	targets=$$($(BIN) cluster status --dir "$$dir" | awk '$$1 ~ /^[0-9]+$$/ { printf "%s%s", sep, $$(NF-2); sep = "," }') && \
 	$(GO) test ./loadgen/resp -run '^$$' -bench '^BenchmarkBesideRedisBenchmark$$' -benchtime=1x -redis-targets "$$targets"
 
-bench-versus-quorum: build build-peers ## compare write throughput with etcd and with Redis and WAIT, in interleaved slices (5 minutes, on an idle Linux host)
+bench-versus-quorum: build build-peers ## compare write throughput with etcd and with Redis (WAITAOF and WAIT), in interleaved slices (7 minutes, on an idle Linux host)
 	$(GOTEST) -v -count=1 -tags campaign -run '^TestVersusQuorum$$' -timeout 0 ./internal/harness/testbed \
 		-builds $(CURDIR)/$(BIN) -peers $(CURDIR)/bin/raftmark-peers $(ARGS)
 

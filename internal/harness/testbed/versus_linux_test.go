@@ -35,8 +35,8 @@ type comparedSystem struct {
 	file    *systemfile.File
 	vars    map[string]string
 	prepare func(t *testing.T, c *Cluster) // may be nil
-	// slice runs a load against the leader for a fraction of a second.
-	slice func(t *testing.T, leader string, load int) (operations, perS, p99Ms float64)
+	// slice runs a load against the leader for a fraction of a second. Its p99 is 0 if the sample is too small.
+	slice func(t *testing.T, leader string, load int) (operations, seconds, p99Ms float64)
 
 	rates, p99s     map[int][]float64 // by load and round: the rate over all slices, and their median p99
 	peakResidentMiB float64           // of any one process
@@ -61,7 +61,11 @@ func compareInSlices(t *testing.T, loads []string, systems []*comparedSystem) {
 			if k > 0 {
 				ratio = pairedRatio(s.rates[i], systems[0].rates[i])
 			}
-			fmt.Printf("| %s | %s | %.0f | %.1f | %s |\n", load, s.name, median(s.rates[i]), median(s.p99s[i]), ratio)
+			p99 := "too few"
+			if ms := median(s.p99s[i]); ms > 0 {
+				p99 = fmt.Sprintf("%.1f", ms)
+			}
+			fmt.Printf("| %s | %s | %.0f | %s | %s |\n", load, s.name, median(s.rates[i]), p99, ratio)
 		}
 	}
 	fmt.Println("Ratios are geometric means over the rounds, each with its own 95% confidence interval (paired t).")
@@ -95,11 +99,11 @@ func measureRound(t *testing.T, loads int, systems []*comparedSystem) {
 		for slice := range 1 + slicesPerLoad {
 			for _, i := range rand.Perm(len(clusters)) {
 				clusters[i].signal(syscall.SIGCONT)
-				n, rate, p99 := clusters[i].slice(t, clusters[i].leader, load)
+				n, took, p99 := clusters[i].slice(t, clusters[i].leader, load)
 				clusters[i].signal(syscall.SIGSTOP)
 				if slice > 0 {
 					operations[i] += n
-					seconds[i] += n / rate
+					seconds[i] += took
 					p99s[i] = append(p99s[i], p99)
 				}
 			}

@@ -21,8 +21,8 @@ var peersExecutable = flag.String("peers", "", "the raftmark-peers executable, w
 // after replicating it to a second node.
 func TestVersusQuorum(t *testing.T) {
 	own := must(must(systemfile.Load("raftmark"))(t).WithServer(longTimeouts(), *builds))(t)
-	// Redis needs a WAIT command after each write. Send raftmark a PING after each write, so that both systems use the
-	// same driver and the same number of round trips and connections.
+	// Redis needs a second command after each write. Send raftmark a PING after each write, so that both systems use
+	// the same driver and the same number of round trips and connections.
 	const writeEntry = `write: {resp: "SET {{key}} {{value}}"`
 	before, after, found := strings.Cut(string(own.Text()), writeEntry)
 	path := filepath.Join(t.TempDir(), "ping.yaml")
@@ -32,7 +32,11 @@ func TestVersusQuorum(t *testing.T) {
 	compareInSlices(t, []string{"1 client", "64 clients"}, []*comparedSystem{
 		{name: "raftmark", file: own, vars: longTimeouts(), slice: closedLoop(*builds, "--system", path, "--targets")},
 		{
-			name: "Redis", file: must(systemfile.Load("redis"))(t), prepare: disableRewrites,
+			name: "Redis, WAITAOF", file: must(systemfile.Load("redis"))(t), prepare: disableRewrites,
+			slice: closedLoop(*builds, "--system", "redis", "--targets"),
+		},
+		{
+			name: "Redis, WAIT", file: must(systemfile.Load("redis"))(t), prepare: disableRewrites,
 			slice: closedLoop(*builds, "--system", "redis", "--set", "confirm=wait", "--targets"),
 		},
 		{
@@ -44,14 +48,14 @@ func TestVersusQuorum(t *testing.T) {
 
 // closedLoop returns a slice of writes from the load command of a program. The last flag takes the leader's address.
 func closedLoop(program string, flags ...string) func(*testing.T, string, int) (float64, float64, float64) {
-	return func(t *testing.T, leader string, load int) (operations, perS, p99Ms float64) {
+	return func(t *testing.T, leader string, load int) (operations, seconds, p99Ms float64) {
 		args := slices.Concat([]string{"load"}, flags, []string{leader, "-c", []string{"1", "64"}[load]},
 			strings.Fields("-r max --keys 1000000 -w 100ms -d 700ms --json -q"))
 		cmd := exec.CommandContext(t.Context(), program, args...)
 		var summary struct {
 			Stats struct {
 				OK, Failed, Unknown float64
-				PerS                float64 `json:"achieved_per_s"`
+				DurationS           float64 `json:"duration_s"`
 				ServiceUs           struct {
 					P99 float64 `json:"p99"` // absent if the slice has too few operations
 				} `json:"service_us"`
@@ -59,10 +63,12 @@ func closedLoop(program string, flags ...string) func(*testing.T, string, int) (
 		}
 		var stderr strings.Builder
 		cmd.Stderr = &stderr
-		out, err := cmd.Output() // a short slice can be called unsteady, which does not affect its throughput
-		if json.Unmarshal(out, &summary) != nil || summary.Stats.OK == 0 || summary.Stats.Failed+summary.Stats.Unknown > 0 {
-			t.Fatalf("%s %v reported errors or no throughput: %v: %s%s", program, args, err, &stderr, out)
+		// The exit code is ignored: a short slice can be called unsteady, and one WAITAOF can outlast it.
+		out, err := cmd.Output()
+		stats := &summary.Stats
+		if json.Unmarshal(out, &summary) != nil || stats.DurationS == 0 || stats.Failed+stats.Unknown > 0 {
+			t.Fatalf("%s %v failed: %v: %s%s", program, args, err, &stderr, out)
 		}
-		return summary.Stats.OK, summary.Stats.PerS, summary.Stats.ServiceUs.P99 / 1000
+		return stats.OK, stats.DurationS, stats.ServiceUs.P99 / 1000
 	}
 }

@@ -20,7 +20,7 @@ func TestVersusRedis(t *testing.T) {
 	loads := []string{"SET, 1 connection", "SET, 64 connections", "SET, 64 × 16 pipelined", "GET, 64 × 16 pipelined"}
 	arguments := []string{"-t set -c 1 -P 1", "-t set -c 64 -P 1", "-t set -c 64 -P 16", "-t get -c 64 -P 16"}
 	requests := []int{500, 8000, 50_000, 150_000}
-	slice := func(t *testing.T, leader string, load int) (operations, perS, p99Ms float64) {
+	slice := func(t *testing.T, leader string, load int) (operations, seconds, p99Ms float64) {
 		host, port, _ := strings.Cut(leader, ":")
 		args := append(strings.Fields(arguments[load]), "-h", host, "-p", port, "-d", "128", "-r", "1000000", "--csv",
 			"-n", strconv.Itoa(requests[load]))
@@ -29,7 +29,8 @@ func TestVersusRedis(t *testing.T) {
 		column := func(name string) float64 {
 			return must(strconv.ParseFloat(rows[len(rows)-1][slices.Index(rows[0], name)], 64))(t)
 		}
-		return float64(requests[load]), column("rps"), column("p99_latency_ms")
+		operations = float64(requests[load])
+		return operations, operations / column("rps"), column("p99_latency_ms")
 	}
 	var systems []*comparedSystem
 	for build := range strings.SplitSeq(*builds, ",") {
