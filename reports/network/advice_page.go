@@ -19,16 +19,18 @@ func (s *Study) adviceLead() string {
 			}
 		}
 	}
-	text, grid := "", axesOf(s.cells)
+	var text, where, coverage string
+	if grid := axesOf(s.cells); !grid.single() {
+		where = fmt.Sprintf(" on %d of %s", overloaded, format.Plural(heavy, "network"))
+		coverage = fmt.Sprintf(" The advice covers round trips up to %s and loss up to %s.",
+			milliseconds(slices.Max(grid.rtts)), percent(slices.Max(grid.losses)))
+	}
 	if overloaded > 0 {
-		text = fmt.Sprintf("%s could not carry the heavy load on %d of %s. ", stackName(stacks.Cubic), overloaded,
-			format.Plural(heavy, "network"))
+		text = stackName(stacks.Cubic) + " could not carry the heavy load" + where + ". "
 	}
 	return text + fmt.Sprintf("The chart names the simplest stack that carries the load with at most %g times the p99 "+
 		"of any other. That choice is decided in %d of %s. FEC is forward error correction. The links are emulated, "+
-		"and one host ran all nodes. The advice covers round trips up to %s and loss up to %s.", 1+stacks.Margin,
-		s.decided(), format.Plural(len(s.advice), "cell"), milliseconds(slices.Max(grid.rtts)),
-		percent(slices.Max(grid.losses)))
+		"and one host ran all nodes.", 1+stacks.Margin, s.decided(), format.Plural(len(s.advice), "cell")) + coverage
 }
 
 func (s *Study) adviceDocument() page.Document {

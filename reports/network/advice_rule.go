@@ -67,18 +67,20 @@ func (s *Study) rule() string {
 	case len(where) > 0:
 		return "If a link " + format.Listed(where) + ", use " + stackName(stack) + "; otherwise, " +
 			stackName(stacks.Cubic) + " is enough"
-	case len(all.rtts)*len(all.losses) == 1:
+	case all.single():
 		return "At " + cells[0].words() + ", use " + stackName(stack)
 	}
 	return "On all measured networks, use " + stackName(stack)
 }
 
 // adequate returns the simplest stack that is adequate for all the selected networks and loads, or "". It skips
-// those without a valid result.
+// those without a valid result. With one network, it is never simpler than a stack in the chart.
 func (s *Study) adequate(selected func(*advice) bool) string {
-	for _, name := range stacks.All() {
+	single := axesOf(s.cells).single()
+	for i, name := range stacks.All() {
 		if !slices.ContainsFunc(s.advice, func(a *advice) bool {
-			return selected(a) && a.hasResult() && !slices.Contains(a.Adequate, name)
+			simpler := single && i < slices.Index(stacks.All(), a.Stack)
+			return selected(a) && a.hasResult() && (simpler || !slices.Contains(a.Adequate, name))
 		}) {
 			return name
 		}

@@ -92,7 +92,7 @@ func TestAdviceNamesStackP99AndCapacity(t *testing.T) {
 	}
 	s, html := readStudy(t, dir)
 	contains(t, html, "✓ Valid", "could not carry the heavy load on 1 of 4 networks", "decided in 8 of 8 cells",
-		"320/s", "6,800/s", "≥ 8,000/s", "quic_fec: true", "Left out: 9 networks")
+		"320/s", "6,800/s", "≥ 8,000/s", "transport: quic, quic_fec: true", "Left out: 9 networks")
 	contains(t, reporttest.Read(t, dir, "figures", "stack-to-use.csv"),
 		"heavy,50,1,quic/fec,true,", "light,10,1,tls/cubic,true,")
 	_, _, p99s := s.Finding()
@@ -160,6 +160,30 @@ func TestOneSlowRunDoesNotChangeTheTitle(t *testing.T) {
 		}
 	}, 0, 1))
 	contains(t, s.Title(), "use QUIC with FEC; otherwise, TLS with CUBIC is enough")
+}
+
+func TestTitleOfOneNetworkAgreesWithItsChart(t *testing.T) {
+	t.Parallel()
+	dir := writeAdvice(t, func(stack string, _, _ float64) (float64, float64) {
+		if stack == stacks.Cubic {
+			return 55, 321
+		}
+		return 55, 8000
+	}, func(load stacks.Load, s *result.Summary) {
+		if load == stacks.Heavy() { // BBR and QUIC are neither within the margin nor significantly slower
+			*s.Arms[0].SteadyRuns[0].ResponseUs.P99 *= 20
+			*s.Arms[1].SteadyRuns[0].ResponseUs.P99 *= 20
+		}
+	}, 1)
+	others, _ := filepath.Glob(filepath.Join(dir, "cells", "*rtt10ms*"))
+	for _, cell := range others {
+		if err := os.RemoveAll(cell); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s, html := readStudy(t, dir)
+	contains(t, s.Title(), "At 50 ms, 1% loss, use QUIC with FEC")
+	contains(t, html, "QUIC with FEC?", "could not carry the heavy load. ")
 }
 
 func TestInvalidCapacityIsALowerBound(t *testing.T) {

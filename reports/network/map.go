@@ -14,6 +14,9 @@ import (
 // axes holds the heat map's round-trip times and loss rates, in ascending order.
 type axes struct{ rtts, losses []float64 }
 
+// single reports whether there is only one network.
+func (a axes) single() bool { return len(a.rtts)*len(a.losses) == 1 }
+
 func axesOf(cells []*cell) axes {
 	var a axes
 	for _, c := range cells {

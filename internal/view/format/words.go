@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 )
 
-// word matches one word. File names, paths and key=value pairs count as single words.
-var word = regexp.MustCompile(`[\pL\d][\pL\d_./=-]*`)
+// word matches one word. File names, paths, key=value pairs and a setting "transport: tls" count as single words.
+var word = regexp.MustCompile(`(?:transport: )?[\pL\d][\pL\d_./=-]*`)
 
 // Words converts the transport names in text to upper case.
 func Words(text string) string {
