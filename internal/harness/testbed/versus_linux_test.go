@@ -38,7 +38,7 @@ type comparedSystem struct {
 	// slice runs a load against the leader for a fraction of a second. Its p99 is 0 if the sample is too small.
 	slice func(t *testing.T, leader string, load int) (operations, seconds, p99Ms float64)
 
-	rates, p99s     map[int][]float64 // by load and round: the rate over all slices, and their median p99
+	rates, p99s     map[int][]float64 // by load: the rate of each round, and the p99 of each slice
 	peakResidentMiB float64           // of any one process
 }
 
@@ -62,8 +62,8 @@ func compareInSlices(t *testing.T, loads []string, systems []*comparedSystem) {
 				ratio = pairedRatio(s.rates[i], systems[0].rates[i])
 			}
 			p99 := "too few"
-			if ms := median(s.p99s[i]); ms > 0 {
-				p99 = fmt.Sprintf("%.1f", ms)
+			if !slices.Contains(s.p99s[i], 0) {
+				p99 = fmt.Sprintf("%.1f", median(s.p99s[i]))
 			}
 			fmt.Printf("| %s | %s | %.0f | %s | %s |\n", load, s.name, median(s.rates[i]), p99, ratio)
 		}
@@ -109,8 +109,11 @@ func measureRound(t *testing.T, loads int, systems []*comparedSystem) {
 			}
 		}
 		for i, c := range clusters {
+			if operations[i] == 0 {
+				t.Fatalf("%s completed no operation in %d slices", c.name, slicesPerLoad)
+			}
 			c.rates[load] = append(c.rates[load], operations[i]/seconds[i])
-			c.p99s[load] = append(c.p99s[load], median(p99s[i]))
+			c.p99s[load] = append(c.p99s[load], p99s[i]...)
 		}
 	}
 	for _, c := range clusters {
