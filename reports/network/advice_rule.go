@@ -63,6 +63,9 @@ func (s *Study) rule() string {
 	stack := s.adequate(inside)
 	switch {
 	case stack == "" || s.adequate(func(a *advice) bool { return !inside(a) }) != stacks.Cubic:
+		if all.single() {
+			return "At " + cells[0].words() + ", the stack to use depends on the load"
+		}
 		return "The stack to use depends on the network and the load"
 	case len(where) > 0:
 		return "If a link " + format.Listed(where) + ", use " + stackName(stack) + "; otherwise, " +

@@ -7,6 +7,7 @@ func TestFormats(t *testing.T) {
 	for _, c := range [][2]string{
 		{Words("p99 of each arm: quic / tls."), "p99 of each arm: QUIC / TLS."},
 		{Words("transport=tcp response-transport-quic.hgrm"), "transport=tcp response-transport-quic.hgrm"},
+		{Words("for tls, set transport: tls"), "for TLS, set transport: tls"},
 		{Arm("disconnect hints false"), "no disconnect hints"}, {Arm("disconnect hints true"), "disconnect hints"},
 		{Arm("tcp, disconnect hints false"), "TCP, disconnect hints false"},
 		{Time(9.96), "10 µs"}, {Time(999.6), "1.0 ms"}, {Time(206_400), "206 ms"}, {Time(999_700), "1.0 s"},

@@ -197,6 +197,9 @@ func predicate(metric string, estimates ...result.Estimate) string {
 }
 
 func factor(x float64) string {
+	if x > 1 && x < 1.05 { // rounding to 1 would contradict a significant effect
+		return fmt.Sprintf("%.2f", max(x, 1.01))
+	}
 	if x < 9.95 {
 		return fmt.Sprintf("%.2g", x)
 	}

@@ -224,7 +224,7 @@ func (l *loops) title(at point) string {
 		}
 	}
 	if len(ratios) > 1 && l.comparesSystems() {
-		notes = append(notes, fmt.Sprintf("%.2f to %.2f times the best other system over all %d loads",
+		notes = append(notes, fmt.Sprintf("medians %.2f to %.2f times the best other system over all %d loads",
 			slices.Min(ratios), slices.Max(ratios), len(ratios)))
 	}
 	return ranking + " (" + strings.Join(notes, "; ") + ")"
