@@ -63,7 +63,7 @@ build: ## build bin/raftmark
 	@mkdir -p bin
 	$(GO) build $(TRIMPATH) -buildvcs=$(BUILDVCS) -o $(BIN) ./cmd/raftmark
 
-test: ## run all tests, including 50 simulated minutes (5 to 8 minutes on 2 cores)
+test: ## run all tests, including 50 simulated minutes (about 9 minutes on 2 cores)
 	@echo 'Results appear in package order, so there is no output until the first package has finished.'
 	$(GOTEST) $(TESTFLAGS) $(SCHEDULING) $(FIRST) $(PKG)
 
