@@ -5,6 +5,7 @@ package testbed
 import (
 	"encoding/json"
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -29,7 +30,7 @@ func TestVersusQuorum(t *testing.T) {
 	if err := os.WriteFile(path, []byte(before+writeEntry+", then: [{resp: PING}]"+after), 0o600); err != nil || !found {
 		t.Fatalf("add PING to the write request: request found = %t, write error: %v", found, err)
 	}
-	compareInSlices(t, []string{"1 client", "64 clients"}, []*comparedSystem{
+	systems := []*comparedSystem{
 		{name: "raftmark", file: own, vars: longTimeouts(), slice: closedLoop(*builds, "--system", path, "--targets")},
 		{
 			name: "Redis, WAITAOF", file: must(systemfile.Load("redis"))(t), prepare: disableRewrites,
@@ -43,7 +44,19 @@ func TestVersusQuorum(t *testing.T) {
 			name: "etcd", file: must(systemfile.Load("etcd"))(t), vars: longTimeouts(),
 			slice: closedLoop(*peersExecutable, "--etcd"),
 		},
-	})
+	}
+	if !redisHasWaitAOF(t) {
+		t.Log("omitting Redis with WAITAOF, which needs version 7.2")
+		systems = slices.Delete(systems, 1, 2)
+	}
+	compareInSlices(t, []string{"1 client", "64 clients"}, systems)
+}
+
+func redisHasWaitAOF(t *testing.T) bool {
+	out := must(exec.CommandContext(t.Context(), "redis-server", "--version").Output())(t)
+	var major, minor int
+	must(fmt.Sscanf(string(out), "Redis server v=%d.%d", &major, &minor))(t)
+	return major > 7 || major == 7 && minor >= 2
 }
 
 // closedLoop returns a slice of writes from the load command of a program. The last flag takes the leader's address.
