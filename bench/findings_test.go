@@ -22,7 +22,7 @@ type decisions struct {
 	invalidReasonCount   int
 	invalidOnlyFromNoise bool
 	overloaded           bool
-	acceptedByCI         bool // whether late_only in .ci/smoke tolerates the invalid result
+	acceptedByCI         bool // whether disturbed_only in .ci/smoke tolerates the invalid result
 }
 
 // decisionsFor summarizes two arms (benchmark configurations), of which the first has findings with the given codes. It
@@ -56,7 +56,7 @@ func decisionsFor(t *testing.T, codes ...result.FindingCode) decisions {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, body, _ := bytes.Cut(smokeScript, []byte("\nlate_only() {"))
+	_, body, _ := bytes.Cut(smokeScript, []byte("\ndisturbed_only() {"))
 	body, _, _ = bytes.Cut(body, []byte("\n}\n"))
 	file := filepath.Join(w.Dir(), result.SummaryFile)
 	err = exec.CommandContext(t.Context(), "bash", "-c", string(body), "-", file).Run()
@@ -80,6 +80,16 @@ func TestVerdictIsIndependentOfMessageWording(t *testing.T) {
 		}{
 			{codes{finding.CPUSteal, finding.MeasuredAgain}, decisions{verdict: result.VerdictOK}},
 			{codes{finding.GeneratorLate, finding.LateSends, finding.CPUSteal}, decisions{invalid, 2, true, false, true}},
+			{codes{finding.LatencyDrift}, decisions{invalid, 1, false, false, false}},
+			{codes{finding.LatencyDrift, finding.SharedHost, finding.TailCliff}, decisions{invalid, 1, false, false, false}},
+			{codes{finding.LatencyDrift, finding.DiskStalled}, decisions{invalid, 1, false, false, true}},
+			{codes{finding.LatencyDrift, finding.HostPaused}, decisions{invalid, 1, false, false, true}},
+			{codes{finding.LatencyDrift, finding.HostBusy}, decisions{invalid, 1, false, false, true}},
+			{codes{finding.LatencyDrift, finding.CPUSteal}, decisions{invalid, 1, false, false, true}},
+			{codes{finding.RateNotAchieved}, decisions{invalid, 1, false, true, false}},
+			{codes{finding.RateNotAchieved, finding.DiskStalled}, decisions{invalid, 1, false, true, true}},
+			{codes{finding.NotAcknowledged, finding.DiskStalled}, decisions{invalid, 1, false, false, false}},
+			{codes{finding.LatencyDrift, finding.NoFailover, finding.DiskStalled}, decisions{invalid, 2, false, false, false}},
 			{codes{finding.GeneratorLate, finding.ClockStep}, decisions{invalid, 2, true, false, false}},
 			{codes{finding.GeneratorLate, finding.ServerDown}, decisions{invalid, 2, false, false, false}},
 			{codes{finding.RateNotAchieved, finding.LateSends, finding.NotSettled}, decisions{invalid, 2, false, true, false}},

@@ -60,10 +60,10 @@ func (s makeSandbox) make(args ...string) (output string, ok bool) {
 	return s.run("make", append([]string{"-f", "checkout/Makefile", "-o", "build", "GO=true"}, args...)...)
 }
 
-// "make bench-smoke" accepts an invalid benchmark result (exit code 5) only if the sole reason is that the load
-// generator fell behind its schedule, as happens on a busy CI host. This test uses fake summary files, in which each
-// reason is a finding. A test in package bench checks that .ci/smoke can read a real summary file.
-func TestSmokeTestToleratesOnlyLateLoadGenerator(t *testing.T) {
+// "make bench-smoke" accepts an invalid benchmark result (exit code 5) only if host interference can explain it. This
+// test uses fake summary files, in which each reason is a finding. A test in package bench checks which findings
+// .ci/smoke tolerates in a real summary file.
+func TestSmokeTestToleratesOnlyHostInterference(t *testing.T) {
 	const generatorLate = "generator-late"
 	for name, c := range map[string]struct {
 		exitCode     int
