@@ -13,7 +13,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis/series"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/loadgen"
@@ -313,14 +312,7 @@ func (r *trials) recordUnder(a *experiment.Arm, t *trialRecord) {
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	k.Clusters.Summarise(arm, sum)
 	sum.Faults = k.faults(arm)
-	// Under heavy load, a single flush or compaction can cause drift. In a long run, drift is a result.
-	mayDrift := arm.Scenario.Trial.RecoveryOptional && len(arm.Trials) > 0 ||
-		time.Duration(arm.Scenario.Steady) >= series.LongRun
-	for i, f := range arm.Findings {
-		if f.Code == finding.LatencyDrift && mayDrift {
-			arm.Findings[i].Severity = result.SeverityWarning
-		}
-	}
+	weighDrift(arm, len(sum.SteadyRuns))
 	weighLag(arm.Findings, sum.Faults)
 	observe.Tolerate(arm.Findings, time.Duration(arm.Scenario.Load.LagTolerance))
 }
