@@ -135,7 +135,14 @@ func (c *cell) carried(name string) (perS float64, text string) {
 // boundsCapacity reports whether the cell has a lower bound for a stack's capacity, even if the result is invalid. A
 // late emulator or shed requests spoil the latencies, but the stack did carry the acknowledged writes. st may be nil.
 func (c *cell) boundsCapacity(st *stack) bool {
-	return c.load == stacks.Capacity().Name && st != nil && st.Steady != nil && !st.Safety.Violated()
+	if c.load != stacks.Capacity().Name || st == nil || st.Steady == nil || st.Safety.Violated() {
+		return false
+	}
+	return !slices.ContainsFunc(c.Summary.FindingsOf(st.Name), func(f result.Finding) bool {
+		lowersRate := finding.Of(string(f.Code)).Symptom || f.Code == finding.WireLoss ||
+			f.Noise() && f.Code != finding.ClockStep
+		return f.Severity == result.SeverityInvalid && !lowersRate
+	})
 }
 
 // invalid lists each invalid measurement of a stack with its first reason.

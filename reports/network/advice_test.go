@@ -196,6 +196,20 @@ func TestInvalidCapacityIsALowerBound(t *testing.T) {
 	contains(t, html, "≥ 6,800/s", "✓ Valid")
 }
 
+func TestCapacityWithClockStepIsNotALowerBound(t *testing.T) {
+	t.Parallel()
+	_, html := readStudy(t, writeAdvice(t, windowLimited, func(load stacks.Load, s *result.Summary) {
+		if load == stacks.Capacity() {
+			s.Verdict, s.Arms[1].Validity = result.VerdictInvalid, []string{"run 1: the wall clock moved"}
+		}
+	}, 1))
+	for _, text := range []string{"6,800/s", "✓ Valid"} {
+		if strings.Contains(html, text) {
+			t.Errorf("the page has %q, although that capacity is invalid", text)
+		}
+	}
+}
+
 func TestAdviceWithoutHeavyLoadIsProvisional(t *testing.T) {
 	t.Parallel()
 	dir := writeAdvice(t, windowLimited, nil, 0)
