@@ -14,6 +14,8 @@ import (
 func TestLatencyDriftIsToleratedOnlyIfRareOrExpected(t *testing.T) {
 	const hour = scenario.Duration(time.Hour)
 	budget := scenario.Scenario{Budget: hour}
+	testbedInLab := scenario.Scenario{Budget: hour, Placement: scenario.PlacementTestbed}
+	testbedInLab.Link.Delay = scenario.Duration(time.Millisecond)
 	for name, c := range map[string]struct {
 		scenario                    scenario.Scenario
 		runs, drifted, wantWarnings int
@@ -24,6 +26,8 @@ func TestLatencyDriftIsToleratedOnlyIfRareOrExpected(t *testing.T) {
 		"the only run":        {budget, 1, 1, 0},
 		"no budget":           {scenario.Scenario{}, 12, 1, 0},
 		"network lab":         {scenario.Scenario{Budget: hour, Placement: scenario.PlacementNetns}, 12, 1, 0},
+		"testbed in the lab":  {testbedInLab, 12, 1, 0},
+		"lengthened run":      {budget, 16, 4, 3},
 		"long run":            {scenario.Scenario{Steady: hour}, 1, 1, 1},
 	} {
 		arm := experiment.NewArm(scenario.Arm{Scenario: c.scenario})
@@ -31,7 +35,14 @@ func TestLatencyDriftIsToleratedOnlyIfRareOrExpected(t *testing.T) {
 		for run := range c.drifted {
 			arm.Report(finding.LatencyDrift, run+1, nil)
 		}
-		weighDrift(arm, c.runs)
+		runs := make([]result.SteadyRun, c.runs)
+		for i := range runs {
+			runs[i] = result.SteadyRun{Run: i + 1, OfferedPerS: 1000, ResponseUs: result.Quantiles{N: 2000}}
+			if runs[i].Run == 4 { // lengthened to find rare stalls
+				runs[i].ResponseUs.N = 12_000
+			}
+		}
+		weighDrift(arm, runs)
 		if got := benchtest.Count(arm.Findings, result.SeverityWarning); got != c.wantWarnings {
 			t.Errorf("%s: got %d warnings, want %d", name, got, c.wantWarnings)
 		}

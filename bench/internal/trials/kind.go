@@ -312,7 +312,7 @@ func (r *trials) recordUnder(a *experiment.Arm, t *trialRecord) {
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	k.Clusters.Summarise(arm, sum)
 	sum.Faults = k.faults(arm)
-	weighDrift(arm, len(sum.SteadyRuns))
+	weighDrift(arm, sum.SteadyRuns)
 	weighLag(arm.Findings, sum.Faults)
 	observe.Tolerate(arm.Findings, time.Duration(arm.Scenario.Load.LagTolerance))
 }
