@@ -172,17 +172,6 @@ func TestSystemFileErrorsNameTheLine(t *testing.T) {
 			t.Run(name, test)
 		})
 	}
-	runConcurrently("correct file", func(t *testing.T) {
-		if _, code, output := startStore(t, correctSystemFile, time.Minute); code != exit.OK {
-			t.Errorf("the correct system file does not start: %s", output)
-		}
-		dir, code, output := benchStore(t, correctSystemFile, time.Minute)
-		r, err := result.Open(filepath.Join(dir, "out"))
-		if err != nil || code != exit.OK && code != exit.Invalid || // a busy host invalidates the timing
-			r.Summary.Arms[0].Safety.Checkable == 0 {
-			t.Errorf("got exit code %d (read error %v), want a result whose writes were checked for loss\n%s", code, err, output)
-		}
-	})
 	for name, m := range mistakes {
 		runConcurrently(name, func(t *testing.T) {
 			start := startStore
@@ -202,5 +191,19 @@ func TestSystemFileErrorsNameTheLine(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// This is the control for TestSystemFileErrorsNameTheLine. It does not run in parallel, because other tests' clusters
+// can starve the store until its requests time out.
+func TestCorrectSystemFileIsBenchmarked(t *testing.T) {
+	if _, code, output := startStore(t, correctSystemFile, time.Minute); code != exit.OK {
+		t.Errorf("the correct system file does not start: %s", output)
+	}
+	dir, code, output := benchStore(t, correctSystemFile, time.Minute)
+	r, err := result.Open(filepath.Join(dir, "out"))
+	if err != nil || code != exit.OK && code != exit.Invalid || // a busy host invalidates the timing
+		r.Summary.Arms[0].Safety.Checkable == 0 {
+		t.Errorf("got exit code %d (read error %v), want a result whose writes were checked for loss\n%s", code, err, output)
 	}
 }
