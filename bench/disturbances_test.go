@@ -16,9 +16,9 @@ import (
 // noopKind is a stub for a kind of benchmark. It measures nothing.
 type noopKind struct{}
 
-func (noopKind) Measure(context.Context) error          { return nil }
-func (noopKind) Summarise(*experiment.Arm, *result.Arm) {}
-func (noopKind) Write(*result.Writer) error             { return nil }
+func (noopKind) Measure(context.Context) error                                 { return nil }
+func (noopKind) Summarise(arm *experiment.Arm, _ *result.Arm) []result.Finding { return arm.Findings }
+func (noopKind) Write(*result.Writer) error                                    { return nil }
 
 // verdictAndValidity summarizes one arm (benchmark configuration). It returns the verdict and the arm's validity
 // messages, except for notes.

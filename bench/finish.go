@@ -12,9 +12,9 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/raftmark/raftmark/bench/internal/hosts"
-	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/transports"
+	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -106,13 +106,14 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 			FloorUs: scenario.FloorUs(arm.Scenario, &b.calibration), StagesUs: map[string]result.Quantiles{},
 			Safety: result.Safety{Linearizable: result.SafetyUnknown}, Validity: []string{},
 		}
-		b.kind.Summarise(arm, &one)
-		findings := slices.Concat(arm.Findings, b.stopped(interrupted, failed), b.storage(arm.Scenario), b.disturbances(),
+		own := b.kind.Summarise(arm, &one)
+		findings := slices.Concat(own, b.stopped(interrupted, failed), b.storage(arm.Scenario), b.disturbances(),
 			systemFindings(b.manifest.Systems, arm, &one), b.omitted, b.runtimeDifferences(s.Arms, one))
 		findings = slices.DeleteFunc(findings, func(f result.Finding) bool {
 			return b.provisional && f.Code == finding.NothingMeasured // its first run may be in progress
 		})
-		result.AttributeOverload(findings)
+		findings = validity.Judge(findings,
+			validity.Conditions{Scenario: arm.Scenario, Runs: one.SteadyRuns, Faults: one.Faults})
 		slices.SortStableFunc(findings, func(a, b result.Finding) int { return rank(a) - rank(b) })
 		for _, f := range findings {
 			switch {
@@ -145,21 +146,7 @@ func noisy(s result.Summary) bool {
 
 // pairs returns the comparisons of an experiment with a budget, as they would be stored if it ended now.
 func (b *bench) pairs() []result.Pair {
-	defer b.copyFindings()()
 	return b.analyze(b.summary(false, nil)).Summary.Sequential.Pairs
-}
-
-// copyFindings gives the arms copies of their findings until restore is called, because summary adds and changes some.
-func (b *bench) copyFindings() (restore func()) {
-	originals := make([][]result.Finding, len(b.Arms))
-	for i, arm := range b.Arms {
-		originals[i], arm.Findings = arm.Findings, observe.Copies(arm.Findings)
-	}
-	return func() {
-		for i, arm := range b.Arms {
-			arm.Findings = originals[i]
-		}
-	}
 }
 
 // analyze returns the part of the result that comparisons need. With a budget, it also compares the pairs.
@@ -246,24 +233,17 @@ func (b *bench) runtimeDifferences(earlier []result.Arm, arm result.Arm) (findin
 	return findings
 }
 
-// storage returns a warning if acknowledged writes might not survive a power failure. With require_stable, the finding
-// invalidates the arm.
+// storage returns a warning if acknowledged writes might not survive a power failure.
 func (b *bench) storage(s scenario.Scenario) []result.Finding {
-	var f result.Finding
 	switch durability, disk := scenario.DurabilityOf(s), b.calibration.Storage; {
 	case durability == result.DurabilityNone:
-		f = result.NewFinding(finding.DurabilityNone, 0, nil)
+		return []result.Finding{result.NewFinding(finding.DurabilityNone, 0, nil)}
 	case durability == result.DurabilityMem:
-		f = result.NewFinding(finding.DurabilityMem, 0, nil)
+		return []result.Finding{result.NewFinding(finding.DurabilityMem, 0, nil)}
 	case durability == result.DurabilityFsync && !disk.Stable():
-		f = result.NewFinding(finding.StorageUnstable, 0, finding.Values{"storage": disk.Verdict})
-	default:
-		return nil
+		return []result.Finding{result.NewFinding(finding.StorageUnstable, 0, finding.Values{"storage": disk.Verdict})}
 	}
-	if s.RequireStable {
-		f.Severity, f.Values[finding.Detail] = result.SeverityInvalid, "the scenario sets require_stable"
-	}
-	return []result.Finding{f}
+	return nil
 }
 
 // config returns the effective scenario of an arm as plain values, keyed as in a scenario file.

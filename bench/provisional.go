@@ -36,7 +36,6 @@ func (b *bench) planProvisional(planned time.Duration) {
 // writeProvisional stores the complete runs as an interrupted result, without changing the experiment. It writes no
 // checksums, and the streams stay open.
 func (b *bench) writeProvisional() error {
-	defer b.copyFindings()()
 	now := *b
 	now.provisional = true
 	now.readChanges()

@@ -25,6 +25,8 @@ const (
 	Refused = "refused"
 	// Noisy is true if host noise caused the finding, although its Kind does not have Noise set.
 	Noisy = "noise"
+	// AfterFault is true if a fault had been injected, which may have caused the finding.
+	AfterFault = "after_fault"
 	// Backlog is true if the throughput shortfall is far larger than send lag can explain.
 	Backlog = "backlog"
 	// Abandoned is true if operations timed out or failed before the measurement ended. The system may still have

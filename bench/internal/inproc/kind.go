@@ -46,7 +46,11 @@ func New(e *experiment.Experiment, systems []Candidate) *Kind {
 func (k *Kind) Measure(ctx context.Context) error { return k.EachRun(ctx, k.runInproc) }
 
 // Summarise summarizes an arm.
-func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
+func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
+	findings := slices.Clone(arm.Findings)
+	report := func(code result.FindingCode, values finding.Values) {
+		findings = append(findings, result.NewFinding(code, 0, values))
+	}
 	sums := k.arms[arm]
 	sum.Closed, sum.ClosedRuns = result.ClosedMedians(sums.closed), sums.closed
 	sum.Open, sum.OpenRuns = openPoints(sums.open), sums.open
@@ -55,21 +59,22 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 		sum.Config["settings"] = sums.settings
 	}
 	if len(sum.Closed) == 0 {
-		arm.Report(finding.NothingMeasured, 0, nil)
+		report(finding.NothingMeasured, nil)
 	}
 	if ratio := observe.MedianOf(sums.queueing).Median; ratio != nil && *ratio < finding.QueueingMin {
-		arm.Report(finding.ConcurrencyLimit, 0,
+		report(finding.ConcurrencyLimit,
 			finding.Values{"clients": slices.Max(arm.Scenario.Closed.Proposers), "ratio": *ratio})
 	}
 	if scenario.IgnoresLink(arm.Scenario) {
-		arm.Report(finding.LinkIgnored, 0, finding.Values{"system": arm.Scenario.System})
+		report(finding.LinkIgnored, finding.Values{"system": arm.Scenario.System})
 	}
 	nobody := k.unsustainedRates()
 	for i, p := range sum.Open {
 		if rate := arm.Scenario.Open.Rates[i]; nobody[rate] {
-			arm.Findings = append(arm.Findings, notSustained(rate, p.Why, sums.missed[rate]))
+			findings = append(findings, notSustained(rate, p.Why, sums.missed[rate]))
 		}
 	}
+	return findings
 }
 
 // notSustained returns the finding for a rate that no arm sustained. Its severity is overload, or invalid if a run was

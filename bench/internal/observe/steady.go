@@ -21,14 +21,13 @@ const (
 
 // Steady accumulates the steady phases of an arm's runs.
 type Steady struct {
-	Histograms   *loadgen.Histograms
-	Duration     time.Duration
-	acked        float64
-	Runs         []result.SteadyRun
-	findings     []result.Finding
-	Host         *hostwatch.Meter
-	Moves        bool          // the rate varies, so skip the drift check
-	LagTolerance time.Duration // see Tolerate
+	Histograms *loadgen.Histograms
+	Duration   time.Duration
+	acked      float64
+	Runs       []result.SteadyRun
+	findings   []result.Finding
+	Host       *hostwatch.Meter
+	Moves      bool // the rate varies, so skip the drift check
 }
 
 // NewSteady returns an empty Steady.
@@ -40,7 +39,7 @@ func NewSteady() *Steady { return &Steady{Histograms: loadgen.NewHistograms()} }
 func (s *Steady) Add(run int, ops Ops, from, to time.Duration, self *loadgen.Self) {
 	one, waited := s.Window(ops, from, to), waitedOf(ops, from, to)
 	one.Self = self
-	findings := Tolerate(s.Host.Check(one), s.LagTolerance)
+	findings := s.Host.Check(one)
 	s.Runs = append(s.Runs, result.SteadyRun{
 		Run: run, OfferedPerS: one.OfferedPerS, AchievedPerS: one.AchievedPerS, ResponseUs: result.Quantiles(one.ResponseUs),
 		ReadResponseUs: result.Quantiles(one.ReadResponseUs), WriteResponseUs: result.Quantiles(one.WriteResponseUs),
@@ -144,7 +143,7 @@ func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 	for _, r := range known {
 		sums.CommittedPerS += r.CommittedPerS / float64(len(known))
 	}
-	return sums, Copies(s.findings)
+	return sums, slices.Clone(s.findings)
 }
 
 // Sums returns the statistics of all windows combined.

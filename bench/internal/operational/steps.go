@@ -307,7 +307,7 @@ func (r *courseRun) Do(ctx context.Context) error {
 func (r *courseRun) Whole(at time.Duration) bool { return r.course.covers(at) }
 
 // Summarise adds the results of the operational scenarios to the common cluster summary.
-func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
-	k.Clusters.Summarise(arm, sum)
+func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
 	sum.Courses = k.courses[arm]
+	return k.Clusters.Summarise(arm, sum)
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/series"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -47,9 +47,8 @@ func (r *Run) disturbances() []result.Finding {
 		}
 	}
 	if r.Scenario.Budget > 0 && r.SteadyTo > r.SteadyFrom { // one late run among hundreds must not invalidate the arm
-		late := r.Host.Check(r.steady())
-		if observe.Tolerate(late, time.Duration(r.Scenario.Load.LagTolerance)); len(late) == 1 && late[0].Noise() {
-			why = append(why, late...)
+		if late := r.Host.Check(r.steady()); len(late) == 1 {
+			why = append(why, validity.Broken(late, r.Scenario)...)
 		}
 	}
 	for i := range why {

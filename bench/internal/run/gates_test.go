@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
@@ -77,9 +78,7 @@ func (condition validityCondition) findings() []result.Finding {
 	c.records[arm].runs, arm.Findings = 1, r.Findings
 	c.records[arm].steady.Add(1, observe.OpsOf(benchtest.Ops(0, 4000*ms, condition.modifyOp)),
 		0, 4000*ms, &condition.processHealth)
-	c.Summarise(arm, &result.Arm{})
-	result.AttributeOverload(arm.Findings)
-	return arm.Findings
+	return validity.Judge(c.Summarise(arm, &result.Arm{}), validity.Conditions{Scenario: arm.Scenario})
 }
 
 // Each validity condition is violated in isolation and must be reported with the message that bench/testdata/gates.txt

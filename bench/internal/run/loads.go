@@ -112,16 +112,13 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 	return err
 }
 
-// reportGap reports what a check did not cover. The safety verdict is then unknown. The measurements remain valid,
-// unless the verdict is the purpose of the run.
+// reportGap reports what a check did not cover. The safety verdict is then unknown.
 func (r *Run) reportGap(name string, code result.FindingCode, values finding.Values) {
 	if name != "" {
 		values[finding.At] = name
 	}
 	r.safety.Linearizable = worseOf(r.safety.Linearizable, string(check.VerdictUnknown))
-	if r.Report(code, values); r.Scenario.Safety == nil {
-		r.Findings[len(r.Findings)-1].Severity = result.SeverityWarning
-	}
+	r.Report(code, values)
 }
 
 // linearizable checks a part, and adds the result to that of the earlier parts. A safety search gets more than limit,

@@ -43,7 +43,6 @@ func newRecord(arm *experiment.Arm) *record {
 		a.safety.Logs = "" // other systems do not expose their logs
 	}
 	a.steady.Moves = scenario.Moves(arm.Scenario.Load)
-	a.steady.LagTolerance = time.Duration(arm.Scenario.Load.LagTolerance)
 	return a
 }
 
@@ -84,11 +83,11 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 }
 
 // Summarise summarizes an arm, including its steady phases.
-func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) {
-	c.SummariseClusters(arm, sum)
+func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
+	others := c.SummariseClusters(arm, sum)
 	a := c.records[arm]
 	steady, findings := a.steady.Summary()
-	sum.Steady, arm.Findings = steady, append(findings, arm.Findings...)
+	sum.Steady = steady
 	sum.Wire, sum.SteadySteps, sum.Usage = a.wire.perCommit(), a.steps, a.usage
 	if steady != nil {
 		steady.PeakMemoryBytes, steady.DiskBytes = peakUsage(a.usage, 0)
@@ -103,14 +102,15 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	if a.runs > 1 {
 		sum.SteadyRuns = a.steady.Runs
 	}
+	return slices.Concat(findings, others)
 }
 
-// SummariseClusters fills in the parts of the summary that do not depend on the kind of load.
-func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) {
+// SummariseClusters fills in the parts of the summary that do not depend on the kind of load, and returns their
+// findings.
+func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []result.Finding {
 	a := c.records[arm]
-	sum.NodeSettings, arm.Findings = a.settings.groups, append(arm.Findings, observe.Copies(a.settings.warnings)...)
+	sum.NodeSettings = a.settings.groups
 	sum.Safety, sum.Network, sum.Leaders = a.safety, a.network, a.leaders
-	arm.Findings = append(arm.Findings, c.judgeLeaders(arm)...)
 	sum.Errors = observe.ErrorGroups(a.errors, a.steadyErrors)
 	if a.runs == 0 {
 		sum.Safety.Linearizable = "unknown"
@@ -121,6 +121,7 @@ func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) {
 	sum.StagesUs = observe.StageQuantiles(a.Stages, a.Followers, observe.PhaseSteady)
 	sum.StageGroups = observe.StageGroupsOf(a.Stages, a.Followers, observe.PhaseSteady)
 	sum.StageClock, sum.LogWrites = a.stageClock, a.wire.logWritesPerCommit()
+	return slices.Concat(arm.Findings, a.settings.warnings, c.judgeLeaders(arm))
 }
 
 // recordStages adds the stage traces of a run.

@@ -7,6 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
 )
@@ -22,6 +23,7 @@ func TestUndecidedLinearizabilitySaysWhatItMissed(t *testing.T) {
 		if got := benchtest.Text(r.Findings); !strings.Contains(got, "run 3: linearizability of 5 of 12 operations") {
 			t.Errorf("got findings %q, want one about the 5 operations whose linearizability is undecided", got)
 		}
+		r.Findings = validity.Judge(r.Findings, validity.Conditions{Scenario: r.Scenario})
 		want := result.Safety{Acked: 10, Checkable: 10, CheckedOps: 7, Linearizable: "unknown"}
 		if r.safety != want || len(r.Findings) != 1 || r.Findings[0].Severity != severity {
 			t.Errorf("got safety result %+v and findings %q, want %+v and one %s", r.safety, r.Findings, want, severity)

@@ -29,7 +29,6 @@ func (r *Run) awaitPreload(ctx context.Context, ended chan error) (loaded bool, 
 }
 
 // maintain runs the scenario's maintenance tasks periodically. stop waits for those in progress, and records them all.
-// A failure invalidates the run, unless a fault may have caused it.
 func (r *Run) maintain(ctx context.Context) (stop func()) {
 	tasks, _ := product.ParseTasks(r.Scenario.Load.Maintenance)
 	attempts := product.RunTasks(ctx, tasks, r.Clock.Now, func(ctx context.Context, task string) error {
@@ -47,10 +46,11 @@ func (r *Run) maintain(ctx context.Context) (stop func()) {
 				continue
 			}
 			reported[a.Task] = true
-			r.Report(finding.MaintenanceFailed, finding.Values{"task": a.Task, finding.Detail: a.Err})
+			values := finding.Values{"task": a.Task, finding.Detail: a.Err}
 			if faults := injected(r.Actions); len(faults) > 0 && faults[0].At < a.To {
-				r.Findings[len(r.Findings)-1].Severity = result.SeverityWarning
+				values[finding.AfterFault] = true
 			}
+			r.Report(finding.MaintenanceFailed, values)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -33,7 +34,8 @@ func TestFailedMaintenanceIsReported(t *testing.T) {
 		stop := r.maintain(t.Context())
 		<-sys.calls
 		stop()
-		if f := r.Findings; len(f) != 1 || f[0].Code != finding.MaintenanceFailed || f[0].Severity != want ||
+		f := validity.Judge(r.Findings, validity.Conditions{Scenario: r.Scenario})
+		if len(f) != 1 || f[0].Code != finding.MaintenanceFailed || f[0].Severity != want ||
 			r.Actions[1].Kind != result.EventMaintenance {
 			t.Errorf("after a %s event: got findings %+v and events %+v, "+
 				"want one finding of severity %s and a maintenance event", precedingEvent, f, r.Actions, want)

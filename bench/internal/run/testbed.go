@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -89,6 +90,7 @@ func (r *Run) FaultWithin() time.Duration {
 // failed, or a finding other than measurement noise makes the run invalid.
 func (r *Run) needsLogs(findings []result.Finding) bool {
 	pinned := r.Scenario.Safety != nil // followers refuse the operations of pinned clients
+	findings = validity.Judge(findings, validity.Conditions{Scenario: r.Scenario})
 	return !pinned && r.steady().NotOK() > 0 || slices.ContainsFunc(findings, func(f result.Finding) bool {
 		return f.Severity == result.SeverityInvalid && !f.Noise()
 	})

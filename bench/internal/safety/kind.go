@@ -86,16 +86,13 @@ func (r *search) episodeAt(at time.Duration) (episode, bool) {
 	return r.episodes[i], true
 }
 
-// Summarise adds the coverage to the cluster's summary, and drops the findings that concern only timing.
-func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
-	k.SummariseClusters(arm, sum)
+// Summarise adds the coverage to the cluster's summary.
+func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
+	findings := k.SummariseClusters(arm, sum)
+	report := func(code result.FindingCode, values finding.Values) {
+		findings = append(findings, result.NewFinding(code, 0, values))
+	}
 	sum.Coverage = k.coverage[arm]
-	arm.Findings = slices.DeleteFunc(arm.Findings, func(f result.Finding) bool {
-		return f.Noise() || slices.Contains([]result.FindingCode{
-			finding.WireLoss, finding.EventsDropped, finding.CPUQuotaExhausted, finding.ClientLimit,
-			finding.StagesDisordered, finding.StagesPartial, finding.UDPBuffersCapped, finding.UDPOffloadMissing,
-		}, f.Code)
-	})
 	var missed []string
 	for _, row := range sum.Coverage {
 		if row.Injected == 0 {
@@ -103,17 +100,18 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 		}
 	}
 	if len(missed) > 0 {
-		arm.Report(finding.LeftOut, 0,
+		report(finding.LeftOut,
 			finding.Values{"what": strings.Join(missed, ", "), finding.Detail: "it ended before they took effect"})
 	}
 	if arm.Product != nil && !arm.Product.Ordered {
-		arm.Report(finding.LeftOut, 0, finding.Values{
+		report(finding.LeftOut, finding.Values{
 			"what": "the order within a connection", finding.Detail: "the system file does not promise it with the key ordered",
 		})
 	}
 	if arm.Scenario.Nodes >= 3 && !slices.ContainsFunc(sum.Coverage, testedDeposed) {
-		arm.Report(finding.DeposedUntested, 0, nil)
+		report(finding.DeposedUntested, nil)
 	}
+	return findings
 }
 
 // testedDeposed reports whether operations were sent to a deposed leader behind a partition. After any other fault, the

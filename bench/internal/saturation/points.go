@@ -426,10 +426,11 @@ func (r *search) Do(ctx context.Context) error {
 func (r *search) Whole(time.Duration) bool { return false }
 
 // Summarise adds the search results to the common cluster summary.
-func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
-	k.SummariseClusters(arm, sum)
+func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
+	others := k.SummariseClusters(arm, sum)
 	saturation, findings := k.sums[arm].summary(arm.Scenario.Saturation)
-	sum.Saturation, arm.Findings = saturation, append(arm.Findings, findings...)
+	sum.Saturation = saturation
+	return slices.Concat(others, findings)
 }
 
 // Write writes the attempts of all arms.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/exchange"
@@ -179,9 +180,10 @@ func New(e *experiment.Experiment) *Kind {
 }
 
 // Summarise summarizes an arm.
-func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
+func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
 	exchange, findings := k.arms[arm].summary()
-	sum.Exchange, arm.Findings = exchange, append(arm.Findings, findings...)
+	sum.Exchange = exchange
+	return slices.Concat(arm.Findings, findings)
 }
 
 // Write writes the rows of all arms.

@@ -1,9 +1,7 @@
 package trials
 
 import (
-	"cmp"
 	"context"
-	"math"
 	"slices"
 	"sort"
 	"time"
@@ -267,7 +265,6 @@ func (r *trials) Record(a *experiment.Arm) {
 			t.inject = onset
 		}
 		row, odd := assess(o, t, a.Clock)
-		odd = r.tolerate(odd...)
 		a.Trials = append(a.Trials, row)
 		r.recordUnder(a, &t)
 		a.Findings = append(a.Findings, t.locate(r.Number, odd)...)
@@ -276,18 +273,6 @@ func (r *trials) Record(a *experiment.Arm) {
 				run.Action{At: t.end, Kind: result.EventAnomaly, Note: observe.Messages(t.locate(0, odd))})
 		}
 	}
-}
-
-// tolerate implements trial.recovery_optional: it downgrades findings about a missed recovery to warnings. A run
-// without any trial stays invalid.
-func (r *trials) tolerate(findings ...result.Finding) []result.Finding {
-	for i, f := range findings {
-		missed := f.Code == finding.NotRecovered || f.Code == finding.NotSettled
-		if missed && r.Scenario.Trial.RecoveryOptional && len(r.records) > 0 {
-			findings[i].Severity = result.SeverityWarning
-		}
-	}
-	return findings
 }
 
 // locate tags the findings with the run, the fault kind and the trial number.
@@ -309,36 +294,9 @@ func (r *trials) recordUnder(a *experiment.Arm, t *trialRecord) {
 }
 
 // Summarise adds the fault summaries to the common cluster summary.
-func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
-	k.Clusters.Summarise(arm, sum)
+func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
 	sum.Faults = k.faults(arm)
-	weighDrift(arm, sum.SteadyRuns)
-	weighLag(arm.Findings, sum.Faults)
-	observe.Tolerate(arm.Findings, time.Duration(arm.Scenario.Load.LagTolerance))
-}
-
-// weighLag sets the severity of send lag findings in an experiment that measures outages. Send lag invalidates the
-// result if it is significant relative to a median outage. Otherwise it is only a warning that some latencies are upper
-// bounds, unless the same run has another failure, which the lag may have caused.
-func weighLag(findings []result.Finding, faults []result.FaultSummary) {
-	outageUs := math.Inf(1)
-	for _, f := range faults {
-		if ms := cmp.Or(f.OutageMs.P50, f.OutageMs.Min); ms != nil && f.Kind != fault.NoOp && !result.Survived(f.Kind) {
-			outageUs = min(outageUs, 1000**ms)
-		}
-	}
-	for i, f := range findings {
-		lag, late := f.Values["lag_us"].(float64)
-		failed := func(o result.Finding) bool { return o.Run == f.Run && o.Severity.Fails() && o.Code != f.Code }
-		switch {
-		case !late || math.IsInf(outageUs, 1) && f.Values[finding.Fault] == nil:
-		case f.Values[finding.Fault] == nil && finding.Material(lag, outageUs):
-			f.Values[finding.Detail] = "that is also a material part of the median outage"
-			findings[i] = result.NewFinding(finding.GeneratorLate, f.Run, f.Values)
-		case !slices.ContainsFunc(findings, failed):
-			findings[i] = result.NewFinding(finding.LatencyInflated, f.Run, f.Values)
-		}
-	}
+	return k.Clusters.Summarise(arm, sum)
 }
 
 // faults summarizes the trials by kind, in the order of the scenario.

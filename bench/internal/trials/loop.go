@@ -11,7 +11,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/finding"
 )
@@ -59,8 +58,7 @@ func (r *trials) runTrials(ctx context.Context) error {
 			}
 		}
 		if errors.Is(err, errNotSettled) {
-			skipped := result.NewFinding(finding.NotSettled, r.Number, finding.Values{"done": i, "trials": len(kinds)})
-			r.Findings = append(r.Findings, r.tolerate(skipped)...)
+			r.Report(finding.NotSettled, finding.Values{"done": i, "trials": len(kinds)})
 			return nil
 		}
 		if err != nil {

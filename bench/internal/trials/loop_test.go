@@ -10,9 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -72,25 +70,6 @@ func TestLatencyWithinAcceptedLimitCountsAsRecovered(t *testing.T) {
 		}
 		if got := r.servedAsBefore(); got != c.want {
 			t.Errorf("case %+v: got servedAsBefore() = %t, want the value of the case's want field", c, got)
-		}
-	}
-}
-
-// If RecoveryOptional is set, a failure to recover after a trial no longer invalidates the result. Other findings still
-// do.
-func TestRecoveryOptionalDowngradesOnlyRecoveryFindings(t *testing.T) {
-	for _, c := range []struct {
-		code                      result.FindingCode
-		recoveryOptional, invalid bool
-		trials                    int
-	}{
-		{finding.NotRecovered, false, true, 1}, {finding.NotRecovered, true, false, 1}, {finding.NotSettled, true, false, 1},
-		{finding.NotSettled, true, true, 0}, {finding.NoNewLeader, true, true, 1},
-	} {
-		r := &trials{Run: &run.Run{}, records: make([]trialRecord, c.trials)}
-		r.Scenario.Trial.RecoveryOptional = c.recoveryOptional
-		if got := anomalies(r.tolerate(anomaly(c.code, nil)...)).invalid(); got != c.invalid {
-			t.Errorf("case %+v: got invalid = %t, want the value of the case's invalid field", c, got)
 		}
 	}
 }
