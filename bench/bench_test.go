@@ -122,7 +122,7 @@ func TestEndToEndExperimentWithLeaderKill(t *testing.T) {
 	s.Node = nil // use the default write-ahead log preallocation
 	s.Election = slowElection
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 200 * ms,
+		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 200 * ms,
 		Report: func(u Update) { t.Log(u) },
 	})
 	if err != nil {
@@ -208,7 +208,7 @@ func TestInterruptedExperimentKeepsPartialResult(t *testing.T) {
 	s := toyScenario(t)
 	s.Steady = scenario.Duration(time.Minute)
 	outcome, err := Run(ctx, Options{
-		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 20 * ms,
+		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 20 * ms,
 		Report: func(u Update) {
 			if u.Phase == observe.PhaseSteady {
 				interrupt()
@@ -247,7 +247,7 @@ func TestNodesThatCannotStartAreAnError(t *testing.T) {
 	}
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
-		Scenario: toyScenario(t), Dir: dir, Executable: program, evenly: true, CalibrateEach: 10 * ms,
+		Scenario: toyScenario(t), Dir: dir, Executable: program, CalibrateEach: 10 * ms,
 	})
 	if err == nil || !strings.Contains(err.Error(), "start the cluster") {
 		t.Errorf("got %v, want an error about starting the cluster", err)

@@ -21,7 +21,7 @@ func TestDiskFaultsEndToEnd(t *testing.T) {
 		{Kind: fault.LeaderDiskStall, Trials: 1}, {Kind: fault.LeaderDiskSlow, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1},
 	}
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 40 * ms,
+		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 40 * ms,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -59,7 +59,7 @@ func TestSlowDiskDelaysRepliesIfLeaderWaitsForSync(t *testing.T) {
 	s := toyScenario(t)
 	s.Raft.AwaitLeaderSync, s.Trial.Watch = true, scenario.Duration(700*time.Millisecond)
 	s.Faults = []scenario.FaultPlan{{Kind: fault.LeaderDiskSlow, Trials: 1}}
-	o := Options{Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 40 * ms}
+	o := Options{Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 40 * ms}
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}

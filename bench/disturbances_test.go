@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
@@ -73,7 +74,7 @@ func TestUnstableStorageFindings(t *testing.T) {
 		s := scenario.Default()
 		s.Sync, s.RequireStable = c.sync, c.requireStable
 		b := &bench{calibration: result.Calibration{Storage: result.Storage{Verdict: c.verdict}}}
-		got := b.storage(s)
+		got := validity.Judge(b.storage(s), validity.Conditions{Scenario: s})
 		if benchtest.Count(got, result.SeverityInvalid) != c.wantInvalid ||
 			benchtest.Count(got, result.SeverityWarning) != c.wantWarnings {
 			t.Errorf("case %+v: got findings %q", c, benchtest.Lines(got))

@@ -1,12 +1,8 @@
 package bench
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"testing"
 
@@ -22,7 +18,6 @@ type decisions struct {
 	invalidReasonCount   int
 	invalidOnlyFromNoise bool
 	overloaded           bool
-	acceptedByCI         bool // whether disturbed_only in .ci/smoke tolerates the invalid result
 }
 
 // decisionsFor summarizes two arms (benchmark configurations), of which the first has findings with the given codes. It
@@ -52,15 +47,7 @@ func decisionsFor(t *testing.T, codes ...result.FindingCode) decisions {
 	if got := s.Arms[1].Reasons(); len(got) > 0 {
 		t.Errorf("findings %s: the second arm is invalid for the reasons %q, want it unaffected", codes, got)
 	}
-	smokeScript, err := os.ReadFile("../.ci/smoke")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, body, _ := bytes.Cut(smokeScript, []byte("\ndisturbed_only() {"))
-	body, _, _ = bytes.Cut(body, []byte("\n}\n"))
-	file := filepath.Join(w.Dir(), result.SummaryFile)
-	err = exec.CommandContext(t.Context(), "bash", "-c", string(body), "-", file).Run()
-	return decisions{s.Verdict, len(s.Arms[0].Reasons()), noisy(s), s.Has("a", result.SeverityOverload), err == nil}
+	return decisions{s.Verdict, len(s.Arms[0].Reasons()), noisy(s), s.Has("a", result.SeverityOverload)}
 }
 
 // Decisions must depend on the codes of findings, not on their messages. The test cannot run in parallel, because it
@@ -79,20 +66,20 @@ func TestVerdictIsIndependentOfMessageWording(t *testing.T) {
 			want  decisions
 		}{
 			{codes{finding.CPUSteal, finding.MeasuredAgain}, decisions{verdict: result.VerdictOK}},
-			{codes{finding.GeneratorLate, finding.LateSends, finding.CPUSteal}, decisions{invalid, 2, true, false, true}},
-			{codes{finding.LatencyDrift}, decisions{invalid, 1, false, false, false}},
-			{codes{finding.LatencyDrift, finding.SharedHost, finding.TailCliff}, decisions{invalid, 1, false, false, false}},
-			{codes{finding.LatencyDrift, finding.DiskStalled}, decisions{invalid, 1, false, false, true}},
-			{codes{finding.LatencyDrift, finding.HostPaused}, decisions{invalid, 1, false, false, true}},
-			{codes{finding.LatencyDrift, finding.HostBusy}, decisions{invalid, 1, false, false, true}},
-			{codes{finding.LatencyDrift, finding.CPUSteal}, decisions{invalid, 1, false, false, true}},
-			{codes{finding.RateNotAchieved}, decisions{invalid, 1, false, true, false}},
-			{codes{finding.RateNotAchieved, finding.DiskStalled}, decisions{invalid, 1, false, true, true}},
-			{codes{finding.NotAcknowledged, finding.DiskStalled}, decisions{invalid, 1, false, false, false}},
-			{codes{finding.LatencyDrift, finding.NoFailover, finding.DiskStalled}, decisions{invalid, 2, false, false, false}},
-			{codes{finding.GeneratorLate, finding.ClockStep}, decisions{invalid, 2, true, false, false}},
-			{codes{finding.GeneratorLate, finding.ServerDown}, decisions{invalid, 2, false, false, false}},
-			{codes{finding.RateNotAchieved, finding.LateSends, finding.NotSettled}, decisions{invalid, 2, false, true, false}},
+			{codes{finding.GeneratorLate, finding.LateSends, finding.CPUSteal}, decisions{invalid, 2, true, false}},
+			{codes{finding.LatencyDrift}, decisions{invalid, 1, false, false}},
+			{codes{finding.LatencyDrift, finding.SharedHost, finding.TailCliff}, decisions{invalid, 1, false, false}},
+			{codes{finding.LatencyDrift, finding.DiskStalled}, decisions{invalid, 1, false, false}},
+			{codes{finding.LatencyDrift, finding.HostPaused}, decisions{invalid, 1, false, false}},
+			{codes{finding.LatencyDrift, finding.HostBusy}, decisions{invalid, 1, false, false}},
+			{codes{finding.LatencyDrift, finding.CPUSteal}, decisions{invalid, 1, false, false}},
+			{codes{finding.RateNotAchieved}, decisions{invalid, 1, false, true}},
+			{codes{finding.RateNotAchieved, finding.DiskStalled}, decisions{invalid, 1, false, true}},
+			{codes{finding.NotAcknowledged, finding.DiskStalled}, decisions{invalid, 1, false, false}},
+			{codes{finding.LatencyDrift, finding.NoFailover, finding.DiskStalled}, decisions{invalid, 2, false, false}},
+			{codes{finding.GeneratorLate, finding.ClockStep}, decisions{invalid, 2, true, false}},
+			{codes{finding.GeneratorLate, finding.ServerDown}, decisions{invalid, 2, false, false}},
+			{codes{finding.RateNotAchieved, finding.LateSends, finding.NotSettled}, decisions{invalid, 2, false, true}},
 			{codes{finding.GeneratorLate, finding.WritesLost}, decisions{verdict: result.VerdictUnsafe, invalidReasonCount: 2}},
 		} {
 			if got := decisionsFor(t, c.codes...); got != c.want {

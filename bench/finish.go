@@ -108,12 +108,15 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 		}
 		own := b.kind.Summarise(arm, &one)
 		findings := slices.Concat(own, b.stopped(interrupted, failed), b.storage(arm.Scenario), b.disturbances(),
-			systemFindings(b.manifest.Systems, arm, &one), b.omitted, b.runtimeDifferences(s.Arms, one))
+			systemFindings(b.manifest.Systems, arm, &one), b.omitted, b.runtimeDifferences(s.Arms, one), bounds(&one))
 		findings = slices.DeleteFunc(findings, func(f result.Finding) bool {
 			return b.provisional && f.Code == finding.NothingMeasured // its first run may be in progress
 		})
-		findings = validity.Judge(findings,
-			validity.Conditions{Scenario: arm.Scenario, Runs: one.SteadyRuns, Faults: one.Faults})
+		conditions := validity.Conditions{Scenario: arm.Scenario, Rounds: len(one.SteadyRuns), Faults: one.Faults}
+		if b.unfinished {
+			conditions.Rounds = max(conditions.Rounds, validity.RoundsMin)
+		}
+		findings = validity.Judge(findings, conditions)
 		slices.SortStableFunc(findings, func(a, b result.Finding) int { return rank(a) - rank(b) })
 		for _, f := range findings {
 			switch {
@@ -146,7 +149,9 @@ func noisy(s result.Summary) bool {
 
 // pairs returns the comparisons of an experiment with a budget, as they would be stored if it ended now.
 func (b *bench) pairs() []result.Pair {
-	return b.analyze(b.summary(false, nil)).Summary.Sequential.Pairs
+	now := *b
+	now.unfinished = true
+	return now.analyze(now.summary(false, nil)).Summary.Sequential.Pairs
 }
 
 // analyze returns the part of the result that comparisons need. With a budget, it also compares the pairs.
@@ -159,7 +164,7 @@ func (b *bench) analyze(s result.Summary) *result.Result {
 		r.Exchange = kind.Rows()
 	}
 	if b.Pairs != nil {
-		r.Summary.Sequential = &result.Sequential{Final: b.Final}
+		r.Summary.Sequential = &result.Sequential{Final: b.Final, Metrics: analysis.DecisiveMetrics()}
 		r.Summary.Sequential.Precision = cmp.Or(b.Scenario.Precision, stats.DefaultPrecision)
 		if e := b.opts.earlier; e != nil {
 			r.Summary.Sequential.Extensions = e.Summary.Sequential.Extensions + 1
@@ -211,6 +216,22 @@ func (b *bench) disturbances() (findings []result.Finding) {
 	if shared {
 		findings = append(findings, result.NewFinding(finding.SharedHost, 0, nil))
 	}
+	return findings
+}
+
+// bounds returns a warning for each kind of number that the host left only a bound of.
+func bounds(arm *result.Arm) (findings []result.Finding) {
+	add := func(disturbed bool, what string) {
+		if disturbed {
+			findings = append(findings, result.NewFinding(finding.OnlyBounds, 0, finding.Values{"what": what}))
+		}
+	}
+	add(arm.Steady != nil && arm.Steady.Disturbed ||
+		slices.ContainsFunc(arm.Open, func(p result.OpenPoint) bool { return p.Disturbed }), "latency")
+	add(slices.ContainsFunc(arm.Closed, func(p result.ClosedPoint) bool { return p.Disturbed }), "throughput")
+	add(slices.ContainsFunc(arm.Faults, func(f result.FaultSummary) bool {
+		return f.Disturbed && f.Kind != result.KindNoOp
+	}), "outage")
 	return findings
 }
 

@@ -53,11 +53,12 @@ type Options struct {
 	Servers Servers
 	// SSH and Kubectl replace the ssh and kubectl commands, as in "ssh -F config".
 	SSH, Kubectl string
-	// CalibrateEach is the duration of each calibration step. Default 800 ms.
+	// CalibrateEach is the duration of each calibration step. Default 800 ms, or down to 200 ms with a short budget.
 	CalibrateEach time.Duration
 	// Again is the maximum number of runs to discard and repeat because of host interference: other busy processes, a host
 	// pause, a clock step, or a lagging network emulator. The summary lists each discarded run with its measurements.
-	// Default 0. A scenario with a budget repeats runs within that budget instead.
+	// Paired rounds are repeated only if the interference broke them, and a round in slices counts once. Default 0. A
+	// scenario with a budget repeats runs within that budget instead.
 	Again int
 	// Profile stores a CPU profile of each node process for each steady phase, as cpu-*.pprof in the result.
 	Profile bool
@@ -68,9 +69,6 @@ type Options struct {
 	// earlier is set while a resumed experiment runs in its working directory.
 	earlier *earlier
 
-	// If evenly is set, the nodes run at the same scheduling priority as this process. Tests set it, because they run
-	// concurrently with other tests and can tolerate send lag.
-	evenly bool
 	// provisionalEvery replaces provisionalInterval in tests.
 	provisionalEvery time.Duration
 
@@ -92,7 +90,11 @@ func (o Options) WithDefaults() (Options, error) {
 	if o.Command == nil {
 		o.Command = ownCommand()
 	}
-	o.CalibrateEach = cmp.Or(o.CalibrateEach, scenario.CalibrateEach)
+	each := scenario.CalibrateEach
+	if o.Scenario.Budget > 0 { // the calibration is paid from the budget
+		each = min(each, max(time.Duration(o.Scenario.Budget)/400, each/4))
+	}
+	o.CalibrateEach = cmp.Or(o.CalibrateEach, each)
 	return o, nil
 }
 

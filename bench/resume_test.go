@@ -26,7 +26,7 @@ func endless(t *testing.T, s Scenario) Options {
 		t.Fatal(err)
 	}
 	s.Budget, s.Runs = Duration(time.Hour), 100
-	return Options{Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: script, evenly: true,
+	return Options{Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: script,
 		CalibrateEach: 10 * ms}
 }
 

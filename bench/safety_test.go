@@ -54,7 +54,7 @@ func runFirstSafetyFault(t *testing.T, program string) result.Summary {
 	s.Node, s.Election, s.Safety.Duration = smallPrefill(), toyElection, 1
 	s.Trial.Settle, s.Trial.Watch = 0, Duration(400*ms)
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: program, evenly: true,
+		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: program,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -107,7 +107,7 @@ func TestFaultFreeScenariosRunEndToEnd(t *testing.T) {
 func runToyScenario(t *testing.T, s scenario.Scenario, program string) result.Arm {
 	t.Helper()
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: program, evenly: true, CalibrateEach: 10 * ms,
+		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: program, CalibrateEach: 10 * ms,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -23,7 +23,7 @@ func TestExperimentThroughHostAgents(t *testing.T) {
 	s.Faults = []scenario.FaultPlan{{Kind: fault.LeaderKill, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1}}
 	host := "local:" + hostDir
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 20 * ms,
+		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 20 * ms,
 		Hosts: []string{host, host, host}, Report: func(u Update) { t.Log(u) },
 	})
 	if err != nil {

@@ -23,7 +23,7 @@ func TestSaturationSearchEndToEnd(t *testing.T) {
 	s.Faults, s.Saturation = nil, &search
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 20 * ms,
+		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 20 * ms,
 		Report: func(u Update) { t.Log(u) },
 	})
 	if err != nil {
@@ -69,7 +69,7 @@ func TestSaturationSearchConfirmsMaximumRate(t *testing.T) {
 	s.Faults, s.Saturation = nil, &search
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 20 * ms,
+		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 20 * ms,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -83,6 +83,8 @@ func samplesByMetric(r *result.Result, a result.Arm) map[string][]float64 {
 		add(map[string]*float64{"offered": new(cmp.Or(rate, s.OfferedPerS)), "throughput": &s.AchievedPerS})
 		if len(a.SteadyRuns) == 0 {
 			add(map[string]*float64{"p50": s.ResponseUs.P50, "p99": s.ResponseUs.P99})
+		} else if a.SteadyRuns[0].ResponseUs.P99 == nil { // short runs are pooled
+			add(map[string]*float64{"p99": s.ResponseUs.P99})
 		}
 	}
 	for _, run := range a.SteadyRuns {

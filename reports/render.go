@@ -19,6 +19,8 @@ type Rendered struct {
 	Page     string // path of the HTML page
 	Markdown string // path of the Markdown version
 	Headline string // plain-text summary: the main finding, the setup and the main tables
+	// Answer is the end of Headline: the ratios and the outcome of a comparison. It is empty if there is none.
+	Answer string
 	// Question is the question that the experiment answers.
 	Question string
 	// Verdict holds the findings, as sentences.
@@ -94,6 +96,7 @@ func write(dir string, made layout.Report, vectorsOnly bool) (Rendered, error) {
 		Page:     filepath.Join(out, layout.PageFile),
 		Markdown: filepath.Join(out, layout.MarkdownFile),
 		Headline: made.Headline,
+		Answer:   made.Answer,
 		Question: d.Question,
 		Verdict:  d.Verdict,
 		Stamp:    made.Stamp,

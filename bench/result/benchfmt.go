@@ -146,8 +146,8 @@ func benchValues(source metric.Source, record any) string {
 // service times.
 func (b *benchWriter) steady(arm Arm) {
 	name := "Steady" + subNames(arm.Name)
-	for i := range arm.SteadyRuns {
-		b.record(name, int64(arm.SteadyRuns[i].ResponseUs.N), metric.Steady, &arm.SteadyRuns[i])
+	for _, run := range arm.QuotableRuns() {
+		b.record(name, int64(run.ResponseUs.N), metric.Steady, &run)
 	}
 	if s := arm.Steady; s != nil && len(arm.SteadyRuns) == 0 {
 		b.record(name, s.OK, metric.Steady, s)

@@ -8,7 +8,7 @@ import (
 // Size limits for the files that Open reads into memory. In a study of several hours, the largest JSON file is about
 // 300 KB and the largest CSV file is 8 MB.
 const (
-	documentBytesMax = 8 << 20
+	documentBytesMax = 16 << 20
 	tableBytesMax    = 512 << 20
 )
 

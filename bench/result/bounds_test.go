@@ -14,13 +14,13 @@ import (
 
 func TestOversizedFilesAreRejected(t *testing.T) {
 	for name, want := range map[string]string{
-		result.SummaryFile: "summary.json: it has 9 MiB: want at most 8", result.TimelineFile: "want at most 512",
+		result.SummaryFile: "summary.json: it has 17 MiB: want at most 16", result.TimelineFile: "want at most 512",
 	} {
 		dir := filepath.Join(t.TempDir(), "fixture")
 		if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1}); err != nil {
 			t.Fatal(err)
 		}
-		size := int64(9 << 20)
+		size := int64(17 << 20)
 		if name == result.TimelineFile {
 			size = 600 << 20 // a sparse file, which uses no disk space
 		}

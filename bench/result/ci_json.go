@@ -24,7 +24,10 @@ type ciEntry struct {
 }
 
 // ciEntries are the entries of both files.
-type ciEntries struct{ smaller, bigger []ciEntry }
+type ciEntries struct {
+	smaller, bigger []ciEntry
+	disturbed       bool // the values that are being added are only bounds
+}
 
 // add appends an entry to the smaller-is-better or bigger-is-better list. It omits a secondary metric whose value is 0,
 // because CI actions compare values by ratio.
@@ -36,10 +39,13 @@ func (c *ciEntries) add(name string, m metric.Metric, value *float64, n int64) {
 	if m.Unit == metric.PerSecond {
 		entry.Unit = "op/s"
 	}
+	if c.disturbed && m.Timed() {
+		entry.Extra = "only a bound: the host was busy"
+	}
 	if m.HigherIsBetter {
 		c.bigger = append(c.bigger, entry)
 	} else {
-		entry.Extra = fmt.Sprintf("n=%d", n)
+		entry.Extra = strings.TrimSuffix(fmt.Sprintf("n=%d; %s", n, entry.Extra), "; ")
 		c.smaller = append(c.smaller, entry)
 	}
 }
@@ -72,18 +78,23 @@ func (w *Writer) ciEntriesOf(s Summary) ciEntries {
 	for i := range s.Arms {
 		arm := &s.Arms[i]
 		if steady := arm.Steady; steady != nil {
+			c.disturbed = steady.Disturbed
 			c.record(arm.Name, metric.Steady.Fields(), steady, int64(steady.ResponseUs.N))
 		}
 		for _, p := range arm.Closed {
+			c.disturbed = p.Disturbed
 			c.record(fmt.Sprintf("%s / %d proposers, %d B", arm.Name, p.Proposers, p.PayloadBytes), p.measured(), &p, p.N)
 		}
 		for _, p := range arm.Open {
+			c.disturbed = p.Disturbed
 			c.record(fmt.Sprintf("%s / open loop, %.0f op/s", arm.Name, p.OfferedPerS), metric.Open.Fields(), &p, int64(p.N))
 		}
+		c.disturbed = false
 		c.saturation(arm)
 		c.exchange(arm)
 		c.steps(arm)
 		for _, fault := range arm.Faults {
+			c.disturbed = fault.Disturbed
 			for _, f := range metric.Fault.Fields() {
 				name, q := arm.Name+" / "+fault.Kind+" / "+f.CI, fault.quantiles(f)
 				c.add(name+" p50", f.Metric, q.P50, int64(q.N))
@@ -91,6 +102,7 @@ func (w *Writer) ciEntriesOf(s Summary) ciEntries {
 			}
 		}
 	}
+	c.disturbed = false
 	c.elections(w.elections)
 	return c
 }

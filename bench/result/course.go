@@ -1,24 +1,5 @@
 package result
 
-// SteadyRun summarizes the steady phase of one run. Comparisons between arms treat each run as one sample.
-type SteadyRun struct {
-	Run          int       `json:"run"`
-	OfferedPerS  float64   `json:"offered_per_s"`
-	AchievedPerS float64   `json:"achieved_per_s"`
-	ResponseUs   Quantiles `json:"response_us"`
-	CommitUs     Quantiles `json:"commit_us,omitzero"`     // see Steady
-	Inflated     string    `json:"inflated,omitempty"`     // see Steady
-	TailMeanUs   float64   `json:"tail_mean_us,omitempty"` // see Steady; omitted if the run is too short for a p99
-	// ReadResponseUs and WriteResponseUs are as in Steady.
-	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
-	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
-	// CommittedPerS is as in Steady.
-	CommittedPerS float64 `json:"committed_per_s,omitempty"`
-	// PeakMemoryBytes and DiskBytes are the maxima over the nodes; see NodeUsage.
-	PeakMemoryBytes float64 `json:"peak_memory_bytes,omitempty"`
-	DiskBytes       float64 `json:"disk_bytes,omitempty"`
-}
-
 // Course is one run of an operational scenario: a fixed sequence of steps under load. Timestamps use the arm's clock;
 // -1 means never.
 type Course struct {

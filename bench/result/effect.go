@@ -12,6 +12,8 @@ type Estimate struct {
 	// NeedsLongRun is set if a tail latency is inconclusive only because no long runs, which can show a rare stall,
 	// confirm that it is equivalent.
 	NeedsLongRun bool `json:"needs_long_run,omitempty"`
+	// StallsDiffer is set if a tail latency is inconclusive only because one side stalled more often.
+	StallsDiffer bool `json:"stalls_differ,omitempty"`
 }
 
 // Effect is the change in a metric between two values of an axis, averaged over the other axes. From and To are the two
@@ -55,6 +57,9 @@ type Sequential struct {
 	// are corrected.
 	Comparisons int    `json:"comparisons"`
 	Pairs       []Pair `json:"pairs"` // the comparisons that had to be decided
+	// Metrics lists the metrics that had to be decided. It is absent in older results, which decided the medians, the
+	// throughput, the tail mean and the outage.
+	Metrics []string `json:"metrics,omitempty"`
 	// Precision is the relative half-width that the intervals had to reach, such as 0.05. It is absent in older results,
 	// whose rounds ended as soon as the pairs were decided.
 	Precision float64 `json:"precision,omitempty"`

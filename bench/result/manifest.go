@@ -94,6 +94,9 @@ type Environment struct {
 	Virtual          string  `json:"virtualization"`
 	StealPercent     float64 `json:"steal_percent"` // CPU steal time during the benchmark
 	Placement        string  `json:"placement"`     // where the nodes ran, such as process
+	// Niceness is the nice value of the load generator and of the local nodes. It is absent if the nodes ran elsewhere,
+	// and in older results, whose node processes had the generator's value plus 10.
+	Niceness *int `json:"niceness,omitempty"`
 	// Cgo is enabled or disabled, as in the build of raftmark. It is empty in older results.
 	Cgo string `json:"cgo,omitempty"`
 }

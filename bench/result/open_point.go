@@ -14,6 +14,8 @@ type OpenPoint struct {
 	Runs int `json:"runs,omitempty"`
 	// Held counts the runs in which the system kept up and the generator was on time.
 	Held int `json:"held,omitempty"`
+	// Disturbed is set if other processes kept the host busy, so that the latencies are upper bounds.
+	Disturbed bool `json:"disturbed,omitempty"`
 	// Why is a human-readable explanation for the first run that Held does not count.
 	Why string `json:"why,omitempty"`
 	// TailMax is the maximum ratio of P999Us to P99Us, or 0 for no limit.

@@ -8,6 +8,9 @@ import "github.com/raftmark/raftmark/internal/readable"
 func (a Arm) String() string { return readable.Text(a) }
 
 // String implements fmt.Stringer.
+func (r SteadyRun) String() string { return readable.Text(r) }
+
+// String implements fmt.Stringer.
 func (p ClosedPoint) String() string { return readable.Text(p) }
 
 // String implements fmt.Stringer.

@@ -22,7 +22,7 @@ const (
 const (
 	BoundSystem    = "system"    // the system did not sustain the next rate
 	BoundGenerator = "generator" // the attempt at the next rate was invalid, so the knee is a lower bound
-	BoundRange     = "range"     // the highest rate was sustained, so the knee is a lower bound
+	BoundRange     = "range"     // the highest rate was sustained or the time ran out, so the knee is a lower bound
 )
 
 // The phases of a run that includes a saturation search.
@@ -44,7 +44,7 @@ type Saturation struct {
 	// the knee less closely.
 	Step float64 `json:"step"`
 	Knee Median  `json:"knee_per_s"` // median over the runs that found a knee
-	// LowerBound is set if, in any run, the load generator, the host or the range of rates limited the search.
+	// LowerBound is set if, in any run, the load generator, the host, the range of rates or the time limited the search.
 	LowerBound bool               `json:"knee_is_lower_bound"`
 	Runs       []SaturationRun    `json:"runs"`
 	Points     []SaturationPoint  `json:"points"`

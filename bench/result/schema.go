@@ -1,7 +1,6 @@
 package result
 
 import (
-
 	"github.com/raftmark/raftmark/internal/metric"
 )
 
@@ -174,54 +173,6 @@ func (a *Arm) Reasons() (reasons []string) {
 // the code "measured-again".
 const MeasuredAgain = "note: measured again: "
 
-// Steady summarizes an open-loop phase. Response times cover all operations. An unsuccessful operation is recorded with
-// its timeout or its last known age, whichever is longer. Service times cover successful operations only.
-type Steady struct {
-	DurationS    float64   `json:"duration_s"`     // the total over all runs
-	OfferedPerS  float64   `json:"offered_per_s"`  // operations scheduled per second
-	AchievedPerS float64   `json:"achieved_per_s"` // operations acknowledged per second
-	ResponseUs   Quantiles `json:"response_us"`    // from the intended start to the reply
-	ServiceUs    Quantiles `json:"service_us"`     // from the first send to the reply
-	SendLagUs    Quantiles `json:"send_lag_us"`    // from the intended start to the dispatch
-	OK           int64     `json:"ok"`             // acknowledged
-	Failed       int64     `json:"failed"`         // known not to have taken effect
-	Unknown      int64     `json:"unknown"`        // may or may not have taken effect
-	Shed         int64     `json:"shed"`           // never sent, because of the in-flight limit
-	// ReadResponseUs and WriteResponseUs divide ResponseUs by operation. They are empty unless there were both. For an
-	// earlier release, [Open] derives them from [Result.SteadyHistograms].
-	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
-	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
-	// CommittedPerS is the number of log entries that the cluster committed per second, including writes whose reply
-	// came after the timeout. It is omitted for other systems and for interleaved slices.
-	CommittedPerS float64 `json:"committed_per_s,omitempty"`
-	// CommitUs is the commit latency of the traced writes: from the proposal to the reply, at the leader. It is empty if
-	// none were traced, and in results of earlier releases.
-	CommitUs Quantiles `json:"commit_us,omitzero"`
-	// Inflated names the lowest quantile of ResponseUs that send lag or a late network lab significantly increased in
-	// any run, such as "p99". That quantile and the higher ones are upper bounds.
-	Inflated string `json:"inflated,omitempty"`
-	// TailMeanUs is the mean response time of the slowest 1% of a run's operations, averaged over the runs.
-	TailMeanUs float64 `json:"tail_mean_us,omitempty"`
-	// PeakMemoryBytes and DiskBytes are the maxima over the nodes and runs; see NodeUsage.
-	PeakMemoryBytes float64 `json:"peak_memory_bytes,omitempty"`
-	DiskBytes       float64 `json:"disk_bytes,omitempty"`
-}
-
-// SteadyStep summarizes one step of the load schedule in one run. An operation belongs to the step in which it was
-// scheduled to start.
-type SteadyStep struct {
-	Run          int       `json:"run"`
-	Step         int       `json:"step"`       // 1-based
-	RatePerS     float64   `json:"rate_per_s"` // the configured rate
-	OfferedPerS  float64   `json:"offered_per_s"`
-	AchievedPerS float64   `json:"achieved_per_s"` // acknowledgements per second during the step
-	ResponseUs   Quantiles `json:"response_us"`
-	NotOK        int64     `json:"not_ok"` // failed, unknown or shed
-	// ReadResponseUs and WriteResponseUs are as in Steady.
-	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
-	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
-}
-
 // ClosedPoint is the result of an in-process, closed-loop benchmark at one concurrency and payload size.
 type ClosedPoint struct {
 	Proposers    int      `json:"proposers"`        // concurrent proposers
@@ -236,6 +187,8 @@ type ClosedPoint struct {
 	AllocsPerOp  float64  `json:"allocs_per_op"`     // process-wide heap allocations
 	Failed       int64    `json:"failed,omitempty"`  // failed proposals, including the warm-up
 	Failure      string   `json:"failure,omitempty"` // the first error
+	// Disturbed is set if other processes kept the host busy. PerS is then a lower bound, and times are upper bounds.
+	Disturbed bool `json:"disturbed,omitempty"`
 	// Why is a human-readable reason if the measurement is invalid. If N is 0, nothing was committed.
 	Why string `json:"why,omitempty"`
 }
@@ -270,6 +223,9 @@ type FaultSummary struct {
 	UnderStagesUs map[string]Quantiles `json:"under_stages_us,omitempty"`
 	// NoFailover is set if any trial had no failover. In that case, the quantiles above are empty, except for Under.
 	NoFailover *NoFailover `json:"no_failover,omitempty"`
+	// Disturbed is set if other processes kept the host busy during over a quarter of the outages, which are then upper
+	// bounds.
+	Disturbed bool `json:"disturbed,omitempty"`
 	// OutageLowerBound is set by [Open] if it corrected a stored outage only to a lower bound.
 	OutageLowerBound bool `json:"-"`
 }

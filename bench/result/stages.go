@@ -15,7 +15,7 @@ type StageRow struct {
 	CommitUs   int64  `csv:"committed_us"`
 	AppliedUs  int64  `csv:"applied_us"`
 	AnsweredUs int64  `csv:"answered_us"`
-	// Phase is "steady", or the kind of the fault that was active.
+	// Phase is "steady", "disturbed" for the time that absolute numbers omit, or the kind of the fault that was active.
 	Phase     string `csv:"phase,absent=steady"`
 	Run       int    `csv:"run,absent=0"` // Run, Term and Index identify the entry
 	Term      uint64 `csv:"term,absent=0"`

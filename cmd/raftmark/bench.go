@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -15,15 +13,12 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/live"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/reports"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // benchFlags are the flags of raftmark bench. Only the flags that are given override the scenario.
@@ -73,7 +68,7 @@ Exit codes: 0 ok, 1 run error, 2 usage or configuration error, 3 threshold faile
 			return f.service.Redactor().WithCommands(f.ssh, f.kubectl).Error(err)
 		},
 	}
-	cmd.AddCommand(newElectionsCommand(), newOverviewCommand(hostwatch.AwaitQuiet, bench.Run))
+	cmd.AddCommand(newElectionsCommand(), newOverviewCommand(bench.Run))
 	f.bind(cmd)
 	return cmd
 }
@@ -120,7 +115,7 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	for _, note := range f.notes { // printed once, after enterLab has re-executed the command
-		fmt.Fprintf(cmd.OutOrStdout(), "note: %s\n", note)
+		say(cmd.OutOrStdout(), "", "note: %s", note)
 	}
 	if f.dryRun {
 		return f.dry(cmd, scenarios)
@@ -174,12 +169,15 @@ func (f *benchFlags) one(
 	out := cmd.OutOrStdout()
 	rendered, renderErr := reports.Render(outcome.Dir)
 	if renderErr == nil {
-		fmt.Fprintf(out, "\n%s\n", rendered.Headline)
+		fmt.Fprintf(out, "\n%s\n\n", strings.TrimSpace(strings.TrimSuffix(rendered.Headline, rendered.Answer)))
 	}
 	outcome.Summary.FillFindings() // a load host may run an earlier release
 	printFindings(out, outcome.Summary)
 	if outcome.Summary.Verdict == result.VerdictOK {
 		printUndecided(out, outcome.Summary, f.continuation(s, outcome))
+	}
+	if rendered.Answer != "" {
+		fmt.Fprintf(out, "\n%s\n", rendered.Answer)
 	}
 	if renderErr == nil {
 		fmt.Fprintf(out, "report: %s\n", rendered.Page)
@@ -191,10 +189,13 @@ func (f *benchFlags) one(
 }
 
 // repeats returns how many runs of a scenario may be repeated after interference from other processes: about a third.
+// The runs of a round in slices are repeated together, and count once.
 func repeats(s bench.Scenario) int {
 	runs := s.Runs
 	for _, values := range s.Axes {
-		runs *= len(values)
+		if s.Interleave != "slices" {
+			runs *= len(values)
+		}
 	}
 	return (runs + 1) / 3
 }
@@ -209,88 +210,6 @@ func printLocations(cmd *cobra.Command, outcome bench.Outcome) {
 	if len(outcome.Down) > 0 {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: servers left down: %s\n", strings.Join(outcome.Down, ", "))
 	}
-}
-
-// printFindings prints the verdict, the validity findings, and the throughput and latency bounds of each overloaded arm
-// (benchmarked configuration). It prints each piece of advice only once.
-func printFindings(out io.Writer, summary result.Summary) {
-	fmt.Fprintf(out, "verdict: %s\n", summary.Verdict)
-	var advice []string
-	for _, arm := range summary.Arms {
-		if summary.Has(arm.Name, result.SeverityOverload) {
-			fmt.Fprintf(out, "  %s: OVERLOADED%s\n", arm.Name, overloadBounds(arm.Steady))
-		}
-		findings, counts := firstOfEach(summary.FindingsOf(arm.Name))
-		for _, f := range findings {
-			more := ""
-			if n := counts[f.Code]; n > alikeMax {
-				more = fmt.Sprintf(" (and %d more)", n-1)
-			}
-			if !f.Severity.Fails() {
-				if name := summary.Arms[0].Name; !shared(summary, f) {
-					fmt.Fprintf(out, "  %s: %s%s\n", arm.Name, f.Line(), more)
-				} else if arm.Name == name {
-					fmt.Fprintf(out, "  all arms: %s%s\n", f.Line(), more)
-				}
-				continue
-			}
-			fmt.Fprintf(out, "  %s: %s [%s]%s\n", arm.Name, f, f.Code, more)
-			if text := f.Advice(); text != "" && !slices.Contains(advice, text) {
-				advice = append(advice, text)
-			}
-		}
-	}
-	for _, text := range advice {
-		fmt.Fprintf(out, "advice: %s\n", text)
-	}
-}
-
-// alikeMax is the maximum number of findings with the same code that the console lists for an arm.
-const alikeMax = 3
-
-// firstOfEach counts the findings by code, and keeps only the first of a code that has more than alikeMax.
-func firstOfEach(findings []result.Finding) (kept []result.Finding, counts map[result.FindingCode]int) {
-	counts = map[result.FindingCode]int{}
-	for _, f := range findings {
-		counts[f.Code]++
-	}
-	for _, f := range findings {
-		if counts[f.Code] <= alikeMax || !slices.ContainsFunc(kept, func(k result.Finding) bool { return k.Code == f.Code }) {
-			kept = append(kept, f)
-		}
-	}
-	return kept, counts
-}
-
-// shared reports whether the result has several arms and all of them have the finding f.
-func shared(s result.Summary, f result.Finding) bool {
-	return len(s.Arms) > 1 && !slices.ContainsFunc(s.Arms, func(a result.Arm) bool {
-		return !slices.Contains(a.Validity, f.Line())
-	})
-}
-
-// overloadBounds formats the throughput and latency lower bounds of an overloaded arm. It returns "" if s is nil.
-func overloadBounds(s *result.Steady) string {
-	if s == nil {
-		return ""
-	}
-	text := fmt.Sprintf(": completed %.0f of %.0f ops/s", s.AchievedPerS, s.OfferedPerS)
-	if perS, ok := analysis.Committed(s); ok {
-		text = fmt.Sprintf(": committed %.0f writes/s, completed %.0f of %.0f ops/s in time", perS, s.AchievedPerS,
-			s.OfferedPerS)
-	}
-	// Omit a quantile that falls on unacknowledged operations: it would show the client's timeout, not a measurement.
-	lost := s.Failed + s.Unknown + s.Shed
-	if p50 := s.ResponseUs.P50; p50 != nil && lost < s.OK {
-		text += ", response time p50 ≥ " + table.Duration(*p50)
-	}
-	if p99 := s.ResponseUs.P99; p99 != nil && 99*lost < s.OK {
-		text += ", p99 ≥ " + table.Duration(*p99)
-	}
-	if lost > 0 {
-		text += fmt.Sprintf(", %.3g%% of operations not acknowledged", 100*float64(lost)/float64(lost+s.OK))
-	}
-	return text
 }
 
 // invalidError returns the error for exit code 5 (invalid or overloaded). It lists the affected arms, unless all arms
@@ -341,7 +260,7 @@ func verdict(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Threshold, 
 			return exit.Usage(err)
 		}
 		for i, held := range answers {
-			fmt.Fprintf(cmd.OutOrStdout(), "threshold: %s\n", sentences[i])
+			say(cmd.OutOrStdout(), "", "threshold: %s", sentences[i])
 			failed = failed || held == bench.HeldNo
 			unresolved = unresolved || held == bench.HeldUnknown
 		}

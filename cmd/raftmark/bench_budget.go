@@ -75,7 +75,8 @@ func printUndecided(out io.Writer, summary result.Summary, command []string) {
 	}) {
 		return
 	}
-	fmt.Fprintf(out, "%s; to measure until %s: %s\n", open, goal, child.Quote(command...))
+	say(out, "", "%s; to measure until %s:", open, goal)
+	fmt.Fprintf(out, "  %s\n", child.Quote(command...)) // on one line, so that it can be copied
 }
 
 // continuation returns the command that adds rounds to a result. If that is impossible, as for a result without

@@ -41,7 +41,7 @@ func TestOnlyInconclusiveResultSuggestsACommand(t *testing.T) {
 		if c.want != "" {
 			c.want += ": raftmark bench quick\n"
 		}
-		if out.String() != c.want {
+		if strings.ReplaceAll(out.String(), "\n  ", " ") != c.want {
 			t.Errorf("got %q, want %q", out.String(), c.want)
 		}
 	}

@@ -194,7 +194,7 @@ func TestScenarioIsValidatedAfterFlagsAreApplied(t *testing.T) {
 		var out bytes.Buffer
 		got := run(t.Context(), append([]string{"bench", "--dry-run", name}, strings.Fields(c.flags)...), &out, &out)
 		for _, want := range c.wantSubstrings {
-			if got != int(c.code) || !strings.Contains(out.String(), want) {
+			if got != int(c.code) || !containsWrapped(out.String(), want) {
 				t.Errorf("scenario %q, flags %s: got exit code %d and output %q, want exit code %d and output that contains %q",
 					c.scenario, c.flags, got, out.String(), c.code, want)
 			}

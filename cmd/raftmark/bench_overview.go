@@ -27,14 +27,11 @@ const overviewDescription = "Commit latency, throughput, batching and pipelining
 // overviewCommand implements raftmark bench overview, which runs five scenarios. Each scenario is called a part.
 type overviewCommand struct {
 	benchFlags
-	measure    func(context.Context, bench.Options) (bench.Outcome, error)
-	awaitQuiet func(context.Context) error
+	measure func(context.Context, bench.Options) (bench.Outcome, error)
 }
 
-func newOverviewCommand(
-	awaitQuiet func(context.Context) error, measure func(context.Context, bench.Options) (bench.Outcome, error),
-) *cobra.Command {
-	o := &overviewCommand{measure: measure, awaitQuiet: awaitQuiet}
+func newOverviewCommand(measure func(context.Context, bench.Options) (bench.Outcome, error)) *cobra.Command {
+	o := &overviewCommand{measure: measure}
 	cmd := &cobra.Command{
 		Use:   overview.Name + " [FILE.yaml ...]",
 		Short: "Measure commit latency, throughput, batching and pipelining, and failover, and show them on one page",
@@ -46,8 +43,8 @@ func newOverviewCommand(
   What does a leader failure cost?      standard, and failover-loaded at 70% of the sustained rate
 
 Each part is an ordinary result with its own report. A scenario file replaces the part that has its name. If a part is
-invalid or fails, the page says so, and the other parts still run. A run that other processes disturb is repeated. If
-they keep the host busy for the first 15 seconds, nothing is measured, and the exit code is 5.
+invalid or fails, the page says so, and the other parts still run. On a busy host, numbers come from the undisturbed
+time, or are given as bounds.
 
 The exit code is the most severe one of the parts; see raftmark bench --help. A cluster that does not keep up or
 recover in failover-loaded is a result, not an error.`,
@@ -130,7 +127,7 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 		return exit.Usage(err)
 	}
 	for _, note := range format.Distinct(o.notes...) {
-		cmd.Printf("note: %s\n", note)
+		say(cmd.OutOrStderr(), "", "note: %s", note)
 	}
 	usual := outputDir("", overview.Name)
 	dir, parent := cmp.Or(o.out, usual), cmp.Or(o.out, filepath.Dir(usual))
@@ -149,9 +146,6 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 			}
 		}
 		return nil
-	}
-	if err := o.awaitQuiet(cmd.Context()); err != nil {
-		return err
 	}
 	if err := index.Write(dir); err != nil {
 		return fmt.Errorf("create the overview: %w", err)

@@ -40,8 +40,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
 		var scenariosRun []string
-		noWait := func(context.Context) error { return nil }
-		cmd := newOverviewCommand(noWait, func(_ context.Context, o bench.Options) (bench.Outcome, error) {
+		cmd := newOverviewCommand(func(_ context.Context, o bench.Options) (bench.Outcome, error) {
 			if scenariosRun = append(scenariosRun, o.Scenario.Name); o.Scenario.Name == overview.Loaded {
 				scenariosRun[len(scenariosRun)-1] += "@" + o.Scenario.Load.Rate.String()
 			}
@@ -92,7 +91,7 @@ func TestOverviewDryRunAndUsageErrors(t *testing.T) {
 
 func TestOverviewSettingAppliesToPartsThatDoNotVaryIt(t *testing.T) {
 	o := &overviewCommand{benchFlags: benchFlags{axes: []string{"transport=quic", "log=segments"}}}
-	all, err := o.scenarios(newOverviewCommand(nil, nil), nil)
+	all, err := o.scenarios(newOverviewCommand(nil), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,7 +108,7 @@ func TestLoadedPartFollowsTransportsOfCustomSearch(t *testing.T) {
 	if err := os.WriteFile(file, []byte("name: throughput\ntransport: quic\nsaturation: {}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	all, err := new(overviewCommand).scenarios(newOverviewCommand(nil, nil), []string{file})
+	all, err := new(overviewCommand).scenarios(newOverviewCommand(nil), []string{file})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,7 +121,7 @@ func TestLoadedPartFollowsTransportsOfCustomSearch(t *testing.T) {
 // which accepts few flags, so the advice must name only those flags. Findings that cannot occur in an overview are
 // exempt.
 func TestFindingAdviceNamesOnlyOverviewFlags(t *testing.T) {
-	flags := newOverviewCommand(nil, nil).Flags()
+	flags := newOverviewCommand(nil).Flags()
 	for _, kind := range finding.Catalog() {
 		isExempt := slices.Contains([]string{finding.HostVersion, finding.HostBuild, finding.ServerDown}, kind.Code) ||
 			kind.Code == finding.SafetyUntested || kind.Code == finding.PipelineUntested

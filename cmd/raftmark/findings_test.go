@@ -69,7 +69,7 @@ func TestOutputDistinguishesOverloadFromBusyHost(t *testing.T) {
 		printFindings(&out, s)
 		err := verdict(nil, bench.Outcome{Summary: s}, nil, nil)
 		text := fmt.Sprint(&out, err)
-		if exit.Of(err) != exit.Invalid || !strings.Contains(text, c.want) || strings.Contains(text, c.unwanted) ||
+		if exit.Of(err) != exit.Invalid || !containsWrapped(text, c.want) || containsWrapped(text, c.unwanted) ||
 			strings.Contains(text, "fast") || !strings.Contains(err.Error(), " in slow ") {
 			t.Errorf("result invalid because %s: got exit code %d and output\n%s\n"+
 				"want advice that fits this reason, only for the configuration named slow", c.reason, exit.Of(err), text)

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -30,7 +31,7 @@ func runInProcess(ctx context.Context, args ...string) (code int, stdout, stderr
 func wantRun(t *testing.T, want int, substr string, args ...string) string {
 	t.Helper()
 	code, stdout, stderr := runInProcess(t.Context(), args...)
-	if code != want || !strings.Contains(stdout+stderr, substr) {
+	if code != want || !containsWrapped(stdout+stderr, substr) {
 		t.Fatalf("raftmark %s: got exit code %d, want %d with %q\n%s%s",
 			strings.Join(args, " "), code, want, substr, stdout, stderr)
 	}
@@ -339,4 +340,9 @@ func TestLoadRefusesBadInput(t *testing.T) {
 	if elapsed := time.Since(start); elapsed > 5*time.Second {
 		t.Errorf("load on a closed port failed after %v, want at most 5s", elapsed)
 	}
+}
+
+// containsWrapped is like strings.Contains, but the phrase may be wrapped in the text.
+func containsWrapped(text, phrase string) bool {
+	return strings.Contains(text, phrase) || strings.Contains(regexp.MustCompile(`\n *`).ReplaceAllString(text, " "), phrase)
 }

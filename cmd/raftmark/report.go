@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/commands/study"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/network"
 )
@@ -74,7 +75,7 @@ func renderedText(r reports.Rendered) string {
 	if r.Stamp != "" {
 		fmt.Fprintf(&b, "%s\n", r.Stamp)
 		for _, reason := range r.Reasons {
-			fmt.Fprintf(&b, "  - %s\n", reason)
+			b.WriteString(format.Hang("  - ", "    ", reason))
 		}
 		b.WriteString("\n")
 	}

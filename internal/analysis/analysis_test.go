@@ -40,7 +40,9 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 			arm: result.Arm{Saturation: &result.Saturation{Step: 1.2, Runs: []result.SaturationRun{
 				{KneePerS: ptr(500), Bound: result.BoundGenerator}, {Bound: result.BoundSystem},
 			}}},
-			want: []Metric{{Key{Throughput, Knee}, stats.Group{Values: []float64{500}, LowerBound: true, Step: 1.2}, 1}},
+			want: []Metric{{
+				Key: Key{Throughput, Knee}, Group: stats.Group{Values: []float64{500}, LowerBound: true, Step: 1.2}, Missing: 1,
+			}},
 		},
 		"fault trials": {
 			arm: result.Arm{Faults: []result.FaultSummary{{Kind: leaderKill}, {Kind: result.KindNoOp}}},
@@ -49,8 +51,8 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 				{Kind: result.KindNoOp, OutageMs: 1}, {Arm: "other", Kind: leaderKill, OutageMs: 1},
 			}},
 			want: []Metric{
-				{Key{Outage, leaderKill}, stats.Group{Values: []float64{3000, 7000}, LowerBound: true}, 0},
-				{Key{Leaderless, leaderKill}, stats.Group{Values: []float64{2000}}, 1},
+				{Key: Key{Outage, leaderKill}, Group: stats.Group{Values: []float64{3000, 7000}, LowerBound: true}},
+				{Key: Key{Leaderless, leaderKill}, Group: stats.Group{Values: []float64{2000}}, Missing: 1},
 			},
 		},
 		"transport benchmark": {

@@ -121,7 +121,7 @@ func rules(r *result.Result, all []*series) func(*series) stats.Rule {
 	return func(s *series) stats.Rule {
 		rule := stats.Rule{Comparisons: primary, HigherIsBetter: s.HigherIsBetter()}
 		switch sequential := r.Summary.Sequential; {
-		case sequential != nil && s.Decisive(): // one correction for all subsets of the arms, so that they agree
+		case sequential != nil && s.Decisive(sequential): // one correction for all subsets of the arms, so that they agree
 			return PairRule(sequential, s.Key)
 		case sequential != nil:
 			rule.Comparisons = max(total, sequential.Comparisons)
@@ -188,13 +188,16 @@ func withoutAxes(k Key, axes []string) Key {
 func Comparison(e result.Estimate) stats.Comparison {
 	return stats.Comparison{
 		Ratio: e.Ratio, Low: orZero(e.Low), High: cmp.Or(orZero(e.High), math.Inf(1)), Outcome: stats.Outcome(e.Outcome),
-		MoreRuns: e.MoreRuns, NeedsLongRun: e.NeedsLongRun,
+		MoreRuns: e.MoreRuns, NeedsLongRun: e.NeedsLongRun, StallsDiffer: e.StallsDiffer,
 	}
 }
 
 // Estimate converts a comparison to the form that results store. The ratio must not be NaN.
 func Estimate(c stats.Comparison) result.Estimate {
-	e := result.Estimate{Ratio: c.Ratio, Outcome: string(c.Outcome), MoreRuns: c.MoreRuns, NeedsLongRun: c.NeedsLongRun}
+	e := result.Estimate{
+		Ratio: c.Ratio, Outcome: string(c.Outcome), MoreRuns: c.MoreRuns, NeedsLongRun: c.NeedsLongRun,
+		StallsDiffer: c.StallsDiffer,
+	}
 	if c.Low > 0 {
 		e.Low = &c.Low
 	}

@@ -3,7 +3,6 @@ package analysis
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -45,6 +44,8 @@ type Metric struct {
 	stats.Group
 	// Missing counts the runs or trials without a value. Omitting them may bias the remaining values.
 	Missing int
+	// Disturbed is set by [AbsoluteMetrics] if a busy host makes the values worse than the true ones.
+	Disturbed bool
 }
 
 // metrics collects metrics in the order in which they are first added.
@@ -106,7 +107,8 @@ func Method(r *result.Result) string {
 	return ""
 }
 
-// Metrics returns all comparable metrics of an arm. They have rounds only if [Stopping] says that it is paired.
+// Metrics returns all comparable metrics of an arm, for comparisons within its result. They cover disturbed time too,
+// because a disturbance reaches all arms. They have rounds only if [Stopping] says that the arm is paired.
 func Metrics(r *result.Result, arm *result.Arm) []Metric {
 	ms := metrics{byKey: map[Key]*Metric{}}
 	ms.addClosed(arm)
@@ -121,7 +123,11 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 			m.Rounds = nil
 		}
 		m.Final = r.Summary.Sequential != nil && slices.Contains(r.Summary.Sequential.Final, arm.Name)
-		tail := m.Name == TailMean || m.Name == ResponseP99 || m.Definition().PartOf == ResponseP99
+		tail := m.Name == TailMean || m.Name == metric.SlowestOf100 || m.Name == ResponseP99 ||
+			m.Definition().PartOf == ResponseP99
+		if tail && m.At == "" && arm.Steady != nil {
+			m.Stalls = arm.Steady.Stalls
+		}
 		if tail && m.At == "" && (m.Stopping.Fixed || m.Stopping.Precision > 0) {
 			m.NeedsLong, m.Long = true, longRounds(arm, m.Rounds)
 			if slices.ContainsFunc(r.Summary.FindingsOf(arm.Name), stallDiscarded) {
@@ -135,110 +141,22 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 	return all
 }
 
-func stallDiscarded(f result.Finding) bool { return f.Code == finding.StallDiscarded }
-
-// LongRunOperations is the minimum number of measured operations of a long run. A shorter run on a new cluster can miss
-// a stall that comes every 10,000 entries, such as a snapshot.
-const LongRunOperations = 12_000
-
-// longRounds returns those of the rounds in which the arm's steady phase was long.
-func longRounds(arm *result.Arm, rounds []int) []int {
-	runs := SteadyRuns(arm)
-	return slices.DeleteFunc(slices.Clone(rounds), func(round int) bool {
-		return runs[round-1].ResponseUs.N < LongRunOperations
-	})
-}
-
-// keptUpMin is the minimum fraction of the offered rate that a run must achieve to count as keeping up.
-const keptUpMin = 0.99
-
-// SteadyRuns returns the steady phase of each run. An arm with a single run stores only its total.
-func SteadyRuns(arm *result.Arm) []result.SteadyRun {
-	if s := arm.Steady; s != nil && len(arm.SteadyRuns) == 0 {
-		return []result.SteadyRun{{
-			AchievedPerS: s.AchievedPerS, ResponseUs: s.ResponseUs, Inflated: s.Inflated, TailMeanUs: s.TailMeanUs,
-			ReadResponseUs: s.ReadResponseUs, WriteResponseUs: s.WriteResponseUs,
-			CommittedPerS: s.CommittedPerS,
-		}}
+// AbsoluteMetrics is like [Metrics], for comparisons with another result. It omits disturbed time.
+func AbsoluteMetrics(r *result.Result, arm *result.Arm) []Metric {
+	own := *arm
+	own.SteadyRuns, own.ClosedRuns = slices.Clone(arm.QuotableRuns()), arm.QuotableClosedRuns()
+	for i := range own.SteadyRuns {
+		own.SteadyRuns[i].Whole = nil
 	}
-	return arm.SteadyRuns
-}
-
-func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
-	if arm.Steady == nil {
-		return
+	all := Metrics(r, &own)
+	for i, m := range all {
+		disturbed := m.At == "" && arm.Steady != nil && arm.Steady.Disturbed ||
+			slices.ContainsFunc(arm.Closed, func(p result.ClosedPoint) bool { return p.Disturbed && ClosedPoint(p) == m.At }) ||
+			slices.ContainsFunc(arm.Faults, func(f result.FaultSummary) bool { return f.Disturbed && f.Kind == m.At })
+		all[i].Stalls = 0 // the other result has another length, and may have no counts
+		all[i].Disturbed = disturbed && m.Definition().Timed()
 	}
-	runs := SteadyRuns(arm)
-	// Compare throughput only if some arm was overloaded. Otherwise it just equals the offered rate.
-	limited, overloaded, abandoned, byRun := false, false, false, map[int]finding.Values{}
-	for _, f := range r.Summary.Findings {
-		limited = limited || f.Severity == result.SeverityOverload
-		if f.Severity == result.SeverityOverload && f.Arm == arm.Name {
-			overloaded, abandoned = true, abandoned || f.Values[finding.Abandoned] == true
-			if f.Values[finding.WaitedP50] != nil {
-				byRun[f.Run] = f.Values
-			}
-		}
-	}
-	// Among many rounds, some have send lag in their tail. Omitting those would select rounds by their latency, so they
-	// stay unless they are the majority.
-	inflated := slices.DeleteFunc(slices.Clone(runs), func(run result.SteadyRun) bool { return run.Inflated == "" })
-	tolerated := r.Summary.Sequential != nil && 2*len(inflated) <= len(runs)
-	for i, run := range runs {
-		if ms.round = i + 1; tolerated {
-			run.Inflated = ""
-		}
-		if _, late := Committed(arm.Steady); limited && late && committedMore(run.CommittedPerS, run.AchievedPerS) {
-			m := ms.add(Throughput, "", run.CommittedPerS)
-			m.LowerBound = m.LowerBound || !OnlyWrites(arm)
-		} else if limited { // only a lower bound if the run kept up, or if timed-out operations were not counted
-			m, keptUp := ms.add(Throughput, "", run.AchievedPerS), run.AchievedPerS >= keptUpMin*run.OfferedPerS
-			m.LowerBound = m.LowerBound || !overloaded || abandoned || keptUp && run.OfferedPerS > 0
-		}
-		known := func(response *float64, name string) float64 { // caps censored values at the time actually waited
-			if waited, ok := byRun[max(1, run.Run)][name].(float64); ok && waited > 0 {
-				return min(orZero(response), waited)
-			}
-			return orZero(response)
-		}
-		if finding.Inflates(run.Inflated, "p99") && !overloaded { // an inflated p99 is only an upper bound
-			run.ResponseUs.P99, run.TailMeanUs = nil, 0
-		}
-		if run.Inflated == "p50" && !overloaded {
-			run.ResponseUs.P50 = nil
-		}
-		ms.add(ResponseP50, "", known(run.ResponseUs.P50, finding.WaitedP50)).LowerBound = overloaded
-		ms.add(ResponseP99, "", known(run.ResponseUs.P99, finding.WaitedP99)).LowerBound = overloaded
-		ms.add(TailMean, "", run.TailMeanUs).LowerBound = overloaded
-		ms.addParts(&run, overloaded, byRun[max(1, run.Run)] != nil)
-	}
-	for _, f := range metric.Steady.Fields() {
-		if !f.Secondary || f.Name == TailMean || f.PartOf != "" {
-			continue // added above, with corrections
-		}
-		for i := range arm.SteadyRuns {
-			ms.round = i + 1
-			ms.addField(f, "", &arm.SteadyRuns[i])
-		}
-		if len(arm.SteadyRuns) == 0 {
-			ms.addField(f, "", arm.Steady)
-		}
-	}
-}
-
-// addParts adds the response times of the reads and of the writes. A censored run has none: it records failed
-// operations at their timeout, and the time actually waited is not stored by operation.
-func (ms *metrics) addParts(run *result.SteadyRun, overloaded, censored bool) {
-	for _, f := range metric.Steady.Fields() {
-		if f.PartOf == "" {
-			continue
-		}
-		v, _ := f.Value(run)
-		if censored || !overloaded && finding.Inflates(run.Inflated, strings.TrimPrefix(f.Name, f.Family()+".")) {
-			v = 0
-		}
-		ms.add(f.Name, "", v).LowerBound = overloaded
-	}
+	return all
 }
 
 func (ms *metrics) addClosed(arm *result.Arm) {

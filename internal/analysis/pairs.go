@@ -48,10 +48,21 @@ func ModeledLoss(arms ...result.Arm) (modeled, mixed bool) {
 	return modeled, modeled && quic
 }
 
-// Decisive reports whether an experiment with a budget must decide the metric. The mean of the tail stands in for p99,
-// which jumps between two values if about 1% of the operations are delayed.
-func (k Key) Decisive() bool {
-	return k.At != AllPoints && !k.Part() && (k.Definition().Robust || k.Name == TailMean || k.Name == Outage)
+// DecisiveMetrics returns the metrics that an experiment with a budget must decide. p99 is not among them, because it
+// jumps between two values if about 1% of the operations are delayed.
+func DecisiveMetrics() []string {
+	return []string{Throughput, ResponseP50, ServiceP50, metric.CommitP50, metric.ResponseP90, metric.SlowestOf100, Outage}
+}
+
+// Decisive reports whether the experiment s had to decide the metric. s may be nil.
+func (k Key) Decisive(s *result.Sequential) bool {
+	if s == nil || k.At == AllPoints {
+		return false
+	}
+	if s.Metrics == nil { // an older result
+		return slices.Contains([]string{Throughput, ResponseP50, ServiceP50, TailMean, Outage}, k.Name)
+	}
+	return slices.Contains(s.Metrics, k.Name)
 }
 
 // robustWeight is the error rate of a comparison of medians or throughputs, relative to one of tails or outages. Only
@@ -89,7 +100,7 @@ func Decide(r *result.Result) {
 	conditions, pairs, effects := Conditions(arms), []result.Pair{}, 0
 	var groups [][2]stats.Group
 	_, all := seriesOf(r)
-	for _, s := range slices.DeleteFunc(all, func(s *series) bool { return !s.Decisive() }) {
+	for _, s := range slices.DeleteFunc(all, func(s *series) bool { return !s.Decisive(r.Summary.Sequential) }) {
 		effects += stats.NewMatrix(s.cells).Comparisons()
 		for a, from := range s.arms {
 			for b := a + 1; b < len(s.arms); b++ {

@@ -28,7 +28,7 @@ type Selector struct {
 	At        string // "" selects all fault kinds or load levels
 }
 
-var selectorForm = regexp.MustCompile(`^([a-z_]+)(?:\.([a-z0-9.]+))?(?:\[([^\]]+)\])?$`)
+var selectorForm = regexp.MustCompile(`^([a-z_][a-z0-9_]*)(?:\.([a-z0-9.]+))?(?:\[([^\]]+)\])?$`)
 
 // ParseSelector parses a name such as response.p99, outage, outage.p95[leader-kill] or throughput[proposers=64].
 func ParseSelector(text string) (Selector, error) {

@@ -24,6 +24,15 @@ func LowerPriority(group, niceness int) error {
 	return nil
 }
 
+// Niceness returns the nice value of this process, which its children inherit, or nil if it is unknown.
+func Niceness() *int {
+	value, err := niceValue(0)
+	if err != nil {
+		return nil
+	}
+	return &value
+}
+
 // nicer returns own plus niceness, capped at NicenessMax. The result is never below own, which would require root.
 func nicer(own, niceness int) int { return min(own+niceness, NicenessMax) }
 

@@ -5,6 +5,8 @@ const (
 	// AdviceOverload is the advice for any finding that is caused by overload.
 	AdviceOverload = "The offered load exceeds the capacity of this configuration. To measure its latency, lower the " +
 		"rate or change the configuration. To find its maximum rate, run the saturation scenario."
+	// AdviceBusy is the advice for any finding that other processes may have caused.
+	AdviceBusy  = "Other processes kept the host busy. Stop them, or use another host."
 	adviceNoise = "The load generator or the host was short of CPU time. Repeat the run on a quieter machine, or with a " +
 		"lower rate."
 	adviceUnsafe = "Keep the result directory and the nodes' data. raftmark check DIR repeats the check."
@@ -167,7 +169,9 @@ var catalog = []Kind{
 		Advice: "Latencies include the stalls if the nodes use that disk. Prefer a disk that no other host shares."},
 	{Code: HostBusy, Severity: warning, Noise: true,
 		Message: "other processes used at least {percent:0}% of the CPUs for {busy_s:1} s of {observed_s:1} s",
-		Advice:  "Stop the other processes, or use another host."},
+		Advice:  AdviceBusy},
+	{Code: OnlyBounds, Severity: warning, Advice: AdviceBusy,
+		Message: "too little undisturbed time remained, so the {what} is only a bound"},
 	// The next two codes appear only in results of earlier versions.
 	{Code: LateSends, Severity: invalid, Noise: true, Advice: adviceNoise,
 		Message: "the generator was late: {late:0} of {sends:0} sends were more than {limit_ms:d} late, above " +
@@ -262,7 +266,8 @@ var catalog = []Kind{
 		Message: "a round in slices was discarded because of this arm, so its tail may be worse than reported",
 		Advice:  "Unless the arm is overloaded, look for the stall in a longer steady phase."},
 	{Code: WholeRuns, Severity: note,
-		Message: "from round {round:0} on, the arms were measured in whole runs, because slices would mislead"},
+		Message: "in round {round:0}, the arms changed to whole runs, because slices would mislead",
+		old:     []string{"from round {round:0} on, the arms were measured in whole runs, because slices would mislead"}},
 	// Network lab.
 	{Code: WireLate, Severity: invalid, Noise: true, Advice: adviceNoise,
 		Message: "late packets in the network lab can have changed the result ({late_ms:1} ms late at p99)",

@@ -37,6 +37,7 @@ const (
 	LatencyInflated          = "latency-inflated"
 	HostPaused               = "host-paused"
 	DiskStalled              = "host-disk-stalled"
+	OnlyBounds               = "only-bounds"
 	HostBusy                 = "host-busy"
 	ConcurrencyLimit         = "concurrency-limit"
 	LateSends                = "late-sends"

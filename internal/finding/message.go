@@ -25,9 +25,14 @@ const (
 	Refused = "refused"
 	// Noisy is true if host noise caused the finding, although its Kind does not have Noise set.
 	Noisy = "noise"
+	// Undisturbed is set on a symptom of overload if the host disturbed its run. It is Absent if the undisturbed time
+	// does not show the symptom, and Unknown if that time is too short to tell. It is Suspect if only a disk stall or
+	// steal explains the symptom, which the system may have caused.
+	Undisturbed, Absent, Unknown, Suspect = "undisturbed", "absent", "unknown", "suspect"
 	// AfterFault is true if a fault had been injected, which may have caused the finding.
 	AfterFault = "after_fault"
-	// Backlog is true if the throughput shortfall is far larger than send lag can explain.
+	// Backlog is true if the throughput shortfall is far larger than send lag can explain, or if latency rose
+	// throughout the phase.
 	Backlog = "backlog"
 	// Abandoned is true if operations timed out or failed before the measurement ended. The system may still have
 	// completed them, so the achieved rate is a lower bound on its capacity.

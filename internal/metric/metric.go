@@ -92,6 +92,9 @@ func (m Metric) In(sources ...Source) bool {
 	return slices.ContainsFunc(sources, func(s Source) bool { return len(s.Family(m.Family())) > 0 })
 }
 
+// Timed reports whether the metric depends on the host's speed, unlike a size or a count.
+func (m Metric) Timed() bool { return m.Unit != Bytes && m.Unit != Count }
+
 // Gated reports whether stored results contain the metric in a form that thresholds and comparisons can use.
 func (m Metric) Gated() bool { return m.In(Steady, Closed, Knee, Fault) }
 

@@ -4,6 +4,9 @@ package metric
 const (
 	Throughput         = "throughput"
 	ResponseP50        = "response.p50"
+	ResponseP90        = "response.p90"
+	ResponseP95        = "response.p95"
+	SlowestOf100       = "slowest_of_100"
 	ResponseP99        = "response.p99"
 	ReadResponseP50    = "read_response.p50"
 	ReadResponseP99    = "read_response.p99"
@@ -51,6 +54,9 @@ var metrics = []Metric{
 	{Name: TotalThroughput, HigherIsBetter: true, AB: loaded("ops/s", 0)},
 	{Name: ResponseP50, Label: "p50 latency", Unit: Micros, Robust: true, AB: &AB{Unit: "µs", Minimum: 1, Load: OpenLoop}},
 	{Name: ResponseP99, Label: "p99 latency", Unit: Micros, AB: &AB{Unit: "µs", Minimum: 1, Load: OpenLoop, LimitMin: 1}},
+	{Name: ResponseP90, Label: "p90 latency", Unit: Micros, Secondary: true, Optional: true},
+	{Name: ResponseP95, Label: "p95 latency", Unit: Micros, Secondary: true, Optional: true},
+	{Name: SlowestOf100, Label: "latency of the slowest of 100", Unit: Micros, Secondary: true, Optional: true},
 	{Name: TailMean, Label: "mean latency of the slowest 1%", Unit: Micros, Secondary: true, Optional: true},
 	{Name: ServiceP50, Label: "p50 latency", Unit: Micros, Robust: true, AB: serial("µs", 1)},
 	{Name: ServiceP99, Label: "p99 latency", Unit: Micros, AB: loaded("µs", 1)},
@@ -106,6 +112,7 @@ var fields = map[Source][]Field{
 		field(WriteResponseP99, "WriteResponseUs.P99", "write-response-p99-sec", "write_response", "write response p99"),
 		field(CommitP50, "CommitUs.P50", "commit-p50-sec", "commit", "commit p50"),
 		field(CommitP99, "CommitUs.P99", "commit-p99-sec", "commit", "commit p99"),
+		field(SlowestOf100, "SlowestOf100Us", "slowest-of-100-sec", "slowest_of_100", "slowest of 100"),
 	},
 	Closed: {
 		field(Throughput, "PerS", "op/s", "rate", "rate"),

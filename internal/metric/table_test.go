@@ -69,7 +69,7 @@ func syntheticResult(worseFamily string) *result.Result {
 			}
 		}
 		arm := result.Arm{
-			Name: name, Steady: &result.Steady{}, Saturation: &result.Saturation{},
+			Name: name, Steady: &result.Steady{StallUs: 50_000}, Saturation: &result.Saturation{},
 			Faults: []result.FaultSummary{{Kind: result.KindLeaderKill, Trials: 6}},
 		}
 		fillRecord(metric.Steady, arm.Steady, 0)
@@ -192,7 +192,8 @@ func checkCompare(t *testing.T, m metric.Metric) {
 	if gateOutcome(t, unchangedResult, m.Name) != versus.GateHeld || gateOutcome(t, worse, m.Name) != versus.GateFailed {
 		t.Error("compare: a limit on the metric does not distinguish a regression from no change")
 	}
-	if got := gateOutcome(t, worse, ""); (got == versus.GateHeld) != m.Secondary {
+	secondaryFamily := metric.Named(m.Family()).Secondary // the whole family is worse
+	if got := gateOutcome(t, worse, ""); (got == versus.GateHeld) != secondaryFamily {
 		t.Errorf("compare: got gate outcome %d for a limit without a metric name, "+
 			"want a failure for a primary metric and a pass for a secondary metric",
 			got)

@@ -39,6 +39,8 @@ type Group struct {
 	// equivalent to another only by the evidence of long runs. Long holds their round numbers.
 	NeedsLong bool
 	Long      []int
+	// Stalls is the number of stalls that a tail metric can miss. Equivalence needs them within the margin too.
+	Stalls int
 }
 
 // Mean returns the geometric mean, which is the statistic that [Rule] compares.
@@ -91,6 +93,8 @@ type Comparison struct {
 	MoreRuns int
 	// NeedsLongRun is set if the outcome is inconclusive only because no long runs confirm the equivalence.
 	NeedsLongRun bool
+	// StallsDiffer is set if the outcome is inconclusive only because of [Group.Stalls].
+	StallsDiffer bool
 	// Imprecise is set if [Stopping.Precision] needs more rounds. It is never set for a lower bound, whose interval
 	// cannot become narrow.
 	Imprecise bool
@@ -162,6 +166,7 @@ type summary struct {
 	stopping       Stopping
 	needsLong      bool
 	long           []int
+	stalls         int
 }
 
 func summarize(g Group) summary {
@@ -176,6 +181,7 @@ func summarize(g Group) summary {
 	if s.n > 0 {
 		s.mean, s.byRound, s.final = stat.Mean(logs, nil), byRound(g.Rounds, logs), g.Final
 		s.stopping, s.needsLong, s.long = g.Stopping, g.NeedsLong, g.Long
+		s.stalls = g.Stalls
 	}
 	if s.n > 1 {
 		s.variance = max(0, stat.Variance(logs, nil)) // rounding can make it negative for equal values
@@ -203,6 +209,9 @@ func estimate(terms []term) (sum float64) {
 // contrast estimates a weighted sum of log means whose weights add up to zero.
 func (r Rule) contrast(terms []term) Comparison {
 	c := r.evaluate(terms, func(more int) Outcome { return r.decide(terms, more) })
+	if c.Outcome == Equivalent && !stallsAgree(terms, r.margin()) {
+		c.Outcome, c.StallsDiffer = Inconclusive, true
+	}
 	if c.Outcome == Equivalent && !longRunsAgree(terms, r.margin()) {
 		c.Outcome, c.NeedsLongRun = Inconclusive, true
 	}

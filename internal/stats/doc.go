@@ -32,7 +32,15 @@
 // independent of the estimate, so a t interval at half the error rate keeps its coverage. At the end of a budget, and
 // for a fixed number of rounds, the interval is the plain paired t interval. Otherwise it is that of a [Sequence]. The
 // tests measure coverage and power with heavy-tailed, skewed and unequally noisy rounds, and with arms that leave
-// early.
+// early:
+//
+//	go test ./internal/stats -run 'Stopping|Bounded' -v -attempts 3000
+//
+// Near a ratio of 1, the interval must be narrower than the precision, so that a true difference of that size is found
+// 9 times in 10. With a precision above 5% or none, the outcome ends the rounds: the interval is then that of a
+// [Sequence], or at the budget's end paired t at half the error rate. The kth extension of a result divides the error
+// rate of a t interval by 2k(k+1). The error rate of 5% is divided among the pairs, and a median response time or a
+// throughput gets three times the share of any other metric, because only they can reveal a few percent in minutes.
 //
 // # Sequential comparison
 //

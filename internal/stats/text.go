@@ -14,6 +14,8 @@ func (r Rule) Describe(c Comparison, unit string) string {
 		return fmt.Sprintf("equivalent within %.3g%%", 100*cmp.Or(r.Margin, DefaultMargin))
 	case c.NeedsLongRun:
 		return "inconclusive, " + NeedsLongRun
+	case c.StallsDiffer:
+		return "inconclusive, " + StallsDiffer
 	case c.MoreRuns >= MoreRunsMax:
 		return fmt.Sprintf("inconclusive, %d or more %ss needed", MoreRunsMax, unit)
 	case c.MoreRuns == 1:
@@ -26,6 +28,9 @@ func (r Rule) Describe(c Comparison, unit string) string {
 
 // NeedsLongRun is the reason that reports give for [Comparison.NeedsLongRun].
 const NeedsLongRun = "no long run rules out rare stalls"
+
+// StallsDiffer is the reason that reports give for [Comparison.StallsDiffer].
+const StallsDiffer = "one side stalled more often"
 
 // Wider returns a remark to follow a decided outcome whose interval is wider than the precision, and otherwise "". An
 // interval that is unbounded, and a precision of 0, need no remark.

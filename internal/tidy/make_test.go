@@ -60,10 +60,8 @@ func (s makeSandbox) make(args ...string) (output string, ok bool) {
 	return s.run("make", append([]string{"-f", "checkout/Makefile", "-o", "build", "GO=true"}, args...)...)
 }
 
-// "make bench-smoke" accepts an invalid benchmark result (exit code 5) only if host interference can explain it. This
-// test uses fake summary files, in which each reason is a finding. A test in package bench checks which findings
-// .ci/smoke tolerates in a real summary file.
-func TestSmokeTestToleratesOnlyHostInterference(t *testing.T) {
+// "make bench-smoke" has no policy of its own. This test uses fake summary files, in which each reason is a finding.
+func TestSmokeTestNeedsValidResultWithReport(t *testing.T) {
 	const generatorLate = "generator-late"
 	for name, c := range map[string]struct {
 		exitCode     int
@@ -72,7 +70,7 @@ func TestSmokeTestToleratesOnlyHostInterference(t *testing.T) {
 		want         bool
 	}{
 		"valid result":                    {want: true},
-		"generator late":                  {exitCode: 5, findings: []string{generatorLate}, want: true},
+		"generator late":                  {exitCode: 5, findings: []string{generatorLate}},
 		"no write acknowledged":           {exitCode: 5, findings: []string{"none-acknowledged"}},
 		"generator late and no failover":  {exitCode: 5, findings: []string{generatorLate, "no-failover"}},
 		"generator late and a run error":  {exitCode: 1, findings: []string{generatorLate}},

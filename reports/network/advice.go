@@ -107,7 +107,9 @@ func (a *advice) p99(c stacks.Candidate) string {
 		return "invalid"
 	}
 	runs := analysis.SteadyRuns(a.stack(c.Stack).Arm)
-	if slices.ContainsFunc(runs, func(run result.SteadyRun) bool { return finding.Inflates(run.Inflated, "p99") }) {
+	if slices.ContainsFunc(runs, func(run result.SteadyRun) bool {
+		return run.Disturbed || finding.Inflates(run.Inflated, "p99")
+	}) {
 		return "≤ " + format.Duration(c.P99.Mean())
 	}
 	return format.Duration(c.P99.Mean())

@@ -19,18 +19,18 @@ type metric struct {
 // measured is a value of a metric. It is NaN if the sample was too small.
 type measured struct {
 	metric
-	value      float64
-	lowerBound bool
+	value float64
+	bound bool // the true value may be better
 }
 
 // measurements collects the values of an arm.
 type measurements []measured
 
 // cost adds a metric for which lower is better. per is the number of stored units in one unit.
-func (all *measurements) cost(name, unit string, value *float64, per float64) {
+func (all *measurements) cost(name, unit string, value *float64, per float64, bound bool) {
 	m := measured{metric: metric{name: name, unit: unit}, value: math.NaN()}
 	if value != nil {
-		m.value = *value / per
+		m.value, m.bound = *value/per, bound
 	}
 	*all = append(*all, m)
 }
@@ -50,14 +50,14 @@ func measuredOf(arm *result.Arm) (all measurements) {
 		all.rate("sustained throughput", "ops/s", s.MaxPerS, s.LowerBound)
 	}
 	if s := arm.Steady; s != nil {
-		all.cost("response p50", "ms", s.ResponseUs.P50, 1000)
-		all.cost("response p99", "ms", s.ResponseUs.P99, 1000)
+		all.cost("response p50", "ms", s.ResponseUs.P50, 1000, s.Bounded("p50"))
+		all.cost("response p99", "ms", s.ResponseUs.P99, 1000, s.Bounded("p99"))
 	}
 	all.closed(arm.Closed)
 	for _, f := range arm.Faults {
 		if f.Kind != result.KindNoOp {
-			all.cost("outage p50 after "+f.Kind, "ms", f.OutageMs.P50, 1)
-			all.cost("leaderless p50 after "+f.Kind, "ms", f.LeaderlessMs.P50, 1)
+			all.cost("outage p50 after "+f.Kind, "ms", f.OutageMs.P50, 1, f.Disturbed)
+			all.cost("leaderless p50 after "+f.Kind, "ms", f.LeaderlessMs.P50, 1, f.Disturbed)
 		}
 	}
 	if arm.Exchange != nil {
@@ -77,10 +77,10 @@ func (all *measurements) closed(points []result.ClosedPoint) {
 		}
 		load := fmt.Sprintf(", %s, %s", format.Plural(p.Proposers, "client"), format.Bytes(float64(p.PayloadBytes)))
 		if most {
-			all.rate("throughput"+load, "ops/s", p.PerS, false)
+			all.rate("throughput"+load, "ops/s", p.PerS, p.Disturbed)
 		}
 		if fewest && p.N > 0 {
-			all.cost("service p50"+load, "ms", &p.P50Us, 1000)
+			all.cost("service p50"+load, "ms", &p.P50Us, 1000, p.Disturbed)
 		}
 	}
 }
@@ -94,8 +94,8 @@ func (all *measurements) exchange(cells []result.ExchangeCell) {
 			continue
 		}
 		if c.InFlight == 1 {
-			all.cost("round trip p50, 256 B, 1 in flight", "µs", c.P50Us.Median, 1)
-			all.cost("CPU per message, 256 B, 1 in flight", "µs", c.CPUUsPerMessage.Median, 1)
+			all.cost("round trip p50, 256 B, 1 in flight", "µs", c.P50Us.Median, 1, false)
+			all.cost("CPU per message, 256 B, 1 in flight", "µs", c.CPUUsPerMessage.Median, 1, false)
 		}
 		if c.PerS.Median != nil && (busiest == nil || c.InFlight > busiest.InFlight) {
 			busiest = c
@@ -125,8 +125,8 @@ func (f *family) lines() ([]metric, []*line) {
 				c := find(&all, calls, arm, m.name, class, len(f.entries))
 				if e.rendered.Stamp == "" {
 					c.values[at] = m.value
-					if m.lowerBound {
-						c.lowerBounds = append(c.lowerBounds, at)
+					if m.bound {
+						c.bounds = append(c.bounds, at)
 					}
 				}
 			}

@@ -28,14 +28,14 @@ type family struct {
 
 // line is the trend of one metric for one arm, over results that were measured under the same conditions.
 type line struct {
-	label       string // display label
-	name        string // name in CSV files
-	arm         string
-	durability  result.Durability
-	metric      string
-	class       string // identifies the measurement conditions; see classOf
-	values      []float64
-	lowerBounds []int // the indexes of the values that are only lower bounds
+	label      string // display label
+	name       string // name in CSV files
+	arm        string
+	durability result.Durability
+	metric     string
+	class      string // identifies the measurement conditions; see classOf
+	values     []float64
+	bounds     []int // the indexes of the values that are only bounds
 }
 
 // trends writes the trends page, if there is any trend, and returns the number of configurations on it.
@@ -142,7 +142,7 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 				continue
 			}
 			series, names[c.label] = append(series, plot.TrendSeries{Label: c.label, Values: c.values}), c.name
-			for _, at := range c.lowerBounds {
+			for _, at := range c.bounds {
 				bounds = append(bounds, c.label+" on "+points[at].date)
 			}
 			if c.count() > 1 {
@@ -161,13 +161,14 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 	return section, figures, len(joined)
 }
 
-// captioned explains the chart of a metric. bounds names the points that are only lower bounds.
+// captioned explains the chart of a metric. bounds names the points that are only bounds.
 func (m metric) captioned(figure plot.Figure, bounds []string) page.Figure {
 	caption := fmt.Sprintf("%s, in %s. %s is better.", format.Titled(m.name), m.unit,
 		map[bool]string{false: "Lower", true: "Higher"}[m.higherIsBetter])
 	if len(bounds) > 0 {
-		figure.Title += ", with lower bounds"
-		caption += " The search found only a lower bound for " + strings.Join(bounds, "; ") + "."
+		side := map[bool]string{false: "upper", true: "lower"}[m.higherIsBetter]
+		figure.Title += ", with " + side + " bounds"
+		caption += " These points are only " + side + " bounds: " + strings.Join(bounds, "; ") + "."
 	}
 	return page.Figure{
 		Figure: figure, Caption: caption,

@@ -25,6 +25,10 @@ func (r *Row) inconclusive(moreRuns int, wider string) string {
 	switch {
 	case r.mixedLoss:
 		return "inconclusive: not comparable, because TCP's loss is modeled"
+	case r.base.Disturbed || r.fresh.Disturbed:
+		return "inconclusive: a value is only a bound, because the host was busy"
+	case r.stallsDiffer:
+		return "inconclusive: " + stats.StallsDiffer
 	case r.BaseMissing != r.NewMissing:
 		return "inconclusive: the sides lack different numbers of values"
 	case r.paired() && !r.base.Stopping.Fixed && !bounded:
@@ -61,11 +65,11 @@ func (c *Comparison) outcome(r *Row) string {
 		return "identical"
 	case r.byFactor:
 		return fmt.Sprintf("%s, over %d times", r.Verdict, grossFactor)
-	case r.Verdict != CannotResolve && c.sequential != nil && r.base.Decisive():
+	case r.Verdict != CannotResolve && r.base.Decisive(c.sequential):
 		return c.rule(r).Describe(r.shown(), r.unit()) + r.shown().Wider(c.sequential.Precision)
 	case r.Verdict != CannotResolve:
 		return c.rule(r).Describe(r.shown(), r.unit())
-	case r.needsLong && !r.mixedLoss:
+	case r.needsLong && !r.mixedLoss && !r.base.Disturbed && !r.fresh.Disturbed:
 		return fmt.Sprintf("inconclusive: %s; it takes %d operations", stats.NeedsLongRun, analysis.LongRunOperations)
 	case margin < 100 && r.drift < assumedDrift/2 && (r.Needed == 0 || r.Needed > stats.MoreRunsMax):
 		return r.inconclusive(0, fmt.Sprintf("compare --equivalence-margin %.0f%%", margin))

@@ -157,7 +157,7 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 	}
 	for i := 1; i < len(arms); i++ {
 		c.News = append(c.News, arms[i].Name)
-		c.addRows(r, r, pair{&arms[0], &arms[i]}, metricsOf)
+		c.addRows(r, r, pair{&arms[0], &arms[i]}, interleavedMetrics)
 	}
 	return c.finish()
 }
@@ -202,7 +202,7 @@ func (c *Comparison) finish() (*Comparison, error) {
 // rule returns the parameters of the statistical test for a row.
 func (c *Comparison) rule(r *Row) stats.Rule {
 	rule := stats.Rule{Margin: c.options.Threshold, Comparisons: c.primaryRows, Drift: r.drift}
-	if c.sequential != nil && r.base.Decisive() { // keep the correction by which the measurement stopped
+	if r.base.Decisive(c.sequential) { // keep the correction by which the measurement stopped
 		stored := analysis.PairRule(c.sequential, r.base.Key)
 		rule.Comparisons, rule.Weight = stored.Comparisons, stored.Weight
 	} else if r.base.Part() {

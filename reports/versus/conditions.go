@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -141,6 +142,15 @@ func versions(base, other *result.Result) []change {
 	all.compare("Go", strings.TrimPrefix(a.Environment.GoVersion, "go"), strings.TrimPrefix(b.Environment.GoVersion, "go"))
 	if len(all) == 0 { // otherwise the commit or Go version already explains a different binary
 		all.compareHosts(base, other, hosts.Program)
+	}
+	if a.Environment.Niceness != nil || b.Environment.Niceness != nil {
+		niceness := func(m result.Manifest) string {
+			if m.Environment.Niceness == nil {
+				return "unrecorded"
+			}
+			return strconv.Itoa(*m.Environment.Niceness)
+		}
+		all.compare("niceness", niceness(a), niceness(b))
 	}
 	all.compare("kernel", a.Environment.Kernel, b.Environment.Kernel)
 	all.compareHosts(base, other, hosts.Kernel)

@@ -85,10 +85,11 @@ func (c *Comparison) checkRow(r *Row, limit float64) (Gate, string) {
 	single := *r
 	single.decide(stats.Rule{}) // the limit is checked against the uncorrected interval
 	gate, text, complete := GateFailed, "failed", r.BaseMissing == r.NewMissing
+	passes := complete && found.Outcome == stats.Equivalent || r.gross(0) == Better
 	switch {
-	case r.mixedLoss:
+	case r.mixedLoss, !r.identical && (passes && r.base.Disturbed || !passes && r.fresh.Disturbed):
 		gate, text = GateUnknown, r.inconclusive(0, "")
-	case r.identical, complete && found.Outcome == stats.Equivalent, r.gross(0) == Better:
+	case r.identical, passes:
 		return GateHeld, ""
 	case complete && found.Outcome == stats.Worse:
 	case r.gross(limit) == Worse:

@@ -50,6 +50,7 @@ type Row struct {
 	identical       bool    // both sides are the same measurement
 	mixedLoss       bool    // the packet loss was modeled on one side and real on the other
 	needsLong       bool    // see stats.Comparison.NeedsLongRun
+	stallsDiffer    bool    // see stats.Comparison.StallsDiffer
 	byFactor        bool    // the verdict comes from grossFactor, not from the confidence interval
 }
 
@@ -76,14 +77,22 @@ func (r *Row) gross(allowed float64) Verdict {
 	return CannotResolve
 }
 
-// metricsOf returns the metrics of an arm. It strips the batch size from the load levels, because the batch size is a
-// setting of the arm.
+// metricsOf returns the metrics of an arm, for a comparison with another result.
 func metricsOf(r *result.Result, arm *result.Arm) []analysis.Metric {
-	all := analysis.Metrics(r, arm)
+	return byLoad(analysis.AbsoluteMetrics(r, arm), len(arm.QuotableClosedRuns()))
+}
+
+// interleavedMetrics returns the metrics of an arm, for a comparison with another arm of its result.
+func interleavedMetrics(r *result.Result, arm *result.Arm) []analysis.Metric {
+	return byLoad(analysis.Metrics(r, arm), len(arm.ClosedRuns))
+}
+
+// byLoad strips the batch size from the load levels, because the batch size is a setting of the arm.
+func byLoad(all []analysis.Metric, closedRuns int) []analysis.Metric {
 	for i := range all {
 		m := &all[i]
 		if m.At, _, _ = strings.Cut(m.At, ",batch="); strings.HasPrefix(m.At, "proposers=") {
-			m.Missing = max(m.Missing, len(arm.ClosedRuns)-len(m.Values)) // a run may have ended before this load level
+			m.Missing = max(m.Missing, closedRuns-len(m.Values)) // a run may have ended before this load level
 		}
 	}
 	return all
@@ -138,7 +147,7 @@ func (r *Row) groups() (a, b stats.Group) {
 func (r *Row) decide(rule stats.Rule) {
 	c := rule.Compare(r.groups())
 	r.Ratio, r.Low, r.High, r.P = c.Ratio, cmp.Or(c.Low, math.NaN()), c.High, rule.P(r.groups())
-	r.needsLong = c.NeedsLongRun
+	r.needsLong, r.stallsDiffer = c.NeedsLongRun, c.StallsDiffer
 	if math.IsInf(r.High, 1) {
 		r.High = math.NaN()
 	}
@@ -146,6 +155,7 @@ func (r *Row) decide(rule stats.Rule) {
 	case r.identical:
 		r.Verdict, r.Low, r.High = Same, 1, 1
 	case r.mixedLoss:
+	case r.fresh.Disturbed && c.Outcome != stats.Better || r.base.Disturbed && c.Outcome != stats.Worse:
 	case r.BaseMissing != r.NewMissing && !r.paired(): // missing values may bias the remaining sample
 	case c.Differs():
 		r.Verdict = Verdict(c.Outcome)

@@ -24,13 +24,9 @@ import (
 // dataDir is the subdirectory of the result that holds the nodes' data directories during the runs.
 const dataDir = "data"
 
-// BootMax bounds the time until a new cluster or a restarted node serves requests. It is long because nodes run at a
-// low priority, so a busy host delays them.
+// BootMax bounds the time until a new cluster or a restarted node serves requests. It is long because a busy host
+// delays them.
 const BootMax = 3 * time.Minute
-
-// NodeNiceness lowers the nodes' scheduling priority below that of the load generator, which shares their cores. A
-// starved generator would send late and measure its own delay.
-const NodeNiceness = 10
 
 // Experiment holds the state of a running scenario that all kinds of experiment share.
 type Experiment struct {
@@ -40,7 +36,6 @@ type Experiment struct {
 	Progress   *Progress
 	Dir        string // the result directory
 	Executable string // the program that runs a node
-	Niceness   int    // niceness of the nodes relative to this process
 	Profile    bool   // store CPU profiles of the nodes
 
 	Hosts   *hosts.Hosts   // remote hosts of the nodes; nil for local nodes
@@ -53,7 +48,7 @@ type Experiment struct {
 	// Runs is the total number of runs, for progress reports. Each arm's runs count separately, unless a single run
 	// measures all arms.
 	Runs int
-	// Again is the number of runs that may still be repeated because of host interference.
+	// Again is the number of runs that may still be repeated because of host interference. A round in slices counts once.
 	Again int
 	// Host monitors the host. It is nil unless the nodes are descendants of this process.
 	Host *hostwatch.Meter
@@ -73,6 +68,9 @@ type Experiment struct {
 	// Kind points to the state that the kind of experiment accumulates outside of Arms.
 	Kind any
 }
+
+// Paired reports whether the arms are compared round by round. A disturbed round then stays in the sample.
+func (e *Experiment) Paired() bool { return len(e.Arms) > 1 && scenario.Paired(e.Scenario) }
 
 // ErrAgain is returned by a run that recorded nothing and must be repeated.
 var ErrAgain = errors.New("the run will be repeated")
@@ -175,15 +173,29 @@ type Arm struct {
 
 	Findings []result.Finding // Finding.Arm is filled in later
 
+	// Disturbed is set if too little undisturbed time remains in the steady phases, so that absolute numbers cover all of
+	// it.
+	Disturbed bool
+
 	// KeepData is set by a run to keep the nodes' logs and data in the result directory.
 	KeepData bool
 	// Seat is set during a run that takes turns with those of other arms.
 	Seat *Seat `memento:"-"`
+	// sliced is what the earlier rounds in slices have shown.
+	sliced sliceHistory
 	// long makes the next run long enough to show rare stalls; see [analysis.LongRunOperations].
 	long bool
 	// SteadyOnly tells the next run to skip its fault trials.
 	SteadyOnly bool
 	took       map[bool]time.Duration // length of the last run, by SteadyOnly
+}
+
+// QuotableStages returns the stage traces, in which those of the steady phase are the ones that absolute numbers cover.
+func (a *Arm) QuotableStages() []result.StageRow {
+	if a.Disturbed {
+		return observe.Unmarked(a.Stages)
+	}
+	return a.Stages
 }
 
 // ScenarioOfRun returns the scenario of the arm's next run.
@@ -275,7 +287,7 @@ func (e *Experiment) WriteArms() error {
 		trials = append(trials, arm.Trials...)
 		bins = append(bins, arm.Timeline...)
 		events = append(events, arm.Events...)
-		stages = append(stages, arm.Stages...)
+		stages = append(stages, arm.QuotableStages()...)
 		followers = append(followers, arm.Followers...)
 	}
 	err := errors.Join(e.Writer.WriteTrials(trials), e.Writer.WriteTimeline(bins), e.Writer.WriteEvents(events))

@@ -26,9 +26,6 @@ const (
 	operationBytes = 400 // in the load generator, until the history is checked
 )
 
-// hostLag extends a window, so that it includes the sample in which a pause of the host ended.
-const hostLag = time.Second
-
 // wholeRuns explains why the arms cannot take turns in slices, or returns "".
 func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
 	var nodes, bytes float64
@@ -63,38 +60,66 @@ func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
 
 // runInSlices executes one round of arms that are compared with each other, if they can take turns in slices. It
 // returns the arms that need a whole run instead.
+//
+// If slices mislead, the round is tried once more, because the cause is often transient. After a second failure, the
+// arms get whole runs for one round, and for twice as many each time that slices fail again.
 func (e *Experiment) runInSlices(ctx context.Context, arms []*Arm, number int, run RunFunc) ([]*Arm, error) {
-	if !scenario.WantsSlices(e.Scenario) || len(arms) < 2 || slices.ContainsFunc(arms, has(finding.WholeRuns)) {
+	waits := func(a *Arm) bool { return number < a.sliced.resumeAt }
+	if !scenario.WantsSlices(e.Scenario) || len(arms) < 2 || slices.ContainsFunc(arms, waits) {
 		return arms, nil
 	}
-	why := e.wholeRuns(ctx, arms)
-	for excused := false; why == "" && len(arms) > 0; {
-		g := &group{e: e, random: rand.New(rand.NewPCG(e.Scenario.Seed, uint64(number))), active: len(arms)}
+	if why := e.wholeRuns(ctx, arms); why != "" {
+		return e.fallBack(arms, number, why, func(*Arm) int { return scenario.RunsMax }), nil
+	}
+	for pending, failures := arms, 0; len(pending) > 0; {
+		g := &group{e: e, random: rand.New(rand.NewPCG(e.Scenario.Seed, uint64(number))), active: len(pending)}
 		g.changed.L = &g.mu
 		var err error
-		arms, err = e.runTogether(ctx, arms, number, func() (again []bool, err error) {
-			return g.run(ctx, arms, number, run)
+		pending, err = e.runTogether(ctx, pending, number, func() (again []bool, err error) {
+			return g.run(ctx, pending, number, run)
 		})
 		if err != nil {
 			return nil, err
 		}
-		switch m := g.misleading; {
-		case m == nil:
-		case !excused && len(e.Host.Between(g.from, g.to+hostLag).Disturbances()) > 0: // the host may be to blame
-			excused = true
-		default:
-			if why = g.culprit.Name + ": " + m.Why; m.Stalled {
-				g.culprit.Report(finding.StallDiscarded, 0, finding.Values{finding.Detail: m.Why})
-			}
+		if g.misleading == nil {
+			continue
 		}
+		why := g.culprit.Name + ": " + g.misleading.Why
+		g.recordDiscard(number)
+		failures++
+		if failures > 1 {
+			return e.fallBack(pending, number, why, func(a *Arm) int { return 1 << a.sliced.fallbacks }), nil
+		}
+		e.Progress.Round("repeating round %d, because slices would mislead: %s", number, why)
 	}
 	for _, arm := range arms {
+		arm.sliced.fallbacks = 0
+	}
+	return nil, nil
+}
+
+// fallBack changes the arms to whole runs for a number of rounds, and returns them.
+func (e *Experiment) fallBack(arms []*Arm, number int, why string, rounds func(*Arm) int) []*Arm {
+	for _, arm := range arms {
+		arm.sliced.resumeAt = number + rounds(arm)
+		arm.sliced.fallbacks++
 		arm.Report(finding.WholeRuns, 0, finding.Values{"round": number, finding.Detail: why})
 	}
 	if len(arms) > 0 {
 		e.Progress.Round("measuring in whole runs, because slices would mislead: %s", why)
 	}
-	return arms, nil
+	return arms
+}
+
+// recordDiscard records why the round was abandoned. A stall counts against its arm whatever the host did, because a
+// disk stall or steal can be the system's own.
+func (g *group) recordDiscard(number int) {
+	code, values := result.FindingCode(finding.MeasuredAgain), finding.Values{"replaced_run": number}
+	if g.misleading.Stalled {
+		code = finding.StallDiscarded
+	}
+	values[finding.Detail] = fmt.Sprintf("run %d: %s", number, g.misleading.Why)
+	g.culprit.Report(code, 0, values)
 }
 
 // has returns a function that reports whether an arm has a finding with the given code.
@@ -110,18 +135,17 @@ type group struct {
 	e      *Experiment
 	random *rand.Rand
 
-	mu       sync.Mutex
-	changed  sync.Cond
-	active   int     // runs that may still take turns
-	waiting  []*Seat // runs that wait for their turns
-	slicing  slicing
-	from, to time.Duration // the last turns
+	mu      sync.Mutex
+	changed sync.Cond
+	active  int     // runs that may still take turns
+	waiting []*Seat // runs that wait for their turns
+	slicing slicing
 
 	disturbed []result.Finding // host interference for which all runs are repeated
 	recorded  bool             // a run must be recorded, so the round cannot be repeated
 	failed    bool             // a run failed, so the others are incomplete
 
-	misleading *MisleadingError // why the round must be repeated in whole runs
+	misleading *MisleadingError // why the round must be repeated
 	culprit    *Arm             // the arm that caused it
 }
 
@@ -162,7 +186,9 @@ func (s *Seat) TakeTurns(l Load) (complete bool, err error) {
 	g := s.group
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	s.load, s.err, g.waiting = &l, nil, append(g.waiting, s)
+	l.history = &s.arm.sliced
+	s.load, s.err = &l, nil
+	g.waiting = append(g.waiting, s)
 	for s.load != nil {
 		if len(g.waiting) == g.active {
 			g.takeTurns()
@@ -184,14 +210,13 @@ func (g *group) takeTurns() {
 		for _, s := range seats {
 			loads = append(loads, *s.load)
 		}
-		g.from = g.e.Clock.Now()
 		slicing, i, err := takeTurns(g.random, loads)
 		if m, ok := errors.AsType[*MisleadingError](err); ok {
 			g.misleading, g.culprit = m, seats[i].arm
 		} else if err != nil {
 			seats[i].err, g.failed = err, true
 		}
-		g.slicing, g.to = slicing, g.e.Clock.Now()
+		g.slicing = slicing
 	}
 	for _, s := range seats {
 		s.load = nil

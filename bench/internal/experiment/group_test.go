@@ -3,9 +3,11 @@
 package experiment
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -60,7 +62,7 @@ func (s *sliceScript) run(_ context.Context, arm *Arm, number int, _ string) err
 	}
 	var why []result.Finding
 	if s.disturbed(arm.Name) {
-		why = append(why, result.NewFinding(finding.HostBusy, 0, nil))
+		why = append(why, result.NewFinding(finding.ClockStep, 0, nil))
 	}
 	if s.Replace(arm, number, why, "", finding.Values{}) {
 		return ErrAgain
@@ -103,20 +105,91 @@ func TestExtendedSliceShortensLaterOnes(t *testing.T) {
 	}
 }
 
-func TestMisleadingSlicesAreReplacedByWholeRuns(t *testing.T) {
-	s := newSliceScript(t)
-	s.Scenario.Runs = 2
-	s.slice = func(string, time.Duration) (time.Duration, error) {
-		return 0, &MisleadingError{Why: "a backlog", Stalled: true}
+// failSlices makes the slices mislead for which fails returns true. It counts them from 1.
+func (s *sliceScript) failSlices(fails func(n int) bool) {
+	n := 0
+	s.latency = 50 * ms // one slice per arm
+	s.slice = func(_ string, length time.Duration) (time.Duration, error) {
+		if n++; fails(n) {
+			return 0, &MisleadingError{Why: "a backlog", Stalled: true}
+		}
+		return length, nil
 	}
-	err := s.EachRun(t.Context(), s.run)
-	if err != nil || s.log[1:] != "ABCCBA" || !s.allHave(finding.WholeRuns) || has(finding.InSlices)(s.Arms[0]) {
-		t.Errorf("got %q, findings %v and error %v, want one slice, two rounds of whole runs, and a note about those",
-			s.log, s.Arms[0].Findings, err)
+}
+
+// shape returns the log with a dot for each slice, and a plus for each recorded run.
+func (s *sliceScript) shape() string {
+	return strings.NewReplacer("a", ".", "b", ".", "c", ".", "A", "+", "B", "+", "C", "+").Replace(s.log)
+}
+
+func TestMisleadingSlicesAreRetriedAndThenReplacedForAWhile(t *testing.T) {
+	for name, c := range map[string]struct {
+		fails     func(n int) bool
+		want      string
+		discarded int
+		whole     bool
+	}{
+		"once":   {func(n int) bool { return n == 1 }, ". ...+++ ...+++ ...+++ ...+++", 1, false},
+		"twice":  {func(n int) bool { return n <= 2 }, ". . +++ ...+++ ...+++ ...+++", 2, true},
+		"always": {func(int) bool { return true }, ". . +++ . . +++ +++ . . +++", 6, true},
+	} {
+		s := newSliceScript(t)
+		s.Scenario.Runs = 4
+		s.failSlices(c.fails)
+		err := s.EachRun(t.Context(), s.run)
+		if err != nil || s.shape() != strings.ReplaceAll(c.want, " ", "") || s.allHave(finding.WholeRuns) != c.whole {
+			t.Errorf("%s: got %q and error %v, want %q, and a note about whole runs: %v", name, s.shape(), err, c.want, c.whole)
+		}
+		discarded := 0
+		for _, arm := range s.Arms {
+			for _, f := range arm.Findings {
+				if f.Code == finding.StallDiscarded {
+					discarded++
+				}
+			}
+		}
+		if discarded != c.discarded || !has(finding.StallDiscarded)(s.Arms[s.log[0]-'a']) {
+			t.Errorf("%s: got %d warnings, want one for each of the %d discarded rounds", name, discarded, c.discarded)
+		}
 	}
-	for _, arm := range s.Arms {
-		if stalled := arm.Name == s.log[:1]; has(finding.StallDiscarded)(arm) != stalled {
-			t.Errorf("arm %s: got findings %v, want a warning about a discarded stall: %v", arm.Name, arm.Findings, stalled)
+}
+
+func TestTrendNeedsManyAgreeingSlices(t *testing.T) {
+	for name, c := range map[string]struct {
+		rounds  [][]float64
+		failsIn int
+	}{
+		"two agreeing slices":       {[][]float64{{2, 2}, {1, 0.9, 1.1, 1, 0.9, 1}}, 0},
+		"two slices in every round": {slices.Repeat([][]float64{{2, 2}}, 4), 4},
+		"growing queue":             {[][]float64{slices.Repeat([]float64{1.5}, 8)}, 1},
+		"slow start":                {[][]float64{slices.Repeat([]float64{0.7}, 8)}, 1},
+		"half of the slices":        {[][]float64{slices.Repeat([]float64{0.99, 9}, 4)}, 0},
+		"one round among many":      {[][]float64{slices.Repeat([]float64{1}, 32), slices.Repeat([]float64{2}, 16)}, 0},
+	} {
+		failsIn, history := 0, &sliceHistory{}
+		for i, trends := range c.rounds {
+			l := Load{history: history, Review: func() (time.Duration, []float64) { return ms, trends }}
+			if l.review() != nil {
+				failsIn = cmp.Or(failsIn, i+1)
+			}
+		}
+		if failsIn != c.failsIn {
+			t.Errorf("%s: got a trend in round %d, want %d", name, failsIn, c.failsIn)
+		}
+	}
+}
+
+func TestSlicesAreSizedFromWarmLatency(t *testing.T) {
+	history := &sliceHistory{}
+	for _, want := range []time.Duration{480 * ms, 120 * ms} {
+		got, _, err := takeTurns(rand.New(rand.NewPCG(1, 1)), []Load{{
+			Length: 480 * ms, history: history,
+			WarmUp: func() (time.Duration, error) { return 20 * ms, nil },
+			Slice:  func(_, length time.Duration) (time.Duration, error) { return length, nil },
+			Review: func() (time.Duration, []float64) { return ms, nil },
+		}})
+		if err != nil || got.slice != want {
+			t.Errorf("got slices of %v and error %v, want %v", got.slice, err, want)
 		}
 	}
 }
@@ -136,7 +209,7 @@ func TestUnsuitableScenarioIsMeasuredInWholeRuns(t *testing.T) {
 	}
 }
 
-func TestDisturbedRoundIsRepeatedForAllArms(t *testing.T) {
+func TestBrokenRoundIsRepeatedForAllArms(t *testing.T) {
 	s := newSliceScript(t)
 	s.Again, s.latency, s.disturbed = 1, 50*ms, func(arm string) bool { return arm == "b" }
 	err := s.EachRun(t.Context(), s.run)

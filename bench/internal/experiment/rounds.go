@@ -13,9 +13,9 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis"
 )
 
-// patience is the share of a budget in which the first round may repeat disturbed runs. After that it records them, so
-// that a host that stays busy gives an invalid result early. Later rounds never record a disturbed run, because it
-// could invalidate all earlier ones.
+// patience is the share of a budget in which the first round may repeat runs that interference broke. After that it
+// records them, so that the result is invalid early. Later rounds never record a broken run, because it would
+// invalidate all earlier ones.
 const patience = 0.25
 
 // errSpent ends the rounds of an experiment whose budget has no room for another run.

@@ -1,11 +1,14 @@
 package experiment
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/harness/turns"
+	"github.com/raftmark/raftmark/internal/stats"
 )
 
 const (
@@ -32,8 +35,68 @@ type Load struct {
 	WarmUp func() (time.Duration, error)
 	// Slice takes a turn, and returns the time that it measured. That exceeds length if the cluster had a backlog.
 	Slice func(lead, length time.Duration) (time.Duration, error)
-	// Check, if set, is called after the last slice.
-	Check func() error
+	// Review, if set, is called after the last slice. It returns the latency as WarmUp does, and for each slice the
+	// factor by which the latency changed within it.
+	Review func() (latency time.Duration, trends []float64)
+
+	history *sliceHistory
+}
+
+// sliceHistory is what an arm's rounds in slices have shown.
+type sliceHistory struct {
+	latency time.Duration // the minimum of the rounds; 0 if unknown
+	trends  []float64
+
+	fallbacks int // consecutive changes to whole runs
+	resumeAt  int // the first round after the current whole runs
+}
+
+// warm returns the latency by which to size the slices. A cold cluster or a busy host raises that of a warm-up.
+func (h *sliceHistory) warm(latency time.Duration) time.Duration {
+	return min(latency, cmp.Or(h.latency, latency))
+}
+
+// A trend within slices is material if the median latency changes by a factor of trendMin, in the same direction in at
+// least the fraction trendAgreement of at least trendSlicesMin slices. Only the latest trendSlicesMax count.
+const (
+	trendMin, trendAgreement       = 1.25, 0.75
+	trendSlicesMin, trendSlicesMax = 8, 64
+)
+
+// trend returns the typical change of the latency within the slices of all rounds if it is material, or else 0.
+func (h *sliceHistory) trend() float64 {
+	sorted := slices.Sorted(slices.Values(h.trends))
+	if len(sorted) < trendSlicesMin {
+		return 0
+	}
+	ratio, agree := stats.Median(sorted), 0.0
+	for _, one := range sorted {
+		if one > 1 == (ratio > 1) {
+			agree++
+		}
+	}
+	if max(ratio, 1/ratio) < trendMin || agree < trendAgreement*float64(len(sorted)) {
+		return 0
+	}
+	return ratio
+}
+
+// review adds a finished load to its history, and verifies that the latency does not depend on the position within a
+// slice.
+func (l Load) review() error {
+	if l.Review == nil {
+		return nil
+	}
+	h := l.history
+	latency, trends := l.Review()
+	h.latency = h.warm(latency)
+	h.trends = append(h.trends, trends...)
+	h.trends = h.trends[max(0, len(h.trends)-trendSlicesMax):]
+	if ratio := h.trend(); ratio != 0 {
+		why := fmt.Sprintf("the median latency at the end of a slice was %.2g times that at its start", ratio)
+		return &MisleadingError{Why: why}
+	}
+	return nil
 }
 
 // MisleadingError is returned by the functions of a [Load] if slices would change what is measured.
@@ -56,8 +119,10 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 	s.lead = leadMin
 	_, err = turns.Cycle(turns.Orders(random, len(loads), 1)[0], idleMax, func(i int) ([]int, error) {
 		latency, err := loads[i].WarmUp()
-		if failed, length = i, max(length, loads[i].Length); leadLatencies*latency > s.lead {
-			s.lead, slowest = leadLatencies*latency, i
+		failed = i
+		length = max(length, loads[i].Length)
+		if lead := leadLatencies * loads[i].history.warm(latency); lead > s.lead {
+			s.lead, slowest = lead, i
 		}
 		return loads[i].PIDs, err
 	})
@@ -92,10 +157,8 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 		}
 	}
 	for i, l := range loads {
-		if l.Check != nil {
-			if err := l.Check(); err != nil {
-				return s, i, err
-			}
+		if err := l.review(); err != nil {
+			return s, i, err
 		}
 	}
 	return s, 0, nil

@@ -129,7 +129,14 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 		return err
 	}
 	host, points, own := k.Host.Between(from, k.Clock.Now()), k.arms[arm].closed[len(sums.closed)], len(arm.Findings)
-	if last := points[len(points)-1]; k.Replace(arm, number, host.Disturbances(), closedNote(last),
+	why := host.Foreign()
+	for i := range points {
+		points[i].Disturbed = len(why) > 0
+	}
+	if k.Paired() {
+		why = nil
+	}
+	if last := points[len(points)-1]; k.Replace(arm, number, why, closedNote(last),
 		finding.Values{"achieved_per_s": last.PerS, "p50_us": last.P50Us}) {
 		*k.arms[arm], arm.Findings = sums, slices.Delete(arm.Findings, findings, own)
 		return experiment.ErrAgain
@@ -211,6 +218,7 @@ func openPoints(runs [][]result.OpenPoint) []result.OpenPoint {
 			return a // only a is valid; b's latency mostly measures queueing
 		}
 		a.AchievedPerS, a.P50Us = stats.Between(a.AchievedPerS, b.AchievedPerS), stats.Between(a.P50Us, b.P50Us)
+		a.Disturbed = a.Disturbed || b.Disturbed
 		a.P99Us, a.P999Us = stats.Between(a.P99Us, b.P99Us), stats.BetweenBoth(a.P999Us, b.P999Us)
 		return a
 	})

@@ -10,10 +10,12 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/server"
@@ -96,6 +98,10 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		// If a system cannot keep up, or starves the generator, only that measurement gets warnings. The whole result fails
 		// only if no arm sustains the rate; see unsustainedRates.
 		reasons := k.Host.Check(stats)
+		disturbed := len(k.Host.Between(stats.From-hostwatch.Margin, stats.To).Foreign()) > 0
+		if disturbed {
+			reasons = validity.OnBusyHost(reasons)
+		}
 		result.AttributeOverload(reasons)
 		reasons = append(reasons, hostinfo.ReadLimits("/").Exhausted(limits, 0)...)
 		sums.missed[rate] = append(sums.missed[rate], reasons...)
@@ -103,7 +109,7 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		arm.Findings = append(arm.Findings, observe.As(result.SeverityWarning, located...)...)
 		point := result.OpenPoint{
 			OfferedPerS: stats.OfferedPerS, AchievedPerS: stats.AchievedPerS, P999Us: stats.ResponseUs.P999,
-			N: stats.ResponseUs.N, NotOK: stats.NotOK(), Runs: 1,
+			N: stats.ResponseUs.N, NotOK: stats.NotOK(), Runs: 1, Disturbed: disturbed,
 			Why: observe.Messages(reasons), TailMax: s.Open.TailMax, Work: openWork(before, system),
 		}
 		if len(reasons) == 0 {

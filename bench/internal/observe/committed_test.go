@@ -11,7 +11,7 @@ import (
 func TestCommitRateIsTheMeanOfTheRunsThatHaveOne(t *testing.T) {
 	s := NewSteady()
 	for i, perS := range []float64{100, 0, 300} {
-		s.Add(i+1, OpsOf(benchtest.Ops(0, time.Second, func(*loadgen.Entry) {})), 0, time.Second, nil)
+		s.Add(i+1, SteadyPhase{Ops: OpsOf(benchtest.Ops(0, time.Second, func(*loadgen.Entry) {})), To: time.Second})
 		s.Amend(perS, nil)
 	}
 	if sum, _ := s.Summary(); sum.CommittedPerS != 200 {

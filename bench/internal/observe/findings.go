@@ -16,13 +16,16 @@ import (
 // measured from the intended start, so they include the lag.
 func Tolerate(findings []result.Finding, tolerance time.Duration) []result.Finding {
 	for i, f := range findings {
-		lag, _ := f.Values["lag_us"].(float64)
-		if f.Code == finding.GeneratorLate && lag <= float64(tolerance.Microseconds()) {
+		lag, known := f.Values["lag_us"].(float64)
+		if f.Code == finding.GeneratorLate && known && lag <= float64(tolerance.Microseconds()) {
 			findings[i] = result.NewFinding(finding.LatencyInflated, f.Run, f.Values)
 		}
 	}
 	return findings
 }
+
+// IsLag reports whether a finding is about send lag.
+func IsLag(f result.Finding) bool { return f.Values["lag_us"] != nil }
 
 // Inflated returns the lowest latency quantile that the findings report as inflated, or "".
 func Inflated(findings []result.Finding) (lowest string) {

@@ -61,7 +61,7 @@ func TestOverloadIsDistinguishedFromLateGenerator(t *testing.T) {
 	} {
 		s := NewSteady()
 		s.Moves = true
-		s.Add(1, OpsOf(c.q.entries(phaseLength)), 0, phaseLength, nil)
+		s.Add(1, SteadyPhase{Ops: OpsOf(c.q.entries(phaseLength)), To: phaseLength})
 		_, findings := s.Summary()
 		result.AttributeOverload(findings)
 		var got []string

@@ -58,7 +58,7 @@ func TestStreamedRunGivesTheNumbersOfOneInMemory(t *testing.T) {
 	var got strings.Builder
 	for _, w := range [][2]time.Duration{{2 * s, 19 * s}, {19 * s, 21 * s}, {23 * s, 24 * s}, {19 * s, 39 * s}} {
 		from, to, steady := w[0], w[1], NewSteady()
-		steady.Add(1, ops, from, to, nil)
+		steady.Add(1, SteadyPhase{Ops: ops, From: from, To: to})
 		sums, findings := steady.Summary()
 		fmt.Fprintf(&got, "%v\n%v\n%v\n%.6g/s, tail mean %.5g\n%s\n", w, sums.ResponseUs, sums.ServiceUs,
 			sums.AchievedPerS, sums.TailMeanUs, Messages(findings))
@@ -70,7 +70,7 @@ func TestStreamedRunGivesTheNumbersOfOneInMemory(t *testing.T) {
 			o.Recovery(from, from+s/2, to), counts, debt)
 	}
 	turns := []hostwatch.Span{{From: s, To: 7 * s}, {From: 8 * s, To: 19 * s}}
-	fmt.Fprintf(&got, "trend %.3g\n", TrendWithin(ops, turns))
+	fmt.Fprintf(&got, "trends %.3g\n", Trends(ops, turns))
 	for _, of := range []Ops{ops, NewStitch(turns).Ops(ops)} {
 		bins := Timeline(of, withoutFaults(&PhaseLog{}, 2*s, 40*s), Clock{})
 		fmt.Fprintf(&got, "timeline %x\n", sha256.Sum256(fmt.Append(nil, bins)))

@@ -59,41 +59,32 @@ func (s Stitch) Ops(ops Ops) Ops {
 	}
 }
 
-// A trend within slices is material if the median latency changes by a factor of trendMin, in the same direction in at
-// least the fraction trendAgreement of the slices.
-const trendMin, trendAgreement = 1.25, 0.75
-
-// TrendWithin compares the last third of the slices with their first third, and returns the ratio of the median
-// latencies if it is material, or else 0. A rising latency indicates a queue that the pauses empty, and a falling one
-// a lasting effect of the pause. A single slice has no pause to blame.
-func TrendWithin(ops Ops, slices []hostwatch.Span) float64 {
+// Trends returns, for each slice, the median latency of its last third divided by that of its first third. A rising
+// latency indicates a queue that the pauses empty, and a falling one a lasting effect of the pause. A single slice has
+// no pause to blame.
+func Trends(ops Ops, slices []hostwatch.Span) (ratios []float64) {
 	if len(slices) < 2 {
-		return 0
+		return nil
 	}
-	var first, last distribution
-	var rising, falling float64
 	for _, s := range slices {
-		var t [3][]time.Duration
-		for e := range ops.Due(s.From, s.To) {
-			third := 3 * (e.Intended - s.From) / s.Length()
-			t[third] = append(t[third], responseOf(e))
-		}
-		if len(t[0]) == 0 || len(t[2]) == 0 {
-			continue
-		}
-		first.add(t[0]...)
-		if last.add(t[2]...); middle(t[2]) > middle(t[0]) {
-			rising++
-		} else {
-			falling++
+		if m := Thirds(ops, s); m[0] > 0 && m[2] > 0 {
+			ratios = append(ratios, float64(m[2])/float64(m[0]))
 		}
 	}
-	if first.n == 0 {
-		return 0
+	return ratios
+}
+
+// Thirds returns the median latency of each third of a span, or 0 for a third without operations.
+func Thirds(ops Ops, s hostwatch.Span) (medians [3]time.Duration) {
+	var thirds [3][]time.Duration
+	for e := range ops.Due(s.From, s.To) {
+		third := 3 * (e.Intended - s.From) / s.Length()
+		thirds[third] = append(thirds[third], responseOf(e))
 	}
-	ratio, enough := float64(last.quantile(0.5))/float64(first.quantile(0.5)), trendAgreement*(rising+falling)
-	if ratio >= trendMin && rising >= enough || ratio <= 1/trendMin && falling >= enough {
-		return ratio
+	for i, responses := range thirds {
+		if len(responses) > 0 {
+			medians[i] = middle(responses)
+		}
 	}
-	return 0
+	return medians
 }

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -30,28 +31,27 @@ func TestOperationBelongsToSliceInWhichItWasDue(t *testing.T) {
 	}
 }
 
-func TestTrendWithinSlicesIsDetected(t *testing.T) {
+func TestTrendIsMeasuredWithinEachSlice(t *testing.T) {
 	for name, c := range map[string]struct {
 		latency func(slice, position time.Duration) time.Duration
-		trend   bool
+		want    float64
 	}{
-		"constant":             {func(_, _ time.Duration) time.Duration { return 100 }, false},
-		"drift between slices": {func(slice, _ time.Duration) time.Duration { return 100 + 50*slice }, false},
-		"growing queue":        {func(_, position time.Duration) time.Duration { return 100 + position }, true},
-		"slow start":           {func(_, position time.Duration) time.Duration { return 200 - position }, true},
-		"half of the slices":   {func(slice, at time.Duration) time.Duration { return 100 + slice%2*9*at }, false},
+		"constant":             {func(_, _ time.Duration) time.Duration { return 100 }, 1},
+		"drift between slices": {func(slice, _ time.Duration) time.Duration { return 100 + 50*slice }, 1},
+		"growing queue":        {func(_, position time.Duration) time.Duration { return 100 + position }, 174.5 / 114.5},
+		"slow start":           {func(_, position time.Duration) time.Duration { return 200 - position }, 125.5 / 185.5},
 	} {
 		var entries []loadgen.Entry
-		var slices []hostwatch.Span
+		var spans []hostwatch.Span
 		for slice := range time.Duration(8) {
-			slices = append(slices, hostwatch.Span{From: 1000 * slice, To: 1000*slice + 90})
+			spans = append(spans, hostwatch.Span{From: 1000 * slice, To: 1000*slice + 90})
 			for position := range time.Duration(90) {
 				due := 1000*slice + position
 				entries = append(entries, loadgen.Entry{Intended: due, Done: due + 1000*c.latency(slice, position)})
 			}
 		}
-		if ratio := TrendWithin(OpsOf(entries), slices); (ratio != 0) != c.trend {
-			t.Errorf("%s: got ratio %v, want a trend: %v", name, ratio, c.trend)
+		if got := Trends(OpsOf(entries), spans); !slices.Equal(got, slices.Repeat([]float64{c.want}, 8)) {
+			t.Errorf("%s: got ratios %v, want %v in each slice", name, got, c.want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server"
@@ -17,6 +18,7 @@ import (
 // StageSample joins the traces of all nodes for one leader's sampled proposals.
 type StageSample struct {
 	rows      []result.StageRow
+	proposed  map[uint64]time.Duration // by index, on the host's clock
 	followers []followerSample
 	// clockErrorUs bounds the difference between two nodes' clocks.
 	clockErrorUs float64
@@ -39,6 +41,8 @@ type StageRecord struct {
 	// Steps counts the compared pairs of consecutive timestamps, and Disordered counts the pairs that were out of order.
 	Steps, Disordered int
 	Findings          []result.Finding
+
+	proposed map[uint64]time.Duration // of the steady phase; see StageSample
 }
 
 // Take adds the sample of one phase of a run. If any timestamps of a follower are out of order, its clock error exceeds
@@ -76,11 +80,35 @@ func (s *StageRecord) Take(sample StageSample, run int, phase string) {
 // known. It adds a finding if the nodes no longer have the traces for the whole range.
 func (s *StageRecord) TakeSteady(sample StageSample, run int, from, upto uint64) {
 	s.Take(sample.Between(from, upto), run, PhaseSteady)
+	s.proposed = sample.proposed
 	if from < sample.keptAfter && from < upto {
 		covered := float64(upto-min(upto, sample.keptAfter)) / float64(upto-from)
 		s.Findings = append(s.Findings,
 			result.NewFinding(finding.StagesPartial, run, finding.Values{"percent": 100 * covered}))
 	}
+}
+
+// PhaseDisturbed replaces PhaseSteady for a proposal that absolute numbers omit.
+const PhaseDisturbed = "disturbed"
+
+// MarkDisturbed moves the steady phase's proposals in the spans, which are on the host's clock, to PhaseDisturbed.
+func (s *StageRecord) MarkDisturbed(spans hostwatch.Spans) {
+	for i, row := range s.Rows {
+		if row.Phase == PhaseSteady && spans.Contain(s.proposed[row.Index]) {
+			s.Rows[i].Phase = PhaseDisturbed
+		}
+	}
+}
+
+// Unmarked returns a copy of the rows in which the disturbed proposals belong to the steady phase.
+func Unmarked(rows []result.StageRow) []result.StageRow {
+	rows = slices.Clone(rows)
+	for i := range rows {
+		if rows[i].Phase == PhaseDisturbed {
+			rows[i].Phase = PhaseSteady
+		}
+	}
+	return rows
 }
 
 // Between keeps the entries with an index in (from, upto]. An upto of 0 means no upper bound.
@@ -108,7 +136,7 @@ func (s StageSample) Of(node uint64) StageSample {
 // JoinStages joins the leader's trace of each proposal with the followers' traces, by term and index. All timestamps
 // use the host's clock, and are accurate to within each node's clock error.
 func JoinStages(leader server.StagesAnswer, followers []server.StagesAnswer) StageSample {
-	sample := StageSample{keptAfter: uint64(leader.KeptAfter)}
+	sample := StageSample{keptAfter: uint64(leader.KeptAfter), proposed: map[uint64]time.Duration{}}
 	seen := map[raft.NodeID]followerTraces{}
 	for i := range followers {
 		f := newFollowerTraces(&leader, &followers[i])
@@ -139,6 +167,7 @@ func JoinStages(leader server.StagesAnswer, followers []server.StagesAnswer) Sta
 			row.QuorumUs, row.QuorumBy = quorumOf(durable, leader.Voters)
 		}
 		sample.rows = append(sample.rows, row)
+		sample.proposed[row.Index] = time.Duration(leader.StartedNs) + t.Proposed
 	}
 	return sample
 }

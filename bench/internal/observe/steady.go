@@ -21,37 +21,74 @@ const (
 
 // Steady accumulates the steady phases of an arm's runs.
 type Steady struct {
-	Histograms *loadgen.Histograms
+	Histograms *loadgen.Histograms // of all operations
 	Duration   time.Duration
 	acked      float64
 	Runs       []result.SteadyRun
 	findings   []result.Finding
 	Host       *hostwatch.Meter
 	Moves      bool // the rate varies, so skip the drift check
+
+	undisturbed *loadgen.Histograms // of the operations that were due in undisturbed time
+	disturbed   time.Duration
+	stallMin    time.Duration // the highest limit of the runs
 }
 
 // NewSteady returns an empty Steady.
-func NewSteady() *Steady { return &Steady{Histograms: loadgen.NewHistograms()} }
+func NewSteady() *Steady {
+	return &Steady{Histograms: loadgen.NewHistograms(), undisturbed: loadgen.NewHistograms()}
+}
 
-// Add records the steady phase of one run, [from, to), and checks its validity conditions (see R16 in
-// docs/explanation/methodology.md). Each run is checked separately, because pooling would hide a bad run. The parameter
-// self describes the load generator's process; it is nil if the run did not finish.
-func (s *Steady) Add(run int, ops Ops, from, to time.Duration, self *loadgen.Self) {
-	one, waited := s.Window(ops, from, to), waitedOf(ops, from, to)
-	one.Self = self
-	findings := s.Host.Check(one)
-	s.Runs = append(s.Runs, result.SteadyRun{
-		Run: run, OfferedPerS: one.OfferedPerS, AchievedPerS: one.AchievedPerS, ResponseUs: result.Quantiles(one.ResponseUs),
-		ReadResponseUs: result.Quantiles(one.ReadResponseUs), WriteResponseUs: result.Quantiles(one.WriteResponseUs),
-		Inflated: Inflated(findings), TailMeanUs: tailMeanUs(waited),
-	})
-	if one.NotOK() > 0 {
-		findings = In(run, censoring(ops, to, waited), findings...)
+// Add records the steady phase of one run, and checks its validity conditions (see R16 in
+// docs/explanation/methodology.md). Each run is checked separately, because pooling would hide a bad run.
+func (s *Steady) Add(number int, p SteadyPhase) {
+	whole := s.Window(p.Ops, p.From, p.To)
+	waited := waitedOf(p.Ops, p.From, p.To)
+	findings := p.Check(s.Host, whole)
+	if whole.NotOK() > 0 {
+		findings = In(number, censoring(p.Ops, p.To, waited), findings...)
 	}
 	if !s.Moves {
-		findings = append(findings, DriftOf(ops, from, to)...)
+		findings = append(findings, p.drift()...)
 	}
-	s.findings = append(s.findings, In(run, nil, findings...)...)
+	s.findings = append(s.findings, In(number, nil, findings...)...)
+
+	kept := p.outside(p.Foreign)
+	s.disturbed += hostwatch.Total(p.Foreign.Within(p.From, p.To))
+	s.undisturbed.SetWindow(p.From, p.To)
+	for e := range kept.Due(p.From, p.To) {
+		s.undisturbed.Add(e)
+	}
+
+	stallMin := stallMinOf(waited)
+	s.stallMin = max(s.stallMin, stallMin)
+	run := result.SteadyRun{
+		Run: number, OfferedPerS: whole.OfferedPerS, AchievedPerS: whole.AchievedPerS, Inflated: Inflated(findings),
+		Stalls: stallsOf(p.Ops, p.From, p.To, stallMin), Disturbed: p.Disturbed(),
+	}
+	latencies := p.latencies(p.Ops, whole, waited)
+	if len(p.Foreign.Within(p.From, p.To)) > 0 && !run.Disturbed {
+		run.Whole = new(latencies)
+		latencies = p.latencies(kept, kept.Stats(p.From, p.To), waitedOf(kept, p.From, p.To))
+	}
+	run.ResponseUs = latencies.ResponseUs
+	run.ReadResponseUs, run.WriteResponseUs = latencies.ReadResponseUs, latencies.WriteResponseUs
+	run.TailMeanUs, run.SlowestOf100Us = latencies.TailMeanUs, latencies.SlowestOf100Us
+	s.Runs = append(s.Runs, run)
+}
+
+// Disturbed reports whether too little undisturbed time remains for absolute numbers.
+func (s *Steady) Disturbed() bool {
+	return !hostwatch.Enough(s.Duration-s.disturbed, s.Duration) ||
+		!slices.ContainsFunc(s.Runs, func(r result.SteadyRun) bool { return !r.Disturbed })
+}
+
+// Quotable returns the histograms from which absolute numbers come.
+func (s *Steady) Quotable() *loadgen.Histograms {
+	if s.disturbed == 0 || s.Disturbed() {
+		return s.Histograms
+	}
+	return s.undisturbed
 }
 
 // Amend adds what the clients cannot see to the latest run: the commit rate, and findings about inflated quantiles.
@@ -62,15 +99,6 @@ func (s *Steady) Amend(committedPerS float64, inflated []result.Finding) {
 		run.Inflated = q
 	}
 	s.findings = append(s.findings, inflated...)
-}
-
-// tailMeanUs returns the mean of the slowest 1% of the times that clients waited. It returns 0 if there are too few
-// operations for a p99.
-func tailMeanUs(waited distribution) float64 {
-	if waited.n < stats.MinSample(0.99) {
-		return 0
-	}
-	return waited.meanOfLargest(waited.n / 100)
 }
 
 // waitedOf returns how long clients waited for the operations that were scheduled in [from, to) and sent.
@@ -134,29 +162,42 @@ func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 		return nil, []result.Finding{result.NewFinding(finding.NothingMeasured, 0, nil)}
 	}
 	sums := s.Sums()
-	if !slices.ContainsFunc(s.Runs, func(r result.SteadyRun) bool { return r.TailMeanUs == 0 }) {
-		for _, r := range s.Runs {
-			sums.TailMeanUs += r.TailMeanUs / float64(len(s.Runs))
-		}
-	}
+	sums.DisturbedS, sums.Disturbed = s.disturbed.Seconds(), s.Disturbed()
+	quotable := (&result.Arm{SteadyRuns: s.Runs}).QuotableRuns()
+	sums.TailMeanUs = meanOfAll(quotable, func(r result.SteadyRun) float64 { return r.TailMeanUs })
+	sums.StallUs = float64(s.stallMin.Microseconds())
+	long := slices.DeleteFunc(slices.Clone(quotable), func(r result.SteadyRun) bool { return r.SlowestOf100Us == 0 })
+	sums.SlowestOf100Us = meanOfAll(long, func(r result.SteadyRun) float64 { return r.SlowestOf100Us })
 	known := slices.DeleteFunc(slices.Clone(s.Runs), func(r result.SteadyRun) bool { return r.CommittedPerS == 0 })
-	for _, r := range known {
-		sums.CommittedPerS += r.CommittedPerS / float64(len(known))
+	sums.CommittedPerS = meanOfAll(known, func(r result.SteadyRun) float64 { return r.CommittedPerS })
+	for _, r := range s.Runs {
+		sums.Stalls += r.Stalls
 	}
 	return sums, slices.Clone(s.findings)
 }
 
+// meanOfAll returns the mean of a value over the runs, or 0 if a run lacks it.
+func meanOfAll(runs []result.SteadyRun, of func(result.SteadyRun) float64) (mean float64) {
+	for _, r := range runs {
+		if of(r) == 0 {
+			return 0
+		}
+		mean += of(r) / float64(len(runs))
+	}
+	return mean
+}
+
 // Sums returns the statistics of all windows combined.
 func (s *Steady) Sums() *result.Steady {
-	stats := s.Histograms.Stats()
+	stats, quoted := s.Histograms.Stats(), s.Quotable().Stats()
 	stats.DurationS = s.Duration.Seconds()
 	stats.OfferedPerS = float64(stats.Offered) / stats.DurationS
 	stats.AchievedPerS = s.acked / stats.DurationS
 	return &result.Steady{
 		DurationS: stats.DurationS, OfferedPerS: stats.OfferedPerS, AchievedPerS: stats.AchievedPerS,
-		ResponseUs: result.Quantiles(stats.ResponseUs), ServiceUs: result.Quantiles(stats.ServiceUs),
-		ReadResponseUs: result.Quantiles(stats.ReadResponseUs), WriteResponseUs: result.Quantiles(stats.WriteResponseUs),
-		SendLagUs: result.Quantiles(stats.SendLagUs), Inflated: Inflated(s.findings),
+		ResponseUs: result.Quantiles(quoted.ResponseUs), ServiceUs: result.Quantiles(quoted.ServiceUs),
+		ReadResponseUs: result.Quantiles(quoted.ReadResponseUs), WriteResponseUs: result.Quantiles(quoted.WriteResponseUs),
+		SendLagUs: result.Quantiles(quoted.SendLagUs), Inflated: Inflated(s.findings),
 		OK: stats.OK, Failed: stats.Failed, Unknown: stats.Unknown, Shed: stats.Shed,
 	}
 }
@@ -164,14 +205,15 @@ func (s *Steady) Sums() *result.Steady {
 // DriftOf compares the two halves of a phase by their per-second medians (see R6 in docs/explanation/methodology.md).
 // It returns nil if they agree.
 func DriftOf(ops Ops, from, to time.Duration) []result.Finding {
-	seconds := int((to - from) / time.Second)
-	if seconds < 2 {
-		return nil
-	}
+	return driftOf(ops, from, from+(to-from).Truncate(time.Second), time.Second)
+}
+
+// driftOf is DriftOf with medians of the given length of time. It skips the periods without operations.
+func driftOf(ops Ops, from, to, period time.Duration) []result.Finding {
 	var medians, responses []time.Duration
-	var current time.Duration // the second to which responses belong
-	for e := range ops.Due(from, from+time.Duration(seconds)*time.Second) {
-		at := (e.Intended - from) / time.Second
+	var current time.Duration // the period to which responses belong
+	for e := range ops.Due(from, to) {
+		at := (e.Intended - from) / period
 		if at != current && len(responses) > 0 {
 			medians, responses = append(medians, middle(responses)), responses[:0]
 		}

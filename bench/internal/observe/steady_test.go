@@ -20,8 +20,8 @@ func TestGeneratorHealthIsCheckedPerRun(t *testing.T) {
 	} {
 		s := NewSteady()
 		entries := benchtest.Ops(0, 4000*ms, func(*loadgen.Entry) {})
-		s.Add(1, OpsOf(entries), 0, 4000*ms, &loadgen.Self{})
-		s.Add(2, OpsOf(entries), 0, 4000*ms, &c.processHealth)
+		s.Add(1, SteadyPhase{Ops: OpsOf(entries), To: 4000 * ms, Self: &loadgen.Self{}})
+		s.Add(2, SteadyPhase{Ops: OpsOf(entries), To: 4000 * ms, Self: &c.processHealth})
 		_, findings := s.Summary()
 		text := benchtest.Text(findings)
 		if c.want == "" && text != "" || !strings.Contains(text, c.want) || strings.Contains(text, "run 1:") {

@@ -83,8 +83,8 @@ func TestArmClockContinuesAcrossRuns(t *testing.T) {
 func TestSteadyPhaseSelectsOperationsByIntendedStart(t *testing.T) {
 	entries := benchtest.Ops(0, 4000*ms, func(*loadgen.Entry) {})
 	s := NewSteady()
-	s.Add(1, OpsOf(entries), 1000*ms, 3000*ms, nil)
-	s.Add(2, OpsOf(entries), 0, 1000*ms, nil)
+	s.Add(1, SteadyPhase{Ops: OpsOf(entries), From: 1000 * ms, To: 3000 * ms})
+	s.Add(2, SteadyPhase{Ops: OpsOf(entries), To: 1000 * ms})
 	got, findings := s.Summary()
 	if got.OK != 3000 || got.DurationS != 3 || got.OfferedPerS != 1000 || got.AchievedPerS < 999 {
 		t.Errorf("got %+v, want 3000 operations in 3 s", got)
@@ -113,7 +113,7 @@ func TestSteadyPhaseValidityConditions(t *testing.T) {
 		"no successful operation": {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Failed) }, "none of"},
 	} {
 		s := NewSteady()
-		s.Add(1, OpsOf(benchtest.Ops(0, 4000*ms, c.modifyOp)), 0, 4000*ms, nil)
+		s.Add(1, SteadyPhase{Ops: OpsOf(benchtest.Ops(0, 4000*ms, c.modifyOp)), To: 4000 * ms})
 		if _, findings := s.Summary(); !strings.Contains(benchtest.Text(findings), c.want) {
 			t.Errorf("%s: got findings %q, want a finding that contains %q", name, findings, c.want)
 		}
@@ -139,7 +139,7 @@ func TestValidityConditionsApplyToEachRun(t *testing.T) {
 			if run+1 == 2 {
 				modifyOp = violateCondition
 			}
-			s.Add(run+1, OpsOf(benchtest.Ops(0, 4000*ms, modifyOp)), 0, 4000*ms, nil)
+			s.Add(run+1, SteadyPhase{Ops: OpsOf(benchtest.Ops(0, 4000*ms, modifyOp)), To: 4000 * ms})
 		}
 		_, findings := s.Summary()
 		if text := benchtest.Text(findings); !strings.Contains(text, want) || strings.Contains(text, "run 1:") {
@@ -152,7 +152,7 @@ func TestValidityConditionsApplyToEachRun(t *testing.T) {
 func TestErrorsRaiseResponseTime(t *testing.T) {
 	s := NewSteady()
 	entries := benchtest.Ops(0, 4000*ms, func(e *loadgen.Entry) { benchtest.End(e, e.Seq%20 == 0, loadgen.Failed) })
-	s.Add(1, OpsOf(entries), 0, 4000*ms, nil)
+	s.Add(1, SteadyPhase{Ops: OpsOf(entries), To: 4000 * ms})
 	got, _ := s.Summary()
 	if *got.ResponseUs.P99 < 9e6 {
 		t.Errorf("got a p99 of %v µs with 5%% failed operations, want about 10 s, the deadline of those operations",

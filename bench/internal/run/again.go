@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/series"
@@ -23,7 +24,7 @@ func (c *Clusters) again(arm *experiment.Arm, r *Run, err error) bool {
 	}
 	why := r.abandoned
 	if len(why) == 0 {
-		why = r.disturbances()
+		why = r.reasonsToRepeat()
 	}
 	s := r.steady()
 	values := finding.Values{"achieved_per_s": s.AchievedPerS, "not_ok": s.NotOK()}
@@ -35,26 +36,48 @@ func (c *Clusters) again(arm *experiment.Arm, r *Run, err error) bool {
 	return c.Replace(arm, r.Number, why, experiment.Summary(s), values)
 }
 
-// disturbances returns the evidence of host interference with the steady phase or the network emulator. A high
-// latency is never evidence, because selecting runs by it would bias the result in the system's favor. Latencies only
-// decide whether the emulator's measured lateness can have changed the median (see judgeLateness). With a
-// budget, it includes a send lag that is material for the median of a run that is otherwise valid.
-func (r *Run) disturbances() []result.Finding {
-	why := slices.DeleteFunc(slices.Clone(r.Findings), func(f result.Finding) bool { return !f.Noise() })
-	for _, f := range r.Host.Check(loadgen.Stats{Self: r.self()}) {
-		if f.Code == finding.ClockStep {
-			why = append(why, f)
-		}
+// reasonsToRepeat returns the findings by which interference broke the run. If the run is not paired, and too little
+// undisturbed time remains, they include the evidence about the host. A high latency is never a reason, because
+// selecting runs by it would bias the result in the system's favor.
+func (r *Run) reasonsToRepeat() []result.Finding {
+	found := slices.Clone(r.Findings)
+	steady := r.steadyPhase()
+	if r.paired && r.Ops != nil && r.SteadyTo > r.SteadyFrom { // one late run among hundreds must not invalidate the arm
+		found = append(found, steady.Check(r.Host, r.steady())...)
+	} else {
+		found = append(found, slices.DeleteFunc(r.Host.Check(loadgen.Stats{Self: r.self()}), func(f result.Finding) bool {
+			return f.Code != finding.ClockStep
+		})...)
 	}
-	if r.Scenario.Budget > 0 && r.SteadyTo > r.SteadyFrom { // one late run among hundreds must not invalidate the arm
-		if late := r.Host.Check(r.steady()); len(late) == 1 {
-			why = append(why, validity.Broken(late, r.Scenario)...)
-		}
+	why := observe.In(0, nil, validity.Broken(found, r.Scenario)...)
+	if !r.paired && steady.Disturbed() {
+		why = append(why, r.hostUntil(r.SteadyTo).Foreign()...)
 	}
-	for i := range why {
-		why[i].Run = 0
+	return why
+}
+
+// steadyPhase returns the steady phase on the clock of the run's records.
+func (r *Run) steadyPhase() observe.SteadyPhase {
+	p := observe.SteadyPhase{
+		Ops: r.Ops, From: r.SteadyFrom, To: r.SteadyTo, Self: r.self(), Interference: r.interferenceOnHost(),
 	}
-	return append(why, r.hostUntil(r.SteadyTo).Disturbances()...)
+	if r.sliced != nil {
+		p.Interference = p.Convert(r.sliced.kept.At)
+	}
+	return p
+}
+
+// interferenceOnHost returns the interference with the steady phase, on the host's clock.
+func (r *Run) interferenceOnHost() hostwatch.Interference {
+	if r.sliced != nil {
+		return r.sliced.interference
+	}
+	return r.InterferenceBetween(r.SteadyFrom, r.SteadyTo)
+}
+
+// InterferenceBetween returns the interference that can have affected the time from from to to.
+func (r *Run) InterferenceBetween(from, to time.Duration) hostwatch.Interference {
+	return r.Host.Between(from-2*hostwatch.Margin, to+2*hostwatch.Margin).Interference()
 }
 
 // hostUntil returns the host's samples from the start of the steady phase to the given time. For a run in slices, they

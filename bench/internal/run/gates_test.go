@@ -76,8 +76,8 @@ func (condition validityCondition) findings() []result.Finding {
 	}
 	r.judgeEvents()
 	c.records[arm].runs, arm.Findings = 1, r.Findings
-	c.records[arm].steady.Add(1, observe.OpsOf(benchtest.Ops(0, 4000*ms, condition.modifyOp)),
-		0, 4000*ms, &condition.processHealth)
+	ops := observe.OpsOf(benchtest.Ops(0, 4000*ms, condition.modifyOp))
+	c.records[arm].steady.Add(1, observe.SteadyPhase{Ops: ops, To: 4000 * ms, Self: &condition.processHealth})
 	return validity.Judge(c.Summarise(arm, &result.Arm{}), validity.Conditions{Scenario: arm.Scenario})
 }
 

@@ -73,7 +73,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 			got = r.Findings[0].Code
 		}
 		steady := observe.NewSteady()
-		steady.Add(1, r.Ops, 0, r.SteadyTo, nil)
+		steady.Add(1, observe.SteadyPhase{Ops: r.Ops, To: r.SteadyTo})
 		steady.Amend(0, r.inflated)
 		sum, _ := steady.Summary()
 		if got != c.want || sum.Inflated != c.inflated || steady.Runs[0].Inflated != c.inflated {

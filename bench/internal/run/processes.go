@@ -44,7 +44,7 @@ func startProcesses(
 	ctx context.Context, e *experiment.Experiment, dir string, s scenario.Scenario, seed uint64,
 ) (System, error) {
 	options := scenario.ClusterOptions(s, dir, e.Executable)
-	options.ReadyTimeout, options.Niceness = experiment.BootMax, e.Niceness
+	options.ReadyTimeout = experiment.BootMax
 	p := &processes{System: ownnodes.System{Rules: "trial"}}
 	var err error
 	if s.Placement == scenario.PlacementNetns {

@@ -54,8 +54,10 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 	a.runs++
 	if r.SteadyTo > r.SteadyFrom {
 		a.steady.Host = r.Host
-		a.steady.Add(r.Number, r.Ops, r.SteadyFrom, r.SteadyTo, r.self())
+		a.steady.Add(r.Number, r.steadyPhase())
 		a.steady.Amend(r.committedPerS, r.inflated)
+		a.Disturbed = a.steady.Disturbed()
+		r.Stages.MarkDisturbed(r.interferenceOnHost().Foreign)
 	}
 	a.recordSteps(r)
 	a.usage = append(a.usage, r.usage...)
@@ -93,11 +95,14 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Find
 		steady.PeakMemoryBytes, steady.DiskBytes = peakUsage(a.usage, 0)
 		steady.CommitUs = sum.StagesUs["answered"]
 	}
-	commits := observe.CommitsByRun(a.Stages)
+	undisturbed, whole := observe.CommitsByRun(a.Stages), observe.CommitsByRun(observe.Unmarked(a.Stages))
 	for i := range a.steady.Runs {
 		run := &a.steady.Runs[i]
 		run.PeakMemoryBytes, run.DiskBytes = peakUsage(a.usage, run.Run)
-		run.CommitUs = commits[run.Run]
+		run.CommitUs = whole[run.Run]
+		if run.Whole != nil {
+			run.CommitUs, run.Whole.CommitUs = undisturbed[run.Run], whole[run.Run]
+		}
 	}
 	if a.runs > 1 {
 		sum.SteadyRuns = a.steady.Runs
@@ -118,8 +123,9 @@ func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []res
 			sum.Safety.Logs = "unknown"
 		}
 	}
-	sum.StagesUs = observe.StageQuantiles(a.Stages, a.Followers, observe.PhaseSteady)
-	sum.StageGroups = observe.StageGroupsOf(a.Stages, a.Followers, observe.PhaseSteady)
+	stages := a.QuotableStages()
+	sum.StagesUs = observe.StageQuantiles(stages, a.Followers, observe.PhaseSteady)
+	sum.StageGroups = observe.StageGroupsOf(stages, a.Followers, observe.PhaseSteady)
 	sum.StageClock, sum.LogWrites = a.stageClock, a.wire.logWritesPerCommit()
 	return slices.Concat(arm.Findings, a.settings.warnings, c.judgeLeaders(arm))
 }
@@ -252,6 +258,7 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		r.Host, r.product, r.profile = c.Host, arm.Product, c.Profile
 		r.Repeatable = c.Again > 0 && time.Duration(r.Scenario.Steady) < series.LongRun
 		r.steadyOnly, r.seat = arm.SteadyOnly, arm.Seat
+		r.paired = c.Paired()
 		closeSeries, err := c.openSeries(arm, r)
 		if err != nil {
 			return err
@@ -307,8 +314,8 @@ func (c *Clusters) Write(out *result.Writer) error {
 	errs := []error{c.WriteTelemetry(out)}
 	for _, arm := range c.Arms {
 		if steady := c.records[arm].steady; steady.Duration > 0 {
-			errs = append(errs, out.WritePercentiles("response-"+arm.FileName(), steady.Histograms.Response()),
-				out.WritePercentiles("service-"+arm.FileName(), steady.Histograms.Service()))
+			errs = append(errs, out.WritePercentiles("response-"+arm.FileName(), steady.Quotable().Response()),
+				out.WritePercentiles("service-"+arm.FileName(), steady.Quotable().Service()))
 		}
 	}
 	return errors.Join(errs...)

@@ -31,7 +31,7 @@ func TestLoadStepsAreSummarizedSeparately(t *testing.T) {
 		*armRecord.steps[0].ResponseUs.P50 >= 50_000 || *armRecord.steps[1].ResponseUs.P50 < 50_000 {
 		t.Errorf("got steps %+v, want a fast step of 1000 operations and a slow step of 3000", armRecord.steps)
 	}
-	armRecord.steady.Add(2, r.Ops, 0, 4000*ms, nil)
+	armRecord.steady.Add(2, observe.SteadyPhase{Ops: r.Ops, To: 4000 * ms})
 	_, findings := armRecord.steady.Summary()
 	if text := benchtest.Text(findings); strings.Contains(text, "not steady") {
 		t.Errorf("got findings %q, want no latency drift finding for a stepped load", text)

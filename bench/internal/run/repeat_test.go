@@ -23,17 +23,19 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 	failOneOp := func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Failed) }
 	leaveUnchanged := func(*loadgen.Entry) {}
 	for _, c := range []struct {
-		name         string
-		modifyOp     func(*loadgen.Entry)
-		findingCodes []result.FindingCode
-		repeatsLeft  int
-		hostBusy     bool
-		length       time.Duration
-		wantRepeat   bool
+		name             string
+		modifyOp         func(*loadgen.Entry)
+		findingCodes     []result.FindingCode
+		repeatsLeft      int
+		hostBusy, paired bool
+		length           time.Duration
+		wantRepeat       bool
 	}{
 		{name: "no disturbance", modifyOp: leaveUnchanged, repeatsLeft: 1},
 		{name: "the generator was late", modifyOp: delaySend, repeatsLeft: 1},
 		{name: "other processes were busy", modifyOp: leaveUnchanged, hostBusy: true, repeatsLeft: 1, wantRepeat: true},
+		{name: "a paired round was disturbed", modifyOp: delaySend, hostBusy: true, paired: true, repeatsLeft: 1},
+		{name: "a late generator broke a paired round", modifyOp: delaySend, paired: true, repeatsLeft: 1, wantRepeat: true},
 		{name: "a long run was disturbed", modifyOp: leaveUnchanged, hostBusy: true, length: time.Hour, repeatsLeft: 1},
 		{name: "no repeats left", modifyOp: delaySend, hostBusy: true},
 		{name: "the emulated network delivered packets late", modifyOp: leaveUnchanged,
@@ -50,8 +52,9 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		e := &experiment.Experiment{Arms: []*experiment.Arm{arm}, Again: c.repeatsLeft}
 		e.Progress = experiment.StartProgress(nil, time.Second, 1)
 		r := &Run{Number: 3, To: c.length, SteadyTo: 4000 * ms, Ops: observe.OpsOf(benchtest.Ops(0, 4000*ms, c.modifyOp))}
+		r.paired = c.paired
 		if r.Host = new(hostwatch.Meter); c.hostBusy {
-			r.Host.Add(hostwatch.Sample{Span: hostwatch.Span{To: time.Second}, Others: 0.5})
+			r.Host.Add(hostwatch.Sample{Span: hostwatch.Span{To: 4 * time.Second}, Others: 0.5})
 		}
 		for _, code := range c.findingCodes {
 			r.Report(code, nil)

@@ -18,6 +18,9 @@ import (
 const (
 	// backlogMax is how long a backlog may extend a slice. A longer one means that the cluster is near saturation.
 	backlogMax = 2 * time.Second
+	// A wait counts as a backlog if it exceeds the lead-in plus 1/backlogGrowth of the extension so far. A latency that
+	// is high but constant, as on a busy host, therefore ends the extension, and a growing queue does not.
+	backlogGrowth = 40
 	// warmupMin is enough load to estimate the latency, on which the length of a slice depends.
 	warmupMin = 100 * time.Millisecond
 )
@@ -38,8 +41,12 @@ type slicedLoad struct {
 	slices  []hostwatch.Span
 	loaded  time.Duration // the length of all turns after the warm-up
 	before  counters
-	traffic wireCost         // of the sampled turns
-	host    hostwatch.Window // set by stitch
+	traffic wireCost // of the sampled turns
+
+	// Set by stitch. The evidence about the host keeps the host's clock.
+	kept         observe.Stitch
+	host         hostwatch.Window
+	interference hostwatch.Interference
 }
 
 // inSlices applies the warm-up and the steady phase in turns with the other arms of the round.
@@ -61,7 +68,7 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 		Length: time.Duration(r.Scenario.Steady), PIDs: pids,
 		WarmUp: func() (time.Duration, error) { return l.warmUp(ctx) },
 		Slice:  func(lead, length time.Duration) (time.Duration, error) { return l.turn(ctx, lead, length) },
-		Check:  l.check,
+		Review: l.review,
 	})
 	if n := len(l.slices); n > 0 {
 		r.SteadyFrom, r.SteadyTo = l.slices[0].From, l.slices[n-1].To
@@ -91,8 +98,7 @@ func (r *Run) pids() (pids []int, err error) {
 	return pids, nil
 }
 
-// warmUp takes the first turn. At a low rate, it returns half the time between two operations, so that a lead-in has
-// several.
+// warmUp takes the first turn. It returns the median latency of its fastest third, because the cluster starts cold.
 func (l *slicedLoad) warmUp(ctx context.Context) (time.Duration, error) {
 	s := l.Scenario
 	l.warmup.From = l.Clock.Now()
@@ -112,8 +118,19 @@ func (l *slicedLoad) warmUp(ctx context.Context) (time.Duration, error) {
 		return 0, err
 	}
 	l.before, err = l.readCounters(ctx)
-	p50 := observe.BaselineOf(l.trace.Between, from, l.warmup.To).P50
-	return max(p50, time.Duration(float64(time.Second)/float64(s.Load.Rate))/2), err
+	return l.fastest(observe.Thirds(l.trace.Between, hostwatch.Span{From: from, To: l.warmup.To})), err
+}
+
+// fastest returns the minimum of the known medians. At a low rate, it returns half the time between two operations, so
+// that a lead-in has several.
+func (l *slicedLoad) fastest(medians [3]time.Duration) time.Duration {
+	var latency time.Duration
+	for _, median := range medians {
+		if median > 0 && (latency == 0 || median < latency) {
+			latency = median
+		}
+	}
+	return max(latency, time.Duration(float64(time.Second)/float64(l.Scenario.Load.Rate))/2)
 }
 
 // turn measures one slice. The traffic per commit comes from some of the turns, because an idle cluster sends
@@ -141,12 +158,13 @@ func (l *slicedLoad) slice(ctx context.Context, lead, length time.Duration) (tim
 		return 0, err
 	}
 	s := hostwatch.Span{From: began + lead, To: l.Clock.Now()}
-	for s.Length() < length+backlogMax && ctx.Err() == nil && l.backlog(ctx, s.To, lead) {
+	tolerance := func() time.Duration { return lead + (s.Length()-length)/backlogGrowth }
+	for s.Length() < length+backlogMax && ctx.Err() == nil && l.backlog(ctx, s.To, tolerance()) {
 		s.To = l.Clock.Now()
 	}
 	l.resume = l.generator.Pause()
 	paused := l.Clock.Now()
-	if l.backlog(ctx, paused, lead) { // a stall began in the lead-out, and must not be lost
+	if l.backlog(ctx, paused, tolerance()) { // a stall began in the lead-out, and must not be lost
 		s.To = paused
 	}
 	l.slices, l.loaded = append(l.slices, s), l.loaded+paused-began
@@ -157,9 +175,9 @@ func (l *slicedLoad) slice(ctx context.Context, lead, length time.Duration) (tim
 	return s.Length(), l.drain(ctx)
 }
 
-// backlog waits for the operations in flight, and reports whether they were not complete within lead after since.
-func (l *slicedLoad) backlog(ctx context.Context, since, lead time.Duration) bool {
-	return !l.completes(ctx, lead) || l.Clock.Now()-since > lead
+// backlog waits for the operations in flight, and reports whether they were not complete within limit after since.
+func (l *slicedLoad) backlog(ctx context.Context, since, limit time.Duration) bool {
+	return !l.completes(ctx, limit) || l.Clock.Now()-since > limit
 }
 
 // completes reports whether the operations that have started complete within limit.
@@ -194,13 +212,10 @@ func (l *slicedLoad) drain(ctx context.Context) error {
 	return nil
 }
 
-// check verifies that the latency does not depend on the position within a slice.
-func (l *slicedLoad) check() error {
-	if ratio := observe.TrendWithin(l.trace.Between, l.slices); ratio != 0 {
-		why := fmt.Sprintf("the median latency at the end of a slice was %.2g times that at its start", ratio)
-		return &experiment.MisleadingError{Why: why}
-	}
-	return nil
+// review returns the warm latency, and how the latency changed within each slice.
+func (l *slicedLoad) review() (time.Duration, []float64) {
+	all := hostwatch.Span{From: l.slices[0].From, To: l.slices[len(l.slices)-1].To}
+	return l.fastest(observe.Thirds(l.trace.Between, all)), observe.Trends(l.trace.Between, l.slices)
 }
 
 // stitch removes the time between the slices from the run's records, and the operations that were due in it. The run
@@ -211,11 +226,13 @@ func (l *slicedLoad) stitch() {
 		spans = append(append(spans, l.warmup), l.slices...)
 	}
 	kept := observe.NewStitch(spans)
+	l.kept = kept
 	if len(l.slices) > 0 {
 		l.Recorded = append(l.Recorded, l.telemetry.digest(l.Ops, l.SteadyFrom, l.SteadyTo, l.loaded))
 		l.telemetry = nil
 		paused := hostwatch.Sample{Span: hostwatch.Span{From: kept.At(l.SteadyFrom), To: kept.At(l.SteadyTo)}}
 		l.host = l.Host.Between(l.SteadyFrom, l.SteadyTo)
+		l.interference = l.InterferenceBetween(l.SteadyFrom, l.SteadyTo)
 		for _, sample := range l.host {
 			paused.Pauses = append(paused.Pauses, slices.DeleteFunc(slices.Clone(sample.Pauses), func(p hostwatch.Span) bool {
 				return kept.At(p.From) == kept.At(p.To)

@@ -34,7 +34,7 @@ func startTestbed(
 	n := &productNodes{watched: make(chan struct{}), failed: make(chan struct{})}
 	o := testbed.Options{
 		Product: p, Dir: dir, Disks: OnDisks(s), Hosts: scenario.InLab(e.Scenario),
-		StartWithin: time.Duration(s.Trial.Recover), SyncDelay: time.Duration(s.SyncDelay), SamePriority: s.Safety != nil,
+		StartWithin: time.Duration(s.Trial.Recover), SyncDelay: time.Duration(s.SyncDelay),
 	}
 	if o.Hosts {
 		if n.network, err = openLab(e.Executable, s, seed); err != nil {

@@ -25,7 +25,8 @@ import (
 // invalid attempts are repeated.
 const shareAttemptsMax = 2
 
-// excusedMax is the time that a run may spend on attempts that the host disturbed, and that the search ignores.
+// excusedMax is the time that a run may spend on attempts and parts of attempts that the host disturbed, and that the
+// search ignores.
 const excusedMax = 15 * time.Second
 
 // teardownMax is the wait after a run with confirmations. Freeing its gigabytes of memory and files can stall a virtual
@@ -63,10 +64,10 @@ func (r *search) saturate(ctx context.Context) error {
 		return err
 	}
 	r.kind.teardown = min(time.Duration(o.Confirm), teardownMax)
-	r.rates = newRateSearch(o)
+	r.rates, r.began = newRateSearch(o), r.Clock.Now()
 	for {
 		number, attempt, more := r.rates.next()
-		if !more {
+		if !more || r.late() && r.rates.low >= 0 {
 			break
 		}
 		p := &heldPoint{phase: result.SaturationSearch, share: -1, rate: rateOf(o, number), number: number, attempt: attempt}
@@ -152,13 +153,28 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 		if p.outcome == result.OutcomeInvalid && !r.excuse(p) {
 			invalid++
 		}
-		if p.outcome != result.OutcomeInvalid || invalid > 1 {
-			far := p.outcome == result.OutcomeMissed && r.ofSLO(p.stats.ResponseUs.P50) > farP50 ||
-				p.outcome == result.OutcomeHeld && r.ofSLO(p.stats.ResponseUs.P99) < farP99
-			r.confirmed, attempt, invalid = r.rates.confirm(p.outcome, far), 0, 0
+		late := r.late()
+		busy := p.outcome == result.OutcomeInvalid && len(p.disturbed) > 0 && !r.mayExcuse() // a repeat would be too
+		if p.outcome == result.OutcomeInvalid && invalid <= 1 && !late && !busy {
+			continue
 		}
+		far := p.outcome == result.OutcomeMissed && r.ofSLO(p.stats.ResponseUs.P50) > farP50 ||
+			p.outcome == result.OutcomeHeld && r.ofSLO(p.stats.ResponseUs.P99) < farP99
+		attempt, invalid = 0, 0
+		r.confirmed = r.rates.confirm(p.outcome, far)
+		if late || busy {
+			halving := int(math.Ceil(float64(strideOf(o)) / math.Log2(o.Growth)))
+			r.rates.lower(p.number - halving)
+		}
+		r.confirmed = r.confirmed || late && r.rates.settle()
 	}
 	return true, nil
+}
+
+// late reports whether saturation.time_max has passed.
+func (r *search) late() bool {
+	limit := time.Duration(r.Scenario.Saturation.TimeMax)
+	return limit > 0 && r.Clock.Now()-r.began >= limit
 }
 
 // ofSLO returns a latency as a fraction of the p99 limit. The result is negative if the latency is unknown.
@@ -169,13 +185,17 @@ func (r *search) ofSLO(us *float64) float64 {
 // excuse reports whether the search ignores a finished attempt, and repeats it. A few seconds of interference would
 // otherwise end the search, or lower the rate several times, because a disturbed attempt ends early.
 func (r *search) excuse(p *heldPoint) bool {
-	if !r.Repeatable || p.outcome != result.OutcomeInvalid || len(p.disturbed) == 0 || r.excused >= excusedMax {
+	if !r.mayExcuse() || p.outcome != result.OutcomeInvalid || len(p.disturbed) == 0 {
 		return false
 	}
 	r.excused += time.Duration(r.Scenario.Saturation.Warmup) + p.to - p.from + scenario.SaturationPause
 	p.telemetry = nil
 	return true
 }
+
+// mayExcuse reports whether the search may still omit disturbed time. After that, a rate must last in spite of the
+// interference, and a miss makes the knee a lower bound.
+func (r *search) mayExcuse() bool { return r.Repeatable && r.excused < excusedMax }
 
 // rest waits until the nodes have finished the flushes and compactions left over from an overloaded attempt. That
 // background work would make the next attempt fail.
@@ -225,7 +245,7 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	o.Workload.KeyPrefix = fmt.Sprintf("%06x.%03d:", loadgen.RunID(r.Seed), number)
 	p.keyPrefix = o.Workload.KeyPrefix
 	w := &window{length: length, slo: time.Duration(r.Scenario.Saturation.SLOP99), slowMax: math.MaxInt}
-	if r.kind.Again > 0 {
+	if r.mayExcuse() || r.Repeatable && p.phase == result.SaturationShare {
 		w.host = r.Host
 	}
 	checked := r.AddLoad(fmt.Sprintf("point%d", number), scenario.Rate(p.rate).String(), o)
@@ -279,14 +299,12 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 	}
 	host, spans := r.Host.Between(p.from, p.to), w.excluded(p.from, p.to)
 	if !replace || hostwatch.Total(spans) >= p.to-p.from {
-		if len(spans) > 0 && r.excused >= excusedMax { // the arms share Again, so the run's own allowance goes first
-			r.kind.Again--
-		}
 		spans = nil
 	}
+	r.excused += hostwatch.Total(spans)
 	p.stats = statsWithout(p.ops, p.from, p.to, spans)
 	host = slices.DeleteFunc(slices.Clone(host), func(s hostwatch.Sample) bool {
-		return within(spans, s.From+s.Length()/2)
+		return spans.Contain(s.From + s.Length()/2)
 	})
 	r.kind.Measured, p.disturbed = append(r.kind.Measured, host...), p.interference(host)
 	if replaced := hostwatch.Total(spans).Seconds(); replaced > 0 {
@@ -406,6 +424,7 @@ type search struct {
 	points    []*heldPoint
 	burst     *float64 // the highest rate that any attempt sustained; nil if there is no confirmation
 	confirmed bool
+	began     time.Duration
 	excused   time.Duration // see excuse
 	// knee is the highest sustained rate, and limit and above are the two lowest missed rates; see keepTelemetry.
 	knee, limit, above *heldPoint

@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 )
@@ -112,8 +113,12 @@ func shareFaults(run int, points []*heldPoint) (faults []result.Finding) {
 	for _, share := range slices.Sorted(maps.Keys(last)) {
 		p := last[share]
 		reasons := p.why
-		if p.outcome != result.OutcomeInvalid {
-			reasons = p.over(math.MaxInt64)
+		own := p.over(math.MaxInt64)
+		switch {
+		case p.outcome != result.OutcomeInvalid:
+			reasons = own
+		case len(p.disturbed) > 0 && len(validity.OnBusyHost(own)) == 0:
+			reasons = []result.Finding{result.NewFinding(finding.OnlyBounds, 0, finding.Values{"what": "latency"})}
 		}
 		at := finding.Values{finding.At: fmt.Sprintf("at %.0f%% of the knee", 100*share)}
 		faults = append(faults, observe.In(run, at, reasons...)...)

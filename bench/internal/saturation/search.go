@@ -136,6 +136,25 @@ func (s *rateSearch) confirm(outcome string, far bool) bool {
 	return false
 }
 
+// lower limits the next attempt to the given index, unless a rate has already lasted.
+func (s *rateSearch) lower(index int) {
+	if s.lasts < 0 {
+		s.low = min(s.low, max(0, index))
+	}
+}
+
+// settle ends the search at the highest rate that has lasted, and reports whether there is one.
+func (s *rateSearch) settle() bool {
+	if s.lasts < 0 {
+		return false
+	}
+	if s.bound != result.BoundGenerator {
+		s.bound = result.BoundRange
+	}
+	s.low = s.lasts
+	return true
+}
+
 // knee returns the index of the highest sustained rate. ok is false if no rate was sustained.
 func (s *rateSearch) knee() (rate int, ok bool) { return s.low, s.low >= 0 }
 

@@ -1,8 +1,6 @@
 package saturation
 
 import (
-	"cmp"
-	"slices"
 	"sync"
 	"time"
 
@@ -42,22 +40,12 @@ func (w *window) Record(op *loadgen.Op) {
 
 // excluded returns the disjoint parts of [from, to) that host interference affected. Each stall is extended by its own
 // length, to let the resulting backlog drain.
-func (w *window) excluded(from, to time.Duration) (spans []hostwatch.Span) {
+func (w *window) excluded(from, to time.Duration) hostwatch.Spans {
 	stalls := w.host.Between(from-sampleDelay, to).Stalls()
-	slices.SortFunc(stalls, func(a, b hostwatch.Span) int { return cmp.Compare(a.From, b.From) })
-	for _, s := range stalls {
-		s.From, s.To = max(from, s.From-w.slo), min(to, s.To+s.Length())
-		if n := len(spans); n > 0 && s.From <= spans[n-1].To {
-			spans[n-1].To = max(spans[n-1].To, s.To)
-		} else if s.Length() > 0 {
-			spans = append(spans, s)
-		}
+	for i, s := range stalls {
+		stalls[i] = hostwatch.Span{From: s.From - w.slo, To: s.To + s.Length()}
 	}
-	return spans
-}
-
-func within(spans []hostwatch.Span, t time.Duration) bool {
-	return slices.ContainsFunc(spans, func(s hostwatch.Span) bool { return s.From <= t && t < s.To })
+	return hostwatch.Merge(stalls).Within(from, to)
 }
 
 // over reports whether the attempt can end now. replace is false if the interference lasted too long to be excluded, in
@@ -68,15 +56,15 @@ func (w *window) over(now time.Duration) (over, replace bool) {
 		return false, false
 	}
 	spans, slow := w.excluded(from, now), 0
-	replaced := hostwatch.Total(spans)
-	if replaced > 5*time.Second+w.length/4 {
-		return now-from >= w.length, false
+	replace = hostwatch.Total(spans) <= 5*time.Second+w.length/4
+	if !replace {
+		spans = nil
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	recent, worst, perSecond := 0, 0, map[time.Duration]int{}
 	for _, t := range w.slow {
-		if t < from || t >= now-sampleDelay || within(spans, t) {
+		if t < from || t >= now-sampleDelay || spans.Contain(t) {
 			continue
 		}
 		if slow++; t >= now-w.length/2 {
@@ -88,15 +76,15 @@ func (w *window) over(now time.Duration) (over, replace bool) {
 		worst = max(worst, n+perSecond[second+1]) // a stall can straddle two one-second buckets
 	}
 	w.slowEnd = recent-worst > w.slowMax/2
-	return now-from-replaced >= w.length || slow > w.slowMax || w.slowEnd, true
+	return now-from-hostwatch.Total(spans) >= w.length || slow > w.slowMax || w.slowEnd, replace
 }
 
 // statsWithout summarizes the operations that were scheduled in [from, to) but not in any of the spans.
-func statsWithout(ops observe.Ops, from, to time.Duration, spans []hostwatch.Span) loadgen.Stats {
+func statsWithout(ops observe.Ops, from, to time.Duration, spans hostwatch.Spans) loadgen.Stats {
 	if len(spans) == 0 {
 		return ops.Stats(from, to)
 	}
-	kept := ops.Where(func(e *loadgen.Entry) bool { return !within(spans, e.Intended) })
+	kept := ops.Where(func(e *loadgen.Entry) bool { return !spans.Contain(e.Intended) })
 	s, length := kept.Stats(from, to), (to - from - hostwatch.Total(spans)).Seconds()
 	s.OfferedPerS, s.AchievedPerS = s.OfferedPerS*s.DurationS/length, s.AchievedPerS*s.DurationS/length
 	s.DurationS = length

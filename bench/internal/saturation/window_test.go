@@ -32,6 +32,9 @@ func TestAttemptIsExtendedOnlyForHostInterference(t *testing.T) {
 		"slow operations at the end": {slowSpan: hostwatch.Span{From: 20 * s, To: 30 * s}, extraGap: 39 * ms,
 			wantEnd: 29 * s, excludesInterference: true},
 		"host is always busy": {busySpan: hostwatch.Span{To: 60 * s}, wantEnd: 30 * s},
+		"host is always busy, and the limit is missed": {
+			busySpan: hostwatch.Span{To: 60 * s}, slowSpan: hostwatch.Span{From: 5 * s, To: 7 * s}, wantEnd: 13 * s,
+		},
 	} {
 		w := &window{host: &hostwatch.Meter{}, length: 30 * s, slo: 50 * ms, slowMax: 300}
 		w.SetWindow(0, loadgen.Forever)
@@ -55,9 +58,9 @@ func TestAttemptIsExtendedOnlyForHostInterference(t *testing.T) {
 				c.wantEnd, c.excludesInterference)
 		}
 	}
-	stall := []hostwatch.Span{{From: s, To: 2 * s}}
+	stall := hostwatch.Spans{{From: s, To: 2 * s}}
 	got := statsWithout(observe.OpsOf(benchtest.Ops(0, 4*s, func(e *loadgen.Entry) {
-		if within(stall, e.Intended) {
+		if stall.Contain(e.Intended) {
 			e.Done += s
 		}
 	})), 0, 4*s, stall)
@@ -86,5 +89,22 @@ func TestLongAttemptsFindSustainableRate(t *testing.T) {
 			t.Errorf("sustainable rate %v/s: got knee index %d and upper index %d after %d attempts, "+
 				"want adjacent indexes that enclose the rate, within 15 attempts", sustainableRate, knee, s.high, attempts)
 		}
+	}
+}
+
+func TestSearchOutOfTimeEndsAtFirstRateThatLasts(t *testing.T) {
+	o := scenario.DefaultSaturation()
+	s, _ := runSearch(t, o, func(rate float64, _ int) string {
+		return map[bool]string{true: result.OutcomeHeld, false: result.OutcomeMissed}[rate <= 32_000]
+	})
+	s.beginConfirmation()
+	missed := s.low
+	confirmed := s.confirm(result.OutcomeMissed, false)
+	s.lower(missed - 12)
+	if confirmed || s.settle() || s.low != missed-12 {
+		t.Fatalf("after a miss at index %d: got index %d, want a further attempt 12 steps lower", missed, s.low)
+	}
+	if s.confirm(result.OutcomeHeld, false) || !s.settle() || s.low != missed-12 || s.bound != result.BoundRange {
+		t.Errorf("got index %d and bound %s, want the rate that lasted, bounded by the time", s.low, s.bound)
 	}
 }

@@ -14,6 +14,9 @@ func WantsSlices(s Scenario) bool {
 	return s.Interleave == InterleaveSlices || s.Interleave != InterleaveRuns && s.Budget > 0
 }
 
+// Paired reports whether arms are compared round by round.
+func Paired(s Scenario) bool { return s.Budget > 0 || WantsSlices(s) }
+
 // NeedsWholeRuns explains why an arm cannot be measured in slices. It returns "" if the scenario allows them.
 func NeedsWholeRuns(s Scenario) string {
 	tasks, _ := product.ParseTasks(s.Load.Maintenance)

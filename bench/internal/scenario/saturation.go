@@ -35,6 +35,7 @@ type Saturation struct {
 	Warmup    Duration  `yaml:"warmup"`
 	Hold      Duration  `yaml:"hold"`
 	Confirm   Duration  `yaml:"confirm,omitempty"`
+	TimeMax   Duration  `yaml:"time_max,omitempty"`
 	Shares    []float64 `yaml:"shares" unit:"share"`
 	ShareHold Duration  `yaml:"share_hold"`
 }
@@ -112,6 +113,8 @@ func (s Scenario) validateSaturation(f *fieldErrors) {
 		operationsPerPointMax)
 	f.need(o.Confirm >= 0 && float64(o.To)*time.Duration(o.Confirm).Seconds() <= confirmOperationsMax, at+"confirm",
 		o.Confirm, "0s or more, and at most %d operations at saturation.to (%s)", confirmOperationsMax, o.To)
+	f.need(o.TimeMax == 0 || o.TimeMax > 0 && o.Confirm > 0, at+"time_max", o.TimeMax,
+		"0s, or more with saturation.confirm")
 	for i, share := range o.Shares {
 		f.need(share > 0 && share < 1 && !slices.Contains(o.Shares[:i], share), fmt.Sprintf("%sshares[%d]", at, i), share,
 			"above 0, below 1, and listed once")

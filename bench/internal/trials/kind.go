@@ -214,6 +214,8 @@ const aroundFault = time.Second
 type Kind struct {
 	*run.Clusters
 	under map[*experiment.Arm]map[string]*observe.Steady // statistics while a fault is active, by fault kind
+	// disturbed counts the trials in whose outage the host was disturbed, by fault kind.
+	disturbed map[*experiment.Arm]map[string]int
 }
 
 // New returns the Kind for an experiment.
@@ -221,6 +223,7 @@ func New(e *experiment.Experiment) *Kind {
 	k := &Kind{under: experiment.Each(e, func(*experiment.Arm) map[string]*observe.Steady {
 		return map[string]*observe.Steady{}
 	})}
+	k.disturbed = experiment.Each(e, func(*experiment.Arm) map[string]int { return map[string]int{} })
 	k.Clusters = run.NewClusters(e, func(r *run.Run) run.Procedure { return &trials{Run: r, kind: k} })
 	return k
 }
@@ -267,6 +270,10 @@ func (r *trials) Record(a *experiment.Arm) {
 		row, odd := assess(o, t, a.Clock)
 		a.Trials = append(a.Trials, row)
 		r.recordUnder(a, &t)
+		out := o.Outage(t.command, t.end)
+		if len(r.InterferenceBetween(out.From, out.To).Foreign.Within(out.From, out.To)) > 0 {
+			r.kind.disturbed[a][t.kind]++
+		}
 		a.Findings = append(a.Findings, t.locate(r.Number, odd)...)
 		if len(odd) > 0 {
 			r.Actions = append(r.Actions,
@@ -323,6 +330,7 @@ func (k *Kind) faults(a *experiment.Arm) []result.FaultSummary {
 		f := result.FaultSummary{
 			Kind: plan.Kind, Trials: len(byMetric[metric.Outage]), PhasesMs: map[string]result.Quantiles{},
 		}
+		f.Disturbed = 4*k.disturbed[a][plan.Kind] > f.Trials
 		for _, field := range metric.Fault.Fields() {
 			if q, ok := field.Pointer(&f).(*result.Quantiles); ok {
 				*q = observe.QuantilesOf(byMetric[field.Name])

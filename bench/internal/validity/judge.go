@@ -11,9 +11,13 @@ import (
 // Conditions describes how an arm was measured.
 type Conditions struct {
 	Scenario scenario.Scenario
-	Runs     []result.SteadyRun    // the steady phases, if there are several
+	Rounds   int                   // the number of steady phases
 	Faults   []result.FaultSummary // the outcome of the trials
 }
+
+// RoundsMin replaces a lower Conditions.Rounds while more rounds can follow, so that one unsteady round does not end an
+// experiment.
+const RoundsMin = 2
 
 // trials reports whether the experiment is a steady phase with optional fault trials.
 func (c Conditions) trials() bool { return scenario.KindOf(c.Scenario).Section == "" }
@@ -37,7 +41,8 @@ func Judge(findings []result.Finding, c Conditions) []result.Finding {
 
 // Broken returns the findings by which interference makes a single run invalid. Repeating the run can avoid them.
 func Broken(findings []result.Finding, s scenario.Scenario) []result.Finding {
-	return slices.DeleteFunc(Judge(findings, Conditions{Scenario: s}), func(f result.Finding) bool { return !f.Noise() })
+	findings = Judge(findings, Conditions{Scenario: s, Rounds: RoundsMin})
+	return slices.DeleteFunc(findings, func(f result.Finding) bool { return !f.Noise() })
 }
 
 // set returns a rule that gives a severity to the findings for which applies returns true.

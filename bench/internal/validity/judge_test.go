@@ -30,14 +30,7 @@ func drifts(n int) (all findings) {
 	return all
 }
 
-// rounds returns the conditions of n runs of 2 s.
-func rounds(s scenario.Scenario, n int) Conditions {
-	c := Conditions{Scenario: s}
-	for run := range n {
-		c.Runs = append(c.Runs, result.SteadyRun{Run: run + 1, OfferedPerS: 1000, ResponseUs: result.Quantiles{N: 2000}})
-	}
-	return c
-}
+func rounds(s scenario.Scenario, n int) Conditions { return Conditions{Scenario: s, Rounds: n} }
 
 // outage returns the conditions of an experiment with leader kills and a control.
 func outage(s scenario.Scenario, ms float64) Conditions {
@@ -65,7 +58,8 @@ func TestSeverityOfFindingsUnderEachCondition(t *testing.T) {
 		want       string
 	}{
 		{"lost write", Conditions{}, one(finding.WritesLost, nil), "writes-lost/unsafe"},
-		{"safety search", Conditions{Scenario: search}, append(one(finding.KeysSkipped, nil), late...), "keys-skipped/invalid"},
+		{"safety search", Conditions{Scenario: search}, append(one(finding.KeysSkipped, nil), late...),
+			"keys-skipped/invalid"},
 		{"skipped keys", Conditions{}, one(finding.KeysSkipped, nil), "keys-skipped/warning"},
 		{"maintenance", Conditions{}, one(finding.MaintenanceFailed, nil), "maintenance-failed/invalid"},
 		{"maintenance after a fault", Conditions{}, one(finding.MaintenanceFailed, values{finding.AfterFault: true}),
@@ -77,7 +71,8 @@ func TestSeverityOfFindingsUnderEachCondition(t *testing.T) {
 		{"no recovery", outage(plain, 200), one(finding.NotRecovered, nil), "not-recovered/invalid"},
 		{"optional recovery", outage(optional, 200), one(finding.NotRecovered, nil), "not-recovered/warning"},
 		{"unsettled after a trial", outage(optional, 200), one(finding.NotSettled, values{"done": 1}), "not-settled/warning"},
-		{"unsettled before any trial", rounds(optional, 1), one(finding.NotSettled, values{"done": 0}), "not-settled/invalid"},
+		{"unsettled before any trial", rounds(optional, 1), one(finding.NotSettled, values{"done": 0}),
+			"not-settled/invalid"},
 		{"no leader with optional recovery", outage(optional, 200), one(finding.NoNewLeader, nil), "no-new-leader/invalid"},
 		{"drift with optional recovery", outage(optional, 200), drifts(1), "latency-drift/warning"},
 
@@ -86,7 +81,15 @@ func TestSeverityOfFindingsUnderEachCondition(t *testing.T) {
 		{"drift in the only round", Conditions{Scenario: budget}, drifts(1), "latency-drift/invalid"},
 		{"drift in one of two rounds", rounds(budget, 2), drifts(1), "latency-drift/warning"},
 		{"drift in two of eight rounds", rounds(budget, 8), drifts(2), "latency-drift/warning latency-drift/warning"},
+		{"drift in one of six rounds in slices", rounds(scenario.Scenario{Interleave: "slices"}, 6), drifts(1),
+			"latency-drift/warning"},
 		{"drift in two of three rounds", rounds(budget, 3), drifts(2), "latency-drift/invalid latency-drift/invalid"},
+		{"growing queue in one round", rounds(budget, 12), one(finding.LatencyDrift, values{finding.Backlog: true}),
+			"latency-drift/invalid"},
+		{"drift in one round, and in two disturbed ones", rounds(budget, 4), append(drifts(1),
+			result.NewFinding(finding.LatencyDrift, 2, values{finding.Undisturbed: finding.Absent}),
+			result.NewFinding(finding.LatencyDrift, 3, values{finding.Undisturbed: finding.Unknown})),
+			"latency-drift/warning latency-drift/warning latency-drift/warning"},
 		{"drift in the lab", rounds(lab, 12), drifts(1), "latency-drift/invalid"},
 		{"drift of a testbed in the lab", rounds(testbedInLab, 12), drifts(1), "latency-drift/invalid"},
 
@@ -100,6 +103,8 @@ func TestSeverityOfFindingsUnderEachCondition(t *testing.T) {
 			"generator-late/invalid"},
 
 		{"missed rate", rounds(budget, 12), behind, "rate-not-achieved/overload"},
+		{"rate nearly met in one round", rounds(budget, 12),
+			one(finding.RateNotAchieved, values{"achieved_per_s": 970, "offered_per_s": 1000}), "rate-not-achieved/warning"},
 		{"growing queue", Conditions{}, append(drifts(1), behind...), "latency-drift/overload rate-not-achieved/overload"},
 		{"missed rate and late generator", Conditions{}, append(behind[:1:1], late...),
 			"rate-not-achieved/invalid generator-late/invalid"},

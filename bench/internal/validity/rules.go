@@ -26,7 +26,11 @@ func Rules() []Rule {
 			"a trial has run.", set(result.SeverityWarning, optionalRecovery)},
 		{"long run", "Latency drift in a steady phase of five minutes or more is a result, and only a warning.",
 			set(result.SeverityWarning, longRunDrift)},
-		{"rounds", "With a budget, drift in one short run, or in up to a quarter of them, is a warning.", rareDrift},
+		{"busy host", "Drift and a missed rate are warnings if only the disturbed time shows them. If other processes " +
+			"leave too little time to tell, under 90% of the rate or a growing queue is invalid, as are operations that they " +
+			"made fail.", busyHost},
+		{"paired rounds", "Outside the network lab, drift and a rate of at least 90% are warnings in one paired round, or " +
+			"a quarter of them, unless a queue grew throughout.", fewRounds},
 		{"outage", "If the experiment measures outages, send lag is invalid only if it is material for the median " +
 			"outage, or if its run has another failure.", weighLag},
 		{"lag tolerance", "Send lag within `load.lag_tolerance` is a warning.", tolerateLag},
@@ -75,25 +79,65 @@ func longRunDrift(f result.Finding, c Conditions) bool {
 	return f.Code == finding.LatencyDrift && c.trials() && time.Duration(c.Scenario.Steady) >= series.LongRun
 }
 
-// In a run shorter than shortRun, one slow second of the host can determine the median of a half.
-const shortRun = 6 * time.Second
+// slight reports whether a symptom can come from a passing backlog: the system served nearly all of the load, and no
+// queue grew throughout the run.
+func slight(f result.Finding, all []result.Finding) bool {
+	const servedMin = 0.9
+	achieved, _ := f.Values["achieved_per_s"].(float64)
+	offered, _ := f.Values["offered_per_s"].(float64)
+	growing := func(o result.Finding) bool {
+		return o.Run == f.Run && o.Code == finding.LatencyDrift && o.Values[finding.Backlog] == true
+	}
+	return (f.Code == finding.LatencyDrift || f.Code == finding.RateNotAchieved && achieved > servedMin*offered) &&
+		!slices.ContainsFunc(all, growing)
+}
 
-// rareDrift keeps runs that drift by chance in the sample, because selecting runs by latency would bias it. In the
-// network lab, rare drift can be a transport falling behind.
-func rareDrift(findings []result.Finding, c Conditions) []result.Finding {
-	drifts := 0
-	for _, f := range findings {
-		if f.Code == finding.LatencyDrift {
-			drifts++
+// busyHost keeps a system from being called overloaded for what the host did.
+func busyHost(findings []result.Finding, _ Conditions) []result.Finding {
+	own := slices.ContainsFunc(findings, func(f result.Finding) bool { // it also fell behind on an undisturbed host
+		return is(f, finding.RateNotAchieved, finding.NotAcknowledged, finding.NoneAcknowledged) &&
+			f.Values[finding.Undisturbed] == nil && !slight(f, findings)
+	})
+	for i, f := range findings {
+		switch retest := f.Values[finding.Undisturbed]; {
+		case retest == nil || !f.Severity.Fails():
+		case slight(f, findings), retest == finding.Absent && f.Code == finding.RateNotAchieved:
+			findings[i].Severity = result.SeverityWarning
+		case retest != finding.Suspect && !own:
+			f.Values[finding.Noisy] = true
 		}
 	}
-	s := c.Scenario
-	rare := c.trials() && s.Budget > 0 && !scenario.InLab(s) && drifts <= max(1, len(c.Runs)/4)
-	return set(result.SeverityWarning, func(f result.Finding, _ Conditions) bool {
-		return rare && f.Code == finding.LatencyDrift && slices.ContainsFunc(c.Runs, func(r result.SteadyRun) bool {
-			return r.Run == f.Run && float64(r.ResponseUs.N) < r.OfferedPerS*shortRun.Seconds()
-		})
-	})(findings, c)
+	return findings
+}
+
+// OnBusyHost is the rule "busy host" for a disturbed load point, which is too short to have undisturbed time. If send
+// lag and slight symptoms are all that failed, it returns nothing, because the latencies are upper bounds anyway.
+func OnBusyHost(findings []result.Finding) []result.Finding {
+	if slices.ContainsFunc(findings, func(f result.Finding) bool { return !slight(f, findings) && !observe.IsLag(f) }) {
+		return findings
+	}
+	return nil
+}
+
+// fewRounds keeps rounds that are unsteady by chance in the sample, because selecting rounds by latency would bias it.
+// A short warm-up shows in most rounds. In the network lab, a transport may fall behind in only some.
+func fewRounds(findings []result.Finding, c Conditions) []result.Finding {
+	unsteady := map[int]bool{}
+	for _, f := range findings {
+		if is(f, finding.LatencyDrift, finding.RateNotAchieved) && f.Severity.Fails() {
+			unsteady[f.Run] = true
+		}
+	}
+	few := c.Rounds > 1 && len(unsteady) <= max(1, c.Rounds/4)
+	if !few || !c.trials() || !scenario.Paired(c.Scenario) || scenario.InLab(c.Scenario) {
+		return findings
+	}
+	for i, f := range findings {
+		if slight(f, findings) {
+			findings[i].Severity = result.SeverityWarning
+		}
+	}
+	return findings
 }
 
 // weighLag sets the severity of send lag in an experiment that measures outages. Send lag invalidates the result if it

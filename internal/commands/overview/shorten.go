@@ -18,6 +18,9 @@ func Shorten(s *bench.Scenario) {
 			overview.Throughput: "The throughput that the cluster sustains for 30 s, from one search.",
 			overview.Loaded:     "Throughput dip, backlog and recovery time after a leader kill under heavy load.",
 		}[s.Name]
+		if s.Saturation != nil {
+			s.Saturation.TimeMax = bench.Duration(100 * time.Second)
+		}
 	case overview.Batching:
 		s.Description = "Throughput, and latency at a fixed rate, with and without batching and pipelining. Three nodes " +
 			"run in one process."

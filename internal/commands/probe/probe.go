@@ -142,7 +142,7 @@ func (p *prober) start(ctx context.Context) (err error) {
 	// Run the nodes at normal priority. The probe has no send schedule to protect, and a busy host would starve
 	// low-priority nodes.
 	p.Cluster, err = testbed.Start(ctx, testbed.Options{
-		Product: p.Product, Dir: p.Dir, Disks: p.disks, Hosts: p.links, SamePriority: true, StartWithin: 2 * serveWithin,
+		Product: p.Product, Dir: p.Dir, Disks: p.disks, Hosts: p.links, StartWithin: 2 * serveWithin,
 	})
 	return err
 }

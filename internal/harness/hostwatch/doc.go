@@ -2,7 +2,7 @@
 // the CPU quota, and other processes on the CPUs that the benchmark may use. These measurements do not use the latency
 // of the system under test.
 //
-//	raftmark host-watch ──one sample per 200 ms──► Meter ──Between──► Window ──► findings, repeated runs
+//	raftmark host-watch ──one sample per 200 ms──► Meter ──Between──► Window ──► findings, Interference
 //
 // As in jHiccup, a thread sleeps for 1 ms at a time and records how late it wakes. It subtracts the time that it waited
 // in the kernel's run queue, so busy CPUs do not count. What remains is time in which the kernel did not run at all, as

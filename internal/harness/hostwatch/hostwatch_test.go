@@ -2,12 +2,9 @@ package hostwatch
 
 import (
 	"math/rand/v2"
-	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -114,26 +111,6 @@ func TestSendLagIsAttributedToLoadGeneratorUnlessHostPaused(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: got finding codes %q, want %q", c.name, got, c.want)
 		}
-	}
-}
-
-func TestAwaitQuietFailsOnlyIfHostStaysBusy(t *testing.T) {
-	for busySamples, want := range map[int]exit.Code{0: exit.OK, 20: exit.OK, 200: exit.Invalid} {
-		synctest.Test(t, func(t *testing.T) {
-			m, start := &Meter{}, time.Now()
-			fullRecording := meterWithSamples(func(i int, s *Sample) {
-				if i < busySamples {
-					s.Others, s.Top = 1, "spin"
-				}
-			})
-			err := m.awaitQuiet(t.Context(), func() time.Duration {
-				m.samples = fullRecording.Between(0, time.Since(start)) // expose only the samples up to the current time
-				return time.Since(start)
-			}, 15*time.Second)
-			if exit.Of(err) != want || err != nil && !strings.Contains(err.Error(), `"spin", used 100%`) {
-				t.Errorf("%d busy samples: got %v, want exit code %d", busySamples, err, want)
-			}
-		})
 	}
 }
 

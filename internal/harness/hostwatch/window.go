@@ -85,8 +85,11 @@ func (w Window) Stopped() []Span { return append(w.pauses(), w.diskStalls()...) 
 // Stalls returns the spans in which the host was busy or paused for a long time, a disk stalled, or the hypervisor
 // withheld the CPUs. Steal time during pauses does not count, because the load itself can cause throttling.
 func (w Window) Stalls() []Span {
-	long := slices.DeleteFunc(w.pauses(), func(p Span) bool { return p.Length() < longPause })
-	return slices.Concat(w.Busy(), w.deprived(Sample.withheld), long, w.diskStalls())
+	return slices.Concat(w.Busy(), w.deprived(Sample.withheld), w.longPauses(), w.diskStalls())
+}
+
+func (w Window) longPauses() []Span {
+	return slices.DeleteFunc(w.pauses(), func(p Span) bool { return p.Length() < longPause })
 }
 
 // withheld returns the steal outside pauses.
@@ -94,7 +97,7 @@ func (s Sample) withheld() float64 {
 	return max(0, s.Steal-Total(s.Pauses).Seconds()/s.Length().Seconds())
 }
 
-// Disturbances returns the findings that justify repeating the measurement.
+// Disturbances returns the evidence that the host may have slowed a measurement.
 func (w Window) Disturbances() []result.Finding {
 	return slices.Concat(w.busy(), w.stolen(BusyMin), w.paused(math.Inf(1)), w.diskStalled())
 }
@@ -148,9 +151,26 @@ func (w Window) busy() []result.Finding {
 	if busy.Seconds() <= disturbedMin*length.Seconds() {
 		return nil
 	}
-	return []result.Finding{result.NewFinding(finding.HostBusy, 0, finding.Values{
-		"percent": 100 * BusyMin, "busy_s": busy.Seconds(), "observed_s": length.Seconds(),
-	})}
+	values := finding.Values{"percent": 100 * BusyMin, "busy_s": busy.Seconds(), "observed_s": length.Seconds()}
+	if top := w.top(); top != "" {
+		values["process"], values[finding.Detail] = top, "mostly "+top
+	}
+	return []result.Finding{result.NewFinding(finding.HostBusy, 0, values)}
+}
+
+// top returns the name of the other process that led in most of the busy samples.
+func (w Window) top() (name string) {
+	samples := map[string]int{}
+	for _, s := range w {
+		if s.Others < BusyMin || s.Top == "" {
+			continue
+		}
+		samples[s.Top]++
+		if samples[s.Top] > samples[name] {
+			name = s.Top
+		}
+	}
+	return name
 }
 
 // stolen returns a finding if steal averaged at least BusyMin over the window, or the given fraction outside pauses.

@@ -19,7 +19,6 @@ type Options struct {
 	Commands []product.Command // in start order
 	Dir      string            // default working directory
 	Log      string            // file to which the commands' output is appended
-	Niceness int               // added to this process's nice value
 }
 
 // requestTimeout bounds a request. It is long because the supervisor has its own timeouts, and killing it would orphan

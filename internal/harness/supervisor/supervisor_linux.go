@@ -18,7 +18,6 @@ import (
 	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
-	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/program"
 )
@@ -182,9 +181,6 @@ func (k *supervisor) startOne(c product.Command, o Options, files []*os.File) er
 		return err
 	}
 	k.pids, k.names[process.Pid] = append(k.pids, process.Pid), filepath.Base(c.Program)
-	if err := child.LowerPriority(process.Pid, o.Niceness); err != nil && !errors.Is(err, syscall.ESRCH) {
-		return err
-	}
 	return process.Release()
 }
 

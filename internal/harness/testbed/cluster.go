@@ -28,7 +28,6 @@ const (
 	stateWithin  = 500 * time.Millisecond // the minimum timeout of a state query
 	askEvery     = 100 * time.Millisecond // minimum interval between state queries, which compete with clients for CPU
 	leaderWithin = 5 * time.Second        // how long a maintenance task waits for a leader
-	niceness     = 10                     // lower priority than the load generator, as for raftmark's own nodes
 )
 
 // Cluster is a running cluster. It implements [system.Service].

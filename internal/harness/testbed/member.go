@@ -15,13 +15,12 @@ import (
 
 // member is one node: its directory and ports, its processes and its disk.
 type member struct {
-	at       product.Node
-	log      string
-	options  fusedisk.Options // Mount is empty if the node uses no FUSE disk
-	delay    time.Duration    // added to every sync on the FUSE disk
-	niceness int
-	enter    func(start func() error) error
-	hide     func(string) string // masks secrets in the log; may be nil
+	at      product.Node
+	log     string
+	options fusedisk.Options // Mount is empty if the node uses no FUSE disk
+	delay   time.Duration    // added to every sync on the FUSE disk
+	enter   func(start func() error) error
+	hide    func(string) string // masks secrets in the log; may be nil
 
 	mu   sync.Mutex
 	run  *supervisor.Node // nil if the node is down
@@ -60,7 +59,7 @@ func (m *member) start(ctx context.Context, servers product.Cluster) (err error)
 	}
 	return m.enter(func() (err error) {
 		m.run, err = supervisor.Start(supervisor.Options{
-			Commands: commands, Dir: m.at.Dir, Log: m.log, Niceness: m.niceness,
+			Commands: commands, Dir: m.at.Dir, Log: m.log,
 		})
 		return err
 	})

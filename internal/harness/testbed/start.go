@@ -44,9 +44,6 @@ type Options struct {
 	// Lab is an optional network lab to use with Hosts, with one host per node. The cluster closes it. Default: a new lab
 	// with a one-way delay of 50 µs.
 	Lab *netlab.Lab
-	// SamePriority runs the nodes at this process's priority. By default they run at a lower priority, so that they do not
-	// delay an open-loop load generator.
-	SamePriority bool
 	// StartWithin limits each stage of a start, and a graceful shutdown. Default: 10 minutes, and 15 s for a shutdown.
 	StartWithin time.Duration
 }
@@ -156,10 +153,7 @@ func (c *Cluster) place() error {
 			}
 			at.Ports = append(at.Ports, port)
 		}
-		n := &member{log: at.Dir + ".log", niceness: niceness, delay: c.opts.SyncDelay}
-		if c.opts.SamePriority {
-			n.niceness = 0
-		}
+		n := &member{log: at.Dir + ".log", delay: c.opts.SyncDelay}
 		n.enter = func(start func() error) error { return start() }
 		if c.lab != nil {
 			at.Host = c.lab.Addr(id).String()

@@ -130,7 +130,7 @@ func startAll(t *testing.T, systems []*comparedSystem) (all []runningCluster) {
 	clusters, errs := make([]*Cluster, len(systems)), make([]error, len(systems))
 	var started sync.WaitGroup
 	for i, s := range systems {
-		o := Options{Product: must(s.file.Product(s.vars))(t), Dir: t.TempDir(), SamePriority: true}
+		o := Options{Product: must(s.file.Product(s.vars))(t), Dir: t.TempDir()}
 		started.Go(func() {
 			if clusters[i], errs[i] = Start(t.Context(), o); errs[i] == nil {
 				t.Cleanup(func() { _ = clusters[i].Close() })

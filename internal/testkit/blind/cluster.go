@@ -86,7 +86,7 @@ func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
 		return configured{servers, &c.args}, nil
 	}
 	c.Cluster, err = testbed.Start(ctx, testbed.Options{
-		Product: server, Dir: h.work, Disks: p.Outside.Fsync > 0, SamePriority: true,
+		Product: server, Dir: h.work, Disks: p.Outside.Fsync > 0,
 		Hosts: p.Outside.Link != relay.Link{} || p.Outside.Isolate > 0,
 	})
 	return c, err

@@ -2,6 +2,7 @@ package format
 
 import (
 	"strings"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -10,7 +11,7 @@ const ConsoleWidth = 80
 
 // Lines breaks text into lines of at most width characters. A longer word gets its own line.
 func Lines(text string, width int) (lines []string) {
-	for word := range strings.FieldsSeq(text) {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return unicode.IsSpace(r) && r != '\u00a0' }) {
 		last := len(lines) - 1
 		if last >= 0 && utf8.RuneCountInString(lines[last])+1+utf8.RuneCountInString(word) <= width {
 			lines[last] += " " + word
@@ -25,9 +26,20 @@ func Lines(text string, width int) (lines []string) {
 func Wrap(indent string, paragraphs ...string) string {
 	var b strings.Builder
 	for _, text := range paragraphs {
-		for _, line := range Lines(text, ConsoleWidth-len(indent)) {
-			b.WriteString(indent + line + "\n")
-		}
+		b.WriteString(Hang(indent, indent, text))
+	}
+	return b.String()
+}
+
+// Hang returns a paragraph as lines that fit the console. The first line starts with first, and the others with indent.
+func Hang(first, indent, text string) string {
+	if text != "" && !strings.ContainsFunc(text, unicode.IsControl) && utf8.RuneCountInString(first+text) <= ConsoleWidth {
+		return first + text + "\n"
+	}
+	var b strings.Builder
+	for _, line := range Lines(text, ConsoleWidth-max(utf8.RuneCountInString(first), len(indent))) {
+		b.WriteString(first + line + "\n")
+		first = indent
 	}
 	return b.String()
 }

@@ -75,6 +75,9 @@ func pad(text string, width int, left bool) string {
 	return fill + text
 }
 
+// gap separates the columns of a table in plain text.
+const gap = "  "
+
 // Text writes the table for a terminal, without the caption.
 func (t *Table) Text() string {
 	widths := t.widths()
@@ -84,7 +87,7 @@ func (t *Table) Text() string {
 		for i, c := range t.Columns {
 			cells = append(cells, pad(text(i), widths[i], c.Text))
 		}
-		b.WriteString(strings.TrimRight(strings.Join(cells, "  "), " ") + "\n")
+		b.WriteString(strings.TrimRight(strings.Join(cells, gap), " ") + "\n")
 	}
 	line(func(i int) string { return t.Columns[i].Name })
 	line(func(i int) string { return strings.Repeat("-", widths[i]) })

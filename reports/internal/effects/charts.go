@@ -201,7 +201,7 @@ func (e *Effects) mapPanels(o plot.ConfigOptions, key analysis.Key, others []str
 		unit = plot.UnitCount
 	}
 	for _, a := range e.arms {
-		metrics := analysis.Metrics(e.s.Result, &a.Arm)
+		metrics := analysis.AbsoluteMetrics(e.s.Result, &a.Arm)
 		i := slices.IndexFunc(metrics, func(m analysis.Metric) bool { return includes(m.Key, key) && !m.LowerBound })
 		if i < 0 {
 			continue

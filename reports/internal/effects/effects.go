@@ -23,8 +23,9 @@ type Effects struct {
 	metrics []analysis.Key // the report's main metrics, most important first
 	changes []change       // sorted by effect size, descending
 	ranks   []analysis.Ranking
-	pairs   map[[3]string][]change // caches the results of Effects.between
-	single  []analysis.Key         // metrics for which some arm has only one observation
+	pairs   map[[3]string][]change        // caches the results of Effects.between
+	subsets map[string][]analysis.Ranking // caches the results of Effects.ranking
+	single  []analysis.Key                // metrics for which some arm has only one observation
 }
 
 // change is an effect oriented for presentation: from off to on, from the smaller to the larger value, or from the
@@ -46,6 +47,7 @@ func Of(s *model.Study, metrics []analysis.Key) *Effects {
 func of(s *model.Study, arms []*model.Arm, metrics []analysis.Key) *Effects {
 	subset := *s.Result
 	e := &Effects{s: s, arms: arms, result: &subset, pairs: map[[3]string][]change{}}
+	e.subsets = map[string][]analysis.Ranking{}
 	subset.Summary.Arms = nil
 	for _, a := range arms {
 		subset.Summary.Arms = append(subset.Summary.Arms, a.Arm)

@@ -149,6 +149,8 @@ func (c change) outcome(e result.Estimate) string {
 		return fmt.Sprintf("equivalent within %.0f%%", 100*stats.DefaultMargin)
 	case e.NeedsLongRun:
 		return "inconclusive (" + stats.NeedsLongRun + ")"
+	case e.StallsDiffer:
+		return "inconclusive (" + stats.StallsDiffer + ")"
 	case e.MoreRuns >= stats.MoreRunsMax:
 		return fmt.Sprintf("inconclusive (over %d more %ss needed)", stats.MoreRunsMax, c.unit())
 	case e.MoreRuns > 0:

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -25,15 +26,24 @@ func (e *Effects) pairedKeys() (keys []analysis.Key) {
 			keys = append(keys, key)
 		}
 	}
+	place := func(k analysis.Key) int {
+		if k.Name == metric.CommitP50 { // next to the median response time
+			k.Name = analysis.ResponseP50
+		}
+		if i := slices.Index(e.metrics, k); i >= 0 {
+			return i
+		}
+		return len(e.metrics)
+	}
 	slices.SortStableFunc(keys, func(a, b analysis.Key) int {
-		return min(0, slices.Index(e.metrics, b)) - min(0, slices.Index(e.metrics, a))
+		return place(a) - place(b)
 	})
 	return keys
 }
 
 // wider returns a remark if a comparison is decided, but did not reach the precision that the experiment asked of it.
 func (e *Effects) wider(key analysis.Key, c stats.Comparison) string {
-	if s := e.result.Summary.Sequential; s != nil && key.Decisive() {
+	if s := e.result.Summary.Sequential; key.Decisive(s) {
 		return c.Wider(s.Precision)
 	}
 	return ""
@@ -54,7 +64,7 @@ func (e *Effects) pairedRows(key analysis.Key) (rows []row) {
 func (e *Effects) pairedPlot() page.Block {
 	var panels []plot.RatioPanel
 	keys := e.pairedKeys()
-	for _, key := range keys[:min(len(keys), format.ListMax)] {
+	for _, key := range keys[:min(len(keys), answerRowsMax)] {
 		panel, rows := e.ratioPanel(key), e.pairedRows(key)
 		for _, r := range rows[:min(len(rows), pairedRowsMax)] {
 			panel.Rows = append(panel.Rows, r.ratio())

@@ -1,148 +1,138 @@
 package effects
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/reports/internal/model"
-	"github.com/raftmark/raftmark/reports/label"
+	"github.com/raftmark/raftmark/reports/table"
 )
 
-// answersMax is the maximum number of lines below the heading of the summary.
-const answersMax = 4
+// answerRowsMax is the maximum number of metrics in the table of an answer.
+const answerRowsMax = 5
 
-// Summary returns the answer of a comparison in at most five lines: for each main metric and environment, the best arm
-// and its comparison with the others. It returns "" if no arms can be compared.
+// Summary returns the answer of a comparison for the console. For each environment, it has a table of ratios, and ends
+// with one sentence per pair. It returns "" if no arms can be compared.
 func (e *Effects) Summary() string {
-	var lines []string
-	groups := e.environments()
-	for _, key := range e.metrics {
-		for _, arms := range groups {
-			if len(lines) == answersMax || key.Part() {
-				break
-			}
-			if text := e.answer(key, arms); text != "" {
-				lines = append(lines, "  "+e.metricLabel(key)+e.scope(arms)+": "+text)
-			}
-		}
+	var parts []string
+	for _, arms := range e.environments() {
+		parts = append(parts, e.answer(arms))
 	}
-	if len(lines) == 0 {
+	return strings.Join(format.Distinct(parts...), "\n")
+}
+
+// answerKeys returns the metrics of an answer, most important first.
+func (e *Effects) answerKeys(arms []string) []analysis.Key {
+	keys := e.pairedKeys()
+	if len(keys) == 0 {
+		keys = slices.Clone(e.metrics)
+	}
+	keys = slices.DeleteFunc(keys, func(k analysis.Key) bool { return k.Part() || e.ranking(k, arms...).Best == "" })
+	if slices.Contains(keys, analysis.Key{Name: metric.SlowestOf100}) { // one stall can set the other tail metrics
+		keys = slices.DeleteFunc(keys, func(k analysis.Key) bool {
+			return k.Name == analysis.TailMean || k.Name == analysis.ResponseP99
+		})
+	}
+	return keys[:min(len(keys), answerRowsMax)]
+}
+
+func (e *Effects) answer(arms []string) string {
+	keys := e.answerKeys(arms)
+	if len(keys) == 0 {
 		return ""
 	}
-	return "Summary (more in the report; factor in favor of the first arm, 95% CI; equivalent means within 10%):\n" +
-		strings.Join(lines, "\n")
-}
-
-// environments groups the names of the arms by their impairments, because an arm without delay or loss would always
-// win. It returns the first and the last group that has several arms, or all arms if there is no such group.
-func (e *Effects) environments() (groups [][]string) {
-	name := func(a *model.Arm) string { return a.Name }
-	injected := func(a *model.Arm) string { return fmt.Sprint(a.Injected()) }
-	for _, group := range format.DistinctOf(e.arms, injected) {
-		arms := slices.DeleteFunc(slices.Clone(e.arms), func(a *model.Arm) bool { return injected(a) != group })
-		if len(arms) > 1 {
-			groups = append(groups[:min(1, len(groups))], format.DistinctOf(arms, name))
-		}
+	heading := "Summary" + e.scope(arms)
+	if e.mixed(arms) {
+		return format.Wrap("", heading+": not comparable, because TCP's loss is modeled.")
 	}
-	if len(groups) == 0 {
-		return [][]string{format.DistinctOf(e.arms, name)}
+	main := keys[max(0, slices.IndexFunc(keys, func(k analysis.Key) bool { return e.ranking(k, arms...).Affected }))]
+	duels, name := e.duels(main, arms), e.namer(arms)
+	t, legend := e.ratioTable(keys, duels, name)
+	text := format.Wrap("", heading+" (ratios with 95% CI"+legend+"):")
+	text += t.Fit("  ", format.ConsoleWidth)
+	text += format.Wrap("  ", e.decidedUpTo(duels, name), e.stalls(arms)) + "\n"
+	for _, d := range duels {
+		text += format.Wrap("  ", e.verdict(keys, d, name))
 	}
-	return groups
-}
-
-// scope names the axis values that the given arms share, and that other arms do not have.
-func (e *Effects) scope(arms []string) (text string) {
-	axes, values := analysis.Axes(arms[0])
-	for i, axis := range axes {
-		differs := func(arm string) bool { return level(arm, axis) != values[i] }
-		if len(e.levels(axis)) > 1 && !slices.ContainsFunc(arms, differs) {
-			text += " " + with(axis, values[i])
-		}
+	if n := len(e.ranking(main, arms...).Others) - duelsMax; n > 0 {
+		text += format.Wrap("  ", "The report has "+format.Plural(n, "more arm")+".")
 	}
 	return text
 }
 
-// ranking ranks the given arms by a metric, or all arms if none is given. The intervals are corrected for the
-// comparisons among all arms. It returns the zero value if fewer than two arms have the metric.
-func (e *Effects) ranking(key analysis.Key, arms ...string) analysis.Ranking {
-	ranks := e.ranks
-	if len(arms) > 0 && len(arms) < len(e.arms) {
-		_, ranks = analysis.EffectsAmong(e.result, func(arm string) bool { return slices.Contains(arms, arm) })
+// ratioTable returns a table with a row per metric and a column per pair, and the legend of the marks that it uses.
+func (e *Effects) ratioTable(keys []analysis.Key, duels []duel, name func(string) string) (*table.Table, string) {
+	columns := []string{""}
+	for _, d := range duels {
+		columns = append(columns, name(d.to)+" ÷ "+name(d.from))
 	}
-	if i := slices.IndexFunc(ranks, func(k analysis.Ranking) bool { return includes(key, k.Key) }); i >= 0 {
-		return ranks[i]
-	}
-	return analysis.Ranking{}
-}
-
-// relations holds the phrase for each outcome of an arm that is compared with a better one.
-var relations = map[stats.Outcome]string{
-	stats.Worse: "beats", stats.Equivalent: "is equivalent to", stats.Inconclusive: "is inconclusive against",
-}
-
-// factorOf formats a rival's comparison as a factor in favor of the better arm, with its interval and any caveat.
-func (e *Effects) factorOf(key analysis.Key, c stats.Comparison) string {
-	if key.HigherIsBetter() {
-		c.Ratio, c.Low, c.High = 1/c.Ratio, 1/c.High, 1/c.Low
-	}
-	bounds := c.Bounds()
-	if c.Low > 0 && c.Low < min(1, c.Ratio/wideFactor) {
-		bounds = "[very wide]"
-	}
-	if wider := e.wider(key, c); wider != "" {
-		bounds += " (decided" + wider + ")"
-	} else if c.NeedsLongRun {
-		bounds += " (" + stats.NeedsLongRun + ")"
-	}
-	return fmt.Sprintf("×%.2f %s", c.Ratio, bounds)
-}
-
-// answer compares the best of the given arms with the others. With three arms, it covers every pair. With more, the
-// nearest arm with each outcome represents the rest.
-func (e *Effects) answer(key analysis.Key, arms []string) string {
-	k := e.ranking(key, arms...)
-	if k.Best == "" {
-		return ""
-	}
-	outside := func(a result.Arm) bool { return !slices.Contains(arms, a.Name) }
-	if _, mixed := model.ModeledLoss(slices.DeleteFunc(slices.Clone(e.result.Summary.Arms), outside)); mixed {
-		return "not comparable, because TCP's loss is modeled"
-	}
-	labels := e.s.Calls
-	if len(arms) < len(e.arms) { // omit the axes that the scope names
-		labels = label.Of(arms)
-	}
-	name := func(arm string) string { return format.Arm(labels.Of(arm)) }
-	var clauses []string
-	for _, outcome := range []stats.Outcome{stats.Worse, stats.Equivalent, stats.Inconclusive} {
-		var rivals []string
-		for _, other := range k.Others {
-			if other.Outcome == outcome {
-				rivals = append(rivals, name(other.Arm)+" "+e.factorOf(key, other.Comparison))
+	t, legend := format.Table("", len(columns), columns...), []string{""}
+	for _, key := range keys {
+		cells := []table.Cell{table.Of(e.shortLabel(key))}
+		for _, d := range duels {
+			c, ok := e.compare(key, d)
+			text := fmt.Sprintf("%.2f %s", c.Ratio, bounds(c))
+			switch {
+			case !ok:
+				text = format.Missing().Text
+			case c.Outcome == stats.Inconclusive:
+				text, legend = text+"?", append(legend, "?\u00a0inconclusive")
+			case c.Outcome == stats.Equivalent:
+				text, legend = text+"=", append(legend, "=\u00a0within 10%")
 			}
+			cells = append(cells, table.Of(text))
 		}
-		if len(rivals) > 1 && len(k.Others) > 2 {
-			rivals = []string{rivals[0], format.Plural(len(rivals)-1, "more arm")}
-		}
-		if len(rivals) > 0 {
-			clauses = append(clauses, relations[outcome]+" "+format.Listed(rivals))
-		}
+		t.Add(cells...)
 	}
-	text := name(k.Best) + " " + strings.Join(clauses, ", and ")
-	if len(k.Others) == 2 {
-		rest := e.ranking(key, k.Others[0].Arm, k.Others[1].Arm)
-		text += fmt.Sprintf("; %s %s %s", name(rest.Best), relations[rest.Others[0].Outcome], name(rest.Others[0].Arm))
-		if analysis.Method(e.result) != "" { // paired rounds are measured for the sizes
-			text += " " + e.factorOf(key, rest.Others[0].Comparison)
-		}
+	return t, strings.Join(append(legend[:1:1], format.Distinct(legend...)...), "; ")
+}
+
+// shortLabel names a metric in a narrow table.
+func (e *Effects) shortLabel(key analysis.Key) string {
+	short := map[analysis.Key]string{
+		{Name: metric.SlowestOf100}: "slowest of 100", {Name: metric.CommitP50}: "commit p50",
+		{Name: metric.TailMean}: "tail mean",
 	}
-	if n := len(arms) - 1 - len(k.Others); n > 0 {
-		text += "; " + format.Plural(n, "arm") + " without a value"
+	return cmp.Or(short[key], e.metricLabel(key))
+}
+
+// bounds formats the interval of a ratio, unless it is too wide to mean anything.
+func bounds(c stats.Comparison) string {
+	if c.Outcome == stats.Inconclusive && c.Low > 0 && c.Low < c.Ratio/wideFactor {
+		return "[very wide]"
 	}
-	return text
+	return c.Bounds()
+}
+
+// verdict returns the outcome of a pair as a sentence, about the first metric that differs, or else the first.
+func (e *Effects) verdict(keys []analysis.Key, d duel, name func(string) string) string {
+	key := keys[max(0, slices.IndexFunc(keys, func(k analysis.Key) bool {
+		c, _ := e.compare(k, d)
+		return c.Differs()
+	}))]
+	c, _ := e.compare(key, d)
+	in := " in " + e.metricLabel(key) + "."
+	switch c.Outcome {
+	case stats.Equivalent:
+		return name(d.from) + " and " + name(d.to) + " are equivalent within 10%" + in
+	case stats.Better:
+		d = duel{d.to, d.from}
+	case stats.Worse:
+	default:
+		return "This result does not rank " + name(d.from) + " and " + name(d.to) + in
+	}
+	if c.Ratio < 1 {
+		c = analysis.Comparison(invert(analysis.Estimate(c)))
+	}
+	times := fmt.Sprintf("%.2f", c.Ratio)
+	if math.IsInf(c.High, 1) { // one side is only a bound
+		times = fmt.Sprintf("at least %.2f", c.Low)
+	}
+	return name(d.from) + " is " + times + " times as fast as " + name(d.to) + in
 }

@@ -5,9 +5,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
@@ -41,25 +43,22 @@ func TestOnlyProvenEquivalenceIsClaimed(t *testing.T) {
 			best)
 	}
 	r := reporttest.Render(t, dir)
-	reporttest.Contains(t, r.Headline, "best beats worse ×42.50", "is equivalent to same ×1.01",
-		"is inconclusive against noisy ×4.82 [very wide]", "and 1 more arm", "“far” varies widely")
+	reporttest.Contains(t, r.Headline, "same ÷ best", "1.01 [", "best and same are equivalent", "4.82 [very wide]?",
+		"The report has 1 more arm.", "“far” varies widely")
 	for _, text := range []string{r.Headline, reporttest.Read(t, r.Markdown)} {
 		reporttest.Contains(t, text, "(runs: 2.3 to 30", "!(runs: 50", "!ndistinguishable")
 	}
 }
 
 func TestSummaryComparesTransportsPerLossRate(t *testing.T) {
-	const losslessSummary = "with no added loss: TCP is equivalent to TLS ×1.00 and QUIC ×1.00; " +
-		"TLS is equivalent to QUIC\n"
+	const heading = " (ratios with 95% CI; = within 10%): TLS ÷ TCP QUIC ÷ TCP QUIC ÷ TLS p50 latency 1.00= 1.00= 1.00= "
+	const equivalent = " are equivalent within 10% in p50 latency."
+	const lossless = "Summary with no added loss" + heading + "p99 latency 1.00= 1.00= 1.00= TCP and TLS" + equivalent +
+		" TCP and QUIC" + equivalent + " TLS and QUIC" + equivalent + " Summary with loss 1%"
 	for placement, want := range map[string]string{
-		"netns": "  p50 latency " + losslessSummary +
-			"  p50 latency with loss 1%: TCP is equivalent to TLS ×1.00 and QUIC ×1.00; TLS is equivalent to QUIC\n" +
-			"  p99 latency " + losslessSummary +
-			"  p99 latency with loss 1%: QUIC beats TCP ×2.00 and TLS ×2.00; TCP is equivalent to TLS\n",
-		"process": "  p50 latency " + losslessSummary +
-			"  p50 latency with loss 1%: not comparable, because TCP's loss is modeled\n" +
-			"  p99 latency " + losslessSummary +
-			"  p99 latency with loss 1%: not comparable, because TCP's loss is modeled\n",
+		"netns": lossless + heading + "p99 latency 1.00= 0.50 0.50 TCP and TLS" + equivalent +
+			" QUIC is 2.00 times as fast as TCP in p99 latency. QUIC is 2.00 times as fast as TLS in p99 latency.",
+		"process": lossless + ": not comparable, because TCP's loss is modeled.",
 	} {
 		t.Run(placement, func(t *testing.T) {
 			t.Parallel()
@@ -76,10 +75,10 @@ func TestSummaryComparesTransportsPerLossRate(t *testing.T) {
 				}
 			}
 			r := reporttest.Render(t, reporttest.Write(t, m.Write))
-			_, summary, _ := strings.Cut(r.Headline, "equivalent means within 10%):\n")
-			intervals := regexp.MustCompile(` \[\d\.\d\d, \d\.\d\d]`)
-			if got := intervals.ReplaceAllString(summary, ""); got != want || got == summary {
-				t.Errorf("got\n%swant these lines, with a confidence interval after each ratio:\n%s", summary, want)
+			intervals := regexp.MustCompile(` \[\d\.\d\d, \d\.\d\d]|--+`)
+			got := strings.Join(strings.Fields(intervals.ReplaceAllString(r.Answer, "")), " ")
+			if got != want || !strings.Contains(r.Answer, "1.00 [") || !strings.HasSuffix(r.Headline, r.Answer) {
+				t.Errorf("got\n%swant these words at the end, with a confidence interval after each ratio:\n%s", r.Answer, want)
 			}
 			cautions := strings.Join(r.Document.Cautions, " ")
 			if strings.Contains(cautions, "The transports are not comparable") != (placement != "netns") {
@@ -87,4 +86,54 @@ func TestSummaryComparesTransportsPerLossRate(t *testing.T) {
 			}
 		})
 	}
+}
+
+// writeBudget writes 8 rounds in which QUIC takes 1.3 times as long as TLS up to p90, and only QUIC stalls.
+func writeBudget(t *testing.T, edit func(*result.Arm)) reports.Rendered {
+	m := reporttest.Matrix{Axes: []string{"transport=tls,quic"}, Runs: 8, Offered: 1000}
+	m.Edit = func(a *result.Arm) {
+		a.Config["interleave"], a.Steady.StallUs, a.Steady.DurationS = "slices", 50_000, 18
+		for i := range a.SteadyRuns {
+			run, us, noise := &a.SteadyRuns[i], 1000+float64(i), 1.0
+			if a.Name == "transport=quic" {
+				us, noise, run.Stalls = 1.3*us+float64(i%2), []float64{0.3, 2}[i%2], 1
+			}
+			a.Steady.Stalls += run.Stalls
+			q := &run.ResponseUs
+			q.P50, q.P90, q.P95, q.P99 = &us, new(2*us), new(9*us*noise), new(20*us*noise)
+			run.SlowestOf100Us = 5 * us
+		}
+		edit(a)
+	}
+	return reporttest.Render(t, reporttest.Write(t, m.Write))
+}
+
+func TestAnswerDecidesTailAndReportsStalls(t *testing.T) {
+	t.Parallel()
+	r := writeBudget(t, func(*result.Arm) {})
+	reporttest.Contains(t, r.Answer, "slowest of 100  1.30 [", "Decided up to p90 for QUIC ÷ TLS.", "!p99",
+		"0 with TLS and 8 with QUIC", "QUIC stalls more often than TLS", "rarer than one in 6 s")
+	if !strings.HasSuffix(r.Answer, "  TLS is 1.30 times as fast as QUIC in p50 latency.\n") {
+		t.Errorf("got\n%swant the outcome at the end", r.Answer)
+	}
+	for line := range strings.Lines(r.Headline) {
+		if utf8.RuneCountInString(line) > 81 {
+			t.Errorf("got a line of over 80 columns: %s", line)
+		}
+	}
+	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "ratio-by-percentile", "Decided up to p90")
+}
+
+func TestRatioCoversDisturbedTimeAndAbsoluteNumberDoesNot(t *testing.T) {
+	t.Parallel()
+	r := writeBudget(t, func(a *result.Arm) {
+		for i, run := range a.SteadyRuns {
+			if a.Name == "transport=quic" {
+				run.ResponseUs.P50 = new(2 * *run.ResponseUs.P50)
+				a.SteadyRuns[i].Whole = &result.RunLatencies{ResponseUs: run.ResponseUs, SlowestOf100Us: run.SlowestOf100Us}
+			}
+		}
+		a.SteadyRuns[0].Disturbed, a.SteadyRuns[0].ResponseUs.P99 = true, new(9e6)
+	})
+	reporttest.Contains(t, r.Headline, "TLS is 2.60 times as fast as QUIC", "1.3 ms QUIC", "!9 s", "!9.0 s")
 }

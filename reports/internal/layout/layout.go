@@ -2,12 +2,10 @@ package layout
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -56,6 +54,7 @@ type Chapter struct {
 type Report struct {
 	page.Document
 	Headline string
+	Answer   string // the end of Headline: the answer of a comparison, or ""
 	Stamp    string // validity label from Judge; Document.Stamp is set only for INVALID and UNSAFE
 	Reasons  []string
 }
@@ -65,12 +64,12 @@ type Report struct {
 func Open(s *model.Study, c Chapter, e *effects.Effects) (Opening, []page.Block) {
 	o, h := c.Opening, e.Headline()
 	o.Lead, o.Charts = format.Distinct(o.Lead...), Present(o.Charts...)
-	later := Present(e.HeatMap(), e.Plot())
+	later := Present(e.HeatMap(), e.Plot(), e.PercentilePlot())
 	if h.Title == "" {
 		o.Title = s.Sentence(model.Under(s.Arms, cmp.Or(o.Title, "nothing was measured")))
 		o.Lead = append(o.Lead[:min(len(o.Lead), 2-len(h.Lead))], h.Lead...)
 		if s.Summary.Sequential != nil { // the pairs are the answer
-			o.Charts, later = append(Present(e.Plot()), o.Charts...), Present(e.HeatMap())
+			o.Charts, later = append(Present(e.PercentilePlot(), e.Plot()), o.Charts...), Present(e.HeatMap())
 		}
 	} else {
 		at := min(1, len(o.Charts))
@@ -142,7 +141,14 @@ func New(s *model.Study, c Chapter) Report {
 	if !c.Pinned || r.Stamp == StampInvalid {
 		tables = append(tables, errorsTable(s, "Most frequent errors", consoleErrorsMax))
 	}
-	r.Document, r.Headline = d, console(d, lines, tables, e.Summary())
+	if d.Stamp == "" {
+		r.Answer = printable(e.Summary())
+	}
+	r.Document, r.Headline = d, console(d, lines, tables)
+	if r.Answer != "" { // on the console, the answer has the stalls
+		r.Cautions = format.Distinct(append(r.Cautions, e.StallCaution())...)
+		r.Headline += "\n" + r.Answer
+	}
 	return r
 }
 
@@ -150,42 +156,6 @@ func New(s *model.Study, c Chapter) Report {
 func verdict(s *model.Study, c Chapter, o Opening) []string {
 	return format.Distinct(slices.Concat([]string{o.Title + "."}, o.Lead, c.Lead, o.Cautions,
 		[]string{safetyPassed(s)})...)
-}
-
-// console renders the opening, the main tables and the answer of a comparison as plain text. It omits the findings of
-// an invalid or unsafe result.
-func console(d page.Document, witnesses []string, tables []*table.Table, answer string) string {
-	var numbers, conditions []string
-	for _, n := range d.Numbers {
-		numbers = append(numbers, "  "+n.Name+": "+strings.ReplaceAll(n.Value, "*", ""))
-	}
-	for _, c := range d.Conditions {
-		conditions = append(conditions, fmt.Sprintf("  %-12s %s", c.Name, c.Value))
-	}
-	var parts []string
-	if d.Stamp == "" {
-		parts = []string{strings.Join(format.Distinct(d.Title, d.Lead), "\n"), strings.Join(numbers, "\n")}
-	}
-	parts = append(parts, strings.Join(d.Cautions, "\n"), strings.Join(witnesses, "\n"), d.Diagnosis,
-		strings.Join(conditions, "\n"))
-	for _, t := range tables {
-		if !t.Empty() {
-			name, _, _ := strings.Cut(t.Caption, ". ")
-			parts = append(parts, strings.TrimSuffix(name, ".")+":\n"+strings.TrimSuffix(t.Text(), "\n"))
-		}
-	}
-	if d.Stamp == "" {
-		parts = append(parts, answer)
-	}
-	if len(d.Warnings) > 0 {
-		parts = append(parts, "NOT DURABLE\n  "+strings.Join(d.Warnings, "\n  "))
-	}
-	return strings.Map(func(r rune) rune { // strip control characters, so that a label cannot inject terminal escapes
-		if r != '\n' && unicode.IsControl(r) {
-			return ' '
-		}
-		return r
-	}, strings.Join(format.Distinct(parts...), "\n\n")+"\n")
 }
 
 // asked returns the scenario's description. It removes the planned number of trials, because a flag may have overridden

@@ -112,6 +112,9 @@ func EnvironmentSection(s *model.Study) page.Section {
 	if e.MemoryLimitBytes > 0 {
 		t.Add(table.Of("memory limit"), table.Ofn("%.1f GiB", float64(e.MemoryLimitBytes)/(1<<30)))
 	}
+	if e.Niceness != nil {
+		t.Add(table.Of("niceness of the nodes and the load"), table.Ofn("%d", *e.Niceness))
+	}
 	if e.TimerSlackUs > 0 {
 		t.Add(table.Of("timer slack of the nodes"), table.Ofn("%d µs", e.TimerSlackUs))
 	}

@@ -58,7 +58,7 @@ func Judge(s *model.Study) (stamp string, reasons []string) {
 		}
 		closing := []string{"Do not quote numbers from this report."}
 		for _, f := range s.Summary.Findings {
-			if advice := f.Advice(); f.Severity == result.SeverityInvalid && advice != "" {
+			if advice := analysis.Advice(&s.Summary, f); f.Severity == result.SeverityInvalid && advice != "" {
 				closing = append(closing, format.Titled(strings.TrimSuffix(advice, "."))+".")
 			}
 		}
@@ -113,82 +113,6 @@ func overloads(s *model.Study) (lines []string) {
 			"lower bounds. The headline table marks them.", len(lines), len(s.Arms))}
 	}
 	return lines
-}
-
-// stealCaution is the CPU steal, in percent, from which the first screen mentions it.
-const stealCaution = 10
-
-// StealCaution returns a caution if any of the results had heavy CPU steal.
-func StealCaution(all ...*model.Study) []string {
-	_, percent := worstWarning(all, finding.CPUSteal, "percent")
-	if percent < stealCaution {
-		return nil
-	}
-	return []string{fmt.Sprintf("The hypervisor took %.0f%% of the CPU time (steal), which lowers throughput and raises "+
-		"latency. Measure again later, or on dedicated CPUs.", percent)}
-}
-
-// worstWarning returns the warning with the given code whose named value is the largest.
-func worstWarning(all []*model.Study, code result.FindingCode, by string) (found result.Finding, value float64) {
-	for _, s := range all {
-		for _, f := range s.Summary.Findings {
-			if v, _ := f.Values[by].(float64); f.Code == code && f.Severity == result.SeverityWarning && v > value {
-				found, value = f, v
-			}
-		}
-	}
-	return found, value
-}
-
-// HostCautions returns one caution for each kind of interference from the host or the load generator. If several
-// results or arms have the same kind, the caution describes the worst case.
-func HostCautions(all ...*model.Study) (cautions []string) {
-	if f, percent := worstWarning(all, finding.HostPaused, "percent"); percent > 0 {
-		us := func(name string) float64 { ms, _ := f.Values[name].(float64); return 1000 * ms }
-		text := fmt.Sprintf("The host paused all processes for up to %.1f%% of the time: typically %s at once, at most %s",
-			percent, format.Time(us("median_ms")), format.Time(us("max_ms")))
-		if us("period_ms") > 0 {
-			text += ", on a " + format.Time(us("period_ms")) + " cycle"
-		}
-		cautions = append(cautions, text+". Latencies include these pauses.")
-	}
-	cautions = append(cautions, StealCaution(all...)...)
-	if _, percent := worstWarning(all, finding.CPUThrottled, "percent"); percent > 0 {
-		cautions = append(cautions, fmt.Sprintf("The CPU quota was exhausted in %.0f%% of its periods. It limits the "+
-			"throughput, and latencies include the waits for the next period.", percent))
-	}
-	if _, wanted := worstWarning(all, finding.UDPBuffersCapped, "wanted_bytes"); wanted > 0 {
-		cautions = append(cautions, "The kernel capped QUIC's socket buffers, which can put QUIC at a disadvantage.")
-	}
-	if _, ms := worstWarning(all, finding.DiskStalled, "max_ms"); ms > 0 {
-		cautions = append(cautions, "A disk of the host stalled for up to "+format.Time(1000*ms)+" during the measured time.")
-	}
-	if _, seconds := worstWarning(all, finding.HostBusy, "busy_s"); seconds > 0 {
-		cautions = append(cautions, "Other processes competed for the CPUs during part of the measured time.")
-	}
-	if _, us := worstWarning(all, finding.LatencyInflated, "added_us"); us > 0 {
-		cautions = append(cautions, "Send lag added up to "+format.Time(us)+" to some latency quantiles, which are upper "+
-			"bounds. Validity lists them.")
-	}
-	if _, us := worstWarning(all, finding.WireInflated, "added_us"); us > 0 {
-		cautions = append(cautions, "Late packets in the network lab added up to "+format.Time(us)+" to some latency "+
-			"quantiles, which are upper bounds. Validity lists them.")
-	}
-	if slices.ContainsFunc(all, func(s *model.Study) bool {
-		return slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.LeaderVaried })
-	}) {
-		cautions = append(cautions, "The leader's place varied or was not as requested, which can explain differences "+
-			"between runs and arms. The scenario key leader fixes the place.")
-	}
-	if _, us := worstWarning(all, finding.GeneratorLate, "lag_us"); us > 0 {
-		cautions = append(cautions, "The load generator sent up to "+format.Time(us)+" late (p99). Latencies include "+
-			"that delay.")
-	}
-	if _, clients := worstWarning(all, finding.ConcurrencyLimit, "clients"); clients > 0 {
-		cautions = append(cautions, "Requests barely queued in some arms, so the number of clients may limit "+
-			"their throughput.")
-	}
-	return cautions
 }
 
 func violations(safety result.Safety) (parts []string) {

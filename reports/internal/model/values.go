@@ -104,7 +104,7 @@ func (a *Arm) Row(t *table.Table, cells ...table.Cell) {
 
 // Runs returns a steady-state response time quantile for each run. It returns nil if any run lacks that quantile.
 func (a *Arm) Runs(of func(result.Quantiles) *float64) (values []float64) {
-	runs := a.SteadyRuns
+	runs := a.QuotableRuns()
 	if len(runs) == 0 && a.Steady != nil { // a single run
 		runs = []result.SteadyRun{{ResponseUs: a.Steady.ResponseUs}}
 	}
@@ -116,6 +116,15 @@ func (a *Arm) Runs(of func(result.Quantiles) *float64) (values []float64) {
 		values = append(values, *v)
 	}
 	return values
+}
+
+// Typical returns the median of a steady-state quantile over the runs. If a run has too few operations for it, it
+// returns the quantile of all runs pooled.
+func (a *Arm) Typical(of func(result.Quantiles) *float64) *float64 {
+	if us := Median(a.Runs(of)); us != nil || a.Steady == nil {
+		return us
+	}
+	return of(a.Steady.ResponseUs)
 }
 
 // Spread is [format.Spread] for a steady-state quantile. It is "" for an overloaded arm, whose latencies are bounds.
@@ -130,7 +139,7 @@ func (a *Arm) Spread(of func(result.Quantiles) *float64) string {
 // formatted as lower bounds.
 func (s *Study) Latencies(of func(result.Quantiles) *float64) (all Values) {
 	for _, a := range s.Arms {
-		if us := Median(a.Runs(of)); us != nil {
+		if us := a.Typical(of); us != nil {
 			all = append(all, Value{format.Arm(a.Label), *us, format.Time(*us)})
 			if a.Overloaded {
 				all[len(all)-1].Text = format.AtLeast(*us)
@@ -142,13 +151,14 @@ func (s *Study) Latencies(of func(result.Quantiles) *float64) (all Values) {
 	return all
 }
 
-// Inflated reports whether send lag or a late network lab inflated a steady-state quantile of the arm, which makes it
-// an upper bound.
+// Inflated reports whether a busy host, send lag or a late network lab inflated the arm's steady-state p50 or p99,
+// which makes it an upper bound.
 func (a *Arm) Inflated(of func(result.Quantiles) *float64) bool {
-	if a.Steady == nil || a.Steady.Inflated == "" {
-		return false
+	statistic := "p99"
+	if of(result.Quantiles{P50: new(float64)}) != nil {
+		statistic = "p50"
 	}
-	return a.Steady.Inflated == "p50" || of(result.Quantiles{P50: new(float64)}) == nil
+	return a.Steady != nil && a.Steady.Bounded(statistic)
 }
 
 // Rate returns the arm's offered rate: the configured rate if it is constant, and otherwise the measured mean. Random

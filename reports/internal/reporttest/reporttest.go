@@ -145,11 +145,14 @@ func Accessible(t *testing.T, html string) {
 	}
 }
 
-// Contains fails the test unless the text has every phrase. A phrase that starts with "!" must be absent.
+// Contains fails the test unless the text has every phrase. A phrase that starts with "!" must be absent. A
+// phrase without a line break may be wrapped in the text.
 func Contains(t *testing.T, text string, phrases ...string) {
 	t.Helper()
+	unwrapped := regexp.MustCompile(`\n *`).ReplaceAllString(text, " ")
 	for _, phrase := range phrases {
-		if phrase, absent := strings.CutPrefix(phrase, "!"); strings.Contains(text, phrase) == absent {
+		phrase, absent := strings.CutPrefix(phrase, "!")
+		if (strings.Contains(text, phrase) || strings.Contains(unwrapped, phrase)) == absent {
 			t.Errorf("contains %q: got %v in the text that starts with:\n%.600s", phrase, absent, text)
 		}
 	}

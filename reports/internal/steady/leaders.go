@@ -42,7 +42,8 @@ func leaders(s *model.Study) *table.Table {
 			if p.tripUs > 0 {
 				trip = table.Time(p.tripUs)
 			}
-			a.Row(t, table.Of(name), format.Count(p.runs), trip, runsCell(a, p.p50s, model.P50), runsCell(a, p.p99s, model.P99))
+			a.Row(t, table.Of(name), format.Count(p.runs), trip, boundedCell(a, model.Median(p.p50s), model.P50),
+				boundedCell(a, model.Median(p.p99s), model.P99))
 		}
 	}
 	return t

@@ -1,13 +1,13 @@
 package steady
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -37,7 +37,7 @@ func mixed(a *model.Arm) bool { return a.Steady != nil && a.Steady.ReadResponseU
 
 // OperationHeadline is [Headline] for reads and writes separately. It is narrow enough for the console.
 func OperationHeadline(s *model.Study) *table.Table {
-	t := s.Table("Steady state by operation. p50 and p99 are medians over runs of the response time."+derived(s), 1,
+	t := s.Table("Steady state by operation. "+typical+derived(s), 1,
 		"operation", "p50", "p99", "max")
 	for _, a := range s.Arms {
 		if !mixed(a) {
@@ -45,16 +45,12 @@ func OperationHeadline(s *model.Study) *table.Table {
 		}
 		for i, pooled := range []result.Quantiles{a.Steady.ReadResponseUs, a.Steady.WriteResponseUs} {
 			median := func(name string, of func(result.Quantiles) *float64) table.Cell {
-				var values []float64
-				for _, run := range analysis.SteadyRuns(&a.Arm) {
-					v := of([]result.Quantiles{run.ReadResponseUs, run.WriteResponseUs}[i])
-					if v == nil {
-						return a.Latency(nil)
-					}
-					values = append(values, *v)
+				us := cmp.Or(medianOfRuns(a, i, of), of(pooled))
+				if us == nil {
+					return format.Absent("too few")
 				}
-				cell := a.Latency(model.Median(values))
-				if finding.Inflates(a.Steady.Inflated, name) && !a.Overloaded {
+				cell := a.Latency(us)
+				if a.Steady.Bounded(name) && !a.Overloaded {
 					cell.Text = "≤ " + cell.Text
 				}
 				return cell
@@ -63,6 +59,19 @@ func OperationHeadline(s *model.Study) *table.Table {
 		}
 	}
 	return t
+}
+
+// medianOfRuns returns the median over the runs of a quantile of one of the [Operations], or nil if a run lacks it.
+func medianOfRuns(a *model.Arm, operation int, of func(result.Quantiles) *float64) *float64 {
+	var values []float64
+	for _, run := range a.QuotableRuns() {
+		v := of([]result.Quantiles{run.ReadResponseUs, run.WriteResponseUs}[operation])
+		if v == nil {
+			return nil
+		}
+		values = append(values, *v)
+	}
+	return model.Median(values)
 }
 
 // derived returns a note if the split of any arm lacks operations, because it comes from the interval log.

@@ -48,7 +48,8 @@ func Load(s *model.Study, rate string) string {
 // Metrics lists the metrics of the steady state. Throughput is included only if an arm was overloaded.
 func Metrics() []analysis.Key {
 	return []analysis.Key{
-		{Name: analysis.Throughput}, {Name: analysis.ResponseP50}, {Name: analysis.TailMean}, {Name: analysis.ResponseP99},
+		{Name: analysis.Throughput}, {Name: analysis.ResponseP50}, {Name: metric.ResponseP90}, {Name: metric.SlowestOf100},
+		{Name: analysis.TailMean}, {Name: analysis.ResponseP99},
 		{Name: metric.ReadResponseP50}, {Name: metric.WriteResponseP50},
 	}
 }
@@ -122,8 +123,8 @@ func Finding(s *model.Study) string {
 // Opening returns the report summary for an experiment without faults.
 func Opening(s *model.Study) layout.Opening {
 	o := layout.Opening{Title: Finding(s), Numbers: []page.Number{
-		s.Number("p50 latency"+OverRuns(s), s.Latencies(model.P50)),
-		s.Number("p99 latency"+OverRuns(s), s.Latencies(model.P99)),
+		s.Number("p50 latency"+OverRuns(s, model.P50), s.Latencies(model.P50)),
+		s.Number("p99 latency"+OverRuns(s, model.P99), s.Latencies(model.P99)),
 	}}
 	if Overloaded(s) {
 		name, _, bound := counted(s)
@@ -149,12 +150,15 @@ func Unsteady(s *model.Study) (caution []string) {
 	return caution
 }
 
-// OverRuns returns the suffix that labels a headline number as a median over runs, or "" if there is only one run.
-func OverRuns(s *model.Study) string {
-	if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return len(a.SteadyRuns) > 1 }) {
-		return ", median of runs"
+// OverRuns returns the suffix that says how a headline number combines the runs, or "" if there is only one run.
+func OverRuns(s *model.Study, of func(result.Quantiles) *float64) string {
+	switch {
+	case !slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return len(a.SteadyRuns) > 1 }):
+		return ""
+	case slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.Runs(of) == nil && a.Typical(of) != nil }):
+		return ", short runs pooled"
 	}
-	return ""
+	return ", median of runs"
 }
 
 // bars compares the arms by p50 latency, or by throughput if some are overloaded.
@@ -180,10 +184,13 @@ func bars(s *model.Study) page.Block {
 	}
 }
 
+// typical explains the quantiles of a headline table.
+const typical = "p50 and p99 are medians over runs of the response time; runs that are too short for one are pooled."
+
 // Headline returns the main table of the steady state.
 func Headline(s *model.Study) *table.Table {
-	t := s.Table("Steady state. p50 and p99 are medians over runs of the response time. Errors are failed, timed-out and "+
-		"shed operations.", 0, "offered", "achieved", "p50", "p99", "max", "errors")
+	t := s.Table("Steady state. "+typical+" Errors are failed, timed-out and shed operations.", 0,
+		"offered", "achieved", "p50", "p99", "max", "errors")
 	for _, a := range s.Arms {
 		if st := a.Steady; st != nil {
 			rate := table.PerSecond(analysis.Carried(st))
@@ -196,7 +203,7 @@ func Headline(s *model.Study) *table.Table {
 				rate.Text, rate.Tone = rate.Text+" OVERLOADED", table.Bad
 			}
 			median := func(of func(result.Quantiles) *float64) table.Cell {
-				cell := runsCell(a, a.Runs(of), of)
+				cell := boundedCell(a, a.Typical(of), of)
 				cell.Text += a.Spread(of)
 				return cell
 			}
@@ -207,9 +214,9 @@ func Headline(s *model.Study) *table.Table {
 	return t
 }
 
-// runsCell returns the median of a quantile over runs, marked if it is only a bound.
-func runsCell(a *model.Arm, runs []float64, of func(result.Quantiles) *float64) table.Cell {
-	cell := a.Latency(model.Median(runs))
+// boundedCell returns a value of a quantile, marked if it is only a bound.
+func boundedCell(a *model.Arm, us *float64, of func(result.Quantiles) *float64) table.Cell {
+	cell := a.Latency(us)
 	if a.Inflated(of) && !a.Overloaded && !cell.Blank {
 		cell.Text = "≤ " + cell.Text
 	}
@@ -230,7 +237,8 @@ func Quantiles(a *model.Arm, q result.Quantiles) []table.Cell {
 func Section(s *model.Study) (page.Section, error) {
 	pooled := s.Table("Latency with the samples of all runs pooled. One disturbed run can dominate a pooled tail.", 1,
 		"latency", "n", "p50", "p90", "p99", "p99.9", "max")
-	counts := s.Table("Operations by outcome.", 0, "duration", "ok", "failed", "unknown", "shed")
+	counts := s.Table("Operations by outcome.", 0, "duration", "disturbed", "ok", "failed", "unknown", "shed",
+		"stalls")
 	steps := s.Table("Steps of the load schedule.", 0, "run", "step", "offered", "achieved", "p50", "p99", "max", "errors")
 	stepOperations := OperationTable(s, "Response time in each step of the load schedule, by operation.", "run", "step")
 	wire := s.Table("Traffic between all nodes per commit, including heartbeats. Bytes exclude TCP, UDP and "+
@@ -258,8 +266,12 @@ func Section(s *model.Study) (page.Section, error) {
 			}
 			a.Row(pooled, append([]table.Cell{table.Of("service")}, Quantiles(a, st.ServiceUs)...)...)
 			a.Row(pooled, append([]table.Cell{table.Of("send lag")}, format.Quantiles(st.SendLagUs)...)...)
-			a.Row(counts, table.Time(st.DurationS*1e6), format.Count(st.OK), format.Bad(st.Failed), format.Bad(st.Unknown),
-				format.Bad(st.Shed))
+			disturbed, stalls := format.Missing(), format.Missing()
+			if st.StallUs > 0 { // older results have neither
+				disturbed, stalls = table.Ofn("%.0f%%", 100*st.DisturbedS/st.DurationS), format.Count(st.Stalls)
+			}
+			a.Row(counts, table.Time(st.DurationS*1e6), disturbed, format.Count(st.OK), format.Bad(st.Failed),
+				format.Bad(st.Unknown), format.Bad(st.Shed), stalls)
 		}
 		for _, p := range a.SteadySteps {
 			a.Row(steps, format.Count(p.Run), format.Count(p.Step), table.PerSecond(p.OfferedPerS),

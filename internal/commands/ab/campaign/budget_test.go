@@ -53,7 +53,7 @@ func TestBudgetCampaign(t *testing.T) {
 				fmt.Printf("%d %s, %s to %s: %.3f [%.3f, %.3f] %s\n", run, p.Metric, to, names.Replace(p.From), p.Ratio,
 					*p.Low, *p.High, p.Outcome)
 			}
-			if to == "stalling" && p.Metric == "tail_mean" && p.Outcome == "equivalent" {
+			if to == "stalling" && p.Metric == "slowest_of_100" && p.Outcome == "equivalent" {
 				t.Errorf("run %d: got an equivalent tail for the arm that stalls", run)
 			}
 		}

@@ -52,7 +52,7 @@ func p99(p result.ClosedPoint) float64        { return *cmp.Or(p.P99Us, new(0.0)
 
 // runs returns the per-run values of a metric at a load level, skipping runs where it is unknown.
 func runs(a *model.Arm, at point, of quantity) (values []float64) {
-	all := a.ClosedRuns
+	all := a.QuotableClosedRuns()
 	if len(all) == 0 { // older results have no per-run data
 		all = [][]result.ClosedPoint{a.Closed}
 	}

@@ -54,7 +54,7 @@ func (l *loops) fullTable(points []point) *table.Table {
 					format.Missing(), format.Missing())
 			default:
 				var runs []float64
-				for _, run := range slices.Concat(a.ClosedRuns...) {
+				for _, run := range slices.Concat(a.QuotableClosedRuns()...) {
 					if pointOf(run) == pointOf(p) && run.P99Us != nil {
 						runs = append(runs, *run.P99Us)
 					}

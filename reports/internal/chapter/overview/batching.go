@@ -122,7 +122,7 @@ func (c combinations) throughput() plot.BarPanel {
 	panel := plot.BarPanel{Title: c.condition}
 	for i, a := range c.arms {
 		bar := plot.Bar{Label: overview.Combinations()[i]}
-		for _, run := range slices.Concat(a.ClosedRuns...) {
+		for _, run := range slices.Concat(a.QuotableClosedRuns()...) {
 			bar.Runs = append(bar.Runs, run.PerS)
 		}
 		bar.Value = *cmp.Or(model.Median(bar.Runs), &a.Closed[0].PerS)

@@ -23,10 +23,7 @@ func console(d page.Document) string {
 			}
 			for _, block := range e.First {
 				if t, ok := block.(page.Table); ok {
-					b.WriteString("\n")
-					for line := range strings.Lines(t.Text()) {
-						b.WriteString("    " + line)
-					}
+					b.WriteString("\n" + t.Fit("    ", format.ConsoleWidth))
 				}
 			}
 			b.WriteString(format.Wrap("    ", lines...))

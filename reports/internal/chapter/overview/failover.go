@@ -22,7 +22,9 @@ import (
 // medianOutage returns the median outage of an arm after a leader kill, or "" if it has none.
 func medianOutage(a *model.Arm) string {
 	if ms := model.Median(a.Outages(result.KindLeaderKill)); ms != nil {
-		return format.TimeMs(*ms)
+		return atMost(slices.ContainsFunc(a.Faults, func(f result.FaultSummary) bool {
+			return f.Kind == result.KindLeaderKill && f.Disturbed
+		}), format.TimeMs(*ms))
 	}
 	return ""
 }

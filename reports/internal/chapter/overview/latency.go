@@ -7,7 +7,6 @@ import (
 	"gonum.org/v1/plot"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/view/chart"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -19,6 +18,14 @@ import (
 // commit returns the commit latency of an arm: from a proposal to its reply, at the leader.
 func commit(a *model.Arm) result.Quantiles { return a.StagesUs["answered"] }
 
+// atMost marks a time as an upper bound if the host was too busy to measure it.
+func atMost(disturbed bool, time string) string {
+	if disturbed {
+		return "at most " + time
+	}
+	return time
+}
+
 // latency describes how long a commit takes, what it consists of, and how the transports differ.
 func (p Part) latency(d *page.Document) {
 	a := p.Arms[0]
@@ -27,13 +34,14 @@ func (p Part) latency(d *page.Document) {
 	}
 	at := "at " + format.Offered(a.Rate()) + ", "
 	if us := commit(a).P50; us != nil {
-		text := at + "the median commit takes " + format.Time(*us) + " over " + name(a)
+		text := at + "the median commit takes " + atMost(a.Steady.Disturbed, format.Time(*us)) + " over " + name(a)
 		if typical := divide(a, groupTypical); typical.total() > 0 {
 			text += ", and its largest part is " + typical.largest()
 		}
 		d.Title = p.sentence(text)
 	} else if us := a.Steady.ResponseUs.P50; us != nil { // no write was traced
-		d.Title = p.sentence(at + "the p50 response time is " + a.Latency(us).Text + " over " + name(a))
+		d.Title = p.sentence(at + "the p50 response time is " + atMost(a.Steady.Disturbed, a.Latency(us).Text) +
+			" over " + name(a))
 	}
 	d.Lead = p.fasterEncrypted()
 	d.First = []page.Block{p.percentiles(), p.breakdown(), page.Table{Table: p.latencies()}, page.Table{Table: p.ratios()}}
@@ -66,9 +74,9 @@ func (p Part) latencies() *table.Table {
 				switch {
 				case us == nil:
 					cells = append(cells, format.Absent("too few"))
-				case row.name == "commit": // timed at the leader, so neither a backlog at the client nor send lag is in it
+				case row.name == "commit" && !a.Steady.Disturbed: // timed at the leader, without backlog or send lag
 					cells = append(cells, table.Time(*us))
-				case !a.Overloaded && finding.Inflates(a.Steady.Inflated, []string{"p50", "p99", "p999"}[i]):
+				case !a.Overloaded && a.Steady.Bounded([]string{"p50", "p99", "p999"}[i]):
 					cells = append(cells, table.Of("≤ "+format.Duration(*us)))
 				default:
 					cells = append(cells, a.Latency(us))

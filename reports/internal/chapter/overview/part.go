@@ -44,7 +44,7 @@ func (p Part) excerpt(amend func(*page.Document)) page.Excerpt {
 		if more := len(d.Reasons) - reasonsMax; more > 1 {
 			e.Reasons = append(d.Reasons[:reasonsMax:reasonsMax], "The part's report has more reasons, and advice.")
 		}
-		e.Reasons = slices.Concat(e.Reasons, layout.StealCaution(p.Study))
+		e.Reasons = slices.Concat(e.Reasons, layout.BusyCaution(p.Study), layout.StealCaution(p.Study))
 		return e
 	}
 	e.Title = p.sentence(cmp.Or(p.Chapter.Title, "nothing was measured"))

@@ -36,7 +36,7 @@ func (p Part) speed(d *page.Document) {
 		d.Title = p.sentence(fmt.Sprintf("the cluster sustains %s, for %g s with p99 within %s", rates, s.ConfirmS,
 			format.Time(s.SLOP99Us)))
 	}
-	if len(s.Runs) == 1 {
+	if len(s.Runs) == 1 && !s.LowerBound {
 		d.Lead = fmt.Sprintf("This is a rough estimate from one search, in steps of %.0f%%. On a shared host, a repeat "+
 			"can end several steps higher or lower.", 100*(s.Step-1))
 		if len(p.Arms) > 1 {

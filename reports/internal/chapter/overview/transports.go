@@ -75,7 +75,13 @@ func (p Part) ratios() *table.Table {
 			{"write p50", metric.WriteResponseP50}, {"write p99", metric.WriteResponseP99}, {"read p50", metric.ReadResponseP50},
 		}
 	}
-	for _, row := range append([][2]string{{"commit p50", metric.CommitP50}, {"commit p99", metric.CommitP99}}, rows...) {
+	commit := [][2]string{{"commit p50", metric.CommitP50}, {"commit p99", metric.CommitP99}}
+	if p.Arms[0].Steady.StallUs > 0 { // one stall can set the p99 of a short run, so its ratio says little
+		commit = commit[:1]
+		rows = slices.DeleteFunc(rows, func(row [2]string) bool { return !metric.Named(row[1]).Robust })
+		rows = append(rows, [2]string{"p90", metric.ResponseP90}, [2]string{"slowest of 100", metric.SlowestOf100})
+	}
+	for _, row := range append(commit, rows...) {
 		cells := []table.Cell{table.Of(row[0]), format.Missing(), format.Missing()}
 		for i, pair := range [][2]string{{"tcp", "tls"}, {"tls", "quic"}} {
 			if c, ok := p.ratio(row[1], pair[0], pair[1]); ok {

@@ -175,7 +175,7 @@ func opening(s *model.Study, all []search) (o layout.Opening) {
 			"are the rates below the first miss.")
 	}
 	if len(bounded) > 0 {
-		o.Cautions = append(o.Cautions, "The load generator, the host or the end of the range stopped a search with "+
+		o.Cautions = append(o.Cautions, "The load generator, the host or a limit of rate or time stopped a search with "+
 			format.Named(bounded, "arm")+", so that knee is a lower bound.")
 	}
 	o.Numbers = slices.Concat([]page.Number{s.Number(name, sustained)}, bracket(s),

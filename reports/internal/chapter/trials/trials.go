@@ -29,11 +29,11 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		if finding := steady.Finding(s); finding != "" {
 			o.Lead = append(o.Lead, "Without faults, "+finding+".")
 		}
-		name, latencies := "p99", s.Latencies(model.P99)
-		if len(latencies) == 0 { // the runs are too short for a p99
-			name, latencies = "p50", s.Latencies(model.P50)
+		name, of := "p99", model.P99
+		if len(s.Latencies(of)) == 0 { // the runs are too short for a p99
+			name, of = "p50", model.P50
 		}
-		o.Numbers = append(o.Numbers, s.Number(name+" without faults"+steady.OverRuns(s), latencies))
+		o.Numbers = append(o.Numbers, s.Number(name+" without faults"+steady.OverRuns(s, of), s.Latencies(of)))
 		o.Cautions = append(o.Cautions, steady.Unsteady(s)...)
 		o.Charts = append(slices.Insert(o.Charts, min(1, len(o.Charts)), steady.MaximumTimeline(s)), operations.figure())
 	}

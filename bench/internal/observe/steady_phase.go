@@ -1,0 +1,128 @@
+package observe
+
+import (
+	"slices"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// SteadyPhase is the steady phase of one run, [From, To), with the evidence about its host. Only that evidence decides
+// which time is disturbed, because selecting operations by their latency would favor the system.
+type SteadyPhase struct {
+	Ops      Ops
+	From, To time.Duration
+	Self     *loadgen.Self // the load generator's process; nil if the run did not finish
+	hostwatch.Interference
+}
+
+// Disturbed reports whether too little undisturbed time remains for absolute numbers.
+func (p SteadyPhase) Disturbed() bool { return !p.enoughOutside(p.Foreign) }
+
+func (p SteadyPhase) enoughOutside(spans hostwatch.Spans) bool {
+	return hostwatch.Enough(hostwatch.Total(spans.Gaps(p.From, p.To)), p.To-p.From)
+}
+
+// outside returns the operations that were not due in the spans.
+func (p SteadyPhase) outside(spans hostwatch.Spans) Ops {
+	return p.Ops.Where(func(e *loadgen.Entry) bool { return !spans.Contain(e.Intended) })
+}
+
+func (p SteadyPhase) latencies(ops Ops, s loadgen.Stats, waited distribution) result.RunLatencies {
+	return result.RunLatencies{
+		ResponseUs:     result.Quantiles(s.ResponseUs),
+		ReadResponseUs: result.Quantiles(s.ReadResponseUs), WriteResponseUs: result.Quantiles(s.WriteResponseUs),
+		TailMeanUs: tailMeanUs(waited), SlowestOf100Us: slowestOf100Us(ops, p.From, p.To),
+	}
+}
+
+// Check is [hostwatch.Meter.Check] for a phase with the given statistics, which the host may have disturbed. A symptom
+// of overload is tested again in the undisturbed time. Send lag counts only in the time that absolute numbers cover,
+// unless it may have made operations fail.
+func (p SteadyPhase) Check(host *hostwatch.Meter, whole loadgen.Stats) []result.Finding {
+	whole.Self = p.Self
+	findings := host.Check(whole)
+	if len(p.Foreign.Within(p.From, p.To)) > 0 && whole.NotOK() == 0 {
+		findings = slices.DeleteFunc(findings, IsLag)
+		if !p.Disturbed() {
+			kept := p.outside(p.Foreign).Stats(p.From, p.To)
+			kept.AchievedPerS = kept.OfferedPerS // the rate is tested below
+			findings = append(findings, slices.DeleteFunc(host.Check(kept), func(f result.Finding) bool { return !IsLag(f) })...)
+		}
+	}
+	for _, f := range findings {
+		if finding.Of(string(f.Code)).Symptom && f.Values[finding.Refused] == nil {
+			p.retest(f, p.fallsBehind)
+		}
+	}
+	return findings
+}
+
+// drift returns the finding about latency drift, if there is one. A queue that grows throughout the phase is the
+// system's own, whatever the host did. In the undisturbed time only a rise counts, because latency falls after a
+// disturbance.
+func (p SteadyPhase) drift() []result.Finding {
+	findings := DriftOf(p.Ops, p.From, p.To)
+	for _, f := range findings {
+		if p.risesThroughout() {
+			f.Values[finding.Backlog] = true
+			continue
+		}
+		p.retest(f, func(disturbed hostwatch.Spans) bool {
+			again := driftOf(p.outside(disturbed), p.From, p.To, hostwatch.Margin)
+			return len(again) > 0 && again[0].Values["second_ms"].(float64) > again[0].Values["first_ms"].(float64)
+		})
+	}
+	return findings
+}
+
+// risesThroughout reports whether the median latency rises in each eighth of the phase.
+func (p SteadyPhase) risesThroughout() bool {
+	const parts = 8
+	length, before := (p.To-p.From)/parts, time.Duration(0)
+	for from := p.From; from+length <= p.To; from += length {
+		median := BaselineOf(p.Ops, from, from+length).P50
+		if median <= before {
+			return false
+		}
+		before = median
+	}
+	return true
+}
+
+// retest sets [finding.Undisturbed] unless the symptom also shows outside of the disturbed time.
+func (p SteadyPhase) retest(symptom result.Finding, shows func(disturbed hostwatch.Spans) bool) {
+	absent := func(disturbed hostwatch.Spans) bool {
+		return len(disturbed.Within(p.From, p.To)) > 0 && p.enoughOutside(disturbed) && !shows(disturbed)
+	}
+	switch {
+	case p.Disturbed():
+		symptom.Values[finding.Undisturbed] = finding.Unknown
+	case absent(p.Foreign):
+		symptom.Values[finding.Undisturbed] = finding.Absent
+	case absent(p.Suspect):
+		symptom.Values[finding.Undisturbed] = finding.Suspect
+	}
+}
+
+// fallsBehind reports whether operations failed in the undisturbed time, or the backlog grew in it by over 1% of its
+// operations. A backlog that the host caused shrinks there.
+func (p SteadyPhase) fallsBehind(disturbed hostwatch.Spans) bool {
+	var due, completed int
+	gaps := disturbed.Gaps(p.From, p.To)
+	for e := range p.Ops.InFlight(p.From, p.To) {
+		if gaps.Contain(e.Intended) {
+			if e.Outcome != loadgen.OK {
+				return true
+			}
+			due++
+		}
+		if e.Outcome == loadgen.OK && gaps.Contain(e.Done) {
+			completed++
+		}
+	}
+	return 100*completed < 99*due
+}

@@ -1,0 +1,99 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// say prints an indented paragraph that fits the console. Its further lines are indented more.
+func say(out io.Writer, indent, text string, args ...any) {
+	fmt.Fprint(out, format.Hang(indent, indent+"  ", fmt.Sprintf(text, args...)))
+}
+
+// printFindings prints the verdict, the validity findings, and the throughput and latency bounds of each overloaded arm
+// (benchmarked configuration). It prints each piece of advice only once.
+func printFindings(out io.Writer, summary result.Summary) {
+	fmt.Fprintf(out, "verdict: %s\n", summary.Verdict)
+	var advice []string
+	for _, arm := range summary.Arms {
+		if summary.Has(arm.Name, result.SeverityOverload) {
+			say(out, "  ", "%s: OVERLOADED%s", arm.Name, overloadBounds(arm.Steady))
+		}
+		findings, counts := firstOfEach(summary.FindingsOf(arm.Name))
+		for _, f := range findings {
+			more := ""
+			if n := counts[f.Code]; n > alikeMax {
+				more = fmt.Sprintf(" (and %d more)", n-1)
+			}
+			if !f.Severity.Fails() {
+				if name := summary.Arms[0].Name; !shared(summary, f) {
+					say(out, "  ", "%s: %s%s", arm.Name, f.Line(), more)
+				} else if arm.Name == name {
+					say(out, "  ", "all arms: %s%s", f.Line(), more)
+				}
+				continue
+			}
+			say(out, "  ", "%s: %s [%s]%s", arm.Name, f, f.Code, more)
+			if text := analysis.Advice(&summary, f); text != "" && !slices.Contains(advice, text) {
+				advice = append(advice, text)
+			}
+		}
+	}
+	for _, text := range advice {
+		say(out, "", "advice: %s", text)
+	}
+}
+
+// alikeMax is the maximum number of findings with the same code that the console lists for an arm.
+const alikeMax = 3
+
+// firstOfEach counts the findings by code, and keeps only the first of a code that has more than alikeMax.
+func firstOfEach(findings []result.Finding) (kept []result.Finding, counts map[result.FindingCode]int) {
+	counts = map[result.FindingCode]int{}
+	for _, f := range findings {
+		counts[f.Code]++
+	}
+	for _, f := range findings {
+		if counts[f.Code] <= alikeMax || !slices.ContainsFunc(kept, func(k result.Finding) bool { return k.Code == f.Code }) {
+			kept = append(kept, f)
+		}
+	}
+	return kept, counts
+}
+
+// shared reports whether the result has several arms and all of them have the finding f.
+func shared(s result.Summary, f result.Finding) bool {
+	return len(s.Arms) > 1 && !slices.ContainsFunc(s.Arms, func(a result.Arm) bool {
+		return !slices.Contains(a.Validity, f.Line())
+	})
+}
+
+// overloadBounds formats the throughput and latency lower bounds of an overloaded arm. It returns "" if s is nil.
+func overloadBounds(s *result.Steady) string {
+	if s == nil {
+		return ""
+	}
+	text := fmt.Sprintf(": completed %.0f of %.0f ops/s", s.AchievedPerS, s.OfferedPerS)
+	if perS, ok := analysis.Committed(s); ok {
+		text = fmt.Sprintf(": committed %.0f writes/s, completed %.0f of %.0f ops/s in time", perS, s.AchievedPerS,
+			s.OfferedPerS)
+	}
+	// Omit a quantile that falls on unacknowledged operations: it would show the client's timeout, not a measurement.
+	lost := s.Failed + s.Unknown + s.Shed
+	if p50 := s.ResponseUs.P50; p50 != nil && lost < s.OK {
+		text += ", response time p50 ≥ " + table.Duration(*p50)
+	}
+	if p99 := s.ResponseUs.P99; p99 != nil && 99*lost < s.OK {
+		text += ", p99 ≥ " + table.Duration(*p99)
+	}
+	if lost > 0 {
+		text += fmt.Sprintf(", %.3g%% of operations not acknowledged", 100*float64(lost)/float64(lost+s.OK))
+	}
+	return text
+}

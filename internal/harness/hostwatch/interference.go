@@ -1,0 +1,54 @@
+package hostwatch
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/result"
+)
+
+// Margin is added to both ends of a disturbance. It can begin or end in a sample that does not count as busy, and its
+// backlog takes time to drain.
+const Margin = 200 * time.Millisecond
+
+// Interference is the evidence about the host during a measurement.
+type Interference struct {
+	// Foreign is the time in which other processes were busy, or the host was paused for long. Absolute numbers exclude
+	// it.
+	Foreign Spans
+	// Suspect adds disk stalls and heavy steal. The system under test can cause those, so its latencies include them.
+	Suspect Spans
+}
+
+// Interference returns the disturbed time of the window, with its margins.
+func (w Window) Interference() Interference {
+	widen := func(spans []Span) Spans {
+		for i, s := range spans {
+			spans[i] = Span{s.From - Margin, s.To + Margin}
+		}
+		return Merge(spans)
+	}
+	return Interference{Foreign: widen(slices.Concat(w.Busy(), w.longPauses())), Suspect: widen(w.Stalls())}
+}
+
+// Foreign returns the findings about other processes and long pauses of the host.
+func (w Window) Foreign() []result.Finding { return slices.Concat(w.busy(), w.paused(math.Inf(1))) }
+
+// Convert returns the interference on another clock. at must not decrease.
+func (n Interference) Convert(at func(time.Duration) time.Duration) Interference {
+	convert := func(spans Spans) Spans {
+		var converted []Span
+		for _, s := range spans {
+			converted = append(converted, Span{at(s.From), at(s.To)})
+		}
+		return Merge(converted)
+	}
+	return Interference{Foreign: convert(n.Foreign), Suspect: convert(n.Suspect)}
+}
+
+// Enough reports whether the undisturbed part of a measurement suffices for an absolute number: a quarter of its
+// length, or 10 s.
+func Enough(undisturbed, length time.Duration) bool {
+	return undisturbed >= min(length/4, 10*time.Second)
+}

@@ -1,0 +1,32 @@
+package table
+
+import "testing"
+
+func TestFitKeepsEveryCellWithinTheWidth(t *testing.T) {
+	table := &Table{Columns: []Column{{"arm", true}, {"p50", false}, {"p99", false}, {"example", true}}}
+	table.Add(Cell{Text: "tcp"}, Cell{Text: "1.25 ms"}, Cell{Text: "12.5 ms"},
+		Cell{Text: "the connection was reset by peer"})
+	if got := table.Fit("", 80); got != table.Text() {
+		t.Errorf("got\n%swant the plain text of a table that fits", got)
+	}
+	const want = `  arm      p50      p99
+  ---  -------  -------
+  tcp  1.25 ms  12.5 ms
+
+  arm  example
+  ---  ------------------
+  tcp  the connection was
+       reset by peer
+`
+	if got := table.Fit("  ", 26); got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}
+
+func TestFitPutsIntervalsBelowTheirNumbers(t *testing.T) {
+	table := &Table{Columns: []Column{{"arm", true}, {"p50", false}}}
+	table.Add(Cell{Text: "tcp"}, Cell{Text: "1.2 ms [1.1, 1.3]"})
+	if got, want := table.Fit("", 16), "arm         p50\n---  ----------\ntcp      1.2 ms\n     [1.1, 1.3]\n"; got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}
