@@ -26,8 +26,8 @@ const (
 	// Noisy is true if host noise caused the finding, although its Kind does not have Noise set.
 	Noisy = "noise"
 	// Undisturbed is set on a symptom of overload if the host disturbed its run. It is Absent if the undisturbed time
-	// does not show the symptom, and Unknown if that time is too short to tell. It is Suspect if only a disk stall or
-	// steal explains the symptom, which the system may have caused.
+	// does not show the symptom, and Unknown if that time is too short to tell. It is Suspect if other processes do
+	// not explain all of the symptom: the system may have caused a disk stall or steal, or lost more than they took.
 	Undisturbed, Absent, Unknown, Suspect = "undisturbed", "absent", "unknown", "suspect"
 	// AfterFault is true if a fault had been injected, which may have caused the finding.
 	AfterFault = "after_fault"

@@ -57,6 +57,10 @@ func (p SteadyPhase) Check(host *hostwatch.Meter, whole loadgen.Stats) []result.
 		if finding.Of(string(f.Code)).Symptom && f.Values[finding.Refused] == nil {
 			p.retest(f, p.fallsBehind)
 		}
+		// Other processes cannot have taken a larger share of the throughput than of the CPUs.
+		if f.Values[finding.Undisturbed] == finding.Unknown && whole.AchievedPerS < (1-p.Others)*whole.OfferedPerS {
+			f.Values[finding.Undisturbed] = finding.Suspect
+		}
 	}
 	return findings
 }

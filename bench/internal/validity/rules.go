@@ -26,9 +26,9 @@ func Rules() []Rule {
 			"a trial has run.", set(result.SeverityWarning, optionalRecovery)},
 		{"long run", "Latency drift in a steady phase of five minutes or more is a result, and only a warning.",
 			set(result.SeverityWarning, longRunDrift)},
-		{"busy host", "Drift and a missed rate are warnings if only the disturbed time shows them. If other processes " +
-			"leave too little time to tell, under 90% of the rate or a growing queue is invalid, as are operations that they " +
-			"made fail.", busyHost},
+		{"busy host", "Drift and a missed rate are warnings unless the undisturbed time shows them. Without such time, a " +
+			"growing queue or under 90% of the rate is invalid if the CPU time of other processes can explain it. So are " +
+			"operations that they made fail.", busyHost},
 		{"paired rounds", "Outside the network lab, drift and a rate of at least 90% are warnings in one paired round, or " +
 			"a quarter of them, unless a queue grew throughout.", fewRounds},
 		{"outage", "If the experiment measures outages, send lag is invalid only if it is material for the median " +

@@ -19,6 +19,8 @@ type Interference struct {
 	Foreign Spans
 	// Suspect adds disk stalls and heavy steal. The system under test can cause those, so its latencies include them.
 	Suspect Spans
+	// Others is the mean fraction of the CPUs that other processes used.
+	Others float64
 }
 
 // Interference returns the disturbed time of the window, with its margins.
@@ -29,7 +31,12 @@ func (w Window) Interference() Interference {
 		}
 		return Merge(spans)
 	}
-	return Interference{Foreign: widen(slices.Concat(w.Busy(), w.longPauses())), Suspect: widen(w.Stalls())}
+	n := Interference{Foreign: widen(slices.Concat(w.Busy(), w.longPauses())), Suspect: widen(w.Stalls())}
+	length := w.Length().Seconds()
+	for _, s := range w {
+		n.Others += s.Others * s.Length().Seconds() / length
+	}
+	return n
 }
 
 // Foreign returns the findings about other processes and long pauses of the host.
@@ -44,7 +51,7 @@ func (n Interference) Convert(at func(time.Duration) time.Duration) Interference
 		}
 		return Merge(converted)
 	}
-	return Interference{Foreign: convert(n.Foreign), Suspect: convert(n.Suspect)}
+	return Interference{Foreign: convert(n.Foreign), Suspect: convert(n.Suspect), Others: n.Others}
 }
 
 // Enough reports whether the undisturbed part of a measurement suffices for an absolute number: a quarter of its
