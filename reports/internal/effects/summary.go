@@ -77,7 +77,7 @@ func (e *Effects) ratioTable(keys []analysis.Key, duels []duel, name func(string
 		cells := []table.Cell{table.Of(e.shortLabel(key))}
 		for _, d := range duels {
 			c, ok := e.compare(key, d)
-			text := fmt.Sprintf("%.2f %s", c.Ratio, bounds(c))
+			text := c.Brief()
 			switch {
 			case !ok:
 				text = format.Missing().Text
@@ -102,14 +102,6 @@ func (e *Effects) shortLabel(key analysis.Key) string {
 	return cmp.Or(short[key], e.metricLabel(key))
 }
 
-// bounds formats the interval of a ratio, unless it is too wide to mean anything.
-func bounds(c stats.Comparison) string {
-	if c.Outcome == stats.Inconclusive && c.Low > 0 && c.Low < c.Ratio/wideFactor {
-		return "[very wide]"
-	}
-	return c.Bounds()
-}
-
 // verdict returns the outcome of a pair as a sentence, about the first metric that differs, or else the first.
 func (e *Effects) verdict(keys []analysis.Key, d duel, name func(string) string) string {
 	key := keys[max(0, slices.IndexFunc(keys, func(k analysis.Key) bool {
@@ -120,7 +112,11 @@ func (e *Effects) verdict(keys []analysis.Key, d duel, name func(string) string)
 	in := " in " + e.metricLabel(key) + "."
 	switch c.Outcome {
 	case stats.Equivalent:
-		return name(d.from) + " and " + name(d.to) + " are equivalent within 10%" + in
+		both := name(d.from) + " and " + name(d.to)
+		if from, to := e.stallsOf(d.from), e.stallsOf(d.to); from != to {
+			return fmt.Sprintf("%s are within 10%% in %s, but stalled %d and %d times.", both, e.metricLabel(key), from, to)
+		}
+		return both + " are equivalent within 10%" + in
 	case stats.Better:
 		d = duel{d.to, d.from}
 	case stats.Worse:

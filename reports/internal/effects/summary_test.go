@@ -88,8 +88,8 @@ func TestSummaryComparesTransportsPerLossRate(t *testing.T) {
 	}
 }
 
-// writeBudget writes 8 rounds in which QUIC takes 1.3 times as long as TLS up to p90, and only QUIC stalls.
-func writeBudget(t *testing.T, edit func(*result.Arm)) reports.Rendered {
+// writeRounds writes 8 rounds in which QUIC takes 1.3 times as long as TLS up to p90, and only QUIC stalls.
+func writeRounds(t *testing.T, edit func(*result.Arm)) reports.Rendered {
 	m := reporttest.Matrix{Axes: []string{"transport=tls,quic"}, Runs: 8, Offered: 1000}
 	m.Edit = func(a *result.Arm) {
 		a.Config["interleave"], a.Steady.StallUs, a.Steady.DurationS = "slices", 50_000, 18
@@ -110,7 +110,7 @@ func writeBudget(t *testing.T, edit func(*result.Arm)) reports.Rendered {
 
 func TestAnswerDecidesTailAndReportsStalls(t *testing.T) {
 	t.Parallel()
-	r := writeBudget(t, func(*result.Arm) {})
+	r := writeRounds(t, func(*result.Arm) {})
 	reporttest.Contains(t, r.Answer, "slowest of 100  1.30 [", "Decided up to p90 for QUIC ÷ TLS.", "!p99",
 		"0 with TLS and 8 with QUIC", "QUIC stalls more often than TLS", "rarer than one in 6 s")
 	if !strings.HasSuffix(r.Answer, "  TLS is 1.30 times as fast as QUIC in p50 latency.\n") {
@@ -124,9 +124,22 @@ func TestAnswerDecidesTailAndReportsStalls(t *testing.T) {
 	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "ratio-by-percentile", "Decided up to p90")
 }
 
+func TestArmThatStallsIsNotCalledEquivalent(t *testing.T) {
+	t.Parallel()
+	r := writeRounds(t, func(a *result.Arm) {
+		for i := range a.SteadyRuns {
+			run, us := &a.SteadyRuns[i], 1000+float64(i%2*len(a.Name))
+			run.ResponseUs.P50, run.ResponseUs.P90, run.ResponseUs.N = &us, &us, analysis.LongRunOperations
+			run.SlowestOf100Us = us
+		}
+	})
+	reporttest.Contains(t, r.Answer, "within 10% in p50 latency, but stalled 0 and 8 times.", "!equivalent", "1.00]?")
+	reporttest.Contains(t, strings.Join(r.Document.Cautions, " "), "0 with TLS and 8 with QUIC")
+}
+
 func TestRatioCoversDisturbedTimeAndAbsoluteNumberDoesNot(t *testing.T) {
 	t.Parallel()
-	r := writeBudget(t, func(a *result.Arm) {
+	r := writeRounds(t, func(a *result.Arm) {
 		for i, run := range a.SteadyRuns {
 			if a.Name == "transport=quic" {
 				run.ResponseUs.P50 = new(2 * *run.ResponseUs.P50)

@@ -126,13 +126,19 @@ func (e *Effects) PercentilePlot() page.Block {
 	}
 }
 
+// stallsOf returns the number of an arm's stalls.
+func (e *Effects) stallsOf(arm string) int {
+	if i := slices.IndexFunc(e.arms, func(a *model.Arm) bool { return a.Name == arm && a.Steady != nil }); i >= 0 {
+		return e.arms[i].Steady.Stalls
+	}
+	return 0
+}
+
 // StallCaution returns the counts of stalls if an arm of the last environment had any, because no ratio shows them.
 func (e *Effects) StallCaution() string {
 	groups := e.environments()
 	arms := groups[len(groups)-1]
-	if !slices.ContainsFunc(e.arms, func(a *model.Arm) bool {
-		return slices.Contains(arms, a.Name) && a.Steady != nil && a.Steady.Stalls > 0
-	}) {
+	if !slices.ContainsFunc(arms, func(arm string) bool { return e.stallsOf(arm) > 0 }) {
 		return ""
 	}
 	return e.stalls(arms)

@@ -49,7 +49,11 @@ func (p Part) batching(d *page.Document) {
 		panels = append(panels, c.throughput())
 	}
 	last, text := all[len(all)-1], func(i int) string { // rounded like the bar's label
-		return format.Grouped(int64(math.Round(chart.Round3(panels[len(all)-1].Bars[i].Value))))
+		rate := format.Grouped(int64(math.Round(chart.Round3(panels[len(all)-1].Bars[i].Value))))
+		if all[len(all)-1].arms[i].Closed[0].Disturbed {
+			return "at least " + rate
+		}
+		return rate
 	}
 	d.Title = fmt.Sprintf("%s, the Raft core alone commits %s ops/s with neither, %s with pipelining, %s with batching "+
 		"and %s with both", last.condition, text(neither), text(pipelining), text(batching), text(both))
@@ -65,7 +69,8 @@ func (p Part) batching(d *page.Document) {
 	d.First = append(d.First, last.latency(rate))
 	if waits, pipelined := fixedRate(last.arms[batching]), fixedRate(last.arms[both]); waits > 0 && pipelined > 0 {
 		d.Lead = fmt.Sprintf("At %s, the median latency is %s with batching alone, and %s with both.", rate,
-			format.Time(waits), format.Time(pipelined))
+			atMost(last.arms[batching].Open[0].Disturbed, format.Time(waits)),
+			atMost(last.arms[both].Open[0].Disturbed, format.Time(pipelined)))
 		if pipelined < waits {
 			d.Lead += " Pipelining spares a write the wait for the previous round trip."
 		}

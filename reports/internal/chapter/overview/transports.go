@@ -85,7 +85,7 @@ func (p Part) ratios() *table.Table {
 		cells := []table.Cell{table.Of(row[0]), format.Missing(), format.Missing()}
 		for i, pair := range [][2]string{{"tcp", "tls"}, {"tls", "quic"}} {
 			if c, ok := p.ratio(row[1], pair[0], pair[1]); ok {
-				cells[1+i] = table.Ofn("%.2f %s", c.Ratio, c.Bounds())
+				cells[1+i] = table.Of(c.Brief())
 			}
 		}
 		if !cells[1].Blank || !cells[2].Blank {
