@@ -344,5 +344,6 @@ func TestLoadRefusesBadInput(t *testing.T) {
 
 // containsWrapped is like strings.Contains, but the phrase may be wrapped in the text.
 func containsWrapped(text, phrase string) bool {
-	return strings.Contains(text, phrase) || strings.Contains(regexp.MustCompile(`\n *`).ReplaceAllString(text, " "), phrase)
+	unwrapped := regexp.MustCompile(`\n +`).ReplaceAllString(text, " ")
+	return strings.Contains(text, phrase) || strings.Contains(unwrapped, phrase)
 }

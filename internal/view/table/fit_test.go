@@ -26,7 +26,8 @@ func TestFitKeepsEveryCellWithinTheWidth(t *testing.T) {
 func TestFitPutsIntervalsBelowTheirNumbers(t *testing.T) {
 	table := &Table{Columns: []Column{{"arm", true}, {"p50", false}}}
 	table.Add(Cell{Text: "tcp"}, Cell{Text: "1.2 ms [1.1, 1.3]"})
-	if got, want := table.Fit("", 16), "arm         p50\n---  ----------\ntcp      1.2 ms\n     [1.1, 1.3]\n"; got != want {
+	const want = "arm         p50\n---  ----------\ntcp      1.2 ms\n     [1.1, 1.3]\n"
+	if got := table.Fit("", 16); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 }
