@@ -16,24 +16,23 @@ import (
 // Rules returns the rules in the order in which they apply.
 func Rules() []Rule {
 	return []Rule{
-		{"safety search", "A safety search drops the findings that concern only timing.", dropTiming},
+		{"safety search", "Findings about timing are dropped.", dropTiming},
 		{"incomplete check", "Outside a safety search, `keys-skipped` and `linearizability-undecided` are warnings.",
 			set(result.SeverityWarning, incompleteCheck)},
-		{"maintenance", "A maintenance task that fails after a fault was injected is a warning.",
+		{"maintenance", "`maintenance-failed` after a fault is a warning.",
 			set(result.SeverityWarning, maintenanceDuringFault)},
-		{"stable storage", "With `require_stable`, a warning about durability is invalid.", requireStable},
-		{"optional recovery", "With `trial.recovery_optional`, a missed recovery and latency drift are warnings once " +
-			"a trial has run.", set(result.SeverityWarning, optionalRecovery)},
-		{"long run", "Latency drift in a steady phase of five minutes or more is a result, and only a warning.",
-			set(result.SeverityWarning, longRunDrift)},
+		{"`require_stable`", "Warnings about durability are invalid.", requireStable},
+		{"`trial.recovery_optional`", "After the first trial, a missed recovery and drift are warnings.",
+			set(result.SeverityWarning, optionalRecovery)},
+		{"long run", "From five minutes on, drift is a warning.", set(result.SeverityWarning, longRunDrift)},
 		{"busy host", "Drift and a missed rate are warnings unless the undisturbed time shows them. Without such time, a " +
-			"growing queue or under 90% of the rate is invalid if the CPU time of other processes can explain it. So are " +
-			"operations that they made fail.", busyHost},
-		{"paired rounds", "Outside the network lab, drift and a rate of at least 90% are warnings in one paired round, or " +
-			"a quarter of them, unless a queue grew throughout.", fewRounds},
-		{"outage", "If the experiment measures outages, send lag is invalid only if it is material for the median " +
-			"outage, or if its run has another failure.", weighLag},
-		{"lag tolerance", "Send lag within `load.lag_tolerance` is a warning.", tolerateLag},
+			"growing queue or under 90% of the rate is invalid if other processes can explain it, as are failed operations.",
+			busyHost},
+		{"paired rounds", "Outside the network lab, drift and a rate above 90% are warnings in one round, or a quarter " +
+			"of them, unless a queue grew throughout.", fewRounds},
+		{"outage", "With faults, send lag is invalid only if it is material for the median outage, or its run has another " +
+			"failure.", weighLag},
+		{"`load.lag_tolerance`", "Send lag within it is a warning.", tolerateLag},
 		{"overload", "If operations queued up and the generator was on time, the symptoms are overload.", overload},
 	}
 }
