@@ -120,7 +120,9 @@ func (t Threshold) Check(arm result.Arm) (Held, string) {
 	for _, s := range subjects {
 		held, sentence := t.judge(s)
 		if m := t.name.Definition(); s.disturbed && m.Timed() && sentence != "" && held == t.blamedOnHost() {
-			held, sentence = HeldUnknown, s.name+": inconclusive, the host was busy, so the value is only a bound"
+			held = HeldUnknown
+			sentence = strings.Replace(sentence, t.blamedOnHost().word(), held.word(), 1) +
+				", which is only a bound because the host was busy"
 		}
 		if held != worst && (worst == HeldYes || held == HeldNo) {
 			worst, sentences = held, nil

@@ -32,7 +32,8 @@ func TestBoundFromBusyHostCannotFailThreshold(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, sentence := threshold.Check(c.arm); got != c.want || strings.Contains(sentence, "0000000") {
+		if got, sentence := threshold.Check(c.arm); got != c.want || strings.Contains(sentence, "0000000") ||
+			!strings.Contains(sentence, ": "+c.want.word()+" with ") {
 			t.Errorf("%s: got %q, want %s, with rounded numbers", c.text, sentence, c.want)
 		}
 	}

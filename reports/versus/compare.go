@@ -152,6 +152,9 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 	}
 	c.checkValidity(r)
 	c.checkLoss(arms)
+	if slices.ContainsFunc(arms, func(a result.Arm) bool { return a.Steady != nil && a.Steady.DisturbedS > 0 }) {
+		c.Warnings = append(c.Warnings, "the values include time in which the host was busy, so quote only the changes")
+	}
 	if o.Floor != nil {
 		c.Warnings = append(c.Warnings, "the noise floor is not applied, because the arms of one result are interleaved")
 	}

@@ -3,6 +3,7 @@ package layout
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -107,7 +108,7 @@ func BusyCaution(all ...*model.Study) []string {
 	if busy > 0 {
 		text = "Other processes"
 		if names := format.Distinct(processes...); len(names) > 0 {
-			text += ", mostly " + format.Listed(names) + ","
+			text += ", mostly “" + strings.Join(names, "”, “") + "”,"
 		}
 		text += fmt.Sprintf(" kept the host busy for %.0f%% of the measured time.", 100*busy/observed)
 	}
@@ -115,8 +116,8 @@ func BusyCaution(all ...*model.Study) []string {
 		text += " Steady-state latencies omit that time, but ratios and stalls include it."
 	}
 	if bounds = format.Distinct(bounds...); len(bounds) > 0 {
-		text += " Too little undisturbed time remained for some numbers of " + format.Listed(bounds) +
-			", which are only bounds: an idle host may do better."
+		text += " Too little undisturbed time remained, so some or all " + format.Listed(bounds) +
+			" values are only bounds: an idle host may do better. Ratios remain valid."
 	}
 	if busy == 0 && len(bounds) == 0 {
 		return nil

@@ -45,13 +45,17 @@ func OperationHeadline(s *model.Study) *table.Table {
 		}
 		for i, pooled := range []result.Quantiles{a.Steady.ReadResponseUs, a.Steady.WriteResponseUs} {
 			median := func(name string, of func(result.Quantiles) *float64) table.Cell {
-				us := cmp.Or(medianOfRuns(a, i, of), of(pooled))
+				ofRuns := medianOfRuns(a, i, of)
+				us := cmp.Or(ofRuns, of(pooled))
 				if us == nil {
 					return format.Absent("too few")
 				}
 				cell := a.Latency(us)
 				if a.Steady.Bounded(name) && !a.Overloaded {
 					cell.Text = "≤ " + cell.Text
+				}
+				if ofRuns == nil && len(a.SteadyRuns) > 1 {
+					cell.Text += " (pooled)"
 				}
 				return cell
 			}
