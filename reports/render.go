@@ -19,7 +19,7 @@ type Rendered struct {
 	Page     string // path of the HTML page
 	Markdown string // path of the Markdown version
 	Headline string // plain-text summary: the main finding, the setup and the main tables
-	// Answer is the end of Headline: the ratios and the outcome of a comparison. It is empty if there is none.
+	// Answer is the end of Headline: the ratios and the outcome of a comparison. It is empty for other results.
 	Answer string
 	// Question is the question that the experiment answers.
 	Question string
