@@ -181,7 +181,7 @@ func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 	if len(packages) == 0 {
 		packages = []string{"./raft", "./raft/progress", "./raft/quorum"}
 	}
-	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, 15*time.Minute)
 	defer cancel()
 	args := []string{"test", "-overlay", overlay, "-tags", "invariants", "-vet=off", "-short", "-timeout", "60s"}
 	cmd := exec.CommandContext(ctx, "go", append(args, packages...)...)
@@ -189,6 +189,9 @@ func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 	output, err := cmd.CombinedOutput()
 	if err == nil {
 		return nil, nil
+	}
+	if ctx.Err() != nil { // a test that hangs ends much earlier, so this must not count as a detection
+		return nil, fmt.Errorf("build the tests: %w", ctx.Err())
 	}
 	if bytes.Contains(output, []byte("[build failed]")) || bytes.Contains(output, []byte("[setup failed]")) {
 		return nil, fmt.Errorf("does not compile:\n%s", output)
