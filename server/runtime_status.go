@@ -5,7 +5,6 @@ import (
 	"os"
 	"runtime"
 	"runtime/metrics"
-	"strconv"
 
 	"github.com/raftmark/raftmark/transport/quic"
 )
@@ -46,8 +45,7 @@ func (n *Node) runtimeStatus() *RuntimeStatus {
 	s.GOMAXPROCS, s.GOMAXPROCSMax = n.config.procs.Range()
 	if t, ok := n.transport.(interface{ Status() (quic.Status, error) }); ok {
 		if q, err := t.Status(); err == nil { // it fails once the socket is closed
-			disabled, _ := strconv.ParseBool(os.Getenv("QUIC_GO_DISABLE_GSO")) // quic-go parses it in the same way
-			s.UDP = &UDPStatus{WantedBytes: q.Socket.WantedBytes, GSO: q.Socket.GSO && !disabled, GRO: q.Socket.GRO}
+			s.UDP = &UDPStatus{WantedBytes: q.Socket.WantedBytes, GSO: q.Socket.GSO, GRO: q.Socket.GRO}
 			s.UDP.ReceiveBufferBytes, s.UDP.SendBufferBytes = q.Socket.Granted()
 		}
 	}

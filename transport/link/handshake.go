@@ -23,9 +23,10 @@ func (n *Node) Hello(peer raft.NodeID, lane transport.Lane) wire.Hello {
 	}
 }
 
-// head returns this node's versions, and the features that its options enable.
+// head returns this node's versions, and its optional features.
 func (n *Node) head() wire.Head {
 	h := wire.OwnHead()
+	h.Optional |= wire.FeatureLaneKeepAlives
 	if n.options.FEC {
 		h.Optional |= wire.FeatureFEC
 	}

@@ -140,7 +140,8 @@ func (s *pacedSource) expired(now time.Time) error {
 		s.last = s.begun
 		return s.set(now.Add(graceRead))
 	}
-	return transport.Refused(transport.RefusedSlow, "%d bytes of a frame in %v, want %d per second",
+	return transport.Refused(transport.RefusedSlow,
+		"%d bytes of a frame in %v, want %d per second: the link is slow, or drops large packets (MTU)",
 		pending, now.Sub(s.begun).Round(time.Millisecond), s.rate)
 }
 

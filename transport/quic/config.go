@@ -2,6 +2,7 @@ package quic
 
 import (
 	"os"
+	"strconv"
 
 	quicgo "github.com/quic-go/quic-go"
 
@@ -52,12 +53,25 @@ type Status struct {
 // Status returns the effective socket and QUIC settings.
 func (t *Transport) Status() (Status, error) {
 	socket, err := t.socket.status()
+	socket.GSO = socket.GSO && !t.gsoDisabled()
 	config := t.config()
 	return Status{
 		Socket: socket, Congestion: Congestion,
 		StreamWindowBytes:     int(config.MaxStreamReceiveWindow),
 		ConnectionWindowBytes: int(config.MaxConnectionReceiveWindow),
 	}, err
+}
+
+// gsoDisabled reports whether quic-go avoids GSO although the kernel offers it. It does so on request, before Linux 5,
+// and for a connection whose network device has rejected a batch.
+func (t *Transport) gsoDisabled() bool {
+	for _, c := range t.latestConnections() {
+		if !c.ConnectionState().GSO {
+			return true
+		}
+	}
+	disabled, _ := strconv.ParseBool(os.Getenv("QUIC_GO_DISABLE_GSO")) // quic-go parses it in the same way
+	return disabled
 }
 
 // config returns the QUIC configuration for both dialing and listening.

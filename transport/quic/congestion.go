@@ -20,7 +20,7 @@ func (t *Transport) watchCongestion(o *outgoing, peer raft.NodeID) {
 func (t *Transport) remedy(peer net.Addr) string {
 	const bbr = "use transport: tls with congestion: bbr"
 	if at, ok := peer.(*net.UDPAddr); ok && t.fec != nil {
-		if l := t.fec.link(at); l != nil && l.agreed.Load() {
+		if t.fec.link(at).answer() == fecAgreed {
 			return bbr
 		}
 	}

@@ -38,6 +38,11 @@
 //
 // TLS sessions are resumed, and their certificates are checked again. 0-RTT is disabled.
 //
+// # Stalled streams
+//
+// Every idle stream carries keep-alives (wire.FeatureLaneKeepAlives). If one delivers nothing while packets still
+// arrive, the receiver closes the connection; see stall.go.
+//
 // # Closed ports
 //
 // After [Transport.WatchPorts], on Linux, the transport reports a connected peer whose host answers a datagram with
@@ -52,6 +57,8 @@
 // sizes.
 //
 // Packets start at 1200 bytes. Each node then discovers the path MTU of its direction (RFC 8899).
+//
+// After QUIC's handshake, a transient send error counts as packet loss; socket_errors.go lists them.
 //
 // # Heartbeats as datagrams
 //

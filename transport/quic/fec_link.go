@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/transport/internal/fec"
-	"github.com/raftmark/raftmark/transport/wire"
 )
 
 // fecLink is the forward error correction with one address. It sends the encoder's datagrams in GSO batches.
@@ -17,7 +16,7 @@ type fecLink struct {
 	socket      *fecSocket
 	to          *net.UDPAddr
 	connections int          // guarded by fecSocket.linksMu
-	agreed      atomic.Bool  // whether the peer offered FEC in its latest handshake
+	answered    atomic.Int32 // an fecAnswer
 	decoder     *fec.Decoder // only the reading goroutine uses it
 
 	mu      sync.Mutex
@@ -34,14 +33,26 @@ type fecLink struct {
 // Limits of a GSO batch in Linux.
 const gsoSegmentsMax, gsoBytesMax = 64, 65000
 
-// negotiate starts or stops protecting the packets to the peer, according to its handshake. l may be nil.
-func (l *fecLink) negotiate(peer wire.Head) {
+// fecAnswer is whether a peer offered FEC in its latest handshake.
+type fecAnswer int32
+
+const (
+	fecUndecided fecAnswer = iota
+	fecAgreed
+	fecDeclined
+)
+
+// answer returns fecUndecided if l is nil.
+func (l *fecLink) answer() fecAnswer {
 	if l == nil {
-		return
+		return fecUndecided
 	}
-	agreed := peer.Optional&wire.FeatureFEC != 0
-	l.agreed.Store(agreed)
-	if !agreed {
+	return fecAnswer(l.answered.Load())
+}
+
+func (l *fecLink) setAnswer(answer fecAnswer) {
+	l.answered.Store(int32(answer))
+	if answer != fecAgreed {
 		l.timer.Stop()
 	}
 }
@@ -63,7 +74,7 @@ func (l *fecLink) write(b, oob []byte) error {
 func (l *fecLink) tick() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.agreed.Load() {
+	if l.answer() == fecAgreed {
 		now := l.socket.now()
 		l.timerAt = 0
 		l.encoder.Tick(now, l.emit)

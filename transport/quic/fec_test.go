@@ -2,7 +2,9 @@ package quic_test
 
 import (
 	"fmt"
+	"net"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -77,16 +79,71 @@ func TestFECRepairsInjectedLoss(t *testing.T) {
 		if err := lossy.Add(faults.Rule{Direction: direction, Action: faults.Drop, Probability: 0.03}); err != nil {
 			t.Fatal(err)
 		}
-		for timeout := time.After(deliveryTimeout); p.nodes[2].Metrics().FEC.Repaired < 20; {
-			p.nodes[1].Send(raft.Message{
-				Kind: raft.MsgAppend, From: 1, To: 2, Term: 1,
-				Span: raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 32<<10)}}},
-			})
-			select {
-			case <-p.delivered[2]:
-			case <-timeout:
-				t.Fatalf("direction %v: want 20 repaired packets; metrics:\n%v", direction, p.nodes[2].Metrics())
+		p.awaitRepairs(1)
+	}
+}
+
+// awaitRepairs sends entries from a node until its peer has repaired 20 more packets.
+func (p *nodePair) awaitRepairs(from int) {
+	p.t.Helper()
+	receiver := p.nodes[3-from]
+	want := receiver.Metrics().FEC.Repaired + 20
+	for timeout := time.After(deliveryTimeout); receiver.Metrics().FEC.Repaired < want; {
+		p.sendEntry(from, raft.MsgAppend, 0, 32<<10)
+		select {
+		case <-p.delivered[3-from]:
+		case <-timeout:
+			p.t.Fatalf("want %d repaired packets from node %d; metrics:\n%v", want, from, receiver.Metrics())
+		}
+	}
+}
+
+// startNAT relays the datagrams of a client to a server, and drops every 40th. rebind changes their source port.
+func startNAT(t *testing.T, clientAddr, serverAddr string) (address string, rebind func()) {
+	client, _ := net.ResolveUDPAddr("udp", clientAddr)
+	server, _ := net.ResolveUDPAddr("udp", serverAddr)
+	relay := func(from net.PacketConn, via func() net.PacketConn, to net.Addr) {
+		buffer := make([]byte, 1<<16)
+		for count := 1; ; count++ {
+			n, _, err := from.ReadFrom(buffer)
+			if err != nil {
+				return
+			}
+			if count%40 != 0 {
+				_, _ = via().WriteTo(buffer[:n], to)
 			}
 		}
+	}
+	inside := listenUDP(t)
+	var outside atomic.Pointer[net.PacketConn]
+	rebind = func() {
+		next := listenUDP(t)
+		go relay(next, func() net.PacketConn { return inside }, client)
+		if old := outside.Swap(&next); old != nil {
+			_ = (*old).Close()
+		}
+	}
+	rebind()
+	go relay(inside, func() net.PacketConn { return *outside.Load() }, server)
+	return inside.LocalAddr().String(), rebind
+}
+
+func TestFECFollowsNATRebinding(t *testing.T) {
+	p := newNodePair(t)
+	p.fec = [3]bool{1: true, 2: true}
+	client, server := p.open(1, 1, ""), p.open(2, 1, "")
+	nat, rebind := startNAT(t, client.Addr(), server.Addr())
+	// Node 2 learns of node 1 from its handshake, so the only connection passes through the NAT.
+	if err := server.Start(func(m raft.Message) { p.delivered[2] <- m }, func(raft.NodeID, bool) {}); err != nil {
+		t.Fatal(err)
+	}
+	p.start(1, nat)
+	p.awaitDelivery(1, 2, 1)
+	p.awaitDelivery(2, 1, 2)
+	rebind()
+	p.awaitRepairs(1)
+	p.awaitRepairs(2)
+	if m := server.Metrics(); m.FEC.Peers != 1 || m.Disconnects > 0 {
+		t.Errorf("want one FEC peer and no disconnect; metrics:\n%v", m)
 	}
 }

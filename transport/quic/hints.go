@@ -88,15 +88,11 @@ func (t *Transport) reportClosed(id raft.NodeID, closed func(raft.NodeID)) {
 
 // remotes returns the address of each connected peer.
 func (t *Transport) remotes() map[raft.NodeID]*net.UDPAddr {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	remotes := make(map[raft.NodeID]*net.UDPAddr, len(t.sessions))
-	for id, s := range t.sessions {
-		s.mu.Lock()
-		if s.current.live() {
-			remotes[id], _ = s.current.RemoteAddr().(*net.UDPAddr)
+	remotes := map[raft.NodeID]*net.UDPAddr{}
+	for _, c := range t.latestConnections() {
+		if c.live() {
+			remotes[c.peer], _ = c.RemoteAddr().(*net.UDPAddr)
 		}
-		s.mu.Unlock()
 	}
 	return remotes
 }

@@ -57,6 +57,9 @@ func (t *Transport) read(c *connection) {
 		if reason := reasonOf(err); reason != transport.RefusedNone {
 			_ = t.node.RefusedBy(c.peer, reason)
 		}
+		if errors.Is(err, &quicgo.ApplicationError{Remote: true, ErrorCode: codeStalled}) {
+			t.warnStalled("to", c)
+		}
 		if err != nil || !t.node.Go(func() { t.receive(c, stream) }) {
 			_ = c.CloseWithError(codeClosed, "")
 			return
@@ -95,7 +98,8 @@ func (t *Transport) welcome(conn *quicgo.Conn) (hello wire.Hello, err error) {
 		return hello, errCrossed
 	}
 	if err == nil {
-		t.fec.attach(conn).negotiate(hello.Head)
+		t.fec.attach(conn)
+		t.fec.negotiate(conn, hello.Head)
 	}
 	if answered := t.node.WriteWelcome(stream, err); err == nil {
 		err = answered
@@ -163,6 +167,11 @@ func (t *Transport) receiveLane(c *connection, stream *quicgo.ReceiveStream) err
 	defer leave()
 	if err := stream.SetReadDeadline(time.Time{}); err != nil {
 		return fmt.Errorf("clear deadline: %w", err)
+	}
+	if hello.Optional&wire.FeatureLaneKeepAlives != 0 {
+		watched := &inboundStream{ReceiveStream: stream, conn: c, lane: hello.Lane}
+		reader.SetSource(watched)
+		t.node.Go(func() { t.watchStall(watched) })
 	}
 	return peer.Receive(hello.Lane, reader)
 }

@@ -28,12 +28,14 @@ func listenUDP(t *testing.T) net.PacketConn {
 // mtuLimitedRelay relays the datagrams between nodes 1 and 2, and drops those above a size limit.
 type mtuLimitedRelay struct {
 	net.PacketConn
+	limit atomic.Int64
 	mu    sync.Mutex
 	sizes [3]map[int]int // the number of relayed datagrams, by sender and size
 }
 
 func newMTULimitedRelay(t *testing.T, limit int, addr1, addr2 string) *mtuLimitedRelay {
 	r := &mtuLimitedRelay{PacketConn: listenUDP(t), sizes: [3]map[int]int{1: {}, 2: {}}}
+	r.limit.Store(int64(limit))
 	nodeIDByAddr := map[string]int{addr1: 1, addr2: 2}
 	var forwardAddr [3]net.Addr
 	forwardAddr[1], _ = net.ResolveUDPAddr("udp", addr2)
@@ -44,7 +46,7 @@ func newMTULimitedRelay(t *testing.T, limit int, addr1, addr2 string) *mtuLimite
 			if err != nil {
 				return
 			}
-			if id := nodeIDByAddr[from.String()]; id != 0 && n <= limit {
+			if id := nodeIDByAddr[from.String()]; id != 0 && int64(n) <= r.limit.Load() {
 				r.mu.Lock()
 				r.sizes[id][n]++
 				r.mu.Unlock()
@@ -103,10 +105,7 @@ func TestPacketSizeFollowsPathMTU(t *testing.T) {
 			for senderID := 1; senderID <= 2; senderID++ {
 				receiverID, timeout := 3-senderID, time.After(deliveryTimeout)
 				for done := false; !done; {
-					p.nodes[senderID].Send(raft.Message{
-						Kind: raft.MsgAppend, From: raft.NodeID(senderID), To: raft.NodeID(receiverID), Term: 1,
-						Span: raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 32<<10)}}},
-					})
+					p.sendEntry(senderID, raft.MsgAppend, 0, 32<<10)
 					select {
 					case m := <-p.delivered[receiverID]:
 						done = m.Kind != raft.MsgHeartbeat && relay.packetSize(senderID) >= c.wantPacketSize

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/internal/silence"
 	"github.com/raftmark/raftmark/transport/link"
 	"github.com/raftmark/raftmark/transport/wire"
 )
@@ -33,8 +34,9 @@ type outgoing struct {
 	incarnation uint64
 	timeout     time.Duration
 	rate        int
-	datagrams   bool // whether to send heartbeats as datagrams
-	probes      bool // whether this lane sends the connection's keep-alives
+	datagrams   bool      // whether to send heartbeats as datagrams
+	probed      time.Time // time of the last keep-alive
+	probeEvery  time.Duration
 	encoder     wire.Encoder
 	writing     atomic.Bool // a write to a stream is in progress
 }
@@ -50,7 +52,7 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 		timeout: t.options.WriteTimeout, rate: t.options.BodyRateMin,
 	}
 	o.encoder.SharedBytesMin = sharedBytesMin
-	o.probes = lane == transport.LaneControl
+	o.probeEvery = t.options.DeadPeerTimeout / silence.Looks
 	o.datagrams = lane == transport.LaneControl && t.options.HeartbeatDatagrams
 	streams := 1
 	if lane == transport.LaneAppend {
@@ -120,10 +122,10 @@ func (t *Transport) greet(ctx context.Context, conn *quicgo.Conn, peer raft.Node
 	if err := stream.SetDeadline(time.Now().Add(t.options.HandshakeTimeout)); err != nil {
 		return 0, fmt.Errorf("set deadline: %w", err)
 	}
-	protection := t.fec.attach(conn) // the handshake reply is already protected
+	t.fec.attach(conn) // the handshake reply is already protected
 	welcome, err := t.node.Handshake(stream, peer, transport.LaneControl)
 	if err == nil {
-		protection.negotiate(welcome.Head)
+		t.fec.negotiate(conn, welcome.Head)
 	}
 	return welcome.Incarnation, err
 }
@@ -142,6 +144,9 @@ func (o *outgoing) open(hello wire.Hello) error {
 }
 
 func (o *outgoing) Write(messages []raft.Message) (int, error) {
+	if err := o.probeUnusedStreams(); err != nil {
+		return 0, err
+	}
 	o.encoder.Reset()
 	for i := range messages {
 		o.encoder.Add(&messages[i])

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	quicgo "github.com/quic-go/quic-go"
@@ -48,6 +49,9 @@ type connection struct {
 	since       time.Time // time at which it became the session's current connection
 	dialed      bool
 
+	fullReads atomic.Uint64 // reads of at least fullReadBytes on the append and snapshot lanes
+	stalled   atomic.Bool   // whether a stream has stalled; see Transport.watchStall
+
 	mu    sync.Mutex
 	lanes [transport.LaneCount]*link.Peer // set for each admitted lane
 
@@ -72,6 +76,20 @@ func (t *Transport) session(peer raft.NodeID) *session {
 		t.sessions[peer] = s
 	}
 	return s
+}
+
+// latestConnections returns the connection that each session writes to, or last wrote to.
+func (t *Transport) latestConnections() (latest []*connection) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, s := range t.sessions {
+		s.mu.Lock()
+		if s.current != nil {
+			latest = append(latest, s.current)
+		}
+		s.mu.Unlock()
+	}
+	return latest
 }
 
 // forget drops the sessions of disconnected nodes that are no longer peers.

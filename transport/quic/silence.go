@@ -1,8 +1,11 @@
 package quic
 
 import (
+	"errors"
 	"fmt"
 	"time"
+
+	quicgo "github.com/quic-go/quic-go"
 
 	"github.com/raftmark/raftmark/transport/internal/silence"
 	"github.com/raftmark/raftmark/transport/link"
@@ -23,18 +26,22 @@ func (t *Transport) watch(c *connection) (stop func()) {
 	})
 }
 
-// Probe implements link.Prober. Only the control lane sends a keep-alive, which the peer acknowledges. The other lanes
-// share its connection.
+// Probe implements link.Prober. It writes a keep-alive to each stream of the lane, for the peer's
+// Transport.watchStall. It does not block, because a lane of a higher priority can fill a slow link for any time.
 func (o *outgoing) Probe() error {
-	if !o.probes {
-		return nil
+	o.probed = time.Now()
+	for _, stream := range o.streams {
+		if err := stream.TryWriteAll(wire.KeepAlive()); err != nil && !errors.Is(err, quicgo.ErrWouldBlock) {
+			return fmt.Errorf("write probe: %w", err)
+		}
 	}
-	stream := o.streams[0]
-	if err := stream.SetWriteDeadline(time.Now().Add(o.timeout)); err != nil {
-		return fmt.Errorf("set write deadline: %w", err)
-	}
-	if _, err := stream.Write(wire.KeepAlive()); err != nil {
-		return fmt.Errorf("write probe: %w", err)
+	return nil
+}
+
+// probeUnusedStreams probes a lane that is in use, but whose frames do not reach each of its streams.
+func (o *outgoing) probeUnusedStreams() error {
+	if (o.datagrams || len(o.streams) > 1) && time.Since(o.probed) >= o.probeEvery {
+		return o.Probe()
 	}
 	return nil
 }

@@ -23,6 +23,8 @@ const BufferBytesWanted = 7 << 20
 // longHeader is the bit of a datagram's first byte that marks the packets of QUIC's handshake (RFC 9000 §17.2).
 const longHeader = 0x80
 
+func isHandshake(datagram []byte) bool { return len(datagram) > 0 && datagram[0]&longHeader != 0 }
+
 // Gate injects link faults into this node's datagrams.
 type Gate interface {
 	// Active reports whether any fault is active.
@@ -135,9 +137,15 @@ func (s *socket) write(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, e
 	s.sendSegments.Add(uint64(segments))
 	s.sendBytes.Add(uint64(len(b)))
 	if s.icmp != nil {
-		return s.icmp.write(b, oob, size, to)
+		n, oobn, err = s.icmp.write(b, oob, size, to)
+	} else {
+		n, oobn, err = writeTo(s.UDPConn, b, oob, to)
 	}
-	return writeTo(s.UDPConn, b, oob, to)
+	// A dial still fails at once, so that the log names the cause of a lasting error.
+	if err != nil && isPacketLoss(err) && !isHandshake(b) {
+		return len(b), len(oob), nil
+	}
+	return n, oobn, err
 }
 
 // writeTo is conn.WriteMsgUDP without its allocation.
@@ -291,7 +299,8 @@ type SocketStatus struct {
 	ReceiveBufferBytes, SendBufferBytes int
 	// WantedBytes is the requested size of each buffer.
 	WantedBytes int
-	// GSO and GRO report whether segmentation offload and receive offload are available.
+	// GSO and GRO report whether segmentation offload and receive offload are in use. GSO is false if quic-go has turned
+	// it off for any peer.
 	GSO, GRO bool
 }
 

@@ -1,7 +1,6 @@
 package quic
 
 import (
-	"context"
 	"net"
 	"net/netip"
 	"slices"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/internal/fec"
-	"github.com/raftmark/raftmark/transport/wire"
 )
 
 // fecSocket adds forward error correction to a socket. It lies above the socket's fault injection, so injected loss is
@@ -23,8 +21,9 @@ type fecSocket struct {
 	origin   time.Time
 	counters fec.Counters
 
-	linksMu sync.RWMutex
-	links   map[netip.AddrPort]*fecLink // one per address with an authenticated connection
+	linksMu  sync.RWMutex
+	links    map[netip.AddrPort]*fecLink // one per address with an authenticated connection
+	attached map[*quicgo.Conn]*fecLink   // the link that each of those connections uses
 
 	// Only the reading goroutine accesses the remaining fields.
 	batch   []ipv4.Message    // datagrams from the socket
@@ -48,7 +47,8 @@ func newFECSocket(s *socket) *fecSocket {
 	s.interruptible = true
 	f := &fecSocket{
 		socket: s, origin: time.Now(), links: map[netip.AddrPort]*fecLink{}, waiting: map[*fecLink]bool{},
-		batch: make([]ipv4.Message, fecBatch), alarm: time.AfterFunc(time.Hour, s.wake),
+		attached: map[*quicgo.Conn]*fecLink{},
+		batch:    make([]ipv4.Message, fecBatch), alarm: time.AfterFunc(time.Hour, s.wake),
 	}
 	f.alarm.Stop()
 	for i := range f.batch {
@@ -59,49 +59,26 @@ func newFECSocket(s *socket) *fecSocket {
 
 func (f *fecSocket) now() time.Duration { return time.Since(f.origin) }
 
-func (f *fecSocket) link(at *net.UDPAddr) *fecLink {
-	f.linksMu.RLock()
-	defer f.linksMu.RUnlock()
-	return f.links[plain(at.AddrPort())]
-}
-
-// attach keeps a link for the address of an authenticated connection until that closes. f may be nil.
-func (f *fecSocket) attach(conn *quicgo.Conn) *fecLink {
-	to, ok := conn.RemoteAddr().(*net.UDPAddr)
-	if f == nil || !ok {
-		return nil
-	}
-	key := plain(to.AddrPort())
-	f.linksMu.Lock()
-	defer f.linksMu.Unlock()
-	l := f.links[key]
-	if l == nil {
-		l = &fecLink{socket: f, to: to}
-		epoch := uint16(time.Now().UnixMicro())
-		l.encoder, l.decoder = fec.New(epoch, conn.ConnectionStats().MinRTT, &f.counters)
-		l.timer = time.AfterFunc(time.Hour, l.tick)
-		f.links[key] = l
-	}
-	l.connections++
-	context.AfterFunc(conn.Context(), func() {
-		f.linksMu.Lock()
-		defer f.linksMu.Unlock()
-		if l.connections--; l.connections == 0 {
-			delete(f.links, key)
-			l.negotiate(wire.Head{})
-		}
-	})
-	return l
-}
-
 // WriteMsgUDP protects the packets to a peer that has agreed to FEC. QUIC's handshake packets, which have a long
 // header, are always sent unchanged, because the process at the address may have been replaced.
 func (f *fecSocket) WriteMsgUDP(b, oob []byte, to *net.UDPAddr) (n, oobn int, err error) {
-	l := f.link(to)
-	if l == nil || !l.agreed.Load() || len(b) == 0 || b[0]&longHeader != 0 {
+	if len(b) == 0 || isHandshake(b) {
 		return f.socket.WriteMsgUDP(b, oob, to)
 	}
-	if err := l.write(b, oob); err != nil {
+	l := f.link(to)
+	if l == nil {
+		l = f.follow(to)
+	}
+	switch answer := l.answer(); {
+	case answer == fecAgreed:
+		err = l.write(b, oob)
+	case answer == fecUndecided && len(b) > packetBytesFirst && segmentSize(oob) == 0:
+		// This path MTU probe must not confirm a size that leaves no space for a header. A peer without FEC drops it.
+		_, _, err = f.socket.WriteMsgUDP(fec.WrapProbe(b), oob, to)
+	default:
+		return f.socket.WriteMsgUDP(b, oob, to)
+	}
+	if err != nil {
 		return 0, 0, err
 	}
 	return len(b), len(oob), nil
@@ -181,7 +158,7 @@ func (f *fecSocket) fecMetrics() *transport.FECMetrics {
 	f.linksMu.RLock()
 	defer f.linksMu.RUnlock()
 	for _, l := range f.links {
-		if l.agreed.Load() {
+		if l.answer() == fecAgreed {
 			m.Peers++
 		}
 	}

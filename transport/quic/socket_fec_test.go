@@ -4,6 +4,7 @@ import (
 	"net"
 	"net/netip"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/transport/internal/fec"
 )
@@ -42,4 +43,33 @@ func TestPacketsBehindAnUnrepairedGapAreReleased(t *testing.T) {
 	if m := receiver.fecMetrics(); m.Unrepaired != 1 || m.Repaired != 0 {
 		t.Errorf("got %+v, want one unrepaired packet", m)
 	}
+}
+
+// A size that QUIC confirms before the negotiation must still fit the path when the packets get a header.
+func TestPathMTUProbeHasHeaderUnlessPeerDeclined(t *testing.T) {
+	sender, receiver := newFECSocket(openSocket(t)), newFECSocket(openSocket(t))
+	to, _ := receiver.LocalAddr().(*net.UDPAddr)
+	_ = receiver.SetReadDeadline(time.Now().Add(time.Minute))
+	check := func(when string, size, want int) {
+		packet := make([]byte, size)
+		packet[0] = 0x40
+		before := receiver.receiveBytes.Load()
+		if n, _, err := sender.WriteMsgUDP(packet, nil, to); err != nil || n != size {
+			t.Fatalf("%s: wrote %d bytes: %v", when, n, err)
+		}
+		messages := newReadBatch()
+		if _, err := receiver.ReadBatch(messages, 0); err != nil {
+			t.Fatal(err)
+		}
+		if got := int(receiver.receiveBytes.Load() - before); got != want || messages[0].N != size {
+			t.Errorf("%s: a datagram of %d bytes held a packet of %d, want %d and %d", when, got, messages[0].N, want, size)
+		}
+	}
+	check("no probe", packetBytesFirst, packetBytesFirst)
+	check("before the handshake", 1326, 1326+fec.Overhead)
+	link := &fecLink{timer: time.NewTimer(time.Hour)}
+	sender.links[plain(to.AddrPort())] = link
+	check("during the handshake", 1326, 1326+fec.Overhead)
+	link.setAnswer(fecDeclined)
+	check("declined", 1326, 1326)
 }

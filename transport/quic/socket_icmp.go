@@ -61,7 +61,7 @@ func (c *icmp) write(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, err
 		size = len(b)
 	}
 	for begin := 0; begin < len(b); begin += size {
-		if b[begin]&longHeader != 0 { // guessable: it can echo connection IDs that an unauthenticated sender chose
+		if isHandshake(b[begin:]) { // guessable: it can echo connection IDs that an unauthenticated sender chose
 			continue
 		}
 		sum, slot := c.fingerprint(to.AddrPort(), b[begin:min(begin+size, len(b))])

@@ -3,8 +3,6 @@ package quic
 import (
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"sync"
 
 	quicgo "github.com/quic-go/quic-go"
@@ -24,6 +22,8 @@ const (
 	codeCrossed quicgo.ApplicationErrorCode = 3
 	// codeSilent means that nothing was received from the peer in time.
 	codeSilent quicgo.ApplicationErrorCode = 4
+	// codeStalled means that packets were received from the peer, but one of its streams made no progress.
+	codeStalled quicgo.ApplicationErrorCode = 5
 	// codeReason is the base code for refusals: a dialer that refuses the accepting node closes the connection with
 	// codeReason plus the transport.Refusal.
 	codeReason quicgo.ApplicationErrorCode = 256
@@ -160,15 +160,8 @@ func (t *Transport) Metrics() transport.Metrics {
 
 // PacketsLost returns how many packets the current connections have declared lost. The count is not monotonic.
 func (t *Transport) PacketsLost() (lost uint64) {
-	t.mu.Lock()
-	sessions := slices.Collect(maps.Values(t.sessions))
-	t.mu.Unlock()
-	for _, s := range sessions {
-		s.mu.Lock()
-		if s.current != nil {
-			lost += s.current.ConnectionStats().PacketsLost
-		}
-		s.mu.Unlock()
+	for _, c := range t.latestConnections() {
+		lost += c.ConnectionStats().PacketsLost
 	}
 	return lost
 }

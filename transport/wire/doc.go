@@ -13,7 +13,7 @@
 //	1  hello       the handshake, from the dialer; first on each connection (QUIC: on each stream)
 //	2  welcome     the handshake reply; the dialer sends one instead of messages to refuse the connection
 //	3  messages    one or more messages, up to the end of the payload
-//	4  keep-alive  empty; sent in both directions on an idle TCP connection
+//	4  keep-alive  empty; sent in both directions on an idle TCP connection, and on an idle QUIC stream
 //
 // The handshake payloads are (uv is an unsigned varint):
 //

@@ -56,9 +56,13 @@ func (d *Decoder) Receive(datagram, oob []byte, now time.Duration, deliver Deliv
 		return
 	}
 	switch {
+	case h == header{kind: kindProbe}: // from WrapProbe, so it belongs to no encoder
+		deliver(body, oob)
+		return
 	case !d.started || h.epoch != d.epoch:
 		d.restart(h, deliver)
 		d.guard = guard{queueMax: d.guard.queueMax} // the peer's clock may have a new origin
+		d.feedback.forgetPathMTU()                  // and the path may be a new one
 	case after(h.number, d.next) >= -slots:
 	case d.strays == straysMax:
 		d.restart(h, deliver)
@@ -71,7 +75,7 @@ func (d *Decoder) Receive(datagram, oob []byte, now time.Duration, deliver Deliv
 	d.strays = 0
 	raise(&d.feedback.largest, uint32(len(datagram)))
 	if h.kind != kindRepair {
-		raise(&d.feedback.peerLargest, uint32(h.largest))
+		d.feedback.peerLargest.Store(uint32(h.largest))
 		d.feedback.peerCongested.Store(h.congested)
 	}
 	switch h.kind {

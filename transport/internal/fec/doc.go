@@ -20,7 +20,8 @@
 //
 // Every kind adds [Overhead] bytes to its largest packet. A packet is protected only if the peer has received a
 // datagram of the resulting size. A larger packet is a path MTU probe. It is sent with a header, so that discovery
-// leaves room for one, but outside the code, so that its loss is neither repaired nor awaited.
+// leaves room for one, but outside the code, so that its loss is neither repaired nor awaited. The known sizes are
+// discarded when the peer has a new encoder, and by [Encoder.ForgetPathMTU].
 //
 // # Congestion
 //

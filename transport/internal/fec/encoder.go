@@ -34,7 +34,6 @@ type Encoder struct {
 	tail        int    // remaining tail rounds
 	due         time.Duration
 	row         byte
-	padded      int
 	sum         [symbolBytesMax]byte
 	out         []byte
 }
@@ -75,6 +74,10 @@ func (e *Encoder) Send(packet []byte, now time.Duration, emit func(datagram []by
 func (e *Encoder) datagramBytesMax() int {
 	return min(max(datagramBytesMin, int(e.feedback.peerLargest.Load())), PacketBytesMax+Overhead)
 }
+
+// ForgetPathMTU discards the datagram sizes that the path was known to carry, in both directions. It is safe for
+// concurrent use.
+func (e *Encoder) ForgetPathMTU() { e.feedback.forgetPathMTU() }
 
 // Due returns the time of the next Tick, or false if none is needed.
 func (e *Encoder) Due() (time.Duration, bool) { return e.due, e.tail > 0 }
@@ -120,8 +123,8 @@ func (e *Encoder) repair(now time.Duration, emit func(datagram []byte)) {
 		addTimes(coefficient(e.row, n), s, e.sum[:])
 		size = max(size, s.size())
 	}
-	if e.datagramBytesMax() < datagramBytesMin+Overhead && e.padded < paddedMax {
-		e.padded++
+	if e.datagramBytesMax() < datagramBytesMin+Overhead && e.feedback.padded.Load() < paddedMax {
+		e.feedback.padded.Add(1)
 		size = datagramBytesMin
 	}
 	e.out = append(h.append(e.out[:0]), e.sum[:lengthBytes+size]...)

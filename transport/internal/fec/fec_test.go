@@ -176,6 +176,25 @@ func TestDatagramsFitThePath(t *testing.T) {
 	}
 }
 
+func TestPathMTUIsLearnedAgain(t *testing.T) {
+	for name, reconnect := range map[string]func(*path){
+		"new sender":    func(p *path) { p.encoder, p.echo = New(3, 2*oneWay, &p.counters) },
+		"new receiver":  func(p *path) { p.reply, p.decoder = New(4, 2*oneWay, &Counters{}) },
+		"ForgetPathMTU": func(p *path) { p.reply.ForgetPathMTU() },
+	} {
+		p := newPath(t, 1)
+		p.send(100, 1400, oneWay)
+		p.wait(time.Second)
+		p.fate = func(size int) (time.Duration, bool) { return oneWay, size <= datagramBytesMin }
+		reconnect(p)
+		p.send(10, 50, oneWay)
+		p.send(100, datagramBytesMin, busy)
+		if missing := p.missing(); missing > 0 {
+			t.Errorf("%s: %d packets did not fit the smaller path", name, missing)
+		}
+	}
+}
+
 func TestDecoderSurvivesOutageAndRestart(t *testing.T) {
 	p := newPath(t, 1)
 	p.send(100, 100, busy)
@@ -254,7 +273,8 @@ func TestEarlyPacketsDoNotLowerTheBaseDelay(t *testing.T) {
 func FuzzDecoder(f *testing.F) {
 	for _, first := range []uint32{0, math.MaxUint32 - 5} {
 		encoder, _ := New(1, 0, &Counters{})
-		encoder.next, encoder.padded = first, paddedMax
+		encoder.next = first
+		encoder.feedback.padded.Store(paddedMax)
 		var seed []byte
 		for i := range 24 {
 			encoder.Send(make([]byte, 1+i), 0, func(datagram []byte) {

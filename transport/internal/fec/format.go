@@ -73,6 +73,9 @@ func parse(datagram []byte) (h header, body []byte, ok bool) {
 	return h, datagram[Overhead:], h.kind == kindSource || h.kind == kindProbe
 }
 
+// WrapProbe returns the datagram for a path MTU probe, for a sender without an [Encoder].
+func WrapProbe(packet []byte) []byte { return append(header{kind: kindProbe}.append(nil), packet...) }
+
 // Unwrap returns the packet in a datagram, for a receiver without a [Decoder]. It returns nil for a repair datagram,
 // and the datagram itself if that has no FEC header.
 func Unwrap(datagram []byte) []byte {

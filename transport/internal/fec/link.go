@@ -19,6 +19,14 @@ type feedback struct {
 	// peerLargest and peerCongested are the peer's report on the outbound direction.
 	peerLargest   atomic.Uint32
 	peerCongested atomic.Bool
+	// padded counts the repair datagrams that were padded to test the outbound direction.
+	padded atomic.Uint32
+}
+
+func (f *feedback) forgetPathMTU() {
+	f.largest.Store(0)
+	f.peerLargest.Store(0)
+	f.padded.Store(0)
 }
 
 // New returns the encoder and the decoder for one peer. epoch should differ from that of the previous encoder for this
@@ -31,9 +39,9 @@ func New(epoch uint16, roundTrip time.Duration, counters *Counters) (*Encoder, *
 	}
 }
 
-// raise sets v to n if that is larger. Only the decoder writes v.
+// raise sets v to n if that is larger, unless v is reset concurrently.
 func raise(v *atomic.Uint32, n uint32) {
-	if n > v.Load() {
-		v.Store(n)
+	if old := v.Load(); n > old {
+		v.CompareAndSwap(old, n)
 	}
 }
