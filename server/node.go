@@ -50,6 +50,7 @@ type Node struct {
 	quarantine       *quarantine                       // wraps the transport, and drops messages during a quarantine
 	reach            *reachReports                     // wraps n.quarantine, and adds learners' connectivity reports
 	oneWayVoters     atomic.Pointer[[]raft.NodeID]     // voters connected in one direction only; see watchLinks
+	stalledEntry     atomic.Uint64                     // index that does not commit, or 0; see watchReplication
 	atLeaderLoss     atomic.Pointer[transport.Metrics] // transport counters when the leader was lost
 
 	serving  sync.WaitGroup // the accept loops and background goroutines
@@ -213,6 +214,7 @@ func (n *Node) serve() error {
 	n.serving.Go(n.watchDeletes)
 	n.serving.Go(n.followMembers)
 	n.serving.Go(n.followCluster)
+	n.serving.Go(n.watchReplication)
 	n.serving.Go(n.watchRefusals)
 	return nil
 }

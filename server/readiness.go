@@ -55,7 +55,7 @@ func (n *Node) notReady(s *raft.Status, status *Status, now time.Time) string {
 	case s.Leader == raft.None:
 		return "no leader known" + n.refusals(status) + n.disconnected(s)
 	case s.Role == raft.Leader:
-		return leaderNotReady(s)
+		return n.leaderNotReady(s)
 	case oneWay != nil && len(*oneWay) > 0:
 		return fmt.Sprintf("it is connected to the voters %v in one direction only: check --peer on both sides", *oneWay)
 	case status.Disk.Low:
@@ -65,8 +65,11 @@ func (n *Node) notReady(s *raft.Status, status *Status, now time.Time) string {
 	}
 }
 
-func leaderNotReady(s *raft.Status) string {
+func (n *Node) leaderNotReady(s *raft.Status) string {
 	switch {
+	case n.stalledEntry.Load() > uint64(s.CommitIndex):
+		return fmt.Sprintf("it is the leader, but no quorum has acknowledged entry %d within %v: probably %s",
+			s.CommitIndex+1, n.config.replicationStallLimit(), replicationStallCauses)
 	case !s.TermCommitted:
 		return "it is the leader, but has not committed an entry of its term"
 	case s.LastApplied+readyApplyLagMax < s.CommitIndex:
