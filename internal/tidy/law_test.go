@@ -143,7 +143,7 @@ var importRules = []importRule{
 		NotIn: []string{
 			"storage/pebble", "storage/segments", "storage/internal/watermark", "storage/faultfs", "storage/snapshot",
 			"internal/hookfs", "kv", "internal/statefile", "internal/testkit/crashfs", "storage/sweep",
-			"server/wholetest", "internal/node/pace",
+			"server/wholetest", "internal/node/pace", "internal/node/datafiles",
 		},
 		Deny: []string{"github.com/cockroachdb/pebble/v2/..."}, Tests: true,
 		Why: "only storage/pebble and kv use Pebble; the node's other storage packages and their test helpers " +
