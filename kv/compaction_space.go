@@ -63,7 +63,8 @@ type compactionOutput struct {
 func (f *compactionOutput) Write(p []byte) (int, error) {
 	if len(p) > f.allowed {
 		size := max(len(p), spaceCheckBytes)
-		need := size + compactionBufferBytes // buffered bytes do not occupy disk space yet
+		// Buffered bytes do not occupy disk space yet, and each concurrent compaction sees the same free space.
+		need := compactionsMax * (size + compactionBufferBytes)
 		if !f.fs.fits(need) {
 			time.Sleep(spaceWait)
 			if !f.fs.fits(need) {
