@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/raftmark/raftmark/internal/invariant"
+	"github.com/raftmark/raftmark/internal/node/datafiles"
 	"github.com/raftmark/raftmark/internal/statefile"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -48,7 +49,7 @@ func Open(dir string, s State) (*Machine, error) {
 	}
 	m := &Machine{state: s}
 	var err error
-	if m.file, err = statefile.Open(pebble.SystemFS(), dir, m.load); err != nil {
+	if m.file, err = statefile.Open(datafiles.New(pebble.SystemFS(), dir), dir, m.load); err != nil {
 		return nil, fmt.Errorf("open state machine: %w", err)
 	}
 	return m, nil

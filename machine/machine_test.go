@@ -180,3 +180,18 @@ func TestOpenRejectsEmptyDirectoryName(t *testing.T) {
 		t.Errorf("got error %v, want an error that names the empty dir argument", err)
 	}
 }
+
+func TestEmptyDirectoryMayBeRemoved(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "machine")
+	m, _ := openMachine(t, dir)
+	apply(t, m, "a")
+	snapshot, err := m.Snapshot()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(os.Remove(dir), snapshot.Persist(), snapshot.Close(), m.Close()); err != nil {
+		t.Fatal(err)
+	}
+	m, list := openMachine(t, dir)
+	wantState(t, m, list, 2, "a")
+}

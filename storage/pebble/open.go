@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/node/datafiles"
 	"github.com/raftmark/raftmark/internal/node/pace"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/internal/procs"
@@ -87,6 +88,7 @@ func open(o storage.Options, base vfs.FS, t tuning, claim *storage.Claim) (*Log,
 	if err != nil {
 		return nil, fmt.Errorf("open raft log: %w", markCorrupt(err))
 	}
+	datafiles.Register(base, storage.LogDir(o.Dir), datafiles.Engine{Needed: l.neededTables, Repair: l.repairWAL})
 	o.Logger.Info("raft log open", slog.Uint64("node", uint64(o.Node)), slog.String("dir", o.Dir),
 		slog.Duration("took", time.Since(started)))
 	return l, nil

@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/record"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/node/datafiles"
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
@@ -28,7 +29,7 @@ func saveUnlistedTables(dir string, opts *pebble.Options) error {
 	} else if err != nil {
 		return err
 	}
-	var listed []string
+	var listed map[string]bool
 	if found.Exists {
 		if valid, err := validManifest(fsys, found.ManifestFilename); valid || err != nil {
 			return err
@@ -39,7 +40,7 @@ func saveUnlistedTables(dir string, opts *pebble.Options) error {
 	}
 	names, err := fsys.List(dir)
 	names = slices.DeleteFunc(names, func(name string) bool {
-		return !strings.HasSuffix(name, ".sst") || slices.Contains(listed, name)
+		return !strings.HasSuffix(name, ".sst") || listed[name]
 	})
 	if err != nil || len(names) == 0 {
 		return err
@@ -102,17 +103,14 @@ func validManifest(fsys vfs.FS, name string) (valid bool, err error) {
 }
 
 // listedTables returns the names of the table files that the manifest lists.
-func listedTables(dir string, opts *pebble.Options) (names []string, err error) {
+func listedTables(dir string, opts *pebble.Options) (map[string]bool, error) {
 	opts = opts.Clone()
 	opts.ReadOnly = true
 	db, err := openPebble(dir, opts)
 	if err != nil {
 		return nil, err
 	}
-	levels, err := db.SSTables()
-	for _, table := range slices.Concat(levels...) {
-		names = append(names, table.BackingSSTNum.String()+".sst")
-	}
+	names, err := datafiles.Tables(db)
 	return names, errors.Join(err, db.Close())
 }
 

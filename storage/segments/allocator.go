@@ -3,6 +3,7 @@ package segments
 import (
 	"errors"
 	"fmt"
+	"os"
 	"sync"
 	"time"
 
@@ -26,7 +27,7 @@ const (
 //
 // A compacted segment is renamed to NUMBER.spare, and is deleted if there are too many spare files. To prepare the next
 // segment, the allocator renames a spare file and zeroes its first header. If there is no spare file, it creates a new
-// one and fills it with zeros.
+// one and fills it with zeros. None of these files holds data, so it is not an error if a cleanup job has deleted one.
 type allocator struct {
 	procs   *procs.Limiter
 	fs      vfs.FS
@@ -92,8 +93,8 @@ func (s *allocator) end() {
 	}
 	close(s.stop)
 	<-s.done
-	if s.ready {
-		_ = s.next.file.Close() // the segment is empty, so an error loses no data
+	if next, ready := s.take(); ready {
+		_ = next.file.Close() // the segment is empty, so an error loses no data
 	}
 }
 
@@ -154,7 +155,7 @@ func (s *allocator) pause(d time.Duration) bool {
 func (s *allocator) retire(emptied *segment) error {
 	s.awaitReaders()
 	if emptied.used > s.large {
-		if err := removed(s.fs, emptied.path); err != nil {
+		if err := removed(s.fs, emptied.path); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
 		s.mu.Lock()
@@ -162,7 +163,7 @@ func (s *allocator) retire(emptied *segment) error {
 		s.given = s.given[1:]
 		return nil
 	}
-	if err := renamed(s.fs, emptied.path, emptied.sparePath()); err != nil {
+	if err := renamed(s.fs, emptied.path, emptied.sparePath()); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	s.mu.Lock()
@@ -178,7 +179,7 @@ func (s *allocator) awaitReaders() {
 
 // remove removes the first of the spare files.
 func (s *allocator) remove(path string) error {
-	if err := s.fs.Remove(path); err != nil {
+	if err := s.fs.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("remove spare segment: %w", err)
 	}
 	s.mu.Lock()
@@ -193,7 +194,8 @@ func (s *allocator) prepare(number uint64, spare []string) error {
 	var err error
 	if len(spare) > 0 {
 		next.file, err = reuse(s.fs, spare[0], next.path)
-	} else {
+	}
+	if len(spare) == 0 || errors.Is(err, os.ErrNotExist) {
 		next.file, err = create(s.fs, next.path, s.bytes, s.pause)
 	}
 	if err = errors.Join(err, s.failure.Get()); err != nil {

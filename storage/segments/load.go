@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/raftmark/raftmark/internal/node/datafiles"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/internal/watermark"
@@ -84,6 +85,9 @@ func (l *Log) load() error {
 		}
 	}
 	l.allocator.start(l.segments[last].number + 1)
+	datafiles.Register(l.base, l.allocator.dir, datafiles.Engine{
+		Needed: l.neededSegments, Repair: l.allocator.prepareAgain,
+	})
 	return nil
 }
 
