@@ -1,15 +1,15 @@
 package server
 
 import (
-	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"syscall"
+	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/descriptors"
+	"github.com/raftmark/raftmark/internal/node/datafiles"
 	"github.com/raftmark/raftmark/storage"
 )
 
@@ -24,6 +24,7 @@ const dataDirPoll = 300 * time.Millisecond
 // It does not watch the directory of a custom state machine, which may replace that directory itself.
 type dataDir struct {
 	paths   []*dataPath
+	files   *datafiles.FS // checks the files of the log and the state machine
 	stat    func(string) (fs.FileInfo, error)
 	failure *storage.Failure
 }
@@ -33,49 +34,45 @@ type dataPath struct {
 	// path is relative if Config.DataDir is. It is intact if either form is, because the working directory may be renamed
 	// or changed.
 	path, absolute string
-	// dir is the open directory, or nil if only existence is checked. It keeps the inode number from being reused, and
-	// stable on FUSE and OverlayFS.
+	// dir is the open directory, or nil for a file. It keeps the inode number from being reused, and stable
+	// on FUSE and OverlayFS.
 	dir *os.File
-	// sample is a file in dir, or "" if dir may be empty. It saves listing the directory at each check.
-	sample string
+}
+
+// dirsThatMayBeEmpty returns the directories that a cleanup job can remove without removing data.
+func (c Config) dirsThatMayBeEmpty() []string {
+	if c.Machine == MachinePebble {
+		return []string{storage.SnapshotDir(c.DataDir)}
+	}
+	return []string{storage.SnapshotDir(c.DataDir), storage.MachineDir(c.DataDir)}
 }
 
 // openDataDir records the state of an opened data directory. It watches nothing if the log is in memory.
-func openDataDir(c Config) (*dataDir, error) {
-	d := &dataDir{stat: os.Stat, failure: storage.NewFailure("data directory", c.Logger)}
+func openDataDir(c Config, files *datafiles.FS) (*dataDir, error) {
+	d := &dataDir{files: files, stat: os.Stat, failure: storage.NewFailure("data directory", c.Logger)}
 	if c.LogStorage == StorageMem {
 		return d, nil
 	}
-	type wanted struct {
-		path         string
-		open, filled bool
+	files.FillMarkers()
+	all := []string{c.DataDir, storage.LogDir(c.DataDir), storage.MachineDir(c.DataDir)}
+	for _, name := range []string{"IDENTITY", "INCARNATION", "PEERS", "CLUSTER", restoredName} {
+		all = append(all, filepath.Join(c.DataDir, name))
 	}
-	all := []wanted{{path: c.DataDir, open: true}}
-	for _, dir := range []string{storage.LogDir(c.DataDir), storage.MachineDir(c.DataDir)} {
-		all = append(all, wanted{path: dir, open: true, filled: true})
-		// A busy Pebble refills an emptied directory with new files, but never rewrites its format marker.
-		markers, _ := fs.Glob(os.DirFS(dir), "marker.format-version.*") // fails only for a bad pattern
-		for _, name := range markers {
-			all = append(all, wanted{path: filepath.Join(dir, name)})
+	for _, path := range all {
+		info, err := os.Stat(path)
+		if datafiles.IsMissing(err) || slices.Contains(c.dirsThatMayBeEmpty(), path) {
+			continue // this configuration does not need it
 		}
-	}
-	all = append(all, wanted{path: storage.SnapshotDir(c.DataDir)}, wanted{path: filepath.Join(c.DataDir, "IDENTITY")},
-		wanted{path: filepath.Join(c.DataDir, storage.WatermarkName)})
-	for _, p := range all {
-		if _, err := os.Stat(p.path); isMissing(err) {
-			continue // this configuration does not use it
+		watched := &dataPath{path: path}
+		if err == nil {
+			watched.absolute, err = filepath.Abs(path)
 		}
-		absolute, err := filepath.Abs(p.path)
-		watched := &dataPath{path: p.path, absolute: absolute}
-		if err == nil && p.open {
-			watched.dir, err = descriptors.Await(func() (*os.File, error) { return os.Open(p.path) })
+		if err == nil && info.IsDir() {
+			watched.dir, err = descriptors.Await(func() (*os.File, error) { return os.Open(path) })
 		}
 		if err != nil {
 			d.close()
 			return nil, fmt.Errorf("watch data directory: %w", err)
-		}
-		if p.filled {
-			watched.sample, _ = anyFile(p.path) // after an error, only the directory itself is watched
 		}
 		d.paths = append(d.paths, watched)
 	}
@@ -102,52 +99,26 @@ func (d *dataDir) close() {
 func (d *dataDir) check() error {
 	for _, p := range d.paths {
 		if how := d.lost(p, p.path); how != "" && (p.absolute == p.path || d.lost(p, p.absolute) != "") {
-			return fmt.Errorf("%s %s while the node was running, so a restart would not find its data", p.absolute, how)
+			return how.At(p.absolute)
 		}
 	}
-	return nil
+	return d.files.Check()
 }
 
 // lost describes what happened to p if it is no longer at path, and returns "" otherwise.
-func (d *dataDir) lost(p *dataPath, path string) string {
-	found, err := d.stat(path)
-	if isMissing(err) {
-		return "was removed, renamed or unmounted"
-	}
-	if err != nil || p.dir == nil {
-		return ""
-	}
-	if own, err := p.dir.Stat(); err == nil && !os.SameFile(own, found) {
-		return "was replaced or unmounted"
-	}
-	if p.sample == "" {
-		return ""
-	}
-	if _, err := d.stat(filepath.Join(path, p.sample)); !isMissing(err) {
-		return ""
-	}
-	switch name, err := anyFile(path); {
-	case name != "":
-		p.sample = name
-	case err == nil:
-		return "was emptied"
+func (d *dataDir) lost(p *dataPath, path string) datafiles.Loss {
+	switch found, err := d.stat(path); {
+	case datafiles.IsMissing(err):
+		return datafiles.Removed
+	case err != nil:
+	case p.dir != nil:
+		if own, err := p.dir.Stat(); err == nil && !os.SameFile(own, found) {
+			return datafiles.Replaced
+		}
+	case found.Size() == 0:
+		return datafiles.Truncated
 	}
 	return ""
-}
-
-func isMissing(err error) bool {
-	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) || errors.Is(err, syscall.ESTALE)
-}
-
-// anyFile returns the name of a file in dir, or "" if there is none. It skips directories such as lost+found.
-func anyFile(dir string) (string, error) {
-	entries, err := os.ReadDir(dir)
-	for _, e := range entries {
-		if !e.IsDir() {
-			return e.Name(), nil
-		}
-	}
-	return "", err
 }
 
 // watch checks the directory until done is closed, or returns the error of the second failed check in a row. It

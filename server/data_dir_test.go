@@ -2,8 +2,10 @@ package server
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -11,6 +13,9 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/node/datafiles"
+	"github.com/raftmark/raftmark/storage/pebble"
 )
 
 // watchedDir creates the data directory "data" and a symlink "link" to it in a new working directory. It returns a
@@ -20,9 +25,14 @@ func watchedDir(t *testing.T, path string) *dataDir {
 	parent := filepath.Join(t.TempDir(), "parent")
 	for _, name := range []string{
 		"log/000001.log", "log/lost+found/x", "kv/000002.sst", "kv/marker.format-version.1", "IDENTITY", "WATERMARK", "LOCK",
+		"log/marker.manifest.1", "kv/STATE", "INCARNATION", "PEERS",
 	} {
 		file := filepath.Join(parent, "data", name)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, nil, 0o644)); err != nil {
+		content := []byte("data")
+		if strings.Contains(name, "marker") {
+			content = nil
+		}
+		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, content, 0o644)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -30,7 +40,11 @@ func watchedDir(t *testing.T, path string) *dataDir {
 	if err := errors.Join(os.Mkdir("data/snapshot", 0o755), os.Symlink("data", "link")); err != nil {
 		t.Fatal(err)
 	}
-	d, err := openDataDir(Config{DataDir: path}.WithDefaults())
+	files := datafiles.New(pebble.SystemFS())
+	if err := files.Watch(path, path+"/log", path+"/kv"); err != nil {
+		t.Fatal(err)
+	}
+	d, err := openDataDir(Config{DataDir: path}.WithDefaults(), files)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,14 +67,18 @@ func TestDataDirCheck(t *testing.T) {
 		"renamed":            {"data", func() error { return os.Rename("data", "old") }, "data" + missingText},
 		"replaced by a copy": {"data", replace("data"), "data" + replacedText},
 		"log replaced":       {"data", replace("data/log"), "log" + replacedText},
-		"log emptied":        {"data", remove("data/log/000001.log"), "log was emptied"},
+		"log emptied": {"data", func() error {
+			return errors.Join(os.Remove("data/log/000001.log"), os.Remove("data/log/marker.manifest.1"))
+		}, "marker.manifest.1" + missingText},
 		"state format marker removed": {"data", remove("data/kv/marker.format-version.1"), "marker.format-version.1" +
 			missingText},
-		"state removed":     {"data", remove("data/kv"), "kv" + missingText},
-		"snapshots removed": {"data", remove("data/snapshot"), "snapshot" + missingText},
-		"identity removed":  {"data", remove("data/IDENTITY"), "IDENTITY" + missingText},
-		"watermark removed": {"data", remove("data/WATERMARK"), "WATERMARK" + missingText},
-		"link removed":      {"link", remove("link"), "link" + missingText},
+		"state removed":       {"data", remove("data/kv"), "kv" + missingText},
+		"state file removed":  {"data", remove("data/kv/STATE"), "STATE" + missingText},
+		"incarnation removed": {"data", remove("data/INCARNATION"), "INCARNATION" + missingText},
+		"peers truncated":     {"data", func() error { return os.Truncate("data/PEERS", 0) }, "PEERS was truncated"},
+		"identity removed":    {"data", remove("data/IDENTITY"), "IDENTITY" + missingText},
+		"watermark removed":   {"data", remove("data/WATERMARK"), "WATERMARK" + missingText},
+		"link removed":        {"link", remove("link"), "link" + missingText},
 
 		"link recreated": {"link", func() error { return errors.Join(os.Remove("link"), os.Symlink("./data", "link")) }, ""},
 		"lock removed":   {"data", remove("data/LOCK"), ""},
@@ -68,6 +86,7 @@ func TestDataDirCheck(t *testing.T) {
 		"renamed and linked": {
 			"data", func() error { return errors.Join(os.Rename("data", "new"), os.Symlink("new", "data")) }, "",
 		},
+		"empty directory removed":   {"data", remove("data/snapshot"), ""},
 		"working directory renamed": {"data", func() error { return os.Rename("../parent", "../other") }, ""},
 		"working directory changed": {"data", func() error { return os.Chdir("..") }, ""},
 	} {
@@ -127,5 +146,49 @@ func TestDataDirIsNotWatchedWithInMemoryLog(t *testing.T) {
 	n := startCluster(t, 1, nil)[1]
 	if err := errors.Join(os.RemoveAll(n.config.DataDir), n.dataDir.check()); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestNodeSurvivesCleanupOfEmptyFilesAndLogs(t *testing.T) {
+	for _, c := range []Config{
+		{LogStorage: StoragePebble, Machine: MachinePebble, EnableFaults: true},
+		{LogStorage: StoragePebble, Machine: MachineMem},
+		{LogStorage: StorageSegments, Machine: MachineMem},
+	} {
+		t.Run(fmt.Sprint(c.LogStorage, " ", c.Machine), func(t *testing.T) {
+			t.Parallel()
+			c.Node, c.DataDir, c.Peers, c.WALPrimeBytes = 1, t.TempDir(), freshPeers(t, 1, 1), -1
+			n := startTCPNode(t, c)
+			mustSetKey(t, "before", "v", n)
+			eventually(t, "the cluster ID is stored", func() bool { return n.dirLock.Cluster().ID != 0 })
+			find := exec.Command("find", c.DataDir, "(", "-empty", "-o", "-name", "*.log", ")", "-delete")
+			if out, err := find.CombinedOutput(); err != nil {
+				t.Fatalf("%v: %s", err, out)
+			}
+			if log, ok := n.log.(*pebble.Log); ok {
+				eventually(t, "the log is flushed", func() bool {
+					wals, _ := fs.Glob(os.DirFS(c.DataDir), "log/*.log")
+					return len(wals) > 0 && log.Tables().Flushes > 0
+				})
+			}
+			mustSetKey(t, "after", "v", n)
+			if err := errors.Join(n.replica.Compact(t.Context()), n.snapshots.Discard(), n.Abort()); err != nil {
+				t.Fatal(err)
+			}
+			if null := (Config{DataDir: c.DataDir, Machine: MachineNull}); null.checkMachineDir() == nil {
+				t.Error("the null state machine accepts the directory, and would discard its keys")
+			}
+			if keys := keysOf(t, startTCPNode(t, c)); len(keys) != 2 {
+				t.Errorf("got %v after a restart, want both keys", keys)
+			}
+		})
+	}
+}
+
+// Earlier releases left Pebble's markers empty.
+func TestExistingMarkersAreFilled(t *testing.T) {
+	watchedDir(t, "data")
+	if content, err := os.ReadFile("data/kv/marker.format-version.1"); len(content) == 0 {
+		t.Errorf("the marker is empty (error %v), so a cleanup of empty files would remove it", err)
 	}
 }

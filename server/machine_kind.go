@@ -60,8 +60,9 @@ func hasStateData(dir string) bool {
 	files, _ := os.ReadDir(dir) // an error is reported when the directory is opened
 	for _, file := range files {
 		info, err := file.Info()
-		if file.Name() == "LOCK" || file.Name() == statefile.Name && err == nil && info.Size() > nullStateBytes {
-			return true // Pebble's lock file, or the state file of the mem state machine
+		pebbleFile := file.Name() == "LOCK" || strings.HasPrefix(file.Name(), "MANIFEST-") // a cleanup may remove LOCK
+		if pebbleFile || file.Name() == statefile.Name && err == nil && info.Size() > nullStateBytes {
+			return true // a file of Pebble, or the state file of the mem state machine
 		}
 	}
 	return false

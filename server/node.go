@@ -152,7 +152,7 @@ func (n *Node) open() (err error) {
 	if n.recorder, err = openRecorder(n.config, p.watch); err != nil {
 		return failing(PartEvents, errors.Join(err, p.close()))
 	}
-	if n.dataDir, err = openDataDir(n.config); err != nil {
+	if n.dataDir, err = openDataDir(n.config, p.files); err != nil {
 		n.recorder.close()
 		return failing(PartData, errors.Join(err, p.close()))
 	}

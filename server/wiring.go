@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"github.com/raftmark/raftmark/internal/hookfs"
+	"github.com/raftmark/raftmark/internal/node/datafiles"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/kv"
 	statemachine "github.com/raftmark/raftmark/machine"
@@ -45,6 +46,7 @@ type parts struct {
 	gate              *gate
 	faults            *faultfs.FS // used by the log, the state machine and the snapshots; nil unless faults are enabled
 	watch             *hookfs.Watch
+	files             *datafiles.FS // lies below faults and watch; nil unless set by openParts
 	links             *linkfaults.Links
 	restored          restoreRecord
 	telemetry         *telemetry.Recorder // nil if tracing is off
@@ -67,8 +69,9 @@ func openParts(c Config) (p parts, err error) {
 		}
 	}()
 	p.telemetry, p.watch = c.telemetry, &hookfs.Watch{}
+	p.files = datafiles.New(pebble.SystemFS(), c.dirsThatMayBeEmpty()...)
 	if c.EnableFaults {
-		p.faults = faultfs.NewIn(pebble.SystemFS(), c.DataDir)
+		p.faults = faultfs.NewIn(p.files, c.DataDir)
 		if err := p.faults.Add(c.DiskFaults...); err != nil {
 			return p, ConfigError{err} // already checked by Validate
 		}
@@ -121,6 +124,9 @@ func (p *parts) fs() *hookfs.FS {
 	if p.faults != nil {
 		return p.watch.Over(p.faults)
 	}
+	if p.files != nil {
+		return p.watch.Over(p.files)
+	}
 	return p.watch.Over(pebble.SystemFS())
 }
 
@@ -130,7 +136,13 @@ func (p *parts) openLog(c Config) error {
 		AdoptCopied: c.AdoptCopiedFolder, WALPrimeBytes: c.WALPrimeBytes, Logger: c.Logger, Telemetry: c.telemetry.Handle(),
 		Procs: c.procs.Handle(),
 	}
-	fs, check := p.fs(), func() error { return p.checkFormats(o.Dir) }
+	fs := p.fs()
+	check := func() error { // runs once the directory is locked
+		if err := p.checkFormats(o.Dir); err != nil || p.files == nil || c.LogStorage == StorageMem {
+			return err
+		}
+		return p.files.Watch(o.Dir, storage.LogDir(o.Dir), storage.MachineDir(o.Dir))
+	}
 	switch c.LogStorage {
 	case StoragePebble:
 		c.fitLog(&o)

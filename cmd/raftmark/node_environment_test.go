@@ -115,7 +115,7 @@ func TestLostDataDirectoryStopsTheNode(t *testing.T) {
 		"removed":     {script: "rm -rf data", reason: "data was removed"},
 		"emptied":     {script: "rm -rf data/*", reason: "log was removed", wantEmptyDir: true},
 		"replaced":    {script: "mkdir new; mv data old; mv new data", reason: "data was replaced", wantEmptyDir: true},
-		"log emptied": {script: "rm -rf data/log/*", reason: "log was emptied"},
+		"log emptied": {script: "rm -rf data/log/*", reason: ".sst was removed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
