@@ -19,15 +19,15 @@ const (
 	replicationStallCauses = "the network drops large packets (MTU) or is very slow, or a disk is slow or full"
 )
 
-// standstill counts the consecutive checks at which work was pending, but its position had not changed.
-type standstill struct {
+// stallCounter counts the consecutive checks at which work was pending, but its position had not changed.
+type stallCounter struct {
 	position uint64
 	checks   int
 }
 
-func (s standstill) next(position uint64, pending bool) standstill {
+func (s stallCounter) next(position uint64, pending bool) stallCounter {
 	if !pending || position != s.position {
-		return standstill{position: position}
+		return stallCounter{position: position}
 	}
 	s.checks++
 	return s
@@ -36,14 +36,14 @@ func (s standstill) next(position uint64, pending bool) standstill {
 // replicationWatch detects on a leader that heartbeats are answered, but entries are not acknowledged. CheckQuorum
 // misses that, because it counts any reply.
 type replicationWatch struct {
-	commit    standstill
-	followers map[raft.NodeID]standstill
+	commit    stallCounter
+	followers map[raft.NodeID]stallCounter
 }
 
 // check reports whether commits have stalled, and returns the followers whose stall reaches the limit at this check.
 func (w *replicationWatch) check(s *raft.Status) (commitStalled bool, stalled []raft.PeerStatus) {
 	w.commit = w.commit.next(uint64(s.CommitIndex), s.Role == raft.Leader && s.CommitIndex < s.LastIndex)
-	followers := make(map[raft.NodeID]standstill, len(s.Peers))
+	followers := make(map[raft.NodeID]stallCounter, len(s.Peers))
 	for _, p := range s.Peers {
 		pending := p.Active && !p.Lost && p.Match < s.LastIndex
 		followers[p.ID] = w.followers[p.ID].next(uint64(p.Match)+p.SnapshotBytes, pending)
@@ -70,15 +70,25 @@ func (n *Node) watchReplication() {
 	ticker := time.NewTicker(n.config.replicationStallLimit() / replicationChecks)
 	defer ticker.Stop()
 	var watch replicationWatch
+	warned := map[raft.NodeID]bool{} // within the last minute
+	minute := time.NewTicker(time.Minute)
+	defer minute.Stop()
 	for {
 		select {
 		case <-n.replica.Done():
 			return
+		case <-minute.C:
+			clear(warned)
+			continue
 		case <-ticker.C:
 		}
 		s := n.replica.Status()
 		commitStalled, followers := watch.check(&s)
 		for _, p := range followers {
+			if warned[p.ID] {
+				continue
+			}
+			warned[p.ID] = true
 			n.config.Logger.Warn("replication stalled: a follower answers heartbeats, but acknowledges no entries",
 				"node", uint64(s.ID), "peer", uint64(p.ID), "match_index", uint64(p.Match),
 				"last_index", uint64(s.LastIndex), "likely_causes", replicationStallCauses)

@@ -33,7 +33,7 @@ type Outgoing interface {
 }
 
 // Prober is an Outgoing that needs keep-alives. It must be written to at least twice per Options.DeadPeerTimeout, so
-// that the peer knows that this node is alive.
+// that the peer knows that this node is alive. With a method ProbeInterval, it selects a shorter interval.
 type Prober interface {
 	// Probe writes a keep-alive. It is called by the goroutine that calls Write.
 	Probe() error

@@ -208,7 +208,11 @@ func (s *sender) pump(out Outgoing) error {
 	var tick <-chan time.Time
 	prober, ok := out.(Prober)
 	if ok {
-		ticker := time.NewTicker(n.options.DeadPeerTimeout / (2 * probesPerTimeout))
+		interval := n.options.DeadPeerTimeout / probesPerTimeout
+		if own, ok := out.(interface{ ProbeInterval() time.Duration }); ok {
+			interval = own.ProbeInterval()
+		}
+		ticker := time.NewTicker(interval / 2)
 		defer ticker.Stop()
 		tick = ticker.C
 	}

@@ -37,6 +37,7 @@ type outgoing struct {
 	datagrams   bool      // whether to send heartbeats as datagrams
 	probed      time.Time // time of the last keep-alive
 	probeEvery  time.Duration
+	lane        transport.Lane
 	encoder     wire.Encoder
 	writing     atomic.Bool // a write to a stream is in progress
 }
@@ -48,11 +49,11 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 		return nil, dialError{err}
 	}
 	o := &outgoing{
-		conn: c.Conn, incarnation: c.incarnation,
+		conn: c.Conn, incarnation: c.incarnation, lane: lane,
 		timeout: t.options.WriteTimeout, rate: t.options.BodyRateMin,
 	}
 	o.encoder.SharedBytesMin = sharedBytesMin
-	o.probeEvery = t.options.DeadPeerTimeout / silence.Looks
+	o.probeEvery = min(t.options.DeadPeerTimeout, stallMin) / silence.Looks // the peer may have a shorter timeout
 	o.datagrams = lane == transport.LaneControl && t.options.HeartbeatDatagrams
 	streams := 1
 	if lane == transport.LaneAppend {
@@ -162,6 +163,9 @@ func (o *outgoing) Write(messages []raft.Message) (int, error) {
 	o.next = (o.next + 1) % len(o.streams)
 	if err := stream.SetWriteDeadline(time.Now().Add(allowed)); err != nil {
 		return 0, fmt.Errorf("set write deadline: %w", err)
+	}
+	if o.lane == transport.LaneSnapshot {
+		stream.SetPriority(urgency[o.lane], true) // Probe raises it
 	}
 	o.writing.Store(true)
 	defer o.writing.Store(false)

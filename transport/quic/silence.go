@@ -7,6 +7,7 @@ import (
 
 	quicgo "github.com/quic-go/quic-go"
 
+	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/internal/silence"
 	"github.com/raftmark/raftmark/transport/link"
 	"github.com/raftmark/raftmark/transport/wire"
@@ -27,9 +28,13 @@ func (t *Transport) watch(c *connection) (stop func()) {
 }
 
 // Probe implements link.Prober. It writes a keep-alive to each stream of the lane, for the peer's
-// Transport.watchStall. It does not block, because a lane of a higher priority can fill a slow link for any time.
+// Transport.watchStall. It does not block.
 func (o *outgoing) Probe() error {
 	o.probed = time.Now()
+	if o.lane == transport.LaneSnapshot {
+		// Behind a saturated append lane, keep-alives would pile up, and a split one would arrive as too slow a frame.
+		o.streams[0].SetPriority(urgency[transport.LaneControl], true)
+	}
 	for _, stream := range o.streams {
 		if err := stream.TryWriteAll(wire.KeepAlive()); err != nil && !errors.Is(err, quicgo.ErrWouldBlock) {
 			return fmt.Errorf("write probe: %w", err)
@@ -37,6 +42,9 @@ func (o *outgoing) Probe() error {
 	}
 	return nil
 }
+
+// ProbeInterval returns the interval between the keep-alives of an idle lane.
+func (o *outgoing) ProbeInterval() time.Duration { return o.probeEvery }
 
 // probeUnusedStreams probes a lane that is in use, but whose frames do not reach each of its streams.
 func (o *outgoing) probeUnusedStreams() error {

@@ -46,7 +46,8 @@ type socket struct {
 	gate  Gate // nil if fault injection is disabled
 	late  late // datagrams delayed by fault injection
 
-	icmp *icmp // nil unless ICMP errors are received
+	icmp       *icmp // nil unless ICMP errors are received
+	sendErrors sendErrors
 
 	sends, sendSegments, sendBytes atomic.Uint64
 	_                              [40]byte // padding to keep the send and receive counters on separate cache lines
@@ -143,6 +144,7 @@ func (s *socket) write(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, e
 	}
 	// A dial still fails at once, so that the log names the cause of a lasting error.
 	if err != nil && isPacketLoss(err) && !isHandshake(b) {
+		s.sendErrors.add(err)
 		return len(b), len(oob), nil
 	}
 	return n, oobn, err

@@ -2,7 +2,10 @@ package quic
 
 import (
 	"errors"
+	"log/slog"
+	"sync"
 	"syscall"
+	"time"
 )
 
 // isPacketLoss reports whether an error of sendmsg(2) concerns only that datagram, so that a later one may pass.
@@ -20,5 +23,24 @@ func isPacketLoss(err error) bool {
 		return true
 	default:
 		return false
+	}
+}
+
+// sendErrors logs the errors that count as packet loss, at most once per minute.
+type sendErrors struct {
+	logger *slog.Logger // may be nil
+
+	mu     sync.Mutex
+	total  uint64
+	logged time.Time
+}
+
+func (e *sendErrors) add(err error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.total++
+	if e.logger != nil && time.Since(e.logged) >= time.Minute {
+		e.logged = time.Now()
+		e.logger.Warn("the kernel refused to send a datagram, which counts as packet loss", "err", err, "total", e.total)
 	}
 }

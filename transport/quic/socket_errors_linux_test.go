@@ -2,8 +2,10 @@ package quic
 
 import (
 	"errors"
+	"log/slog"
 	"net"
 	"os"
+	"strings"
 	"syscall"
 	"testing"
 )
@@ -11,9 +13,15 @@ import (
 func TestRefusedDatagramIsPacketLoss(t *testing.T) {
 	s := openSocket(t)
 	raw, _ := s.SyscallConn()
-	_ = raw.Control(func(fd uintptr) { _ = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_BROADCAST, 0) })
+	var err error
+	_ = raw.Control(func(fd uintptr) { err = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_BROADCAST, 0) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	var log strings.Builder
+	s.sendErrors.logger = slog.New(slog.NewTextHandler(&log, nil))
 	for want, to := range map[syscall.Errno]*net.UDPAddr{
-		syscall.EACCES: {IP: net.IPv4(127, 255, 255, 255), Port: 9},
+		syscall.EACCES: {IP: net.IPv4(127, 255, 255, 255), Port: s.LocalAddr().(*net.UDPAddr).Port},
 		syscall.EINVAL: {IP: net.IPv4(127, 0, 0, 1)},
 	} {
 		if _, _, err := s.WriteMsgUDP([]byte{longHeader}, nil, to); !errors.Is(err, want) {
@@ -22,6 +30,9 @@ func TestRefusedDatagramIsPacketLoss(t *testing.T) {
 		if n, _, err := s.WriteMsgUDP([]byte{0x40}, nil, to); n != 1 || err != nil {
 			t.Errorf("a packet to %v: got %d bytes and %v, want 1 and no error", to, n, err)
 		}
+	}
+	if strings.Count(log.String(), "sendmsg") != 1 {
+		t.Errorf("got the log %q, want one warning with the error", &log)
 	}
 	_ = s.Close()
 	if _, _, err := s.WriteMsgUDP([]byte{0x40}, nil, s.LocalAddr().(*net.UDPAddr)); !errors.Is(err, net.ErrClosed) {

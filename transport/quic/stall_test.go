@@ -90,7 +90,7 @@ func TestMessagesResumeAfterPathMTUShrinks(t *testing.T) {
 	}
 }
 
-// One frame fills the link for twice the stall limit. Meanwhile, the idle snapshot lane cannot even send a keep-alive,
+// One frame fills the link for twice the stall limit. Meanwhile, the snapshot lane is idle,
 // the second append stream is unused, the heartbeats bypass the control stream, and the opposite direction is idle.
 func TestSlowLinkDoesNotStall(t *testing.T) {
 	t.Parallel()
@@ -116,7 +116,7 @@ func TestSlowLinkDoesNotStall(t *testing.T) {
 }
 
 // The heartbeats are datagrams, so only keep-alives pass through the control stream. The reader of the append stream
-// is blocked.
+// is blocked. Node 1 has a much longer DeadPeerTimeout than node 2.
 func TestUnusedAndUnreadStreamsDoNotStall(t *testing.T) {
 	t.Parallel()
 	p := newNodePair(t)
@@ -132,7 +132,11 @@ func TestUnusedAndUnreadStreamsDoNotStall(t *testing.T) {
 	p.connectNodes(func(o *transport.Options) {
 		o.DeadPeerTimeout, o.Logger = stallTestTimeout, slog.New(slog.NewTextHandler(log, nil))
 		o.HeartbeatDatagrams = true
+		if o.Self == 1 {
+			o.DeadPeerTimeout = time.Minute
+		}
 	})
+	p.awaitEntry(raft.MsgSnapshot, 1, 1)
 	p.awaitEntry(raft.MsgAppend, 1, 1)
 	if log.found.Load() {
 		t.Error("a healthy connection was closed as stalled")

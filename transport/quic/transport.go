@@ -91,6 +91,7 @@ func New(options transport.Options) (*Transport, error) {
 	if t.options.Faults != nil { // avoid a non-nil interface that holds a nil pointer
 		t.socket.gate = t.options.Faults
 	}
+	t.socket.sendErrors.logger = t.options.Logger.With("node", t.options.Self)
 	t.node.Listens(t.Addr())
 	resetKey := quicgo.StatelessResetKey(t.options.Identity.ResetKey())
 	t.quic = &quicgo.Transport{

@@ -24,8 +24,8 @@ type Features uint64
 // FeatureFEC is optional: the sender uses forward error correction below QUIC with each peer that also offers it.
 const FeatureFEC Features = 1 << 0
 
-// FeatureLaneKeepAlives is optional: the sender writes keep-alives to every idle lane, so a silent lane has stalled.
-// Without it, QUIC sends them only on the control lane.
+// FeatureLaneKeepAlives is optional: the sender writes to each of its QUIC streams at least twice per second, so a
+// silent stream has stalled. Other transports ignore it.
 const FeatureLaneKeepAlives Features = 1 << 1
 
 // FeaturesKnown is the set of features that a peer may require. It is empty.

@@ -190,7 +190,7 @@ func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 	if err == nil {
 		return nil, nil
 	}
-	if ctx.Err() != nil { // a test that hangs ends much earlier, so this must not count as a detection
+	if ctx.Err() != nil { // a test that hangs times out much earlier, so this must not count as a detection
 		return nil, fmt.Errorf("build the tests: %w", ctx.Err())
 	}
 	if bytes.Contains(output, []byte("[build failed]")) || bytes.Contains(output, []byte("[setup failed]")) {

@@ -125,7 +125,7 @@ func (e *Encoder) repair(now time.Duration, emit func(datagram []byte)) {
 	}
 	if e.datagramBytesMax() < datagramBytesMin+Overhead && e.feedback.padded.Load() < paddedMax {
 		e.feedback.padded.Add(1)
-		size = datagramBytesMin
+		size = max(size, datagramBytesMin)
 	}
 	e.out = append(h.append(e.out[:0]), e.sum[:lengthBytes+size]...)
 	emit(e.out)
