@@ -143,6 +143,25 @@ func (d *dataDir) watch(done <-chan struct{}, every time.Duration) error {
 	}
 }
 
+// repairWaitMax limits how long a hung disk can delay a shutdown in dataDir.repair.
+const repairWaitMax = 10 * time.Second
+
+// repair saves the entries of a write-ahead file that was lost just before a shutdown, as when logrotate restarts the
+// node. The next start reports any other loss.
+func (d *dataDir) repair() {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		if d.check() == nil {
+			_ = d.check() // repairs what the first check found
+		}
+	}()
+	select {
+	case <-done:
+	case <-time.After(repairWaitMax):
+	}
+}
+
 // watchDataDir stops the node if its data directory is lost. It fails the components too, so that they write nothing
 // into a replacement directory while they close. The event file stays usable, because it is never reopened.
 func (n *Node) watchDataDir() {

@@ -185,6 +185,23 @@ func TestNodeSurvivesCleanupOfEmptyFilesAndLogs(t *testing.T) {
 	}
 }
 
+func TestShutdownSavesDeletedWAL(t *testing.T) {
+	t.Parallel()
+	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), LogStorage: StoragePebble, WALPrimeBytes: -1}
+	n := startTCPNode(t, c)
+	mustSetKey(t, "k", "v", n)
+	if out, err := exec.Command("find", c.DataDir, "-name", "*.log", "-delete").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	if err := n.Stop(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	n = startTCPNode(t, c)
+	if lost := n.Status().Raft.Recover; lost != nil || keysOf(t, n)["k"] != "v" {
+		t.Errorf("the key or the log up to %v is lost", lost)
+	}
+}
+
 // Earlier releases left Pebble's markers empty.
 func TestExistingMarkersAreFilled(t *testing.T) {
 	watchedDir(t, "data")

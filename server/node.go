@@ -303,6 +303,7 @@ func (n *Node) closeClients() {
 func (n *Node) shutDown(ctx context.Context, endClients func()) {
 	if n.stopping.CompareAndSwap(false, true) {
 		endClients()
+		n.dataDir.repair()
 		err := errors.Join(n.replica.Halt(), n.release())
 		if n.admin != nil {
 			_ = n.admin.Close()

@@ -1,5 +1,7 @@
 package segments
 
+import "github.com/raftmark/raftmark/internal/node/datafiles"
+
 // neededSegments implements datafiles.Engine.Needed.
 func (l *Log) neededSegments() map[string]bool {
 	l.mu.RLock()
@@ -27,4 +29,18 @@ func (s *allocator) prepareAgain(path string) bool {
 		s.signal()
 	}
 	return prepared
+}
+
+// takeExisting is like take, but prepares a deleted segment again. It costs one stat per segment.
+func (s *allocator) takeExisting() (writing, bool) {
+	s.mu.Lock()
+	next, ready := s.next, s.ready
+	s.mu.Unlock()
+	if !ready {
+		return writing{}, false
+	}
+	if _, err := s.fs.Stat(next.path); datafiles.IsMissing(err) {
+		s.prepareAgain(next.path)
+	}
+	return s.take()
 }

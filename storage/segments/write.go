@@ -54,7 +54,7 @@ func (l *Log) begin(size int) {
 	l.batch = batch{bytes: l.batch.bytes[:0], records: l.batch.records[:0]}
 	current := l.writes[len(l.writes)-1]
 	if current.used > 0 && current.used+int64(size) > l.segmentBytes() {
-		if next, ready := l.allocator.take(); ready {
+		if next, ready := l.allocator.takeExisting(); ready {
 			l.segments, l.writes = append(l.segments, next.segment), append(l.writes, next)
 			current = next
 		}

@@ -69,6 +69,8 @@ func (f *FS) Watch(dirs ...string) error {
 // If there is no such file, Check repairs the losses that it finds for the second time. The delay keeps an engine from
 // writing to a directory that is being removed or moved.
 func (f *FS) Check() error {
+	f.checking.Lock()
+	defer f.checking.Unlock()
 	lost := f.findLost()
 	needed := map[string]map[string]bool{} // by directory
 	for _, l := range lost {

@@ -87,3 +87,11 @@ func TestClosedFilesAreCheckedInTurns(t *testing.T) {
 		}
 	}
 }
+
+func TestWatermarkMayBeginWithZeros(t *testing.T) {
+	f, _, handle := watchedFile(t, "WATERMARK")
+	_, err := handle.WriteAt(make([]byte, headBytes), 0)
+	if err := errors.Join(err, f.Check()); err != nil {
+		t.Error(err)
+	}
+}

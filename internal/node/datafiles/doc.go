@@ -15,13 +15,12 @@
 //
 //  1. Call Watch with the data directory locked, and before an engine opens it.
 //  2. Change the watched files only through the FS.
-//  3. Call Check from one goroutine at a time.
 //
 // # Invariants
 //
 //  1. A file is forgotten before the FS removes or replaces it, and recorded after it exists. A finding counts only if
 //     the file's record outlived the inspection, so an engine's own work never looks like a loss.
-//  2. Open files are not wrapped, and no lock is held during I/O, so reads, writes and syncs cost nothing more.
+//  2. Open files are not wrapped, so their reads, writes and syncs cost nothing more, and never wait for Check.
 //
 // # Limitations
 //

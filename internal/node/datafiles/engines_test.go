@@ -252,6 +252,18 @@ func TestPreparedSegmentMayBeRemoved(t *testing.T) {
 	n.restart()
 }
 
+func TestLogSkipsRemovedSegmentWithoutACheck(t *testing.T) {
+	n := startNode(t, "segments")
+	const next = "log/*02.segment"
+	n.await("the next segment", func() bool { return n.glob(next) != nil })
+	n.clean(next, os.Remove)
+	for deadline := time.Now().Add(time.Minute); n.glob("log/*03.segment") == nil && time.Now().Before(deadline); {
+		n.write(fileBytes / 4)
+	}
+	must(t, n.files.Check())
+	n.restart()
+}
+
 // Not even a single check may fail while the engines rotate, recycle, ingest, compact and delete their files.
 func TestEnginesCauseNoFalseAlarm(t *testing.T) {
 	for _, engine := range []string{"pebble", "segments"} {

@@ -107,6 +107,7 @@ func (f *file) inspect(workingDir string) Loss {
 		return Replaced
 	case f.intact != nil && found.Size() < f.intact.Size(), found.Size() == 0 && f.mustHaveContent():
 		return Truncated
+	case filepath.Base(path) == storage.WatermarkName: // any of its slots may be corrupt
 	case f.mayHaveChanged(found) && beginsWithZeros(path):
 		return zeroed
 	}

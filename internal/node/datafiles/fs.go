@@ -19,8 +19,10 @@ const filler = "\n"
 type FS struct {
 	vfs.FS
 	mayBeEmpty []string
-	workingDir string  // at the time of New
-	round      []*file // files that Check has yet to visit before it starts over
+	workingDir string // at the time of New
+
+	checking sync.Mutex // serializes Check
+	round    []*file    // files that Check has yet to visit before it starts over
 
 	mu      sync.Mutex
 	engines map[string]Engine // by watched directory
