@@ -3,5 +3,5 @@
 //
 //	Read ──► []Interval of an arm ──► Merge    percentiles over any range
 //	                              ──► Worst    the slowest operations, and what coincided with them
-//	                              ──► Trends   whether latency or memory rose or fell
+//	                              ──► Trends   whether latency or memory rose or fell, steadily or in a step
 package series

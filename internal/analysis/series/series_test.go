@@ -123,6 +123,7 @@ func TestTrendDetectsDriftButNotNoiseOrWarmUp(t *testing.T) {
 		for seed := range uint64(200) {
 			random, noise, run := rand.New(rand.NewPCG(seed, 1)), 0.0, make([]Interval, 300)
 			for n := range run {
+				run[n].Span = Span{int64(n), int64(n + 1)}
 				noise = .8*noise + .05*random.NormFloat64()
 				run[n].Nodes = []Node{{ID: 1, PID: 7, MemoryBytes: int64(1e8 * c.shape(float64(n)/300) * math.Exp(noise))}}
 			}

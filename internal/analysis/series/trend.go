@@ -1,11 +1,10 @@
 package series
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
-
-	"github.com/raftmark/raftmark/internal/stats"
 )
 
 // A trend is judged on Blocks consecutive parts of a run, because neighboring intervals are not independent.
@@ -17,6 +16,8 @@ const (
 	kendallMin = 29
 	// ChangeMin is the smallest change that counts as a trend, as a fraction of the median block.
 	ChangeMin = 0.1
+	// FillShare is the initial fraction of a period in which a step of memory is attributed to caches that fill.
+	FillShare = 0.25
 )
 
 // Trend describes how a quantity changed during a run.
@@ -24,6 +25,7 @@ type Trend struct {
 	Span
 	First, Last float64 // the values of the first and the last block
 	Direction   int     // 1 if it rose, -1 if it fell, 0 if no trend was detected
+	Step        *Step   // nil unless the change is a step
 }
 
 // Trends are those of one run. A trend is absent if there are too few data to judge it.
@@ -37,18 +39,17 @@ func TrendsOf(run []Interval, quantiles ...float64) Trends {
 	all := Trends{Latency: map[float64]Trend{}, Memory: map[uint64]Trend{}}
 	faultFree := slices.DeleteFunc(slices.Clone(run), func(i Interval) bool { return i.Faulty() })
 	for _, q := range quantiles {
-		if t, ok := trendOf(faultFree, func(block []Interval) float64 { return Merge(block).Quantile(q) }); ok {
+		if t, ok := trendOf(faultFree, 0, func(block []Interval) float64 { return Merge(block).Quantile(q) }); ok {
 			all.Latency[q] = t
 		}
 	}
 	for _, id := range NodeIDs(run) {
-		if t, ok := trendOf(longestInOneRole(run, id), func(block []Interval) float64 {
+		if t, ok := trendOf(longestInOneRole(run, id), FillShare, func(block []Interval) float64 {
 			var bytes []float64
 			for k := range block {
 				bytes = append(bytes, float64(block[k].Node(id).MemoryBytes))
 			}
-			slices.Sort(bytes)
-			return stats.Median(bytes)
+			return median(bytes)
 		}); ok {
 			all.Memory[id] = t
 		}
@@ -57,20 +58,20 @@ func TrendsOf(run []Interval, quantiles ...float64) Trends {
 }
 
 // trendOf applies the Mann-Kendall test to the blocks, and estimates the change with the Theil-Sen slope. Neither
-// reacts to a single unusual block, such as the first one, in which caches fill.
-func trendOf(intervals []Interval, value func([]Interval) float64) (t Trend, ok bool) {
+// reacts to a single unusual block, such as the first one, in which caches fill. That test misses most steps, which
+// are therefore detected separately, after the initial fraction early of the period.
+func trendOf(intervals []Interval, early float64, value func([]Interval) float64) (t Trend, ok bool) {
 	if len(intervals) < Blocks*blockMin {
 		return t, false
 	}
-	var values, slopes []float64
+	var values []float64
 	kendall := 0
 	for _, block := range Split(intervals, Blocks) {
 		v := value(block)
 		if math.IsNaN(v) || math.IsInf(v, 0) {
 			return t, false
 		}
-		for k, earlier := range values {
-			slopes = append(slopes, (v-earlier)/float64(len(values)-k))
+		for _, earlier := range values {
 			if v > earlier {
 				kendall++
 			} else if v < earlier {
@@ -81,13 +82,16 @@ func trendOf(intervals []Interval, value func([]Interval) float64) (t Trend, ok 
 	}
 	t.Span = Span{intervals[0].FromUs, intervals[len(intervals)-1].ToUs}
 	t.First, t.Last = values[0], values[Blocks-1]
-	slices.Sort(slopes)
-	slices.Sort(values)
-	switch change := stats.Median(slopes) * (Blocks - 1) / stats.Median(values); {
+	switch change := slopeOf(values) * (Blocks - 1) / median(values); {
 	case kendall >= kendallMin && change >= ChangeMin:
 		t.Direction = 1
 	case kendall <= -kendallMin && change <= -ChangeMin:
 		t.Direction = -1
+	}
+	step := stepOf(intervals, value, t.Direction != 0)
+	if step != nil && float64(step.AtUs-t.FromUs) >= early*float64(t.Us()) {
+		t.Step = step
+		t.Direction = cmp.Compare(step.After, step.Before)
 	}
 	return t, true
 }
