@@ -24,6 +24,7 @@ func writeDay(t *testing.T, dir string) {
 		i.Slowest = series.Span{FromUs: from, ToUs: from + 9000 + random.Int64N(9000)}
 		if n == 1000 {
 			i.Slowest.ToUs = from + 700_000
+			i.NotOK = 7
 			i.Add(series.Activity{Kind: series.WriteStall, Node: 3}, i.Slowest)
 		}
 		if n%10 == 5 {
@@ -66,5 +67,19 @@ func TestDayIsReportedWithItsTrendsAndWorstIntervals(t *testing.T) {
 	text := strings.Join(strings.Fields(reporttest.Read(t, rendered.Markdown)), " ")
 	reporttest.Contains(t, text, "| 24.0 h | 28,800,000 |", "| p99 | none detected |",
 		"| memory of node 1 | none detected |", "| memory of node 2 | **rose** |",
-		"| 8:20:00 | write stall on node 3 (700 ms) | 700 ms |", "leader-kill")
+		"| 8:20:00 | write stall on node 3 (700 ms) | 700 ms |", "leader-kill", "TCP: 7 of the operations failed")
+}
+
+func TestFirstScreenOfThePublishedHour(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("../docs/results/20261231T164102Z-hour")); err != nil {
+		t.Fatal(err)
+	}
+	first, _, _ := strings.Cut(reporttest.Read(t, reporttest.Render(t, dir).Markdown), "Conditions:")
+	reporttest.Contains(t, first, "p50 rose in a step from 1.", "at about 0:06:", "p99 in the first 5 min",
+		"2,875 of the operations had an unknown outcome")
+	if strings.Contains(strings.ToLower(first), "without faults") {
+		t.Errorf("the first five minutes stand for all the time without faults:\n%s", first)
+	}
 }

@@ -71,7 +71,7 @@ func summary(s *model.Study, all []diagnosed) string {
 	case len(steady) == 0:
 		return strings.Join(trials, " ")
 	case len(trials) > 0:
-		return trials[0] + " Without faults: " + reasons(s, steady)
+		return trials[0] + " " + format.Titled(s.SteadyPeriod()) + ": " + reasons(s, steady)
 	default:
 		return reasons(s, steady)
 	}

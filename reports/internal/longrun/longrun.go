@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/analysis/series"
@@ -49,6 +50,8 @@ func Add(s *model.Study, c *layout.Chapter) error {
 		c.Charts, charts = slices.Insert(c.Charts, at, charts...), nil
 		if len(s.Arms) == 1 {
 			c.Lead = slices.Insert(c.Lead, 0, arms[0].summary())
+		} else {
+			c.Cautions = append(c.Cautions, cautions(arms)...)
 		}
 	} else {
 		charts = append(layout.Tables(whole), charts...)
@@ -70,10 +73,43 @@ func (a arm) summary() string {
 	}
 	text := ""
 	if p99 := t.Quantile(.99); p99 < math.Inf(1) {
-		text = fmt.Sprintf("Over %s%s, p99 was %s and the slowest operation took %s. ", length(t.Us), faults,
+		text = fmt.Sprintf("Over %s%s, p99 was %s and the slowest operation took %s. ", model.Length(t.Us), faults,
 			format.Duration(p99), format.Duration(float64(t.SlowestUs)))
 	}
-	return text + trendSentence(a.trends)
+	return text + a.unacknowledged() + trendSentence(a.trends)
+}
+
+// cautions names the arms that had unacknowledged operations or a trend of latency. A comparison of arms shows neither.
+func cautions(arms []arm) (all []string) {
+	for _, a := range arms {
+		text := a.unacknowledged()
+		if slices.ContainsFunc(latencyTrends(a.trends), func(t namedTrend) bool { return t.Direction != 0 }) {
+			text += trendSentence(a.trends)
+		}
+		if text != "" {
+			all = append(all, a.Label+": "+strings.TrimSpace(text))
+		}
+	}
+	return all
+}
+
+// unacknowledged returns a sentence that counts the unsuccessful operations, or "". Only trials record their kinds.
+func (a arm) unacknowledged() string {
+	notOK := series.Merge(a.intervals).NotOK
+	if notOK == 0 {
+		return ""
+	}
+	var unknown int64
+	for _, trials := range a.Trials {
+		for i := range trials {
+			unknown += trials[i].Unknown
+		}
+	}
+	outcome := "failed, had an unknown outcome or got shed"
+	if unknown == notOK {
+		outcome = "had an unknown outcome during the faults"
+	}
+	return fmt.Sprintf("%s of the operations %s. ", format.Grouped(notOK), outcome)
 }
 
 // wholeTable summarizes all intervals of each arm.
@@ -83,7 +119,7 @@ func wholeTable(arms []arm) *table.Table {
 		"arm", "time", "acknowledged", "not ok", "p50", "p99", "p99.9", "p99.99", "slowest")
 	for _, a := range arms {
 		all := series.Merge(a.intervals)
-		row := []table.Cell{table.Of(a.Label), table.Of(length(all.Us)), format.Count(all.OK), format.Bad(all.NotOK)}
+		row := []table.Cell{table.Of(a.Label), table.Of(model.Length(all.Us)), format.Count(all.OK), format.Bad(all.NotOK)}
 		for _, q := range []float64{.5, .99, .999, .9999} {
 			row = append(row, quantileCell(all, q))
 		}
@@ -100,18 +136,6 @@ func quantileCell(t series.Total, q float64) table.Cell {
 		return format.Absent("not ok")
 	default:
 		return format.Exact(us, "µs", format.Duration)
-	}
-}
-
-// length formats the length of a run.
-func length(us int64) string {
-	switch d := time.Duration(us) * time.Microsecond; {
-	case d < 2*time.Minute:
-		return fmt.Sprintf("%.0f s", d.Seconds())
-	case d < 3*time.Hour:
-		return fmt.Sprintf("%.0f min", d.Minutes())
-	default:
-		return fmt.Sprintf("%.1f h", d.Hours())
 	}
 }
 

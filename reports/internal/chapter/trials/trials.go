@@ -3,6 +3,7 @@ package trials
 import (
 	"slices"
 
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/faults"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -27,13 +28,13 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		o.Charts = append(o.Charts, operations.figure(), steady.MaximumTimeline(s))
 	} else {
 		if finding := steady.Finding(s); finding != "" {
-			o.Lead = append(o.Lead, "Without faults, "+finding+".")
+			o.Lead = append(o.Lead, format.Titled(s.SteadyPeriod())+", "+finding+".")
 		}
 		name, of := "p99", model.P99
 		if len(s.Latencies(of)) == 0 { // the runs are too short for a p99
 			name, of = "p50", model.P50
 		}
-		o.Numbers = append(o.Numbers, s.Number(name+" without faults"+steady.OverRuns(s, of), s.Latencies(of)))
+		o.Numbers = append(o.Numbers, s.Number(name+" "+s.SteadyPeriod()+steady.OverRuns(s, of), s.Latencies(of)))
 		o.Cautions = append(o.Cautions, steady.Unsteady(s)...)
 		o.Charts = append(slices.Insert(o.Charts, min(1, len(o.Charts)), steady.MaximumTimeline(s)), operations.figure())
 	}
