@@ -64,8 +64,8 @@ func (c *cell) valid(st *stack) bool {
 	return st != nil && st.Steady != nil && !st.Safety.Violated() && !c.Summary.Has(st.Name, result.SeverityInvalid)
 }
 
-// candidate returns the p99 of each round of a stack. A p99 that is only an upper bound counts as measured: the delays
-// of the lab and the generator affect all stacks alike, and omitting such rounds would select them by their latency.
+// candidate returns the p99 of each round of a stack. Rounds whose p99 is only an upper bound stay, because omitting
+// them would select rounds by their latency.
 func (a *advice) candidate(name string) stacks.Candidate {
 	c, st := stacks.Candidate{Stack: name}, a.stack(name)
 	if !a.valid(st) {
@@ -79,13 +79,32 @@ func (a *advice) candidate(name string) stacks.Candidate {
 	c.P99.Stopping, paired = analysis.Stopping(a.Result, st.Arm)
 	c.P99.Final = a.Summary.Sequential != nil && slices.Contains(a.Summary.Sequential.Final, st.Name)
 	for i, run := range analysis.SteadyRuns(st.Arm) {
-		if p99 := run.ResponseUs.P99; p99 != nil {
-			if c.P99.Values = append(c.P99.Values, *p99); paired {
-				c.P99.Rounds = append(c.P99.Rounds, i+1)
-			}
+		if run.ResponseUs.P99 == nil {
+			continue
+		}
+		c.P99.Values = append(c.P99.Values, *run.ResponseUs.P99)
+		c.P99Min = append(c.P99Min, a.p99Min(&run))
+		if paired {
+			c.P99.Rounds = append(c.P99.Rounds, i+1)
 		}
 	}
+	if slices.Equal(c.P99Min, c.P99.Values) {
+		c.P99Min = nil
+	}
 	return c
+}
+
+// p99Min returns a lower bound for the p99 of a run: the highest quantile up to p99 that is not inflated, or else the
+// round trip that every write needs.
+func (a *advice) p99Min(run *result.SteadyRun) float64 {
+	q := run.ResponseUs
+	bound := max(1, a.rttUs) // a ratio needs positive values
+	for name, us := range map[string]*float64{"p50": q.P50, "p90": q.P90, "p95": q.P95, "p99": q.P99} {
+		if us != nil && !run.Disturbed && !finding.Inflates(run.Inflated, name) {
+			bound = max(bound, *us)
+		}
+	}
+	return min(bound, *q.P99)
 }
 
 // p99Of returns the p99 of each round of a stack. It is empty if the stack is overloaded or invalid.
@@ -105,11 +124,7 @@ func (a *advice) p99(c stacks.Candidate) string {
 		return "overloaded"
 	case len(c.P99.Values) == 0:
 		return "invalid"
-	}
-	runs := analysis.SteadyRuns(a.stack(c.Stack).Arm)
-	if slices.ContainsFunc(runs, func(run result.SteadyRun) bool {
-		return run.Disturbed || finding.Inflates(run.Inflated, "p99")
-	}) {
+	case c.P99Min != nil:
 		return "≤ " + format.Duration(c.P99.Mean())
 	}
 	return format.Duration(c.P99.Mean())

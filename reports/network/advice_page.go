@@ -64,8 +64,11 @@ func (s *Study) adviceDocument() page.Document {
 		fmt.Sprintf("The stacks are tried in the order of the table above. The first is chosen whose p99 is at most %g "+
 			"times that of every other, by the upper end of the 95%% confidence interval of their ratio. The choice "+
 			"is decided if each earlier stack is overloaded, or significantly slower than another. If no stack qualifies, "+
-			"the fastest is shown. The intervals are not corrected for the number of cells.", 1+stacks.Margin),
-		"≤ marks a p99 to which delays of the emulator or the load generator can have added. It is compared as measured.",
+			"the first whose recorded p99 is within that factor is shown. The title recommends a stack only if it qualifies "+
+			"in every cell that the recommendation covers. The intervals are not corrected for the number of cells.",
+			1+stacks.Margin),
+		"≤ marks a p99 to which delays of the emulator or the load generator can have added. The true p99 lies between "+
+			"that value and the highest quantile that they did not inflate. A comparison must hold at both ends.",
 	))
 	return d
 }

@@ -63,10 +63,7 @@ func (s *Study) rule() string {
 	stack := s.adequate(inside)
 	switch {
 	case stack == "" || s.adequate(func(a *advice) bool { return !inside(a) }) != stacks.Cubic:
-		if all.single() {
-			return "At " + cells[0].words() + ", the stack to use depends on the load"
-		}
-		return "The stack to use depends on the network and the load"
+		return s.withoutRule()
 	case len(where) > 0:
 		return "If a link " + format.Listed(where) + ", use " + stackName(stack) + "; otherwise, " +
 			stackName(stacks.Cubic) + " is enough"
@@ -76,14 +73,33 @@ func (s *Study) rule() string {
 	return "On all measured networks, use " + stackName(stack)
 }
 
-// adequate returns the simplest stack that is adequate for all the selected networks and loads, or "". It skips
-// those without a valid result. With one network, it is never simpler than a stack in the chart.
-func (s *Study) adequate(selected func(*advice) bool) string {
+// withoutRule returns the title if no stack is shown to be adequate for a whole region. Only decided cells can show
+// that the choice varies.
+func (s *Study) withoutRule() string {
+	chosen := map[string]bool{}
+	for _, a := range s.advice {
+		if a.Decided || a.overloadsAll() {
+			chosen[a.Stack] = true
+		}
+	}
 	single := axesOf(s.cells).single()
-	for i, name := range stacks.All() {
+	switch {
+	case len(chosen) > 1 && single:
+		return "At " + s.cells[0].words() + ", the stack to use depends on the load"
+	case len(chosen) > 1:
+		return "The stack to use depends on the network and the load"
+	case single:
+		return "At " + s.cells[0].words() + ", the comparison of the stacks is inconclusive"
+	}
+	return "The comparison of the stacks is inconclusive"
+}
+
+// adequate returns the simplest stack that is shown to be adequate for all the selected networks and loads, or "". It
+// skips those without a valid result.
+func (s *Study) adequate(selected func(*advice) bool) string {
+	for _, name := range stacks.All() {
 		if !slices.ContainsFunc(s.advice, func(a *advice) bool {
-			simpler := single && i < slices.Index(stacks.All(), a.Stack)
-			return selected(a) && a.hasResult() && (simpler || !slices.Contains(a.Adequate, name))
+			return selected(a) && a.hasResult() && !slices.Contains(a.Adequate, name)
 		}) {
 			return name
 		}

@@ -49,14 +49,18 @@ func (s *Study) p99Table() *table.Table {
 }
 
 func (s *Study) ratioTable() *table.Table {
-	const caption = "p99 divided by that of the stack to use, with 95% confidence intervals."
+	const caption = "p99 divided by that of the stack to use, with 95% confidence intervals. If either p99 is " +
+		"an upper bound, only the interval is known."
 	return s.adviceTable(caption, func(a *advice, c stacks.Candidate) string {
 		if c.Stack == a.Stack {
 			return "1"
 		} else if len(c.P99.Values) == 0 {
 			return a.p99(c)
 		}
-		k := stats.Rule{}.Compare(a.chosen().P99, c.P99)
+		k := stacks.Compare(stats.Rule{}, a.chosen(), c)
+		if c.P99Min != nil || a.chosen().P99Min != nil {
+			return k.Bounds()
+		}
 		return fmt.Sprintf("%.2f %s", k.Ratio, k.Bounds())
 	})
 }

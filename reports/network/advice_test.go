@@ -152,14 +152,49 @@ func TestInvalidStackLeavesAdviceUndecided(t *testing.T) {
 		"10 ms, 0% loss, light, QUIC with FEC: run 1: the machine was too busy")
 }
 
-func TestOneSlowRunDoesNotChangeTheTitle(t *testing.T) {
+// Slow runs widen the interval, so the stack is not significantly slower. That does not show that it is adequate.
+func TestTitleDoesNotRecommendAStackWithSlowRuns(t *testing.T) {
 	t.Parallel()
-	s, _ := readStudy(t, writeAdvice(t, windowLimited, func(load stacks.Load, s *result.Summary) {
-		if load == stacks.Light() && s.Arms[3].Network[0].ConfiguredRTTUs == 10_000 {
-			*s.Arms[0].SteadyRuns[0].ResponseUs.P99 *= 20
+	for name, amend := range map[string]func(stacks.Load, *result.Summary){
+		"FEC takes 5 s in three of five runs": func(load stacks.Load, s *result.Summary) {
+			for i := range s.Arms {
+				s.Arms[i].SteadyRuns = s.Arms[i].SteadyRuns[:5]
+			}
+			if fec := s.Arms[len(s.Arms)-1]; load == stacks.Heavy() && fec.Network[0].LostByChance > 0 {
+				for _, run := range fec.SteadyRuns[:3] {
+					*run.ResponseUs.P99 = 5e6
+				}
+			}
+		},
+		"CUBIC has one slow run": func(load stacks.Load, s *result.Summary) {
+			if load == stacks.Light() && s.Arms[3].Network[0].ConfiguredRTTUs == 10_000 {
+				*s.Arms[0].SteadyRuns[0].ResponseUs.P99 *= 20
+			}
+		},
+	} {
+		s, _ := readStudy(t, writeAdvice(t, windowLimited, amend, 0, 1))
+		if got := s.Title(); got != "The stack to use depends on the network and the load" {
+			t.Errorf("%s: got the title %q, want no recommendation", name, got)
 		}
-	}, 0, 1))
-	contains(t, s.Title(), "use QUIC with FEC; otherwise, TLS with CUBIC is enough")
+	}
+}
+
+func TestWideBoundsDecideNothing(t *testing.T) {
+	t.Parallel()
+	for _, spoil := range []func(*result.SteadyRun){
+		func(run *result.SteadyRun) { run.Inflated = "p90" },
+		func(run *result.SteadyRun) { run.Disturbed = true },
+	} {
+		alike := func(string, float64, float64) (float64, float64) { return 500, 8000 }
+		_, html := readStudy(t, writeAdvice(t, alike, func(_ stacks.Load, s *result.Summary) {
+			for _, arm := range s.Arms {
+				for i := range arm.SteadyRuns {
+					spoil(&arm.SteadyRuns[i])
+				}
+			}
+		}, 0))
+		contains(t, html, "The comparison of the stacks is inconclusive", "decided in 0 of 4 cells", "≤ 500 ms")
+	}
 }
 
 func TestTitleOfOneNetworkAgreesWithItsChart(t *testing.T) {
@@ -182,7 +217,7 @@ func TestTitleOfOneNetworkAgreesWithItsChart(t *testing.T) {
 		}
 	}
 	s, html := readStudy(t, dir)
-	contains(t, s.Title(), "At 50 ms, 1% loss, use QUIC with FEC")
+	contains(t, s.Title(), "At 50 ms, 1% loss, the comparison of the stacks is inconclusive")
 	contains(t, html, "QUIC with FEC?", "could not carry the heavy load. ")
 }
 

@@ -1,6 +1,7 @@
 package stacks
 
 import (
+	"math"
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/stats"
@@ -15,6 +16,27 @@ type Candidate struct {
 	Stack      string
 	Overloaded bool        // it cannot carry the load
 	P99        stats.Group // one value per round; empty if the stack is overloaded, or its measurement is invalid
+	// P99Min is set if some values of P99 are only upper bounds. It has a lower bound for each value.
+	P99Min []float64
+}
+
+// lowest returns the lowest values that the stack's p99 can have had.
+func (c Candidate) lowest() stats.Group {
+	if c.P99Min != nil {
+		c.P99.Values = c.P99Min
+	}
+	return c.P99
+}
+
+// Compare returns the p99 of b divided by that of a, without an outcome. The ratio uses the values as recorded. Each
+// end of the interval uses the bounds that are least favorable to a decision.
+func Compare(rule stats.Rule, a, b Candidate) stats.Comparison {
+	recorded := rule.Compare(a.P99, b.P99)
+	return stats.Comparison{
+		Ratio: recorded.Ratio,
+		Low:   min(recorded.Low, rule.Compare(a.P99, b.lowest()).Low),
+		High:  max(recorded.High, rule.Compare(a.lowest(), b.P99).High),
+	}
 }
 
 func (c Candidate) measured() bool { return !c.Overloaded && len(c.P99.Values) > 0 }
@@ -22,21 +44,27 @@ func (c Candidate) measured() bool { return !c.Overloaded && len(c.P99.Values) >
 // Choice is the stack to use on one network, under one load.
 type Choice struct {
 	// Stack is the simplest stack whose p99 is shown to be within the [Margin] of every other. If no stack qualifies,
-	// it is the one with the lowest p99. It is empty if no stack has a valid result that carries the load.
+	// it is the simplest whose recorded p99 is within the margin. It is empty if no stack has a valid result that
+	// carries the load.
 	Stack string
 	// Decided is set if Stack is shown to be within the margin, and every simpler stack is in RuledOut.
 	Decided bool
 	// RuledOut lists the stacks that are simpler than Stack, and overloaded or significantly slower than another.
 	RuledOut []string
-	// Adequate lists the stacks that carry the load, unless their p99 is both significantly higher than another's and
-	// estimated to be beyond the margin.
+	// Adequate lists the stacks that carry the load, and whose p99 is shown to be within the margin.
 	Adequate []string
 }
 
 // Choose chooses among candidates, which are ordered from the simplest to the most expensive.
 func Choose(candidates []Candidate) Choice {
 	var choice Choice
-	chosen, fastest := -1, -1
+	chosen, likely := -1, -1
+	lowest := math.Inf(1)
+	for _, c := range candidates {
+		if c.measured() {
+			lowest = min(lowest, c.P99.Mean())
+		}
+	}
 	slower := make([]bool, len(candidates))
 	for i, c := range candidates {
 		if !c.measured() {
@@ -44,20 +72,20 @@ func Choose(candidates []Candidate) Choice {
 		}
 		worst := worstRatio(candidates, i)
 		slower[i] = worst.Low > 1
-		if worst.Ratio <= 1+Margin || !slower[i] {
+		if worst.High <= 1+Margin {
 			choice.Adequate = append(choice.Adequate, c.Stack)
 		}
 		if chosen < 0 && worst.High <= 1+Margin {
 			chosen = i
 		}
-		if fastest < 0 || c.P99.Mean() < candidates[fastest].P99.Mean() {
-			fastest = i
+		if likely < 0 && c.P99.Mean() <= (1+Margin)*lowest {
+			likely = i
 		}
 	}
 	unknown := slices.ContainsFunc(candidates, func(c Candidate) bool { return !c.Overloaded && !c.measured() })
 	choice.Decided = chosen >= 0 && !unknown
 	if chosen < 0 {
-		chosen = fastest
+		chosen = likely
 	}
 	simpler := candidates
 	if chosen >= 0 {
@@ -73,7 +101,7 @@ func Choose(candidates []Candidate) Choice {
 	return choice
 }
 
-// worstRatio returns the maximum estimate and bounds of the p99 of candidate i divided by that of any other.
+// worstRatio returns the maximum bounds of the p99 of candidate i divided by that of any other.
 //
 // A stack is within the margin only if all its comparisons say so, so the upper bound needs no correction (an
 // intersection-union test). Any one comparison can show that it is slower, so the lower bound is corrected.
@@ -83,10 +111,8 @@ func worstRatio(candidates []Candidate, i int) (worst stats.Comparison) {
 		return c.Stack == own.Stack || !c.measured()
 	})
 	for _, other := range others {
-		single := stats.Rule{}.Compare(other.P99, own.P99)
-		worst.Ratio = max(worst.Ratio, single.Ratio)
-		worst.High = max(worst.High, single.High)
-		worst.Low = max(worst.Low, stats.Rule{Comparisons: len(others)}.Compare(other.P99, own.P99).Low)
+		worst.High = max(worst.High, Compare(stats.Rule{}, other, own).High)
+		worst.Low = max(worst.Low, Compare(stats.Rule{Comparisons: len(others)}, other, own).Low)
 	}
 	return worst
 }

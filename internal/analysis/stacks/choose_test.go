@@ -73,3 +73,24 @@ func TestDecidedChoiceIsRarelyWrong(t *testing.T) {
 		}
 	}
 }
+
+func TestUpperBoundIsNotAMeasurement(t *testing.T) {
+	for name, c := range map[string]struct {
+		p99s     []float64 // of CUBIC and BBR
+		bounded  int
+		minimum  float64
+		decided  bool
+		adequate []string
+	}{
+		"a high bound does not rule a stack out":     {[]float64{200, 50}, 0, 45, false, []string{BBR}},
+		"the bound of a rival shows no adequacy":     {[]float64{50, 50}, 1, 10, false, []string{BBR}},
+		"a low bound beats a measurement":            {[]float64{200, 50}, 1, 10, true, []string{BBR}},
+		"narrow bounds are enough within the margin": {[]float64{50, 50}, 1, 45, true, []string{Cubic, BBR}},
+	} {
+		all := candidates(rand.New(rand.NewPCG(1, 2)), .02, c.p99s...)
+		all[c.bounded].P99Min = slices.Repeat([]float64{c.minimum}, 6)
+		if got := Choose(all); got.Decided != c.decided || !slices.Equal(got.Adequate, c.adequate) {
+			t.Errorf("%s: got %+v, want decided %v and adequate %v", name, got, c.decided, c.adequate)
+		}
+	}
+}
