@@ -43,6 +43,7 @@ func TestDiagnosisOfRecordedIncidents(t *testing.T) {
 		"paced-compactions":        {[]Code{Compaction}, "during a compaction"},
 		"one-way-delay":            {[]Code{LinkDelay}, "in one direction"},
 		"delayed-reads":            {[]Code{LinkDelay}, "median read"},
+		"large-reads":              {[]Code{CPU, LargeReads}, "140 MB/s"}, // on a busy host
 		"large-values":             {[]Code{LargeValues}, "524 kB"},
 	} {
 		recordings, err := Read(filepath.Join("testdata", name+".json.gz"))
@@ -60,6 +61,34 @@ func TestDiagnosisOfRecordedIncidents(t *testing.T) {
 		}
 		if !slices.Equal(causeCodes(d), want.codes) || !strings.Contains(text, want.text) {
 			t.Errorf("%s: got causes %v and text %s\nwant causes and text %+v", name, causeCodes(d), text, want)
+		}
+	}
+}
+
+func TestLargeReadsDoNotHidePacketLoss(t *testing.T) {
+	for _, c := range []struct {
+		file   string
+		node   uint64
+		kind   telemetry.Kind
+		amount int64
+	}{
+		{"large-reads", 3, telemetry.Retransmits, 30}, // the node that serves the reads
+		{"large-reads", 1, telemetry.Retransmits, 200},
+		{"lossy-link-bbr", 2, telemetry.LargeRead, 1.4e9},
+		{"lossy-link-cubic", 3, telemetry.LargeRead, 1.4e9},
+	} {
+		recordings, err := Read(filepath.Join("testdata", c.file+".json.gz"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, n := range recordings[0].Nodes {
+			if n.ID == c.node {
+				n.Totals[c.kind] = c.amount
+				n.Counts[c.kind] = 30
+			}
+		}
+		if got := causeCodes(Diagnose(recordings)); !slices.Contains(got, LinkLoss) || !slices.Contains(got, LargeReads) {
+			t.Errorf("%+v: got causes %v, want both link-loss and large-reads", c, got)
 		}
 	}
 }

@@ -125,7 +125,26 @@ func (a *accountant) checkLinks(c *conditions) {
 	for _, n := range a.Nodes {
 		if count := a.retransmits[n.ID]; count >= retransmitsMin && n.Counts != nil &&
 			float64(count) >= lossMin*float64(n.Counts[telemetry.Wrote]) {
-			c.add(LinkLoss, 0, "Node %d retransmitted %d packets in %v.", n.ID, count, a.To-a.From)
+			loss := c.add(LinkLoss, 0, "Node %d retransmitted %d packets in %v.", n.ID, count, a.To-a.From)
+			if count > a.provoked(n.ID) {
+				loss.how = beyondReads
+			}
 		}
 	}
+}
+
+// beyondReads marks packet loss that large reads cannot explain.
+const beyondReads = "more retransmissions than large reads provoke"
+
+// provoked returns how many retransmissions of a node the large reads of other nodes can explain. A node that is busy
+// with a large reply sends its ACKs late, so its peers retransmit although nothing was lost.
+func (a *accountant) provoked(node uint64) int64 {
+	const bytesEach = 10_000_000 // recordings on loopback have one retransmission per 40 MB or more
+	var bytes int64
+	for _, n := range a.Nodes {
+		if n.ID != node {
+			bytes += n.Totals[telemetry.LargeRead]
+		}
+	}
+	return bytes / bytesEach
 }

@@ -73,7 +73,7 @@ func (f *Finding) nameTail(l ledgers) {
 // symptoms lists, for each cause, the causes that it also produces.
 var symptoms = map[Code][]Code{
 	LargeValues: {CPU, GC, Disk, Compaction, Snapshot, Apply, Window, Batching, LinkDelay, LinkLoss, Client, Election},
-	LargeReads:  {CPU, GC, Disk, Apply, LinkDelay, Client},
+	LargeReads:  {CPU, GC, Disk, Apply, LinkDelay, LinkLoss, Client},
 	Bandwidth:   {LinkDelay, LinkLoss, Window, Batching, Compaction, Client, Election},
 	Pause:       {Client, Election},
 	GC:          {CPU, Disk, LinkDelay, Client, Election},
@@ -102,6 +102,8 @@ func (d *Diagnosis) independent(code, other Code, found conditions) bool {
 		return own.how == byQuota || own.how == byOthers && other != GC
 	case code == Disk:
 		return own.Time >= busyFsync || other != LargeValues
+	case code == LinkLoss:
+		return other == LargeReads && own.how == beyondReads
 	case code == LinkDelay && other == LinkLoss:
 		return slices.ContainsFunc(d.Findings[0].Causes, func(c Cause) bool { return c.Code == code && c.Share >= plurality })
 	case code == LinkDelay:
