@@ -3,6 +3,7 @@ package bench
 import (
 	"context"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -135,6 +136,19 @@ func TestInprocLeaderStopCausesFailover(t *testing.T) {
 		// No node campaigns before the minimum election timeout, counted from the last heartbeat.
 		if outageMinMs := 100.0; trial.OutageMs < outageMinMs {
 			t.Errorf("trial %d: got an outage of %.1f ms, want at least %v", trial.Trial, trial.OutageMs, outageMinMs)
+		}
+	}
+}
+
+func TestInprocSystemsRecordTheirSettings(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(137))
+	s := inprocScenario(scenario.SystemRaftmark)
+	s.Axes = map[string][]string{"system": {scenario.SystemFloor, scenario.SystemRaftmark}}
+	r, _ := runInprocScenario(t, s)
+	for i, log := range []string{"", inprocLog} {
+		got := r.Summary.Arms[i].NodeSettings
+		if len(got) != 1 || got[0].Runtime["GOGC"] != "137" || got[0].Config["log_storage"] != log {
+			t.Errorf("%s: got the settings %v, want GOGC 137 and log_storage %q", r.Summary.Arms[i].Name, got, log)
 		}
 	}
 }

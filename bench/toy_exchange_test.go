@@ -8,11 +8,14 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // TestTransportBenchmarkEndToEnd runs a scaled-down transport benchmark end to end, with two processes per transport
 // and every kind of measurement.
 func TestTransportBenchmarkEndToEnd(t *testing.T) {
+	t.Setenv("GOGC", "137")
+	t.Setenv("QUIC_GO_DISABLE_GSO", "true")
 	s, err := LoadScenario("transport-quick")
 	if err != nil {
 		t.Fatal(err)
@@ -42,6 +45,16 @@ func TestTransportBenchmarkEndToEnd(t *testing.T) {
 	}
 	for _, arm := range r.Summary.Arms {
 		checkToyExchange(t, arm)
+		if len(arm.NodeSettings) != 1 || arm.NodeSettings[0].Runtime["GOGC"] != "137" {
+			t.Errorf("%s: got the settings %v, want GOGC 137", arm.Name, arm.NodeSettings)
+		}
+		warned := slices.ContainsFunc(r.Summary.FindingsOf(arm.Name), func(f result.Finding) bool {
+			return f.Code == finding.UDPOffloadMissing && f.Values["gso"] == "off"
+		})
+		offload, quic := arm.Exchange.Ledger.Offload, arm.Name == "transport=quic"
+		if warned != quic || strings.HasPrefix(offload, "GSO off") != quic {
+			t.Errorf("%s: got offload %q and warning %v, want GSO off and a warning for QUIC only", arm.Name, offload, warned)
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package exchange
 import (
 	"net"
 
+	"github.com/raftmark/raftmark/bench/internal/nodesettings"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -19,6 +20,8 @@ type Facts struct {
 	SendBufferMax    int `json:"send_buffer_max"`
 	ReceiveBufferMax int `json:"receive_buffer_max"`
 	InterfaceMTU     int `json:"interface_mtu"`
+	// Runtime has the endpoint's runtime variables, and the state of its UDP socket.
+	Runtime *server.RuntimeStatus `json:"runtime,omitempty"`
 }
 
 // Socket holds the kernel's information about one socket of an endpoint. Unreported fields are zero or empty.
@@ -39,7 +42,12 @@ type Socket struct {
 const quicCongestion = "NewReno (quic-go)"
 
 func (e *end) facts() *Facts {
-	f := &Facts{Sockets: sockets(), Offload: offload(e.config.Transport)}
+	f := &Facts{Sockets: sockets(), Runtime: nodesettings.Runtime(e.transport)}
+	if udp := f.Runtime.UDP; udp != nil {
+		f.Offload = nodesettings.Offloads(udp)
+	} else if e.config.Transport != server.TransportQUIC {
+		f.Offload = tcpOffload
+	}
 	if h := e.transport.Metrics().Handshakes; h != nil {
 		f.TLS = h.Latest
 	}

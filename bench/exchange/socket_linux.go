@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/raftmark/raftmark/server"
 )
 
 // sockets describes this process's TCP connections and UDP sockets. It queries the kernel rather than the transports,
@@ -73,41 +71,4 @@ func bufferLimits() (send, receive int) {
 	return read("wmem_max"), read("rmem_max")
 }
 
-// Options of a UDP socket (linux/udp.h).
-const (
-	udpSegment = 103 // UDP_SEGMENT: the GSO segment size; readable if GSO is supported
-	udpGRO     = 104 // UDP_GRO: 1 if the socket accepts coalesced datagrams
-)
-
-// offload describes which offloads the kernel supports and which are enabled for this process's sockets.
-func offload(transport string) string {
-	if transport != server.TransportQUIC {
-		return "TSO and GRO of the kernel"
-	}
-	entries, err := os.ReadDir("/proc/self/fd")
-	if err != nil {
-		return ""
-	}
-	for _, entry := range entries {
-		fd, err := strconv.Atoi(entry.Name())
-		if err != nil {
-			continue
-		}
-		if s, ok := socketAt(fd); !ok || s.Network != "udp" {
-			continue
-		}
-		text := "GSO not there"
-		if _, err := unix.GetsockoptInt(fd, unix.IPPROTO_UDP, udpSegment); err == nil {
-			text = "GSO there"
-		}
-		switch joined, err := unix.GetsockoptInt(fd, unix.IPPROTO_UDP, udpGRO); {
-		case err != nil:
-			return text + ", GRO not there"
-		case joined == 0:
-			return text + ", GRO off"
-		default:
-			return text + ", GRO on"
-		}
-	}
-	return ""
-}
+const tcpOffload = "TSO and GRO of the kernel"

@@ -7,4 +7,4 @@ func sockets() []Socket { return nil }
 
 func bufferLimits() (send, receive int) { return 0, 0 }
 
-func offload(string) string { return "" }
+const tcpOffload = ""

@@ -13,7 +13,10 @@ func NodeValues(arms ...result.Arm) (config, runtime map[string]string) {
 	var configs, runtimes []map[string]string
 	for _, arm := range arms {
 		for _, s := range arm.NodeSettings {
-			configs, runtimes = append(configs, s.Config), append(runtimes, s.Runtime)
+			runtimes = append(runtimes, s.Runtime)
+			if len(s.Config) > 0 { // only raftmark nodes have one
+				configs = append(configs, s.Config)
+			}
 		}
 	}
 	return alternatives(configs, "0"), alternatives(runtimes, "")

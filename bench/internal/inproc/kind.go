@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/nodesettings"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
@@ -32,6 +33,7 @@ type armRuns struct {
 	missed   map[scenario.Rate][]result.Finding // violated validity conditions, by open-loop rate
 	queueing []float64                          // per run: ratio of median to minimum service time
 	settings map[string]string                  // Candidate.Settings
+	used     nodesettings.Record
 }
 
 // New returns the Kind for an experiment. systems are available in addition to the built-in ones.
@@ -47,13 +49,14 @@ func (k *Kind) Measure(ctx context.Context) error { return k.EachRun(ctx, k.runI
 
 // Summarise summarizes an arm.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
-	findings := slices.Clone(arm.Findings)
+	findings := slices.Concat(arm.Findings, k.arms[arm].used.Warnings)
 	report := func(code result.FindingCode, values finding.Values) {
 		findings = append(findings, result.NewFinding(code, 0, values))
 	}
 	sums := k.arms[arm]
 	sum.Closed, sum.ClosedRuns = result.ClosedMedians(sums.closed), sums.closed
 	sum.Open, sum.OpenRuns = openPoints(sums.open), sums.open
+	sum.NodeSettings = sums.used.Groups
 	sum.Faults = stopsOf(arm.Trials)
 	if len(sums.settings) > 0 {
 		sum.Config["settings"] = sums.settings
@@ -121,6 +124,9 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 			err = errors.Join(err, closeErr)
 		}
 	}()
+	if err := k.arms[arm].noteSettings(boot, system); err != nil {
+		return fmt.Errorf("read the settings of %s: %w", s.System, err)
+	}
 	from, sums, findings := k.Clock.Now(), *k.arms[arm], len(arm.Findings)
 	if err := k.runClosed(ctx, arm, number, system); errors.Is(err, errAbandoned) {
 		*k.arms[arm], arm.Findings = sums, arm.Findings[:findings]
@@ -146,6 +152,22 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 		return err
 	}
 	return k.runStops(ctx, arm, number, system)
+}
+
+// noteSettings records what a system runs with. Its nodes share this process and their options, so the leader reports
+// for all.
+func (a *armRuns) noteSettings(ctx context.Context, system System) error {
+	own, ok := system.(raftmarkSystem)
+	if !ok {
+		a.used.AddRuntime(nodesettings.Runtime(nil))
+		return nil
+	}
+	leader, err := own.Inproc.Leader(ctx)
+	if err != nil {
+		return err
+	}
+	a.used.Add(new(leader.Status()))
+	return nil
 }
 
 // candidate returns the system that a scenario names.

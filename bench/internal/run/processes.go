@@ -299,3 +299,10 @@ func CaughtUp(statuses []NodeStatus, n int, commit uint64) bool {
 	}
 	return true
 }
+
+// readSettings asks the nodes for their settings, if they are raftmark nodes.
+func (r *Run) readSettings(ctx context.Context) {
+	if p, ok := r.Sys.(*processes); ok {
+		r.started = p.Cluster.Statuses(ctx)
+	}
+}

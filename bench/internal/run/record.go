@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/nodesettings"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
@@ -31,7 +32,7 @@ type record struct {
 	recorded   []Recorded
 	safety     result.Safety
 	usage      []result.NodeUsage
-	settings   nodeSettings
+	settings   nodesettings.Record
 	runs       int // number of recorded runs
 
 	errors, steadyErrors observe.Errors
@@ -62,7 +63,7 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 	a.recordSteps(r)
 	a.usage = append(a.usage, r.usage...)
 	for i := range r.started {
-		a.settings.add(&r.started[i])
+		a.settings.Add(&r.started[i])
 	}
 	a.errors, a.steadyErrors = append(a.errors, r.Errors...), append(a.steadyErrors, r.steadyErrors...)
 	a.wire.add(r.wire)
@@ -114,7 +115,7 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Find
 // findings.
 func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []result.Finding {
 	a := c.records[arm]
-	sum.NodeSettings = a.settings.groups
+	sum.NodeSettings = a.settings.Groups
 	sum.Safety, sum.Network, sum.Leaders = a.safety, a.network, a.leaders
 	sum.Errors = observe.ErrorGroups(a.errors, a.steadyErrors)
 	if a.runs == 0 {
@@ -127,7 +128,7 @@ func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []res
 	sum.StagesUs = observe.StageQuantiles(stages, a.Followers, observe.PhaseSteady)
 	sum.StageGroups = observe.StageGroupsOf(stages, a.Followers, observe.PhaseSteady)
 	sum.StageClock, sum.LogWrites = a.stageClock, a.wire.logWritesPerCommit()
-	return slices.Concat(arm.Findings, a.settings.warnings, c.judgeLeaders(arm))
+	return slices.Concat(arm.Findings, a.settings.Warnings, c.judgeLeaders(arm))
 }
 
 // recordStages adds the stage traces of a run.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/exchange"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/nodesettings"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -38,6 +39,7 @@ type record struct {
 	dues   map[rowKey]*hdrhistogram.Histogram
 	took   map[rowKey][]float64 // connection setup times, in microseconds
 	ledger *result.TransportLedger
+	used   nodesettings.Record
 	// handshakes counts the TLS handshakes of reconnections, and resumed counts those that resumed a session.
 	handshakes, resumed uint64
 }
@@ -151,11 +153,19 @@ func setUsed(r *result.ExchangeRow, u exchange.Used, s *transport.SocketMetrics,
 	}
 }
 
-// noteLedger records the arm's socket settings. It is called once per arm.
-func (x *record) noteLedger(ctx context.Context, pair *exchange.Pair) error {
+// noteSettings records the settings after a point, because QUIC can turn GSO off while it sends. The ledger is that of
+// the first loop with one message in flight, with the latest offloads.
+func (x *record) noteSettings(ctx context.Context, pair *exchange.Pair, p point) error {
 	facts, err := pair.Facts(ctx)
 	if err != nil {
 		return err
+	}
+	x.used.AddRuntime(facts.Runtime)
+	if x.ledger != nil {
+		x.ledger.Offload = facts.Offload
+	}
+	if x.ledger != nil || p.loop == nil || p.loop.InFlight != 1 {
+		return nil
 	}
 	l := ledgerOf(facts)
 	l.SnapshotBytes = int(x.arm.Scenario.Exchange.Snapshot)

@@ -124,9 +124,6 @@ func (x *record) measure(ctx context.Context, pair *exchange.Pair, run int, p po
 		if c, err = pair.Loop(ctx, *p.loop); err == nil {
 			x.addLoop(row, p.loop, c)
 		}
-		if err == nil && x.ledger == nil && p.loop.InFlight == 1 {
-			err = x.noteLedger(ctx, pair)
-		}
 	case p.beat != nil:
 		var b exchange.Beats
 		if b, err = pair.Beat(ctx, *p.beat); err == nil {
@@ -137,6 +134,9 @@ func (x *record) measure(ctx context.Context, pair *exchange.Pair, run int, p po
 		if c, err = pair.Connect(ctx, *p.connect); err == nil {
 			x.addConnections(row, p.connect, c)
 		}
+	}
+	if err == nil {
+		err = x.noteSettings(ctx, pair, p)
 	}
 	if errors.Is(err, exchange.ErrLost) {
 		x.arm.Report(finding.MessageLost, run, finding.Values{finding.At: p, finding.Detail: err})
@@ -183,7 +183,8 @@ func New(e *experiment.Experiment) *Kind {
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
 	exchange, findings := k.arms[arm].summary()
 	sum.Exchange = exchange
-	return slices.Concat(arm.Findings, findings)
+	sum.NodeSettings = k.arms[arm].used.Groups
+	return slices.Concat(arm.Findings, findings, k.arms[arm].used.Warnings)
 }
 
 // Write writes the rows of all arms.

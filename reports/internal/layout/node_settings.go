@@ -42,7 +42,7 @@ func nodeSettingsTable(s *model.Study) *table.Table {
 		for _, a := range s.Arms {
 			for _, group := range a.NodeSettings {
 				value := cmp.Or(group.Runtime[key], group.Config[key])
-				if value == "" && config[key] == "" {
+				if value == "" && (config[key] == "" || len(group.Config) == 0) {
 					unreported = true
 					continue
 				}

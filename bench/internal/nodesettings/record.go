@@ -1,8 +1,7 @@
-package run
+package nodesettings
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,35 +14,33 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// nodeSettings collects what nodes report about their configuration, and the warnings that follow from it.
-type nodeSettings struct {
-	groups   []result.NodeSettings
-	warnings []result.Finding
+// Record collects what nodes report about their configuration, and the warnings that follow from it.
+type Record struct {
+	Groups   []result.NodeSettings
+	Warnings []result.Finding
 }
 
-// readSettings asks the nodes for their settings, if they are raftmark nodes.
-func (r *Run) readSettings(ctx context.Context) {
-	if p, ok := r.Sys.(*processes); ok {
-		r.started = p.Cluster.Statuses(ctx)
-	}
-}
+// Add records a raftmark node. Nodes with equal values form a group.
+func (all *Record) Add(s *server.Status) { all.add(uint64(s.Node), configValues(s.Config), s.Runtime) }
 
-// add records a node. Nodes with equal values form a group.
-func (all *nodeSettings) add(s *server.Status) {
-	own := result.NodeSettings{Config: configValues(s.Config), Runtime: runtimeValues(s.Runtime)}
-	i := slices.IndexFunc(all.groups, func(g result.NodeSettings) bool {
+// AddRuntime records a process without a raftmark node, as node 1.
+func (all *Record) AddRuntime(s *server.RuntimeStatus) { all.add(1, map[string]string{}, s) }
+
+func (all *Record) add(node uint64, config map[string]string, s *server.RuntimeStatus) {
+	own := result.NodeSettings{Config: config, Runtime: runtimeValues(s)}
+	i := slices.IndexFunc(all.Groups, func(g result.NodeSettings) bool {
 		return maps.Equal(g.Config, own.Config) && maps.Equal(g.Runtime, own.Runtime)
 	})
 	if i < 0 {
-		i, all.groups = len(all.groups), append(all.groups, own)
+		i, all.Groups = len(all.Groups), append(all.Groups, own)
 	}
-	if g := &all.groups[i]; !slices.Contains(g.Nodes, uint64(s.Node)) {
-		g.Nodes = append(g.Nodes, uint64(s.Node))
+	if g := &all.Groups[i]; !slices.Contains(g.Nodes, node) {
+		g.Nodes = append(g.Nodes, node)
 	}
-	if s.Runtime == nil || s.Runtime.UDP == nil {
+	if s == nil || s.UDP == nil {
 		return
 	}
-	udp := s.Runtime.UDP
+	udp := s.UDP
 	if min(udp.ReceiveBufferBytes, udp.SendBufferBytes) < udp.WantedBytes {
 		all.warn(finding.UDPBuffersCapped, finding.Values{
 			"receive_bytes": udp.ReceiveBufferBytes, "send_bytes": udp.SendBufferBytes, "wanted_bytes": udp.WantedBytes,
@@ -55,11 +52,11 @@ func (all *nodeSettings) add(s *server.Status) {
 }
 
 // warn adds a warning, unless another node has caused the same one.
-func (all *nodeSettings) warn(code result.FindingCode, values finding.Values) {
+func (all *Record) warn(code result.FindingCode, values finding.Values) {
 	f := result.NewFinding(code, 0, values)
 	same := func(w result.Finding) bool { return w.Code == code && maps.Equal(w.Values, f.Values) }
-	if !slices.ContainsFunc(all.warnings, same) {
-		all.warnings = append(all.warnings, f)
+	if !slices.ContainsFunc(all.Warnings, same) {
+		all.Warnings = append(all.Warnings, f)
 	}
 }
 
