@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"runtime/metrics"
 
+	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/transport/quic"
 )
 
@@ -33,17 +34,27 @@ type UDPStatus struct {
 }
 
 func (n *Node) runtimeStatus() *RuntimeStatus {
+	s := RuntimeOf(n.transport)
+	s.GOMAXPROCS, s.GOMAXPROCSMax = n.config.procs.Range()
+	return s
+}
+
+// RuntimeOf describes this process and its transport, such as one from [OpenTransport]. The transport may be nil.
+func RuntimeOf(transport replica.Transport) *RuntimeStatus {
 	gc := []metrics.Sample{{Name: "/gc/gogc:percent"}, {Name: "/gc/gomemlimit:bytes"}}
 	metrics.Read(gc)
 	s := &RuntimeStatus{
 		GoVersion: runtime.Version(), CPUs: runtime.NumCPU(), GODEBUG: os.Getenv("GODEBUG"),
+		GOMAXPROCS: runtime.GOMAXPROCS(0), GOMAXPROCSMax: runtime.GOMAXPROCS(0),
 		GOGC: int(int64(gc[0].Value.Uint64())), GOMEMLIMIT: int64(gc[1].Value.Uint64()),
 	}
 	if s.GOMEMLIMIT == math.MaxInt64 {
 		s.GOMEMLIMIT = -1
 	}
-	s.GOMAXPROCS, s.GOMAXPROCSMax = n.config.procs.Range()
-	if t, ok := n.transport.(interface{ Status() (quic.Status, error) }); ok {
+	if standalone, ok := transport.(standaloneTransport); ok {
+		transport = standalone.PeerTransport
+	}
+	if t, ok := transport.(interface{ Status() (quic.Status, error) }); ok {
 		if q, err := t.Status(); err == nil { // it fails once the socket is closed
 			s.UDP = &UDPStatus{WantedBytes: q.Socket.WantedBytes, GSO: q.Socket.GSO, GRO: q.Socket.GRO}
 			s.UDP.ReceiveBufferBytes, s.UDP.SendBufferBytes = q.Socket.Granted()

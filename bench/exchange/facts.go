@@ -42,7 +42,7 @@ type Socket struct {
 const quicCongestion = "NewReno (quic-go)"
 
 func (e *end) facts() *Facts {
-	f := &Facts{Sockets: sockets(), Runtime: nodesettings.Runtime(e.transport)}
+	f := &Facts{Sockets: sockets(), Runtime: server.RuntimeOf(e.transport)}
 	if udp := f.Runtime.UDP; udp != nil {
 		f.Offload = nodesettings.Offloads(udp)
 	} else if e.config.Transport != server.TransportQUIC {

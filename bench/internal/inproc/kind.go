@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/server"
 )
 
 // Kind implements the in-process experiment, in which all nodes run in this process.
@@ -159,7 +160,7 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 func (a *armRuns) noteSettings(ctx context.Context, system System) error {
 	own, ok := system.(raftmarkSystem)
 	if !ok {
-		a.used.AddRuntime(nodesettings.Runtime(nil))
+		a.used.AddRuntime(server.RuntimeOf(nil))
 		return nil
 	}
 	leader, err := own.Inproc.Leader(ctx)

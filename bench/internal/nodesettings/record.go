@@ -109,6 +109,11 @@ func runtimeValues(s *server.RuntimeStatus) map[string]string {
 	return values
 }
 
+// Offloads describes the offloads that a UDP socket uses.
+func Offloads(udp *server.UDPStatus) string {
+	return "GSO " + onOff(udp.GSO) + ", GRO " + onOff(udp.GRO)
+}
+
 func onOff(on bool) string {
 	if on {
 		return "on"
