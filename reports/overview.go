@@ -19,6 +19,7 @@ func renderOverview(dir string, vectorsOnly bool) (Rendered, error) {
 		return Rendered{}, fmt.Errorf("%w: %w", ErrResult, err)
 	}
 	var parts []overview.Part
+	unverified := false
 	for _, name := range x.Listed() {
 		p := overview.Part{Name: name, Missing: "The part did not run, or its directory `" + x.Parts[name] + "` is missing."}
 		if path := x.Find(dir, name); path != "" {
@@ -27,6 +28,7 @@ func renderOverview(dir string, vectorsOnly bool) (Rendered, error) {
 				p.Missing = "The result cannot be read. `raftmark report " + x.Parts[name] + "` prints the reason."
 			} else {
 				p.Study, p.Chapter, p.Report = s, chapter, layout.New(s, chapter)
+				unverified = unverified || s.Summary.Unverified()
 				p.Href = (&url.URL{Path: filepath.Join("..", path, result.ReportDir, layout.PageFile)}).String()
 				if _, err := write(filepath.Join(dir, path), p.Report, vectorsOnly); err != nil {
 					return Rendered{}, err
@@ -35,5 +37,7 @@ func renderOverview(dir string, vectorsOnly bool) (Rendered, error) {
 		}
 		parts = append(parts, p)
 	}
-	return write(dir, overview.New(parts), vectorsOnly)
+	r, err := write(dir, overview.New(parts), vectorsOnly)
+	r.Unverified = unverified
+	return r, err
 }

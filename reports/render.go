@@ -28,6 +28,8 @@ type Rendered struct {
 	// Stamp is the validity label: UNSAFE, INVALID, OVERLOADED, or empty if the verdict is ok. Reasons explains the label.
 	Stamp   string
 	Reasons []string
+	// Unverified is set if a history was not fully verified; see [result.Summary.Unverified].
+	Unverified bool
 	// Document is the whole report. Package site builds its preview from it.
 	Document page.Document
 }
@@ -59,7 +61,9 @@ func render(dir string, vectorsOnly bool) (Rendered, error) {
 	if err != nil {
 		return Rendered{}, err
 	}
-	return write(dir, layout.New(s, chapter), vectorsOnly)
+	r, err := write(dir, layout.New(s, chapter), vectorsOnly)
+	r.Unverified = s.Summary.Unverified()
+	return r, err
 }
 
 // open reads a result and builds its report content. Errors wrap ErrResult.

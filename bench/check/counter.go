@@ -30,6 +30,11 @@ func (r *LostReport) checkCounter(ops []*Op) {
 			final = op
 		}
 	}
+	r.checkCount(acked, unknown, final)
+}
+
+// checkCount compares a counter's final read, which may be nil, with the numbers of its increments.
+func (r *LostReport) checkCount(acked, unknown int64, final *Op) {
 	r.Acked += acked
 	if acked+unknown > 0 {
 		r.Keys++

@@ -115,6 +115,14 @@ func (s *Summary) Has(arm string, severity Severity) bool {
 	return slices.ContainsFunc(s.Findings, func(f Finding) bool { return f.Arm == arm && f.Severity == severity })
 }
 
+// Unverified reports whether the linearizability check left a part of a history undecided. The measurements can still
+// be valid, but the result must not pass a gate.
+func (s *Summary) Unverified() bool {
+	return slices.ContainsFunc(s.Findings, func(f Finding) bool {
+		return f.Code == finding.KeysSkipped || f.Code == finding.LinearizabilityUndecided
+	})
+}
+
 // FindingsOf returns the findings of an arm, in the same order as [Arm.Validity].
 func (s *Summary) FindingsOf(arm string) (findings []Finding) {
 	for _, f := range s.Findings {

@@ -62,7 +62,7 @@ With --targets, it measures running servers, which speak the Redis protocol unle
 Your commands kill and start the servers; {host}, {port}, {address} and {node} are replaced in them.
 
 Exit codes: 0 ok, 1 run error, 2 usage or configuration error, 3 threshold failed, 4 threshold inconclusive,
-5 invalid or overloaded, 6 safety violation, 130 interrupted (partial results are kept and marked).`,
+5 invalid, unverified or overloaded, 6 safety violation, 130 interrupted (partial results are kept and marked).`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			err := f.run(cmd, args)
 			return f.service.Redactor().WithCommands(f.ssh, f.kubectl).Error(err)
@@ -252,6 +252,8 @@ func verdict(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Threshold, 
 		return err
 	case o.Summary.Verdict == result.VerdictInvalid:
 		return exit.Error{Code: exit.Invalid, Err: invalidError(o.Summary)}
+	case o.Summary.Unverified():
+		return exit.Error{Code: exit.Invalid, Err: errUnverified}
 	}
 	var failed, unresolved bool
 	for _, t := range thresholds {

@@ -188,7 +188,7 @@ func printPart(cmd *cobra.Command, outcome bench.Outcome, err error) error {
 	if outcome.Dir == "" {
 		return notBegun(cmd, err)
 	}
-	if outcome.Summary.Verdict != result.VerdictOK {
+	if outcome.Summary.Verdict != result.VerdictOK || outcome.Summary.Unverified() {
 		printFindings(cmd.OutOrStdout(), outcome.Summary)
 	}
 	printLocations(cmd, outcome)

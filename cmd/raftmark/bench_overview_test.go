@@ -30,6 +30,8 @@ func TestOverviewRunsItsParts(t *testing.T) {
 	}{
 		{"", "", allScenarios, exit.OK},
 		{overview.Standard, "invalid", allScenarios, exit.Invalid},
+		{overview.Standard, finding.KeysSkipped, allScenarios, exit.Invalid},
+		{overview.Loaded, finding.LinearizabilityUndecided, allScenarios, exit.Invalid},
 		{overview.Standard, "unsafe", allScenarios, exit.Unsafe},
 		{overview.Standard, "overload", allScenarios, exit.Invalid},
 		{overview.Loaded, "overload", allScenarios, exit.OK},
@@ -57,6 +59,8 @@ func TestOverviewRunsItsParts(t *testing.T) {
 			case c.event == "overload":
 				summary.Verdict = result.VerdictInvalid
 				summary.Findings = []result.Finding{{Severity: result.SeverityOverload}}
+			case c.event == finding.KeysSkipped || c.event == finding.LinearizabilityUndecided:
+				summary.Findings = []result.Finding{{Code: result.FindingCode(c.event), Severity: result.SeverityWarning}}
 			case c.event == "interrupt":
 				cancel()
 			default:

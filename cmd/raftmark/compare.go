@@ -183,6 +183,9 @@ func checkThresholds(thresholds []bench.Threshold, r *result.Result) (gate versu
 	if len(thresholds) > 0 && r.Summary.Verdict != result.VerdictOK {
 		gate = versus.GateUnknown
 		lines = []string{fmt.Sprintf("%s is %s, so no threshold passes", filepath.Base(r.Dir), r.Summary.Verdict)}
+	} else if len(thresholds) > 0 && r.Summary.Unverified() {
+		gate = versus.GateUnknown
+		lines = []string{filepath.Base(r.Dir) + " was not fully verified, so no threshold passes"}
 	}
 	for _, t := range thresholds {
 		answers, sentences, err := t.CheckAll(r.Summary.Arms)

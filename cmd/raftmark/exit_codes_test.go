@@ -54,7 +54,7 @@ func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 			func(t *testing.T) int {
 				return exitCodeOf(t.Context(), "compare", resultDir, resultDir, "--threshold", "outage.p99<9s")
 			}},
-		{exit.Invalid, "the measurement is invalid, or the system was overloaded",
+		{exit.Invalid, "the measurement is invalid or not fully verified, or the system was overloaded",
 			"`load` on a server that refuses every write",
 			func(t *testing.T) int {
 				return exitCodeOf(t.Context(), loadArgs(fixedReplyServer(t, "SET", redcon.AppendError(nil, "ERR no")))...)

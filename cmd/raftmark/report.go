@@ -30,8 +30,8 @@ func newReportCommand() *cobra.Command {
 The report depends only on the stored files, so rendering it again gives the same bytes. If DIR is from raftmark bench
 overview, the reports of its parts are rendered too. If DIR is from raftmark study, the page is DIR/index.html.
 
-Exit codes: 0 valid, 1 the report could not be written, 2 DIR is not a result or is corrupt, 5 invalid or overloaded,
-6 safety violation. The report is also written with exit codes 5 and 6.`,
+Exit codes: 0 valid, 1 the report could not be written, 2 DIR is not a result or is corrupt,
+5 invalid, unverified or overloaded, 6 safety violation. The report is also written with exit codes 5 and 6.`,
 		Args: wantArguments(1, 1, "report takes one result directory, got %d arguments"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := drawStudy(cmd, args[0]); !errors.Is(err, network.ErrNotStudy) {
@@ -84,15 +84,19 @@ func renderedText(r reports.Rendered) string {
 	return b.String()
 }
 
-// renderedExit returns an error with the exit code for a report's warning banner, or nil if the result is valid. The
-// error has no message, because the reasons are already printed.
+var errUnverified = errors.New("the measurements are valid, but the history was not fully verified")
+
+// renderedExit returns an error with the exit code of a report, or nil if the result is valid and verified. The error
+// for a warning banner has no message, because the reasons are already printed.
 func renderedExit(r reports.Rendered) error {
 	switch r.Stamp {
 	case reports.StampUnsafe:
 		return exit.Error{Code: exit.Unsafe}
 	case reports.StampInvalid, reports.StampOverloaded:
 		return exit.Error{Code: exit.Invalid}
-	default:
-		return nil
 	}
+	if r.Unverified {
+		return exit.Error{Code: exit.Invalid, Err: errUnverified}
+	}
+	return nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
@@ -49,4 +50,25 @@ func TestReportRejectsInvalidArguments(t *testing.T) {
 			t.Errorf("%v: got error %q, want a one-line error", args, stderr.String())
 		}
 	}
+}
+
+func TestUnverifiedResultKeepsItsLatencyButPassesNoGate(t *testing.T) {
+	race.SkipSequential(t)
+	dir := filepath.Join(t.TempDir(), "result")
+	err := resulttest.Write(dir, resulttest.Options{
+		Trials: 1, Noops: 1, RatePS: 50, SteadyS: 1, Arms: []string{"transport=tcp"},
+		Amend: func(s *result.Summary, _ *[]result.Trial) {
+			s.FillFindings()
+			s.Findings = append(s.Findings, result.Finding{
+				Code: finding.LinearizabilityUndecided, Severity: result.SeverityWarning, Arm: s.Arms[0].Name,
+			})
+		},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantRun(t, int(exit.Invalid), "not fully verified", "report", dir)
+	wantRun(t, int(exit.OK), "p50", "compare", dir, dir)
+	wantRun(t, int(exit.CannotResolve), "inconclusive", "compare", dir, dir, "--max-regression", "10%")
+	wantRun(t, int(exit.CannotResolve), "inconclusive", "compare", dir, dir, "--threshold", "response.p50<9s")
 }

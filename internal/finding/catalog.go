@@ -19,6 +19,7 @@ const (
 	adviceRecover    = "If the system needs more time, raise trial.recover. Otherwise check the server logs."
 	adviceSettle     = "If the host became slower, set trial.recovered_p99. " + adviceRecover
 	adviceSnapshot   = "Raise course.backlog.entries, or make the leader compact its log earlier."
+	adviceUnverified = "Outside a safety search, the measurements stay valid, but the exit code is 5."
 	adviceRepeat     = "Fix the error that stopped the benchmark, and repeat it."
 )
 
@@ -48,12 +49,12 @@ var catalog = []Kind{
 	{Code: LinearizabilityUndecided, Severity: invalid, Symptom: true,
 		Message: "linearizability of {undecided:0} of {operations:0} operations was not decided",
 		Advice: "The checker reached its time limit. Use more keys (load.keys), a lower rate or a shorter run. " +
-			"Outside a safety search, this is only a warning."},
+			adviceUnverified},
 	{Code: KeysSkipped, Severity: invalid,
 		Message: "{keys:0} keys were too large to check: they have {operations:0} operations, with {acked:0} " +
 			"acknowledged writes",
-		Advice: "The check holds all operations of a key in memory. Use more keys (load.keys), or a shorter run. " +
-			"Outside a safety search, this is only a warning."},
+		Advice: "Such a key is checked for lost writes, but not for linearizability. Use more keys (load.keys), or a " +
+			"shorter run. " + adviceUnverified},
 	{Code: ReplicasBehind, Severity: invalid, Symptom: true,
 		Message: "the logs could not be compared in full: the nodes did not reach the same index within {limit_ms:d}",
 		Advice:  "A follower was still catching up or was stuck. Check its log, or lower the rate.",

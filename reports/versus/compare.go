@@ -237,6 +237,8 @@ func (c *Comparison) checkValidity(r *result.Result) {
 		warn(&c.Unsafe, " is %s", verdict)
 	} else if verdict != result.VerdictOK {
 		warn(&c.Doubtful, " is %s", verdict)
+	} else if r.Summary.Unverified() {
+		warn(&c.Doubtful, " was not fully verified")
 	}
 }
 

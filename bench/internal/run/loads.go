@@ -99,13 +99,15 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 		return nil
 	})
 	checking.Wait()
+	if err == nil {
+		_, err = l.CheckSkipped(ctx, r.Target, skipped, r.from, &lost)
+	}
 	if err != nil && check.Worse(lost.Verdict(), linear.Verdict) != check.VerdictViolation {
 		return err
 	}
 	l.readBack, r.Errors = true, append(r.Errors, l.Final.Reasons(0, loadgen.Forever))
 	r.judge(l.name, lost, linear)
 	if skipped.Keys > 0 {
-		r.Unchecked(skipped.Acked)
 		r.reportGap(l.name, finding.KeysSkipped,
 			finding.Values{"keys": skipped.Keys, "operations": skipped.Ops, "acked": skipped.Acked})
 	}

@@ -96,3 +96,43 @@ func TestInterruptedCheckStopsAtSharedDeadline(t *testing.T) {
 		}
 	}
 }
+
+// constant answers every read with one value.
+type constant struct {
+	readyTarget
+	value []byte
+}
+
+func (c constant) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
+	op.Value = c.value
+	done(op)
+}
+
+func TestKeyTooLargeForLinearizabilityIsCheckedForLostWrites(t *testing.T) {
+	const writes = 70_000 // more than the check keeps as evidence
+	for _, lost := range []int64{0, 3, writes - 1, writes} {
+		r := New(scenario.Default(), 1, clock.New(), nil)
+		r.store = spill.New(t.TempDir(), spill.MemoryBytes, nil)
+		defer r.store.Close()
+		o := r.LoadOptions().WithDefaults()
+		trace := r.AddLoad("", "", o)
+		r.loads[0].KeyOpsMax = 100
+		key := []byte(o.Workload.Key(0))
+		for seq := range uint64(writes) {
+			at := 2 * (time.Duration(seq) - writes)
+			trace.Record(&loadgen.Op{Seq: seq, Kind: loadgen.Set, Key: key, Intended: at, Sent: at, Done: at + 1})
+		}
+		r.Target = constant{}
+		if lost < writes {
+			r.Target = constant{value: []byte(loadgen.FormatValueID(trace.Run(), uint64(writes-1-lost)))}
+		}
+		if err := r.checkLoads(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		got := r.safety
+		summary := result.Summary{Findings: r.Findings}
+		if got.Acked != writes || got.Lost != lost || (got.Witness != nil) != (lost > 0) || !summary.Unverified() {
+			t.Errorf("got %+v and findings %q, want %d of %d writes lost, and a skipped key", got, r.Findings, lost, writes)
+		}
+	}
+}

@@ -156,19 +156,21 @@ func (h *history) readBack(ctx context.Context, r *loadRun, lost *check.LostRepo
 	skipped, err := h.load.EachPart(func(part *check.History) error {
 		reads, err := h.load.ReadBack(ctx, r.target, part)
 		lost.Add(check.LostWrites(part))
-		if err != nil {
-			err = fmt.Errorf("read back: %w", err)
-		}
-		if h.writer == nil {
-			return err
-		}
-		return errors.Join(err, h.writer.Write(reads.Entries(), true), h.writer.Flush())
+		return h.record(reads.Entries(), err)
 	})
-	lost.Add(unread(skipped))
-	return err
+	if err != nil {
+		return err
+	}
+	return h.record(h.load.CheckSkipped(ctx, r.target, skipped, 0, lost))
 }
 
-// unread reports skipped keys as unread. Dropped operations would excuse a phantom value on any other key.
-func unread(skipped verify.Skipped) check.LostReport {
-	return check.LostReport{Acked: skipped.Acked, Keys: int(skipped.Keys), Unread: int(skipped.Keys)}
+// record adds final reads to the history file. err is the error that stopped them, if any.
+func (h *history) record(reads []loadgen.Entry, err error) error {
+	if err != nil {
+		err = fmt.Errorf("read back: %w", err)
+	}
+	if h.writer == nil {
+		return err
+	}
+	return errors.Join(err, h.writer.Write(reads, true), h.writer.Flush())
 }

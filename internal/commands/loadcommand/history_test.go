@@ -81,11 +81,50 @@ func TestHistoryWarnsAboutDiskSpace(t *testing.T) {
 	}
 }
 
-func TestSkippedKeyHidesNoPhantom(t *testing.T) {
-	for phantom, want := range []check.Verdict{check.VerdictUnknown, check.VerdictViolation} {
-		lost := check.LostReport{Keys: 1, Phantom: int64(phantom)}
-		if lost.Add(unread(verify.Skipped{Keys: 1, Ops: 9, Acked: 9})); lost.Verdict() != want || lost.Keys != 2 {
-			t.Errorf("got %+v, want 2 keys and the verdict %s", lost, want)
+// constantTarget answers every read with one value.
+type constantTarget struct {
+	unresponsiveTarget
+	value string
+}
+
+func (c constantTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
+	op.Value = []byte(c.value)
+	done(op)
+}
+
+// The key has nine acknowledged writes, and a tenth with an unknown outcome.
+func TestVerifyChecksKeyThatFitsInNoPart(t *testing.T) {
+	o := loadgen.Options{Rate: 1, Duration: time.Second}.WithDefaults()
+	run := verify.New(o, nil).Trace.Run()
+	const counter = 900_000_000_000 // see loadgen.IsCounter
+	for _, c := range []struct {
+		kind          loadgen.OpKind
+		key           uint64
+		final         string
+		lost, phantom int64
+	}{
+		{loadgen.Set, 0, loadgen.FormatValueID(run, 9), 0, 0},
+		{loadgen.Set, 0, loadgen.FormatValueID(run, 6), 2, 0},
+		{loadgen.Set, 0, "foreign", 0, 1},
+		{loadgen.Incr, counter, "10", 0, 0},
+		{loadgen.Incr, counter, "7", 2, 0},
+		{loadgen.Incr, counter, "11", 0, 1},
+	} {
+		h := &history{load: verify.New(o, nil)}
+		h.load.KeyOpsMax = 5
+		for seq := range uint64(10) {
+			at := time.Duration(2 * seq)
+			op := loadgen.Op{Seq: seq, Kind: c.kind, Key: []byte(o.Workload.Key(c.key)), Sent: at, Done: at + 1}
+			if seq == 9 {
+				op.Outcome = loadgen.Unknown
+			}
+			h.load.Trace.Record(&op)
+		}
+		var got check.LostReport
+		err := h.readBack(t.Context(), &loadRun{target: constantTarget{value: c.final}}, &got)
+		if err != nil || got.Acked != 9 || got.Keys != 1 || got.Unread+int(got.Dropped) != 0 ||
+			got.Lost != c.lost || got.Phantom != c.phantom {
+			t.Errorf("got %+v and error %v, want %+v", got, err, c)
 		}
 	}
 }

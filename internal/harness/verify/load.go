@@ -13,7 +13,8 @@ import (
 const (
 	// partOps is the usual number of operations in a part. The checks need about 600 B per operation.
 	partOps = 1 << 16
-	// keyOpsMax is the maximum number of operations on one key. A key cannot be divided, so a larger one is skipped.
+	// keyOpsMax is the maximum number of operations on one key. A key cannot be divided, so a larger one is checked
+	// only for lost writes.
 	keyOpsMax = 1 << 22
 	// partsMax is the maximum number of parts that one pass creates. Each has a buffer.
 	partsMax = 512
@@ -29,21 +30,26 @@ const (
 type Load struct {
 	Trace *loadgen.Trace // the load's recorder
 	Final *loadgen.Trace // the reads of ReadBack
+	// KeyOpsMax is the number of operations above which a key is skipped. New sets it to about four million.
+	KeyOpsMax int
 
-	options            loadgen.Options
-	partOps, keyOpsMax int
+	options loadgen.Options
+	partOps int
 }
 
 // New returns an empty record for a load with the given options.
 func New(o loadgen.Options, store loadgen.Store) *Load {
 	return &Load{
 		Trace: loadgen.NewStoredTrace(o.Seed, store), Final: loadgen.NewStoredTrace(o.Seed, store),
-		options: o.WithDefaults(), partOps: partOps, keyOpsMax: keyOpsMax,
+		options: o.WithDefaults(), partOps: partOps, KeyOpsMax: keyOpsMax,
 	}
 }
 
 // Skipped counts what is in no part, because a single key has too many operations.
-type Skipped struct{ Keys, Ops, Acked int64 }
+type Skipped struct {
+	Keys, Ops, Acked int64
+	traces           []*loadgen.Trace // one per key
+}
 
 // EachPart calls f with the history of each part, at least once, until f returns an error.
 func (l *Load) EachPart(f func(*check.History) error) (skipped Skipped, err error) {
@@ -54,7 +60,7 @@ func (l *Load) EachPart(f func(*check.History) error) (skipped Skipped, err erro
 func (l *Load) eachPart(t *loadgen.Trace, depth uint64, skipped *Skipped, f func(*check.History) error) error {
 	w := l.options.Workload
 	if t.Len() <= l.partOps*3/2 || oneKey(t) {
-		if t.Len() > l.keyOpsMax {
+		if t.Len() > l.KeyOpsMax {
 			skipped.add(t)
 			return f(&check.History{})
 		}
@@ -109,18 +115,54 @@ func oneKey(t *loadgen.Trace) bool {
 }
 
 func (s *Skipped) add(key *loadgen.Trace) {
+	s.traces = append(s.traces, key)
 	s.Keys, s.Ops = s.Keys+1, s.Ops+int64(key.Len())
 	for e := range key.Between(-loadgen.Forever, loadgen.Forever) {
-		if e.Outcome == loadgen.OK && e.Kind.Writes() && (e.Kind != loadgen.CAS || e.Swapped) {
+		if wrote(e) {
 			s.Acked++
 		}
 	}
 }
 
+// wrote reports whether e is an acknowledged write.
+func wrote(e *loadgen.Entry) bool {
+	return e.Outcome == loadgen.OK && e.Kind.Writes() && (e.Kind != loadgen.CAS || e.Swapped)
+}
+
 // ReadBack reads the written keys of a part, and adds the reads to it and to l.Final, even if it fails. It returns
 // those reads.
 func (l *Load) ReadBack(ctx context.Context, target loadgen.Target, part *check.History) (*loadgen.Trace, error) {
-	keys := part.WrittenKeys()
+	return l.read(ctx, target, part.WrittenKeys(), part)
+}
+
+// CheckSkipped reads the skipped keys back, and adds their lost writes to lost. It returns the reads, even if it fails.
+// began is as in [check.History].
+func (l *Load) CheckSkipped(
+	ctx context.Context, target loadgen.Target, s Skipped, began time.Duration, lost *check.LostReport,
+) (all []loadgen.Entry, _ error) {
+	w := l.options.Workload
+	for _, trace := range s.traces {
+		var keys []string
+		for e := range trace.Between(-loadgen.Forever, loadgen.Forever) {
+			if wrote(e) || e.Kind.Writes() && e.Outcome == loadgen.Unknown {
+				keys = []string{w.Key(e.Key)}
+				break
+			}
+		}
+		final := &check.History{Began: began}
+		reads, err := l.read(ctx, target, keys, final)
+		all = append(all, reads.Entries()...)
+		lost.Add(check.LostWritesOfKey(trace, w, final))
+		if err != nil {
+			return all, err
+		}
+	}
+	return all, nil
+}
+
+func (l *Load) read(
+	ctx context.Context, target loadgen.Target, keys []string, part *check.History,
+) (*loadgen.Trace, error) {
 	reads, next := loadgen.NewTrace(l.options.Seed, max(1, len(keys))), uint64(l.Trace.Len()+l.Final.Len())
 	err := loadgen.ReadBack(ctx, target, keys, next, readTimeout, l.options.Clock, loadgen.Tee(reads, l.Final))
 	part.AddFinal(reads, l.options.Workload)

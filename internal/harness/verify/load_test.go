@@ -12,7 +12,7 @@ import (
 func TestEachKeyIsInOneSmallPartOrSkipped(t *testing.T) {
 	for _, dist := range []loadgen.KeyDist{loadgen.KeysUniform, loadgen.KeysSequential} {
 		l := New(loadgen.Options{Workload: loadgen.Workload{KeyDist: dist}}, nil)
-		l.partOps, l.keyOpsMax = 100, 500
+		l.partOps, l.KeyOpsMax = 100, 500
 		for seq := range uint64(3000) {
 			key := (seq/3 + 1) * min(1, seq%3)
 			l.Trace.Record(&loadgen.Op{
@@ -26,9 +26,10 @@ func TestEachKeyIsInOneSmallPartOrSkipped(t *testing.T) {
 			}
 			return nil
 		})
-		if want := (Skipped{Keys: 1, Ops: 1000, Acked: 1000}); err != nil || skipped != want || ops != 2000 || keys != 1000 {
+		got := [...]int64{skipped.Keys, skipped.Ops, skipped.Acked}
+		if want := [...]int64{1, 1000, 1000}; err != nil || got != want || ops != 2000 || keys != 1000 {
 			t.Errorf("%s: got %d operations on %d keys, %+v and error %v, want 2000 on 1000 and %+v",
-				dist, ops, keys, skipped, err, want)
+				dist, ops, keys, got, err, want)
 		}
 	}
 }
@@ -44,7 +45,7 @@ func (s *countingStore) Put(block []byte) func() []byte {
 func TestHotKeyIsCopiedAtMostTwice(t *testing.T) {
 	store := &countingStore{}
 	l := New(loadgen.Options{Workload: loadgen.Workload{KeyDist: loadgen.KeysLatest}}, store)
-	l.partOps, l.keyOpsMax = 100, 500
+	l.partOps, l.KeyOpsMax = 100, 500
 	for seq := range uint64(20_000) {
 		l.Trace.Record(&loadgen.Op{Seq: seq, Kind: loadgen.Set, Key: []byte(l.options.Workload.Key(min(seq, 50)))})
 	}

@@ -194,7 +194,7 @@ func (f *flags) measure(ctx context.Context, s bench.Scenario, out, errOut io.Wr
 		return err
 	}
 	fmt.Fprintf(out, "%s\nreport: %s\n", rendered.Headline, rendered.Page)
-	if outcome.Interrupted || outcome.Summary.Verdict != result.VerdictOK {
+	if outcome.Interrupted || outcome.Summary.Verdict != result.VerdictOK || outcome.Summary.Unverified() {
 		for _, reason := range rendered.Reasons {
 			fmt.Fprintln(errOut, rendered.Stamp+":", reason)
 		}
