@@ -32,8 +32,9 @@
 //
 // ea6dfe55-results/probe.json is a copy of a probe that the release published in docs/peers/league/probes.
 //
-// Release dd7037bf has the same samples, except for the overview and the probe, whose formats it did not change. Its
-// results include one of raftmark bench, with a history. Its restored cluster skips log indexes.
+// Release dd7037bf has the same samples, except for the probe, whose format it did not change. Its results include one
+// of raftmark bench, with a history. Its restored cluster skips log indexes. dd7037bf-overview is the overview that it
+// published, without raw records. Release 46b49023 has all of these, and 46b49023-series, a run with a series.jsonl.
 //
 // The archive is compressed twice, because write-ahead logs are preallocated with zeros: 150 MB become 50 KB.
 //
@@ -51,7 +52,8 @@
 //	RAFTMARK_RECORD=/path/of/raftmark RAFTMARK_RECORD_AS=COMMIT go test -run 'TestRecord$' ./internal/testkit/stored
 //
 // TestRecordResults, with the same variables, records the results and system files. TestRecordOverview records an
-// overview, and needs an idle host. Add the commit to [All], and what the release reported to formats_test.go.
+// overview, and needs an idle host. TestRecordSeries records a long run. Add the commit to [All], and
+// what the release reported to formats_test.go.
 //
 // The raftmark binary cannot run a custom state machine, so the own-machine sample is recorded in a checkout of the
 // release:

@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
+	"github.com/raftmark/raftmark/internal/analysis/series"
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/commands/ab/report"
 	probe "github.com/raftmark/raftmark/internal/commands/probe/record"
@@ -29,11 +31,11 @@ import (
 // A sample is a set of files that an earlier release wrote, stored in testdata. The expected values in this file are
 // the values that those releases wrote or printed.
 
-// eachRecentSample runs test on the samples that the third and fourth releases wrote. Only these samples include a
+// eachRecentSample runs test on the samples that the third and later releases wrote. Only these samples include a
 // backup, a telemetry journal, a restored cluster and benchmark results.
 func eachRecentSample(t *testing.T, test func(t *testing.T, sample string)) {
 	t.Parallel()
-	for _, sample := range race.Pick([]string{Third, Fourth}, []string{Fourth}) {
+	for _, sample := range race.Pick([]string{Third, Fourth, Fifth}, []string{Fifth}) {
 		t.Run(sample, func(t *testing.T) {
 			t.Parallel()
 			test(t, sample)
@@ -103,9 +105,10 @@ func checkBackupIsRestored(t *testing.T, sample string) {
 		Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:0"}},
 		ClientListener: listen(t), AdminListener: listen(t),
 	}
+	last := map[string]raft.Index{Third: 46, Fourth: 46, Fifth: 45}[sample]
 	r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join("testdata", sample, backupFile)})
-	if err != nil || r.FromCluster != "stored" || r.FromClusterID.String() != want.ClusterID || r.Last.Index != 46 {
-		t.Fatalf("Restore returned %+v and error %v, want the sample's cluster and last index 46", r, err)
+	if err != nil || r.FromCluster != "stored" || r.FromClusterID.String() != want.ClusterID || r.Last.Index != last {
+		t.Fatalf("Restore returned %+v and error %v, want the sample's cluster and last index %d", r, err, last)
 	}
 	node := start(t, c)
 	address := leaderAddress(t, map[uint64]*server.Node{1: node})
@@ -126,25 +129,31 @@ func TestStoredJournalIsDecoded(t *testing.T) { eachRecentSample(t, checkJournal
 
 func checkJournalIsDecoded(t *testing.T, sample string) {
 	want := map[string]struct {
-		series  int
-		slowest time.Duration
-	}{Third: {11, 21887398}, Fourth: {12, 14315297}}[sample]
+		series      int
+		slowest     time.Duration
+		term, first uint64 // of the first write
+	}{Third: {11, 21887398, 2, 4}, Fourth: {12, 14315297, 2, 4}, Fifth: {15, 170988814, 1, 3}}[sample]
 	j, err := telemetry.Decode(sampleFile(t, sample, journalFile))
 	if err != nil || j.Node != 1 || !slices.Equal(j.Voters, []uint64{1, 2, 3}) || len(j.Series) != want.series ||
 		j.Slowest != want.slowest {
 		t.Fatalf("got journal %+v and error %v, want the recorded journal of node 1", j, err)
 	}
-	// The journal was recorded after 26 writes, at the log indexes 4 to 29. Each write added one mark (timed event) to
+	// The journal was recorded after 26 writes, at consecutive log indexes. Each write added one mark (timed event) to
 	// each of these series.
-	for _, kind := range []telemetry.Kind{telemetry.Acked, telemetry.Committed, telemetry.Wrote} {
+	kinds := []telemetry.Kind{telemetry.Acked, telemetry.Committed, telemetry.Wrote}
+	if sample == Fifth {
+		kinds[0] = telemetry.Applied // its followers sent a 27th acknowledgement
+	}
+	for _, kind := range kinds {
 		i := slices.IndexFunc(j.Series, func(s telemetry.Series) bool { return s.Kind == kind })
 		if i < 0 || len(j.Series[i].Marks) != 26 {
 			t.Fatalf("no series %s with 26 marks in %+v", kind, j.Series)
 		}
 		for n, m := range j.Series[i].Marks {
-			if m.Term != 2 || m.Index != uint64(4+n) || m.At < j.From || m.Until < m.At || m.Until > j.Now {
-				t.Errorf("series %s: mark %d is %+v, want term 2, index %d and times between %d and %d", kind, n, m, 4+n, j.From,
-					j.Now)
+			index := want.first + uint64(n)
+			if m.Term != want.term || m.Index != index || m.At < j.From || m.Until < m.At || m.Until > j.Now {
+				t.Errorf("series %s: mark %d is %+v, want term %d, index %d and times between %d and %d", kind, n, m,
+					want.term, index, j.From, j.Now)
 			}
 		}
 	}
@@ -194,13 +203,20 @@ func TestStoredOverviewIsRendered(t *testing.T) {
 func TestStoredResultIsRead(t *testing.T) {
 	race.SkipSequential(t)
 	t.Parallel()
-	dir := filepath.Join(unpackResults(t, Fourth), "standard")
+	// The headline has the write outage, the read outage, the median latency and the count of lost writes.
+	checkResultIsRead(t, Fourth, []string{"572 ms", "644 ms", "55.4 ms", "0 of 480"}, 1019,
+		[]int{112, 130, 13, 99, 13, 2, 4, 266})
+	checkResultIsRead(t, Fifth, []string{"5.30 s", "5.42 s", "639 ms", "0 of 2,878"}, 6457,
+		[]int{106, 92, 11, 95, 11, 2, 4, 260})
+}
+
+func checkResultIsRead(t *testing.T, sample string, headline []string, operations int, telemetryCounts []int) {
+	dir := filepath.Join(unpackResults(t, sample), "standard")
 	renderedReport, err := reports.RenderVectors(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The expected values are the write outage, the read outage, the median latency and the count of lost writes.
-	for _, want := range []string{"572 ms", "644 ms", "55.4 ms", "0 of 480"} {
+	for _, want := range headline {
 		if !strings.Contains(renderedReport.Headline, want) {
 			t.Errorf("the headline does not contain %q:\n%s", want, renderedReport.Headline)
 		}
@@ -209,8 +225,8 @@ func TestStoredResultIsRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(history.Ops) != 1019 {
-		t.Errorf("the history has %d operations, want 1019", len(history.Ops))
+	if len(history.Ops) != operations {
+		t.Errorf("the history has %d operations, want %d", len(history.Ops), operations)
 	}
 	recordings, err := diagnosis.Read(filepath.Join(dir, "telemetry.json.gz"))
 	if err != nil || len(recordings) != 1 {
@@ -218,8 +234,29 @@ func TestStoredResultIsRead(t *testing.T) {
 	}
 	r := recordings[0]
 	got := []int{r.Offered, r.Completed, r.Reads, r.Requests, len(r.ReadBody), len(r.Links), len(r.Nodes), len(r.Spans)}
-	if want := []int{112, 130, 13, 99, 13, 2, 4, 266}; !slices.Equal(got, want) {
-		t.Errorf("got telemetry counts %v, want %v", got, want)
+	if !slices.Equal(got, telemetryCounts) {
+		t.Errorf("got telemetry counts %v, want %v", got, telemetryCounts)
+	}
+}
+
+func TestStoredSeriesIsRead(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if err := Unpack(Fifth+seriesSuffix, dir); err != nil {
+		t.Fatal(err)
+	}
+	r, err := result.Open(filepath.Join(dir, "long"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	arms, err := series.Read(r)
+	if err != nil || len(arms) != 1 || len(arms[0]) != 32 {
+		t.Fatalf("got the intervals of %d arms and error %v, want one arm with 32", len(arms), err)
+	}
+	first := arms[0][0]
+	if first.Us() != 2013144 || first.NotOK != 30 || first.Slowest.Us() != 3767671 || first.SlowestLagUs != 2519 ||
+		len(first.Nodes) != 3 || first.Nodes[0].MemoryBytes != 128524288 || len(first.Activities) != 4 {
+		t.Errorf("got the first interval %+v, want the recorded values", first)
 	}
 }
 
@@ -272,7 +309,7 @@ func checkComparisonIsRead(t *testing.T, sample string) {
 	var got report.Report
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.DisallowUnknownFields()
-	wantMetricCount := map[string]int{Third: 13, Fourth: 19}[sample]
+	wantMetricCount := map[string]int{Third: 13, Fourth: 19, Fifth: 19}[sample]
 	if err := decoder.Decode(&got); err != nil || got.Outcome != ab.Inconclusive || len(got.Metrics) != wantMetricCount {
 		t.Fatalf("got report %+v and error %v, want an inconclusive report with all recorded metrics", got, err)
 	}

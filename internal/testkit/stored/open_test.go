@@ -23,7 +23,7 @@ const waitTimeout = time.Minute
 // eachSample runs test on an unpacked copy of every sample (the data directories that an earlier release wrote). The
 // samples differ only in their file formats, so under the race detector only the latest sample is tested.
 func eachSample(t *testing.T, test func(t *testing.T, dir string, want Want)) {
-	for _, sample := range race.Pick(All(), []string{Fourth}) {
+	for _, sample := range race.Pick(All(), []string{Fifth}) {
 		t.Run(sample, func(t *testing.T) {
 			t.Parallel()
 			dir, want := unpackSample(t, sample)

@@ -9,7 +9,10 @@ import (
 	"testing"
 )
 
-const resultsSuffix = "-results"
+const (
+	resultsSuffix = "-results"
+	seriesSuffix  = "-series"
+)
 
 // overviewParts maps the four benchmarks of "raftmark bench overview" to very short replacement scenarios. Only the
 // format of their results matters, not the measurements.
@@ -62,6 +65,15 @@ func TestRecordResults(t *testing.T) {
 	r.runBenchmark("ab/ab.json", "ab", "--base", r.program, "--new", r.program, "--budget", "8s", "--rounds", "6",
 		"--turn", "20ms", "--clients", "4", "--cpu-profile", "0s", "--quiet", "--output", "ab")
 	r.archiveExcept(append(scenarios, "raftmark", "standard/report")...)
+}
+
+// TestRecordSeries records the shortest run that has a series.jsonl.
+func TestRecordSeries(t *testing.T) {
+	r, scenarios := newResultRecorder(t, seriesSuffix)
+	r.write(filepath.Join(r.dir, "long.yaml"), "name: long\nruns: 1\nload: {rate: 20/s}\nwarmup: 1s\nsteady: 1m\n"+
+		"election: {min: 2s, max: 3s}\n")
+	r.runBenchmark("long/series.jsonl", "bench", "long.yaml", "--quiet", "--output", "long")
+	r.archiveExcept(append(scenarios, "raftmark", "long.yaml", "long/report", "long/history")...)
 }
 
 // TestRecordOverview is separate from TestRecordResults, because "raftmark bench overview" refuses to run on a busy

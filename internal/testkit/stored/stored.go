@@ -20,10 +20,11 @@ const (
 	Second = "5bacaed7"
 	Third  = "ea6dfe55"
 	Fourth = "dd7037bf"
+	Fifth  = "46b49023"
 )
 
 // All returns the names of all samples, oldest first.
-func All() []string { return []string{First, Second, Third, Fourth} }
+func All() []string { return []string{First, Second, Third, Fourth, Fifth} }
 
 const (
 	dataFile = "data.tar.gz.gz"
