@@ -111,12 +111,13 @@ func (f *family) lines() ([]metric, []*line) {
 	var metrics []metric
 	var all []*line
 	calls := f.calls()
+	ambiguous := f.ambiguous()
 	for at, e := range f.entries {
 		for i := range e.result.Summary.Arms {
 			arm := &e.result.Summary.Arms[i]
-			class, err := classOf(arm)
-			if err != nil { // unreachable: the configuration was decoded from JSON
-				continue
+			class := classOf(arm)
+			if ambiguous[class] {
+				class += arm.Name
 			}
 			for _, m := range measuredOf(arm) {
 				if !slices.Contains(metrics, m.metric) {
@@ -148,18 +149,18 @@ func (f *family) calls() label.Arms {
 	return label.Of(names)
 }
 
-// find returns the trend line for the given arm, metric and configuration class. It adds an empty line if there is
-// none.
+// find returns the trend line for the given metric and configuration class. If there is none, it adds an empty line
+// with the name of the arm.
 func find(all *[]*line, calls label.Arms, arm *result.Arm, metric, class string, results int) *line {
 	classes := 1
 	for _, c := range *all {
-		if c.metric != metric || c.arm != arm.Name {
+		if c.metric != metric {
 			continue
 		}
 		if c.class == class {
 			return c
 		}
-		if c.durability == arm.Durability {
+		if c.arm == arm.Name && c.durability == arm.Durability {
 			classes++
 		}
 	}

@@ -2,7 +2,6 @@ package site
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -15,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
@@ -113,14 +113,40 @@ func conditionsOf(r *result.Result) string {
 	return fmt.Sprintf("%s, GOMAXPROCS %d, placement %s, %s", hostOf(r), e.GOMAXPROCS, e.Placement, rest)
 }
 
-// classOf identifies the conditions of an arm: its durability and configuration, except the seed and number of runs.
-func classOf(arm *result.Arm) (string, error) {
-	config := maps.Clone(arm.Config)
-	for _, key := range []string{"description", "seed", "runs"} {
-		delete(config, key)
+// classOf identifies the conditions of an arm: its durability and effective settings. It leaves out the seed, the
+// amount of measurement, and the measurements without a trend, which are no-op trials and the in-process open loop.
+func classOf(arm *result.Arm) string {
+	settings := model.Settings(arm.Config)
+	maps.DeleteFunc(settings, func(key, _ string) bool {
+		return strings.HasPrefix(key, "open.") || slices.Contains([]string{
+			"description", "seed", "runs", "warmup", "steady", "faults", "trial.settle", "trial.watch", "saturation.time_max",
+		}, key)
+	})
+	class := fmt.Sprint(arm.Durability, settings) // sorts the keys
+	plans, _ := arm.Config["faults"].([]any)
+	for _, plan := range plans {
+		config, _ := plan.(map[string]any)
+		fault := model.Settings(config)
+		delete(fault, "trials")
+		if fault["kind"] != result.KindNoOp {
+			class += fmt.Sprint(fault)
+		}
 	}
-	data, err := json.Marshal(config) // sorts map keys, so the output is deterministic
-	return string(arm.Durability) + " " + string(data), err
+	return class
+}
+
+// ambiguous returns the classes that several arms of one result share. Only their names distinguish such arms.
+func (f *family) ambiguous() map[string]bool {
+	shared := map[string]bool{}
+	for _, e := range f.entries {
+		seen := map[string]bool{}
+		for i := range e.result.Summary.Arms {
+			class := classOf(&e.result.Summary.Arms[i])
+			shared[class] = shared[class] || seen[class]
+			seen[class] = true
+		}
+	}
+	return shared
 }
 
 // section plots the trends of the family. It returns no charts if no two results are comparable.

@@ -250,7 +250,7 @@ func (c *Comparison) checkLoss(arms []result.Arm) {
 
 type pair struct{ base, fresh *result.Arm }
 
-// pairArms matches arms by name. If both results have a single arm, it pairs those regardless of their names. It
+// pairArms matches each arm with its [counterpart]. If both results have a single arm, it always pairs those. It
 // returns a note for each unmatched arm.
 func pairArms(base, fresh *result.Result) (pairs []pair, notes []string) {
 	if len(base.Summary.Arms) == 1 && len(fresh.Summary.Arms) == 1 {
@@ -269,9 +269,50 @@ func pairArms(base, fresh *result.Result) (pairs []pair, notes []string) {
 	return pairs, notes
 }
 
-// counterpart returns the arm of other that corresponds to the named arm of r, or nil. The names may differ in letter
-// case if that is unambiguous in both results.
+// counterpart returns the arm of other that corresponds to the named arm of r, or nil. It has the same name or, among
+// the remaining arms, it is the only one that agrees in all settings that either result varies.
 func counterpart(r, other *result.Result, name string) *result.Arm {
+	if arm := namesake(r, other, name); arm != nil {
+		return arm
+	}
+	own := model.Settings(namesake(r, r, name).Config)
+	keys := append(variedKeys(r), variedKeys(other)...)
+	agreeing := func(in, opposite *result.Result) (arms []*result.Arm) {
+		for i := range in.Summary.Arms {
+			arm := &in.Summary.Arms[i]
+			settings := model.Settings(arm.Config)
+			differs := func(key string) bool { return settings[key] != own[key] }
+			if !slices.ContainsFunc(keys, differs) && namesake(in, opposite, arm.Name) == nil {
+				arms = append(arms, arm)
+			}
+		}
+		return arms
+	}
+	if arms := agreeing(other, r); len(keys) > 0 && len(arms) == 1 && len(agreeing(r, other)) == 1 {
+		return arms[0]
+	}
+	return nil
+}
+
+// variedKeys returns the keys of the settings in which the arms of a result differ.
+func variedKeys(r *result.Result) (keys []string) {
+	counts := map[[2]string]int{}
+	for i := range r.Summary.Arms {
+		for key, value := range model.Settings(r.Summary.Arms[i].Config) {
+			counts[[2]string{key, value}]++
+		}
+	}
+	for setting, arms := range counts {
+		if arms < len(r.Summary.Arms) {
+			keys = append(keys, setting[0])
+		}
+	}
+	return keys
+}
+
+// namesake returns the arm of other that has the name of an arm of r, or nil. The names may differ in letter case if
+// that is unambiguous in both results.
+func namesake(r, other *result.Result, name string) *result.Arm {
 	if i := slices.IndexFunc(other.Summary.Arms, func(a result.Arm) bool { return a.Name == name }); i >= 0 {
 		return &other.Summary.Arms[i]
 	}

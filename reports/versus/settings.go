@@ -2,16 +2,14 @@ package versus
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"net"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/choice"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // role classifies how a difference in a scenario key affects a comparison.
@@ -50,14 +48,13 @@ func roleOf(key string) role {
 
 // compareSettings compares the configurations of two arms, for all keys that have role r.
 func (all *changes) compareSettings(p pair, r role) {
-	was, now := map[string]string{}, map[string]string{}
-	flatten(was, "", p.base.Config)
-	flatten(now, "", p.fresh.Config)
+	was, now := model.Settings(p.base.Config), model.Settings(p.fresh.Config)
 	keys := maps.Clone(was)
 	maps.Copy(keys, now)
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		if roleOf(key) == r {
-			all.compare(key, cmp.Or(was[key], defaultOf(key), unset), cmp.Or(now[key], defaultOf(key), unset))
+			absent := cmp.Or(model.DefaultOf(key), unset)
+			all.compare(key, cmp.Or(was[key], absent), cmp.Or(now[key], absent))
 		}
 	}
 }
@@ -96,62 +93,6 @@ func sets(key, setting string) bool {
 
 // unset represents a value that is absent or zero. The two are equivalent, because a stored scenario omits most zeros.
 const unset = "(none)"
-
-// defaultOf returns the default value of a key that a stored scenario omits, or "" if the default is zero.
-func defaultOf(key string) string {
-	switch key {
-	case "node.reads":
-		return "index"
-	case "load.spacing":
-		return "poisson"
-	case "system":
-		return "raftmark"
-	case "closed.batch", "append_streams", "link.burst", "client_link.burst", "burst": // "burst" is a key within links
-		return "1"
-	}
-	return ""
-}
-
-// flatten adds the values of a nested configuration to a map, under dotted keys. It omits zeros and defaults.
-func flatten(into map[string]string, prefix string, config map[string]any) {
-	for name, value := range config {
-		if inner, ok := value.(map[string]any); ok {
-			flatten(into, prefix+name+".", inner)
-			continue
-		}
-		key, text := prefix+name, valueText(value)
-		if strings.HasPrefix(key, "node.") { // a node setting is stored as typed
-			text = choice.Match(text, "true", "false")
-		}
-		if !slices.Contains([]string{"0", "0s", "0B", "0B/s", "false", "[]", defaultOf(key)}, text) {
-			into[key] = text
-		}
-	}
-}
-
-// valueText writes a value in YAML's flow style.
-func valueText(value any) string {
-	var parts []string
-	switch value := value.(type) {
-	case nil:
-		return ""
-	case float64:
-		return strconv.FormatFloat(value, 'f', -1, 64)
-	case []any:
-		for _, item := range value {
-			parts = append(parts, valueText(item))
-		}
-		return "[" + strings.Join(parts, ", ") + "]"
-	case map[string]any:
-		set := map[string]string{}
-		flatten(set, "", value)
-		for _, key := range slices.Sorted(maps.Keys(set)) {
-			parts = append(parts, key+": "+set[key])
-		}
-		return "{" + strings.Join(parts, ", ") + "}"
-	}
-	return fmt.Sprint(value)
-}
 
 // compareService compares the servers of an external service, ignoring their order. Different hosts make the results
 // incomparable (condition). Different versions, or different ports on the same hosts, are only reported (variable).

@@ -1,0 +1,31 @@
+package site
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/testkit/stored"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+)
+
+func TestTrendsContinueThroughRenamedAndShortenedArms(t *testing.T) {
+	for part, renamed := range reporttest.RenamedArms() {
+		f := family{entries: []*entry{
+			{result: reporttest.ReleasedPart(t, stored.Fourth, part)},
+			{result: reporttest.ReleasedPart(t, stored.Fifth, part)},
+		}}
+		var got, want []string
+		for _, names := range renamed {
+			want = append(want, names[0])
+		}
+		_, lines := f.lines()
+		for _, l := range lines {
+			if l.count() == 2 {
+				got = append(got, l.arm)
+			}
+		}
+		if got = slices.Compact(got); !slices.Equal(got, want) {
+			t.Errorf("%s: got trends of %q, want %q", part, got, want)
+		}
+	}
+}

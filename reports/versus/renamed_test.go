@@ -1,0 +1,43 @@
+package versus_test
+
+import (
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/stored"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/versus"
+)
+
+func TestRenamedArmsAreMatchedByTheirSettings(t *testing.T) {
+	t.Parallel()
+	for part, renamed := range reporttest.RenamedArms() {
+		was := reporttest.ReleasedPart(t, stored.Fourth, part)
+		now := reporttest.ReleasedPart(t, stored.Fifth, part)
+		var wantForward, wantBackward []string
+		for _, names := range renamed {
+			wantBackward = append(wantBackward, names[0])
+			wantForward = append(wantForward, names[1])
+		}
+		check := func(base, fresh *result.Result, want []string) {
+			c, err := versus.Compare(base, []*result.Result{fresh}, versus.Options{})
+			if err != nil {
+				t.Fatalf("%s: %v", part, err)
+			}
+			var got []string
+			for i := range c.Rows {
+				got = append(got, c.Rows[i].Arm)
+			}
+			if got = slices.Compact(got); !slices.Equal(got, want) {
+				t.Errorf("%s: compared the arms %q, want %q", part, got, want)
+			}
+			reporttest.Contains(t, c.Text(), "!transport quic", "!transport tcp", "!raft.")
+		}
+		check(was, now, wantForward)
+		check(now, was, wantBackward)
+		_, text := compareOverviews(t, filepath.Dir(was.Dir), filepath.Dir(now.Dir))
+		reporttest.Contains(t, text, "!"+part+" is left out")
+	}
+}
