@@ -18,8 +18,9 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 	if p99 <= finding.LagMinUs {
 		return
 	}
+	limitUs := max(finding.LagMinUs, finding.LagShareMin*rttUs) // a longer delay is material for a round trip
 	invalid := func(why string) {
-		r.Report(finding.WireLate, finding.Values{"late_ms": p99 / 1000, finding.Detail: why})
+		r.Report(finding.WireLate, finding.Values{"late_ms": p99 / 1000, "limit_ms": limitUs / 1000, finding.Detail: why})
 	}
 	waited := observe.WaitedUs(r.Ops, r.SteadyFrom, r.SteadyTo)
 	switch {
