@@ -315,8 +315,10 @@ func (c *Clusters) Write(out *result.Writer) error {
 	errs := []error{c.WriteTelemetry(out)}
 	for _, arm := range c.Arms {
 		if steady := c.records[arm].steady; steady.Duration > 0 {
-			errs = append(errs, out.WritePercentiles("response-"+arm.FileName(), steady.Quotable().Response()),
-				out.WritePercentiles("service-"+arm.FileName(), steady.Quotable().Service()))
+			for _, name := range arm.ExportNames() {
+				errs = append(errs, out.WritePercentiles("response-"+name, steady.Quotable().Response()),
+					out.WritePercentiles("service-"+name, steady.Quotable().Service()))
+			}
 		}
 	}
 	return errors.Join(errs...)
