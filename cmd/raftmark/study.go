@@ -45,6 +45,7 @@ Finished measurements are kept in the output directory, so the same command resu
   raftmark study                          nine networks, in an hour and a half
 
 A larger --budget with the same directory adds rounds to the inconclusive networks.
+A study that release 0.1.0 or earlier began continues with its own networks and loads.
 The command prints the finding and the path of the page. raftmark report DIR renders the page again.
 Only one study at a time can use a directory.
 
@@ -69,13 +70,6 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 	if err := checkProgress(f.progress); err != nil {
 		return exit.Usage(err)
 	}
-	plan, err := f.plan(cmd.Flags().Changed)
-	if err != nil {
-		return exit.Usage(err)
-	}
-	if here, err := inLab(); !here {
-		return err
-	}
 	name := "network"
 	for _, flag := range []string{"rtt", "loss"} {
 		if cmd.Flags().Changed(flag) {
@@ -86,6 +80,13 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 		name += "-quick"
 	}
 	f.dir = cmp.Or(f.dir, filepath.Join("results", name))
+	plan, err := f.plan(cmd.Flags().Changed)
+	if err != nil {
+		return exit.Usage(err)
+	}
+	if here, err := inLab(); !here {
+		return err
+	}
 	interrupt.OutlivePipes()
 	show := newProgressView(cmd.ErrOrStderr(), f.progress, f.quiet)
 	err = study.Run(cmd.Context(), study.Options{
@@ -133,6 +134,9 @@ func (f *studyFlags) plan(given func(flag string) bool) (study.Plan, error) {
 		grid.Losses = []float64{f.loss}
 	}
 	plan := grid.Plan()
+	if !given("rtt") && !given("loss") && study.IsEarlier(f.dir) {
+		plan = study.Earlier(f.quick, f.budget > 0)
+	}
 	if f.budget > 0 {
 		plan = plan.WithBudget(f.budget)
 	}

@@ -73,3 +73,16 @@ func TestStudyRejectsNetworkOutOfBounds(t *testing.T) {
 		}
 	}
 }
+
+func TestStudyKeepsThePlanOfItsDirectory(t *testing.T) {
+	for _, cell := range []string{"128B-rtt10ms-loss0", "rtt10ms-loss0-capacity"} {
+		f := studyFlags{dir: t.TempDir(), quick: true}
+		if err := os.MkdirAll(filepath.Join(f.dir, study.CellsDir, cell), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		plan, err := f.plan(func(string) bool { return false })
+		if err != nil || plan.Cells[0].Name() != cell {
+			t.Errorf("got the plan %+v and error %v, want it to begin with %s", plan, err, cell)
+		}
+	}
+}

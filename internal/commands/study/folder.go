@@ -46,7 +46,11 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if stored, err := bench.ParseScenario(cell, has); err == nil && s.Budget > 0 {
+	stored, err := bench.ParseScenario(cell, has)
+	if err == nil && stored.Interleave == "" && s.Interleave == "runs" {
+		s.Interleave = "" // releases without that key always measured whole runs
+	}
+	if err == nil && s.Budget > 0 {
 		s.Budget = max(s.Budget, stored.Budget) // the cell may have had more than its share
 		if q := summary.Sequential; q != nil && (len(analysis.Open(q.Pairs)) == 0 || resumable(dir)) {
 			s.Budget = stored.Budget // it needs no more time, or Extend adds it

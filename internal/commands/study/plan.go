@@ -67,6 +67,9 @@ func (p Plan) WithBudget(budget time.Duration) Plan {
 
 // Name returns the name of the cell's directory.
 func (c Cell) Name() string {
+	if c.earlier() {
+		return fmt.Sprintf("%dB-rtt%s-loss%s", c.Load.PayloadBytes, c.RoundTrip, c.lossPercent())
+	}
 	return fmt.Sprintf("rtt%s-loss%s-%s", c.RoundTrip, c.lossPercent(), c.Load.Name)
 }
 
@@ -121,6 +124,9 @@ interleave: runs
 		s.Runs = min(s.Runs, capacityRuns)
 	case p.share > 0:
 		s.Budget = bench.Duration(p.share)
+	}
+	if c.earlier() {
+		c.restoreEarlier(&s)
 	}
 	return s, s.Axis("stack=" + strings.Join(c.Stacks, ","))
 }
