@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/contract"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
@@ -146,6 +147,7 @@ func TestEndToEndExperimentWithLeaderKill(t *testing.T) {
 			processesIn(t, dir))
 	}
 	checkToyResult(t, dir)
+	contract.Check(t, "run trials", contract.Result(t, dir))
 	checkMinimumLatency(t, dir)
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/contract"
 )
 
 // TestSaturationSearchEndToEnd runs a short search for the maximum sustainable rate on three real processes. It passes
@@ -36,6 +37,7 @@ func TestSaturationSearchEndToEnd(t *testing.T) {
 		t.Errorf("got verdict %s and safety report %+v, want a linearizable history with at least 300 writes, all verified",
 			outcome.Summary.Verdict, arm.Safety)
 	}
+	contract.Check(t, "run saturation", contract.Result(t, dir))
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)

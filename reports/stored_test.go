@@ -18,6 +18,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/testkit/contract"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/network"
@@ -61,10 +62,14 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 				t.Parallel()
 				dir := reporttest.Write(t, func(dir string) error { return os.CopyFS(dir, os.DirFS(sourceDir)) })
 				got := outputs{}
+				current := strings.HasPrefix(pattern, "../docs/")
 				if filepath.Base(path) == result.SummaryFile {
-					got.addResult(t, dir)
+					got.addResult(t, dir, current)
 				} else {
 					got.addNetworkStudy(t, dir)
+					if current {
+						contract.Check(t, "published study", contract.Charts(t, dir))
+					}
 				}
 				got.check(t, filepath.Base(sourceDir), artifacts)
 			})
@@ -72,7 +77,23 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 	}
 }
 
-func (o outputs) addResult(t *testing.T, dir string) {
+// TestStoredResultsKeepTheirData can check the contract of a scenario only if it has a published result.
+func TestScenariosOfTheContractArePublished(t *testing.T) {
+	if _, err := os.Stat("../docs/results"); err != nil {
+		t.Skip("docs/results is absent from a downloaded Go module")
+	}
+	for _, name := range contract.Published() {
+		if found, _ := filepath.Glob("../docs/results/*Z-" + name); len(found) == 0 {
+			t.Errorf("the scenario %s has no published result", name)
+		}
+	}
+}
+
+// completeResult is a stored result with all operations of several runs.
+const completeResult = "20261226T172033Z-standard"
+
+// addResult adds the outputs of a result. If the result is currently published, it also checks their names.
+func (o outputs) addResult(t *testing.T, dir string, current bool) {
 	t.Helper()
 	rendered, err := reports.RenderVectors(dir)
 	if err != nil {
@@ -87,7 +108,13 @@ func (o outputs) addResult(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.addExports(t, r)
+	exports := o.addExports(t, r)
+	if name := r.Manifest.Name; current && slices.Contains(contract.Published(), name) {
+		contract.Check(t, "published "+name, contract.Exports(t, exports), contract.Charts(t, filepath.Dir(rendered.Page)))
+	}
+	if strings.HasSuffix(t.Name(), completeResult) {
+		contract.Check(t, "raw data", contract.Charts(t, filepath.Dir(rendered.Page)))
+	}
 	effects, _ := analysis.Effects(r)
 	for _, e := range effects {
 		o["effects-"+e.Metric] += fmt.Sprintf("%s %s %s %s %.6g %s %s %s\n", e.At, e.Axis, e.From, e.To, e.Ratio,
@@ -111,7 +138,7 @@ func (o outputs) addNetworkStudy(t *testing.T, dir string) {
 }
 
 // addExports writes a copy of the result, and adds the export files (CSV and benchmark formats) of that copy to o.
-func (o outputs) addExports(t *testing.T, r *result.Result) {
+func (o outputs) addExports(t *testing.T, r *result.Result) (dir string) {
 	t.Helper()
 	w, err := result.Create(t.TempDir())
 	if err == nil {
@@ -126,6 +153,7 @@ func (o outputs) addExports(t *testing.T, r *result.Result) {
 	} {
 		o[name] = reporttest.Read(t, w.Dir(), name)
 	}
+	return w.Dir()
 }
 
 // addCharts adds the numeric cells of each chart's CSV file.

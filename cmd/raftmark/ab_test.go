@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/commands/ab/report"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/contract"
 )
 
 func TestABRejectsBadArguments(t *testing.T) {
@@ -71,6 +72,7 @@ func TestABComparesRealClusters(t *testing.T) {
 		t.Fatalf("got exit code %d and read error %v, want a complete report that matches the exit code\n%s%s", code, err,
 			stdout, stderr)
 	}
+	contract.Check(t, "run ab", contract.AB(t, dir))
 	for _, m := range got.Metrics {
 		mustBePositive := m.Name == ab.Messages || m.Name == ab.NetworkBytes || m.Name == ab.DiskUse ||
 			(m.Name == ab.CPU || m.Name == ab.Memory) && runtime.GOOS == "linux"

@@ -13,6 +13,8 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/internal/testkit/contract"
 	"github.com/raftmark/raftmark/internal/testkit/promise"
 	"github.com/raftmark/raftmark/server"
 )
@@ -53,6 +55,32 @@ func TestReleasedCommandsAndKeysStillExist(t *testing.T) {
 	if err := releasedNames.Broken(currentNames, nil); err != nil {
 		t.Error(err)
 	}
+}
+
+func TestReleasedPartsAndArmsAreStillMeasured(t *testing.T) {
+	scenarios, err := bench.Builtin()
+	if err != nil {
+		t.Fatal(err)
+	}
+	parts, err := new(overviewCommand).scenarios(newOverviewCommand(nil), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	for prefix, list := range map[string][]bench.Scenario{"": scenarios, "overview part ": parts} {
+		for _, s := range list {
+			arms, err := bench.Arms(s)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, arm := range arms {
+				for _, name := range metric.ArmNames(s.Name, arm.Name, arm.Scenario.Link.Delay.String(), arm.Scenario.Sync) {
+					names = append(names, prefix+s.Name+" arm "+name)
+				}
+			}
+		}
+	}
+	contract.Check(t, "plan", names)
 }
 
 // addCommands records a command, its flags and all of its subcommands in names.
