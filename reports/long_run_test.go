@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/series"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
@@ -71,6 +72,7 @@ func TestDayIsReportedWithItsTrendsAndWorstIntervals(t *testing.T) {
 }
 
 func TestFirstScreenOfThePublishedHour(t *testing.T) {
+	need.Checkout(t, "..")
 	t.Parallel()
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("../docs/results/20261231T164102Z-hour")); err != nil {

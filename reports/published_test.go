@@ -1,13 +1,12 @@
 package reports_test
 
 import (
-	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -18,11 +17,9 @@ const pageBytesMax = 300_000
 
 // For a result written by an earlier release, the report shows the same numbers as the result's stored summary.
 func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
+	need.Checkout(t, "..")
 	publishedSummaries, err := filepath.Glob(filepath.Join("..", "docs", "results", "*", result.SummaryFile))
 	if err != nil || len(publishedSummaries) == 0 {
-		if _, err := os.Lstat(filepath.Join("..", ".git")); errors.Is(err, fs.ErrNotExist) {
-			t.Skip("docs/results is absent from a downloaded Go module")
-		}
 		t.Fatalf("got %v, %v, want published results", publishedSummaries, err)
 	}
 	releaseSummaries, _ := filepath.Glob(filepath.Join("testdata", "ea6dfe55", "*", result.SummaryFile))

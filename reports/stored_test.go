@@ -19,6 +19,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/testkit/contract"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/network"
@@ -79,9 +80,7 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 
 // TestStoredResultsKeepTheirData can check the contract of a scenario only if it has a published result.
 func TestScenariosOfTheContractArePublished(t *testing.T) {
-	if _, err := os.Stat("../docs/results"); err != nil {
-		t.Skip("docs/results is absent from a downloaded Go module")
-	}
+	need.Checkout(t, "..")
 	for _, name := range contract.Published() {
 		if found, _ := filepath.Glob("../docs/results/*Z-" + name); len(found) == 0 {
 			t.Errorf("the scenario %s has no published result", name)

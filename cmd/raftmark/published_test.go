@@ -1,22 +1,20 @@
 package main
 
 import (
-	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // The files that "make site" renders are not committed, but may exist in a working tree. The test therefore takes the
 // list of committed files from SHA256SUMS instead of the file system.
 func TestPublishedResultsNeedOnlyCommittedFiles(t *testing.T) {
 	const dir = "../../docs/results"
+	need.Checkout(t, "../..")
 	checksums, err := os.ReadFile(filepath.Join(dir, "SHA256SUMS"))
-	if _, gitDirErr := os.Lstat("../../.git"); gitDirErr != nil && errors.Is(err, fs.ErrNotExist) {
-		t.Skip("a downloaded module has no published results")
-	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,8 +2,6 @@ package main
 
 import (
 	"bytes"
-	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/claims"
 	"github.com/raftmark/raftmark/reports/resulttest"
@@ -35,12 +34,7 @@ func documentFiles(t *testing.T) []string {
 // checksums of those results.
 func TestDocumentedNumbersMatchResults(t *testing.T) {
 	race.SkipSequential(t)
-	// Only a downloaded module, as opposed to a Git checkout, may lack the results.
-	if _, err := os.Lstat("../../.git"); errors.Is(err, fs.ErrNotExist) {
-		if _, err := os.Stat("../../docs/results"); errors.Is(err, fs.ErrNotExist) {
-			t.Skip("a downloaded module has no published results")
-		}
-	}
+	need.Checkout(t, "../..")
 	findings, err := claims.Check(documentFiles(t))
 	if err != nil {
 		t.Fatal(err)

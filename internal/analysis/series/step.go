@@ -18,7 +18,7 @@ const (
 	// correlationMax limits the estimated autocorrelation. A second change raises it to almost 1, which would hide a step
 	// of any size.
 	correlationMax = 0.9
-	// From grossFactor, a step between separated sides needs no standard error, which a short run overestimates.
+	// A step of at least grossFactor is significant if its sides do not overlap. A short run overestimates the noise.
 	grossFactor = 2
 )
 
@@ -46,8 +46,12 @@ func stepOf(intervals []Interval, value func([]Interval) float64, steady bool) *
 	}
 	before, after := median(logs[:at]), median(logs[at:])
 	size := math.Abs(after - before)
-	// The change must also separate the two ends of the run. Otherwise it is an episode.
-	remaining := math.Copysign(1, after-before) * (median(logs[len(logs)-sideMin:]) - median(logs[:sideMin]))
+	// A rise must last until the end of the run, and a fall must end below its start. Otherwise it belongs to an episode.
+	last := median(logs[len(logs)-sideMin:])
+	remaining := last - before
+	if after < before {
+		remaining = min(before, median(logs[:sideMin])) - last
+	}
 	noise := standardError(centered(logs[:at]), centered(logs[at:]))
 	gross := size >= math.Log(grossFactor) && separated(logs[:at], logs[at:])
 	significant := gross || size >= scoreMin*noise
@@ -98,11 +102,11 @@ func standardError(before, after []float64) float64 {
 	return math.Sqrt(variance) / (1 - correlation)
 }
 
-// separated reports whether the ranges of two samples are disjoint, without the extreme tenth of each.
+// separated reports whether the ranges of two samples are disjoint, without the extreme fifth of each.
 func separated(a, b []float64) bool {
 	a = slices.Sorted(slices.Values(a))
 	b = slices.Sorted(slices.Values(b))
-	below := func(low, high []float64) bool { return low[len(low)-1-len(low)/10] < high[len(high)/10] }
+	below := func(low, high []float64) bool { return low[len(low)-1-len(low)/5] < high[len(high)/5] }
 	return below(a, b) || below(b, a)
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
@@ -62,6 +63,7 @@ func TestStepsAreFoundAndNotInvented(t *testing.T) {
 		{"falls", jump(.3, .3), 0, .3, .3},
 		{"early", jump(.1, 3), 0, .1, 3},
 		{"late", jump(.9, 3), 0, .9, 3},
+		{"after a slow start", func(x float64) float64 { return jump(.5, 5)(x) / jump(.06, 5)(x) }, 0, .5, 5},
 		{"among spikes", jump(.5, 15), .02, .5, 15},
 		{"partly recovers", func(x float64) float64 { return jump(.4, 15)(x) / jump(.85, 3)(x) }, 0, .4, 15},
 	} {
@@ -86,6 +88,7 @@ func TestStepsAreFoundAndNotInvented(t *testing.T) {
 }
 
 func TestStepOfThePublishedHour(t *testing.T) {
+	need.Checkout(t, "../../..")
 	r, err := result.Open("../../../docs/results/20261231T164102Z-hour")
 	if err != nil {
 		t.Fatal(err)
@@ -118,5 +121,17 @@ func TestStepOfMemoryAndOfASparseQuantile(t *testing.T) {
 		if s := trend.Step; s == nil || trend.Direction != 1 || s.AtUs < 138e6 || s.AtUs > 150e6 {
 			t.Errorf("%s: got direction %d and the step %+v, want a rise at 150 s", name, trend.Direction, s)
 		}
+	}
+}
+
+func TestFillingCachesDoNotHideALaterStepOfMemory(t *testing.T) {
+	const minuteUs = 60e6
+	run := make([]Interval, 24*60)
+	for n := range run {
+		run[n].Span = Span{int64(n) * minuteUs, int64(n+1) * minuteUs}
+		run[n].Nodes = []Node{{1, 7, int64(100 * jump(10, 8)(float64(n)) * jump(180, 2)(float64(n))), 0}}
+	}
+	if s := TrendsOf(run).Memory[1].Step; s == nil || math.Abs(float64(s.AtUs)/minuteUs-180) > 12 {
+		t.Errorf("got the step %+v, want one after three hours", s)
 	}
 }

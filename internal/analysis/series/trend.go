@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"time"
 )
 
 // A trend is judged on Blocks consecutive parts of a run, because neighboring intervals are not independent.
@@ -18,6 +19,8 @@ const (
 	ChangeMin = 0.1
 	// FillShare is the initial fraction of a period in which a step of memory is attributed to caches that fill.
 	FillShare = 0.25
+	// FillTimeMax limits that initial time in a long period.
+	FillTimeMax = 15 * time.Minute
 )
 
 // Trend describes how a quantity changed during a run.
@@ -59,8 +62,8 @@ func TrendsOf(run []Interval, quantiles ...float64) Trends {
 
 // trendOf applies the Mann-Kendall test to the blocks, and estimates the change with the Theil-Sen slope. Neither
 // reacts to a single unusual block, such as the first one, in which caches fill. That test misses most steps, which
-// are therefore detected separately, after the initial fraction early of the period.
-func trendOf(intervals []Interval, early float64, value func([]Interval) float64) (t Trend, ok bool) {
+// are therefore detected separately, without the initial fillShare of the period.
+func trendOf(intervals []Interval, fillShare float64, value func([]Interval) float64) (t Trend, ok bool) {
 	if len(intervals) < Blocks*blockMin {
 		return t, false
 	}
@@ -88,10 +91,12 @@ func trendOf(intervals []Interval, early float64, value func([]Interval) float64
 	case kendall <= -kendallMin && change <= -ChangeMin:
 		t.Direction = -1
 	}
-	step := stepOf(intervals, value, t.Direction != 0)
-	if step != nil && float64(step.AtUs-t.FromUs) >= early*float64(t.Us()) {
-		t.Step = step
-		t.Direction = cmp.Compare(step.After, step.Before)
+	filledUs := t.FromUs + min(int64(fillShare*float64(t.Us())), FillTimeMax.Microseconds())
+	for len(intervals) > 0 && intervals[0].FromUs < filledUs {
+		intervals = intervals[1:]
+	}
+	if t.Step = stepOf(intervals, value, t.Direction != 0); t.Step != nil {
+		t.Direction = cmp.Compare(t.Step.After, t.Step.Before)
 	}
 	return t, true
 }

@@ -3,6 +3,7 @@ package need
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"slices"
 	"syscall"
 	"testing"
@@ -41,4 +42,15 @@ func LabGranted(tb testing.TB, capability string, err error) {
 	} else {
 		Granted(tb, capability, err)
 	}
+}
+
+// Checkout skips the test in a downloaded module, which has no published results. root is the module's directory.
+func Checkout(tb testing.TB, root string) {
+	tb.Helper()
+	for _, name := range []string{".git", "docs/results"} {
+		if _, err := os.Lstat(filepath.Join(root, name)); err == nil {
+			return
+		}
+	}
+	tb.Skip("a downloaded module has no published results")
 }

@@ -105,7 +105,7 @@ func (a arm) unacknowledged() string {
 			unknown += trials[i].Unknown
 		}
 	}
-	outcome := "failed, had an unknown outcome or got shed"
+	outcome := "failed, had an unknown outcome or were shed"
 	if unknown == notOK {
 		outcome = "had an unknown outcome during the faults"
 	}

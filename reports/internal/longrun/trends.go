@@ -82,8 +82,9 @@ func trendTable(arms []arm) *table.Table {
 	t := format.Table(fmt.Sprintf("Trends in the longest run. The period is divided into %d blocks. A trend is a "+
 		"change of at least %.0f%% that is either steady over the blocks (Mann-Kendall test, 1%% level), or a lasting "+
 		"step, with the medians before and after it. Noise can hide either. Latency excludes the faults. Memory covers "+
-		"a node's longest time without a restart or a change of role. Its steps in the first %.0f%% of that time are "+
-		"ignored, because caches fill.", series.Blocks, 100*series.ChangeMin, 100*series.FillShare), 4,
+		"a node's longest time without a restart or a change of role. Its steps in the first %.0f%% of that time, "+
+		"up to %.0f min, are ignored, because caches fill.",
+		series.Blocks, 100*series.ChangeMin, 100*series.FillShare, series.FillTimeMax.Minutes()), 4,
 		"arm", "quantity", "trend", "period", "first block", "last block")
 	for _, a := range arms {
 		for _, n := range append(latencyTrends(a.trends), memoryTrends(a.trends)...) {
