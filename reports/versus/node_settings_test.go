@@ -23,6 +23,9 @@ func TestDifferencesInNodeSettingsAreListed(t *testing.T) {
 		"log mem, not pebble; the nodes' machine mem, not pebble": arm("mem",
 			values{"raft.hold_max": "4ms", "machine": "mem"}, nil),
 		"the nodes' raft.hold_max (none), not 4ms": arm("pebble", values{}, nil), // nodes of an earlier release
+		"the nodes' GOGC 50, not 100": { // a transport benchmark
+			Config: base.Config, NodeSettings: []result.NodeSettings{{Runtime: values{"GOGC": "50"}}},
+		},
 		"": {Config: base.Config}, // a result of an earlier release
 	} {
 		got := changeTexts(variables(&result.Result{}, &result.Result{}, []pair{{base: base, fresh: fresh}}))

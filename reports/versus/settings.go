@@ -64,8 +64,8 @@ func (all *changes) compareSettings(p pair, r role) {
 func (all *changes) compareNodes(p pair) {
 	wasConfig, wasRuntime := analysis.NodeValues(*p.base)
 	nowConfig, nowRuntime := analysis.NodeValues(*p.fresh)
-	if len(wasConfig) == 0 || len(nowConfig) == 0 {
-		return
+	if len(wasConfig) == 0 || len(nowConfig) == 0 { // an earlier release, or a benchmark without nodes
+		wasConfig, nowConfig = nil, nil
 	}
 	keys, listed := maps.Clone(wasConfig), *all
 	maps.Copy(keys, nowConfig)
