@@ -115,17 +115,17 @@ const (
 	ciReasonsMax = 10 // maximum number of reasons in the entry's text
 )
 
-// judge adds the validity entries. Their values are chosen so that a comparison by ratio rates an invalid result as
-// infinitely worse than a valid one.
+// judge adds the validity entries. Their values are chosen so that a comparison by ratio rates an invalid or
+// unverified result as infinitely worse than a valid one.
 func (c *ciEntries) judge(s Summary) {
-	if s.Verdict == VerdictOK {
+	if s.Verdict == VerdictOK && !s.Unverified() {
 		c.smaller = append(c.smaller, ciEntry{Name: ciFaults, Unit: "faults"})
 		c.bigger = append(c.bigger, ciEntry{Name: ciHolds, Unit: "yes", Value: 1})
 		return
 	}
 	var reasons []string
 	for _, f := range s.Findings {
-		if f.Severity.Fails() {
+		if f.Severity.Fails() || f.unverified() {
 			reasons = append(reasons, f.Arm+": "+f.String())
 		}
 	}
@@ -134,6 +134,9 @@ func (c *ciEntries) judge(s Summary) {
 		reasons = append(reasons[:ciReasonsMax], fmt.Sprintf("and %d more", more))
 	}
 	why := string(s.Verdict)
+	if s.Verdict == VerdictOK {
+		why = "not fully verified"
+	}
 	if len(reasons) > 0 {
 		why += ": " + strings.Join(reasons, "; ")
 	}

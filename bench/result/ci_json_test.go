@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // The two JSON files for CI benchmark actions list entries that each have a unique name, a unit and a value. If the
@@ -64,6 +66,16 @@ func TestCIFilesListMeasurementsOnlyForValidResults(t *testing.T) {
 			got[0]["extra"] != wantReason {
 			t.Errorf("%s for an invalid result: got entries %v, want one entry with value %v and reason %q", name, got,
 				regressionValue, wantReason)
+		}
+	}
+}
+
+func TestUnverifiedHistoryFailsTheValidityEntries(t *testing.T) {
+	for _, code := range []FindingCode{finding.KeysSkipped, finding.LinearizabilityUndecided} {
+		var c ciEntries
+		c.judge(Summary{Verdict: VerdictOK, Findings: []Finding{{Code: code, Severity: SeverityWarning}}})
+		if c.smaller[0].Value != 1 || c.bigger[0].Value != 0 {
+			t.Errorf("%s: got %+v and %+v, want entries that fail", code, c.smaller, c.bigger)
 		}
 	}
 }

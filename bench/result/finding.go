@@ -117,10 +117,10 @@ func (s *Summary) Has(arm string, severity Severity) bool {
 
 // Unverified reports whether the linearizability check left a part of a history undecided. The measurements can still
 // be valid, but the result must not pass a gate.
-func (s *Summary) Unverified() bool {
-	return slices.ContainsFunc(s.Findings, func(f Finding) bool {
-		return f.Code == finding.KeysSkipped || f.Code == finding.LinearizabilityUndecided
-	})
+func (s *Summary) Unverified() bool { return slices.ContainsFunc(s.Findings, Finding.unverified) }
+
+func (f Finding) unverified() bool {
+	return f.Code == finding.KeysSkipped || f.Code == finding.LinearizabilityUndecided
 }
 
 // FindingsOf returns the findings of an arm, in the same order as [Arm.Validity].
