@@ -5,7 +5,7 @@
 //	                                               testdata/retired.txt ─┴─► Check ◄── the output of a current test
 //
 // Each line of COMMIT.txt is "subject: name". A file lists only what the other releases lack, and is never edited.
-// retired.txt has regular expressions for the lines that no longer hold, each below the reason and the replacement.
+// retired.txt has regular expressions for the lines that were retired, each below the reason and the replacement.
 //
 //	subject          recorded from                                   checked in
 //	plan             the built-in scenarios, and the overview        cmd/raftmark
