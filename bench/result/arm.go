@@ -1,0 +1,76 @@
+package result
+
+// Arm holds the measurements of one configuration.
+type Arm struct {
+	// Name lists the axes and their values, for example "transport=tcp,nodes=3".
+	Name       string         `json:"name"`
+	Durability Durability     `json:"durability"` // fsync, none or mem
+	Config     map[string]any `json:"config"`     // the effective scenario
+	// FloorUs is the estimated minimum commit latency: the sum of the calibrated medians of the client's round trip, the
+	// transport's round trip and one fsync. It is not a strict bound. It is null if a component was not calibrated.
+	FloorUs *float64 `json:"floor_us"`
+	// Steady summarizes the fault-free phases of all runs. It is null if the experiment has none.
+	Steady *Steady `json:"steady"`
+	// Closed has the results of an in-process, closed-loop benchmark, each from the run with the median throughput.
+	Closed []ClosedPoint `json:"closed"`
+	// Open has the results of an in-process, open-loop benchmark.
+	Open       []OpenPoint     `json:"open,omitempty"`
+	OpenRuns   [][]OpenPoint   `json:"open_runs,omitempty"`   // the open-loop results of each run
+	ClosedRuns [][]ClosedPoint `json:"closed_runs,omitempty"` // the closed-loop results of each run
+	// Saturation is the result of a search for the maximum rate, or null.
+	Saturation *Saturation    `json:"saturation"`
+	Faults     []FaultSummary `json:"faults"` // one per fault kind
+	// StagesUs is the time from the proposal to each stage of a commit, in the steady phase.
+	StagesUs map[string]Quantiles `json:"stages_us"`
+	// StageGroups splits the commit latency into stages, for several latency percentiles.
+	StageGroups []StageGroup `json:"stage_groups,omitempty"`
+	// StageClock is the accuracy of the stage timestamps across nodes.
+	StageClock *StageClock `json:"stage_clock,omitempty"`
+	LogWrites  *LogWrites  `json:"log_writes,omitempty"` // synced log writes per commit
+	// Courses has one entry per run of an operational scenario.
+	Courses []Course `json:"courses,omitempty"`
+	// Coverage is set only for a safety search.
+	Coverage []FaultCoverage `json:"coverage,omitempty"`
+	// SteadyRuns summarizes the steady phase of each run, if there are several runs.
+	SteadyRuns []SteadyRun `json:"steady_runs,omitempty"`
+	// SteadySteps has each step of each run, if the load schedule has steps.
+	SteadySteps []SteadyStep `json:"steady_steps,omitempty"`
+	Exchange    *Exchange    `json:"exchange,omitempty"` // transport benchmark results
+	Usage       []NodeUsage  `json:"usage,omitempty"`    // one per run and node
+	// NodeSettings has the settings that the raftmark nodes reported. It is empty in older results.
+	NodeSettings []NodeSettings `json:"node_settings,omitempty"`
+	// Leaders has one entry per run in which the leader is known.
+	Leaders []RunLeader `json:"leaders,omitempty"`
+	// Wire is the network cost per commit in the steady phases.
+	Wire *WirePerCommit `json:"wire,omitempty"`
+	// Network has one entry per run if the placement is netns.
+	Network []Network `json:"network,omitempty"`
+	Safety  Safety    `json:"safety"` // results of the safety checks
+	// Errors has the failed and unknown operations of all phases, grouped by their reply, most frequent first.
+	Errors []ErrorGroup `json:"errors,omitempty"`
+	// Validity has one sentence for each of the arm's findings. Warnings begin with "warning: " and notes with
+	// "note: ". The wording may change, so programs should read Summary.Findings.
+	Validity []string `json:"validity"`
+}
+
+// ErrorGroup counts the unsuccessful operations whose errors differ only in keys and numbers.
+type ErrorGroup struct {
+	Outcome string `json:"outcome"` // failed or unknown
+	N       int64  `json:"n"`       // operations in all phases
+	Steady  int64  `json:"steady"`  // operations in the steady phases
+	Example string `json:"example"` // the first error, truncated and without secrets
+}
+
+// Reasons returns the lines of Validity that are neither warnings nor notes.
+func (a *Arm) Reasons() (reasons []string) {
+	for _, text := range a.Validity {
+		if severity, _ := cutSeverity(text); severity.Fails() {
+			reasons = append(reasons, text)
+		}
+	}
+	return reasons
+}
+
+// MeasuredAgain is the prefix of the Validity line that reports a discarded and repeated run. The matching finding has
+// the code "measured-again".
+const MeasuredAgain = "note: measured again: "

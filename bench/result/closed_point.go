@@ -1,0 +1,33 @@
+package result
+
+import (
+	"github.com/raftmark/raftmark/internal/metric"
+)
+
+// ClosedPoint is the result of an in-process, closed-loop benchmark at one concurrency and payload size.
+type ClosedPoint struct {
+	Proposers    int      `json:"proposers"`        // concurrent proposers
+	Batch        int      `json:"batch,omitempty"`  // commands per proposal; omitted if 1
+	Active       int      `json:"active,omitempty"` // proposers started under closed.saturate
+	PayloadBytes int      `json:"payload_bytes"`
+	PerS         float64  `json:"per_s"`             // commands committed per second
+	N            int64    `json:"n"`                 // commands that were timed
+	P50Us        float64  `json:"p50_us"`            // the median service time
+	P99Us        *float64 `json:"p99_us"`            // null if the sample is too small
+	CPUUsPerOp   float64  `json:"cpu_us_per_op"`     // process-wide CPU time
+	AllocsPerOp  float64  `json:"allocs_per_op"`     // process-wide heap allocations
+	Failed       int64    `json:"failed,omitempty"`  // failed proposals, including the warm-up
+	Failure      string   `json:"failure,omitempty"` // the first error
+	// Disturbed is set if other processes kept the host busy. PerS is then a lower bound, and times are upper bounds.
+	Disturbed bool `json:"disturbed,omitempty"`
+	// Why is a human-readable reason if the measurement is invalid. If N is 0, nothing was committed.
+	Why string `json:"why,omitempty"`
+}
+
+// measured returns the metrics available for p. If nothing was committed, only the throughput is available.
+func (p *ClosedPoint) measured() []metric.Field {
+	if p.N == 0 {
+		return metric.Closed.Family(metric.Throughput)
+	}
+	return metric.Closed.Fields()
+}

@@ -1,0 +1,59 @@
+package finding
+
+// loadKinds are the findings about the load.
+var loadKinds = []Kind{
+	{Code: RateNotAchieved, Severity: invalid, Symptom: true, Advice: adviceErrors,
+		Message: "achieved {achieved_per_s:1} of {offered_per_s:1} ops/s offered, below {min_percent:0}%",
+		old:     []string{"achieved {achieved_per_s:1}/s of {offered_per_s:1}/s offered: below {min_percent:0} %"}},
+	{Code: NotAcknowledged, Severity: invalid, Symptom: true, Advice: adviceErrors,
+		Message: "{operations:0} of {offered:0} operations were not acknowledged: {failed:0} failed, {unknown:0} " +
+			"ended unknown, {shed:0} were shed",
+		old: []string{
+			"{shed:0} operations of the steady phase were shed",
+			"{failed:0} operations failed and {unknown:0} ended unknown",
+			"{failed:0} operations failed, {unknown:0} ended unknown and {shed:0} were shed",
+		}},
+	{Code: NoneAcknowledged, Severity: invalid, Symptom: true, Advice: adviceErrors,
+		Message: "none of {offered:0} operations was acknowledged"},
+	{Code: LatencyDrift, Severity: invalid, Symptom: true,
+		Message: "latency was not steady: the median response time went from {first_ms:d} in the first half to " +
+			"{second_ms:d} in the second",
+		Advice: "If latency fell, lengthen the warm-up. If it rose, a queue was growing: lower the rate. " +
+			"CPU steal can cause either.",
+		old: []string{
+			"the steady phase was not steady: the median response went from {first_ms:d} in its first half to " +
+				"{second_ms:d} in its second",
+			"a growing backlog: the median response went from {first_ms:d} in its first half to {second_ms:d} in " +
+				"its second",
+		}},
+	{Code: TailAboveLimit, Severity: note,
+		Message: "p99 {p99_us:0} µs is above the limit of {limit_us:0} µs",
+		old:     []string{"p99 {p99_us:0} µs is above {limit_us:0} µs"}},
+	{Code: TooFewOperations, Severity: invalid,
+		Message: "{operations:0} operations are too few for a p99",
+		Advice:  "Raise the rate or measure for longer.",
+		old:     []string{"only {operations:0} operations were due: no p99"}},
+	{Code: FirstRateMissed, Severity: overload,
+		Message: "the first rate of the search, {rate}, was not sustained",
+		Advice:  "Lower saturation.from, or raise saturation.slo_p99.",
+		old:     []string{"the first rate, {rate}, was not held"}},
+	{Code: RateNotSustained, Severity: overload,
+		Message: "no arm sustained this rate",
+		Advice:  "Remove the rate from open.rates, or lower it.",
+		old:     []string{"no system held it"}},
+	{Code: TailCliff, Severity: warning,
+		Message: "the p99.9 is {ratio:2} times the p99, above {limit:g}",
+		Advice:  "The system stalls occasionally. Look for compactions, snapshots or garbage collection."},
+	{Code: ClosedLoopStalled, Severity: invalid,
+		Message: "the closed loop stalled",
+		Advice:  "Check that the system elects a leader. If it is only slow, lengthen closed.duration.",
+		old:     []string{"nothing was committed within the measured time", "commands were not answered within"}},
+	{Code: ConcurrencyLimit, Severity: warning,
+		Message: "the closed loop may be limited by its {clients:0} clients and not by the system: the median service " +
+			"time is only {ratio:1} times the minimum",
+		Advice: "To measure the capacity, use more clients, or set closed.saturate."},
+	{Code: ProposalsFailed, Severity: warning,
+		Message: "{failed:0} proposals failed and were retried; first error",
+		Advice:  "Their latency includes the retries. The usual cause is a leader change under load.",
+		old:     []string{"{failed:0} proposals failed, the first with"}},
+}
