@@ -6,39 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/analysis/stacks"
 	codes "github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
-
-// method returns the method section of a page of ratios.
-func (s *Study) method() page.Section {
-	first := s.cells[0].Study
-	rule := "the p99 of each run, or its p95 if runs have too few writes for a p99. " + stats.Method
-	correction := "The correction covers the networks of one stack and payload, not all stacks and payloads together."
-	if s.paired() {
-		rule = "the mean latency of the slowest 1% of each run. " + analysis.Method(first.Result)
-		correction = "The correction covers the comparisons within one network, not all networks together."
-	}
-	items := []string{
-		"All stacks of a network are measured in interleaved order, each on a fresh cluster." + s.load(),
-		"Each stack is compared with " + words(s.plainTCP()) + " in the same network, by " + rule,
-		correction,
-		"A stack is overloaded if any of its runs fell behind the offered rate. Its latencies are then lower bounds, " +
-			"so it can be worse than another stack, but not better or equivalent.",
-	}
-	if !s.paired() {
-		items = append(items,
-			"The leader's process is killed, so its kernel still resets connections. A lost host is silent.")
-	}
-	return s.methodSection(items...)
-}
 
 // methodSection returns the section on how the study was measured and how to reproduce it, with the given rules.
 func (s *Study) methodSection(rules ...string) page.Section {

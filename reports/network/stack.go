@@ -104,3 +104,11 @@ func spaced(duration string) string {
 	}
 	return milliseconds(float64(d) / float64(time.Microsecond))
 }
+
+// stack returns the named stack, or nil if it was not measured in this network.
+func (c *cell) stack(name string) *stack {
+	if i := slices.IndexFunc(c.stacks, func(st *stack) bool { return st.name == name }); i >= 0 {
+		return c.stacks[i]
+	}
+	return nil
+}
