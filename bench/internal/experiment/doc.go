@@ -5,5 +5,6 @@
 //
 // With a budget, [Experiment.EachRound] continues until [Experiment.Pairs] has no open comparison.
 //
-// In interleaved slices, the runs of a round execute concurrently, and each passes its [Load] to [Seat.TakeTurns].
+// In interleaved slices, the runs of a round execute concurrently, and each passes its [Load] to
+// [Participant.TakeTurns].
 package experiment

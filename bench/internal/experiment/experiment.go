@@ -49,8 +49,9 @@ type Experiment struct {
 	// Runs is the total number of runs, for progress reports. Each arm's runs count separately, unless a single run
 	// measures all arms.
 	Runs int
-	// Again is the number of runs that may still be repeated because of host interference. A round in slices counts once.
-	Again int
+	// RepeatsLeft is the number of runs that may still be repeated because of host interference.
+	// A round in slices counts once.
+	RepeatsLeft int
 	// Host monitors the host. It is nil unless the nodes are descendants of this process.
 	Host *hostwatch.Meter
 	// Measured holds the host monitor's samples for the measurements that were not discarded.
@@ -77,10 +78,10 @@ func (e *Experiment) Paired() bool { return len(e.Arms) > 1 && scenario.Paired(e
 var ErrAgain = errors.New("the run will be repeated")
 
 // Replace reports whether a run should be repeated because of host interference, which the parameter why describes. If
-// so, it decrements e.Again and adds a note to the arm. summary describes the measurements of the discarded run, for
+// so, it decrements e.RepeatsLeft and adds a note to the arm. summary describes the discarded measurements, for
 // that note. Runs that took turns in slices are repeated together, and record one after another once Replace returns.
 func (e *Experiment) Replace(arm *Arm, run int, why []result.Finding, summary string, values finding.Values) bool {
-	if s := arm.Seat; s != nil {
+	if s := arm.Participant; s != nil {
 		if s.leave(why, false, false); s.group.abandoned() {
 			return true
 		}
@@ -99,10 +100,10 @@ func (e *Experiment) Replace(arm *Arm, run int, why []result.Finding, summary st
 
 // spendRepeat reports whether there is a reason to repeat a run, and a repeat left for it.
 func (e *Experiment) spendRepeat(why []result.Finding) bool {
-	if e.Again == 0 || len(why) == 0 {
+	if e.RepeatsLeft == 0 || len(why) == 0 {
 		return false
 	}
-	e.Again--
+	e.RepeatsLeft--
 	e.Progress.Note("repeating the run: %s", observe.Messages(why))
 	return true
 }
@@ -118,7 +119,7 @@ func (e *Experiment) AddMeasured(w hostwatch.Window) {
 
 // Note reports a message about an arm's current run.
 func (e *Experiment) Note(arm *Arm, format string, args ...any) {
-	if arm.Seat != nil { // the progress line names no single arm
+	if arm.Participant != nil { // the progress line names no single arm
 		format, args = "%s  "+format, append([]any{arm.Name}, args...)
 	}
 	e.Progress.Note(format, args...)
@@ -128,16 +129,16 @@ func (e *Experiment) Note(arm *Arm, format string, args ...any) {
 func (e *Experiment) DataDir() string { return filepath.Join(e.Dir, dataDir) }
 
 // InDir calls do with a data directory for one run, and removes the directory if do reports success.
-func (e *Experiment) InDir(name string, do func(dir string) (well bool, err error)) error {
+func (e *Experiment) InDir(name string, do func(dir string) (succeeded bool, err error)) error {
 	dir := filepath.Join(e.DataDir(), name)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("create the run's data directory: %w", err)
 	}
-	well, err := do(dir)
+	succeeded, err := do(dir)
 	if e.Service != nil { // a service stores its data elsewhere
 		return errors.Join(err, os.RemoveAll(dir))
 	}
-	if err != nil || !well {
+	if err != nil || !succeeded {
 		if e.Hosts != nil {
 			err = errors.Join(err, e.Hosts.Keep())
 		}
@@ -180,8 +181,8 @@ type Arm struct {
 
 	// KeepData is set by a run to keep the nodes' logs and data in the result directory.
 	KeepData bool
-	// Seat is set during a run that takes turns with those of other arms.
-	Seat *Seat `memento:"-"`
+	// Participant is set during a run that takes turns with those of other arms.
+	Participant *Participant `memento:"-"`
 	// sliced is what the earlier rounds in slices have shown.
 	sliced sliceHistory
 	// long makes the next run long enough to show rare stalls; see [analysis.LongRunOperations].

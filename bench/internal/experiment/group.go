@@ -137,8 +137,8 @@ type group struct {
 
 	mu      sync.Mutex
 	changed sync.Cond
-	active  int     // runs that may still take turns
-	waiting []*Seat // runs that wait for their turns
+	active  int            // runs that may still take turns
+	waiting []*Participant // runs that wait for their turns
 	slicing slicing
 
 	disturbed []result.Finding // host interference for which all runs are repeated
@@ -149,8 +149,8 @@ type group struct {
 	culprit    *Arm             // the arm that caused it
 }
 
-// Seat is the place of one run in a round that is measured in slices.
-type Seat struct {
+// Participant is one run in a round that is measured in slices.
+type Participant struct {
 	group    *group
 	arm      *Arm
 	previous <-chan struct{} // closed when the previous arm has recorded its run
@@ -165,13 +165,13 @@ func (g *group) run(ctx context.Context, arms []*Arm, number int, run RunFunc) (
 	previous := make(chan struct{})
 	close(previous)
 	for i, arm := range arms {
-		seat, done := &Seat{group: g, arm: arm, previous: previous}, make(chan struct{})
-		arm.Seat, previous = seat, done
+		participant, done := &Participant{group: g, arm: arm, previous: previous}, make(chan struct{})
+		arm.Participant, previous = participant, done
 		go func() {
 			defer close(done)
 			again[i], errs[i] = g.e.runOnce(ctx, arm, number, run)
-			seat.leave(nil, !again[i], errs[i] != nil)
-			if arm.Seat = nil; !again[i] && errs[i] == nil && g.slicing.slice > 0 && !has(finding.InSlices)(arm) {
+			participant.leave(nil, !again[i], errs[i] != nil)
+			if arm.Participant = nil; !again[i] && errs[i] == nil && g.slicing.slice > 0 && !has(finding.InSlices)(arm) {
 				arm.Report(finding.InSlices, 0, finding.Values{"slice_ms": g.slicing.slice, "lead_ms": g.slicing.lead})
 			}
 		}()
@@ -182,7 +182,7 @@ func (g *group) run(ctx context.Context, arms []*Arm, number int, run RunFunc) (
 
 // TakeTurns waits for the other runs, and measures the load in turns with theirs. If it returns false, the round was
 // abandoned, and the caller must return [ErrAgain] unless it has found a violation of safety.
-func (s *Seat) TakeTurns(l Load) (complete bool, err error) {
+func (s *Participant) TakeTurns(l Load) (complete bool, err error) {
 	g := s.group
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -204,21 +204,21 @@ func (g *group) abandoned() bool { return g.failed || g.misleading != nil }
 
 // takeTurns measures the waiting runs, and releases them.
 func (g *group) takeTurns() {
-	seats := g.waiting
+	participants := g.waiting
 	if !g.abandoned() {
 		var loads []Load
-		for _, s := range seats {
+		for _, s := range participants {
 			loads = append(loads, *s.load)
 		}
 		slicing, i, err := takeTurns(g.random, loads)
 		if m, ok := errors.AsType[*MisleadingError](err); ok {
-			g.misleading, g.culprit = m, seats[i].arm
+			g.misleading, g.culprit = m, participants[i].arm
 		} else if err != nil {
-			seats[i].err, g.failed = err, true
+			participants[i].err, g.failed = err, true
 		}
 		g.slicing = slicing
 	}
-	for _, s := range seats {
+	for _, s := range participants {
 		s.load = nil
 	}
 	g.waiting = nil
@@ -227,14 +227,14 @@ func (g *group) takeTurns() {
 
 // Keep replaces [Experiment.Replace] for a run that must be recorded, because it failed or violated safety. It does
 // nothing if s is nil.
-func (s *Seat) Keep(failed bool) {
+func (s *Participant) Keep(failed bool) {
 	if s != nil {
 		s.leave(nil, true, failed)
 	}
 }
 
 // leave ends the run's turns, and waits until all runs have left and the earlier ones are recorded.
-func (s *Seat) leave(disturbed []result.Finding, recorded, failed bool) {
+func (s *Participant) leave(disturbed []result.Finding, recorded, failed bool) {
 	g := s.group
 	g.mu.Lock()
 	if !s.left {

@@ -48,8 +48,8 @@ func (s *sliceScript) run(_ context.Context, arm *Arm, number int, _ string) err
 	if err := s.startErr[arm.Name]; err != nil {
 		return err
 	}
-	if arm.Seat != nil {
-		_, err := arm.Seat.TakeTurns(Load{
+	if arm.Participant != nil {
+		_, err := arm.Participant.TakeTurns(Load{
 			Length: 480 * ms, WarmUp: func() (time.Duration, error) { return s.latency, nil },
 			Slice: func(_, length time.Duration) (time.Duration, error) {
 				s.log += arm.Name
@@ -211,7 +211,7 @@ func TestUnsuitableScenarioIsMeasuredInWholeRuns(t *testing.T) {
 
 func TestBrokenRoundIsRepeatedForAllArms(t *testing.T) {
 	s := newSliceScript(t)
-	s.Again, s.latency, s.disturbed = 1, 50*ms, func(arm string) bool { return arm == "b" }
+	s.RepeatsLeft, s.latency, s.disturbed = 1, 50*ms, func(arm string) bool { return arm == "b" }
 	err := s.EachRun(t.Context(), s.run)
 	if err != nil || len(s.log) != 9 || !strings.HasSuffix(s.log, "ABC") || !s.allHave(finding.MeasuredAgain) {
 		t.Errorf("got %q and error %v, want two cycles, of which the second is recorded, and a note for each arm", s.log, err)

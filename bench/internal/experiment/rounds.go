@@ -180,8 +180,8 @@ func (e *Experiment) runTogether(
 		e.idle()
 	}
 	if e.Pairs != nil {
-		if e.Again = 1; e.givesUp(number) {
-			e.Again = 0
+		if e.RepeatsLeft = 1; e.givesUp(number) {
+			e.RepeatsLeft = 0
 		}
 	}
 	started, name := time.Now(), arms[0].Name

@@ -98,7 +98,7 @@ func TestRunsAreNotRepeatedIfFirstRoundUsesHalfTheBudget(t *testing.T) {
 		e.Scenario.Budget = scenario.Duration(time.Hour)
 		repeatableByRound := make([]bool, 2)
 		err := e.EachRun(t.Context(), func(_ context.Context, _ *Arm, round int, _ string) error {
-			repeatableByRound[round-1] = e.Again > 0
+			repeatableByRound[round-1] = e.RepeatsLeft > 0
 			return nil
 		})
 		if err != nil || !slices.Equal(repeatableByRound, want) {

@@ -54,12 +54,14 @@ func newClosedLoop(p proposer, n, batch, payload int, saturate bool) *closedLoop
 	return loop
 }
 
-// measure applies the load, in slices if seat is not nil. The measurement starts after the warm-up and lasts for
+// measure applies the load, in slices if participant is not nil. The measurement starts after the warm-up and lasts for
 // duration. Throughput counts the commands applied in that window. Latency covers all commands proposed in it, so that
 // the slowest are included. Failed commands are counted and retried, and cause no error.
-func (l *closedLoop) measure(ctx context.Context, seat *experiment.Seat, warmup, duration time.Duration) error {
-	if seat != nil {
-		return l.inSlices(ctx, seat, warmup, duration)
+func (l *closedLoop) measure(
+	ctx context.Context, participant *experiment.Participant, warmup, duration time.Duration,
+) error {
+	if participant != nil {
+		return l.inSlices(ctx, participant, warmup, duration)
 	}
 	_, err := l.turn(ctx, warmup, duration, closedDrainMax)
 	return err

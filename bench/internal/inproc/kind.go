@@ -196,7 +196,8 @@ func (k *Kind) runClosed(ctx context.Context, arm *experiment.Arm, number int, s
 		for _, n := range closed.Proposers {
 			k.Progress.Phase(fmt.Sprintf("%d proposers, %s", n, payload), 0, 0)
 			loop := newClosedLoop(system, n, max(1, closed.Batch), int(payload), closed.Saturate)
-			if err := loop.measure(ctx, arm.Seat, time.Duration(closed.Warmup), time.Duration(closed.Duration)); err != nil {
+			warmup, duration := time.Duration(closed.Warmup), time.Duration(closed.Duration)
+			if err := loop.measure(ctx, arm.Participant, warmup, duration); err != nil {
 				return err
 			}
 			point, queueing := loop.result()

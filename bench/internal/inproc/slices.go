@@ -16,14 +16,16 @@ var errAbandoned = errors.New("the round was abandoned")
 const probeLength = 50 * time.Millisecond
 
 // inSlices measures the loop in turns with the other arms of the round. All their nodes run in this process.
-func (l *closedLoop) inSlices(ctx context.Context, seat *experiment.Seat, warmup, duration time.Duration) error {
+func (l *closedLoop) inSlices(
+	ctx context.Context, participant *experiment.Participant, warmup, duration time.Duration,
+) error {
 	served := func(err error) error {
 		if err == nil && (l.unanswered || l.failed > 0) {
 			return &experiment.MisleadingError{Why: "commands failed", Stalled: true}
 		}
 		return err
 	}
-	complete, err := seat.TakeTurns(experiment.Load{
+	complete, err := participant.TakeTurns(experiment.Load{
 		Length: duration, PIDs: []int{os.Getpid()},
 		WarmUp: func() (time.Duration, error) {
 			_, err := l.turn(ctx, warmup, probeLength, closedDrainMax)

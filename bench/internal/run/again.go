@@ -17,9 +17,9 @@ import (
 // again reports whether a run must be repeated because of host interference. A run with a safety violation is never
 // repeated, and neither is one that failed with err. A long run is kept too, because a repeat would also be disturbed.
 func (c *Clusters) again(arm *experiment.Arm, r *Run, err error) bool {
-	long := r.seat == nil && len(r.abandoned) == 0 && r.To-r.from >= series.LongRun
+	long := r.participant == nil && len(r.abandoned) == 0 && r.To-r.from >= series.LongRun
 	if err != nil || long || slices.ContainsFunc(r.Findings, experiment.Unsafe) {
-		arm.Seat.Keep(err != nil)
+		arm.Participant.Keep(err != nil)
 		return false
 	}
 	why := r.abandoned

@@ -257,8 +257,8 @@ func (c *Clusters) Measure(ctx context.Context) error {
 			r.serve(c.Service)
 		}
 		r.Host, r.product, r.profile = c.Host, arm.Product, c.Profile
-		r.Repeatable = c.Again > 0 && time.Duration(r.Scenario.Steady) < series.LongRun
-		r.steadyOnly, r.seat = arm.SteadyOnly, arm.Seat
+		r.Repeatable = c.RepeatsLeft > 0 && time.Duration(r.Scenario.Steady) < series.LongRun
+		r.steadyOnly, r.participant = arm.SteadyOnly, arm.Participant
 		r.paired = c.Paired()
 		closeSeries, err := c.openSeries(arm, r)
 		if err != nil {

@@ -49,7 +49,7 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 			findingCodes: []result.FindingCode{finding.WritesLost}, repeatsLeft: 1},
 	} {
 		arm := experiment.NewArm(scenario.Arm{Name: "a", Scenario: scenario.Default()})
-		e := &experiment.Experiment{Arms: []*experiment.Arm{arm}, Again: c.repeatsLeft}
+		e := &experiment.Experiment{Arms: []*experiment.Arm{arm}, RepeatsLeft: c.repeatsLeft}
 		e.Progress = experiment.StartProgress(nil, time.Second, 1)
 		r := &Run{Number: 3, To: c.length, SteadyTo: 4000 * ms, Ops: observe.OpsOf(benchtest.Ops(0, 4000*ms, c.modifyOp))}
 		r.paired = c.paired
@@ -61,9 +61,9 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		}
 		got := NewClusters(e, nil).again(arm, r, nil)
 		e.Progress.Stop()
-		if got != c.wantRepeat || got != (e.Again < c.repeatsLeft) || got != (len(arm.Findings) == 1) {
+		if got != c.wantRepeat || got != (e.RepeatsLeft < c.repeatsLeft) || got != (len(arm.Findings) == 1) {
 			t.Errorf("%s: got repeat = %v, %d repeats remaining and findings %q; want repeat = %v, with one finding per repeat",
-				c.name, got, e.Again, arm.Findings, c.wantRepeat)
+				c.name, got, e.RepeatsLeft, arm.Findings, c.wantRepeat)
 		}
 	}
 }

@@ -50,7 +50,7 @@ type seriesLog struct {
 // openSeries prepares the series of the run, if it is long. The rounds of a budget have none.
 func (c *Clusters) openSeries(arm *experiment.Arm, r *Run) (closeSeries func() error, err error) {
 	planned := scenario.PlannedRun(r.Scenario)
-	if planned < seriesFrom || !scenario.HasSteady(r.Scenario) || r.Scenario.Safety != nil || r.seat != nil ||
+	if planned < seriesFrom || !scenario.HasSteady(r.Scenario) || r.Scenario.Safety != nil || r.participant != nil ||
 		c.Pairs != nil {
 		return func() error { return nil }, nil
 	}

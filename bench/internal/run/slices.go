@@ -64,7 +64,7 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	complete, err := r.seat.TakeTurns(experiment.Load{
+	complete, err := r.participant.TakeTurns(experiment.Load{
 		Length: time.Duration(r.Scenario.Steady), PIDs: pids,
 		WarmUp: func() (time.Duration, error) { return l.warmUp(ctx) },
 		Slice:  func(lead, length time.Duration) (time.Duration, error) { return l.turn(ctx, lead, length) },

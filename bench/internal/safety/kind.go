@@ -22,7 +22,7 @@ type Kind struct {
 
 // New returns the Kind for an experiment.
 func New(e *experiment.Experiment) *Kind {
-	e.Again = 0 // timing does not matter, so no run is repeated
+	e.RepeatsLeft = 0 // timing does not matter, so no run is repeated
 	k := &Kind{coverage: experiment.Each(e, func(a *experiment.Arm) (rows []result.FaultCoverage) {
 		for _, s := range round(a.Scenario.Faults, nil) {
 			if row := (result.FaultCoverage{Fault: s.String()}); !slices.Contains(rows, row) {
