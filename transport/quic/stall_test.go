@@ -106,7 +106,8 @@ func TestSlowLinkDoesNotStall(t *testing.T) {
 		}
 	})
 	p.awaitEntry(raft.MsgSnapshot, 1, 1)
-	if err := link.Add(faults.Rule{Direction: faults.Out, Action: faults.Bandwidth, Bandwidth: bytesPerSecond}); err != nil {
+	limit := faults.Rule{Direction: faults.Out, Action: faults.Bandwidth, Bandwidth: bytesPerSecond}
+	if err := link.Add(limit); err != nil {
 		t.Fatal(err)
 	}
 	p.awaitEntry(raft.MsgAppend, 2, 7*bytesPerSecond)
