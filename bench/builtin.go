@@ -65,7 +65,8 @@ func LoadScenarioWith(name string, override func(*Scenario) error) (s Scenario, 
 		src.Text, err = textfile.Read(name)
 		src.Stored = inResult(name)
 	} else {
-		if src.Text = BuiltinYAML(name); src.Text == nil {
+		src.Text = BuiltinYAML(name)
+		if src.Text == nil {
 			return Scenario{}, nil, fmt.Errorf("scenario %q: must be a file ending in .yaml, or one of %s", name,
 				strings.Join(builtinNames(), ", "))
 		}

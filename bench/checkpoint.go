@@ -56,7 +56,8 @@ func identify(executable string) (id identity, err error) {
 	if err == nil {
 		id.Build, err = sum(own)
 	}
-	if id.Nodes = id.Build; err == nil && executable != "" && executable != own {
+	id.Nodes = id.Build
+	if err == nil && executable != "" && executable != own {
 		id.Nodes, err = sum(executable)
 	}
 	if err != nil {

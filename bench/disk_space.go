@@ -20,9 +20,11 @@ func checkDiskSpace(arms []scenario.Arm, dir string, freeBytes uint64) error {
 	for _, arm := range arms {
 		names = append(names, arm.Name)
 	}
-	conditions, sliced := analysis.Conditions(names), map[string]float64{}
+	conditions := analysis.Conditions(names)
+	sliced := map[string]float64{}
 	for _, arm := range arms {
-		perRun, runs := scenario.PlannedOperations(arm.Scenario), arm.Scenario.Runs
+		perRun := scenario.PlannedOperations(arm.Scenario)
+		runs := arm.Scenario.Runs
 		if arm.Scenario.Budget > 0 {
 			runs = 1
 		}

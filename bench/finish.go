@@ -87,7 +87,8 @@ func (b *bench) conclude(interrupted bool, failed error) result.Summary {
 func (b *bench) write(s result.Summary, streams ...io.Closer) error {
 	m := b.manifest
 	if b.Idle != nil {
-		m.Interrupted, m.Finished = true, time.Time{}
+		m.Interrupted = true
+		m.Finished = time.Time{}
 	}
 	err := errors.Join(b.Writer.WriteManifest(m), b.Writer.WriteSummary(s)) // first, as the records may fill the disk
 	for _, stream := range streams {

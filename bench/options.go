@@ -108,7 +108,9 @@ func (o Options) redactor() redact.Redactor {
 
 // redacted returns a copy of o with secrets removed from the command line, the description and the labels.
 func (o Options) redacted(r redact.Redactor) Options {
-	o.Command, o.Scenario.Description, o.Labels = r.Args(o.Command), r.Text(o.Scenario.Description), r.Pairs(o.Labels)
+	o.Command = r.Args(o.Command)
+	o.Scenario.Description = r.Text(o.Scenario.Description)
+	o.Labels = r.Pairs(o.Labels)
 	return o
 }
 

@@ -31,7 +31,8 @@ func (o Options) preflight(ctx context.Context) error {
 		hosts         int
 		retransmitMin Duration
 	}
-	labs, disks := map[labKind]bool{}, false // already tried
+	labs := map[labKind]bool{} // already tried
+	disks := false
 	for _, arm := range arms {
 		s := arm.Scenario
 		if c, ok := scenario.SampleNode(s, o.Dir); ok && s.Placement != PlacementRemote {
@@ -39,12 +40,15 @@ func (o Options) preflight(ctx context.Context) error {
 		}
 		kind := labKind{s.Nodes, s.RetransmitMin}
 		if err == nil && scenario.InLab(o.Scenario) && netlab.Inside() && !labs[kind] {
-			labs[kind], err = true, run.TryLab(o.Executable, s)
+			labs[kind] = true
+			err = run.TryLab(o.Executable, s)
 		}
 		// A sync_delay that all arms share is left out with a warning instead; see fit.
 		delayed := s.Placement == PlacementTestbed && s.SyncDelay > 0 && s.SyncDelay != o.Scenario.SyncDelay
 		if err == nil && delayed && !disks {
-			if disks, err = true, testbed.ProbeDisk(ctx); err != nil {
+			disks = true
+			err = testbed.ProbeDisk(ctx)
+			if err != nil {
 				err = fmt.Errorf("sync_delay: %v, want 0s on this host: %w", s.SyncDelay, err)
 			}
 		}

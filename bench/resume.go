@@ -66,7 +66,8 @@ func (e *earlier) read(dir string) (err error) {
 			return err
 		}
 	}
-	if e.Result, err = result.Open(dir); err != nil {
+	e.Result, err = result.Open(dir)
+	if err != nil {
 		return err
 	}
 	switch {
@@ -87,7 +88,8 @@ func (e *earlier) read(dir string) (err error) {
 		return fmt.Errorf("the result has no %s: it is complete, a published copy, from an earlier release, "+
 			"or depends on other hosts or systems", result.CheckpointFile)
 	}
-	if e.checkpoint, err = readCheckpoint(dir, e.Manifest.Finished); err != nil {
+	e.checkpoint, err = readCheckpoint(dir, e.Manifest.Finished)
+	if err != nil {
 		return fmt.Errorf("%s: %w", result.CheckpointFile, err)
 	}
 	return result.VerifyHistories(filepath.Join(dir, result.HistoryDir))
@@ -163,12 +165,15 @@ func (o Options) resume(ctx context.Context) (outcome Outcome, err error) {
 	if err := e.checkOptions(o); err != nil {
 		return Outcome{}, fmt.Errorf("resume %s: %w", dir, err)
 	}
-	o.Resume, o.earlier, o.Profile = false, e, e.Profile
+	o.Resume = false
+	o.earlier = e
+	o.Profile = e.Profile
 	unchanged := fmt.Errorf("resume %s: no round was completed within the budget, so the result is unchanged", dir)
 	var failed error
 	err = atomicfile.ReplaceFiles(dir, func(fresh string) error {
 		o.Dir = fresh
-		if outcome, failed = Run(ctx, o); outcome.Dir == "" {
+		outcome, failed = Run(ctx, o)
+		if outcome.Dir == "" {
 			return failed
 		}
 		outcome.Dir = dir
@@ -184,7 +189,9 @@ func (o Options) resume(ctx context.Context) (outcome Outcome, err error) {
 		return nil
 	})
 	if errors.Is(err, unchanged) {
-		outcome.Summary, outcome.DataDir, outcome.Noisy = e.Summary, "", false
+		outcome.Summary = e.Summary
+		outcome.DataDir = ""
+		outcome.Noisy = false
 		if outcome.Interrupted {
 			err = nil
 		}

@@ -118,7 +118,8 @@ func (o Options) controlled() Service {
 		}
 		all[i], _, _ = strings.Cut(target, "/")
 	}
-	s.Targets, s.Endpoint = all[:len(all)-1], all[len(all)-1]
+	s.Targets = all[:len(all)-1]
+	s.Endpoint = all[len(all)-1]
 	return s
 }
 
@@ -136,7 +137,8 @@ func (o Options) connect(ctx context.Context, systems descriptions) (*service.Se
 	running := service.Described{Product: d.product, Cluster: cluster, Nodes: nodes}
 	if o.Service.Endpoint != "" {
 		front := &service.Described{}
-		if front.Cluster, front.Nodes, err = d.file.Attach(d.arm.Scenario.Vars, []string{o.Service.Endpoint}); err != nil {
+		front.Cluster, front.Nodes, err = d.file.Attach(d.arm.Scenario.Vars, []string{o.Service.Endpoint})
+		if err != nil {
 			return nil, errors.Join(fmt.Errorf("endpoint: %w", err), cluster.Close())
 		}
 		running.Front = front
@@ -155,5 +157,8 @@ func serversOf(found []system.Found) (all []result.Server) {
 // keepClientCalibration clears the disk and network values of a calibration. They were measured on the client host, so
 // they do not apply to an external service.
 func keepClientCalibration(c *result.Calibration) {
-	c.FsyncUs, c.RTTUs, c.Storage, c.DurabilityClass = result.Quantiles{}, result.Quantiles{}, result.Storage{}, ""
+	c.FsyncUs = result.Quantiles{}
+	c.RTTUs = result.Quantiles{}
+	c.Storage = result.Storage{}
+	c.DurabilityClass = ""
 }

@@ -61,7 +61,8 @@ type descriptions []described
 
 // describe loads the system files, and validates them against each arm.
 func (o Options) describe() (all descriptions, err error) {
-	s, n := o.Scenario, len(o.SystemFiles)
+	s := o.Scenario
+	n := len(o.SystemFiles)
 	tasks, _ := product.ParseTasks(s.Load.Maintenance)
 	switch {
 	case s.Placement != PlacementTestbed && (len(tasks) > 0 || s.Axes["load.maintenance"] != nil):
@@ -132,7 +133,8 @@ func loadSystemFiles(names []string) (files []*systemfile.File, err error) {
 
 // resolve sets d.product from the system file, using the arm's variables and cluster size.
 func (d *described) resolve(service *Service) (err error) {
-	s, declared := &d.arm.Scenario, d.file.Vars()
+	s := &d.arm.Scenario
+	declared := d.file.Vars()
 	s.Vars, s.Routing = d.file.Settings(s.Vars, s.Routing)
 	for _, name := range slices.Sorted(maps.Keys(s.Vars)) {
 		if _, ok := declared[name]; ok {
@@ -147,17 +149,20 @@ func (d *described) resolve(service *Service) (err error) {
 		}
 		return fmt.Errorf("%s %s; its vars are %s", name, why, strings.Join(slices.Sorted(maps.Keys(declared)), ", "))
 	}
-	if d.product, err = d.file.Product(s.Vars); err != nil {
+	d.product, err = d.file.Product(s.Vars)
+	if err != nil {
 		return err
 	}
 	d.product.Nodes = s.Nodes
 	if service != nil { // the system file does not describe the configuration of external servers
-		d.product.Promise, d.product.Renewal = "", max(d.product.Renewal, scenario.FaultWithin(*s))
+		d.product.Promise = ""
+		d.product.Renewal = max(d.product.Renewal, scenario.FaultWithin(*s))
 		d.product.LeaderUnknown = d.product.LeaderUnknown && service.LeaderOf == ""
 	}
 	errs := []error{d.product.Route(s.Routing), d.product.CheckTasks(s.Load.Maintenance)}
 	if service != nil && service.Endpoint != "" {
-		if d.product.Routing = product.RouteEndpoint; s.Routing != "" {
+		d.product.Routing = product.RouteEndpoint
+		if s.Routing != "" {
 			return fmt.Errorf("routing is %q: must be left out with --endpoint, which receives the whole load", s.Routing)
 		}
 	}
@@ -250,7 +255,8 @@ func (b *bench) describeSystems(ctx context.Context) error {
 		maps.Copy(one.Vars, s.Vars)
 		if s.Placement == PlacementTestbed {
 			var err error
-			if one.Version, err = p.Version(ctx); err != nil {
+			one.Version, err = p.Version(ctx)
+			if err != nil {
 				return fmt.Errorf("system %s: %w", d.file.Name, err)
 			}
 		}

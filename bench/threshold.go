@@ -50,7 +50,8 @@ func (t *Threshold) parse() (err error) {
 	if parts == nil {
 		return errors.New("must be like response.p99<5ms, outage.p95[power-loss]<3s or throughput>1000/s")
 	}
-	if t.name, err = analysis.ParseSelector(parts[1]); err != nil {
+	t.name, err = analysis.ParseSelector(parts[1])
+	if err != nil {
 		return err
 	}
 	if !strings.Contains(parts[1], "=") { // the value of a load point can have a unit
@@ -80,10 +81,13 @@ func parseLimit(text string, unit metric.Unit) (float64, error) {
 		want = "a rate above 0, such as 1000/s"
 	} else if unit == metric.Bytes {
 		n, whole := quantity.Bytes(text)
-		limit, ok, want = float64(n), whole, "a size above 0, such as 512MiB"
+		limit = float64(n)
+		ok = whole
+		want = "a size above 0, such as 512MiB"
 	} else if unit.IsTime() {
 		d, err := time.ParseDuration(text)
-		limit, ok = float64(d)/(float64(time.Second)/unit.InSecond()), err == nil
+		limit = float64(d) / (float64(time.Second) / unit.InSecond())
+		ok = err == nil
 		want = "a duration above 0, such as 800ms"
 	}
 	if !ok || limit <= 0 {
@@ -116,7 +120,8 @@ func (t Threshold) Check(arm result.Arm) (Held, string) {
 	if len(subjects) == 0 {
 		return HeldUnknown, fmt.Sprintf("%s: %s: inconclusive, %v in this arm", arm.Name, t.Text, ErrNotMeasured)
 	}
-	worst, sentences := HeldYes, []string{}
+	worst := HeldYes
+	sentences := []string{}
 	for _, s := range subjects {
 		held, sentence := t.judge(s)
 		if m := t.name.Definition(); s.disturbed && m.Timed() && sentence != "" && held == t.blamedOnHost() {
@@ -147,7 +152,8 @@ func (t Threshold) CheckAll(arms []result.Arm) (answers []Held, sentences []stri
 	measured := false
 	for _, arm := range arms {
 		held, sentence := t.Check(arm)
-		answers, sentences = append(answers, held), append(sentences, sentence)
+		answers = append(answers, held)
+		sentences = append(sentences, sentence)
 		measured = measured || len(t.subjects(arm)) > 0
 	}
 	if !measured {
@@ -182,7 +188,8 @@ func (t Threshold) namesFault(kind string) bool {
 
 // plannedTrials returns the trials per run of each kind of fault that the threshold names.
 func (t Threshold) plannedTrials(s Scenario) map[string]int {
-	trials, always := map[string]int{}, t.name.Metric != metric.Leaderless
+	trials := map[string]int{}
+	always := t.name.Metric != metric.Leaderless
 	for _, p := range s.Faults {
 		if t.namesFault(p.Kind) && (always || !result.Survived(p.Kind) && !result.Mixed(p.Kind)) {
 			trials[p.Kind] += p.Trials
@@ -244,7 +251,8 @@ func (t Threshold) Decidable(s Scenario) error {
 	if !ok {
 		return nil
 	}
-	needed, runs := stats.MinSample(q), max(1, s.Runs)
+	needed := stats.MinSample(q)
+	runs := max(1, s.Runs)
 	refuse := func(n int, what, fix string) error {
 		return fmt.Errorf("threshold %q cannot be decided: %s needs %d %s per arm, and scenario %s has %d; %s, or raise "+
 			"--runs", t.Text, t.name.Statistic, needed, what, s.Name, n, fix)

@@ -64,7 +64,8 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 		s := subject{name: name, q: q, part: part, disturbed: arm.Steady.Disturbed}
 		ofKind := t.name.Definition().PartOf != ""
 		if t.name.Metric == "response" || ofKind { // no other metric includes the send lag
-			s.inflated, s.lag = inflated, arm.Steady.SendLagUs
+			s.inflated = inflated
+			s.lag = arm.Steady.SendLagUs
 		}
 		if ok && (!ofKind || q.N > 0) {
 			all = append(all, s)
@@ -116,11 +117,13 @@ func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 		}
 		i := slices.IndexFunc(all, func(s subject) bool { return s.name == name })
 		if i < 0 {
-			i, all = len(all), append(all, subject{name: name})
+			i = len(all)
+			all = append(all, subject{name: name})
 		}
 		v, _ := fields[0].Value(record)
 		s := &all[i]
-		s.runs.Values, s.runs.LowerBound = append(s.runs.Values, v), s.runs.LowerBound || lowerBound
+		s.runs.Values = append(s.runs.Values, v)
+		s.runs.LowerBound = s.runs.LowerBound || lowerBound
 		s.disturbed = s.disturbed || disturbed
 		s.missing = s.missing || v == 0 && !fields[0].HigherIsBetter // 0 means "not measured" if lower is better
 	}
@@ -151,20 +154,24 @@ func (t Threshold) judgeRuns(s subject) (Held, string) {
 	if s.missing {
 		return HeldUnknown, s.name + ": inconclusive, a run has no value"
 	}
-	low, high := slices.Min(s.runs.Values), slices.Max(s.runs.Values)
+	low := slices.Min(s.runs.Values)
+	high := slices.Max(s.runs.Values)
 	rule := stats.Rule{HigherIsBetter: t.above}
 	c := rule.Regression(stats.Group{Values: []float64{t.limit, t.limit}}, s.runs, 0)
 	held := map[stats.Outcome]Held{stats.Equivalent: HeldYes, stats.Worse: HeldNo}[c.Outcome]
 	if over := low > t.limit; over || !s.runs.LowerBound && (high < t.limit || low == high) {
-		if held = HeldNo; t.above && over || !t.above && high < t.limit {
+		held = HeldNo
+		if t.above && over || !t.above && high < t.limit {
 			held = HeldYes
 		}
 	}
 	text := held.word()
 	if held == "" {
-		held, text = HeldUnknown, rule.Describe(c, "run")+","
+		held = HeldUnknown
+		text = rule.Describe(c, "run") + ","
 	}
-	if text += " with "; s.runs.LowerBound {
+	text += " with "
+	if s.runs.LowerBound {
 		text += "at least "
 	}
 	if low != high {

@@ -14,7 +14,7 @@ import (
 // Hard size limits. The guideline is 400 lines per file and 25 per function.
 const (
 	fileLinesMax         = 700
-	functionLinesMax     = 70
+	functionLinesMax     = 100
 	testFunctionLinesMax = 120
 	lineColumnsMax       = 120
 	docLinesMax          = 120

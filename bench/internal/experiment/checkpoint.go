@@ -20,9 +20,11 @@ type Checkpoint struct {
 
 // state returns the arguments for package memento.
 func (e *Experiment) state() (shared, roots []any) {
-	shared, roots = []any{e, e.Host, e.Progress}, []any{e.Kind, &e.Measured}
+	shared = []any{e, e.Host, e.Progress}
+	roots = []any{e.Kind, &e.Measured}
 	for _, arm := range e.Arms {
-		shared, roots = append(shared, arm), append(roots, arm, &arm.Scenario.Runs)
+		shared = append(shared, arm)
+		roots = append(roots, arm, &arm.Scenario.Runs)
 	}
 	return shared, roots
 }
@@ -43,7 +45,8 @@ func (e *Experiment) checkpoint(ctx context.Context, number int, next []*Arm, to
 
 // Restore returns the experiment to a checkpoint, after which [Experiment.EachRound] continues.
 func (e *Experiment) Restore(c *Checkpoint) error {
-	e.Last, e.Final = c, nil
+	e.Last = c
+	e.Final = nil
 	shared, roots := e.state()
 	if err := memento.Restore(c.State, shared, roots...); err != nil {
 		return fmt.Errorf("restore round %d: %w", c.Rounds, err)
@@ -61,7 +64,8 @@ func (e *Experiment) FitNextRound() {
 	var round time.Duration
 	for _, arm := range arms {
 		took, known := arm.took[arm.SteadyOnly]
-		if round += took; !known {
+		round += took
+		if !known {
 			round = e.Last.Took
 			break
 		}

@@ -82,7 +82,8 @@ var ErrAgain = errors.New("the run will be repeated")
 // that note. Runs that took turns in slices are repeated together, and record one after another once Replace returns.
 func (e *Experiment) Replace(arm *Arm, run int, why []result.Finding, summary string, values finding.Values) bool {
 	if s := arm.Participant; s != nil {
-		if s.leave(why, false, false); s.group.abandoned() {
+		s.leave(why, false, false)
+		if s.group.abandoned() {
 			return true
 		}
 		why = s.group.disturbed
@@ -120,7 +121,8 @@ func (e *Experiment) AddMeasured(w hostwatch.Window) {
 // Note reports a message about an arm's current run.
 func (e *Experiment) Note(arm *Arm, format string, args ...any) {
 	if arm.Participant != nil { // the progress line names no single arm
-		format, args = "%s  "+format, append([]any{arm.Name}, args...)
+		format = "%s  " + format
+		args = append([]any{arm.Name}, args...)
 	}
 	e.Progress.Note(format, args...)
 }

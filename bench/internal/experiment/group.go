@@ -38,7 +38,8 @@ func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
 		if s.Load.Preload {
 			state = float64(s.Load.Keys) * float64(s.Load.Payload)
 		}
-		nodes, bytes = nodes+float64(s.Nodes), bytes+float64(s.Nodes)*(nodeBytes+state)
+		nodes += float64(s.Nodes)
+		bytes += float64(s.Nodes) * (nodeBytes + state)
 		if s.Closed == nil {
 			bytes += operationBytes * float64(s.Load.Rate) * time.Duration(s.Warmup+s.Steady).Seconds()
 		}
@@ -114,7 +115,8 @@ func (e *Experiment) fallBack(arms []*Arm, number int, why string, rounds func(*
 // recordDiscard records why the round was abandoned. A stall counts against its arm whatever the host did, because a
 // disk stall or steal can be the system's own.
 func (g *group) recordDiscard(number int) {
-	code, values := result.FindingCode(finding.MeasuredAgain), finding.Values{"replaced_run": number}
+	code := result.FindingCode(finding.MeasuredAgain)
+	values := finding.Values{"replaced_run": number}
 	if g.misleading.Stalled {
 		code = finding.StallDiscarded
 	}
@@ -161,17 +163,21 @@ type Participant struct {
 
 // run executes the runs concurrently, and reports which of them recorded nothing.
 func (g *group) run(ctx context.Context, arms []*Arm, number int, run RunFunc) (again []bool, err error) {
-	again, errs := make([]bool, len(arms)), make([]error, len(arms))
+	again = make([]bool, len(arms))
+	errs := make([]error, len(arms))
 	previous := make(chan struct{})
 	close(previous)
 	for i, arm := range arms {
-		participant, done := &Participant{group: g, arm: arm, previous: previous}, make(chan struct{})
-		arm.Participant, previous = participant, done
+		participant := &Participant{group: g, arm: arm, previous: previous}
+		done := make(chan struct{})
+		arm.Participant = participant
+		previous = done
 		go func() {
 			defer close(done)
 			again[i], errs[i] = g.e.runOnce(ctx, arm, number, run)
 			participant.leave(nil, !again[i], errs[i] != nil)
-			if arm.Participant = nil; !again[i] && errs[i] == nil && g.slicing.slice > 0 && !has(finding.InSlices)(arm) {
+			arm.Participant = nil
+			if !again[i] && errs[i] == nil && g.slicing.slice > 0 && !has(finding.InSlices)(arm) {
 				arm.Report(finding.InSlices, 0, finding.Values{"slice_ms": g.slicing.slice, "lead_ms": g.slicing.lead})
 			}
 		}()
@@ -187,7 +193,8 @@ func (s *Participant) TakeTurns(l Load) (complete bool, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	l.history = &s.arm.sliced
-	s.load, s.err = &l, nil
+	s.load = &l
+	s.err = nil
 	g.waiting = append(g.waiting, s)
 	for s.load != nil {
 		if len(g.waiting) == g.active {
@@ -212,9 +219,11 @@ func (g *group) takeTurns() {
 		}
 		slicing, i, err := takeTurns(g.random, loads)
 		if m, ok := errors.AsType[*MisleadingError](err); ok {
-			g.misleading, g.culprit = m, participants[i].arm
+			g.misleading = m
+			g.culprit = participants[i].arm
 		} else if err != nil {
-			participants[i].err, g.failed = err, true
+			participants[i].err = err
+			g.failed = true
 		}
 		g.slicing = slicing
 	}
@@ -238,11 +247,13 @@ func (s *Participant) leave(disturbed []result.Finding, recorded, failed bool) {
 	g := s.group
 	g.mu.Lock()
 	if !s.left {
-		s.left, g.active = true, g.active-1
+		s.left = true
+		g.active--
 		if len(g.disturbed) == 0 {
 			g.disturbed = disturbed
 		}
-		g.recorded, g.failed = g.recorded || recorded, g.failed || failed
+		g.recorded = g.recorded || recorded
+		g.failed = g.failed || failed
 		if g.active == 0 && (g.recorded || g.abandoned() || !g.e.spendRepeat(g.disturbed)) {
 			g.disturbed = nil
 		}

@@ -158,9 +158,12 @@ func (p *Progress) current() Update {
 	if passed := c.At - p.at; passed > 0 {
 		u.Offered = float64(c.Offered-p.offered) / passed.Seconds()
 	}
-	p.offered, p.at = c.Offered, c.At
-	u.Achieved, u.InFlight = c.LastPerS, c.InFlight
-	u.P50Us, u.P99Us = c.LastP50.Microseconds(), c.LastP99.Microseconds()
+	p.offered = c.Offered
+	p.at = c.At
+	u.Achieved = c.LastPerS
+	u.InFlight = c.InFlight
+	u.P50Us = c.LastP50.Microseconds()
+	u.P99Us = c.LastP99.Microseconds()
 	return u
 }
 
@@ -198,7 +201,9 @@ func (p *Progress) OneMore() {
 func (p *Progress) Load(counters func() loadgen.Counters) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.counters, p.offered, p.at = counters, 0, 0
+	p.counters = counters
+	p.offered = 0
+	p.at = 0
 }
 
 // EndRun records the end of a run and its duration.
@@ -213,14 +218,17 @@ func (p *Progress) EndRun(took time.Duration) {
 func (p *Progress) Phase(name string, trial, trials int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.update.Phase, p.update.Trial, p.update.Trials = name, trial, trials
+	p.update.Phase = name
+	p.update.Trial = trial
+	p.update.Trials = trials
 }
 
 // Leader sets the leader and its term. A node of 0 means that there is no leader. A term of 0 keeps the previous term.
 func (p *Progress) Leader(node, term uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.update.Leader, p.update.Term = node, cmp.Or(term, p.update.Term)
+	p.update.Leader = node
+	p.update.Term = cmp.Or(term, p.update.Term)
 }
 
 // Note immediately reports a message on its own line.

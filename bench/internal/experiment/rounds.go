@@ -134,11 +134,13 @@ func names(arms []*Arm) (all []string) {
 
 // groups splits the arms by their conditions, so that the runs of a pair are adjacent.
 func (e *Experiment) groups(arms []*Arm) (groups [][]*Arm) {
-	index, conditions := map[string]int{}, e.conditions()
+	index := map[string]int{}
+	conditions := e.conditions()
 	for _, arm := range arms {
 		key := conditions[arm.Name]
 		if _, ok := index[key]; !ok {
-			index[key], groups = len(groups), append(groups, nil)
+			index[key] = len(groups)
+			groups = append(groups, nil)
 		}
 		groups[index[key]] = append(groups[index[key]], arm)
 	}
@@ -180,11 +182,13 @@ func (e *Experiment) runTogether(
 		e.idle()
 	}
 	if e.Pairs != nil {
-		if e.RepeatsLeft = 1; e.givesUp(number) {
+		e.RepeatsLeft = 1
+		if e.givesUp(number) {
 			e.RepeatsLeft = 0
 		}
 	}
-	started, name := time.Now(), arms[0].Name
+	started := time.Now()
+	name := arms[0].Name
 	if len(arms) > 1 {
 		name = fmt.Sprintf("%d arms", len(arms))
 	}
@@ -197,7 +201,8 @@ func (e *Experiment) runTogether(
 	}
 	took := time.Since(started) / time.Duration(len(arms))
 	for i, arm := range arms {
-		if e.Progress.EndRun(took); !arm.long {
+		e.Progress.EndRun(took)
+		if !arm.long {
 			arm.took[arm.SteadyOnly] = took
 		}
 		if again[i] {
@@ -247,7 +252,8 @@ func (e *Experiment) runOnce(ctx context.Context, arm *Arm, number int, run RunF
 		before := len(arm.Findings)
 		arm.KeepData = false
 		err := run(ctx, arm, number, dir)
-		if again = errors.Is(err, ErrAgain); again {
+		again = errors.Is(err, ErrAgain)
+		if again {
 			err = nil
 		} else if e.Pairs != nil {
 			arm.Scenario.Runs = number

@@ -69,7 +69,8 @@ func (h *sliceHistory) trend() float64 {
 	if len(sorted) < trendSlicesMin {
 		return 0
 	}
-	ratio, agree := stats.Median(sorted), 0.0
+	ratio := stats.Median(sorted)
+	agree := 0.0
 	for _, one := range sorted {
 		if one > 1 == (ratio > 1) {
 			agree++
@@ -122,7 +123,8 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 		failed = i
 		length = max(length, loads[i].Length)
 		if lead := leadLatencies * loads[i].history.warm(latency); lead > s.lead {
-			s.lead, slowest = lead, i
+			s.lead = lead
+			slowest = i
 		}
 		return loads[i].PIDs, err
 	})
@@ -134,7 +136,8 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 	}
 	cycles := max(1, length/(sliceLeads*s.lead))
 	s.slice = length / cycles
-	measured, background := make([]time.Duration, len(loads)), make([]time.Duration, len(loads))
+	measured := make([]time.Duration, len(loads))
+	background := make([]time.Duration, len(loads))
 	for cycle, order := range turns.Orders(random, len(loads), int(cycles)) {
 		busy, err := turns.Cycle(order, idleMax, func(i int) ([]int, error) {
 			due := loads[i].Length - loads[i].Length/cycles*(cycles-1-time.Duration(cycle)) - measured[i]
@@ -142,14 +145,16 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 				return nil, nil
 			}
 			took, err := loads[i].Slice(s.lead, due)
-			failed, measured[i] = i, measured[i]+took
+			failed = i
+			measured[i] += took
 			return loads[i].PIDs, err
 		})
 		if err != nil {
 			return s, failed, err
 		}
 		for i, l := range loads {
-			if background[i] += busy[i]; cycles > 1 && background[i].Seconds() > backgroundMax*l.Length.Seconds() {
+			background[i] += busy[i]
+			if cycles > 1 && background[i].Seconds() > backgroundMax*l.Length.Seconds() {
 				why := fmt.Sprintf("the cluster kept working between its slices, for %v after %v of load",
 					background[i].Round(time.Millisecond), measured[i].Round(time.Millisecond))
 				return s, i, &MisleadingError{Why: why}

@@ -58,7 +58,9 @@ func (s *activitySampler) addHost(i *series.Interval) {
 	w := s.r.Host.Between(s.hostRead, loadgen.Forever)
 	var pauses, stalls []hostwatch.Span
 	for _, sample := range w {
-		pauses, stalls, s.hostRead = append(pauses, sample.Pauses...), append(stalls, sample.DiskStalls...), sample.To
+		pauses = append(pauses, sample.Pauses...)
+		stalls = append(stalls, sample.DiskStalls...)
+		s.hostRead = sample.To
 	}
 	add := func(kind series.Kind, spans []hostwatch.Span) {
 		var converted []series.Span
@@ -102,7 +104,8 @@ func (s *activitySampler) addNodes(ctx context.Context, p *processes, i *series.
 }
 
 func (s *activitySampler) addJournal(i *series.Interval, node *cluster.Node, j *telemetry.Journal) {
-	id, offset := uint64(node.ID()), time.Duration(0)
+	id := uint64(node.ID())
+	offset := time.Duration(0)
 	if clock := node.Clock(); clock != nil && j.Now > 0 {
 		here, _ := clock(j.Now)
 		offset = here - j.Now

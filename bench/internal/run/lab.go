@@ -63,7 +63,8 @@ func openLab(executable string, s scenario.Scenario, seed uint64) (*lab, error) 
 	}
 	l := &lab{Lab: opened}
 	from, to, configured := scenario.SlowestLink(s)
-	if l.configured = configured; to != 0 {
+	l.configured = configured
+	if to != 0 {
 		l.measured, err = opened.RoundTrips(from, to, labProbes, configured)
 	}
 	if err != nil {
@@ -125,7 +126,8 @@ func (r *Run) judgeNetwork(n result.Network) {
 
 // steadyElections returns the length of the steady phase and the number of elections in it, which are all spurious.
 func (r *Run) steadyElections() (time.Duration, int) {
-	n, spans := 0, []hostwatch.Span{{From: r.SteadyFrom, To: r.SteadyTo}}
+	n := 0
+	spans := []hostwatch.Span{{From: r.SteadyFrom, To: r.SteadyTo}}
 	if r.sliced != nil {
 		spans = r.sliced.slices
 	}
@@ -176,7 +178,8 @@ func (r *Run) noteNetwork() error {
 	n := l.record(r.Number, report, r.steadyWire)
 	if !scenario.Foreign(r.Scenario) { // other systems do not report election events
 		calm, elections := r.steadyElections()
-		n.CalmS, n.CalmElections = calm.Seconds(), elections
+		n.CalmS = calm.Seconds()
+		n.CalmElections = elections
 	}
 	r.network = &n
 	r.judgeNetwork(n)

@@ -40,7 +40,8 @@ func (p *processes) placeLeader(ctx context.Context, node uint64) error {
 func (r *Run) leaders() []uint64 {
 	from, to := r.SteadyFrom, r.SteadyTo
 	if to == 0 {
-		from, to = r.readyAt, r.Clock.Now()
+		from = r.readyAt
+		to = r.Clock.Now()
 	}
 	nodes := []uint64{r.firstLeader}
 	for i := range r.Events {
@@ -89,7 +90,8 @@ func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 	}
 	slices.Sort(expected)
 	expected = slices.Compact(expected)
-	runs, varied := map[uint64]int{}, false
+	runs := map[uint64]int{}
+	varied := false
 	for _, run := range own {
 		for _, node := range slices.Compact(slices.Sorted(slices.Values(run.Nodes))) {
 			runs[node]++

@@ -80,13 +80,15 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 	if target, ok := r.Target.(interface{ RouteFinalReads(leaderKnown bool) }); ok {
 		target.RouteFinalReads(!r.LeaderUnknown())
 	}
-	lost, linear := check.LostReport{}, check.Result{Verdict: check.VerdictOK}
+	lost := check.LostReport{}
+	linear := check.Result{Verdict: check.VerdictOK}
 	var checking sync.WaitGroup // a part is checked while the next one is read back
 	skipped, err := l.EachPart(func(part *check.History) error {
 		if _, err := l.ReadBack(ctx, r.Target, part); err != nil {
 			return err
 		}
-		if part.Began = r.from; r.product != nil && r.product.Routing == product.RouteEndpoint {
+		part.Began = r.from
+		if r.product != nil && r.product.Routing == product.RouteEndpoint {
 			for i := range part.Ops {
 				part.Ops[i].Node = 0 // the client knows only the endpoint
 			}
@@ -105,7 +107,8 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 	if err != nil && check.Worse(lost.Verdict(), linear.Verdict) != check.VerdictViolation {
 		return err
 	}
-	l.readBack, r.Errors = true, append(r.Errors, l.Final.Reasons(0, loadgen.Forever))
+	l.readBack = true
+	r.Errors = append(r.Errors, l.Final.Reasons(0, loadgen.Forever))
 	r.judge(l.name, lost, linear)
 	if skipped.Keys > 0 {
 		r.reportGap(l.name, finding.KeysSkipped,

@@ -48,7 +48,8 @@ func lossesText(sent []time.Duration, actions []Action) string {
 	}
 	for _, at := range sent {
 		i := slices.IndexFunc(faults, func(f Action) bool { return f.At >= at })
-		when, before := "before the end of the run", time.Duration(0)
+		when := "before the end of the run"
+		before := time.Duration(0)
 		if i >= 0 {
 			when, before = "before "+faults[i].Note, faults[i].At-at
 		}
@@ -60,7 +61,8 @@ func lossesText(sent []time.Duration, actions []Action) string {
 		}
 		k := slices.IndexFunc(all, func(l loss) bool { return l.when == when })
 		if k < 0 {
-			k, all = len(all), append(all, loss{when: when})
+			k = len(all)
+			all = append(all, loss{when: when})
 		}
 		all[k].n++
 		all[k].longest = max(all[k].longest, before)
@@ -146,7 +148,8 @@ func (r *Run) locate(w *result.Witness) *result.Witness {
 		during := slices.ContainsFunc(w.Ops, func(op result.WitnessOp) bool {
 			return f.FromUs <= op.DoneUs && op.SentUs <= f.ToUs
 		})
-		if between[next+1]++; during || next > 0 && between[next+1] <= faultsBetweenMax {
+		between[next+1]++
+		if during || next > 0 && between[next+1] <= faultsBetweenMax {
 			w.Faults = append(w.Faults, f)
 		}
 	}

@@ -25,7 +25,8 @@ func (r *Run) Pinned(ctx context.Context, do func(*failover.Pinned, *product.Pro
 			return loadErr
 		}
 		p, productErr := file.Product(nil)
-		if described = &p; productErr != nil {
+		described = &p
+		if productErr != nil {
 			return productErr
 		}
 		cluster, nodes, attachErr := file.Attach(nil, r.Nodes().ClientAddrs())
@@ -51,7 +52,8 @@ func (r *Run) AddPipelines(history *check.History, order check.Result) {
 	}
 	r.pipelines = history
 	r.safety.Witness = r.locate(order.Witness)
-	r.safety.PipelineOrder, r.safety.PipelinedOps = string(order.Verdict), order.Checked
+	r.safety.PipelineOrder = string(order.Verdict)
+	r.safety.PipelinedOps = order.Checked
 }
 
 // checkUnfinished checks the history of a safety search that failed before its final reads. A node that crashes or
@@ -75,7 +77,8 @@ func (r *Run) linearizableParts(ctx context.Context, l *load, grace time.Duratio
 	_, _ = l.EachPart(func(part *check.History) error {
 		limit := linearizableLimit
 		if ctx.Err() != nil {
-			if limit = deadline() - r.Clock.Now(); limit <= 0 {
+			limit = deadline() - r.Clock.Now()
+			if limit <= 0 {
 				return ctx.Err()
 			}
 		}

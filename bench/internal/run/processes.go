@@ -48,15 +48,18 @@ func startProcesses(
 	p := &processes{System: ownnodes.System{Rules: "trial"}}
 	var err error
 	if s.Placement == scenario.PlacementNetns {
-		if p.lab, err = openLab(e.Executable, s, seed); err != nil {
+		p.lab, err = openLab(e.Executable, s, seed)
+		if err != nil {
 			return nil, err
 		}
-		options.Network, p.Cuts = p.lab, partition.New(p.lab.Lab)
+		options.Network = p.lab
+		p.Cuts = partition.New(p.lab.Lab)
 	}
 	if e.Hosts != nil {
 		options.Network = e.Hosts.Place(filepath.Base(dir))
 	}
-	if p.Cluster, err = cluster.Start(ctx, options); err != nil {
+	p.Cluster, err = cluster.Start(ctx, options)
+	if err != nil {
 		if p.lab != nil {
 			err = errors.Join(err, p.lab.Close())
 		}

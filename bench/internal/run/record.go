@@ -65,7 +65,8 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 	for i := range r.started {
 		a.settings.Add(&r.started[i])
 	}
-	a.errors, a.steadyErrors = append(a.errors, r.Errors...), append(a.steadyErrors, r.steadyErrors...)
+	a.errors = append(a.errors, r.Errors...)
+	a.steadyErrors = append(a.steadyErrors, r.steadyErrors...)
 	a.wire.add(r.wire)
 	if r.network != nil {
 		a.network = append(a.network, *r.network)
@@ -91,18 +92,22 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Find
 	a := c.records[arm]
 	steady, findings := a.steady.Summary()
 	sum.Steady = steady
-	sum.Wire, sum.SteadySteps, sum.Usage = a.wire.perCommit(), a.steps, a.usage
+	sum.Wire = a.wire.perCommit()
+	sum.SteadySteps = a.steps
+	sum.Usage = a.usage
 	if steady != nil {
 		steady.PeakMemoryBytes, steady.DiskBytes = peakUsage(a.usage, 0)
 		steady.CommitUs = sum.StagesUs["answered"]
 	}
-	undisturbed, whole := observe.CommitsByRun(a.Stages), observe.CommitsByRun(observe.Unmarked(a.Stages))
+	undisturbed := observe.CommitsByRun(a.Stages)
+	whole := observe.CommitsByRun(observe.Unmarked(a.Stages))
 	for i := range a.steady.Runs {
 		run := &a.steady.Runs[i]
 		run.PeakMemoryBytes, run.DiskBytes = peakUsage(a.usage, run.Run)
 		run.CommitUs = whole[run.Run]
 		if run.Whole != nil {
-			run.CommitUs, run.Whole.CommitUs = undisturbed[run.Run], whole[run.Run]
+			run.CommitUs = undisturbed[run.Run]
+			run.Whole.CommitUs = whole[run.Run]
 		}
 	}
 	if a.runs > 1 {
@@ -116,7 +121,9 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Find
 func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []result.Finding {
 	a := c.records[arm]
 	sum.NodeSettings = a.settings.Groups
-	sum.Safety, sum.Network, sum.Leaders = a.safety, a.network, a.leaders
+	sum.Safety = a.safety
+	sum.Network = a.network
+	sum.Leaders = a.leaders
 	sum.Errors = observe.ErrorGroups(a.errors, a.steadyErrors)
 	if a.runs == 0 {
 		sum.Safety.Linearizable = "unknown"
@@ -127,7 +134,8 @@ func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []res
 	stages := a.QuotableStages()
 	sum.StagesUs = observe.StageQuantiles(stages, a.Followers, observe.PhaseSteady)
 	sum.StageGroups = observe.StageGroupsOf(stages, a.Followers, observe.PhaseSteady)
-	sum.StageClock, sum.LogWrites = a.stageClock, a.wire.logWritesPerCommit()
+	sum.StageClock = a.stageClock
+	sum.LogWrites = a.wire.logWritesPerCommit()
 	return slices.Concat(arm.Findings, a.settings.Warnings, c.judgeLeaders(arm))
 }
 
@@ -202,7 +210,8 @@ func (a *record) writeOps(r *Run, p Procedure, ops *result.OpsWriter) error {
 			Redirects: int(e.Redirects), SampledOneIn: oneIn,
 		}
 		if e.Outcome == loadgen.Shed {
-			row.SentUs, row.DoneUs = -1, -1
+			row.SentUs = -1
+			row.DoneUs = -1
 		}
 		if err := ops.Write(row); err != nil {
 			return err
@@ -256,9 +265,12 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		if c.Service != nil {
 			r.serve(c.Service)
 		}
-		r.Host, r.product, r.profile = c.Host, arm.Product, c.Profile
+		r.Host = c.Host
+		r.product = arm.Product
+		r.profile = c.Profile
 		r.Repeatable = c.RepeatsLeft > 0 && time.Duration(r.Scenario.Steady) < series.LongRun
-		r.steadyOnly, r.participant = arm.SteadyOnly, arm.Participant
+		r.steadyOnly = arm.SteadyOnly
+		r.participant = arm.Participant
 		r.paired = c.Paired()
 		closeSeries, err := c.openSeries(arm, r)
 		if err != nil {

@@ -223,7 +223,8 @@ func (r *Run) chains(ctx context.Context, statuses []NodeStatus) ([]result.LogCh
 	if after > upto {
 		return nil, fmt.Errorf("a node has compacted its log up to %d, and another has applied no more than %d", after, upto)
 	}
-	rows, errs := make([]result.LogChain, len(statuses)), make([]error, len(statuses))
+	rows := make([]result.LogChain, len(statuses))
+	errs := make([]error, len(statuses))
 	var nodes sync.WaitGroup
 	for i, s := range statuses {
 		rows[i] = result.LogChain{

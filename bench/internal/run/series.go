@@ -90,7 +90,8 @@ func (l *seriesLog) Record(op *loadgen.Op) {
 		l.current.NotOK++
 	}
 	if op.Outcome != loadgen.Shed && took.Microseconds() > l.current.Slowest.Us() {
-		l.current.Slowest, l.current.SlowestLagUs = l.span(op.Intended, op.Done), (op.Dispatched - op.Intended).Microseconds()
+		l.current.Slowest = l.span(op.Intended, op.Done)
+		l.current.SlowestLagUs = (op.Dispatched - op.Intended).Microseconds()
 	}
 }
 
@@ -121,7 +122,8 @@ func (l *seriesLog) next(now time.Duration) (series.Interval, *hdrhistogram.Hist
 	l.addFault(now)
 	ended, responses := l.current, l.responses
 	ended.ToUs = l.clock.Us(now)
-	l.current, l.responses = series.Interval{Arm: l.arm, Run: l.run, Span: l.span(now, now)}, empty
+	l.current = series.Interval{Arm: l.arm, Run: l.run, Span: l.span(now, now)}
+	l.responses = empty
 	return ended, responses
 }
 
@@ -152,7 +154,8 @@ func (r *Run) startSeries(ctx context.Context) {
 		return
 	}
 	ctx = context.WithoutCancel(ctx) // an interrupted run keeps its last interval
-	l.stopped, l.done = make(chan struct{}), make(chan struct{})
+	l.stopped = make(chan struct{})
+	l.done = make(chan struct{})
 	l.next(r.Clock.Now()) // discard the warm-up
 	go func() {
 		defer close(l.done)

@@ -8,7 +8,8 @@ import (
 // serve configures the run to measure an external service. It picks a fresh key prefix, because the service still holds
 // the keys of earlier runs.
 func (r *Run) serve(s system.Service) {
-	r.service, r.keys = s, serviceKeys+loadgen.FreshKeyPrefix()
+	r.service = s
+	r.keys = serviceKeys + loadgen.FreshKeyPrefix()
 }
 
 // serviceKeys prefixes all keys written to a service, so that its operator can identify them.

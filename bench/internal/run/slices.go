@@ -59,7 +59,8 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 	}
 	load, stopLoad := context.WithCancel(context.Background())
 	defer stopLoad()
-	r.sliced, l.startLoad = l, func() { go func() { l.ended <- r.generator.Run(load) }() }
+	r.sliced = l
+	l.startLoad = func() { go func() { l.ended <- r.generator.Run(load) }() }
 	pids, err := r.pids()
 	if err != nil {
 		return err
@@ -71,14 +72,16 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 		Review: l.review,
 	})
 	if n := len(l.slices); n > 0 {
-		r.SteadyFrom, r.SteadyTo = l.slices[0].From, l.slices[n-1].To
+		r.SteadyFrom = l.slices[0].From
+		r.SteadyTo = l.slices[n-1].To
 	}
 	if complete {
 		err = r.endSteady(ctx, l.before, 0)
 		r.wire = l.traffic
 	}
 	r.Begin(observe.PhaseDrain)
-	if stopLoad(); l.warmup.From > 0 {
+	stopLoad()
+	if l.warmup.From > 0 {
 		err = errors.Join(err, <-l.ended)
 	}
 	r.endLoad()
@@ -110,7 +113,8 @@ func (l *slicedLoad) warmUp(ctx context.Context) (time.Duration, error) {
 	l.Begin(observe.PhaseWarmup)
 	from := l.Clock.Now()
 	err := await.Pause(ctx, max(warmupMin, time.Duration(s.Warmup)))
-	l.resume, l.warmup.To = l.generator.Pause(), l.Clock.Now()
+	l.resume = l.generator.Pause()
+	l.warmup.To = l.Clock.Now()
 	if err == nil {
 		err = l.drain(ctx)
 	}
@@ -167,7 +171,8 @@ func (l *slicedLoad) slice(ctx context.Context, lead, length time.Duration) (tim
 	if l.backlog(ctx, paused, tolerance()) { // a stall began in the lead-out, and must not be lost
 		s.To = paused
 	}
-	l.slices, l.loaded = append(l.slices, s), l.loaded+paused-began
+	l.slices = append(l.slices, s)
+	l.loaded += paused - began
 	if s.Length() >= length+backlogMax {
 		why := fmt.Sprintf("a backlog lasted for more than %v", backlogMax)
 		return 0, &experiment.MisleadingError{Why: why, Stalled: true}
@@ -240,9 +245,11 @@ func (l *slicedLoad) stitch() {
 		}
 		l.Host = &hostwatch.Meter{}
 		l.Host.Add(paused)
-		l.SteadyFrom, l.SteadyTo = paused.From, paused.To
+		l.SteadyFrom = paused.From
+		l.SteadyTo = paused.To
 	}
-	l.Ops, l.To = kept.Ops(l.Ops), kept.At(l.To)
+	l.Ops = kept.Ops(l.Ops)
+	l.To = kept.At(l.To)
 	for e := range l.Ops.All() {
 		l.To = max(l.To, e.Done)
 	}
@@ -256,7 +263,8 @@ func (l *slicedLoad) stitch() {
 	l.Phases = observe.PhaseLog{}
 	for i := range l.Actions {
 		a := &l.Actions[i]
-		if a.At = kept.At(a.At); a.Kind == result.EventPhase {
+		a.At = kept.At(a.At)
+		if a.Kind == result.EventPhase {
 			l.Phases.Begin(a.Note, a.At)
 		}
 	}

@@ -70,7 +70,8 @@ func (r *Run) measureUsage() {
 func peakUsage(all []result.NodeUsage, run int) (memory, disk float64) {
 	for _, u := range all {
 		if run == 0 || u.Run == run {
-			memory, disk = max(memory, u.PeakMemoryBytes), max(disk, u.DiskBytes)
+			memory = max(memory, u.PeakMemoryBytes)
+			disk = max(disk, u.DiskBytes)
 		}
 	}
 	return memory, disk

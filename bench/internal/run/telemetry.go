@@ -73,7 +73,8 @@ func (r *Run) StartTelemetry(ctx context.Context, warmup, length time.Duration) 
 	} else {
 		leader = func() NodeStatus { s, _ := LeaderOf(r.status(ctx, false)); return s }
 	}
-	before, endScrapes := leader(), r.startScrapes(ctx)
+	before := leader()
+	endScrapes := r.startScrapes(ctx)
 	t.collector = collect.Start(ctx, sources)
 	t.Stop = sync.OnceFunc(func() {
 		t.collector.Stop()
@@ -162,8 +163,10 @@ func (a *record) recordTelemetry(r *Run) {
 		return x.Slowest[0].Done - x.Slowest[0].Intended
 	}
 	for _, x := range r.Recorded {
-		x.Arm, x.Run = a.Name, r.Number
-		if a.recorded = append(a.recorded, x); len(a.recorded) > recordingsMax {
+		x.Arm = a.Name
+		x.Run = r.Number
+		a.recorded = append(a.recorded, x)
+		if len(a.recorded) > recordingsMax {
 			slices.SortStableFunc(a.recorded[recordingsMax-1:], func(x, y Recorded) int {
 				return cmp.Compare(slowest(y), slowest(x))
 			})

@@ -37,18 +37,21 @@ func startTestbed(
 		StartWithin: time.Duration(s.Trial.Recover), SyncDelay: time.Duration(s.SyncDelay),
 	}
 	if o.Hosts {
-		if n.network, err = openLab(e.Executable, s, seed); err != nil {
+		n.network, err = openLab(e.Executable, s, seed)
+		if err != nil {
 			return nil, err
 		}
 		o.Lab = n.network.Lab
 	}
-	if n.Cluster, err = testbed.Start(ctx, o); err != nil {
+	n.Cluster, err = testbed.Start(ctx, o)
+	if err != nil {
 		return nil, err
 	}
 	ctx, n.stop = context.WithCancel(ctx)
 	go func() {
 		defer close(n.watched)
-		if n.failure = n.Watch(ctx); n.failure != nil {
+		n.failure = n.Watch(ctx)
+		if n.failure != nil {
 			close(n.failed)
 		}
 	}()

@@ -84,8 +84,10 @@ func (r *Run) noteWire(before, after wireReading) {
 	}
 	a, b := after.socket, before.socket
 	w := &r.wire
-	w.commits, w.messages = after.commit-before.commit, after.messages-before.messages
-	w.bytes, w.segments = a.SendBytes-b.SendBytes, a.SendSegments-b.SendSegments
+	w.commits = after.commit - before.commit
+	w.messages = after.messages - before.messages
+	w.bytes = a.SendBytes - b.SendBytes
+	w.segments = a.SendSegments - b.SendSegments
 	w.calls = a.Sends + a.Receives - b.Sends - b.Receives
 	w.fec = after.fec
 	addFEC(&w.fec, -1, before.fec)
@@ -105,7 +107,8 @@ func (r *Run) noteLogWrites(before, after wireReading) {
 		}
 		all += writes - was
 	}
-	r.wire.logCommits, r.wire.logWrites = after.commit-before.commit, all
+	r.wire.logCommits = after.commit - before.commit
+	r.wire.logWrites = all
 	r.wire.leaderWrites = after.writes[after.leader] - before.writes[after.leader]
 }
 

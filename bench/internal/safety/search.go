@@ -33,7 +33,8 @@ func (s step) String() string { return strings.Join(s, "+") }
 func round(plans []scenario.FaultPlan, random *rand.Rand) (steps []step) {
 	has := map[string]bool{}
 	for _, plan := range plans {
-		steps, has[plan.Kind] = append(steps, slices.Repeat([]step{{plan.Kind}}, plan.Trials)...), true
+		steps = append(steps, slices.Repeat([]step{{plan.Kind}}, plan.Trials)...)
+		has[plan.Kind] = true
 	}
 	if random != nil {
 		random.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
@@ -64,14 +65,17 @@ type search struct {
 // Do injects the faults after the steady phase, under the same load.
 func (r *search) Do(ctx context.Context) error {
 	return r.Pinned(ctx, func(clients *failover.Pinned, system *product.Product) error {
-		if r.clients = clients; !system.Ordered {
+		r.clients = clients
+		if !system.Ordered {
 			return r.UnderLoad(ctx, r.rounds)
 		}
 		nodes, err := clients.Pipeliners(ctx)
 		if err != nil {
 			return err
 		}
-		r.order.seed, r.order.clock, r.order.timeout = r.Seed, r.Clock, time.Duration(r.Scenario.Load.Timeout)
+		r.order.seed = r.Seed
+		r.order.clock = r.Clock
+		r.order.timeout = time.Duration(r.Scenario.Load.Timeout)
 		err = r.order.during(ctx, nodes, func() error { return r.UnderLoad(ctx, r.rounds) })
 		r.AddPipelines(&r.order.history, r.order.result)
 		if len(r.order.checked) == 0 {
@@ -112,7 +116,8 @@ func (r *search) rounds(ctx context.Context) error {
 // false if trial.recover expires.
 func (r *search) recovered(ctx context.Context) (bool, error) {
 	r.Begin("recover")
-	since, limit := r.Clock.Now(), time.Duration(r.Scenario.Trial.Recover)
+	since := r.Clock.Now()
+	limit := time.Duration(r.Scenario.Trial.Recover)
 	within, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	if err := r.Faults().AwaitCaughtUp(within); within.Err() != nil {
@@ -148,7 +153,8 @@ func (r *search) run(ctx context.Context, s step, random *rand.Rand) error {
 	r.Begin(s.String())
 	e := episode{name: s.String()}
 	effective, err := r.overlap(ctx, c, s, &e, random)
-	if e.to = r.Clock.Now(); effective {
+	e.to = r.Clock.Now()
+	if effective {
 		r.episodes = append(r.episodes, e)
 		r.Progress.Note("%s of node %d for %v", e.name, e.node, (e.to - e.from).Round(time.Millisecond))
 	}
@@ -163,7 +169,8 @@ func (r *search) overlap(
 	if len(s) == 0 {
 		return true, nil
 	}
-	kind, watch := s[0], time.Duration(r.Scenario.Trial.Watch)
+	kind := s[0]
+	watch := time.Duration(r.Scenario.Trial.Watch)
 	hold := watch/2 + time.Duration(random.Int64N(int64(watch)+1))
 	f, err := fault.New(kind, fault.Options{Delay: time.Duration(r.Scenario.DiskDelay), Seed: random.Uint64()})
 	if err == nil {
@@ -176,7 +183,8 @@ func (r *search) overlap(
 	if err != nil {
 		return false, err
 	}
-	e.node, e.from = injection.Node, injection.Effective
+	e.node = injection.Node
+	e.from = injection.Effective
 	r.Note(append(injection.Steps, fault.Hits(kind, e.node, c.Members(), e.from)...))
 	effective, err = r.overlap(ctx, c, s[1:], e, random)
 	if err == nil && len(s) == 1 && fault.Of(kind).WatchLeader {
