@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/pebble"
@@ -30,7 +31,7 @@ func abortNodes(t *testing.T, nodes ...*Node) {
 // awaitAddresses waits until the committed configuration of every node has the addresses in want.
 func awaitAddresses(t *testing.T, nodes map[raft.NodeID]*Node, want map[raft.NodeID]Peer) {
 	t.Helper()
-	eventually(t, "the configuration has the current addresses", func() bool {
+	poll.Until(t, "the configuration has the current addresses", func() bool {
 		for _, n := range nodes {
 			if !maps.Equal((&Config{}).peersOf(n.replica.Status().Committed, nil), want) {
 				return false
@@ -72,7 +73,7 @@ func TestMemberAnnouncesItsNewAddress(t *testing.T) {
 	addrs := freshPeers(t, 2, 3)
 	nodes[2] = joinTCP(t, 2, t.TempDir(), addrs[2])
 	changeMembers(t, nodes, MemberChange{Op: "add", ID: 2, Peer: addrs[2]})
-	eventually(t, "the learner has caught up", func() bool { return nodes[2].Status().Ready && nodes[2].ClusterID() != 0 })
+	poll.Until(t, "the learner has caught up", func() bool { return nodes[2].Status().Ready && nodes[2].ClusterID() != 0 })
 	abortNodes(t, nodes[2])
 	nodes[2], peers[2] = joinTCP(t, 2, nodes[2].config.DataDir, addrs[3]), addrs[3]
 	awaitAddresses(t, nodes, peers)
@@ -104,7 +105,7 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 	nodes, _ := startTCPCluster(t, 3)
 	extraPeers := freshPeers(t, 4, 5)
 	changeMembers(t, nodes, MemberChange{Op: "priority", ID: 1, Peer: Peer{Priority: 1}})
-	eventually(t, "node 1 is the leader", func() bool {
+	poll.Until(t, "node 1 is the leader", func() bool {
 		if leader := awaitLeader(t, nodes); leader != nodes[1] {
 			_ = leader.replica.Transfer(t.Context(), 1) // retried on failure
 		}
@@ -115,7 +116,7 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 	})
 	changeMembers(t, nodes, MemberChange{Op: "add", ID: 4, Peer: extraPeers[4]})
 	promote := MemberChange{Op: "promote", ID: 4}
-	eventually(t, "the promotion is refused with an error that names node 2", func() bool {
+	poll.Until(t, "the promotion is refused with an error that names node 2", func() bool {
 		request := MembersRequest{Changes: []MemberChange{promote}}
 		err := postJSON(t, awaitLeader(t, nodes).AdminAddr(), "/members", request, &MembersAnswer{})
 		if err == nil {
@@ -161,17 +162,17 @@ func TestAddressSetByOperatorIsKept(t *testing.T) {
 	peers[2] = Peer{Client: "127.0.0.1:1"}.or(addrs[2])
 	awaitAddresses(t, nodes, peers) // the admin address is the one that node 2 announced
 
-	eventually(t, "the learner has caught up", func() bool { return nodes[2].Status().Ready && nodes[2].ClusterID() != 0 })
+	poll.Until(t, "the learner has caught up", func() bool { return nodes[2].Status().Ready && nodes[2].ClusterID() != 0 })
 	abortNodes(t, nodes[2])
 	nodes[2], peers[2] = joinTCP(t, 2, nodes[2].config.DataDir, addrs[3]), Peer{Client: "127.0.0.1:1"}.or(addrs[3])
 	awaitAddresses(t, nodes, peers)
 
-	eventually(t, "node 1 has forgotten the former addresses of node 2",
+	poll.Until(t, "node 1 has forgotten the former addresses of node 2",
 		func() bool { return nodes[1].settingsCheck.announced()[2].former == nil })
 	changeMembers(t, nodes, MemberChange{Op: "address", ID: 2, Peer: Peer{Client: addrs[2].Client}})
 	peers[2] = Peer{Client: addrs[2].Client}.or(addrs[3])
 	awaitAddresses(t, nodes, peers)
-	eventually(t, "both nodes redirect to the new address", func() bool {
+	poll.Until(t, "both nodes redirect to the new address", func() bool {
 		return nodes[1].peerOf(2) == peers[2] && nodes[2].peerOf(2) == peers[2]
 	})
 	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Peer: Peer{Client: "127.0.0.1:2"}}}}

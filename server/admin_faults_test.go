@@ -11,6 +11,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
@@ -104,7 +105,7 @@ func TestAdminPortInjectsDiskStall(t *testing.T) {
 	}
 	setResult := make(chan error, 1)
 	go func() { setResult <- c.Set(t.Context(), "during", "2", 0).Err() }()
-	eventually(t, "a sync is stalled", func() bool { r := diskRulesOf(t, n)[0]; return r.Hits > 0 && r.Waiting > 0 })
+	poll.Until(t, "a sync is stalled", func() bool { r := diskRulesOf(t, n)[0]; return r.Hits > 0 && r.Waiting > 0 })
 	select {
 	case err := <-setResult:
 		t.Fatalf("SET returned during the stall: %v", err)
@@ -147,7 +148,7 @@ func TestStopReleasesInjectedStall(t *testing.T) {
 	}
 	c := newRedisClient(t, n)
 	go func() { _ = c.Set(t.Context(), "key", "value", 0).Err() }()
-	eventually(t, "a sync is stalled", func() bool { return n.faults.Rules()[0].Waiting > 0 })
+	poll.Until(t, "a sync is stalled", func() bool { return n.faults.Rules()[0].Waiting > 0 })
 	ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
 	defer cancel()
 	stopResult := make(chan error, 1)

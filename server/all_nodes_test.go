@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage/faultfs"
@@ -52,7 +53,7 @@ func (cluster *threeNodeCluster) allNodes() []*Node {
 
 func (cluster *threeNodeCluster) await(what string, ok func(*Node) bool) {
 	cluster.t.Helper()
-	eventually(cluster.t, what+" on all nodes", func() bool {
+	poll.Until(cluster.t, what+" on all nodes", func() bool {
 		return !slices.ContainsFunc(cluster.allNodes(), func(n *Node) bool { return !ok(n) })
 	})
 }
@@ -99,7 +100,7 @@ func TestClusterServesWritesWhileAllStateFlushesHang(t *testing.T) {
 	}
 	cluster.await("a stall", func(n *Node) bool { return n.replica.Stalled() })
 	mustSetKey(t, "during", "v", cluster.allNodes()...)
-	eventually(t, "a node is ready", func() bool {
+	poll.Until(t, "a node is ready", func() bool {
 		return slices.ContainsFunc(cluster.allNodes(), func(n *Node) bool { return n.Status().Ready })
 	})
 	cluster.clearFaults()

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/node/backup"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	statemachine "github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/raft"
@@ -46,7 +47,7 @@ func mustSetKey(t *testing.T, key, value string, nodes ...*Node) {
 // keysOf returns the keys and values of a node after a linearizable read.
 func keysOf(t *testing.T, n *Node) map[string]string {
 	t.Helper()
-	eventually(t, "a read is confirmed", func() bool { _, err := n.replica.ReadIndex(t.Context()); return err == nil })
+	poll.Until(t, "a read is confirmed", func() bool { _, err := n.replica.ReadIndex(t.Context()); return err == nil })
 	keys := map[string]string{}
 	_, err := n.machine.(interface {
 		Dump(func(key, value []byte) error) (raft.Index, error)
@@ -93,7 +94,7 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 			}
 		})
 	}
-	eventually(t, "over 200 writes are acknowledged and the cluster has an ID",
+	poll.Until(t, "over 200 writes are acknowledged and the cluster has an ID",
 		func() bool { return lastAckedKeys[0].Load() > 200 && oldNodes[1].ClusterID() != 0 })
 	_, follower := leaderOf(oldNodes)
 	var ackedBeforeBackup [len(lastAckedKeys)]int64
@@ -128,7 +129,7 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 				}
 			}
 		}
-		eventually(t, "the node has the new cluster ID", func() bool { return n.ClusterID() == nodes[1].ClusterID() })
+		poll.Until(t, "the node has the new cluster ID", func() bool { return n.ClusterID() == nodes[1].ClusterID() })
 		if keys["after"] != "restore" || n.ClusterID() == oldNodes[1].ClusterID() {
 			t.Errorf("node %d: got the value %q, cluster ID %v; want \"restore\" and an ID other than %v", id, keys["after"],
 				n.ClusterID(), oldNodes[1].ClusterID())
@@ -187,7 +188,7 @@ func startSingleLeader(t *testing.T, c Config) *Node {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = n.Abort() })
-	eventually(t, "the node is the leader and has a cluster ID",
+	poll.Until(t, "the node is the leader and has a cluster ID",
 		func() bool { return n.Status().IsLeader() && n.ClusterID() != 0 })
 	return n
 }

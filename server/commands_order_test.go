@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -39,7 +40,7 @@ func (c *conn) sendAndCommit(leader *Node, entries raft.Index, lines ...string) 
 	c.t.Helper()
 	want := leader.replica.Status().LastIndex + entries
 	c.sendLines(lines...)
-	eventually(c.t, "the pipeline is committed", func() bool { return leader.replica.Status().CommitIndex >= want })
+	poll.Until(c.t, "the pipeline is committed", func() bool { return leader.replica.Status().CommitIndex >= want })
 }
 
 // startLeader starts a cluster, and returns its leader once the cluster ID is in the log. From then on, only clients
@@ -47,7 +48,7 @@ func (c *conn) sendAndCommit(leader *Node, entries raft.Index, lines ...string) 
 func startLeader(t *testing.T, change func(*Config)) *Node {
 	t.Helper()
 	leader, _ := leaderOf(startCluster(t, 3, change))
-	eventually(t, "the cluster ID is in the log", func() bool { return leader.Status().ClusterID != 0 })
+	poll.Until(t, "the cluster ID is in the log", func() bool { return leader.Status().ClusterID != 0 })
 	return leader
 }
 
@@ -96,7 +97,7 @@ func TestReadPrecedesLaterWritesToOtherKeys(t *testing.T) {
 // must cover all earlier batches of reads, even if the replica rejects the first write after them.
 func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
 	n := startCluster(t, 1, nil)[1]
-	eventually(t, "the cluster ID is in the log", func() bool { return n.Status().ClusterID != 0 })
+	poll.Until(t, "the cluster ID is in the log", func() bool { return n.Status().ClusterID != 0 })
 	c := dial(t, n.ClientAddr())
 	c.sendLines("HELLO 3", "SET k old", "ECHO end")
 	for line := ""; line != "end\r\n"; {
@@ -165,19 +166,19 @@ func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
 				c.PeerTransport = droppingTransport{c.PeerTransport.(*transportmem.Transport), &dropping}
 				c.Raft.SnapshotKeepEntries, c.Raft.TailBytesMax = -1, 1 // no compacted entry stays in memory
 			})
-			eventually(t, "the cluster ID is in the log", func() bool { return nodes[1].Status().ClusterID != 0 })
+			poll.Until(t, "the cluster ID is in the log", func() bool { return nodes[1].Status().ClusterID != 0 })
 			c := dial(t, nodes[1].ClientAddr())
 			c.sendLines("SET k old")
 			c.expect("+OK")
 			dropping.Store(true)
 			writeIndex := nodes[1].replica.Status().LastIndex + 1
 			c.sendLines("GET k", "SET k new")
-			eventually(t, "the followers have the write", func() bool {
+			poll.Until(t, "the followers have the write", func() bool {
 				return nodes[2].replica.Status().LastIndex >= writeIndex && nodes[3].replica.Status().LastIndex >= writeIndex
 			})
 			status := nodes[2].replica.Status()
 			nodes[1].config.PeerTransport.Send(raft.Message{Kind: raft.MsgTimeoutNow, From: 1, To: 2, Term: status.Term})
-			eventually(t, "node 2 is the leader", func() bool { return nodes[2].Status().IsLeader() })
+			poll.Until(t, "node 2 is the leader", func() bool { return nodes[2].Status().IsLeader() })
 			newLeaderClient := dial(t, nodes[2].ClientAddr())
 			newLeaderClient.sendLines("SET x 1")
 			newLeaderClient.expect("+OK")
@@ -220,7 +221,7 @@ func TestWriteWaitsForExpensiveReads(t *testing.T) {
 		c.sendLines(slices.Concat([]string{"SET x 1"}, slices.Repeat([]string{test.read}, test.repeats),
 			[]string{"DEL large"})...)
 		wantServed += uint64(test.repeats) + 2
-		eventually(t, "the write is parsed", func() bool { return leader.commands.served.Load() == wantServed })
+		poll.Until(t, "the write is parsed", func() bool { return leader.commands.served.Load() == wantServed })
 		otherClient.sendAndCommit(leader, 1, "SET y 1")
 		if entries := leader.replica.Status().LastIndex - lastIndex; entries > 2 {
 			t.Errorf("%.10s: the log grew by %d entries, want at most 2, because DEL must wait for the reads", test.read,
@@ -256,7 +257,7 @@ func TestLargeRepliesBetweenWrites(t *testing.T) {
 	for range keys {
 		c.expect("$10000", value, ":1")
 	}
-	eventually(t, "all memory is released", func() bool {
+	poll.Until(t, "all memory is released", func() bool {
 		return leader.clients.InflightBytes() == 0 && leader.clients.ReplyBytesAvailable() == 2*limit
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/server/resp"
 )
@@ -89,7 +90,7 @@ func TestOmittedReplyBecomesError(t *testing.T) {
 	allStarted := make(chan struct{})
 	leader.commands.limited.LimitReplies(func() int { <-allStarted; return 0 })
 	c.sendLines("GET k", "SET k later", "PING", "PING")
-	eventually(t, "the node has started all four commands",
+	poll.Until(t, "the node has started all four commands",
 		func() bool { return leader.commands.served.Load() == served+4 })
 	close(allStarted)
 	c.expect("-"+kv.ReplyOmitted+notExecuted, "+OK", "+PONG", "+PONG")
@@ -126,7 +127,7 @@ func TestReadOnlyPipelineKeepsOrderWhenReadIsReexecuted(t *testing.T) {
 	served := leader.commands.served.Load()
 	c.sendLines("GET k", "GET flag", "EXISTS flag",
 		"SESSION DO "+session+" 1 0 GET k", "SESSION DO 999999 1 0 GET flag", "PING")
-	eventually(t, "the reads are proposed", func() bool { return leader.commands.served.Load() == served+6 })
+	poll.Until(t, "the reads are proposed", func() bool { return leader.commands.served.Load() == served+6 })
 	writer.sendLines("SET flag set")
 	writer.sendArray("SET", "k", newValue)
 	writer.expect("+OK", "+OK")
@@ -149,7 +150,7 @@ func TestSetGetReservesMemoryForOldValue(t *testing.T) {
 	c.expect("$-1")
 	c.sendArray("SET", "k", value)
 	c.expect("+OK")
-	eventually(t, "nothing is in flight", func() bool { return leader.clients.InflightBytes() == 0 })
+	poll.Until(t, "nothing is in flight", func() bool { return leader.clients.InflightBytes() == 0 })
 	reservedBytes := make(chan int64, 1)
 	leader.commands.limited.LimitReplies(func() int {
 		select {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/node/datafiles"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/storage/pebble"
 )
 
@@ -160,13 +161,13 @@ func TestNodeSurvivesCleanupOfEmptyFilesAndLogs(t *testing.T) {
 			c.Node, c.DataDir, c.Peers, c.WALPrimeBytes = 1, t.TempDir(), freshPeers(t, 1, 1), -1
 			n := startTCPNode(t, c)
 			mustSetKey(t, "before", "v", n)
-			eventually(t, "the cluster ID is stored", func() bool { return n.dirLock.Cluster().ID != 0 })
+			poll.Until(t, "the cluster ID is stored", func() bool { return n.dirLock.Cluster().ID != 0 })
 			find := exec.Command("find", c.DataDir, "(", "-empty", "-o", "-name", "*.log", ")", "-delete")
 			if out, err := find.CombinedOutput(); err != nil {
 				t.Fatalf("%v: %s", err, out)
 			}
 			if log, ok := n.log.(*pebble.Log); ok {
-				eventually(t, "the log is flushed", func() bool {
+				poll.Until(t, "the log is flushed", func() bool {
 					wals, _ := fs.Glob(os.DirFS(c.DataDir), "log/*.log")
 					return len(wals) > 0 && log.Tables().Flushes > 0
 				})

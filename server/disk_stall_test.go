@@ -17,6 +17,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -127,7 +128,7 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 				}
 				nodes[id] = startWithFaults(t, c, &outputs[id])
 			}
-			eventually(t, "a key is set", func() bool {
+			poll.Until(t, "a key is set", func() bool {
 				return history.setOrGet(newRedisClient(t, awaitLeader(t, nodes)), "cold",
 					"1")
 			})
@@ -150,7 +151,7 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 				go func() { _ = leader.replica.Compact(t.Context()) }()
 			}
 			clientGroup.Wait()
-			eventually(t, "/readyz fails, and names the hung disk and the path", func() bool {
+			poll.Until(t, "/readyz fails, and names the hung disk and the path", func() bool {
 				status, text := adminGet(t, leader, "/readyz")
 				return status != http.StatusOK && strings.Contains(text, "its disk is hung") &&
 					strings.Contains(text, test.rule.Path)
@@ -159,7 +160,7 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 				t.Errorf("linearizability check: got %+v, want the verdict ok for at least 5 operations", r)
 			}
 			leader.faults.Clear()
-			eventually(t, "the node is ready again", func() bool { return leader.Status().Ready })
+			poll.Until(t, "the node is ready again", func() bool { return leader.Status().Ready })
 		})
 	}
 }
@@ -171,7 +172,7 @@ func restartWithColdCaches(t *testing.T, nodes map[raft.NodeID]*Node, outputs []
 	}
 	index := awaitLeader(t, nodes).replica.Status().LastIndex
 	for _, n := range nodes {
-		eventually(t, "the state is flushed", func() bool {
+		poll.Until(t, "the state is flushed", func() bool {
 			return n.replica.Status().LastApplied >= index && n.replica.Compact(t.Context()) == nil
 		})
 	}
@@ -197,9 +198,9 @@ func TestAbandonedBackupFreesItsSlot(t *testing.T) {
 		r.Header.Set("Content-Type", "application/json")
 		w, want := httptest.NewRecorder(), handlersReturned.Load()+1
 		go func() { handler(w, r); handlersReturned.Add(1) }()
-		eventually(t, "an operation hangs", func() bool { return n.watch.Oldest().Age() > 10*time.Millisecond })
+		poll.Until(t, "an operation hangs", func() bool { return n.watch.Oldest().Age() > 10*time.Millisecond })
 		cancel()
-		eventually(t, "the handler returns", func() bool { return handlersReturned.Load() == want })
+		poll.Until(t, "the handler returns", func() bool { return handlersReturned.Load() == want })
 		if strings.Contains(w.Body.String(), `"busy"`) {
 			t.Fatal("got a busy reply, want each abandoned backup to release its concurrency slot")
 		}

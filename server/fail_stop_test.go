@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage"
@@ -164,13 +165,13 @@ func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
 	}
 	addDiskFaults(t, n, faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Stall})
 	go func() { _ = newRedisClient(t, n).Set(t.Context(), "key", "never acknowledged", 0).Err() }()
-	eventually(t, "a sync hangs", func() bool { return n.faults.Rules()[0].Waiting > 0 })
+	poll.Until(t, "a sync hangs", func() bool { return n.faults.Rules()[0].Waiting > 0 })
 	start := time.Now()
 	addDiskFaults(t, n, faultfs.Rule{Op: faultfs.Write, Path: "kv/", Action: faultfs.Error})
 	go func() {
 		_, _ = http.Post("http://"+n.AdminAddr()+"/snapshot", "application/json", strings.NewReader("{}"))
 	}()
-	eventually(t, "/healthz reports the storage failure", func() bool {
+	poll.Until(t, "/healthz reports the storage failure", func() bool {
 		status, text := adminCall(t, n, http.MethodGet, "/healthz", "")
 		return status == http.StatusServiceUnavailable && strings.Contains(text, "storage failed: machine")
 	})
@@ -201,7 +202,7 @@ func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
 	}
 	// Once the disk recovers, the abandoned goroutines keep using the directory until they have closed the storage.
 	n.faults.Clear()
-	eventually(t, "the data directory is unlocked", func() bool {
+	poll.Until(t, "the data directory is unlocked", func() bool {
 		claim, err := storage.NewClaim(storage.Options{Dir: n.config.DataDir, Cluster: n.config.Cluster, Node: 1})
 		if err != nil {
 			return false

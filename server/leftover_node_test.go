@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -26,7 +27,7 @@ func TestNewClusterRecoversFromLeftoverNode(t *testing.T) {
 		}
 		nodes[id] = start(id)
 	}
-	eventually(t, "both nodes are quarantined and waiting for node 3", func() bool {
+	poll.Until(t, "both nodes are quarantined and waiting for node 3", func() bool {
 		for _, n := range nodes {
 			if text := n.Status().NotReady; !n.quarantined.Load() || !strings.HasSuffix(text, "waiting for [3]") {
 				return false
@@ -38,10 +39,10 @@ func TestNewClusterRecoversFromLeftoverNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	nodes[3] = start(3)
-	eventually(t, "nodes 1 and 2 have left quarantine",
+	poll.Until(t, "nodes 1 and 2 have left quarantine",
 		func() bool { return !nodes[1].quarantined.Load() && !nodes[2].quarantined.Load() })
 	awaitLeader(t, nodes)
-	eventually(t, "all nodes are ready", func() bool {
+	poll.Until(t, "all nodes are ready", func() bool {
 		for _, n := range nodes {
 			if s := n.Status(); !s.Ready || n.quarantined.Load() || len(s.Refused) > 0 {
 				return false

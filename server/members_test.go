@@ -24,6 +24,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 )
@@ -39,7 +40,7 @@ func startTCPNode(t *testing.T, c Config) *Node {
 	var n *Node
 	var err error
 	// If another test forks, its child holds a copy of a closed listener until it calls exec.
-	eventually(t, "the ports are free", func() bool {
+	poll.Until(t, "the ports are free", func() bool {
 		n, err = Start(c)
 		return !errors.Is(err, syscall.EADDRINUSE)
 	})
@@ -99,7 +100,7 @@ func startTCPCluster(t *testing.T, n raft.NodeID) (nodes map[raft.NodeID]*Node, 
 
 func awaitLeader(t *testing.T, nodes map[raft.NodeID]*Node) (leader *Node) {
 	t.Helper()
-	eventually(t, "a node is the leader", func() bool {
+	poll.Until(t, "a node is the leader", func() bool {
 		leader, _ = leaderOf(nodes)
 		return leader != nil
 	})
@@ -140,7 +141,7 @@ func postJSON(t *testing.T, address, path string, body, result any) error {
 func changeMembers(t *testing.T, nodes map[raft.NodeID]*Node, changes ...MemberChange) MembersAnswer {
 	t.Helper()
 	var reply MembersAnswer
-	eventually(t, fmt.Sprint(changes), func() bool {
+	poll.Until(t, fmt.Sprint(changes), func() bool {
 		err := postJSON(t, awaitLeader(t, nodes).AdminAddr(), "/members", MembersRequest{Changes: changes}, &reply)
 		var adminErr AdminError
 		if errors.As(err, &adminErr) && (adminErr.Code == CodeNotLeader || adminErr.Code == CodeNotCaughtUp ||
@@ -305,7 +306,7 @@ func TestClusterGrowsAndShrinksUnderLoad(t *testing.T) {
 		int64(portOf(t, leader.ClientAddr())) != shardNodes[0].Port {
 		t.Errorf("CLUSTER SHARDS: got %+v, want the three remaining nodes, the leader first", shardNodes)
 	}
-	eventually(t, "the old nodes report their removal", func() bool {
+	poll.Until(t, "the old nodes report their removal", func() bool {
 		for _, n := range oldNodes {
 			if s := n.Status(); !s.Removed || s.Ready {
 				return false
@@ -328,7 +329,7 @@ func checkRemovedNodesRedirect(t *testing.T, removedNodes map[raft.NodeID]*Node,
 	for id, n := range removedNodes {
 		seedAddresses = append(seedAddresses, n.ClientAddr())
 		redirectTargets := map[string]bool{}
-		eventually(t, fmt.Sprintf("removed node %d redirects to several voters", id), func() bool {
+		poll.Until(t, fmt.Sprintf("removed node %d redirects to several voters", id), func() bool {
 			c := dial(t, n.ClientAddr())
 			defer func() { _ = c.Close() }()
 			c.sendLines("GET k")
@@ -353,7 +354,7 @@ func checkRemovedNodesRedirect(t *testing.T, removedNodes map[raft.NodeID]*Node,
 func (w *writer) awaitMore(t *testing.T, n int) {
 	t.Helper()
 	want := w.count() + n
-	eventually(t, "more writes are acknowledged", func() bool { return w.count() >= want })
+	poll.Until(t, "more writes are acknowledged", func() bool { return w.count() >= want })
 }
 
 // onlyShard returns the only shard in the node's reply to CLUSTER SHARDS.
@@ -404,7 +405,7 @@ func TestNewNodeCatchesUpFromSnapshot(t *testing.T) {
 			joiner := start(2, dirs[1])
 			changeMembers(t, nodes, MemberChange{Op: "add", ID: 2, Peer: peers[2]})
 			changeMembers(t, nodes, MemberChange{Op: "promote", ID: 2})
-			eventually(t, "the snapshot is installed", func() bool { return joiner.Status().Metrics.SnapshotsInstalled == 1 })
+			poll.Until(t, "the snapshot is installed", func() bool { return joiner.Status().Metrics.SnapshotsInstalled == 1 })
 			for _, n := range []*Node{joiner, nodes[1]} {
 				if err := n.Stop(context.Background()); err != nil {
 					t.Fatal(err)
@@ -413,7 +414,7 @@ func TestNewNodeCatchesUpFromSnapshot(t *testing.T) {
 			nodes = map[raft.NodeID]*Node{1: start(1, dirs[0]), 2: start(2, dirs[1])}
 			awaitLeader(t, nodes)
 			var hashes [2]stateHash
-			eventually(t, "both nodes have the same state", func() bool {
+			poll.Until(t, "both nodes have the same state", func() bool {
 				for i := range hashes {
 					var err error
 					if hashes[i], err = nodes[raft.NodeID(i+1)].stateHash(); err != nil {
@@ -432,7 +433,7 @@ func TestWipedNodeIsRefused(t *testing.T) {
 	nodes, peers := startTCPCluster(t, 3)
 	_, follower := leaderOf(nodes)
 	id, config := follower.config.Node, follower.Config()
-	eventually(t, "all peers have recorded the follower's disk", func() bool {
+	poll.Until(t, "all peers have recorded the follower's disk", func() bool {
 		for peerID, n := range nodes {
 			text, err := os.ReadFile(filepath.Join(n.Config().DataDir, "PEERS"))
 			if err != nil || peerID != id && !strings.Contains(string(text), fmt.Sprintf("\n%d: ", id)) {
@@ -449,7 +450,7 @@ func TestWipedNodeIsRefused(t *testing.T) {
 	}
 	delete(nodes, id)
 	wipedNode := startTCPNode(t, Config{Node: id, DataDir: config.DataDir, Peers: peers})
-	eventually(t, "the wiped node reports why it is not ready", func() bool {
+	poll.Until(t, "the wiped node reports why it is not ready", func() bool {
 		return strings.Contains(wipedNode.Status().NotReady, "must join under a new id")
 	})
 	if code, text := adminGet(t, wipedNode, "/readyz"); code != http.StatusServiceUnavailable ||
@@ -459,7 +460,7 @@ func TestWipedNodeIsRefused(t *testing.T) {
 	if refusals := wipedNode.Status().Transport.RefusedBy["disk"]; refusals == 0 {
 		t.Error("/status of the wiped node counts no refusal for the reason \"disk\"")
 	}
-	eventually(t, "a peer reports the refusal, and the wiped node is quarantined", func() bool {
+	poll.Until(t, "a peer reports the refusal, and the wiped node is quarantined", func() bool {
 		refusals := 0
 		for _, n := range nodes {
 			for _, refusedPeer := range n.Status().Refused {

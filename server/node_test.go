@@ -17,6 +17,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -65,7 +66,7 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 	if n > 1 {
 		electNode1(t, nodes[1], links[2])
 	}
-	eventually(t, "all nodes are ready", func() bool {
+	poll.Until(t, "all nodes are ready", func() bool {
 		for _, node := range nodes {
 			if !node.Status().Ready {
 				return false
@@ -84,7 +85,7 @@ func fastElections(c *Config) { c.ElectionMin = 600 * time.Millisecond }
 func electNode1(t *testing.T, node *Node, link *transportmem.Transport) {
 	t.Helper()
 	nextSendTime := time.Now()
-	eventually(t, "node 1 is the leader", func() bool {
+	poll.Until(t, "node 1 is the leader", func() bool {
 		s := node.Status()
 		if now := time.Now(); !s.IsLeader() && now.After(nextSendTime) { // resend, because the links may not be up yet
 			for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgTimeoutNow} {
@@ -111,15 +112,6 @@ func listen(t *testing.T) net.Listener {
 		t.Fatal(err)
 	}
 	return l
-}
-
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(waitLimit); !ok(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("timed out after %v waiting for: %s", waitLimit, what)
-		}
-	}
 }
 
 // leaderOf returns the leader and one of the followers.
@@ -314,7 +306,7 @@ func TestNodeWithoutLeaderRepliesClusterDown(t *testing.T) {
 		}
 	}
 	_ = leader
-	eventually(t, "the surviving node has no leader", func() bool { return follower.Status().Raft.Leader == raft.None })
+	poll.Until(t, "the surviving node has no leader", func() bool { return follower.Status().Raft.Leader == raft.None })
 	c := dial(t, follower.ClientAddr())
 	c.sendLines("GET foo", "CLUSTER SLOTS")
 	c.expect("-CLUSTERDOWN no leader"+notExecuted, "-CLUSTERDOWN no leader")
@@ -393,7 +385,7 @@ func TestAdminPort(t *testing.T) {
 		want.Listen.Client != leader.ClientAddr() {
 		t.Errorf("/status: got %+v, want a state hash, incarnation 1, this PID and the client address", want)
 	}
-	eventually(t, "the follower has the leader's state", func() bool {
+	poll.Until(t, "the follower has the leader's state", func() bool {
 		return statusWithHash(follower).StateHash == want.StateHash
 	})
 	checkLogChains(t, leader, follower)

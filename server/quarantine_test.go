@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
 	transportmem "github.com/raftmark/raftmark/transport/mem"
@@ -43,7 +44,7 @@ func TestIdleNodeDoesNotPollTransportMetrics(t *testing.T) {
 	}
 	for id, c := range transports {
 		initialChecks := c.timesRefusedCalls.Load()
-		eventually(t, "the node has checked for refusals ten times",
+		poll.Until(t, "the node has checked for refusals ten times",
 			func() bool { return c.timesRefusedCalls.Load() >= initialChecks+10 })
 		if n := c.metricsCalls.Load() - initialMetricsCalls[c]; n > 0 {
 			t.Errorf("node %d called Metrics %d times, want 0", raft.NodeID(id+1), n)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -16,7 +17,7 @@ import (
 
 func awaitNotReady(t *testing.T, n *Node, reason string) {
 	t.Helper()
-	eventually(t, "not ready: "+reason, func() bool {
+	poll.Until(t, "not ready: "+reason, func() bool {
 		s := n.Status()
 		return !s.Ready && strings.Contains(s.NotReady, reason)
 	})
@@ -33,7 +34,7 @@ func TestLaggingFollowerIsNotReady(t *testing.T) {
 	c.expect("+OK")
 	awaitNotReady(t, follower, "catching up")
 	blockedID.Store(0)
-	eventually(t, "the follower is ready again", func() bool { return follower.Status().Ready })
+	poll.Until(t, "the follower is ready again", func() bool { return follower.Status().Ready })
 }
 
 // Node 1 bootstrapped the cluster alone. After its data directory is wiped, it therefore bootstraps a second cluster,
@@ -47,19 +48,19 @@ func TestWipedBootstrapNodeAcknowledgesNoWrites(t *testing.T) {
 		nodes[2] = joinTCP(t, 2, t.TempDir(), secondPeer)
 		changeMembers(t, nodes, MemberChange{Op: "add", ID: 2, Peer: secondPeer})
 		changeMembers(t, nodes, MemberChange{Op: "promote", ID: 2})
-		eventually(t, "node 2 knows the cluster's ID", func() bool { return nodes[2].ClusterID() != 0 })
+		poll.Until(t, "node 2 knows the cluster's ID", func() bool { return nodes[2].ClusterID() != 0 })
 		abortNodes(t, nodes[1])
 		if reconnectsLate {
 			abortNodes(t, nodes[2])
 		}
 		wipedNode := startTCPNode(t, Config{Node: 1, DataDir: t.TempDir(), Peers: peers})
 		if reconnectsLate {
-			eventually(t, "the wiped node has a new cluster ID", func() bool { return wipedNode.ClusterID() != 0 })
+			poll.Until(t, "the wiped node has a new cluster ID", func() bool { return wipedNode.ClusterID() != 0 })
 			nodes[2] = joinTCP(t, 2, nodes[2].config.DataDir, secondPeer)
 		}
 		awaitNotReady(t, wipedNode, map[bool]string{false: "quarantined: ",
 			true: "If this node lost its data"}[reconnectsLate])
-		eventually(t, "the wiped node is quarantined", wipedNode.quarantined.Load)
+		poll.Until(t, "the wiped node is quarantined", wipedNode.quarantined.Load)
 		abortNodes(t, nodes[2])
 		wipedNode.claims.last.Store(nil) // as if the last handshake from the old cluster were long ago
 		if s := wipedNode.replica.Status(); s.Role != raft.Follower || wipedNode.cleared() {
@@ -80,13 +81,13 @@ func TestNodeKeepsDataAfterPeerListIsExtended(t *testing.T) {
 	peers := freshPeers(t, 1, 3)
 	firstNode := startTCPNode(t, Config{Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]Peer{1: peers[1]}})
 	mustSetKey(t, "k", "v", firstNode)
-	eventually(t, "node 1 has a cluster ID", func() bool { return firstNode.ClusterID() != 0 })
+	poll.Until(t, "node 1 has a cluster ID", func() bool { return firstNode.ClusterID() != 0 })
 	abortNodes(t, firstNode)
 	nodes := map[raft.NodeID]*Node{}
 	for id, dir := range []string{firstNode.config.DataDir, t.TempDir(), t.TempDir()} {
 		nodes[raft.NodeID(id+1)] = startTCPNode(t, Config{Node: raft.NodeID(id + 1), DataDir: dir, Peers: peers})
 	}
-	eventually(t, "node 1 is quarantined", nodes[1].quarantined.Load)
+	poll.Until(t, "node 1 is quarantined", nodes[1].quarantined.Load)
 	awaitNotReady(t, nodes[1], fmt.Sprintf("its %d entries may be the only copy", nodes[1].replica.Status().LastIndex))
 	abortNodes(t, nodes[2], nodes[3])
 	nodes = map[raft.NodeID]*Node{1: nodes[1]}
@@ -96,7 +97,7 @@ func TestNodeKeepsDataAfterPeerListIsExtended(t *testing.T) {
 		changeMembers(t, nodes, MemberChange{Op: "add", ID: id, Peer: peers[id]})
 		changeMembers(t, nodes, MemberChange{Op: "promote", ID: id})
 	}
-	eventually(t, "node 3 has the key", func() bool { return keysOf(t, nodes[3])["k"] == "v" })
+	poll.Until(t, "node 3 has the key", func() bool { return keysOf(t, nodes[3])["k"] == "v" })
 }
 
 func TestNotReadyReasonReportsInvalidCertificate(t *testing.T) {

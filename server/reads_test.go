@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/slot"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 )
 
@@ -20,7 +21,7 @@ func TestReadsAtTheLeader(t *testing.T) {
 			c := dial(t, leader.ClientAddr())
 			c.sendLines("SET k v")
 			c.expect("+OK")
-			eventually(t, "the cluster ID is in the log", func() bool {
+			poll.Until(t, "the cluster ID is in the log", func() bool {
 				return leader.Status().ClusterID != 0
 			})
 			indexBefore := leader.Status().Raft.LastIndex

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -24,7 +25,7 @@ func TestLeaderWithoutProgressIsNotReady(t *testing.T) {
 	c := dial(t, leader.ClientAddr())
 	c.sendLines("SET k v")
 	awaitNotReady(t, leader, "no quorum has acknowledged entry")
-	eventually(t, "a warning names the MTU", func() bool { return log.count("(MTU)") > 0 })
+	poll.Until(t, "a warning names the MTU", func() bool { return log.count("(MTU)") > 0 })
 	blockedID.Store(0)
 	c.expect("+OK") // the leader has not stepped down
 	if s := leader.Status(); !s.Ready {

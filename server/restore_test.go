@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/node/backup"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	statemachine "github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/raft"
@@ -405,7 +406,7 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 	firstBackup := downloadBackup(t, oldNodes[1])
 	mustSetKey(t, "k", "2", oldNodes[1], oldNodes[2])
 	secondBackup := downloadBackup(t, oldNodes[1])
-	eventually(t, "the old cluster has an ID", func() bool { return oldNodes[2].ClusterID() != 0 })
+	poll.Until(t, "the old cluster has an ID", func() bool { return oldNodes[2].ClusterID() != 0 })
 	_, _ = oldNodes[1].Abort(), oldNodes[2].Abort()
 
 	n := startTCPNode(t, restoreTCPConfig(t, 1, peers, firstBackup, "token"))
@@ -416,7 +417,7 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 		"node with another token":      restoreTCPConfig(t, 2, peers, firstBackup, "other"),
 	} {
 		otherNode := startTCPNode(t, c)
-		eventually(t, name+" is refused", func() bool { return otherNode.timesRefused(transport.RefusedCluster) > 0 })
+		poll.Until(t, name+" is refused", func() bool { return otherNode.timesRefused(transport.RefusedCluster) > 0 })
 		if _ = otherNode.Abort(); n.quarantine.silent() || n.Status().IsLeader() {
 			t.Fatalf("%s: node 1 is quarantined: %v, is the leader: %v; want neither", name, n.quarantine.silent(),
 				n.Status().IsLeader())

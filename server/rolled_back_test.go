@@ -13,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/transport"
@@ -39,7 +40,7 @@ func (b *lockedBuffer) count(substring string) int {
 // awaitIncarnation waits until all other nodes have recorded the given incarnation of node id.
 func awaitIncarnation(t *testing.T, nodes map[raft.NodeID]*Node, id raft.NodeID, incarnation int) {
 	t.Helper()
-	eventually(t, fmt.Sprintf("all nodes record incarnation %d of node %d", incarnation, id), func() bool {
+	poll.Until(t, fmt.Sprintf("all nodes record incarnation %d of node %d", incarnation, id), func() bool {
 		for peerID, n := range nodes {
 			text, err := os.ReadFile(filepath.Join(n.Config().DataDir, "PEERS"))
 			if peerID == id || err != nil {
@@ -98,11 +99,11 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 		Node: id, DataDir: config.DataDir, Peers: peers, AdoptCopiedFolder: true,
 		Logger: slog.New(slog.NewTextHandler(&log, nil)),
 	})
-	eventually(t, "/readyz reports the rollback", func() bool {
+	poll.Until(t, "/readyz reports the rollback", func() bool {
 		code, text := adminGet(t, rolledBackNode, "/readyz")
 		return code == http.StatusServiceUnavailable && strings.Contains(text, "was rolled back or copied")
 	})
-	eventually(t, "the node is quarantined", func() bool { return log.count("node quarantined") == 1 })
+	poll.Until(t, "the node is quarantined", func() bool { return log.count("node quarantined") == 1 })
 	if rolledBackNode.quarantine.Send(raft.Message{Kind: raft.MsgVote, From: id, To: id%3 + 1}) {
 		t.Error("the quarantined node sent a message")
 	}
@@ -114,7 +115,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	if log.count("copied data directory adopted") != 1 {
 		t.Error("the adoption of the directory was not logged")
 	}
-	eventually(t, "a peer reports the refusal", func() bool {
+	poll.Until(t, "a peer reports the refusal", func() bool {
 		for _, n := range nodes {
 			for _, refusedPeer := range n.Status().Refused {
 				if refusedPeer.Node == id && strings.Contains(refusedPeer.Err, "does not descend from 2") {
@@ -134,7 +135,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	}
 	w := startWriter(t, peers, 1)
 	before := w.count()
-	eventually(t, "the other nodes acknowledge writes", func() bool { return w.count() > before+10 })
+	poll.Until(t, "the other nodes acknowledge writes", func() bool { return w.count() > before+10 })
 	w.stopAndVerify(t, awaitLeader(t, nodes))
 }
 

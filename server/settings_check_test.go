@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/transport"
@@ -60,9 +61,9 @@ func TestNodeWithOtherInitialVotersIsRefused(t *testing.T) {
 	delete(threePeers, 5)
 	firstNode := startTCPNode(t, Config{Node: 1, DataDir: t.TempDir(), Peers: threePeers})
 	startTCPNode(t, Config{Node: 2, DataDir: t.TempDir(), Peers: threePeers})
-	eventually(t, "nodes 1 and 2 have a cluster ID", func() bool { return firstNode.ClusterID() != 0 })
+	poll.Until(t, "nodes 1 and 2 have a cluster ID", func() bool { return firstNode.ClusterID() != 0 })
 	mismatchedNode := startTCPNode(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers})
-	eventually(t, "node 3, which has five initial voters, is refused", func() bool {
+	poll.Until(t, "node 3, which has five initial voters, is refused", func() bool {
 		return mismatchedNode.timesRefused(transport.RefusedCluster) >= 2 || mismatchedNode.ClusterID() != 0
 	})
 	if s := mismatchedNode.replica.Status(); s.LastIndex != 0 || mismatchedNode.ClusterID() != 0 {
@@ -92,13 +93,13 @@ func TestLeaseMismatchIsReported(t *testing.T) {
 			})
 		}
 	}
-	eventually(t, "nodes 1 and 2 report that node 3 has no lease", mismatchReported(true))
+	poll.Until(t, "nodes 1 and 2 report that node 3 has no lease", mismatchReported(true))
 	awaitLeader(t, nodes)
 	if err := nodes[3].Abort(); err != nil {
 		t.Fatal(err)
 	}
 	start(3, node3Dir, ReadsLease)
-	eventually(t, "no lease mismatch is reported", mismatchReported(false))
+	poll.Until(t, "no lease mismatch is reported", mismatchReported(false))
 }
 
 // A node from another cluster with the same cluster name and node IDs takes over a member's address. That node is
@@ -118,20 +119,20 @@ func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 			return true
 		}
 	}
-	eventually(t, "the first cluster has an ID", allHaveClusterID(firstCluster))
+	poll.Until(t, "the first cluster has an ID", allHaveClusterID(firstCluster))
 	dirs := map[raft.NodeID]string{}
 	for id := range secondPeers {
 		dirs[id] = t.TempDir()
 		secondCluster[id] = startTCPNode(t, Config{Node: id, DataDir: dirs[id], Peers: secondPeers})
 	}
-	eventually(t, "the second cluster has an ID", allHaveClusterID(secondCluster))
+	poll.Until(t, "the second cluster has an ID", allHaveClusterID(secondCluster))
 	if err := errors.Join(firstCluster[3].Abort(), secondCluster[3].Abort()); err != nil {
 		t.Fatal(err)
 	}
 	delete(firstCluster, 3)
 	secondPeers[3] = peers[3] // node 3 of the second cluster reuses the address of the first cluster's node 3
 	secondCluster[3] = startTCPNode(t, Config{Node: 3, DataDir: dirs[3], Peers: secondPeers})
-	eventually(t, "the first cluster refuses node 3 of the second cluster", func() bool {
+	poll.Until(t, "the first cluster refuses node 3 of the second cluster", func() bool {
 		var refusalCount uint64
 		for _, n := range firstCluster {
 			m := n.Status().Transport
@@ -163,5 +164,5 @@ func TestLeasePromiseSurvivesSettingsChange(t *testing.T) {
 	if got := time.Duration(n.quietTicks()) * n.config.TickInterval; got < promisedTime || promisedTime == 0 {
 		t.Errorf("the node withholds its vote for %v, want at least %v", got, promisedTime)
 	}
-	eventually(t, fmt.Sprint("the promise expires after ", promisedTime), n.quietSettled)
+	poll.Until(t, fmt.Sprint("the promise expires after ", promisedTime), n.quietSettled)
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -88,7 +89,7 @@ func startOnSmallDisk(t *testing.T, dir string, reserve ByteLimit) (*Node, error
 		return nil, err
 	}
 	t.Cleanup(func() { _ = n.Abort() })
-	eventually(t, "the node is the leader", func() bool { return n.Status().IsLeader() })
+	poll.Until(t, "the node is the leader", func() bool { return n.Status().IsLeader() })
 	return n, nil
 }
 
@@ -143,7 +144,7 @@ func checkWritesRefusedOnFullDisk(t *testing.T, dir string) {
 		return line
 	}
 	ackedValue := "before"
-	eventually(t, "writes are refused", func() bool {
+	poll.Until(t, "writes are refused", func() bool {
 		line := set("during")
 		if line == "+OK\r\n" {
 			ackedValue = "during"
@@ -166,9 +167,9 @@ func checkWritesRefusedOnFullDisk(t *testing.T, dir string) {
 	c.sendLines("GET k")
 	c.expect(fmt.Sprintf("$%d", len(ackedValue)), ackedValue)
 	release = fillDiskUntilFree(t, dir, reserve/4)
-	eventually(t, "writes are refused", func() bool { return strings.HasPrefix(set("again"), "-DISKFULL ") })
+	poll.Until(t, "writes are refused", func() bool { return strings.HasPrefix(set("again"), "-DISKFULL ") })
 	release()
-	eventually(t, "writes are accepted again", func() bool { return set("after") == "+OK\r\n" })
+	poll.Until(t, "writes are accepted again", func() bool { return set("after") == "+OK\r\n" })
 	if err := n.Abort(); err != nil {
 		t.Fatal(err)
 	}
@@ -206,7 +207,7 @@ func checkCompactionOnFullDisk(t *testing.T, dir string) {
 	}
 	must(m.Failure().Get())
 	must(view.Close())
-	eventually(t, "the space is reclaimed", func() bool {
+	poll.Until(t, "the space is reclaimed", func() bool {
 		err := n.reclaimMachine(t.Context(), m)
 		sstableBytes, _ := m.DiskUsage()
 		return err == nil && sstableBytes < 1<<20

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -33,7 +34,7 @@ func startWithPorts(t *testing.T, c Config) *Node {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = n.Abort() })
-	eventually(t, "the node is the leader", func() bool { return n.Status().IsLeader() })
+	poll.Until(t, "the node is the leader", func() bool { return n.Status().IsLeader() })
 	return n
 }
 
@@ -116,7 +117,7 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 		}
 		return strings.TrimSpace(line)
 	}
-	eventually(t, "writes are refused", func() bool { return strings.HasPrefix(query("SET k v"), "-DISKFULL ") })
+	poll.Until(t, "writes are refused", func() bool { return strings.HasPrefix(query("SET k v"), "-DISKFULL ") })
 	session := strings.TrimPrefix(query("SESSION OPEN"), ":")
 	for command, want := range map[string]string{
 		"DEL k2 k3 k4": ":3", "SESSION DO " + session + " 1 1 DEL k5 k6": ":2",
@@ -126,7 +127,7 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 			t.Errorf("%s on a full disk: got %q, want %q", command, got, want)
 		}
 	}
-	eventually(t, "the node reclaims the space by itself", func() bool {
+	poll.Until(t, "the node reclaims the space by itself", func() bool {
 		sstableBytes, _ := n.machine.(reclaimer).DiskUsage()
 		return sstableBytes < 300<<10
 	})
@@ -160,7 +161,7 @@ func TestFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {
 	leader, follower := leaderOf(nodes)
 	freeBytes := &disks[follower.config.Node].free
 	freeBytes.Store(1000)
-	eventually(t, "the follower reports a full disk", func() bool { return follower.Status().Disk.NoRoom != "" })
+	poll.Until(t, "the follower reports a full disk", func() bool { return follower.Status().Disk.NoRoom != "" })
 	for i := range 8 {
 		if _, err := leader.Replica().ProposeWait(t.Context(),
 			kv.AppendSet(nil, fmt.Appendf(nil, "k%d", i), make([]byte, 256<<10), 0)); err != nil {
@@ -171,12 +172,12 @@ func TestFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {
 		t.Fatal(err)
 	}
 	freeBytes.Store(2 << 20)
-	eventually(t, "the follower reports the lack of space", func() bool {
+	poll.Until(t, "the follower reports the lack of space", func() bool {
 		s := follower.Status().Disk
 		return !s.Low && strings.Contains(s.NoRoom, "snapshot needs at least")
 	})
 	freeBytes.Store(4 << 20) // enough for one copy of the state, but not for two
-	eventually(t, "the follower catches up", func() bool {
+	poll.Until(t, "the follower catches up", func() bool {
 		s := follower.Status()
 		return s.Disk.NoRoom == "" && s.Metrics.SnapshotsInstalled == 1
 	})

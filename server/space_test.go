@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 )
@@ -31,7 +32,7 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 	c.sendLines("SET k before")
 	c.expect("+OK")
 	f.free.Store(1000)
-	eventually(t, "all nodes report a full disk", func() bool {
+	poll.Until(t, "all nodes report a full disk", func() bool {
 		for _, n := range nodes {
 			if n.Status().Disk.NoRoom == "" {
 				return false
@@ -39,7 +40,7 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 		}
 		return true
 	})
-	eventually(t, "the leader refuses a write with DISKFULL", func() bool {
+	poll.Until(t, "the leader refuses a write with DISKFULL", func() bool {
 		leader, _ = leaderOf(nodes)
 		if leader == nil {
 			return false
@@ -56,12 +57,12 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 	c.expect("$6", "before")
 	checkDiskStatus(t, leader)
 	f.free.Store(1<<20 + 100) // above the reserve, but within the hysteresis margin
-	eventually(t, "the free space is measured again", func() bool { return leader.Status().Disk.FreeBytes == 1<<20+100 })
+	poll.Until(t, "the free space is measured again", func() bool { return leader.Status().Disk.FreeBytes == 1<<20+100 })
 	if s := leader.Status().Disk; !s.Low {
 		t.Errorf("got the disk status %+v within the hysteresis margin, want Low", s)
 	}
 	f.free.Store(2 << 20)
-	eventually(t, "writes are accepted again", func() bool {
+	poll.Until(t, "writes are accepted again", func() bool {
 		leader, _ = leaderOf(nodes)
 		if leader == nil {
 			return false

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage"
@@ -105,7 +106,7 @@ func bootstrappedDir(configure func(*Config)) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) {
 		configure(&c)
 		n := startTCPNode(t, c)
-		eventually(t, "the node has a cluster ID", func() bool { return n.ClusterID() != 0 })
+		poll.Until(t, "the node has a cluster ID", func() bool { return n.ClusterID() != 0 })
 		if err := n.Abort(); err != nil {
 			t.Fatal(err)
 		}
@@ -122,7 +123,7 @@ func formerMemberDir(peers map[raft.NodeID]Peer, asLeader bool) func(*testing.T,
 		if asLeader {
 			transferSource, transferTarget = otherNode, n
 		}
-		eventually(t, "node 1 has the intended role and a cluster ID", func() bool {
+		poll.Until(t, "node 1 has the intended role and a cluster ID", func() bool {
 			if transferSource.isLeader() {
 				_ = transferSource.replica.Transfer(t.Context(), transferTarget.config.Node) // retried on failure
 			}
@@ -216,7 +217,7 @@ func (row startCase) run(t *testing.T, c Config) {
 		return
 	}
 	n := startTCPNode(t, c)
-	eventually(t, fmt.Sprintf("the node reports the members %q and IsLeader = %v", row.members, row.wantLeader),
+	poll.Until(t, fmt.Sprintf("the node reports the members %q and IsLeader = %v", row.members, row.wantLeader),
 		func() bool {
 			s := n.Status()
 			return s.Raft.Members.Configuration == row.members && s.IsLeader() == row.wantLeader

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server/resp"
 )
@@ -26,7 +27,7 @@ func TestTopologyRepliesOmitDeadLeader(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range survivors {
-		eventually(t, "CLUSTER SLOTS names a new leader and omits the dead node", func() bool {
+		poll.Until(t, "CLUSTER SLOTS names a new leader and omits the dead node", func() bool {
 			ranges, ok := queryInline(t, c, "CLUSTER SLOTS").([]any)
 			if !ok {
 				return false // CLUSTERDOWN: the election can be slow on a busy host
@@ -36,7 +37,7 @@ func TestTopologyRepliesOmitDeadLeader(t *testing.T) {
 			}
 			return !strings.Contains(fmt.Sprint(ranges), deadID)
 		})
-		eventually(t, "CLUSTER SHARDS and CLUSTER NODES report one leader and one failed node", func() bool {
+		poll.Until(t, "CLUSTER SHARDS and CLUSTER NODES report one leader and one failed node", func() bool {
 			shards, text := fmt.Sprint(queryInline(t, c, "CLUSTER SHARDS")), fmt.Sprint(queryInline(t, c, "CLUSTER NODES"))
 			return strings.Count(shards, "role master") == 1 && strings.Count(shards, "health failed") == 1 &&
 				strings.Count(text, "master") == 1 && strings.Count(text, "slave,fail") == 1

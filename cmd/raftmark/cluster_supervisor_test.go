@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -42,14 +43,14 @@ func TestLocalClusterDoesNotRestartANodeWithoutItsData(t *testing.T) {
 	if err := os.Rename(dataDir, dataDir+".old"); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the supervisor logs that it does not restart the node", func() bool {
+	poll.Until(t, "the supervisor logs that it does not restart the node", func() bool {
 		text, _ := os.ReadFile(filepath.Join(dir, clusterDirDefault, localcluster.LogFile))
 		return strings.Contains(string(text), "node 1 is not restarted")
 	})
 	if err := os.Rename(dataDir+".old", dataDir); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the node is restarted with its data", func() bool {
+	poll.Until(t, "the node is restarted with its data", func() bool {
 		code, _, _ := runInProcess(t.Context(), "cluster", "status", "--dir", filepath.Join(dir, clusterDirDefault))
 		return code == 0
 	})

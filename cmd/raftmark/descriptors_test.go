@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -38,7 +39,7 @@ func TestIdleConnectionsDoNotExhaustDescriptors(t *testing.T) {
 	const limit = 128
 	node := newFaultyNode(t)
 	node.startWithDescriptorLimit(limit)
-	eventually(t, "the node is ready", func() bool { return strings.HasPrefix(readiness(node.config.Peers[1]), "ok") })
+	poll.Until(t, "the node is ready", func() bool { return strings.HasPrefix(readiness(node.config.Peers[1]), "ok") })
 	var idleConns []net.Conn
 	closeIdleConns := func() {
 		for _, c := range idleConns {
@@ -71,7 +72,7 @@ func TestIdleConnectionsDoNotExhaustDescriptors(t *testing.T) {
 		}
 	})
 	closeIdleConns()
-	eventually(t, "a new client is served", func() bool { return node.write(1) == 1 })
+	poll.Until(t, "a new client is served", func() bool { return node.write(1) == 1 })
 	s := node.status().Descriptors
 	if s.Limit != limit || s.InUse < 20 || s.InUse >= limit || s.Kept < 16 || s.Refused < 2*limit {
 		t.Errorf("got descriptor status %+v, want the configured limit, usage below the limit, "+

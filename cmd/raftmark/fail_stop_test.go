@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
@@ -49,7 +50,7 @@ func (node *faultyNode) start() {
 	node.t.Helper()
 	for ready := false; !ready; {
 		node.process = startProcess(node.t, node.config)
-		eventually(node.t, "the node is ready or has exited", func() bool {
+		poll.Until(node.t, "the node is ready or has exited", func() bool {
 			select {
 			case <-node.process.exited:
 				return true
@@ -269,7 +270,7 @@ func TestFailedProcessExitsDespiteHungSync(t *testing.T) {
 			t.Error("a write was acknowledged while the log sync hangs")
 		}
 	}()
-	eventually(t, "a sync hangs", func() bool {
+	poll.Until(t, "a sync hangs", func() bool {
 		_, stdout, _ := runInProcess(t.Context(), "ctl", "faults", "--admin", node.config.AdminListen)
 		return !strings.HasSuffix(strings.TrimSpace(stdout), " 0") && strings.Contains(stdout, "stall")
 	})

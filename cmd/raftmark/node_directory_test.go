@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"
@@ -91,16 +92,6 @@ func (p *nodeProcess) signalAndWait(t *testing.T, signal os.Signal) {
 	<-p.exited
 }
 
-// eventually polls until ok returns true, for at most a minute.
-func eventually(t *testing.T, description string, ok func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !ok(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out after a minute waiting for: %s", description)
-		}
-	}
-}
-
 // freeNodeAddresses returns currently free addresses for n nodes. The ports are below both the ephemeral range and the
 // range that local clusters use.
 func freeNodeAddresses(t *testing.T, n int) map[raft.NodeID]server.Peer {
@@ -167,9 +158,9 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 	awaitClusterReady := func() {
 		t.Helper()
 		for id, peer := range peers {
-			eventually(t, fmt.Sprintf("node %d is ready", id), func() bool { return strings.HasPrefix(readiness(peer), "ok") })
+			poll.Until(t, fmt.Sprintf("node %d is ready", id), func() bool { return strings.HasPrefix(readiness(peer), "ok") })
 		}
-		eventually(t, "a write is acknowledged", func() bool { return tryWrite(peers, "before") })
+		poll.Until(t, "a write is acknowledged", func() bool { return tryWrite(peers, "before") })
 	}
 	awaitClusterReady()
 
@@ -195,17 +186,17 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 	// Force the start.
 	originalConfig.AdoptCopiedFolder = true
 	rolledBackNode := startNode(t, originalConfig)
-	eventually(t, "/readyz reports the rollback", func() bool {
+	poll.Until(t, "/readyz reports the rollback", func() bool {
 		return strings.Contains(readiness(peers[3]), "was rolled back or copied")
 	})
-	eventually(t, "the node logs that it adopted the copy and is quarantined, and a peer logs its refusal", func() bool {
+	poll.Until(t, "the node logs that it adopted the copy and is quarantined, and a peer logs its refusal", func() bool {
 		return rolledBackNode.logged("copied data directory adopted") && rolledBackNode.logged("node quarantined") &&
 			(nodes[1].logged("peer refused") || nodes[2].logged("peer refused"))
 	})
 	delete(peers, 3)
-	eventually(t, "the other nodes acknowledge a write", func() bool { return tryWrite(peers, "after") })
+	poll.Until(t, "the other nodes acknowledge a write", func() bool { return tryWrite(peers, "after") })
 	for id, peer := range peers {
-		eventually(t, fmt.Sprintf("node %d stays ready", id), func() bool { return strings.HasPrefix(readiness(peer), "ok") })
+		poll.Until(t, fmt.Sprintf("node %d stays ready", id), func() bool { return strings.HasPrefix(readiness(peer), "ok") })
 	}
 }
 
@@ -278,7 +269,7 @@ func TestReplacementNodeReusesAddressesOfDeadNode(t *testing.T) {
 	start(1, peers)
 	start(2, peers)
 	oldNode, oldAddrs := start(3, peers), peers[3]
-	eventually(t, "node 3 is ready", func() bool { return strings.HasPrefix(readiness(oldAddrs), "ok") })
+	poll.Until(t, "node 3 is ready", func() bool { return strings.HasPrefix(readiness(oldAddrs), "ok") })
 	replace := func() (int, string) {
 		code, stdout, stderr := runInProcess(t.Context(), "ctl", "members", "replace", "3", "4", "--admin", peers[1].Admin,
 			"--peer", oldAddrs.Peer, "--client", oldAddrs.Client, "--node-admin", oldAddrs.Admin)
@@ -289,7 +280,7 @@ func TestReplacementNodeReusesAddressesOfDeadNode(t *testing.T) {
 	}
 	oldNode.signalAndWait(t, syscall.SIGKILL)
 	start(4, map[raft.NodeID]server.Peer{4: oldAddrs})
-	eventually(t, "node 4 has replaced node 3", func() bool {
+	poll.Until(t, "node 4 has replaced node 3", func() bool {
 		code, text := replace()
 		return code == 0 && strings.Contains(text, "members 1 2 4,")
 	})

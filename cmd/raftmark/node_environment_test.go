@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -51,7 +52,7 @@ func (p *nodeProcess) hasExited() bool {
 // awaitWhileRunning polls ok, and fails the test if the process exits first.
 func (p *nodeProcess) awaitWhileRunning(t *testing.T, description string, ok func() bool) {
 	t.Helper()
-	eventually(t, description, func() bool {
+	poll.Until(t, description, func() bool {
 		if p.hasExited() {
 			t.Fatalf("the process exited while the test waited until %s: %v", description, p.cmd.ProcessState)
 		}
@@ -122,7 +123,7 @@ func TestLostDataDirectoryStopsTheNode(t *testing.T) {
 			node := newFaultyNode(t)
 			node.config.WALPrimeBytes = -1 // prefilling the WAL creates files, so it could fail before the node detects the loss
 			node.start()
-			eventually(t, "the node has stored its cluster ID", func() bool {
+			poll.Until(t, "the node has stored its cluster ID", func() bool {
 				return node.write(1) == 1 && node.status().ClusterID != 0
 			})
 			scriptCmd := exec.Command("sh", "-ec", test.script)
@@ -168,9 +169,9 @@ func awaitAllReady(t *testing.T, nodes []*faultyNode) {
 func TestRenamingDataDirectoriesStopsNodesWithoutDataLoss(t *testing.T) {
 	t.Parallel()
 	nodes := startThreeNodeCluster(t)
-	eventually(t, "a write is acknowledged", func() bool { return tryWrite(nodes[0].config.Peers, "before") })
+	poll.Until(t, "a write is acknowledged", func() bool { return tryWrite(nodes[0].config.Peers, "before") })
 	for _, node := range nodes {
-		eventually(t, "the node has stored its cluster ID", func() bool { return node.status().ClusterID != 0 })
+		poll.Until(t, "the node has stored its cluster ID", func() bool { return node.status().ClusterID != 0 })
 	}
 	for _, node := range nodes {
 		if err := os.Rename(node.config.DataDir, node.config.DataDir+".new"); err != nil {
@@ -185,7 +186,7 @@ func TestRenamingDataDirectoriesStopsNodesWithoutDataLoss(t *testing.T) {
 		node.process = startProcess(t, node.config)
 	}
 	awaitAllReady(t, nodes)
-	eventually(t, "the write is read back", func() (found bool) {
+	poll.Until(t, "the write is read back", func() (found bool) {
 		for _, node := range nodes {
 			node.withClient(func(send func(string) string) { found = found || send("GET key") == "before" })
 		}
@@ -217,7 +218,7 @@ func TestClusterServesWhileAllNodesAreAtConnectionLimit(t *testing.T) {
 			t.Fatalf("got reply %q (error %v), want a reply that refuses the connection", line, err)
 		}
 	}
-	eventually(t, "a write succeeds on an established connection", func() (ok bool) {
+	poll.Until(t, "a write succeeds on an established connection", func() (ok bool) {
 		for i, node := range nodes {
 			c := conns[i*limit]
 			ok = ok || node.roundTrip(c, bufio.NewReader(c), "SET key during") == "+OK"
@@ -225,5 +226,5 @@ func TestClusterServesWhileAllNodesAreAtConnectionLimit(t *testing.T) {
 		return ok
 	})
 	closeConns()
-	eventually(t, "a write succeeds on a new connection", func() bool { return tryWrite(nodes[0].config.Peers, "after") })
+	poll.Until(t, "a write succeeds on a new connection", func() bool { return tryWrite(nodes[0].config.Peers, "after") })
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/transport"
@@ -59,15 +60,6 @@ func freeAddress(t *testing.T) string {
 	return l.Addr().String()
 }
 
-func waitUntil(t *testing.T, description string, ok func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !ok(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting until %s", description)
-		}
-	}
-}
-
 // The leader of another cluster listens on the admin address of a member of the target cluster. The client must not
 // mistake that node for the target cluster's leader, whether or not the target cluster has a cluster ID yet.
 func TestClientIgnoresLeaderOfAnotherCluster(t *testing.T) {
@@ -77,14 +69,14 @@ func TestClientIgnoresLeaderOfAnotherCluster(t *testing.T) {
 		firstNode := target.start(t, 1)
 		if hasID {
 			secondNode := target.start(t, 2)
-			waitUntil(t, "the cluster has an ID", func() bool { return firstNode.ClusterID() != 0 })
+			poll.Until(t, "the cluster has an ID", func() bool { return firstNode.ClusterID() != 0 })
 			if err := secondNode.Abort(); err != nil {
 				t.Fatal(err)
 			}
-			waitUntil(t, "the cluster has no leader", func() bool { return firstNode.Status().Raft.Leader == raft.None })
+			poll.Until(t, "the cluster has no leader", func() bool { return firstNode.Status().Raft.Leader == raft.None })
 		}
 		otherClusterNode := newTestCluster(sharedAddress).start(t, 1)
-		waitUntil(t, "the other cluster's node is leader",
+		poll.Until(t, "the other cluster's node is leader",
 			func() bool { return otherClusterNode.Status().IsLeader() && otherClusterNode.ClusterID() != 0 })
 		got, err := New(firstAddress).Members(t.Context())
 		if !errors.Is(err, ErrNoLeader) || got.Configuration != "1 2" {

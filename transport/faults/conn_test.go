@@ -10,6 +10,8 @@ import (
 	"os"
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 )
 
 // waitTimeout bounds the wait for an expected event. Data that does not arrive within quietPeriod counts as held back
@@ -100,15 +102,6 @@ func totalRuleHits(l *Links) (sum int64) {
 	return sum
 }
 
-func eventually(t *testing.T, condition string, ok func() bool) {
-	t.Helper()
-	for begin := time.Now(); !ok(); time.Sleep(time.Millisecond) {
-		if time.Since(begin) > waitTimeout {
-			t.Fatalf("timed out waiting until %s", condition)
-		}
-	}
-}
-
 func TestNilLinksInjectNoFaults(t *testing.T) {
 	var l *Links
 	conn, peer := connPair(t, l)
@@ -170,7 +163,7 @@ func TestCutHoldsInboundData(t *testing.T) {
 	if err := peer.Close(); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the cut rule has a hit", func() bool { return totalRuleHits(l) > 0 })
+	poll.Until(t, "the cut rule has a hit", func() bool { return totalRuleHits(l) > 0 })
 	select {
 	case got := <-readResults:
 		t.Fatalf("read %q although the link is cut", got)
@@ -228,7 +221,7 @@ func TestInboundConnectionIsCutAfterHandshake(t *testing.T) {
 	}
 	mustAdd(t, l, Rule{Direction: In, Action: Cut})
 	go func() { handshakeErr <- Greeted(conn, 2, "append") }()
-	eventually(t, "the cut rule has a hit", func() bool { return totalRuleHits(l) > 0 })
+	poll.Until(t, "the cut rule has a hit", func() bool { return totalRuleHits(l) > 0 })
 	_ = conn.Close()
 	if err := <-handshakeErr; !errors.Is(err, net.ErrClosed) {
 		t.Errorf("handshake (Greeted) on a closed connection: got %v, want net.ErrClosed", err)
@@ -348,7 +341,7 @@ func TestDialObeysCutAndDelay(t *testing.T) {
 	<-dialAttempts
 	dialErr := make(chan error, 1)
 	go func() { _, err := l.Dial(t.Context(), 2, "control", dial); dialErr <- err }()
-	eventually(t, "the dial is blocked by the cut", func() bool { return totalRuleHits(l) == 2 })
+	poll.Until(t, "the dial is blocked by the cut", func() bool { return totalRuleHits(l) == 2 })
 	l.Clear("")
 	if err := <-dialErr; !errors.Is(err, io.EOF) {
 		t.Errorf("dial after the cut healed: got %v, want the dialer's io.EOF", err)

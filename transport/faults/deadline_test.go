@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 )
 
 // wantIdle fails the test if this process uses significant CPU time in each of ten intervals.
@@ -67,7 +69,7 @@ func TestHeldReadsDoNotSpinAfterDeadline(t *testing.T) {
 		t.Fatalf("Read = %d, %v; want 0 and a timeout", n, err)
 	}
 	inbound := &asConn(t, conn).in
-	eventually(t, "the buffer is full", func() bool {
+	poll.Until(t, "the buffer is full", func() bool {
 		inbound.mu.Lock()
 		defer inbound.mu.Unlock()
 		return inbound.bytes+chunkBytes > HeldBytesMax

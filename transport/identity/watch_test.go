@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 )
 
 // lockedBuffer is a log buffer that is safe for concurrent use.
@@ -65,15 +67,6 @@ func reread(t *testing.T, id *Identity, want bool) {
 	t.Helper()
 	if changed, err := id.Reread(); err != nil || changed != want {
 		t.Fatalf("Reread: got changed = %v and error %v, want changed = %v", changed, err, want)
-	}
-}
-
-func eventually(t *testing.T, condition string, ok func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting until %s", condition)
-		}
 	}
 }
 
@@ -226,7 +219,7 @@ func TestPeriodicReloadToleratesSwapInProgress(t *testing.T) {
 		if time.Since(swapStart) >= RereadIntervalMin {
 			slowSwaps++
 		}
-		eventually(t, "the new certificate is used", func() bool { return id.Status().Serial != oldSerial })
+		poll.Until(t, "the new certificate is used", func() bool { return id.Status().Serial != oldSerial })
 	}
 	loggedFailures := log.count("keeping the old ones")
 	if loggedFailures > slowSwaps {
@@ -235,7 +228,7 @@ func TestPeriodicReloadToleratesSwapInProgress(t *testing.T) {
 	if err := os.WriteFile(FilesIn(f.dir, 1).Key, []byte("nothing"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the corrupt key is detected", func() bool { return id.Status().Broken != "" })
+	poll.Until(t, "the corrupt key is detected", func() bool { return id.Status().Broken != "" })
 	if err := id.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -261,7 +254,7 @@ func TestNodeLogsOwnExpiryAndRevocation(t *testing.T) {
 	if err := f.Revoke(Serial(pair.Leaf), "lost"); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the node logs its own revocation", func() bool { return log.count("certificate is revoked") == 1 })
+	poll.Until(t, "the node logs its own revocation", func() bool { return log.count("certificate is revoked") == 1 })
 	if got := id.Status().Revoked; got != 1 {
 		t.Errorf("got %d revoked certificates, want 1: a revoked node must still load the revocation list", got)
 	}

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -38,7 +39,7 @@ func startCustomMachineNode(t *testing.T, dir string) *server.Node {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = node.Abort() })
-	waitUntil(t, "the node is the leader", func() bool {
+	poll.Until(t, "the node is the leader", func() bool {
 		s := node.Status()
 		return s.Ready && s.IsLeader() && s.ClusterID != 0
 	})

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
@@ -17,8 +18,6 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 	"github.com/raftmark/raftmark/transport/mem"
 )
-
-const waitTimeout = time.Minute
 
 // eachSample runs test on an unpacked copy of every sample (the data directories that an earlier release wrote). The
 // samples differ only in their file formats, so under the race detector only the latest sample is tested.
@@ -89,25 +88,16 @@ func startAll(t *testing.T, dir string, want Want, adoptCopies bool) map[uint64]
 		nodes[id] = node
 	}
 	for id, node := range nodes {
-		waitUntil(t, "node "+strconv.FormatUint(id, 10)+" is ready", func() bool { return node.Status().Ready })
+		poll.Until(t, "node "+strconv.FormatUint(id, 10)+" is ready", func() bool { return node.Status().Ready })
 	}
 	return nodes
-}
-
-func waitUntil(t *testing.T, description string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(waitTimeout); !ok(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("timed out after %v waiting until %s", waitTimeout, description)
-		}
-	}
 }
 
 // checkState compares the nodes' state with the state that was recorded together with the sample.
 func checkState(t *testing.T, nodes map[uint64]*server.Node, want Want) {
 	t.Helper()
 	for id, node := range nodes {
-		waitUntil(t, "node "+strconv.FormatUint(id, 10)+" has the state "+want.StateHash, func() bool {
+		poll.Until(t, "node "+strconv.FormatUint(id, 10)+" has the state "+want.StateHash, func() bool {
 			return statusOf(node.AdminAddr()).Hash == want.StateHash
 		})
 		if got := node.ClusterID().String(); want.ClusterID != "" && got != want.ClusterID {
@@ -126,7 +116,7 @@ func checkState(t *testing.T, nodes map[uint64]*server.Node, want Want) {
 // leaderAddress waits until a leader is elected, and returns its client address.
 func leaderAddress(t *testing.T, nodes map[uint64]*server.Node) (address string) {
 	t.Helper()
-	waitUntil(t, "a leader is elected", func() bool {
+	poll.Until(t, "a leader is elected", func() bool {
 		for _, node := range nodes {
 			if node.Status().IsLeader() {
 				address = node.ClientAddr()

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"
@@ -87,10 +88,10 @@ func TestRestoredClusterRejectsOldNodeWithoutClusterID(t *testing.T) {
 		}
 		nodes[uint64(id)] = start(t, c)
 	}
-	waitUntil(t, "the restored cluster rejects the survivor", func() bool {
+	poll.Until(t, "the restored cluster rejects the survivor", func() bool {
 		return survivor.Status().Transport.RefusedBy[transport.RefusedCluster.String()] > 0
 	})
-	waitUntil(t, "the restored cluster accepts a write", func() bool {
+	poll.Until(t, "the restored cluster accepts a write", func() bool {
 		_, err := sendCommands(leaderAddress(t, nodes), "SET restored yes")
 		return err == nil
 	})

@@ -1,0 +1,2 @@
+// Package poll lets a test wait for a condition for which there is no channel.
+package poll
