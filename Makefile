@@ -17,7 +17,7 @@ DIR          ?= $(shell ls -1d results/*-$(SCENARIO) $(if $(filter file,$(origin
 GOVULNCHECK  := $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.9.0
 GOLANGCI     := $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 
-# Tests run in a random order, with the expensive invariants. The timeout is for one package. make vet is for vet.
+# The full suite runs in a random order, with the expensive invariants. The timeout is for one package. make vet is for vet.
 TESTFLAGS    := -vet=off -shuffle=on -tags invariants -timeout 25m
 # Many tests wait for processes and timers, so two more packages run than there are cores. The compiler and the linker
 # have a low priority: they use the idle time, and on a saturated host further packages start later.
@@ -25,8 +25,9 @@ JOBS          = $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
 SCHEDULING    = -p $(JOBS) -toolexec nice
 # These slow packages come last in alphabetical order, where they would leave cores idle. They start first instead.
 FIRST         = $(if $(filter ./...,$(PKG)),./server ./storage/pebble ./storage/segments ./transport/quic)
-# .ci/run sets this to a wrapper of go test that also lists the skipped tests.
-TESTER       ?= $(GO) test
+# The wrapper prints each package when it finishes, then the SLOWEST tests and the totals. It hides the output of tests
+# that pass; TESTER='go test -v' shows it.
+TESTER       ?= $(GO) run github.com/raftmark/raftmark/internal/testkit/testreport $(GO) test -json
 
 # Every build matches the packages and the published results, which have no cgo. Only the race detector needs it.
 export CGO_ENABLED ?= 0
@@ -40,14 +41,14 @@ TRIMPATH     := $(if $(findstring /raftmark@v,$(CURDIR)),,-trimpath)
 SHARED        = GOFLAGS='$(strip $(shell $(GO) env GOFLAGS) $(TRIMPATH))'
 GOTEST        = $(SHARED) $(TESTER)
 # Fewer garbage collections save a sixth of the CPU time of the compiler and of tests. No measurement may inherit this.
-test race-tests repeat test-peers-quick vet cross: export GOGC = 400
+test test-all race-tests repeat test-peers-quick vet cross: export GOGC = 400
 
 .DEFAULT_GOAL := help
 .PHONY: help help-all build test race race-tests race-sim vuln vet fmt lint cross tidy check sim bench bench-smoke
-.PHONY: report golden cover clean
+.PHONY: test-all report golden cover clean
 
 # make help lists these targets, and make help-all every target that has a description.
-MAIN_TARGETS := build test check race fmt sim bench bench-smoke report clean
+MAIN_TARGETS := build test test-all check race fmt sim bench bench-smoke report clean
 DESCRIBE      = awk -F ':.*\#\# ' -v only='$(1)' '/^[a-z-]+:.*\#\# / && (only == "" || index(" " only " ", " " $$1 " ")) \
 	{ printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
@@ -63,8 +64,11 @@ build: ## build bin/raftmark
 	@mkdir -p bin
 	$(GO) build $(TRIMPATH) -buildvcs=$(BUILDVCS) -o $(BIN) ./cmd/raftmark
 
-test: ## run all tests, including 50 simulated minutes (about 9 minutes on 2 cores)
-	@echo 'Results appear in package order, so there is no output until the first package has finished.'
+# Shuffling would disable the test cache, and the tag invariants would compile Pebble and its importers again.
+test: ## run the quick tests of every package; unchanged packages are cached; select with PKG=./raft/...
+	$(GOTEST) -vet=off -short $(SCHEDULING) $(FIRST) $(PKG)
+
+test-all: ## run all tests in a random order, with the expensive invariants and 50 simulated minutes
 	$(GOTEST) $(TESTFLAGS) $(SCHEDULING) $(FIRST) $(PKG)
 
 # By default, only packages with concurrency run under the race detector. Packages named in PKG always do.
@@ -115,7 +119,7 @@ cross: ## build for linux/arm64, and vet for macOS and WebAssembly
 tidy: ## check that go.mod and go.sum are tidy
 	$(GO) mod tidy -diff
 
-check: vet lint cross tidy test ## run the checks that must pass before a commit
+check: vet lint cross tidy test-all ## run the checks that must pass before a commit
 
 sim: build ## simulate SEEDS=1000 clusters for one virtual minute each; a failure prints the command that reproduces it
 	$(BIN) sim --seeds $(SEEDS) $(ARGS)

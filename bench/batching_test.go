@@ -7,12 +7,14 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/server"
 )
 
 // With one entry per message and one message in flight, concurrent proposers mostly wait. Larger batches must therefore
 // be much faster.
 func TestBatchingSettingsAffectThroughput(t *testing.T) {
+	need.FullSuite(t)
 	s, err := LoadScenario("batching")
 	if err != nil {
 		t.Fatal(err)

@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/testkit/contract"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
@@ -52,9 +53,7 @@ var buildMu sync.Mutex
 // executable returns the path of the raftmark binary that the nodes run. The first caller builds it.
 func executable(t *testing.T) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts processes and takes many seconds")
-	}
+	need.FullSuite(t)
 	buildMu.Lock()
 	defer buildMu.Unlock()
 	path := filepath.Join(os.Getenv(programEnv), "raftmark")

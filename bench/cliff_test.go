@@ -7,11 +7,13 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // The "cliff" scenario looks for tail latency spikes caused by background work, such as compactions. The result must
 // count only the background work within the measured interval.
 func TestCliffScenarioCountsBackgroundWork(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	s, err := LoadScenario("cliff")
 	if err != nil {
@@ -20,7 +22,7 @@ func TestCliffScenarioCountsBackgroundWork(t *testing.T) {
 	if s.Open.TailMax != 3 || s.Open.Rates[0] != 20_000 || time.Duration(s.Open.Duration) != 10*time.Minute {
 		t.Errorf("got open-loop settings %+v, want ten minutes at 20000/s with a p99.9 limit of 3 times the p99", s.Open)
 	}
-	s.Log, s.Election = inprocLog, slowElection
+	s.Log, s.Election = inprocLog(), slowElection
 	s.Closed.Warmup, s.Closed.Duration = 0, scenario.Duration(300*ms)
 	s.Open.Rates, s.Open.Warmup, s.Open.Duration = []scenario.Rate{200}, 0, scenario.Duration(5*time.Second)
 	s.Raft.SnapshotLogEntries, s.Raft.SnapshotKeepEntries = 100, 10

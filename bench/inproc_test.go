@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/server"
 )
@@ -38,9 +39,9 @@ func startSlowSystem(context.Context, inproc.SystemOptions) (inproc.System, erro
 	return &slowSystem{delay: 5 * ms}, nil
 }
 
-// inprocLog is the Raft log storage for nodes that run in the test's process. It is not Pebble under the race detector,
+// inprocLog returns the Raft log storage for nodes in the test's process. It is not Pebble under the race detector,
 // where preallocating Pebble's WAL files takes seconds of CPU time at each start, or minutes on a busy host.
-var inprocLog = race.Pick(server.StoragePebble, server.StorageSegments)
+func inprocLog() string { return race.Pick(server.StoragePebble, server.StorageSegments) }
 
 // inprocScenario returns a short in-process scenario with closed-loop load, and with open-loop load at each of the
 // rates.
@@ -49,7 +50,7 @@ func inprocScenario(system string, rates ...scenario.Rate) scenario.Scenario {
 	s.Name, s.Placement, s.Machine, s.System = "inproc", scenario.PlacementInproc, "null", system
 	closedLoop := scenario.DefaultClosed()
 	closedLoop.Proposers, closedLoop.Warmup, closedLoop.Duration = []int{1}, 0, scenario.Duration(300*ms)
-	s.Closed, s.Log, s.Election = &closedLoop, inprocLog, toyElection
+	s.Closed, s.Log, s.Election = &closedLoop, inprocLog(), toyElection
 	if len(rates) > 0 {
 		s.Open = &scenario.Open{Rates: rates, Duration: scenario.Duration(time.Second)}
 	}
@@ -73,6 +74,7 @@ func runInprocScenario(t *testing.T, s scenario.Scenario, systems ...inproc.Cand
 // If a system cannot sustain the only offered rate, the result is invalid (rule R16 in
 // docs/explanation/methodology.md).
 func TestUnsustainedOpenLoopIsInvalid(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	r, outcome := runInprocScenario(t, inprocScenario("slow", 500), inproc.Candidate{Name: "slow", Start: startSlowSystem})
 	arm := r.Summary.Arms[0]
@@ -93,6 +95,7 @@ func TestUnsustainedOpenLoopIsInvalid(t *testing.T) {
 
 // Progress updates estimate the remaining time even for a custom system that the caller supplies.
 func TestRemainingTimeIsEstimatedForCustomSystem(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	s := inprocScenario("slow")
 	s.Closed.Duration = scenario.Duration(1100 * ms) // updates come once per second
@@ -111,6 +114,7 @@ func TestRemainingTimeIsEstimatedForCustomSystem(t *testing.T) {
 // Stopping the leader of an in-process cluster causes a failover, and the stopped node rejoins. The baseline (a
 // replicated log without Raft) cannot fail over, so its result has a note instead of trials.
 func TestInprocLeaderStopCausesFailover(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	s := inprocScenario(scenario.SystemRaftmark)
 	s.Axes = map[string][]string{"system": {scenario.SystemFloor, scenario.SystemRaftmark}}
@@ -141,11 +145,12 @@ func TestInprocLeaderStopCausesFailover(t *testing.T) {
 }
 
 func TestInprocSystemsRecordTheirSettings(t *testing.T) {
+	need.FullSuite(t)
 	defer debug.SetGCPercent(debug.SetGCPercent(137))
 	s := inprocScenario(scenario.SystemRaftmark)
 	s.Axes = map[string][]string{"system": {scenario.SystemFloor, scenario.SystemRaftmark}}
 	r, _ := runInprocScenario(t, s)
-	for i, log := range []string{"", inprocLog} {
+	for i, log := range []string{"", inprocLog()} {
 		got := r.Summary.Arms[i].NodeSettings
 		if len(got) != 1 || got[0].Runtime["GOGC"] != "137" || got[0].Config["log_storage"] != log {
 			t.Errorf("%s: got the settings %v, want GOGC 137 and log_storage %q", r.Summary.Arms[i].Name, got, log)

@@ -8,12 +8,14 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // TestLinkFaultsEndToEnd injects network faults into a cluster of real processes with a 2 ms round-trip time. Over TCP,
 // one trial disconnects the leader from all followers, and another from a single follower. Over QUIC, one trial drops
 // the leader's incoming messages.
 func TestLinkFaultsEndToEnd(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for transport, kinds := range map[string][]string{
 		"tcp":  {fault.LeaderIsolate, fault.PartialPartition},

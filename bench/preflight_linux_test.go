@@ -7,10 +7,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // The first arm of each axis is possible, and the second is not.
 func TestImpossibleArmIsRefusedBeforeResultIsCreated(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for _, c := range []struct {
 		axis, want string

@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // openUnfinished opens and renders a provisional result.
@@ -111,6 +112,7 @@ func TestKilledBenchmarkKeepsItsCompleteRuns(t *testing.T) {
 }
 
 func TestProvisionalResultWithoutRunsRendersAndIsReplaced(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	seen := map[string]bool{}
 	builtin, err := Builtin()

@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // endless returns options for two arms that only an interruption stops. The executable runs nodes but no host monitor,
@@ -70,6 +71,7 @@ func interruptAfter(t *testing.T, o Options, rounds int) *result.Result {
 }
 
 func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	s := toyScenario(t)
 	s.Faults, s.Axes = nil, map[string][]string{"batching": {"on", "off"}}
@@ -116,6 +118,7 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 }
 
 func TestResumeRefusesAndLeavesTheResultUntouched(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	s, err := ParseScenario("s.yaml", []byte(`{name: s, placement: inproc, log: mem, machine: mem,
   axes: {batching: [on, off]}, closed: {proposers: [1], warmup: 10ms, duration: 300ms}}`))

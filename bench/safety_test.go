@@ -12,15 +12,14 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft/sim/mutants"
 )
 
 // buildMutantNode builds a node binary with the named mutant, a deliberately injected bug, and returns its path. See
 // docs/adr/0010-mutants-by-overlay.md.
 func buildMutantNode(t *testing.T, name string) string {
-	if testing.Short() {
-		t.Skip("builds a program and starts processes")
-	}
+	need.FullSuite(t)
 	allMutants, err := mutants.All()
 	if err != nil {
 		t.Fatal(err)
@@ -65,6 +64,7 @@ func runFirstSafetyFault(t *testing.T, program string) result.Summary {
 
 // The mutant M28 serves reads without confirming leadership.
 func TestSafetyScenarioDetectsStaleReadsFromDeposedLeader(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	program := buildMutantNode(t, "M28")
 	for range 3 { // retry: on a stalled host, the partitioned leader may step down before the fault pauses it

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // toyOperationalScenario returns a built-in operational scenario, such as a membership change, scaled down for tests.
@@ -77,6 +78,7 @@ func runToyOperationalScenario(t *testing.T, name string) result.Arm {
 // TestMembershipScenarioGrowsAndReplacesNodes grows a cluster under load from three nodes to five, and then changes the
 // membership to nodes 4, 5 and 6.
 func TestMembershipScenarioGrowsAndReplacesNodes(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	course := runToyOperationalScenario(t, scenario.CourseMembers).Courses[0]
 	var steps, segments, members []string
@@ -112,6 +114,7 @@ func TestMembershipScenarioGrowsAndReplacesNodes(t *testing.T) {
 
 // The scenario restarts a follower under load after the entries that the follower missed have been compacted.
 func TestSnapshotScenarioCatchesUpFollower(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	arm := runToyOperationalScenario(t, scenario.CourseSnapshot)
 	catchUp := arm.Courses[0].CatchUp
@@ -131,6 +134,7 @@ func TestSnapshotScenarioCatchesUpFollower(t *testing.T) {
 
 // The scenario kills and restarts a follower whose log is not compacted.
 func TestRestartScenarioRestartsFollower(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	arm := runToyOperationalScenario(t, scenario.CourseRestart)
 	restarts := arm.Courses[0].Restarts

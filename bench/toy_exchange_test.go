@@ -9,11 +9,13 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // TestTransportBenchmarkEndToEnd runs a scaled-down transport benchmark end to end, with two processes per transport
 // and every kind of measurement.
 func TestTransportBenchmarkEndToEnd(t *testing.T) {
+	need.FullSuite(t)
 	t.Setenv("GOGC", "137")
 	t.Setenv("QUIC_GO_DISABLE_GSO", "true")
 	s, err := LoadScenario("transport-quick")

@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // startService starts a cluster outside the benchmark's control and returns it as a Service. The service's kill command
@@ -55,6 +56,7 @@ func startService(t *testing.T) Service {
 
 // The benchmark measures a cluster that is already running, and uses shell commands to kill and restart the leader.
 func TestExternallyManagedClusterIsMeasured(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	service := startService(t)
 	s := OnService(toyScenario(t), 3)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 )
@@ -68,6 +69,7 @@ func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 // Each Apply call sets a pair of keys to the same value, and the state grows to ten times the cache size. Concurrent
 // reads must see both writes of a call or neither, and must never return an older value than an earlier read.
 func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
+	need.FullSuite(t)
 	const padding = 4 << 10
 	pairCount := race.Pick(5200, 1100) // with the race detector, the state grows to only twice the cache size
 	m, model := openTestPebble(t, vfs.NewMem()), NewMem()

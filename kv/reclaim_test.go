@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // newLargeState returns a state machine with 640 flushed values of 64 KiB, their keys, and a function that applies
@@ -31,6 +33,7 @@ func newLargeState(t *testing.T) (m *Pebble, keys [][]byte, apply func(...[]byte
 }
 
 func TestLongStreamIsUnchangedByCompactionAndRestore(t *testing.T) {
+	need.FullSuite(t)
 	m, keys, apply := newLargeState(t)
 	want := snapshotBytes(t, m)
 	view, err := m.Snapshot()
@@ -63,6 +66,7 @@ func TestLongStreamIsUnchangedByCompactionAndRestore(t *testing.T) {
 }
 
 func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
+	need.FullSuite(t)
 	m, keys, apply := newLargeState(t)
 	reclaim := func(available uint64) (shortfall, tableBytes uint64) {
 		shortfall, err := m.Reclaim(t.Context(), func() uint64 { return available })

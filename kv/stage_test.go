@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -131,6 +132,7 @@ func newStagingSubject(h *history) *sweep.Subject[raft.Index] {
 // TestSweepStaging injects a crash, and separately an error, at each disk operation while a snapshot is staged and
 // installed.
 func TestSweepStaging(t *testing.T) {
+	need.FullSuite(t)
 	s := sweep.Start(t, "staged snapshot: crashes and faults")
 	subject := newStagingSubject(newHistory(t))
 	s.Each(s.Pick(1, 4), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 3)) })

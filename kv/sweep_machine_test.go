@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage/sweep"
@@ -333,6 +334,7 @@ func (r *stateMachineRun) restore() error {
 
 // TestSweepMachineCrash crashes the Pebble state machine, which has no WAL, before each disk mutation.
 func TestSweepMachineCrash(t *testing.T) {
+	need.FullSuite(t)
 	s := sweep.Start(t, "Pebble state machine: crash at every disk mutation")
 	subject := newSweepSubject(newHistory(t), s.Pick(6, 40), true, openPebbleForSweep)
 	s.Each(s.Pick(1, 4), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
@@ -348,6 +350,7 @@ func TestSweepMachineRepeatedCrashes(t *testing.T) {
 
 // TestSweepMachineFaults fails each disk operation of the Pebble state machine, one at a time.
 func TestSweepMachineFaults(t *testing.T) {
+	need.FullSuite(t)
 	s := sweep.Start(t, "Pebble state machine: error at every disk operation")
 	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), newSweepSubject(newHistory(t), 40, true, openPebbleForSweep))
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // delayTarget acknowledges every operation after a fixed delay, or never if the delay is negative.
@@ -138,6 +139,7 @@ func TestShedOperationsAreCounted(t *testing.T) {
 
 // Run returns even if the target never replies. See measurement trap T1 in docs/explanation/testing.md.
 func TestRunReturnsWhenTargetIsStuck(t *testing.T) {
+	need.FullSuite(t)
 	for _, closedLoop := range []bool{false, true} {
 		clk := clock.New()
 		closeCalls := make(chan struct{}, 1)

@@ -35,11 +35,11 @@ bench-redis: build ## compare redis-benchmark with the load generator in alterna
 	$(GO) test ./loadgen/resp -run '^$$' -bench '^BenchmarkBesideRedisBenchmark$$' -benchtime=1x -redis-targets "$$targets"
 
 bench-versus-quorum: build build-peers ## compare write throughput with etcd and with Redis (WAITAOF and WAIT), in interleaved slices (7 minutes, on an idle Linux host)
-	$(GOTEST) -v -count=1 -tags campaign -run '^TestVersusQuorum$$' -timeout 0 ./internal/harness/testbed \
+	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestVersusQuorum$$' -timeout 0 ./internal/harness/testbed \
 		-builds $(CURDIR)/$(BIN) -peers $(CURDIR)/bin/raftmark-peers $(ARGS)
 
 bench-versus-redis: build ## run redis-benchmark in interleaved slices against raftmark and a Redis primary with two replicas (4 minutes, on an idle Linux host); ALSO=path adds another build
-	$(GOTEST) -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./internal/harness/testbed \
+	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./internal/harness/testbed \
 		-builds $(CURDIR)/$(BIN)$(if $(ALSO),$(comma)$(abspath $(ALSO))) $(ARGS)
 
 bench-generator: ## measure the maximum rate of the load generator on one core, alone and against a no-op server (1 minute)
@@ -61,7 +61,7 @@ bench-compare: ## compare the write-path benchmarks with REF=main using benchsta
 	cat results/bench-compare.txt
 
 test-overhead: build ## measure the cost of telemetry and of the live page with the test of raftmark ab (up to 10 minutes each); select with OF=Telemetry or OF=TheLivePage
-	$(GOTEST) -v -count=1 -tags campaign -run '^TestOverheadOf$(OF)' -timeout 0 ./internal/commands/ab/launch \
+	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestOverheadOf$(OF)' -timeout 0 ./internal/commands/ab/launch \
 		-raftmark $(CURDIR)/$(BIN) $(ARGS)
 
 ab-campaign: ## measure the error rates of raftmark ab with injected slowdowns (at most 3 hours); ARGS="-plants tail-only -runs 2 -record 0"; writes results/ab-campaign

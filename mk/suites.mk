@@ -48,7 +48,7 @@ test-memory: ## measure a loaded leader's memory and disk use with a follower st
 
 test-catch-up: ## measure disk and memory use while an empty follower catches up under load; STATE_MB=1000, VALUE=1024 bytes per write
 	RAFTMARK_CATCH_UP_MB=$(STATE_MB) RAFTMARK_MEMORY_VALUE=$(VALUE) \
-	$(GOTEST) -v -count=1 -timeout 2h -run '^TestCatchUpUnderLoad$$' ./bench/cluster
+	$(SHARED) $(GO) test -v -count=1 -timeout 2h -run '^TestCatchUpUnderLoad$$' ./bench/cluster
 
 test-explain: build ## run the blind test of the diagnosis from SEED=1, or the runs that match PLANTS (10 minutes, as root on an idle host); writes results/explain-SEED/diagnosis.md
 test-explain-etcd: build ## run the blind test on the etcd on PATH (7 minutes); adds that version to the same page

@@ -17,6 +17,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/label"
@@ -275,6 +276,7 @@ func wantSummaryMatchesData(t *testing.T, dir string, d page.Document) {
 }
 
 func TestReportSummariesAgreeWithStoredData(t *testing.T) {
+	need.FullSuite(t)
 	writers := map[string]func(dir string) error{}
 	for _, name := range []string{"throughput", "closed", "disconnect-hints", "cluster-sizes", "handover"} {
 		resultDirs, _ := filepath.Glob(filepath.Join("..", "docs", "results", "*Z-"+name))

@@ -11,12 +11,14 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
 // A day with 864 million operations and 288 leader kills renders quickly, to a small page with a time axis in hours.
 func TestReportOfADayStaysSmall(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	short, err := result.Open(reporttest.WriteTrials(t,
 		resulttest.Options{Arms: []string{"transport=tcp"}, Trials: 288, Noops: 1, RatePS: 4, SteadyS: 2}))

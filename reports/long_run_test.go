@@ -54,6 +54,7 @@ func writeDay(t *testing.T, dir string) {
 }
 
 func TestDayIsReportedWithItsTrendsAndWorstIntervals(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := reporttest.WriteTrials(t, reporttest.Small())
 	without := len(reporttest.Read(t, reporttest.Render(t, dir).Page))

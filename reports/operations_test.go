@@ -6,11 +6,13 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
 // The stored result belongs to a release that did not separate reads from writes.
 func TestReportSeparatesReadsFromWrites(t *testing.T) {
+	need.FullSuite(t)
 	rendered := reporttest.Render(t, reporttest.Write(t, func(dir string) error {
 		return os.CopyFS(dir, os.DirFS("testdata/ea6dfe55/20261226T172033Z-standard"))
 	}))

@@ -17,6 +17,7 @@ const pageBytesMax = 300_000
 
 // For a result written by an earlier release, the report shows the same numbers as the result's stored summary.
 func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
+	need.FullSuite(t)
 	need.Checkout(t, "..")
 	publishedSummaries, err := filepath.Glob(filepath.Join("..", "docs", "results", "*", result.SummaryFile))
 	if err != nil || len(publishedSummaries) == 0 {

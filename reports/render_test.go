@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
@@ -88,6 +89,7 @@ func reportFiles(t *testing.T, dir string) map[string]string {
 }
 
 func TestRenderIsDeterministic(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	transportResultDir := reporttest.Write(t, func(dir string) error {
 		return resulttest.WriteExchange(dir, resulttest.ExchangeOptions{})
@@ -178,6 +180,7 @@ func TestLostWriteOverridesStoredVerdict(t *testing.T) {
 
 // A safety check is not reported as passed if it is incomplete or if another check contradicts it.
 func TestIncompleteSafetyCheckIsNotReportedAsPassed(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for _, c := range []struct {
 		oldText, newText string
@@ -313,7 +316,8 @@ func TestEmptySummaryIsInvalid(t *testing.T) {
 }
 
 func TestHundredTrialsRenderWithinCPUBudget(t *testing.T) {
-	if testing.Short() || race.Enabled {
+	need.FullSuite(t)
+	if race.Enabled {
 		t.Skip("measures the time to render a large result")
 	}
 	dir := reporttest.WriteTrials(t, resulttest.Options{Trials: 100, Noops: 10, RatePS: 500})

@@ -38,6 +38,7 @@ type outputs map[string]string
 // file was written. A golden file has one checksum per output. To see a difference, run the test with -artifacts before
 // and after the change, and compare the two directories.
 func TestStoredResultsKeepTheirData(t *testing.T) {
+	need.FullSuite(t)
 	artifacts := t.ArtifactDir()
 	studies := t.TempDir()
 	archives, _ := filepath.Glob("testdata/*/study*.zip")

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
@@ -32,6 +33,7 @@ func TestPageStaysShort(t *testing.T) {
 
 // The verdict reports safety violations before any measurement.
 func TestVerdictStartsWithLostWrites(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	o := manyArmsAndFaults()
 	o.Verdict = result.VerdictUnsafe

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -44,6 +45,7 @@ func awaitAddresses(t *testing.T, nodes map[raft.NodeID]*Node, want map[raft.Nod
 // All members restart on new addresses, so the first log entries contain outdated addresses. A new node must be able to
 // join, although it replays those entries.
 func TestNodeJoinsAfterAllMembersMoved(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	nodes, _ := startTCPCluster(t, 2)
 	peers := freshPeers(t, 1, 3)
@@ -102,6 +104,7 @@ func TestNodeStartsWithUndialableAddressOfRemovedMember(t *testing.T) {
 
 // The learner has caught up with the leader, but has a wrong address for node 2.
 func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
+	need.FullSuite(t)
 	nodes, _ := startTCPCluster(t, 3)
 	extraPeers := freshPeers(t, 4, 5)
 	changeMembers(t, nodes, MemberChange{Op: "priority", ID: 1, Peer: Peer{Priority: 1}})
@@ -154,6 +157,7 @@ func TestAnnouncedAddressDoesNotReplaceWorkingAddress(t *testing.T) {
 // The operator adds node 2 with the client address of a proxy on node 2's host. The addresses that node 2 announces
 // must not replace the proxy's address.
 func TestAddressSetByOperatorIsKept(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	nodes, peers := startTCPCluster(t, 1)
 	addrs := freshPeers(t, 2, 3)

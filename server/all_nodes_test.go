@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -90,6 +91,7 @@ func (cluster *threeNodeCluster) clearFaults() {
 }
 
 func TestClusterServesWritesWhileAllStateFlushesHang(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	cluster := startThreeNodeCluster(t, Config{Machine: MachinePebble})
 	mustSetKey(t, "before", "v", cluster.allNodes()...)
@@ -143,6 +145,7 @@ func TestClusterRecoversFromQuarantineOfAllNodes(t *testing.T) {
 }
 
 func TestExpiredCertificatesOnAllNodesAreRenewedWithoutRestart(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
 	authority, err := identity.CreateFolder(dir, "test", 24*time.Hour)
@@ -167,6 +170,7 @@ func TestExpiredCertificatesOnAllNodesAreRenewedWithoutRestart(t *testing.T) {
 }
 
 func TestAllNodesStopAndRestart(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for name, test := range map[string]struct {
 		reads      string
@@ -252,6 +256,7 @@ type filteredTransport struct {
 func (f filteredTransport) Send(m raft.Message) bool { return f.shouldSend(m) && f.Transport.Send(m) }
 
 func TestClusterRecoversFromIsolationOfAllNodes(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	var isolated atomic.Bool
 	cluster := &threeNodeCluster{t: t, nodes: startCluster(t, 3, func(c *Config) {

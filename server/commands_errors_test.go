@@ -10,6 +10,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -71,6 +72,7 @@ func TestErrorsAreDocumented(t *testing.T) {
 
 // A leader that has lost its followers replies before go-redis times out, with an error that go-redis does not retry.
 func TestUnknownOutcomeIsReportedBeforeClientRetries(t *testing.T) {
+	need.FullSuite(t)
 	nodes := startCluster(t, 3, func(c *Config) {
 		c.Raft.NoCheckQuorum, c.Client.RequestTimeout = true, 0 // 0 selects the default timeout
 	})

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
@@ -63,6 +64,7 @@ func (c *conn) expectPrefix(prefix string) {
 // changes the data. The first client must not see that change. The applier is blocked while both pipelines commit, so
 // the writes are committed before the reads are evaluated.
 func TestReadPrecedesLaterWritesToOtherKeys(t *testing.T) {
+	need.FullSuite(t)
 	for _, mode := range []string{ReadsIndex, ReadsLease, ReadsLog} {
 		for _, storage := range []string{StorageMem, StoragePebble} {
 			t.Run(mode+"/"+storage, func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/node/datafiles"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/storage/pebble"
 )
@@ -151,6 +152,7 @@ func TestDataDirIsNotWatchedWithInMemoryLog(t *testing.T) {
 }
 
 func TestNodeSurvivesCleanupOfEmptyFilesAndLogs(t *testing.T) {
+	need.FullSuite(t)
 	for _, c := range []Config{
 		{LogStorage: StoragePebble, Machine: MachinePebble, EnableFaults: true},
 		{LogStorage: StoragePebble, Machine: MachineMem},

@@ -17,6 +17,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/raft"
@@ -104,6 +105,7 @@ func (s *historyRecorder) runUntilFailover(t *testing.T, nodes map[raft.NodeID]*
 }
 
 func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for name, test := range map[string]struct {
 		rule                         faultfs.Rule
@@ -183,6 +185,7 @@ func restartWithColdCaches(t *testing.T, nodes map[raft.NodeID]*Node, outputs []
 }
 
 func TestAbandonedBackupFreesItsSlot(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), DiskStallMax: StallOff}
 	n := startWithFaults(t, c, &hangingOutput{})

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -155,6 +156,7 @@ func TestBackgroundDiskErrorStopsTheNode(t *testing.T) {
 // A hung disk operation does not prevent a failed node from stopping. Until it stops, the node reports itself
 // unhealthy.
 func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	n := startSingle(t, withFaults)
 	if err := setTestKey(t, n); err != nil {

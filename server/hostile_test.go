@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/transport"
@@ -277,6 +278,7 @@ func (cluster *loadedCluster) refusals(reason transport.Refusal) uint64 {
 
 // A non-member with a valid cluster certificate campaigns with the largest possible term.
 func TestHostileVotesFromNonMember(t *testing.T) {
+	need.FullSuite(t)
 	forEachEncryptedTransport(t, func(t *testing.T, transportName string) {
 		cluster := startLoadedCluster(t, transportName)
 		const nonMemberID raft.NodeID = 9
@@ -310,6 +312,7 @@ func TestHostileVotesFromNonMember(t *testing.T) {
 
 // A removed member keeps campaigning. The members refuse its handshakes.
 func TestHostileRemovedMember(t *testing.T) {
+	need.FullSuite(t)
 	forEachEncryptedTransport(t, func(t *testing.T, transportName string) {
 		cluster := startLoadedCluster(t, transportName)
 		var removedID raft.NodeID
@@ -351,6 +354,7 @@ func TestHostileRemovedMember(t *testing.T) {
 
 // Unauthenticated peers connect to the leader's peer port and send nothing.
 func TestHostileIdleConnections(t *testing.T) {
+	need.FullSuite(t)
 	cluster := startLoadedCluster(t, TransportTLS)
 	var openConns []net.Conn
 	defer func() {
@@ -385,6 +389,7 @@ func TestHostileIdleConnections(t *testing.T) {
 
 // Clients offer ten times the load that the cluster can commit.
 func TestHostileClients(t *testing.T) {
+	need.FullSuite(t)
 	cluster := startLoadedCluster(t, TransportTLS)
 	cluster.load.stopAndWait()
 	address := cluster.leader.ClientAddr()

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 )
@@ -13,6 +14,7 @@ import (
 // another cluster, so they quarantine themselves (stop participating in Raft). Once the old node is replaced too, they
 // leave quarantine without a restart.
 func TestNewClusterRecoversFromLeftoverNode(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	oldNodes, peers := startTCPCluster(t, 3)
 	awaitIncarnation(t, oldNodes, 1, 1)

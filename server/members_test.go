@@ -24,6 +24,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -269,6 +270,7 @@ func (w *writer) stopAndVerify(t *testing.T, node *Node) {
 // While clients write, the cluster grows from three nodes to five, and then removes the original three, including the
 // leader.
 func TestClusterGrowsAndShrinksUnderLoad(t *testing.T) {
+	need.FullSuite(t)
 	nodes, peers := startTCPCluster(t, 3)
 	newPeers := freshPeers(t, 4, 6)
 	allPeers := maps.Clone(peers)

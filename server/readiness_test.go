@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
@@ -41,6 +42,7 @@ func TestLaggingFollowerIsNotReady(t *testing.T) {
 // which must not accept writes. If reconnectsLate is set, node 2 reconnects only after the wiped node has generated a
 // new cluster ID.
 func TestWipedBootstrapNodeAcknowledgesNoWrites(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for _, reconnectsLate := range []bool{false, true} {
 		nodes, peers := startTCPCluster(t, 1)
@@ -77,6 +79,7 @@ func TestWipedBootstrapNodeAcknowledgesNoWrites(t *testing.T) {
 // An operator tries to grow a single-node cluster by editing the peer list, which quarantines node 1. The test then
 // follows the advice in the node's status: it adds the new nodes through membership changes.
 func TestNodeKeepsDataAfterPeerListIsExtended(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	peers := freshPeers(t, 1, 3)
 	firstNode := startTCPNode(t, Config{Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]Peer{1: peers[1]}})
@@ -129,6 +132,7 @@ func TestPeerWithOtherStateMachineIsRefused(t *testing.T) {
 // The null state machine stores nothing, so it must refuse a directory that contains keys. The check must happen at
 // startup, because a single-node cluster has no peer that could refuse the node.
 func TestNullStateMachineRefusesDirectoryWithKeys(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for _, stateMachine := range []string{MachinePebble, MachineMem, MachineNull} {
 		c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), Machine: stateMachine}

@@ -6,12 +6,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 )
 
 // The only follower receives heartbeats, but no entries.
 func TestLeaderWithoutProgressIsNotReady(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	var blockedID atomic.Uint64
 	var log lockedBuffer

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -29,6 +30,7 @@ func stoppedNodeConfig(t *testing.T, logStorage, stateMachine string) Config {
 }
 
 func TestFirstStartAfterRestoreRequiresSamePeers(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	c := singleNodeConfig(t.TempDir(), false)
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: stoppedNodeConfig(t, "", "").DataDir}); err != nil {
@@ -56,6 +58,7 @@ func TestFirstStartAfterRestoreRequiresSamePeers(t *testing.T) {
 }
 
 func TestRestoreWithoutPeersOrWatermark(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for _, logStorage := range []string{StoragePebble, StorageSegments} {
 		sourceDir := stoppedNodeConfig(t, logStorage, MachinePebble).DataDir
@@ -73,6 +76,7 @@ func TestRestoreWithoutPeersOrWatermark(t *testing.T) {
 }
 
 func TestRestoreReportsDirectoryErrorOnce(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for wantText, change := range map[string]func(dir string) error{
 		"is null":         func(string) error { return nil },
@@ -102,6 +106,7 @@ func TestRestoreReportsDirectoryErrorOnce(t *testing.T) {
 }
 
 func TestRestoreWithLogOnSeparateDisk(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	options := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, stoppedNodeConfig(t, "", "")))}
 	for _, logStorage := range []string{StoragePebble, StorageSegments} {
@@ -139,6 +144,7 @@ func TestRestoreWithLogOnSeparateDisk(t *testing.T) {
 // The source node stopped while it was installing a received snapshot, either before or after the snapshot replaced the
 // node's log.
 func TestRestoreFromNodeStoppedDuringSnapshotInstall(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	must := func(err error) {
 		t.Helper()

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/node/backup"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	statemachine "github.com/raftmark/raftmark/machine"
@@ -81,6 +82,7 @@ func editLog(t *testing.T, c Config, edit func(raft.LogState) (raft.HardState, r
 }
 
 func TestRestoreFromDataDirectory(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for log, stateMachine := range map[string]string{StoragePebble: MachineMem, StorageSegments: MachinePebble} {
 		t.Run(log, func(t *testing.T) {
@@ -153,6 +155,7 @@ func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 }
 
 func TestRestoreCustomStateMachine(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	oldNode := startSingleLeader(t, singleNodeConfig(t.TempDir(), true))
 	checkNextCount := func(n *Node, want string) {
@@ -176,6 +179,7 @@ func TestRestoreCustomStateMachine(t *testing.T) {
 }
 
 func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for log, stateMachine := range map[string]string{StoragePebble: MachineMem, StorageSegments: MachinePebble} {
 		t.Run(stateMachine, func(t *testing.T) {
@@ -229,6 +233,7 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 // cluster wrote after the backup. If the type of the state machine is unknown, the restore leaves no gap, because the
 // saved state may contain the applied index.
 func TestRestoreSkipsIndexesOnlyForKnownStateMachines(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	type wrapper struct{ *statemachine.Machine }
 	options := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), true))),
@@ -373,6 +378,7 @@ func checkStartFails(t *testing.T, c Config, text string) {
 }
 
 func TestRestoredDirectoryRequiresSameStateMachine(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	backupPath := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))
 	c := singleNodeConfig(t.TempDir(), false)
@@ -400,6 +406,7 @@ func TestRestoredDirectoryRequiresSameStateMachine(t *testing.T) {
 // Node 1 is restored from a backup. It must refuse every node 2 that was not restored from the same backup with the
 // same token.
 func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	oldNodes, peers := startTCPCluster(t, 2)
 	mustSetKey(t, "k", "1", oldNodes[1], oldNodes[2])

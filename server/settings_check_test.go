@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -105,6 +106,7 @@ func TestLeaseMismatchIsReported(t *testing.T) {
 // A node from another cluster with the same cluster name and node IDs takes over a member's address. That node is
 // refused, and both clusters keep their members.
 func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	firstCluster, peers := startTCPCluster(t, 3)
 	secondPeers := freshPeers(t, 1, 3)

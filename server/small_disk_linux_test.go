@@ -31,6 +31,7 @@ const (
 // TestSmallDisk runs a node on a real 96 MiB file system in a user namespace. It needs no root privileges if the kernel
 // allows unprivileged namespaces.
 func TestSmallDisk(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	if dir := os.Getenv(smallDiskEnv); dir != "" {
 		if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprintf("size=%d", smallDiskBytes)); need.Refused(err) {

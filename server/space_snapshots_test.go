@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
@@ -76,6 +77,7 @@ func TestStartRemovesTemporaryFilesBeforeCheckingSpace(t *testing.T) {
 }
 
 func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	var f fakeDisk
 	f.free.Store(8 << 20)
@@ -150,6 +152,7 @@ func TestReclaimIsDueAfterLargeDeletesOrOnLowDisk(t *testing.T) {
 // The follower falls behind while its disk is full. It then gets enough free space for log entries, but not for the
 // snapshot.
 func TestFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	disks := map[raft.NodeID]*fakeDisk{1: {}, 2: {}, 3: {}}
 	nodes := startCluster(t, 3, func(c *Config) {

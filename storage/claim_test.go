@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 func testOptions(dir string) Options { return Options{Dir: dir, Cluster: "demo", Node: 3} }
@@ -271,6 +273,7 @@ func TestRefusedClaimChangesNothing(t *testing.T) {
 }
 
 func TestClaimDetectsEveryFlippedBit(t *testing.T) {
+	need.FullSuite(t)
 	o := testOptions(t.TempDir())
 	mustClaim(t, o).Close()
 	for _, name := range []string{identityName, incarnationName} {

@@ -39,10 +39,15 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
+      # The jobs compile different configurations, so each has its own build cache.
+      - run: mkdir bin && echo '${{ matrix.steps }}' >bin/cache-key
       - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
           check-latest: true
+          cache-dependency-path: |
+            go.sum
+            bin/cache-key
       - run: .ci/run ${{ matrix.steps }}
         env:
           RAFTMARK_REQUIRE_VULNDB: 1
@@ -71,4 +76,4 @@ jobs:
         with:
           go-version: "1.26"
           check-latest: true
-      - run: make build test
+      - run: make build test-all

@@ -12,6 +12,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -58,6 +59,7 @@ func TestFullyConcurrentHistoryGetsVerdict(t *testing.T) {
 }
 
 func TestReadLimitsOperationsAndLineLength(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	h := &History{}
 	for i := range uint64(10) {

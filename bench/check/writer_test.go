@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -55,6 +56,7 @@ func writeSimulatedDay(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 // The writer drops no operation from a day-long history. The checker covers the whole history, although it holds only
 // one part in memory at a time.
 func TestDayLongHistoryIsCheckedCompletely(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	o := loadgen.Options{Rate: *dayRate, Workload: loadgen.Workload{Keys: 1009}}.WithDefaults()
 	path := filepath.Join(t.TempDir(), "day.csv.gz")

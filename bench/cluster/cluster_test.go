@@ -18,6 +18,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/loopback"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -146,6 +147,7 @@ func checkEvents(t *testing.T, c *Cluster, leader *Node, killTime time.Duration)
 }
 
 func TestPauseAndResume(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	c := startCluster(t, Options{Nodes: 3})
 	oldLeader := awaitLeader(t, c)
@@ -176,6 +178,7 @@ func TestPauseAndResume(t *testing.T) {
 }
 
 func TestQUICClusterReusesDirectory(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
 	c := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportQUIC})
@@ -201,6 +204,7 @@ func TestQUICClusterReusesDirectory(t *testing.T) {
 
 // A cluster that grew and shrank restarts with its current members, without the removed node.
 func TestClusterRestartsWithChangedMembership(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
 	c := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportTLS})
@@ -257,6 +261,7 @@ func TestClusterRestartsWithChangedMembership(t *testing.T) {
 }
 
 func TestUnexpectedExitIsAnError(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	c := startCluster(t, Options{Nodes: 1})
 	if err := syscall.Kill(c.Nodes()[0].Pid(), syscall.SIGKILL); err != nil {

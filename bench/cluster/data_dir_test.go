@@ -5,11 +5,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // If two of three nodes lost their data and restarted empty, they could form a quorum and lose every acknowledged
 // write.
 func TestNodesWithoutDataAreNotReinitialized(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
 	c := startCluster(t, Options{Dir: dir})

@@ -7,10 +7,12 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
 func TestKillAllAndRestartAll(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	c := startCluster(t, Options{Nodes: 3})
 	if err := client(t, c).Set(t.Context(), "before", "1", 0).Err(); err != nil {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
@@ -63,9 +64,7 @@ const (
 // TestLeaderMemoryIsBoundedWithPausedFollower pauses a follower under full load and then lets it catch up. The leader
 // must stay within its memory and disk bounds, keep its leadership, and lose no acknowledged write.
 func TestLeaderMemoryIsBoundedWithPausedFollower(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts processes and takes many seconds")
-	}
+	need.FullSuite(t)
 	pauseDuration := time.Duration(envNumber(t, memoryMinutesEnv, 4.0/60, 0) * float64(time.Minute))
 	valueBytes := int(envNumber(t, memoryValueEnv, memoryValueDefault, memoryDigits))
 	c := startCluster(t, Options{

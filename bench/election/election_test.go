@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/node/simworld"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 )
@@ -23,6 +24,7 @@ func smallStudyOptions() Options {
 
 // The results depend only on the options and the seed, not on the number of workers.
 func TestStudyIsDeterministic(t *testing.T) {
+	need.FullSuite(t)
 	var previousStudy *Study
 	workerCounts := []int{1, 3}
 	if race.Enabled {

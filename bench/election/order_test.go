@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -70,6 +71,7 @@ func (test electionCase) run(t *testing.T, seed uint64) (time.Duration, raft.Ter
 // TestSimultaneousPreVotesNeedOneTerm checks that few elections need a second term. With -v, it prints the number of
 // such elections and the outage percentiles.
 func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
+	need.FullSuite(t)
 	lan := Model{
 		OneWayMin: 50 * time.Microsecond, OneWayMax: 400 * time.Microsecond,
 		SyncMin: 500 * time.Microsecond, SyncMax: 4 * time.Millisecond,

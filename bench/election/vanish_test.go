@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
@@ -27,6 +28,7 @@ func BenchmarkVanish(b *testing.B) {
 // median outage must be at most 50 ms. Compared with the default timeouts, adaptive timeouts must not cause more
 // spurious elections on a busy host, or longer outages on high-latency links.
 func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
+	need.FullSuite(t)
 	o := VanishOptions{Length: 200 * time.Second, Every: 10 * time.Second}
 	if race.Enabled {
 		o.Length = 30 * time.Second // the race detector is slow, so only check that the outages end

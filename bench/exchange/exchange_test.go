@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/exchange"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -65,6 +66,7 @@ func forEachTransport(t *testing.T, test func(t *testing.T, pair *exchange.Pair)
 }
 
 func TestEchoAndStreamLoopsReportMeasurements(t *testing.T) {
+	need.FullSuite(t)
 	forEachTransport(t, func(t *testing.T, pair *exchange.Pair) {
 		for _, l := range []exchange.Loop{
 			{Mode: exchange.Echo, SizeBytes: 64, InFlight: 1},
@@ -122,6 +124,7 @@ func TestDroppedMessageFailsLoop(t *testing.T) {
 }
 
 func TestHeartbeatsUnderEachBackgroundLoad(t *testing.T) {
+	need.FullSuite(t)
 	forEachTransport(t, func(t *testing.T, pair *exchange.Pair) {
 		for _, background := range []exchange.Background{
 			exchange.Idle, exchange.Append, exchange.Snapshot, exchange.OneLane,
@@ -149,6 +152,7 @@ func TestHeartbeatsUnderEachBackgroundLoad(t *testing.T) {
 }
 
 func TestConnectMeasuresEachConnection(t *testing.T) {
+	need.FullSuite(t)
 	forEachTransport(t, func(t *testing.T, pair *exchange.Pair) {
 		for _, reconnect := range []bool{false, true} {
 			c, err := pair.Connect(t.Context(), exchange.Connect{Count: 3, Again: reconnect})

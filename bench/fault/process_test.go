@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 func (s *fakeCluster) signal(node uint64, sig syscall.Signal) error {
@@ -235,6 +237,7 @@ func TestRollingRestart(t *testing.T) {
 // The chaos fault is a random sequence of other faults, determined by the seed. Each fault in the sequence is injected
 // and healed, and is listed in Injection.Note.
 func TestChaos(t *testing.T) {
+	need.FullSuite(t)
 	kinds := map[string]bool{}
 	for seed := range uint64(40) {
 		first, second := newChaos(Options{Seed: seed}), newChaos(Options{Seed: seed})

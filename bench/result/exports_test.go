@@ -13,6 +13,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
@@ -66,6 +67,7 @@ func exportAgain(from, dir string) error {
 
 // Every kind of result has measurements for benchstat and CI actions, and HdrHistogram's reader reads its intervals.
 func TestExportsOfEveryKindWorkInTheirTools(t *testing.T) {
+	need.FullSuite(t)
 	type kind struct {
 		write     func(dir string) error
 		benchstat string   // a part of the name of a row

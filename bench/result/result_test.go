@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
@@ -108,6 +109,7 @@ func TestCreateRejectsNonEmptyDirectory(t *testing.T) {
 }
 
 func TestOpenErrorsLocateCorruption(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	replaceText := func(name, old, replacement string) func(t *testing.T, dir string) {
 		return func(t *testing.T, dir string) {

@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/ab/report"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/testkit/contract"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 func TestABRejectsBadArguments(t *testing.T) {
@@ -56,6 +57,7 @@ func TestABExitCodes(t *testing.T) {
 // raftmark ab compares two builds in alternating rounds. The time budget here allows too few rounds to decide whether
 // there is a regression, so the test checks only that ab measures every metric on real nodes.
 func TestABComparesRealClusters(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir, scenario := t.TempDir(), filepath.Join(t.TempDir(), "toy.yaml")
 	text := "{nodes: 2, log: segments, machine: mem, sync: none, disk_stall_max: 'off', load: {timeout: 1m}, " +

@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/election"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports"
 )
@@ -21,6 +22,7 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 // The test runs a small simulation of leader elections twice, with different numbers of workers. Both runs must produce
 // identical data and charts, and the summary text must match the golden file.
 func TestElectionStudyIsDeterministic(t *testing.T) {
+	need.FullSuite(t)
 	if race.Enabled {
 		t.Skip("too slow with the race detector; the tests of package election check the workers for races")
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage/faultfs"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
@@ -17,6 +18,7 @@ import (
 // A cluster restarts with its saved settings. A flag permanently replaces a saved setting, but only if the nodes start
 // successfully with the new value.
 func TestClusterRemembersItsSettings(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
 	run := func(want int, substr, args string) string {
@@ -69,6 +71,7 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 }
 
 func TestInMemoryClusterRejectsDurableLogStorage(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
 	t.Cleanup(func() { runAsProcess(t, dir, 0, nil, "cluster", "down") })

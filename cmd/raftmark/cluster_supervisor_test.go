@@ -8,11 +8,13 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/server"
 )
 
 func TestLocalClusterSurvivesClosedOutputPipe(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
 	p := startWithClosedOutput(t, dir, "cluster", "up", "-n", "1", "--set", "wal_prime_bytes=-1")
@@ -35,6 +37,7 @@ func TestLocalClusterSurvivesClosedOutputPipe(t *testing.T) {
 
 // Restarting the only node without its data directory would replace the lost cluster with an empty one.
 func TestLocalClusterDoesNotRestartANodeWithoutItsData(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
 	t.Cleanup(func() { runAsProcess(t, dir, 0, nil, "cluster", "down") })

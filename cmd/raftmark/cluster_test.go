@@ -20,6 +20,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
@@ -27,12 +28,8 @@ import (
 // The variable holds the path of a file that the parent test has locked; see exitWithParent.
 const programEnv = "RAFTMARK_TEST_PROGRAM"
 
-// These settings reduce how much of the write-ahead log a node preallocates at startup. walPrefillFlag is for command
-// lines, and walPrefillYAML is for scenario files.
-var (
-	walPrefillFlag = race.Pick("", fmt.Sprintf(" --set wal_prime_bytes=%d", race.WALPrimeBytes()))
-	walPrefillYAML = fmt.Sprintf("node: {wal_prime_bytes: %d}\n", race.WALPrimeBytesSmall)
-)
+// walPrefillYAML reduces how much of the write-ahead log the nodes of a scenario preallocate at startup.
+var walPrefillYAML = fmt.Sprintf("node: {wal_prime_bytes: %d}\n", race.WALPrimeBytesSmall)
 
 func TestMain(m *testing.M) {
 	if lockPath := os.Getenv(programEnv); lockPath != "" {
@@ -87,6 +84,7 @@ func exitWithParent(lockPath string) {
 // runAsProcess runs raftmark as a separate process in dir, and checks its exit code and output.
 func runAsProcess(t *testing.T, dir string, wantCode int, wantSubstrings []string, args ...string) string {
 	t.Helper()
+	need.FullSuite(t)
 	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -110,6 +108,7 @@ func runAsProcess(t *testing.T, dir string, wantCode int, wantSubstrings []strin
 
 // The test follows the README's commands for a local cluster.
 func TestClusterGrowsAndShrinks(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
 	run := func(want int, substr, args string) string {
@@ -117,6 +116,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 		return runAsProcess(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
 	}
 	t.Cleanup(func() { run(0, "", "cluster down") })
+	walPrefillFlag := race.Pick("", fmt.Sprintf(" --set wal_prime_bytes=%d", race.WALPrimeBytes()))
 	// --election-min is long because its value is also the timeout of a leadership transfer.
 	run(0, "3 nodes over tcp", "cluster up -n 3 --detach --election-min 1s"+walPrefillFlag)
 	run(0, "node 4  redis 127.0.0.1:", "cluster add")
@@ -176,6 +176,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 
 // A killed test cannot clean up, so the processes that it started must exit on their own.
 func TestKilledTestLeavesNoProcesses(t *testing.T) {
+	need.FullSuite(t)
 	const childDirEnv = "RAFTMARK_TEST_ABORTED"
 	if dir := os.Getenv(childDirEnv); dir != "" {
 		runAsProcess(t, dir, 0, nil, "cluster", "up", "-n", "1", "--detach")
@@ -248,6 +249,7 @@ func TestDetachedClusterIsStartedOnce(t *testing.T) {
 // The stored data determines the members, regardless of the node count in -n. If a node's directory was deleted, the
 // cluster neither bootstraps again nor starts that node with an empty disk.
 func TestClusterKeepsItsMembers(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
 	run := func(want int, substr, args string) string {

@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // Results written by earlier releases contain only sampled latencies of the request stages. They lack the other
@@ -44,6 +45,7 @@ func TestExplainReadsSavedTelemetry(t *testing.T) {
 }
 
 func TestExplainWithoutALeaderPrintsTheDiagnosisAndFails(t *testing.T) {
+	need.FullSuite(t)
 	replies := map[string][]byte{"/status": []byte(`{"node": 1}`), "/telemetry": (&telemetry.Journal{Node: 1}).Encode()}
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, _ = w.Write(replies[r.URL.Path])

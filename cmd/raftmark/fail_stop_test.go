@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
@@ -177,6 +178,7 @@ func (node *faultyNode) restartAndCheckAckedWrites() {
 // The first disk error terminates the process with a dedicated exit code. No write is acknowledged after the error, and
 // no acknowledged write is lost.
 func TestDiskErrorTerminatesTheProcess(t *testing.T) {
+	need.FullSuite(t)
 	wantWriteRejected := func(node *faultyNode) {
 		if n := node.write(1); n != 0 {
 			node.t.Error("a write was acknowledged despite the log error")
@@ -250,6 +252,7 @@ func TestNodeFailsToStartWithUnreadableLog(t *testing.T) {
 
 // A sync that hangs forever does not prevent the process from exiting after a disk error.
 func TestFailedProcessExitsDespiteHungSync(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	node := newFaultyNode(t)
 	node.start()

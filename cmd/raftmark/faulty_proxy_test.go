@@ -15,6 +15,7 @@ import (
 	"github.com/tidwall/redcon"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // If the environment variable faultEnv is set, a faulty proxy runs in front of each node whose directory path contains
@@ -135,9 +136,7 @@ runs: 1
 // measurements. raftmark check gives the same exit code for the stored result. Without a fault, neither command finds a
 // violation.
 func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts processes and takes many seconds")
-	}
+	need.FullSuite(t)
 	t.Setenv(faultEnv, "1")
 	for _, c := range []struct {
 		mode, keyDist string
@@ -180,9 +179,7 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 }
 
 func TestBenchDetectsReorderedPipelinedRead(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts processes and takes many seconds")
-	}
+	need.FullSuite(t)
 	t.Setenv(faultEnv, "1")
 	dir := filepath.Join(t.TempDir(), faultPipeline)
 	scenario, resultDir := dir+".yaml", filepath.Join(dir, "result")

@@ -14,6 +14,7 @@ import (
 // The network lab runs the nodes in Linux network namespaces. The scenario simulates the failure of the leader's host,
 // on a network with delay and packet loss.
 func TestBenchInTheNetworkLab(t *testing.T) {
+	need.FullSuite(t)
 	need.Lab(t)
 	dir := t.TempDir()
 	scenarioPath, resultDir := filepath.Join(dir, "lab.yaml"), filepath.Join(dir, "out")

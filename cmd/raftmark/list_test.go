@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
@@ -85,6 +86,7 @@ func TestListAllShowsOneLinePerScenario(t *testing.T) {
 }
 
 func TestListShowsOneTopic(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	if faults := wantRun(t, 0, "leader-kill", "list", "faults"); strings.Contains(faults, "pebble") {
 		t.Errorf("got output %q, want it to list only faults", faults)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/commands/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
@@ -186,6 +187,7 @@ func TestLoadReportsInvalidResult(t *testing.T) {
 
 // Operations that are shed (not sent) because of the in-flight limit appear in the summary, and invalidate the result.
 func TestLoadReportsShedOperations(t *testing.T) {
+	need.FullSuite(t)
 	server := startRESPServer(t)
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == "SET" {

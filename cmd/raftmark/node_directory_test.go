@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
@@ -61,6 +62,7 @@ func startNode(t *testing.T, c server.Config) *nodeProcess {
 // startProcess runs raftmark node as a process. If a wrapper command is given, such as a shell, the node runs under it.
 func startProcess(t *testing.T, c server.Config, wrapper ...string) *nodeProcess {
 	t.Helper()
+	need.FullSuite(t)
 	text, err := c.Encode()
 	if err != nil {
 		t.Fatal(err)
@@ -258,6 +260,7 @@ func readAllFiles(t *testing.T, dir string) map[string][]byte {
 }
 
 func TestReplacementNodeReusesAddressesOfDeadNode(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir, peers := t.TempDir(), freeNodeAddresses(t, 3)
 	start := func(id raft.NodeID, peers map[raft.NodeID]server.Peer) *nodeProcess {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/server"
 )
@@ -21,6 +22,7 @@ import (
 // startWithClosedOutput starts raftmark in dir. Its standard output and error go to a pipe whose read end is closed.
 func startWithClosedOutput(t *testing.T, dir string, args ...string) *nodeProcess {
 	t.Helper()
+	need.FullSuite(t)
 	executable, executableErr := os.Executable()
 	r, w, err := os.Pipe()
 	if err = errors.Join(err, executableErr); err != nil {
@@ -108,6 +110,7 @@ func TestSystemCheckSurvivesClosedOutputPipe(t *testing.T) {
 }
 
 func TestLostDataDirectoryStopsTheNode(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for name, test := range map[string]struct {
 		script, reason string
@@ -167,6 +170,7 @@ func awaitAllReady(t *testing.T, nodes []*faultyNode) {
 }
 
 func TestRenamingDataDirectoriesStopsNodesWithoutDataLoss(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	nodes := startThreeNodeCluster(t)
 	poll.Until(t, "a write is acknowledged", func() bool { return tryWrite(nodes[0].config.Peers, "before") })

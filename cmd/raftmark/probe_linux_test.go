@@ -16,6 +16,7 @@ import (
 // power loss. A busy host distorts the counts, but can only increase latencies, so the test checks that each latency is
 // at least the injected delay.
 func TestProbeDelaysWritesAndDetectsLoss(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	fuseErr := fuseUnavailableError(t)
 	if fuseErr != nil {

@@ -10,11 +10,13 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
 func TestReportExitCodes(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	for verdict, want := range map[result.Verdict]exit.Code{
 		result.VerdictOK: exit.OK, result.VerdictInvalid: exit.Invalid, result.VerdictUnsafe: exit.Unsafe,

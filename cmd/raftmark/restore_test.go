@@ -13,12 +13,14 @@ import (
 
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/node/backup"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 )
 
 // The test follows the steps of docs/how-to/backup.md on a local cluster.
 func TestBackUpAndRestoreALocalCluster(t *testing.T) {
+	need.FullSuite(t)
 	dir := t.TempDir()
 	runCommand := func(want exit.Code, substr, command string) string {
 		t.Helper()

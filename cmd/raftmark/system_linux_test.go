@@ -20,6 +20,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
@@ -74,6 +75,7 @@ const (
 )
 
 func TestBrokenSystemFileReportsOneErrorAndLeaksNoProcess(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	const idleScript = "echo waiting for nothing; sleep 600 & wait"
 	for name, c := range map[string]struct {
@@ -217,6 +219,7 @@ func benchPowerLoss(t *testing.T, durability, faults string) (r *result.Result, 
 
 // This is the positive control of the lost-write check: without fsync, a power loss must lose acknowledged writes.
 func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	if err := fuseUnavailableError(t); err != nil {
 		t.Skip(err)

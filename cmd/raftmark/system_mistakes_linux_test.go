@@ -19,6 +19,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // toyStoreArg is the first argument that turns the test binary into a node of a minimal key-value store.
@@ -161,6 +162,7 @@ func startStore(t *testing.T, file string, timeout time.Duration) (dir string, c
 }
 
 func TestSystemFileErrorsNameTheLine(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	var subtests sync.WaitGroup // the subtests mostly wait, so run more at once than t.Parallel would allow
 	defer subtests.Wait()
@@ -197,6 +199,7 @@ func TestSystemFileErrorsNameTheLine(t *testing.T) {
 // This is the control for TestSystemFileErrorsNameTheLine. It does not run in parallel, because other tests' clusters
 // can starve the store until its requests time out.
 func TestCorrectSystemFileIsBenchmarked(t *testing.T) {
+	need.FullSuite(t)
 	if _, code, output := startStore(t, correctSystemFile, time.Minute); code != exit.OK {
 		t.Errorf("the correct system file does not start: %s", output)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
@@ -119,6 +120,7 @@ func TestTraceRejectsInvalidArguments(t *testing.T) {
 // The script reproduces Figure 7 of the Raft paper, where the leader overwrites the entries from terms 2 and 3 on
 // follower f (node 7).
 func TestTracingBuiltinScriptShowsRaftLogs(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	_, data := runTrace(t, "figure_7")
 	const repairedLog = "term 1 to 3; term 4 to 5; term 5 to 7; term 6 to 10; term 8 to 11; commit 11"

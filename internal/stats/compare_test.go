@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
@@ -33,6 +34,7 @@ func simulateGroup(r *rand.Rand, n int, center float64, spread noise) Group {
 }
 
 func TestCoverageAndFalsePositives(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	// electionTimeout returns the earlier of two randomized election timeouts.
 	electionTimeout := func(r *rand.Rand) float64 { return 1 + min(r.Float64(), r.Float64()) }
@@ -140,6 +142,7 @@ func TestMoreRunsEstimatesRequiredSampleSize(t *testing.T) {
 // true ratio in at least 95% of the studies. Without the correction, at least a quarter of the studies have an interval
 // that does not.
 func TestBonferroniCorrectedIntervalsCoverJointly(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	const studies, studySize = 400, 20
 	for _, runs := range []int{3, 6} {

@@ -4,6 +4,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // runUntilConclusive simulates an experiment that measures a and b once per round, compares them after every round, and
@@ -22,6 +24,7 @@ func runUntilConclusive(random *rand.Rand, rule Rule, factor float64, rounds int
 }
 
 func TestPairedComparisonKeepsErrorRatesWithEarlyStopping(t *testing.T) {
+	need.FullSuite(t)
 	const experiments = 200
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, c := range []struct {

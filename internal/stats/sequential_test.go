@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
@@ -76,6 +77,7 @@ func (n blockNoise) outcomeRate(want GateOutcome, effect, limit float64, experim
 }
 
 func TestSequenceErrorRatesWithInterimAnalyses(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	limit := math.Log(1.1)
 	for _, n := range noiseModels() {

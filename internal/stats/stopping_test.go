@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 var attempts = flag.Int("attempts", 400, "simulated experiments per case of the tests of the stopping rule")
@@ -136,6 +138,7 @@ func (e experiment) checkErrors(t *testing.T, name string, limit float64) {
 }
 
 func TestStoppingByWidthKeepsCoverage(t *testing.T) {
+	need.FullSuite(t)
 	for _, n := range roundNoises {
 		for _, e := range []experiment{
 			{ratios: []float64{1, 1, 1}, deviations: []float64{0.045, 0.12}, rounds: 12}, // the tail uses the budget
@@ -157,6 +160,7 @@ func TestErrorRateStaysBoundedIfUserWaitsForDifference(t *testing.T) {
 }
 
 func TestStoppingByWidthResolvesFivePercent(t *testing.T) {
+	need.FullSuite(t)
 	sized := func(all []judged) bool {
 		return !slices.ContainsFunc(all, func(j judged) bool {
 			return j.metric == 0 && (j.Outcome == Inconclusive || j.High/j.Ratio > 1.06)

@@ -11,12 +11,14 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/promise"
 )
 
 // TestExportedNamesAreKept compares the exported API with the lists of released and added names in testdata/exported
 // (see package promise).
 func TestExportedNamesAreKept(t *testing.T) {
+	need.FullSuite(t)
 	repository(t) // reads the sources, so that a change to them invalidates the cached test result
 	promises, err := promise.Read(os.DirFS("testdata/exported"))
 	if err != nil {

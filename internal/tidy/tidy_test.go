@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"golang.org/x/tools/txtar"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // root is the repository root, relative to this package's directory.
@@ -154,6 +156,7 @@ func compareViolations(t *testing.T, got []Violation, want []string) {
 
 // Each case adds a forbidden import to a copy of the repository's tree.
 func TestForbiddenImportsAreReportedInRealTree(t *testing.T) {
+	need.FullSuite(t)
 	cases := []struct{ dir, imports, want string }{
 		{"raft", "time", "L1: raft imports time"},
 		{"raft", "math/rand", "L1: raft imports math/rand"},

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // programSource is the source of a program that prints its version information.
@@ -120,6 +122,7 @@ func (e *buildEnv) extractArchive(revision string) string {
 // TestVersionForEachBuildMethod builds a program with each supported method: before the first release tag, at the tag,
 // and after the tag.
 func TestVersionForEachBuildMethod(t *testing.T) {
+	need.FullSuite(t)
 	t.Setenv("TZ", "UTC")
 	e := newBuildEnv(t)
 	firstCommit, suffix := e.commit()

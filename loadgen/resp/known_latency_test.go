@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
@@ -95,6 +96,7 @@ func sortedBy(ops []measuredOp, metric func(measuredOp) time.Duration) []time.Du
 
 // With one request in flight, the measured latency distribution must match the injected one.
 func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
+	need.FullSuite(t)
 	const ms = time.Millisecond
 	for name, delay := range map[string]resptest.Delay{
 		"constant":    resptest.Constant(3 * ms),
@@ -146,6 +148,7 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 // average, so the open-loop p99 is about 0.18 s. Closed-loop percentiles, which other tools report, do not show the
 // stall. See measurement trap T4 in docs/explanation/testing.md.
 func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
+	need.FullSuite(t)
 	const ms = time.Millisecond
 	var stall resptest.Gap
 	scheduleStall := func(server *resptest.Known) {

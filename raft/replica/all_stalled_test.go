@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	logmem "github.com/raftmark/raftmark/storage/mem"
@@ -100,6 +101,7 @@ func TestSlowFileOperationOnAllNodesKeepsTheLeader(t *testing.T) {
 }
 
 func TestRepeatedSlowFileOperationsDoNotKeepMovingLeadership(t *testing.T) {
+	need.FullSuite(t)
 	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 		term := c.term()
 		stallLeader := func() {
@@ -168,6 +170,7 @@ func TestFailedTransferEndsLeadershipOnlyIfWritesAreBlocked(t *testing.T) {
 }
 
 func TestSlowLogOnAllNodesKeepsTheLeader(t *testing.T) {
+	need.FullSuite(t)
 	for _, n := range []int{1, 3} {
 		for _, applyUnsynced := range []bool{false, true} {
 			withSlowDisks(t, n, raft.Config{ApplyUnsynced: applyUnsynced}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
@@ -287,6 +290,7 @@ func TestNonReportingFollowerTakesOverOnlyIfWritesAreBlocked(t *testing.T) {
 }
 
 func TestHungFileOperationMovesLeadershipSoonAfterASharedStall(t *testing.T) {
+	need.FullSuite(t)
 	for _, stallSpacing := range []time.Duration{0, 2 * time.Second} {
 		withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 			for range disks { // stall all nodes at once or, if stallSpacing > 0, each successive leader
@@ -311,6 +315,7 @@ func TestHungFileOperationMovesLeadershipSoonAfterASharedStall(t *testing.T) {
 }
 
 func TestLeadershipSettlesAmongNodesWithLongFileOperations(t *testing.T) {
+	need.FullSuite(t)
 	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 		countLeaderChanges := func(rounds int) raft.Term {
 			term := c.term()

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	logmem "github.com/raftmark/raftmark/storage/mem"
@@ -162,6 +163,7 @@ func TestSnapshotTransferSurvivesLossAndRestart(t *testing.T) {
 }
 
 func TestAbandonedSnapshotTransferIsCleanedUpOnBothNodes(t *testing.T) {
+	need.FullSuite(t)
 	withFileAndStreamedSnapshots(t, frequentCompactionOptions(), func(c *cluster, _ bool) {
 		id, leader, restart := c.makeLaggingFollower()
 		restarted := restart(func(o *replica.Options) { o.Snapshots = slowStore{openSnapshotDir(c.t, c.dirs[id])} })
@@ -200,6 +202,7 @@ func (t estimateDropper) Start(deliver func(raft.Message), peer func(raft.NodeID
 // The snapshot has about 5500 bytes. The follower needs disk space for both the snapshot file and the restored state,
 // but has only 8000 bytes. Replica.Room returns an error while a node lacks disk space.
 func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
+	need.FullSuite(t)
 	for _, hasEstimate := range []bool{true, false} {
 		t.Run(fmt.Sprint("estimate=", hasEstimate), func(t *testing.T) {
 			withFileAndStreamedSnapshots(t, frequentCompactionOptions(), func(c *cluster, _ bool) {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	logmem "github.com/raftmark/raftmark/storage/mem"
@@ -96,6 +97,7 @@ func (c *cluster) checkQueueLimits(n *node) {
 
 // With a slow or unreachable component, all queues stay within their limits, and the cluster still makes progress.
 func TestQueuesStayWithinTheirLimits(t *testing.T) {
+	need.FullSuite(t)
 	for _, fault := range []struct {
 		name   string
 		inject func(c *cluster, leader, follower raft.NodeID) (repair func())

@@ -37,8 +37,12 @@ func TestSeeds(t *testing.T) {
 	if *longFlag {
 		o.Seeds *= 10
 	}
+	if race.Enabled {
+		o.Seeds = min(o.Seeds, 8)
+	}
 	if race.Enabled || testing.Short() {
-		o.Seeds, o.Run.Duration = min(o.Seeds, race.Pick(30, 8)), min(o.Run.Duration, 10*time.Second)
+		o.Seeds = min(o.Seeds, 30)
+		o.Run.Duration = min(o.Run.Duration, 10*time.Second)
 	}
 	summary, err := Campaign(t.Context(), o, time.Now)
 	if err != nil {
@@ -135,7 +139,7 @@ func TestCrashAtEveryPoint(t *testing.T) {
 	case *longFlag:
 		stride = 1
 	case race.Enabled || testing.Short():
-		stride = race.Pick(37, 149)
+		stride = 149
 	}
 	var crashPoints []CrashPoint
 	for n := 1; n <= writeCount; n += stride {

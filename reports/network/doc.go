@@ -12,6 +12,7 @@
 // latency relative to a reference, the TCP stack that was measured in the most networks, by the test described in
 // package reports/versus. Confidence intervals are corrected for the number of networks or, with a budget, within each
 // network. An invalid network is hatched, and excluded from all comparisons. That code is in legacy_*.go.
+// A current study uses it only to write the data file of that heat map.
 //
 // If no network is valid, the page is marked INVALID.
 package network

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/resulttest"
@@ -17,6 +18,7 @@ import (
 
 // Two overviews have only the part "standard", and differ in its durability.
 func TestOverviewIsOneCard(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	siteDir, dirs := filepath.Join(baseDir, "site"), []string{}

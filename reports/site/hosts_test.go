@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
@@ -14,6 +15,7 @@ import (
 // Multi-host results can be published and checked. A trend includes only the results whose hosts have the same
 // settings.
 func TestPublishMultiHostResults(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	multiHost := resulttest.Options{Hosts: []string{"me@vm1", "me@vm2", "vm3"}}

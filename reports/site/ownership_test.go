@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/outdir"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
@@ -79,6 +80,7 @@ func wantSameAsFreshSite(t *testing.T, dir string, results ...string) {
 }
 
 func TestPublishKeepsUserFiles(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	t.Parallel()
 	siteDir, results := t.TempDir(), writeResultSeries(t, 2)
@@ -116,6 +118,7 @@ func TestPublishKeepsUserFiles(t *testing.T) {
 }
 
 func TestPublishKeepsUserFilesThatReplacedGeneratedOnes(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	t.Parallel()
 	siteDir := t.TempDir()
@@ -137,6 +140,7 @@ func TestPublishKeepsUserFilesThatReplacedGeneratedOnes(t *testing.T) {
 // In a site written by an earlier release, README.md is not marked as generated, and SHA256SUMS lists every file,
 // including the user's files.
 func TestPublishUpdatesSiteWrittenByEarlierRelease(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	t.Parallel()
 	siteDir, results := t.TempDir(), writeResultSeries(t, 3)
@@ -164,6 +168,7 @@ func TestPublishUpdatesSiteWrittenByEarlierRelease(t *testing.T) {
 }
 
 func TestConcurrentPublishesAllAddTheirResults(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	siteDir, results := filepath.Join(t.TempDir(), "site"), writeResultSeries(t, 4)
 	var wg sync.WaitGroup
@@ -179,6 +184,7 @@ func TestConcurrentPublishesAllAddTheirResults(t *testing.T) {
 }
 
 func TestPublishCleansUpAfterInterruption(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	t.Parallel()
 	siteDir, results := t.TempDir(), writeResultSeries(t, 2)
@@ -203,6 +209,7 @@ func TestPublishCleansUpAfterInterruption(t *testing.T) {
 }
 
 func TestPublishResolvesRebaseConflictOfTwoClones(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	t.Parallel()
 	if _, err := exec.LookPath("git"); err != nil {

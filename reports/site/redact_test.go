@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/checksum"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
@@ -72,6 +73,7 @@ func countSecrets(t *testing.T, dir string) int {
 }
 
 func TestSecretsAreNeitherStoredNorPublished(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	t.Setenv("DEPLOY_TOKEN", "dummy-09")
 	must := func(errs ...error) {

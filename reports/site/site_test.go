@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
@@ -80,6 +81,7 @@ func withNthCommit(n int) func(*result.Manifest) {
 }
 
 func TestSiteIsIndependentOfPublishOrder(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	a := makeResult(t, baseDir, "a", resulttest.Options{}, withNthCommit(0))
@@ -179,6 +181,7 @@ func TestCheckFindsEachChange(t *testing.T) {
 }
 
 func TestIndexMarksCorruptResult(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	siteDir := filepath.Join(baseDir, "site")
@@ -249,6 +252,7 @@ func TestIndexShowsCardForEveryResult(t *testing.T) {
 // The index labels a result with its scenario name. If two results have the same scenario, the index uses their
 // directory names instead.
 func TestIndexLabelsResultsByScenario(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	siteDir := filepath.Join(baseDir, "site")
@@ -266,6 +270,7 @@ func TestIndexLabelsResultsByScenario(t *testing.T) {
 }
 
 func TestTrendIncludesOnlyComparableResults(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	siteDir := filepath.Join(baseDir, "site")
@@ -407,6 +412,7 @@ func TestPublishSkipsFilesThatAreNotPartOfResult(t *testing.T) {
 }
 
 func TestPublishOmitsTheCheckpoint(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	a := makeResult(t, baseDir, "a", resulttest.Options{}, nil)
@@ -429,6 +435,7 @@ func TestPublishOmitsTheCheckpoint(t *testing.T) {
 
 // The index flags diverged logs as prominently as a non-linearizable history. It also shows undecided checks.
 func TestIndexShowsSafetyCheckOutcomes(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	for _, c := range []struct{ oldText, newText, want string }{
 		{`"logs": "ok"`, `"logs": "violation"`, ">LOGS DIFFER<"},

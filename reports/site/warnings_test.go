@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
 )
 
 func TestResultsWithoutACommitGetAWarning(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	p := publish(t, filepath.Join(baseDir, "site"), site.Options{},

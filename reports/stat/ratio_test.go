@@ -4,6 +4,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // The function outside returns the rank of the confidence interval's lower bound. The expected ranks are the tabulated
@@ -65,6 +67,7 @@ func TestRatioEstimatesScaleFactor(t *testing.T) {
 }
 
 func TestApproximateRankSumMatchesExactTest(t *testing.T) {
+	need.FullSuite(t)
 	random := rand.New(rand.NewPCG(3, 4))
 	for range 50 {
 		var a, b []float64
@@ -80,6 +83,7 @@ func TestApproximateRankSumMatchesExactTest(t *testing.T) {
 
 // With the sample size that SampleFor returns, the rank-sum test has a power of about 80%.
 func TestSampleForReachesTargetPower(t *testing.T) {
+	need.FullSuite(t)
 	random := rand.New(rand.NewPCG(5, 6))
 	drawSample := func(n int, factor float64) Sample {
 		values := make([]float64, n)

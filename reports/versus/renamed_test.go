@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/stored"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
 func TestRenamedArmsAreMatchedByTheirSettings(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for part, renamed := range reporttest.RenamedArms() {
 		was := reporttest.ReleasedPart(t, stored.Fourth, part)

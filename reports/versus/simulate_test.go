@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
@@ -56,6 +57,7 @@ const simulatedSigma = .06 // 6% standard deviation between runs of identical co
 // With heavy-tailed noise, at most 5% of A/A comparisons report a difference in any metric of any arm, whatever the
 // number of runs. The random seed is fixed, so the test is deterministic.
 func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
+	need.FullSuite(t)
 	base := newResultGenerator(t).result(1, 5, 1)
 	for _, c := range []struct{ runs, pairs int }{{3, 200}, {10, 200}, {100, 50}} {
 		random := rand.New(rand.NewPCG(17, uint64(c.runs)))
@@ -82,6 +84,7 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 // always with 100 runs. The significance level is corrected for 8 metrics. The increase is in addition to the 5% that
 // the comparison always allows for host drift.
 func TestTrueShiftIsDetected(t *testing.T) {
+	need.FullSuite(t)
 	base := newResultGenerator(t).result(1, 5, 1)
 	const metric = "response p50"
 	for _, c := range []struct{ runs, pairs, minDetections, maxDetections int }{

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/versus"
 )
@@ -84,6 +85,7 @@ func findRow(t *testing.T, c *versus.Comparison, arm, metric string) versus.Row 
 
 // An A/A comparison reports a difference at most 5% of the time, over all metrics together.
 func TestFalsePositiveRate(t *testing.T) {
+	need.FullSuite(t)
 	gen := newResultGenerator(t)
 	falsePositives := 0
 	const pairs = 40

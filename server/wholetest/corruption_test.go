@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/raftmark/raftmark/internal/invariant"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage/sweep"
@@ -138,6 +139,7 @@ func checkNamesComponent(err error) error {
 
 // TestSweepCorruption applies one corruption at a time to a node's data directory.
 func TestSweepCorruption(t *testing.T) {
+	need.FullSuite(t)
 	table := &table{counts: map[string]map[string]int{}}
 	s := sweep.Start(t, "node: corrupt files of a stopped or killed node")
 	type testCase struct {

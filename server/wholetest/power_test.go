@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -58,6 +59,7 @@ func (s params) options() replica.Options {
 
 // TestSweepPowerLoss runs clusters through several power losses each.
 func TestSweepPowerLoss(t *testing.T) {
+	need.FullSuite(t)
 	s := sweep.Start(t, "cluster: power loss of all nodes at one instant")
 	s.Each(s.Pick(8, 400), func(i int) error { return runScenario(t, s, uint64(i)) })
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -162,6 +163,7 @@ const walBlockBytes = 32 << 10
 // TestCorruptionInsideWALIsDetected crashes the log and flips one bit of the live WAL, at many offsets before its last
 // block. With Pebble's oldest WAL format, everything after that bit would be lost silently.
 func TestCorruptionInsideWALIsDetected(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	for _, primeBytes := range []int{storage.WALPrimeOff, 64 << 10} {
 		o := testOptions("/node")
@@ -277,6 +279,7 @@ func writeFile(t *testing.T, fs vfs.FS, path string, raw []byte) {
 // error, and every acknowledged entry must survive a crash. If WALPrimeBytes enables the prefilling of WAL files, the
 // faults also hit recycled WALs.
 func TestAnyFailedWriteStopsLog(t *testing.T) {
+	need.FullSuite(t)
 	const runs = 30
 	for _, primeBytes := range []int{storage.WALPrimeOff, 64 << 10} {
 		o := testOptions("/node")

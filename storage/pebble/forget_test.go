@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 )
@@ -55,6 +56,7 @@ func TestEntriesCompactedInMemtableAreNotFlushed(t *testing.T) {
 // The test appends more data than fits in Pebble's default base level, with a changing hard state. Pebble must write
 // each entry to an SSTable only once.
 func TestPebbleDoesNotRewriteLargeLog(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	disk := &countingFS{FS: vfs.NewMem()}
 	l, err := open(testOptions("/node").WithDefaults(), disk, tuning{}, nil)
@@ -87,6 +89,7 @@ func TestPebbleDoesNotRewriteLargeLog(t *testing.T) {
 // indexes, and the number of runs (batches of entries under one Pebble key) that are already flushed. It then reopens
 // the log, both after Close and after a crash.
 func TestCompactAtEveryRunBoundary(t *testing.T) {
+	need.FullSuite(t)
 	const runs, entriesPerRun = 6, 3
 	for flushedRuns := range runs + 1 {
 		for firstIndex := 1; firstIndex <= runs*entriesPerRun; firstIndex += race.Pick(1, 8) {

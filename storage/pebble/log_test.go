@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/storagetest"
@@ -15,6 +16,7 @@ import (
 )
 
 func TestConformanceOnDisk(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	storagetest.Run(t, func(t *testing.T) storagetest.Disk {
 		o := testOptions(t.TempDir())
@@ -23,6 +25,7 @@ func TestConformanceOnDisk(t *testing.T) {
 }
 
 func TestConformanceNoSync(t *testing.T) {
+	need.FullSuite(t)
 	storagetest.Run(t, func(t *testing.T) storagetest.Disk {
 		o := testOptions(t.TempDir())
 		o.Sync = storage.SyncNone
@@ -37,6 +40,7 @@ func TestConformanceOnCrashableMemory(t *testing.T) {
 
 // TestConformanceWithPrefilledWALs runs the suite with prefilled WALs, so that crashes hit recycled files.
 func TestConformanceWithPrefilledWALs(t *testing.T) {
+	need.FullSuite(t)
 	storagetest.Run(t, func(t *testing.T) storagetest.Disk { return memDisk(vfs.NewCrashableMem(), 64<<10) })
 }
 

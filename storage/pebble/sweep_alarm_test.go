@@ -5,6 +5,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/storagetest"
@@ -14,6 +15,7 @@ import (
 // TestSweepNoFalseAlarm crashes a log many times without corrupting it. The watermark (a file that records how far the
 // log is durable) must never cause the log to report lost entries.
 func TestSweepNoFalseAlarm(t *testing.T) {
+	need.FullSuite(t)
 	s := sweep.Start(t, "log: no false alarms from the watermark")
 	falseAlarmCheck := sweep.Alarm{
 		Open:    func(o storage.Options, fs vfs.FS) (storagetest.Log, error) { return OpenFS(o, fs) },

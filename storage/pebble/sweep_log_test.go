@@ -5,6 +5,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/storagetest"
@@ -26,6 +27,7 @@ func newLogSweepSubject(syncMode storage.Sync, primed bool, steps int) *sweep.Su
 
 // TestSweepLogCrash crashes a log before each disk mutation.
 func TestSweepLogCrash(t *testing.T) {
+	need.FullSuite(t)
 	s := sweep.Start(t, "log: crash at every disk mutation")
 	s.Each(s.Pick(1, 3), func(i int) error {
 		return newLogSweepSubject(storage.SyncFsync, i%3 == 1, s.Pick(5, 60)).EveryPoint(s, uint64(i), s.Pick(1, 5))
@@ -34,6 +36,7 @@ func TestSweepLogCrash(t *testing.T) {
 
 // TestSweepLogRepeatedCrashes restarts a log five times on the same disk, and crashes it at a random point each time.
 func TestSweepLogRepeatedCrashes(t *testing.T) {
+	need.FullSuite(t)
 	s := sweep.Start(t, "log: repeated crashes")
 	s.Each(s.Pick(race.Pick(8, 2), 300), func(i int) error {
 		return newLogSweepSubject(storage.SyncFsync, i%2 == 1, 60).Lives(s, uint64(i), 5)
@@ -51,6 +54,7 @@ func TestSweepLogUnsynced(t *testing.T) {
 
 // TestSweepLogFaults fails each disk operation of a log, one at a time.
 func TestSweepLogFaults(t *testing.T) {
+	need.FullSuite(t)
 	s := sweep.Start(t, "log: every operation fails")
 	s.EachFault(1, s.Pick(race.Pick(32, 128), 1), newLogSweepSubject(storage.SyncFsync, false, 40))
 	s.EachFault(1, s.Pick(race.Pick(96, 384), 1), newLogSweepSubject(storage.SyncFsync, true, 40))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -32,6 +33,7 @@ func corruptions() map[string]func(raw []byte, offset int) []byte {
 // treats that as a torn write and silently drops the records. The log must detect the loss with its watermark, a
 // separate file that records how far the log was durable.
 func TestSweepLastBlockCorruption(t *testing.T) {
+	need.FullSuite(t)
 	s := sweep.Start(t, "log: last block of the WAL corrupted")
 	o := testOptions("/node")
 	o.WatermarkSyncInterval = storage.WatermarkSyncAlways
@@ -98,6 +100,7 @@ func loadCorrupted(o storage.Options, fs vfs.FS, want raft.LogState) (outcome st
 
 // TestCrashWhileLossIsRecorded crashes before each disk mutation during the first open of a log that lost its tail.
 func TestCrashWhileLossIsRecorded(t *testing.T) {
+	need.FullSuite(t)
 	for _, percent := range race.Pick([]int{0, 10, 50, 100}, []int{50}) {
 		fs, lastBeforeLoss := diskWithLostTail(t)
 		crashes := 0
@@ -131,6 +134,7 @@ func TestCrashWhileLossIsRecorded(t *testing.T) {
 // TestCrashDuringLogCreationReportsNoLoss crashes before each disk mutation until a new log has its first entry. After
 // each crash, either the watermark file exists or the log is still empty, so Load must report no loss.
 func TestCrashDuringLogCreationReportsNoLoss(t *testing.T) {
+	need.FullSuite(t)
 	for _, percent := range race.Pick([]int{0, 50, 100}, []int{50}) {
 		fs := vfs.NewCrashableMem()
 		crashes := 0

@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
@@ -33,6 +34,7 @@ func withDescriptorShortage(base vfs.FS) (fs vfs.FS, injectedErrors *atomic.Int6
 // A shortage of file descriptors may slow down flushes, compactions, WAL recycling and reopening, but must not fail
 // them.
 func TestConformanceWithFileDescriptorShortage(t *testing.T) {
+	need.FullSuite(t)
 	var totalErrors atomic.Int64
 	storagetest.Run(t, func(t *testing.T) storagetest.Disk {
 		o := testOptions("/node")

@@ -19,6 +19,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/storage"
 )
 
@@ -189,6 +190,7 @@ func measureInProcess(name, dir string) error {
 
 // TestTuningArmsRunWithTinyLoad runs every arm in memory with a tiny load, and checks that the results are plausible.
 func TestTuningArmsRunWithTinyLoad(t *testing.T) {
+	need.FullSuite(t)
 	results := make([]armResults, 0, len(arms()))
 	for _, a := range arms() {
 		armOptions := a.options

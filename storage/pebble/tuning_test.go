@@ -5,6 +5,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/storage/storagetest"
 	"github.com/raftmark/raftmark/storage/sweep"
 )
@@ -13,6 +14,7 @@ import (
 // APIs. These strategies are the fallback if the experimental ApplyNoSyncWait changes; see
 // docs/adr/0012-batches-without-waiting.md.
 func TestConformanceWithoutApplyNoSyncWait(t *testing.T) {
+	need.FullSuite(t)
 	for name, tune := range map[string]func() (tuning, func()){
 		"sync on a separate goroutine": logDataSync, "sync on the waiting goroutine": waiterSync,
 	} {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -163,6 +164,7 @@ func TestConvertResumesInterruptedConversion(t *testing.T) {
 // TestSweepConvert injects a crash, and separately an error, at each disk mutation of a conversion. Afterwards, the log
 // must either refuse to open or be complete. A second conversion must then succeed and leave only the new log.
 func TestSweepConvert(t *testing.T) {
+	need.FullSuite(t)
 	s := sweep.Start(t, "convert-log: crash or error at every disk mutation")
 	o := testOptions("/node")
 	for _, sourceKind := range []string{logkind.Pebble, logkind.Segments} {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/internal/logkind"
@@ -68,6 +69,7 @@ func segmentPath(number int) string { return fmt.Sprintf("/node/log/%012d.segmen
 // TestSweepCorruption flips a bit, zeroes a block or truncates a file at many offsets of a log with three segments.
 // Every loss must be detected.
 func TestSweepCorruption(t *testing.T) {
+	need.FullSuite(t)
 	s := sweep.Start(t, "segment log: corruption at any offset")
 	fs, original := diskWithSegments(t, 3)
 	for number := 1; number <= 3; number++ {

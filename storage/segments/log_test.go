@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -15,6 +16,7 @@ import (
 )
 
 func TestConformanceOnDisk(t *testing.T) {
+	need.FullSuite(t)
 	for _, syncMode := range []storage.Sync{storage.SyncFsync, storage.SyncNone} {
 		t.Run(string(syncMode), func(t *testing.T) {
 			storagetest.Run(t, func(t *testing.T) storagetest.Disk {
@@ -122,6 +124,7 @@ func TestSweepLogUnsynced(t *testing.T) {
 
 // TestSweepLogFaults fails each disk operation of a log, one at a time.
 func TestSweepLogFaults(t *testing.T) {
+	need.FullSuite(t)
 	s := sweep.Start(t, "segment log: every operation fails")
 	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), sweep.Log(newOpenFunc(0), 40, true))
 	s.EachFault(1, s.Pick(race.Pick(64, 256), 1), sweep.Log(newOpenFunc(64<<10), 40, true))
@@ -130,6 +133,7 @@ func TestSweepLogFaults(t *testing.T) {
 // TestSweepNoFalseAlarm crashes a log many times without corrupting it. The watermark (a file that records how far the
 // log is durable) must never cause the log to report lost entries.
 func TestSweepNoFalseAlarm(t *testing.T) {
+	need.FullSuite(t)
 	s := sweep.Start(t, "segment log: no false alarms from the watermark")
 	falseAlarmCheck := sweep.Alarm{
 		Open:    func(o storage.Options, fs vfs.FS) (storagetest.Log, error) { return OpenFS(o, fs) },

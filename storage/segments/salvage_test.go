@@ -15,6 +15,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/internal/logkind"
@@ -159,6 +160,7 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 // The test interrupts the open that salvages a corrupt log: first with a crash before each disk mutation, and then with
 // an error in each salvage operation. After the next open, the corrupt file must have been saved exactly once.
 func TestSalvageSurvivesInterruptedOpen(t *testing.T) {
+	need.FullSuite(t)
 	forEachLogKind(t, func(t *testing.T, kind string) {
 		fs, o := vfs.NewCrashableMem(), testOptions("/node")
 		appendTenEntries(t, fs, kind, 1, false)

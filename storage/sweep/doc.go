@@ -15,7 +15,7 @@
 //
 // # Sweep length
 //
-// make test runs a sample of each sweep. make test-storage sets RAFTMARK_STORAGE=long, which runs all cases.
+// make test-all runs a sample of each sweep. make test-storage sets RAFTMARK_STORAGE=long, which runs all cases.
 // RAFTMARK_STORAGE_ROWS names a directory for each sweep's summary row, RAFTMARK_STORAGE_UNTIL is a deadline in Unix
 // seconds, and RAFTMARK_STORAGE_CASE reruns one case. A case's number determines its actions but not the engine's
 // background work, so a failure may not always reproduce.

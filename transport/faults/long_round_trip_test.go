@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/faults"
@@ -103,6 +104,7 @@ func exchangeOnAllLanes(t *testing.T, nodes [2]*satelliteNode) {
 // TestLongRoundTrip connects two nodes over a satellite link. With the default options every lane must deliver, but a
 // busy host may cause a disconnect. With timeouts that are tuned for the link, there must be no disconnect.
 func TestLongRoundTrip(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	var cases sync.WaitGroup // the cases mostly sleep, so run them all at once, whatever the CPU count
 	defer cases.Wait()

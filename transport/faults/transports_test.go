@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/faults"
@@ -111,6 +112,7 @@ func forEachTransport(t *testing.T, test func(t *testing.T, kind string)) {
 }
 
 func TestIsolatedNode(t *testing.T) {
+	need.FullSuite(t)
 	forEachTransport(t, func(t *testing.T, kind string) {
 		l, nodes, inboxes := startPair(t, kind)
 		sendUntilReceived(t, nodes[1], 1, 2, inboxes[2], 1)

@@ -3,6 +3,7 @@ package quic_test
 import (
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/quic"
 	"github.com/raftmark/raftmark/transport/transporttest"
@@ -17,6 +18,7 @@ func TestConformance(t *testing.T) {
 }
 
 func TestConformanceWithStreams(t *testing.T) {
+	need.FullSuite(t)
 	transporttest.Run(t, newNetwork, transporttest.Config{
 		Secure: true, Proxy: transporttest.ProxyUDP, Unordered: true,
 		Change: func(o *transport.Options) { o.AppendStreams = 4 },
@@ -24,6 +26,7 @@ func TestConformanceWithStreams(t *testing.T) {
 }
 
 func TestConformanceWithFEC(t *testing.T) {
+	need.FullSuite(t)
 	transporttest.Run(t, newNetwork, transporttest.Config{
 		Secure: true, Proxy: transporttest.ProxyUDP, Change: func(o *transport.Options) { o.FEC = true },
 	})

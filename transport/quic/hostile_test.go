@@ -18,12 +18,14 @@ import (
 
 	quicgo "github.com/quic-go/quic-go"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/transport/transporttest"
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
 // TestHostile runs the shared suite of tests with misbehaving clients against the QUIC transport.
 func TestHostile(t *testing.T) {
+	need.FullSuite(t)
 	transporttest.RunHostile(t, newNetwork, transporttest.Config{
 		Secure: true, Proxy: transporttest.ProxyUDP,
 		Hostile: &transporttest.Hostile{Name: "quic", Protocol: "raftmark/1", Knock: dialQUIC, Idle: openStalledHandshake},

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/faults"
@@ -143,6 +144,7 @@ func (w *logWatcher) Write(line []byte) (int, error) {
 }
 
 func TestUnresponsivePeerWarningMentionsMTU(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	p, log := newNodePair(t), &logWatcher{text: "UDP payloads of 1200 bytes (MTU)", seen: make(chan struct{})}
 	p.nodes[1] = newTransport(t, transport.Options{

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/faults"
@@ -51,6 +52,7 @@ func (p *nodePair) awaitEntry(kind raft.MessageKind, seq uint64, size int) {
 }
 
 func TestMessagesResumeAfterPathMTUShrinks(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		kind    raft.MessageKind
@@ -93,6 +95,7 @@ func TestMessagesResumeAfterPathMTUShrinks(t *testing.T) {
 // One frame fills the link for twice the stall limit. Meanwhile, the snapshot lane is idle,
 // the second append stream is unused, the heartbeats bypass the control stream, and the opposite direction is idle.
 func TestSlowLinkDoesNotStall(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	const bytesPerSecond = 64 << 10
 	p := newNodePair(t)
@@ -119,6 +122,7 @@ func TestSlowLinkDoesNotStall(t *testing.T) {
 // The heartbeats are datagrams, so only keep-alives pass through the control stream. The reader of the append stream
 // is blocked. Node 1 has a much longer DeadPeerTimeout than node 2.
 func TestUnusedAndUnreadStreamsDoNotStall(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	p := newNodePair(t)
 	log := &logWatcher{text: "connection stalled", seen: make(chan struct{})}

@@ -3,6 +3,7 @@ package tcp_test
 import (
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/tcp"
 	"github.com/raftmark/raftmark/transport/transporttest"
@@ -17,6 +18,7 @@ func TestConformance(t *testing.T) {
 }
 
 func TestConformanceTLS(t *testing.T) {
+	need.FullSuite(t)
 	transporttest.Run(t, newNetwork, transporttest.Config{Secure: true, Proxy: transporttest.ProxyTCP})
 }
 

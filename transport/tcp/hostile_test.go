@@ -10,12 +10,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/transport/transporttest"
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
 // TestHostile runs the shared suite of tests with misbehaving clients against the TLS transport.
 func TestHostile(t *testing.T) {
+	need.FullSuite(t)
 	transporttest.RunHostile(t, newNetwork, transporttest.Config{
 		Secure: true, Proxy: transporttest.ProxyTCP,
 		Hostile: &transporttest.Hostile{Name: "tls", Protocol: "raftmark/1", Knock: dialTLS, Idle: openIdleConnection},

@@ -20,6 +20,7 @@ import (
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // The first argument selects the role of the test binary: an agent, a node that exits when its stdin closes, or an
@@ -137,6 +138,7 @@ func TestAgentStartsPausesAndKillsProcess(t *testing.T) {
 // Closing a session terminates all of its processes, including one that ignores stdin. Closing also removes the session
 // directory, unless Keep was called.
 func TestCloseCleansUpSession(t *testing.T) {
+	need.FullSuite(t)
 	for _, keep := range []bool{false, true} {
 		t.Run(fmt.Sprintf("keep=%v", keep), func(t *testing.T) {
 			t.Parallel()
@@ -171,6 +173,7 @@ type unclosedPipes struct {
 func (unclosedPipes) Close() error { return nil }
 
 func TestAgentExitsOnSIGTERMWithOpenStdin(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	agentCmd := exec.Command(os.Args[0], roleAgent, "--dir", t.TempDir())
 	in, err := agentCmd.StdinPipe()
@@ -207,6 +210,7 @@ func TestAgentExitsOnSIGTERMWithOpenStdin(t *testing.T) {
 }
 
 func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	c := startLocalAgent(t)
 	dir, outsideDir := c.Hello().Dir, t.TempDir()
@@ -247,6 +251,7 @@ func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 
 // The agent and the client read the same clock, so any offset between them is a measurement error.
 func TestClockConversionStaysWithinErrorBound(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	c, localClock := startLocalAgent(t), clock.New()
 	if errorBound := c.ClockBound(); errorBound <= 0 || errorBound > time.Second {
@@ -304,6 +309,7 @@ func TestTunnelCarriesDataInBothDirections(t *testing.T) {
 }
 
 func TestClaimedPortsEchoUntilReleased(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	c := startLocalAgent(t)
 	occupyingListener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -347,6 +353,7 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 
 // The agent replies to invalid requests with an error, and keeps serving.
 func TestAgentRejectsInvalidRequests(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	c := startLocalAgent(t)
 	for _, r := range []struct{ text, want string }{

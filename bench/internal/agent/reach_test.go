@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/checksum"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // fakeSSH returns a fake ssh that runs the remote command in a local shell, after the given login commands.
@@ -34,6 +35,7 @@ func wrapperScript(t *testing.T) string {
 
 // The program is uploaded only on the first connection to a host, even if the login shell prints a banner.
 func TestProgramIsUploadedOnce(t *testing.T) {
+	need.FullSuite(t)
 	program := wrapperScript(t)
 	hash, err := checksum.File(program)
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // startPod connects to an agent in a fake pod, and returns the client and the pod's directory. Deleting the pod sends
@@ -37,6 +38,7 @@ func startPod(t *testing.T, signal string) (*Client, string) {
 
 // After a pod is deleted, its replacement runs a new agent and still has the data that the previous agent stored.
 func TestClientReconnectsToReplacementPod(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	// SIGTERM gives the agent time to delete its data, which it must not do.
 	for _, signal := range []string{"KILL", "TERM"} {
@@ -107,6 +109,7 @@ func testPodReplacement(t *testing.T, signal string) {
 
 // ExpectReturn rejects a pod that Kubernetes would not replace after deletion, or whose data would be lost.
 func TestPodWithoutReplacementIsRejected(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	c, pod := startPod(t, "KILL")
 	const statefulSetOwner = `"metadata": {"ownerReferences": [{"kind": "StatefulSet"}]}`

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/version"
 )
 
@@ -50,6 +51,7 @@ func connectToFakeHost(t *testing.T, h Host, loginCommands string) (*Client, err
 }
 
 func TestAgentHandlesReadOnlyAndNoexecHome(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	home, tmp := t.TempDir(), t.TempDir()
 	loginCommands := "unset XDG_CACHE_HOME; export TMPDIR=" + tmp + " HOME="
@@ -80,6 +82,7 @@ func writeScript(t *testing.T, dir, name, script string) {
 }
 
 func TestHostWithDifferentPlatformUsesInstalledBinary(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for _, c := range []struct{ version, want string }{
 		{version.Of().String(), ""},

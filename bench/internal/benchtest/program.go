@@ -4,15 +4,15 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // Program builds the raftmark executable in dir and returns its path. It skips the test in short mode.
 // Debug information is omitted, because it doubles the link time.
 func Program(t *testing.T, dir string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts processes and takes many seconds")
-	}
+	need.FullSuite(t)
 	path := filepath.Join(dir, "raftmark")
 	build := exec.Command("go", "build", "-ldflags=-s", "-o", path, "github.com/raftmark/raftmark/cmd/raftmark")
 	if out, err := build.CombinedOutput(); err != nil {

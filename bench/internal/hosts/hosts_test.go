@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -66,6 +67,7 @@ func openFakeHostsAt(t *testing.T, address string, names ...string) *Hosts {
 
 // A firewall between hosts is detected before the load starts. The message names both hosts and the port.
 func TestBlockedPathsAreReported(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	h := openFakeHosts(t, "vm1", "vm2", "vm3")
 	endpoints, closeAll, err := h.claimEndpoints()
@@ -135,6 +137,7 @@ func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 
 // Keep preserves a session directory only if its host is still connected. Kept lists the preserved directories.
 func TestKeepSkipsDisconnectedHosts(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	h := openFakeHosts(t, "vm1", "vm2")
 	placement := h.Place("run1")

@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/spill"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -33,6 +34,7 @@ func (f forgetful) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 
 // The run has a write every 30 ms for an hour. Its operations are in a file, and are checked in parts.
 func TestWriteLostInFirstMinuteOfLongRunHasWitness(t *testing.T) {
+	need.FullSuite(t)
 	const writes, lost, every = 120_000, 1000, 30 * time.Millisecond
 	s := scenario.Default()
 	s.Load.KeyDist = string(loadgen.KeysSequential)

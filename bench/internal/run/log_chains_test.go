@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	logpebble "github.com/raftmark/raftmark/storage/pebble"
@@ -93,6 +94,7 @@ func (idleProcedure) Whole(time.Duration) bool { return false }
 // A one-byte difference in one node's log is detected, and the index of the entry is reported. This holds even if the
 // state machine applied the correct entry and no client was affected.
 func TestDivergentLogIsReportedAsSafetyViolation(t *testing.T) {
+	need.FullSuite(t)
 	s := scenario.Default()
 	s.Load.Rate, s.Warmup, s.Steady = 200, scenario.Duration(500*time.Millisecond), scenario.Duration(500*time.Millisecond)
 	s.Load.KeyDist = "sequential"

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -78,6 +79,7 @@ func TestPipelineCheckAcceptsOrderPreservingServer(t *testing.T) {
 }
 
 func TestPipelineCheckDetectsEveryKindOfReordering(t *testing.T) {
+	need.FullSuite(t)
 	moveToFront := func(kind loadgen.OpKind) func([]*loadgen.Op) {
 		return func(ops []*loadgen.Op) {
 			otherOps := slices.DeleteFunc(slices.Clone(ops), func(op *loadgen.Op) bool { return op.Kind == kind })

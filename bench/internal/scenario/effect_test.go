@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // axisSamples lists two values for each axis. The values are valid in every scenario in which the axis has an effect.
@@ -28,6 +30,7 @@ leader=1,2 load.preload=off,on load.maintenance=none,compact:1s`
 // This test lists the axes that each kind of scenario accepts, independently of effectRules. A new axis makes the test
 // fail until the axis is added to axisSamples and to the lists below.
 func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
+	need.FullSuite(t)
 	const (
 		peerAxes = "adaptive_timeout adaptive_window disconnect_hints inflight_bytes_max inflight_messages_max " +
 			"message_entries_max snapshot_inflight_bytes transport stack link.bandwidth link.delay link.loss loss " +

@@ -5,12 +5,14 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/cluster"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/server"
 )
 
 // Each commit waits for at least one delayed fsync, either on the leader or on a majority of the nodes.
 func TestSyncDelayDelaysCommits(t *testing.T) {
+	need.FullSuite(t)
 	s := Default()
 	if err := s.Axis("sync_delay=20ms"); err != nil {
 		t.Fatal(err)

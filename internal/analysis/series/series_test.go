@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // lineOf returns the line of second n, with 400 operations that took the given time.
@@ -107,6 +108,7 @@ func TestAddKeepsTheSpansOfTheSlowestOperation(t *testing.T) {
 
 // The noise is correlated between neighboring intervals, as on a real host.
 func TestTrendDetectsDriftButNotNoiseOrWarmUp(t *testing.T) {
+	need.FullSuite(t)
 	for _, c := range []struct {
 		name     string
 		shape    func(x float64) float64 // of the fraction of the run

@@ -45,6 +45,7 @@ func noisyTrend(seed uint64, intervals int, correlation, spikes float64, shape f
 }
 
 func TestStepsAreFoundAndNotInvented(t *testing.T) {
+	need.FullSuite(t)
 	const seeds = 25
 	race.SkipSequential(t)
 	for _, c := range []struct {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 const overloaded, invalid = -1, 0
@@ -51,6 +52,7 @@ func TestChoose(t *testing.T) {
 
 // A decided choice rarely names a stack beyond the margin, or passes over a simpler stack that is as fast as any.
 func TestDecidedChoiceIsRarelyWrong(t *testing.T) {
+	need.FullSuite(t)
 	const attempts = 200
 	random := rand.New(rand.NewPCG(3, 4))
 	for _, c := range []struct {

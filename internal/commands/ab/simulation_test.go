@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 var seeds = flag.Int("seeds", 10, "simulated comparisons per build")
@@ -123,6 +124,7 @@ func (host *simulatedHost) simulateBlock() (b Block) {
 }
 
 func TestSimulatedComparisons(t *testing.T) {
+	need.FullSuite(t)
 	const blocksMax = 25
 	for name, regression := range map[string]injectedRegression{
 		"identical": {}, "stall per entries": {entriesPerStall: 10_000}, "frequent stalls": {stallPeriod: 2500 * ms},

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/verify"
 	"github.com/raftmark/raftmark/internal/spill"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -28,6 +29,7 @@ func (unresponsiveTarget) Settings() any                           { return nil 
 // Operations that never completed are missing from the operation history but may have been applied, so the history must
 // be marked incomplete. The run may also be killed at any time, so it must replace the file's old history at the start.
 func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
+	need.FullSuite(t)
 	path := filepath.Join(t.TempDir(), "h.csv.gz")
 	if err := (&check.History{Ops: make([]check.Op, 3)}).WriteFile(path); err != nil {
 		t.Fatal(err)

@@ -8,10 +8,13 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // The archives are the studies that those releases published.
 func TestStudyOfEarlierReleaseIsResumed(t *testing.T) {
+	need.FullSuite(t)
 	for file, plan := range map[string]Plan{
 		"ea6dfe55/study.zip":             Earlier(false, false),
 		"dd7037bf/study-with-budget.zip": Earlier(false, true).WithBudget(time.Hour),

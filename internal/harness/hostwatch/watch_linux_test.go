@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -31,6 +32,7 @@ func TestMain(m *testing.M) {
 // The meter defines a host pause as time in which its probe process is neither running nor waiting for a CPU. Stopping
 // that process with SIGSTOP therefore simulates a host pause.
 func TestMeterReportsSIGSTOPAsHostPause(t *testing.T) {
+	need.FullSuite(t)
 	if _, err := os.Stat("/proc/self/schedstat"); err != nil {
 		t.Skip("the kernel has no scheduler statistics")
 	}

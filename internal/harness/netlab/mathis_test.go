@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // This test compares a download over a lossy link with the formula of Mathis, Semke, Mahdavi and Ott. The formula
@@ -27,6 +28,7 @@ import (
 // C is sqrt(3/2) for periodic losses, and 1.31 for independent losses. Linux is about 10% slower, because its window
 // does not grow during loss recovery.
 func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
+	need.FullSuite(t)
 	const (
 		delay, loss    = 25 * time.Millisecond, 0.01
 		connections    = 12

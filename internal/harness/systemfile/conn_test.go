@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -173,6 +174,7 @@ func TestClientProcessDeclaresCAS(t *testing.T) {
 }
 
 func TestCalibrateMeasuresEachDriver(t *testing.T) {
+	need.FullSuite(t)
 	const client = `client:
   - sh
   - -c

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // serve starts an HTTP server for the duration of the test, and returns its address.
@@ -85,6 +87,7 @@ func TestFailedDownloadKeepsTheEarlierBackup(t *testing.T) {
 }
 
 func TestDownloadSwitchesNodesAfterStall(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	file := encode(t, testHeader, pattern(3*heldBackBytes), 1000)
 	for _, bytesBeforeStall := range []int{100, 2 * heldBackBytes} {

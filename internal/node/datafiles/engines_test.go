@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/node/datafiles"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -266,6 +267,7 @@ func TestLogSkipsRemovedSegmentWithoutACheck(t *testing.T) {
 
 // Not even a single check may fail while the engines rotate, recycle, ingest, compact and delete their files.
 func TestEnginesCauseNoFalseAlarm(t *testing.T) {
+	need.FullSuite(t)
 	for _, engine := range []string{"pebble", "segments"} {
 		t.Run(engine, func(t *testing.T) {
 			n := startNode(t, engine)

@@ -47,10 +47,19 @@ func LabGranted(tb testing.TB, capability string, err error) {
 // Checkout skips the test in a downloaded module, which has no published results. root is the module's directory.
 func Checkout(tb testing.TB, root string) {
 	tb.Helper()
-	for _, name := range []string{".git", "docs/results"} {
+	for _, name := range []string{"docs/results", ".git"} { // a look at .git would invalidate the test cache
 		if _, err := os.Lstat(filepath.Join(root, name)); err == nil {
 			return
 		}
 	}
 	tb.Skip("a downloaded module has no published results")
+}
+
+// FullSuite skips the test in the quick tier, which is go test -short. Use it in a test that takes seconds, and in a
+// helper that builds a program or starts node processes.
+func FullSuite(tb testing.TB) {
+	tb.Helper()
+	if testing.Short() {
+		tb.Skip("slow; make test-all runs them")
+	}
 }

@@ -2,11 +2,12 @@ package race
 
 import "testing"
 
-// Pick returns its second argument if the race detector is enabled, and its first otherwise. CI runs each test in both
-// modes, so use Pick to reduce iteration counts or sizes that only repeat the same concurrent code paths.
-func Pick[T any](full, raced T) T {
-	if Enabled {
-		return raced
+// Pick returns reduced under the race detector and in the quick tier (-short), and full otherwise. CI also runs each
+// test in full, so use Pick to reduce iteration counts or sizes that only repeat the same code paths. Call it only
+// after the flags are parsed.
+func Pick[T any](full, reduced T) T {
+	if Enabled || testing.Short() {
+		return reduced
 	}
 	return full
 }
@@ -25,5 +26,5 @@ func SkipSequential(tb testing.TB) {
 const WALPrimeBytesSmall = 1 << 20
 
 // WALPrimeBytes returns wal_prime_bytes for tests that exercise the default. It returns zero, which selects the
-// default, or [WALPrimeBytesSmall] under the race detector.
+// default, or [WALPrimeBytesSmall] if [Pick] reduces.
 func WALPrimeBytes() int { return Pick(0, WALPrimeBytesSmall) }

@@ -21,6 +21,7 @@ import (
 	probe "github.com/raftmark/raftmark/internal/commands/probe/record"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/raft"
@@ -75,6 +76,7 @@ func checkSnapshotHasVersion2(t *testing.T, sample string) {
 // Release ea6dfe55 restored clusters differently from later releases. Its sample has no gap in the log indexes, and no
 // source_index field in the RESTORED files.
 func TestStoredRestoredClusterOpensIntact(t *testing.T) {
+	need.FullSuite(t)
 	eachRecentSample(t, checkRestoredClusterOpens)
 }
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
@@ -97,6 +98,7 @@ func fileChecksums(t *testing.T, dir string) map[string]uint32 {
 // A node that refuses data in a newer format must leave the data unchanged, so that the newer release can still use the
 // data. The format version of the Raft log is stored inside Pebble, and is tested in package storage/pebble instead.
 func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	dir, _ := unpackSample(t, First)
 	// Pebble stores its own format version in the name of this file.

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
@@ -20,7 +21,7 @@ import (
 )
 
 // eachSample runs test on an unpacked copy of every sample (the data directories that an earlier release wrote). The
-// samples differ only in their file formats, so under the race detector only the latest sample is tested.
+// samples differ only in their file formats, so -race and -short test only the latest sample.
 func eachSample(t *testing.T, test func(t *testing.T, dir string, want Want)) {
 	for _, sample := range race.Pick(All(), []string{Fifth}) {
 		t.Run(sample, func(t *testing.T) {
@@ -166,7 +167,10 @@ func checkOpensIntact(t *testing.T, dir string, want Want) {
 
 // The current TLS code must accept the certificates that an earlier release issued, and must be able to issue new
 // certificates with the stored CA.
-func TestStoredCertificatesAreAccepted(t *testing.T) { eachSample(t, checkCertificatesAreAccepted) }
+func TestStoredCertificatesAreAccepted(t *testing.T) {
+	need.FullSuite(t)
+	eachSample(t, checkCertificatesAreAccepted)
+}
 
 func checkCertificatesAreAccepted(t *testing.T, dir string, want Want) {
 	tlsDir := filepath.Join(dir, "tls")

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
@@ -37,6 +38,7 @@ func start(t *testing.T, c server.Config) *server.Node {
 // Each sample (a cluster's data directories, written by an earlier release) has one node that was stopped gracefully,
 // one that was killed, and one that failed while installing a snapshot.
 func TestEveryStoredNodeCanBeRestored(t *testing.T) {
+	need.FullSuite(t)
 	eachSample(t, func(t *testing.T, dir string, want Want) {
 		for _, id := range want.Members {
 			c := server.Config{
@@ -65,6 +67,7 @@ func TestEveryStoredNodeCanBeRestored(t *testing.T) {
 // node 2 (the survivor) is still running, at the address of the new node 2. The restored cluster must reject the
 // survivor.
 func TestRestoredClusterRejectsOldNodeWithoutClusterID(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir, _ := unpackSample(t, First)
 	listeners, peers := map[raft.NodeID]net.Listener{}, map[raft.NodeID]server.Peer{}

@@ -183,7 +183,11 @@ func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Minute)
 	defer cancel()
-	args := []string{"test", "-overlay", overlay, "-tags", "invariants", "-vet=off", "-short", "-timeout", "60s"}
+	args := []string{"test", "-overlay", overlay, "-tags", "invariants", "-vet=off", "-timeout", "60s"}
+	// Tests that are selected by name run in full, because the quick tier could skip them.
+	if !slices.ContainsFunc(packages, func(arg string) bool { return strings.HasPrefix(arg, "-run") }) {
+		args = append(args, "-short")
+	}
 	cmd := exec.CommandContext(ctx, "go", append(args, packages...)...)
 	cmd.Dir = root
 	output, err := cmd.CombinedOutput()

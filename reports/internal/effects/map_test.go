@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
@@ -42,6 +43,7 @@ func TestTwoNumericAxesProduceConfigMap(t *testing.T) {
 // If the arms do not form a grid, the configuration map (a heat map over two settings) would put them into the wrong
 // cells.
 func TestConfigMapRequiresGridOfArms(t *testing.T) {
+	need.FullSuite(t)
 	for name, arms := range map[string][]string{
 		"one setting":             {"nodes=1", "nodes=2", "nodes=3", "nodes=4", "nodes=5", "nodes=6"},
 		"too few arms":            gridArms([]string{"1", "4"}, []string{"4", "64"}),

@@ -4,12 +4,14 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
 // The page for each fault kind describes that fault's phases and caveats, instead of those of a leader kill. A phrase
 // that starts with "!" must be absent.
 func TestPageMatchesFaultKind(t *testing.T) {
+	need.FullSuite(t)
 	const timeoutPhase, electionPhase, timeoutShare = "to the first election timeout", "lasting leader is elected",
 		"accounts for"
 	for kind, phrases := range map[string][]string{

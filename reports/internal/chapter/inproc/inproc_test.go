@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
@@ -41,6 +42,7 @@ func TestSaturatedClosedLoopShowsActiveClientCount(t *testing.T) {
 // With disconnect hints, followers start an election as soon as the leader's connection closes. Hints shorten outages
 // but are off by default, so the report labels every outage measured with hints. The row without hints comes first.
 func TestLibraryComparisonLabelsHints(t *testing.T) {
+	need.FullSuite(t)
 	for _, test := range []struct {
 		options        resulttest.ClosedOptions
 		want, unwanted string
@@ -127,6 +129,7 @@ func TestLatencyCliffIsReported(t *testing.T) {
 
 // The baseline is a replicated log without Raft. A system may match or exceed it without causing a warning.
 func TestExceedingBaselineAddsNoCaution(t *testing.T) {
+	need.FullSuite(t)
 	reference := reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{}))
 	for _, o := range []resulttest.ClosedOptions{{Beaten: true}, {Near: true}} {
 		rendered := reporttest.Render(t, writeResult(t, o))

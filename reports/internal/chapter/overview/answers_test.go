@@ -6,6 +6,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/resulttest"
@@ -45,6 +46,7 @@ func TestOverviewAnswersFourQuestionsInOrder(t *testing.T) {
 }
 
 func TestFasterEncryptedTransportFollowsInterval(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	for factor, want := range map[float64]string{
 		.8:    "QUIC is the faster encrypted transport: the median commit latency of QUIC is 0.80 times",

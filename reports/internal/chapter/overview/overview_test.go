@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/resulttest"
@@ -29,6 +30,7 @@ func wantLinkTargetsExist(t *testing.T, page string) {
 // An overview combines five benchmark results, called its parts, into one page. Publishing must not change that page,
 // except to add a link to the index.
 func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := reporttest.Write(t, reporttest.Overview{}.Write)
 	r := reporttest.Render(t, dir)
@@ -60,6 +62,7 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 }
 
 func TestLowerBoundAndFailedRecoveryKeepOverviewValid(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{
 		Search: resulttest.SaturationOptions{LateGenerator: true},
@@ -77,6 +80,7 @@ func TestLowerBoundAndFailedRecoveryKeepOverviewValid(t *testing.T) {
 }
 
 func TestOverviewReportsRepeatedAndSkippedMeasurements(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := reporttest.Write(t, reporttest.Overview{Loaded: func(s *result.Summary, _ *[]result.Trial) {
 		remeasuredFinding := result.NewFinding(finding.MeasuredAgain, 0, nil)
