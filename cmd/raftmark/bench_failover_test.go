@@ -8,11 +8,13 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
 // This is the real benchmark of the quick tier. The test binary runs as the three nodes. A busy host can invalidate
 // the latencies, so the test checks only what does not depend on them.
 func TestBenchKillsTheLeaderAndWritesAReport(t *testing.T) {
+	race.SkipSequential(t)
 	t.Parallel()
 	scenario := filepath.Join(t.TempDir(), "kill.yaml")
 	if err := os.WriteFile(scenario, []byte(walPrefillYAML+`name: kill

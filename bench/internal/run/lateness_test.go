@@ -14,11 +14,13 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
 // Each case adds the lateness of two packets to every operation of a run on a 10 ms round trip.
 func TestLatenessIsJudgedByItsEffect(t *testing.T) {
+	race.SkipSequential(t)
 	need.FullSuite(t)
 	for _, c := range []struct {
 		name      string

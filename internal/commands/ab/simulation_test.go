@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
 var seeds = flag.Int("seeds", 10, "simulated comparisons per build")
@@ -124,6 +125,7 @@ func (host *simulatedHost) simulateBlock() (b Block) {
 }
 
 func TestSimulatedComparisons(t *testing.T) {
+	race.SkipSequential(t)
 	need.FullSuite(t)
 	const blocksMax = 25
 	for name, regression := range map[string]injectedRegression{
