@@ -21,7 +21,7 @@ var remark = regexp.MustCompile(` \([^)]*\)`)
 
 // choicesOf returns the fixed choices of a flag, or nil. Most flags list them in their help text.
 func choicesOf(f *pflag.Flag) []string {
-	switch words := choiceList.FindStringSubmatch(remark.ReplaceAllString(f.Usage, "")); {
+	switch {
 	case f.Value.Type() != "string":
 		return nil
 	case f.Name == "kind":
@@ -30,7 +30,10 @@ func choicesOf(f *pflag.Flag) []string {
 		return []string{faultfs.EIO, faultfs.ENOSPC}
 	case f.Name == "from":
 		return systemfile.Builtin()
-	case words != nil:
+	case !strings.Contains(f.Usage, " or "): // every start of the program asks for all flags, and regexps are slow
+		return nil
+	}
+	if words := choiceList.FindStringSubmatch(remark.ReplaceAllString(f.Usage, "")); words != nil {
 		return append(strings.Split(words[1], ", "), words[2])
 	}
 	return nil

@@ -14,7 +14,10 @@ import (
 func addCompletions(cmd *cobra.Command) {
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		// An error means that a parent command has already registered the flag.
-		_ = cmd.RegisterFlagCompletionFunc(f.Name, valuesOf(f))
+		_ = cmd.RegisterFlagCompletionFunc(f.Name,
+			func(cmd *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
+				return valuesOf(f)(cmd, args, prefix)
+			})
 	})
 	if cmd.ValidArgsFunction == nil {
 		cmd.ValidArgsFunction = argumentsOf(cmd)
