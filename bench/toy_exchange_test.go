@@ -29,11 +29,6 @@ func TestTransportBenchmarkEndToEnd(t *testing.T) {
 	const measurementsPerRun = 3 + 2 + 4 + 2 // 3 echo, 2 stream, 4 heartbeat and 2 connection measurements
 	want := 3 * s.Runs * measurementsPerRun
 	r := runToyExchange(t, s)
-	for range 2 { // retry, because a host stall of a second breaks a connection and loses a measurement
-		if len(r.Exchange) < want {
-			r = runToyExchange(t, s)
-		}
-	}
 	if len(r.Exchange) != want {
 		t.Fatalf("got %d rows, want %d", len(r.Exchange), want)
 	}

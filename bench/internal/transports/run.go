@@ -105,6 +105,7 @@ func (k *Kind) startPair(ctx context.Context, arm *experiment.Arm, dir string) (
 	boot, cancel := context.WithTimeout(ctx, experiment.BootMax)
 	defer cancel()
 	config := scenario.TransportConfig(arm.Scenario)
+	config.DeadPeerTimeout = 30 * time.Second // no peer fails here, and a stall of the host must not close a connection
 	return exchange.Start(boot, exchange.Options{
 		Executable: k.Executable, Dir: dir, Config: &config,
 	})
