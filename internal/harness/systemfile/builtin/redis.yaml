@@ -5,6 +5,7 @@ install: apt install redis-server redis-sentinel
 server_version: redis-server --version
 vars:
   election_timeout: 30000 # down-after-milliseconds, as in the shipped sentinel.conf
+  failover_timeout: 180000 # as shipped; after a split vote, the Sentinels wait for twice as long
   # none is hardened without fsync.
   durability: {default: hardened, one_of: [hardened, shipped, none]}
   # auto uses WAITAOF unless raftmark starts a Redis before 7.2. Use wait for a running cluster of such a version.
@@ -40,7 +41,7 @@ files: # Both servers rewrite their files to record the current primary.
       protected-mode no
       sentinel monitor raftmark {{first.host}} {{first.client.port}} {{majority}}
       sentinel down-after-milliseconds raftmark {{election_timeout}}
-      sentinel failover-timeout raftmark 180000
+      sentinel failover-timeout raftmark {{failover_timeout}}
       sentinel parallel-syncs raftmark 1
 start: redis-server redis.conf {{if nodes < 2}}{{fail "a Sentinel cluster needs at least 2 nodes"}}{{end}}
 sidecars: [redis-sentinel sentinel.conf]
