@@ -8,27 +8,24 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 )
 
 func TestRunTakesAllMeasurementsAndRemovesItsFiles(t *testing.T) {
 	dir := t.TempDir()
 	var c result.Calibration
-	for duration := 50 * time.Millisecond; ; duration *= 4 { // a busy host needs more time to collect enough samples
+	poll.Longer(t, "enough samples of every measurement", 50*time.Millisecond, func(each time.Duration) bool {
 		var err error
 		if c, err = Run(context.Background(), Options{
-			Dir: dir, Each: duration,
+			Dir: dir, Each: each,
 			Transports: []Transport{{Name: "tcp", PayloadBytes: 128}, {Name: "quic", PayloadBytes: 64}},
 		}); err != nil {
 			t.Fatal(err)
 		}
-		if ts := c.Transports; c.FsyncUs.N > 0 && c.RTTUs.N >= 100 && c.TimerLateUs.N >= 10 && c.GeneratorMaxPerS > 1000 &&
-			len(ts) == 2 && ts[0].RTTUs.P50 != nil && ts[1].HeartbeatRTTUs.P50 != nil {
-			break
-		}
-		if duration > 5*time.Second {
-			t.Fatalf("got calibration %+v, want enough samples for every measurement", c)
-		}
-	}
+		ts := c.Transports
+		return c.FsyncUs.N > 0 && c.RTTUs.N >= 100 && c.TimerLateUs.N >= 10 && c.GeneratorMaxPerS > 1000 &&
+			len(ts) == 2 && ts[0].RTTUs.P50 != nil && ts[1].HeartbeatRTTUs.P50 != nil
+	})
 	if s := c.Storage; s.Verdict == "" || s.OverwriteUs.N == 0 || s.WriteUs.N == 0 {
 		t.Errorf("got %+v, want a storage verdict and its samples", s)
 	}

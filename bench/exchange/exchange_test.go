@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/exchange"
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -77,14 +78,14 @@ func TestEchoAndStreamLoopsReportMeasurements(t *testing.T) {
 		} {
 			n := int64(l.InFlight)
 			var c exchange.Cell
-			// Without a warm-up, at least the first InFlight messages should yield latency samples. On a busy host, retry with
-			// longer durations until there are that many samples.
-			for l.Duration = 60 * ms; c.Times == nil || c.Times.TotalCount() < n && l.Duration < time.Minute; l.Duration *= 4 {
+			poll.Longer(t, "a latency sample for each message in flight", 60*ms, func(duration time.Duration) bool {
+				l.Duration = duration
 				var err error
 				if c, err = pair.Loop(t.Context(), l); err != nil {
 					t.Fatal(err)
 				}
-			}
+				return c.Times.TotalCount() >= n
+			})
 			if c.Messages < c.Completed || c.Messages < n || c.Times.TotalCount() < n {
 				t.Errorf("loop %+v: got %d messages, %d completions and %d latency samples; want at least InFlight samples", l,
 					c.Messages, c.Completed, c.Times.TotalCount())
@@ -130,20 +131,21 @@ func TestHeartbeatsUnderEachBackgroundLoad(t *testing.T) {
 			exchange.Idle, exchange.Append, exchange.Snapshot, exchange.OneLane,
 		} {
 			var backgroundBytes int64
-			for beats := 50; beats == 50 || backgroundBytes == 0 && background != exchange.Idle && beats <= 50<<6; beats *= 2 {
-				b, err := pair.Beat(t.Context(), exchange.Beat{ // retry for longer if a busy host sent no background data
-					Background: background, Every: 2 * ms, Duration: time.Duration(beats) * 2 * ms, SnapshotBytes: 4 << 20,
+			poll.Longer(t, "background traffic", 100*ms, func(duration time.Duration) bool {
+				b, err := pair.Beat(t.Context(), exchange.Beat{
+					Background: background, Every: 2 * ms, Duration: duration, SnapshotBytes: 4 << 20,
 				})
 				if err != nil {
 					t.Fatal(err)
 				}
-				if n := int64(beats); int64(b.Sent) != n || b.Lost != 0 || b.Times.TotalCount() != n || b.Lag.TotalCount() != n {
+				if n := int64(duration / (2 * ms)); int64(b.Sent) != n || b.Lost != 0 || b.Times.TotalCount() != n || b.Lag.TotalCount() != n {
 					t.Errorf("%s: got %d heartbeats sent, %d lost and %d latency samples; want %d sent and sampled, 0 lost",
 						background,
 						b.Sent, b.Lost, b.Times.TotalCount(), n)
 				}
-				backgroundBytes += b.BackgroundBytes
-			}
+				backgroundBytes = b.BackgroundBytes
+				return backgroundBytes > 0 || background == exchange.Idle
+			})
 			if (background == exchange.Idle) != (backgroundBytes == 0) {
 				t.Errorf("%s: got %d bytes of background traffic, want 0 only when idle", background, backgroundBytes)
 			}

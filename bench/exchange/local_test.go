@@ -5,29 +5,21 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/exchange"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/transport/faults"
 )
 
 func TestLocalRoundTripsOfEachTransport(t *testing.T) {
 	for _, transport := range []string{"tcp", "tls", "quic"} {
-		// A median needs at least six samples, which takes longer on a busy host.
-		for duration := 50 * ms; ; duration *= 4 {
-			o := exchange.LocalOptions{
+		poll.Longer(t, "six round trips per lane over "+transport, 50*ms, func(duration time.Duration) bool {
+			roundTrips, err := exchange.MeasureLocal(t.Context(), exchange.LocalOptions{
 				Dir: t.TempDir(), Transport: transport, SizeBytes: 128, Warmup: 5 * ms, Duration: duration,
-			}
-			roundTrips, err := exchange.MeasureLocal(t.Context(), o)
+			})
 			if err != nil {
 				t.Fatal(err)
 			}
-			appendCount, heartbeatCount := roundTrips.Append.TotalCount(), roundTrips.Heartbeat.TotalCount()
-			if appendCount >= 6 && heartbeatCount >= 6 {
-				break
-			}
-			if duration > 10_000*ms {
-				t.Fatalf("%s: got %d round trips of appends and %d of heartbeats, want six or more", transport, appendCount,
-					heartbeatCount)
-			}
-		}
+			return roundTrips.Append.TotalCount() >= 6 && roundTrips.Heartbeat.TotalCount() >= 6 // enough for a median
+		})
 	}
 }
 

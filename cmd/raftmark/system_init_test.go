@@ -8,11 +8,14 @@ import (
 	"net/http/httptest"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 )
 
 // executeSubcommand runs a subcommand without the root command, and returns its standard output.
@@ -59,18 +62,23 @@ func TestSystemSchemaIsJSON(t *testing.T) {
 }
 
 func TestLoadWithSystemFileQuotesErrorReply(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	var requests atomic.Int32
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasSuffix(r.URL.Path, "/put") {
+			requests.Add(1)
+		}
 		http.Error(w, "read-only", http.StatusForbidden)
 	}))
 	defer server.Close()
 	var stderr string
-	for _, timeout := range []string{"200ms", "2s", "20s"} { // a busy host may need longer for one reply
+	poll.Longer(t, "a second write, which follows the first reply", 200*time.Millisecond, func(d time.Duration) bool {
+		requests.Store(0)
 		_, _, stderr = runInProcess(t.Context(), "load", "--system", "etcd", "--targets", server.URL,
-			"--set", "durability=none", "--connect-timeout", timeout)
-		if strings.Contains(stderr, "write: got HTTP 403 read-only (with durability=none, election_timeout=1000, "+
-			"reads=linearizable;") {
-			return
-		}
+			"--set", "durability=none", "--connect-timeout", d.String())
+		return requests.Load() > 1
+	})
+	if !strings.Contains(stderr, "write: got HTTP 403 read-only (with durability=none, election_timeout=1000, "+
+		"reads=linearizable;") {
+		t.Errorf("got %s, want an error that quotes the server's HTTP 403 reply and the system's variables", stderr)
 	}
-	t.Errorf("got %s, want an error that quotes the server's HTTP 403 reply and the system's variables", stderr)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/tidwall/redcon"
 
 	"github.com/raftmark/raftmark/internal/slot"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
@@ -99,12 +100,10 @@ func TestWaitReadyQuotesServerReply(t *testing.T) {
 			}
 		}()
 		target := startTarget(t, Options{Addrs: []string{listener.Addr().String()}, Writes: true})
-		withGrowingTimeout(func(timeout time.Duration) bool {
-			ctx, cancel := context.WithTimeout(t.Context(), timeout)
-			defer cancel()
-			err = target.WaitReady(ctx)
-			return err == nil || strings.Contains(err.Error(), c.wantText)
-		})
+		poll.Until(t, "a failed probe", func() bool { return len(target.lastErrors()) > 0 })
+		expired, cancel := context.WithCancel(t.Context())
+		cancel()
+		err = target.WaitReady(expired)
 		if err == nil || !strings.Contains(err.Error(), c.wantText) || errors.Is(err, loadgen.ErrRefused) != c.wantRefused ||
 			!strings.Contains(err.Error(), listener.Addr().String()) {
 			t.Errorf("reply %q: got error %v, want an error that contains %q and the server's address", c.reply, err, c.wantText)

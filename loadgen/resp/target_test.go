@@ -12,6 +12,7 @@ import (
 	"github.com/tidwall/redcon"
 
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
@@ -42,12 +43,6 @@ func waitReady(t *testing.T, target *Target) {
 	defer cancel()
 	if err := target.WaitReady(ctx); err != nil {
 		t.Fatal(err)
-	}
-}
-
-// withGrowingTimeout calls try with increasing timeouts until it returns true, so that tests also pass on a busy host.
-func withGrowingTimeout(try func(timeout time.Duration) (done bool)) {
-	for timeout := 300 * time.Millisecond; !try(timeout) && timeout < time.Minute; timeout *= 4 {
 	}
 }
 
@@ -163,7 +158,7 @@ func TestErrorReplies(t *testing.T) {
 			return redcon.AppendError(nil, c.reply)
 		})
 		var op *loadgen.Op
-		withGrowingTimeout(func(timeout time.Duration) bool {
+		poll.Longer(t, "an attempt", 300*time.Millisecond, func(timeout time.Duration) bool {
 			op = submitAndWait(target, c.kind, "k", "v", timeout)
 			return op.Attempts > 1 || c.maxAttempts > 0 && op.Attempts > 0
 		})

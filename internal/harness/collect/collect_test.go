@@ -6,11 +6,13 @@ import (
 	"net"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
+	wait "github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -97,21 +99,26 @@ func TestDiagnosisIdentifiesSlowStateMachine(t *testing.T) {
 	node := startSingleNode(t, server.Config{
 		OpenMachine: func(string) (replica.Machine, error) { return slowStateMachine{kv.NewNull()}, nil },
 	})
+	var commits atomic.Int64
 	done := make(chan struct{})
 	t.Cleanup(func() { <-done })
 	go func() {
 		defer close(done)
 		for t.Context().Err() == nil {
-			_, _ = node.Replica().ProposeWait(t.Context(), []byte("x")) // fails until a leader is elected
+			if _, err := node.Replica().ProposeWait(t.Context(), []byte("x")); err == nil { // needs a leader
+				commits.Add(1)
+			}
 		}
 	}()
+	wait.Until(t, "a commit", func() bool { return commits.Load() > 0 })
 	var d diagnosis.Diagnosis
-	for range 20 { // a stalled host may commit nothing during an observation
-		observation, _ := Cluster(t.Context(), []string{node.AdminAddr()}, time.Second)
+	wait.Longer(t, "three commits", time.Second, func(duration time.Duration) bool {
+		before := commits.Load()
+		observation, _ := Cluster(t.Context(), []string{node.AdminAddr()}, duration)
 		d = observation.Diagnose()
-		if cause, _ := d.Reason(); cause.Code == diagnosis.Apply && cause.Node == 1 && cause.Advice != "" {
-			return
-		}
+		return commits.Load()-before >= 3
+	})
+	if cause, _ := d.Reason(); cause.Code != diagnosis.Apply || cause.Node != 1 || cause.Advice == "" {
+		t.Errorf("got diagnosis %+v, want Apply on node 1 as the main cause of latency", d)
 	}
-	t.Errorf("got diagnosis %+v, want Apply on node 1 as the main cause of latency", d)
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 )
 
 // This test compares a download over a lossy link with the formula of Mathis, Semke, Mahdavi and Ott. The formula
@@ -48,36 +49,25 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		defer func() { _ = conns[i].Close() }()
 	}
 	download(t, conns, time.Second) // lets the congestion windows reach steady state
-	// A busy host makes the packet relay deliver packets late, which lengthens the round trip. A slow download therefore
-	// counts as a failed attempt only if the relay was on time. The congestion windows need time to recover from an
-	// earlier stall, so the test allows three attempts.
-	failedAttempts, latenessMax := 0, float64((delay / 10).Microseconds())
-	for end := time.Now().Add(3 * time.Minute); failedAttempts < 3 && !t.Failed() && time.Now().Before(end); {
+	// A busy host makes the relay deliver packets late, which lengthens the round trip. The sample therefore consists of
+	// the downloads in which the relay was on time, whatever their rate.
+	var deliveredPackets, lostPackets, seconds float64
+	poll.Until(t, "three downloads with a relay that is on time", func() bool {
 		r, duration := measureDownload(t, lab, conns)
-		var deliveredPackets, lostPackets float64
-		if i := slices.IndexFunc(r.Pairs, func(p relay.PairTraffic) bool { return p.From == 1 }); i >= 0 {
-			deliveredPackets, lostPackets = float64(r.Pairs[i].Passed.Packets), float64(r.Pairs[i].Chance.Packets)
+		i := slices.IndexFunc(r.Pairs, func(p relay.PairTraffic) bool { return p.From == 1 })
+		if i >= 0 && r.Lateness.P50 <= float64((delay/10).Microseconds()) {
+			deliveredPackets += float64(r.Pairs[i].Passed.Packets)
+			lostPackets += float64(r.Pairs[i].Chance.Packets)
+			seconds += duration.Seconds()
 		}
-		if r.Lateness.P50 > latenessMax {
-			continue
-		}
-		got := deliveredPackets / duration.Seconds() / connections
-		want := mathisConstant / ((2 * delay).Seconds() * math.Sqrt(lostPackets/(lostPackets+deliveredPackets)))
-		if math.Abs(got/want-1) <= tolerance {
-			return
-		}
-		t.Logf("%.0f of %.0f packets were lost, and the relay's p99 lateness was %.0f µs: "+
-			"got %.0f packets/s per connection, want %.0f",
-			lostPackets, lostPackets+deliveredPackets, r.Lateness.P99, got, want)
-		if got > want {
-			t.Fatal("the download was too fast, which a busy host cannot explain")
-		}
-		if r.Lateness.P99 <= latenessMax {
-			failedAttempts++
-		}
+		return seconds >= 9
+	})
+	got := deliveredPackets / seconds / connections
+	want := mathisConstant / ((2 * delay).Seconds() * math.Sqrt(lostPackets/(lostPackets+deliveredPackets)))
+	t.Logf("got %.0f packets per second and connection, and the formula gives %.0f", got, want)
+	if math.Abs(got/want-1) > tolerance {
+		t.Errorf("the difference is above %.0f%%", 100*tolerance)
 	}
-	t.Errorf("no download was within %.0f%% of the predicted throughput; the relay was on time during %d downloads",
-		100*tolerance, failedAttempts)
 }
 
 // measureDownload runs one download, and returns the relay's traffic report and the download's duration.

@@ -1,2 +1,2 @@
-// Package poll lets a test wait for a condition for which there is no channel.
+// Package poll lets a test wait for a condition for which there is no channel, or for enough samples.
 package poll

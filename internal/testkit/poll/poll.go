@@ -17,3 +17,15 @@ func Until(tb testing.TB, condition string, ok func() bool) {
 		}
 	}
 }
+
+// Longer is for an operation that takes a duration, and needs more of it on a slower host to produce a sample. It calls
+// observe with first, and with four times as long until observe reports that it has the sample. The caller checks the
+// sample afterwards, once: observe must not depend on whether the sample is correct.
+func Longer(tb testing.TB, sample string, first time.Duration, observe func(time.Duration) bool) {
+	tb.Helper()
+	for duration := first; !observe(duration); duration *= 4 {
+		if duration > timeout/4 {
+			tb.Fatalf("an observation of %v did not yield %s", duration, sample)
+		}
+	}
+}
