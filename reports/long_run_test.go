@@ -73,6 +73,7 @@ func TestDayIsReportedWithItsTrendsAndWorstIntervals(t *testing.T) {
 }
 
 func TestFirstScreenOfThePublishedHour(t *testing.T) {
+	need.FullSuite(t)
 	need.Checkout(t, "..")
 	t.Parallel()
 	dir := t.TempDir()

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/network"
@@ -25,6 +26,7 @@ var (
 // TestEveryPageKindHasUniqueTableLabels renders one page of each kind and checks that its tables have unique labels.
 // The -pages flag keeps the pages for inspection in a browser.
 func TestEveryPageKindHasUniqueTableLabels(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	dir := *pagesDir
 	if dir == "" {

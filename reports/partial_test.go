@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
@@ -51,6 +52,7 @@ func TestVerdictClaimsOnlyCheckedSafety(t *testing.T) {
 
 // If the title summarizes the outages of several fault kinds, it states the smallest number of trials among them.
 func TestOverviewReportsSmallestSample(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	o := manyArmsAndFaults()
 	o.Amend = func(s *result.Summary, trials *[]result.Trial) {

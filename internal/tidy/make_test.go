@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // makeSandbox is a directory in which make runs the repository's Makefile, with shell scripts in place of programs.
@@ -164,6 +166,7 @@ func TestTargetsFailIfTheyCannotListTheirTests(t *testing.T) {
 
 // go test passes if -run selects nothing, so a renamed test would silently drop out of a target or a workflow.
 func TestSelectedTestsExist(t *testing.T) {
+	need.FullSuite(t)
 	tree := repository(t)
 	var declaredTests []string
 	for _, text := range tree.Texts {

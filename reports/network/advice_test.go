@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/stacks"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/network"
 	"github.com/raftmark/raftmark/reports/resulttest"
@@ -101,6 +102,7 @@ func TestAdviceNamesStackP99AndCapacity(t *testing.T) {
 }
 
 func TestAdviceTitle(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	const otherwise = "; otherwise, TLS with CUBIC is enough"
 	where := func(applies func(rtt, loss float64) bool) model {

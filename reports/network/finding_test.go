@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/network"
 	"github.com/raftmark/raftmark/reports/resulttest"
@@ -56,6 +57,7 @@ func studyTitle(t *testing.T, o resulttest.NetworkOptions) string {
 const titlePrefix = "QUIC's p99 latency compared with TCP's: "
 
 func TestTitle(t *testing.T) {
+	need.FullSuite(t)
 	t.Parallel()
 	singleRun := studyWithQUICRatio(ratioWhere(hasLoss, .25, 1))
 	singleRun.Runs = 1

@@ -148,6 +148,7 @@ func TestLinksResolveWithinSite(t *testing.T) {
 }
 
 func TestCheckFindsEachChange(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	a := makeResult(t, baseDir, "a", resulttest.Options{}, nil)
