@@ -19,12 +19,13 @@ GOLANGCI     := $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 
 # The full suite runs in a random order, with the expensive invariants. The timeout is for one package. make vet is for vet.
 TESTFLAGS    := -vet=off -shuffle=on -tags invariants -timeout 25m
-# Many tests wait for processes and timers, so two more packages run than there are cores. The compiler and the linker
-# have a low priority: they use the idle time, and on a saturated host further packages start later.
+# Many tests wait for processes and timers, so two more packages, and tests per package, run than there are cores.
+# need.Cluster limits the node processes among them. The compiler and the linker use the idle time, with one thread each,
+# which saves a tenth of their CPU time. On a saturated host, further packages therefore start later.
 JOBS          = $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
-SCHEDULING    = -p $(JOBS) -toolexec nice
-# These slow packages come last in alphabetical order, where they would leave cores idle. They start first instead.
-FIRST         = $(if $(filter ./...,$(PKG)),./server ./storage/pebble ./storage/segments ./transport/quic)
+SCHEDULING    = -p $(JOBS) -parallel $(JOBS) -toolexec 'nice env GOMAXPROCS=1'
+# These packages mostly wait. They start first, because they would leave cores idle at the end.
+FIRST         = $(if $(filter ./...,$(PKG)),./bench ./cmd/raftmark ./server ./storage/pebble ./storage/segments ./transport/quic)
 # The wrapper prints each package when it finishes, then the SLOWEST tests and the totals. It hides the output of tests
 # that pass; TESTER='go test -v' shows it.
 TESTER       ?= $(GO) run github.com/raftmark/raftmark/internal/testkit/testreport $(GO) test -json
@@ -79,11 +80,12 @@ race: ## run the tests with the race detector, and 500 simulated minutes; select
 	$(GOTEST) -vet=off -run 'Allocates' ./storage/pebble # the invariants allocate, too
 
 # By default, the race detector sleeps for a second when a process exits, and the tests start hundreds.
+# Debug information would slow the compiler down, and a race report does not need it.
 # With -exec, the programs that tests build reuse the cache of make build.
 race-tests:
 	packages=$(RACED) && \
 	GORACE="atexit_sleep_ms=50 $$GORACE" CGO_ENABLED=1 $(GOTEST) -race -exec 'env CGO_ENABLED=$(CGO_ENABLED)' \
-		$(TESTFLAGS) $(RACEFLAGS) $(FIRST) $$packages
+		-gcflags=all=-dwarf=false $(TESTFLAGS) $(SCHEDULING) $(RACEFLAGS) $(FIRST) $$packages
 
 # A simulation has one goroutine and no real timers. At the lowest priority, it runs while the other tests wait.
 race-sim:

@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -27,13 +26,7 @@ const ms = time.Millisecond
 const programEnv = "RAFTMARK_TEST_PROGRAM"
 
 // TestMain creates the directory for the raftmark binary. The helper executable builds the binary on first use.
-//
-// Experiments mostly wait, so more of them run in parallel than there are CPUs.
 func TestMain(m *testing.M) {
-	flag.Parse()
-	if f := flag.Lookup("test.parallel"); f.Value.String() == f.DefValue {
-		_ = f.Value.Set("5")
-	}
 	dir, err := os.MkdirTemp("", "raftmark-test-")
 	if err == nil {
 		err = os.Setenv(programEnv, dir)
@@ -50,10 +43,12 @@ func TestMain(m *testing.M) {
 // buildMu is locked while a test builds the raftmark binary.
 var buildMu sync.Mutex
 
-// executable returns the path of the raftmark binary that the nodes run. The first caller builds it.
+// executable returns the path of the raftmark binary that the nodes run, once the host has capacity for them. The first
+// caller builds it.
 func executable(t *testing.T) string {
 	t.Helper()
 	need.FullSuite(t)
+	need.Cluster(t)
 	buildMu.Lock()
 	defer buildMu.Unlock()
 	path := filepath.Join(os.Getenv(programEnv), "raftmark")

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft/sim/mutants"
 )
 
@@ -50,7 +51,9 @@ func runFirstSafetyFault(t *testing.T, program string) result.Summary {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Node, s.Election, s.Safety.Duration = smallPrefill(), toyElection, 1
+	need.Cluster(t)
+	s.Node, s.Safety.Duration = smallPrefill(), 1
+	s.Election = slowElection // the partitioned leader must not step down before the fault pauses it
 	s.Trial.Settle, s.Trial.Watch = 0, Duration(400*ms)
 	outcome, err := Run(t.Context(), Options{
 		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: program,
@@ -64,18 +67,14 @@ func runFirstSafetyFault(t *testing.T, program string) result.Summary {
 
 // The mutant M28 serves reads without confirming leadership.
 func TestSafetyScenarioDetectsStaleReadsFromDeposedLeader(t *testing.T) {
+	race.SkipSequential(t) // the next test runs the same code
 	need.FullSuite(t)
 	t.Parallel()
 	program := buildMutantNode(t, "M28")
-	for range 3 { // retry: on a stalled host, the partitioned leader may step down before the fault pauses it
-		if s := runFirstSafetyFault(t, program); s.Verdict == result.VerdictUnsafe {
-			if got := s.Arms[0].Safety.Linearizable; got != result.SafetyViolation {
-				t.Errorf("got linearizability verdict %q, want a violation", got)
-			}
-			return
-		}
+	s := runFirstSafetyFault(t, program)
+	if got := s.Arms[0].Safety.Linearizable; s.Verdict != result.VerdictUnsafe || got != result.SafetyViolation {
+		t.Errorf("got verdict %s and linearizability %q, want a violation", s.Verdict, got)
 	}
-	t.Error("the safety scenario did not detect the mutant in 3 attempts")
 }
 
 // Without the mutant, the same scenario must have the verdict ok, even on a busy host.

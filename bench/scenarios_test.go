@@ -64,7 +64,6 @@ func TestFailuresScenarioIsShortByDefault(t *testing.T) {
 // statistics.
 func TestFaultFreeScenariosRunEndToEnd(t *testing.T) {
 	t.Parallel()
-	program := executable(t)
 	for name, axes := range map[string][]string{
 		"storage":       {"log=segments"},
 		"payload":       {"payload=64KiB"},
@@ -84,7 +83,7 @@ func TestFaultFreeScenariosRunEndToEnd(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			runToyScenario(t, s, program)
+			runToyScenario(t, s)
 		})
 	}
 	t.Run("steps", func(t *testing.T) {
@@ -92,7 +91,7 @@ func TestFaultFreeScenariosRunEndToEnd(t *testing.T) {
 		s := toyScenario(t)
 		s.Faults, s.Steady = nil, scenario.Duration(2*time.Second)
 		s.Load.Schedule, s.Load.Steps = "step", scenario.Steps{{Rate: 100, For: time.Second}, {Rate: 400, For: time.Second}}
-		arm := runToyScenario(t, s, program)
+		arm := runToyScenario(t, s)
 		if len(arm.SteadySteps) != 2 {
 			t.Fatalf("got %d steps, want 2", len(arm.SteadySteps))
 		}
@@ -104,10 +103,10 @@ func TestFaultFreeScenariosRunEndToEnd(t *testing.T) {
 	})
 }
 
-func runToyScenario(t *testing.T, s scenario.Scenario, program string) result.Arm {
+func runToyScenario(t *testing.T, s scenario.Scenario) result.Arm {
 	t.Helper()
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: program, CalibrateEach: 10 * ms,
+		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: executable(t), CalibrateEach: 10 * ms,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -29,6 +29,7 @@ const testTimeout = time.Minute
 
 func startCluster(t *testing.T, o Options) *Cluster {
 	t.Helper()
+	need.Cluster(t)
 	if o.Dir == "" {
 		o.Dir = t.TempDir()
 	}

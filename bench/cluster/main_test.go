@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -24,11 +23,6 @@ const recursiveMode = "careless"
 func TestMain(m *testing.M) {
 	switch os.Getenv(nodeEnv) {
 	case "":
-		flag.Parse()
-		// The tests mostly wait for processes, so more of them run in parallel than there are CPUs.
-		if f := flag.Lookup("test.parallel"); f.Value.String() == f.DefValue {
-			_ = f.Value.Set("4")
-		}
 		_ = os.Setenv(nodeEnv, "1") // inherited by all child processes
 		os.Exit(m.Run())
 	case recursiveMode:

@@ -65,6 +65,7 @@ func TestABComparesRealClusters(t *testing.T) {
 	if err := os.WriteFile(scenario, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
+	need.Cluster(t)
 	code, stdout, stderr := runInProcess(t.Context(), "ab", scenario, "--base", os.Args[0], "--new", os.Args[0], "-o", dir,
 		"--rounds", "2", "--turn", "5ms", "--clients", "4", "--budget", "1s", "--open-loop", "100ms", "--cpu-profile", "0s")
 	var got report.Report

@@ -150,6 +150,9 @@ func severity(code exit.Code) int {
 	return len(order)
 }
 
+// renderResult is a variable, so that tests can omit the PNG charts.
+var renderResult = reports.Render
+
 // one runs a scenario, renders its report and prints the outcome.
 func (f *benchFlags) one(
 	cmd *cobra.Command, s bench.Scenario, labels map[string]string, thresholds []bench.Threshold,
@@ -167,7 +170,7 @@ func (f *benchFlags) one(
 		return notBegun(cmd, err)
 	}
 	out := cmd.OutOrStdout()
-	rendered, renderErr := reports.Render(outcome.Dir)
+	rendered, renderErr := renderResult(outcome.Dir)
 	if renderErr == nil {
 		fmt.Fprintf(out, "\n%s\n\n", strings.TrimSpace(strings.TrimSuffix(rendered.Headline, rendered.Answer)))
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
@@ -16,6 +17,7 @@ import (
 func TestBenchKillsTheLeaderAndWritesAReport(t *testing.T) {
 	race.SkipSequential(t)
 	t.Parallel()
+	need.Cluster(t)
 	scenario := filepath.Join(t.TempDir(), "kill.yaml")
 	if err := os.WriteFile(scenario, []byte(walPrefillYAML+`name: kill
 nodes: 3

@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/reports/resulttest"
@@ -25,6 +26,7 @@ func TestCheckReportsUnpublishedHistories(t *testing.T) {
 
 // Client histories that were published and compressed (--pack) give the same verdict as the originals.
 func TestCheckVerifiesPublishedHistories(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	dir, site := filepath.Join(t.TempDir(), "one"), filepath.Join(t.TempDir(), "site")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {

@@ -7,6 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
 // These constants list the string flags that have no fixed set of allowed values. The flags in customParserFlags have a
@@ -50,6 +53,8 @@ func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {
 }
 
 func TestArgumentValuesAreCaseInsensitive(t *testing.T) {
+	race.SkipSequential(t)
+	need.FullSuite(t)
 	outputDir := t.TempDir()
 	for _, command := range []string{
 		"bench QUICK --dry-run -L transport=TCP,QUIC --profile PAPER --schedule CONST --rate 60000/MIN",

@@ -3,7 +3,6 @@ package main
 import (
 	"bufio"
 	"errors"
-	"flag"
 	"fmt"
 	"net"
 	"os"
@@ -22,6 +21,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/reports"
 )
 
 // programEnv is the environment variable that makes this test binary act as raftmark, for tests that start processes.
@@ -32,6 +32,9 @@ const programEnv = "RAFTMARK_TEST_PROGRAM"
 var walPrefillYAML = fmt.Sprintf("node: {wal_prime_bytes: %d}\n", race.WALPrimeBytesSmall)
 
 func TestMain(m *testing.M) {
+	if race.Enabled { // rasterizing would take most of a toy benchmark's CPU time
+		renderResult = reports.RenderVectors
+	}
 	if lockPath := os.Getenv(programEnv); lockPath != "" {
 		go exitWithParent(lockPath)
 		if os.Getenv(faultEnv) != "" {
@@ -57,11 +60,6 @@ func runTestsWithLock(m *testing.M) int {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
-	flag.Parse()
-	// Tests that start processes mostly wait, so run more of them in parallel than there are CPUs.
-	if f := flag.Lookup("test.parallel"); f.Value.String() == f.DefValue {
-		_ = f.Value.Set("4")
-	}
 	code := m.Run()
 	_ = file.Close() // closing releases the lock, so it must come last
 	return code
@@ -85,6 +83,7 @@ func exitWithParent(lockPath string) {
 func runAsProcess(t *testing.T, dir string, wantCode int, wantSubstrings []string, args ...string) string {
 	t.Helper()
 	need.FullSuite(t)
+	need.Cluster(t)
 	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

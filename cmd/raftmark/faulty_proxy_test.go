@@ -16,6 +16,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
 // If the environment variable faultEnv is set, a faulty proxy runs in front of each node whose directory path contains
@@ -149,6 +150,9 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 		{faultStaleRead, "uniform, keys: 20", .5, []exit.Code{exit.Unsafe}, "linearizable: violation"},
 	} {
 		t.Run(c.mode, func(t *testing.T) {
+			if c.mode == noFault {
+				race.SkipSequential(t) // the other cases run the same code
+			}
 			t.Parallel() // each subtest spends most of its time calibrating
 			dir := t.TempDir()
 			scenario, resultDir := filepath.Join(dir, "faulty.yaml"), filepath.Join(dir, c.mode, "result")
@@ -159,6 +163,7 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 			if err := os.WriteFile(scenario, []byte(text), 0o644); err != nil {
 				t.Fatal(err)
 			}
+			need.Cluster(t)
 			code, stdout, stderr := runInProcess(t.Context(), "bench", "-q", "-o", resultDir, scenario)
 			if !slices.Contains(c.want, exit.Code(code)) {
 				t.Fatalf("bench: got exit code %d, want one of %d\n%s%s", code, c.want, stdout, stderr)

@@ -58,6 +58,7 @@ func TestListShowsMainScenariosInGroups(t *testing.T) {
 // list --all shows each scenario on a line of its own, starting with the introductory scenarios. It also names the
 // other topics that can be listed.
 func TestListAllShowsOneLinePerScenario(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	lines := strings.Split(wantRun(t, 0, "raftmark list TOPIC", "list", "--all"), "\n")
 	scenarios, err := bench.Builtin()
@@ -97,6 +98,7 @@ func TestListShowsOneTopic(t *testing.T) {
 }
 
 func TestListedScenarioRoundTrips(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	scenarios, err := bench.Builtin()
 	if err != nil {

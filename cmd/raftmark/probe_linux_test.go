@@ -24,27 +24,21 @@ func TestProbeDelaysWritesAndDetectsLoss(t *testing.T) {
 	}
 	for _, durability := range []string{"hardened", "none"} {
 		t.Run(durability, func(t *testing.T) {
-			t.Parallel()
-			for attempt := 1; attempt <= attemptsMax && !t.Failed(); attempt++ {
-				p, output := runProbe(t, durability)
-				switch {
-				case p != nil && fuseErr != nil:
-					t.Skipf("the power loss was not tested: %v", fuseErr)
-				case p == nil || p.PowerLoss == nil || p.PowerLoss.Checked == 0:
-					t.Logf("attempt %d did not test the power loss:\n%s", attempt, output)
-				case (p.PowerLoss.Lost > 0) != (durability == "none"):
-					t.Fatalf("got power-loss result %+v, want lost writes only with durability=none\n%s", p.PowerLoss, output)
-				default:
-					return
-				}
+			if durability == "none" {
+				race.SkipSequential(t) // the other case runs the same code
 			}
-			t.Error("no attempt tested the power loss")
+			t.Parallel()
+			switch p, output := runProbe(t, durability); {
+			case fuseErr != nil:
+				t.Skipf("the power loss was not tested: %v", fuseErr)
+			case p.PowerLoss == nil || p.PowerLoss.Checked == 0 || (p.PowerLoss.Lost > 0) != (durability == "none"):
+				t.Errorf("got power-loss result %+v, want lost writes only with durability=none\n%s", p.PowerLoss, output)
+			}
 		})
 	}
 }
 
-// runProbe runs raftmark probe against raftmark's nodes, and checks the latencies under each delay. It returns a nil
-// probe result if the cluster was not stable.
+// runProbe runs raftmark probe against raftmark's nodes, and checks the latencies under each delay.
 func runProbe(t *testing.T, durability string) (p *record.Probe, output string) {
 	t.Helper()
 	builtinFile, err := systemfile.Load("raftmark")
@@ -56,10 +50,7 @@ func runProbe(t *testing.T, durability string) (p *record.Probe, output string) 
 	text = strings.Replace(text, `durable: durability != "none"`, "durable: true", 1)
 	dir := writeFiles(t, map[string]string{"waits.yaml": text})
 	code, out, stderr := runWithLeakCheck(t, dir, "probe", "--system", "waits.yaml", "--set", "durability="+durability,
-		"--set", "election_timeout=1500", "-d", "1ms", "-o", "out")
-	if code == exit.Invalid {
-		return nil, out + stderr
-	}
+		"--set", "election_timeout=2500", "-d", "1ms", "-o", "out")
 	want := exit.OK
 	if p, err = record.Open(filepath.Join(dir, "out")); err == nil && p.PowerLoss != nil && p.PowerLoss.Lost > 0 {
 		want = exit.Unsafe

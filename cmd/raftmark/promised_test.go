@@ -16,12 +16,14 @@ import (
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/testkit/contract"
 	"github.com/raftmark/raftmark/internal/testkit/promise"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/server"
 )
 
 // TestReleasedCommandsAndKeysStillExist checks backward compatibility: every command, flag, file key, scenario, axis
 // and fault kind that was ever released must still exist. The released names are listed in testdata/promised.
 func TestReleasedCommandsAndKeysStillExist(t *testing.T) {
+	race.SkipSequential(t)
 	releasedNames, err := promise.Read(os.DirFS("testdata/promised"))
 	if err != nil {
 		t.Fatal(err)
@@ -58,6 +60,7 @@ func TestReleasedCommandsAndKeysStillExist(t *testing.T) {
 }
 
 func TestReleasedPartsAndArmsAreStillMeasured(t *testing.T) {
+	race.SkipSequential(t)
 	scenarios, err := bench.Builtin()
 	if err != nil {
 		t.Fatal(err)

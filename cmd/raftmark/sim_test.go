@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft/sim"
 )
 
@@ -37,6 +38,7 @@ func TestSimIsDeterministic(t *testing.T) {
 // The simulations are too short to exercise every Raft rule. raftmark sim reports such coverage gaps as an error if it
 // ran many simulations, and as a note if it ran only a few.
 func TestSimReportsInsufficientCoverage(t *testing.T) {
+	race.SkipSequential(t)
 	code, _, stderr := runSim(t, "--seeds", "100", "--seconds", "0.1")
 	if code != int(exit.Invalid) || !strings.Contains(stderr, "never exercised") {
 		t.Errorf("got exit code %d and standard error %q, want exit code %d and an error about the coverage gaps", code,

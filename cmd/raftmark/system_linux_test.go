@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -17,7 +16,6 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/internal/testkit/need"
@@ -28,6 +26,7 @@ import (
 // child process or a mount outlives raftmark.
 func runWithLeakCheck(t *testing.T, dir string, args ...string) (code exit.Code, stdout, stderr string) {
 	t.Helper()
+	need.Cluster(t)
 	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -118,6 +117,7 @@ func TestBrokenSystemFileReportsOneErrorAndLeaksNoProcess(t *testing.T) {
 }
 
 func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	t.Parallel()
 	dir := writeFiles(t, map[string]string{
@@ -179,10 +179,6 @@ func TestSystemFileCombinesWithScenarioAndAxes(t *testing.T) {
 	}
 }
 
-// attemptsMax limits how often a test runs if its cluster does not become stable. A busy host can make one attempt
-// fail, but a bug makes all of them fail.
-const attemptsMax = 3
-
 // fuseUnavailableError returns an error if this host cannot mount a FUSE disk. Any other error fails the test.
 func fuseUnavailableError(t *testing.T) error {
 	t.Helper()
@@ -193,28 +189,19 @@ func fuseUnavailableError(t *testing.T) error {
 	return err
 }
 
-// benchPowerLoss runs a benchmark that injects power losses. If the cluster never becomes stable enough for a fault,
-// and no safety check failed, the benchmark is retried. The scenario's trial.recover timeout is long because it also
-// limits the startup, which is slow on a busy host.
+// benchPowerLoss runs a benchmark that injects power losses. The limits of a trial are long, so that the cluster counts
+// as stable on a busy host too.
 func benchPowerLoss(t *testing.T, durability, faults string) (r *result.Result, code exit.Code, output string) {
 	t.Helper()
-	for attempt := 1; ; attempt++ {
-		dir := writeFiles(t, map[string]string{"power.yaml": shortScenario +
-			fmt.Sprintf("faults: [%s]\ntrial: {settle: 100ms, watch: 100ms, recover: 2m, recovered_p99: 1s}\n", faults)})
-		code, out, stderrText := runWithLeakCheck(t, dir, "bench", "power.yaml", "--system", "raftmark", "--set",
-			"durability="+durability, "-o", filepath.Join(dir, "out"), "-q")
-		r, err := result.Open(filepath.Join(dir, "out"))
-		if err != nil {
-			t.Fatalf("%v\n%s%s", err, out, stderrText)
-		}
-		neverStable := slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool {
-			return f.Code == finding.NotSettled
-		})
-		if len(r.Trials) > 0 || !neverStable || code == exit.Unsafe || attempt == attemptsMax {
-			return r, code, out + stderrText
-		}
-		t.Logf("attempt %d: the cluster did not settle:\n%s", attempt, out)
+	dir := writeFiles(t, map[string]string{"power.yaml": shortScenario +
+		fmt.Sprintf("faults: [%s]\ntrial: {settle: 100ms, watch: 100ms, recover: 2m, recovered_p99: 10s}\n", faults)})
+	code, stdout, stderr := runWithLeakCheck(t, dir, "bench", "power.yaml", "--system", "raftmark", "--set",
+		"durability="+durability, "--set", "election_timeout=1000", "-o", filepath.Join(dir, "out"), "-q")
+	r, err := result.Open(filepath.Join(dir, "out"))
+	if err != nil {
+		t.Fatalf("%v\n%s%s", err, stdout, stderr)
 	}
+	return r, code, stdout + stderr
 }
 
 // This is the positive control of the lost-write check: without fsync, a power loss must lose acknowledged writes.
@@ -228,6 +215,9 @@ func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
 		"none": "{kind: power-loss}", "hardened": "{kind: power-loss}, {kind: leader-power-loss}",
 	} {
 		t.Run(durability, func(t *testing.T) {
+			if durability == "none" {
+				race.SkipSequential(t) // the other case runs the same code
+			}
 			t.Parallel()
 			r, code, output := benchPowerLoss(t, durability, faults)
 			safety, wantLoss := r.Summary.Arms[0].Safety, durability == "none"

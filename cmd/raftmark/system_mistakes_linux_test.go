@@ -164,6 +164,7 @@ func startStore(t *testing.T, file string, timeout time.Duration) (dir string, c
 func TestSystemFileErrorsNameTheLine(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
+	need.Cluster(t)
 	var subtests sync.WaitGroup // the subtests mostly wait, so run more at once than t.Parallel would allow
 	defer subtests.Wait()
 	slots := make(chan struct{}, 8)
@@ -181,16 +182,11 @@ func TestSystemFileErrorsNameTheLine(t *testing.T) {
 				start = benchStore
 			}
 			linePattern := regexp.MustCompile(fmt.Sprintf(`store\.yaml:%d\b`, m.line))
-			// On a busy host, a short timeout can expire before the mistake takes effect, so retry with longer ones.
-			for timeout := time.Second; ; timeout *= 4 {
-				_, code, output := start(t, strings.Replace(correctSystemFile, m.correctText, m.wrongText, 1), timeout)
-				isRejected := code == exit.UsageError || code == exit.RunError
-				if isRejected && linePattern.MatchString(output) && strings.Contains(output, m.substr) {
-					return
-				}
-				if !isRejected || timeout > 10*time.Second {
-					t.Fatalf("got exit code %d, want an error that names line %d and contains %q\n%s", code, m.line, m.substr, output)
-				}
+			// Some mistakes show only when a stage times out. The earlier stages must not, even on a busy host.
+			_, code, output := start(t, strings.Replace(correctSystemFile, m.correctText, m.wrongText, 1), 10*time.Second)
+			isRejected := code == exit.UsageError || code == exit.RunError
+			if !isRejected || !linePattern.MatchString(output) || !strings.Contains(output, m.substr) {
+				t.Errorf("got exit code %d, want an error that names line %d and contains %q\n%s", code, m.line, m.substr, output)
 			}
 		})
 	}

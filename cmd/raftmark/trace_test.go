@@ -79,6 +79,7 @@ func TestTraceChartsSeededSimulation(t *testing.T) {
 }
 
 func TestTraceChartsBenchmarkTrial(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	dir := filepath.Join(t.TempDir(), "fixture")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 3, Noops: 1, RatePS: 100, SteadyS: 1}); err != nil {

@@ -33,6 +33,7 @@ func documentFiles(t *testing.T) []string {
 // The test checks the numbers in the README and the manual against the published results. It also verifies the
 // checksums of those results.
 func TestDocumentedNumbersMatchResults(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	need.Checkout(t, "../..")
 	findings, err := claims.Check(documentFiles(t))
@@ -59,6 +60,7 @@ func TestDocumentedNumbersMatchResults(t *testing.T) {
 
 // The test corrupts a result in several ways. Every command must reject the result, and print none of its measurements.
 func TestCommandsRejectCorruptResults(t *testing.T) {
+	need.FullSuite(t)
 	race.SkipSequential(t)
 	intactDir := filepath.Join(t.TempDir(), "run")
 	options := resulttest.Options{Trials: 6, Noops: 1, RatePS: 40, SteadyS: 1}
