@@ -19,9 +19,9 @@ GOLANGCI     := $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 
 # The full suite runs in a random order, with the expensive invariants. The timeout is for one package. make vet is for vet.
 TESTFLAGS    := -vet=off -shuffle=on -tags invariants -timeout 25m
-# Many tests wait for processes and timers, so two more packages, and tests per package, run than there are cores.
-# need.Cluster limits the node processes among them. The compiler and the linker use the idle time, with one thread each,
-# which saves a tenth of their CPU time. On a saturated host, further packages therefore start later.
+# Many tests wait for processes and timers, so JOBS is above the number of cores. It limits both the packages and the
+# tests of a package that run at once; need.Cluster limits the clusters. The compiler and the linker use the idle time,
+# with one thread each, which saves a tenth of their CPU time. On a saturated host, further packages start later.
 JOBS          = $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
 SCHEDULING    = -p $(JOBS) -parallel $(JOBS) -toolexec 'nice env GOMAXPROCS=1'
 # These packages mostly wait. They start first, because they would leave cores idle at the end.

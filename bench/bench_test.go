@@ -48,7 +48,7 @@ var buildMu sync.Mutex
 func executable(t *testing.T) string {
 	t.Helper()
 	need.FullSuite(t)
-	need.Cluster(t)
+	defer need.Cluster(t) // after the build
 	buildMu.Lock()
 	defer buildMu.Unlock()
 	path := filepath.Join(os.Getenv(programEnv), "raftmark")

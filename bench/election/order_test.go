@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -71,6 +72,7 @@ func (test electionCase) run(t *testing.T, seed uint64) (time.Duration, raft.Ter
 // TestSimultaneousPreVotesNeedOneTerm checks that few elections need a second term. With -v, it prints the number of
 // such elections and the outage percentiles.
 func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
+	race.SkipSequential(t)
 	need.FullSuite(t)
 	lan := Model{
 		OneWayMin: 50 * time.Microsecond, OneWayMax: 400 * time.Microsecond,

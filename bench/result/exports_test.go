@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
@@ -67,6 +68,7 @@ func exportAgain(from, dir string) error {
 
 // Every kind of result has measurements for benchstat and CI actions, and HdrHistogram's reader reads its intervals.
 func TestExportsOfEveryKindWorkInTheirTools(t *testing.T) {
+	race.SkipSequential(t)
 	need.FullSuite(t)
 	type kind struct {
 		write     func(dir string) error

@@ -33,6 +33,7 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 		}
 		return c
 	}
+	need.Cluster(t) // before the cleanup, so that the cluster stops first
 	t.Cleanup(func() { run(0, "", "cluster down") })
 	run(0, "over tls", "cluster up --detach -n 1 --name blue --transport tls --log-storage segments --heartbeat 20ms "+
 		"--enable-faults --disk-reserve off --set client.keys_max=77 --set raft.no_pre_vote=true --set wal_prime_bytes=-1 "+
@@ -74,6 +75,7 @@ func TestInMemoryClusterRejectsDurableLogStorage(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
+	need.Cluster(t) // before the cleanup, so that the cluster stops first
 	t.Cleanup(func() { runAsProcess(t, dir, 0, nil, "cluster", "down") })
 	for range 2 {
 		runAsProcess(t, dir, 0, nil, "cluster", "up", "--detach", "-n", "1", "--log-storage", "mem")

@@ -40,6 +40,7 @@ func TestLocalClusterDoesNotRestartANodeWithoutItsData(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
+	need.Cluster(t) // before the cleanup, so that the cluster stops first
 	t.Cleanup(func() { runAsProcess(t, dir, 0, nil, "cluster", "down") })
 	runAsProcess(t, dir, 0, nil, "cluster", "up", "-n", "1", "--detach", "--set", "wal_prime_bytes=-1")
 	dataDir := filepath.Join(dir, clusterDirDefault, "node-1", "data")

@@ -114,6 +114,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 		t.Helper()
 		return runAsProcess(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
 	}
+	need.Cluster(t) // before the cleanup, so that the cluster stops first
 	t.Cleanup(func() { run(0, "", "cluster down") })
 	walPrefillFlag := race.Pick("", fmt.Sprintf(" --set wal_prime_bytes=%d", race.WALPrimeBytes()))
 	// --election-min is long because its value is also the timeout of a leadership transfer.
@@ -255,6 +256,7 @@ func TestClusterKeepsItsMembers(t *testing.T) {
 		t.Helper()
 		return runAsProcess(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
 	}
+	need.Cluster(t) // before the cleanup, so that the cluster stops first
 	t.Cleanup(func() { run(0, "", "cluster down") })
 	run(0, "3 nodes over tcp", fmt.Sprint("cluster up --detach=1 --set wal_prime_bytes=", race.WALPrimeBytesSmall))
 	run(0, "node 4  redis", "cluster add")

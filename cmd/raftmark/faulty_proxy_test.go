@@ -185,6 +185,7 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 
 func TestBenchDetectsReorderedPipelinedRead(t *testing.T) {
 	need.FullSuite(t)
+	need.Cluster(t)
 	t.Setenv(faultEnv, "1")
 	dir := filepath.Join(t.TempDir(), faultPipeline)
 	scenario, resultDir := dir+".yaml", filepath.Join(dir, "result")

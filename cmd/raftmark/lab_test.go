@@ -16,6 +16,7 @@ import (
 func TestBenchInTheNetworkLab(t *testing.T) {
 	need.FullSuite(t)
 	need.Lab(t)
+	need.Cluster(t)
 	dir := t.TempDir()
 	scenarioPath, resultDir := filepath.Join(dir, "lab.yaml"), filepath.Join(dir, "out")
 	if err := os.WriteFile(scenarioPath, []byte(walPrefillYAML+`name: lab

@@ -25,7 +25,7 @@ func TestProbeDelaysWritesAndDetectsLoss(t *testing.T) {
 	for _, durability := range []string{"hardened", "none"} {
 		t.Run(durability, func(t *testing.T) {
 			if durability == "none" {
-				race.SkipSequential(t) // the other case runs the same code
+				race.SkipSequential(t) // TestPowerLossLosesWritesOnlyWithoutFsync covers nodes without fsync
 			}
 			t.Parallel()
 			switch p, output := runProbe(t, durability); {
@@ -49,6 +49,7 @@ func runProbe(t *testing.T, durability string) (p *record.Probe, output string) 
 	text := strings.Replace(string(builtinFile.Text()), " node ", " node --set raft.await_leader_sync=true ", 1)
 	text = strings.Replace(text, `durable: durability != "none"`, "durable: true", 1)
 	dir := writeFiles(t, map[string]string{"waits.yaml": text})
+	need.Cluster(t)
 	code, out, stderr := runWithLeakCheck(t, dir, "probe", "--system", "waits.yaml", "--set", "durability="+durability,
 		"--set", "election_timeout=2500", "-d", "1ms", "-o", "out")
 	want := exit.OK

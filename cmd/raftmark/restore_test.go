@@ -30,6 +30,7 @@ func TestBackUpAndRestoreALocalCluster(t *testing.T) {
 		}
 		return out
 	}
+	need.Cluster(t) // before the cleanup, so that the cluster stops first
 	t.Cleanup(func() { runCommand(0, "", "cluster down") })
 	const clusterUp = "cluster up --detach --set wal_prime_bytes=-1"
 	runCommand(0, "1 nodes", clusterUp+" -n 1")

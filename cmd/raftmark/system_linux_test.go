@@ -26,7 +26,6 @@ import (
 // child process or a mount outlives raftmark.
 func runWithLeakCheck(t *testing.T, dir string, args ...string) (code exit.Code, stdout, stderr string) {
 	t.Helper()
-	need.Cluster(t)
 	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -105,6 +104,7 @@ func TestBrokenSystemFileReportsOneErrorAndLeaksNoProcess(t *testing.T) {
 				commands = append(commands, []string{"bench", "short.yaml", "--system", "broken.yaml", "-q"})
 			}
 			for i, args := range commands {
+				need.Cluster(t)
 				code, out, stderrText := runWithLeakCheck(t, dir, args...)
 				if code != exit.RunError || strings.Count(stderrText, "\n") != 1 || !strings.Contains(stderrText, c.wantError) ||
 					i == 0 && !strings.Contains(out, c.wantStdout) {
@@ -195,6 +195,7 @@ func benchPowerLoss(t *testing.T, durability, faults string) (r *result.Result, 
 	t.Helper()
 	dir := writeFiles(t, map[string]string{"power.yaml": shortScenario +
 		fmt.Sprintf("faults: [%s]\ntrial: {settle: 100ms, watch: 100ms, recover: 2m, recovered_p99: 10s}\n", faults)})
+	need.Cluster(t)
 	code, stdout, stderr := runWithLeakCheck(t, dir, "bench", "power.yaml", "--system", "raftmark", "--set",
 		"durability="+durability, "--set", "election_timeout=1000", "-o", filepath.Join(dir, "out"), "-q")
 	r, err := result.Open(filepath.Join(dir, "out"))
@@ -215,9 +216,6 @@ func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
 		"none": "{kind: power-loss}", "hardened": "{kind: power-loss}, {kind: leader-power-loss}",
 	} {
 		t.Run(durability, func(t *testing.T) {
-			if durability == "none" {
-				race.SkipSequential(t) // the other case runs the same code
-			}
 			t.Parallel()
 			r, code, output := benchPowerLoss(t, durability, faults)
 			safety, wantLoss := r.Summary.Arms[0].Safety, durability == "none"

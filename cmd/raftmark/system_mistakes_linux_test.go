@@ -135,6 +135,7 @@ func benchStore(t *testing.T, file string, timeout time.Duration) (dir string, c
 	dir = writeFiles(t, map[string]string{
 		"store.yaml": file, "short.yaml": fmt.Sprintf("%strial: {recover: %v}", shortScenario, timeout),
 	})
+	need.Cluster(t)
 	code, out, stderr := runWithLeakCheck(t, dir, "bench", "short.yaml", "--system", "store.yaml", "-o", "out", "-q")
 	return dir, code, out + stderr
 }
@@ -153,6 +154,7 @@ func startStore(t *testing.T, file string, timeout time.Duration) (dir string, c
 	if err = cmp.Or(err, testbed.Installed(p)); err != nil {
 		return dir, exit.UsageError, err.Error()
 	}
+	need.Cluster(t)
 	c, err := testbed.Start(t.Context(), testbed.Options{Product: p, Dir: filepath.Join(dir, "data"),
 		StartWithin: timeout})
 	if err != nil {
@@ -164,19 +166,9 @@ func startStore(t *testing.T, file string, timeout time.Duration) (dir string, c
 func TestSystemFileErrorsNameTheLine(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	need.Cluster(t)
-	var subtests sync.WaitGroup // the subtests mostly wait, so run more at once than t.Parallel would allow
-	defer subtests.Wait()
-	slots := make(chan struct{}, 8)
-	runConcurrently := func(name string, test func(*testing.T)) {
-		slots <- struct{}{}
-		subtests.Go(func() {
-			defer func() { <-slots }()
-			t.Run(name, test)
-		})
-	}
 	for name, m := range mistakes {
-		runConcurrently(name, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			start := startStore
 			if *benchAllMistakes || name == "wrong read path" {
 				start = benchStore

@@ -100,10 +100,12 @@ func TestWaitReadyQuotesServerReply(t *testing.T) {
 			}
 		}()
 		target := startTarget(t, Options{Addrs: []string{listener.Addr().String()}, Writes: true})
-		poll.Until(t, "a failed probe", func() bool { return len(target.lastErrors()) > 0 })
 		expired, cancel := context.WithCancel(t.Context())
 		cancel()
-		err = target.WaitReady(expired)
+		poll.Until(t, "an error that contains "+c.wantText, func() bool { // a busy host can cause timeouts before it
+			err = target.WaitReady(expired)
+			return err == nil || strings.Contains(err.Error(), c.wantText)
+		})
 		if err == nil || !strings.Contains(err.Error(), c.wantText) || errors.Is(err, loadgen.ErrRefused) != c.wantRefused ||
 			!strings.Contains(err.Error(), listener.Addr().String()) {
 			t.Errorf("reply %q: got error %v, want an error that contains %q and the server's address", c.reply, err, c.wantText)

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/spill"
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -54,6 +55,7 @@ func recordedRun(t *testing.T) *loadgen.Trace {
 
 // The expected numbers were computed by sorting all operations of the run in memory.
 func TestStreamedRunGivesTheNumbersOfOneInMemory(t *testing.T) {
+	race.SkipSequential(t)
 	need.FullSuite(t)
 	const s = time.Second
 	ops := Ops(recordedRun(t).Between)

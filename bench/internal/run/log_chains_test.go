@@ -99,6 +99,7 @@ func TestDivergentLogIsReportedAsSafetyViolation(t *testing.T) {
 	s.Load.Rate, s.Warmup, s.Steady = 200, scenario.Duration(500*time.Millisecond), scenario.Duration(500*time.Millisecond)
 	s.Load.KeyDist = "sequential"
 	program, dir := benchtest.Program(t, t.TempDir()), t.TempDir()
+	need.Cluster(t)
 	var sys *corruptingCluster
 	clk := clock.New()
 	progress := experiment.StartProgress(nil, time.Minute, 1)

@@ -18,7 +18,6 @@ import (
 
 	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
 )
 
 // This test compares a download over a lossy link with the formula of Mathis, Semke, Mahdavi and Ott. The formula
@@ -52,16 +51,20 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 	// A busy host makes the relay deliver packets late, which lengthens the round trip. The sample therefore consists of
 	// the downloads in which the relay was on time, whatever their rate.
 	var deliveredPackets, lostPackets, seconds float64
-	poll.Until(t, "three downloads with a relay that is on time", func() bool {
+	for deadline := time.Now().Add(3 * time.Minute); seconds < 6; {
+		if time.Now().After(deadline) {
+			t.Fatalf("the relay was on time for only %.0f s in three minutes", seconds)
+		}
 		r, duration := measureDownload(t, lab, conns)
 		i := slices.IndexFunc(r.Pairs, func(p relay.PairTraffic) bool { return p.From == 1 })
-		if i >= 0 && r.Lateness.P50 <= float64((delay/10).Microseconds()) {
-			deliveredPackets += float64(r.Pairs[i].Passed.Packets)
-			lostPackets += float64(r.Pairs[i].Chance.Packets)
-			seconds += duration.Seconds()
+		if us := float64(delay.Microseconds()); i < 0 || r.Lateness.P50 > us/10 || r.Lateness.P99 > us {
+			download(t, conns, time.Second) // lets the congestion windows recover
+			continue
 		}
-		return seconds >= 9
-	})
+		deliveredPackets += float64(r.Pairs[i].Passed.Packets)
+		lostPackets += float64(r.Pairs[i].Chance.Packets)
+		seconds += duration.Seconds()
+	}
 	got := deliveredPackets / seconds / connections
 	want := mathisConstant / ((2 * delay).Seconds() * math.Sqrt(lostPackets/(lostPackets+deliveredPackets)))
 	t.Logf("got %.0f packets per second and connection, and the formula gives %.0f", got, want)
