@@ -158,7 +158,7 @@ func TestErrorReplies(t *testing.T) {
 			return redcon.AppendError(nil, c.reply)
 		})
 		var op *loadgen.Op
-		poll.Longer(t, "an attempt, and a second one if the reply allows it", 300*time.Millisecond, func(timeout time.Duration) bool {
+		poll.Longer(t, "the allowed attempts", 300*time.Millisecond, func(timeout time.Duration) bool {
 			op = submitAndWait(target, c.kind, "k", "v", timeout)
 			return op.Attempts > 1 || c.maxAttempts > 0 && op.Attempts > 0
 		})

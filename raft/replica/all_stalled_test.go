@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	logmem "github.com/raftmark/raftmark/storage/mem"
@@ -101,6 +102,7 @@ func TestSlowFileOperationOnAllNodesKeepsTheLeader(t *testing.T) {
 }
 
 func TestRepeatedSlowFileOperationsDoNotKeepMovingLeadership(t *testing.T) {
+	race.SkipSequential(t) // shorter tests move the leadership too
 	need.FullSuite(t)
 	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 		term := c.term()
@@ -315,6 +317,7 @@ func TestHungFileOperationMovesLeadershipSoonAfterASharedStall(t *testing.T) {
 }
 
 func TestLeadershipSettlesAmongNodesWithLongFileOperations(t *testing.T) {
+	race.SkipSequential(t) // shorter tests move the leadership too
 	need.FullSuite(t)
 	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 		countLeaderChanges := func(rounds int) raft.Term {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/node/simworld"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
 // TestFinalChecksDetectViolations injects violations of the properties that are checked at the end of a run: liveness
@@ -102,6 +103,7 @@ func TestCoverageFlagsDisabledCheckers(t *testing.T) {
 
 // TestEveryFaultClassOccurs enables every fault class at a high rate, and expects each one to be counted.
 func TestEveryFaultClassOccurs(t *testing.T) {
+	race.SkipSequential(t)
 	o := Options{Seed: 2}.WithDefaults()
 	p := scriptedPlan(2)
 	p.classes, p.duration, p.servers, p.every = classesAll, 3*time.Minute, 5, map[Class]time.Duration{}

@@ -73,6 +73,7 @@ func reportFailure(t *testing.T, f Result) {
 
 // A simulation is deterministic: it depends only on its options.
 func TestSimulationIsDeterministic(t *testing.T) {
+	race.SkipSequential(t)
 	for seed := range race.Pick[uint64](20, 2) {
 		o := Options{Seed: 100 + seed, Duration: 5 * time.Second}
 		first, err := Run(o)

@@ -55,6 +55,7 @@ func TestOverviewIsOneCard(t *testing.T) {
 }
 
 func TestTrendsHaveThroughputAndNamedPoints(t *testing.T) {
+	race.SkipSequential(t)
 	for name, c := range map[string]struct {
 		write  func(dir string) error
 		change func(m *result.Manifest, n string)

@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/internal/logkind"
@@ -69,6 +70,7 @@ func segmentPath(number int) string { return fmt.Sprintf("/node/log/%012d.segmen
 // TestSweepCorruption flips a bit, zeroes a block or truncates a file at many offsets of a log with three segments.
 // Every loss must be detected.
 func TestSweepCorruption(t *testing.T) {
+	race.SkipSequential(t)
 	need.FullSuite(t)
 	s := sweep.Start(t, "segment log: corruption at any offset")
 	fs, original := diskWithSegments(t, 3)

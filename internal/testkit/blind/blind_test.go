@@ -9,11 +9,13 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
 // Each directory in testdata has the telemetry of a benchmark with one injected fault, and is named after the cause
 // that the diagnosis must report.
 func TestRecordedRunsAreDiagnosedCorrectly(t *testing.T) {
+	race.SkipSequential(t)
 	samples, err := os.ReadDir("testdata")
 	if err != nil {
 		t.Fatal(err)

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
 const busy = 500 * time.Microsecond // interval of 2,000 packets per second
@@ -33,6 +35,7 @@ func TestRandomLossIsRepairedInOrder(t *testing.T) {
 
 // path.deliver checks the property. The decoder must also deliver every packet that arrived, and count the others.
 func TestEveryRepairedPacketEqualsTheOriginal(t *testing.T) {
+	race.SkipSequential(t)
 	var repaired uint64
 	for seed := range uint64(40) {
 		p := newPath(t, seed)
