@@ -3,6 +3,8 @@ package kv
 import (
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"syscall"
 	"testing"
 	"time"
@@ -156,5 +158,23 @@ func TestWriteErrorsAreSticky(t *testing.T) {
 				t.Errorf("%s: Applied() after Close = %d, %v, want ErrClosed", name, applied, err)
 			}
 		}
+	}
+}
+
+func TestFlushDoesNotRecreateARenamedDirectory(t *testing.T) {
+	data := filepath.Join(t.TempDir(), "data")
+	m, err := OpenPebble(Options{Dir: filepath.Join(data, "kv")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	mustApply(t, m, AppendSet(nil, []byte("key"), []byte("value"), 0))
+	if err := os.Rename(data, data+".old"); err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(tryPersist(m), m.Close()); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("flush: got %v, want an error about the missing directory", err)
+	}
+	if _, err := os.Stat(data); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("got %v for the old path, want it not to exist", err)
 	}
 }

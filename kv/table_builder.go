@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"os"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
@@ -25,6 +26,7 @@ func tablePath(fsys vfs.FS, dir string, number int) string {
 // tableBuilder writes records, in key order, to sstables that Pebble can ingest.
 type tableBuilder struct {
 	fs       vfs.FS
+	owner    string // the state machine's directory
 	dir      string
 	options  sstable.WriterOptions
 	bytesMax uint64 // approximate maximum size of one table
@@ -38,7 +40,7 @@ type tableBuilder struct {
 
 func (m *Pebble) newTableBuilder(dir string, level int, bytesMax uint64) *tableBuilder {
 	options := m.options.MakeWriterOptions(level, m.db.TableFormat())
-	return &tableBuilder{fs: m.options.FS, dir: dir, options: options, bytesMax: bytesMax}
+	return &tableBuilder{fs: m.options.FS, owner: m.dir, dir: dir, options: options, bytesMax: bytesMax}
 }
 
 // build writes the applied index, followed by the state in r.
@@ -68,6 +70,10 @@ func (b *tableBuilder) buildFrom(index raft.Index, sorted iter.Seq[cacheRecord])
 }
 
 func (b *tableBuilder) begin(index raft.Index) error {
+	// MkdirAll would put a new directory in the place of one that an operator has moved away.
+	if _, err := b.fs.Stat(b.owner); errors.Is(err, os.ErrNotExist) {
+		return err
+	}
 	if err := b.fs.MkdirAll(b.dir, 0o755); err != nil {
 		return err
 	}
