@@ -12,7 +12,7 @@ func TestSecondStudyInADirectoryIsRefused(t *testing.T) {
 	defer cancel()
 	emptyStudy := Options{Dir: filepath.Join(t.TempDir(), "new")}
 	firstStudy := emptyStudy
-	firstStudy.Plan = Quick().Plan()
+	firstStudy.Plan = portablePlan()
 	firstStudy.Plan.Cells = firstStudy.Plan.Cells[:1]
 	firstStudy.Plan.Cells[0].Stacks = []string{"quic"}
 	var secondStudyErr error

@@ -6,7 +6,7 @@ import (
 )
 
 func TestImpossibleCellIsRefusedBeforeTheFirst(t *testing.T) {
-	plan := Quick().Plan()
+	plan := portablePlan()
 	plan.Cells[len(plan.Cells)-1].Stacks = []string{"quic", "tls/qubic"}
 	err := Run(t.Context(), Options{Dir: t.TempDir(), Plan: plan, Begin: func(c Cell, _, _ int) {
 		t.Fatalf("cell %s was started", c.Name())

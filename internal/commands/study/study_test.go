@@ -47,8 +47,18 @@ func TestEachCellHasValidScenario(t *testing.T) {
 	}
 }
 
+// portablePlan returns the quick plan without TLS. Outside the network lab, a user other than root may not be allowed
+// to choose TCP's congestion control.
+func portablePlan() Plan {
+	plan := Quick().Plan()
+	for i := range plan.Cells {
+		plan.Cells[i].Stacks = []string{stacks.QUIC, stacks.FEC}
+	}
+	return plan
+}
+
 func TestFinishedCellsAreNotMeasuredAgain(t *testing.T) {
-	dir, plan := t.TempDir(), Quick().Plan()
+	dir, plan := t.TempDir(), portablePlan()
 	plan.Cells = plan.Cells[:4]
 	for _, c := range plan.Cells[:3] {
 		writeCell(t, dir, plan, c, "{}")
@@ -88,7 +98,7 @@ func writeCell(t *testing.T, dir string, plan Plan, c Cell, summary string) {
 }
 
 func TestCellFromBusyHostIsMeasuredAgain(t *testing.T) {
-	dir, plan := t.TempDir(), Quick().Plan()
+	dir, plan := t.TempDir(), portablePlan()
 	plan.Cells = plan.Cells[:1]
 	writeCell(t, dir, plan, plan.Cells[0],
 		`{"arms": [{"validity": ["run 1: the wire was late: the machine was too busy"]}]}`)
@@ -108,7 +118,7 @@ func TestCellWithWarningsOrLostWritesIsNotMeasuredAgain(t *testing.T) {
 			"warning: host-loss trial 1: the generator was late"]}]}`,
 		`{"arms": [{"validity": ["run 1: the generator was late"], "safety": {"lost": 3}}]}`,
 	} {
-		dir, plan := t.TempDir(), Quick().Plan()
+		dir, plan := t.TempDir(), portablePlan()
 		plan.Cells = plan.Cells[:1]
 		writeCell(t, dir, plan, plan.Cells[0], summary)
 		err := Run(t.Context(), Options{Dir: dir, Plan: plan, Begin: func(Cell, int, int) {
@@ -121,7 +131,7 @@ func TestCellWithWarningsOrLostWritesIsNotMeasuredAgain(t *testing.T) {
 }
 
 func TestCellsFromDifferentPlanAreRejected(t *testing.T) {
-	dir, plan := t.TempDir(), Quick().Plan()
+	dir, plan := t.TempDir(), portablePlan()
 	writeCell(t, dir, plan, plan.Cells[0], "{}")
 	plan.Runs--
 	if err := Run(t.Context(), Options{Dir: dir, Plan: plan}); err == nil || !strings.Contains(err.Error(), "--output") {
