@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -185,33 +186,54 @@ func (c *Cluster) Now() time.Duration { return c.clock.Now() }
 // AwaitReady waits until all nodes are ready and one is the leader, or returns the reason why they are not. It stops
 // and retires nodes that another client has removed from the cluster.
 func (c *Cluster) AwaitReady(ctx context.Context) error {
-	for why := ""; ; {
+	var why string
+	for {
 		nodes := c.Nodes()
+		statuses := c.Statuses(ctx)
 		ready, leader := 0, false
-		for _, s := range c.Statuses(ctx) {
-			switch {
-			case s.Ready:
+		for _, s := range statuses {
+			if s.Ready {
 				ready++
-			case s.Removed:
+			} else if s.Removed {
 				if err := c.Retire(ctx, s.Node); err != nil {
 					return fmt.Errorf("wait for the cluster: %w", err)
 				}
-			default:
-				why = fmt.Sprintf("; node %d: %s", s.Node, s.NotReady)
 			}
 			leader = leader || s.IsLeader()
 		}
 		if ready == len(nodes) && leader {
 			return nil
 		}
+		if ctx.Err() == nil || why == "" { // queries that the deadline cut short say nothing about the nodes
+			why = fmt.Sprintf("%d of %d nodes ready%s", ready, len(nodes), notReady(nodes, statuses))
+		}
 		select {
 		case <-c.fault:
 			return c.Err()
 		case <-ctx.Done():
-			return fmt.Errorf("wait for the cluster: %d of %d nodes ready: %w%s", ready, len(nodes), context.Cause(ctx), why)
+			return fmt.Errorf("wait for the cluster: %w: %s", context.Cause(ctx), why)
 		case <-time.After(pollInterval):
 		}
 	}
+}
+
+// notReady gives the reason for each node that is not ready. Nodes that do not respond come first, because the others
+// may be waiting for them.
+func notReady(nodes []*Node, statuses []server.Status) string {
+	var silent, reasons strings.Builder
+	for _, n := range nodes {
+		i := slices.IndexFunc(statuses, func(s server.Status) bool { return s.Node == n.id })
+		switch {
+		case i >= 0 && !statuses[i].Ready:
+			fmt.Fprintf(&reasons, "; node %d: %s", n.id, statuses[i].NotReady)
+		case i >= 0:
+		case n.Running():
+			fmt.Fprintf(&silent, "; node %d does not respond (see %s)", n.id, n.logFile)
+		default:
+			fmt.Fprintf(&silent, "; node %d is not running", n.id)
+		}
+	}
+	return silent.String() + reasons.String()
 }
 
 // Statuses queries all running nodes concurrently, and omits those that do not respond within a second.

@@ -100,9 +100,22 @@ func runAsProcess(t *testing.T, dir string, wantCode int, wantSubstrings []strin
 		}
 	}
 	if code := cmd.ProcessState.ExitCode(); code != wantCode {
-		t.Fatalf("raftmark %s: got exit code %d, want %d\n%s", strings.Join(args, " "), code, wantCode, out)
+		t.Fatalf("raftmark %s: got exit code %d, want %d\n%s%s", strings.Join(args, " "), code, wantCode, out,
+			nodeLogTails(dir))
 	}
 	return string(out)
+}
+
+// nodeLogTails returns the last lines that each node of the local cluster in dir has logged.
+func nodeLogTails(dir string) string {
+	var text strings.Builder
+	logs, _ := filepath.Glob(filepath.Join(dir, clusterDirDefault, "node-*", "*.log"))
+	for _, name := range logs {
+		content, _ := os.ReadFile(name)
+		lines := strings.Split(string(content), "\n")
+		fmt.Fprintf(&text, "%s:\n%s", name, strings.Join(lines[max(0, len(lines)-15):], "\n"))
+	}
+	return text.String()
 }
 
 // The test follows the README's commands for a local cluster.
@@ -258,7 +271,8 @@ func TestClusterKeepsItsMembers(t *testing.T) {
 	}
 	need.Cluster(t) // before the cleanup, so that the cluster stops first
 	t.Cleanup(func() { run(0, "", "cluster down") })
-	run(0, "3 nodes over tcp", fmt.Sprint("cluster up --detach=1 --set wal_prime_bytes=", race.WALPrimeBytesSmall))
+	run(0, "3 nodes over tcp", fmt.Sprint("cluster up --detach=1 --election-min 1s --set wal_prime_bytes=",
+		race.WALPrimeBytesSmall)) // below, three of four nodes run, so a pause of any of them deposes the leader
 	run(0, "node 4  redis", "cluster add")
 	run(0, "stopped", "cluster down")
 	for _, n := range []string{"1", "2", "4", "5"} {
