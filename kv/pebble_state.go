@@ -2,8 +2,6 @@ package kv
 
 import (
 	"encoding/binary"
-	"errors"
-	"io"
 
 	"github.com/cockroachdb/pebble/v2"
 )
@@ -61,31 +59,37 @@ func (s *pebbleState) delRecord(key []byte) error {
 	return nil
 }
 
-// engineReader reads clients' keys from the engine.
+// engineReader reads clients' keys from the engine. Between two calls of release, it sees one version of the engine.
 type engineReader struct {
-	db   *pebble.DB
-	held io.Closer // releases the last value returned
-	key  []byte    // reusable buffer for the prefixed key
+	db      *pebble.DB
+	filters *lastLevelFilters
+	iter    *pebble.Iterator
+	key     []byte // reusable buffer for the prefixed key
 }
 
-// get returns a value that is valid until the next get or release.
+func (m *Pebble) reader(db *pebble.DB) engineReader { return engineReader{db: db, filters: &m.filters} }
+
+// get returns a value that is valid until the next get or release. Unlike DB.Get, an iterator can use the Bloom filters
+// of the last level.
 func (r *engineReader) get(key []byte) (value []byte, found bool, err error) {
-	if err := r.release(); err != nil {
-		return nil, false, err
+	if r.iter == nil {
+		if r.iter, err = r.db.NewIter(&pebble.IterOptions{UseL6Filters: r.filters.use(r.db)}); err != nil {
+			return nil, false, err
+		}
 	}
 	r.key = append(append(r.key[:0], prefixData), key...)
-	value, r.held, err = r.db.Get(r.key)
-	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, false, nil
+	if !r.iter.SeekPrefixGE(r.key) {
+		return nil, false, r.iter.Error()
 	}
+	value, err = r.iter.ValueAndErr()
 	return value, err == nil, err
 }
 
 func (r *engineReader) release() error {
-	if r.held == nil {
+	if r.iter == nil {
 		return nil
 	}
-	held := r.held
-	r.held = nil
-	return held.Close()
+	iter := r.iter
+	r.iter = nil
+	return iter.Close()
 }

@@ -1,6 +1,10 @@
 package kv
 
-import "errors"
+import (
+	"bytes"
+	"errors"
+	"slices"
+)
 
 // readOnly reports whether op changes nothing.
 func readOnly(op Op) bool { return op == OpGet || op == OpMGet || op == OpExists }
@@ -97,34 +101,53 @@ func (m *Pebble) read(command []byte, limit int) (reply []byte, size int, err er
 		if err := execute(); err != nil || !st.missed {
 			return err
 		}
-		st.engine.db = m.db
-		err := m.loadKeys(&st.engine, command)
-		if err == nil {
-			err = execute()
+		var c Command
+		if err := c.Decode(command); err != nil {
+			return err
 		}
+		if c.Op == OpGet {
+			c.Keys = [][]byte{c.Key}
+		}
+		if err := m.loadKeys(c.Keys, ReplyBytesMax); err != nil {
+			return err
+		}
+		st.engine = m.reader(m.db) // for the keys that were not cached, or are evicted again
+		err := execute()
 		return errors.Join(err, st.engine.release())
 	})
 	return reply, size, err
 }
 
-// loadKeys copies the keys that a command reads from Pebble to the cache. It caches absent keys as tombstones.
-func (m *Pebble) loadKeys(engine *engineReader, command []byte) error {
-	var c Command
-	if err := c.Decode(command); err != nil {
-		return err
+// prefetchBytes is the size of the values after which Prefetch stops.
+const prefetchBytes = 1 << 20
+
+// Prefetch loads keys into the cache, so that GetCached can serve them. That is faster than reading them one by one. It
+// may skip any key. If it fails, the next Read returns the error.
+func (m *Pebble) Prefetch(keys [][]byte) {
+	if m.enter() != nil {
+		return
 	}
-	if c.Op == OpGet {
-		c.Keys = [][]byte{c.Key}
-	}
+	defer m.mu.RUnlock()
+	_ = m.engine(func() error { return m.loadKeys(keys, prefetchBytes) }) // the error is sticky
+}
+
+// loadKeys copies keys from Pebble to the cache, until their values exceed limit bytes. It caches absent keys as
+// tombstones. It looks them up in key order, so that neighbors share their tables.
+func (m *Pebble) loadKeys(keys [][]byte, limit int) (err error) {
 	cache := m.state.cache
-	for _, key := range c.Keys {
-		m.cacheMu.RLock()
-		_, _, known := cache.get(key)
-		mark := cache.mark()
-		m.cacheMu.RUnlock()
-		if known {
-			continue
+	missing := make([][]byte, 0, len(keys))
+	m.cacheMu.RLock()
+	for _, key := range keys {
+		if _, _, known := cache.get(key); !known {
+			missing = append(missing, key)
 		}
+	}
+	mark := cache.mark() // before the reader fixes its version of the engine, so that fill sees all later writes
+	m.cacheMu.RUnlock()
+	slices.SortFunc(missing, bytes.Compare)
+	engine := m.reader(m.db)
+	defer func() { err = errors.Join(err, engine.release()) }()
+	for _, key := range slices.CompactFunc(missing, bytes.Equal) {
 		value, found, err := engine.get(key)
 		if err != nil {
 			return err
@@ -134,6 +157,9 @@ func (m *Pebble) loadKeys(engine *engineReader, command []byte) error {
 			cache.fill(&change{prefix: prefixData, key: key, value: value, tombstone: !found}, mark)
 			m.flushIfDue()
 			m.cacheMu.Unlock()
+		}
+		if limit -= len(value); limit < 0 {
+			break
 		}
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"reflect"
 	"sync"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -159,4 +161,36 @@ func TestGetCachedStopsAtFirstCacheMiss(t *testing.T) {
 	m = openTestPebble(t, fs)
 	mustApply(t, m, AppendSet(nil, keys[0], []byte("3"), 0))
 	wantCachedValues("3,")
+}
+
+func TestPrefetchCachesPresentAndAbsentKeys(t *testing.T) {
+	fs := vfs.NewMem()
+	m := openTestPebble(t, fs)
+	mustApply(t, m, AppendSet(nil, []byte("a"), []byte("1"), 0), AppendSet(nil, []byte("bb"), []byte("2"), 0))
+	if err := m.Close(); err != nil {
+		t.Fatal(err)
+	}
+	m = openTestPebble(t, fs)
+	keys, got := bytes.Fields([]byte("bb b a bb")), ""
+	m.Prefetch(keys)
+	m.GetCached(keys, func(value []byte, found bool) bool { got += fmt.Sprintf("%s:%t ", value, found); return true })
+	if want := "2:true :false 1:true 2:true "; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestLastLevelFiltersAreUsedOnlyIfTheyFitInTheCache(t *testing.T) {
+	m := openTestPebble(t, vfs.NewMem())
+	var commands [][]byte
+	for i := range 1000 {
+		commands = append(commands, AppendSet(nil, fmt.Append(nil, i), nil, 0))
+	}
+	mustApply(t, m, commands...)
+	if err := m.flush(); err != nil {
+		t.Fatal(err)
+	}
+	poll.Until(t, "the keys are counted", func() bool { return (&lastLevelFilters{cacheBytes: 2000}).use(m.db) })
+	if (&lastLevelFilters{cacheBytes: 1000}).use(m.db) {
+		t.Error("got filters of 1250 B in a cache of 1000 B")
+	}
 }

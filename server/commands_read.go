@@ -21,6 +21,8 @@ type readBatch struct {
 	data     []byte // the concatenated reads: the key of a GET, or another encoded command
 	reads    []batchedRead
 	order    readOrder
+
+	prefetched int // the number of reads that prefetch has passed
 }
 
 // batchedRead locates a read in readBatch.data.
@@ -96,11 +98,36 @@ func (b *readBatch) evaluate(dst []byte, p resp.Protocol, from, to, limit int) (
 		if out, n = b.appendCached(dst, m, p, b.reads[from:to], limit); n > 0 {
 			return out, n, 0
 		}
+		if b.prefetch(m, from, to) {
+			if out, n = b.appendCached(dst, m, p, b.reads[from:to], limit); n > 0 {
+				return out, n, 0
+			}
+		}
 	}
 	if out, need = s.appendRead(dst, b.command(from), p, limit); need > 0 {
 		return out, 0, need
 	}
 	return out, 1, 0
+}
+
+// prefetchedMax is the number of reads whose keys are loaded from disk together.
+const prefetchedMax = 128
+
+// prefetch loads the keys of the first GETs of b.reads[from:to]. It returns false if it has tried them before, or if
+// there is only one.
+func (b *readBatch) prefetch(m *kv.Pebble, from, to int) bool {
+	if from < b.prefetched || to-from == 1 {
+		return false
+	}
+	b.prefetched = min(from+prefetchedMax, to)
+	keys := make([][]byte, 0, b.prefetched-from)
+	for _, r := range b.reads[from:b.prefetched] {
+		if r.keys == 0 {
+			keys = append(keys, b.data[r.begin:r.end])
+		}
+	}
+	m.Prefetch(keys)
+	return true
 }
 
 // replyBytes returns the maximum size of the reply to read number i in the current state, without building it. It loads

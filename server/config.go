@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/internal/settings"
+	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server/resp"
@@ -167,17 +168,23 @@ type Config struct {
 	// DiskReserve is the disk space to keep free, or off. Below it, the node rejects writes with DISKFULL, accepts no
 	// entries from the leader and transfers leadership, until 1.25 times the reserve is free. Votes, reads and deletes
 	// continue. A new node needs half of the reserve to start, an existing one a sixteenth. The reserve must absorb
-	// 100ms of writes, because a write that does not fit stops the node. Default: 256MiB, or off if [Config.LogStorage]
-	// is mem.
+	// 100ms of writes, because a write that does not fit stops the node. Default: 256MiB, and at least twice
+	// [Config.StateCacheBytes], or off if [Config.LogStorage] is mem.
 	DiskReserve ByteLimit `yaml:"disk_reserve,omitempty" json:"disk_reserve"`
 	// LogBytesMax is the maximum size of the Raft log, or off. From three quarters of it, the log is compacted even if
 	// followers then need a snapshot. Above it, the node rejects writes. Default: 1GiB, and at least four times
 	// [RaftLimits.SnapshotLogBytes] and [RaftLimits.UncommittedBytesMax].
 	LogBytesMax ByteLimit `yaml:"log_bytes_max,omitempty" json:"log_bytes_max"`
-	// WALPrimeBytes is how much file space the Raft log fills in advance, so that fsync is fast. The first start waits for
-	// this preallocation, and later starts do it in the background. -1 disables it. Default: 64MiB, or none on a nearly
-	// full disk.
+	// WALPrimeBytes is how much file space the Raft log fills in advance, so that fsync is fast. The first start waits
+	// for this preallocation, and later starts do it in the background. -1 disables it. Default: 64MiB, or none on a
+	// nearly full disk.
 	WALPrimeBytes int `yaml:"wal_prime_bytes,omitempty" json:"wal_prime_bytes,omitempty"`
+	// StateCacheBytes is the size of the state machine's write-back cache, which holds recently used keys. A quarter of
+	// it is flushed at a time, and may have to be replayed after a crash. Default: 128MiB.
+	StateCacheBytes ByteLimit `yaml:"state_cache_bytes,omitempty" json:"state_cache_bytes,omitempty"`
+	// BlockCacheBytes is the size of the cache for the state machine's tables. With at least 2 B per key, it holds their
+	// Bloom filters, which makes reads of absent keys several times faster. Default: 32MiB.
+	BlockCacheBytes ByteLimit `yaml:"block_cache_bytes,omitempty" json:"block_cache_bytes,omitempty"`
 	// TraceOneIn is the sampling interval of the stage traces in /stages: one entry in this many, or none with -1. All
 	// nodes need the same value. -1 also disables /telemetry, which raftmark explain reads. Default: 16.
 	TraceOneIn int `yaml:"trace_one_in,omitempty" json:"trace_one_in"`
@@ -269,10 +276,10 @@ type RaftLimits struct {
 	// AwaitLeaderSync makes a leader wait for its own fsync before it replies, even if a majority has the entry without
 	// it. A slow leader disk then delays every write. A program's own state machine always waits. Default: false.
 	AwaitLeaderSync bool `yaml:"await_leader_sync,omitempty" json:"await_leader_sync,omitempty"`
-	// HoldMax delays new requests until the current replication round completes, if at least 16 requests are in flight and
-	// a round takes less than this duration. Batches become larger, which saves CPU time and adds up to one round of
-	// latency. A negative value disables it. Default: off, or 4ms in raftmark node if the host has no more CPUs than there
-	// are nodes on loopback addresses and GOMAXPROCS is not set.
+	// HoldMax delays new requests until the current replication round completes, if at least 16 requests are in flight
+	// and a round takes less than this duration. Batches become larger, which saves CPU time and adds up to one round of
+	// latency. A negative value disables it. Default: off, or 4ms in raftmark node if the host has no more CPUs than
+	// there are nodes on loopback addresses and GOMAXPROCS is not set.
 	HoldMax time.Duration `yaml:"hold_max,omitempty" json:"hold_max,omitempty"`
 	// PromoteLagMax is how many entries a learner may lag behind when it is promoted. Default: 4096.
 	PromoteLagMax int `yaml:"promote_lag_max,omitempty" json:"promote_lag_max"`
@@ -281,8 +288,8 @@ type RaftLimits struct {
 	// SnapshotInflightBytes is the maximum size of the unacknowledged chunks of a snapshot transfer. Default: 2MiB.
 	SnapshotInflightBytes int `yaml:"snapshot_inflight_bytes,omitempty" json:"snapshot_inflight_bytes"`
 	// SnapshotLogBytes is the size of the applied entries that triggers a log compaction; -1 disables this trigger and
-	// [RaftLimits.SnapshotLogEntries]. While the state is cheap to persist, compaction starts at an eighth of this size. A
-	// lower value shortens restarts, but more followers need a snapshot. Default: 64MiB.
+	// [RaftLimits.SnapshotLogEntries]. While the state is cheap to persist, compaction starts at an eighth of this size.
+	// A lower value shortens restarts, but more followers need a snapshot. Default: 64MiB.
 	SnapshotLogBytes int `yaml:"snapshot_log_bytes,omitempty" json:"snapshot_log_bytes"`
 	// SnapshotLogEntries is the number of applied entries that triggers a log compaction. Default: 1048576.
 	SnapshotLogEntries int `yaml:"snapshot_log_entries,omitempty" json:"snapshot_log_entries"`
@@ -353,7 +360,9 @@ func (c Config) WithDefaults() Config {
 	if c.LogStorage == StorageMem {
 		c.DiskReserve = cmp.Or(c.DiskReserve, BytesOff)
 	}
-	c.DiskReserve = cmp.Or(c.DiskReserve, DefaultDiskReserve)
+	c.StateCacheBytes = cmp.Or(c.StateCacheBytes, stateCacheFlushes*kv.MemTableBytesDefault)
+	c.DiskReserve = cmp.Or(c.DiskReserve, max(DefaultDiskReserve, 2*c.StateCacheBytes))
+	c.BlockCacheBytes = cmp.Or(c.BlockCacheBytes, kv.CacheBytesDefault)
 	c.TraceOneIn = cmp.Or(c.TraceOneIn, replica.TraceOneInDefault)
 	c.Reads = cmp.Or(c.Reads, ReadsIndex)
 	if c.Reads == ReadsLease {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/valid"
+	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage"
@@ -63,6 +64,12 @@ func (c Config) Validate() error {
 	errs.Check(c.LogBytesMax >= BytesOff, "log_bytes_max: %v, want more than 0, or off", c.LogBytesMax)
 	errs.Check(c.WALPrimeBytes >= storage.WALPrimeOff && c.WALPrimeBytes <= storage.WALPrimeBytesMax,
 		"wal_prime_bytes: %d, want 1 to %d, or -1 for none", c.WALPrimeBytes, storage.WALPrimeBytesMax)
+	checkSize := func(key string, size, minimum, maximum ByteLimit) {
+		errs.Check(size >= minimum && size <= maximum, "%s: %v, want %v to %v", key, size, minimum, maximum)
+	}
+	checkSize("state_cache_bytes", c.StateCacheBytes, stateCacheFlushes*kv.MemTableBytesMin,
+		stateCacheFlushes*kv.MemTableBytesMax)
+	checkSize("block_cache_bytes", c.BlockCacheBytes, kv.CacheBytesMin, kv.CacheBytesMax)
 	errs.Check(c.TraceOneIn >= replica.TraceOff, "trace_one_in: %d, want at least 1, or -1 for none", c.TraceOneIn)
 	c.Client.check(&errs)
 	errs.Check(c.EnableFaults || len(c.DiskFaults) == 0, "disk_faults: %d rules, want none unless enable_faults",

@@ -189,6 +189,9 @@ func (p *parts) checkFormats(dir string) error {
 	return snapshot.CheckFormats(snapshots, kv.CheckStreamFormat)
 }
 
+// stateCacheFlushes is the size of the write-back cache in units of kv.Options.MemTableBytes.
+const stateCacheFlushes = 4
+
 // openMachine opens the state machine. If the log is durable, the state machine must be durable too, because compaction
 // discards applied entries. With an in-memory log, both start empty.
 func (p *parts) openMachine(c Config) (machine, error) {
@@ -199,6 +202,7 @@ func (p *parts) openMachine(c Config) (machine, error) {
 	dir := storage.MachineDir(c.DataDir)
 	o, memory := kv.Options{Dir: dir, Logger: c.Logger, Telemetry: c.telemetry.Handle()}, kv.MemOptions{Dir: dir}
 	o.Procs = c.procs.Handle()
+	o.MemTableBytes, o.CacheBytes = int(c.StateCacheBytes/stateCacheFlushes), int(c.BlockCacheBytes)
 	o.KeepFreeBytes = uint64(max(0, int64(c.DiskReserve))) / reclaimKeepsPart
 	o.FS, memory.FS = p.fs(), p.fs()
 	switch c.Machine {
