@@ -22,6 +22,7 @@ type (
 	Saturation  = scenario.Saturation
 	Safety      = scenario.Safety
 	Exchange    = scenario.Exchange
+	Capacity    = scenario.Capacity
 	Closed      = scenario.Closed
 	Open        = scenario.Open
 	Stops       = scenario.Stops

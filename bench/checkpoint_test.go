@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/internal/capacity"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/inproc"
 	"github.com/raftmark/raftmark/bench/internal/operational"
@@ -43,7 +44,9 @@ func TestEveryKindWithABudgetAccumulatesOnlyData(t *testing.T) {
 		default:
 		}
 	}
-	for _, k := range []kind{&trials.Kind{}, &inproc.Kind{}, &transports.Kind{}, &saturation.Kind{}, &operational.Kind{}} {
+	for _, k := range []kind{
+		&trials.Kind{}, &inproc.Kind{}, &transports.Kind{}, &saturation.Kind{}, &operational.Kind{}, &capacity.Kind{},
+	} {
 		walk(reflect.TypeOf(k).String(), reflect.TypeOf(k))
 	}
 }

@@ -123,6 +123,9 @@ func (o Options) Validate() error {
 	if o.Profile && (!scenario.NodeProcesses(o.Scenario) || o.LoadHost != "") {
 		faults = append(faults, errors.New("--pprof: needs raftmark node processes under a client load from this host"))
 	}
+	if o.Profile && o.Scenario.Capacity != nil {
+		faults = append(faults, errors.New("--pprof: needs an open loop; to profile a heavy load, use --rate"))
+	}
 	err := errors.Join(append(faults, o.validateHosts(), o.validateService(), o.Scenario.Validate(o.others()...))...)
 	if err == nil {
 		_, err = o.describe()

@@ -283,6 +283,9 @@ func systemFindings(systems []result.System, arm *experiment.Arm, sum *result.Ar
 	for _, step := range sum.SteadySteps {
 		rate = max(rate, step.OfferedPerS)
 	}
+	for _, p := range sum.Closed {
+		rate = max(rate, p.PerS)
+	}
 	if sum.Saturation != nil {
 		for _, p := range sum.Saturation.Points {
 			rate = max(rate, p.OfferedPerS)

@@ -237,7 +237,8 @@ func (t Threshold) Possible(s Scenario) error {
 		return t.name.Matches(analysis.Key{Name: f.Name, At: t.name.At})
 	})
 	if len(t.plannedTrials(s)) > 0 || m.In(metric.Steady) && t.name.At == "" && scenario.HasSteady(s) ||
-		closed && s.Closed != nil && t.name.At != analysis.Knee ||
+		closed && (s.Closed != nil || s.Capacity != nil && m.Name != metric.Allocations) &&
+			t.name.At != analysis.Knee ||
 		m.In(metric.Knee) && s.Saturation != nil && t.name.Includes(analysis.Knee) {
 		return nil
 	}

@@ -1,71 +1,92 @@
 package loadgen
 
 import (
-	"context"
 	"sync"
 	"time"
 )
 
-// runClosed keeps Options.Clients operations in flight until the measured phase ends.
-func (g *Generator) runClosed(ctx context.Context, from time.Duration) {
+// closedLoop keeps a number of operations in flight. One goroutine starts them for all clients, so a batch of replies
+// becomes a batch of requests. A goroutine per client would cost a context switch, and often a socket write, for each.
+type closedLoop struct {
+	wake chan struct{} // capacity 1: an operation has completed, or clients has changed
+
+	mu      sync.Mutex // held while operations are started
+	looked  sync.Cond  // the loop has handled a wake-up, or is over
+	clients int
+	over    bool
+}
+
+func newClosedLoop(clients int) *closedLoop {
+	l := &closedLoop{wake: make(chan struct{}, 1), clients: clients}
+	l.looked.L = &l.mu
+	return l
+}
+
+func (l *closedLoop) signal() {
+	select {
+	case l.wake <- struct{}{}:
+	default:
+	}
+}
+
+// SetClients changes the number of clients of a closed loop, from 0 to Options.Clients, so that one load can vary its
+// concurrency, or take turns with others. It returns once at most n operations are in flight, or the load is over. It
+// may be called before Run.
+//
+// Use it without Options.Warmup and Options.Duration, and select the operations by their intended start.
+func (g *Generator) SetClients(n int) {
+	l := g.closed
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.clients = min(max(0, n), g.opts.Clients)
+	l.signal()
+	for g.opts.Closed && !l.over && g.live.inflight.Load() > int64(l.clients) {
+		l.looked.Wait()
+	}
+}
+
+// runClosed starts operations until the measured phase ends. An operation's intended start is the time at which it is
+// started. There is no schedule, so queueing delay is not measured.
+func (g *Generator) runClosed(from time.Duration) {
 	g.watch.begin() // GC and clock monitoring includes the warm-up, because the load never pauses
-	to := g.end(from)
-	abandon := make(chan struct{}) // closed when clients must stop waiting for replies
-	var clients sync.WaitGroup
-	for range g.opts.Clients {
-		clients.Go(func() { g.client(to, abandon) })
-	}
-	ended := make(chan struct{})
-	go func() { clients.Wait(); close(ended) }()
-	g.awaitClients(ctx, to, ended)
-	close(abandon)
-	<-ended
-}
-
-// awaitClients returns when all clients have exited, or when the drain period has expired (see Run).
-func (g *Generator) awaitClients(ctx context.Context, to time.Duration, ended <-chan struct{}) {
-	done := ctx.Done()
-	var over <-chan time.Time
+	l, to := g.closed, g.end(from)
+	var ended <-chan time.Time
 	if to != Forever {
-		over = time.After(to - g.clock.Now() + g.opts.Drain)
+		ended = time.After(to - g.clock.Now())
 	}
-	for {
-		select {
-		case <-ended:
-			return
-		case <-done:
-			limit := g.opts.Drain
-			if g.opts.Duration > 0 {
-				limit = min(limit, interruptedDrain)
-			}
-			done, over = nil, time.After(limit)
-		case <-over:
-			return
-		}
-	}
-}
-
-// client runs one closed-loop client, which executes operations sequentially. Each operation's intended start is the
-// time at which the client became free. There is no schedule, so queueing delay is not measured.
-func (g *Generator) client(to time.Duration, abandon <-chan struct{}) {
-	source := g.source.clone()
-	free := make(chan struct{}, 1)
 	done := func(op *Op) {
 		g.finish(op)
-		free <- struct{}{}
+		l.signal()
 	}
-	for !g.stopped.Load() {
+	for running := true; running; {
+		g.refill(to, done)
+		select {
+		case <-l.wake:
+		case <-ended:
+			running = false
+		case <-g.pause.over:
+			running = false
+		}
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.over = true
+	l.looked.Broadcast()
+}
+
+// refill starts an operation for each client that has none in flight, unless the time to has come.
+func (g *Generator) refill(to time.Duration, done func(*Op)) {
+	l := g.closed
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	defer l.looked.Broadcast()
+	for range int64(l.clients) - g.live.inflight.Load() {
 		now := g.clock.Now()
-		if now >= to {
+		if now >= to || g.stopped.Load() {
 			return
 		}
 		g.live.offered.Add(1)
 		g.live.inflight.Add(1)
-		g.submit(g.newOp(source, g.seq.Add(1)-1, now), done)
-		select {
-		case <-free:
-		case <-abandon:
-			return
-		}
+		g.submit(g.newOp(g.source, g.seq.Add(1)-1, now), done)
 	}
 }

@@ -7,3 +7,9 @@ var ErrStuck = errors.New("target did not end all operations")
 
 // ErrRefused indicates that a reachable server rejected a request. Match it with errors.Is.
 var ErrRefused = errors.New("refused")
+
+// The reasons for unsuccessful operations that have no error of their own.
+var (
+	errShed     = errors.New("not sent, because the limit of operations in flight was reached")
+	errNoReason = errors.New("the client gave no reason")
+)

@@ -25,12 +25,13 @@ type Generator struct {
 	target   Target
 	recorder Recorder
 	live     *live
-	source   *source   // generates the operations of the open loop
+	source   *source   // generates the operations
 	ops      sync.Pool // pool of *Op
 	done     func(*Op) // g.finish, stored to avoid an allocation per operation
 	sleeper  func(clock.Clock) (sleepUntil func(time.Duration), release func())
 	watch    *selfWatch
 	pause    *pause
+	closed   *closedLoop
 	self     atomic.Pointer[Self]
 	seq      atomic.Uint64
 	ran      atomic.Bool
@@ -62,6 +63,7 @@ func New(opts Options, target Target, recorder Recorder) (*Generator, error) {
 		sleeper:  sleep.NewPacer,
 		watch:    newSelfWatch(opts.Clock),
 		pause:    newPause(),
+		closed:   newClosedLoop(opts.Clients),
 
 		stoppedAt: Forever,
 	}
@@ -108,7 +110,7 @@ func (g *Generator) Run(ctx context.Context) error {
 	unwatch := context.AfterFunc(ctx, g.stop)
 	defer unwatch()
 	if g.opts.Closed {
-		g.runClosed(ctx, from)
+		g.runClosed(from)
 	} else {
 		g.runOpen(start)
 	}

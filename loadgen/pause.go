@@ -26,7 +26,8 @@ func newPause() *pause {
 // resume is called, delayed by the length of the pause. Call resume once, and before the next Pause.
 //
 // The measurement window is not adjusted, so use Pause without Options.Warmup and Options.Duration, and select the
-// operations by their intended start. In a closed loop, Pause returns only when the load has ended.
+// operations by their intended start. In a closed loop, Pause returns only when the load has ended; use
+// [Generator.SetClients].
 func (g *Generator) Pause() (resume func()) {
 	g.pause.at.Store(int64(g.clock.Now()))
 	select {

@@ -36,14 +36,25 @@ type reasons struct {
 	all   []Reason
 }
 
+// causeOf returns the error of an unsuccessful operation. A target need not give one.
+func causeOf(op *Op) error {
+	switch {
+	case op.Err != nil:
+		return op.Err
+	case op.Outcome == Shed:
+		return errShed
+	}
+	return errNoReason
+}
+
 // groupOf returns the group of an unsuccessful operation: its outcome, its reply's status, and the start of its error
-// message without the words that contain a digit, such as keys, addresses and request IDs. It returns "" if there is no
-// error. It avoids regular expressions, because every operation fails during an outage.
+// message without the words that contain a digit, such as keys, addresses and request IDs. It returns "" for a
+// successful one. It avoids regular expressions, because every operation fails during an outage.
 func groupOf(op *Op) string {
-	if op.Outcome == OK || op.Err == nil {
+	if op.Outcome == OK {
 		return ""
 	}
-	text, status := op.Err.Error(), 0
+	text, status := causeOf(op).Error(), 0
 	if reply, ok := errors.AsType[statusError](op.Err); ok {
 		status = reply.StatusCode()
 	}
@@ -74,7 +85,7 @@ func (r *reasons) add(op *Op, group string) uint8 {
 	if group == "" {
 		return 0
 	}
-	text := op.Err.Error
+	text := causeOf(op).Error
 	at, known := r.index[group]
 	if !known && len(r.all) >= reasonsMax-1 {
 		group, text = op.Outcome.String(), func() string { return "other reasons" }

@@ -62,6 +62,17 @@ func TestTraceGroupsErrorsAndCountsLimits(t *testing.T) {
 	}
 }
 
+func TestEveryUnsuccessfulOperationHasAReason(t *testing.T) {
+	for outcome, want := range map[Outcome]error{Shed: errShed, Failed: errNoReason, Unknown: errNoReason} {
+		trace := NewTrace(1, 0)
+		trace.Record(&Op{Outcome: outcome})
+		got := joinReasons(slices.Collect(maps.Values(trace.Reasons(0, Forever))))
+		if got != fmt.Sprintf("1 %v: %v", outcome, want) {
+			t.Errorf("got the reasons %q, want %q", got, want)
+		}
+	}
+}
+
 func joinReasons(reasons []Reason) string {
 	var texts []string
 	for _, r := range reasons {

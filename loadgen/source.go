@@ -26,7 +26,7 @@ type source struct {
 	random   *rand.Rand
 	zipf     *rand.Zipf
 	filler   []byte
-	inserts  uint64 // number of the first key inserted by KeysSequential and KeysLatest
+	inserts  uint64 // number of the first key inserted by KeysLatest
 	lookBack int
 	seen     *seen // nil if the workload has no CAS; shared by clones
 }
@@ -119,11 +119,11 @@ func (s *source) key(kind OpKind, seq uint64) uint64 {
 		return counterKeys + s.chosen()
 	}
 	switch s.workload.KeyDist {
-	case KeysSequential:
-		if kind == Set || seq == 0 {
-			return s.inserts + seq
+	case KeysSequential, KeysHashed:
+		if kind != Set && seq > 0 {
+			seq = s.writeBefore(s.random.Uint64N(seq))
 		}
-		return s.inserts + s.writeBefore(s.random.Uint64N(seq))
+		return s.workload.Inserted(seq)
 	case KeysLatest:
 		if kind == Set || seq == 0 {
 			return s.inserts + seq

@@ -1,7 +1,5 @@
 package loadgen
 
-import "strings"
-
 // IDBytes is the length of the ID that starts each written value: 6 hex digits for the run and 10 for the operation.
 const IDBytes = 16
 
@@ -13,6 +11,22 @@ const counterKeys = 900_000_000_000
 // IsCounter reports whether key number n is a counter, which only INCR writes.
 func IsCounter(n uint64) bool { return n >= counterKeys && n < counterKeys+KeysMax }
 
+// HashedKeys is the size of the range over which KeysHashed scatters its key numbers. It lies below the counters.
+const HashedKeys = PreloadSeq
+
+// Inserted returns the number of the key that operation seq writes with KeysSequential or KeysHashed.
+func (w Workload) Inserted(seq uint64) uint64 {
+	if w.KeyDist != KeysHashed {
+		return seq
+	}
+	// Each step is a bijection on the numbers below HashedKeys, so no two writes share a key.
+	for _, odd := range [...]uint64{0xbf58476d1ce4e5b9, 0x94d049bb133111eb} {
+		seq = (seq + 1) * odd % HashedKeys
+		seq ^= seq >> 20
+	}
+	return seq
+}
+
 // Key returns the key with number n.
 func (w Workload) Key(n uint64) string { return string(appendKey(make([]byte, 0, 64), w.KeyPrefix, n)) }
 
@@ -21,20 +35,29 @@ func appendKey(b []byte, prefix string, n uint64) []byte {
 	return appendDigits(b, n, keyDigits, 10)
 }
 
-// appendDigits appends the last digits of n, at most 16, with leading zeros.
+// appendDigits appends the last digits of n, at most 16, with leading zeros. base is 10 or 16. Dividing by a variable
+// would be several times slower.
 func appendDigits(b []byte, n uint64, digits int, base uint64) []byte {
 	at := len(b)
 	b = append(b, "0000000000000000"[:digits]...)
 	for i := at + digits - 1; i >= at && n > 0; i-- {
-		b[i] = "0123456789abcdef"[n%base]
-		n /= base
+		if base == 10 {
+			b[i], n = '0'+byte(n%10), n/10
+		} else {
+			b[i], n = "0123456789abcdef"[n%16], n/16
+		}
 	}
 	return b
 }
 
 func parseDigits(b []byte, base uint64) (n uint64, ok bool) {
 	for _, c := range b {
-		digit := uint64(strings.IndexByte("0123456789abcdef", c))
+		digit := base
+		if c >= '0' && c <= '9' {
+			digit = uint64(c - '0')
+		} else if c >= 'a' {
+			digit = uint64(c-'a') + 10
+		}
 		if digit >= base {
 			return 0, false
 		}

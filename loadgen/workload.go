@@ -18,7 +18,11 @@ const (
 	KeysZipfian    KeyDist = "zipfian"    // key 0 is the hottest
 	KeysSequential KeyDist = "sequential" // every write uses a new key; reads choose among the written keys
 	KeysLatest     KeyDist = "latest"     // like sequential, but reads follow a zipfian distribution by key age
+	KeysHashed     KeyDist = "hashed"     // like sequential, but in scattered order, as YCSB's hashed inserts
 )
+
+// Inserts reports whether every write uses a new key.
+func (d KeyDist) Inserts() bool { return d == KeysSequential || d == KeysLatest || d == KeysHashed }
 
 // Filler names the content that follows the ID in a value.
 type Filler string
@@ -32,15 +36,15 @@ const (
 
 // Workload describes the operations.
 type Workload struct {
-	// Keys is the size of the key space. Fewer keys mean more contention. KeysSequential ignores it, and for KeysLatest it
-	// limits the age of the keys that are read. Default 10000.
+	// Keys is the size of the key space. Fewer keys mean more contention. KeysSequential and KeysHashed ignore it, and
+	// for KeysLatest it limits the age of the keys that are read. Default 10000.
 	Keys int
 	// KeyDist is the key distribution. Default KeysUniform.
 	KeyDist KeyDist
 	// ZipfS is the exponent of KeysZipfian and KeysLatest, above 1; larger is more skewed. Default 1.01.
 	ZipfS float64
 	// HotShare is the share of operations, 0 to 1, that go to key 0 in addition to its share from KeyDist. It is not
-	// allowed with KeysSequential or KeysLatest. Default 0.
+	// allowed if KeyDist.Inserts. Default 0.
 	HotShare float64 `json:",omitempty"`
 	// ReadShare is the share of GETs, 0 to 1. Operations not covered by ReadShare, IncrShare or CASShare are SETs.
 	// Default 0.
@@ -48,13 +52,13 @@ type Workload struct {
 	// IncrShare is the share of INCRs. They use a separate key space of Keys counters. Default 0.
 	IncrShare float64 `json:",omitempty"`
 	// CASShare is the share of compare-and-sets. Each expects the value that the generator last saw for its key, and
-	// becomes a SET if there is none. It is not allowed with KeysSequential or KeysLatest. Default 0.
+	// becomes a SET if there is none. It is not allowed if KeyDist.Inserts. Default 0.
 	CASShare float64 `json:",omitempty"`
 	// InsertShare is the share of SETs, 0 to 1, that write a new key, which no other operation uses. A final read reveals
-	// the loss of any such write. KeysSequential and KeysLatest ignore it. Default 0.
+	// the loss of any such write. It is ignored if KeyDist.Inserts. Default 0.
 	InsertShare float64 `json:",omitempty"`
 	// Preload writes every key once before the warm-up, so that reads find a value. It is not allowed with
-	// KeysSequential. Default false.
+	// KeysSequential or KeysHashed. Default false.
 	Preload bool `json:",omitempty"`
 	// PayloadBytes is the size of written values, including the ID. Default 128, unless Sizes is set.
 	PayloadBytes int
@@ -81,7 +85,7 @@ func (w Workload) withDefaults(seed uint64) Workload {
 func (w Workload) validate() error {
 	var errs valid.Errors
 	errs.Check(w.Keys > 0 && w.Keys <= KeysMax, "Keys = %d: want 1 to %d", w.Keys, KeysMax)
-	dists := []KeyDist{KeysUniform, KeysZipfian, KeysSequential, KeysLatest}
+	dists := []KeyDist{KeysUniform, KeysZipfian, KeysSequential, KeysLatest, KeysHashed}
 	errs.Check(slices.Contains(dists, w.KeyDist), "KeyDist = %q: want one of %q", w.KeyDist, dists)
 	errs.Check(w.ZipfS > 1 && w.ZipfS <= 10, "ZipfS = %v: want above 1 and at most 10", w.ZipfS)
 	errs = append(errs, w.validateMix(), w.validateSizes())
@@ -123,7 +127,7 @@ func (w Workload) validateMix() error {
 	}
 	errs.Check(w.ReadShare+w.IncrShare+w.CASShare <= 1+shareSlack,
 		"ReadShare + IncrShare + CASShare = %v: want at most 1", w.ReadShare+w.IncrShare+w.CASShare)
-	ownKeys := w.KeyDist == KeysSequential || w.KeyDist == KeysLatest
+	ownKeys := w.KeyDist.Inserts()
 	errs.Check(w.HotShare == 0 || !ownKeys,
 		"HotShare = %v with KeyDist %q: want 0 because every write uses a new key", w.HotShare, w.KeyDist)
 	errs.Check(w.CASShare == 0 || !ownKeys,
@@ -132,7 +136,7 @@ func (w Workload) validateMix() error {
 		"Keys = %d with CAS: want at most %d", w.Keys, casKeysMax)
 	errs.Check(!w.Preload || w.Keys <= preloadKeysMax,
 		"Keys = %d with Preload: want at most %d", w.Keys, preloadKeysMax)
-	errs.Check(!w.Preload || w.KeyDist != KeysSequential,
+	errs.Check(!w.Preload || w.KeyDist != KeysSequential && w.KeyDist != KeysHashed,
 		"Preload with KeyDist %q: want uniform, zipfian or latest", w.KeyDist)
 	errs.Check(w.KeyDist != KeysLatest || w.ReadShare == 0 || w.SetShare() >= latestSetShare,
 		"ReadShare = %v with KeyDist %q: want at least %v of SETs", w.ReadShare, w.KeyDist, latestSetShare)

@@ -3,8 +3,11 @@ package loadgen
 import (
 	"bytes"
 	"math"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
 // generateOps returns the first n operations that the workload generates with the given seed.
@@ -58,25 +61,46 @@ func TestOperationDependsOnlyOnSeedAndSeq(t *testing.T) {
 	}
 }
 
-func TestSequentialKeysAreWrittenOnceAndReadsHit(t *testing.T) {
-	writtenKeys := map[string]bool{}
-	reads, hits := 0, 0
-	for _, op := range generateOps(t, Workload{KeyDist: KeysSequential, ReadShare: 0.3}, 3, 10_000) {
-		key := string(op.Key)
-		switch {
-		case op.Kind == Get:
-			reads++
-			if writtenKeys[key] {
-				hits++
+func TestNewKeysAreWrittenOnceAndReadsHit(t *testing.T) {
+	for dist, wantAscending := range map[KeyDist][2]int{KeysSequential: {100, 100}, KeysHashed: {45, 55}} {
+		writtenKeys, last := map[string]bool{}, ""
+		reads, hits, ascending := 0, 0, 0
+		for _, op := range generateOps(t, Workload{KeyDist: dist, ReadShare: 0.3}, 3, 10_000) {
+			key := string(op.Key)
+			switch {
+			case op.Kind == Get:
+				reads++
+				if writtenKeys[key] {
+					hits++
+				}
+			case writtenKeys[key]:
+				t.Fatalf("%s: key %s written twice", dist, key)
+			default:
+				if key > last {
+					ascending++
+				}
+				writtenKeys[key], last = true, key
 			}
-		case writtenKeys[key]:
-			t.Fatalf("key %s written twice", key)
-		default:
-			writtenKeys[key] = true
+		}
+		if reads < 2700 || reads > 3300 || float64(hits) < 0.99*float64(reads) {
+			t.Errorf("%s: %d of %d reads hit a written key, want nearly all of about 3000 reads", dist, hits, reads)
+		}
+		if got := 100 * ascending / len(writtenKeys); got < wantAscending[0] || got > wantAscending[1] {
+			t.Errorf("%s: %d%% of the keys sort after the previous one, want %v", dist, got, wantAscending)
 		}
 	}
-	if reads < 2700 || reads > 3300 || float64(hits) < 0.99*float64(reads) {
-		t.Errorf("%d of %d reads hit a written key, want nearly all of about 3000 reads", hits, reads)
+}
+
+// A random mapping of this many operations would have about eight collisions.
+func TestHashedKeysAreDistinctAndNoCounters(t *testing.T) {
+	race.SkipSequential(t)
+	keys := make([]uint64, 3_000_000)
+	for seq := range keys {
+		keys[seq] = Workload{KeyDist: KeysHashed}.Inserted(uint64(seq))
+	}
+	slices.Sort(keys)
+	if last, distinct := keys[len(keys)-1], len(slices.Compact(keys)); distinct != len(keys) || last >= counterKeys {
+		t.Errorf("got %d distinct keys up to %d, want %d below the counters", distinct, last, len(keys))
 	}
 }
 

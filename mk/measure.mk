@@ -34,9 +34,8 @@ bench-redis: build ## compare redis-benchmark with the load generator in alterna
 	targets=$$($(BIN) cluster status --dir "$$dir" | awk '$$1 ~ /^[0-9]+$$/ { printf "%s%s", sep, $$(NF-2); sep = "," }') && \
 	$(GO) test ./loadgen/resp -run '^$$' -bench '^BenchmarkBesideRedisBenchmark$$' -benchtime=1x -redis-targets "$$targets"
 
-bench-versus-quorum: build build-peers ## compare write throughput with etcd and with Redis (WAITAOF and WAIT), in interleaved slices (7 minutes, on an idle Linux host)
-	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestVersusQuorum$$' -timeout 0 ./internal/harness/testbed \
-		-builds $(CURDIR)/$(BIN) -peers $(CURDIR)/bin/raftmark-peers $(ARGS)
+bench-versus-quorum: build ## compare write throughput with etcd and with Redis (WAITAOF), in interleaved slices (5 minutes, on Linux); ARGS='--set confirm=wait' uses WAIT
+	$(BIN) bench capacity --system raftmark,redis,etcd --set round_trips=2 -c 1,64 --budget 5m $(ARGS)
 
 bench-versus-redis: build ## run redis-benchmark in interleaved slices against raftmark and a Redis primary with two replicas (4 minutes, on an idle Linux host); ALSO=path adds another build
 	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./internal/harness/testbed \

@@ -108,6 +108,13 @@ func samplesByMetric(r *result.Result, a result.Arm) map[string][]float64 {
 				samples[name] = rates[len(rates)/2:][:1]
 			}
 		}
+		for i, row := range r.Saturation {
+			if row.Arm == a.Name && row.Outcome == result.OutcomeMissed {
+				samples[fmt.Sprint("carried/", i)] = []float64{row.AchievedPerS}
+				samples[fmt.Sprint("missed p99/", i)] = []float64{row.P99Us}
+				samples[fmt.Sprint("missed after/", i)] = []float64{float64(row.ToUs - row.FromUs)}
+			}
+		}
 		if len(s.Shares) > 0 {
 			add(map[string]*float64{"p50": s.Shares[0].P50Us.Median})
 		}
@@ -147,12 +154,13 @@ var (
 	// phrase, # stands for the quantity itself.
 	ratePhrases = map[string]string{
 		"sustain": "knee", "next rate": "next", "burst of": "burst", "at #": "offered", "of the #": "offered",
-		"commits": "throughput", "throughput": "throughput", "achieves": "throughput",
+		"commits": "throughput", "throughput": "throughput", "achieves": "throughput", "carried": "carried",
+		"serves": "throughput",
 	}
 	durationPhrases = map[string]string{
 		"p50": "p50", "p99": "p99", "within #": "limit", "for #": "confirm", "burst of #": "hold", "outage": "outage",
 		"longest outage in": "longest", "same measurement": "control", "peak latency": "peak", "rtt #": "round trip",
-		"recovery time": "recovery", "with a #": "round trip",
+		"recovery time": "recovery", "with a #": "round trip", "a p99 of #": "missed p99", "during #": "missed after",
 	}
 )
 
@@ -165,7 +173,8 @@ func parseNumber(text string) float64 {
 func roundsTo(x float64, text, metric string, lowerBound bool) bool {
 	_, decimals, _ := strings.Cut(text, ".")
 	shown, step := parseNumber(text), math.Pow10(-len(decimals))
-	if twoDigitStep := math.Pow10(len(strconv.Itoa(int(shown))) - 2); metric == "throughput" || lowerBound {
+	if twoDigitStep := math.Pow10(len(strconv.Itoa(int(shown))) - 2); metric == "throughput" ||
+		metric == "carried" || lowerBound {
 		if math.Mod(shown, twoDigitStep) == 0 {
 			step = max(step, twoDigitStep)
 		}
@@ -302,8 +311,8 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 			"closed":     reporttest.Matrix{Axes: axes, Runs: 3 + seed, Noise: noise}.Write,
 			"open":       reporttest.Matrix{Axes: axes, Runs: 3 + seed, Noise: noise, Offered: float64(rate)}.Write,
 			"overview": func(dir string) error {
-				// The overview report reads Arm.Closed, which should be the median run, but reporttest.Matrix stores the last run
-				// there. With negligible noise, the two runs are equal.
+				// The overview report reads Arm.Closed, which should be the median run, but reporttest.Matrix stores the last
+				// run there. With negligible noise, the two runs are equal.
 				partDir, partAxes := filepath.Join(dir, "..", "a-"+overview.Batching), append(axes[:2:2], "rtt=0,10ms")
 				return errors.Join(reporttest.Overview{Search: search, Loaded: configure, Released: true}.Write(dir),
 					os.RemoveAll(partDir), reporttest.Matrix{Axes: partAxes, Runs: 3, Noise: 1e-9}.Write(partDir))

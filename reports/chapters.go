@@ -1,8 +1,8 @@
 package reports
 
 import (
+	"github.com/raftmark/raftmark/reports/internal/chapter/closedloop"
 	"github.com/raftmark/raftmark/reports/internal/chapter/elections"
-	"github.com/raftmark/raftmark/reports/internal/chapter/inproc"
 	"github.com/raftmark/raftmark/reports/internal/chapter/operational"
 	"github.com/raftmark/raftmark/reports/internal/chapter/safety"
 	"github.com/raftmark/raftmark/reports/internal/chapter/saturation"
@@ -26,8 +26,8 @@ func chapterOf(s *model.Study) (layout.Chapter, error) {
 		return saturation.Chapter(s)
 	case operational.Is(s):
 		return operational.Chapter(s)
-	case inproc.Is(s):
-		return inproc.Chapter(s)
+	case closedloop.Is(s):
+		return closedloop.Chapter(s)
 	default:
 		return trials.Chapter(s)
 	}

@@ -5,6 +5,8 @@ import (
 	"os"
 	"runtime"
 	"runtime/metrics"
+	"syscall"
+	"time"
 
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/transport/quic"
@@ -61,4 +63,11 @@ func RuntimeOf(transport replica.Transport) *RuntimeStatus {
 		}
 	}
 	return s
+}
+
+// processCPU returns the user and system time of this process, or 0 if it is unknown.
+func processCPU() time.Duration {
+	var usage syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage) // usage stays zero
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }

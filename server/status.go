@@ -24,7 +24,9 @@ type Status struct {
 	// Adoptions counts how often the node accepted a copied data directory; see [Config.AdoptCopiedFolder].
 	Adoptions uint64 `json:"adoptions,omitempty"`
 	UptimeNs  int64  `json:"uptime_ns"`
-	DataDir   string `json:"data_dir"`
+	// CPUNs is the CPU time of the node's process. Nodes of earlier releases omit it.
+	CPUNs   int64  `json:"cpu_ns,omitempty"`
+	DataDir string `json:"data_dir"`
 	// Ready reports whether the node can count toward a quorum if another node stops: it has caught up with a leader,
 	// or is a leader that can serve clients.
 	Ready bool `json:"ready"`
@@ -111,6 +113,7 @@ func (n *Node) Status() Status {
 		Cluster: n.config.Cluster, ClusterID: n.ClusterID(), LeaseDisputes: n.settingsCheck.leaseDisputes(),
 		Node: n.config.Node, PID: n.pid, Version: n.version, Incarnation: n.incarnation,
 		Adoptions: n.adoptions,
+		CPUNs:     processCPU().Nanoseconds(),
 		UptimeNs:  time.Since(n.started).Nanoseconds(), DataDir: n.config.DataDir, Reads: n.config.Reads,
 		Listen: Peer{Peer: n.config.PeerListen, Client: n.ClientAddr(), Admin: n.AdminAddr()},
 		Raft: Raft{

@@ -4,7 +4,8 @@ import (
 	"github.com/raftmark/raftmark/internal/metric"
 )
 
-// ClosedPoint is the result of an in-process, closed-loop benchmark at one concurrency and payload size.
+// ClosedPoint is the result of a closed loop at one concurrency and payload size. Through the client port, a proposer
+// is a client, CPUUsPerOp covers the nodes and is 0 if they cannot be observed, and AllocsPerOp is 0.
 type ClosedPoint struct {
 	Proposers    int      `json:"proposers"`        // concurrent proposers
 	Batch        int      `json:"batch,omitempty"`  // commands per proposal; omitted if 1
@@ -18,6 +19,12 @@ type ClosedPoint struct {
 	AllocsPerOp  float64  `json:"allocs_per_op"`     // process-wide heap allocations
 	Failed       int64    `json:"failed,omitempty"`  // failed proposals, including the warm-up
 	Failure      string   `json:"failure,omitempty"` // the first error
+	// GeneratorCPUUsPerOp is the CPU time of the load generator, if the nodes are other processes.
+	GeneratorCPUUsPerOp float64 `json:"generator_cpu_us_per_op,omitempty"`
+	// Unsent is the share of the time for which a client had no operation on its way, because of the load generator.
+	Unsent float64 `json:"unsent,omitempty"`
+	// Background is the share of the measured time that was added for the nodes' work after their turns.
+	Background float64 `json:"background,omitempty"`
 	// Disturbed is set if other processes kept the host busy. PerS is then a lower bound, and times are upper bounds.
 	Disturbed bool `json:"disturbed,omitempty"`
 	// Why is a human-readable reason if the measurement is invalid. If N is 0, nothing was committed.

@@ -22,7 +22,8 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 	flags.StringVarP(&f.rate, "rate", "r", "", "offered rate, such as 5000/s")
 	flags.StringVarP(&f.duration, "duration", "d", "",
 		"measured time: the steady phase, a safety search, or each point of a closed loop or a saturation search")
-	flags.IntSliceVarP(&f.clients, "clients", "c", nil, "concurrency levels of a closed loop, such as 1,64,256")
+	flags.IntSliceVarP(&f.clients, "clients", "c", nil,
+		"concurrency levels of a closed loop, such as 1,64,256; turns an open loop into a closed one")
 	flags.StringVarP(&f.warmup, "warmup", "w", "", "time under load before the measurement starts")
 	flags.StringVar(&f.payload, "payload", "", "size of each written value, such as 256B")
 	flags.IntVar(&f.runs, "runs", 0, "runs per arm, each on a fresh cluster")
@@ -153,12 +154,8 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 		}
 	}
 	faults = append(faults, f.overrideTimes(cmd, s)...)
-	if given("clients") && s.Exchange != nil {
-		s.Exchange.InFlight = f.clients
-	} else if given("clients") && s.Closed == nil {
-		faults = append(faults, errors.New("--clients: must be left out: the scenario is an open loop; use --rate"))
-	} else if given("clients") {
-		s.Closed.Proposers = f.clients
+	if given("clients") {
+		faults = append(faults, f.overrideClients(s))
 	}
 	if given("profile") {
 		if err := s.UseProfile(f.profile); err != nil {
@@ -188,6 +185,35 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 	}
 	faults = append(faults, f.overrideAxes(s)...)
 	return errors.Join(append(f.unused(cmd, s, own), faults...)...)
+}
+
+// overrideClients applies --clients. It turns an open loop at a constant rate into a closed one.
+func (f *benchFlags) overrideClients(s *bench.Scenario) error {
+	switch {
+	case s.Exchange != nil:
+		s.Exchange.InFlight = f.clients
+	case s.Closed != nil:
+		s.Closed.Proposers = f.clients
+	case s.Capacity != nil:
+		s.Capacity.Clients = f.clients
+	case s.Saturation != nil || s.Course != nil || s.Safety != nil || len(s.Load.Steps) > 0 || s.Load.RampTo > 0:
+		return errors.New("--clients: must be left out: the scenario is an open loop without one steady rate; " +
+			"for a closed loop, use the scenario capacity")
+	default:
+		note := s.Name + ": --clients replaces the open loop with a closed one"
+		if removeFaults(s) == nil {
+			note += ", which has no fault trials"
+		}
+		f.notes = append(f.notes, note)
+		usual := bench.DefaultScenario()
+		s.Load.Rate, s.Load.Schedule, s.Load.MaxInflight = usual.Load.Rate, usual.Load.Schedule, usual.Load.MaxInflight
+		s.Load.LagTolerance, s.Description = 0, ""
+		for _, axis := range []string{"rate", "schedule", "max_inflight"} {
+			delete(s.Axes, axis)
+		}
+		s.Capacity = &bench.Capacity{Clients: f.clients}
+	}
+	return nil
 }
 
 // removeFaults applies --no-faults.

@@ -24,6 +24,10 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 		{"bench transport --timeout 1s", "--timeout: must be left out: the scenario measures transports alone"},
 		{"bench closed -r 500/s", "--rate: must be left out: the scenario is a closed loop"},
 		{"bench closed -L read_share=0,0.5", "-L read_share=0,0.5: must be left out: the scenario is a closed loop"},
+		{"bench capacity -r 500/s", "--rate: must be left out: the scenario is a closed loop"},
+		{"bench quick -c 8 -r 500/s", "--rate: must be left out: the scenario is a closed loop"},
+		{"bench saturation -c 8", "--clients: must be left out"},
+		{"bench capacity -c 8,0", "capacity.clients[1] is 0: must be 1 to 65536"},
 		{"bench saturation --rate 500/s", "--rate: must be left out: the scenario searches for the knee"},
 		{"bench quick -L batch=1,64", "-L batch=1,64: must be left out: only a closed loop proposes in batches"},
 		{"bench saturation -L nodes=1 -L transport=tcp,quic", "-L transport=tcp,quic: must be left out"},
@@ -51,6 +55,24 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 			t.Errorf("%s: got exit code %d and error %q, want exit code 2 and an error that contains %q", c.args, got,
 				stderr.String(), c.substr)
 		}
+	}
+}
+
+func TestClientsFlagSelectsClosedLoopInEveryPlacement(t *testing.T) {
+	race.SkipSequential(t)
+	for _, args := range []string{"quick", "mixed --no-faults", "capacity --system raftmark"} {
+		var stdout, stderr bytes.Buffer
+		if got := run(t.Context(), strings.Fields("bench --dry-run -c 2,8 "+args), &stdout, &stderr); got != 0 ||
+			strings.Contains(stderr.String(), "no effect") {
+			t.Errorf("%s: got exit code %d and the output %q, want 0 and no ignored key", args, got, stderr.String())
+		}
+	}
+	s, err := bench.LoadScenario("capacity")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if on := bench.OnService(s, 3); on.Validate() != nil || on.Capacity == nil {
+		t.Errorf("on a service: got the section %v and the error %v", on.Capacity, on.Validate())
 	}
 }
 

@@ -24,7 +24,7 @@ import (
 
 const overviewDescription = "Commit latency, throughput, batching and pipelining, and failover, on one page."
 
-// overviewCommand implements raftmark bench overview, which runs five scenarios. Each scenario is called a part.
+// overviewCommand implements raftmark bench overview, which runs six scenarios. Each scenario is called a part.
 type overviewCommand struct {
 	benchFlags
 	measure func(context.Context, bench.Options) (bench.Outcome, error)
@@ -35,10 +35,10 @@ func newOverviewCommand(measure func(context.Context, bench.Options) (bench.Outc
 	cmd := &cobra.Command{
 		Use:   overview.Name + " [FILE.yaml ...]",
 		Short: "Measure commit latency, throughput, batching and pipelining, and failover, and show them on one page",
-		Long: `Run short versions of five built-in scenarios, and answer four questions on one page:
+		Long: `Run short versions of six built-in scenarios, and answer four questions on one page:
 
   How long does a commit take?          latency
-  How much does it sustain?             throughput
+  How much does it sustain?             capacity (the peak), and throughput (the rate that lasts)
   What do batching and pipelining buy?  batching-pipelining
   What does a leader failure cost?      standard, and failover-loaded at 70% of the sustained rate
 

@@ -23,7 +23,7 @@ import (
 // which scenarios run and the exit code. In the event "no knee", the search for the maximum sustainable throughput (the
 // knee) finds none.
 func TestOverviewRunsItsParts(t *testing.T) {
-	const allScenarios = "latency batching-pipelining standard throughput failover-loaded@14000/s"
+	const allScenarios = "latency batching-pipelining standard capacity throughput failover-loaded@14000/s"
 	for _, c := range []struct {
 		affectedPart, event, wantScenarios string
 		code                               exit.Code
@@ -37,7 +37,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 		{overview.Loaded, "overload", allScenarios, exit.OK},
 		{overview.Loaded, "invalid", allScenarios, exit.Invalid},
 		{overview.Batching, "error", allScenarios, exit.RunError},
-		{overview.Throughput, "no knee", "latency batching-pipelining standard throughput", exit.Invalid},
+		{overview.Throughput, "no knee", "latency batching-pipelining standard capacity throughput", exit.Invalid},
 		{overview.Batching, "interrupt", "latency batching-pipelining", exit.Interrupted},
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -87,7 +87,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 }
 
 func TestOverviewDryRunAndUsageErrors(t *testing.T) {
-	wantRun(t, 0, "overview: 5 parts, expected duration 4m", "bench", "overview", "--dry-run")
+	wantRun(t, 0, "overview: 6 parts, expected duration 5m", "bench", "overview", "--dry-run")
 	wantRun(t, 2, `name "quick": must be the part that it replaces`, "bench", "overview", "--dry-run", "quick")
 	wantRun(t, 2, "its parts are latency, batching-pipelining", "list", "scenarios", "overview")
 	wantRun(t, 2, "-L log=pebble,mem: must have one value", "bench", "overview", "--dry-run", "-L", "log=pebble,mem")
@@ -100,7 +100,7 @@ func TestOverviewSettingAppliesToPartsThatDoNotVaryIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, s := range all {
-		varies := s.Name == overview.Latency || s.Name == overview.Standard
+		varies := s.Name == overview.Latency || s.Name == overview.Standard || s.Name == overview.Capacity
 		if s.Log != "segments" || varies != (len(s.Axes["transport"]) > 1) || !varies && s.Transport != "quic" {
 			t.Errorf("%s: got log %s, transport %s and axes %v", s.Name, s.Log, s.Transport, s.Axes)
 		}

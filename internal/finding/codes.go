@@ -40,6 +40,7 @@ const (
 	OnlyBounds               = "only-bounds"
 	HostBusy                 = "host-busy"
 	ConcurrencyLimit         = "concurrency-limit"
+	GeneratorLimit           = "generator-limit"
 	LateSends                = "late-sends"
 	GeneratorPaused          = "generator-paused"
 	ClockStep                = "clock-step"

@@ -144,6 +144,12 @@ func field(name, path, benchfmt, csv, ci string) Field {
 	return Field{Metric: Named(name), Path: path, Benchfmt: benchfmt, CSV: csv, CI: ci}
 }
 
+// optional returns a field whose value 0 means that it was not measured.
+func optional(f Field) Field {
+	f.Optional = true
+	return f
+}
+
 // Pointer returns the address of the struct field in *record: a *float64, a **float64 or a *result.Quantiles. It
 // returns nil if the record has no such field.
 func (f Field) Pointer(record any) any {

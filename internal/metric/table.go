@@ -118,8 +118,8 @@ var fields = map[Source][]Field{
 		field(Throughput, "PerS", "op/s", "rate", "rate"),
 		field(ServiceP50, "P50Us", "service-p50-sec", "service_p50", "service p50"),
 		field(ServiceP99, "P99Us", "service-p99-sec", "service_p99", "service p99"),
-		field(CPU, "CPUUsPerOp", "cpu-sec/op", "cpu_per_op", "cpu"),
-		field(Allocations, "AllocsPerOp", "allocs/op", "allocs_per_op", "allocations"),
+		optional(field(CPU, "CPUUsPerOp", "cpu-sec/op", "cpu_per_op", "cpu")),
+		optional(field(Allocations, "AllocsPerOp", "allocs/op", "allocs_per_op", "allocations")),
 	},
 	Knee: {
 		field(Throughput, "KneePerS", "op/s", "", ""), // the other exports use the median across runs

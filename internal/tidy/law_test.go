@@ -42,7 +42,7 @@ var (
 	storages   = []string{"storage/..."}
 	// experiments lists the packages that each implement one kind of experiment, as import paths for importRule.Deny.
 	experiments = []string{
-		"./bench/internal/trials", "./bench/internal/operational", "./bench/internal/saturation",
+		"./bench/internal/trials", "./bench/internal/operational", "./bench/internal/saturation", "./bench/internal/capacity",
 		"./bench/internal/inproc", "./bench/internal/transports", "./bench/internal/elections", "./bench/internal/safety",
 	}
 )

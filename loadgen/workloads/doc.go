@@ -8,7 +8,7 @@
 //	description: a session store
 //	mix: {get: 0.5, set: 0.3, incr: 0.1, cas: 0.1}   # shares that add up to 1
 //	keys: 10000
-//	key_dist: zipfian                                # uniform, zipfian, sequential or latest
+//	key_dist: zipfian                                # uniform, zipfian, sequential, hashed or latest
 //	zipf_s: 1.01                                     # exponent for zipfian and latest
 //	hot_share: 0.2                                   # share of operations that go to key 0
 //	preload: true                                    # write every key before the warm-up

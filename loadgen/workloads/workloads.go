@@ -33,7 +33,7 @@ type document struct {
 	Description string   `yaml:"description"`
 	Mix         *mix     `yaml:"mix"`
 	Keys        *int     `yaml:"keys"`
-	KeyDist     *string  `yaml:"key_dist" choice:"uniform,zipfian,sequential"`
+	KeyDist     *string  `yaml:"key_dist" choice:"uniform,zipfian,sequential,hashed"`
 	ZipfS       *float64 `yaml:"zipf_s"`
 	HotShare    float64  `yaml:"hot_share" unit:"share"`
 	Preload     bool     `yaml:"preload"`

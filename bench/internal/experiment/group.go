@@ -23,7 +23,8 @@ import (
 const (
 	nodesPerCPUMax = 12 // an idle node still sends heartbeats
 	nodeBytes      = 256 << 20
-	operationBytes = 400 // in the load generator, until the history is checked
+	fullCacheBytes = 128 << 20 // of a node under a closed loop
+	operationBytes = 400       // in the load generator, until the history is checked
 )
 
 // wholeRuns explains why the arms cannot take turns in slices, or returns "".
@@ -40,7 +41,9 @@ func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
 		}
 		nodes += float64(s.Nodes)
 		bytes += float64(s.Nodes) * (nodeBytes + state)
-		if s.Closed == nil {
+		if s.Capacity != nil {
+			bytes += float64(s.Nodes) * fullCacheBytes
+		} else if s.Closed == nil {
 			bytes += operationBytes * float64(s.Load.Rate) * time.Duration(s.Warmup+s.Steady).Seconds()
 		}
 	}
@@ -187,8 +190,16 @@ func (g *group) run(ctx context.Context, arms []*Arm, number int, run RunFunc) (
 }
 
 // TakeTurns waits for the other runs, and measures the load in turns with theirs. If it returns false, the round was
-// abandoned, and the caller must return [ErrAgain] unless it has found a violation of safety.
+// abandoned, and the caller must return [ErrAgain] unless it has found a violation of safety. If s is nil, the load is
+// measured in one slice.
 func (s *Participant) TakeTurns(l Load) (complete bool, err error) {
+	if s == nil {
+		latency, err := l.WarmUp()
+		if err == nil {
+			_, err = l.Slice(min(max(leadLatencies*latency, leadMin), leadMax), l.Length)
+		}
+		return err == nil, err
+	}
 	g := s.group
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -127,7 +127,7 @@ func (r *Run) judgeNetwork(n result.Network) {
 // steadyElections returns the length of the steady phase and the number of elections in it, which are all spurious.
 func (r *Run) steadyElections() (time.Duration, int) {
 	n := 0
-	spans := []hostwatch.Span{{From: r.SteadyFrom, To: r.SteadyTo}}
+	spans := []hostwatch.Span{r.faultFree()}
 	if r.sliced != nil {
 		spans = r.sliced.slices
 	}

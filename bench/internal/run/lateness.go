@@ -22,7 +22,7 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 	invalid := func(why string) {
 		r.Report(finding.WireLate, finding.Values{"late_ms": p99 / 1000, "limit_ms": limitUs / 1000, finding.Detail: why})
 	}
-	waited := observe.WaitedUs(r.Ops, r.SteadyFrom, r.SteadyTo)
+	waited := observe.WaitedUs(r.Ops, r.faultFree().From, r.faultFree().To)
 	switch {
 	case finding.Material(2*late(.5), rttUs): // this lowers the throughput of a window, however long the latency is
 		invalid("the typical round trip was longer than configured")

@@ -125,6 +125,7 @@ func statusOf(a *server.Status) NodeStatus {
 		dropped: a.EventsDropped, First: uint64(a.Raft.FirstIndex), Last: uint64(a.Raft.LastIndex),
 		SnapshotBytes: a.Metrics.SnapshotBytesReceived,
 		writes:        a.Metrics.Writes,
+		cpu:           time.Duration(a.CPUNs),
 	}
 	if t := a.Transport; t != nil {
 		s.socket = t.Socket
@@ -261,6 +262,7 @@ type NodeStatus struct {
 	SnapshotBytes uint64 // received since the process started
 
 	writes       uint64                  // synced log writes since the process started
+	cpu          time.Duration           // of the process
 	messagesSent uint64                  // to other nodes, of all message types
 	socket       transport.SocketMetrics // zero if the transport has no socket metrics
 	fec          *transport.FECMetrics   // nil without forward error correction

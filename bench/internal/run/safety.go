@@ -36,7 +36,8 @@ func (r *Run) checkSafety(ctx context.Context) (err error) {
 		return r.checkLogs(ctx)
 	}
 	// Compare the logs even if the reads fail, because a divergence may be the cause.
-	if r.Scenario.Saturation != nil { // hashing the large state caches it, and the nodes need no time to catch up
+	if r.Scenario.Saturation != nil || r.Scenario.Capacity != nil {
+		// hashing the large state caches it, and the nodes need no time to catch up
 		return errors.Join(r.checkLogs(ctx), r.checkLoads(ctx))
 	}
 	return errors.Join(r.checkLoads(ctx), r.checkLogs(ctx))

@@ -5,14 +5,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/internal/harness/turns"
 )
 
 const (
@@ -88,8 +91,11 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 	return err
 }
 
-// pids returns the processes of the nodes.
+// pids returns the processes of the nodes, if their CPU time can be read on this host.
 func (r *Run) pids() (pids []int, err error) {
+	if _, observable := turns.CPUTime([]int{os.Getpid()}); !observable || !scenario.PlacementOf(r.Scenario).Local {
+		return nil, nil
+	}
 	switch s := r.Sys.(type) {
 	case *processes:
 		for _, node := range s.Cluster.Nodes() {

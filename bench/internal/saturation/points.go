@@ -45,7 +45,7 @@ type heldPoint struct {
 	attempt  int
 	from, to time.Duration
 
-	keyPrefix string
+	workload  loadgen.Workload
 	ops       observe.Ops
 	readable  []bool         // see noteReadable
 	telemetry *run.Telemetry // nil unless it may be needed for the diagnosis
@@ -243,7 +243,7 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	o.Seed = rand.New(rand.NewPCG(r.Seed, number)).Uint64()
 	// Each attempt has its own keys. They sort after the earlier ones, or a sequential load would cause compactions.
 	o.Workload.KeyPrefix = fmt.Sprintf("%06x.%03d:", loadgen.RunID(r.Seed), number)
-	p.keyPrefix = o.Workload.KeyPrefix
+	p.workload = o.Workload
 	w := &window{length: length, slo: time.Duration(r.Scenario.Saturation.SLOP99), slowMax: math.MaxInt}
 	if r.mayExcuse() || r.Repeatable && p.phase == result.SaturationShare {
 		w.host = r.Host
@@ -258,7 +258,7 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 		recorder = loadgen.Tee(trace, w, keySample{checked})
 	}
 	var target loadgen.Target = r.Target
-	if r.burst != nil && o.Workload.KeyDist == loadgen.KeysSequential {
+	if r.burst != nil && o.Workload.KeyDist.Inserts() {
 		target = wholeState{Target: target, earlier: r.points, seed: o.Seed}
 	}
 	generator, err := loadgen.New(o, target, recorder)
@@ -321,7 +321,7 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 		if !sampled(e.Key) && e.Kind.Writes() && e.Outcome == loadgen.OK {
 			r.Unchecked(1)
 		}
-		if r.Scenario.Load.KeyDist == string(loadgen.KeysSequential) {
+		if p.workload.KeyDist.Inserts() {
 			p.noteReadable(e)
 		}
 	}

@@ -24,12 +24,11 @@ func (t wholeState) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	t.Target.Submit(op, done)
 }
 
-// noteReadable records, by key number, whether later attempts may read the key of e. Sequential keys are numbered like
-// the operations that write them.
+// noteReadable records, by operation, whether later attempts may read the key of e.
 func (p *heldPoint) noteReadable(e *loadgen.Entry) {
 	if e.Kind == loadgen.Set && !sampled(e.Key) {
-		p.readable = append(p.readable, make([]bool, max(0, int(e.Key)+1-len(p.readable)))...)
-		p.readable[e.Key] = true
+		p.readable = append(p.readable, make([]bool, max(0, int(e.Seq)+1-len(p.readable)))...)
+		p.readable[e.Seq] = true
 	}
 }
 
@@ -44,7 +43,7 @@ func (t wholeState) spread(op *loadgen.Op) {
 	for _, p := range t.earlier {
 		for ; at < len(p.readable); at++ {
 			if p.readable[at] {
-				op.Key = []byte(loadgen.Workload{KeyPrefix: p.keyPrefix}.Key(uint64(at)))
+				op.Key = []byte(p.workload.Key(p.workload.Inserted(uint64(at))))
 				return
 			}
 		}

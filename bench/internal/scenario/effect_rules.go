@@ -42,7 +42,7 @@ func (s Scenario) effectRules() (rules []effectRule) {
 		link += ">client_link"
 	}
 	return append(rules, []effectRule{
-		{s.Closed == nil, "only a closed loop proposes in batches, and the scenario is an open loop",
+		{s.Closed == nil, "only a closed loop in one process proposes in batches",
 			"closed.batch>batching"},
 		{!NodeProcesses(s), "it needs a cluster with one process per node", "leader"},
 		{s.Nodes == 1, "the only node is always the leader", "leader"},
@@ -60,8 +60,8 @@ func (s Scenario) effectRules() (rules []effectRule) {
 
 		{s.Load.Schedule == string(loadgen.ScheduleStep), fmt.Sprintf("the rates are in load.steps (%s)", s.Load.Steps),
 			"load.rate"},
-		{s.Load.KeyDist == string(loadgen.KeysSequential),
-			"load.key_dist is sequential, which gives each write a new key, unlike uniform and zipfian", "load.keys>key_dist"},
+		{s.Load.inserts(), "load.key_dist is " + s.Load.KeyDist + ", which gives each write a new key, unlike uniform and " +
+			"zipfian", "load.keys>key_dist"},
 		{s.Load.ReadShare == 1, "load.read_share is 1, so the clients write nothing", "load.payload"},
 		// Lease reads also change election behavior, so that setting has an effect even if the load has no reads.
 		{s.Load.ReadShare == 0 && s.Node["reads"] != server.ReadsLease, "load.read_share is 0, so the load has no reads",
@@ -70,7 +70,8 @@ func (s Scenario) effectRules() (rules []effectRule) {
 		{s.Log == server.StorageMem, "log mem has no disk", "sync>durability disk_stall_max"},
 		{s.Raft.SnapshotLogBytes == -1, "raft.snapshot_log_bytes is -1, which turns snapshots off",
 			"raft.snapshot_log_entries>snapshot_log_bytes"},
-		// Even with snapshots off, a node compacts a log that nears log_bytes_max, so these keys matter if that limit is set.
+		// Even with snapshots off, a node compacts a log that nears log_bytes_max, so these keys matter if that limit is
+		// set.
 		{s.Raft.SnapshotLogBytes == -1 && s.Node["log_bytes_max"] == "",
 			"raft.snapshot_log_bytes is -1, which turns snapshots off unless node.log_bytes_max forces one",
 			"raft.snapshot_keep_entries raft.snapshot_chunk_bytes raft.snapshot_inflight_bytes"},

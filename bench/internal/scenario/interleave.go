@@ -21,7 +21,7 @@ func Paired(s Scenario) bool { return s.Budget > 0 || WantsSlices(s) }
 func NeedsWholeRuns(s Scenario) string {
 	tasks, _ := product.ParseTasks(s.Load.Maintenance)
 	switch section := KindOf(s).Section; {
-	case section != "" && section != SectionClosed:
+	case section != "" && section != SectionClosed && section != SectionCapacity:
 		return "the scenario has a " + section + " section"
 	case len(s.Faults) > 0 || s.Stops != nil:
 		return "the scenario has faults; --no-faults removes them"

@@ -7,6 +7,7 @@ import (
 
 // The sections of a scenario file that select a kind of experiment. Without one, the scenario runs fault trials.
 const (
+	SectionCapacity   = "capacity"
 	SectionClosed     = "closed"
 	SectionCourse     = "course"
 	SectionExchange   = "exchange"
@@ -48,7 +49,7 @@ func KindOf(s Scenario) Kind {
 
 // sectionKinds returns all kinds that have a section.
 func sectionKinds() []Kind {
-	return []Kind{closedKind(), courseKind(), exchangeKind(), saturationKind(), safetyKind()}
+	return []Kind{closedKind(), courseKind(), exchangeKind(), saturationKind(), safetyKind(), capacityKind()}
 }
 
 // selectedKinds returns the kinds whose section is set. A valid scenario has at most one.

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Load configures the open-loop client load.
+// Load configures the client load.
 type Load struct {
 	Rate         Rate     `yaml:"rate"`
 	Schedule     string   `yaml:"schedule" choice:"poisson,const,step,ramp"`
@@ -20,7 +21,7 @@ type Load struct {
 	Spacing      string   `yaml:"spacing,omitempty" choice:"poisson,const"`
 	Payload      Size     `yaml:"payload"`
 	Keys         int      `yaml:"keys"`
-	KeyDist      string   `yaml:"key_dist" choice:"uniform,zipfian,sequential"`
+	KeyDist      string   `yaml:"key_dist" choice:"uniform,zipfian,sequential,hashed"`
 	ReadShare    float64  `yaml:"read_share" unit:"share"`
 	MaxInflight  int      `yaml:"max_inflight"`
 	Timeout      Duration `yaml:"timeout"`
@@ -69,6 +70,9 @@ func Moves(l Load) bool {
 	return l.Schedule == string(loadgen.ScheduleStep) || l.Schedule == string(loadgen.ScheduleRamp)
 }
 
+// inserts reports whether every write uses a new key.
+func (l Load) inserts() bool { return loadgen.KeyDist(l.KeyDist).Inserts() }
+
 // operations estimates the number of operations in a warm-up and a steady phase.
 func (l Load) operations(warmup, steady time.Duration) float64 {
 	return loadgen.Options{
@@ -89,6 +93,10 @@ func LoadOptions(s Scenario) loadgen.Options {
 	}
 	if s.Safety != nil {
 		o.Workload.CASShare, o.Workload.InsertShare = s.Safety.CASShare, safetyInsertShare
+	}
+	if s.Capacity != nil {
+		o.Closed, o.Clients, o.Warmup = true, slices.Max(s.Capacity.Clients), 0
+		return o
 	}
 	o.Rate, o.Schedule = float64(l.Rate), loadgen.ScheduleKind(l.Schedule)
 	if !Moves(l) {
@@ -114,7 +122,7 @@ func (s Scenario) validateLoad(f *fieldErrors) {
 	f.need(l.Payload >= payloadBytesMin && l.Payload <= payloadBytesMax, "load.payload", l.Payload,
 		"%dB to %dB", payloadBytesMin, payloadBytesMax)
 	f.need(l.Keys >= 1 && l.Keys <= keysMax, "load.keys", l.Keys, "1 to %d", keysMax)
-	f.oneOf("load.key_dist", l.KeyDist, "uniform", "zipfian", "sequential")
+	f.oneOf("load.key_dist", l.KeyDist, "uniform", "zipfian", "sequential", "hashed")
 	f.need(l.ReadShare >= 0 && l.ReadShare <= 1, "load.read_share", l.ReadShare, "0 to 1")
 	f.need(l.MaxInflight >= 1 && l.MaxInflight <= inflightMax, "load.max_inflight", l.MaxInflight,
 		"1 to %d", inflightMax)
@@ -128,8 +136,9 @@ func (s Scenario) validateLoad(f *fieldErrors) {
 func (s Scenario) validateState(f *fieldErrors) {
 	l := s.Load
 	if l.Preload {
-		f.need(HasSteady(s) && s.Safety == nil, "load.preload", true, "left out with a %s section", KindOf(s).Section)
-		f.need(l.KeyDist != string(loadgen.KeysSequential), "load.key_dist", quoted(l.KeyDist),
+		f.need(HasSteady(s) && s.Safety == nil || s.Capacity != nil, "load.preload", true, "left out with a %s section",
+			KindOf(s).Section)
+		f.need(!l.inserts(), "load.key_dist", quoted(l.KeyDist),
 			"uniform or zipfian with load.preload")
 		f.need(l.Keys <= preloadKeysMax, "load.keys", l.Keys, "at most %d with load.preload", preloadKeysMax)
 	}

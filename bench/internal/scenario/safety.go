@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/fault"
-	"github.com/raftmark/raftmark/loadgen"
 )
 
 // safetyInsertShare is the share of SETs that go to write-once keys. On a contended key, the next write hides a loss.
@@ -57,7 +56,7 @@ func (s Scenario) validateSafety(f *fieldErrors) {
 		"above 0 and below 1 in a safety search")
 	f.need(c.CASShare == 0 || c.CASShare > 0 && c.CASShare+s.Load.ReadShare < 1, "safety.cas_share", c.CASShare,
 		"0 or more, and below 1 minus load.read_share (%v)", s.Load.ReadShare)
-	f.need(s.Load.KeyDist != string(loadgen.KeysSequential), "load.key_dist", quoted(s.Load.KeyDist),
+	f.need(!s.Load.inserts(), "load.key_dist", quoted(s.Load.KeyDist),
 		"uniform or zipfian in a safety search, whose clients must contend for keys")
 	f.need(s.Machine != "null", "machine", quoted(s.Machine), "pebble or mem in a safety search")
 	f.need(len(s.Faults) > 0, "faults", "empty", "a list of one or more faults in a safety search")

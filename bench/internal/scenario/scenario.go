@@ -69,6 +69,7 @@ type Scenario struct {
 	System        string              `yaml:"system,omitempty"`
 	Vars          map[string]string   `yaml:"vars,omitempty"`
 	Routing       string              `yaml:"routing,omitempty" choice:"leader,follower,all"`
+	Capacity      *Capacity           `yaml:"capacity,omitempty"`
 	Closed        *Closed             `yaml:"closed,omitempty"`
 	Open          *Open               `yaml:"open,omitempty"`
 	Stops         *Stops              `yaml:"stops,omitempty"`
@@ -121,6 +122,7 @@ func (s Scenario) Clone() Scenario {
 	s.Load.Steps = slices.Clone(s.Load.Steps)
 	s.Closed, s.Open, s.Stops, s.Course = s.Closed.clone(), s.Open.clone(), copyOf(s.Stops), copyOf(s.Course)
 	s.Exchange = s.Exchange.clone()
+	s.Capacity = s.Capacity.clone()
 	s.Saturation, s.Safety = s.Saturation.clone(), copyOf(s.Safety)
 	s.Node, s.Vars = maps.Clone(s.Node), maps.Clone(s.Vars)
 	axes := maps.Clone(s.Axes)

@@ -28,7 +28,7 @@ func OnService(s Scenario, servers int) Scenario {
 	on.Interleave = s.Interleave
 	on.Trial.Recover = max(on.Trial.Recover, serviceRecover)
 	on.Closed, on.Course, on.Exchange, on.Saturation = s.Closed, s.Course, s.Exchange, s.Saturation // see Validate
-	on.Safety = s.Safety
+	on.Safety, on.Capacity = s.Safety, s.Capacity
 	maps.DeleteFunc(on.Axes, func(key string, _ []string) bool { return !ofClients(key) })
 	return on
 }
@@ -49,7 +49,7 @@ func (s Scenario) validateService(f *fieldErrors) {
 	}
 	const bound = "left out with placement " + PlacementService
 	for _, kind := range s.selectedKinds() {
-		f.need(false, kind.Section, "set", bound+", which supports only a load and faults")
+		f.need(PlacementOf(s).applies(kind.Section), kind.Section, "set", bound+", which supports only a load and faults")
 	}
 	mine, usual := plain(s), plain(Default())
 	for _, key := range slices.Sorted(maps.Keys(mine)) {

@@ -11,6 +11,7 @@ const (
 	shortWarmup, shortSteady   = Duration(time.Second), Duration(4 * time.Second)
 	slicedWarmup, slicedSteady = Duration(300 * time.Millisecond), Duration(2 * time.Second) // on loopback
 	pointWarmup, pointLength   = Duration(300 * time.Millisecond), Duration(700 * time.Millisecond)
+	levelWarmup, levelLength   = Duration(200 * time.Millisecond), Duration(2 * time.Second) // per number of clients
 	shortOperations            = 1200
 )
 
@@ -20,6 +21,8 @@ func (s *Scenario) UseShortRuns() bool {
 	switch {
 	case s.Closed != nil:
 		s.Closed.Warmup, s.Closed.Duration = min(s.Closed.Warmup, pointWarmup), min(s.Closed.Duration, pointLength)
+	case s.Capacity != nil:
+		s.Warmup, s.Steady = min(s.Warmup, levelWarmup), min(s.Steady, levelLength)
 	case KindOf(*s).Section == "" && s.Load.Rate > 0 && !Moves(s.Load) && s.Axes["rate"] == nil:
 		enough := time.Duration(min(shortOperations/float64(s.Load.Rate), 600)) * time.Second
 		warmup, steady := shortWarmup, shortSteady
@@ -37,7 +40,9 @@ func (s *Scenario) UseShortRuns() bool {
 func (s Scenario) inShortSlices() bool {
 	arms, err := expand(s)
 	return err == nil && WantsSlices(s) && !slices.ContainsFunc(arms, func(arm Arm) bool {
-		a := arm.Scenario
-		return NeedsWholeRuns(a) != "" || InLab(a) || !a.Link.IsZero()
+		return NeedsWholeRuns(arm.Scenario) != "" || HasLinks(arm.Scenario)
 	})
 }
+
+// HasLinks reports whether an arm has emulated links.
+func HasLinks(s Scenario) bool { return InLab(s) || !s.Link.IsZero() }

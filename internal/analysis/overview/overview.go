@@ -17,7 +17,8 @@ const Name = "overview"
 
 // The parts of an overview, which are the benchmarks that it summarizes. Each is named after its built-in scenario.
 const (
-	Latency    = "latency" // absent from the overviews of earlier releases
+	Latency    = "latency"  // absent from the overviews of earlier releases
+	Capacity   = "capacity" // likewise
 	Standard   = "standard"
 	Throughput = "throughput"
 	Batching   = "batching-pipelining"
@@ -33,7 +34,7 @@ const (
 )
 
 // Parts returns the parts in the order in which they run.
-func Parts() []string { return []string{Latency, Batching, Standard, Throughput, Loaded} }
+func Parts() []string { return []string{Latency, Batching, Standard, Capacity, Throughput, Loaded} }
 
 const (
 	indexFile = "overview.json"
@@ -49,7 +50,9 @@ type Index struct {
 
 // Listed returns the parts that the overview consists of.
 func (x Index) Listed() []string {
-	return slices.DeleteFunc(Parts(), func(part string) bool { return part == Latency && x.Parts[part] == "" })
+	return slices.DeleteFunc(Parts(), func(part string) bool {
+		return (part == Latency || part == Capacity) && x.Parts[part] == ""
+	})
 }
 
 // Is reports whether dir is an overview directory. A result directory never is, even if the user has put a file named

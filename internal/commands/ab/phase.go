@@ -34,7 +34,7 @@ type load struct {
 func (r *runner) concurrentLoad() *load {
 	o := loadgen.Options{Closed: true, Clients: r.Clients, Timeout: r.Timeout, Workload: r.Workload}
 	o.Workload.Preload = false // done once, when the cluster starts
-	if o.Workload.KeyDist != loadgen.KeysSequential {
+	if d := o.Workload.KeyDist; d != loadgen.KeysSequential && d != loadgen.KeysHashed {
 		o.Workload.KeyPrefix = "ab:" // share keys across seeds, so that reads find data
 	}
 	return &load{Options: o, turn: r.Turn}

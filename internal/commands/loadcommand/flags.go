@@ -63,7 +63,7 @@ func (f *loadFlags) bind(cmd *cobra.Command) {
 		"size of written values: 128B, 64B..4KiB, lognormal(256B,1.2,64KiB) or 128B:9,4KiB:1")
 	flags.IntVar(&f.load.Workload.Keys, "keys", 10_000, "number of keys")
 	flags.StringVar(&f.keyDist, "key-dist", string(loadgen.KeysUniform),
-		"key distribution: uniform, zipfian, sequential or latest")
+		"key distribution: uniform, zipfian, sequential, hashed or latest")
 	flags.Var((*quantity.ShareFlag)(&f.load.Workload.HotShare), "hot-share",
 		"share of operations that go to one key, such as 0.1 or 10%")
 	flags.Var((*quantity.ShareFlag)(&f.load.Workload.ReadShare), "read-share", "share of reads, such as 0.5 or 50%")

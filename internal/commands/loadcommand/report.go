@@ -157,8 +157,10 @@ func (r Report) head(b *strings.Builder) {
 	}
 	w := o.Workload
 	keys := fmt.Sprintf("%d keys %s", w.Keys, w.KeyDist)
-	if w.KeyDist == loadgen.KeysSequential || w.KeyDist == loadgen.KeysLatest {
-		keys = "a new key per write"
+	if w.KeyDist == loadgen.KeysHashed {
+		keys = "a new key per write, scattered"
+	} else if w.KeyDist.Inserts() {
+		keys = "a new key per write, ascending"
 	}
 	if w.HotShare > 0 {
 		keys += fmt.Sprintf(" with %.4g %% on one", 100*w.HotShare)

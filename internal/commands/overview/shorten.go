@@ -21,6 +21,12 @@ func Shorten(s *bench.Scenario) {
 		if s.Saturation != nil {
 			s.Saturation.TimeMax = bench.Duration(100 * time.Second)
 		}
+	case overview.Capacity:
+		s.Description = "Peak throughput of TCP, TLS and QUIC on a small state, in a closed loop and in interleaved slices."
+		s.Axes = map[string][]string{"transport": {"tcp", "tls", "quic"}}
+		s.Capacity.Clients = []int{256}
+		s.Runs, s.Interleave = 5, "slices"
+		s.Warmup, s.Steady = bench.Duration(100*time.Millisecond), bench.Duration(time.Second)
 	case overview.Batching:
 		s.Description = "Throughput, and latency at a fixed rate, with and without batching and pipelining. Three nodes " +
 			"run in one process."

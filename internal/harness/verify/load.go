@@ -71,7 +71,9 @@ func (l *Load) eachPart(t *loadgen.Trace, depth uint64, skipped *Skipped, f func
 		hot, rest = l.hotKeys(t)
 	}
 	n, together := min(rest/l.partOps+1, partsMax-len(hot)), uint64(1)
-	if depth < 2 && (w.KeyDist == loadgen.KeysSequential || w.KeyDist == loadgen.KeysLatest || w.Keys >= manyKeys) {
+	if depth < 2 && w.KeyDist == loadgen.KeysHashed {
+		together = neighbors * (loadgen.HashedKeys / uint64(l.Trace.Len()))
+	} else if depth < 2 && (w.KeyDist.Inserts() || w.Keys >= manyKeys) {
 		together = neighbors
 	}
 	var hash rand.PCG

@@ -37,7 +37,7 @@ func Add(s *model.Study, c *layout.Chapter) error {
 	if len(all) > 0 {
 		c.Diagnosis = summary(s, all)
 		c.Sections = withSection(c.Sections, section(all))
-	} else if !c.NoCluster {
+	} else if !c.NoCluster && s.Setting("capacity.clients") == "" { // a closed loop causes its own latency
 		c.Diagnosis = "The causes of the latency are not diagnosed, because the result has no telemetry of writes."
 	}
 	return nil

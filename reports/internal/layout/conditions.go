@@ -18,8 +18,7 @@ import (
 // were set explicitly.
 var defaults = map[string]string{
 	"heartbeat": "50ms", "election.min": "150ms", "election.max": "300ms", "disk_stall_max": "1s", "disk_delay": "20ms",
-	"tracing": "on", "load.schedule": "poisson", "load.keys": "10000", "load.key_dist": "uniform",
-	"load.max_inflight": "8192", "load.timeout": "10s",
+	"tracing": "on", "load.schedule": "poisson", "load.max_inflight": "8192", "load.timeout": "10s",
 }
 
 // described lists the settings and setting groups that are never reported as non-default. They either have their own
@@ -29,7 +28,7 @@ var described = []string{
 	"warmup", "steady", "faults", "trial", "require_stable", "version",
 	"placement", "nodes", "transport", "log", "sync", "machine", "system", "settings", "vars", "routing",
 	"load.rate", "load.payload", "load.read_share", "closed", "open", "stops", "course", "exchange", "saturation",
-	"safety",
+	"safety", "capacity", "load.key_dist", "load.keys",
 }
 
 // Conditions returns the setup of an experiment.
@@ -62,8 +61,8 @@ func Conditions(s *model.Study, c Chapter) []page.Fact {
 
 // blindSpots states how much the linearizability check of a performance experiment could see.
 func blindSpots(s *model.Study) string {
-	all := func(key, value string) bool {
-		return !slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.Settings()[key] != value })
+	all := func(key string, values ...string) bool {
+		return !slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return !slices.Contains(values, a.Settings()[key]) })
 	}
 	const instead = " (see raftmark bench safety)"
 	if all("load.read_share", "0") {
@@ -73,7 +72,7 @@ func blindSpots(s *model.Study) string {
 	if !slices.ContainsFunc(s.Manifest.Systems, func(o result.System) bool { return o.Routing != "leader" }) {
 		text = "clients follow the leader, so the check cannot see stale reads from a follower or a deposed leader"
 	}
-	if all("load.key_dist", "sequential") {
+	if all("load.key_dist", "sequential", "hashed") {
 		text += ", and with each key written once it sees almost nothing but lost writes"
 	}
 	return text + instead

@@ -19,7 +19,7 @@ type Overview struct {
 	Loaded   func(*result.Summary, *[]result.Trial)
 	// QUIC is the latency of QUIC as a multiple of that of TCP and TLS, whose median commit takes 800 µs. 0 means 1.25.
 	QUIC float64
-	// Released omits what the overviews of earlier releases lack: the part "latency", hints and the fixed rate.
+	// Released omits what the overviews of earlier releases lack: "latency", "capacity", hints and the fixed rate.
 	Released bool
 }
 
@@ -39,12 +39,19 @@ func (o Overview) Write(dir string) error {
 		standard.Amend = markHints
 		matrix.Axes, matrix.Edit = matrix.Axes[:2], addFixedRate
 		latency.Arms, latency.Amend = []string{"transport=tcp", "transport=tls", "transport=quic"}, o.setLatencies
-		errs = append(errs, resulttest.Write(part(overview.Latency), latency))
+		capacity := Matrix{Axes: []string{"transport=tcp,tls,quic"}, Runs: 5, Noise: .01, Edit: throughClientPort}
+		errs = append(errs, resulttest.Write(part(overview.Latency), latency), capacity.Write(part(overview.Capacity)))
 	}
 	return errors.Join(append(errs,
 		resulttest.Write(part(overview.Standard), standard), resulttest.WriteSaturation(part(overview.Throughput), o.Search),
 		matrix.Write(part(overview.Batching)), resulttest.Write(part(overview.Loaded), loaded), index.Write(dir),
 	)...)
+}
+
+func throughClientPort(a *result.Arm) {
+	a.Config["capacity"] = map[string]any{"clients": []any{32.0}}
+	a.Config["load"] = map[string]any{"key_dist": "hashed"}
+	a.Safety.Acked = 500_000
 }
 
 func markHints(s *result.Summary, _ *[]result.Trial) {

@@ -30,19 +30,33 @@ func Method() []string {
 
 // Load describes the open-loop load for the setup section of a report. If rate is "", it uses the configured rate.
 func Load(s *model.Study, rate string) string {
-	var reads []string
-	for _, a := range s.Arms {
-		if share, ok := model.Flatten(a.Config)["load.read_share"].(float64); ok {
-			reads = append(reads, format.Percent(share)+" reads")
-		}
-	}
 	all := offered(s)
 	if rate == "" && len(all) == len(s.Arms) && len(all) > 0 && !strings.Contains(s.Setting("load.rate"), " or ") {
 		rate = all.Range()
 	}
 	rate = cmp.Or(rate, strings.ReplaceAll(s.Setting("load.rate"), "/s", " ops/s"))
-	return strings.Join(format.Distinct("open loop", rate, layout.Settings(s, "load.payload", "%s values"),
-		strings.Join(format.Distinct(reads...), " or ")), ", ")
+	return strings.Join(format.Distinct("open loop", rate, Workload(s)), ", ")
+}
+
+// Workload describes the values, the share of reads and the keys of the load.
+func Workload(s *model.Study) string {
+	var reads, keys []string
+	for _, a := range s.Arms {
+		if share, ok := model.Flatten(a.Config)["load.read_share"].(float64); ok {
+			reads = append(reads, format.Percent(share)+" reads")
+		}
+		switch settings := a.Settings(); settings["load.key_dist"] {
+		case "":
+		case "sequential":
+			keys = append(keys, "ascending keys")
+		case "hashed":
+			keys = append(keys, "scattered new keys")
+		default:
+			keys = append(keys, settings["load.keys"]+" keys ("+settings["load.key_dist"]+")")
+		}
+	}
+	return strings.Join(format.Distinct(layout.Settings(s, "load.payload", "%s values"),
+		strings.Join(format.Distinct(reads...), " or "), strings.Join(format.Distinct(keys...), " or ")), ", ")
 }
 
 // Metrics lists the metrics of the steady state. Throughput is included only if an arm was overloaded.

@@ -30,11 +30,15 @@ func New(parts []Part) layout.Report {
 	if loaded.Study == nil && !search.valid() {
 		loaded.Missing += " This part needs a maximum rate from the part " + search.Name + "."
 	}
+	rates := []page.Excerpt{search.excerpt(search.speed)}
+	if capacity, ok := named[overview.Capacity]; ok {
+		rates = append(rates, capacity.excerpt(capacity.peak))
+	}
 	var r layout.Report
 	r.Kicker, r.Title = "raftmark, a benchmark of Raft clusters · overview", title(light, search)
 	r.Answers = []page.Answer{
 		{Question: overview.QuestionLatency, Findings: []page.Excerpt{light.excerpt(light.latency)}},
-		{Question: overview.QuestionThroughput, Findings: []page.Excerpt{search.excerpt(search.speed)}},
+		{Question: overview.QuestionThroughput, Findings: rates},
 		{Question: overview.QuestionBatching, Findings: []page.Excerpt{matrix.excerpt(matrix.batching)}},
 		{Question: overview.QuestionFailover, Findings: []page.Excerpt{
 			standard.excerpt(standard.outage), loaded.excerpt(func(d *page.Document) { loaded.recovery(d, search) }),

@@ -27,7 +27,7 @@ func wantLinkTargetsExist(t *testing.T, page string) {
 	}
 }
 
-// An overview combines five benchmark results, called its parts, into one page. Publishing must not change that page,
+// An overview combines six benchmark results, called its parts, into one page. Publishing must not change that page,
 // except to add a link to the index.
 func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	need.FullSuite(t)
@@ -37,8 +37,9 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	html := reporttest.Read(t, r.Page)
 	reporttest.Contains(t, unwrapped(r), "How much does it sustain? The cluster sustains", "Through the client port",
 		"!at least", "With a 10 ms round trip, the Raft core alone", "with pipelining",
-		"not through the client port", "the median outage is", "median recovery time", "!INVALID")
-	reporttest.Contains(t, html, "5 of 5", `"fig-sustained-rate"`, `"fig-rates"`, `"fig-overlay-leader-kill"`)
+		"not through the client port", "the median outage is", "median recovery time", "!INVALID",
+		"32 clients in a closed loop reach a peak of", "QUIC ÷ TLS is", "scattered new keys", "a run wrote at most 13 MB")
+	reporttest.Contains(t, html, "6 of 6", `"fig-sustained-rate"`, `"fig-rates"`, `"fig-overlay-leader-kill"`)
 	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "## What does a leader failure cost?", "figures/rates.svg")
 	reporttest.Accessible(t, html)
 	wantLinkTargetsExist(t, r.Page)
@@ -48,8 +49,8 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 
 	out := t.TempDir()
 	published, err := site.Publish(out, []string{filepath.Join(dir, "..", "a-standard"), dir}, site.Options{})
-	if err != nil || published.Results != 5 {
-		t.Fatalf("got %+v, %v; want 5 published results, one per part", published, err)
+	if err != nil || published.Results != 6 {
+		t.Fatalf("got %+v, %v; want 6 published results, one per part", published, err)
 	}
 	page := filepath.Join(out, "fixture", "report", "index.html")
 	const indexLink = `<p class="back"><a href="../../index.html">← All results</a></p>` + "\n"

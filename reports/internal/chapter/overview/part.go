@@ -75,7 +75,8 @@ func (p Part) count(code result.FindingCode) (n int) {
 // setup describes where the load enters the cluster, the load itself, and the number of runs.
 func (p Part) setup() string {
 	where, load := "Through the client port", p.Chapter.Load
-	if slices.ContainsFunc(p.Arms, func(a *model.Arm) bool { return len(a.Closed) > 0 }) {
+	if p.Setting("capacity.clients") == "" &&
+		slices.ContainsFunc(p.Arms, func(a *model.Arm) bool { return len(a.Closed) > 0 }) {
 		where = "At the Raft core, not through the client port"
 		load = strings.Replace(load, "; headline numbers at", ",", 1) + ", one process" +
 			layout.Settings(p.Study, "machine", ", %s state machine") +

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/plot/vg/draw"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/view/chart"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
@@ -43,6 +45,7 @@ func (p Part) speed(d *page.Document) {
 			d.Lead += " These numbers therefore do not rank the transports."
 		}
 	}
+	d.Lead = strings.TrimSpace(strings.Join(append(steady.Carried(p.Study), d.Lead), " "))
 	d.First = []page.Block{p.search(s)}
 }
 

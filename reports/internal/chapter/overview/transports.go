@@ -14,13 +14,17 @@ import (
 
 // ratio returns a metric over transport to, divided by the same metric over transport from.
 func (p Part) ratio(name, from, to string) (c stats.Comparison, ok bool) {
+	return p.ratioAt(analysis.Key{Name: name}, from, to)
+}
+
+func (p Part) ratioAt(key analysis.Key, from, to string) (c stats.Comparison, ok bool) {
 	effects, _ := analysis.EffectsAmong(p.Result, func(arm string) bool {
 		return slices.ContainsFunc(p.Arms, func(a *model.Arm) bool {
 			return a.Name == arm && (transport(a) == from || transport(a) == to)
 		})
 	})
 	for _, e := range effects {
-		if e.Metric != name || e.At != "" || e.Axis != "transport" {
+		if e.Metric != key.Name || e.At != key.At || e.Axis != "transport" {
 			continue
 		}
 		if c = analysis.Comparison(e.Estimate); e.From != from {

@@ -62,9 +62,11 @@ func searches(s *model.Study) (all []search) {
 func Chapter(s *model.Study) (layout.Chapter, error) {
 	all := searches(s)
 	first := all[0].Saturation
+	o := opening(s, all)
+	o.Lead = append(o.Lead, steady.Carried(s)...)
 	return layout.Chapter{
-		Opening: opening(s, all), Question: "What is the highest rate that the cluster sustains, and at what latency?",
-		Load:    steady.Load(s, "rising rates") + keys(s),
+		Opening: o, Question: "What is the highest rate that the cluster sustains, and at what latency?",
+		Load:    steady.Load(s, "rising rates"),
 		Metrics: []analysis.Key{{Name: analysis.Throughput, At: analysis.Knee}},
 		Tables:  []*table.Table{kneeTable(s, all), confirmTable(s), shareTable(s, all), operationsTable(s, all)},
 		Sections: []page.Section{{ID: "saturation", Title: "The search", Blocks: []page.Block{
@@ -80,17 +82,6 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 			"After the search, each run measures fractions of its own knee in a random order."),
 		Anomalies: anomalies(s),
 	}, nil
-}
-
-// keys describes the key space.
-func keys(s *model.Study) string {
-	switch s.Setting("load.key_dist") {
-	case "":
-		return ""
-	case "sequential":
-		return ", a new key per write"
-	}
-	return ", " + s.Setting("load.keys") + " keys (" + s.Setting("load.key_dist") + ")"
 }
 
 // seconds formats the duration setting "saturation.<key>" in seconds. It returns "" if the setting is absent.

@@ -1,4 +1,4 @@
-package inproc
+package closedloop
 
 import (
 	"cmp"
@@ -44,7 +44,7 @@ func (l *loops) headline() (tables []*table.Table) {
 
 func (l *loops) fullTable(points []point) *table.Table {
 	t := l.Table("Closed loop with commands of "+points[0].size()+". Latencies are service times in the run with the "+
-		"median throughput.", 0, "clients", "throughput", "p50", "p99", "CPU per op", "allocations per op")
+		"median throughput.", 0, append([]string{"clients", "throughput", "p50", "p99"}, l.costColumns()...)...)
 	for _, a := range l.Arms {
 		for _, p := range a.Closed {
 			switch clients := format.Count(cmp.Or(p.Active, p.Proposers)); {
@@ -61,8 +61,7 @@ func (l *loops) fullTable(points []point) *table.Table {
 				}
 				tail := format.Us(p.P99Us, int(p.N), .99)
 				tail.Text += format.Spread(runs)
-				a.Row(t, clients, table.PerSecond(p.PerS), table.Time(p.P50Us), tail,
-					table.Time(p.CPUUsPerOp), table.Of(format.Significant(p.AllocsPerOp)))
+				a.Row(t, append([]table.Cell{clients, table.PerSecond(p.PerS), table.Time(p.P50Us), tail}, l.costCells(p)...)...)
 			}
 		}
 	}
@@ -72,7 +71,7 @@ func (l *loops) fullTable(points []point) *table.Table {
 func (l *loops) section() page.Section {
 	var full []*table.Table
 	for _, points := range l.points {
-		if len(points) > 1 {
+		if len(points) > 1 && !l.clientPort() {
 			full = append(full, l.fullTable(points))
 		}
 	}

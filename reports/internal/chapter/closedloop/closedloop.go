@@ -1,4 +1,4 @@
-package inproc
+package closedloop
 
 import (
 	"cmp"
@@ -132,7 +132,8 @@ func (l *loops) busiest(points []point) point {
 	return best
 }
 
-// Chapter builds the report content for in-process benchmarks: closed loops, open loops and failover trials.
+// Chapter builds the report content for closed loops, and for the open loops and failover trials that follow them in
+// one process.
 func Chapter(s *model.Study) (layout.Chapter, error) {
 	l, f := newLoops(s), faults.Of(s)
 	if err := s.EachOp(f.Take); err != nil {
@@ -150,6 +151,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		at.key(analysis.Throughput), {Name: analysis.Throughput, At: analysis.AllPoints},
 		at.key(analysis.ServiceP50), at.key(analysis.ServiceP99),
 	}, f.Metrics()...)
+	c.Metrics = append(c.Metrics, l.clientPortMetrics(at)...)
 	l.effects = effects.Of(s, c.Metrics)
 	c.Sections = []page.Section{l.section(), f.Section()}
 	c.Title = l.title(at)
@@ -169,6 +171,9 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	}, stops.Numbers...)
 	c.Cautions = stops.Cautions
 	c.Charts = slices.Concat([]page.Block{l.bars(), l.latencyThroughput()}, stops.Charts)
+	if l.clientPort() {
+		l.describeClientPort(&c)
+	}
 	return c, nil
 }
 
@@ -194,7 +199,7 @@ func (l *loops) ranking(at point) string {
 	case len(all) == 0:
 		return ""
 	case len(all) > 1 && l.comparesSystems():
-		text := fmt.Sprintf("%s commits %s and %s %s", all[0].Label, all[0].Text, all[1].Label, all[1].Text)
+		text := fmt.Sprintf("%s %s %s and %s %s", all[0].Label, l.verb(), all[0].Text, all[1].Label, all[1].Text)
 		arm := func(v model.Value) *model.Arm {
 			return l.Arms[slices.IndexFunc(l.Arms, func(a *model.Arm) bool { return format.Arm(a.Plain()) == v.Label })]
 		}
@@ -203,7 +208,7 @@ func (l *loops) ranking(at point) string {
 		}
 		return text
 	default:
-		return "the cluster commits " + all.Range()
+		return "the cluster " + l.verb() + " " + all.Range()
 	}
 }
 
@@ -222,6 +227,9 @@ func (l *loops) title(at point) string {
 		if rival := slices.IndexFunc(all, func(v model.Value) bool { return v.Label != first }); own >= 0 && rival >= 0 {
 			ratios = append(ratios, all[own].X/all[rival].X)
 		}
+	}
+	if l.clientPort() {
+		notes[0] = "closed loop, " + notes[0]
 	}
 	if len(ratios) > 1 && l.comparesSystems() {
 		notes = append(notes, fmt.Sprintf("medians %.2f to %.2f times the best other system over all %d loads",

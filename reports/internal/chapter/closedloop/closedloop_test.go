@@ -1,4 +1,4 @@
-package inproc_test
+package closedloop_test
 
 import (
 	"flag"

@@ -1,0 +1,119 @@
+package capacity
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/run"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// Kind implements the experiment.
+type Kind struct {
+	*run.Clusters
+	arms map[*experiment.Arm]*armRuns
+}
+
+// armRuns holds the levels of each run of an arm.
+type armRuns struct{ points [][]result.ClosedPoint }
+
+// New returns the Kind for an experiment.
+func New(e *experiment.Experiment) *Kind {
+	k := &Kind{arms: experiment.Each(e, func(*experiment.Arm) *armRuns { return &armRuns{} })}
+	k.Clusters = run.NewClusters(e, func(r *run.Run) run.Procedure { return &levels{Run: r, kind: k} })
+	return k
+}
+
+// levels is the state of one run.
+type levels struct {
+	*run.Run
+	kind   *Kind
+	points []result.ClosedPoint
+}
+
+// Do measures each number of clients.
+func (r *levels) Do(ctx context.Context) error {
+	return r.UnderClosedLoop(ctx, func(load *loadgen.Generator, trace *loadgen.Trace) error {
+		var work *background
+		if len(r.NodePIDs()) > 0 {
+			work = &background{pids: r.NodePIDs, read: func() reading { return reading{r.Clock.Now(), r.NodesCPU(ctx)} }}
+			if err := work.calibrate(ctx); err != nil {
+				return err
+			}
+		}
+		for _, clients := range r.Scenario.Capacity.Clients {
+			l := &level{Run: r.Run, load: load, clients: clients, work: work}
+			if complete, err := l.measure(ctx); !complete {
+				return err
+			}
+			r.points = append(r.points, l.point(trace))
+		}
+		return nil
+	})
+}
+
+// Whole returns false: there are millions of operations, so only a sample is stored.
+func (r *levels) Whole(time.Duration) bool { return false }
+
+// Record adds the levels of the run to its arm. It omits an unfinished run, unless it is the first.
+func (r *levels) Record(arm *experiment.Arm) {
+	runs := r.kind.arms[arm]
+	if len(r.points) == 0 || len(r.points) < len(r.Scenario.Capacity.Clients) && len(runs.points) > 0 {
+		return
+	}
+	host := r.Host.Between(r.Closed.From, r.Closed.To)
+	for i := range r.points {
+		r.points[i].Disturbed = len(host.Foreign()) > 0
+	}
+	runs.points = append(runs.points, r.points)
+	r.kind.AddMeasured(host)
+	for _, p := range r.points {
+		if r.kind.Pairs == nil {
+			r.kind.Note(arm, "%s: %.0f/s  p50 %.0fµs", format.Plural(p.Proposers, "client"), p.PerS, p.P50Us)
+		}
+	}
+}
+
+// Summarise adds the levels to the common cluster summary.
+func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
+	findings := k.SummariseClusters(arm, sum)
+	sum.ClosedRuns = k.arms[arm].points
+	sum.Closed = result.ClosedMedians(sum.ClosedRuns)
+	if len(sum.Closed) == 0 {
+		findings = append(findings, result.NewFinding(finding.NothingMeasured, 0, nil))
+	}
+	return slices.Concat(findings, generatorLimits(sum.Closed, runtime.GOMAXPROCS(0)))
+}
+
+// Write does nothing, because this kind has no files of its own.
+func (k *Kind) Write(*result.Writer) error { return nil }
+
+// The load generator may be the limit if it uses this share of its CPUs, or if the clients wait for it for this share
+// of their time. Locks and single goroutines saturate long before all CPUs do, and local nodes need the other CPUs.
+const generatorShareMax = 0.45
+
+// generatorLimits returns a warning for each level that the load generator may have limited.
+func generatorLimits(points []result.ClosedPoint, cpus int) (findings []result.Finding) {
+	for _, p := range points {
+		var why string
+		if busy := p.GeneratorCPUUsPerOp * p.PerS / 1e6; busy >= generatorShareMax*float64(cpus) {
+			why = fmt.Sprintf("it kept %.1f of %d CPUs busy", busy, cpus)
+		} else if p.Unsent >= generatorShareMax {
+			why = fmt.Sprintf("the clients spent %.0f%% of their time waiting to send", 100*p.Unsent)
+		} else {
+			continue
+		}
+		findings = append(findings, result.NewFinding(finding.GeneratorLimit, 0,
+			finding.Values{finding.At: with(p.Proposers), finding.Detail: why}))
+	}
+	return findings
+}
+
+func with(clients int) string { return "with " + format.Plural(clients, "client") }

@@ -1,0 +1,169 @@
+package capacity
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"runtime"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/internal/run"
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+const (
+	// warmupMin is enough load to estimate the latency, on which the lead-in of a turn depends.
+	warmupMin = 50 * time.Millisecond
+	// loopbackSpeedup shortens the lead-ins and slices without emulated links. A closed loop needs no time to build a
+	// queue, and the speed of a shared host changes within a second.
+	loopbackSpeedup = 3
+	// The cluster has stalled if half of the clients still wait this many mean latencies after a slice.
+	stallLatencies = 8
+)
+
+// level measures one number of clients.
+//
+//	turn:  lead-in │ slice │ drain │ background work
+//
+// The operations that start in a slice are counted, however late their replies. A whole run is one slice.
+type level struct {
+	*run.Run
+	load    *loadgen.Generator
+	clients int
+	work    *background // nil unless the nodes run on this host
+
+	latency    time.Duration // the mean of the warm-up
+	slices     []hostwatch.Span
+	used       usage         // in the turns with a slice, including their lead-in
+	background time.Duration // the nodes' CPU time after those turns
+}
+
+// usage holds cumulative counters, or the difference of two readings.
+type usage struct {
+	nodes, generator time.Duration // CPU time
+	ok, notOK        int64
+}
+
+func (l *level) read(ctx context.Context) usage {
+	c := l.load.Counters()
+	return usage{nodes: l.NodesCPU(ctx), generator: hostinfo.ProcessCPU(), ok: c.OK, notOK: c.Offered - c.OK}
+}
+
+func (u *usage) add(from, to usage) {
+	u.nodes += to.nodes - from.nodes
+	u.generator += to.generator - from.generator
+	u.ok += to.ok - from.ok
+	u.notOK += to.notOK - from.notOK
+}
+
+// measure reports false if it failed, or if the round was abandoned.
+func (l *level) measure(ctx context.Context) (complete bool, err error) {
+	l.Begin(observe.PhaseSteady)
+	l.Progress.Phase(format.Plural(l.clients, "client"), 0, 0)
+	complete, err = l.Participant().TakeTurns(experiment.Load{
+		Length: time.Duration(l.Scenario.Steady),
+		WarmUp: func() (time.Duration, error) { return l.warmUp(ctx) },
+		Slice:  func(lead, length time.Duration) (time.Duration, error) { return l.turn(ctx, lead, length) },
+	})
+	if complete && l.work != nil {
+		l.background += l.work.rest(ctx)
+	}
+	return complete, err
+}
+
+// warmUp returns the latency by which the slices are sized. It derives the mean from Little's law.
+func (l *level) warmUp(ctx context.Context) (time.Duration, error) {
+	began, before := l.Clock.Now(), l.load.Counters().Offered
+	l.load.SetClients(l.clients)
+	err := await.Pause(ctx, max(warmupMin, time.Duration(l.Scenario.Warmup)))
+	l.load.SetClients(0)
+	operations := max(1, l.load.Counters().Offered-before)
+	l.latency = (l.Clock.Now() - began) * time.Duration(l.clients) / time.Duration(operations)
+	if err == nil && l.work != nil {
+		l.work.afterTurn()
+	}
+	if scenario.HasLinks(l.Scenario) { // the congestion windows must open again
+		return l.latency, err
+	}
+	return l.latency / loopbackSpeedup, err
+}
+
+// turn measures one slice, and returns its length.
+func (l *level) turn(ctx context.Context, lead, length time.Duration) (time.Duration, error) {
+	if l.work != nil && len(l.slices) > 0 {
+		l.background += l.work.paced()
+	}
+	lead += time.Duration(l.Random.Int64N(int64(min(lead, l.latency)) + 1)) // the clients start together, in waves
+	before := l.read(ctx)
+	l.load.SetClients(l.clients)
+	s := hostwatch.Span{From: l.Clock.Now() + lead}
+	err := await.Pause(ctx, lead+length)
+	s.To = l.Clock.Now()
+	l.load.SetClients(l.clients / 2)
+	if now := l.Clock.Now(); now-s.To > stallLatencies*l.latency { // the stall would have counted in a longer slice
+		s.To = now
+	}
+	l.load.SetClients(0)
+	if err = cmp.Or(err, context.Cause(ctx)); err != nil {
+		return 0, err
+	}
+	l.slices = append(l.slices, s)
+	l.used.add(before, l.read(ctx))
+	if l.work != nil {
+		l.background += l.work.afterTurn()
+	}
+	if l.used.notOK > 0 && l.Participant() != nil {
+		return 0, &experiment.MisleadingError{Why: fmt.Sprintf("%d requests failed", l.used.notOK), Stalled: true}
+	}
+	return s.Length(), nil
+}
+
+// point summarizes the slices, and reports the operations that failed in them.
+func (l *level) point(trace *loadgen.Trace) result.ClosedPoint {
+	h := loadgen.NewHistograms()
+	h.SetWindow(l.slices[0].From, l.slices[len(l.slices)-1].To)
+	var served time.Duration // from sending to the reply
+	for _, s := range l.slices {
+		for e := range trace.Between(s.From, s.To) {
+			if e.Intended < s.From {
+				continue
+			}
+			h.Add(e)
+			served += e.Done - max(e.Sent, e.Intended)
+		}
+	}
+	stats := h.Stats()
+	p := result.ClosedPoint{Proposers: l.clients, PayloadBytes: int(l.Scenario.Load.Payload), Failed: stats.NotOK()}
+	if p.Failed > 0 {
+		l.Report(finding.NotAcknowledged, finding.Values{
+			finding.At: with(l.clients), "operations": p.Failed, "offered": stats.Offered,
+			"failed": stats.Failed, "unknown": stats.Unknown, "shed": stats.Shed,
+		})
+	}
+	if stats.OK == 0 || stats.ResponseUs.P50 == nil {
+		p.Why = "too few operations were acknowledged within the measured time"
+		l.Report(finding.ClosedLoopStalled, finding.Values{finding.At: with(l.clients), finding.Detail: p.Why})
+		return p
+	}
+	charged := l.background / time.Duration(runtime.GOMAXPROCS(0))
+	measured := hostwatch.Total(l.slices) + charged
+	perOp := func(d time.Duration) float64 { return float64(max(0, d).Nanoseconds()) / 1e3 / float64(l.used.ok) }
+	p.PerS = float64(stats.OK) / measured.Seconds()
+	p.Background = charged.Seconds() / measured.Seconds()
+	p.N = int64(stats.ResponseUs.N)
+	p.P50Us = *stats.ResponseUs.P50
+	p.P99Us = stats.ResponseUs.P99
+	p.CPUUsPerOp = perOp(l.used.nodes + l.background)
+	p.GeneratorCPUUsPerOp = perOp(l.used.generator)
+	p.Unsent = max(0, 1-served.Seconds()/hostwatch.Total(l.slices).Seconds()/float64(l.clients))
+	return p
+}

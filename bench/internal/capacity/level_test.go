@@ -1,0 +1,98 @@
+package capacity
+
+import (
+	"math"
+	"runtime"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/run"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// oneClient returns a level with two slices of a second, in a load of ten seconds. Each operation takes 1 ms, and is
+// sent after a quarter of that.
+func oneClient(outcome func(seq uint64) loadgen.Outcome) (*level, *loadgen.Trace) {
+	trace := loadgen.NewTrace(1, 0)
+	for seq := range uint64(10_000) {
+		at := time.Duration(seq) * time.Millisecond
+		trace.Record(&loadgen.Op{
+			Seq: seq, Intended: at, Dispatched: at, Sent: at + time.Millisecond/4, Done: at + time.Millisecond,
+			Outcome: outcome(seq),
+		})
+	}
+	return &level{
+		Run: &run.Run{}, clients: 1, used: usage{nodes: time.Second, generator: time.Second / 4, ok: 2500},
+		slices: []hostwatch.Span{{From: time.Second, To: 2 * time.Second}, {From: 5 * time.Second, To: 6 * time.Second}},
+	}, trace
+}
+
+func TestArmPaysForItsBackgroundWork(t *testing.T) {
+	for background, want := range map[time.Duration][2]float64{0: {1000, 0}, time.Second / 2: {800, 0.2}} {
+		l, trace := oneClient(func(uint64) loadgen.Outcome { return loadgen.OK })
+		l.background = background * time.Duration(runtime.GOMAXPROCS(0))
+		p := l.point(trace)
+		if p.PerS != want[0] || p.Background != want[1] || p.N != 2000 || math.Abs(p.P50Us-1000) > 2 ||
+			p.CPUUsPerOp != float64((time.Second+l.background).Microseconds())/2500 ||
+			p.GeneratorCPUUsPerOp != 100 || p.Unsent != 0.25 || len(l.Findings) > 0 {
+			t.Errorf("with %v per CPU in the background: got %v and %v, want the rate and the share %v", background, p,
+				l.Findings, want)
+		}
+	}
+}
+
+// Paced work uses too little CPU time for turns.AwaitIdle to notice it.
+func TestPacedWorkIsChargedAndIdleNodesAreNot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const idle = 0.03
+		var pacedFrom, pacedTo time.Duration
+		began := time.Now()
+		b := &background{pids: func() []int { return nil }, read: func() reading {
+			at := time.Since(began)
+			return reading{at, time.Duration(idle*float64(at)) + (min(at, pacedTo)-min(at, pacedFrom))/5}
+		}}
+		if err := b.calibrate(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		b.afterTurn()
+		if got := b.rest(t.Context()); got != 0 {
+			t.Errorf("idle nodes are charged %v", got)
+		}
+		pacedFrom = time.Since(began)
+		pacedTo = pacedFrom + 2*time.Second
+		b.afterTurn()
+		<-time.After(time.Second) // the turns of other arms
+		if got := b.paced() + b.rest(t.Context()); got.Round(time.Millisecond) != 400*time.Millisecond {
+			t.Errorf("a fifth of a CPU for two seconds is charged as %v", got)
+		}
+	})
+}
+
+func TestFailedOperationsInvalidateALevel(t *testing.T) {
+	l, trace := oneClient(func(seq uint64) loadgen.Outcome {
+		return map[bool]loadgen.Outcome{true: loadgen.Failed, false: loadgen.OK}[seq%2 == 0]
+	})
+	if p := l.point(trace); p.PerS != 500 || p.Failed != 1000 || len(l.Findings) != 1 ||
+		l.Findings[0].Code != finding.NotAcknowledged || !l.Findings[0].Severity.Fails() {
+		t.Errorf("got %v and %v, want 500 ops/s and an invalid result", p, l.Findings)
+	}
+}
+
+func TestGeneratorLimits(t *testing.T) {
+	for _, c := range []struct {
+		point result.ClosedPoint
+		want  int
+	}{
+		{result.ClosedPoint{PerS: 65_000, GeneratorCPUUsPerOp: 4.5, Unsent: 0.12}, 0},
+		{result.ClosedPoint{PerS: 200_000, GeneratorCPUUsPerOp: 4.8}, 1},
+		{result.ClosedPoint{PerS: 1000, GeneratorCPUUsPerOp: 30, Unsent: 0.9}, 1},
+	} {
+		if got := generatorLimits([]result.ClosedPoint{c.point}, 2); len(got) != c.want {
+			t.Errorf("%v: got %v, want %d warnings", c.point, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,91 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/internal/harness/turns"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// UnderClosedLoop starts the scenario's closed loop with all clients held back, and calls measure after any preload.
+// It returns when all operations have completed.
+func (r *Run) UnderClosedLoop(ctx context.Context, measure func(*loadgen.Generator, *loadgen.Trace) error) (err error) {
+	o := r.LoadOptions()
+	r.trace = r.AddLoad("", "", o)
+	r.generator, err = loadgen.New(o, r.Target, loadgen.Tee(r.live, r.trace, &r.window))
+	if err != nil {
+		return err
+	}
+	r.generator.SetClients(0)
+	load, stopLoad := context.WithCancel(ctx)
+	defer stopLoad()
+	ended := make(chan error, 1)
+	go func() { ended <- r.generator.Run(load) }()
+	loaded, err := r.awaitPreload(ctx, ended)
+	if loaded && err == nil {
+		err = r.measureClosed(func() error { return measure(r.generator, r.trace) })
+	}
+	r.Begin(observe.PhaseDrain)
+	stopLoad()
+	err = errors.Join(err, <-ended)
+	r.endLoad()
+	return err
+}
+
+// measureClosed records the time that measure takes, and what the network lab did in it.
+func (r *Run) measureClosed(measure func() error) error {
+	before, err := r.readLab()
+	if err != nil {
+		return err
+	}
+	if r.service != nil {
+		r.earlierWire = before
+	}
+	defer r.live.Measure()()
+	r.Closed.From = r.Clock.Now()
+	err = measure()
+	r.Closed.To = r.Clock.Now()
+	after, labErr := r.readLab()
+	r.steadyWire = after.Sub(before)
+	return errors.Join(err, labErr)
+}
+
+// faultFree returns the measured time under load: the steady phase, or the levels of a closed loop.
+func (r *Run) faultFree() hostwatch.Span {
+	return cmp.Or(r.Closed, hostwatch.Span{From: r.SteadyFrom, To: r.SteadyTo})
+}
+
+// Participant returns the run's place in a round that is measured in slices, or nil for a whole run.
+func (r *Run) Participant() *experiment.Participant { return r.participant }
+
+// NodePIDs returns the current processes of the nodes, if their CPU time can be read on this host.
+func (r *Run) NodePIDs() []int {
+	pids, _ := r.pids() // a node that cannot list its processes has exited, which ends the run
+	return pids
+}
+
+// NodesCPU returns the CPU time of all nodes so far, or 0 if it is unknown. It keeps the last reading of a process
+// that has exited, such as a child of Redis that rewrites a file.
+func (r *Run) NodesCPU(ctx context.Context) (sum time.Duration) {
+	pids := r.NodePIDs()
+	if s, ok := r.Sys.(reporter); ok && len(pids) == 0 {
+		for _, status := range s.Status(ctx, false) {
+			r.cpu[int(status.Node)] = status.cpu
+		}
+	}
+	for _, pid := range pids {
+		if used, ok := turns.CPUTime([]int{pid}); ok {
+			r.cpu[pid] = max(r.cpu[pid], used)
+		}
+	}
+	for _, used := range r.cpu {
+		sum += used
+	}
+	return sum
+}

@@ -1,0 +1,68 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+func capacityKind() Kind {
+	return Kind{
+		Section: SectionCapacity, replicates: true, clientPort: true,
+		selected: func(s Scenario) bool { return s.Capacity != nil },
+		defaults: func(s *Scenario) { s.Capacity = new(DefaultCapacity()) },
+		validate: Scenario.validateCapacity, planned: Scenario.plannedCapacity, ignores: capacityIgnores,
+	}
+}
+
+func capacityIgnores(Scenario) []effectRule {
+	return []effectRule{
+		{true, "the scenario is a closed loop, whose clients send as fast as they get replies",
+			"load.rate>capacity.clients load.max_inflight>capacity.clients load.schedule load.lag_tolerance"},
+	}
+}
+
+// Capacity configures a closed loop through the client port: each client sends its next operation when it has the reply
+// to the previous one. Each number of clients gets the scenario's warm-up and steady phase, on the same cluster.
+type Capacity struct {
+	Clients []int `yaml:"clients"`
+}
+
+// DefaultCapacity returns the defaults of the capacity section.
+func DefaultCapacity() Capacity { return Capacity{Clients: []int{1, 64, 1024}} }
+
+// UnmarshalYAML decodes the section. Absent keys keep their defaults.
+func (c *Capacity) UnmarshalYAML(unmarshal func(any) error) error {
+	type plain Capacity
+	*c = DefaultCapacity()
+	return unmarshal((*plain)(c))
+}
+
+func (c *Capacity) clone() *Capacity {
+	if c == nil {
+		return nil
+	}
+	return &Capacity{Clients: slices.Clone(c.Clients)}
+}
+
+func (s Scenario) validateCapacity(f *fieldErrors) {
+	const at, bound = "capacity.clients", " with a closed loop (capacity)"
+	clients := s.Capacity.Clients
+	f.need(len(s.selectedKinds()) == 1, SectionCapacity, "set", "left out with a %s section", KindOf(s).Section)
+	f.need(len(s.Faults) == 0, "faults", len(s.Faults), "empty"+bound)
+	f.need(s.SlowFollower == 0, "slow_follower", s.SlowFollower, "0"+bound)
+	f.need(!Moves(s.Load), "load.schedule", quoted(s.Load.Schedule), "left out"+bound)
+	f.need(len(clients) > 0, at, clients, "at least one number")
+	limit := min(loadgen.ClientsMax, loadgen.InflightBytes/max(1, int64(s.Load.Payload)))
+	for i, n := range clients {
+		f.need(n >= 1 && int64(n) <= limit && !slices.Contains(clients[:i], n), fmt.Sprintf("%s[%d]", at, i), n,
+			"1 to %d, and listed once", limit)
+	}
+}
+
+// plannedCapacity allows half of the time under load for reading the writes back.
+func (s Scenario) plannedCapacity() time.Duration {
+	return runOverhead + time.Duration(len(s.Capacity.Clients))*time.Duration(s.Warmup+s.Steady)*3/2
+}

@@ -1,0 +1,50 @@
+package bench
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+)
+
+func TestClosedLoopThroughTheClientPort(t *testing.T) {
+	for name, transports := range map[string][]string{"whole run": {"tcp"}, "slices": {"tcp", "tls"}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := toyScenario(t)
+			s.Faults, s.Capacity, s.Load.KeyDist = nil, &Capacity{Clients: []int{32, 8}}, "hashed"
+			s.Warmup, s.Interleave = Duration(100*time.Millisecond), "slices"
+			s.Axes = map[string][]string{"transport": transports}
+			outcome, err := Run(t.Context(), Options{
+				Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: executable(t), CalibrateEach: 10 * ms,
+			})
+			if err != nil || outcome.Summary.Verdict == result.VerdictUnsafe {
+				t.Fatalf("got the verdict %s and the error %v", outcome.Summary.Verdict, err)
+			}
+			for _, arm := range outcome.Summary.Arms {
+				if safety := arm.Safety; safety.Acked == 0 || safety.Checkable != safety.Acked || safety.Linearizable != "ok" {
+					t.Errorf("%s: got %+v, want all writes verified", arm.Name, safety)
+				}
+				if len(arm.Closed) != 2 || arm.Closed[0].Proposers != 32 || arm.Closed[1].Proposers != 8 || arm.Steady != nil {
+					t.Fatalf("%s: got the levels %v, want 32 and 8 clients", arm.Name, arm.Closed)
+				}
+				sliced := slices.ContainsFunc(outcome.Summary.FindingsOf(arm.Name), func(f result.Finding) bool {
+					return f.Code == finding.InSlices || f.Code == finding.StallDiscarded
+				})
+				if sliced != (len(transports) > 1) {
+					t.Errorf("%s: measured in slices: %t, with the findings %q", arm.Name, sliced, arm.Validity)
+				}
+				for _, p := range arm.Closed {
+					// By Little's law, the rate times the mean latency is at most the number of clients. The median is at most
+					// twice the mean.
+					inFlight := p.PerS * p.P50Us / 1e6
+					if p.N == 0 || inFlight > 2*float64(p.Proposers) || p.CPUUsPerOp <= 0 || p.GeneratorCPUUsPerOp <= 0 {
+						t.Errorf("%s: got %v, with %.1f operations in flight", arm.Name, p, inFlight)
+					}
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,117 @@
+package closedloop
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/steady"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// backgroundShown is the share of the measured time from which a report mentions the nodes' background work.
+const backgroundShown = 0.02
+
+// clientPort reports whether the clients are connected to the nodes, instead of calling Raft in their process.
+func (l *loops) clientPort() bool { return l.Setting("capacity.clients") != "" }
+
+func (l *loops) verb() string {
+	if l.clientPort() {
+		return "serves"
+	}
+	return "commits"
+}
+
+// clientPortMetrics returns the CPU time at the load of the headline, and the throughput at the other loads.
+func (l *loops) clientPortMetrics(headline point) (keys []analysis.Key) {
+	if !l.clientPort() {
+		return nil
+	}
+	for _, at := range slices.Concat(l.points...) {
+		if at != headline {
+			keys = append(keys, at.key(analysis.Throughput))
+		}
+	}
+	return append(keys, headline.key(metric.CPU))
+}
+
+// describeClientPort adapts the chapter to a closed loop through the client port.
+func (l *loops) describeClientPort(c *layout.Chapter) {
+	c.Question = "How many operations per second does the cluster serve, and at what latency?"
+	c.Load = "closed loop, " + steady.Workload(l.Study) + layout.Settings(l.Study, "steady", ", %s per load")
+	c.Tables = nil
+	for _, points := range l.points {
+		c.Tables = append(c.Tables, l.fullTable(points))
+	}
+	if len(l.points[0]) > 1 {
+		slices.Reverse(c.Charts)
+	}
+	c.Method = []string{
+		"Each client sends its next operation when it has the reply to the previous one. Latencies are therefore service " +
+			"times, and omit the queueing that an open loop would show.",
+		"Flushes and compactions that local nodes finish after their turn count against their arm: their CPU time, divided " +
+			"by the number of CPUs, is added to the measured time.",
+	}
+	c.Cautions = slices.Concat(c.Cautions, l.peakCaution(), l.driverCaution())
+}
+
+// peakCaution says how small the state was, because throughput falls as it grows.
+func (l *loops) peakCaution() []string {
+	const largeBytes = 1 << 30
+	var bytes, background float64
+	for _, a := range l.Arms {
+		if a.Safety.Acked == 0 || len(a.ClosedRuns) == 0 {
+			continue
+		}
+		bytes = max(bytes, float64(a.Safety.Acked)*float64(a.Closed[0].PayloadBytes)/float64(len(a.ClosedRuns)))
+		for _, p := range a.Closed {
+			background = max(background, p.Background)
+		}
+	}
+	if bytes == 0 || bytes >= largeBytes || l.OfService() {
+		return nil
+	}
+	text := fmt.Sprintf("This is the throughput on a small state: a run wrote at most %.0f MB.", max(1, bytes/1e6))
+	if background >= backgroundShown {
+		text += fmt.Sprintf(" Background work after the turns makes up as much as %.0f%% of the measured time.",
+			100*background)
+	}
+	return []string{text}
+}
+
+// driverCaution warns that the clients' protocols are part of a comparison of systems.
+func (l *loops) driverCaution() []string {
+	var drivers, each []string
+	for _, s := range l.Manifest.Systems {
+		drivers = append(drivers, s.Driver)
+		each = append(each, s.Name+" through "+s.Driver)
+	}
+	if len(format.Distinct(drivers...)) < 2 {
+		return nil
+	}
+	return []string{"The numbers include the cost of each client protocol: " + format.Listed(format.Distinct(each...)) +
+		". A system's native client may be faster."}
+}
+
+// costColumns names the columns that costCells fills.
+func (l *loops) costColumns() []string {
+	if l.clientPort() {
+		return []string{"nodes' CPU per op", "generator's CPU"}
+	}
+	return []string{"CPU per op", "allocations per op"}
+}
+
+func (l *loops) costCells(p result.ClosedPoint) []table.Cell {
+	cells := []table.Cell{table.Time(p.CPUUsPerOp), table.Of(format.Significant(p.AllocsPerOp))}
+	if l.clientPort() {
+		cells[1] = table.Time(p.GeneratorCPUUsPerOp)
+	}
+	if p.CPUUsPerOp == 0 {
+		cells[0] = format.Missing()
+	}
+	return cells
+}

@@ -1,0 +1,63 @@
+package overview
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/plot"
+)
+
+// peak describes the throughput of each transport in a closed loop, at the load where it is highest.
+func (p Part) peak(d *page.Document) {
+	var best result.ClosedPoint
+	for _, a := range p.Arms {
+		for _, point := range a.Closed {
+			if point.PerS > best.PerS {
+				best = point
+			}
+		}
+	}
+	var bars []plot.Bar
+	rates := each(p.Arms, func(a *model.Arm) string {
+		bar := plot.Bar{Label: name(a)}
+		disturbed := false
+		for _, point := range slices.Concat(a.QuotableClosedRuns()...) {
+			if point.Proposers == best.Proposers {
+				bar.Runs = append(bar.Runs, point.PerS)
+				disturbed = point.Disturbed
+			}
+		}
+		if len(bar.Runs) == 0 {
+			return ""
+		}
+		bar.Value = *model.Median(bar.Runs)
+		bars = append(bars, bar)
+		if disturbed {
+			return "at least " + format.Ops(bar.Value)
+		}
+		return format.Ops(bar.Value)
+	})
+	d.Title = p.sentence(fmt.Sprintf("without a latency limit, %s in a closed loop reach a peak of %s",
+		format.Plural(best.Proposers, "client"), cmp.Or(rates, "nothing")))
+	var ratios []string
+	key := analysis.Key{Name: analysis.Throughput, At: analysis.ClosedPoint(best)}
+	for _, pair := range [][2]string{{"tcp", "tls"}, {"tls", "quic"}} {
+		if c, ok := p.ratioAt(key, pair[0], pair[1]); ok {
+			ratios = append(ratios, strings.ToUpper(pair[1]+" ÷ "+pair[0])+" is "+c.Brief())
+		}
+	}
+	if len(ratios) > 0 {
+		d.Lead = format.Listed(ratios) + ". A 95% confidence interval that includes 1 is inconclusive."
+	}
+	d.First = []page.Block{page.Figure{
+		Figure:  plot.Bars("peak", "Peak throughput on a small state", "ops/s", []plot.BarPanel{{Bars: bars}}),
+		Caption: "A bar is the median over runs, and a dot is one run.",
+	}}
+}
