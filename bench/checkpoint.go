@@ -17,7 +17,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/program"
 )
@@ -41,24 +40,32 @@ type checkpoint struct {
 type identity struct {
 	Build, Nodes string // the SHA-256 of this program, and of the one that runs the nodes
 	Host         string // the SHA-256 of the host's name and machine ID
+	Elsewhere    string // see Options.elsewhere
+}
+
+// elsewhere returns the SHA-256 of the nodes' hosts and of the system files, or "" if there are none. A result does not
+// supply them to a resumed experiment, because they run commands.
+func (o Options) elsewhere() (string, error) {
+	files, err := loadSystemFiles(o.SystemFiles)
+	if err != nil || len(files)+len(o.Hosts) == 0 {
+		return "", err
+	}
+	parts := slices.Concat(o.Hosts, o.HostPrograms, []string{o.SSH, o.Kubectl})
+	for _, file := range files {
+		parts = append(parts, string(file.Text()))
+	}
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", parts))), nil
 }
 
 // identify returns the identity of an experiment that starts now. executable runs the nodes, or is "".
 func identify(executable string) (id identity, err error) {
-	sum := func(path string) (string, error) {
-		image, err := program.LookPath(path)
-		if err != nil {
-			return "", err
-		}
-		return checksum.File(image)
-	}
 	own, err := program.Path()
 	if err == nil {
-		id.Build, err = sum(own)
+		id.Build, err = sumOfProgram(own)
 	}
 	id.Nodes = id.Build
 	if err == nil && executable != "" && executable != own {
-		id.Nodes, err = sum(executable)
+		id.Nodes, err = sumOfProgram(executable)
 	}
 	if err != nil {
 		return identity{}, fmt.Errorf("hash the executable: %w", err)
@@ -69,12 +76,12 @@ func identify(executable string) (id identity, err error) {
 	return id, nil
 }
 
-// resumable reports whether the result and the identity determine the experiment. They do not if it depends on other
-// hosts or programs, or if secrets were removed from its scenario, whose text is given.
+// resumable reports whether the result and the identity determine the experiment. They do not if it measures running
+// servers, runs on a load host, or if secrets were removed from its scenario, whose text is given.
 func (b *bench) resumable(text []byte) bool {
 	stored, _ := os.ReadFile(filepath.Join(b.Dir, result.ScenarioFile))
-	return b.Pairs != nil && b.Hosts == nil && b.opts.Service == nil && b.opts.Servers == nil &&
-		len(b.opts.SystemFiles) == 0 && bytes.Equal(stored, text)
+	return b.Pairs != nil && b.opts.clientsOn == "" && b.opts.Service == nil && b.opts.Servers == nil &&
+		bytes.Equal(stored, text)
 }
 
 // unrepairable reports whether a summary has a failure that more rounds cannot remove.

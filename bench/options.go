@@ -130,6 +130,9 @@ func (o Options) Validate() error {
 	if err == nil {
 		_, err = o.describe()
 	}
+	if err == nil {
+		_, err = programsOf(o.Scenario)
+	}
 	return err
 }
 

@@ -2,6 +2,7 @@ package bench
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -86,7 +88,7 @@ func (e *earlier) read(dir string) (err error) {
 	}
 	if sums[result.CheckpointFile] == "" {
 		return fmt.Errorf("the result has no %s: it is complete, a published copy, from an earlier release, "+
-			"or depends on other hosts or systems", result.CheckpointFile)
+			"or from --targets or --load-host", result.CheckpointFile)
 	}
 	e.checkpoint, err = readCheckpoint(dir, e.Manifest.Finished)
 	if err != nil {
@@ -134,6 +136,21 @@ func (e *earlier) checkIdentity(executable string) error {
 	return nil
 }
 
+// checkHosts returns an error if a host of the nodes has changed.
+func (e *earlier) checkHosts(now []result.Host) error {
+	describe := func(hosts []result.Host) (texts []string) {
+		for i := range hosts {
+			h := &hosts[i].Environment
+			texts = append(texts, fmt.Sprintf("%s: %d of %s, kernel %s", hosts[i].Name, h.CPUs, h.CPUModel, h.Kernel))
+		}
+		return texts
+	}
+	if was, is := describe(e.Manifest.Hosts), describe(now); !slices.Equal(was, is) {
+		return fmt.Errorf("the hosts differ: they are %q, and were %q", is, was)
+	}
+	return nil
+}
+
 // short abbreviates a hash.
 func short(sum string) string { return fmt.Sprintf("%.16s", sum) }
 
@@ -149,6 +166,12 @@ func (e *earlier) checkOptions(o Options) error {
 	}
 	if !bytes.Equal(text, e.Scenario) {
 		return fmt.Errorf("the scenario differs from its %s", result.ScenarioFile)
+	}
+	if elsewhere, err := o.elsewhere(); err != nil || elsewhere != e.Elsewhere {
+		return cmp.Or(err, errors.New("--hosts, --system and their options must be as at first, with unchanged files"))
+	}
+	if err := e.checkPrograms(o.Scenario); err != nil {
+		return err
 	}
 	return e.checkIdentity(o.Executable)
 }
@@ -229,6 +252,9 @@ func removeReplaced(dir string) error {
 // measureMore takes over the complete rounds and the calibration of an earlier result, and executes further runs.
 func (b *bench) measureMore(ctx context.Context, e *earlier) error {
 	b.calibration = e.Calibration
+	if err := b.resumeSystems(ctx); err != nil {
+		return err
+	}
 	if err := b.Restore(&e.Checkpoint); err != nil {
 		return err
 	}

@@ -17,6 +17,9 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //     see --hosts), service (an existing cluster, see --targets) or testbed (the nodes of a system file, see --system).
 //     Default: process.
 //   - Nodes int (nodes): Cluster size, 1 to 9. Default: 3.
+//   - Program string (program): The raftmark executable that runs the nodes on this host, from release 46b49023 on. The
+//     manifest records its SHA-256. bench takes it only from -L, so that a scenario file cannot run a command. Default:
+//     this program.
 //   - Leader int (leader): The node to which leadership is transferred before the load of each run, 1 to nodes. 0 keeps
 //     the winner of the election. Faults can move it later. Default: 0.
 //   - Transport string (transport): Transport between nodes: tcp, tls, quic, or mem (placement inproc only). Default:
@@ -127,7 +130,7 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //     client.keys_max: 100. A setting that the scenario already makes is refused.
 //   - SlowFollower float64 (slow_follower): Share of every 100ms for which one follower is paused with SIGSTOP, 0 to
 //     0.9. The node is not paused while it leads. Default: 0.
-//   - Load Load (load): The open-loop client load.
+//   - Load Load (load): The client load, which is an open loop unless the scenario has the section capacity.
 //   - Load.Rate Rate (load.rate): Offered rate, or the starting rate of a ramp. Default: 2000/s.
 //   - Load.Schedule string (load.schedule): Arrival process: poisson or const. Without faults, step and ramp change the
 //     rate during the steady phase. Default: poisson.
@@ -137,9 +140,9 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //   - Load.Spacing string (load.spacing): Arrival process within steps and ramps: poisson or const. Default: poisson.
 //   - Load.Payload Size (load.payload): Size of each written value, 16B to 1MiB. Default: 128B.
 //   - Load.Keys int (load.keys): Size of the key space for uniform and zipfian. Default: 10000.
-//   - Load.KeyDist string (load.key_dist): Key distribution: uniform, zipfian or sequential. With sequential every
-//     write has its own key, so every acknowledged write is verified. Otherwise only the last write per key is.
-//     Default: uniform.
+//   - Load.KeyDist string (load.key_dist): Key distribution: uniform, zipfian, sequential or hashed. With sequential
+//     (ascending order) and hashed (scattered order, which causes compactions), every write has its own key, so every
+//     acknowledged write is verified. Otherwise only the last write per key is. Default: uniform.
 //   - Load.ReadShare float64 (load.read_share): Share of operations that are reads, 0 to 1. Default: 0.1.
 //   - Load.MaxInflight int (load.max_inflight): Maximum operations in flight. Operations beyond it are shed and
 //     counted. Default: 8192.
@@ -186,6 +189,10 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //   - Routing string (routing): With a system file, the nodes that receive the load: leader, follower (the followers in
 //     turn) or all (all nodes in turn). Without a leader query, the default is the node that acknowledged last.
 //     Default: leader.
+//   - Capacity *Capacity (capacity): A closed loop through the client port. warmup and steady apply to each
+//     number of clients. Replaces load.rate and faults.
+//   - Capacity.Clients []int (capacity.clients): Concurrency levels to measure, in this order and on the same cluster.
+//     Default: [1, 64, 1024].
 //   - Closed *Closed (closed): A closed loop that proposes directly to Raft, without the client port. Requires
 //     placement inproc. Replaces load, steady and faults.
 //   - Closed.Proposers []int (closed.proposers): Concurrency levels to measure. Default: [1, 64, 256, 1024].

@@ -33,6 +33,16 @@ func NeedsLab(s Scenario) bool { return scenario.InLab(s) }
 // returns the servers that it found. Otherwise it verifies that this host can start every arm and inject the faults.
 // [CheckHosts] does so for remote nodes.
 func CheckSystems(ctx context.Context, o Options) ([]ServerFound, error) {
+	if o.Resume {
+		e, unlock, err := openEarlier(o.Dir)
+		if err != nil {
+			return nil, err
+		}
+		defer unlock()
+		if err := e.checkOptions(o); err != nil {
+			return nil, fmt.Errorf("resume %s: %w", o.Dir, err)
+		}
+	}
 	all, err := o.describe()
 	if err != nil {
 		return nil, err
@@ -92,6 +102,7 @@ func (o Options) describe() (all descriptions, err error) {
 				return nil, fmt.Errorf("system %s: no system file has this name; add it to --system", arm.Scenario.System)
 			}
 			d.file = files[i]
+			d.arm.Scenario.Vars = ownVars(s, d.arm.Scenario.Vars, d.file, files)
 		}
 		if err := d.resolve(o.Service); err != nil {
 			return nil, err
@@ -99,6 +110,16 @@ func (o Options) describe() (all descriptions, err error) {
 		all = append(all, d)
 	}
 	return all, unusedAxes(s, files)
+}
+
+// ownVars omits the variables that only the other files declare, unless they are axes of s.
+func ownVars(s Scenario, vars map[string]string, own *systemfile.File, all []*systemfile.File) map[string]string {
+	vars = maps.Clone(vars)
+	maps.DeleteFunc(vars, func(name, _ string) bool {
+		declares := func(f *systemfile.File) bool { _, ok := f.Vars()[name]; return ok }
+		return !declares(own) && slices.ContainsFunc(all, declares) && s.Axes[name] == nil && s.Axes["vars."+name] == nil
+	})
+	return vars
 }
 
 // unusedAxes returns an error if the scenario varies a variable that no file uses, because its arms would be identical.
@@ -213,6 +234,24 @@ func (all descriptions) planned() (more time.Duration) {
 		}
 	}
 	return more
+}
+
+// resumeSystems replaces describeSystems in a resumed experiment, whose manifest already has the systems.
+func (b *bench) resumeSystems(ctx context.Context) error {
+	for i, d := range b.systems {
+		b.Arms[i].Product = &d.product
+		version, err := d.product.Version(ctx)
+		if was := b.manifest.Systems[i].Version; err == nil && version != was {
+			err = fmt.Errorf("its version is %q, and was %q", version, was)
+		}
+		if err == nil && slices.IndexFunc(b.systems, func(o described) bool { return o.file == d.file }) == i {
+			err = b.Writer.WriteSystemFile(d.file.Name, d.file.Text())
+		}
+		if err != nil {
+			return fmt.Errorf("system %s: %w", d.file.Name, err)
+		}
+	}
+	return nil
 }
 
 // describeSystems copies the system files into the result, calibrates their client drivers, and adds each arm's system

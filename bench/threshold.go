@@ -85,9 +85,9 @@ func parseLimit(text string, unit metric.Unit) (float64, error) {
 		ok = whole
 		want = "a size above 0, such as 512MiB"
 	} else if unit.IsTime() {
-		d, err := time.ParseDuration(text)
+		d, parsed := quantity.Duration(text)
 		limit = float64(d) / (float64(time.Second) / unit.InSecond())
-		ok = err == nil
+		ok = parsed
 		want = "a duration above 0, such as 800ms"
 	}
 	if !ok || limit <= 0 {

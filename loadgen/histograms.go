@@ -86,7 +86,9 @@ func (h *Histograms) Record(op *Op) {
 	case Shed:
 		h.stats.Shed++
 	}
-	h.why.add(op, groupOf(op))
+	if op.Err != nil { // an entry of a trace has lost its error
+		h.why.add(op, groupOf(op))
+	}
 	if op.limited {
 		h.stats.Limited++
 	}

@@ -23,6 +23,10 @@ SWEPT         = $(shell grep -rl --include='*_test.go' 'func TestSweep' . | xarg
 repeat: ## find flaky tests: run PKG=./... TIMES=20 times under CPU load (hours); logs go to results/repeat
 	$(SHARED) .ci/repeat $(TIMES) $(PKG)
 
+.PHONY: test-pairs
+test-pairs: ## run a pairwise covering set of benchmark features, each through report, compare and publish (10 minutes)
+	$(GOTEST) -vet=off -count=1 -timeout 1h -run '^TestFeaturesCombine$$' ./cmd/raftmark -all-pairs
+
 test-storage: ## run the full crash, fault and corruption sweeps of storage (10 to 20 minutes on 2 cores; stops after 30)
 	@rm -rf results/storage && mkdir -p results/storage
 	@status=0; \

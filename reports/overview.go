@@ -37,7 +37,7 @@ func renderOverview(dir string, vectorsOnly bool) (Rendered, error) {
 		}
 		parts = append(parts, p)
 	}
-	r, err := write(dir, overview.New(parts), vectorsOnly)
+	r, err := write(dir, overview.New(parts, x), vectorsOnly)
 	r.Unverified = unverified
 	return r, err
 }

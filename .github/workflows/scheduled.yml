@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [bench, test-peers, check-page, check-live, test-storage, fuzz, mutants]
+        target: [bench, test-pairs, test-peers, check-page, check-live, test-storage, fuzz, mutants]
     name: make ${{ matrix.target }}
     steps:
       - uses: actions/checkout@v7

@@ -26,6 +26,8 @@ type Manifest struct {
 	FaultPorts bool `json:"fault_ports"`
 	// Hosts lists the hosts of the nodes and of the load generator, if the placement is remote.
 	Hosts []Host `json:"hosts,omitempty"`
+	// Programs has the SHA-256 of each executable that the scenario key program names.
+	Programs map[string]string `json:"programs,omitempty"`
 	// Service lists the servers, if the placement is service.
 	Service []Server `json:"service,omitempty"`
 	// Endpoint is the address in front of the servers that received the load, if any.

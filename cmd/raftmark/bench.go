@@ -40,6 +40,10 @@ type benchFlags struct {
 	measured                                           *bench.Service        // nil unless --targets names running servers
 	amend                                              func(*bench.Scenario) // if set, applied before the flags
 	notes                                              []string              // notes about settings that have no effect
+
+	// For a part of the overview, which shares its flags with the other parts:
+	ignored []string // the flags that are meant for other parts
+	lenient bool     // a flag without effect only gets a note
 }
 
 func newBenchCommand() *cobra.Command {
@@ -53,7 +57,7 @@ A scenario is a YAML file or the name of a built-in scenario (see raftmark list)
 			bench.DefaultScenarioName + `.
 Flags override the scenario in all arms. Each result is written to its own directory.
 With --resume DIR and --budget, the benchmark adds rounds to an inconclusive or interrupted result that had a budget.
-raftmark bench overview runs five scenarios and sums them up on one page.
+raftmark bench overview runs several scenarios and sums them up on one page.
 
 With --system, the benchmark starts and measures another system, such as etcd, from a system file (see raftmark system).
 The variables of that file are axes.
@@ -157,14 +161,13 @@ var renderResult = reports.Render
 func (f *benchFlags) one(
 	cmd *cobra.Command, s bench.Scenario, labels map[string]string, thresholds []bench.Threshold,
 ) error {
-	dir := cmp.Or(f.resume, outputDir(f.out, s.Name))
 	interrupt.OutlivePipes()
 	show := newProgressView(cmd.ErrOrStderr(), f.progress, f.quiet)
-	outcome, err := bench.Run(cmd.Context(), bench.Options{
-		Scenario: s, Dir: dir, Labels: labels, Report: alsoLive(cmd, show.update), Hosts: f.hosts, Profile: f.pprof,
-		LoadHost: f.loadHost, SSH: f.ssh, Kubectl: f.kubectl, Service: f.measured, HostPrograms: f.hostPrograms,
-		SystemFiles: f.system.names, Again: repeats(s), Resume: f.resume != "",
-	})
+	o := f.options(s)
+	o.Labels = labels
+	o.Report = alsoLive(cmd, show.update)
+	o.Again = repeats(s)
+	outcome, err := bench.Run(cmd.Context(), o)
 	show.clear()
 	if outcome.Dir == "" {
 		return notBegun(cmd, err)

@@ -17,28 +17,30 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/internal/child/shell"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // overrideBudget applies --budget. It shortens the runs of a built-in scenario, except for the phases that a flag sets.
 func (f *benchFlags) overrideBudget(cmd *cobra.Command, name string, s *bench.Scenario) error {
-	if cmd.Flags().Changed("budget") {
+	if f.given(cmd)("budget") {
 		s.Budget = bench.Duration(f.budget)
 	}
-	if cmd.Flags().Changed("precision") {
+	if f.given(cmd)("precision") {
 		s.Precision = float64(f.precision)
 	}
 	switch {
-	case cmd.Flags().Changed("precision") && !(s.Precision > 0 && s.Precision <= 1):
+	case f.given(cmd)("precision") && !(s.Precision > 0 && s.Precision <= 1):
 		return fmt.Errorf("--precision %v: must be above 0 and at most 100%%, such as 5%%", s.Precision)
-	case cmd.Flags().Changed("precision") && s.Budget == 0:
+	case f.given(cmd)("precision") && s.Budget == 0:
 		return fmt.Errorf("--precision %v: needs a time limit, such as --budget 10m", s.Precision)
 	case s.Budget > 0 && len(s.Axes) == 0:
 		return fmt.Errorf("--budget %v: needs arms to compare, such as -L transport=tcp,quic", s.Budget)
 	case s.Budget > 0 && bench.BuiltinYAML(name) != nil && s.UseShortRuns():
-		f.notes = append(f.notes, s.Name+": --budget chooses the length of a run, unless --warmup and --duration set it")
+		if !f.lenient {
+			f.notes = append(f.notes, s.Name+": --budget chooses the length of a run, unless --warmup and --duration set it")
+		}
 		if err := errors.Join(f.overrideTimes(cmd, s)...); err != nil {
 			return err
 		}
@@ -76,7 +78,7 @@ func printUndecided(out io.Writer, summary result.Summary, command []string) {
 		return
 	}
 	say(out, "", "%s; to measure until %s:", open, goal)
-	fmt.Fprintf(out, "  %s\n", child.Quote(command...)) // on one line, so that it can be copied
+	fmt.Fprintf(out, "  %s\n", shell.Quote(command...)) // on one line, so that it can be copied
 }
 
 // continuation returns the command that adds rounds to a result. If that is impossible, as for a result without
@@ -87,7 +89,8 @@ func (f *benchFlags) continuation(s bench.Scenario, o bench.Outcome) []string {
 		if budget = cmp.Or(f.budget, budget); !o.Interrupted {
 			budget *= 2
 		}
-		return []string{args[0], "bench", "--resume", o.Dir, "--budget", max(time.Minute, budget).String()}
+		command := []string{args[0], "bench", "--resume", o.Dir, "--budget", max(time.Minute, budget).String()}
+		return secrets(os.Args, f.system.names...).Args(append(command, f.place()...))
 	}
 	if f.resume != "" {
 		if r, err := result.Open(o.Dir); err == nil {
@@ -95,6 +98,21 @@ func (f *benchFlags) continuation(s bench.Scenario, o bench.Outcome) []string {
 		}
 	}
 	return append(withoutFlags(args, "--budget", "--output", "-o"), "--budget", max(budgetAdvised, 3*budget).String())
+}
+
+// placeFlags returns the flags that --resume needs again. A result does not supply them, because they run commands.
+func placeFlags() []string { return []string{"system", "hosts", "host-program", "ssh", "kubectl"} }
+
+// place returns the arguments for the [placeFlags] that are in effect.
+func (f *benchFlags) place() (args []string) {
+	for i, values := range [][]string{f.system.names, f.hosts, f.hostPrograms, {f.ssh}, {f.kubectl}} {
+		for _, value := range values {
+			if flag := placeFlags()[i]; value != "" && value != flag || i < 3 {
+				args = append(args, "--"+flag, value)
+			}
+		}
+	}
+	return args
 }
 
 // checkResume returns an error unless the command line leaves the scenario of the resumed result as it is.
@@ -106,7 +124,8 @@ func (f *benchFlags) checkResume(cmd *cobra.Command, args []string) (err error) 
 		return fmt.Errorf("scenario %s: must be left out: --resume uses the scenario of %s", args[0], f.resume)
 	}
 	cmd.LocalNonPersistentFlags().VisitAll(func(flag *pflag.Flag) {
-		allowed := []string{"resume", "budget", "threshold", "live", "progress", "quiet"}
+		allowed := []string{"resume", "budget", "threshold", "live", "progress", "quiet", "dry-run"}
+		allowed = append(allowed, placeFlags()...)
 		if flag.Changed && !slices.Contains(allowed, flag.Name) {
 			err = fmt.Errorf("--%s: must be left out: --resume uses the settings of %s", flag.Name, f.resume)
 		}
@@ -124,7 +143,10 @@ func (f *benchFlags) resumed(_ *cobra.Command, dir string) (bench.Scenario, erro
 		return s, err
 	}
 	s.Budget += bench.Duration(f.budget)
-	return s, s.Validate()
+	if err := f.options(s).Validate(); err != nil {
+		return s, fmt.Errorf("resume %s: %w", dir, err)
+	}
+	return s, nil
 }
 
 // withoutFlags returns a command line without the given flags and their values.

@@ -25,7 +25,7 @@ func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
 			return exit.Usage(err)
 		}
 		cmd.Printf("%s: %s of %s, expected duration %s, results in %s\n", s.Name, format.Plural(s.Runs, "run"),
-			format.Plural(len(arms), "arm"), s.Planned().Round(time.Second), outputDir(f.out, s.Name))
+			format.Plural(len(arms), "arm"), s.Planned().Round(time.Second), f.options(s).Dir)
 		for _, arm := range arms {
 			cmd.Printf("  %s\n", arm.Name)
 		}

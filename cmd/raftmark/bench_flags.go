@@ -7,13 +7,13 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
+	"github.com/raftmark/raftmark/internal/quantity"
 )
 
 // bind declares the flags of raftmark bench.
@@ -71,6 +71,10 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 		return bench.Scenario{}, err
 	}
 	s, notes, err := bench.LoadScenarioWith(name, func(s *bench.Scenario) error {
+		named := slices.ContainsFunc(f.axes, func(axis string) bool { return strings.HasPrefix(axis, "program=") })
+		if !named && s.Placement != bench.PlacementTestbed && (s.Program != "" || s.Axes["program"] != nil) {
+			return fmt.Errorf("%s: program: must be given with -L, so that a scenario file cannot run a command", name)
+		}
 		if f.amend != nil {
 			f.amend(s)
 		}
@@ -107,6 +111,11 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 	return s, err
 }
 
+// given returns a function that reports whether a flag is to be applied.
+func (f *benchFlags) given(cmd *cobra.Command) func(flag string) bool {
+	return func(flag string) bool { return cmd.Flags().Changed(flag) && !slices.Contains(f.ignored, flag) }
+}
+
 // isLoss reports whether an -L flag sets the axis loss.
 func isLoss(flag string) bool { return strings.HasPrefix(flag, "loss=") }
 
@@ -129,16 +138,17 @@ func (f *benchFlags) preferLab(s *bench.Scenario, available func() error) {
 // options returns the options for a scenario, without labels and progress reporting.
 func (f *benchFlags) options(s bench.Scenario) bench.Options {
 	return bench.Options{
-		Scenario: s, Dir: outputDir(f.out, s.Name), Hosts: f.hosts, LoadHost: f.loadHost, SSH: f.ssh, Kubectl: f.kubectl,
-		Service: f.measured, HostPrograms: f.hostPrograms, SystemFiles: f.system.names,
+		Scenario: s, Dir: cmp.Or(f.resume, outputDir(f.out, s.Name)), Resume: f.resume != "",
+		Hosts: f.hosts, LoadHost: f.loadHost, SSH: f.ssh, Kubectl: f.kubectl,
+		Service: f.measured, HostPrograms: f.hostPrograms, SystemFiles: f.system.names, Profile: f.pprof,
 	}
 }
 
 func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
-	given := cmd.Flags().Changed
+	given := f.given(cmd)
 	var faults []error
 	own := maps.Clone(s.Axes)
-	if f.noFaults {
+	if f.noFaults && !slices.Contains(f.ignored, "no-faults") {
 		faults = append(faults, removeFaults(s))
 	}
 	for _, text := range []struct{ flag, key, value string }{
@@ -276,6 +286,9 @@ func (f *benchFlags) overrideAxes(s *bench.Scenario) (faults []error) {
 	return faults
 }
 
+// errNoEffect is wrapped by the error about a flag that a scenario would ignore.
+var errNoEffect = errors.New("must be left out")
+
 // unused checks for flags that have no effect. It runs after all overrides, because one flag can enable another. Such a
 // flag is an error if it would make the benchmark compare identical configurations, or if earlier releases also
 // rejected it. Otherwise it only produces a note.
@@ -284,14 +297,15 @@ func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[strin
 	check := func(flag, key string) {
 		switch why := s.Unused(key); {
 		case why == "", own[key] != nil && s.Axes[key] == nil: // a single value removes the scenario's axis
-		case len(s.Axes[key]) > 1 || slices.Contains(strict, key) || s.Placement == bench.PlacementService:
-			faults = append(faults, fmt.Errorf("%s: must be left out: %s", flag, why))
+		case len(s.Axes[key]) > 1, !f.lenient && slices.Contains(strict, key),
+			s.Placement == bench.PlacementService && !f.lenient:
+			faults = append(faults, fmt.Errorf("%s: %w: %s", flag, errNoEffect, why))
 		default:
 			f.notes = append(f.notes, fmt.Sprintf("%s: %s has no effect: %s", s.Name, flag, why))
 		}
 	}
 	for _, key := range append(strict, "payload") {
-		if flag := strings.ReplaceAll(key, "_", "-"); cmd.Flags().Changed(flag) {
+		if flag := strings.ReplaceAll(key, "_", "-"); f.given(cmd)(flag) {
 			check("--"+flag, key)
 		}
 	}
@@ -307,13 +321,13 @@ func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[strin
 
 // overrideTimes applies --duration and --warmup to the phases of the scenario.
 func (f *benchFlags) overrideTimes(cmd *cobra.Command, s *bench.Scenario) (faults []error) {
-	given := cmd.Flags().Changed
+	given := f.given(cmd)
 	duration := func(flag, value string, into ...*bench.Duration) {
 		if !given(flag) {
 			return
 		}
-		parsed, err := time.ParseDuration(value)
-		if err != nil {
+		parsed, ok := quantity.Duration(value)
+		if !ok {
 			faults = append(faults, fmt.Errorf("--%s %q: must be a duration such as 10s", flag, value))
 		}
 		for _, d := range into {

@@ -29,7 +29,7 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 		{"bench saturation -c 8", "--clients: must be left out"},
 		{"bench capacity -c 8,0", "capacity.clients[1] is 0: must be 1 to 65536"},
 		{"bench saturation --rate 500/s", "--rate: must be left out: the scenario searches for the knee"},
-		{"bench quick -L batch=1,64", "-L batch=1,64: must be left out: only a closed loop proposes in batches"},
+		{"bench quick -L batch=1,64", "-L batch=1,64: must be left out: only a closed loop in one process proposes"},
 		{"bench saturation -L nodes=1 -L transport=tcp,quic", "-L transport=tcp,quic: must be left out"},
 		{"bench quick -L payload=1KiB,1024", "1KiB and 1024 run the same experiment"},
 		{"bench quick -L rtt=10ms -L link.delay=1ms", "-L rtt=10ms conflicts with -L link.delay=1ms: both set link.delay"},
@@ -60,7 +60,7 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 
 func TestClientsFlagSelectsClosedLoopInEveryPlacement(t *testing.T) {
 	race.SkipSequential(t)
-	for _, args := range []string{"quick", "mixed --no-faults", "capacity --system raftmark"} {
+	for _, args := range []string{"quick", "mixed", "capacity --system raftmark"} {
 		var stdout, stderr bytes.Buffer
 		if got := run(t.Context(), strings.Fields("bench --dry-run -c 2,8 "+args), &stdout, &stderr); got != 0 ||
 			strings.Contains(stderr.String(), "no effect") {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	sequence "github.com/raftmark/raftmark/internal/commands/overview"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/live"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports"
@@ -24,7 +26,7 @@ import (
 
 const overviewDescription = "Commit latency, throughput, batching and pipelining, and failover, on one page."
 
-// overviewCommand implements raftmark bench overview, which runs six scenarios. Each scenario is called a part.
+// overviewCommand implements raftmark bench overview, which runs up to six scenarios. Each scenario is called a part.
 type overviewCommand struct {
 	benchFlags
 	measure func(context.Context, bench.Options) (bench.Outcome, error)
@@ -42,6 +44,12 @@ func newOverviewCommand(measure func(context.Context, bench.Options) (bench.Outc
   What do batching and pipelining buy?  batching-pipelining
   What does a leader failure cost?      standard, and failover-loaded at 70% of the sustained rate
 
+With several values of one axis, or several systems, the page compares them instead of the transports. They are
+measured in turns, and the page begins with what is better and what is worse.
+
+The flags are those of raftmark bench. Each applies to the parts in which it has an effect, and latency and capacity
+share --budget. A part that cannot apply is left out, and the page says why.
+
 Each part is an ordinary result with its own report. A scenario file replaces the part that has its name. If a part is
 invalid or fails, the page says so, and the other parts still run. On a busy host, numbers come from the undisturbed
 time, or are given as bounds.
@@ -49,116 +57,99 @@ time, or are given as bounds.
 The exit code is the most severe one of the parts; see raftmark bench --help. A cluster that does not keep up or
 recover in failover-loaded is a result, not an error.`,
 		Example: `  raftmark bench overview --dry-run
-  raftmark bench overview -L log=segments
+  raftmark bench overview -L log=pebble,segments
+  raftmark bench overview -L stack=tls/bbr,quic/fec -L rtt=50ms -L loss=1%
+  raftmark bench overview -L program=./before,./after
+  raftmark bench overview --system etcd,raftmark
   raftmark list scenarios throughput > mine.yaml
   raftmark bench overview mine.yaml`,
 		Args: cobra.ArbitraryArgs,
-		RunE: o.run,
+		RunE: func(cmd *cobra.Command, files []string) error {
+			err := o.run(cmd, files)
+			return o.service.Redactor().WithCommands(o.ssh, o.kubectl).Error(err)
+		},
 	}
+	o.bind(cmd)
 	flags := cmd.Flags()
-	flags.StringVarP(&o.out, "output", "o", "",
-		"directory for the page and its parts, new or empty (default results/<utc>-overview, with the parts next to it)")
-	flags.StringArrayVarP(&o.axes, "axis", "L", nil,
-		"setting of all parts that do not vary it, such as log=segments (repeatable; see raftmark list axes)")
-	flags.Uint64Var(&o.seed, "seed", 0, "random seed of all parts")
-	flags.StringArrayVar(&o.labels, "label", nil, "key=value to record in the manifests (repeatable)")
-	flags.BoolVar(&o.dryRun, "dry-run", false, "check the scenarios, print the parts and the expected duration, and exit")
-	flags.StringVar(&o.progress, "progress", progressAuto, "progress format: auto, plain or json")
-	flags.BoolVarP(&o.quiet, "quiet", "q", false, "print only the result, without progress")
+	flags.Lookup("output").Usage = "directory for the page and its parts, new or empty (default results/<utc>-overview, " +
+		"with the parts next to it)"
+	flags.Lookup("axis").Usage = "setting of all parts, such as log=segments; one axis may have several values " +
+		"to compare (repeatable; see raftmark list axes)"
+	flags.Lookup("resume").Hidden = true
 	return cmd
 }
 
-// scenarios returns the scenario of each part, in order.
-func (o *overviewCommand) scenarios(cmd *cobra.Command, files []string) ([]bench.Scenario, error) {
-	parts := overview.Parts()
-	all, custom := make([]bench.Scenario, len(parts)), map[string]bool{}
-	for _, setting := range o.axes {
-		if strings.Contains(setting, ",") {
-			return nil, fmt.Errorf("-L %s: must have one value; to compare several, run raftmark bench %s -L %[1]s", setting,
-				overview.Latency)
-		}
-	}
-	for n, source := range slices.Concat(parts, files) {
-		s, err := o.part(cmd, source, n < len(parts))
-		if err != nil {
-			return nil, err
-		}
-		i := slices.Index(parts, s.Name)
-		if i < 0 {
-			return nil, fmt.Errorf("%s: name %q: must be the part that it replaces: %s", source, s.Name,
-				strings.Join(parts, ", "))
-		}
-		all[i], custom[s.Name] = s, n >= len(parts)
-	}
-	// The rate of the loaded part comes from the search, so a built-in part follows the transports of a customized one.
-	search, loaded := &all[slices.Index(parts, overview.Throughput)], &all[slices.Index(parts, overview.Loaded)]
-	if custom[overview.Throughput] && !custom[overview.Loaded] {
-		sequence.CopyTransports(loaded, search)
-	} else if custom[overview.Loaded] && !custom[overview.Throughput] {
-		sequence.CopyTransports(search, loaded)
-	}
-	return all, nil
-}
-
-// part loads one part, and applies the settings of -L that the part does not vary.
-func (o *overviewCommand) part(cmd *cobra.Command, source string, builtin bool) (bench.Scenario, error) {
-	f := o.benchFlags
-	f.amend = func(s *bench.Scenario) {
-		if builtin {
-			sequence.Shorten(s)
-		}
-		f.axes = slices.DeleteFunc(slices.Clone(o.axes), func(setting string) bool {
-			axis, _, _ := strings.Cut(setting, "=")
-			return s.Axes[axis] != nil || axis == "stack" && s.Axes["transport"] != nil
-		})
-	}
-	s, err := f.scenario(cmd, source)
-	o.notes = f.notes
-	return s, err
-}
-
 func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
-	labels, _, err := o.parse(1)
+	if cmd.Flags().Changed("resume") {
+		return exit.Usage(errors.New("--resume: must be left out: resume a part with raftmark bench --resume, " +
+			"and then run raftmark report on the overview"))
+	}
+	labels, thresholds, err := o.parse(1)
+	if err == nil {
+		o.measured, err = o.service.options(cmd)
+	}
 	if err != nil {
 		return exit.Usage(err)
 	}
-	scenarios, err := o.scenarios(cmd, files)
+	parts, index, err := o.parts(cmd, files)
+	if err == nil {
+		err = assignThresholds(parts, thresholds)
+	}
 	if err != nil {
 		return exit.Usage(err)
-	}
-	for _, note := range format.Distinct(o.notes...) {
-		say(cmd.OutOrStderr(), "", "note: %s", note)
 	}
 	usual := outputDir("", overview.Name)
 	dir, parent := cmp.Or(o.out, usual), cmp.Or(o.out, filepath.Dir(usual))
-	index, planned := overview.Index{Parts: map[string]string{}}, time.Duration(0)
-	for _, s := range scenarios {
-		index.Parts[s.Name] = strings.TrimSuffix(filepath.Base(usual), overview.Name) + s.Name
-		planned += s.Planned()
+	var scenarios []bench.Scenario
+	var notes []string
+	var planned time.Duration
+	for _, p := range parts {
+		index.Parts[p.Name] = strings.TrimSuffix(filepath.Base(usual), overview.Name) + p.Name
+		p.flags.out = filepath.Join(parent, index.Parts[p.Name])
+		scenarios = append(scenarios, p.Scenario)
+		notes = append(notes, p.flags.notes...)
+		planned += p.Planned()
+	}
+	stopPage, err := startBenchPage(cmd, o.live && !o.dryRun, scenarios)
+	if err != nil {
+		return err
+	}
+	defer stopPage()
+	if here, err := enterLab(cmd.OutOrStdout(), scenarios); !here {
+		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(index.Omitted)) {
+		notes = append(notes, name+": "+index.Omitted[name])
+	}
+	for _, note := range format.Distinct(notes...) {
+		say(cmd.OutOrStderr(), "", "note: %s", note)
 	}
 	if o.dryRun {
-		cmd.Printf("%s: %d parts, expected duration %s, page in %s\n", overview.Name, len(scenarios),
+		cmd.Printf("%s: %s, expected duration %s, page in %s\n", overview.Name, format.Plural(len(parts), "part"),
 			planned.Round(time.Second), dir)
-		for _, s := range scenarios {
-			o.out = filepath.Join(parent, index.Parts[s.Name])
-			if err := o.dry(cmd, []bench.Scenario{s}); err != nil {
-				return err
-			}
+	}
+	for _, p := range parts {
+		if o.dryRun {
+			err = p.flags.dry(cmd, []bench.Scenario{p.Scenario})
+		} else {
+			err = notBegun(cmd, p.flags.preflight(cmd, []bench.Scenario{p.Scenario}))
 		}
+		if err != nil {
+			return err
+		}
+	}
+	if o.dryRun {
 		return nil
 	}
 	if err := index.Write(dir); err != nil {
 		return fmt.Errorf("create the overview: %w", err)
 	}
 	interrupt.OutlivePipes()
-	var parts []bench.Options
-	for _, s := range scenarios {
-		parts = append(parts, bench.Options{Scenario: s, Dir: filepath.Join(parent, index.Parts[s.Name]), Labels: labels})
-	}
-	errs := o.runParts(cmd, parts)
+	errs := o.runParts(cmd, parts, labels)
 	rendered, err := reports.Render(dir)
 	if err == nil {
 		fmt.Fprintf(cmd.OutOrStdout(), "\n%s\nreport: %s\n", rendered.Headline, rendered.Page)
+		live.From(cmd.Context()).AddReport(overview.Name, rendered.Page)
 	}
 	errs = append(errs, err)
 	worst := slices.MaxFunc(errs, func(a, b error) int { return severity(exit.Of(a)) - severity(exit.Of(b)) })
@@ -169,28 +160,29 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 }
 
 // runParts runs the parts in order, shows their progress, and returns their errors.
-func (o *overviewCommand) runParts(cmd *cobra.Command, parts []bench.Options) []error {
-	return sequence.Run(cmd.Context(), parts, func(i int, part bench.Options) (result.Summary, error) {
+func (o *overviewCommand) runParts(cmd *cobra.Command, parts []*overviewPart, labels map[string]string) []error {
+	var all []bench.Options
+	for _, p := range parts {
+		all = append(all, p.flags.options(p.Scenario))
+	}
+	return sequence.Run(cmd.Context(), all, func(i int, part bench.Options) (result.Summary, error) {
 		progress := newProgressView(cmd.ErrOrStderr(), o.progress, o.quiet)
-		part.Report = progress.update
+		part.Labels = labels
+		part.Report = alsoLive(cmd, progress.update)
 		part.Again = repeats(part.Scenario) + 1
 		progress.note(fmt.Sprintf("part %d of %d: %s, about %s", i+1, len(parts), part.Scenario.Name,
 			about(part.Scenario.Planned())))
 		outcome, err := o.measure(cmd.Context(), part)
 		progress.clear()
-		return outcome.Summary, printPart(cmd, outcome, err)
+		if outcome.Dir == "" {
+			return outcome.Summary, notBegun(cmd, err)
+		}
+		if outcome.Summary.Verdict != result.VerdictOK || outcome.Summary.Unverified() {
+			printFindings(cmd.OutOrStdout(), outcome.Summary)
+		} else if outcome.Summary.Sequential != nil {
+			printUndecided(cmd.OutOrStdout(), outcome.Summary, parts[i].flags.continuation(part.Scenario, outcome))
+		}
+		printLocations(cmd, outcome)
+		return outcome.Summary, verdict(cmd, outcome, parts[i].thresholds, err)
 	})
-}
-
-// printPart prints the location of a part's result, and its findings if the result is not valid. It returns the part's
-// error.
-func printPart(cmd *cobra.Command, outcome bench.Outcome, err error) error {
-	if outcome.Dir == "" {
-		return notBegun(cmd, err)
-	}
-	if outcome.Summary.Verdict != result.VerdictOK || outcome.Summary.Unverified() {
-		printFindings(cmd.OutOrStdout(), outcome.Summary)
-	}
-	printLocations(cmd, outcome)
-	return verdict(cmd, outcome, nil, err)
 }

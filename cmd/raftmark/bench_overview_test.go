@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -12,11 +14,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
 // bench overview runs a fixed sequence of scenarios, called parts. Each case injects an event into one part, and checks
@@ -90,15 +95,91 @@ func TestOverviewDryRunAndUsageErrors(t *testing.T) {
 	wantRun(t, 0, "overview: 6 parts, expected duration 5m", "bench", "overview", "--dry-run")
 	wantRun(t, 2, `name "quick": must be the part that it replaces`, "bench", "overview", "--dry-run", "quick")
 	wantRun(t, 2, "its parts are latency, batching-pipelining", "list", "scenarios", "overview")
-	wantRun(t, 2, "-L log=pebble,mem: must have one value", "bench", "overview", "--dry-run", "-L", "log=pebble,mem")
+	wantRun(t, 2, "-L nodes=3,5: must have one value, because the overview already compares log", "bench", "overview",
+		"--dry-run", "-L", "log=pebble,segments", "-L", "nodes=3,5")
+	wantRun(t, 2, "--profile", "bench", "overview", "--dry-run", "--profile", "bogus")
+	wantRun(t, 2, "--rate", "bench", "overview", "--dry-run", "--rate", "fast")
+	wantRun(t, 2, "never measured", "bench", "overview", "--dry-run", "--no-faults", "--threshold", "outage.p50<1s")
+	wantRun(t, 2, "program ./missing", "bench", "overview", "--dry-run", "-L", "program=./missing")
 }
 
-func TestOverviewSettingAppliesToPartsThatDoNotVaryIt(t *testing.T) {
-	o := &overviewCommand{benchFlags: benchFlags{axes: []string{"transport=quic", "log=segments"}}}
-	all, err := o.scenarios(newOverviewCommand(nil), nil)
+// overviewParts returns the parts that a command line selects, by name, and the overview's index.
+func overviewParts(t *testing.T, args ...string) (map[string]*overviewPart, overview.Index) {
+	t.Helper()
+	o, cmd := &overviewCommand{}, &cobra.Command{}
+	o.bind(cmd)
+	if err := cmd.ParseFlags(args); err != nil {
+		t.Fatal(err)
+	}
+	parts, index, err := o.parts(cmd, cmd.Flags().Args())
+	if err != nil {
+		t.Fatalf("%q: %v", args, err)
+	}
+	named := map[string]*overviewPart{}
+	for _, p := range parts {
+		named[p.Name] = p
+	}
+	return named, index
+}
+
+func TestOverviewComparesOneAxisInEveryPartThatApplies(t *testing.T) {
+	race.SkipSequential(t)
+	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
+	for _, c := range []struct{ args, axis, omitted string }{
+		{"-L log=pebble,segments", "log", "failover-loaded throughput"},
+		{"-L transport=tls,quic --no-faults", "transport", "failover-loaded standard throughput"},
+		{"-L stack=tls,quic/fec -L rtt=50ms -L loss=1%", "stack", "batching-pipelining failover-loaded throughput"},
+		{"-L program=" + self + ",/bin/sh", "program", "batching-pipelining failover-loaded throughput"},
+		{"--system etcd,raftmark", "system", "batching-pipelining failover-loaded throughput"},
+	} {
+		parts, index := overviewParts(t, strings.Fields(c.args)...)
+		if got := strings.Join(slices.Sorted(maps.Keys(index.Omitted)), " "); got != c.omitted || index.Compared != c.axis {
+			t.Errorf("%s: compares %q and omits %v, want %s and %s", c.args, index.Compared, index.Omitted, c.axis, c.omitted)
+		}
+		for name, p := range parts {
+			if len(p.Axes[c.axis]) != 2 || len(p.Axes) > 1 && name != overview.Batching {
+				t.Errorf("%s: %s has the axes %v", c.args, name, p.Axes)
+			}
+		}
+	}
+}
+
+func TestOverviewAppliesFlagsWhereTheyHaveAnEffect(t *testing.T) {
+	race.SkipSequential(t)
+	parts, index := overviewParts(t, strings.Fields("-r 300 -c 32 --payload 1KiB --trials 9 --budget 2m -L rtt=40ms")...)
+	var thresholds []bench.Threshold
+	for _, text := range []string{"throughput>1000", "response.p50<1s", "outage.p50<1s", "cpu<1ms"} {
+		threshold, err := bench.ParseThreshold(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		thresholds = append(thresholds, threshold)
+	}
+	if err := assignThresholds(slices.Collect(maps.Values(parts)), thresholds); err != nil {
+		t.Fatal(err)
+	}
+	for name, p := range parts {
+		if want := name != overview.Batching && name != overview.Loaded; (len(p.thresholds) == 1) != want {
+			t.Errorf("%s has the thresholds %v", name, p.thresholds)
+		}
+	}
+	if len(index.Omitted) > 0 {
+		t.Fatalf("omitted: %v", index.Omitted)
+	}
+	latency, capacity, standard := parts[overview.Latency], parts[overview.Capacity], parts[overview.Standard]
+	got := fmt.Sprint(latency.Load.Rate, latency.Capacity, latency.Budget, capacity.Capacity.Clients, capacity.Budget,
+		capacity.Load.Payload, standard.Load.Rate, standard.Faults[0].Trials, standard.Budget,
+		parts[overview.Throughput].Saturation.SLOP99)
+	if want := "300/s <nil> 1m0s [32] 1m0s 1024B 300/s 9 0s 200ms"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestOverviewSettingAppliesToPartsThatDoNotVaryIt(t *testing.T) {
+	all, _ := overviewParts(t, "-L", "transport=quic", "-L", "log=segments")
 	for _, s := range all {
 		varies := s.Name == overview.Latency || s.Name == overview.Standard || s.Name == overview.Capacity
 		if s.Log != "segments" || varies != (len(s.Axes["transport"]) > 1) || !varies && s.Transport != "quic" {
@@ -107,30 +188,38 @@ func TestOverviewSettingAppliesToPartsThatDoNotVaryIt(t *testing.T) {
 	}
 }
 
+func TestCustomPartObeysFlagsAndCannotNameAProgram(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "mine.yaml")
+	write := func(text string) {
+		if err := os.WriteFile(file, []byte("name: standard\n"+text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("faults: [{kind: leader-kill}]\n")
+	if parts, _ := overviewParts(t, file, "--no-faults"); len(parts[overview.Standard].Faults) > 0 {
+		t.Error("--no-faults left the faults of a custom part")
+	}
+	write("program: /bin/sh\n")
+	wantRun(t, 2, "program: must be given with -L", "bench", file, "--dry-run")
+}
+
 func TestLoadedPartFollowsTransportsOfCustomSearch(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "mine.yaml")
 	if err := os.WriteFile(file, []byte("name: throughput\ntransport: quic\nsaturation: {}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	all, err := new(overviewCommand).scenarios(newOverviewCommand(nil), []string{file})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if loaded := all[len(all)-1]; loaded.Name != overview.Loaded || loaded.Transport != "quic" {
+	all, _ := overviewParts(t, file)
+	if loaded := all[overview.Loaded]; loaded.Transport != "quic" {
 		t.Errorf("got the last part %s over %s, want %s over quic", loaded.Name, loaded.Transport, overview.Loaded)
 	}
 }
 
-// A finding is an error or warning in a result, with advice on how to fix it. "make bench" runs the overview command,
-// which accepts few flags, so the advice must name only those flags. Findings that cannot occur in an overview are
-// exempt.
+// Every flag that the advice of a finding names must exist, also in the overview.
 func TestFindingAdviceNamesOnlyOverviewFlags(t *testing.T) {
 	flags := newOverviewCommand(nil).Flags()
 	for _, kind := range finding.Catalog() {
-		isExempt := slices.Contains([]string{finding.HostVersion, finding.HostBuild, finding.ServerDown}, kind.Code) ||
-			kind.Code == finding.SafetyUntested || kind.Code == finding.PipelineUntested
 		for _, flag := range regexp.MustCompile(`--([a-z-]+)`).FindAllStringSubmatch(kind.Advice+finding.AdviceOverload, -1) {
-			if !isExempt && flags.Lookup(flag[1]) == nil {
+			if flags.Lookup(flag[1]) == nil {
 				t.Errorf("the advice for finding %s names the flag %s, which the overview command rejects", kind.Code, flag[0])
 			}
 		}

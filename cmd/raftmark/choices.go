@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
@@ -39,15 +40,21 @@ func choicesOf(f *pflag.Flag) []string {
 	return nil
 }
 
-// acceptAnyCase makes the flags of cmd and all its subcommands accept their fixed choices in any letter case.
-func acceptAnyCase(cmd *cobra.Command) {
+// acceptSpellings makes the flags of cmd and its subcommands accept their choices in any letter case, and durations as
+// the reports print them.
+func acceptSpellings(cmd *cobra.Command) {
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		if names := choicesOf(f); names != nil {
 			f.Value = choiceValue{f.Value, names}
+		} else if _, wrapped := f.Value.(durationValue); f.Value.Type() == "duration" && !wrapped {
+			f.Value = durationValue{f.Value}
+			if f.DefValue == "0s" {
+				f.DefValue = "0" // the help omits this default
+			}
 		}
 	})
 	for _, sub := range cmd.Commands() {
-		acceptAnyCase(sub)
+		acceptSpellings(sub)
 	}
 }
 
@@ -59,3 +66,14 @@ type choiceValue struct {
 
 // Set implements pflag.Value.
 func (v choiceValue) Set(text string) error { return v.Value.Set(choice.Match(text, v.names...)) }
+
+// durationValue also accepts the spellings of [quantity.Duration].
+type durationValue struct{ pflag.Value }
+
+// Set implements pflag.Value.
+func (v durationValue) Set(text string) error {
+	if d, ok := quantity.Duration(text); ok {
+		text = d.String()
+	}
+	return v.Value.Set(text)
+}

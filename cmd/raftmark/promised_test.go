@@ -65,9 +65,10 @@ func TestReleasedPartsAndArmsAreStillMeasured(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	parts, err := new(overviewCommand).scenarios(newOverviewCommand(nil), nil)
-	if err != nil {
-		t.Fatal(err)
+	var parts []bench.Scenario
+	named, _ := overviewParts(t)
+	for _, p := range named {
+		parts = append(parts, p.Scenario)
 	}
 	var names []string
 	for prefix, list := range map[string][]bench.Scenario{"": scenarios, "overview part ": parts} {

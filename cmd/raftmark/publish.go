@@ -3,10 +3,15 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/reports/site"
 )
@@ -32,7 +37,8 @@ func newPublishCommand() *cobra.Command {
 each result's report and data, trends over time, and a SHA256SUMS file. It works from any directory or
 web server and loads nothing from the network.
 
-Publishing into an existing site adds results and keeps the existing ones. Without DIR, publish only
+Publishing into an existing site adds results and keeps the existing ones. A resumed result replaces its
+earlier copy. A DIR that is not a result is skipped, unless none is. Without DIR, publish only
 regenerates the pages. The same results always produce the same files. A result that records no commit,
 or was measured with uncommitted changes, is published with a warning.
 
@@ -88,7 +94,7 @@ func (f *publishFlags) run(cmd *cobra.Command, args []string) error {
 		}
 		options.Compare = append(options.Compare, [2]string{base, fresh})
 	}
-	p, err := site.Publish(f.out, args, options)
+	p, err := site.Publish(f.out, onlyResults(cmd, args), options)
 	if errors.Is(err, site.ErrSource) {
 		return exit.Usage(err)
 	}
@@ -109,6 +115,26 @@ func (f *publishFlags) run(cmd *cobra.Command, args []string) error {
 		return exit.Error{Code: exit.Threshold, Err: fmt.Errorf("corrupt results in the site: %d", len(p.Damaged))}
 	}
 	return nil
+}
+
+// onlyResults omits what a pattern such as results/* matches in addition to results, with a note. It keeps everything
+// if there is no result, and it keeps a missing or damaged result, so that Publish reports those.
+func onlyResults(cmd *cobra.Command, paths []string) []string {
+	other := func(path string) bool {
+		_, err := os.Stat(path)
+		return err == nil && !overview.Is(path) && !slices.ContainsFunc([]string{result.ManifestFile, result.SummaryFile},
+			func(name string) bool { _, err := os.Lstat(filepath.Join(path, name)); return err == nil })
+	}
+	results := slices.DeleteFunc(slices.Clone(paths), other)
+	if len(results) == 0 {
+		return paths
+	}
+	for _, path := range paths {
+		if !slices.Contains(results, path) {
+			cmd.PrintErrf("note: skipped %s, which is not a result\n", path)
+		}
+	}
+	return results
 }
 
 func checkSite(cmd *cobra.Command, dir string) error {

@@ -62,7 +62,7 @@ It measures its own Raft cluster or, with --system, any other replicated system,
 	}
 	root.SetFlagErrorFunc(flagError)
 	addSubcommands(root)
-	acceptAnyCase(root)
+	acceptSpellings(root)
 	addFlagAliases(root)
 	addCompletions(root)
 	return root

@@ -5,8 +5,7 @@
 //	128   128B   4KiB   64KB   1.5MB      bytes; KiB, MiB and GiB are powers of 1024, and kB, KB, MB and GB of 1000
 //	100MB/s   100MB                       bandwidths, in bytes per second
 //	5000   5000/s   5k/s   1M/s   300/m   rates, per second or per minute
-//
-// Durations use [time.ParseDuration]: 250ms, 2m30s.
+//	250ms   2m30s   2 min   1d            durations
 //
 //	n, ok := quantity.Bytes("64KiB")
 //

@@ -100,5 +100,9 @@ func (e Excerpt) Lines() []string {
 	if e.Overloaded {
 		validity = "OVERLOADED"
 	}
-	return format.Distinct(slices.Concat(lines, e.Cautions, []string{validity + " · " + strings.Join(e.Trust, " · ")})...)
+	lines = slices.Concat(lines, e.Cautions)
+	if len(e.Trust) > 0 {
+		lines = append(lines, validity+" · "+strings.Join(e.Trust, " · "))
+	}
+	return format.Distinct(lines...)
 }

@@ -125,9 +125,12 @@ func openFully(dir string) (*result.Result, error) {
 	return r, nil
 }
 
-// add copies a result into the site, unless the site already has it.
+// add copies a result into the site, unless the site already has it. It replaces a copy with fewer rounds.
 func add(site, dir, name string, o Options) error {
 	to := filepath.Join(site, name)
+	if extends(dir, to) {
+		return replace(dir, to, o)
+	}
 	same, err := sameResult(dir, to)
 	if err != nil || same {
 		return err

@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	named "github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/label"
 )
@@ -50,6 +53,10 @@ func measuredOf(arm *result.Arm) (all measurements) {
 		all.rate("sustained throughput", "ops/s", s.MaxPerS, s.LowerBound)
 	}
 	if s := arm.Steady; s != nil {
+		if q := arm.StagesUs["answered"]; q.N > 0 {
+			all.cost("commit p50", "ms", q.P50, 1000, s.Disturbed)
+			all.cost("commit p99", "ms", q.P99, 1000, s.Disturbed)
+		}
 		all.cost("response p50", "ms", s.ResponseUs.P50, 1000, s.Bounded("p50"))
 		all.cost("response p99", "ms", s.ResponseUs.P99, 1000, s.Bounded("p99"))
 	}
@@ -62,6 +69,33 @@ func measuredOf(arm *result.Arm) (all measurements) {
 	}
 	if arm.Exchange != nil {
 		all.exchange(arm.Exchange.Cells)
+	}
+	return all
+}
+
+// ratiosOf returns the ratios of an arm to the first one, if the arms of one axis were measured in turns. Unlike times,
+// they survive a change of the host's speed.
+func ratiosOf(r *result.Result, arm *result.Arm) (all measurements) {
+	first := &r.Summary.Arms[0]
+	axes, values := analysis.Axes(first.Name)
+	if _, paired := analysis.Stopping(r, arm); !paired || arm == first || len(axes) != 1 {
+		return nil
+	}
+	keys := []analysis.Key{{Name: named.CommitP50}, {Name: named.ResponseP50}}
+	if n := len(arm.Closed); n > 0 {
+		keys = []analysis.Key{{Name: named.Throughput, At: analysis.ClosedPoint(arm.Closed[n-1])}}
+	}
+	ratios := analysis.Ratios(r, first.Name, arm.Name)
+	for _, key := range keys {
+		if c, ok := ratios(key); ok {
+			name := strings.ReplaceAll(key.Name, ".", " ")
+			if key.At != "" {
+				name += ", " + format.Plural(arm.Closed[len(arm.Closed)-1].Proposers, "client") + ","
+			}
+			all = append(all, measured{
+				metric: metric{name + " relative to " + values[0], "multiples", key.HigherIsBetter()}, value: c.Ratio,
+			})
+		}
 	}
 	return all
 }
@@ -119,7 +153,7 @@ func (f *family) lines() ([]metric, []*line) {
 			if ambiguous[class] {
 				class += arm.Name
 			}
-			for _, m := range measuredOf(arm) {
+			for _, m := range append(measuredOf(arm), ratiosOf(e.result, arm)...) {
 				if !slices.Contains(metrics, m.metric) {
 					metrics = append(metrics, m.metric)
 				}

@@ -35,7 +35,7 @@ type Options struct {
 type Published struct {
 	Page    string   // path of the index
 	Results int      // number of readable results
-	Added   []string // names of the new results
+	Added   []string // names of the new results, and of those that have more rounds now
 	// Damaged has the name and the error of each result that is no longer readable.
 	Damaged []string
 	// Warnings lists the results that cannot be traced to an exact source commit, or whose arm names may have a
@@ -71,10 +71,11 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 	p := &Published{Page: filepath.Join(out, pageFile)}
 	for i, dir := range dirs {
 		_, absent := os.Stat(filepath.Join(out, names[i]))
+		fresh := absent != nil || extends(dir, filepath.Join(out, names[i]))
 		if err := add(out, dir, names[i], o); err != nil {
 			return nil, fmt.Errorf("%w: %s: %w", ErrSource, dir, err)
 		}
-		if absent != nil {
+		if fresh {
 			p.Added = append(p.Added, names[i])
 		}
 	}
@@ -134,7 +135,8 @@ func recoverSite(site string) error {
 func checkConflicts(out string, dirs, names []string, overviews map[string]overview.Index) error {
 	var errs []error
 	for i, dir := range dirs {
-		if _, err := sameResult(dir, filepath.Join(out, names[i])); err != nil {
+		to := filepath.Join(out, names[i])
+		if _, err := sameResult(dir, to); err != nil && !extends(dir, to) {
 			errs = append(errs, fmt.Errorf("%w: %s: %w", ErrSource, dir, err))
 		}
 	}

@@ -118,9 +118,7 @@ func conditionsOf(r *result.Result) string {
 func classOf(arm *result.Arm) string {
 	settings := model.Settings(arm.Config)
 	maps.DeleteFunc(settings, func(key, _ string) bool {
-		return strings.HasPrefix(key, "open.") || slices.Contains([]string{
-			"description", "seed", "runs", "warmup", "steady", "faults", "trial.settle", "trial.watch", "saturation.time_max",
-		}, key)
+		return model.RoleOf(key) == model.Amount || model.RoleOf(key) == model.Bookkeeping
 	})
 	class := fmt.Sprint(arm.Durability, settings) // sorts the keys
 	plans, _ := arm.Config["faults"].([]any)

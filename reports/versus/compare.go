@@ -56,6 +56,7 @@ type Comparison struct {
 	changes     []string           // the differences in settings and versions, one line per result
 	invalid     []string           // the warnings about validity
 	leftOut     []string           // the parts of two overviews that are not compared, and why
+	inTurns     string             // the command that compares the sides of two overviews in turns, if there is one
 	unmatched   []unmatchedMetric
 }
 

@@ -11,9 +11,12 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/child/shell"
+	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -30,6 +33,7 @@ func topics() []topic {
 			metric.ResponseP50, metric.ResponseP99,
 		}},
 		{overview.QuestionThroughput, overview.Throughput, []string{metric.Throughput}},
+		{overview.QuestionThroughput, overview.Capacity, []string{metric.Throughput}},
 		{overview.QuestionBatching, overview.Batching, []string{metric.Throughput, metric.ResponseP50}},
 		{overview.QuestionFailover, overview.Standard, []string{metric.Outage}},
 		{overview.QuestionFailover, overview.Loaded, []string{metric.Outage}},
@@ -75,6 +79,8 @@ func (t topic) label(arm *result.Arm, k analysis.Key) string {
 		return overview.Combinations()[i] + map[bool]string{true: " ops/s", false: " p50"}[k.Name == metric.Throughput]
 	case t.part == overview.Loaded:
 		return name + ", heavy load"
+	case t.part == overview.Capacity:
+		return name + ", peak"
 	case len(t.metrics) == 1:
 		return cmp.Or(name, k.Name)
 	}
@@ -88,7 +94,7 @@ func openPart(dir, part string) (*result.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !slices.Contains(x.Listed(), part) {
+	if part == overview.Latency && !slices.Contains(x.Listed(), part) {
 		part = overview.Standard
 	}
 	path := x.Find(dir, part)
@@ -124,6 +130,9 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 		if f := c.options.Floor; f != nil && t.part == overview.Loaded && rateOf(f) != rateOf(was) {
 			c.options.Floor = nil
 		}
+		if t.part == overview.Latency {
+			c.inTurns = inTurns(was, now)
+		}
 		first := len(c.Rows)
 		if err := c.addBase(was); err != nil {
 			return nil, err
@@ -150,10 +159,54 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 	return c.finish()
 }
 
+// inTurns returns the command that measures the difference between two overviews in turns, given their latency parts.
+// It returns "" unless they differ in exactly one axis, or else in their build.
+func inTurns(was, now *result.Result) string {
+	if len(was.Summary.Arms) == 0 || len(now.Summary.Arms) == 0 {
+		return ""
+	}
+	var all changes
+	all.compareSettings(pair{base: &was.Summary.Arms[0], fresh: &now.Summary.Arms[0]}, variable)
+	all = slices.DeleteFunc(all, func(c change) bool { return model.RoleOf(c.what) == model.Amount })
+	builds := was.Manifest.Commit != now.Manifest.Commit || was.Manifest.Dirty || now.Manifest.Dirty
+	if len(all) == 0 && builds && slices.Contains([]string{"process", "netns"}, now.Manifest.Environment.Placement) {
+		return withAxis(now.Manifest.Command, "program", "BASE-EXECUTABLE,NEW-EXECUTABLE")
+	}
+	if len(all) != 1 || all[0].was == unset || all[0].now == unset {
+		return ""
+	}
+	for _, axis := range scenariodoc.Axes() {
+		if axis.Key == all[0].what && axis.Name == strings.TrimPrefix(axis.Key, "raft.") {
+			return withAxis(now.Manifest.Command, axis.Name, all[0].was+","+all[0].now)
+		}
+	}
+	return ""
+}
+
+// withAxis returns an overview's command with other values of an axis, and without its output directory.
+func withAxis(command []string, axis, values string) string {
+	args := []string{"raftmark", "bench", "overview"}
+	if at := slices.Index(command, overview.Name); at >= 0 {
+		for rest := command[at+1:]; len(rest) > 0; rest = rest[1:] {
+			flag, value, joined := strings.Cut(rest[0], "=")
+			if !joined && len(rest) > 1 {
+				value = rest[1]
+			}
+			if flag != "-o" && flag != "--output" && (flag != "-L" && flag != "--axis" || !strings.HasPrefix(value, axis+"=")) {
+				args = append(args, rest[0])
+			} else if !joined && len(rest) > 1 {
+				rest = rest[1:]
+			}
+		}
+	}
+	return shell.Quote(append(args, "-L", axis+"="+values)...)
+}
+
 // leaveOut reports whether a part cannot be compared, and records the reason.
 func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 	out := "The part " + t.part + " is left out: "
 	switch {
+	case t.part == overview.Capacity && (was == nil || now == nil): // earlier releases did not measure it
 	case was == nil && now == nil:
 		c.leftOut = append(c.leftOut, out+"neither overview has it.")
 	case was == nil || now == nil:

@@ -21,29 +21,16 @@ const (
 	bookkeeping             // the difference does not affect the measured distribution
 )
 
-// roleOf returns the role of a key in result.Arm.Config, which holds the serialized scenario. Keys that are not listed
-// here are treated as conditions.
+// roleOf returns the role of a scenario key.
 func roleOf(key string) role {
-	in := func(sections string) bool {
-		return slices.ContainsFunc(strings.Fields(sections), func(section string) bool {
-			return key == section || strings.HasPrefix(key, section+".")
-		})
-	}
-	switch {
-	case in("name description seed runs budget precision interleave axes require_stable"),
-		in("open.tail_max exchange.heartbeat_max"),
-		in("placement vars routing"): // compared through the manifest
-		return bookkeeping
-	case in("node.reads"):
+	switch model.RoleOf(key) {
+	case model.Condition:
 		return condition
-	case in("transport congestion append_streams heartbeat_datagrams retransmit_min log sync machine heartbeat " +
-		"quic_fec election leader tick disk_stall_max tracing raft node"): // the configuration under test
+	case model.UnderTest, model.Amount:
 		return variable
-	case in("warmup steady faults trial saturation exchange open stops closed.proposers closed.payload " +
-		"closed.payloads closed.warmup closed.duration"): // which load levels are measured, and for how long
-		return variable
+	default:
+		return bookkeeping
 	}
-	return condition
 }
 
 // compareSettings compares the configurations of two arms, for all keys that have role r.

@@ -177,6 +177,9 @@ func (c *Comparison) caveats() (lines []string) {
 	}
 	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Verdict == CannotResolve }) {
 		lines = append(lines, "Inconclusive does not mean equal: the true change may be anywhere in the interval.")
+		if c.inTurns != "" {
+			lines = append(lines, "To measure both sides in turns, which cancels the drift, run `"+c.inTurns+"`.")
+		}
 	}
 	return slices.Concat(lines, c.driftSentences(), c.Notes, c.leftOut)
 }

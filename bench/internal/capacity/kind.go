@@ -97,7 +97,7 @@ func (k *Kind) Write(*result.Writer) error { return nil }
 
 // The load generator may be the limit if it uses this share of its CPUs, or if the clients wait for it for this share
 // of their time. Locks and single goroutines saturate long before all CPUs do, and local nodes need the other CPUs.
-const generatorShareMax = 0.45
+const generatorShareMax = 1.0 / 3
 
 // generatorLimits returns a warning for each level that the load generator may have limited.
 func generatorLimits(points []result.ClosedPoint, cpus int) (findings []result.Finding) {

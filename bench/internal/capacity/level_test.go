@@ -88,7 +88,7 @@ func TestGeneratorLimits(t *testing.T) {
 		want  int
 	}{
 		{result.ClosedPoint{PerS: 65_000, GeneratorCPUUsPerOp: 4.5, Unsent: 0.12}, 0},
-		{result.ClosedPoint{PerS: 200_000, GeneratorCPUUsPerOp: 4.8}, 1},
+		{result.ClosedPoint{PerS: 150_000, GeneratorCPUUsPerOp: 4.8}, 1},
 		{result.ClosedPoint{PerS: 1000, GeneratorCPUUsPerOp: 30, Unsent: 0.9}, 1},
 	} {
 		if got := generatorLimits([]result.ClosedPoint{c.point}, 2); len(got) != c.want {

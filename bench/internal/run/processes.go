@@ -43,7 +43,7 @@ type processes struct {
 func startProcesses(
 	ctx context.Context, e *experiment.Experiment, dir string, s scenario.Scenario, seed uint64,
 ) (System, error) {
-	options := scenario.ClusterOptions(s, dir, e.Executable)
+	options := scenario.ClusterOptions(s, dir, cmp.Or(s.Program, e.Executable))
 	options.ReadyTimeout = experiment.BootMax
 	p := &processes{System: ownnodes.System{Rules: "trial"}}
 	var err error

@@ -20,7 +20,7 @@ func TestReadsCoverTheKeysOfAllAttempts(t *testing.T) {
 		for e := range attempt.ops.All() {
 			attempt.noteReadable(e)
 		}
-		attempt.keyPrefix, target.earlier = prefix, append(target.earlier, attempt)
+		attempt.workload.KeyPrefix, target.earlier = prefix, append(target.earlier, attempt)
 	}
 	readsByPrefix := map[byte]int{}
 	// Sequence numbers average 4000, the operation count of each earlier attempt.

@@ -38,6 +38,7 @@ func setters(s *Scenario) map[string]any {
 		axisLoss:          (*share)(&s.Link.Loss),
 		AxisRouting:       &s.Routing,
 		"nodes":           &s.Nodes,
+		"program":         &s.Program,
 		"leader":          &s.Leader,
 		"transport":       &s.Transport,
 		"stack":           stackAxis{s},

@@ -13,7 +13,7 @@ import (
 // Every string key either lists its allowed values in a "choice" struct tag, or is listed here as free text.
 func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
 	for structType, freeTextKeys := range map[reflect.Type]string{
-		reflect.TypeFor[Scenario](): "axes description kind maintenance name node system vars",
+		reflect.TypeFor[Scenario](): "axes description kind maintenance name node program system vars",
 		reflect.TypeFor[server.Config](): "admin admin_listen client client_listen cluster data_dir name path peer " +
 			"peer_listen tls_dir",
 	} {
@@ -49,7 +49,8 @@ func TestAxesAcceptAnyCase(t *testing.T) {
 		}
 	}
 	for key, target := range setters(&Scenario{}) {
-		if _, isText := target.(*string); isText && !testedKeys[key] && key != "load.maintenance" {
+		if _, isText := target.(*string); isText && !testedKeys[key] && key != "load.maintenance" &&
+			key != "program" {
 			t.Errorf("the axis %s is missing from this test", key)
 		}
 	}

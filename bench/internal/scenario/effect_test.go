@@ -25,7 +25,7 @@ snapshot_inflight_bytes=4194304,8388608 snapshot_log_bytes=1048576,2097152 snaps
 stack=tls,quic sync=fsync,none sync_delay=0s,1ms system=floor,raftmark tick=1ms,2ms timeout=1s,2s tracing=on,off
 transport=tcp,tls uncommitted_entries_max=10000,20000 node.reads=index,log
 batching=on,off pipelining=on,off rtt=0,8ms slo_p99=20ms,30ms routing=leader,all
-leader=1,2 load.preload=off,on load.maintenance=none,compact:1s`
+leader=1,2 load.preload=off,on load.maintenance=none,compact:1s program=./a,./b`
 
 // This test lists the axes that each kind of scenario accepts, independently of effectRules. A new axis makes the test
 // fail until the axis is added to axisSamples and to the lists below.
@@ -38,7 +38,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		timeoutAxes = "election election.max election.min heartbeat nodes "
 		nodeAxes    = timeoutAxes + "durability log machine sync sync_delay tracing message_bytes_max snapshot_log_bytes " +
 			"snapshot_log_entries uncommitted_entries_max "
-		processAxes = "disk_stall_max tick node.reads "
+		processAxes = "disk_stall_max tick node.reads program "
 		clientAxes  = "key_dist keys max_inflight payload read_share schedule timeout "
 		stateAxes   = "load.preload load.maintenance "
 		steadyAxes  = peerAxes + nodeAxes + processAxes + clientAxes + "rate slow_follower leader " + stateAxes
@@ -47,7 +47,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 	acceptedAxesByScenario := map[string]string{
 		"nodes: 3":                      steadyAxes + "congestion",
 		"nodes: 1":                      nodeAxes + processAxes + clientAxes + stateAxes + "rate",
-		"placement: remote":             steadyAxes + "congestion",
+		"placement: remote":             withoutKeys(steadyAxes, "program") + " congestion",
 		"transport: quic":               steadyAxes + "append_streams heartbeat_datagrams quic_fec",
 		"faults: [{kind: leader-kill}]": steadyAxes + "congestion",
 		"faults: [{kind: leader-disk-slow}]": withoutKeys(steadyAxes, "durability sync sync_delay") +
@@ -56,10 +56,12 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		"course: {kind: restart-time}": steadyAxes + "congestion backlog_entries",
 		"course: {kind: members}":      withoutKeys(steadyAxes, "nodes") + " congestion backlog_entries",
 		"saturation: {}":               withoutKeys(steadyAxes, stateAxes+"rate slow_follower") + " congestion slo_p99",
-		"exchange: {}":                 "transport stack congestion payload",
-		"placement: service":           clientAxes + stateAxes + "rate routing",
-		inproc:                         peerAxes + nodeAxes + "batch payload system",
-		inproc + "system: floor":       "nodes batch payload system",
+		"capacity: {}": "congestion " +
+			withoutKeys(steadyAxes, "load.maintenance rate schedule max_inflight slow_follower"),
+		"exchange: {}":           "transport stack congestion payload",
+		"placement: service":     clientAxes + stateAxes + "rate routing",
+		inproc:                   peerAxes + nodeAxes + "batch payload system",
+		inproc + "system: floor": "nodes batch payload system",
 		inproc + "stops: {trials: 1, rate: 100, settle: 1s}": peerAxes + nodeAxes + "batch payload system max_inflight",
 		"placement: netns\nlink: {delay: 1ms, loss: 1%, bandwidth: 10MB/s}": steadyAxes +
 			" congestion retransmit_min link.burst link.jitter link.profile link.queue link.reorder",

@@ -17,7 +17,7 @@ func defaultsOfAllKeys() map[string]any {
 	s := Default()
 	s.Closed, s.Course, s.Exchange = new(DefaultClosed()), new(DefaultCourse()), new(DefaultExchange())
 	s.Saturation, s.Open, s.Stops = new(DefaultSaturation()), &Open{}, &Stops{}
-	s.Safety = new(defaultSafety())
+	s.Safety, s.Capacity = new(defaultSafety()), new(DefaultCapacity())
 	s.Tick = Duration(server.DefaultTickInterval)
 	values := s.resolved()
 	values["node"], values["axes"], values["vars"] = nil, nil, nil

@@ -35,6 +35,7 @@ type Scenario struct {
 	Description   string `yaml:"description,omitempty"`
 	Placement     string `yaml:"placement" choice:"process,inproc,netns,remote,service,testbed"`
 	Nodes         int    `yaml:"nodes"`
+	Program       string `yaml:"program,omitempty"`
 	Leader        int    `yaml:"leader,omitempty"`
 	Transport     string `yaml:"transport" choice:"tcp,tls,quic,mem"`
 	Tuning        `yaml:",inline"`
@@ -212,6 +213,8 @@ func (s Scenario) Validate(others ...string) error {
 	f.need(s.Nodes >= 1 && s.Nodes <= nodesMax, "nodes", s.Nodes, "1 to %d", nodesMax)
 	f.need(s.Leader == 0 || s.Leader >= 1 && s.Leader <= s.Nodes, "leader", s.Leader,
 		"a node, 1 to %d, or 0 for the winner of the election", s.Nodes)
+	f.need(s.Program == "" || NodeProcesses(s) && PlacementOf(s).Local, "program", quoted(s.Program),
+		"left out unless raftmark's nodes are processes on this host")
 	s.validateTransport(&f)
 	f.oneOf("log", s.Log, server.StoragePebble, server.StorageSegments, server.StorageMem)
 	f.oneOf("tracing", s.Tracing, TracingOn, TracingOff, TracingAll)

@@ -74,8 +74,8 @@ func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (d *Duration) UnmarshalText(text []byte) error {
-	parsed, err := time.ParseDuration(clean(text))
-	if err != nil {
+	parsed, ok := quantity.Duration(clean(text))
+	if !ok {
 		return syntaxError{clean(text), "a duration such as 250ms or 10s"}
 	}
 	*d = Duration(parsed)

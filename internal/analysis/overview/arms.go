@@ -28,11 +28,17 @@ func Combination(arm string) (index int, ok bool) {
 
 func isOn(value string) bool { return value == "on" || value == "true" }
 
-// ArmName names an arm by its transport and its other axes, such as "QUIC with hints".
+// ArmName names an arm by its transport and its other axes, such as "QUIC with hints". If the arms differ in one other
+// axis only, it names that, as in "log=segments" or "etcd".
 func ArmName(arm *result.Arm) string {
 	name, _ := arm.Config["transport"].(string)
 	var rest []string
 	axes, values := analysis.Axes(arm.Name)
+	if len(axes) == 1 && (axes[0] == "system" || axes[0] == "program") {
+		return values[0]
+	} else if !OverTransport(arm) {
+		return arm.Name
+	}
 	for i, axis := range axes {
 		switch {
 		case axis == "transport" || axis == "stack":
@@ -44,6 +50,12 @@ func ArmName(arm *result.Arm) string {
 		}
 	}
 	return strings.TrimSpace(strings.ToUpper(name) + " " + strings.Join(rest, " "))
+}
+
+// OverTransport reports whether [ArmName] begins with a transport.
+func OverTransport(arm *result.Arm) bool {
+	axes, _ := analysis.Axes(arm.Name)
+	return len(axes) != 1 || slices.Contains([]string{"transport", "stack", "disconnect_hints"}, axes[0])
 }
 
 // Overloaded reports whether an open loop achieved less than half of its rate, which no late generator explains.

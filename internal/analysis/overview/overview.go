@@ -27,6 +27,7 @@ const (
 
 // The questions that an overview answers.
 const (
+	QuestionCompared   = "Which is better, and by how much?"
 	QuestionLatency    = "How long does a commit take, and where does the time go?"
 	QuestionThroughput = "How much does it sustain?"
 	QuestionBatching   = "What do batching and pipelining buy?"
@@ -46,12 +47,16 @@ type Index struct {
 	Schema string `json:"schema"`
 	// Parts maps each part to the name of its result directory. The directory does not exist if the part did not run.
 	Parts map[string]string `json:"parts"`
+	// Omitted maps each part that cannot apply to the settings to a sentence that says why.
+	Omitted map[string]string `json:"omitted,omitempty"`
+	// Compared is the axis whose values the overview compares, if any.
+	Compared string `json:"compared,omitempty"`
 }
 
 // Listed returns the parts that the overview consists of.
 func (x Index) Listed() []string {
 	return slices.DeleteFunc(Parts(), func(part string) bool {
-		return (part == Latency || part == Capacity) && x.Parts[part] == ""
+		return x.Parts[part] == "" && (part == Latency || part == Capacity || x.Omitted[part] != "")
 	})
 }
 
@@ -118,10 +123,15 @@ func Maximum(search result.Summary, transports ...string) (perS float64, lowerBo
 	found := false
 	for _, arm := range search.Arms {
 		for _, transport := range transports {
-			if s := arm.Saturation; s != nil && arm.Config["transport"] == transport && (!found || s.MaxPerS < perS) {
+			if s := arm.Saturation; s != nil && over(arm, transport) && (!found || s.MaxPerS < perS) {
 				perS, lowerBound, found = s.MaxPerS, s.LowerBound, true
 			}
 		}
 	}
 	return perS, lowerBound
+}
+
+// over reports whether an arm uses a transport. Other systems have their own.
+func over(arm result.Arm, transport string) bool {
+	return arm.Config["transport"] == transport || arm.Config["placement"] == "testbed"
 }

@@ -34,7 +34,7 @@ func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []er
 				format.Plural(len(parts)-i, "part"))})
 		}
 		name := part.Scenario.Name
-		if name != overview.Latency {
+		if name != overview.Latency && part.Scenario.Budget == 0 {
 			part.CalibrateEach = shortCalibration
 		}
 		var err error

@@ -19,7 +19,7 @@ func Shorten(s *bench.Scenario) {
 			overview.Loaded:     "Throughput dip, backlog and recovery time after a leader kill under heavy load.",
 		}[s.Name]
 		if s.Saturation != nil {
-			s.Saturation.TimeMax = bench.Duration(100 * time.Second)
+			s.Saturation.TimeMax = bench.Duration(75 * time.Second)
 		}
 	case overview.Capacity:
 		s.Description = "Peak throughput of TCP, TLS and QUIC on a small state, in a closed loop and in interleaved slices."

@@ -21,6 +21,8 @@ type Overview struct {
 	QUIC float64
 	// Released omits what the overviews of earlier releases lack: "latency", "capacity", hints and the fixed rate.
 	Released bool
+	// Compared makes the overview compare the transports, without the parts that need a search.
+	Compared bool
 }
 
 // Write writes the overview to dir, and its parts to sibling directories.
@@ -41,6 +43,14 @@ func (o Overview) Write(dir string) error {
 		latency.Arms, latency.Amend = []string{"transport=tcp", "transport=tls", "transport=quic"}, o.setLatencies
 		capacity := Matrix{Axes: []string{"transport=tcp,tls,quic"}, Runs: 5, Noise: .01, Edit: throughClientPort}
 		errs = append(errs, resulttest.Write(part(overview.Latency), latency), capacity.Write(part(overview.Capacity)))
+	}
+	if o.Compared {
+		index.Compared = "transport"
+		index.Omitted = map[string]string{}
+		for _, name := range []string{overview.Standard, overview.Throughput, overview.Batching, overview.Loaded} {
+			index.Omitted[name] = "The part " + name + " is left out."
+		}
+		return errors.Join(append(errs, index.Write(dir))...)
 	}
 	return errors.Join(append(errs,
 		resulttest.Write(part(overview.Standard), standard), resulttest.WriteSaturation(part(overview.Throughput), o.Search),

@@ -3,6 +3,7 @@ package overview
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -28,10 +29,14 @@ const (
 	causeCount
 )
 
+// networkLabel names the time between the nodes. It includes the wait of the receiver for a CPU.
+const networkLabel = "network and CPU wait"
+
 func causes() [causeCount]chart.Style {
 	return [causeCount]chart.Style{
 		queueing: {Label: "queueing", Tint: chart.Purple, Box: true}, fsync: {Label: "fsync", Tint: chart.Orange, Box: true},
-		network: {Label: "network", Tint: chart.Sky, Box: true}, apply: {Label: "apply", Tint: chart.Ink, Box: true},
+		network:  {Label: networkLabel, Tint: chart.Sky, Box: true},
+		apply:    {Label: "apply", Tint: chart.Ink, Box: true},
 		untraced: {Label: "not traced", Tint: chart.Muted, Box: true},
 	}
 }
@@ -110,7 +115,7 @@ func (p Part) breakdown() page.Block {
 		end := 0.0
 		for cause, us := range bar.division {
 			if us > 0 {
-				d.Row(a.Name, bar.label, styles[cause].Label, us)
+				d.Row(a.Name, bar.label, strings.Replace(styles[cause].Label, networkLabel, "network", 1), us)
 				lane.AddRange(styles[cause], end, end+us)
 				end += us
 			}
@@ -119,14 +124,14 @@ func (p Part) breakdown() page.Block {
 		panel.Rows = append(panel.Rows, chart.Row{Label: bar.label, Value: bar.largest(), Lanes: []chart.Lane{lane}})
 	}
 	rows := chart.Rows{
-		X:      chart.Axis{Label: "mean time at the leader, over " + name(a), Unit: chart.Microseconds, Count: 4},
+		X:      chart.Axis{Label: "mean time at the leader, " + over(a), Unit: chart.Microseconds, Count: 4},
 		Panels: []chart.RowPanel{panel}, Lane: 26, Gap: 28, Above: true,
 	}
 	return page.Figure{
 		Figure: d.Figure("commit-breakdown", "Where the time of a commit goes", rows.Draw),
 		Caption: "A typical commit lies between p49 and p51 of its run. Queueing is the wait for an event loop, the " +
 			"window or an earlier disk write. The fsync and the network are those of the node that completed the majority; " +
-			"the network includes the transport's code and its wait for a CPU. The minimum is one fsync and one round " +
+			"the latter includes the transport's code and its wait for a CPU. The minimum is one fsync and one round " +
 			"trip, each timed on the idle host.",
 	}
 }

@@ -10,11 +10,12 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/chart"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/faults"
-	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 )
@@ -50,7 +51,31 @@ func (p Part) outage(d *page.Document) {
 	} else if len(p.Chapter.Lead) > 0 {
 		d.Lead = p.Chapter.Lead[0]
 	}
+	d.Lead = strings.TrimSpace(p.outageDifference(plain) + " " + d.Lead)
 	d.First = []page.Block{p.outages(slices.Concat(plain, hinted))}
+}
+
+// outageDifference says whether the outages of two arms differ.
+func (p Part) outageDifference(arms []*model.Arm) string {
+	if len(arms) != 2 {
+		return ""
+	}
+	key := analysis.Key{Name: analysis.Outage, At: result.KindLeaderKill}
+	c, ok := analysis.Ratios(p.Result, arms[0].Name, arms[1].Name)(key)
+	verdict := "These kills do not show a difference"
+	switch {
+	case !ok:
+		return ""
+	case !p.sameTimeouts(arms[0], arms[1]):
+		return "The outage follows the election timeout, which is " + each(arms, func(a *model.Arm) string {
+			return cmp.Or(p.timeoutOf(a), "not stated")
+		}) + "."
+	case c.Differs():
+		verdict = "The difference is significant"
+	case c.Outcome == stats.Equivalent:
+		verdict = "They are equivalent within 10%"
+	}
+	return fmt.Sprintf("%s: %s ÷ %s is %s.", verdict, name(arms[1]), name(arms[0]), c.Brief())
 }
 
 // outages draws the outage of each trial.
@@ -77,8 +102,8 @@ func (p Part) outages(arms []*model.Arm) page.Block {
 	}
 	return page.Figure{
 		Figure: d.Figure("outages", "Outage after a leader kill", rows.Draw),
-		Caption: "The outage is the longest time between two acknowledged writes. The election timeout is random, so a " +
-			"few kills do not rank the transports.",
+		Caption: "The outage is the longest time between two acknowledged writes. It varies with the random election " +
+			"timeout.",
 	}
 }
 
@@ -116,14 +141,4 @@ func (p Part) recovery(d *page.Document, search Part) {
 	d.Cautions = slices.DeleteFunc(d.Cautions, func(c string) bool { // already in the title
 		return c == format.Titled(slowest.Failure())+"."
 	})
-}
-
-// loadedSection shows throughput and latency around a leader kill under a heavy load.
-func (p Part) loadedSection() []page.Section {
-	overlay, ok := layout.Figure(p.Report.Document, "overlay-"+result.KindLeaderKill)
-	if !ok || !p.valid() {
-		return nil
-	}
-	overlay.Page = p.Href
-	return []page.Section{{ID: "failover", Title: "A leader kill under heavy load", Blocks: []page.Block{overlay}}}
 }

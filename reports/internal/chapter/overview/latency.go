@@ -34,17 +34,26 @@ func (p Part) latency(d *page.Document) {
 	}
 	at := "at " + format.Offered(a.Rate()) + ", "
 	if us := commit(a).P50; us != nil {
-		text := at + "the median commit takes " + atMost(a.Steady.Disturbed, format.Time(*us)) + " over " + name(a)
+		text := at + "the median commit takes " + atMost(a.Steady.Disturbed, format.Time(*us)) + " " + over(a)
 		if typical := divide(a, groupTypical); typical.total() > 0 {
 			text += ", and its largest part is " + typical.largest()
 		}
 		d.Title = p.sentence(text)
-	} else if us := a.Steady.ResponseUs.P50; us != nil { // no write was traced
-		d.Title = p.sentence(at + "the p50 response time is " + atMost(a.Steady.Disturbed, a.Latency(us).Text) +
-			" over " + name(a))
+	} else if times := each(p.Arms, medianResponse); times != "" { // no write was traced
+		d.Title = p.sentence(at + "the p50 response time is " + times)
 	}
 	d.Lead = p.fasterEncrypted()
-	d.First = []page.Block{p.percentiles(), p.breakdown(), page.Table{Table: p.latencies()}, page.Table{Table: p.ratios()}}
+	if commit(a).N > 0 {
+		d.First = []page.Block{p.percentiles(), p.breakdown()}
+	}
+	d.First = append(d.First, page.Table{Table: p.latencies()}, page.Table{Table: p.ratios()})
+}
+
+func medianResponse(a *model.Arm) string {
+	if a.Steady == nil || a.Steady.ResponseUs.P50 == nil {
+		return ""
+	}
+	return atMost(a.Steady.Disturbed, a.Latency(a.Steady.ResponseUs.P50).Text)
 }
 
 func (p Part) latencies() *table.Table {
@@ -90,7 +99,7 @@ func (p Part) latencies() *table.Table {
 
 // percentiles draws the commit latency of each arm against the percentile.
 func (p Part) percentiles() page.Block {
-	d := chart.NewData("Commit latency against percentile, one line per transport. ", "arm", "quantile", "us")
+	d := chart.NewData("Commit latency against percentile, one line per arm. ", "arm", "quantile", "us")
 	var panel chart.Panel
 	for i, a := range p.Arms {
 		var sample stat.Weighted

@@ -16,7 +16,7 @@ import (
 
 // New builds the overview report. It takes the most severe validity stamp of its parts. A part without a result counts
 // as invalid.
-func New(parts []Part) layout.Report {
+func New(parts []Part, x overview.Index) layout.Report {
 	named := map[string]Part{}
 	for _, p := range parts {
 		named[p.Name] = p
@@ -30,23 +30,53 @@ func New(parts []Part) layout.Report {
 	if loaded.Study == nil && !search.valid() {
 		loaded.Missing += " This part needs a maximum rate from the part " + search.Name + "."
 	}
-	rates := []page.Excerpt{search.excerpt(search.speed)}
-	if capacity, ok := named[overview.Capacity]; ok {
-		rates = append(rates, capacity.excerpt(capacity.peak))
+	named[overview.Latency], named[overview.Loaded] = light, loaded
+	// answer quotes the parts that ran. If none did, it says why the first does not apply.
+	answer := func(question string, order []string, amend ...func(*page.Document)) page.Answer {
+		a := page.Answer{Question: question}
+		var omitted []string
+		for i, name := range order {
+			if p := named[name]; x.Omitted[name] != "" {
+				omitted = append(omitted, x.Omitted[name])
+			} else if p.Name != "" {
+				a.Findings = append(a.Findings, p.excerpt(amend[i]))
+			}
+		}
+		if omitted = format.Distinct(omitted...); len(a.Findings) == 0 {
+			a.Findings = []page.Excerpt{{Document: page.Document{Title: strings.Join(omitted, " ")}}}
+		} else if last := &a.Findings[len(a.Findings)-1]; len(omitted) > 0 {
+			last.Trust = append(last.Trust, omitted...)
+		}
+		return a
 	}
 	var r layout.Report
 	r.Kicker, r.Title = "raftmark, a benchmark of Raft clusters · overview", title(light, search)
-	r.Answers = []page.Answer{
-		{Question: overview.QuestionLatency, Findings: []page.Excerpt{light.excerpt(light.latency)}},
-		{Question: overview.QuestionThroughput, Findings: rates},
-		{Question: overview.QuestionBatching, Findings: []page.Excerpt{matrix.excerpt(matrix.batching)}},
-		{Question: overview.QuestionFailover, Findings: []page.Excerpt{
-			standard.excerpt(standard.outage), loaded.excerpt(func(d *page.Document) { loaded.recovery(d, search) }),
-		}},
+	if x.Compared != "" {
+		var summary page.Excerpt
+		r.Title, summary = compare(named)
+		r.Answers = []page.Answer{{Question: overview.QuestionCompared, Findings: []page.Excerpt{summary}}}
 	}
-	r.Sections = append(loaded.loadedSection(), partsSection(parts))
+	r.Answers = append(r.Answers,
+		answer(overview.QuestionLatency, []string{overview.Latency}, light.latency),
+		answer(overview.QuestionThroughput, []string{overview.Throughput, overview.Capacity}, search.speed,
+			named[overview.Capacity].peak),
+		answer(overview.QuestionBatching, []string{overview.Batching}, matrix.batching),
+		answer(overview.QuestionFailover, []string{overview.Standard, overview.Loaded}, func(d *page.Document) {
+			standard.outage(d)
+			if !loaded.valid() {
+				d.First = append(d.First, standard.aroundKill()...)
+			}
+		}, func(d *page.Document) {
+			loaded.recovery(d, search)
+			d.First = append(d.First, loaded.aroundKill()...)
+		}),
+	)
+	r.Sections = []page.Section{partsSection(parts)}
 	describe(&r, parts)
 	r.Headline = console(r.Document)
+	if x.Compared != "" {
+		r.Headline = format.Wrap("", r.Title+".") + "\n" + r.Headline
+	}
 	return r
 }
 
@@ -148,7 +178,7 @@ func partsSection(parts []Part) page.Section {
 	return page.Section{ID: "parts", Title: "Parts", Blocks: []page.Block{
 		page.Table{Table: t},
 		page.Paragraph("The parts are short, so their numbers are a first estimate. For more precision, run the scenarios " +
-			"`saturation`, `batching` and `failover`. To change a setting in all parts, and to compare the outcome:"),
-		page.Code("raftmark bench overview -L log=segments\nraftmark compare BEFORE AFTER"),
+			"`saturation`, `batching` and `failover`. To compare two settings, builds or systems on one page:"),
+		page.Code("raftmark bench overview -L log=pebble,segments"),
 	}}
 }

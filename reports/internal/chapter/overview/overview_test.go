@@ -39,7 +39,7 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 		"!at least", "With a 10 ms round trip, the Raft core alone", "with pipelining",
 		"not through the client port", "the median outage is", "median recovery time", "!INVALID",
 		"32 clients in a closed loop reach a peak of", "QUIC ÷ TLS is", "scattered new keys", "a run wrote at most 13 MB")
-	reporttest.Contains(t, html, "6 of 6", `"fig-sustained-rate"`, `"fig-rates"`, `"fig-overlay-leader-kill"`)
+	reporttest.Contains(t, html, "6 of 6", `"fig-sustained-rate"`, `"fig-rates"`, `"fig-kill-latency"`)
 	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "## What does a leader failure cost?", "figures/rates.svg")
 	reporttest.Accessible(t, html)
 	wantLinkTargetsExist(t, r.Page)
@@ -148,4 +148,24 @@ func TestInvalidPartReportsHighCPUSteal(t *testing.T) {
 		s.Verdict, s.Findings = result.VerdictInvalid, []result.Finding{invalidFinding, stealFinding}
 	}}.Write))
 	reporttest.Contains(t, unwrapped(r), "no valid result for failover-loaded", "took 26% of the CPU time")
+}
+
+func TestComparingOverviewLeadsWithWhatIsBetterAndWorse(t *testing.T) {
+	need.FullSuite(t)
+	t.Parallel()
+	for quic, want := range map[float64]string{
+		1.25: "QUIC has 25% higher median commit latency",
+		0.8:  "QUIC has 20% lower median commit latency",
+		1:    "QUIC shows no significant difference",
+	} {
+		dir := reporttest.Write(t, reporttest.Overview{Compared: true, QUIC: quic}.Write)
+		r := reporttest.Render(t, dir)
+		reporttest.Contains(t, r.Document.Title, "Compared with TCP, TLS shows no significant difference; "+want)
+		reporttest.Contains(t, unwrapped(r), "Which is better", "peak throughput", "The part standard is left out.",
+			"The part throughput is left out.", "!NO RESULT")
+		reporttest.Accessible(t, reporttest.Read(t, r.Page))
+		if _, err := site.Publish(t.TempDir(), []string{dir}, site.Options{Thin: true}); err != nil || r.Stamp != "" {
+			t.Errorf("got the stamp %q, and publishing gave %v", r.Stamp, err)
+		}
+	}
 }

@@ -106,12 +106,20 @@ func transport(a *model.Arm) string {
 // name returns the name that follows each number of an arm, such as "QUIC with hints".
 func name(a *model.Arm) string { return cmp.Or(overview.ArmName(&a.Arm), a.Label) }
 
+// over returns the name of an arm with its preposition, such as "over TCP" or "with etcd".
+func over(a *model.Arm) string {
+	if overview.OverTransport(&a.Arm) {
+		return "over " + name(a)
+	}
+	return "with " + name(a)
+}
+
 // each lists a value for each arm that has one, such as "186 ms over TCP and 208 ms over QUIC".
 func each(arms []*model.Arm, text func(*model.Arm) string) string {
 	var phrases []string
 	for _, a := range arms {
 		if value := text(a); value != "" {
-			phrases = append(phrases, value+" over "+name(a))
+			phrases = append(phrases, value+" "+over(a))
 		}
 	}
 	return format.Listed(phrases)

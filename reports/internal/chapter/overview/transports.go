@@ -18,21 +18,16 @@ func (p Part) ratio(name, from, to string) (c stats.Comparison, ok bool) {
 }
 
 func (p Part) ratioAt(key analysis.Key, from, to string) (c stats.Comparison, ok bool) {
-	effects, _ := analysis.EffectsAmong(p.Result, func(arm string) bool {
-		return slices.ContainsFunc(p.Arms, func(a *model.Arm) bool {
-			return a.Name == arm && (transport(a) == from || transport(a) == to)
-		})
-	})
-	for _, e := range effects {
-		if e.Metric != key.Name || e.At != key.At || e.Axis != "transport" {
-			continue
+	arms := map[string]string{}
+	for _, a := range p.Arms {
+		if axes, _ := analysis.Axes(a.Name); slices.Equal(axes, []string{"transport"}) {
+			arms[transport(a)] = a.Name
 		}
-		if c = analysis.Comparison(e.Estimate); e.From != from {
-			c.Ratio, c.Low, c.High = 1/c.Ratio, 1/c.High, 1/c.Low
-		}
-		return c, true
 	}
-	return c, false
+	if arms[from] != "" && arms[to] != "" {
+		c, ok = analysis.Ratios(p.Result, arms[from], arms[to])(key)
+	}
+	return c, ok
 }
 
 // fasterEncrypted compares QUIC with TLS, and says which transports are encrypted.

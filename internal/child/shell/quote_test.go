@@ -1,4 +1,4 @@
-package child
+package shell
 
 import (
 	"os/exec"

@@ -1,0 +1,174 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
+	sequence "github.com/raftmark/raftmark/internal/commands/overview"
+	"github.com/raftmark/raftmark/internal/exit"
+)
+
+// overviewPart is a scenario of the overview, with its own copy of the flags.
+type overviewPart struct {
+	bench.Scenario
+	flags      benchFlags
+	thresholds []bench.Threshold
+	custom     bool // it comes from the user's file
+}
+
+// plan derives from the flags what the overview measures.
+func (o *overviewCommand) plan() (sequence.Plan, error) {
+	p := sequence.Plan{
+		Foreign: len(o.system.names) > 0 || o.measured != nil, Elsewhere: len(o.hosts) > 0, NoFaults: o.noFaults,
+		Budget: o.budget, Running: o.measured != nil,
+	}
+	if len(o.system.names) > 1 {
+		p.Compared = "system"
+	}
+	for _, setting := range o.axes {
+		axis, values, _ := strings.Cut(setting, "=")
+		p.Foreign = p.Foreign || axis == "system" && values != bench.SystemRaftmark
+		p.Elsewhere = p.Elsewhere || axis == "program"
+		p.Lossy = p.Lossy || axis == "loss" && strings.Trim(values, "0.%") != ""
+		if !strings.Contains(values, ",") {
+			continue
+		}
+		if p.Compared != "" {
+			return p, fmt.Errorf("-L %s: must have one value, because the overview already compares %s; for several axes, "+
+				"run raftmark bench %s", setting, p.Compared, overview.Latency)
+		}
+		p.Compared = axis
+	}
+	if o.precision != 0 && o.budget == 0 && p.Compared == "" {
+		return p, fmt.Errorf("--precision %v: needs a time limit, such as --budget 10m", float64(o.precision))
+	}
+	if o.noFaults && (o.trials != 0 || o.profile != "") {
+		return p, errors.New("--trials and --profile: must be left out with --no-faults")
+	}
+	if o.budget < 0 || o.budget > 0 && p.Foreign && p.Compared == "" {
+		return p, fmt.Errorf("--budget %v: must be above 0, and needs arms to compare, such as --system A,B", o.budget)
+	}
+	return p, nil
+}
+
+// parts returns the parts that apply, in order, and an index that lists the others. files replace built-in parts.
+func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overviewPart, overview.Index, error) {
+	plan, err := o.plan()
+	index := overview.Index{Parts: map[string]string{}, Omitted: map[string]string{}, Compared: plan.Compared}
+	if err != nil {
+		return nil, index, err
+	}
+	named := map[string]*overviewPart{}
+	for _, file := range files {
+		s, _, err := bench.LoadScenarioWith(file, nil)
+		if err == nil && !slices.Contains(overview.Parts(), s.Name) {
+			err = fmt.Errorf("%s: name %q: must be the part that it replaces: %s", file, s.Name,
+				strings.Join(overview.Parts(), ", "))
+		}
+		if err == nil {
+			named[s.Name], err = o.part(cmd, plan, s.Name, file)
+		}
+		if err != nil {
+			return nil, index, err
+		}
+	}
+	var parts []*overviewPart
+	for _, name := range overview.Parts() {
+		why := plan.Omits(name)
+		if name == overview.Loaded && named[overview.Throughput] == nil {
+			why = cmp.Or(why, "The leader kill under a heavy load is left out, because it needs the rate that lasts.")
+			delete(named, name)
+		}
+		if named[name] == nil && why == "" {
+			named[name], err = o.part(cmd, plan, name, "")
+			if err != nil && name != overview.Batching && (name == overview.Latency || !errors.Is(err, errNoEffect)) {
+				return nil, index, err
+			} else if err != nil { // most settings of node processes do not exist in one process
+				why = "The part " + name + " is left out: " + secrets(os.Args).Text(exit.OneLine(err).Error()) + "."
+			}
+		}
+		if named[name] == nil {
+			index.Omitted[name] = why
+			continue
+		}
+		parts = append(parts, named[name])
+	}
+	// The rate of the loaded part comes from the search, so a built-in part follows the transports of a customized one.
+	search, loaded := named[overview.Throughput], named[overview.Loaded]
+	if loaded != nil && search.custom != loaded.custom {
+		from, to := search, loaded
+		if loaded.custom {
+			from, to = loaded, search
+		}
+		sequence.CopyTransports(&to.Scenario, &from.Scenario)
+	}
+	return parts, index, nil
+}
+
+// part loads one part from a file, or else from its built-in scenario. A single value of -L does not apply if the part
+// varies that axis.
+func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, file string) (*overviewPart, error) {
+	p := &overviewPart{flags: o.benchFlags, custom: file != ""}
+	f := &p.flags
+	f.ignored, f.lenient, f.budget = plan.Ignores(name), true, 0
+	f.pprof = o.pprof && name != overview.Capacity && name != overview.Batching
+	f.amend = func(s *bench.Scenario) {
+		if !p.custom {
+			sequence.Shorten(s)
+			plan.Adapt(s)
+		} else if len(s.Faults) > 0 {
+			f.ignored = slices.DeleteFunc(f.ignored, func(flag string) bool { return flag == "no-faults" })
+		}
+		if plan.Budget > 0 || !p.custom {
+			plan.ShareBudget(s)
+		}
+		f.axes = slices.DeleteFunc(slices.Clone(o.axes), func(setting string) bool {
+			axis, _, _ := strings.Cut(setting, "=")
+			varied := s.Axes[axis] != nil || axis == "stack" && s.Axes["transport"] != nil
+			return varied && axis != plan.Compared || axis == "rate" && name == overview.Loaded
+		})
+	}
+	var err error
+	if p.Scenario, err = f.scenario(cmd, cmp.Or(file, name)); err != nil {
+		return nil, err
+	}
+	if plan.Compared != "" && name != overview.Batching && len(p.Axes) > 1 {
+		return nil, fmt.Errorf("%s: axes: must be left out, because the overview compares %s", file, plan.Compared)
+	}
+	if !p.custom {
+		sequence.FollowNetwork(&p.Scenario, func(key string) bool {
+			return cmd.Flags().Changed(key) ||
+				slices.ContainsFunc(o.axes, func(setting string) bool { return strings.HasPrefix(setting, key+"=") })
+		})
+	}
+	return p, nil
+}
+
+// assignThresholds gives each threshold to the part that answers for its metric. The others have different loads.
+func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold) error {
+	order := []string{overview.Throughput, overview.Capacity, overview.Latency, overview.Standard}
+	parts = slices.DeleteFunc(slices.Clone(parts), func(p *overviewPart) bool { return !slices.Contains(order, p.Name) })
+	slices.SortFunc(parts, func(a, b *overviewPart) int {
+		return slices.Index(order, a.Name) - slices.Index(order, b.Name)
+	})
+	for _, t := range thresholds {
+		i := slices.IndexFunc(parts, func(p *overviewPart) bool { return t.Possible(p.Scenario) == nil })
+		if i < 0 {
+			return t.Possible(parts[0].Scenario)
+		}
+		p := parts[i]
+		p.thresholds = append(p.thresholds, t)
+		if err := t.Decidable(p.Scenario); err != nil {
+			p.flags.notes = append(p.flags.notes, err.Error())
+		}
+	}
+	return nil
+}

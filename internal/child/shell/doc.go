@@ -1,0 +1,2 @@
+// Package shell quotes commands for a POSIX shell.
+package shell

@@ -1,0 +1,295 @@
+package overview
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/plot"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// contrast is one metric of a comparing overview, for one side and the first.
+type contrast struct {
+	stats.Comparison
+	key       analysis.Key
+	label     string
+	side      string
+	base, own string // the medians over the runs, formatted
+	unranked  string // why the ratio says nothing about the systems, if so
+}
+
+// contrasts compares each later arm of a part with its first, in the given metrics that all of them have.
+func (p Part) contrasts(labels map[string]string, names ...string) (all []contrast) {
+	if !p.valid() {
+		return nil
+	}
+	first := p.Arms[0]
+	for _, a := range p.Arms[1:] {
+		ratios := analysis.Ratios(p.Result, first.Name, a.Name)
+		for _, metricName := range names {
+			key := keyOf(a, metricName)
+			if c, ok := ratios(key); ok {
+				all = append(all, contrast{
+					Comparison: c, key: key, label: labels[metricName], side: name(a), base: p.median(first, metricName),
+					own: p.median(a, metricName), unranked: p.unranked(metricName, c, first, a),
+				})
+			}
+		}
+	}
+	return all
+}
+
+// keyOf returns an arm's key of a metric: at its highest load, or after a leader kill.
+func keyOf(a *model.Arm, name string) analysis.Key {
+	key := analysis.Key{Name: name}
+	if n := len(a.Closed); n > 0 {
+		key.At = analysis.ClosedPoint(a.Closed[n-1])
+	} else if name == metric.Outage {
+		key.At = result.KindLeaderKill
+	}
+	return key
+}
+
+// median formats the median of a metric over an arm's undisturbed runs, and marks a bound.
+func (p Part) median(a *model.Arm, name string) string {
+	for _, m := range analysis.AbsoluteMetrics(p.Result, &a.Arm) {
+		if m.Key != keyOf(a, name) {
+			continue
+		}
+		text := format.Time
+		if unit := m.Definition().Unit; unit == metric.PerSecond {
+			text = format.Ops
+		} else if unit == metric.Bytes {
+			text = format.Bytes
+		}
+		bound := ""
+		if m.LowerBound || m.Disturbed && m.HigherIsBetter() {
+			bound = "≥ "
+		} else if m.Disturbed {
+			bound = "≤ "
+		}
+		return bound + text(*model.Median(m.Values))
+	}
+	return "–"
+}
+
+// unranked says why the ratio c of arm b to arm a must not rank them, or returns "".
+func (p Part) unranked(name string, c stats.Comparison, a, b *model.Arm) string {
+	slower := map[bool]*model.Arm{true: b, false: a}[c.Ratio < 1]
+	switch {
+	case name == metric.Outage && !p.sameTimeouts(a, b):
+		return "the timeouts differ or are unknown"
+	case name == metric.Throughput && slices.ContainsFunc(p.Summary.FindingsOf(slower.Name), func(f result.Finding) bool {
+		return f.Code == finding.DriverLimit || f.Code == finding.GeneratorLimit
+	}):
+		return "the client may be the limit"
+	}
+	return ""
+}
+
+// sameTimeouts reports false if two arms are different systems whose election timeouts are not known to be equal.
+func (p Part) sameTimeouts(a, b *model.Arm) bool {
+	return p.system(a).Name == p.system(b).Name || p.timeoutOf(a) != "" && p.timeoutOf(a) == p.timeoutOf(b)
+}
+
+// terms returns the qualification with which the title of a comparison of systems begins.
+func (p Part) terms() string {
+	var promises, drivers []string
+	for _, s := range p.Manifest.Systems {
+		promises, drivers = append(promises, cmp.Or(s.Promise, s.Name)), append(drivers, s.Driver)
+	}
+	var differing []string
+	if len(format.Distinct(promises...)) > 1 {
+		differing = append(differing, "guarantees")
+	}
+	if len(format.Distinct(drivers...)) > 1 {
+		differing = append(differing, "client protocols")
+	}
+	if len(differing) == 0 {
+		return ""
+	}
+	return "with different " + format.Listed(differing) + ", and "
+}
+
+// system returns the record of an arm's system file. It is zero for raftmark's own nodes.
+func (p Part) system(a *model.Arm) result.System {
+	if i := slices.IndexFunc(p.Manifest.Systems, func(s result.System) bool { return s.Arm == a.Name }); i >= 0 {
+		return p.Manifest.Systems[i]
+	}
+	return result.System{}
+}
+
+// timeoutOf returns the election timeout that a system file states, or "".
+func (p Part) timeoutOf(a *model.Arm) string {
+	if ms := p.system(a).Vars["election_timeout"]; ms != "" {
+		return ms + " ms"
+	}
+	return ""
+}
+
+// compare returns the title and the first answer of a comparing overview.
+func compare(named map[string]Part) (title string, summary page.Excerpt) {
+	light := named[overview.Latency]
+	labels := map[string]string{
+		metric.CommitP50: "median commit latency", metric.ResponseP50: "median response time",
+		metric.SlowestOf100: "tail latency", metric.PeakMemory: "memory use", metric.Throughput: "peak throughput",
+		metric.CPU: "CPU time per write", metric.Outage: "outage after a leader kill",
+	}
+	all := slices.Concat(
+		light.contrasts(labels, metric.CommitP50, metric.ResponseP50, metric.SlowestOf100),
+		named[overview.Capacity].contrasts(labels, metric.Throughput, metric.CPU),
+		light.contrasts(labels, metric.PeakMemory), named[overview.Standard].contrasts(labels, metric.Outage))
+	if len(all) == 0 {
+		summary.Title = "No part has valid results for two sides."
+		return "The sides could not be compared", summary
+	}
+	var measured Part
+	var missing []string
+	for _, part := range [][2]string{
+		{overview.Standard, "the outage"}, {overview.Capacity, "the throughput"}, {overview.Latency, "the latency"},
+	} {
+		if p := named[part[0]]; p.valid() {
+			measured = p
+		} else if p.Name != "" {
+			missing = append(missing, part[1])
+		}
+	}
+	base := name(measured.Arms[0])
+	var phrases, verdicts []string
+	var panels []plot.RatioPanel
+	for _, a := range measured.Arms[1:] {
+		own := slices.DeleteFunc(slices.Clone(all), func(c contrast) bool { return c.side != name(a) })
+		phrases, verdicts = append(phrases, name(a)+" "+differences(own)), append(verdicts, verdict(base, name(a), own))
+		panel := plot.RatioPanel{Title: name(a) + " ÷ " + base}
+		for _, c := range own {
+			panel.Rows = append(panel.Rows, plot.RatioRow{
+				Label: c.label, Ratio: c.Ratio, Low: c.Low, High: c.High, HigherIsBetter: c.key.HigherIsBetter(),
+				Neutral: c.unranked != "",
+			})
+		}
+		panels = append(panels, panel)
+		summary.First = append(summary.First, page.Table{Table: contrastTable(base, name(a), own)})
+	}
+	summary.Title = strings.Join(verdicts, " ")
+	summary.First = slices.Insert(summary.First, 0, page.Block(page.Figure{
+		Figure:  plot.Ratios("sides", "Ratios with 95% confidence intervals (log scale)", panels, 1),
+		Caption: "The sides were measured in turns. The tail latency is the slowest of each 100 operations.",
+	}))
+	if t := measured.guarantees(); t != nil {
+		summary.First = append(summary.First, page.Table{Table: t})
+	}
+	title = measured.terms() + "compared with " + base + ", " + strings.Join(phrases, "; ")
+	if len(missing) > 0 {
+		title += "; " + format.Listed(missing) + " could not be compared"
+	}
+	return measured.sentence(title), summary
+}
+
+// change describes a significant difference, such as "12% lower tail latency".
+func (c contrast) change() string {
+	switch {
+	case c.Ratio >= 2:
+		return fmt.Sprintf("%.1f times the %s", c.Ratio, c.label)
+	case c.Ratio > 1:
+		return fmt.Sprintf("%.0f%% higher %s", 100*(c.Ratio-1), c.label)
+	}
+	return fmt.Sprintf("%.0f%% lower %s", math.Min(99, 100*(1-c.Ratio)), c.label)
+}
+
+// withOutcome returns the contrasts that have an outcome under equal conditions.
+func withOutcome(all []contrast, outcome stats.Outcome) []contrast {
+	return slices.DeleteFunc(slices.Clone(all), func(c contrast) bool {
+		return cmp.Or(c.Outcome, stats.Inconclusive) != outcome || c.unranked != ""
+	})
+}
+
+// differences names what is better and what is worse on one side. It keeps the first two of each, and omits the
+// response time if the commit latency says the same.
+func differences(all []contrast) string {
+	var lists []string
+	for _, outcome := range []stats.Outcome{stats.Better, stats.Worse} {
+		var changes []string
+		found := withOutcome(all, outcome)
+		main := slices.DeleteFunc(slices.Clone(found), func(c contrast) bool {
+			return c.key.Name == metric.SlowestOf100 && len(found) > 2 ||
+				c.key.Name == metric.ResponseP50 && found[0].key.Name == metric.CommitP50
+		})
+		for _, c := range main[:min(2, len(main))] {
+			changes = append(changes, c.change())
+		}
+		if len(changes) > 0 {
+			lists = append(lists, format.Listed(changes))
+		}
+	}
+	if len(lists) == 0 {
+		return "shows no significant difference"
+	}
+	return "has " + strings.Join(lists, ", but ")
+}
+
+// verdict counts the outcomes of one side.
+func verdict(base, side string, all []contrast) string {
+	var counts []string
+	for _, outcome := range []stats.Outcome{stats.Better, stats.Worse, stats.Equivalent, stats.Inconclusive} {
+		if n := len(withOutcome(all, outcome)); n > 0 {
+			counts = append(counts, fmt.Sprintf("%d %s", n, outcome))
+		}
+	}
+	better, worse := len(withOutcome(all, stats.Better)) > 0, len(withOutcome(all, stats.Worse)) > 0
+	choice := "Neither side is shown to be better"
+	switch {
+	case better && worse:
+		choice = "Each side has its advantages"
+	case better:
+		choice = "Every significant difference favors " + side
+	case worse:
+		choice = "Every significant difference favors " + base
+	}
+	return fmt.Sprintf("%s. The outcomes for %s are %s.", choice, side, cmp.Or(format.Listed(counts), "not ranked"))
+}
+
+func contrastTable(base, side string, all []contrast) *table.Table {
+	t := format.Table("Medians over runs. Equivalent means within 10%, and inconclusive does not mean equal.", 1,
+		"", base, side, "ratio", side+" is")
+	t.Columns[4].Text = true
+	for _, c := range all {
+		outcome := table.Of(string(cmp.Or(c.Outcome, stats.Inconclusive)))
+		switch {
+		case c.unranked != "":
+			outcome.Text = "not ranked: " + c.unranked
+		case c.Outcome == stats.Better:
+			outcome.Tone = table.Good
+		case c.Outcome == stats.Worse:
+			outcome.Tone = table.Bad
+		}
+		t.Add(table.Of(c.label), table.Of(c.base), table.Of(c.own), table.Of(c.Brief()), outcome)
+	}
+	return t
+}
+
+// guarantees lists what the compared systems promise, and how they were reached. It returns nil without system files.
+func (p Part) guarantees() *table.Table {
+	if len(p.Manifest.Systems) == 0 {
+		return nil
+	}
+	t := format.Table("raftmark's authors wrote this benchmark. The numbers include each client protocol, and a system's "+
+		"native client may be faster.", 4, "system", "an acknowledged write is", "election timeout", "client")
+	for _, a := range p.Arms {
+		s := p.system(a)
+		t.Add(table.Of(name(a)), table.Of(cmp.Or(s.Promise, "not stated")), table.Of(cmp.Or(p.timeoutOf(a), "not stated")),
+			table.Of(s.Driver))
+	}
+	return t
+}

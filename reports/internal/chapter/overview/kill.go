@@ -1,0 +1,86 @@
+package overview
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+)
+
+// medianKill returns the leader kill of an arm that has the median outage, or nil.
+func (p Part) medianKill(a *model.Arm) *result.Trial {
+	kills := slices.DeleteFunc(slices.Clone(p.Trials), func(t result.Trial) bool {
+		return t.Arm != a.Name || t.Kind != result.KindLeaderKill
+	})
+	if len(kills) == 0 {
+		return nil
+	}
+	slices.SortFunc(kills, func(x, y result.Trial) int { return cmp.Compare(x.OutageMs, y.OutageMs) })
+	return &kills[len(kills)/2]
+}
+
+// aroundKill draws the throughput and the latency over time, around each arm's median kill. It uses the timeline, which
+// every published copy has.
+func (p Part) aroundKill() []page.Block {
+	const points, beforeUs, afterMinUs = 60, 250_000, 600_000
+	kills := map[*model.Arm]*result.Trial{}
+	afterUs := int64(afterMinUs)
+	for _, a := range p.Arms {
+		if t := p.medianKill(a); t != nil && !model.Hints(a) {
+			kills[a] = t
+			afterUs = max(afterUs, int64(1.3*1000*t.OutageMs), (t.RecoverUs-t.CommandUs)*6/5)
+		}
+	}
+	var rates, latencies chart.Panel
+	for i, a := range p.Arms {
+		t := kills[a]
+		if t == nil {
+			continue
+		}
+		bins := slices.DeleteFunc(slices.Clone(p.Timeline), func(b result.TimelineBin) bool {
+			return b.Arm != a.Name || b.StartUs < t.CommandUs-beforeUs || b.StartUs >= min(t.EndUs, t.CommandUs+afterUs)
+		})
+		style := chart.Style{Label: name(a), Tint: chart.ArmTint(i, name(a)), Dash: chart.SeriesDash(len(rates.Series))}
+		rate, latency := chart.Series{Style: style}, chart.Series{Style: style}
+		if len(bins) == 0 {
+			continue
+		}
+		for group := range slices.Chunk(bins, int(max(1, (beforeUs+afterUs)/points/max(1, bins[0].WidthUs)))) {
+			var ok, widthUs, maxUs int64
+			for _, b := range group {
+				ok, widthUs, maxUs = ok+b.OK, widthUs+b.WidthUs, max(maxUs, b.MaxUs)
+			}
+			ms := float64(group[0].StartUs+widthUs/2-t.CommandUs) / 1000
+			rate.Add(ms, 1e6*float64(ok)/float64(max(1, widthUs)))
+			if ok > 0 && maxUs > 0 {
+				latency.Add(ms, float64(maxUs))
+			} else {
+				latency.Add(ms, math.NaN())
+			}
+		}
+		rates.Series, latencies.Series = append(rates.Series, rate), append(latencies.Series, latency)
+	}
+	if len(rates.Series) == 0 {
+		return nil
+	}
+	draw := func(id, title, caption string, panel chart.Panel, y chart.Axis) page.Block {
+		panel.Refs = []chart.Ref{chart.Dashed(0, chart.Danger, "kill")}
+		l := chart.Lines{
+			X: chart.Axis{Label: "ms since the kill", Unit: chart.Count, Ends: chart.Tight}, Y: y,
+			Panels: []chart.Panel{panel}, Height: 130,
+		}
+		return page.Figure{Figure: l.Figure(id, title, title+".", "arm", "ms"), Caption: caption}
+	}
+	return []page.Block{
+		draw("kill-throughput", "Throughput around a leader kill", "The kill with the median outage, at "+
+			format.Offered(p.Arms[0].Rate())+". The operations that waited are served after the election.", rates,
+			chart.Axis{Label: "acknowledged ops/s", Unit: chart.Count}),
+		draw("kill-latency", "Latency around a leader kill", "The slowest operation that completed in each interval.",
+			latencies, chart.Axis{Label: "maximum response time (log)", Unit: chart.Microseconds, Log: true, Ends: chart.Steps}),
+	}
+}

@@ -1,0 +1,44 @@
+package model
+
+import (
+	"slices"
+	"strings"
+)
+
+// Role classifies what a difference in a scenario key means for two results. Comparisons and trends share it.
+type Role int
+
+// The roles.
+const (
+	Condition   Role = iota // the results are not comparable
+	UnderTest               // a comparison names the difference, and each value has its own trend
+	Amount                  // which loads are measured, and for how long: a comparison names it, and a trend ignores it
+	InManifest              // a comparison uses the manifest's record instead, and each value has its own trend
+	Bookkeeping             // the difference does not affect the measured distribution
+)
+
+// RoleOf returns the role of a key in result.Arm.Config, which holds the serialized scenario.
+func RoleOf(key string) Role {
+	in := func(sections string) bool {
+		return slices.ContainsFunc(strings.Fields(sections), func(section string) bool {
+			return key == section || strings.HasPrefix(key, section+".")
+		})
+	}
+	switch {
+	case in("name description seed runs budget precision interleave axes require_stable"),
+		in("open.tail_max exchange.heartbeat_max"):
+		return Bookkeeping
+	case in("placement vars routing"):
+		return InManifest
+	case in("warmup steady faults trial.settle trial.watch saturation.time_max open capacity closed.warmup " +
+		"closed.duration"):
+		return Amount
+	case in("node.reads"):
+		return Condition
+	case in("transport congestion append_streams heartbeat_datagrams retransmit_min log sync machine heartbeat " +
+		"quic_fec election leader tick disk_stall_max tracing raft node program"),
+		in("trial saturation exchange stops closed.proposers closed.payload closed.payloads"):
+		return UnderTest
+	}
+	return Condition
+}
