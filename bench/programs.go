@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// programsOf returns the SHA-256 of each executable that the key program names in an arm, or nil if there is none.
+// programsOf returns the SHA-256 of each executable that an arm sets as its program, or nil if no arm sets one.
 func programsOf(s Scenario) (sums map[string]string, err error) {
 	for _, arm := range armsOf(s) {
 		name := arm.Scenario.Program

@@ -52,7 +52,7 @@ type Workload struct {
 	// IncrShare is the share of INCRs. They use a separate key space of Keys counters. Default 0.
 	IncrShare float64 `json:",omitempty"`
 	// CASShare is the share of compare-and-sets. Each expects the value that the generator last saw for its key, and
-	// becomes a SET if there is none. It is not allowed if KeyDist.Inserts. Default 0.
+	// becomes a SET if it has seen no value. It is not allowed if KeyDist.Inserts. Default 0.
 	CASShare float64 `json:",omitempty"`
 	// InsertShare is the share of SETs, 0 to 1, that write a new key, which no other operation uses. A final read reveals
 	// the loss of any such write. It is ignored if KeyDist.Inserts. Default 0.
