@@ -105,11 +105,15 @@ func placeFlags() []string { return []string{"system", "hosts", "host-program", 
 
 // place returns the arguments for the [placeFlags] that are in effect.
 func (f *benchFlags) place() (args []string) {
-	for i, values := range [][]string{f.system.names, f.hosts, f.hostPrograms, {f.ssh}, {f.kubectl}} {
-		for _, value := range values {
-			if flag := placeFlags()[i]; value != "" && value != flag || i < 3 {
-				args = append(args, "--"+flag, value)
-			}
+	values := map[string][]string{"system": f.system.names, "hosts": f.hosts, "host-program": f.hostPrograms}
+	for flag, command := range map[string]string{"ssh": f.ssh, "kubectl": f.kubectl} {
+		if command != "" && command != flag { // the default is the program of that name
+			values[flag] = []string{command}
+		}
+	}
+	for _, flag := range placeFlags() {
+		for _, value := range values[flag] {
+			args = append(args, "--"+flag, value)
 		}
 	}
 	return args
