@@ -56,7 +56,35 @@ func (l *loops) describeClientPort(c *layout.Chapter) {
 		"Flushes and compactions that local nodes finish after their turn count against their arm: their CPU time, divided " +
 			"by the number of CPUs, is added to the measured time.",
 	}
-	c.Cautions = slices.Concat(c.Cautions, l.peakCaution(), l.driverCaution())
+	c.Cautions = slices.Concat(c.Cautions, l.skewCaution(), l.peakCaution(), l.driverCaution())
+}
+
+// skewed names the arms and loads whose mean latency, by Little's law, is far above their median. That is normal in a
+// mix of reads and writes.
+func (l *loops) skewed() (all []string) {
+	const meanPerMedianMax = 3
+	if !l.clientPort() || !slices.Contains([]string{"", "0", "1"}, l.Setting("load.read_share")) {
+		return nil
+	}
+	for _, a := range l.Arms {
+		for _, p := range a.Closed {
+			waiting := float64(p.Proposers) * (1 - p.Unsent) * (1 - p.Background)
+			if p.PerS > 0 && p.P50Us > 0 && 1e6*waiting/p.PerS >= meanPerMedianMax*p.P50Us {
+				all = append(all, fmt.Sprintf("%s with %s", format.Arm(a.Plain()), format.Plural(p.Proposers, "client")))
+			}
+		}
+	}
+	return all
+}
+
+// skewCaution warns that a throughput does not follow from the typical operation.
+func (l *loops) skewCaution() []string {
+	skewed := l.skewed()
+	if len(skewed) == 0 {
+		return nil
+	}
+	return []string{"A minority of slow operations limits the throughput of " + format.Listed(skewed) + ": the mean " +
+		"latency is at least three times the median. Find their cause before you rank the arms at that load."}
 }
 
 // peakCaution says how small the state was, because throughput falls as it grows.

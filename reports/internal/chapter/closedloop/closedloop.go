@@ -235,5 +235,8 @@ func (l *loops) title(at point) string {
 		notes = append(notes, fmt.Sprintf("medians %.2f to %.2f times the best other system over all %d loads",
 			slices.Min(ratios), slices.Max(ratios), len(ratios)))
 	}
+	if skewed := l.skewed(); len(skewed) > 0 {
+		notes = append(notes, "slow outliers limit "+format.Named(skewed, "measurement"))
+	}
 	return ranking + " (" + strings.Join(notes, "; ") + ")"
 }

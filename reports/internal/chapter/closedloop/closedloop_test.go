@@ -39,6 +39,20 @@ func TestSaturatedClosedLoopShowsActiveClientCount(t *testing.T) {
 	reporttest.Contains(t, text, " 9 |", "! 32 |", "throughput (up to 32 clients", "!(32 clients")
 }
 
+func TestSlowOutliersQualifyTheThroughputOfAClosedLoop(t *testing.T) {
+	for meanPerMedian, want := range map[float64]bool{2: false, 6: true} {
+		m := reporttest.Matrix{Axes: []string{"batching=off,on"}, Runs: 3, Edit: func(a *result.Arm) {
+			a.Config["capacity"] = map[string]any{"clients": []any{32}}
+			a.Closed[0].P50Us /= meanPerMedian
+		}}
+		d := reporttest.Render(t, reporttest.Write(t, m.Write)).Document
+		cautioned := strings.Contains(strings.Join(d.Cautions, " "), "A minority of slow operations")
+		if cautioned != want || strings.Contains(d.Title, "outliers limit") != want {
+			t.Errorf("mean %g times the median: got the title %q and the cautions %q", meanPerMedian, d.Title, d.Cautions)
+		}
+	}
+}
+
 // With disconnect hints, followers start an election as soon as the leader's connection closes. Hints shorten outages
 // but are off by default, so the report labels every outage measured with hints. The row without hints comes first.
 func TestLibraryComparisonLabelsHints(t *testing.T) {
