@@ -20,6 +20,8 @@ type Answer struct {
 type Excerpt struct {
 	Document
 	Link Link // link to the quoted page; omitted if Href is empty
+	// Key is the number that stands for the excerpt in a preview of the page. Its Value may be empty.
+	Key Number
 }
 
 func (w *writer) answers(answers []Answer) {

@@ -17,7 +17,16 @@ type Card struct {
 	Caution             string       // a caveat shown below the title
 	Conditions          string       // the setup of the experiment
 	Body                Block        // optional; a card with a body spans the width of the page
+	Lead                Block        // optional; directly below the title
+	TailCaution         string       // a caveat on tail latencies, collapsed
 }
+
+func (c Card) tail() Details {
+	return Details{Summary: "Caveats on tail latency", Blocks: []Block{Paragraph(c.TailCaution)}}
+}
+
+// conditionsShownMax is the length in bytes above which a card collapses its conditions.
+const conditionsShownMax = 400
 
 // Cards is a list of cards.
 type Cards []Card
@@ -39,18 +48,26 @@ func (c Cards) html(w *writer) {
 		href := html.EscapeString(card.Href)
 		w.printf("<li%s>\n<div>\n<p class=\"kicker\">%s</p>\n<h2><a href=\"%s\">%s</a></h2>\n",
 			class(map[bool]string{true: "wide"}[card.Body != nil]), inline(card.Kicker), href, inline(card.Title))
+		if card.Lead != nil {
+			card.Lead.html(w)
+		}
 		if card.Body != nil {
 			card.Body.html(w)
 		}
 		if card.Caution != "" {
 			w.printf("<p class=\"caution\">%s</p>\n", inline(card.Caution))
 		}
+		if card.TailCaution != "" {
+			card.tail().html(w)
+		}
 		w.printf("</div>\n")
 		if card.Figure != nil {
 			w.printf("<figure>\n<figcaption>%s</figcaption>\n%s</figure>\n", inline(card.Figure.Title),
 				quoted(*card.Figure, card.Href))
 		}
-		if card.Conditions != "" {
+		if len(card.Conditions) > conditionsShownMax {
+			Details{Summary: "Conditions", Blocks: []Block{Paragraph(card.Conditions)}}.html(w)
+		} else if card.Conditions != "" {
 			w.printf("<p class=\"trust\">%s</p>\n", inline(card.Conditions))
 		}
 		w.printf("</li>\n")
@@ -61,11 +78,17 @@ func (c Cards) html(w *writer) {
 func (c Cards) markdown(w *writer) {
 	for _, card := range c {
 		w.printf("## [%s](%s)\n\n%s\n\n", plain(card.Title), markdown.Target(card.Href), plain(card.Kicker))
+		if card.Lead != nil {
+			card.Lead.markdown(w)
+		}
 		if card.Body != nil {
 			card.Body.markdown(w)
 		}
 		if card.Caution != "" {
 			w.printf("> %s\n\n", plain(card.Caution))
+		}
+		if card.TailCaution != "" {
+			card.tail().markdown(w)
 		}
 		if card.Figure != nil {
 			w.printf("![%s](%s/figures/%s.svg)\n\n", plain(card.Figure.Title), path.Dir(card.Href), card.Figure.Name)
@@ -73,6 +96,20 @@ func (c Cards) markdown(w *writer) {
 		if card.Conditions != "" {
 			Paragraph(card.Conditions).markdown(w)
 		}
+	}
+}
+
+// Numbers is a block of key numbers.
+type Numbers []Number
+
+func (n Numbers) html(w *writer) { w.numbers(n) }
+
+func (n Numbers) markdown(w *writer) {
+	for _, number := range n {
+		w.printf("- %s: %s\n", plain(number.Name), emphasized(number.Value))
+	}
+	if len(n) > 0 {
+		w.printf("\n")
 	}
 }
 

@@ -29,6 +29,8 @@ type Document struct {
 	Conditions []Fact
 	// Cautions are caveats that qualify the title. They follow the key numbers.
 	Cautions []string
+	// TailCautions are those of Cautions that concern only tail latencies. A preview of the page collapses them.
+	TailCautions []string
 	// Diagnosis names the main cause of the latency. It follows the cautions and links to the section with ID "diagnosis".
 	Diagnosis string
 	// Overloaded is set if the measurement worked, but the system did not keep up with the load in some arm.

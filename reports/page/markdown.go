@@ -51,11 +51,8 @@ func Markdown(d Document) string {
 		}
 		w.printf("\n")
 	}
-	if len(d.Numbers) > 0 && !w.stamped {
-		for _, n := range d.Numbers {
-			w.printf("- %s: %s\n", plain(n.Name), emphasized(n.Value))
-		}
-		w.printf("\n")
+	if !w.stamped {
+		Numbers(d.Numbers).markdown(w)
 	}
 	w.answersMarkdown(d.Answers)
 	w.conditionsMarkdown(d)

@@ -2,7 +2,6 @@ package site
 
 import (
 	"cmp"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +11,9 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 )
+
+// numbersMax is the number of key numbers on the card of a result.
+const numbersMax = 2
 
 // card is a preview of a report. Its conditions are filled in when those of all cards are known.
 type card struct {
@@ -62,7 +64,9 @@ func (e *entry) card() card {
 	d := e.rendered.Document
 	c := e.preview(e.scenario(), e)
 	c.Figure, c.conditions = firstFigure(d.First), e.conditions()
+	c.Lead = page.Numbers(d.Numbers[:min(len(d.Numbers), numbersMax)])
 	if d.Stamp != "" {
+		c.Lead = nil
 		c.Title, c.Figure, c.Kicker = d.Stamp, nil, strings.TrimSuffix(c.Kicker, " · "+d.Stamp)
 		if len(d.Reasons) > 0 {
 			c.Caution = strings.TrimSpace(strings.TrimSuffix(d.Reasons[0], ".") + ". " + c.Caution)
@@ -71,28 +75,38 @@ func (e *entry) card() card {
 	return c
 }
 
-// card returns the preview of an overview: its answers, each with a link to the part, and its first chart.
+// card returns the preview of an overview: its key numbers, links to its parts, and its first chart.
 func (o summary) card(all []summary) card {
 	var first *entry
+	links := page.Links{}
 	for _, name := range overview.Parts() {
-		first = cmp.Or(first, o.part(name))
+		if part := o.part(name); part != nil {
+			first = cmp.Or(first, part)
+			links = append(links, page.Link{Href: part.page(), Text: name})
+		}
 	}
 	c := o.preview(overview.Name, first)
 	c.conditions, c.parts = o.conditions(all)
-	var links page.Links
-	cautions := []string{c.Caution}
+	var numbers page.Numbers
+	cautions, tails := []string{c.Caution}, []string{c.TailCaution}
 	for _, answer := range o.rendered.Document.Answers {
-		question := answer.Question
 		for _, e := range answer.Findings {
-			link := page.Link{Href: o.page(), Text: cmp.Or(e.Stamp, e.Title), Note: question}
-			if e.Link.Href != "" {
-				link.Href = path.Join(path.Dir(o.page()), e.Link.Href)
+			if e.Stamp != "" {
+				numbers = append(numbers, page.Number{Name: answer.Question, Value: "*" + e.Stamp + "*"})
+			} else if e.Key.Value != "" {
+				numbers = append(numbers, e.Key)
+			} else if e.Link.Href != "" { // a part without its usual number
+				numbers = append(numbers, page.Number{Name: answer.Question, Value: e.Title})
 			}
-			links, question, cautions = append(links, link), "", append(cautions, e.Cautions...)
+			main, tail := splitCautions(e.Document)
+			cautions = append(cautions, main...)
+			tails = append(tails, tail...)
 			c.Figure = cmp.Or(c.Figure, firstFigure(e.First))
 		}
 	}
-	c.Body, c.Caution = links, strings.Join(format.Distinct(cautions...), " ")
+	c.Lead, c.Body = slices.Compact(numbers), links
+	c.Caution = strings.Join(format.Distinct(cautions...), " ")
+	c.TailCaution = strings.Join(format.Distinct(tails...), " ")
 	return c
 }
 
@@ -107,12 +121,25 @@ func (e *entry) preview(scenario string, origin *entry) card {
 		kicker = append(kicker, c.started.UTC().Format("2 January 2006, 15:04"), labelsOf(origin.result.Manifest.Labels))
 	}
 	c.Kicker = strings.Join(format.Distinct(append(kicker, e.rendered.Stamp)...), " · ")
-	cautions := d.Cautions
+	cautions, tail := splitCautions(d)
+	c.TailCaution = strings.Join(tail, " ")
 	if len(d.Warnings) > 0 {
 		cautions = append([]string{"NOT DURABLE: " + d.Warnings[0]}, cautions...)
 	}
 	c.Caution = strings.Join(cautions, " ")
 	return c
+}
+
+// splitCautions separates the cautions that concern only tail latencies.
+func splitCautions(d page.Document) (main, tail []string) {
+	for _, caution := range d.Cautions {
+		if slices.Contains(d.TailCautions, caution) {
+			tail = append(tail, caution)
+		} else {
+			main = append(main, caution)
+		}
+	}
+	return main, tail
 }
 
 func firstFigure(blocks []page.Block) *plot.Figure {

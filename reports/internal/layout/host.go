@@ -39,33 +39,13 @@ func worstWarning(all []*model.Study, code result.FindingCode, by string) (found
 // HostCautions returns one caution for each kind of interference from the host or the load generator. If several
 // results or arms have the same kind, the caution describes the worst case.
 func HostCautions(all ...*model.Study) (cautions []string) {
-	if f, percent := worstWarning(all, finding.HostPaused, "percent"); percent > 0 {
-		us := func(name string) float64 { ms, _ := f.Values[name].(float64); return 1000 * ms }
-		text := fmt.Sprintf("The host paused all processes for up to %.1f%% of the time: typically %s at once, at most %s",
-			percent, format.Time(us("median_ms")), format.Time(us("max_ms")))
-		if us("period_ms") > 0 {
-			text += ", on a " + format.Time(us("period_ms")) + " cycle"
-		}
-		cautions = append(cautions, text+". Latencies include these pauses.")
-	}
-	cautions = slices.Concat(BusyCaution(all...), cautions, StealCaution(all...))
+	cautions = slices.Concat(BusyCaution(all...), StealCaution(all...), delayCautions(all))
 	if _, percent := worstWarning(all, finding.CPUThrottled, "percent"); percent > 0 {
 		cautions = append(cautions, fmt.Sprintf("The CPU quota was exhausted in %.0f%% of its periods. It limits the "+
 			"throughput, and latencies include the waits for the next period.", percent))
 	}
 	if _, wanted := worstWarning(all, finding.UDPBuffersCapped, "wanted_bytes"); wanted > 0 {
 		cautions = append(cautions, "The kernel capped QUIC's socket buffers, which can put QUIC at a disadvantage.")
-	}
-	if _, ms := worstWarning(all, finding.DiskStalled, "max_ms"); ms > 0 {
-		cautions = append(cautions, "A disk of the host stalled for up to "+format.Time(1000*ms)+" during the measured time.")
-	}
-	if _, us := worstWarning(all, finding.LatencyInflated, "added_us"); us > 0 {
-		cautions = append(cautions, "Send lag added up to "+format.Time(us)+" to some latency quantiles, which are upper "+
-			"bounds. Validity lists them.")
-	}
-	if _, us := worstWarning(all, finding.WireInflated, "added_us"); us > 0 {
-		cautions = append(cautions, "Late packets in the network lab added up to "+format.Time(us)+" to some latency "+
-			"quantiles, which are upper bounds. Validity lists them.")
 	}
 	if slices.ContainsFunc(all, func(s *model.Study) bool {
 		return slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.LeaderVaried })
@@ -80,6 +60,46 @@ func HostCautions(all ...*model.Study) (cautions []string) {
 	if _, clients := worstWarning(all, finding.ConcurrencyLimit, "clients"); clients > 0 {
 		cautions = append(cautions, "Requests barely queued in some arms, so the number of clients may limit "+
 			"their throughput.")
+	}
+	return cautions
+}
+
+// TailCautions returns the [HostCautions] about delays, if those are too rare and short to change a median or a
+// throughput materially.
+func TailCautions(all ...*model.Study) []string {
+	const pausedPercentMax, stalledMsMax = 10, 1000
+	_, paused := worstWarning(all, finding.HostPaused, "percent")
+	_, stalled := worstWarning(all, finding.DiskStalled, "max_ms")
+	inflatesMedian := slices.ContainsFunc(all, func(s *model.Study) bool {
+		return slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool { return f.Values["quantile"] == "p50" })
+	})
+	if paused >= pausedPercentMax || stalled >= stalledMsMax || inflatesMedian {
+		return nil
+	}
+	return delayCautions(all)
+}
+
+// delayCautions describes the pauses, disk stalls and late sends that latencies include.
+func delayCautions(all []*model.Study) (cautions []string) {
+	if f, percent := worstWarning(all, finding.HostPaused, "percent"); percent > 0 {
+		us := func(name string) float64 { ms, _ := f.Values[name].(float64); return 1000 * ms }
+		text := fmt.Sprintf("The host paused all processes for up to %.1f%% of the time: typically %s at once, at most %s",
+			percent, format.Time(us("median_ms")), format.Time(us("max_ms")))
+		if us("period_ms") > 0 {
+			text += ", on a " + format.Time(us("period_ms")) + " cycle"
+		}
+		cautions = append(cautions, text+". Latencies include these pauses.")
+	}
+	if _, ms := worstWarning(all, finding.DiskStalled, "max_ms"); ms > 0 {
+		cautions = append(cautions, "A disk of the host stalled for up to "+format.Time(1000*ms)+" during the measured time.")
+	}
+	if _, us := worstWarning(all, finding.LatencyInflated, "added_us"); us > 0 {
+		cautions = append(cautions, "Send lag added up to "+format.Time(us)+" to some latency quantiles, which are upper "+
+			"bounds. Validity lists them.")
+	}
+	if _, us := worstWarning(all, finding.WireInflated, "added_us"); us > 0 {
+		cautions = append(cautions, "Late packets in the network lab added up to "+format.Time(us)+" to some latency "+
+			"quantiles, which are upper bounds. Validity lists them.")
 	}
 	return cautions
 }

@@ -105,7 +105,7 @@ func New(s *model.Study, c Chapter) Report {
 		Title: o.Title, Lead: strings.Join(o.Lead, " "), Numbers: o.Numbers, Cautions: o.Cautions, First: o.Charts[:shown],
 		Question: cmp.Or(asked(s.Scenario), c.Question), Facts: Facts(s), Conditions: Conditions(s, c),
 		Trust: format.Distinct(warningCount(s), scope(s, c)), Overloaded: r.Stamp == StampOverloaded,
-		Verdict: verdict(s, c, o),
+		Verdict: verdict(s, c, o), TailCautions: TailCautions(s),
 	}
 	if r.Stamp != StampInvalid && r.Stamp != StampUnsafe { // an invalid or unsafe result has no diagnosis
 		d.Diagnosis = c.Diagnosis
@@ -147,6 +147,7 @@ func New(s *model.Study, c Chapter) Report {
 	r.Document, r.Headline = d, console(d, lines, tables)
 	if r.Answer != "" { // on the console, the answer has the stalls
 		r.Cautions = format.Distinct(append(r.Cautions, e.StallCaution())...)
+		r.TailCautions = append(r.TailCautions, e.StallCaution())
 		r.Headline += "\n" + r.Answer
 	}
 	return r

@@ -35,7 +35,7 @@ type combinations struct {
 
 // batching describes the throughput of each combination, and its latency at a fixed rate. If the part varies further
 // axes, the sentence and the latency describe their last values.
-func (p Part) batching(d *page.Document) {
+func (p Part) batching(d *page.Excerpt) {
 	all := p.combinations()
 	if len(all) == 0 {
 		d.Title = p.Report.Title
@@ -57,6 +57,10 @@ func (p Part) batching(d *page.Document) {
 	}
 	d.Title = fmt.Sprintf("%s, the Raft core alone commits %s ops/s with neither, %s with pipelining, %s with batching "+
 		"and %s with both", last.condition, text(neither), text(pipelining), text(batching), text(both))
+	d.Key = page.Number{
+		Name:  last.condition + ", the Raft core alone",
+		Value: fmt.Sprintf("*%s ops/s* with batching and pipelining · *%s* with neither", text(both), text(neither)),
+	}
 	d.First = []page.Block{page.Figure{
 		Figure: plot.Bars("rates", "Throughput with and without batching and pipelining", "maximum ops/s", panels),
 		Caption: "A bar is the median over runs, and a dot is one run. Without batching, a message carries one entry. " +

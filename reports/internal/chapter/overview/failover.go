@@ -31,15 +31,17 @@ func medianOutage(a *model.Arm) string {
 }
 
 // outage describes the outage under a light load, with and without disconnect hints.
-func (p Part) outage(d *page.Document) {
+func (p Part) outage(d *page.Excerpt) {
 	plain := slices.DeleteFunc(slices.Clone(p.Arms), model.Hints)
 	hinted := slices.DeleteFunc(slices.Clone(p.Arms), func(a *model.Arm) bool { return !model.Hints(a) })
 	if len(plain) == 0 {
 		plain, hinted = hinted, nil
 	}
+	difference, brief := p.outageDifference(plain)
 	if outages := each(plain, medianOutage); outages != "" && p.Arms[0].Steady != nil {
 		d.Title = p.sentence("at " + format.Offered(p.Arms[0].Rate()) + ", the median outage after a leader kill is " +
 			outages)
+		d.Key = p.key("median outage after a leader kill"+brief, plain, medianOutage)
 	}
 	if outages := each(hinted, medianOutage); outages != "" {
 		d.Lead = "With the setting `disconnect_hints`, a follower that sees its leader crash does not wait for the " +
@@ -51,31 +53,31 @@ func (p Part) outage(d *page.Document) {
 	} else if len(p.Chapter.Lead) > 0 {
 		d.Lead = p.Chapter.Lead[0]
 	}
-	d.Lead = strings.TrimSpace(p.outageDifference(plain) + " " + d.Lead)
+	d.Lead = strings.TrimSpace(difference + " " + d.Lead)
 	d.First = []page.Block{p.outages(slices.Concat(plain, hinted))}
 }
 
-// outageDifference says whether the outages of two arms differ.
-func (p Part) outageDifference(arms []*model.Arm) string {
+// outageDifference says whether the outages of two arms differ. brief qualifies two numbers that do not rank them.
+func (p Part) outageDifference(arms []*model.Arm) (sentence, brief string) {
 	if len(arms) != 2 {
-		return ""
+		return "", ""
 	}
 	key := analysis.Key{Name: analysis.Outage, At: result.KindLeaderKill}
 	c, ok := analysis.Ratios(p.Result, arms[0].Name, arms[1].Name)(key)
-	verdict := "These kills do not show a difference"
+	verdict, brief := "These kills do not show a difference", " (no significant difference)"
 	switch {
 	case !ok:
-		return ""
+		return "", ""
 	case !p.sameTimeouts(arms[0], arms[1]):
 		return "The outage follows the election timeout, which is " + each(arms, func(a *model.Arm) string {
 			return cmp.Or(p.timeoutOf(a), "not stated")
-		}) + "."
+		}) + ".", " (the election timeouts differ or are unknown)"
 	case c.Differs():
-		verdict = "The difference is significant"
+		verdict, brief = "The difference is significant", ""
 	case c.Outcome == stats.Equivalent:
-		verdict = "They are equivalent within 10%"
+		verdict, brief = "They are equivalent within 10%", " (equivalent within 10%)"
 	}
-	return fmt.Sprintf("%s: %s ÷ %s is %s.", verdict, name(arms[1]), name(arms[0]), c.Brief())
+	return fmt.Sprintf("%s: %s ÷ %s is %s.", verdict, name(arms[1]), name(arms[0]), c.Brief()), brief
 }
 
 // outages draws the outage of each trial.
@@ -109,7 +111,7 @@ func (p Part) outages(arms []*model.Arm) page.Block {
 
 // recovery describes a leader kill under a heavy load. search is the saturation search from which the offered rate was
 // derived.
-func (p Part) recovery(d *page.Document, search Part) {
+func (p Part) recovery(d *page.Excerpt, search Part) {
 	var slowest faults.Recovery
 	var transports []string
 	var arm *model.Arm
@@ -138,6 +140,9 @@ func (p Part) recovery(d *page.Document, search Part) {
 	}
 	d.Title = rate + ", " + cmp.Or(slowest.Failure(), "the median outage is "+outages+
 		", and the median recovery time is "+format.Time(slowest.Us)+map[bool]string{true: " or less"}[len(transports) > 1])
+	if slowest.Failure() == "" {
+		d.Key = p.key("median outage at "+format.Offered(arm.Rate()), p.Arms, medianOutage)
+	}
 	d.Cautions = slices.DeleteFunc(d.Cautions, func(c string) bool { // already in the title
 		return c == format.Titled(slowest.Failure())+"."
 	})

@@ -27,26 +27,35 @@ func atMost(disturbed bool, time string) string {
 }
 
 // latency describes how long a commit takes, what it consists of, and how the transports differ.
-func (p Part) latency(d *page.Document) {
+func (p Part) latency(d *page.Excerpt) {
 	a := p.Arms[0]
 	if a.Steady == nil {
 		return
 	}
 	at := "at " + format.Offered(a.Rate()) + ", "
-	if us := commit(a).P50; us != nil {
-		text := at + "the median commit takes " + atMost(a.Steady.Disturbed, format.Time(*us)) + " " + over(a)
+	if commit(a).P50 != nil {
+		text := at + "the median commit takes " + medianCommit(a) + " " + over(a)
 		if typical := divide(a, groupTypical); typical.total() > 0 {
 			text += ", and its largest part is " + typical.largest()
 		}
 		d.Title = p.sentence(text)
+		d.Key = p.key("median commit latency at "+format.Offered(a.Rate()), p.Arms, medianCommit)
 	} else if times := each(p.Arms, medianResponse); times != "" { // no write was traced
 		d.Title = p.sentence(at + "the p50 response time is " + times)
+		d.Key = p.key("median response time at "+format.Offered(a.Rate()), p.Arms, medianResponse)
 	}
 	d.Lead = p.fasterEncrypted()
 	if commit(a).N > 0 {
 		d.First = []page.Block{p.percentiles(), p.breakdown()}
 	}
 	d.First = append(d.First, page.Table{Table: p.latencies()}, page.Table{Table: p.ratios()})
+}
+
+func medianCommit(a *model.Arm) string {
+	if a.Steady == nil || commit(a).P50 == nil {
+		return ""
+	}
+	return atMost(a.Steady.Disturbed, format.Time(*commit(a).P50))
 }
 
 func medianResponse(a *model.Arm) string {

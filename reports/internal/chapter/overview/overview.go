@@ -32,7 +32,7 @@ func New(parts []Part, x overview.Index) layout.Report {
 	}
 	named[overview.Latency], named[overview.Loaded] = light, loaded
 	// answer quotes the parts that ran. If none did, it says why the first does not apply.
-	answer := func(question string, order []string, amend ...func(*page.Document)) page.Answer {
+	answer := func(question string, order []string, amend ...func(*page.Excerpt)) page.Answer {
 		a := page.Answer{Question: question}
 		var omitted []string
 		for i, name := range order {
@@ -61,12 +61,12 @@ func New(parts []Part, x overview.Index) layout.Report {
 		answer(overview.QuestionThroughput, []string{overview.Throughput, overview.Capacity}, search.speed,
 			named[overview.Capacity].peak),
 		answer(overview.QuestionBatching, []string{overview.Batching}, matrix.batching),
-		answer(overview.QuestionFailover, []string{overview.Standard, overview.Loaded}, func(d *page.Document) {
+		answer(overview.QuestionFailover, []string{overview.Standard, overview.Loaded}, func(d *page.Excerpt) {
 			standard.outage(d)
 			if !loaded.valid() {
 				d.First = append(d.First, standard.aroundKill()...)
 			}
-		}, func(d *page.Document) {
+		}, func(d *page.Excerpt) {
 			loaded.recovery(d, search)
 			d.First = append(d.First, loaded.aroundKill()...)
 		}),
@@ -120,6 +120,7 @@ func describe(r *layout.Report, parts []Part) {
 			r.Stamp = stamp
 		}
 	}
+	r.TailCautions = layout.TailCautions(quoted...)
 	if r.Cautions = layout.HostCautions(quoted...); replaced > 0 {
 		r.Cautions = append(r.Cautions, "The benchmark replaced "+format.Plural(replaced, "measurement")+" that the host "+
 			"disturbed. Each part lists its own under Validity.")

@@ -32,7 +32,7 @@ type Part struct {
 func (p Part) valid() bool { return p.Study != nil && p.Report.Document.Stamp == "" }
 
 // excerpt returns the summary of the part's report. If the part is valid, amend is called to adjust the summary.
-func (p Part) excerpt(amend func(*page.Document)) page.Excerpt {
+func (p Part) excerpt(amend func(*page.Excerpt)) page.Excerpt {
 	e := page.Excerpt{Link: page.Link{Href: p.Href, Text: "Full report (" + p.Name + ")"}}
 	if p.Study == nil {
 		e.Stamp, e.Reasons = "NO RESULT", []string{p.Missing}
@@ -53,8 +53,9 @@ func (p Part) excerpt(amend func(*page.Document)) page.Excerpt {
 	if p.count(finding.NotSettled) > 0 {
 		e.Cautions = append(e.Cautions, "The cluster did not settle after a fault, so the remaining trials were skipped.")
 	}
+	e.TailCautions = d.TailCautions
 	e.Overloaded, e.Trust = d.Overloaded, []string{p.setup()}
-	amend(&e.Document)
+	amend(&e)
 	e.First = layout.Present(e.First...)
 	return e
 }
@@ -123,4 +124,15 @@ func each(arms []*model.Arm, text func(*model.Arm) string) string {
 		}
 	}
 	return format.Listed(phrases)
+}
+
+// key returns a key number with a value for each arm that has one.
+func (p Part) key(title string, arms []*model.Arm, text func(*model.Arm) string) page.Number {
+	var values []string
+	for _, a := range arms {
+		if value := text(a); value != "" {
+			values = append(values, "*"+value+"* "+strings.ReplaceAll(name(a), "*", "∗"))
+		}
+	}
+	return page.Number{Name: p.sentence(title), Value: strings.Join(values, " · ")}
 }

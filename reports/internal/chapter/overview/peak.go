@@ -15,7 +15,7 @@ import (
 )
 
 // peak describes the throughput of each transport in a closed loop, at the load where it is highest.
-func (p Part) peak(d *page.Document) {
+func (p Part) peak(d *page.Excerpt) {
 	var best result.ClosedPoint
 	for _, a := range p.Arms {
 		for _, point := range a.Closed {
@@ -25,7 +25,8 @@ func (p Part) peak(d *page.Document) {
 		}
 	}
 	var bars []plot.Bar
-	rates := each(p.Arms, func(a *model.Arm) string {
+	texts := map[*model.Arm]string{}
+	for _, a := range p.Arms {
 		bar := plot.Bar{Label: name(a)}
 		disturbed := false
 		for _, point := range slices.Concat(a.QuotableClosedRuns()...) {
@@ -35,17 +36,19 @@ func (p Part) peak(d *page.Document) {
 			}
 		}
 		if len(bar.Runs) == 0 {
-			return ""
+			continue
 		}
 		bar.Value = *model.Median(bar.Runs)
 		bars = append(bars, bar)
+		texts[a] = format.Ops(bar.Value)
 		if disturbed {
-			return "at least " + format.Ops(bar.Value)
+			texts[a] = "at least " + texts[a]
 		}
-		return format.Ops(bar.Value)
-	})
+	}
+	rate := func(a *model.Arm) string { return texts[a] }
+	d.Key = p.key("peak throughput of "+format.Plural(best.Proposers, "client")+" in a closed loop", p.Arms, rate)
 	d.Title = p.sentence(fmt.Sprintf("without a latency limit, %s in a closed loop reach a peak of %s",
-		format.Plural(best.Proposers, "client"), cmp.Or(rates, "nothing")))
+		format.Plural(best.Proposers, "client"), cmp.Or(each(p.Arms, rate), "nothing")))
 	var ratios []string
 	key := analysis.Key{Name: analysis.Throughput, At: analysis.ClosedPoint(best)}
 	for _, pair := range [][2]string{{"tcp", "tls"}, {"tls", "quic"}} {

@@ -29,7 +29,7 @@ func sustained(a *model.Arm) string {
 }
 
 // speed describes the sustained rate, and how far it can be trusted.
-func (p Part) speed(d *page.Document) {
+func (p Part) speed(d *page.Excerpt) {
 	s := p.Arms[0].Saturation
 	if s == nil {
 		return
@@ -37,8 +37,11 @@ func (p Part) speed(d *page.Document) {
 	if rates := each(p.Arms, sustained); rates != "" {
 		d.Title = p.sentence(fmt.Sprintf("the cluster sustains %s, for %g s with p99 within %s", rates, s.ConfirmS,
 			format.Time(s.SLOP99Us)))
+		d.Key = p.key(fmt.Sprintf("throughput for %g s with p99 within %s", s.ConfirmS,
+			format.Time(s.SLOP99Us)), p.Arms, sustained)
 	}
 	if len(s.Runs) == 1 && !s.LowerBound {
+		d.Key.Name += ", a rough estimate"
 		d.Lead = fmt.Sprintf("This is a rough estimate from one search, in steps of %.0f%%. On a shared host, a repeat "+
 			"can end several steps higher or lower.", 100*(s.Step-1))
 		if len(p.Arms) > 1 {
