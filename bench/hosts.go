@@ -28,7 +28,6 @@ func ServeAgent(ctx context.Context, dir string) error {
 }
 
 func (o Options) validateHosts() error {
-	remote := o.Scenario.Placement == PlacementRemote
 	all, err := hosts.Parse(o.Hosts)
 	if err = errors.Join(err, agent.CheckPrograms(o.HostPrograms)); err != nil {
 		return err
@@ -38,15 +37,8 @@ func (o Options) validateHosts() error {
 			return fmt.Errorf("host %s: no pod, which fault %s deletes; want pod/NAME of a StatefulSet", h.Name, kind)
 		}
 	}
-	switch n := len(o.Hosts); {
-	case remote && n < o.maxNodes():
+	if n := len(o.Hosts); o.Scenario.Placement == PlacementRemote && n < o.maxNodes() {
 		return fmt.Errorf("hosts: %d, want one for each of the %d nodes", n, o.maxNodes())
-	case !remote && o.LoadHost != "":
-		return fmt.Errorf("load host: set, want it left out with placement %s", o.Scenario.Placement)
-	case !remote && len(o.HostPrograms) > 0:
-		return fmt.Errorf("host program: set, want it left out with placement %s", o.Scenario.Placement)
-	case !remote && n > 0:
-		return fmt.Errorf("hosts: set, want them left out with placement %s", o.Scenario.Placement)
 	}
 	return nil
 }

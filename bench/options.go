@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/redact"
 )
@@ -120,12 +121,11 @@ func (o Options) Validate() error {
 	if o.Dir == "" {
 		faults = append(faults, &scenario.FieldError{Field: "Dir", Value: `""`, Bound: "the result directory"})
 	}
-	if o.Profile && (!scenario.NodeProcesses(o.Scenario) || o.LoadHost != "") {
-		faults = append(faults, errors.New("--pprof: needs raftmark node processes under a client load from this host"))
-	}
-	if o.Profile && o.Scenario.Capacity != nil {
-		faults = append(faults, errors.New("--pprof: needs an open loop; to profile a heavy load, use --rate"))
-	}
+	flags := applies.Present(map[string]bool{
+		"--pprof": o.Profile, "--hosts": len(o.Hosts) > 0, "--load-host": o.LoadHost != "",
+		"--host-program": len(o.HostPrograms) > 0,
+	})
+	faults = append(faults, applies.Check(flags, scenario.Features(o.Scenario)...))
 	err := errors.Join(append(faults, o.validateHosts(), o.validateService(), o.Scenario.Validate(o.others()...))...)
 	if err == nil {
 		_, err = o.describe()

@@ -2,7 +2,9 @@
 
 package bench
 
-import "github.com/raftmark/raftmark/bench/internal/scenario"
+import (
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+)
 
 // Scenario describes one experiment: a cluster, a load, faults, and the axes to vary. Start from [DefaultScenario] or
 // [LoadScenario]. A zero field is not replaced by its default, unless the field is optional.

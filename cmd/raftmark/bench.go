@@ -93,7 +93,7 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
-	if f.measured, err = f.service.options(cmd); err != nil {
+	if f.measured, err = f.service.options(); err != nil {
 		return exit.Usage(err)
 	}
 	scenarios := make([]bench.Scenario, len(args))

@@ -12,44 +12,36 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/child/shell"
+	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // overrideBudget applies --budget. It shortens the runs of a built-in scenario, except for the phases that a flag sets.
-func (f *benchFlags) overrideBudget(cmd *cobra.Command, name string, s *bench.Scenario) error {
+func (f *benchFlags) overrideBudget(cmd *cobra.Command, name string, s *bench.Scenario) (shortened bool, err error) {
 	if f.given(cmd)("budget") {
 		s.Budget = bench.Duration(f.budget)
 	}
 	if f.given(cmd)("precision") {
 		s.Precision = float64(f.precision)
+		if !(s.Precision > 0 && s.Precision <= 1) {
+			return false, fmt.Errorf("--precision %v: must be above 0 and at most 100%%, such as 5%%", s.Precision)
+		}
 	}
-	switch {
-	case f.given(cmd)("precision") && !(s.Precision > 0 && s.Precision <= 1):
-		return fmt.Errorf("--precision %v: must be above 0 and at most 100%%, such as 5%%", s.Precision)
-	case f.given(cmd)("precision") && s.Budget == 0:
-		return fmt.Errorf("--precision %v: needs a time limit, such as --budget 10m", s.Precision)
-	case s.Budget > 0 && len(s.Axes) == 0:
-		return fmt.Errorf("--budget %v: needs arms to compare, such as -L transport=tcp,quic", s.Budget)
-	case s.Budget > 0 && bench.BuiltinYAML(name) != nil && s.UseShortRuns():
-		if !f.lenient {
-			f.notes = append(f.notes, s.Name+": --budget chooses the length of a run, unless --warmup and --duration set it")
-		}
-		if err := errors.Join(f.overrideTimes(cmd, s)...); err != nil {
-			return err
-		}
+	shortened = s.Budget > 0 && bench.BuiltinYAML(name) != nil && s.UseShortRuns()
+	if shortened {
+		err = errors.Join(f.overrideTimes(cmd, s)...)
 	}
 	if s.Budget > 0 && s.Planned() > time.Duration(s.Budget) {
 		f.notes = append(f.notes, fmt.Sprintf("%s: the first round exceeds --budget %v: it takes about %s, and a decision "+
 			"needs about five", s.Name, s.Budget, about(s.Planned())))
 	}
-	return nil
+	return shortened, err
 }
 
 // budgetAdvised is the budget that the advice for an inconclusive result starts with.
@@ -100,54 +92,48 @@ func (f *benchFlags) continuation(s bench.Scenario, o bench.Outcome) []string {
 	return append(withoutFlags(args, "--budget", "--output", "-o"), "--budget", max(budgetAdvised, 3*budget).String())
 }
 
-// placeFlags returns the flags that --resume needs again. A result does not supply them, because they run commands.
-func placeFlags() []string { return []string{"system", "hosts", "host-program", "ssh", "kubectl"} }
-
-// place returns the arguments for the [placeFlags] that are in effect.
+// place returns the arguments for the [applies.PlaceFlags] that are in effect.
 func (f *benchFlags) place() (args []string) {
-	values := map[string][]string{"system": f.system.names, "hosts": f.hosts, "host-program": f.hostPrograms}
+	values := map[string][]string{"--system": f.system.names, "--hosts": f.hosts, "--host-program": f.hostPrograms}
 	for flag, command := range map[string]string{"ssh": f.ssh, "kubectl": f.kubectl} {
 		if command != "" && command != flag { // the default is the program of that name
-			values[flag] = []string{command}
+			values["--"+flag] = []string{command}
 		}
 	}
-	for _, flag := range placeFlags() {
+	for _, flag := range applies.PlaceFlags() {
 		for _, value := range values[flag] {
-			args = append(args, "--"+flag, value)
+			args = append(args, flag, value)
 		}
 	}
 	return args
 }
 
 // checkResume returns an error unless the command line leaves the scenario of the resumed result as it is.
-func (f *benchFlags) checkResume(cmd *cobra.Command, args []string) (err error) {
+func (f *benchFlags) checkResume(cmd *cobra.Command, args []string) error {
 	switch {
 	case f.resume == "":
 		return errors.New(`--resume "": must be a result directory`)
 	case len(args) > 0:
 		return fmt.Errorf("scenario %s: must be left out: --resume uses the scenario of %s", args[0], f.resume)
 	}
-	cmd.LocalNonPersistentFlags().VisitAll(func(flag *pflag.Flag) {
-		allowed := []string{"resume", "budget", "threshold", "live", "progress", "quiet", "dry-run"}
-		allowed = append(allowed, placeFlags()...)
-		if flag.Changed && !slices.Contains(allowed, flag.Name) {
-			err = fmt.Errorf("--%s: must be left out: --resume uses the settings of %s", flag.Name, f.resume)
-		}
-	})
-	if err == nil && f.budget <= 0 {
-		err = fmt.Errorf("--resume %s: needs the time to add, such as --budget 5m", f.resume)
+	// The result is not open yet, so assume that it suits the flags. resumed checks that.
+	if err := applies.Check(f.flagsInEffect(cmd), applies.Arms, applies.Remote); err != nil {
+		return err
 	}
-	return err
+	if f.budget <= 0 {
+		return fmt.Errorf("--resume %s: needs the time to add, such as --budget 5m", f.resume)
+	}
+	return nil
 }
 
 // resumed returns the scenario of the result in dir, with the time of --budget added.
-func (f *benchFlags) resumed(_ *cobra.Command, dir string) (bench.Scenario, error) {
+func (f *benchFlags) resumed(cmd *cobra.Command, dir string) (bench.Scenario, error) {
 	s, err := bench.Resumable(dir)
 	if err != nil {
 		return s, err
 	}
 	s.Budget += bench.Duration(f.budget)
-	if err := f.options(s).Validate(); err != nil {
+	if err := cmp.Or(f.combine(cmd, &s), f.options(s).Validate()); err != nil {
 		return s, fmt.Errorf("resume %s: %w", dir, err)
 	}
 	return s, nil

@@ -56,7 +56,7 @@ func TestBudgetTooShortForOneRunPerArmPrintsNote(t *testing.T) {
 		}
 		var f benchFlags
 		s.Budget = bench.Duration(budget)
-		err = f.overrideBudget(&cobra.Command{}, "s.yaml", &s)
+		_, err = f.overrideBudget(&cobra.Command{}, "s.yaml", &s)
 		if err != nil || len(f.notes) != wantNotes || s.Planned() < 2*time.Minute {
 			t.Errorf("budget %v: got notes %q, planned duration %v, error %v; want %d notes and a duration of at least 2m",
 				budget, f.notes, s.Planned(), err, wantNotes)

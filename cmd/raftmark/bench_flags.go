@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 	"github.com/raftmark/raftmark/internal/quantity"
@@ -85,7 +86,7 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 		if f.measured != nil {
 			*s = bench.OnService(*s, len(f.measured.Targets))
 		}
-		if err := f.onSystems(cmd, name, s); err != nil {
+		if err := f.onSystems(name, s); err != nil {
 			return err
 		}
 		if s.Trial.Recover != limit && scenarioSets(name, "$.trial.recover") {
@@ -93,10 +94,18 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 				s.Name, limit, s.Trial.Recover, s.Placement))
 		}
 		f.preferLab(s, netlab.Available)
+		features := featuresAsWritten(s)
 		if err := f.override(cmd, s); err != nil {
 			return err
 		}
-		return f.overrideBudget(cmd, name, s)
+		shortened, err := f.overrideBudget(cmd, name, s)
+		if err != nil {
+			return err
+		}
+		if shortened && !f.lenient {
+			features = append(features, applies.Shortened)
+		}
+		return f.combine(cmd, s, features...)
 	})
 	if err != nil {
 		return s, cmp.Or(systemAsScenario(name), err)
@@ -140,7 +149,8 @@ func (f *benchFlags) options(s bench.Scenario) bench.Options {
 	return bench.Options{
 		Scenario: s, Dir: cmp.Or(f.resume, outputDir(f.out, s.Name)), Resume: f.resume != "",
 		Hosts: f.hosts, LoadHost: f.loadHost, SSH: f.ssh, Kubectl: f.kubectl,
-		Service: f.measured, HostPrograms: f.hostPrograms, SystemFiles: f.system.names, Profile: f.pprof,
+		Service: f.measured, HostPrograms: f.hostPrograms, SystemFiles: f.system.names,
+		Profile: f.pprof && !slices.Contains(f.ignored, "pprof"),
 	}
 }
 
@@ -149,7 +159,7 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 	var faults []error
 	own := maps.Clone(s.Axes)
 	if f.noFaults && !slices.Contains(f.ignored, "no-faults") {
-		faults = append(faults, removeFaults(s))
+		removeFaults(s)
 	}
 	for _, text := range []struct{ flag, key, value string }{
 		{"rate", "rate", f.rate}, {"payload", "payload", f.payload}, {"timeout", "timeout", f.timeout},
@@ -165,7 +175,7 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 	}
 	faults = append(faults, f.overrideTimes(cmd, s)...)
 	if given("clients") {
-		faults = append(faults, f.overrideClients(s))
+		f.overrideClients(s)
 	}
 	if given("profile") {
 		if err := s.UseProfile(f.profile); err != nil {
@@ -198,7 +208,7 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 }
 
 // overrideClients applies --clients. It turns an open loop at a constant rate into a closed one.
-func (f *benchFlags) overrideClients(s *bench.Scenario) error {
+func (f *benchFlags) overrideClients(s *bench.Scenario) {
 	switch {
 	case s.Exchange != nil:
 		s.Exchange.InFlight = f.clients
@@ -206,15 +216,8 @@ func (f *benchFlags) overrideClients(s *bench.Scenario) error {
 		s.Closed.Proposers = f.clients
 	case s.Capacity != nil:
 		s.Capacity.Clients = f.clients
-	case s.Saturation != nil || s.Course != nil || s.Safety != nil || len(s.Load.Steps) > 0 || s.Load.RampTo > 0:
-		return errors.New("--clients: must be left out: the scenario is an open loop without one steady rate; " +
-			"for a closed loop, use the scenario capacity")
-	default:
-		note := s.Name + ": --clients replaces the open loop with a closed one"
-		if removeFaults(s) == nil {
-			note += ", which has no fault trials"
-		}
-		f.notes = append(f.notes, note)
+	case !movingRate(s):
+		removeFaults(s)
 		usual := bench.DefaultScenario()
 		s.Load.Rate, s.Load.Schedule, s.Load.MaxInflight = usual.Load.Rate, usual.Load.Schedule, usual.Load.MaxInflight
 		s.Load.LagTolerance, s.Description = 0, ""
@@ -223,19 +226,17 @@ func (f *benchFlags) overrideClients(s *bench.Scenario) error {
 		}
 		s.Capacity = &bench.Capacity{Clients: f.clients}
 	}
-	return nil
 }
 
 // removeFaults applies --no-faults.
-func removeFaults(s *bench.Scenario) error {
+func removeFaults(s *bench.Scenario) {
 	if len(s.Faults) == 0 && s.Stops == nil {
-		return errors.New("--no-faults: must be left out: the scenario has no faults")
+		return
 	}
 	usual := bench.DefaultScenario()
 	s.Faults, s.Stops, s.DiskDelay = nil, nil, usual.DiskDelay
 	s.Trial.Settle, s.Trial.Watch = usual.Trial.Settle, usual.Trial.Watch
 	s.Description = "" // the description mentions the faults, and would appear in the report
-	return nil
 }
 
 // conflictingAxes returns an error if two -L flags set the same key under different names, such as rtt and link.delay.
@@ -312,9 +313,6 @@ func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[strin
 	for _, axis := range f.axes {
 		key, _, _ := strings.Cut(axis, "=")
 		check("-L "+axis, key)
-	}
-	if f.quiet && cmd.Flags().Changed("progress") {
-		faults = append(faults, fmt.Errorf("--progress %s: must be left out: --quiet disables progress", f.progress))
 	}
 	return faults
 }

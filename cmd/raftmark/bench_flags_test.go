@@ -36,14 +36,14 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 		{"bench quick -L node.raft.message_entries_max=1 -L batching=on", "both set raft.message_entries_max"},
 		{"bench quick -L loss=1% -L link.loss=0", "-L loss=1% conflicts with -L link.loss=0: both set link.loss"},
 		{"bench quick -L pipelinig=on,off", "did you mean pipelining?"},
-		{"bench mixed --no-faults", "--no-faults: must be left out: the scenario has no faults"},
+		{"bench mixed --no-faults", "--no-faults: must be used with faults"},
 		{"bench quick --no-faults --trials 3", "--trials: must be left out"},
 		{"bench quick --no-faults --threshold outage.p50<1s", "outage.p50<1s"},
-		{"bench quick -q --progress json", "--progress json: must be left out: --quiet"},
 		{"bench mixed --threshold outage.p50<1s", "scenario mixed: threshold \"outage.p50<1s\": it was never measured"},
 		{"publish --check --png site", "must be left out with --check"},
-		{"bench --kill x", "--kill requires --targets"},
-		{"bench --targets a:1 --hosts vm1", "--hosts cannot be combined with --targets"},
+		{"bench --kill x", "--kill: must be used with placement service (--targets)"},
+		{"bench --targets a:1 --hosts vm1", "--hosts: must be left out with placement service"},
+		{"bench network --live --dry-run", "--live: must be left out with the network lab"},
 		{"bench --targets a:1 --kill x --start y -L heartbeat=20ms", "must be left out: the servers are a service"},
 		{"bench members --targets a:1 --kill x --start y", "course is set: must be left out with placement service"},
 		{"bench quick --targets a:1,b:1,c:1 --start y", "fault leader-kill: needs a command that kills a server (--kill)"},
@@ -222,4 +222,20 @@ func TestScenarioIsValidatedAfterFlagsAreApplied(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestFlagsThatChangeMoreThanTheySayGetANote(t *testing.T) {
+	long := filepath.Join(t.TempDir(), "long.yaml")
+	if err := os.WriteFile(long, []byte("steady: 1m\naxes: {transport: [tcp, tls]}\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	wantRun(t, 0, "--budget leaves out the report's section Over time", "bench", long, "--budget", "1h", "--dry-run")
+	for args, note := range map[string]string{
+		"quick -q --progress json": "--progress has no effect",
+		"quick -c 8":               "--clients replaces the open loop",
+		"latency --budget 5m":      "--budget chooses the length of a run",
+	} {
+		wantRun(t, 0, note, strings.Fields("bench --dry-run "+args)...)
+	}
+	wantRun(t, 0, "1 run of 1 arm", "bench", "quick", "--dry-run", "--hosts", "", "--budget", "0s", "-L", "transport=tcp")
 }

@@ -80,13 +80,9 @@ recover in failover-loaded is a result, not an error.`,
 }
 
 func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
-	if cmd.Flags().Changed("resume") {
-		return exit.Usage(errors.New("--resume: must be left out: resume a part with raftmark bench --resume, " +
-			"and then run raftmark report on the overview"))
-	}
 	labels, thresholds, err := o.parse(1)
 	if err == nil {
-		o.measured, err = o.service.options(cmd)
+		o.measured, err = o.service.options()
 	}
 	if err != nil {
 		return exit.Usage(err)
@@ -97,6 +93,9 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	}
 	if err != nil {
 		return exit.Usage(err)
+	}
+	if err := o.followNetwork(cmd, parts); err != nil {
+		return notBegun(cmd, err)
 	}
 	usual := outputDir("", overview.Name)
 	dir, parent := cmp.Or(o.out, usual), cmp.Or(o.out, filepath.Dir(usual))

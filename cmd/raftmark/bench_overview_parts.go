@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	sequence "github.com/raftmark/raftmark/internal/commands/overview"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/applies"
 )
 
 // overviewPart is a scenario of the overview, with its own copy of the flags.
@@ -25,19 +27,25 @@ type overviewPart struct {
 }
 
 // plan derives from the flags what the overview measures.
-func (o *overviewCommand) plan() (sequence.Plan, error) {
-	p := sequence.Plan{
-		Foreign: len(o.system.names) > 0 || o.measured != nil, Elsewhere: len(o.hosts) > 0, NoFaults: o.noFaults,
-		Budget: o.budget, Running: o.measured != nil,
+func (o *overviewCommand) plan(cmd *cobra.Command) (sequence.Plan, error) {
+	p := sequence.Plan{Budget: o.budget}
+	has := map[string]bool{
+		applies.Overview: true, applies.Faults: true, "--no-faults": o.noFaults,
+		applies.Testbed: len(o.system.names) > 0, applies.Service: o.measured != nil, applies.Remote: len(o.hosts) > 0,
 	}
 	if len(o.system.names) > 1 {
 		p.Compared = "system"
 	}
 	for _, setting := range o.axes {
 		axis, values, _ := strings.Cut(setting, "=")
-		p.Foreign = p.Foreign || axis == "system" && values != bench.SystemRaftmark
-		p.Elsewhere = p.Elsewhere || axis == "program"
-		p.Lossy = p.Lossy || axis == "loss" && strings.Trim(values, "0.%") != ""
+		switch {
+		case axis == "system" && values != bench.SystemRaftmark:
+			has[applies.Testbed] = true
+		case axis == "program":
+			has[applies.Program] = true
+		case axis == "loss" && strings.Trim(values, "0.%") != "":
+			has[applies.Loss] = true
+		}
 		if !strings.Contains(values, ",") {
 			continue
 		}
@@ -47,21 +55,23 @@ func (o *overviewCommand) plan() (sequence.Plan, error) {
 		}
 		p.Compared = axis
 	}
-	if o.precision != 0 && o.budget == 0 && p.Compared == "" {
-		return p, fmt.Errorf("--precision %v: needs a time limit, such as --budget 10m", float64(o.precision))
+	if o.budget < 0 {
+		return p, fmt.Errorf("--budget %v: must be above 0", o.budget)
 	}
-	if o.noFaults && (o.trials != 0 || o.profile != "") {
-		return p, errors.New("--trials and --profile: must be left out with --no-faults")
-	}
-	if o.budget < 0 || o.budget > 0 && p.Foreign && p.Compared == "" {
-		return p, fmt.Errorf("--budget %v: must be above 0, and needs arms to compare, such as --system A,B", o.budget)
-	}
-	return p, nil
+	has[applies.Comparison] = p.Compared != ""
+	has[applies.Arms] = p.Compared != "" || !has[applies.Testbed] && !has[applies.Service]
+	has["--budget"] = p.Compared != "" || o.budget > 0
+	p.Features = applies.Present(has)
+	// The parts check the other flags.
+	return p, applies.Check(applies.Present(map[string]bool{
+		"--resume": cmd.Flags().Changed("resume"), "--budget": o.budget > 0, "--precision": o.precision != 0,
+		"--trials": o.trials != 0, "--profile": o.profile != "",
+	}), p.Features...)
 }
 
 // parts returns the parts that apply, in order, and an index that lists the others. files replace built-in parts.
 func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overviewPart, overview.Index, error) {
-	plan, err := o.plan()
+	plan, err := o.plan(cmd)
 	index := overview.Index{Parts: map[string]string{}, Omitted: map[string]string{}, Compared: plan.Compared}
 	if err != nil {
 		return nil, index, err
@@ -82,7 +92,7 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 	}
 	var parts []*overviewPart
 	for _, name := range overview.Parts() {
-		why := plan.Omits(name)
+		_, why := applies.Match(applies.Omitted, applies.Part(name), plan.Features)
 		if name == overview.Loaded && named[overview.Throughput] == nil {
 			why = cmp.Or(why, "The leader kill under a heavy load is left out, because it needs the rate that lasts.")
 			delete(named, name)
@@ -118,8 +128,13 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, file string) (*overviewPart, error) {
 	p := &overviewPart{flags: o.benchFlags, custom: file != ""}
 	f := &p.flags
-	f.ignored, f.lenient, f.budget = plan.Ignores(name), true, 0
-	f.pprof = o.pprof && name != overview.Capacity && name != overview.Batching
+	f.lenient, f.budget = true, 0
+	f.ignored = []string{"no-faults", "budget"} // the overview leaves out parts, and shares the budget
+	for _, flag := range o.flagsInEffect(cmd) {
+		if bound, _ := applies.Match(applies.Skipped, flag, []string{applies.Part(name)}); bound != "" {
+			f.ignored = append(f.ignored, strings.TrimPrefix(flag, "--"))
+		}
+	}
 	f.amend = func(s *bench.Scenario) {
 		if !p.custom {
 			sequence.Shorten(s)
@@ -143,13 +158,29 @@ func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, fil
 	if plan.Compared != "" && name != overview.Batching && len(p.Axes) > 1 {
 		return nil, fmt.Errorf("%s: axes: must be left out, because the overview compares %s", file, plan.Compared)
 	}
-	if !p.custom {
-		sequence.FollowNetwork(&p.Scenario, func(key string) bool {
+	return p, nil
+}
+
+// followNetwork adapts the built-in parts to the emulated round trip, and to that of the hosts.
+func (o *overviewCommand) followNetwork(cmd *cobra.Command, parts []*overviewPart) error {
+	var measured time.Duration
+	if first := parts[0]; first.Placement == bench.PlacementRemote {
+		found, err := bench.CheckHosts(cmd.Context(), first.flags.options(first.Scenario))
+		if err != nil {
+			return err
+		}
+		measured = sequence.RoundTrip(found)
+	}
+	for _, p := range parts {
+		if p.custom {
+			continue
+		}
+		sequence.FollowNetwork(&p.Scenario, measured, func(key string) bool {
 			return cmd.Flags().Changed(key) ||
 				slices.ContainsFunc(o.axes, func(setting string) bool { return strings.HasPrefix(setting, key+"=") })
 		})
 	}
-	return p, nil
+	return nil
 }
 
 // assignThresholds gives each threshold to the part that answers for its metric. The others have different loads.

@@ -112,6 +112,9 @@ func overviewParts(t *testing.T, args ...string) (map[string]*overviewPart, over
 		t.Fatal(err)
 	}
 	parts, index, err := o.parts(cmd, cmd.Flags().Args())
+	if err == nil {
+		err = o.followNetwork(cmd, parts)
+	}
 	if err != nil {
 		t.Fatalf("%q: %v", args, err)
 	}

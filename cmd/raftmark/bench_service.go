@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"text/tabwriter"
 
@@ -31,20 +30,12 @@ func (f *serviceFlags) bind(cmd *cobra.Command) {
 }
 
 // options returns the service to measure, or nil without --targets.
-func (f *serviceFlags) options(cmd *cobra.Command) (*bench.Service, error) {
+func (f *serviceFlags) options() (*bench.Service, error) {
 	if len(f.Targets) == 0 && f.Endpoint != "" {
 		f.Targets = []string{f.Endpoint}
 	}
 	if len(f.Targets) == 0 {
-		for _, flag := range []string{"kill", "start", "stop", "leader-of", "user", "password-file"} {
-			if cmd.Flags().Changed(flag) {
-				return nil, fmt.Errorf("--%s requires --targets", flag)
-			}
-		}
 		return nil, nil
-	}
-	if cmd.Flags().Changed("hosts") {
-		return nil, errors.New("--hosts cannot be combined with --targets")
 	}
 	if err := f.login.read(); err != nil {
 		return nil, err

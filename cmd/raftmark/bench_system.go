@@ -63,7 +63,7 @@ func (f *benchFlags) systemAxis(s *bench.Scenario) error {
 }
 
 // onSystems adapts the named scenario to the selected system files, if there are any.
-func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenario) error {
+func (f *benchFlags) onSystems(name string, s *bench.Scenario) error {
 	if err := f.systemAxis(s); err != nil {
 		return err
 	}
@@ -71,13 +71,7 @@ func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenari
 		f.system.names = slices.Clone(s.Axes["system"]) // only for built-in scenarios, because system files run commands
 	}
 	if len(f.system.names) == 0 {
-		if len(f.system.set) > 0 {
-			return errors.New("--set requires --system; use -L to change a setting of raftmark's own nodes")
-		}
 		return nil
-	}
-	if len(f.hosts) > 0 {
-		return errors.New("--hosts cannot be combined with --system, whose nodes run on this host; use --targets")
 	}
 	var files []*systemfile.File
 	for i, name := range f.system.names {
@@ -99,8 +93,6 @@ func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenari
 		if err := f.onTestbed(s, name, files); err != nil {
 			return err
 		}
-	} else if cmd.Flags().Changed("user") || cmd.Flags().Changed("password-file") {
-		return errors.New("--user and --password-file cannot be combined with --system: the file has the credentials")
 	}
 	for _, text := range f.system.set {
 		key, value, ok := strings.Cut(text, "=")

@@ -72,7 +72,7 @@ func commandRows(cmd *cobra.Command, commandByRow map[string]string) string {
 	path := strings.TrimPrefix(cmd.CommandPath(), "raftmark ")
 	repeatedFlagsByCommand := map[string][]string{}
 	cmd.NonInheritedFlags().VisitAll(func(f *pflag.Flag) {
-		if f.Hidden {
+		if f.Hidden || path == "bench overview" && f.Name != "axis" && f.Name != "output" {
 			return
 		}
 		value, usage := pflag.UnquoteUsage(f)
@@ -105,6 +105,9 @@ func commandRows(cmd *cobra.Command, commandByRow map[string]string) string {
 		rows += fmt.Sprintf("| %s | %s |\n", strings.Join(settings, ", "), settingFlags[path].meaning)
 	}
 	description := "**" + tableCell(cmd.Short) + ".**" + timeout
+	if path == "bench overview" {
+		description += " It takes the flags of `bench`, except `--resume`."
+	}
 	for _, firstCommand := range slices.Sorted(maps.Keys(repeatedFlagsByCommand)) {
 		description += fmt.Sprintf(" As in `%s`: %s.", firstCommand, strings.Join(repeatedFlagsByCommand[firstCommand], ", "))
 	}

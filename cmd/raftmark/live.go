@@ -11,7 +11,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/cluster"
-	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/live"
 	"github.com/raftmark/raftmark/reports/page"
@@ -22,9 +21,6 @@ import (
 func startBenchPage(cmd *cobra.Command, wanted bool, scenarios []bench.Scenario) (stop func(), err error) {
 	if !wanted {
 		return func() {}, nil
-	}
-	if slices.ContainsFunc(scenarios, bench.NeedsLab) {
-		return nil, exit.Usage(errors.New("--live: cannot be used in the network lab, which a browser cannot reach"))
 	}
 	var names []string
 	for _, s := range scenarios {

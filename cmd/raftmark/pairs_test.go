@@ -32,7 +32,7 @@ const (
 )
 
 var features = [][]string{
-	featureKind:      {"steady", "capacity", "saturation", "closed"},
+	featureKind:      {"steady", "long", "capacity", "saturation", "closed"},
 	featurePlacement: {"", "--hosts local,local,local", "--system raftmark", "-L loss=0.1%"},
 	featureRounds:    {"once", "budget", "resume", "interrupt"},
 	featureFaults:    {"", "--no-faults"},
@@ -40,10 +40,15 @@ var features = [][]string{
 	featureThreshold: {"", "--threshold"},
 }
 
+const toyOpenLoop = "load: {rate: 200/s}\nwarmup: 200ms\nfaults: [{kind: leader-kill, trials: 1}]\n" +
+	"trial: {settle: 100ms, watch: 200ms, recover: 2m, recovered_p99: 1s}"
+
+func hasFaults(c []string) bool { return strings.HasSuffix(toyScenarios[c[featureKind]], toyOpenLoop) }
+
 // toyScenarios are the kinds of benchmark at toy size.
 var toyScenarios = map[string]string{
-	"steady": "load: {rate: 200/s}\nwarmup: 200ms\nsteady: 1s\nfaults: [{kind: leader-kill, trials: 1}]\n" +
-		"trial: {settle: 100ms, watch: 200ms, recover: 2m, recovered_p99: 1s}",
+	"steady":   "steady: 1s\n" + toyOpenLoop,
+	"long":     "steady: 1m\n" + toyOpenLoop,
 	"capacity": "capacity: {clients: [8]}\nload: {key_dist: hashed}\nwarmup: 100ms\nsteady: 1s",
 	"saturation": "saturation: {from: 400/s, to: 500/s, growth: 2, refine: 0, slo_p99: 5s, warmup: 100ms, hold: 1s, " +
 		"shares: []}",
@@ -53,7 +58,7 @@ var toyScenarios = map[string]string{
 // possible reports whether the values of a combination exist for its kind. The dry run must refuse the others.
 func possible(c []string) bool {
 	closed := c[featureKind] == "closed"
-	return (c[featureFaults] == "" || c[featureKind] == "steady") &&
+	return (c[featureFaults] == "" || hasFaults(c)) &&
 		(!closed || c[featureMix] == "0" && !strings.HasPrefix(c[featurePlacement], "--"))
 }
 
@@ -171,10 +176,10 @@ func (c *combination) arguments() []string {
 		args += " -L election=1s..2s/100ms"
 	}
 	if rounds := v[featureRounds]; rounds != "once" {
-		args += " --budget " + map[bool]string{true: "5m", false: "1s"}[rounds == "interrupt"]
+		args += " --budget " + map[bool]string{true: "20m", false: "1s"}[rounds == "interrupt"]
 	}
 	if v[featureThreshold] != "" {
-		args += " --threshold " + map[bool]string{true: "response.p50<5s", false: "throughput>1"}[v[featureKind] == "steady"]
+		args += " --threshold " + map[bool]string{true: "response.p50<5s", false: "throughput>1"}[hasFaults(v)]
 	}
 	return strings.Fields(args)
 }
@@ -242,7 +247,8 @@ func (c *combination) checkPage() {
 	reads := map[string]string{"0": " 0% reads", "0.5": " 50% reads", "1": " 100% reads"}[v[featureMix]]
 	for text, want := range map[string]bool{
 		"closed loop": closed, reads: v[featureKind] != "closed",
-		"leader-kill": v[featureKind] == "steady" && v[featureFaults] == "",
+		"leader-kill": hasFaults(v) && v[featureFaults] == "",
+		"Over time":   v[featureKind] == "long" && v[featureRounds] == "once",
 	} {
 		if strings.Contains(page, text) != want {
 			c.Errorf("the page mentions %q: %t, want %t", text, !want, want)

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -21,7 +23,7 @@ import (
 func TestScenariosPage(t *testing.T) {
 	race.SkipSequential(t)
 	checkGeneratedTables(t, "reference/scenarios.md", map[string]string{
-		"scenarios": scenarioTable(t), "keys": keyTable(), "axes": axisTable(),
+		"scenarios": scenarioTable(t), "keys": keyTable(), "axes": axisTable(), "combinations": combinationTable(t),
 	})
 	file, want := filepath.Join(repoRoot, "bench", "scenario.go"), scenarioSource()
 	if *update {
@@ -76,6 +78,53 @@ func scenarioTable(t *testing.T) string {
 		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", s.Name, about(s.Planned()), s.Description)
 	}
 	fmt.Fprintf(&b, "| `%s` | simulated | %s |\n", bench.ElectionsName, bench.ElectionsDescription)
+	return b.String()
+}
+
+// combinationTable lists the rules of package applies, and checks that their flags and parts exist.
+func combinationTable(t *testing.T) string {
+	t.Helper()
+	flags := newBenchCommand().Flags()
+	list := func(features []string) string {
+		var cells []string
+		for _, feature := range features {
+			if name, ok := strings.CutPrefix(feature, "--"); ok && flags.Lookup(strings.Fields(name)[0]) == nil {
+				t.Errorf("%s is not a flag of bench", feature)
+			}
+			if name, ok := strings.CutPrefix(feature, applies.Part("")); ok && !slices.Contains(overview.Parts(), name) {
+				t.Errorf("%s is not in the overview", feature)
+			}
+			feature, _, _ = strings.Cut(feature, " (")
+			for _, prefix := range []string{applies.Part(""), applies.Section(""), "placement "} {
+				if name, ok := strings.CutPrefix(feature, prefix); ok {
+					feature = "`" + name + "`"
+				}
+			}
+			cells = append(cells, feature)
+		}
+		return strings.Join(cells, ", ")
+	}
+	effects := []string{
+		applies.Refused: "error", applies.Noted: "note", applies.Omitted: "part omitted", applies.Skipped: "flag skipped",
+	}
+	const flagPattern = `-L( transport=\S+)?|--[a-z][a-z-]*( 10m| A,B| slices)?`
+	var b strings.Builder
+	b.WriteString("| subject | condition | effect | reason |\n| --- | --- | --- | --- |\n")
+	for _, r := range applies.Rules() {
+		subjects, condition, why := list(r.Subjects), "with "+list(r.With), r.Why
+		if r.AllFlagsBut {
+			subjects = "all flags but " + subjects
+		}
+		if len(r.With) == 0 {
+			condition = "without " + list(r.Without)
+		}
+		if r.Effect == applies.Omitted {
+			_, why, _ = strings.Cut(strings.TrimSuffix(why, "."), "because ")
+			why = strings.TrimPrefix(why, "of `--no-faults`")
+		}
+		row := fmt.Sprintf("| %s | %s | %s | %s |\n", subjects, condition, effects[r.Effect], why)
+		b.WriteString(regexp.MustCompile(flagPattern).ReplaceAllString(row, "`$0`"))
+	}
 	return b.String()
 }
 
@@ -141,7 +190,9 @@ func scenarioSource() string {
 
 package bench
 
-import "github.com/raftmark/raftmark/bench/internal/scenario"
+import (
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+)
 
 // Scenario describes one experiment: a cluster, a load, faults, and the axes to vary. Start from [DefaultScenario] or
 // [LoadScenario]. A zero field is not replaced by its default, unless the field is optional.

@@ -132,7 +132,7 @@ func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
 		"closed --system raftmark":                      "closed is set: must be left out with a system file",
 		"quick --system raftmark,raftmark":              "both named raftmark",
 		"absent.yaml":                                   "run: raftmark bench quick --system absent.yaml",
-		"quick --set a=b":                               "--set requires --system",
+		"quick --set a=b":                               "--set: must be used with --system",
 		"leader-power-loss":                             "name it with --system",
 		"quick --system absent.yaml":                    "no-such-server not found on PATH; to install it: make it",
 	} {

@@ -16,9 +16,6 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// seriesFrom is the planned length from which a run appends to result.SeriesFile.
-const seriesFrom = time.Minute
-
 // intervalOf returns the length of the intervals of a run: the shortest that gives at most 1,000 of them. The longest
 // is shorter than the time for which a node keeps its telemetry.
 func intervalOf(planned time.Duration) time.Duration {
@@ -50,8 +47,8 @@ type seriesLog struct {
 // openSeries prepares the series of the run, if it is long. The rounds of a budget have none.
 func (c *Clusters) openSeries(arm *experiment.Arm, r *Run) (closeSeries func() error, err error) {
 	planned := scenario.PlannedRun(r.Scenario)
-	if planned < seriesFrom || !scenario.HasSteady(r.Scenario) || r.Scenario.Safety != nil || r.participant != nil ||
-		c.Pairs != nil {
+	if planned < series.RecordedFrom || !scenario.HasSteady(r.Scenario) || r.Scenario.Safety != nil ||
+		r.participant != nil || c.Pairs != nil {
 		return func() error { return nil }, nil
 	}
 	out, err := c.Writer.AppendSeries()

@@ -13,9 +13,8 @@ func closedKind() Kind {
 		defaults: func(s *Scenario) { s.Closed = new(DefaultClosed()) },
 		validate: Scenario.validateClosed, planned: Scenario.plannedClosed, ignores: Scenario.closedIgnores,
 
-		payloadKey:   "closed.payload",
-		copyPayload:  func(s *Scenario) { s.Closed.Payload, s.Closed.Payloads = s.Load.Payload, nil },
-		noSystemFile: "it calls the Raft library in one process; use saturation",
+		payloadKey:  "closed.payload",
+		copyPayload: func(s *Scenario) { s.Closed.Payload, s.Closed.Payloads = s.Load.Payload, nil },
 	}
 }
 
@@ -114,8 +113,6 @@ func (s Scenario) validateWithoutClosed(f *fieldErrors) {
 
 func (s Scenario) validateClosed(f *fieldErrors) {
 	c := s.Closed
-	f.need(s.Placement == PlacementInproc, "placement", quoted(s.Placement),
-		"%s with a closed section", PlacementInproc)
 	f.need(len(s.Faults) == 0, "faults", len(s.Faults), "empty with a closed section")
 	f.need(len(c.Proposers) > 0, "closed.proposers", c.Proposers, "at least one number")
 	for i, n := range c.Proposers {

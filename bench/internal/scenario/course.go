@@ -18,8 +18,6 @@ func courseKind() Kind {
 		selected: func(s Scenario) bool { return s.Course != nil },
 		defaults: func(s *Scenario) { s.Course = new(DefaultCourse()) },
 		validate: Scenario.validateCourse, planned: Scenario.plannedCourse, ignores: Scenario.courseIgnores,
-
-		noSystemFile: "it needs membership changes and log indexes; use the faults follower-kill and rolling-restart",
 	}
 }
 
@@ -80,8 +78,6 @@ const membersSteps = 5
 
 func (s Scenario) validateCourse(f *fieldErrors) {
 	c := s.Course
-	f.need(!PlacementOf(s).lab, "placement", quoted(s.Placement), "%s or %s with a course", PlacementProcess,
-		PlacementRemote)
 	f.oneOf("course.kind", c.Kind, CourseMembers, CourseSnapshot, CourseRestart)
 	f.need(c.Restarts >= 1 && c.Restarts <= restartsMax, "course.restarts", c.Restarts, "1 to %d", restartsMax)
 	f.need(s.Closed == nil, "closed", "set", "left out with a course")

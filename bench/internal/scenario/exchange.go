@@ -13,9 +13,8 @@ func exchangeKind() Kind {
 		defaults: func(s *Scenario) { s.Exchange = new(DefaultExchange()) },
 		validate: Scenario.validateExchange, planned: Scenario.plannedExchange, ignores: exchangeIgnores,
 
-		payloadKey:   "exchange.sizes",
-		copyPayload:  func(s *Scenario) { s.Exchange.Sizes = []Size{s.Load.Payload} },
-		noSystemFile: "it measures raftmark's transports",
+		payloadKey:  "exchange.sizes",
+		copyPayload: func(s *Scenario) { s.Exchange.Sizes = []Size{s.Load.Payload} },
 	}
 }
 
@@ -79,7 +78,6 @@ func (s Scenario) validateExchange(f *fieldErrors) {
 	x := s.Exchange
 	const at = "exchange."
 	second := Duration(time.Second)
-	f.need(s.Placement == PlacementProcess, "placement", quoted(s.Placement), "%s with an exchange", PlacementProcess)
 	f.need(s.Closed == nil && s.Course == nil && len(s.Faults) == 0, "exchange", "set",
 		"left out with closed, course or faults")
 	f.need(len(x.Sizes) > 0, at+"sizes", "empty", "one size or more")

@@ -3,6 +3,8 @@ package scenario
 import (
 	"slices"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/harness/applies"
 )
 
 // The sections of a scenario file that select a kind of experiment. Without one, the scenario runs fault trials.
@@ -34,8 +36,6 @@ type Kind struct {
 	// payloadKey is the key that replaces load.payload, if any. copyPayload sets it from load.payload.
 	payloadKey  string
 	copyPayload func(*Scenario)
-	// noSystemFile explains why this kind of experiment does not support system files. It is "" if they are supported.
-	noSystemFile string
 }
 
 // KindOf returns the scenario's kind of experiment. The kind is derived on each call and never stored, because a
@@ -64,3 +64,31 @@ func selectsKind(key string) bool {
 
 // HasSteady reports whether the scenario's kind has a steady phase.
 func HasSteady(s Scenario) bool { return KindOf(s).Steady }
+
+// Features returns the placement and the sections of s, for package applies. A scenario may have a budget without an
+// axis, which a flag can add, so arms count as present.
+func Features(s Scenario) []string {
+	features := []string{applies.Placement(PlacementOf(s).name), applies.Arms}
+	for _, kind := range s.selectedKinds() {
+		features = append(features, applies.Section(kind.Section))
+	}
+	return features
+}
+
+// applies rejects a field that is set, if s rules out its feature.
+func (f *fieldErrors) applies(set bool, feature string, s Scenario, field string, value any) {
+	if !set {
+		return
+	}
+	bound, why := applies.Match(applies.Refused, feature, Features(s))
+	f.need(bound == "", field, value, "%s: %s", bound, why)
+}
+
+// validateKinds reports whether the placement supports the scenario's sections.
+func (s Scenario) validateKinds(f *fieldErrors) (supported bool) {
+	before := len(*f)
+	for _, kind := range s.selectedKinds() {
+		f.applies(true, applies.Section(kind.Section), s, kind.Section, "set")
+	}
+	return len(*f) == before
+}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"
@@ -202,19 +203,19 @@ func (s Scenario) Validate(others ...string) error {
 	f.need(validName.MatchString(s.Name), "name", quoted(s.Name),
 		"1 to 64 letters, digits, '-', '_' or '.'")
 	f.oneOf("placement", s.Placement, placementNames()...)
+	supported := s.validateKinds(&f)
 	if s.Placement != PlacementTestbed {
 		f.oneOf("system", s.System, append([]string{SystemRaftmark, SystemFloor}, others...)...)
 		f.need(s.System == SystemRaftmark || s.Closed != nil, "system", quoted(s.System),
 			"raftmark unless the scenario has a closed section")
-	} else if KindOf(s).noSystemFile != "" { // further errors would be misleading
+	} else if !supported { // further errors would be misleading
 		s.validateTestbed(&f)
 		return errors.Join(f...)
 	}
 	f.need(s.Nodes >= 1 && s.Nodes <= nodesMax, "nodes", s.Nodes, "1 to %d", nodesMax)
 	f.need(s.Leader == 0 || s.Leader >= 1 && s.Leader <= s.Nodes, "leader", s.Leader,
 		"a node, 1 to %d, or 0 for the winner of the election", s.Nodes)
-	f.need(s.Program == "" || NodeProcesses(s) && PlacementOf(s).Local, "program", quoted(s.Program),
-		"left out unless raftmark's nodes are processes on this host")
+	f.applies(s.Program != "", applies.Program, s, "program", quoted(s.Program))
 	s.validateTransport(&f)
 	f.oneOf("log", s.Log, server.StoragePebble, server.StorageSegments, server.StorageMem)
 	f.oneOf("tracing", s.Tracing, TracingOn, TracingOff, TracingAll)
@@ -237,7 +238,7 @@ func (s Scenario) Validate(others ...string) error {
 	f.need(s.Runs >= 1 && s.Runs <= RunsMax, "runs", s.Runs, "1 to %d", RunsMax)
 	f.need(s.Budget >= 0 && s.Budget <= phaseMax, "budget", s.Budget, "0s to %s", phaseMax)
 	f.need(s.Precision >= 0 && s.Precision <= 1, "precision", s.Precision, "0 to 1")
-	f.need(s.Budget == 0 || s.Safety == nil, "budget", s.Budget, "0s in a safety search, which compares nothing")
+	f.applies(s.Budget != 0, "--budget", s, "budget", s.Budget)
 	f.oneOf("interleave", cmp.Or(s.Interleave, InterleaveAuto), InterleaveAuto, InterleaveSlices, InterleaveRuns)
 	f.need(s.SlowFollower >= 0 && s.SlowFollower <= 0.9, "slow_follower", s.SlowFollower, "0 to 0.9")
 	f.need(s.SlowFollower == 0 || s.Nodes >= 3 && s.Closed == nil, "slow_follower", s.SlowFollower,

@@ -48,9 +48,6 @@ func (s Scenario) validateService(f *fieldErrors) {
 		return
 	}
 	const bound = "left out with placement " + PlacementService
-	for _, kind := range s.selectedKinds() {
-		f.need(PlacementOf(s).applies(kind.Section), kind.Section, "set", bound+", which supports only a load and faults")
-	}
 	mine, usual := plain(s), plain(Default())
 	for _, key := range slices.Sorted(maps.Keys(mine)) {
 		f.need(selectsKind(key) || PlacementOf(s).applies(key) || reflect.DeepEqual(mine[key], usual[key]), key, mine[key],

@@ -83,9 +83,6 @@ func (s Scenario) validateTestbed(f *fieldErrors) {
 	const bound = "left out with a system file"
 	f.need(validName.MatchString(s.System) && s.System != SystemFloor, "system", quoted(s.System),
 		"the name of a system file: 1 to 64 letters, digits, '-', '_' or '.', and not "+SystemFloor)
-	for _, kind := range s.selectedKinds() {
-		f.need(kind.noSystemFile == "", kind.Section, "set", bound+": %s", kind.noSystemFile)
-	}
 	for _, key := range s.ownKeys() {
 		f.need(false, key, "set", bound+": it configures raftmark's own nodes; use the file's vars")
 	}

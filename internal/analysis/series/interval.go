@@ -19,6 +19,9 @@ import (
 // Schema identifies the format of a line.
 const Schema = "raftmark.series/1"
 
+// RecordedFrom is the planned length from which a run appends to result.SeriesFile.
+const RecordedFrom = time.Minute
+
 // LongRun is the length from which a run is about its course over time. That course leads the report, and neither a
 // drift nor a disturbance discards the run.
 const LongRun = 5 * time.Minute

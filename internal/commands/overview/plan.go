@@ -7,61 +7,24 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/harness/applies"
 )
 
 // Plan holds the choices of a command line that decide which parts run, and how.
 type Plan struct {
-	Compared  string // the axis with several values, or ""
-	Foreign   bool   // the system is not raftmark's own cluster: --system or --targets
-	Elsewhere bool   // the nodes run on other hosts, or from another program
-	Running   bool   // --targets
-	Lossy     bool
-	NoFaults  bool
-	Budget    time.Duration // of all parts together; 0 for the default
+	Compared string        // the axis with several values, or ""
+	Features []string      // for package applies
+	Budget   time.Duration // of all parts together; 0 for the default
 }
 
-// Omits returns a sentence that says why a built-in part cannot apply, or "".
-func (p Plan) Omits(part string) string {
-	faults := part == overview.Standard || part == overview.Loaded
-	switch {
-	case faults && p.NoFaults:
-		return "Leader failures are left out, because of `--no-faults`."
-	case part == overview.Batching && (p.Foreign || p.Elsewhere):
-		return "This question is left out, because it is measured with this program's Raft library, in one process."
-	case part == overview.Batching && p.Lossy:
-		return "This question is left out, because it is measured in one process, where packet loss is only modeled."
-	case part == overview.Throughput && p.Compared != "":
-		return "The rate that lasts is left out, because one search per side cannot rank them. `raftmark bench saturation` " +
-			"compares it."
-	case part == overview.Throughput && p.Running:
-		return "The rate that lasts is left out, because a search would overload a running cluster."
-	case part == overview.Loaded && p.Compared != "":
-		return "The leader kill under a heavy load is left out, because its rate follows from that search."
-	}
-	return ""
-}
-
-// Ignores returns the flags of "raftmark bench" that are meant for the other parts.
-func (p Plan) Ignores(part string) []string {
-	flags := []string{"no-faults", "budget"} // see Omits and ShareBudget
-	if part != overview.Capacity {
-		flags = append(flags, "clients")
-	}
-	if part != overview.Latency && part != overview.Standard {
-		flags = append(flags, "rate")
-	}
-	if part != overview.Standard && part != overview.Loaded {
-		flags = append(flags, "trials", "profile")
-	}
-	if !p.budgeted(part) {
-		flags = append(flags, "precision")
-	}
-	return flags
+// Foreign reports whether the system is not raftmark's own cluster.
+func (p Plan) Foreign() bool {
+	return slices.Contains(p.Features, applies.Testbed) || slices.Contains(p.Features, applies.Service)
 }
 
 // budgeted reports whether a part is measured until it is decided.
 func (p Plan) budgeted(part string) bool {
-	return (p.Compared != "" || p.Budget > 0 && !p.Foreign) && (part == overview.Latency || part == overview.Capacity)
+	return (p.Compared != "" || p.Budget > 0 && !p.Foreign()) && (part == overview.Latency || part == overview.Capacity)
 }
 
 const (
@@ -73,7 +36,7 @@ const (
 
 // Adapt changes a shortened part, before the flags apply. The compared axis takes the place of the part's own.
 func (p Plan) Adapt(s *bench.Scenario) {
-	if (p.Compared != "" || p.Foreign) && s.Name != overview.Batching {
+	if (p.Compared != "" || p.Foreign()) && s.Name != overview.Batching {
 		s.Transport, s.Axes, s.Description = "tcp", nil, ""
 	}
 	if p.budgeted(s.Name) {
@@ -83,7 +46,7 @@ func (p Plan) Adapt(s *bench.Scenario) {
 	if p.Compared != "" && s.Name == overview.Standard {
 		s.Runs = 2
 	}
-	if p.Foreign {
+	if p.Foreign() {
 		s.Tracing = bench.DefaultScenario().Tracing
 		if slices.Contains([]string{overview.Latency, overview.Standard}, s.Name) {
 			s.Load.Rate = foreignRate
@@ -100,13 +63,13 @@ func (p Plan) ShareBudget(s *bench.Scenario) {
 	}
 }
 
-// FollowNetwork raises the limits and the lengths of a shortened part that are too low for its round trip. given
-// reports whether the user has set a flag or an axis.
-func FollowNetwork(s *bench.Scenario, given func(string) bool) {
+// FollowNetwork raises the limits and the lengths of a shortened part that are too low for its round trip, which is the
+// measured one plus the emulated one. given reports whether the user has set a flag or an axis.
+func FollowNetwork(s *bench.Scenario, measured time.Duration, given func(string) bool) {
 	var trip bench.Duration
 	arms, _ := bench.Arms(*s) // the caller has validated them
 	for _, arm := range arms {
-		trip = max(trip, 2*arm.Scenario.Link.Delay)
+		trip = max(trip, bench.Duration(measured)+2*arm.Scenario.Link.Delay)
 	}
 	raise := func(flag string, d *bench.Duration, trips bench.Duration) {
 		if !given(flag) {
@@ -127,4 +90,20 @@ func FollowNetwork(s *bench.Scenario, given func(string) bool) {
 			s.Capacity.Clients[0] = max(s.Capacity.Clients[0], min(clientsMax, int(perS*time.Duration(trip).Seconds())))
 		}
 	}
+}
+
+// RoundTrip returns the longest round trip of a write on hosts: from the client to a node, and on to another node.
+// It is rounded up to a power of two in milliseconds, so that repeats get the same load and stay comparable.
+func RoundTrip(found bench.HostsFound) time.Duration {
+	var clientUs float64
+	for _, host := range found.Hosts {
+		if host.RoundTripUs.P50 != nil {
+			clientUs = max(clientUs, *host.RoundTripUs.P50)
+		}
+	}
+	trip := time.Millisecond
+	for trip < found.Slowest()+time.Duration(clientUs)*time.Microsecond {
+		trip *= 2
+	}
+	return trip
 }
