@@ -15,7 +15,7 @@
 // The sampling unit is one run, or one fault trial. The operations of one run are not independent and must not be
 // passed as values. The estimate is the ratio of the geometric means. Its interval is Welch's t interval on the
 // logarithms, with Bonferroni's correction: all intervals of one family contain their true ratios with a probability of
-// 95%.
+// 95%. A lower bound among the values, such as a latency under overload, leaves one end of the interval open.
 //
 // The interval assumes roughly log-normal values. A rank test assumes less, but cannot give a 95% interval for three
 // runs per side, however large the difference. An outlier widens the interval, so it tends to make the outcome
@@ -41,6 +41,7 @@
 // [Sequence], or at the budget's end paired t at half the error rate. The kth extension of a result divides the error
 // rate of a t interval by 2k(k+1). The error rate of 5% is divided among the pairs, and a median response time or a
 // throughput gets three times the share of any other metric, because only they can reveal a few percent in minutes.
+// The numbers of stalls are compared by a sign test over the rounds.
 //
 // # Sequential comparison
 //

@@ -5,6 +5,23 @@
 //
 // With a budget, [Experiment.EachRound] continues until [Experiment.Pairs] has no open comparison.
 //
-// In interleaved slices, the runs of a round execute concurrently, and each passes its [Load] to
-// [Participant.TakeTurns].
+// The runs of a round have the same seed. In the network lab, the nth packet of a link therefore has the same fate.
+//
+// # Interleaved slices
+//
+// The runs of a round execute concurrently, and each passes its [Load] to [Participant.TakeTurns], in a balanced order.
+// A slice follows an uncounted lead-in, and lasts for about 100 times the warm latency (30 in a closed loop through the
+// client port, without emulated links). It is extended until any backlog has gone, so a stall delays as many requests
+// as in a whole run. The next slice starts when the cluster uses less than a quarter of a core.
+//
+// A round is discarded and repeated if:
+//
+//   - a request fails, or an open loop has a backlog for 2 s;
+//   - an open loop's median latency changes by 25% within most slices of the latest rounds, as near saturation;
+//   - a cluster works between its slices for over 10% of their length, or the lead-in would exceed 2 s.
+//
+// If the repeat fails too, whole runs follow for one round, and for twice as many after each further failure.
+//
+// The timeline, ops.csv.gz and intervals.hlog omit the time between the slices of an open loop. Histories and telemetry
+// keep the host's clock. In an in-process closed loop, CPU time per command includes the idle clusters.
 package experiment

@@ -18,8 +18,29 @@
 //     rounds of a block are not independent. The statistical unit is therefore the block, and the control measures
 //     the noise between blocks.
 //
-// Pairing by round drops the turns that stall, so other metrics keep them: [TotalThroughput], [ResponseP99] and
-// [Stalls]. They exclude only the time in which the host itself was paused.
+// A block drops the lowest and the highest fifth of its ratios, and with them the turns that stall, so other metrics
+// keep those: [TotalThroughput], [ResponseP99] and [Stalls]. They exclude only the host's pauses and disk stalls in
+// which the cluster completed no operation.
+//
+// The open loop has Poisson arrivals at 5% of the base's throughput, between 1 and 400 per second. It observes
+// every cluster without a gap. The output warns if it has too few operations for a p99. To count fsyncs or round trips
+// in series, the package delays each of them, and divides the added latency by the delay. All raftmark nodes therefore
+// run with fault injection enabled.
+//
+// # The test
+//
+// A block yields two logarithmic ratios per metric: the candidate to both copies of the base, and one copy to the
+// other. The column A/A is the root mean square of the second. The interval is a confidence sequence, which assumes
+// normally distributed blocks: with a probability of at least 95%, it contains the true ratio after every block, from
+// the third on. Half of the error probability is reserved for a narrower t interval when the budget is spent. The first
+// block is always completed. A regression must also exclude 1 after correction for the number of metrics.
+//
+// [Stalls] has its own test, because most of its values are 0. A regression takes at least eight blocks in which the
+// candidate stalls alone. A pass takes 35 s under load, and a share that is within the limit by one standard error. If
+// the limit names this metric, its 95% confidence interval must be within the limit. That interval is not corrected for
+// repeated looks, and assumes stalls of 100 ms if none was seen.
+//
+// # Systems
 //
 // The caller provides a [Starter] for each build. A system must implement only [Cluster]; [Counter], [Tracer],
 // [Delayer], [Profiler] and [Diagnoser] add metrics and explanations.
