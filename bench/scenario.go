@@ -156,7 +156,8 @@ import (
 //   - Load.Maintenance string (load.maintenance): Maintenance tasks of the system file and their periods, such as
 //     compact:10s+snapshot:1m. A task first runs half a period into the steady phase. Default: none.
 //   - Warmup Duration (warmup): Time under load before the measurement starts. Default: 3s.
-//   - Steady Duration (steady): Length of the measured, fault-free phase, at least 1s. Default: 10s.
+//   - Steady Duration (steady): Length of the measured, fault-free phase, at least 1s, or 500ms with capacity. Default:
+//     10s.
 //   - Faults []FaultPlan (faults): Faults to inject after the steady phase. The seed shuffles the trials of
 //     each run.
 //   - Faults.Kind string (faults.kind): A fault from raftmark list faults. Required.

@@ -12,6 +12,7 @@ const (
 	slicedWarmup, slicedSteady = Duration(300 * time.Millisecond), Duration(2 * time.Second) // on loopback
 	pointWarmup, pointLength   = Duration(300 * time.Millisecond), Duration(700 * time.Millisecond)
 	levelWarmup, levelLength   = Duration(200 * time.Millisecond), Duration(2 * time.Second) // per number of clients
+	levelLengthMin             = Duration(500 * time.Millisecond)
 	shortOperations            = 1200
 )
 
@@ -22,7 +23,12 @@ func (s *Scenario) UseShortRuns() bool {
 	case s.Closed != nil:
 		s.Closed.Warmup, s.Closed.Duration = min(s.Closed.Warmup, pointWarmup), min(s.Closed.Duration, pointLength)
 	case s.Capacity != nil:
-		s.Warmup, s.Steady = min(s.Warmup, levelWarmup), min(s.Steady, levelLength)
+		length := levelLength
+		if s.inShortSlices() { // the levels share that time, so that a budget gets as many rounds as with one level
+			length = max(levelLengthMin, levelLength/Duration(max(1, len(s.Capacity.Clients))))
+		}
+		s.Warmup = min(s.Warmup, levelWarmup)
+		s.Steady = min(s.Steady, Duration(time.Duration(length).Round(100*time.Millisecond)))
 	case KindOf(*s).Section == "" && s.Load.Rate > 0 && !Moves(s.Load) && s.Axes["rate"] == nil:
 		enough := time.Duration(min(shortOperations/float64(s.Load.Rate), 600)) * time.Second
 		warmup, steady := shortWarmup, shortSteady
