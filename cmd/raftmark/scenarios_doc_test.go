@@ -105,7 +105,8 @@ func combinationTable(t *testing.T) string {
 		return strings.Join(cells, ", ")
 	}
 	effects := []string{
-		applies.Refused: "error", applies.Noted: "note", applies.Omitted: "part omitted", applies.Skipped: "flag skipped",
+		applies.Refused: "error", applies.Noted: "note",
+		applies.Omitted: "the overview omits the part", applies.Skipped: "that part of the overview ignores it",
 	}
 	const flagPattern = `-L( transport=\S+)?|--[a-z][a-z-]*( 10m| A,B| slices)?`
 	var b strings.Builder

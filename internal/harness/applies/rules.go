@@ -18,7 +18,7 @@ const (
 	Faults     = "faults"
 	Arms       = "arms to compare"
 	OpenLoop   = "a steady open loop"
-	MovingRate = "an open loop without one steady rate"
+	MovingRate = "a search, a course or a changing rate"
 	LongRun    = "a run of a minute or more"
 	Shortened  = "a built-in scenario"
 	Program    = "the axis program"
@@ -77,7 +77,7 @@ func flagRules() []Rule {
 		{Subjects: of("--set"), Without: of("--system"), Why: "-L changes a setting of raftmark's own nodes"},
 		{Subjects: of("--pprof"), With: of(Testbed, Service, Inproc, Section("exchange"), "--load-host"),
 			Why: "it profiles raftmark's node processes under a load from this host"},
-		{Subjects: of("--pprof"), With: of(Section("capacity")), Why: "to profile a heavy load, use --rate"},
+		{Subjects: of("--pprof"), With: of(Section("capacity")), Why: "profile an open loop, such as quick with a high --rate"},
 		{Subjects: of("--live"), With: of(Lab), Why: "a browser cannot reach it"},
 		{Subjects: of("--clients"), With: of(MovingRate), Why: "for a closed loop, use the scenario capacity"},
 		{Subjects: of("--no-faults"), Without: of(Faults), Why: "this scenario has no trials to skip"},

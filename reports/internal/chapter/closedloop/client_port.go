@@ -128,7 +128,7 @@ func (l *loops) driverCaution() []string {
 // costColumns names the columns that costCells fills.
 func (l *loops) costColumns() []string {
 	if l.clientPort() {
-		return []string{"nodes' CPU per op", "generator's CPU"}
+		return []string{"nodes' CPU per op", "generator's CPU per op"}
 	}
 	return []string{"CPU per op", "allocations per op"}
 }

@@ -43,8 +43,12 @@ func (l *loops) headline() (tables []*table.Table) {
 }
 
 func (l *loops) fullTable(points []point) *table.Table {
+	labels := 0
+	if l.clientPort() { // the console splits this table, and repeats only the label columns
+		labels = 1
+	}
 	t := l.Table("Closed loop with commands of "+points[0].size()+". Latencies are service times in the run with the "+
-		"median throughput.", 0, append([]string{"clients", "throughput", "p50", "p99"}, l.costColumns()...)...)
+		"median throughput.", labels, append([]string{"clients", "throughput", "p50", "p99"}, l.costColumns()...)...)
 	for _, a := range l.Arms {
 		for _, p := range a.Closed {
 			switch clients := format.Count(cmp.Or(p.Active, p.Proposers)); {
