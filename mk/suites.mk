@@ -24,7 +24,7 @@ repeat: ## find flaky tests: run PKG=./... TIMES=20 times under CPU load (hours)
 	$(SHARED) .ci/repeat $(TIMES) $(PKG)
 
 .PHONY: test-pairs
-test-pairs: ## run a pairwise covering set of benchmark features, each through report, compare and publish (25 minutes)
+test-pairs: ## run a pairwise covering set of benchmark features, each through report, compare and publish (over half an hour)
 	$(GOTEST) -vet=off -count=1 -timeout 1h -run '^TestFeaturesCombine$$' ./cmd/raftmark -all-pairs
 
 test-storage: ## run the full crash, fault and corruption sweeps of storage (10 to 20 minutes on 2 cores; stops after 30)

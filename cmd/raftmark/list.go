@@ -253,7 +253,7 @@ type question struct {
 func questions() []question {
 	return []question{
 		{"Where do I start?", []string{quickScenario, bench.DefaultScenarioName, overview.Name}},
-		{"How fast is it?", []string{"latency", "throughput", "capacity", "closed", "versus-redis"}},
+		{"How fast is it?", []string{"latency", "throughput", "capacity", "versus-redis"}},
 		{"What do batching, pipelining and the transport change?", []string{"batching-pipelining", "network"}},
 		{"What does a failure cost?", []string{"failover", "failures", "power-loss"}},
 		{"Is it linearizable under faults?", []string{"safety"}},
