@@ -11,7 +11,7 @@ const (
 	shortWarmup, shortSteady   = Duration(time.Second), Duration(4 * time.Second)
 	slicedWarmup, slicedSteady = Duration(300 * time.Millisecond), Duration(2 * time.Second) // on loopback
 	pointWarmup, pointLength   = Duration(300 * time.Millisecond), Duration(700 * time.Millisecond)
-	levelWarmup, levelLength   = Duration(200 * time.Millisecond), Duration(2 * time.Second) // per number of clients
+	levelWarmup, levelLength   = Duration(200 * time.Millisecond), Duration(2 * time.Second) // of a closed loop
 	levelLengthMin             = Duration(500 * time.Millisecond)
 	shortOperations            = 1200
 )
@@ -24,7 +24,7 @@ func (s *Scenario) UseShortRuns() bool {
 		s.Closed.Warmup, s.Closed.Duration = min(s.Closed.Warmup, pointWarmup), min(s.Closed.Duration, pointLength)
 	case s.Capacity != nil:
 		length := levelLength
-		if s.inShortSlices() { // the levels share that time, so that a budget gets as many rounds as with one level
+		if s.inShortSlices() { // the levels share that time, so that a budget gets enough rounds for an interval
 			length = max(levelLengthMin, levelLength/Duration(max(1, len(s.Capacity.Clients))))
 		}
 		s.Warmup = min(s.Warmup, levelWarmup)

@@ -18,7 +18,7 @@ const (
 	Faults     = "faults"
 	Arms       = "arms to compare"
 	OpenLoop   = "a steady open loop"
-	MovingRate = "a search, a course or a changing rate"
+	MovingRate = "a search, an operational scenario or a changing rate"
 	LongRun    = "a run of a minute or more"
 	Shortened  = "a built-in scenario"
 	Program    = "the axis program"
