@@ -5,14 +5,15 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/await"
-	"github.com/raftmark/raftmark/internal/harness/turns"
 )
 
 const (
-	// backgroundWaitMax bounds each wait for the nodes' work after a turn.
+	// backgroundWaitMax bounds the wait for the nodes' work after a warm-up or a level.
 	backgroundWaitMax = 10 * time.Second
-	// idleWindow is the time over which idle nodes are observed. It covers the pauses of paced work.
+	// idleWindow is the time over which idle nodes are observed. It covers their heartbeats, and a slow fsync.
 	idleWindow = 100 * time.Millisecond
+	// probeWindow is the time for which the nodes are observed after each slice. It covers a pause of paced work.
+	probeWindow = 20 * time.Millisecond
 	// Nodes work in the background if they use more than idleFactor times their idle CPU time, plus idleMargin CPUs.
 	idleFactor, idleMargin = 2, 0.05
 )
@@ -20,13 +21,12 @@ const (
 // reading is the CPU time that the nodes have used until a point in time.
 type reading struct{ at, cpu time.Duration }
 
-// background measures the flushes and compactions that local nodes finish outside of their turns.
+// background measures the flushes and compactions that local nodes finish outside of their slices.
 type background struct {
 	read func() reading
-	pids func() []int
 
 	idle  float64 // the CPUs that the nodes use without load
-	since reading // the end of the last turn
+	since reading // the last reading
 }
 
 // calibrate observes nodes that have had no load yet.
@@ -38,19 +38,22 @@ func (b *background) calibrate(ctx context.Context) error {
 	return err
 }
 
-// afterTurn waits for work at full speed, which would slow the next arm down. It returns the CPU time of that work.
-func (b *background) afterTurn() time.Duration {
-	from := b.read()
-	busy := turns.AwaitIdle(b.pids(), backgroundWaitMax)
+// probe observes nodes whose load has just ended. It returns the CPU time of their work, or 0 if they are idle.
+func (b *background) probe(ctx context.Context) time.Duration {
 	b.since = b.read()
-	if busy == 0 {
-		return 0
-	}
-	return b.since.cpu - from.cpu
+	return b.observe(ctx, probeWindow)
 }
 
-// paced returns the CPU time of the slower work since the last call or turn, or 0 if the nodes were idle.
-func (b *background) paced() time.Duration {
+// observe is like used, but first waits for the given time.
+func (b *background) observe(ctx context.Context, window time.Duration) time.Duration {
+	if await.Pause(ctx, window) != nil {
+		return 0
+	}
+	return b.used()
+}
+
+// used returns the CPU time of the work since the last reading, or 0 if the nodes were idle.
+func (b *background) used() time.Duration {
 	from, to := b.since, b.read()
 	b.since = to
 	cpu, elapsed := to.cpu-from.cpu, float64(to.at-from.at)
@@ -63,13 +66,35 @@ func (b *background) paced() time.Duration {
 // rest waits until the nodes are idle, and returns the CPU time of their work until then.
 func (b *background) rest(ctx context.Context) (used time.Duration) {
 	for range backgroundWaitMax / idleWindow {
-		if await.Pause(ctx, idleWindow) != nil {
+		more := b.observe(ctx, idleWindow)
+		if more == 0 {
 			break
 		}
-		more := b.paced()
-		if used += more; more == 0 {
-			break
-		}
+		used += more
 	}
 	return used
+}
+
+// keepTurn measures a slice of the given length, and further ones while the nodes work in the background, up to the
+// time that is left of the level. That work then competes with its own cluster's load, and not with another arm's. It
+// returns the measured time, and the CPU time of the work outside of the slices.
+func (b *background) keepTurn(
+	ctx context.Context, length, left time.Duration, slice func(time.Duration) (time.Duration, error),
+) (measured, used time.Duration, err error) {
+	for {
+		took, err := slice(length)
+		if err != nil {
+			return 0, 0, err
+		}
+		measured += took
+		more := b.probe(ctx)
+		used += more
+		if measured >= left {
+			return measured, used + b.rest(ctx), nil
+		}
+		if more == 0 {
+			return measured, used, nil
+		}
+		length = min(max(length, idleWindow), left-measured)
+	}
 }

@@ -32,7 +32,7 @@ const (
 
 // level measures one number of clients.
 //
-//	turn:  lead-in │ slice │ drain │ background work
+//	turn:  lead-in │ slice │ drain │ probe      repeated while the probe finds background work
 //
 // The operations that start in a slice are counted, however late their replies. A whole run is one slice.
 type level struct {
@@ -43,8 +43,8 @@ type level struct {
 
 	latency    time.Duration // the mean of the warm-up
 	slices     []hostwatch.Span
-	used       usage         // in the turns with a slice, including their lead-in
-	background time.Duration // the nodes' CPU time after those turns
+	used       usage         // in the slices, including their lead-in
+	background time.Duration // the nodes' CPU time between and after the slices
 }
 
 // usage holds cumulative counters, or the difference of two readings.
@@ -69,15 +69,11 @@ func (u *usage) add(from, to usage) {
 func (l *level) measure(ctx context.Context) (complete bool, err error) {
 	l.Begin(observe.PhaseSteady)
 	l.Progress.Phase(format.Plural(l.clients, "client"), 0, 0)
-	complete, err = l.Participant().TakeTurns(experiment.Load{
+	return l.Participant().TakeTurns(experiment.Load{
 		Length: time.Duration(l.Scenario.Steady),
 		WarmUp: func() (time.Duration, error) { return l.warmUp(ctx) },
 		Slice:  func(lead, length time.Duration) (time.Duration, error) { return l.turn(ctx, lead, length) },
 	})
-	if complete && l.work != nil {
-		l.background += l.work.rest(ctx)
-	}
-	return complete, err
 }
 
 // warmUp returns the latency by which the slices are sized. It derives the mean from Little's law.
@@ -88,8 +84,8 @@ func (l *level) warmUp(ctx context.Context) (time.Duration, error) {
 	l.load.SetClients(0)
 	operations := max(1, l.load.Counters().Offered-before)
 	l.latency = (l.Clock.Now() - began) * time.Duration(l.clients) / time.Duration(operations)
-	if err == nil && l.work != nil {
-		l.work.afterTurn()
+	if err == nil && l.work != nil && l.work.probe(ctx) > 0 {
+		l.work.rest(ctx)
 	}
 	if scenario.HasLinks(l.Scenario) { // the congestion windows must open again
 		return l.latency, err
@@ -97,11 +93,23 @@ func (l *level) warmUp(ctx context.Context) (time.Duration, error) {
 	return l.latency / loopbackSpeedup, err
 }
 
-// turn measures one slice, and returns its length.
+// turn measures at least one slice, and returns the measured time.
 func (l *level) turn(ctx context.Context, lead, length time.Duration) (time.Duration, error) {
-	if l.work != nil && len(l.slices) > 0 {
-		l.background += l.work.paced()
+	slice := func(length time.Duration) (time.Duration, error) { return l.slice(ctx, lead, length) }
+	if l.work == nil {
+		return slice(length)
 	}
+	if len(l.slices) > 0 { // work that began during another arm's turn
+		l.background += l.work.used()
+	}
+	left := time.Duration(l.Scenario.Steady) - hostwatch.Total(l.slices)
+	measured, used, err := l.work.keepTurn(ctx, length, left, slice)
+	l.background += used
+	return measured, err
+}
+
+// slice measures one slice, and returns its length.
+func (l *level) slice(ctx context.Context, lead, length time.Duration) (time.Duration, error) {
 	lead += time.Duration(l.Random.Int64N(int64(min(lead, l.latency)) + 1)) // the clients start together, in waves
 	before := l.read(ctx)
 	l.load.SetClients(l.clients)
@@ -118,9 +126,6 @@ func (l *level) turn(ctx context.Context, lead, length time.Duration) (time.Dura
 	}
 	l.slices = append(l.slices, s)
 	l.used.add(before, l.read(ctx))
-	if l.work != nil {
-		l.background += l.work.afterTurn()
-	}
 	if l.used.notOK > 0 && l.Participant() != nil {
 		return 0, &experiment.MisleadingError{Why: fmt.Sprintf("%d requests failed", l.used.notOK), Stalled: true}
 	}

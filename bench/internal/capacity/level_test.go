@@ -45,31 +45,34 @@ func TestArmPaysForItsBackgroundWork(t *testing.T) {
 	}
 }
 
-// Paced work uses too little CPU time for turns.AwaitIdle to notice it.
-func TestPacedWorkIsChargedAndIdleNodesAreNot(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		const idle = 0.03
-		var pacedFrom, pacedTo time.Duration
-		began := time.Now()
-		b := &background{pids: func() []int { return nil }, read: func() reading {
-			at := time.Since(began)
-			return reading{at, time.Duration(idle*float64(at)) + (min(at, pacedTo)-min(at, pacedFrom))/5}
-		}}
-		if err := b.calibrate(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		b.afterTurn()
-		if got := b.rest(t.Context()); got != 0 {
-			t.Errorf("idle nodes are charged %v", got)
-		}
-		pacedFrom = time.Since(began)
-		pacedTo = pacedFrom + 2*time.Second
-		b.afterTurn()
-		<-time.After(time.Second) // the turns of other arms
-		if got := b.paced() + b.rest(t.Context()); got.Round(time.Millisecond) != 400*time.Millisecond {
-			t.Errorf("a fifth of a CPU for two seconds is charged as %v", got)
-		}
-	})
+// The nodes work with a fifth of a CPU, like a paced compaction, from the start of a turn.
+func TestArmKeepsItsTurnDuringBackgroundWork(t *testing.T) {
+	const ms, idle, length, left = time.Millisecond, 0.03, 180 * time.Millisecond, time.Second
+	for _, c := range []struct{ work, measured, charged time.Duration }{
+		{0, length, 0},
+		{500 * ms, 3 * length, 2 * probeWindow / 5},
+		{3120 * ms, left, (3120*ms - left) / 5},
+		{time.Hour, left, (6*probeWindow + backgroundWaitMax) / 5},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			b := &background{read: func() reading {
+				at := time.Since(began)
+				return reading{at, time.Duration(idle*float64(at)) + min(max(0, at-idleWindow), c.work)/5}
+			}}
+			if err := b.calibrate(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			measured, charged, err := b.keepTurn(t.Context(), length, left, func(d time.Duration) (time.Duration, error) {
+				<-time.After(d)
+				return d, nil
+			})
+			if err != nil || measured != c.measured || charged.Round(ms) != c.charged {
+				t.Errorf("work for %v: measured %v and charged %v (%v), want %v and %v", c.work, measured, charged, err,
+					c.measured, c.charged)
+			}
+		})
+	}
 }
 
 func TestFailedOperationsInvalidateALevel(t *testing.T) {
