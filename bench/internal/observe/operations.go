@@ -91,6 +91,9 @@ func (ops Ops) Stats(from, to time.Duration) loadgen.Stats {
 type distribution struct {
 	n      int
 	counts map[int64]int
+
+	sorted []int64 // the distinct values; nil after a change
+	ranks  []int   // the highest rank of each of them
 }
 
 const distributionBits = 17
@@ -105,6 +108,7 @@ func (d *distribution) add(values ...time.Duration) {
 		d.counts[us>>cut<<cut]++
 	}
 	d.n += len(values)
+	d.sorted = nil
 }
 
 // quantile is like [stats.Quantile], in microseconds. d must not be empty.
@@ -117,12 +121,20 @@ func (d *distribution) quantile(q float64) int64 {
 
 // at returns the value with the given rank, counted from 1.
 func (d *distribution) at(rank int) (us int64) {
-	for _, us = range slices.Sorted(maps.Keys(d.counts)) {
-		if rank -= d.counts[us]; rank <= 0 {
-			break
+	if d.n == 0 {
+		return 0
+	}
+	if d.sorted == nil {
+		d.sorted = slices.Sorted(maps.Keys(d.counts))
+		d.ranks = make([]int, len(d.sorted))
+		below := 0
+		for i, us := range d.sorted {
+			below += d.counts[us]
+			d.ranks[i] = below
 		}
 	}
-	return us
+	i, _ := slices.BinarySearch(d.ranks, min(rank, d.n))
+	return d.sorted[i]
 }
 
 // meanOfLargest returns the mean of the n largest values, in microseconds.
