@@ -85,6 +85,9 @@ func FollowNetwork(s *bench.Scenario, measured time.Duration, given func(string)
 	case s.Capacity != nil:
 		raise("warmup", &s.Warmup, 20)
 		raise("duration", &s.Steady, 60)
+		if s.Budget > 0 {
+			raise("budget", &s.Budget, 4000) // about seven rounds of two sides
+		}
 		const perS, clientsMax = 40_000, 4096 // enough clients that the round trip alone allows this rate
 		if !given("clients") {
 			s.Capacity.Clients[0] = max(s.Capacity.Clients[0], min(clientsMax, int(perS*time.Duration(trip).Seconds())))

@@ -25,3 +25,25 @@ func TestDefaultsFollowTheRoundTripOfHosts(t *testing.T) {
 		}
 	}
 }
+
+func TestDefaultBudgetFollowsTheRoundTrip(t *testing.T) {
+	for _, c := range []struct {
+		plan       Plan
+		trip, want time.Duration
+	}{
+		{Plan{Compared: "log"}, 0, 2 * time.Minute},
+		{Plan{Compared: "log"}, 50 * time.Millisecond, 200 * time.Second},
+		{Plan{Compared: "log", Budget: time.Minute}, 50 * time.Millisecond, 30 * time.Second},
+		{Plan{}, 50 * time.Millisecond, 0},
+	} {
+		s, _, err := bench.LoadScenarioWith("capacity", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.plan.ShareBudget(&s)
+		FollowNetwork(&s, c.trip, func(flag string) bool { return flag == "budget" && c.plan.Budget > 0 })
+		if got := time.Duration(s.Budget); got != c.want {
+			t.Errorf("%+v with a round trip of %v: got the budget %v, want %v", c.plan, c.trip, got, c.want)
+		}
+	}
+}

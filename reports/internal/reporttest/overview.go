@@ -92,7 +92,9 @@ func (o Overview) setLatencies(s *result.Summary, _ *[]result.Trial) {
 	}
 	for i := range s.Arms {
 		a, us := &s.Arms[i], 800.0
+		a.Wire = &result.WirePerCommit{Commits: 4000, Messages: 4, Bytes: 400}
 		if a.Name == "transport=quic" {
+			a.Wire.Bytes = 900
 			us *= cmp.Or(o.QUIC, 1.25)
 		}
 		a.StagesUs["answered"], a.Steady.CommitUs = quantiles(us), quantiles(us)

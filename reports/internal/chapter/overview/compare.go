@@ -90,7 +90,7 @@ func (p Part) unranked(name string, c stats.Comparison, a, b *model.Arm) string 
 	slower := map[bool]*model.Arm{true: b, false: a}[c.Ratio < 1]
 	switch {
 	case name == metric.Outage && !p.sameTimeouts(a, b):
-		return "the timeouts differ or are unknown"
+		return "the election timeouts differ or are unknown"
 	case name == metric.Throughput && slices.ContainsFunc(p.Summary.FindingsOf(slower.Name), func(f result.Finding) bool {
 		return f.Code == finding.DriverLimit || f.Code == finding.GeneratorLimit
 	}):
@@ -146,9 +146,14 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 		metric.CommitP50: "median commit latency", metric.ResponseP50: "median response time",
 		metric.SlowestOf100: "tail latency", metric.PeakMemory: "memory use", metric.Throughput: "peak throughput",
 		metric.CPU: "CPU time per write", metric.Outage: "outage after a leader kill",
+		metric.CommitP99: "p99 commit latency",
+	}
+	tail := light.contrasts(labels, metric.SlowestOf100)
+	if len(tail) == 0 { // the client's tail is only a bound
+		tail = light.contrasts(labels, metric.CommitP99)
 	}
 	all := slices.Concat(
-		light.contrasts(labels, metric.CommitP50, metric.ResponseP50, metric.SlowestOf100),
+		light.contrasts(labels, metric.CommitP50, metric.ResponseP50), tail,
 		named[overview.Capacity].contrasts(labels, metric.Throughput, metric.CPU),
 		light.contrasts(labels, metric.PeakMemory), named[overview.Standard].contrasts(labels, metric.Outage))
 	if len(all) == 0 {
@@ -183,9 +188,10 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 		summary.First = append(summary.First, page.Table{Table: contrastTable(base, name(a), own)})
 	}
 	summary.Title = strings.Join(verdicts, " ")
+	summary.Lead = strings.Join(append(light.traffic(), unrankedReasons(all)...), " ")
 	summary.First = slices.Insert(summary.First, 0, page.Block(page.Figure{
 		Figure:  plot.Ratios("sides", "Ratios with 95% confidence intervals (log scale)", panels, 1),
-		Caption: "The sides were measured in turns. The tail latency is the slowest of each 100 operations.",
+		Caption: "The sides were measured in turns. Green is better, and orange is worse.",
 	}))
 	if t := measured.guarantees(); t != nil {
 		summary.First = append(summary.First, page.Table{Table: t})
@@ -223,7 +229,9 @@ func differences(all []contrast) string {
 		var changes []string
 		found := withOutcome(all, outcome)
 		main := slices.DeleteFunc(slices.Clone(found), func(c contrast) bool {
-			return c.key.Name == metric.SlowestOf100 && len(found) > 2 ||
+			median := found[0].key.Name == metric.CommitP50 || found[0].key.Name == metric.ResponseP50
+			tail := c.key.Name == metric.SlowestOf100 || c.key.Name == metric.CommitP99
+			return tail && median && len(found) > 2 ||
 				c.key.Name == metric.ResponseP50 && found[0].key.Name == metric.CommitP50
 		})
 		for _, c := range main[:min(2, len(main))] {
@@ -239,42 +247,74 @@ func differences(all []contrast) string {
 	return "has " + strings.Join(lists, ", but ")
 }
 
-// verdict counts the outcomes of one side.
+// verdict names the metrics in which each side is better.
 func verdict(base, side string, all []contrast) string {
-	var counts []string
-	for _, outcome := range []stats.Outcome{stats.Better, stats.Worse, stats.Equivalent, stats.Inconclusive} {
-		if n := len(withOutcome(all, outcome)); n > 0 {
-			counts = append(counts, fmt.Sprintf("%d %s", n, outcome))
+	in := func(outcome stats.Outcome) string {
+		var labels []string
+		for _, c := range withOutcome(all, outcome) {
+			labels = append(labels, c.label)
 		}
+		return format.Listed(labels)
 	}
-	better, worse := len(withOutcome(all, stats.Better)) > 0, len(withOutcome(all, stats.Worse)) > 0
-	choice := "Neither side is shown to be better"
+	better, worse := in(stats.Better), in(stats.Worse)
 	switch {
-	case better && worse:
-		choice = "Each side has its advantages"
-	case better:
-		choice = "Every significant difference favors " + side
-	case worse:
-		choice = "Every significant difference favors " + base
+	case better != "" && worse != "":
+		return fmt.Sprintf("Choose %s for %s. Choose %s for %s.", side, better, base, worse)
+	case better != "":
+		return fmt.Sprintf("Every significant difference favors %s over %s: %s.", side, base, better)
+	case worse != "":
+		return fmt.Sprintf("Every significant difference favors %s over %s: %s.", base, side, worse)
 	}
-	return fmt.Sprintf("%s. The outcomes for %s are %s.", choice, side, cmp.Or(format.Listed(counts), "not ranked"))
+	return fmt.Sprintf("Neither %s nor %s is shown to be better.", base, side)
 }
 
+// unrankedReasons returns a sentence for each metric that does not rank the sides.
+func unrankedReasons(all []contrast) (sentences []string) {
+	for _, c := range all {
+		if c.unranked != "" {
+			sentences = append(sentences, "The "+c.label+" is not ranked, because "+c.unranked+".")
+		}
+	}
+	return format.Distinct(sentences...)
+}
+
+// traffic returns a sentence for each side that sends many more or fewer bytes than the first. A result stores only the
+// sum of its runs, so there is no interval.
+func (p Part) traffic() (sentences []string) {
+	const factorMin = 1.25
+	if !p.valid() || p.Arms[0].Wire == nil {
+		return nil
+	}
+	first := p.Arms[0]
+	for _, a := range p.Arms[1:] {
+		if a.Wire != nil && max(a.Wire.Bytes, first.Wire.Bytes) > factorMin*min(a.Wire.Bytes, first.Wire.Bytes) {
+			sentences = append(sentences, fmt.Sprintf("Per commit, the nodes send %s %s and %s %s, without TCP, UDP and IP "+
+				"headers.", format.Bytes(a.Wire.Bytes), over(a), format.Bytes(first.Wire.Bytes), over(first)))
+		}
+	}
+	return sentences
+}
+
+// contrastTable has one column for the outcome and the ratio, which can wrap on a narrow screen.
 func contrastTable(base, side string, all []contrast) *table.Table {
-	t := format.Table("Medians over runs. Equivalent means within 10%, and inconclusive does not mean equal.", 1,
-		"", base, side, "ratio", side+" is")
-	t.Columns[4].Text = true
+	t := format.Table("Medians over runs, and ratios with 95% confidence intervals. Equivalent means within 10%, and "+
+		"inconclusive does not mean equal.", 1, "", base, side, side+" is")
+	t.Columns[3].Text = true
 	for _, c := range all {
 		outcome := table.Of(string(cmp.Or(c.Outcome, stats.Inconclusive)))
 		switch {
 		case c.unranked != "":
-			outcome.Text = "not ranked: " + c.unranked
+			outcome.Text = "not ranked"
 		case c.Outcome == stats.Better:
 			outcome.Tone = table.Good
 		case c.Outcome == stats.Worse:
 			outcome.Tone = table.Bad
 		}
-		t.Add(table.Of(c.label), table.Of(c.base), table.Of(c.own), table.Of(c.Brief()), outcome)
+		outcome.Text += ": " + strings.ReplaceAll(c.Brief(), " ", "\u00a0")
+		if c.key.Name == metric.SlowestOf100 {
+			t.Caption += " The tail is the slowest of each 100 operations."
+		}
+		t.Add(table.Of(c.label), table.Of(c.base), table.Of(c.own), outcome)
 	}
 	return t
 }

@@ -2,8 +2,9 @@ package overview
 
 import (
 	"cmp"
-	"math"
 	"slices"
+
+	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/view/chart"
@@ -47,6 +48,7 @@ func (p Part) aroundKill() []page.Block {
 		})
 		style := chart.Style{Label: name(a), Tint: chart.ArmTint(i, name(a)), Dash: chart.SeriesDash(len(rates.Series))}
 		rate, latency := chart.Series{Style: style}, chart.Series{Style: style}
+		latency.Glyph, latency.Radius = draw.CircleGlyph{}, 2 // a line would omit an interval between two empty ones
 		if len(bins) == 0 {
 			continue
 		}
@@ -59,8 +61,6 @@ func (p Part) aroundKill() []page.Block {
 			rate.Add(ms, 1e6*float64(ok)/float64(max(1, widthUs)))
 			if ok > 0 && maxUs > 0 {
 				latency.Add(ms, float64(maxUs))
-			} else {
-				latency.Add(ms, math.NaN())
 			}
 		}
 		rates.Series, latencies.Series = append(rates.Series, rate), append(latencies.Series, latency)
@@ -68,7 +68,7 @@ func (p Part) aroundKill() []page.Block {
 	if len(rates.Series) == 0 {
 		return nil
 	}
-	draw := func(id, title, caption string, panel chart.Panel, y chart.Axis) page.Block {
+	figure := func(id, title, caption string, panel chart.Panel, y chart.Axis) page.Block {
 		panel.Refs = []chart.Ref{chart.Dashed(0, chart.Danger, "kill")}
 		l := chart.Lines{
 			X: chart.Axis{Label: "ms since the kill", Unit: chart.Count, Ends: chart.Tight}, Y: y,
@@ -77,10 +77,10 @@ func (p Part) aroundKill() []page.Block {
 		return page.Figure{Figure: l.Figure(id, title, title+".", "arm", "ms"), Caption: caption}
 	}
 	return []page.Block{
-		draw("kill-throughput", "Throughput around a leader kill", "The kill with the median outage, at "+
+		figure("kill-throughput", "Throughput around a leader kill", "The kill with the median outage, at "+
 			format.Offered(p.Arms[0].Rate())+". The operations that waited are served after the election.", rates,
 			chart.Axis{Label: "acknowledged ops/s", Unit: chart.Count}),
-		draw("kill-latency", "Latency around a leader kill", "The slowest operation that completed in each interval.",
+		figure("kill-latency", "Latency around a leader kill", "The slowest operation that completed in each interval.",
 			latencies, chart.Axis{Label: "maximum response time (log)", Unit: chart.Microseconds, Log: true, Ends: chart.Steps}),
 	}
 }

@@ -162,7 +162,11 @@ func TestComparingOverviewLeadsWithWhatIsBetterAndWorse(t *testing.T) {
 		r := reporttest.Render(t, dir)
 		reporttest.Contains(t, r.Document.Title, "Compared with TCP, TLS shows no significant difference; "+want)
 		reporttest.Contains(t, unwrapped(r), "Which is better", "peak throughput", "The part standard is left out.",
-			"The part throughput is left out.", "!NO RESULT")
+			"The part throughput is left out.", "!NO RESULT", "Neither TCP nor TLS is shown to be better", "p99 commit latency",
+			"the nodes send 900 B over QUIC and 400 B over TCP", "!B over TLS")
+		if quic > 1 {
+			reporttest.Contains(t, unwrapped(r), "favors TCP over QUIC: median commit latency", "worse: 1.25 [")
+		}
 		reporttest.Accessible(t, reporttest.Read(t, r.Page))
 		if _, err := site.Publish(t.TempDir(), []string{dir}, site.Options{Thin: true}); err != nil || r.Stamp != "" {
 			t.Errorf("got the stamp %q, and publishing gave %v", r.Stamp, err)
