@@ -17,7 +17,8 @@ func loadWords(load stacks.Load) string {
 		format.Size(load.PayloadBytes))
 }
 
-// adviceMap draws the stack to use by round-trip time and packet loss, with one panel per load.
+// adviceMap draws the stack to use by round-trip time and packet loss, with one panel per load. It omits the
+// networks with a bandwidth limit.
 func (s *Study) adviceMap() page.Figure {
 	grid := axesOf(s.cells)
 	labels := grid.options("", "")
@@ -33,7 +34,7 @@ func (s *Study) adviceMap() page.Figure {
 	for _, load := range []stacks.Load{stacks.Light(), stacks.Heavy()} {
 		panel := chart.GridPanel{Title: loadWords(load)}
 		for _, a := range s.advice {
-			if a.load != load.Name {
+			if a.load != load.Name || a.bandwidth > 0 {
 				continue
 			}
 			cell := a.mapCell()
@@ -52,7 +53,8 @@ func (s *Study) adviceMap() page.Figure {
 	return page.Figure{
 		Figure: d.Figure("stack-to-use", "The stack to use, its p99 and its capacity", g.Draw),
 		Caption: "RTT is the round-trip time between nodes. p99 is the response time of a write. Capacity counts writes of " +
-			format.Size(stacks.Capacity().PayloadBytes) + ". A question mark means that the choice is not decided.",
+			format.Size(stacks.Capacity().PayloadBytes) + ". A question mark means that the choice is not decided. " +
+			"These links have no bandwidth limit.",
 	}
 }
 

@@ -9,24 +9,25 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// adviceLead says how the stacks were chosen, and where the default fails.
+// adviceLead says how often each stack carried the load, and how the stacks were chosen.
 func (s *Study) adviceLead() string {
-	heavy, overloaded := 0, 0
-	for _, a := range s.advice {
-		if a.load == stacks.Heavy().Name {
-			if heavy++; a.candidates[slices.Index(stacks.All(), stacks.Cubic)].Overloaded {
-				overloaded++
-			}
+	var counts []string
+	for i, name := range stacks.All() {
+		carried, _ := s.tally(name)
+		count := fmt.Sprintf(" in %d", carried)
+		if i == 0 {
+			count = " carried the load" + count + " of " + format.Plural(len(s.advice), "cell")
 		}
+		counts = append(counts, stackName(name)+count)
 	}
-	var text, where, coverage string
+	text := format.Listed(counts) + ". A cell is one load on one network. "
+	var coverage string
 	if grid := axesOf(s.cells); !grid.single() {
-		where = fmt.Sprintf(" on %d of %s", overloaded, format.Plural(heavy, "network"))
 		coverage = fmt.Sprintf(" The advice covers round trips up to %s and loss up to %s.",
 			milliseconds(slices.Max(grid.rtts)), percent(slices.Max(grid.losses)))
 	}
-	if overloaded > 0 {
-		text = stackName(stacks.Cubic) + " could not carry the heavy load" + where + ". "
+	if !slices.ContainsFunc(s.cells, func(c *cell) bool { return c.bandwidth > 0 }) {
+		coverage += " Bandwidth was not limited."
 	}
 	return text + fmt.Sprintf("The chart names the simplest stack that carries the load with at most %g times the p99 "+
 		"of any other. That choice is decided in %d of %s. FEC is forward error correction. The links are emulated, "+
@@ -64,9 +65,12 @@ func (s *Study) adviceDocument() page.Document {
 		fmt.Sprintf("The stacks are tried in the order of the table above. The first is chosen whose p99 is at most %g "+
 			"times that of every other, by the upper end of the 95%% confidence interval of their ratio. The choice "+
 			"is decided if each earlier stack is overloaded, or significantly slower than another. If no stack qualifies, "+
-			"the first whose recorded p99 is within that factor is shown. The title recommends a stack only if it qualifies "+
-			"in every cell that the recommendation covers. The intervals are not corrected for the number of cells.",
+			"the first whose recorded p99 is within that factor is shown. The intervals are not corrected for the "+
+			"number of cells.",
 			1+stacks.Margin),
+		"With several networks, the title's default is the simplest of the stacks that were overloaded least often. It "+
+			"names another stack for the largest region in which that one always qualifies, and the default is overloaded "+
+			"or significantly slower. The bandwidth is the lowest measured limit from which that stack is chosen.",
 		"≤ marks a p99 to which delays of the emulator or the load generator can have added. The true p99 lies between "+
 			"that value and the highest quantile that they did not inflate. A comparison must hold at both ends.",
 	))

@@ -1,16 +1,18 @@
 package network
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/analysis/stacks"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// adviceTitle returns the rule. It is provisional unless most cells are decided, and every network has a valid result
-// under the heavy load.
+// adviceTitle returns the rule. It is provisional unless most cells are decided, the default stack has a valid result
+// in all of them, and every network has one under the heavy load.
 func (s *Study) adviceTitle() string {
-	complete := 2*s.decided() > len(s.advice)
+	carried, overloaded := s.tally(s.defaultStack())
+	complete := 2*s.decided() > len(s.advice) && carried+overloaded == len(s.advice)
 	for _, c := range s.cells {
 		complete = complete && slices.ContainsFunc(s.advice, func(a *advice) bool {
 			return a.rttUs == c.rttUs && a.loss == c.loss && a.load == stacks.Heavy().Name && a.hasResult()
@@ -33,76 +35,113 @@ func (s *Study) decided() (n int) {
 
 func (a *advice) hasResult() bool { return a.Stack != "" || a.overloadsAll() }
 
-// rule condenses the advice for all networks and loads into one sentence.
-//
-// It takes the smallest region of long and lossy networks that contains all in which CUBIC is ruled out, and the
-// simplest stack that is adequate in all of that region. The region's borders are the measured networks just outside
-// it, so that a network between two measured ones gets the more robust stack.
+// rule condenses the advice into a title. For several networks, it names the default stack, and then says where
+// another one is faster.
 func (s *Study) rule() string {
-	var cells, failed []*cell
-	for _, a := range s.advice {
-		cells = append(cells, a.cell)
-		if slices.Contains(a.RuledOut, stacks.Cubic) {
-			failed = append(failed, a.cell)
-		}
-	}
-	all := axesOf(cells)
-	inside := func(*advice) bool { return true }
-	var where []string
-	if from := axesOf(failed); len(failed) > 0 {
-		inside = func(a *advice) bool { return a.rttUs >= from.rtts[0] && a.loss >= from.losses[0] }
-		if i := slices.Index(all.losses, from.losses[0]); i > 0 && all.losses[i-1] == 0 {
-			where = append(where, "loses packets")
-		} else if i > 0 {
-			where = append(where, "loses more than "+percent(all.losses[i-1])+" of its packets")
-		}
-		if i := slices.Index(all.rtts, from.rtts[0]); i > 0 {
-			where = append(where, "has a round trip above "+milliseconds(all.rtts[i-1]))
-		}
-	}
-	stack := s.adequate(inside)
+	grid := axesOf(s.cells)
+	text := "Use "
 	switch {
-	case stack == "" || s.adequate(func(a *advice) bool { return !inside(a) }) != stacks.Cubic:
-		return s.withoutRule()
-	case len(where) > 0:
-		return "If a link " + format.Listed(where) + ", use " + stackName(stack) + "; otherwise, " +
-			stackName(stacks.Cubic) + " is enough"
-	case all.single():
-		return "At " + cells[0].words() + ", use " + stackName(stack)
+	case grid.single():
+		return "At " + s.cells[0].words() + ", " + s.ruleOfOneNetwork()
+	case len(grid.losses) == 1:
+		text = "At " + percent(grid.losses[0]) + " loss, use "
+	case len(grid.rtts) == 1:
+		text = "At a " + milliseconds(grid.rtts[0]) + " round trip, use "
 	}
-	return "On all measured networks, use " + stackName(stack)
+	usual := s.defaultStack()
+	return text + stackName(usual) + " by default" + s.exception(usual)
 }
 
-// withoutRule returns the title if no stack is shown to be adequate for a whole region. Only decided cells can show
-// that the choice varies.
-func (s *Study) withoutRule() string {
+// ruleOfOneNetwork names the simplest stack that is shown to be adequate under every load with a valid result.
+// Otherwise, only decided loads can show that the choice varies.
+func (s *Study) ruleOfOneNetwork() string {
+	for _, name := range stacks.All() {
+		inadequate := func(a *advice) bool { return a.hasResult() && !slices.Contains(a.Adequate, name) }
+		if !slices.ContainsFunc(s.advice, inadequate) {
+			return "use " + stackName(name)
+		}
+	}
 	chosen := map[string]bool{}
 	for _, a := range s.advice {
 		if a.Decided || a.overloadsAll() {
 			chosen[a.Stack] = true
 		}
 	}
-	single := axesOf(s.cells).single()
-	switch {
-	case len(chosen) > 1 && single:
-		return "At " + s.cells[0].words() + ", the stack to use depends on the load"
-	case len(chosen) > 1:
-		return "The stack to use depends on the network and the load"
-	case single:
-		return "At " + s.cells[0].words() + ", the comparison of the stacks is inconclusive"
+	if len(chosen) > 1 {
+		return "the stack to use depends on the load"
 	}
-	return "The comparison of the stacks is inconclusive"
+	return "the comparison of the stacks is inconclusive"
 }
 
-// adequate returns the simplest stack that is shown to be adequate for all the selected networks and loads, or "". It
-// skips those without a valid result.
-func (s *Study) adequate(selected func(*advice) bool) string {
-	for _, name := range stacks.All() {
-		if !slices.ContainsFunc(s.advice, func(a *advice) bool {
-			return selected(a) && a.hasResult() && !slices.Contains(a.Adequate, name)
-		}) {
-			return name
+// tally counts the cells in which a stack carried the load, and those in which it was overloaded. In the others, it has
+// no valid result.
+func (s *Study) tally(stack string) (carried, overloaded int) {
+	for _, a := range s.advice {
+		if c := a.candidates[slices.Index(stacks.All(), stack)]; c.Overloaded {
+			overloaded++
+		} else if len(c.P99.Values) > 0 {
+			carried++
 		}
 	}
-	return ""
+	return carried, overloaded
+}
+
+// defaultStack returns the stack for an unknown network: the simplest of those that were overloaded in the fewest
+// cells. The latency of an overloaded stack has no bound, so no difference in p99 outweighs that. A stack needs a valid
+// result in most cells.
+func (s *Study) defaultStack() string {
+	failures := func(stack string) int {
+		if carried, overloaded := s.tally(stack); 2*(carried+overloaded) > len(s.advice) {
+			return overloaded
+		}
+		return len(s.advice)
+	}
+	return slices.MinFunc(stacks.All(), func(a, b string) int { return failures(a) - failures(b) })
+}
+
+// exception says where another stack is faster than the usual one, or returns "". It takes the largest region of long
+// and lossy networks in which that is shown for every cell without a bandwidth limit.
+func (s *Study) exception(usual string) (text string) {
+	largest := 0
+	for _, corner := range s.advice {
+		var open, limited []*advice
+		for _, a := range s.advice {
+			switch {
+			case a.rttUs < corner.rttUs || a.loss < corner.loss:
+			case a.bandwidth > 0:
+				limited = append(limited, a)
+			default:
+				open = append(open, a)
+			}
+		}
+		unproven := func(a *advice) bool {
+			return a.Stack != corner.Stack || !a.beats(usual)
+		}
+		if len(open) > largest && !slices.ContainsFunc(open, unproven) {
+			largest = len(open)
+			text = fmt.Sprintf(". %s is faster from a %s round trip and %s loss, if %s", stackName(corner.Stack),
+				milliseconds(corner.rttUs), percent(corner.loss), bandwidthNeeded(corner.Stack, limited))
+		}
+	}
+	return text
+}
+
+// beats reports whether the chosen stack is adequate, and the other is overloaded or significantly slower than it.
+func (a *advice) beats(other string) bool {
+	c := a.candidates[slices.Index(stacks.All(), other)]
+	return slices.Contains(a.Adequate, a.Stack) && a.Stack != other &&
+		(c.Overloaded || len(c.P99.Values) > 0 && stacks.Compare(stats.Rule{}, a.chosen(), c).Low > 1)
+}
+
+// bandwidthNeeded describes the lowest limit at and above which a stack is always chosen. The cells are sorted by their
+// limit.
+func bandwidthNeeded(stack string, limited []*advice) string {
+	for _, a := range limited {
+		if !slices.ContainsFunc(limited, func(b *advice) bool { return b.bandwidth >= a.bandwidth && b.Stack != stack }) {
+			load := stacks.Heavy()
+			return fmt.Sprintf("each link has spare bandwidth (%.2g times the heavy load was enough)",
+				a.bandwidth/load.PerS/float64(load.PayloadBytes))
+		}
+	}
+	return "bandwidth is not a limit"
 }

@@ -92,7 +92,7 @@ func TestAdviceNamesStackP99AndCapacity(t *testing.T) {
 		t.Fatal(err)
 	}
 	s, html := readStudy(t, dir)
-	contains(t, html, "✓ Valid", "could not carry the heavy load on 1 of 4 networks", "decided in 8 of 8 cells",
+	contains(t, html, "✓ Valid", "in 7 of 8 cells, TLS with BBR in 8", "decided in 8 of 8 cells",
 		"320/s", "6,800/s", "≥ 8,000/s", "transport: quic, quic_fec: true", "Left out: 9 networks")
 	contains(t, reporttest.Read(t, dir, "figures", "stack-to-use.csv"),
 		"heavy,50,1,quic/fec,true,", "light,10,1,tls/cubic,true,")
@@ -101,10 +101,38 @@ func TestAdviceNamesStackP99AndCapacity(t *testing.T) {
 	contains(t, s.Ratios().Markdown(), "1.91 [")
 }
 
+const fecFrom = "Use TLS with BBR by default. QUIC with FEC is faster from a "
+
+func TestTitleSaysHowMuchBandwidthTheFasterStackNeeds(t *testing.T) {
+	t.Parallel()
+	dir := writeAdvice(t, windowLimited, nil, 0, 1)
+	for bandwidth, carries := range map[string]bool{"2500kB": true, "3MB": false, "4MB": true, "8MB": true} {
+		limited := writeAdvice(t, windowLimited, func(_ stacks.Load, s *result.Summary) {
+			for _, arm := range s.Arms {
+				arm.Config["link"] = map[string]any{"delay": "25ms", "loss": .01, "bandwidth": bandwidth + "/s"}
+			}
+			if !carries {
+				s.Verdict = result.VerdictInvalid
+				s.Arms[len(s.Arms)-1].Validity = []string{"run 2: achieved 120.0/s of 200.0/s offered: below 99 %"}
+			}
+		}, 1)
+		cell := os.DirFS(filepath.Join(limited, "cells", "128B-rtt50ms-loss1-heavy"))
+		if err := os.CopyFS(filepath.Join(dir, "cells", bandwidth+"-heavy"), cell); err != nil {
+			t.Fatal(err)
+		}
+	}
+	_, html := readStudy(t, dir)
+	contains(t, html, fecFrom+"50 ms round trip and 1% loss, if each link has spare bandwidth (2 times the heavy load",
+		"TLS with BBR in 12", "QUIC with FEC in 11", "50 ms, 1% loss, 3 MB/s, heavy")
+	if n := strings.Count(reporttest.Read(t, dir, "figures", "stack-to-use.csv"), "heavy,50,1,"); n != 1 {
+		t.Errorf("got %d entries for one place in the chart, want 1", n)
+	}
+}
+
 func TestAdviceTitle(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	const otherwise = "; otherwise, TLS with CUBIC is enough"
+	const ample = " loss, if bandwidth is not a limit"
 	where := func(applies func(rtt, loss float64) bool) model {
 		return func(stack string, rtt, loss float64) (float64, float64) {
 			if applies(rtt, loss) {
@@ -114,19 +142,20 @@ func TestAdviceTitle(t *testing.T) {
 		}
 	}
 	for want, m := range map[string]model{
-		"If a link loses packets and has a round trip above 10 ms, use QUIC with FEC" + otherwise: windowLimited,
-		"If a link loses more than 0.1% of its packets, use QUIC with FEC" + otherwise: where(
-			func(_, loss float64) bool { return loss == 1 }),
-		"On all measured networks, use TLS with CUBIC": where(func(float64, float64) bool { return false }),
-		"On all measured networks, use QUIC with FEC":  where(func(float64, float64) bool { return true }),
+		fecFrom + "50 ms round trip and 0.1%" + ample: windowLimited,
+		fecFrom + "10 ms round trip and 1%" + ample:   where(func(_, loss float64) bool { return loss == 1 }),
+		fecFrom + "10 ms round trip and 0%" + ample:   where(func(float64, float64) bool { return true }),
+		"Use TLS with CUBIC by default":               where(func(float64, float64) bool { return false }),
 		// The light load alone would allow CUBIC.
-		"If a link loses packets, use TLS with BBR" + otherwise: func(stack string, _, loss float64) (float64, float64) {
+		"Use TLS with BBR by default": func(stack string, _, loss float64) (float64, float64) {
 			if loss > 0 && stack == stacks.Cubic {
 				return 55, 1000
 			}
 			return 55, 8000
 		},
-		"The stack to use depends on the network and the load": func(stack string, rtt, _ float64) (float64, float64) {
+		strings.Replace(fecFrom, "BBR", "CUBIC", 1) + "50 ms round trip and 0%" + ample: func(
+			stack string, rtt, _ float64,
+		) (float64, float64) {
 			if rtt == 10 && stack == stacks.BBR || rtt == 50 && stack == stacks.FEC {
 				return 55, 8000
 			}
@@ -175,8 +204,8 @@ func TestTitleDoesNotRecommendAStackWithSlowRuns(t *testing.T) {
 		},
 	} {
 		s, _ := readStudy(t, writeAdvice(t, windowLimited, amend, 0, 1))
-		if got := s.Title(); got != "The stack to use depends on the network and the load" {
-			t.Errorf("%s: got the title %q, want no recommendation", name, got)
+		if got := s.Title(); strings.Contains(got, strings.Fields(name)[0]) {
+			t.Errorf("%s: got the title %q, want one without that stack", name, got)
 		}
 	}
 }
@@ -195,7 +224,7 @@ func TestWideBoundsDecideNothing(t *testing.T) {
 				}
 			}
 		}, 0))
-		contains(t, html, "The comparison of the stacks is inconclusive", "decided in 0 of 4 cells", "≤ 500 ms")
+		contains(t, html, "by default (provisional)", "decided in 0 of 4 cells", "≤ 500 ms")
 	}
 }
 
@@ -220,7 +249,7 @@ func TestTitleOfOneNetworkAgreesWithItsChart(t *testing.T) {
 	}
 	s, html := readStudy(t, dir)
 	contains(t, s.Title(), "At 50 ms, 1% loss, the comparison of the stacks is inconclusive")
-	contains(t, html, "QUIC with FEC?", "could not carry the heavy load. ")
+	contains(t, html, "QUIC with FEC?", "CUBIC carried the load in 1 of 2 cells")
 }
 
 func TestInvalidCapacityIsALowerBound(t *testing.T) {
@@ -254,7 +283,7 @@ func TestAdviceWithoutHeavyLoadIsProvisional(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, html := readStudy(t, dir)
-	contains(t, html, "decided in 3 of 3 cells", "use TLS with CUBIC (provisional)")
+	contains(t, html, "decided in 3 of 3 cells", "At 0% loss, use TLS with CUBIC by default (provisional)")
 }
 
 func TestAdviceStamps(t *testing.T) {

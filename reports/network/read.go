@@ -29,7 +29,7 @@ var ErrNotStudy = errors.New("no finished network of a study")
 // Study holds the results of all networks whose measurement has finished.
 type Study struct {
 	dir   string
-	cells []*cell // sorted by payload, loss and round trip
+	cells []*cell // sorted by payload, bandwidth limit, loss and round trip
 	// payload is the payload size of the main heat map: the size that was measured in the most networks.
 	payload int64
 	// advice has an entry for each network and load. It is empty for a study of an earlier release, which measured one
@@ -54,6 +54,8 @@ type cell struct {
 	stamp   string  // empty if the result is valid
 	reasons []string
 	stacks  []*stack
+
+	bandwidth float64 // bytes per second; 0 for no limit
 }
 
 // Read reads the network results of the study in dir.
@@ -77,7 +79,8 @@ func Read(dir string) (*Study, error) {
 		return nil, fmt.Errorf("%s: %w", dir, ErrNotStudy)
 	}
 	slices.SortStableFunc(s.cells, func(a, b *cell) int {
-		return cmp.Or(cmp.Compare(a.payload, b.payload), cmp.Compare(a.loss, b.loss), cmp.Compare(a.rttUs, b.rttUs))
+		return cmp.Or(cmp.Compare(a.payload, b.payload), cmp.Compare(a.bandwidth, b.bandwidth),
+			cmp.Compare(a.loss, b.loss), cmp.Compare(a.rttUs, b.rttUs))
 	})
 	if slices.ContainsFunc(s.cells, func(c *cell) bool { return c.load != "" }) {
 		all := len(s.cells)
@@ -131,6 +134,9 @@ func readCell(dir, name string) (*cell, error) {
 	c.rttUs = 2 * float64(delay) / float64(time.Microsecond)
 	c.loss, _ = options["link.loss"].(float64) // absent if there is no loss
 	var ok bool
+	if c.bandwidth, ok = quantity.BytesPerSecond(cmp.Or(text("link.bandwidth"), "0B/s")); !ok {
+		return nil, fmt.Errorf("%s: link.bandwidth %q is not a valid bandwidth", name, text("link.bandwidth"))
+	}
 	if c.payload, ok = quantity.Bytes(text("load.payload")); !ok {
 		return nil, fmt.Errorf("%s: load.payload %q is not a valid size", name, text("load.payload"))
 	}

@@ -10,9 +10,9 @@ import (
 
 // watchCongestion monitors a connection of the append lane until it closes.
 func (t *Transport) watchCongestion(o *outgoing, peer raft.NodeID) {
-	remedy := "set congestion: bbr, or use transport: quic with quic_fec: true"
+	remedy := "set congestion: bbr"
 	if strings.HasPrefix(congestionOf(o.raw.raw), "bbr") {
-		remedy = "use transport: quic with quic_fec: true"
+		remedy = "if the link has spare bandwidth, use transport: quic with quic_fec: true"
 	}
 	t.congestion.Watch(congestion.Connection{
 		Node: t.options.Self, Peer: peer, Done: o.done, Logger: t.options.Logger, Remedy: remedy,

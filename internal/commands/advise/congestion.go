@@ -34,7 +34,8 @@ func (n Network) congestion() string {
 	}
 	return fmt.Sprintf("Congestion: packet loss keeps the congestion window small. Each follower can receive about %s "+
 		"over TCP or TLS with CUBIC, and %s over QUIC. For a higher write rate, set congestion: bbr with the transport tcp "+
-		"or tls, or quic_fec: true with quic.", megabytes(min(cubic, limit)), megabytes(min(quic, limit)))
+		"or tls. QUIC with quic_fec: true also avoids most retransmissions, but needs spare bandwidth.",
+		megabytes(min(cubic, limit)), megabytes(min(quic, limit)))
 }
 
 // megabytes formats an estimated rate, with two significant digits below 100 MB/s.

@@ -15,6 +15,9 @@ import (
 // windowBytes is the default of inflight_bytes_max.
 const windowBytes = 8 << 20
 
+// defaultStack is the finding of the network study. It applies if the loss is unknown, and the lab's load is light.
+const defaultStack = "For a heavy load on a long link, use tls with congestion: bbr by default."
+
 // String renders the measured round trips, the advice, the settings, the table of estimates and the assumptions.
 func (a Answer) String() string {
 	var b strings.Builder
@@ -24,7 +27,7 @@ func (a Answer) String() string {
 	if len(a.Options.Measured) > 0 {
 		b.WriteString("The advice is for the slowest host. Loss and bandwidth were not measured.\n\n")
 	}
-	fmt.Fprintf(&b, "%s\n%s\n%s\n\n", a.elections(), a.transports(), a.window())
+	fmt.Fprintf(&b, "%s\n%s %s\n%s\n\n", a.elections(), a.transports(), defaultStack, a.window())
 	if a.Best >= 0 {
 		best := a.Prices[a.Best]
 		b.WriteString("Add this to the configuration of each node:\n\n")

@@ -23,21 +23,21 @@ func IsEarlier(dir string) bool {
 // [Plan.WithBudget].
 func Earlier(quick, budgeted bool) Plan {
 	const ms = time.Millisecond
-	g := Grid{[]time.Duration{10 * ms, 50 * ms, ms, 150 * ms}, []float64{0, 0.001, 0.005, 0.01, 0.03}, 6}
+	g := Grid{[]time.Duration{10 * ms, 50 * ms, ms, 150 * ms}, []float64{0, 0.001, 0.005, 0.01, 0.03}, 6, nil}
 	if quick {
-		g = Grid{g.RoundTrips[:2], []float64{0, 0.01}, 2}
+		g = Grid{g.RoundTrips[:2], []float64{0, 0.01}, 2, nil}
 	}
 	all := []string{stacks.Cubic, stacks.QUIC, "tls/cubic/rto=10ms", stacks.BBR, "quic/datagrams"}
 	var small, large []Cell
 	for _, loss := range g.Losses {
 		for _, rtt := range g.RoundTrips {
-			c := Cell{rtt, loss, stacks.Load{PayloadBytes: 128, PerS: 200}, all[:3]}
+			c := Cell{rtt, loss, stacks.Load{PayloadBytes: 128, PerS: 200}, all[:3], 0}
 			switch {
 			case budgeted:
 				c.Stacks = all[:2]
 			case !quick && slices.Contains(g.RoundTrips[:2], rtt) && loss != 0 && loss != 0.005:
 				c.Stacks = all
-				large = append(large, Cell{rtt, loss, stacks.Load{PayloadBytes: 16 << 10, PerS: 20}, all})
+				large = append(large, Cell{rtt, loss, stacks.Load{PayloadBytes: 16 << 10, PerS: 20}, all, 0})
 			}
 			small = append(small, c)
 		}

@@ -25,6 +25,7 @@ type Cell struct {
 	Loss      float64 // fraction of packets
 	Load      stacks.Load
 	Stacks    []string
+	Bandwidth bench.Bandwidth // of each link; 0 for no limit
 }
 
 // Grid is a set of networks: all combinations of its round-trip times and loss rates.
@@ -32,12 +33,21 @@ type Grid struct {
 	RoundTrips []time.Duration
 	Losses     []float64
 	Runs       int
+	// Limited lists networks of the grid on which the heavy load is also measured with a bandwidth limit.
+	Limited []Cell
 }
 
 // Full returns the grid of the published study.
 func Full() Grid {
 	const ms = time.Millisecond
-	return Grid{RoundTrips: []time.Duration{10 * ms, 50 * ms, 150 * ms}, Losses: []float64{0, 0.001, 0.01}, Runs: 5}
+	return Grid{
+		RoundTrips: []time.Duration{10 * ms, 50 * ms, 150 * ms}, Losses: []float64{0, 0.001, 0.01}, Runs: 5,
+		Limited: []Cell{ // the values of the heavy load take 2.05 MB/s
+			{RoundTrip: 50 * ms, Bandwidth: 2_800_000},
+			{RoundTrip: 50 * ms, Loss: 0.01, Bandwidth: 2_800_000},
+			{RoundTrip: 50 * ms, Loss: 0.01, Bandwidth: 4_000_000},
+		},
+	}
 }
 
 // Quick returns a grid of four networks, with too few runs to decide most of them.
@@ -57,6 +67,11 @@ func (g Grid) Plan() Plan {
 			}
 		}
 	}
+	for _, c := range g.Limited {
+		c.Load = stacks.Heavy()
+		c.Stacks = stacks.All()
+		p.Cells = append(p.Cells, c)
+	}
 	return p
 }
 
@@ -70,7 +85,11 @@ func (c Cell) Name() string {
 	if c.earlier() {
 		return fmt.Sprintf("%dB-rtt%s-loss%s", c.Load.PayloadBytes, c.RoundTrip, c.lossPercent())
 	}
-	return fmt.Sprintf("rtt%s-loss%s-%s", c.RoundTrip, c.lossPercent(), c.Load.Name)
+	network := fmt.Sprintf("rtt%s-loss%s", c.RoundTrip, c.lossPercent())
+	if c.Bandwidth > 0 {
+		network += fmt.Sprintf("-%gMBps", float64(c.Bandwidth)/1e6)
+	}
+	return network + "-" + c.Load.Name
 }
 
 func (c Cell) lossPercent() string { return strconv.FormatFloat(c.Loss*100, 'f', -1, 32) }
@@ -117,6 +136,7 @@ interleave: runs
 	if err != nil {
 		return s, err
 	}
+	s.Link.Bandwidth = c.Bandwidth
 	switch {
 	case c.Load == stacks.Capacity():
 		// The limit leaves room for one retransmission, and bounds the backlog that a slow stack must drain.

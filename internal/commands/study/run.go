@@ -95,6 +95,7 @@ func (f Folder) withoutSlowStacks(c Cell) (Cell, error) {
 	}
 	capacity := c
 	capacity.Load = stacks.Capacity()
+	capacity.Bandwidth = 0 // a limit can only lower the capacity
 	summary, err := f.summary(capacity.Name())
 	if err != nil {
 		return c, fmt.Errorf("cell %s: %w", capacity.Name(), err)

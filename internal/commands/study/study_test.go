@@ -22,7 +22,7 @@ func TestEachCellHasValidScenario(t *testing.T) {
 		plan        Plan
 		cells       int
 		maxDuration time.Duration
-	}{"quick": {Quick().Plan(), 12, 30 * time.Minute}, "full": {Full().Plan(), 27, 2 * time.Hour}} {
+	}{"quick": {Quick().Plan(), 12, 30 * time.Minute}, "full": {Full().Plan(), 30, 2 * time.Hour}} {
 		names, plannedDuration := map[string]bool{}, time.Duration(0)
 		for _, cell := range c.plan.Cells {
 			s, err := c.plan.scenario(cell)
@@ -35,6 +35,9 @@ func TestEachCellHasValidScenario(t *testing.T) {
 			if len(s.Axes["stack"]) != len(cell.Stacks) || s.Runs != c.plan.Runs && cell.Load != stacks.Capacity() {
 				t.Errorf("%s: got %d runs of the transport stacks %v, want %d runs of %v", cell.Name(), s.Runs, s.Axes["stack"],
 					c.plan.Runs, cell.Stacks)
+			}
+			if s.Link.Bandwidth != cell.Bandwidth {
+				t.Errorf("%s: got the bandwidth %v", cell.Name(), s.Link.Bandwidth)
 			}
 			plannedDuration += s.Planned()
 			names[cell.Name()] = true
