@@ -149,8 +149,10 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 		metric.CommitP99: "p99 commit latency",
 	}
 	tail := light.contrasts(labels, metric.SlowestOf100)
-	if len(tail) == 0 { // the client's tail is only a bound
-		tail = light.contrasts(labels, metric.CommitP99)
+	for _, c := range light.contrasts(labels, metric.CommitP99) { // if the client's tail is only a bound
+		if !slices.ContainsFunc(tail, func(other contrast) bool { return other.side == c.side }) {
+			tail = append(tail, c)
+		}
 	}
 	all := slices.Concat(
 		light.contrasts(labels, metric.CommitP50, metric.ResponseP50), tail,
@@ -272,10 +274,10 @@ func verdict(base, side string, all []contrast) string {
 func unrankedReasons(all []contrast) (sentences []string) {
 	for _, c := range all {
 		if c.unranked != "" {
-			sentences = append(sentences, "The "+c.label+" is not ranked, because "+c.unranked+".")
+			sentences = append(sentences, "The "+c.label+" is not ranked for "+c.side+", because "+c.unranked+".")
 		}
 	}
-	return format.Distinct(sentences...)
+	return sentences
 }
 
 // traffic returns a sentence for each side that sends many more or fewer bytes than the first. A result stores only the
@@ -287,9 +289,13 @@ func (p Part) traffic() (sentences []string) {
 	}
 	first := p.Arms[0]
 	for _, a := range p.Arms[1:] {
-		if a.Wire != nil && max(a.Wire.Bytes, first.Wire.Bytes) > factorMin*min(a.Wire.Bytes, first.Wire.Bytes) {
-			sentences = append(sentences, fmt.Sprintf("Per commit, the nodes send %s %s and %s %s, without TCP, UDP and IP "+
-				"headers.", format.Bytes(a.Wire.Bytes), over(a), format.Bytes(first.Wire.Bytes), over(first)))
+		if a.Wire == nil || a.Rate() != first.Rate() {
+			continue
+		}
+		if max(a.Wire.Bytes, first.Wire.Bytes) > factorMin*min(a.Wire.Bytes, first.Wire.Bytes) {
+			sentences = append(sentences, fmt.Sprintf("At %s, the nodes send %s %s and %s %s per commit, without TCP, UDP "+
+				"and IP headers.", format.Offered(a.Rate()), format.Bytes(a.Wire.Bytes), over(a),
+				format.Bytes(first.Wire.Bytes), over(first)))
 		}
 	}
 	return sentences
