@@ -5,14 +5,15 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/harness/turns"
 )
 
 const (
-	// backgroundWaitMax bounds the wait for the nodes' work after a warm-up or a level.
+	// backgroundWaitMax bounds each wait for the nodes' work.
 	backgroundWaitMax = 10 * time.Second
 	// idleWindow is the time over which idle nodes are observed. It covers their heartbeats, and a slow fsync.
 	idleWindow = 100 * time.Millisecond
-	// probeWindow is the time for which the nodes are observed after each slice. It covers a pause of paced work.
+	// probeWindow is the time for which working nodes are observed after a slice. It covers a pause of paced work.
 	probeWindow = 20 * time.Millisecond
 	// Nodes work in the background if they use more than idleFactor times their idle CPU time, plus idleMargin CPUs.
 	idleFactor, idleMargin = 2, 0.05
@@ -24,6 +25,7 @@ type reading struct{ at, cpu time.Duration }
 // background measures the flushes and compactions that local nodes finish outside of their slices.
 type background struct {
 	read func() reading
+	pids func() []int
 
 	idle  float64 // the CPUs that the nodes use without load
 	since reading // the last reading
@@ -38,10 +40,24 @@ func (b *background) calibrate(ctx context.Context) error {
 	return err
 }
 
+// afterTurn waits for work at full speed, which would slow the next arm down. It returns the CPU time of that work.
+func (b *background) afterTurn() time.Duration {
+	from := b.read()
+	busy := turns.AwaitIdle(b.pids(), backgroundWaitMax)
+	b.since = b.read()
+	if busy == 0 {
+		return 0
+	}
+	return b.since.cpu - from.cpu
+}
+
 // probe observes nodes whose load has just ended. It returns the CPU time of their work, or 0 if they are idle.
 func (b *background) probe(ctx context.Context) time.Duration {
 	b.since = b.read()
-	return b.observe(ctx, probeWindow)
+	if used := b.observe(ctx, probeWindow); used > 0 {
+		return used
+	}
+	return b.observe(ctx, idleWindow)
 }
 
 // observe is like used, but first waits for the given time.
@@ -75,26 +91,33 @@ func (b *background) rest(ctx context.Context) (used time.Duration) {
 	return used
 }
 
-// keepTurn measures a slice of the given length, and further ones while the nodes work in the background, up to the
-// time that is left of the level. That work then competes with its own cluster's load, and not with another arm's. It
-// returns the measured time, and the CPU time of the work outside of the slices.
-func (b *background) keepTurn(
+// turn measures a slice of the given length. If the nodes have worked since their last turn, it measures further ones
+// until they are idle, up to the time that is left of the level. That work then competes with its own cluster's load,
+// and not with another arm's. turn returns the measured time, and the CPU time of the work outside of the slices.
+//
+// Note: a probe after every slice would also find brief work. Longer turns cancel less of the host's noise.
+func (b *background) turn(
 	ctx context.Context, length, left time.Duration, slice func(time.Duration) (time.Duration, error),
 ) (measured, used time.Duration, err error) {
+	used = b.used()
+	working := used > 0
 	for {
 		took, err := slice(length)
 		if err != nil {
 			return 0, 0, err
 		}
 		measured += took
-		more := b.probe(ctx)
-		used += more
 		if measured >= left {
-			return measured, used + b.rest(ctx), nil
+			return measured, used + b.afterTurn() + b.rest(ctx), nil
 		}
+		if !working {
+			return measured, used + b.afterTurn(), nil
+		}
+		more := b.probe(ctx)
 		if more == 0 {
 			return measured, used, nil
 		}
+		used += more
 		length = min(max(length, idleWindow), left-measured)
 	}
 }

@@ -43,7 +43,7 @@ func (r *levels) Do(ctx context.Context) error {
 	return r.UnderClosedLoop(ctx, func(load *loadgen.Generator, trace *loadgen.Trace) error {
 		var work *background
 		if len(r.NodePIDs()) > 0 {
-			work = &background{read: func() reading { return reading{r.Clock.Now(), r.NodesCPU(ctx)} }}
+			work = &background{pids: r.NodePIDs, read: func() reading { return reading{r.Clock.Now(), r.NodesCPU(ctx)} }}
 			if err := work.calibrate(ctx); err != nil {
 				return err
 			}

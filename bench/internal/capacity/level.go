@@ -32,7 +32,7 @@ const (
 
 // level measures one number of clients.
 //
-//	turn:  lead-in │ slice │ drain │ probe      repeated while the probe finds background work
+//	turn:  lead-in │ slice │ drain │ background work      repeated during a paced compaction
 //
 // The operations that start in a slice are counted, however late their replies. A whole run is one slice.
 type level struct {
@@ -84,7 +84,8 @@ func (l *level) warmUp(ctx context.Context) (time.Duration, error) {
 	l.load.SetClients(0)
 	operations := max(1, l.load.Counters().Offered-before)
 	l.latency = (l.Clock.Now() - began) * time.Duration(l.clients) / time.Duration(operations)
-	if err == nil && l.work != nil && l.work.probe(ctx) > 0 {
+	if err == nil && l.work != nil {
+		l.work.afterTurn()
 		l.work.rest(ctx)
 	}
 	if scenario.HasLinks(l.Scenario) { // the congestion windows must open again
@@ -99,11 +100,8 @@ func (l *level) turn(ctx context.Context, lead, length time.Duration) (time.Dura
 	if l.work == nil {
 		return slice(length)
 	}
-	if len(l.slices) > 0 { // work that began during another arm's turn
-		l.background += l.work.used()
-	}
 	left := time.Duration(l.Scenario.Steady) - hostwatch.Total(l.slices)
-	measured, used, err := l.work.keepTurn(ctx, length, left, slice)
+	measured, used, err := l.work.turn(ctx, length, left, slice)
 	l.background += used
 	return measured, err
 }

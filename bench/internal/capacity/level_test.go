@@ -45,25 +45,27 @@ func TestArmPaysForItsBackgroundWork(t *testing.T) {
 	}
 }
 
-// The nodes work with a fifth of a CPU, like a paced compaction, from the start of a turn.
+// The nodes work with a fifth of a CPU, like a paced compaction, from 100 ms before their turn.
 func TestArmKeepsItsTurnDuringBackgroundWork(t *testing.T) {
 	const ms, idle, length, left = time.Millisecond, 0.03, 180 * time.Millisecond, time.Second
 	for _, c := range []struct{ work, measured, charged time.Duration }{
 		{0, length, 0},
-		{500 * ms, 3 * length, 2 * probeWindow / 5},
-		{3120 * ms, left, (3120*ms - left) / 5},
-		{time.Hour, left, (6*probeWindow + backgroundWaitMax) / 5},
+		{600 * ms, 3 * length, (100*ms + 2*probeWindow) / 5},
+		{3200 * ms, left, (3200*ms - left) / 5},
+		{time.Hour, left, (100*ms + 5*probeWindow + backgroundWaitMax) / 5},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			b := &background{read: func() reading {
+			b := &background{pids: func() []int { return nil }, read: func() reading {
 				at := time.Since(began)
 				return reading{at, time.Duration(idle*float64(at)) + min(max(0, at-idleWindow), c.work)/5}
 			}}
 			if err := b.calibrate(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			measured, charged, err := b.keepTurn(t.Context(), length, left, func(d time.Duration) (time.Duration, error) {
+			b.afterTurn()
+			<-time.After(100 * ms) // the turn of another arm
+			measured, charged, err := b.turn(t.Context(), length, left, func(d time.Duration) (time.Duration, error) {
 				<-time.After(d)
 				return d, nil
 			})

@@ -42,9 +42,14 @@ func Cycle(order []int, limit time.Duration, turn func(cluster int) (pids []int,
 		if err != nil {
 			return busy, err
 		}
-		busy[cluster] = awaitIdle(func() (time.Duration, bool) { return CPUTime(pids) }, limit)
+		busy[cluster] = AwaitIdle(pids, limit)
 	}
 	return busy, nil
+}
+
+// AwaitIdle waits for at most limit until the processes are idle, and returns how long they stayed busy.
+func AwaitIdle(pids []int, limit time.Duration) time.Duration {
+	return awaitIdle(func() (time.Duration, bool) { return CPUTime(pids) }, limit)
 }
 
 // awaitIdle waits until cpuTime grows by less than a quarter of a core, or for at most limit. It returns the time for
