@@ -1,5 +1,5 @@
 name: latency
-description: Commit latency and response time of TCP, TLS and QUIC under a light load, measured in interleaved slices.
+description: Commit latency and response time of TCP, TLS and QUIC under a light load.
 placement: process
 nodes: 3
 log: pebble

@@ -34,6 +34,8 @@ type processes struct {
 	lab *lab // nil if the nodes use loopback
 	// disposable is set if the run has passed its checks, so that its data will be deleted.
 	disposable bool
+	// namedProgram is set if the axis program chose the executable.
+	namedProgram bool
 }
 
 // startProcesses starts the scenario's cluster in dir.
@@ -45,7 +47,7 @@ func startProcesses(
 ) (System, error) {
 	options := scenario.ClusterOptions(s, dir, cmp.Or(s.Program, e.Executable))
 	options.ReadyTimeout = experiment.BootMax
-	p := &processes{System: ownnodes.System{Rules: "trial"}}
+	p := &processes{System: ownnodes.System{Rules: "trial"}, namedProgram: s.Program != ""}
 	var err error
 	if s.Placement == scenario.PlacementNetns {
 		p.lab, err = openLab(e.Executable, s, seed)
@@ -163,7 +165,11 @@ func (p *processes) Events() ([]observe.Event, error) {
 }
 
 func (p *processes) Usage(id uint64) usage.Node {
-	return usage.Of([]int{p.node(id).Pid()}, p.node(id).DataDir())
+	u := usage.Of([]int{p.node(id).Pid()}, p.node(id).DataDir())
+	if p.namedProgram { // the page cache decides how much of an executable is resident, so even two copies differ
+		u.PeakMemoryBytes -= u.MappedBytes
+	}
+	return u
 }
 
 func (p *processes) Failed() <-chan struct{} { return p.Cluster.Failed() }

@@ -22,7 +22,7 @@ func Shorten(s *bench.Scenario) {
 			s.Saturation.TimeMax = bench.Duration(75 * time.Second)
 		}
 	case overview.Capacity:
-		s.Description = "Peak throughput of TCP, TLS and QUIC on a small state, in a closed loop and in interleaved slices."
+		s.Description = "Peak throughput of TCP, TLS and QUIC on a small state, in a closed loop."
 		s.Axes = map[string][]string{"transport": {"tcp", "tls", "quic"}}
 		s.Capacity.Clients = []int{256}
 		s.Runs, s.Interleave = 5, "slices"

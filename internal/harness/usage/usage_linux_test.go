@@ -8,6 +8,12 @@ import (
 	"testing"
 )
 
+func TestMappedFilesArePartOfTheMemory(t *testing.T) {
+	if got := Of([]int{os.Getpid()}, t.TempDir()); got.MappedBytes <= 0 || got.MappedBytes >= got.MemoryBytes {
+		t.Errorf("got usage %+v, want some, but not all, of the memory to map files", got)
+	}
+}
+
 func TestDiskUsageExcludesSparseFileHoles(t *testing.T) {
 	dir, data := t.TempDir(), make([]byte, 1<<20)
 	_, _ = rand.Read(data)

@@ -139,6 +139,27 @@ func TestBriefRecoveryIsDistinguishedFromNoRecovery(t *testing.T) {
 	reporttest.Contains(t, unwrapped(r), "recovered only briefly in 1 of 3 trials", "!did not recover")
 }
 
+func TestOverviewClaimsSlicesOnlyIfTheyRan(t *testing.T) {
+	need.FullSuite(t)
+	t.Parallel()
+	for want, codes := range map[string][]result.FindingCode{
+		"!interleaved slices":          {finding.WholeRuns},
+		"partly in interleaved slices": {finding.WholeRuns, finding.InSlices},
+	} {
+		amend := func(s *result.Summary, _ *[]result.Trial) {
+			s.Arms[0].Config["interleave"] = "slices"
+			s.Arms[0].Config["runs"] = 2
+			for _, code := range codes {
+				f := result.NewFinding(code, 0, nil)
+				f.Arm = s.Arms[0].Name
+				s.Findings = append(s.Findings, f)
+			}
+		}
+		r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{Loaded: amend}.Write))
+		reporttest.Contains(t, unwrapped(r), want)
+	}
+}
+
 func TestInvalidPartReportsHighCPUSteal(t *testing.T) {
 	t.Parallel()
 	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{Loaded: func(s *result.Summary, _ *[]result.Trial) {

@@ -87,7 +87,10 @@ func (p Part) setup() string {
 	if p.Setting("runs") == "1" {
 		runs = "%s run"
 	}
-	if p.Setting("interleave") == "slices" {
+	if p.count(finding.InSlices) > 0 { // the scenario's key interleave is only a request
+		if p.count(finding.WholeRuns) > 0 {
+			runs += ", partly"
+		}
 		runs += " in interleaved slices"
 	}
 	return where + ": " + strings.Join(format.Distinct(layout.Settings(p.Study, "transport", "%s"), load,
