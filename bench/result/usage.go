@@ -1,7 +1,7 @@
 package result
 
 // NodeUsage is the resource usage of one node at the end of a steady phase. It is measured only if the benchmark starts
-// the nodes on its own host. A value that was not measured is 0.
+// the nodes on its own host. A value that was not measured is 0. With the axis program, memory omits mapped files.
 type NodeUsage struct {
 	Run             int     `json:"run"`
 	Node            uint64  `json:"node"`

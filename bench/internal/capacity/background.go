@@ -60,16 +60,16 @@ func (b *background) probe(ctx context.Context) time.Duration {
 	return b.observe(ctx, idleWindow)
 }
 
-// observe is like used, but first waits for the given time.
+// observe is like takeWork, but first waits for the given time.
 func (b *background) observe(ctx context.Context, window time.Duration) time.Duration {
 	if await.Pause(ctx, window) != nil {
 		return 0
 	}
-	return b.used()
+	return b.takeWork()
 }
 
-// used returns the CPU time of the work since the last reading, or 0 if the nodes were idle.
-func (b *background) used() time.Duration {
+// takeWork returns the CPU time of the work since the last reading, or 0 if the nodes were idle.
+func (b *background) takeWork() time.Duration {
 	from, to := b.since, b.read()
 	b.since = to
 	cpu, elapsed := to.cpu-from.cpu, float64(to.at-from.at)
@@ -95,11 +95,11 @@ func (b *background) rest(ctx context.Context) (used time.Duration) {
 // until they are idle, up to the time that is left of the level. That work then competes with its own cluster's load,
 // and not with another arm's. turn returns the measured time, and the CPU time of the work outside of the slices.
 //
-// Note: a probe after every slice would also find brief work. Longer turns cancel less of the host's noise.
+// Note: idle nodes get no probe, which would also find brief work. Longer turns cancel less of the host's noise.
 func (b *background) turn(
 	ctx context.Context, length, left time.Duration, slice func(time.Duration) (time.Duration, error),
 ) (measured, used time.Duration, err error) {
-	used = b.used()
+	used = b.takeWork()
 	working := used > 0
 	for {
 		took, err := slice(length)
@@ -118,6 +118,6 @@ func (b *background) turn(
 			return measured, used, nil
 		}
 		used += more
-		length = min(max(length, idleWindow), left-measured)
+		length = min(max(length, idleWindow), left-measured) // the first slice may be a small remainder
 	}
 }

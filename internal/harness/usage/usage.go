@@ -17,7 +17,7 @@ type Node struct {
 	MemoryBytes float64
 	// PeakMemoryBytes is the sum of the peak resident set sizes (VmHWM) of the processes. It needs Linux.
 	PeakMemoryBytes float64
-	// MappedBytes is the part of MemoryBytes that maps files, such as the executable.
+	// MappedBytes is the part of MemoryBytes that maps files, such as the executable, also on tmpfs.
 	MappedBytes float64
 	// DiskBytes is the space allocated to the files. It includes preallocated space, and excludes holes.
 	DiskBytes float64
@@ -30,7 +30,7 @@ func Of(pids []int, dir string) (n Node) {
 			status, _ := process.NewStatus()
 			n.PeakMemoryBytes += float64(status.VmHWM)
 			n.MemoryBytes += float64(status.VmRSS)
-			n.MappedBytes += float64(status.RssFile)
+			n.MappedBytes += float64(status.RssFile + status.RssShmem)
 			n.PID = min(pid, cmp.Or(n.PID, pid))
 		}
 	}

@@ -183,7 +183,7 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 		for _, c := range own {
 			panel.Rows = append(panel.Rows, plot.RatioRow{
 				Label: c.label, Ratio: c.Ratio, Low: c.Low, High: c.High, HigherIsBetter: c.key.HigherIsBetter(),
-				Neutral: c.unranked != "",
+				Neutral: c.unranked != "" || !c.Differs(),
 			})
 		}
 		panels = append(panels, panel)
@@ -263,9 +263,9 @@ func verdict(base, side string, all []contrast) string {
 	case better != "" && worse != "":
 		return fmt.Sprintf("Choose %s for %s. Choose %s for %s.", side, better, base, worse)
 	case better != "":
-		return fmt.Sprintf("Every significant difference favors %s over %s: %s.", side, base, better)
+		return fmt.Sprintf("Choose %s over %s for %s.", side, base, better)
 	case worse != "":
-		return fmt.Sprintf("Every significant difference favors %s over %s: %s.", base, side, worse)
+		return fmt.Sprintf("Choose %s over %s for %s.", base, side, worse)
 	}
 	return fmt.Sprintf("Neither %s nor %s is shown to be better.", base, side)
 }
@@ -303,8 +303,8 @@ func (p Part) traffic() (sentences []string) {
 
 // contrastTable has one column for the outcome and the ratio, which can wrap on a narrow screen.
 func contrastTable(base, side string, all []contrast) *table.Table {
-	t := format.Table("Medians over runs, and ratios with 95% confidence intervals. Equivalent means within 10%, and "+
-		"inconclusive does not mean equal.", 1, "", base, side, side+" is")
+	t := format.Table("Medians over runs, and ratios with 95% confidence intervals. Equivalent means that the whole "+
+		"interval is within 10%, and inconclusive does not mean equal.", 1, "", base, side, side+" is")
 	t.Columns[3].Text = true
 	for _, c := range all {
 		outcome := table.Of(string(cmp.Or(c.Outcome, stats.Inconclusive)))
@@ -316,7 +316,7 @@ func contrastTable(base, side string, all []contrast) *table.Table {
 		case c.Outcome == stats.Worse:
 			outcome.Tone = table.Bad
 		}
-		outcome.Text += ": " + strings.ReplaceAll(c.Brief(), " ", "\u00a0")
+		outcome.Text += ": " + strings.ReplaceAll(c.Brief(), ", ", ",\u00a0")
 		if c.key.Name == metric.SlowestOf100 {
 			t.Caption += " The tail is the slowest of each 100 operations."
 		}

@@ -186,7 +186,7 @@ func TestComparingOverviewLeadsWithWhatIsBetterAndWorse(t *testing.T) {
 			"The part throughput is left out.", "!NO RESULT", "Neither TCP nor TLS is shown to be better", "p99 commit latency",
 			"the nodes send 900 B over QUIC and 400 B over TCP", "!B over TLS")
 		if quic > 1 {
-			reporttest.Contains(t, unwrapped(r), "favors TCP over QUIC: median commit latency", "worse: 1.25 [")
+			reporttest.Contains(t, unwrapped(r), "Choose TCP over QUIC for median commit latency", "worse: 1.25 [")
 		}
 		reporttest.Accessible(t, reporttest.Read(t, r.Page))
 		if _, err := site.Publish(t.TempDir(), []string{dir}, site.Options{Thin: true}); err != nil || r.Stamp != "" {
