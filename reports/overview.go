@@ -4,9 +4,6 @@ import (
 	"fmt"
 	"net/url"
 	"path/filepath"
-	"slices"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/raftmark/raftmark/bench/result"
 	index "github.com/raftmark/raftmark/internal/analysis/overview"
@@ -21,36 +18,26 @@ func renderOverview(dir string, vectorsOnly bool) (Rendered, error) {
 	if err != nil {
 		return Rendered{}, fmt.Errorf("%w: %w", ErrResult, err)
 	}
-	parts := make([]overview.Part, len(x.Listed()))
-	var rendering errgroup.Group
-	for i, name := range x.Listed() {
-		rendering.Go(func() (err error) {
-			parts[i], err = renderPart(dir, x, name, vectorsOnly)
-			return err
-		})
-	}
-	if err := rendering.Wait(); err != nil {
-		return Rendered{}, err
+	var parts []overview.Part
+	unverified := false
+	for _, name := range x.Listed() {
+		p := overview.Part{Name: name, Missing: "The part did not run, or its directory `" + x.Parts[name] + "` is missing."}
+		if path := x.Find(dir, name); path != "" {
+			s, chapter, err := open(filepath.Join(dir, path))
+			if err != nil {
+				p.Missing = "The result cannot be read. `raftmark report " + x.Parts[name] + "` prints the reason."
+			} else {
+				p.Study, p.Chapter, p.Report = s, chapter, layout.New(s, chapter)
+				unverified = unverified || s.Summary.Unverified()
+				p.Href = (&url.URL{Path: filepath.Join("..", path, result.ReportDir, layout.PageFile)}).String()
+				if _, err := write(filepath.Join(dir, path), p.Report, vectorsOnly); err != nil {
+					return Rendered{}, err
+				}
+			}
+		}
+		parts = append(parts, p)
 	}
 	r, err := write(dir, overview.New(parts, x), vectorsOnly)
-	r.Unverified = slices.ContainsFunc(parts, func(p overview.Part) bool {
-		return p.Study != nil && p.Summary.Unverified()
-	})
+	r.Unverified = unverified
 	return r, err
-}
-
-func renderPart(dir string, x index.Index, name string, vectorsOnly bool) (p overview.Part, err error) {
-	p = overview.Part{Name: name, Missing: "The part did not run, or its directory `" + x.Parts[name] + "` is missing."}
-	path := x.Find(dir, name)
-	if path == "" {
-		return p, nil
-	}
-	if s, chapter, unreadable := open(filepath.Join(dir, path)); unreadable != nil {
-		p.Missing = "The result cannot be read. `raftmark report " + x.Parts[name] + "` prints the reason."
-	} else {
-		p.Study, p.Chapter, p.Report = s, chapter, layout.New(s, chapter)
-		p.Href = (&url.URL{Path: filepath.Join("..", path, result.ReportDir, layout.PageFile)}).String()
-		_, err = write(filepath.Join(dir, path), p.Report, vectorsOnly)
-	}
-	return p, err
 }
