@@ -42,7 +42,7 @@ Finished measurements are kept in the output directory, so the same command resu
 
   raftmark study --rtt 30ms --loss 0.5%   your network, in about ten minutes
   raftmark study --quick                  four networks; too few runs to decide most of them
-  raftmark study                          12 networks, three with limited bandwidth, in about 95 minutes
+  raftmark study                          12 networks, three with limited bandwidth, in over an hour and a half
 
 A larger --budget with the same directory adds rounds to the inconclusive networks.
 A study that release 0.1.0 or earlier began continues with its own networks and loads.
