@@ -75,6 +75,10 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 	if since != observe.Never {
 		recovered = o.Recovery(t.from, since, end)
 	}
+	held := t.held(recovered)
+	if recovered != observe.Never && recovered < out.To && out.To-out.From >= observe.RecoveryWindow {
+		recovered = o.Recovery(t.from, out.To, end) // the longest outage followed the failover
+	}
 	if first != observe.Never {
 		firstWrite = observe.FirstOf(o.Writes, first, end)
 	}
@@ -115,7 +119,7 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 		}
 		return row, odd
 	}
-	return row, append(anomaliesOf(t, out, e, row.Terms, first, recovered), t.held(recovered)...)
+	return row, append(anomaliesOf(t, out, e, row.Terms, first, recovered), held...)
 }
 
 // held returns a note if earlier operations delayed the recovery after the cluster had begun to serve new ones.

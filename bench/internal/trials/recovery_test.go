@@ -48,6 +48,10 @@ func TestOutageUnrelatedToFailoverIsReported(t *testing.T) {
 		t.Errorf("got an outage of %v ms and findings %+v, want 600.5 and a finding that does not invalidate the trial",
 			row.OutageMs, findings)
 	}
+	if row.RecoverUs != 2_600_000 || len(findings) != 1 {
+		t.Errorf("got recovery at %d µs and findings %q, want the end of that outage, and one finding", row.RecoverUs,
+			findings.text())
+	}
 }
 
 func TestDelayOfTheClientIsDistinguishedFromThatOfTheCluster(t *testing.T) {
