@@ -158,10 +158,8 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 		if p.outcome == result.OutcomeInvalid && invalid <= 1 && !late && !busy {
 			continue
 		}
-		far := p.outcome == result.OutcomeMissed && r.ofSLO(p.stats.ResponseUs.P50) > farP50 ||
-			p.outcome == result.OutcomeHeld && r.ofSLO(p.stats.ResponseUs.P99) < farP99
 		attempt, invalid = 0, 0
-		r.confirmed = r.rates.confirm(p.outcome, far)
+		r.confirmed = r.rates.confirm(p.outcome, r.longStep(p))
 		if late || busy {
 			halving := int(math.Ceil(float64(strideOf(o)) / math.Log2(o.Growth)))
 			r.rates.lower(p.number - halving)
@@ -169,6 +167,15 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 		r.confirmed = r.confirmed || late && r.rates.settle()
 	}
 	return true, nil
+}
+
+// longStep reports whether the next confirmation skips a rate of the grid. With a time limit, every miss does: short
+// steps would spend the time above the knee, and grow the state, so that the search ends far below it.
+func (r *search) longStep(p *heldPoint) bool {
+	if p.outcome == result.OutcomeMissed {
+		return r.Scenario.Saturation.TimeMax > 0 || r.ofSLO(p.stats.ResponseUs.P50) > farP50
+	}
+	return p.outcome == result.OutcomeHeld && r.ofSLO(p.stats.ResponseUs.P99) < farP99
 }
 
 // late reports whether saturation.time_max has passed.

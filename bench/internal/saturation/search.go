@@ -105,7 +105,7 @@ func (s *rateSearch) beginConfirmation() { s.high, s.bound = s.top+1, result.Bou
 // confirm records the outcome of a long attempt at the knee, and reports whether the knee is now confirmed.
 //
 // The knee moves up after a success and down after a failure, until both have occurred. It moves by one grid step, or
-// by two if the latency was far from the limit. After many failures the steps grow exponentially, which bounds the
+// by two if far is set; see search.longStep. After many failures the steps grow exponentially, which bounds the
 // number of attempts. A skipped range is then bisected.
 func (s *rateSearch) confirm(outcome string, far bool) bool {
 	const smallSteps = 6 // a miss ends early, but each success takes the full time

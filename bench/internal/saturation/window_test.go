@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
@@ -88,6 +89,19 @@ func TestLongAttemptsFindSustainableRate(t *testing.T) {
 			attempts > 15 || sustainableRate == 70_000 && rateOf(&o, knee) < 45_000 {
 			t.Errorf("sustainable rate %v/s: got knee index %d and upper index %d after %d attempts, "+
 				"want adjacent indexes that enclose the rate, within 15 attempts", sustainableRate, knee, s.high, attempts)
+		}
+	}
+}
+
+func TestSearchWithTimeLimitSkipsARateAfterANarrowMiss(t *testing.T) {
+	o := scenario.DefaultSaturation()
+	r := &search{Run: &run.Run{Scenario: scenario.Scenario{Saturation: &o}}}
+	p := &heldPoint{outcome: result.OutcomeMissed}
+	p.stats.ResponseUs.P50 = new(1.0)
+	for limit, want := range map[time.Duration]bool{0: false, time.Minute: true} {
+		o.TimeMax = scenario.Duration(limit)
+		if got := r.longStep(p); got != want {
+			t.Errorf("time_max %v: got a long step = %v, want %v", limit, got, want)
 		}
 	}
 }
