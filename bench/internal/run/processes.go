@@ -165,7 +165,11 @@ func (p *processes) Events() ([]observe.Event, error) {
 }
 
 func (p *processes) Usage(id uint64) usage.Node {
-	u := usage.Of([]int{p.node(id).Pid()}, p.node(id).DataDir())
+	return p.charged(usage.Of([]int{p.node(id).Pid()}, p.node(id).DataDir()))
+}
+
+// charged returns the part of a node's usage that the result reports.
+func (p *processes) charged(u usage.Node) usage.Node {
 	if p.namedProgram { // the page cache decides how much of an executable is resident, so even two copies differ
 		u.PeakMemoryBytes -= u.MappedBytes
 	}
