@@ -120,6 +120,23 @@ func TestSteadyPhaseValidityConditions(t *testing.T) {
 	}
 }
 
+// The overview's only run before its leader kills relies on this.
+func TestOneSlowSecondInSixIsNotDrift(t *testing.T) {
+	for from := 0 * ms; from <= 5000*ms; from += 200 * ms {
+		ops := OpsOf(benchtest.Ops(0, 6000*ms, func(e *loadgen.Entry) {
+			if e.Intended >= from && e.Intended < from+1000*ms {
+				e.Done += 50 * ms
+			}
+		}))
+		if got := DriftOf(ops, 0, 6000*ms); got != nil {
+			t.Errorf("slow second from %v: got %q, want no drift", from, benchtest.Text(got))
+		}
+		if from == 1000*ms && DriftOf(ops, 0, 2000*ms) == nil {
+			t.Error("got no drift in a phase whose second half is slow")
+		}
+	}
+}
+
 // A finding names the run that violates a validity condition, even if that run is pooled with many valid runs.
 func TestValidityConditionsApplyToEachRun(t *testing.T) {
 	leaveUnchanged := func(*loadgen.Entry) {}

@@ -35,7 +35,9 @@ func Shorten(s *bench.Scenario) {
 		s.Open = &bench.Open{Rates: []bench.Rate{1000}, Duration: bench.Duration(400 * time.Millisecond)}
 	case overview.Standard:
 		s.Description = "Outage of TCP and QUIC after a leader kill under a light load, with and without disconnect hints."
-		s.Runs, s.Warmup, s.Steady = 1, bench.Duration(500*time.Millisecond), bench.Duration(2*time.Second)
+		s.Runs, s.Warmup = 1, bench.Duration(500*time.Millisecond)
+		s.Steady = bench.Duration(6 * time.Second) // in a shorter phase, one slow second counts as drift
+
 		s.Faults = []bench.FaultPlan{{Kind: result.KindLeaderKill, Trials: 6}} // the minimum for an interval of the median
 		s.Trial.Settle, s.Trial.Watch = bench.Duration(300*time.Millisecond), bench.Duration(300*time.Millisecond)
 		s.Axes["disconnect_hints"] = []string{"false", "true"}
