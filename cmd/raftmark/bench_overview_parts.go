@@ -98,7 +98,7 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 			delete(named, name)
 		}
 		if named[name] == nil && why == "" {
-			named[name], err = o.part(cmd, plan, name, "")
+			named[name], err = o.builtInPart(cmd, plan, name)
 			if err != nil && name != overview.Batching && (name == overview.Latency || !errors.Is(err, errNoEffect)) {
 				return nil, index, err
 			} else if err != nil { // most settings of node processes do not exist in one process
@@ -121,6 +121,22 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 		sequence.CopyTransports(&to.Scenario, &from.Scenario)
 	}
 	return parts, index, nil
+}
+
+// builtInPart loads a built-in part. It omits the arms with disconnect hints if the user's settings exclude them.
+func (o *overviewCommand) builtInPart(cmd *cobra.Command, plan sequence.Plan, name string) (*overviewPart, error) {
+	p, refusal := o.part(cmd, plan, name, "")
+	if refusal == nil || name != overview.Standard {
+		return p, refusal
+	}
+	plan.NoHints = true
+	p, err := o.part(cmd, plan, name, "")
+	if err != nil {
+		return nil, err
+	}
+	p.flags.notes = append(p.flags.notes, name+": the arms with disconnect_hints are left out: "+
+		secrets(os.Args).Text(exit.OneLine(refusal).Error()))
+	return p, nil
 }
 
 // part loads one part from a file, or else from its built-in scenario. A single value of -L does not apply if the part

@@ -191,6 +191,18 @@ func TestOverviewSettingAppliesToPartsThatDoNotVaryIt(t *testing.T) {
 	}
 }
 
+func TestOverviewOmitsHintsThatASettingExcludes(t *testing.T) {
+	for setting, excludes := range map[string]bool{"node.reads=lease": true, "log=segments": false} {
+		parts, _ := overviewParts(t, "-L", setting)
+		p := parts[overview.Standard]
+		noted := strings.Contains(fmt.Sprint(p.flags.notes), "disconnect_hints")
+		if omitted := p.Axes["disconnect_hints"] == nil; omitted != excludes || noted != excludes ||
+			len(p.Axes["transport"]) != 2 {
+			t.Errorf("-L %s: got the axes %v and the notes %q", setting, p.Axes, p.flags.notes)
+		}
+	}
+}
+
 func TestCustomPartObeysFlagsAndCannotNameAProgram(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "mine.yaml")
 	write := func(text string) {

@@ -15,6 +15,7 @@ type Plan struct {
 	Compared string        // the axis with several values, or ""
 	Features []string      // for package applies
 	Budget   time.Duration // of all parts together; 0 for the default
+	NoHints  bool          // a setting excludes the arms with disconnect hints
 }
 
 // Foreign reports whether the system is not raftmark's own cluster.
@@ -38,6 +39,10 @@ const (
 func (p Plan) Adapt(s *bench.Scenario) {
 	if (p.Compared != "" || p.Foreign()) && s.Name != overview.Batching {
 		s.Transport, s.Axes, s.Description = "tcp", nil, ""
+	}
+	if p.NoHints {
+		delete(s.Axes, "disconnect_hints")
+		s.Description = ""
 	}
 	if p.budgeted(s.Name) {
 		s.Runs = 1
