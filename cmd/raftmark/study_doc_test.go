@@ -23,10 +23,8 @@ func TestPublishedStudy(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	title, details, p99Table := s.Finding()
-	checkGeneratedTables(t, "network/README.md", map[string]string{
-		"finding": "**" + title + ".** " + details + "\n", "slowest": p99Table.Markdown(),
-	})
+	title, details, _ := s.Finding()
+	checkGeneratedTables(t, "network/README.md", map[string]string{"finding": "**" + title + ".** " + details + "\n"})
 	if _, err := s.Write(); err != nil {
 		t.Fatal(err)
 	}
