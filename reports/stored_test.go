@@ -109,7 +109,8 @@ func (o outputs) addResult(t *testing.T, dir string, current bool) {
 		t.Fatal(err)
 	}
 	exports := o.addExports(t, r)
-	if name := r.Manifest.Name; current && slices.Contains(contract.Published(), name) {
+	own := len(r.Manifest.Systems) == 0 // with --system, the arms are the systems
+	if name := r.Manifest.Name; current && own && slices.Contains(contract.Published(), name) {
 		contract.Check(t, "published "+name, contract.Exports(t, exports), contract.Charts(t, filepath.Dir(rendered.Page)))
 	}
 	if strings.HasSuffix(t.Name(), completeResult) {
