@@ -195,10 +195,10 @@ func TestMetricsPage(t *testing.T) {
 			}
 			labels := ""
 			for _, l := range f.GetMetric()[0].GetLabel() {
-				labels += "`" + l.GetName() + "` "
+				labels += "{" + l.GetName() + "}"
 			}
-			rows[f.GetName()] = fmt.Sprintf("| `%s` | %s | %s| %s |\n",
-				f.GetName(), strings.ToLower(f.GetType().String()), labels, f.GetHelp())
+			rows[f.GetName()] = fmt.Sprintf("| `%s%s` | %s | %s |\n",
+				f.GetName(), labels, strings.ToLower(f.GetType().String()), f.GetHelp())
 		}
 	}
 	for line := range strings.Lines(strings.TrimSpace(metricHelp)) {
@@ -206,7 +206,7 @@ func TestMetricsPage(t *testing.T) {
 			t.Errorf("metricHelp describes %s, which is not exported", name)
 		}
 	}
-	page := "\n| Metric | Type | Labels | Meaning |\n| --- | --- | --- | --- |\n"
+	page := "\n| Metric | Type | Meaning |\n| --- | --- | --- |\n"
 	for _, name := range slices.Sorted(maps.Keys(rows)) {
 		page += rows[name]
 	}

@@ -40,4 +40,17 @@
 //  1. A value that is not known is absent, never zero or estimated.
 //  2. A lost or dropped message fails the measurement.
 //  3. No endpoint outlives Close or the process that started it.
+//
+// # The scenario transport
+//
+// Each point runs for 250 ms per transport, in rotating order, in each of six runs with fresh processes. Medians have
+// 95% confidence intervals from order statistics, and ratios are computed within a run. Latencies cover every message
+// sent in the window, even if it completes later.
+//
+// Heartbeats run on an idle connection, next to a saturated append lane, next to 64 MiB snapshots, and inside the
+// saturated lane, as without lanes.
+//
+// A row (one point of one run) is excluded if other processes used more than 20% of the CPUs. The result is invalid if
+// exclusions exceed a tenth of a transport's rows or a third of a point's runs, if a message was lost or dropped, or if
+// a point has fewer than six round trips.
 package exchange

@@ -50,4 +50,16 @@
 // result may omit files and compress others; see [ReadFile].
 //
 // The benchmark decides whether a measurement is valid, and records the reasons as a list of [Finding].
+//
+// # Corrections of earlier results
+//
+// If a result with reads and writes has no read_response_us, raftmark derives the split from intervals.hlog when it
+// opens the result. This covers the steady phases and the fractions of the knee, each without up to 250 ms at either
+// end.
+//
+// If trials.csv has no read_outage_ms, a successful read may have ended its outages. raftmark corrects such an outage
+// when it opens the result, if that adds more than 10 ms and the arm has a stored successful read. The files do not
+// change. For a fault without commit_us, it takes the longest gap between acknowledged writes in ops.csv.gz (warning
+// outage-corrected). Otherwise it takes first_write_us − last_ack_us (outage-corrected-bound), or ends the outage at
+// end_us if no write did. These last two are lower bounds, which pass no upper limit.
 package result

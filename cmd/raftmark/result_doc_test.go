@@ -129,7 +129,7 @@ var tabulatedStructs = regexp.MustCompile(
 	`^(Summary|Arm|Finding|Quantiles|Median|Steady|ClosedPoint|Saturation|FaultSummary|Safety|Manifest)$`)
 
 // keysOnlyStructs matches the records for which the page lists the columns without descriptions.
-var keysOnlyStructs = regexp.MustCompile(`^(Exchange|Election)`)
+var keysOnlyStructs = regexp.MustCompile(`^(Exchange|Election|Stage|Follower|LogChain|SaturationRow)`)
 
 // obviousKeys matches the keys that need no description, because their names, the conventions or findings.md explain
 // them.

@@ -66,6 +66,7 @@ func checkGeneratedTables(t *testing.T, name string, tables map[string]string) {
 	}
 }
 
+// scenarioTable describes the main scenarios, and links the files of the others.
 func scenarioTable(t *testing.T) string {
 	t.Helper()
 	scenarios, err := bench.Builtin()
@@ -74,10 +75,17 @@ func scenarioTable(t *testing.T) string {
 	}
 	var b strings.Builder
 	b.WriteString("| scenario | duration | description |\n| --- | --- | --- |\n")
+	var others []string
 	for _, s := range scenarios {
-		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", s.Name, about(s.Planned()), s.Description)
+		link := fmt.Sprintf("[`%s`](../../bench/scenarios/%[1]s.yaml)", s.Name)
+		if slices.ContainsFunc(questions(), func(q question) bool { return slices.Contains(q.scenarios, s.Name) }) {
+			fmt.Fprintf(&b, "| %s | %s | %s |\n", link, about(s.Planned()), s.Description)
+		} else {
+			others = append(others, link)
+		}
 	}
-	fmt.Fprintf(&b, "| `%s` | simulated | %s |\n", bench.ElectionsName, bench.ElectionsDescription)
+	fmt.Fprintf(&b, "\n`raftmark list scenarios` also describes %s and [`%s`](../explanation/elections.md).\n",
+		strings.Join(others, ", "), bench.ElectionsName)
 	return b.String()
 }
 

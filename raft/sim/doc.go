@@ -62,4 +62,12 @@
 // The simulator imitates package replica but does not run it, and uses neither sockets nor Pebble. It does not corrupt
 // stored bytes, and servers are not Byzantine. A run's hash depends on the CPU architecture, because times are drawn in
 // floating point.
+//
+// # Faults
+//
+//   - Network: loss, duplication, delay, reordering, replay, connection resets, one-way cuts, partitions and flapping
+//     links.
+//   - Servers: single and full-cluster crashes, and pauses of up to a minute.
+//   - Disks: torn writes, stalls, failed fsyncs, a lost log suffix, and permanent loss.
+//   - Clocks: half to twice the real speed, or the maximum drift that leases allow.
 package sim

@@ -38,4 +38,11 @@
 //
 //  1. Call Ledger.Begin before an operation can take effect, and Ledger.Done only after it is acknowledged.
 //  2. Count cases and outcomes. A sweep that counts none fails.
+//
+// # The sweeps of a node
+//
+//   - A crash around every fsync, which keeps 0, 10, 50 and 100% of the unsynced data.
+//   - A failure of the k-th operation, for every k, with EIO, ENOSPC or a short write.
+//   - One bit flip per 64 bytes of every file, zeroed blocks, and truncated, deleted or swapped files. Each must be
+//     refused, recovered from peers, or harmless.
 package sweep

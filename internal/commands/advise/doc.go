@@ -18,4 +18,14 @@
 //  1. All candidate timeouts are tested against the same random events, and the same options give the same answer.
 //  2. The rate of spurious elections and its bounds never rise with the timeout.
 //  3. The recommendation uses the upper bound of the rate.
+//
+// # Assumptions
+//
+// The incidents are a pause of the leader of three nodes, and overlapping losses on both of its links.
+//
+//   - Losses are independent. A retransmission takes two round trips plus 200 ms, or plus 25 ms if --lab selects QUIC.
+//     It doubles each time the packet is lost again.
+//   - A pause that coincides with a loss or with another pause is not simulated.
+//   - Each incident draws new election timeouts. This overestimates the rate somewhat, because a running follower keeps
+//     a long timeout for longer than a short one.
 package advise

@@ -14,4 +14,12 @@
 //
 // The probe does not determine the order of the waits. docs/how-to/probe.md describes the method and its
 // limitations.
+//
+// # Sampling
+//
+// Each round sends single requests with delays of 0, 20 and 70 ms, in random order so that host drift affects all
+// alike. The slope comes from the two delayed requests, because parallel work hides the first part of a delay. The
+// count is the median slope, with a distribution-free 95% confidence interval. A round with a failed request or a
+// leader change is discarded. A whole number is stated only if the whole interval rounds to it, and the two delays
+// agree. A timer on the path can make them disagree.
 package probe

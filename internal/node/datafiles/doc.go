@@ -26,4 +26,10 @@
 //
 // Check verifies no checksums. It misses a file that is replaced by a stale copy and closed between two checks, and a
 // truncation that removes only bytes written since the previous check.
+//
+// # Coverage
+//
+// Markers and other files that would be empty hold one byte, so that find -empty -delete spares them. Each check covers
+// the new and open files, and 256 of the others in turn. With thousands of tables, the loss of one is therefore found
+// after some seconds.
 package datafiles

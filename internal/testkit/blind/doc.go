@@ -19,4 +19,14 @@
 //
 // Recording needs an idle Linux host, FUSE, network namespaces and permission to create cgroups. All traffic stays in a
 // new network namespace.
+//
+// # Targets
+//
+// For raftmark, at least 90 of 100 runs must be right, and at most 3 wrong; 12 controls are counted separately. For
+// each version of etcd, at least 85% must be right and at most 1 wrong, each within 30 s. No plant may get "nothing is
+// wrong", and only the load may change the revision.
+//
+// An advised setting is tested in the first run of each bench- kind. It counts as helpful if it lowers the clients'
+// latency by 25% with the plant still in place. Advice that only changes a planted setting does not count, and advice
+// without a setting is not tested.
 package main
