@@ -274,7 +274,7 @@ import (
 //   - Saturation.Confirm Duration (saturation.confirm): Time for which the knee must be sustained after the search.
 //     With 0s, the knee is only a burst. Default: 0s.
 //   - Saturation.TimeMax Duration (saturation.time_max): Time after which a search with confirm halves the rate at each
-//     miss, and ends at the first rate that lasts. 0s is unlimited. Default: 0s.
+//     miss, and ends at the first rate that lasts. Before that, each miss skips one rate. 0s is unlimited. Default: 0s.
 //   - Saturation.Shares []float64 (saturation.shares): Fractions of the run's knee at which latency is measured after
 //     the search. Default: [0.3, 0.6, 0.8].
 //   - Saturation.ShareHold Duration (saturation.share_hold): Measured time at each of saturation.shares. Default: 4s.

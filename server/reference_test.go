@@ -195,7 +195,7 @@ func TestMetricsPage(t *testing.T) {
 			}
 			labels := ""
 			for _, l := range f.GetMetric()[0].GetLabel() {
-				labels += "{" + l.GetName() + "}"
+				labels = strings.Replace(labels+"{"+l.GetName()+"}", "}{", ",", 1)
 			}
 			rows[f.GetName()] = fmt.Sprintf("| `%s%s` | %s | %s |\n",
 				f.GetName(), labels, strings.ToLower(f.GetType().String()), f.GetHelp())

@@ -24,7 +24,7 @@ func (t *Transport) remedy(peer net.Addr) string {
 			return bbr
 		}
 	}
-	return bbr + " or, if the link can carry twice the load, set quic_fec: true on both nodes"
+	return bbr + " or, with bandwidth for at least twice the load, set quic_fec: true on both nodes"
 }
 
 // sample returns the state of the connection. A write to a stream returns when its last packet is about to be sent, so

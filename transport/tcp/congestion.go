@@ -12,7 +12,7 @@ import (
 func (t *Transport) watchCongestion(o *outgoing, peer raft.NodeID) {
 	remedy := "set congestion: bbr"
 	if strings.HasPrefix(congestionOf(o.raw.raw), "bbr") {
-		remedy = "if the link can carry twice the load, use transport: quic with quic_fec: true"
+		remedy = "with bandwidth for at least twice the load, use transport: quic with quic_fec: true"
 	}
 	t.congestion.Watch(congestion.Connection{
 		Node: t.options.Self, Peer: peer, Done: o.done, Logger: t.options.Logger, Remedy: remedy,

@@ -75,7 +75,7 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 	if since != observe.Never {
 		recovered = o.Recovery(t.from, since, end)
 	}
-	held := t.held(recovered)
+	held := t.held(recovered) // about the failover: the client did not cause a later outage
 	if recovered != observe.Never && recovered < out.To && out.To-out.From >= observe.RecoveryWindow {
 		recovered = o.Recovery(t.from, out.To, end) // the longest outage followed the failover
 	}

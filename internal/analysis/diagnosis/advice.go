@@ -117,7 +117,7 @@ func (c *Cause) advise(s Settings) {
 		Bandwidth: "The leader sends each write once per follower. Compress or shrink the values, limit the write rate, or " +
 			"add capacity; tc -s qdisc shows a traffic shaper. A larger window would only lengthen the queue.",
 		CongestionWindow: "CUBIC and NewReno shrink the congestion window at each loss. Set congestion: bbr with the " +
-			"transport tcp or tls or, if the link can carry twice the load, quic_fec: true with quic. By itself, more " +
+			"transport tcp or tls or, with bandwidth for at least twice the load, quic_fec: true with quic. By itself, more " +
 			"bandwidth or a larger in-flight window would not help.",
 		LargeValues: "Every later write waits behind a large one. Store large values elsewhere and write a reference, or " +
 			"split them. client.value_bytes_max rejects them, which also identifies the client.",
@@ -128,7 +128,8 @@ func (c *Cause) advise(s Settings) {
 		LinkDelay: "Put the leader near a majority (raftmark ctl members priority). If one direction is slower, check its " +
 			"route and queues. Pipelined writes share a round trip, and reads: lease saves it for reads.",
 		LinkLoss: "Find the lossy or congested link. Until it is fixed, a lower TCP retransmission timeout or the quic " +
-			"transport shortens each stall, and quic_fec: true avoids most stalls if the link can carry twice the load.",
+			"transport shortens each stall, and quic_fec: true avoids most stalls " +
+			"with bandwidth for at least twice the load.",
 		Window:   "The window must hold the write rate times the commit latency. A larger one takes more memory.",
 		Batching: "A follower receives at most one window of messages per round trip, so their size limits the rate.",
 		CPU: "Find the busy processes with pidstat -u. Move them off the host, or reserve CPUs for the nodes. " +
