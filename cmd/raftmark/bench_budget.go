@@ -81,7 +81,7 @@ func (f *benchFlags) continuation(s bench.Scenario, o bench.Outcome) []string {
 		if budget = cmp.Or(f.budget, budget); !o.Interrupted {
 			budget *= 2
 		}
-		command := []string{args[0], "bench", "--resume", o.Dir, "--budget", max(time.Minute, budget).String()}
+		command := []string{args[0], "bench", "--resume", o.Dir, "--budget", max(budgetToDecide(s), budget).String()}
 		return secrets(os.Args, f.system.names...).Args(append(command, f.place()...))
 	}
 	if f.resume != "" {
@@ -90,6 +90,14 @@ func (f *benchFlags) continuation(s bench.Scenario, o bench.Outcome) []string {
 		}
 	}
 	return append(withoutFlags(args, "--budget", "--output", "-o"), "--budget", max(budgetAdvised, 3*budget).String())
+}
+
+// budgetToDecide returns the time for the five rounds that a decision needs, in whole minutes and at most an hour. With
+// less than two rounds, one disturbance would spend the budget without a result.
+func budgetToDecide(s bench.Scenario) time.Duration {
+	s.Budget = 0
+	s.Runs = 1
+	return min(time.Hour, (5*s.Planned()).Truncate(time.Minute)+time.Minute)
 }
 
 // place returns the arguments for the [applies.PlaceFlags] that are in effect.

@@ -64,6 +64,21 @@ func TestBudgetTooShortForOneRunPerArmPrintsNote(t *testing.T) {
 	}
 }
 
+func TestAdviceToResumeAllowsFiveRounds(t *testing.T) {
+	s, err := bench.ParseScenario("s.yaml", []byte("name: s\nsteady: 1m\nbudget: 1s\naxes: {transport: [tcp, quic]}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := bench.Outcome{Dir: t.TempDir()}
+	if err := os.WriteFile(filepath.Join(o.Dir, result.CheckpointFile), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	advice := new(benchFlags).continuation(s, o)
+	if got, _ := time.ParseDuration(advice[len(advice)-1]); got < 10*time.Minute || got > 15*time.Minute {
+		t.Errorf("got %q, want a budget for five rounds of two minutes", advice)
+	}
+}
+
 func TestAdviceResumesOnlyAResultWithACheckpoint(t *testing.T) {
 	s, o := bench.Scenario{Budget: bench.Duration(5 * time.Minute)}, bench.Outcome{Dir: t.TempDir()}
 	advice := func() string { return strings.Join(new(benchFlags).continuation(s, o), " ") }
