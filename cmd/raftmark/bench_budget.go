@@ -89,7 +89,8 @@ func (f *benchFlags) continuation(s bench.Scenario, o bench.Outcome) []string {
 			args = r.Manifest.Command
 		}
 	}
-	return append(withoutFlags(args, "--budget", "--output", "-o"), "--budget", max(budgetAdvised, 3*budget).String())
+	budget = max(budgetAdvised, budgetToDecide(s), 3*budget)
+	return append(withoutFlags(args, "--budget", "--output", "-o"), "--budget", budget.String())
 }
 
 // budgetToDecide returns the time for the five rounds that a decision needs, in whole minutes and at most an hour. With

@@ -77,6 +77,10 @@ func TestAdviceToResumeAllowsFiveRounds(t *testing.T) {
 	if got, _ := time.ParseDuration(advice[len(advice)-1]); got < 10*time.Minute || got > 15*time.Minute {
 		t.Errorf("got %q, want a budget for five rounds of two minutes", advice)
 	}
+	restart := new(benchFlags).continuation(s, bench.Outcome{Dir: t.TempDir()})
+	if got, want := restart[len(restart)-1], advice[len(advice)-1]; got != want {
+		t.Errorf("without a checkpoint: got the budget %s, want %s", got, want)
+	}
 }
 
 func TestAdviceResumesOnlyAResultWithACheckpoint(t *testing.T) {
