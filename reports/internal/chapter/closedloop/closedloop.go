@@ -232,7 +232,7 @@ func (l *loops) title(at point) string {
 		notes[0] = "closed loop, " + notes[0]
 	}
 	if len(ratios) > 1 && l.comparesSystems() {
-		notes = append(notes, fmt.Sprintf("medians %.2f to %.2f times the best other system over all %d loads",
+		notes = append(notes, fmt.Sprintf("medians %.2f to %.2f times the best other system across %d loads",
 			slices.Min(ratios), slices.Max(ratios), len(ratios)))
 	}
 	if skewed := l.skewed(); len(skewed) > 0 {

@@ -118,8 +118,8 @@ func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
 				}
 			}
 		}
-		if !strings.Contains(d.Title, "times the best other system over all 10 loads") {
-			t.Errorf("%+v: the title %q lacks the range of ratios over all 10 loads", test.options, d.Title)
+		if !strings.Contains(d.Title, "times the best other system across 10 loads") {
+			t.Errorf("%+v: the title %q lacks the range of ratios across 10 loads", test.options, d.Title)
 		}
 	}
 }

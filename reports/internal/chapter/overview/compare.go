@@ -104,7 +104,7 @@ func (p Part) sameTimeouts(a, b *model.Arm) bool {
 	return p.system(a).Name == p.system(b).Name || p.timeoutOf(a) != "" && p.timeoutOf(a) == p.timeoutOf(b)
 }
 
-// terms returns the qualification with which the title of a comparison of systems begins.
+// terms returns the qualification that follows the baseline in the title of a comparison of systems.
 func (p Part) terms() string {
 	var promises, drivers []string
 	for _, s := range p.Manifest.Systems {
@@ -120,7 +120,7 @@ func (p Part) terms() string {
 	if len(differing) == 0 {
 		return ""
 	}
-	return "with different " + format.Listed(differing) + ", and "
+	return " (the " + format.Listed(differing) + " differ)"
 }
 
 // system returns the record of an arm's system file. It is zero for raftmark's own nodes.
@@ -198,7 +198,7 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 	if t := measured.guarantees(); t != nil {
 		summary.First = append(summary.First, page.Table{Table: t})
 	}
-	title = measured.terms() + "compared with " + base + ", " + strings.Join(phrases, "; ")
+	title = "compared with " + base + measured.terms() + ", " + strings.Join(phrases, "; ")
 	if len(missing) > 0 {
 		title += "; " + format.Listed(missing) + " could not be compared"
 	}
