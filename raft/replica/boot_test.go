@@ -99,9 +99,7 @@ func TestStartWithCorruptReceivedSnapshot(t *testing.T) {
 				id, _ := c.follower()
 				crashedLog := c.crash(id)
 				_, leader := c.leader()
-				for range 500 {
-					c.mustPropose(leader, "x")
-				}
+				c.growLog(leader, 500)
 				crashedLog = c.failInstall(id, crashedLog, &injectedFailure{step: step})
 				c.corruptReceivedSnapshot(id)
 				n, err := c.boot(id, crashedLog, c.options)

@@ -2,7 +2,6 @@ package replica_test
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"testing"
 	"time"
@@ -79,9 +78,7 @@ func TestHungSnapshotInstallIsReportedAsDiskStall(t *testing.T) {
 		id, _ := c.follower()
 		crashedLog := c.crash(id)
 		_, leader := c.leader()
-		for i := range 500 {
-			c.mustPropose(leader, fmt.Sprintf("%04d", i))
-		}
+		c.growLog(leader, 500)
 		resume := make(chan struct{})
 		release := sync.OnceFunc(func() { close(resume) })
 		defer release()

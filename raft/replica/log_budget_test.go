@@ -3,7 +3,6 @@ package replica_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -110,9 +109,7 @@ func TestLogSizeLimitIsEnforcedDuringSnapshotTransfer(t *testing.T) {
 func TestLogSizeIsKnownAfterRestart(t *testing.T) {
 	withClusterOptions(t, 3, logmem.Options{}, frequentCompactionOptions(), func(c *cluster) {
 		_, leader := c.leader()
-		for i := range 350 {
-			c.mustPropose(leader, fmt.Sprintf("%04d", i))
-		}
+		c.growLog(leader, 350)
 		c.awaitApplied(350)
 		waitForHeartbeats()
 		checkLogBytes := func(stage string, r *node) {
@@ -129,9 +126,7 @@ func TestLogSizeIsKnownAfterRestart(t *testing.T) {
 		checkLogBytes("after a restart", restarted)
 		log := c.crash(id)
 		_, leader = c.leader()
-		for i := range 500 {
-			c.mustPropose(leader, fmt.Sprintf("%04d", i))
-		}
+		c.growLog(leader, 500)
 		waitForHeartbeats()
 		caughtUpNode := c.start(id, log)
 		c.awaitApplied(850)

@@ -23,6 +23,16 @@ func frequentCompactionOptions() replica.Options {
 	}
 }
 
+// growLog commits n commands of 4 bytes, and lets each compaction finish before the next command. Without a sync delay,
+// commits take no virtual time, so all of them could otherwise overtake the first compaction.
+func (c *cluster) growLog(leader *node, n int) {
+	c.t.Helper()
+	for i := range n {
+		c.mustPropose(leader, fmt.Sprintf("%04d", i))
+		synctest.Wait()
+	}
+}
+
 // A former leader that restarts soon after a crash must catch up from the new leader's log, without a snapshot. The new
 // leader must retain the entries even though it compacts frequently and has not yet heard from the former leader.
 func TestCompactionRetainsEntriesForPreviousLeader(t *testing.T) {
@@ -271,9 +281,7 @@ func TestFailedSnapshotCreationBacksOff(t *testing.T) {
 		})
 		id, _ := c.follower()
 		crashedLog := c.crash(id)
-		for range 500 {
-			c.mustPropose(leader, "x")
-		}
+		c.growLog(leader, 500)
 		c.start(id, crashedLog)
 		time.Sleep(10 * time.Second)
 		if failedAttempts := leader.Metrics().SnapshotsAborted; failedAttempts < 4 || failedAttempts > 10 {
@@ -291,9 +299,7 @@ func TestCrashAtEachStepOfAnInstall(t *testing.T) {
 				id, _ := c.follower()
 				crashedLog := c.crash(id)
 				_, leader := c.leader()
-				for i := range 500 {
-					c.mustPropose(leader, fmt.Sprintf("%04d", i))
-				}
+				c.growLog(leader, 500)
 				failure := &injectedFailure{step: step, chunksBeforeFailure: 5}
 				crashedLog = c.failInstall(id, crashedLog, failure)
 				restarted := c.start(id, crashedLog)
@@ -331,6 +337,7 @@ func (c *cluster) failInstall(id raft.NodeID, log *logmem.Log, failure *injected
 	case "before discard", "never":
 		c.await("the snapshot is installed", func() bool { return n.Metrics().SnapshotsInstalled > 0 })
 	default:
+		c.await("the node stops", func() bool { return n.Err() != nil })
 		<-n.Done()
 		if !errors.Is(n.Err(), errPower) {
 			c.t.Fatalf("the node stopped with %v, want the injected power loss", n.Err())

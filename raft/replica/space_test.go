@@ -272,9 +272,7 @@ func TestServerWithFullDiskCreatesNoSnapshot(t *testing.T) {
 		if err := leader.ChangeConfig(context.Background(), []raft.Change{{Kind: raft.AddLearner, ID: 3}}); err != nil {
 			t.Fatal(err)
 		}
-		for i := range 300 {
-			c.mustPropose(leader, fmt.Sprint(i))
-		}
+		c.growLog(leader, 300)
 		for _, n := range c.nodes {
 			n.SetDisk(lowDisk())
 		}
@@ -299,9 +297,7 @@ func TestServerWithFullDiskAcceptsNoSnapshot(t *testing.T) {
 		id, _ := c.follower()
 		crashedLog := c.crash(id)
 		_, leader := c.leader()
-		for i := range 300 {
-			c.mustPropose(leader, fmt.Sprint(i))
-		}
+		c.growLog(leader, 300)
 		restarted := c.start(id, crashedLog)
 		restarted.SetDisk(lowDisk())
 		time.Sleep(3 * time.Second)
