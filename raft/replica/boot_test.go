@@ -65,10 +65,7 @@ func TestStartInstallsReceivedSnapshotWithHigherTerm(t *testing.T) {
 func TestStartRefusesStateMachineBehindCompactedLog(t *testing.T) {
 	withClusterOptions(t, 1, logmem.Options{}, frequentCompactionOptions(), func(c *cluster) {
 		_, leader := c.leader()
-		for range 300 {
-			c.mustPropose(leader, "x")
-		}
-		c.await("the log is compacted", func() bool { return leader.Status().FirstIndex > 0 })
+		c.growLog(leader, 300)
 		crashedLog := c.crash(1)
 		delete(c.disks, 1) // replace the state machine with an empty one
 		_, err := c.boot(1, crashedLog, c.options)

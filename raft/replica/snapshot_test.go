@@ -46,9 +46,7 @@ func TestCompactionRetainsEntriesForPreviousLeader(t *testing.T) {
 		}
 		log := c.crash(id)
 		_, newLeader := c.leader()
-		for range 50 {
-			c.mustPropose(newLeader, "x")
-		}
+		c.growLog(newLeader, 50)
 		restarted := c.start(id, log)
 		c.awaitApplied(250)
 		if n := restarted.Metrics().SnapshotsInstalled; n != 0 {
@@ -337,8 +335,11 @@ func (c *cluster) failInstall(id raft.NodeID, log *logmem.Log, failure *injected
 	case "before discard", "never":
 		c.await("the snapshot is installed", func() bool { return n.Metrics().SnapshotsInstalled > 0 })
 	default:
-		c.await("the node stops", func() bool { return n.Err() != nil })
-		<-n.Done()
+		select {
+		case <-n.Done():
+		case <-time.After(time.Minute):
+			c.t.Fatalf("the node did not stop; status: %+v", n.Status())
+		}
 		if !errors.Is(n.Err(), errPower) {
 			c.t.Fatalf("the node stopped with %v, want the injected power loss", n.Err())
 		}
