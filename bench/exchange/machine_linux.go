@@ -28,7 +28,7 @@ func readMachine(own ...int) counters {
 		}
 	}
 	if !cpu.Partial { // the time of a process includes CPUs that the measurement cannot use
-		m.others = timeOfOthers(proc, own)
+		m.others = timeOfOthers(procfs.DefaultMountPoint, own)
 	}
 	return m
 }
@@ -37,9 +37,10 @@ func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Se
 
 // timeOfOthers sums the CPU time of all processes except the given PIDs, including their reaped children. It excludes
 // the ksoftirqd threads, which handle network interrupts.
-func timeOfOthers(proc procfs.FS, own []int) (used time.Duration) {
-	for _, p := range hostwatch.Processes(proc, func(pid int) bool { return slices.Contains(own, pid) }) {
-		if !strings.HasPrefix(p.Comm, "ksoftirqd/") {
+func timeOfOthers(proc string, own []int) (used time.Duration) {
+	isOwn := func(pid int) bool { return slices.Contains(own, pid) }
+	for _, p := range hostwatch.Processes(proc, isOwn) {
+		if !strings.HasPrefix(p.Name, "ksoftirqd/") {
 			used += p.Used()
 		}
 	}

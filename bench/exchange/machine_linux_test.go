@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/prometheus/procfs"
 )
 
 // timeOfOthers sums the CPU time of all processes and their reaped children. It excludes the given PIDs and ksoftirqd.
@@ -27,16 +25,12 @@ func TestCPUTimeOfOtherProcessesExcludesGivenPIDs(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	proc, err := procfs.NewFS(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
 	const cpuTimePerProcess = 260 * time.Millisecond
 	for _, c := range []struct {
 		excludedPIDs []int
 		want         time.Duration
 	}{{nil, 2 * cpuTimePerProcess}, {[]int{8}, cpuTimePerProcess}, {[]int{7, 8}, 0}} {
-		if got := timeOfOthers(proc, c.excludedPIDs); got != c.want {
+		if got := timeOfOthers(dir, c.excludedPIDs); got != c.want {
 			t.Errorf("excluding PIDs %v: got CPU time %v, want %v", c.excludedPIDs, got, c.want)
 		}
 	}

@@ -1,13 +1,6 @@
 package hostwatch
 
-import (
-	"time"
-
-	"github.com/prometheus/procfs"
-)
-
-// tick is the unit of CPU times in /proc (USER_HZ), which is the same on all architectures that Go supports.
-const tick = 10 * time.Millisecond
+import "github.com/prometheus/procfs"
 
 // CPUTimes holds CPU times since boot, in seconds, summed over CPUs.
 type CPUTimes struct {
@@ -36,27 +29,4 @@ func ReadCPU(proc procfs.FS, allowed []int) (t CPUTimes) {
 		t.Total += busy + c.Idle + c.Iowait + c.IRQ + c.SoftIRQ + c.Steal
 	}
 	return t
-}
-
-// Process is the status of a process.
-type Process struct{ procfs.ProcStat }
-
-// Used returns the CPU time of the process and of its reaped children.
-func (p Process) Used() time.Duration {
-	return time.Duration(int(p.UTime+p.STime)+p.CUTime+p.CSTime) * tick
-}
-
-// Processes returns the status of all visible processes by PID, except those for which skip returns true.
-func Processes(proc procfs.FS, skip func(pid int) bool) map[int]Process {
-	listed, _ := proc.AllProcs() // empty if /proc cannot be listed
-	all := map[int]Process{}
-	for _, p := range listed {
-		if skip(p.PID) {
-			continue
-		}
-		if stat, err := p.Stat(); err == nil { // an error means that the process has exited
-			all[p.PID] = Process{stat}
-		}
-	}
-	return all
 }

@@ -1,6 +1,9 @@
 package hostwatch
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // diskRateMin is a transfer rate, in bytes per second, that any working disk reaches. A wait that is no longer than the
 // data would take at this rate may be caused by the load, and is not a stall.
@@ -44,7 +47,7 @@ func (d *diskStalls) add(r diskReading) (stall Span, ok bool) {
 	}
 	if d.wait.To, d.completed = r.at, r.completed; d.series.From == 0 {
 		for len(d.recent) > 1 && d.recent[1].at <= r.at-longPause {
-			d.recent = d.recent[1:]
+			d.recent = slices.Delete(d.recent, 0, 1) // keeps the capacity
 		}
 		if d.recent = append(d.recent, r); r.inFlight > 0 {
 			d.series, d.wait.From = Span{r.at, r.at}, r.at

@@ -58,9 +58,9 @@ func TestMeterReportsSIGSTOPAsHostPause(t *testing.T) {
 // The CPU usage of a process counts as interference unless the process is a descendant of the benchmark.
 func TestCPUUsageOfOtherProcessesExcludesDescendants(t *testing.T) {
 	busyProcess := exec.CommandContext(t.Context(), "sh", "-c", "while :; do :; done")
-	proc, err := procfs.NewDefaultFS()
-	if err != nil || busyProcess.Start() != nil {
-		t.Fatal("cannot read /proc or start a shell")
+	const proc = procfs.DefaultMountPoint
+	if err := busyProcess.Start(); err != nil {
+		t.Fatal(err)
 	}
 	defer func() { _, _ = busyProcess.Process.Kill(), busyProcess.Wait() }()
 	parentUsage, unrelatedUsage := usage{proc: proc, root: os.Getpid()}, usage{proc: proc, root: -1}
@@ -80,7 +80,7 @@ func TestCPUUsageOfOtherProcessesExcludesDescendants(t *testing.T) {
 
 // Process "far" saturates CPU 0, and process "near" uses a tenth of CPU 2.
 func TestOnlyAllowedCPUsAreJudged(t *testing.T) {
-	after := func(seconds int) procfs.FS {
+	after := func(seconds int) string {
 		process := func(name string, ticks, cpu int) string {
 			return fmt.Sprintf("1 (%s) R 0 %s%d %s%d%s\n", name, strings.Repeat("0 ", 9), seconds*ticks,
 				strings.Repeat("0 ", 24), cpu, strings.Repeat(" 0", 13))
@@ -88,15 +88,11 @@ func TestOnlyAllowedCPUsAreJudged(t *testing.T) {
 		times := func(name string, busy, idle int) string {
 			return fmt.Sprintf("%s %d 0 0 %d 0 0 0 0 0 0\n", name, seconds*busy, seconds*idle)
 		}
-		proc, err := procfs.NewFS(filepath.Join(fakeroot.Files{
+		return filepath.Join(fakeroot.Files{
 			"proc/7/stat": process("far", 100, 0), "proc/8/stat": process("near", 10, 2),
 			"proc/stat": times("cpu", 110, 290) + times("cpu0", 100, 0) + times("cpu1", 0, 100) + times("cpu2", 10, 90) +
 				times("cpu3", 0, 100),
-		}.Root(t), "proc"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return proc
+		}.Root(t), "proc")
 	}
 	for _, c := range []struct {
 		cpus  []int
