@@ -98,7 +98,7 @@ func (g *Generator) Counters() Counters {
 func (g *Generator) Run(ctx context.Context) error {
 	invariant.Check(!g.ran.Swap(true), "a Generator runs once")
 	defer g.pause.end()
-	if g.opts.Workload.Preload {
+	if g.opts.Workload.Preload && g.opts.FirstSeq == 0 {
 		if err := g.preload(ctx); err != nil {
 			return fmt.Errorf("preload: %w", err)
 		}
@@ -181,7 +181,7 @@ func (g *Generator) newOp(source *source, seq uint64, intended time.Duration) *O
 	op, ok := g.ops.Get().(*Op)
 	invariant.Check(ok, "the pool holds operations")
 	*op = Op{
-		Seq: seq, Key: op.Key, Value: op.Value, Old: op.Old,
+		Seq: g.opts.FirstSeq + seq, Key: op.Key, Value: op.Value, Old: op.Old,
 		Intended: intended, Dispatched: -1, Sent: -1, Done: -1, Deadline: intended + g.opts.Timeout,
 		Closed: g.opts.Closed,
 	}

@@ -58,6 +58,12 @@ type Options struct {
 	Seed uint64
 	// Workload describes the operations.
 	Workload Workload
+	// PreloadWithin makes the preload optional. The preload then stops after this time, or after a failed write, and the
+	// load starts with the keys written so far. Default 0: the run fails unless every key is written.
+	PreloadWithin time.Duration `json:",omitempty"`
+	// FirstSeq is the sequence number of the first operation. If it is above 0, the run continues an earlier one with
+	// the same Seed and Workload, and does not repeat its preload. Default 0.
+	FirstSeq uint64 `json:",omitempty"`
 	// Clock is the run's clock. Default: a new clock.
 	Clock Clock `json:"-"`
 }
@@ -103,6 +109,8 @@ func (o Options) Validate() error {
 	errs.Check(o.Timeout > 0 && o.Timeout <= TimeoutMax,
 		"Timeout = %v: want above 0 and at most %v", o.Timeout, TimeoutMax)
 	errs.Check(o.Drain > 0, "Drain = %v: want above 0", o.Drain)
+	errs.Check(o.PreloadWithin >= 0, "PreloadWithin = %v: want 0 or more", o.PreloadWithin)
+	errs.Check(o.FirstSeq < PreloadSeq/2, "FirstSeq = %d: want below %d", o.FirstSeq, uint64(PreloadSeq/2))
 	under := o.InflightMax
 	if o.Closed {
 		under = o.Clients

@@ -11,15 +11,15 @@ import (
 // preloadInflight is the number of writes that a preload keeps in flight.
 const preloadInflight = 128
 
-// preload writes every key once. The writes are recorded outside the measurement window. All must succeed, because
-// reads of missing keys would change the workload. preload closes the target to abort writes that time out, or that are
-// still in flight one second after an interruption.
+// preload writes every key once. The writes are recorded outside the measurement window. Unless the preload is
+// optional, all must succeed, because reads of missing keys would change the workload. preload closes the target to
+// abort writes that time out, or that are still in flight one second after an interruption.
 func (g *Generator) preload(ctx context.Context) error {
 	if w, ok := g.recorder.(Windowed); ok {
 		w.SetWindow(Forever, Forever)
 	}
 	source := g.source.clone()
-	slots := make(chan struct{}, preloadInflight)
+	slots := make(chan struct{}, min(preloadInflight, g.opts.InflightMax))
 	var writes sync.WaitGroup
 	var bad badWrites
 	done := func(op *Op) {
@@ -32,8 +32,11 @@ func (g *Generator) preload(ctx context.Context) error {
 		<-slots
 		writes.Done()
 	}
+
+	optional := g.opts.PreloadWithin > 0
+	until := g.clock.Now() + g.opts.PreloadWithin
 	for n := range uint64(g.opts.Workload.Keys) {
-		if !g.takeSlot(ctx, slots) || bad.any() {
+		if !g.takeSlot(ctx, slots) || bad.any() || (optional && g.clock.Now() > until) {
 			break
 		}
 		now := g.clock.Now()
@@ -47,7 +50,7 @@ func (g *Generator) preload(ctx context.Context) error {
 	all := make(chan struct{})
 	go func() { writes.Wait(); close(all) }()
 	err := g.awaitPreload(ctx, all)
-	if ctx.Err() != nil {
+	if ctx.Err() != nil || optional {
 		return errors.Join(ctx.Err(), err)
 	}
 	return errors.Join(err, bad.first())

@@ -1,7 +1,6 @@
 package loadgen
 
 import (
-	"math"
 	"math/rand/v2"
 	"sync/atomic"
 )
@@ -13,11 +12,8 @@ const fillerBytes = 1 << 16
 // operations are numbered from 0 and never reach it.
 const PreloadSeq = 1 << 39
 
-// lookBackMax is the maximum number of earlier operations that writeBefore searches for a SET.
-const lookBackMax = 2000
-
 // source generates operations. Each operation depends only on the seed and its sequence number, except for the value
-// that a CAS expects. A source is not safe for concurrent use.
+// that a CAS expects and the key that KeysLatest reads. A source is not safe for concurrent use.
 type source struct {
 	workload Workload
 	run      uint64
@@ -26,22 +22,25 @@ type source struct {
 	random   *rand.Rand
 	zipf     *rand.Zipf
 	filler   []byte
-	inserts  uint64 // number of the first key inserted by KeysLatest
-	lookBack int
-	seen     *seen // nil if the workload has no CAS; shared by clones
+	setShare float64
+	block    uint64 // see blockOf
+	seen     *seen  // nil if no operation depends on earlier replies; shared by clones
 }
 
 func newSource(workload Workload, seed uint64) *source {
-	s := &source{workload: workload, run: RunID(seed), seed: seed, filler: makeFiller(workload, seed)}
-	if workload.Preload {
-		s.inserts = uint64(workload.Keys)
+	s := &source{
+		workload: workload,
+		run:      RunID(seed),
+		seed:     seed,
+		filler:   makeFiller(workload, seed),
+		setShare: workload.SetShare(),
+		block:    blockOf(workload),
 	}
-	s.lookBack = lookBackMax // unless capped, the search finds no SET with probability at most e^-20
-	if share := workload.SetShare(); share > 0 {
-		s.lookBack = int(min(lookBackMax, math.Ceil(20/share)))
-	}
+
 	if workload.CASShare > 0 {
 		s.seen = &seen{writers: make([]atomic.Uint64, workload.Keys)}
+	} else if workload.KeyDist == KeysLatest {
+		s.seen = &seen{}
 	}
 	return s.clone()
 }
@@ -99,6 +98,13 @@ func (s *source) kind(seq uint64) OpKind {
 		return Set
 	}
 	w, drawn := &s.workload, s.random.Float64()
+	if s.block > 1 {
+		if seq == s.candidate(seq/s.block) && drawn < s.setShare*float64(s.block) {
+			return Set
+		}
+		drawn = s.random.Float64() * (w.ReadShare + w.IncrShare)
+	}
+
 	switch {
 	case drawn < w.ReadShare:
 		return Get
@@ -113,22 +119,18 @@ func (s *source) kind(seq uint64) OpKind {
 // key chooses the operation's key number. It must be called right after kind.
 func (s *source) key(kind OpKind, seq uint64) uint64 {
 	if seq >= PreloadSeq {
-		return seq - PreloadSeq
+		return s.workload.nthKey(seq - PreloadSeq)
 	}
 	if kind == Incr {
 		return counterKeys + s.chosen()
 	}
-	switch s.workload.KeyDist {
-	case KeysSequential, KeysHashed:
-		if kind != Set && seq > 0 {
-			seq = s.writeBefore(s.random.Uint64N(seq))
-		}
+	switch dist := s.workload.KeyDist; {
+	case dist.Inserts() && kind == Set:
 		return s.workload.Inserted(seq)
-	case KeysLatest:
-		if kind == Set || seq == 0 {
-			return s.inserts + seq
-		}
-		return s.recent(seq)
+	case dist == KeysLatest:
+		return s.recentKey(s.seen.newest.Load())
+	case dist.Inserts():
+		return s.existingKey(seq)
 	default:
 		if share := s.workload.InsertShare; kind == Set && share > 0 && s.random.Float64() < share {
 			return uint64(s.workload.Keys) + seq
@@ -143,35 +145,13 @@ func (s *source) chosen() uint64 {
 	if w.HotShare > 0 && s.random.Float64() < w.HotShare {
 		return 0
 	}
+	if w.KeyDist == KeysScrambled {
+		return scramble(scrambledRank(s.random.Float64())) % uint64(w.Keys)
+	}
 	if w.KeyDist == KeysZipfian {
 		return s.zipf.Uint64()
 	}
 	return s.random.Uint64N(uint64(w.Keys))
-}
-
-// writeBefore returns the sequence number of the last SET at or before operation n, searching at most lookBack
-// operations. It reseeds the random number generator, so it must be the operation's last random choice.
-func (s *source) writeBefore(n uint64) uint64 {
-	for tries := 0; tries < s.lookBack && n > 0 && s.kind(n) != Set; tries++ {
-		n--
-	}
-	return n
-}
-
-// recent chooses a key with a bias toward recent writes. A key's age is the number of writes since it was written.
-func (s *source) recent(seq uint64) uint64 {
-	age := s.zipf.Uint64()
-	back := age
-	if share := s.workload.SetShare(); share > 0 {
-		back = uint64(float64(age) / share)
-	}
-	if back < seq {
-		return s.inserts + s.writeBefore(seq-1-back)
-	}
-	if s.inserts == 0 { // the chosen age exceeds that of all keys, and none were preloaded
-		return s.writeBefore(seq - 1)
-	}
-	return s.inserts - 1 - age%s.inserts
 }
 
 // appendValue appends the value that operation seq writes. It must be called after kind and key.
@@ -188,8 +168,11 @@ func (s *source) appendValueOf(b []byte, seq uint64) []byte {
 	return s.appendValue(b, seq)
 }
 
-// seen holds, for each key, the Seq of the last observed write plus one, or 0 if it is unknown.
-type seen struct{ writers []atomic.Uint64 }
+// seen holds what the replies have shown. Each number is the Seq of a write plus one, or 0 if it is unknown.
+type seen struct {
+	writers []atomic.Uint64 // the last observed write of each key; empty without CAS
+	newest  atomic.Uint64   // the newest acknowledged SET after the preload
+}
 
 func (s *seen) writer(key uint64) (seq uint64, known bool) {
 	n := s.writers[key].Load()
@@ -198,6 +181,13 @@ func (s *seen) writer(key uint64) (seq uint64, known bool) {
 
 // learn updates the key's last observed write from a completed operation.
 func (s *seen) learn(op *Op, run uint64) {
+	for op.Kind == Set && op.Outcome == OK && op.Seq < PreloadSeq {
+		newest := s.newest.Load()
+		if newest > op.Seq || s.newest.CompareAndSwap(newest, op.Seq+1) {
+			break
+		}
+	}
+
 	key, ok := KeyNumber(op.Key)
 	if !ok || key >= uint64(len(s.writers)) || op.Outcome != OK {
 		return

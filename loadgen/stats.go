@@ -59,6 +59,9 @@ type Stats struct {
 	// ReadResponseUs and WriteResponseUs divide ResponseUs by operation. They are empty unless there were both.
 	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
 	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
+	// Hits and Misses count the successful reads that found a value, and those that did not.
+	Hits   int64 `json:"hits,omitempty"`
+	Misses int64 `json:"misses,omitempty"`
 	// Limited counts the operations that a resource limit of the generator delayed or failed; see [Op.NoteLimit].
 	Limited int64 `json:"limited,omitempty"`
 	// Reasons lists the errors of failed and unknown operations, most frequent first, or is nil. It is a pointer so
@@ -71,6 +74,17 @@ type Stats struct {
 
 // String returns the statistics as JSON.
 func (s Stats) String() string { return readable.Text(s) }
+
+// countRead counts a successful operation as a hit or a miss, if it is a read.
+func (s *Stats) countRead(op *Op) {
+	switch {
+	case op.Kind != Get:
+	case op.Value == nil:
+		s.Misses++
+	default:
+		s.Hits++
+	}
+}
 
 // setWindow sets the window and computes the offered and achieved rates. The achieved rate is the rate of
 // acknowledgements received in the window. An open loop uses a second estimate if that is higher: the rate of

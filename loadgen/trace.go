@@ -202,9 +202,15 @@ func StatsOf(entries []Entry, from, to time.Duration) Stats {
 
 // Add is like Record, for an entry of a trace.
 func (h *Histograms) Add(e *Entry) {
+	var value []byte // only its presence matters
+	if e.Value != ValueNone {
+		value = []byte{}
+	}
+
 	h.Record(&Op{
 		Seq: e.Seq, Kind: e.Kind, Intended: e.Intended, Dispatched: e.Dispatched, Sent: e.Sent, Done: e.Done,
 		Deadline: e.Deadline, Outcome: e.Outcome, Attempts: int(e.Attempts), Redirects: int(e.Redirects),
 		limited: e.flags&entryLimited != 0,
+		Value:   value,
 	})
 }

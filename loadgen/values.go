@@ -15,16 +15,27 @@ func IsCounter(n uint64) bool { return n >= counterKeys && n < counterKeys+KeysM
 const HashedKeys = PreloadSeq
 
 // Inserted returns the number of the key that operation seq writes with KeysSequential or KeysHashed.
-func (w Workload) Inserted(seq uint64) uint64 {
+func (w Workload) Inserted(seq uint64) uint64 { return w.nthKey(w.preloaded() + seq) }
+
+// preloaded returns the number of keys that exist before the first operation.
+func (w Workload) preloaded() uint64 {
+	if !w.Preload {
+		return 0
+	}
+	return uint64(w.Keys)
+}
+
+// nthKey returns the number of the key at position n in the order of insertion.
+func (w Workload) nthKey(n uint64) uint64 {
 	if w.KeyDist != KeysHashed {
-		return seq
+		return n
 	}
 	// Each step is a bijection on the numbers below HashedKeys, so no two writes share a key.
 	for _, odd := range [...]uint64{0xbf58476d1ce4e5b9, 0x94d049bb133111eb} {
-		seq = (seq + 1) * odd % HashedKeys
-		seq ^= seq >> 20
+		n = (n + 1) * odd % HashedKeys
+		n ^= n >> 20
 	}
-	return seq
+	return n
 }
 
 // Key returns the key with number n.

@@ -19,6 +19,7 @@ const (
 	KeysSequential KeyDist = "sequential" // every write uses a new key; reads choose among the written keys
 	KeysLatest     KeyDist = "latest"     // like sequential, but reads follow a zipfian distribution by key age
 	KeysHashed     KeyDist = "hashed"     // like sequential, but in scattered order, as YCSB's hashed inserts
+	KeysScrambled  KeyDist = "scrambled"  // YCSB's zipfian: less skewed than KeysZipfian, with scattered hot keys
 )
 
 // Inserts reports whether every write uses a new key.
@@ -36,8 +37,8 @@ const (
 
 // Workload describes the operations.
 type Workload struct {
-	// Keys is the size of the key space. Fewer keys mean more contention. KeysSequential and KeysHashed ignore it, and
-	// for KeysLatest it limits the age of the keys that are read. Default 10000.
+	// Keys is the size of the key space. Fewer keys mean more contention. KeysSequential and KeysHashed use it only
+	// for Preload, and for KeysLatest it limits the age of the keys that are read. Default 10000.
 	Keys int
 	// KeyDist is the key distribution. Default KeysUniform.
 	KeyDist KeyDist
@@ -57,8 +58,7 @@ type Workload struct {
 	// InsertShare is the share of SETs, 0 to 1, that write a new key, which no other operation uses. A final read reveals
 	// the loss of any such write. It is ignored if KeyDist.Inserts. Default 0.
 	InsertShare float64 `json:",omitempty"`
-	// Preload writes every key once before the warm-up, so that reads find a value. It is not allowed with
-	// KeysSequential or KeysHashed. Default false.
+	// Preload writes Keys keys before the warm-up, so that reads find a value. Default false.
 	Preload bool `json:",omitempty"`
 	// PayloadBytes is the size of written values, including the ID. Default 128, unless Sizes is set.
 	PayloadBytes int
@@ -85,7 +85,7 @@ func (w Workload) withDefaults(seed uint64) Workload {
 func (w Workload) validate() error {
 	var errs valid.Errors
 	errs.Check(w.Keys > 0 && w.Keys <= KeysMax, "Keys = %d: want 1 to %d", w.Keys, KeysMax)
-	dists := []KeyDist{KeysUniform, KeysZipfian, KeysSequential, KeysLatest, KeysHashed}
+	dists := []KeyDist{KeysUniform, KeysZipfian, KeysSequential, KeysLatest, KeysHashed, KeysScrambled}
 	errs.Check(slices.Contains(dists, w.KeyDist), "KeyDist = %q: want one of %q", w.KeyDist, dists)
 	errs.Check(w.ZipfS > 1 && w.ZipfS <= 10, "ZipfS = %v: want above 1 and at most 10", w.ZipfS)
 	errs = append(errs, w.validateMix(), w.validateSizes())
@@ -100,7 +100,6 @@ func (w Workload) validate() error {
 const (
 	casKeysMax     = 1 << 22 // each key takes 8 B of memory
 	preloadKeysMax = 1 << 20
-	latestSetShare = 0.01 // minimum SET share for KeysLatest; below it, finding a recent write is too slow
 	shareSlack     = 1e-9 // rounding tolerance for sums of shares
 )
 
@@ -136,9 +135,5 @@ func (w Workload) validateMix() error {
 		"Keys = %d with CAS: want at most %d", w.Keys, casKeysMax)
 	errs.Check(!w.Preload || w.Keys <= preloadKeysMax,
 		"Keys = %d with Preload: want at most %d", w.Keys, preloadKeysMax)
-	errs.Check(!w.Preload || w.KeyDist != KeysSequential && w.KeyDist != KeysHashed,
-		"Preload with KeyDist %q: want uniform, zipfian or latest", w.KeyDist)
-	errs.Check(w.KeyDist != KeysLatest || w.ReadShare == 0 || w.SetShare() >= latestSetShare,
-		"ReadShare = %v with KeyDist %q: want at least %v of SETs", w.ReadShare, w.KeyDist, latestSetShare)
 	return errs.Err()
 }

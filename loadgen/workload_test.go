@@ -22,6 +22,9 @@ func generateOps(t *testing.T, w Workload, seed uint64, n uint64) []Op {
 	for seq := range ops {
 		ops[seq].Seq = uint64(seq)
 		source.fill(&ops[seq])
+		if w.KeyDist == KeysLatest {
+			source.seen.learn(&ops[seq], source.run)
+		}
 	}
 	return ops
 }
@@ -45,7 +48,7 @@ func TestValuesAreUniqueAndIdentifyTheirWriter(t *testing.T) {
 }
 
 func TestOperationDependsOnlyOnSeedAndSeq(t *testing.T) {
-	for _, dist := range []KeyDist{KeysUniform, KeysZipfian, KeysSequential, KeysLatest} {
+	for _, dist := range []KeyDist{KeysUniform, KeysZipfian, KeysSequential, KeysScrambled} {
 		w := Workload{KeyDist: dist, ReadShare: 0.5}
 		ops := generateOps(t, w, 9, 200)
 		source := newSource(w.withDefaults(9), 9)

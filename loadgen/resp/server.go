@@ -13,7 +13,7 @@ import (
 )
 
 // answerBytesMax bounds the reply to a status query.
-const answerBytesMax = 8 << 10
+const answerBytesMax = 64 << 10
 
 var errSentinel = errors.New("it is a Redis Sentinel: want the servers that it watches")
 
@@ -74,14 +74,20 @@ func (s *Server) Alive(ctx context.Context) bool {
 	return err == nil || errors.As(err, &said)
 }
 
+// Info returns the text of one section of INFO.
+func (s *Server) Info(ctx context.Context, section string) (string, error) {
+	reply, err := s.ask(ctx, true, redcon.AppendBulkString(appendCommand(nil, "INFO", 1), section))
+	return string(reply.Data), err
+}
+
 // Program returns the server's name and version, as in "redis 7.2.4", or "" if they are unknown.
 func (s *Server) Program(ctx context.Context) string {
-	reply, err := s.ask(ctx, true, redcon.AppendBulkString(appendCommand(nil, "INFO", 1), "server"))
+	text, err := s.Info(ctx, "server")
 	if err != nil {
 		return ""
 	}
 	facts := map[string]string{}
-	for line := range strings.Lines(string(reply.Data)) {
+	for line := range strings.Lines(text) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), ":")
 		facts[key] = value
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"math"
+	"os"
 	"path"
 	"strings"
 
@@ -33,7 +34,7 @@ type document struct {
 	Description string   `yaml:"description"`
 	Mix         *mix     `yaml:"mix"`
 	Keys        *int     `yaml:"keys"`
-	KeyDist     *string  `yaml:"key_dist" choice:"uniform,zipfian,sequential,hashed"`
+	KeyDist     *string  `yaml:"key_dist" choice:"uniform,zipfian,scrambled,sequential,hashed,latest"`
 	ZipfS       *float64 `yaml:"zipf_s"`
 	HotShare    float64  `yaml:"hot_share" unit:"share"`
 	Preload     bool     `yaml:"preload"`
@@ -78,27 +79,41 @@ func Presets() ([]Preset, error) {
 	return presets, nil
 }
 
-// Load loads a workload file or a preset. A name that ends in .yaml or .yml, or contains a slash, is a file.
+// Load is like [LoadWithNotes], without the notes.
 func Load(name string) (loadgen.Workload, error) {
-	if strings.Contains(name, "/") || strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml") {
-		text, err := textfile.Read(name)
-		if err != nil {
-			return loadgen.Workload{}, fmt.Errorf("read workload: %w", err)
-		}
-		return Parse(name, text)
-	}
+	w, _, err := LoadWithNotes(name)
+	return w, err
+}
+
+// LoadWithNotes loads a preset, or else a file in YAML or with YCSB's properties. The notes name the properties that
+// are ignored or approximated.
+func LoadWithNotes(name string) (w loadgen.Workload, notes []string, err error) {
 	presets, err := Presets()
 	if err != nil {
-		return loadgen.Workload{}, err
+		return w, nil, err
 	}
-	names := make([]string, len(presets))
-	for i, preset := range presets {
-		if names[i] = preset.Name; strings.EqualFold(preset.Name, name) {
-			return preset.Workload, nil
+	var names []string
+	for _, preset := range presets {
+		if strings.EqualFold(preset.Name, name) {
+			return preset.Workload, nil, nil
 		}
+		names = append(names, preset.Name)
 	}
-	return loadgen.Workload{}, fmt.Errorf("workload %q: want a file ending in .yaml, or one of %s",
-		name, strings.Join(names, ", "))
+
+	if _, err := os.Stat(name); err != nil && !strings.ContainsAny(name, "/.") {
+		return w, nil, fmt.Errorf("workload %q: want a YAML or YCSB property file, or one of %s (ycsb-e would need scans)",
+			name, strings.Join(names, ", "))
+	}
+	text, err := textfile.Read(name)
+	if err != nil {
+		return w, nil, fmt.Errorf("read workload: %w", err)
+	}
+
+	w, err = Parse(name, text)
+	if p := parseProperties(name, text); err != nil && p.isYCSB() {
+		return p.workload()
+	}
+	return w, nil, err
 }
 
 // Parse parses the text of a workload file. The file name is used only in error messages. Omitted keys stay zero, which

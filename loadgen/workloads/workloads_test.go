@@ -16,11 +16,11 @@ func TestBuiltInWorkloadsMatchYCSBMixes(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := map[string]loadgen.Workload{
-		"ycsb-a": {ReadShare: 0.5, KeyDist: loadgen.KeysZipfian},
-		"ycsb-b": {ReadShare: 0.95, KeyDist: loadgen.KeysZipfian},
-		"ycsb-c": {ReadShare: 1, KeyDist: loadgen.KeysZipfian},
+		"ycsb-a": {ReadShare: 0.5, KeyDist: loadgen.KeysScrambled},
+		"ycsb-b": {ReadShare: 0.95, KeyDist: loadgen.KeysScrambled},
+		"ycsb-c": {ReadShare: 1, KeyDist: loadgen.KeysScrambled},
 		"ycsb-d": {ReadShare: 0.95, KeyDist: loadgen.KeysLatest},
-		"ycsb-f": {ReadShare: 0.5, CASShare: 0.5, KeyDist: loadgen.KeysZipfian},
+		"ycsb-f": {ReadShare: 0.5, CASShare: 0.5, KeyDist: loadgen.KeysScrambled},
 	}
 	wantSetShares := map[string]float64{"ycsb-a": 0.5, "ycsb-b": 0.05, "ycsb-c": 0, "ycsb-d": 0.05, "ycsb-f": 0}
 	for _, p := range builtIns {

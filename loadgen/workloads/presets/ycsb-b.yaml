@@ -1,6 +1,6 @@
 description: "YCSB B, read mostly: 95 % reads, 5 % updates; photo tagging"
 mix: {get: 0.95, set: 0.05}
 keys: 100000
-key_dist: zipfian
+key_dist: scrambled
 preload: true
 sizes: 1000B

@@ -1,6 +1,6 @@
 description: "YCSB C, read only; a user profile cache"
 mix: {get: 1}
 keys: 100000
-key_dist: zipfian
+key_dist: scrambled
 preload: true
 sizes: 1000B

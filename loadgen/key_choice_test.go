@@ -1,0 +1,125 @@
+package loadgen
+
+import (
+	"context"
+	"errors"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+)
+
+// countedSource counts the random numbers that it returns.
+type countedSource struct {
+	rand.Source
+	draws int
+}
+
+func (c *countedSource) Uint64() uint64 {
+	c.draws++
+	return c.Source.Uint64()
+}
+
+func TestReadsFindAKeyCheaplyAtAnyReadShare(t *testing.T) {
+	const keys, operations = 10, 50_000
+	for _, dist := range []KeyDist{KeysSequential, KeysHashed, KeysLatest} {
+		for _, share := range []float64{0.1, 0.74, 0.9, 0.999, 1} {
+			s := newSource(Workload{KeyDist: dist, ReadShare: share, Keys: keys, Preload: true}.withDefaults(1), 1)
+			counted := &countedSource{Source: s.pcg}
+			s.random = rand.New(counted)
+
+			written := map[string]bool{}
+			apply := func(seq uint64) {
+				op := Op{Seq: seq}
+				s.fill(&op)
+				if exists := written[string(op.Key)]; exists != (op.Kind == Get) {
+					t.Fatalf("%s, share %v: %v %d: key exists = %v", dist, share, op.Kind, seq, exists)
+				}
+				written[string(op.Key)] = true
+				if s.seen != nil {
+					s.seen.learn(&op, s.run)
+				}
+			}
+			for n := range uint64(keys) {
+				apply(PreloadSeq + n)
+			}
+			for seq := range uint64(operations) {
+				apply(seq)
+			}
+
+			want := operations * (1 - share)
+			if got := float64(len(written) - keys); math.Abs(got-want) > 4*math.Sqrt(want) {
+				t.Errorf("%s, share %v: got %v writes, want about %.0f", dist, share, got, want)
+			}
+			if got := counted.draws / operations; got > 10 {
+				t.Errorf("%s, share %v: got %d random numbers per operation, want at most 10", dist, share, got)
+			}
+		}
+	}
+}
+
+func TestLatestDoesNotReadAheadOfTheAcknowledgedWrites(t *testing.T) {
+	s := newSource(Workload{KeyDist: KeysLatest, ReadShare: 0.5, Keys: 10, Preload: true}.withDefaults(1), 1)
+	for seq := range uint64(100) {
+		op := Op{Seq: seq}
+		s.fill(&op)
+		if key, _ := KeyNumber(op.Key); op.Kind == Get && key >= 10 {
+			t.Fatalf("operation %d reads key %d, want a preloaded key", seq, key)
+		}
+	}
+}
+
+// The first 1000 ranks have 7.73/26.47 of the probability, and their keys get 1% of the rest: 29.9% in total.
+func TestScrambledHasTheSkewOfYCSB(t *testing.T) {
+	const keys, reads = 100_000, 1_000_000
+	s := newSource(Workload{KeyDist: KeysScrambled, ReadShare: 1, Keys: keys}.withDefaults(1), 1)
+	shares := make([]float64, keys)
+	for seq := range uint64(reads) {
+		shares[s.key(s.kind(seq), seq)] += 1.0 / reads
+	}
+
+	slices.Sort(shares)
+	hot := 0.0
+	for _, share := range shares[keys-keys/100:] {
+		hot += share
+	}
+	t.Logf("the hottest key gets %.4f of the reads, and the hottest 1%% get %.4f", shares[keys-1], hot)
+	if math.Abs(hot-0.299) > 0.015 || math.Abs(shares[keys-1]-0.0378) > 0.001 {
+		t.Error("want 0.0378 and 0.299")
+	}
+}
+
+func TestHitsAndMissesAreCountedLiveAndFromATrace(t *testing.T) {
+	live := NewHistograms()
+	trace := NewTrace(1, 0)
+	for _, op := range []Op{{Value: []byte("v")}, {Value: []byte{}}, {}, {Outcome: Failed}, {Kind: Set}} {
+		Tee(live, trace).Record(&op)
+	}
+
+	for _, s := range []Stats{live.Stats(), StatsOf(trace.Entries(), 0, Forever)} {
+		if s.Hits != 2 || s.Misses != 1 {
+			t.Errorf("got %d hits and %d misses, want 2 and 1", s.Hits, s.Misses)
+		}
+	}
+}
+
+func TestLoadStartsAfterAFailedOptionalPreloadAndAtFirstSeq(t *testing.T) {
+	for _, o := range []Options{{PreloadWithin: time.Minute}, {FirstSeq: 7}} {
+		o.Duration = 10 * time.Millisecond
+		o.Workload.Preload = true
+		trace := NewTrace(1, 0)
+		g, err := New(o, TargetFunc(func(context.Context, *Op) error { return errors.New("full") }), trace)
+		if err == nil {
+			err = g.Run(t.Context())
+		}
+
+		first := uint64(PreloadSeq)
+		for _, e := range trace.Entries() {
+			first = min(first, e.Seq)
+		}
+		if err != nil || first != o.FirstSeq {
+			t.Errorf("got first operation %d and error %v, want %d", first, err, o.FirstSeq)
+		}
+	}
+}

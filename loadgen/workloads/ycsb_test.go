@@ -1,0 +1,87 @@
+package workloads
+
+import (
+	"os"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+const halfReads = "recordcount=100000\n# a comment\nreadproportion=0.5\nupdateproportion=0.5\n" +
+	"requestdistribution=zipfian\n"
+
+func loadText(t *testing.T, text string) (w loadgen.Workload, notes string, err error) {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("mine", []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	w, all, err := LoadWithNotes("mine")
+	return w, strings.Join(all, "\n"), err
+}
+
+func TestPropertyFileEqualsThePresetHoweverItIsSaved(t *testing.T) {
+	want, _ := Load("ycsb-a")
+	for _, text := range []string{
+		halfReads,
+		"\ufeff" + strings.ReplaceAll(halfReads, "\n", " \r\n"),
+		"\xff\xfe" + strings.Join(strings.Split(halfReads, ""), "\x00") + "\x00",
+		strings.ReplaceAll(halfReads, "\n", "\r"),
+		strings.ReplaceAll(halfReads, "\n", " # why\n"),
+		strings.ReplaceAll(halfReads, "=", " : "),
+		strings.ReplaceAll(halfReads, "=", "\t"),
+		strings.ReplaceAll(halfReads, "=", " = \\\n  "),
+		strings.ReplaceAll(halfReads, "0.5", "50"),
+		"! caf\xe9\\\nrecordcount=5\nworkload=com.yahoo.ycsb.workloads.CoreWorkload\n" + strings.TrimSpace(halfReads),
+	} {
+		got, _, err := loadText(t, text)
+		if err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%q: got %+v and error %v, want %+v", text, got, err, want)
+		}
+	}
+}
+
+func TestUnsupportedPropertiesAreRefused(t *testing.T) {
+	for text, want := range map[string]string{
+		"\nscanproportion=0.95":       `mine:2: scanproportion = "0.95": want 0, because raftmark has no scans`,
+		"requestdistribution=hotspot": "uniform, zipfian, latest",
+		"requestdistribution=latest":  `default updateproportion = "0.05"`,
+		"workload=my.TimeSeries":      "CoreWorkload",
+		"readproportion=0,5":          `"0,5": want a number`,
+		"recordcount=0":               "from 1 to",
+		"fieldlength=1":               "want 16 to",
+	} {
+		_, _, err := loadText(t, text)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestIgnoredPropertiesAreNamedWithoutValues(t *testing.T) {
+	w, notes, err := loadText(t, halfReads+"insertproportion=1.5\nthreadcount=8\ndb.passwd=hunter2")
+	if err != nil || w.ReadShare != 0.2 || w.InsertShare != 0.75 {
+		t.Errorf("got %+v and error %v, want 20%% reads, and 75%% inserts among the writes", w, err)
+	}
+	if !strings.HasSuffix(notes, `ignored: "db.passwd", "threadcount" (use --clients)`) {
+		t.Errorf("got notes %q, want the two ignored keys", notes)
+	}
+}
+
+func FuzzProperties(f *testing.F) {
+	f.Add([]byte(halfReads))
+	f.Add([]byte("fieldlengthdistribution uniform\nminfieldlength:\\\n7\ninsertproportion=1"))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		w, _, err := parseProperties("f", text).workload()
+		if err != nil {
+			return
+		}
+
+		w.Keys = 1
+		if err := (loadgen.Options{Workload: w}).WithDefaults().Validate(); err != nil {
+			t.Errorf("got an invalid workload: %v", err)
+		}
+	})
+}
