@@ -38,6 +38,7 @@ const (
 	HostPaused               = "host-paused"
 	DiskStalled              = "host-disk-stalled"
 	OnlyBounds               = "only-bounds"
+	ProcessesUnknown         = "processes-unknown"
 	HostBusy                 = "host-busy"
 	ConcurrencyLimit         = "concurrency-limit"
 	GeneratorLimit           = "generator-limit"

@@ -224,6 +224,13 @@ func (a *Arm) Report(code result.FindingCode, run int, values finding.Values) {
 	a.Findings = append(a.Findings, result.NewFinding(code, run, values))
 }
 
+// ReportOnce adds a finding about all runs, unless the arm has one with that code.
+func (a *Arm) ReportOnce(code result.FindingCode, values finding.Values) {
+	if !slices.ContainsFunc(a.Findings, func(f result.Finding) bool { return f.Code == code }) {
+		a.Report(code, 0, values)
+	}
+}
+
 // Unsafe reports whether a finding is a safety violation.
 func Unsafe(f result.Finding) bool { return f.Severity == result.SeverityUnsafe }
 

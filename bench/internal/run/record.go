@@ -283,7 +283,7 @@ func (c *Clusters) Measure(ctx context.Context) error {
 				return c.Service, nil
 			}
 			if arm.Product != nil {
-				return startTestbed(ctx, c.Experiment, dir, *arm.Product, arm.Scenario, r.Seed)
+				return startTestbed(ctx, c.Experiment, dir, arm, r.Seed)
 			}
 			return startProcesses(ctx, c.Experiment, dir, arm.Scenario, r.Seed)
 		}, p)

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
@@ -20,20 +20,23 @@ type productNodes struct {
 	*testbed.Cluster
 	network *lab // nil if the nodes use loopback
 
+	releaseHost func() // ends the claim on all processes of the host
+
 	stop    context.CancelFunc
 	watched chan struct{}
 	failed  chan struct{}
 	failure error
 }
 
-// startTestbed starts a fresh cluster of system p in dir. The nodes get FUSE-backed disks only if [OnDisks] says
-// so.
+// startTestbed starts a fresh cluster of the arm's system in dir. The nodes get FUSE-backed disks only if [OnDisks]
+// says so.
 func startTestbed(
-	ctx context.Context, e *experiment.Experiment, dir string, p product.Product, s scenario.Scenario, seed uint64,
+	ctx context.Context, e *experiment.Experiment, dir string, arm *experiment.Arm, seed uint64,
 ) (_ System, err error) {
+	s := arm.Scenario
 	n := &productNodes{watched: make(chan struct{}), failed: make(chan struct{})}
 	o := testbed.Options{
-		Product: p, Dir: dir, Disks: OnDisks(s), Hosts: scenario.InLab(e.Scenario),
+		Product: *arm.Product, Dir: dir, Disks: OnDisks(s), Hosts: scenario.InLab(e.Scenario),
 		StartWithin: time.Duration(s.Trial.Recover), SyncDelay: time.Duration(s.SyncDelay),
 	}
 	if o.Hosts {
@@ -43,10 +46,19 @@ func startTestbed(
 		}
 		o.Lab = n.network.Lab
 	}
+
+	n.releaseHost = e.Host.ClaimAll() // until the system's processes are known
 	n.Cluster, err = testbed.Start(ctx, o)
 	if err != nil {
+		n.releaseHost()
 		return nil, err
 	}
+	if evidence := n.OutsideWork(); evidence != "" {
+		arm.ReportOnce(finding.ProcessesUnknown, finding.Values{finding.Detail: evidence})
+	} else {
+		n.releaseHost()
+	}
+
 	ctx, n.stop = context.WithCancel(ctx)
 	go func() {
 		defer close(n.watched)
@@ -70,6 +82,7 @@ func (n *productNodes) Failure() error { return n.failure }
 
 // Release kills all nodes.
 func (n *productNodes) Release() error {
+	defer n.releaseHost()
 	n.stop()
 	<-n.watched
 	return n.Close()

@@ -9,5 +9,8 @@
 // when a hypervisor enforces a CPU quota. The thread has its own process, because in the load generator it would hold
 // one of the Go runtime's Ps, and would be stopped by the garbage collector.
 //
+// The benchmark's own processes are its descendants. If the system under test has further ones, the caller must call
+// [Meter.ClaimAll].
+//
 // It needs Linux. Inside a container, it sees only the processes of that container.
 package hostwatch

@@ -123,3 +123,24 @@ func TestThrottlingIsWeightedByTime(t *testing.T) {
 		t.Errorf("got %v, want no warning without throttling, and no repeated run", got)
 	}
 }
+
+func TestClaimedProcessesAreNotInterference(t *testing.T) {
+	m := &Meter{}
+	busySecond := func(from time.Duration) Window {
+		m.Add(Sample{Span: Span{from, from + time.Second}, Others: 0.5, Top: "server"})
+		return m.Last(0)
+	}
+
+	releaseFirst := m.ClaimAll()
+	releaseSecond := m.ClaimAll()
+	releaseFirst()
+	releaseFirst()
+	if w := busySecond(0); len(w.Interference().Suspect)+len(w.Findings()) > 0 || w[0].Own != 0.5 {
+		t.Errorf("with a claim: got %+v, want only the benchmark's own work", w)
+	}
+
+	releaseSecond()
+	if w := busySecond(time.Second); len(w.Interference().Foreign) == 0 {
+		t.Errorf("without a claim: got %+v, want a busy host", w)
+	}
+}
