@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/stored"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
@@ -42,4 +43,18 @@ func TestRenamedArmsAreMatchedByTheirSettings(t *testing.T) {
 		_, text := compareOverviews(t, filepath.Dir(was.Dir), filepath.Dir(now.Dir))
 		reporttest.Contains(t, text, "!"+part+" is left out")
 	}
+}
+
+func TestOverviewsOfTheLastTwoReleasesAreCompared(t *testing.T) {
+	need.FullSuite(t)
+	t.Parallel()
+	was := reporttest.ReleasedPart(t, stored.Fifth, overview.Latency)
+	now := reporttest.ReleasedPart(t, stored.Sixth, overview.Latency)
+
+	c, err := versus.CompareOverviews(filepath.Dir(was.Dir), filepath.Dir(now.Dir), "", versus.Options{Anyway: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	reporttest.Contains(t, c.Text(),
+		overview.QuestionLatency, overview.QuestionThroughput, overview.QuestionBatching, overview.QuestionFailover)
 }

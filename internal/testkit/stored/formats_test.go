@@ -36,7 +36,7 @@ import (
 // backup, a telemetry journal, a restored cluster and benchmark results.
 func eachRecentSample(t *testing.T, test func(t *testing.T, sample string)) {
 	t.Parallel()
-	for _, sample := range race.Pick([]string{Third, Fourth, Fifth}, []string{Fifth}) {
+	for _, sample := range race.Pick([]string{Third, Fourth, Fifth, Sixth}, []string{Sixth}) {
 		t.Run(sample, func(t *testing.T) {
 			t.Parallel()
 			test(t, sample)
@@ -107,7 +107,7 @@ func checkBackupIsRestored(t *testing.T, sample string) {
 		Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:0"}},
 		ClientListener: listen(t), AdminListener: listen(t),
 	}
-	last := map[string]raft.Index{Third: 46, Fourth: 46, Fifth: 45}[sample]
+	last := map[string]raft.Index{Third: 46, Fourth: 46, Fifth: 45, Sixth: 46}[sample]
 	r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join("testdata", sample, backupFile)})
 	if err != nil || r.FromCluster != "stored" || r.FromClusterID.String() != want.ClusterID || r.Last.Index != last {
 		t.Fatalf("Restore returned %+v and error %v, want the sample's cluster and last index %d", r, err, last)
@@ -134,7 +134,12 @@ func checkJournalIsDecoded(t *testing.T, sample string) {
 		series      int
 		slowest     time.Duration
 		term, first uint64 // of the first write
-	}{Third: {11, 21887398, 2, 4}, Fourth: {12, 14315297, 2, 4}, Fifth: {15, 170988814, 1, 3}}[sample]
+	}{
+		Third:  {11, 21887398, 2, 4},
+		Fourth: {12, 14315297, 2, 4},
+		Fifth:  {15, 170988814, 1, 3},
+		Sixth:  {14, 32380657, 2, 4},
+	}[sample]
 	j, err := telemetry.Decode(sampleFile(t, sample, journalFile))
 	if err != nil || j.Node != 1 || !slices.Equal(j.Voters, []uint64{1, 2, 3}) || len(j.Series) != want.series ||
 		j.Slowest != want.slowest {
@@ -210,6 +215,8 @@ func TestStoredResultIsRead(t *testing.T) {
 		[]int{112, 130, 13, 99, 13, 2, 4, 266})
 	checkResultIsRead(t, Fifth, []string{"5.30 s", "5.42 s", "639 ms", "0 of 2,878"}, 6457,
 		[]int{106, 92, 11, 95, 11, 2, 4, 260})
+	checkResultIsRead(t, Sixth, []string{"231 ms", "391 ms", "≤ 6.58 ms", "0 of 475"}, 1009,
+		[]int{110, 111, 13, 97, 13, 2, 4, 194})
 }
 
 func checkResultIsRead(t *testing.T, sample string, headline []string, operations int, telemetryCounts []int) {
@@ -243,8 +250,14 @@ func checkResultIsRead(t *testing.T, sample string, headline []string, operation
 
 func TestStoredSeriesIsRead(t *testing.T) {
 	t.Parallel()
+	checkSeriesIsRead(t, Fifth, 32,
+		"2013144 µs, 30 not ok, slowest 3767671 µs, lag 2519 µs, 128524288 B, 4 activities")
+	checkSeriesIsRead(t, Sixth, 31, "2002381 µs, 0 not ok, slowest 30764 µs, lag 43 µs, 125493248 B, 2 activities")
+}
+
+func checkSeriesIsRead(t *testing.T, sample string, intervals int, wantFirst string) {
 	dir := t.TempDir()
-	if err := Unpack(Fifth+seriesSuffix, dir); err != nil {
+	if err := Unpack(sample+seriesSuffix, dir); err != nil {
 		t.Fatal(err)
 	}
 	r, err := result.Open(filepath.Join(dir, "long"))
@@ -252,13 +265,14 @@ func TestStoredSeriesIsRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	arms, err := series.Read(r)
-	if err != nil || len(arms) != 1 || len(arms[0]) != 32 {
-		t.Fatalf("got the intervals of %d arms and error %v, want one arm with 32", len(arms), err)
+	if err != nil || len(arms) != 1 || len(arms[0]) != intervals || len(arms[0][0].Nodes) != 3 {
+		t.Fatalf("got the intervals of %d arms and error %v, want one arm with %d, of three nodes", len(arms), err, intervals)
 	}
 	first := arms[0][0]
-	if first.Us() != 2013144 || first.NotOK != 30 || first.Slowest.Us() != 3767671 || first.SlowestLagUs != 2519 ||
-		len(first.Nodes) != 3 || first.Nodes[0].MemoryBytes != 128524288 || len(first.Activities) != 4 {
-		t.Errorf("got the first interval %+v, want the recorded values", first)
+	got := fmt.Sprintf("%d µs, %d not ok, slowest %d µs, lag %d µs, %d B, %d activities", first.Us(), first.NotOK,
+		first.Slowest.Us(), first.SlowestLagUs, first.Nodes[0].MemoryBytes, len(first.Activities))
+	if got != wantFirst {
+		t.Errorf("%s: got the first interval %s, want %s", sample, got, wantFirst)
 	}
 }
 
@@ -311,7 +325,7 @@ func checkComparisonIsRead(t *testing.T, sample string) {
 	var got report.Report
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.DisallowUnknownFields()
-	wantMetricCount := map[string]int{Third: 13, Fourth: 19, Fifth: 19}[sample]
+	wantMetricCount := map[string]int{Third: 13, Fourth: 19, Fifth: 19, Sixth: 19}[sample]
 	if err := decoder.Decode(&got); err != nil || got.Outcome != ab.Inconclusive || len(got.Metrics) != wantMetricCount {
 		t.Fatalf("got report %+v and error %v, want an inconclusive report with all recorded metrics", got, err)
 	}

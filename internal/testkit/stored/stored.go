@@ -21,10 +21,11 @@ const (
 	Third  = "ea6dfe55"
 	Fourth = "dd7037bf"
 	Fifth  = "46b49023"
+	Sixth  = "740d5ca0"
 )
 
 // All returns the names of all samples, oldest first.
-func All() []string { return []string{First, Second, Third, Fourth, Fifth} }
+func All() []string { return []string{First, Second, Third, Fourth, Fifth, Sixth} }
 
 const (
 	dataFile = "data.tar.gz.gz"
