@@ -34,8 +34,12 @@ bench-redis: build ## compare redis-benchmark with the load generator in alterna
 	targets=$$($(BIN) cluster status --dir "$$dir" | awk '$$1 ~ /^[0-9]+$$/ { printf "%s%s", sep, $$(NF-2); sep = "," }') && \
 	$(GO) test ./loadgen/resp -run '^$$' -bench '^BenchmarkBesideRedisBenchmark$$' -benchtime=1x -redis-targets "$$targets"
 
-bench-versus-quorum: build ## compare write throughput with etcd and with Redis (WAITAOF), in interleaved slices (5 minutes, on Linux); ARGS='--set confirm=wait' uses WAIT
-	$(BIN) bench capacity --system raftmark,redis,etcd --set round_trips=2 -c 1,64 --budget 5m $(ARGS)
+# -rounds N, as for bench-versus-redis, replaces the budget with a number of runs.
+QUORUM_ARGS   = $(patsubst -rounds%,--runs%,$(patsubst --rounds%,--runs%,$(ARGS)))
+QUORUM_LENGTH = $(if $(filter -rounds% --rounds%,$(ARGS)),--interleave slices -w 200ms -d 2s,--budget 5m)
+
+bench-versus-quorum: build ## compare write throughput with etcd and with Redis (WAITAOF), in interleaved slices (5 minutes, on Linux); ARGS='--set confirm=wait' uses WAIT, and ARGS='-rounds 5' measures five rounds
+	$(BIN) bench capacity --system raftmark,redis,etcd --set round_trips=2 -c 1,64 $(QUORUM_LENGTH) $(QUORUM_ARGS)
 
 bench-versus-redis: build ## run redis-benchmark in interleaved slices against raftmark and a Redis primary with two replicas (4 minutes, on an idle Linux host); ALSO=path adds another build
 	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./internal/harness/testbed \

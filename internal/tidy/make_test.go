@@ -201,3 +201,16 @@ func TestSelectedTestsExist(t *testing.T) {
 		t.Error("found no -run or -bench pattern in the makefiles and workflows")
 	}
 }
+
+func TestVersusQuorumTakesANumberOfRounds(t *testing.T) {
+	for args, want := range map[string]string{
+		"-rounds 5":          "-d 2s --runs 5",
+		"--rounds=5 -q":      "-d 2s --runs=5 -q",
+		"--set confirm=wait": "--budget 5m --set confirm=wait",
+	} {
+		out, ok := newSandbox(t).make("-n", "bench-versus-quorum", "ARGS="+args)
+		if !ok || !strings.Contains(out, want) {
+			t.Errorf("ARGS=%s: got %q, want a command with %q", args, out, want)
+		}
+	}
+}
