@@ -34,22 +34,31 @@ func movingRate(s *bench.Scenario) bool {
 		(s.Saturation != nil || s.Course != nil || s.Safety != nil || len(s.Load.Steps) > 0 || s.Load.RampTo > 0)
 }
 
+// fixedSlices reports whether the arms of an open loop take turns in slices without a budget, at the request of the
+// scenario or of a flag.
+func fixedSlices(s *bench.Scenario) bool {
+	needsWholeRuns := len(s.Faults) > 0 || movingRate(s) ||
+		s.Placement == bench.PlacementRemote || s.Placement == bench.PlacementService
+	return s.Interleave == "slices" && s.Budget == 0 && len(s.Axes) > 0 && !needsWholeRuns
+}
+
 // featuresAsWritten returns the features of a scenario that the flags may remove.
 func featuresAsWritten(s *bench.Scenario) []string {
 	return applies.Present(map[string]bool{
-		applies.Faults:     len(s.Faults) > 0 || s.Stops != nil,
-		applies.MovingRate: movingRate(s),
-		applies.OpenLoop:   !closedLoop(s) && !movingRate(s),
+		applies.Faults:       len(s.Faults) > 0 || s.Stops != nil,
+		applies.SpacedFaults: len(s.Faults) > 0 && time.Duration(s.Trial.Settle) >= time.Minute,
+		applies.MovingRate:   movingRate(s),
+		applies.OpenLoop:     !closedLoop(s) && !movingRate(s),
 	})
 }
 
 // combine checks the flags against the final scenario and further features, and adds the notes about them.
 func (f *benchFlags) combine(cmd *cobra.Command, s *bench.Scenario, features ...string) error {
-	// A scenario can set a budget, and -L can name systems.
+	// A scenario can set a budget or slices, and -L can name systems.
 	flags := slices.DeleteFunc(f.flagsInEffect(cmd), func(flag string) bool { return flag == "--budget" })
 	flags = append(flags, applies.Present(map[string]bool{
 		"--budget": s.Budget > 0, "--system": len(f.system.names) > 0,
-		"--interleave slices": f.interleave == "slices" && len(s.Faults) == 0, // faults need whole runs
+		"--interleave slices": fixedSlices(s),
 	})...)
 	features = append(features, applies.Present(map[string]bool{
 		applies.Placement(s.Placement): true,

@@ -298,6 +298,7 @@ func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[strin
 	check := func(flag, key string) {
 		switch why := s.Unused(key); {
 		case why == "", own[key] != nil && s.Axes[key] == nil: // a single value removes the scenario's axis
+		case key == "trials" && f.noFaults: // package applies has the note
 		case len(s.Axes[key]) > 1, !f.lenient && slices.Contains(strict, key),
 			s.Placement == bench.PlacementService && !f.lenient:
 			faults = append(faults, fmt.Errorf("%s: %w: %s", flag, errNoEffect, why))

@@ -37,7 +37,6 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 		{"bench quick -L loss=1% -L link.loss=0", "-L loss=1% conflicts with -L link.loss=0: both set link.loss"},
 		{"bench quick -L pipelinig=on,off", "did you mean pipelining?"},
 		{"bench mixed --no-faults", "--no-faults: must be used with faults"},
-		{"bench quick --no-faults --trials 3", "--trials: must be left out"},
 		{"bench quick --no-faults --threshold outage.p50<1s", "outage.p50<1s"},
 		{"bench mixed --threshold outage.p50<1s", "scenario mixed: threshold \"outage.p50<1s\": it was never measured"},
 		{"publish --check --png site", "must be left out with --check"},
@@ -231,9 +230,13 @@ func TestFlagsThatChangeMoreThanTheySayGetANote(t *testing.T) {
 	}
 	wantRun(t, 0, "--budget leaves out the report's section Over time", "bench", long, "--budget", "1h", "--dry-run")
 	for args, note := range map[string]string{
-		"quick -q --progress json": "--progress has no effect",
-		"quick -c 8":               "--clients replaces the open loop",
-		"latency --budget 5m":      "--budget chooses the length of a run",
+		"quick -q --progress json":                       "--progress has no effect",
+		"hour --no-faults":                               "--duration sets its length",
+		"latency -d 10m":                                 "--interleave runs keeps it",
+		"quick --no-faults --trials 2":                   "--trials has no effect",
+		"quick --no-faults --trials 2 --system raftmark": "--trials has no effect",
+		"quick -c 8":                                     "--clients replaces the open loop",
+		"latency --budget 5m":                            "--budget chooses the length of a run",
 	} {
 		wantRun(t, 0, note, strings.Fields("bench --dry-run "+args)...)
 	}

@@ -14,17 +14,18 @@ const (
 
 // The other features that are not flags.
 const (
-	Lab        = "the network lab"
-	Faults     = "faults"
-	Arms       = "arms to compare"
-	OpenLoop   = "a steady open loop"
-	MovingRate = "a search, an operational scenario or a changing rate"
-	LongRun    = "a run of a minute or more"
-	Shortened  = "a built-in scenario"
-	Program    = "the axis program"
-	Loss       = "packet loss"
-	Overview   = "the overview"
-	Comparison = "a compared axis"
+	Lab          = "the network lab"
+	Faults       = "faults"
+	Arms         = "arms to compare"
+	OpenLoop     = "a steady open loop"
+	MovingRate   = "a search, an operational scenario or a changing rate"
+	LongRun      = "a run of a minute or more"
+	SpacedFaults = "faults a minute or more apart"
+	Shortened    = "a built-in scenario"
+	Program      = "the axis program"
+	Loss         = "packet loss"
+	Overview     = "the overview"
+	Comparison   = "a compared axis"
 )
 
 // Placement returns the feature for the value of a scenario's key placement.
@@ -82,17 +83,23 @@ func flagRules() []Rule {
 		{Subjects: of("--live"), With: of(Lab), Why: "a browser cannot reach it"},
 		{Subjects: of("--clients"), With: of(MovingRate), Why: "for a closed loop, use the scenario capacity"},
 		{Subjects: of("--no-faults"), Without: of(Faults), Why: "this scenario has no trials to skip"},
-		{Subjects: of("--trials", "--profile"), With: of("--no-faults"), Why: "it sets the number of fault trials"},
+		{Subjects: of("--profile"), With: of("--no-faults"), Why: "it sets the number of fault trials"},
 		{Subjects: of("--precision"), Without: of("--budget"), Why: "it needs a time limit, such as 10m"},
 		{Subjects: of("--budget"), Without: of(Arms), Why: "add an axis, such as -L transport=tcp,quic or --system A,B"},
 		{Subjects: of("--resume"), With: of(Overview), Why: "resume a part, and then run raftmark report on the overview"},
 
 		{Effect: Noted, Subjects: of("--progress"), With: of("--quiet"),
 			Why: "has no effect, because --quiet disables progress"},
+		{Effect: Noted, Subjects: of("--trials"), With: of("--no-faults"),
+			Why: "has no effect, because --no-faults removes the trials"},
 		{Effect: Noted, Subjects: of("--clients"), With: of(OpenLoop),
 			Why: "replaces the open loop with a closed one, which has no fault trials"},
-		{Effect: Noted, Subjects: of("--budget", "--interleave slices"), With: of(LongRun),
+		{Effect: Noted, Subjects: of("--budget"), With: of(LongRun),
 			Why: "leaves out the report's section Over time, because paired rounds record no intervals"},
+		{Effect: Noted, Subjects: of("--interleave slices"), With: of(LongRun),
+			Why: "leaves out the report's section Over time; --interleave runs keeps it"},
+		{Effect: Noted, Subjects: of("--no-faults"), With: of(SpacedFaults),
+			Why: "also removes the time between the faults, so only the steady phase remains; --duration sets its length"},
 		{Effect: Noted, Subjects: of("--budget"), With: of(Shortened),
 			Why: "chooses the length of a run, unless --warmup and --duration set it"},
 	}
