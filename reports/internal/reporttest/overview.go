@@ -23,6 +23,8 @@ type Overview struct {
 	Released bool
 	// Compared makes the overview compare the transports, without the parts that need a search.
 	Compared bool
+	// Latency and Capacity, if set, change each arm of those parts.
+	Latency, Capacity func(*result.Arm)
 }
 
 // Write writes the overview to dir, and its parts to sibling directories.
@@ -41,7 +43,7 @@ func (o Overview) Write(dir string) error {
 		standard.Amend = markHints
 		matrix.Axes, matrix.Edit = matrix.Axes[:2], addFixedRate
 		latency.Arms, latency.Amend = []string{"transport=tcp", "transport=tls", "transport=quic"}, o.setLatencies
-		capacity := Matrix{Axes: []string{"transport=tcp,tls,quic"}, Runs: 5, Noise: .01, Edit: throughClientPort}
+		capacity := Matrix{Axes: []string{"transport=tcp,tls,quic"}, Runs: 5, Noise: .01, Edit: o.throughClientPort}
 		errs = append(errs, resulttest.Write(part(overview.Latency), latency), capacity.Write(part(overview.Capacity)))
 	}
 	if o.Compared {
@@ -58,10 +60,13 @@ func (o Overview) Write(dir string) error {
 	)...)
 }
 
-func throughClientPort(a *result.Arm) {
+func (o Overview) throughClientPort(a *result.Arm) {
 	a.Config["capacity"] = map[string]any{"clients": []any{32.0}}
 	a.Config["load"] = map[string]any{"key_dist": "hashed"}
 	a.Safety.Acked = 500_000
+	if o.Capacity != nil {
+		o.Capacity(a)
+	}
 }
 
 func markHints(s *result.Summary, _ *[]result.Trial) {
@@ -106,6 +111,9 @@ func (o Overview) setLatencies(s *result.Summary, _ *[]result.Trial) {
 				Run: run + 1, OfferedPerS: 100, AchievedPerS: 100, ResponseUs: quantiles(1.4 * us), CommitUs: quantiles(us),
 				WriteResponseUs: quantiles(1.5 * us), ReadResponseUs: quantiles(us / 2),
 			})
+		}
+		if o.Latency != nil {
+			o.Latency(a)
 		}
 	}
 }

@@ -40,7 +40,11 @@ func (p Part) contrasts(labels map[string]string, names ...string) (all []contra
 		ratios := analysis.Ratios(p.Result, first.Name, a.Name)
 		for _, metricName := range names {
 			key := keyOf(a, metricName)
-			if c, ok := ratios(key); ok {
+			c, ok := ratios(key)
+			if len(a.Closed) > 0 {
+				c, ok = analysis.PeakRatio(p.Result, &first.Arm, &a.Arm, metricName)
+			}
+			if ok {
 				all = append(all, contrast{
 					Comparison: c, key: key, label: labels[metricName], side: name(a), base: p.median(first, metricName),
 					own: p.median(a, metricName), unranked: p.unranked(metricName, c, first, a),
@@ -51,11 +55,11 @@ func (p Part) contrasts(labels map[string]string, names ...string) (all []contra
 	return all
 }
 
-// keyOf returns an arm's key of a metric: at its highest load, or after a leader kill.
+// keyOf returns an arm's key of a metric: at its peak, or after a leader kill.
 func keyOf(a *model.Arm, name string) analysis.Key {
 	key := analysis.Key{Name: name}
-	if n := len(a.Closed); n > 0 {
-		key.At = analysis.ClosedPoint(a.Closed[n-1])
+	if len(a.Closed) > 0 {
+		key = analysis.AtPeak(&a.Arm, name)
 	} else if name == metric.Outage {
 		key.At = result.KindLeaderKill
 	}
@@ -91,6 +95,8 @@ func (p Part) unranked(name string, c stats.Comparison, a, b *model.Arm) string 
 	switch {
 	case name == metric.Outage && !p.sameTimeouts(a, b):
 		return "the election timeouts differ or are unknown"
+	case name == metric.PeakMemory && (!fillsCaches(a) || !fillsCaches(b)):
+		return "the load stored too little data to fill the caches"
 	case name == metric.Throughput && slices.ContainsFunc(p.Summary.FindingsOf(slower.Name), func(f result.Finding) bool {
 		return f.Code == finding.DriverLimit || f.Code == finding.GeneratorLimit
 	}):
@@ -147,6 +153,9 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 		metric.SlowestOf100: "tail latency", metric.PeakMemory: "memory use", metric.Throughput: "peak throughput",
 		metric.CPU: "CPU time per write", metric.Outage: "outage after a leader kill",
 		metric.CommitP99: "p99 commit latency",
+	}
+	if light.valid() && !slices.ContainsFunc(light.Arms, fillsCaches) {
+		labels[metric.PeakMemory] = "initial memory"
 	}
 	tail := light.contrasts(labels, metric.SlowestOf100)
 	for _, c := range light.contrasts(labels, metric.CommitP99) { // if the client's tail is only a bound

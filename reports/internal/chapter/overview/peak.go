@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -16,17 +15,22 @@ import (
 
 // peak describes the throughput of each transport in a closed loop, at the load where it is highest.
 func (p Part) peak(d *page.Excerpt) {
-	var best result.ClosedPoint
+	var levels []string
 	for _, a := range p.Arms {
-		for _, point := range a.Closed {
-			if point.PerS > best.PerS {
-				best = point
-			}
+		if len(a.Closed) > 0 {
+			levels = append(levels, format.Plural(analysis.Peak(&a.Arm).Proposers, "client"))
 		}
 	}
+	clients := "the clients"
+	sameLevel := len(format.Distinct(levels...)) == 1
+	if sameLevel {
+		clients = levels[0]
+	}
+
 	var bars []plot.Bar
 	texts := map[*model.Arm]string{}
 	for _, a := range p.Arms {
+		best := analysis.Peak(&a.Arm)
 		bar := plot.Bar{Label: name(a)}
 		disturbed := false
 		for _, point := range slices.Concat(a.QuotableClosedRuns()...) {
@@ -44,15 +48,18 @@ func (p Part) peak(d *page.Excerpt) {
 		if disturbed {
 			texts[a] = "at least " + texts[a]
 		}
+		if !sameLevel {
+			texts[a] += " (" + format.Plural(best.Proposers, "client") + ")"
+		}
 	}
+
 	rate := func(a *model.Arm) string { return texts[a] }
-	d.Key = p.key("peak throughput of "+format.Plural(best.Proposers, "client")+" in a closed loop", p.Arms, rate)
+	d.Key = p.key("peak throughput of "+clients+" in a closed loop", p.Arms, rate)
 	d.Title = p.sentence(fmt.Sprintf("without a latency limit, %s in a closed loop reach a peak of %s",
-		format.Plural(best.Proposers, "client"), cmp.Or(each(p.Arms, rate), "nothing")))
+		clients, cmp.Or(each(p.Arms, rate), "nothing")))
 	var ratios []string
-	key := analysis.Key{Name: analysis.Throughput, At: analysis.ClosedPoint(best)}
 	for _, pair := range [][2]string{{"tcp", "tls"}, {"tls", "quic"}} {
-		if c, ok := p.ratioAt(key, pair[0], pair[1]); ok {
+		if c, ok := p.ratio(analysis.Throughput, pair[0], pair[1]); ok {
 			ratios = append(ratios, strings.ToUpper(pair[1]+" ÷ "+pair[0])+" is "+c.Brief())
 		}
 	}

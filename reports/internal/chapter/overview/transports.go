@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -14,20 +15,20 @@ import (
 
 // ratio returns a metric over transport to, divided by the same metric over transport from.
 func (p Part) ratio(name, from, to string) (c stats.Comparison, ok bool) {
-	return p.ratioAt(analysis.Key{Name: name}, from, to)
-}
-
-func (p Part) ratioAt(key analysis.Key, from, to string) (c stats.Comparison, ok bool) {
-	arms := map[string]string{}
+	arms := map[string]*result.Arm{}
 	for _, a := range p.Arms {
 		if axes, _ := analysis.Axes(a.Name); slices.Equal(axes, []string{"transport"}) {
-			arms[transport(a)] = a.Name
+			arms[transport(a)] = &a.Arm
 		}
 	}
-	if arms[from] != "" && arms[to] != "" {
-		c, ok = analysis.Ratios(p.Result, arms[from], arms[to])(key)
+
+	switch {
+	case arms[from] == nil || arms[to] == nil:
+		return stats.Comparison{}, false
+	case len(arms[to].Closed) > 0:
+		return analysis.PeakRatio(p.Result, arms[from], arms[to], name)
 	}
-	return c, ok
+	return analysis.Ratios(p.Result, arms[from].Name, arms[to].Name)(analysis.Key{Name: name})
 }
 
 // fasterEncrypted compares QUIC with TLS, and says which transports are encrypted.

@@ -1,0 +1,26 @@
+package overview
+
+import (
+	"strconv"
+
+	"github.com/raftmark/raftmark/internal/quantity"
+	"github.com/raftmark/raftmark/reports/internal/model"
+)
+
+// fillsCaches reports whether a run of the arm stored more data than a node used memory. Otherwise the caches may still
+// have been growing, and the memory use shows only what a node allocates at its start. This test needs no knowledge of
+// the system's caches.
+func fillsCaches(a *model.Arm) bool {
+	settings := a.Settings()
+	payload, ok := quantity.Bytes(settings["load.payload"])
+	if !ok || a.Steady == nil {
+		return false
+	}
+
+	values := float64(a.Safety.Acked) / float64(max(1, len(a.SteadyRuns)))
+	if distribution := settings["load.key_dist"]; distribution != "sequential" && distribution != "hashed" {
+		keys, _ := strconv.ParseFloat(settings["load.keys"], 64) // 0 if unknown
+		values = min(values, keys)
+	}
+	return values*float64(payload) >= a.Steady.PeakMemoryBytes
+}
