@@ -203,6 +203,7 @@ func TestInterruptedExperimentKeepsPartialResult(t *testing.T) {
 	defer interrupt()
 	s := toyScenario(t)
 	s.Steady = scenario.Duration(time.Minute)
+	s.Runs = 50
 	outcome, err := Run(ctx, Options{
 		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 20 * ms,
 		Report: func(u Update) {
@@ -227,6 +228,9 @@ func TestInterruptedExperimentKeepsPartialResult(t *testing.T) {
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if got := r.Summary.Arms[0].Config["runs"]; got != 1.0 {
+		t.Errorf("got %v runs in the summary, want the one that began", got)
 	}
 	if !r.Manifest.Interrupted || r.Summary.Arms[0].Steady == nil || r.Summary.Arms[0].Steady.OK == 0 {
 		t.Errorf("got manifest.interrupted %v and steady-phase statistics %+v; want true and partial statistics",

@@ -103,7 +103,7 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 	s := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK, Calibration: b.calibration}
 	for _, arm := range b.Arms {
 		one := result.Arm{
-			Name: arm.Name, Durability: scenario.DurabilityOf(arm.Scenario), Config: config(arm.Scenario),
+			Name: arm.Name, Durability: scenario.DurabilityOf(arm.Scenario), Config: config(b.asRun(arm.Scenario)),
 			FloorUs: scenario.FloorUs(arm.Scenario, &b.calibration), StagesUs: map[string]result.Quantiles{},
 			Safety: result.Safety{Linearizable: result.SafetyUnknown}, Validity: []string{},
 		}
@@ -266,6 +266,14 @@ func (b *bench) storage(s scenario.Scenario) []result.Finding {
 		return []result.Finding{result.NewFinding(finding.StorageUnstable, 0, finding.Values{"storage": disk.Verdict})}
 	}
 	return nil
+}
+
+// asRun returns an arm's scenario without the runs that were planned but never begun.
+func (b *bench) asRun(s scenario.Scenario) scenario.Scenario {
+	if b.opts.earlier == nil { // a checkpoint has the count
+		s.Runs = min(s.Runs, max(1, b.Round))
+	}
+	return s
 }
 
 // config returns the effective scenario of an arm as plain values, keyed as in a scenario file.

@@ -28,6 +28,8 @@ type Manifest struct {
 	Hosts []Host `json:"hosts,omitempty"`
 	// Programs has the SHA-256 of each executable that the scenario key program names.
 	Programs map[string]string `json:"programs,omitempty"`
+	// Builds has the build that each of the Programs reported. Version, Commit and Dirty then describe only the benchmark.
+	Builds map[string]Build `json:"builds,omitempty"`
 	// Service lists the servers, if the placement is service.
 	Service []Server `json:"service,omitempty"`
 	// Endpoint is the address in front of the servers that received the load, if any.
@@ -38,6 +40,13 @@ type Manifest struct {
 
 // provisional reports whether the benchmark was still running when it wrote m.
 func (m *Manifest) provisional() bool { return m.Interrupted && m.Finished.IsZero() }
+
+// Build identifies the sources of a raftmark executable.
+type Build struct {
+	Version string `json:"version"`
+	Commit  string `json:"commit"` // empty if unknown
+	Dirty   bool   `json:"dirty"`  // the build had uncommitted changes
+}
 
 // Server is one server of a cluster that the benchmark did not start.
 type Server struct {

@@ -77,7 +77,7 @@ result or a changed file.`,
 	flags.StringVarP(&f.out, "output", "o", "", "`directory` of the site; created if it does not exist")
 	flags.StringVar(&f.title, "title", "", "headline of the index (default \"raftmark: results\")")
 	flags.BoolVar(&f.png, "png", false, "also write the charts as PNG (about doubles the size)")
-	flags.StringArrayVar(&f.compare, "compare", nil, "`BASE,NEW`: compare two results in the site (repeatable)")
+	flags.StringArrayVar(&f.compare, "compare", nil, "`BASE,NEW`: compare two published results or overviews (repeatable)")
 	flags.BoolVar(&f.pack, "pack", false, "compress the tables of the added results with gzip")
 	flags.BoolVar(&f.thin, "thin", false, "like --pack, and omit per-operation data and the charts that need it")
 	flags.BoolVar(&f.history, "history", false, "include the client histories, which raftmark check needs")

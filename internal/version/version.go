@@ -42,6 +42,23 @@ func (b Build) String() string {
 	return text + ", " + b.Go
 }
 
+// printed matches the output of "raftmark version".
+var printed = regexp.MustCompile(`(?m)^raftmark ([\w.+()-]+)(?:, commit ([\w.+-]+))?(, modified)?, (.+)$`)
+
+// Parse returns the build that "raftmark version" printed.
+func Parse(output string) (b Build, ok bool) {
+	fields := printed.FindStringSubmatch(output)
+	if fields == nil {
+		return Build{}, false
+	}
+
+	b = Build{Version: fields[1], Commit: fields[2], Dirty: fields[3] != "", Go: fields[4]}
+	if b.Commit == "" && b.Version != unknown {
+		b.Commit = b.Version
+	}
+	return b, true
+}
+
 //go:embed archive.txt
 var archive string
 

@@ -72,17 +72,9 @@ func pairsIn(site string) (pairs [][2]string) {
 	return pairs
 }
 
-// comparePair writes or replaces the comparison page for two results, and returns its title.
+// comparePair writes or replaces the comparison page for two results or overviews, and returns its title.
 func (s *pages) comparePair(pair [2]string) (title string, err error) {
-	base, err := s.named(pair[0])
-	if err != nil {
-		return "", err
-	}
-	fresh, err := s.named(pair[1])
-	if err != nil {
-		return "", err
-	}
-	c, err := versus.Compare(base, []*result.Result{fresh}, versus.Options{})
+	c, err := s.comparison(pair)
 	if err != nil {
 		return "", err
 	}
@@ -93,6 +85,31 @@ func (s *pages) comparePair(pair [2]string) (title string, err error) {
 		}
 		return writeDocument(fresh, compareFile, "../..", d)
 	})
+}
+
+// comparison compares two results or two overviews of the site.
+func (s *pages) comparison(pair [2]string) (*versus.Comparison, error) {
+	isOverview := func(name string) bool {
+		return checkName(name) == nil && looksLikeOverview(filepath.Join(s.dir, name))
+	}
+	if slices.ContainsFunc(pair[:], isOverview) {
+		for _, name := range pair {
+			if !isOverview(name) {
+				return nil, fmt.Errorf("%w: %s: must be an overview in the site, like the other name", ErrSource, name)
+			}
+		}
+		return versus.CompareOverviews(filepath.Join(s.dir, pair[0]), filepath.Join(s.dir, pair[1]), "", versus.Options{})
+	}
+
+	base, err := s.named(pair[0])
+	if err != nil {
+		return nil, err
+	}
+	fresh, err := s.named(pair[1])
+	if err != nil {
+		return nil, err
+	}
+	return versus.Compare(base, []*result.Result{fresh}, versus.Options{})
 }
 
 func (s *pages) named(name string) (*result.Result, error) {

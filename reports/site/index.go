@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
 	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -113,15 +114,11 @@ func (e *entry) validity() table.Cell {
 }
 
 func (e *entry) commit() table.Cell {
-	m := e.result.Manifest
-	if m.Commit == "" {
+	commits := model.Commits(&e.result.Manifest, 12, ", modified")
+	if len(commits) == 0 {
 		return format.Absent("not recorded")
 	}
-	cell := table.Of(m.Commit[:min(12, len(m.Commit))])
-	if m.Dirty {
-		cell.Text += ", modified"
-	}
-	return cell
+	return table.Of(format.Listed(commits))
 }
 
 func safetyCell(r *result.Result) table.Cell {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // point names a result in a trend.
@@ -77,12 +78,15 @@ func systemOf(m *result.Manifest) string {
 	if len(names) > 0 {
 		return cmp.Or(strings.Join(format.Distinct(names...), ", "), "unknown system")
 	}
-	version := m.Commit[:min(7, len(m.Commit))]
-	if semver.IsValid(m.Version) && semver.Build(m.Version) == "" && !module.IsPseudoVersion(m.Version) {
-		version = m.Version
+
+	versions := model.Commits(m, 7, "+dirty")
+	builds := model.Builds(m)
+	if v := builds[0].Version; len(builds) == 1 && semver.IsValid(v) && semver.Build(v) == "" &&
+		!module.IsPseudoVersion(v) {
+		versions = []string{v}
+		if builds[0].Dirty {
+			versions[0] += "+dirty"
+		}
 	}
-	if m.Dirty {
-		version += "+dirty"
-	}
-	return strings.Join(strings.Fields("raftmark "+version), " ")
+	return strings.Join(strings.Fields("raftmark "+format.Listed(versions)), " ")
 }

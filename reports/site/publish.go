@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/outdir"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // Options configure Publish.
@@ -150,14 +151,17 @@ func checkConflicts(out string, dirs, names []string, overviews map[string]overv
 	return errors.Join(errs...)
 }
 
-// untraceable returns why readers cannot rebuild the program that measured a result, or "" if they can.
+// untraceable returns why readers cannot rebuild the programs of a result, or "" if they can.
 func untraceable(m *result.Manifest) string {
-	switch {
-	case m.Commit == "":
-		return fmt.Sprintf("records no commit (version %q): measure with a program built by make build in a git checkout",
-			m.Version)
-	case m.Dirty:
-		return "was measured with uncommitted changes in raftmark's source: commit them, rebuild and measure again"
+	own := result.Build{Version: m.Version, Commit: m.Commit, Dirty: m.Dirty}
+	for _, build := range append(model.Builds(m), own) {
+		switch {
+		case build.Commit == "":
+			return fmt.Sprintf("records no commit (version %q): measure with a program built by make build in a git checkout",
+				build.Version)
+		case build.Dirty:
+			return "was measured with uncommitted changes in raftmark's source: commit them, rebuild and measure again"
+		}
 	}
 	return ""
 }

@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // ConditionsError lists the conditions that differ between a result and the base result.
@@ -129,15 +131,14 @@ func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
 func versions(base, other *result.Result) []change {
 	var all changes
 	commit := func(m result.Manifest) string {
-		text := cmp.Or(m.Commit[:min(7, len(m.Commit))], "unknown")
-		if m.Dirty {
-			text += " with changes"
-		}
-		return text
+		return cmp.Or(format.Listed(model.Commits(&m, 7, " with changes")), "unknown")
 	}
 	a, b := base.Manifest, other.Manifest
-	if a.Commit != b.Commit || a.Dirty != b.Dirty {
-		all.compare("commit", commit(a), commit(b))
+	all.compare("commit", commit(a), commit(b))
+	if len(a.Programs)+len(b.Programs) > 0 {
+		a.Programs = nil
+		b.Programs = nil
+		all.compare("the benchmark's commit", commit(a), commit(b))
 	}
 	all.compare("Go", strings.TrimPrefix(a.Environment.GoVersion, "go"), strings.TrimPrefix(b.Environment.GoVersion, "go"))
 	if len(all) == 0 { // otherwise the commit or Go version already explains a different binary

@@ -51,6 +51,15 @@ func (t topic) of(r *result.Result, arm *result.Arm) (kept []analysis.Metric) {
 			}
 		}
 	}
+
+	if t.part == overview.Capacity && len(arm.Closed) > 1 {
+		peak := analysis.AtPeak(arm, metric.Throughput)
+		if i := slices.IndexFunc(kept, func(m analysis.Metric) bool { return m.Key == peak }); i >= 0 {
+			best := kept[i]
+			best.At = "peak" // the other overview may have its peak at another level
+			kept = append(kept, best)
+		}
+	}
 	return kept
 }
 
@@ -80,6 +89,11 @@ func (t topic) label(arm *result.Arm, k analysis.Key) string {
 	case t.part == overview.Loaded:
 		return name + ", heavy load"
 	case t.part == overview.Capacity:
+		for _, level := range arm.Closed {
+			if len(arm.Closed) > 1 && analysis.ClosedPoint(level) == k.At {
+				return name + ", " + format.Plural(level.Proposers, "client")
+			}
+		}
 		return name + ", peak"
 	case len(t.metrics) == 1:
 		return cmp.Or(name, k.Name)
@@ -168,7 +182,9 @@ func inTurns(was, now *result.Result) string {
 	var all changes
 	all.compareSettings(pair{base: &was.Summary.Arms[0], fresh: &now.Summary.Arms[0]}, variable)
 	all = slices.DeleteFunc(all, func(c change) bool { return model.RoleOf(c.what) == model.Amount })
-	builds := was.Manifest.Commit != now.Manifest.Commit || was.Manifest.Dirty || now.Manifest.Dirty
+	builds := !slices.EqualFunc(model.Builds(&was.Manifest), model.Builds(&now.Manifest), func(a, b result.Build) bool {
+		return a.Commit == b.Commit && !a.Dirty && !b.Dirty
+	})
 	if len(all) == 0 && builds && slices.Contains([]string{"process", "netns"}, now.Manifest.Environment.Placement) {
 		return withAxis(now.Manifest.Command, "program", "BASE-EXECUTABLE,NEW-EXECUTABLE")
 	}

@@ -56,6 +56,8 @@ type Experiment struct {
 	Host *hostwatch.Meter
 	// Measured holds the host monitor's samples for the measurements that were not discarded.
 	Measured hostwatch.Window
+	// Round is the number of the last round that this process has begun.
+	Round int
 
 	// Pairs returns the current state of the comparisons. It is set if the scenario has a budget and several arms.
 	Pairs func() []result.Pair

@@ -32,6 +32,7 @@ func (e *Experiment) EachRound(ctx context.Context, round func(number int, arms 
 			return err
 		}
 		e.idle()
+		e.Round = number
 		started := time.Now()
 		err := round(number, arms)
 		if err != nil && !errors.Is(err, errSpent) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -40,23 +41,36 @@ func Conditions(s *model.Study, c Chapter) []page.Fact {
 	if len(some) > 0 {
 		injected = append(injected, "in some arms: "+strings.Join(some, ", "))
 	}
-	cluster, durable, safety, runs := "", "", "", s.Setting("runs")
+	var cluster, durable, safety string
 	if !c.NoCluster {
 		cluster, durable, safety = clusterText(s), durability(s), safetyChecks(s)
 	}
 	if safety != "" && safety != notChecked && !c.Pinned {
 		safety += "; " + blindSpots(s)
 	}
-	if runs != "" {
-		runs += " per arm"
-	}
 	return slices.DeleteFunc(append([]page.Fact{
 		{Name: "Cluster", Value: cluster}, {Name: "Placement", Value: placement(s)},
 		{Name: "CPU quota", Value: cpuQuota(s.Manifest.Environment)}, {Name: "Nodes ran with", Value: nodeSurprises(s)},
 		{Name: "Load", Value: c.Load}, {Name: "Durability", Value: durable},
 		{Name: "Injected", Value: strings.Join(injected, ", ")}, {Name: "Non-default", Value: nonDefault(s)},
-		{Name: "Runs", Value: runs}, {Name: "Safety", Value: safety},
+		{Name: "Runs", Value: runsText(s)}, {Name: "Safety", Value: safety},
 	}, systemFacts(s)...), func(f page.Fact) bool { return f.Value == "" })
+}
+
+// runsText states the number of runs. If the benchmark stopped within a round, not every arm has completed that many.
+func runsText(s *model.Study) string {
+	runs := s.Setting("runs")
+	incomplete := slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool {
+		return f.Code == finding.Interrupted || f.Code == finding.Unfinished || f.Code == finding.EndedEarly
+	})
+
+	switch {
+	case runs == "":
+		return ""
+	case incomplete:
+		return "at most " + runs + " per arm, of which the last may be incomplete"
+	}
+	return runs + " per arm"
 }
 
 // blindSpots states how much the linearizability check of a performance experiment could see.

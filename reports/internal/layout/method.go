@@ -147,21 +147,45 @@ func Facts(s *model.Study) []page.Fact {
 	} else if m.Finished.After(m.Started) {
 		facts = append(facts, page.Fact{Name: "took", Value: m.Finished.Sub(m.Started).Round(time.Second).String()})
 	}
-	if m.Commit != "" {
-		commit := m.Commit[:min(12, len(m.Commit))]
-		if m.Dirty {
-			commit += " with local changes"
-		}
-		facts = append(facts, page.Fact{Name: "commit", Value: "`" + commit + "`"})
-	}
-	if m.Version != "" && (m.Commit == "" || !strings.HasSuffix(m.Version, m.Commit[:min(12, len(m.Commit))])) {
-		facts = append(facts, page.Fact{Name: "raftmark", Value: m.Version})
-	}
+	facts = append(facts, buildFacts(&m)...)
 	facts = append(facts, page.Fact{Name: "seed", Value: strconv.FormatUint(m.Seed, 10)})
 	for _, key := range slices.Sorted(maps.Keys(m.Labels)) {
 		facts = append(facts, page.Fact{Name: key, Value: m.Labels[key]})
 	}
 	return facts
+}
+
+// buildFacts names the builds that the nodes ran, and that of the benchmark.
+func buildFacts(m *result.Manifest) (facts []page.Fact) {
+	own := result.Build{Version: m.Version, Commit: m.Commit, Dirty: m.Dirty}
+	if len(m.Programs) > 0 {
+		return append(ProgramFacts(m), page.Fact{Name: "measured by", Value: buildText(own)})
+	}
+
+	if m.Commit != "" {
+		facts = append(facts, page.Fact{Name: "commit", Value: buildText(own)})
+	}
+	if m.Version != "" && (m.Commit == "" || !strings.HasSuffix(m.Version, m.Commit[:min(12, len(m.Commit))])) {
+		facts = append(facts, page.Fact{Name: "raftmark", Value: m.Version})
+	}
+	return facts
+}
+
+// ProgramFacts names the build of each value of the axis program.
+func ProgramFacts(m *result.Manifest) (facts []page.Fact) {
+	for _, program := range slices.Sorted(maps.Keys(m.Programs)) {
+		facts = append(facts, page.Fact{Name: program, Value: "build " + buildText(model.BuildOf(m, program))})
+	}
+	return facts
+}
+
+// buildText returns the commit of a build, or else its version.
+func buildText(b result.Build) string {
+	text := cmp.Or(b.Commit[:min(12, len(b.Commit))], b.Version, "unknown")
+	if b.Dirty {
+		text += " with local changes"
+	}
+	return "`" + text + "`"
 }
 
 // shellLine joins arguments with shell quoting.

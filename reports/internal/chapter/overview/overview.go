@@ -142,6 +142,7 @@ func describe(r *layout.Report, parts []Part) {
 			}
 			r.Conditions = append(r.Conditions, fact)
 		}
+		r.Conditions = append(r.Conditions, layout.ProgramFacts(&first.Manifest)...)
 	}
 	if len(void) > 0 {
 		r.Lead = strings.TrimSpace(r.Lead + " There is no valid result for " + format.Listed(void) + ".")
