@@ -141,10 +141,12 @@ import (
 //   - Load.RampTo Rate (load.ramp_to): Rate that schedule ramp reaches at the end of the steady phase. Default: none.
 //   - Load.Spacing string (load.spacing): Arrival process within steps and ramps: poisson or const. Default: poisson.
 //   - Load.Payload Size (load.payload): Size of each written value, 16B to 1MiB. Default: 128B.
-//   - Load.Keys int (load.keys): Size of the key space for uniform and zipfian. Default: 10000.
-//   - Load.KeyDist string (load.key_dist): Key distribution: uniform, zipfian, sequential or hashed. With sequential
-//     (ascending order) and hashed (scattered order, which causes compactions), every write has its own key, so every
-//     acknowledged write is verified. Otherwise only the last write per key is. Default: uniform.
+//   - Load.Keys int (load.keys): Size of the key space. With sequential and hashed, it is only the number of preloaded
+//     keys. Default: 10000.
+//   - Load.KeyDist string (load.key_dist): Key distribution: uniform, zipfian, scrambled (YCSB's zipfian), sequential,
+//     hashed or latest. With sequential (ascending order) and hashed (scattered order, which causes compactions), every
+//     write has its own key, so every acknowledged write is verified. Otherwise only the last write per key is.
+//     Default: uniform.
 //   - Load.ReadShare float64 (load.read_share): Share of operations that are reads, 0 to 1. Default: 0.1.
 //   - Load.MaxInflight int (load.max_inflight): Maximum operations in flight. Operations beyond it are shed and
 //     counted. Default: 8192.
@@ -152,9 +154,24 @@ import (
 //   - Load.LagTolerance Duration (load.lag_tolerance): Send lag (p99) up to which a late load generator is only a
 //     warning even if it changes the median, at most 1s. Latencies include the lag. Default: 0s.
 //   - Load.Preload bool (load.preload): Write each of the load.keys keys (at most 1048576) once before the warm-up.
-//     These writes are checked for loss, but not measured. Default: false.
+//     These writes are checked for loss, but not measured. Without this key, a run preloads if its reads need it. An
+//     explicit false sets load.allow_misses. Default: false.
 //   - Load.Maintenance string (load.maintenance): Maintenance tasks of the system file and their periods, such as
 //     compact:10s+snapshot:1m. A task first runs half a period into the steady phase. Default: none.
+//   - Load.IncrShare float64 (load.incr_share): Share of operations that increment one of load.keys counters. System
+//     files do not support it. Default: 0.
+//   - Load.CASShare float64 (load.cas_share): Share of operations that are compare-and-sets. Operations without a share
+//     of their own are SETs. Default: 0.
+//   - Load.InsertShare float64 (load.insert_share): Share of the SETs that write a new key, which no other operation
+//     uses. Default: 0.
+//   - Load.HotShare float64 (load.hot_share): Share of operations that go to one key, in addition to its share from
+//     load.key_dist. Default: 0.
+//   - Load.ZipfS float64 (load.zipf_s): Exponent of zipfian and latest, above 1 and at most 10. Default: 1.01.
+//   - Load.Sizes string (load.sizes): Distribution of value sizes: 64B..4KiB, lognormal(256B,1.2,64KiB) or
+//     128B:9,4KiB:1. Sets load.payload to its mean. Default: none.
+//   - Load.Filler string (load.filler): Content of values: random, text or constant. Default: random.
+//   - Load.AllowMisses bool (load.allow_misses): Let reads look for absent keys, without an automatic preload and
+//     without a warning. Default: false.
 //   - Warmup Duration (warmup): Time under load before the measurement starts. Default: 3s.
 //   - Steady Duration (steady): Length of the measured, fault-free phase, at least 1s, or 500ms with capacity. Default:
 //     10s.
@@ -295,8 +312,10 @@ import (
 //	Clone() Scenario
 //	Planned(...string) time.Duration
 //	Set(string, string) error
+//	SetWorkload(loadgen.Workload)
 //	Unused(string) string
 //	UseProfile(string) error
 //	UseShortRuns() bool
 //	Validate(...string) error
+//	Workload() loadgen.Workload
 type Scenario = scenario.Scenario

@@ -146,6 +146,18 @@ func (o Options) connect(ctx context.Context, systems descriptions) (*service.Se
 	return service.OpenWithin(ctx, o.controlled(), &running, within)
 }
 
+// warnOfService reports how the load can harm the servers' data, before the calibration and the first run.
+func (b *bench) warnOfService() {
+	if b.Service == nil {
+		return
+	}
+	for _, server := range b.Service.Found() {
+		if server.Warning != "" {
+			b.Progress.Warn(server.Warning)
+		}
+	}
+}
+
 // serversOf converts server descriptions to their manifest form.
 func serversOf(found []system.Found) (all []result.Server) {
 	for _, f := range found {

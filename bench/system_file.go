@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 // OnTestbed adapts a scenario to the named system file; see Options.SystemFiles. It keeps the load, the network and the
@@ -181,6 +182,13 @@ func (d *described) resolve(service *Service) (err error) {
 		d.product.LeaderUnknown = d.product.LeaderUnknown && service.LeaderOf == ""
 	}
 	errs := []error{d.product.Route(s.Routing), d.product.CheckTasks(s.Load.Maintenance)}
+	if s.Load.IncrShare > 0 {
+		errs = append(errs, fmt.Errorf("load.incr_share is %v: must be 0 with a system file", s.Load.IncrShare))
+	}
+	if s.Load.CASShare > 0 && !d.file.Supports(loadgen.CAS) {
+		errs = append(errs, fmt.Errorf("load.cas_share is %v: must be 0, because system %s has no cas request",
+			s.Load.CASShare, d.file.Name))
+	}
 	if service != nil && service.Endpoint != "" {
 		d.product.Routing = product.RouteEndpoint
 		if s.Routing != "" {

@@ -46,11 +46,21 @@ type Arm struct {
 	// Network has one entry per run if the placement is netns.
 	Network []Network `json:"network,omitempty"`
 	Safety  Safety    `json:"safety"` // results of the safety checks
+	// Reads counts the hits and misses. It is absent without measured reads, and in older results.
+	Reads ReadCounts `json:"reads,omitzero"`
 	// Errors has the failed and unknown operations of all phases, grouped by their reply, most frequent first.
 	Errors []ErrorGroup `json:"errors,omitempty"`
 	// Validity has one sentence for each of the arm's findings. Warnings begin with "warning: " and notes with
 	// "note: ". The wording may change, so programs should read Summary.Findings.
 	Validity []string `json:"validity"`
+}
+
+// ReadCounts counts the successful reads in the measured, fault-free time of all runs.
+type ReadCounts struct {
+	Hits   int64 `json:"hits"`   // reads that found a value
+	Misses int64 `json:"misses"` // reads of an absent key
+	// AutomaticPreload is set if the keys were written before the warm-up, although load.preload is not set.
+	AutomaticPreload bool `json:"automatic_preload,omitempty"`
 }
 
 // ErrorGroup counts the unsuccessful operations whose errors differ only in keys and numbers.

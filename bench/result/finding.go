@@ -120,7 +120,7 @@ func (s *Summary) Has(arm string, severity Severity) bool {
 func (s *Summary) Unverified() bool { return slices.ContainsFunc(s.Findings, Finding.unverified) }
 
 func (f Finding) unverified() bool {
-	return f.Code == finding.KeysSkipped || f.Code == finding.LinearizabilityUndecided
+	return f.Code == finding.KeysSkipped || f.Code == finding.KeysEvicted || f.Code == finding.LinearizabilityUndecided
 }
 
 // FindingsOf returns the findings of an arm, in the same order as [Arm.Validity].

@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/commands/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/live"
 	"github.com/raftmark/raftmark/internal/interrupt"
@@ -23,23 +24,24 @@ import (
 
 // benchFlags are the flags of raftmark bench. Only the flags that are given override the scenario.
 type benchFlags struct {
-	rate, duration, warmup, payload, timeout, schedule string
-	clients                                            []int
-	runs, trials, maxInflight                          int
-	precision                                          quantity.ShareFlag
-	interleave                                         string
-	budget                                             time.Duration
-	seed                                               uint64
-	axes, labels, thresholds                           []string
-	out, progress, profile, resume                     string
-	quiet, dryRun, noFaults, pprof, live               bool
-	hosts, hostPrograms                                []string
-	loadHost, ssh, kubectl                             string
-	service                                            serviceFlags
-	system                                             systemFlags
-	measured                                           *bench.Service        // nil unless --targets names running servers
-	amend                                              func(*bench.Scenario) // if set, applied before the flags
-	notes                                              []string              // notes about settings that have no effect
+	rate, duration, warmup, timeout, schedule string
+	clients                                   []int
+	runs, trials, maxInflight                 int
+	precision                                 quantity.ShareFlag
+	interleave                                string
+	budget                                    time.Duration
+	seed                                      uint64
+	axes, labels, thresholds                  []string
+	out, progress, profile, resume            string
+	quiet, dryRun, noFaults, pprof, live      bool
+	hosts, hostPrograms                       []string
+	loadHost, ssh, kubectl                    string
+	workload                                  loadcommand.WorkloadFlags
+	service                                   serviceFlags
+	system                                    systemFlags
+	measured                                  *bench.Service        // nil unless --targets names running servers
+	amend                                     func(*bench.Scenario) // if set, applied before the flags
+	notes                                     []string              // notes about settings that have no effect
 
 	// For a part of the overview, which shares its flags with the other parts:
 	ignored []string // the flags that are meant for other parts

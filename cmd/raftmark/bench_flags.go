@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 	"github.com/raftmark/raftmark/internal/quantity"
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 // bind declares the flags of raftmark bench.
@@ -26,7 +27,7 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 	flags.IntSliceVarP(&f.clients, "clients", "c", nil,
 		"concurrency levels of a closed loop, such as 1,64,256; turns an open loop into a closed one")
 	flags.StringVarP(&f.warmup, "warmup", "w", "", "time under load before the measurement starts")
-	flags.StringVar(&f.payload, "payload", "", "size of each written value, such as 256B")
+	f.workload.Bind(cmd, loadgen.Workload{})
 	flags.IntVar(&f.runs, "runs", 0, "runs per arm, each on a fresh cluster")
 	flags.DurationVar(&f.budget, "budget", 0,
 		"measure the arms in short paired rounds until each comparison is decided, or this time has passed, such as 10m")
@@ -162,7 +163,7 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 		removeFaults(s)
 	}
 	for _, text := range []struct{ flag, key, value string }{
-		{"rate", "rate", f.rate}, {"payload", "payload", f.payload}, {"timeout", "timeout", f.timeout},
+		{"rate", "rate", f.rate}, {"timeout", "timeout", f.timeout},
 		{"schedule", "schedule", f.schedule},
 	} {
 		if !given(text.flag) {
@@ -173,6 +174,7 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 			faults = append(faults, fmt.Errorf("--%s: %w", text.flag, err))
 		}
 	}
+	faults = append(faults, f.overrideWorkload(s, given))
 	faults = append(faults, f.overrideTimes(cmd, s)...)
 	if given("clients") {
 		f.overrideClients(s)
@@ -306,7 +308,7 @@ func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[strin
 			f.notes = append(f.notes, fmt.Sprintf("%s: %s has no effect: %s", s.Name, flag, why))
 		}
 	}
-	for _, key := range append(strict, "payload") {
+	for _, key := range append(strict, "payload", "keys") {
 		if flag := strings.ReplaceAll(key, "_", "-"); f.given(cmd)(flag) {
 			check("--"+flag, key)
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/view/witness"
 )
 
@@ -23,6 +25,7 @@ type checkFlags struct {
 	timeout time.Duration
 	limits  check.ReadLimits
 	asJSON  bool
+	evicted bool
 }
 
 func newCheckCommand() *cobra.Command {
@@ -60,6 +63,8 @@ Exit codes: 0 ok; 1 a file is unreadable or corrupt; 2 usage error; 4 the verdic
 		"time limit for the linearizability check of each history")
 	cmd.Flags().IntVar(&f.limits.OpsMax, "max-ops", f.limits.OpsMax,
 		"maximum operations in memory at a time; each takes about 300 B")
+	cmd.Flags().BoolVar(&f.evicted, "evicted", false,
+		"the servers evicted keys, so an absent key is unverified instead of lost (a result directory records this)")
 	cmd.Flags().BoolVar(&f.asJSON, "json", false, "print the result as JSON")
 	return cmd
 }
@@ -92,6 +97,7 @@ type checkReport struct {
 	FinalReads   int               `json:"final_reads"`
 	LostWrites   *check.LostReport `json:"lost_writes"` // nil if keys were not read back after the load
 	Linearizable check.Result      `json:"linearizable"`
+	EvictedKeys  int64             `json:"evicted_keys,omitempty"`
 	// PipelineOrder replaces the other checks in a history of pipelined commands.
 	PipelineOrder *check.Result `json:"pipeline_order,omitempty"`
 }
@@ -113,6 +119,9 @@ func (f *checkFlags) history(path string) (checkReport, error) {
 				report.FinalReads++
 			}
 		}
+		if f.evicted {
+			report.EvictedKeys += eviction.RemoveEvicted(part, math.MaxInt64)
+		}
 		lost.Add(check.LostWrites(part))
 		report.Linearizable.Check(part, time.Until(deadline))
 		return nil
@@ -122,6 +131,11 @@ func (f *checkFlags) history(path string) (checkReport, error) {
 	}
 	if err != nil {
 		return checkReport{}, err
+	}
+	if report.EvictedKeys > 0 {
+		lost.Unread += int(report.EvictedKeys)
+		lost.Keys += int(report.EvictedKeys)
+		report.Linearizable.Verdict = check.Worse(report.Linearizable.Verdict, check.VerdictUnknown)
 	}
 	if report.FinalReads > 0 {
 		report.LostWrites = &lost
@@ -141,6 +155,9 @@ func (r checkReport) verdict() check.Verdict {
 
 func (r checkReport) print(w io.Writer) error {
 	fmt.Fprintf(w, "%d operations, %d of them final reads, %d not recorded\n", r.Operations, r.FinalReads, r.Dropped)
+	if r.EvictedKeys > 0 {
+		fmt.Fprintf(w, "%d keys are not verified, because eviction can explain their absence\n", r.EvictedKeys)
+	}
 	if o := r.PipelineOrder; o != nil {
 		fmt.Fprintf(w, "pipeline order: %s: %d of %d commands checked\n", o.Verdict, o.Checked, o.Ops)
 		return printWitness(w, o.Witness)

@@ -7,10 +7,12 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // dirReport is the result of checking a result directory. It also defines the JSON output.
@@ -45,6 +47,7 @@ func (f *checkFlags) runDir(w io.Writer, dir string) error {
 	if err := result.VerifyHistories(historyDir); err != nil {
 		return fmt.Errorf("histories in %s: %w", historyDir, err)
 	}
+	f.evicted = f.evicted || onlyEvicted(historyDir)
 	report := dirReport{Directory: filepath.ToSlash(dir), Verdict: check.VerdictOK, Missing: []string{}}
 	for _, name := range names {
 		one, err := f.history(name)
@@ -89,6 +92,14 @@ func ofForeignSystem(dir string) bool {
 	var m result.Manifest
 	text, err := os.ReadFile(filepath.Join(dir, "..", result.ManifestFile))
 	return err == nil && json.Unmarshal(text, &m) == nil && len(m.Service)+len(m.Systems) > 0
+}
+
+// onlyEvicted reports whether the benchmark that wrote the histories in dir found evicted keys, and no violation.
+func onlyEvicted(dir string) bool {
+	var s result.Summary
+	text, err := os.ReadFile(filepath.Join(dir, "..", result.SummaryFile))
+	return err == nil && json.Unmarshal(text, &s) == nil && s.Verdict != result.VerdictUnsafe &&
+		slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Code == finding.KeysEvicted })
 }
 
 func (r *dirReport) compareLogs(dir string) error {

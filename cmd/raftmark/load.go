@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/internal/commands/loadcommand"
+	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/textfile"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp"
@@ -40,8 +42,8 @@ The load goes to the server that accepts writes, and follows it after a failover
 enough: each key goes to the master of its slot. The password comes from ` + passwordVariable + ` or --password-file,
 and is never printed.
 
---workload takes a preset (ycsb-a, -b, -c, -d, -f) or a YAML file; other flags override it. CAS, which --mix and ycsb-f
-can use, is a raftmark command that Redis does not have.
+--workload takes a preset (ycsb-a, -b, -c, -d, -f), a YAML file or a YCSB property file; other flags override it.
+CAS, which --mix and ycsb-f can use, is a raftmark command that Redis does not have.
 
 Exit code 5: the measurement is invalid or the server was overloaded. Exit code 6: --verify found lost writes.`,
 		Example: `  raftmark load --targets 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003 -r 5000/s -d 10s
@@ -124,6 +126,14 @@ func (t respTarget) WaitReady(ctx context.Context) error {
 		err = fmt.Errorf("%w Set %s or use --password-file", err, passwordVariable)
 	}
 	return err
+}
+
+// InfoServers implements the interface of [eviction.ServersOf]. It includes the masters of a Redis Cluster.
+func (t respTarget) InfoServers() []eviction.Server {
+	o := t.Options()
+	addrs := slices.Concat(o.Addrs, strings.FieldsFunc(t.Leader(), func(r rune) bool { return r == ',' }))
+	slices.Sort(addrs)
+	return eviction.At(slices.Compact(addrs), o.User, o.Password)
 }
 
 // Settings implements loadcommand.Target.

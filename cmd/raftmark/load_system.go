@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/internal/commands/loadcommand"
+	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
@@ -96,6 +97,9 @@ func (t systemTarget) WaitReady(ctx context.Context) error {
 	}
 	return fmt.Errorf("%w (with %s; use --set if the servers differ)", err, strings.Join(t.settings.Vars, ", "))
 }
+
+// InfoServers implements the interface of [eviction.ServersOf].
+func (t systemTarget) InfoServers() []eviction.Server { return eviction.ServersOf(t.cluster) }
 
 func (t systemTarget) Leader() string {
 	if n, ok := t.Serving(); ok {

@@ -28,9 +28,10 @@ func checkProgress(form string) error {
 
 // progressView displays the progress of a benchmark.
 type progressView struct {
-	out  io.Writer
-	json bool
-	line *statusline.Line
+	out    io.Writer
+	urgent io.Writer // receives the urgent notes under --quiet; otherwise nil
+	json   bool
+	line   *statusline.Line
 	// If sparse is set, a status line is printed only after a minute without other output. noted is the time of the last
 	// output, in seconds since the start.
 	sparse bool
@@ -38,17 +39,21 @@ type progressView struct {
 }
 
 func newProgressView(out io.Writer, form string, quiet bool) *progressView {
+	var urgent io.Writer
 	if quiet {
+		urgent = out
 		out = io.Discard
 	}
 	line := statusline.New(out, form == progressPlain)
 	sparse := form == progressAuto && !line.Rewrites()
-	return &progressView{out: out, json: form == progressJSON, line: line, sparse: sparse}
+	return &progressView{out: out, urgent: urgent, json: form == progressJSON, line: line, sparse: sparse}
 }
 
 // update shows one update. It ignores write errors.
 func (v *progressView) update(u bench.Update) {
 	switch {
+	case u.Urgent && v.urgent != nil:
+		fmt.Fprintln(v.urgent, u.Note)
 	case v.json:
 		line, err := json.Marshal(u)
 		if err == nil {

@@ -23,7 +23,8 @@ func Conditions(arms []string) map[string]string {
 	for _, arm := range arms {
 		conditions[arm] = strings.Join(slices.DeleteFunc(strings.Split(arm, ","), func(part string) bool {
 			axis, _, _ := strings.Cut(part, "=")
-			return !Impairs(axis) && !slices.Contains([]string{"rate", "payload", "read_share", "keys", "key_dist"}, axis)
+			return !Impairs(axis) &&
+				!slices.Contains([]string{"rate", "payload", "read_share", "keys", "key_dist", "load.workload"}, axis)
 		}), ",")
 		distinct[conditions[arm]] = true
 	}

@@ -22,6 +22,7 @@ const (
 	adviceSettle     = "If the host became slower, set trial.recovered_p99. " + adviceRecover
 	adviceSnapshot   = "Raise course.backlog.entries, or make the leader compact its log earlier."
 	adviceUnverified = "Outside a safety search, the measurements stay valid, but the exit code is 5."
+	adviceEviction   = "Raise maxmemory, or write less: --key-dist uniform with fewer --keys."
 	adviceRepeat     = "Fix the error that stopped the benchmark, and repeat it."
 )
 

@@ -106,6 +106,7 @@ func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
 		of.compareSettings(p, r)
 		if r == variable {
 			of.compareNodes(p)
+			of.comparePreload(p)
 		}
 		of.compareSystems(systemOf(base, p.base), systemOf(other, p.fresh), r)
 		for _, c := range of {

@@ -69,6 +69,15 @@ func (all *changes) compareNodes(p pair) {
 	}
 }
 
+// comparePreload names a change of the workload that the scenarios do not show. Earlier releases never preloaded by
+// themselves.
+func (all *changes) comparePreload(p pair) {
+	texts := map[bool]string{false: "none", true: "automatic"}
+	if model.Settings(p.base.Config)["load.preload"] == model.Settings(p.fresh.Config)["load.preload"] {
+		all.compare("the workload's preload", texts[p.base.Reads.AutomaticPreload], texts[p.fresh.Reads.AutomaticPreload])
+	}
+}
+
 // sets reports whether a scenario key determines a node's setting.
 func sets(key, setting string) bool {
 	renamed := map[string]string{

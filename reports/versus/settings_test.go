@@ -82,3 +82,15 @@ func TestArmsArePairedCaseInsensitivelyIfUnambiguous(t *testing.T) {
 		t.Errorf("got notes %q, want a single note, about the unpaired arm batching=on", c.Notes)
 	}
 }
+
+func TestCompareNamesAnAutomaticPreload(t *testing.T) {
+	gen := newResultGenerator(t)
+	fresh := gen.result(2, 6, 1)
+	for i := range fresh.Summary.Arms {
+		fresh.Summary.Arms[i].Reads.AutomaticPreload = true
+	}
+
+	if text := compare(t, versus.Options{}, gen.result(1, 6, 1), fresh).Text(); !strings.Contains(text, "preload") {
+		t.Errorf("want the preload among the differences, got\n%s", text)
+	}
+}

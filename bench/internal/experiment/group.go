@@ -36,8 +36,8 @@ func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
 			return why
 		}
 		state := 0.0
-		if s.Load.Preload {
-			state = float64(s.Load.Keys) * float64(s.Load.Payload)
+		if scenario.Preloads(s) {
+			state = float64(scenario.LoadOptions(s).Workload.Keys) * float64(s.Load.Payload)
 		}
 		nodes += float64(s.Nodes)
 		bytes += float64(s.Nodes) * (nodeBytes + state)

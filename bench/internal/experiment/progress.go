@@ -31,11 +31,16 @@ type Update struct {
 	Term     uint64  `json:"term"`
 	// Note is a message to print on its own line. If it is set, the other fields only provide context.
 	Note string `json:"note,omitempty"`
+	// Urgent marks a Note that the user must see even if progress is not shown.
+	Urgent bool `json:"urgent,omitempty"`
 }
 
 // String formats the update as one line, with two spaces between fields. The most important fields come first, because
 // a narrow terminal truncates the line.
 func (u Update) String() string {
+	if u.Urgent {
+		return u.Note
+	}
 	line := fmt.Sprintf("%4.0fs  run %d", u.ElapsedS, u.Run)
 	if u.Runs > 0 {
 		line += fmt.Sprintf("/%d", u.Runs)
@@ -240,6 +245,9 @@ func (p *Progress) Note(format string, args ...any) {
 	p.mu.Unlock()
 	p.tell(u)
 }
+
+// Warn reports an urgent warning.
+func (p *Progress) Warn(text string) { p.tell(Update{Note: "warning: " + text, Urgent: true}) }
 
 // Round reports a message about the whole experiment, between two runs.
 func (p *Progress) Round(format string, args ...any) {

@@ -88,6 +88,7 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 			return err
 		}
 		part.Began = r.from
+		r.evictions.Excuse(ctx, part)
 		if r.product != nil && r.product.Routing == product.RouteEndpoint {
 			for i := range part.Ops {
 				part.Ops[i].Node = 0 // the client knows only the endpoint
@@ -101,7 +102,7 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 		return nil
 	})
 	checking.Wait()
-	if err == nil {
+	if err == nil && !r.evictions.ExcuseKeys(skipped.Keys) {
 		_, err = l.CheckSkipped(ctx, r.Target, skipped, r.from, &lost)
 	}
 	if err != nil && check.Worse(lost.Verdict(), linear.Verdict) != check.VerdictViolation {
@@ -110,6 +111,9 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 	l.readBack = true
 	r.Errors = append(r.Errors, l.Final.Reasons(0, loadgen.Forever))
 	r.judge(l.name, lost, linear)
+	if r.evictions.Excused() > 0 {
+		r.safety.Linearizable = worseOf(r.safety.Linearizable, string(check.VerdictUnknown))
+	}
 	if skipped.Keys > 0 {
 		r.reportGap(l.name, finding.KeysSkipped,
 			finding.Values{"keys": skipped.Keys, "operations": skipped.Ops, "acked": skipped.Acked})

@@ -31,6 +31,7 @@ type record struct {
 	stageClock *result.StageClock // nil if no stages were traced
 	recorded   []Recorded
 	safety     result.Safety
+	reads      result.ReadCounts
 	usage      []result.NodeUsage
 	settings   nodesettings.Record
 	runs       int // number of recorded runs
@@ -61,6 +62,7 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 		r.Stages.MarkDisturbed(r.interferenceOnHost().Foreign)
 	}
 	a.recordSteps(r)
+	a.recordReads(r)
 	a.usage = append(a.usage, r.usage...)
 	for i := range r.started {
 		a.settings.Add(&r.started[i])
@@ -122,6 +124,7 @@ func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []res
 	a := c.records[arm]
 	sum.NodeSettings = a.settings.Groups
 	sum.Safety = a.safety
+	sum.Reads = a.reads
 	sum.Network = a.network
 	sum.Leaders = a.leaders
 	sum.Errors = observe.ErrorGroups(a.errors, a.steadyErrors)
@@ -136,7 +139,7 @@ func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []res
 	sum.StageGroups = observe.StageGroupsOf(stages, a.Followers, observe.PhaseSteady)
 	sum.StageClock = a.stageClock
 	sum.LogWrites = a.wire.logWritesPerCommit()
-	return slices.Concat(arm.Findings, a.settings.Warnings, c.judgeLeaders(arm))
+	return slices.Concat(arm.Findings, a.settings.Warnings, c.judgeLeaders(arm), a.judgeReads())
 }
 
 // recordStages adds the stage traces of a run.

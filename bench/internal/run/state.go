@@ -16,7 +16,7 @@ import (
 
 // awaitPreload waits until the generator has written all keys, or has exited. It returns false in the latter case.
 func (r *Run) awaitPreload(ctx context.Context, ended chan error) (loaded bool, err error) {
-	if !r.Scenario.Load.Preload {
+	if !scenario.Preloads(r.Scenario) {
 		return true, nil
 	}
 	r.Begin(observe.PhasePreload)

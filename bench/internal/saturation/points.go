@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -64,6 +63,9 @@ func (r *search) saturate(ctx context.Context) error {
 		return err
 	}
 	r.kind.teardown = min(time.Duration(o.Confirm), teardownMax)
+	if err := r.preload(ctx); err != nil {
+		return err
+	}
 	r.rates, r.began = newRateSearch(o), r.Clock.Now()
 	for {
 		number, attempt, more := r.rates.next()
@@ -244,31 +246,23 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 
 // hold runs an open loop at the attempt's rate, with its own warm-up, and waits until all operations have completed.
 func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) error {
-	o := r.LoadOptions()
-	number := uint64(len(r.points) + 1)
-	o.Rate, o.Warmup = p.rate, time.Duration(r.Scenario.Saturation.Warmup)
-	o.Seed = rand.New(rand.NewPCG(r.Seed, number)).Uint64()
-	// Each attempt has its own keys. They sort after the earlier ones, or a sequential load would cause compactions.
-	o.Workload.KeyPrefix = fmt.Sprintf("%06x.%03d:", loadgen.RunID(r.Seed), number)
+	o, checked := r.nextLoad(p)
+	o.Rate = p.rate
+	o.Warmup = time.Duration(r.Scenario.Saturation.Warmup)
 	p.workload = o.Workload
 	w := &window{length: length, slo: time.Duration(r.Scenario.Saturation.SLOP99), slowMax: math.MaxInt}
 	if r.mayExcuse() || r.Repeatable && p.phase == result.SaturationShare {
 		w.host = r.Host
 	}
-	checked := r.AddLoad(fmt.Sprintf("point%d", number), scenario.Rate(p.rate).String(), o)
-	trace, recorder := checked, loadgen.Tee(checked, w)
+	trace, recorder := r.tracing(o, checked)
 	if p.confirm {
 		w.slowMax = int(p.rate * length.Seconds() / 100)
 	}
-	if r.Scenario.Saturation.Confirm > 0 {
-		trace = r.NewTrace(o.Seed)
-		recorder = loadgen.Tee(trace, w, keySample{checked})
-	}
 	var target loadgen.Target = r.Target
-	if r.burst != nil && o.Workload.KeyDist.Inserts() {
+	if r.burst != nil && p.readsWholeState() {
 		target = wholeState{Target: target, earlier: r.points, seed: o.Seed}
 	}
-	generator, err := loadgen.New(o, target, recorder)
+	generator, err := loadgen.New(o, target, loadgen.Tee(recorder, w))
 	if err != nil {
 		return err
 	}
@@ -292,6 +286,8 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	r.Progress.Load(nil)
 	p.ops, r.Errors = trace.Between, append(r.Errors, trace.Reasons(0, loadgen.Forever))
 	r.measured(p, w, replace)
+	r.CountReads(p.stats)
+	r.nextSeq += uint64(generator.Counters().Offered)
 	p.stats.Self = generator.Self()
 	r.To = r.Clock.Now()
 	r.Phases.End(r.To)
@@ -321,6 +317,11 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 				replaced, scenario.Rate(p.rate), experiment.Summary(p.ops.Stats(p.from, p.to))),
 		}))
 	}
+	r.noteUnsampled(p)
+}
+
+// noteUnsampled counts the writes that are not checked, and notes those that later attempts may read.
+func (r *search) noteUnsampled(p *heldPoint) {
 	if r.Scenario.Saturation.Confirm == 0 {
 		return
 	}
@@ -328,7 +329,7 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 		if !sampled(e.Key) && e.Kind.Writes() && e.Outcome == loadgen.OK {
 			r.Unchecked(1)
 		}
-		if p.workload.KeyDist.Inserts() {
+		if p.readsWholeState() {
 			p.noteReadable(e)
 		}
 	}
@@ -435,6 +436,9 @@ type search struct {
 	excused   time.Duration // see excuse
 	// knee is the highest sustained rate, and limit and above are the two lowest missed rates; see keepTelemetry.
 	knee, limit, above *heldPoint
+
+	preloaded *loadgen.Trace // the history that all attempts share after a preload, or nil
+	nextSeq   uint64         // the number of operations so far
 }
 
 // Do runs the search, and then collects the operations of all attempts.

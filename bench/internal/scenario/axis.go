@@ -61,6 +61,7 @@ func setters(s *Scenario) map[string]any {
 		"timeout":         &s.Load.Timeout,
 
 		"load.preload":        &s.Load.Preload, // the prefix keeps these from hiding a variable of a system file
+		axisWorkload:          workloadAxis{s},
 		"load.maintenance":    &s.Load.Maintenance,
 		"congestion":          &s.Congestion,
 		"append_streams":      &s.AppendStreams,
@@ -128,6 +129,12 @@ func (s *Scenario) Set(key, text string) error {
 	}
 	if err := setText(target, text); err != nil {
 		return &FieldError{Field: "axes." + key, Value: quoted(text), Bound: err.Error()}
+	}
+	switch key {
+	case "payload":
+		s.Load.Sizes = ""
+	case "load.preload":
+		s.Load.AllowMisses = !s.Load.Preload
 	}
 	s.normalizeFields()
 	if key == axisRTT || key == axisLoss {

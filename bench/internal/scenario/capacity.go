@@ -55,7 +55,7 @@ func (s Scenario) validateCapacity(f *fieldErrors) {
 	f.need(s.SlowFollower == 0, "slow_follower", s.SlowFollower, "0"+bound)
 	f.need(!Moves(s.Load), "load.schedule", quoted(s.Load.Schedule), "left out"+bound)
 	f.need(len(clients) > 0, at, clients, "at least one number")
-	limit := min(loadgen.ClientsMax, loadgen.InflightBytes/max(1, int64(s.Load.Payload)))
+	limit := min(loadgen.ClientsMax, loadgen.InflightBytes/max(1, int64(s.Workload().PayloadMax())))
 	for i, n := range clients {
 		f.need(n >= 1 && int64(n) <= limit && !slices.Contains(clients[:i], n), fmt.Sprintf("%s[%d]", at, i), n,
 			"1 to %d, and listed once", limit)

@@ -14,6 +14,9 @@ import (
 // normalizeFields gives the fixed choices in the fields of s their canonical spelling.
 func (s *Scenario) normalizeFields() {
 	choice.Normalize(s)
+	if s.Load.Sizes != "" && s.hasValidSizes() {
+		s.Load.Payload = meanPayload(s.Workload())
+	}
 	for i, plan := range s.Faults {
 		if kind := choice.Match(plan.Kind, fault.Kinds()...); kind != plan.Kind { // copies of s can share the slice
 			s.Faults[i].Kind = kind

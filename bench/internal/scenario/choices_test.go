@@ -13,7 +13,7 @@ import (
 // Every string key either lists its allowed values in a "choice" struct tag, or is listed here as free text.
 func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
 	for structType, freeTextKeys := range map[reflect.Type]string{
-		reflect.TypeFor[Scenario](): "axes description kind maintenance name node program system vars",
+		reflect.TypeFor[Scenario](): "axes description kind maintenance name node program sizes system vars",
 		reflect.TypeFor[server.Config](): "admin admin_listen client client_listen cluster data_dir name path peer " +
 			"peer_listen tls_dir",
 	} {

@@ -26,7 +26,7 @@ func (s Scenario) closedIgnores() []effectRule {
 			"load.rate>closed.proposers load.max_inflight>closed.proposers"},
 		{true, "the scenario is a closed loop in one process, without a client port",
 			"load.rate>open.rates load.payload>closed.payload warmup>closed.warmup steady>closed.duration " +
-				"load.schedule load.steps load.ramp_to load.spacing load.keys load.key_dist load.read_share load.timeout"},
+				"load.schedule load.steps load.ramp_to load.spacing load.timeout " + workloadKeys},
 		noLagTolerance(),
 		{true, "the scenario is a closed loop in one process, without disk faults or fault trials",
 			"trial.settle>stops.settle trial disk_stall_max"},

@@ -60,9 +60,13 @@ func (s Scenario) effectRules() (rules []effectRule) {
 
 		{s.Load.Schedule == string(loadgen.ScheduleStep), fmt.Sprintf("the rates are in load.steps (%s)", s.Load.Steps),
 			"load.rate"},
-		{s.Load.inserts(), "load.key_dist is " + s.Load.KeyDist + ", which gives each write a new key, unlike uniform and " +
-			"zipfian", "load.keys>key_dist"},
-		{s.Load.ReadShare == 1, "load.read_share is 1, so the clients write nothing", "load.payload"},
+		{s.Load.unboundedKeys() && !Preloads(s) && s.Load.IncrShare == 0, "load.key_dist is " + s.Load.KeyDist +
+			", which gives each write a new key, unlike uniform and zipfian", "load.keys>key_dist"},
+		{s.Load.inserts(), "with load.key_dist " + s.Load.KeyDist + ", every write is an insert", "load.insert_share"},
+		{s.Load.KeyDist != "zipfian" && s.Load.KeyDist != "latest", "it needs load.key_dist zipfian or latest",
+			"load.zipf_s"},
+		{s.Load.ReadShare == 1 && !Preloads(s), "load.read_share is 1, so the clients write nothing",
+			"load.payload load.sizes load.filler"},
 		// Lease reads also change election behavior, so that setting has an effect even if the load has no reads.
 		{s.Load.ReadShare == 0 && s.Node["reads"] != server.ReadsLease, "load.read_share is 0, so the load has no reads",
 			"node.reads"},

@@ -25,7 +25,7 @@ snapshot_inflight_bytes=4194304,8388608 snapshot_log_bytes=1048576,2097152 snaps
 stack=tls,quic sync=fsync,none sync_delay=0s,1ms system=floor,raftmark tick=1ms,2ms timeout=1s,2s tracing=on,off
 transport=tcp,tls uncommitted_entries_max=10000,20000 node.reads=index,log
 batching=on,off pipelining=on,off rtt=0,8ms slo_p99=20ms,30ms routing=leader,all
-leader=1,2 load.preload=off,on load.maintenance=none,compact:1s program=./a,./b`
+load.workload=ycsb-a,ycsb-b leader=1,2 load.preload=off,on load.maintenance=none,compact:1s program=./a,./b`
 
 // This test lists the axes that each kind of scenario accepts, independently of effectRules. A new axis makes the test
 // fail until the axis is added to axisSamples and to the lists below.
@@ -40,7 +40,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 			"snapshot_log_entries uncommitted_entries_max "
 		processAxes = "disk_stall_max tick node.reads program "
 		clientAxes  = "key_dist keys max_inflight payload read_share schedule timeout "
-		stateAxes   = "load.preload load.maintenance "
+		stateAxes   = "load.preload load.maintenance load.workload "
 		steadyAxes  = peerAxes + nodeAxes + processAxes + clientAxes + "rate slow_follower leader " + stateAxes
 		inproc      = "placement: inproc\nclosed: {}\n"
 	)
@@ -52,10 +52,11 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		"faults: [{kind: leader-kill}]": steadyAxes + "congestion",
 		"faults: [{kind: leader-disk-slow}]": withoutKeys(steadyAxes, "durability sync sync_delay") +
 			" congestion disk_delay",
-		"load: {key_dist: sequential}": withoutKeys(steadyAxes, "keys load.preload") + " congestion",
+		"load: {key_dist: sequential}": withoutKeys(steadyAxes, "keys") + " congestion",
 		"course: {kind: restart-time}": steadyAxes + "congestion backlog_entries",
 		"course: {kind: members}":      withoutKeys(steadyAxes, "nodes") + " congestion backlog_entries",
-		"saturation: {}":               withoutKeys(steadyAxes, stateAxes+"rate slow_follower") + " congestion slo_p99",
+		"saturation: {}": "congestion slo_p99 " +
+			withoutKeys(steadyAxes, "load.maintenance rate slow_follower"),
 		"capacity: {}": "congestion " +
 			withoutKeys(steadyAxes, "load.maintenance rate schedule max_inflight slow_follower"),
 		"exchange: {}":           "transport stack congestion payload",

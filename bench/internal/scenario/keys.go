@@ -56,6 +56,8 @@ func (s Scenario) keysOfAxis(axis string) []string {
 	switch {
 	case axis == axisBatching, axis == axisPipelining, axis == axisRTT, axis == axisLoss:
 		return s.keysOfAxis(sameKey(axis))
+	case axis == axisWorkload:
+		return strings.Fields(workloadKeys)
 	case axis == "slo_p99":
 		return []string{"saturation.slo_p99"}
 	case axis == "payload" && KindOf(s).payloadKey != "":

@@ -21,13 +21,21 @@ type Load struct {
 	Spacing      string   `yaml:"spacing,omitempty" choice:"poisson,const"`
 	Payload      Size     `yaml:"payload"`
 	Keys         int      `yaml:"keys"`
-	KeyDist      string   `yaml:"key_dist" choice:"uniform,zipfian,sequential,hashed"`
+	KeyDist      string   `yaml:"key_dist" choice:"uniform,zipfian,scrambled,sequential,hashed,latest"`
 	ReadShare    float64  `yaml:"read_share" unit:"share"`
 	MaxInflight  int      `yaml:"max_inflight"`
 	Timeout      Duration `yaml:"timeout"`
 	LagTolerance Duration `yaml:"lag_tolerance,omitempty"`
 	Preload      bool     `yaml:"preload,omitempty"`
 	Maintenance  string   `yaml:"maintenance,omitempty"`
+	IncrShare    float64  `yaml:"incr_share,omitempty" unit:"share"`
+	CASShare     float64  `yaml:"cas_share,omitempty" unit:"share"`
+	InsertShare  float64  `yaml:"insert_share,omitempty" unit:"share"`
+	HotShare     float64  `yaml:"hot_share,omitempty" unit:"share"`
+	ZipfS        float64  `yaml:"zipf_s,omitempty"`
+	Sizes        string   `yaml:"sizes,omitempty"`
+	Filler       string   `yaml:"filler,omitempty" choice:"random,text,constant"`
+	AllowMisses  bool     `yaml:"allow_misses,omitempty"`
 }
 
 // Steps lists the rates and durations of the "step" schedule, written as in "1000/s:10s,2000/s:10s".
@@ -86,10 +94,12 @@ func LoadOptions(s Scenario) loadgen.Options {
 	l := s.Load
 	o := loadgen.Options{
 		Warmup: time.Duration(s.Warmup), InflightMax: l.MaxInflight, Timeout: time.Duration(l.Timeout),
-		Workload: loadgen.Workload{
-			Keys: l.Keys, KeyDist: loadgen.KeyDist(l.KeyDist), ReadShare: l.ReadShare, PayloadBytes: int(l.Payload),
-			Preload: l.Preload,
-		},
+		Workload: s.Workload(),
+	}
+	if !l.Preload && Preloads(s) {
+		o.Workload.Preload = true
+		o.Workload.Keys = l.automaticKeys()
+		o.PreloadWithin = automaticPreloadWithin
 	}
 	if s.Safety != nil {
 		o.Workload.CASShare, o.Workload.InsertShare = s.Safety.CASShare, safetyInsertShare
@@ -119,10 +129,11 @@ func (s Scenario) validateLoad(f *fieldErrors) {
 	f.need(l.Rate > 0 && l.Rate <= 1e6, "load.rate", l.Rate, "above 0 and at most 1000000/s")
 	s.validateSchedule(f)
 	s.validateState(f)
+	s.validateWorkload(f)
 	f.need(l.Payload >= payloadBytesMin && l.Payload <= payloadBytesMax, "load.payload", l.Payload,
 		"%dB to %dB", payloadBytesMin, payloadBytesMax)
 	f.need(l.Keys >= 1 && l.Keys <= keysMax, "load.keys", l.Keys, "1 to %d", keysMax)
-	f.oneOf("load.key_dist", l.KeyDist, "uniform", "zipfian", "sequential", "hashed")
+	f.oneOf("load.key_dist", l.KeyDist, "uniform", "zipfian", "scrambled", "sequential", "hashed", "latest")
 	f.need(l.ReadShare >= 0 && l.ReadShare <= 1, "load.read_share", l.ReadShare, "0 to 1")
 	f.need(l.MaxInflight >= 1 && l.MaxInflight <= inflightMax, "load.max_inflight", l.MaxInflight,
 		"1 to %d", inflightMax)
@@ -136,10 +147,7 @@ func (s Scenario) validateLoad(f *fieldErrors) {
 func (s Scenario) validateState(f *fieldErrors) {
 	l := s.Load
 	if l.Preload {
-		f.need(HasSteady(s) && s.Safety == nil || s.Capacity != nil, "load.preload", true, "left out with a %s section",
-			KindOf(s).Section)
-		f.need(!l.inserts(), "load.key_dist", quoted(l.KeyDist),
-			"uniform or zipfian with load.preload")
+		f.need(s.canPreload(), "load.preload", true, "left out with a %s section", KindOf(s).Section)
 		f.need(l.Keys <= preloadKeysMax, "load.keys", l.Keys, "at most %d with load.preload", preloadKeysMax)
 	}
 	tasks, ok := product.ParseTasks(l.Maintenance)

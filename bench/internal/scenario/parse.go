@@ -53,6 +53,7 @@ func decodeScenario(text []byte) (Scenario, error) {
 	if err := textfile.Unmarshal(text, &s); err != nil {
 		return s.Scenario, err
 	}
+	s.Load.AllowMisses = s.Load.AllowMisses || declinesPreload(text, s.Load)
 	s.normalize()
 	return s.Scenario, s.markExplicitLinks(text)
 }

@@ -55,6 +55,7 @@ func PlannedOperations(s Scenario) float64 {
 // loadKeys are the axes that configure the client load.
 var loadKeys = [...]string{
 	"rate", "schedule", "timeout", "keys", "key_dist", "read_share", "max_inflight", "load.preload", "load.maintenance",
+	axisWorkload,
 }
 
 // payload returns the payload size of the measured commands, in bytes.

@@ -153,6 +153,7 @@ const (
 	inflightMax     = 1 << 20
 	keysMax         = 10_000_000
 	preloadKeysMax  = 1 << 20 // as in package loadgen
+	casKeysMax      = 1 << 22 // as in package loadgen
 	proposersMax    = 1 << 16
 	batchMax        = 1 << 10
 	armsMax         = 64

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/scrape"
@@ -59,6 +60,14 @@ func (s *Servers) Metrics() *scrape.Source {
 		return nil
 	}
 	return scrape.SourceOf(s.described.Cluster)
+}
+
+// InfoServers implements the interface of [eviction.ServersOf].
+func (s *Servers) InfoServers() []eviction.Server {
+	if s.described != nil {
+		return eviction.ServersOf(s.described.Cluster)
+	}
+	return eviction.At(s.opts.Targets, s.opts.User, s.opts.Password)
 }
 
 // afterStart runs the steps of the system file that follow every start of a server.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/redact"
@@ -123,6 +124,9 @@ func (s *Servers) find(ctx context.Context, states []state) ([]system.Found, err
 	for i, target := range s.opts.Targets {
 		node := uint64(i + 1)
 		all[i] = system.Found{Node: node, Address: target, Program: s.asked[i].Program(ctx), Leads: node == leader}
+	}
+	for i, warning := range eviction.Warnings(ctx, s.InfoServers()) {
+		all[i].Warning = warning
 	}
 	return all, nil
 }

@@ -17,8 +17,8 @@ import (
 func Rules() []Rule {
 	return []Rule{
 		{"safety search", "Findings about timing are dropped.", dropTiming},
-		{"incomplete check", "Outside a safety search, `keys-skipped` and `linearizability-undecided` are warnings. " +
-			"The exit code is still 5.", set(result.SeverityWarning, incompleteCheck)},
+		{"incomplete check", "Outside a safety search, `keys-skipped`, `keys-evicted` and `linearizability-undecided` " +
+			"are warnings. The exit code is still 5.", set(result.SeverityWarning, incompleteCheck)},
 		{"maintenance", "`maintenance-failed` after a fault is a warning.",
 			set(result.SeverityWarning, maintenanceDuringFault)},
 		{"`require_stable`", "Warnings about durability are invalid.", requireStable},
@@ -46,7 +46,7 @@ func dropTiming(findings []result.Finding, c Conditions) []result.Finding {
 }
 
 func incompleteCheck(f result.Finding, c Conditions) bool {
-	return c.Scenario.Safety == nil && is(f, finding.KeysSkipped, finding.LinearizabilityUndecided)
+	return c.Scenario.Safety == nil && is(f, finding.KeysSkipped, finding.KeysEvicted, finding.LinearizabilityUndecided)
 }
 
 func maintenanceDuringFault(f result.Finding, _ Conditions) bool {

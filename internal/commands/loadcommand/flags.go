@@ -7,7 +7,6 @@ import (
 
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/units"
@@ -25,19 +24,17 @@ type loadFlags struct {
 	steps    string
 	ramp     string
 	spacing  string
-	workload string
-	payload  string
-	mix      string
-	keyDist  string
-	filler   string
+	workload WorkloadFlags
 	history  string
 	verify   bool
 	progress string
 	quiet    bool
 	json     bool
 
-	opts  loadgen.Options // set by check
-	reach Reach
+	opts        loadgen.Options // set by check
+	reach       Reach
+	allowMisses bool
+	notes       []string // about the workload's file
 }
 
 func (f *loadFlags) bind(cmd *cobra.Command) {
@@ -58,18 +55,7 @@ func (f *loadFlags) bind(cmd *cobra.Command) {
 		"maximum operations in flight; further ones are shed (the default is lowered to keep values within 2GiB)")
 	flags.DurationVar(&f.load.Timeout, "timeout", 10*time.Second, "timeout per operation, from its intended start")
 	flags.Uint64Var(&f.load.Seed, "seed", 0, "random seed for arrivals, keys and values; 0 picks and prints one")
-	flags.StringVar(&f.workload, "workload", "", "a workload preset such as ycsb-a, or a YAML file")
-	flags.StringVar(&f.payload, "payload", "128B",
-		"size of written values: 128B, 64B..4KiB, lognormal(256B,1.2,64KiB) or 128B:9,4KiB:1")
-	flags.IntVar(&f.load.Workload.Keys, "keys", 10_000, "number of keys")
-	flags.StringVar(&f.keyDist, "key-dist", string(loadgen.KeysUniform),
-		"key distribution: uniform, zipfian, sequential, hashed or latest")
-	flags.Var((*quantity.ShareFlag)(&f.load.Workload.HotShare), "hot-share",
-		"share of operations that go to one key, such as 0.1 or 10%")
-	flags.Var((*quantity.ShareFlag)(&f.load.Workload.ReadShare), "read-share", "share of reads, such as 0.5 or 50%")
-	flags.StringVar(&f.mix, "mix", "", "operation mix, such as get=0.5,set=0.3,incr=0.1,cas=0.1")
-	flags.BoolVar(&f.load.Workload.Preload, "preload", false, "write every key once before the warm-up")
-	flags.StringVar(&f.filler, "filler", string(loadgen.FillerRandom), "content of values: random, text or constant")
+	f.workload.Bind(cmd, loadgen.Options{}.WithDefaults().Workload)
 	flags.StringVar(&f.history, "history", "", "write every operation to this file, for raftmark check")
 	flags.BoolVar(&f.verify, "verify", false, "read back all keys at the end; exit with 6 if a write was lost")
 	flags.StringVar(&f.progress, "progress", "auto", "progress format: auto, plain or json")
@@ -95,14 +81,17 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 	load := f.load
 	load.Clock = clock.New()
 	var errs valid.Errors
-	errs = append(errs, f.applySchedule(&load, changed), f.applyWorkload(&load.Workload, changed))
+	notes, err := f.workload.Apply(&load.Workload, changed)
+	f.notes = notes
+	f.allowMisses = changed("preload") && !load.Workload.Preload
+	errs = append(errs, f.applySchedule(&load, changed), err)
 	errs.Check(!load.Closed || !changed("rate") || f.rate.Max,
 		"--closed with --rate %v: use only one of them", f.rate)
 	errs.Check(!changed("clients") || load.Closed || f.rate.Max,
 		"--clients = %d in an open loop: add --closed", load.Clients)
 	for name, zero := range map[string]bool{ // reject 0, which would silently select the default
 		"clients": load.Clients == 0, "max-inflight": load.InflightMax == 0, "timeout": load.Timeout == 0,
-		"keys": load.Workload.Keys == 0 && changed("keys"), "conns": f.conns == 0,
+		"conns": f.conns == 0,
 	} {
 		errs.Check(!zero, "--%s = 0: want above 0", name)
 	}

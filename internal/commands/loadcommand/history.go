@@ -135,6 +135,8 @@ func (h *history) complete(ctx context.Context, r *loadRun) {
 		if errors.Is(err, context.Canceled) {
 			err, r.report.Interrupted = nil, true
 		}
+		lost.Unread += int(r.evictions.Excused())
+		lost.Keys += int(r.evictions.Excused())
 		r.report.Verified = &lost
 	}
 	if h.store != nil {
@@ -155,10 +157,11 @@ func (h *history) complete(ctx context.Context, r *loadRun) {
 func (h *history) readBack(ctx context.Context, r *loadRun, lost *check.LostReport) error {
 	skipped, err := h.load.EachPart(func(part *check.History) error {
 		reads, err := h.load.ReadBack(ctx, r.target, part)
+		r.evictions.Excuse(ctx, part)
 		lost.Add(check.LostWrites(part))
 		return h.record(reads.Entries(), err)
 	})
-	if err != nil {
+	if err != nil || r.evictions.ExcuseKeys(skipped.Keys) {
 		return err
 	}
 	return h.record(h.load.CheckSkipped(ctx, r.target, skipped, 0, lost))

@@ -57,6 +57,10 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 		report.add("", []result.Finding{result.NewFinding(finding.ConcurrencyLimit, 0,
 			finding.Values{"clients": report.Options.Clients, "ratio": 1000 * *p50 / ns})})
 	}
+	values, many := finding.Misses(report.Stats.Hits, report.Stats.Misses, !r.opts.Workload.Preload && r.evictions == nil)
+	if many && !r.flags.allowMisses {
+		report.add("", []result.Finding{result.NewFinding(finding.ReadsMissed, 0, values)})
+	}
 	if r.steps != nil {
 		report.judgeSteps(r.steps.Stats(), r.host)
 	}
@@ -262,6 +266,9 @@ func (r Report) counts(b *strings.Builder) {
 		s.OfferedPerS, s.AchievedPerS, s.OK, s.Failed, s.Unknown, s.Shed)
 	fmt.Fprintf(b, "attempts %d  redirects %d  late sends %d  generator CPU %.1f µs/op\n",
 		s.Attempts, s.Redirects, s.Late, r.CPUUsPerOp)
+	if s.Hits+s.Misses > 0 {
+		fmt.Fprintf(b, "read hits %d  misses %d\n", s.Hits, s.Misses)
+	}
 	if s.Self != nil {
 		longest := s.Self.GCPauseMaxUs
 		fmt.Fprintf(b, "generator GC pauses %d, longest %s  wall clock step %.1f ms\n",

@@ -7,11 +7,15 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 
+	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/loadgen"
@@ -28,6 +32,7 @@ type loadRun struct {
 	steps      *loadgen.StepStats // nil without steps
 	history    *history           // nil without --history or --verify
 	host       *hostwatch.Meter   // nil unless the servers share this host
+	evictions  *eviction.Watch    // nil unless the servers can evict keys
 	fastest    fastest
 	report     Report
 }
@@ -58,6 +63,7 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	if r.generator, err = loadgen.New(f.opts, r.target, r.recorder()); err != nil {
 		return exit.Usage(exit.OneLine(err))
 	}
+	r.announce(ctx, stderr)
 	if sameHost(f.addrs) {
 		r.host = hostwatch.StartOwn()
 		defer r.host.Stop()
@@ -70,6 +76,7 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	stop()
 	interrupted := errors.Is(err, context.Canceled)
 	if err != nil && !interrupted && r.generator.Counters().Offered == 0 {
+		r.evictions.Stop(ctx, 0)
 		return fmt.Errorf("offer load: %w", err)
 	}
 	r.report = newReport(r, interrupted, cpu)
@@ -83,12 +90,35 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	if r.history != nil {
 		r.history.complete(ctx, r)
 	}
+	r.report.add("", r.evictions.Stop(ctx, 0))
 	if f.json {
 		r.report.json(out)
 	} else {
 		r.report.verdicts(out)
 	}
 	return r.report.exit()
+}
+
+// evictionGrace is the time that the user has to interrupt a load that can evict keys.
+const evictionGrace = 3 * time.Second
+
+// announce prints what the user must know before the load starts, and begins to watch for evictions.
+func (r *loadRun) announce(ctx context.Context, stderr io.Writer) {
+	for _, note := range r.flags.notes {
+		fmt.Fprintf(stderr, "note: %s\n", note)
+	}
+	if !r.flags.reach.Write {
+		return
+	}
+
+	servers := eviction.ServersOf(r.target)
+	warnings := slices.DeleteFunc(eviction.Warnings(ctx, servers), func(text string) bool { return text == "" })
+	if len(warnings) == 0 {
+		return
+	}
+	fmt.Fprintf(stderr, "warning: %s; the load starts in %v\n", strings.Join(warnings, "\nwarning: "), evictionGrace)
+	_ = await.Pause(ctx, evictionGrace) // the generator reports an interruption
+	r.evictions = eviction.Start(ctx, servers)
 }
 
 // offer runs the generator, and stops it if the target fails.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/harness/driver"
+	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -82,6 +83,32 @@ func (r *request) locate(err error) error {
 
 // Hide implements [product.Scripted].
 func (c *cluster) Hide(text string) string { return c.hide(text) }
+
+// InfoServers implements the interface of [eviction.ServersOf].
+func (c *cluster) InfoServers() (servers []eviction.Server) {
+	if c.Driver() != kindRESP {
+		return nil
+	}
+
+	port := c.operations[loadgen.Set].request.port
+	for _, n := range c.nodes {
+		info := func(ctx context.Context, section string) (string, error) {
+			client, err := c.shared(kindRESP, n, port)
+			if err != nil {
+				return "", err
+			}
+
+			var reply driver.Reply
+			err = client.With(ctx, func(s driver.Sender) (err error) {
+				reply, err = s.Send(ctx, driver.Request{Args: []string{"INFO", section}})
+				return err
+			})
+			return reply.Body, err
+		}
+		servers = append(servers, eviction.Server{Address: n.Address(0), Info: info})
+	}
+	return servers
+}
 
 // shared returns the cached client for a node's port or client process, and creates it on first use.
 func (c *cluster) shared(kind string, n product.Node, port int) (driver.Client, error) {

@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/partition"
@@ -184,6 +185,9 @@ func (c *Cluster) Usage(id uint64) usage.Node {
 	})
 	return usage.Of(pids, n.at.Dir)
 }
+
+// InfoServers implements the interface of [eviction.ServersOf].
+func (c *Cluster) InfoServers() []eviction.Server { return eviction.ServersOf(c.servers) }
 
 // Metrics implements the interface of [scrape.SourceOf].
 func (c *Cluster) Metrics() *scrape.Source {

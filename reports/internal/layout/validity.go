@@ -147,6 +147,8 @@ func SafetyGaps(summary *result.Summary, arm string) (gaps []string) {
 		switch f.Code {
 		case finding.KeysUnread:
 			gaps = append(gaps, "some keys could not be read back")
+		case finding.KeysEvicted:
+			gaps = append(gaps, "the servers evicted keys")
 		case finding.KeysSkipped:
 			gaps = append(gaps, "some keys were too large to check")
 		case finding.TraceFull:

@@ -55,7 +55,8 @@ func Workload(s *model.Study) string {
 			keys = append(keys, settings["load.keys"]+" keys ("+settings["load.key_dist"]+")")
 		}
 	}
-	return strings.Join(format.Distinct(layout.Settings(s, "load.payload", "%s values"),
+	values := cmp.Or(layout.Settings(s, "load.sizes", "%s values"), layout.Settings(s, "load.payload", "%s values"))
+	return strings.Join(format.Distinct(values,
 		strings.Join(format.Distinct(reads...), " or "), strings.Join(format.Distinct(keys...), " or ")), ", ")
 }
 

@@ -96,6 +96,10 @@ func onlyArm(s bench.Scenario, systems []string) (bench.Scenario, error) {
 	if !local || s.Exchange != nil || bench.NeedsLab(s) {
 		return s, fmt.Errorf("scenario %s: has no cluster of local processes on loopback; want placement process", s.Name)
 	}
+	if w := s.Workload(); w.CASShare > 0 || w.KeyDist == loadgen.KeysLatest || (w.Preload && w.KeyDist.Inserts()) {
+		return s, fmt.Errorf("scenario %s: each turn of ab is a new load, so it cannot have CAS, key_dist latest, or a "+
+			"preload with new keys; use raftmark bench -L program=A,B", s.Name)
+	}
 	return s, nil
 }
 
@@ -122,10 +126,4 @@ func (p Plan) Starter(executable string) ab.Starter {
 }
 
 // Workload returns the scenario's workload.
-func (p Plan) Workload() loadgen.Workload {
-	l := p.Scenario.Load
-	return loadgen.Workload{
-		Keys: l.Keys, KeyDist: loadgen.KeyDist(l.KeyDist), ReadShare: l.ReadShare, PayloadBytes: int(l.Payload),
-		Preload: l.Preload,
-	}
-}
+func (p Plan) Workload() loadgen.Workload { return p.Scenario.Workload() }

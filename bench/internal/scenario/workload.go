@@ -1,0 +1,185 @@
+package scenario
+
+import (
+	"math"
+	"strings"
+	"time"
+
+	"github.com/goccy/go-yaml"
+
+	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/workloads"
+)
+
+// axisWorkload is the axis whose values are the presets of package workloads. workloadKeys are the keys that it sets.
+const (
+	axisWorkload = "load.workload"
+	workloadKeys = "load.key_dist load.keys load.read_share load.payload load.preload load.incr_share load.cas_share " +
+		"load.insert_share load.hot_share load.zipf_s load.sizes load.filler"
+)
+
+// Limits of a preload that the scenario did not ask for.
+const (
+	automaticPreloadWithin = 10 * time.Second
+	automaticPreloadBytes  = 128 << 20
+	// insertShareMin is the share of inserts above which a load soon writes enough keys for its own reads.
+	insertShareMin = 0.075
+)
+
+// Workload returns the operations that the section load describes.
+func (s Scenario) Workload() loadgen.Workload {
+	l := s.Load
+	w := loadgen.Workload{
+		Keys:         l.Keys,
+		KeyDist:      loadgen.KeyDist(l.KeyDist),
+		ZipfS:        l.ZipfS,
+		HotShare:     l.HotShare,
+		ReadShare:    l.ReadShare,
+		IncrShare:    l.IncrShare,
+		CASShare:     l.CASShare,
+		InsertShare:  l.InsertShare,
+		Preload:      l.Preload,
+		PayloadBytes: int(l.Payload),
+		Filler:       loadgen.Filler(l.Filler),
+	}
+	if l.Sizes != "" {
+		w.PayloadBytes, w.Sizes, _ = loadgen.ParseSizes(l.Sizes) // Validate reports the error
+	}
+	return w
+}
+
+// SetWorkload replaces the operations of the section load. Zero fields of w select the defaults of package loadgen.
+func (s *Scenario) SetWorkload(w loadgen.Workload) {
+	full := loadgen.Options{Workload: w}.WithDefaults().Workload
+	l := &s.Load
+	l.Keys = full.Keys
+	l.KeyDist = string(full.KeyDist)
+	l.ZipfS = w.ZipfS
+	l.HotShare = w.HotShare
+	l.ReadShare = w.ReadShare
+	l.IncrShare = w.IncrShare
+	l.CASShare = w.CASShare
+	l.InsertShare = w.InsertShare
+	l.Preload = w.Preload
+	l.Payload = meanPayload(full)
+	l.Sizes = w.Sizes.String()
+	l.Filler = string(w.Filler)
+}
+
+// meanPayload returns the mean size of a value, which stands for a distribution in calibration and estimates.
+func meanPayload(w loadgen.Workload) Size {
+	var sum, weight float64
+	switch s := w.Sizes; s.Dist {
+	case loadgen.SizesUniform:
+		return Size((s.Min + s.Max) / 2)
+	case loadgen.SizesList:
+		for _, one := range s.List {
+			sum += one.Weight * float64(one.Bytes)
+			weight += one.Weight
+		}
+	case loadgen.SizesLognormal:
+		for z := -6.0; z <= 6; z += 1.0 / 32 {
+			density := math.Exp(-z * z / 2)
+			sum += density * min(max(float64(s.Median)*math.Exp(s.Sigma*z), float64(s.Min)), float64(s.Max))
+			weight += density
+		}
+	default:
+		return Size(w.PayloadBytes)
+	}
+	return Size(math.Round(sum / weight))
+}
+
+func (s Scenario) canPreload() bool {
+	return (HasSteady(s) && s.Safety == nil) || s.Capacity != nil || s.Saturation != nil
+}
+
+// ExpectsHits reports whether the scenario's reads are meant to find a value.
+func ExpectsHits(s Scenario) bool {
+	return s.Load.ReadShare > 0 && !s.Load.AllowMisses && s.Machine != "null" && s.canPreload()
+}
+
+// Preloads reports whether a run writes its keys before the warm-up: because of load.preload, or because its reads
+// would otherwise miss. An operational scenario controls the size of the log, so it must ask for a preload.
+func Preloads(s Scenario) bool {
+	l := s.Load
+	readsOwnInserts := l.unboundedKeys() && s.Workload().SetShare() > insertShareMin
+	small := l.Keys == l.automaticKeys() || l.unboundedKeys() // the reads of the latter adapt to fewer keys
+	return l.Preload || (ExpectsHits(s) && !readsOwnInserts && small && s.Course == nil)
+}
+
+// automaticKeys returns the number of keys that an automatic preload may write.
+func (l Load) automaticKeys() int {
+	return min(l.Keys, preloadKeysMax, automaticPreloadBytes/max(1, int(l.Payload)))
+}
+
+// unboundedKeys reports whether load.keys limits neither the writes nor the reads.
+func (l Load) unboundedKeys() bool { return l.inserts() && l.KeyDist != string(loadgen.KeysLatest) }
+
+// declinesPreload reports whether a file, which is known to be valid, sets load.preload to false.
+func declinesPreload(text []byte, decoded Load) bool {
+	var file struct {
+		Load map[string]any `yaml:"load"`
+	}
+	return !decoded.Preload && yaml.Unmarshal(text, &file) == nil && file.Load["preload"] != nil
+}
+
+// workloadAxis sets a preset. It reads no file, so that a stored scenario is complete.
+type workloadAxis struct{ scenario *Scenario }
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (a workloadAxis) UnmarshalText(text []byte) error {
+	presets, err := workloads.Presets()
+	if err != nil {
+		return err
+	}
+
+	var names []string
+	for _, preset := range presets {
+		if strings.EqualFold(preset.Name, string(text)) {
+			a.scenario.SetWorkload(preset.Workload)
+			return nil
+		}
+		names = append(names, preset.Name)
+	}
+	return syntaxError{string(text), "one of " + strings.Join(names, ", ") + "; give a file to --workload"}
+}
+
+// validateWorkload validates the keys that go beyond a mix of reads and writes of one size.
+func (s Scenario) validateWorkload(f *fieldErrors) {
+	l := s.Load
+	for _, share := range []struct {
+		key                     string
+		value                   float64
+		withInserts, withSafety bool
+	}{
+		{"load.incr_share", l.IncrShare, true, false},
+		{"load.cas_share", l.CASShare, false, false},
+		{"load.insert_share", l.InsertShare, true, false},
+		{"load.hot_share", l.HotShare, false, true},
+	} {
+		f.need(share.value >= 0 && share.value <= 1, share.key, share.value, "0 to 1")
+		f.need(share.value == 0 || share.withInserts || !l.inserts(), share.key, share.value,
+			"0 with load.key_dist %s, which gives each write a new key; use --key-dist uniform", l.KeyDist)
+		f.need(share.value == 0 || share.withSafety || s.Safety == nil, share.key, share.value,
+			"0 in a safety search, which has its own mix (safety.cas_share)")
+	}
+
+	others := l.IncrShare + l.CASShare
+	f.need(others == 0 || l.ReadShare+others <= 1+1e-9, "load.read_share", l.ReadShare,
+		"at most 1 minus load.incr_share and load.cas_share (%v together)", others)
+	f.need(l.CASShare == 0 || l.Keys <= casKeysMax, "load.keys", l.Keys, "at most %d with load.cas_share", casKeysMax)
+	f.need(l.ZipfS == 0 || (l.ZipfS > 1 && l.ZipfS <= 10), "load.zipf_s", l.ZipfS, "above 1 and at most 10")
+	if l.Filler != "" {
+		f.oneOf("load.filler", l.Filler, "random", "text", "constant")
+	}
+	f.need(l.Sizes == "" || s.hasValidSizes(), "load.sizes", quoted(l.Sizes),
+		"sizes from %dB to %dB, such as 64B..4KiB, lognormal(256B,1.2,64KiB) or 128B:9,4KiB:1",
+		payloadBytesMin, payloadBytesMax)
+}
+
+func (s Scenario) hasValidSizes() bool {
+	fixed, sizes, err := loadgen.ParseSizes(s.Load.Sizes)
+	w := loadgen.Workload{PayloadBytes: fixed, Sizes: sizes}
+	return err == nil && w.PayloadMax() > 0 && w.PayloadMax() <= payloadBytesMax &&
+		loadgen.Options{Workload: w}.WithDefaults().Validate() == nil
+}
