@@ -95,3 +95,37 @@ func TestSaturationSearchConfirmsMaximumRate(t *testing.T) {
 			arm.Saturation, r.Saturation)
 	}
 }
+
+func TestSaturationAttemptsShareOnePreload(t *testing.T) {
+	t.Parallel()
+	const second = scenario.Duration(time.Second)
+	search := scenario.DefaultSaturation()
+	search.From = 400
+	search.To = 800
+	search.Refine = 0
+	search.SLOP99 = 5 * second
+	search.Hold = second
+	search.Shares = nil
+
+	s := toyScenario(t)
+	s.Faults = nil
+	s.Saturation = &search
+	s.Load.KeyDist = "uniform"
+	s.Load.Keys = 100
+	s.Load.ReadShare = 0.5
+
+	outcome, err := Run(t.Context(), Options{
+		Scenario:      s,
+		Dir:           filepath.Join(t.TempDir(), "result"),
+		Executable:    executable(t),
+		CalibrateEach: 20 * ms,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	arm := outcome.Summary.Arms[0]
+	if arm.Reads.Hits == 0 || arm.Reads.Misses > 0 || arm.Safety.Linearizable != "ok" || arm.Safety.Checkable > 100 {
+		t.Errorf("got %+v and %+v, want only hits, and a linearizable history of 100 keys", arm.Reads, arm.Safety)
+	}
+}

@@ -46,7 +46,7 @@ func (p plant) scenario() string {
 		}
 	}
 	return fmt.Sprintf("name: blind\nseed: %d\nwarmup: %v\nsteady: %v\nelection: {min: %v, max: %v}\n"+
-		"load: {rate: %d/s, payload: %dB, keys: %d, read_share: %v, max_inflight: 16384, timeout: 3s}\n"+
+		"load: {rate: %d/s, payload: %dB, keys: %d, read_share: %v, max_inflight: 16384, timeout: 3s, preload: false}\n"+
 		"raft: {%s}\nnode: {%s}\n%s\n",
 		p.Seed, warmup, observe, p.Election, p.Election*3/2, p.Load.Rate, p.Load.Bytes, p.Load.Keys, p.Load.ReadShare,
 		strings.Join(raft, ", "), strings.Join(node, ", "), p.Scenario)
