@@ -114,37 +114,25 @@ func (h Held) word() string {
 }
 
 // Check applies the threshold to all matching measurements of an arm. It returns the worst outcome, and a message that
-// lists the values with that outcome.
+// lists the values with that outcome. A measurement passes only on all of its time, and fails only on the time that
+// the host did not disturb.
 func (t Threshold) Check(arm result.Arm) (Held, string) {
-	subjects := t.subjects(arm)
-	if len(subjects) == 0 {
+	judgements := t.judgements(arm)
+	if len(judgements) == 0 {
 		return HeldUnknown, fmt.Sprintf("%s: %s: inconclusive, %v in this arm", arm.Name, t.Text, ErrNotMeasured)
 	}
 	worst := HeldYes
 	sentences := []string{}
-	for _, s := range subjects {
-		held, sentence := t.judge(s)
-		if m := t.name.Definition(); s.disturbed && m.Timed() && sentence != "" && held == t.blamedOnHost() {
-			held = HeldUnknown
-			sentence = strings.Replace(sentence, t.blamedOnHost().word(), held.word(), 1) +
-				", which is only a bound because the host was busy"
+	for _, j := range judgements {
+		if j.held != worst && (worst == HeldYes || j.held == HeldNo) {
+			worst = j.held
+			sentences = nil
 		}
-		if held != worst && (worst == HeldYes || held == HeldNo) {
-			worst, sentences = held, nil
-		}
-		if held == worst && sentence != "" {
-			sentences = append(sentences, sentence)
+		if j.held == worst {
+			sentences = append(sentences, j.String())
 		}
 	}
 	return worst, fmt.Sprintf("%s: %s: %s", arm.Name, t.Text, strings.Join(sentences, "; "))
-}
-
-// blamedOnHost returns the outcome that a busy host can cause, because it makes values worse.
-func (t Threshold) blamedOnHost() Held {
-	if t.above == t.name.Definition().HigherIsBetter {
-		return HeldNo
-	}
-	return HeldYes
 }
 
 // CheckAll calls Check for each arm. The error wraps ErrNotMeasured if no arm measured the metric.
@@ -154,7 +142,7 @@ func (t Threshold) CheckAll(arms []result.Arm) (answers []Held, sentences []stri
 		held, sentence := t.Check(arm)
 		answers = append(answers, held)
 		sentences = append(sentences, sentence)
-		measured = measured || len(t.subjects(arm)) > 0
+		measured = measured || len(t.judgements(arm)) > 0
 	}
 	if !measured {
 		return nil, nil, t.notMeasured()
@@ -176,8 +164,10 @@ func (t Threshold) notMeasured() error {
 	}
 	if t.name.Metric == metric.Leaderless {
 		what += " for which the leaderless time is measured"
-	} else if t.name.Metric == metric.ReadOutage || t.name.Definition().PartOf != "" {
+	} else if t.name.Metric == metric.ReadOutage {
 		what += " under a load of reads and writes"
+	} else if t.name.Definition().PartOf != "" {
+		what += " under a load with " + partNouns[t.name.Metric]
 	}
 	return fmt.Errorf("threshold %q: %w: there is no arm with %s", t.Text, ErrNotMeasured, what)
 }
@@ -218,8 +208,6 @@ func (t Threshold) share(arm Scenario) float64 {
 	switch reads := arm.Load.ReadShare; {
 	case t.name.Definition().PartOf == "":
 		return 1
-	case reads <= 0 || reads >= 1:
-		return 0
 	case partNouns[t.name.Metric] == "reads":
 		return reads
 	default:

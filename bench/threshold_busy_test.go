@@ -26,7 +26,8 @@ func TestBoundFromBusyHostCannotFailThreshold(t *testing.T) {
 		{bound, "response.p50>5ms", HeldUnknown}, {bound, "commit.p50<5ms", HeldUnknown},
 		{bound, "outage.p50<200ms", HeldUnknown}, {bound, "throughput>2000/s", HeldUnknown},
 		{bound, "disk_use<1MiB", HeldNo},
-		{oneBusyRun, "response.p50<5ms", HeldYes}, {oneBusyRun, "response.p50<500us", HeldNo},
+		{oneBusyRun, "response.p50<50ms", HeldYes},
+		{oneBusyRun, "response.p50<5ms", HeldUnknown}, {oneBusyRun, "response.p50<500us", HeldNo},
 	} {
 		threshold, err := ParseThreshold(c.text)
 		if err != nil {
@@ -35,6 +36,63 @@ func TestBoundFromBusyHostCannotFailThreshold(t *testing.T) {
 		if got, sentence := threshold.Check(c.arm); got != c.want || strings.Contains(sentence, "0000000") ||
 			!strings.Contains(sentence, ": "+c.want.word()+" with ") {
 			t.Errorf("%s: got %q, want %s, with rounded numbers", c.text, sentence, c.want)
+		}
+	}
+}
+
+func TestThresholdPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T) {
+	q := func(v float64) result.Quantiles { return result.Quantiles{N: 1000, P99: &v, Max: &v} }
+	steady := func(seconds float64, whole result.Quantiles, runs ...result.SteadyRun) result.Arm {
+		return result.Arm{SteadyRuns: runs, Steady: &result.Steady{
+			DurationS:    seconds,
+			DisturbedS:   seconds - 10,
+			OfferedPerS:  1000,
+			AchievedPerS: 900,
+			ResponseUs:   q(2000),
+			Whole:        &result.RunLatencies{ResponseUs: whole},
+		}}
+	}
+	run := result.SteadyRun{ResponseUs: q(2000), Whole: &result.RunLatencies{ResponseUs: q(1e5)}}
+	writes := steady(20, q(1e5))
+	writes.Config = map[string]any{"load": map[string]any{"read_share": 0.0}}
+
+	fast := []result.ClosedPoint{{PerS: 1000, N: 1000, P50Us: 2000}}
+	slow := []result.ClosedPoint{{PerS: 100, N: 1000, P50Us: 1e5, Disturbed: true}}
+	closed := result.Arm{Closed: fast, ClosedRuns: [][]result.ClosedPoint{slow, fast, slow}}
+	search := result.SaturationRun{KneePerS: new(1000.0), WholePerS: new(100.0), Bound: result.BoundSystem}
+	knee := result.Arm{Saturation: &result.Saturation{Runs: []result.SaturationRun{search}}}
+	kills := result.Arm{Faults: []result.FaultSummary{
+		{Kind: result.KindLeaderKill, OutageMs: q(100), Undisturbed: &result.UndisturbedTrials{OutageMs: q(2)}},
+	}}
+
+	for name, c := range map[string]struct {
+		arm                         result.Arm
+		metric                      string
+		passes, inconclusive, fails string // limits; empty if no limit has that outcome
+	}{
+		"steady":          {steady(20, q(1e5)), "response.p99<", "200ms", "60ms", "1ms"},
+		"reversed":        {steady(20, q(1e5)), "response.p99>", "1ms", "60ms", "200ms"},
+		"only writes":     {writes, "write_response.p99<", "200ms", "60ms", "1ms"},
+		"10 s of an hour": {steady(3600, q(1e5)), "response.p99<", "200ms", "1ms", ""},
+		"not stored":      {steady(20, result.Quantiles{}), "response.p99<", "", "200ms", "1ms"},
+		"stored per run":  {steady(20, result.Quantiles{}, run, run), "response.p99<", "200ms", "60ms", "1ms"},
+		"open-loop rate":  {steady(20, q(1e5)), "throughput>", "800/s", "950/s", "1100/s"},
+		"closed rate":     {closed, "throughput>", "50/s", "500/s", "2000/s"},
+		"closed latency":  {closed, "service.p50<", "200ms", "60ms", "1ms"},
+		"knee":            {knee, "throughput>", "50/s", "500/s", "2000/s"},
+		"outage":          {kills, "outage.max<", "200ms", "60ms", "1ms"},
+	} {
+		for want, limit := range map[Held]string{HeldYes: c.passes, HeldUnknown: c.inconclusive, HeldNo: c.fails} {
+			if limit == "" {
+				continue
+			}
+			threshold, err := ParseThreshold(c.metric + limit)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got, sentence := threshold.Check(c.arm); got != want {
+				t.Errorf("%s: got %q, want %s", name, sentence, want.word())
+			}
 		}
 	}
 }

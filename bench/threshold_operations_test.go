@@ -41,7 +41,7 @@ func TestThresholdOnReadsIsCheckedAgainstTheReadShare(t *testing.T) {
 	for _, c := range []struct {
 		share float64
 		want  string
-	}{{0, "reads and writes"}, {1, "reads and writes"}, {0.1, "368 reads"}, {0.5, ""}} {
+	}{{0, "a load with reads"}, {1, ""}, {0.1, "368 reads"}, {0.5, ""}} {
 		s := DefaultScenario()
 		s.Runs, s.Steady, s.Load.Rate, s.Load.ReadShare = 1, Duration(time.Second), 1000, c.share
 		err := errors.Join(threshold.Possible(s), threshold.Decidable(s))

@@ -22,6 +22,7 @@ type subject struct {
 	part bool // a subset of another subject; ignored if its sample is too small
 	// disturbed is set if a busy host made the values worse than the true ones.
 	disturbed bool
+	unstored  bool // see Threshold.withUnstored
 
 	lag      result.Quantiles // send lag, which may inflate p99.9 and the maximum
 	inflated string           // the lowest quantile that send lag inflated
@@ -34,12 +35,17 @@ type subject struct {
 	missing bool        // at least one run did not measure the metric
 }
 
+func (s subject) judged(held Held, format string, args ...any) judgement {
+	return judgement{subject: s.name, held: held, detail: fmt.Sprintf(format, args...)}
+}
+
 // subjects returns the measurements of an arm that match the threshold. It includes each run's response times in
 // addition to the pooled distribution, because pooling can hide a bad run.
 func (t Threshold) subjects(arm result.Arm) (all []subject) {
 	if t.name.Definition().PerRun() {
 		return t.perRun(&arm)
 	}
+	t.name.Metric = analysis.Undivided(&arm, t.name.Metric)
 	for _, f := range arm.Faults {
 		q, _ := t.quantiles(metric.Fault, &f)
 		expected := t.name.Metric == metric.Outage ||
@@ -72,7 +78,7 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 		}
 	}
 	add("steady phase", arm.Steady, arm.Steady.Inflated, false)
-	for _, run := range arm.QuotableRuns() {
+	for _, run := range arm.SteadyRuns {
 		add(fmt.Sprintf("run %d", run.Run), &run, run.Inflated, true)
 	}
 	return all
@@ -127,17 +133,14 @@ func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 		s.disturbed = s.disturbed || disturbed
 		s.missing = s.missing || v == 0 && !fields[0].HigherIsBetter // 0 means "not measured" if lower is better
 	}
-	runs := arm.SteadyRuns
-	if t.name.Definition().Timed() {
-		runs = arm.QuotableRuns()
-	}
-	for _, run := range runs {
-		add("steady phase", metric.Steady, &run, false, run.Disturbed)
+	bound := arm.Steady != nil && (arm.Steady.Disturbed || t.hostExplainsRate(arm.Steady))
+	for _, run := range arm.SteadyRuns {
+		add("steady phase", metric.Steady, &run, false, bound || run.Disturbed)
 	}
 	if arm.Steady != nil && len(arm.SteadyRuns) == 0 {
-		add("steady phase", metric.Steady, arm.Steady, false, arm.Steady.Disturbed)
+		add("steady phase", metric.Steady, arm.Steady, false, bound)
 	}
-	for _, p := range analysis.ClosedPoints(&result.Arm{Closed: arm.Closed, ClosedRuns: arm.QuotableClosedRuns()}) {
+	for _, p := range analysis.ClosedPoints(arm) {
 		add(analysis.ClosedPoint(p), metric.Closed, &p, false, p.Disturbed)
 	}
 	if arm.Saturation != nil {
@@ -150,9 +153,9 @@ func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 
 // judgeRuns applies the threshold to per-run values. If they fall on both sides of the limit, it uses the statistical
 // test of [stats.Rule].
-func (t Threshold) judgeRuns(s subject) (Held, string) {
+func (t Threshold) judgeRuns(s subject) judgement {
 	if s.missing {
-		return HeldUnknown, s.name + ": inconclusive, a run has no value"
+		return s.judged(HeldUnknown, ", a run has no value")
 	}
 	low := slices.Min(s.runs.Values)
 	high := slices.Max(s.runs.Values)
@@ -165,10 +168,10 @@ func (t Threshold) judgeRuns(s subject) (Held, string) {
 			held = HeldYes
 		}
 	}
-	text := held.word()
+	text := ""
 	if held == "" {
 		held = HeldUnknown
-		text = rule.Describe(c, "run") + ","
+		text = strings.TrimPrefix(rule.Describe(c, "run"), string(c.Outcome)) + ","
 	}
 	text += " with "
 	if s.runs.LowerBound {
@@ -177,7 +180,7 @@ func (t Threshold) judgeRuns(s subject) (Held, string) {
 	if low != high {
 		text += strings.TrimSuffix(t.format(low), "/s") + " to "
 	}
-	return held, s.name + ": " + text + t.format(high)
+	return s.judged(held, "%s%s", text, t.format(high))
 }
 
 // format formats a value of the threshold's metric in the syntax of a limit.
@@ -197,7 +200,10 @@ func (t Threshold) format(v float64) string {
 }
 
 // judge applies the threshold to one subject.
-func (t Threshold) judge(s subject) (Held, string) {
+func (t Threshold) judge(s subject) judgement {
+	if s.unstored {
+		return s.judged(HeldUnknown, ", the result has no value")
+	}
 	if len(s.runs.Values) > 0 {
 		return t.judgeRuns(s)
 	}
@@ -212,27 +218,26 @@ func (t Threshold) judge(s subject) (Held, string) {
 		} else if decided {
 			held = HeldNo
 		}
-		return held, fmt.Sprintf("%s: %s, %s in %d of %d trials", s.name, held.word(), n, n.Trials, s.trials)
+		return s.judged(held, ", %s in %d of %d trials", n, n.Trials, s.trials)
 	}
 	value := *t.statistic(&s.q)
 	if value == nil {
 		if s.part {
-			return HeldYes, ""
+			return judgement{}
 		}
-		return HeldUnknown, fmt.Sprintf("%s: inconclusive, the sample is too small (n = %d)", s.name, s.q.N)
+		return s.judged(HeldUnknown, ", the sample is too small (n = %d)", s.q.N)
 	}
 	held, v := HeldNo, *value
 	lag := map[string]*float64{"p999": s.lag.P999, "max": s.lag.Max}[t.name.Statistic]
 	explained := lag != nil && finding.Material(*lag, v) && v-*lag < t.limit
 	if v >= t.limit && (explained || finding.Inflates(s.inflated, t.name.Statistic)) {
-		return HeldUnknown, fmt.Sprintf("%s: inconclusive, send lag or a late network lab makes %s an upper bound", s.name,
-			t.format(v))
+		return s.judged(HeldUnknown, ", send lag or a late network lab makes %s an upper bound", t.format(v))
 	}
 	if s.lowerBound && (v < t.limit || t.above && v == t.limit) {
-		return HeldUnknown, fmt.Sprintf("%s: inconclusive, %s is only a lower bound", s.name, t.format(v))
+		return s.judged(HeldUnknown, ", %s is only a lower bound", t.format(v))
 	}
 	if t.above && v > t.limit || !t.above && v < t.limit {
 		held = HeldYes
 	}
-	return held, fmt.Sprintf("%s: %s with %s", s.name, held.word(), t.format(v))
+	return s.judged(held, " with %s", t.format(v))
 }

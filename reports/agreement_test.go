@@ -82,14 +82,7 @@ func samplesByMetric(r *result.Result, a result.Arm) map[string][]float64 {
 	if s := a.Steady; s != nil {
 		rate, _ := strconv.ParseFloat(strings.TrimSuffix(configuredText(a, "load", "rate"), "/s"), 64)
 		add(map[string]*float64{"offered": new(cmp.Or(rate, s.OfferedPerS)), "throughput": &s.AchievedPerS})
-		if len(a.SteadyRuns) == 0 {
-			add(map[string]*float64{"p50": s.ResponseUs.P50, "p99": s.ResponseUs.P99})
-		} else if a.SteadyRuns[0].ResponseUs.P99 == nil { // short runs are pooled
-			add(map[string]*float64{"p99": s.ResponseUs.P99})
-		}
-	}
-	for _, run := range a.SteadyRuns {
-		add(map[string]*float64{"p50": run.ResponseUs.P50, "p99": run.ResponseUs.P99})
+		add(map[string]*float64{"p50": s.ResponseUs.P50, "p99": s.ResponseUs.P99})
 	}
 	for _, p := range slices.Concat(a.ClosedRuns...) { // the headline quotes the load with the most clients
 		if p.PayloadBytes == a.Closed[0].PayloadBytes && p.Proposers == a.Closed[len(a.Closed)-1].Proposers {

@@ -27,7 +27,7 @@
 //  3. Overload is a legitimate outcome. The latencies of an overloaded arm (one configuration of the experiment) are
 //     shown as lower bounds, and the other arms stay valid.
 //  4. All comparisons between arms use the same statistical test, with one observation per run or trial.
-//  5. Latencies in the report's summary are medians over runs. A median of fewer than 6 trials is shown with its sample
+//  5. Steady-state latencies pool all runs, as in the exports. A median of fewer than 6 trials is shown with its sample
 //     size. Any other quantile is shown only if its sample is large enough for a 95% confidence interval.
 //  6. An unusable directory (see package result) gives an error and no report. A new report replaces all files of the
 //     previous report.

@@ -24,6 +24,7 @@ func (w *Writer) writeBenchfmt(out io.Writer, s Summary, trials []Trial) error {
 	b.config(w.manifest, s.Verdict)
 	b.units()
 	for _, arm := range s.Arms {
+		arm = arm.Whole()
 		b.steady(arm)
 		b.closed(arm)
 		b.open(arm)
@@ -146,7 +147,7 @@ func benchValues(source metric.Source, record any) string {
 // service times.
 func (b *benchWriter) steady(arm Arm) {
 	name := "Steady" + subNames(arm.Name)
-	for _, run := range arm.QuotableRuns() {
+	for _, run := range arm.SteadyRuns {
 		b.record(name, int64(run.ResponseUs.N), metric.Steady, &run)
 	}
 	if s := arm.Steady; s != nil && len(arm.SteadyRuns) == 0 {

@@ -72,11 +72,43 @@ func (c *ciEntries) medians(at string, source metric.Source, byPath map[string]M
 	}
 }
 
-// ciEntriesOf lists the metrics to track.
+// ciEntriesOf lists the metrics to track. The format has no inconclusive outcome, so the values cover all of the time:
+// an action then never passes on the undisturbed part alone. An entry's text has the value of that part.
 func (w *Writer) ciEntriesOf(s Summary) ciEntries {
-	var c ciEntries
+	var whole, quiet []Arm
 	for i := range s.Arms {
-		arm := &s.Arms[i]
+		arm := s.Arms[i].Whole()
+		arm.Exchange = arm.Exchange.whole(arm.Name, w.exchange)
+		whole = append(whole, arm)
+		quiet = append(quiet, s.Arms[i].Undisturbed())
+	}
+
+	c := ciEntriesOfArms(whole)
+	undisturbed := ciEntriesOfArms(quiet)
+	noteUndisturbed(c.smaller, undisturbed.smaller)
+	noteUndisturbed(c.bigger, undisturbed.bigger)
+	c.elections(w.elections)
+	return c
+}
+
+// noteUndisturbed adds the value of the undisturbed time to each entry that has another one.
+func noteUndisturbed(entries, undisturbed []ciEntry) {
+	values := map[string]float64{}
+	for _, e := range undisturbed {
+		values[e.Name] = e.Value
+	}
+
+	for i, e := range entries {
+		if v, ok := values[e.Name]; ok && v != e.Value {
+			entries[i].Extra = strings.TrimPrefix(fmt.Sprintf("%s; %.7g %s in the undisturbed time", e.Extra, v, e.Unit), "; ")
+		}
+	}
+}
+
+func ciEntriesOfArms(arms []Arm) ciEntries {
+	var c ciEntries
+	for i := range arms {
+		arm := &arms[i]
 		if steady := arm.Steady; steady != nil {
 			c.disturbed = steady.Disturbed
 			c.record(arm.Name, metric.Steady.Fields(), steady, int64(steady.ResponseUs.N))
@@ -103,7 +135,6 @@ func (w *Writer) ciEntriesOf(s Summary) ciEntries {
 		}
 	}
 	c.disturbed = false
-	c.elections(w.elections)
 	return c
 }
 

@@ -159,9 +159,11 @@ func correctMedian(n int, p50 **float64, values []float64) bool {
 
 // ClosedMedians returns the run with the median throughput for each number of proposers and payload size. It
 // omits disturbed runs, unless all are.
-func ClosedMedians(runs [][]ClosedPoint) []ClosedPoint {
+func ClosedMedians(runs [][]ClosedPoint) []ClosedPoint { return closedMedians(undisturbedClosed(runs)) }
+
+func closedMedians(runs [][]ClosedPoint) []ClosedPoint {
 	order := func(a, b ClosedPoint) int { return cmp.Compare(a.PerS, b.PerS) }
-	return stats.MedianOfRuns(undisturbedClosed(runs), order, func(a, b ClosedPoint) ClosedPoint {
+	return stats.MedianOfRuns(runs, order, func(a, b ClosedPoint) ClosedPoint {
 		if a.PerS == 0 {
 			return a // half of the runs committed nothing, so there are no latencies to interpolate
 		}

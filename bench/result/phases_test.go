@@ -56,12 +56,12 @@ func TestTrialsWithoutClockErrorBoundKeepAllPhases(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
-	if !strings.HasSuffix(lines[0], ",clock_bound_us,no_failover_ms,read_outage_ms") {
-		t.Fatalf("got CSV header %q, want it to end with clock_bound_us and the two columns added after it", lines[0])
+	if !strings.HasSuffix(lines[0], ",clock_bound_us,no_failover_ms,read_outage_ms,disturbed_ms") {
+		t.Fatalf("got CSV header %q, want it to end with clock_bound_us and the columns added after it", lines[0])
 	}
 	for i, line := range lines {
 		fields := strings.Split(line, ",")
-		lines[i] = strings.Join(fields[:len(fields)-3], ",")
+		lines[i] = strings.Join(fields[:len(fields)-4], ",")
 	}
 	text = []byte(strings.Join(lines, "\n") + "\n")
 	err = errors.Join(os.WriteFile(path, text, 0o600), os.Remove(filepath.Join(dir, result.ChecksumsFile)))

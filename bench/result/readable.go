@@ -63,3 +63,6 @@ func (s Summary) String() string { return readable.Text(s) }
 
 // String implements fmt.Stringer.
 func (s Safety) String() string { return readable.Text(s) }
+
+// String implements fmt.Stringer.
+func (s Steady) String() string { return readable.Text(s) }

@@ -65,6 +65,7 @@ func (r *Result) read() error {
 	r.correctOutages()
 	r.findNoFailovers()
 	r.splitResponses()
+	r.deriveWhole()
 	return nil
 }
 

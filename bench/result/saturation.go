@@ -49,6 +49,8 @@ type Saturation struct {
 	Runs       []SaturationRun    `json:"runs"`
 	Points     []SaturationPoint  `json:"points"`
 	Shares     []SaturationShares `json:"shares"`
+	// WholeShares is Shares over all of the time. It is set if an attempt omitted disturbed time.
+	WholeShares []SaturationShares `json:"whole_shares,omitempty"`
 }
 
 // SaturationRun is the result of the search in one run.
@@ -60,6 +62,9 @@ type SaturationRun struct {
 	Why      string   `json:"why"`        // human-readable reason why NextPerS failed
 	// BurstPerS is the highest rate sustained in a short attempt. It is set only if the run went on to confirm the knee.
 	BurstPerS *float64 `json:"burst_per_s,omitempty"`
+	// WholePerS is the highest rate up to the knee that was sustained without omitting disturbed time, or 0. A gate passes
+	// only on it.
+	WholePerS *float64 `json:"whole_per_s,omitempty"`
 }
 
 // SaturationPoint summarizes one offered rate with medians over its short attempts. Attempts in which the load

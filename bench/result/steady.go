@@ -48,6 +48,9 @@ type Steady struct {
 	// Disturbed is set if too little undisturbed time remained. The latencies then cover all of the time, and are upper
 	// bounds.
 	Disturbed bool `json:"disturbed,omitempty"`
+	// Whole is set if the latencies above omit disturbed time. A gate passes only on it. For an earlier release, [Open]
+	// derives its response times from [Result.SteadyHistograms].
+	Whole *RunLatencies `json:"whole,omitempty"`
 	// PeakMemoryBytes and DiskBytes are the maxima over the nodes and runs; see NodeUsage.
 	PeakMemoryBytes float64 `json:"peak_memory_bytes,omitempty"`
 	DiskBytes       float64 `json:"disk_bytes,omitempty"`
@@ -98,7 +101,7 @@ type SteadyRun struct {
 	DiskBytes       float64 `json:"disk_bytes,omitempty"`
 }
 
-// RunLatencies holds the latencies of all operations of a run, including those in disturbed time.
+// RunLatencies holds the latencies of all operations of a run or an arm, including those in disturbed time.
 type RunLatencies struct {
 	// The fields are as in SteadyRun.
 	ResponseUs      Quantiles `json:"response_us"`
@@ -107,6 +110,8 @@ type RunLatencies struct {
 	CommitUs        Quantiles `json:"commit_us,omitzero"`
 	TailMeanUs      float64   `json:"tail_mean_us,omitempty"`
 	SlowestOf100Us  float64   `json:"slowest_of_100_us,omitempty"`
+	// ServiceUs is as in Steady. It is omitted for a run.
+	ServiceUs Quantiles `json:"service_us,omitzero"`
 }
 
 // QuotableRuns returns the steady runs from which absolute numbers come: those that are not Disturbed, or all if each

@@ -29,8 +29,19 @@ type FaultSummary struct {
 	// Disturbed is set if other processes kept the host busy during over a quarter of the outages, which are then upper
 	// bounds.
 	Disturbed bool `json:"disturbed,omitempty"`
+	// Undisturbed is set if the host disturbed some outages, and at least a quarter remain. A gate fails only on it.
+	Undisturbed *UndisturbedTrials `json:"undisturbed,omitempty"`
 	// OutageLowerBound is set by [Open] if it corrected a stored outage only to a lower bound.
 	OutageLowerBound bool `json:"-"`
+}
+
+// UndisturbedTrials summarizes the trials of one fault kind in whose outage the host was not disturbed.
+type UndisturbedTrials struct {
+	// The fields are as in FaultSummary.
+	OutageMs       Quantiles `json:"outage_ms"`
+	ReadOutageMs   Quantiles `json:"read_outage_ms,omitzero"`
+	LeaderlessMs   Quantiles `json:"leaderless_ms"`
+	LatencyDebtOpS Quantiles `json:"latency_debt_op_s"`
 }
 
 // quantiles returns the distribution of a metric over the trials.
@@ -88,4 +99,6 @@ type Trial struct {
 	// ReadOutageMs is the longest interval between successful reads. It is 0 unless the load has reads and writes, and
 	// -1 in results from releases in which a read could end an outage.
 	ReadOutageMs float64 `csv:"read_outage_ms,absent=-1"`
+	// DisturbedMs is the part of the outage in which other processes kept the host busy, or the host was paused.
+	DisturbedMs float64 `csv:"disturbed_ms,absent=0"`
 }

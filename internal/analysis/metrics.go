@@ -44,7 +44,7 @@ type Metric struct {
 	stats.Group
 	// Missing counts the runs or trials without a value. Omitting them may bias the remaining values.
 	Missing int
-	// Disturbed is set by [AbsoluteMetrics] if a busy host makes the values worse than the true ones.
+	// Disturbed is set by [AbsoluteMetrics] and [UndisturbedMetrics] if a busy host makes the values only bounds.
 	Disturbed bool
 }
 
@@ -137,24 +137,6 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 		if len(m.Values) > 0 {
 			all = append(all, *m)
 		}
-	}
-	return all
-}
-
-// AbsoluteMetrics is like [Metrics], for comparisons with another result. It omits disturbed time.
-func AbsoluteMetrics(r *result.Result, arm *result.Arm) []Metric {
-	own := *arm
-	own.SteadyRuns, own.ClosedRuns = slices.Clone(arm.QuotableRuns()), arm.QuotableClosedRuns()
-	for i := range own.SteadyRuns {
-		own.SteadyRuns[i].Whole = nil
-	}
-	all := Metrics(r, &own)
-	for i, m := range all {
-		disturbed := m.At == "" && arm.Steady != nil && arm.Steady.Disturbed ||
-			slices.ContainsFunc(arm.Closed, func(p result.ClosedPoint) bool { return p.Disturbed && ClosedPoint(p) == m.At }) ||
-			slices.ContainsFunc(arm.Faults, func(f result.FaultSummary) bool { return f.Disturbed && f.Kind == m.At })
-		all[i].Stalls = 0 // the other result has another length, and may have no counts
-		all[i].Disturbed = disturbed && m.Definition().Timed()
 	}
 	return all
 }

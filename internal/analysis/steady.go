@@ -39,24 +39,14 @@ func SteadyRuns(arm *result.Arm) []result.SteadyRun {
 }
 
 // wholeRuns is like [SteadyRuns], with latencies that cover the disturbed time too.
-func wholeRuns(arm *result.Arm) []result.SteadyRun {
-	runs := slices.Clone(SteadyRuns(arm))
-	for i := range runs {
-		run := &runs[i]
-		if w := run.Whole; w != nil {
-			run.ResponseUs, run.CommitUs = w.ResponseUs, w.CommitUs
-			run.ReadResponseUs, run.WriteResponseUs = w.ReadResponseUs, w.WriteResponseUs
-			run.TailMeanUs, run.SlowestOf100Us = w.TailMeanUs, w.SlowestOf100Us
-		}
-	}
-	return runs
-}
+func wholeRuns(arm *result.Arm) []result.SteadyRun { return SteadyRuns(new(arm.Whole())) }
 
 func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 	if arm.Steady == nil {
 		return
 	}
-	runs := wholeRuns(arm)
+	arm = new(arm.Whole())
+	runs := SteadyRuns(arm)
 	// Compare throughput only if some arm was overloaded. Otherwise it just equals the offered rate.
 	limited, overloaded, abandoned, byRun := false, false, false, map[int]finding.Values{}
 	for _, f := range r.Summary.Findings {

@@ -14,7 +14,6 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
-	"github.com/raftmark/raftmark/reports/stat"
 )
 
 // Options configure a comparison.
@@ -101,7 +100,7 @@ func (c *Comparison) addBase(base *result.Result) error {
 }
 
 // selection returns the metrics of an arm that are compared.
-type selection func(*result.Result, *result.Arm) []analysis.Metric
+type selection func(*result.Result, *result.Arm, coverage) []analysis.Metric
 
 // addNew adds the rows of a new result, and returns the settings and versions in which it differs from the base.
 func (c *Comparison) addNew(base, fresh *result.Result, metrics selection) (changed []string, err error) {
@@ -161,7 +160,7 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 	}
 	for i := 1; i < len(arms); i++ {
 		c.News = append(c.News, arms[i].Name)
-		c.addRows(r, r, pair{&arms[0], &arms[i]}, interleavedMetrics)
+		c.addRows(r, r, pair{&arms[0], &arms[i]}, metricsOf)
 	}
 	return c.finish()
 }
@@ -334,13 +333,15 @@ func armsLike(r *result.Result, name string) (arms []*result.Arm) {
 }
 
 func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selection) {
-	was, now := metrics(base, p.base), metrics(fresh, p.fresh)
+	shown := absolute
+	if c.interleaved {
+		shown = relative
+	}
+	first := len(c.Rows)
+	was, now := p.metrics(base, fresh, metrics, shown)
 	var repeat []analysis.Metric
 	if floor := c.options.Floor; floor != nil && counterpart(base, floor, p.base.Name) != nil {
-		repeat = metrics(floor, counterpart(base, floor, p.base.Name))
-	}
-	index := func(all []analysis.Metric, m analysis.Metric) int {
-		return slices.IndexFunc(all, func(other analysis.Metric) bool { return other.Key == m.Key })
+		repeat = metrics(floor, counterpart(base, floor, p.base.Name), shown)
 	}
 	unmatched := func(m analysis.Metric, r *result.Result, arm *result.Arm) {
 		note := fmt.Sprintf("only %s, %s has the metric %s", filepath.Base(r.Dir), arm.Name, m.Key)
@@ -351,30 +352,29 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selecti
 		}
 	}
 	for _, b := range now {
-		if index(was, b) < 0 {
+		if indexOf(was, b.Key) < 0 {
 			unmatched(b, fresh, p.fresh)
 		}
 	}
 	_, mixed := model.ModeledLoss([]result.Arm{*p.base, *p.fresh})
 	for _, a := range was {
-		i := index(now, a)
+		i := indexOf(now, a.Key)
 		if i < 0 {
 			unmatched(a, base, p.base)
 			continue
 		}
-		if !c.interleaved { // the rounds of different results are not pairs
-			a.Rounds = nil
-		}
-		a.Group, now[i].Group = stats.Shared(a.Group, now[i].Group)
 		row := Row{
-			New: filepath.Base(fresh.Dir), Arm: p.fresh.Name, Metric: rowName(a.Key), base: a, fresh: now[i],
-			BaseValues: stat.Sorted(times(a)), NewValues: stat.Sorted(times(now[i])),
-			BaseMissing: a.Missing, NewMissing: now[i].Missing,
-			Floor: math.NaN(), runs: min(runsOf(p.base), runsOf(p.fresh)), mixedLoss: mixed,
+			New:       filepath.Base(fresh.Dir),
+			Arm:       p.fresh.Name,
+			Metric:    rowName(a.Key),
+			Floor:     math.NaN(),
+			runs:      min(runsOf(p.base), runsOf(p.fresh)),
+			mixedLoss: mixed,
 		}
+		c.setValues(&row, a, now[i])
 		floorError := 0.0
-		if i := index(repeat, a); i >= 0 {
-			aa := stats.Rule{}.Compare(a.Group, repeat[i].Group)
+		if i := indexOf(repeat, a.Key); i >= 0 {
+			aa := stats.Rule{}.Compare(row.base.Group, repeat[i].Group)
 			row.Floor, floorError = max(aa.Ratio, 1/aa.Ratio)-1, aa.High/aa.Ratio-1
 		}
 		if !c.interleaved {
@@ -383,4 +383,5 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selecti
 		}
 		c.Rows = append(c.Rows, row)
 	}
+	c.addVariants(c.Rows[first:], base, fresh, p, metrics)
 }

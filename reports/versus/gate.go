@@ -66,7 +66,7 @@ func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error
 				continue
 			}
 			if outcome, line := c.checkRow(r, l.Most); outcome != GateHeld {
-				gate, lines = max(gate, outcome), append(lines, line)
+				gate, lines = max(gate, outcome), append(lines, fmt.Sprintf("%s, %s, %s: %s", r.New, r.Arm, r.name(), line))
 			}
 		}
 		if len(others) == len(c.Rows) && !oneSided {
@@ -80,6 +80,23 @@ func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error
 
 // checkRow applies a limit to one row. If the row does not pass, it also returns an explanation.
 func (c *Comparison) checkRow(r *Row, limit float64) (Gate, string) {
+	if r.variants != nil && !r.identical {
+		return c.checkVariants(*r.variants, limit)
+	}
+	gate, change, text := c.judge(r, limit)
+	return gate, explain(change, limit, text)
+}
+
+func explain(change string, limit float64, outcome string) string {
+	return fmt.Sprintf("%s, limit %.4g%%: %s", change, 100*limit, outcome)
+}
+
+// judge applies a limit to the values of a row, which may be nil. It also describes the change and the outcome.
+func (c *Comparison) judge(r *Row, limit float64) (gate Gate, change, text string) {
+	if r == nil {
+		return GateUnknown, "unknown", "inconclusive: a side has no value"
+	}
+
 	a, b := r.groups()
 	found := c.rule(r).Regression(a, b, limit)
 	single := *r
@@ -90,7 +107,8 @@ func (c *Comparison) checkRow(r *Row, limit float64) (Gate, string) {
 	case r.mixedLoss, !r.identical && (passes && r.base.Disturbed || !passes && r.fresh.Disturbed):
 		gate, text = GateUnknown, r.inconclusive(0, "")
 	case r.identical, passes:
-		return GateHeld, ""
+		gate = GateHeld
+		text = "passed"
 	case complete && found.Outcome == stats.Worse:
 	case r.gross(limit) == Worse:
 		text = fmt.Sprintf("failed: every run is over %d times worse", grossFactor)
@@ -101,9 +119,9 @@ func (c *Comparison) checkRow(r *Row, limit float64) (Gate, string) {
 		}
 		gate, text = GateUnknown, r.inconclusive(found.MoreRuns, wider)
 	}
-	change := percentChange(single.shown().Ratio) + " " + interval(single.shown())
+	change = percentChange(single.shown().Ratio) + " " + interval(single.shown())
 	if r.drift > 0 {
 		change += fmt.Sprintf(", drift ±%.1f%%", 100*r.drift)
 	}
-	return gate, fmt.Sprintf("%s, %s, %s: %s, limit %.4g%%: %s", r.New, r.Arm, r.name(), change, 100*limit, text)
+	return gate, change, text
 }

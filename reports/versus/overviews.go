@@ -41,8 +41,8 @@ func topics() []topic {
 }
 
 // of returns the topic's metrics of an arm. If reads and writes are divided, it omits their common response time.
-func (t topic) of(r *result.Result, arm *result.Arm) (kept []analysis.Metric) {
-	all := append(metricsOf(r, arm), fixedRate(arm)...)
+func (t topic) of(r *result.Result, arm *result.Arm, time coverage) (kept []analysis.Metric) {
+	all := append(metricsOf(r, arm, time), fixedRate(arm, time)...)
 	divided := slices.ContainsFunc(all, func(m analysis.Metric) bool { return m.Name == metric.WriteResponseP50 })
 	for _, name := range t.metrics {
 		for _, m := range all {
@@ -65,7 +65,7 @@ func (t topic) of(r *result.Result, arm *result.Arm) (kept []analysis.Metric) {
 
 // fixedRate returns the median latency of each run at the first rate of an in-process open loop. An overloaded run
 // gives a lower bound.
-func fixedRate(arm *result.Arm) []analysis.Metric {
+func fixedRate(arm *result.Arm, time coverage) []analysis.Metric {
 	if len(arm.OpenRuns) == 0 {
 		return nil
 	}
@@ -76,6 +76,7 @@ func fixedRate(arm *result.Arm) []analysis.Metric {
 			continue
 		}
 		m.Values, m.LowerBound = append(m.Values, run[0].P50Us), m.LowerBound || overview.Overloaded(run[0])
+		m.Disturbed = m.Disturbed || (time == undisturbed && run[0].Disturbed)
 	}
 	return []analysis.Metric{m}
 }

@@ -52,6 +52,8 @@ type Row struct {
 	needsLong       bool    // see stats.Comparison.NeedsLongRun
 	stallsDiffer    bool    // see stats.Comparison.StallsDiffer
 	byFactor        bool    // the verdict comes from grossFactor, not from the confidence interval
+
+	variants *variants // nil unless the host disturbed a side
 }
 
 // grossFactor is the ratio above which a row gets a verdict even if it has too few runs for a useful confidence
@@ -75,16 +77,6 @@ func (r *Row) gross(allowed float64) Verdict {
 		return Better
 	}
 	return CannotResolve
-}
-
-// metricsOf returns the metrics of an arm, for a comparison with another result.
-func metricsOf(r *result.Result, arm *result.Arm) []analysis.Metric {
-	return byLoad(analysis.AbsoluteMetrics(r, arm), len(arm.QuotableClosedRuns()))
-}
-
-// interleavedMetrics returns the metrics of an arm, for a comparison with another arm of its result.
-func interleavedMetrics(r *result.Result, arm *result.Arm) []analysis.Metric {
-	return byLoad(analysis.Metrics(r, arm), len(arm.ClosedRuns))
 }
 
 // byLoad strips the batch size from the load levels, because the batch size is a setting of the arm.
@@ -199,4 +191,45 @@ func (r *Row) unit() string {
 		return "trial"
 	}
 	return "run"
+}
+
+// setValues sets the two sides of a row.
+func (c *Comparison) setValues(row *Row, base, fresh analysis.Metric) {
+	if !c.interleaved { // different results share no rounds, and may differ in length
+		base.Rounds = nil
+		base.Stalls = 0
+		fresh.Stalls = 0
+	}
+	base.Group, fresh.Group = stats.Shared(base.Group, fresh.Group)
+
+	row.base = base
+	row.BaseValues = stat.Sorted(times(base))
+	row.BaseMissing = base.Missing
+	row.fresh = fresh
+	row.NewValues = stat.Sorted(times(fresh))
+	row.NewMissing = fresh.Missing
+}
+
+// metrics returns the metrics of both arms.
+func (p pair) metrics(base, fresh *result.Result, of selection, time coverage) (was, now []analysis.Metric) {
+	was = of(base, p.base, time)
+	now = of(fresh, p.fresh, time)
+	return withParts(was, p.base, now), withParts(now, p.fresh, was)
+}
+
+// withParts completes the metrics of an arm that has only reads or only writes, if the other side separates them.
+func withParts(own []analysis.Metric, arm *result.Arm, other []analysis.Metric) []analysis.Metric {
+	for _, m := range other {
+		i := indexOf(own, analysis.Key{Name: analysis.Undivided(arm, m.Name), At: m.At})
+		if i >= 0 && own[i].Key != m.Key {
+			part := own[i]
+			part.Key = m.Key
+			own = append(own, part)
+		}
+	}
+	return own
+}
+
+func indexOf(all []analysis.Metric, key analysis.Key) int {
+	return slices.IndexFunc(all, func(m analysis.Metric) bool { return m.Key == key })
 }

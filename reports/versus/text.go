@@ -181,7 +181,7 @@ func (c *Comparison) caveats() (lines []string) {
 			lines = append(lines, "To measure both sides in turns, which cancels the drift, run `"+c.inTurns+"`.")
 		}
 	}
-	return slices.Concat(lines, c.driftSentences(), c.Notes, c.leftOut)
+	return slices.Concat(lines, c.divergences(), c.driftSentences(), c.Notes, c.leftOut)
 }
 
 // Text returns the comparison for a terminal. Each metric of an arm appears once.

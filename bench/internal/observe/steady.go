@@ -164,16 +164,45 @@ func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 	sums := s.Sums()
 	sums.DisturbedS, sums.Disturbed = s.disturbed.Seconds(), s.Disturbed()
 	quotable := (&result.Arm{SteadyRuns: s.Runs}).QuotableRuns()
-	sums.TailMeanUs = meanOfAll(quotable, func(r result.SteadyRun) float64 { return r.TailMeanUs })
+	if sums.Disturbed {
+		quotable = s.wholeRuns()
+	}
+	sums.TailMeanUs, sums.SlowestOf100Us = meanTails(quotable)
 	sums.StallUs = float64(s.stallMin.Microseconds())
-	long := slices.DeleteFunc(slices.Clone(quotable), func(r result.SteadyRun) bool { return r.SlowestOf100Us == 0 })
-	sums.SlowestOf100Us = meanOfAll(long, func(r result.SteadyRun) float64 { return r.SlowestOf100Us })
+	if s.Quotable() != s.Histograms {
+		sums.Whole = s.wholeLatencies()
+	}
 	known := slices.DeleteFunc(slices.Clone(s.Runs), func(r result.SteadyRun) bool { return r.CommittedPerS == 0 })
 	sums.CommittedPerS = meanOfAll(known, func(r result.SteadyRun) float64 { return r.CommittedPerS })
 	for _, r := range s.Runs {
 		sums.Stalls += r.Stalls
 	}
 	return sums, slices.Clone(s.findings)
+}
+
+// wholeRuns returns all runs, including their disturbed time.
+func (s *Steady) wholeRuns() []result.SteadyRun {
+	return (&result.Arm{SteadyRuns: s.Runs}).Whole().SteadyRuns
+}
+
+// wholeLatencies returns the latencies of all operations of all runs.
+func (s *Steady) wholeLatencies() *result.RunLatencies {
+	all := s.Histograms.Stats()
+	whole := &result.RunLatencies{
+		ResponseUs:      result.Quantiles(all.ResponseUs),
+		ReadResponseUs:  result.Quantiles(all.ReadResponseUs),
+		WriteResponseUs: result.Quantiles(all.WriteResponseUs),
+		ServiceUs:       result.Quantiles(all.ServiceUs),
+	}
+	whole.TailMeanUs, whole.SlowestOf100Us = meanTails(s.wholeRuns())
+	return whole
+}
+
+// meanTails averages the two measures of the tail over the runs.
+func meanTails(runs []result.SteadyRun) (tailMean, slowestOf100 float64) {
+	long := slices.DeleteFunc(slices.Clone(runs), func(r result.SteadyRun) bool { return r.SlowestOf100Us == 0 })
+	return meanOfAll(runs, func(r result.SteadyRun) float64 { return r.TailMeanUs }),
+		meanOfAll(long, func(r result.SteadyRun) float64 { return r.SlowestOf100Us })
 }
 
 // meanOfAll returns the mean of a value over the runs, or 0 if a run lacks it.

@@ -3,8 +3,11 @@ package observe
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -26,6 +29,30 @@ func TestGeneratorHealthIsCheckedPerRun(t *testing.T) {
 		text := benchtest.Text(findings)
 		if c.want == "" && text != "" || !strings.Contains(text, c.want) || strings.Contains(text, "run 1:") {
 			t.Errorf("%s: got findings %q, want %q for run 2 only", name, text, c.want)
+		}
+	}
+}
+
+func TestSummaryKeepsTheLatencyOfAllOfTheTime(t *testing.T) {
+	const quiet = 11 * time.Second
+	for length, onlyBounds := range map[time.Duration]bool{2 * quiet: false, 5 * quiet: true} {
+		p := SteadyPhase{To: length}
+		p.Foreign = hostwatch.Spans{{From: quiet, To: length}}
+		p.Ops = OpsOf(benchtest.Ops(0, length, func(e *loadgen.Entry) {
+			if e.Intended >= quiet {
+				e.Done += 100 * ms
+			}
+		}))
+		s := NewSteady()
+		s.Add(1, p)
+
+		sum, _ := s.Summary()
+		whole := (&result.Arm{Steady: sum}).Whole().Steady
+		if sum.Disturbed != onlyBounds || (*sum.ResponseUs.P99 > 1e5) != onlyBounds {
+			t.Errorf("%v: got a p99 of %v µs, bound %t, want bound %t", length, *sum.ResponseUs.P99, sum.Disturbed, onlyBounds)
+		}
+		if us := min(*whole.ResponseUs.P99, *whole.ServiceUs.P99, whole.TailMeanUs); us < 1e5 {
+			t.Errorf("%v: got a tail of %v µs over all of the time, want 100 ms", length, us)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -100,10 +101,21 @@ func TestRunWhoseRepliesAreAllLateReportsItsCommitRate(t *testing.T) {
 	before := wireReading{at: time.Second, leader: 1, commit: 30}
 	r.committedPerS = commitRate(before, wireReading{at: 3 * time.Second, leader: 1, commit: 600})
 	const want = "committed 285/s, acknowledged in time 0/s"
-	if got := r.steadySummary(); got[:min(len(got), len(want))] != want {
+	if got := r.steadySummary(result.SteadyRun{}); got[:min(len(got), len(want))] != want {
 		t.Errorf("got %q, want the prefix %q", got, want)
 	}
 	if got := commitRate(wireReading{}, before); got != 0 {
 		t.Errorf("got %v commits per second although no node answered at first, want 0", got)
+	}
+}
+
+func TestProgressLineQuotesTheRecordedLatencies(t *testing.T) {
+	r := &Run{SteadyTo: 1000 * ms}
+	r.Ops = observe.OpsOf(benchtest.Ops(0, r.SteadyTo, func(e *loadgen.Entry) { e.Done += 3 * ms }))
+	recorded := result.SteadyRun{ResponseUs: result.Quantiles{P99: new(2900.0)}, Whole: &result.RunLatencies{}}
+
+	const want = "p99 2.9ms (undisturbed time)"
+	if got := r.steadySummary(recorded); !strings.HasSuffix(got, want) {
+		t.Errorf("got %q, want the suffix %q", got, want)
 	}
 }

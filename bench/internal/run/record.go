@@ -101,6 +101,9 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Find
 		steady.PeakMemoryBytes, steady.DiskBytes = peakUsage(a.usage, 0)
 		steady.CommitUs = sum.StagesUs["answered"]
 	}
+	if steady != nil && steady.Whole != nil {
+		steady.Whole.CommitUs = observe.StageQuantiles(observe.Unmarked(a.Stages), nil, observe.PhaseSteady)["answered"]
+	}
 	undisturbed := observe.CommitsByRun(a.Stages)
 	whole := observe.CommitsByRun(observe.Unmarked(a.Stages))
 	for i := range a.steady.Runs {
@@ -300,22 +303,26 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		if timed {
 			c.AddMeasured(r.hostUntil(r.To))
 		}
-		if timed && c.Pairs == nil {
-			c.Note(arm, "steady state: %s", r.steadySummary())
-		}
 		before := len(arm.Findings)
 		histories := make(chan error, 1) // they take as long as all other records
 		go func() { histories <- r.writeHistories(arm, c.Writer) }()
 		err = errors.Join(err, c.records[arm].take(r, p, c.Ops))
+		if runs := c.records[arm].steady.Runs; timed && c.Pairs == nil {
+			c.Note(arm, "steady state: %s", r.steadySummary(runs[len(runs)-1]))
+		}
 		arm.KeepData = arm.Product != nil && r.needsLogs(arm.Findings[before:])
 		return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, r.Ops, r.resolution(p)), <-histories)
 	})
 }
 
-// steadySummary describes the steady phase in one line.
-func (r *Run) steadySummary() string {
+// steadySummary describes the steady phase in one line, with the latencies that were recorded for it.
+func (r *Run) steadySummary(recorded result.SteadyRun) string {
 	s := r.steady()
+	s.ResponseUs = loadgen.Quantiles(recorded.ResponseUs)
 	text := experiment.Summary(s)
+	if recorded.Whole != nil {
+		text += " (undisturbed time)"
+	}
 	if perS, ok := analysis.Committed(&result.Steady{
 		OfferedPerS: s.OfferedPerS, AchievedPerS: s.AchievedPerS, CommittedPerS: r.committedPerS,
 		Failed: s.Failed, Unknown: s.Unknown,

@@ -54,6 +54,8 @@ type heldPoint struct {
 	inflated  []result.Finding // send lag warnings, if the rate was sustained
 	confirm   bool             // this is a long confirmation attempt
 	disturbed []result.Finding // evidence of host interference during the measurement
+
+	wholeStats *loadgen.Stats // set if stats omits disturbed time
 }
 
 // saturate searches for the knee, and then measures latency at fractions of the knee in a seeded random order.
@@ -311,10 +313,11 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 	})
 	r.kind.Measured, p.disturbed = append(r.kind.Measured, host...), p.interference(host)
 	if replaced := hostwatch.Total(spans).Seconds(); replaced > 0 {
+		p.wholeStats = new(p.ops.Stats(p.from, p.to))
 		r.Findings = append(r.Findings, result.NewFinding(finding.MeasuredAgain, 0, finding.Values{
 			"replaced_s": replaced, finding.Detail: fmt.Sprintf(
 				"run %d: %.1f s at %s, because the host was disturbed; with that time, the attempt measured %s", r.Number,
-				replaced, scenario.Rate(p.rate), experiment.Summary(p.ops.Stats(p.from, p.to))),
+				replaced, scenario.Rate(p.rate), experiment.Summary(*p.wholeStats)),
 		}))
 	}
 	r.noteUnsampled(p)

@@ -20,6 +20,9 @@ import (
 type armSums struct {
 	rows []result.SaturationRow
 	runs []result.SaturationRun
+
+	wholeShares []result.SaturationRow // the attempts at fractions of the knee, over all of their time
+	sharesOmit  bool                   // one of them omitted disturbed time
 }
 
 // Record adds the search of a run to the arm.
@@ -37,12 +40,17 @@ func (r *search) Record(a *experiment.Arm) {
 			row.ConfirmS = time.Duration(o.Confirm).Seconds()
 		}
 		sums.rows = append(sums.rows, row)
+		if p.phase == result.SaturationShare {
+			sums.wholeShares = append(sums.wholeShares, rowOf(a, r.Number, p.whole()))
+			sums.sharesOmit = sums.sharesOmit || p.wholeStats != nil
+		}
 	}
 	run := result.SaturationRun{Run: r.Number, Bound: r.rates.bound, BurstPerS: r.burst}
 	unconfirmed := o.Confirm > 0 && !r.confirmed && r.rates.low >= 0 // the run ended early
 	if knee, ok := r.rates.knee(); ok && !unconfirmed {
 		rate := rateOf(o, knee)
 		run.KneePerS = &rate
+		run.WholePerS = new(wholeKnee(r.points, o, rate))
 	}
 	var why []result.Finding
 	if high := r.rates.high; high <= topOf(o) && !unconfirmed {
@@ -169,7 +177,10 @@ func (s *armSums) summary(o *scenario.Saturation) (*result.Saturation, []result.
 	}
 	sum := &result.Saturation{
 		SLOP99Us: float64(o.SLOP99) / 1e3, Step: rateOf(o, topOf(o)) / rateOf(o, max(0, topOf(o)-1)), Runs: s.runs,
-		ConfirmS: time.Duration(o.Confirm).Seconds(), Points: s.points(), Shares: s.shares(o),
+		ConfirmS: time.Duration(o.Confirm).Seconds(), Points: s.points(), Shares: sharesOf(s.rows, o),
+	}
+	if s.sharesOmit {
+		sum.WholeShares = sharesOf(s.wholeShares, o)
 	}
 	var knees []float64
 	for _, run := range s.runs {
@@ -220,13 +231,13 @@ func (s *armSums) points() []result.SaturationPoint {
 	return points
 }
 
-// shares summarizes each fraction of the knee, using the last attempt of each run.
-func (s *armSums) shares(o *scenario.Saturation) []result.SaturationShares {
+// sharesOf summarizes each fraction of the knee, using the last attempt of each run.
+func sharesOf(rows []result.SaturationRow, o *scenario.Saturation) []result.SaturationShares {
 	shares := []result.SaturationShares{}
 	for _, share := range slices.Sorted(slices.Values(o.Shares)) {
 		last := map[int]*result.SaturationRow{}
-		for i := range s.rows {
-			if row := &s.rows[i]; row.Phase == result.SaturationShare && row.Share == share {
+		for i := range rows {
+			if row := &rows[i]; row.Phase == result.SaturationShare && row.Share == share {
 				last[row.Run] = row
 			}
 		}

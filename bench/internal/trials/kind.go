@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -218,8 +219,6 @@ const aroundFault = time.Second
 type Kind struct {
 	*run.Clusters
 	under map[*experiment.Arm]map[string]*observe.Steady // statistics while a fault is active, by fault kind
-	// disturbed counts the trials in whose outage the host was disturbed, by fault kind.
-	disturbed map[*experiment.Arm]map[string]int
 }
 
 // New returns the Kind for an experiment.
@@ -227,7 +226,6 @@ func New(e *experiment.Experiment) *Kind {
 	k := &Kind{under: experiment.Each(e, func(*experiment.Arm) map[string]*observe.Steady {
 		return map[string]*observe.Steady{}
 	})}
-	k.disturbed = experiment.Each(e, func(*experiment.Arm) map[string]int { return map[string]int{} })
 	k.Clusters = run.NewClusters(e, func(r *run.Run) run.Procedure { return &trials{Run: r, kind: k} })
 	return k
 }
@@ -272,12 +270,11 @@ func (r *trials) Record(a *experiment.Arm) {
 			t.inject = onset
 		}
 		row, odd := assess(o, t, a.Clock)
+		out := o.Outage(t.command, t.end)
+		disturbed := r.InterferenceBetween(out.From, out.To).Foreign.Within(out.From, out.To)
+		row.DisturbedMs = float64(hostwatch.Total(disturbed).Microseconds()) / 1000
 		a.Trials = append(a.Trials, row)
 		r.recordUnder(a, &t)
-		out := o.Outage(t.command, t.end)
-		if len(r.InterferenceBetween(out.From, out.To).Foreign.Within(out.From, out.To)) > 0 {
-			r.kind.disturbed[a][t.kind]++
-		}
 		a.Findings = append(a.Findings, t.locate(r.Number, odd)...)
 		if len(odd) > 0 {
 			r.Actions = append(r.Actions,
@@ -317,39 +314,54 @@ func (k *Kind) faults(a *experiment.Arm) []result.FaultSummary {
 		if slices.ContainsFunc(summaries, func(f result.FaultSummary) bool { return f.Kind == plan.Kind }) {
 			continue
 		}
-		byMetric, byPhase := map[string][]float64{}, map[string][]float64{}
-		for _, t := range a.Trials {
-			if t.Kind != plan.Kind {
-				continue
-			}
-			for _, field := range metric.Fault.Fields() {
-				if v, ok := field.Value(&t); ok {
-					byMetric[field.Name] = append(byMetric[field.Name], v)
-				}
-			}
+		own := slices.DeleteFunc(slices.Clone(a.Trials), func(t result.Trial) bool { return t.Kind != plan.Kind })
+		byPhase := map[string][]float64{}
+		for _, t := range own {
 			for name, ms := range t.PhasesMs() {
 				byPhase[name] = append(byPhase[name], ms)
 			}
 		}
-		f := result.FaultSummary{
-			Kind: plan.Kind, Trials: len(byMetric[metric.Outage]), PhasesMs: map[string]result.Quantiles{},
-		}
-		f.Disturbed = 4*k.disturbed[a][plan.Kind] > f.Trials
-		for _, field := range metric.Fault.Fields() {
-			if q, ok := field.Pointer(&f).(*result.Quantiles); ok {
-				*q = observe.QuantilesOf(byMetric[field.Name])
-			}
-		}
+		f := result.FaultSummary{Kind: plan.Kind, PhasesMs: map[string]result.Quantiles{}}
+		setQuantiles(&f, own)
+		f.Trials = f.OutageMs.N
 		for _, name := range result.PhaseNames() {
 			f.PhasesMs[name] = observe.QuantilesOf(byPhase[name])
 		}
 		for _, t := range a.Trials {
 			f.Censor(t)
 		}
+		setUndisturbed(&f, own)
 		if under := k.under[a][plan.Kind]; under != nil {
 			f.Under, f.UnderStagesUs = under.Sums(), observe.StageQuantiles(a.Stages, a.Followers, plan.Kind)
 		}
 		summaries = append(summaries, f)
 	}
 	return summaries
+}
+
+// setQuantiles sets the distribution of each metric of the trials in a summary.
+func setQuantiles[S result.FaultSummary | result.UndisturbedTrials](summary *S, trials []result.Trial) {
+	for _, field := range metric.Fault.Fields() {
+		var values []float64
+		for i := range trials {
+			if v, ok := field.Value(&trials[i]); ok {
+				values = append(values, v)
+			}
+		}
+		if q, ok := field.Pointer(summary).(*result.Quantiles); ok {
+			*q = observe.QuantilesOf(values)
+		}
+	}
+}
+
+// setUndisturbed records in f how the host disturbed its trials.
+func setUndisturbed(f *result.FaultSummary, trials []result.Trial) {
+	quiet := slices.DeleteFunc(slices.Clone(trials), func(t result.Trial) bool { return t.DisturbedMs > 0 })
+	disturbed := len(trials) - len(quiet)
+	f.Disturbed = 4*disturbed > len(trials)
+
+	if disturbed > 0 && f.NoFailover == nil && float64(len(quiet)) >= finding.UndisturbedMin*float64(len(trials)) {
+		f.Undisturbed = &result.UndisturbedTrials{}
+		setQuantiles(f.Undisturbed, quiet)
+	}
 }

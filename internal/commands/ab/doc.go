@@ -20,7 +20,7 @@
 //
 // A block drops the lowest and the highest fifth of its ratios, and with them the turns that stall, so other metrics
 // keep those: [TotalThroughput], [ResponseP99] and [Stalls]. They exclude only the host's pauses and disk stalls in
-// which the cluster completed no operation.
+// which the cluster completed no operation. A metric passes only if it also passes with that time.
 //
 // The open loop has Poisson arrivals at 5% of the base's throughput, between 1 and 400 per second. It observes
 // every cluster without a gap. The output warns if it has too few operations for a p99. To count fsyncs or round trips

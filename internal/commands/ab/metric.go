@@ -73,6 +73,16 @@ type sample struct {
 	base, new float64     // trimmed means
 }
 
+// samples extracts the metric from the blocks that have it.
+func (m gated) samples(blocks []Block) (all []sample) {
+	for i := range blocks {
+		if s, ok := m.sample(&blocks[i]); ok {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
 // sample extracts the metric from a block. It returns false if any cluster lacks the metric.
 func (m gated) sample(b *Block) (sample, bool) {
 	phase := &b.Serial

@@ -50,6 +50,8 @@ type Totals struct {
 	// Values are keyed by metric name. Counts are per successful operation.
 	Values map[string]float64 `json:"values"`
 	Stages []Stage            `json:"stages,omitempty"`
+	// Whole is set if Values omits pauses of the host. It has the affected metrics with those pauses.
+	Whole map[string]float64 `json:"whole,omitempty"`
 	// MaintenanceSeconds has the duration of each maintenance task.
 	MaintenanceSeconds []float64 `json:"maintenance_seconds,omitempty"`
 }

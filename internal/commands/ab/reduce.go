@@ -2,6 +2,7 @@ package ab
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -34,24 +35,41 @@ func (b *Block) reduce(pauses []hostwatch.Span) {
 	b.PausedSeconds = hostwatch.Total(pauses).Seconds()
 	for arm := range arms {
 		paused := halted(pauses, slices.Concat(b.Serial.measured[arm], b.Concurrent.measured[arm], b.Open.measured[arm]))
-		var stalled, measured float64
-		for _, p := range b.phases() {
-			typical := time.Duration(stats.Median(latencies(p.measured[arm], nil))) * time.Microsecond
-			stalled += pending(p.measured[arm], max(StallMin, stallFactor*typical), paused).Seconds()
-			measured += p.seconds(arm)
+		closed, open := b.stallMetrics(arm, paused)
+		maps.Copy(b.Concurrent.Totals[arm].Values, closed)
+		maps.Copy(b.Open.Totals[arm].Values, open)
+		if len(paused) > 0 {
+			b.Concurrent.Totals[arm].Whole, b.Open.Totals[arm].Whole = b.stallMetrics(arm, nil)
 		}
-		closed, open := b.Concurrent.Totals[arm].Values, b.Open.Totals[arm].Values
-		ok, _ := b.Concurrent.operations(arm)
-		loaded := max(time.Microsecond, pending(b.Concurrent.measured[arm], 0, paused))
-		closed[TotalThroughput] = float64(ok) / loaded.Seconds()
-		closed[ServiceP99] = stats.Quantile(latencies(b.Concurrent.measured[arm], nil), 0.99)
-		responses := latencies(b.Open.measured[arm], paused)
-		open[ResponseP50], open[ResponseP99] = stats.Median(responses), stats.Quantile(responses, 0.99)
-		open[Stalls] = 100 * stalled / measured
 	}
 	for _, p := range b.phases() {
 		p.measured = [arms][]operation{}
 	}
+}
+
+// stallMetrics returns a cluster's metrics of the concurrent and the open-loop phase, without the time in paused.
+func (b *Block) stallMetrics(arm Arm, paused []hostwatch.Span) (closed, open map[string]float64) {
+	var stalled, measured float64
+	for _, p := range b.phases() {
+		typical := time.Duration(stats.Median(latencies(p.measured[arm], nil))) * time.Microsecond
+		stalled += pending(p.measured[arm], max(StallMin, stallFactor*typical), paused).Seconds()
+		measured += p.seconds(arm)
+	}
+
+	ok, _ := b.Concurrent.operations(arm)
+	loaded := max(time.Microsecond, pending(b.Concurrent.measured[arm], 0, paused))
+	closed = map[string]float64{
+		TotalThroughput: float64(ok) / loaded.Seconds(),
+		ServiceP99:      stats.Quantile(latencies(b.Concurrent.measured[arm], paused), 0.99),
+	}
+
+	responses := latencies(b.Open.measured[arm], paused)
+	open = map[string]float64{
+		ResponseP50: stats.Median(responses),
+		ResponseP99: stats.Quantile(responses, 0.99),
+		Stalls:      100 * stalled / measured,
+	}
+	return closed, open
 }
 
 // halted returns the parts of the pauses in which no operation completed, because a pause of one CPU or of another disk

@@ -183,3 +183,22 @@ func TestHostPauseCountsOnlyWhileNoOperationCompletes(t *testing.T) {
 		t.Errorf("got periods without completed operations %v, want only %v", got, want)
 	}
 }
+
+func TestBuildThatIsSlowOnlyDuringPausesNeitherPassesNorFails(t *testing.T) {
+	host := newSimulatedHost(1, injectedRegression{})
+	host.pauses = nil
+	host.recordedPauses = nil
+	var blocks []Block
+	for range 15 {
+		blocks = append(blocks, host.simulateBlock())
+	}
+	before := Conclude(blocks, Limits{All: 0.5}).Outcome
+
+	for i := range blocks {
+		totals := &blocks[i].Concurrent.Totals[New]
+		totals.Whole = map[string]float64{TotalThroughput: totals.Values[TotalThroughput] / 3}
+	}
+	if after := Conclude(blocks, Limits{All: 0.5}).Outcome; before != Pass || after != Inconclusive {
+		t.Errorf("got %s without pauses and %s with them, want pass and inconclusive", before, after)
+	}
+}

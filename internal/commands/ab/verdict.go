@@ -101,6 +101,10 @@ type Row struct {
 	Ratio float64 `json:"ratio,omitempty"`
 	Low   float64 `json:"low,omitempty"`
 	High  float64 `json:"high,omitempty"`
+	// WholeRatio is set if Ratio omits pauses of the host. It includes them.
+	WholeRatio float64 `json:"whole_ratio,omitempty"`
+	// PassWithheld is set if the metric passes only without those pauses.
+	PassWithheld bool `json:"pass_withheld,omitempty"`
 	// Noise is the typical relative difference between the two clusters of the baseline build in one block.
 	Noise float64 `json:"noise"`
 	// Detectable is the smallest regression that this run could have reported, in the same unit as Limit. It is 0 if no
@@ -136,19 +140,17 @@ func decide(blocks []Block, limits Limits, last bool) Verdict {
 	all := metrics()
 	samples, comparisons := make([][]sample, len(all)), 0
 	for i, m := range all {
-		for b := range blocks {
-			if s, ok := m.sample(&blocks[b]); ok {
-				samples[i] = append(samples[i], s)
-			}
-		}
+		samples[i] = m.samples(blocks)
 		if _, _, ignored := limits.of(m); len(samples[i]) > 0 && !ignored {
 			comparisons++
 		}
 	}
 	v := Verdict{Outcome: Pass, Blocks: len(blocks), FailedShare: failedShares(blocks), Observed: observe(blocks)}
 	observing := false
+	whole := withPauses(blocks)
 	for i, m := range all {
 		row := newRow(m, blocks, samples[i], limits, comparisons, last)
+		row.checkWhole(newRow(m, whole, m.samples(whole), limits, comparisons, last))
 		v.Metrics = append(v.Metrics, row)
 		if row.Outcome == Regression {
 			v.Outcome = Regression

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // Margin is added to both ends of a disturbance. It can begin or end in a sample that does not count as busy, and its
@@ -54,8 +55,7 @@ func (n Interference) Convert(at func(time.Duration) time.Duration) Interference
 	return Interference{Foreign: convert(n.Foreign), Suspect: convert(n.Suspect), Others: n.Others}
 }
 
-// Enough reports whether the undisturbed part of a measurement suffices for an absolute number: a quarter of its
-// length, or 10 s.
+// Enough reports whether the undisturbed part of a measurement suffices for an absolute number.
 func Enough(undisturbed, length time.Duration) bool {
-	return undisturbed >= min(length/4, 10*time.Second)
+	return undisturbed.Seconds() >= finding.UndisturbedMin*length.Seconds()
 }

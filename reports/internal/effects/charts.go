@@ -190,7 +190,7 @@ func (e *Effects) HeatMap() page.Block {
 	}
 	return page.Figure{
 		Figure: plot.ConfigMap(o, panels),
-		Caption: "Each cell is one arm: the median over its runs or trials, and their range. Darker is larger, on a log " +
+		Caption: "Each cell is one arm, with the range of its runs or trials. Darker is larger, on a log " +
 			"scale. An empty cell was not measured or has only a lower bound.",
 	}
 }
@@ -218,7 +218,7 @@ func (e *Effects) mapPanels(o plot.ConfigOptions, key analysis.Key, others []str
 		panels[at].Cells = append(panels[at].Cells, plot.ConfigCell{
 			Across: slices.Index(o.Across.Values, level(a.Name, o.Across.Key)),
 			Up:     slices.Index(o.Up.Values, level(a.Name, o.Up.Key)),
-			Value:  *model.Median(values), Low: slices.Min(values), High: slices.Max(values),
+			Value:  metrics[i].Quoted(&a.Arm), Low: slices.Min(values), High: slices.Max(values),
 		})
 	}
 	return panels

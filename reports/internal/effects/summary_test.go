@@ -146,6 +146,7 @@ func TestRatioCoversDisturbedTimeAndAbsoluteNumberDoesNot(t *testing.T) {
 				a.SteadyRuns[i].Whole = &result.RunLatencies{ResponseUs: run.ResponseUs, SlowestOf100Us: run.SlowestOf100Us}
 			}
 		}
+		a.Steady.ResponseUs = a.SteadyRuns[1].ResponseUs
 		a.SteadyRuns[0].Disturbed, a.SteadyRuns[0].ResponseUs.P99 = true, new(9e6)
 	})
 	reporttest.Contains(t, r.Headline, "TLS is 2.60 times as fast as QUIC", "1.3 ms QUIC", "!9 s", "!9.0 s")

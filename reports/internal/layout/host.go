@@ -139,8 +139,9 @@ func BusyCaution(all ...*model.Study) []string {
 		text += " Too little undisturbed time remained, so some or all " + format.Listed(bounds) +
 			" values are only bounds: an idle host may do better. Ratios remain valid."
 	}
-	if busy == 0 && len(bounds) == 0 {
+	both := divergences(all)
+	if busy == 0 && len(bounds) == 0 && both == "" {
 		return nil
 	}
-	return []string{text}
+	return []string{text + both}
 }

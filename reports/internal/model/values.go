@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/page"
@@ -118,11 +119,10 @@ func (a *Arm) Runs(of func(result.Quantiles) *float64) (values []float64) {
 	return values
 }
 
-// Typical returns the median of a steady-state quantile over the runs. If a run has too few operations for it, it
-// returns the quantile of all runs pooled.
-func (a *Arm) Typical(of func(result.Quantiles) *float64) *float64 {
-	if us := Median(a.Runs(of)); us != nil || a.Steady == nil {
-		return us
+// Response returns a steady-state quantile of all runs pooled, as thresholds and exports do, or nil if there is none.
+func (a *Arm) Response(of func(result.Quantiles) *float64) *float64 {
+	if a.Steady == nil {
+		return nil
 	}
 	return of(a.Steady.ResponseUs)
 }
@@ -135,20 +135,32 @@ func (a *Arm) Spread(of func(result.Quantiles) *float64) string {
 	return format.Spread(a.Runs(of))
 }
 
-// Latencies returns each arm's steady-state response time as the median over runs. The values of overloaded arms are
-// formatted as lower bounds.
+// Latencies returns each arm's [Arm.Response]. It marks bounds. For a single arm, it adds [WithDisturbed]; a range of
+// arms leaves that to the caution about the host.
 func (s *Study) Latencies(of func(result.Quantiles) *float64) (all Values) {
 	for _, a := range s.Arms {
-		if us := a.Typical(of); us != nil {
+		if us := a.Response(of); us != nil {
 			all = append(all, Value{format.Arm(a.Label), *us, format.Time(*us)})
 			if a.Overloaded {
 				all[len(all)-1].Text = format.AtLeast(*us)
 			} else if a.Inflated(of) {
 				all[len(all)-1].Text = "≤\u00a0" + format.Time(*us)
 			}
+			if len(s.Arms) == 1 {
+				all[0].Text += WithDisturbed(us, of(a.Whole().Steady.ResponseUs))
+			}
 		}
 	}
 	return all
+}
+
+// WithDisturbed returns the suffix that adds a latency over all of the time to that of the undisturbed time. It is ""
+// unless they differ much.
+func WithDisturbed(undisturbedUs, wholeUs *float64) string {
+	if undisturbedUs == nil || wholeUs == nil || !finding.Diverge(*wholeUs, *undisturbedUs) {
+		return ""
+	}
+	return " (" + format.Time(*wholeUs) + " with disturbed time)"
 }
 
 // Inflated reports whether a busy host, send lag or a late network lab inflated the arm's steady-state p50 or p99,

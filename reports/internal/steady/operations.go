@@ -1,7 +1,6 @@
 package steady
 
 import (
-	"cmp"
 	"iter"
 	"slices"
 
@@ -37,16 +36,14 @@ func mixed(a *model.Arm) bool { return a.Steady != nil && a.Steady.ReadResponseU
 
 // OperationHeadline is [Headline] for reads and writes separately. It is narrow enough for the console.
 func OperationHeadline(s *model.Study) *table.Table {
-	t := s.Table("Steady state by operation. "+typical+derived(s), 1,
+	t := s.Table("Steady state by operation. "+pooledRuns+derived(s), 1,
 		"operation", "p50", "p99", "max")
 	for _, a := range s.Arms {
 		if !mixed(a) {
 			continue
 		}
 		for i, pooled := range []result.Quantiles{a.Steady.ReadResponseUs, a.Steady.WriteResponseUs} {
-			median := func(name string, of func(result.Quantiles) *float64) table.Cell {
-				ofRuns := medianOfRuns(a, i, of)
-				us := cmp.Or(ofRuns, of(pooled))
+			quantile := func(name string, us *float64) table.Cell {
 				if us == nil {
 					return format.Absent("too few")
 				}
@@ -54,28 +51,12 @@ func OperationHeadline(s *model.Study) *table.Table {
 				if a.Steady.Bounded(name) && !a.Overloaded {
 					cell.Text = "≤ " + cell.Text
 				}
-				if ofRuns == nil && len(a.SteadyRuns) > 1 {
-					cell.Text += " (pooled)"
-				}
 				return cell
 			}
-			a.Row(t, table.Of(Operations()[i]), median("p50", model.P50), median("p99", model.P99), a.Latency(pooled.Max))
+			a.Row(t, table.Of(Operations()[i]), quantile("p50", pooled.P50), quantile("p99", pooled.P99), a.Latency(pooled.Max))
 		}
 	}
 	return t
-}
-
-// medianOfRuns returns the median over the runs of a quantile of one of the [Operations], or nil if a run lacks it.
-func medianOfRuns(a *model.Arm, operation int, of func(result.Quantiles) *float64) *float64 {
-	var values []float64
-	for _, run := range a.QuotableRuns() {
-		v := of([]result.Quantiles{run.ReadResponseUs, run.WriteResponseUs}[operation])
-		if v == nil {
-			return nil
-		}
-		values = append(values, *v)
-	}
-	return model.Median(values)
 }
 
 // derived returns a note if the split of any arm lacks operations, because it comes from the interval log.

@@ -138,8 +138,8 @@ func Finding(s *model.Study) string {
 // Opening returns the report summary for an experiment without faults.
 func Opening(s *model.Study) layout.Opening {
 	o := layout.Opening{Title: Finding(s), Numbers: []page.Number{
-		s.Number("p50 latency"+OverRuns(s, model.P50), s.Latencies(model.P50)),
-		s.Number("p99 latency"+OverRuns(s, model.P99), s.Latencies(model.P99)),
+		s.Number("p50 latency", s.Latencies(model.P50)),
+		s.Number("p99 latency", s.Latencies(model.P99)),
 	}}
 	if Overloaded(s) {
 		name, _, bound := counted(s)
@@ -165,17 +165,6 @@ func Unsteady(s *model.Study) (caution []string) {
 	return caution
 }
 
-// OverRuns returns the suffix that says how a headline number combines the runs, or "" if there is only one run.
-func OverRuns(s *model.Study, of func(result.Quantiles) *float64) string {
-	switch {
-	case !slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return len(a.SteadyRuns) > 1 }):
-		return ""
-	case slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.Runs(of) == nil && a.Typical(of) != nil }):
-		return ", short runs pooled"
-	}
-	return ", median of runs"
-}
-
 // bars compares the arms by p50 latency, or by throughput if some are overloaded.
 func bars(s *model.Study) page.Block {
 	title, unit, overloaded := "p50 latency of each arm", "p50 response time, µs", Overloaded(s)
@@ -185,26 +174,28 @@ func bars(s *model.Study) page.Block {
 	}
 	var panel plot.BarPanel
 	for _, a := range s.Arms {
-		values := a.Runs(model.P50)
+		value := a.Response(model.P50)
+		runs := a.Runs(model.P50)
 		if overloaded && a.Steady != nil {
-			values = []float64{analysis.Carried(a.Steady)}
+			value = new(analysis.Carried(a.Steady))
+			runs = []float64{*value}
 		}
-		if len(values) > 0 {
-			panel.Bars = append(panel.Bars, plot.Bar{Label: a.Label, Value: *model.Median(values), Runs: values})
+		if value != nil {
+			panel.Bars = append(panel.Bars, plot.Bar{Label: a.Label, Value: *value, Runs: runs})
 		}
 	}
 	return page.Figure{
 		Figure:  plot.Bars("by-arm", title, unit, []plot.BarPanel{panel}),
-		Caption: "For latency, a bar is the median over runs and a dot is one run. Throughput is that of all runs together.",
+		Caption: "A bar covers all runs together. For latency, a dot is one run.",
 	}
 }
 
-// typical explains the quantiles of a headline table.
-const typical = "p50 and p99 are medians over runs of the response time; runs that are too short for one are pooled."
+// pooledRuns explains the quantiles of a headline table.
+const pooledRuns = "The response times of all runs are pooled."
 
 // Headline returns the main table of the steady state.
 func Headline(s *model.Study) *table.Table {
-	t := s.Table("Steady state. "+typical+" Errors are failed, timed-out and shed operations.", 0,
+	t := s.Table("Steady state. "+pooledRuns+" Errors are failed, timed-out and shed operations.", 0,
 		"offered", "achieved", "p50", "p99", "max", "errors")
 	for _, a := range s.Arms {
 		if st := a.Steady; st != nil {
@@ -217,12 +208,12 @@ func Headline(s *model.Study) *table.Table {
 			if a.Overloaded {
 				rate.Text, rate.Tone = rate.Text+" OVERLOADED", table.Bad
 			}
-			median := func(of func(result.Quantiles) *float64) table.Cell {
-				cell := boundedCell(a, a.Typical(of), of)
+			quantile := func(of func(result.Quantiles) *float64) table.Cell {
+				cell := boundedCell(a, a.Response(of), of)
 				cell.Text += a.Spread(of)
 				return cell
 			}
-			a.Row(t, table.PerSecond(a.Rate()), rate, median(model.P50), median(model.P99), a.Latency(st.ResponseUs.Max),
+			a.Row(t, table.PerSecond(a.Rate()), rate, quantile(model.P50), quantile(model.P99), a.Latency(st.ResponseUs.Max),
 				format.Bad(st.Failed+st.Unknown+st.Shed))
 		}
 	}
@@ -275,6 +266,10 @@ func Section(s *model.Study) (page.Section, error) {
 			response := Quantiles(a, st.ResponseUs)
 			response[3].Text += a.Spread(model.P99)
 			a.Row(pooled, append([]table.Cell{table.Of("response")}, response...)...)
+			if st.Whole != nil && st.Whole.ResponseUs.N > 0 {
+				a.Row(pooled, append([]table.Cell{table.Of("response, with disturbed time")},
+					Quantiles(a, st.Whole.ResponseUs)...)...)
+			}
 			if mixed(a) {
 				a.Row(pooled, append([]table.Cell{table.Of("read response")}, Quantiles(a, st.ReadResponseUs)...)...)
 				a.Row(pooled, append([]table.Cell{table.Of("write response")}, Quantiles(a, st.WriteResponseUs)...)...)
@@ -319,7 +314,7 @@ func latencyThroughput(s *model.Study) page.Block {
 	if least, most := all.Ends(); most.X < 1.2*least.X {
 		return nil
 	}
-	caption := "Each point is one arm: the median and the range of its runs' p99 response times. " +
+	caption := "Each point is one arm: its p99 response time, and the range of its runs. " +
 		"The latency of an overloaded arm is a lower bound."
 	if name, _, bound := counted(s); name != achieved {
 		caption += " The chart shows " + strings.ToLower(name) + bound + "."
@@ -328,7 +323,11 @@ func latencyThroughput(s *model.Study) page.Block {
 		if a.Steady == nil || analysis.Carried(a.Steady) <= 0 {
 			return nil
 		}
-		return []plot.PanelPoint{effects.Point(analysis.Carried(a.Steady), a.Runs(model.P99))}
+		point := effects.Point(analysis.Carried(a.Steady), a.Runs(model.P99))
+		if us := a.Response(model.P99); us != nil && point.Y > 0 {
+			point.Y = *us
+		}
+		return []plot.PanelPoint{point}
 	})
 }
 

@@ -67,12 +67,16 @@ func (r *Report) caveats() (sentences []string) {
 			sentences = append(sentences, start+list+".")
 		}
 	}
-	open := func(m ab.Row) bool { return (m.Outcome == ab.Inconclusive || m.Outcome == ab.Suspected) && m.Low > 0 }
+	open := func(m ab.Row) bool {
+		return (m.Outcome == ab.Inconclusive || m.Outcome == ab.Suspected) && m.Low > 0 && !m.PassWithheld
+	}
 	if r.Outcome != ab.Regression {
 		add("Not ruled out: ", open, func(m ab.Row) string {
 			return fmt.Sprintf("%s worse by up to %s", m.Name, format.Percent(m.Worst()))
 		})
 	}
+	add("With the pauses of the host and its disk, which a pass must include: ", ab.Row.DependsOnPauses,
+		func(m ab.Row) string { return m.Name + " " + change(m.WholeRatio) })
 	add("Far beyond the limit in every block, but by amounts that vary, so that the interval is wide: ",
 		func(m ab.Row) bool {
 			return m.Outcome == ab.Regression && m.Low <= 1+m.Limit && m.High >= 1/(1+m.Limit)

@@ -26,7 +26,7 @@ type contrast struct {
 	key       analysis.Key
 	label     string
 	side      string
-	base, own string // the medians over the runs, formatted
+	base, own string // see Part.quoted
 	unranked  string // why the ratio says nothing about the systems, if so
 }
 
@@ -46,8 +46,8 @@ func (p Part) contrasts(labels map[string]string, names ...string) (all []contra
 			}
 			if ok {
 				all = append(all, contrast{
-					Comparison: c, key: key, label: labels[metricName], side: name(a), base: p.median(first, metricName),
-					own: p.median(a, metricName), unranked: p.unranked(metricName, c, first, a),
+					Comparison: c, key: key, label: labels[metricName], side: name(a), base: p.quoted(first, metricName),
+					own: p.quoted(a, metricName), unranked: p.unranked(metricName, c, first, a),
 				})
 			}
 		}
@@ -66,8 +66,8 @@ func keyOf(a *model.Arm, name string) analysis.Key {
 	return key
 }
 
-// median formats the median of a metric over an arm's undisturbed runs, and marks a bound.
-func (p Part) median(a *model.Arm, name string) string {
+// quoted formats an arm's number for a metric, and marks a bound.
+func (p Part) quoted(a *model.Arm, name string) string {
 	for _, m := range analysis.AbsoluteMetrics(p.Result, &a.Arm) {
 		if m.Key != keyOf(a, name) {
 			continue
@@ -84,7 +84,7 @@ func (p Part) median(a *model.Arm, name string) string {
 		} else if m.Disturbed {
 			bound = "≤ "
 		}
-		return bound + text(*model.Median(m.Values))
+		return bound + text(m.Quoted(&a.Arm))
 	}
 	return "–"
 }
@@ -312,7 +312,7 @@ func (p Part) traffic() (sentences []string) {
 
 // contrastTable has one column for the outcome and the ratio, which can wrap on a narrow screen.
 func contrastTable(base, side string, all []contrast) *table.Table {
-	t := format.Table("Medians over runs, and ratios with 95% confidence intervals. Equivalent means that the whole "+
+	t := format.Table("The ratios compare runs, with 95% confidence intervals. Equivalent means that the whole "+
 		"interval is within 10%, and inconclusive does not mean equal.", 1, "", base, side, side+" is")
 	t.Columns[3].Text = true
 	for _, c := range all {

@@ -55,14 +55,16 @@ func medianCommit(a *model.Arm) string {
 	if a.Steady == nil || commit(a).P50 == nil {
 		return ""
 	}
-	return atMost(a.Steady.Disturbed, format.Time(*commit(a).P50))
+	return atMost(a.Steady.Disturbed, format.Time(*commit(a).P50)) +
+		model.WithDisturbed(a.Steady.CommitUs.P50, a.Whole().Steady.CommitUs.P50)
 }
 
 func medianResponse(a *model.Arm) string {
 	if a.Steady == nil || a.Steady.ResponseUs.P50 == nil {
 		return ""
 	}
-	return atMost(a.Steady.Disturbed, a.Latency(a.Steady.ResponseUs.P50).Text)
+	return atMost(a.Steady.Disturbed, a.Latency(a.Steady.ResponseUs.P50).Text) +
+		model.WithDisturbed(a.Steady.ResponseUs.P50, a.Whole().Steady.ResponseUs.P50)
 }
 
 func (p Part) latencies() *table.Table {

@@ -92,7 +92,7 @@ func title(light, search Part) string {
 	for _, a := range light.Arms {
 		if us := commit(a).P50; name(a) == over && us != nil && a.Steady != nil && rate != "" {
 			return fmt.Sprintf("Over %s, the median commit takes %s at %s, and the cluster sustains %s", over,
-				atMost(a.Steady.Disturbed, format.Time(*us)), format.Offered(a.Rate()), rate)
+				medianCommit(a), format.Offered(a.Rate()), rate)
 		}
 	}
 	return plain

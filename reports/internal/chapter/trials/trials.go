@@ -34,7 +34,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		if len(s.Latencies(of)) == 0 { // the runs are too short for a p99
 			name, of = "p50", model.P50
 		}
-		o.Numbers = append(o.Numbers, s.Number(name+" "+s.SteadyPeriod()+steady.OverRuns(s, of), s.Latencies(of)))
+		o.Numbers = append(o.Numbers, s.Number(name+" "+s.SteadyPeriod(), s.Latencies(of)))
 		o.Cautions = append(o.Cautions, steady.Unsteady(s)...)
 		o.Charts = append(slices.Insert(o.Charts, min(1, len(o.Charts)), steady.MaximumTimeline(s)), operations.figure())
 	}

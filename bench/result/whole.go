@@ -1,0 +1,189 @@
+package result
+
+import (
+	"slices"
+
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+// Whole returns a copy of the arm whose steady phases, closed loops, knees and outages cover all of the measured time.
+// A gate passes only on these numbers. A number is absent if an earlier release stored it only without the disturbed
+// time. The copy shares memory with a.
+func (a *Arm) Whole() Arm {
+	whole := *a
+	whole.Steady = a.Steady.whole()
+	whole.Saturation = a.Saturation.whole()
+
+	whole.SteadyRuns = slices.Clone(a.SteadyRuns)
+	for i, run := range whole.SteadyRuns {
+		whole.SteadyRuns[i] = run.whole()
+	}
+
+	if len(a.QuotableClosedRuns()) < len(a.ClosedRuns) {
+		whole.Closed = closedMedians(a.ClosedRuns)
+	}
+	return whole
+}
+
+// Undisturbed returns a copy of the arm without the time, runs and trials that the host disturbed. A gate fails only on
+// these numbers. If too little remains of a measurement, it stays, with Disturbed set. The copy shares memory with a.
+func (a *Arm) Undisturbed() Arm {
+	quiet := *a
+	quiet.ClosedRuns = a.QuotableClosedRuns()
+
+	if s := a.Steady; s != nil {
+		quiet.Steady = new(*s)
+		quiet.Steady.Whole = nil
+		// An earlier release accepted 10 s of a measurement of any length.
+		quiet.Steady.Disturbed = s.Disturbed || s.DurationS-s.DisturbedS < finding.UndisturbedMin*s.DurationS
+	}
+
+	quiet.SteadyRuns = slices.Clone(a.QuotableRuns())
+	for i := range quiet.SteadyRuns {
+		quiet.SteadyRuns[i].Whole = nil
+	}
+
+	quiet.Faults = slices.Clone(a.Faults)
+	for i, f := range quiet.Faults {
+		quiet.Faults[i] = f.undisturbed()
+	}
+	return quiet
+}
+
+func (s *Steady) whole() *Steady {
+	if s == nil || s.Whole == nil {
+		return s
+	}
+
+	whole := *s
+	whole.Whole = nil
+	whole.ResponseUs = s.Whole.ResponseUs
+	whole.ReadResponseUs = s.Whole.ReadResponseUs
+	whole.WriteResponseUs = s.Whole.WriteResponseUs
+	whole.ServiceUs = s.Whole.ServiceUs
+	whole.CommitUs = s.Whole.CommitUs
+	whole.TailMeanUs = s.Whole.TailMeanUs
+	whole.SlowestOf100Us = s.Whole.SlowestOf100Us
+	return &whole
+}
+
+func (r SteadyRun) whole() SteadyRun {
+	if w := r.Whole; w != nil {
+		r.Whole = nil
+		r.ResponseUs = w.ResponseUs
+		r.ReadResponseUs = w.ReadResponseUs
+		r.WriteResponseUs = w.WriteResponseUs
+		r.CommitUs = w.CommitUs
+		r.TailMeanUs = w.TailMeanUs
+		r.SlowestOf100Us = w.SlowestOf100Us
+	}
+	return r
+}
+
+func (s *Saturation) whole() *Saturation {
+	if s == nil {
+		return nil
+	}
+
+	whole := *s
+	whole.Runs = slices.Clone(s.Runs)
+	if len(s.WholeShares) > 0 {
+		whole.Shares = s.WholeShares
+	}
+
+	var knees []float64
+	lowered := false
+	for i := range whole.Runs {
+		run := &whole.Runs[i]
+		if run.KneePerS == nil {
+			continue
+		}
+		if run.WholePerS != nil && *run.WholePerS < *run.KneePerS {
+			run.KneePerS = run.WholePerS
+			run.Bound = BoundGenerator
+			lowered = true
+		}
+		knees = append(knees, *run.KneePerS)
+	}
+
+	if lowered {
+		whole.Knee = Median(stats.MiddleOf(knees))
+		whole.MaxPerS = *whole.Knee.Median
+		whole.LowerBound = true
+	}
+	return &whole
+}
+
+func (s *FaultSummary) undisturbed() FaultSummary {
+	quiet := *s
+	if u := s.Undisturbed; u != nil && s.NoFailover == nil {
+		quiet.Disturbed = false
+		quiet.Trials = u.OutageMs.N
+		quiet.OutageMs = u.OutageMs
+		quiet.ReadOutageMs = u.ReadOutageMs
+		quiet.LeaderlessMs = u.LeaderlessMs
+		quiet.LatencyDebtOpS = u.LatencyDebtOpS
+	}
+	return quiet
+}
+
+// whole returns a copy in which the numbers of the CI files include the arm's disturbed rows. A pooled quantile
+// becomes an upper bound, because the samples of those rows are not kept.
+func (x *Exchange) whole(arm string, rows []ExchangeRow) *Exchange {
+	if x == nil {
+		return nil
+	}
+	rows = slices.DeleteFunc(slices.Clone(rows), func(r ExchangeRow) bool { return r.Arm != arm })
+
+	whole := *x
+	whole.Cells = slices.Clone(x.Cells)
+	whole.Heartbeats = slices.Clone(x.Heartbeats)
+	whole.Connections = slices.Clone(x.Connections)
+	for i := range whole.Cells {
+		if whole.Cells[i].Disturbed > 0 {
+			whole.Cells[i].setMedians(rows)
+		}
+	}
+
+	raise := func(quantile **float64, us float64) {
+		if *quantile != nil {
+			*quantile = new(max(**quantile, us))
+		}
+	}
+	for _, row := range rows {
+		for i, h := range whole.Heartbeats {
+			if row.Disturbed() && row.Mode == ModeHeartbeat && row.Beside == h.Beside {
+				raise(&whole.Heartbeats[i].RoundTripUs.P99, row.quantileOrMax(row.P99Us))
+			}
+		}
+		for i, c := range whole.Connections {
+			if row.Disturbed() && row.Mode == ModeConnect && row.Beside == c.How {
+				raise(&whole.Connections[i].TookUs.P50, row.quantileOrMax(row.P50Us))
+			}
+		}
+	}
+	return &whole
+}
+
+// quantileOrMax returns a quantile of the row, or its maximum if the sample is too small for that quantile.
+func (r *ExchangeRow) quantileOrMax(us float64) float64 {
+	if us < 0 {
+		return r.MaxUs
+	}
+	return us
+}
+
+// setMedians computes the medians from those of the rows that belong to the cell.
+func (c *ExchangeCell) setMedians(rows []ExchangeRow) {
+	for median, of := range c.OverRuns() {
+		var values []float64
+		for i := range rows {
+			row := &rows[i]
+			if row.Mode == c.Mode && row.SizeBytes == c.SizeBytes && row.InFlight == c.InFlight && of(row) >= 0 {
+				values = append(values, of(row))
+			}
+		}
+		*median = Median(stats.MiddleOf(values))
+	}
+}

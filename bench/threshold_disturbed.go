@@ -1,0 +1,103 @@
+package bench
+
+import (
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+)
+
+// judgement is the outcome of a threshold for one subject. The zero value means that the subject is ignored.
+type judgement struct {
+	subject string
+	held    Held
+	detail  string // follows the word for the outcome, such as " with 3ms"
+}
+
+func (j judgement) String() string { return j.subject + ": " + j.held.word() + j.detail }
+
+// judgements applies the threshold to each subject of an arm, with and without the disturbed time.
+func (t Threshold) judgements(arm result.Arm) (all []judgement) {
+	quiet := t.subjects(arm.Undisturbed())
+	whole := t.subjects(arm.Whole())
+	stored := func(s subject) bool { return s.name == quiet[0].name && s.q.N > 0 }
+	if len(quiet) > 0 && quiet[0].q.N > 0 && arm.Steady != nil && !slices.ContainsFunc(whole, stored) {
+		whole = t.withUnstored(whole, quiet[0].name)
+	}
+
+	for _, s := range whole {
+		j := t.judge(s)
+		i := slices.IndexFunc(quiet, func(q subject) bool { return q.name == s.name })
+		switch {
+		case j.held == "":
+			continue
+		case !t.name.Definition().Timed():
+		case i < 0 || quiet[i].disturbed:
+			j = t.asBound(j)
+		default:
+			j = t.reconcile(j, t.judge(quiet[i]))
+		}
+		all = append(all, j)
+	}
+	return all
+}
+
+// withUnstored handles a pooled distribution that an earlier release stored only without the disturbed time. Its
+// quantiles lie between those of the runs, so the runs decide if each has the quantile.
+func (t Threshold) withUnstored(whole []subject, pooled string) []subject {
+	runs := slices.DeleteFunc(whole, func(s subject) bool { return s.name == pooled })
+	if len(runs) > 0 && !slices.ContainsFunc(runs, func(s subject) bool { return t.judge(s).held == "" }) {
+		return runs
+	}
+	return append(runs, subject{name: pooled, unstored: true})
+}
+
+// asBound returns the judgement of a subject that has too little undisturbed time.
+func (t Threshold) asBound(j judgement) judgement {
+	if j.held == t.blamedOnHost() {
+		j.held = HeldUnknown
+		j.detail += ", which is only a bound because the host was busy"
+	}
+	return j
+}
+
+// reconcile combines the judgements of a subject. It passes only on all of the time, and fails only on the undisturbed
+// time. If the two contradict each other, it is inconclusive.
+func (t Threshold) reconcile(whole, quiet judgement) judgement {
+	if quiet.held == "" {
+		return t.asBound(whole)
+	}
+	if whole == quiet {
+		return whole
+	}
+
+	both := judgement{
+		subject: whole.subject,
+		held:    HeldUnknown,
+		detail:  whole.detail + " over all of the time (undisturbed time: " + quiet.held.word() + quiet.detail + ")",
+	}
+	switch {
+	case whole.held == quiet.held:
+		both.held = whole.held
+	case whole.held == HeldYes && quiet.held == HeldUnknown && t.blamedOnHost() == HeldNo:
+		both.held = HeldYes
+	case whole.held == HeldUnknown && quiet.held == HeldNo:
+		both.held = HeldNo
+		both.detail = quiet.detail + " in the undisturbed time"
+	}
+	return both
+}
+
+// blamedOnHost returns the outcome that a busy host can cause, because it makes values worse.
+func (t Threshold) blamedOnHost() Held {
+	if t.above == t.name.Definition().HigherIsBetter {
+		return HeldNo
+	}
+	return HeldYes
+}
+
+// hostExplainsRate reports whether the disturbed time can account for an open loop's throughput below the limit. That
+// rate always covers all of the time.
+func (t Threshold) hostExplainsRate(s *result.Steady) bool {
+	return t.name.Definition().HigherIsBetter && s.DisturbedS > 0 && s.OfferedPerS > t.limit &&
+		s.AchievedPerS*s.DurationS > t.limit*(s.DurationS-s.DisturbedS)
+}

@@ -1,0 +1,107 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/resulttest"
+)
+
+// outputsOfP99 writes a result whose runs have a median p99 of 17 ms and a pooled one of 24 ms. It returns each output
+// that quotes the p99.
+func outputsOfP99(t *testing.T, whole *result.RunLatencies) map[string]string {
+	t.Helper()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	dir := filepath.Join(t.TempDir(), "result")
+	o := resulttest.Options{Arms: []string{"transport=quic"}, Runs: 3, Trials: 3, Noops: 1, RatePS: 50}
+	o.Amend = func(s *result.Summary, trials *[]result.Trial) {
+		*trials = nil
+		a := &s.Arms[0]
+		a.Faults = nil
+		a.Steady.Whole = whole
+		a.Steady.ResponseUs = result.Quantiles{N: 3000, P50: new(2000.0), P99: new(24_000.0)}
+		for i, p99 := range []float64{16_000, 17_000, 30_000} {
+			a.SteadyRuns[i].ResponseUs = result.Quantiles{N: 1000, P50: new(2000.0), P99: &p99}
+		}
+	}
+	must(resulttest.Write(dir, o))
+
+	read := func(path ...string) string {
+		data, err := os.ReadFile(filepath.Join(path...))
+		must(err)
+		return string(data)
+	}
+	rendered, err := renderResult(dir)
+	must(err)
+	stored, err := result.Open(dir)
+	must(err)
+	threshold, err := bench.ParseThreshold("response.p99<60ms")
+	must(err)
+	_, sentence := threshold.Check(stored.Summary.Arms[0])
+
+	type entry struct {
+		Name, Extra string
+		Value       json.Number
+	}
+	var entries []entry
+	must(json.Unmarshal([]byte(read(dir, result.SmallerIsBetterFile)), &entries))
+	ci := entries[slices.IndexFunc(entries, func(e entry) bool { return e.Name == "transport=quic / response p99" })]
+
+	return map[string]string{
+		"title":     rendered.Document.Title,
+		"terminal":  rendered.Headline,
+		"report":    read(rendered.Markdown),
+		"threshold": sentence,
+		"csv":       read(dir, "summary.csv"),
+		"ci":        ci.Value.String() + " " + ci.Extra,
+	}
+}
+
+func TestAllOutputsQuoteTheSameP99(t *testing.T) {
+	for name, c := range map[string]struct {
+		whole *result.RunLatencies
+		want  map[string][]string
+	}{
+		"idle host": {
+			want: map[string][]string{
+				"title":     {"p99 is 24 ms at"},
+				"terminal":  {"p99 latency: 24 ms", "2.00 ms 24.0 ms"},
+				"report":    {"p99 latency: **24 ms**", "| 2.00 ms | 24.0 ms |"},
+				"threshold": {"steady phase: passed with 24ms"},
+				"csv":       {"response,p99,us,3000,24000"},
+				"ci":        {"24000 n=3000"},
+			},
+		},
+		"busy host": {
+			whole: &result.RunLatencies{ResponseUs: result.Quantiles{N: 6000, P50: new(2100.0), P99: new(100_000.0)}},
+			want: map[string][]string{
+				"title":     {"is 2.0 ms and p99 is 24 ms (100 ms with disturbed time)"},
+				"terminal":  {"2.00 ms 24.0 ms", "p99 latency is 100 ms instead of 24 ms"},
+				"report":    {"| 2.00 ms | 24.0 ms |", "response, with disturbed time"},
+				"threshold": {"inconclusive with 100ms over all of the time (undisturbed time: passed with 24ms)"},
+				"csv":       {"response,p99,us,3000,24000"},
+				"ci":        {"100000 n=6000; 24000 us in the undisturbed time"},
+			},
+		},
+	} {
+		for output, text := range outputsOfP99(t, c.whole) {
+			for _, want := range c.want[output] {
+				if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
+					t.Errorf("%s, %s: got %.2000s, want %q in it", name, output, text, want)
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,122 @@
+package versus
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/view/format"
+)
+
+// coverage says which part of the measured time the values of a metric cover.
+type coverage int
+
+const (
+	absolute    coverage = iota // see analysis.AbsoluteMetrics
+	relative                    // see analysis.Metrics
+	wholeTime                   // see analysis.WholeMetrics
+	undisturbed                 // see analysis.UndisturbedMetrics
+)
+
+// metricsOf returns all metrics of an arm.
+func metricsOf(r *result.Result, arm *result.Arm, time coverage) []analysis.Metric {
+	switch time {
+	case absolute:
+		return byLoad(analysis.AbsoluteMetrics(r, arm), len(arm.QuotableClosedRuns()))
+	case relative:
+		return byLoad(analysis.Metrics(r, arm), len(arm.ClosedRuns))
+	case wholeTime:
+		return byLoad(analysis.WholeMetrics(r, arm), len(arm.ClosedRuns))
+	default:
+		return byLoad(analysis.UndisturbedMetrics(r, arm), len(arm.QuotableClosedRuns()))
+	}
+}
+
+// variants holds a row with and without the disturbed time. Each is nil if a side has no values for it.
+type variants struct{ whole, quiet *Row }
+
+// addVariants sets the variants of those rows of a pair of arms that the host disturbed.
+func (c *Comparison) addVariants(rows []Row, base, fresh *result.Result, p pair, metrics selection) {
+	wasWhole, nowWhole := p.metrics(base, fresh, metrics, wholeTime)
+	wasQuiet, nowQuiet := p.metrics(base, fresh, metrics, undisturbed)
+
+	for i := range rows {
+		v := variants{
+			whole: c.variant(rows[i], wasWhole, nowWhole),
+			quiet: c.variant(rows[i], wasQuiet, nowQuiet),
+		}
+		if !v.sameBase() || !sameValues(v.whole.fresh, v.quiet.fresh) {
+			rows[i].variants = &v
+		}
+	}
+}
+
+// variant returns the row with other values of its metric, or nil if a side has none.
+func (c *Comparison) variant(row Row, was, now []analysis.Metric) *Row {
+	a := indexOf(was, row.base.Key)
+	b := indexOf(now, row.base.Key)
+	if a < 0 || b < 0 {
+		return nil
+	}
+
+	c.setValues(&row, was[a], now[b])
+	return &row
+}
+
+// sameBase reports whether both variants exist, and the host did not disturb the base.
+func (v variants) sameBase() bool {
+	return v.whole != nil && v.quiet != nil && sameValues(v.whole.base, v.quiet.base)
+}
+
+func sameValues(a, b analysis.Metric) bool {
+	return slices.Equal(a.Values, b.Values) && a.Missing == b.Missing && a.Disturbed == b.Disturbed
+}
+
+// checkVariants applies a limit to a row that the host disturbed. It passes only on all of the time, and fails only on
+// the undisturbed time. A disturbed base can hide a regression, so the undisturbed time must then pass too, unless the
+// sides took turns.
+func (c *Comparison) checkVariants(v variants, limit float64) (Gate, string) {
+	whole, wholeChange, advice := c.judge(v.whole, limit)
+	quiet, quietChange, quietAdvice := c.judge(v.quiet, limit)
+
+	change := fmt.Sprintf("%s over all of the time (undisturbed time: %s)", wholeChange, quietChange)
+	bounded := v.quiet != nil && (v.quiet.base.Disturbed || v.quiet.fresh.Disturbed)
+	if bounded && v.whole != nil {
+		change = wholeChange
+	}
+
+	gate := GateUnknown
+	switch {
+	case whole == GateHeld && (quiet == GateHeld || (quiet == GateUnknown && (c.interleaved || v.sameBase()))):
+		return GateHeld, ""
+	case quiet == GateFailed && whole != GateHeld:
+		gate = GateFailed
+		advice = quietAdvice
+	case bounded:
+		advice = v.quiet.inconclusive(0, "")
+	case whole != quiet:
+		advice = "inconclusive: the outcome depends on time in which the host was busy"
+	}
+	return gate, explain(change, limit, advice)
+}
+
+// divergences returns a sentence for each primary row whose change depends much on the disturbed time.
+func (c *Comparison) divergences() (lines []string) {
+	armLabel := c.armLabels()
+	for i := range c.Rows {
+		r := &c.Rows[i]
+		if r.secondary() || r.variants == nil || r.variants.whole == nil || r.variants.quiet == nil {
+			continue
+		}
+
+		whole := r.variants.whole.fresh.Mean() / r.variants.whole.base.Mean()
+		quiet := r.variants.quiet.fresh.Mean() / r.variants.quiet.base.Mean()
+		if finding.Diverge(whole, quiet) {
+			lines = append(lines, fmt.Sprintf("%s: %s changed by %s over all of the time, and by %s in the undisturbed time.",
+				format.Arm(armLabel(r)), r.caption(), percentChange(whole), percentChange(quiet)))
+		}
+	}
+	return lines
+}

@@ -1,0 +1,81 @@
+package versus_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/versus"
+)
+
+// slowWhileBusy multiplies the p99 of each run over all of the time.
+func slowWhileBusy(arm *result.Arm, factor float64) {
+	for i := range arm.SteadyRuns {
+		q := arm.SteadyRuns[i].ResponseUs
+		q.P99 = new(factor * *q.P99)
+		arm.SteadyRuns[i].Whole = &result.RunLatencies{ResponseUs: q}
+	}
+}
+
+func wantGate(t *testing.T, c *versus.Comparison, metric string, want versus.Gate) string {
+	t.Helper()
+	got, lines, err := c.Check([]versus.Limit{{Metric: metric, Most: 0.25}})
+	if err != nil || got != want {
+		t.Errorf("got outcome %d, %q and error %v, want outcome %d", got, lines, err, want)
+	}
+	return strings.Join(lines, "\n")
+}
+
+func TestLimitPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T) {
+	gen := newResultGenerator(t)
+	for name, c := range map[string]struct {
+		slowdown, busyBase, busyNew float64
+		want                        versus.Gate
+	}{
+		"harmless disturbance":           {1, 1, 1.05, versus.GateHeld},
+		"slow only in disturbed time":    {1, 1, 50, versus.GateUnknown},
+		"slow throughout":                {5, 1, 2, versus.GateFailed},
+		"a busy base hides a regression": {5, 5, 1, versus.GateUnknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			base := gen.result(1, 8, 1)
+			fresh := gen.result(2, 8, c.slowdown)
+			for i := range base.Summary.Arms {
+				slowWhileBusy(&base.Summary.Arms[i], c.busyBase)
+				slowWhileBusy(&fresh.Summary.Arms[i], c.busyNew)
+			}
+
+			comparison := compare(t, versus.Options{}, base, fresh)
+			for _, text := range []string{
+				wantGate(t, comparison, "response.p99", c.want),
+				strings.Join(comparison.Sentences(), " "),
+			} {
+				if strings.Contains(text, "over all of the time") == (c.want == versus.GateHeld) {
+					t.Errorf("got %q, want both changes only if they differ much", text)
+				}
+			}
+
+			base.Summary.Arms[1] = fresh.Summary.Arms[1]
+			arms, err := versus.CompareArms(base, versus.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			wantGate(t, arms, "response.p99", c.want)
+		})
+	}
+}
+
+func TestLimitOnWritesCoversAWriteOnlyArm(t *testing.T) {
+	r := newResultGenerator(t).result(1, 8, 1)
+	r.Summary.Arms[0].Config["load"] = map[string]any{"read_share": 0.0}
+	r.Summary.Arms[0].Steady.ReadResponseUs = result.Quantiles{}
+	for i, run := range r.Summary.Arms[1].SteadyRuns {
+		r.Summary.Arms[1].SteadyRuns[i].WriteResponseUs = run.ResponseUs
+	}
+
+	c, err := versus.CompareArms(r, versus.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantGate(t, c, "write_response.p50", versus.GateHeld)
+}
