@@ -52,6 +52,7 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	latest := slices.Collect(maps.Values(contract.Latest(t, "../docs/results")))
 	for _, pattern := range []string{
 		"../docs/results/*/summary.json", "../cmd/raftmark/testdata/result-*/summary.json",
 		"../bench/result/testdata/*/summary.json", "../docs/network/cells", "testdata/ea6dfe55/*/summary.json",
@@ -64,12 +65,11 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 				t.Parallel()
 				dir := reporttest.Write(t, func(dir string) error { return os.CopyFS(dir, os.DirFS(sourceDir)) })
 				got := outputs{}
-				current := strings.HasPrefix(pattern, "../docs/")
 				if filepath.Base(path) == result.SummaryFile {
-					got.addResult(t, dir, current)
+					got.addResult(t, dir, slices.Contains(latest, sourceDir))
 				} else {
 					got.addNetworkStudy(t, dir)
-					if current {
+					if strings.HasPrefix(pattern, "../docs/") {
 						contract.Check(t, "published study", contract.Charts(t, dir))
 					}
 				}
@@ -92,8 +92,8 @@ func TestScenariosOfTheContractArePublished(t *testing.T) {
 // completeResult is a stored result with all operations of several runs.
 const completeResult = "20261226T172033Z-standard"
 
-// addResult adds the outputs of a result. If the result is currently published, it also checks their names.
-func (o outputs) addResult(t *testing.T, dir string, current bool) {
+// addResult adds the outputs of a result. If the result is one of [contract.Latest], it also checks their names.
+func (o outputs) addResult(t *testing.T, dir string, latest bool) {
 	t.Helper()
 	rendered, err := reports.RenderVectors(dir)
 	if err != nil {
@@ -109,8 +109,7 @@ func (o outputs) addResult(t *testing.T, dir string, current bool) {
 		t.Fatal(err)
 	}
 	exports := o.addExports(t, r)
-	own := len(r.Manifest.Systems) == 0 // with --system, the arms are the systems
-	if name := r.Manifest.Name; current && own && slices.Contains(contract.Published(), name) {
+	if name := r.Manifest.Name; latest && slices.Contains(contract.Published(), name) {
 		contract.Check(t, "published "+name, contract.Exports(t, exports), contract.Charts(t, filepath.Dir(rendered.Page)))
 	}
 	if strings.HasSuffix(t.Name(), completeResult) {

@@ -97,6 +97,27 @@ func AB(t testing.TB, dir string) []string {
 	return names
 }
 
+// Latest returns the directory of each scenario's latest result in a site. An older one can lack the data of newer
+// metrics. Latest ignores results of --system, whose arms are the systems.
+func Latest(t testing.TB, site string) map[string]string {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(site, "*", "manifest.json"))
+	must(t, err)
+
+	latest := map[string]string{}
+	for _, file := range files {
+		var manifest struct {
+			Name    string
+			Systems []any
+		}
+		must(t, json.Unmarshal(read(t, "", file), &manifest))
+		if len(manifest.Systems) == 0 {
+			latest[manifest.Name] = filepath.Dir(file)
+		}
+	}
+	return latest
+}
+
 func read(t testing.TB, dir, file string) []byte {
 	t.Helper()
 	data, err := os.ReadFile(filepath.Join(dir, file))

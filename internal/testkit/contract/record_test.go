@@ -1,7 +1,6 @@
 package contract
 
 import (
-	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -130,14 +129,9 @@ func (r *recorder) plans() {
 	}
 }
 
-// published records the study, and the latest published result of each scenario.
+// published records the study, and the latest published result of each scenario on raftmark's own nodes.
 func (r *recorder) published() {
-	latest := map[string]string{}
-	for _, file := range r.find("docs/results/*/manifest.json") {
-		var manifest struct{ Name string }
-		must(r.t, json.Unmarshal(read(r.t, "", file), &manifest))
-		latest[manifest.Name] = filepath.Dir(file)
-	}
+	latest := Latest(r.t, filepath.Join(r.source, "docs", "results"))
 	for _, name := range Published() {
 		dir := latest[name]
 		if dir == "" {

@@ -1,6 +1,8 @@
 package overview
 
 import (
+	"cmp"
+	"slices"
 	"strconv"
 
 	"github.com/raftmark/raftmark/internal/quantity"
@@ -18,7 +20,8 @@ func fillsCaches(a *model.Arm) bool {
 	}
 
 	values := float64(a.Safety.Acked) / float64(max(1, len(a.SteadyRuns)))
-	if distribution := settings["load.key_dist"]; distribution != "sequential" && distribution != "hashed" {
+	newKeys := slices.Contains([]string{"sequential", "hashed"}, settings["load.key_dist"])
+	if !newKeys || cmp.Or(settings["load.incr_share"], settings["load.cas_share"], settings["load.hot_share"]) != "" {
 		keys, _ := strconv.ParseFloat(settings["load.keys"], 64) // 0 if unknown
 		values = min(values, keys)
 	}
