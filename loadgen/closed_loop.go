@@ -7,6 +7,7 @@ import (
 
 // closedLoop keeps a number of operations in flight. One goroutine starts them for all clients, so a batch of replies
 // becomes a batch of requests. A goroutine per client would cost a context switch, and often a socket write, for each.
+// With a [Batcher], the goroutine that completes an operation usually starts the next one itself.
 type closedLoop struct {
 	wake chan struct{} // capacity 1: an operation has completed, or clients has changed
 
@@ -54,10 +55,15 @@ func (g *Generator) runClosed(from time.Duration) {
 	if to != Forever {
 		ended = time.After(to - g.clock.Now())
 	}
-	done := func(op *Op) {
+
+	var done func(*Op)
+	done = func(op *Op) {
 		g.finish(op)
-		l.signal()
+		if !g.replace(to, done) {
+			l.signal()
+		}
 	}
+
 	for running := true; running; {
 		g.refill(to, done)
 		select {
@@ -80,13 +86,31 @@ func (g *Generator) refill(to time.Duration, done func(*Op)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	defer l.looked.Broadcast()
+
+	b := batch{g: g}
+	defer b.flush()
 	for range int64(l.clients) - g.live.inflight.Load() {
 		now := g.clock.Now()
 		if now >= to || g.stopped.Load() {
 			return
 		}
-		g.live.offered.Add(1)
-		g.live.inflight.Add(1)
-		g.submit(g.newOp(g.source, g.seq.Add(1)-1, now), done)
+		b.submit(now, done)
 	}
+}
+
+// replace starts the successor of a completed operation without waking the loop. It reports whether it did.
+func (g *Generator) replace(to time.Duration, done func(*Op)) bool {
+	l := g.closed
+	if g.batcher == nil || !l.mu.TryLock() { // Submit may complete an operation while its caller holds the lock
+		return false
+	}
+	defer l.mu.Unlock()
+	defer l.looked.Broadcast()
+
+	now := g.clock.Now()
+	if now >= to || l.over || g.stopped.Load() || g.live.inflight.Load() >= int64(l.clients) {
+		return false
+	}
+	g.submit(g.offer(now), done)
+	return true
 }

@@ -23,7 +23,9 @@ type Generator struct {
 	opts     Options
 	clock    clock.Clock
 	target   Target
+	batcher  Batcher // target, or nil if it is not a Batcher
 	recorder Recorder
+	service  serviceMedians
 	live     *live
 	source   *source   // generates the operations
 	ops      sync.Pool // pool of *Op
@@ -68,6 +70,7 @@ func New(opts Options, target Target, recorder Recorder) (*Generator, error) {
 		stoppedAt: Forever,
 	}
 	g.done = g.finish
+	g.batcher, _ = target.(Batcher)
 	return g, nil
 }
 
@@ -189,6 +192,13 @@ func (g *Generator) newOp(source *source, seq uint64, intended time.Duration) *O
 	return op
 }
 
+// offer builds the next operation, and counts it as in flight.
+func (g *Generator) offer(intended time.Duration) *Op {
+	g.live.offered.Add(1)
+	g.live.inflight.Add(1)
+	return g.newOp(g.source, g.seq.Add(1)-1, intended)
+}
+
 // submit passes op to the target. Dispatched is set after op is built, so the time to build it counts as send lag.
 func (g *Generator) submit(op *Op, done func(*Op)) {
 	op.Dispatched = g.clock.Now()
@@ -198,6 +208,9 @@ func (g *Generator) submit(op *Op, done func(*Op)) {
 // finish is the target's callback for each completed operation.
 func (g *Generator) finish(op *Op) {
 	op.settle(g.clock)
+	if op.Outcome == OK && !op.Closed {
+		g.service.add(op)
+	}
 	g.live.ended(op, op.Done-time.Duration(g.start.Load()))
 	if g.source.seen != nil {
 		g.source.seen.learn(op, g.source.run)

@@ -93,6 +93,7 @@ func (h *Histograms) Record(op *Op) {
 	if op.limited {
 		h.stats.Limited++
 	}
+	h.stats.Connections.Record(op.Conns, op.Depth)
 	h.stats.Attempts += int64(op.Attempts)
 	h.stats.Redirects += int64(op.Redirects)
 	if op.Dispatched >= 0 {

@@ -4,7 +4,12 @@ import (
 	"errors"
 	"syscall"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/connpool"
 )
+
+// Connections summarizes Op.Conns and Op.Depth. It is zero if the target does not set them.
+type Connections = connpool.Usage
 
 // OpKind is the type of an operation.
 type OpKind uint8
@@ -66,6 +71,10 @@ type Op struct {
 	Redirects int    // number of attempts answered with MOVED
 	Node      uint64 // ID of the node that received the last attempt; 0 if the target does not know it
 	Err       error
+
+	// The target may describe how it sent the last attempt. Both numbers include that attempt.
+	Conns int // connections to the server with requests in flight
+	Depth int // requests in flight on the operation's connection
 
 	limited bool
 }

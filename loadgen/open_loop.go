@@ -8,11 +8,6 @@ import (
 // sleepMax limits each sleep, so that the pacer notices promptly when the generator is stopped.
 const sleepMax = 20 * time.Millisecond
 
-// sleepMin is the minimum sleep duration. Above 20,000 operations per second, each wake-up sends several operations,
-// delayed by up to sleepMin. Waking up for every operation would take too much CPU from the cluster. The delay is
-// measured as send lag.
-const sleepMin = 50 * time.Microsecond
-
 // overrun is how long the open loop keeps sending overdue operations after the measured phase ends. Any that remain
 // after that are shed.
 const overrun = time.Second
@@ -26,7 +21,7 @@ func (g *Generator) runOpen(start time.Duration) {
 		defer runtime.UnlockOSThread()
 		sleepUntil, release := g.sleeper(g.clock)
 		defer release()
-		p := pacer{g: g, sleepUntil: sleepUntil}
+		p := pacer{g: g, sleepUntil: sleepUntil, batch: batch{g: g}, gap: time.Millisecond}
 		p.schedule = NewSchedule(g.opts, start)
 		p.schedule.Warm(start)
 
@@ -54,13 +49,18 @@ type pacer struct {
 	g          *Generator
 	schedule   *Schedule
 	sleepUntil func(time.Duration)
+	batch      batch
 	now        time.Duration // most recent clock reading
+	due        time.Duration // of the latest operation
+	yieldedAt  time.Duration
+	gap        time.Duration // moving average of the time between operations
 }
 
 // run starts each operation that is scheduled before end, at its due time or immediately if it is overdue. It returns
 // when all have started or the generator is stopped. Operations that are still overdue at giveUp are skipped in the
 // warm-up (giveUp == end), and shed in the measured phase.
 func (p *pacer) run(end, giveUp time.Duration) {
+	defer p.batch.flush()
 	for {
 		due := p.schedule.Next()
 		if due >= end {
@@ -73,7 +73,7 @@ func (p *pacer) run(end, giveUp time.Duration) {
 		}
 		switch {
 		case p.now < giveUp:
-			p.g.begin(due, p.now)
+			p.begin(due)
 		case giveUp == end:
 			return
 		default:
@@ -98,28 +98,53 @@ func (p *pacer) waitUntil(due time.Duration) (time.Duration, bool) {
 		}
 		p.now = p.g.clock.Now()
 		if p.now < due {
-			p.sleepUntil(min(max(due, p.now+sleepMin), p.now+sleepMax))
+			p.batch.flush()
+			p.yieldPeriodically()
+			p.sleepUntil(min(max(due, p.now+p.batchInterval()), p.now+sleepMax))
 			p.now = p.g.clock.Now()
 		}
 	}
 }
 
+// yieldPeriodically passes through Go's scheduler before a sleep. Sleeping in a system call does not count as
+// that, so the runtime would preempt the pacer every 10 ms, just when an operation is due. Its monitor thread would
+// then also poll at its highest rate.
+func (p *pacer) yieldPeriodically() {
+	const yieldEvery = 7 * time.Millisecond
+
+	if p.now-p.yieldedAt >= yieldEvery {
+		p.yieldedAt = p.now
+		runtime.Gosched()
+	}
+}
+
+// batchInterval returns the current value of Options.BatchInterval.
+func (p *pacer) batchInterval() time.Duration {
+	switch {
+	case p.g.opts.BatchInterval > 0:
+		return p.g.opts.BatchInterval
+	case p.g.batcher == nil || p.gap >= batchGapMax:
+		return BatchIntervalMin
+	}
+	return p.g.service.batchInterval()
+}
+
 // begin submits one operation to the target, or sheds it if too many are in flight.
-func (g *Generator) begin(due, now time.Duration) {
-	if g.live.inflight.Load() >= int64(g.opts.InflightMax) {
-		g.shed(due, now)
+func (p *pacer) begin(due time.Duration) {
+	p.gap += (min(due-p.due, time.Millisecond) - p.gap) / 128
+	p.due = due
+
+	if p.g.live.inflight.Load() >= int64(p.g.opts.InflightMax) {
+		p.batch.flush()
+		p.g.shed(due, p.now)
 		return
 	}
-	g.live.offered.Add(1)
-	g.live.inflight.Add(1)
-	g.submit(g.newOp(g.source, g.seq.Add(1)-1, due), g.done)
+	p.batch.submit(due, p.g.done)
 }
 
 // shed records an operation that is due and cannot be sent.
 func (g *Generator) shed(due, now time.Duration) {
-	g.live.offered.Add(1)
-	g.live.inflight.Add(1)
-	op := g.newOp(g.source, g.seq.Add(1)-1, due)
+	op := g.offer(due)
 	op.Outcome, op.Done = Shed, now
 	g.finish(op)
 }

@@ -54,6 +54,11 @@ type Options struct {
 	// Drain is how long Run waits for operations in flight before it closes the target. Default Timeout + 1 s, so that
 	// every operation can reach its deadline.
 	Drain time.Duration
+	// BatchInterval is the minimum time between two wake-ups of the open loop, each of which sends the operations that
+	// are due. A longer interval saves CPU time, and the wait counts as send lag and as response time. Default:
+	// BatchIntervalMin, and above 10,000 operations per second 1/16 of the median service time, up to 300 µs. Give loads
+	// that are compared the same value.
+	BatchInterval time.Duration `json:",omitempty"`
 	// Seed determines the schedule, the keys and the values. Default 1.
 	Seed uint64
 	// Workload describes the operations.
@@ -111,6 +116,8 @@ func (o Options) Validate() error {
 	errs.Check(o.Drain > 0, "Drain = %v: want above 0", o.Drain)
 	errs.Check(o.PreloadWithin >= 0, "PreloadWithin = %v: want 0 or more", o.PreloadWithin)
 	errs.Check(o.FirstSeq < PreloadSeq/2, "FirstSeq = %d: want below %d", o.FirstSeq, uint64(PreloadSeq/2))
+	errs.Check(o.BatchInterval >= 0 && o.BatchInterval <= sleepMax,
+		"BatchInterval = %v: want 0 to %v", o.BatchInterval, sleepMax)
 	under := o.InflightMax
 	if o.Closed {
 		under = o.Clients

@@ -50,6 +50,8 @@ func (p *pacer) hold(due time.Duration) time.Duration {
 	if at == 0 || due < at {
 		return 0
 	}
+
+	p.batch.flush()
 	select {
 	case g.pause.held <- struct{}{}:
 	case <-g.pause.over:

@@ -51,11 +51,13 @@ type Stats struct {
 	Shed         int64         `json:"shed"`
 	Attempts     int64         `json:"attempts"`
 	Redirects    int64         `json:"redirects"`
-	Late         int64         `json:"late"`     // operations dispatched more than 1 ms after their intended start
-	Early        int64         `json:"early"`    // operations dispatched too early, which is a pacing error
-	Negative     int64         `json:"negative"` // negative latencies, which were recorded as zero
-	Capped       int64         `json:"capped"`   // latencies clamped to HistogramMax
-	Censored     int64         `json:"censored"` // response time samples that are only lower bounds
+
+	Connections Connections `json:"connections,omitzero"`
+	Late        int64       `json:"late"`     // operations dispatched more than 1 ms after their intended start
+	Early       int64       `json:"early"`    // operations dispatched too early, which is a pacing error
+	Negative    int64       `json:"negative"` // negative latencies, which were recorded as zero
+	Capped      int64       `json:"capped"`   // latencies clamped to HistogramMax
+	Censored    int64       `json:"censored"` // response time samples that are only lower bounds
 	// ReadResponseUs and WriteResponseUs divide ResponseUs by operation. They are empty unless there were both.
 	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
 	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`

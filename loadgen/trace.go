@@ -30,6 +30,8 @@ type Entry struct {
 	Node       uint64 // see Op.Node
 	Attempts   uint16
 	Redirects  uint16
+	Conns      uint16 // see Op.Conns
+	Depth      uint16 // see Op.Depth
 	Kind       OpKind
 	Outcome    Outcome
 	Swapped    bool  // whether a CAS succeeded
@@ -79,6 +81,8 @@ func entryOf(op *Op, run uint64) Entry {
 		Key: KeyForeign, Old: ValueNone, Swapped: op.Swapped, Node: op.Node,
 		Attempts:  uint16(min(op.Attempts, math.MaxUint16)),
 		Redirects: uint16(min(op.Redirects, math.MaxUint16)),
+		Conns:     uint16(min(op.Conns, math.MaxUint16)),
+		Depth:     uint16(min(op.Depth, math.MaxUint16)),
 		Kind:      op.Kind, Outcome: op.Outcome,
 	}
 	if n, ok := KeyNumber(op.Key); ok {
@@ -210,6 +214,8 @@ func (h *Histograms) Add(e *Entry) {
 	h.Record(&Op{
 		Seq: e.Seq, Kind: e.Kind, Intended: e.Intended, Dispatched: e.Dispatched, Sent: e.Sent, Done: e.Done,
 		Deadline: e.Deadline, Outcome: e.Outcome, Attempts: int(e.Attempts), Redirects: int(e.Redirects),
+		Conns:   int(e.Conns),
+		Depth:   int(e.Depth),
 		limited: e.flags&entryLimited != 0,
 		Value:   value,
 	})

@@ -13,7 +13,7 @@ import (
 // Most are differences from the previous entry of the block, or from another field. No other process reads them.
 const (
 	blockBytes    = 32 << 10
-	entryFields   = 14
+	entryFields   = 16
 	entryBytesMax = entryFields * binary.MaxVarintLen64
 )
 
@@ -51,7 +51,7 @@ func (b *openBlock) add(e *Entry) {
 		int64(e.Seq - p.Seq), int64(e.Intended - p.Intended), int64(e.Dispatched - e.Intended),
 		int64(e.Sent - e.Dispatched), int64(e.Done - e.Sent), int64(e.Deadline - e.Intended - (p.Deadline - p.Intended)),
 		int64(e.Key - p.Key), e.Value - int64(e.Seq), e.Old, int64(e.Node), int64(e.Attempts), int64(e.Redirects),
-		class, int64(e.flags),
+		class, int64(e.flags), int64(e.Conns) - int64(p.Conns), int64(e.Depth) - int64(p.Depth),
 	} {
 		data = binary.AppendVarint(data, field)
 	}
@@ -79,6 +79,8 @@ func appendDecoded(entries []Entry, data []byte) []Entry {
 		e.Value, e.Old, e.Node = f[7]+int64(e.Seq), f[8], uint64(f[9])
 		e.Attempts, e.Redirects, e.flags = uint16(f[10]), uint16(f[11]), uint8(f[13])
 		e.Kind, e.Outcome, e.Swapped = OpKind(f[12]>>3), Outcome(f[12]>>1&3), f[12]&1 != 0
+		e.Conns += uint16(f[14])
+		e.Depth += uint16(f[15])
 		entries = append(entries, e)
 	}
 	return entries

@@ -179,6 +179,7 @@ func closedMedians(runs [][]ClosedPoint) []ClosedPoint {
 			}
 		}
 		a.GeneratorCPUUsPerOp = (a.GeneratorCPUUsPerOp + b.GeneratorCPUUsPerOp) / 2
+		a.Connections.Add(b.Connections)
 		a.Unsent = (a.Unsent + b.Unsent) / 2
 		a.Background = (a.Background + b.Background) / 2
 		a.N, a.Failed, a.Failure = (a.N+b.N)/2, max(a.Failed, b.Failed), cmp.Or(a.Failure, b.Failure)

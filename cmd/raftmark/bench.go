@@ -28,6 +28,7 @@ type benchFlags struct {
 	clients                                   []int
 	runs, trials, maxInflight                 int
 	precision                                 quantity.ShareFlag
+	conns                                     string
 	interleave                                string
 	budget                                    time.Duration
 	seed                                      uint64

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
@@ -41,6 +42,7 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 	flags.StringVar(&f.profile, "profile", "",
 		"sample size: quick, standard or paper (10, 100 or 1000 trials per fault, over 2, 5 or 20 runs)")
 	flags.StringVar(&f.timeout, "timeout", "", "client timeout per operation")
+	flags.StringVar(&f.conns, "conns", "", connpool.Help)
 	flags.IntVar(&f.maxInflight, "max-inflight", 0, "maximum operations in flight; further ones are shed and counted")
 	flags.StringVar(&f.schedule, "schedule", "", "arrival process: const or poisson")
 	flags.StringArrayVarP(&f.axes, "axis", "L", nil,
@@ -164,7 +166,7 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 	}
 	for _, text := range []struct{ flag, key, value string }{
 		{"rate", "rate", f.rate}, {"timeout", "timeout", f.timeout},
-		{"schedule", "schedule", f.schedule},
+		{"schedule", "schedule", f.schedule}, {"conns", "load.conns", f.conns},
 	} {
 		if !given(text.flag) {
 			continue
@@ -312,6 +314,9 @@ func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[strin
 		if flag := strings.ReplaceAll(key, "_", "-"); f.given(cmd)(flag) {
 			check("--"+flag, key)
 		}
+	}
+	if f.given(cmd)("conns") {
+		check("--conns", "load.conns")
 	}
 	for _, axis := range f.axes {
 		key, _, _ := strings.Cut(axis, "=")

@@ -110,8 +110,14 @@ func (l *loadLogin) read() error {
 
 func (l *loadLogin) options(reach loadcommand.Reach) resp.Options {
 	return resp.Options{
-		Addrs: reach.Addrs, Conns: reach.Conns, Clock: reach.Clock, Writes: reach.Write,
-		User: l.user, Password: l.password,
+		Addrs:              reach.Addrs,
+		Conns:              reach.Pool.Min,
+		ConnsMax:           reach.Pool.Max,
+		InflightPerConnMax: reach.Pool.DepthMax,
+		Clock:              reach.Clock,
+		Writes:             reach.Write,
+		User:               l.user,
+		Password:           l.password,
 	}.WithDefaults()
 }
 

@@ -44,8 +44,8 @@ func (l *loadSystem) check(reach loadcommand.Reach, load loadgen.Options) (err e
 		return err
 	}
 	var errs valid.Errors
-	for _, flag := range []string{"user", "password-file", "conns"} {
-		errs.Check(!l.cmd.Flags().Changed(flag), "--%s with --system: set credentials and connections in the file", flag)
+	for _, flag := range []string{"user", "password-file"} {
+		errs.Check(!l.cmd.Flags().Changed(flag), "--%s with --system: set the credentials in the file", flag)
 	}
 	errs.Check(load.Workload.IncrShare == 0, "--system %s: system files do not support incr", l.name)
 	errs.Check(load.Workload.CASShare == 0 || l.file.Supports(loadgen.CAS),
@@ -74,7 +74,8 @@ func (l *loadSystem) open(reach loadcommand.Reach) (loadcommand.Target, error) {
 	verify := func(ctx context.Context) error {
 		return product.Verify(ctx, product.Product{Position: l.file.Position}, cluster, nodes, false)
 	}
-	return systemTarget{failover.New(nodes, cluster.Dial, reach.Clock), cluster, settings, verify}, nil
+	target := failover.New(nodes, product.Dialer(cluster, reach.Pool), reach.Clock)
+	return systemTarget{target, cluster, settings, verify}, nil
 }
 
 // systemTarget implements loadcommand.Target for a system file.

@@ -100,7 +100,7 @@ func (c *Cluster) split(ranges []slotRange) error {
 			opts := c.seed.opts
 			opts.Addrs, opts.ProbeKey = r.nodes, keyWithin(opts.ProbeKey, r)
 			var err error
-			if shard, err = New(opts); err != nil {
+			if shard, err = newTarget(opts, c.seed.held); err != nil {
 				return fmt.Errorf("master %s: %w", r.nodes[0], err)
 			}
 			byMaster[r.nodes[0]] = shard
@@ -126,6 +126,12 @@ func (c *Cluster) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	}
 	c.of[slot.Of(op.Key)].Submit(op, done)
 }
+
+// Hold implements loadgen.Batcher.
+func (c *Cluster) Hold() { c.seed.Hold() }
+
+// Flush implements loadgen.Batcher.
+func (c *Cluster) Flush() { c.seed.Flush() }
 
 // Close implements loadgen.Target.
 func (c *Cluster) Close() error {

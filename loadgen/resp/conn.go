@@ -7,172 +7,164 @@ import (
 	"net"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/invariant"
+	"github.com/tidwall/redcon"
+
+	"github.com/raftmark/raftmark/internal/connpool"
 )
 
-// Size limits of one batch of requests. A batch is encoded under conn.mu, which blocks Submit, and is written after the
-// lock is released.
+// A connection's read buffer starts small, because most connections of a large pool carry one request at a time. It
+// doubles whenever a read fills it, and exceeds readBufferBytes only for a single reply.
 const (
-	batchCallsMax  = 128
-	batchBytesFull = 32 << 10
+	readBufferBytesMin = 1 << 10
+	readBufferBytes    = 64 << 10
 )
 
-const readBufferBytes = 64 << 10
-
-// conn is a connection to a node, which reconnects until the target closes. A writer goroutine sends the queued calls
-// in batches, and a reader goroutine matches replies to them in FIFO order.
+// conn is a connection to a node. [Target.Flush] or a writer goroutine sends the queued calls in batches, and a reader
+// goroutine matches replies to them in FIFO order.
 //
-// Invariant: len(queue) + n <= len(await).
+// Invariant: len(queue) + n == slot.Depth() <= len(await).
 type conn struct {
-	t    *Target
-	node *node
-	wake chan struct{} // capacity 1: signals a non-empty queue
+	t      *Target
+	node   *node
+	wake   chan struct{}          // capacity 1: the writer goroutine has work
+	output atomic.Pointer[output] // belongs to the latest socket
 
-	mu       sync.Mutex
-	sock     net.Conn // nil if not connected
-	queue    []*call  // calls that are not written yet
-	await    []*call  // ring buffer of calls awaiting a reply; nil marks an abandoned call
+	mu       *sync.Mutex // the node's
+	sock     net.Conn
+	slot     *connpool.Slot[*conn] // nil unless the connection accepts calls
+	queue    []*call               // calls that are not written yet
+	await    []*call               // ring buffer of calls awaiting a reply; nil marks an abandoned call
 	head, n  int
 	live     int           // number of calls in await that are not abandoned
 	earliest time.Duration // lower bound on the deadlines of all calls in queue and await
+	usedAt   time.Duration // when the latest call was queued
 }
 
-func newConn(t *Target, n *node) *conn {
-	return &conn{t: t, node: n, wake: make(chan struct{}, 1), await: make([]*call, t.opts.InflightPerConnMax)}
-}
-
-// push queues the call and takes ownership of it. It returns false if the connection is down or full.
-func (c *conn) push(call *call, now time.Duration) bool {
-	c.mu.Lock()
-	if c.sock == nil || len(c.queue)+c.n >= len(c.await) {
-		c.mu.Unlock()
-		return false
-	}
+// enqueue takes ownership of a call that the pool has assigned to c. The caller holds c.mu.
+func (c *conn) enqueue(call *call, now time.Duration) {
 	call.queued = now
+	c.usedAt = now
 	if c.live == 0 && len(c.queue) == 0 {
 		c.earliest = call.expires()
 	} else {
 		c.earliest = min(c.earliest, call.expires())
 	}
 	c.queue = append(c.queue, call)
-	c.mu.Unlock()
-	select {
-	case c.wake <- struct{}{}:
-	default:
+
+	if !c.slot.Unwritten && !c.t.held.add(c) {
+		c.wakeWriter()
 	}
-	return true
+	c.slot.Unwritten = true
 }
 
-// run connects, serves and reconnects until the target closes.
-func (c *conn) run() {
+// keepOpen connects, serves and reconnects until the target closes. Only the first few connections, by rank, poll a
+// node that is down.
+func (c *conn) keepOpen(rank int) {
 	backoff := c.t.opts.BackoffMin
-	dialer := net.Dialer{Timeout: c.t.opts.DialTimeout}
-	for c.t.ctx.Err() == nil {
-		sock, err := dialer.DialContext(c.t.ctx, "tcp", c.node.addr)
-		if err == nil {
-			var answered bool
-			if answered, err = c.serve(sock); answered {
+	for first := true; c.t.ctx.Err() == nil; first = false {
+		if first || rank < connpool.DefaultMin || c.node.connected() {
+			answered, err := c.connect(false)
+			if answered {
 				backoff = c.t.opts.BackoffMin
 			}
+			if err != nil {
+				c.node.lastErr.Store(&err)
+			}
 		}
-		if err != nil {
-			c.node.lastErr.Store(&err)
-		}
+
 		c.t.pause(backoff)
 		backoff = min(2*backoff, c.t.opts.BackoffMax)
 	}
 }
 
-// serve sends calls over sock until it breaks. It reports whether any call was answered, and returns the login or
-// protocol error, if there was one.
-func (c *conn) serve(sock net.Conn) (answered bool, fault error) {
-	unwatch := context.AfterFunc(c.t.ctx, func() { _ = sock.Close() })
-	defer unwatch()
-	timeout := c.t.loginTimeout()
-	if err := c.t.opts.login(sock, timeout); err != nil {
-		if errors.Is(err, os.ErrDeadlineExceeded) {
-			c.t.timedOut(timeout)
-		}
-		_ = sock.Close()
+// openOnce serves an additional connection until it breaks. The load does not depend on it, so errors are ignored.
+func (c *conn) openOnce() {
+	answered, _ := c.connect(true)
+	c.node.removeConn(c, answered)
+}
+
+// connect opens a socket, and sends calls over it until it breaks. It reports whether any call was answered, and
+// returns the dial, login or protocol error, if there was one.
+func (c *conn) connect(ping bool) (answered bool, err error) {
+	dialer := net.Dialer{Timeout: c.t.opts.DialTimeout}
+	sock, err := dialer.DialContext(c.t.ctx, "tcp", c.node.addr)
+	if err != nil {
 		return false, err
 	}
+	defer sock.Close()
+	defer context.AfterFunc(c.t.ctx, func() { _ = sock.Close() })()
+
+	timeout := c.t.loginTimeout()
+	err = c.t.opts.login(sock, timeout)
+	if err == nil && ping {
+		err = c.t.opts.confirmAccepted(sock, timeout)
+	}
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		c.t.timedOut(timeout)
+	}
+	if err != nil {
+		return false, err
+	}
+	return c.serve(sock.(*net.TCPConn))
+}
+
+// confirmAccepted checks that the server will keep the connection. At its connection limit, a server sends an error
+// and closes the connection. A server that only rejects PING answers a second one too.
+func (o Options) confirmAccepted(sock net.Conn, timeout time.Duration) error {
+	ping := redcon.AppendBulkString(appendCommand(nil, "PING", 1), o.ProbeKey)
+	reply, err := ask(sock, ping, readBufferBytesMin, timeout)
+	if err == nil && reply.Type == redcon.Error {
+		_, err = ask(sock, ping, readBufferBytesMin, timeout)
+	}
+	return err
+}
+
+// serve offers sock to the pool, and runs the reader and the writer until it breaks.
+func (c *conn) serve(sock *net.TCPConn) (answered bool, fault error) {
+	out := newOutput(sock)
+	await := make([]*call, c.t.opts.InflightPerConnMax)
 	c.mu.Lock()
 	c.sock = sock
+	c.await = await
+	c.output.Store(out)
+	c.slot = c.node.pool.Add(c)
 	c.mu.Unlock()
-	c.t.wakeTracker()
+
+	c.t.drainWaiting()
+	if c.t.leader.Load() != c.node {
+		c.t.wakeTracker()
+	}
+
 	dead := make(chan struct{})
 	go func() {
 		defer close(dead)
 		answered, fault = c.read(sock)
 		_ = sock.Close()
 	}()
-	c.write(sock, dead)
+	c.write(sock, out, dead)
 	_ = sock.Close()
 	<-dead
+
 	c.broken()
 	return answered, fault
 }
 
-func (c *conn) write(sock net.Conn, dead <-chan struct{}) {
-	var batch []byte
-	for {
-		batch = c.take(batch[:0])
-		if len(batch) == 0 {
-			select {
-			case <-c.wake:
-				continue
-			case <-dead:
-				return
-			}
-		}
-		if _, err := sock.Write(batch); err != nil {
-			return
-		}
-		if cap(batch) > 2*batchBytesFull {
-			batch = nil // do not retain the buffer of a large value
-		}
+// retire stops using the socket, and makes its goroutines return. The caller holds c.mu.
+func (c *conn) retire() {
+	if c.slot != nil {
+		c.node.pool.Remove(c.slot)
+		c.slot = nil
+		_ = c.sock.SetDeadline(time.Unix(0, 1)) // unlike Close, this does not wait for the reader
 	}
-}
-
-// take encodes the next batch of queued calls and moves them to c.await. It sets Op.Sent on a call's first attempt.
-func (c *conn) take(batch []byte) []byte {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	taken := 0
-	var now time.Duration
-	if len(c.queue) > 0 {
-		now = c.t.clock.Now()
-	}
-	for _, call := range c.queue {
-		if taken == batchCallsMax || len(batch) >= batchBytesFull {
-			break
-		}
-		batch = call.appendRequest(batch, c.t.opts.ProbeKey)
-		if call.op != nil {
-			if call.op.Attempts == 0 {
-				call.op.Sent = now
-			}
-			call.op.Attempts++
-			call.op.Node = c.node.id
-		}
-		c.await[(c.head+c.n)%len(c.await)] = call
-		c.n++
-		c.live++
-		taken++
-	}
-	rest := copy(c.queue, c.queue[taken:])
-	clear(c.queue[rest:])
-	c.queue = c.queue[:rest]
-	invariant.Check(c.n <= len(c.await), "%d awaited of at most %d", c.n, len(c.await))
-	return batch
 }
 
 // read matches replies to calls until the connection breaks. It reports whether any reply arrived, and returns an error
 // if the server sent invalid data or closed without ever replying.
 func (c *conn) read(sock net.Conn) (answered bool, fault error) {
-	buf := make([]byte, readBufferBytes)
+	buf := make([]byte, readBufferBytesMin)
 	start, end := 0, 0
 	for {
 		got, err := sock.Read(buf[end:])
@@ -183,29 +175,48 @@ func (c *conn) read(sock net.Conn) (answered bool, fault error) {
 			return answered, fault
 		}
 		end += got
-		now := c.t.clock.Now()
-		for {
-			n, reply, ok := nextReply(buf[start:end])
-			if !ok {
-				return answered, notProtocol(buf[start:end])
-			}
-			if n == 0 {
-				break
-			}
-			call, pending := c.pop()
-			if !pending {
-				return answered, unasked(reply)
-			}
-			answered = true
-			if call != nil {
-				c.t.answered(c.node, call, reply, now)
-			}
-			start += n
+
+		used, err := c.deliver(buf[start:end])
+		answered = answered || used > 0
+		if err != nil {
+			return answered, err
 		}
-		c.t.drainWaiting()
-		if buf, start, end = makeRoom(buf, start, end); len(buf) > c.t.opts.ReplyBytesMax {
+
+		if end == len(buf) && 2*len(buf) <= min(readBufferBytes, c.t.opts.ReplyBytesMax) {
+			buf = append(buf, make([]byte, len(buf))...)
+		}
+		buf, start, end = makeRoom(buf, start+used, end)
+		if len(buf) > c.t.opts.ReplyBytesMax {
 			return answered, fmt.Errorf("%w: it is longer than %d bytes", ErrProtocol, c.t.opts.ReplyBytesMax)
 		}
+	}
+}
+
+// deliver handles the complete replies in data, and returns their length. The operations that their callbacks submit
+// are sent together.
+func (c *conn) deliver(data []byte) (used int, err error) {
+	now := c.t.clock.Now()
+	c.t.Hold()
+	defer c.t.Flush()
+	defer c.t.drainWaiting()
+
+	for {
+		n, reply, ok := nextReply(data[used:])
+		if !ok {
+			return used, notProtocol(data[used:])
+		}
+		if n == 0 {
+			return used, nil
+		}
+
+		call, pending := c.pop(now)
+		if !pending {
+			return used, unasked(reply)
+		}
+		if call != nil {
+			c.t.answered(c.node, call, reply, now)
+		}
+		used += n
 	}
 }
 
@@ -231,7 +242,7 @@ func (c *conn) replyPending() bool {
 
 // pop removes the call that the next reply belongs to. call is nil if it was abandoned. pending is false if no reply is
 // outstanding.
-func (c *conn) pop() (call *call, pending bool) {
+func (c *conn) pop(now time.Duration) (call *call, pending bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.n == 0 {
@@ -244,6 +255,11 @@ func (c *conn) pop() (call *call, pending bool) {
 	if call != nil {
 		c.live--
 	}
+
+	c.node.answeredAt = max(c.node.answeredAt, now)
+	if c.slot != nil {
+		c.node.pool.Release(c.slot)
+	}
 	return call, true
 }
 
@@ -251,7 +267,7 @@ func (c *conn) pop() (call *call, pending bool) {
 // ones are treated as unanswered.
 func (c *conn) broken() {
 	c.mu.Lock()
-	c.sock = nil
+	c.retire()
 	queued := c.queue
 	c.queue = nil
 	var written []*call
@@ -263,10 +279,18 @@ func (c *conn) broken() {
 		c.head = (c.head + 1) % len(c.await)
 	}
 	c.live = 0
+
+	if len(written) > 0 {
+		c.node.retireIdle()
+	}
+	// A connection that was idle, or whose calls timed out while others were served, says nothing about the leader.
+	serving := len(written) == 0 && c.node.pool.Usable() > 0 && c.node.answeredAt >= c.usedAt
 	c.mu.Unlock()
 
 	now := c.t.clock.Now()
-	c.t.dropLeader(c.node)
+	if !serving {
+		c.t.dropLeader(c.node)
+	}
 	for _, call := range written {
 		c.t.unanswered(c.node, call, ErrBroken, now)
 	}

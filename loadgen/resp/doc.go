@@ -1,4 +1,4 @@
-// Package resp is the load generator's target for the Redis protocol (RESP2). It keeps pipelined connections to every
+// Package resp is the load generator's target for the Redis protocol (RESP2). It keeps connections to every
 // node of a cluster and sends the load to the leader.
 //
 //	Submit ──► leader known? ──yes──► conn: queue ──writer──► socket ──reader──► FIFO match ──► done
@@ -7,6 +7,13 @@
 //	           waiting ◄────────────────────────── definitely not applied ──────────┘
 //	              │ all nodes are probed; the first to answer is the leader
 //	              └──► flushed to the leader's connections
+//
+// # Connections
+//
+// Replies arrive in the order of the requests, so operations on one connection wait for each other. The target
+// therefore keeps reads and writes apart, and prefers an idle connection. It opens further connections in the
+// background, up to Options.ConnsMax, and checks each with PING. Closed loops and high rates pipeline on the permanent
+// connections instead. Op.Conns and Op.Depth record how an operation was sent.
 //
 // # Leader discovery
 //

@@ -1,7 +1,6 @@
 package resp
 
 import (
-	"net"
 	"time"
 
 	"github.com/raftmark/raftmark/loadgen"
@@ -59,6 +58,7 @@ func (c *conn) expire(now time.Duration) {
 	for _, call := range c.queue {
 		if call.expires() <= now {
 			queued = append(queued, call)
+			c.node.pool.Release(c.slot)
 			continue
 		}
 		c.earliest = min(c.earliest, call.expires())
@@ -66,9 +66,8 @@ func (c *conn) expire(now time.Duration) {
 	}
 	clear(c.queue[len(kept):])
 	c.queue = kept
-	var useless net.Conn
 	if c.live == 0 && len(c.queue) == 0 && c.n > 0 {
-		useless = c.sock
+		c.retire()
 	}
 	c.mu.Unlock()
 
@@ -77,9 +76,6 @@ func (c *conn) expire(now time.Duration) {
 	}
 	for _, call := range queued {
 		c.t.unsent(c.node, call, now)
-	}
-	if useless != nil {
-		_ = useless.Close()
 	}
 }
 
@@ -98,6 +94,12 @@ func (c *conn) reclaimReads(now time.Duration) {
 	}
 	queued := c.queue
 	c.queue = nil
+	for range queued {
+		c.node.pool.Release(c.slot)
+	}
+	if c.live == 0 && c.n > 0 {
+		c.retire()
+	}
 	c.mu.Unlock()
 	for _, call := range reads {
 		c.t.again(call, now)

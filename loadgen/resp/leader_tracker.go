@@ -27,7 +27,7 @@ func (t *Target) track() {
 		now := t.clock.Now()
 		nodes := t.known()
 		for _, n := range nodes {
-			for _, c := range n.conns {
+			for _, c := range n.allConns() {
 				c.expire(now)
 			}
 		}
@@ -107,7 +107,7 @@ func (t *Target) search(nodes []*node, now time.Duration) bool {
 	leader := t.leader.Load()
 	if leader != nil {
 		var silent time.Duration
-		for _, c := range leader.conns {
+		for _, c := range leader.allConns() {
 			silent = max(silent, c.silentFor(now))
 		}
 		t.suspect.Store(silent > t.opts.SuspectAfter)
@@ -177,7 +177,7 @@ func (t *Target) follow(n *node, now time.Duration) {
 	t.found.Store(true)
 	if old != nil {
 		t.suspect.Store(false)
-		for _, c := range old.conns {
+		for _, c := range old.allConns() {
 			c.reclaimReads(now)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"net"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -29,11 +30,14 @@ type Options struct {
 	// Writes indicates that the load contains writes. A new leader must then accept a write, a DEL of ProbeKey, which
 	// rules out Redis replicas. Default false: a read is sufficient.
 	Writes bool `json:",omitempty"`
-	// Conns is the number of connections per node. More connections spread the server's parsing work, and fewer give
-	// larger batches. Default 4.
+	// Conns is the number of permanent connections per node. Reads and writes use different ones, unless there is only
+	// one. Default 4.
 	Conns int
-	// InflightPerConnMax limits the queued and unanswered requests per connection. Further operations wait in the
-	// target. Default 1024.
+	// ConnsMax lets the target open further connections to a node, so that operations need not wait behind each other in
+	// a pipeline. Default 256, or Conns if that is set.
+	ConnsMax int
+	// InflightPerConnMax limits the queued and unanswered requests per connection; 1 disables pipelining. A node has at
+	// most Conns times as many, or ConnsMax if that is more. Further operations wait in the target. Default 1024.
 	InflightPerConnMax int
 	// WaitingMax caps the operations that wait for a leader or a free connection. Default 262144.
 	WaitingMax int
@@ -61,7 +65,8 @@ type Options struct {
 
 // WithDefaults returns a copy with every zero field at its default.
 func (o Options) WithDefaults() Options {
-	o.Conns = cmp.Or(o.Conns, 4)
+	o.ConnsMax = cmp.Or(o.ConnsMax, o.Conns, connpool.DefaultMax)
+	o.Conns = cmp.Or(o.Conns, connpool.DefaultMin)
 	o.InflightPerConnMax = cmp.Or(o.InflightPerConnMax, 1024)
 	o.WaitingMax = cmp.Or(o.WaitingMax, 1<<18)
 	o.WaitingBytesMax = cmp.Or(o.WaitingBytesMax, 256<<20)
@@ -88,7 +93,9 @@ func (o Options) Validate() error {
 		errs.Check(err == nil && port != "", "Addrs[%d] = %q: want host:port", i, addr)
 	}
 	errs.Check(o.User == "" || o.Password != "", "User = %q without Password: want both or none", o.User)
-	errs.Check(o.Conns > 0 && o.Conns <= 256, "Conns = %d: want 1 to 256", o.Conns)
+	errs.Check(o.Conns > 0 && o.Conns <= connpool.ConnsMax, "Conns = %d: want 1 to %d", o.Conns, connpool.ConnsMax)
+	errs.Check(o.ConnsMax == o.Conns || (o.ConnsMax >= 0 && o.ConnsMax <= connpool.ConnsMax),
+		"ConnsMax = %d: want 1 to %d", o.ConnsMax, connpool.ConnsMax)
 	errs.Check(o.InflightPerConnMax > 0 && o.InflightPerConnMax <= 1<<16,
 		"InflightPerConnMax = %d: want 1 to %d", o.InflightPerConnMax, 1<<16)
 	errs.Check(o.WaitingMax > 0, "WaitingMax = %d: want above 0", o.WaitingMax)

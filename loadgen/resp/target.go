@@ -23,6 +23,7 @@ type Target struct {
 	cancel context.CancelFunc
 	work   sync.WaitGroup // tracks the connection and leader tracker goroutines
 	calls  sync.Pool
+	held   *heldWrites   // shared by the shards of a Cluster
 	kick   chan struct{} // capacity 1: wakes the leader tracker
 
 	leader  atomic.Pointer[node]
@@ -42,34 +43,15 @@ type Target struct {
 	delayed      []*call // calls backing off after TRYAGAIN or a redirect
 }
 
-// stickyCalls is the number of consecutive calls that use the same connection, so that a burst of calls needs only one
-// socket write.
-const stickyCalls = 16
-
-// node holds the connections and probe state for one server.
-type node struct {
-	addr     string
-	id       uint64 // from Options.Nodes
-	conns    []*conn
-	next     atomic.Uint32 // counts calls, to select a connection
-	probing  atomic.Bool
-	probedAt atomic.Int64
-	lastErr  atomic.Pointer[error] // error of the last failed connection attempt or probe
-
-	// mustWrite is set once the node has been a replica or a primary. From then on, only a write probe can make it the
-	// leader. It is never cleared, because the reply to a probe can be processed after the node's role has changed.
-	mustWrite atomic.Bool
-	// refusesReads is set once the node has answered MOVED or CLUSTERDOWN, so it serves reads only as the leader.
-	refusesReads atomic.Bool
-}
-
 // New starts connecting to the nodes and returns at once; WaitReady waits for a leader.
-func New(opts Options) (*Target, error) {
+func New(opts Options) (*Target, error) { return newTarget(opts, new(heldWrites)) }
+
+func newTarget(opts Options, held *heldWrites) (*Target, error) {
 	opts = opts.WithDefaults()
 	if err := opts.Validate(); err != nil {
 		return nil, fmt.Errorf("target options: %w", err)
 	}
-	t := &Target{opts: opts, clock: opts.Clock, kick: make(chan struct{}, 1)}
+	t := &Target{opts: opts, clock: opts.Clock, held: held, kick: make(chan struct{}, 1)}
 	t.replyTimeout.Store(int64(probeTimeout))
 	t.calls.New = func() any { return new(call) }
 	t.ctx, t.cancel = context.WithCancel(context.Background())
@@ -138,14 +120,7 @@ func (t *Target) nodeAt(addr string) *node {
 	if t.closed || len(t.nodes) == NodesMax {
 		return nil
 	}
-	n := &node{addr: addr, id: t.opts.Nodes[addr]}
-	n.probedAt.Store(int64(-t.opts.ProbeInterval))
-	for range t.opts.Conns {
-		n.conns = append(n.conns, newConn(t, n))
-	}
-	for _, c := range n.conns {
-		t.work.Go(c.run)
-	}
+	n := newNode(t, addr)
 	t.nodes = append(t.nodes, n)
 	return n
 }
@@ -173,16 +148,6 @@ func (t *Target) trySend(c *call, now time.Duration) bool {
 	}
 	n := t.leader.Load()
 	return n != nil && n.push(c, now)
-}
-
-func (n *node) push(c *call, now time.Duration) bool {
-	first := n.next.Add(1) / stickyCalls
-	for i := range n.conns {
-		if n.conns[(int(first)+i)%len(n.conns)].push(c, now) {
-			return true
-		}
-	}
-	return false
 }
 
 // wait puts c at the end of the waiting list.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
@@ -20,7 +21,8 @@ var (
 	deviations = []string{"Injected", nonDefault}
 )
 
-// conditions returns the conditions of the report. It omits the safety checks, which the index has in its table.
+// conditions returns the conditions of the report. It omits the safety checks, which the index has in its table,
+// and the measured connections, which differ in every result.
 func (e *entry) conditions() (all conditions) {
 	for _, f := range e.rendered.Document.Conditions {
 		switch {
@@ -28,7 +30,7 @@ func (e *entry) conditions() (all conditions) {
 			for _, setting := range settingsIn(f.Value, f.Name == nonDefault) {
 				all = append(all, page.Fact{Name: f.Name, Value: setting})
 			}
-		case f.Name != "Safety":
+		case f.Name != "Safety" && f.Name != layout.ClientsFact:
 			all = append(all, f)
 		}
 	}

@@ -107,6 +107,7 @@ func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
 		if r == variable {
 			of.compareNodes(p)
 			of.comparePreload(p)
+			of.compareClients(p)
 		}
 		of.compareSystems(systemOf(base, p.base), systemOf(other, p.fresh), r)
 		for _, c := range of {

@@ -34,3 +34,15 @@ func TestDifferencesInNodeSettingsAreListed(t *testing.T) {
 		}
 	}
 }
+
+func TestGeneratorOfAnEarlierReleaseIsListed(t *testing.T) {
+	earlier := &result.Arm{Steady: &result.Steady{}}
+	current := &result.Arm{Steady: &result.Steady{}, Connections: result.Connections{Max: 9, DepthMax: 1, N: 100}}
+
+	for base, want := range map[*result.Arm]bool{earlier: true, current: false} {
+		got := changeTexts(variables(&result.Result{}, &result.Result{}, []pair{{base: base, fresh: current}}))
+		if strings.Contains(strings.Join(got, "; "), "four pipelined connections") != want {
+			t.Errorf("base with %+v: got changes %q", base.Connections, got)
+		}
+	}
+}

@@ -78,6 +78,27 @@ func (all *changes) comparePreload(p pair) {
 	}
 }
 
+// compareClients notes that only one arm records its connections. The other was measured by an earlier release, whose
+// reads waited behind writes.
+func (all *changes) compareClients(p pair) {
+	client := func(a *result.Arm) string {
+		if a.Connections.N == 0 {
+			return "of an earlier release, whose RESP reads and writes shared four pipelined connections by default"
+		}
+		return "that keeps reads and writes on separate connections"
+	}
+	if measuredLoad(p.base) && measuredLoad(p.fresh) {
+		all.compare("a load generator", client(p.base), client(p.fresh))
+	}
+}
+
+// measuredLoad reports whether an arm has a measurement that result.Arm.Connections would describe.
+func measuredLoad(a *result.Arm) bool {
+	foundKnee := func(r result.SaturationRun) bool { return r.KneePerS != nil }
+	return a.Steady != nil || len(a.Closed) > 0 ||
+		(a.Saturation != nil && slices.ContainsFunc(a.Saturation.Runs, foundKnee))
+}
+
 // sets reports whether a scenario key determines a node's setting.
 func sets(key, setting string) bool {
 	renamed := map[string]string{

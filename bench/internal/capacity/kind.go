@@ -86,6 +86,9 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 	findings := k.SummariseClusters(arm, sum)
 	sum.ClosedRuns = k.arms[arm].points
 	sum.Closed = result.ClosedMedians(sum.ClosedRuns)
+	for _, p := range sum.Closed {
+		sum.Connections.Add(p.Connections)
+	}
 	if len(sum.Closed) == 0 {
 		findings = append(findings, result.NewFinding(finding.NothingMeasured, 0, nil))
 	}
@@ -107,6 +110,9 @@ func generatorLimits(points []result.ClosedPoint, cpus int) (findings []result.F
 			why = fmt.Sprintf("it kept %.1f of %d CPUs busy", busy, cpus)
 		} else if p.Unsent >= generatorShareMax {
 			why = fmt.Sprintf("the clients spent %.0f%% of their time waiting to send", 100*p.Unsent)
+			if c := p.Connections; c.DepthMax == 1 && c.Max < p.Proposers {
+				why += fmt.Sprintf(", and had only %d connections", c.Max)
+			}
 		} else {
 			continue
 		}

@@ -164,6 +164,7 @@ func (l *level) point(trace *loadgen.Trace) result.ClosedPoint {
 	p.PerS = float64(stats.OK) / measured.Seconds()
 	p.Background = charged.Seconds() / measured.Seconds()
 	p.N = int64(stats.ResponseUs.N)
+	p.Connections = stats.Connections
 	p.P50Us = *stats.ResponseUs.P50
 	p.P99Us = stats.ResponseUs.P99
 	p.CPUUsPerOp = perOp(l.used.nodes + l.background)

@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
@@ -33,7 +34,8 @@ func (r *Run) Pinned(ctx context.Context, do func(*failover.Pinned, *product.Pro
 		if attachErr != nil {
 			return attachErr
 		}
-		target = failover.New(nodes, cluster.Dial, r.Clock)
+		size, _ := connpool.Parse(r.Scenario.Load.Conns) // the scenario is valid
+		target = failover.New(nodes, product.Dialer(cluster, size), r.Clock)
 		defer func() { err = errors.Join(err, target.Close(), cluster.Close()) }()
 	}
 	pinned := target.Pinned()

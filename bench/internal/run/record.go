@@ -95,6 +95,7 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Find
 	steady, findings := a.steady.Summary()
 	sum.Steady = steady
 	sum.Wire = a.wire.perCommit()
+	sum.Connections = a.steady.Histograms.Stats().Connections
 	sum.SteadySteps = a.steps
 	sum.Usage = a.usage
 	if steady != nil {
@@ -270,6 +271,9 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		defer func() { err = including(err, closeStore()) }()
 		if c.Service != nil {
 			r.serve(c.Service)
+		}
+		if len(c.Arms) > 1 { // the default depends on the latency, so it would differ between the arms
+			r.batchInterval = loadgen.BatchIntervalMin
 		}
 		r.Host = c.Host
 		r.product = arm.Product

@@ -262,7 +262,7 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	}
 	var target loadgen.Target = r.Target
 	if r.burst != nil && p.readsWholeState() {
-		target = wholeState{Target: target, earlier: r.points, seed: o.Seed}
+		target = wholeState{Target: target, earlier: r.points, seed: o.Seed}.keepBatching()
 	}
 	generator, err := loadgen.New(o, target, loadgen.Tee(recorder, w))
 	if err != nil {
@@ -463,6 +463,7 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 	others := k.SummariseClusters(arm, sum)
 	saturation, findings := k.sums[arm].summary(arm.Scenario.Saturation)
 	sum.Saturation = saturation
+	sum.Connections = k.sums[arm].connections
 	return slices.Concat(others, findings)
 }
 

@@ -14,6 +14,23 @@ type wholeState struct {
 	seed    uint64
 }
 
+// batchedState is a wholeState whose target sends in batches.
+type batchedState struct {
+	loadgen.Batcher
+	state wholeState
+}
+
+// Submit implements loadgen.Target.
+func (t batchedState) Submit(op *loadgen.Op, done func(*loadgen.Op)) { t.state.Submit(op, done) }
+
+// keepBatching returns t as a loadgen.Batcher if its target is one.
+func (t wholeState) keepBatching() loadgen.Target {
+	if batcher, ok := t.Target.(loadgen.Batcher); ok {
+		return batchedState{Batcher: batcher, state: t}
+	}
+	return t
+}
+
 // Submit implements loadgen.Target. Reads of sampled keys stay as they are, because their history is checked.
 func (t wholeState) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	if op.Kind == loadgen.Get {

@@ -23,6 +23,8 @@ type armSums struct {
 
 	wholeShares []result.SaturationRow // the attempts at fractions of the knee, over all of their time
 	sharesOmit  bool                   // one of them omitted disturbed time
+
+	connections result.Connections // at the knee
 }
 
 // Record adds the search of a run to the arm.
@@ -51,6 +53,11 @@ func (r *search) Record(a *experiment.Arm) {
 		rate := rateOf(o, knee)
 		run.KneePerS = &rate
 		run.WholePerS = new(wholeKnee(r.points, o, rate))
+		for _, p := range r.points {
+			if p.number == knee && p.outcome == result.OutcomeHeld {
+				sums.connections.Add(p.stats.Connections)
+			}
+		}
 	}
 	var why []result.Finding
 	if high := r.rates.high; high <= topOf(o) && !unconfirmed {

@@ -62,6 +62,7 @@ func setters(s *Scenario) map[string]any {
 
 		"load.preload":        &s.Load.Preload, // the prefix keeps these from hiding a variable of a system file
 		axisWorkload:          workloadAxis{s},
+		"load.conns":          &s.Load.Conns,
 		"load.maintenance":    &s.Load.Maintenance,
 		"congestion":          &s.Congestion,
 		"append_streams":      &s.AppendStreams,

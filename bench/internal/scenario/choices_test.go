@@ -13,7 +13,7 @@ import (
 // Every string key either lists its allowed values in a "choice" struct tag, or is listed here as free text.
 func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
 	for structType, freeTextKeys := range map[reflect.Type]string{
-		reflect.TypeFor[Scenario](): "axes description kind maintenance name node program sizes system vars",
+		reflect.TypeFor[Scenario](): "axes conns description kind maintenance name node program sizes system vars",
 		reflect.TypeFor[server.Config](): "admin admin_listen client client_listen cluster data_dir name path peer " +
 			"peer_listen tls_dir",
 	} {
@@ -50,7 +50,7 @@ func TestAxesAcceptAnyCase(t *testing.T) {
 	}
 	for key, target := range setters(&Scenario{}) {
 		if _, isText := target.(*string); isText && !testedKeys[key] && key != "load.maintenance" &&
-			key != "program" {
+			key != "program" && key != "load.conns" {
 			t.Errorf("the axis %s is missing from this test", key)
 		}
 	}

@@ -25,7 +25,7 @@ func (s Scenario) closedIgnores() []effectRule {
 		{s.Open == nil && s.Stops == nil, "the scenario is a closed loop in one process",
 			"load.rate>closed.proposers load.max_inflight>closed.proposers"},
 		{true, "the scenario is a closed loop in one process, without a client port",
-			"load.rate>open.rates load.payload>closed.payload warmup>closed.warmup steady>closed.duration " +
+			"load.rate>open.rates load.payload>closed.payload warmup>closed.warmup steady>closed.duration load.conns " +
 				"load.schedule load.steps load.ramp_to load.spacing load.timeout " + workloadKeys},
 		noLagTolerance(),
 		{true, "the scenario is a closed loop in one process, without disk faults or fault trials",

@@ -24,7 +24,7 @@ payload=64B,1KiB rate=100,200 read_share=0,50% retransmit_min=10ms,20ms schedule
 snapshot_inflight_bytes=4194304,8388608 snapshot_log_bytes=1048576,2097152 snapshot_log_entries=50000,90000
 stack=tls,quic sync=fsync,none sync_delay=0s,1ms system=floor,raftmark tick=1ms,2ms timeout=1s,2s tracing=on,off
 transport=tcp,tls uncommitted_entries_max=10000,20000 node.reads=index,log
-batching=on,off pipelining=on,off rtt=0,8ms slo_p99=20ms,30ms routing=leader,all
+batching=on,off pipelining=on,off rtt=0,8ms slo_p99=20ms,30ms routing=leader,all load.conns=2,per-client
 load.workload=ycsb-a,ycsb-b leader=1,2 load.preload=off,on load.maintenance=none,compact:1s program=./a,./b`
 
 // This test lists the axes that each kind of scenario accepts, independently of effectRules. A new axis makes the test
@@ -39,7 +39,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		nodeAxes    = timeoutAxes + "durability log machine sync sync_delay tracing message_bytes_max snapshot_log_bytes " +
 			"snapshot_log_entries uncommitted_entries_max "
 		processAxes = "disk_stall_max tick node.reads program "
-		clientAxes  = "key_dist keys max_inflight payload read_share schedule timeout "
+		clientAxes  = "key_dist keys max_inflight payload read_share schedule timeout load.conns "
 		stateAxes   = "load.preload load.maintenance load.workload "
 		steadyAxes  = peerAxes + nodeAxes + processAxes + clientAxes + "rate slow_follower leader " + stateAxes
 		inproc      = "placement: inproc\nclosed: {}\n"

@@ -8,6 +8,7 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -25,6 +26,7 @@ type Load struct {
 	ReadShare    float64  `yaml:"read_share" unit:"share"`
 	MaxInflight  int      `yaml:"max_inflight"`
 	Timeout      Duration `yaml:"timeout"`
+	Conns        string   `yaml:"conns,omitempty"`
 	LagTolerance Duration `yaml:"lag_tolerance,omitempty"`
 	Preload      bool     `yaml:"preload,omitempty"`
 	Maintenance  string   `yaml:"maintenance,omitempty"`
@@ -139,6 +141,8 @@ func (s Scenario) validateLoad(f *fieldErrors) {
 		"1 to %d", inflightMax)
 	f.need(l.Timeout >= Duration(10*time.Millisecond) && l.Timeout <= Duration(10*time.Minute),
 		"load.timeout", l.Timeout, "10ms to 10m")
+	_, connsErr := connpool.Parse(l.Conns)
+	f.need(connsErr == nil, "load.conns", quoted(l.Conns), connpool.Choices)
 	f.need(l.LagTolerance >= 0 && l.LagTolerance <= Duration(time.Second), "load.lag_tolerance", l.LagTolerance,
 		"0 to 1s")
 }

@@ -56,6 +56,7 @@ func PlannedOperations(s Scenario) float64 {
 var loadKeys = [...]string{
 	"rate", "schedule", "timeout", "keys", "key_dist", "read_share", "max_inflight", "load.preload", "load.maintenance",
 	axisWorkload,
+	"load.conns",
 }
 
 // payload returns the payload size of the measured commands, in bytes.

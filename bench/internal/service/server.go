@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -80,8 +81,8 @@ func (s *Servers) afterStart(ctx context.Context, node uint64) error {
 	return nil
 }
 
-func (d *Described) client(clk loadgen.Clock) system.Client {
-	return failover.New(d.Nodes, d.Cluster.Dial, clk)
+func (d *Described) client(clk loadgen.Clock, size connpool.Size) system.Client {
+	return failover.New(d.Nodes, product.Dialer(d.Cluster, size), clk)
 }
 
 // leaderUnknown reports whether the leader cannot be identified. Faults then target the servers round-robin.

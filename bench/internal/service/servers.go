@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/system"
@@ -78,8 +79,13 @@ const suspectAfter = time.Second
 
 // Client implements [system.System].
 func (s *Servers) Client(clk loadgen.Clock) (system.Client, error) {
+	return s.PooledClient(clk, connpool.Size{})
+}
+
+// PooledClient implements [system.Pooler].
+func (s *Servers) PooledClient(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
 	if s.described != nil {
-		return s.described.loaded().client(clk), nil
+		return s.described.loaded().client(clk, size), nil
 	}
 	addrs, ids := s.opts.Targets, map[string]uint64{}
 	for i, addr := range addrs {
@@ -89,8 +95,16 @@ func (s *Servers) Client(clk loadgen.Clock) (system.Client, error) {
 		addrs, ids = []string{s.opts.Endpoint}, nil
 	}
 	return resp.New(resp.Options{
-		Addrs: addrs, User: s.opts.User, Password: s.opts.Password, Writes: true, SuspectAfter: suspectAfter,
-		Clock: clk, Nodes: ids,
+		Addrs:              addrs,
+		User:               s.opts.User,
+		Password:           s.opts.Password,
+		Writes:             true,
+		SuspectAfter:       suspectAfter,
+		Clock:              clk,
+		Nodes:              ids,
+		Conns:              size.Min,
+		ConnsMax:           size.Max,
+		InflightPerConnMax: size.DepthMax,
 	})
 }
 

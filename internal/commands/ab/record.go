@@ -1,5 +1,7 @@
 package ab
 
+import "github.com/raftmark/raftmark/internal/connpool"
+
 // Block holds the measurements from one set of three newly started clusters. It is the unit of statistical analysis.
 type Block struct {
 	// Seconds is the block's duration, including the start of its clusters.
@@ -40,6 +42,8 @@ type Turn struct {
 	Seconds float64 `json:"seconds"`
 	// P50Us is the median latency. The latency of a failed operation is taken to be its timeout.
 	P50Us float64 `json:"p50_us"`
+	// Connections is absent in results of earlier releases.
+	Connections connpool.Usage `json:"connections,omitzero"`
 }
 
 // throughput returns operations per second. It counts at least 0.5 operations, so that the logarithm is finite.

@@ -3,6 +3,7 @@ package ab
 import (
 	"math"
 
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -24,11 +25,18 @@ type Observation struct {
 	PausedSeconds float64 `json:"paused_seconds"`
 	// Stalled is the number of blocks with a stall in each arm.
 	Stalled [arms]int `json:"stalled"`
+	// Connections describes the concurrent phase of all clusters.
+	Connections connpool.Usage `json:"connections,omitzero"`
 }
 
 func observe(blocks []Block) (o Observation) {
 	for i := range blocks {
 		b := &blocks[i]
+		for _, round := range b.Concurrent.Rounds {
+			for _, turn := range round.Turns {
+				o.Connections.Add(turn.Connections)
+			}
+		}
 		if b.Rate == 0 {
 			continue
 		}

@@ -51,6 +51,7 @@ func (t *turnRecorder) Record(op *loadgen.Op) {
 		t.turn.Failed++
 		measured.penalty = max(0, op.Deadline-op.Done)
 	}
+	t.turn.Connections.Record(op.Conns, op.Depth)
 	if len(t.operations) == 0 {
 		t.first = op.Intended
 		t.expire()

@@ -6,15 +6,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
 // Reach holds the connection settings from the flags.
 type Reach struct {
-	Addrs []string    // host:port, as given
-	Conns int         // connections to each server
-	Write bool        // the load includes writes, so a read-only server is not enough
-	Clock clock.Clock // the run's clock, used for latencies
+	Addrs []string      // host:port, as given
+	Conns int           // Pool.Min, for a target without a pool; 0 selects its default
+	Pool  connpool.Size // connections to each server
+	Write bool          // the load includes writes, so a read-only server is not enough
+	Clock clock.Clock   // the run's clock, used for latencies
 }
 
 // Target is the system that receives the load.

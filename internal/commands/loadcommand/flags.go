@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/loadgen"
@@ -16,7 +17,7 @@ import (
 type loadFlags struct {
 	to       Destination
 	addrs    []string
-	conns    int
+	conns    string
 	connect  time.Duration
 	rate     units.Rate
 	load     loadgen.Options
@@ -40,7 +41,7 @@ type loadFlags struct {
 func (f *loadFlags) bind(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringSliceVar(&f.addrs, f.to.AddressFlag, nil, f.to.AddressUsage)
-	flags.IntVar(&f.conns, "conns", 4, "connections per server")
+	flags.StringVar(&f.conns, "conns", connpool.Auto, connpool.Help)
 	flags.DurationVar(&f.connect, "connect-timeout", 5*time.Second, "how long to wait for a leader at the start")
 	flags.VarP(&f.rate, "rate", "r", "offered rate, such as 5000/s; max implies --closed")
 	flags.DurationVarP(&f.load.Duration, "duration", "d", 10*time.Second, "measured time; 0 runs until interrupted")
@@ -91,7 +92,6 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 		"--clients = %d in an open loop: add --closed", load.Clients)
 	for name, zero := range map[string]bool{ // reject 0, which would silently select the default
 		"clients": load.Clients == 0, "max-inflight": load.InflightMax == 0, "timeout": load.Timeout == 0,
-		"conns": f.conns == 0,
 	} {
 		errs.Check(!zero, "--%s = 0: want above 0", name)
 	}
@@ -109,8 +109,10 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 		load.Workload.KeyPrefix = loadgen.FreshKeyPrefix()
 	}
 	load = load.WithDefaults()
+	pool, err := connpool.Parse(f.conns)
+	errs.Check(err == nil, "--conns = %v", err)
 	reach := Reach{
-		Addrs: f.addrs, Conns: f.conns, Clock: load.Clock,
+		Addrs: f.addrs, Conns: pool.Min, Pool: pool, Clock: load.Clock,
 		Write: load.Workload.ReadShare < 1 || load.Workload.Preload,
 	}
 	errs.Check(len(f.addrs) > 0, "--%s: none given, want host:port,...", f.to.AddressFlag)

@@ -175,6 +175,9 @@ func (r Report) head(b *strings.Builder) {
 	}
 	fmt.Fprintf(b, ", %.3g s after %v warm-up, payload %s, %s, %s, seed %d\n",
 		r.Stats.DurationS, o.Warmup, w.PayloadText(), keys, mix, o.Seed)
+	if r.Stats.Connections.N > 0 {
+		fmt.Fprintln(b, r.Stats.Connections)
+	}
 	fmt.Fprintf(b, "leader at the end %s", cmp.Or(r.Leader, "none"))
 	if r.SameHost {
 		b.WriteString("; client and servers share this host")

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 // Command runs each request as a process. It implements [Client].
@@ -23,7 +24,7 @@ type Command struct {
 }
 
 // With implements [Client].
-func (c Command) With(_ context.Context, use func(Sender) error) error { return use(c) }
+func (c Command) With(_ context.Context, _ *loadgen.Op, use func(Sender) error) error { return use(c) }
 
 // Close implements [Client].
 func (Command) Close() error { return nil }

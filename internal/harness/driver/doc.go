@@ -2,7 +2,7 @@
 // Redis protocol), to a client process that speaks JSON lines, or by running a command.
 //
 //	client := driver.NewHTTP(driver.Options{Address: "127.0.0.1:2379", Usage: new(driver.Usage)})
-//	err := client.With(ctx, func(s driver.Sender) error {
+//	err := client.With(ctx, nil, func(s driver.Sender) error {
 //		reply, err := s.Send(ctx, driver.Request{Method: "GET", Path: "/health"})
 //		...
 //	})

@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 var errClosed = errors.New("the client is closed")
@@ -18,7 +20,8 @@ type Options struct {
 	// User and Password are sent with AUTH (RESP) or Basic authentication (HTTP). Without a user, HTTP sends the
 	// password as a Bearer token.
 	User, Password string
-	// Conns is the maximum number of connections. The default is 8,192 for HTTP and 4 for RESP.
+	// Conns is the maximum number of connections. The default is 8,192 for HTTP and a growing pool
+	// for RESP.
 	Conns int
 	// Usage is shared by all clients of a cluster. Required.
 	Usage *Usage
@@ -93,7 +96,8 @@ type Pipeliner interface {
 // Client manages the connections to one port of a node. It is safe for concurrent use.
 type Client interface {
 	// With passes a Sender to the callback use. For RESP, all requests through that Sender share one connection.
-	With(ctx context.Context, use func(Sender) error) error
+	// If they belong to an operation of the load, op is that operation, and With sets its Conns and Depth.
+	With(ctx context.Context, op *loadgen.Op, use func(Sender) error) error
 	// Close closes all connections. Requests in flight fail.
 	Close() error
 }

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 // httpConnsDefault is high because a server may block all writes during an outage, and each write occupies a
@@ -84,7 +85,13 @@ func NewHTTP(o Options) Client {
 	return c
 }
 
-func (c *httpClient) With(_ context.Context, use func(Sender) error) error { return use(c) }
+func (c *httpClient) With(_ context.Context, op *loadgen.Op, use func(Sender) error) error {
+	if op != nil {
+		op.Conns = min(len(c.busy)+1, cap(c.busy))
+		op.Depth = 1
+	}
+	return use(c)
+}
 
 func (c *httpClient) Send(ctx context.Context, r Request) (Reply, error) {
 	ctx, cancel := context.WithCancel(ctx)

@@ -228,7 +228,7 @@ func (p *Process) DoObserved(ctx context.Context, op *loadgen.Op, see func(reque
 }
 
 // With implements [Client].
-func (p *Process) With(ctx context.Context, use func(Sender) error) error {
+func (p *Process) With(ctx context.Context, _ *loadgen.Op, use func(Sender) error) error {
 	if err := p.Ready(ctx); err != nil {
 		return product.Refused(err)
 	}

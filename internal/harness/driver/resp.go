@@ -15,75 +15,10 @@ import (
 )
 
 const (
-	respConnsDefault = 4
 	// Limits on the pipelined requests of one connection.
 	pendingMax      = 1 << 16
 	pendingBytesMax = 64 << 20
 )
-
-// respClient is a pool of pipelined connections. Each request uses the connection with the fewest active callers.
-type respClient struct {
-	options Options
-
-	mu     sync.Mutex
-	conns  []*respConn
-	users  []int
-	closed bool
-}
-
-// NewRESP returns a RESP client that connects on demand.
-func NewRESP(o Options) Client {
-	n := cmp.Or(o.Conns, respConnsDefault)
-	return &respClient{options: o, conns: make([]*respConn, n), users: make([]int, n)}
-}
-
-func (c *respClient) With(ctx context.Context, use func(Sender) error) error {
-	c.mu.Lock()
-	if c.closed {
-		c.mu.Unlock()
-		return product.Refused(errClosed)
-	}
-	at := 0
-	for i := 1; i < len(c.users) && c.users[at] > 0; i++ {
-		if c.users[i] < c.users[at] {
-			at = i
-		}
-	}
-	if old := c.conns[at]; old != nil && c.users[at] == 0 {
-		if sock := old.sock.Load(); sock != nil && !sock.idle() {
-			old.fail(errors.New("the server closed the idle connection"))
-		}
-	}
-	if c.conns[at] == nil || c.conns[at].open.Err() != nil {
-		c.conns[at] = newRESPConn(ctx, c.options, at)
-	}
-	conn := c.conns[at]
-	c.users[at]++
-	c.mu.Unlock()
-	defer func() {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.users[at]--
-	}()
-	select {
-	case <-conn.ready:
-		return use(conn)
-	case <-ctx.Done():
-		return product.Refused(fmt.Errorf("connect to %s: %w", c.options.Address, context.Cause(ctx)))
-	}
-}
-
-func (c *respClient) Close() error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.closed = true
-	for _, conn := range c.conns {
-		if conn != nil {
-			conn.fail(errClosed)
-		}
-	}
-	return nil
-}
 
 // respConn is one pipelined connection.
 type respConn struct {
@@ -105,9 +40,9 @@ type respResult struct {
 	err   error
 }
 
-func newRESPConn(request context.Context, o Options, rank int) *respConn {
+func newRESPConn(client, request context.Context, o Options, rank int) *respConn {
 	c := &respConn{address: o.Address, ready: make(chan struct{}), wake: make(chan struct{}, 1)}
-	c.open, c.fail = context.WithCancelCause(context.Background())
+	c.open, c.fail = context.WithCancelCause(client)
 	go func() {
 		ctx, cancel := handshakeContext(c.open, request)
 		conn, in, err := c.connect(ctx, o, rank)

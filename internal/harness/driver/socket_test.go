@@ -20,7 +20,7 @@ import (
 
 // send sends one request. An error is marked as refused (product.IsRefused) if the request certainly had no effect.
 func send(ctx context.Context, c Client, r Request) (reply Reply, err error) {
-	err = c.With(ctx, func(sender Sender) (err error) {
+	err = c.With(ctx, nil, func(sender Sender) (err error) {
 		reply, err = sender.Send(ctx, r)
 		return err
 	})

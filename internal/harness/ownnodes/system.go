@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/partition"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/loadgen"
@@ -32,6 +33,7 @@ type System struct {
 // Check the optional interfaces at compile time, so that a changed method signature cannot silently disable a fault.
 var _ interface {
 	system.System
+	system.Pooler
 	system.Killer
 	system.Stopper
 	system.Restarter
@@ -70,11 +72,24 @@ func (s *System) ClientAddrs() (addrs []string) {
 
 // Client implements [system.System].
 func (s *System) Client(clk loadgen.Clock) (system.Client, error) {
+	return s.PooledClient(clk, connpool.Size{})
+}
+
+// PooledClient implements [system.Pooler].
+func (s *System) PooledClient(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
 	ids := map[string]uint64{}
 	for _, n := range s.Cluster.Nodes() {
 		ids[n.ClientAddr()] = uint64(n.ID())
 	}
-	return resp.New(resp.Options{Addrs: s.ClientAddrs(), Nodes: ids, Clock: clk, Writes: s.Writes})
+	return resp.New(resp.Options{
+		Addrs:              s.ClientAddrs(),
+		Nodes:              ids,
+		Clock:              clk,
+		Writes:             s.Writes,
+		Conns:              size.Min,
+		ConnsMax:           size.Max,
+		InflightPerConnMax: size.DepthMax,
+	})
 }
 
 // Release stops all nodes and waits for them.

@@ -75,7 +75,7 @@ func (f *File) emptyCall(
 		}, func() { _ = c.Close() }, nil
 	}
 	result.Covers = "templates, the protocol and loopback TCP for a 128 B write, but not TLS or conditions on replies"
-	conn, err := c.dial(n)
+	conn, err := c.dial(n, 0)
 	if err != nil {
 		return nil, nil, err
 	}

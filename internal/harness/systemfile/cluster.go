@@ -1,6 +1,7 @@
 package systemfile
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/driver"
 	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -60,7 +62,7 @@ func (c *cluster) askOnce(ctx context.Context, r *request, s scope, to product.N
 	}
 	client, err := c.shared(r.kind, to, r.port)
 	if err == nil {
-		err = client.With(ctx, func(s driver.Sender) error { return x.send(ctx, s) })
+		err = client.With(ctx, nil, func(s driver.Sender) error { return x.send(ctx, s) })
 	}
 	return x, x.failure(err)
 }
@@ -99,7 +101,7 @@ func (c *cluster) InfoServers() (servers []eviction.Server) {
 			}
 
 			var reply driver.Reply
-			err = client.With(ctx, func(s driver.Sender) (err error) {
+			err = client.With(ctx, nil, func(s driver.Sender) (err error) {
 				reply, err = s.Send(ctx, driver.Request{Args: []string{"INFO", section}})
 				return err
 			})
@@ -163,26 +165,45 @@ func (c *cluster) newClient(kind string, n product.Node, port, conns int) (drive
 
 // Dial implements [product.Cluster]. HTTP and RESP connections are opened lazily.
 func (c *cluster) Dial(ctx context.Context, n product.Node) (product.Conn, error) {
+	return c.DialPool(ctx, n, connpool.Size{})
+}
+
+// DialPool implements [product.Pooled].
+func (c *cluster) DialPool(ctx context.Context, n product.Node, size connpool.Size) (product.Conn, error) {
+	if c.client != nil && size.Max > 0 {
+		return nil, product.Fatal(errors.New("--conns: the system's client process manages its own connections"))
+	}
 	if c.client != nil {
 		return c.dialProcess(ctx, n)
 	}
-	conn, err := c.dial(n)
+	conn, err := c.dial(n, size.Max)
 	if err != nil {
 		return nil, err
 	}
 	return conn, nil
 }
 
-func (c *cluster) dial(n product.Node) (*conn, error) {
-	write, conns := c.operations[loadgen.Set], 0
+// connections returns the number of connections that the file asks for, or 0 for the driver's default.
+func (c *cluster) connections(n product.Node) int {
 	if c.spec.Connections != nil {
-		conns = *c.spec.Connections
-	} else if write.request.kind == kindRESP && slices.ContainsFunc(write.then, func(r *request) bool {
+		return *c.spec.Connections
+	}
+
+	write := c.operations[loadgen.Set]
+	blocks := slices.ContainsFunc(write.then, func(r *request) bool {
 		applies, _ := r.applies(c.scope(n)) // an error is reported later, when the operation runs
 		return applies
-	}) {
-		conns = blockingConns
+	})
+	if blocks && write.request.kind == kindRESP {
+		return blockingConns
 	}
+	return 0
+}
+
+// dial returns a client with at most conns connections. If conns is 0, the file decides.
+func (c *cluster) dial(n product.Node, conns int) (*conn, error) {
+	write := c.operations[loadgen.Set]
+	conns = cmp.Or(conns, c.connections(n))
 	client, err := c.newClient(write.request.kind, n, write.request.port, conns)
 	if err != nil {
 		return nil, product.Fatal(err)

@@ -75,7 +75,7 @@ func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
 		return err
 	}
 	o := c.scope.operations[op.Kind]
-	err = c.With(ctx, func(to driver.Sender) error {
+	err = c.With(ctx, op, func(to driver.Sender) error {
 		err := x.send(ctx, to)
 		if err == nil && !c.unchecked {
 			err = o.apply(&x, op)
@@ -105,8 +105,11 @@ func (c *conn) Pipelines(ctx context.Context, a, b []*loadgen.Op) {
 	for _, op := range slices.Concat(a, b) {
 		op.Outcome = loadgen.Failed // unless it is sent
 	}
-	_ = c.With(ctx, func(first driver.Sender) error { // an error means that nothing was sent
-		return cmp.Or(c.spare, c.Client).With(ctx, func(second driver.Sender) error {
+
+	// A pool gives a write and another request different connections.
+	write := &loadgen.Op{Kind: loadgen.Set, Closed: true}
+	_ = c.With(ctx, write, func(first driver.Sender) error { // an error means that nothing was sent
+		return cmp.Or(c.spare, c.Client).With(ctx, nil, func(second driver.Sender) error {
 			var both sync.WaitGroup
 			both.Go(func() { c.pipeline(ctx, first.(driver.Pipeliner), a) })
 			both.Go(func() { c.pipeline(ctx, second.(driver.Pipeliner), b) })

@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
@@ -87,7 +88,12 @@ func (c *Cluster) Renewal() time.Duration {
 
 // Client returns a client that finds the serving node automatically.
 func (c *Cluster) Client(clk loadgen.Clock) (system.Client, error) {
-	return failover.New(c.places(), c.servers.Dial, clk), nil
+	return c.PooledClient(clk, connpool.Size{})
+}
+
+// PooledClient implements [system.Pooler].
+func (c *Cluster) PooledClient(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
+	return failover.New(c.places(), product.Dialer(c.servers, size), clk), nil
 }
 
 // Dial connects to one node.

@@ -23,6 +23,8 @@ func DefaultOf(key string) string {
 	switch key {
 	case "node.reads":
 		return "index"
+	case "load.conns":
+		return "auto"
 	case "load.spacing":
 		return "poisson"
 	case "system":

@@ -61,7 +61,7 @@ func Raftmark(s bench.Scenario, executable string) ab.Starter {
 			Cluster: nodes, system: &ownnodes.System{Cluster: nodes, Rules: "ab", AllFiles: true, Writes: true},
 			http: &http.Client{Transport: &http.Transport{DisableCompression: true}},
 		}
-		if err := c.connect(ctx, c.system); err != nil {
+		if err := c.connect(ctx, c.system, s.Load.Conns); err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
 		return c, nil

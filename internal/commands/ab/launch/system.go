@@ -48,7 +48,7 @@ func System(s bench.Scenario, file *systemfile.File, executable string) ab.Start
 		}
 		c := &described{servers: servers}
 		if c.pids, err = servers.PIDs(); err == nil {
-			err = c.connect(ctx, servers)
+			err = c.connect(ctx, servers, s.Load.Conns)
 		}
 		if err == nil {
 			limited, cancel := context.WithTimeout(ctx, readyTimeout)
@@ -105,8 +105,8 @@ func (c *described) Close() error { return errors.Join(c.disconnect(), c.servers
 type session struct{ client system.Client }
 
 // connect creates the client, and waits until the system is ready to serve requests.
-func (c *session) connect(ctx context.Context, s system.System) error {
-	client, err := s.Client(loadgen.NewClock())
+func (c *session) connect(ctx context.Context, s system.System, conns string) error {
+	client, err := system.NewClient(s, loadgen.NewClock(), conns)
 	if err != nil {
 		return err
 	}

@@ -182,6 +182,9 @@ func (r *Report) conditions() []string {
 	if r.Observed.Rate > 0 {
 		lines[2] += fmt.Sprintf(", open loop %.0f/s", r.Observed.Rate)
 	}
+	if c := r.Observed.Connections; c.N > 0 {
+		lines = append(lines, "concurrent clients: "+c.String())
+	}
 	if r.Base.SHA256 == r.New.SHA256 && r.Blocks > 0 {
 		lines = append(lines, "Both builds are the same executable.")
 	}

@@ -3,12 +3,14 @@ package closedloop
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -125,8 +127,15 @@ func (l *loops) driverCaution() []string {
 		". A system's native client may be faster."}
 }
 
+func (l *loops) knowsConnections() bool {
+	return slices.ContainsFunc(l.Arms, func(a *model.Arm) bool { return a.Connections.N > 0 })
+}
+
 // costColumns names the columns that costCells fills.
 func (l *loops) costColumns() []string {
+	if l.knowsConnections() {
+		return []string{"connections", "pipeline depth", "nodes' CPU per op", "generator's CPU per op"}
+	}
 	if l.clientPort() {
 		return []string{"nodes' CPU per op", "generator's CPU per op"}
 	}
@@ -140,6 +149,13 @@ func (l *loops) costCells(p result.ClosedPoint) []table.Cell {
 	}
 	if p.CPUUsPerOp == 0 {
 		cells[0] = format.Missing()
+	}
+
+	if c := p.Connections; c.N > 0 {
+		return slices.Insert(cells, 0, table.Of(strconv.Itoa(c.Max)), table.Of(fmt.Sprintf("%.1f", c.DepthMean)))
+	}
+	if l.knowsConnections() {
+		return slices.Insert(cells, 0, format.Missing(), format.Missing())
 	}
 	return cells
 }

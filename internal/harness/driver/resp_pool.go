@@ -1,0 +1,119 @@
+package driver
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"sync"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// respClient is a pool of pipelined connections.
+type respClient struct {
+	options Options
+	started time.Time
+	open    context.Context // canceled by Close
+	close   context.CancelCauseFunc
+
+	mu   sync.Mutex
+	pool *connpool.Pool[*respConn] // a slot connects when it is first used
+}
+
+// NewRESP returns a RESP client that connects on demand.
+func NewRESP(o Options) Client {
+	size := connpool.Size{
+		Min:      cmp.Or(o.Conns, connpool.DefaultMin),
+		Max:      cmp.Or(o.Conns, connpool.DefaultMax),
+		DepthMax: math.MaxInt32, // a respConn has its own limits
+	}
+	c := &respClient{options: o, started: time.Now(), pool: connpool.New[*respConn](size)}
+	c.open, c.close = context.WithCancelCause(context.Background())
+
+	for range size.Min {
+		c.pool.Add(nil)
+	}
+	return c
+}
+
+func (c *respClient) With(ctx context.Context, op *loadgen.Op, use func(Sender) error) error {
+	if c.open.Err() != nil {
+		return product.Refused(errClosed)
+	}
+
+	slot, conn := c.acquire(ctx, op)
+	defer c.release(slot)
+
+	select {
+	case <-conn.ready:
+		return use(conn)
+	case <-ctx.Done():
+		return product.Refused(fmt.Errorf("connect to %s: %w", c.options.Address, context.Cause(ctx)))
+	}
+}
+
+// acquire chooses a connection, and replaces it if it has been closed.
+func (c *respClient) acquire(ctx context.Context, op *loadgen.Op) (*connpool.Slot[*respConn], *respConn) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	var request connpool.Request
+	if op != nil {
+		request = connpool.Request{Writes: op.Kind.Writes(), Scheduled: !op.Closed, Due: op.Intended}
+	}
+	slot := c.pool.Acquire(request)
+	if op != nil {
+		op.Conns = c.pool.Busy()
+		op.Depth = slot.Depth()
+		for c.pool.Grow(time.Since(c.started)) {
+			go c.grow()
+		}
+	}
+
+	if old := slot.Conn; old != nil && slot.Depth() == 1 {
+		if sock := old.sock.Load(); sock != nil && !sock.idle() {
+			old.fail(errors.New("the server closed the idle connection"))
+		}
+	}
+	if slot.Conn == nil || slot.Conn.open.Err() != nil {
+		slot.Conn = newRESPConn(c.open, ctx, c.options, c.pool.Busy()-1)
+	}
+	return slot, slot.Conn
+}
+
+func (c *respClient) release(slot *connpool.Slot[*respConn]) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.pool.Release(slot)
+}
+
+// grow adds a connection to the pool, if the server keeps it. At its connection limit, a server sends one error and
+// closes the connection, so two replies of any kind are proof.
+func (c *respClient) grow() {
+	ctx, cancel := context.WithTimeout(c.open, handshakeMin)
+	defer cancel()
+
+	conn := newRESPConn(c.open, ctx, c.options, essentialConns)
+	<-conn.ready
+	ping := Request{Args: []string{"PING"}}
+	_, err := conn.Pipeline(ctx, []Request{ping, ping})
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err != nil {
+		conn.fail(err)
+		c.pool.Shrink(time.Since(c.started), false)
+		return
+	}
+	c.pool.Add(conn)
+}
+
+func (c *respClient) Close() error {
+	c.close(errClosed)
+	return nil
+}

@@ -1,0 +1,186 @@
+package resp
+
+import (
+	"math"
+	"net"
+	"slices"
+	"sync"
+	"syscall"
+
+	"github.com/raftmark/raftmark/internal/invariant"
+)
+
+// Size limits of one batch of requests. A batch is encoded under conn.mu, which blocks Submit, and is written after the
+// lock is released.
+const (
+	batchCallsMax  = 128
+	batchBytesFull = 32 << 10
+)
+
+// heldWrites lists the connections whose queued calls wait for [Target.Flush].
+type heldWrites struct {
+	mu      sync.Mutex // acquired after conn.mu
+	holders int
+	conns   []*conn
+	flushed int // conns[:flushed] are no longer waiting
+}
+
+// add reports false if there is no Flush to wait for.
+func (h *heldWrites) add(c *conn) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.holders > 0 {
+		h.conns = append(h.conns, c)
+	}
+	return h.holders > 0
+}
+
+// next removes the connection that has waited longest. If there is none, it ends one hold and returns nil.
+func (h *heldWrites) next() *conn {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.flushed == len(h.conns) {
+		h.conns = h.conns[:0]
+		h.flushed = 0
+		h.holders--
+		return nil
+	}
+	h.flushed++
+	return h.conns[h.flushed-1]
+}
+
+// Hold implements loadgen.Batcher.
+func (t *Target) Hold() {
+	t.held.mu.Lock()
+	defer t.held.mu.Unlock()
+	t.held.holders++
+}
+
+// Flush implements loadgen.Batcher.
+func (t *Target) Flush() {
+	for c := t.held.next(); c != nil; c = t.held.next() {
+		c.flush()
+	}
+}
+
+// output is the sending side of one socket.
+type output struct {
+	raw     syscall.RawConn
+	tryOnce func(fd uintptr) bool // stored to avoid an allocation per write
+
+	mu      sync.Mutex // held during a write, and acquired before conn.mu
+	batch   []byte
+	written int // the socket has accepted batch[:written]
+}
+
+func newOutput(sock *net.TCPConn) *output {
+	o := new(output)
+	o.raw, _ = sock.SyscallConn() // fails only for a nil connection
+	o.tryOnce = func(fd uintptr) bool {
+		n, _ := syscall.Write(int(fd), o.batch) // the writer goroutine meets any error again
+		o.written = max(0, n)
+		return true
+	}
+	return o
+}
+
+func (c *conn) wakeWriter() {
+	select {
+	case c.wake <- struct{}{}:
+	default:
+	}
+}
+
+// flush writes one batch on the caller's thread, which saves waking another thread. It never waits for the socket: the
+// writer goroutine sends whatever remains.
+func (c *conn) flush() {
+	o := c.output.Load()
+	if !o.mu.TryLock() {
+		c.wakeWriter()
+		return
+	}
+
+	more := true
+	if o.written == len(o.batch) {
+		more = c.encode(o, batchBytesFull) // copying a larger value would delay the caller's schedule
+		if len(o.batch) > 0 {
+			_ = o.raw.Write(o.tryOnce)
+		}
+		more = more || o.written < len(o.batch)
+	}
+	o.mu.Unlock()
+
+	if more {
+		c.wakeWriter()
+	}
+}
+
+// write is the writer goroutine. It returns when a write fails, or dead is closed.
+func (c *conn) write(sock net.Conn, o *output, dead <-chan struct{}) {
+	for c.writeAll(sock, o) == nil {
+		select {
+		case <-c.wake:
+		case <-dead:
+			return
+		}
+	}
+}
+
+// writeAll sends the rest of the current batch, and all queued calls.
+func (c *conn) writeAll(sock net.Conn, o *output) error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for {
+		if o.written < len(o.batch) {
+			if _, err := sock.Write(o.batch[o.written:]); err != nil {
+				return err
+			}
+		}
+		if cap(o.batch) > 2*batchBytesFull {
+			o.batch = nil // do not retain the buffer of a large value
+		}
+
+		c.encode(o, math.MaxInt64)
+		if len(o.batch) == 0 {
+			return nil
+		}
+	}
+}
+
+// encode replaces o.batch with the next queued calls of at most callBytesMax each, and moves them to c.await. It sets
+// Op.Sent on a call's first attempt, and reports whether calls remain in the queue.
+func (c *conn) encode(o *output, callBytesMax int64) (more bool) {
+	o.batch = o.batch[:0]
+	o.written = 0
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.slot == nil || c.output.Load() != o { // the socket has broken since the caller chose it
+		return true
+	}
+
+	now := c.t.clock.Now()
+	taken := 0
+	for _, call := range c.queue {
+		if taken == batchCallsMax || len(o.batch) >= batchBytesFull || (call.isWrite() && call.bytes() > callBytesMax) {
+			break
+		}
+		o.batch = call.appendRequest(o.batch, c.t.opts.ProbeKey)
+		if call.op != nil {
+			if call.op.Attempts == 0 {
+				call.op.Sent = now
+			}
+			call.op.Attempts++
+			call.op.Node = c.node.id
+		}
+		c.await[(c.head+c.n)%len(c.await)] = call
+		c.n++
+		c.live++
+		taken++
+	}
+	invariant.Check(c.n <= len(c.await), "more calls await a reply than the connection holds")
+
+	c.queue = slices.Delete(c.queue, 0, taken)
+	c.slot.Unwritten = len(c.queue) > 0
+	return c.slot.Unwritten
+}
