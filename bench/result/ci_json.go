@@ -78,6 +78,7 @@ func (w *Writer) ciEntriesOf(s Summary) ciEntries {
 	var whole, quiet []Arm
 	for i := range s.Arms {
 		arm := s.Arms[i].Whole()
+		arm.Steady = arm.Steady.boundedBy(arm.SteadyRuns)
 		arm.Exchange = arm.Exchange.whole(arm.Name, w.exchange)
 		whole = append(whole, arm)
 		quiet = append(quiet, s.Arms[i].Undisturbed())

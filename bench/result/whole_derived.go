@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -19,6 +20,9 @@ func (r *Result) deriveWhole() {
 		r.deriveWholeKnees(arm)
 		if s := arm.Steady; s != nil && s.DisturbedS > 0 && !s.Disturbed && s.Whole == nil {
 			s.Whole = &RunLatencies{CommitUs: r.wholeCommits(arm.Name)}
+			runs := arm.Whole().SteadyRuns
+			s.Whole.TailMeanUs = meanOfRuns(runs, func(run SteadyRun) float64 { return run.TailMeanUs })
+			s.Whole.SlowestOf100Us = meanOfRuns(runs, func(run SteadyRun) float64 { return run.SlowestOf100Us })
 			partial[arm.Name] = s.Whole
 		}
 	}
@@ -35,6 +39,45 @@ func (r *Result) deriveWhole() {
 		whole.ResponseUs = Quantiles(stats.OrderOfHistogram(both))
 		whole.ReadResponseUs, whole.WriteResponseUs = h.quantiles()
 	}
+}
+
+// meanOfRuns returns the mean of a value over the runs, or 0 if a run lacks it.
+func meanOfRuns(runs []SteadyRun, of func(SteadyRun) float64) (mean float64) {
+	for _, run := range runs {
+		if of(run) == 0 {
+			return 0
+		}
+		mean += of(run) / float64(len(runs))
+	}
+	return mean
+}
+
+// boundedBy replaces pooled latencies that could not be derived with upper bounds: those of the worst run.
+func (s *Steady) boundedBy(runs []SteadyRun) *Steady {
+	if s == nil || s.DisturbedS == 0 {
+		return s
+	}
+
+	bounded := *s
+	for pooled, of := range map[*Quantiles]func(SteadyRun) Quantiles{
+		&bounded.ResponseUs:      func(run SteadyRun) Quantiles { return run.ResponseUs },
+		&bounded.ReadResponseUs:  func(run SteadyRun) Quantiles { return run.ReadResponseUs },
+		&bounded.WriteResponseUs: func(run SteadyRun) Quantiles { return run.WriteResponseUs },
+		&bounded.CommitUs:        func(run SteadyRun) Quantiles { return run.CommitUs },
+	} {
+		if pooled.N > 0 {
+			continue
+		}
+		for _, run := range runs {
+			if q := of(run); q.Max != nil {
+				pooled.N += q.N
+				pooled.P50 = new(max(*cmp.Or(pooled.P50, new(0.0)), *cmp.Or(q.P50, q.Max)))
+				pooled.P99 = new(max(*cmp.Or(pooled.P99, new(0.0)), *cmp.Or(q.P99, q.Max)))
+				bounded.Disturbed = true
+			}
+		}
+	}
+	return &bounded
 }
 
 // wholeCommits returns the commit latency of all traced writes of an arm's steady phases.
