@@ -27,6 +27,10 @@ repeat: ## find flaky tests: run PKG=./... TIMES=20 times under CPU load (hours)
 test-pairs: ## run a pairwise covering set of benchmark features, each through report, compare and publish (over half an hour)
 	$(GOTEST) -vet=off -count=1 -timeout 1h -run '^TestFeaturesCombine$$' ./cmd/raftmark -all-pairs
 
+.PHONY: accuracy
+accuracy: build ## compare raftmark's numbers with a reference server's record (6 minutes, on an idle Linux host); select with ARGS='-cases outage'
+	$(GO) run $(TRIMPATH) ./internal/testkit/accuracy -program $(BIN) $(ARGS)
+
 test-storage: ## run the full crash, fault and corruption sweeps of storage (10 to 20 minutes on 2 cores; stops after 30)
 	@rm -rf results/storage && mkdir -p results/storage
 	@status=0; \

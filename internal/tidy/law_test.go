@@ -116,6 +116,11 @@ var importRules = []importRule{
 		Why: "the system under test must not depend on the code that measures it",
 	},
 	{
+		Name: "truth", In: []string{"internal/testkit/accuracy"},
+		Deny: []string{"./...", "github.com/...", "golang.org/x/perf/...", "gonum.org/..."},
+		Why:  "the known answers must share no timing or statistics code with the program that they check",
+	},
+	{
 		Name: "kinds", In: []string{"bench/internal/..."}, Deny: experiments,
 		Why: "only package bench may import an experiment package; other experiments and shared packages must not",
 	},
@@ -226,8 +231,9 @@ var importRules = []importRule{
 		Why:  "only bench/check and the simulator check linearizability, and internal/view/witness draws the result",
 	},
 	{
-		Name: "globals", In: []string{"..."}, NotIn: []string{"cmd/raftmark"}, Deny: []string{"log", "flag", "expvar"},
-		Why: "the standard logger, flag set and expvar registry are global state; take a *slog.Logger in Options",
+		Name: "globals", In: []string{"..."}, NotIn: []string{"cmd/raftmark", "internal/testkit/accuracy"},
+		Deny: []string{"log", "flag", "expvar"},
+		Why:  "the standard logger, flag set and expvar registry are global state; take a *slog.Logger in Options",
 	},
 	{
 		Name: "globals", In: []string{"..."}, Deny: []string{"math/rand", "unsafe", "C"}, Tests: true,

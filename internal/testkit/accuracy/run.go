@@ -1,0 +1,251 @@
+//go:build linux
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+)
+
+const (
+	caseTimeMax = 5 * time.Minute
+	rowFormat   = "%-34s %-28s %9s %12s %8s %8s  %s\n"
+)
+
+// Exit codes of raftmark.
+const (
+	exitPass         = 0
+	exitFail         = 3
+	exitInconclusive = 4
+	exitInvalid      = 5
+	exitUnsafe       = 6
+)
+
+var verdicts = map[int]string{
+	exitPass:         "pass",
+	exitFail:         "fail",
+	exitInconclusive: "inconclusive",
+	exitInvalid:      "invalid",
+	exitUnsafe:       "unsafe",
+}
+
+// requests has the part of a system file that selects each generic driver.
+var requests = map[string]string{
+	"resp": `
+write: {resp: "SET {{key}} {{value}}"}
+read: {resp: "GET {{key}}"}
+definite: error contains "CLUSTERDOWN"
+leader: {resp: ROLE, leads: json.0 == "master", follows: json.0 == "slave"}`,
+	"http": `
+write: {http: "POST /SET/{{key}}", body: "{{value}}"}
+read: {http: "GET /GET/{{key}}"}
+definite: status == 503
+leader: {http: GET /ROLE, leads: body contains "master", follows: body contains "slave"}`,
+}
+
+// run is one execution of a case. It keeps its first error, which fails the case and prevents further processes.
+type run struct {
+	testCase
+	program, dir string
+	busy         bool
+
+	ctx      context.Context
+	self     string
+	children sync.WaitGroup
+	err      error
+
+	// These describe the latest measurement.
+	truth    record
+	summary  any
+	exitCode int
+
+	table  string
+	failed bool
+}
+
+func (r *run) execute(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, caseTimeMax)
+	defer r.children.Wait()
+	defer cancel()
+
+	r.ctx = ctx
+	r.self = fmt.Sprintf("/proc/%d/exe", os.Getpid()) // the running build, even if its file is replaced
+	r.keepError(os.MkdirAll(r.dir, 0o750))
+	if r.neighbor {
+		r.busy = true
+		r.start(r.process(r.self, "neighbor", "bursty"))
+	}
+
+	r.check(r)
+	if r.err != nil {
+		r.failed = true
+		r.table += fmt.Sprintf("%-34s ERROR: %v\n", r.name(), r.err)
+	}
+}
+
+func (r *run) keepError(err error) { r.err = cmp.Or(r.err, err) }
+
+func (r *run) path(name string) string { return filepath.Join(r.dir, name) }
+
+func (r *run) writeFile(name, text string) {
+	r.keepError(os.WriteFile(r.path(name), []byte(text), 0o600))
+}
+
+// process prepares a process that exits with the case, even if this program is killed.
+func (r *run) process(program string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(r.ctx, program, args...)
+	cmd.Dir = r.dir
+	cmd.Stderr = os.Stderr
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	cmd.Err = cmp.Or(r.err, cmd.Err)
+	return cmd
+}
+
+func (r *run) start(cmd *exec.Cmd) {
+	r.keepError(cmd.Start())
+	r.children.Go(func() { _ = cmd.Wait() }) // it is always killed
+}
+
+// provideServer starts the reference server or prepares its start. It returns the flags that point raftmark at it.
+func (r *run) provideServer(flags string) []string {
+	var args []string
+	start := fmt.Sprintf("%q serve -listen {{client}} -record {{here}}/record %s", r.self, flags)
+	switch r.starter {
+	case byRaftmark:
+	case byDaemon:
+		start = `sh -c 'echo "$1" >"$2"; exec sleep 3600' sh {{client}} {{here}}/daemon`
+		r.keepError(syscall.Mkfifo(r.path("daemon"), 0o600))
+		r.start(r.process("sh", "-c", `read address <daemon; exec "$0" serve -listen "$address" `+flags, r.self))
+	case byUser:
+		cmd := r.process(r.self, strings.Fields("serve "+flags)...)
+		stdout, err := cmd.StdoutPipe()
+		r.keepError(err)
+		r.start(cmd)
+		if r.err != nil {
+			return nil
+		}
+
+		var addresses string
+		_, err = fmt.Fscanln(stdout, &addresses)
+		r.keepError(err)
+		args = []string{"--targets", addresses}
+		if strings.Contains(addresses, ",") {
+			toggle := fmt.Sprint("kill -USR1 ", cmd.Process.Pid)
+			args = append(args, "--kill", toggle, "--start", toggle)
+		}
+	}
+
+	if r.driver == builtin {
+		return args
+	}
+	r.writeFile("system.yaml", "version: 1\nname: reference\nnodes: 1\nstart: "+strconv.Quote(start)+requests[r.driver])
+	return append(args, "--system", "system.yaml")
+}
+
+// raftmark runs the program, and returns its standard output. An exit code that is not a verdict is an error.
+func (r *run) raftmark(args ...string) []byte {
+	var stderr strings.Builder
+	cmd := r.process(r.program, args...)
+	cmd.Stderr = &stderr
+	stdout, err := cmd.Output()
+
+	r.exitCode = cmd.ProcessState.ExitCode()
+	if verdicts[r.exitCode] == "" {
+		r.keepError(fmt.Errorf("run raftmark %s: %w: %s", args[0], err, strings.TrimSpace(stderr.String())))
+	}
+	r.writeFile(args[0]+".log", fmt.Sprintf("%s\n%s%s", cmd, &stderr, stdout))
+	return stdout
+}
+
+// measure runs raftmark load or bench against a new server, and reads the summary and the truth.
+func (r *run) measure(serverFlags, commandLine string) {
+	args := append(strings.Fields(commandLine+" --quiet --seed 1"), r.provideServer(serverFlags)...)
+
+	var summary []byte
+	var summaryErr, recordErr error
+	if args[0] == "load" {
+		summary = r.raftmark(append(args, "--json")...)
+	} else {
+		r.raftmark(append(args, "-o", "result")...)
+		summary, summaryErr = os.ReadFile(r.path("result/summary.json"))
+	}
+
+	r.truth, recordErr = readRecord(r.path("record"))
+	r.keepError(errors.Join(summaryErr, recordErr, json.Unmarshal(summary, &r.summary)))
+}
+
+// reported returns the summary's number at a path such as arms.steady.ok, or NaN. A list stands for its first element.
+func (r *run) reported(path string) float64 {
+	value := r.summary
+	for key := range strings.SplitSeq(path, ".") {
+		if list, ok := value.([]any); ok && len(list) > 0 {
+			value = list[0]
+		}
+		object, _ := value.(map[string]any)
+		value = object[key]
+	}
+	if number, ok := value.(float64); ok {
+		return number
+	}
+	return math.NaN()
+}
+
+// checkNumber adds a row for a number. On a busy host, only a count has a tolerance, and any other must merely exist.
+func (r *run) checkNumber(name string, t tolerance, truth, reported float64) {
+	format := func(v float64) string { return strconv.FormatFloat(math.Round(v*10)/10, 'f', -1, 64) }
+	allowed := format(t.errorMax(truth))
+	ok := t.accepts(truth, reported)
+	if t != exact {
+		name += ", " + t.unit
+		if r.busy {
+			allowed = "any"
+			ok = !math.IsNaN(reported - truth)
+		}
+	}
+	r.addRow(ok, name, format(truth), format(reported), format(reported-truth), allowed)
+}
+
+func (r *run) checkCount(name string, truth int, path string) {
+	r.checkNumber(name, exact, float64(truth), r.reported(path))
+}
+
+// checkVerdict adds a row for the exit code. On a busy host, raftmark may withhold a pass or a fail.
+func (r *run) checkVerdict(name string, truth int) {
+	withheld := slices.Contains([]int{exitInconclusive, exitInvalid}, r.exitCode)
+	ok := r.exitCode == truth || (r.busy && withheld && truth != exitUnsafe)
+	r.addRow(ok, name, verdicts[truth], verdicts[r.exitCode], "", "")
+}
+
+// checkGate checks the verdict of a gate, given whether the truth meets its limit.
+func (r *run) checkGate(limit string, met bool) {
+	if met {
+		r.checkVerdict(limit, exitPass)
+	} else {
+		r.checkVerdict(limit, exitFail)
+	}
+}
+
+func (r *run) addRow(ok bool, name, truth, reported, difference, allowed string) {
+	if r.err != nil {
+		return
+	}
+	outcome := "ok"
+	if !ok {
+		outcome = "MISS"
+		r.failed = true
+	}
+	r.table += fmt.Sprintf(rowFormat, r.name(), name, truth, reported, difference, allowed, outcome)
+}
