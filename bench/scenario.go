@@ -151,6 +151,8 @@ import (
 //   - Load.MaxInflight int (load.max_inflight): Maximum operations in flight. Operations beyond it are shed and
 //     counted. Default: 8192.
 //   - Load.Timeout Duration (load.timeout): Client timeout per operation, 10ms to 10m. Default: 10s.
+//   - Load.Conns string (load.conns): Client connections per node: a number up to 16384, per-client for one per
+//     operation in flight, or auto, which pipelines on four in a closed loop and above 4500/s. Default: auto.
 //   - Load.LagTolerance Duration (load.lag_tolerance): Send lag (p99) up to which a late load generator is only a
 //     warning even if it changes the median, at most 1s. Latencies include the lag. Default: 0s.
 //   - Load.Preload bool (load.preload): Write each of the load.keys keys (at most 1048576) once before the warm-up.
