@@ -146,7 +146,7 @@ func TestRatioCoversDisturbedTimeAndAbsoluteNumberDoesNot(t *testing.T) {
 				a.SteadyRuns[i].Whole = &result.RunLatencies{ResponseUs: run.ResponseUs, SlowestOf100Us: run.SlowestOf100Us}
 			}
 		}
-		a.Steady.ResponseUs = a.SteadyRuns[1].ResponseUs
+		a.Steady.ResponseUs = result.Quantiles{N: 7000, P50: a.SteadyRuns[1].ResponseUs.P50, P99: new(26_000.0)}
 		a.SteadyRuns[0].Disturbed, a.SteadyRuns[0].ResponseUs.P99 = true, new(9e6)
 	})
 	reporttest.Contains(t, r.Headline, "TLS is 2.60 times as fast as QUIC", "1.3 ms QUIC", "!9 s", "!9.0 s")
