@@ -6,14 +6,16 @@ import (
 	"time"
 )
 
-// Batcher is a [Target] that can send several operations with one system call, on the generator's own thread. It must
-// also accept a Submit from within a done callback.
+// Batcher is a [Target] that can send several operations with one system call, on the generator's own thread.
 type Batcher interface {
 	Target
 	// Hold lets the target keep submitted operations until the matching Flush. Holds may overlap.
 	Hold()
 	// Flush sends the operations that were kept. It must not wait for the network.
 	Flush()
+	// Reentrant reports whether a done callback may call outer.Submit. The generator passes its own target, which
+	// differs from the receiver if a wrapper embeds it. Such a wrapper may hold a lock during the callback.
+	Reentrant(outer Target) bool
 }
 
 // A batch is sent at either limit, so that a generator that is behind its schedule still sends continuously.

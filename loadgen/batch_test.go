@@ -12,6 +12,7 @@ type batchingTarget struct {
 }
 
 func (h *batchingTarget) Hold()                         {}
+func (h *batchingTarget) Reentrant(Target) bool         { return false }
 func (h *batchingTarget) Close() error                  { return nil }
 func (h *batchingTarget) Submit(op *Op, done func(*Op)) { h.held = append(h.held, func() { done(op) }) }
 

@@ -7,7 +7,7 @@ import (
 
 // closedLoop keeps a number of operations in flight. One goroutine starts them for all clients, so a batch of replies
 // becomes a batch of requests. A goroutine per client would cost a context switch, and often a socket write, for each.
-// With a [Batcher], the goroutine that completes an operation usually starts the next one itself.
+// With a reentrant [Batcher], the goroutine that completes an operation usually starts the next one itself.
 type closedLoop struct {
 	wake chan struct{} // capacity 1: an operation has completed, or clients has changed
 
@@ -56,10 +56,11 @@ func (g *Generator) runClosed(from time.Duration) {
 		ended = time.After(to - g.clock.Now())
 	}
 
+	reentrant := g.batcher != nil && g.batcher.Reentrant(g.target)
 	var done func(*Op)
 	done = func(op *Op) {
 		g.finish(op)
-		if !g.replace(to, done) {
+		if !reentrant || !g.replace(to, done) {
 			l.signal()
 		}
 	}
@@ -101,7 +102,7 @@ func (g *Generator) refill(to time.Duration, done func(*Op)) {
 // replace starts the successor of a completed operation without waking the loop. It reports whether it did.
 func (g *Generator) replace(to time.Duration, done func(*Op)) bool {
 	l := g.closed
-	if g.batcher == nil || !l.mu.TryLock() { // Submit may complete an operation while its caller holds the lock
+	if !l.mu.TryLock() { // Submit may complete an operation while its caller holds the lock
 		return false
 	}
 	defer l.mu.Unlock()

@@ -20,23 +20,24 @@ const interruptedDrain = time.Second
 
 // Generator sends the load described by its Options to a Target. Create it with [New].
 type Generator struct {
-	opts     Options
-	clock    clock.Clock
-	target   Target
-	batcher  Batcher // target, or nil if it is not a Batcher
-	recorder Recorder
-	service  serviceMedians
-	live     *live
-	source   *source   // generates the operations
-	ops      sync.Pool // pool of *Op
-	done     func(*Op) // g.finish, stored to avoid an allocation per operation
-	sleeper  func(clock.Clock) (sleepUntil func(time.Duration), release func())
-	watch    *selfWatch
-	pause    *pause
-	closed   *closedLoop
-	self     atomic.Pointer[Self]
-	seq      atomic.Uint64
-	ran      atomic.Bool
+	opts      Options
+	clock     clock.Clock
+	target    Target
+	batcher   Batcher // target, or nil if it is not a Batcher
+	recorder  Recorder
+	service   serviceMedians
+	live      *live
+	source    *source   // generates the operations
+	ops       sync.Pool // pool of *Op
+	done      func(*Op) // g.finish, stored to avoid an allocation per operation
+	sleeper   func(clock.Clock) (sleepUntil func(time.Duration), release func())
+	watch     *selfWatch
+	pause     *pause
+	closed    *closedLoop
+	self      atomic.Pointer[Self]
+	seq       atomic.Uint64
+	continues bool // see Continue
+	ran       atomic.Bool
 
 	start   atomic.Int64  // start time of the run; 0 before Run
 	stopped atomic.Bool   // if set, no more operations are started
@@ -74,6 +75,14 @@ func New(opts Options, target Target, recorder Recorder) (*Generator, error) {
 	return g, nil
 }
 
+// Continue makes g resume the operations of a finished generator with the same Seed and Workload, so that both form
+// one history. It skips the preload, and a CAS expects the value that the earlier generator saw. Call it before Run.
+func (g *Generator) Continue(earlier *Generator) {
+	g.continues = true
+	g.seq.Store(earlier.seq.Load())
+	g.source.seen = earlier.source.seen
+}
+
 // Options returns the effective options.
 func (g *Generator) Options() Options { return g.opts }
 
@@ -101,7 +110,7 @@ func (g *Generator) Counters() Counters {
 func (g *Generator) Run(ctx context.Context) error {
 	invariant.Check(!g.ran.Swap(true), "a Generator runs once")
 	defer g.pause.end()
-	if g.opts.Workload.Preload && g.opts.FirstSeq == 0 {
+	if g.opts.Workload.Preload && !g.continues {
 		if err := g.preload(ctx); err != nil {
 			return fmt.Errorf("preload: %w", err)
 		}
@@ -184,7 +193,7 @@ func (g *Generator) newOp(source *source, seq uint64, intended time.Duration) *O
 	op, ok := g.ops.Get().(*Op)
 	invariant.Check(ok, "the pool holds operations")
 	*op = Op{
-		Seq: g.opts.FirstSeq + seq, Key: op.Key, Value: op.Value, Old: op.Old,
+		Seq: seq, Key: op.Key, Value: op.Value, Old: op.Old,
 		Intended: intended, Dispatched: -1, Sent: -1, Done: -1, Deadline: intended + g.opts.Timeout,
 		Closed: g.opts.Closed,
 	}

@@ -104,22 +104,39 @@ func TestHitsAndMissesAreCountedLiveAndFromATrace(t *testing.T) {
 	}
 }
 
-func TestLoadStartsAfterAFailedOptionalPreloadAndAtFirstSeq(t *testing.T) {
-	for _, o := range []Options{{PreloadWithin: time.Minute}, {FirstSeq: 7}} {
-		o.Duration = 10 * time.Millisecond
-		o.Workload.Preload = true
-		trace := NewTrace(1, 0)
-		g, err := New(o, TargetFunc(func(context.Context, *Op) error { return errors.New("full") }), trace)
-		if err == nil {
-			err = g.Run(t.Context())
-		}
+func TestLoadStartsAfterAFailedOptionalPreload(t *testing.T) {
+	o := Options{PreloadWithin: time.Minute, Duration: 10 * time.Millisecond, Workload: Workload{Preload: true}}
+	g, err := New(o, TargetFunc(func(context.Context, *Op) error { return errors.New("full") }), Tee())
+	if err != nil {
+		t.Fatal(err)
+	}
 
-		first := uint64(PreloadSeq)
-		for _, e := range trace.Entries() {
-			first = min(first, e.Seq)
-		}
-		if err != nil || first != o.FirstSeq {
-			t.Errorf("got first operation %d and error %v, want %d", first, err, o.FirstSeq)
+	if err := g.Run(t.Context()); err != nil || g.Counters().Offered != 10 {
+		t.Errorf("got %d operations and error %v, want 10", g.Counters().Offered, err)
+	}
+}
+
+func TestContinuedLoadKnowsThePreloadedValues(t *testing.T) {
+	o := Options{Duration: 10 * time.Millisecond, Workload: Workload{Keys: 1000, CASShare: 1, Preload: true}}
+	target := TargetFunc(func(_ context.Context, op *Op) error {
+		op.Swapped = true
+		return nil
+	})
+	trace := NewTrace(1, 0)
+	first, firstErr := New(o, target, Tee())
+	second, secondErr := New(o, target, trace)
+	if err := errors.Join(firstErr, secondErr); err != nil {
+		t.Fatal(err)
+	}
+
+	firstErr = first.Run(t.Context())
+	second.Continue(first)
+	if err := errors.Join(firstErr, second.Run(t.Context())); err != nil || trace.Len() != 10 {
+		t.Fatalf("got %d operations and error %v, want 10", trace.Len(), err)
+	}
+	for i, e := range trace.Entries() {
+		if e.Kind != CAS || e.Seq != uint64(10+i) {
+			t.Errorf("got %v as operation %d, want a CAS as operation %d", e.Kind, e.Seq, 10+i)
 		}
 	}
 }

@@ -22,7 +22,9 @@ func (g *Generator) runOpen(start time.Duration) {
 		sleepUntil, release := g.sleeper(g.clock)
 		defer release()
 		p := pacer{g: g, sleepUntil: sleepUntil, batch: batch{g: g}, gap: time.Millisecond}
-		p.schedule = NewSchedule(g.opts, start)
+		arrivals := g.opts
+		arrivals.Seed += g.seq.Load() // a continued load does not repeat its arrivals
+		p.schedule = NewSchedule(arrivals, start)
 		p.schedule.Warm(start)
 
 		from := start + g.opts.Warmup

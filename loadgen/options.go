@@ -66,9 +66,6 @@ type Options struct {
 	// PreloadWithin makes the preload optional. The preload then stops after this time, or after a failed write, and the
 	// load starts with the keys written so far. Default 0: the run fails unless every key is written.
 	PreloadWithin time.Duration `json:",omitempty"`
-	// FirstSeq is the sequence number of the first operation. If it is above 0, the run continues an earlier one with
-	// the same Seed and Workload, and does not repeat its preload. Default 0.
-	FirstSeq uint64 `json:",omitempty"`
 	// Clock is the run's clock. Default: a new clock.
 	Clock Clock `json:"-"`
 }
@@ -115,7 +112,6 @@ func (o Options) Validate() error {
 		"Timeout = %v: want above 0 and at most %v", o.Timeout, TimeoutMax)
 	errs.Check(o.Drain > 0, "Drain = %v: want above 0", o.Drain)
 	errs.Check(o.PreloadWithin >= 0, "PreloadWithin = %v: want 0 or more", o.PreloadWithin)
-	errs.Check(o.FirstSeq < PreloadSeq/2, "FirstSeq = %d: want below %d", o.FirstSeq, uint64(PreloadSeq/2))
 	errs.Check(o.BatchInterval >= 0 && o.BatchInterval <= sleepMax,
 		"BatchInterval = %v: want 0 to %v", o.BatchInterval, sleepMax)
 	under := o.InflightMax

@@ -33,7 +33,8 @@ type Arm struct {
 	Coverage []FaultCoverage `json:"coverage,omitempty"`
 	// SteadyRuns summarizes the steady phase of each run, if there are several runs.
 	SteadyRuns []SteadyRun `json:"steady_runs,omitempty"`
-	// Connections describes the steady phases, all closed loops, or the attempts that sustained the knee. It is absent
+	// Connections has the connections in use at once (max), pipeline_depth_mean and pipeline_depth_max, over the n
+	// operations of the steady phases, of all closed loops, or of the attempts that sustained the knee. It is absent
 	// without a client port, for a client process, and in results of earlier releases.
 	Connections Connections `json:"connections,omitzero"`
 	// SteadySteps has each step of each run, if the load schedule has steps.

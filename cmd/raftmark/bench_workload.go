@@ -35,8 +35,15 @@ func (f *benchFlags) overrideWorkload(s *bench.Scenario, given func(string) bool
 	oneSize := given("payload") && sizes.Dist == ""
 
 	flags := slices.DeleteFunc(slices.Sorted(maps.Keys(axesOfWorkloadFlags())), func(flag string) bool {
-		return !given(flag) || (flag == "payload" && oneSize)
+		return !given(flag)
 	})
+	hasAxis := (s.Axes[workloadAxis] != nil && !given("workload")) ||
+		slices.ContainsFunc(f.axes, func(axis string) bool { return strings.HasPrefix(axis, workloadAxis+"=") })
+	if hasAxis && len(flags) > 0 {
+		return fmt.Errorf("--%s: %w: the axis %s overwrites it", flags[0], errNoEffect, workloadAxis)
+	}
+
+	flags = slices.DeleteFunc(flags, func(flag string) bool { return flag == "payload" && oneSize })
 	if err := f.applyWorkloadFlags(s, flags); err != nil || !oneSize {
 		return err
 	}
@@ -53,11 +60,6 @@ func (f *benchFlags) applyWorkloadFlags(s *bench.Scenario, flags []string) error
 		return nil
 	}
 	given := func(flag string) bool { return slices.Contains(flags, flag) }
-	hasAxis := (s.Axes[workloadAxis] != nil && !given("workload")) ||
-		slices.ContainsFunc(f.axes, func(axis string) bool { return strings.HasPrefix(axis, workloadAxis+"=") })
-	if hasAxis {
-		return fmt.Errorf("--%s: %w: the axis %s overwrites it", flags[0], errNoEffect, workloadAxis)
-	}
 	if s.Closed != nil || s.Exchange != nil {
 		return fmt.Errorf("--%s: %w: scenario %s has no key-value operations", flags[0], errNoEffect, s.Name)
 	}

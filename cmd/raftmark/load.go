@@ -142,6 +142,9 @@ func (t respTarget) InfoServers() []eviction.Server {
 	return eviction.At(slices.Compact(addrs), o.User, o.Password)
 }
 
+// Reentrant implements loadgen.Batcher.
+func (t respTarget) Reentrant(outer loadgen.Target) bool { return outer == t }
+
 // Settings implements loadcommand.Target.
 func (t respTarget) Settings() any { return respSettings{t.Options(), t.Masters()} }
 

@@ -6,7 +6,7 @@
 //
 //  1. Reads and writes use different connections, because a write usually waits for a disk and a read does not.
 //  2. A request takes an idle connection. A pool that may grow asks for new connections before it needs them, so that
-//     no request waits for a handshake.
+//     requests rarely wait for a handshake.
 //  3. Closed loops, and open loops above [SpreadRateMax], use only the pool's first connections, unless pipelining is
 //     off. With a system call per request and reply, they would mostly measure the kernel's network stack.
 //  4. Without an idle connection, a request joins a short pipeline.

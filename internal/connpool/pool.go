@@ -65,8 +65,8 @@ type Slot[C any] struct {
 // Depth returns the number of requests in flight on the connection.
 func (s *Slot[C]) Depth() int { return s.depth }
 
-// lane holds the connections that have requests of one class in flight.
-type lane[C any] struct {
+// group holds the connections that have requests of one class in flight.
+type group[C any] struct {
 	busy        []*Slot[C]
 	latest      *Slot[C] // took the latest request; nil unless it is in busy
 	run         int      // consecutive requests that latest has taken
@@ -85,9 +85,9 @@ const (
 
 // Pool assigns requests to connections.
 type Pool[C any] struct {
-	size  Size
-	idle  []*Slot[C] // the most recently used is last
-	lanes [2]lane[C]
+	size   Size
+	idle   []*Slot[C] // the most recently used is last
+	groups [2]group[C]
 
 	conns    int // usable, opening or reconnecting
 	inflight int
@@ -115,11 +115,11 @@ func (p *Pool[C]) Remove(s *Slot[C]) {
 		return
 	}
 	p.inflight -= s.depth
-	p.leaveLane(s)
+	p.leaveGroup(s)
 }
 
 // Busy returns the number of connections with requests in flight.
-func (p *Pool[C]) Busy() int { return len(p.lanes[reads].busy) + len(p.lanes[writes].busy) }
+func (p *Pool[C]) Busy() int { return len(p.groups[reads].busy) + len(p.groups[writes].busy) }
 
 // Usable returns the number of connections that were added and not removed.
 func (p *Pool[C]) Usable() int { return p.Busy() + len(p.idle) }
@@ -159,23 +159,23 @@ func (p *Pool[C]) Acquire(r Request) *Slot[C] {
 
 	if s.depth == 0 {
 		p.idle = p.idle[:len(p.idle)-1]
-		p.joinLane(s, class)
+		p.joinGroup(s, class)
 	} else if s.class != class {
-		p.leaveLane(s)
-		p.joinLane(s, class)
+		p.leaveGroup(s)
+		p.joinGroup(s, class)
 	}
 
 	s.depth++
 	p.inflight++
 	p.requests++
 
-	l := &p.lanes[class]
-	if l.latest != s {
-		l.latest = s
-		l.run = 0
+	g := &p.groups[class]
+	if g.latest != s {
+		g.latest = s
+		g.run = 0
 	}
-	l.run++
-	l.activeUntil = p.requests + activeRequests
+	g.run++
+	g.activeUntil = p.requests + activeRequests
 	return s
 }
 
@@ -184,7 +184,7 @@ func (p *Pool[C]) Release(s *Slot[C]) {
 	s.depth--
 	p.inflight--
 	if s.depth == 0 {
-		p.leaveLane(s)
+		p.leaveGroup(s)
 		p.idle = append(p.idle, s)
 	}
 }
@@ -199,7 +199,7 @@ func (p *Pool[C]) choose(class class) *Slot[C] {
 		return idle
 	}
 
-	own := &p.lanes[class]
+	own := &p.groups[class]
 	latestFits := own.latest != nil && own.latest.depth < p.size.DepthMax
 	if latestFits && p.mode == batched && own.run < batchRequests {
 		return own.latest
@@ -222,13 +222,13 @@ func (p *Pool[C]) choose(class class) *Slot[C] {
 	if idle != nil {
 		return idle
 	}
-	return p.lanes[class.other()].shortest(p.conns, p.size.DepthMax)
+	return p.groups[class.other()].shortest(p.conns, p.size.DepthMax)
 }
 
 // reservedFor reports whether the class needs the only idle connection for its next request.
 func (p *Pool[C]) reservedFor(class class) bool {
-	l := &p.lanes[class]
-	return len(p.idle) == 1 && len(l.busy) == 0 && p.requests < l.activeUntil
+	g := &p.groups[class]
+	return len(p.idle) == 1 && len(g.busy) == 0 && p.requests < g.activeUntil
 }
 
 // modeOf adds a request to the estimate of the rate, and returns its mode. The mode depends only on the schedule, and
@@ -255,17 +255,17 @@ func (p *Pool[C]) modeOf(r Request) mode {
 }
 
 // shortest returns the shortest of the next few pipelines among the first connsMax, or nil if all of those are full.
-func (l *lane[C]) shortest(connsMax, depthMax int) (best *Slot[C]) {
-	conns := min(len(l.busy), connsMax)
+func (g *group[C]) shortest(connsMax, depthMax int) (best *Slot[C]) {
+	conns := min(len(g.busy), connsMax)
 	for i := range conns {
 		if i >= candidatesMax && best != nil {
 			break
 		}
-		l.next++
-		if l.next >= conns {
-			l.next = 0
+		g.next++
+		if g.next >= conns {
+			g.next = 0
 		}
-		if s := l.busy[l.next]; s.depth < depthMax {
+		if s := g.busy[g.next]; s.depth < depthMax {
 			best = s
 			depthMax = s.depth
 		}
@@ -273,21 +273,21 @@ func (l *lane[C]) shortest(connsMax, depthMax int) (best *Slot[C]) {
 	return best
 }
 
-func (p *Pool[C]) joinLane(s *Slot[C], class class) {
-	l := &p.lanes[class]
+func (p *Pool[C]) joinGroup(s *Slot[C], class class) {
+	g := &p.groups[class]
 	s.class = class
-	s.index = len(l.busy)
-	l.busy = append(l.busy, s)
+	s.index = len(g.busy)
+	g.busy = append(g.busy, s)
 }
 
-func (p *Pool[C]) leaveLane(s *Slot[C]) {
-	l := &p.lanes[s.class]
-	last := l.busy[len(l.busy)-1]
+func (p *Pool[C]) leaveGroup(s *Slot[C]) {
+	g := &p.groups[s.class]
+	last := g.busy[len(g.busy)-1]
 	last.index = s.index
-	l.busy[s.index] = last
-	l.busy = l.busy[:len(l.busy)-1]
+	g.busy[s.index] = last
+	g.busy = g.busy[:len(g.busy)-1]
 
-	if l.latest == s {
-		l.latest = nil
+	if g.latest == s {
+		g.latest = nil
 	}
 }

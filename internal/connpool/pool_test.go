@@ -143,7 +143,7 @@ func TestUsageWeighsOperations(t *testing.T) {
 	u.Record(2, 1)
 	u.Add(Usage{Max: 4, DepthMean: 5, DepthMax: 9, N: 3})
 
-	if got, want := u.String(), "up to 4 connections, pipelined 4.0 deep on average and 9 at most"; got != want {
+	if got, want := u.String(), "up to 4 connections, mean pipeline depth 4.0 (maximum 9)"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

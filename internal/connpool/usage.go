@@ -30,7 +30,7 @@ func (u *Usage) Add(other Usage) {
 	u.DepthMean += (other.DepthMean - u.DepthMean) * float64(other.N) / float64(u.N)
 }
 
-// String returns a text such as "up to 4 connections, pipelined 15.8 deep on average and 16 at most".
+// String returns a text such as "up to 4 connections, mean pipeline depth 15.8 (maximum 16)".
 func (u Usage) String() string {
 	conns := fmt.Sprintf("up to %d connections", u.Max)
 	if u.Max == 1 {
@@ -39,5 +39,5 @@ func (u Usage) String() string {
 	if u.DepthMax <= 1 {
 		return conns + ", not pipelined"
 	}
-	return fmt.Sprintf("%s, pipelined %.1f deep on average and %d at most", conns, u.DepthMean, u.DepthMax)
+	return fmt.Sprintf("%s, mean pipeline depth %.1f (maximum %d)", conns, u.DepthMean, u.DepthMax)
 }

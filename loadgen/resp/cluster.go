@@ -130,6 +130,9 @@ func (c *Cluster) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 // Hold implements loadgen.Batcher.
 func (c *Cluster) Hold() { c.seed.Hold() }
 
+// Reentrant implements loadgen.Batcher.
+func (c *Cluster) Reentrant(outer loadgen.Target) bool { return outer == c }
+
 // Flush implements loadgen.Batcher.
 func (c *Cluster) Flush() { c.seed.Flush() }
 

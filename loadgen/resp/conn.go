@@ -27,10 +27,11 @@ const (
 //
 // Invariant: len(queue) + n == slot.Depth() <= len(await).
 type conn struct {
-	t      *Target
-	node   *node
-	wake   chan struct{}          // capacity 1: the writer goroutine has work
-	output atomic.Pointer[output] // belongs to the latest socket
+	t          *Target
+	node       *node
+	additional bool                   // the pool grew by this connection
+	wake       chan struct{}          // capacity 1: the writer goroutine has work
+	output     atomic.Pointer[output] // belongs to the latest socket
 
 	mu       *sync.Mutex // the node's
 	sock     net.Conn
@@ -40,6 +41,7 @@ type conn struct {
 	head, n  int
 	live     int           // number of calls in await that are not abandoned
 	earliest time.Duration // lower bound on the deadlines of all calls in queue and await
+	openedAt time.Duration
 	usedAt   time.Duration // when the latest call was queued
 }
 
@@ -66,7 +68,7 @@ func (c *conn) keepOpen(rank int) {
 	backoff := c.t.opts.BackoffMin
 	for first := true; c.t.ctx.Err() == nil; first = false {
 		if first || rank < connpool.DefaultMin || c.node.connected() {
-			answered, err := c.connect(false)
+			answered, err := c.connect()
 			if answered {
 				backoff = c.t.opts.BackoffMin
 			}
@@ -82,13 +84,13 @@ func (c *conn) keepOpen(rank int) {
 
 // openOnce serves an additional connection until it breaks. The load does not depend on it, so errors are ignored.
 func (c *conn) openOnce() {
-	answered, _ := c.connect(true)
-	c.node.removeConn(c, answered)
+	_, _ = c.connect()
+	c.node.removeConn(c, c.output.Load() != nil)
 }
 
 // connect opens a socket, and sends calls over it until it breaks. It reports whether any call was answered, and
 // returns the dial, login or protocol error, if there was one.
-func (c *conn) connect(ping bool) (answered bool, err error) {
+func (c *conn) connect() (answered bool, err error) {
 	dialer := net.Dialer{Timeout: c.t.opts.DialTimeout}
 	sock, err := dialer.DialContext(c.t.ctx, "tcp", c.node.addr)
 	if err != nil {
@@ -99,7 +101,7 @@ func (c *conn) connect(ping bool) (answered bool, err error) {
 
 	timeout := c.t.loginTimeout()
 	err = c.t.opts.login(sock, timeout)
-	if err == nil && ping {
+	if err == nil && c.additional {
 		err = c.t.opts.confirmAccepted(sock, timeout)
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
@@ -129,6 +131,7 @@ func (c *conn) serve(sock *net.TCPConn) (answered bool, fault error) {
 	c.mu.Lock()
 	c.sock = sock
 	c.await = await
+	c.openedAt = c.t.clock.Now()
 	c.output.Store(out)
 	c.slot = c.node.pool.Add(c)
 	c.mu.Unlock()

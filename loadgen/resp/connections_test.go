@@ -136,3 +136,29 @@ func TestConnectionBeyondTheServersLimitIsNotUsed(t *testing.T) {
 		}
 	}
 }
+
+// The writes time out long before SuspectAfter, and the reads in between succeed.
+func TestLeaderThatServesOnlyReadsIsLeft(t *testing.T) {
+	old, successor := startBlockingServer(t), startServer(t)
+	target := startTarget(t, Options{Addrs: []string{old.Addr()}, SuspectAfter: time.Hour})
+	awaitIdleConns(t, target, 4)
+	target.Know(successor.Addr())
+
+	poll.Until(t, "the change of the leader", func() bool {
+		write := newWrite(target, "slow", nil)
+		write.Deadline = write.Intended + 100*time.Millisecond
+		done := make(chan struct{})
+		target.Submit(write, func(*loadgen.Op) { close(done) })
+		submitAndWait(target, loadgen.Get, "k", "", time.Minute)
+		<-done
+		return target.Leader() == successor.Addr()
+	})
+}
+
+func TestWrapperIsNotReentrant(t *testing.T) {
+	target := startTarget(t, Options{Addrs: []string{startServer(t).Addr()}})
+	wrapper := struct{ *Target }{target}
+	if !target.Reentrant(target) || wrapper.Reentrant(wrapper) {
+		t.Error("want only the target itself to be reentrant")
+	}
+}

@@ -10,6 +10,9 @@ import (
 // probed concurrently.
 const probeTimeout = time.Second
 
+// idleMax is how long an unused additional connection counts against the server's connection limit.
+const idleMax = 30 * time.Second
+
 // timedOut doubles the timeout of probes and logins after one has expired, until the first leader is found. Only the
 // context of WaitReady thus limits how slow a healthy server may be.
 func (t *Target) timedOut(after time.Duration) {
@@ -36,6 +39,9 @@ func (c *call) expires() time.Duration {
 // the connection is closed.
 func (c *conn) expire(now time.Duration) {
 	c.mu.Lock()
+	if c.additional && c.n+len(c.queue) == 0 && now > max(c.usedAt, c.openedAt)+idleMax {
+		c.retire()
+	}
 	if c.live == 0 && len(c.queue) == 0 || now < c.earliest {
 		c.mu.Unlock()
 		return
@@ -72,6 +78,9 @@ func (c *conn) expire(now time.Duration) {
 	c.mu.Unlock()
 
 	for _, call := range written {
+		if call.op != nil {
+			c.node.suspectUntil.Store(int64(now + c.t.opts.SuspectAfter))
+		}
 		c.t.unanswered(c.node, call, ErrDeadline, now)
 	}
 	for _, call := range queued {

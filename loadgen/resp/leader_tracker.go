@@ -110,8 +110,9 @@ func (t *Target) search(nodes []*node, now time.Duration) bool {
 		for _, c := range leader.allConns() {
 			silent = max(silent, c.silentFor(now))
 		}
-		t.suspect.Store(silent > t.opts.SuspectAfter)
-		if silent <= t.opts.SuspectAfter {
+		suspect := silent > t.opts.SuspectAfter || now < time.Duration(leader.suspectUntil.Load())
+		t.suspect.Store(suspect)
+		if !suspect {
 			return false
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/internal/descriptors"
 )
 
 // node holds the connections and probe state for one server.
@@ -20,9 +21,10 @@ type node struct {
 	pool       *connpool.Pool[*conn]
 	answeredAt time.Duration // time of the latest reply
 
-	probing  atomic.Bool
-	probedAt atomic.Int64
-	lastErr  atomic.Pointer[error] // error of the last failed connection attempt or probe
+	suspectUntil atomic.Int64 // set when a call times out
+	probing      atomic.Bool
+	probedAt     atomic.Int64
+	lastErr      atomic.Pointer[error] // error of the last failed connection attempt or probe
 
 	// mustWrite is set once the node has been a replica or a primary. From then on, only a write probe can make it the
 	// leader. It is never cleared, because the reply to a probe can be processed after the node's role has changed.
@@ -34,6 +36,9 @@ type node struct {
 // newNode starts connecting to addr.
 func newNode(t *Target, addr string) *node {
 	size := connpool.Size{Min: t.opts.Conns, Max: t.opts.ConnsMax, DepthMax: t.opts.InflightPerConnMax}
+	if limit, err := descriptors.Limit(); err == nil {
+		size.Max = min(size.Max, limit/2) // the rest is for other nodes and for files
+	}
 	n := &node{t: t, addr: addr, id: t.opts.Nodes[addr], pool: connpool.New[*conn](size)}
 	n.probedAt.Store(int64(-t.opts.ProbeInterval))
 
@@ -86,7 +91,9 @@ func (n *node) push(call *call, now time.Duration) bool {
 	slot := n.pool.Acquire(request)
 	// The goroutine of a usable connection is still running, so Close cannot have finished waiting for t.work.
 	for n.pool.Usable() > 0 && n.pool.Grow(now) {
-		n.t.work.Go(n.addConn().openOnce)
+		c := n.addConn()
+		c.additional = true
+		n.t.work.Go(c.openOnce)
 	}
 	if slot == nil {
 		return false

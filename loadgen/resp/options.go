@@ -34,7 +34,7 @@ type Options struct {
 	// one. Default 4.
 	Conns int
 	// ConnsMax lets the target open further connections to a node, so that operations need not wait behind each other in
-	// a pipeline. Default 256, or Conns if that is set.
+	// a pipeline. It has no effect unless it is above Conns. Default 256, or Conns if that is set.
 	ConnsMax int
 	// InflightPerConnMax limits the queued and unanswered requests per connection; 1 disables pipelining. A node has at
 	// most Conns times as many, or ConnsMax if that is more. Further operations wait in the target. Default 1024.

@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"github.com/raftmark/raftmark/internal/invariant"
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 // Size limits of one batch of requests. A batch is encoded under conn.mu, which blocks Submit, and is written after the
@@ -55,6 +56,9 @@ func (t *Target) Hold() {
 	defer t.held.mu.Unlock()
 	t.held.holders++
 }
+
+// Reentrant implements loadgen.Batcher.
+func (t *Target) Reentrant(outer loadgen.Target) bool { return outer == t }
 
 // Flush implements loadgen.Batcher.
 func (t *Target) Flush() {

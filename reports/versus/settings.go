@@ -85,9 +85,9 @@ func (all *changes) compareClients(p pair) {
 		if a.Connections.N == 0 {
 			return "of an earlier release, whose RESP reads and writes shared four pipelined connections by default"
 		}
-		return "that keeps reads and writes on separate connections"
+		return "that used " + a.Connections.String()
 	}
-	if measuredLoad(p.base) && measuredLoad(p.fresh) {
+	if (p.base.Connections.N == 0) != (p.fresh.Connections.N == 0) && measuredLoad(p.base) && measuredLoad(p.fresh) {
 		all.compare("a load generator", client(p.base), client(p.fresh))
 	}
 }

@@ -31,7 +31,7 @@ func (r *search) preload(ctx context.Context) error {
 	if err := generator.Run(ctx); err != nil {
 		return err
 	}
-	r.nextSeq = max(1, uint64(generator.Counters().Offered))
+	r.previous = generator
 	r.noteUnsampled(&heldPoint{workload: o.Workload, ops: trace.Between})
 	return r.rest(ctx)
 }
@@ -40,7 +40,6 @@ func (r *search) preload(ctx context.Context) error {
 func (r *search) nextLoad(p *heldPoint) (o loadgen.Options, checked *loadgen.Trace) {
 	o = r.LoadOptions()
 	if r.preloaded != nil {
-		o.FirstSeq = r.nextSeq
 		return o, r.preloaded
 	}
 

@@ -268,6 +268,10 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	if err != nil {
 		return err
 	}
+	if r.previous != nil {
+		generator.Continue(r.previous)
+		r.previous = generator
+	}
 	r.points = append(r.points, p)
 	r.Begin(p.phase)
 	r.RecordAction(result.EventOffer, 0, fmt.Sprintf("%s, attempt %d", scenario.Rate(p.rate), p.attempt))
@@ -289,7 +293,6 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	p.ops, r.Errors = trace.Between, append(r.Errors, trace.Reasons(0, loadgen.Forever))
 	r.measured(p, w, replace)
 	r.CountReads(p.stats)
-	r.nextSeq += uint64(generator.Counters().Offered)
 	p.stats.Self = generator.Self()
 	r.To = r.Clock.Now()
 	r.Phases.End(r.To)
@@ -440,8 +443,8 @@ type search struct {
 	// knee is the highest sustained rate, and limit and above are the two lowest missed rates; see keepTelemetry.
 	knee, limit, above *heldPoint
 
-	preloaded *loadgen.Trace // the history that all attempts share after a preload, or nil
-	nextSeq   uint64         // the number of operations so far
+	preloaded *loadgen.Trace     // the history that all attempts share after a preload, or nil
+	previous  *loadgen.Generator // of the preload or the latest attempt; nil without a preload
 }
 
 // Do runs the search, and then collects the operations of all attempts.

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
@@ -69,11 +70,37 @@ func (r *search) Record(a *experiment.Arm) {
 		r.Findings = append(r.Findings, noKnee(run, why))
 	}
 	sums.runs = append(sums.runs, run)
+	r.Findings = append(r.Findings, pipeliningLimit(r.Number, r.points)...)
 	r.Findings = append(r.Findings, shareFaults(r.Number, r.points)...)
 	r.Findings = append(r.Findings, inflation(r.Number, r.points)...)
 	if run.KneePerS != nil && o.Confirm == 0 {
 		r.Progress.Note("%s was held for %s", scenario.Rate(*run.KneePerS), o.Hold)
 	}
+}
+
+// pipeliningLimit warns if the search ended where the client begins to pipeline on fewer connections. A server that
+// executes a connection's requests one at a time becomes slower there.
+func pipeliningLimit(run int, points []*heldPoint) []result.Finding {
+	var held, missed *heldPoint
+	for _, p := range points {
+		if p.outcome == result.OutcomeHeld && (held == nil || p.rate > held.rate) {
+			held = p
+		}
+	}
+	for _, p := range points {
+		if held != nil && p.rate > held.rate && (missed == nil || p.rate < missed.rate) {
+			missed = p
+		}
+	}
+
+	if missed == nil || held.rate > connpool.SpreadRateMax || missed.rate <= connpool.SpreadRateMax ||
+		missed.stats.Connections.Max >= held.stats.Connections.Max {
+		return nil
+	}
+	return []result.Finding{result.NewFinding(finding.GeneratorLimit, run, finding.Values{
+		finding.At:     "at " + scenario.Rate(missed.rate).String(),
+		finding.Detail: "it pipelines from that rate on; try --conns per-client",
+	})}
 }
 
 // inflation returns the send lag warnings for the attempts whose latency is reported.

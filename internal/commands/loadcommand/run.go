@@ -64,6 +64,10 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 		return exit.Usage(exit.OneLine(err))
 	}
 	r.announce(ctx, stderr)
+	if ctx.Err() != nil {
+		r.evictions.Stop(ctx, 0)
+		return interruptedEarly()
+	}
 	if sameHost(f.addrs) {
 		r.host = hostwatch.StartOwn()
 		defer r.host.Stop()
@@ -117,7 +121,7 @@ func (r *loadRun) announce(ctx context.Context, stderr io.Writer) {
 		return
 	}
 	fmt.Fprintf(stderr, "warning: %s; the load starts in %v\n", strings.Join(warnings, "\nwarning: "), evictionGrace)
-	_ = await.Pause(ctx, evictionGrace) // the generator reports an interruption
+	_ = await.Pause(ctx, evictionGrace) // the caller reports an interruption
 	r.evictions = eviction.Start(ctx, servers)
 }
 
@@ -168,12 +172,16 @@ func (f *fastest) Record(op *loadgen.Op) {
 	}
 }
 
+func interruptedEarly() error {
+	return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted before the load began")}
+}
+
 func (r *loadRun) connect(ctx context.Context) error {
 	wait, cancel := context.WithTimeout(ctx, r.flags.connect)
 	defer cancel()
 	err := r.target.WaitReady(wait)
 	if ctx.Err() != nil {
-		return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted before the load began")}
+		return interruptedEarly()
 	}
 	if err == nil {
 		return nil

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// pollEvery is the interval between readings. A killed server takes its counter with it.
+// pollEvery is the interval between readings. A restart resets evicted_keys.
 const pollEvery = time.Second
 
 // Watch counts the evictions during one run. A nil Watch has seen none.
@@ -28,6 +28,7 @@ type Watch struct {
 	evicted    int64
 	eligible   int64 // the evictions that can have hit the load's keys
 	incomplete bool  // a server restarted, reset its counter or did not answer
+	absent     int64 // the excused keys that were certainly absent
 	excused    int64
 }
 
@@ -87,11 +88,13 @@ func (w *Watch) Excuse(ctx context.Context, part *check.History) {
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	limit := w.eligible - w.excused
+	limit := w.eligible - w.absent
 	if w.incomplete && w.eligible > 0 {
 		limit = math.MaxInt64
 	}
-	w.excused += RemoveEvicted(part, limit)
+	absent, unverified := removeEvicted(part, limit)
+	w.absent += absent
+	w.excused += unverified
 }
 
 // ExcuseKeys reports whether keys whose history is too large for Excuse may have been evicted, and counts them if so.

@@ -65,3 +65,18 @@ func TestOnlyCountedEvictionsExcuseALoss(t *testing.T) {
 		}
 	}
 }
+
+func TestKeysThatEvictionLeavesUnverified(t *testing.T) {
+	for name, ops := range map[string][]check.Op{
+		"absent after a read saw an unanswered write": {
+			{Kind: loadgen.Set, Key: "a", Value: "x", Outcome: loadgen.Unknown, Sent: 1, Done: 2},
+			{Key: "a", Value: "x", Sent: 3, Done: 4},
+			{Final: true, Key: "a", Sent: 8, Done: 9},
+		},
+		"refused CAS": {{Kind: loadgen.CAS, Key: "a", Value: "y", Sent: 1, Done: 2}},
+	} {
+		if got := RemoveEvicted(&check.History{Ops: ops}, 1); got != 1 {
+			t.Errorf("%s: got %d unverified keys, want 1", name, got)
+		}
+	}
+}

@@ -28,6 +28,9 @@ func connections(s *model.Study) string {
 		each = append(each, fmt.Sprintf("%s: %s", a.Plain(), a.Connections))
 		clients = append(clients, a.System()+"/"+a.Settings()["load.conns"])
 	}
+	if slices.ContainsFunc(s.Manifest.Systems, func(o result.System) bool { return o.Driver == "process" }) {
+		return strings.Join(append(each, "a client process manages its own connections"), "; ")
+	}
 	if len(each) == 0 {
 		return ""
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"github.com/spf13/cobra"
 	"strings"
 
@@ -40,6 +41,9 @@ Exit code 5: the measurement is invalid or the cluster was overloaded. Exit code
 			cmd.Flags().StringVar(&at, "at", at, "where to send operations: leader, or any (round robin over all servers)")
 		},
 		Check: func(reach loadcommand.Reach, _ loadgen.Options) error {
+			if reach.Pool.Max > reach.Conns {
+				return errors.New("--conns = per-client: want a number, because gRPC multiplexes its requests")
+			}
 			if len(reach.Addrs) == 0 {
 				return nil // package loadcommand reports the missing addresses
 			}
