@@ -64,6 +64,11 @@ func TestThresholdPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T)
 	kills := result.Arm{Faults: []result.FaultSummary{
 		{Kind: result.KindLeaderKill, OutageMs: q(100), Undisturbed: &result.UndisturbedTrials{OutageMs: q(2)}},
 	}}
+	fewKills := result.Arm{Faults: []result.FaultSummary{{
+		Kind:        result.KindLeaderKill,
+		OutageMs:    result.Quantiles{N: 72, P95: new(100.0)},
+		Undisturbed: &result.UndisturbedTrials{OutageMs: result.Quantiles{N: 71, P90: new(50.0), Max: new(150.0)}},
+	}}}
 
 	for name, c := range map[string]struct {
 		arm                         result.Arm
@@ -80,6 +85,8 @@ func TestThresholdPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T)
 		"closed rate":     {closed, "throughput>", "50/s", "500/s", "2000/s"},
 		"closed latency":  {closed, "service.p50<", "200ms", "60ms", "1ms"},
 		"knee":            {knee, "throughput>", "50/s", "500/s", "2000/s"},
+		"71 of 72 trials": {fewKills, "outage.p95<", "200ms", "60ms", "40ms"},
+		"71, reversed":    {fewKills, "outage.p95>", "", "120ms", "200ms"},
 		"outage":          {kills, "outage.max<", "200ms", "60ms", "1ms"},
 	} {
 		for want, limit := range map[Held]string{HeldYes: c.passes, HeldUnknown: c.inconclusive, HeldNo: c.fails} {

@@ -17,28 +17,49 @@ func (j judgement) String() string { return j.subject + ": " + j.held.word() + j
 
 // judgements applies the threshold to each subject of an arm, with and without the disturbed time.
 func (t Threshold) judgements(arm result.Arm) (all []judgement) {
-	quiet := t.subjects(arm.Undisturbed())
+	undisturbed := t.subjects(arm.Undisturbed())
 	whole := t.subjects(arm.Whole())
-	stored := func(s subject) bool { return s.name == quiet[0].name && s.q.N > 0 }
-	if len(quiet) > 0 && quiet[0].q.N > 0 && arm.Steady != nil && !slices.ContainsFunc(whole, stored) {
-		whole = t.withUnstored(whole, quiet[0].name)
+	stored := func(s subject) bool { return s.name == undisturbed[0].name && s.q.N > 0 }
+	if len(undisturbed) > 0 && undisturbed[0].q.N > 0 && arm.Steady != nil && !slices.ContainsFunc(whole, stored) {
+		whole = t.withUnstored(whole, undisturbed[0].name)
 	}
 
 	for _, s := range whole {
 		j := t.judge(s)
-		i := slices.IndexFunc(quiet, func(q subject) bool { return q.name == s.name })
+		i := slices.IndexFunc(undisturbed, func(q subject) bool { return q.name == s.name })
 		switch {
 		case j.held == "":
 			continue
 		case !t.name.Definition().Timed():
-		case i < 0 || quiet[i].disturbed:
+		case i < 0 || undisturbed[i].disturbed:
 			j = t.asBound(j)
+		case j.held == HeldNo && undisturbed[i].q.N > 0 && *t.statistic(&undisturbed[i].q) == nil:
+			j = t.reconcile(j, t.judgeSmallSample(undisturbed[i]))
 		default:
-			j = t.reconcile(j, t.judge(quiet[i]))
+			j = t.reconcile(j, t.judge(undisturbed[i]))
 		}
 		all = append(all, j)
 	}
 	return all
+}
+
+// judgeSmallSample judges a subject that has too few values for the threshold's quantile. It fails if a statistic that
+// is easier to meet already fails.
+func (t Threshold) judgeSmallSample(s subject) judgement {
+	hardestFirst := []string{"max", "p999", "p99", "p95", "p90", "p50", "min"}
+	if t.above {
+		slices.Reverse(hardestFirst)
+	}
+
+	easier := t
+	for _, statistic := range hardestFirst[slices.Index(hardestFirst, t.name.Statistic)+1:] {
+		easier.name.Statistic = statistic
+		if j := easier.judge(s); j.held == HeldNo {
+			j.detail += " at " + statistic
+			return j
+		}
+	}
+	return t.judge(s)
 }
 
 // withUnstored handles a pooled distribution that an earlier release stored only without the disturbed time. Its
@@ -62,27 +83,28 @@ func (t Threshold) asBound(j judgement) judgement {
 
 // reconcile combines the judgements of a subject. It passes only on all of the time, and fails only on the undisturbed
 // time. If the two contradict each other, it is inconclusive.
-func (t Threshold) reconcile(whole, quiet judgement) judgement {
-	if quiet.held == "" {
+func (t Threshold) reconcile(whole, undisturbed judgement) judgement {
+	if undisturbed.held == "" {
 		return t.asBound(whole)
 	}
-	if whole == quiet {
+	if whole == undisturbed {
 		return whole
 	}
 
+	aside := " (undisturbed time: " + undisturbed.held.word() + undisturbed.detail + ")"
 	both := judgement{
 		subject: whole.subject,
 		held:    HeldUnknown,
-		detail:  whole.detail + " over all of the time (undisturbed time: " + quiet.held.word() + quiet.detail + ")",
+		detail:  whole.detail + " over all of the time" + aside,
 	}
 	switch {
-	case whole.held == quiet.held:
+	case whole.held == undisturbed.held:
 		both.held = whole.held
-	case whole.held == HeldYes && quiet.held == HeldUnknown && t.blamedOnHost() == HeldNo:
+	case whole.held == HeldYes && undisturbed.held == HeldUnknown && t.blamedOnHost() == HeldNo:
 		both.held = HeldYes
-	case whole.held == HeldUnknown && quiet.held == HeldNo:
+	case whole.held == HeldUnknown && undisturbed.held == HeldNo:
 		both.held = HeldNo
-		both.detail = quiet.detail + " in the undisturbed time"
+		both.detail = undisturbed.detail + " in the undisturbed time"
 	}
 	return both
 }

@@ -24,9 +24,9 @@ func (w *Writer) writeBenchfmt(out io.Writer, s Summary, trials []Trial) error {
 	b.config(w.manifest, s.Verdict)
 	b.units()
 	for _, arm := range s.Arms {
-		arm = arm.Whole()
-		b.steady(arm)
-		b.closed(arm)
+		whole := arm.Whole()
+		b.steady(whole)
+		b.closed(whole)
 		b.open(arm)
 		b.saturation(arm)
 		b.steps(arm)
@@ -43,7 +43,9 @@ func (w *Writer) writeBenchfmt(out io.Writer, s Summary, trials []Trial) error {
 		}
 	}
 	b.exchange(w.exchange)
-	b.shares(w.saturation)
+	for i := range s.Arms {
+		b.shares(w.shareRows(&s.Arms[i]), s.Verdict)
+	}
 	b.elections(w.elections)
 	return b.err
 }

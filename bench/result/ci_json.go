@@ -3,8 +3,10 @@ package result
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/metric"
 )
 
@@ -21,12 +23,21 @@ type ciEntry struct {
 	Unit  string  `json:"unit"`
 	Value float64 `json:"value"`
 	Extra string  `json:"extra,omitempty"`
+
+	bound bool // a busy host makes the value only a bound
 }
+
+// Texts of an entry. Workflows search for ciInconclusive, which begins the text.
+const (
+	ciBound        = "only a bound: the host was busy"
+	ciInconclusive = "inconclusive"
+)
 
 // ciEntries are the entries of both files.
 type ciEntries struct {
 	smaller, bigger []ciEntry
-	disturbed       bool // the values that are being added are only bounds
+	disturbed       bool     // the values that are being added are only bounds
+	unconfirmed     []string // the reason for each entry that a busy host left without a value
 }
 
 // add appends an entry to the smaller-is-better or bigger-is-better list. It omits a secondary metric whose value is 0,
@@ -40,7 +51,8 @@ func (c *ciEntries) add(name string, m metric.Metric, value *float64, n int64) {
 		entry.Unit = "op/s"
 	}
 	if c.disturbed && m.Timed() {
-		entry.Extra = "only a bound: the host was busy"
+		entry.Extra = ciBound
+		entry.bound = true
 	}
 	if m.HigherIsBetter {
 		c.bigger = append(c.bigger, entry)
@@ -75,24 +87,29 @@ func (c *ciEntries) medians(at string, source metric.Source, byPath map[string]M
 // ciEntriesOf lists the metrics to track. The format has no inconclusive outcome, so the values cover all of the time:
 // an action then never passes on the undisturbed part alone. An entry's text has the value of that part.
 func (w *Writer) ciEntriesOf(s Summary) ciEntries {
-	var whole, quiet []Arm
+	var whole, undisturbedArms []Arm
 	for i := range s.Arms {
 		arm := s.Arms[i].Whole()
 		arm.Steady = arm.Steady.boundedBy(arm.SteadyRuns)
 		arm.Exchange = arm.Exchange.whole(arm.Name, w.exchange)
 		whole = append(whole, arm)
-		quiet = append(quiet, s.Arms[i].Undisturbed())
+		undisturbedArms = append(undisturbedArms, s.Arms[i].Undisturbed())
 	}
 
 	c := ciEntriesOfArms(whole)
-	undisturbed := ciEntriesOfArms(quiet)
+	for i := range s.Arms {
+		c.boundKnee(&s.Arms[i])
+	}
+
+	undisturbed := ciEntriesOfArms(undisturbedArms)
 	noteUndisturbed(c.smaller, undisturbed.smaller)
 	noteUndisturbed(c.bigger, undisturbed.bigger)
 	c.elections(w.elections)
 	return c
 }
 
-// noteUndisturbed adds the value of the undisturbed time to each entry that has another one.
+// noteUndisturbed adds the value of the undisturbed time to each entry that has another one. It marks an entry as
+// inconclusive if the two diverge, or if it is only a bound.
 func noteUndisturbed(entries, undisturbed []ciEntry) {
 	values := map[string]float64{}
 	for _, e := range undisturbed {
@@ -100,8 +117,12 @@ func noteUndisturbed(entries, undisturbed []ciEntry) {
 	}
 
 	for i, e := range entries {
-		if v, ok := values[e.Name]; ok && v != e.Value {
+		v, ok := values[e.Name]
+		if ok && v != e.Value {
 			entries[i].Extra = strings.TrimPrefix(fmt.Sprintf("%s; %.7g %s in the undisturbed time", e.Extra, v, e.Unit), "; ")
+		}
+		if e.bound || (ok && finding.Diverge(e.Value, v)) {
+			entries[i].Extra = ciInconclusive + "; " + entries[i].Extra
 		}
 	}
 }
@@ -148,14 +169,14 @@ const (
 )
 
 // judge adds the validity entries. Their values are chosen so that a comparison by ratio rates an invalid or
-// unverified result as infinitely worse than a valid one.
+// unverified result as infinitely worse than a valid one. So is a result that lacks an entry because of a busy host.
 func (c *ciEntries) judge(s Summary) {
-	if s.Verdict == VerdictOK && !s.Unverified() {
+	if s.Verdict == VerdictOK && !s.Unverified() && len(c.unconfirmed) == 0 {
 		c.smaller = append(c.smaller, ciEntry{Name: ciFaults, Unit: "faults"})
 		c.bigger = append(c.bigger, ciEntry{Name: ciHolds, Unit: "yes", Value: 1})
 		return
 	}
-	var reasons []string
+	reasons := slices.Clone(c.unconfirmed)
 	for _, f := range s.Findings {
 		if f.Severity.Fails() || f.unverified() {
 			reasons = append(reasons, f.Arm+": "+f.String())
@@ -166,8 +187,10 @@ func (c *ciEntries) judge(s Summary) {
 		reasons = append(reasons[:ciReasonsMax], fmt.Sprintf("and %d more", more))
 	}
 	why := string(s.Verdict)
-	if s.Verdict == VerdictOK {
+	if s.Verdict == VerdictOK && s.Unverified() {
 		why = "not fully verified"
+	} else if s.Verdict == VerdictOK {
+		why = ciInconclusive
 	}
 	if len(reasons) > 0 {
 		why += ": " + strings.Join(reasons, "; ")

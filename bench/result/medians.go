@@ -15,7 +15,7 @@ import (
 func (r *Result) correctMedians() {
 	for i := range r.Summary.Arms {
 		arm := &r.Summary.Arms[i]
-		if n := len(arm.ClosedRuns); n > 0 && n%2 == 0 {
+		if n := len(arm.ClosedRuns); (n > 0 && n%2 == 0) || tooFewUndisturbed(arm.ClosedRuns) {
 			arm.Closed = ClosedMedians(arm.ClosedRuns)
 		}
 		for j := range arm.Faults {
@@ -158,8 +158,16 @@ func correctMedian(n int, p50 **float64, values []float64) bool {
 }
 
 // ClosedMedians returns the run with the median throughput for each number of proposers and payload size. It
-// omits disturbed runs, unless all are.
-func ClosedMedians(runs [][]ClosedPoint) []ClosedPoint { return closedMedians(undisturbedClosed(runs)) }
+// omits disturbed runs. If less than a quarter would remain, it uses all, and sets Disturbed.
+func ClosedMedians(runs [][]ClosedPoint) []ClosedPoint {
+	medians := closedMedians(undisturbedClosed(runs))
+	if tooFewUndisturbed(runs) {
+		for i := range medians {
+			medians[i].Disturbed = true
+		}
+	}
+	return medians
+}
 
 func closedMedians(runs [][]ClosedPoint) []ClosedPoint {
 	order := func(a, b ClosedPoint) int { return cmp.Compare(a.PerS, b.PerS) }

@@ -66,6 +66,7 @@ func (r *Result) read() error {
 	r.findNoFailovers()
 	r.splitResponses()
 	r.deriveWhole()
+	r.noteBounds()
 	return nil
 }
 

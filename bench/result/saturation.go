@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -161,6 +162,10 @@ func (w *Writer) WriteSaturation(rows []SaturationRow) error {
 	return writeCSV(w, SaturationFile, rows)
 }
 
+// SetWholeShares provides the attempts at fractions of the knee over all of their time. Call it before WriteSummary.
+// Without them, benchfmt.txt has only the medians of an arm that has [Saturation.WholeShares].
+func (w *Writer) SetWholeShares(rows []SaturationRow) { w.wholeShares = slices.Clone(rows) }
+
 // readSaturation reads saturation.csv if the summary has a search, and checks it against the summary.
 func (r *Result) readSaturation() (err error) {
 	if !slices.ContainsFunc(r.Summary.Arms, func(a Arm) bool { return a.Saturation != nil }) {
@@ -237,12 +242,28 @@ func (t *summaryTable) saturation(arm Arm) {
 	}
 }
 
+func ciKnee(arm *Arm) string { return arm.Name + " / highest rate" }
+
+// boundKnee marks the entry of a knee that the disturbed time lowers. If no rate remains, it removes the entry.
+func (c *ciEntries) boundKnee(arm *Arm) {
+	i := slices.IndexFunc(c.bigger, func(e ciEntry) bool { return e.Name == ciKnee(arm) })
+	switch {
+	case i < 0 || arm.Saturation == nil || c.bigger[i].Value >= arm.Saturation.MaxPerS:
+	case c.bigger[i].Value > 0:
+		c.bigger[i].Extra = ciBound
+		c.bigger[i].bound = true
+	default:
+		c.bigger = slices.Delete(c.bigger, i, i+1)
+		c.unconfirmed = append(c.unconfirmed, arm.Name+": the highest rate was sustained only in the undisturbed time")
+	}
+}
+
 // saturation adds an arm's knee, and the latency at each fraction of it, to the CI files.
 func (c *ciEntries) saturation(arm *Arm) {
 	if arm.Saturation == nil {
 		return
 	}
-	c.add(arm.Name+" / highest rate", metric.Named(metric.Throughput), &arm.Saturation.MaxPerS, 0)
+	c.add(ciKnee(arm), metric.Named(metric.Throughput), &arm.Saturation.MaxPerS, 0)
 	for _, s := range arm.Saturation.Shares {
 		c.medians(arm.Name+" / "+formatFloat(s.Share)+" of the highest rate", metric.Share, map[string]Median{
 			"P50Us": s.P50Us, "P99Us": s.P99Us, "ReadP50Us": s.ReadP50Us, "ReadP99Us": s.ReadP99Us,
@@ -257,14 +278,64 @@ func (b *benchWriter) saturation(arm Arm) {
 		return
 	}
 	for _, run := range arm.Saturation.Runs {
+		if run.lowered() {
+			if *run.WholePerS == 0 {
+				b.printf("# %s, run %d: the knee is unknown, because the host was busy\n", arm.Name, run.Run)
+				continue
+			}
+			b.printf("# %s, run %d: the knee is a lower bound, because the host was busy\n", arm.Name, run.Run)
+			run.KneePerS = run.WholePerS
+		}
 		b.record("Knee"+subNames(arm.Name), 1, metric.Knee, &run)
 	}
 }
 
-// shares writes one line per run and fraction of the knee, unless the generator was late.
-func (b *benchWriter) shares(rows []SaturationRow) {
+// shareRows returns the attempts from which the CI files have an arm's latencies at fractions of the knee: the last one
+// of each run, over all of its time.
+func (w *Writer) shareRows(arm *Arm) (rows []SaturationRow) {
+	all := w.saturation
+	if s := arm.Saturation; s != nil && len(s.WholeShares) > 0 {
+		if len(w.wholeShares) == 0 {
+			return medianRows(arm.Name, s.WholeShares)
+		}
+		all = w.wholeShares
+	}
+
+	for _, row := range all {
+		if row.Arm == arm.Name && row.Phase == SaturationShare {
+			rows = slices.DeleteFunc(rows, func(r SaturationRow) bool { return r.Run == row.Run && r.Share == row.Share })
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+// medianRows returns one row with the medians of each fraction of the knee.
+func medianRows(arm string, shares []SaturationShares) (rows []SaturationRow) {
+	value := func(m Median) float64 { return *cmp.Or(m.Median, new(-1.0)) }
+	for _, s := range shares {
+		rows = append(rows, SaturationRow{
+			Arm:          arm,
+			Share:        s.Share,
+			AchievedPerS: value(s.AchievedPerS),
+			P50Us:        value(s.P50Us),
+			P99Us:        value(s.P99Us),
+			P999Us:       value(s.P999Us),
+			ServiceP50Us: -1,
+			ServiceP99Us: -1,
+			ReadP50Us:    value(s.ReadP50Us),
+			ReadP99Us:    value(s.ReadP99Us),
+			WriteP50Us:   value(s.WriteP50Us),
+			WriteP99Us:   value(s.WriteP99Us),
+		})
+	}
+	return rows
+}
+
+// shares writes one line per row. In a valid result, an invalid attempt is a bound from a busy host, so it stays.
+func (b *benchWriter) shares(rows []SaturationRow, verdict Verdict) {
 	for i := range rows {
-		if r := &rows[i]; r.Phase == SaturationShare && r.Outcome != OutcomeInvalid {
+		if r := &rows[i]; r.Outcome != OutcomeInvalid || verdict == VerdictOK {
 			b.record("Share"+subNames(r.Arm)+"/share="+formatFloat(r.Share), r.N, metric.Share, r)
 		}
 	}

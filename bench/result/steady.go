@@ -49,7 +49,7 @@ type Steady struct {
 	// bounds.
 	Disturbed bool `json:"disturbed,omitempty"`
 	// Whole is set if the latencies above omit disturbed time. A gate passes only on it. For an earlier release, [Open]
-	// derives its response times from [Result.SteadyHistograms].
+	// derives upper bounds for its response times from [Result.Intervals].
 	Whole *RunLatencies `json:"whole,omitempty"`
 	// PeakMemoryBytes and DiskBytes are the maxima over the nodes and runs; see NodeUsage.
 	PeakMemoryBytes float64 `json:"peak_memory_bytes,omitempty"`
@@ -117,20 +117,30 @@ type RunLatencies struct {
 // QuotableRuns returns the steady runs from which absolute numbers come: those that are not Disturbed, or all if each
 // one is.
 func (a *Arm) QuotableRuns() []SteadyRun {
-	return undisturbed(a.SteadyRuns, func(r SteadyRun) bool { return r.Disturbed })
+	return withoutDisturbed(a.SteadyRuns, func(r SteadyRun) bool { return r.Disturbed })
 }
 
-// undisturbed returns the values that are not disturbed, or all of them if each one is.
-func undisturbed[T any](all []T, disturbed func(T) bool) []T {
+// withoutDisturbed returns the values that are not disturbed, or all of them if each one is.
+func withoutDisturbed[T any](all []T, disturbed func(T) bool) []T {
 	if kept := slices.DeleteFunc(slices.Clone(all), disturbed); len(kept) > 0 {
 		return kept
 	}
 	return all
 }
 
-// QuotableClosedRuns is like [Arm.QuotableRuns] for a closed loop.
+// QuotableClosedRuns returns the closed-loop runs that are not Disturbed, or all if those are less than a quarter.
 func (a *Arm) QuotableClosedRuns() [][]ClosedPoint { return undisturbedClosed(a.ClosedRuns) }
 
 func undisturbedClosed(runs [][]ClosedPoint) [][]ClosedPoint {
-	return undisturbed(runs, func(run []ClosedPoint) bool { return len(run) > 0 && run[0].Disturbed })
+	if tooFewUndisturbed(runs) {
+		return runs
+	}
+	return withoutDisturbed(runs, closedRunDisturbed)
+}
+
+func closedRunDisturbed(run []ClosedPoint) bool { return len(run) > 0 && run[0].Disturbed }
+
+// tooFewUndisturbed reports whether some runs are undisturbed, but too few to represent all.
+func tooFewUndisturbed(runs [][]ClosedPoint) bool {
+	return float64(len(withoutDisturbed(runs, closedRunDisturbed))) < finding.UndisturbedMin*float64(len(runs))
 }

@@ -3,7 +3,6 @@ package result
 import (
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -29,26 +28,25 @@ func (a *Arm) Whole() Arm {
 // Undisturbed returns a copy of the arm without the time, runs and trials that the host disturbed. A gate fails only on
 // these numbers. If too little remains of a measurement, it stays, with Disturbed set. The copy shares memory with a.
 func (a *Arm) Undisturbed() Arm {
-	quiet := *a
-	quiet.ClosedRuns = a.QuotableClosedRuns()
+	undisturbed := *a
+	undisturbed.ClosedRuns = a.QuotableClosedRuns()
 
 	if s := a.Steady; s != nil {
-		quiet.Steady = new(*s)
-		quiet.Steady.Whole = nil
-		// An earlier release accepted 10 s of a measurement of any length.
-		quiet.Steady.Disturbed = s.Disturbed || s.DurationS-s.DisturbedS < finding.UndisturbedMin*s.DurationS
+		undisturbed.Steady = new(*s)
+		undisturbed.Steady.Whole = nil
+		undisturbed.Steady.Disturbed = s.Disturbed || s.mostlyDisturbed()
 	}
 
-	quiet.SteadyRuns = slices.Clone(a.QuotableRuns())
-	for i := range quiet.SteadyRuns {
-		quiet.SteadyRuns[i].Whole = nil
+	undisturbed.SteadyRuns = slices.Clone(a.QuotableRuns())
+	for i := range undisturbed.SteadyRuns {
+		undisturbed.SteadyRuns[i].Whole = nil
 	}
 
-	quiet.Faults = slices.Clone(a.Faults)
-	for i, f := range quiet.Faults {
-		quiet.Faults[i] = f.undisturbed()
+	undisturbed.Faults = slices.Clone(a.Faults)
+	for i, f := range undisturbed.Faults {
+		undisturbed.Faults[i] = f.undisturbed()
 	}
-	return quiet
+	return undisturbed
 }
 
 func (s *Steady) whole() *Steady {
@@ -81,6 +79,11 @@ func (r SteadyRun) whole() SteadyRun {
 	return r
 }
 
+// lowered reports whether the knee was sustained only without the disturbed time.
+func (r *SaturationRun) lowered() bool {
+	return r.KneePerS != nil && r.WholePerS != nil && *r.WholePerS < *r.KneePerS
+}
+
 func (s *Saturation) whole() *Saturation {
 	if s == nil {
 		return nil
@@ -99,7 +102,7 @@ func (s *Saturation) whole() *Saturation {
 		if run.KneePerS == nil {
 			continue
 		}
-		if run.WholePerS != nil && *run.WholePerS < *run.KneePerS {
+		if run.lowered() {
 			run.KneePerS = run.WholePerS
 			run.Bound = BoundGenerator
 			lowered = true
@@ -116,16 +119,16 @@ func (s *Saturation) whole() *Saturation {
 }
 
 func (s *FaultSummary) undisturbed() FaultSummary {
-	quiet := *s
+	undisturbed := *s
 	if u := s.Undisturbed; u != nil && s.NoFailover == nil {
-		quiet.Disturbed = false
-		quiet.Trials = u.OutageMs.N
-		quiet.OutageMs = u.OutageMs
-		quiet.ReadOutageMs = u.ReadOutageMs
-		quiet.LeaderlessMs = u.LeaderlessMs
-		quiet.LatencyDebtOpS = u.LatencyDebtOpS
+		undisturbed.Disturbed = false
+		undisturbed.Trials = u.OutageMs.N
+		undisturbed.OutageMs = u.OutageMs
+		undisturbed.ReadOutageMs = u.ReadOutageMs
+		undisturbed.LeaderlessMs = u.LeaderlessMs
+		undisturbed.LatencyDebtOpS = u.LatencyDebtOpS
 	}
-	return quiet
+	return undisturbed
 }
 
 // whole returns a copy in which the numbers of the CI files include the arm's disturbed rows. A pooled quantile

@@ -1,7 +1,13 @@
 package result
 
 import (
+	"errors"
+	"path/filepath"
+	"strings"
 	"testing"
+	"time"
+
+	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/raftmark/raftmark/internal/finding"
 )
@@ -42,5 +48,109 @@ func TestCIFilesIncludeDisturbedRuns(t *testing.T) {
 	rates := w.ciEntriesOf(Summary{Arms: []Arm{arm}}).bigger
 	if len(rates) != 2 || rates[0].Value != 500 || rates[1].Value != 500 {
 		t.Errorf("got %+v, want 500/s for the closed loop and the transport", rates)
+	}
+}
+
+func TestMostlyDisturbedResultOfAnEarlierReleaseQuotesAllOfItsTime(t *testing.T) {
+	w, err := Create(filepath.Join(t.TempDir(), "r"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	log, err := w.NewIntervalsWriter()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	// The steady phase ends within the second interval, which has its slowest operations.
+	for i, took := range []time.Duration{time.Millisecond, time.Second, 9 * time.Second} {
+		h := hdrhistogram.NewPacked(1000, int64(time.Minute), 3)
+		from := time.Duration(i) * time.Second
+		err = errors.Join(err, h.RecordValues(int64(took), 1000>>(4*i)), log.Write("a", "ok", "set", from, from+1e9, h))
+	}
+	bins := []TimelineBin{
+		{Arm: "a", WidthUs: 15e5, Phase: "steady"},
+		{Arm: "a", StartUs: 15e5, WidthUs: 15e5, Phase: KindLeaderKill, Offered: 1},
+	}
+	arm := Arm{
+		Name:       "a",
+		Steady:     &Steady{DurationS: 100, DisturbedS: 90},
+		SteadyRuns: []SteadyRun{{Run: 1, SlowestOf100Us: 7}, {Run: 2}},
+	}
+	err = errors.Join(err, log.Close(), w.WriteManifest(Manifest{}), w.WriteTimeline(bins),
+		w.WriteSummary(Summary{Verdict: VerdictOK, Arms: []Arm{arm}}), w.Close())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	r, err := Open(w.Dir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := r.Summary.Arms[0].Steady
+	if !s.Disturbed || s.ResponseUs.N != 1000 || s.SlowestOf100Us != 7 || len(r.Summary.Findings) != 1 {
+		t.Fatalf("got %#v and %v, want bounds over all of the time, and a warning", s, r.Summary.Findings)
+	}
+	if q := s.ResponseUs; *q.P50 > 1100 || *q.P99 < 0.999e6 || *q.Max > 1.1e6 {
+		t.Errorf("got p50 %v, p99 %v and maximum %v µs, want 1 ms, 1 s and 1 s", *q.P50, *q.P99, *q.Max)
+	}
+}
+
+func TestClosedLoopNeedsAQuarterOfItsRunsUndisturbed(t *testing.T) {
+	for disturbed, want := range map[int]float64{3: 900, 4: 100, 19: 100} {
+		arm := Arm{ClosedRuns: [][]ClosedPoint{{{PerS: 900}}}, Closed: []ClosedPoint{{PerS: 900}}}
+		for range disturbed {
+			arm.ClosedRuns = append(arm.ClosedRuns, []ClosedPoint{{PerS: 100, Disturbed: true}})
+		}
+		r := &Result{Summary: Summary{Arms: []Arm{arm}}}
+
+		r.correctMedians()
+		if got := r.Summary.Arms[0].Closed[0]; got.PerS != want || got.Disturbed != (want == 100) {
+			t.Errorf("%d disturbed runs: got %+v, want %v/s", disturbed, got, want)
+		}
+	}
+}
+
+// exportsOf returns the CI entries and benchfmt.txt of a valid search.
+func exportsOf(t *testing.T, w *Writer, search *Saturation) (ciEntries, string) {
+	t.Helper()
+	s := Summary{Verdict: VerdictOK, Arms: []Arm{{Saturation: search}}}
+	c := w.ciEntriesOf(s)
+	c.judge(s)
+
+	var text strings.Builder
+	if err := w.writeBenchfmt(&text, s, nil); err != nil {
+		t.Fatal(err)
+	}
+	return c, text.String()
+}
+
+func TestExportsMarkALoweredKneeAndOmitAnUnknownOne(t *testing.T) {
+	search := &Saturation{MaxPerS: 1000, Runs: []SaturationRun{{KneePerS: new(1000.0), WholePerS: new(900.0)}}}
+	c, text := exportsOf(t, &Writer{}, search)
+	if e := c.bigger[0]; e.Value != 900 || !strings.Contains(e.Extra, ciBound) || !strings.Contains(text, "lower bound") {
+		t.Errorf("got %+v and %q, want a lower bound of 900/s", e, text)
+	}
+
+	search.Runs[0].WholePerS = new(0.0)
+	c, text = exportsOf(t, &Writer{}, search)
+	if e := c.bigger[0]; e.Name != ciHolds || e.Value != 0 || strings.Contains(text, "BenchmarkKnee") {
+		t.Errorf("got %+v and %q, want no knee, and no pass", e, text)
+	}
+}
+
+func TestExportsAgreeOnTheLatencyAtAFractionOfTheKnee(t *testing.T) {
+	rows := func(us float64) []SaturationRow { return []SaturationRow{{Phase: SaturationShare, P50Us: us}} }
+	shares := func(us float64) []SaturationShares { return []SaturationShares{{P50Us: Median{N: 1, Median: &us}}} }
+	search := &Saturation{Shares: shares(1000), WholeShares: shares(5000)}
+
+	for _, whole := range [][]SaturationRow{rows(5000), nil} {
+		w := &Writer{saturation: rows(1000)}
+		w.SetWholeShares(whole)
+
+		c, text := exportsOf(t, w, search)
+		e := c.smaller[0]
+		if e.Value != 5000 || !strings.HasPrefix(e.Extra, "inconclusive") || !strings.Contains(text, " 0.005 ") {
+			t.Errorf("got %+v and %q, want 5 ms in both, and an inconclusive entry", e, text)
+		}
 	}
 }

@@ -18,15 +18,16 @@ import (
 
 // Writer writes a result directory. See the package comment for the order of calls.
 type Writer struct {
-	dir        string
-	manifest   Manifest
-	trials     []Trial
-	exchange   []ExchangeRow
-	saturation []SaturationRow
-	elections  electionStudy
-	checksums  map[string]string // file name to hexadecimal SHA-256
-	histories  map[string]string // like checksums, for the files in HistoryDir
-	redactor   redact.Redactor
+	dir         string
+	manifest    Manifest
+	trials      []Trial
+	exchange    []ExchangeRow
+	saturation  []SaturationRow
+	wholeShares []SaturationRow
+	elections   electionStudy
+	checksums   map[string]string // file name to hexadecimal SHA-256
+	histories   map[string]string // like checksums, for the files in HistoryDir
+	redactor    redact.Redactor
 }
 
 // Create creates dir and its parents for a new result. It refuses a directory that is not empty.

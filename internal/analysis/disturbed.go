@@ -9,9 +9,9 @@ import (
 // AbsoluteMetrics is like [Metrics], for comparisons with another result. Like the numbers of a report, it omits
 // disturbed time and runs, and keeps all trials.
 func AbsoluteMetrics(r *result.Result, arm *result.Arm) []Metric {
-	quiet := arm.Undisturbed()
-	quiet.Faults = arm.Faults
-	return markBounds(Metrics(r, &quiet), &quiet)
+	undisturbed := arm.Undisturbed()
+	undisturbed.Faults = arm.Faults
+	return markBounds(Metrics(r, &undisturbed), &undisturbed)
 }
 
 // WholeMetrics returns the metrics on which a gate may pass. Unlike [Metrics], it also keeps the disturbed time of a
@@ -31,9 +31,10 @@ func UndisturbedMetrics(r *result.Result, arm *result.Arm) []Metric {
 	kept := map[string][]int{ // the remaining rounds, by Key.At
 		"": roundsWithout(arm.SteadyRuns, func(run result.SteadyRun) bool { return run.Disturbed }),
 	}
+	omitsClosed := len(arm.QuotableClosedRuns()) < len(arm.ClosedRuns)
 	for _, p := range arm.Closed {
 		kept[ClosedPoint(p)] = roundsWithout(arm.ClosedRuns, func(run []result.ClosedPoint) bool {
-			return len(run) > 0 && run[0].Disturbed
+			return omitsClosed && len(run) > 0 && run[0].Disturbed
 		})
 	}
 
@@ -47,8 +48,8 @@ func UndisturbedMetrics(r *result.Result, arm *result.Arm) []Metric {
 		own.Trials = append(own.Trials, slices.DeleteFunc(trials, omitted)...)
 	}
 
-	quiet := arm.Undisturbed()
-	all := markBounds(Metrics(&own, &quiet), &quiet)
+	undisturbed := arm.Undisturbed()
+	all := markBounds(Metrics(&own, &undisturbed), &undisturbed)
 	for _, m := range all {
 		renumber(m.Rounds, kept[m.At])
 		renumber(m.Long, kept[m.At])

@@ -22,12 +22,12 @@ func TestUndisturbedValuesKeepTheirRounds(t *testing.T) {
 		r.Trials = append(r.Trials, result.Trial{Kind: result.KindLeaderKill, OutageMs: 200, DisturbedMs: ms})
 	}
 
-	quiet := UndisturbedMetrics(r, arm)
+	undisturbed := UndisturbedMetrics(r, arm)
 	whole := WholeMetrics(r, arm)
-	if len(quiet) != 3 || len(whole) != 3 {
-		t.Fatalf("got %v and %v, want a throughput, a latency and an outage", quiet, whole)
+	if len(undisturbed) != 3 || len(whole) != 3 {
+		t.Fatalf("got %v and %v, want a throughput, a latency and an outage", undisturbed, whole)
 	}
-	for i, m := range quiet {
+	for i, m := range undisturbed {
 		if !slices.Equal(m.Rounds, []int{1, 3}) || len(whole[i].Rounds) != 3 {
 			t.Errorf("%s: got rounds %v of %v, want 1 and 3 of three", m.Key, m.Rounds, whole[i].Rounds)
 		}

@@ -25,8 +25,8 @@ var hostKinds = []Kind{
 		Message: "other processes used at least {percent:0}% of the CPUs for {busy_s:1} s of {observed_s:1} s",
 		Advice:  AdviceBusy},
 	{Code: ProcessesUnknown, Severity: warning,
-		Message: "the system's processes cannot be told from other ones, so no time is omitted for a busy host, and CPU " +
-			"time, memory and faults cover only the processes that raftmark started",
+		Message: "the system's processes cannot be distinguished from other ones, so no time is omitted for a busy " +
+			"host, and CPU time, memory and faults cover only the processes that raftmark started",
 		Advice: "Use an idle host, or let the system file start the server itself, without a daemon such as Docker."},
 	{Code: OnlyBounds, Severity: warning, Advice: AdviceBusy,
 		Message: "too little undisturbed time remained, so the {what} is only a bound"},

@@ -156,6 +156,9 @@ func untraceable(m *result.Manifest) string {
 	own := result.Build{Version: m.Version, Commit: m.Commit, Dirty: m.Dirty}
 	for _, build := range append(model.Builds(m), own) {
 		switch {
+		case build.Commit == "" && build != own && len(m.Builds) == 0:
+			return fmt.Sprintf("identifies a program only by its %s: measure again with this release to record its commit",
+				build.Version)
 		case build.Commit == "":
 			return fmt.Sprintf("records no commit (version %q): measure with a program built by make build in a git checkout",
 				build.Version)

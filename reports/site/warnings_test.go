@@ -26,6 +26,19 @@ func TestResultsWithoutACommitGetAWarning(t *testing.T) {
 	}
 }
 
+func TestOlderResultOfAnotherProgramIsNotBlamedOnItsBuild(t *testing.T) {
+	need.FullSuite(t)
+	race.SkipSequential(t)
+	baseDir := t.TempDir()
+	older := func(m *result.Manifest) { m.Programs = map[string]string{"old": strings.Repeat("a", 64)} }
+
+	p := publish(t, filepath.Join(baseDir, "site"), site.Options{},
+		makeResult(t, baseDir, "a", resulttest.Options{}, older))
+	if len(p.Warnings) != 1 || !strings.Contains(p.Warnings[0], "measure again with this release") {
+		t.Errorf("got warnings %q, want the advice to use this release", p.Warnings)
+	}
+}
+
 // The published hour has pauses of the host, which do not change its median outage.
 func TestCardLeadsWithNumbersAndCollapsesTailCautions(t *testing.T) {
 	need.FullSuite(t)

@@ -370,6 +370,7 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selecti
 			Floor:     math.NaN(),
 			runs:      min(runsOf(p.base), runsOf(p.fresh)),
 			mixedLoss: mixed,
+			part:      p.partOf(a.Key),
 		}
 		c.setValues(&row, a, now[i])
 		floorError := 0.0

@@ -14,10 +14,10 @@ import (
 type coverage int
 
 const (
-	absolute    coverage = iota // see analysis.AbsoluteMetrics
-	relative                    // see analysis.Metrics
-	wholeTime                   // see analysis.WholeMetrics
-	undisturbed                 // see analysis.UndisturbedMetrics
+	absolute        coverage = iota // see analysis.AbsoluteMetrics
+	relative                        // see analysis.Metrics
+	wholeTime                       // see analysis.WholeMetrics
+	undisturbedTime                 // see analysis.UndisturbedMetrics
 )
 
 // metricsOf returns all metrics of an arm.
@@ -35,19 +35,21 @@ func metricsOf(r *result.Result, arm *result.Arm, time coverage) []analysis.Metr
 }
 
 // variants holds a row with and without the disturbed time. Each is nil if a side has no values for it.
-type variants struct{ whole, quiet *Row }
+type variants struct{ whole, undisturbed *Row }
 
 // addVariants sets the variants of those rows of a pair of arms that the host disturbed.
 func (c *Comparison) addVariants(rows []Row, base, fresh *result.Result, p pair, metrics selection) {
 	wasWhole, nowWhole := p.metrics(base, fresh, metrics, wholeTime)
-	wasQuiet, nowQuiet := p.metrics(base, fresh, metrics, undisturbed)
+	wasUndisturbed, nowUndisturbed := p.metrics(base, fresh, metrics, undisturbedTime)
 
 	for i := range rows {
 		v := variants{
-			whole: c.variant(rows[i], wasWhole, nowWhole),
-			quiet: c.variant(rows[i], wasQuiet, nowQuiet),
+			whole:       c.variant(rows[i], wasWhole, nowWhole),
+			undisturbed: c.variant(rows[i], wasUndisturbed, nowUndisturbed),
 		}
-		if !v.sameBase() || !sameValues(v.whole.fresh, v.quiet.fresh) {
+		if !rows[i].base.Definition().Timed() && v.whole != nil {
+			rows[i] = *v.whole // a busy host does not change the metric, so all runs count
+		} else if !v.sameBase() || !sameValues(v.whole.fresh, v.undisturbed.fresh) {
 			rows[i].variants = &v
 		}
 	}
@@ -67,7 +69,7 @@ func (c *Comparison) variant(row Row, was, now []analysis.Metric) *Row {
 
 // sameBase reports whether both variants exist, and the host did not disturb the base.
 func (v variants) sameBase() bool {
-	return v.whole != nil && v.quiet != nil && sameValues(v.whole.base, v.quiet.base)
+	return v.whole != nil && v.undisturbed != nil && sameValues(v.whole.base, v.undisturbed.base)
 }
 
 func sameValues(a, b analysis.Metric) bool {
@@ -79,43 +81,45 @@ func sameValues(a, b analysis.Metric) bool {
 // sides took turns.
 func (c *Comparison) checkVariants(v variants, limit float64) (Gate, string) {
 	whole, wholeChange, advice := c.judge(v.whole, limit)
-	quiet, quietChange, quietAdvice := c.judge(v.quiet, limit)
+	undisturbed, undisturbedChange, undisturbedAdvice := c.judge(v.undisturbed, limit)
 
-	change := fmt.Sprintf("%s over all of the time (undisturbed time: %s)", wholeChange, quietChange)
-	bounded := v.quiet != nil && (v.quiet.base.Disturbed || v.quiet.fresh.Disturbed)
+	change := fmt.Sprintf("%s over all of the time (undisturbed time: %s)", wholeChange, undisturbedChange)
+	bounded := v.undisturbed != nil && (v.undisturbed.base.Disturbed || v.undisturbed.fresh.Disturbed)
 	if bounded && v.whole != nil {
 		change = wholeChange
 	}
 
 	gate := GateUnknown
+	wholeSuffices := c.interleaved || v.sameBase()
 	switch {
-	case whole == GateHeld && (quiet == GateHeld || (quiet == GateUnknown && (c.interleaved || v.sameBase()))):
+	case whole == GateHeld && (undisturbed == GateHeld || (undisturbed == GateUnknown && wholeSuffices)):
 		return GateHeld, ""
-	case quiet == GateFailed && whole != GateHeld:
+	case undisturbed == GateFailed && whole != GateHeld:
 		gate = GateFailed
-		advice = quietAdvice
+		advice = undisturbedAdvice
 	case bounded:
-		advice = v.quiet.inconclusive(0, "")
-	case whole != quiet:
+		advice = v.undisturbed.inconclusive(0, "")
+	case whole != undisturbed:
 		advice = "inconclusive: the outcome depends on time in which the host was busy"
 	}
 	return gate, explain(change, limit, advice)
 }
 
-// divergences returns a sentence for each primary row whose change depends much on the disturbed time.
+// divergences returns a sentence for each primary row whose change differs by more than 25% without the
+// disturbed time.
 func (c *Comparison) divergences() (lines []string) {
 	armLabel := c.armLabels()
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		if r.secondary() || r.variants == nil || r.variants.whole == nil || r.variants.quiet == nil {
+		if r.secondary() || r.variants == nil || r.variants.whole == nil || r.variants.undisturbed == nil {
 			continue
 		}
 
 		whole := r.variants.whole.fresh.Mean() / r.variants.whole.base.Mean()
-		quiet := r.variants.quiet.fresh.Mean() / r.variants.quiet.base.Mean()
-		if finding.Diverge(whole, quiet) {
+		undisturbed := r.variants.undisturbed.fresh.Mean() / r.variants.undisturbed.base.Mean()
+		if finding.Diverge(whole, undisturbed) {
 			lines = append(lines, fmt.Sprintf("%s: %s changed by %s over all of the time, and by %s in the undisturbed time.",
-				format.Arm(armLabel(r)), r.caption(), percentChange(whole), percentChange(quiet)))
+				format.Arm(armLabel(r)), r.caption(), percentChange(whole), percentChange(undisturbed)))
 		}
 	}
 	return lines

@@ -51,7 +51,7 @@ func TestLimitPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T) {
 				strings.Join(comparison.Sentences(), " "),
 			} {
 				if strings.Contains(text, "over all of the time") == (c.want == versus.GateHeld) {
-					t.Errorf("got %q, want both changes only if they differ much", text)
+					t.Errorf("got %q, want both changes only if they differ by more than 25%", text)
 				}
 			}
 
@@ -78,4 +78,40 @@ func TestLimitOnWritesCoversAWriteOnlyArm(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantGate(t, c, "write_response.p50", versus.GateHeld)
+}
+
+func TestLimitOnOneOperationCoversTwoArmsThatHaveNoOther(t *testing.T) {
+	gen := newResultGenerator(t)
+	for name, readShare := range map[string]float64{"write_response.p99": 0, "read_response.p99": 1} {
+		base := gen.result(1, 8, 1)
+		fresh := gen.result(2, 8, 10)
+		for _, r := range []*result.Result{base, fresh} {
+			for _, arm := range r.Summary.Arms {
+				arm.Config["load"] = map[string]any{"read_share": readShare}
+				arm.Steady.ReadResponseUs = result.Quantiles{}
+				for i := range arm.SteadyRuns {
+					arm.SteadyRuns[i].ReadResponseUs = result.Quantiles{}
+					arm.SteadyRuns[i].WriteResponseUs = result.Quantiles{}
+				}
+			}
+		}
+
+		wantGate(t, compare(t, versus.Options{}, base, fresh), name, versus.GateFailed)
+	}
+}
+
+func TestBusyHostDoesNotExcuseDiskUse(t *testing.T) {
+	r := newResultGenerator(t).result(1, 8, 1)
+	for side, arm := range r.Summary.Arms {
+		for i := range arm.SteadyRuns {
+			arm.SteadyRuns[i].DiskBytes = float64(1000*(1+side) + i)
+			arm.SteadyRuns[i].Disturbed = i > 0
+		}
+	}
+
+	c, err := versus.CompareArms(r, versus.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantGate(t, c, "disk_use", versus.GateFailed)
 }

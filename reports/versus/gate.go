@@ -61,7 +61,8 @@ func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error
 		var others []string
 		for i := range c.Rows {
 			r := &c.Rows[i]
-			if l.Metric == "" && r.secondary() || l.Metric != "" && !covers(r.base.Key) && l.Metric != r.Metric {
+			named := covers(r.base.Key) || covers(r.part) || l.Metric == r.Metric || l.Metric == rowName(r.part)
+			if (l.Metric == "" && r.secondary()) || (l.Metric != "" && !named) {
 				others = append(others, r.name())
 				continue
 			}

@@ -76,7 +76,7 @@ func fixedRate(arm *result.Arm, time coverage) []analysis.Metric {
 			continue
 		}
 		m.Values, m.LowerBound = append(m.Values, run[0].P50Us), m.LowerBound || overview.Overloaded(run[0])
-		m.Disturbed = m.Disturbed || (time == undisturbed && run[0].Disturbed)
+		m.Disturbed = m.Disturbed || (time == undisturbedTime && run[0].Disturbed)
 	}
 	return []analysis.Metric{m}
 }

@@ -53,7 +53,8 @@ type Row struct {
 	stallsDiffer    bool    // see stats.Comparison.StallsDiffer
 	byFactor        bool    // the verdict comes from grossFactor, not from the confidence interval
 
-	variants *variants // nil unless the host disturbed a side
+	part     analysis.Key // see pair.partOf
+	variants *variants    // nil unless the host disturbed a side
 }
 
 // grossFactor is the ratio above which a row gets a verdict even if it has too few runs for a useful confidence
@@ -228,6 +229,16 @@ func withParts(own []analysis.Metric, arm *result.Arm, other []analysis.Metric) 
 		}
 	}
 	return own
+}
+
+// partOf returns the second key of a metric if both arms have only writes, or both only reads. Otherwise it returns k.
+func (p pair) partOf(k analysis.Key) analysis.Key {
+	for _, name := range []string{"read_" + k.Name, "write_" + k.Name} {
+		if analysis.Undivided(p.base, name) == k.Name && analysis.Undivided(p.fresh, name) == k.Name {
+			return analysis.Key{Name: name, At: k.At}
+		}
+	}
+	return k
 }
 
 func indexOf(all []analysis.Metric, key analysis.Key) int {

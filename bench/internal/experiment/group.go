@@ -186,7 +186,19 @@ func (g *group) run(ctx context.Context, arms []*Arm, number int, run RunFunc) (
 		}()
 	}
 	<-previous
+	shareUnknownProcesses(arms)
 	return again, cmp.Or(errs...)
+}
+
+// shareUnknownProcesses extends one arm's warning to the arms that ran concurrently, because they omit no time either.
+func shareUnknownProcesses(arms []*Arm) {
+	if !slices.ContainsFunc(arms, has(finding.ProcessesUnknown)) {
+		return
+	}
+	for _, arm := range arms {
+		arm.ReportOnce(finding.ProcessesUnknown,
+			finding.Values{finding.Detail: "that system belongs to another arm, with which this one took turns"})
+	}
 }
 
 // TakeTurns waits for the other runs, and measures the load in turns with theirs. If it returns false, the round was

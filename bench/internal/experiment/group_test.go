@@ -265,3 +265,13 @@ func TestResumedRoundIsShortIfALongOneDoesNotFit(t *testing.T) {
 		}
 	}
 }
+
+func TestUnknownProcessesOfOneArmConcernAllArmsInSlices(t *testing.T) {
+	s := newSliceScript(t)
+	s.Arms[1].ReportOnce(finding.ProcessesUnknown, nil)
+
+	err := s.EachRun(t.Context(), s.run)
+	if err != nil || !s.allHave(finding.ProcessesUnknown) {
+		t.Errorf("got error %v and findings %v, want the warning for each arm", err, s.Arms[0].Findings)
+	}
+}

@@ -172,8 +172,7 @@ func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 	if s.Quotable() != s.Histograms {
 		sums.Whole = s.wholeLatencies()
 	}
-	known := slices.DeleteFunc(slices.Clone(s.Runs), func(r result.SteadyRun) bool { return r.CommittedPerS == 0 })
-	sums.CommittedPerS = meanOfAll(known, func(r result.SteadyRun) float64 { return r.CommittedPerS })
+	sums.CommittedPerS = stats.MeanOfKnown(s.Runs, func(r result.SteadyRun) float64 { return r.CommittedPerS })
 	for _, r := range s.Runs {
 		sums.Stalls += r.Stalls
 	}
@@ -200,20 +199,8 @@ func (s *Steady) wholeLatencies() *result.RunLatencies {
 
 // meanTails averages the two measures of the tail over the runs.
 func meanTails(runs []result.SteadyRun) (tailMean, slowestOf100 float64) {
-	long := slices.DeleteFunc(slices.Clone(runs), func(r result.SteadyRun) bool { return r.SlowestOf100Us == 0 })
-	return meanOfAll(runs, func(r result.SteadyRun) float64 { return r.TailMeanUs }),
-		meanOfAll(long, func(r result.SteadyRun) float64 { return r.SlowestOf100Us })
-}
-
-// meanOfAll returns the mean of a value over the runs, or 0 if a run lacks it.
-func meanOfAll(runs []result.SteadyRun, of func(result.SteadyRun) float64) (mean float64) {
-	for _, r := range runs {
-		if of(r) == 0 {
-			return 0
-		}
-		mean += of(r) / float64(len(runs))
-	}
-	return mean
+	return stats.MeanOfAll(runs, func(r result.SteadyRun) float64 { return r.TailMeanUs }),
+		stats.MeanOfKnown(runs, func(r result.SteadyRun) float64 { return r.SlowestOf100Us })
 }
 
 // Sums returns the statistics of all windows combined.

@@ -34,12 +34,12 @@ func TestGeneratorHealthIsCheckedPerRun(t *testing.T) {
 }
 
 func TestSummaryKeepsTheLatencyOfAllOfTheTime(t *testing.T) {
-	const quiet = 11 * time.Second
-	for length, onlyBounds := range map[time.Duration]bool{2 * quiet: false, 5 * quiet: true} {
+	const undisturbed = 11 * time.Second
+	for length, onlyBounds := range map[time.Duration]bool{2 * undisturbed: false, 5 * undisturbed: true} {
 		p := SteadyPhase{To: length}
-		p.Foreign = hostwatch.Spans{{From: quiet, To: length}}
+		p.Foreign = hostwatch.Spans{{From: undisturbed, To: length}}
 		p.Ops = OpsOf(benchtest.Ops(0, length, func(e *loadgen.Entry) {
-			if e.Intended >= quiet {
+			if e.Intended >= undisturbed {
 				e.Done += 100 * ms
 			}
 		}))

@@ -472,9 +472,12 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 
 // Write writes the attempts of all arms.
 func (k *Kind) Write(out *result.Writer) error {
-	var rows []result.SaturationRow
+	var rows, wholeShares []result.SaturationRow
 	for _, arm := range k.Arms {
 		rows = append(rows, k.sums[arm].rows...)
+		wholeShares = append(wholeShares, k.sums[arm].wholeShares...)
 	}
+
+	out.SetWholeShares(wholeShares)
 	return errors.Join(out.WriteSaturation(rows), k.WriteTelemetry(out))
 }

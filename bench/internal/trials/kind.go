@@ -356,12 +356,12 @@ func setQuantiles[S result.FaultSummary | result.UndisturbedTrials](summary *S, 
 
 // setUndisturbed records in f how the host disturbed its trials.
 func setUndisturbed(f *result.FaultSummary, trials []result.Trial) {
-	quiet := slices.DeleteFunc(slices.Clone(trials), func(t result.Trial) bool { return t.DisturbedMs > 0 })
-	disturbed := len(trials) - len(quiet)
+	undisturbed := slices.DeleteFunc(slices.Clone(trials), func(t result.Trial) bool { return t.DisturbedMs > 0 })
+	disturbed := len(trials) - len(undisturbed)
 	f.Disturbed = 4*disturbed > len(trials)
 
-	if disturbed > 0 && f.NoFailover == nil && float64(len(quiet)) >= finding.UndisturbedMin*float64(len(trials)) {
+	if disturbed > 0 && f.NoFailover == nil && float64(len(undisturbed)) >= finding.UndisturbedMin*float64(len(trials)) {
 		f.Undisturbed = &result.UndisturbedTrials{}
-		setQuantiles(f.Undisturbed, quiet)
+		setQuantiles(f.Undisturbed, undisturbed)
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
-// divergence is a number that differs much with and without the disturbed time.
+// divergence is a number that differs by more than 25% with and without the disturbed time.
 type divergence struct {
 	name   string
 	factor float64
@@ -21,7 +21,8 @@ type divergence struct {
 }
 
 // divergences returns a sentence, with a leading space, that gives both values of each kind of number for which they
-// differ much. Of several arms, it names the one with the largest difference. It returns "" if there is none.
+// differ by more than 25%. Of several arms, it names the one with the largest difference. It returns "" if there is
+// none.
 func divergences(all []*model.Study) string {
 	var found []divergence
 	for _, s := range all {
@@ -49,14 +50,14 @@ func divergences(all []*model.Study) string {
 
 // divergencesOf compares the headline numbers of an arm. The parameter of follows the name of each.
 func divergencesOf(arm *result.Arm, of string) (found []divergence) {
-	add := func(name string, whole, quiet *float64, text func(float64) string) {
-		if whole == nil || quiet == nil || !finding.Diverge(*whole, *quiet) {
+	add := func(name string, whole, undisturbed *float64, text func(float64) string) {
+		if whole == nil || undisturbed == nil || !finding.Diverge(*whole, *undisturbed) {
 			return
 		}
 		d := divergence{
 			name:   name,
-			factor: max(*whole, *quiet) / min(*whole, *quiet),
-			text:   fmt.Sprintf("the %s%s is %s instead of %s", name, of, text(*whole), text(*quiet)),
+			factor: max(*whole, *undisturbed) / min(*whole, *undisturbed),
+			text:   fmt.Sprintf("the %s%s is %s instead of %s", name, of, text(*whole), text(*undisturbed)),
 		}
 		if *whole == 0 {
 			d.text = fmt.Sprintf("the %s%s is not confirmed", name, of)
@@ -65,20 +66,22 @@ func divergencesOf(arm *result.Arm, of string) (found []divergence) {
 	}
 
 	whole := arm.Whole()
-	quiet := arm.Undisturbed()
+	undisturbed := arm.Undisturbed()
 	if arm.Steady != nil {
-		add(metric.Named(metric.ResponseP50).Label, whole.Steady.ResponseUs.P50, quiet.Steady.ResponseUs.P50, format.Time)
-		add(metric.Named(metric.ResponseP99).Label, whole.Steady.ResponseUs.P99, quiet.Steady.ResponseUs.P99, format.Time)
+		all := whole.Steady.ResponseUs
+		part := undisturbed.Steady.ResponseUs
+		add(metric.Named(metric.ResponseP50).Label, all.P50, part.P50, format.Time)
+		add(metric.Named(metric.ResponseP99).Label, all.P99, part.P99, format.Time)
 	}
 	if arm.Saturation != nil {
-		add("sustained rate", &whole.Saturation.MaxPerS, &quiet.Saturation.MaxPerS, format.Ops)
+		add("sustained rate", &whole.Saturation.MaxPerS, &undisturbed.Saturation.MaxPerS, format.Ops)
 	}
-	for i := range min(len(whole.Closed), len(quiet.Closed)) {
-		add("closed-loop throughput", &whole.Closed[i].PerS, &quiet.Closed[i].PerS, format.Ops)
+	for i := range min(len(whole.Closed), len(undisturbed.Closed)) {
+		add("closed-loop throughput", &whole.Closed[i].PerS, &undisturbed.Closed[i].PerS, format.Ops)
 	}
 	for i, f := range whole.Faults {
 		if f.Kind != result.KindNoOp {
-			add("median "+f.Kind+" outage", f.OutageMs.P50, quiet.Faults[i].OutageMs.P50, format.TimeMs)
+			add("median "+f.Kind+" outage", f.OutageMs.P50, undisturbed.Faults[i].OutageMs.P50, format.TimeMs)
 		}
 	}
 	return found

@@ -155,7 +155,7 @@ func (s *Study) Latencies(of func(result.Quantiles) *float64) (all Values) {
 }
 
 // WithDisturbed returns the suffix that adds a latency over all of the time to that of the undisturbed time. It is ""
-// unless they differ much.
+// unless they differ by more than 25%.
 func WithDisturbed(undisturbedUs, wholeUs *float64) string {
 	if undisturbedUs == nil || wholeUs == nil || !finding.Diverge(*wholeUs, *undisturbedUs) {
 		return ""
