@@ -71,7 +71,6 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	if sameHost(f.addrs) {
 		r.host = hostwatch.StartOwn()
 		defer r.host.Stop()
-		defer r.host.ClaimAll()() // any process may belong to the servers
 	}
 	stop := startLoadProgress(f, r.generator, r.target, stderr)
 	cpu := processCPU()

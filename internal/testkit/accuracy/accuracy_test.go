@@ -115,7 +115,7 @@ func TestWrongNumbersMiss(t *testing.T) {
 }
 
 func TestOnlyABusyHostExcusesAWithheldVerdict(t *testing.T) {
-	for truth, whenBusy := range map[int][]int{0: {0, 4, 5}, 3: {3, 4, 5}, 6: {6}} {
+	for truth, whenBusy := range map[int][]int{0: {0, 5}, 3: {3, 4, 5}, 6: {6}} {
 		for code := range verdicts {
 			idle := run{exitCode: code}
 			busy := run{exitCode: code, busy: true}

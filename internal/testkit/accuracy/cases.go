@@ -14,7 +14,7 @@ const (
 	varied  = " -spread 0.5 -tail 0.05"
 )
 
-// starter says who starts the reference server.
+// starter names the process that starts the reference server.
 type starter int
 
 const (

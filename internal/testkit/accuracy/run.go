@@ -222,9 +222,14 @@ func (r *run) checkCount(name string, truth int, path string) {
 	r.checkNumber(name, exact, float64(truth), r.reported(path))
 }
 
-// checkVerdict adds a row for the exit code. On a busy host, raftmark may withhold a pass or a fail.
+// checkVerdict adds a row for the exit code. On a busy host, raftmark may withhold a fail. A true pass has a
+// wide margin, so it is never inconclusive, and invalid only on a host whose load the suite does not control.
 func (r *run) checkVerdict(name string, truth int) {
 	withheld := slices.Contains([]int{exitInconclusive, exitInvalid}, r.exitCode)
+	if truth == exitPass {
+		withheld = r.exitCode == exitInvalid && !r.neighbor
+	}
+
 	ok := r.exitCode == truth || (r.busy && withheld && truth != exitUnsafe)
 	r.addRow(ok, name, verdicts[truth], verdicts[r.exitCode], "", "")
 }
