@@ -15,7 +15,7 @@ import (
 // These constants list the string flags that have no fixed set of allowed values. The flags in customParserFlags have a
 // custom parser that accepts values in any letter case. The flags in freeTextFlags accept arbitrary text.
 const (
-	customParserFlags = "axis ignore max-regression mix only pauses payload rate script set system " +
+	customParserFlags = "axis conns ignore max-regression mix only pauses payload rate script set system " +
 		"threshold what-if without workload"
 	freeTextFlags = "admin arm bandwidth base build client cluster compare config data-dir dir duration endpoint " +
 		"flap history host-program hosts kill kubectl label leader-of load-host name new node-admin " +

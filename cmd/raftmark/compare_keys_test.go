@@ -56,9 +56,10 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 		return &r
 	}
 	// Differences in these keys are not reported. The exceptions placement, vars and routing are reported from the
-	// result's manifest instead, which the tests of package versus cover.
+	// result's manifest instead, which the tests of package versus cover. For load.allow_misses, a comparison
+	// reports its effect: whether there was an automatic preload.
 	unreportedKeys := strings.Fields("name description seed runs budget precision interleave axes require_stable " +
-		"open.tail_max exchange.heartbeat_max placement vars routing")
+		"open.tail_max exchange.heartbeat_max placement vars routing load.allow_misses")
 	incomparableKeys := strings.Fields("nodes system load link links client_link sync_delay disk_delay " +
 		"slow_follower course new_key")
 	for _, path := range append(scenarioKeyPaths(reflect.TypeFor[bench.Scenario](), nil), []string{"new_key"}) {
@@ -71,7 +72,7 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 			text = err.Error()
 		case err != nil:
 			t.Fatal(err)
-		case slices.Contains(incomparableKeys, path[0]):
+		case slices.Contains(incomparableKeys, path[0]) && !slices.Contains(unreportedKeys, key):
 			t.Errorf("Compare accepted results that differ in %s, want a ConditionsError", key)
 		default:
 			text = c.Text()

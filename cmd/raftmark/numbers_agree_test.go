@@ -92,7 +92,7 @@ func TestAllOutputsQuoteTheSameP99(t *testing.T) {
 				"report":    {"| 2.00 ms | 24.0 ms |", "response, with disturbed time"},
 				"threshold": {"inconclusive with 100ms over all of the time (undisturbed time: passed with 24ms)"},
 				"csv":       {"response,p99,us,3000,24000"},
-				"ci":        {"100000 n=6000; 24000 us in the undisturbed time"},
+				"ci":        {"100000 inconclusive; n=6000; 24000 us in the undisturbed time"},
 			},
 		},
 	} {
