@@ -62,8 +62,8 @@ const (
 )
 
 const (
-	// The default interval is this part of the median service time. The mean wait is half of it, or 3% of the latency.
-	batchIntervalsPerLatency = 16
+	// The default interval is this part of the median service time. The mean wait is half of it, or 5% of the latency.
+	batchIntervalsPerLatency = 10
 	// Operations that are further apart on average cost little, and are sent on time.
 	batchGapMax = 100 * time.Microsecond
 )

@@ -44,10 +44,10 @@ func TestWaitingForABatchCountsAsLatency(t *testing.T) {
 func TestBatchIntervalIsASmallPartOfTheLatency(t *testing.T) {
 	const us = time.Microsecond
 	for _, c := range []struct{ gap, read, write, fixed, want time.Duration }{
-		{gap: 30 * us, write: 3200 * us, want: 200 * us},
+		{gap: 30 * us, write: 2000 * us, want: 200 * us},
 		{gap: 30 * us, write: 100 * us, want: BatchIntervalMin},
 		{gap: 30 * us, write: time.Second, want: batchIntervalMax},
-		{gap: 30 * us, read: 1600 * us, write: time.Second, want: 100 * us},
+		{gap: 30 * us, read: 1000 * us, write: time.Second, want: 100 * us},
 		{gap: 200 * us, write: time.Second, want: BatchIntervalMin},
 		{gap: 30 * us, write: time.Second, fixed: 70 * us, want: 70 * us},
 	} {

@@ -54,7 +54,6 @@ type pacer struct {
 	batch      batch
 	now        time.Duration // most recent clock reading
 	due        time.Duration // of the latest operation
-	yieldedAt  time.Duration
 	gap        time.Duration // moving average of the time between operations
 }
 
@@ -87,8 +86,10 @@ func (p *pacer) run(end, giveUp time.Duration) {
 // waitUntil sleeps until the given time, and returns it, delayed by any pause. It returns false if the generator was
 // stopped before that time.
 //
-// It does not busy-wait for the last microseconds, because that would take a CPU core from the cluster. The resulting
-// delay is measured as send lag, and is part of the response time.
+// A late wake-up is measured as send lag, and is part of the response time.
+//
+// Note: a periodic runtime.Gosched would save CPU time, because the runtime's monitor thread would poll less often.
+// But that thread frees the sleeping pacer's P, so other goroutines would wait for up to 10 ms.
 func (p *pacer) waitUntil(due time.Duration) (time.Duration, bool) {
 	for {
 		due += p.hold(due)
@@ -101,22 +102,9 @@ func (p *pacer) waitUntil(due time.Duration) (time.Duration, bool) {
 		p.now = p.g.clock.Now()
 		if p.now < due {
 			p.batch.flush()
-			p.yieldPeriodically()
 			p.sleepUntil(min(max(due, p.now+p.batchInterval()), p.now+sleepMax))
 			p.now = p.g.clock.Now()
 		}
-	}
-}
-
-// yieldPeriodically passes through Go's scheduler before a sleep. Sleeping in a system call does not count as
-// that, so the runtime would preempt the pacer every 10 ms, just when an operation is due. Its monitor thread would
-// then also poll at its highest rate.
-func (p *pacer) yieldPeriodically() {
-	const yieldEvery = 7 * time.Millisecond
-
-	if p.now-p.yieldedAt >= yieldEvery {
-		p.yieldedAt = p.now
-		runtime.Gosched()
 	}
 }
 

@@ -56,7 +56,7 @@ type Options struct {
 	Drain time.Duration
 	// BatchInterval is the minimum time between two wake-ups of the open loop, each of which sends the operations that
 	// are due. A longer interval saves CPU time, and the wait counts as send lag and as response time. Default:
-	// BatchIntervalMin, and above 10,000 operations per second 1/16 of the median service time, up to 300 µs. Give loads
+	// BatchIntervalMin, and above 10,000 operations per second 1/10 of the median service time, up to 300 µs. Give loads
 	// that are compared the same value.
 	BatchInterval time.Duration `json:",omitempty"`
 	// Seed determines the schedule, the keys and the values. Default 1.

@@ -24,22 +24,58 @@ func For(d time.Duration) {
 // reading, and release restores the thread's settings.
 //
 // Reading a timerfd through the runtime's poller is neither cheaper nor more precise.
-func NewPacer(clock.Clock) (until func(time.Duration), release func()) {
+func NewPacer(clk clock.Clock) (until func(time.Duration), release func()) {
 	slack, err := Slack()
 	if err != nil {
 		slack = 50 * time.Microsecond // the kernel's default
 	}
 	_ = SetSlack(time.Nanosecond) // best effort; the caller measures any late wake-ups
 	restoreSlice := ShortSlice()
-	until = func(at time.Duration) {
-		ts := unix.NsecToTimespec(int64(at)) // clock.Clock also uses CLOCK_MONOTONIC
-		_ = unix.ClockNanosleep(unix.CLOCK_MONOTONIC, unix.TIMER_ABSTIME, &ts, nil)
-	}
+
+	until = (&punctual{now: clk.Now, sleep: sleepUntil}).until
 	release = func() {
 		restoreSlice()
 		_ = SetSlack(slack)
 	}
 	return until, release
+}
+
+const (
+	// Shorter sleeps are too frequent for busy-waiting, which would take CPU time from a cluster on the same host.
+	leadSleepMin = 400 * time.Microsecond
+	leadMax      = 100 * time.Microsecond
+	leadStep     = 500 * time.Nanosecond
+)
+
+// punctual ends a sleep early by the usual lateness of a wake-up, and busy-waits for the few microseconds that remain.
+type punctual struct {
+	now   func() time.Duration
+	sleep func(until time.Duration)
+	lead  time.Duration // follows the p80 of the lateness
+}
+
+func (p *punctual) until(at time.Duration) {
+	if at-p.now() < leadSleepMin {
+		p.sleep(at)
+		return
+	}
+
+	p.sleep(at - p.lead)
+	now := p.now()
+	switch {
+	case now > at:
+		p.lead = min(p.lead+4*leadStep, leadMax)
+	case at-now <= leadMax: // otherwise, a signal has ended the sleep
+		p.lead = max(p.lead-leadStep, 0)
+		for now < at {
+			now = p.now()
+		}
+	}
+}
+
+func sleepUntil(at time.Duration) {
+	ts := unix.NsecToTimespec(int64(at)) // clock.Clock also uses CLOCK_MONOTONIC
+	_ = unix.ClockNanosleep(unix.CLOCK_MONOTONIC, unix.TIMER_ABSTIME, &ts, nil)
 }
 
 // Slack returns the timer slack of the calling thread. Some sandboxes do not support it.

@@ -41,3 +41,26 @@ func TestPacerMinimizesTimerSlackAndTimeSlice(t *testing.T) {
 		t.Errorf("after release: got a time slice of %v, want %v", got, sliceBefore)
 	}
 }
+
+func TestPacerCompensatesForLateTimers(t *testing.T) {
+	const us = time.Microsecond
+	for timerLate, want := range map[time.Duration]time.Duration{0: 0, 40 * us: 0, 300 * us: 300*us - leadMax} {
+		var now, late time.Duration
+		p := punctual{
+			now: func() time.Duration {
+				now += 50 * time.Nanosecond
+				return now
+			},
+			sleep: func(until time.Duration) { now = until + timerLate },
+		}
+
+		for range 200 {
+			at := now + time.Millisecond
+			p.until(at)
+			late = now - at
+		}
+		if late < want || late > want+us {
+			t.Errorf("timer late by %v: woke %v late, want %v", timerLate, late, want)
+		}
+	}
+}

@@ -73,7 +73,7 @@ func (p Part) count(code result.FindingCode) (n int) {
 	return n
 }
 
-// setup describes where the load enters the cluster, the load itself, and the number of runs.
+// setup describes where the load enters the cluster, the load itself, the number of runs, and the connections.
 func (p Part) setup() string {
 	where, load := "Through the client port", p.Chapter.Load
 	if p.Setting("capacity.clients") == "" &&
@@ -94,7 +94,7 @@ func (p Part) setup() string {
 		runs += " in interleaved slices"
 	}
 	return where + ": " + strings.Join(format.Distinct(layout.Settings(p.Study, "transport", "%s"), load,
-		layout.Settings(p.Study, "runs", runs)), ", ")
+		layout.Settings(p.Study, "runs", runs), condition(p, layout.ClientsFact)), ", ")
 }
 
 // transport returns the transport of an arm, such as "tcp".
