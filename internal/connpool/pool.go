@@ -46,6 +46,8 @@ func (c class) other() class { return 1 - c }
 // Request describes what a connection is needed for.
 type Request struct {
 	Writes bool
+	// Probe is set if the request is not part of the load, and so reserves no connection for its class.
+	Probe bool
 	// Scheduled is set in an open loop. Due is then the request's intended start.
 	Scheduled bool
 	Due       time.Duration
@@ -175,7 +177,9 @@ func (p *Pool[C]) Acquire(r Request) *Slot[C] {
 		g.run = 0
 	}
 	g.run++
-	g.activeUntil = p.requests + activeRequests
+	if !r.Probe {
+		g.activeUntil = p.requests + activeRequests
+	}
 	return s
 }
 

@@ -104,6 +104,13 @@ func TestReadsAndWritesNeverShareAConnection(t *testing.T) {
 	}
 }
 
+func TestProbeReservesNoConnection(t *testing.T) {
+	got := simulate(t, defaultSize, DefaultMin, func(i int) Request { return Request{Writes: i > 0, Probe: i == 0} })
+	if got.DepthMax != 1 {
+		t.Errorf("got %v, want no pipelining", got)
+	}
+}
+
 func TestFullPoolRefusesRequests(t *testing.T) {
 	p := New[int](Size{Min: 2, Max: 2, DepthMax: 3})
 	first := p.Add(0)

@@ -80,7 +80,7 @@ func (n *node) connected() bool {
 
 // push queues the call on a connection, which then owns it. It returns false if all connections are down or full.
 func (n *node) push(call *call, now time.Duration) bool {
-	request := connpool.Request{Writes: n.t.opts.Writes} // a probe must not reserve a connection for reads
+	request := connpool.Request{Writes: call.writes, Probe: true}
 	if op := call.op; op != nil {
 		request = connpool.Request{Writes: op.Kind.Writes(), Scheduled: !op.Closed, Due: op.Intended}
 	}
