@@ -63,12 +63,12 @@ func (c *conn) enqueue(call *call, now time.Duration) {
 }
 
 // keepOpen connects, serves and reconnects until the target closes. Only the first few connections, by rank, poll a
-// node that is down.
+// node that is down, and are used without a PING.
 func (c *conn) keepOpen(rank int) {
 	backoff := c.t.opts.BackoffMin
 	for first := true; c.t.ctx.Err() == nil; first = false {
 		if first || rank < connpool.DefaultMin || c.node.connected() {
-			answered, err := c.connect()
+			answered, err := c.connect(rank >= connpool.DefaultMin)
 			if answered {
 				backoff = c.t.opts.BackoffMin
 			}
@@ -84,13 +84,13 @@ func (c *conn) keepOpen(rank int) {
 
 // openOnce serves an additional connection until it breaks. The load does not depend on it, so errors are ignored.
 func (c *conn) openOnce() {
-	_, _ = c.connect()
+	_, _ = c.connect(true)
 	c.node.removeConn(c, c.output.Load() != nil)
 }
 
 // connect opens a socket, and sends calls over it until it breaks. It reports whether any call was answered, and
 // returns the dial, login or protocol error, if there was one.
-func (c *conn) connect() (answered bool, err error) {
+func (c *conn) connect(confirm bool) (answered bool, err error) {
 	dialer := net.Dialer{Timeout: c.t.opts.DialTimeout}
 	sock, err := dialer.DialContext(c.t.ctx, "tcp", c.node.addr)
 	if err != nil {
@@ -101,7 +101,7 @@ func (c *conn) connect() (answered bool, err error) {
 
 	timeout := c.t.loginTimeout()
 	err = c.t.opts.login(sock, timeout)
-	if err == nil && c.additional {
+	if err == nil && confirm {
 		err = c.t.opts.confirmAccepted(sock, timeout)
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {

@@ -155,6 +155,23 @@ func TestLeaderThatServesOnlyReadsIsLeft(t *testing.T) {
 	})
 }
 
+func TestFixedConnectionsBeyondTheFirstFewNeedAReplyToPing(t *testing.T) {
+	var pings atomic.Int64
+	server := startServer(t)
+	server.Answer(func(r resptest.Request) []byte {
+		if string(r.Name) != "PING" {
+			return nil
+		}
+		pings.Add(1)
+		return []byte("+PONG\r\n")
+	})
+
+	awaitIdleConns(t, startTarget(t, Options{Addrs: []string{server.Addr()}, Conns: 10}), 10)
+	if got := pings.Load(); got < 6 {
+		t.Errorf("got %d PINGs, want one on each of 6 connections", got)
+	}
+}
+
 func TestWrapperIsNotReentrant(t *testing.T) {
 	target := startTarget(t, Options{Addrs: []string{startServer(t).Addr()}})
 	wrapper := struct{ *Target }{target}

@@ -83,12 +83,12 @@ func (all *changes) comparePreload(p pair) {
 func (all *changes) compareClients(p pair) {
 	client := func(a *result.Arm) string {
 		if a.Connections.N == 0 {
-			return "of an earlier release, whose RESP reads and writes shared four pipelined connections by default"
+			return "of an earlier release (RESP reads and writes shared four pipelined connections by default)"
 		}
-		return "that used " + a.Connections.String()
+		return "of a current release (" + a.Connections.String() + ")"
 	}
 	if (p.base.Connections.N == 0) != (p.fresh.Connections.N == 0) && measuredLoad(p.base) && measuredLoad(p.fresh) {
-		all.compare("a load generator", client(p.base), client(p.fresh))
+		all.compare("the load generator", client(p.base), client(p.fresh))
 	}
 }
 

@@ -61,6 +61,11 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 	if many && !r.flags.allowMisses {
 		report.add("", []result.Finding{result.NewFinding(finding.ReadsMissed, 0, values)})
 	}
+	if c := report.Stats.Connections; r.opts.Closed && c.DepthMax == 1 && 10*c.Max < 9*r.opts.Clients {
+		detail := fmt.Sprintf("%d clients used only %d connections; check --conns and the server's connection limit",
+			r.opts.Clients, c.Max)
+		report.add("", []result.Finding{result.NewFinding(finding.GeneratorLimit, 0, finding.Values{finding.Detail: detail})})
+	}
 	if r.steps != nil {
 		report.judgeSteps(r.steps.Stats(), r.host)
 	}
