@@ -51,7 +51,7 @@ func TestLimitPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T) {
 				strings.Join(comparison.Sentences(), " "),
 			} {
 				if strings.Contains(text, "over all of the time") == (c.want == versus.GateHeld) {
-					t.Errorf("got %q, want both changes only if they differ by more than 25%", text)
+					t.Errorf("got %q, want both changes only if they differ by more than 25%%", text)
 				}
 			}
 

@@ -90,8 +90,8 @@ func readSockets(nodeOfPID map[int]int) (sockets []socket) {
 		namespace, _ := os.Readlink(filepath.Join(dir, "ns", "net"))
 		proc, err := procfs.NewFS(dir)
 		if err == nil && len(tables[namespace]) == 0 {
-			v4, _ := proc.NetTCP()
-			v6, _ := proc.NetTCP6() // absent without IPv6
+			v4, _ := proc.NetTCP()  //nolint:staticcheck // netlink, its replacement, sees only our own network namespace
+			v6, _ := proc.NetTCP6() //nolint:staticcheck // likewise; absent without IPv6
 			tables[namespace] = slices.Concat(v4, v6)
 		}
 	}
