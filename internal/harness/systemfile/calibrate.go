@@ -81,7 +81,8 @@ func (f *File) emptyCall(
 	}
 	conn.unchecked = true
 	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("calibration"), Value: make([]byte, calibrationBytes)}
-	return func() error { return conn.Do(ctx, op) }, func() { _ = conn.Close() }, nil
+	// Each call gets a copy, because calls are concurrent and Do records the connection in the operation.
+	return func() error { return conn.Do(ctx, new(*op)) }, func() { _ = conn.Close() }, nil
 }
 
 func measure(ctx context.Context, call func() error, result *Calibration) error {
