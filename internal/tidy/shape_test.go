@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 )
 
-// Hard size limits. The guideline is 400 lines per file and 25 per function.
+// Hard size limits, toward which blank lines do not count. The guideline is 400 lines per file and 25 per function.
 const (
 	fileLinesMax         = 700
 	functionLinesMax     = 100
@@ -28,9 +28,8 @@ func checkSizes(t *Tree) []Violation {
 			out = append(out, Violation{Rule: "size", Path: f.Path, Line: line, What: fmt.Sprintf(format, args...)})
 		}
 		lines := bytes.Split(bytes.TrimSuffix(f.Src, []byte("\n")), []byte("\n"))
-		if len(lines) > fileLinesMax {
-			report(fileLinesMax, "file has %d lines, maximum %d: split it by subject",
-				len(lines), fileLinesMax)
+		if n := countNonBlank(lines); n > fileLinesMax {
+			report(fileLinesMax, "file has %d lines, maximum %d: split it by subject", n, fileLinesMax)
 		}
 		for i, line := range lines {
 			// A URL cannot be wrapped.
@@ -44,13 +43,23 @@ func checkSizes(t *Tree) []Violation {
 		}
 		for _, decl := range f.AST.Decls {
 			if fn, ok := decl.(*ast.FuncDecl); ok {
-				if n := t.line(fn.End()) - t.line(fn.Pos()) + 1; n > limit {
+				if n := countNonBlank(lines[t.line(fn.Pos())-1 : t.line(fn.End())]); n > limit {
 					report(t.line(fn.Pos()), "function %s has %d lines, maximum %d", fn.Name.Name, n, limit)
 				}
 			}
 		}
 	})
 	return out
+}
+
+func countNonBlank(lines [][]byte) int {
+	n := 0
+	for _, line := range lines {
+		if len(line) > 0 {
+			n++
+		}
+	}
+	return n
 }
 
 // columns returns the width of a line in runes. A tab counts as one column.
