@@ -35,7 +35,8 @@ func (c *cache) prefetchEntries(entries []raft.Entry, reads bool) {
 		if len(command.Keys) > 0 {
 			key = command.Keys[0]
 		}
-		if keys = append(keys, key); len(keys) == prefetchRecords {
+		keys = append(keys, key)
+		if len(keys) == prefetchRecords {
 			c.prefetch(keys)
 			keys = keys[:0]
 		}

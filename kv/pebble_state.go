@@ -23,7 +23,8 @@ type pebbleState struct {
 func (s *pebbleState) get(key []byte) (value []byte, found bool, err error) {
 	value, found, known := s.cache.get(key)
 	if !known {
-		if s.missed = true; s.engine.db != nil {
+		s.missed = true
+		if s.engine.db != nil {
 			value, found, err = s.engine.get(key)
 		}
 	}

@@ -155,7 +155,8 @@ func (v *pebbleView) streamBatch(yield func(key, value []byte) error, from []byt
 				return err
 			}
 			size += len(iter.Key()) + len(value)
-			if stopped = raft.ErrClosed; !v.closing.Load() {
+			stopped = raft.ErrClosed
+			if !v.closing.Load() {
 				stopped = yield(iter.Key(), value)
 			}
 		}
@@ -215,7 +216,8 @@ func (v *pebbleView) Close() error {
 	m.viewsMu.Unlock()
 	v.engineMu.Lock()
 	defer v.engineMu.Unlock()
-	if v.released = true; m.panicked.Load() || v.snapshot == nil {
+	v.released = true
+	if m.panicked.Load() || v.snapshot == nil {
 		return nil
 	}
 	err, _ := m.failure.Guard(func() (err error) {

@@ -158,7 +158,8 @@ func (m *Pebble) loadKeys(keys [][]byte, limit int) (err error) {
 			m.flushIfDue()
 			m.cacheMu.Unlock()
 		}
-		if limit -= len(value); limit < 0 {
+		limit -= len(value)
+		if limit < 0 {
 			break
 		}
 	}

@@ -93,7 +93,8 @@ func (m *Pebble) reclaimStep(
 		if bytes.Compare(t.last, from) <= 0 {
 			continue
 		}
-		if step.bytes += t.bytes; step.bytes+bottom[i+1].bytes > min(reclaimStepBytes, available/4) {
+		step.bytes += t.bytes
+		if step.bytes+bottom[i+1].bytes > min(reclaimStepBytes, available/4) {
 			step.last, next = t.last, append(slices.Clone(t.last), 0)
 			break
 		}
@@ -116,7 +117,8 @@ func (m *Pebble) reclaimStep(
 			if err != nil {
 				return err
 			}
-			if live += live / 8; live > available { // add 12.5% for indexes and filters
+			live += live / 8
+			if live > available { // add 12.5% for indexes and filters
 				lacking = min(live, input.bytes)
 				return nil
 			}

@@ -42,7 +42,8 @@ func (l *replyLimit) omits(replies, value []byte) bool {
 // beginSpan obtains the memory budget for the replies to the next batch of entries.
 func (l *replyLimit) beginSpan() {
 	available := l.available.Load()
-	if l.active = available != nil; l.active {
+	l.active = available != nil
+	if l.active {
 		l.left = (*available)()
 	}
 }
@@ -64,7 +65,8 @@ func (x *executor) endReply(from int) ([]byte, error) {
 	}
 	// Never omit the reply to SET ... GET: it holds the only copy of the old value, unless NX prevented the overwrite.
 	if replaced := x.command.Op == OpSet && x.command.Flags&FlagNX == 0; size > l.left && !replaced {
-		if x.replies = x.replies[:from]; cap(x.replies) > repliesChunkBytes {
+		x.replies = x.replies[:from]
+		if cap(x.replies) > repliesChunkBytes {
 			x.replies = nil // later replies would keep the large buffer alive
 		}
 		return appendError(nil, ReplyOmitted), nil

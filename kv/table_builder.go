@@ -101,7 +101,8 @@ func (b *tableBuilder) add(kind pebble.InternalKeyKind, key, value []byte) error
 	if err := b.writer.Raw().Add(pebble.MakeInternalKey(key, 0, kind), value, false); err != nil {
 		return err
 	}
-	if b.added += uint64(len(key) + len(value)); b.added < b.bytesMax {
+	b.added += uint64(len(key) + len(value))
+	if b.added < b.bytesMax {
 		return nil
 	}
 	return b.finish()

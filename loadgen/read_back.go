@@ -33,7 +33,8 @@ func ReadBack(
 		}, func(op *Op) {
 			op.settle(clk)
 			read := finalRead{key: key, round: round, took: clk.Now() - now, bytes: len(op.Value), ok: op.Outcome == OK}
-			if read.repeat = wide && !read.ok; !read.repeat {
+			read.repeat = wide && !read.ok
+			if !read.repeat {
 				recorder.Record(op)
 			}
 			replies <- read
@@ -59,7 +60,8 @@ func ReadBack(
 		stuck.Reset(timeout + stuckAfter)
 		select {
 		case read := <-replies:
-			if window.observe(read); read.repeat {
+			window.observe(read)
+			if read.repeat {
 				repeat = append(repeat, read.key)
 			}
 		case <-stuck.C:

@@ -211,7 +211,8 @@ func (w Workload) size(random *rand.Rand) int {
 		}
 		at := random.Float64() * sum
 		for _, one := range s.List {
-			if at -= one.Weight; at < 0 {
+			at -= one.Weight
+			if at < 0 {
 				return one.Bytes
 			}
 		}

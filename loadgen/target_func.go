@@ -29,7 +29,8 @@ func (t *targetFunc) Submit(op *Op, done func(*Op)) {
 		ctx, cancel := context.WithTimeout(t.open, op.Deadline-op.Dispatched)
 		defer cancel()
 		op.Attempts = 1
-		if op.Err = t.call(ctx, op); op.Err != nil && op.Outcome == OK {
+		op.Err = t.call(ctx, op)
+		if op.Err != nil && op.Outcome == OK {
 			op.Outcome = Unknown
 		}
 		done(op)

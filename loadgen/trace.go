@@ -104,7 +104,8 @@ func (t *Trace) Record(op *Op) {
 		t.dropped++
 		return
 	}
-	if e.flags = t.why.add(op, group); op.limited {
+	e.flags = t.why.add(op, group)
+	if op.limited {
 		e.flags |= entryLimited
 	}
 	t.add(&e)

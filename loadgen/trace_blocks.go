@@ -89,7 +89,8 @@ func appendDecoded(entries []Entry, data []byte) []Entry {
 // add stores an entry. The caller holds t.mu, or is the only user of t.
 func (t *Trace) add(e *Entry) {
 	t.n++
-	if t.open.add(e); len(t.open.data) <= blockBytes-entryBytesMax {
+	t.open.add(e)
+	if len(t.open.data) <= blockBytes-entryBytesMax {
 		return
 	}
 	b := t.open.closed()
@@ -148,7 +149,8 @@ func (t *Trace) Between(from, to time.Duration) iter.Seq[*Entry] {
 			if e := c.entry(); e.Intended >= to || max(e.Intended, e.Done) >= from && !yield(e) {
 				return
 			}
-			if c.at++; c.at < len(c.entries) {
+			c.at++
+			if c.at < len(c.entries) {
 				heap.Fix(&reading, 0)
 			} else {
 				heap.Pop(&reading)

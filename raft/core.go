@@ -215,7 +215,8 @@ func (c *Core) StepDown() {
 // Abstain(true) makes this server step down and stop campaigning until Abstain(false) is called. A driver uses it when
 // this server's disk may be faulty, because a sole voter would otherwise keep committing.
 func (c *Core) Abstain(abstains bool) {
-	if c.abstains = abstains; abstains && c.role != Follower {
+	c.abstains = abstains
+	if abstains && c.role != Follower {
 		c.becomeFollower(c.currentTerm, None)
 		c.check()
 	}

@@ -30,7 +30,8 @@ type deepChecks struct {
 
 // due reports whether this call should run the deep check on a tail of the given length.
 func (d *deepChecks) due(entries int) bool {
-	if d.skipped++; d.skipped*deepEntries < entries {
+	d.skipped++
+	if d.skipped*deepEntries < entries {
 		return false
 	}
 	d.skipped = 0
@@ -45,7 +46,8 @@ func (c *Core) checkDeeply() {
 		for i := range entries {
 			size := len(entries[i].Data) + EntryOverheadBytes
 			bytes += size
-			if index++; index > c.commitIndex {
+			index++
+			if index > c.commitIndex {
 				uncommitted += size
 			}
 			if entries[i].Term != term {

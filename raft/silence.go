@@ -39,7 +39,8 @@ func (s *silences) add(ticks int, cfg *Config) {
 		return
 	}
 	s.longest[0] = max(s.longest[0], ticks)
-	if s.left -= ticks; s.left <= 0 {
+	s.left -= ticks
+	if s.left <= 0 {
 		s.longest = [2]int{0, max(s.longest[0], s.longest[1]*3/4)} // old maxima decay gradually
 		s.window = min(4*s.window, silenceWindowMax*cfg.HeartbeatTicks)
 		s.left = s.window

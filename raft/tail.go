@@ -176,7 +176,8 @@ func (t *tail) forget(index Index, entriesMax, bytesMax, keptEntries, keptBytes 
 			n++
 		}
 		t.prev = EntryID{Term: c.entries[n-1].Term, Index: c.prev + Index(n)}
-		if c.entries, c.prev = c.entries[n:], t.prev.Index; len(c.entries) == 0 {
+		c.entries, c.prev = c.entries[n:], t.prev.Index
+		if len(c.entries) == 0 {
 			t.chunks = slices.Delete(t.chunks, 0, 1)
 		}
 	}

@@ -23,7 +23,8 @@ func (c *Core) Transfer(to NodeID) error {
 		return fmt.Errorf("transfer leadership to %d: %w", to, err)
 	}
 	if to == None {
-		if to = c.bestSuccessor(); to == None {
+		to = c.bestSuccessor()
+		if to == None {
 			return fmt.Errorf("transfer leadership: %w", ErrNoQuorum)
 		}
 	}
@@ -116,7 +117,8 @@ func (c *Core) tickTransfer() {
 	if !t.active() {
 		return
 	}
-	if t.ticks--; t.ticks > 0 {
+	t.ticks--
+	if t.ticks > 0 {
 		return
 	}
 	t.to = None

@@ -66,7 +66,8 @@ func (s *commands) find(args [][]byte) (*command, string) {
 	container := ""
 	if len(row.parts) > 0 && len(args) > 1 {
 		container = row.name + "|"
-		if row = row.part(lower(name[:0], args[1])); row == nil {
+		row = row.part(lower(name[:0], args[1]))
+		if row == nil {
 			return nil, fmt.Sprintf("ERR unknown subcommand '%.64s' of %s", printable(args[1]), container[:len(container)-1])
 		}
 	}

@@ -71,7 +71,8 @@ func (s *commands) hello(c *resp.Conn, args [][]byte) {
 			c.ReplyError("ERR Protocol version is not an integer or out of range")
 			return
 		}
-		if protocol = resp.Protocol(version); protocol != resp.RESP2 && protocol != resp.RESP3 {
+		protocol = resp.Protocol(version)
+		if protocol != resp.RESP2 && protocol != resp.RESP3 {
 			c.ReplyError("NOPROTO unsupported protocol version")
 			return
 		}

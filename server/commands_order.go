@@ -55,7 +55,8 @@ func (b *readBatch) takeEarly(dst []byte, unanswered int) []byte {
 	i := len(e.offsets) - 1 - unanswered
 	dst = append(dst, e.data[e.offsets[i]:e.offsets[i+1]]...)
 	if unanswered == 1 {
-		if b.order.early = nil; cap(e.data) <= pooledReplyBytes {
+		b.order.early = nil
+		if cap(e.data) <= pooledReplyBytes {
 			b.commands.earlyPool.Put(e)
 		}
 	}
@@ -93,7 +94,8 @@ func barrierForWrite(c *resp.Conn) replica.Barrier {
 	keys := 0
 	for b := pendingReads(c); b != nil && !b.order.guarded; b = b.order.previous.Load() {
 		b.order.guarded = true
-		if keys += b.order.keys; keys > barrierKeysMax || !b.reserve() {
+		keys += b.order.keys
+		if keys > barrierKeysMax || !b.reserve() {
 			c.AwaitLate(resp.Footprint{})
 			c.State = nil
 			return nil
@@ -150,7 +152,8 @@ func (b *readBatch) AppendReplies(dst []byte, p resp.Protocol, from, limit int) 
 			out, n, need = resp.AppendError(dst, abandonedRead), 1, 0
 		}
 	}
-	if o.next = from + n; o.next == len(b.reads) {
+	o.next = from + n
+	if o.next == len(b.reads) {
 		b.data = nil // an idle connection keeps its last batch
 		o.finish()
 	}
@@ -181,7 +184,8 @@ func (b *readBatch) Run() {
 		e.data = b.appendEarlyReply(e.data, i, available-len(e.data))
 		e.offsets = append(e.offsets, len(e.data))
 	}
-	if o.early = e; len(e.data) > o.reserved {
+	o.early = e
+	if len(e.data) > o.reserved {
 		b.call.Charge(len(e.data) - o.reserved)
 	}
 	b.data = nil

@@ -95,16 +95,19 @@ func (b *readBatch) AppendExpired(dst []byte, _ resp.Protocol) []byte {
 func (b *readBatch) evaluate(dst []byte, p resp.Protocol, from, to, limit int) (out []byte, n, need int) {
 	s := b.commands
 	if m, ok := s.limited.(*kv.Pebble); ok {
-		if out, n = b.appendCached(dst, m, p, b.reads[from:to], limit); n > 0 {
+		out, n = b.appendCached(dst, m, p, b.reads[from:to], limit)
+		if n > 0 {
 			return out, n, 0
 		}
 		if b.prefetch(m, from, to) {
-			if out, n = b.appendCached(dst, m, p, b.reads[from:to], limit); n > 0 {
+			out, n = b.appendCached(dst, m, p, b.reads[from:to], limit)
+			if n > 0 {
 				return out, n, 0
 			}
 		}
 	}
-	if out, need = s.appendRead(dst, b.command(from), p, limit); need > 0 {
+	out, need = s.appendRead(dst, b.command(from), p, limit)
+	if need > 0 {
 		return out, 0, need
 	}
 	return out, 1, 0
@@ -162,11 +165,13 @@ func (b *readBatch) appendCached(
 	}
 	m.GetCached(keys, func(value []byte, found bool) bool {
 		size := len(value) + framingBytes
-		if limit -= size; limit < 0 {
+		limit -= size
+		if limit < 0 {
 			return false
 		}
 		b.commands.node.observeRead(len(keys[n]) + len(value))
-		if n++; found {
+		n++
+		if found {
 			dst = resp.AppendBulk(slices.Grow(dst, size), value)
 		} else {
 			dst = resp.AppendNull(dst, p)

@@ -48,7 +48,8 @@ func (s *commands) appendRead(dst []byte, r readCommand, p resp.Protocol, limit 
 	if s.limited == nil {
 		result, err = s.node.machine.Read(r.data)
 	} else {
-		if result, need, err = s.limited.ReadWithin(r.data, limit-framing); result != nil {
+		result, need, err = s.limited.ReadWithin(r.data, limit-framing)
+		if result != nil {
 			s.node.observeRead(len(r.data) + len(result))
 		}
 	}
@@ -103,7 +104,8 @@ func (o *op) appendOmitted(dst []byte, p resp.Protocol, limit int) (out []byte, 
 		return resp.AppendError(dst, "UNKNOWN no memory for the reply: send it again with the same sequence number"), 0
 	}
 	if o.read.data != nil && o.call.Latest() {
-		if out, need = o.commands.appendRead(dst, o.read, p, limit); need > 0 || o.call.Repeated() {
+		out, need = o.commands.appendRead(dst, o.read, p, limit)
+		if need > 0 || o.call.Repeated() {
 			return out, need
 		}
 	}

@@ -141,7 +141,8 @@ func (n *Node) followMembers() {
 		case now := <-retry.C:
 			n.watchLinks(links, now)
 			n.updateReach()
-			if hasLeader = n.trackLeaderLoss(hasLeader); !hasLeader {
+			hasLeader = n.trackLeaderLoss(hasLeader)
+			if !hasLeader {
 				n.refusedAsRemoved.Store(n.timesRefused(transport.RefusedRemoved) > 0)
 			}
 			if settled {
@@ -154,7 +155,8 @@ func (n *Node) followMembers() {
 		if s.Configuration.IsZero() {
 			continue // a joining node knows only the peers in its settings
 		}
-		if n.settingsCheck.follow(s.Committed); settled {
+		n.settingsCheck.follow(s.Committed)
+		if settled {
 			n.settingsCheck.forgetFormer(s.Committed)
 		}
 		if err := n.gate.follow(s.Configuration, s.Committed); err != nil {

@@ -140,7 +140,8 @@ func (c MemberChange) change() (raft.Change, error) {
 	}
 	change.Address = c.Encode()
 	got, err := DecodePeer(change.Address)
-	if got.Priority = c.Priority; err != nil || got != c.Peer {
+	got.Priority = c.Priority
+	if err != nil || got != c.Peer {
 		return change, fmt.Errorf("addresses: %.200q, want addresses without commas", change.Address)
 	}
 	return change, nil

@@ -35,7 +35,8 @@ func (p *parts) loadMembership(c *Config) error {
 		c.known = &state.Configuration
 	}
 	p.known = c.known
-	if p.bootstraps = !begun && !c.initialMembers().IsZero(); p.bootstraps {
+	p.bootstraps = !begun && !c.initialMembers().IsZero()
+	if p.bootstraps {
 		of.Founders = votersDigest(c.initialMembers())
 	}
 	p.bootstrappedAlone = of.Founders == votersDigest(raft.NewConfiguration(c.Node))

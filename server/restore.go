@@ -158,7 +158,8 @@ func beginRestore(dir string) (undo func(cause error) error, err error) {
 	inLog, err := entriesOf(log)
 	keepLog := err == nil && len(inLog) == 0 // the log directory may be a mount point
 	isKeptLog := func(name string) bool { return keepLog && name == filepath.Base(log) }
-	if found = slices.DeleteFunc(found, isKeptLog); len(found) > 0 {
+	found = slices.DeleteFunc(found, isKeptLog)
+	if len(found) > 0 {
 		return nil, ConfigError{fmt.Errorf("data directory %s is not empty (it has %q): restore into a new or empty one",
 			dir, found[0])}
 	}
@@ -303,7 +304,8 @@ func (s *source) Read(p []byte) (int, error) {
 		s.err = err
 	}
 	s.digest.Write(p[:n])
-	if s.result.Bytes += int64(n); s.progress != nil {
+	s.result.Bytes += int64(n)
+	if s.progress != nil {
 		s.progress(s.result.Bytes)
 	}
 	return n, err

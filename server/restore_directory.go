@@ -192,7 +192,8 @@ func (s *source) replay(c Config, committedOnly, noWatermark bool) (p parts, err
 		}
 		applied = span.LastIndex()
 	}
-	if r.Last = state.First; upto > state.First.Index {
+	r.Last = state.First
+	if upto > state.First.Index {
 		span, err := p.log.Read(upto-1, upto, 1)
 		if err != nil {
 			return p, err

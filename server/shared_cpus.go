@@ -23,7 +23,8 @@ func (c *Config) shareCPUs() {
 			local++
 		}
 	}
-	if c.procs = procs.Share(local); c.procs != nil {
+	c.procs = procs.Share(local)
+	if c.procs != nil {
 		c.Raft.HoldMax = cmp.Or(c.Raft.HoldMax, sharedHoldMax)
 		c.Logger.Info("sharing CPUs: GOMAXPROCS is 1 except during background work", "local_nodes", local)
 	}

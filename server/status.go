@@ -132,7 +132,8 @@ func (n *Node) Status() Status {
 		status.Identity = &now
 	}
 	var refusedBy map[string]uint64
-	if status.Transport = n.transportMetrics(); status.Transport != nil {
+	status.Transport = n.transportMetrics()
+	if status.Transport != nil {
 		refusedBy = status.Transport.RefusedBy
 	}
 	if s.Recover != (raft.EntryID{}) {

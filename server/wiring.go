@@ -303,7 +303,8 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 			o.Peers[id] = given // a bad address in the settings fails the start
 		}
 	}
-	if o.Identity = p.identity; p.identity != nil {
+	o.Identity = p.identity
+	if p.identity != nil {
 		if err := p.identity.OfCluster(p.settingsCheck.now().ClusterID); err != nil {
 			return nil, ConfigError{fmt.Errorf("tls_dir: %w", err)}
 		}

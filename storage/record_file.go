@@ -166,7 +166,8 @@ func parseRecord(text string, headers []string) (version int, fields []field, er
 		return 0, nil, fmt.Errorf("bad checksum: %w", ErrCorrupt)
 	}
 	lines := strings.Split(strings.TrimSuffix(text[:sum], "\n"), "\n")
-	if version = slices.Index(headers, lines[0]); version < 0 {
+	version = slices.Index(headers, lines[0])
+	if version < 0 {
 		if found, known, ok := versionsOf(lines[0], headers[0]); ok {
 			return 0, nil, &FormatError{Found: found, Known: known}
 		}

@@ -162,7 +162,8 @@ func (op *Op) setKind(kind string) error {
 		op.Kind = loadgen.CAS
 		op.Swapped = kind != kindRefused && op.Outcome == loadgen.OK
 		var whole bool
-		if op.Old, op.Value, whole = strings.Cut(op.Value, ">"); !whole {
+		op.Old, op.Value, whole = strings.Cut(op.Value, ">")
+		if !whole {
 			return fmt.Errorf("value = %q of a %s: want old>new", op.Old, kind)
 		}
 	case kindFinal:

@@ -57,7 +57,8 @@ func (h *History) add(trace *loadgen.Trace, w loadgen.Workload, final bool) {
 	for e := range trace.Between(-loadgen.Forever, loadgen.Forever) {
 		name, ok := names[e.Key]
 		if !ok {
-			if name = w.Key(e.Key); len(names) < sharedNamesMax {
+			name = w.Key(e.Key)
+			if len(names) < sharedNamesMax {
 				names[e.Key] = name
 			}
 		}

@@ -64,7 +64,8 @@ func (s *sequence) unplaced(i int) int {
 // chain first, and uses a spare write last. All chains before first are placed, and used spare writes are taken.
 func (s *sequence) extend(first int, gone int64, used int, set uint64) bool {
 	n, state := len(s.chains), [3]uint64{set, uint64(gone), uint64(used)}
-	if first = s.unplaced(first); first == n && gone == forever {
+	first = s.unplaced(first)
+	if first == n && gone == forever {
 		return true
 	}
 	if s.deadEnds[state] || len(s.deadEnds) > deadEndsMax {
@@ -78,7 +79,8 @@ func (s *sequence) extend(first int, gone int64, used int, set uint64) bool {
 		if v.written > gone || other < n && v.called > s.chains[other].ended {
 			continue
 		}
-		if s.placed[i] = true; s.extend(first, v.gone, used, set^s.tags[i]) {
+		s.placed[i] = true
+		if s.extend(first, v.gone, used, set^s.tags[i]) {
 			return true
 		}
 		s.placed[i] = false

@@ -43,7 +43,8 @@ func checkValues(ops []porcupine.Operation, initial string) porcupine.CheckResul
 	if found == porcupine.Ok || !assumed {
 		return found
 	}
-	if found, _ = checkChains(ops, initial, false); found == porcupine.Illegal {
+	found, _ = checkChains(ops, initial, false)
+	if found == porcupine.Illegal {
 		return found
 	}
 	return porcupine.Unknown
@@ -147,7 +148,8 @@ func (all values) order() porcupine.CheckResult {
 				return porcupine.Illegal
 			}
 			chain.ended, chain.called, chain.gone = min(chain.ended, by), max(chain.called, v.called), v.gone
-			if linked++; v.next == nil && replaced[v] {
+			linked++
+			if v.next == nil && replaced[v] {
 				chain.gone = forever
 			}
 		}

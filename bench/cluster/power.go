@@ -15,7 +15,8 @@ func (c *Cluster) KillAll() (commanded, effective time.Duration, err error) {
 	nodes := c.Nodes()
 	running := make([]*incarnation, len(nodes))
 	for i, n := range nodes {
-		if running[i] = n.current(); !running[i].running() {
+		running[i] = n.current()
+		if !running[i].running() {
 			return 0, 0, fmt.Errorf("kill all nodes: node %d is not running", n.id)
 		}
 	}

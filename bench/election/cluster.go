@@ -160,7 +160,8 @@ func (c *cluster) advance() {
 		return
 	}
 	i := c.ticks[c.nextTick].node
-	if c.nextTick++; c.nextTick == c.size {
+	c.nextTick++
+	if c.nextTick == c.size {
 		c.nextTick, c.round = 0, c.round+c.tick
 	}
 	n := &c.nodes[i]

@@ -69,7 +69,8 @@ func (i Incident) Deposes(seed uint64) (bool, error) {
 	if i.Pause > 0 {
 		run(i.Timeouts.Min + uniform(chance, 0, i.Timeouts.Min))
 		c.nodes[0].paused = true
-		if run(c.now + i.Pause); !deposed {
+		run(c.now + i.Pause)
+		if !deposed {
 			c.resume(0)
 		}
 	} else {
@@ -90,7 +91,8 @@ func (i Incident) stall(c *cluster, chance *rand.Rand) time.Duration {
 	c.delay = func(m *raft.Message) time.Duration {
 		follower := int(max(m.From, m.To)) - 2
 		if m.Kind == lost[follower] {
-			if sent[follower]++; sent[follower] == round[follower] {
+			sent[follower]++
+			if sent[follower] == round[follower] {
 				return i.Stalls[follower]
 			}
 		}

@@ -113,7 +113,8 @@ func work(ctx context.Context, o Options, jobs []job) error {
 				if i >= len(jobs) {
 					return
 				}
-				if faults[i] = jobs[i].run(); faults[i] != nil {
+				faults[i] = jobs[i].run()
+				if faults[i] != nil {
 					failed.Store(true)
 				}
 				sum := done.Add(int64(jobs[i].cost))

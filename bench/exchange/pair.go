@@ -237,7 +237,8 @@ func (p *Pair) measure(ctx context.Context, run func() error) (used Used, err er
 		used.CPU += d.CPU
 		used.Allocs += int64(d.Allocs)
 		used.AllocBytes += int64(d.AllocBytes)
-		if counted = counted && d.Socket != nil; counted {
+		counted = counted && d.Socket != nil
+		if counted {
 			socket = plus(socket, *d.Socket)
 		}
 	}

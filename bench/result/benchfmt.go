@@ -109,7 +109,8 @@ func (b *benchWriter) units() {
 	better := map[string]string{durationUnit: "lower", noFailoverUnit: "lower"}
 	for source := range metric.Sources {
 		for _, f := range source.Fields() {
-			if better[f.Benchfmt] = "lower"; f.HigherIsBetter {
+			better[f.Benchfmt] = "lower"
+			if f.HigherIsBetter {
 				better[f.Benchfmt] = "higher"
 			}
 		}

@@ -55,7 +55,8 @@ func (c *ciEntries) steps(arm *Arm) {
 					values = append(values, v)
 				}
 			}
-			if slices.Sort(values); len(values) > 0 {
+			slices.Sort(values)
+			if len(values) > 0 {
 				c.add(arm.Name+" / step "+s.name+" / "+name, m, new(stats.Median(values)), int64(len(values)))
 			}
 		}

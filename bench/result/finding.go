@@ -68,7 +68,8 @@ func (f Finding) normalized() Finding {
 	for name, value := range f.Values {
 		value = finding.Scalar(value)
 		if text, ok := value.(string); ok {
-			if text = strings.ToValidUTF8(text, "\uFFFD"); len(text) > findingTextMax {
+			text = strings.ToValidUTF8(text, "\uFFFD")
+			if len(text) > findingTextMax {
 				text = strings.ToValidUTF8(text[:findingTextMax-len("…")], "") + "…"
 			}
 			value = text

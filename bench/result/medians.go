@@ -181,7 +181,8 @@ func closedMedians(runs [][]ClosedPoint) []ClosedPoint {
 			case *float64:
 				*v = stats.Between(*v, other)
 			case **float64:
-				if *v = stats.BetweenBoth(*v, &other); !ok {
+				*v = stats.BetweenBoth(*v, &other)
+				if !ok {
 					*v = nil
 				}
 			}

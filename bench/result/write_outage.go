@@ -35,7 +35,8 @@ func (r *Result) correctOutages() {
 						to = -1 // no write ended the outage
 					}
 					t.LastAckUs, t.FirstAckUs, t.FirstWriteUs, t.OutageMs = from, to, to, ms
-					if corrected++; !exact {
+					corrected++
+					if !exact {
 						code, f.OutageLowerBound = finding.OutageCorrectedBound, true
 					}
 				}

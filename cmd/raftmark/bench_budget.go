@@ -78,7 +78,8 @@ func printUndecided(out io.Writer, summary result.Summary, command []string) {
 func (f *benchFlags) continuation(s bench.Scenario, o bench.Outcome) []string {
 	budget, args := time.Duration(s.Budget), secrets(os.Args, f.system.names...).Args(os.Args)
 	if _, err := os.Stat(filepath.Join(o.Dir, result.CheckpointFile)); err == nil {
-		if budget = cmp.Or(f.budget, budget); !o.Interrupted {
+		budget = cmp.Or(f.budget, budget)
+		if !o.Interrupted {
 			budget *= 2
 		}
 		command := []string{args[0], "bench", "--resume", o.Dir, "--budget", max(budgetToDecide(s), budget).String()}

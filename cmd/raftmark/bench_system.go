@@ -159,7 +159,8 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 		if err != nil {
 			return err
 		}
-		if nodes = max(nodes, p.Nodes); !builtin || on.Safety != nil { // a safety search records what it leaves out
+		nodes = max(nodes, p.Nodes)
+		if !builtin || on.Safety != nil { // a safety search records what it leaves out
 			continue
 		}
 		on.Faults = slices.DeleteFunc(on.Faults, func(plan bench.FaultPlan) bool {

@@ -107,7 +107,8 @@ func (r *dirReport) compareLogs(dir string) error {
 	if err != nil {
 		return err
 	}
-	if r.foreign = len(rows) == 0 && ofForeignSystem(dir); r.foreign {
+	r.foreign = len(rows) == 0 && ofForeignSystem(dir)
+	if r.foreign {
 		r.Logs.Verdict = check.VerdictUnknown // as in the benchmark, only the histories decide the verdict
 		return nil
 	}

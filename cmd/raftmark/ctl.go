@@ -157,7 +157,8 @@ func (f *ctlFlags) onEach(cmd *cobra.Command, request func(context.Context, *con
 				if !first && !retry(errs[i]) {
 					continue
 				}
-				if errs[i] = request(ctx, c, admin); errs[i] != nil {
+				errs[i] = request(ctx, c, admin)
+				if errs[i] != nil {
 					errs[i] = fmt.Errorf("%s: %w", admin, errs[i])
 				}
 			}
@@ -353,7 +354,8 @@ func versionsOf(answers []answer) []string {
 			versions = append(versions, version)
 		}
 	}
-	if versions = slices.Compact(versions); len(versions) > 1 {
+	versions = slices.Compact(versions)
+	if len(versions) > 1 {
 		return each
 	}
 	return versions

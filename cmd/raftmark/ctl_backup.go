@@ -98,7 +98,8 @@ func showBytes(w io.Writer, verb string) (update func(int64), end func()) {
 		if bytes < before {
 			began = now
 		}
-		if before = bytes; now.Sub(shown) >= time.Second && now.After(began) {
+		before = bytes
+		if now.Sub(shown) >= time.Second && now.After(began) {
 			shown = now
 			rate := int64(float64(bytes) / now.Sub(began).Seconds())
 			line.Show(fmt.Sprintf("%s %s, %s per second", verb, format.Bytes(float64(bytes)), format.Bytes(float64(rate))))

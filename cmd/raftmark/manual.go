@@ -94,7 +94,8 @@ func writeFlag(b *strings.Builder, f *pflag.Flag) {
 	if f.Shorthand != "" {
 		name = "\\fB\\-" + f.Shorthand + "\\fR, " + name
 	}
-	if value = strings.TrimSuffix(strings.TrimSuffix(value, "Array"), "s"); value != "" {
+	value = strings.TrimSuffix(strings.TrimSuffix(value, "Array"), "s")
+	if value != "" {
 		name += " \\fI" + roff(value) + "\\fR"
 	}
 	fmt.Fprintf(b, ".TP\n%s\n%s\n", name, roff(usage+defaultNote(f)))

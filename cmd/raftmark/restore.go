@@ -168,7 +168,8 @@ func inputAsFile(ctx context.Context, in io.Reader, reread bool) (path string, r
 	go func() { _, err := io.Copy(w, in); end(err) }()
 	path, remove := fmt.Sprint("/dev/fd/", file.Fd()), func() error { return nil }
 	release = func(err error) error {
-		if end(nil); err != nil && !errors.Is(context.Cause(ctx), context.Canceled) {
+		end(nil)
+		if err != nil && !errors.Is(context.Cause(ctx), context.Canceled) {
 			err = errors.Join(err, context.Cause(ctx))
 		}
 		if err = errors.Join(err, file.Close(), remove()); err == nil {

@@ -119,7 +119,8 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 	var all []Metric
 	for _, m := range ms.all {
 		var paired bool
-		if m.Stopping, paired = Stopping(r, arm); !paired {
+		m.Stopping, paired = Stopping(r, arm)
+		if !paired {
 			m.Rounds = nil
 		}
 		m.Final = r.Summary.Sequential != nil && slices.Contains(r.Summary.Sequential.Final, arm.Name)

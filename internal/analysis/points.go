@@ -25,7 +25,8 @@ func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*ser
 			continue
 		}
 		arms := slices.MaxFunc(points, func(a, b *series) int { return len(a.arms) - len(b.arms) }).arms
-		if points = slices.DeleteFunc(points, func(s *series) bool { return !slices.Equal(s.arms, arms) }); len(points) < 2 {
+		points = slices.DeleteFunc(points, func(s *series) bool { return !slices.Equal(s.arms, arms) })
+		if len(points) < 2 {
 			continue
 		}
 		mean := &series{Key: Key{name, AllPoints}, arms: arms}

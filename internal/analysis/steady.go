@@ -65,7 +65,8 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 	paired = r.Summary.Sequential != nil || paired && arm.Steady.StallUs > 0 // older results in slices omit them
 	tolerated := paired && 2*len(inflated) <= len(runs)
 	for i, run := range runs {
-		if ms.round = i + 1; tolerated {
+		ms.round = i + 1
+		if tolerated {
 			run.Inflated = ""
 		}
 		if _, late := Committed(arm.Steady); limited && late && committedMore(run.CommittedPerS, run.AchievedPerS) {

@@ -35,7 +35,8 @@ func normalize(v reflect.Value, tag string) {
 		for _, key := range v.MapKeys() {
 			value := reflect.New(v.Type().Elem()).Elem() // a map's values are not addressable
 			value.Set(v.MapIndex(key))
-			if normalize(value, tag); !reflect.DeepEqual(value.Interface(), v.MapIndex(key).Interface()) {
+			normalize(value, tag)
+			if !reflect.DeepEqual(value.Interface(), v.MapIndex(key).Interface()) {
 				v.SetMapIndex(key, value)
 			}
 		}

@@ -40,7 +40,8 @@ func (w *Watch) Begin(name, path string) (slot int) {
 	op := Operation{name, path, time.Now()}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if slot = slices.IndexFunc(w.slots, func(o Operation) bool { return o.Name == "" }); slot < 0 {
+	slot = slices.IndexFunc(w.slots, func(o Operation) bool { return o.Name == "" })
+	if slot < 0 {
 		slot, w.slots = len(w.slots), append(w.slots, op)
 	}
 	w.slots[slot] = op

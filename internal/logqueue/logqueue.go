@@ -125,7 +125,8 @@ func (q *queue) next() (e entry, ok bool) {
 		return e, false
 	}
 	e, q.writingSince = q.entries[0], time.Now()
-	if q.warned = !q.warned && q.reported != q.dropped; !q.warned {
+	q.warned = !q.warned && q.reported != q.dropped
+	if !q.warned {
 		q.entries = q.entries[1:]
 		return e, true
 	}

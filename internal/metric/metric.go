@@ -164,7 +164,8 @@ func (f Field) Pointer(record any) any {
 func (f Field) Value(record any) (float64, bool) {
 	v := reflect.ValueOf(record).Elem()
 	for name := range strings.SplitSeq(f.Path, ".") {
-		if v = reflect.Indirect(v.FieldByName(name)); !v.IsValid() {
+		v = reflect.Indirect(v.FieldByName(name))
+		if !v.IsValid() {
 			return 0, false
 		}
 	}

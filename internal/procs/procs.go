@@ -47,7 +47,8 @@ func (l *Limiter) add(n int) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.borrowers += n; l.borrowers > 0 {
+	l.borrowers += n
+	if l.borrowers > 0 {
 		runtime.GOMAXPROCS(l.all)
 	} else {
 		runtime.GOMAXPROCS(1)
@@ -82,7 +83,8 @@ func (b *Blocking) Took(d time.Duration) {
 		}
 		b.slow = 0
 	case b.slow < slowCalls:
-		if b.slow++; b.slow == slowCalls {
+		b.slow++
+		if b.slow == slowCalls {
 			b.Limiter.Borrow()
 		}
 	}

@@ -46,7 +46,8 @@ func whole(t reflect.Type) bool { return t.Kind() == reflect.Int || t.Kind() == 
 func Set(to any, key, text string, once bool) error {
 	field := reflect.ValueOf(to).Elem()
 	for part := range strings.SplitSeq(key, ".") {
-		if field = byKey(field, part); !field.IsValid() {
+		field = byKey(field, part)
+		if !field.IsValid() {
 			return fmt.Errorf("%s: unknown node setting", key)
 		}
 	}

@@ -50,7 +50,8 @@ func (s *Store) Put(data []byte) (get func() []byte) {
 	s.putting.Lock()
 	defer s.putting.Unlock()
 	b, size := &block{data: data}, len(data)
-	if s.free -= cap(data); s.free < 0 && !s.closed {
+	s.free -= cap(data)
+	if s.free < 0 && !s.closed {
 		if s.queue == nil {
 			s.queue = make(chan *block, queuedMax)
 			s.written.Go(s.writeLoop)
@@ -134,7 +135,8 @@ func (s *Store) fail(kind, err error) {
 // Close frees the file, and returns the errors that the store has reported. Call it once.
 func (s *Store) Close() error {
 	s.putting.Lock()
-	if s.closed = true; s.queue != nil {
+	s.closed = true
+	if s.queue != nil {
 		close(s.queue)
 	}
 	s.putting.Unlock()

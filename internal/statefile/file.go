@@ -108,7 +108,8 @@ func (f *File) writeFile(stream func(write func([]byte) error) error) (closed bo
 		_, err := file.Write(piece)
 		return err
 	})
-	if closed = errors.Is(err, raft.ErrClosed); closed {
+	closed = errors.Is(err, raft.ErrClosed)
+	if closed {
 		return true, file.Close()
 	}
 	if err == nil {

@@ -116,7 +116,8 @@ func (w *walker) walk(node ast.Node, f field) error {
 	if f.typ == nil || reflect.PointerTo(f.typ).Implements(unmarshaler) {
 		return nil
 	}
-	if w.steps++; w.steps > tokensMax {
+	w.steps++
+	if w.steps > tokensMax {
 		return &Error{Err: errMultiplied}
 	}
 	switch node := node.(type) {

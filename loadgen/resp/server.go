@@ -100,7 +100,8 @@ func (s *Server) ask(ctx context.Context, connect bool, request []byte) (reply r
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.sock != nil {
-		if reply, err = s.askOnce(ctx, request); s.sock != nil {
+		reply, err = s.askOnce(ctx, request)
+		if s.sock != nil {
 			return reply, err
 		}
 	}

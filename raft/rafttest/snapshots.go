@@ -39,7 +39,8 @@ func (c *Cluster) Install(id raft.NodeID) {
 		c.tracef("%d  discards the received snapshot of %v", id, n.discard.Name.Last)
 		n.discard = nil
 	case n.Installs():
-		if n.discard = c.world.Restore(&n.server, simworld.Pop(&n.server.Jobs).Restore); n.discard != nil {
+		n.discard = c.world.Restore(&n.server, simworld.Pop(&n.server.Jobs).Restore)
+		if n.discard != nil {
 			n.Core().Applied(n.Applied())
 			c.after(n)
 		}

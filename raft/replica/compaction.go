@@ -147,7 +147,8 @@ func (l *loop) compact(c *compaction) {
 			l.endCompaction(c, nil) // already compacted
 			return
 		}
-		if c.upto.Term, c.termKnown = l.core.TermAt(c.upto.Index); !c.termKnown {
+		c.upto.Term, c.termKnown = l.core.TermAt(c.upto.Index)
+		if !c.termKnown {
 			l.enqueueCompaction(c) // the term is not in memory
 			return
 		}

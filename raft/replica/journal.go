@@ -35,7 +35,8 @@ func (l *loop) journalBatch(taken []*Proposal, held int) {
 	}
 	first, bytes, now := taken[0].proposed, 0, l.journal.origin+l.turnStart
 	for i, p := range taken {
-		if bytes += len(p.Data); len(p.Data) >= telemetry.LargeBytes {
+		bytes += len(p.Data)
+		if len(p.Data) >= telemetry.LargeBytes {
 			l.journal.Add(telemetry.LargeWrite, 0, telemetry.Mark{Index: uint64(len(p.Data)), At: now, Until: now})
 		}
 		if i+1 < len(taken) && (taken[i+1].proposed-first).Abs() <= proposedResolution {

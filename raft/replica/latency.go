@@ -64,7 +64,8 @@ func (h *histogram) get() Histogram {
 	h.mu.Unlock()
 	out := Histogram{Seconds: seconds, Buckets: make(map[float64]uint64, bucketCount)}
 	for i, n := range counts {
-		if out.Count += n; i < bucketCount {
+		out.Count += n
+		if i < bucketCount {
 			out.Buckets[float64(bucketMin<<i)/float64(time.Second)] = out.Count
 		}
 	}

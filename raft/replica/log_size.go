@@ -90,7 +90,8 @@ func (m *logMeter) bytesAfter(index raft.Index) (bytes int) {
 // suffixOf returns an index such that the total size of the entries after it is at most bytes.
 func (m *logMeter) suffixOf(bytes int) raft.Index {
 	for i := len(m.runs) - 1; i >= 0; i-- {
-		if bytes -= m.runs[i].bytes; bytes < 0 {
+		bytes -= m.runs[i].bytes
+		if bytes < 0 {
 			return m.runs[i].upto
 		}
 	}

@@ -59,7 +59,8 @@ func (r *Replica) ProposeBatch(batch []*Proposal) {
 			refuse(batch[taken:], err)
 			return
 		}
-		if batch = batch[n:]; len(batch) > 0 {
+		batch = batch[n:]
+		if len(batch) > 0 {
 			size := len(batch[0].Data)
 			batch[0].complete(fmt.Errorf("%w: %d bytes, at most %d", ErrTooLarge, size, raft.EntryDataBytesMax))
 			batch = batch[1:]
@@ -117,7 +118,8 @@ func (l *loop) propose() {
 		return
 	}
 	if why := l.space.refusal; why != nil {
-		if l.refuseForSpace(why); len(l.backlog) == 0 {
+		l.refuseForSpace(why)
+		if len(l.backlog) == 0 {
 			return
 		}
 	}

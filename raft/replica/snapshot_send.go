@@ -95,7 +95,8 @@ func (s *snapshotSender) createFile(view raft.View, name raft.Snapshot) error {
 			if why := s.Room(); why != nil {
 				return why
 			}
-			if written += uint64(len(piece)); written > measured {
+			written += uint64(len(piece))
+			if written > measured {
 				spare := s.spareBytes()
 				if spare < uint64(len(piece)) {
 					return fmt.Errorf("%w: no space for a snapshot file of more than %d bytes", ErrDiskFull, written)

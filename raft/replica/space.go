@@ -236,7 +236,8 @@ func (l *loop) tickDiskSpace() {
 		s.refusal, s.transferring = s.localErr, false
 		return
 	}
-	if s.refusal = s.localErr; s.localErr != nil {
+	s.refusal = s.localErr
+	if s.localErr != nil {
 		l.transferForSpace()
 		return
 	}

@@ -130,7 +130,8 @@ func (l *loop) transferForStall(failed bool) {
 	if !failed || !blocked {
 		s.transferAt = l.clock() + slowFileTransferEvery
 		err := l.transfer(to)
-		if s.transferring = err == nil; s.transferring {
+		s.transferring = err == nil
+		if s.transferring {
 			s.rememberFile(l.clock(), healthierBy*s.slowest.get())
 			return
 		}
@@ -165,7 +166,8 @@ func (l *loop) healthierSuccessor(blocked bool) (to raft.NodeID, exists bool) {
 	if !majority(status.Configuration, func(id raft.NodeID) bool { return votes[id] }) {
 		return raft.None, false
 	}
-	if to = bestVoter(&status, withSpace); to == raft.None && blocked {
+	to = bestVoter(&status, withSpace)
+	if to == raft.None && blocked {
 		to = bestVoter(&status, healthier) // it can at least serve reads
 	}
 	if all {

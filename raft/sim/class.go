@@ -78,7 +78,8 @@ func (c Class) String() string {
 func ParseClasses(text string) (Class, error) {
 	var c Class
 	for name := range strings.SplitSeq(text, ",") {
-		if name = strings.TrimSpace(name); name == "" {
+		name = strings.TrimSpace(name)
+		if name == "" {
 			continue
 		}
 		found := false

@@ -67,7 +67,8 @@ func (w *world) drawOthers(n *node, s *settings) {
 	switch {
 	case !w.bootstrapped(n): // a joining server takes no membership from its settings
 	case !remembers:
-		if s.older = (n.incarnation == 1 || n.settings.older) && rng.IntN(3) == 0; s.older {
+		s.older = (n.incarnation == 1 || n.settings.older) && rng.IntN(3) == 0
+		if s.older {
 			w.cov.OlderStarts++
 		}
 	default:

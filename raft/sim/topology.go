@@ -83,7 +83,8 @@ func (w *world) flap(rng *rand.Rand) {
 	period, times := between(rng, 50*time.Millisecond, 2*time.Second), 2+rng.IntN(8)
 	var down func()
 	down = func() {
-		if times--; times < 0 || w.healed {
+		times--
+		if times < 0 || w.healed {
 			return
 		}
 		w.blockBoth(a, b, period/2)

@@ -43,7 +43,8 @@ func parsePath(text string) ([]step, error) {
 			n = len(rest)
 		}
 		s := step{field: rest[:n]}
-		if rest = rest[n:]; strings.HasPrefix(rest, "(") {
+		rest = rest[n:]
+		if strings.HasPrefix(rest, "(") {
 			end := strings.IndexByte(rest, ')')
 			if end < 0 {
 				return nil, fmt.Errorf("%q: unclosed parenthesis", text)
@@ -196,7 +197,8 @@ func (s step) aggregate(list []any) (any, error) {
 	case "max":
 		x, enough = sample.Max()
 	case "median":
-		if enough = len(values) > 0; enough {
+		enough = len(values) > 0
+		if enough {
 			x = sample.OrderStatistic(.5)
 		}
 	default:

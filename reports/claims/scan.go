@@ -130,7 +130,8 @@ func (s *scanner) comment(line int, content string) error {
 
 func (s *scanner) define(line int, list string) error {
 	for i, text := range strings.Split(list, "\n") {
-		if text = strings.TrimSpace(text); text == "" {
+		text = strings.TrimSpace(text)
+		if text == "" {
 			continue
 		}
 		d, err := define(line+i, text)
@@ -275,7 +276,8 @@ func (l *sourceCache) templates(file string) *templates {
 	name := ""
 	for i, line := range strings.Split(string(data), "\n") {
 		if m := heading.FindStringSubmatch(line); m != nil {
-			if name = m[1]; t.texts[name] != "" {
+			name = m[1]
+			if t.texts[name] != "" {
 				t.err = fmt.Errorf("line %d: duplicate template [%s]", i+1, name)
 				return t
 			}

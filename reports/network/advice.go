@@ -72,7 +72,8 @@ func (a *advice) candidate(name string) stacks.Candidate {
 		c.Overloaded = a.load == stacks.Heavy().Name && a.capacity != nil && stacks.TooSlow(&a.capacity.Summary, name)
 		return c
 	}
-	if c.Overloaded = st.overloaded; c.Overloaded {
+	c.Overloaded = st.overloaded
+	if c.Overloaded {
 		return c
 	}
 	var paired bool

@@ -122,7 +122,8 @@ func (s *Study) plainTCP() string {
 			if st.isQUIC() {
 				continue
 			}
-			if counts[st.name]++; most == "" || counts[st.name] > counts[most] {
+			counts[st.name]++
+			if most == "" || counts[st.name] > counts[most] {
 				most = st.name
 			}
 		}

@@ -91,7 +91,8 @@ func Read(dir string) (*Study, error) {
 	}
 	counts := map[int64]int{}
 	for _, c := range s.cells {
-		if counts[c.payload]++; counts[c.payload] > counts[s.payload] {
+		counts[c.payload]++
+		if counts[c.payload] > counts[s.payload] {
 			s.payload = c.payload
 		}
 	}
@@ -114,7 +115,8 @@ func readCell(dir, name string) (*cell, error) {
 	for _, a := range c.Arms {
 		a.Label = words(strings.TrimPrefix(a.Name, stacks.ArmPrefix))
 	}
-	if c.stamp, c.reasons = layout.Judge(c.Study); c.stamp == layout.StampOverloaded {
+	c.stamp, c.reasons = layout.Judge(c.Study)
+	if c.stamp == layout.StampOverloaded {
 		c.stamp, c.reasons = "", nil // a result; see stack.overloaded
 	} else if c.stamp != "" {
 		c.reasons = c.reasons[:len(c.reasons)-1] // the last reason applies only to a standalone report

@@ -110,7 +110,8 @@ func strong(text string) string {
 	for number := range strings.SplitSeq(text, " · ") {
 		parts := strings.Split(number, "*")
 		for i := range parts {
-			if parts[i] = inline(parts[i]); i%2 == 1 {
+			parts[i] = inline(parts[i])
+			if i%2 == 1 {
 				parts[i] = "<b>" + parts[i] + "</b>"
 			}
 		}
@@ -390,7 +391,8 @@ var scriptText string
 func script() string {
 	var lines []string
 	for line := range strings.Lines(scriptText) {
-		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "//") {
+		line = strings.TrimSpace(line)
+		if line != "" && !strings.HasPrefix(line, "//") {
 			lines = append(lines, line)
 		}
 	}

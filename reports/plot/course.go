@@ -162,7 +162,8 @@ func (r CourseRun) draw(s *chart.Sheet) {
 	if len(r.Members) > 1 {
 		strips = append(strips, a.strip("members (+ learner, → joint)", r.Members))
 	}
-	if r.drawPanel(s, 250, strips); r.Cut != nil {
+	r.drawPanel(s, 250, strips)
+	if r.Cut != nil {
 		note += "; hatched: " + r.Cut.Name + " and the pause after it, omitted"
 	}
 	s.Label(note)

@@ -115,7 +115,8 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 			cell.Fill, cell.Bold = styles[c.Ahead].Tint.Alpha(duelPalest+(duelDarkest-duelPalest)*strength), true
 		}
 		d.Alt += ". "
-		if panel.Cells = append(panel.Cells, cell); !c.Void {
+		panel.Cells = append(panel.Cells, cell)
+		if !c.Void {
 			used[c.Ahead] = styles[c.Ahead]
 		}
 	}

@@ -54,7 +54,8 @@ func Frontier(name, title string, panels [2]FrontierPanel) Figure {
 					d.Sayf("%s, %s: %.0f ms, %.3g per hour. ", line.Label, pt.Label, pt.OutageMs, pt.PerHour)
 				}
 				path.AddInterval(pt.OutageMs, pt.PerHour, pt.Low, pt.High)
-				if path.Names = append(path.Names, pt.Label); pt.PerHour == 0 {
+				path.Names = append(path.Names, pt.Label)
+				if pt.PerHour == 0 {
 					none.Add(pt.OutageMs, 0)
 				} else {
 					some.Add(pt.OutageMs, pt.PerHour)

@@ -50,7 +50,8 @@ func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 			sample = append(sample, w.Ms)
 			lane.Items = append(lane.Items, chart.Item{Style: style, From: w.Ms, To: w.Ms, Link: w.Link})
 		}
-		if all = append(all, sample...); len(sample) > 0 {
+		all = append(all, sample...)
+		if len(sample) > 0 {
 			d.Alt += describeOutages(r.Label, sample)
 			p50 := sample.OrderStatistic(.5)
 			caption := fmt.Sprintf("median %.0f ms", p50)
@@ -102,7 +103,8 @@ func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 	var faults []float64
 	reach := []float64{least} // keep the reference line visible, even if all outages are much longer
 	for _, arm := range arms {
-		if reach = append(reach, arm.Outages...); !arm.Control {
+		reach = append(reach, arm.Outages...)
+		if !arm.Control {
 			faults = append(faults, arm.Outages...)
 		}
 	}

@@ -45,7 +45,8 @@ func FaultOverlay(o OverlayOptions, arms []OverlayArm) Figure {
 		"response_low_us", "response_median_us", "response_high_us")
 	n := 0
 	for _, arm := range arms {
-		if n = max(n, arm.N); !math.IsNaN(arm.FirstAck) {
+		n = max(n, arm.N)
+		if !math.IsNaN(arm.FirstAck) {
 			d.Sayf("%s: median first acknowledged write %.0f ms after the fault. ", arm.Label, arm.FirstAck)
 		}
 		for _, b := range arm.Bins {
@@ -58,7 +59,8 @@ func FaultOverlay(o OverlayOptions, arms []OverlayArm) Figure {
 	rate, response := o.lines(arms)
 	phases := overlayPhases(rate.X, arms)
 	return d.Figure(o.Name, title, func(s *chart.Sheet) {
-		if rate.Draw(s); !o.Compact && len(phases.Key) > 0 {
+		rate.Draw(s)
+		if !o.Compact && len(phases.Key) > 0 {
 			s.Gap(6)
 			phases.Draw(s)
 		}

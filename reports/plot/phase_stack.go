@@ -63,7 +63,8 @@ func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 				}
 			}
 		}
-		if most = max(most, len(arm.Trials)); sum > 0 {
+		most = max(most, len(arm.Trials))
+		if sum > 0 {
 			d.Sayf("%s: %s is %.0f %% of the total time. ", arm.Label, o.Share, 100*first/sum)
 		}
 		title := fmt.Sprintf("%s (%d trials)", arm.Label, len(arm.Trials))

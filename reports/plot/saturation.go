@@ -181,7 +181,8 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 		missed := chart.Series{Style: chart.Style{Tint: chart.Danger, Radius: 4, Glyph: draw.RingGlyph{}}}
 		for _, pt := range p.Dots {
 			reach = append(reach, min(pt.Us, l.Y.Limit)) // an infinite latency extends the axis to its limit
-			if d.Row(p.Label, pt.PerS, pt.Us, pt.Held); pt.Held {
+			d.Row(p.Label, pt.PerS, pt.Us, pt.Held)
+			if pt.Held {
 				held.Add(pt.PerS, pt.Us)
 			} else {
 				missed.Add(pt.PerS, pt.Us)

@@ -35,7 +35,8 @@ func ResponseScatter(name, kind string, panels []ScatterPanel) Figure {
 	for _, p := range panels {
 		worst, without := 0.0, 0
 		for _, pt := range p.Points {
-			if all = append(all, pt.TookUs); pt.Outcome == "ok" {
+			all = append(all, pt.TookUs)
+			if pt.Outcome == "ok" {
 				d.Row(p.Label, pt.DueMs, pt.TookUs, "", pt.Outcome)
 				worst = max(worst, pt.TookUs)
 			} else {

@@ -56,7 +56,8 @@ func ServerWaits(o ServerOptions, panels []ServerPanel) Figure {
 			for i, ms := range r.Ms {
 				d.Row(p.Kind, o.Servers[r.Server], o.Settings[r.Settings], i+1, ms, i < len(r.Ms)-r.Endless, !r.Void)
 			}
-			if all = append(all, r.Ms...); len(r.Ms) > 0 {
+			all = append(all, r.Ms...)
+			if len(r.Ms) > 0 {
 				parts = append(parts, o.Servers[r.Server]+", "+o.Settings[r.Settings]+" "+r.middle())
 			}
 			if r.Void {
@@ -80,7 +81,8 @@ func ServerWaits(o ServerOptions, panels []ServerPanel) Figure {
 		}
 	}
 	return d.Figure(o.Name, o.Title, func(s *chart.Sheet) {
-		if large.Draw(s); len(panels) > 1 {
+		large.Draw(s)
+		if len(panels) > 1 {
 			s.Gap(8)
 			s.Heading("Other faults"+countOf(panels[1:]...), chart.Ink)
 			small.Draw(s)
@@ -139,7 +141,8 @@ func (o ServerOptions) rows(p ServerPanel, large bool) []chart.Row {
 		}
 	}
 	for i := range rows {
-		if rows[i].Label = o.Servers[i]; i < len(o.Versions) {
+		rows[i].Label = o.Servers[i]
+		if i < len(o.Versions) {
 			rows[i].Note = o.Versions[i]
 		}
 		if len(rows[i].Lanes) == 0 {
@@ -157,14 +160,16 @@ func (r ServerRow) lane(large bool) (lane chart.Lane) {
 		ended.Radius = 2.8
 	}
 	endless, n := ended, max(0, len(r.Ms)-r.Endless)
-	if endless.Glyph = (chart.Rightward{}); r.Void {
+	endless.Glyph = (chart.Rightward{})
+	if r.Void {
 		ended.Glyph, ended.Alpha = draw.RingGlyph{}, 1
 	}
 	lane.Add(ended, r.Ms[:n]...)
 	lane.Add(endless, r.Ms[n:]...)
 	var words []string
 	if !r.Void {
-		if lane.Add(chart.Median(""), r.Ms.OrderStatistic(.5)); large {
+		lane.Add(chart.Median(""), r.Ms.OrderStatistic(.5))
+		if large {
 			words = append(words, r.middle())
 		}
 	}

@@ -140,7 +140,8 @@ func (col *logColumn) drawChanges(c *draw.Canvas, g *spaceTime) {
 	col.drawIndexes(c, at)
 	for i := range col.logs {
 		l := &col.logs[i]
-		if at.Y -= rowHeight; i == 0 || l.At != col.logs[i-1].At {
+		at.Y -= rowHeight
+		if i == 0 || l.At != col.logs[i-1].At {
 			at.Y = g.y(c, l.At)
 		}
 		if l.At > g.From {

@@ -29,7 +29,8 @@ func Trend(name, title, yLabel string, results []string, series []TrendSeries) F
 		s := chart.Series{Style: chart.ArmStyle(i, one.Label)}
 		s.Width, s.Glyph = 1.75, filled[i%len(filled)]
 		for at, value := range one.Values {
-			if s.Add(float64(at), value); !math.IsNaN(value) {
+			s.Add(float64(at), value)
+			if !math.IsNaN(value) {
 				if value >= 10_000 {
 					unit = chart.Count
 				}

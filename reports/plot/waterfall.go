@@ -40,7 +40,8 @@ func Waterfall(name string, arms []WaterfallArm) Figure {
 			at, longest := 0.0, WaterfallPart{}
 			for _, p := range g.Parts {
 				d.Row(a.Label, g.Label, g.N, p.Label, at, at+p.Us)
-				if at += p.Us; p.Us > longest.Us {
+				at += p.Us
+				if p.Us > longest.Us {
 					longest = p
 				}
 			}
@@ -73,7 +74,8 @@ func (a WaterfallArm) panel(highMs float64) chart.RowPanel {
 			lane := chart.Lane{
 				Items: []chart.Item{{Style: style, From: at, To: at + ms, Joined: k < len(rows)-1}}, Tint: chart.Muted,
 			}
-			if at += ms; math.Abs(ms) >= highMs*waterfallLabelShare {
+			at += ms
+			if math.Abs(ms) >= highMs*waterfallLabelShare {
 				lane.Text = format.ShortDuration(part.Us)
 			}
 			rows[k].Label, rows[k].Lanes = part.Label, append(rows[k].Lanes, lane)

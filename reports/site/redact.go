@@ -64,7 +64,8 @@ func sameResult(dir, to string) (bool, error) {
 			return false, differs
 		}
 	}
-	if same, _ = sameFiles(copies[0], copies[1]); !same {
+	same, _ = sameFiles(copies[0], copies[1])
+	if !same {
 		return false, differs
 	}
 	return true, nil

@@ -119,7 +119,8 @@ func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
 	var kept []change
 	for _, c := range all {
 		shared := c
-		if shared.arm = ""; count[shared] == len(pairs) {
+		shared.arm = ""
+		if count[shared] == len(pairs) {
 			c = shared
 		}
 		if !slices.Contains(kept, c) {

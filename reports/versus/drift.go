@@ -84,7 +84,8 @@ func hasStorage(r *result.Result) bool { return storageClass(r) != result.Storag
 // allowForDrift sets the drift of a row that compares two results. fixedUs comes from hostChange. floorError is the
 // half-width of the confidence interval of r.Floor.
 func (r *Row) allowForDrift(fixedUs, floorError float64) {
-	if r.drift = driftMin; !r.base.OfFault() && r.base.Definition().Unit != metric.Count {
+	r.drift = driftMin
+	if !r.base.OfFault() && r.base.Definition().Unit != metric.Count {
 		r.drift = assumedDrift
 		latency := r.base.Definition().Unit.IsTime() && (!r.secondary() || r.base.Part())
 		if us := r.base.Mean(); latency && us > fixedUs {

@@ -128,7 +128,8 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 		was, errWas := openPart(base, t.part)
 		now, errNow := openPart(fresh, t.part)
 		var errFloor error
-		if c.options.Floor = nil; floor != "" {
+		c.options.Floor = nil
+		if floor != "" {
 			c.options.Floor, errFloor = openPart(floor, t.part)
 		}
 		if err := cmp.Or(errWas, errNow, errFloor); err != nil {

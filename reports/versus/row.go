@@ -84,7 +84,8 @@ func (r *Row) gross(allowed float64) Verdict {
 func byLoad(all []analysis.Metric, closedRuns int) []analysis.Metric {
 	for i := range all {
 		m := &all[i]
-		if m.At, _, _ = strings.Cut(m.At, ",batch="); strings.HasPrefix(m.At, "proposers=") {
+		m.At, _, _ = strings.Cut(m.At, ",batch=")
+		if strings.HasPrefix(m.At, "proposers=") {
 			m.Missing = max(m.Missing, closedRuns-len(m.Values)) // a run may have ended before this load level
 		}
 	}

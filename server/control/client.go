@@ -127,7 +127,8 @@ func (c *Client) look(ctx context.Context) (seen, error) {
 			c.learn(answers[i].Membership)
 			all = append(all, answers[i])
 		}
-		if best = c.best(all); leads(&best.MembersAnswer) {
+		best = c.best(all)
+		if leads(&best.MembersAnswer) {
 			return best, nil
 		}
 	}

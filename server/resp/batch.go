@@ -55,7 +55,8 @@ func (c *Conn) Flush() {
 		return
 	}
 	c.open, c.lastBatch = nil, call.requests
-	if call.late = call.ReadOnly; !call.late {
+	call.late = call.ReadOnly
+	if !call.late {
 		c.awaitLate(c.keys...)
 	}
 	if c.begin(call, nil, call.bytes) {

@@ -20,7 +20,8 @@ func (r *reader) inline(line []byte) ([][]byte, error) {
 	r.buf = slices.Grow(r.buf, len(line)) // unquoting never adds bytes, so buf is not reallocated
 	count := 0
 	for {
-		if line = bytes.TrimLeft(line, whitespace); len(line) == 0 {
+		line = bytes.TrimLeft(line, whitespace)
+		if len(line) == 0 {
 			break
 		}
 		start, ok := len(r.buf), false
@@ -31,7 +32,8 @@ func (r *reader) inline(line []byte) ([][]byte, error) {
 		if count == 0 && (bytes.EqualFold(arg, []byte("POST")) || bytes.EqualFold(arg, []byte("Host:"))) {
 			return nil, protocolErrorf("this is not an HTTP port")
 		}
-		if count++; count <= r.argsMax {
+		count++
+		if count <= r.argsMax {
 			r.args = append(r.args, arg)
 		}
 	}

@@ -114,7 +114,8 @@ func (c *Conn) renderReplier(buf []byte, call *Call, limit int) (out []byte, nee
 		return call.replier.AppendReply(buf, call.protocol), 0
 	}
 	// A plain Replier cannot report its reply's size in advance, so estimate it from recent replies.
-	if need = max(c.lateGuess, 1); need > limit {
+	need = max(c.lateGuess, 1)
+	if need > limit {
 		return buf, need
 	}
 	out = call.replier.AppendReply(buf, call.protocol)

@@ -31,11 +31,13 @@ type lateCalls struct {
 // remove removes the n oldest keys.
 func (l *lateCalls) remove(n int) {
 	for _, f := range l.reads[:min(n, l.counted)] {
-		if l.counts[f]--; l.counts[f] == 0 {
+		l.counts[f]--
+		if l.counts[f] == 0 {
 			delete(l.counts, f)
 		}
 	}
-	if l.counted = max(0, l.counted-n); n == len(l.reads) {
+	l.counted = max(0, l.counted-n)
+	if n == len(l.reads) {
 		l.reads = l.reads[:0]
 	} else {
 		l.reads = l.reads[n:]

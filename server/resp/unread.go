@@ -162,7 +162,8 @@ func (u *unread) writeChunk(c chunk) error {
 			return err
 		}
 		n, err := u.conn.net.Write(b[:min(len(b), writeBatchBytes)])
-		if stalled = errors.Is(err, os.ErrDeadlineExceeded); err != nil && !stalled {
+		stalled = errors.Is(err, os.ErrDeadlineExceeded)
+		if err != nil && !stalled {
 			return err
 		}
 		b = b[n:]

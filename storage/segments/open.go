@@ -128,7 +128,8 @@ func checkFormats(fsys vfs.FS, dir string) error {
 			continue
 		}
 		_, _, _, err = (&scanner{file: file, chunk: headerBytes}).next()
-		if _ = file.Close(); errors.Is(err, storage.ErrFormat) {
+		_ = file.Close()
+		if errors.Is(err, storage.ErrFormat) {
 			return fmt.Errorf("%s: %w", s.path, err)
 		}
 	}

@@ -194,7 +194,8 @@ func (f *Folder) store(c raft.Chunk, name []byte) error {
 		}
 	}
 	in := f.incoming
-	if in.size += uint64(len(c.Data)); in.size > uint64(f.options.BytesMax) {
+	in.size += uint64(len(c.Data))
+	if in.size > uint64(f.options.BytesMax) {
 		return fmt.Errorf("%w: more than %d bytes", ErrTooLarge, f.options.BytesMax)
 	}
 	add := (*incoming).write

@@ -38,7 +38,8 @@ func newReader(in io.Reader) (*reader, raft.Snapshot, error) {
 		return nil, raft.Snapshot{}, corrupt("snapshot begins with %q", fixed[:len(magic)])
 	}
 	v := fixed[len(magic)]
-	if r.receipt = v == versionReceipt; v != version && !r.receipt {
+	r.receipt = v == versionReceipt
+	if v != version && !r.receipt {
 		return nil, raft.Snapshot{}, &storage.FormatError{What: "snapshot", Found: int(v), Known: versionReceipt}
 	}
 	size := binary.LittleEndian.Uint32(fixed[len(magic)+1:])

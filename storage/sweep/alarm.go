@@ -171,7 +171,8 @@ func (h *history) settle() error {
 			return err
 		}
 	}
-	if h.waits = h.waits[:0]; h.class == storage.SyncFsync {
+	h.waits = h.waits[:0]
+	if h.class == storage.SyncFsync {
 		h.acked = h.state.HardState
 	}
 	return nil

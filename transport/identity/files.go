@@ -111,7 +111,8 @@ func (f Files) parse(c contents) (m material, err error) {
 func parseCertificates(text []byte) (certs []*x509.Certificate, err error) {
 	for rest := text; ; {
 		var block *pem.Block
-		if block, rest = pem.Decode(rest); block == nil {
+		block, rest = pem.Decode(rest)
+		if block == nil {
 			break
 		}
 		if block.Type != pemCertificate {
@@ -121,7 +122,8 @@ func parseCertificates(text []byte) (certs []*x509.Certificate, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if certs = append(certs, cert); len(certs) > authoritiesMax {
+		certs = append(certs, cert)
+		if len(certs) > authoritiesMax {
 			return nil, fmt.Errorf("more than %d certificates", authoritiesMax)
 		}
 	}

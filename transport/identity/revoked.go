@@ -33,7 +33,8 @@ func parseRevoked(text []byte) (revocations, error) {
 	r := revocations{}
 	for number, line := range bytes.Split(text, []byte("\n")) {
 		entry, _, _ := strings.Cut(string(line), "#")
-		if entry = strings.TrimSpace(entry); entry == "" {
+		entry = strings.TrimSpace(entry)
+		if entry == "" {
 			continue
 		}
 		if err := r.add(entry); err != nil {

@@ -158,7 +158,8 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 	lost := 0
 	if err == nil {
 		was, _ := parseRevoked(s.used.revoked) // cannot fail: these contents were parsed before
-		if lost = was.lost(next.revoked); lost > 0 && (s.shorter == nil || !s.shorter.equal(c)) {
+		lost = was.lost(next.revoked)
+		if lost > 0 && (s.shorter == nil || !s.shorter.equal(c)) {
 			s.pendingReload = pendingReload{shorter: &c}
 			return false, errShorter
 		}
@@ -189,7 +190,8 @@ func (s *source) reportBroken(id *Identity, c contents, err error, atOnce bool) 
 	if s.sightings == 0 || !s.broken.equal(c) {
 		s.broken, s.sightings, s.broke = c, 0, nil
 	}
-	if s.sightings++; s.broke != nil || s.sightings == 1 && !atOnce {
+	s.sightings++
+	if s.broke != nil || s.sightings == 1 && !atOnce {
 		return
 	}
 	s.broke = err

@@ -221,7 +221,8 @@ func (s *socket) read() error {
 	if err != nil {
 		return err
 	}
-	if in.from = in.senders[from]; in.from == nil {
+	in.from = in.senders[from]
+	if in.from == nil {
 		if len(in.senders) >= ownersMax {
 			clear(in.senders)
 		}

@@ -98,7 +98,8 @@ func testRemove(e *env) {
 			nodes[2].Metrics().RefusedBy["removed"] >= 2
 	})
 	nodes[0].drain() // discard messages that were in flight during the removal
-	if nodes[2].Send(heartbeat(3, 1, unwanted)); nodes[0].connected(3) != 0 || nodes[0].Metrics().LearnedPeers != 0 {
+	nodes[2].Send(heartbeat(3, 1, unwanted))
+	if nodes[0].connected(3) != 0 || nodes[0].Metrics().LearnedPeers != 0 {
 		e.Error("a removed node is connected")
 	}
 	nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 1))

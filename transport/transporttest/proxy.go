@@ -206,7 +206,8 @@ func ProxyUDP(t testing.TB, target string) *Proxy {
 			}
 			to := back[from.String()]
 			if to == nil {
-				if to = p.dialBack(front, from, target); to == nil {
+				to = p.dialBack(front, from, target)
+				if to == nil {
 					return
 				}
 				back[from.String()] = to

@@ -44,7 +44,8 @@ func parseHost(text string) (h Host, err error) {
 	if at := dirStart.FindStringIndex(name); at != nil {
 		name, h.Dir = name[:at[0]], name[at[0]+1:]
 	} else if at := strings.Index(name, "/"); isURL && at >= 0 {
-		if name, h.Dir = name[:at], name[at:]; strings.HasPrefix(h.Dir, "/~") || h.Dir == "/" {
+		name, h.Dir = name[:at], name[at:]
+		if strings.HasPrefix(h.Dir, "/~") || h.Dir == "/" {
 			h.Dir = h.Dir[1:]
 		}
 	}

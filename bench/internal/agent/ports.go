@@ -173,7 +173,8 @@ func RoundTrips(ctx context.Context, network, address string, n int) ([]time.Dur
 			trips = append(trips, time.Since(began))
 			continue
 		}
-		if failures++; network != "udp" || failures == 10 {
+		failures++
+		if network != "udp" || failures == 10 {
 			return nil, fmt.Errorf("no response from %s over %s: %w", address, network, err)
 		}
 	}

@@ -46,7 +46,8 @@ func (c *Client) ExpectReturn(ctx context.Context) error {
 func (s *server) name() (string, error) {
 	names, err := net.LookupAddr(address())
 	for _, name := range names {
-		if name = strings.TrimSuffix(name, "."); strings.Contains(name, ".") {
+		name = strings.TrimSuffix(name, ".")
+		if strings.Contains(name, ".") {
 			return name, nil
 		}
 	}

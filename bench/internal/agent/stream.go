@@ -70,7 +70,8 @@ func (s *stream) receive(into any) error {
 	var line []byte
 	for {
 		part, err := s.in.ReadSlice('\n')
-		if line = append(line, part...); err == nil {
+		line = append(line, part...)
+		if err == nil {
 			return json.Unmarshal(line, into)
 		}
 		if !errors.Is(err, bufio.ErrBufferFull) {

@@ -185,7 +185,8 @@ func release(line string) string {
 // outputs of "raftmark version". theirs is empty if raftmark is not installed on the host.
 func checkInstalled(system, theirs, ours string) error {
 	has := "no raftmark"
-	if theirs = release(theirs); theirs == release(ours) {
+	theirs = release(theirs)
+	if theirs == release(ours) {
 		return nil
 	} else if theirs != "" {
 		has = "raftmark " + theirs

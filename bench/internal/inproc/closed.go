@@ -75,7 +75,8 @@ func (l *closedLoop) turn(ctx context.Context, warmup, duration, drainMax time.D
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	active := min(l.started.Swap(0), int64(l.proposers)) // as in the previous turn, if any
-	if l.growing = l.saturate && active == 0 && warmup > 0; active == 0 && !l.growing {
+	l.growing = l.saturate && active == 0 && warmup > 0
+	if active == 0 && !l.growing {
 		active = int64(l.proposers)
 	}
 	for range max(1, active) {

@@ -25,7 +25,8 @@ type Observations struct {
 
 // ReadOutage is like [Observations.Outage] for the reads. It returns 0 unless the load has reads and writes.
 func (o Observations) ReadOutage(from, to time.Duration) time.Duration {
-	if o.acks = o.reads; o.reads == nil {
+	o.acks = o.reads
+	if o.reads == nil {
 		return 0
 	}
 	gap := o.Outage(from, to)
@@ -181,7 +182,8 @@ func (o Observations) Tally(since, from, to time.Duration) (byOutcome [loadgen.S
 		byOutcome[e.Outcome]++
 		end := e.Done
 		if e.Outcome != loadgen.OK {
-			if end = o.FirstAck(max(e.Done, e.Intended), loadgen.Forever); end == Never {
+			end = o.FirstAck(max(e.Done, e.Intended), loadgen.Forever)
+			if end == Never {
 				end = max(e.Done, to)
 			}
 		}
@@ -282,11 +284,13 @@ func (r *Recent) Record(op *loadgen.Op) {
 		r.ended, r.next = r.ended+1, max(r.next, op.Seq+1)
 	}
 	if op.Seq < r.mark && r.pending > 0 {
-		if r.pending--; r.pending == 0 {
+		r.pending--
+		if r.pending == 0 {
 			close(r.drained)
 		}
 	}
-	if r.writes = r.writes || op.Kind.Writes(); op.Outcome != loadgen.OK {
+	r.writes = r.writes || op.Kind.Writes()
+	if op.Outcome != loadgen.OK {
 		return
 	}
 	r.ring[r.n%recentMax] = acknowledgement{done: op.Done, response: op.Done - op.Intended, write: op.Kind.Writes()}
@@ -320,7 +324,8 @@ func (r *Recent) Mark(n uint64) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.mark, r.drained = max(n, r.next), make(chan struct{})
-	if r.pending = r.mark - min(r.mark, r.ended); r.pending == 0 {
+	r.pending = r.mark - min(r.mark, r.ended)
+	if r.pending == 0 {
 		close(r.drained)
 	}
 	return r.drained

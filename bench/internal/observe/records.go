@@ -47,14 +47,16 @@ func (r Records) Around(from, to time.Duration) Observations {
 			early = early && (acks == nil || len(acks) > 0 && acks[0] < from)
 			late = late && (acks == nil || len(acks) > 0 && acks[len(acks)-1] > to)
 		}
-		if wider = false; !early && from-before > r.first {
+		wider = false
+		if !early && from-before > r.first {
 			before, wider = 2*before, true
 		}
 		if !late && to+after <= r.last {
 			after, wider = 2*after, true
 		}
 	}
-	if o.acks = o.Writes; o.Writes == nil { // a cluster without a leader may still answer reads
+	o.acks = o.Writes
+	if o.Writes == nil { // a cluster without a leader may still answer reads
 		o.acks, o.reads = o.reads, nil
 	}
 	return o

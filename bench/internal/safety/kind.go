@@ -46,7 +46,8 @@ func (r *search) Record(a *experiment.Arm) {
 		return &rows[slices.IndexFunc(rows, func(row result.FaultCoverage) bool { return row.Fault == e.name })]
 	}
 	for _, e := range r.episodes {
-		if rowOf(e).Injected++; e.failover > 0 {
+		rowOf(e).Injected++
+		if e.failover > 0 {
 			rowOf(e).Failovers++
 		}
 	}

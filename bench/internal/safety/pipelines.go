@@ -119,7 +119,8 @@ func (p *pipelines) add(round *check.History) {
 	if len(p.history.Ops) < pipelinedKeptMax || found.Witness != nil && p.result.Witness == nil {
 		p.history.Ops = append(p.history.Ops, round.Ops...)
 	}
-	if p.result.Add(found); found.Verdict == check.VerdictViolation {
+	p.result.Add(found)
+	if found.Verdict == check.VerdictViolation {
 		p.wrong++
 	}
 	p.checked = append(p.checked, checkedRound{round.Ops[0].Sent, found.Checked})

@@ -237,10 +237,12 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	if p.outcome == result.OutcomeInvalid {
 		line += " (" + observe.Messages(p.why) + ")"
 	}
-	if r.RecordAction(p.outcome, 0, line); p.confirm || p.phase == result.SaturationShare {
+	r.RecordAction(p.outcome, 0, line)
+	if p.confirm || p.phase == result.SaturationShare {
 		r.Progress.Note("%s", line)
 	}
-	if settled, err = r.settleSaturated(ctx); settled && p.outcome != result.OutcomeHeld && !p.confirm {
+	settled, err = r.settleSaturated(ctx)
+	if settled && p.outcome != result.OutcomeHeld && !p.confirm {
 		err = r.rest(ctx)
 	}
 	return settled, err
@@ -302,7 +304,8 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 // measured computes the statistics of an attempt. If replace is set, it excludes the periods of host interference and
 // adds a note about them.
 func (r *search) measured(p *heldPoint, w *window, replace bool) {
-	if p.from, p.to = w.Window(); w.slowEnd {
+	p.from, p.to = w.Window()
+	if w.slowEnd {
 		p.from = max(p.from, p.to-w.length/2) // the period in which the SLO was missed
 	}
 	host, spans := r.Host.Between(p.from, p.to), w.excluded(p.from, p.to)
@@ -388,7 +391,8 @@ func (p *heldPoint) over(slo time.Duration) (over []result.Finding) {
 		over = append(over, result.NewFinding(finding.TailAboveLimit, 0, finding.Values{"p99_us": *q.P99, "limit_us": limit}))
 	}
 	unserved := slices.DeleteFunc(new(hostwatch.Meter).Check(p.stats), func(f result.Finding) bool { return !ofSystem(f) })
-	if over = append(over, unserved...); p.confirm || p.stats.DurationS < (p.to-p.from).Seconds() {
+	over = append(over, unserved...)
+	if p.confirm || p.stats.DurationS < (p.to-p.from).Seconds() {
 		return over // no drift check: excluded periods skew it, and a confirmation detects a growing queue
 	}
 	return append(over, observe.DriftOf(p.ops, p.from, p.to)...)

@@ -224,7 +224,8 @@ func (s *armSums) summary(o *scenario.Saturation) (*result.Saturation, []result.
 			sum.LowerBound = sum.LowerBound || run.Bound != result.BoundSystem
 		}
 	}
-	if sum.Knee = observe.MedianOf(knees); sum.Knee.Median != nil {
+	sum.Knee = observe.MedianOf(knees)
+	if sum.Knee.Median != nil {
 		sum.MaxPerS = *sum.Knee.Median
 	}
 	return sum, nil

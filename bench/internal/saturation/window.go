@@ -67,7 +67,8 @@ func (w *window) over(now time.Duration) (over, replace bool) {
 		if t < from || t >= now-sampleDelay || spans.Contain(t) {
 			continue
 		}
-		if slow++; t >= now-w.length/2 {
+		slow++
+		if t >= now-w.length/2 {
 			recent++
 			perSecond[t/time.Second]++
 		}

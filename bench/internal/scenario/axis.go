@@ -106,7 +106,8 @@ func AxisKeys() []string { return slices.Sorted(maps.Keys(setters(&Scenario{})))
 // of a closed loop, or the message size of a transport benchmark.
 func (s *Scenario) Set(key, text string) error {
 	if name, ok := Variable(*s, key); ok {
-		if s.Vars = maps.Clone(s.Vars); s.Vars == nil {
+		s.Vars = maps.Clone(s.Vars)
+		if s.Vars == nil {
 			s.Vars = map[string]string{}
 		}
 		s.Vars[name] = text

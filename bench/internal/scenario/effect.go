@@ -51,7 +51,8 @@ func ignoredByAll(arms []Arm) func(key string) string {
 	}
 	return func(key string) (why string) {
 		for _, ignored := range slices.Backward(each) {
-			if why = ignored(key); why == "" {
+			why = ignored(key)
+			if why == "" {
 				break
 			}
 		}

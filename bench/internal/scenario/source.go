@@ -89,7 +89,8 @@ func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes 
 			why = withoutSuggestion(unused)
 		}
 		notes = append(notes, fmt.Sprintf("the axis %s is reduced to %s: %s", key, strings.Join(distinct, ","), why))
-		if s.Axes[key] = distinct; len(distinct) == 1 {
+		s.Axes[key] = distinct
+		if len(distinct) == 1 {
 			delete(s.Axes, key)
 			if err := s.Set(key, distinct[0]); err != nil {
 				return nil, err

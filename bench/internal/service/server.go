@@ -111,7 +111,8 @@ func (s *Servers) firstStates(ctx context.Context, within time.Duration) []state
 			s.asked = append(s.asked, resp.NewServer(target, o))
 		}
 		states := s.ask(ctx)
-		if within -= timeout; within <= timeout || ctx.Err() != nil || !slices.ContainsFunc(states, late) {
+		within -= timeout
+		if within <= timeout || ctx.Err() != nil || !slices.ContainsFunc(states, late) {
 			return states
 		}
 		for _, server := range s.asked {

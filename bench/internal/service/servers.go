@@ -186,7 +186,8 @@ func (s *Servers) ask(ctx context.Context) []state {
 // report its role counts as a follower. The --leader-of command overrides the roles that the servers report.
 func (s *Servers) observe(ctx context.Context, states []state) (seen []system.Seen, leader uint64, err error) {
 	if s.opts.LeaderOf != "" {
-		if leader, err = s.askLeaderOf(ctx); leader != 0 && !states[leader-1].answers {
+		leader, err = s.askLeaderOf(ctx)
+		if leader != 0 && !states[leader-1].answers {
 			err = fmt.Errorf("%s is the leader but does not respond", s.opts.label(leader))
 		}
 	}
@@ -200,7 +201,8 @@ func (s *Servers) observe(ctx context.Context, states []state) (seen []system.Se
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	seen = s.tracker.Observe(roles)
-	if leader, _ = system.LeaderOf(seen); leader == 0 && err == nil {
+	leader, _ = system.LeaderOf(seen)
+	if leader == 0 && err == nil {
 		err = s.noLeaderError(states)
 	}
 	return seen, leader, err

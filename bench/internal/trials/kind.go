@@ -101,10 +101,12 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 	}
 	if e.Commit != observe.Never {
 		row.Terms = int(e.Term - t.term)
-		if row.LeaderlessMs = observe.Milliseconds(e.Commit - t.inject); e.Commit-t.inject < 2*bound {
+		row.LeaderlessMs = observe.Milliseconds(e.Commit - t.inject)
+		if e.Commit-t.inject < 2*bound {
 			row.LeaderlessMs = -1
 		}
-		if row.LastAckUs = arm.Us(o.LastAck(e.Commit)); first != observe.Never {
+		row.LastAckUs = arm.Us(o.LastAck(e.Commit))
+		if first != observe.Never {
 			row.LastAckUs = arm.Us(o.LastAck(first))
 		}
 	} else if t.node != 0 {
@@ -113,7 +115,8 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 	if t.silent {
 		row.Terms = t.seen
 	}
-	if row.NoFailoverMs = t.noFailoverMs(o); row.NoFailoverMs > 0 {
+	row.NoFailoverMs = t.noFailoverMs(o)
+	if row.NoFailoverMs > 0 {
 		odd = anomaly(finding.NoFailover, finding.Values{"within_s": finding.FloorSeconds(row.NoFailoverMs)})
 		if out.Open {
 			odd = append(odd, anomaly(finding.OutageUnfinished, nil)...)

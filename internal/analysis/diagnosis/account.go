@@ -65,7 +65,8 @@ func newAccountant(r *Recording) *accountant {
 		}
 	}
 	for _, n := range r.Nodes {
-		if a.retransmits[n.ID] = n.Totals[telemetry.Retransmits]; n.ID != 0 {
+		a.retransmits[n.ID] = n.Totals[telemetry.Retransmits]
+		if n.ID != 0 {
 			a.classifySilences(n)
 		}
 	}
@@ -128,12 +129,14 @@ func (a *accountant) findFloors() {
 			}
 		}
 	}
-	if slices.Sort(roundTrips); len(roundTrips) > 0 {
+	slices.Sort(roundTrips)
+	if len(roundTrips) > 0 {
 		a.roundTrip = roundTrips[len(roundTrips)/2]
 	}
 	a.floors = map[floorKey]Micros{}
 	for key, all := range lengths {
-		if slices.Sort(all); len(all) >= samplesMin {
+		slices.Sort(all)
+		if len(all) >= samplesMin {
 			a.floors[key] = all[len(all)/10]
 		}
 	}
@@ -170,7 +173,8 @@ func (a *accountant) covered(kind telemetry.Kind, node uint64, from, to Micros) 
 		case s.Amount > 0 && kind != telemetry.Retransmits:
 			part *= min(1, rate)
 		}
-		if fraction += part; part > largest {
+		fraction += part
+		if part > largest {
 			largest, by = part, s.Node
 		}
 	}

@@ -11,7 +11,8 @@ type bill struct {
 }
 
 func (b *bill) charge(to item, us float64) {
-	if us = min(us, b.left); us > 0 {
+	us = min(us, b.left)
+	if us > 0 {
 		b.charges, b.left = append(b.charges, charge{to, us}), b.left-us
 	}
 }

@@ -33,7 +33,8 @@ func (c *conditions) add(code Code, node uint64, format string, args ...any) *Ca
 		*c = append(*c, Cause{Code: code, Metric: Conditions, Node: node, Named: true, Evidence: evidence})
 		return c.find(code)
 	}
-	if known.Evidence += " " + evidence; known.Node != node {
+	known.Evidence += " " + evidence
+	if known.Node != node {
 		known.Node = 0
 	}
 	return known
@@ -61,7 +62,8 @@ func conditionsOf(accountants []*accountant) (common conditions) {
 		}
 		a.checkElections(&c)
 		for _, cause := range c {
-			if seen[cause.Code]++; seen[cause.Code] == len(accountants)/2+1 {
+			seen[cause.Code]++
+			if seen[cause.Code] == len(accountants)/2+1 {
 				common = append(common, cause)
 			}
 		}
@@ -146,7 +148,8 @@ func (r *Recording) health() (Finding, bool) {
 	voters, up := 0, 0
 	for _, m := range r.Members {
 		if !m.Learner {
-			if voters++; !m.Down {
+			voters++
+			if !m.Down {
 				up++
 			}
 		}

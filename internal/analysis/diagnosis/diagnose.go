@@ -231,7 +231,8 @@ func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
 			reads = append(reads, &of)
 		}
 	}
-	if facts.request = "read"; len(reads) > 0 {
+	facts.request = "read"
+	if len(reads) > 0 {
 		for _, f := range latency(ledgersOf(reads), facts, ReadMedian, ReadTail) {
 			f.cost = costOfReads
 			d.Findings = append(d.Findings, f)
@@ -259,7 +260,8 @@ func (r *Recording) overloaded() bool {
 func latency(l ledgers, facts facts, median, slowest Metric) []Finding {
 	f := newFinding(median, l.ordinary, l.ordinary.of, facts)
 	f.Summary = "A median " + facts.request + " takes " + f.Time.String() + "."
-	if f.nameMedian(l); len(l.slow) == 0 {
+	f.nameMedian(l)
+	if len(l.slow) == 0 {
 		return []Finding{f}
 	}
 	return []Finding{f, tail(slowest, l, facts)}

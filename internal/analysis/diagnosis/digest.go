@@ -61,7 +61,8 @@ func DigestStream(o Observation, operations iter.Seq[Operation]) Recording {
 		all, reads = r.commitsOf(t), r.readsOf(t)
 	}
 	trace := func(q *Request) {
-		if q.Commit = t.longestCommit(q.Sent, q.Done); q.Commit == nil {
+		q.Commit = t.longestCommit(q.Sent, q.Done)
+		if q.Commit == nil {
 			q.Commit = t.lastCommit(q.Sent, q.Done)
 		}
 	}
@@ -110,7 +111,8 @@ func (r *Recording) requestsOf(operations iter.Seq[Operation], lost func(Request
 			r.Completed++
 		}
 		if due := micros(op.Intended); due >= r.From && due < r.To {
-			if r.Offered++; !op.Write {
+			r.Offered++
+			if !op.Write {
 				r.Reads++
 			}
 		}
@@ -136,7 +138,8 @@ type thinned struct {
 }
 
 func (t *thinned) add(q Request, lost func(Request) bool) {
-	if t.passed++; t.passed%t.oneIn == 0 {
+	t.passed++
+	if t.passed%t.oneIn == 0 {
 		t.kept = append(t.kept, q)
 		return
 	}
@@ -176,7 +179,8 @@ func (r *Recording) commitsOf(t *timeline) (all []Request) {
 				r.Completed += entries
 			}
 			if p.at >= r.From && p.at < r.To {
-				if r.Offered += entries; end != 0 {
+				r.Offered += entries
+				if end != 0 {
 					batches, sizes = append(batches, Request{Intended: p.at, Sent: p.at, Done: end}), append(sizes, entries)
 				}
 			}
@@ -204,7 +208,8 @@ func (r *Recording) sample(all []Request, complete func(*Request)) {
 		n := min(limit, len(from))
 		for i := range n {
 			q := from[(2*i+1)*len(from)/(2*n)]
-			if complete(&q); q.Commit != nil {
+			complete(&q)
+			if q.Commit != nil {
 				c := *q.Commit
 				c.Paths = slices.DeleteFunc(slices.Clone(c.Paths), func(p Path) bool { return p.Node != c.Quorum })
 				q.Commit = &c
@@ -235,7 +240,8 @@ func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span 
 		s := Span{Kind: key.kind, Node: key.node, From: m.at, To: m.until}
 		total := int64(s.To - s.From)
 		if !stage && m.index > 0 {
-			if s.Amount = int64(m.index); key.kind != telemetry.Retransmits && !sized {
+			s.Amount = int64(m.index)
+			if key.kind != telemetry.Retransmits && !sized {
 				s.Amount = (s.Amount + 999) / 1000
 			}
 			total = s.Amount

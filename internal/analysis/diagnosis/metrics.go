@@ -145,7 +145,8 @@ func (in *inspection) report(code Code, t target, format string, args ...any) {
 		evidence = "N" + t.String()[1:] + ": " + evidence
 	}
 	if i := slices.IndexFunc(in.causes, func(c Cause) bool { return c.Code == code }); i >= 0 {
-		if in.causes[i].Evidence += " " + evidence; in.causes[i].Node != t.node {
+		in.causes[i].Evidence += " " + evidence
+		if in.causes[i].Node != t.node {
 			in.causes[i].Node = 0
 		}
 		return
@@ -189,7 +190,8 @@ var generalAdvice = map[Code]string{
 func (in *inspection) verdict(reasons []Cause) string {
 	var subjects []string
 	for _, c := range reasons {
-		if subjects = append(subjects, c.Subject()); c.Node != 0 && c.Node <= uint64(len(in.Metrics.Members)) {
+		subjects = append(subjects, c.Subject())
+		if c.Node != 0 && c.Node <= uint64(len(in.Metrics.Members)) {
 			subjects[len(subjects)-1] += " at " + in.Metrics.Members[c.Node-1].Address
 		}
 	}

@@ -176,7 +176,8 @@ func (in *inspection) checkAlarms() {
 			}
 		}
 	}
-	if slices.Sort(alarms); len(alarms) > 0 {
+	slices.Sort(alarms)
+	if len(alarms) > 0 {
 		in.report(Alarm, target{}, "Active alarms: %s", join("; ", slices.Compact(alarms)))
 	}
 }

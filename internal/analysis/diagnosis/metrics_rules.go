@@ -196,7 +196,8 @@ func (in *inspection) checkStalls(t target, slowDisk bool) {
 			if firstScrape := i > 0 && round == 0; wait < bound || firstScrape {
 				continue
 			}
-			if longest = max(longest, wait); slices.ContainsFunc(in.up, func(other target) bool {
+			longest = max(longest, wait)
+			if slices.ContainsFunc(in.up, func(other target) bool {
 				return round < len(other.Scrapes) && waitOf(other.Scrapes[round]) < wait/3
 			}) {
 				own, longestOwn = own+1, max(longestOwn, wait)

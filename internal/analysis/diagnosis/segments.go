@@ -51,7 +51,8 @@ type cursor struct {
 }
 
 func (c *cursor) until(to Micros, s stage, node, peer uint64) {
-	if to = min(to, c.end); to > c.at {
+	to = min(to, c.end)
+	if to > c.at {
 		c.segments = append(c.segments, segment{stage: s, node: node, peer: peer, from: c.at, to: to})
 		c.at = to
 	}
@@ -78,7 +79,8 @@ func (c *cursor) roundTrip(leader uint64, p *Path) {
 	c.until(p.Received, transit, leader, p.Node)
 	c.work(p.Write, p.Node, writeQueue, write)
 	n := len(c.segments)
-	if c.until(p.Acked, transit, p.Node, leader); len(c.segments) > n {
+	c.until(p.Acked, transit, p.Node, leader)
+	if len(c.segments) > n {
 		c.segments[n].reply = true
 	}
 }

@@ -31,7 +31,8 @@ func quantileOf[E any, V cmp.Ordered](all []E, q float64, of func(E) V) (value V
 	for i, e := range all {
 		values[i] = of(e)
 	}
-	if slices.Sort(values); len(values) > 0 {
+	slices.Sort(values)
+	if len(values) > 0 {
 		value = values[min(len(values)-1, int(q*float64(len(values))))]
 	}
 	return value
@@ -125,7 +126,8 @@ func (t *timeline) links(from, to Micros) (links []Link) {
 		appended := t.of(leader, telemetry.Appended, 0)
 		offset := logOffsets(appended)
 		size := func(marks []mark) int64 {
-			if marks = within(marks, from, to); len(marks) == 0 {
+			marks = within(marks, from, to)
+			if len(marks) == 0 {
 				return 0
 			}
 			return offset(marks[len(marks)-1].index) - offset(marks[0].index)

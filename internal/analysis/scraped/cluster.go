@@ -185,7 +185,8 @@ func (m *Member) Increase(q Quantity) (total Value, reset bool) {
 			continue
 		}
 		if before != nil {
-			if total.Add(now, 1); now.Sum < before.Sum || now.Count < before.Count {
+			total.Add(now, 1)
+			if now.Sum < before.Sum || now.Count < before.Count {
 				reset = true
 			} else {
 				total.Add(*before, -1)

@@ -95,7 +95,8 @@ func trendOf(intervals []Interval, fillShare float64, value func([]Interval) flo
 	for len(intervals) > 0 && intervals[0].FromUs < filledUs {
 		intervals = intervals[1:]
 	}
-	if t.Step = stepOf(intervals, value, t.Direction != 0); t.Step != nil {
+	t.Step = stepOf(intervals, value, t.Direction != 0)
+	if t.Step != nil {
 		t.Direction = cmp.Compare(t.Step.After, t.Step.Before)
 	}
 	return t, true

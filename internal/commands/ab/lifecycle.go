@@ -24,7 +24,8 @@ func (r *runner) start(ctx context.Context) (started clusters, err error) {
 		}
 		wg.Go(func() {
 			c, err := starter(ctx, filepath.Join(r.Dir, fmt.Sprintf("cluster-%d", position+1)))
-			if errs[arm] = err; err == nil {
+			errs[arm] = err
+			if err == nil {
 				started[arm], errs[arm] = c, r.preload(ctx, c)
 			}
 		})

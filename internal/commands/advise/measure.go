@@ -46,7 +46,8 @@ func Measure(ctx context.Context, to []string) (slowest Network, all []RoundTrip
 		times = times[1:]
 		slices.Sort(times)
 		r := RoundTrips{address, times[0], times[measured/2], times[measured*9/10-1], times[measured-1]}
-		if all = append(all, r); r.Median > slowest.RoundTrip {
+		all = append(all, r)
+		if r.Median > slowest.RoundTrip {
 			slowest = Network{RoundTrip: r.Median, Jitter: min(r.Median, r.P90-r.Median)}
 		}
 	}

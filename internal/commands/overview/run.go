@@ -43,7 +43,8 @@ func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []er
 		}
 		if err == nil {
 			var summary result.Summary
-			if summary, err = measure(i, part); name == overview.Throughput {
+			summary, err = measure(i, part)
+			if name == overview.Throughput {
 				search = summary
 			}
 			if name == overview.Loaded && exit.Of(err) == exit.Invalid && onlyOverloaded(summary) {

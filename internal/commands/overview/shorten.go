@@ -46,7 +46,8 @@ func Shorten(s *bench.Scenario) {
 
 // CopyTransports makes a shortened scenario measure the transports of another one.
 func CopyTransports(to, from *bench.Scenario) {
-	if to.Transport = from.Transport; from.Axes["transport"] != nil {
+	to.Transport = from.Transport
+	if from.Axes["transport"] != nil {
 		to.Axes = map[string][]string{"transport": from.Axes["transport"]}
 	}
 }

@@ -123,10 +123,12 @@ func (p *prober) start(ctx context.Context) (err error) {
 	if p.Product.Nodes == 1 {
 		noLab = errors.New("the cluster has one node")
 	}
-	if p.disks = noDisks == nil; !p.disks {
+	p.disks = noDisks == nil
+	if !p.disks {
 		p.note("Fsyncs and power loss were not measured: %v.", noDisks)
 	}
-	if p.links = noLab == nil; !p.links {
+	p.links = noLab == nil
+	if !p.links {
 		p.note("Round trips were not measured: %v.", noLab)
 	}
 	if !p.disks && !p.links {

@@ -40,7 +40,8 @@ func (p *prober) count(ctx context.Context) error {
 		if ctx.Err() != nil || product.IsFatal(err) {
 			return err
 		}
-		if p.result.Discarded, failures = p.result.Discarded+1, failures+1; failures == failuresMax {
+		p.result.Discarded, failures = p.result.Discarded+1, failures+1
+		if failures == failuresMax {
 			return fmt.Errorf("%w: %d consecutive rounds failed, the last with: %w", ErrUnstable, failures, err)
 		}
 		if err := p.connect(ctx); err != nil {

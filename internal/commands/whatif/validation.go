@@ -66,7 +66,8 @@ func (v Validation) Accuracy() Accuracy {
 	var errs, signed []float64
 	for _, c := range v.Cases {
 		e := math.Abs(c.PredictedUs/c.MeasuredUs - 1)
-		if errs = append(errs, e); e <= Tolerance {
+		errs = append(errs, e)
+		if e <= Tolerance {
 			a.Within++
 		}
 		if c.PredictedUs < c.MeasuredUs {

@@ -69,13 +69,15 @@ func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen
 	o := diagnosis.Observation{From: clk.Now()}
 	err := await.Pause(ctx, duration)
 	o.To = clk.Now()
-	if c.Stop(); err != nil {
+	c.Stop()
+	if err != nil {
 		return Seen{}, err
 	}
 	o.Journals, failures = c.Journals(), append(failures, c.errs...)
 	for _, m := range sampled {
 		j, err := stageSamples(ctx, client, m)
-		if failures = append(failures, err); err == nil {
+		failures = append(failures, err)
+		if err == nil {
 			o.Journals = append(o.Journals, j)
 		}
 	}

@@ -94,7 +94,8 @@ func findMembers(
 			for _, other := range m.Raft.Members.Members {
 				address := adminOf(other.Peer, m.address)
 				if _, known := find(members, uint64(other.ID)); !known && !slices.Contains(addresses, address) {
-					if add(address); other.Admin == "" {
+					add(address)
+					if other.Admin == "" {
 						guessed[address] = other.Peer.Peer
 					}
 				}
@@ -107,7 +108,8 @@ func findMembers(
 func query(ctx context.Context, client *http.Client, clk clock.Clock, address string) (member, error) {
 	m := member{address: address}
 	data, err := adminhttp.Get(ctx, client, address, "/status")
-	if m.asked = clk.Now(); err == nil && (json.Unmarshal(data, &m.status) != nil || m.Node == 0) {
+	m.asked = clk.Now()
+	if err == nil && (json.Unmarshal(data, &m.status) != nil || m.Node == 0) {
 		err = errors.New("the response is not the status of a raftmark node")
 	}
 	return m, err

@@ -108,7 +108,8 @@ func (r Response) apply(op *loadgen.Op) error {
 	if json.Unmarshal(r.Value, &value) != nil {
 		return product.Fatal(errors.New(`the client process replied with a read_ok whose "value" is not a string`))
 	}
-	if op.Value = nil; value != nil {
+	op.Value = nil
+	if value != nil {
 		op.Value = append([]byte{}, *value...)
 	}
 	return nil

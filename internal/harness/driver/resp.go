@@ -152,7 +152,8 @@ func (c *respConn) exchange(ctx context.Context, requests []Request, replies []R
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.waiting--; abandoned && c.waiting == 0 { // reconnect, or a blocked command would delay later requests
+	c.waiting--
+	if abandoned && c.waiting == 0 { // reconnect, or a blocked command would delay later requests
 		c.fail(err)
 	}
 	return replies, err

@@ -74,7 +74,8 @@ func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 	if err != nil {
 		return product.Refused(err)
 	}
-	if op.Attempts++; op.Sent < 0 {
+	op.Attempts++
+	if op.Sent < 0 {
 		op.Sent = e.clock.Now()
 	}
 	op.Node = uint64(e.node.ID)
@@ -88,7 +89,8 @@ func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 	if err == nil {
 		h.acks, h.failures, h.since = h.acks+1, 0, e.clock.Now()
 	} else if current && !expired(ctx) { // a timeout is not a reply
-		if h.since = e.clock.Now(); !product.IsRefused(err) {
+		h.since = e.clock.Now()
+		if !product.IsRefused(err) {
 			h.failures++
 		}
 	}
@@ -111,7 +113,8 @@ func (e *endpoint) begin(open context.Context, h *health) (_ *connection, epoch 
 	defer e.mu.Unlock()
 	now := e.clock.Now()
 	if e.conn != nil {
-		if h.pending++; h.pending == 1 {
+		h.pending++
+		if h.pending == 1 {
 			h.since = now
 		}
 		return e.conn, h.epoch, nil

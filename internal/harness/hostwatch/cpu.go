@@ -20,7 +20,8 @@ func ReadCPU(proc procfs.FS, allowed []int) (t CPUTimes) {
 			cpus = append(cpus, c)
 		}
 	}
-	if t.Partial = len(cpus) > 0 && len(cpus) == len(allowed) && len(cpus) < len(host.CPU); !t.Partial {
+	t.Partial = len(cpus) > 0 && len(cpus) == len(allowed) && len(cpus) < len(host.CPU)
+	if !t.Partial {
 		cpus = []procfs.CPUStat{host.CPUTotal}
 	}
 	for _, c := range cpus {

@@ -36,7 +36,8 @@ func (d *diskStalls) add(r diskReading) (stall Span, ok bool) {
 			d.series.To = d.wait.To
 		}
 		if length < waitMin || length >= longPause || r.inFlight == 0 {
-			if stall, d.series = d.series, (Span{}); stall.Length() > seriesMax {
+			stall, d.series = d.series, (Span{})
+			if stall.Length() > seriesMax {
 				stall = d.wait
 			}
 			first := d.recent[0]
@@ -45,11 +46,13 @@ func (d *diskStalls) add(r diskReading) (stall Span, ok bool) {
 		}
 		d.wait.From = r.at
 	}
-	if d.wait.To, d.completed = r.at, r.completed; d.series.From == 0 {
+	d.wait.To, d.completed = r.at, r.completed
+	if d.series.From == 0 {
 		for len(d.recent) > 1 && d.recent[1].at <= r.at-longPause {
 			d.recent = slices.Delete(d.recent, 0, 1) // keeps the capacity
 		}
-		if d.recent = append(d.recent, r); r.inFlight > 0 {
+		d.recent = append(d.recent, r)
+		if r.inFlight > 0 {
 			d.series, d.wait.From = Span{r.at, r.at}, r.at
 		}
 	}

@@ -121,7 +121,8 @@ func (u *usage) sample() (share float64, top string) {
 		return 0, ""
 	}
 	host := ReadCPU(proc, u.cpus)
-	if u.busy, u.steal, u.total = host.Busy, host.Steal, host.Total; u.total <= before.total {
+	u.busy, u.steal, u.total = host.Busy, host.Steal, host.Total
+	if u.total <= before.total {
 		return 0, ""
 	}
 	// Both estimates can be too high, so use the lower one. The per-process sum jumps if a process is reaped during the

@@ -31,7 +31,8 @@ func (b *Board) Diagnose(ctx context.Context, c *cluster.Cluster, duration time.
 	o := diagnosis.Observation{From: c.Now()}
 	err := await.Pause(ctx, duration)
 	o.To = c.Now()
-	if collector.Stop(); err != nil {
+	collector.Stop()
+	if err != nil {
 		return
 	}
 	o.Journals = collector.Journals()

@@ -87,7 +87,8 @@ func (b *Board) Fault(name string) {
 func (m *meter) record(op *loadgen.Op, now time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.writes = m.writes || op.Kind.Writes(); op.Outcome != loadgen.OK {
+	m.writes = m.writes || op.Kind.Writes()
+	if op.Outcome != loadgen.OK {
 		m.unacked++
 		return
 	}

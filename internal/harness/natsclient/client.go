@@ -75,7 +75,8 @@ func write(ctx context.Context, out io.Writer, responses <-chan driver.Response)
 		case <-ctx.Done():
 			return
 		case r := <-responses:
-			if _ = encoder.Encode(r); len(responses) == 0 {
+			_ = encoder.Encode(r)
+			if len(responses) == 0 {
 				_ = buffered.Flush()
 			}
 		}

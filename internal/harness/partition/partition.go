@@ -73,7 +73,8 @@ func (c *Cuts) separate(node uint64) error {
 
 // hold replaces a node's partitions, and sends the partitions of all nodes to the packet relay. c.mu must be held.
 func (c *Cuts) hold(node uint64, one cut) error {
-	if c.all[node] = one; len(one.ways) == 0 {
+	c.all[node] = one
+	if len(one.ways) == 0 {
 		delete(c.all, node)
 	}
 	var ways []relay.Way

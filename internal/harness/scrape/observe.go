@@ -74,12 +74,14 @@ func (o *Observer) Round(ctx context.Context) error {
 		all.Go(func() {
 			values, err := o.source.Scrape(ctx, i)
 			m, s := &o.Members[i], scraped.Scrape{At: time.Since(o.start).Seconds(), Values: values}
-			if s.Took = seconds(time.Since(start)); err != nil {
+			s.Took = seconds(time.Since(start))
+			if err != nil {
 				s.Error, s.Hung = err.Error(), await.Expired(ctx) && !product.IsRefused(err)
 			} else if o.source.PIDs != nil {
 				readProc(o.source.PIDs(i), values)
 			}
-			if m.Scrapes = append(m.Scrapes, s); product.IsFatal(err) {
+			m.Scrapes = append(m.Scrapes, s)
+			if product.IsFatal(err) {
 				fatal[i] = fmt.Errorf("scrape %s: %w", m.Address, err)
 			}
 		})

@@ -55,7 +55,8 @@ func selectLines(text string, selectors map[scraped.Quantity]Selector) (selected
 		if !wanted[name] {
 			continue
 		}
-		if seen[m[1]] = true; m[2] != "" {
+		seen[m[1]] = true
+		if m[2] != "" {
 			types.WriteString(line + "\n")
 			numbers = append(numbers, number)
 		} else {

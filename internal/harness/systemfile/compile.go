@@ -79,7 +79,8 @@ func (f *File) compile() error {
 	c := &compiler{File: f}
 	c.used = map[string]bool{}
 	c.root, _ = parser.ParseBytes(f.text, 0) // if this fails, errors omit line numbers
-	if c.declarations(); len(c.errs) == 0 {
+	c.declarations()
+	if len(c.errs) == 0 {
 		c.node()
 		c.load()
 		c.roles()
@@ -447,7 +448,8 @@ func (c *compiler) command(field string, s commandSpec, names use) *command {
 	}
 	before := len(c.errs)
 	cmd := c.words(field, s, names)
-	if cmd.process = true; len(c.errs) == before {
+	cmd.process = true
+	if len(c.errs) == before {
 		if _, err := cmd.render(c.sample(c.Vars())); errors.Is(err, expr.ErrShell) {
 			c.errs = append(c.errs, err)
 		}

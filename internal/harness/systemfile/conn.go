@@ -54,7 +54,8 @@ func (c *conn) prepare(ctx context.Context, op *loadgen.Op) (x exchange, err err
 	if o == nil {
 		return x, product.Fatal(product.Refused(fmt.Errorf("%s has no request for %v operations", s.source, op.Kind)))
 	}
-	if s.key = string(op.Key); o.rawKey && strings.ContainsFunc(s.key, needsEscape) {
+	s.key = string(op.Key)
+	if o.rawKey && strings.ContainsFunc(s.key, needsEscape) {
 		return x, product.Fatal(product.Refused(fmt.Errorf("%s: %s: the key %.60q needs escaping: use a key prefix of "+
 			"letters, digits and -_.:/, or the filter url, json or base64", s.source, o.request.field, s.key)))
 	}
@@ -202,7 +203,8 @@ func (o *operation) apply(x *exchange, op *loadgen.Op) error {
 		if !ok && o.missing != nil && !x.reply.Null {
 			return x.unexpected(", which neither has a value nor meets missing")
 		}
-		if op.Value = nil; ok {
+		op.Value = nil
+		if ok {
 			op.Value = append([]byte{}, value...)
 		}
 	}

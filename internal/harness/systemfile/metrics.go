@@ -96,7 +96,8 @@ func (c *compiler) endpoint(s *metricsSpec) *endpoint {
 		c.check(err == nil && m.Metric != "", field+".metric", "%.60q, want a name or a regular expression", m.Metric)
 		scale := map[string]float64{"": 1, "s": 1, "ms": 1e-3, "us": 1e-6, "ns": 1e-9}[m.Unit]
 		c.check(scale > 0, field+".unit", "%.60q, want s, ms, us or ns", m.Unit)
-		if e.selectors[q] = (scrape.Selector{Name: pattern, Labels: patterns(m.Labels), Scale: scale}); m.Limit != "" {
+		e.selectors[q] = (scrape.Selector{Name: pattern, Labels: patterns(m.Labels), Scale: scale})
+		if m.Limit != "" {
 			e.guidance.Limits[q] = scraped.Limit{Max: c.limit(field+".limit", q, m.Limit), Source: m.Source}
 		}
 	}
@@ -168,7 +169,8 @@ func (f *File) AttachMetrics(targets []string) (*scrape.Source, func() error, er
 		if len(n.Ports) == 1 {
 			c.nodes[i].Ports = slices.Repeat(n.Ports, len(f.spec.Ports))
 		}
-		if gets[i] = new(*f.metrics.get); paths[i] != "" {
+		gets[i] = new(*f.metrics.get)
+		if paths[i] != "" {
 			gets[i].path = &template{}
 			gets[i].path.parsed, _ = expr.ParseTemplate(paths[i], nil) // it has no placeholder
 		}

@@ -312,7 +312,8 @@ func loadTLS(paths [3]string) (config *tls.Config, err error) {
 		}
 	}
 	if pem[0] != nil {
-		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(pem[0]) {
+		config.RootCAs = x509.NewCertPool()
+		if !config.RootCAs.AppendCertsFromPEM(pem[0]) {
 			return nil, fmt.Errorf("ca: %s has no PEM certificate", paths[0])
 		}
 	}

@@ -66,7 +66,8 @@ func field(text, name string) (string, bool) {
 	for line := range strings.Lines(text) {
 		rest, ok := strings.CutPrefix(strings.TrimSpace(line), name)
 		if ok && rest != "" && strings.ContainsRune(":= \t", rune(rest[0])) {
-			if rest = strings.TrimLeft(rest, " \t"); strings.IndexAny(rest, ":=") == 0 {
+			rest = strings.TrimLeft(rest, " \t")
+			if strings.IndexAny(rest, ":=") == 0 {
 				rest = rest[1:]
 			}
 			return strings.TrimSpace(rest), true

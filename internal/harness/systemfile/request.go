@@ -208,7 +208,8 @@ func newMasker(user string, secrets ...string) *strings.Replacer {
 }
 
 func (b *binding) hide(text string) string {
-	if text = b.session.hide(text); b.masker != nil {
+	text = b.session.hide(text)
+	if b.masker != nil {
 		text = b.masker.Replace(text)
 	}
 	return b.secrets.Known(text)

@@ -15,7 +15,8 @@ func (c *cluster) State(ctx context.Context, n product.Node) (product.State, err
 	switch {
 	case c.leader != nil:
 		var leads bool
-		if leads, err = c.follow(ctx, n); leads {
+		leads, err = c.follow(ctx, n)
+		if leads {
 			return product.State{Leads: true}, nil
 		}
 	case c.ready == nil:
@@ -84,7 +85,8 @@ func (c *cluster) follow(ctx context.Context, n product.Node) (leads bool, err e
 	defer c.mu.Unlock()
 	x.leaderReply = p.goal
 	p.reached = x.is(c.caughtUp)
-	if c.progress[n.ID] = p; p.reached {
+	c.progress[n.ID] = p
+	if p.reached {
 		return false, nil
 	}
 	return false, c.leader.locate(x.failure(

@@ -146,7 +146,8 @@ func (x *exchange) capture() error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.capture)) {
 		value, ok, _ := r.capture[name].Value(x.scope) // the error may quote the value
-		if values[name] = value; err == nil && (!ok || value == "") {
+		values[name] = value
+		if err == nil && (!ok || value == "") {
 			err = product.Fatal(fmt.Errorf("capture %s: the reply has no %s", name, r.capture[name]))
 		}
 	}
@@ -159,7 +160,8 @@ func (x *exchange) capture() error {
 	if tree, _ := decodeJSON(x.reply.Body); tree != nil {
 		shown.Body = format(outline(tree))
 	}
-	if x.reply = shown; product.IsFatal(err) {
+	x.reply = shown
+	if product.IsFatal(err) {
 		return fmt.Errorf("%w: %w", err, x.unexpected(""))
 	}
 	return x.unexpected(", want " + r.ok.String())

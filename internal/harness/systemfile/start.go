@@ -124,7 +124,8 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 		x := exchange{scope: s, request: r, sent: driver.Request{Args: p.init[i]}}
 		ctx, cancel := context.WithTimeout(context.Background(), c.within)
 		err := x.send(ctx, driver.Command{Dir: n.Dir, Env: p.env, User: owner})
-		if cancel(); err == nil {
+		cancel()
+		if err == nil {
 			err = x.check()
 		}
 		if err != nil {

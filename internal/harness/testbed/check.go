@@ -64,7 +64,8 @@ func Check(ctx context.Context, o Options, report func(Step)) (err error) {
 			s.Err = withLog{s.Err, k.witness().failure(s.Err)}
 		}
 		s.Took = time.Since(began)
-		if report(s); s.Err != nil {
+		report(s)
+		if s.Err != nil {
 			return fmt.Errorf("%s: %w", s.Name, s.Err)
 		}
 	}

@@ -148,7 +148,8 @@ func (c *Cluster) ask(ctx context.Context) ([]*product.State, []error) {
 		}
 		all.Go(func() {
 			var state product.State
-			if state, errs[i] = c.servers.State(ctx, n.at); errs[i] == nil || errors.Is(errs[i], product.ErrBehind) {
+			state, errs[i] = c.servers.State(ctx, n.at)
+			if errs[i] == nil || errors.Is(errs[i], product.ErrBehind) {
 				states[i] = &state
 			}
 		})

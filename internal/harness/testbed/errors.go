@@ -65,7 +65,8 @@ func (m *member) excerpt() (head, tail []string) {
 	}
 	tail = lines(max(0, size-tailBytes))
 	cut := max(0, len(tail)-tailLines)
-	if head = tail[:cut]; size > tailBytes {
+	head = tail[:cut]
+	if size > tailBytes {
 		head = lines(0)
 	}
 	return head[:min(len(head), headLines)], tail[cut:]

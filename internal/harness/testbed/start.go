@@ -178,7 +178,8 @@ func (c *Cluster) form(ctx context.Context) error {
 	}
 	c.forming = true
 	err := c.AwaitCaughtUp(ctx)
-	if c.forming = false; err != nil {
+	c.forming = false
+	if err != nil {
 		return err
 	}
 	c.served = true

@@ -18,7 +18,8 @@ func Orders(random *rand.Rand, n, cycles int) (all [][]int) {
 		for first := range n {
 			row := make([]int, n)
 			for i := range row { // first, first+1, first-1, first+2, ...
-				if row[i] = (first + (i+1)/2) % n; i%2 == 0 {
+				row[i] = (first + (i+1)/2) % n
+				if i%2 == 0 {
 					row[i] = (first + n - i/2) % n
 				}
 			}
@@ -60,7 +61,8 @@ func awaitIdle(cpuTime func() (time.Duration, bool), limit time.Duration) (busy 
 	for ok && busy < limit {
 		time.Sleep(idleStep)
 		earlier, elapsed := used, time.Since(began)
-		if used, ok = cpuTime(); used-earlier < (elapsed-busy)/4 {
+		used, ok = cpuTime()
+		if used-earlier < (elapsed-busy)/4 {
 			break
 		}
 		busy = elapsed

@@ -95,7 +95,8 @@ func (l *Load) eachPart(t *loadgen.Trace, depth uint64, skipped *Skipped, f func
 func (l *Load) hotKeys(t *loadgen.Trace) (hot map[uint64]int, rest int) {
 	hot, ops := map[uint64]int{}, map[uint64]int{}
 	for e := range t.Between(-loadgen.Forever, loadgen.Forever) {
-		if ops[e.Key]++; ops[e.Key] == l.partOps && len(hot) < partsMax/2 {
+		ops[e.Key]++
+		if ops[e.Key] == l.partOps && len(hot) < partsMax/2 {
 			hot[e.Key] = len(hot)
 		}
 	}
@@ -109,7 +110,8 @@ func (l *Load) hotKeys(t *loadgen.Trace) (hot map[uint64]int, rest int) {
 func oneKey(t *loadgen.Trace) bool {
 	keys := map[uint64]bool{}
 	for e := range t.Between(-loadgen.Forever, loadgen.Forever) {
-		if keys[e.Key] = true; len(keys) > 1 {
+		keys[e.Key] = true
+		if len(keys) > 1 {
 			return false
 		}
 	}

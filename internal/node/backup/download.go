@@ -112,7 +112,8 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 				}
 				answered, failed[admin] = true, err
 				var stuck error
-				if out, stuck = rewind(t.bytes); stuck != nil {
+				out, stuck = rewind(t.bytes)
+				if stuck != nil {
 					t.cancel(nil)
 					return h, t.bytes, fmt.Errorf("%s: %w; %w", admin, err, stuck)
 				}
@@ -209,10 +210,12 @@ func (t *transfer) Read(p []byte) (n int, err error) {
 		n, err = t.body.Read(p)
 		return err
 	})
-	if _, t.writeErr = t.out.Write(p[:n]); t.writeErr != nil {
+	_, t.writeErr = t.out.Write(p[:n])
+	if t.writeErr != nil {
 		return 0, t.writeErr
 	}
-	if t.bytes += int64(n); t.progress != nil {
+	t.bytes += int64(n)
+	if t.progress != nil {
 		t.progress(t.bytes)
 	}
 	return n, err

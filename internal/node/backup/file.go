@@ -182,7 +182,8 @@ func (r *Reader) frame() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.sum = checksum(r.sum, rest[:length]); r.sum != binary.LittleEndian.Uint32(rest[length:]) {
+	r.sum = checksum(r.sum, rest[:length])
+	if r.sum != binary.LittleEndian.Uint32(rest[length:]) {
 		return nil, fmt.Errorf("%w: checksum mismatch in the frame at byte %d", ErrCorrupt, at)
 	}
 	return rest[:length], nil

@@ -72,7 +72,8 @@ type table struct {
 // Write implements vfs.File.
 func (t *table) Write(p []byte) (int, error) {
 	if !t.urgent && t.written >= StepBytes {
-		if t.urgent = t.fs.Urgent(t.category); t.urgent {
+		t.urgent = t.fs.Urgent(t.category)
+		if t.urgent {
 			t.fs.Procs.Borrow()
 		} else {
 			pause(t.began)

@@ -161,7 +161,8 @@ func Decode(data []byte) (Journal, error) {
 			var v [4]int64
 			for f := range v {
 				var n int
-				if v[f], n = binary.Varint(rest); n <= 0 {
+				v[f], n = binary.Varint(rest)
+				if n <= 0 {
 					return Journal{}, errTruncated
 				}
 				rest = rest[n:]

@@ -156,7 +156,8 @@ func (p *proc) hostBusy() (uint64, bool) {
 		}
 		sum := &all
 		if !bytes.HasPrefix(rest, []byte(" ")) { // a single CPU
-			if all.cpus++; !slices.Contains(p.cpus, int(leadingNumber(rest))) {
+			all.cpus++
+			if !slices.Contains(p.cpus, int(leadingNumber(rest))) {
 				continue
 			}
 			sum = &allowed

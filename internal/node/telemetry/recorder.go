@@ -191,7 +191,8 @@ func (r *Recorder) copyAfter(g *ring, after time.Duration) (marks []Mark, overwr
 	for n := len(chunk); n == len(chunk); {
 		r.mu.Lock()
 		for n = 0; n < len(chunk) && next >= max(0, g.added-len(g.marks)); n, next = n+1, next-1 {
-			if chunk[n] = g.marks[next&(len(g.marks)-1)]; chunk[n].Until < after {
+			chunk[n] = g.marks[next&(len(g.marks)-1)]
+			if chunk[n].Until < after {
 				break
 			}
 		}

@@ -141,7 +141,8 @@ func (c *cluster) occupyEtcd(ctx context.Context) (err error) {
 	for c.plant.Outside.Defrag > 0 && err == nil && await.Pause(ctx, time.Second) == nil {
 		err = c.post(ctx, follower, "maintenance/defragment", "{}", nil)
 	}
-	if err = cmp.Or(err, streams.Wait()); ctx.Err() != nil {
+	err = cmp.Or(err, streams.Wait())
+	if ctx.Err() != nil {
 		return nil
 	}
 	return err

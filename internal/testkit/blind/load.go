@@ -68,7 +68,8 @@ func (s *samples) generate(ctx context.Context, o loadgen.Options, target loadge
 	s.from = o.Clock.Now() + warmup
 	g, err := loadgen.New(o, target, s)
 	if err == nil {
-		if err = g.Run(ctx); ctx.Err() != nil {
+		err = g.Run(ctx)
+		if ctx.Err() != nil {
 			err = nil
 		}
 	}

@@ -81,7 +81,8 @@ func recordCommand(ctx context.Context, args []string) error {
 	if len(plants) == 0 {
 		return fmt.Errorf("SYSTEM: %q, want raftmark or etcd", system)
 	}
-	if plants = slices.DeleteFunc(plants, func(p plant) bool { return !selected.MatchString(p.Name) }); len(plants) == 0 {
+	plants = slices.DeleteFunc(plants, func(p plant) bool { return !selected.MatchString(p.Name) })
+	if len(plants) == 0 {
 		return fmt.Errorf("PLANTS: %q matches no run, want a name such as disk-1", pattern)
 	}
 	entered, code, err := bench.EnterLab()

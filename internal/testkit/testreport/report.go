@@ -136,7 +136,8 @@ func lastLog(lines []string) string {
 }
 
 func (r *report) printSlowest(n int) {
-	if n = min(n, len(r.passed)); n <= 0 {
+	n = min(n, len(r.passed))
+	if n <= 0 {
 		return
 	}
 	slices.SortStableFunc(r.passed, func(a, b event) int { return cmp.Compare(b.Elapsed, a.Elapsed) })

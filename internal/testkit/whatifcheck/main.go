@@ -64,7 +64,8 @@ func run(args []string) (err error) {
 		err = os.WriteFile(filepath.Join(dir, "validation.json"), append(data, '\n'), 0o644)
 	}
 	a := v.Accuracy()
-	if fmt.Println(a); err == nil && a.Within < required {
+	fmt.Println(a)
+	if err == nil && a.Within < required {
 		err = fmt.Errorf("%d predictions are within the tolerance, want at least %d", a.Within, required)
 	}
 	return err

@@ -26,7 +26,8 @@ func (s *Sheet) columns(titles []string, plots []*plot.Plot, count int, height v
 	const between = vg.Length(10)
 	labels, below := make([]string, len(plots)), vg.Length(0)
 	for i, p := range plots {
-		if labels[i] = axisLabelOf(p); labels[i] != "" {
+		labels[i] = axisLabelOf(p)
+		if labels[i] != "" {
 			below = axisLine
 		}
 	}

@@ -47,7 +47,8 @@ func (g Grid) Draw(s *Sheet) {
 	key, least, most := slices.Clone(g.Key), math.Inf(1), 0.0
 	for _, panel := range g.Panels {
 		for _, c := range panel.Cells {
-			if least, most = min(least, c.Value), max(most, c.Value); c.Void {
+			least, most = min(least, c.Value), max(most, c.Value)
+			if c.Void {
 				key = append(key, Style{Label: "not valid", Tint: Rule, Glyph: hatchGlyph{}})
 			}
 		}
@@ -115,7 +116,8 @@ func (cell Cell) mark(size vg.Length) Mark {
 		if cell.Detail != "" && small.Width(cell.Detail) < box.Size().X-2 {
 			notes = append(notes, cell.Detail)
 		}
-		if at.Y += lineHeight * vg.Length(len(notes)) / 2; len(notes) == 0 {
+		at.Y += lineHeight * vg.Length(len(notes)) / 2
+		if len(notes) == 0 {
 			at.Y += value.FontExtents().Descent // align with gonum/plot's axis labels
 		}
 		write(c, value, at, cell.Text)

@@ -119,7 +119,8 @@ func (r Rows) Draw(s *Sheet) {
 		p, own := r.plot(panel, x, most)
 		titles, plots, height = append(titles, panel.Title), append(plots, p), max(height, own)
 		if r.Small {
-			if p, _ = r.plot(panel, x, most); i > 0 {
+			p, _ = r.plot(panel, x, most)
+			if i > 0 {
 				p.Y.Tick.Marker = plot.ConstantTicks{}
 			}
 			unnamed = append(unnamed, p)

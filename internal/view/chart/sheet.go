@@ -167,7 +167,8 @@ func drawKeyMark(c *draw.Canvas, e Style, left, middle vg.Length) {
 		c.StrokeLine2(e.line(), left, middle, left+keyMark, middle)
 	}
 	if e.Glyph != nil {
-		if e.Alpha = 1; e.Width == 0 { // enlarge only glyphs without a line, so that the dash pattern stays visible
+		e.Alpha = 1
+		if e.Width == 0 { // enlarge only glyphs without a line, so that the dash pattern stays visible
 			e.Radius = 4.5
 		}
 		c.DrawGlyphNoClip(e.glyph(), vg.Point{X: left + keyMark/2, Y: middle})

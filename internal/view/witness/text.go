@@ -102,7 +102,8 @@ func reply(w *result.Witness, op result.WitnessOp) string {
 	case "cas":
 		request = "CAS " + name(w, op.Old) + " → " + value
 	case "incr":
-		if request = "INCR"; op.Outcome == "ok" {
+		request = "INCR"
+		if op.Outcome == "ok" {
 			request += " to " + value
 		}
 	}

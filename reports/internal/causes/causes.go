@@ -64,7 +64,8 @@ func summary(s *model.Study, all []diagnosed) string {
 			steady = append(steady, diagnosed{d.Arm, without})
 		}
 	}
-	if trials = format.Distinct(trials...); len(trials) > 1 {
+	trials = format.Distinct(trials...)
+	if len(trials) > 1 {
 		trials = []string{"The diagnosis of the fault trials differs between the arms."}
 	}
 	switch {

@@ -91,7 +91,8 @@ func (e *Effects) compare(key analysis.Key, d duel) (c stats.Comparison, ok bool
 	if len(k.Others) == 0 {
 		return c, false
 	}
-	if c = k.Others[0].Comparison; k.Best == d.to {
+	c = k.Others[0].Comparison
+	if k.Best == d.to {
 		c = analysis.Comparison(invert(analysis.Estimate(c)))
 	}
 	return c, true

@@ -57,7 +57,8 @@ func (e *Effects) Headline() Headline {
 				clauses[0] += " and" + strings.TrimPrefix(clause, subject)
 				break
 			}
-			if clauses = append(clauses, clause); i == 0 && top.detected() {
+			clauses = append(clauses, clause)
+			if i == 0 && top.detected() {
 				subject = top.subject()
 			}
 		}
@@ -73,7 +74,8 @@ func (c change) ranking() bool { return c.Axis == "system" || c.levels > 2 && !n
 func (c change) singleRun() bool { return c.single && c.Low == nil && c.High == nil && c.MoreRuns > 0 }
 
 func (e *Effects) sentence(clauses ...string) []string {
-	if clauses = format.Distinct(clauses...); len(clauses) == 0 {
+	clauses = format.Distinct(clauses...)
+	if len(clauses) == 0 {
 		return nil
 	}
 	return []string{e.s.Sentence(strings.Join(clauses, "; ")) + "."}
@@ -164,7 +166,8 @@ func predicate(metric string, estimates ...result.Estimate) string {
 		}
 		weak := e.Low != nil && *e.Low**e.Low < e.Ratio
 		if e.Low != nil && e.High == nil {
-			if bound = "at least "; weak {
+			bound = "at least "
+			if weak {
 				e.Ratio = *e.Low
 			}
 		} else if weak && len(estimates) == 1 {

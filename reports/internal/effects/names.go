@@ -42,7 +42,8 @@ func (e *Effects) loadLabel(key analysis.Key) string {
 	for i, name := range names {
 		switch n, _ := strconv.Atoi(strings.TrimSuffix(parts[i], "B")); name {
 		case "proposers":
-			if parts[i] = format.Plural(n, "client"); e.s.Setting("closed.saturate") == "true" {
+			parts[i] = format.Plural(n, "client")
+			if e.s.Setting("closed.saturate") == "true" {
 				parts[i] = "up to " + parts[i]
 			}
 		case "payload":

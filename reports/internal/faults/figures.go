@@ -38,7 +38,8 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 				AtS: float64(t.CommandUs) / 1e6, Arm: a.Label,
 			}})
 		}
-		if all = append(all, a.Outages(kind)...); len(row.Waits) > 0 {
+		all = append(all, a.Outages(kind)...)
+		if len(row.Waits) > 0 {
 			rows = append(rows, row)
 		}
 	}

@@ -58,7 +58,8 @@ func RecoveryOf(s *model.Study, a *model.Arm, kind string) Recovery {
 	if r.Trials > 0 {
 		r.Dip100ms, r.Dip1s, r.Backlog = *model.Median(short), *model.Median(long), *model.Median(backlogs)
 		r.PeakUs = *model.Median(peaks)
-		if r.Us = math.Inf(1); 2*r.Unrecovered < r.Trials {
+		r.Us = math.Inf(1)
+		if 2*r.Unrecovered < r.Trials {
 			r.Us = *model.Median(times)
 		}
 	}

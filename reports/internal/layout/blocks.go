@@ -76,7 +76,8 @@ func tidy(s *model.Study, section page.Section) page.Section {
 	all := section.Sections
 	section.Sections = nil
 	for _, sub := range all {
-		if sub = tidy(s, sub); len(sub.Blocks) > 0 {
+		sub = tidy(s, sub)
+		if len(sub.Blocks) > 0 {
 			section.Sections = append(section.Sections, sub)
 		}
 	}

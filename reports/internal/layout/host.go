@@ -135,7 +135,8 @@ func BusyCaution(all ...*model.Study) []string {
 	if omitted {
 		text += " Steady-state latencies omit that time, but ratios and stalls include it."
 	}
-	if bounds = format.Distinct(bounds...); len(bounds) > 0 {
+	bounds = format.Distinct(bounds...)
+	if len(bounds) > 0 {
 		text += " Too little undisturbed time remained, so some or all " + format.Listed(bounds) +
 			" values are only bounds: an idle host may do better. Ratios remain valid."
 	}

@@ -127,7 +127,8 @@ func New(s *model.Study, c Chapter) Report {
 			math.MaxInt))},
 		validitySection(s, c), methodSection(s, c), filesSection(s),
 	}) {
-		if section = tidy(s, section); len(section.Blocks)+len(section.Sections) > 0 {
+		section = tidy(s, section)
+		if len(section.Blocks)+len(section.Sections) > 0 {
 			d.Sections = append(d.Sections, section)
 		}
 	}

@@ -156,12 +156,14 @@ func busyShare(intervals []series.Interval, kind series.Kind) float64 {
 	for k := range intervals {
 		length += intervals[k].Us()
 		for _, a := range intervals[k].Activities {
-			if nodes[a.Node] = true; a.Kind == kind {
+			nodes[a.Node] = true
+			if a.Kind == kind {
 				busy += max(1, a.BusyUs)
 			}
 		}
 	}
-	if delete(nodes, 0); busy == 0 {
+	delete(nodes, 0)
+	if busy == 0 {
 		return 0
 	}
 	return float64(busy) / float64(length) / float64(max(1, len(nodes), len(intervals[0].Nodes)))

@@ -201,7 +201,8 @@ func Headline(s *model.Study) *table.Table {
 		if st := a.Steady; st != nil {
 			rate := table.PerSecond(analysis.Carried(st))
 			if _, ok := analysis.Committed(st); ok {
-				if rate.Text += " committed"; !analysis.OnlyWrites(&a.Arm) {
+				rate.Text += " committed"
+				if !analysis.OnlyWrites(&a.Arm) {
 					rate.Text = "≥ " + rate.Text
 				}
 			}

@@ -46,7 +46,8 @@ func Verify(o Options, end End, hs raft.HardState, names []string) (lost bool, e
 	if err := s.list(); err != nil {
 		return false, fmt.Errorf("list saved log files: %w", err)
 	}
-	if lost = end.Seq < durable.Seq; lost {
+	lost = end.Seq < durable.Seq
+	if lost {
 		if err := s.save(end, durable, names, o.FS.PathJoin(o.Log.Dir, storage.WatermarkName)); err != nil {
 			return true, fmt.Errorf("the log lost its end; save its files in %s: %w", s.path(), err)
 		}

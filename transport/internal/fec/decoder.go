@@ -67,7 +67,8 @@ func (d *Decoder) Receive(datagram, oob []byte, now time.Duration, deliver Deliv
 	case d.strays == straysMax:
 		d.restart(h, deliver)
 	default:
-		if d.strays++; h.kind != kindRepair {
+		d.strays++
+		if h.kind != kindRepair {
 			deliver(body, oob)
 		}
 		return

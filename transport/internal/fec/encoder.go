@@ -63,7 +63,8 @@ func (e *Encoder) Send(packet []byte, now time.Duration, emit func(datagram []by
 	slot.sent = now
 	e.next++
 	e.tail = tailRounds
-	if e.unprotected++; e.unprotected == repairEvery {
+	e.unprotected++
+	if e.unprotected == repairEvery {
 		e.repair(now, emit)
 	} else if e.unprotected == 1 {
 		e.due = now + repairDelay

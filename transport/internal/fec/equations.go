@@ -37,7 +37,8 @@ func (s *equations) add(e *equation) {
 	for _, other := range *s {
 		e.eliminate(other)
 	}
-	if e.pivot = slices.IndexFunc(e.weights(), nonzero); e.pivot < 0 || len(*s) == equationsMax {
+	e.pivot = slices.IndexFunc(e.weights(), nonzero)
+	if e.pivot < 0 || len(*s) == equationsMax {
 		return
 	}
 	reedsolomon.LowLevel{}.GalMulSlice(reedsolomon.Inv(e.row[e.pivot]), e.row[:], e.row[:])

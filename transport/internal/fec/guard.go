@@ -75,7 +75,8 @@ func (g *guard) arrived(stamp uint16, now time.Duration) {
 		g.overflow = 0
 	}
 	g.last, g.sample[g.packets] = delay, delay
-	if g.packets++; g.packets < samplePackets {
+	g.packets++
+	if g.packets < samplePackets {
 		return
 	}
 	g.packets = 0

@@ -43,7 +43,8 @@ func NewPlan(scenario, system string, axes []string) (p Plan, err error) {
 		systems = []string{p.file.Name}
 	}
 	s, notes, err := bench.LoadScenarioWith(scenario, func(s *bench.Scenario) error {
-		if s.Faults, s.Safety = nil, nil; p.file != nil {
+		s.Faults, s.Safety = nil, nil
+		if p.file != nil {
 			*s, dropped = bench.OnTestbed(*s, p.file.Name)
 			if own, err := p.file.Product(nil); err == nil && s.Nodes == bench.DefaultScenario().Nodes {
 				s.Nodes = own.Nodes

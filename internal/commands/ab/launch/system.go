@@ -73,7 +73,8 @@ func productOf(s bench.Scenario, file *systemfile.File, executable string) (p pr
 		return p, err
 	}
 	p, err = file.Product(vars)
-	if p.Nodes = s.Nodes; err == nil {
+	p.Nodes = s.Nodes
+	if err == nil {
 		err = errors.Join(p.Route(routing), p.CheckTasks(s.Load.Maintenance))
 	}
 	return p, err

@@ -77,7 +77,8 @@ func (d *profileDiff) box(f *frame, x float64, y int, width float64) box {
 	}
 	if beyondError {
 		light := int(200 - 80*math.Abs(c.NewUs-c.BaseUs)/max(c.NewUs, c.BaseUs))
-		if b.Fill = fmt.Sprintf("#ff%02x%02x", light, light); c.NewUs < c.BaseUs {
+		b.Fill = fmt.Sprintf("#ff%02x%02x", light, light)
+		if c.NewUs < c.BaseUs {
 			b.Fill = fmt.Sprintf("#%02x%02xff", light, light+30)
 		}
 	}

@@ -40,7 +40,8 @@ func (d *direction) schedule(now time.Duration, size int) (due time.Duration, ok
 		d.traffic.Cut.add(size)
 		return 0, false
 	}
-	if d.losing = loss < d.lossNow(); d.losing {
+	d.losing = loss < d.lossNow()
+	if d.losing {
 		d.traffic.Chance.add(size)
 		return 0, false
 	}

@@ -119,7 +119,8 @@ func (r Report) Sub(earlier Report) Report {
 	}
 	var pairs []PairTraffic
 	for _, p := range r.Pairs {
-		if p.Traffic = p.Traffic.plus(-1, before[p.Way]); p.Traffic != (Traffic{}) {
+		p.Traffic = p.Traffic.plus(-1, before[p.Way])
+		if p.Traffic != (Traffic{}) {
 			pairs = append(pairs, p)
 		}
 	}

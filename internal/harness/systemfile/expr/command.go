@@ -42,7 +42,8 @@ func (t *Template) Words(s Scope) ([]Word, error) {
 			}
 			switch at := strings.IndexAny(text, stops); {
 			case at != 0:
-				if n = at; at < 0 {
+				n = at
+				if at < 0 {
 					n = len(text)
 				}
 				last().Text += text[:n]

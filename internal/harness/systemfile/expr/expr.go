@@ -73,13 +73,15 @@ func lex(text string) (tokens []string, rest string, err error) {
 		}
 		var n int
 		if quoted(text) {
-			if n = strings.IndexByte(text[1:], text[0]) + 2; n == 1 {
+			n = strings.IndexByte(text[1:], text[0]) + 2
+			if n == 1 {
 				return nil, "", fmt.Errorf("the string %.40s has no closing quote", strconv.Quote(text))
 			}
 		} else {
 			n = max(1, len(word.FindString(text)))
 		}
-		if tokens, text = append(tokens, text[:n]), text[n:]; len(tokens) > tokensMax {
+		tokens, text = append(tokens, text[:n]), text[n:]
+		if len(tokens) > tokensMax {
 			return nil, "", fmt.Errorf("the expression has more than the maximum of %d words", tokensMax)
 		}
 	}
@@ -200,7 +202,8 @@ func compare(operator, a, b string) bool {
 	case "contains":
 		return strings.Contains(a, b)
 	}
-	if a, b = leadingNumber.FindString(a), leadingNumber.FindString(b); a == "" || b == "" {
+	a, b = leadingNumber.FindString(a), leadingNumber.FindString(b)
+	if a == "" || b == "" {
 		return false
 	}
 	order := 0

@@ -60,7 +60,8 @@ func (t *Template) Text(s Scope) (string, error) {
 func (t *Template) run(s Scope, out func(text string, inserted bool)) error {
 	size := 0
 	return t.render(s, func(text string, inserted bool) error {
-		if size += len(text); size > outputBytesMax {
+		size += len(text)
+		if size > outputBytesMax {
 			return fmt.Errorf("the output is longer than the maximum of %d MiB", outputBytesMax>>20)
 		}
 		out(text, inserted)
@@ -94,7 +95,8 @@ func (p *templateParser) block(depth int) (t *Template, end []string, err error)
 	for {
 		text, tag, found := strings.Cut(p.rest, "{{")
 		trimmed := strings.TrimLeft(tag, "{") // in {{{key}}}, the first brace is text
-		if text = p.rest[:len(text)+len(tag)-len(trimmed)]; text != "" {
+		text = p.rest[:len(text)+len(tag)-len(trimmed)]
+		if text != "" {
 			t.parts = append(t.parts, func(_ Scope, out emit) error { return out(text, false) })
 		}
 		if !found {

@@ -88,7 +88,8 @@ func (s *courses) opening() (o layout.Opening) {
 		}
 		for i := range c.Segments {
 			g := &c.Segments[i]
-			if failed += g.Failed + g.Unknown + g.Shed; g.Control {
+			failed += g.Failed + g.Unknown + g.Shed
+			if g.Control {
 				control = max(control, g.GapMs)
 			}
 		}

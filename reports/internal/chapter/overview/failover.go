@@ -120,7 +120,8 @@ func (p Part) recovery(d *page.Excerpt, search Part) {
 		if r.Trials == 0 || a.Steady == nil {
 			return ""
 		}
-		if transports = append(transports, transport(a)); r.Us >= slowest.Us {
+		transports = append(transports, transport(a))
+		if r.Us >= slowest.Us {
 			slowest, arm = r, a
 		}
 		return medianOutage(a)

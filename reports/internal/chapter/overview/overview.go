@@ -42,7 +42,8 @@ func New(parts []Part, x overview.Index) layout.Report {
 				a.Findings = append(a.Findings, p.excerpt(amend[i]))
 			}
 		}
-		if omitted = format.Distinct(omitted...); len(a.Findings) == 0 {
+		omitted = format.Distinct(omitted...)
+		if len(a.Findings) == 0 {
 			a.Findings = []page.Excerpt{{Document: page.Document{Title: strings.Join(omitted, " ")}}}
 		} else if last := &a.Findings[len(a.Findings)-1]; len(omitted) > 0 {
 			last.Trust = append(last.Trust, omitted...)
@@ -121,7 +122,8 @@ func describe(r *layout.Report, parts []Part) {
 		}
 	}
 	r.TailCautions = layout.TailCautions(quoted...)
-	if r.Cautions = layout.HostCautions(quoted...); replaced > 0 {
+	r.Cautions = layout.HostCautions(quoted...)
+	if replaced > 0 {
 		r.Cautions = append(r.Cautions, "The benchmark replaced "+format.Plural(replaced, "measurement")+" that the host "+
 			"disturbed. Each part lists its own under Validity.")
 	}

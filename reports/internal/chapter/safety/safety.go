@@ -35,7 +35,8 @@ func Chapter(s *model.Study) layout.Chapter {
 		}
 		a.Row(order, pipelined(a.Safety.PipelinedOps), layout.SafetyCell(a.Safety.PipelineOrder))
 		for _, c := range a.Coverage {
-			if faults += c.Injected; c.Injected == 0 {
+			faults += c.Injected
+			if c.Injected == 0 {
 				continue // a note lists these faults
 			}
 			a.Row(t, table.Of(c.Fault), format.Count(c.Injected), format.Count(c.Failovers), format.Count(c.Acknowledged),

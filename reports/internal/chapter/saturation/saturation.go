@@ -104,7 +104,8 @@ func bracket(s *model.Study) []page.Number {
 					rates = append(rates, *perS)
 				}
 			}
-			if slices.Sort(rates); len(rates) == 0 {
+			slices.Sort(rates)
+			if len(rates) == 0 {
 				return nil
 			}
 			return &rates[len(rates)/2] // pick an actual rate instead of interpolating

@@ -81,7 +81,8 @@ func (f *file) keep(from, to int64) (kept int64, err error) {
 			continue
 		}
 		n, err := last.read(f.backing, page, end)
-		if kept += n; err != nil {
+		kept += n
+		if err != nil {
 			return kept, err
 		}
 		page = end - 1

@@ -256,7 +256,8 @@ func (v *Volume) emptyTrash() {
 	removed := v.removed
 	v.removed = nil
 	for _, r := range removed {
-		if v.trashLinks[r.inode]--; v.trashLinks[r.inode] == 0 {
+		v.trashLinks[r.inode]--
+		if v.trashLinks[r.inode] == 0 {
 			delete(v.trashLinks, r.inode)
 		}
 	}
