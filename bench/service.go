@@ -69,7 +69,8 @@ func ServiceCommand(command, address string, node uint64) string {
 }
 
 func (o Options) validateService() error {
-	on, given := o.Scenario.Placement == PlacementService, o.Service != nil || o.Servers != nil
+	on := o.Scenario.Placement == PlacementService
+	given := o.Service != nil || o.Servers != nil
 	switch {
 	case on && !given:
 		return fmt.Errorf("service: missing, want its servers (--targets) with placement %s", PlacementService)

@@ -272,7 +272,8 @@ func (b *bench) describeSystems(ctx context.Context) error {
 	}
 	drivers := map[string]systemfile.Calibration{}
 	for i, d := range b.systems {
-		s, p := d.arm.Scenario, d.product
+		s := d.arm.Scenario
+		p := d.product
 		s.Faults = b.Scenario.Faults // see fitSafety
 		b.Arms[i].Product = &p
 		driver, ok := drivers[d.file.Name]
@@ -323,7 +324,8 @@ func systemFindings(systems []result.System, arm *experiment.Arm, sum *result.Ar
 	if i < 0 {
 		return nil
 	}
-	system, rate := systems[i], 0.0
+	system := systems[i]
+	rate := 0.0
 	if sum.Steady != nil {
 		rate = sum.Steady.OfferedPerS
 	}

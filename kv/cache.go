@@ -184,7 +184,8 @@ func (c *cache) get(key []byte) (value []byte, found, known bool) {
 func (c *cache) put(ch *change) {
 	hash := c.hash(ch.key)
 	i, old := c.find(hash, ch.prefix, ch.key)
-	at, listed := c.slots.get(i).location(), old != nil && old.epoch() == c.current
+	at := c.slots.get(i).location()
+	listed := old != nil && old.epoch() == c.current
 	// Do not overwrite a clean record in the older half of the cache. It would be dirty and close to eviction, which
 	// forces an early flush (see dirtyRecordsAging).
 	writable := listed || old != nil && old.epoch() <= c.flushed && c.position(at) >= c.oldest(2)
@@ -241,7 +242,8 @@ func (c *cache) append(ch *change, e epoch) location {
 		invariant.Check(n < segmentsMax, "the cache has %d segments", n)
 		s := &segment{}
 		if size <= len(c.spare) {
-			s.memory, c.spare = c.spare, nil
+			s.memory = c.spare
+			c.spare = nil
 		} else {
 			s.memory = allocate(max(size, c.segmentBytes))
 		}
@@ -314,7 +316,9 @@ func (c *cache) evict() bool {
 			}
 			offset += r.size()
 		}
-		c.list, c.first, c.complete = slices.Delete(c.list, 0, 1), c.first+1, false
+		c.list = slices.Delete(c.list, 0, 1)
+		c.first++
+		c.complete = false
 		c.allocated -= len(s.memory)
 		if c.spare == nil && len(s.memory) == c.segmentBytes {
 			c.spare = s.memory
@@ -335,7 +339,9 @@ type frozen struct {
 // freeze ends the current epoch.
 func (c *cache) freeze() frozen {
 	f := frozen{segments: segments{list: slices.Clone(c.list), first: c.first}, epoch: c.current, records: c.dirty}
-	c.current, c.dirty, c.dirtyBytes = c.current+1, nil, 0
+	c.current++
+	c.dirty = nil
+	c.dirtyBytes = 0
 	return f
 }
 

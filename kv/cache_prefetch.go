@@ -50,7 +50,8 @@ func (c *cache) prefetch(keys [][]byte) {
 		hashBuffer   [prefetchRecords]uint32
 		recordBuffer [prefetchRecords]cacheRecord
 	)
-	hashes, records := hashBuffer[:min(len(keys), prefetchRecords)], recordBuffer[:0]
+	hashes := hashBuffer[:min(len(keys), prefetchRecords)]
+	records := recordBuffer[:0]
 	for i := range hashes {
 		hashes[i] = c.hash(keys[i])
 	}

@@ -96,7 +96,8 @@ func radixSort(items, spare []sortItem) {
 	for _, item := range items {
 		differing |= item.digits ^ items[0].digits
 	}
-	from, to := items, spare
+	from := items
+	to := spare
 	for shift := 0; shift < 64; shift += 8 {
 		if byte(differing>>shift) == 0 {
 			continue

@@ -181,7 +181,9 @@ func decodeHeader(src []byte) (Op, error) {
 // decodeSession decodes the body of a session command.
 func (c *Command) decodeSession(src []byte) error {
 	d := decoder{rest: src}
-	id, seq, ack := d.uvarint("session"), d.uvarint("sequence"), d.uvarint("acknowledgement")
+	id := d.uvarint("session")
+	seq := d.uvarint("sequence")
+	ack := d.uvarint("acknowledgement")
 	if d.err == nil && id == 0 {
 		d.fail("session 0")
 	}
@@ -199,7 +201,9 @@ func (c *Command) decodeSession(src []byte) error {
 		return fmt.Errorf("%w: %v in a session", ErrCommand, op)
 	}
 	err = c.decodeBody(op, d.rest[2:])
-	c.Session, c.Seq, c.Ack = id, seq, ack
+	c.Session = id
+	c.Seq = seq
+	c.Ack = ack
 	return err
 }
 

@@ -57,7 +57,8 @@ func (x *executor) run(span raft.Span, results [][]byte) error {
 	if results == nil {
 		return x.runSilently(span)
 	}
-	x.replies, x.spare = x.spare, nil
+	x.replies = x.spare
+	x.spare = nil
 	if size := min(max(replyBytesGuess*len(span.Entries), x.repliesBytes), repliesChunkBytes); size > cap(x.replies) {
 		x.replies = make([]byte, 0, max(size, repliesBytesMin))
 	}
@@ -87,7 +88,8 @@ func (x *executor) run(span raft.Span, results [][]byte) error {
 	if cap(x.replies) <= repliesBytesMin {
 		x.spare = x.replies[len(x.replies):]
 	}
-	x.replies, x.repliesBytes = nil, total
+	x.replies = nil
+	x.repliesBytes = total
 	clear(x.shared)
 	return nil
 }
@@ -124,7 +126,10 @@ const repliesChunkBytes = 64 << 10
 // replies to other commands are small and are written to a scratch buffer.
 func (x *executor) runSilently(span raft.Span) error {
 	x.silent = true
-	defer func() { x.silent, x.replies = false, nil }()
+	defer func() {
+		x.silent = false
+		x.replies = nil
+	}()
 	scratch := make([]byte, 0, silentReplyBytes)
 	for i := range span.Entries {
 		if span.Entries[i].Kind != raft.EntryCommand {

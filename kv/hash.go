@@ -18,7 +18,8 @@ func (h Hash) String() string { return hex.EncodeToString(h[:]) }
 
 // hash returns the hash of the records that the function dump yields.
 func hash(dump func(yield func(key, value []byte) error) (raft.Index, error)) (raft.Index, Hash, error) {
-	sum, length := sha256.New(), make([]byte, 0, 2*binary.MaxVarintLen64)
+	sum := sha256.New()
+	length := make([]byte, 0, 2*binary.MaxVarintLen64)
 	index, err := dump(func(key, value []byte) error {
 		length = binary.AppendUvarint(binary.AppendUvarint(length[:0], uint64(len(key))), uint64(len(value)))
 		sum.Write(length)

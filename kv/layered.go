@@ -65,7 +65,8 @@ func (l *layered) freeze() (base map[string][]byte, era int) {
 		l.settle(len(l.overlay))
 		l.overlay = map[string]write{}
 	case len(l.overlay) > 0:
-		l.base, l.views = maps.Clone(l.base), 0
+		l.base = maps.Clone(l.base)
+		l.views = 0
 		l.era++
 		l.settle(len(l.overlay))
 		l.overlay = map[string]write{}

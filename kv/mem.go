@@ -98,8 +98,10 @@ func readMemState(r io.Reader) (*memState, *sessionTable, raft.Index, error) {
 }
 
 func (m *Mem) replace(s *memState, sessions *sessionTable, index raft.Index) {
-	m.state, m.applied = s, index
-	m.execute.state, m.execute.sessions = s, sessions
+	m.state = s
+	m.applied = index
+	m.execute.state = s
+	m.execute.sessions = sessions
 }
 
 // Apply implements replica.Machine. If results is nil, it builds no replies and skips read-only commands.

@@ -91,7 +91,8 @@ func (v *memView) Close() error {
 		return raft.ErrClosed
 	}
 	v.closed = true
-	v.data, v.records = nil, nil
+	v.data = nil
+	v.records = nil
 	v.machine.mu.Lock()
 	v.state.data.release(v.dataEra)
 	v.state.records.release(v.recordsEra)

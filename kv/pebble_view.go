@@ -132,7 +132,8 @@ func (v *pebbleView) streamBatch(yield func(key, value []byte) error, from []byt
 	if err := m.enter(); err != nil {
 		return nil, err
 	}
-	iter, pinned := v.pinned, v.pinned != nil
+	iter := v.pinned
+	pinned := v.pinned != nil
 	if !pinned {
 		iter, err = v.newIter()
 	}
@@ -195,7 +196,8 @@ func (v *pebbleView) EstimateStreamBytes() uint64 {
 	for _, level := range slices.Backward(levels) {
 		for _, t := range level {
 			if !slices.ContainsFunc(counted, t.overlaps) {
-				counted, size = append(counted, t), size+t.bytes
+				counted = append(counted, t)
+				size += t.bytes
 			}
 		}
 	}
@@ -226,6 +228,7 @@ func (v *pebbleView) Close() error {
 		}
 		return errors.Join(err, v.snapshot.Close())
 	})
-	v.snapshot, v.pinned = nil, nil
+	v.snapshot = nil
+	v.pinned = nil
 	return err
 }

@@ -103,7 +103,8 @@ func decodeReply(src []byte, outer bool) (r Reply, rest []byte, err error) {
 	if len(src) == 0 {
 		return Reply{}, nil, fmt.Errorf("%w: empty", ErrReply)
 	}
-	r.Kind, rest = ReplyKind(src[0]), src[1:]
+	r.Kind = ReplyKind(src[0])
+	rest = src[1:]
 	if !outer && r.Kind != ReplyNil && r.Kind != ReplyBulk {
 		return Reply{}, nil, fmt.Errorf("%w: %v in an array", ErrReply, r.Kind)
 	}
@@ -140,7 +141,8 @@ func decodeArray(src []byte) (r Reply, rest []byte, err error) {
 	if n <= 0 || count > uint64(len(src)-n) || count > KeysMax {
 		return Reply{}, nil, fmt.Errorf("%w: array cut short", ErrReply)
 	}
-	r, rest = Reply{Kind: ReplyArray, Array: make([]Reply, 0, min(count, 1024))}, src[n:]
+	r = Reply{Kind: ReplyArray, Array: make([]Reply, 0, min(count, 1024))}
+	rest = src[n:]
 	for range count {
 		var element Reply
 		if element, rest, err = decodeReply(rest, false); err != nil {

@@ -51,15 +51,18 @@ func (l *replyLimit) beginSpan() {
 // beginReply sets the limit for a reply that starts at the given offset in executor.replies.
 func (l *replyLimit) beginReply(from int) {
 	if l.active {
-		l.end, l.growEnd = from+max(l.left, unlimitedReplyBytes), from+repliesChunkBytes
+		l.end = from + max(l.left, unlimitedReplyBytes)
+		l.growEnd = from + repliesChunkBytes
 	}
 }
 
 // endReply returns the reply that starts at the given offset, or ReplyOmitted if it exceeds the limit.
 func (x *executor) endReply(from int) ([]byte, error) {
-	l, reply := &x.limit, x.replies[from:len(x.replies):len(x.replies)]
+	l := &x.limit
+	reply := x.replies[from:len(x.replies):len(x.replies)]
 	size := len(reply) + l.omitted
-	l.end, l.omitted = 0, 0
+	l.end = 0
+	l.omitted = 0
 	if !l.active || size <= unlimitedReplyBytes {
 		return reply, nil
 	}

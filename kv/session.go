@@ -107,7 +107,8 @@ func (t *sessionTable) forget(s *session, n int, st state) error {
 
 // touch records that s was used by the entry at index, and drops its replies below ack.
 func (t *sessionTable) touch(s *session, index raft.Index, ack uint64, st state) error {
-	s.active, s.ack = uint64(index), max(s.ack, ack)
+	s.active = uint64(index)
+	s.ack = max(s.ack, ack)
 	t.order.MoveToBack(s.place)
 	n, _ := s.find(s.ack)
 	if err := t.forget(s, n, st); err != nil {
@@ -232,12 +233,14 @@ func (l *sessionLoader) addSession(key, value []byte) error {
 }
 
 func (l *sessionLoader) addReply(key, value []byte) error {
-	id, seq := binary.BigEndian.Uint64(key[1:]), binary.BigEndian.Uint64(key[9:])
+	id := binary.BigEndian.Uint64(key[1:])
+	seq := binary.BigEndian.Uint64(key[9:])
 	at, found := slices.BinarySearchFunc(l.sessions, id, func(s *session, id uint64) int { return cmp.Compare(s.id, id) })
 	if !found {
 		return corruptRecord(key, "no such session")
 	}
-	s, r := l.sessions[at], sessionReply{seq: seq}
+	s := l.sessions[at]
+	r := sessionReply{seq: seq}
 	if len(value) > 0 {
 		if _, err := DecodeReply(value); err != nil {
 			return corruptRecord(key, err.Error())

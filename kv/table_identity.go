@@ -69,7 +69,8 @@ func checkIdentities(dir string, opts *pebble.Options) (err error) {
 				return fmt.Errorf("%w: it has the state at index %d, but the older table %s has index %d",
 					storage.ErrCorrupt, index, newestPath, newest)
 			}
-			newest, newestPath = index, path
+			newest = index
+			newestPath = path
 			return nil
 		})
 		if err != nil {

@@ -88,7 +88,8 @@ func (m *serviceMedians) add(op *Op) {
 
 // batchInterval returns an interval that is short for the faster kind of operation.
 func (m *serviceMedians) batchInterval() time.Duration {
-	read, write := m.read.Load(), m.write.Load()
+	read := m.read.Load()
+	write := m.write.Load()
 	faster := time.Duration(cmp.Or(min(read, write), max(read, write)))
 	return min(max(faster/batchIntervalsPerLatency, BatchIntervalMin), batchIntervalMax)
 }

@@ -129,7 +129,8 @@ func (g *Generator) Run(ctx context.Context) error {
 	g.stopped.Store(true)
 	self := g.watch.end()
 	g.self.Store(&self)
-	interrupted, limit := g.cut() && g.opts.Duration > 0, g.opts.Drain
+	interrupted := g.cut() && g.opts.Duration > 0
+	limit := g.opts.Drain
 	if interrupted {
 		limit = min(limit, interruptedDrain)
 	}
@@ -164,7 +165,8 @@ func (g *Generator) stop() {
 func (g *Generator) setWindow(from, to time.Duration) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.from, g.to = from, to
+	g.from = from
+	g.to = to
 	g.tellWindow()
 }
 

@@ -58,7 +58,8 @@ func newHistogram() *hdrhistogram.Histogram {
 func (h *Histograms) SetWindow(from, to time.Duration) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.from, h.to = from, to
+	h.from = from
+	h.to = to
 }
 
 // Record implements Recorder.

@@ -135,6 +135,7 @@ func (p *pacer) begin(due time.Duration) {
 // shed records an operation that is due and cannot be sent.
 func (g *Generator) shed(due, now time.Duration) {
 	op := g.offer(due)
-	op.Outcome, op.Done = Shed, now
+	op.Outcome = Shed
+	op.Done = now
 	g.finish(op)
 }

@@ -26,7 +26,9 @@ func ReadBack(
 	replies := make(chan finalRead, readWindowMax) // never blocks the target
 	window := newReadWindow(timeout)
 	submit := func(key int) {
-		now, round, wide := clk.Now(), window.round, window.size > readWindowMin
+		now := clk.Now()
+		round := window.round
+		wide := window.size > readWindowMin
 		target.Submit(&Op{
 			Seq: firstSeq + uint64(key), Kind: Get, Key: []byte(keys[key]),
 			Intended: now, Dispatched: now, Sent: -1, Done: -1, Deadline: now + timeout,
@@ -128,7 +130,9 @@ func (w *readWindow) observe(read finalRead) {
 	if read.round != w.round {
 		return
 	}
-	w.reads, w.sum, w.slowest = w.reads+1, w.sum+read.took, max(w.slowest, read.took)
+	w.reads++
+	w.sum += read.took
+	w.slowest = max(w.slowest, read.took)
 	if w.reads < w.size {
 		return
 	}
@@ -140,5 +144,8 @@ func (w *readWindow) observe(read finalRead) {
 	case mean < w.best*7/4 && w.slowest < w.timeout/10:
 		w.size = min(w.size*2, w.limit)
 	}
-	w.round, w.reads, w.sum, w.slowest = w.round+1, 0, 0, 0
+	w.round++
+	w.reads = 0
+	w.sum = 0
+	w.slowest = 0
 }

@@ -54,7 +54,8 @@ func groupOf(op *Op) string {
 	if op.Outcome == OK {
 		return ""
 	}
-	text, status := causeOf(op).Error(), 0
+	text := causeOf(op).Error()
+	status := 0
 	if reply, ok := errors.AsType[statusError](op.Err); ok {
 		status = reply.StatusCode()
 	}
@@ -88,7 +89,8 @@ func (r *reasons) add(op *Op, group string) uint8 {
 	text := causeOf(op).Error
 	at, known := r.index[group]
 	if !known && len(r.all) >= reasonsMax-1 {
-		group, text = op.Outcome.String(), func() string { return "other reasons" }
+		group = op.Outcome.String()
+		text = func() string { return "other reasons" }
 		at, known = r.index[group]
 	}
 	if !known {

@@ -67,14 +67,16 @@ func NewSchedule(o Options, anchor time.Duration) *Schedule {
 func linesOf(o Options) []line {
 	const second = float64(time.Second)
 	var lines []line
-	from, area := 0.0, 0.0
+	from := 0.0
+	area := 0.0
 	add := func(rate, to float64, length time.Duration) {
 		l := line{from: from, area: area, rate: rate / second, operations: math.Inf(1)}
 		if length > 0 {
 			took := float64(length)
 			l.slope = (to - rate) / second / took
 			l.operations = (rate + to) / 2 / second * took
-			from, area = from+took, area+l.operations
+			from += took
+			area += l.operations
 		}
 		lines = append(lines, l)
 	}
@@ -127,7 +129,11 @@ func (l line) due(area float64) float64 {
 
 // Reanchor restarts the schedule at anchor, so that overdue operations do not cause a burst.
 func (s *Schedule) Reanchor(anchor time.Duration) {
-	s.anchor, s.at, s.area, s.first, s.warm = anchor, 0, 0, true, false
+	s.anchor = anchor
+	s.at = 0
+	s.area = 0
+	s.first = true
+	s.warm = false
 }
 
 // Warm restarts the schedule at anchor and holds the initial rate until Reanchor is called.

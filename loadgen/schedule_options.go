@@ -51,7 +51,8 @@ func (o Options) validateSchedule() error {
 	}
 	kinds := []ScheduleKind{ScheduleConst, SchedulePoisson, ScheduleStep, ScheduleRamp}
 	errs.Check(slices.Contains(kinds, o.Schedule), "Schedule = %q: want one of %q", o.Schedule, kinds)
-	step, ramp := o.Schedule == ScheduleStep, o.Schedule == ScheduleRamp
+	step := o.Schedule == ScheduleStep
+	ramp := o.Schedule == ScheduleRamp
 	errs.Check(!o.Closed || !step && !ramp,
 		"Schedule = %q with Closed: a closed loop has no schedule", o.Schedule)
 	if step {

@@ -75,7 +75,8 @@ func (s *source) fill(op *Op) {
 	op.Kind = s.kind(op.Seq)
 	key := s.key(op.Kind, op.Seq)
 	op.Key = appendKey(op.Key[:0], s.workload.KeyPrefix, key)
-	op.Value, op.Old = op.Value[:0], op.Old[:0]
+	op.Value = op.Value[:0]
+	op.Old = op.Old[:0]
 	if op.Kind != Set && op.Kind != CAS {
 		return
 	}

@@ -93,7 +93,8 @@ func (s *Stats) countRead(op *Op) {
 // successful operations scheduled in the window. This estimate includes replies that arrive after the window, so it is
 // discounted by growth, the slope of the response time (see trend).
 func (s *Stats) setWindow(from, to time.Duration, acked int64, growth float64) {
-	s.From, s.To = from, to
+	s.From = from
+	s.To = to
 	if length := to - from; length > 0 {
 		s.DurationS = length.Seconds()
 		s.OfferedPerS = float64(s.Offered) / s.DurationS

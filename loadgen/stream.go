@@ -52,7 +52,8 @@ func (s *Stream) Record(op *Op) {
 	}
 	s.chunk = append(s.chunk, e)
 	if len(s.chunk) == traceChunk {
-		s.full, s.chunk = append(s.full, s.chunk), nil
+		s.full = append(s.full, s.chunk)
+		s.chunk = nil
 		s.changed.Signal()
 	}
 }
@@ -93,7 +94,8 @@ func (s *Stream) Close() (dropped int64, err error) {
 	if !s.closing {
 		s.closing = true
 		if len(s.chunk) > 0 {
-			s.full, s.chunk = append(s.full, s.chunk), nil
+			s.full = append(s.full, s.chunk)
+			s.chunk = nil
 		}
 		s.changed.Signal()
 	}

@@ -97,7 +97,8 @@ func entryOf(op *Op, run uint64) Entry {
 
 // Record implements Recorder.
 func (t *Trace) Record(op *Op) {
-	e, group := entryOf(op, t.run), groupOf(op)
+	e := entryOf(op, t.run)
+	group := groupOf(op)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.n >= t.max {
@@ -174,7 +175,8 @@ func (t *Trace) Entries() []Entry {
 // the reasons of different traces that belong together.
 func (t *Trace) Reasons(from, to time.Duration) map[string]Reason {
 	t.mu.Lock()
-	all, index := slices.Clone(t.why.all), maps.Clone(t.why.index)
+	all := slices.Clone(t.why.all)
+	index := maps.Clone(t.why.index)
 	t.mu.Unlock()
 	if len(all) > 0 && (from > 0 || to < Forever) {
 		for i := range all {

@@ -40,10 +40,16 @@ type openBlock struct {
 
 func (b *openBlock) add(e *Entry) {
 	if b.n == 0 {
-		b.data, b.first, b.last = make([]byte, 0, blockBytes), e.Intended, e.Intended
+		b.data = make([]byte, 0, blockBytes)
+		b.first = e.Intended
+		b.last = e.Intended
 	}
-	b.n, b.first, b.last = b.n+1, min(b.first, e.Intended), max(b.last, e.Intended, e.Done)
-	p, data, class := &b.previous, b.data, int64(e.Kind)<<3|int64(e.Outcome)<<1
+	b.n++
+	b.first = min(b.first, e.Intended)
+	b.last = max(b.last, e.Intended, e.Done)
+	p := &b.previous
+	data := b.data
+	class := int64(e.Kind)<<3 | int64(e.Outcome)<<1
 	if e.Swapped {
 		class |= 1
 	}
@@ -73,7 +79,8 @@ func appendDecoded(entries []Entry, data []byte) []Entry {
 		}
 		timeout := e.Deadline - e.Intended + time.Duration(f[5])
 		e.Seq, e.Intended, e.Key = e.Seq+uint64(f[0]), e.Intended+time.Duration(f[1]), e.Key+uint64(f[6])
-		e.Dispatched, e.Deadline = e.Intended+time.Duration(f[2]), e.Intended+timeout
+		e.Dispatched = e.Intended + time.Duration(f[2])
+		e.Deadline = e.Intended + timeout
 		e.Sent = e.Dispatched + time.Duration(f[3])
 		e.Done = e.Sent + time.Duration(f[4])
 		e.Value, e.Old, e.Node = f[7]+int64(e.Seq), f[8], uint64(f[9])
@@ -97,7 +104,8 @@ func (t *Trace) add(e *Entry) {
 	if t.store != nil {
 		b.get = t.store.Put(t.open.data)
 	}
-	t.blocks, t.open = append(t.blocks, b), openBlock{}
+	t.blocks = append(t.blocks, b)
+	t.open = openBlock{}
 }
 
 // closed returns the entries that were added so far, in memory.
@@ -142,7 +150,8 @@ func (t *Trace) Between(from, to time.Duration) iter.Seq[*Entry] {
 					slices.SortFunc(entries, func(a, b Entry) int { return bySchedule(&a, &b) })
 					heap.Push(&reading, &cursor{entries: entries})
 				}
-				blocks, spare = blocks[1:], nil
+				blocks = blocks[1:]
+				spare = nil
 				continue
 			}
 			c := reading[0]

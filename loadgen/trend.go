@@ -13,9 +13,11 @@ type trend struct {
 }
 
 func (t *trend) add(intended, response time.Duration) {
-	x, y := intended.Seconds(), response.Seconds()
+	x := intended.Seconds()
+	y := response.Seconds()
 	t.n++
-	dx, dy := x-t.at, y-t.took
+	dx := x - t.at
+	dy := y - t.took
 	t.at += dx / t.n
 	t.took += dy / t.n
 	t.atSquares += dx * (x - t.at)

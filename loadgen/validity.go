@@ -82,7 +82,8 @@ func (s Stats) cause() string {
 	if s.refused() {
 		return finding.Refused
 	}
-	lag, service := s.SendLagUs, s.ServiceUs
+	lag := s.SendLagUs
+	service := s.ServiceUs
 	if s.Closed || lag.Max == nil || service.Max == nil || s.OfferedPerS == 0 {
 		return ""
 	}
@@ -102,7 +103,8 @@ func (s Stats) cause() string {
 func (s Stats) refused() bool {
 	immediate := 0
 	for _, q := range []Quantiles{s.FailedUs, s.UnknownUs} {
-		took, timeout := cmp.Or(q.P50, q.Max), s.ResponseUs.Max
+		took := cmp.Or(q.P50, q.Max)
+		timeout := s.ResponseUs.Max
 		if took != nil && timeout != nil && *took < min(*timeout/2, immediateMaxUs) {
 			immediate += q.N
 		}

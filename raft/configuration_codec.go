@@ -83,7 +83,9 @@ func DecodeConfiguration(src []byte) (Configuration, error) {
 		if flags >= 2*memberLearner {
 			return Configuration{}, fmt.Errorf("%w: flags %#x", ErrConfigurationEncoding, flags)
 		}
-		m.Voter, m.Outgoing, m.Learner = flags&memberVoter != 0, flags&memberOutgoing != 0, flags&memberLearner != 0
+		m.Voter = flags&memberVoter != 0
+		m.Outgoing = flags&memberOutgoing != 0
+		m.Learner = flags&memberLearner != 0
 		m.Priority = d.byte()
 		m.Address = string(d.bytes(d.uvarint()))
 		c.Members = append(c.Members, m)

@@ -59,7 +59,8 @@ func (d *disk) truncated(index Index) {
 			return
 		}
 		if s.Prev.Index < index {
-			s.Entries, s.Encoded = s.Entries[:index-s.Prev.Index], nil
+			s.Entries = s.Entries[:index-s.Prev.Index]
+			s.Encoded = nil
 			return
 		}
 		d.unwritten = d.unwritten[:len(d.unwritten)-1]

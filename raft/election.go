@@ -17,7 +17,8 @@ import (
 func (c *Core) becomeFollower(term Term, leader NodeID) {
 	invariant.Check2(term >= c.currentTerm, "term from %d back to %d", c.currentTerm, term)
 	if term > c.currentTerm {
-		c.currentTerm, c.votedFor = term, None
+		c.currentTerm = term
+		c.votedFor = None
 	}
 	led := c.role == Leader
 	c.enter(Follower, leader)
@@ -28,8 +29,10 @@ func (c *Core) becomeFollower(term Term, leader NodeID) {
 
 // enter changes the role or the leader, and aborts the operations in progress.
 func (c *Core) enter(role Role, leader NodeID) {
-	c.role, c.leader = role, leader
-	c.verified, c.lag = 0, lag{}
+	c.role = role
+	c.leader = leader
+	c.verified = 0
+	c.lag = lag{}
 	c.recovery.seq = 0
 	c.transfer = transfer{}
 	c.order.enter(role, leader)
@@ -95,7 +98,8 @@ func (c *Core) higherPriorities() int {
 	if self == nil {
 		return 0
 	}
-	own, n := self.Priority, 0
+	own := self.Priority
+	n := 0
 	for i := range c.peers {
 		p := &c.peers[i]
 		first := !slices.ContainsFunc(c.peers[:i], func(o peer) bool { return o.counts() && o.Priority == p.Priority })
@@ -245,7 +249,9 @@ func (c *Core) countVote(from NodeID, v vote) {
 func (c *Core) becomeLeader() {
 	invariant.Check2(c.role == Candidate && c.votedFor == c.cfg.ID, "%v with vote %d won", c.role, c.votedFor)
 	c.enter(Leader, c.cfg.ID)
-	c.electionElapsed, c.heartbeatElapsed, c.skippedTimeouts = 0, 0, 0
+	c.electionElapsed = 0
+	c.heartbeatElapsed = 0
+	c.skippedTimeouts = 0
 	for i := range c.peers {
 		old := &c.peers[i]
 		c.peers[i] = peer{Member: old.Member, progress: c.newProgress(), outstanding: old.outstanding}

@@ -37,7 +37,8 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 	if s.Prev.Index < c.commitIndex {
 		s = s.After(c.commitIndex)
 	}
-	known, minimum := 0, 0
+	known := 0
+	minimum := 0
 	for known < len(s.Entries) {
 		index := s.Prev.Index + Index(known) + 1
 		if index > c.lastIndex() {
@@ -67,12 +68,15 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 //
 // A much higher hard limit applies to all entries, so that a faulty leader cannot exhaust this server's memory.
 func (c *Core) limitSpan(s Span, minimum int, commit Index) Span {
-	entries, bytes := int(s.Prev.Index-c.commitIndex), c.uncommittedBytes
+	entries := int(s.Prev.Index - c.commitIndex)
+	bytes := c.uncommittedBytes
 	if commit > s.Prev.Index {
-		entries, bytes = 0, 0
+		entries = 0
+		bytes = 0
 	}
 	entriesLimit, bytesLimit := c.uncommittedLimits()
-	undurable, waiting := int(s.Prev.Index-c.disk.durable), c.disk.bytes
+	undurable := int(s.Prev.Index - c.disk.durable)
+	waiting := c.disk.bytes
 	for i := range s.Entries {
 		e := &s.Entries[i]
 		full := undurable+i >= entriesLimit || waiting >= bytesLimit

@@ -40,7 +40,9 @@ func (d *deepChecks) due(entries int) bool {
 
 // checkDeeply recomputes the values that the core maintains incrementally.
 func (c *Core) checkDeeply() {
-	bytes, uncommitted, term := 0, 0, c.tail.prev.Term
+	bytes := 0
+	uncommitted := 0
+	term := c.tail.prev.Term
 	for index := c.tail.prev.Index; index < c.lastIndex(); { // one pass, because it runs after every call
 		entries := c.tail.after(index)
 		for i := range entries {

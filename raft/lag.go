@@ -23,7 +23,9 @@ func (l *lag) announced(commit Index) { l.leaderCommit = max(l.leaderCommit, com
 // sample sets a new target if the last one has been applied.
 func (l *lag) sample(applied Index, now uint64) {
 	if applied >= l.target {
-		l.reachedAt, l.target, l.targetAt = l.targetAt, l.leaderCommit, now+1
+		l.reachedAt = l.targetAt
+		l.target = l.leaderCommit
+		l.targetAt = now + 1
 	}
 }
 

@@ -57,7 +57,8 @@ func (c *Core) validateChange(changes []Change, next Configuration) error {
 				ErrNotCaughtUp, change.ID, p.progress.Match, c.lastIndex(), c.cfg.PromoteLagMax)
 		}
 	}
-	heard, voters := 0, 0
+	heard := 0
+	voters := 0
 	for i := range next.Members {
 		if !next.Members[i].Voter {
 			continue
@@ -161,7 +162,9 @@ func (c *Core) electable() bool {
 // tally counts votes. Winning takes a majority, or both majorities of a joint configuration (§6).
 func (c *Core) tally(granted, rejected func(*peer) bool) quorum.Result {
 	count := func(counts func(*peer) bool) quorum.Result {
-		yes, no, voters := 0, 0, 0
+		yes := 0
+		no := 0
+		voters := 0
 		for i := range c.peers {
 			p := &c.peers[i]
 			if !counts(p) {
@@ -184,7 +187,8 @@ func (c *Core) tally(granted, rejected func(*peer) bool) quorum.Result {
 // configuration needs both quorums.
 func (c *Core) reached(position func(*Core, *peer) uint64) uint64 {
 	var newBuf, oldBuf [16]uint64
-	next, old := newBuf[:0], oldBuf[:0]
+	next := newBuf[:0]
+	old := oldBuf[:0]
 	for i := range c.peers {
 		p := &c.peers[i]
 		if p.Voter {

@@ -66,7 +66,8 @@ func (c *Core) tickOrder() {
 
 // enter cancels the wait for a rival, because the server's role, term or leader changes.
 func (o *order) enter(role Role, leader NodeID) {
-	o.outranked, o.repeatAt = false, 0
+	o.outranked = false
+	o.repeatAt = 0
 	if role == Candidate || leader != None {
 		o.repeats = 0
 	}
@@ -75,7 +76,8 @@ func (o *order) enter(role Role, leader NodeID) {
 // outranks reports whether this server ranks above the sender of m: by log, then priority, then ID. The sender's log
 // must be at least as up-to-date as this server's.
 func (c *Core) outranks(m Message) bool {
-	own, other := c.peer(c.cfg.ID), c.peer(m.From)
+	own := c.peer(c.cfg.ID)
+	other := c.peer(m.From)
 	switch {
 	case c.tail.last() != m.Last || own == nil || other == nil:
 		return false

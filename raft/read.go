@@ -80,7 +80,9 @@ func (c *Core) holdsLease() bool {
 // are untrusted, reads use a heartbeat round (thesis §6.4). After TrustLeases(true), the next round starts a new lease.
 func (c *Core) TrustLeases(trusted bool) {
 	if rs := &c.reads; rs.leaseUnsafe == trusted {
-		rs.leaseUnsafe, rs.leased, rs.rounds = !trusted, false, rs.rounds[:0]
+		rs.leaseUnsafe = !trusted
+		rs.leased = false
+		rs.rounds = rs.rounds[:0]
 	}
 }
 
@@ -95,10 +97,12 @@ func (c *Core) beginReads() {
 
 // readRounds counts the rounds that reads wait for.
 func (c *Core) readRounds() int {
-	n, last := 0, uint64(0)
+	n := 0
+	last := uint64(0)
 	for i := range c.reads.waiting {
 		if r := c.reads.waiting[i].round; r != last {
-			n, last = n+1, r
+			n++
+			last = r
 		}
 	}
 	return n
@@ -129,7 +133,8 @@ func (c *Core) confirmReads() {
 	confirmed := c.reached((*Core).answeredBy)
 	n := 0
 	for n < len(rs.rounds) && rs.rounds[n].seq <= confirmed {
-		rs.lease, rs.leased = rs.rounds[n].clock, true
+		rs.lease = rs.rounds[n].clock
+		rs.leased = true
 		n++
 	}
 	rs.rounds = slices.Delete(rs.rounds, 0, n)

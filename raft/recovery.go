@@ -29,7 +29,8 @@ func (c *Core) requestRecovery() {
 		return
 	}
 	c.reads.next++
-	r.seq, r.since = c.reads.next, c.ticks
+	r.seq = c.reads.next
+	r.since = c.ticks
 	c.send(c.leader, Message{Kind: MsgRecover, Seq: r.seq})
 }
 

@@ -65,7 +65,8 @@ func (c *Core) tickSilence() {
 	s := &c.silences
 	maximum := s.timeout(&c.cfg)
 	if maximum < c.cfg.ElectionTicksMin && c.electionElapsed >= maximum && c.electable() {
-		s.suspect, s.heard = c.leader, c.ticks-uint64(c.electionElapsed)
+		s.suspect = c.leader
+		s.heard = c.ticks - uint64(c.electionElapsed)
 		c.loseLeader(c.cfg.ElectionTicksMin)
 	}
 }

@@ -137,5 +137,6 @@ func (c *Core) restore(s Snapshot) {
 	c.configurations = []ConfigurationAt{{Index: s.ConfigurationIndex, Configuration: s.Configuration}}
 	c.adoptConfiguration()
 	c.uncommittedBytes = 0
-	c.commitIndex, c.applying = s.Last.Index, s.Last.Index
+	c.commitIndex = s.Last.Index
+	c.applying = s.Last.Index
 }

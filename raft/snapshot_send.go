@@ -64,7 +64,8 @@ func (c *Core) ChunkRead(r ReadChunk, chunk Chunk, err error) {
 		s.fail()
 		return
 	}
-	s.last, s.ended = last, chunk.Done
+	s.last = last
+	s.ended = chunk.Done
 	s.sent += uint64(len(chunk.Data))
 	c.sendChunk(p, chunk)
 	c.check()
@@ -87,7 +88,8 @@ func (c *Core) probeSnapshot(p *peer) {
 		return
 	}
 	stuck := s.hasHeard && s.heardAt == s.stored
-	s.heardAt, s.hasHeard = s.stored, true
+	s.heardAt = s.stored
+	s.hasHeard = true
 	if stuck && s.last != (EntryID{}) && (s.sent > s.stored || s.ended) {
 		snapshot, ok := c.SnapshotOf(s.last)
 		if !ok { // the log has been compacted past the snapshot
@@ -132,8 +134,10 @@ func (s *stream) rewind(m Message, seq uint64) {
 	if s.rewound && s.rewindOffset == s.sent { // a second rewind to the same offset counts as a failure
 		s.fail()
 	}
-	s.rewindOffset, s.rewound = s.sent, true
-	s.reading, s.ended = false, false
+	s.rewindOffset = s.sent
+	s.rewound = true
+	s.reading = false
+	s.ended = false
 }
 
 // pauseMax is the maximum backoff after failures, in heartbeats.
@@ -149,9 +153,12 @@ func (s *stream) fail() {
 // data of an earlier attempt.
 func (s *stream) recordStored(stored uint64) {
 	if stored > s.stored {
-		s.stored, s.rewound, s.failures = stored, false, 0
+		s.stored = stored
+		s.rewound = false
+		s.failures = 0
 	}
 	if s.stored > s.sent {
-		s.sent, s.reading = s.stored, false
+		s.sent = s.stored
+		s.reading = false
 	}
 }

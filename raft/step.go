@@ -288,7 +288,8 @@ func (c *Core) reply(m, answer Message) {
 
 // send queues a message that does not wait for the disk.
 func (c *Core) send(to NodeID, m Message) {
-	m.From, m.To = c.cfg.ID, to
+	m.From = c.cfg.ID
+	m.To = to
 	if m.Term == 0 {
 		m.Term = c.currentTerm
 	}

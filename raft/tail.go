@@ -176,7 +176,8 @@ func (t *tail) forget(index Index, entriesMax, bytesMax, keptEntries, keptBytes 
 			n++
 		}
 		t.prev = EntryID{Term: c.entries[n-1].Term, Index: c.prev + Index(n)}
-		c.entries, c.prev = c.entries[n:], t.prev.Index
+		c.entries = c.entries[n:]
+		c.prev = t.prev.Index
 		if len(c.entries) == 0 {
 			t.chunks = slices.Delete(t.chunks, 0, 1)
 		}

@@ -85,7 +85,9 @@ func (c *Core) isBetterSuccessor(p, other *peer) bool {
 }
 
 func (c *Core) beginTransfer(to NodeID) {
-	c.transfer.to, c.transfer.ticks, c.transfer.sent = to, c.cfg.ElectionTicksMin, false
+	c.transfer.to = to
+	c.transfer.ticks = c.cfg.ElectionTicksMin
+	c.transfer.sent = false
 	c.advanceTransfer()
 }
 
@@ -104,7 +106,8 @@ func (c *Core) advanceTransfer() {
 	if (c.retired() || c.cfg.ApplyUnsynced) && c.commitIndex < c.lastIndex() {
 		return
 	}
-	t.sent, t.everSent = true, true
+	t.sent = true
+	t.everSent = true
 	c.send(t.to, Message{Kind: MsgTimeoutNow})
 	if c.retired() {
 		c.becomeFollower(c.currentTerm, None)

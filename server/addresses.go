@@ -40,7 +40,8 @@ const formerMax = 4
 // so if the member announced that address earlier. It also does so if all of the following hold: the member has moved,
 // it never announced its logged peer address, and the selected address is on the same host as that peer address.
 func (a announcement) replaces(logged Peer, get func(Peer) string) bool {
-	address, alias := get(logged), false
+	address := get(logged)
+	alias := false
 	for _, p := range a.former {
 		if get(p) == address {
 			return true

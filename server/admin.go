@@ -70,7 +70,8 @@ func (n *Node) serveStatus(w http.ResponseWriter, r *http.Request) {
 			http.Error(w, "hash the state: "+err.Error(), http.StatusInternalServerError)
 			return
 		}
-		status.StateIndex, status.StateHash = hash.index, hash.sum
+		status.StateIndex = hash.index
+		status.StateHash = hash.sum
 	}
 	writeJSON(w, status)
 }

@@ -84,7 +84,8 @@ func (n *Node) backupHandler() http.HandlerFunc {
 			n.refuse(w, "busy", http.StatusServiceUnavailable, fmt.Errorf("%d backups are in progress", backupsMax))
 			return
 		}
-		stream, begun := n.streamBackup(r.Context()), false
+		stream := n.streamBackup(r.Context())
+		begun := false
 		defer func() { _ = stream.Close() }()
 		_, err := io.Copy(writerFunc(func(p []byte) (int, error) {
 			if !begun {

@@ -146,7 +146,8 @@ func shardsOf(members []member, s raft.Status) any {
 	}
 	var nodes array
 	for _, m := range members {
-		role, health := "replica", "online"
+		role := "replica"
+		health := "online"
 		if m.id == s.Leader {
 			role = "master"
 		}
@@ -163,9 +164,11 @@ func shardsOf(members []member, s raft.Status) any {
 
 func (s *commands) clusterInfo(c *resp.Conn, _ [][]byte) {
 	status := s.leadership()
-	state, size := "ok", 1
+	state := "ok"
+	size := 1
 	if status.Leader == raft.None {
-		state, size = "fail", 0
+		state = "fail"
+		size = 0
 	}
 	var b strings.Builder
 	for _, line := range []struct {
@@ -184,7 +187,10 @@ func (s *commands) clusterInfo(c *resp.Conn, _ [][]byte) {
 func nodesOf(members []member, s raft.Status) any {
 	var b strings.Builder
 	for _, m := range members {
-		flags, primary, link, slots := "slave", redisID(s.Leader), "connected", ""
+		flags := "slave"
+		primary := redisID(s.Leader)
+		link := "connected"
+		slots := ""
 		switch {
 		case m.id == s.Leader:
 			flags, primary, slots = "master", "-", fmt.Sprintf(" 0-%d", slot.Count-1)
@@ -192,7 +198,8 @@ func nodesOf(members []member, s raft.Status) any {
 			primary = "-"
 		}
 		if m.gone {
-			flags, link = flags+",fail", "disconnected"
+			flags += ",fail"
+			link = "disconnected"
 		}
 		if m.id == s.ID {
 			flags = "myself," + flags
@@ -207,9 +214,11 @@ func (s *commands) role(c *resp.Conn, _ [][]byte) {
 	status := s.node.replica.Status()
 	members := s.members(status.Leader)
 	if status.Role != raft.Leader {
-		leader, state := member{}, "connect"
+		leader := member{}
+		state := "connect"
 		if len(members) > 0 && members[0].id == status.Leader {
-			leader, state = members[0], "connected"
+			leader = members[0]
+			state = "connected"
 		}
 		replyValue(c, array{"slave", leader.host, leader.port, state, int(status.LastApplied)})
 		return

@@ -50,7 +50,9 @@ func (s *commands) infoOf(names [][]byte) array {
 // info returns the ten-element command description of Redis 7. It has no ACL categories, because there is no access
 // control, and no tips, because no command spans shards.
 func (k *command) info(container string) any {
-	first, keys, parts := 0, unordered{}, unordered{}
+	first := 0
+	keys := unordered{}
+	parts := unordered{}
 	if k.keysLast != 0 {
 		first, keys = 1, unordered{k.keySpec()}
 	}

@@ -64,7 +64,8 @@ func (s *commands) selectDB(c *resp.Conn, args [][]byte) {
 // hello serves HELLO [protocol [AUTH default password] [SETNAME name]]. As in Redis without ACLs, the only user is
 // "default", and any password is accepted. An error leaves the connection unchanged.
 func (s *commands) hello(c *resp.Conn, args [][]byte) {
-	protocol, name := c.Protocol(), []byte(c.ClientName)
+	protocol := c.Protocol()
+	name := []byte(c.ClientName)
 	if len(args) > 1 {
 		version, err := strconv.Atoi(string(args[1]))
 		if err != nil {

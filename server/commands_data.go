@@ -212,9 +212,11 @@ func (s *commands) checkLimits(row *command, args [][]byte) string {
 		return fmt.Sprintf("ERR too many keys: %d, at most %d", len(keys), l.KeysMax)
 	}
 	for i, arg := range args[1:] {
-		what, maximum := "key", l.KeyBytesMax
+		what := "key"
+		maximum := l.KeyBytesMax
 		if i >= len(keys) {
-			what, maximum = "value", l.ValueBytesMax
+			what = "value"
+			maximum = l.ValueBytesMax
 		}
 		if len(arg) > maximum {
 			return fmt.Sprintf("ERR %s too large: %d bytes, at most %d", what, len(arg), maximum)
@@ -228,7 +230,8 @@ func (s *commands) encode(row *command, args [][]byte) request {
 	if refusal := s.checkLimits(row, args); refusal != "" {
 		return request{refusal: refusal}
 	}
-	r, keys := row.encode(args), row.keysOf(args)
+	r := row.encode(args)
+	keys := row.keysOf(args)
 	if row.reads {
 		r.read = readCommand{data: r.data, keys: len(keys)}
 	}

@@ -145,11 +145,14 @@ func (b *readBatch) AppendReplies(dst []byte, p resp.Protocol, from, limit int) 
 		return b.takeEarly(dst, len(b.reads)-from), 1, 0
 	}
 	if b.read.Err != nil {
-		out, n = resp.AppendError(dst, b.commands.refusal(b.read.Err, b.command(from).data)), 1
+		out = resp.AppendError(dst, b.commands.refusal(b.read.Err, b.command(from).data))
+		n = 1
 	} else {
 		out, n, need = b.evaluate(dst, p, from, len(b.reads), limit)
 		if o.abandoned.Load() { // checked afterwards, because the write may be applied during evaluate
-			out, n, need = resp.AppendError(dst, abandonedRead), 1, 0
+			out = resp.AppendError(dst, abandonedRead)
+			n = 1
+			need = 0
 		}
 	}
 	o.next = from + n

@@ -55,7 +55,8 @@ func (s *commands) read(c *resp.Conn, row *command, args [][]byte) {
 		c.ReplyError(s.moved(leader, row.encode(args).data))
 		return
 	}
-	data, keys := args[1], 0
+	data := args[1]
+	keys := 0
 	if row.name != "get" {
 		data, keys = row.encode(args).data, len(row.keysOf(args))
 	}
@@ -64,7 +65,8 @@ func (s *commands) read(c *resp.Conn, row *command, args [][]byte) {
 	b, ok := open.(*readBatch)
 	if !ok {
 		b = &readBatch{call: resp.Call{ReadOnly: true}, commands: s, conn: c, protocol: c.Protocol()}
-		b.data, b.reads = make([]byte, 0, sizeHint*min(len(data), readBytesGuess)), make([]batchedRead, 0, sizeHint)
+		b.data = make([]byte, 0, sizeHint*min(len(data), readBytesGuess))
+		b.reads = make([]batchedRead, 0, sizeHint)
 	}
 	begin := len(b.data)
 	b.data = append(b.data, data...)
@@ -136,7 +138,8 @@ func (b *readBatch) prefetch(m *kv.Pebble, from, to int) bool {
 // replyBytes returns the maximum size of the reply to read number i in the current state, without building it. It loads
 // the keys into the state machine's cache.
 func (b *readBatch) replyBytes(i int) int {
-	r, size := b.reads[i], 0
+	r := b.reads[i]
+	size := 0
 	if m, ok := b.commands.limited.(*kv.Pebble); ok && r.keys == 0 {
 		m.GetCached([][]byte{b.data[r.begin:r.end]}, func(value []byte, _ bool) bool {
 			size = len(value) + framingBytes

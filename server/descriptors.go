@@ -68,7 +68,8 @@ func (g *descriptorGuard) admin(l net.Listener) net.Listener {
 func (g *descriptorGuard) bound(l net.Listener, below int, answer string) net.Listener {
 	return descriptors.Bound(l, below, func(c net.Conn) {
 		g.refused.Add(1)
-		now, last := time.Now().UnixNano(), g.logged.Load()
+		now := time.Now().UnixNano()
+		last := g.logged.Load()
 		if now-last > int64(refusalLogPause) && g.logged.CompareAndSwap(last, now) {
 			g.logger.Warn("connections rejected: too few file descriptors are left; raise ulimit -n",
 				"limit", g.budget.Limit, "kept", g.kept(), "refused", g.refused.Load())

@@ -99,7 +99,8 @@ func (r *recorder) observe(e replica.Event) {
 
 // record adds time and node to e and queues it; it never blocks.
 func (r *recorder) record(e EventRecord) {
-	e.TimeNs, e.Node = r.clock.Now().Nanoseconds(), r.node
+	e.TimeNs = r.clock.Now().Nanoseconds()
+	e.Node = r.node
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.closed {

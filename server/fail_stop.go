@@ -126,7 +126,8 @@ func (n *Node) fail(err error) {
 	record := EventRecord{Kind: EventFail, Err: err.Error()}
 	var disk StorageError
 	if errors.As(err, &disk) {
-		record.Kind, record.Part = EventStorageFailed, disk.Part
+		record.Kind = EventStorageFailed
+		record.Part = disk.Part
 	}
 	n.config.Logger.Error("node is stopping after a fatal error", "node", uint64(n.config.Node), "err", err)
 	n.recorder.record(record)
@@ -175,7 +176,8 @@ func (n *Node) failure() error {
 // longer answer. Metrics, profiles and fault injection remain available.
 func (n *Node) unlessFailed(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		err, path := n.failure(), r.URL.Path
+		err := n.failure()
+		path := r.URL.Path
 		if err == nil || path == "/metrics" || strings.HasPrefix(path, "/debug/") || strings.HasPrefix(path, "/faults") {
 			next.ServeHTTP(w, r)
 			return

@@ -41,9 +41,11 @@ func compatibleMachines(a, b string) bool {
 
 // checkMachineDir returns an error if the data directory was written by another kind of state machine.
 func (c Config) checkMachineDir() error {
-	other, what := storage.OwnMachineDir(c.DataDir), "a program's own state machine: start it with that program"
+	other := storage.OwnMachineDir(c.DataDir)
+	what := "a program's own state machine: start it with that program"
 	if c.OpenMachine != nil {
-		other, what = storage.MachineDir(c.DataDir), "the state machine of package kv, not that of OpenMachine"
+		other = storage.MachineDir(c.DataDir)
+		what = "the state machine of package kv, not that of OpenMachine"
 	}
 	if _, err := os.Stat(other); err == nil { // other errors are reported when the directory is opened
 		return ConfigError{fmt.Errorf("data_dir: %s belongs to a node with %s", c.DataDir, what)}

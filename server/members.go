@@ -40,8 +40,10 @@ func (n *Node) warnIfMembersDiffer() {
 	if n.known == nil {
 		return
 	}
-	settings, now := n.config.initialConfiguration(), n.replica.Status().Configuration
-	configured, joins := settings.String(), n.dirLock != nil && n.dirLock.Cluster().Joined
+	settings := n.config.initialConfiguration()
+	now := n.replica.Status().Configuration
+	configured := settings.String()
+	joins := n.dirLock != nil && n.dirLock.Cluster().Joined
 	switch {
 	case settings.IsZero() && (joins || now.IsZero()):
 		return
@@ -172,7 +174,8 @@ func (n *Node) followMembers() {
 			return // the replica has stopped, or the node is quarantined
 		} else if err != nil {
 			n.config.Logger.Error("updating the transport's peers failed", "node", uint64(n.config.Node), "err", err)
-			settled, told = false, nil
+			settled = false
+			told = nil
 			continue
 		}
 		told = peers

@@ -77,9 +77,12 @@ func (n *Node) membership(s *raft.Status) Membership {
 		member := Member{ID: c.Members[i].ID, Role: memberRole(&c.Members[i], m.Joint), Peer: peers[c.Members[i].ID]}
 		if p, ok := progress[member.ID]; ok {
 			member.Match, member.Lag = p.Match, s.LastIndex-min(p.Match, s.LastIndex)
-			member.Active, member.Lost, member.SnapshotBytes = p.Active, p.Lost, p.SnapshotBytes
+			member.Active = p.Active
+			member.Lost = p.Lost
+			member.SnapshotBytes = p.SnapshotBytes
 		} else if member.ID == s.ID && s.Role == raft.Leader {
-			member.Match, member.Active = s.LastIndex, true
+			member.Match = s.LastIndex
+			member.Active = true
 		}
 		m.Members = append(m.Members, member)
 	}

@@ -24,7 +24,8 @@ func (p *parts) loadMembership(c *Config) error {
 		switch {
 		case !state.Configuration.IsZero():
 		case !begun: // the log is new, or an earlier start failed before using it
-			of.Joined, of.Founders = of.Joined || c.Join, 0
+			of.Joined = of.Joined || c.Join
+			of.Founders = 0
 		case !of.Joined && (c.Join || len(c.Peers) == 1):
 			if forgetful, err = p.checkMissingConfiguration(c, state); err != nil {
 				return err

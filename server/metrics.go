@@ -162,7 +162,8 @@ func counter(out chan<- prometheus.Metric, name string, value float64, labels ..
 }
 
 func send(out chan<- prometheus.Metric, kind prometheus.ValueType, name string, value float64, labels []label) {
-	names, values := make([]string, len(labels)), make([]string, len(labels))
+	names := make([]string, len(labels))
+	values := make([]string, len(labels))
 	for i, l := range labels {
 		names[i], values[i] = l.name, l.value
 	}

@@ -145,7 +145,9 @@ func (n *Node) open() (err error) {
 	if err != nil {
 		return err
 	}
-	n.parts, n.incarnation, n.config.known = p, p.incarnationID.Incarnation, p.known
+	n.parts = p
+	n.incarnation = p.incarnationID.Incarnation
+	n.config.known = p.known
 	n.setMembers(n.config.initialMembers(), 0)
 	n.quarantine = newQuarantine(p.transport, p.claims)
 	n.reach = &reachReports{Transport: n.quarantine}
@@ -162,9 +164,13 @@ func (n *Node) open() (err error) {
 		}
 	}()
 	o := n.config.replicaOptions()
-	o.Log, o.Transport, o.Machine, o.Snapshots = p.log, n.reach, p.machine, p.snapshots
+	o.Log = p.log
+	o.Transport = n.reach
+	o.Machine = p.machine
+	o.Snapshots = p.snapshots
 	o.Prober, _ = p.transport.(replica.Prober)
-	o.Logger, o.Observe = n.config.Logger.With("node", uint64(n.config.Node)), n.observe
+	o.Logger = n.config.Logger.With("node", uint64(n.config.Node))
+	o.Observe = n.observe
 	o.Telemetry, o.Procs = p.telemetry.Handle(), n.config.procs.Handle()
 	o.OldestDiskOperation = func() time.Duration { return p.watch.Oldest().Age() }
 	n.configureSpace(&o)
@@ -200,7 +206,8 @@ func (n *Node) serve() error {
 		n.commands.limitReplies(clients)
 	}
 	if l := n.config.AdminListener; l != nil {
-		n.admin, n.adminNet = newAdmin(n), l
+		n.admin = newAdmin(n)
+		n.adminNet = l
 		n.serving.Go(func() { n.watchPort("admin port", n.admin.Serve(n.files.admin(l)), http.ErrServerClosed) })
 	}
 	if n.clients != nil {

@@ -22,8 +22,10 @@ func (c Config) Preflight() error {
 		return err
 	}
 	o := c.replicaOptions() // Validate needs the components, but does not call them
-	o.Log, o.Transport = struct{ replica.Log }{}, struct{ replica.Transport }{}
-	o.Machine, o.Snapshots = struct{ replica.WriteBackMachine }{}, struct{ replica.Snapshots }{}
+	o.Log = struct{ replica.Log }{}
+	o.Transport = struct{ replica.Transport }{}
+	o.Machine = struct{ replica.WriteBackMachine }{}
+	o.Snapshots = struct{ replica.Snapshots }{}
 	if err := o.WithDefaults().Validate(); err != nil {
 		return err
 	}

@@ -52,7 +52,8 @@ func (r *reachReports) Start(deliver func(raft.Message), peer func(id raft.NodeI
 	return r.Transport.Start(func(m raft.Message) {
 		if m.Kind == raft.MsgHeartbeatReply && m.Commit != 0 {
 			r.take(m.From, reach{configuration: m.Commit, members: uint64(m.Match)})
-			m.Commit, m.Match = 0, 0
+			m.Commit = 0
+			m.Match = 0
 		}
 		deliver(m)
 	}, peer)

@@ -31,7 +31,8 @@ func removed(s *raft.Status, refusedBy map[string]uint64) bool {
 // expired certificate is reported instead of the resulting loss of the leader.
 func (n *Node) notReady(s *raft.Status, status *Status, now time.Time) string {
 	oneWay := n.oneWayVoters.Load()
-	certificate, hasPeers := status.Identity, len(s.Configuration.Members) != 1
+	certificate := status.Identity
+	hasPeers := len(s.Configuration.Members) != 1
 	switch stall := n.diskStall(); {
 	case status.Removed:
 		return transport.RefusedRemoved.Advice()

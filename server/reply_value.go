@@ -41,11 +41,14 @@ func appendValue(dst []byte, v any, p resp.Protocol) []byte {
 	case failure:
 		return resp.AppendError(dst, string(v))
 	case array:
-		dst, elements = resp.AppendArray(dst, len(v)), v
+		dst = resp.AppendArray(dst, len(v))
+		elements = v
 	case unordered:
-		dst, elements = resp.AppendSet(dst, len(v), p), v
+		dst = resp.AppendSet(dst, len(v), p)
+		elements = v
 	case dict:
-		dst, elements = resp.AppendMap(dst, len(v)/2, p), v
+		dst = resp.AppendMap(dst, len(v)/2, p)
+		elements = v
 	default:
 		return resp.AppendBulkString(dst, fmt.Sprint(v))
 	}

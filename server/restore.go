@@ -85,7 +85,8 @@ func Restore(ctx context.Context, c Config, o RestoreOptions) (r Restored, err e
 		Insecure: true, // no port is opened, so any address is valid
 	}
 	if c.Transport == TransportMem { // in-process peers need no addresses
-		target.Transport, target.PeerTransport = TransportMem, noTransport{}
+		target.Transport = TransportMem
+		target.PeerTransport = noTransport{}
 	}
 	target = target.WithDefaults()
 	if o.DryRun {
@@ -154,7 +155,8 @@ func beginRestore(dir string) (undo func(cause error) error, err error) {
 	if err != nil {
 		return nil, err
 	}
-	marker, log := filepath.Join(dir, restoringName), storage.LogDir(dir)
+	marker := filepath.Join(dir, restoringName)
+	log := storage.LogDir(dir)
 	inLog, err := entriesOf(log)
 	keepLog := err == nil && len(inLog) == 0 // the log directory may be a mount point
 	isKeptLog := func(name string) bool { return keepLog && name == filepath.Base(log) }
@@ -348,7 +350,8 @@ func readSource(ctx context.Context, c Config, o RestoreOptions, scratch string,
 		return err
 	}
 	h := r.Header
-	s.state, s.kind = r, h.Machine
+	s.state = r
+	s.kind = h.Machine
 	s.result = Restored{
 		Last: raft.EntryID{Term: h.Term, Index: h.Index}, Committed: h.Index, LogEnd: h.Index,
 		FromCluster: h.Cluster, FromClusterID: ClusterID(h.ClusterID), FromNode: h.Node, Taken: h.Taken,

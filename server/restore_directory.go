@@ -94,7 +94,8 @@ func (c Config) describeStopped(dir string) (Config, error) {
 		if c.OpenMachine == nil {
 			return c, ConfigError{errors.New("it has a program's own state machine" + adviseKind(machineOwn))}
 		}
-		stopped.Machine, stopped.OpenMachine = machineOwn, c.OpenMachine
+		stopped.Machine = machineOwn
+		stopped.OpenMachine = c.OpenMachine
 	case hasFile(storage.MachineDir(dir), "MANIFEST-*"):
 		stopped.Machine = MachinePebble
 	}
@@ -112,7 +113,8 @@ func (c Config) prepareCopy() error {
 		if hasFile(dir, name) {
 			continue
 		}
-		c.DataDir, c.LogStorage = dir+"-new", StoragePebble
+		c.DataDir = dir + "-new"
+		c.LogStorage = StoragePebble
 		var p parts
 		err := p.openLog(c)
 		if err == nil {

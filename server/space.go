@@ -190,7 +190,8 @@ func (c Config) fitLog(o *storage.Options) {
 	if err != nil {
 		return
 	}
-	free, total := clampBytes(space.FreeBytes), clampBytes(space.TotalBytes)
+	free := clampBytes(space.FreeBytes)
+	total := clampBytes(space.TotalBytes)
 	o.MemTableBytes = int(min(max(total>>20/memTablesOfDisk<<20, storage.MemTableBytesMin), storage.MemTableBytesDefault))
 	reserve := max(0, int64(c.DiskReserve))
 	if free < reserve+reserve/resumeReserves+primeFactor*storage.WALPrimeBytesDefault {

@@ -91,9 +91,11 @@ func (c Config) Validate() error {
 }
 
 func (c Config) checkPeers(errs *valid.Errors) {
-	minimum, maximum := 1, nodesMax
+	minimum := 1
+	maximum := nodesMax
 	if c.Join {
-		minimum, maximum = 0, raft.MembersMax
+		minimum = 0
+		maximum = raft.MembersMax
 	}
 	errs.Check(len(c.Peers) >= minimum && len(c.Peers) <= maximum, "peers: %d nodes, want %d to %d", len(c.Peers), minimum,
 		maximum)
@@ -107,7 +109,8 @@ func (c Config) checkPeers(errs *valid.Errors) {
 		p := c.Peers[id]
 		errs.Check(id != raft.None, "peers: node 0, want at least 1")
 		for _, a := range p.addresses() {
-			field, address := fmt.Sprintf("peers.%d.%s", id, a.kind), *a.address
+			field := fmt.Sprintf("peers.%d.%s", id, a.kind)
+			address := *a.address
 			if address == "" {
 				errs.Check(a.kind != "peer" || c.Transport == TransportMem, "%s: empty, want host:port", field)
 				continue

@@ -68,7 +68,8 @@ func openParts(c Config) (p parts, err error) {
 			err = errors.Join(err, p.close())
 		}
 	}()
-	p.telemetry, p.watch = c.telemetry, &hookfs.Watch{}
+	p.telemetry = c.telemetry
+	p.watch = &hookfs.Watch{}
 	p.files = datafiles.New(pebble.SystemFS(), c.dirsThatMayBeEmpty()...)
 	if c.EnableFaults {
 		p.faults = faultfs.NewIn(p.files, c.DataDir)
@@ -200,9 +201,11 @@ func (p *parts) openMachine(c Config) (machine, error) {
 	}
 	durable := c.LogStorage != StorageMem
 	dir := storage.MachineDir(c.DataDir)
-	o, memory := kv.Options{Dir: dir, Logger: c.Logger, Telemetry: c.telemetry.Handle()}, kv.MemOptions{Dir: dir}
+	o := kv.Options{Dir: dir, Logger: c.Logger, Telemetry: c.telemetry.Handle()}
+	memory := kv.MemOptions{Dir: dir}
 	o.Procs = c.procs.Handle()
-	o.MemTableBytes, o.CacheBytes = int(c.StateCacheBytes/stateCacheFlushes), int(c.BlockCacheBytes)
+	o.MemTableBytes = int(c.StateCacheBytes / stateCacheFlushes)
+	o.CacheBytes = int(c.BlockCacheBytes)
 	o.KeepFreeBytes = uint64(max(0, int64(c.DiskReserve))) / reclaimKeepsPart
 	o.FS, memory.FS = p.fs(), p.fs()
 	switch c.Machine {
@@ -290,9 +293,12 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 		return c.PeerTransport, nil
 	}
 	o := c.transportOptions()
-	o.Incarnation, o.Nonce, o.Previous, o.Disk = p.incarnationID.Incarnation, p.incarnationID.Nonce,
-		p.incarnationID.Previous, p.incarnationID.Disk
-	o.Admit, o.Standing = p.admit, p.settingsCheck.now
+	o.Incarnation = p.incarnationID.Incarnation
+	o.Nonce = p.incarnationID.Nonce
+	o.Previous = p.incarnationID.Previous
+	o.Disk = p.incarnationID.Disk
+	o.Admit = p.admit
+	o.Standing = p.settingsCheck.now
 	peers := c.Peers // a joining node does not know the members yet
 	if initial := c.initialMembers(); !initial.IsZero() {
 		peers = c.peersOf(initial, nil)

@@ -14,9 +14,11 @@ type FormatError struct {
 
 // Error names the version found, the versions supported, and the program to use instead.
 func (e *FormatError) Error() string {
-	reads, writer := "up to", "newer"
+	reads := "up to"
+	writer := "newer"
 	if e.Found < e.Known {
-		reads, writer = "from", "older"
+		reads = "from"
+		writer = "older"
 	}
 	text := fmt.Sprintf("%v: found version %d, this raftmark reads %s %d; start the %s one that wrote it",
 		ErrFormat, e.Found, reads, e.Known, writer)

@@ -112,7 +112,8 @@ func (m mark) differs(written mark) bool {
 
 // String returns "inode 12 born 2026-01-02T15:04:05.000000006Z", with "unknown" for a missing value.
 func (m mark) String() string {
-	inode, born := "unknown", "unknown"
+	inode := "unknown"
+	born := "unknown"
 	if m.inode != 0 {
 		inode = strconv.FormatUint(m.inode, 10)
 	}

@@ -221,7 +221,8 @@ func readPeers(dir string) (map[raft.NodeID]peerRecord, error) {
 func parsePeerRecord(text string) (l peerRecord, err error) {
 	words := strings.SplitN(text, " ", 5)
 	if n := len(words); n == 4 && words[3] == forkedWord {
-		l.forked, words = true, words[:3]
+		l.forked = true
+		words = words[:3]
 	}
 	switch {
 	case len(words) == 1 && !l.forked: // from version 1; the peer has not connected since

@@ -91,7 +91,8 @@ func readRecord(dir, name string, formats ...format) (*record, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, want := &record{values: map[string]string{}, old: version > 0}, formats[version].fields
+	r := &record{values: map[string]string{}, old: version > 0}
+	want := formats[version].fields
 	if !slices.EqualFunc(found, want, func(f field, name string) bool { return f.name == name }) {
 		return nil, fmt.Errorf("%s: found %d fields, want %q: %w", name, len(found), want, ErrCorrupt)
 	}

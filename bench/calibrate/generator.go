@@ -33,7 +33,9 @@ type instantTarget struct{ options loadgen.Options }
 
 func (t instantTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	op.Sent = t.options.Clock.Now()
-	op.Done, op.Outcome, op.Attempts = op.Sent, loadgen.OK, 1
+	op.Done = op.Sent
+	op.Outcome = loadgen.OK
+	op.Attempts = 1
 	done(op)
 }
 

@@ -55,7 +55,8 @@ func (s *nullServer) accept() {
 
 func (s *nullServer) serve(conn net.Conn) {
 	defer s.handlers.Done()
-	in, out := bufio.NewReaderSize(conn, 1<<16), bufio.NewWriterSize(conn, 1<<16)
+	in := bufio.NewReaderSize(conn, 1<<16)
+	out := bufio.NewWriterSize(conn, 1<<16)
 	for {
 		set, err := readCommand(in)
 		if err != nil {

@@ -71,6 +71,7 @@ func (p place) on(below place) place {
 	if p.suspicious == "" {
 		p.suspicious = below.suspicious
 	}
-	p.device, p.writeCache = below.device, below.writeCache
+	p.device = below.device
+	p.writeCache = below.writeCache
 	return p
 }

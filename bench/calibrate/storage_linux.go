@@ -52,9 +52,11 @@ func memoryOf(p place, dir string) place {
 	}
 	switch uint32(s.Type) { //nolint:gosec // the numbers have 32 bits; the field's type depends on the machine
 	case unix.TMPFS_MAGIC:
-		p.filesystem, p.unstable = "tmpfs", "tmpfs"
+		p.filesystem = "tmpfs"
+		p.unstable = "tmpfs"
 	case unix.RAMFS_MAGIC:
-		p.filesystem, p.unstable = "ramfs", "ramfs"
+		p.filesystem = "ramfs"
+		p.unstable = "ramfs"
 	}
 	return p
 }

@@ -97,7 +97,8 @@ func gather(ops []*Op) (in increments, culprits []*Op) {
 			in.took[n] = op
 		}
 		if n > in.top {
-			in.highest, in.top = op, n
+			in.highest = op
+			in.top = n
 		}
 	}
 	return in, culprits
@@ -133,7 +134,8 @@ func checkCounterOrder(ops []*Op) (culprits []*Op, checked int64) {
 			return []*Op{in.highest}, in.ops // no INCR can have produced n
 		default:
 			if in.unknown[0] > at {
-				at, cause = in.unknown[0], nil
+				at = in.unknown[0]
+				cause = nil
 			}
 			in.unknown = in.unknown[1:]
 		}

@@ -137,7 +137,8 @@ func appendText(b []byte, text string) []byte {
 
 // columns returns the contents of the kind and value columns.
 func (op *Op) columns() (kind, value string) {
-	kind, value = op.Kind.String(), op.Value
+	kind = op.Kind.String()
+	value = op.Value
 	if op.Kind == loadgen.CAS {
 		value = op.Old + ">" + op.Value
 	}
@@ -353,7 +354,8 @@ func parseRow(record []string, strs map[string]string) (op Op, err error) {
 	known := false
 	for outcome := loadgen.OK; outcome <= loadgen.Shed; outcome++ {
 		if record[6] == outcome.String() {
-			op.Outcome, known = outcome, true
+			op.Outcome = outcome
+			known = true
 		}
 	}
 	if !known {

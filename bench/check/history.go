@@ -148,7 +148,8 @@ const presizedKeysMax = 1 << 16
 
 // byKey groups the operations by key. Groups are sorted by key, and operations by send time.
 func (h *History) byKey() [][]*Op {
-	index, groupOf := make(map[string]int, min(len(h.Ops), presizedKeysMax)), make([]int, len(h.Ops))
+	index := make(map[string]int, min(len(h.Ops), presizedKeysMax))
+	groupOf := make([]int, len(h.Ops))
 	var sizes []int
 	for i := range h.Ops {
 		at, ok := index[h.Ops[i].Key]
@@ -159,7 +160,8 @@ func (h *History) byKey() [][]*Op {
 		groupOf[i] = at
 		sizes[at]++
 	}
-	groups, free := make([][]*Op, len(sizes)), make([]*Op, len(h.Ops))
+	groups := make([][]*Op, len(sizes))
+	free := make([]*Op, len(h.Ops))
 	for at, size := range sizes {
 		groups[at], free = free[:0:size], free[size:]
 	}

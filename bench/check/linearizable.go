@@ -210,7 +210,8 @@ func (a access) known() (value string, ok bool) {
 // repeatedValues returns the values that more than one write may have produced. The initial state counts as a write of
 // "".
 func repeatedValues(ops []*Op) map[string]bool {
-	written, repeated := map[string]bool{"": true}, map[string]bool{}
+	written := map[string]bool{"": true}
+	repeated := map[string]bool{}
 	for _, op := range ops {
 		if op.mayHaveWritten() {
 			if written[op.Value] {

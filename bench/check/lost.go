@@ -133,7 +133,8 @@ func (r *LostReport) lose(h *History, lost []*Op, state string, evidence ...*Op)
 	for _, w := range lost {
 		r.Sent = append(r.Sent, w.Sent)
 	}
-	first, node := lost[0], "the server"
+	first := lost[0]
+	node := "the server"
 	if first.Node > 0 {
 		node = fmt.Sprint("node ", first.Node)
 	}

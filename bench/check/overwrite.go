@@ -63,7 +63,8 @@ func (s *sequence) unplaced(i int) int {
 // extend places the remaining chains after one that must be overwritten by the time gone. It tries the most urgent
 // chain first, and uses a spare write last. All chains before first are placed, and used spare writes are taken.
 func (s *sequence) extend(first int, gone int64, used int, set uint64) bool {
-	n, state := len(s.chains), [3]uint64{set, uint64(gone), uint64(used)}
+	n := len(s.chains)
+	state := [3]uint64{set, uint64(gone), uint64(used)}
 	first = s.unplaced(first)
 	if first == n && gone == forever {
 		return true
@@ -72,7 +73,8 @@ func (s *sequence) extend(first int, gone int64, used int, set uint64) bool {
 		return false
 	}
 	for i := first; i < n && s.earliest[i] <= min(gone, s.chains[first].ended); i = s.unplaced(i + 1) {
-		v, other := s.chains[i], first
+		v := s.chains[i]
+		other := first
 		if i == first {
 			other = s.unplaced(i + 1)
 		}

@@ -97,7 +97,8 @@ func (r *Result) Add(other Result) {
 	r.Checked += other.Checked
 	r.Keys += other.Keys
 	if r.Violation == "" || r.Witness == nil && other.Witness != nil {
-		r.Violation, r.Witness = other.Violation, other.Witness
+		r.Violation = other.Violation
+		r.Witness = other.Witness
 	}
 }
 

@@ -77,11 +77,13 @@ func checkRound(round []*Op) Result {
 	if cycle == nil {
 		return r
 	}
-	r.Verdict, r.Witness = VerdictViolation, &result.Witness{Kind: result.WitnessPipeline}
+	r.Verdict = VerdictViolation
+	r.Witness = &result.Witness{Kind: result.WitnessPipeline}
 	r.Violation = fmt.Sprintf("round %d: the replies to %d commands contradict that order", cycle[0].Round, len(cycle))
 	for _, op := range cycle {
 		stored := op.stored()
-		stored.Key, stored.Connection = op.Key, int(op.Connection)
+		stored.Key = op.Key
+		stored.Connection = int(op.Connection)
 		r.Witness.Ops = append(r.Witness.Ops, stored)
 	}
 	return r
@@ -89,7 +91,8 @@ func checkRound(round []*Op) Result {
 
 // roundKeys returns the number of written keys, or false if the round does not have the form that PipelineOrder needs.
 func roundKeys(round []*Op) (int, bool) {
-	writer, written := map[string]uint32{}, map[string]bool{"": true}
+	writer := map[string]uint32{}
+	written := map[string]bool{"": true}
 	for _, op := range round {
 		if op.Kind == loadgen.Get {
 			continue

@@ -102,9 +102,11 @@ func checkChains(ops []porcupine.Operation, initial string, assume bool) (_ porc
 		case v == nil || a.kind == loadgen.CAS && v.next != nil:
 			return porcupine.Illegal, false
 		case a.kind == loadgen.CAS:
-			v.next, v.ended = all.of[a.value], min(v.ended, op.Return)
+			v.next = all.of[a.value]
+			v.ended = min(v.ended, op.Return)
 		default:
-			v.ended, v.called = min(v.ended, op.Return), max(v.called, op.Call)
+			v.ended = min(v.ended, op.Return)
+			v.called = max(v.called, op.Call)
 		}
 	}
 	for _, op := range refusals {
@@ -120,7 +122,8 @@ func checkChains(ops []porcupine.Operation, initial string, assume bool) (_ porc
 		case optional:
 			delete(all.optional, a.old)
 		default:
-			v.ended, v.gone = min(v.ended, op.Return), min(v.gone, op.Return)
+			v.ended = min(v.ended, op.Return)
+			v.gone = min(v.gone, op.Return)
 		}
 	}
 	return all.order(), assumed
@@ -147,7 +150,9 @@ func (all values) order() porcupine.CheckResult {
 			if max(chain.called, v.written) > by || max(chain.called, v.called) > v.gone {
 				return porcupine.Illegal
 			}
-			chain.ended, chain.called, chain.gone = min(chain.ended, by), max(chain.called, v.called), v.gone
+			chain.ended = min(chain.ended, by)
+			chain.called = max(chain.called, v.called)
+			chain.gone = v.gone
 			linked++
 			if v.next == nil && replaced[v] {
 				chain.gone = forever

@@ -123,7 +123,9 @@ func reduce(ops []*Op, deadline time.Time) []*Op {
 // asSet returns a write without its comparison, which is a weaker claim about the register.
 func (op *Op) asSet() *Op {
 	set := *op
-	set.Kind, set.Old, set.Swapped = loadgen.Set, "", false
+	set.Kind = loadgen.Set
+	set.Old = ""
+	set.Swapped = false
 	return &set
 }
 
@@ -141,7 +143,8 @@ func (r reduction) closure(kept []*Op) []*Op {
 		any   bool
 	}
 	type window struct{ from, to time.Duration }
-	windows, has := map[sight]window{}, map[Op]bool{}
+	windows := map[sight]window{}
+	has := map[Op]bool{}
 	replaced := -loadgen.Forever // the writes that completed before this time are overwritten
 	for _, op := range kept {
 		for ; len(acked) > 0 && acked[0].Done < op.Sent; acked = acked[1:] {
@@ -201,7 +204,8 @@ func (r reduction) refusedInVain(ops []*Op) []*Op {
 		}
 	}
 	for _, op := range ops {
-		w, read := writer[op.Old], last[op.Old]
+		w := writer[op.Old]
+		read := last[op.Old]
 		switch {
 		case !op.refused() || w == nil || read == nil || r.repeated[op.Old] || read.Sent <= op.Done:
 		case w.ended() < op.Sent:

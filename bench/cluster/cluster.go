@@ -190,7 +190,8 @@ func (c *Cluster) AwaitReady(ctx context.Context) error {
 	for {
 		nodes := c.Nodes()
 		statuses := c.Statuses(ctx)
-		ready, leader := 0, false
+		ready := 0
+		leader := false
 		for _, s := range statuses {
 			if s.Ready {
 				ready++
@@ -271,7 +272,8 @@ func (c *Cluster) Leader(ctx context.Context) (*Node, error) {
 	statuses := c.Statuses(ctx)
 	for _, s := range statuses {
 		if n := c.Node(s.Node); n != nil && s.IsLeader() && s.Raft.Term > term {
-			leader, term = n, s.Raft.Term
+			leader = n
+			term = s.Raft.Term
 		}
 	}
 	if leader == nil {

@@ -88,7 +88,8 @@ func (f clusterDir) missingNodes() string {
 
 // configs returns the configurations of the nodes to start, sorted by ID.
 func (f clusterDir) configs(o Options, samePorts bool) ([]server.Config, error) {
-	began, ids := maps.Clone(f.began), slices.Sorted(maps.Keys(f.found))
+	began := maps.Clone(f.began)
+	ids := slices.Sorted(maps.Keys(f.found))
 	if len(ids) == 0 {
 		ids = firstIDs(o.Nodes)
 	}

@@ -80,7 +80,8 @@ func (n *Node) events() ([]TimedEvent, error) {
 func (n *Node) eventsBy(clock func(at time.Duration) (here, bound time.Duration)) ([]TimedEvent, int, error) {
 	text, err := n.cluster.options.machines().Read(n.id, path.Join(n.DataDir(), server.EventsFile))
 	n.mu.Lock()
-	earlier, from := n.earlier, n.earlierBytes
+	earlier := n.earlier
+	from := n.earlierBytes
 	n.mu.Unlock()
 	if errors.Is(err, fs.ErrNotExist) {
 		return earlier, from, nil
@@ -109,7 +110,8 @@ func convert(events []TimedEvent, here func(time.Duration) (at, bound time.Durat
 			at = was + apart
 		}
 		events[i].Event.TimeNs, events[i].ClockBound = int64(at), bound
-		before, was = there, at
+		before = there
+		was = at
 	}
 }
 
@@ -136,7 +138,8 @@ func convertStages(a *server.StagesAnswer, here func(time.Duration) (at, bound t
 			*step = max(0, *step+apart)
 		}
 	}
-	a.StartedNs, a.ClockErrorNs = int64(started), a.ClockErrorNs+int64(worst)
+	a.StartedNs = int64(started)
+	a.ClockErrorNs += int64(worst)
 }
 
 // readEvents parses the complete lines of an event file.

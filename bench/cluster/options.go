@@ -143,13 +143,16 @@ func (o Options) Validate() error {
 // configOf returns a node's configuration. peers must include the node's own addresses.
 func (o Options) configOf(id raft.NodeID, peers map[raft.NodeID]server.Peer) server.Config {
 	c := o.config()
-	dir, tls := o.nodeDir(id), filepath.Join(o.Dir, "tls")
+	dir := o.nodeDir(id)
+	tls := filepath.Join(o.Dir, "tls")
 	if m := o.machines(); m != nil {
 		dir = m.Folder(id)
 		tls = path.Join(dir, "tls")
 	}
 	c.Cluster, c.Node, c.DataDir, c.Peers = o.Name, id, filepath.Join(dir, "data"), peers
-	c.PeerListen, c.ClientListen, c.AdminListen = peers[id].Peer, peers[id].Client, peers[id].Admin
+	c.PeerListen = peers[id].Peer
+	c.ClientListen = peers[id].Client
+	c.AdminListen = peers[id].Admin
 	if o.encrypted() {
 		c.TLSDir = tls
 	}

@@ -63,6 +63,8 @@ func (n *Node) awaitMachine(ctx context.Context) error {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.away, n.earlier, n.earlierBytes = false, events, bytes
+	n.away = false
+	n.earlier = events
+	n.earlierBytes = bytes
 	return nil
 }

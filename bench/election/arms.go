@@ -122,7 +122,8 @@ func (o Options) arms() []Arm {
 	base := Arm{Ending: Crash, Priorities: Equal, Model: o.Model}
 	of := func(t Timeouts, p Protocol, change ...func(*Arm)) Arm {
 		a := base
-		a.Timeouts, a.Protocol = t, p
+		a.Timeouts = t
+		a.Protocol = p
 		for _, f := range change {
 			f(&a)
 		}

@@ -162,7 +162,8 @@ func (c *cluster) advance() {
 	i := c.ticks[c.nextTick].node
 	c.nextTick++
 	if c.nextTick == c.size {
-		c.nextTick, c.round = 0, c.round+c.tick
+		c.nextTick = 0
+		c.round += c.tick
 	}
 	n := &c.nodes[i]
 	if !n.Up() || n.paused || i > 0 && at < c.followersFrom { // skip this tick
@@ -286,7 +287,8 @@ func (c *cluster) synced(n *node) {
 
 // send schedules the delivery of a message.
 func (c *cluster) send(_ *simworld.Node, m *raft.Message) {
-	from, to := int(m.From)-1, int(m.To)-1
+	from := int(m.From) - 1
+	to := int(m.To) - 1
 	if m.Kind == raft.MsgHeartbeat && from == 0 && to == c.size-1 {
 		c.heartbeats++
 		c.beatAt = c.now
@@ -362,7 +364,8 @@ func pareto(rng *rand.Rand, d *Disturbance) time.Duration {
 
 // observe checks the invariants after a core's Ready was processed, and reports state changes to watch.
 func (c *cluster) observe(i int) {
-	n, check := &c.nodes[i], &c.world.Check
+	n := &c.nodes[i]
+	check := &c.world.Check
 	changed := n.Observed() != n.Seen
 	if changed {
 		check.Observe(&n.Node)

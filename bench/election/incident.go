@@ -56,7 +56,8 @@ func (i Incident) Deposes(seed uint64) (bool, error) {
 	if err := c.prologue(); err != nil {
 		return false, fmt.Errorf("%s: %w", i.Timeouts, err)
 	}
-	term, deposed := c.nodes[0].Seen.Term, false
+	term := c.nodes[0].Seen.Term
+	deposed := false
 	c.watch = func(n int) { deposed = deposed || c.nodes[n].Seen.Term > term || !c.nodes[0].Leads() }
 	run := func(until time.Duration) {
 		for c.err == nil && !deposed && c.next() <= until {
@@ -108,7 +109,8 @@ func (i Incident) stall(c *cluster, chance *rand.Rand) time.Duration {
 func Failover(m Model, t Timeouts, loss Disturbance, seed uint64) (Trial, error) {
 	i := Incident{Model: m, Timeouts: t}
 	a := i.arm()
-	a.Load, a.afterCrash = true, &loss
+	a.Load = true
+	a.afterCrash = &loss
 	o := Options{Tick: i.tick(), RatePerS: 10 / t.Min.Seconds(), TrialMax: 30*time.Second + 20*t.Max}
 	return runTrial(context.Background(), a, o, seed)
 }

@@ -93,7 +93,9 @@ func (w *watcher) onCampaign(term raft.Term) {
 }
 
 func (w *watcher) onElected(i int, term raft.Term) {
-	w.top, w.leader, w.open = term, i, false
+	w.top = term
+	w.leader = i
+	w.open = false
 	w.out.Elections++
 	if w.needless {
 		w.out.Needless++

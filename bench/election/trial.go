@@ -142,7 +142,9 @@ func (t *trial) leave() error {
 	if !leader.Leads() {
 		return fmt.Errorf("%s: %w: the leader stepped down before the planned crash", t.arm.Name, errModel)
 	}
-	t.gone, t.from, t.base = true, t.now, leader.Seen.Term
+	t.gone = true
+	t.from = t.now
+	t.base = leader.Seen.Term
 	t.disturbance = t.arm.afterCrash
 	t.logMax = [servers]raft.Index{} // the next leader may replicate without limit
 	if t.arm.Ending != Shutdown {
@@ -186,7 +188,8 @@ func (t *trial) onChange(i int) {
 		return
 	}
 	if t.out.Elect == never {
-		t.out.Elect, t.out.Terms = since, int(n.Seen.Term-t.base)
+		t.out.Elect = since
+		t.out.Terms = int(n.Seen.Term - t.base)
 	}
 	if n.Core.TermCommitted() {
 		t.out.Commit = since

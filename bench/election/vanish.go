@@ -57,7 +57,8 @@ type Quantile struct {
 func drawPause(rng *rand.Rand, of []Quantile) time.Duration {
 	x := rng.Float64()
 	i := slices.IndexFunc(of, func(q Quantile) bool { return x < q.Share })
-	low, high := of[i-1], of[i]
+	low := of[i-1]
+	high := of[i]
 	return low.Below + time.Duration((x-low.Share)/(high.Share-low.Share)*float64(high.Below-low.Below))
 }
 
@@ -68,7 +69,9 @@ func Places() []Place {
 		SyncMin: 300 * time.Microsecond, SyncMax: time.Millisecond,
 	}
 	far := lan
-	far.Name, far.OneWayMin, far.OneWayMax = "far", 25*time.Millisecond, 26*time.Millisecond
+	far.Name = "far"
+	far.OneWayMin = 25 * time.Millisecond
+	far.OneWayMax = 26 * time.Millisecond
 	return []Place{
 		{Name: "quiet LAN", Model: lan},
 		{Name: "busy neighbour", Model: lan, LossOneIn: 100_000, PauseEvery: busyEvery, Pauses: busyPauses()},
@@ -126,7 +129,8 @@ func Vanish(ctx context.Context, o VanishOptions, places []Place, detections []D
 	watches := make([]Watch, len(places)*len(detections))
 	var jobs []job
 	for i := range watches {
-		p, d := places[i/len(detections)], detections[i%len(detections)]
+		p := places[i/len(detections)]
+		d := detections[i%len(detections)]
 		jobs = append(jobs, job{cost: 1, run: func() (err error) {
 			seed := seedOf(o.Seed, fmt.Sprintf("%s, %+v", p.Name, d), 0)
 			watches[i], err = watch(ctx, p, d, o, seed)
@@ -209,10 +213,13 @@ func (v *vanishing) vanish(at time.Duration) {
 	v.proposeLater()
 	v.until(at + uniform(v.rng, 0, 100*time.Millisecond))
 	if leader := v.leader(); leader >= 0 {
-		v.gone, v.since = leader, v.now
+		v.gone = leader
+		v.since = v.now
 	}
 	v.until(at + vanishGone)
-	v.gone, v.since, v.ratePerS = -1, never, 0
+	v.gone = -1
+	v.since = never
+	v.ratePerS = 0
 }
 
 // leader returns the index of the leader with the highest term, or -1.

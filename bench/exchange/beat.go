@@ -40,7 +40,8 @@ func (e *end) runBeat(ctx context.Context, o Beat) (*beatResult, error) {
 	if o.Background == OneLane {
 		b.kind = raft.MsgAppend
 	}
-	b.sent, b.took = make([]time.Duration, n), make([]time.Duration, n)
+	b.sent = make([]time.Duration, n)
+	b.took = make([]time.Duration, n)
 	for i := range n {
 		b.sent[i], b.took[i] = -1, -1
 	}
@@ -55,7 +56,8 @@ func (e *end) runBeat(ctx context.Context, o Beat) (*beatResult, error) {
 	if err := await.Pause(ctx, settle); err != nil { // let the lane fill up
 		return nil, err
 	}
-	before, ended := background.bytes(), len(background.snapshots())
+	before := background.bytes()
+	ended := len(background.snapshots())
 	start := b.begin()
 	sleepUntil, release := newSleeper()
 	defer release()
@@ -64,7 +66,8 @@ func (e *end) runBeat(ctx context.Context, o Beat) (*beatResult, error) {
 		b.send(i)
 	}
 	// Use the actual duration: a sender that falls behind takes longer than requested.
-	lasted, moved := time.Since(start), background.bytes()-before
+	lasted := time.Since(start)
+	moved := background.bytes() - before
 	took := background.snapshots()[ended:]
 	_ = answered(ctx, b.done, answerMax) // unanswered heartbeats count as lost
 	if err := background.stop(ctx); err != nil {
@@ -121,7 +124,9 @@ func (b *beats) result(o Beat, lasted time.Duration, moved int64, snapshots []ti
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	r := &beatResult{Sent: len(b.sent), LastedNs: int64(lasted), BackgroundBytes: moved}
-	took, lag, late := newHistogram(), newHistogram(), newHistogram()
+	took := newHistogram()
+	lag := newHistogram()
+	late := newHistogram()
 	for i := range b.sent {
 		due := time.Duration(i) * o.Every
 		record(lag, b.sent[i]-due)

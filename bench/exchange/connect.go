@@ -62,12 +62,14 @@ func (e *end) connectAgain(ctx context.Context, o Connect, done *connectDone) (e
 func (d *connectDone) count(now transport.Metrics, before *transport.Metrics) {
 	s := now.Socket
 	if h := now.Handshakes; h != nil {
-		d.Handshakes, d.Resumed = d.Handshakes+h.Done, d.Resumed+h.Resumed
+		d.Handshakes += h.Done
+		d.Resumed += h.Resumed
 	}
 	if before != nil {
 		s = minus(s, before.Socket)
 		if h := before.Handshakes; h != nil {
-			d.Handshakes, d.Resumed = d.Handshakes-h.Done, d.Resumed-h.Resumed
+			d.Handshakes -= h.Done
+			d.Resumed -= h.Resumed
 		}
 	}
 	if s == (transport.SocketMetrics{}) {

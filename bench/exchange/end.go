@@ -28,7 +28,8 @@ const (
 func Serve(ctx context.Context, in io.Reader, out io.Writer) (err error) {
 	e := &end{}
 	defer func() { err = errors.Join(err, e.close()) }()
-	commands, answers := json.NewDecoder(in), json.NewEncoder(out)
+	commands := json.NewDecoder(in)
+	answers := json.NewEncoder(out)
 	for ctx.Err() == nil {
 		var c command
 		if err := commands.Decode(&c); errors.Is(err, io.EOF) {
@@ -91,7 +92,9 @@ func (e *end) do(ctx context.Context, c *command) (a answer, err error) {
 func configOf(o *openCommand) server.Config {
 	const anyPort = "127.0.0.1:0"
 	c := o.Config
-	c.Cluster, c.Node, c.PeerListen = clusterName, o.Node, anyPort
+	c.Cluster = clusterName
+	c.Node = o.Node
+	c.PeerListen = anyPort
 	c.Peers = map[raft.NodeID]server.Peer{o.Node: {Peer: anyPort}}
 	c.Logger = slog.New(slog.NewTextHandler(os.Stderr, nil)) // logs lifecycle events, which are normally rare
 	return c
@@ -105,7 +108,8 @@ func (e *end) open(o *openCommand) (address string, err error) {
 }
 
 func (e *end) openWith(self raft.NodeID, config server.Config) (address string, err error) {
-	e.self, e.config = self, config
+	e.self = self
+	e.config = config
 	t, err := server.OpenTransport(e.config)
 	if err != nil {
 		return "", err
@@ -168,7 +172,9 @@ func (e *end) receive(f func(m *raft.Message)) (stop func()) {
 
 // send sends a message from the driver, and counts it if it is dropped.
 func (e *end) send(m raft.Message) bool {
-	m.From, m.To, m.Term = e.self, e.peer, 1
+	m.From = e.self
+	m.To = e.peer
+	m.Term = 1
 	if e.transport.Send(m) {
 		return true
 	}
@@ -193,13 +199,17 @@ func (e *end) deliver(m raft.Message) {
 		}
 		return
 	case m.Kind == raft.MsgAppend && m.Commit == echoCommit:
-		reply.Kind, reply.Span, reply.Commit = raft.MsgAppend, m.Span, echoCommit
+		reply.Kind = raft.MsgAppend
+		reply.Span = m.Span
+		reply.Commit = echoCommit
 	case m.Kind == raft.MsgAppend:
 		reply.Kind, reply.Match = raft.MsgAppendReply, m.Span.LastIndex()
 	case m.Kind == raft.MsgSnapshot:
 		stored := *m.Chunk
-		stored.Offset, stored.Data = stored.Offset+uint64(len(stored.Data)), nil
-		reply.Kind, reply.Chunk = raft.MsgSnapshotReply, &stored
+		stored.Offset += uint64(len(stored.Data))
+		stored.Data = nil
+		reply.Kind = raft.MsgSnapshotReply
+		reply.Chunk = &stored
 	default:
 		return
 	}

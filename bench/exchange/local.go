@@ -62,7 +62,9 @@ func MeasureLocal(ctx context.Context, o LocalOptions) (trips RoundTrips, err er
 		defer func() { err = errors.Join(err, e.close()) }()
 		open.Node = id
 		config := configOf(&open)
-		config.Logger, config.EnableFaults, config.LinkFaults = nil, len(o.Links) > 0, o.Links
+		config.Logger = nil
+		config.EnableFaults = len(o.Links) > 0
+		config.LinkFaults = o.Links
 		if addresses[id], err = e.openWith(id, config); err != nil {
 			return trips, err
 		}
@@ -90,7 +92,8 @@ func (e *end) roundTrips(ctx context.Context, o LocalOptions) (trips RoundTrips,
 	} {
 		for window := 0; window < windowsMax && (window == 0 || (*lane.into).TotalCount() == 0); window++ {
 			l := e.newLoop(lane.message, 1)
-			l.from, l.to = o.Warmup, o.Warmup+o.Duration
+			l.from = o.Warmup
+			l.to = o.Warmup + o.Duration
 			if err := e.complete(ctx, l); err != nil {
 				return trips, fmt.Errorf("round trips over %s: %w", o.Transport, err)
 			}

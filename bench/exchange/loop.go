@@ -65,7 +65,8 @@ func (e *end) runLoop(ctx context.Context, o Loop) (*loopResult, error) {
 		message.Commit = echoCommit
 	}
 	l := e.newLoop(message, o.InFlight)
-	l.from, l.to = o.Warmup, o.Warmup+o.Duration
+	l.from = o.Warmup
+	l.to = o.Warmup + o.Duration
 	if err := e.complete(ctx, l); err != nil {
 		return nil, fmt.Errorf("%s of %d B, %d in flight: %w", o.Mode, o.SizeBytes, o.InFlight, err)
 	}

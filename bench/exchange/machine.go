@@ -43,7 +43,8 @@ func (m counters) since(before counters, own time.Duration) Machine {
 		d.Softirq = m.softirq - before.softirq
 	}
 	if before.loBytes >= 0 && m.loBytes >= 0 {
-		d.LoopbackBytes, d.LoopbackPackets = m.loBytes-before.loBytes, m.loPackets-before.loPackets
+		d.LoopbackBytes = m.loBytes - before.loBytes
+		d.LoopbackPackets = m.loPackets - before.loPackets
 	}
 	return d
 }

@@ -24,7 +24,8 @@ func readMachine(own ...int) counters {
 	}
 	if devices, err := proc.NetDev(); err == nil {
 		if lo, ok := devices["lo"]; ok { // on loopback, the receive and send counters are equal
-			m.loBytes, m.loPackets = int64(lo.RxBytes), int64(lo.RxPackets)
+			m.loBytes = int64(lo.RxBytes)
+			m.loPackets = int64(lo.RxPackets)
 		}
 	}
 	if !cpu.Partial { // the time of a process includes CPUs that the measurement cannot use

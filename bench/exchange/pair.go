@@ -158,7 +158,8 @@ func (p *Pair) Loop(ctx context.Context, o Loop) (c Cell, err error) {
 	if err != nil {
 		return c, err
 	}
-	c.Messages, c.Completed = done.Messages, done.Completed
+	c.Messages = done.Messages
+	c.Completed = done.Completed
 	c.Times, err = decodeHistogram(done.Histogram)
 	return c, err
 }
@@ -174,7 +175,9 @@ func (p *Pair) Beat(ctx context.Context, o Beat) (b Beats, err error) {
 	if err != nil {
 		return b, err
 	}
-	b.Sent, b.Lost, b.BackgroundBytes = done.Sent, done.Lost, done.BackgroundBytes
+	b.Sent = done.Sent
+	b.Lost = done.Lost
+	b.BackgroundBytes = done.BackgroundBytes
 	b.Lasted, b.Snapshots = time.Duration(done.LastedNs), durations(done.SnapshotsNs)
 	var lagErr, dueErr error
 	b.Times, err = decodeHistogram(done.Histogram)
@@ -195,8 +198,10 @@ func (p *Pair) Connect(ctx context.Context, o Connect) (c Connections, err error
 	if err != nil {
 		return c, err
 	}
-	c.Took, c.Socket = durations(done.TookNs), done.Socket
-	c.Handshakes, c.Resumed = done.Handshakes, done.Resumed
+	c.Took = durations(done.TookNs)
+	c.Socket = done.Socket
+	c.Handshakes = done.Handshakes
+	c.Resumed = done.Resumed
 	return c, nil
 }
 
@@ -213,7 +218,8 @@ func (p *Pair) Facts(ctx context.Context) (f Facts, err error) {
 func (p *Pair) measure(ctx context.Context, run func() error) (used Used, err error) {
 	ends := [2]*process{p.driver, p.echo}
 	ids := []int{os.Getpid(), p.driver.PID(), p.echo.PID()}
-	own, before := hostinfo.ProcessCPU(), readMachine(ids...)
+	own := hostinfo.ProcessCPU()
+	before := readMachine(ids...)
 	var first [2]*usage
 	for i, end := range ends {
 		if first[i], err = end.usage(ctx); err != nil {

@@ -79,7 +79,9 @@ func (s *snapshots) take(m *raft.Message) {
 	if m.Chunk.Done {
 		now := time.Now()
 		s.took = append(s.took, now.Sub(s.began))
-		s.began, s.sent, s.stored = now, 0, 0
+		s.began = now
+		s.sent = 0
+		s.stored = 0
 		s.name.Last.Index++
 	}
 	s.fill()

@@ -50,7 +50,8 @@ func socketAt(fd int) (s Socket, ok bool) {
 	s.Network = "tcp"
 	s.Congestion, _ = unix.GetsockoptString(fd, unix.IPPROTO_TCP, unix.TCP_CONGESTION)
 	if info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO); err == nil {
-		s.SegmentBytes, s.PathMTU = int(info.Snd_mss), int(info.Pmtu)
+		s.SegmentBytes = int(info.Snd_mss)
+		s.PathMTU = int(info.Pmtu)
 	}
 	return s, true
 }

@@ -75,7 +75,8 @@ func (f *chaos) Inject(ctx context.Context, c Cluster) (Injection, error) {
 			return Injection{}, fmt.Errorf("fault %d of seed %d, %s: %w", i+1, f.options.Seed, step.kind, err)
 		}
 		if i == 0 {
-			all.Commanded, all.Effective = one.Commanded, one.Effective
+			all.Commanded = one.Commanded
+			all.Effective = one.Effective
 		}
 		all.Steps = append(all.Steps, one.Steps...)
 		names = append(names, one.Note)

@@ -33,7 +33,9 @@ func (f *followerSlow) Inject(ctx context.Context, c Cluster) (Injection, error)
 	if err != nil {
 		return Injection{}, err
 	}
-	f.stop, f.turns, f.ended = make(chan struct{}), make(chan struct{}, slowCheckTurns), make(chan error, 1)
+	f.stop = make(chan struct{})
+	f.turns = make(chan struct{}, slowCheckTurns)
+	f.ended = make(chan error, 1)
 	stop := f.stop
 	go func() { f.ended <- f.slowDown(context.WithoutCancel(ctx), c, stop) }()
 	return Injection{Node: f.node, Commanded: commanded, Effective: stopped}, nil

@@ -225,7 +225,8 @@ type wholeLines struct {
 func (w *wholeLines) Read(p []byte) (int, error) {
 	n, err := w.r.Read(p)
 	if n > 0 {
-		w.last, w.some = p[n-1], true
+		w.last = p[n-1]
+		w.some = true
 	}
 	if long := w.records.Check(p[:n]); long != nil {
 		return 0, long

@@ -142,7 +142,8 @@ func (s *Summary) FillFindings() {
 	for _, f := range s.Findings {
 		byArm[f.Arm] = append(byArm[f.Arm], f.normalized())
 	}
-	s.Arms, s.Findings = slices.Clone(s.Arms), []Finding{}
+	s.Arms = slices.Clone(s.Arms)
+	s.Findings = []Finding{}
 	for i := range s.Arms {
 		arm := &s.Arms[i]
 		typed := byArm[arm.Name]
@@ -220,7 +221,10 @@ func AttributeOverload(findings []Finding) {
 		at, _ := f.Values[finding.At].(string)
 		return phase{f.Run, at}
 	}
-	queued, noisy, backlog, overloaded := map[phase]bool{}, map[phase]bool{}, map[phase]bool{}, map[int]bool{}
+	queued := map[phase]bool{}
+	noisy := map[phase]bool{}
+	backlog := map[phase]bool{}
+	overloaded := map[int]bool{}
 	for _, f := range findings {
 		if f.Values[finding.Backlog] == true && f.showsQueueing() {
 			backlog[phaseOf(f)] = true

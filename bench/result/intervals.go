@@ -116,7 +116,8 @@ func (w *Writer) WritePercentiles(name string, h *hdrhistogram.Histogram) error 
 			if err != nil {
 				return err
 			}
-			value, quantile := float64(at.ValueAt)/percentileScale, at.Quantile/100
+			value := float64(at.ValueAt) / percentileScale
+			quantile := at.Quantile / 100
 			if quantile < 1 {
 				_, err = fmt.Fprintf(out, "%12.3f %2.12f %10d %14.2f\n", value, quantile, at.Count, 1/(1-quantile))
 			} else {

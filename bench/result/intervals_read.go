@@ -91,7 +91,8 @@ func parseInterval(line string, names map[string]string) (Interval, error) {
 	if length < 0 {
 		return Interval{}, fmt.Errorf("it lasts %v", length)
 	}
-	i.From, i.To = from, from+length
+	i.From = from
+	i.To = from + length
 	i.Histogram, err = hdrhistogram.DecodePacked([]byte(fields[4]))
 	return i, err
 }

@@ -33,7 +33,8 @@ func (r *Result) correctMedians() {
 // samples returns the values of an arm's trials of one fault kind, by metric and by phase.
 func (r *Result) samples(arm, kind string) (values, phases map[string][]float64) {
 	fields := metric.Fault.Fields()
-	values, phases = map[string][]float64{}, map[string][]float64{}
+	values = map[string][]float64{}
+	phases = map[string][]float64{}
 	for i := range r.Trials {
 		t := &r.Trials[i]
 		if t.Arm != arm || t.Kind != kind {

@@ -86,10 +86,12 @@ type period struct{ fromUs, toUs int64 }
 // steadySpans returns the steady phases of each arm in order, each extended to the next operation that was scheduled.
 func (r *Result) steadySpans() map[string][]period {
 	const open = math.MaxInt64
-	spans, phases := map[string][]period{}, map[string]string{}
+	spans := map[string][]period{}
+	phases := map[string]string{}
 	for i := range r.Timeline {
 		b := &r.Timeline[i]
-		steady, begins := b.Phase == "steady", b.Phase != phases[b.Arm]
+		steady := b.Phase == "steady"
+		begins := b.Phase != phases[b.Arm]
 		phases[b.Arm] = b.Phase
 		if s := spans[b.Arm]; len(s) > 0 && s[len(s)-1].toUs == open && (steady && begins || !steady && b.Offered > 0) {
 			s[len(s)-1].toUs = b.StartUs

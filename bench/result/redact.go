@@ -103,7 +103,8 @@ func Redact(dir string) (changed bool, err error) {
 
 // redactFiles replaces the files that contain a secret.
 func (r *Result) redactFiles() (changed bool, err error) {
-	known, texts := redact.New(), map[string][]byte{ScenarioFile: r.Scenario}
+	known := redact.New()
+	texts := map[string][]byte{ScenarioFile: r.Scenario}
 	names, err := fs.Glob(os.DirFS(r.Dir), SystemFile("*"))
 	if err != nil {
 		return false, err

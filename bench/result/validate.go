@@ -118,7 +118,8 @@ func (q Quantiles) validate(at string) error {
 		return fmt.Errorf("%s.n: %d < 0", at, q.N)
 	}
 	var faults []error
-	before, beforeName := math.Inf(-1), ""
+	before := math.Inf(-1)
+	beforeName := ""
 	for _, p := range []struct {
 		name  string
 		value *float64
@@ -134,7 +135,8 @@ func (q Quantiles) validate(at string) error {
 		case *p.value < before:
 			faults = append(faults, fmt.Errorf("%s.%s: %v is below %s %v", at, p.name, *p.value, beforeName, before))
 		}
-		before, beforeName = *p.value, p.name
+		before = *p.value
+		beforeName = p.name
 	}
 	return errors.Join(faults...)
 }

@@ -34,10 +34,14 @@ func (r *Result) correctOutages() {
 					if to == t.EndUs {
 						to = -1 // no write ended the outage
 					}
-					t.LastAckUs, t.FirstAckUs, t.FirstWriteUs, t.OutageMs = from, to, to, ms
+					t.LastAckUs = from
+					t.FirstAckUs = to
+					t.FirstWriteUs = to
+					t.OutageMs = ms
 					corrected++
 					if !exact {
-						code, f.OutageLowerBound = finding.OutageCorrectedBound, true
+						code = finding.OutageCorrectedBound
+						f.OutageLowerBound = true
 					}
 				}
 			}
@@ -118,7 +122,8 @@ func longestGap(times []int64, start, end int64) (from, to int64) {
 	}
 	for _, at := range append(times[first:past:past], end) {
 		if at-last > to-from {
-			from, to = last, at
+			from = last
+			to = at
 		}
 		last = at
 	}

@@ -24,7 +24,8 @@ type abFlags struct {
 }
 
 func (f *abFlags) bind(cmd *cobra.Command) {
-	flags, o := cmd.Flags(), &f.options
+	flags := cmd.Flags()
+	o := &f.options
 	flags.StringVar(&f.base, "base", "", "executable file or git revision to compare with; A...B is the merge base")
 	flags.StringVar(&f.new, "new", "", "executable file or git revision to test")
 	flags.StringVar(&f.build, "build", "",
@@ -74,7 +75,8 @@ func (f *abFlags) plan(args []string) (plan launch.Plan, err error) {
 
 func (f *abFlags) parseLimits() error {
 	limits := &f.options.Limits
-	limits.All, limits.Named = ab.DefaultLimit, map[string]float64{}
+	limits.All = ab.DefaultLimit
+	limits.Named = map[string]float64{}
 	for i, name := range limits.Ignored {
 		limits.Ignored[i] = choice.Match(name, ab.MetricNames()...)
 	}

@@ -66,7 +66,8 @@ Give the network with --rtt, or measure it with --to. Host pauses are an assumpt
 // check validates the flags that advise.Options.Validate does not cover, before any measurement starts.
 func (f *adviseFlags) check() (err error) {
 	var errs valid.Errors
-	rtt, d := f.options.Network.RoundTrip, f.measurePauses
+	rtt := f.options.Network.RoundTrip
+	d := f.measurePauses
 	errs.Check(len(f.to) == 0 || rtt == 0, "--rtt %v: must be left out with --to, which measures it", rtt)
 	errs.Check(!f.lab || !f.noLab, "--lab: must be left out with --no-lab")
 	errs.Check(d == 0 || d >= advise.MeasureMin && d <= advise.MeasureMax, "--measure-pauses: %v, want %v to %v", d,

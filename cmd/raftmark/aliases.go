@@ -35,7 +35,9 @@ func addFlagAliases(root *cobra.Command) {
 	for _, a := range flagAliases() {
 		cmd, _, _ := root.Find(strings.Fields(a.command)) // cannot fail: all listed commands exist
 		flag := *cmd.Flags().Lookup(a.flag)
-		flag.Name, flag.Shorthand, flag.Hidden = a.alias, a.shorthand, true
+		flag.Name = a.alias
+		flag.Shorthand = a.shorthand
+		flag.Hidden = true
 		flag.Value = aliasValue{flag.Value, cmd.Flags(), a.flag}
 		cmd.Flags().AddFlag(&flag)
 	}

@@ -87,7 +87,8 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 		if err := f.checkResume(cmd, args); err != nil {
 			return exit.Usage(err)
 		}
-		load, args = f.resumed, []string{f.resume}
+		load = f.resumed
+		args = []string{f.resume}
 	}
 	if len(args) == 0 {
 		args = []string{bench.DefaultScenarioName}

@@ -49,16 +49,19 @@ const budgetAdvised = 10 * time.Minute
 
 // printUndecided prints the command that decides the comparisons that a valid result left open.
 func printUndecided(out io.Writer, summary result.Summary, command []string) {
-	open, goal := "some comparisons inconclusive", "decided"
+	open := "some comparisons inconclusive"
+	goal := "decided"
 	_, mixed := analysis.ModeledLoss(summary.Arms...)
 	if s := summary.Sequential; s != nil {
-		total, undecided := format.Plural(len(s.Pairs), "comparison"), len(analysis.Inconclusive(s.Pairs))
+		total := format.Plural(len(s.Pairs), "comparison")
+		undecided := len(analysis.Inconclusive(s.Pairs))
 		wide := fmt.Sprintf("decided, but short of the precision of ±%.3g%%", 100*s.Precision)
 		switch imprecise := len(analysis.Open(s.Pairs)) - undecided; {
 		case undecided+imprecise == 0:
 			return
 		case undecided == 0:
-			open, goal = fmt.Sprintf("%d of %s %s", imprecise, total, wide), "precise"
+			open = fmt.Sprintf("%d of %s %s", imprecise, total, wide)
+			goal = "precise"
 		case imprecise == 0:
 			open = fmt.Sprintf("%d of %s inconclusive", undecided, total)
 		default:
@@ -76,7 +79,8 @@ func printUndecided(out io.Writer, summary result.Summary, command []string) {
 // continuation returns the command that adds rounds to a result. If that is impossible, as for a result without
 // a budget, it returns the command that starts again with a larger budget.
 func (f *benchFlags) continuation(s bench.Scenario, o bench.Outcome) []string {
-	budget, args := time.Duration(s.Budget), secrets(os.Args, f.system.names...).Args(os.Args)
+	budget := time.Duration(s.Budget)
+	args := secrets(os.Args, f.system.names...).Args(os.Args)
 	if _, err := os.Stat(filepath.Join(o.Dir, result.CheckpointFile)); err == nil {
 		budget = cmp.Or(f.budget, budget)
 		if !o.Interrupted {

@@ -223,8 +223,11 @@ func (f *benchFlags) overrideClients(s *bench.Scenario) {
 	case !movingRate(s):
 		removeFaults(s)
 		usual := bench.DefaultScenario()
-		s.Load.Rate, s.Load.Schedule, s.Load.MaxInflight = usual.Load.Rate, usual.Load.Schedule, usual.Load.MaxInflight
-		s.Load.LagTolerance, s.Description = 0, ""
+		s.Load.Rate = usual.Load.Rate
+		s.Load.Schedule = usual.Load.Schedule
+		s.Load.MaxInflight = usual.Load.MaxInflight
+		s.Load.LagTolerance = 0
+		s.Description = ""
 		for _, axis := range []string{"rate", "schedule", "max_inflight"} {
 			delete(s.Axes, axis)
 		}
@@ -238,14 +241,18 @@ func removeFaults(s *bench.Scenario) {
 		return
 	}
 	usual := bench.DefaultScenario()
-	s.Faults, s.Stops, s.DiskDelay = nil, nil, usual.DiskDelay
-	s.Trial.Settle, s.Trial.Watch = usual.Trial.Settle, usual.Trial.Watch
+	s.Faults = nil
+	s.Stops = nil
+	s.DiskDelay = usual.DiskDelay
+	s.Trial.Settle = usual.Trial.Settle
+	s.Trial.Watch = usual.Trial.Watch
 	s.Description = "" // the description mentions the faults, and would appear in the report
 }
 
 // conflictingAxes returns an error if two -L flags set the same key under different names, such as rtt and link.delay.
 func (f *benchFlags) conflictingAxes() error {
-	axes, setBy := scenariodoc.Axes(), map[string]string{}
+	axes := scenariodoc.Axes()
+	setBy := map[string]string{}
 	for _, flag := range f.axes {
 		name, _, _ := strings.Cut(flag, "=")
 		key := cmp.Or(scenariodoc.Find(axes, name).Key, strings.TrimPrefix(name, "node."))

@@ -98,7 +98,8 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 		return notBegun(cmd, err)
 	}
 	usual := outputDir("", overview.Name)
-	dir, parent := cmp.Or(o.out, usual), cmp.Or(o.out, filepath.Dir(usual))
+	dir := cmp.Or(o.out, usual)
+	parent := cmp.Or(o.out, filepath.Dir(usual))
 	var scenarios []bench.Scenario
 	var notes []string
 	var planned time.Duration

@@ -112,11 +112,14 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 		parts = append(parts, named[name])
 	}
 	// The rate of the loaded part comes from the search, so a built-in part follows the transports of a customized one.
-	search, loaded := named[overview.Throughput], named[overview.Loaded]
+	search := named[overview.Throughput]
+	loaded := named[overview.Loaded]
 	if loaded != nil && search.custom != loaded.custom {
-		from, to := search, loaded
+		from := search
+		to := loaded
 		if loaded.custom {
-			from, to = loaded, search
+			from = loaded
+			to = search
 		}
 		sequence.CopyTransports(&to.Scenario, &from.Scenario)
 	}
@@ -144,7 +147,8 @@ func (o *overviewCommand) builtInPart(cmd *cobra.Command, plan sequence.Plan, na
 func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, file string) (*overviewPart, error) {
 	p := &overviewPart{flags: o.benchFlags, custom: file != ""}
 	f := &p.flags
-	f.lenient, f.budget = true, 0
+	f.lenient = true
+	f.budget = 0
 	f.ignored = []string{"no-faults", "budget"} // the overview leaves out parts, and shares the budget
 	for _, flag := range o.flagsInEffect(cmd) {
 		if bound, _ := applies.Match(applies.Skipped, flag, []string{applies.Part(name)}); bound != "" {

@@ -40,7 +40,8 @@ func (f *serviceFlags) options() (*bench.Service, error) {
 	if err := f.login.read(); err != nil {
 		return nil, err
 	}
-	f.User, f.Password = f.login.user, f.login.password
+	f.User = f.login.user
+	f.Password = f.login.password
 	service := f.Service
 	return &service, nil
 }

@@ -106,7 +106,8 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 			return saved.printChanges(cmd.OutOrStdout(), o)
 		},
 	}
-	flags, c := cmd.Flags(), &o.Config
+	flags := cmd.Flags()
+	c := &o.Config
 	flags.IntVarP(&o.Nodes, "nodes", "n", 3, "number of nodes")
 	flags.StringVar(&o.Name, "name", server.DefaultCluster, "name of the cluster")
 	flags.StringVar(&c.Transport, "transport", server.TransportTCP, transportHelp)
@@ -229,9 +230,11 @@ func printClusterHelp(w io.Writer, s localcluster.State, dir string) {
 		fmt.Fprintf(w, "  node %d  not started, because its data is missing: remove it and add a new node\n", id)
 	}
 	first := s.Nodes[0]
-	suffix, admin := "", ""
+	suffix := ""
+	admin := ""
 	if dir != clusterDirDefault {
-		suffix, admin = " --dir "+dir, " --admin "+first.Admin
+		suffix = " --dir " + dir
+		admin = " --admin " + first.Admin
 	}
 	fmt.Fprintf(w, `
 Talk to it:
@@ -270,7 +273,8 @@ func clusterDetach(cmd *cobra.Command, dir string) error {
 	}
 	defer func() { _ = output.Close() }()
 	child := own.Pin(exec.Command(self, attached(os.Args[1:])...))
-	child.Stdout, child.Stderr = output, output
+	child.Stdout = output
+	child.Stderr = output
 	child.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := child.Start(); err != nil {
 		return fmt.Errorf("start in the background: %w", err)

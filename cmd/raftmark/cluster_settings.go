@@ -48,12 +48,16 @@ func dropInapplicable(c *server.Config, given server.Config) {
 	}
 	level := linkfaults.ConnectionLevel
 	if c.Transport == server.TransportQUIC {
-		c.Congestion, level = given.Congestion, linkfaults.DatagramLevel
+		c.Congestion = given.Congestion
+		level = linkfaults.DatagramLevel
 	} else {
-		c.AppendStreams, c.HeartbeatDatagrams, c.FEC = given.AppendStreams, given.HeartbeatDatagrams, given.FEC
+		c.AppendStreams = given.AppendStreams
+		c.HeartbeatDatagrams = given.HeartbeatDatagrams
+		c.FEC = given.FEC
 	}
 	if !c.EnableFaults {
-		c.DiskFaults, c.LinkFaults = given.DiskFaults, given.LinkFaults
+		c.DiskFaults = given.DiskFaults
+		c.LinkFaults = given.LinkFaults
 	}
 	if len(given.LinkFaults) == 0 {
 		c.LinkFaults = slices.DeleteFunc(slices.Clone(c.LinkFaults), func(r linkfaults.Rule) bool {

@@ -92,7 +92,10 @@ func failedTransfer(cmd *cobra.Command, err error) error {
 // showBytes returns two functions: update displays the progress of a transfer at most once per second, and end clears
 // the display. If the byte count decreases, update assumes that a new transfer has started.
 func showBytes(w io.Writer, verb string) (update func(int64), end func()) {
-	line, began, shown, before := statusline.New(w, false), time.Now(), time.Now(), int64(0)
+	line := statusline.New(w, false)
+	began := time.Now()
+	shown := time.Now()
+	before := int64(0)
 	return func(bytes int64) {
 		now := time.Now()
 		if bytes < before {

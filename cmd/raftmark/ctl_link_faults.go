@@ -101,7 +101,10 @@ func (r linkFlags) parse() ([]faults.Rule, error) {
 	if r.cut || r.flap != "" {
 		least, most, err := parseFlapRange(r.flap)
 		errs = append(errs, err)
-		add(faults.Cut, func(rule *faults.Rule) { rule.FlapMin, rule.FlapMax = least, most })
+		add(faults.Cut, func(rule *faults.Rule) {
+			rule.FlapMin = least
+			rule.FlapMax = most
+		})
 	}
 	if r.delay != 0 || r.jitter != 0 {
 		add(faults.Delay, func(rule *faults.Rule) {
@@ -164,7 +167,8 @@ func printLinkFaults(w io.Writer, answers []server.FaultsAnswer) error {
 				fmt.Fprintln(table, "\nNODE\tLINK RULE\tNAME\tPEER\tDIRECTION\tLANE\tACTION\tLEVEL\tHITS")
 				titled = true
 			}
-			name, peer := cmp.Or(r.Name, "-"), "all"
+			name := cmp.Or(r.Name, "-")
+			peer := "all"
 			if r.Peer != raft.None {
 				peer = fmt.Sprint(r.Peer)
 			}

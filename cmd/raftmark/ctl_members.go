@@ -82,7 +82,9 @@ func printMembership(w io.Writer, now *server.MembersAnswer) error {
 	fmt.Fprintln(table, "NODE\tROLE\tLEADS\tMATCH\tLAG\tHEARD\tPRIORITY\tPEER\tCLIENT\tADMIN")
 	leads := now.Leader == now.Node
 	for _, m := range now.Members {
-		match, lag, heard := "-", "-", "-"
+		match := "-"
+		lag := "-"
+		heard := "-"
 		if leads {
 			match, lag, heard = fmt.Sprint(m.Match), fmt.Sprint(m.Lag), yesNo(m.Active)
 		}

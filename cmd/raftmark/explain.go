@@ -330,16 +330,19 @@ func (e *explained) print(out io.Writer) {
 // wrapLine writes text after a label, with a hanging indent and without control characters.
 func wrapLine(out io.Writer, label, text string) {
 	const width = 110
-	line, empty := label, true
+	line := label
+	empty := true
 	for _, word := range strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || unicode.IsControl(r) }) {
 		if !empty && len(line)+1+len(word) > width {
 			fmt.Fprintln(out, line)
-			line, empty = strings.Repeat(" ", len(label)), true
+			line = strings.Repeat(" ", len(label))
+			empty = true
 		}
 		if !empty {
 			line += " "
 		}
-		line, empty = line+word, false
+		line += word
+		empty = false
 	}
 	fmt.Fprintln(out, line)
 }

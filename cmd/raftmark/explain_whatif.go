@@ -85,11 +85,13 @@ func (f *whatIfFlags) run(cmd *cobra.Command, dir string) error {
 	if err != nil {
 		return err
 	}
-	all, refused := []predicted{}, false
+	all := []predicted{}
+	refused := false
 	for i := range r.Summary.Arms {
 		p := predicted{Arm: r.Summary.Arms[i].Name}
 		if err := p.predict(r, &r.Summary.Arms[i], probed, change, validation.Accuracy()); err != nil {
-			p.Refused, refused = err.Error(), true
+			p.Refused = err.Error()
+			refused = true
 		}
 		all = append(all, p)
 	}
@@ -139,7 +141,8 @@ func (p *predicted) predict(
 	if err != nil {
 		return err
 	}
-	p.Prediction, p.ModelError = &prediction, &accuracy
+	p.Prediction = &prediction
+	p.ModelError = &accuracy
 	p.Notes = append(p.Notes, "The prediction assumes the same rate, the same link to the clients, and election timeouts "+
 		"that suit the new round trip.")
 	return nil

@@ -68,7 +68,8 @@ If the node refuses to start, look up the message in docs/reference/startup.md.`
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.run(cmd) },
 	}
-	flags, c := cmd.Flags(), &f.config
+	flags := cmd.Flags()
+	c := &f.config
 	flags.StringVar(&f.configFile, "config", "", "YAML configuration file; override its settings with --set")
 	flags.Uint64Var(&f.node, "id", 1, "ID of this node")
 	flags.StringArrayVar(&f.peers, "peer", nil, "ID=PEER/CLIENT/ADMIN: addresses of a node (repeatable)")
@@ -247,7 +248,8 @@ func (f *nodeFlags) load(cmd *cobra.Command) (server.Config, error) {
 		c.Peers[id] = peer
 	}
 	own := c.Peers[c.Node]
-	c.ClientListen, c.AdminListen = own.Client, own.Admin
+	c.ClientListen = own.Client
+	c.AdminListen = own.Admin
 	return c, nil
 }
 

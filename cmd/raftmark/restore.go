@@ -51,7 +51,8 @@ Exit codes: 0 restored; 1 the source is corrupt, in use or too new, or the resto
 			return f.run(cmd)
 		},
 	}
-	flags, c := cmd.Flags(), &f.node.config
+	flags := cmd.Flags()
+	c := &f.node.config
 	flags.StringVar(&f.options.Token, "token", "",
 		"any text that is new for this restore and the same for all its nodes; required with more than one --peer")
 	flags.BoolVar(&f.options.CommittedOnly, "committed-only", false,
@@ -138,7 +139,8 @@ func (f *restoreFlags) run(cmd *cobra.Command) error {
 }
 
 func (f *restoreFlags) restore(cmd *cobra.Command, c server.Config) (r server.Restored, err error) {
-	o, wholeCluster := f.options, f.dir != "" && !f.options.DryRun
+	o := f.options
+	wholeCluster := f.dir != "" && !f.options.DryRun
 	if o.From == "-" {
 		var release func(error) error
 		if o.From, release, err = inputAsFile(cmd.Context(), cmd.InOrStdin(), wholeCluster); err != nil {

@@ -60,7 +60,8 @@ Exit codes: 0 written; 1 a file could not be written; 2 usage error, no such tri
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f.hasSeed, f.hasTrial = cmd.Flags().Changed("seed"), cmd.Flags().Changed("trial")
 			if len(args) == 1 && f.script == "" && isScript(args[0]) {
-				f.script, args = args[0], nil
+				f.script = args[0]
+				args = nil
 			}
 			if err := f.validate(args); err != nil {
 				return exit.Usage(err)

@@ -83,7 +83,8 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []resul
 	ruleOf := rules(r, all)
 	for _, s := range all {
 		s = s.among(keep)
-		matrix, rule := stats.NewMatrix(s.cells), ruleOf(s)
+		matrix := stats.NewMatrix(s.cells)
+		rule := ruleOf(s)
 		detected := false
 		for _, e := range matrix.Effects(rule) {
 			effect := result.Effect{
@@ -109,7 +110,9 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []resul
 
 // rules returns a function that gives the rule for each series of a result.
 func rules(r *result.Result, all []*series) func(*series) stats.Rule {
-	primary, total, parts := 0, 0, 0
+	primary := 0
+	total := 0
+	parts := 0
 	for _, s := range all {
 		n := stats.NewMatrix(s.cells).Comparisons()
 		if s.Part() {

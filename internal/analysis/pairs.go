@@ -19,7 +19,8 @@ func Impairs(key string) bool {
 // conditions are alternatives to each other. If no two arms have the same, the conditions are what is compared, and the
 // map is nil.
 func Conditions(arms []string) map[string]string {
-	conditions, distinct := map[string]string{}, map[string]bool{}
+	conditions := map[string]string{}
+	distinct := map[string]bool{}
 	for _, arm := range arms {
 		conditions[arm] = strings.Join(slices.DeleteFunc(strings.Split(arm, ","), func(part string) bool {
 			axis, _, _ := strings.Cut(part, "=")
@@ -42,8 +43,10 @@ func ModeledLoss(arms ...result.Arm) (modeled, mixed bool) {
 		config := arms[i].Config
 		link, _ := config["link"].(map[string]any)
 		if loss, _ := link["loss"].(float64); loss > 0 {
-			transport, lab := config["transport"], config["placement"] == "netns" || config["placement"] == "testbed"
-			quic, modeled = quic || transport == "quic", modeled || !lab && (transport == "tcp" || transport == "tls")
+			transport := config["transport"]
+			lab := config["placement"] == "netns" || config["placement"] == "testbed"
+			quic = quic || transport == "quic"
+			modeled = modeled || !lab && (transport == "tcp" || transport == "tls")
 		}
 	}
 	return modeled, modeled && quic
@@ -98,14 +101,17 @@ func Decide(r *result.Result) {
 	for _, arm := range r.Summary.Arms {
 		arms, named[arm.Name] = append(arms, arm.Name), arm
 	}
-	conditions, pairs, effects := Conditions(arms), []result.Pair{}, 0
+	conditions := Conditions(arms)
+	pairs := []result.Pair{}
+	effects := 0
 	var groups [][2]stats.Group
 	_, all := seriesOf(r)
 	for _, s := range slices.DeleteFunc(all, func(s *series) bool { return !s.Decisive(r.Summary.Sequential) }) {
 		effects += stats.NewMatrix(s.cells).Comparisons()
 		for a, from := range s.arms {
 			for b := a + 1; b < len(s.arms); b++ {
-				x, y := s.cells[a].Group, s.cells[b].Group
+				x := s.cells[a].Group
+				y := s.cells[b].Group
 				_, mixed := ModeledLoss(named[from], named[s.arms[b]])
 				if !mixed && conditions[from] == conditions[s.arms[b]] && (!x.LowerBound || !y.LowerBound) {
 					pairs = append(pairs, result.Pair{Metric: s.Name, At: s.At, From: from, To: s.arms[b]})
@@ -115,7 +121,8 @@ func Decide(r *result.Result) {
 		}
 	}
 	s := r.Summary.Sequential
-	s.Pairs, s.Comparisons = pairs, max(len(pairs), effects)
+	s.Pairs = pairs
+	s.Comparisons = max(len(pairs), effects)
 	for i, g := range groups {
 		c := PairRule(s, Key{Name: pairs[i].Metric}).Compare(g[0], g[1])
 		pairs[i].Estimate, pairs[i].Imprecise = Estimate(c), c.Imprecise

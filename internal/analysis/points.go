@@ -40,10 +40,12 @@ func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*ser
 			cell := stats.Cell{Levels: points[0].cells[i].Levels}
 			for round, run := range metricsByRun(r, arm) {
 				// Average the deviations from each load level's mean, so that a run that lacks a level stays comparable.
-				sum, n := 0.0, 0.0
+				sum := 0.0
+				n := 0.0
 				for _, m := range run {
 					if typical, ok := means[withoutAxes(m.Key, axes)]; ok {
-						sum, n = sum+math.Log(m.Mean())-typical, n+1
+						sum = sum + math.Log(m.Mean()) - typical
+						n++
 					}
 				}
 				if n == 0 {
@@ -51,7 +53,9 @@ func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*ser
 				}
 				cell.Values = append(cell.Values, math.Exp(center+sum/n))
 				if first := points[0].cells[i]; first.Rounds != nil {
-					cell.Rounds, cell.Final, cell.Stopping = append(cell.Rounds, round+1), first.Final, first.Stopping
+					cell.Rounds = append(cell.Rounds, round+1)
+					cell.Final = first.Final
+					cell.Stopping = first.Stopping
 				}
 			}
 			mean.cells = append(mean.cells, cell)

@@ -48,11 +48,15 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 	arm = new(arm.Whole())
 	runs := SteadyRuns(arm)
 	// Compare throughput only if some arm was overloaded. Otherwise it just equals the offered rate.
-	limited, overloaded, abandoned, byRun := false, false, false, map[int]finding.Values{}
+	limited := false
+	overloaded := false
+	abandoned := false
+	byRun := map[int]finding.Values{}
 	for _, f := range r.Summary.Findings {
 		limited = limited || f.Severity == result.SeverityOverload
 		if f.Severity == result.SeverityOverload && f.Arm == arm.Name {
-			overloaded, abandoned = true, abandoned || f.Values[finding.Abandoned] == true
+			overloaded = true
+			abandoned = abandoned || f.Values[finding.Abandoned] == true
 			if f.Values[finding.WaitedP50] != nil {
 				byRun[f.Run] = f.Values
 			}
@@ -73,7 +77,8 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 			m := ms.add(Throughput, "", run.CommittedPerS)
 			m.LowerBound = m.LowerBound || !OnlyWrites(arm)
 		} else if limited { // only a lower bound if the run kept up, or if timed-out operations were not counted
-			m, keptUp := ms.add(Throughput, "", run.AchievedPerS), run.AchievedPerS >= keptUpMin*run.OfferedPerS
+			m := ms.add(Throughput, "", run.AchievedPerS)
+			keptUp := run.AchievedPerS >= keptUpMin*run.OfferedPerS
 			m.LowerBound = m.LowerBound || !overloaded || abandoned || keptUp && run.OfferedPerS > 0
 		}
 		known := func(response *float64, name string) float64 { // caps censored values at the time actually waited
@@ -83,7 +88,9 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 			return orZero(response)
 		}
 		if finding.Inflates(run.Inflated, "p99") && !overloaded { // an inflated p99 is only an upper bound
-			run.ResponseUs.P99, run.TailMeanUs, run.SlowestOf100Us = nil, 0, 0
+			run.ResponseUs.P99 = nil
+			run.TailMeanUs = 0
+			run.SlowestOf100Us = 0
 		}
 		if run.Inflated == "p50" && !overloaded {
 			run.ResponseUs.P50 = nil

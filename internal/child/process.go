@@ -46,7 +46,8 @@ func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 		return nil, err
 	}
 	cmd := program.Pin(exec.Command(s.Program, s.Args...))
-	cmd.Stdout, cmd.Stderr = output, output
+	cmd.Stdout = output
+	cmd.Stderr = output
 	cmd.Env = append(os.Environ(), s.Env...) // if a variable is repeated, the last value wins
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	parent, err := cmd.StdinPipe()

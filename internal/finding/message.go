@@ -87,7 +87,8 @@ func Message(code string, values Values) string {
 func expand(template string, values Values) (text string, ok bool) {
 	for template != "" {
 		literal, p, rest := cut(template)
-		text, template = text+literal, rest
+		text += literal
+		template = rest
 		if p.name == "" {
 			break
 		}
@@ -99,7 +100,8 @@ func expand(template string, values Values) (text string, ok bool) {
 		case !isNumber:
 			text += fmt.Sprint(value)
 		case p.format == "d":
-			d, unit := time.Duration(math.Round(number*float64(time.Millisecond))), time.Nanosecond
+			d := time.Duration(math.Round(number * float64(time.Millisecond)))
+			unit := time.Nanosecond
 			for d/unit >= 10_000 {
 				unit *= 10
 			}

@@ -16,11 +16,13 @@ func Parse(sentence string) (code string, run int, values Values) {
 	for _, template := range []string{"run {run:0}: ", "run {run:0}, "} {
 		if found, rest, ok := match(template, sentence); ok && run == 0 {
 			if n, _ := found["run"].(float64); n >= 1 && n <= math.MaxInt32 {
-				run, sentence = int(n), rest
+				run = int(n)
+				sentence = rest
 			}
 		}
 	}
-	body, host := sentence, ""
+	body := sentence
+	host := ""
 	if i := strings.LastIndex(body, " (host "); i >= 0 && strings.HasSuffix(body, ")") {
 		body, host = body[:i], body[i+len(" (host "):len(body)-1]
 	}
@@ -28,7 +30,9 @@ func Parse(sentence string) (code string, run int, values Values) {
 	code, values, whole := Other, Values{}, false
 	for from, scopes := 0, 0; scopes <= scopesMax; scopes++ {
 		if c, v, w := bestMatch(body[from:]); v != nil {
-			code, values, whole = c, v, w
+			code = c
+			values = v
+			whole = w
 			addScope(values, strings.TrimSuffix(body[:from], ": "))
 			break
 		}
@@ -73,7 +77,10 @@ func bestMatch(text string) (code string, values Values, whole bool) {
 				found[Detail] = detail
 			}
 			_, complete := expand(k.Message, found)
-			code, values, whole, left = k.Code, found, complete && (detailed || rest == ""), len(rest)
+			code = k.Code
+			values = found
+			whole = complete && (detailed || rest == "")
+			left = len(rest)
 		}
 	}
 	return code, values, whole
@@ -105,7 +112,8 @@ func match(template, text string) (values Values, rest string, ok bool) {
 		if values[p.name], ok = p.parse(text[:end]); !ok {
 			return nil, "", false
 		}
-		template, text = after, text[end:]
+		template = after
+		text = text[end:]
 	}
 }
 

@@ -87,7 +87,8 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	s.serving.RLock()
 	defer s.serving.RUnlock()
 	// Ignore the port in the Host header, because an SSH tunnel may use a different local port.
-	host, origin := (&url.URL{Host: r.Host}).Hostname(), r.Header.Get("Origin")
+	host := (&url.URL{Host: r.Host}).Hostname()
+	origin := r.Header.Get("Origin")
 	switch {
 	case r.Context().Err() != nil:
 		http.Error(w, "the server is stopping", http.StatusServiceUnavailable)

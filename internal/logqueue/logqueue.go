@@ -29,7 +29,8 @@ func Flush(l *slog.Logger) bool {
 		return true
 	}
 	q.mu.Lock()
-	drained, since := q.drained, q.writingSince
+	drained := q.drained
+	since := q.writingSince
 	q.mu.Unlock()
 	if drained == nil {
 		return true
@@ -121,7 +122,8 @@ func (q *queue) next() (e entry, ok bool) {
 	defer q.mu.Unlock()
 	if len(q.entries) == 0 {
 		close(q.drained)
-		q.entries, q.drained = nil, nil
+		q.entries = nil
+		q.drained = nil
 		return e, false
 	}
 	e, q.writingSince = q.entries[0], time.Now()

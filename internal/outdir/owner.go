@@ -124,7 +124,8 @@ func linked(path string) bool {
 // signature, but it has the same title as its HTML version.
 func chartlessReport(dir string, data []byte) bool {
 	page := generatedPage(dir)
-	pageTitle, title := htmlTitle.FindSubmatch(page), markdownTitle.FindSubmatch(data)
+	pageTitle := htmlTitle.FindSubmatch(page)
+	title := markdownTitle.FindSubmatch(data)
 	if pageTitle == nil || title == nil || chartLink.Match(page) {
 		return false
 	}

@@ -25,7 +25,8 @@ var own = locate()
 func locate() (e executable) {
 	e.path, e.err = os.Executable()
 	if file, err := os.Stat(runningImage); err == nil && runtime.GOOS == "linux" {
-		e.file, e.image = file, runningImage
+		e.file = file
+		e.image = runningImage
 	} else {
 		e.file, _ = os.Stat(e.path)
 	}

@@ -166,7 +166,8 @@ func lineStart(text string, i int) int {
 // wordEnd returns the end of the shell word at start. The word may be part of a quoted command, as in
 // ssh host "redis-cli -a 'pass word'".
 func wordEnd(text string, start int) int {
-	outer, inner := "", ""
+	outer := ""
+	inner := ""
 	for i := lineStart(text, start); i < start; {
 		token := tokenAt(text, i)
 		if token == outer {

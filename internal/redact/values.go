@@ -90,7 +90,8 @@ func (r Redactor) node(name string, node any) any {
 	case map[string]any:
 		return r.subtree(name, node)
 	case []any:
-		list, words := slices.Clone(node), make([]string, len(node))
+		list := slices.Clone(node)
+		words := make([]string, len(node))
 		for i, item := range node {
 			words[i] = fmt.Sprint(item)
 		}

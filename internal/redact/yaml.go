@@ -105,7 +105,8 @@ func (r Redactor) edit(file []byte, selected func(path []string) bool) (edited [
 		}
 		changed = changed || dirty
 		if before, after, found := strings.Cut(rest, source); found {
-			edited, rest = append(append(edited, before...), value...), after
+			edited = append(append(edited, before...), value...)
+			rest = after
 		}
 	}
 	return append(edited, rest...), changed, ok

@@ -20,7 +20,8 @@ import (
 // (*to). The two fields must have the same type, or both be integers, such as a byte count and an int. Fields with
 // incompatible types are skipped. If a destination field is a nonzero struct, Pass merges it recursively.
 func Pass(to, from any) {
-	target, source := reflect.ValueOf(to).Elem(), reflect.ValueOf(from)
+	target := reflect.ValueOf(to).Elem()
+	source := reflect.ValueOf(from)
 	for _, f := range reflect.VisibleFields(target.Type()) {
 		v := source.FieldByName(f.Name)
 		if !f.IsExported() || f.Anonymous || !v.IsValid() || v.IsZero() {

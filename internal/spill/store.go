@@ -49,7 +49,8 @@ func New(dir string, memoryBytes int, failed func(error)) *Store {
 func (s *Store) Put(data []byte) (get func() []byte) {
 	s.putting.Lock()
 	defer s.putting.Unlock()
-	b, size := &block{data: data}, len(data)
+	b := &block{data: data}
+	size := len(data)
 	s.free -= cap(data)
 	if s.free < 0 && !s.closed {
 		if s.queue == nil {
@@ -97,7 +98,8 @@ func (s *Store) writeLoop() {
 		}
 		startWriteback(file, offset, size)
 		s.mu.Lock()
-		b.data, b.offset = nil, offset
+		b.data = nil
+		b.offset = offset
 		s.mu.Unlock()
 		offset += (size + page - 1) / page * page // no page is written twice
 	}
@@ -105,7 +107,9 @@ func (s *Store) writeLoop() {
 
 func (s *Store) read(b *block, size int) []byte {
 	s.mu.Lock()
-	data, offset, file := b.data, b.offset, s.file
+	data := b.data
+	offset := b.offset
+	file := s.file
 	s.mu.Unlock()
 	if data != nil {
 		return data

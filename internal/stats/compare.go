@@ -180,7 +180,9 @@ func summarize(g Group) summary {
 	s := summary{n: len(logs), lowerBound: g.LowerBound, step: math.Log(max(1, g.Step))}
 	if s.n > 0 {
 		s.mean, s.byRound, s.final = stat.Mean(logs, nil), byRound(g.Rounds, logs), g.Final
-		s.stopping, s.needsLong, s.long = g.Stopping, g.NeedsLong, g.Long
+		s.stopping = g.Stopping
+		s.needsLong = g.NeedsLong
+		s.long = g.Long
 		s.stalls = g.Stalls
 	}
 	if s.n > 1 {
@@ -210,10 +212,12 @@ func estimate(terms []term) (sum float64) {
 func (r Rule) contrast(terms []term) Comparison {
 	c := r.evaluate(terms, func(more int) Outcome { return r.decide(terms, more) })
 	if c.Outcome == Equivalent && !stallsAgree(terms, r.margin()) {
-		c.Outcome, c.StallsDiffer = Inconclusive, true
+		c.Outcome = Inconclusive
+		c.StallsDiffer = true
 	}
 	if c.Outcome == Equivalent && !longRunsAgree(terms, r.margin()) {
-		c.Outcome, c.NeedsLongRun = Inconclusive, true
+		c.Outcome = Inconclusive
+		c.NeedsLongRun = true
 	}
 	if p, ok := paired(terms); ok && !slices.ContainsFunc(terms, func(t term) bool { return t.lowerBound }) {
 		c.Imprecise = !p.precise(alpha / r.correction())
@@ -270,7 +274,8 @@ func (r Rule) interval(terms []term, more int) (low, high float64) {
 	} else if deviation > 0 {
 		half += tQuantile(1-corrected/2, freedom) * deviation
 	}
-	low, high = center-half, center+half
+	low = center - half
+	high = center + half
 	for _, t := range terms {
 		switch {
 		case t.lowerBound && t.weight > 0:
@@ -286,11 +291,13 @@ func (r Rule) interval(terms []term, more int) (low, high float64) {
 // false positives. It is not applied to the test against Noise, where it would halve the power for small differences.
 func (r Rule) decide(terms []term, more int) Outcome {
 	low, high := r.interval(terms, more)
-	singleLow, singleHigh := low, high
+	singleLow := low
+	singleHigh := high
 	if r.Noise > 0 {
 		singleLow, singleHigh = Rule{Drift: r.Drift}.interval(terms, more)
 	}
-	margin, noise := r.margin(), math.Log1p(r.Noise)
+	margin := r.margin()
+	noise := math.Log1p(r.Noise)
 	switch {
 	case low >= -margin && high <= margin:
 		return Equivalent

@@ -87,7 +87,9 @@ func (m *Matrix) Effects(r Rule) []Effect {
 					break
 				}
 				if c := r.contrast(m.terms(m.match(axis, from, to), 1)); c.Outcome != Equivalent {
-					e.Outcome, e.MoreRuns, e.NeedsLongRun = Inconclusive, c.MoreRuns, c.NeedsLongRun
+					e.Outcome = Inconclusive
+					e.MoreRuns = c.MoreRuns
+					e.NeedsLongRun = c.NeedsLongRun
 				}
 			}
 		}
@@ -118,7 +120,9 @@ func (m *Matrix) largestChange(axis int) (e Effect, matched []pair) {
 			if len(found) == 0 || math.Abs(change) <= largest {
 				continue
 			}
-			largest, e, matched = math.Abs(change), Effect{Axis: axis, From: a, To: b}, found
+			largest = math.Abs(change)
+			e = Effect{Axis: axis, From: a, To: b}
+			matched = found
 			if change < 0 {
 				e.From, e.To, matched = b, a, m.match(axis, b, a)
 			}
@@ -177,7 +181,8 @@ func (m *Matrix) interaction(r Rule, matched []pair, axis int) []ConditionalEffe
 		}
 	}
 	order := func(a, b []pair) int { return cmp.Compare(estimate(m.terms(a, 1)), estimate(m.terms(b, 1))) }
-	smallest, largest := slices.MinFunc(byLevel, order), slices.MaxFunc(byLevel, order)
+	smallest := slices.MinFunc(byLevel, order)
+	largest := slices.MaxFunc(byLevel, order)
 	if len(byLevel) < 2 || !r.contrast(append(m.terms(smallest, -1), m.terms(largest, 1)...)).Differs() {
 		return nil
 	}

@@ -20,10 +20,12 @@ func paired(terms []term) (p pairing, ok bool) {
 		return pairing{}, false
 	}
 	blocks := blocksOf(terms, func(int) bool { return true })
-	p.Blocks, p.Stopping = len(blocks), terms[0].stopping
+	p.Blocks = len(blocks)
+	p.Stopping = terms[0].stopping
 	p.last = !slices.ContainsFunc(terms, func(t term) bool { return !t.final })
 	if n := float64(len(blocks)); n > 0 {
-		p.Mean, p.freedom = stat.Mean(blocks, nil), n-1
+		p.Mean = stat.Mean(blocks, nil)
+		p.freedom = n - 1
 	}
 	if n := float64(len(blocks)); n > 1 {
 		p.standardError = math.Sqrt(max(0, stat.Variance(blocks, nil)) / n)
@@ -66,8 +68,10 @@ func byRound(rounds []int, values []float64) []float64 {
 // their means is that ratio. It omits the rounds that only one of them has, unless they share none.
 func Shared(a, b Group) (Group, Group) {
 	within := func(g, other Group) Group {
-		values, rounds := g.Values, g.Rounds
-		g.Values, g.Rounds = nil, nil
+		values := g.Values
+		rounds := g.Rounds
+		g.Values = nil
+		g.Rounds = nil
 		for i, round := range rounds {
 			if slices.Contains(other.Rounds, round) {
 				g.Values, g.Rounds = append(g.Values, values[i]), append(g.Rounds, round)
@@ -110,7 +114,8 @@ func (p pairing) halfWidth(alpha float64, more int) float64 {
 	if !p.bounded(more) {
 		return math.Inf(1)
 	}
-	t, n := anytimeQuantile(p.Blocks, p.freedom, (1-lastLookShare)*alpha), float64(p.Blocks+more)
+	t := anytimeQuantile(p.Blocks, p.freedom, (1-lastLookShare)*alpha)
+	n := float64(p.Blocks + more)
 	if share := p.share(alpha); share > 0 {
 		t = min(t, tQuantile(1-share*alpha/2, n-1))
 	}

@@ -77,8 +77,10 @@ func OrderOfHistogram(h *hdrhistogram.Histogram) Order {
 		value := InHistogram(h, quantile)
 		return &value
 	}
-	low, high := float64(h.Min()), float64(h.Max())
-	q.Min, q.Max = &low, &high
+	low := float64(h.Min())
+	high := float64(h.Max())
+	q.Min = &low
+	q.Max = &high
 	q.P50, q.P90, q.P95, q.P99, q.P999 = at(0.5), at(0.9), at(0.95), at(0.99), at(0.999)
 	return q
 }
@@ -99,7 +101,8 @@ func MiddleOf(values []float64) Middle {
 	middle := Median(sorted)
 	m.Median = &middle
 	if low, high, ok := QuantileInterval(sorted, 0.5); ok {
-		m.Low, m.High = &low, &high
+		m.Low = &low
+		m.High = &high
 	}
 	return m
 }

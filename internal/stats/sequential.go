@@ -60,7 +60,8 @@ func trimmedDifference(a, b []float64) float64 {
 // TrimmedMean returns the mean of values without the lowest and the highest fifth. values must not be empty.
 func TrimmedMean(values []float64) float64 {
 	drop := int(trimShare * float64(len(values)))
-	kept, sum := slices.Sorted(slices.Values(values))[drop:len(values)-drop], 0.0
+	kept := slices.Sorted(slices.Values(values))[drop : len(values)-drop]
+	sum := 0.0
 	for _, v := range kept {
 		sum += v
 	}
@@ -83,14 +84,16 @@ type Sequence struct {
 
 // NewSequence returns the state of the sequence after the given blocks.
 func NewSequence(blocks []Block) Sequence {
-	s, n := Sequence{Blocks: len(blocks)}, float64(len(blocks))
+	s := Sequence{Blocks: len(blocks)}
+	n := float64(len(blocks))
 	if n == 0 {
 		return s
 	}
 	var effects, controls float64 // sums of squares
 	s.minimum = blocks[0].Effect
 	for _, b := range blocks {
-		s.Mean, s.minimum = s.Mean+b.Effect/n, min(s.minimum, b.Effect)
+		s.Mean += b.Effect / n
+		s.minimum = min(s.minimum, b.Effect)
 	}
 	for _, b := range blocks {
 		effects += (b.Effect - s.Mean) * (b.Effect - s.Mean)
@@ -99,8 +102,10 @@ func NewSequence(blocks []Block) Sequence {
 	s.Noise = math.Sqrt(controls / n)
 	// Pooling with the controls doubles the degrees of freedom. Use the larger variance, so that pooling cannot hide a
 	// candidate that is noisier than the base.
-	pooled, own := (effects+controlWeight*controls)/(2*n-1), effects/max(1, n-1)
-	s.standardError, s.freedom = math.Sqrt(max(pooled, own)/n), 2*n-1
+	pooled := (effects + controlWeight*controls) / (2*n - 1)
+	own := effects / max(1, n-1)
+	s.standardError = math.Sqrt(max(pooled, own) / n)
+	s.freedom = 2*n - 1
 	return s
 }
 
@@ -135,7 +140,8 @@ func (s Sequence) radius(alpha float64) float64 {
 // anytimeQuantile returns the t statistic at which the Bayes factor reaches 1/alpha. By Ville's inequality, the
 // probability that the Bayes factor against the true effect ever reaches that value is at most alpha.
 func anytimeQuantile(blocks int, freedom, alpha float64) float64 {
-	low, high := 0.0, tMax
+	low := 0.0
+	high := tMax
 	if evidence(blocks, freedom, high) < 1/alpha {
 		return math.Inf(1)
 	}

@@ -125,12 +125,15 @@ func checkTokens(tokens token.Tokens, foreign bool) error {
 // checkDocuments returns an *Error if anything follows the first document, even if that document is empty. Decoders
 // would silently ignore the rest.
 func checkDocuments(tokens token.Tokens) error {
-	begun, ended, directive := false, false, false
+	begun := false
+	ended := false
+	directive := false
 	for _, t := range tokens {
 		switch t.Type {
 		case token.DocumentHeaderType, token.DocumentEndType:
 			ended = ended || begun
-			begun, directive = true, false
+			begun = true
+			directive = false
 		case token.DirectiveType:
 			directive = true
 		case token.CommentType:

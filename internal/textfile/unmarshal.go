@@ -76,7 +76,8 @@ func checkCommas(tokens token.Tokens) error {
 		case t.Type == token.SequenceEndType, t.Type == token.MappingEndType:
 			inList = inList[:len(inList)-1]
 		case t.Type == token.CollectEntryType && i+2 < len(tokens):
-			before, after := tokens[i-1].Value, tokens[i+1]
+			before := tokens[i-1].Value
+			after := tokens[i+1]
 			if !digit(before, len(before)-1) || !digit(after.Origin, 0) {
 				continue
 			}

@@ -14,7 +14,8 @@ func checkVersion(root *ast.File, known int) error {
 	if err != nil || node == nil { // no version key
 		return nil
 	}
-	found, reads := node.GetToken(), "version 1"
+	found := node.GetToken()
+	reads := "version 1"
 	if n, err := strconv.Atoi(found.Value); err == nil && 1 <= n && n <= known {
 		return nil
 	}

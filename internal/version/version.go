@@ -115,7 +115,8 @@ func ofArchive(text string) (Build, bool) {
 			fields[name] = value
 		}
 	}
-	commit, tag := fields["commit"], fields["tag"]
+	commit := fields["commit"]
+	tag := fields["tag"]
 	seconds, err := strconv.ParseInt(fields["time"], 10, 64)
 	if err != nil || len(commit) < 12 {
 		return Build{}, false

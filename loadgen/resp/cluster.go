@@ -92,7 +92,8 @@ func (c *Cluster) split(ranges []slotRange) error {
 	if c.closed {
 		return ErrClosed
 	}
-	of, byMaster := new([slot.Count]*Target), map[string]*Target{}
+	of := new([slot.Count]*Target)
+	byMaster := map[string]*Target{}
 	covered := 0
 	for _, r := range ranges {
 		shard := byMaster[r.nodes[0]]
@@ -188,7 +189,8 @@ func (t *Target) slots(addr string) ([]slotRange, error) {
 // address of the node that sent the reply.
 func parseSlots(reply redcon.RESP, asked string) (ranges []slotRange, err error) {
 	reply.ForEach(func(row redcon.RESP) bool {
-		r, fields := slotRange{from: -1, to: -1}, 0
+		r := slotRange{from: -1, to: -1}
+		fields := 0
 		row.ForEach(func(field redcon.RESP) bool {
 			switch fields++; {
 			case fields == 1:

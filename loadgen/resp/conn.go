@@ -168,7 +168,8 @@ func (c *conn) retire() {
 // if the server sent invalid data or closed without ever replying.
 func (c *conn) read(sock net.Conn) (answered bool, fault error) {
 	buf := make([]byte, readBufferBytesMin)
-	start, end := 0, 0
+	start := 0
+	end := 0
 	for {
 		got, err := sock.Read(buf[end:])
 		if err != nil {

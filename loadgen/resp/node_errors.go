@@ -40,7 +40,8 @@ func ask(sock net.Conn, request []byte, bytesMax int, timeout time.Duration) (re
 	if _, err := sock.Write(request); err != nil {
 		return reply, err
 	}
-	buf, end := make([]byte, bytesMax), 0
+	buf := make([]byte, bytesMax)
+	end := 0
 	for end < len(buf) {
 		got, err := sock.Read(buf[end:])
 		if err != nil {

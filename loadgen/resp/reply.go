@@ -57,7 +57,8 @@ func movedTo(reply []byte, from string) string {
 	if colon < 0 || colon+1 == len(fields[2]) {
 		return ""
 	}
-	host, port := strings.Trim(fields[2][:colon], "[]"), fields[2][colon+1:]
+	host := strings.Trim(fields[2][:colon], "[]")
+	port := fields[2][colon+1:]
 	if host == "" || host == "?" {
 		host, _, _ = net.SplitHostPort(from)
 	}

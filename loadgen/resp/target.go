@@ -286,10 +286,13 @@ func (t *Target) unsent(n *node, c *call, now time.Duration) {
 
 // end completes the operation with its outcome.
 func (t *Target) end(c *call, outcome loadgen.Outcome, err error, at time.Duration) {
-	op, done := c.op, c.done
+	op := c.op
+	done := c.done
 	*c = call{}
 	t.calls.Put(c)
-	op.Outcome, op.Err, op.Done = outcome, err, at
+	op.Outcome = outcome
+	op.Err = err
+	op.Done = at
 	done(op)
 }
 
@@ -298,7 +301,9 @@ func (t *Target) Close() error {
 	t.mu.Lock()
 	t.closed = true
 	waiting := append(t.waiting, t.delayed...)
-	t.waiting, t.delayed, t.waitingBytes = nil, nil, 0
+	t.waiting = nil
+	t.delayed = nil
+	t.waitingBytes = 0
 	t.waitingN.Store(0)
 	t.mu.Unlock()
 	t.cancel()

@@ -149,7 +149,9 @@ func (d document) workload() (w loadgen.Workload, err error) {
 		sum := m.Get + m.Set + m.Incr + m.CAS
 		fault(!(math.Abs(sum-1) <= mixSlack), "mix: the shares add up to %v, want 1", sum)
 		fault(m.Set < 0, "mix.set = %v: want 0 to 1", m.Set)
-		w.ReadShare, w.IncrShare, w.CASShare = m.Get, m.Incr, m.CAS
+		w.ReadShare = m.Get
+		w.IncrShare = m.Incr
+		w.CASShare = m.CAS
 	}
 	if d.Keys != nil {
 		w.Keys = *d.Keys

@@ -132,7 +132,9 @@ func (r *Recorder) Copy(id int) int {
 		return 0
 	}
 	again := r.record.Messages[id-1]
-	again.Copy, again.Fate, again.Ended = true, UnderWay, 0
+	again.Copy = true
+	again.Fate = UnderWay
+	again.Ended = 0
 	return r.add(again)
 }
 
@@ -157,7 +159,8 @@ func (r *Recorder) end(id int, fate Fate) {
 		return
 	}
 	m := &r.record.Messages[id-1]
-	m.Ended, m.Fate = r.now, fate
+	m.Ended = r.now
+	m.Fate = fate
 }
 
 // Role records a server's new role and term.

@@ -131,7 +131,8 @@ func (p *Progress) Heard() {
 
 // CheckActive reports whether the follower was heard from since the last call.
 func (p *Progress) CheckActive() bool {
-	p.WasActive, p.Active = p.Active, false
+	p.WasActive = p.Active
+	p.Active = false
 	return p.WasActive
 }
 

@@ -90,12 +90,18 @@ func (w *Window) FreeUpto(index uint64) {
 }
 
 // Reset empties the window.
-func (w *Window) Reset() { w.start, w.n, w.bytes, w.pace.extras = 0, 0, 0, 0 }
+func (w *Window) Reset() {
+	w.start = 0
+	w.n = 0
+	w.bytes = 0
+	w.pace.extras = 0
+}
 
 func (w *Window) grow() {
 	ring := make([]flight, min(max(4, 2*len(w.ring)), w.messagesMax))
 	for i := range w.n {
 		ring[i] = w.ring[(w.start+i)%len(w.ring)]
 	}
-	w.ring, w.start = ring, 0
+	w.ring = ring
+	w.start = 0
 }

@@ -98,7 +98,8 @@ func New(o Options) (*Cluster, error) {
 		voters = append(voters, raft.NodeID(id+1))
 	}
 	c.world = simworld.New(raft.NewConfiguration(voters...), simworld.NewSums, c.send)
-	c.world.Trace, c.world.Events = o.Trace, o.Chronicle
+	c.world.Trace = o.Trace
+	c.world.Events = o.Chronicle
 	for id := range raft.NodeID(o.Nodes + o.Joining) {
 		if err := c.newNode(id+1, o, voters); err != nil {
 			return nil, err

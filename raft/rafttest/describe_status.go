@@ -12,7 +12,8 @@ import (
 // marking configurations. The last compacted entry, if any, comes first, in brackets.
 func describeNode(n *Node) string {
 	var b strings.Builder
-	disk, log := &n.server.Disk, &n.server.Log
+	disk := &n.server.Disk
+	log := &n.server.Log
 	if !n.Up() {
 		log = &disk.Log
 		fmt.Fprintf(&b, "%d  down          term %d", n.ID(), disk.Hard.Term)

@@ -101,7 +101,8 @@ func (c *Cluster) Hold(id raft.NodeID) { c.Node(id).held = c.Node(id).Up() }
 // Release undoes Hold, and processes the deferred work.
 func (c *Cluster) Release(id raft.NodeID) {
 	n := c.Node(id)
-	n.held, n.server.Merged = false, true
+	n.held = false
+	n.server.Merged = true
 	c.after(n)
 	n.server.Merged = false
 }
@@ -118,7 +119,11 @@ func (c *Cluster) Crash(id raft.NodeID, kept int, applied raft.Index) {
 	applied = min(applied, s.Applied, s.Disk.Log.LastIndex())
 	s.Durable = c.world.Check.SumsAt(max(s.Durable.Index, applied)) // the state that survives the crash
 	c.world.Crash(s, kept)
-	n.fetches, n.reading, n.storing, n.discard, n.held = nil, nil, nil, nil, false
+	n.fetches = nil
+	n.reading = nil
+	n.storing = nil
+	n.discard = nil
+	n.held = false
 }
 
 // Restart starts a stopped node from its disk, after completing any interrupted snapshot installation.

@@ -64,7 +64,8 @@ func (n *Node) Unreported() bool { return n.Up() && n.persisted > n.reported }
 
 // Applies returns the number of pending batches of entries that can be applied now.
 func (n *Node) Applies() int {
-	jobs, count := n.server.Jobs, 0
+	jobs := n.server.Jobs
+	count := 0
 	for count < len(jobs) && jobs[count].Restore == nil {
 		count++
 	}
@@ -105,6 +106,7 @@ func (c *Cluster) start(n *Node) error {
 		return err
 	}
 	n.starts++
-	n.persisted, n.reported = 0, 0
+	n.persisted = 0
+	n.reported = 0
 	return nil
 }

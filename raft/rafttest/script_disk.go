@@ -96,7 +96,10 @@ func parseConfiguration(text string) (raft.Configuration, error) {
 	}
 	for _, word := range strings.Fields(next) {
 		learner := strings.HasPrefix(word, "+")
-		if err := add(word, func(m *raft.Member) { m.Learner, m.Voter = learner, !learner }); err != nil {
+		if err := add(word, func(m *raft.Member) {
+			m.Learner = learner
+			m.Voter = !learner
+		}); err != nil {
 			return c, err
 		}
 	}

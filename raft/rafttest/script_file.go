@@ -13,7 +13,8 @@ import (
 func RunScript(s *Script, r io.Reader) error {
 	lines := bufio.NewScanner(r)
 	var directive, input []string
-	printed, ran := false, 0
+	printed := false
+	ran := 0
 	for number := 1; lines.Scan(); number++ {
 		line := lines.Text()
 		switch {
@@ -27,7 +28,9 @@ func RunScript(s *Script, r io.Reader) error {
 			if _, err := s.Run(directive[0], directive[1:], strings.Join(input, "")); err != nil {
 				return fmt.Errorf("line %d: %w", number, err)
 			}
-			directive, input, printed = nil, nil, true
+			directive = nil
+			input = nil
+			printed = true
 			ran++
 		case directive == nil:
 			directive = strings.Fields(line)

@@ -143,7 +143,8 @@ func parseChanges(words []string) ([]raft.Change, error) {
 		}
 		change := raft.Change{Kind: kinds[key], ID: id}
 		if change.Kind == raft.NameCluster {
-			change.ID, change.ClusterID = raft.None, uint64(id)
+			change.ID = raft.None
+			change.ClusterID = uint64(id)
 		}
 		if hasPriority {
 			p, err := strconv.ParseUint(priority, 10, 8)

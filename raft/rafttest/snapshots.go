@@ -49,7 +49,8 @@ func (c *Cluster) Install(id raft.NodeID) {
 
 // discardUnwanted marks a received snapshot for removal if the commit index has already passed it.
 func (n *Node) discardUnwanted() {
-	jobs, got := n.server.Jobs, n.server.Store.Received
+	jobs := n.server.Jobs
+	got := n.server.Store.Received
 	installing := len(jobs) > 0 && jobs[0].Restore != nil
 	if got != nil && !installing && got.Name.Last.Index <= n.Core().CommitIndex() {
 		n.discard = got

@@ -27,7 +27,8 @@ func (a *applier) applySpan(span raft.Span, results [][]byte, waiting []*Proposa
 			if err := a.machine.Apply(raft.Span{Prev: span.Prev, Entries: span.Entries[:n]}, results[:n]); err != nil {
 				return err
 			}
-			span, results = span.After(p.ID.Index-1), results[n:]
+			span = span.After(p.ID.Index - 1)
+			results = results[n:]
 		}
 		p.Barrier.Run()
 	}

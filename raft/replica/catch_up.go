@@ -38,14 +38,16 @@ func (l *loop) requestChunk(want raft.ReadChunk) {
 		c = &catchUp{term: want.Term, heardAt: l.turnStart}
 		l.catchUps[want.To] = c
 	}
-	c.sending, c.needs = true, max(want.Of.Index, want.NotBelow)
+	c.sending = true
+	c.needs = max(want.Of.Index, want.NotBelow)
 	l.snapshotTasks.put(snapshotTask{read: &want})
 }
 
 // chunkRead passes a chunk to the core.
 func (l *loop) chunkRead(done *chunkRead) {
 	if c := l.catchUps[done.want.To]; c != nil && done.err == nil {
-		c.needs, c.estimate = done.chunk.Snapshot.Last.Index, done.estimate
+		c.needs = done.chunk.Snapshot.Last.Index
+		c.estimate = done.estimate
 	}
 	l.core.ChunkRead(done.want, done.chunk, done.err)
 }
@@ -65,7 +67,8 @@ func (l *loop) tickCatchUps() {
 	}
 	peers := l.core.Status().Peers // empty unless this server is the leader
 	maps.DeleteFunc(l.catchUps, func(id raft.NodeID, c *catchUp) bool {
-		over, installed := true, false
+		over := true
+		installed := false
 		for i := range peers {
 			if p := &peers[i]; p.ID == id && c.term == l.core.Term() {
 				over, installed = l.advanceCatchUp(c, p), c.installed(p)

@@ -92,7 +92,8 @@ func (r *Replica) beginCompaction(c *compaction, view raft.View, last raft.Entry
 		r.endCompaction(c, fmt.Errorf("view the state machine: %w", err))
 		return
 	}
-	c.view, c.state = view, last
+	c.view = view
+	c.state = last
 	r.enqueueCompaction(c)
 }
 
@@ -135,7 +136,8 @@ func (r *Replica) prepare(c *compaction) error {
 	if err != nil {
 		return fmt.Errorf("read the log: %w", err)
 	}
-	c.upto, c.termKnown = span.Last(), true
+	c.upto = span.Last()
+	c.termKnown = true
 	return nil
 }
 
@@ -189,7 +191,8 @@ func (l *loop) compactTo(c *compaction) raft.Index {
 		}
 		has, margin := p.Match, raft.Index(0)
 		if has == 0 { // No reply in this term. If it is a former leader, its log ends near the start of this term.
-			has, margin = p.Next-1, c.keep
+			has = p.Next - 1
+			margin = c.keep
 		}
 		if has >= minimum {
 			index = min(index, max(minimum, has-min(has, margin)))

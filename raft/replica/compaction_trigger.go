@@ -64,10 +64,13 @@ func (t *compactionTrigger) begin(p *compactionPace, index raft.Index, period lo
 	c := &compaction{keep: t.kept(p.since), covers: p.since.bytes, waits: waitsForAll}
 	p.sinceWhole.add(p.since.entries, p.since.bytes)
 	if p.sinceWhole.reaches(t.max) {
-		c.waits, c.spare = waitsForSome, p.wholeAt
-		p.sinceWhole, p.wholeAt = logSize{}, index
+		c.waits = waitsForSome
+		c.spare = p.wholeAt
+		p.sinceWhole = logSize{}
+		p.wholeAt = index
 	}
-	p.since, p.period = logSize{}, period
+	p.since = logSize{}
+	p.period = period
 	return c
 }
 

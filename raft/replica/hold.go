@@ -22,14 +22,17 @@ const holdRequestsMin = 16
 // begin starts timing the round with the given number, unless another round is being timed.
 func (h *hold) begin(end uint64, now time.Duration) {
 	if !h.timing {
-		h.timing, h.end, h.began = true, end, now
+		h.timing = true
+		h.end = end
+		h.began = now
 	}
 }
 
 // reach records that all rounds up to the given number have completed.
 func (h *hold) reach(number uint64, now time.Duration) {
 	if h.timing && number >= h.end {
-		h.timing, h.took = false, now-h.began
+		h.timing = false
+		h.took = now - h.began
 	}
 }
 

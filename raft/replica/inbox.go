@@ -59,7 +59,8 @@ func (in *inbox) take(w *work) {
 	w.reset()
 	in.mu.Lock()
 	in.todo, *w = *w, in.todo
-	in.proposalBytes, in.messageBytes = 0, 0
+	in.proposalBytes = 0
+	in.messageBytes = 0
 	in.mu.Unlock()
 }
 

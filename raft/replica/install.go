@@ -40,7 +40,8 @@ func (l *loop) beginInstall() *install {
 	l.received = raft.EntryID{}
 	l.size.truncate(0)
 	refuse(l.pending, ErrUnknown) // the snapshot replaces the entries of these proposals
-	l.pending, l.pendingBytes = emptied(l.pending), 0
+	l.pending = emptied(l.pending)
+	l.pendingBytes = 0
 	l.enqueueApply(applyTask{install: in})
 	return in
 }
@@ -65,7 +66,8 @@ func (a *applier) install(in *install) error {
 	if err := a.restore(last); err != nil {
 		return fmt.Errorf("restore the state machine from the snapshot of %v: %w", last, err)
 	}
-	a.applied, a.pace = last, compactionPace{wholeAt: last.Index}
+	a.applied = last
+	a.pace = compactionPace{wholeAt: last.Index}
 	a.snapshotTasks.put(snapshotTask{discard: last})
 	a.noteInstalled(last)
 	return nil

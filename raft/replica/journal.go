@@ -33,7 +33,9 @@ func (l *loop) journalBatch(taken []*Proposal, held int) {
 	if last := min(held, len(taken)) - 1; last >= 0 {
 		l.journal.mark(telemetry.Held, 0, taken[last].ID, taken[0].proposed, l.turnStart)
 	}
-	first, bytes, now := taken[0].proposed, 0, l.journal.origin+l.turnStart
+	first := taken[0].proposed
+	bytes := 0
+	now := l.journal.origin + l.turnStart
 	for i, p := range taken {
 		bytes += len(p.Data)
 		if len(p.Data) >= telemetry.LargeBytes {

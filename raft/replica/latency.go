@@ -60,7 +60,8 @@ func (h *histogram) observe(d time.Duration) {
 
 func (h *histogram) get() Histogram {
 	h.mu.Lock()
-	counts, seconds := h.counts, h.seconds
+	counts := h.counts
+	seconds := h.seconds
 	h.mu.Unlock()
 	out := Histogram{Seconds: seconds, Buckets: make(map[float64]uint64, bucketCount)}
 	for i, n := range counts {

@@ -59,7 +59,8 @@ func (m *logMeter) truncate(index raft.Index) {
 		}
 		keep := last.bytesUpto(index)
 		m.bytes -= last.bytes - keep
-		last.upto, last.bytes = index, keep
+		last.upto = index
+		last.bytes = keep
 	}
 }
 
@@ -75,7 +76,8 @@ func (m *logMeter) compact(index raft.Index) {
 		first := &m.runs[0]
 		cut := first.bytesUpto(index)
 		m.bytes -= cut
-		first.after, first.bytes = index, first.bytes-cut
+		first.after = index
+		first.bytes -= cut
 	}
 }
 
@@ -106,7 +108,10 @@ func (r *sizeRun) bytesUpto(index raft.Index) int {
 // logSize is the size of a part of the log.
 type logSize struct{ entries, bytes int }
 
-func (s *logSize) add(entries, bytes int) { s.entries, s.bytes = s.entries+entries, s.bytes+bytes }
+func (s *logSize) add(entries, bytes int) {
+	s.entries += entries
+	s.bytes += bytes
+}
 
 // reaches reports whether s has reached limit in entries or in bytes.
 func (s logSize) reaches(limit logSize) bool {

@@ -54,7 +54,8 @@ func newMeter() *meter {
 
 // synced counts a write that took d to become durable.
 func (m *meter) synced(d time.Duration, spans []raft.Span) {
-	entries, bytes := 0, 0
+	entries := 0
+	bytes := 0
 	for i := range spans {
 		entries += len(spans[i].Entries)
 		bytes += len(spans[i].Encoded)
@@ -146,7 +147,9 @@ func (r *Replica) Metrics() Metrics {
 	r.meter.mu.Lock()
 	defer r.meter.mu.Unlock()
 	micros := func(v int64) time.Duration { return time.Duration(v) * time.Microsecond }
-	m.Writes, m.WrittenEntries, m.WrittenBytes = r.meter.writes, r.meter.writtenEntries, r.meter.writtenBytes
+	m.Writes = r.meter.writes
+	m.WrittenEntries = r.meter.writtenEntries
+	m.WrittenBytes = r.meter.writtenBytes
 	m.SyncP50 = micros(r.meter.syncMicros.ValueAtQuantile(50))
 	m.SyncP99 = micros(r.meter.syncMicros.ValueAtQuantile(99))
 	m.SyncMax = micros(r.meter.syncMicros.Max())

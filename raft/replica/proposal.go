@@ -44,7 +44,10 @@ func (r *Replica) Propose(p *Proposal) {
 func (r *Replica) ProposeBatch(batch []*Proposal) {
 	proposed := r.clock()
 	for _, p := range batch {
-		p.Result, p.Err, p.ID, p.proposed = nil, nil, raft.EntryID{}, proposed
+		p.Result = nil
+		p.Err = nil
+		p.ID = raft.EntryID{}
+		p.proposed = proposed
 	}
 	for len(batch) > 0 {
 		n := 0
@@ -78,8 +81,11 @@ func (r *Replica) ProposeWait(ctx context.Context, data []byte) ([]byte, error) 
 	r.Propose(&w.proposal)
 	select {
 	case <-w.done:
-		result, err := w.proposal.Result, w.proposal.Err
-		w.proposal.Data, w.proposal.Result, w.proposal.Err = nil, nil, nil
+		result := w.proposal.Result
+		err := w.proposal.Err
+		w.proposal.Data = nil
+		w.proposal.Result = nil
+		w.proposal.Err = nil
 		r.waiters.Put(w)
 		return result, err
 	case <-ctx.Done():
@@ -131,7 +137,8 @@ func (l *loop) propose() {
 	for i := range entries {
 		entries[i].Data = l.backlog[i].Data
 	}
-	before, term := l.core.LastIndex(), l.core.Term()
+	before := l.core.LastIndex()
+	term := l.core.Term()
 	n := l.core.Propose(entries)
 	l.proposalHold.begin(uint64(l.core.LastIndex()), l.turnStart)
 	l.meter.proposals.Add(uint64(n))
@@ -152,14 +159,17 @@ func (l *loop) propose() {
 
 func (l *loop) refuseBacklog(err error) {
 	refuse(l.backlog, err)
-	l.backlog, l.backlogBytes, l.limited = emptied(l.backlog), 0, 0
+	l.backlog = emptied(l.backlog)
+	l.backlogBytes = 0
+	l.limited = 0
 }
 
 // proposalCapacity returns how many backlog proposals to offer the core, so that l.pending stays within the queue
 // limits. The core's limit on uncommitted entries is not enough: followers can commit entries while this node's disk or
 // state machine is stalled.
 func (l *loop) proposalCapacity() int {
-	n, bytes := 0, l.pendingBytes
+	n := 0
+	bytes := l.pendingBytes
 	for n < len(l.backlog) && len(l.pending)+n < l.inbox.entriesMax && bytes < l.inbox.bytesMax {
 		bytes += l.backlog[n].size()
 		n++

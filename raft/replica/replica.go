@@ -129,7 +129,8 @@ func incarnation(log Log) uint64 {
 }
 
 func newReplica(o Options) *Replica {
-	started, recorder := time.Now(), telemetry.Of(o.Telemetry)
+	started := time.Now()
+	recorder := telemetry.Of(o.Telemetry)
 	return &Replica{
 		id: o.Core.ID, log: o.Log, transport: o.Transport, machine: o.Machine, snapshots: snapshotFiles{port: o.Snapshots},
 		logger: o.Logger, observe: o.Observe,

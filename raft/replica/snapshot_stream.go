@@ -78,12 +78,15 @@ func (s *snapshotStream) read(offset uint64, bytesMax int) (raft.Chunk, error) {
 		s.window = append(s.window, piece...)
 		s.head = append(s.head, piece[:min(len(piece), int(s.keep)-len(s.head))]...)
 		if from := min(offset-min(offset, s.keep), s.end()); from > s.start {
-			s.window, s.start = s.window[from-s.start:], from
+			s.window = s.window[from-s.start:]
+			s.start = from
 		}
 	}
-	kept, start := s.window, s.start
+	kept := s.window
+	start := s.start
 	if offset < start {
-		kept, start = s.head, 0
+		kept = s.head
+		start = 0
 	}
 	if s.err == nil && offset >= start+uint64(len(kept)) {
 		s.err = fmt.Errorf("the follower asks for byte %d, and the stream is at %d: %w", offset, s.end(), raft.ErrOutOfRange)

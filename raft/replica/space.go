@@ -95,7 +95,8 @@ func (l *loop) checkDiskSpace() {
 	}
 	had := s.localErr == nil
 	s.overBudget = over
-	last, deletes := l.hasReserve(), l.hasSpaceForDeletes(deletesReservePart)
+	last := l.hasReserve()
+	deletes := l.hasSpaceForDeletes(deletesReservePart)
 	if last != s.reserveLeft || deletes != s.spaceForDeletes {
 		s.reserveLeft, s.spaceForDeletes, s.refused = last, deletes, 0 // accept the leader's probes again
 	}
@@ -120,7 +121,8 @@ func (l *loop) checkDiskSpace() {
 
 func (l *loop) reportDiskSpace(has bool) {
 	s := &l.space
-	s.refusal, s.refused = s.localErr, 0
+	s.refusal = s.localErr
+	s.refused = 0
 	if has {
 		l.report(Event{Kind: EventDiskRoom, Term: l.core.Term()})
 		return
@@ -178,7 +180,8 @@ func (l *loop) commandBytes(m *raft.Message) (bytes int, some bool) {
 	for i := range m.Span.Entries {
 		e := &m.Span.Entries[i]
 		if e.Kind == raft.EntryCommand && (e.Term == m.Term || !l.space.reserveLeft) && !l.admitsOnFullDisk(e.Data) {
-			bytes, some = bytes+e.Size(), true
+			bytes += e.Size()
+			some = true
 		}
 	}
 	return bytes, some
@@ -203,7 +206,9 @@ func (l *loop) recordPeerSpace(m *raft.Message) {
 		return
 	}
 	if s.term != m.Term {
-		s.term, s.full, s.deletes = m.Term, map[raft.NodeID]bool{}, map[raft.NodeID]bool{}
+		s.term = m.Term
+		s.full = map[raft.NodeID]bool{}
+		s.deletes = map[raft.NodeID]bool{}
 	}
 	configuration, _ := l.core.Configuration()
 	if _, member := configuration.Member(m.From); member {
@@ -233,7 +238,8 @@ func (l *loop) tickDiskSpace() {
 		l.compactForSpace()
 	}
 	if l.core.Role() != raft.Leader {
-		s.refusal, s.transferring = s.localErr, false
+		s.refusal = s.localErr
+		s.transferring = false
 		return
 	}
 	s.refusal = s.localErr
@@ -338,7 +344,8 @@ func bestVoter(status *raft.Status, eligible map[raft.NodeID]bool) raft.NodeID {
 			continue
 		}
 		if best.ID == raft.None || p.Match > best.Match || p.Match == best.Match && m.Priority > priority {
-			best, priority = p, m.Priority
+			best = p
+			priority = m.Priority
 		}
 	}
 	return best.ID
@@ -386,7 +393,8 @@ func (l *loop) checkQuorumSpace() error {
 // joint (§6).
 func majority(c raft.Configuration, can func(raft.NodeID) bool) bool {
 	count := func(votes func(*raft.Member) bool) quorum.Result {
-		yes, voters := 0, 0
+		yes := 0
+		voters := 0
 		for i := range c.Members {
 			if m := &c.Members[i]; votes(m) {
 				voters++

@@ -152,7 +152,8 @@ func (l *loop) healthierSuccessor(blocked bool) (to raft.NodeID, exists bool) {
 		since = l.clock() - s.blocked/2
 	}
 	votes := map[raft.NodeID]bool{l.id: s.write <= l.stallMax}
-	healthier, withSpace := map[raft.NodeID]bool{}, map[raft.NodeID]bool{}
+	healthier := map[raft.NodeID]bool{}
+	withSpace := map[raft.NodeID]bool{}
 	all := true
 	for _, p := range status.Peers {
 		f := s.followers[p.ID]
@@ -196,7 +197,9 @@ func (l *loop) recordPeerStall(m *raft.Message) {
 		return
 	}
 	if s.term != m.Term {
-		s.term, s.followers, s.transferring = m.Term, map[raft.NodeID]followerDisk{}, false
+		s.term = m.Term
+		s.followers = map[raft.NodeID]followerDisk{}
+		s.transferring = false
 	}
 	configuration, _ := l.core.Configuration()
 	if _, member := configuration.Member(m.From); !member {

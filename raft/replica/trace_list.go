@@ -14,7 +14,8 @@ func (t *tracer) count() int {
 
 // list returns the traces, oldest first, and the index of the last evicted trace.
 func (t *tracer) list() (list []Trace, after raft.Index) {
-	at, done := uint64(0), false
+	at := uint64(0)
+	done := false
 	for !done {
 		list, after, at, done = t.more(list, after, at)
 	}
@@ -28,13 +29,17 @@ func (t *tracer) more(list []Trace, after raft.Index, at uint64) (_ []Trace, _ r
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if at <= t.oldest {
-		list, after, at = list[:0], t.after, t.oldest
+		list = list[:0]
+		after = t.after
+		at = t.oldest
 	}
 	if at > t.head {
-		list, at = list[:uint64(len(list))-(at-t.head)], t.head
+		list = list[:uint64(len(list))-(at-t.head)]
+		at = t.head
 	}
 	for at > t.oldest && len(list) > 0 && list[len(list)-1].ID != t.ring[(at-1)%t.max].id {
-		list, at = list[:len(list)-1], at-1
+		list = list[:len(list)-1]
+		at--
 	}
 	for end := min(t.head, at+traceListChunk); at < end; at++ {
 		list = append(list, t.ring[at%t.max].trace())

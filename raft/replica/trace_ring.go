@@ -206,7 +206,9 @@ func (t *tracer) pass(cursor *uint64, upto raft.Index) *traceRecord {
 // lead resets the leader state if term is new. The caller holds the lock.
 func (t *tracer) lead(term raft.Term) {
 	if t.term != term {
-		t.term, t.peers, t.first = term, t.peers[:0], t.head
+		t.term = term
+		t.peers = t.peers[:0]
+		t.first = t.head
 	}
 }
 

@@ -94,7 +94,8 @@ func (t *tracer) sent(m *raft.Message, now time.Duration) {
 			continue // the entry was sent earlier, or in a snapshot
 		}
 		if to := r.findPeer(m.To, true); to != nil {
-			to.Sent, to.Inflight = now, int(p.next-p.first)
+			to.Sent = now
+			to.Inflight = int(p.next - p.first)
 		}
 	}
 }
@@ -147,7 +148,8 @@ func (t *tracer) wrote(spans []raft.Span, began, durable time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	first := t.above(minimum)
-	at, end := first, minimum
+	at := first
+	end := minimum
 	for i := range spans {
 		s := &spans[i]
 		if s.Prev.Index < end {

@@ -96,7 +96,8 @@ func (l *loop) transferring() bool {
 
 // outcomeOfTransfer returns the outcome of a leadership transfer, and whether it is known yet.
 func (l *loop) outcomeOfTransfer(w *transferWait) (err error, settled bool) {
-	leader, term := l.core.Leader(), l.core.Term()
+	leader := l.core.Leader()
+	term := l.core.Term()
 	switch {
 	case term == w.term:
 		resumed := l.core.Role() == raft.Leader && l.core.TransferTo() == raft.None

@@ -111,7 +111,8 @@ func (c *campaign) take(ctx context.Context) (Options, bool) {
 		return Options{}, false
 	}
 	o := c.options.Run
-	o.Trace, o.Chronicle = nil, nil
+	o.Trace = nil
+	o.Chronicle = nil
 	o.Seed = c.options.From + uint64(c.taken)
 	c.taken++
 	return o, true

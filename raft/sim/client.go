@@ -172,7 +172,8 @@ func (w *world) newOp() {
 	case isCounter(o.key):
 		o.kind = opIncr
 	case kind < 8:
-		o.kind, o.value = opSet, c.values
+		o.kind = opSet
+		o.value = c.values
 	default:
 		o.kind, o.value, o.old = opCAS, c.values, c.latest[o.key]
 	}
@@ -200,7 +201,8 @@ func (w *world) joinSession(o *op) bool {
 	}
 	if s.id != 0 {
 		s.seq++
-		o.session, o.seq = s.id, s.seq
+		o.session = s.id
+		o.seq = s.seq
 		s.open = append(s.open, o.seq)
 		return true
 	}
@@ -388,7 +390,9 @@ func (w *world) timeout(o *op, attempt int) {
 
 // finish records the outcome of an operation.
 func (w *world) finish(o *op, result outcome) {
-	o.done, o.result, o.back = true, result, w.now
+	o.done = true
+	o.result = result
+	o.back = w.now
 	w.clients.open--
 	s := &w.clients.sessions[o.client]
 	if o.kind == opOpen {

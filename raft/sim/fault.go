@@ -160,7 +160,8 @@ func (w *world) wipe(rng *rand.Rand) {
 	w.cov.Wipes++
 	w.Tracef("%d  loses its disk", n.ID)
 	w.crash(n, 0, false)
-	n.gone, n.Disk.Lost = true, true
+	n.gone = true
+	n.Disk.Lost = true
 }
 
 // damage crashes a server and truncates its log, but only if the other servers keep a quorum. It never truncates below

@@ -83,7 +83,8 @@ func checkRegister(ops []*op, timeout time.Duration) error {
 	}
 	var all []porcupine.Operation
 	for _, o := range ops {
-		back, got := o.back, o.got
+		back := o.back
+		got := o.got
 		switch {
 		case o.result == failed, o.result == unknown && !o.writes():
 			continue
@@ -92,7 +93,8 @@ func checkRegister(ops []*op, timeout time.Duration) error {
 			if !was {
 				continue
 			}
-			back, got = max(at, o.call), 1
+			back = max(at, o.call)
+			got = 1
 		case o.kind == opCAS && o.got == 0 && o.back >= unseenFrom:
 			continue
 		}
@@ -254,11 +256,14 @@ func checkCountOrder(known []*op) error {
 	slices.SortFunc(byBack, func(a, b *op) int { return cmp.Compare(a.back, b.back) })
 	byCall := slices.Clone(known)
 	slices.SortFunc(byCall, func(a, b *op) int { return cmp.Compare(a.call, b.call) })
-	ended, highest, which := 0, int64(0), -1
+	ended := 0
+	highest := int64(0)
+	which := -1
 	for _, o := range byCall {
 		for ended < len(byBack) && byBack[ended].back < o.call {
 			if byBack[ended].got > highest {
-				highest, which = byBack[ended].got, byBack[ended].id
+				highest = byBack[ended].got
+				which = byBack[ended].id
 			}
 			ended++
 		}

@@ -124,7 +124,8 @@ func (w *world) drawChange(rng *rand.Rand, c raft.Configuration) (raft.Change, b
 func (w *world) drawExchange(rng *rand.Rand, c raft.Configuration) []raft.Change {
 	var changes []raft.Change
 	order := rng.Perm(len(c.Members))
-	come, leave := rng.IntN(3), 1+rng.IntN(2)
+	come := rng.IntN(3)
+	leave := 1 + rng.IntN(2)
 	voters := len(simworld.IDs(c, func(m *raft.Member) bool { return m.Voter }))
 	for _, i := range order {
 		m := &c.Members[i]
@@ -133,7 +134,8 @@ func (w *world) drawExchange(rng *rand.Rand, c raft.Configuration) []raft.Change
 			come--
 			changes = append(changes, raft.Change{Kind: raft.Promote, ID: m.ID})
 		case m.Voter && leave > 0 && voters > 1:
-			leave, voters = leave-1, voters-1
+			leave--
+			voters--
 			changes = append(changes, raft.Change{Kind: pick(rng, raft.Remove, raft.Demote), ID: m.ID})
 		}
 	}
@@ -208,7 +210,8 @@ func (w *world) canLose(n *node) bool {
 			}
 		}
 	}
-	lost, voters := 0, 0
+	lost := 0
+	voters := 0
 	for _, m := range now.Configuration.Members {
 		if m.Voter {
 			voters++
@@ -227,7 +230,8 @@ func (w *world) retire(before, now raft.Configuration) {
 		if _, stays := now.Member(m.ID); stays {
 			continue
 		}
-		n, rng := w.node(m.ID), w.faultRands[Members]
+		n := w.node(m.ID)
+		rng := w.faultRands[Members]
 		if wait := rng.IntN(3); wait > 0 { // otherwise the removed server keeps running, and may disrupt the cluster
 			w.after(time.Duration(wait)*expDuration(rng, 3*time.Second), func() {
 				w.crash(n, 0, false)

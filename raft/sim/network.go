@@ -93,7 +93,9 @@ func (w *world) send(from *simworld.Node, m *raft.Message) {
 
 // transmit schedules a packet's delivery, or drops it.
 func (w *world) transmit(p *packet) {
-	plan, rng, l := &w.plan.network, w.net.rng, p.link
+	plan := &w.plan.network
+	rng := w.net.rng
+	l := p.link
 	if l.blocked > 0 || l.queued[p.lane] >= plan.queueMax {
 		w.cov.Dropped++
 		w.Events.Lose(p.id)
@@ -121,7 +123,8 @@ func (w *world) transmit(p *packet) {
 
 // faultyDelay applies random faults to a packet and returns its delay. A negative delay drops the packet.
 func (w *world) faultyDelay(p *packet, delay time.Duration) time.Duration {
-	plan, rng := &w.plan.network, w.net.rng
+	plan := &w.plan.network
+	rng := w.net.rng
 	if w.on(Tail) && rng.IntN(200) == 0 {
 		delay *= 50
 	}

@@ -44,7 +44,8 @@ func (n *node) monotonic(now time.Duration) time.Duration {
 
 // setRate makes the server's clock run faster or slower from now on.
 func (n *node) setRate(now time.Duration, rate float64) {
-	n.clockBase, n.clockAt = n.monotonic(now), now
+	n.clockBase = n.monotonic(now)
+	n.clockAt = now
 	n.rate = rate
 }
 
@@ -79,7 +80,8 @@ func (w *world) start(n *node) {
 	}
 	n.pending = map[raft.Index]proposal{}
 	n.reads = readQueue{asked: map[uint64]asked{}}
-	n.turning, n.frozen = false, 0
+	n.turning = false
+	n.frozen = 0
 	w.Tracef("%d  starts: term %d, log (%v, %v], applied %d", n.ID, n.Core.Term(), n.Log.First, n.Log.Last(), n.Applied)
 	w.cov.Starts++
 	w.clock(n)
@@ -100,7 +102,8 @@ func (w *world) crash(n *node, kept int, torn bool) {
 	w.cov.LostWrites += uint64(w.Crash(&n.Node, kept))
 	n.disk, n.machine, n.store = disk{}, work{persistAt: n.machine.persistAt}, 0
 	n.incarnation++ // cancels its scheduled events
-	n.pending, n.reads = nil, readQueue{}
+	n.pending = nil
+	n.reads = readQueue{}
 	for _, other := range w.nodes {
 		w.disconnect(other, n) // a process's connections close when it exits
 	}
@@ -187,7 +190,8 @@ func (w *world) fetch(n *node, f raft.Fetch) {
 	w.later(n, expDuration(w.serverRand, 100*time.Microsecond), event{kind: eventDo, do: func() {
 		span, err := n.Log.Read(f.After, f.Upto, f.BytesMax)
 		if w.on(DiskError) && w.serverRand.IntN(100) == 0 {
-			span, err = raft.Span{}, errInjected
+			span = raft.Span{}
+			err = errInjected
 		}
 		n.Core.Fetched(f, span, err)
 		w.turn(n)
@@ -196,7 +200,8 @@ func (w *world) fetch(n *node, f raft.Fetch) {
 
 // observe checks a core after its pending work was processed.
 func (w *world) observe(n *node) {
-	now, seen := n.Observed(), n.Seen
+	now := n.Observed()
+	seen := n.Seen
 	if now == seen {
 		return
 	}

@@ -113,7 +113,8 @@ func drawPlan(o Options) *plan {
 	p.applyMean = pick(rng, 20*time.Microsecond, 200*time.Microsecond, 2*time.Millisecond)
 	p.turnMean = pick(rng, 0, 0, 50*time.Microsecond, 500*time.Microsecond)
 	p.opsPerSecond, p.sessions = 200, rng.IntN(4) > 0
-	p.clients, p.keys = pick(rng, 4, 8, 16), 40
+	p.clients = pick(rng, 4, 8, 16)
+	p.keys = 40
 	p.readsLog, p.readsFollower = pick(rng, 0, 2, 10), pick(rng, 0, 5, 10)
 	p.logEntriesMax = pick(rng, 20, 100, 1000)
 	p.persistMean = pick(rng, 200*time.Millisecond, 2*time.Second)
@@ -131,7 +132,8 @@ func drawPlan(o Options) *plan {
 
 // drawClasses draws a run's fault classes. Occasionally it returns none or all of them.
 func drawClasses(rng *rand.Rand) Class {
-	all, some := rng.IntN(20), Class(rng.Uint64())&classesAll
+	all := rng.IntN(20)
+	some := Class(rng.Uint64()) & classesAll
 	more := Class(rng.Uint64()) & classesAll
 	switch all {
 	case 0:

@@ -61,7 +61,8 @@ func (w *world) heal() {
 	w.healed = true
 	for _, row := range w.net.links {
 		for _, l := range row {
-			l.blocked, l.clogged = 0, 0
+			l.blocked = 0
+			l.clogged = 0
 		}
 	}
 	for _, n := range w.nodes {
@@ -112,7 +113,8 @@ func (w *world) recovers() bool {
 
 // backlog returns a generous bound on the time that the slowest server needs to catch up, one message at a time.
 func (w *world) backlog() time.Duration {
-	least, most := w.Check.Committed(), w.Check.Committed()
+	least := w.Check.Committed()
+	most := w.Check.Committed()
 	for _, n := range w.nodes {
 		if w.isMember(n) {
 			most = max(most, n.Disk.Log.LastIndex())

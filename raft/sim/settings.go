@@ -58,7 +58,8 @@ func (w *world) drawOthers(n *node, s *settings) {
 	s.electionMin = pick(rng, s.electionMin, s.electionMin, 5, 2*s.electionMin)
 	s.electionMax = s.electionMin + rng.IntN(s.electionMin) + s.electionMin/2
 	if w.config.NoPreVote { // otherwise an unelectable server with the shortest timeout could block all elections
-		s.electionMin, s.electionMax = w.config.ElectionTicksMin, w.config.ElectionTicksMax
+		s.electionMin = w.config.ElectionTicksMin
+		s.electionMax = w.config.ElectionTicksMax
 	}
 	if s.lease > 0 {
 		s.lease = pick[time.Duration](rng, 0, 1, 1, 1) * leaseOf(s.electionMin, w.plan.tick)
@@ -112,12 +113,19 @@ func (w *world) configure(n *node) raft.Config {
 		n.quiet = max(n.quiet, s.electionMin)
 	}
 	cfg := w.plan.core
-	cfg.ID, cfg.Incarnation, cfg.Bootstrap = n.ID, uint64(n.incarnation), s.bootstrap
-	cfg.ElectionTicksMin, cfg.ElectionTicksMax = s.electionMin, s.electionMax
-	cfg.LeaseNanos, cfg.QuietTicks = int64(s.lease), n.quiet
-	cfg.DisconnectHints, cfg.AdaptiveTimeout = s.hints, s.silence
+	cfg.ID = n.ID
+	cfg.Incarnation = uint64(n.incarnation)
+	cfg.Bootstrap = s.bootstrap
+	cfg.ElectionTicksMin = s.electionMin
+	cfg.ElectionTicksMax = s.electionMax
+	cfg.LeaseNanos = int64(s.lease)
+	cfg.QuietTicks = n.quiet
+	cfg.DisconnectHints = s.hints
+	cfg.AdaptiveTimeout = s.silence
 	cfg.ApplyUnsynced = (cfg.Seed+uint64(n.ID)+uint64(n.incarnation))%4 != 0 // not every state machine supports it
-	n.peerInfo, n.trusts, n.startedAt = nil, true, w.now
+	n.peerInfo = nil
+	n.trusts = true
+	n.startedAt = w.now
 	return cfg
 }
 

@@ -8,8 +8,10 @@ import (
 // Shrink minimizes a failing run by removing fault classes one at a time and repeatedly halving the duration. It
 // returns the smallest failing run, with its violation and the end of its trace, and the number of runs executed.
 func Shrink(ctx context.Context, failing Result) (Result, int, error) {
-	best, runs := failing, 0
-	best.Options.Trace, best.Options.Chronicle = nil, nil
+	best := failing
+	runs := 0
+	best.Options.Trace = nil
+	best.Options.Chronicle = nil
 	try := func(o Options) (bool, error) {
 		if err := ctx.Err(); err != nil {
 			return false, err

@@ -8,7 +8,8 @@ import (
 // cutSome cuts links in one direction: a single link, all links to a server, or all links from a server.
 func (w *world) cutSome(rng *rand.Rand) {
 	w.cov.Cuts++
-	a, lasts := w.victim(rng), w.lasts(rng, 50*time.Millisecond, 10*time.Second)
+	a := w.victim(rng)
+	lasts := w.lasts(rng, 50*time.Millisecond, 10*time.Second)
 	switch rng.IntN(3) {
 	case 0:
 		w.block([]*node{a}, []*node{w.anyNode(rng)}, lasts)
@@ -30,7 +31,8 @@ func (w *world) partition(rng *rand.Rand) {
 	shuffled := append([]*node(nil), w.nodes...)
 	rng.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
 	at := rng.IntN(len(shuffled))
-	left, right := shuffled[:at], shuffled[at:]
+	left := shuffled[:at]
+	right := shuffled[at:]
 	switch shape := rng.IntN(5); shape {
 	case 0: // two parts
 		w.blockBoth(left, right, lasts)
@@ -80,7 +82,8 @@ func (w *world) blockBoth(a, b []*node, lasts time.Duration) {
 func (w *world) flap(rng *rand.Rand) {
 	w.cov.Flaps++
 	a, b := []*node{w.victim(rng)}, []*node{w.anyNode(rng)}
-	period, times := between(rng, 50*time.Millisecond, 2*time.Second), 2+rng.IntN(8)
+	period := between(rng, 50*time.Millisecond, 2*time.Second)
+	times := 2 + rng.IntN(8)
 	var down func()
 	down = func() {
 		times--

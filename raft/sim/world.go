@@ -79,7 +79,8 @@ func newWorld(o Options, p *plan) *world {
 		w.bootstrap.LastID = m.ID
 	}
 	w.World = simworld.New(w.bootstrap, newMachine, w.send)
-	w.Check.Configured, w.Events = w.configured, o.Chronicle
+	w.Check.Configured = w.configured
+	w.Events = o.Chronicle
 	if o.Trace != nil {
 		w.Trace = func(line string) { o.Trace(fmt.Sprintf("%12v  %s", w.now, line)) }
 	}
@@ -100,7 +101,8 @@ func (w *world) after(d time.Duration, do func()) {
 
 // later schedules an event for a server's current incarnation.
 func (w *world) later(n *node, d time.Duration, e event) {
-	e.node, e.incarnation = n, n.incarnation
+	e.node = n
+	e.incarnation = n.incarnation
 	w.queue.Push(w.now+d, e)
 }
 

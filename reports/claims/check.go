@@ -85,7 +85,8 @@ func check(files []string) ([]Finding, []rewritten, error) {
 		if err != nil {
 			faults = append(faults, err)
 		}
-		findings, claims = append(findings, c.findings...), claims+c.claims
+		findings = append(findings, c.findings...)
+		claims += c.claims
 		texts = append(texts, c.rewritten)
 	}
 	if err := errors.Join(faults...); err != nil {
@@ -141,7 +142,8 @@ func (l *sourceCache) file(file string) (checked, error) {
 		c.findings = append(c.findings, findings...)
 	}
 	fresh.WriteString(c.old[at:])
-	c.fresh, c.claims = fresh.String(), len(doc.claims)
+	c.fresh = fresh.String()
+	c.claims = len(doc.claims)
 	return c, errors.Join(faults...)
 }
 

@@ -31,7 +31,8 @@ func evaluate(text string, sources map[string]*source) (evaluation, error) {
 	}
 	format := ""
 	if len(words)%2 == 0 {
-		format, words = words[len(words)-1], words[:len(words)-1]
+		format = words[len(words)-1]
+		words = words[:len(words)-1]
 	}
 	value, err := e.operand(words[0], sources)
 	if err != nil {
@@ -59,7 +60,9 @@ func wordsOf(text string) []string {
 // cut splits text at each of the given separator characters, except inside brackets and quotes.
 func cut(text, at string) []string {
 	var parts []string
-	depth, quoted, from := 0, false, 0
+	depth := 0
+	quoted := false
+	from := 0
 	for i, r := range text {
 		switch {
 		case r == '"':
@@ -70,7 +73,8 @@ func cut(text, at string) []string {
 		case r == ']':
 			depth--
 		case depth == 0 && strings.ContainsRune(at, r):
-			parts, from = append(parts, text[from:i]), i+1
+			parts = append(parts, text[from:i])
+			from = i + 1
 		}
 	}
 	return append(parts, text[from:])
@@ -127,7 +131,8 @@ func scalar(node any) error {
 func numberOf(node any) (float64, error) {
 	text, ok := node.(string)
 	if n, isNumber := node.(json.Number); isNumber {
-		text, ok = n.String(), true
+		text = n.String()
+		ok = true
 	}
 	if !ok {
 		return 0, fmt.Errorf("%v is not a number", node)

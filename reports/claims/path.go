@@ -49,7 +49,9 @@ func parsePath(text string) ([]step, error) {
 			if end < 0 {
 				return nil, fmt.Errorf("%q: unclosed parenthesis", text)
 			}
-			s.call, s.isCall, rest = rest[1:end], true, rest[end+1:]
+			s.call = rest[1:end]
+			s.isCall = true
+			rest = rest[end+1:]
 		}
 		if s.field == "" {
 			return nil, fmt.Errorf("%q: empty field name", text)
@@ -191,7 +193,8 @@ func (s step) aggregate(list []any) (any, error) {
 	var enough bool
 	switch s.field {
 	case "sum":
-		x, enough = sum, len(values) > 0
+		x = sum
+		enough = len(values) > 0
 	case "min":
 		x, enough = sample.Min()
 	case "max":

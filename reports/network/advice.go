@@ -47,7 +47,8 @@ func (s *Study) advise() {
 	switch {
 	case s.Stamp != "" || slices.ContainsFunc(s.advice, func(a *advice) bool { return a.Stack != "" }):
 	case slices.ContainsFunc(s.advice, (*advice).overloadsAll):
-		s.Stamp, s.Reasons = layout.StampOverloaded, []string{"No stack carried a load."}
+		s.Stamp = layout.StampOverloaded
+		s.Reasons = []string{"No stack carried a load."}
 	default:
 		s.Stamp, s.Reasons = layout.StampInvalid, append(s.invalid(), "No load has a valid result yet.")
 	}

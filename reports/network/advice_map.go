@@ -76,7 +76,8 @@ func (a *advice) mapCell() chart.Cell {
 		Fill: look.tint.Alpha(.35), Text: look.text, Bold: a.Decided, Notes: []string{"p99 " + a.p99(a.chosen()), capacity},
 	}
 	if !a.Decided {
-		cell.Fill, cell.Text = look.tint.Alpha(.12), cell.Text+"?"
+		cell.Fill = look.tint.Alpha(.12)
+		cell.Text += "?"
 	}
 	return cell
 }

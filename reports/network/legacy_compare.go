@@ -56,7 +56,8 @@ func (s *Study) compare(name string, payload int64) family {
 func (s *Study) medians() family {
 	f := family{quantile: "p50", in: map[*cell]stats.Comparison{}}
 	for _, c := range s.validCells() {
-		tcp, quic := c.stack(s.plainTCP()), c.stack(quicStack)
+		tcp := c.stack(s.plainTCP())
+		quic := c.stack(quicStack)
 		if tcp.comparable() && quic.comparable() && tcp.medians.Values != nil && quic.medians.Values != nil {
 			rule := analysis.PairRule(c.Summary.Sequential, analysis.Key{Name: analysis.ResponseP50})
 			f.in[c] = rule.Compare(tcp.medians, quic.medians)
@@ -116,7 +117,8 @@ func (f family) title() string {
 
 // plainTCP returns the name of the reference stack: the TCP stack that was measured in the most networks.
 func (s *Study) plainTCP() string {
-	counts, most := map[string]int{}, ""
+	counts := map[string]int{}
+	most := ""
 	for _, c := range s.of(s.payload) {
 		for _, st := range c.stacks {
 			if st.isQUIC() {

@@ -13,11 +13,13 @@ import (
 )
 
 func (s *Study) mapFigure(name string, payload int64) page.Figure {
-	measured, f := s.of(payload), s.compare(quicStack, payload)
+	measured := s.of(payload)
+	f := s.compare(quicStack, payload)
 	a := axesOf(measured)
 	var cells []plot.DuelCell
 	for _, c := range measured {
-		quic, tcp := c.stack(quicStack), c.stack(s.plainTCP())
+		quic := c.stack(quicStack)
+		tcp := c.stack(s.plainTCP())
 		if quic == nil || tcp == nil {
 			continue
 		}
@@ -38,7 +40,8 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 		if !d.Void && (quic.overloaded || tcp.overloaded) {
 			// The ratio depends on the length of the runs, so the cell names the overloaded transport instead.
 			d.FirstUs, d.SecondUs, d.Estimate = math.NaN(), math.NaN(), plot.RatioRow{}
-			d.Text, d.Notes = "both", []string{"overloaded"}
+			d.Text = "both"
+			d.Notes = []string{"overloaded"}
 			if !quic.overloaded {
 				d.Text = "TCP"
 			} else if !tcp.overloaded {

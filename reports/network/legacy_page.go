@@ -53,7 +53,8 @@ func (s *Study) legacyDocument() page.Document {
 
 // details counts the outcomes, and describes the setup of the main comparison and the excluded networks.
 func (s *Study) details() string {
-	f, text := s.compare(quicStack, s.payload), ""
+	f := s.compare(quicStack, s.payload)
+	text := ""
 	if s.recommendation() != "" {
 		text = f.title() + ". "
 	}

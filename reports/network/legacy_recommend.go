@@ -12,8 +12,10 @@ import (
 //
 // TCP is recommended for the remaining networks only if QUIC is better in none of them, and most of them are decided.
 func (s *Study) recommendation() string {
-	f, rest := s.compare(quicStack, s.payload), s.of(s.payload)
-	a, from := axesOf(rest), map[float64][]string{}
+	f := s.compare(quicStack, s.payload)
+	rest := s.of(s.payload)
+	a := axesOf(rest)
+	from := map[float64][]string{}
 	for _, rtt := range a.rtts {
 		threshold := -1.0
 		for _, loss := range slices.Backward(a.losses) {

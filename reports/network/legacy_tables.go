@@ -14,7 +14,8 @@ import (
 // byStack returns a table with one row per network and one column per stack. It omits the stack whose name is given in
 // the except parameter.
 func (s *Study) byStack(except string, text func(*cell, *stack) string) *table.Table {
-	t, names := format.Table("", 1, "network"), []string{}
+	t := format.Table("", 1, "network")
+	names := []string{}
 	for _, c := range s.cells {
 		for _, st := range c.stacks {
 			if st.name != except && !slices.Contains(names, st.name) {
@@ -75,7 +76,8 @@ func (s *stack) steadyCells() []table.Cell {
 		rate.Text += " committed"
 	}
 	if !s.sustainsRate() {
-		rate.Text, rate.Tone = rate.Text+" of "+format.Rate(s.Steady.OfferedPerS)+": overloaded", table.Bad
+		rate.Text = rate.Text + " of " + format.Rate(s.Steady.OfferedPerS) + ": overloaded"
+		rate.Tone = table.Bad
 	}
 	q := s.Steady.ResponseUs
 	if q.P99 != nil {
@@ -101,9 +103,11 @@ func (s *stack) outageCell(kind string) table.Cell {
 
 // spuriousCell returns the number of spurious elections, and the fault-free time in which they were counted.
 func (s *stack) spuriousCell() table.Cell {
-	seconds, elections := 0.0, 0
+	seconds := 0.0
+	elections := 0
 	for _, n := range s.Network {
-		seconds, elections = seconds+n.CalmS, elections+n.CalmElections
+		seconds += n.CalmS
+		elections += n.CalmElections
 	}
 	if seconds == 0 {
 		return format.Missing()

@@ -18,7 +18,8 @@ import (
 // methodSection returns the section on how the study was measured and how to reproduce it, with the given rules.
 func (s *Study) methodSection(rules ...string) page.Section {
 	first := s.cells[0].Study
-	environment, again := layout.EnvironmentSection(first), layout.ReproduceSection(first)
+	environment := layout.EnvironmentSection(first)
+	again := layout.ReproduceSection(first)
 	again.Blocks = append(again.Blocks[:2:2], page.Paragraph("`raftmark report DIR` renders this page again from the "+
 		"study's directory, byte for byte. Finished networks are not measured again."))
 	items := append([]string{
@@ -44,7 +45,9 @@ func (s *Study) load() string {
 		text = fmt.Sprintf(" Clients write values of %s at %s, in an open loop.",
 			format.Size(int(s.payload)), rate)
 	}
-	heartbeat, low, high := model.Heartbeat(config), model.ElectionMin(config), model.ElectionMax(config)
+	heartbeat := model.Heartbeat(config)
+	low := model.ElectionMin(config)
+	high := model.ElectionMax(config)
 	if heartbeat > 0 && low > 0 && high > 0 {
 		text += fmt.Sprintf(" The heartbeat interval is %g ms, and the election timeout %g to %g ms. Both grow on "+
 			"slower networks.", heartbeat, low, high)
@@ -97,7 +100,8 @@ func (s *Study) wires() *table.Table {
 					trips = append(trips, *n.RTTUs.P50)
 				}
 				late = append(late, n.LateUs.P99)
-				packets, lost = packets+n.Packets+n.LostByChance, lost+n.LostByChance
+				packets = packets + n.Packets + n.LostByChance
+				lost += n.LostByChance
 			}
 		}
 		if packets == 0 {

@@ -194,7 +194,8 @@ func (s *Study) judge() {
 	}
 	keptUp := func(c *cell) bool { return c.Summary.Verdict == result.VerdictOK }
 	if s.Stamp == "" && !slices.ContainsFunc(s.validCells(), keptUp) {
-		s.Stamp, s.Reasons = layout.StampOverloaded, []string{"Every valid network has an overloaded stack."}
+		s.Stamp = layout.StampOverloaded
+		s.Reasons = []string{"Every valid network has an overloaded stack."}
 	}
 }
 

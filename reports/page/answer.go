@@ -95,7 +95,8 @@ func (e Excerpt) Lines() []string {
 	if e.Stamp != "" {
 		return e.Reasons
 	}
-	lines, validity := []string{e.Lead}, "Valid"
+	lines := []string{e.Lead}
+	validity := "Valid"
 	for _, n := range e.Numbers {
 		lines = append(lines, n.Name+": "+strings.ReplaceAll(n.Value, "*", ""))
 	}

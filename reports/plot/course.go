@@ -157,7 +157,8 @@ func (r CourseRun) draw(s *chart.Sheet) {
 	for _, l := range r.Leaders {
 		leaders = append(leaders, NamedSpan{Span: l.Span, Name: fmt.Sprint(l.Node), Plain: true})
 	}
-	a, note := newAxis(r), "seconds since the start of the first control period"
+	a := newAxis(r)
+	note := "seconds since the start of the first control period"
 	strips := []chart.Strip{a.strip("leader (node)", leaders)}
 	if len(r.Members) > 1 {
 		strips = append(strips, a.strip("members (+ learner, → joint)", r.Members))
@@ -212,7 +213,8 @@ func (r CourseRun) drawPanel(s *chart.Sheet, height vg.Length, strips []chart.St
 func segmentName(span Span, name string) chart.Mark {
 	text := chart.Text(chart.Muted, chart.TextSize-1, false)
 	return func(c *draw.Canvas, x, _ func(float64) vg.Length) {
-		left, right := x(span.FromS), x(span.ToS)
+		left := x(span.FromS)
+		right := x(span.ToS)
 		if right-left > text.Width(name)+6 {
 			c.FillText(text, vg.Point{X: left + 4, Y: c.Max.Y - 3}, name)
 		}
@@ -237,7 +239,8 @@ func (a axis) hatchCut(c *draw.Canvas, x, _ func(float64) vg.Length) {
 	if a.cut == nil {
 		return
 	}
-	left, right := x(a.at(a.cut.FromS)), x(a.at(a.cut.ToS))
+	left := x(a.at(a.cut.FromS))
+	right := x(a.at(a.cut.ToS))
 	for y := c.Min.Y - (right - left); y < c.Max.Y; y += 7 {
 		c.StrokeLines(chart.Rule.Line(.75), c.ClipLinesXY([]vg.Point{{X: left, Y: y}, {X: right, Y: y + right - left}})...)
 	}
@@ -245,7 +248,8 @@ func (a axis) hatchCut(c *draw.Canvas, x, _ func(float64) vg.Length) {
 
 // strip returns a strip of the spans. Spans with Plain set alternate between two colors, and the others are dark.
 func (a axis) strip(label string, spans []NamedSpan) chart.Strip {
-	strip, plains := chart.Strip{Label: label}, 0
+	strip := chart.Strip{Label: label}
+	plains := 0
 	for _, named := range spans {
 		fill := chart.Ink.Alpha(.7)
 		if named.Plain {

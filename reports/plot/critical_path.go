@@ -102,7 +102,8 @@ func (r PathRow) draw(c draw.Canvas) {
 	y := c.Min.Y + pathHeight/2
 	write := func(x vg.Length, t chart.Tint, align draw.XAlignment, words string) vg.Length {
 		style := chart.Text(t, chart.TextSize-1, false)
-		style.XAlign, style.YAlign = align, draw.YCenter
+		style.XAlign = align
+		style.YAlign = draw.YCenter
 		c.FillText(style, vg.Point{X: x, Y: y}, words)
 		return style.Width(words)
 	}
@@ -119,7 +120,9 @@ func (r PathRow) draw(c draw.Canvas) {
 	}
 	x += write(x, chart.Muted, draw.XLeft, "request") + 4
 	for _, w := range r.Waits {
-		t, fill, width := chart.Sky, 0.45, pathBoxWidth
+		t := chart.Sky
+		fill := 0.45
+		width := pathBoxWidth
 		if w.Disk {
 			t = chart.Orange
 		}
@@ -131,7 +134,8 @@ func (r PathRow) draw(c draw.Canvas) {
 		}
 		for _, text := range w.boxes() {
 			arrow()
-			low, high := y-pathHeight/2+3, y+pathHeight/2-3
+			low := y - pathHeight/2 + 3
+			high := y + pathHeight/2 - 3
 			c.FillPolygon(t.Alpha(fill),
 				[]vg.Point{{X: x, Y: low}, {X: x + width, Y: low}, {X: x + width, Y: high}, {X: x, Y: high}})
 			write(x+width/2, chart.Ink, draw.XCenter, text)

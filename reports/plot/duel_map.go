@@ -87,7 +87,8 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 		SecondAhead: {Label: o.Second + " faster", Tint: chart.ArmTint(1, o.Second), Box: true, Alpha: duelDarkest},
 		NobodyAhead: {Label: "equivalent or inconclusive", Tint: chart.Shade, Box: true},
 	}
-	panel, used := chart.GridPanel{Title: o.Up.Words}, map[Ahead]chart.Style{}
+	panel := chart.GridPanel{Title: o.Up.Words}
+	used := map[Ahead]chart.Style{}
 	for _, c := range cells {
 		var low, high string
 		if c.Estimate.Low > 0 {
@@ -112,7 +113,8 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 			if r := c.ratio(); !math.IsNaN(r) {
 				strength = min(1, math.Abs(math.Log(r))/math.Log(duelSpan))
 			}
-			cell.Fill, cell.Bold = styles[c.Ahead].Tint.Alpha(duelPalest+(duelDarkest-duelPalest)*strength), true
+			cell.Fill = styles[c.Ahead].Tint.Alpha(duelPalest + (duelDarkest-duelPalest)*strength)
+			cell.Bold = true
 		}
 		d.Alt += ". "
 		panel.Cells = append(panel.Cells, cell)

@@ -37,10 +37,12 @@ const heatLevels = 6
 func LatencyHeatMap(name string, arms []HeatArm) Figure {
 	d := chart.NewData("Heat map of response time against intended start. ",
 		"arm", "from_s", "to_s", "low_us", "high_us", "operations")
-	h, end := heat{most: 1}, 0.0
+	h := heat{most: 1}
+	end := 0.0
 	var edges []float64
 	for _, arm := range arms {
-		top, without := 0.0, int64(0)
+		top := 0.0
+		without := int64(0)
 		for _, c := range arm.Cells {
 			d.Row(arm.Label, c.FromS, c.ToS, c.LowUs, c.HighUs, c.Count)
 			h.most, end, top, edges = max(h.most, c.Count), max(end, c.ToS), max(top, c.HighUs), append(edges, c.LowUs, c.HighUs)
@@ -82,7 +84,8 @@ func (h heat) level(count int64) int {
 
 // shades returns an empty series for each shade, labeled with the range of counts that the shade represents.
 func (h heat) shades() []chart.Series {
-	all, from := make([]chart.Series, heatLevels), int64(1)
+	all := make([]chart.Series, heatLevels)
+	from := int64(1)
 	for level := range all {
 		all[level].Style = chart.Style{Tint: chart.Purple, Box: true, Alpha: .14 + .86*float64(level)/(heatLevels-1)}
 		count := int64(sort.Search(int(h.most-from+1), func(i int) bool { return h.level(from+int64(i)) > level }))

@@ -109,9 +109,11 @@ func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 		}
 	}
 	const axis = "outage: longest time without an acknowledged write"
-	x, scale := chart.Axis{Label: axis + ", ms", Unit: chart.Milliseconds, Pad: .02}, "ms"
+	x := chart.Axis{Label: axis + ", ms", Unit: chart.Milliseconds, Pad: .02}
+	scale := "ms"
 	if needsLog(faults) {
-		x, scale = chart.Axis{Label: axis + " (log)", Unit: chart.Milliseconds, Log: true}, "log scale"
+		x = chart.Axis{Label: axis + " (log)", Unit: chart.Milliseconds, Log: true}
+		scale = "log scale"
 	}
 	x, series := x.Fit(reach...), 0
 	for _, arm := range arms {
@@ -161,7 +163,8 @@ func staircase(s chart.Series, sample stat.Sample, low, high, band float64) char
 }
 
 func countsOf(arms []CDFArm) string {
-	same, n := true, -1
+	same := true
+	n := -1
 	for _, arm := range arms {
 		if arm.Control {
 			continue

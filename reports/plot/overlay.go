@@ -86,7 +86,8 @@ func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
 			r.AddInterval(b.StartMs, b.GoodputMid, b.GoodputLow, b.GoodputHigh)
 			r.AddInterval(b.StartMs+o.BinMs, b.GoodputMid, b.GoodputLow, b.GoodputHigh)
 			t.AddInterval(b.StartMs+o.BinMs/2, b.ResponseMidUs, b.ResponseLowUs, b.ResponseHiUs)
-			edges, peak = append(edges, b.StartMs, b.StartMs+o.BinMs), max(peak, b.GoodputHigh)
+			edges = append(edges, b.StartMs, b.StartMs+o.BinMs)
+			peak = max(peak, b.GoodputHigh)
 		}
 		if !o.Compact {
 			r.Label += fmt.Sprintf(", median (n = %d)", arm.N)
@@ -104,9 +105,14 @@ func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
 		Panels: []chart.Panel{times}, Height: 215,
 	}
 	if o.Compact {
-		x.Min, x.Max, x.Count = max(x.Min, -200), .8*x.Max, 5
-		rate.Y.Label, rate.Key, rate.Height = "throughput, ops/s (clipped at the top)", nil, 140
-		response.Y.Label, response.Height = "median response time (log)", 145
+		x.Min = max(x.Min, -200)
+		x.Max = .8 * x.Max
+		x.Count = 5
+		rate.Y.Label = "throughput, ops/s (clipped at the top)"
+		rate.Key = nil
+		rate.Height = 140
+		response.Y.Label = "median response time (log)"
+		response.Height = 145
 	}
 	rate.X, response.X = x, x
 	response.X.Label = "time after the fault, ms"

@@ -77,7 +77,9 @@ type SystemPanel struct {
 // labeled at its right end. Colours are assigned to the non-reference lines in the order in which their labels first
 // appear.
 func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
-	l, styles, next := o.lines(255), map[string]chart.Style{}, 0
+	l := o.lines(255)
+	styles := map[string]chart.Style{}
+	next := 0
 	var measured plot.ConstantTicks
 	for _, p := range panels {
 		panel := chart.Panel{Title: p.Title}
@@ -92,7 +94,9 @@ func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
 				}
 				next++
 			}
-			style.Label, style.Width, style.Radius = line.Label, 1.75, 2.8
+			style.Label = line.Label
+			style.Width = 1.75
+			style.Radius = 2.8
 			styles[line.Label] = style
 			panel.Series = append(panel.Series, chart.Series{Style: style, Points: line.Points})
 			for _, pt := range line.Points {
@@ -102,6 +106,7 @@ func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
 		l.Panels = append(l.Panels, panel)
 	}
 	slices.SortFunc(measured, func(a, b plot.Tick) int { return cmp.Compare(a.Value, b.Value) })
-	l.X.Ticks, l.EndLabels = slices.Compact(measured), true
+	l.X.Ticks = slices.Compact(measured)
+	l.EndLabels = true
 	return l.Figure(o.Name, o.Title, o.Alt, "system", "proposers")
 }

@@ -39,7 +39,8 @@ type PhaseOptions struct {
 func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 	d := chart.NewData("Stacked bars, one for each trial. ",
 		"arm", "rank", "trial", o.First+"_ms", "elect_ms", "first_commit_ms", "client_ms")
-	l, most := chart.Lines{Y: chart.Axis{Unit: chart.Plain}, Height: 165}, 1
+	l := chart.Lines{Y: chart.Axis{Unit: chart.Plain}, Height: 165}
+	most := 1
 	for i := range arms {
 		arm := &arms[i]
 		arm.Trials = slices.SortedFunc(slices.Values(arm.Trials), func(a, b PhaseTrial) int {
@@ -51,14 +52,17 @@ func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 			{Style: chart.Style{Label: "first commit", Tint: chart.Green, Box: true}},
 			{Style: chart.Style{Label: "client redirect", Tint: chart.Purple, Box: true}},
 		}
-		sum, first := 0.0, 0.0
+		sum := 0.0
+		first := 0.0
 		for rank, t := range arm.Trials {
 			d.Row(arm.Label, rank+1, t.Trial, t.First, t.Elect, t.FirstCommit, t.Client)
-			sum, first = sum+t.total(), first+t.First
+			sum += t.total()
+			first += t.First
 			bar := chart.Box{Left: float64(rank+1) - .42, Right: float64(rank+1) + .42}
 			for k, ms := range []float64{t.First, t.Elect, t.FirstCommit, t.Client} {
 				if ms > 0 {
-					bar.Bottom, bar.Top = bar.Top, bar.Top+ms
+					bar.Bottom = bar.Top
+					bar.Top += ms
 					phases[k].Boxes = append(phases[k].Boxes, bar)
 				}
 			}

@@ -125,7 +125,8 @@ func LaneDelays(name string, groups []LaneGroup, boundUs float64) Figure {
 	if boundUs > 0 {
 		rows.Refs = []chart.Ref{chart.Dashed(boundUs, chart.Danger, "limit")}
 	}
-	rows.X.Pad, rows.Panels = .1, []chart.RowPanel{panel}
+	rows.X.Pad = .1
+	rows.Panels = []chart.RowPanel{panel}
 	return d.Figure(name,
 		"Heartbeat round trip by background traffic (dot: p50; line: to p99; diamond: maximum; log scale)", rows.Draw)
 }
@@ -144,9 +145,11 @@ func Calibration(name string, rows []CalibrationRow) Figure {
 	cluster := chart.Style{Label: "cluster", Tint: chart.Purple, Box: true}
 	var panel chart.RowPanel
 	for _, r := range rows {
-		measured, bar := "machine", host
+		measured := "machine"
+		bar := host
 		if r.Measured {
-			measured, bar = "cluster", cluster
+			measured = "cluster"
+			bar = cluster
 		}
 		d.Row(r.Label, r.P50, r.P99, measured)
 		d.Sayf("%s %s. ", r.Label, format.ShortDuration(r.P50))

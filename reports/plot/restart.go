@@ -43,7 +43,8 @@ func describeRestarts(points []RestartPoint) string {
 		return "No restarts."
 	}
 	byEntries := func(a, b RestartPoint) int { return cmp.Compare(a.Entries, b.Entries) }
-	shortest, longest := slices.MinFunc(points, byEntries), slices.MaxFunc(points, byEntries)
+	shortest := slices.MinFunc(points, byEntries)
+	longest := slices.MaxFunc(points, byEntries)
 	return fmt.Sprintf("A dot for each restart. With %.0f entries a server had caught up %s after its start, with %.0f "+
 		"after %s.", shortest.Entries, format.ShortDuration(shortest.CaughtUs), longest.Entries,
 		format.ShortDuration(longest.CaughtUs))

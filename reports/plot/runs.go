@@ -96,7 +96,9 @@ func Bars(name, title, unit string, panels []BarPanel) Figure {
 			value := format.Grouped(int64(math.Round(chart.Round3(b.Value))))
 			panel.Rows = append(panel.Rows, chart.Row{Label: b.Label, Value: value, Lanes: []chart.Lane{lane}})
 			if len(b.Label) > 20 { // the label would not fit next to the bar on a phone screen
-				rows.Above, rows.Lane, rows.Gap = true, 12, 4
+				rows.Above = true
+				rows.Lane = 12
+				rows.Gap = 4
 			}
 		}
 		if len(panels) > 1 {

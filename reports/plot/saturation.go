@@ -54,7 +54,8 @@ const kneeBand = .16
 func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 	d := chart.NewData("Response time against offered load, p99 above and p50 below. ",
 		"arm", "kind", "offered_per_s", "p50_us", "p99_us", "held")
-	p99, p50 := chart.Panel{Label: "p99 response time (log)"}, chart.Panel{Label: "p50 response time (same scale)"}
+	p99 := chart.Panel{Label: "p99 response time (log)"}
+	p50 := chart.Panel{Label: "p50 response time (same scale)"}
 	for i, a := range arms {
 		for _, p := range a.Points {
 			kind := map[bool]string{false: "attempt", true: "confirmation"}[p.Long]
@@ -71,11 +72,13 @@ func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 		a.addTo(&p50, i, o.SLOUs, func(p50, _ float64) float64 { return p50 })
 	}
 	l := loadLines(o.SLOUs)
-	l.Key, l.Height = o.key(), 185
+	l.Key = o.key()
+	l.Height = 185
 	p99.Refs = append(p99.Refs, level(o.SLOUs, "limit", chart.Danger, false)...)
 	if o.Compact {
 		d.Alt = strings.Replace(d.Alt, "above and p50 below", "only", 1)
-		l.Panels, l.Height = []chart.Panel{p99}, 265
+		l.Panels = []chart.Panel{p99}
+		l.Height = 265
 	} else {
 		floor := level(o.FloorUs, "estimated minimum", chart.Muted, false)
 		p99.Refs, p50.Refs = append(p99.Refs, floor...), append(p50.Refs, floor...)
@@ -98,7 +101,8 @@ func level(us float64, name string, t chart.Tint, right bool) []chart.Ref {
 		return nil
 	}
 	r := chart.Dashed(us, t, name+" "+format.ShortDuration(us))
-	r.Level, r.Right = true, right
+	r.Level = true
+	r.Right = right
 	return []chart.Ref{r}
 }
 
@@ -173,7 +177,10 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 	d := chart.NewData("Response time against offered load, with a limit of "+format.ShortDuration(limitUs)+". ",
 		"arm", "offered_per_s", "response_us", "held")
 	l := loadLines(limitUs)
-	l.X.NoGrid, l.Y.Label, l.Y.Pad, l.Height = true, "p99 response time", 0, 145
+	l.X.NoGrid = true
+	l.Y.Label = "p99 response time"
+	l.Y.Pad = 0
+	l.Height = 145
 	reach := []float64{limitUs}
 	for i, p := range panels {
 		panel := chart.Panel{Tint: chart.ArmTint(i, p.Label), Refs: level(limitUs, "limit", chart.Danger, true)}

@@ -33,7 +33,8 @@ func ResponseScatter(name, kind string, panels []ScatterPanel) Figure {
 	var l chart.Lines
 	var all, edges []float64
 	for _, p := range panels {
-		worst, without := 0.0, 0
+		worst := 0.0
+		without := 0
 		for _, pt := range p.Points {
 			all = append(all, pt.TookUs)
 			if pt.Outcome == "ok" {
@@ -69,7 +70,8 @@ func (p ScatterPanel) panel() chart.Panel {
 		s := chart.Series{Style: cross(outcome + ": no response (time of giving up)")}
 		switch outcome { // the colors also differ in brightness
 		case "ok":
-			s.Style, s.Dense = chart.Style{Label: outcome, Tint: chart.Muted, Alpha: .75, Glyph: draw.BoxGlyph{}}, true
+			s.Style = chart.Style{Label: outcome, Tint: chart.Muted, Alpha: .75, Glyph: draw.BoxGlyph{}}
+			s.Dense = true
 		case "failed":
 			s.Tint = chart.Orange
 		case "shed":

@@ -101,11 +101,13 @@ func (r ServerRow) middle() string {
 
 // countOf returns a title suffix with the number of trials per row.
 func countOf(panels ...ServerPanel) string {
-	least, most := math.MaxInt, 0
+	least := math.MaxInt
+	most := 0
 	for _, p := range panels {
 		for _, r := range p.Rows {
 			if n := len(r.Ms); n > 0 {
-				least, most = min(least, n), max(most, n)
+				least = min(least, n)
+				most = max(most, n)
 			}
 		}
 	}
@@ -159,10 +161,12 @@ func (r ServerRow) lane(large bool) (lane chart.Lane) {
 	if !large {
 		ended.Radius = 2.8
 	}
-	endless, n := ended, max(0, len(r.Ms)-r.Endless)
+	endless := ended
+	n := max(0, len(r.Ms)-r.Endless)
 	endless.Glyph = (chart.Rightward{})
 	if r.Void {
-		ended.Glyph, ended.Alpha = draw.RingGlyph{}, 1
+		ended.Glyph = draw.RingGlyph{}
+		ended.Alpha = 1
 	}
 	lane.Add(ended, r.Ms[:n]...)
 	lane.Add(endless, r.Ms[n:]...)
@@ -174,7 +178,8 @@ func (r ServerRow) lane(large bool) (lane chart.Lane) {
 		}
 	}
 	if r.Lost > 0 {
-		words, lane.Tint = append(words, fmt.Sprintf("%d lost", r.Lost)), chart.Danger
+		words = append(words, fmt.Sprintf("%d lost", r.Lost))
+		lane.Tint = chart.Danger
 	}
 	lane.Text = strings.Join(words, ", ")
 	return lane

@@ -204,7 +204,8 @@ func (p *places) of(t float64) float64 {
 	case i >= len(p.times):
 		return p.units[len(p.units)-1]
 	}
-	t0, t1 := p.times[i-1], p.times[i]
+	t0 := p.times[i-1]
+	t1 := p.times[i]
 	return p.units[i-1] + (p.units[i]-p.units[i-1])*(t-t0)/(t1-t0)
 }
 

@@ -93,10 +93,14 @@ func (g *spaceTime) roleKey() []chart.Style {
 func (g *spaceTime) messageKey() []chart.Style {
 	var key []chart.Style
 	has := map[MessageFamily]bool{}
-	reply, reject, lost := false, false, false
+	reply := false
+	reject := false
+	lost := false
 	for _, m := range g.Messages {
 		has[m.Family] = true
-		reply, reject, lost = reply || m.Reply, reject || m.Reject, lost || m.Lost
+		reply = reply || m.Reply
+		reject = reject || m.Reject
+		lost = lost || m.Lost
 	}
 	for _, f := range []struct {
 		family MessageFamily
@@ -226,7 +230,8 @@ func (g *spaceTime) drawTimes(c *draw.Canvas) {
 			indent := vg.Length(14)
 			if r.Command {
 				look = chart.Text(chart.Ink, chart.TextSize-2, true)
-				look.YAlign, indent = draw.YCenter, 0
+				look.YAlign = draw.YCenter
+				indent = 0
 			}
 			across(r.At, chart.Faint.Line(.5))
 			at.X += indent
@@ -264,11 +269,13 @@ func shorten(text string, style draw.TextStyle, width vg.Length) string {
 
 func (g *spaceTime) drawRole(c *draw.Canvas, r RoleSpan) {
 	x, ok := g.x(c, r.Node)
-	from, to := max(r.From, g.From), min(r.To, g.To)
+	from := max(r.From, g.From)
+	to := min(r.To, g.To)
 	if !ok || to < from {
 		return
 	}
-	top, bottom := g.y(c, from), g.y(c, to)
+	top := g.y(c, from)
+	bottom := g.y(c, to)
 	if r.Role == RoleDown {
 		c.StrokeLine2(chart.Rule.Line(1, 2, 3), x, bottom, x, top)
 		return
@@ -289,9 +296,11 @@ func (g *spaceTime) drawAnswers(c *draw.Canvas) {
 	c.StrokeLine2(chart.Faint.Line(1), x, g.y(c, g.To), x, g.y(c, g.From))
 	for _, ok := range []bool{true, false} {
 		seen := map[int]bool{}
-		look, at := chart.Green, x
+		look := chart.Green
+		at := x
 		if !ok {
-			look, at = chart.Danger, x+5
+			look = chart.Danger
+			at = x + 5
 		}
 		for _, a := range g.Answers {
 			unit := int(math.Round(g.places.of(a.At)))
@@ -352,7 +361,8 @@ func (g *spaceTime) arrow(c *draw.Canvas, a, b vg.Point, style draw.LineStyle) {
 	if length == 0 {
 		return
 	}
-	dx, dy := vg.Length(float64(b.X-a.X)/length), vg.Length(float64(b.Y-a.Y)/length)
+	dx := vg.Length(float64(b.X-a.X) / length)
+	dy := vg.Length(float64(b.Y-a.Y) / length)
 	c.FillPolygon(style.Color, []vg.Point{
 		b, {X: b.X - 7*dx - 2.8*dy, Y: b.Y - 7*dy + 2.8*dx}, {X: b.X - 7*dx + 2.8*dy, Y: b.Y - 7*dy - 2.8*dx},
 	})
@@ -376,7 +386,8 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 		if ok || m.Clients {
 			c.DrawGlyphNoClip(draw.GlyphStyle{Color: look.Light(), Radius: 4.5, Shape: shape}, vg.Point{X: x, Y: y})
 		}
-		style, words := g.small, m.Text
+		style := g.small
+		words := m.Text
 		style.Color = look.Light()
 		if m.Kind == MarkEvent {
 			style.Color = chart.Ink.Light()

@@ -42,7 +42,8 @@ func (l *SpaceLog) text() (text string) {
 // rowPlaces computes the vertical layout for TimeByRow. A script step gets one row, or one row per log if the step
 // changes several logs.
 func (d *SpaceTime) rowPlaces() *places {
-	p, extra := &places{[]float64{d.From}, []float64{0}}, 0.0
+	p := &places{[]float64{d.From}, []float64{0}}
+	extra := 0.0
 	reach := func(t float64) {
 		p.times, p.units = append(p.times, t), append(p.units, (t-d.From+extra)*rowHeight)
 	}
@@ -152,12 +153,14 @@ func (col *logColumn) drawChanges(c *draw.Canvas, g *spaceTime) {
 
 func centred(t chart.Tint, size vg.Length) draw.TextStyle {
 	style := chart.Text(t, size, false)
-	style.XAlign, style.YAlign = draw.XCenter, draw.YCenter
+	style.XAlign = draw.XCenter
+	style.YAlign = draw.YCenter
 	return style
 }
 
 func (col *logColumn) drawIndexes(c *draw.Canvas, at vg.Point) {
-	style, step := centred(chart.Muted, chart.TextSize-3), uint64(1)
+	style := centred(chart.Muted, chart.TextSize-3)
+	step := uint64(1)
 	c.FillText(style, vg.Point{X: at.X + logLabelWidth/2 - 1, Y: at.Y}, "index")
 	for col.cell*vg.Length(step) < style.Width(strconv.FormatUint(col.last, 10))+3 {
 		step *= 10
@@ -171,7 +174,9 @@ func (col *logColumn) drawIndexes(c *draw.Canvas, at vg.Point) {
 // drawLog draws one log. The given position is the centre of the row's left edge.
 func (col *logColumn) drawLog(c *draw.Canvas, l *SpaceLog, at vg.Point) {
 	after := func(index uint64) vg.Length { return at.X + logLabelWidth + col.cell*vg.Length(index) }
-	style, top, bottom := centred(chart.Ink, chart.TextSize-2), at.Y+logCellHeight/2, at.Y-logCellHeight/2
+	style := centred(chart.Ink, chart.TextSize-2)
+	top := at.Y + logCellHeight/2
+	bottom := at.Y - logCellHeight/2
 	c.FillText(style, vg.Point{X: at.X + logLabelWidth/2, Y: at.Y}, "n"+strconv.FormatUint(l.Node, 10))
 	if l.First > 0 {
 		c.StrokeLine2(chart.Muted.Line(3), after(0), at.Y, after(l.First), at.Y)
@@ -179,9 +184,11 @@ func (col *logColumn) drawLog(c *draw.Canvas, l *SpaceLog, at vg.Point) {
 	from := l.First
 	for i, term := range l.Terms {
 		for from < l.Ends[i] {
-			to, alpha := l.Ends[i], uncommittedAlpha
+			to := l.Ends[i]
+			alpha := uncommittedAlpha
 			if from < l.Commit {
-				to, alpha = min(to, l.Commit), committedAlpha
+				to = min(to, l.Commit)
+				alpha = committedAlpha
 			}
 			if col.cell >= logCellLabelled {
 				to = from + 1

@@ -49,7 +49,8 @@ func Spectrum(name string, panels []SpectrumPanel) Figure {
 	d := chart.NewData("Response time against percentile, one line per arm. ",
 		"window", "arm", "latency", "quantile", "us")
 	// Use a separate y scale per panel, because a shared scale would flatten the steady-state curves.
-	l, farthest := chart.Lines{Y: logTime(""), OwnY: true, Height: 165}, 10.0
+	l := chart.Lines{Y: logTime(""), OwnY: true, Height: 165}
+	farthest := 10.0
 	for _, p := range panels {
 		panel := chart.Panel{Title: p.Label}
 		for _, arm := range p.Arms {

@@ -69,7 +69,8 @@ func LatencyTimeline(name string, arms []TimelineArm) Figure {
 			leaders.Segments = append(leaders.Segments,
 				lane.segment(fmt.Sprintf("n%d", lane.Node), chart.SeriesTint(int(lane.Node)+1).Alpha(.45)))
 		}
-		p.Series, p.Strips = []chart.Series{top, mid}, []chart.Strip{leaders}
+		p.Series = []chart.Series{top, mid}
+		p.Strips = []chart.Strip{leaders}
 	}
 	return timelineData("Response time over time. ", arms).Figure(name,
 		"Response time over time: p50 and maximum (log), with faults and leaders", l.Draw)
@@ -107,7 +108,8 @@ func ratePeaks(arms []TimelineArm) (high, offered float64) {
 	for _, arm := range arms {
 		for _, pt := range arm.Points {
 			if !math.IsNaN(pt.OKPS) {
-				due, high = append(due, pt.OfferedPS), max(high, pt.OfferedPS, pt.OKPS)
+				due = append(due, pt.OfferedPS)
+				high = max(high, pt.OfferedPS, pt.OKPS)
 			}
 		}
 	}
@@ -239,7 +241,9 @@ func Slowest(name, title string, arms []TimelineArm) Figure {
 		"arm", "start_s", "width_s", "slowest_us")
 	l := chart.Lines{X: secondsAxis(timelineEnd(arms)), Y: logTime(""), Height: 118}
 	_, symbol, _ := timeUnit(l.X.Max)
-	l.X.Label, l.X.Count, l.X.Suffix = "", 10, " "+symbol
+	l.X.Label = ""
+	l.X.Count = 10
+	l.X.Suffix = " " + symbol
 	for i, arm := range arms {
 		s := chart.Series{Style: chart.Style{Tint: chart.ArmTint(i, arm.Label), Width: 1.25}}
 		for _, pt := range arm.Points {
@@ -251,7 +255,8 @@ func Slowest(name, title string, arms []TimelineArm) Figure {
 			Refs: maintenanceLines(arm),
 		}
 		if len(arms) > 1 {
-			p.Title, p.Tint = arm.Label, s.Tint
+			p.Title = arm.Label
+			p.Tint = s.Tint
 		}
 		l.Panels = append(l.Panels, p)
 	}

@@ -37,7 +37,8 @@ func Waterfall(name string, arms []WaterfallArm) Figure {
 	var totals []float64
 	for _, a := range arms {
 		for _, g := range a.Groups {
-			at, longest := 0.0, WaterfallPart{}
+			at := 0.0
+			longest := WaterfallPart{}
 			for _, p := range g.Parts {
 				d.Row(a.Label, g.Label, g.N, p.Label, at, at+p.Us)
 				at += p.Us

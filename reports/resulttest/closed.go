@@ -42,7 +42,8 @@ func closedSystems(o ClosedOptions) []closedSystem {
 	}
 	if o.Hints {
 		hinted := all[1]
-		hinted.hints, hinted.outageMs = true, 7
+		hinted.hints = true
+		hinted.outageMs = 7
 		if o.Default {
 			all = append(all, all[1])
 		}
@@ -57,7 +58,9 @@ func WriteClosed(dir string, o ClosedOptions) error {
 		o.Runs = 3
 	}
 	manifest := fixedManifest(Options{}.WithDefaults())
-	manifest.Name, manifest.Command, manifest.Environment.Placement = "peers", []string{"raftmark-peers"}, "inproc"
+	manifest.Name = "peers"
+	manifest.Command = []string{"raftmark-peers"}
+	manifest.Environment.Placement = "inproc"
 	calibration := fixedCalibration(result.StorageHonest)
 	summary := result.Summary{Verdict: result.VerdictOK, Calibration: calibration}
 	var trials []result.Trial
@@ -104,7 +107,8 @@ func (c closedSystem) arm(o ClosedOptions, random *rand.Rand) result.Arm {
 			N: int(rate), Runs: o.Runs, Held: o.Runs,
 		}
 		if tail := 2000 * c.alone; c.name != "floor" {
-			p.P999Us, p.TailMax = &tail, 3
+			p.P999Us = &tail
+			p.TailMax = 3
 			p.Work = &result.OpenWork{
 				LogFlushes: 12, LogMerges: 5, StateFlushes: 9, StateMerges: 3, LogCompactions: 6,
 			}
@@ -113,7 +117,9 @@ func (c closedSystem) arm(o ClosedOptions, random *rand.Rand) result.Arm {
 			*p.P999Us *= 4
 		}
 		if rate > c.openMax {
-			p.Held, p.P50Us, p.P99Us = 0, 433_000, 877_000
+			p.Held = 0
+			p.P50Us = 433_000
+			p.P99Us = 877_000
 			p.Why = fmt.Sprintf("achieved %.1f/s of %.1f/s offered: below 99 %%", c.openMax, rate)
 		}
 		arm.Open = append(arm.Open, p)
@@ -161,7 +167,9 @@ func (c closedSystem) stops(arm string) ([]result.FaultSummary, []result.Trial) 
 			FirstWriteUs: from - 200 + int64(outage*1000),
 		})
 	}
-	low, middle, high := outages[0], outages[trials/2-1], outages[trials-1]
+	low := outages[0]
+	middle := outages[trials/2-1]
+	high := outages[trials-1]
 	return []result.FaultSummary{{
 		Kind: result.KindLeaderStop, Trials: trials,
 		OutageMs: result.Quantiles{N: trials, Min: &low, P50: &middle, Max: &high},

@@ -69,7 +69,9 @@ func WriteCourse(dir string, o CourseOptions) error {
 	if o.Kind == "" {
 		o.Kind = "members"
 	}
-	o.Runs, o.RatePS, o.Seed = max(1, o.Runs), max(o.RatePS, 400), max(1, o.Seed)
+	o.Runs = max(1, o.Runs)
+	o.RatePS = max(o.RatePS, 400)
+	o.Seed = max(1, o.Seed)
 	manifest := fixedManifest(Options{Seed: o.Seed})
 	manifest.Name = o.Kind
 	manifest.Finished = manifest.Started.Add(time.Duration(o.Runs) * time.Minute)
@@ -92,7 +94,8 @@ func WriteCourse(dir string, o CourseOptions) error {
 		ServiceUs: before.ResponseUs, SendLagUs: ladder(before.ResponseUs.N, 20, 60), OK: before.OK,
 	}
 	measured.Safety.Acked = int64(len(ops))
-	measured.Safety.Checkable, measured.Safety.CheckedOps = measured.Safety.Acked, measured.Safety.Acked
+	measured.Safety.Checkable = measured.Safety.Acked
+	measured.Safety.CheckedOps = measured.Safety.Acked
 	return stored{
 		manifest: manifest, scenario: fmt.Sprintf("name: %s\ncourse: {kind: %s}\n", o.Kind, o.Kind),
 		summary: result.Summary{
@@ -126,16 +129,21 @@ func courseRun(o CourseOptions, number int, arm string) (c result.Course, ops []
 			c.Leaderless = append(c.Leaderless, result.Gap{FromUs: s.FromUs, ToUs: s.FromUs + p.stall})
 		}
 		c.Steps = append(c.Steps, s)
-		kind, at := p.kind, s.FromUs
+		kind := p.kind
+		at := s.FromUs
 		if p.kind == "catch-up" {
-			kind, at = "caught-up", s.DoneUs
+			kind = "caught-up"
+			at = s.DoneUs
 		}
 		c.Marks = append(c.Marks, result.Mark{AtUs: at, Kind: kind, Text: p.name})
 	}
 	for _, g := range courseSegments(o.Kind) {
-		g.FromUs, g.ToUs = g.FromUs+base, g.ToUs+base
+		g.FromUs += base
+		g.ToUs += base
 		in := responses(ops, g.FromUs, g.ToUs)
-		g.OfferedPerS, g.OK, g.GapMs = float64(o.RatePS), int64(len(in)), 9
+		g.OfferedPerS = float64(o.RatePS)
+		g.OK = int64(len(in))
+		g.GapMs = 9
 		if !g.Control {
 			g.GapMs = 90
 		}

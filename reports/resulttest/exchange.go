@@ -33,7 +33,8 @@ func WriteExchange(dir string, o ExchangeOptions) error {
 		o.Verdict = result.VerdictOK
 	}
 	manifest := fixedManifest(Options{}.WithDefaults())
-	manifest.Name, manifest.Command = "transport", []string{"raftmark", "bench", "transport"}
+	manifest.Name = "transport"
+	manifest.Command = []string{"raftmark", "bench", "transport"}
 	calibration := fixedCalibration(result.StorageHonest)
 	summary := result.Summary{Verdict: o.Verdict, Calibration: calibration}
 	var rows []result.ExchangeRow
@@ -99,10 +100,14 @@ func (a *exchangeArm) ledger() result.TransportLedger {
 		SegmentBytes: 65_483, InterfaceMTU: 65_536, Offload: "TSO and GRO of the kernel", SnapshotBytes: 64 << 20,
 	}
 	if a.name != "tcp" {
-		l.TLS, l.Handshakes = "TLS 1.3, TLS_AES_128_GCM_SHA256", 54
+		l.TLS = "TLS 1.3, TLS_AES_128_GCM_SHA256"
+		l.Handshakes = 54
 	}
 	if a.name == "quic" {
-		l.Congestion, l.Connections, l.SegmentBytes, l.Resumed = "NewReno (quic-go)", 1, 0, 54
+		l.Congestion = "NewReno (quic-go)"
+		l.Connections = 1
+		l.SegmentBytes = 0
+		l.Resumed = 54
 		l.Offload = "GSO there, GRO on"
 	}
 	return l
@@ -122,7 +127,8 @@ func over(values []float64) result.Median {
 	sorted := slices.Sorted(slices.Values(values))
 	m := result.Median{N: len(sorted), Median: &sorted[(len(sorted)-1)/2]}
 	if len(sorted) >= 6 {
-		m.Low, m.High = &sorted[0], &sorted[len(sorted)-1]
+		m.Low = &sorted[0]
+		m.High = &sorted[len(sorted)-1]
 	}
 	return m
 }
@@ -171,7 +177,8 @@ func (a *exchangeArm) delay(place int, beside string) result.LaneDelay {
 		h.BoundUs = 50_000
 		if a.o.Late && a.name == "quic" && beside == result.BesideAppend {
 			late := 81_000.
-			h.FromDueUs.Max, held = &late, false
+			h.FromDueUs.Max = &late
+			held = false
 		}
 		h.Held = &held
 	}

@@ -152,7 +152,8 @@ func (a *arm) run() {
 	a.event(0, 0, "phase", "warmup")
 	a.event(warmup, 0, "phase", "steady")
 	at := warmup + int64(a.SteadyS)*second
-	term, leader := uint64(2), uint64(1)
+	term := uint64(2)
+	leader := uint64(1)
 	a.events = append(a.events, result.Event{Arm: a.name, TimeUs: 1000, Node: leader, Kind: "leader", Term: term})
 	for i := range max(a.Trials, a.Noops) {
 		if i < a.Noops {
@@ -168,7 +169,8 @@ func (a *arm) run() {
 			} else {
 				next := leader%3 + 1
 				a.kill(at, kind, i+1, leader, next, term+1)
-				term, leader = term+1, next
+				term++
+				leader = next
 			}
 			at += trialTime
 		}
@@ -249,7 +251,8 @@ func (a *arm) kill(at int64, kind string, n int, leader, next, term uint64) {
 func (a *arm) slow(at int64, kind string, n int, leader uint64) {
 	phase := a.random.Int64N(50_000)
 	command := at + second + phase
-	inject, heal := command+900, command+second
+	inject := command + 900
+	heal := command + second
 	a.event(command, 0, "phase", kind)
 	a.event(inject, leader, "break-disk", "")
 	a.event(heal, leader, "heal-disk", "")
@@ -276,7 +279,9 @@ func (a *arm) operate() {
 		if a.isBroken(intended) {
 			service += slowSync
 		}
-		done, outcome, attempts := sent+service, "ok", 1
+		done := sent + service
+		outcome := "ok"
+		attempts := 1
 		if outage, ok := a.outageAt(intended, done); ok {
 			waiting++
 			attempts = 2
@@ -323,7 +328,8 @@ func (a *arm) outageAt(intended, done int64) ([2]int64, bool) {
 func (a *arm) countTrials() {
 	for i := range a.trials {
 		t := &a.trials[i]
-		last, gap := int64(-1), int64(0)
+		last := int64(-1)
+		gap := int64(0)
 		for _, op := range a.ops {
 			if op.IntendedUs < t.InjectUs-100_000 || op.IntendedUs >= t.EndUs {
 				continue

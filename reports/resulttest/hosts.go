@@ -20,7 +20,10 @@ func (o Options) place(m *result.Manifest) {
 	for i, name := range o.Hosts {
 		e := m.Environment
 		e.CPUModel = strings.Replace(e.CPUModel, " @", " of a host @", 1)
-		e.CPUs, e.GOMAXPROCS, e.CPUQuota, e.StealPercent = 4, 4, 4, 0
+		e.CPUs = 4
+		e.GOMAXPROCS = 4
+		e.CPUQuota = 4
+		e.StealPercent = 0
 		if i == len(o.Hosts)-1 {
 			e.Filesystem = "xfs"
 		}

@@ -74,7 +74,8 @@ func (o NetworkOptions) write(dir string, rtt, loss float64) error {
 		o.Amend(rtt, loss, &summary)
 	}
 	manifest := fixedManifest(Options{Seed: 1})
-	manifest.Name, manifest.Command = "network-"+filepath.Base(dir), []string{"raftmark", "study"}
+	manifest.Name = "network-" + filepath.Base(dir)
+	manifest.Command = []string{"raftmark", "study"}
 	manifest.Environment.Placement = "netns"
 	w, err := result.Create(dir)
 	if err != nil {

@@ -32,7 +32,8 @@ func WriteSaturation(dir string, o SaturationOptions) error {
 		o.Runs = 6
 	}
 	manifest := fixedManifest(Options{}.WithDefaults())
-	manifest.Name, manifest.Command = "saturation", []string{"raftmark", "bench", "saturation"}
+	manifest.Name = "saturation"
+	manifest.Command = []string{"raftmark", "bench", "saturation"}
 	calibration := fixedCalibration(result.StorageHonest)
 	summary := result.Summary{Verdict: result.VerdictOK, Calibration: calibration}
 	var rows []result.SaturationRow
@@ -102,7 +103,9 @@ func (a *saturationArm) search(run int) result.SaturationRun {
 		}
 		row = a.row(run, result.SaturationSearch, -1, rate, 2)
 		next := rate
-		r.NextPerS, r.Bound, r.Why = &next, result.BoundSystem, row.Why
+		r.NextPerS = &next
+		r.Bound = result.BoundSystem
+		r.Why = row.Why
 		if row.Outcome == result.OutcomeInvalid {
 			r.Bound = result.BoundGenerator
 		}
@@ -124,16 +127,26 @@ func (a *saturationArm) row(run int, phase string, share, rate float64, attempt 
 	switch {
 	case a.last && a.o.NoKnee, use > 1:
 		p50 = 800_000
-		r.Outcome, r.Why = result.OutcomeMissed, "p99 2400000 µs is above 10000 µs"
+		r.Outcome = result.OutcomeMissed
+		r.Why = "p99 2400000 µs is above 10000 µs"
 		if a.last && a.o.LateGenerator {
-			r.Outcome, r.Why = result.OutcomeInvalid, "the generator was late: send lag p99 90000 µs is above 1000 µs"
+			r.Outcome = result.OutcomeInvalid
+			r.Why = "the generator was late: send lag p99 90000 µs is above 1000 µs"
 		}
 	}
 	if a.last && a.o.Unstable && phase == result.SaturationShare {
-		p50, r.Outcome, r.Why = 9000, result.OutcomeMissed, "p99 27000 µs is above 10000 µs"
+		p50 = 9000
+		r.Outcome = result.OutcomeMissed
+		r.Why = "p99 27000 µs is above 10000 µs"
 	}
-	r.P50Us, r.P90Us, r.P99Us, r.P999Us, r.MaxUs = p50, 1.4*p50, 3*p50, 4*p50, 5*p50
-	r.ServiceP50Us, r.ServiceP99Us, r.OK = .95*p50, 2.9*p50, r.N
+	r.P50Us = p50
+	r.P90Us = 1.4 * p50
+	r.P99Us = 3 * p50
+	r.P999Us = 4 * p50
+	r.MaxUs = 5 * p50
+	r.ServiceP50Us = .95 * p50
+	r.ServiceP99Us = 2.9 * p50
+	r.OK = r.N
 	a.rows = append(a.rows, r)
 	return r
 }

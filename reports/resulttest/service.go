@@ -32,12 +32,20 @@ func (o Options) serve(s *result.Summary, all *arm) {
 	})
 	for i := range all.trials {
 		t := &all.trials[i]
-		t.DetectUs, t.ElectUs, t.CommitUs, t.LeaderlessMs = -1, -1, -1, -1
+		t.DetectUs = -1
+		t.ElectUs = -1
+		t.CommitUs = -1
+		t.LeaderlessMs = -1
 	}
 	for i := range s.Arms {
 		a := &s.Arms[i]
-		a.Durability, a.FloorUs, a.StageClock, a.StagesUs = "", nil, nil, map[string]result.Quantiles{}
-		a.StageGroups, a.Safety.Logs, a.Safety.LogEntries = nil, "", 0
+		a.Durability = ""
+		a.FloorUs = nil
+		a.StageClock = nil
+		a.StagesUs = map[string]result.Quantiles{}
+		a.StageGroups = nil
+		a.Safety.Logs = ""
+		a.Safety.LogEntries = 0
 		a.Config = map[string]any{"placement": "service", "nodes": len(o.Service)}
 	}
 }

@@ -25,13 +25,15 @@ func quantiles(values []float64) result.Quantiles {
 	}
 	s := result.Quantiles{N: n, P50: at(.5), P90: at(.9), P95: at(.95), P99: at(.99), P999: at(.999)}
 	if n > 0 {
-		s.Min, s.Max = &values[0], &values[n-1]
+		s.Min = &values[0]
+		s.Max = &values[n-1]
 	}
 	return s
 }
 
 func ladder(n int, p50, p99 float64) result.Quantiles {
-	low, high := p50*.8, p99*1.6
+	low := p50 * .8
+	high := p99 * 1.6
 	return result.Quantiles{N: n, Min: &low, P50: &p50, P99: &p99, Max: &high}
 }
 

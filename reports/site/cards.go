@@ -88,7 +88,8 @@ func (o summary) card(all []summary) card {
 	c := o.preview(overview.Name, first)
 	c.conditions, c.parts = o.conditions(all)
 	var numbers page.Numbers
-	cautions, tails := []string{c.Caution}, []string{c.TailCaution}
+	cautions := []string{c.Caution}
+	tails := []string{c.TailCaution}
 	for _, answer := range o.rendered.Document.Answers {
 		for _, e := range answer.Findings {
 			if e.Stamp != "" {
@@ -104,7 +105,8 @@ func (o summary) card(all []summary) card {
 			c.Figure = cmp.Or(c.Figure, firstFigure(e.First))
 		}
 	}
-	c.Lead, c.Body = slices.Compact(numbers), links
+	c.Lead = slices.Compact(numbers)
+	c.Body = links
 	c.Caution = strings.Join(format.Distinct(cautions...), " ")
 	c.TailCaution = strings.Join(format.Distinct(tails...), " ")
 	return c

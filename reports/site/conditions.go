@@ -67,7 +67,8 @@ func (o summary) conditions(all []summary) (shared, parts conditions) {
 		}
 		own := e.conditions()
 		if first {
-			shared, first = own, false
+			shared = own
+			first = false
 		}
 		shared = shared.among(own)
 		everywhere := own
@@ -85,7 +86,8 @@ func (o summary) conditions(all []summary) (shared, parts conditions) {
 
 // usualOf returns the conditions that several experiments, and more than half of them, share.
 func usualOf(all []conditions) (usual conditions) {
-	facts, counts := slices.Concat(all...), map[page.Fact]int{}
+	facts := slices.Concat(all...)
+	counts := map[page.Fact]int{}
 	for _, f := range facts {
 		counts[f]++
 	}

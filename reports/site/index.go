@@ -126,7 +126,9 @@ func safetyCell(r *result.Result) table.Cell {
 	found := ""
 	for i := range r.Summary.Arms {
 		safety := r.Summary.Arms[i].Safety
-		acked, checkable, lost = acked+safety.Acked, checkable+safety.Checkable, lost+safety.Lost
+		acked += safety.Acked
+		checkable += safety.Checkable
+		lost += safety.Lost
 		switch {
 		case safety.Linearizable == result.SafetyViolation:
 			return table.Cell{Text: "NOT LINEARIZABLE", Tone: table.Bad}

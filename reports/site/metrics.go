@@ -33,7 +33,8 @@ type measurements []measured
 func (all *measurements) cost(name, unit string, value *float64, per float64, bound bool) {
 	m := measured{metric: metric{name: name, unit: unit}, value: math.NaN()}
 	if value != nil {
-		m.value, m.bound = *value/per, bound
+		m.value = *value / per
+		m.bound = bound
 	}
 	*all = append(*all, m)
 }
@@ -41,7 +42,8 @@ func (all *measurements) cost(name, unit string, value *float64, per float64, bo
 // rate adds a throughput. A throughput of 0 leaves a gap.
 func (all *measurements) rate(name, unit string, perS float64, lowerBound bool) {
 	if perS <= 0 {
-		perS, lowerBound = math.NaN(), false
+		perS = math.NaN()
+		lowerBound = false
 	}
 	*all = append(*all, measured{metric{name, unit, true}, perS, lowerBound})
 }
@@ -103,10 +105,12 @@ func ratiosOf(r *result.Result, arm *result.Arm) (all measurements) {
 // closed adds, for each payload size, the throughput with the most clients and the latency with the fewest.
 func (all *measurements) closed(points []result.ClosedPoint) {
 	for _, p := range points {
-		most, fewest := true, true
+		most := true
+		fewest := true
 		for _, other := range points {
 			if other.PayloadBytes == p.PayloadBytes {
-				most, fewest = most && other.Proposers <= p.Proposers, fewest && other.Proposers >= p.Proposers
+				most = most && other.Proposers <= p.Proposers
+				fewest = fewest && other.Proposers >= p.Proposers
 			}
 		}
 		load := fmt.Sprintf(", %s, %s", format.Plural(p.Proposers, "client"), format.Bytes(float64(p.PayloadBytes)))

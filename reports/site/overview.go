@@ -14,7 +14,8 @@ import (
 // splitOverviews replaces each overview directory in dirs with the result directories that it refers to. It also
 // returns the overviews, keyed by name.
 func splitOverviews(dirs []string) (results []string, overviews map[string]overview.Index, err error) {
-	results, overviews = slices.DeleteFunc(slices.Clone(dirs), overview.Is), map[string]overview.Index{}
+	results = slices.DeleteFunc(slices.Clone(dirs), overview.Is)
+	overviews = map[string]overview.Index{}
 	for _, dir := range slices.DeleteFunc(slices.Clone(dirs), func(dir string) bool { return !overview.Is(dir) }) {
 		full, _ := filepath.Abs(dir) // on error, checkName rejects the resulting name
 		name := filepath.Base(full)

@@ -43,7 +43,8 @@ func (s *pages) write() error {
 			continue
 		}
 		if err := s.report(e); errors.Is(err, reports.ErrResult) {
-			e.result, e.err = nil, err
+			e.result = nil
+			e.err = err
 		} else if err != nil {
 			return fmt.Errorf("publish %s: %w", e.name, err)
 		}

@@ -255,7 +255,8 @@ func reduce(dir string, o Options) error {
 			if err := result.Pack(path); err != nil {
 				return err
 			}
-			name, path = name+result.PackedSuffix, path+result.PackedSuffix
+			name += result.PackedSuffix
+			path += result.PackedSuffix
 		}
 		sum, err := checksum.File(path)
 		if err != nil {

@@ -156,7 +156,8 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 	metrics, lines := f.lines()
 	points := f.points()
 	var figures []plot.Figure
-	joined, names := map[string]bool{}, map[string]string{}
+	joined := map[string]bool{}
+	names := map[string]string{}
 	for i, metric := range metrics {
 		var series []plot.TrendSeries
 		var bounds []string

@@ -5,7 +5,8 @@ import "slices"
 // RankSum returns the p-value of the two-sided Mann-Whitney test, which is exact for up to 900 pairs of values. Ties
 // get their mean rank. ok is false if either sample is empty.
 func RankSum(a, b Sample) (p float64, ok bool) {
-	n, m := len(a), len(b)
+	n := len(a)
+	m := len(b)
 	if n == 0 || m == 0 {
 		return 0, false
 	}
@@ -45,7 +46,8 @@ func RankSum(a, b Sample) (p float64, ok bool) {
 		seen += doubled(x)
 	}
 	centre := n * (n + m + 1) // twice the mean of the rank sum
-	total, extreme := 0.0, 0.0
+	total := 0.0
+	extreme := 0.0
 	for sum, count := range ways[n] {
 		total += count
 		if abs(sum-centre) >= abs(seen-centre) {

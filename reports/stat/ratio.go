@@ -63,7 +63,8 @@ func outside(n, m int, miss float64) int {
 	for _, count := range ways {
 		total += count
 	}
-	sum, k := 0.0, 0
+	sum := 0.0
+	k := 0
 	for k < len(ways) && sum+ways[k] <= miss*total {
 		sum += ways[k]
 		k++

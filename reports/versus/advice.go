@@ -21,7 +21,9 @@ func runsOf(arm *result.Arm) int {
 // conclusive, or explains why no flag can. moreRuns is the estimated number of additional runs needed. wider is an
 // optional suggestion, such as a wider margin, that would be conclusive with the existing data.
 func (r *Row) inconclusive(moreRuns int, wider string) string {
-	bench, needed, bounded := "", r.size()+moreRuns, r.base.LowerBound || r.fresh.LowerBound
+	bench := ""
+	needed := r.size() + moreRuns
+	bounded := r.base.LowerBound || r.fresh.LowerBound
 	switch {
 	case r.mixedLoss:
 		return "inconclusive: not comparable, because TCP's loss is modeled"

@@ -207,7 +207,8 @@ func (c *Comparison) rule(r *Row) stats.Rule {
 	rule := stats.Rule{Margin: c.options.Threshold, Comparisons: c.primaryRows, Drift: r.drift}
 	if r.base.Decisive(c.sequential) { // keep the correction by which the measurement stopped
 		stored := analysis.PairRule(c.sequential, r.base.Key)
-		rule.Comparisons, rule.Weight = stored.Comparisons, stored.Weight
+		rule.Comparisons = stored.Comparisons
+		rule.Weight = stored.Weight
 	} else if r.base.Part() {
 		rule.Comparisons = len(c.Rows)
 	} else if c.sequential != nil || r.secondary() {
@@ -376,7 +377,8 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selecti
 		floorError := 0.0
 		if i := indexOf(repeat, a.Key); i >= 0 {
 			aa := stats.Rule{}.Compare(row.base.Group, repeat[i].Group)
-			row.Floor, floorError = max(aa.Ratio, 1/aa.Ratio)-1, aa.High/aa.Ratio-1
+			row.Floor = max(aa.Ratio, 1/aa.Ratio) - 1
+			floorError = aa.High/aa.Ratio - 1
 		}
 		if !c.interleaved {
 			_, fixedUs := hostChange(base, fresh, p.base)

@@ -55,7 +55,8 @@ func (all *changes) compare(what string, was, now any) {
 // differences returns the host and arm conditions that differ between two results and would confound a comparison.
 func differences(base, other *result.Result, pairs []pair) []change {
 	var all changes
-	a, b := base.Manifest.Environment, other.Manifest.Environment
+	a := base.Manifest.Environment
+	b := other.Manifest.Environment
 	all.compare("operating system", a.OS, b.OS)
 	all.compare("architecture", a.Arch, b.Arch)
 	all.compare("processor", a.CPUModel, b.CPUModel)
@@ -85,7 +86,8 @@ func variables(base, other *result.Result, pairs []pair) []change {
 
 // compareHosts records the differences between the hosts of two results, for host properties of the given kind.
 func (all *changes) compareHosts(base, other *result.Result, kind hosts.Kind) {
-	was, now := hosts.Of(&base.Manifest), hosts.Of(&other.Manifest)
+	was := hosts.Of(&base.Manifest)
+	now := hosts.Of(&other.Manifest)
 	for _, d := range hosts.Differences(&was, &now) {
 		if d.Kind == kind {
 			all.compare(d.What, d.Was, d.Now)
@@ -136,7 +138,8 @@ func versions(base, other *result.Result) []change {
 	commit := func(m result.Manifest) string {
 		return cmp.Or(format.Listed(model.Commits(&m, 7, " with changes")), "unknown")
 	}
-	a, b := base.Manifest, other.Manifest
+	a := base.Manifest
+	b := other.Manifest
 	all.compare("commit", commit(a), commit(b))
 	if len(a.Programs)+len(b.Programs) > 0 {
 		a.Programs = nil

@@ -40,7 +40,8 @@ func hostChange(base, fresh *result.Result, arm *result.Arm) (factor, fixedUs fl
 			return 2 * *c.RTTUs.P50
 		}
 	}
-	was, now := cost(base), cost(fresh)
+	was := cost(base)
+	now := cost(fresh)
 	if was > 0 && arm.FloorUs != nil {
 		fixedUs = max(0, *arm.FloorUs-was)
 	}
@@ -53,7 +54,8 @@ func hostChange(base, fresh *result.Result, arm *result.Arm) (factor, fixedUs fl
 // checkCalibrations warns if the calibrations of two results differ. A calibration is brief, and differs between
 // consecutive results on one host, so a difference never changes an outcome.
 func (c *Comparison) checkCalibrations(base, other *result.Result, pairs []pair) {
-	name, host := filepath.Base(other.Dir), 1.0
+	name := filepath.Base(other.Dir)
+	host := 1.0
 	for _, p := range pairs {
 		if factor, _ := hostChange(base, other, p.base); factor > 0 && max(factor, 1/factor) > max(host, 1/host) {
 			host = factor
@@ -100,7 +102,8 @@ func (r *Row) allowForDrift(fixedUs, floorError float64) {
 
 // driftSentences describes what is known about the drift between the results, and how to avoid it.
 func (c *Comparison) driftSentences() []string {
-	assumed, found := false, false
+	assumed := false
+	found := false
 	for i := range c.Rows {
 		r := &c.Rows[i]
 		found, assumed = found || r.drift > 0, assumed || r.drift > 0 && math.IsNaN(r.Floor)

@@ -125,7 +125,8 @@ func times(m analysis.Metric) []float64 {
 
 // groups returns the base and new samples as input for the statistical test.
 func (r *Row) groups() (a, b stats.Group) {
-	a, b = r.base.Group, r.fresh.Group
+	a = r.base.Group
+	b = r.fresh.Group
 	a.Values, b.Values = r.BaseValues, r.NewValues
 	if a.Rounds != nil { // pairs need the order of the rounds
 		a.Values, b.Values = times(r.base), times(r.fresh)
@@ -141,13 +142,16 @@ func (r *Row) groups() (a, b stats.Group) {
 func (r *Row) decide(rule stats.Rule) {
 	c := rule.Compare(r.groups())
 	r.Ratio, r.Low, r.High, r.P = c.Ratio, cmp.Or(c.Low, math.NaN()), c.High, rule.P(r.groups())
-	r.needsLong, r.stallsDiffer = c.NeedsLongRun, c.StallsDiffer
+	r.needsLong = c.NeedsLongRun
+	r.stallsDiffer = c.StallsDiffer
 	if math.IsInf(r.High, 1) {
 		r.High = math.NaN()
 	}
 	switch r.Verdict = CannotResolve; {
 	case r.identical:
-		r.Verdict, r.Low, r.High = Same, 1, 1
+		r.Verdict = Same
+		r.Low = 1
+		r.High = 1
 	case r.mixedLoss:
 	case r.fresh.Disturbed && c.Outcome != stats.Better || r.base.Disturbed && c.Outcome != stats.Worse:
 	case r.BaseMissing != r.NewMissing && !r.paired(): // missing values may bias the remaining sample
@@ -156,7 +160,8 @@ func (r *Row) decide(rule stats.Rule) {
 	case c.Outcome == stats.Equivalent:
 		r.Verdict = Same
 	case r.gross(rule.Noise) != CannotResolve:
-		r.Verdict, r.byFactor = r.gross(rule.Noise), true
+		r.Verdict = r.gross(rule.Noise)
+		r.byFactor = true
 	case c.MoreRuns > 0:
 		r.Needed = r.size() + c.MoreRuns
 	}

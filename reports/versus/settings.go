@@ -35,7 +35,8 @@ func roleOf(key string) role {
 
 // compareSettings compares the configurations of two arms, for all keys that have role r.
 func (all *changes) compareSettings(p pair, r role) {
-	was, now := model.Settings(p.base.Config), model.Settings(p.fresh.Config)
+	was := model.Settings(p.base.Config)
+	now := model.Settings(p.fresh.Config)
 	keys := maps.Clone(was)
 	maps.Copy(keys, now)
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
@@ -52,12 +53,15 @@ func (all *changes) compareNodes(p pair) {
 	wasConfig, wasRuntime := analysis.NodeValues(*p.base)
 	nowConfig, nowRuntime := analysis.NodeValues(*p.fresh)
 	if len(wasConfig) == 0 || len(nowConfig) == 0 { // an earlier release, or a benchmark without nodes
-		wasConfig, nowConfig = nil, nil
+		wasConfig = nil
+		nowConfig = nil
 	}
-	keys, listed := maps.Clone(wasConfig), *all
+	keys := maps.Clone(wasConfig)
+	listed := *all
 	maps.Copy(keys, nowConfig)
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
-		was, now := cmp.Or(wasConfig[key], unset), cmp.Or(nowConfig[key], unset)
+		was := cmp.Or(wasConfig[key], unset)
+		now := cmp.Or(nowConfig[key], unset)
 		if !slices.ContainsFunc(listed, func(c change) bool { return sets(c.what, key) }) {
 			all.compare("the nodes' "+key, was, now)
 		}
@@ -123,7 +127,8 @@ func (all *changes) compareService(base, other *result.Result, r role) {
 			slices.Sort(texts)
 			return cmp.Or(strings.Join(slices.Compact(texts), ", "), unset)
 		}
-		was, now := list(base.Manifest.Service), list(other.Manifest.Service)
+		was := list(base.Manifest.Service)
+		now := list(other.Manifest.Service)
 		if what != "" {
 			all.compare(what, was, now)
 		}

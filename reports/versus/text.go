@@ -40,9 +40,12 @@ func (c *Comparison) Table() *table.Table {
 	armLabel := c.armLabels()
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		count, drift, shown := table.Ofn("%d, %d", len(r.BaseValues), len(r.NewValues)), format.Missing(), r.shown()
+		count := table.Ofn("%d, %d", len(r.BaseValues), len(r.NewValues))
+		drift := format.Missing()
+		shown := r.shown()
 		if r.BaseMissing+r.NewMissing > 0 {
-			count.Text, count.Tone = fmt.Sprintf("%s (%d, %d missing)", count.Text, r.BaseMissing, r.NewMissing), table.Bad
+			count.Text = fmt.Sprintf("%s (%d, %d missing)", count.Text, r.BaseMissing, r.NewMissing)
+			count.Tone = table.Bad
 		}
 		if r.drift > 0 || !math.IsNaN(r.Floor) {
 			drift = table.Ofn("±%.1f%%", 100*r.drift)
@@ -235,7 +238,8 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 		}
 	}
 	if len(c.invalid) > 0 {
-		d.Stamp, d.Reasons = "INVALID", c.invalid
+		d.Stamp = "INVALID"
+		d.Reasons = c.invalid
 	}
 	return d, figure
 }

@@ -332,7 +332,8 @@ func (c *Client) leaderWithin(ctx context.Context) (seen, error) {
 		if err == nil || errors.Is(err, ErrNoAnswer) && !now.starting {
 			return now, err
 		}
-		last, lastErr = now, err
+		last = now
+		lastErr = err
 		if pause(ctx) != nil {
 			return now, err
 		}

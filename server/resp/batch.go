@@ -41,7 +41,9 @@ func (c *Conn) OpenBatch(bytes int) (b Batch, sizeHint int) {
 func (c *Conn) Join(call *Call, b Batch, bytes int, keys ...Footprint) {
 	if c.open != call {
 		c.Flush()
-		c.open, call.batch, c.keys = call, b, c.keys[:0]
+		c.open = call
+		call.batch = b
+		c.keys = c.keys[:0]
 	}
 	call.requests++
 	call.bytes += bytes
@@ -54,7 +56,8 @@ func (c *Conn) Flush() {
 	if call == nil {
 		return
 	}
-	c.open, c.lastBatch = nil, call.requests
+	c.open = nil
+	c.lastBatch = call.requests
 	call.late = call.ReadOnly
 	if !call.late {
 		c.awaitLate(c.keys...)

@@ -24,7 +24,8 @@ func (r *reader) inline(line []byte) ([][]byte, error) {
 		if len(line) == 0 {
 			break
 		}
-		start, ok := len(r.buf), false
+		start := len(r.buf)
+		ok := false
 		if r.buf, line, ok = appendArgument(r.buf, line); !ok {
 			return nil, protocolErrorf("unbalanced quotes in request")
 		}
@@ -57,7 +58,8 @@ func appendArgument(dst, line []byte) (out, rest []byte, ok bool) {
 	}
 	for len(rest) > 0 && rest[0] != quote {
 		b, n := unescape(rest, quote)
-		dst, rest = append(dst, b), rest[n:]
+		dst = append(dst, b)
+		rest = rest[n:]
 	}
 	if len(rest) == 0 || len(rest) > 1 && strings.IndexByte(whitespace, rest[1]) < 0 {
 		return dst, nil, false

@@ -126,7 +126,8 @@ func (c *Conn) renderReplier(buf []byte, call *Call, limit int) (out []byte, nee
 // sendLarge reserves memory for the next reply of one call, then builds and writes it. The connection holds no
 // reservation while it waits for one, so connections cannot deadlock.
 func (c *Conn) sendLarge(one []*Call, need int) error {
-	u, timeout := c.unread, c.o.RequestTimeout
+	u := c.unread
+	timeout := c.o.RequestTimeout
 	hasWaited := one[0].started.Before(c.refusedAt)
 	if hasWaited { // queued behind a read that timed out: fail fast, so that timeouts do not add up
 		timeout = time.Nanosecond

@@ -122,7 +122,8 @@ func (u *unread) next() (chunk, bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if len(u.chunks) == 0 {
-		u.chunks, u.writing = nil, nil
+		u.chunks = nil
+		u.writing = nil
 		return chunk{}, false
 	}
 	oldest := u.chunks[0]
@@ -151,7 +152,8 @@ func (u *unread) write(done chan struct{}) {
 }
 
 func (u *unread) writeChunk(c chunk) error {
-	timeout, stalled := u.conn.o.WriteTimeout, false
+	timeout := u.conn.o.WriteTimeout
+	stalled := false
 	for b := c.bytes; len(b) > 0; {
 		if time.Since(c.queued) >= timeout {
 			if err := u.checkEviction(stalled); err != nil {
@@ -176,7 +178,8 @@ func (u *unread) writeChunk(c chunk) error {
 // connections are waiting for the memory that it holds. It then has one more WriteTimeout to read its remaining
 // replies.
 func (u *unread) checkEviction(stalled bool) error {
-	c, o := u.conn, &u.conn.o
+	c := u.conn
+	o := &u.conn.o
 	c.mu.Lock()
 	holdsRequests := c.taken > freeBytes
 	c.mu.Unlock()

@@ -61,7 +61,8 @@ func (c *contents) compact(upto raft.Snapshot) {
 	if c.holds(upto.Last) {
 		keep = slices.Clone(c.entries[upto.Last.Index-c.first.Last.Index:])
 	}
-	c.first, c.entries = upto, keep
+	c.first = upto
+	c.entries = keep
 }
 
 func (c *contents) clone() contents {

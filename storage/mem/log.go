@@ -205,8 +205,10 @@ func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 		return raft.Span{}, fmt.Errorf("read log (%d, %d], log ends at %v: %w",
 			after, upto, l.now.last(), raft.ErrOutOfRange)
 	}
-	from, to := int(after-first.Index), int(upto-first.Index)
-	n, size := 1, l.now.entries[from].Size()
+	from := int(after - first.Index)
+	to := int(upto - first.Index)
+	n := 1
+	size := l.now.entries[from].Size()
 	for from+n < to && size+l.now.entries[from+n].Size() <= bytesMax {
 		size += l.now.entries[from+n].Size()
 		n++

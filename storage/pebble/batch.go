@@ -72,6 +72,7 @@ func (l *Log) fillCut(b *builder, cut raft.Index) error {
 	}
 	head := entries[:cut-h.first+1]
 	encoded := raft.AppendEntries(nil, head)
-	h.count, h.lastTerm = len(head), head[len(head)-1].Term
+	h.count = len(head)
+	h.lastTerm = head[len(head)-1].Term
 	return b.setRun(h, len(encoded), func(dst []byte) []byte { return append(dst, encoded...) })
 }

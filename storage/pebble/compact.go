@@ -72,7 +72,8 @@ func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	if err != nil {
 		return nil, l.failure.Set(fmt.Errorf("compact log: %w", err))
 	}
-	l.state.First, l.state.Configuration = upto.Last, upto.Configuration
+	l.state.First = upto.Last
+	l.state.Configuration = upto.Configuration
 	l.state.ConfigurationIndex = upto.ConfigurationIndex
 	l.state.Last = last
 	return wait, nil

@@ -120,7 +120,8 @@ func (f *FailStopFS) Link(oldname, newname string) error {
 	answer := f.name(func() error {
 		err := f.FS.Link(oldname, newname)
 		if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EPERM) {
-			unsupported, err = errors.ErrUnsupported, nil
+			unsupported = errors.ErrUnsupported
+			err = nil
 		}
 		return err
 	})

@@ -37,7 +37,8 @@ func (l *Log) noteMemtable(p runs.Plan) {
 	if wals == l.walsSeen {
 		return
 	}
-	l.walsSeen, l.inMemory = wals, p.Last.Index+1
+	l.walsSeen = wals
+	l.inMemory = p.Last.Index + 1
 	if len(p.Spans) > 0 {
 		l.inMemory = p.Spans[0].Prev.Index + 1
 	}

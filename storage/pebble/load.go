@@ -55,7 +55,8 @@ func (l *Log) load() (state raft.LogState, err error) {
 		return raft.LogState{}, err
 	}
 	defer func() { err = errors.Join(err, iter.Close()) }()
-	state.Last, l.lowest = state.First, state.First.Index+1
+	state.Last = state.First
+	l.lowest = state.First.Index + 1
 	if iter.First() {
 		if l.lowest, err = parseRunKey(iter.Key()); err != nil {
 			return raft.LogState{}, err
@@ -104,7 +105,8 @@ func seekRun(iter *pebble.Iterator, first raft.EntryID) (valid bool, err error) 
 
 func loadFirst(state *raft.LogState, value []byte) error {
 	first, err := openFirst(value)
-	state.First, state.Configuration = first.Last, first.Configuration
+	state.First = first.Last
+	state.Configuration = first.Configuration
 	state.ConfigurationIndex = first.ConfigurationIndex
 	return err
 }

@@ -142,7 +142,8 @@ func (l *Log) Append(hs *raft.HardState, spans []raft.Span) (wait func() error, 
 	if len(p.Spans) > 0 {
 		l.primeLater()
 	}
-	l.state.Last, l.state.HardState = p.Last, next
+	l.state.Last = p.Last
+	l.state.HardState = next
 	return wait, nil
 }
 

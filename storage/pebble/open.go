@@ -115,7 +115,11 @@ func (l *Log) startEngine(open func() (*pebble.DB, error)) error {
 // openEngine opens Pebble so that all WALs in use have the newest format and sync quickly. It prefills the WALs only
 // for a new store. After a restart, clients are waiting, so primeLater prefills them in the background.
 func (l *Log) openEngine() (*pebble.DB, error) {
-	o, fs, f, t, wals := l.options, l.fs, l.failure, l.tuning, l.wals
+	o := l.options
+	fs := l.fs
+	f := l.failure
+	t := l.tuning
+	wals := l.wals
 	dir := storage.LogDir(o.Dir)
 	if err := MakeDir(fs, dir); err != nil {
 		return nil, err

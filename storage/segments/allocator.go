@@ -53,7 +53,9 @@ type allocator struct {
 // start starts the goroutine, which first prepares the segment with the given number.
 func (s *allocator) start(number uint64) {
 	s.number = number
-	s.wake, s.stop, s.done = make(chan struct{}, 1), make(chan struct{}), make(chan struct{})
+	s.wake = make(chan struct{}, 1)
+	s.stop = make(chan struct{})
+	s.done = make(chan struct{})
 	go s.run()
 	s.signal()
 }
@@ -114,7 +116,10 @@ func (s *allocator) run() {
 // work performs one pending task. It returns false if there is none, or the log has closed or failed.
 func (s *allocator) work() bool {
 	s.mu.Lock()
-	ready, number, emptied, spare := s.ready, s.number, s.given, s.spare
+	ready := s.ready
+	number := s.number
+	emptied := s.given
+	spare := s.spare
 	s.mu.Unlock()
 	var err error
 	switch {
@@ -206,7 +211,8 @@ func (s *allocator) prepare(number uint64, spare []string) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.next, s.ready = next, true
+	s.next = next
+	s.ready = true
 	if len(spare) > 0 {
 		s.spare = s.spare[1:]
 	}

@@ -44,7 +44,9 @@ func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	if !has {
 		log.Last = upto.Last
 	}
-	log.First, log.Configuration, log.ConfigurationIndex = upto.Last, upto.Configuration, upto.ConfigurationIndex
+	log.First = upto.Last
+	log.Configuration = upto.Configuration
+	log.ConfigurationIndex = upto.ConfigurationIndex
 	l.begin(0)
 	l.batch.add(header{kind: kindBegin, prev: log.First, last: log.Last}, func(dst []byte) []byte {
 		return appendBegin(dst, log)

@@ -131,7 +131,8 @@ func (c *contents) load(file io.ReaderAt, s *segment, oldest bool) error {
 			r.payload = slices.Clone(raw[headerBytes:])
 		}
 		pending = append(pending, r)
-		end.Seq, end.Chain = h.seq, r.next
+		end.Seq = h.seq
+		end.Chain = r.next
 		if !h.final {
 			continue
 		}
@@ -140,7 +141,8 @@ func (c *contents) load(file io.ReaderAt, s *segment, oldest bool) error {
 				return err
 			}
 		}
-		pending, s.used = pending[:0], records.offset
+		pending = pending[:0]
+		s.used = records.offset
 	}
 }
 

@@ -34,7 +34,8 @@ func (s *allocator) prepareAgain(path string) bool {
 // takeExisting is like take, but prepares a deleted segment again. It costs one stat per segment.
 func (s *allocator) takeExisting() (writing, bool) {
 	s.mu.Lock()
-	next, ready := s.next, s.ready
+	next := s.next
+	ready := s.ready
 	s.mu.Unlock()
 	if !ready {
 		return writing{}, false

@@ -149,7 +149,8 @@ func openBegin(log *raft.LogState, payload []byte) (err error) {
 	if log.HardState, err = openHardState(payload); err != nil {
 		return err
 	}
-	log.ConfigurationIndex, log.Configuration = raft.Index(number(payload, hardStateBytes/8)), raft.Configuration{}
+	log.ConfigurationIndex = raft.Index(number(payload, hardStateBytes/8))
+	log.Configuration = raft.Configuration{}
 	if encoded := payload[hardStateBytes+8:]; len(encoded) > 0 {
 		if log.Configuration, err = raft.DecodeConfiguration(encoded); err != nil {
 			return corrupt("begin record: %v", err)

@@ -69,6 +69,7 @@ func (s *scanner) peek(n int) ([]byte, error) {
 		s.buffer = s.buffer[:0]
 		return nil, err
 	}
-	s.at, s.buffer = s.offset, s.buffer[:read]
+	s.at = s.offset
+	s.buffer = s.buffer[:read]
 	return s.buffer[:min(n, read)], nil
 }

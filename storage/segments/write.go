@@ -34,11 +34,14 @@ func (b *batch) add(h header, payload func(dst []byte) []byte) {
 // seal fills in the record headers. Sequence numbers and the hash chain continue from end.
 func (b *batch) seal(end watermark.End) {
 	for i := range b.records {
-		r, upto := &b.records[i], int64(len(b.bytes))
+		r := &b.records[i]
+		upto := int64(len(b.bytes))
 		if i+1 < len(b.records) {
 			upto = b.records[i+1].at
 		}
-		r.seq, r.chain, r.final = end.Seq+uint64(i)+1, end.Chain, i == len(b.records)-1
+		r.seq = end.Seq + uint64(i) + 1
+		r.chain = end.Chain
+		r.final = i == len(b.records)-1
 		r.next = r.seal(b.bytes[r.at:upto])
 		r.payload = b.bytes[r.at+headerBytes : upto]
 		end.Chain = r.next
@@ -137,7 +140,8 @@ func (l *Log) sync(seq uint64) error {
 		return l.failure.Get()
 	}
 	l.mu.RLock()
-	upto, files := l.contents.end.Seq, l.writes
+	upto := l.contents.end.Seq
+	files := l.writes
 	l.mu.RUnlock()
 	for _, w := range files {
 		if err := w.file.SyncData(); err != nil {

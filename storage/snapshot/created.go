@@ -50,7 +50,8 @@ func (c *created) readAt(p []byte, offset uint64) error {
 			}
 			n = copy(p, whole[offset-at:])
 		}
-		p, offset = p[n:], offset+uint64(n)
+		p = p[n:]
+		offset += uint64(n)
 	}
 	return nil
 }

@@ -211,7 +211,8 @@ func (f *Folder) store(c raft.Chunk, name []byte) error {
 	if err := f.disk.rename(f.path(incomingName), f.path(receivedName)); err != nil {
 		return err
 	}
-	f.incoming, f.stored = nil, true
+	f.incoming = nil
+	f.stored = true
 	if err := errors.Join(f.disk.syncDir(f.options.Dir), in.file.Close()); err != nil {
 		return err
 	}

@@ -79,7 +79,8 @@ func (s *staging) Read(p []byte) (int, error) {
 
 // feed passes c to the coroutine, and returns when the coroutine has consumed it or has failed.
 func (s *staging) feed(c raft.Chunk) error {
-	s.data, s.last = c.Data, c.Done
+	s.data = c.Data
+	s.last = c.Done
 	s.resume()
 	return s.err
 }

@@ -38,7 +38,8 @@ func (w *writer) write(p []byte) error {
 	w.data += uint64(len(p))
 	for len(p) > 0 {
 		n := min(len(p), blockBytes-len(w.block))
-		w.block, p = append(w.block, p[:n]...), p[n:]
+		w.block = append(w.block, p[:n]...)
+		p = p[n:]
 		if len(w.block) == blockBytes {
 			if err := w.flush(); err != nil {
 				return err

@@ -238,7 +238,8 @@ func testLargeConfiguration(s *subject) {
 	s.reopen()
 	// Also test an empty configuration, as on a server that has not received one.
 	upto = s.model.Snapshot(4)
-	upto.Configuration, upto.ConfigurationIndex = raft.Configuration{}, 0
+	upto.Configuration = raft.Configuration{}
+	upto.ConfigurationIndex = 0
 	s.compact(upto)
 	s.reopen()
 }

@@ -12,7 +12,8 @@ import (
 func testCrashKeepsCompaction(s *subject) {
 	s.needsCrash()
 	for i := range 16 {
-		term, first := raft.Term(1+i), s.model.First().Index
+		term := raft.Term(1 + i)
+		first := s.model.First().Index
 		// Do not wait for the append, because a compaction makes earlier appends durable.
 		s.append(&raft.HardState{Term: term, Commit: first}, spanOf(s.model, first, term, 6, 100))
 		upto := s.model.Snapshot(first + 1 + raft.Index(i%6))
@@ -73,7 +74,8 @@ func testCrashAroundCompaction(s *subject) {
 // crashAfter runs the steps, crashes, and checks the recovered state.
 func (s *subject) crashAfter(steps []step, term raft.Term, seed uint64) {
 	s.Helper()
-	states, acknowledged := []logmodel.State{s.model}, 0
+	states := []logmodel.State{s.model}
+	acknowledged := 0
 	for i, take := range steps {
 		wait := take(s, max(term, s.model.Last().Term)+raft.Term(i)+1)
 		states = append(states, s.model)
@@ -103,7 +105,9 @@ func testCrashDuringCompaction(s *subject) {
 			upto = logmodel.SnapshotOf(raft.EntryID{Term: term + 1, Index: first + 6})
 		}
 		states := []logmodel.State{s.model, s.model.Compact(upto)}
-		log, began, ended := s.log, make(chan struct{}), make(chan error, 1)
+		log := s.log
+		began := make(chan struct{})
+		ended := make(chan error, 1)
 		go func() {
 			close(began)
 			ended <- log.Compact(upto)
@@ -117,7 +121,8 @@ func testCrashDuringCompaction(s *subject) {
 			s.Fatal(err)
 		}
 		_ = log.Close()
-		s.log, s.disk = nil, after
+		s.log = nil
+		s.disk = after
 		if _, err := s.recover(states); err != nil {
 			s.Fatal(err)
 		}

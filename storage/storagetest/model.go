@@ -20,7 +20,8 @@ func spanOf(m logmodel.State, after raft.Index, term raft.Term, count, dataBytes
 		data := append([]byte(label), bytes.Repeat([]byte{byte(i)}, max(0, dataBytes-len(label)))...)
 		kind := raft.EntryCommand
 		if dataBytes == 0 {
-			data, kind = nil, raft.EntryNoop
+			data = nil
+			kind = raft.EntryNoop
 		}
 		s.Entries = append(s.Entries, raft.Entry{Term: term, Kind: kind, Data: data})
 	}

@@ -109,7 +109,8 @@ func (s *subject) crash(percent int, seed uint64) {
 	after := s.disk.Crash(percent, seed)
 	// Any remaining writes of the old log go to the discarded disk.
 	_ = s.log.Close()
-	s.log, s.disk = nil, after
+	s.log = nil
+	s.disk = after
 }
 
 func (s *subject) reopen() {

@@ -148,7 +148,8 @@ func (h *history) crash() (fs *vfs.MemFS, percent int) {
 
 // end stops the log with a clean shutdown or a crash. The log is next opened on the resulting disk.
 func (h *history) end() error {
-	kind, fs := "clean end", h.fs
+	kind := "clean end"
+	fs := h.fs
 	if h.rng.IntN(3) > 0 {
 		var percent int
 		fs, percent = h.crash()
@@ -224,7 +225,8 @@ func (h *history) compact(upto raft.EntryID) error {
 
 func (h *history) appendEntries() error {
 	state := &h.state
-	prev, term := state.Last, max(state.Last.Term, state.HardState.Term, 1)
+	prev := state.Last
+	term := max(state.Last.Term, state.HardState.Term, 1)
 	floor := max(state.First.Index, state.HardState.Commit)
 	if h.rng.IntN(4) == 0 && prev.Index > floor { // overwrite a conflicting suffix
 		index := floor + raft.Index(h.rng.Int64N(int64(prev.Index-floor)))

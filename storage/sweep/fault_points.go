@@ -51,7 +51,8 @@ func (s *Subject[S]) FaultPoints(seed uint64, step int) ([]FaultPoint, error) {
 // Fails runs the workload for seed with one injected fault. The component under test must stop, and all acknowledged
 // data must survive a crash.
 func (s *Subject[S]) Fails(sw *Sweep, seed uint64, point FaultPoint) error {
-	disk, ledger := vfs.NewCrashableMem(), NewLedger(s.Initial)
+	disk := vfs.NewCrashableMem()
+	ledger := NewLedger(s.Initial)
 	var met Op
 	fs := NewFS(disk, func(op Op) *Fault {
 		switch {

@@ -138,7 +138,8 @@ func (l *logWorkload) start() error {
 	if err != nil {
 		return err
 	}
-	l.log, l.state = log, state
+	l.log = log
+	l.state = state
 	l.ledger.Settle(state)
 	return nil
 }

@@ -75,7 +75,8 @@ func (s *Subject[S]) check(sw *Sweep, disk *vfs.MemFS, possible []S, ways []cut)
 // EveryPoint runs the workload for seed, and simulates a crash before each disk modification and after the last one.
 // Each crash is tried with all variants from cuts(seeds).
 func (s *Subject[S]) EveryPoint(sw *Sweep, seed uint64, seeds int) error {
-	disk, ledger := vfs.NewCrashableMem(), NewLedger(s.Initial)
+	disk := vfs.NewCrashableMem()
+	ledger := NewLedger(s.Initial)
 	var found error
 	fs := NewFS(disk, func(op Op) *Fault {
 		if found == nil && op.Kind.Changes() {
@@ -110,7 +111,8 @@ func powerOff(off bool, op Op) *Fault {
 // from the disk that the previous one left.
 func (s *Subject[S]) Lives(sw *Sweep, seed uint64, lives int) error {
 	rng := rand.New(rand.NewPCG(seed, 2))
-	disk, ledger := vfs.NewCrashableMem(), NewLedger(s.Initial)
+	disk := vfs.NewCrashableMem()
+	ledger := NewLedger(s.Initial)
 	ops := 400 // approximate number of operations per run
 	for life := range lives {
 		l := incarnation[S]{disk: disk, ledger: ledger, last: 1 + rng.IntN(ops), way: drawCut(rng)}
@@ -135,7 +137,8 @@ func (s *Subject[S]) Lives(sw *Sweep, seed uint64, lives int) error {
 				life, l.last, l.way.percent, err)
 		}
 		sw.Outcome("as acknowledged")
-		disk, ledger = l.next, &Ledger[S]{states: l.possible}
+		disk = l.next
+		ledger = &Ledger[S]{states: l.possible}
 	}
 	return nil
 }

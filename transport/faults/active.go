@@ -50,7 +50,8 @@ func newActive(r Rule, seed, number uint64) *active {
 		a.seed = rand.NewPCG(seed, number).Uint64()
 	}
 	if r.Action != Cut {
-		a.rngs, a.free = map[link]*rand.Rand{}, map[link]time.Time{}
+		a.rngs = map[link]*rand.Rand{}
+		a.free = map[link]time.Time{}
 	}
 	return a
 }
@@ -156,7 +157,8 @@ type delivery struct {
 // schedule applies the rules to n bytes sent on a connection at time now, and returns when they will be delivered.
 func (rs *rules) schedule(at link, n int, now time.Time) delivery {
 	p := delivery{due: now, removals: rs.removals}
-	late, some := time.Duration(0), false
+	late := time.Duration(0)
+	some := false
 	for _, a := range rs.list {
 		if !a.covers(at) {
 			continue
@@ -175,7 +177,8 @@ func (rs *rules) schedule(at link, n int, now time.Time) delivery {
 				continue
 			}
 			some = some || followed
-			p.lost, p.again = p.lost || last > 0, p.again || last > 1
+			p.lost = p.lost || last > 0
+			p.again = p.again || last > 1
 			late += time.Duration(a.Retransmit) * (1<<last - 1)
 		case Bandwidth:
 			if through, _ := a.queued(at, n, now, math.MaxInt64); through.After(p.due) {

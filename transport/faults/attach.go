@@ -33,7 +33,8 @@ func (l *Links) Dial(
 
 // awaitLink waits until one round trip has passed and the link is not cut.
 func (l *Links) awaitLink(ctx context.Context, remote link) error {
-	there, back := remote, remote
+	there := remote
+	back := remote
 	there.direction, back.direction = Out, In
 	var due time.Time
 	if rs := l.inForce.Load(); rs != nil {

@@ -177,7 +177,8 @@ func (c *Conn) enqueue(part []byte) error {
 	}
 	c.out.push(chunk{delivery: c.schedule(Out, len(part)), data: bytes.Clone(part)})
 	if !c.draining {
-		c.draining, c.stale = true, true
+		c.draining = true
+		c.stale = true
 		_ = c.Conn.SetWriteDeadline(time.Time{}) // as in the kernel, the deadline does not apply to buffered data
 		go c.drain()
 	}

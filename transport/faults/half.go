@@ -64,7 +64,8 @@ func (h *half) pop(n int) {
 
 // drop discards all buffered data. h.mu must be held.
 func (h *half) drop() {
-	h.chunks, h.bytes = nil, 0
+	h.chunks = nil
+	h.bytes = 0
 	h.notify()
 }
 

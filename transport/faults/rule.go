@@ -135,7 +135,8 @@ func (r Rule) Validate(level Level) error {
 	} else {
 		fault(r.Bandwidth == 0, "bandwidth: %d, want none with action %s", r.Bandwidth, r.Action)
 	}
-	least, most := time.Duration(r.FlapMin), time.Duration(r.FlapMax)
+	least := time.Duration(r.FlapMin)
+	most := time.Duration(r.FlapMax)
 	if r.Action == Cut && (least != 0 || most != 0) {
 		fault(least >= FlapLeast && least <= most && most <= DelayMax, "flap_min: %v, flap_max: %v, want %v to %v",
 			least, most, FlapLeast, DelayMax)
@@ -146,7 +147,8 @@ func (r Rule) Validate(level Level) error {
 }
 
 func (r Rule) validateDelay(fault func(ok bool, format string, args ...any)) {
-	delay, jitter := time.Duration(r.Delay), time.Duration(r.Jitter)
+	delay := time.Duration(r.Delay)
+	jitter := time.Duration(r.Jitter)
 	if r.Action == Delay {
 		fault(delay > 0 && delay <= DelayMax, "delay: %v, want more than 0 and at most %v", delay, DelayMax)
 		fault(jitter >= 0 && jitter <= delay, "jitter: %v, want 0 to delay (%v)", jitter, delay)

@@ -80,7 +80,8 @@ func (f *Folder) RevokeHolder(name Name) (serials []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	today, known := time.Now().UTC().Format(time.DateOnly), false
+	today := time.Now().UTC().Format(time.DateOnly)
+	known := false
 	for _, l := range lines {
 		if l.name != name.String() {
 			continue

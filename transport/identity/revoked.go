@@ -48,7 +48,8 @@ func parseRevoked(text []byte) (revocations, error) {
 }
 
 func (r revocations) add(entry string) error {
-	said, err := "", error(nil)
+	said := ""
+	err := error(nil)
 	digits, isFingerprint := strings.CutPrefix(strings.ToLower(entry), fingerprintPrefix)
 	if isFingerprint {
 		sum, decodeErr := hex.DecodeString(strings.ReplaceAll(digits, ":", ""))

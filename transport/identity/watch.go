@@ -166,7 +166,8 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 	}
 	s.shorter = nil
 	if err == nil {
-		s.used, s.pendingReload = c, pendingReload{}
+		s.used = c
+		s.pendingReload = pendingReload{}
 		s.rereads.Add(1)
 		id.setState(next)
 		if lost > 0 {
@@ -188,7 +189,9 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 // reportBroken logs and counts invalid file contents, once for each distinct version. s.mu must be held.
 func (s *source) reportBroken(id *Identity, c contents, err error, atOnce bool) {
 	if s.sightings == 0 || !s.broken.equal(c) {
-		s.broken, s.sightings, s.broke = c, 0, nil
+		s.broken = c
+		s.sightings = 0
+		s.broke = nil
 	}
 	s.sightings++
 	if s.broke != nil || s.sightings == 1 && !atOnce {

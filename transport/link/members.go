@@ -50,7 +50,8 @@ func (n *Node) SetPeers(addresses map[raft.NodeID]string, removedUpTo raft.NodeI
 	if n.ctx.Err() != nil {
 		return fmt.Errorf("set peers: %w", raft.ErrClosed)
 	}
-	n.members.addresses, n.members.removedUpTo = maps.Clone(addresses), removedUpTo
+	n.members.addresses = maps.Clone(addresses)
+	n.members.removedUpTo = removedUpTo
 	n.limiter.expect(addresses)
 	if n.started.Load() {
 		n.updatePeerTable()
@@ -134,7 +135,8 @@ func (n *Node) peerOf(h wire.Hello) (p, instead *Peer, err error) {
 		}
 		learned++
 		if idle, ok := p.idle(); ok && (instead == nil || idle.Before(since)) {
-			instead, since = p, idle
+			instead = p
+			since = idle
 		}
 	}
 	switch {

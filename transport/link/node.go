@@ -121,7 +121,8 @@ func (n *Node) Start(deliver func(raft.Message), hint func(id raft.NodeID, up bo
 	case deliver == nil || hint == nil:
 		return errors.New("start transport: deliver and peer must not be nil")
 	}
-	n.deliver, n.hint = deliver, hint
+	n.deliver = deliver
+	n.hint = hint
 	n.started.Store(true)
 	n.updatePeerTable()
 	return nil
@@ -232,7 +233,8 @@ type logTimes struct{ last atomic.Int64 }
 
 // due reports whether it is time to log again, and if so records the current time.
 func (l *logTimes) due() bool {
-	now, last := time.Now().UnixNano(), l.last.Load()
+	now := time.Now().UnixNano()
+	last := l.last.Load()
 	return (last == 0 || now-last > int64(refusalLogInterval)) && l.last.CompareAndSwap(last, now)
 }
 

@@ -117,7 +117,8 @@ func (p *Peer) checkStale(incarnation uint64) error {
 // admit applies the admission rules and registers an inbound connection from the sender of h. The close callback must
 // close the connection.
 func (p *Peer) admit(h wire.Hello, close func()) (leave func(), err error) {
-	lane, incarnation := h.Lane, h.Incarnation
+	lane := h.Lane
+	incarnation := h.Incarnation
 	self := &incoming{process: processOf(h), close: close, since: time.Now(), handshake: &transport.Greeting{
 		Node: h.From, Disk: h.Disk, Incarnation: h.Incarnation, Nonce: h.Nonce, Previous: h.Previous,
 		Protocol: h.Protocol, Standing: h.Standing,

@@ -31,7 +31,8 @@ type Batch struct {
 // reset empties the batch but keeps its arrays.
 func (b *Batch) reset() {
 	clear(b.Messages)
-	b.Messages, b.Sizes = b.Messages[:0], b.Sizes[:0]
+	b.Messages = b.Messages[:0]
+	b.Sizes = b.Sizes[:0]
 }
 
 // NewQueue returns an empty queue with the given limits.

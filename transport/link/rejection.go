@@ -19,7 +19,8 @@ func (n *Node) rejected(by raft.NodeID, reason transport.Refusal) {
 	if p := n.Peer(by); p != nil {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.rejected, p.acceptsUs = now, false
+		p.rejected = now
+		p.acceptsUs = false
 	}
 }
 

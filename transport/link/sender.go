@@ -51,7 +51,8 @@ func newSender(p *Peer, lane transport.Lane) *sender {
 
 // run dials, writes and redials until the peer is stopped.
 func (s *sender) run() {
-	n, ctx := s.peer.node, s.peer.ctx
+	n := s.peer.node
+	ctx := s.peer.ctx
 	defer func() { n.Dropped(n.dropWhenGone(), s.queue.Drop()) }()
 	pause := backoff{minimum: n.options.BackoffMin, maximum: n.options.BackoffMax}
 	for ctx.Err() == nil && s.awaitUse() {
@@ -92,7 +93,8 @@ func (s *sender) awaitUse() bool {
 
 // connect makes one connection attempt.
 func (s *sender) connect() (Outgoing, error) {
-	n, p := s.peer.node, s.peer
+	n := s.peer.node
+	p := s.peer
 	ctx, cancel := context.WithTimeout(p.ctx, n.options.DialTimeout+n.options.HandshakeTimeout)
 	defer cancel()
 	p.mu.Lock()
@@ -255,7 +257,8 @@ func (s *sender) pump(out Outgoing) error {
 // cut selects the messages for the next frame, starting at index begin. It returns their end index and total size.
 func (s *sender) cut(batch Batch, begin int) (end, bytes int) {
 	o := &s.peer.node.options
-	end, bytes = begin+1, batch.Sizes[begin]
+	end = begin + 1
+	bytes = batch.Sizes[begin]
 	for end < len(batch.Messages) && bytes+batch.Sizes[end] <= o.BatchBytesMax-wire.HeaderBytes {
 		bytes += batch.Sizes[end]
 		end++

@@ -44,7 +44,8 @@ func (s *sender) warnUnreachable(err error) {
 	p, now := s.peer, time.Now()
 	p.mu.Lock()
 	due := p.failures.add(s.begun, now)
-	since, address := p.failures.since, p.address
+	since := p.failures.since
+	address := p.address
 	p.mu.Unlock()
 	if o := &p.node.options; due {
 		o.Logger.Warn("peer unreachable", "node", o.Self, "peer", p.id, "address", address,

@@ -53,7 +53,8 @@ func (n *Network) Transport(options transport.Options) (*Transport, error) {
 	if err != nil {
 		return nil, err
 	}
-	t.node, t.self = node, options.Self
+	t.node = node
+	t.self = options.Self
 	t.node.Listens(t.Addr())
 	return t, nil
 }

@@ -63,8 +63,10 @@ func (l *fecLink) deliver(packet, oob []byte) { l.socket.deliver(packet, oob, l.
 func (l *fecLink) write(b, oob []byte) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	size, now := segmentSize(oob), l.socket.now()
-	l.oob, l.gso = append(l.oob[:0], oob...), size > 0
+	size := segmentSize(oob)
+	now := l.socket.now()
+	l.oob = append(l.oob[:0], oob...)
+	l.gso = size > 0
 	for packet := range slices.Chunk(b, cmp.Or(size, len(b))) {
 		l.encoder.Send(packet, now, l.emit)
 	}

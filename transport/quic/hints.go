@@ -70,7 +70,8 @@ const icmpBytes = 64
 
 // reportClosed calls closed, subject to the faults that are injected into the link from the peer.
 func (t *Transport) reportClosed(id raft.NodeID, closed func(raft.NodeID)) {
-	hold, pass := time.Duration(0), true
+	hold := time.Duration(0)
+	pass := true
 	if gate := t.socket.gate; gate != nil && gate.Active() {
 		hold, pass = gate.Datagram(id, false, icmpBytes)
 	}

@@ -86,7 +86,8 @@ func (dialError) LikelyCauses() string {
 
 // connect dials the peer and performs the handshake.
 func (t *Transport) connect(ctx context.Context, to *link.Peer) (*connection, error) {
-	peer, address := to.ID(), to.Address()
+	peer := to.ID()
+	address := to.Address()
 	udp, err := net.ResolveUDPAddr("udp", address)
 	if err != nil {
 		return nil, fmt.Errorf("dial node %d: %w", peer, err)

@@ -176,7 +176,8 @@ func (s *session) await(ctx context.Context, address string) *connection {
 	var timeout <-chan time.Time
 	for {
 		s.mu.Lock()
-		now, changed := s.current, s.changed
+		now := s.current
+		changed := s.changed
 		if !now.live() || !now.at(address) {
 			s.mu.Unlock()
 			return nil
@@ -266,7 +267,8 @@ func (t *Transport) connection(ctx context.Context, peer *link.Peer) (*connectio
 
 // take offers an outbound connection to the session and starts reading from it.
 func (t *Transport) take(s *session, c *connection) error {
-	c.dialed, c.ready = true, true
+	c.dialed = true
+	c.ready = true
 	if s.offer(c, true) != adopted {
 		_ = c.CloseWithError(codeCrossed, "")
 		return errCrossed

@@ -76,7 +76,8 @@ func listen(address string) (*socket, error) {
 		return nil, err
 	}
 	s := &socket{UDPConn: udp, owners: map[netip.AddrPort]raft.NodeID{}}
-	s.inbox.buffer, s.inbox.oob = make([]byte, inboxBytes), make([]byte, 128)
+	s.inbox.buffer = make([]byte, inboxBytes)
+	s.inbox.oob = make([]byte, 128)
 	s.inbox.senders = map[netip.AddrPort]*net.UDPAddr{}
 	s.prepare()
 	s.late.socket = s
@@ -229,7 +230,8 @@ func (s *socket) read() error {
 		in.from = net.UDPAddrFromAddrPort(from)
 		in.senders[from] = in.from
 	}
-	in.rest, in.restOOB = in.buffer[:n], in.oob[:oobn]
+	in.rest = in.buffer[:n]
+	in.restOOB = in.oob[:oobn]
 	in.size = joinedSize(in.restOOB)
 	if in.size == 0 || in.size > n {
 		in.size = n

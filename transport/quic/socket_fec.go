@@ -90,7 +90,8 @@ func (f *fecSocket) ReadBatch(ms []ipv4.Message, _ int) (int, error) {
 	for i, r := range f.backlog[:n] {
 		fill(&ms[i], r.packet, r.oob, r.from)
 	}
-	f.backlog, f.ms = slices.Delete(f.backlog, 0, n), ms[n:]
+	f.backlog = slices.Delete(f.backlog, 0, n)
+	f.ms = ms[n:]
 	for len(f.ms) == len(ms) {
 		n, err := f.socket.ReadBatch(f.batch, 0)
 		if err != nil {
@@ -109,7 +110,8 @@ func (f *fecSocket) ReadBatch(ms []ipv4.Message, _ int) (int, error) {
 
 func (f *fecSocket) receive(m *ipv4.Message, now time.Duration) {
 	from, _ := m.Addr.(*net.UDPAddr)
-	datagram, oob := m.Buffers[0][:m.N], m.OOB[:m.NN]
+	datagram := m.Buffers[0][:m.N]
+	oob := m.OOB[:m.NN]
 	if l := f.link(from); l != nil {
 		l.decoder.Receive(datagram, oob, now, l.deliver)
 		if _, holds := l.decoder.Due(); holds {

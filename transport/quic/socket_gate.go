@@ -182,7 +182,9 @@ func (l *late) stop() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.stopped = true
-	l.waiting, l.ready, l.bytes = nil, nil, 0
+	l.waiting = nil
+	l.ready = nil
+	l.bytes = 0
 	if l.timer != nil {
 		l.timer.Stop()
 	}

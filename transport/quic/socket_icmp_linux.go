@@ -49,7 +49,8 @@ func readErrorQueue(conn *net.UDPConn, found func(to netip.AddrPort, quoted []by
 	if err != nil {
 		return
 	}
-	quoted, oob := make([]byte, quoteBytes), make([]byte, 256)
+	quoted := make([]byte, quoteBytes)
+	oob := make([]byte, 256)
 	_ = raw.Control(func(fd uintptr) { // fails only if the socket is closed
 		for range errorsPerDrain {
 			n, oobn, _, to, err := unix.Recvmsg(int(fd), quoted, oob, unix.MSG_ERRQUEUE|unix.MSG_DONTWAIT)

@@ -55,9 +55,13 @@ func selectCongestion(fd int, name string) error {
 	if failed == nil {
 		return nil
 	}
-	file, whose, fix := congestionAvailable, "this kernel has", "if it is a module, run: sudo modprobe tcp_"+name
+	file := congestionAvailable
+	whose := "this kernel has"
+	fix := "if it is a module, run: sudo modprobe tcp_" + name
 	if errors.Is(failed, unix.EPERM) {
-		file, whose, fix = congestionAllowed, "this user may choose", "see net.ipv4.tcp_allowed_congestion_control"
+		file = congestionAllowed
+		whose = "this user may choose"
+		fix = "see net.ipv4.tcp_allowed_congestion_control"
 	}
 	names, err := os.ReadFile(file)
 	if err != nil {

@@ -45,7 +45,8 @@ func (e *env) refused(from, to *node, reasons ...transport.Refusal) {
 func testWrongCluster(e *env) {
 	foreign := e.options(1)
 	foreign.Cluster = "elsewhere"
-	a, b := e.open(foreign), e.open(e.options(2))
+	a := e.open(foreign)
+	b := e.open(e.options(2))
 	b.start(map[raft.NodeID]string{1: a.addr})
 	a.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(a, b, transport.RefusedCluster, transport.RefusedIdentity)
@@ -54,7 +55,8 @@ func testWrongCluster(e *env) {
 func testUnknownPeer(e *env) {
 	options := e.options(2)
 	options.PeersOnly = true
-	a, b := e.open(e.options(1)), e.open(options)
+	a := e.open(e.options(1))
+	b := e.open(options)
 	b.start(nil)
 	a.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(a, b, transport.RefusedUnknownPeer)
@@ -64,7 +66,8 @@ func testUnknownPeer(e *env) {
 func testWrongNode(e *env) {
 	options := e.options(1)
 	options.PeersOnly = true // so that node 1 refuses connections from node 2
-	a, b := e.open(options), e.open(e.options(2))
+	a := e.open(options)
+	b := e.open(e.options(2))
 	b.start(map[raft.NodeID]string{1: a.addr})
 	a.start(map[raft.NodeID]string{3: b.addr})
 	a.Send(heartbeat(1, 3, 1))
@@ -73,7 +76,8 @@ func testWrongNode(e *env) {
 
 // testSelf connects two nodes that both claim to be node 1.
 func testSelf(e *env) {
-	a, b := e.open(e.options(1)), e.open(e.options(1))
+	a := e.open(e.options(1))
+	b := e.open(e.options(1))
 	b.start(nil)
 	a.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(a, b, transport.RefusedSelf, transport.RefusedNode, transport.RefusedIdentity)
@@ -100,7 +104,9 @@ func testIncarnation(e *env) {
 		options.Incarnation = incarnation
 		return e.open(options)
 	}
-	first, stale, newest := at(50), at(49), at(51)
+	first := at(50)
+	stale := at(49)
+	newest := at(51)
 	b.start(map[raft.NodeID]string{1: first.addr})
 	first.start(map[raft.NodeID]string{2: b.addr})
 	first.sendUntilReceived(b, heartbeat(1, 2, 1))

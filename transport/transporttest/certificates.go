@@ -38,7 +38,8 @@ func testCertificates(e *env) {
 		options.Identity = opened
 		return e.open(options)
 	}
-	a, b := open(1), open(2)
+	a := open(1)
+	b := open(2)
 	reread := func(err error) { e.Helper(); e.reread(err, a, b) }
 	a.start(map[raft.NodeID]string{2: b.addr})
 	b.start(nil) // only one node dials, so no connection is replaced

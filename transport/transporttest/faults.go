@@ -15,7 +15,9 @@ const (
 )
 
 func smallQueues(o *transport.Options, _ *node) {
-	o.QueueMessagesMax, o.FrameBytesMax, o.QueueBytesMax = smallQueueMessages, 256<<10, smallQueueBytes
+	o.QueueMessagesMax = smallQueueMessages
+	o.FrameBytesMax = 256 << 10
+	o.QueueBytesMax = smallQueueBytes
 }
 
 // flood sends 1 KiB appends to node 2, and fails the test if Send blocks.
@@ -124,7 +126,8 @@ func testLarge(e *env) {
 		}
 	}()
 	var worst time.Duration
-	received, beats := 0, 0
+	received := 0
+	beats := 0
 	for received < appends {
 		beats++
 		nodes[0].push(heartbeat(1, 2, uint64(beats)))

@@ -298,7 +298,9 @@ func (l *load) answered(seq uint64) {
 
 // start sends one heartbeat per millisecond.
 func (l *load) start(e *env, n *node) {
-	l.node, l.end, l.sent = n, make(chan struct{}), map[uint64]time.Time{}
+	l.node = n
+	l.end = make(chan struct{})
+	l.sent = map[uint64]time.Time{}
 	l.seq = unwanted + 1
 	l.work.Go(func() {
 		ticker := time.NewTicker(time.Millisecond)

@@ -27,10 +27,12 @@ func attackReplay(h *hostile) string {
 	h.eventually("its connections are closed", func() bool { return h.victim.connected(3) <= 0 })
 	h.load.forged.Store(0) // reset the count, because the messages so far were legitimate
 	times := h.pick(1, 10)
-	connections, bytes := 0, 0
+	connections := 0
+	bytes := 0
 	for range times {
 		c, b := proxy.Replay(h, h.victim.addr)
-		connections, bytes = connections+c, bytes+b
+		connections += c
+		bytes += b
 	}
 	if connections == 0 || bytes == 0 {
 		h.Error("nothing was recorded")

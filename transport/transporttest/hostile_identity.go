@@ -125,7 +125,8 @@ func attackTwin(h *hostile) string {
 	}
 	h.refusedFor(transport.RefusedStale, 1)
 	twin := h.hello(attackerID, 6)
-	twin.Instance, twin.Address = 60, "127.0.0.1:10"
+	twin.Instance = 60
+	twin.Address = "127.0.0.1:10"
 	third := h.connect(attackerID)
 	if accepted(third.Greet(frameOf(twin))) {
 		h.Error("a second process with the same incarnation was accepted")
@@ -140,7 +141,8 @@ func attackTwin(h *hostile) string {
 // attackRemoved floods the victim with handshakes from a removed node.
 func attackRemoved(h *hostile) string {
 	h.victim.setPeers(map[raft.NodeID]string{peerID: h.nodes[0].addr}, attackerID)
-	config, hello := h.certified(attackerID), frameOf(h.hello(attackerID, 1))
+	config := h.certified(attackerID)
+	hello := frameOf(h.hello(attackerID, 1))
 	const programs = 4
 	times := h.pick(5, 500)
 	begin := time.Now()

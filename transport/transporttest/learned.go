@@ -120,7 +120,8 @@ func testLearnedMoved(e *env) {
 func testInvalidAddress(e *env) {
 	options := e.options(1)
 	options.Advertise = "127.0.0.1:0"
-	a, b := e.open(options), e.open(e.options(2))
+	a := e.open(options)
+	b := e.open(e.options(2))
 	b.start(nil)
 	a.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(a, b, transport.RefusedAddress)
@@ -131,7 +132,8 @@ func testInvalidAddress(e *env) {
 }
 
 func testRemovedIsNotLearned(e *env) {
-	a, b := e.open(e.options(1)), e.open(e.options(2))
+	a := e.open(e.options(1))
+	b := e.open(e.options(2))
 	b.setPeers(nil, 1)
 	if err := b.Start(func(m raft.Message) { b.messages <- m }, b.hear); err != nil {
 		e.Fatal(err)
@@ -196,9 +198,12 @@ func testRolledBackPeer(e *env) {
 	}
 	heard := make(chan transport.Greeting, 64)
 	open := func(id raft.NodeID, admit func(transport.Greeting) error) *node {
-		options, handshake := e.options(id), handshakes[id]
-		options.Disk, options.Incarnation, options.Nonce, options.Previous =
-			handshake.Disk, handshake.Incarnation, handshake.Nonce, handshake.Previous
+		options := e.options(id)
+		handshake := handshakes[id]
+		options.Disk = handshake.Disk
+		options.Incarnation = handshake.Incarnation
+		options.Nonce = handshake.Nonce
+		options.Previous = handshake.Previous
 		options.Standing = func() transport.Standing { return handshake.Standing }
 		options.Admit = func(g transport.Greeting) error {
 			select {
@@ -228,7 +233,8 @@ func testRolledBackPeer(e *env) {
 			if g.Protocol < transport.StandingProtocol {
 				e.Errorf("node %d speaks protocol %d, want at least %d", g.Node, g.Protocol, transport.StandingProtocol)
 			}
-			g.Proposed, g.Protocol = false, 0
+			g.Proposed = false
+			g.Protocol = 0
 			if want := handshakes[g.Node]; !reflect.DeepEqual(g, want) {
 				e.Fatalf("received %+v, want %+v", g, want)
 			}
@@ -252,7 +258,8 @@ func (e *env) disks(first, second *gate) (a, b *node) {
 }
 
 func testDiskAdmitted(e *env) {
-	g1, g2 := newGate(map[raft.NodeID]uint64{2: 200}), newGate(map[raft.NodeID]uint64{1: 100})
+	g1 := newGate(map[raft.NodeID]uint64{2: 200})
+	g2 := newGate(map[raft.NodeID]uint64{1: 100})
 	a, b := e.disks(g1, g2)
 	peers := addresses(a, b)
 	a.start(peers)

@@ -31,7 +31,9 @@ func exampleOf(kind raft.MessageKind, from, to raft.NodeID) raft.Message {
 			m.Chunk.Data = []byte("a part of the state")
 		}
 	default:
-		m.Last, m.Match, m.Reject = raft.EntryID{Term: 299, Index: 1 << 40}, 77, true
+		m.Last = raft.EntryID{Term: 299, Index: 1 << 40}
+		m.Match = 77
+		m.Reject = true
 		m.Transfer = kind == raft.MsgVote
 	}
 	return m
@@ -120,7 +122,9 @@ func testChunks(e *env) {
 	go func() {
 		for i := range chunks {
 			m := exampleOf(raft.MsgSnapshot, 1, 2)
-			m.Chunk.Offset, m.Chunk.Data, m.Chunk.Done = uint64(i*size), state[i*size:(i+1)*size], i == chunks-1
+			m.Chunk.Offset = uint64(i * size)
+			m.Chunk.Data = state[i*size : (i+1)*size]
+			m.Chunk.Done = i == chunks-1
 			nodes[0].push(m)
 		}
 	}()

@@ -292,7 +292,8 @@ func (n *node) push(m raft.Message) {
 func (n *node) pass(to *node, m raft.Message) raft.Message {
 	n.env.Helper()
 	changes := func() uint64 {
-		a, b := n.Metrics(), to.Metrics()
+		a := n.Metrics()
+		b := to.Metrics()
 		return a.Connects + a.Accepts + a.Disconnects + b.Connects + b.Accepts + b.Disconnects
 	}
 	before := changes()

@@ -154,7 +154,8 @@ func (u *uvarints) next() uint64 {
 // bytes returns the next n bytes, and fails if n exceeds bytesMax. The result aliases the source.
 func (u *uvarints) bytes(n uint64, bytesMax int) []byte {
 	if u.failed || n > uint64(bytesMax) || n > uint64(len(u.src)) {
-		u.failed, u.src = true, nil
+		u.failed = true
+		u.src = nil
 		return nil
 	}
 	b := u.src[:n:n]

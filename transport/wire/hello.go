@@ -253,7 +253,8 @@ func (u *uvarints) nonces() (nonce uint64, previous []uint64) {
 	nonce = u.uint64()
 	count, ok := u.byte()
 	if !ok || count > transport.PreviousMax || len(u.src) < 8*int(count) {
-		u.failed, u.src = true, nil
+		u.failed = true
+		u.src = nil
 		return 0, nil
 	}
 	for range count {
@@ -267,13 +268,15 @@ func (u *uvarints) byte() (b byte, ok bool) {
 		u.failed = true
 		return 0, false
 	}
-	b, u.src = u.src[0], u.src[1:]
+	b = u.src[0]
+	u.src = u.src[1:]
 	return b, true
 }
 
 func (u *uvarints) uint64() uint64 {
 	if len(u.src) < 8 {
-		u.failed, u.src = true, nil
+		u.failed = true
+		u.src = nil
 		return 0
 	}
 	value := binary.LittleEndian.Uint64(u.src)

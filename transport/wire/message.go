@@ -164,7 +164,8 @@ func DecodeMessage(src []byte, m *raft.Message) (rest []byte, err error) {
 	if flags&flagSeq != 0 {
 		m.Seq = u.next()
 	}
-	m.Reject, m.Transfer = flags&flagReject != 0, flags&flagTransfer != 0
+	m.Reject = flags&flagReject != 0
+	m.Transfer = flags&flagTransfer != 0
 	if flags&flagChunk != 0 {
 		if m.Chunk, err = decodeChunk(&u, m.Kind); err != nil {
 			return nil, fmt.Errorf("decode %v: %w", m.Kind, err)
@@ -178,7 +179,8 @@ func DecodeMessage(src []byte, m *raft.Message) (rest []byte, err error) {
 
 func decodeSpan(u *uvarints, span *raft.Span) error {
 	span.Prev = raft.EntryID{Term: raft.Term(u.next()), Index: raft.Index(u.next())}
-	count, length := u.next(), u.next()
+	count := u.next()
+	length := u.next()
 	if u.failed || length > uint64(len(u.src)) || count > length || count > raft.MessageEntriesLimit {
 		return fmt.Errorf("%w: %d entries in %d bytes of %d", ErrFormat, count, length, len(u.src))
 	}
@@ -189,7 +191,8 @@ func decodeSpan(u *uvarints, span *raft.Span) error {
 		return fmt.Errorf("%w: %w", ErrFormat, err)
 	}
 	if len(entries) > 0 {
-		span.Entries, span.Encoded = entries, encoded
+		span.Entries = entries
+		span.Encoded = encoded
 	}
 	return nil
 }

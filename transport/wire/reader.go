@@ -114,7 +114,8 @@ func (r *Reader) makeRoom(need int) {
 	have := r.end - r.begin
 	if have == 0 {
 		invariant.Mangle(r.chunk[r.floor:r.end])
-		r.begin, r.end = r.floor, r.floor
+		r.begin = r.floor
+		r.end = r.floor
 	}
 	room := len(r.chunk) - r.end
 	busy := have == 0 && r.filled && len(r.chunk) < chunkBytesBusy
@@ -133,5 +134,9 @@ func (r *Reader) makeRoom(need int) {
 	r.nextChunkBytes = min(2*r.nextChunkBytes, chunkBytesMax)
 	chunk := make([]byte, size)
 	copy(chunk, r.chunk[r.begin:r.end])
-	r.chunk, r.floor, r.begin, r.end, r.filled = chunk, 0, 0, have, false
+	r.chunk = chunk
+	r.floor = 0
+	r.begin = 0
+	r.end = have
+	r.filled = false
 }

@@ -42,11 +42,13 @@ func (c *Client) facts() (h result.Host, whole busy, err error) {
 	if err := c.call("host", nil, &h); err != nil {
 		return h, whole, err
 	}
-	h.Name, h.Program = c.host.Name, c.hello.Program
+	h.Name = c.host.Name
+	h.Program = c.hello.Program
 	e := &h.Environment
 	whole = c.before.add(busy{time.Since(c.reached), hostinfo.Changes{
 		StealPercent: e.StealPercent, ThrottledPercent: e.ThrottledPercent,
 	}, h.Notes})
-	e.StealPercent, e.ThrottledPercent = whole.StealPercent, whole.ThrottledPercent
+	e.StealPercent = whole.StealPercent
+	e.ThrottledPercent = whole.ThrottledPercent
 	return h, whole, nil
 }

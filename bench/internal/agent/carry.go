@@ -41,7 +41,9 @@ func (s *server) attach(call *stream, spec child.Spec) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	cmd := program.Pin(exec.CommandContext(ctx, spec.Program, spec.Args...))
-	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = call, words, &syscall.SysProcAttr{Setpgid: true}
+	cmd.Stdout = call
+	cmd.Stderr = words
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		return call.answer(nil, err)

@@ -264,7 +264,8 @@ func (c *Client) upload(o Options) error {
 	if err != nil {
 		return err
 	}
-	c.program, c.hello.Program = path.Join(c.hello.Dir, "raftmark"), hash
+	c.program = path.Join(c.hello.Dir, "raftmark")
+	c.hello.Program = hash
 	return c.write(file{Name: c.program, Size: info.Size(), Run: true}, in)
 }
 
@@ -297,7 +298,8 @@ func (p *process) await(call *stream) {
 	} else {
 		here, _ := p.client.Here(e.At)
 		p.end = e.End
-		p.end.At, p.end.Log = p.client.clock.Time(here), p.client.host.Name+":"+e.Log
+		p.end.At = p.client.clock.Time(here)
+		p.end.Log = p.client.host.Name + ":" + e.Log
 	}
 	close(p.done)
 }

@@ -89,7 +89,8 @@ func (c *Client) Here(at time.Duration) (here, bound time.Duration) {
 	for _, r := range c.readings[max(0, i-1):min(len(c.readings), i+1)] {
 		apart := at - r.there
 		if b := r.bound + time.Duration(float64(apart.Abs())*clockDrift); b < best {
-			here, best = r.here+apart, b
+			here = r.here + apart
+			best = b
 		}
 	}
 	return here, best

@@ -16,7 +16,8 @@ const calibrateEach = 300 * time.Millisecond
 func (s *server) host() (result.Host, error) {
 	h := result.Host{Environment: hostinfo.Environment(s.dir, "remote"), Network: hostinfo.Network(address())}
 	changes := hostinfo.Read("/").Since(s.before)
-	h.Environment.StealPercent, h.Environment.ThrottledPercent = changes.StealPercent, changes.ThrottledPercent
+	h.Environment.StealPercent = changes.StealPercent
+	h.Environment.ThrottledPercent = changes.ThrottledPercent
 	h.Notes, h.Machine = lines(changes.Events), hostinfo.Identity()
 	return h, nil
 }

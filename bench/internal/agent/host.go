@@ -53,7 +53,8 @@ func parseHost(text string) (h Host, err error) {
 	if _, err := netip.ParseAddr(address); found && err != nil {
 		return h, fmt.Errorf("%q is not an IP address (example: vm1=10.0.0.5)", address)
 	}
-	h.Name, h.Address = name, address
+	h.Name = name
+	h.Address = address
 	_, notIP := netip.ParseAddr(name[strings.LastIndex(name, "@")+1:])
 	switch {
 	case name == "":

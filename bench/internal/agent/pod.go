@@ -55,11 +55,13 @@ func (p *pod) comesBack() bool {
 
 // keeps reports whether dir is on a volume that outlives the pod.
 func (p *pod) keeps(dir string) bool {
-	volume, at := "", ""
+	volume := ""
+	at := ""
 	for _, c := range p.Spec.Containers {
 		for _, m := range c.Mounts {
 			if strings.HasPrefix(dir+"/", path.Clean(m.Path)+"/") && len(m.Path) > len(at) {
-				volume, at = m.Name, m.Path
+				volume = m.Name
+				at = m.Path
 			}
 		}
 	}
@@ -110,7 +112,8 @@ func (o Options) askPod(ctx context.Context, do string, h Host) (p pod, err erro
 	defer cancel()
 	var words tailBuffer
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
-	cmd.Stderr, cmd.WaitDelay = &words, time.Second
+	cmd.Stderr = &words
+	cmd.WaitDelay = time.Second
 	said, err := cmd.Output()
 	switch {
 	case ctx.Err() != nil:

@@ -55,7 +55,8 @@ func ReachAll(ctx context.Context, hosts []Host, o Options) ([]*Client, error) {
 			hosts[i].Address = cmp.Or(hosts[i].Address, "127.0.0.1")
 		}
 	}
-	clients, errs := make([]*Client, len(hosts)), make([]error, len(hosts))
+	clients := make([]*Client, len(hosts))
+	errs := make([]error, len(hosts))
 	var all sync.WaitGroup
 	for i, h := range hosts {
 		all.Go(func() { clients[i], errs[i] = reach(ctx, h, o, program) })

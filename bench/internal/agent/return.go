@@ -148,7 +148,10 @@ func (c *Client) next(ctx context.Context, uid string) (*Client, error) {
 		return nil, err
 	}
 	next.warning = c.warning
-	next.uid, next.program, next.hello.Program, next.before = uid, c.program, c.hello.Program, c.before
+	next.uid = uid
+	next.program = c.program
+	next.hello.Program = c.hello.Program
+	next.before = c.before
 	next.kept.Store(c.kept.Load())
 	if err := next.call("keep", c.kept.Load(), nil); err != nil {
 		end(next.conn)

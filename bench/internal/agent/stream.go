@@ -31,7 +31,8 @@ const (
 // multiplex starts a yamux session on conn.
 func multiplex(conn io.ReadWriteCloser, client bool) (*yamux.Session, error) {
 	config := yamux.DefaultConfig()
-	config.KeepAliveInterval, config.ConnectionWriteTimeout = aliveEvery, aliveWithin
+	config.KeepAliveInterval = aliveEvery
+	config.ConnectionWriteTimeout = aliveWithin
 	config.LogOutput = io.Discard // the streams report the errors
 	if client {
 		return yamux.Client(conn, config)

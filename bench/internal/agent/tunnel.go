@@ -43,7 +43,8 @@ func startTunnel(command []string) (*tunnel, error) {
 	if err != nil {
 		return nil, err
 	}
-	w.in, w.stdout.file = in, out
+	w.in = in
+	w.stdout.file = out
 	w.out = bufio.NewReader(&w.stdout)
 	go func() {
 		_ = w.cmd.Wait() // stderr is more informative than the exit status

@@ -72,7 +72,8 @@ func (b *background) observe(ctx context.Context, window time.Duration) time.Dur
 func (b *background) takeWork() time.Duration {
 	from, to := b.since, b.read()
 	b.since = to
-	cpu, elapsed := to.cpu-from.cpu, float64(to.at-from.at)
+	cpu := to.cpu - from.cpu
+	elapsed := float64(to.at - from.at)
 	if float64(cpu) <= (idleFactor*b.idle+idleMargin)*elapsed {
 		return 0
 	}

@@ -78,7 +78,8 @@ func (l *level) measure(ctx context.Context) (complete bool, err error) {
 
 // warmUp returns the latency by which the slices are sized. It derives the mean from Little's law.
 func (l *level) warmUp(ctx context.Context) (time.Duration, error) {
-	began, before := l.Clock.Now(), l.load.Counters().Offered
+	began := l.Clock.Now()
+	before := l.load.Counters().Offered
 	l.load.SetClients(l.clients)
 	err := await.Pause(ctx, max(warmupMin, time.Duration(l.Scenario.Warmup)))
 	l.load.SetClients(0)

@@ -36,7 +36,8 @@ func Run(ctx context.Context, opts Options) (*result.Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	before, started := hostinfo.Read("/"), time.Now().UTC()
+	before := hostinfo.Read("/")
+	started := time.Now().UTC()
 	study, err := electionsim.Run(ctx, opts.Study)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("election study: %w", err), os.Remove(opts.Dir))
@@ -77,7 +78,8 @@ func summaryOf(s *electionsim.Study) result.Summary {
 }
 
 func settingsOf(s *electionsim.Study) result.Elections {
-	o, d := s.Options, s.Options.Disturbance
+	o := s.Options
+	d := s.Options.Disturbance
 	e := result.Elections{
 		TickUs: float64(o.Tick) / 1e3, SteadyTickUs: float64(o.SteadyTick) / 1e3, TrialMaxMs: inMs(o.TrialMax),
 		RatePerS: o.RatePerS, PauseEveryS: d.PauseEvery.Seconds(), PauseMinMs: inMs(d.PauseMin), PauseMaxMs: inMs(d.PauseMax),
@@ -111,7 +113,8 @@ func armOf(a *electionsim.Arm) result.ElectionArm {
 
 // timesOf summarizes the times to elect a leader. A trial without a leader counts as infinitely long.
 func timesOf(trials []electionsim.Trial) (q result.Quantiles, mean *float64, without int) {
-	times, sum := make([]float64, 0, len(trials)), 0.0
+	times := make([]float64, 0, len(trials))
+	sum := 0.0
 	for i := range trials {
 		if t := &trials[i]; t.Elected() {
 			times = append(times, inMs(t.Elect))

@@ -71,7 +71,8 @@ func (l *closedLoop) measure(
 // that it measured. If that wait exceeds drainMax, the system has stalled, and the window extends to the last reply.
 func (l *closedLoop) turn(ctx context.Context, warmup, duration, drainMax time.Duration) (time.Duration, error) {
 	l.from = time.Now().Add(warmup)
-	l.to, l.late = l.from.Add(duration), 0
+	l.to = l.from.Add(duration)
+	l.late = 0
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	active := min(l.started.Swap(0), int64(l.proposers)) // as in the previous turn, if any
@@ -199,7 +200,8 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.completed, l.late = l.completed+completed, l.late+late
+	l.completed += completed
+	l.late += late
 	if end.After(l.last) {
 		l.last = end
 	}
@@ -227,7 +229,8 @@ func (l *closedLoop) propose(ctx context.Context, key, value []byte) error {
 	if l.batch == 1 {
 		return l.proposer.Propose(ctx, kv.AppendSet(nil, key, value, 0))
 	}
-	commands, size := make([][]byte, l.batch), 0
+	commands := make([][]byte, l.batch)
+	size := 0
 	var all []byte
 	for i := range commands {
 		all = kv.AppendSet(all, key, value, 0)

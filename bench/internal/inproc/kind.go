@@ -55,8 +55,10 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 		findings = append(findings, result.NewFinding(code, 0, values))
 	}
 	sums := k.arms[arm]
-	sum.Closed, sum.ClosedRuns = result.ClosedMedians(sums.closed), sums.closed
-	sum.Open, sum.OpenRuns = openPoints(sums.open), sums.open
+	sum.Closed = result.ClosedMedians(sums.closed)
+	sum.ClosedRuns = sums.closed
+	sum.Open = openPoints(sums.open)
+	sum.OpenRuns = sums.open
 	sum.NodeSettings = sums.used.Groups
 	sum.Faults = stopsOf(arm.Trials)
 	if len(sums.settings) > 0 {
@@ -128,14 +130,18 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 	if err := k.arms[arm].noteSettings(boot, system); err != nil {
 		return fmt.Errorf("read the settings of %s: %w", s.System, err)
 	}
-	from, sums, findings := k.Clock.Now(), *k.arms[arm], len(arm.Findings)
+	from := k.Clock.Now()
+	sums := *k.arms[arm]
+	findings := len(arm.Findings)
 	if err := k.runClosed(ctx, arm, number, system); errors.Is(err, errAbandoned) {
 		*k.arms[arm], arm.Findings = sums, arm.Findings[:findings]
 		return experiment.ErrAgain
 	} else if err != nil {
 		return err
 	}
-	host, points, own := k.Host.Between(from, k.Clock.Now()), k.arms[arm].closed[len(sums.closed)], len(arm.Findings)
+	host := k.Host.Between(from, k.Clock.Now())
+	points := k.arms[arm].closed[len(sums.closed)]
+	own := len(arm.Findings)
 	why := host.Foreign()
 	for i := range points {
 		points[i].Disturbed = len(why) > 0
@@ -196,7 +202,8 @@ func (k *Kind) runClosed(ctx context.Context, arm *experiment.Arm, number int, s
 		for _, n := range closed.Proposers {
 			k.Progress.Phase(fmt.Sprintf("%d proposers, %s", n, payload), 0, 0)
 			loop := newClosedLoop(system, n, max(1, closed.Batch), int(payload), closed.Saturate)
-			warmup, duration := time.Duration(closed.Warmup), time.Duration(closed.Duration)
+			warmup := time.Duration(closed.Warmup)
+			duration := time.Duration(closed.Duration)
 			if err := loop.measure(ctx, arm.Participant, warmup, duration); err != nil {
 				return err
 			}
@@ -247,12 +254,15 @@ func openPoints(runs [][]result.OpenPoint) []result.OpenPoint {
 		return a
 	})
 	for at := range points {
-		all, held, why := 0, 0, ""
+		all := 0
+		held := 0
+		why := ""
 		for _, run := range runs {
 			if at >= len(run) {
 				continue
 			}
-			all, held = all+1, held+run[at].Held
+			all++
+			held += run[at].Held
 			why = cmp.Or(why, run[at].Why)
 		}
 		points[at].Runs, points[at].Held, points[at].Why = all, held, why

@@ -41,7 +41,8 @@ func newCoreTarget(system System, clk clock.Clock) *coreTarget {
 // Submit proposes op. A command that was not acknowledged may have been applied.
 func (t *coreTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	t.work.Go(func() {
-		op.Sent, op.Attempts = t.clock.Now(), 1
+		op.Sent = t.clock.Now()
+		op.Attempts = 1
 		op.Err = t.system.Propose(t.ctx, kv.AppendSet(nil, op.Key, op.Value, 0))
 		op.Done = t.clock.Now()
 		op.Outcome = loadgen.OK
@@ -81,7 +82,8 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		k.Progress.Phase(fmt.Sprintf("open loop, %s", rate), i+1, len(s.Open.Rates))
 		load := k.openLoad(s, rate, number)
 		load.Warmup, load.Duration = time.Duration(s.Open.Warmup), time.Duration(s.Open.Duration)
-		target, histograms := newCoreTarget(system, k.Clock), loadgen.NewHistograms()
+		target := newCoreTarget(system, k.Clock)
+		histograms := loadgen.NewHistograms()
 		generator, err := loadgen.New(load, target, histograms)
 		if err != nil {
 			return err

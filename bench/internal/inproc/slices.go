@@ -34,7 +34,9 @@ func (l *closedLoop) inSlices(
 				latency = l.last.Sub(l.from)
 			}
 			l.responses.Reset()
-			l.completed, l.measured, l.used = 0, 0, resources{}
+			l.completed = 0
+			l.measured = 0
+			l.used = resources{}
 			return latency, served(err)
 		},
 		Slice: func(lead, length time.Duration) (time.Duration, error) {

@@ -30,7 +30,8 @@ func (k *Kind) runStops(ctx context.Context, arm *experiment.Arm, number int, sy
 	if plan == nil {
 		return nil
 	}
-	trace, target := loadgen.NewTrace(arm.Scenario.Seed, 0), newCoreTarget(system, k.Clock)
+	trace := loadgen.NewTrace(arm.Scenario.Seed, 0)
+	target := newCoreTarget(system, k.Clock)
 	recent := &observe.Recent{}
 	generator, err := loadgen.New(k.openLoad(arm.Scenario, plan.Rate, number), target, loadgen.Tee(trace, recent))
 	if err != nil {

@@ -58,8 +58,11 @@ func builtinSystems(s scenario.Scenario) []Candidate {
 	return []Candidate{
 		{Name: scenario.SystemRaftmark, Start: func(ctx context.Context, o SystemOptions) (System, error) {
 			options := scenario.InprocOptions(s)
-			options.Nodes, options.Dir = o.Nodes, o.Dir
-			options.Heartbeat, options.ElectionMin, options.ElectionMax = o.Heartbeat, o.ElectionMin, o.ElectionMax
+			options.Nodes = o.Nodes
+			options.Dir = o.Dir
+			options.Heartbeat = o.Heartbeat
+			options.ElectionMin = o.ElectionMin
+			options.ElectionMax = o.ElectionMax
 			nodes, err := cluster.StartInproc(ctx, options)
 			if err != nil {
 				return nil, err

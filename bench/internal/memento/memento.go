@@ -140,7 +140,8 @@ func (c *codec) save(v reflect.Value) {
 func (c *codec) get(limit uint64) uint64 {
 	n, size := binary.Uvarint(c.data)
 	if size <= 0 || n > limit {
-		c.data, c.err = nil, errMismatch
+		c.data = nil
+		c.err = errMismatch
 		return 0
 	}
 	c.data = c.data[size:]
@@ -218,6 +219,7 @@ func (c *codec) set(v, to reflect.Value) {
 	if to.Type().AssignableTo(v.Type()) {
 		v.Set(to)
 	} else {
-		c.data, c.err = nil, errMismatch
+		c.data = nil
+		c.err = errMismatch
 	}
 }

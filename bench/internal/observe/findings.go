@@ -80,7 +80,10 @@ func Messages(findings []result.Finding) string {
 // such a period, but at least one must succeed.
 func During(stats loadgen.Stats, host *hostwatch.Meter) []result.Finding {
 	if stats.OK > 0 { // ignore failures, so that only the load generator is checked
-		stats.Failed, stats.Unknown, stats.Shed, stats.AchievedPerS = 0, 0, 0, stats.OfferedPerS
+		stats.Failed = 0
+		stats.Unknown = 0
+		stats.Shed = 0
+		stats.AchievedPerS = stats.OfferedPerS
 	}
 	stats.Limited = 0 // the run reports it once for all faults
 	return host.Check(stats)

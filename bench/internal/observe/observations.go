@@ -77,7 +77,9 @@ func (o Observations) Election(term uint64, from, to time.Duration) Election {
 		case replica.EventTermCommitted:
 			won := uint64(event.Event.Term)
 			if at, ok := victories[won]; ok && won > term {
-				e.Elect, e.Commit, e.Term = at, event.At, won
+				e.Elect = at
+				e.Commit = event.At
+				e.Term = won
 				return e
 			}
 		default: // unrelated to elections
@@ -281,7 +283,8 @@ func (r *Recent) Record(op *loadgen.Op) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if op.Seq < loadgen.PreloadSeq {
-		r.ended, r.next = r.ended+1, max(r.next, op.Seq+1)
+		r.ended++
+		r.next = max(r.next, op.Seq+1)
 	}
 	if op.Seq < r.mark && r.pending > 0 {
 		r.pending--
@@ -323,7 +326,8 @@ func (r *Recent) Window(t time.Duration) (n int, p99 time.Duration) {
 func (r *Recent) Mark(n uint64) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.mark, r.drained = max(n, r.next), make(chan struct{})
+	r.mark = max(n, r.next)
+	r.drained = make(chan struct{})
 	r.pending = r.mark - min(r.mark, r.ended)
 	if r.pending == 0 {
 		close(r.drained)
@@ -378,7 +382,8 @@ func (*WindowNote) Record(*loadgen.Op) {}
 func (w *WindowNote) SetWindow(from, to time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.from, w.to = from, to
+	w.from = from
+	w.to = to
 }
 
 // Window returns the measurement window, or zeros before it is set.

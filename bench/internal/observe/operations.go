@@ -139,10 +139,12 @@ func (d *distribution) at(rank int) (us int64) {
 
 // meanOfLargest returns the mean of the n largest values, in microseconds.
 func (d *distribution) meanOfLargest(n int) float64 {
-	sum, left := int64(0), n
+	sum := int64(0)
+	left := n
 	for _, us := range slices.Backward(slices.Sorted(maps.Keys(d.counts))) {
 		taken := min(left, d.counts[us])
-		sum, left = sum+us*int64(taken), left-taken
+		sum += us * int64(taken)
+		left -= taken
 	}
 	return float64(sum) / float64(n)
 }

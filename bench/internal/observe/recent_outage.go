@@ -16,7 +16,8 @@ func (r *Recent) Outage(from, to time.Duration) (gap Gap, ok bool) {
 			continue
 		}
 		done := r.ring[i%recentMax].done
-		o.acks, ok = append(o.acks, done), ok || done <= from
+		o.acks = append(o.acks, done)
+		ok = ok || done <= from
 		if done < from-time.Second { // completions are only roughly ordered
 			break
 		}

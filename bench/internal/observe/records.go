@@ -22,7 +22,8 @@ func NewRecords(ops Ops, events []Event, baseline Baseline) Records {
 	r := Records{ops: ops, events: events, baseline: baseline, first: loadgen.Forever}
 	for e := range ops.All() {
 		r.writes, r.reads = r.writes || e.Kind.Writes(), r.reads || !e.Kind.Writes()
-		r.first, r.last = min(r.first, e.Intended), max(r.last, e.Intended, e.Done)
+		r.first = min(r.first, e.Intended)
+		r.last = max(r.last, e.Intended, e.Done)
 	}
 	return r
 }
@@ -42,22 +43,26 @@ func (r Records) Around(from, to time.Duration) Observations {
 	o := Observations{Ops: r.ops, Events: r.events, baseline: r.baseline}
 	for before, after, wider := time.Second, time.Second, true; wider; {
 		o.Writes, o.reads = r.completions(from-before, to+after)
-		early, late := true, true
+		early := true
+		late := true
 		for _, acks := range [][]time.Duration{o.Writes, o.reads} {
 			early = early && (acks == nil || len(acks) > 0 && acks[0] < from)
 			late = late && (acks == nil || len(acks) > 0 && acks[len(acks)-1] > to)
 		}
 		wider = false
 		if !early && from-before > r.first {
-			before, wider = 2*before, true
+			before = 2 * before
+			wider = true
 		}
 		if !late && to+after <= r.last {
-			after, wider = 2*after, true
+			after = 2 * after
+			wider = true
 		}
 	}
 	o.acks = o.Writes
 	if o.Writes == nil { // a cluster without a leader may still answer reads
-		o.acks, o.reads = o.reads, nil
+		o.acks = o.reads
+		o.reads = nil
 	}
 	return o
 }

@@ -131,7 +131,9 @@ func (s *stageSums) into(g *result.StageGroup) {
 	for _, name := range result.StageParts() {
 		g.Parts = append(g.Parts, result.StagePart{Name: name, MeanUs: mean(s.parts[name])})
 	}
-	g.ByLeader, g.Batch, g.Written = float64(s.byLeader)/n, float64(s.batch)/n, float64(s.written)/n
+	g.ByLeader = float64(s.byLeader) / n
+	g.Batch = float64(s.batch) / n
+	g.Written = float64(s.written) / n
 	if s.withFlight > 0 {
 		g.InFlight = float64(s.inFlight) / float64(s.withFlight)
 	}

@@ -49,7 +49,8 @@ type StageRecord struct {
 // the bound, so all timestamps taken on that follower are dropped. The leader's timestamps for that follower are kept.
 func (s *StageRecord) Take(sample StageSample, run int, phase string) {
 	for _, row := range sample.rows {
-		row.Run, row.Phase = run, phase
+		row.Run = run
+		row.Phase = phase
 		s.Rows = append(s.Rows, row)
 	}
 	disordered := map[uint64]int{}
@@ -59,9 +60,12 @@ func (s *StageRecord) Take(sample StageSample, run int, phase string) {
 	}
 	for _, f := range sample.followers {
 		row := f.FollowerStageRow
-		row.Run, row.Phase = run, phase
+		row.Run = run
+		row.Phase = phase
 		if disordered[row.Node] > 0 {
-			row.ReceivedUs, row.WritingUs, row.DurableUs = notObservedUs, notObservedUs, notObservedUs
+			row.ReceivedUs = notObservedUs
+			row.WritingUs = notObservedUs
+			row.DurableUs = notObservedUs
 		}
 		s.Followers = append(s.Followers, row)
 	}
@@ -201,7 +205,8 @@ func (f followerTraces) sample(t *replica.Trace, p *replica.TracePeer) followerS
 	}
 	own := func(at time.Duration) step { return step{at - t.Proposed, at != replica.NotSeen} }
 	its := func(at time.Duration) step { return step{at + f.shift - t.Proposed, at != replica.NotSeen} }
-	sent, acked := own(p.Sent), own(p.Acked)
+	sent := own(p.Sent)
+	acked := own(p.Acked)
 	var received, writing, durable step
 	if seen := f.byEntry[t.ID]; seen != nil {
 		received, writing, durable = its(seen.Received), its(seen.Writing), its(seen.Durable)

@@ -72,8 +72,10 @@ func (s *Steady) Add(number int, p SteadyPhase) {
 		latencies = p.latencies(kept, kept.Stats(p.From, p.To), waitedOf(kept, p.From, p.To))
 	}
 	run.ResponseUs = latencies.ResponseUs
-	run.ReadResponseUs, run.WriteResponseUs = latencies.ReadResponseUs, latencies.WriteResponseUs
-	run.TailMeanUs, run.SlowestOf100Us = latencies.TailMeanUs, latencies.SlowestOf100Us
+	run.ReadResponseUs = latencies.ReadResponseUs
+	run.WriteResponseUs = latencies.WriteResponseUs
+	run.TailMeanUs = latencies.TailMeanUs
+	run.SlowestOf100Us = latencies.SlowestOf100Us
 	s.Runs = append(s.Runs, run)
 }
 
@@ -205,7 +207,8 @@ func meanTails(runs []result.SteadyRun) (tailMean, slowestOf100 float64) {
 
 // Sums returns the statistics of all windows combined.
 func (s *Steady) Sums() *result.Steady {
-	stats, quoted := s.Histograms.Stats(), s.Quotable().Stats()
+	stats := s.Histograms.Stats()
+	quoted := s.Quotable().Stats()
 	stats.DurationS = s.Duration.Seconds()
 	stats.OfferedPerS = float64(stats.Offered) / stats.DurationS
 	stats.AchievedPerS = s.acked / stats.DurationS
@@ -231,7 +234,8 @@ func driftOf(ops Ops, from, to, period time.Duration) []result.Finding {
 	for e := range ops.Due(from, to) {
 		at := (e.Intended - from) / period
 		if at != current && len(responses) > 0 {
-			medians, responses = append(medians, middle(responses)), responses[:0]
+			medians = append(medians, middle(responses))
+			responses = responses[:0]
 		}
 		current, responses = at, append(responses, responseOf(e))
 	}
@@ -242,8 +246,10 @@ func driftOf(ops Ops, from, to, period time.Duration) []result.Finding {
 		return nil
 	}
 	half := len(medians) / 2
-	first, second := middle(slices.Clone(medians[:half])), middle(slices.Clone(medians[len(medians)-half:]))
-	low, high := min(first, second), max(first, second)
+	first := middle(slices.Clone(medians[:half]))
+	second := middle(slices.Clone(medians[len(medians)-half:]))
+	low := min(first, second)
+	high := max(first, second)
 	if high-low < steadyDriftMin || float64(high) < steadyDrift*float64(low) {
 		return nil
 	}

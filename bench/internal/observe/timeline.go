@@ -72,7 +72,8 @@ func Timeline(ops Ops, r Resolution, arm Clock) []result.TimelineBin {
 		})
 		at, edges = end, append(edges, end)
 	}
-	n, recent := len(bins), 0
+	n := len(bins)
+	recent := 0
 	index := func(at time.Duration) (int, bool) {
 		if at < r.from || at >= edges[n] {
 			return 0, false
@@ -84,7 +85,9 @@ func Timeline(ops Ops, r Resolution, arm Clock) []result.TimelineBin {
 		return recent, true
 	}
 	// A bin is complete once an operation is scheduled after it. Until then, its InFlight is the change within the bin.
-	responses, complete, inflight := map[int][]int64{}, 0, int64(0)
+	responses := map[int][]int64{}
+	complete := 0
+	inflight := int64(0)
 	completeUpTo := func(end int) {
 		for ; complete < min(end, n); complete++ {
 			bin := &bins[complete]

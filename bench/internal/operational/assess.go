@@ -140,7 +140,8 @@ func leaderless(o observe.Observations, actions []run.Action, from, to time.Dura
 		}
 	}
 	slices.SortStableFunc(changes, func(x, y change) int { return cmp.Compare(x.at, y.at) })
-	leader, since := uint64(0), observe.Never
+	leader := uint64(0)
+	since := observe.Never
 	var gaps []observe.Gap
 	for _, c := range changes {
 		switch {
@@ -148,9 +149,11 @@ func leaderless(o observe.Observations, actions []run.Action, from, to time.Dura
 			if leader == 0 && since != observe.Never && c.at >= from && since <= to {
 				gaps = append(gaps, observe.Gap{From: since, To: c.at})
 			}
-			leader, since = c.node, observe.Never
+			leader = c.node
+			since = observe.Never
 		case c.node == leader && leader != 0:
-			leader, since = 0, c.at
+			leader = 0
+			since = c.at
 		}
 	}
 	if leader == 0 && since != observe.Never && since <= to {
@@ -200,7 +203,8 @@ func marksOf(o observe.Observations, c *record, arm observe.Clock) []result.Mark
 		}
 	}
 	first := c.segments[0].from
-	joint, index := false, replica.Event{}.ConfigurationIndex
+	joint := false
+	index := replica.Event{}.ConfigurationIndex
 	for i := range o.Events {
 		e := &o.Events[i]
 		if e.At < first || e.At > c.end {
@@ -211,9 +215,11 @@ func marksOf(o observe.Observations, c *record, arm observe.Clock) []result.Mark
 			is := strings.Contains(e.Members, "→")
 			if e.Event.ConfigurationIndex > index && is != joint {
 				joint = is
-				kind, text := "joint", "joint"
+				kind := "joint"
+				text := "joint"
 				if !is {
-					kind, text = "left-joint", "joint left"
+					kind = "left-joint"
+					text = "joint left"
 				}
 				add(e.At, kind, "%s", text)
 			}
@@ -246,7 +252,8 @@ func catchUpOf(o observe.Observations, c *catchUpRecord, end time.Duration, arm 
 		if e.Event.Kind == replica.EventSnapshotInstalled && e.Node == c.node && e.At >= c.start && e.At <= end {
 			u.Snapshots++
 			if u.InstalledUs < 0 {
-				u.InstalledUs, u.SnapshotIndex = arm.Us(e.At), e.Snapshot
+				u.InstalledUs = arm.Us(e.At)
+				u.SnapshotIndex = e.Snapshot
 			}
 		}
 	}

@@ -222,7 +222,8 @@ func (r *courseRun) bringBack(ctx context.Context, c *catchUpRecord) error {
 	if !ok {
 		return errors.New("there is no leader at the time of the follower's restart")
 	}
-	c.commitAtReturn, c.logFirst = leader.Commit, leader.First
+	c.commitAtReturn = leader.Commit
+	c.logFirst = leader.First
 	segment := segmentRecord{name: segmentReturn, from: r.Clock.Now()}
 	name := fmt.Sprintf("start follower %d", c.node)
 	err := r.step(ctx, stepReturn, name, []uint64{c.node}, func(ctx context.Context) error {
@@ -234,7 +235,8 @@ func (r *courseRun) bringBack(ctx context.Context, c *catchUpRecord) error {
 		c.answers = r.Clock.Now()
 		s, err := r.awaitApplied(ctx, c.node, c.commitAtReturn)
 		if err == nil {
-			c.caughtUp, c.snapshotBytes = r.Clock.Now(), s.SnapshotBytes
+			c.caughtUp = r.Clock.Now()
+			c.snapshotBytes = s.SnapshotBytes
 		}
 		return err
 	})

@@ -38,7 +38,8 @@ func (p *processes) placeLeader(ctx context.Context, node uint64) error {
 // leaders returns the nodes that led during the measurement, in order, from the polled statuses and from the events
 // between them.
 func (r *Run) leaders() []uint64 {
-	from, to := r.SteadyFrom, r.SteadyTo
+	from := r.SteadyFrom
+	to := r.SteadyTo
 	if to == 0 {
 		from = r.readyAt
 		to = r.Clock.Now()
@@ -76,7 +77,8 @@ func (a *record) recordLeaders(r *Run) {
 // judgeLeaders warns if an arm's leader was not always the node that the scenario asks for. Without such a node, it
 // warns if the links are unequal and the place differs from that of the leaders in the arms with which it is compared.
 func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
-	s, own := arm.Scenario, c.records[arm].leaders
+	s := arm.Scenario
+	own := c.records[arm].leaders
 	var expected []uint64
 	if s.Leader != 0 {
 		expected = []uint64{uint64(s.Leader)}

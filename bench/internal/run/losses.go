@@ -51,7 +51,8 @@ func lossesText(sent []time.Duration, actions []Action) string {
 		when := "before the end of the run"
 		before := time.Duration(0)
 		if i >= 0 {
-			when, before = "before "+faults[i].Note, faults[i].At-at
+			when = "before " + faults[i].Note
+			before = faults[i].At - at
 		}
 		for k, f := range faults {
 			if f.At < at && at < ends[k] {

@@ -18,7 +18,8 @@ import (
 // Pinned calls do while clients that are pinned to every node replace the run's client. The final reads use the run's
 // own client again. do also receives the description of the system.
 func (r *Run) Pinned(ctx context.Context, do func(*failover.Pinned, *product.Product) error) (err error) {
-	own, described := r.Target, r.product
+	own := r.Target
+	described := r.product
 	target, ok := own.(*failover.Target)
 	if !ok { // the client of raftmark's own nodes follows redirects, unlike the one that their system file describes
 		file, loadErr := systemfile.Load(scenario.SystemRaftmark)

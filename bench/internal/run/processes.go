@@ -282,7 +282,8 @@ type NodeStatus struct {
 func LeaderOf(statuses []NodeStatus) (leader NodeStatus, ok bool) {
 	for _, s := range statuses {
 		if s.Leads && (!ok || s.Term > leader.Term) {
-			leader, ok = s, true
+			leader = s
+			ok = true
 		}
 	}
 	return leader, ok

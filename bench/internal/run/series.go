@@ -117,7 +117,8 @@ func (l *seriesLog) next(now time.Duration) (series.Interval, *hdrhistogram.Hist
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.addFault(now)
-	ended, responses := l.current, l.responses
+	ended := l.current
+	responses := l.responses
 	ended.ToUs = l.clock.Us(now)
 	l.current = series.Interval{Arm: l.arm, Run: l.run, Span: l.span(now, now)}
 	l.responses = empty

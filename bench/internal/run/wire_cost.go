@@ -82,7 +82,8 @@ func (r *Run) noteWire(before, after wireReading) {
 	if !before.ok || !after.ok || after.commit <= before.commit || after.socket.SendBytes < before.socket.SendBytes {
 		return // a node did not respond, or has restarted
 	}
-	a, b := after.socket, before.socket
+	a := after.socket
+	b := before.socket
 	w := &r.wire
 	w.commits = after.commit - before.commit
 	w.messages = after.messages - before.messages

@@ -74,7 +74,8 @@ func (p *pipelines) round(ctx context.Context, to product.Pipeliner, node uint64
 	p.mu.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, p.timeout)
 	defer cancel()
-	commands, sent := p.commands(number), p.clock.Now()
+	commands := p.commands(number)
+	sent := p.clock.Now()
 	to.Pipelines(ctx, commands[:pipelineDepth], commands[pipelineDepth:])
 	var round check.History
 	tested, done := false, p.clock.Now()

@@ -162,7 +162,8 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 		if p.outcome == result.OutcomeInvalid && invalid <= 1 && !late && !busy {
 			continue
 		}
-		attempt, invalid = 0, 0
+		attempt = 0
+		invalid = 0
 		r.confirmed = r.rates.confirm(p.outcome, r.longStep(p))
 		if late || busy {
 			halving := int(math.Ceil(float64(strideOf(o)) / math.Log2(o.Growth)))
@@ -230,7 +231,8 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	if short && p.confirm && p.outcome == result.OutcomeHeld {
 		// The attempt was stopped early for missing the SLO, but later host samples revealed interference.
 		p.disturbed = p.interference(r.Host.Between(p.from, p.to))
-		p.outcome, p.why = result.OutcomeInvalid, p.disturbed
+		p.outcome = result.OutcomeInvalid
+		p.why = p.disturbed
 	}
 	line := fmt.Sprintf("%s %s over %.0fs: %s", scenario.Rate(p.rate), p.outcome, p.stats.DurationS,
 		experiment.Summary(p.stats))
@@ -284,7 +286,8 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	}
 	load, stop := context.WithCancel(ctx)
 	defer stop()
-	ended, replace := make(chan error, 1), false
+	ended := make(chan error, 1)
+	replace := false
 	go func() { ended <- generator.Run(load) }()
 	for over := false; !over && len(ended) == 0 && await.Pause(ctx, 20*time.Millisecond) == nil; {
 		over, replace = w.over(r.Clock.Now())
@@ -308,7 +311,8 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 	if w.slowEnd {
 		p.from = max(p.from, p.to-w.length/2) // the period in which the SLO was missed
 	}
-	host, spans := r.Host.Between(p.from, p.to), w.excluded(p.from, p.to)
+	host := r.Host.Between(p.from, p.to)
+	spans := w.excluded(p.from, p.to)
 	if !replace || hostwatch.Total(spans) >= p.to-p.from {
 		spans = nil
 	}
@@ -356,8 +360,11 @@ func (p *heldPoint) interference(host hostwatch.Window) []result.Finding {
 // counts as sustained. A missed SLO makes the attempt invalid if the load generator or the host may have caused it. At
 // a fraction of the knee, the latency itself is the result, so send lag must not change the median.
 func (p *heldPoint) judge(slo, lagTolerance time.Duration, host *hostwatch.Meter) {
-	missed, own := p.over(slo), slices.DeleteFunc(host.Check(p.stats), ofSystem)
-	lowest, service, lag := observe.Inflated(own), p.stats.ServiceUs.P99, p.stats.SendLagUs.P99
+	missed := p.over(slo)
+	own := slices.DeleteFunc(host.Check(p.stats), ofSystem)
+	lowest := observe.Inflated(own)
+	service := p.stats.ServiceUs.P99
+	lag := p.stats.SendLagUs.P99
 	limit := float64(slo.Microseconds())
 	tolerance := time.Duration(math.MaxInt64)
 	switch {
@@ -370,13 +377,16 @@ func (p *heldPoint) judge(slo, lagTolerance time.Duration, host *hostwatch.Meter
 	own = observe.Tolerate(own, tolerance)
 	switch why := slices.DeleteFunc(slices.Clone(own), func(f result.Finding) bool { return !f.Severity.Fails() }); {
 	case len(why) > 0:
-		p.outcome, p.why = result.OutcomeInvalid, why
+		p.outcome = result.OutcomeInvalid
+		p.why = why
 	case len(missed) > 0 && len(p.disturbed) > 0:
 		p.outcome, p.why = result.OutcomeInvalid, observe.As(result.SeverityInvalid, p.disturbed...)
 	case len(missed) > 0:
-		p.outcome, p.why = result.OutcomeMissed, missed
+		p.outcome = result.OutcomeMissed
+		p.why = missed
 	default:
-		p.outcome, p.inflated = result.OutcomeHeld, own
+		p.outcome = result.OutcomeHeld
+		p.inflated = own
 	}
 }
 

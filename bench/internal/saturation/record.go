@@ -33,7 +33,8 @@ func (r *search) Record(a *experiment.Arm) {
 	if r.rates == nil {
 		return // the search never started
 	}
-	o, sums := r.Scenario.Saturation, r.kind.sums[a]
+	o := r.Scenario.Saturation
+	sums := r.kind.sums[a]
 	for _, p := range r.points {
 		if p.outcome == "" {
 			continue // the attempt was aborted

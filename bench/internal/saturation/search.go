@@ -57,7 +57,8 @@ func (s *rateSearch) next() (rate, attempt int, more bool) {
 // learn records the outcome of the rate that next returned: OutcomeHeld, OutcomeMissed or OutcomeInvalid.
 func (s *rateSearch) learn(outcome string) {
 	s.attempts = append(s.attempts, outcome)
-	held, missed := 0, 0
+	held := 0
+	missed := 0
 	for _, o := range s.attempts {
 		switch o {
 		case result.OutcomeHeld:
@@ -83,9 +84,11 @@ func (s *rateSearch) decide(outcome string) {
 	case result.OutcomeHeld:
 		s.low = s.at
 	case result.OutcomeMissed:
-		s.high, s.bound = s.at, result.BoundSystem
+		s.high = s.at
+		s.bound = result.BoundSystem
 	default:
-		s.high, s.bound = s.at, result.BoundGenerator
+		s.high = s.at
+		s.bound = result.BoundGenerator
 	}
 }
 
@@ -94,13 +97,17 @@ func (s *rateSearch) skip() bool {
 	if s.bound != result.BoundRange || s.at == s.top {
 		return false
 	}
-	s.skipped, s.attempts = s.at, nil
+	s.skipped = s.at
+	s.attempts = nil
 	return true
 }
 
 // beginConfirmation starts the search with long attempts (confirmations) at the highest rate that a short attempt
 // sustained. One stall can fail a short attempt, so only a confirmation may bound the knee.
-func (s *rateSearch) beginConfirmation() { s.high, s.bound = s.top+1, result.BoundRange }
+func (s *rateSearch) beginConfirmation() {
+	s.high = s.top + 1
+	s.bound = result.BoundRange
+}
 
 // confirm records the outcome of a long attempt at the knee, and reports whether the knee is now confirmed.
 //
@@ -116,7 +123,8 @@ func (s *rateSearch) confirm(outcome string, far bool) bool {
 	if outcome == result.OutcomeHeld {
 		s.lasts = s.low
 	} else {
-		s.high, s.bound = s.low, result.BoundSystem
+		s.high = s.low
+		s.bound = result.BoundSystem
 		if outcome == result.OutcomeInvalid {
 			s.bound = result.BoundGenerator
 		}

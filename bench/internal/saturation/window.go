@@ -55,14 +55,17 @@ func (w *window) over(now time.Duration) (over, replace bool) {
 	if to == 0 || now < from {
 		return false, false
 	}
-	spans, slow := w.excluded(from, now), 0
+	spans := w.excluded(from, now)
+	slow := 0
 	replace = hostwatch.Total(spans) <= 5*time.Second+w.length/4
 	if !replace {
 		spans = nil
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	recent, worst, perSecond := 0, 0, map[time.Duration]int{}
+	recent := 0
+	worst := 0
+	perSecond := map[time.Duration]int{}
 	for _, t := range w.slow {
 		if t < from || t >= now-sampleDelay || spans.Contain(t) {
 			continue
@@ -86,8 +89,10 @@ func statsWithout(ops observe.Ops, from, to time.Duration, spans hostwatch.Spans
 		return ops.Stats(from, to)
 	}
 	kept := ops.Where(func(e *loadgen.Entry) bool { return !spans.Contain(e.Intended) })
-	s, length := kept.Stats(from, to), (to - from - hostwatch.Total(spans)).Seconds()
-	s.OfferedPerS, s.AchievedPerS = s.OfferedPerS*s.DurationS/length, s.AchievedPerS*s.DurationS/length
+	s := kept.Stats(from, to)
+	length := (to - from - hostwatch.Total(spans)).Seconds()
+	s.OfferedPerS = s.OfferedPerS * s.DurationS / length
+	s.AchievedPerS = s.AchievedPerS * s.DurationS / length
 	s.DurationS = length
 	return s
 }

@@ -26,7 +26,9 @@ type Arm struct {
 // setters maps each axis key to the destination that setText decodes the axis value into.
 func setters(s *Scenario) map[string]any {
 	// If a section is absent, its axes write to a dummy value. Such an axis is later rejected because it has no effect.
-	course, closed, search := cmp.Or(s.Course, &Course{}), cmp.Or(s.Closed, &Closed{}), cmp.Or(s.Saturation, &Saturation{})
+	course := cmp.Or(s.Course, &Course{})
+	closed := cmp.Or(s.Closed, &Closed{})
+	search := cmp.Or(s.Saturation, &Saturation{})
 	return map[string]any{
 		"backlog_entries": &course.Backlog.Entries,
 		"batch":           &closed.Batch,
@@ -341,7 +343,8 @@ func (t electionAxis) UnmarshalText(text []byte) error {
 			return wrong
 		}
 	}
-	t.scenario.Election, t.scenario.Heartbeat = Election{Min: least, Max: most}, beat
+	t.scenario.Election = Election{Min: least, Max: most}
+	t.scenario.Heartbeat = beat
 	return nil
 }
 

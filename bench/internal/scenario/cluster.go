@@ -38,7 +38,8 @@ func SampleNode(s Scenario, dir string) (c server.Config, ok bool) {
 		if s.Transport != server.TransportMem {
 			plain.Transport = s.Transport
 		}
-		plain.Raft, plain.Tuning = s.Raft, s.Tuning
+		plain.Raft = s.Raft
+		plain.Tuning = s.Tuning
 		s = plain
 	}
 	c, _ = s.processConfig() // Validate reports the error
@@ -164,7 +165,8 @@ func (s Scenario) diskRules() []faultfs.Rule {
 func (l Link) rules() []linkfaults.Rule {
 	var rules []linkfaults.Rule
 	add := func(r linkfaults.Rule) {
-		r.Name, r.Direction = "arm", linkfaults.Out
+		r.Name = "arm"
+		r.Direction = linkfaults.Out
 		rules = append(rules, r)
 	}
 	if l.Bandwidth > 0 {
@@ -182,7 +184,8 @@ func (l Link) rules() []linkfaults.Rule {
 }
 
 func (s Scenario) validateSyncDelay(f *fieldErrors) {
-	d, testbed := s.SyncDelay, s.Placement == PlacementTestbed
+	d := s.SyncDelay
+	testbed := s.Placement == PlacementTestbed
 	if testbed {
 		f.need(d >= 0 && d <= Duration(time.Second), "sync_delay", d, "0s to 1s")
 	} else {

@@ -13,8 +13,11 @@ func closedKind() Kind {
 		defaults: func(s *Scenario) { s.Closed = new(DefaultClosed()) },
 		validate: Scenario.validateClosed, planned: Scenario.plannedClosed, ignores: Scenario.closedIgnores,
 
-		payloadKey:  "closed.payload",
-		copyPayload: func(s *Scenario) { s.Closed.Payload, s.Closed.Payloads = s.Load.Payload, nil },
+		payloadKey: "closed.payload",
+		copyPayload: func(s *Scenario) {
+			s.Closed.Payload = s.Load.Payload
+			s.Closed.Payloads = nil
+		},
 	}
 }
 

@@ -64,11 +64,14 @@ func ignoredByAll(arms []Arm) func(key string) string {
 // stored in a result lists all keys.
 func ineffectiveKeys(s Scenario, arms []Arm) map[string]string {
 	found := map[string]string{}
-	usual, kind := Default(), KindOf(s)
+	usual := Default()
+	kind := KindOf(s)
 	if kind.defaults != nil {
 		kind.defaults(&usual)
 	}
-	values, defaults, ignored := s.resolved(), usual.resolved(), ignoredByAll(arms)
+	values := s.resolved()
+	defaults := usual.resolved()
+	ignored := ignoredByAll(arms)
 	if kind.payloadKey != "" { // Set("payload") changes load.payload together with the key that takes effect
 		set := s.Clone()
 		kind.copyPayload(&set)
@@ -123,14 +126,16 @@ func checkAxis(s Scenario, arms []Arm, key string) (distinct []string, err error
 func (s Scenario) effective() map[string]any {
 	s = s.paced().Clone()
 	s.Link.Profile = "" // s.paced has already applied the profile
-	s.AppendStreams, s.Link.Burst = max(s.AppendStreams, 1), max(s.Link.Burst, 1)
+	s.AppendStreams = max(s.AppendStreams, 1)
+	s.Link.Burst = max(s.Link.Burst, 1)
 	if s.Tick == Duration(server.DefaultTickInterval) {
 		s.Tick = 0
 	}
 	if s.Closed != nil {
 		s.Closed.Batch = max(s.Closed.Batch, 1)
 	}
-	values, ignored := s.resolved(), s.ignored()
+	values := s.resolved()
+	ignored := s.ignored()
 	maps.DeleteFunc(values, func(key string, _ any) bool { return ignored(key) != "" })
 	return values
 }
@@ -139,12 +144,14 @@ func (s Scenario) effective() map[string]any {
 // keys in the "node" section are omitted if they have their default value.
 func (s Scenario) resolved() map[string]any {
 	plain := s
-	plain.Raft, plain.Node = withRaftDefaults(s.Raft), nil
+	plain.Raft = withRaftDefaults(s.Raft)
+	plain.Node = nil
 	values := valuesOf(plain)
 	if len(s.Node) == 0 {
 		return values
 	}
-	given, usual := s.nodeValues(), plain.nodeValues()
+	given := s.nodeValues()
+	usual := plain.nodeValues()
 	for key, text := range s.Node {
 		if value, ok := given[key]; !ok { // the key names a whole section
 			values["node."+key] = text

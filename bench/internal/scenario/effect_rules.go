@@ -37,7 +37,8 @@ func (s Scenario) effectRules() (rules []effectRule) {
 	slowDisk := slices.ContainsFunc(s.Faults, func(p FaultPlan) bool {
 		return p.Kind == fault.LeaderDiskSlow || p.Kind == fault.Chaos
 	})
-	usual, link := Default(), "link"
+	usual := Default()
+	link := "link"
 	if PlacementOf(s).lab { // other placements reject client_link
 		link += ">client_link"
 	}

@@ -77,7 +77,9 @@ func SlowestLink(s Scenario) (from, to int, roundTrip time.Duration) {
 	for a := 1; a <= s.Nodes; a++ {
 		for b := a + 1; b <= s.Nodes; b++ {
 			if d := plan.Between(a, b).Delay + plan.Between(b, a).Delay; d > roundTrip {
-				from, to, roundTrip = a, b, d
+				from = a
+				to = b
+				roundTrip = d
 			}
 		}
 	}

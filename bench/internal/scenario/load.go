@@ -104,7 +104,8 @@ func LoadOptions(s Scenario) loadgen.Options {
 		o.PreloadWithin = automaticPreloadWithin
 	}
 	if s.Safety != nil {
-		o.Workload.CASShare, o.Workload.InsertShare = s.Safety.CASShare, safetyInsertShare
+		o.Workload.CASShare = s.Safety.CASShare
+		o.Workload.InsertShare = safetyInsertShare
 	}
 	if s.Capacity != nil {
 		o.Closed, o.Clients, o.Warmup = true, slices.Max(s.Capacity.Clients), 0
@@ -114,12 +115,14 @@ func LoadOptions(s Scenario) loadgen.Options {
 	if !Moves(l) {
 		return o
 	}
-	o.Duration, o.Spacing = time.Duration(s.Steady), loadgen.SchedulePoisson
+	o.Duration = time.Duration(s.Steady)
+	o.Spacing = loadgen.SchedulePoisson
 	if l.Spacing != "" {
 		o.Spacing = loadgen.ScheduleKind(l.Spacing)
 	}
 	if o.Schedule == loadgen.ScheduleStep {
-		o.Rate, o.Steps = 0, l.Steps
+		o.Rate = 0
+		o.Steps = l.Steps
 	} else {
 		o.RampTo = float64(l.RampTo)
 	}

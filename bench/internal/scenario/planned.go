@@ -47,7 +47,8 @@ func PlannedOperations(s Scenario) float64 {
 	if !HasSteady(s) {
 		return 0
 	}
-	warmup, steady := time.Duration(s.Warmup), time.Duration(s.Steady)
+	warmup := time.Duration(s.Warmup)
+	steady := time.Duration(s.Steady)
 	trials := KindOf(s).planned(s) - runOverhead - warmup - steady
 	return s.Load.operations(warmup, steady) + float64(s.Load.Rate)*trials.Seconds()
 }
@@ -96,7 +97,9 @@ func Transports(arms []Arm) []calibrate.Transport {
 // plus the time until the entry is durable on a majority (see R15 in docs/explanation/methodology.md). All followers
 // share one host, so they are treated as equal. It returns nil if the calibration lacks a component.
 func FloorUs(s Scenario, c *result.Calibration) *float64 {
-	client, disk, peer := 0.0, 0.0, 0.0
+	client := 0.0
+	disk := 0.0
+	peer := 0.0
 	if !s.hasFloor() {
 		return nil
 	}

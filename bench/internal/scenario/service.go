@@ -21,14 +21,24 @@ func OnService(s Scenario, servers int) Scenario {
 		return s
 	}
 	on := Default()
-	on.Name, on.Placement, on.Nodes = s.Name, PlacementService, servers
-	on.Load, on.Warmup, on.Steady, on.Faults, on.Trial = s.Load, s.Warmup, s.Steady, s.Faults, s.Trial
+	on.Name = s.Name
+	on.Placement = PlacementService
+	on.Nodes = servers
+	on.Load = s.Load
+	on.Warmup = s.Warmup
+	on.Steady = s.Steady
+	on.Faults = s.Faults
+	on.Trial = s.Trial
 	on.Runs, on.Seed, on.Axes = s.Runs, s.Seed, maps.Clone(s.Axes)
-	on.Vars, on.Routing, on.Budget, on.Precision = maps.Clone(s.Vars), s.Routing, s.Budget, s.Precision
+	on.Vars = maps.Clone(s.Vars)
+	on.Routing = s.Routing
+	on.Budget = s.Budget
+	on.Precision = s.Precision
 	on.Interleave = s.Interleave
 	on.Trial.Recover = max(on.Trial.Recover, serviceRecover)
 	on.Closed, on.Course, on.Exchange, on.Saturation = s.Closed, s.Course, s.Exchange, s.Saturation // see Validate
-	on.Safety, on.Capacity = s.Safety, s.Capacity
+	on.Safety = s.Safety
+	on.Capacity = s.Capacity
 	maps.DeleteFunc(on.Axes, func(key string, _ []string) bool { return !ofClients(key) })
 	return on
 }
@@ -48,7 +58,8 @@ func (s Scenario) validateService(f *fieldErrors) {
 		return
 	}
 	const bound = "left out with placement " + PlacementService
-	mine, usual := plain(s), plain(Default())
+	mine := plain(s)
+	usual := plain(Default())
 	for _, key := range slices.Sorted(maps.Keys(mine)) {
 		f.need(selectsKind(key) || PlacementOf(s).applies(key) || reflect.DeepEqual(mine[key], usual[key]), key, mine[key],
 			bound+": the servers have their own configuration")

@@ -21,7 +21,8 @@ const (
 func (s *Scenario) UseShortRuns() bool {
 	switch {
 	case s.Closed != nil:
-		s.Closed.Warmup, s.Closed.Duration = min(s.Closed.Warmup, pointWarmup), min(s.Closed.Duration, pointLength)
+		s.Closed.Warmup = min(s.Closed.Warmup, pointWarmup)
+		s.Closed.Duration = min(s.Closed.Duration, pointLength)
 	case s.Capacity != nil:
 		length := levelLength
 		if s.inShortSlices() { // the levels share that time, so that a budget gets enough rounds for an interval
@@ -31,9 +32,11 @@ func (s *Scenario) UseShortRuns() bool {
 		s.Steady = min(s.Steady, Duration(time.Duration(length).Round(100*time.Millisecond)))
 	case KindOf(*s).Section == "" && s.Load.Rate > 0 && !Moves(s.Load) && s.Axes["rate"] == nil:
 		enough := time.Duration(min(shortOperations/float64(s.Load.Rate), 600)) * time.Second
-		warmup, steady := shortWarmup, shortSteady
+		warmup := shortWarmup
+		steady := shortSteady
 		if s.inShortSlices() {
-			warmup, steady = slicedWarmup, slicedSteady
+			warmup = slicedWarmup
+			steady = slicedSteady
 		}
 		s.Warmup, s.Steady = min(s.Warmup, warmup), max(steady, Duration(enough))
 	default:

@@ -62,7 +62,9 @@ func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes 
 	if i := slices.IndexFunc(arms, func(a Arm) bool { return IgnoresLink(a.Scenario) }); i >= 0 {
 		notes = append(notes, finding.Message(finding.LinkIgnored, finding.Values{"system": arms[i].Scenario.System}))
 	}
-	was, now, inFile := valuesOf(file), valuesOf(*s), ineffectiveKeys(file, fileArms)
+	was := valuesOf(file)
+	now := valuesOf(*s)
+	inFile := ineffectiveKeys(file, fileArms)
 	ineffective := ineffectiveKeys(*s, arms)
 	for _, key := range slices.Sorted(maps.Keys(ineffective)) {
 		if reflect.DeepEqual(was[key], now[key]) {

@@ -37,6 +37,8 @@ func (a stackAxis) UnmarshalText(text []byte) error {
 				"a stack such as tls, tls/cubic, tls/bbr/rto=10ms, quic, quic/fec or quic/datagrams"}
 		}
 	}
-	a.scenario.Transport, a.scenario.Tuning, a.scenario.RetransmitMin = transport, tuning, retransmit
+	a.scenario.Transport = transport
+	a.scenario.Tuning = tuning
+	a.scenario.RetransmitMin = retransmit
 	return nil
 }

@@ -34,9 +34,15 @@ func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 	}
 	s = s.Clone()
 	on = OnService(s, s.Nodes)
-	on.Placement, on.System, on.Axes = PlacementTestbed, system, s.Axes
-	on.Link, on.Links, on.ClientLink, on.RetransmitMin = s.Link, s.Links, s.ClientLink, s.RetransmitMin
-	on.DiskDelay, on.SyncDelay = s.DiskDelay, s.SyncDelay
+	on.Placement = PlacementTestbed
+	on.System = system
+	on.Axes = s.Axes
+	on.Link = s.Link
+	on.Links = s.Links
+	on.ClientLink = s.ClientLink
+	on.RetransmitMin = s.RetransmitMin
+	on.DiskDelay = s.DiskDelay
+	on.SyncDelay = s.SyncDelay
 	dropped = s.ownKeys()
 	for _, key := range slices.Sorted(maps.Keys(s.Axes)) {
 		if !testbedAxis(key) {
@@ -49,7 +55,8 @@ func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 
 // ownKeys returns the keys that differ from their default and apply only to raftmark's own nodes.
 func (s Scenario) ownKeys() (keys []string) {
-	mine, usual := plain(s), plain(Default())
+	mine := plain(s)
+	usual := plain(Default())
 	for _, key := range slices.Sorted(maps.Keys(mine)) {
 		experiment := selectsKind(key) || within(key, "open", "stops") // validateTestbed checks these sections
 		if !experiment && !testbedKey(key) && !reflect.DeepEqual(mine[key], usual[key]) {

@@ -131,7 +131,8 @@ func (s *Scenario) UseProfile(name string) error {
 		if len(s.Faults) == 0 {
 			return fmt.Errorf("profile %s: must be left out: the scenario has no faults", name)
 		}
-		s.Faults, s.Runs = slices.Clone(s.Faults), p.Runs
+		s.Faults = slices.Clone(s.Faults)
+		s.Runs = p.Runs
 		for i := range s.Faults {
 			s.Faults[i].Trials = p.Trials / p.Runs
 			if s.Faults[i].Kind == fault.NoOp {

@@ -87,12 +87,14 @@ func (s *Servers) PooledClient(clk loadgen.Clock, size connpool.Size) (system.Cl
 	if s.described != nil {
 		return s.described.loaded().client(clk, size), nil
 	}
-	addrs, ids := s.opts.Targets, map[string]uint64{}
+	addrs := s.opts.Targets
+	ids := map[string]uint64{}
 	for i, addr := range addrs {
 		ids[addr] = uint64(i + 1)
 	}
 	if s.opts.Endpoint != "" {
-		addrs, ids = []string{s.opts.Endpoint}, nil
+		addrs = []string{s.opts.Endpoint}
+		ids = nil
 	}
 	return resp.New(resp.Options{
 		Addrs:              addrs,

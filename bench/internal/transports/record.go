@@ -60,8 +60,11 @@ func merge(into map[rowKey]*hdrhistogram.Histogram, key rowKey, h *hdrhistogram.
 }
 
 func (x *record) addLoop(r *result.ExchangeRow, l *exchange.Loop, c exchange.Cell) {
-	r.Mode, r.SizeBytes, r.InFlight = string(l.Mode), l.SizeBytes, l.InFlight
-	r.N, r.Messages = c.Times.TotalCount(), c.Messages
+	r.Mode = string(l.Mode)
+	r.SizeBytes = l.SizeBytes
+	r.InFlight = l.InFlight
+	r.N = c.Times.TotalCount()
+	r.Messages = c.Messages
 	r.PerS = float64(c.Completed) / l.Duration.Seconds()
 	r.BytesPerS = r.PerS * float64(l.SizeBytes)
 	setTimes(r, c.Times)
@@ -74,7 +77,9 @@ func (x *record) addLoop(r *result.ExchangeRow, l *exchange.Loop, c exchange.Cel
 
 func (x *record) addBeats(r *result.ExchangeRow, o *exchange.Beat, b exchange.Beats) {
 	r.Mode, r.Beside, r.InFlight = result.ModeHeartbeat, string(o.Background), 1
-	r.N, r.Messages, r.Lost = b.Times.TotalCount(), int64(b.Sent), int64(b.Lost)
+	r.N = b.Times.TotalCount()
+	r.Messages = int64(b.Sent)
+	r.Lost = int64(b.Lost)
 	r.BytesPerS = float64(b.BackgroundBytes) / max(b.Lasted, o.Duration).Seconds()
 	setTimes(r, b.Times)
 	if q := observe.HistogramQuantiles(b.Lag); q.P99 != nil {
@@ -95,12 +100,15 @@ func (x *record) addBeats(r *result.ExchangeRow, o *exchange.Beat, b exchange.Be
 }
 
 func (x *record) addConnections(r *result.ExchangeRow, o *exchange.Connect, c exchange.Connections) {
-	r.Mode, r.Beside = result.ModeConnect, result.ConnectFresh
+	r.Mode = result.ModeConnect
+	r.Beside = result.ConnectFresh
 	if o.Again {
 		r.Beside = result.ConnectAgain
-		x.handshakes, x.resumed = x.handshakes+c.Handshakes, x.resumed+c.Resumed
+		x.handshakes += c.Handshakes
+		x.resumed += c.Resumed
 	}
-	r.N, r.Messages = int64(len(c.Took)), int64(len(c.Took))
+	r.N = int64(len(c.Took))
+	r.Messages = int64(len(c.Took))
 	took := make([]float64, len(c.Took))
 	for i, d := range c.Took {
 		took[i] = us(d)
@@ -136,20 +144,25 @@ func setUsed(r *result.ExchangeRow, u exchange.Used, s *transport.SocketMetrics,
 		return
 	}
 	n := float64(messages)
-	r.CPUUs, r.Allocs, r.AllocBytes = us(u.CPU)/n, float64(u.Allocs)/n, float64(u.AllocBytes)/n
+	r.CPUUs = us(u.CPU) / n
+	r.Allocs = float64(u.Allocs) / n
+	r.AllocBytes = float64(u.AllocBytes) / n
 	if u.Softirq >= 0 {
 		r.SoftirqUs = us(u.Softirq) / n
 	}
 	if u.LoopbackBytes >= 0 {
-		r.LoopbackBytes, r.LoopbackPackets = float64(u.LoopbackBytes)/n, float64(u.LoopbackPackets)/n
+		r.LoopbackBytes = float64(u.LoopbackBytes) / n
+		r.LoopbackPackets = float64(u.LoopbackPackets) / n
 	}
 	if s == nil {
 		return
 	}
 	r.SocketBytes = float64(s.SendBytes) / n
-	r.SendCalls, r.ReadCalls = float64(s.Sends)/n, float64(s.Receives)/n
+	r.SendCalls = float64(s.Sends) / n
+	r.ReadCalls = float64(s.Receives) / n
 	if s.SendSegments > 0 {
-		r.Segments, r.Retransmits = float64(s.SendSegments)/n, float64(s.Retransmits)/n
+		r.Segments = float64(s.SendSegments) / n
+		r.Retransmits = float64(s.Retransmits) / n
 	}
 }
 
@@ -211,7 +224,8 @@ func (x *record) summary() (*result.Exchange, []result.Finding) {
 	if len(x.rows) == 0 {
 		return nil, []result.Finding{result.NewFinding(finding.NothingMeasured, 0, nil)}
 	}
-	by, out := map[rowKey][]*result.ExchangeRow{}, map[rowKey]int{}
+	by := map[rowKey][]*result.ExchangeRow{}
+	out := map[rowKey]int{}
 	for i := range x.rows {
 		key := keyOf(&x.rows[i])
 		if x.rows[i].Disturbed() {
@@ -224,7 +238,8 @@ func (x *record) summary() (*result.Exchange, []result.Finding) {
 	if x.ledger != nil {
 		s.Ledger = *x.ledger
 	}
-	s.Ledger.Handshakes, s.Ledger.Resumed = int64(x.handshakes), int64(x.resumed)
+	s.Ledger.Handshakes = int64(x.handshakes)
+	s.Ledger.Resumed = int64(x.resumed)
 	var faults []result.Finding
 	for _, p := range pointsOf(x.arm.Scenario.Exchange) {
 		switch {

@@ -263,7 +263,8 @@ func (p point) key() rowKey {
 // The parameter out holds the number of excluded rows per point. It also reports if there are too few runs for a
 // confidence interval.
 func (x *record) disturbed(out map[rowKey]int) (faults []result.Finding) {
-	all, known := 0, false
+	all := 0
+	known := false
 	for i := range x.rows {
 		known = known || x.rows[i].Foreign >= 0
 	}

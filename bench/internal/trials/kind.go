@@ -72,7 +72,8 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 	if t.overWhenHealed() {
 		since = t.heal
 	}
-	recovered, firstWrite := observe.Never, observe.Never
+	recovered := observe.Never
+	firstWrite := observe.Never
 	if since != observe.Never {
 		recovered = o.Recovery(t.from, since, end)
 	}
@@ -178,7 +179,8 @@ func anomaliesOf(
 ) anomalies {
 	traits := t.traits()
 	if t.inTurn { // leader changes cannot be observed
-		traits.Election, traits.Mixed = fault.ElectionPossible, false
+		traits.Election = fault.ElectionPossible
+		traits.Mixed = false
 	}
 	switch {
 	case out.Open:

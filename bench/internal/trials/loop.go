@@ -94,7 +94,10 @@ func (r *trials) trial(ctx context.Context, t *trialRecord, n, total int) error 
 		return err
 	}
 	t.injected = true
-	t.node, t.command, t.inject, t.note = injection.Node, injection.Commanded, injection.Effective, injection.Note
+	t.node = injection.Node
+	t.command = injection.Commanded
+	t.inject = injection.Effective
+	t.note = injection.Note
 	if t.traits().Lasts() && !t.traits().Kills {
 		defer r.release(f, t)
 	}

@@ -175,7 +175,8 @@ func (a *accountant) covered(kind telemetry.Kind, node uint64, from, to Micros) 
 		}
 		fraction += part
 		if part > largest {
-			largest, by = part, s.Node
+			largest = part
+			by = s.Node
 		}
 	}
 	return min(1, fraction), by
@@ -228,9 +229,14 @@ func (a *accountant) account(r *Request) (charges []charge) {
 			// The request queued in its connection. The backlog drains at the commit rate, so attribute the wait to the same
 			// causes as the commit latency.
 			rest := *r
-			rest.Intended, rest.Sent, rest.Done = m.Proposed, m.Proposed, m.Apply.To
+			rest.Intended = m.Proposed
+			rest.Sent = m.Proposed
+			rest.Done = m.Apply.To
 			commit := *m
-			commit.Pending, rest.Commit, rest.Dispatched, rest.Read = 0, &commit, 0, nil
+			commit.Pending = 0
+			rest.Commit = &commit
+			rest.Dispatched = 0
+			rest.Read = nil
 			b.chargeStops()
 			b.chargeClientPause()
 			b.chargeLike(a.account(&rest))

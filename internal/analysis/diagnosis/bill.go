@@ -13,7 +13,8 @@ type bill struct {
 func (b *bill) charge(to item, us float64) {
 	us = min(us, b.left)
 	if us > 0 {
-		b.charges, b.left = append(b.charges, charge{to, us}), b.left-us
+		b.charges = append(b.charges, charge{to, us})
+		b.left -= us
 	}
 }
 
@@ -28,11 +29,13 @@ func (b *bill) chargeBlocked(kind telemetry.Kind, node uint64, code Code, how st
 func (b *bill) chargeShare(kind telemetry.Kind, code Code, how string) {
 	fraction, by := b.covered(kind, b.node, b.from, b.to)
 	if other, peer := b.covered(kind, b.peer, b.from, b.to); other > fraction {
-		fraction, by = other, peer
+		fraction = other
+		by = peer
 	}
 	if by == 0 && (kind == telemetry.GC ||
 		kind == telemetry.Throttled && len(b.spans[spanKey{kind, 0}]) == len(b.spans[spanKey{kind, anyNode}])) {
-		code, how = Client, how+" in the load generator"
+		code = Client
+		how += " in the load generator"
 	}
 	b.charge(item{code, by, how}, fraction*b.left)
 }
@@ -91,7 +94,8 @@ func (b *bill) chargeQueue(ahead []charge, limit item) {
 
 // chargeLike splits the remaining time among the items of others, in the same proportions.
 func (b *bill) chargeLike(others []charge) {
-	total, left := 0.0, b.left
+	total := 0.0
+	left := b.left
 	for _, c := range others {
 		total += c.us
 	}
@@ -154,20 +158,25 @@ func (b *bill) resource() item {
 	case sendLag, toLeader, toClient:
 		it.code = Client
 	case handoff:
-		it.code, it.node = CPU, b.node
+		it.code = CPU
+		it.node = b.node
 	case transit:
 		it.code, it.node = LinkDelay, b.follower()
 		if limit := b.limit[it.node]; limit == Bandwidth {
-			it.code, it.how = limit, "queued on a saturated link"
+			it.code = limit
+			it.how = "queued on a saturated link"
 		} else if limit == CongestionWindow && !b.reply {
-			it.code, it.how = limit, "queued behind the congestion window"
+			it.code = limit
+			it.how = "queued behind the congestion window"
 		}
 	case confirm:
 		it.code = LinkDelay
 	case write, writeQueue:
-		it.code, it.node = Disk, b.node
+		it.code = Disk
+		it.node = b.node
 	case apply, applyQueue:
-		it.code, it.node = Apply, b.node
+		it.code = Apply
+		it.node = b.node
 	default:
 	}
 	return it

@@ -91,7 +91,8 @@ func (a *accountant) checkLoad(c *conditions, n Node) {
 
 func (a *accountant) checkResources(c *conditions, n Node) {
 	of := func(kind telemetry.Kind) float64 { return a.rate(n, kind) }
-	waited, ran := of(telemetry.RunQueue), of(telemetry.CPUTime)
+	waited := of(telemetry.RunQueue)
+	ran := of(telemetry.CPUTime)
 	switch stops := a.spans[spanKey{outOfQuota, n.ID}]; {
 	case of(telemetry.Throttled) >= throttledMin:
 		how := "for " + Micros(n.Totals[telemetry.Throttled]).String()
@@ -145,7 +146,8 @@ func (r *Recording) elected() bool {
 
 // health returns the most severe problem of the membership, or false if there is none.
 func (r *Recording) health() (Finding, bool) {
-	voters, up := 0, 0
+	voters := 0
+	up := 0
 	for _, m := range r.Members {
 		if !m.Learner {
 			voters++

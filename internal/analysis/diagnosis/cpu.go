@@ -60,9 +60,11 @@ func (b *bill) runQueueShare(node uint64) float64 {
 // chargeRunQueue attributes the run-queue wait on either node of the segment to CPU contention. If the nodes share a
 // host, the part that overlaps any node's garbage collection is attributed to GC instead.
 func (b *bill) chargeRunQueue() {
-	share, by := b.runQueueShare(b.node), b.node
+	share := b.runQueueShare(b.node)
+	by := b.node
 	if other := b.runQueueShare(b.peer); other > share && b.peer != anyNode {
-		share, by = other, b.peer
+		share = other
+		by = b.peer
 	}
 	us := share * b.left
 	if collecting, collector := b.covered(telemetry.GC, anyNode, b.from, b.to); collector != 0 && !b.Remote {

@@ -217,7 +217,8 @@ func Diagnose(recordings []Recording) Diagnosis {
 
 // addLatency adds the findings that divide the latency, and returns the accountants of the recordings below the limit.
 func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
-	l, facts := ledgersOf(below), factsOf(below)
+	l := ledgersOf(below)
+	facts := factsOf(below)
 	d.Findings, d.Notes, d.request = latency(l, facts, Median, Tail), notes(below), facts.request
 	if !slices.ContainsFunc(below, (*Recording).traced) {
 		d.blind = "the system provided no stages of its " + d.request + "s"
@@ -227,7 +228,8 @@ func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
 	for _, r := range below {
 		d.healthy = d.healthy && !r.Sampled && !slices.ContainsFunc(r.Members, func(m Member) bool { return m.Problem != "" })
 		if of := *r; len(r.ReadBody) > 0 {
-			of.Body, of.Tail = r.ReadBody, r.ReadTail
+			of.Body = r.ReadBody
+			of.Tail = r.ReadTail
 			reads = append(reads, &of)
 		}
 	}
@@ -272,7 +274,8 @@ func latency(l ledgers, facts facts, median, slowest Metric) []Finding {
 func tail(metric Metric, l ledgers, facts facts) Finding {
 	added := map[Code]float64{}
 	for _, code := range Codes() {
-		slow, ordinary := l.slow.of(code), l.ordinary.of(code)
+		slow := l.slow.of(code)
+		ordinary := l.ordinary.of(code)
 		if slow < enrichment*ordinary {
 			code = Unknown
 		}
@@ -280,7 +283,8 @@ func tail(metric Metric, l ledgers, facts facts) Finding {
 	}
 	facts.ordinary = l.ordinary
 	f := newFinding(metric, l.slow, func(code Code) float64 { return added[code] }, facts)
-	slow, ordinary := Micros(l.slow.of("")), Micros(l.ordinary.of(""))
+	slow := Micros(l.slow.of(""))
+	ordinary := Micros(l.ordinary.of(""))
 	f.Time = max(0, slow-ordinary)
 	f.Summary = "The slowest 1% take " + slow.String() + " on average, " + f.Time.String() + " more than the median."
 	f.nameTail(l)
@@ -295,7 +299,8 @@ func throughput(beyond []*Recording, below facts) Finding {
 			Advice: "To find the limit, run raftmark bench throughput.",
 		}}}
 	}
-	l, facts := ledgersOf(beyond), factsOf(beyond)
+	l := ledgersOf(beyond)
+	facts := factsOf(beyond)
 	f := newFinding(Throughput, l.all, l.all.of, facts)
 	if !slices.ContainsFunc(beyond, (*Recording).overloaded) && len(l.slow) > 0 { // limited by latency, not overload
 		f = newFinding(Throughput, l.slow, l.slow.of, facts)
@@ -308,7 +313,8 @@ func throughput(beyond []*Recording, below facts) Finding {
 
 // newFinding ranks the causes by the time that timeOf returns for each, and derives their evidence from the ledger l.
 func newFinding(metric Metric, l ledger, timeOf func(Code) float64, facts facts) Finding {
-	f, total := Finding{Metric: metric}, 0.0
+	f := Finding{Metric: metric}
+	total := 0.0
 	for _, code := range Codes() {
 		total += timeOf(code)
 	}
@@ -319,7 +325,8 @@ func newFinding(metric Metric, l ledger, timeOf func(Code) float64, facts facts)
 			share := min(left, int(math.Round(steps*us/total)))
 			c := Cause{Code: code, Metric: metric, Share: float64(share) / steps, Time: Micros(us)}
 			facts.describe(&c, l)
-			f.Causes, left = append(f.Causes, c), left-share
+			f.Causes = append(f.Causes, c)
+			left -= share
 		}
 	}
 	if left > 0 {

@@ -74,11 +74,13 @@ func DigestStream(o Observation, operations iter.Seq[Operation]) Recording {
 		}
 	}
 	if r.Reads == r.Offered {
-		all, trace = reads, traceRead
+		all = reads
+		trace = traceRead
 	} else if t.servedReads() {
 		var of Recording
 		of.sample(slices.DeleteFunc(reads, lost), traceRead)
-		r.ReadBody, r.ReadTail = of.Body, of.Tail
+		r.ReadBody = of.Body
+		r.ReadTail = of.Tail
 	}
 	total := len(all)
 	all = slices.DeleteFunc(all, lost)
@@ -117,7 +119,8 @@ func (r *Recording) requestsOf(operations iter.Seq[Operation], lost func(Request
 			}
 		}
 	}
-	ofWrites, ofReads := thinned{oneIn: 1 + (r.Offered-r.Reads)/commitsMax}, thinned{oneIn: 1 + r.Reads/commitsMax}
+	ofWrites := thinned{oneIn: 1 + (r.Offered-r.Reads)/commitsMax}
+	ofReads := thinned{oneIn: 1 + r.Reads/commitsMax}
 	for op := range operations {
 		q := Request{Intended: micros(op.Intended), Sent: micros(op.Sent), Done: micros(op.Done), Retried: op.Retried}
 		switch q.Dispatched = micros(op.Dispatched); {
@@ -153,10 +156,12 @@ func (t *thinned) add(q Request, lost func(Request) bool) {
 func (r *Recording) readsOf(t *timeline) (reads []Request) {
 	for _, node := range t.nodes() {
 		for _, m := range within(t.of(node, telemetry.ReadServed, 0), r.From, r.To) {
-			reads, r.Reads = append(reads, Request{Intended: m.at, Sent: m.at, Done: m.until}), r.Reads+int(m.index)
+			reads = append(reads, Request{Intended: m.at, Sent: m.at, Done: m.until})
+			r.Reads += int(m.index)
 		}
 	}
-	r.Offered, r.Completed = r.Offered+r.Reads, r.Completed+r.Reads
+	r.Offered += r.Reads
+	r.Completed += r.Reads
 	return reads
 }
 
@@ -186,7 +191,8 @@ func (r *Recording) commitsOf(t *timeline) (all []Request) {
 			}
 		}
 	}
-	oneIn, passed := 1+r.Offered/commitsMax, 0
+	oneIn := 1 + r.Offered/commitsMax
+	passed := 0
 	for i, q := range batches {
 		for passed += sizes[i]; passed >= oneIn; passed -= oneIn {
 			all = append(all, q)
@@ -231,7 +237,8 @@ func (r *Recording) sample(all []Request, complete func(*Request)) {
 // addSeries adds a telemetry series to its node's totals. Unless the series records a commit stage, it also appends the
 // series' intervals to spans.
 func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span {
-	stage, sized := key.kind.PerBatch(), key.kind == telemetry.LargeWrite || key.kind == telemetry.LargeRead
+	stage := key.kind.PerBatch()
+	sized := key.kind == telemetry.LargeWrite || key.kind == telemetry.LargeRead
 	if key.kind == telemetry.Congested || stage && key.kind != telemetry.Wrote && key.kind != telemetry.Applied {
 		return spans
 	}

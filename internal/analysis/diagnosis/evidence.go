@@ -31,7 +31,9 @@ func factsOf(recordings []*Recording) facts {
 			f.request = "read"
 		}
 		f.reads += r.Reads
-		f.duration, f.offered, f.completed = f.duration+r.length(), f.offered+r.Offered, f.completed+r.Completed
+		f.duration += r.length()
+		f.offered += r.Offered
+		f.completed += r.Completed
 		for _, n := range r.Nodes {
 			for kind, total := range n.Totals {
 				if f.totals[kind] == nil {
@@ -159,9 +161,11 @@ func notes(recordings []*Recording) (notes []string) {
 			notes = append(notes, note)
 		}
 	}
-	requests, skipped := 0, 0
+	requests := 0
+	skipped := 0
 	for _, r := range recordings {
-		requests, skipped = requests+r.Requests, skipped+r.Skipped
+		requests += r.Requests
+		skipped += r.Skipped
 		switch {
 		case r.Sampled:
 			add("Only stage samples are available, as from an earlier release. They miss most slow commits, and do not " +

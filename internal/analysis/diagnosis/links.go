@@ -74,8 +74,10 @@ func (a *accountant) saturated(l Link) bool {
 	if slow[n/2].Queue == slow[len(slow)-1-n/2].Queue { // only the extremes differ
 		n = max(1, n/4)
 	}
-	short, long := slow[:n], slow[len(slow)-n:]
-	queue, out := medianOf(long, Message.queue), medianOf(long, Message.out)
+	short := slow[:n]
+	long := slow[len(slow)-n:]
+	queue := medianOf(long, Message.queue)
+	out := medianOf(long, Message.out)
 	more, later := float64(queue-medianOf(short, Message.queue))/float64(queue), out-medianOf(short, Message.out)
 	if more < 0.1 && (behind || queue >= standingQueue) { // a window or a closed loop keeps the queue constant
 		return out > 4*medianOf(long, Message.back)
@@ -94,7 +96,8 @@ func (a *accountant) delayed(l Link) bool {
 // checkLinks reports congested, saturated, long and lossy links, whether or not the quorum waits for them.
 func (a *accountant) checkLinks(c *conditions) {
 	for _, l := range a.Links {
-		out, back := medianOf(l.Messages, Message.out), medianOf(l.Messages, Message.back)
+		out := medianOf(l.Messages, Message.out)
+		back := medianOf(l.Messages, Message.back)
 		carried := formatBytes(a.perSecond(l.Delivered)) + "/s"
 		switch {
 		case a.congested(l):

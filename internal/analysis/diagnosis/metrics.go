@@ -86,7 +86,8 @@ func (d *Diagnosis) addMetrics(recordings []Recording) {
 		return !f.Named && !slices.ContainsFunc(f.Causes, func(c Cause) bool { return c.Named })
 	})...)
 	if len(in.causes) > 0 || len(d.Findings) == 1 {
-		d.verdict, d.healthy = in.verdict(d.Reasons()), len(in.doubts) == 0
+		d.verdict = in.verdict(d.Reasons())
+		d.healthy = len(in.doubts) == 0
 	}
 	d.Notes = append(in.doubts, in.blindSpots()...)
 	if len(all) > 1 {

@@ -39,7 +39,9 @@ func (in *inspection) checkClusters() {
 func revisionGap(a, b target) (gap float64, ok bool) {
 	var gaps []float64
 	for round := range a.Scrapes {
-		index, ours, theirs := a.at(round, scraped.CommitIndex), a.at(round, scraped.Revision), b.at(round, scraped.Revision)
+		index := a.at(round, scraped.CommitIndex)
+		ours := a.at(round, scraped.Revision)
+		theirs := b.at(round, scraped.Revision)
 		if index > 0 && ours > 0 && theirs > 0 && index == b.at(round, scraped.CommitIndex) &&
 			index == a.at(round, scraped.AppliedIndex) && index == b.at(round, scraped.AppliedIndex) {
 			gaps = append(gaps, ours-theirs)

@@ -16,7 +16,8 @@ const (
 func (in *inspection) list(name scraped.List) (items []scraped.Item, found bool) {
 	for _, t := range in.up {
 		if own, ok := t.Lists[name]; ok && (!found || t.gauge(scraped.IsLeader) > 0) {
-			items, found = own, true
+			items = own
+			found = true
 		}
 	}
 	return items, found
@@ -39,14 +40,17 @@ type membership struct {
 }
 
 func (in *inspection) membership() membership {
-	m, connected := membership{started: len(in.Metrics.Members)}, 0
+	m := membership{started: len(in.Metrics.Members)}
+	connected := 0
 	for _, t := range in.up {
 		if peers, ok := t.Last(scraped.PeersConnected); ok {
-			m.started, connected = max(m.started, peers.Series+1), max(connected, int(peers.Sum)+1)
+			m.started = max(m.started, peers.Series+1)
+			connected = max(connected, int(peers.Sum)+1)
 		}
 	}
 	if items, _ := in.list(scraped.Members); len(items) > 0 {
-		m.listed, m.started = true, 0
+		m.listed = true
+		m.started = 0
 		for _, item := range items {
 			switch {
 			case item.Unstarted && item.Learner:
@@ -54,13 +58,15 @@ func (in *inspection) membership() membership {
 			case item.Unstarted:
 				m.unstartedVoters = append(m.unstartedVoters, item.Name)
 			case item.Learner:
-				m.started, m.learners = m.started+1, m.learners+1
+				m.started++
+				m.learners++
 			default:
 				m.started++
 			}
 		}
 	}
-	learnersUp, votersUp := 0, 0
+	learnersUp := 0
+	votersUp := 0
 	for _, t := range in.up {
 		if learner, ok := t.Last(scraped.IsLearner); learner.Sum > 0 {
 			learnersUp++
@@ -70,9 +76,11 @@ func (in *inspection) membership() membership {
 	}
 	m.learners = max(m.learners, learnersUp)
 	hung := len(slices.DeleteFunc(slices.Clone(in.down), func(t target) bool { return !t.hung() }))
-	m.voters, m.allConnected = m.started-m.learners+len(m.unstartedVoters), connected >= m.started
+	m.voters = m.started - m.learners + len(m.unstartedVoters)
+	m.allConnected = connected >= m.started
 	m.reachable = max(len(in.up), min(connected, m.started-hung))
-	m.votingMin, m.votingMax = max(votersUp, m.reachable-m.learners), min(m.reachable-learnersUp, m.voters)
+	m.votingMin = max(votersUp, m.reachable-m.learners)
+	m.votingMax = min(m.reachable-learnersUp, m.voters)
 	return m
 }
 
@@ -87,7 +95,8 @@ func (in *inspection) led(m membership) bool {
 }
 
 func (in *inspection) checkHealth() {
-	m, targets := in.membership(), len(in.Metrics.Members)
+	m := in.membership()
+	targets := len(in.Metrics.Members)
 	led := in.led(m)
 	code := MemberDown
 	if leaderless := !led && in.has(scraped.HasLeader); !led && 2*m.votingMax <= m.voters {
@@ -185,7 +194,8 @@ func (in *inspection) checkAlarms() {
 // checkRequests compares the causes with what the clients got. It runs last: failed or slow requests are evidence for
 // the main cause, and without a cause they rule out "nothing is wrong".
 func (in *inspection) checkRequests() {
-	failed, slow := in.total(scraped.FailedRequests), in.total(scraped.SlowRequests)
+	failed := in.total(scraped.FailedRequests)
+	slow := in.total(scraped.SlowRequests)
 	all := max(failed, in.total(scraped.Requests))
 	text := fmt.Sprintf("%.0f of %.0f client requests failed or were rejected", failed, all)
 	switch {

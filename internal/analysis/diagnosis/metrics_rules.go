@@ -40,7 +40,9 @@ func (in *inspection) limit(q scraped.Quantity) scraped.Limit {
 
 // compare describes a member's durations, and their limit.
 func (in *inspection) compare(t target, q scraped.Quantity) string {
-	v, limit, p99 := t.growth(q), in.limit(q), ""
+	v := t.growth(q)
+	limit := in.limit(q)
+	p99 := ""
 	if low, high := v.Quantile(0.99); high > 0 {
 		p99 = fmt.Sprintf(" and a p99 of %v to %v", inSeconds(low), inSeconds(high))
 	} else if low > 0 {
@@ -133,7 +135,8 @@ func (in *inspection) checkLatency() {
 // checkElections uses the leader's count of leader changes. A follower also counts finding the same leader again.
 func (in *inspection) checkElections() {
 	changes := func(t target) float64 { return t.growth(scraped.LeaderChanges).Sum }
-	n, explained := in.maximum(changes), len(in.causes) > 0
+	n := in.maximum(changes)
+	explained := len(in.causes) > 0
 	if leader, ok := in.leader(); ok {
 		n = changes(leader)
 	}
@@ -200,7 +203,8 @@ func (in *inspection) checkStalls(t target, slowDisk bool) {
 			if slices.ContainsFunc(in.up, func(other target) bool {
 				return round < len(other.Scrapes) && waitOf(other.Scrapes[round]) < wait/3
 			}) {
-				own, longestOwn = own+1, max(longestOwn, wait)
+				own++
+				longestOwn = max(longestOwn, wait)
 			}
 		}
 	}
@@ -237,10 +241,13 @@ func (in *inspection) checkValues() bool {
 
 // lostTime returns a lower bound of the share of the time that the member spent in operations above a limit.
 func (t target) lostTime(q scraped.Quantity, limit float64) float64 {
-	v, total, counted := t.growth(q), 0.0, 0.0
+	v := t.growth(q)
+	total := 0.0
+	counted := 0.0
 	for _, b := range v.Buckets {
 		if b.Max >= limit {
-			total, counted = total+(b.Max-counted)*(v.Count-b.Count), b.Max
+			total += (b.Max - counted) * (v.Count - b.Count)
+			counted = b.Max
 		}
 	}
 	return scraped.Value{Sum: max(total, v.Sum-limit*v.Count), Count: t.Seconds()}.Mean()
@@ -248,8 +255,10 @@ func (t target) lostTime(q scraped.Quantity, limit float64) float64 {
 
 func (in *inspection) checkDisk(t target, large bool) {
 	for _, q := range []scraped.Quantity{scraped.LogFsync, scraped.StateCommit} {
-		v, limit := t.growth(q), in.limit(q).Max
-		above, lost := v.Above(limit), t.lostTime(q, limit)
+		v := t.growth(q)
+		limit := in.limit(q).Max
+		above := v.Above(limit)
+		lost := t.lostTime(q, limit)
 		_, p90 := v.Quantile(0.9)
 		outlier := slices.ContainsFunc(in.up, func(other target) bool {
 			return other.growth(q).Count > 0 && v.Mean() > 3*other.growth(q).Mean()
@@ -290,9 +299,12 @@ func (in *inspection) backlog(entries func(round int) float64) float64 {
 	}
 	slices.Sort(samples)
 	samples = samples[:len(samples)*4/5]
-	n, mean, square := float64(len(samples)), 0.0, 0.0
+	n := float64(len(samples))
+	mean := 0.0
+	square := 0.0
 	for _, x := range samples {
-		mean, square = mean+x/n, square+x*x/n
+		mean += x / n
+		square += x * x / n
 	}
 	return max(0, mean-2*math.Sqrt(max(0, square-mean*mean)/n)) / in.writes
 }
@@ -343,7 +355,8 @@ func (in *inspection) checkQueues() {
 			in.report(Apply, t, "committed entries wait about %v to be applied", inSeconds(wait))
 		}
 	}
-	latency, how := in.serviceTime(0.1), "90% of the clients' writes take at least"
+	latency := in.serviceTime(0.1)
+	how := "90% of the clients' writes take at least"
 	if len(in.Body) == 0 {
 		how = "By the number of pending proposals, a write takes at least"
 		latency = in.backlog(func(i int) (pending float64) {

@@ -59,7 +59,9 @@ func (f *Finding) nameTail(l ledgers) {
 	f.unless(top.Code == CPU && !slices.ContainsFunc(l.accountants, (*accountant).shortOfCPUInTail), notContended)
 	hasEvent := slices.Contains([]Code{LinkLoss, GC, Compaction, Snapshot, Election}, top.Code)
 	if f.Named {
-		stalls, long, usual := 0, 0, l.ordinary.of(top.Code)
+		stalls := 0
+		long := 0
+		usual := l.ordinary.of(top.Code)
 		for _, a := range l.accountants {
 			stalls += a.stalls(top.Code, usual+float64(max(tailMin, top.Time/2)))
 			long += a.stalls(top.Code, usual+float64(longStall))
@@ -167,7 +169,8 @@ func (a *accountant) stalls(code Code, us float64) (count int) {
 	slices.SortFunc(requests, func(a, b Request) int { return cmp.Compare(a.Intended, b.Intended) })
 	var end Micros
 	for i := range requests {
-		q, took := &requests[i], 0.0
+		q := &requests[i]
+		took := 0.0
 		for _, c := range a.account(q) {
 			if c.code == code {
 				took += c.us

@@ -87,7 +87,8 @@ func Load(r *result.Result) (map[string][]Recording, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	byArm, traced := map[string][]Recording{}, map[string]bool{}
+	byArm := map[string][]Recording{}
+	traced := map[string]bool{}
 	for _, recording := range stored {
 		byArm[recording.Arm] = append(byArm[recording.Arm], recording)
 		traced[recording.Arm] = traced[recording.Arm] || recording.traced()

@@ -88,7 +88,8 @@ func (t *timeline) silences(node uint64, from, to Micros) (spans []Span) {
 		s := Span{Kind: Silent, Node: node}
 		for _, at := range times {
 			if at > pause.at && at-start > s.To-s.From {
-				s.From, s.To = start, at
+				s.From = start
+				s.To = at
 			}
 			start = at
 		}
@@ -108,9 +109,11 @@ func logOffsets(batches []mark) func(index uint64) int64 {
 		ends[i] = ends[i-1] + float64(batches[i].term)
 	}
 	return func(index uint64) int64 {
-		lo, hi := 0, len(batches)-1
+		lo := 0
+		hi := len(batches) - 1
 		if i := sort.Search(len(batches), func(i int) bool { return batches[i].index >= index }); i > 0 && i <= hi {
-			lo, hi = i-1, i
+			lo = i - 1
+			hi = i
 		}
 		if hi <= lo || batches[hi].index <= batches[lo].index {
 			return 0
@@ -133,7 +136,8 @@ func (t *timeline) links(from, to Micros) (links []Link) {
 			return offset(marks[len(marks)-1].index) - offset(marks[0].index)
 		}
 		for _, node := range t.nodes() {
-			sent, received := within(t.of(leader, telemetry.Sent, node), from, to), t.of(node, telemetry.Received, 0)
+			sent := within(t.of(leader, telemetry.Sent, node), from, to)
+			received := t.of(node, telemetry.Received, 0)
 			if len(sent) == 0 || len(received) == 0 {
 				continue
 			}
@@ -158,7 +162,8 @@ func (t *timeline) links(from, to Micros) (links []Link) {
 // members infers the state of the voters from the journals.
 func (t *timeline) members(from, to Micros) (members []Member) {
 	var end Micros
-	heard, committed := map[uint64]Micros{}, false
+	heard := map[uint64]Micros{}
+	committed := false
 	for key, marks := range t.series {
 		marks = within(marks, from, to)
 		if len(marks) > 0 && (key.kind == telemetry.Acked || key.kind == telemetry.Committed) {

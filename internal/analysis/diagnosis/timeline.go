@@ -44,7 +44,8 @@ type timeline struct {
 func newTimeline(journals []Journal) *timeline {
 	t := &timeline{series: map[seriesKey][]mark{}, measured: map[uint64][]telemetry.Kind{}}
 	t.read = map[uint64]Micros{}
-	newest, read := map[seriesKey]time.Duration{}, map[uint64]time.Duration{}
+	newest := map[seriesKey]time.Duration{}
+	read := map[uint64]time.Duration{}
 	var end Micros
 	var proposed bool
 	counts := map[seriesKey]int{} // growing the series would double the peak memory of a benchmark
@@ -60,7 +61,8 @@ func newTimeline(journals []Journal) *timeline {
 		t.measured[j.Node], t.clockError = j.Measured, max(t.clockError, micros(j.ClockError))
 		for _, s := range j.Series {
 			key, stage := seriesKey{j.Node, s.Kind, s.Peer}, s.Kind.IsStage()
-			marks, known := t.series[key], newest[key]
+			marks := t.series[key]
+			known := newest[key]
 			for _, m := range s.Marks {
 				newest[key] = max(newest[key], m.Until)
 				next := mark{m.Term, m.Index, micros(m.At + j.Offset), micros(m.Until + j.Offset)}
@@ -70,7 +72,8 @@ func newTimeline(journals []Journal) *timeline {
 			}
 			t.series[key] = marks
 			if s.Kind == telemetry.Proposed && len(s.Marks) > 0 {
-				t.voters, proposed = j.Voters, true
+				t.voters = j.Voters
+				proposed = true
 				if j.From > read[j.Node] {
 					t.gaps = append(t.gaps, Span{From: micros(read[j.Node] + j.Offset), To: micros(j.From + j.Offset)})
 				}
@@ -135,7 +138,8 @@ func (t *timeline) longestCommit(from, to Micros) *Commit {
 	var best mark
 	var leader uint64
 	longest := Micros(-1)
-	from, to = from-resolution-t.clockError, to+t.clockError
+	from = from - resolution - t.clockError
+	to += t.clockError
 	for _, node := range t.nodes() {
 		applied := t.of(node, telemetry.Applied, 0)
 		for _, p := range endingAfter(t.of(node, telemetry.Proposed, 0), from) {
@@ -144,7 +148,9 @@ func (t *timeline) longestCommit(from, to Micros) *Commit {
 				break
 			}
 			if p.at >= from && end != 0 && end-p.at > longest {
-				best, leader, longest = p, node, end-p.at
+				best = p
+				leader = node
+				longest = end - p.at
 			}
 		}
 	}
@@ -158,7 +164,8 @@ func (t *timeline) longestCommit(from, to Micros) *Commit {
 // commit, but it waited in the same queue as this one.
 func (t *timeline) lastCommit(from, to Micros) (last *Commit) {
 	for _, node := range t.nodes() {
-		applied, proposed := within(t.of(node, telemetry.Applied, 0), from, to), t.of(node, telemetry.Proposed, 0)
+		applied := within(t.of(node, telemetry.Applied, 0), from, to)
+		proposed := t.of(node, telemetry.Proposed, 0)
 		if len(applied) == 0 {
 			continue
 		}
@@ -191,16 +198,19 @@ func (t *timeline) commit(leader uint64, p mark) *Commit {
 	}
 	slices.SortStableFunc(c.Paths, func(a, b Path) int { return cmp.Compare(a.Acked, b.Acked) })
 	c.Apply.From = covering(applied, p.term, p.index).at
-	needed, written := len(t.voters)/2, c.Write.To
+	needed := len(t.voters) / 2
+	written := c.Write.To
 	if !c.syncedFirst() { // the followers formed a majority without the leader
-		needed, written = needed+1, 0
+		needed++
+		written = 0
 	}
 	ready := max(written, c.Committed)
 	switch {
 	case len(t.voters) == 1:
 		c.Quorum = leader
 	case needed > 0 && needed <= len(c.Paths) && c.Paths[needed-1].Acked <= c.Committed:
-		c.Quorum, ready = c.Paths[needed-1].Node, max(written, c.Paths[needed-1].Acked)
+		c.Quorum = c.Paths[needed-1].Node
+		ready = max(written, c.Paths[needed-1].Acked)
 	}
 	c.Apply = work(applied, p.term, p.index, ready)
 	return c
@@ -221,7 +231,8 @@ func (t *timeline) path(leader, node, term, index uint64) *Path {
 	shift := max(0, p.Sent-received) + min(0, p.Acked-write.To)
 	if received != 0 && write.From >= received && write.To-received <= p.Acked-p.Sent &&
 		max(shift, -shift) <= 2*t.clockError+2 {
-		p.Received, p.Write = received+shift, Work{Queued: write.Queued, From: write.From + shift, To: write.To + shift}
+		p.Received = received + shift
+		p.Write = Work{Queued: write.Queued, From: write.From + shift, To: write.To + shift}
 	}
 	return p
 }
@@ -231,7 +242,8 @@ func (t *timeline) addWindowWait(c *Commit, p *Path) {
 	if p.Released <= c.Batched {
 		return
 	}
-	sent, acked := t.of(c.Leader, telemetry.Sent, p.Node), t.of(c.Leader, telemetry.Acked, p.Node)
+	sent := t.of(c.Leader, telemetry.Sent, p.Node)
+	acked := t.of(c.Leader, telemetry.Acked, p.Node)
 	if later := endingAfter(sent, c.Batched); len(later) > 0 && later[0].at < p.Released {
 		p.Passed = max(c.Batched, later[0].at)
 	}

@@ -36,7 +36,8 @@ func Trace(w io.Writer, recordings []Recording) error {
 	t := &tracer{events: []traceEvent{}, processes: map[string]int{}, threads: map[[2]string]int{}}
 	for i := range recordings {
 		r := &recordings[i]
-		t.prefix, t.origin = "", r.From
+		t.prefix = ""
+		t.origin = r.From
 		if len(recordings) > 1 {
 			t.prefix = fmt.Sprintf("%s run %d%s: ", r.Arm, r.Run, map[bool]string{true: " limit"}[r.Limit])
 		}
@@ -65,7 +66,8 @@ func (t *tracer) slice(node uint64, thread, name string, from, to Micros, args m
 		t.processes[process] = next()
 		named("process_name", process, t.processes[process], 0)
 	}
-	pid, key := t.processes[process], [2]string{process, thread}
+	pid := t.processes[process]
+	key := [2]string{process, thread}
 	if t.threads[key] == 0 {
 		t.threads[key] = next()
 		named("thread_name", thread, pid, t.threads[key])

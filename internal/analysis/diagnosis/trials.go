@@ -47,11 +47,13 @@ func (d *Diagnosis) addTrials(trials []result.Trial) {
 	}
 	l := ledger{}
 	for _, t := range trials {
-		at, left := t.LastAckUs, 1000*t.OutageMs
+		at := t.LastAckUs
+		left := 1000 * t.OutageMs
 		until := func(to int64, how string) {
 			if us := min(float64(min(to, t.FirstAckUs)-at), left); us > 0 {
 				l[item{Election, 0, how}] += us / float64(len(trials))
-				at, left = to, left-us
+				at = to
+				left -= us
 			}
 		}
 		if t.CommitUs < 0 {
@@ -67,7 +69,8 @@ func (d *Diagnosis) addTrials(trials []result.Trial) {
 	f.Summary = fmt.Sprintf("A failover stops the service for %v on average.", f.Time)
 	f.name(0)
 	f.cost = costOfOutages
-	d.Findings, d.Trials = append(d.Findings, f), "The cause of the outages in the fault trials is unknown."
+	d.Findings = append(d.Findings, f)
+	d.Trials = "The cause of the outages in the fault trials is unknown."
 	if f.Named {
 		d.Trials = "In the fault trials with a failover, the main cause of the outage is election."
 	}

@@ -124,7 +124,9 @@ func Maximum(search result.Summary, transports ...string) (perS float64, lowerBo
 	for _, arm := range search.Arms {
 		for _, transport := range transports {
 			if s := arm.Saturation; s != nil && over(arm, transport) && (!found || s.MaxPerS < perS) {
-				perS, lowerBound, found = s.MaxPerS, s.LowerBound, true
+				perS = s.MaxPerS
+				lowerBound = s.LowerBound
+				found = true
 			}
 		}
 	}

@@ -127,7 +127,8 @@ type Bucket struct {
 
 // Add adds factor times other to v. It ignores the buckets of other whose bounds differ from those of v.
 func (v *Value) Add(other Value, factor float64) {
-	v.Sum, v.Count = v.Sum+factor*other.Sum, v.Count+factor*other.Count
+	v.Sum += factor * other.Sum
+	v.Count += factor * other.Count
 	for i, b := range other.Buckets {
 		if i == len(v.Buckets) {
 			v.Buckets = append(v.Buckets, Bucket{Max: b.Max})

@@ -147,7 +147,8 @@ func Read(r *result.Result) ([][]Interval, error) {
 // decode ignores an incomplete last line, which a killed benchmark can leave. A run that was repeated starts again at
 // the same time, and replaces the discarded one.
 func decode(data []byte, arms int) ([][]Interval, error) {
-	all, number := make([][]Interval, arms), 0
+	all := make([][]Interval, arms)
+	number := 0
 	for line := range bytes.Lines(data[:bytes.LastIndexByte(data, '\n')+1]) {
 		number++
 		i, err := decodeLine(line, arms)

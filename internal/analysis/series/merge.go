@@ -66,7 +66,8 @@ func Runs(intervals []Interval) (runs [][]Interval) {
 	from := 0
 	for i := range intervals {
 		if i+1 == len(intervals) || intervals[i+1].Run != intervals[i].Run {
-			runs, from = append(runs, intervals[from:i+1]), i+1
+			runs = append(runs, intervals[from:i+1])
+			from = i + 1
 		}
 	}
 	return runs

@@ -32,10 +32,12 @@ type Step struct {
 // it. The fit minimizes absolute deviations, so spikes do not move it.
 func stepOf(intervals []Interval, value func([]Interval) float64, steady bool) *Step {
 	logs, fromUs := logsOf(intervals, value)
-	at, cost := 0, math.Inf(1)
+	at := 0
+	cost := math.Inf(1)
 	for k := sideMin; k <= len(logs)-sideMin; k++ {
 		if c := deviation(logs[:k]) + deviation(logs[k:]); c < cost {
-			at, cost = k, c
+			at = k
+			cost = c
 		}
 	}
 	if steady {
@@ -44,7 +46,8 @@ func stepOf(intervals []Interval, value func([]Interval) float64, steady bool) *
 	if at == 0 || cost >= deviation(detrended(logs)) {
 		return nil
 	}
-	before, after := median(logs[:at]), median(logs[at:])
+	before := median(logs[:at])
+	after := median(logs[at:])
 	size := math.Abs(after - before)
 	// A rise must last until the end of the run, and a fall must end below its start. Otherwise it belongs to an episode.
 	last := median(logs[len(logs)-sideMin:])
@@ -65,7 +68,8 @@ func stepOf(intervals []Interval, value func([]Interval) float64, steady bool) *
 // uses longer parts if those are more than a tenth, as for p99 at a low rate.
 func logsOf(intervals []Interval, value func([]Interval) float64) (logs []float64, fromUs []int64) {
 	for n := min(partsMax, len(intervals)); n >= 2*sideMin; n = n * 3 / 4 {
-		logs, fromUs = nil, nil
+		logs = nil
+		fromUs = nil
 		for _, part := range Split(intervals, n) {
 			if v := value(part); v > 0 && !math.IsInf(v, 1) {
 				logs = append(logs, math.Log(v))

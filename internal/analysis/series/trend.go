@@ -105,9 +105,11 @@ func trendOf(intervals []Interval, fillShare float64, value func([]Interval) flo
 // longestInOneRole returns the longest sequence of intervals in which a node had the same process and the same role.
 // A leader needs more memory than a follower, so an election would look like a trend.
 func longestInOneRole(run []Interval, id uint64) (longest []Interval) {
-	from, leads := 0, false
+	from := 0
+	leads := false
 	for k := range run {
-		pid, led := run[k].Node(id).PID, leads
+		pid := run[k].Node(id).PID
+		led := leads
 		for _, a := range run[k].Activities {
 			if a.Kind == Election {
 				leads = a.Node == id

@@ -58,7 +58,8 @@ type Choice struct {
 // Choose chooses among candidates, which are ordered from the simplest to the most expensive.
 func Choose(candidates []Candidate) Choice {
 	var choice Choice
-	chosen, likely := -1, -1
+	chosen := -1
+	likely := -1
 	lowest := math.Inf(1)
 	for _, c := range candidates {
 		if c.measured() {
@@ -89,7 +90,8 @@ func Choose(candidates []Candidate) Choice {
 	}
 	simpler := candidates
 	if chosen >= 0 {
-		choice.Stack, simpler = candidates[chosen].Stack, candidates[:chosen]
+		choice.Stack = candidates[chosen].Stack
+		simpler = candidates[:chosen]
 	}
 	for i, c := range simpler {
 		if c.Overloaded || slower[i] {

@@ -42,7 +42,8 @@ func (r *runner) concurrentLoad() *load {
 
 func (r *runner) serialLoad() *load {
 	l := r.concurrentLoad()
-	l.Clients, l.Workload.ReadShare = 1, 0
+	l.Clients = 1
+	l.Workload.ReadShare = 0
 	return l
 }
 
@@ -113,7 +114,11 @@ func (r *runner) openPhase(ctx context.Context, all clusters, concurrent *load, 
 	seed := r.random.Uint64()
 	return all.each(func(arm Arm, c Cluster) (err error) {
 		o := concurrent.Options
-		o.Closed, o.Schedule, o.Rate, o.Duration, o.Seed = false, loadgen.SchedulePoisson, b.Rate, length, seed+uint64(arm)
+		o.Closed = false
+		o.Schedule = loadgen.SchedulePoisson
+		o.Rate = b.Rate
+		o.Duration = length
+		o.Seed = seed + uint64(arm)
 		stop := r.maintain(ctx, c)
 		b.Open.Rounds[0].Turns[arm], b.Open.measured[arm], err = runTurn(ctx, c, o, math.MaxInt, length+time.Minute)
 		b.Open.Totals[arm].Values = peakMemory(c.PIDs())
@@ -128,7 +133,8 @@ func (r *runner) round(
 	round.Order, l.Seed = [arms]Arm{Arm(order[0]), Arm(order[1]), Arm(order[2])}, r.random.Uint64()
 	operations, limit := l.size()
 	_, err = turns.Cycle(order, l.turn, func(i int) (busy []int, err error) {
-		arm, c := Arm(i), all[i]
+		arm := Arm(i)
+		c := all[i]
 		if c == nil {
 			return nil, nil
 		}

@@ -71,7 +71,8 @@ func (p *Phase) seconds(arm Arm) (total float64) {
 // operations returns the number of a cluster's successful and failed operations.
 func (p *Phase) operations(arm Arm) (ok, failed int) {
 	for _, r := range p.Rounds {
-		ok, failed = ok+r.Turns[arm].OK, failed+r.Turns[arm].Failed
+		ok += r.Turns[arm].OK
+		failed += r.Turns[arm].Failed
 	}
 	return ok, failed
 }

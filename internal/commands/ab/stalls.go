@@ -40,7 +40,8 @@ func observe(blocks []Block) (o Observation) {
 		if b.Rate == 0 {
 			continue
 		}
-		o.Rate, o.PausedSeconds = o.Rate+b.Rate/float64(len(blocks)), o.PausedSeconds+b.PausedSeconds
+		o.Rate += b.Rate / float64(len(blocks))
+		o.PausedSeconds += b.PausedSeconds
 		ok, failed := b.Open.operations(New)
 		o.Responses += float64(ok+failed) / float64(len(blocks))
 		for _, p := range b.phases() {
@@ -65,7 +66,9 @@ func observe(blocks []Block) (o Observation) {
 // stalls alone more often than the copies of the base. The test needs only that identical arms are exchangeable.
 func gateStalls(row *Row, m gated, blocks []Block, comparisons int) Outcome {
 	var pooled [arms]float64
-	count, excess, seconds := 0, 0.0, observe(blocks).Seconds
+	count := 0
+	excess := 0.0
+	seconds := observe(blocks).Seconds
 	evidence := 1.0 // a likelihood ratio; by Ville's inequality, it reaches 1/alpha with a probability of at most alpha
 	for i := range blocks {
 		share := func(arm Arm) float64 { return blocks[i].Open.Totals[arm%arms].Values[Stalls] }
@@ -82,7 +85,9 @@ func gateStalls(row *Row, m gated, blocks []Block, comparisons int) Outcome {
 	}
 	row.Base, row.New = (pooled[Base]+pooled[Control])/2, pooled[New]
 	row.Ratio = max(m.AB.Minimum, row.New) / max(m.AB.Minimum, row.Base)
-	row.Low, row.High, row.Detectable = 0, 0, 0
+	row.Low = 0
+	row.High = 0
+	row.Detectable = 0
 	// Unless the metric is named, the margin is one standard error, so that one chance stall does not cost minutes.
 	margin := math.Sqrt(float64(count))
 	if row.Required {

@@ -15,7 +15,9 @@ func (r *runner) preload(ctx context.Context, c Cluster) error {
 		return nil
 	}
 	o := r.serialLoad().Options
-	o.Workload.Preload, o.Duration, o.Seed = true, time.Nanosecond, r.Seed
+	o.Workload.Preload = true
+	o.Duration = time.Nanosecond
+	o.Seed = r.Seed
 	generator, err := loadgen.New(o, c.Target(), loadgen.Tee())
 	if err != nil {
 		return err

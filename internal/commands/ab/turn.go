@@ -56,7 +56,8 @@ func (t *turnRecorder) Record(op *loadgen.Op) {
 		t.first = op.Intended
 		t.expire()
 	}
-	t.first, t.last = min(t.first, op.Intended), max(t.last, op.Done)
+	t.first = min(t.first, op.Intended)
+	t.last = max(t.last, op.Done)
 	t.operations = append(t.operations, measured)
 	if len(t.operations) >= t.enough {
 		t.stop()

@@ -138,7 +138,8 @@ func Conclude(blocks []Block, limits Limits) Verdict { return decide(blocks, lim
 
 func decide(blocks []Block, limits Limits, last bool) Verdict {
 	all := metrics()
-	samples, comparisons := make([][]sample, len(all)), 0
+	samples := make([][]sample, len(all))
+	comparisons := 0
 	for i, m := range all {
 		samples[i] = m.samples(blocks)
 		if _, _, ignored := limits.of(m); len(samples[i]) > 0 && !ignored {
@@ -191,7 +192,8 @@ func newRow(m gated, blocks []Block, samples []sample, limits Limits, comparison
 	}
 	low, high := sequence.Interval()
 	if a, b := math.Exp(m.sign()*low), math.Exp(m.sign()*high); !math.IsInf(a+b, 0) {
-		row.Low, row.High = min(a, b), max(a, b)
+		row.Low = min(a, b)
+		row.High = max(a, b)
 	}
 	if m.Name == Stalls {
 		row.Outcome = gateStalls(&row, m, blocks, comparisons)
@@ -220,7 +222,8 @@ func failedShares(blocks []Block) (shares [arms]float64) {
 		for i := range blocks {
 			for _, p := range blocks[i].phases() {
 				ok, failed := p.operations(arm)
-				all, failures = all+ok+failed, failures+failed
+				all = all + ok + failed
+				failures += failed
 			}
 		}
 		shares[arm] = float64(failures) / float64(max(1, all))

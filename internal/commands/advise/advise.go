@@ -132,8 +132,11 @@ func For(ctx context.Context, o Options) (Answer, error) {
 // increases with the timeout, but sampling noise can reverse the order of nearly equal estimates.
 func makeMonotone(prices []Price) {
 	for i := len(prices) - 2; i >= 0; i-- {
-		e, next := &prices[i].Spurious, prices[i+1].Spurious
-		e.Value, e.Low, e.High = max(e.Value, next.Value), max(e.Low, next.Low), max(e.High, next.High)
+		e := &prices[i].Spurious
+		next := prices[i+1].Spurious
+		e.Value = max(e.Value, next.Value)
+		e.Low = max(e.Low, next.Low)
+		e.High = max(e.High, next.High)
 	}
 }
 

@@ -35,7 +35,8 @@ func (r RoundTrips) String() string {
 func Measure(ctx context.Context, to []string) (slowest Network, all []RoundTrips, err error) {
 	for _, address := range to {
 		// The first attempt is not counted, because it includes the DNS lookup.
-		times, resolved := make([]time.Duration, 1+measured), address
+		times := make([]time.Duration, 1+measured)
+		resolved := address
 		for i := range times {
 			began := time.Now()
 			if resolved, err = connect(ctx, resolved); err != nil {

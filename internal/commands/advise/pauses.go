@@ -34,12 +34,15 @@ const (
 
 // ParsePauses reads "quiet", "busy", or a list such as "50ms/1m,200ms/1h": 50 ms once per minute, 200 ms once per hour.
 func ParsePauses(text string) (Pauses, error) {
-	p, list := Pauses{Source: "given by --pauses"}, text
+	p := Pauses{Source: "given by --pauses"}
+	list := text
 	switch strings.ToLower(text) {
 	case "quiet":
-		p.Source, list = "assumed, for a quiet host", quietHost
+		p.Source = "assumed, for a quiet host"
+		list = quietHost
 	case "busy":
-		p.Source, list = "assumed, for a busy shared host", busyHost
+		p.Source = "assumed, for a busy shared host"
+		list = busyHost
 	}
 	for part := range strings.SplitSeq(list, ",") {
 		lengthText, everyText, _ := strings.Cut(strings.TrimSpace(part), "/")
@@ -120,7 +123,8 @@ func (h *pauseHistogram) pauses(length time.Duration, assumed Pauses) Pauses {
 	for _, b := range h {
 		if b.count > 0 {
 			every := (length / time.Duration(b.count)).Round(time.Millisecond)
-			p.Classes, count = append(p.Classes, Pause{Length: b.longest, Every: max(every, b.longest)}), count+b.count
+			p.Classes = append(p.Classes, Pause{Length: b.longest, Every: max(every, b.longest)})
+			count += b.count
 		}
 	}
 	p.Source = fmt.Sprintf("measured on this host: %d of %v or more in %s", count, pauseMin, short(length))

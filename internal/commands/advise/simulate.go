@@ -85,7 +85,8 @@ func spurious(ctx context.Context, classes []class, limit float64) (total Estima
 			if err != nil {
 				return total, events, err
 			}
-			n, events = n+eventsBatch, events+eventsBatch
+			n += eventsBatch
+			events += eventsBatch
 			hits += len(slices.DeleteFunc(deposed, func(d bool) bool { return !d }))
 			share = wilson(hits, n)
 			if total.Low+c.perDay*share.Low > limit {
@@ -102,7 +103,8 @@ func spurious(ctx context.Context, classes []class, limit float64) (total Estima
 
 // wilson returns a proportion with its Wilson score interval.
 func wilson(hits, n int) Estimate {
-	k, total := float64(hits), float64(n)
+	k := float64(hits)
+	total := float64(n)
 	center, half := k+z95*z95/2, z95*math.Sqrt(k*(total-k)/total+z95*z95/4)
 	e := Estimate{Value: k / total, Low: (center - half) / (total + z95*z95), High: (center + half) / (total + z95*z95)}
 	if hits == 0 {
@@ -117,7 +119,8 @@ func (o Options) outages(
 ) (p50, p95 Estimate, err error) {
 	var loss election.Disturbance
 	if o.Network.Loss > 0 {
-		loss.LossOneIn, loss.LossDelay = int(min(math.Round(1/o.Network.Loss), math.MaxInt32)), retransmit
+		loss.LossOneIn = int(min(math.Round(1/o.Network.Loss), math.MaxInt32))
+		loss.LossDelay = retransmit
 	}
 	times, err := simulate(ctx, 0, o.Trials, func(seed uint64) (float64, error) {
 		trial, err := election.Failover(o.model(), t, loss, seed)

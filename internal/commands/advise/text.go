@@ -57,7 +57,8 @@ func (a Answer) String() string {
 }
 
 func (a Answer) assumptions() string {
-	o, n := a.Options, a.Options.Network
+	o := a.Options
+	n := a.Options.Network
 	text := fmt.Sprintf("  cluster      3 nodes, fsync in %v\n  network      round trip %v ± %v, %.4g%% loss", o.Sync,
 		n.RoundTrip, n.Jitter, 100*n.Loss)
 	if n.Loss > 0 {

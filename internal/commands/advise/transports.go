@@ -36,7 +36,8 @@ func Lab(executable string) func(context.Context, Network) ([]Transport, error) 
 			return nil, err
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-		file, out := filepath.Join(dir, "advise.yaml"), filepath.Join(dir, "out")
+		file := filepath.Join(dir, "advise.yaml")
+		out := filepath.Join(dir, "out")
 		text := fmt.Sprintf(transportsScenario, n.RoundTrip/2, n.Jitter/2, n.Loss, bench.Bandwidth(n.Bandwidth))
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			return nil, err

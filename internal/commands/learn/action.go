@@ -42,7 +42,8 @@ func parseActions(text string, nodes int) ([]action, error) {
 		if err != nil {
 			return nil, fmt.Errorf("action %.40q: %w", word, err)
 		}
-		actions, earliest = append(actions, a), a.step
+		actions = append(actions, a)
+		earliest = a.step
 	}
 	return actions, nil
 }

@@ -90,7 +90,8 @@ func (n *node) log() *simworld.Log {
 }
 
 func (s *simulation) viewOf(n *node, after raft.Index) clusterview.Node {
-	log, hard := n.log(), n.Disk.Hard
+	log := n.log()
+	hard := n.Disk.Hard
 	v := clusterview.Node{
 		ID: n.ID, Role: clusterview.Down, Term: hard.Term, Vote: hard.Vote, Commit: hard.Commit, Last: log.LastIndex(),
 		Durable: log.LastIndex(), Applied: n.Applied,
@@ -111,7 +112,11 @@ func (s *simulation) viewOf(n *node, after raft.Index) clusterview.Node {
 		return v
 	}
 	now := n.Core.Status()
-	v.Role, v.Term, v.Vote, v.Commit, v.Durable = now.Role.String(), now.Term, now.Vote, now.CommitIndex, now.DurableIndex
+	v.Role = now.Role.String()
+	v.Term = now.Term
+	v.Vote = now.Vote
+	v.Commit = now.CommitIndex
+	v.Durable = now.DurableIndex
 	switch member, known := configuration.Member(n.ID); {
 	case !known:
 		v.Role = "joining"
@@ -154,7 +159,8 @@ func (p *packet) view() clusterview.Message {
 	detail := ""
 	switch {
 	case p.Kind == raft.MsgPreVote || p.Kind == raft.MsgVote:
-		v.Kind, v.Label = "ask", "vote?"
+		v.Kind = "ask"
+		v.Label = "vote?"
 		if p.Kind == raft.MsgPreVote {
 			v.Label = "pre-vote?"
 		}
@@ -169,11 +175,15 @@ func (p *packet) view() clusterview.Message {
 		}
 		detail = fmt.Sprintf(": %s after index %d of term %d", entries, p.Span.Prev.Index, p.Span.Prev.Term)
 	case p.Reject:
-		v.Kind, v.Label, detail = "no", "no", ": rejected"
+		v.Kind = "no"
+		v.Label = "no"
+		detail = ": rejected"
 	case p.Kind == raft.MsgAppendReply:
 		v.Kind, v.Label, detail = "yes", fmt.Sprint("ack ", p.Match), fmt.Sprint(": durable up to index ", p.Match)
 	case p.Kind == raft.MsgPreVoteReply || p.Kind == raft.MsgVoteReply:
-		v.Kind, v.Label, detail = "yes", "yes", ": granted"
+		v.Kind = "yes"
+		v.Label = "yes"
+		detail = ": granted"
 	}
 	v.Text = fmt.Sprintf("%v (term %d)%s", p.Kind, p.Term, detail)
 	return v

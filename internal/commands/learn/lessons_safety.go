@@ -99,7 +99,8 @@ func figure8Committed() scene {
 const partition = "cut.1.3 cut.1.4 cut.1.5 cut.2.3 cut.2.4 cut.2.5"
 
 func directSwitch() scene {
-	old, switched := stored(1, 1, 1), stored(1, 1, 1)
+	old := stored(1, 1, 1)
+	switched := stored(1, 1, 1)
 	switched.entries = append(switched.entries,
 		raft.Entry{Term: 1, Kind: raft.EntryConfig, Data: votersUpto(5).AppendTo(nil)})
 	return scene{

@@ -53,7 +53,8 @@ func newSimulation(c *scene) (*simulation, error) {
 	bootstrap := votersUpto(c.voters)
 	s.world = simworld.New(bootstrap, simworld.NewSums, s.send)
 	for i := range c.voters + c.joining {
-		n, base := &node{}, bootstrap
+		n := &node{}
+		base := bootstrap
 		if i >= c.voters {
 			base = raft.Configuration{}
 		}
@@ -76,7 +77,9 @@ func newSimulation(c *scene) (*simulation, error) {
 			s.advance()
 		}
 	}
-	s.step, s.batches, s.events = 0, 0, nil
+	s.step = 0
+	s.batches = 0
+	s.events = nil
 	return s, nil
 }
 
@@ -98,7 +101,8 @@ func (s *simulation) note(format string, args ...any) {
 
 func (s *simulation) start(n *node) {
 	config := s.scene.config
-	config.ID, config.Incarnation = n.ID, n.starts
+	config.ID = n.ID
+	config.Incarnation = n.starts
 	config.ElectionTicksMin = cmp.Or(config.ElectionTicksMin, 14)
 	config.HeartbeatTicks = cmp.Or(config.HeartbeatTicks, 6)
 	config.InflightMessagesMax = cmp.Or(config.InflightMessagesMax, 8)
@@ -181,7 +185,8 @@ func (s *simulation) process(n *node) {
 		n.Core.Applied(job.Upto)
 	}
 	if n.flushing == 0 && len(n.Disk.Writes) > 0 {
-		n.flushing, n.flushDue = len(n.Disk.Writes), s.step+1
+		n.flushing = len(n.Disk.Writes)
+		n.flushDue = s.step + 1
 		if n.slow {
 			n.flushDue = s.step + slowDiskSteps
 		}

@@ -145,17 +145,20 @@ func (c *scene) play(actions []action) ([]frame, error) {
 		return nil, err
 	}
 	var frames []frame
-	story, end := c.story, storyStepsMax
+	story := c.story
+	end := storyStepsMax
 	if len(actions) > 0 {
 		end = actions[len(actions)-1].step + freeSteps
 	}
 	for {
 		say := ""
 		if !s.free && len(story) > 0 && (story[0].when == nil || story[0].when(s)) {
-			say, story = s.perform(story[0]), story[1:]
+			say = s.perform(story[0])
+			story = story[1:]
 		}
 		for ; len(actions) > 0 && actions[0].step == s.step && !s.stopped(); actions = actions[1:] {
-			s.free, say = true, ""
+			s.free = true
+			say = ""
 			s.do(actions[0])
 		}
 		frames = append(frames, s.frame(say))

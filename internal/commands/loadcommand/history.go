@@ -133,7 +133,8 @@ func (h *history) complete(ctx context.Context, r *loadRun) {
 			lost.Unread++ // a lower bound: the remaining keys were not read
 		}
 		if errors.Is(err, context.Canceled) {
-			err, r.report.Interrupted = nil, true
+			err = nil
+			r.report.Interrupted = true
 		}
 		lost.Unread += int(r.evictions.Excused())
 		lost.Keys += int(r.evictions.Excused())

@@ -52,7 +52,8 @@ func loadProgressShow(mode string, g *loadgen.Generator, w io.Writer) (
 			}{c, leader})
 		}, func() {}
 	}
-	of, o := "", g.Options()
+	of := ""
+	o := g.Options()
 	if o.Duration > 0 {
 		of = fmt.Sprintf(" of %v", o.Warmup+o.Duration)
 	}

@@ -20,8 +20,10 @@ func (f *loadFlags) applySchedule(load *loadgen.Options, changed func(string) bo
 	case f.ramp != "":
 		kind = loadgen.ScheduleRamp
 	}
-	load.Schedule, load.Rate = kind, f.rate.PerSecond
-	step, ramp := kind == loadgen.ScheduleStep, kind == loadgen.ScheduleRamp
+	load.Schedule = kind
+	load.Rate = f.rate.PerSecond
+	step := kind == loadgen.ScheduleStep
+	ramp := kind == loadgen.ScheduleRamp
 	errs.Check(step == (f.steps != ""), "--schedule %s with --steps %q: want both or neither", kind, f.steps)
 	errs.Check(ramp == (f.ramp != ""), "--schedule %s with --ramp %q: want both or neither", kind, f.ramp)
 	errs.Check(!step && !ramp || !changed("rate"),

@@ -91,8 +91,11 @@ const mixSlack = 1e-6
 
 // applyMix parses shares such as get=0.5,set=0.5.
 func applyMix(w *loadgen.Workload, text string) error {
-	w.ReadShare, w.IncrShare, w.CASShare = 0, 0, 0
-	set, sum := 0.0, 0.0
+	w.ReadShare = 0
+	w.IncrShare = 0
+	w.CASShare = 0
+	set := 0.0
+	sum := 0.0
 	shares := map[string]*float64{"get": &w.ReadShare, "set": &set, "incr": &w.IncrShare, "cas": &w.CASShare}
 	for part := range strings.SplitSeq(text, ",") {
 		name, value, _ := strings.Cut(strings.TrimSpace(part), "=")

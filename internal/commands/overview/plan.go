@@ -38,7 +38,9 @@ const (
 // Adapt changes a shortened part, before the flags apply. The compared axis takes the place of the part's own.
 func (p Plan) Adapt(s *bench.Scenario) {
 	if (p.Compared != "" || p.Foreign()) && s.Name != overview.Batching {
-		s.Transport, s.Axes, s.Description = "tcp", nil, ""
+		s.Transport = "tcp"
+		s.Axes = nil
+		s.Description = ""
 	}
 	if p.NoHints {
 		delete(s.Axes, "disconnect_hints")

@@ -13,7 +13,8 @@ import (
 func Shorten(s *bench.Scenario) {
 	switch s.Name {
 	case overview.Throughput, overview.Loaded: // one search per transport takes minutes, and cannot rank them
-		s.Transport, s.Axes = "tcp", nil
+		s.Transport = "tcp"
+		s.Axes = nil
 		s.Description = map[string]string{
 			overview.Throughput: "The throughput that the cluster sustains for 30 s, from one search.",
 			overview.Loaded:     "Throughput dip, backlog and recovery time after a leader kill under heavy load.",
@@ -25,7 +26,8 @@ func Shorten(s *bench.Scenario) {
 		s.Description = "Peak throughput of TCP, TLS and QUIC on a small state, in a closed loop."
 		s.Axes = map[string][]string{"transport": {"tcp", "tls", "quic"}}
 		s.Capacity.Clients = []int{256}
-		s.Runs, s.Interleave = 5, "slices"
+		s.Runs = 5
+		s.Interleave = "slices"
 		s.Warmup, s.Steady = bench.Duration(100*time.Millisecond), bench.Duration(time.Second)
 	case overview.Batching:
 		s.Description = "Throughput, and latency at a fixed rate, with and without batching and pipelining. Three nodes " +

@@ -119,7 +119,8 @@ func (p *prober) start(ctx context.Context) (err error) {
 	if err := testbed.Installed(p.Product); err != nil {
 		return err
 	}
-	noDisks, noLab := testbed.Unavailable(ctx, []string{fault.PowerLoss}), cmp.Or(p.NoLab, netlab.Ready())
+	noDisks := testbed.Unavailable(ctx, []string{fault.PowerLoss})
+	noLab := cmp.Or(p.NoLab, netlab.Ready())
 	if p.Product.Nodes == 1 {
 		noLab = errors.New("the cluster has one node")
 	}
@@ -166,7 +167,8 @@ func (p *prober) connect(ctx context.Context) error {
 func (p *prober) reach(ctx context.Context, all bool) error {
 	ctx, cancel := context.WithTimeout(ctx, serveWithin)
 	defer cancel()
-	p.leader, p.follower = 0, 0
+	p.leader = 0
+	p.follower = 0
 	return product.Until(ctx, func() (err error) {
 		p.disconnect()
 		if all && !p.Product.LeaderUnknown {

@@ -30,17 +30,20 @@ func (p *prober) count(ctx context.Context) error {
 	if err := p.plan(ctx); err != nil {
 		return err
 	}
-	random, failures := rand.New(rand.NewPCG(1, 1)), 0
+	random := rand.New(rand.NewPCG(1, 1))
+	failures := 0
 	for began := time.Now(); p.result.Rounds < stats.MinSample(0.5) || time.Since(began) < p.Duration; {
 		err := p.round(ctx, random)
 		if err == nil {
-			p.result.Rounds, failures = p.result.Rounds+1, 0
+			p.result.Rounds++
+			failures = 0
 			continue
 		}
 		if ctx.Err() != nil || product.IsFatal(err) {
 			return err
 		}
-		p.result.Discarded, failures = p.result.Discarded+1, failures+1
+		p.result.Discarded++
+		failures++
 		if failures == failuresMax {
 			return fmt.Errorf("%w: %d consecutive rounds failed, the last with: %w", ErrUnstable, failures, err)
 		}

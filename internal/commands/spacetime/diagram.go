@@ -59,13 +59,16 @@ type Part struct {
 // Seed returns the diagram of a part of a simulated run.
 func Seed(record chronicle.Record, p Part) (plot.SpaceTime, error) {
 	unit := func(t time.Duration) float64 { return float64(t) / float64(time.Millisecond) }
-	from, to, what := p.From, p.To, "selected range"
+	from := p.From
+	to := p.To
+	what := "selected range"
 	if from == 0 && to == 0 {
 		var ok bool
 		if from, to, ok = longestFailover(record); ok {
 			what = fmt.Sprintf("longest failover below %v", failoverMax)
 		} else {
-			what, to = "first second", time.Second
+			what = "first second"
+			to = time.Second
 		}
 	}
 	if to == 0 {
@@ -91,7 +94,8 @@ func Seed(record chronicle.Record, p Part) (plot.SpaceTime, error) {
 func longestFailover(record chronicle.Record) (from, to time.Duration, ok bool) {
 	leading := map[raft.NodeID]bool{}
 	last := raft.None
-	since, most := time.Duration(0), time.Duration(0)
+	since := time.Duration(0)
+	most := time.Duration(0)
 	for _, s := range record.Steps {
 		before := len(leading)
 		switch s.Kind {
@@ -106,12 +110,15 @@ func longestFailover(record chronicle.Record) (from, to time.Duration, ok bool) 
 		}
 		switch {
 		case before > 0 && len(leading) == 0:
-			since, last = s.At, s.Node
+			since = s.At
+			last = s.Node
 		case before == 0 && len(leading) > 0:
 			if took := s.At - since; last != raft.None && last != s.Node && took > most && took < failoverMax {
-				most, ok = took, true
+				most = took
+				ok = true
 				margin := max(most/10, 10*time.Millisecond)
-				from, to = max(0, since-margin), s.At+margin
+				from = max(0, since-margin)
+				to = s.At + margin
 			}
 		}
 	}

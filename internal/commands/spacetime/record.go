@@ -36,7 +36,8 @@ func fill(d *plot.SpaceTime, record chronicle.Record, unit func(time.Duration) f
 		case chronicle.StepRole, chronicle.StepUp:
 			end(s.Node, at, span)
 		case chronicle.StepDown:
-			span.Role, span.Term = plot.RoleDown, 0
+			span.Role = plot.RoleDown
+			span.Term = 0
 			end(s.Node, at, span)
 		default:
 		}
@@ -77,9 +78,11 @@ func addStep(d *plot.SpaceTime, s chronicle.Step, at float64, was plot.RoleSpan)
 		}
 		mark.Kind, mark.Text = plot.MarkHeal, fmt.Sprintf("up, t%d", s.Term)
 	case chronicle.StepDown:
-		mark.Kind, mark.Text = plot.MarkFault, "crashes"
+		mark.Kind = plot.MarkFault
+		mark.Text = "crashes"
 	case chronicle.StepNote:
-		mark.Kind, mark.Text = plot.MarkFault, s.Text
+		mark.Kind = plot.MarkFault
+		mark.Text = s.Text
 	case chronicle.StepAnswer:
 		if s.Text != "unknown" {
 			d.Answers = append(d.Answers, plot.SpaceAnswer{At: at, OK: s.Text == "ok"})
@@ -113,7 +116,8 @@ func roleName(r raft.Role) string {
 }
 
 func addMessage(d *plot.SpaceTime, m *chronicle.Message, unit func(time.Duration) float64) {
-	sent, ended := unit(m.Sent), unit(m.Ended)
+	sent := unit(m.Sent)
+	ended := unit(m.Ended)
 	if m.Fate == chronicle.UnderWay || ended > d.To {
 		ended = math.NaN()
 	}

@@ -90,7 +90,8 @@ func (f Folder) Measure(ctx context.Context, cell string, o bench.Options) error
 	if err != nil {
 		return err
 	}
-	dir, home := filepath.Join(scratch, cell), filepath.Join(f.Path, CellsDir, cell)
+	dir := filepath.Join(scratch, cell)
+	home := filepath.Join(f.Path, CellsDir, cell)
 	if err := errors.Join(os.MkdirAll(dir, 0o755), os.MkdirAll(filepath.Dir(home), 0o755)); err != nil {
 		return err
 	}
@@ -152,7 +153,8 @@ func (f Folder) Used(cell string, budget bench.Duration) (used bench.Duration, o
 
 // Extend adds rounds to a finished cell, until it has used the budget of o.Scenario. Extend overrides o.Dir.
 func (f Folder) Extend(ctx context.Context, cell string, o bench.Options) error {
-	o.Dir, o.Resume = filepath.Join(f.Path, CellsDir, cell), true
+	o.Dir = filepath.Join(f.Path, CellsDir, cell)
+	o.Resume = true
 	outcome, err := bench.Run(ctx, o)
 	if err == nil && outcome.Interrupted {
 		return context.Cause(ctx)

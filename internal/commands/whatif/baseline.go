@@ -86,7 +86,8 @@ func BaselineOf(r *result.Result, arm *result.Arm, path Path) (Baseline, error) 
 		b.Window = int(max(1, min(limit("raft.inflight_messages_max"), limit("raft.inflight_bytes_max")/max(1, payload))))
 		b.Path.LeaderDisk = s.Raft.AwaitLeaderSync
 		if arm.Durability != "fsync" {
-			b.Path.Serial, b.Path.Replica = 0, 0
+			b.Path.Serial = 0
+			b.Path.Replica = 0
 		}
 	}
 	return b, nil

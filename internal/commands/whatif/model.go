@@ -81,7 +81,8 @@ const (
 // while the in-flight window is full.
 func (b *Baseline) simulate(h Hardware) (medianUs, blocked float64) {
 	random := rand.New(rand.NewPCG(1, 1))
-	arrivals, now := make([]float64, simulatedWrites), 0.0
+	arrivals := make([]float64, simulatedWrites)
+	now := 0.0
 	for i := range arrivals {
 		gap := 1e6 / b.WritesPerS
 		if b.Poisson {
@@ -94,7 +95,8 @@ func (b *Baseline) simulate(h Hardware) (medianUs, blocked float64) {
 	// sequence waits until the whole sequence has finished.
 	fsyncs := func(n int, ready []float64) []float64 {
 		times := slices.Clone(ready)
-		start, end := math.Inf(-1), math.Inf(-1)
+		start := math.Inf(-1)
+		end := math.Inf(-1)
 		for i, at := range times {
 			if at > start || !b.Path.GroupCommit {
 				start = max(at, end)
@@ -113,7 +115,9 @@ func (b *Baseline) simulate(h Hardware) (medianUs, blocked float64) {
 		durable[node] = fsyncs(b.Path.Replica, sent)
 	}
 	network := float64(b.Path.RoundTrips) * h.RTTUs
-	latencies, acks, oldest := make([]float64, len(sent)), make([]float64, b.Nodes), 0
+	latencies := make([]float64, len(sent))
+	acks := make([]float64, b.Nodes)
+	oldest := 0
 	for i := range sent {
 		for node := range acks {
 			acks[node] = durable[node][i] + network

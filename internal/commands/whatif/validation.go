@@ -73,7 +73,8 @@ func (v Validation) Accuracy() Accuracy {
 		if c.PredictedUs < c.MeasuredUs {
 			a.TooLow++
 		}
-		signed, a.MaxWritesPerS = append(signed, c.PredictedUs/c.MeasuredUs-1), max(a.MaxWritesPerS, c.Baseline.WritesPerS)
+		signed = append(signed, c.PredictedUs/c.MeasuredUs-1)
+		a.MaxWritesPerS = max(a.MaxWritesPerS, c.Baseline.WritesPerS)
 		if c.Invalid {
 			a.Invalid++
 		}

@@ -49,7 +49,9 @@ func Rules() []Rule {
 func of(features ...string) []string { return features }
 
 func kindRules() []Rule {
-	closed, course, exchange := Section("closed"), Section("course"), Section("exchange")
+	closed := Section("closed")
+	course := Section("course")
+	exchange := Section("exchange")
 	return []Rule{
 		{Subjects: of(closed), With: of(Testbed, Service), Why: "it calls the Raft library in one process; use capacity"},
 		{Subjects: of(closed), Without: of(Inproc), Why: "it runs all nodes in one process"},
@@ -109,8 +111,12 @@ func flagRules() []Rule {
 func PlaceFlags() []string { return of("--system", "--hosts", "--host-program", "--ssh", "--kubectl") }
 
 func overviewRules() []Rule {
-	latency, capacity, throughput := Part("latency"), Part("capacity"), Part("throughput")
-	batching, standard, loaded := Part("batching-pipelining"), Part("standard"), Part("failover-loaded")
+	latency := Part("latency")
+	capacity := Part("capacity")
+	throughput := Part("throughput")
+	batching := Part("batching-pipelining")
+	standard := Part("standard")
+	loaded := Part("failover-loaded")
 	return []Rule{
 		{Effect: Omitted, Subjects: of(standard, loaded), With: of("--no-faults"),
 			Why: "Leader failures are left out, because of `--no-faults`."},

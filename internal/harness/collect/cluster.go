@@ -82,9 +82,11 @@ func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen
 		}
 	}
 	seen.Recording = diagnosis.Digest(o)
-	seen.Recording.Arm, seen.Recording.Sampled = seen.Name, len(sampled) > 0
+	seen.Recording.Arm = seen.Name
+	seen.Recording.Sampled = len(sampled) > 0
 	if seen.Recording.Sampled { // sample counts do not measure throughput
-		seen.Recording.Offered, seen.Recording.Completed = 0, 0
+		seen.Recording.Offered = 0
+		seen.Recording.Completed = 0
 	}
 	if err := seen.checkHealth(ctx, members, func() []member {
 		now, _ := findMembers(ctx, client, clk, admins, members)
@@ -102,7 +104,8 @@ func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen
 
 // synchronized estimates the node's clock offset from the fastest of several round trips, and sets s.Clock.
 func synchronized(ctx context.Context, s Source, clk clock.Clock) (Source, error) {
-	offset, bound := time.Duration(0), time.Duration(1<<62)
+	offset := time.Duration(0)
+	bound := time.Duration(1 << 62)
 	for range 5 {
 		before := clk.Now()
 		data, err := s.Read(ctx, 1<<62)
@@ -118,7 +121,8 @@ func synchronized(ctx context.Context, s Source, clk clock.Clock) (Source, error
 			return s, nil
 		}
 		if half := (after - before) / 2; half < bound {
-			offset, bound = before+half-j.Now, half
+			offset = before + half - j.Now
+			bound = half
 		}
 	}
 	s.Clock = func(at time.Duration) (time.Duration, time.Duration) { return at + offset, bound }
@@ -134,7 +138,8 @@ func stageSamples(ctx context.Context, client *http.Client, m member) (diagnosis
 	j := diagnosis.Journal{Journal: telemetry.Journal{Node: m.Node}, Offset: time.Duration(answer.StartedNs)}
 	// The replica starts shortly after its node. If StartedNs contradicts that, it comes from another host's clock.
 	if after := j.Offset - (m.asked - m.UptimeNs); after < -time.Second || after > time.Minute {
-		j.Offset, j.ClockError = m.asked-m.UptimeNs, time.Minute
+		j.Offset = m.asked - m.UptimeNs
+		j.ClockError = time.Minute
 	}
 	j.Now = 1 << 62 // treat the samples as covering the whole observation window
 	for _, id := range answer.Voters {

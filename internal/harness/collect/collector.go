@@ -90,7 +90,8 @@ func Start(ctx context.Context, sources []Source) *Collector {
 func (c *Collector) poll(ctx context.Context) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	p, wait := poll{journals: make([][]byte, len(c.sources))}, pollMax
+	p := poll{journals: make([][]byte, len(c.sources))}
+	wait := pollMax
 	var asking sync.WaitGroup
 	for i, s := range c.sources {
 		asking.Go(func() { p.journals[i], c.errs[i] = s.Read(ctx, c.read[i]) })
@@ -156,7 +157,8 @@ func (c *Collector) Journals() (journals []diagnosis.Journal) {
 			if clock := c.sources[i].Clock; clock != nil {
 				middle := j.From + (j.Now-j.From)/2
 				here, bound := clock(middle)
-				j.Offset, j.ClockError = here-middle, bound
+				j.Offset = here - middle
+				j.ClockError = bound
 			}
 			journals = append(journals, j)
 		}

@@ -68,7 +68,8 @@ func findMembers(
 		add(address)
 	}
 	for asked := 0; asked < len(addresses); {
-		round, errs := make([]member, len(addresses)-asked), make([]error, len(addresses)-asked)
+		round := make([]member, len(addresses)-asked)
+		errs := make([]error, len(addresses)-asked)
 		var asking sync.WaitGroup
 		for i, address := range addresses[asked:] {
 			asking.Go(func() { round[i], errs[i] = query(ctx, client, clk, address) })
@@ -130,7 +131,8 @@ func adminOf(p server.Peer, known string) string {
 // election or a restart in progress does not count.
 func (s *Seen) checkHealth(ctx context.Context, before []member, ask func() []member) error {
 	const confirmAfter = time.Second
-	began, r := time.Now(), &s.Recording
+	began := time.Now()
+	r := &s.Recording
 	s.assess(before, ask())
 	first := r.Members
 	if !r.NoLeader && !slices.ContainsFunc(first, func(m diagnosis.Member) bool { return m.Down }) {
@@ -161,8 +163,11 @@ func (s *Seen) assess(before, now []member) {
 		}
 	}
 	was, _ := find(before, view.Node)
-	r, leads := &s.Recording, view.Raft.Leader == view.Node
-	r.Members, r.NoLeader, s.MissingLeader = nil, view.Raft.Leader == 0, 0
+	r := &s.Recording
+	leads := view.Raft.Leader == view.Node
+	r.Members = nil
+	r.NoLeader = view.Raft.Leader == 0
+	s.MissingLeader = 0
 	if _, responds := find(now, view.Raft.Leader); !responds && !r.NoLeader {
 		// A leader that never responded may only be unreachable from here. Its followers would have replaced a dead one.
 		_, r.NoLeader = find(before, view.Raft.Leader)
@@ -180,9 +185,11 @@ func (s *Seen) assess(before, now []member) {
 			}))
 		switch {
 		case !responds && (silent || r.NoLeader && listed.Admin != ""):
-			m.Down, m.Problem = true, "it does not respond"
+			m.Down = true
+			m.Problem = "it does not respond"
 		case silent:
-			m.Down, m.Problem = true, "it runs, but acknowledges nothing to the leader"
+			m.Down = true
+			m.Problem = "it runs, but acknowledges nothing to the leader"
 			if own.NotReady != "" {
 				m.Problem += " (" + own.NotReady + ")"
 			}

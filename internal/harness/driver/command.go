@@ -32,9 +32,11 @@ func (Command) Close() error { return nil }
 // Send runs r.Args. The reply contains the exit code and the tail of stdout. If the command fails or stdout is empty,
 // the reply also contains the tail of stderr.
 func (c Command) Send(ctx context.Context, r Request) (Reply, error) {
-	stdout, stderr := &tail{limit: 1 << 20}, &tail{limit: stderrBytesMax}
+	stdout := &tail{limit: 1 << 20}
+	stderr := &tail{limit: stderrBytesMax}
 	cmd := c.command(ctx, r.Args)
-	cmd.Stdout, cmd.Stderr = stdout, stderr
+	cmd.Stdout = stdout
+	cmd.Stderr = stderr
 	err := run(cmd, func() {})
 	exit, exited := errors.AsType[*exec.ExitError](err)
 	switch {

@@ -33,7 +33,9 @@ func ServeEmpty(ctx context.Context, resp bool, fail context.CancelCauseFunc) (p
 
 func replyEmpty(conn net.Conn, resp bool) {
 	defer func() { _ = conn.Close() }()
-	in, out, usage := bufio.NewReader(conn), bufio.NewWriter(conn), new(Usage)
+	in := bufio.NewReader(conn)
+	out := bufio.NewWriter(conn)
+	usage := new(Usage)
 	for {
 		var err error
 		reply := "+OK\r\n"

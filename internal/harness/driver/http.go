@@ -53,7 +53,8 @@ func (s *httpSocket) Write(b []byte) (int, error) {
 func (s *httpSocket) Read(b []byte) (int, error) {
 	n, err := s.socket.Read(b)
 	if tooLarge := s.reply.add(n); tooLarge != nil {
-		n, err = 0, tooLarge
+		n = 0
+		err = tooLarge
 	}
 	if s.closed.Load() { // Close may have run before add
 		s.reply.release()
@@ -172,7 +173,8 @@ func (c *httpClient) acquire(ctx context.Context) (*httpConn, error) {
 		conn.discard()
 	}
 	var conn *httpConn
-	connected, rank := make(chan error), len(c.busy)-1
+	connected := make(chan error)
+	rank := len(c.busy) - 1
 	go func() {
 		var err error
 		conn, err = c.connect(ctx, rank)
@@ -197,7 +199,8 @@ func (c *httpClient) pop() (conn *httpConn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if n := len(c.idle) - 1; n >= 0 {
-		conn, c.idle = c.idle[n], c.idle[:n]
+		conn = c.idle[n]
+		c.idle = c.idle[:n]
 	}
 	return conn
 }

@@ -65,7 +65,9 @@ func StartProcess(o ProcessOptions) (*Process, error) {
 	p.open, p.end = context.WithCancelCause(context.Background())
 	context.AfterFunc(p.open, func() { _, _ = in.Close(), out.Close() })
 	cmd := o.command(p.open, o.Args)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin, stdout, p.stderr
+	cmd.Stdin = stdin
+	cmd.Stdout = stdout
+	cmd.Stderr = p.stderr
 	drained := make(chan struct{})
 	go func() {
 		defer close(p.exited)

@@ -147,7 +147,8 @@ func (c *respConn) exchange(ctx context.Context, requests []Request, replies []R
 				replies = append(replies, result.reply)
 			}
 		case <-ctx.Done():
-			err, abandoned = fmt.Errorf("no reply from %s: %w", c.address, context.Cause(ctx)), true
+			err = fmt.Errorf("no reply from %s: %w", c.address, context.Cause(ctx))
+			abandoned = true
 		}
 	}
 	c.mu.Lock()
@@ -189,7 +190,8 @@ func (c *respConn) read(in *bufio.Reader, usage *Usage) {
 			for _, done := range c.pending {
 				done <- respResult{err: context.Cause(c.open)}
 			}
-			c.pending, c.out = nil, nil
+			c.pending = nil
+			c.out = nil
 			c.mu.Unlock()
 			return
 		}

@@ -120,7 +120,8 @@ func (e *endpoint) begin(open context.Context, h *health) (_ *connection, epoch 
 		return e.conn, h.epoch, nil
 	}
 	if !e.busy && (e.dialed == 0 || now-e.dialed >= dialEvery) && open.Err() == nil {
-		e.busy, e.dialed = true, now
+		e.busy = true
+		e.dialed = now
 		e.dialing.Go(func() { e.connect(open) })
 	}
 	if e.err != nil {
@@ -135,7 +136,8 @@ func (e *endpoint) connect(open context.Context) {
 	conn, err := e.dial(ctx, e.node)
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.busy, e.err = false, nil
+	e.busy = false
+	e.err = nil
 	if err != nil {
 		e.err = fmt.Errorf("connect to node %d: %w", e.node.ID, err)
 		return

@@ -32,7 +32,9 @@ func (t *Target) Pinned() *Pinned {
 		nodes = append(nodes, e.node)
 	}
 	p := &Pinned{Target: New(slices.Repeat(nodes, int(classes)), t.nodes[0].dial, t.clock), n: len(nodes)}
-	p.busy, p.wrote, p.execute = make([]atomic.Int32, len(p.nodes)), make([]atomic.Int64, p.n), p.once
+	p.busy = make([]atomic.Int32, len(p.nodes))
+	p.wrote = make([]atomic.Int64, p.n)
+	p.execute = p.once
 	p.read = make([]atomic.Int64, p.n)
 	return p
 }

@@ -161,14 +161,17 @@ func (t *Target) join(reasons []error) (all error) {
 
 // Submit implements [loadgen.Target].
 func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
-	op.Sent, op.Attempts, op.Redirects = -1, 0, 0
+	op.Sent = -1
+	op.Attempts = 0
+	op.Redirects = 0
 	if op.Kind.Writes() {
 		t.wrote.Store(true)
 	}
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	if t.closed {
-		op.Outcome, op.Err = loadgen.Failed, ErrClosed
+		op.Outcome = loadgen.Failed
+		op.Err = ErrClosed
 		done(op)
 		return
 	}
@@ -183,7 +186,8 @@ func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 
 // run sends requests until the operation has an outcome.
 func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, error) {
-	c, last := classOf(op), errors.New("no node could be reached")
+	c := classOf(op)
+	last := errors.New("no node could be reached")
 	for i := t.routed(op, true); ; i = t.routed(op, false) {
 		if err := t.Err(); err != nil {
 			return loadgen.Failed, err

@@ -32,7 +32,8 @@ func Main(in io.Reader, out io.Writer) (err error) {
 	interrupt.OutlivePipes() // SIGPIPE would kill the process before it unmounts
 	var s served
 	defer func() { err = errors.Join(err, s.close()) }()
-	commands, answers := json.NewDecoder(in), json.NewEncoder(out)
+	commands := json.NewDecoder(in)
+	answers := json.NewEncoder(out)
 	for {
 		var c command
 		if err := commands.Decode(&c); errors.Is(err, io.EOF) {

@@ -62,7 +62,8 @@ func (s *served) start(o Options) error {
 		}
 		return err
 	}
-	s.at, s.volume = o.Mount, v
+	s.at = o.Mount
+	s.volume = v
 	return nil
 }
 

@@ -21,7 +21,8 @@ func Environment(dataDir, placement string) result.Environment {
 		CPUModel: cpuModel(), MemoryBytes: memoryBytes(), Filesystem: filesystem(dataDir), Virtual: virtualization(),
 	}
 	limits := ReadLimits("/")
-	e.CPUQuota, e.MemoryLimitBytes = float64(e.CPUs), limits.memory
+	e.CPUQuota = float64(e.CPUs)
+	e.MemoryLimitBytes = limits.memory
 	if limits.processors > 0 {
 		e.CPUQuota = limits.processors
 	}

@@ -209,7 +209,8 @@ func (l *Limits) read(dir string) {
 		l.memory = uint64(memory)
 	}
 	l.full += int64(number(words("memory.failcnt")[0]))
-	counts, own := words("memory.events"), periods{}
+	counts := words("memory.events")
+	own := periods{}
 	if processors > 0 {
 		counts = append(counts, words("cpu.stat")...)
 	}

@@ -26,7 +26,9 @@ func ReadCPU(proc procfs.FS, allowed []int) (t CPUTimes) {
 	}
 	for _, c := range cpus {
 		busy := c.User + c.Nice + c.System // User and Nice include the guest times
-		t.Busy, t.SoftIRQ, t.Steal = t.Busy+busy, t.SoftIRQ+c.SoftIRQ, t.Steal+c.Steal
+		t.Busy += busy
+		t.SoftIRQ += c.SoftIRQ
+		t.Steal += c.Steal
 		t.Total += busy + c.Idle + c.Iowait + c.IRQ + c.SoftIRQ + c.Steal
 	}
 	return t

@@ -36,7 +36,8 @@ func (d *diskStalls) add(r diskReading) (stall Span, ok bool) {
 			d.series.To = d.wait.To
 		}
 		if length < waitMin || length >= longPause || r.inFlight == 0 {
-			stall, d.series = d.series, (Span{})
+			stall = d.series
+			d.series = (Span{})
 			if stall.Length() > seriesMax {
 				stall = d.wait
 			}
@@ -46,14 +47,16 @@ func (d *diskStalls) add(r diskReading) (stall Span, ok bool) {
 		}
 		d.wait.From = r.at
 	}
-	d.wait.To, d.completed = r.at, r.completed
+	d.wait.To = r.at
+	d.completed = r.completed
 	if d.series.From == 0 {
 		for len(d.recent) > 1 && d.recent[1].at <= r.at-longPause {
 			d.recent = slices.Delete(d.recent, 0, 1) // keeps the capacity
 		}
 		d.recent = append(d.recent, r)
 		if r.inFlight > 0 {
-			d.series, d.wait.From = Span{r.at, r.at}, r.at
+			d.series = Span{r.at, r.at}
+			d.wait.From = r.at
 		}
 	}
 	return stall, ok

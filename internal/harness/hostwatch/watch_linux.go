@@ -87,7 +87,9 @@ type usage struct {
 // sample returns the fraction of the allowed CPUs that other processes have used since the last call, and the name of
 // the process that used the most. A process that last ran on an allowed CPU takes precedence.
 func (u *usage) sample() (share float64, top string) {
-	before, most, topAllowed := *u, 0.0, false
+	before := *u
+	most := 0.0
+	topAllowed := false
 	u.own = 0
 	u.others = 0
 	u.byProcess = make(map[int]float64, len(before.byProcess))
@@ -99,7 +101,8 @@ func (u *usage) sample() (share float64, top string) {
 	})
 	for pid, stat := range all {
 		u.kernel[pid] = stat.kernelThread
-		used, ancestor := stat.Used().Seconds(), pid
+		used := stat.Used().Seconds()
+		ancestor := pid
 		for steps := 0; ancestor != u.root && ancestor != 0 && steps < len(all); steps++ {
 			ancestor = all[ancestor].parent
 		}
@@ -111,7 +114,9 @@ func (u *usage) sample() (share float64, top string) {
 			recent := u.byProcess[pid] - before.byProcess[pid]
 			allowed := slices.Contains(u.cpus, stat.lastCPU)
 			if (recent > most && allowed == topAllowed) || (recent > 0 && allowed && !topAllowed) {
-				most, top, topAllowed = recent, stat.Name, allowed
+				most = recent
+				top = stat.Name
+				topAllowed = allowed
 			}
 		}
 	}
@@ -121,7 +126,9 @@ func (u *usage) sample() (share float64, top string) {
 		return 0, ""
 	}
 	host := ReadCPU(proc, u.cpus)
-	u.busy, u.steal, u.total = host.Busy, host.Steal, host.Total
+	u.busy = host.Busy
+	u.steal = host.Steal
+	u.total = host.Total
 	if u.total <= before.total {
 		return 0, ""
 	}

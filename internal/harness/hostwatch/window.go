@@ -147,7 +147,8 @@ func (w Window) diskStalled() []result.Finding {
 }
 
 func (w Window) busy() []result.Finding {
-	busy, length := Total(w.Busy()), w.Length()
+	busy := Total(w.Busy())
+	length := w.Length()
 	if busy.Seconds() <= disturbedMin*length.Seconds() {
 		return nil
 	}
@@ -175,7 +176,9 @@ func (w Window) top() (name string) {
 
 // stolen returns a finding if steal averaged at least BusyMin over the window, or the given fraction outside pauses.
 func (w Window) stolen(fraction float64) []result.Finding {
-	steal, withheld, length := 0.0, 0.0, w.Length().Seconds()
+	steal := 0.0
+	withheld := 0.0
+	length := w.Length().Seconds()
 	for _, s := range w {
 		weight := s.Length().Seconds() / length
 		steal, withheld = steal+weight*s.Steal, withheld+weight*s.withheld()
@@ -223,7 +226,9 @@ func period(pauses []Span) time.Duration {
 		var matches, sum, cycles float64
 		for _, gap := range gaps {
 			if n := math.Round(gap / guess); n >= 1 && n <= cyclesMax && math.Abs(gap/guess-n) <= tolerance {
-				matches, sum, cycles = matches+1, sum+gap, cycles+n
+				matches++
+				sum += gap
+				cycles += n
 			}
 		}
 		if matches >= shareMin*float64(len(gaps)) {
@@ -235,7 +240,8 @@ func period(pauses []Span) time.Duration {
 
 // lagP99 returns the p99 send lag that the pauses alone would cause, assuming uniformly distributed arrivals.
 func (w Window) lagP99() time.Duration {
-	pauses, tail := w.pauses(), w.Length()/100
+	pauses := w.pauses()
+	tail := w.Length() / 100
 	return time.Microsecond * time.Duration(sort.Search(int(w.Length().Microseconds()), func(us int) bool {
 		var longer time.Duration
 		for _, p := range pauses { // add one interval, because the pause may have begun during the preceding sleep

@@ -183,7 +183,8 @@ func (k *Controls) victim(ctx context.Context, id raft.NodeID) (*cluster.Node, s
 }
 
 func (k *Controls) inject(ctx context.Context, verb string, n *cluster.Node, name string) (err error) {
-	id, had := uint64(n.ID()), k.faultsOf(n)
+	id := uint64(n.ID())
+	had := k.faultsOf(n)
 	switch {
 	case verb == "remove":
 		k.board.Fault("remove " + name)
@@ -214,7 +215,8 @@ func (k *Controls) inject(ctx context.Context, verb string, n *cluster.Node, nam
 // heal removes the injected faults from all nodes. Killed nodes are restarted automatically by the supervisor.
 func (k *Controls) heal(ctx context.Context) (all error) {
 	for _, n := range k.cluster.Nodes() {
-		id, f := uint64(n.ID()), k.faultsOf(n)
+		id := uint64(n.ID())
+		f := k.faultsOf(n)
 		var err error
 		if f.paused {
 			err = k.system.Resume(ctx, id)

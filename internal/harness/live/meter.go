@@ -139,7 +139,11 @@ func (m *meter) setRunning(running bool, now time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.close(now)
-	m.running, m.from, m.lastAck, m.unacked, m.writes = running, now, now, 0, false
+	m.running = running
+	m.from = now
+	m.lastAck = now
+	m.unacked = 0
+	m.writes = false
 	m.response.Reset()
 }
 
@@ -169,7 +173,8 @@ func (m *meter) sample(now time.Duration) sample {
 		At: now.Seconds(), Width: width, PerS: float64(m.response.TotalCount()) / width, Unacked: m.unacked,
 		P50Us: m.response.ValueAtQuantile(50), P99Us: m.response.ValueAtQuantile(99),
 	}
-	m.from, m.unacked = now, 0
+	m.from = now
+	m.unacked = 0
 	m.response.Reset()
 	return s
 }

@@ -43,7 +43,11 @@ func (b *Board) Watch(c *cluster.Cluster, diagnose bool) (stop func()) {
 
 // ClearCluster removes the nodes, the leader and the diagnosis of the previous run, before a run of another system.
 func (b *Board) ClearCluster() {
-	b.change(func(s *state) { s.View, s.Leader, s.Diagnosis = nil, nil, nil })
+	b.change(func(s *state) {
+		s.View = nil
+		s.Leader = nil
+		s.Diagnosis = nil
+	})
 }
 
 // pollNodes updates the view until stop is called. faultOf returns the injected faults of a node, and may be nil.
@@ -89,7 +93,8 @@ func (w *watcher) poll(ctx context.Context) {
 	if ctx.Err() != nil {
 		return
 	}
-	before, replied := w.seen, map[raft.NodeID]bool{}
+	before := w.seen
+	replied := map[raft.NodeID]bool{}
 	w.seen = map[raft.NodeID]server.Raft{}
 	var leader *server.Status
 	for i := range statuses {
@@ -102,7 +107,8 @@ func (w *watcher) poll(ctx context.Context) {
 	if leader != nil {
 		w.readEvents(leader.Raft.Term)
 	}
-	nodes, end := w.cluster.Nodes(), raft.Index(0)
+	nodes := w.cluster.Nodes()
+	end := raft.Index(0)
 	for _, n := range nodes {
 		if !replied[n.ID()] {
 			w.seen[n.ID()] = before[n.ID()]
@@ -125,7 +131,8 @@ func (w *watcher) poll(ctx context.Context) {
 // readEvents reads the nodes' event files to find the time and log index at which each new term began.
 func (w *watcher) readEvents(term raft.Term) {
 	if term != w.readFor {
-		w.readFor, w.reads = term, 0
+		w.readFor = term
+		w.reads = 0
 	}
 	if w.terms.last() >= term || w.reads == eventReadsMax {
 		return
@@ -219,7 +226,8 @@ func (t terms) extend(term raft.Term, commit raft.Index) {
 func (t terms) logOf(s server.Raft, after raft.Index) (log []clusterview.Run) {
 	add := func(upto raft.Index, term raft.Term) {
 		if upto > after {
-			log, after = append(log, clusterview.Run{After: after, Upto: upto, Term: term}), upto
+			log = append(log, clusterview.Run{After: after, Upto: upto, Term: term})
+			after = upto
 		}
 	}
 	for _, run := range t {

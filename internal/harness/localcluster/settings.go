@@ -54,8 +54,15 @@ func exists(dir, name string) bool {
 
 // shared returns c without its per-node settings.
 func shared(c server.Config) server.Config {
-	c.Node, c.DataDir, c.Peers, c.Join, c.AdoptCopiedFolder = 0, "", nil, false, false
-	c.PeerListen, c.ClientListen, c.AdminListen, c.TLSDir = "", "", "", ""
+	c.Node = 0
+	c.DataDir = ""
+	c.Peers = nil
+	c.Join = false
+	c.AdoptCopiedFolder = false
+	c.PeerListen = ""
+	c.ClientListen = ""
+	c.AdminListen = ""
+	c.TLSDir = ""
 	return c
 }
 

@@ -35,7 +35,8 @@ const (
 func Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	responses, slots := make(chan driver.Response, 1024), make(chan struct{}, inflightMax)
+	responses := make(chan driver.Response, 1024)
+	slots := make(chan struct{}, inflightMax)
 	go write(ctx, out, responses)
 	c := &client{}
 	defer c.close()
@@ -48,7 +49,8 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 		}
 		if m.Type == "init" {
 			c.mu.Lock()
-			c.address, c.replicas = m.Address, len(m.NodeIDs)
+			c.address = m.Address
+			c.replicas = len(m.NodeIDs)
 			c.mu.Unlock()
 		}
 		slots <- struct{}{}

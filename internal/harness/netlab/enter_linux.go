@@ -76,7 +76,9 @@ func Enter() (code int, err error) {
 	}
 	cmd := program.Pin(exec.Command(path, os.Args[1:]...))
 	cmd.Args[0] = os.Args[0]
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
+	cmd.Stdin = os.Stdin
+	cmd.Stdout = os.Stdout
+	cmd.Stderr = os.Stderr
 	here, err := os.Readlink(threadNamespace)
 	if err != nil {
 		return 0, err

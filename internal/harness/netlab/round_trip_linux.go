@@ -24,7 +24,8 @@ const (
 // It omits probes that lost a packet or were interrupted. Each probe starts when the previous one has ended, or
 // earlier on a slow link: all probes then start within about one round trip.
 func (l *Lab) RoundTrips(from, to, n int, expected time.Duration) ([]time.Duration, error) {
-	times, errs := make([]time.Duration, n), make([]error, n)
+	times := make([]time.Duration, n)
+	errs := make([]error, n)
 	var probes sync.WaitGroup
 	for i := range n {
 		ended := make(chan struct{})

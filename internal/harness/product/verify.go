@@ -151,7 +151,8 @@ func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement strin
 		if found && errors.Is(err, context.DeadlineExceeded) {
 			return cmp.Or(Locate(v.Product, v.field("read"), apart), v.skip(err))
 		}
-		first, found = cmp.Or(first, err), found || err == nil
+		first = cmp.Or(first, err)
+		found = found || err == nil
 	}
 	if found {
 		return Locate(v.Product, v.field("read"), apart)

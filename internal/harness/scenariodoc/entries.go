@@ -71,14 +71,16 @@ func NearestAxis(name string) string {
 	if strings.HasPrefix(name, "election_timeout") { // edit distance would wrongly suggest adaptive_timeout
 		return "election"
 	}
-	nearest, limit := "", 2+len(name)/4
+	nearest := ""
+	limit := 2 + len(name)/4
 	for _, axis := range slices.Backward(Axes()) { // the more common axis wins a tie
 		d := editDistance(name, axis.Name)
 		if axis.Key == name && name != "" && limit > 0 {
 			d = 0 // a key suggests its axis, such as "rate" for "load.rate"
 		}
 		if d <= limit && d < len(name)-1 {
-			nearest, limit = axis.Name, d
+			nearest = axis.Name
+			limit = d
 		}
 	}
 	return nearest

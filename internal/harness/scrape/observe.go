@@ -100,7 +100,8 @@ func readProc(pids []int, values Values) {
 		threads, _ := procfs.AllThreads(pid)
 		for _, thread := range threads {
 			s, _ := thread.Schedstat() // zero if the thread has exited
-			running, waiting = running+float64(s.RunningNanoseconds)/1e9, waiting+float64(s.WaitingNanoseconds)/1e9
+			running += float64(s.RunningNanoseconds) / 1e9
+			waiting += float64(s.WaitingNanoseconds) / 1e9
 		}
 	}
 	if running > 0 {
@@ -123,7 +124,8 @@ func Observe(ctx context.Context, s *Source, duration time.Duration) (*scraped.C
 	rejected := make([]bool, len(o.Members))
 	window, cancel := context.WithTimeout(ctx, duration)
 	defer cancel()
-	took, random := time.Since(o.start), rand.New(rand.NewPCG(1, 1))
+	took := time.Since(o.start)
+	random := rand.New(rand.NewPCG(1, 1))
 	for more := true; more; more = window.Err() == nil {
 		// Pings run only between the rounds, so that they do not wait for a scrape. Slow rounds become rarer.
 		gap, cancel := context.WithTimeout(window, jitter(random, max(roundEvery, duration/rounds, took)))

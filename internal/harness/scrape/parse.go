@@ -38,7 +38,9 @@ var seriesOf = regexp.MustCompile(`^((#[ \t]*TYPE[ \t]+)?(?:\{[ \t]*)?("[^"]*"|[
 // parser is stricter than a Prometheus server, so declarations move to the front, and repeated declarations and series
 // are dropped.
 func selectLines(text string, selectors map[scraped.Quantity]Selector) (selected string, numbers []int) {
-	all, wanted, seen := slices.Collect(maps.Values(selectors)), map[string]bool{}, map[string]bool{}
+	all := slices.Collect(maps.Values(selectors))
+	wanted := map[string]bool{}
+	seen := map[string]bool{}
 	var types, samples strings.Builder
 	var sampleNumbers []int
 	number := 0

@@ -38,7 +38,8 @@ func Main(in io.Reader, out io.Writer) error {
 			k.reap()
 		}
 	}()
-	requests, answers := json.NewDecoder(in), json.NewEncoder(out)
+	requests := json.NewDecoder(in)
+	answers := json.NewEncoder(out)
 	for {
 		var o request
 		if err := requests.Decode(&o); err != nil {

@@ -289,7 +289,8 @@ func (c *compiler) roles() {
 	c.afterStart, c.form = c.steps("after_start", s.AfterStart, "each"), c.steps("form", s.Form, "first")
 	c.maintenance = map[string][]step{}
 	for _, name := range slices.Sorted(maps.Keys(s.Maintenance)) {
-		field, specs := "maintenance."+name, s.Maintenance[name]
+		field := "maintenance." + name
+		specs := s.Maintenance[name]
 		if c.check(len(specs) >= 1 && len(specs) <= listMax, field, "%d steps, want 1 to %d", len(specs), listMax) {
 			c.maintenance[name] = c.steps(field, specs, forLeaderOnly)
 		}
@@ -363,7 +364,8 @@ func (c *compiler) request(field string, s requestSpec, names use) *request {
 		kindHTTP: s.HTTP != "", kindRESP: s.RESP.given(), kindRun: s.Run.given(), kindMessage: s.Message != "",
 	} {
 		if given {
-			r.kind, kinds = kind, kinds+1
+			r.kind = kind
+			kinds++
 		}
 	}
 	if !c.check(kinds == 1, field, "want exactly one of http, resp, run and message") {
@@ -421,7 +423,8 @@ func (c *compiler) template(field, source string, names use) *template {
 
 // words compiles a list of arguments.
 func (c *compiler) words(field string, s commandSpec, names use) *command {
-	cmd, before := &command{at: c.at(field), split: s.list == nil}, len(c.errs)
+	cmd := &command{at: c.at(field), split: s.list == nil}
+	before := len(c.errs)
 	sources := s.list
 	if cmd.split {
 		sources = []string{s.line}

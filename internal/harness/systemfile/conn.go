@@ -50,7 +50,8 @@ func (c *conn) Observe(see func(request, reply string)) { c.see = c.scope.saniti
 
 // prepare renders the first request of an operation.
 func (c *conn) prepare(ctx context.Context, op *loadgen.Op) (x exchange, err error) {
-	o, s := c.scope.operations[op.Kind], c.scope
+	o := c.scope.operations[op.Kind]
+	s := c.scope
 	if o == nil {
 		return x, product.Fatal(product.Refused(fmt.Errorf("%s has no request for %v operations", s.source, op.Kind)))
 	}
@@ -122,7 +123,8 @@ func (c *conn) Pipelines(ctx context.Context, a, b []*loadgen.Op) {
 
 // pipeline sends the operations, and updates their outcomes.
 func (c *conn) pipeline(ctx context.Context, to driver.Pipeliner, ops []*loadgen.Op) {
-	exchanges, requests := make([]exchange, len(ops)), make([]driver.Request, len(ops))
+	exchanges := make([]exchange, len(ops))
+	requests := make([]driver.Request, len(ops))
 	for i, op := range ops {
 		x, err := c.prepare(ctx, op)
 		if err != nil {

@@ -98,7 +98,8 @@ func Parse(path string, raw []byte) (*File, error) {
 
 // decodeError turns an error of the YAML decoder into one line.
 func (f *File) decodeError(err error) error {
-	line, message := 0, err.Error()
+	line := 0
+	message := err.Error()
 	if own, ok := errors.AsType[*textfile.Error](err); ok {
 		line, message = own.Line, own.Error()
 	} else if located, ok := errors.AsType[yaml.Error](err); ok {
@@ -120,7 +121,8 @@ func (f *File) decodeError(err error) error {
 }
 
 func wrongType(e *yaml.TypeError) string {
-	key, want := "", "text"
+	key := ""
+	want := "text"
 	if colon := e.Token.Prev; colon != nil && colon.Type == token.MappingValueType && colon.Prev != nil {
 		key = colon.Prev.Value + ": "
 	}

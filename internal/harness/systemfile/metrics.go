@@ -87,7 +87,9 @@ func (c *compiler) endpoint(s *metricsSpec) *endpoint {
 		len(s.TLSEnv))
 	c.check(len(s.Quantities) > 0, "metrics.quantities", "missing, want at least one of %s", scraped.Mappable())
 	for _, name := range slices.Sorted(maps.Keys(s.Quantities)) {
-		q, m, field := scraped.Quantity(name), s.Quantities[name], "metrics.quantities."+name
+		q := scraped.Quantity(name)
+		m := s.Quantities[name]
+		field := "metrics.quantities." + name
 		if !c.check(slices.Contains(scraped.Mappable(), q), "metrics.quantities", "%.60q, want one of %s", name,
 			scraped.Mappable()) {
 			continue

@@ -199,7 +199,8 @@ func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster
 	if len(targets) < 1 || len(targets) > targetsMax {
 		return nil, nil, fmt.Errorf("%d targets, want 1 to %d", len(targets), targetsMax)
 	}
-	nodes, secure := make([]product.Node, len(targets)), 0
+	nodes := make([]product.Node, len(targets))
+	secure := 0
 	for i, target := range targets {
 		scheme, address, ok := strings.Cut(target, "://")
 		switch scheme = strings.ToLower(scheme); {
@@ -232,10 +233,12 @@ func (f *File) parseTarget(id int, target string) (product.Node, error) {
 		return product.Node{}, fmt.Errorf("target %d contains credentials: use the system file's key credentials", id)
 	}
 	host, ports, err := net.SplitHostPort(strings.TrimSuffix(target, "/"))
-	n, ok := product.Node{ID: id, Host: host}, err == nil && host != ""
+	n := product.Node{ID: id, Host: host}
+	ok := err == nil && host != ""
 	for text := range strings.SplitSeq(ports, "/") {
 		port, err := strconv.Atoi(text)
-		n.Ports, ok = append(n.Ports, port), ok && err == nil && port >= 1 && port <= 65535
+		n.Ports = append(n.Ports, port)
+		ok = ok && err == nil && port >= 1 && port <= 65535
 	}
 	if !ok || len(n.Ports) > len(f.spec.Ports) {
 		return n, fmt.Errorf("target %.80q, want HOST:PORT with ports from 1 to 65535, or at most HOST:%s", target,
@@ -267,13 +270,15 @@ func (f *File) newCluster(vars map[string]string, nodes []product.Node, secure b
 }
 
 func (f *File) readPassword(login credentialsSpec) (string, error) {
-	password, from := os.Getenv(login.PasswordEnv), "the environment variable "+login.PasswordEnv
+	password := os.Getenv(login.PasswordEnv)
+	from := "the environment variable " + login.PasswordEnv
 	if login.PasswordFile != "" {
 		text, err := textfile.Read(f.path(login.PasswordFile))
 		if err != nil {
 			return "", err
 		}
-		password, from = strings.TrimRight(string(textfile.Decode(text)), "\n"), login.PasswordFile
+		password = strings.TrimRight(string(textfile.Decode(text)), "\n")
+		from = login.PasswordFile
 	}
 	if password == "" {
 		return "", fmt.Errorf("%s is empty, want the password", from)

@@ -79,7 +79,8 @@ func field(text, name string) (string, bool) {
 // json returns the value at a path of keys, indexes and selectors, such as streams.name=orders.replicas.0.
 func (r *reply) json(path string) (string, bool, error) {
 	if !r.decoded {
-		r.decoded, r.tree = true, r.Items
+		r.decoded = true
+		r.tree = r.Items
 		if r.Null {
 			r.tree = nil
 		} else if r.Items == nil {
@@ -117,7 +118,8 @@ func child(parent any, step string) any {
 	}
 	i, err := strconv.Atoi(step)
 	if key, want, isSelector := strings.Cut(step, "="); isSelector {
-		i, err = slices.IndexFunc(list, func(item any) bool { return format(child(item, key)) == want }), nil
+		i = slices.IndexFunc(list, func(item any) bool { return format(child(item, key)) == want })
+		err = nil
 	}
 	if err != nil || i < 0 || i >= len(list) {
 		return nil

@@ -195,7 +195,8 @@ func newMasker(user string, secrets ...string) *strings.Replacer {
 	var pairs []string
 	longer := func(a, b string) int { return len(b) - len(a) } // one secret may start with another
 	for _, s := range slices.SortedFunc(slices.Values(secrets), longer) {
-		inJSON, inGo := format([]string{s}), strconv.Quote(s)
+		inJSON := format([]string{s})
+		inGo := strconv.Quote(s)
 		for _, form := range []string{
 			base64.StdEncoding.EncodeToString([]byte(user + ":" + s)), base64.StdEncoding.EncodeToString([]byte(s)),
 			fmt.Sprintf("%x", s), inJSON[2 : len(inJSON)-2], inGo[1 : len(inGo)-1],

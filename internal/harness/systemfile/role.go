@@ -62,7 +62,8 @@ func (c *cluster) follow(ctx context.Context, n product.Node) (leads bool, err e
 		return leads, c.leader.locate(err)
 	}
 	c.mu.Lock()
-	p, leader := c.progress[n.ID], c.leading
+	p := c.progress[n.ID]
+	leader := c.leading
 	if leads {
 		c.leading = &n
 	}

@@ -140,9 +140,11 @@ func (s scope) Members(others bool) (members []expr.Scope) {
 // Lookup implements [expr.Scope].
 func (s scope) Lookup(name string) (value string, ok bool, err error) {
 	if own, ok := strings.CutPrefix(name, "first."); ok {
-		s.node, name = s.nodes[0], own
+		s.node = s.nodes[0]
+		name = own
 	} else if own, ok := strings.CutPrefix(name, "last."); ok {
-		s.node, name = s.nodes[len(s.nodes)-1], own
+		s.node = s.nodes[len(s.nodes)-1]
+		name = own
 	}
 	switch name {
 	case "key":

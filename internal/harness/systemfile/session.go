@@ -139,7 +139,8 @@ func (f *File) checkAttachable() error {
 // capture checks the reply, and stores the values that the request captures. Its errors never quote a reply that may
 // contain such a value.
 func (x *exchange) capture() error {
-	r, values := x.request, map[string]string{}
+	r := x.request
+	values := map[string]string{}
 	err := x.check()
 	if len(r.capture) == 0 || err != nil && x.reply.Failed {
 		return err
@@ -156,7 +157,8 @@ func (x *exchange) capture() error {
 		return nil
 	}
 	shown := &reply{kind: x.reply.kind}
-	shown.Status, shown.Body = x.reply.Status, "(not shown, because it may contain secrets)"
+	shown.Status = x.reply.Status
+	shown.Body = "(not shown, because it may contain secrets)"
 	if tree, _ := decodeJSON(x.reply.Body); tree != nil {
 		shown.Body = format(outline(tree))
 	}

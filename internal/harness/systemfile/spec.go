@@ -173,7 +173,8 @@ func withoutComments(command, source string) string {
 		if from < 0 {
 			continue
 		}
-		i, pieces := strings.Count(source[:from], "#"), strings.SplitAfter(source[from:at[1]], "#")
+		i := strings.Count(source[:from], "#")
+		pieces := strings.SplitAfter(source[from:at[1]], "#")
 		if last := i + len(pieces) - 1; last < len(parts) {
 			parts[i] = strings.TrimSuffix(parts[i], "#")
 			clear(parts[i+1 : last])

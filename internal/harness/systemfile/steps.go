@@ -72,7 +72,8 @@ func (c *cluster) step(
 	if first := n.ID == c.nodes[0].ID; st.nodes == "first" && !first || st.nodes == "others" && first {
 		return nil
 	}
-	s, to := c.scope(n), n
+	s := c.scope(n)
+	to := n
 	c.mu.Lock()
 	s.firstStart = c.starts[n.ID] == 1
 	c.mu.Unlock()

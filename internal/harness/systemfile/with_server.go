@@ -17,6 +17,7 @@ func (f *File) WithServer(vars map[string]string, build string) (*File, error) {
 		return nil, fmt.Errorf("%s: start: names no program", f.source)
 	}
 	other := *f
-	other.server, other.build = words[0].Text, build
+	other.server = words[0].Text
+	other.build = build
 	return &other, nil
 }

@@ -140,7 +140,8 @@ func leadersOf(states []*product.State) (ids []uint64) {
 func (c *Cluster) ask(ctx context.Context) ([]*product.State, []error) {
 	ctx, cancel := context.WithTimeout(ctx, c.askWithin)
 	defer cancel()
-	states, errs := make([]*product.State, len(c.nodes)), make([]error, len(c.nodes))
+	states := make([]*product.State, len(c.nodes))
+	errs := make([]error, len(c.nodes))
 	var all sync.WaitGroup
 	for i, n := range c.nodes {
 		if !n.runs() {

@@ -126,7 +126,8 @@ func (m *member) powerOff() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.run != nil {
-		m.off, m.run = m.run, nil
+		m.off = m.run
+		m.run = nil
 	}
 	if m.disk == nil {
 		return nil

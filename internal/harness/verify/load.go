@@ -70,7 +70,8 @@ func (l *Load) eachPart(t *loadgen.Trace, depth uint64, skipped *Skipped, f func
 	if depth > 0 { // the whole load may have too many keys to count
 		hot, rest = l.hotKeys(t)
 	}
-	n, together := min(rest/l.partOps+1, partsMax-len(hot)), uint64(1)
+	n := min(rest/l.partOps+1, partsMax-len(hot))
+	together := uint64(1)
 	if depth < 2 && w.KeyDist == loadgen.KeysHashed {
 		together = neighbors * (loadgen.HashedKeys / uint64(l.Trace.Len()))
 	} else if depth < 2 && (w.KeyDist.Inserts() || w.Keys >= manyKeys) {
@@ -167,7 +168,8 @@ func (l *Load) CheckSkipped(
 func (l *Load) read(
 	ctx context.Context, target loadgen.Target, keys []string, part *check.History,
 ) (*loadgen.Trace, error) {
-	reads, next := loadgen.NewTrace(l.options.Seed, max(1, len(keys))), uint64(l.Trace.Len()+l.Final.Len())
+	reads := loadgen.NewTrace(l.options.Seed, max(1, len(keys)))
+	next := uint64(l.Trace.Len() + l.Final.Len())
 	err := loadgen.ReadBack(ctx, target, keys, next, readTimeout, l.options.Clock, loadgen.Tee(reads, l.Final))
 	part.AddFinal(reads, l.options.Workload)
 	return reads, err

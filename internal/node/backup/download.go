@@ -94,7 +94,8 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 	failed := map[string]error{}
 	for end := time.Now().Add(d.Timeout); ; {
 		var reasons []string
-		answered, temporary := len(failed) > 0, false
+		answered := len(failed) > 0
+		temporary := false
 		for _, admin := range d.Admins {
 			// Split the timeout, so that an unresponsive node leaves time to try the others.
 			t := newTransfer(ctx, d.Timeout/time.Duration(len(d.Admins)))
@@ -104,7 +105,9 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 			}
 			var rejected *adminhttp.StatusError
 			if err == nil {
-				t.patience, t.out, t.progress = d.Timeout, out, d.Progress
+				t.patience = d.Timeout
+				t.out = out
+				t.progress = d.Progress
 				var h Header
 				if h, err = t.receive(response); err == nil || t.writeErr != nil {
 					t.cancel(nil)

@@ -90,7 +90,8 @@ type writer struct {
 func (w *writer) write(p []byte) error {
 	for len(p) > 0 && w.err == nil {
 		n := min(len(p), lengthBytes+frameBytes-len(w.frame))
-		w.frame, p = append(w.frame, p[:n]...), p[n:]
+		w.frame = append(w.frame, p[:n]...)
+		p = p[n:]
 		if len(w.frame) == lengthBytes+frameBytes {
 			w.err = w.flush()
 		}

@@ -78,7 +78,8 @@ func (t *table) Write(p []byte) (int, error) {
 		} else {
 			pause(t.began)
 		}
-		t.began, t.written = time.Now(), 0
+		t.began = time.Now()
+		t.written = 0
 	}
 	t.written += len(p)
 	return t.File.Write(p)

@@ -123,7 +123,8 @@ func (n *Node) Observed() Observed {
 // Observe checks a server's Raft core after all its pending raft.Ready work was processed.
 func (k *Checker) Observe(n *Node) {
 	k.looks()
-	now, seen := n.Observed(), &n.Seen
+	now := n.Observed()
+	seen := &n.Seen
 	if now.Term < seen.Term {
 		k.breach(RuleVotes, "server %d from term %d back to %d", n.ID, seen.Term, now.Term)
 	}

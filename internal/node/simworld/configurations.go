@@ -15,7 +15,8 @@ func (k *Checker) Configuration() raft.ConfigurationAt {
 // both an entry of its term and the previous configuration. The quorums of the two configurations must intersect (§6,
 // thesis §4.1).
 func (k *Checker) configures(n *Node, index raft.Index) {
-	term, commit := n.Core.Term(), n.Core.CommitIndex()
+	term := n.Core.Term()
+	commit := n.Core.CommitIndex()
 	if !n.Leads() || n.Log.ID(index).Term != term {
 		return
 	}
@@ -82,7 +83,8 @@ func difference(a, b []raft.NodeID) int {
 // starts checks that a newly started server takes its voters from its log, regardless of its settings.
 func (k *Checker) starts(n *Node) {
 	k.looks()
-	first, began := n.Log.Configurations[0], k.configurations[0].Configuration
+	first := n.Log.Configurations[0]
+	began := k.configurations[0].Configuration
 	if _, is := began.Member(n.ID); is && !n.Disk.Lost && first.Index == 0 && !first.Configuration.Equal(began) {
 		k.breach(RuleMembership, "server %d remembers that the cluster began with %v, it did with %v",
 			n.ID, first.Configuration, began)

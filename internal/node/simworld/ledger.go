@@ -13,7 +13,8 @@ type commitment struct {
 
 // Given adds a server's initial disk contents (its vote, entries and commit index) to the checker's history.
 func (k *Checker) Given(n *Node) {
-	hard, log := &n.Disk.Hard, &n.Disk.Log
+	hard := &n.Disk.Hard
+	log := &n.Disk.Log
 	if hard.Vote != raft.None {
 		k.votes[ballot{n.ID, hard.Term}] = hard.Vote
 	}

@@ -88,7 +88,8 @@ func (l *Log) Store(s raft.Span) error {
 // Truncate removes the entries above index. It requires Reaches(index).
 func (l *Log) Truncate(index raft.Index) {
 	n := index - l.First.Index
-	l.Entries, l.sums = l.Entries[:n], l.sums[:n]
+	l.Entries = l.Entries[:n]
+	l.sums = l.sums[:n]
 	for c := len(l.Configurations); c > 1 && l.Configurations[c-1].Index > index; c-- {
 		l.Configurations = l.Configurations[:c-1]
 	}
@@ -103,7 +104,8 @@ func (l *Log) begin(s raft.Snapshot, sum uint64) {
 	case there && has == sum:
 		n := s.Last.Index - l.First.Index
 		l.Entries, l.sums = append([]raft.Entry(nil), l.Entries[n:]...), append([]uint64(nil), l.sums[n:]...)
-		l.First, l.firstSum = s.Last, sum
+		l.First = s.Last
+		l.firstSum = sum
 		for len(l.Configurations) > 1 && l.Configurations[1].Index <= s.Last.Index {
 			l.Configurations = l.Configurations[1:]
 		}
@@ -149,7 +151,8 @@ func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 		return raft.Span{}, fmt.Errorf("read (%d, %d] of a log that ends at %v: %w", after, upto, l.Last(),
 			raft.ErrOutOfRange)
 	}
-	bytes, end := 0, after
+	bytes := 0
+	end := after
 	for end < upto {
 		bytes += l.entry(end + 1).Size()
 		if bytes > bytesMax && end > after {

@@ -67,12 +67,17 @@ func (w *World) Crash(n *Node, kept int) int {
 	}
 	lost := len(n.Disk.Writes)
 	n.Disk.Writes = nil
-	n.Machine, n.Applied = w.NewMachine(), 0
+	n.Machine = w.NewMachine()
+	n.Applied = 0
 	if n.Durable.Index > 0 {
 		w.load(n, n.Durable)
 	}
 	n.Store.crash()
-	n.Core, n.Ready, n.Jobs, n.Log, n.reads = nil, raft.Ready{}, nil, Log{}, nil
+	n.Core = nil
+	n.Ready = raft.Ready{}
+	n.Jobs = nil
+	n.Log = Log{}
+	n.reads = nil
 	w.Events.Down(n.ID)
 	w.Tracef("%d  crashes, %d writes lost", n.ID, lost)
 	return lost

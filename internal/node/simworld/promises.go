@@ -102,7 +102,8 @@ func (k *Checker) receives(n *Node, m *raft.Message) {
 			return
 		}
 		if m.Term > v.term {
-			v.term, v.from = m.Term, v.from[:0]
+			v.term = m.Term
+			v.from = v.from[:0]
 		}
 		if !slices.Contains(v.from, m.From) {
 			v.from = append(v.from, m.From)
@@ -137,7 +138,8 @@ func (k *Checker) campaigns(n *Node, m *raft.Message) {
 
 // appendSent checks that an AppendEntries matches the sender's log and respects the size limits.
 func (k *Checker) appendSent(n *Node, m *raft.Message) {
-	size, cfg := 0, &n.Config
+	size := 0
+	cfg := &n.Config
 	for i := range m.Span.Entries {
 		size += m.Span.Entries[i].Size()
 	}
@@ -182,7 +184,8 @@ func (k *Checker) Followers(n *Node) {
 		}
 		sum, reaches := n.Log.sum(p.Match)
 		if p.Match < n.Log.First.Index {
-			sum, reaches = k.sumAt(p.Match), true
+			sum = k.sumAt(p.Match)
+			reaches = true
 		}
 		if !reaches || !d.Log.has(p.Match, sum) {
 			k.breach(RuleMatch, "leader %d of term %d believes that %d matches up to %d; durable there is %v",

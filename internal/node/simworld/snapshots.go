@@ -166,7 +166,8 @@ func (w *World) load(n *Node, s State) {
 		w.Check.Breach(RuleMachine, "server %d: restore: %v", n.ID, err)
 		return
 	}
-	n.Applied, n.Durable = s.Index, s
+	n.Applied = s.Index
+	n.Durable = s
 	w.Check.SameState(n)
 }
 

@@ -38,7 +38,10 @@ func (w *World) Add(n *Node, base raft.Configuration) {
 // Format erases a server's disk, and stores base as the server's initial configuration.
 func (w *World) Format(n *Node, base raft.Configuration) {
 	n.Disk = Disk{Log: Log{Configurations: []raft.ConfigurationAt{{Configuration: base}}}}
-	n.Machine, n.Applied, n.Durable, n.Store = w.NewMachine(), 0, State{}, Store{}
+	n.Machine = w.NewMachine()
+	n.Applied = 0
+	n.Durable = State{}
+	n.Store = Store{}
 }
 
 // Node returns the server with the given ID, or nil.

@@ -108,8 +108,10 @@ type Journal struct {
 // Encode returns one line of JSON, followed by the marks of each series. A mark is four varints: the deltas of Term,
 // Index and At from the previous mark, and Until - At. The marks are binary to keep encoding cheap during a benchmark.
 func (j *Journal) Encode() []byte {
-	header, marks := *j, 0
-	header.Schema, header.Series = Schema, make([]Series, len(j.Series))
+	header := *j
+	marks := 0
+	header.Schema = Schema
+	header.Series = make([]Series, len(j.Series))
 	for i, s := range j.Series {
 		s.Count = len(s.Marks)
 		header.Series[i], marks = s, marks+s.Count

@@ -132,11 +132,15 @@ func (p *proc) runQueue() (uint64, bool) {
 			delete(p.threads, id)
 			continue
 		}
-		ran, waited := leadingNumber(first), leadingNumber(rest)
+		ran := leadingNumber(first)
+		waited := leadingNumber(rest)
 		if t.seen && ran >= t.ran && waited >= t.waited {
-			p.ran, p.waited = p.ran+ran-t.ran, p.waited+waited-t.waited
+			p.ran = p.ran + ran - t.ran
+			p.waited = p.waited + waited - t.waited
 		}
-		t.ran, t.waited, t.seen = ran, waited, true
+		t.ran = ran
+		t.waited = waited
+		t.seen = true
 	}
 	return p.waited, len(p.threads) > 0
 }
@@ -227,7 +231,8 @@ func (g cgroup) wallTimeSince(before cgroup) uint64 {
 	if !ok {
 		quota, period = read("cpu.cfs_quota_us"), read("cpu.cfs_period_us")
 	}
-	sum, cpus := float64(g.throttled-before.throttled), 1.0
+	sum := float64(g.throttled - before.throttled)
+	cpus := 1.0
 	if periodUs := float64(leadingNumber(period)); periodUs > 0 {
 		perPeriodUs := sum / 1000 / float64(max(1, g.periods-before.periods))
 		cpus = max(1, (float64(leadingNumber(quota))+perPeriodUs)/periodUs)

@@ -152,7 +152,8 @@ func (r *Recorder) Activities(after time.Duration) Journal {
 func (r *Recorder) journal(after time.Duration, wanted func(Kind) bool) Journal {
 	j := Journal{Node: r.node, Measured: r.activate()}
 	r.mu.Lock()
-	j.Now, j.From = r.now(), max(after, r.since)
+	j.Now = r.now()
+	j.From = max(after, r.since)
 	rings := slices.Clone(r.rings)
 	r.mu.Unlock()
 	var proposed, applied []Mark

@@ -119,7 +119,8 @@ func (s *sampler) sample(n int, now time.Duration) {
 			if value > c.value {
 				s.Add(c.kind, 0, Mark{Index: value - c.value, At: c.at, Until: now})
 			}
-			c.value, c.at = value, now
+			c.value = value
+			c.at = now
 		}
 	}
 }

@@ -48,9 +48,11 @@ func (h harness) followAdvice(ctx context.Context, r *run, dir string) error {
 	again.Plant.Settings = r.Plant.settings()
 	maps.Copy(again.Plant.Settings, settings)
 	err = h.measure(ctx, &again, filepath.Join(dir, "advised"))
-	r.Advice.Before, r.Advice.After = r.Client.P50, again.Client.P50
+	r.Advice.Before = r.Client.P50
+	r.Advice.After = again.Client.P50
 	if forTail {
-		r.Advice.Before, r.Advice.After = r.Client.P99, again.Client.P99
+		r.Advice.Before = r.Client.P99
+		r.Advice.After = again.Client.P99
 	}
 	return err
 }

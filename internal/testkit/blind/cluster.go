@@ -76,7 +76,8 @@ func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, place := &cluster{plant: p, args: p.arguments()}, server.New
+	c := &cluster{plant: p, args: p.arguments()}
+	place := server.New
 	server.New = func(at product.Place) (product.Cluster, error) {
 		c.nodes = at.Nodes
 		servers, err := place(at)
@@ -93,7 +94,8 @@ func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
 }
 
 func (c *cluster) members(r role) []uint64 {
-	next, last := c.leader%3+1, (c.leader+1)%3+1
+	next := c.leader%3 + 1
+	last := (c.leader+1)%3 + 1
 	return map[role][]uint64{
 		"": c.Members(), leader: {c.leader}, follower: {next}, otherFollower: {last}, followers: {next, last},
 	}[r]
@@ -162,7 +164,8 @@ func (h harness) measureCluster(ctx context.Context, r *run, input string) (err 
 	r.Client = first.latency()
 	after, err := c.revision(ctx)
 	if p.Via == viaMetrics {
-		r.ExtraRevisions, r.UnknownWrites = after-before-first.written-second.written, first.unknown+second.unknown
+		r.ExtraRevisions = after - before - first.written - second.written
+		r.UnknownWrites = first.unknown + second.unknown
 	}
 	return err
 }
@@ -173,11 +176,14 @@ func (c *cluster) warmUp(ctx context.Context, pid int) (cpus float64, err error)
 	switch p := c.plant; {
 	case p.Outside.Other.ReadShare > 0:
 		o := p.Outside.Other.options(p.Seed + 1)
-		o.Workload.Preload, o.Duration = true, time.Millisecond
+		o.Workload.Preload = true
+		o.Duration = time.Millisecond
 		err = c.generate(ctx, o, new(samples))
 	case p.Outside.Quota > 0:
-		o, before := p.Load.options(p.Seed), cpuTime(pid)
-		o.Schedule, o.Duration = loadgen.ScheduleConst, 2*warmup
+		o := p.Load.options(p.Seed)
+		before := cpuTime(pid)
+		o.Schedule = loadgen.ScheduleConst
+		o.Duration = 2 * warmup
 		err = c.generate(ctx, o, new(samples))
 		cpus = (cpuTime(pid) - before).Seconds() / o.Duration.Seconds()
 	}
@@ -236,7 +242,8 @@ func (c *cluster) inject(ctx context.Context) (err error) {
 
 // strike pauses or restarts the leader, or isolates a follower.
 func (c *cluster) strike(ctx context.Context, pids []int) (err error) {
-	id, f := c.leader, c.plant.Outside
+	id := c.leader
+	f := c.plant.Outside
 	if f.Isolate > 0 {
 		id = c.members(follower)[0]
 		err = c.CutLinks(ctx, id, fault.LinkCut{Send: true, Receive: true})

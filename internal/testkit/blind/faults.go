@@ -99,10 +99,13 @@ func cpuTime(pid int) (total time.Duration) {
 func limitCPU(pid int, cpus float64, onParent bool) (undo func() error, err error) {
 	const periodUs, quotaMinUs = 100_000, 1000 // the kernel's default and minimum
 	own, _ := os.ReadFile("/proc/self/cgroup") // without cgroups, Mkdir fails below
-	base, home, quotaFile := "/sys/fs/cgroup", "", "cpu.max"
+	base := "/sys/fs/cgroup"
+	home := ""
+	quotaFile := "cpu.max"
 	if v1 := regexp.MustCompile(`:cpu(?:,cpuacct)?:(.*)`).FindSubmatch(own); v1 != nil {
 		base = filepath.Join(base, "cpu", string(v1[1]))
-		home, quotaFile = base, "cpu.cfs_quota_us"
+		home = base
+		quotaFile = "cpu.cfs_quota_us"
 	} else if v2 := regexp.MustCompile(`0::(.*)`).FindSubmatch(own); v2 != nil {
 		home = filepath.Join(base, string(v2[1]))
 	}

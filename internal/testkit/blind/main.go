@@ -68,7 +68,10 @@ func dispatch(ctx context.Context, command string, args []string) error {
 }
 
 func recordCommand(ctx context.Context, args []string) error {
-	dir, raftmark, system, pattern := args[0], args[1], args[2], args[4]
+	dir := args[0]
+	raftmark := args[1]
+	system := args[2]
+	pattern := args[4]
 	seed, err := strconv.ParseUint(args[3], 10, 64)
 	if err != nil {
 		return fmt.Errorf("SEED: %q, want a whole number", args[3])

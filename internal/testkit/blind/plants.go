@@ -131,7 +131,8 @@ func plan(system string, seed uint64) (plants []plant) {
 					Load: load{Rate: d.count(350, 700), Bytes: 128, Keys: 10000, ReadShare: 0.1},
 				}
 				if d.Via == viaMetrics { // etcd's JSON gateway needs more CPU time per request
-					d.Load.Rate, d.Election = d.Load.Rate/5, time.Second
+					d.Load.Rate /= 5
+					d.Election = time.Second
 				}
 				k.draw(&d)
 				plants = append(plants, d.plant)

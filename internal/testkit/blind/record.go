@@ -151,7 +151,8 @@ func (h harness) measure(ctx context.Context, r *run, input string) error {
 	} else if r.Plant.Apply > 0 {
 		measure = h.measureSlowMachine
 	}
-	began, before := time.Now(), stolen()
+	began := time.Now()
+	before := stolen()
 	err := measure(ctx, r, input)
 	r.Steal = (stolen() - before).Seconds() / time.Since(began).Seconds() / float64(runtime.NumCPU())
 	return errors.Join(err, ctx.Err(), os.RemoveAll(h.work))
@@ -169,7 +170,8 @@ func stolen() (ticks time.Duration) {
 // explain runs raftmark explain. A failure is part of the answer, because it counts against the diagnosis.
 func explain(ctx context.Context, raftmark string, args ...string) (a answer, took time.Duration) {
 	var notes bytes.Buffer
-	cmd, began := exec.CommandContext(ctx, raftmark, append([]string{"explain", "--json"}, args...)...), time.Now()
+	cmd := exec.CommandContext(ctx, raftmark, append([]string{"explain", "--json"}, args...)...)
+	began := time.Now()
 	cmd.Stderr = &notes
 	out, err := cmd.Output()
 	var arms []struct {
@@ -203,12 +205,15 @@ func versionOf(ctx context.Context, program, argument string) (string, error) {
 // conditionsOf describes a campaign. For etcd, it also returns the version that is on PATH.
 func conditionsOf(ctx context.Context, system string, seed uint64, raftmark string) (text, version string, err error) {
 	build, err := versionOf(ctx, raftmark, "version")
-	target, window, model := "test-explain", observe, "unknown model"
+	target := "test-explain"
+	window := observe
+	model := "unknown model"
 	if system == "etcd" && err == nil {
 		var etcd string
 		etcd, err = versionOf(ctx, "etcd", "--version")
 		version = strings.Trim(etcd[strings.LastIndexByte(etcd, ' ')+1:], "`")
-		target, window = "test-explain-etcd", observeEtcd
+		target = "test-explain-etcd"
+		window = observeEtcd
 	}
 	info, _ := os.ReadFile("/proc/cpuinfo")
 	if m := regexp.MustCompile(`model name\s*: (.+)`).FindSubmatch(info); m != nil {

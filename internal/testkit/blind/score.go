@@ -189,7 +189,8 @@ func scoreEtcd(out io.Writer, all []run) (err error) {
 	var sections strings.Builder
 	for _, v := range versions {
 		runs := where(all, func(r run) bool { return version(r) == v })
-		controls, title := where(runs, run.control), "etcd "+v
+		controls := where(runs, run.control)
+		title := "etcd " + v
 		fmt.Fprintf(out, "| %s | %s | %d | %d of %d |\n", v, tally(runs), len(where(runs, run.falselyHealthy)),
 			count(controls, right), len(controls))
 		fmt.Fprintf(&sections, "\n### %s\n\n", title)

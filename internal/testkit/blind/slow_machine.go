@@ -35,7 +35,9 @@ func (m slowMachine) Apply(span raft.Span, results [][]byte) error {
 
 // measureSlowMachine diagnoses three nodes in this process, because raftmark node cannot run a slowMachine.
 func (h harness) measureSlowMachine(ctx context.Context, r *run, input string) (err error) {
-	p, peers, configs := r.Plant, map[raft.NodeID]server.Peer{}, make([]server.Config, 3)
+	p := r.Plant
+	peers := map[raft.NodeID]server.Peer{}
+	configs := make([]server.Config, 3)
 	var admins []string
 	for i := range configs {
 		c := &configs[i]

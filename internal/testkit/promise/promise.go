@@ -75,7 +75,8 @@ func (p Promises) Broken(now map[string]string, kept func(promised, is string) b
 	maps.Copy(all, now)
 	var broken []error
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		promised, is := p.what[name], now[name]
+		promised := p.what[name]
+		is := now[name]
 		switch {
 		case promised == "":
 			broken = append(broken,

@@ -153,7 +153,8 @@ func (r *report) printTotals(ok bool, elapsed time.Duration) {
 	reasons := slices.SortedFunc(maps.Keys(r.skipped), func(a, b string) int {
 		return cmp.Or(r.skipped[b]-r.skipped[a], strings.Compare(a, b))
 	})
-	skipped, why := 0, ""
+	skipped := 0
+	why := ""
 	for i, reason := range reasons {
 		skipped += r.skipped[reason]
 		if i == 0 {

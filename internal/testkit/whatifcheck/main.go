@@ -29,7 +29,8 @@ func run(args []string) (err error) {
 	if len(args) != 3 {
 		return errors.New("usage: whatifcheck DIR RAFTMARK SEED")
 	}
-	dir, program := args[0], args[1]
+	dir := args[0]
+	program := args[1]
 	var v whatif.Validation
 	if v.Seed, err = strconv.ParseUint(args[2], 10, 64); err != nil {
 		return err
@@ -40,7 +41,9 @@ func run(args []string) (err error) {
 		return time.Duration(ms * float64(time.Millisecond)).Round(100 * time.Microsecond)
 	}
 	for range settings {
-		fsync, rtt, rate := draw(1, 32), draw(2, 64), []int{50, 200, 600}[random.IntN(3)]
+		fsync := draw(1, 32)
+		rtt := draw(2, 64)
+		rate := []int{50, 200, 600}[random.IntN(3)]
 		base, baseline, baseErr := measure(dir, program, 0, 0, rate)
 		r, target, err := measure(dir, program, fsync, rtt, rate)
 		if err := errors.Join(baseErr, err); err != nil {

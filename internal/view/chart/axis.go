@@ -49,31 +49,39 @@ func (a Axis) Fit(values ...float64) Axis {
 	if a.Max > a.Min {
 		return a
 	}
-	low, high := math.Inf(1), math.Inf(-1)
+	low := math.Inf(1)
+	high := math.Inf(-1)
 	for _, v := range values {
 		if !math.IsNaN(v) && !math.IsInf(v, 0) && (v > 0 || !a.Log) {
-			low, high = min(low, v), max(high, v)
+			low = min(low, v)
+			high = max(high, v)
 		}
 	}
 	switch {
 	case low > high && a.Log:
-		low, high = 100, 10_000
+		low = 100
+		high = 10_000
 	case low > high:
-		low, high = 0, 1
+		low = 0
+		high = 1
 	case a.Log:
-		low, high = low/(1+a.Pad), high*(1+a.Pad)
+		low /= 1 + a.Pad
+		high *= 1 + a.Pad
 	case a.Ends == Tight:
 		room := a.Pad * max(high-low, high/4)
-		low, high = max(low-room, min(low, 0)), high+room
+		low = max(low-room, min(low, 0))
+		high += room
 	default:
 		high *= 1 + a.Pad
 	}
 	if a.Limit > 0 {
-		low, high = min(low, a.Limit), min(high, a.Limit)
+		low = min(low, a.Limit)
+		high = min(high, a.Limit)
 	}
 	switch {
 	case a.Ends == Tight && high > low:
-		a.Min, a.Max = low, high
+		a.Min = low
+		a.Max = high
 	case !a.Log:
 		a.Min, a.Max = 0, NiceCeil(high, a.count())
 	case a.Ends == Steps:
@@ -145,7 +153,8 @@ func newFrame(x, y Axis) *plot.Plot {
 // drawPlot draws p at a fixed width, and omits the labels of the x axis that would overlap. [svg.Elastic] does the same
 // for a panel that stretches.
 func drawPlot(p *plot.Plot, c draw.Canvas) {
-	data, style := p.DataCanvas(c), &p.X.Tick.Label
+	data := p.DataCanvas(c)
+	style := &p.X.Tick.Label
 	ticks := slices.DeleteFunc(p.X.Tick.Marker.Ticks(p.X.Min, p.X.Max), plot.Tick.IsMinor)
 	labels := omitting{style.Handler, map[string]bool{}}
 	for i, scale := range svg.MinScales(len(ticks), func(i int) (at, width vg.Length) {

@@ -39,7 +39,9 @@ func (s *Sheet) columns(titles []string, plots []*plot.Plot, count int, height v
 		for _, p := range plots {
 			box := draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{Max: vg.Point{X: width, Y: height}}}
 			data := p.DataCanvas(box)
-			left, right, bottom = max(left, data.Min.X), max(right, width-data.Max.X), max(bottom, data.Min.Y)
+			left = max(left, data.Min.X)
+			right = max(right, width-data.Max.X)
+			bottom = max(bottom, data.Min.Y)
 		}
 		for i, p := range plots {
 			at := c.Min.X + vg.Length(i)*(width+between)

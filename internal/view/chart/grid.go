@@ -44,10 +44,13 @@ type Cell struct {
 
 // Draw adds the legend and the panels to a sheet.
 func (g Grid) Draw(s *Sheet) {
-	key, least, most := slices.Clone(g.Key), math.Inf(1), 0.0
+	key := slices.Clone(g.Key)
+	least := math.Inf(1)
+	most := 0.0
 	for _, panel := range g.Panels {
 		for _, c := range panel.Cells {
-			least, most = min(least, c.Value), max(most, c.Value)
+			least = min(least, c.Value)
+			most = max(most, c.Value)
 			if c.Void {
 				key = append(key, Style{Label: "not valid", Tint: Rule, Glyph: hatchGlyph{}})
 			}
@@ -59,7 +62,8 @@ func (g Grid) Draw(s *Sheet) {
 	for _, panel := range g.Panels {
 		p := newFrame(Axis{Label: g.Label, Max: float64(len(g.Across)), Ticks: middles(g.Across)},
 			Axis{Max: float64(len(g.Up)), Ticks: middles(g.Up)})
-		p.X.Tick.Length, p.X.LineStyle.Width = 0, 0
+		p.X.Tick.Length = 0
+		p.X.LineStyle.Width = 0
 		for _, c := range panel.Cells {
 			if c.Fill == nil {
 				c.Fill = Purple.Alpha(opacity(c.Value, least, most))
@@ -111,7 +115,8 @@ func (cell Cell) mark(size vg.Length) Mark {
 		} else {
 			c.FillPolygon(cell.Fill, Corners(box)[:4])
 		}
-		value, small := centred(Ink, size, cell.Bold, draw.XCenter), centred(Ink, TextSize-2, false, draw.XCenter)
+		value := centred(Ink, size, cell.Bold, draw.XCenter)
+		small := centred(Ink, TextSize-2, false, draw.XCenter)
 		notes := slices.Clip(cell.Notes)
 		if cell.Detail != "" && small.Width(cell.Detail) < box.Size().X-2 {
 			notes = append(notes, cell.Detail)
@@ -134,7 +139,8 @@ func slants(box vg.Rectangle, step vg.Length) vg.Path {
 	var path vg.Path
 	size := box.Size()
 	for from := step - size.Y; from < size.X; from += step { // from is the line's x offset at the bottom edge
-		left, right := max(from, 0), min(from+size.Y, size.X)
+		left := max(from, 0)
+		right := min(from+size.Y, size.X)
 		path.Move(vg.Point{X: box.Min.X + left, Y: box.Min.Y + left - from})
 		path.Line(vg.Point{X: box.Min.X + right, Y: box.Min.Y + right - from})
 	}

@@ -11,7 +11,8 @@ import (
 
 // endForLabels returns a maximum for the log axis x that leaves space for the series labels after the last point.
 func endForLabels(x Axis, p Panel, width vg.Length) float64 {
-	style, widest := Text(Ink, TextSize-1, false), vg.Length(0)
+	style := Text(Ink, TextSize-1, false)
+	widest := vg.Length(0)
 	for _, s := range p.Series {
 		widest = max(widest, style.Width(s.Label))
 	}
@@ -78,7 +79,8 @@ func pointLabels(series []Series) Mark {
 		var taken []vg.Rectangle
 		for _, s := range series {
 			for i, pt := range s.Points {
-				at, before := vg.Point{X: x(pt.X), Y: y(pt.Y)}, s.Points[max(0, i-1)]
+				at := vg.Point{X: x(pt.X), Y: y(pt.Y)}
+				before := s.Points[max(0, i-1)]
 				if pt.undrawable() {
 					continue
 				}
@@ -116,7 +118,8 @@ func leastCovering(places, taken []vg.Rectangle, panel vg.Rectangle) (best vg.Re
 			covered += overlap(place, r)
 		}
 		if covered < least {
-			best, least = place, covered
+			best = place
+			least = covered
 		}
 	}
 	return best

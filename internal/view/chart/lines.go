@@ -102,12 +102,14 @@ func (l Lines) Draw(s *Sheet) {
 	s.Label(l.Y.Label)
 	l.Y.Count = cmp.Or(l.Y.Count, 4)
 	xs, ys := extent(l.Panels...)
-	sharedX, sharedY := l.X.Fit(xs...), l.Y.Fit(ys...)
+	sharedX := l.X.Fit(xs...)
+	sharedY := l.Y.Fit(ys...)
 	columns := min(len(l.Panels), max(1, l.Columns))
 	var titles []string
 	var plots []*plot.Plot
 	for i, panel := range l.Panels {
-		x, y := sharedX, sharedY
+		x := sharedX
+		y := sharedY
 		if i+columns < len(l.Panels) { // not the bottom panel of its column
 			x.Label = ""
 		}
@@ -158,7 +160,8 @@ func (l Lines) styled() []Panel {
 				pattern := patternOf(labels, at)
 				s.Tint, s.Dash = ArmTint(at, s.Label), SeriesDash(pattern)
 				if l.Markers {
-					s.Glyph, s.Width = SeriesGlyph(pattern), 1.75
+					s.Glyph = SeriesGlyph(pattern)
+					s.Width = 1.75
 				}
 			}
 		}
@@ -277,7 +280,10 @@ func (s Series) dots(yAxis Axis) Mark {
 		for _, pt := range points {
 			if s.Band == 0 && pt.High > pt.Low {
 				const half = vg.Length(2.5)
-				pos, down, up, style := x(pt.X), y(pt.Low), y(pt.High), s.Tint.Line(1.25)
+				pos := x(pt.X)
+				down := y(pt.Low)
+				up := y(pt.High)
+				style := s.Tint.Line(1.25)
 				c.StrokeLine2(style, pos, down, pos, up)
 				c.StrokeLine2(style, pos-half, down, pos+half, down)
 				c.StrokeLine2(style, pos-half, up, pos+half, up)
@@ -314,10 +320,12 @@ func (strip Strip) draw(s *Sheet, axis Axis) {
 	if len(strip.Segments) == 0 {
 		return
 	}
-	p, text := Bare(axis.Min, axis.Max), centred(Ink, TextSize-2, false, draw.XCenter)
+	p := Bare(axis.Min, axis.Max)
+	text := centred(Ink, TextSize-2, false, draw.XCenter)
 	for _, one := range strip.Segments {
 		p.Add(boxes([]Box{{one.From, one.To, 0, 1}}, one.Fill), Mark(func(c *draw.Canvas, x, y func(float64) vg.Length) {
-			left, right := x(axis.clamp(one.From)), x(axis.clamp(one.To))
+			left := x(axis.clamp(one.From))
+			right := x(axis.clamp(one.To))
 			if right-left > text.Width(one.Name)+4 {
 				c.FillText(text, vg.Point{X: (left + right) / 2, Y: y(.5)}, one.Name)
 			}

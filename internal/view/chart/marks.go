@@ -73,7 +73,8 @@ func addBackground(p *plot.Plot, xAxis, yAxis Axis, refs []Ref) {
 	p.Add(g)
 	for _, r := range refs {
 		if r.Box {
-			r.At, r.Tint = xAxis.clamp(r.At), Muted
+			r.At = xAxis.clamp(r.At)
+			r.Tint = Muted
 		}
 		if r.Level {
 			p.Add(Mark(r.drawLevel))
@@ -85,19 +86,22 @@ func addBackground(p *plot.Plot, xAxis, yAxis Axis, refs []Ref) {
 
 // drawVertical draws a full-height line with its label at the top right, or at the top left if it would not fit.
 func (r Ref) drawVertical(c *draw.Canvas, x, _ func(float64) vg.Length) {
-	pos, text := x(r.At), Text(r.Tint, TextSize-1, false)
+	pos := x(r.At)
+	text := Text(r.Tint, TextSize-1, false)
 	if !r.Box {
 		c.StrokeLine2(r.line(), pos, c.Min.Y, pos, c.Max.Y)
 	}
 	place := vg.Point{X: pos + 4, Y: c.Max.Y - 2}
 	if place.X+text.Width(r.Text) > c.Max.X {
-		place.X, text.XAlign = pos-4, draw.XRight
+		place.X = pos - 4
+		text.XAlign = draw.XRight
 	}
 	write(c, text, place, r.Text)
 }
 
 func (r Ref) drawLevel(c *draw.Canvas, _, y func(float64) vg.Length) {
-	pos, text := y(r.At), Text(r.Tint, TextSize-1, false)
+	pos := y(r.At)
+	text := Text(r.Tint, TextSize-1, false)
 	c.StrokeLine2(r.line(), c.Min.X, pos, c.Max.X, pos)
 	if r.Right {
 		text.XAlign = draw.XRight
@@ -118,7 +122,8 @@ func write(c *draw.Canvas, style draw.TextStyle, at vg.Point, text string) {
 // centred returns the style of text that is centred vertically.
 func centred(t Tint, size vg.Length, bold bool, align draw.XAlignment) draw.TextStyle {
 	style := Text(t, size, bold)
-	style.XAlign, style.YAlign = align, draw.YCenter
+	style.XAlign = align
+	style.YAlign = draw.YCenter
 	return style
 }
 
@@ -175,8 +180,10 @@ func boxes(all []Box, fill color.Color) Mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
 		var path vg.Path
 		for _, b := range all {
-			left, right := max(x(b.Left), c.Min.X), min(x(b.Right), c.Max.X)
-			bottom, top := max(y(b.Bottom), c.Min.Y), min(y(b.Top), c.Max.Y)
+			left := max(x(b.Left), c.Min.X)
+			right := min(x(b.Right), c.Max.X)
+			bottom := max(y(b.Bottom), c.Min.Y)
+			top := min(y(b.Top), c.Max.Y)
 			if right > left && top > bottom {
 				path = append(path, vg.Rectangle{Min: vg.Point{X: left, Y: bottom}, Max: vg.Point{X: right, Y: top}}.Path()...)
 			}

@@ -96,7 +96,8 @@ func (r Rows) Draw(s *Sheet) {
 		key = append(key, ref.Style)
 	}
 	s.Key(key...)
-	shared, columns := r.fit(r.Panels...), min(len(r.Panels), max(1, r.Columns))
+	shared := r.fit(r.Panels...)
+	columns := min(len(r.Panels), max(1, r.Columns))
 	var titles []string
 	var plots, unnamed []*plot.Plot
 	var height vg.Length
@@ -162,7 +163,8 @@ func (r Rows) fit(panels ...RowPanel) Axis {
 // plot returns the plot of a panel with space for count rows, and its height. One unit on the y axis is about one
 // typographic point.
 func (r Rows) plot(panel RowPanel, x Axis, count int) (*plot.Plot, vg.Length) {
-	lanes, label := 1, vg.Length(0)
+	lanes := 1
+	label := vg.Length(0)
 	for _, row := range panel.Rows {
 		lanes = max(lanes, len(row.Lanes))
 	}
@@ -233,24 +235,29 @@ func (r Rows) texts(row Row, at float64) Mark {
 // lane draws a lane at y = at. pitch is the vertical distance between rows.
 func (r Rows) lane(lane Lane, axis Axis, at, pitch float64) Mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
-		left, right := c.Max.X, c.Min.X
+		left := c.Max.X
+		right := c.Min.X
 		for _, item := range lane.Items {
 			if math.IsNaN(item.From + item.To) {
 				continue
 			}
-			from, to := x(axis.clamp(item.From)), x(axis.clamp(item.To))
+			from := x(axis.clamp(item.From))
+			to := x(axis.clamp(item.To))
 			item.draw(c, from, to, y(at), r.Lane)
 			if item.Joined {
 				c.StrokeLine2(draw.LineStyle{Color: item.Tint.Alpha(.35), Width: .75}, to, y(at), to, y(at-pitch))
 			}
-			left, right = min(left, from, to), max(right, from, to)
+			left = min(left, from, to)
+			right = max(right, from, to)
 		}
 		// Scale the font with the lane height. A narrow screen has space for only one label per lane.
-		size, space := min(max(r.Lane-3, TextSize-3), TextSize-1), r.Lane/2+1
+		size := min(max(r.Lane-3, TextSize-3), TextSize-1)
+		space := r.Lane/2 + 1
 		style := centred(lane.Tint, size, lane.Tint != Muted, draw.XLeft)
 		place := right + space
 		if free := c.Max.X - place; len(lane.Items) > 0 && free < left-space-c.Min.X && free < 110 {
-			style.XAlign, place = draw.XRight, left-space
+			style.XAlign = draw.XRight
+			place = left - space
 		}
 		write(c, style, vg.Point{X: place, Y: y(at)}, lane.Text)
 	}
@@ -279,7 +286,8 @@ func (item Item) draw(c *draw.Canvas, from, to, y, lane vg.Length) {
 // near the ends, which would collide with the next panel.
 func sparse(a Axis) plot.ConstantTicks {
 	ticks := a.ticks(a.Min, a.Max)
-	decades, skip := math.Log10(a.Max/a.Min), false
+	decades := math.Log10(a.Max / a.Min)
+	skip := false
 	for i := range ticks {
 		share := math.Log10(ticks[i].Value/a.Min) / decades
 		switch {

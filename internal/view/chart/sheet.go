@@ -110,13 +110,15 @@ func (s *Sheet) Key(styles ...Style) {
 		line int
 	}
 	var places []placed
-	x, line := vg.Length(0), 0
+	x := vg.Length(0)
+	line := 0
 	for i := range entries {
 		e := &entries[i]
 		e.Label = format.Arm(e.Label)
 		width := keyMark + 6 + style.Width(e.Label) + 16
 		if x > 0 && x+width-16 > s.Width-2*Margin {
-			x, line = 0, line+1
+			x = 0
+			line++
 		}
 		places = append(places, placed{x, line})
 		x += width
@@ -232,14 +234,16 @@ func (s *Sheet) draw(c draw.Canvas) {
 
 // dataEnds returns the left and right edges of the data area that all panels share.
 func (s *Sheet) dataEnds(c draw.Canvas) (left, right vg.Length) {
-	left, right = c.Min.X, c.Max.X
+	left = c.Min.X
+	right = c.Max.X
 	for _, r := range s.rows {
 		for _, p := range r.panels {
 			strip := c
 			strip.Min.X += Margin
 			strip.Max = vg.Point{X: c.Max.X - Margin, Y: c.Min.Y + r.height}
 			data := p.DataCanvas(strip)
-			left, right = max(left, data.Min.X), min(right, data.Max.X)
+			left = max(left, data.Min.X)
+			right = min(right, data.Max.X)
 		}
 	}
 	return left, right

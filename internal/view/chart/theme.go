@@ -139,7 +139,8 @@ func contrast(a, b color.NRGBA) float64 {
 		}
 		return .2126*part(c.R) + .7152*part(c.G) + .0722*part(c.B)
 	}
-	x, y := luminance(a), luminance(b)
+	x := luminance(a)
+	y := luminance(b)
 	return (max(x, y) + .05) / (min(x, y) + .05)
 }
 
@@ -165,8 +166,11 @@ func newPlot() *plot.Plot {
 		axis.Tick.LineStyle = Rule.Line(.75)
 		axis.Tick.Length = 4
 		style := Text(Muted, TextSize, false)
-		axis.Tick.Label.Font, axis.Tick.Label.Color, axis.Tick.Label.Handler = style.Font, style.Color, style.Handler
-		axis.Label.TextStyle.Font, axis.Label.TextStyle.Color = style.Font, style.Color
+		axis.Tick.Label.Font = style.Font
+		axis.Tick.Label.Color = style.Color
+		axis.Tick.Label.Handler = style.Handler
+		axis.Label.TextStyle.Font = style.Font
+		axis.Label.TextStyle.Color = style.Color
 		axis.Label.TextStyle.Handler = style.Handler
 		axis.Label.Padding = 3
 	}

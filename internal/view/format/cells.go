@@ -100,7 +100,8 @@ func Over(values []float64, format func(float64) string) table.Cell {
 	if len(values) == 0 {
 		return Missing()
 	}
-	low, high := format(slices.Min(values)), format(slices.Max(values))
+	low := format(slices.Min(values))
+	high := format(slices.Max(values))
 	return table.Cell{Text: strings.Join(Distinct(low, high), " – ")}
 }
 

@@ -33,7 +33,8 @@ func Grouped(n int64) string {
 	digits := strconv.FormatInt(n, 10)
 	sign := ""
 	if digits[0] == '-' {
-		sign, digits = "-", digits[1:]
+		sign = "-"
+		digits = digits[1:]
 	}
 	var groups []string
 	for len(digits) > 3 {
@@ -47,7 +48,8 @@ func Grouped(n int64) string {
 func scaled(x, base float64, number func(float64) string, units ...string) string {
 	size := 1.0
 	for len(units) > 1 && math.Abs(x) >= size*(base-.5) {
-		size, units = size*base, units[1:]
+		size *= base
+		units = units[1:]
 	}
 	return number(x/size) + units[0]
 }
@@ -105,9 +107,11 @@ func TimeMs(ms float64) string { return Time(1e3 * ms) }
 
 // Outage formats milliseconds with two significant digits, in seconds from 0.1 s upward: "31 ms", "0.15 s".
 func Outage(ms float64) string {
-	x, unit := ms, "ms"
+	x := ms
+	unit := "ms"
 	if ms >= 99.5 {
-		x, unit = ms/1000, "s"
+		x = ms / 1000
+		unit = "s"
 	} else if ms <= 0 {
 		return "0 ms"
 	}

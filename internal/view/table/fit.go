@@ -13,7 +13,8 @@ func (t *Table) Fit(indent string, width int) string {
 	if stacked := t.stacked(); t.width() > width && stacked.width() <= width {
 		t = stacked
 	}
-	widths, keys := t.widths(), 1
+	widths := t.widths()
+	keys := 1
 	span := func(from, to int) (n int) {
 		for _, w := range widths[from:to] {
 			n += w + len(gap)
@@ -34,7 +35,8 @@ func (t *Table) Fit(indent string, width int) string {
 		for _, row := range t.Rows {
 			block.Add(slices.Concat(row[:keys], row[from:to])...)
 		}
-		blocks, from = append(blocks, block.narrowed(width).Text()), to
+		blocks = append(blocks, block.narrowed(width).Text())
+		from = to
 	}
 	var b strings.Builder
 	for line := range strings.Lines(strings.Join(blocks, "\n")) {

@@ -165,7 +165,8 @@ func (t *Table) HTMLCalled(label string) string {
 			tag := "td"
 			attributes := classOf(t.Columns[i], cell.Tone)
 			if i == 0 {
-				tag, attributes = "th", " scope=\"row\""+attributes
+				tag = "th"
+				attributes = " scope=\"row\"" + attributes
 			}
 			if cell.Exact != "" {
 				attributes += fmt.Sprintf(" title=\"%s\" data-value=\"%s\"",

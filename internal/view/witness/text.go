@@ -87,7 +87,8 @@ func Op(w *result.Witness, op result.WitnessOp) string {
 }
 
 func reply(w *result.Witness, op result.WitnessOp) string {
-	node, value := "the server", name(w, op.Value)
+	node := "the server"
+	value := name(w, op.Value)
 	if op.Node > 0 {
 		node = fmt.Sprint("node ", op.Node)
 	}

@@ -27,7 +27,8 @@ func (p *parser) line(line string) error {
 	case word == "rule":
 		m.Rule = rest
 	case word == "file":
-		p.file, p.fresh = rest, true
+		p.file = rest
+		p.fresh = true
 	case line == "@@":
 		p.fresh = true
 	case line[0] == '-' || line[0] == '+':

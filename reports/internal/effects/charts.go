@@ -121,7 +121,8 @@ func (e *Effects) ratioPanel(key analysis.Key) plot.RatioPanel {
 }
 
 func (r row) ratio() plot.RatioRow {
-	low, high := math.NaN(), math.NaN()
+	low := math.NaN()
+	high := math.NaN()
 	if r.Low != nil || r.High != nil {
 		low, high = *cmp.Or(r.Low, new(0.0)), *cmp.Or(r.High, new(math.Inf(1)))
 	}

@@ -156,10 +156,14 @@ func (e *Effects) qualify(c change) change {
 	for _, axis := range axes {
 		all := e.levels(axis)
 		values := slices.DeleteFunc(slices.Clone(all), func(value string) bool {
-			from, to, overloaded := false, false, false
+			from := false
+			to := false
+			overloaded := false
 			for _, a := range e.arms {
 				if own := level(a.Name, c.Axis); level(a.Name, axis) == value {
-					from, to, overloaded = from || own == c.From, to || own == c.To, overloaded || a.Overloaded
+					from = from || own == c.From
+					to = to || own == c.To
+					overloaded = overloaded || a.Overloaded
 				}
 			}
 			return !from || !to || bound && !overloaded

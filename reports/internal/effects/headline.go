@@ -41,7 +41,9 @@ func (e *Effects) Headline() Headline {
 			continue
 		}
 		h := e.headline(key)
-		h.Title, h.Secondary, h.Metric = format.Titled(h.Title), i > 0, key.Name
+		h.Title = format.Titled(h.Title)
+		h.Secondary = i > 0
+		h.Metric = key.Name
 		return h
 	}
 	var clauses []string
@@ -90,7 +92,8 @@ func (e *Effects) headline(key analysis.Key) Headline {
 	if i := slices.IndexFunc(changes, impairment); i >= 0 {
 		axis := changes[i].Axis
 		levels := e.levels(axis)
-		high, low := e.at(axis, levels[len(levels)-1]), e.at(axis, levels[0])
+		high := e.at(axis, levels[len(levels)-1])
+		low := e.at(axis, levels[0])
 		if there := high.on(key); len(there) > 0 && (there[0].detected() || there[0].singleRun()) &&
 			size(there[0].strongest().Estimate) >= largeFactor && len(high.arms[0].Injected()) > 0 {
 			h := high.headline(key)
@@ -119,7 +122,8 @@ func leading(changes []change, metric string) (first string, rest []string) {
 	first, used := changes[0].clause(metric), 1
 	if len(changes) > 1 && substitutes(changes[0], changes[1]) && substitutes(changes[1], changes[0]) {
 		a, b := changes[0].strongest().Estimate, changes[1].strongest().Estimate
-		first, used = changes[0].subject()+" or "+changes[1].subject()+" "+predicate(metric, a, b), 2
+		first = changes[0].subject() + " or " + changes[1].subject() + " " + predicate(metric, a, b)
+		used = 2
 	}
 	for _, c := range changes[used:] {
 		rest = append(rest, c.clause("it"))
@@ -155,7 +159,8 @@ func (c change) clause(metric string) string {
 // bound is less than half the effect on a log scale, it appends the interval, because the point estimate alone would
 // overstate the effect.
 func predicate(metric string, estimates ...result.Estimate) string {
-	verb, bound := "raises", ""
+	verb := "raises"
+	bound := ""
 	if estimates[0].Ratio < 1 {
 		verb = "lowers"
 	}
@@ -175,9 +180,11 @@ func predicate(metric string, estimates ...result.Estimate) string {
 		}
 		sizes = append(sizes, e.Ratio)
 	}
-	number, unit := factor, " times"
+	number := factor
+	unit := " times"
 	if slices.Max(sizes) < largeFactor {
-		bound, unit = "by "+bound, "%"
+		bound = "by " + bound
+		unit = "%"
 		number = func(x float64) string {
 			percent := 100 * (x - 1)
 			if estimates[0].Ratio < 1 {

@@ -65,7 +65,8 @@ func (e *Effects) pairedPlot() page.Block {
 	var panels []plot.RatioPanel
 	keys := e.pairedKeys()
 	for _, key := range keys[:min(len(keys), answerRowsMax)] {
-		panel, rows := e.ratioPanel(key), e.pairedRows(key)
+		panel := e.ratioPanel(key)
+		rows := e.pairedRows(key)
 		for _, r := range rows[:min(len(rows), pairedRowsMax)] {
 			panel.Rows = append(panel.Rows, r.ratio())
 		}

@@ -52,7 +52,8 @@ func (e *Effects) answer(arms []string) string {
 		return format.Wrap("", heading+": not comparable, because TCP's loss is modeled.")
 	}
 	main := keys[max(0, slices.IndexFunc(keys, func(k analysis.Key) bool { return e.ranking(k, arms...).Affected }))]
-	duels, name := e.duels(main, arms), e.namer(arms)
+	duels := e.duels(main, arms)
+	name := e.namer(arms)
 	t, legend := e.ratioTable(keys, duels, name)
 	text := format.Wrap("", heading+" (ratios with 95% CI"+legend+"):")
 	text += t.Fit("  ", format.ConsoleWidth)
@@ -72,7 +73,8 @@ func (e *Effects) ratioTable(keys []analysis.Key, duels []duel, name func(string
 	for _, d := range duels {
 		columns = append(columns, name(d.to)+" ÷ "+name(d.from))
 	}
-	t, legend := format.Table("", len(columns), columns...), []string{""}
+	t := format.Table("", len(columns), columns...)
+	legend := []string{""}
 	for _, key := range keys {
 		cells := []table.Cell{table.Of(e.shortLabel(key))}
 		for _, d := range duels {

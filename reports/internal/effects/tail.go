@@ -81,7 +81,8 @@ func (e *Effects) PercentilePlot() page.Block {
 	if analysis.Method(e.result) == "" || e.mixed(arms) {
 		return nil
 	}
-	duels, name := e.duels(analysis.Key{Name: metric.ResponseP50}, arms), e.namer(arms)
+	duels := e.duels(analysis.Key{Name: metric.ResponseP50}, arms)
+	name := e.namer(arms)
 	data := chart.NewData("The ratio of the response times against the percentile. ",
 		"pair", "percentile", "ratio", "low", "high")
 	same := chart.Dashed(1, chart.Muted, "")
@@ -153,11 +154,14 @@ func (e *Effects) stalls(names []string) string {
 	if len(arms) < 2 {
 		return ""
 	}
-	name, observed, total := e.namer(names), math.Inf(1), 0
+	name := e.namer(names)
+	observed := math.Inf(1)
+	total := 0
 	var counts []string
 	var limitUs float64
 	for _, a := range arms {
-		observed, total = min(observed, a.Steady.DurationS), total+a.Steady.Stalls
+		observed = min(observed, a.Steady.DurationS)
+		total += a.Steady.Stalls
 		limitUs = max(limitUs, a.Steady.StallUs)
 		if a.Steady.Stalls > 0 || len(arms) <= duelsMax {
 			counts = append(counts, fmt.Sprintf("%d with %s", a.Steady.Stalls, name(a.Name)))

@@ -55,7 +55,8 @@ func (s *Trials) Take(a *model.Arm, op *result.OpRow, response float64) {
 func kindOf(name string) faultkind.Kind {
 	k, known := faultkind.Find(name)
 	if !known {
-		k.Order, k.Election = "Inject "+name, faultkind.ElectionPossible
+		k.Order = "Inject " + name
+		k.Election = faultkind.ElectionPossible
 	}
 	return k
 }

@@ -17,11 +17,13 @@ import (
 // electionTimeout returns the election timeout range in milliseconds, or zeros if the range differs between arms.
 func (s *Trials) electionTimeout() (low, high float64) {
 	for i, a := range s.Arms {
-		l, h := model.ElectionMin(a.Config), model.ElectionMax(a.Config)
+		l := model.ElectionMin(a.Config)
+		h := model.ElectionMax(a.Config)
 		if i > 0 && (l != low || h != high) {
 			return 0, 0
 		}
-		low, high = l, h
+		low = l
+		high = h
 	}
 	return low, high
 }
@@ -46,7 +48,8 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 	caption := "A dot is the outage of one trial, and the tick is the median. Select a dot to see that trial."
 	band := plot.Band{Label: "election timeout"}
 	if low, high := s.electionTimeout(); electionBounds(kind) && high > 0 {
-		band.Low, band.High = low, high
+		band.Low = low
+		band.High = high
 		caption += " The band is the range of the randomized election timeout. It counts from the last message of the " +
 			"leader, so an outage can be shorter."
 	}
@@ -144,7 +147,8 @@ func (s *Trials) scatterPanel(a *model.Arm, w *watched) plot.ScatterPanel {
 		}
 	}
 	for _, lane := range s.Lanes(a) {
-		lane.FromS, lane.ToS = lane.FromS*1e3-float64(t.InjectUs)/1e3, lane.ToS*1e3-float64(t.InjectUs)/1e3
+		lane.FromS = lane.FromS*1e3 - float64(t.InjectUs)/1e3
+		lane.ToS = lane.ToS*1e3 - float64(t.InjectUs)/1e3
 		if lane.ToS > panel.FromMs && lane.FromS < panel.ToMs {
 			panel.Lanes = append(panel.Lanes, lane)
 		}

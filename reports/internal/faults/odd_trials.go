@@ -62,7 +62,8 @@ func (s *Trials) oddTrials() []anomaly {
 // oddities returns the reasons why a trial is unusual for its arm and fault kind, and a weight for ranking it.
 func (s *Trials) oddities(t result.Trial, outages stat.Sample) (why []string, weight float64) {
 	add := func(w float64, format string, args ...any) {
-		why, weight = append(why, fmt.Sprintf(format, args...)), weight+w
+		why = append(why, fmt.Sprintf(format, args...))
+		weight += w
 	}
 	if t.InjectUs < 0 {
 		add(8, "the fault did not take effect")
@@ -100,7 +101,8 @@ func (s *Trials) oddities(t result.Trial, outages stat.Sample) (why []string, we
 
 // excerpt returns the events from shortly before the fault to the recovery.
 func (s *Trials) excerpt(t result.Trial) string {
-	from, to := t.InjectUs-100_000, max(t.RecoverUs, t.CaughtUpUs)
+	from := t.InjectUs - 100_000
+	to := max(t.RecoverUs, t.CaughtUpUs)
 	if t.InjectUs < 0 {
 		from = t.CommandUs - 100_000
 	}
@@ -108,7 +110,8 @@ func (s *Trials) excerpt(t result.Trial) string {
 		to = t.EndUs
 	}
 	var lines []string
-	left, connections := 0, 0
+	left := 0
+	connections := 0
 	for _, e := range s.Events {
 		if e.Arm != t.Arm || e.TimeUs < from || e.TimeUs > to {
 			continue

@@ -52,7 +52,9 @@ func (s *Trials) Opening() layout.Opening {
 		o.Title += fmt.Sprintf(" (n = %d)", n)
 	}
 	if lines := s.noFailovers(); len(lines) > 0 {
-		o.Title, o.Lead, o.Numbers = lines[0], nil, nil
+		o.Title = lines[0]
+		o.Lead = nil
+		o.Numbers = nil
 		o.Cautions = append(o.Cautions, format.Titled(strings.Join(lines[:min(len(lines), format.ListMax)], "; "))+
 			". The benchmark then undid the fault, so that time is a lower bound and not a measured outage.")
 	}
@@ -156,10 +158,12 @@ func (s *Trials) timeoutShare(kinds ...string) string {
 	var covered []string
 	for _, kind := range kinds {
 		for _, a := range s.Arms {
-			detect, all := 0.0, 0.0
+			detect := 0.0
+			all := 0.0
 			for _, t := range a.Trials[kind] {
 				if ms, ok := t.PhasesMs()[result.PhaseDetect]; ok {
-					detect, all = detect+min(ms, t.OutageMs), all+t.OutageMs
+					detect += min(ms, t.OutageMs)
+					all += t.OutageMs
 				}
 			}
 			if all > 0 && electionBounds(kind) && !kindOf(kind).Disk && !model.Hints(a) {

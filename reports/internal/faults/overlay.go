@@ -14,7 +14,8 @@ import (
 // Overlay plots throughput and response time around the faults of one kind. It returns nil if no operations were
 // recorded.
 func (s *Trials) Overlay(kind string) page.Block {
-	few, offered := false, 0.0
+	few := false
+	offered := 0.0
 	var aligned []*model.Arm
 	for _, a := range s.Arms {
 		e := s.aligned[a][kind]
@@ -101,7 +102,8 @@ func (s *Trials) overlayArm(a *model.Arm, kind string, few bool) plot.OverlayArm
 		if responses := stat.Sorted(e.responses[i]); len(responses) > 0 {
 			b.ResponseMidUs = max(1, responses.OrderStatistic(.5))
 			b.ResponseLowUs, b.ResponseHiUs = band(responses, len(responses) < stat.MinSample(.9))
-			b.ResponseLowUs, b.ResponseHiUs = max(1, b.ResponseLowUs), max(1, b.ResponseHiUs)
+			b.ResponseLowUs = max(1, b.ResponseLowUs)
+			b.ResponseHiUs = max(1, b.ResponseHiUs)
 		}
 		o.Bins = append(o.Bins, b)
 	}

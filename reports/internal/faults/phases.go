@@ -31,7 +31,8 @@ func phasesOf(kind string) []phase {
 	case k.All:
 		first = phase{result.PhaseRestart, "restart", "from the start command to the first election timeout"}
 	case k.Orderly:
-		first.title, first.meaning = "prepare", "from the command until the leader tells its successor to campaign"
+		first.title = "prepare"
+		first.meaning = "from the command until the leader tells its successor to campaign"
 	case k.Disk:
 		first.meaning = "from the fault until the leader detects the stalled disk"
 	}

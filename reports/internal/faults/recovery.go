@@ -43,17 +43,21 @@ func RecoveryOf(s *model.Study, a *model.Arm, kind string) Recovery {
 		}
 		peak := slices.MaxFunc(bins, func(x, y result.TimelineBin) int { return cmp.Compare(x.InFlight, y.InFlight) })
 		slowest := slices.MaxFunc(bins, func(x, y result.TimelineBin) int { return cmp.Compare(x.MaxUs, y.MaxUs) })
-		peaks, r.Unknown = append(peaks, float64(max(0, slowest.MaxUs))), r.Unknown+t.Unknown
+		peaks = append(peaks, float64(max(0, slowest.MaxUs)))
+		r.Unknown += t.Unknown
 		us := float64(t.RecoverUs - t.CommandUs)
 		if t.RecoverUs < 0 || timedOut(s, t) {
-			us, r.Unrecovered, r.WaitedUs = math.Inf(1), r.Unrecovered+1, min(r.WaitedUs, float64(t.EndUs-t.CommandUs))
+			us = math.Inf(1)
+			r.Unrecovered++
+			r.WaitedUs = min(r.WaitedUs, float64(t.EndUs-t.CommandUs))
 			if t.RecoverUs >= 0 {
 				r.Relapsed++
 			}
 		}
 		short, long = append(short, dip(a.Bins, t, 100_000)), append(long, dip(a.Bins, t, 1_000_000))
 		backlogs, times = append(backlogs, float64(peak.InFlight)), append(times, us)
-		r.Trials, r.Shed = r.Trials+1, r.Shed || t.Shed > 0
+		r.Trials++
+		r.Shed = r.Shed || t.Shed > 0
 	}
 	if r.Trials > 0 {
 		r.Dip100ms, r.Dip1s, r.Backlog = *model.Median(short), *model.Median(long), *model.Median(backlogs)
@@ -92,9 +96,11 @@ func dip(all []result.TimelineBin, t result.Trial, windowUs int64) (worst float6
 	var offered, ok int64
 	first := 0
 	for _, b := range bins {
-		offered, ok = offered+b.Offered, ok+b.OK
+		offered += b.Offered
+		ok += b.OK
 		for ; b.StartUs-bins[first].StartUs >= windowUs; first++ {
-			offered, ok = offered-bins[first].Offered, ok-bins[first].OK
+			offered -= bins[first].Offered
+			ok -= bins[first].OK
 		}
 		if b.StartUs >= t.CommandUs && offered > 0 {
 			worst = max(worst, 1-float64(ok)/float64(offered))
@@ -152,7 +158,8 @@ func (s *Trials) unrecovered() []string {
 	for _, kind := range s.Kinds {
 		for _, a := range s.Arms {
 			r := RecoveryOf(s.Study, a, kind)
-			all.Trials, all.Unrecovered = all.Trials+r.Trials, all.Unrecovered+r.Unrecovered
+			all.Trials += r.Trials
+			all.Unrecovered += r.Unrecovered
 			all.Relapsed += r.Relapsed
 			all.WaitedUs = min(all.WaitedUs, r.WaitedUs)
 		}

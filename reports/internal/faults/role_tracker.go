@@ -61,7 +61,9 @@ func (l *roleTracker) become(id uint64, at int64, role string, term uint64) {
 			Node: id, From: l.ms(max(n.since, l.from)), To: l.ms(at), Role: n.role, Term: n.term,
 		})
 	}
-	n.since, n.role, n.term = at, role, term
+	n.since = at
+	n.role = role
+	n.term = term
 }
 
 func (l *roleTracker) mark(e *result.Event, kind plot.MarkKind, format string, args ...any) {

@@ -112,7 +112,9 @@ func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 	until = min(max(until+20_000, t.InjectUs+50_000), max(t.EndUs, t.InjectUs+50_000))
 	tracker := newRoleTracker(s.eventsOf(w.arm.Name), min(t.CommandUs, t.InjectUs)-20_000, until, t.InjectUs)
 	d.From, d.To = ms(tracker.from), ms(tracker.to)
-	d.Nodes, d.Roles, d.Marks = tracker.nodes, tracker.spans, tracker.marks
+	d.Nodes = tracker.nodes
+	d.Roles = tracker.spans
+	d.Marks = tracker.marks
 	s.clientMarks(w, &d, t, ms)
 	slices.SortStableFunc(d.Marks, func(a, b plot.SpaceMark) int { return cmp.Compare(a.At, b.At) })
 	all := len(d.Marks)

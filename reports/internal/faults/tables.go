@@ -71,7 +71,9 @@ func (s *Trials) outageTable(kind string) *table.Table {
 	for _, a := range s.Arms {
 		var sum result.Trial
 		for _, trial := range a.Trials[kind] {
-			sum.Failed, sum.Unknown, sum.Shed = sum.Failed+trial.Failed, sum.Unknown+trial.Unknown, sum.Shed+trial.Shed
+			sum.Failed += trial.Failed
+			sum.Unknown += trial.Unknown
+			sum.Shed += trial.Shed
 		}
 		outages := a.Outages(kind)
 		p95 := format.TooFew(len(outages), .95)

@@ -32,14 +32,16 @@ func (s *Trials) watch(a *model.Arm, t result.Trial) *watched {
 	}
 	w := &watched{arm: a, trial: t, from: t.CommandUs - beforeFault, to: max(t.EndUs, t.InjectUs+afterFaultMin)}
 	if e := s.aligned[a][t.Kind]; e != nil {
-		w.from, w.to = min(w.from, t.InjectUs-beforeFault), max(w.to, t.InjectUs-beforeFault+int64(e.bins)*e.bin)
+		w.from = min(w.from, t.InjectUs-beforeFault)
+		w.to = max(w.to, t.InjectUs-beforeFault+int64(e.bins)*e.bin)
 	}
 	s.watching = append(s.watching, w)
 	return w
 }
 
 func (w *watched) add(op *result.OpRow) {
-	due, ended := op.IntendedUs >= w.from && op.IntendedUs < w.to, op.DoneUs >= w.from && op.DoneUs < w.to
+	due := op.IntendedUs >= w.from && op.IntendedUs < w.to
+	ended := op.DoneUs >= w.from && op.DoneUs < w.to
 	if (due || ended) && len(w.ops) < watchedOpsMax {
 		w.ops = append(w.ops, *op)
 	}
@@ -53,7 +55,8 @@ func (s *Trials) watchMedianAndWorst() {
 		var slowest *model.Arm
 		var median result.Trial
 		var worst *watched
-		own, all := 0, 0
+		own := 0
+		all := 0
 		for _, a := range s.Arms {
 			trials := slices.DeleteFunc(slices.Clone(a.Trials[kind]), func(t result.Trial) bool { return t.InjectUs < 0 })
 			if len(trials) == 0 {
@@ -65,13 +68,17 @@ func (s *Trials) watchMedianAndWorst() {
 				worst = w
 			}
 			if t := trials[(len(trials)-1)/2]; slowest == nil || t.OutageMs > median.OutageMs {
-				slowest, median, own = a, t, len(trials)
+				slowest = a
+				median = t
+				own = len(trials)
 			}
 		}
 		if worst != nil {
-			worst.rank, worst.n = "the longest outage", all
+			worst.rank = "the longest outage"
+			worst.n = all
 			w := s.watch(slowest, median)
-			w.rank, w.n = medianRank, own
+			w.rank = medianRank
+			w.n = own
 		}
 	}
 }
@@ -106,7 +113,8 @@ type alignedTrials struct {
 
 // alignKind aligns the trials of a fault kind. All arms get the same window and bins, so that they can be compared.
 func (s *Trials) alignKind(kind string) {
-	worst, offered := 0.0, 0.0
+	worst := 0.0
+	offered := 0.0
 	for _, a := range s.Arms {
 		if most, ok := a.Outages(kind).Max(); ok {
 			worst = max(worst, most)

@@ -60,7 +60,8 @@ const unknown = "unknown"
 
 // buffers describes the maximum socket buffer sizes.
 func buffers(h *result.Host) string {
-	in, out := h.Network.ReceiveBuffer, h.Network.SendBuffer
+	in := h.Network.ReceiveBuffer
+	out := h.Network.SendBuffer
 	switch {
 	case in == 0 && out == 0:
 		return unknown

@@ -50,7 +50,8 @@ func Present(blocks ...page.Block) (kept []page.Block) {
 			present = bytes.Count(b.CSV(), []byte("\n")) > 1 // the CSV has at least one data row
 		case page.Details:
 			b.Blocks = Present(b.Blocks...)
-			block, present = b, len(b.Blocks) > 0
+			block = b
+			present = len(b.Blocks) > 0
 		}
 		if present {
 			kept = append(kept, block)
@@ -88,7 +89,8 @@ func tidy(s *model.Study, section page.Section) page.Section {
 func Figure(d page.Document, name string) (found page.Figure, ok bool) {
 	eachFigure(&d, func(f *page.Figure) {
 		if f.Name == name {
-			found, ok = *f, true
+			found = *f
+			ok = true
 		}
 	})
 	return found, ok

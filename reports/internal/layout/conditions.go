@@ -132,7 +132,8 @@ func clusterText(s *model.Study) string {
 }
 
 func placement(s *model.Study) string {
-	e, where := s.Manifest.Environment, "one host"
+	e := s.Manifest.Environment
+	where := "one host"
 	switch {
 	case s.Manifest.Endpoint != "":
 		return "an existing service, measured through " + s.Manifest.Endpoint

@@ -29,7 +29,8 @@ func worstWarning(all []*model.Study, code result.FindingCode, by string) (found
 	for _, s := range all {
 		for _, f := range s.Summary.Findings {
 			if v, _ := f.Values[by].(float64); f.Code == code && f.Severity == result.SeverityWarning && v > value {
-				found, value = f, v
+				found = f
+				value = v
 			}
 		}
 	}

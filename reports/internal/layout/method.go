@@ -49,12 +49,14 @@ func clockMethod(s *model.Study) string {
 	if len(s.Hosts.All) == 0 {
 		return "All timestamps come from one monotonic clock that the processes share."
 	}
-	within, when := 0.0, "in all trials"
+	within := 0.0
+	when := "in all trials"
 	for i := range s.Trials {
 		within = max(within, float64(s.Trials[i].ClockBoundUs))
 	}
 	if within == 0 {
-		within, when = s.Hosts.ClockBoundUs(), "before the run"
+		within = s.Hosts.ClockBoundUs()
+		when = "before the run"
 	}
 	return fmt.Sprintf("Client-side times, including outages, use only the load generator's monotonic clock. The offsets "+
 		"of the nodes' clocks were known to within %s %s.", table.Duration(within), when)
@@ -84,9 +86,11 @@ func EnvironmentSection(s *model.Study) page.Section {
 	t := format.Table("Host and software.", 2, "property", "value")
 	data := cmp.Or(e.Filesystem, "unknown")
 	if len(s.Hosts.All) > 0 || s.OfService() {
-		t.Caption, data = "Host of the load generator, and software.", ""
+		t.Caption = "Host of the load generator, and software."
+		data = ""
 	}
-	nodes, procs := nodeSettingsTable(s), "GOMAXPROCS"
+	nodes := nodeSettingsTable(s)
+	procs := "GOMAXPROCS"
 	if len(nodes.Rows) > 0 {
 		procs += " of the load generator"
 	}

@@ -38,7 +38,8 @@ func nodeSettingsTable(s *model.Study) *table.Table {
 	t := format.Table("What the nodes used, as they reported it.", 3, "setting", "value", "where")
 	config, runtime := analysis.NodeValues(s.Summary.Arms...)
 	for _, key := range append(slices.Sorted(maps.Keys(runtime)), slices.Sorted(maps.Keys(config))...) {
-		where, unreported := map[string][]string{}, false
+		where := map[string][]string{}
+		unreported := false
 		for _, a := range s.Arms {
 			for _, group := range a.NodeSettings {
 				value := cmp.Or(group.Runtime[key], group.Config[key])

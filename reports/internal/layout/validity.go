@@ -317,7 +317,8 @@ func validitySection(s *model.Study, c Chapter) page.Section {
 
 // limits lists the threats to validity that arise from the hosts and the placement of the nodes.
 func limits(s *model.Study) (items []string) {
-	h, e := &s.Hosts, s.Manifest.Environment
+	h := &s.Hosts
+	e := s.Manifest.Environment
 	switch {
 	case s.OfService():
 		items = append(items, "The servers existed before the run. Their settings, durability and other load are unknown, "+

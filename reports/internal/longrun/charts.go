@@ -27,9 +27,11 @@ func scaleOf(arms []arm) timeScale {
 	for _, a := range arms {
 		end = max(end, a.intervals[len(a.intervals)-1].ToUs)
 	}
-	unit, us := "minutes", 60e6
+	unit := "minutes"
+	us := 60e6
 	if end > 3*3600e6 {
-		unit, us = "hours", 3600e6
+		unit = "hours"
+		us = 3600e6
 	}
 	return timeScale{
 		chart.Axis{Label: unit + " since the start", Unit: chart.Plain, Max: float64(end) / us, Count: 12, NoGrid: true}, us,
@@ -44,7 +46,8 @@ func (s timeScale) span(c column) (from, to float64) {
 func (s timeScale) line(style chart.Style, columns []column, value func(column) float64) chart.Series {
 	line := chart.Series{Style: style}
 	for _, c := range columns {
-		x, y := math.NaN(), math.NaN()
+		x := math.NaN()
+		y := math.NaN()
 		if len(c) > 0 {
 			from, to := s.span(c)
 			x, y = (from+to)/2, value(c)
@@ -124,7 +127,8 @@ func strips(a arm, columns []column, scale timeScale) (all []chart.Strip) {
 		{series.Snapshot, "snapshots", chart.Green}, {series.Flush, "flushes", chart.Sky},
 		{series.Compaction, "compactions", chart.Vermilion},
 	} {
-		strip, event := chart.Strip{Label: row.label}, row.kind == series.Fault || row.kind == series.Election
+		strip := chart.Strip{Label: row.label}
+		event := row.kind == series.Fault || row.kind == series.Election
 		if total := busyShare(a.intervals, row.kind); !event {
 			strip.Label += fmt.Sprintf(" (%.2f%% of a node's time)", 100*total)
 		}
@@ -152,7 +156,9 @@ func strips(a arm, columns []column, scale timeScale) (all []chart.Strip) {
 
 // busyShare returns the fraction of the time that the average node with this activity spent on it.
 func busyShare(intervals []series.Interval, kind series.Kind) float64 {
-	busy, length, nodes := int64(0), int64(0), map[uint64]bool{}
+	busy := int64(0)
+	length := int64(0)
+	nodes := map[uint64]bool{}
 	for k := range intervals {
 		length += intervals[k].Us()
 		for _, a := range intervals[k].Activities {

@@ -47,7 +47,8 @@ func Add(s *model.Study, c *layout.Chapter) error {
 	if leads {
 		c.Tables = append([]*table.Table{whole}, c.Tables...)
 		at := min(len(c.Charts), len(s.Arms)-1, 1) // after the chart that compares the arms
-		c.Charts, charts = slices.Insert(c.Charts, at, charts...), nil
+		c.Charts = slices.Insert(c.Charts, at, charts...)
+		charts = nil
 		if len(s.Arms) == 1 {
 			c.Lead = slices.Insert(c.Lead, 0, arms[0].summary())
 		} else {
@@ -67,7 +68,8 @@ func Add(s *model.Study, c *layout.Chapter) error {
 
 // summary describes the whole time under load, and its trends.
 func (a arm) summary() string {
-	t, faults := series.Merge(a.intervals), ""
+	t := series.Merge(a.intervals)
+	faults := ""
 	if slices.ContainsFunc(a.intervals, func(i series.Interval) bool { return i.Faulty() }) {
 		faults = " including the faults"
 	}

@@ -14,7 +14,9 @@ const withHints = " with hints"
 // default and strongly affects the outage duration. labelHints also places the arm without hints before the arm with
 // hints.
 func (s *Study) labelHints() {
-	labels, taken, some := map[string]string{}, map[string]bool{}, false
+	labels := map[string]string{}
+	taken := map[string]bool{}
+	some := false
 	if !slices.ContainsFunc(s.Arms, func(a *Arm) bool { return a.System() != s.Arms[0].System() }) {
 		return // all arms run the same system
 	}
@@ -24,7 +26,8 @@ func (s *Study) labelHints() {
 			return
 		}
 		if Hints(a) {
-			system, some = system+withHints, true
+			system += withHints
+			some = true
 		}
 		if taken[system] {
 			return // the arms also differ in other settings

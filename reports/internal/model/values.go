@@ -74,10 +74,13 @@ func (s *Study) Range(v Values) string {
 // empty, the number's Value is empty.
 func (s *Study) Number(name string, v Values) page.Number {
 	const labelMax = 20 // a longer label would not fit on a phone screen
-	join, labelled := " · ", len(s.Arms) > 1
+	join := " · "
+	labelled := len(s.Arms) > 1
 	if len(v) > format.ListMax {
 		least, most := v.Ends()
-		v, join, labelled = Values{least, most}, " to ", max(len(least.Label), len(most.Label)) <= labelMax
+		v = Values{least, most}
+		join = " to "
+		labelled = max(len(least.Label), len(most.Label)) <= labelMax
 	}
 	var parts []string
 	for _, value := range v {

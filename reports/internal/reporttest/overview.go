@@ -34,15 +34,21 @@ func (o Overview) Write(dir string) error {
 		index.Parts[name] = "a-" + name
 		return filepath.Join(dir, "..", index.Parts[name])
 	}
-	standard, loaded, latency := Small(), Small(), Small()
-	standard.Verdict, loaded.Arms, loaded.Amend = o.Standard, []string{"transport=tcp"}, o.Loaded
+	standard := Small()
+	loaded := Small()
+	latency := Small()
+	standard.Verdict = o.Standard
+	loaded.Arms = []string{"transport=tcp"}
+	loaded.Amend = o.Loaded
 	matrix := Matrix{Axes: []string{"batching=off,on", "pipelining=off,on", "rtt=0,10ms"}, Runs: 3}
 	var errs []error
 	if !o.Released {
 		standard.Arms = []string{"disconnect_hints=false,transport=tcp", "disconnect_hints=true,transport=tcp"}
 		standard.Amend = markHints
-		matrix.Axes, matrix.Edit = matrix.Axes[:2], addFixedRate
-		latency.Arms, latency.Amend = []string{"transport=tcp", "transport=tls", "transport=quic"}, o.setLatencies
+		matrix.Axes = matrix.Axes[:2]
+		matrix.Edit = addFixedRate
+		latency.Arms = []string{"transport=tcp", "transport=tls", "transport=quic"}
+		latency.Amend = o.setLatencies
 		capacity := Matrix{Axes: []string{"transport=tcp,tls,quic"}, Runs: 5, Noise: .01, Edit: o.throughClientPort}
 		errs = append(errs, resulttest.Write(part(overview.Latency), latency), capacity.Write(part(overview.Capacity)))
 	}
@@ -82,7 +88,8 @@ func addFixedRate(a *result.Arm) {
 		point.P50Us = 16_000
 	}
 	if capacity := a.Closed[0].PerS; capacity < point.OfferedPerS {
-		point.AchievedPerS, point.Held = capacity, 0
+		point.AchievedPerS = capacity
+		point.Held = 0
 	}
 	a.Open = []result.OpenPoint{point}
 	a.OpenRuns = [][]result.OpenPoint{a.Open, a.Open, a.Open}
@@ -96,7 +103,8 @@ func (o Overview) setLatencies(s *result.Summary, _ *[]result.Trial) {
 		}
 	}
 	for i := range s.Arms {
-		a, us := &s.Arms[i], 800.0
+		a := &s.Arms[i]
+		us := 800.0
 		a.Wire = &result.WirePerCommit{Commits: 4000, Messages: 4, Bytes: 400}
 		if a.Name == "transport=quic" {
 			a.Wire.Bytes = 900
@@ -104,7 +112,8 @@ func (o Overview) setLatencies(s *result.Summary, _ *[]result.Trial) {
 		}
 		a.StagesUs["answered"], a.Steady.CommitUs = quantiles(us), quantiles(us)
 		a.Steady.ResponseUs, a.Steady.WriteResponseUs = quantiles(1.4*us), quantiles(1.5*us)
-		a.Steady.ReadResponseUs, a.SteadyRuns = quantiles(us/2), nil
+		a.Steady.ReadResponseUs = quantiles(us / 2)
+		a.SteadyRuns = nil
 		for run := range 6 {
 			us := us * (1 + .01*float64((run+i)%6))
 			a.SteadyRuns = append(a.SteadyRuns, result.SteadyRun{

@@ -63,10 +63,14 @@ func groupsOf(s *model.Study, a *model.Arm) []result.StageGroup {
 
 // clockLimits describes how precisely the timestamps of different nodes can be compared.
 func clockLimits(s *model.Study) string {
-	worst, disordered, steps := 0.0, 0, 0
+	worst := 0.0
+	disordered := 0
+	steps := 0
 	for _, a := range s.Arms {
 		if c := a.StageClock; c != nil {
-			worst, disordered, steps = max(worst, c.ErrorUs), disordered+c.Disordered, steps+c.Steps
+			worst = max(worst, c.ErrorUs)
+			disordered += c.Disordered
+			steps += c.Steps
 		}
 	}
 	if steps == 0 {

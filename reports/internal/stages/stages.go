@@ -104,7 +104,8 @@ func batchTable(s *model.Study) *table.Table {
 		"syncs per commit", "of these at the leader")
 	for _, a := range s.Arms {
 		for _, g := range a.StageGroups {
-			all, own := format.Missing(), format.Missing()
+			all := format.Missing()
+			own := format.Missing()
 			if w := a.LogWrites; w != nil && g.Group == groupAll {
 				all, own = table.Ofn("%.2f", w.PerCommit), table.Ofn("%.2f", w.PerCommitLeader)
 			}

@@ -26,12 +26,14 @@ func heatMaps(s *model.Study) ([]plot.HeatArm, error) {
 	s.IntervalsRead = true
 	end := time.Duration(0)
 	width := time.Duration(0)
-	counts, without := map[string]map[heatCell]int64{}, map[string]map[time.Duration]int64{}
+	counts := map[string]map[heatCell]int64{}
+	without := map[string]map[time.Duration]int64{}
 	for i, err := range s.Intervals() {
 		if err != nil {
 			return nil, err
 		}
-		end, width = max(end, i.To), max(width, i.To-i.From)
+		end = max(end, i.To)
+		width = max(width, i.To-i.From)
 		if counts[i.Arm] == nil {
 			counts[i.Arm], without[i.Arm] = map[heatCell]int64{}, map[time.Duration]int64{}
 		}

@@ -29,7 +29,8 @@ func leaders(s *model.Study) *table.Table {
 		for _, led := range a.Leaders {
 			name := "node " + strings.ReplaceAll(strings.Trim(fmt.Sprint(led.Nodes), "[]"), " ", ", then ")
 			p := places[name]
-			p.runs, p.tripUs = p.runs+1, led.QuorumRTTUs
+			p.runs++
+			p.tripUs = led.QuorumRTTUs
 			for i := range runs {
 				if q := runs[i].ResponseUs; runs[i].Run == led.Run || len(a.SteadyRuns) == 0 {
 					p.p50s, p.p99s = appendKnown(p.p50s, q.P50), appendKnown(p.p99s, q.P99)

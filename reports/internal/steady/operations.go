@@ -99,7 +99,8 @@ func operationsFigure(s *model.Study) (page.Block, error) {
 
 // percentiles returns the line of a histogram with n values, whose buckets are in ascending order.
 func percentiles(buckets iter.Seq2[int64, int64], n int) (line []plot.Percentile) {
-	qs, seen := plot.SpectrumQuantiles(n), 0
+	qs := plot.SpectrumQuantiles(n)
+	seen := 0
 	for us, count := range buckets {
 		for seen += int(count); len(qs) > 0 && stats.Rank(n, qs[0]) <= seen; qs = qs[1:] {
 			line = append(line, plot.Percentile{Q: qs[0], Us: float64(us)})

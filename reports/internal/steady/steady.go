@@ -89,7 +89,8 @@ func counted(s *model.Study) (name, verb, bound string) {
 			continue
 		}
 		_, late := analysis.Committed(a.Steady)
-		acknowledged, committed = acknowledged || !late, committed || late
+		acknowledged = acknowledged || !late
+		committed = committed || late
 		if late && !analysis.OnlyWrites(&a.Arm) {
 			bound = " (a lower bound: commits omit reads)"
 		}
@@ -125,7 +126,8 @@ func Finding(s *model.Study) string {
 		return "the cluster " + verb + " " + rates(s, analysis.Carried).Range() + " of the " + offered(s).Range() +
 			" offered" + bound
 	}
-	p50, p99 := s.Range(s.Latencies(model.P50)), s.Range(s.Latencies(model.P99))
+	p50 := s.Range(s.Latencies(model.P50))
+	p99 := s.Range(s.Latencies(model.P99))
 	if p50 == "" {
 		return ""
 	}
@@ -156,7 +158,8 @@ func Opening(s *model.Study) layout.Opening {
 func Unsteady(s *model.Study) (caution []string) {
 	widest := 0.0
 	for _, a := range s.Arms {
-		runs, spread := a.Runs(model.P99), a.Spread(model.P99)
+		runs := a.Runs(model.P99)
+		spread := a.Spread(model.P99)
 		if spread != "" && slices.Max(runs)/slices.Min(runs) > widest {
 			widest = slices.Max(runs) / slices.Min(runs)
 			caution = []string{"The p99 latency of “" + format.Arm(a.Label) + "” varies widely" + spread + "."}
@@ -167,10 +170,13 @@ func Unsteady(s *model.Study) (caution []string) {
 
 // bars compares the arms by p50 latency, or by throughput if some are overloaded.
 func bars(s *model.Study) page.Block {
-	title, unit, overloaded := "p50 latency of each arm", "p50 response time, µs", Overloaded(s)
+	title := "p50 latency of each arm"
+	unit := "p50 response time, µs"
+	overloaded := Overloaded(s)
 	if overloaded {
 		name, _, bound := counted(s)
-		title, unit = name+" of each arm, with "+offered(s).Range()+" offered"+bound, "ops/s"
+		title = name + " of each arm, with " + offered(s).Range() + " offered" + bound
+		unit = "ops/s"
 	}
 	var panel plot.BarPanel
 	for _, a := range s.Arms {
@@ -207,7 +213,8 @@ func Headline(s *model.Study) *table.Table {
 				}
 			}
 			if a.Overloaded {
-				rate.Text, rate.Tone = rate.Text+" OVERLOADED", table.Bad
+				rate.Text += " OVERLOADED"
+				rate.Tone = table.Bad
 			}
 			quantile := func(of func(result.Quantiles) *float64) table.Cell {
 				cell := boundedCell(a, a.Response(of), of)
@@ -277,7 +284,8 @@ func Section(s *model.Study) (page.Section, error) {
 			}
 			a.Row(pooled, append([]table.Cell{table.Of("service")}, Quantiles(a, st.ServiceUs)...)...)
 			a.Row(pooled, append([]table.Cell{table.Of("send lag")}, format.Quantiles(st.SendLagUs)...)...)
-			disturbed, stalls := format.Missing(), format.Missing()
+			disturbed := format.Missing()
+			stalls := format.Missing()
 			if st.StallUs > 0 { // older results have neither
 				disturbed, stalls = table.Ofn("%.0f%%", 100*st.DisturbedS/st.DurationS), format.Count(st.Stalls)
 			}

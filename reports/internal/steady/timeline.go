@@ -65,7 +65,8 @@ func widestBinUs(a *model.Arm) (us int64) {
 func columns(a *model.Arm, perColumn int) []plot.TimelinePoint {
 	var points []plot.TimelinePoint
 	follows := func(i int) bool { return i > 0 && a.Bins[i].StartUs == a.Bins[i-1].StartUs+a.Bins[i-1].WidthUs }
-	width, end := int64(perColumn)*widestBinUs(a), int64(0)
+	width := int64(perColumn) * widestBinUs(a)
+	end := int64(0)
 	for i := 0; i < len(a.Bins); {
 		if !follows(i) {
 			end = a.Bins[i].StartUs
@@ -93,7 +94,9 @@ func column(a *model.Arm, i, j int) plot.TimelinePoint {
 	var mids, negated stat.Weighted // by width, so that the narrow bins of a fault do not dominate
 	high := math.NaN()
 	for _, b := range a.Bins[i:j] {
-		offered, ok, notOK = offered+b.Offered, ok+b.OK, notOK+b.Failed+b.Unknown+b.Shed
+		offered += b.Offered
+		ok += b.OK
+		notOK = notOK + b.Failed + b.Unknown + b.Shed
 		if b.P50Us >= 0 {
 			mids.Add(float64(max(1, b.P50Us)), float64(b.WidthUs))
 			negated.Add(-float64(max(1, b.P50Us)), float64(b.WidthUs))
@@ -102,7 +105,8 @@ func column(a *model.Arm, i, j int) plot.TimelinePoint {
 			}
 		}
 	}
-	from, to := a.Bins[i].StartUs, a.Bins[j-1].StartUs+a.Bins[j-1].WidthUs
+	from := a.Bins[i].StartUs
+	to := a.Bins[j-1].StartUs + a.Bins[j-1].WidthUs
 	width := float64(to-from) / 1e6
 	p := plot.TimelinePoint{
 		StartS: float64(from) / 1e6, WidthS: width, MidUs: math.NaN(), HighUs: high,

@@ -55,7 +55,8 @@ func (c *Cutter) Cut(spans []raft.Span) []Run {
 	}
 	prev := spans[0].Prev
 	for from := 0; from < len(c.pieces); {
-		to, size := from+1, c.pieces[from].size
+		to := from + 1
+		size := c.pieces[from].size
 		for to < len(c.pieces) && size+c.pieces[to].size <= BytesMax {
 			size += c.pieces[to].size
 			to++
@@ -66,7 +67,8 @@ func (c *Cutter) Cut(spans []raft.Span) []Run {
 			run.Last.Term = p.entries[len(p.entries)-1].Term
 		}
 		c.runs = append(c.runs, run)
-		prev, from = run.Last, to
+		prev = run.Last
+		from = to
 	}
 	return c.runs
 }
@@ -97,14 +99,18 @@ func cutPieces(spans []raft.Span, pieces []piece) []piece {
 }
 
 func cutSpan(s raft.Span, pieces []piece) []piece {
-	from, size, offset := 0, 0, 0
+	from := 0
+	size := 0
+	offset := 0
 	emit := func(to int) {
 		p := piece{entries: s.Entries[from:to], size: size}
 		if s.Encoded != nil {
 			p.encoded = s.Encoded[offset : offset+size]
 		}
 		pieces = append(pieces, p)
-		from, offset, size = to, offset+size, 0
+		from = to
+		offset += size
+		size = 0
 	}
 	for i := range s.Entries {
 		n := raft.EncodedBytes(s.Entries[i : i+1])

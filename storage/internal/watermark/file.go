@@ -73,7 +73,8 @@ func corrupt(format string, args ...any) error {
 
 // openMark verifies and decodes the slot src.
 func openMark(src []byte) (Mark, error) {
-	got, want := binary.LittleEndian.Uint32(src[markCRCOffset:]), crc32.Checksum(src[:markCRCOffset], castagnoli)
+	got := binary.LittleEndian.Uint32(src[markCRCOffset:])
+	want := crc32.Checksum(src[:markCRCOffset], castagnoli)
 	if got != want {
 		return Mark{}, corrupt("checksum %08x, want %08x", got, want)
 	}
@@ -188,7 +189,8 @@ func readFile(f vfs.File) (file, error) {
 		case err != nil:
 			w.damage = errors.Join(w.damage, fmt.Errorf("slot %d: %w", slot, err))
 		case w.slot < 0 || m.Seq > w.newest.Seq:
-			w.newest, w.slot = m, slot
+			w.newest = m
+			w.slot = slot
 		}
 	}
 	if w.slot < 0 {

@@ -86,7 +86,8 @@ func (o Options) recordLoss(short Mark, hs raft.HardState, m Mark) (Mark, error)
 func afterLoss(hs raft.HardState, m Mark) raft.HardState {
 	switch {
 	case m.Term > hs.Term:
-		hs.Term, hs.Vote = m.Term, m.Vote
+		hs.Term = m.Term
+		hs.Vote = m.Vote
 	case m.Term == hs.Term && hs.Vote == raft.None:
 		hs.Vote = m.Vote
 	}

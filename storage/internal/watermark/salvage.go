@@ -112,7 +112,8 @@ func (s *salvage) list() error {
 // save atomically adds a salvage set. It adds none if an earlier process saved the files for the same loss, but stopped
 // before it recorded the loss in the log.
 func (s *salvage) save(found End, durable Mark, names []string, watermark string) error {
-	loss, number := fmt.Sprintf("-batch-%d-of-%d", found.Seq, durable.Seq), 1
+	loss := fmt.Sprintf("-batch-%d-of-%d", found.Seq, durable.Seq)
+	number := 1
 	if len(s.sets) > 0 {
 		newest := s.sets[len(s.sets)-1]
 		if strings.HasSuffix(newest, loss) {

@@ -131,7 +131,8 @@ func (w *Watermark) write(m Mark) error {
 	if err != nil {
 		return w.failure.Set(fmt.Errorf("write watermark: %w", err))
 	}
-	w.noted, w.dirty = m, true
+	w.noted = m
+	w.dirty = true
 	return w.failure.Get()
 }
 
@@ -197,7 +198,8 @@ func (w *Watermark) sync() error {
 	if err = errors.Join(err, w.failure.Get()); err != nil {
 		return err
 	}
-	w.synced, w.durable = w.syncing, seq
+	w.synced = w.syncing
+	w.durable = seq
 	return nil
 }
 

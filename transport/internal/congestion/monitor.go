@@ -49,7 +49,9 @@ func (m *Monitor) Watch(c Connection) {
 	ticker := time.NewTicker(sampleEvery)
 	defer ticker.Stop()
 	defer m.forget(c.Peer)
-	before, began, score := c.Sample(), time.Now(), 0
+	before := c.Sample()
+	began := time.Now()
+	score := 0
 	var lostAt time.Time
 	for {
 		select {
@@ -57,7 +59,8 @@ func (m *Monitor) Watch(c Connection) {
 			return
 		case <-ticker.C:
 		}
-		s, now := c.Sample(), time.Now()
+		s := c.Sample()
+		now := time.Now()
 		if s.Lost > before.Lost {
 			lostAt = now
 		}
@@ -74,7 +77,8 @@ func (m *Monitor) Watch(c Connection) {
 					"bytes_per_second", int64(s.rate()), "remedy", c.Remedy)
 			})
 		}
-		before, began = s, now
+		before = s
+		began = now
 	}
 }
 

@@ -125,7 +125,8 @@ func (d *Decoder) restart(h header, deliver Deliver) {
 	for i := range d.ring {
 		d.ring[i].present = false
 	}
-	d.started, d.epoch = true, h.epoch
+	d.started = true
+	d.epoch = h.epoch
 	d.next = h.number + uint32(h.count) // the packets in a sum were sent before the decoder followed this encoder
 	if d.next < windowMin {
 		d.next = 0 // the encoder's first packets can still be repaired
@@ -166,11 +167,15 @@ func (d *Decoder) extend(end uint32, now time.Duration, deliver Deliver) {
 	}
 	if gap := after(end, d.next) - 1; gap >= heldMax { // an outage, which no sum can repair
 		d.lose(gap)
-		d.next, d.end = end-1, end-1
+		d.next = end - 1
+		d.end = end - 1
 	}
 	for ; d.end != end; d.end++ {
 		s := &d.ring[d.end%slots]
-		s.number, s.present, s.repaired, s.deadline = d.end, false, false, now+d.hold
+		s.number = d.end
+		s.present = false
+		s.repaired = false
+		s.deadline = now + d.hold
 	}
 }
 
@@ -217,5 +222,7 @@ func (d *Decoder) repair(h header, sum []byte, now time.Duration, deliver Delive
 
 func (s *slot) fill(packet, oob []byte, repaired bool) {
 	s.symbol.set(packet)
-	s.oob, s.present, s.repaired = append(s.oob[:0], oob...), true, repaired
+	s.oob = append(s.oob[:0], oob...)
+	s.present = true
+	s.repaired = repaired
 }

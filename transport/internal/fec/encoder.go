@@ -110,7 +110,8 @@ func (e *Encoder) window(now time.Duration) int {
 
 // repair emits one repair datagram, unless the path is congested.
 func (e *Encoder) repair(now time.Duration, emit func(datagram []byte)) {
-	e.unprotected, e.due = 0, now+tailDelay
+	e.unprotected = 0
+	e.due = now + tailDelay
 	if e.feedback.peerCongested.Load() {
 		return
 	}

@@ -63,7 +63,8 @@ func parse(datagram []byte) (h header, body []byte, ok bool) {
 	if len(datagram) <= Overhead || len(datagram) > Overhead+PacketBytesMax {
 		return h, nil, false
 	}
-	h.kind, h.congested = datagram[0]&^flagCongested, datagram[0]&flagCongested != 0
+	h.kind = datagram[0] &^ flagCongested
+	h.congested = datagram[0]&flagCongested != 0
 	h.epoch, h.number = binary.BigEndian.Uint16(datagram[1:]), binary.BigEndian.Uint32(datagram[3:])
 	if h.kind == kindRepair {
 		h.count, h.row = datagram[7], datagram[8]

@@ -59,7 +59,8 @@ func (g *guard) congested() bool { return g.queue || g.loss > lossMax || g.overf
 // gap records that packets are missing after the previous one.
 func (g *guard) gap(now time.Duration) {
 	if g.aboveMean > 1 {
-		g.overflow, g.overflowUntil = g.overflow+(1-g.overflow)/overflowGaps, now+baseLifetime
+		g.overflow += (1 - g.overflow) / overflowGaps
+		g.overflowUntil = now + baseLifetime
 	} else {
 		g.overflow -= g.overflow / overflowGaps
 	}
@@ -81,7 +82,8 @@ func (g *guard) arrived(stamp uint16, now time.Duration) {
 	}
 	g.packets = 0
 	if g.queueingDelay(now) <= g.queueMax {
-		g.queued, g.queue = 0, false
+		g.queued = 0
+		g.queue = false
 		return
 	}
 	if g.queued == 0 {
@@ -94,12 +96,14 @@ func (g *guard) arrived(stamp uint16, now time.Duration) {
 // queueingDelay updates the base delay, and returns by how much the sample exceeds it.
 func (g *guard) queueingDelay(now time.Duration) time.Duration {
 	slices.SortFunc(g.sample[:], func(a, b uint16) int { return int(int16(a - b)) })
-	median, maximum := g.sample[samplePackets/2], g.sample[samplePackets-1]
+	median := g.sample[samplePackets/2]
+	maximum := g.sample[samplePackets-1]
 	if g.baseUntil == 0 {
 		g.base[0] = maximum
 	}
 	if now >= g.baseUntil {
-		g.base, g.baseUntil = [2]uint16{maximum, g.base[0]}, now+baseLifetime
+		g.base = [2]uint16{maximum, g.base[0]}
+		g.baseUntil = now + baseLifetime
 	}
 	if int16(maximum-g.base[0]) < 0 {
 		g.base[0] = maximum

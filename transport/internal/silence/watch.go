@@ -48,7 +48,8 @@ func (w *watcher) look() {
 	}
 	now := time.Now()
 	if heard := w.heard(); heard != w.known || now.Sub(w.looked) > 2*w.every {
-		w.known, w.last = heard, now
+		w.known = heard
+		w.last = now
 	}
 	w.looked = now
 	if now.Sub(w.last) >= time.Duration(w.parts)*w.every && !now.Before(w.earliest) {

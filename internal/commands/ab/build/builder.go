@@ -145,7 +145,8 @@ func (b *Builder) compile(ctx context.Context, build *Build, log string) error {
 			return err
 		}
 	}
-	tree, executable := filepath.Join(b.dir, commit), filepath.Join(b.dir, commit+".bin")
+	tree := filepath.Join(b.dir, commit)
+	executable := filepath.Join(b.dir, commit+".bin")
 	// Ignore cancellation, because an interrupted checkout would leave a locked worktree behind.
 	_, err := b.git(context.WithoutCancel(ctx), "-c", "core.hooksPath="+os.DevNull, "worktree", "add", "--quiet",
 		"--detach", tree, commit)
@@ -164,7 +165,9 @@ func (b *Builder) compile(ctx context.Context, build *Build, log string) error {
 	}
 	defer func() { _ = output.Close() }()
 	cmd := exec.CommandContext(ctx, "sh", "-c", b.Command)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = tree, output, output
+	cmd.Dir = tree
+	cmd.Stdout = output
+	cmd.Stderr = output
 	// GOTMPDIR points into b.dir, so that Close also removes the temporary files of a killed compiler.
 	cmd.Env = append(environWithout(cmd, hookVariables...), OutputVariable+"="+executable, "GOTMPDIR="+b.dir)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
@@ -202,7 +205,9 @@ func (b *Builder) Close() error {
 	if b.dir != "" {
 		errs = append(errs, os.RemoveAll(b.dir))
 	}
-	b.dir, b.worktrees, b.built = "", nil, nil
+	b.dir = ""
+	b.worktrees = nil
+	b.built = nil
 	return errors.Join(errs...)
 }
 
@@ -216,7 +221,9 @@ func (b *Builder) git(ctx context.Context, args ...string) (string, error) {
 func git(ctx context.Context, dir string, unset []string, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, "git", args...)
 	var stderr strings.Builder
-	cmd.Dir, cmd.Stderr, cmd.SysProcAttr = dir, &stderr, &syscall.SysProcAttr{Setsid: true}
+	cmd.Dir = dir
+	cmd.Stderr = &stderr
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	cmd.Env = append(environWithout(cmd, unset...), "GIT_TERMINAL_PROMPT=0")
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	out, err := cmd.Output()

@@ -43,7 +43,8 @@ func NewPlan(scenario, system string, axes []string) (p Plan, err error) {
 		systems = []string{p.file.Name}
 	}
 	s, notes, err := bench.LoadScenarioWith(scenario, func(s *bench.Scenario) error {
-		s.Faults, s.Safety = nil, nil
+		s.Faults = nil
+		s.Safety = nil
 		if p.file != nil {
 			*s, dropped = bench.OnTestbed(*s, p.file.Name)
 			if own, err := p.file.Product(nil); err == nil && s.Nodes == bench.DefaultScenario().Nodes {

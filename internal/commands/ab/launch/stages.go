@@ -55,7 +55,8 @@ func typicalStages(traces []replica.Trace) []ab.Stage {
 		if synced > t.Applied {
 			synced = 0
 		}
-		ready, fsync := max(t.Committed, synced), max(0, synced-t.Writing)
+		ready := max(t.Committed, synced)
+		fsync := max(0, synced-t.Writing)
 		for i, d := range []time.Duration{
 			t.Batched - t.Proposed, t.Appended - t.Batched, fsync, ready - t.Appended - fsync,
 			t.Applied - ready, t.Answered - t.Applied,

@@ -58,7 +58,8 @@ func (d *profileDiff) graph(title string, side int) graph {
 	var draw func(f *frame, x float64, y int)
 	draw = func(f *frame, x float64, y int) {
 		if width := f.total[side] * scale; width >= widthMin {
-			g.Boxes, g.Height = append(g.Boxes, d.box(f, x, y, width)), max(g.Height, y+rowHeight)
+			g.Boxes = append(g.Boxes, d.box(f, x, y, width))
+			g.Height = max(g.Height, y+rowHeight)
 			for _, name := range slices.Sorted(maps.Keys(f.children)) {
 				draw(f.children[name], x, y+rowHeight)
 				x += f.children[name].total[side] * scale

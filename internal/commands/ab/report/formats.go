@@ -71,7 +71,8 @@ func (r *Report) junit() ([]byte, error) {
 				format.Percent(m.Limit))
 		}
 		if m.Outcome == ab.Regression {
-			c.Failure, suite.Failures = message, suite.Failures+1
+			c.Failure = message
+			suite.Failures++
 		} else if m.Outcome != ab.Pass {
 			c.Skipped, suite.Skipped = message, suite.Skipped+1
 		}

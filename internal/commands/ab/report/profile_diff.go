@@ -65,7 +65,8 @@ func compareProfiles(base, candidate profileSide) *profileDiff {
 	for side, s := range []profileSide{base, candidate} {
 		d.usPerSample[side] = float64(s.Profile.Period) / 1000 / float64(max(1, s.Operations))
 		for _, sample := range s.Profile.Sample {
-			n, f := float64(sample.Value[0]), d.root
+			n := float64(sample.Value[0])
+			f := d.root
 			f.total[side] += n
 			for _, location := range slices.Backward(sample.Location) {
 				for _, line := range slices.Backward(location.Line) { // visit callers before their inlined callees

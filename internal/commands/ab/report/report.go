@@ -90,7 +90,8 @@ func (r *Report) addProfiles(base, candidate ab.Profile) error {
 	if len(base.Nodes) == 0 || len(candidate.Nodes) == 0 {
 		return nil
 	}
-	files, sides := map[string][]byte{}, [2]profileSide{}
+	files := map[string][]byte{}
+	sides := [2]profileSide{}
 	for i, p := range []ab.Profile{base, candidate} {
 		merged, err := mergeProfiles(p.Nodes)
 		if err != nil {

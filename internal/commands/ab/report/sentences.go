@@ -151,7 +151,8 @@ func (r *Report) movements() (sentences []string) {
 // diagnosis describes the cause of latency that grew the most. If the two builds' latency breakdowns differ in their
 // level of detail, they are not comparable, so it describes the largest cause for each build instead.
 func (r *Report) diagnosis() string {
-	start, causes := fmt.Sprintf("Diagnosis with %d clients, from one observation: ", r.Clients), r.NewDiagnosis.Causes
+	start := fmt.Sprintf("Diagnosis with %d clients, from one observation: ", r.Clients)
+	causes := r.NewDiagnosis.Causes
 	if r.BaseDiagnosis.Coarse != r.NewDiagnosis.Coarse {
 		base := r.BaseDiagnosis.Causes[0]
 		return start + fmt.Sprintf("the largest part of a median commit is %s (%s µs) in base, and %s (%s µs) in new.",
@@ -210,7 +211,8 @@ func (r *Report) table() *table.Table {
 		if m.Outcome == ab.NotAvailable {
 			continue
 		}
-		label, clients := m.Name, 1
+		label := m.Name
+		clients := 1
 		if m.Required {
 			label += " *"
 		}

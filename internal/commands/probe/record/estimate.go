@@ -48,7 +48,8 @@ func (c *Count) estimate(delays []int64) {
 		last := len(delays) - 1
 		slopes = append(slopes, (float64(round[last+1])-float64(round[1]))/float64(delays[last]-delays[0]))
 	}
-	c.Estimate, c.ByDelay = medianOf(slopes), nil
+	c.Estimate = medianOf(slopes)
+	c.ByDelay = nil
 	for _, one := range byDelay {
 		c.ByDelay = append(c.ByDelay, medianOf(one))
 	}

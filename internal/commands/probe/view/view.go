@@ -55,7 +55,9 @@ func Summary(probes ...*record.Probe) *table.Table {
 		1, "system", "fsyncs", "round trips", "waits for the leader's disk", "writes per fsync",
 		"lost on power loss", "run time")
 	for _, p := range probes {
-		own, batch, lost := table.Of(string(p.LeaderDisk)), table.Of(""), table.Of("")
+		own := table.Of(string(p.LeaderDisk))
+		batch := table.Of("")
+		lost := table.Of("")
 		if p.Load != nil {
 			batch = table.Of(writesPerFsync(p.Load))
 		}
@@ -89,7 +91,8 @@ func writesPerFsync(l *record.Load) string {
 	}
 	var sum record.Window
 	for _, w := range l.Windows {
-		sum.Writes, sum.Fsyncs = sum.Writes+w.Writes, sum.Fsyncs+w.Fsyncs
+		sum.Writes += w.Writes
+		sum.Fsyncs += w.Fsyncs
 	}
 	return fmt.Sprintf("%d writes, %d fsyncs", sum.Writes, sum.Fsyncs)
 }

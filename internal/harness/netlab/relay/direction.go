@@ -28,14 +28,19 @@ func (d *direction) change(link Link, seed uint64) {
 		d.seed, d.rng = seed, rand.New(rand.NewPCG(seed, uint64(d.way.From)<<32|uint64(d.way.To)))
 	}
 	if d.link != link {
-		d.link, d.losing, d.free, d.last = link, false, 0, 0
+		d.link = link
+		d.losing = false
+		d.free = 0
+		d.last = 0
 	}
 }
 
 // schedule returns a packet's delivery time. If ok is false, the packet was dropped and counted by cause.
 func (d *direction) schedule(now time.Duration, size int) (due time.Duration, ok bool) {
 	// Every packet consumes three random numbers, so the nth packet gets the same numbers under any link settings.
-	loss, reorder, jitter := d.rng.Float64(), d.rng.Float64(), d.rng.Float64()
+	loss := d.rng.Float64()
+	reorder := d.rng.Float64()
+	jitter := d.rng.Float64()
 	if d.cut {
 		d.traffic.Cut.add(size)
 		return 0, false

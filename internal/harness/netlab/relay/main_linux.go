@@ -20,7 +20,8 @@ func Main(stdin io.Reader, stdout io.Writer) error {
 	// packets. The memory limit handles the remaining garbage, such as reports.
 	debug.SetGCPercent(-1)
 	debug.SetMemoryLimit(BytesMax + 128<<20)
-	commands, answers := json.NewDecoder(stdin), json.NewEncoder(stdout)
+	commands := json.NewDecoder(stdin)
+	answers := json.NewEncoder(stdout)
 	var first command
 	if err := commands.Decode(&first); err != nil {
 		return fmt.Errorf("read the start command: %w", err)

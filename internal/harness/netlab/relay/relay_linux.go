@@ -171,7 +171,10 @@ func (r *relay) take(from int, data []byte, now time.Duration) {
 		return
 	}
 	r.count++
-	p.due, p.number, p.from, p.to = due, r.count, d, to
+	p.due = due
+	p.number = r.count
+	p.from = d
+	p.to = to
 	heap.Push(&r.waiting, p)
 }
 

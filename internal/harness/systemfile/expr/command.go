@@ -25,18 +25,21 @@ func (t *Template) Words(s Scope) ([]Word, error) {
 	)
 	last := func() *Word {
 		if !open {
-			words, open = append(words, Word{}), true
+			words = append(words, Word{})
+			open = true
 		}
 		return &words[len(words)-1]
 	}
 	err := t.run(s, func(text string, inserted bool) {
 		if inserted {
 			w := last()
-			w.Text, w.inserted = w.Text+text, true
+			w.Text += text
+			w.inserted = true
 			return
 		}
 		for text != "" {
-			stops, n := " \t\n\"'", 1
+			stops := " \t\n\"'"
+			n := 1
 			if quote != 0 {
 				stops = string(quote)
 			}
@@ -81,9 +84,12 @@ func (t *Template) Script(s Scope) (string, error) {
 
 // Word renders the template as one argument. ok is false if the template has only blocks, and none produced output.
 func (t *Template) Word(s Scope) (w Word, ok bool, err error) {
-	ok, w.quoted = len(t.parts) == 0, true
+	ok = len(t.parts) == 0
+	w.quoted = true
 	err = t.run(s, func(text string, inserted bool) {
-		ok, w.Text, w.inserted = true, w.Text+text, w.inserted || inserted
+		ok = true
+		w.Text += text
+		w.inserted = w.inserted || inserted
 	})
 	return w, ok, err
 }
@@ -110,7 +116,8 @@ func CheckShell(words []Word) error {
 		if !w.quoted && !w.inserted && operator.MatchString(w.Text) {
 			return fmt.Errorf("%w: %q has no effect, because commands do not run in a shell: use sh -c", ErrShell, w.Text)
 		}
-		program, args := path.Base(w.Text), words[i+1:]
+		program := path.Base(w.Text)
+		args := words[i+1:]
 		if program == "ssh" {
 			at := slices.IndexFunc(args, func(a Word) bool { return a.inserted && !shellSafe.MatchString(a.Text) })
 			if at >= 0 {

@@ -80,7 +80,8 @@ func lex(text string) (tokens []string, rest string, err error) {
 		} else {
 			n = max(1, len(word.FindString(text)))
 		}
-		tokens, text = append(tokens, text[:n]), text[n:]
+		tokens = append(tokens, text[:n])
+		text = text[n:]
 		if len(tokens) > tokensMax {
 			return nil, "", fmt.Errorf("the expression has more than the maximum of %d words", tokensMax)
 		}
@@ -118,7 +119,8 @@ func (p *parser) accept(words ...string) (word string) {
 
 func (p *parser) next() (token string) {
 	if len(p.tokens) > 0 {
-		token, p.tokens = p.tokens[0], p.tokens[1:]
+		token = p.tokens[0]
+		p.tokens = p.tokens[1:]
 	}
 	return token
 }

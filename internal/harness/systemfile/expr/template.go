@@ -170,7 +170,8 @@ func (p *templateParser) conditional(tokens []string, depth int) (part, error) {
 	case len(end) > 1 && end[0] == "else" && end[1] == "if":
 		var next part
 		next, err = p.conditional(end[2:], depth+1)
-		otherwise.parts, end = []part{next}, []string{"end"}
+		otherwise.parts = []part{next}
+		end = []string{"end"}
 	case len(end) == 1 && end[0] == "else":
 		otherwise, end, err = p.block(depth + 1)
 	}

@@ -42,7 +42,8 @@ type state struct {
 type transform struct{ a, b, c, d, e, f float64 }
 
 func (p transform) of(pt vg.Point) vg.Point {
-	x, y := float64(pt.X), float64(pt.Y)
+	x := float64(pt.X)
+	y := float64(pt.Y)
 	return vg.Point{X: vg.Length(p.a*x + p.c*y + p.e), Y: vg.Length(p.b*x + p.d*y + p.f)}
 }
 
@@ -147,7 +148,8 @@ func (v *Canvas) FillString(face font.Face, pt vg.Point, text string) {
 	paint, _ := v.paint("fill", v.state().color)
 	at := v.state().at
 	pt = at.of(pt)
-	x, y := Number(pt.X), Number(v.height-pt.Y)
+	x := Number(pt.X)
+	y := Number(v.height - pt.Y)
 	if size := face.Font.Size; size != TextSize {
 		paint += " font-size=\"" + hundredths(tenths(size*10)) + "\""
 	}

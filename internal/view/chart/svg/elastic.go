@@ -160,7 +160,8 @@ func (e *Elastic) dot(box vg.Rectangle) {
 		e.out.WriteString("<path" + paint + " d=\"")
 		e.open = paint
 	}
-	x, y := (box.Min.X+box.Max.X)/2, (box.Min.Y+box.Max.Y)/2
+	x := (box.Min.X + box.Max.X) / 2
+	y := (box.Min.Y + box.Max.Y) / 2
 	e.out.WriteString("M" + Number(x) + " " + Number(e.height-y) + "h0")
 }
 
@@ -183,15 +184,18 @@ func (e *Elastic) small(box vg.Rectangle) bool {
 // bounds returns the bounding box of a path in canvas coordinates.
 func (e *Elastic) bounds(path vg.Path) vg.Rectangle {
 	at := e.state().at
-	low, high := vg.Point{X: math.MaxFloat64, Y: math.MaxFloat64}, vg.Point{X: -math.MaxFloat64, Y: -math.MaxFloat64}
+	low := vg.Point{X: math.MaxFloat64, Y: math.MaxFloat64}
+	high := vg.Point{X: -math.MaxFloat64, Y: -math.MaxFloat64}
 	for _, part := range path {
 		if part.Type == vg.CloseComp {
 			continue
 		}
 		for _, pt := range append([]vg.Point{part.Pos}, part.Control...) {
 			pt = at.of(pt)
-			low.X, low.Y = min(low.X, pt.X-part.Radius), min(low.Y, pt.Y-part.Radius)
-			high.X, high.Y = max(high.X, pt.X+part.Radius), max(high.Y, pt.Y+part.Radius)
+			low.X = min(low.X, pt.X-part.Radius)
+			low.Y = min(low.Y, pt.Y-part.Radius)
+			high.X = max(high.X, pt.X+part.Radius)
+			high.Y = max(high.Y, pt.Y+part.Radius)
 		}
 	}
 	return vg.Rectangle{Min: low, Max: high}

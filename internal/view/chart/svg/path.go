@@ -64,7 +64,9 @@ func (t *pathWriter) move(to gridPoint) {
 	} else {
 		t.write('m', to.x-t.at.x, to.y-t.at.y)
 	}
-	t.began, t.at, t.start = true, to, to
+	t.began = true
+	t.at = to
+	t.start = to
 	t.command = 'm'
 }
 
@@ -90,7 +92,8 @@ func (t *pathWriter) flush() {
 	default:
 		t.write('l', step.x, step.y)
 	}
-	t.at, t.wait = gridPoint{t.at.x + step.x, t.at.y + step.y}, gridPoint{}
+	t.at = gridPoint{t.at.x + step.x, t.at.y + step.y}
+	t.wait = gridPoint{}
 }
 
 func (t *pathWriter) curve(points []gridPoint) {
@@ -133,7 +136,8 @@ func (t *pathWriter) close() {
 	}
 	t.flush()
 	t.out.WriteByte('z')
-	t.at, t.command = t.start, 'z'
+	t.at = t.start
+	t.command = 'z'
 }
 
 // write writes a command and its arguments, given in tenths, with as few separators as possible.

@@ -29,7 +29,8 @@ func (l *loops) baselineOf(a *model.Arm) (found *model.Arm) {
 // different numbers of runs.
 func (l *loops) ratios(a *model.Arm, at point, of quantity) (ratios []float64) {
 	if b := l.baselineOf(a); b != nil {
-		own, base := runs(a, at, of), runs(b, at, of)
+		own := runs(a, at, of)
+		base := runs(b, at, of)
 		for i := 0; len(own) == len(base) && i < len(own); i++ {
 			ratios = append(ratios, own[i]/base[i])
 		}

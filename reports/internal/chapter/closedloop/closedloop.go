@@ -121,11 +121,13 @@ func (l *loops) name(at point) string {
 
 // busiest returns the load level with the highest throughput in any arm.
 func (l *loops) busiest(points []point) point {
-	best, highest := points[0], 0.0
+	best := points[0]
+	highest := 0.0
 	for _, at := range points {
 		for _, v := range l.medians(at, throughput, format.Ops) {
 			if v.X > highest {
-				best, highest = at, v.X
+				best = at
+				highest = v.X
 			}
 		}
 	}
@@ -135,11 +137,13 @@ func (l *loops) busiest(points []point) point {
 // Chapter builds the report content for closed loops, and for the open loops and failover trials that follow them in
 // one process.
 func Chapter(s *model.Study) (layout.Chapter, error) {
-	l, f := newLoops(s), faults.Of(s)
+	l := newLoops(s)
+	f := faults.Of(s)
 	if err := s.EachOp(f.Take); err != nil {
 		return layout.Chapter{}, err
 	}
-	at, stops := l.busiest(l.points[0]), f.Opening()
+	at := l.busiest(l.points[0])
+	stops := f.Opening()
 	c := layout.Chapter{
 		Question: "How many commands per second does the cluster commit?",
 		Load:     "closed loop; headline numbers at " + l.name(at),
@@ -215,7 +219,8 @@ func (l *loops) ranking(at point) string {
 // title returns the headline. The headline may be quoted out of context, so it states the load level and the range over
 // all load levels.
 func (l *loops) title(at point) string {
-	ranking, notes := l.ranking(at), []string{l.name(at)}
+	ranking := l.ranking(at)
+	notes := []string{l.name(at)}
 	if ranking == "" {
 		return ""
 	}

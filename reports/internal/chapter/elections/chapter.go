@@ -49,7 +49,8 @@ func (e *simulated) chapter() layout.Chapter {
 		}
 	}
 	for _, l := range e.steadyLines() {
-		short, long := l.arms[0], l.arms[len(l.arms)-1]
+		short := l.arms[0]
+		long := l.arms[len(l.arms)-1]
 		if x, y := e.sums(short.Name), e.sums(long.Name); short.PreVote && short != long && x.hours > 0 && y.hours > 0 {
 			c.Lead = append(c.Lead, fmt.Sprintf("Timeouts of %s cause %s spurious elections per hour, compared with %s at %s.",
 				timeouts(short), format.Significant(float64(x.spurious)/x.hours), format.Significant(float64(y.spurious)/y.hours),

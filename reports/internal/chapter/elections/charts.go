@@ -80,7 +80,8 @@ func (e *simulated) rulesFigure() page.Figure {
 func (e *simulated) frontierFigure() page.Figure {
 	panels := [2]plot.FrontierPanel{{Title: "all elections"}, {Title: "spurious: the leader was running"}}
 	for _, l := range e.steadyLines() {
-		all, spurious := plot.FrontierLine{Label: l.label}, plot.FrontierLine{Label: l.label}
+		all := plot.FrontierLine{Label: l.label}
+		spurious := plot.FrontierLine{Label: l.label}
 		for _, a := range l.arms {
 			crash := e.crashOf(a)
 			outage, ok := e.value(crash, "p50")

@@ -53,7 +53,8 @@ func (e *simulated) value(a *result.ElectionArm, what string) (float64, bool) {
 		return 0, false
 	}
 	times := e.times[a.Name]
-	v, ok := 0.0, false
+	v := 0.0
+	ok := false
 	switch what {
 	case "p50":
 		v, ok = times.Quantile(.5)
@@ -129,10 +130,12 @@ func (e *simulated) linesTable(groups ...string) *table.Table {
 
 // terms returns the mean number of terms per election, over the trials that elected a leader.
 func (e *simulated) terms(a *result.ElectionArm) table.Cell {
-	sum, n := 0, 0
+	sum := 0
+	n := 0
 	for _, t := range e.trials[a.Name] {
 		if t.ElectUs >= 0 {
-			sum, n = sum+t.Terms, n+1
+			sum += t.Terms
+			n++
 		}
 	}
 	if n == 0 {
@@ -165,8 +168,10 @@ func (e *simulated) sums(arm string) steadySums {
 	var s steadySums
 	for _, h := range e.hours[arm] {
 		s.hours += h.LengthS / 3600
-		s.elections, s.spurious = s.elections+h.Elections, s.spurious+h.Needless
-		s.campaigns, s.preVotes = s.campaigns+h.Stands, s.preVotes+h.PreVotes
+		s.elections += h.Elections
+		s.spurious += h.Needless
+		s.campaigns += h.Stands
+		s.preVotes += h.PreVotes
 		s.without += float64(h.WithoutUs) / 1e6
 	}
 	return s

@@ -79,7 +79,9 @@ func catchUps(c *courseRun) (us []float64) {
 }
 
 func (s *courses) opening() (o layout.Opening) {
-	worst, control, failed := 0.0, 0.0, int64(0)
+	worst := 0.0
+	control := 0.0
+	failed := int64(0)
 	for _, c := range s.runs() {
 		for i := range c.Steps {
 			if c.Steps[i].Kind != "backlog" {
@@ -95,12 +97,14 @@ func (s *courses) opening() (o layout.Opening) {
 		}
 	}
 	first := s.runs()[0]
-	operation, segment := first.Kind, "during"
+	operation := first.Kind
+	segment := "during"
 	switch first.Kind {
 	case courseMembers:
 		operation = "membership changes"
 	case courseSnapshot:
-		operation, segment = "a follower's catch-up by snapshot", "return"
+		operation = "a follower's catch-up by snapshot"
+		segment = "return"
 	case courseRestart:
 		operation = "follower restarts"
 	}

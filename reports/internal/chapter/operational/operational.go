@@ -116,7 +116,8 @@ func (z *zoom) add(op *result.OpRow, response float64) {
 func slowest(kept *plot.SlowOperation, op *result.OpRow, at int64) {
 	now := plot.SlowOperation{AtS: float64(at) / 1e6, Us: model.Waited(op)}
 	if op.Outcome != "ok" {
-		now.Us, now.NotOK = max(1, model.GaveUp(op)), true
+		now.Us = max(1, model.GaveUp(op))
+		now.NotOK = true
 	}
 	if now.NotOK && !kept.NotOK || now.NotOK == kept.NotOK && now.Us > kept.Us {
 		*kept = now
@@ -258,7 +259,8 @@ func (c *courseRun) picture(s *courses) plot.CourseRun {
 		r.Marks = append(r.Marks, plot.CourseMark{AtS: c.since(m.AtUs), Text: m.Text, Order: isCommand(m.Kind)})
 	}
 	for _, lane := range s.Lanes(c.arm.Arm) {
-		lane.FromS, lane.ToS = max(0, lane.FromS-float64(c.FromUs)/1e6), min(r.LengthS, lane.ToS-float64(c.FromUs)/1e6)
+		lane.FromS = max(0, lane.FromS-float64(c.FromUs)/1e6)
+		lane.ToS = min(r.LengthS, lane.ToS-float64(c.FromUs)/1e6)
 		if lane.ToS > lane.FromS {
 			r.Leaders = append(r.Leaders, lane)
 		}

@@ -97,7 +97,8 @@ func (s *courses) stepsTable() *table.Table {
 			first := &a.courses[0].Steps[i]
 			var took, gaps, leaderless, debts []float64
 			var all []result.Quantiles
-			name, failed := first.Name, int64(0)
+			name := first.Name
+			failed := int64(0)
 			for _, c := range a.courses {
 				if i >= len(c.Steps) || c.Steps[i].Kind != first.Kind {
 					continue

@@ -267,7 +267,8 @@ func verdict(base, side string, all []contrast) string {
 		}
 		return format.Listed(labels)
 	}
-	better, worse := in(stats.Better), in(stats.Worse)
+	better := in(stats.Better)
+	worse := in(stats.Worse)
 	switch {
 	case better != "" && worse != "":
 		return fmt.Sprintf("Choose %s for %s. Choose %s for %s.", side, better, base, worse)

@@ -35,7 +35,8 @@ func (p Part) outage(d *page.Excerpt) {
 	plain := slices.DeleteFunc(slices.Clone(p.Arms), model.Hints)
 	hinted := slices.DeleteFunc(slices.Clone(p.Arms), func(a *model.Arm) bool { return !model.Hints(a) })
 	if len(plain) == 0 {
-		plain, hinted = hinted, nil
+		plain = hinted
+		hinted = nil
 	}
 	difference, brief := p.outageDifference(plain)
 	if outages := each(plain, medianOutage); outages != "" && p.Arms[0].Steady != nil {
@@ -73,9 +74,11 @@ func (p Part) outageDifference(arms []*model.Arm) (sentence, brief string) {
 			return cmp.Or(p.timeoutOf(a), "not stated")
 		}) + ".", " (the election timeouts differ or are unknown)"
 	case c.Differs():
-		verdict, brief = "The difference is significant", ""
+		verdict = "The difference is significant"
+		brief = ""
 	case c.Outcome == stats.Equivalent:
-		verdict, brief = "They are equivalent within 10%", " (equivalent within 10%)"
+		verdict = "They are equivalent within 10%"
+		brief = " (equivalent within 10%)"
 	}
 	return fmt.Sprintf("%s: %s ÷ %s is %s.", verdict, name(arms[1]), name(arms[0]), c.Brief()), brief
 }
@@ -85,7 +88,8 @@ func (p Part) outages(arms []*model.Arm) page.Block {
 	d := chart.NewData("The median outage of each arm, and a dot per trial. ", "arm", "outage_ms")
 	var panel chart.RowPanel
 	for i, a := range arms {
-		sample, tint := a.Outages(result.KindLeaderKill), chart.ArmTint(i, name(a))
+		sample := a.Outages(result.KindLeaderKill)
+		tint := chart.ArmTint(i, name(a))
 		if len(sample) == 0 {
 			continue
 		}
@@ -122,7 +126,8 @@ func (p Part) recovery(d *page.Excerpt, search Part) {
 		}
 		transports = append(transports, transport(a))
 		if r.Us >= slowest.Us {
-			slowest, arm = r, a
+			slowest = r
+			arm = a
 		}
 		return medianOutage(a)
 	})

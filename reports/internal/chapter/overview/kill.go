@@ -47,7 +47,8 @@ func (p Part) aroundKill() []page.Block {
 			return b.Arm != a.Name || b.StartUs < t.CommandUs-beforeUs || b.StartUs >= min(t.EndUs, t.CommandUs+afterUs)
 		})
 		style := chart.Style{Label: name(a), Tint: chart.ArmTint(i, name(a)), Dash: chart.SeriesDash(len(rates.Series))}
-		rate, latency := chart.Series{Style: style}, chart.Series{Style: style}
+		rate := chart.Series{Style: style}
+		latency := chart.Series{Style: style}
 		latency.Glyph, latency.Radius = draw.CircleGlyph{}, 2 // a line would omit an interval between two empty ones
 		if len(bins) == 0 {
 			continue
@@ -55,7 +56,9 @@ func (p Part) aroundKill() []page.Block {
 		for group := range slices.Chunk(bins, int(max(1, (beforeUs+afterUs)/points/max(1, bins[0].WidthUs)))) {
 			var ok, widthUs, maxUs int64
 			for _, b := range group {
-				ok, widthUs, maxUs = ok+b.OK, widthUs+b.WidthUs, max(maxUs, b.MaxUs)
+				ok += b.OK
+				widthUs += b.WidthUs
+				maxUs = max(maxUs, b.MaxUs)
 			}
 			ms := float64(group[0].StartUs+widthUs/2-t.CommandUs) / 1000
 			rate.Add(ms, 1e6*float64(ok)/float64(max(1, widthUs)))

@@ -21,8 +21,10 @@ func New(parts []Part, x overview.Index) layout.Report {
 	for _, p := range parts {
 		named[p.Name] = p
 	}
-	search, matrix := named[overview.Throughput], named[overview.Batching]
-	standard, loaded := named[overview.Standard], named[overview.Loaded]
+	search := named[overview.Throughput]
+	matrix := named[overview.Batching]
+	standard := named[overview.Standard]
+	loaded := named[overview.Loaded]
 	light, ok := named[overview.Latency]
 	if !ok { // an overview of an earlier release
 		light = standard
@@ -89,7 +91,8 @@ func title(light, search Part) string {
 			return plain
 		}
 	}
-	over, rate := name(search.Arms[0]), sustained(search.Arms[0])
+	over := name(search.Arms[0])
+	rate := sustained(search.Arms[0])
 	for _, a := range light.Arms {
 		if us := commit(a).P50; name(a) == over && us != nil && a.Steady != nil && rate != "" {
 			return fmt.Sprintf("Over %s, the median commit takes %s at %s, and the cluster sustains %s", over,
@@ -109,7 +112,8 @@ func describe(r *layout.Report, parts []Part) {
 	for _, p := range parts {
 		stamp := layout.StampInvalid
 		if p.Study != nil {
-			measured, stamp = append(measured, p), p.Report.Stamp
+			measured = append(measured, p)
+			stamp = p.Report.Stamp
 			r.Warnings = format.Distinct(append(r.Warnings, p.Report.Warnings...)...)
 		}
 		if !p.valid() {

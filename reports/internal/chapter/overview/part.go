@@ -35,12 +35,14 @@ func (p Part) valid() bool { return p.Study != nil && p.Report.Document.Stamp ==
 func (p Part) excerpt(amend func(*page.Excerpt)) page.Excerpt {
 	e := page.Excerpt{Link: page.Link{Href: p.Href, Text: "Full report (" + p.Name + ")"}}
 	if p.Study == nil {
-		e.Stamp, e.Reasons = "NO RESULT", []string{p.Missing}
+		e.Stamp = "NO RESULT"
+		e.Reasons = []string{p.Missing}
 		return e
 	}
 	d := p.Report.Document
 	if !p.valid() {
-		e.Stamp, e.Reasons = d.Stamp, d.Reasons
+		e.Stamp = d.Stamp
+		e.Reasons = d.Reasons
 		if more := len(d.Reasons) - reasonsMax; more > 1 {
 			e.Reasons = append(d.Reasons[:reasonsMax:reasonsMax], "The part's report has more reasons, and advice.")
 		}
@@ -75,7 +77,8 @@ func (p Part) count(code result.FindingCode) (n int) {
 
 // setup describes where the load enters the cluster, the load itself, the number of runs, and the connections.
 func (p Part) setup() string {
-	where, load := "Through the client port", p.Chapter.Load
+	where := "Through the client port"
+	load := p.Chapter.Load
 	if p.Setting("capacity.clients") == "" &&
 		slices.ContainsFunc(p.Arms, func(a *model.Arm) bool { return len(a.Closed) > 0 }) {
 		where = "At the Raft core, not through the client port"

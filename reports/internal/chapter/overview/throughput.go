@@ -60,7 +60,8 @@ func (p Part) search(s *result.Saturation) page.Block {
 	panel := chart.Panel{Refs: []chart.Ref{limit}}
 	for i, a := range p.Arms {
 		for _, long := range []bool{false, true} {
-			tint, label := chart.ArmTint(i, name(a)), "short bursts"
+			tint := chart.ArmTint(i, name(a))
+			label := "short bursts"
 			line := chart.Series{Style: chart.Style{Tint: tint, Width: 1.25, Dash: chart.SeriesDash(1)}}
 			if long {
 				label = fmt.Sprintf("up to %g s", s.ConfirmS)

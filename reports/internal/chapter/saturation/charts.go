@@ -74,7 +74,8 @@ func answered(r *result.SaturationRow, q, us float64) float64 {
 // medians returns the median p50 and p99 at an offered rate. A quantile is +Inf if, in any attempt at that rate, the
 // operation at that quantile did not succeed.
 func (x search) medians(s *model.Study, p result.SaturationPoint) (p50, p99 float64) {
-	p50, p99 = p.P50Us, p.P99Us
+	p50 = p.P50Us
+	p99 = p.P99Us
 	for i := range s.Saturation {
 		if r := &s.Saturation[i]; r.Arm == x.Name && r.RatePerS == p.OfferedPerS && r.Phase == result.SaturationSearch &&
 			r.ConfirmS == 0 && r.Outcome != result.OutcomeInvalid {

@@ -51,7 +51,8 @@ func searches(s *model.Study) (all []search) {
 			x.sustained = r.perS
 		}
 		if x.failed == 0 || x.failed >= knee || a.Saturation.ConfirmS > 0 { // a confirmation run takes precedence
-			x.sustained, x.failed = knee, 0
+			x.sustained = knee
+			x.failed = 0
 		}
 		all = append(all, x)
 	}
@@ -122,13 +123,15 @@ func opening(s *model.Study, all []search) (o layout.Opening) {
 	atLeast := ""
 	var bounded, unstable, none []string
 	for _, x := range all {
-		name, text := format.Arm(x.Label), format.Grouped(int64(math.Round(x.sustained)))
+		name := format.Arm(x.Label)
+		text := format.Grouped(int64(math.Round(x.sustained)))
 		if x.Saturation.LowerBound {
 			bounded = append(bounded, name)
 		}
 		plain := model.Value{Label: name, X: x.sustained, Text: text + " ops/s"}
 		if x.Saturation.LowerBound && x.failed == 0 { // if a rate failed, the value is not a lower bound
-			atLeast, text = "at least ", "≥\u00a0"+text
+			atLeast = "at least "
+			text = "≥\u00a0" + text
 		}
 		if x.failed > 0 {
 			unstable = append(unstable, fmt.Sprintf("%s (a miss at %s; median knee %s)", name,

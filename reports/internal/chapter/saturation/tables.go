@@ -97,7 +97,8 @@ func confirmTable(s *model.Study) *table.Table {
 	t := s.Table("Confirmations. A miss ends as soon as it is certain. Log compactions are counted on all nodes.", 0,
 		"run", "offered", "outcome", "duration", "operations", "p50", "p99", "max", "log compactions")
 	for i := range s.Saturation {
-		r, compactions := &s.Saturation[i], 0
+		r := &s.Saturation[i]
+		compactions := 0
 		if r.ConfirmS == 0 {
 			continue
 		}
@@ -119,7 +120,9 @@ func ratesTable(s *model.Study, all []search) *table.Table {
 	for _, x := range all {
 		for _, p := range x.Saturation.Points {
 			median, tail := x.medians(s, p)
-			rate, p50, p99 := table.PerSecond(p.AchievedPerS), latency(median), latency(tail)
+			rate := table.PerSecond(p.AchievedPerS)
+			p50 := latency(median)
+			p99 := latency(tail)
 			if p.Held+p.Missed == 0 {
 				rate, p50, p99 = format.Missing(), format.Missing(), format.Missing()
 			}

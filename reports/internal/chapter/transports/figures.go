@@ -37,7 +37,8 @@ func panel(s *model.Study, mode string, inFlight int, of metric) plot.Panel {
 		series := plot.PanelSeries{Label: a.Label}
 		for _, size := range sizesOf(s, mode) {
 			if c := cellOf(a, mode, size, inFlight); c != nil && of(c).Median != nil && *of(c).Median > 0 {
-				m, none := of(c), new(math.NaN())
+				m := of(c)
+				none := new(math.NaN())
 				series.Points = append(series.Points,
 					plot.PanelPoint{X: float64(size), Y: *m.Median, Low: *cmp.Or(m.Low, none), High: *cmp.Or(m.High, none)})
 			}

@@ -20,11 +20,13 @@ func bySize(s *model.Study, name, mode string, inFlight int, of metric, text fun
 		t.Columns = append(t.Columns, table.Column{Name: a.Label})
 	}
 	for _, size := range sizesOf(s, mode) {
-		row, measured := []table.Cell{table.Of(format.Size(size))}, false
+		row := []table.Cell{table.Of(format.Size(size))}
+		measured := false
 		for _, a := range armsOf(s) {
 			cell := format.Missing()
 			if c := cellOf(a, mode, size, inFlight); c != nil {
-				cell, measured = format.Median(of(c), text), true
+				cell = format.Median(of(c), text)
+				measured = true
 			}
 			row = append(row, cell)
 		}

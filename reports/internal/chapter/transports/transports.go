@@ -49,7 +49,8 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	rates := keysOf(s, analysis.Throughput, result.ModeStream, anyWindow)
 	c.Metrics = slices.Concat(across(trips), across(rates))
 	if sizes := sizesOf(s, result.ModeEcho); len(sizes) > 0 {
-		size, n := nearest(sizes, 256), flightsOf(s, result.ModeEcho)[0]
+		size := nearest(sizes, 256)
+		n := flightsOf(s, result.ModeEcho)[0]
 		values := medians(result.ModeEcho, size, n, roundTrip, format.Time)
 		if len(values) > 0 {
 			c.Title = "a round trip of " + format.Size(size) + " takes " + s.Range(values)
@@ -111,11 +112,14 @@ func across(keys []analysis.Key) []analysis.Key {
 
 // addHeartbeats adds each arm's maximum heartbeat latency under a saturated lane, and states whether it met the limit.
 func addHeartbeats(s *model.Study, c *layout.Chapter) {
-	limit, decided, exceeded := 0.0, true, false
+	limit := 0.0
+	decided := true
+	exceeded := false
 	slowest := s.Values(func(a *model.Arm) (worst *float64) {
 		for _, background := range []string{result.BesideAppend, result.BesideSnapshot} {
 			if h := delayOf(a, background); h != nil && h.FromDueUs.Max != nil {
-				worst, limit = new(max(*cmp.Or(worst, new(0.0)), *h.FromDueUs.Max)), h.BoundUs
+				worst = new(max(*cmp.Or(worst, new(0.0)), *h.FromDueUs.Max))
+				limit = h.BoundUs
 				decided, exceeded = decided && h.Held != nil, exceeded || h.Held != nil && !*h.Held
 			}
 		}

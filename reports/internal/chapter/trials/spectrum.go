@@ -148,7 +148,8 @@ func (x *spectrum) fromIntervals() error {
 	}
 	for a, all := range counted {
 		kept := x.seen[a]
-		kept.runs, kept.faultFree.Response = all.runs, stat.Weighted{}
+		kept.runs = all.runs
+		kept.faultFree.Response = stat.Weighted{}
 		for _, run := range all.runs {
 			kept.faultFree.Response.Merge(&run.Response)
 		}

@@ -15,7 +15,8 @@ import (
 
 // Chapter builds the report content for the steady state and for the impact of each fault kind.
 func Chapter(s *model.Study) (layout.Chapter, error) {
-	f, operations := faults.Of(s), newSpectrum(s)
+	f := faults.Of(s)
+	operations := newSpectrum(s)
 	if err := s.EachOp(f.Take, operations.take); err != nil {
 		return layout.Chapter{}, err
 	}
@@ -30,9 +31,11 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		if finding := steady.Finding(s); finding != "" {
 			o.Lead = append(o.Lead, format.Titled(s.SteadyPeriod())+", "+finding+".")
 		}
-		name, of := "p99", model.P99
+		name := "p99"
+		of := model.P99
 		if len(s.Latencies(of)) == 0 { // the runs are too short for a p99
-			name, of = "p50", model.P50
+			name = "p50"
+			of = model.P50
 		}
 		o.Numbers = append(o.Numbers, s.Number(name+" "+s.SteadyPeriod(), s.Latencies(of)))
 		o.Cautions = append(o.Cautions, steady.Unsteady(s)...)

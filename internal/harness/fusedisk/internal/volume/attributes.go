@@ -59,7 +59,8 @@ func (v *Volume) setOwner(at place, name string, in *fuse.SetAttrIn) error {
 		if err := unix.Fstatat(unix.AT_FDCWD, at.path, &was, at.flags); err != nil {
 			return c, err
 		}
-		owner, group := int(was.Uid), int(was.Gid)
+		owner := int(was.Uid)
+		group := int(was.Gid)
 		if newUID {
 			owner = int(uid)
 		}

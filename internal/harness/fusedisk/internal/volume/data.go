@@ -120,7 +120,8 @@ func (h *handle) Flush(context.Context) syscall.Errno {
 
 // Allocate implements fs.FileAllocater.
 func (h *handle) Allocate(_ context.Context, off, size uint64, mode uint32) syscall.Errno {
-	from, to := int64(off), int64(off+size)
+	from := int64(off)
+	to := int64(off + size)
 	if mode&(unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_ZERO_RANGE) == 0 {
 		to = from // this mode does not change existing content
 	}

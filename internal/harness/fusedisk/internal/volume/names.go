@@ -156,7 +156,8 @@ func (n *node) Rename(
 	if flags&^unix.RENAME_NOREPLACE != 0 {
 		return syscall.EINVAL // like other file systems without RENAME_EXCHANGE
 	}
-	from, to := n.path(name), dir.(*node).path(newName)
+	from := n.path(name)
+	to := dir.(*node).path(newName)
 	return errno(n.v.change(func() (c change, err error) {
 		c.trash, err = n.v.discard(to, syscall.Link)
 		switch {

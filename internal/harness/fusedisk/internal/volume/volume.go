@@ -80,7 +80,12 @@ func (v *Volume) Stall() { v.gate.set(func(g *gate) { g.stalled = true }) }
 func (v *Volume) Slow(d time.Duration) { v.gate.set(func(g *gate) { g.slow = d }) }
 
 // Heal undoes Stall and Slow.
-func (v *Volume) Heal() { v.gate.set(func(g *gate) { g.stalled, g.slow = false, 0 }) }
+func (v *Volume) Heal() {
+	v.gate.set(func(g *gate) {
+		g.stalled = false
+		g.slow = 0
+	})
+}
 
 // Counts returns the operation counters.
 func (v *Volume) Counts() Counts {
