@@ -203,8 +203,8 @@ func (b *bench) disturbances() (findings []result.Finding) {
 	shared := scenario.PlacementOf(b.Scenario).Local
 	for _, h := range b.manifest.Hosts {
 		clients := b.manifest.Hosts[len(b.manifest.Hosts)-1]
-		same := h.Name == clients.Name || h.Machine != "" && h.Machine == clients.Machine
-		shared = shared || h.Node != 0 && same
+		same := h.Name == clients.Name || (h.Machine != "" && h.Machine == clients.Machine)
+		shared = shared || (h.Node != 0 && same)
 		for _, line := range h.Notes { // notes are text, because an agent may run a different version
 			f := result.ParseFinding(line)
 			if f.Severity.Fails() { // a remote host's note must not invalidate the result
@@ -227,7 +227,7 @@ func bounds(arm *result.Arm) (findings []result.Finding) {
 			findings = append(findings, result.NewFinding(finding.OnlyBounds, 0, finding.Values{"what": what}))
 		}
 	}
-	add(arm.Steady != nil && arm.Steady.Disturbed ||
+	add((arm.Steady != nil && arm.Steady.Disturbed) ||
 		slices.ContainsFunc(arm.Open, func(p result.OpenPoint) bool { return p.Disturbed }), "latency")
 	add(slices.ContainsFunc(arm.Closed, func(p result.ClosedPoint) bool { return p.Disturbed }), "throughput")
 	add(slices.ContainsFunc(arm.Faults, func(f result.FaultSummary) bool {

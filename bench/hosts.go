@@ -144,7 +144,7 @@ func hostsCalibrated(c *result.Calibration, all []result.Host) {
 		if i == 0 || above(h.RoundTripUs, c.RTTUs) {
 			c.RTTUs = h.RoundTripUs
 		}
-		if i == 0 || c.Storage.Stable() && !h.Storage.Stable() {
+		if i == 0 || (c.Storage.Stable() && !h.Storage.Stable()) {
 			c.Storage = h.Storage
 		}
 	}

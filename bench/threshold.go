@@ -173,7 +173,7 @@ func (t Threshold) notMeasured() error {
 }
 
 func (t Threshold) namesFault(kind string) bool {
-	return t.name.OfFault() && (t.name.At == kind || t.name.At == "" && kind != fault.NoOp)
+	return t.name.OfFault() && (t.name.At == kind || (t.name.At == "" && kind != fault.NoOp))
 }
 
 // plannedTrials returns the trials per run of each kind of fault that the threshold names.
@@ -181,7 +181,7 @@ func (t Threshold) plannedTrials(s Scenario) map[string]int {
 	trials := map[string]int{}
 	always := t.name.Metric != metric.Leaderless
 	for _, p := range s.Faults {
-		if t.namesFault(p.Kind) && (always || !result.Survived(p.Kind) && !result.Mixed(p.Kind)) {
+		if t.namesFault(p.Kind) && (always || (!result.Survived(p.Kind) && !result.Mixed(p.Kind))) {
 			trials[p.Kind] += p.Trials
 		}
 	}
@@ -224,10 +224,10 @@ func (t Threshold) Possible(s Scenario) error {
 	closed := slices.ContainsFunc(metric.Closed.Fields(), func(f metric.Field) bool {
 		return t.name.Matches(analysis.Key{Name: f.Name, At: t.name.At})
 	})
-	if len(t.plannedTrials(s)) > 0 || m.In(metric.Steady) && t.name.At == "" && scenario.HasSteady(s) ||
-		closed && (s.Closed != nil || s.Capacity != nil && m.Name != metric.Allocations) &&
-			t.name.At != analysis.Knee ||
-		m.In(metric.Knee) && s.Saturation != nil && t.name.Includes(analysis.Knee) {
+	if len(t.plannedTrials(s)) > 0 || (m.In(metric.Steady) && t.name.At == "" && scenario.HasSteady(s)) ||
+		(closed && (s.Closed != nil || (s.Capacity != nil && m.Name != metric.Allocations)) &&
+			t.name.At != analysis.Knee) ||
+		(m.In(metric.Knee) && s.Saturation != nil && t.name.Includes(analysis.Knee)) {
 		return nil
 	}
 	return fmt.Errorf("scenario %s: %w", s.Name, t.notMeasured())

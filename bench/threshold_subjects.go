@@ -49,7 +49,7 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 	for _, f := range arm.Faults {
 		q, _ := t.quantiles(metric.Fault, &f)
 		expected := t.name.Metric == metric.Outage ||
-			result.ElectionFollows(f.Kind) && (!t.name.Definition().Optional || f.NoFailover != nil)
+			(result.ElectionFollows(f.Kind) && (!t.name.Definition().Optional || f.NoFailover != nil))
 		if t.namesFault(f.Kind) && (q.N > 0 || expected) {
 			all = append(all, subject{
 				name: f.Kind, q: q, noFailover: f.NoFailover, trials: f.Trials, disturbed: f.Disturbed,
@@ -131,7 +131,7 @@ func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 		s.runs.Values = append(s.runs.Values, v)
 		s.runs.LowerBound = s.runs.LowerBound || lowerBound
 		s.disturbed = s.disturbed || disturbed
-		s.missing = s.missing || v == 0 && !fields[0].HigherIsBetter // 0 means "not measured" if lower is better
+		s.missing = s.missing || (v == 0 && !fields[0].HigherIsBetter) // 0 means "not measured" if lower is better
 	}
 	bound := arm.Steady != nil && (arm.Steady.Disturbed || t.hostExplainsRate(arm.Steady))
 	for _, run := range arm.SteadyRuns {
@@ -162,9 +162,9 @@ func (t Threshold) judgeRuns(s subject) judgement {
 	rule := stats.Rule{HigherIsBetter: t.above}
 	c := rule.Regression(stats.Group{Values: []float64{t.limit, t.limit}}, s.runs, 0)
 	held := map[stats.Outcome]Held{stats.Equivalent: HeldYes, stats.Worse: HeldNo}[c.Outcome]
-	if over := low > t.limit; over || !s.runs.LowerBound && (high < t.limit || low == high) {
+	if over := low > t.limit; over || (!s.runs.LowerBound && (high < t.limit || low == high)) {
 		held = HeldNo
-		if t.above && over || !t.above && high < t.limit {
+		if (t.above && over) || (!t.above && high < t.limit) {
 			held = HeldYes
 		}
 	}
@@ -233,10 +233,10 @@ func (t Threshold) judge(s subject) judgement {
 	if v >= t.limit && (explained || finding.Inflates(s.inflated, t.name.Statistic)) {
 		return s.judged(HeldUnknown, ", send lag or a late network lab makes %s an upper bound", t.format(v))
 	}
-	if s.lowerBound && (v < t.limit || t.above && v == t.limit) {
+	if s.lowerBound && (v < t.limit || (t.above && v == t.limit)) {
 		return s.judged(HeldUnknown, ", %s is only a lower bound", t.format(v))
 	}
-	if t.above && v > t.limit || !t.above && v < t.limit {
+	if (t.above && v > t.limit) || (!t.above && v < t.limit) {
 		held = HeldYes
 	}
 	return s.judged(held, " with %s", t.format(v))

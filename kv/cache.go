@@ -188,7 +188,7 @@ func (c *cache) put(ch *change) {
 	listed := old != nil && old.epoch() == c.current
 	// Do not overwrite a clean record in the older half of the cache. It would be dirty and close to eviction, which
 	// forces an early flush (see dirtyRecordsAging).
-	writable := listed || old != nil && old.epoch() <= c.flushed && c.position(at) >= c.oldest(2)
+	writable := listed || (old != nil && old.epoch() <= c.flushed && c.position(at) >= c.oldest(2))
 	if writable && old.size() == ch.size() {
 		ch.writeTo(old, c.current)
 		if listed {
@@ -268,7 +268,7 @@ func (c *cache) link(i int, hash uint32, at location) {
 		c.keys++
 	}
 	c.slots.set(i, slot(hash)<<32|slot(at))
-	if c.keys <= c.slots.len()/4*3 || c.keys <= c.slots.len()/8*7 && c.nearlyFull() {
+	if c.keys <= c.slots.len()/4*3 || (c.keys <= c.slots.len()/8*7 && c.nearlyFull()) {
 		return
 	}
 	old := c.slots

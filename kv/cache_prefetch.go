@@ -28,7 +28,7 @@ func (c *cache) prefetchEntries(entries []raft.Entry, reads bool) {
 	keys := buffer[:0]
 	for i := range entries {
 		e := &entries[i]
-		if e.Kind != raft.EntryCommand || !reads && ReadOnly(e.Data) || command.Decode(e.Data) != nil {
+		if e.Kind != raft.EntryCommand || (!reads && ReadOnly(e.Data)) || command.Decode(e.Data) != nil {
 			continue
 		}
 		key := command.Key

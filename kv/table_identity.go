@@ -65,7 +65,7 @@ func checkIdentities(dir string, opts *pebble.Options) (err error) {
 				return err
 			}
 			// The table with the applied index is the first one of its flush.
-			if index < newest || index == newest && bytes.Equal(table.Smallest.UserKey, appliedKey()) {
+			if index < newest || (index == newest && bytes.Equal(table.Smallest.UserKey, appliedKey())) {
 				return fmt.Errorf("%w: it has the state at index %d, but the older table %s has index %d",
 					storage.ErrCorrupt, index, newestPath, newest)
 			}
@@ -106,7 +106,7 @@ func identify(r *sstable.Reader, listed *pebble.SSTableInfo) (index raft.Index, 
 	property, stamped := r.UserProperties[indexProperty]
 	// The manifest gives all keys of an ingested table one sequence number, which is not 0. In the file it is 0.
 	maybeIngested := listed.LargestSeqNum != 0 && listed.LargestSeqNum == listed.SmallestSeqNum
-	sameSeqNum := first.SeqNum() == listed.Smallest.SeqNum() || maybeIngested && first.SeqNum() == 0
+	sameSeqNum := first.SeqNum() == listed.Smallest.SeqNum() || (maybeIngested && first.SeqNum() == 0)
 	switch {
 	case !sameSeqNum || !bytes.Equal(first.K.UserKey, listed.Smallest.UserKey):
 		return 0, fmt.Errorf("%w: its first key is %.80q, but the manifest has %.80q", storage.ErrCorrupt, first.K,

@@ -53,7 +53,7 @@ func (o Options) validateSchedule() error {
 	errs.Check(slices.Contains(kinds, o.Schedule), "Schedule = %q: want one of %q", o.Schedule, kinds)
 	step := o.Schedule == ScheduleStep
 	ramp := o.Schedule == ScheduleRamp
-	errs.Check(!o.Closed || !step && !ramp,
+	errs.Check(!o.Closed || (!step && !ramp),
 		"Schedule = %q with Closed: a closed loop has no schedule", o.Schedule)
 	if step {
 		errs.Check(o.Rate == 0, "Rate = %v/s with Schedule %q: want it in Steps", o.Rate, o.Schedule)

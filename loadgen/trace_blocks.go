@@ -155,7 +155,7 @@ func (t *Trace) Between(from, to time.Duration) iter.Seq[*Entry] {
 				continue
 			}
 			c := reading[0]
-			if e := c.entry(); e.Intended >= to || max(e.Intended, e.Done) >= from && !yield(e) {
+			if e := c.entry(); e.Intended >= to || (max(e.Intended, e.Done) >= from && !yield(e)) {
 				return
 			}
 			c.at++

@@ -109,8 +109,8 @@ func (s Stats) refused() bool {
 			immediate += q.N
 		}
 	}
-	return s.Offered == 0 || immediate > 0 && s.Shed == 0 &&
-		s.AchievedPerS >= achievedShareMin*s.OfferedPerS*(1-float64(immediate)/float64(s.Offered))
+	return s.Offered == 0 || (immediate > 0 && s.Shed == 0 &&
+		s.AchievedPerS >= achievedShareMin*s.OfferedPerS*(1-float64(immediate)/float64(s.Offered)))
 }
 
 // late returns a violation for the lowest response time quantile that send lag inflated significantly, if any. The

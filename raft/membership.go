@@ -156,7 +156,7 @@ func (c *Core) promotable() bool { return c.configuration().IsVoter(c.cfg.ID) }
 // vote does not count. A server may not campaign while it abstains, recovers its log, or denies votes after startup.
 func (c *Core) electable() bool {
 	return !c.abstains && !c.recovering() && c.ticks >= c.quietUntil && (c.promotable() ||
-		c.configurationAt().Index > c.commitIndex && c.committedConfiguration().IsVoter(c.cfg.ID))
+		(c.configurationAt().Index > c.commitIndex && c.committedConfiguration().IsVoter(c.cfg.ID)))
 }
 
 // tally counts votes. Winning takes a majority, or both majorities of a joint configuration (§6).

@@ -50,7 +50,7 @@ func (a announcement) replaces(logged Peer, get func(Peer) string) bool {
 	}
 	host, _, _ := net.SplitHostPort(address)
 	peerHost, _, _ := net.SplitHostPort(logged.Peer)
-	return address == "" || !alias && a.Peer.Peer != logged.Peer && host == peerHost
+	return address == "" || (!alias && a.Peer.Peer != logged.Peer && host == peerHost)
 }
 
 // announcements holds the announcements of this node and its peers.
@@ -124,7 +124,7 @@ func (n *Node) peersOf(configuration raft.Configuration) map[raft.NodeID]Peer {
 func (c *Config) toDial(peers map[raft.NodeID]Peer) map[raft.NodeID]string {
 	addresses := make(map[raft.NodeID]string, len(peers))
 	for id, p := range peers {
-		if _, _, err := net.SplitHostPort(p.Peer); id == c.Node || err != nil && c.Transport != TransportMem {
+		if _, _, err := net.SplitHostPort(p.Peer); id == c.Node || (err != nil && c.Transport != TransportMem) {
 			continue
 		}
 		if err := c.checkPlaintext(p.Peer); err != nil {
@@ -166,7 +166,7 @@ func (n *Node) setAddresses(c MemberChange) (raft.Change, error) {
 	m, _ := n.replica.Status().Configuration.Member(c.ID) // the replica refuses a change for an unknown node
 	logged, _ := DecodePeer(m.Address)
 	given := n.config.settingFor(c.ID, n.settingsCheck.announced())
-	if c.Peer.Peer != "" || c.Client == "" && c.Admin == "" {
+	if c.Peer.Peer != "" || (c.Client == "" && c.Admin == "") {
 		return raft.Change{}, fmt.Errorf("addresses: %.200q, want client, admin or both", c.Encode())
 	}
 	if given.or(c.Peer).Encode() != c.or(given).Encode() {

@@ -36,7 +36,7 @@ func (c Config) kindOf(m machine) (string, error) {
 // one.
 func compatibleMachines(a, b string) bool {
 	a, b = min(a, b), max(a, b)
-	return a == b || a == "" || a == machineOwn && strings.HasPrefix(b, machineOwn+"/")
+	return a == b || a == "" || (a == machineOwn && strings.HasPrefix(b, machineOwn+"/"))
 }
 
 // checkMachineDir returns an error if the data directory was written by another kind of state machine.
@@ -63,7 +63,7 @@ func hasStateData(dir string) bool {
 	for _, file := range files {
 		info, err := file.Info()
 		pebbleFile := file.Name() == "LOCK" || strings.HasPrefix(file.Name(), "MANIFEST-") // a cleanup may remove LOCK
-		if pebbleFile || file.Name() == statefile.Name && err == nil && info.Size() > nullStateBytes {
+		if pebbleFile || (file.Name() == statefile.Name && err == nil && info.Size() > nullStateBytes) {
 			return true // a file of Pebble, or the state file of the mem state machine
 		}
 	}

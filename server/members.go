@@ -167,7 +167,7 @@ func (n *Node) followMembers() {
 		}
 		setter, ok := n.transport.(peerSetter)
 		peers, removedUpTo := n.transportPeers(&s)
-		if !ok || waits && !settled && maps.Equal(peers, told) {
+		if !ok || (waits && !settled && maps.Equal(peers, told)) {
 			continue
 		}
 		if err := setter.SetPeers(peers, removedUpTo); errors.Is(err, raft.ErrClosed) {

@@ -111,7 +111,7 @@ func (n *Node) watchRefusals() {
 // before this start.
 func (n *Node) cleared() bool {
 	members := len(n.members.Load().configuration.Members)
-	return (members > 1 || members == 1 && n.cluster.ID != 0) && len(n.quarantine.peers.Doubters()) == 0 &&
+	return (members > 1 || (members == 1 && n.cluster.ID != 0)) && len(n.quarantine.peers.Doubters()) == 0 &&
 		!n.claims.recent()
 }
 

@@ -24,7 +24,7 @@ const (
 func removed(s *raft.Status, refusedBy map[string]uint64) bool {
 	_, member := s.Configuration.Member(s.ID)
 	known := s.ConfigurationIndex <= s.CommitIndex && !s.Configuration.IsZero() && s.ID <= s.Configuration.LastID
-	return !member && known || s.Leader == raft.None && refusedBy[transport.RefusedRemoved.String()] > 0
+	return (!member && known) || (s.Leader == raft.None && refusedBy[transport.RefusedRemoved.String()] > 0)
 }
 
 // notReady returns why the node is not ready, or "" if it is ready. Root causes take precedence: for example, an

@@ -127,7 +127,7 @@ func (s *settingsCheck) noteAddresses(by transport.Greeting, member bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	before, known := s.announced()[by.Node]
-	if p == before.Peer || !known && !member && len(s.announced()) >= nonMembersMax+raft.MembersMax {
+	if p == before.Peer || (!known && !member && len(s.announced()) >= nonMembersMax+raft.MembersMax) {
 		return
 	}
 	announced := announcement{Peer: p, preferred: before.preferred}
@@ -262,6 +262,6 @@ func (s *settingsCheck) readsIDs(members []raft.Member, unheard bool) bool {
 	defer s.mu.Unlock()
 	return !slices.ContainsFunc(members, func(m raft.Member) bool {
 		by, heard := s.peers[m.ID]
-		return m.ID != s.node && (heard && by.protocol < transport.StandingProtocol || !heard && !unheard)
+		return m.ID != s.node && ((heard && by.protocol < transport.StandingProtocol) || (!heard && !unheard))
 	})
 }

@@ -99,7 +99,7 @@ func (r *diskSpace) observe(space storage.Space, err error) {
 	}
 	r.space = space
 	free := clampBytes(space.FreeBytes)
-	r.low = free < r.reserve || r.low && free < r.reserve+r.reserve/resumeReserves
+	r.low = free < r.reserve || (r.low && free < r.reserve+r.reserve/resumeReserves)
 }
 
 func clampBytes(n uint64) int64 { return int64(min(n, 1<<62)) }

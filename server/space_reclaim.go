@@ -39,7 +39,7 @@ const (
 
 // reclaimDue reports whether the deleted data is worth a compaction.
 func reclaimDue(total, deleted uint64, low bool) bool {
-	return deleted >= max(reclaimBytesMin, total/reclaimPart) || low && deleted > 0
+	return deleted >= max(reclaimBytesMin, total/reclaimPart) || (low && deleted > 0)
 }
 
 // watchDeletes frees the space of deleted keys until the replica stops. Pebble compacts only as new writes fill its
@@ -61,7 +61,7 @@ func (n *Node) watchDeletes() {
 		case <-tick.C:
 		}
 		total, deleted := m.DiskUsage()
-		if !reclaimDue(total, deleted, n.space.status().Low) || deleted <= left && time.Now().Before(retryAt) {
+		if !reclaimDue(total, deleted, n.space.status().Low) || (deleted <= left && time.Now().Before(retryAt)) {
 			continue
 		}
 		if deleted > left {

@@ -176,7 +176,7 @@ func (c Config) checkTransport(errs *valid.Errors) {
 			c.PeerListener, c.Transport)
 		errs.Check(c.Congestion == "", "congestion: %q, want none with PeerListener, which has its own", c.Congestion)
 	}
-	errs.Check(c.AppendStreams == 0 || c.AppendStreams >= 1 && c.AppendStreams <= transport.AppendStreamsMax,
+	errs.Check(c.AppendStreams == 0 || (c.AppendStreams >= 1 && c.AppendStreams <= transport.AppendStreamsMax),
 		"append_streams: %d, want 1 to %d", c.AppendStreams, transport.AppendStreamsMax)
 	errs.Check(c.AppendStreams <= 1 || c.Transport == TransportQUIC,
 		"append_streams: %d, want 1 unless transport is quic", c.AppendStreams)

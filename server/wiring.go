@@ -266,7 +266,7 @@ func (p *parts) admit(by transport.Greeting) error {
 	if err := p.gate.admitHandshake(by); err != nil {
 		return err
 	}
-	if !by.Proposed || own != 0 && own == by.ClusterID { // a learner with a new address may send only handshakes
+	if !by.Proposed || (own != 0 && own == by.ClusterID) { // a learner with a new address may send only handshakes
 		p.settingsCheck.noteAddresses(by, p.gate.member(by.Node))
 	}
 	if by.Proposed { // the peer may still refuse this node

@@ -106,8 +106,8 @@ func checkOrigins(dir string, identity origin, incarnation mark) (string, error)
 }
 
 func (m mark) differs(written mark) bool {
-	return m.inode != 0 && written.inode != 0 && m.inode != written.inode ||
-		m.born != 0 && written.born != 0 && m.born != written.born
+	return (m.inode != 0 && written.inode != 0 && m.inode != written.inode) ||
+		(m.born != 0 && written.born != 0 && m.born != written.born)
 }
 
 // String returns "inode 12 born 2026-01-02T15:04:05.000000006Z", with "unknown" for a missing value.

@@ -29,7 +29,7 @@ func CheckReachable(address string) error {
 	if err != nil {
 		return fmt.Errorf("parse address %q: %w", address, err)
 	}
-	if ip, err := netip.ParseAddr(host); host == "" || err == nil && ip.IsUnspecified() || port == "" || port == "0" {
+	if ip, err := netip.ParseAddr(host); host == "" || (err == nil && ip.IsUnspecified()) || port == "" || port == "0" {
 		return fmt.Errorf("%w: %q", ErrUnreachable, address)
 	}
 	return nil

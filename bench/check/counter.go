@@ -87,7 +87,7 @@ func gather(ops []*Op) (in increments, culprits []*Op) {
 		n, isNumber := op.number()
 		switch {
 		case culprits != nil:
-		case !isNumber || op.Kind == loadgen.Incr && n < 1:
+		case !isNumber || (op.Kind == loadgen.Incr && n < 1):
 			culprits = []*Op{op}
 		case op.Kind == loadgen.Get:
 			in.reads[n] = append(in.reads[n], op)

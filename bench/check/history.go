@@ -107,7 +107,7 @@ func (h *History) WrittenKeys() []string {
 }
 
 func (op *Op) mayHaveWritten() bool {
-	return op.hasWritten() || op.Kind.Writes() && op.Outcome == loadgen.Unknown
+	return op.hasWritten() || (op.Kind.Writes() && op.Outcome == loadgen.Unknown)
 }
 
 // hasWritten reports whether op is an acknowledged write. A CAS that found an unexpected value wrote nothing.

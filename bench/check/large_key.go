@@ -43,7 +43,7 @@ func LostWritesOfKey(trace *loadgen.Trace, w loadgen.Workload, reads *History) L
 	}
 	var later int64
 	for op := range writesOf(trace, w) {
-		if !op.hasWritten() || source != nil && op.Sent <= source.ended() {
+		if !op.hasWritten() || (source != nil && op.Sent <= source.ended()) {
 			continue
 		}
 		later++

@@ -127,7 +127,7 @@ func legalInSequence(ops []*Op) bool {
 	state := ""
 	for i, op := range ops {
 		switch {
-		case op.Outcome != loadgen.OK || op.Done < op.Sent || i > 0 && op.Sent <= ops[i-1].Done:
+		case op.Outcome != loadgen.OK || op.Done < op.Sent || (i > 0 && op.Sent <= ops[i-1].Done):
 			return false
 		case op.Kind == loadgen.Set:
 			state = op.Value
@@ -177,7 +177,7 @@ func register(initial string) porcupine.Model {
 				return true, a.leaves(state)
 			case a.kind == loadgen.Incr:
 				next, isNumber := incremented(state)
-				return !a.answered || isNumber && next == a.value, next
+				return !a.answered || (isNumber && next == a.value), next
 			}
 			return state == a.value, state
 		},
@@ -204,7 +204,7 @@ func incremented(state any) (any, bool) {
 
 // known returns the register's value after a, or false if that depends on the previous value.
 func (a access) known() (value string, ok bool) {
-	return a.value, a.kind == loadgen.Set || a.answered && (a.kind != loadgen.CAS || a.swapped)
+	return a.value, a.kind == loadgen.Set || (a.answered && (a.kind != loadgen.CAS || a.swapped))
 }
 
 // repeatedValues returns the values that more than one write may have produced. The initial state counts as a write of

@@ -43,7 +43,7 @@ type LostReport struct {
 // Verdict summarizes the report.
 func (r LostReport) Verdict() Verdict {
 	switch {
-	case r.Lost > 0 || r.Phantom > 0 && r.Dropped == 0:
+	case r.Lost > 0 || (r.Phantom > 0 && r.Dropped == 0):
 		return VerdictViolation
 	case r.Unread > 0 || r.Dropped > 0:
 		return VerdictUnknown

@@ -78,7 +78,7 @@ func (s *sequence) extend(first int, gone int64, used int, set uint64) bool {
 		if i == first {
 			other = s.unplaced(i + 1)
 		}
-		if v.written > gone || other < n && v.called > s.chains[other].ended {
+		if v.written > gone || (other < n && v.called > s.chains[other].ended) {
 			continue
 		}
 		s.placed[i] = true

@@ -55,7 +55,7 @@ func eachPart(path string, limits ReadLimits, p part, f func(*History) error) er
 
 func (h *History) divisible() bool {
 	return slices.ContainsFunc(h.Ops, func(op Op) bool {
-		return op.Round != h.Ops[0].Round || op.Round == 0 && op.Key != h.Ops[0].Key
+		return op.Round != h.Ops[0].Round || (op.Round == 0 && op.Key != h.Ops[0].Key)
 	})
 }
 
@@ -96,7 +96,7 @@ func (r *Result) Add(other Result) {
 	r.Ops += other.Ops
 	r.Checked += other.Checked
 	r.Keys += other.Keys
-	if r.Violation == "" || r.Witness == nil && other.Witness != nil {
+	if r.Violation == "" || (r.Witness == nil && other.Witness != nil) {
 		r.Violation = other.Violation
 		r.Witness = other.Witness
 	}

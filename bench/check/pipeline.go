@@ -97,7 +97,7 @@ func roundKeys(round []*Op) (int, bool) {
 		if op.Kind == loadgen.Get {
 			continue
 		}
-		if other, ok := writer[op.Key]; op.Kind != loadgen.Set || written[op.Value] || ok && other != op.Connection {
+		if other, ok := writer[op.Key]; op.Kind != loadgen.Set || written[op.Value] || (ok && other != op.Connection) {
 			return 0, false
 		}
 		writer[op.Key], written[op.Value] = op.Connection, true

@@ -96,10 +96,10 @@ func checkChains(ops []porcupine.Operation, initial string, assume bool) (_ porc
 		switch v := all.of[read]; {
 		case a.refused():
 			refusals = append(refusals, op)
-		case a.kind == loadgen.Set || !a.answered && op.Return == forever:
+		case a.kind == loadgen.Set || (!a.answered && op.Return == forever):
 		case optional: // the value is repeated in another segment
 			return porcupine.Unknown, false
-		case v == nil || a.kind == loadgen.CAS && v.next != nil:
+		case v == nil || (a.kind == loadgen.CAS && v.next != nil):
 			return porcupine.Illegal, false
 		case a.kind == loadgen.CAS:
 			v.next = all.of[a.value]

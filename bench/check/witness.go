@@ -169,12 +169,12 @@ func (r reduction) closure(kept []*Op) []*Op {
 	for _, op := range r.writes {
 		w, read := windows[sight{value: op.Value}]
 		other, refused := windows[sight{any: true}]
-		seen := r.incr || read && w.from <= op.ended() && op.Sent <= w.to ||
-			refused && other.from <= op.ended() && op.Sent <= other.to
+		seen := r.incr || (read && w.from <= op.ended() && op.Sent <= w.to) ||
+			(refused && other.from <= op.ended() && op.Sent <= other.to)
 		// The only write of a value shows its origin, even if that write was replaced, was sent later, or failed.
 		origin := read && !r.repeated[op.Value] && op.Sent >= 0
 		switch {
-		case !origin && (!seen || !op.mayHaveWritten()) || has[*op.asSet()]:
+		case (!origin && (!seen || !op.mayHaveWritten())) || has[*op.asSet()]:
 		case r.incr:
 			all = append(all, op)
 		default:

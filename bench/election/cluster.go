@@ -166,7 +166,7 @@ func (c *cluster) advance() {
 		c.round += c.tick
 	}
 	n := &c.nodes[i]
-	if !n.Up() || n.paused || i > 0 && at < c.followersFrom { // skip this tick
+	if !n.Up() || n.paused || (i > 0 && at < c.followersFrom) { // skip this tick
 		return
 	}
 	c.now = at

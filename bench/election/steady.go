@@ -106,7 +106,7 @@ func (w *watcher) onElected(i int, term raft.Term) {
 func (w *watcher) available() {
 	leads := false
 	for i := range w.nodes {
-		leads = leads || w.nodes[i].Leads() && !w.nodes[i].paused
+		leads = leads || (w.nodes[i].Leads() && !w.nodes[i].paused)
 	}
 	switch {
 	case leads && w.since != never:

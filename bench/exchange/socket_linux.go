@@ -31,7 +31,7 @@ func sockets() []Socket {
 // socketAt describes fd if it is a UDP socket or a connected TCP socket.
 func socketAt(fd int) (s Socket, ok bool) {
 	domain, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_DOMAIN)
-	if err != nil || domain != unix.AF_INET && domain != unix.AF_INET6 {
+	if err != nil || (domain != unix.AF_INET && domain != unix.AF_INET6) {
 		return s, false
 	}
 	kind, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_TYPE)

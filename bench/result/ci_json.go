@@ -43,7 +43,7 @@ type ciEntries struct {
 // add appends an entry to the smaller-is-better or bigger-is-better list. It omits a secondary metric whose value is 0,
 // because CI actions compare values by ratio.
 func (c *ciEntries) add(name string, m metric.Metric, value *float64, n int64) {
-	if value == nil || m.Secondary && *value == 0 {
+	if value == nil || (m.Secondary && *value == 0) {
 		return
 	}
 	entry := ciEntry{Name: name, Unit: string(m.Unit), Value: *value}

@@ -232,12 +232,12 @@ func AttributeOverload(findings []Finding) {
 	}
 	harmless := func(f Finding) bool {
 		late := f.Code == finding.GeneratorLate || f.Code == finding.GeneratorPaused
-		return f.Code == finding.LateSends || late && backlog[phaseOf(f)] && f.Values[finding.Fault] == nil
+		return f.Code == finding.LateSends || (late && backlog[phaseOf(f)] && f.Values[finding.Fault] == nil)
 	}
 	for _, f := range findings {
 		if p := phaseOf(f); f.Values[finding.Fault] == nil {
 			queued[p] = queued[p] || f.showsQueueing()
-			noisy[p] = noisy[p] || f.Noise() && !harmless(f) || f.Code == finding.ClientLimit
+			noisy[p] = noisy[p] || (f.Noise() && !harmless(f)) || f.Code == finding.ClientLimit
 		}
 	}
 	maps.DeleteFunc(queued, func(p phase, is bool) bool { return !is || noisy[p] })
@@ -261,7 +261,7 @@ func (f Finding) showsQueueing() bool {
 	}
 	shed, _ := f.Values["shed"].(float64)
 	return shed > 0 || f.Code == finding.RateNotAchieved ||
-		f.Code == finding.NoneAcknowledged && f.Values[finding.At] == nil // an operational step may cause an outage
+		(f.Code == finding.NoneAcknowledged && f.Values[finding.At] == nil) // an operational step may cause an outage
 }
 
 var findingCodeForm = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,63}$`)

@@ -51,7 +51,7 @@ func (r *Result) findNoFailovers() {
 		kind, _ := faultkind.Find(t.Kind)
 		waited := t.HealUs - t.InjectUs
 		if t.NoFailoverMs > 0 || !kind.WatchLeader || t.InjectUs < 0 || t.LastAckUs < 0 || waited <= 0 ||
-			t.FirstAckUs >= 0 && t.FirstAckUs < t.HealUs || float64(t.HealUs-t.LastAckUs) < censoredShare*float64(waited) ||
+			(t.FirstAckUs >= 0 && t.FirstAckUs < t.HealUs) || float64(t.HealUs-t.LastAckUs) < censoredShare*float64(waited) ||
 			1e3*t.OutageMs < censoredShare*float64(waited) {
 			continue
 		}

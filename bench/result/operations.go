@@ -93,7 +93,7 @@ func (r *Result) steadySpans() map[string][]period {
 		steady := b.Phase == "steady"
 		begins := b.Phase != phases[b.Arm]
 		phases[b.Arm] = b.Phase
-		if s := spans[b.Arm]; len(s) > 0 && s[len(s)-1].toUs == open && (steady && begins || !steady && b.Offered > 0) {
+		if s := spans[b.Arm]; len(s) > 0 && s[len(s)-1].toUs == open && ((steady && begins) || (!steady && b.Offered > 0)) {
 			s[len(s)-1].toUs = b.StartUs
 		}
 		if steady && begins {

@@ -70,7 +70,7 @@ func (f *adviseFlags) check() (err error) {
 	d := f.measurePauses
 	errs.Check(len(f.to) == 0 || rtt == 0, "--rtt %v: must be left out with --to, which measures it", rtt)
 	errs.Check(!f.lab || !f.noLab, "--lab: must be left out with --no-lab")
-	errs.Check(d == 0 || d >= advise.MeasureMin && d <= advise.MeasureMax, "--measure-pauses: %v, want %v to %v", d,
+	errs.Check(d == 0 || (d >= advise.MeasureMin && d <= advise.MeasureMax), "--measure-pauses: %v, want %v to %v", d,
 		advise.MeasureMin, advise.MeasureMax)
 	f.options.Pauses, err = advise.ParsePauses(f.pauses)
 	return append(errs, err).Err()

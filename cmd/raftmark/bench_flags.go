@@ -133,7 +133,7 @@ func isLoss(flag string) bool { return strings.HasPrefix(flag, "loss=") }
 
 // preferLab moves a local cluster with the axis loss into the network lab, where TCP loses real packets.
 func (f *benchFlags) preferLab(s *bench.Scenario, available func() error) {
-	if s.Placement != bench.PlacementProcess || s.Axes["loss"] == nil && !slices.ContainsFunc(f.axes, isLoss) {
+	if s.Placement != bench.PlacementProcess || (s.Axes["loss"] == nil && !slices.ContainsFunc(f.axes, isLoss)) {
 		return
 	}
 	err := errors.New("the network lab does not support --live, operational scenarios or transport benchmarks")

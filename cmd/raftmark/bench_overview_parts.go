@@ -59,7 +59,7 @@ func (o *overviewCommand) plan(cmd *cobra.Command) (sequence.Plan, error) {
 		return p, fmt.Errorf("--budget %v: must be above 0", o.budget)
 	}
 	has[applies.Comparison] = p.Compared != ""
-	has[applies.Arms] = p.Compared != "" || !has[applies.Testbed] && !has[applies.Service]
+	has[applies.Arms] = p.Compared != "" || (!has[applies.Testbed] && !has[applies.Service])
 	has["--budget"] = p.Compared != "" || o.budget > 0
 	p.Features = applies.Present(has)
 	// The parts check the other flags.
@@ -167,8 +167,8 @@ func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, fil
 		}
 		f.axes = slices.DeleteFunc(slices.Clone(o.axes), func(setting string) bool {
 			axis, _, _ := strings.Cut(setting, "=")
-			varied := s.Axes[axis] != nil || axis == "stack" && s.Axes["transport"] != nil
-			return varied && axis != plan.Compared || axis == "rate" && name == overview.Loaded
+			varied := s.Axes[axis] != nil || (axis == "stack" && s.Axes["transport"] != nil)
+			return (varied && axis != plan.Compared) || (axis == "rate" && name == overview.Loaded)
 		})
 	}
 	var err error

@@ -152,7 +152,7 @@ func (f *ctlFlags) onEach(cmd *cobra.Command, request func(context.Context, *con
 	return f.do(cmd, func(ctx context.Context, c *control.Client) error {
 		errs := make([]error, len(admins))
 		retry := func(err error) bool { return adminhttp.NotSent(err) && adminhttp.Starting(ctx, err) }
-		for first := true; first || slices.ContainsFunc(errs, retry) && await.Pause(ctx, await.Every) == nil; first = false {
+		for first := true; first || (slices.ContainsFunc(errs, retry) && await.Pause(ctx, await.Every) == nil); first = false {
 			for i, admin := range admins {
 				if !first && !retry(errs[i]) {
 					continue

@@ -31,5 +31,5 @@ func Starting(ctx context.Context, err error) bool {
 // NotSent reports whether a request failed before it had a connection, so that it cannot have taken effect.
 func NotSent(err error) bool {
 	failed, ok := errors.AsType[*net.OpError](err)
-	return ok && failed.Op == "dial" || errors.Is(err, syscall.ECONNREFUSED)
+	return (ok && failed.Op == "dial") || errors.Is(err, syscall.ECONNREFUSED)
 }

@@ -223,7 +223,7 @@ func (ms *metrics) addFaults(r *result.Result, arm *result.Arm) {
 func (ms *metrics) addExchange(r *result.Result, arm *result.Arm) {
 	for i := range r.Exchange {
 		row := &r.Exchange[i]
-		if row.Arm != arm.Name || row.Disturbed() || row.Mode != result.ModeEcho && row.Mode != result.ModeStream {
+		if row.Arm != arm.Name || row.Disturbed() || (row.Mode != result.ModeEcho && row.Mode != result.ModeStream) {
 			continue
 		}
 		at := ExchangePoint(row.Mode, row.SizeBytes, row.InFlight)

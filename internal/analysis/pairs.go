@@ -46,7 +46,7 @@ func ModeledLoss(arms ...result.Arm) (modeled, mixed bool) {
 			transport := config["transport"]
 			lab := config["placement"] == "netns" || config["placement"] == "testbed"
 			quic = quic || transport == "quic"
-			modeled = modeled || !lab && (transport == "tcp" || transport == "tls")
+			modeled = modeled || (!lab && (transport == "tcp" || transport == "tls"))
 		}
 	}
 	return modeled, modeled && quic

@@ -75,7 +75,7 @@ func (s Selector) OfFault() bool { return Key{Name: s.Metric}.OfFault() }
 // Matches reports whether the selector selects metric k. The statistic p50 also matches the plain name of a fault
 // metric, which represents the typical trial.
 func (s Selector) Matches(k Key) bool {
-	named := k.Name == s.Metric+"."+s.Statistic || k.Name == s.Metric && (s.Statistic == "" || s.Statistic == "p50")
+	named := k.Name == s.Metric+"."+s.Statistic || (k.Name == s.Metric && (s.Statistic == "" || s.Statistic == "p50"))
 	return named && s.Includes(k.At)
 }
 

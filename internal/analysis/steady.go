@@ -66,7 +66,7 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 	// stay unless they are the majority.
 	inflated := slices.DeleteFunc(slices.Clone(runs), func(run result.SteadyRun) bool { return run.Inflated == "" })
 	_, paired := Stopping(r, arm)
-	paired = r.Summary.Sequential != nil || paired && arm.Steady.StallUs > 0 // older results in slices omit them
+	paired = r.Summary.Sequential != nil || (paired && arm.Steady.StallUs > 0) // older results in slices omit them
 	tolerated := paired && 2*len(inflated) <= len(runs)
 	for i, run := range runs {
 		ms.round = i + 1
@@ -79,7 +79,7 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 		} else if limited { // only a lower bound if the run kept up, or if timed-out operations were not counted
 			m := ms.add(Throughput, "", run.AchievedPerS)
 			keptUp := run.AchievedPerS >= keptUpMin*run.OfferedPerS
-			m.LowerBound = m.LowerBound || !overloaded || abandoned || keptUp && run.OfferedPerS > 0
+			m.LowerBound = m.LowerBound || !overloaded || abandoned || (keptUp && run.OfferedPerS > 0)
 		}
 		known := func(response *float64, name string) float64 { // caps censored values at the time actually waited
 			if waited, ok := byRun[max(1, run.Run)][name].(float64); ok && waited > 0 {
@@ -134,7 +134,7 @@ func (ms *metrics) addParts(run *result.SteadyRun, overloaded, censored bool) {
 // timeout, and the time actually waited is stored only for p50 and p99 of all operations.
 func (ms *metrics) addQuantile(name string, us *float64, run *result.SteadyRun, overloaded, censored bool) {
 	_, statistic, _ := strings.Cut(name, ".")
-	if censored || !overloaded && finding.Inflates(run.Inflated, statistic) {
+	if censored || (!overloaded && finding.Inflates(run.Inflated, statistic)) {
 		us = nil
 	}
 	ms.add(name, "", orZero(us)).LowerBound = overloaded

@@ -48,5 +48,5 @@ func Pause(ctx context.Context, d time.Duration) error {
 // before ctx.Err reports the deadline.
 func Expired(ctx context.Context) bool {
 	deadline, ok := ctx.Deadline()
-	return ctx.Err() != nil || ok && !time.Now().Before(deadline)
+	return ctx.Err() != nil || (ok && !time.Now().Before(deadline))
 }

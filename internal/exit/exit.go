@@ -58,7 +58,7 @@ func Of(err error) Code {
 // Said reports whether err has no message left to print: it is nil, or it carries only an exit code.
 func Said(err error) bool {
 	var own Error
-	return err == nil || errors.As(err, &own) && own.Err == nil
+	return err == nil || (errors.As(err, &own) && own.Err == nil)
 }
 
 // OneLine returns err with its lines joined by semicolons.

@@ -65,7 +65,7 @@ func (t Traits) Lasts() bool { return t.Disk || t.Links || t.Pauses || t.Followe
 
 // Majority reports whether the fault requires a cluster that is large enough to keep a quorum with one node down.
 func (t Traits) Majority() bool {
-	return t.Links || t.Pauses || t.Follower || t.Orderly || t.Mixed || t.Kills && !t.All
+	return t.Links || t.Pauses || t.Follower || t.Orderly || t.Mixed || (t.Kills && !t.All)
 }
 
 // Heals reports whether the fault must be undone after a trial.

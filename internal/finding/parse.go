@@ -106,7 +106,7 @@ func match(template, text string) (values Values, rest string, ok bool) {
 			clause, _, _ := strings.Cut(text, ": ")
 			end = len(clause)
 		}
-		if end <= 0 || first && literal == "" && strings.Contains(text[:end], ": ") {
+		if end <= 0 || (first && literal == "" && strings.Contains(text[:end], ": ")) {
 			return nil, "", false
 		}
 		if values[p.name], ok = p.parse(text[:end]); !ok {

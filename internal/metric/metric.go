@@ -169,7 +169,7 @@ func (f Field) Value(record any) (float64, bool) {
 			return 0, false
 		}
 	}
-	if v.Float() < 0 || f.Optional && v.Float() == 0 {
+	if v.Float() < 0 || (f.Optional && v.Float() == 0) {
 		return 0, false
 	}
 	return v.Float(), true

@@ -43,7 +43,7 @@ func Path() (string, error) {
 
 // is reports whether path names this program. The first argument of a child is the path that its parent knows.
 func (e executable) is(path string) bool {
-	return filepath.IsAbs(path) && (path == e.path || len(os.Args) > 0 && path == os.Args[0])
+	return filepath.IsAbs(path) && (path == e.path || (len(os.Args) > 0 && path == os.Args[0]))
 }
 
 // unchanged returns an error if path no longer holds this program.

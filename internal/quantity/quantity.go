@@ -92,7 +92,7 @@ var operations = regexp.MustCompile(`(?i)\s*(ops?|reqs?|([rq]ps))?\s*$`)
 func PerSecond(text string) (perS float64, ok bool) {
 	number, seconds, ok := cutPeriod(text)
 	word := operations.FindStringSubmatch(number)
-	if !ok || word[2] != "" && number != text { // rps and qps include their period
+	if !ok || (word[2] != "" && number != text) { // rps and qps include their period
 		return 0, false
 	}
 	number = strings.TrimSuffix(number, word[0])

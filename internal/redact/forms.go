@@ -172,7 +172,7 @@ func wordEnd(text string, start int) int {
 		token := tokenAt(text, i)
 		if token == outer {
 			outer = ""
-		} else if outer == "" && (token == `"` || token == `'` && !alphanumericAt(text, i-1)) {
+		} else if outer == "" && (token == `"` || (token == `'` && !alphanumericAt(text, i-1))) {
 			outer = token
 		}
 		i += len(token)

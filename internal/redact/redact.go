@@ -143,7 +143,7 @@ func (r Redactor) known(text string, command bool) (spans []span) {
 			}
 			from += i
 			to := from + len(secret)
-			if len(secret) >= DistinctMin || command && wholeWord(text[:from], text[to:]) {
+			if len(secret) >= DistinctMin || (command && wholeWord(text[:from], text[to:])) {
 				spans = append(spans, span{from, to})
 			}
 		}
@@ -163,7 +163,7 @@ func alphanumericAt(text string, i int) bool {
 		return false
 	}
 	c := text[i]
-	return c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+	return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
 }
 
 // Error returns an error that wraps err and whose message has no secrets.

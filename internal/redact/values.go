@@ -72,7 +72,7 @@ func (r Redactor) Config(scenario map[string]any) map[string]any {
 func freeText(scenario map[string]any, path []string) bool {
 	if len(path) > 1 && path[0] == "axes" {
 		key, _, _ := strings.Cut(path[1], ".")
-		return key == "vars" || scenario[key] == nil && key != "system" && key != "routing"
+		return key == "vars" || (scenario[key] == nil && key != "system" && key != "routing")
 	}
 	return len(path) == 0 || slices.Contains([]string{"description", "vars", "settings"}, path[0])
 }

@@ -139,7 +139,7 @@ func (r Rule) P(a, b Group) float64 {
 	center := estimate(terms)
 	deviation, freedom, grid, ok := spread(terms, 0)
 	grid += math.Log1p(r.Drift)
-	if !ok || math.Abs(center) <= grid || a.LowerBound && center > 0 || b.LowerBound && center < 0 {
+	if !ok || math.Abs(center) <= grid || (a.LowerBound && center > 0) || (b.LowerBound && center < 0) {
 		return 1
 	}
 	p := 0.0
@@ -233,7 +233,7 @@ func (r Rule) evaluate(terms []term, outcome func(more int) Outcome) Comparison 
 	}
 	low, high := r.interval(terms, 0)
 	c := Comparison{Ratio: math.Exp(estimate(terms)), Low: math.Exp(low), High: math.Exp(high), Outcome: outcome(0)}
-	if p, ok := paired(terms); ok && !p.Fixed || c.Outcome != Inconclusive || outcome(math.MaxInt32/2) == Inconclusive {
+	if p, ok := paired(terms); (ok && !p.Fixed) || c.Outcome != Inconclusive || outcome(math.MaxInt32/2) == Inconclusive {
 		return c
 	}
 	if n := slices.MinFunc(terms, func(a, b term) int { return a.n - b.n }).n; n < 2 {
@@ -301,7 +301,7 @@ func (r Rule) decide(terms []term, more int) Outcome {
 	switch {
 	case low >= -margin && high <= margin:
 		return Equivalent
-	case !(low > 0 && singleLow > noise || high < 0 && singleHigh < -noise): // also true if a bound is NaN
+	case !((low > 0 && singleLow > noise) || (high < 0 && singleHigh < -noise)): // also true if a bound is NaN
 		return Inconclusive
 	case (low > 0) == r.HigherIsBetter:
 		return Better

@@ -105,7 +105,7 @@ func longRunsAgree(terms []term, margin float64) bool {
 
 // bounded reports whether there are enough rounds for an interval, with the given number of extra rounds.
 func (p pairing) bounded(more int) bool {
-	return p.Blocks >= BlocksMin || p.Fixed && p.Blocks+more >= 2 && p.Blocks > 0
+	return p.Blocks >= BlocksMin || (p.Fixed && p.Blocks+more >= 2 && p.Blocks > 0)
 }
 
 // halfWidth returns the half-width of the interval with the error rate alpha. more is a number of extra rounds, and

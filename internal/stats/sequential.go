@@ -198,7 +198,7 @@ func (s Sequence) Gate(limit float64, comparisons int) (outcome GateOutcome, det
 		return GateRegression, detectable
 	case s.Mean+r <= limit:
 		return GatePass, detectable
-	case s.Mean > max(limit, r) || s.Blocks >= BlocksMin && s.minimum > limit:
+	case s.Mean > max(limit, r) || (s.Blocks >= BlocksMin && s.minimum > limit):
 		return GateSuspected, detectable
 	}
 	return GateInconclusive, detectable

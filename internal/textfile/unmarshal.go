@@ -181,7 +181,7 @@ func (w *walker) entry(node *ast.MappingValueNode, f field) error {
 }
 
 func checkInteger(node ast.Node, n float64, f field) error {
-	if kind := f.typ.Kind(); kind < reflect.Int || kind > reflect.Uint64 || n == math.Trunc(n) && math.Abs(n) < 1<<63 {
+	if kind := f.typ.Kind(); kind < reflect.Int || kind > reflect.Uint64 || (n == math.Trunc(n) && math.Abs(n) < 1<<63) {
 		return nil
 	}
 	at := node.GetToken()

@@ -42,7 +42,7 @@ func (c *conn) expire(now time.Duration) {
 	if c.additional && c.n+len(c.queue) == 0 && now > max(c.usedAt, c.openedAt)+idleMax {
 		c.retire()
 	}
-	if c.live == 0 && len(c.queue) == 0 || now < c.earliest {
+	if (c.live == 0 && len(c.queue) == 0) || now < c.earliest {
 		c.mu.Unlock()
 		return
 	}

@@ -131,7 +131,7 @@ func (t *Target) probe(n *node, now time.Duration) {
 		return
 	}
 	n.probedAt.Store(int64(now))
-	c := &call{writes: n.mustWrite.Load() || t.opts.Writes && !(t.written.Load() && n.refusesReads.Load())}
+	c := &call{writes: n.mustWrite.Load() || (t.opts.Writes && !(t.written.Load() && n.refusesReads.Load()))}
 	c.timeout = time.Duration(t.replyTimeout.Load())
 	if !n.push(c, now) {
 		n.probing.Store(false)
@@ -169,7 +169,7 @@ func (t *Target) probed(n *node, c *call, reply redcon.RESP, now time.Duration) 
 // follow records n as the leader, unless the current leader is responsive.
 func (t *Target) follow(n *node, now time.Duration) {
 	old := t.leader.Load()
-	if old == n || old != nil && !t.suspect.Load() || !t.leader.CompareAndSwap(old, n) {
+	if old == n || (old != nil && !t.suspect.Load()) || !t.leader.CompareAndSwap(old, n) {
 		return
 	}
 	if t.opts.Writes { // it may become a replica, which would serve stale reads

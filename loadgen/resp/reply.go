@@ -81,7 +81,7 @@ func nextReply(b []byte) (n int, reply redcon.RESP, ok bool) {
 	switch redcon.Type(b[0]) {
 	case redcon.Integer, redcon.String, redcon.Error:
 	case redcon.Bulk:
-		if digits := end - 2; digits > lengthDigitsMax || end < 0 && len(b) > lengthDigitsMax+2 {
+		if digits := end - 2; digits > lengthDigitsMax || (end < 0 && len(b) > lengthDigitsMax+2) {
 			return 0, reply, false
 		}
 	default:

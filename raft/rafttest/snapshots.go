@@ -68,7 +68,7 @@ func (c *Cluster) Compact(id raft.NodeID, index raft.Index) bool {
 	if index == 0 {
 		index = s.Applied
 	}
-	if !s.Log.Reaches(index) || len(s.Jobs) > 0 && s.Jobs[0].Restore != nil {
+	if !s.Log.Reaches(index) || (len(s.Jobs) > 0 && s.Jobs[0].Restore != nil) {
 		return false
 	}
 	c.world.MakeDurable(s)

@@ -107,7 +107,7 @@ func (l *loop) outcomeOfChange(w *changeWait) (err error, settled bool) {
 		leads := l.core.Role() == raft.Leader && l.core.Term() == w.entry.Term
 		term, known := l.core.TermAt(w.entry.Index)
 		switch {
-		case leads || known && term == w.entry.Term:
+		case leads || (known && term == w.entry.Term):
 			w.committed = true
 		case known:
 			return fmt.Errorf("%w: entry %v was replaced by an entry of term %d", ErrRolledBack, w.entry, term), true

@@ -181,7 +181,7 @@ func (l *loop) proposalCapacity() int {
 // proposals that the loop has already dequeued.
 func (l *loop) refuseOverflow() {
 	keep := len(l.backlog)
-	for keep > l.inbox.entriesMax || keep > 1 && l.backlogBytes > l.inbox.bytesMax {
+	for keep > l.inbox.entriesMax || (keep > 1 && l.backlogBytes > l.inbox.bytesMax) {
 		keep--
 		l.backlogBytes -= l.backlog[keep].size()
 	}

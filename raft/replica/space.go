@@ -89,7 +89,7 @@ func (l *loop) checkDiskSpace() {
 	}
 	l.logBytes.Store(int64(l.size.bytes))
 	over := l.logBytesMax != LogBytesUnbounded &&
-		(l.size.bytes > l.logBytesMax || s.overBudget && l.size.bytes > l.logBytesMax/8*7)
+		(l.size.bytes > l.logBytesMax || (s.overBudget && l.size.bytes > l.logBytesMax/8*7))
 	if l.work.disk == nil && over == s.overBudget {
 		return
 	}
@@ -261,7 +261,7 @@ func (l *loop) compactForSpace() {
 	s := &l.space
 	keep := l.keptForSpace()
 	first := l.core.FirstIndex()
-	if first == s.compactFrom && l.clock() < s.compactAt || l.appliedIndex <= first+keep {
+	if (first == s.compactFrom && l.clock() < s.compactAt) || l.appliedIndex <= first+keep {
 		return
 	}
 	select {
@@ -343,7 +343,7 @@ func bestVoter(status *raft.Status, eligible map[raft.NodeID]bool) raft.NodeID {
 		if !eligible[p.ID] || !m.Voter {
 			continue
 		}
-		if best.ID == raft.None || p.Match > best.Match || p.Match == best.Match && m.Priority > priority {
+		if best.ID == raft.None || p.Match > best.Match || (p.Match == best.Match && m.Priority > priority) {
 			best = p
 			priority = m.Priority
 		}

@@ -113,7 +113,7 @@ func (l *loop) isBlocked() bool {
 // if the leader fails. A candidate continues, because its own vote may be the slow write.
 func (l *loop) updateAbstention() {
 	role := l.core.Role()
-	l.core.Abstain(l.abstains || l.isBlocked() && role != raft.Leader && role != raft.Candidate)
+	l.core.Abstain(l.abstains || (l.isBlocked() && role != raft.Leader && role != raft.Candidate))
 }
 
 // transferForStall moves leadership to a healthier follower, if there is one. failed means that a transfer has just
@@ -160,7 +160,7 @@ func (l *loop) healthierSuccessor(blocked bool) (to raft.NodeID, exists bool) {
 		// A follower that reports nothing may be stalled too. Only a blocked leader takes that risk.
 		known := p.Active && !p.Lost && f.heardAt > since && (f.reports || blocked)
 		votes[p.ID] = known && f.writeAt <= since // a vote needs a log write, but no Apply
-		healthier[p.ID] = known && f.blockedAt <= since && (blocked || f.slowest < s.file/healthierBy && !p.Streams())
+		healthier[p.ID] = known && f.blockedAt <= since && (blocked || (f.slowest < s.file/healthierBy && !p.Streams()))
 		withSpace[p.ID] = healthier[p.ID] && !l.space.lacksSpace(p.ID, status.Term)
 		all = all && (p.Learner || withSpace[p.ID])
 	}

@@ -167,7 +167,7 @@ func (t *tracer) wrote(spans []raft.Span, began, durable time.Duration) {
 // traceCommit records the core's commit index.
 func (l *loop) traceCommit() {
 	index := l.core.CommitIndex()
-	if index <= l.tracedUpto || l.tracer.bound == 0 && !l.journal.Active() {
+	if index <= l.tracedUpto || (l.tracer.bound == 0 && !l.journal.Active()) {
 		return
 	}
 	l.tracedUpto = index

@@ -49,7 +49,7 @@ type work struct {
 
 // startApply starts the state machine's next job.
 func (w *world) startApply(n *node) {
-	if n.machine.busy || len(n.Jobs) == 0 || n.Jobs[0].Restore != nil && !n.CanRestore() {
+	if n.machine.busy || len(n.Jobs) == 0 || (n.Jobs[0].Restore != nil && !n.CanRestore()) {
 		return
 	}
 	n.machine.busy = true

@@ -82,7 +82,7 @@ func (w *world) change(rng *rand.Rand) {
 func (w *world) sensible(c raft.Configuration, changes []raft.Change) bool {
 	next, err := c.With(changes)
 	lives := func(id raft.NodeID) bool { return int(id) <= len(w.nodes) && w.node(id).whole() }
-	return err != nil || simworld.HasQuorum(next, lives) && simworld.HasQuorum(next.Left(), lives)
+	return err != nil || (simworld.HasQuorum(next, lives) && simworld.HasQuorum(next.Left(), lives))
 }
 
 // drawChange draws one change, and prefers removing a lost server.
@@ -193,7 +193,7 @@ func (w *world) canLose(n *node) bool {
 	}
 	for _, other := range w.nodes {
 		if other.Up() {
-			if c, index := other.Core.Configuration(); index > now.Index || index == now.Index && c.Joint() {
+			if c, index := other.Core.Configuration(); index > now.Index || (index == now.Index && c.Joint()) {
 				return false
 			}
 		}

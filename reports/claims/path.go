@@ -312,9 +312,9 @@ func (c condition) holds(node any) (bool, error) {
 	}
 	switch c.operator[0] {
 	case '<':
-		return order < 0 || order == 0 && c.operator == "<=", nil
+		return order < 0 || (order == 0 && c.operator == "<="), nil
 	case '>':
-		return order > 0 || order == 0 && c.operator == ">=", nil
+		return order > 0 || (order == 0 && c.operator == ">="), nil
 	default:
 		return (order == 0) == (c.operator == "="), nil
 	}

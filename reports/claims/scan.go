@@ -179,7 +179,7 @@ func isName(text string) bool {
 		return false
 	}
 	for i, r := range text {
-		letter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r == '_'
+		letter := (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || r == '_'
 		if !letter && (i == 0 || r < '0' || r > '9') {
 			return false
 		}

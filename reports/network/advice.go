@@ -138,7 +138,7 @@ func (a *advice) chosen() stacks.Candidate { return a.candidates[slices.Index(st
 // carried returns the writes per second that a stack carried in a capacity cell, which may be nil, and that rate as
 // text. The rate is NaN without a valid result.
 func (c *cell) carried(name string) (perS float64, text string) {
-	if c == nil || !c.valid(c.stack(name)) && !c.boundsCapacity(c.stack(name)) {
+	if c == nil || (!c.valid(c.stack(name)) && !c.boundsCapacity(c.stack(name))) {
 		return math.NaN(), "n/a"
 	}
 	st := c.stack(name)
@@ -159,7 +159,7 @@ func (c *cell) boundsCapacity(st *stack) bool {
 	}
 	return !slices.ContainsFunc(c.Summary.FindingsOf(st.Name), func(f result.Finding) bool {
 		lowersRate := finding.Of(string(f.Code)).Symptom || f.Code == finding.WireLoss ||
-			f.Noise() && f.Code != finding.ClockStep
+			(f.Noise() && f.Code != finding.ClockStep)
 		return f.Severity == result.SeverityInvalid && !lowersRate
 	})
 }

@@ -130,7 +130,7 @@ func (s *Study) exception(usual string) (text string) {
 func (a *advice) beats(other string) bool {
 	c := a.candidates[slices.Index(stacks.All(), other)]
 	return slices.Contains(a.Adequate, a.Stack) && a.Stack != other &&
-		(c.Overloaded || len(c.P99.Values) > 0 && stacks.Compare(stats.Rule{}, a.chosen(), c).Low > 1)
+		(c.Overloaded || (len(c.P99.Values) > 0 && stacks.Compare(stats.Rule{}, a.chosen(), c).Low > 1))
 }
 
 // bandwidthNeeded describes the lowest limit at and above which a stack is always chosen. The cells are sorted by their

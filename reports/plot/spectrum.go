@@ -37,7 +37,7 @@ func SpectrumQuantiles(n int) []float64 {
 	var qs []float64
 	for i := 0; ; i++ {
 		q := 1 - math.Pow(10, -float64(i)/24)
-		if i > 0 && stat.MinSample(max(q, .5)) > n || q > .99999 {
+		if (i > 0 && stat.MinSample(max(q, .5)) > n) || q > .99999 {
 			return qs
 		}
 		qs = append(qs, q)

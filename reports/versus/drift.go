@@ -106,7 +106,7 @@ func (c *Comparison) driftSentences() []string {
 	found := false
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		found, assumed = found || r.drift > 0, assumed || r.drift > 0 && math.IsNaN(r.Floor)
+		found, assumed = found || r.drift > 0, assumed || (r.drift > 0 && math.IsNaN(r.Floor))
 	}
 	if !found || c.interleaved {
 		return nil

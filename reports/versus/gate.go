@@ -50,7 +50,7 @@ func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error
 	for _, l := range limits {
 		selector, err := analysis.ParseSelector(l.Metric)
 		covers := func(k analysis.Key) bool {
-			return l.Metric == "" && !k.Definition().Secondary || err == nil && selector.Matches(k)
+			return (l.Metric == "" && !k.Definition().Secondary) || (err == nil && selector.Matches(k))
 		}
 		oneSided := false
 		for _, u := range c.unmatched {
@@ -103,9 +103,9 @@ func (c *Comparison) judge(r *Row, limit float64) (gate Gate, change, text strin
 	single := *r
 	single.decide(stats.Rule{}) // the limit is checked against the uncorrected interval
 	gate, text, complete := GateFailed, "failed", r.BaseMissing == r.NewMissing
-	passes := complete && found.Outcome == stats.Equivalent || r.gross(0) == Better
+	passes := (complete && found.Outcome == stats.Equivalent) || r.gross(0) == Better
 	switch {
-	case r.mixedLoss, !r.identical && (passes && r.base.Disturbed || !passes && r.fresh.Disturbed):
+	case r.mixedLoss, !r.identical && ((passes && r.base.Disturbed) || (!passes && r.fresh.Disturbed)):
 		gate, text = GateUnknown, r.inconclusive(0, "")
 	case r.identical, passes:
 		gate = GateHeld

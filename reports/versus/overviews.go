@@ -46,7 +46,7 @@ func (t topic) of(r *result.Result, arm *result.Arm, time coverage) (kept []anal
 	divided := slices.ContainsFunc(all, func(m analysis.Metric) bool { return m.Name == metric.WriteResponseP50 })
 	for _, name := range t.metrics {
 		for _, m := range all {
-			if m.Name == name && (!divided || name != metric.ResponseP50 && name != metric.ResponseP99) {
+			if m.Name == name && (!divided || (name != metric.ResponseP50 && name != metric.ResponseP99)) {
 				kept = append(kept, m)
 			}
 		}
@@ -71,7 +71,7 @@ func fixedRate(arm *result.Arm, time coverage) []analysis.Metric {
 	}
 	m := analysis.Metric{Key: analysis.Key{Name: metric.ResponseP50}}
 	for _, run := range arm.OpenRuns {
-		if len(run) == 0 || run[0].P50Us <= 0 || !run[0].Valid() && !overview.Overloaded(run[0]) {
+		if len(run) == 0 || run[0].P50Us <= 0 || (!run[0].Valid() && !overview.Overloaded(run[0])) {
 			m.Missing++
 			continue
 		}
@@ -210,7 +210,7 @@ func withAxis(command []string, axis, values string) string {
 			if !joined && len(rest) > 1 {
 				value = rest[1]
 			}
-			if flag != "-o" && flag != "--output" && (flag != "-L" && flag != "--axis" || !strings.HasPrefix(value, axis+"=")) {
+			if flag != "-o" && flag != "--output" && ((flag != "-L" && flag != "--axis") || !strings.HasPrefix(value, axis+"=")) {
 				args = append(args, rest[0])
 			} else if !joined && len(rest) > 1 {
 				rest = rest[1:]
@@ -233,7 +233,7 @@ func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 		c.leftOut = append(c.leftOut, fmt.Sprintf("%sits rate follows the sustained rate, and was %s in %s but %s in %s.",
 			out, rateOf(was), c.Base, rateOf(now), c.News[0]))
 	case was.Manifest.Name != now.Manifest.Name || !slices.ContainsFunc(now.Summary.Arms, func(a result.Arm) bool {
-		return len(was.Summary.Arms) == 1 && len(now.Summary.Arms) == 1 || counterpart(now, was, a.Name) != nil
+		return (len(was.Summary.Arms) == 1 && len(now.Summary.Arms) == 1) || counterpart(now, was, a.Name) != nil
 	}):
 		c.Notes = append(c.Notes, out+"the overviews measured it with different scenarios or arms.")
 	default:

@@ -153,7 +153,7 @@ func (r *Row) decide(rule stats.Rule) {
 		r.Low = 1
 		r.High = 1
 	case r.mixedLoss:
-	case r.fresh.Disturbed && c.Outcome != stats.Better || r.base.Disturbed && c.Outcome != stats.Worse:
+	case (r.fresh.Disturbed && c.Outcome != stats.Better) || (r.base.Disturbed && c.Outcome != stats.Worse):
 	case r.BaseMissing != r.NewMissing && !r.paired(): // missing values may bias the remaining sample
 	case c.Differs():
 		r.Verdict = Verdict(c.Outcome)

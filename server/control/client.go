@@ -148,7 +148,7 @@ func (c *Client) belongs(a *seen) error {
 		c.meant.name, c.meant.id = cmp.Or(c.meant.name, a.Cluster), cmp.Or(c.meant.id, a.ClusterID)
 	}
 	differ := c.meant.id != 0 && a.ClusterID != 0 && c.meant.id != a.ClusterID
-	if differ || c.meant.name != "" && a.Cluster != "" && c.meant.name != a.Cluster {
+	if differ || (c.meant.name != "" && a.Cluster != "" && c.meant.name != a.Cluster) {
 		return fmt.Errorf("%w: node %d belongs to %q with ID %v, want %q with ID %v",
 			errOtherCluster, a.Node, a.Cluster, a.ClusterID, c.meant.name, c.meant.id)
 	}
@@ -284,7 +284,7 @@ func (c *Client) checkForeignNode(ctx context.Context, now seen, add server.Memb
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
 	foreign, err := ask[server.MembersAnswer](ctx, c, add.Admin, http.MethodGet, "/members", nil)
-	if err != nil || foreign.Configuration == "" || foreign.ClusterID != 0 && foreign.ClusterID == now.ClusterID {
+	if err != nil || foreign.Configuration == "" || (foreign.ClusterID != 0 && foreign.ClusterID == now.ClusterID) {
 		return nil
 	}
 	return fmt.Errorf("%w: node %d already belongs to a cluster with members %s, and its log up to index %d "+
@@ -329,7 +329,7 @@ func (c *Client) leaderWithin(ctx context.Context) (seen, error) {
 		if lastErr != nil && err != nil && ctx.Err() != nil {
 			return last, lastErr
 		}
-		if err == nil || errors.Is(err, ErrNoAnswer) && !now.starting {
+		if err == nil || (errors.Is(err, ErrNoAnswer) && !now.starting) {
 			return now, err
 		}
 		last = now
@@ -348,7 +348,7 @@ func (c *Client) atLeader(ctx context.Context, path string, body func(server.Clu
 			return err
 		}
 		err = c.call(ctx, now.from, http.MethodPost, path, body(now.ClusterID), into)
-		if !isTransient(err) && !adminhttp.NotSent(err) || pause(ctx) != nil {
+		if (!isTransient(err) && !adminhttp.NotSent(err)) || pause(ctx) != nil {
 			return err
 		}
 	}

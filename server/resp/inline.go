@@ -61,7 +61,7 @@ func appendArgument(dst, line []byte) (out, rest []byte, ok bool) {
 		dst = append(dst, b)
 		rest = rest[n:]
 	}
-	if len(rest) == 0 || len(rest) > 1 && strings.IndexByte(whitespace, rest[1]) < 0 {
+	if len(rest) == 0 || (len(rest) > 1 && strings.IndexByte(whitespace, rest[1]) < 0) {
 		return dst, nil, false
 	}
 	return dst, rest[1:], true
@@ -69,7 +69,7 @@ func appendArgument(dst, line []byte) (out, rest []byte, ok bool) {
 
 // unescape decodes the first character or escape sequence of quoted text. n is the number of input bytes consumed.
 func unescape(text []byte, quote byte) (b byte, n int) {
-	if text[0] != '\\' || len(text) == 1 || quote == '\'' && text[1] != '\'' {
+	if text[0] != '\\' || len(text) == 1 || (quote == '\'' && text[1] != '\'') {
 		return text[0], 1
 	}
 	if text[1] == 'x' && len(text) >= 4 {

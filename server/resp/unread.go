@@ -187,7 +187,7 @@ func (u *unread) checkEviction(stalled bool) error {
 	inflightShort := holdsRequests && c.all.shortage.within(o.WriteTimeout)
 	switch {
 	case u.evictionReply.Load() != nil:
-		if stalled || (unreadShort || inflightShort) && time.Since(u.evictedAt) >= o.WriteTimeout {
+		if stalled || ((unreadShort || inflightShort) && time.Since(u.evictedAt) >= o.WriteTimeout) {
 			return errUnread
 		}
 	case (stalled || inflightShort) && u.own.shortage.now():

@@ -101,7 +101,7 @@ func (b *unreadBudget) release(a *account, n int) {
 	a.held -= n
 	b.waiters = slices.DeleteFunc(b.waiters, func(w *unreadWaiter) bool {
 		w.granted = b.grant(w.account, w.bytes)
-		done := w.granted || w.backlog && w.account.held == 0
+		done := w.granted || (w.backlog && w.account.held == 0)
 		if done {
 			close(w.done)
 		}

@@ -28,11 +28,11 @@ func (a *active) state() RuleState {
 
 // takes reports whether the rule applies to an operation, and updates the rule's counters.
 func (a *active) takes(op Op, path string) bool {
-	if a.Op != Any && a.Op != op || !strings.Contains(path, a.Path) {
+	if (a.Op != Any && a.Op != op) || !strings.Contains(path, a.Path) {
 		return false
 	}
 	n := a.matched.Add(1)
-	if n <= a.After || a.Count > 0 && n > a.After+a.Count {
+	if n <= a.After || (a.Count > 0 && n > a.After+a.Count) {
 		return false
 	}
 	a.hits.Add(1)

@@ -50,7 +50,7 @@ func (l *Log) openReadOnly() (*pebble.DB, error) {
 		return nil, err
 	}
 	found, err := pebble.Peek(dir, l.fs)
-	if errors.Is(err, fs.ErrNotExist) || err == nil && !found.Exists {
+	if errors.Is(err, fs.ErrNotExist) || (err == nil && !found.Exists) {
 		return nil, l.checkEmpty(dir)
 	} else if err != nil {
 		return nil, err

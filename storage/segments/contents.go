@@ -18,7 +18,7 @@ func (c *contents) apply(h record, s *segment) (err error) {
 	switch h.kind {
 	case kindEntries:
 		continues := h.prev.Index == c.state.Last.Index
-		if continues && h.prev != c.state.Last || h.prev.Index > c.state.Last.Index || h.prev.Index < c.state.First.Index ||
+		if (continues && h.prev != c.state.Last) || h.prev.Index > c.state.Last.Index || h.prev.Index < c.state.First.Index ||
 			h.last.Index <= h.prev.Index {
 			return corrupt("entries (%v, %v] in a log (%v, %v]", h.prev, h.last, c.state.First, c.state.Last)
 		}

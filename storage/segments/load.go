@@ -123,7 +123,7 @@ func (c *contents) load(file io.ReaderAt, s *segment, oldest bool) error {
 			}
 		}
 		h, raw, ok, err := records.next()
-		if !ok || offset == 0 && h.kind != kindBegin {
+		if !ok || (offset == 0 && h.kind != kindBegin) {
 			return err
 		}
 		r := record{header: h, at: offset, next: h.next(raw)}

@@ -49,7 +49,7 @@ func (l *Links) awaitLink(ctx context.Context, remote link) error {
 		switch {
 		case rs.cut(there) || rs.cut(back):
 			until = time.Time{}
-		case !rs.fit(there) && !rs.fit(back) || !time.Now().Before(due):
+		case (!rs.fit(there) && !rs.fit(back)) || !time.Now().Before(due):
 			return nil
 		}
 		waitFor(until, nil, rs.changed, ctx.Done())

@@ -233,7 +233,7 @@ func (c *Conn) Read(p []byte) (int, error) {
 		if c.isClosed() {
 			return 0, net.ErrClosed
 		}
-		if c.touched(In) == nil || n == 0 && errors.Is(err, os.ErrDeadlineExceeded) {
+		if c.touched(In) == nil || (n == 0 && errors.Is(err, os.ErrDeadlineExceeded)) {
 			return n, err
 		}
 		c.startPump(p[:n], err) // a rule was added during the read and applies to this data

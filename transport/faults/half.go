@@ -87,7 +87,7 @@ func (h *half) overdue() error {
 
 // orDeadline returns the earlier of the given time and the deadline. The zero time means never. h.mu must be held.
 func (h *half) orDeadline(until time.Time) time.Time {
-	if until.IsZero() || !h.deadline.IsZero() && h.deadline.Before(until) {
+	if until.IsZero() || (!h.deadline.IsZero() && h.deadline.Before(until)) {
 		return h.deadline
 	}
 	return until

@@ -69,7 +69,7 @@ func (f Files) read() (c contents, err error) {
 		{"node key", f.Key, &c.key}, {"list of revoked certificates", f.Revoked, &c.revoked},
 	} {
 		data, err := readBounded(file.name)
-		if errors.Is(err, fs.ErrNotExist) && file.name == f.Revoked || f.Revoked == "" && file.name == "" {
+		if (errors.Is(err, fs.ErrNotExist) && file.name == f.Revoked) || (f.Revoked == "" && file.name == "") {
 			continue
 		}
 		if err != nil {

@@ -113,7 +113,7 @@ func NameOf(cert *x509.Certificate) (Name, error) {
 	default:
 		n.Role = ""
 	}
-	unnamed := n.Role == "" || n.Role == RolePeer && n.Node == raft.None || n.Role == RoleClient && n.Client == ""
+	unnamed := n.Role == "" || (n.Role == RolePeer && n.Node == raft.None) || (n.Role == RoleClient && n.Client == "")
 	if unnamed || n.Cluster == "" || uri.String() != n.String() {
 		return Name{}, refuse(ReasonMalformed, "URI %.200q, want %s://<cluster>/peer/<id>", uri.String(), uriScheme)
 	}

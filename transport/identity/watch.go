@@ -194,7 +194,7 @@ func (s *source) reportBroken(id *Identity, c contents, err error, atOnce bool) 
 		s.broke = nil
 	}
 	s.sightings++
-	if s.broke != nil || s.sightings == 1 && !atOnce {
+	if s.broke != nil || (s.sightings == 1 && !atOnce) {
 		return
 	}
 	s.broke = err

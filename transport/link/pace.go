@@ -106,7 +106,7 @@ func (s *pacedSource) arm() error {
 	if pending != s.after || s.begun.IsZero() { // the previous frame was consumed, and a new one has started
 		s.begun = s.lastReadAt
 	}
-	if want := s.deadline(pending); s.armed.IsZero() || s.armed.After(want) && !s.last.Equal(s.begun) {
+	if want := s.deadline(pending); s.armed.IsZero() || (s.armed.After(want) && !s.last.Equal(s.begun)) {
 		return s.set(want)
 	}
 	return nil

@@ -44,7 +44,7 @@ var errCrossed = errors.New("the peer has connected at the same time")
 // isCrossing reports whether err is errCrossed, or a close with codeCrossed.
 func isCrossing(err error) bool {
 	var closed *quicgo.ApplicationError
-	return errors.Is(err, errCrossed) || errors.As(err, &closed) && closed.ErrorCode == codeCrossed
+	return errors.Is(err, errCrossed) || (errors.As(err, &closed) && closed.ErrorCode == codeCrossed)
 }
 
 // Transport is one node's QUIC transport.

@@ -270,7 +270,7 @@ type load struct {
 func (l *load) receiver(n *node) func(raft.Message) {
 	return func(m raft.Message) {
 		switch {
-		case m.Seq == unwanted || m.From != peerID && m.From != victimID:
+		case m.Seq == unwanted || (m.From != peerID && m.From != victimID):
 			l.forged.Add(1)
 		case m.Kind == raft.MsgHeartbeat:
 			m.Kind, m.From, m.To = raft.MsgHeartbeatReply, m.To, m.From

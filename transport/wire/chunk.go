@@ -95,5 +95,5 @@ func decodeChunk(u *uvarints, kind raft.MessageKind) (*raft.Chunk, error) {
 
 // Aliases reports whether a decoded message refers to the bytes that it was decoded from.
 func Aliases(m *raft.Message) bool {
-	return m.Span.Encoded != nil || m.Chunk != nil && m.Chunk.Data != nil
+	return m.Span.Encoded != nil || (m.Chunk != nil && m.Chunk.Data != nil)
 }

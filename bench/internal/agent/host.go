@@ -118,7 +118,7 @@ func (h Host) IsPod() bool { return strings.HasPrefix(h.Name, "pod/") }
 
 // overSSH reports whether the host is reached over ssh.
 func (h Host) overSSH() bool {
-	return strings.HasPrefix(h.Name, sshScheme) || h.Name != Local && !strings.Contains(h.Name, "/")
+	return strings.HasPrefix(h.Name, sshScheme) || (h.Name != Local && !strings.Contains(h.Name, "/"))
 }
 
 // command returns the command line that starts an agent on the host.

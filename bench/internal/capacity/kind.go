@@ -65,7 +65,7 @@ func (r *levels) Whole(time.Duration) bool { return false }
 // Record adds the levels of the run to its arm. It omits an unfinished run, unless it is the first.
 func (r *levels) Record(arm *experiment.Arm) {
 	runs := r.kind.arms[arm]
-	if len(r.points) == 0 || len(r.points) < len(r.Scenario.Capacity.Clients) && len(runs.points) > 0 {
+	if len(r.points) == 0 || (len(r.points) < len(r.Scenario.Capacity.Clients) && len(runs.points) > 0) {
 		return
 	}
 	host := r.Host.Between(r.Closed.From, r.Closed.To)

@@ -46,8 +46,8 @@ func (r Records) Around(from, to time.Duration) Observations {
 		early := true
 		late := true
 		for _, acks := range [][]time.Duration{o.Writes, o.reads} {
-			early = early && (acks == nil || len(acks) > 0 && acks[0] < from)
-			late = late && (acks == nil || len(acks) > 0 && acks[len(acks)-1] > to)
+			early = early && (acks == nil || (len(acks) > 0 && acks[0] < from))
+			late = late && (acks == nil || (len(acks) > 0 && acks[len(acks)-1] > to))
 		}
 		wider = false
 		if !early && from-before > r.first {

@@ -103,7 +103,7 @@ func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 	for _, node := range slices.Sorted(maps.Keys(runs)) {
 		parts = append(parts, fmt.Sprintf("node %d led in %d of %d runs", node, runs[node], len(own)))
 		varied = varied || slices.ContainsFunc(expected, func(e uint64) bool {
-			return s.Leader != 0 && e != node || !scenario.SamePlace(s, int(e), int(node))
+			return (s.Leader != 0 && e != node) || !scenario.SamePlace(s, int(e), int(node))
 		})
 	}
 	if !varied {

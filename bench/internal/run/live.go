@@ -23,7 +23,7 @@ func (r *Run) showLive(ctx context.Context) (stop func()) {
 // marked, because they inject no fault.
 func (r *Run) markFault(kind, note string) {
 	_, fault := faultkind.Find(note)
-	if kind == result.EventStep || kind == result.EventPhase && fault && note != faultkind.NoOp {
+	if kind == result.EventStep || (kind == result.EventPhase && fault && note != faultkind.NoOp) {
 		r.live.Fault(note)
 		r.series.setFault(note, r.Clock.Now())
 	} else if kind == result.EventStepDone || kind == result.EventPhase {

@@ -150,7 +150,7 @@ func (r *Run) locate(w *result.Witness) *result.Witness {
 			return f.FromUs <= op.DoneUs && op.SentUs <= f.ToUs
 		})
 		between[next+1]++
-		if during || next > 0 && between[next+1] <= faultsBetweenMax {
+		if during || (next > 0 && between[next+1] <= faultsBetweenMax) {
 			w.Faults = append(w.Faults, f)
 		}
 	}

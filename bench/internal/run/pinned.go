@@ -64,7 +64,7 @@ func (r *Run) AddPipelines(history *check.History, order check.Result) {
 // unless it has a violation.
 func (r *Run) checkUnfinished(ctx context.Context) {
 	discarded := r.Scenario.Budget > 0 && ctx.Err() != nil && r.Scenario.Machine != "null"
-	if r.Scenario.Safety == nil && !discarded || len(r.loads) == 0 || r.loads[0].readBack {
+	if (r.Scenario.Safety == nil && !discarded) || len(r.loads) == 0 || r.loads[0].readBack {
 		return
 	}
 	l := r.loads[0]

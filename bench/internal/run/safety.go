@@ -81,7 +81,7 @@ func (r *Run) judge(name string, lost check.LostReport, linear check.Result) {
 // sumOf combines the results of two checks, keeping the worse verdicts.
 func sumOf(a, b result.Safety) result.Safety {
 	witness := a.Witness
-	if witness == nil || witness.Kind == result.WitnessPipeline && b.Witness != nil && b.Witness.Kind != witness.Kind {
+	if witness == nil || (witness.Kind == result.WitnessPipeline && b.Witness != nil && b.Witness.Kind != witness.Kind) {
 		witness = b.Witness // lost writes and stale reads are more severe, and can cause the wrong order
 	}
 	return result.Safety{

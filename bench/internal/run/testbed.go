@@ -107,7 +107,7 @@ func (r *Run) FaultWithin() time.Duration {
 func (r *Run) needsLogs(findings []result.Finding) bool {
 	pinned := r.Scenario.Safety != nil // followers refuse the operations of pinned clients
 	findings = validity.Judge(findings, validity.Conditions{Scenario: r.Scenario})
-	return !pinned && r.steady().NotOK() > 0 || slices.ContainsFunc(findings, func(f result.Finding) bool {
+	return (!pinned && r.steady().NotOK() > 0) || slices.ContainsFunc(findings, func(f result.Finding) bool {
 		return f.Severity == result.SeverityInvalid && !f.Noise()
 	})
 }

@@ -89,7 +89,7 @@ func (p *pipelines) round(ctx context.Context, to product.Pipeliner, node uint64
 		}) {
 			op.Value = check.ForeignValue
 		}
-		tested = tested || c.Outcome == loadgen.OK && c.Value != nil
+		tested = tested || (c.Outcome == loadgen.OK && c.Value != nil)
 		round.Ops = append(round.Ops, op)
 	}
 	if tested { // every order explains a round in which no write took effect, as on a follower
@@ -117,7 +117,7 @@ func (p *pipelines) add(round *check.History) {
 	found := check.PipelineOrder(round)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.history.Ops) < pipelinedKeptMax || found.Witness != nil && p.result.Witness == nil {
+	if len(p.history.Ops) < pipelinedKeptMax || (found.Witness != nil && p.result.Witness == nil) {
 		p.history.Ops = append(p.history.Ops, round.Ops...)
 	}
 	p.result.Add(found)

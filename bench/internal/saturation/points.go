@@ -71,7 +71,7 @@ func (r *search) saturate(ctx context.Context) error {
 	r.rates, r.began = newRateSearch(o), r.Clock.Now()
 	for {
 		number, attempt, more := r.rates.next()
-		if !more || r.late() && r.rates.low >= 0 {
+		if !more || (r.late() && r.rates.low >= 0) {
 			break
 		}
 		p := &heldPoint{phase: result.SaturationSearch, share: -1, rate: rateOf(o, number), number: number, attempt: attempt}
@@ -169,7 +169,7 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 			halving := int(math.Ceil(float64(strideOf(o)) / math.Log2(o.Growth)))
 			r.rates.lower(p.number - halving)
 		}
-		r.confirmed = r.confirmed || late && r.rates.settle()
+		r.confirmed = r.confirmed || (late && r.rates.settle())
 	}
 	return true, nil
 }
@@ -216,7 +216,7 @@ func (r *search) rest(ctx context.Context) error {
 	from := r.Clock.Now() - scenario.SaturationPause
 	_, err := await.Until(ctx, restMax, func() bool {
 		last := r.Host.Last(0)
-		return last == nil || last[0].From > from && last[0].Own < idleMax
+		return last == nil || (last[0].From > from && last[0].Own < idleMax)
 	})
 	return err
 }
@@ -257,7 +257,7 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	o.Warmup = time.Duration(r.Scenario.Saturation.Warmup)
 	p.workload = o.Workload
 	w := &window{length: length, slo: time.Duration(r.Scenario.Saturation.SLOP99), slowMax: math.MaxInt}
-	if r.mayExcuse() || r.Repeatable && p.phase == result.SaturationShare {
+	if r.mayExcuse() || (r.Repeatable && p.phase == result.SaturationShare) {
 		w.host = r.Host
 	}
 	trace, recorder := r.tracing(o, checked)
@@ -368,7 +368,7 @@ func (p *heldPoint) judge(slo, lagTolerance time.Duration, host *hostwatch.Meter
 	limit := float64(slo.Microseconds())
 	tolerance := time.Duration(math.MaxInt64)
 	switch {
-	case len(missed) > 0 && (observe.OrAbsent(lag) > limit && lowest == "p50" || service != nil && *service <= limit):
+	case len(missed) > 0 && ((observe.OrAbsent(lag) > limit && lowest == "p50") || (service != nil && *service <= limit)):
 		own = observe.As(result.SeverityInvalid, own...)
 		tolerance = 0
 	case p.phase == result.SaturationShare && lowest == "p50":

@@ -147,7 +147,7 @@ func NeedsFaultPorts(s Scenario) bool {
 	if s.Placement == PlacementTestbed {
 		return false
 	}
-	return !s.Link.IsZero() && !PlacementOf(s).lab || s.SyncDelay > 0 ||
+	return (!s.Link.IsZero() && !PlacementOf(s).lab) || s.SyncDelay > 0 ||
 		slices.ContainsFunc(s.Faults, func(p FaultPlan) bool { return fault.Of(p.Kind).FaultPorts })
 }
 
@@ -191,9 +191,9 @@ func (s Scenario) validateSyncDelay(f *fieldErrors) {
 	} else {
 		f.need(d >= 0 && d <= s.Election.Min/4, "sync_delay", d, "0s to a quarter of election.min (%s)", s.Election.Min/4)
 	}
-	f.need(d == 0 || s.Log != "mem" && s.Sync != string(storage.SyncNone), "sync_delay", d,
+	f.need(d == 0 || (s.Log != "mem" && s.Sync != string(storage.SyncNone)), "sync_delay", d,
 		"left out with log mem or sync none: the log is never fsynced")
-	f.need(d == 0 || testbed || s.System == SystemRaftmark && KindOf(s).replicates, "sync_delay", d,
+	f.need(d == 0 || testbed || (s.System == SystemRaftmark && KindOf(s).replicates), "sync_delay", d,
 		"left out with an exchange or a system other than raftmark, unless it is started from a system file")
 	for _, plan := range s.Faults { // healing a disk fault briefly removes the sync delay
 		disk := fault.Of(plan.Kind).Disk || plan.Kind == fault.Chaos // chaos includes disk faults

@@ -142,7 +142,7 @@ func (s Scenario) validateOpen(f *fieldErrors) {
 			f.need(r > 0 && float64(r)*time.Duration(o.Warmup+o.Duration).Seconds() <= openCommandsMax,
 				fmt.Sprintf("open.rates[%d]", i), r, "above 0, and at most %d commands per point", openCommandsMax)
 		}
-		f.need(o.TailMax == 0 || o.TailMax >= 1 && o.TailMax <= 1000, "open.tail_max", o.TailMax, "1 to 1000, or left out")
+		f.need(o.TailMax == 0 || (o.TailMax >= 1 && o.TailMax <= 1000), "open.tail_max", o.TailMax, "1 to 1000, or left out")
 		f.need(o.Warmup >= 0 && o.Warmup <= phaseMax, "open.warmup", o.Warmup, "0s to %s", phaseMax)
 		f.need(o.Duration >= Duration(100*time.Millisecond) && o.Duration <= phaseMax, "open.duration", o.Duration,
 			"100ms to %s", phaseMax)

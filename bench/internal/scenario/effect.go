@@ -27,11 +27,11 @@ func (s Scenario) Unused(key string) string {
 	}
 	_, varied := s.Axes[key]
 	// The "transport" axis fully overrides the "stack" axis, unless a stack also sets tuning options.
-	whole := len(own) == 1 || key == "stack" && !slices.ContainsFunc(arms, func(arm Arm) bool {
+	whole := len(own) == 1 || (key == "stack" && !slices.ContainsFunc(arms, func(arm Arm) bool {
 		return arm.Scenario.Tuning != Tuning{} || arm.Scenario.RetransmitMin != 0
-	})
+	}))
 	for _, other := range slices.Sorted(maps.Keys(s.Axes)) { // the order in which axes are applied
-		if other == key || varied && other < key || !whole || !slices.Contains(s.keysOfAxis(other), own[0]) {
+		if other == key || (varied && other < key) || !whole || !slices.Contains(s.keysOfAxis(other), own[0]) {
 			continue
 		}
 		if other == "election" {

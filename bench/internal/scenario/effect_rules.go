@@ -94,7 +94,7 @@ func (s Scenario) linksCoverAllPairs() bool {
 	for from := 1; from <= s.Nodes; from++ {
 		for to := 1; to <= s.Nodes; to++ {
 			if from != to && !slices.ContainsFunc(s.Links, func(p PairLink) bool {
-				return p.From == from && (p.To == 0 || p.To == to) || !p.OneWay && p.From == to && (p.To == 0 || p.To == from)
+				return (p.From == from && (p.To == 0 || p.To == to)) || (!p.OneWay && p.From == to && (p.To == 0 || p.To == from))
 			}) {
 				return false
 			}

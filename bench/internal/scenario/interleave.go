@@ -11,7 +11,7 @@ const (
 
 // WantsSlices reports whether the arms are to take turns in slices where that is possible.
 func WantsSlices(s Scenario) bool {
-	return s.Interleave == InterleaveSlices || s.Interleave != InterleaveRuns && s.Budget > 0
+	return s.Interleave == InterleaveSlices || (s.Interleave != InterleaveRuns && s.Budget > 0)
 }
 
 // Paired reports whether arms are compared round by round.

@@ -133,8 +133,8 @@ func (s Scenario) validateLab(f *fieldErrors) {
 	}
 	f.need(s.Election.RoundTrips >= 0 && s.Election.RoundTrips <= 1000, "election.round_trips", s.Election.RoundTrips,
 		"1 to 1000, or left out")
-	f.need(s.RetransmitMin == 0 || s.RetransmitMin >= Duration(time.Millisecond) &&
-		s.RetransmitMin%Duration(time.Millisecond) == 0 && s.RetransmitMin <= Duration(time.Minute),
+	f.need(s.RetransmitMin == 0 || (s.RetransmitMin >= Duration(time.Millisecond) &&
+		s.RetransmitMin%Duration(time.Millisecond) == 0 && s.RetransmitMin <= Duration(time.Minute)),
 		"retransmit_min", s.RetransmitMin, "1ms to 1m, in whole milliseconds")
 	s.ClientLink.validateLab(f, "client_link")
 	s.Link.validateLab(f, "link")
@@ -158,9 +158,9 @@ func (l Link) validateLab(f *fieldErrors, field string) {
 	f.need(l.Delay >= 0 && l.Delay <= Duration(relay.DelayMax), field+".delay", l.Delay, "0s to %s", relay.DelayMax)
 	f.need(l.Jitter >= 0 && l.Jitter <= l.Delay, field+".jitter", l.Jitter, "0s to %s.delay (%s)", field, l.Delay)
 	f.need(l.Loss >= 0 && l.Loss <= linkLossMax, field+".loss", l.Loss, "0 to %v", linkLossMax)
-	f.need(l.Bandwidth == 0 || l.Bandwidth >= labBandwidthMin && l.Bandwidth <= linkfaults.BandwidthMax,
+	f.need(l.Bandwidth == 0 || (l.Bandwidth >= labBandwidthMin && l.Bandwidth <= linkfaults.BandwidthMax),
 		field+".bandwidth", l.Bandwidth, "0, or %s or more", Bandwidth(labBandwidthMin))
-	f.need(l.Burst == 0 || l.Burst >= 1 && l.Burst <= relay.BurstMax, field+".burst", l.Burst, "1 to %d", relay.BurstMax)
+	f.need(l.Burst == 0 || (l.Burst >= 1 && l.Burst <= relay.BurstMax), field+".burst", l.Burst, "1 to %d", relay.BurstMax)
 	f.need(l.Reorder >= 0 && l.Reorder <= labReorderMax, field+".reorder", l.Reorder, "0 to %v", labReorderMax)
 	f.need(l.Queue >= 0 && l.Queue <= relay.QueueMax, field+".queue", l.Queue, "0B to %d", relay.QueueMax)
 	f.need(l.Queue == 0 || l.Bandwidth > 0, field+".queue", l.Queue, "left out unless a bandwidth is set")

@@ -54,7 +54,7 @@ func (s Scenario) validateSafety(f *fieldErrors) {
 		"above 0s and at most %s", phaseMax)
 	f.need(s.Load.ReadShare > 0 && s.Load.ReadShare < 1, "load.read_share", s.Load.ReadShare,
 		"above 0 and below 1 in a safety search")
-	f.need(c.CASShare == 0 || c.CASShare > 0 && c.CASShare+s.Load.ReadShare < 1, "safety.cas_share", c.CASShare,
+	f.need(c.CASShare == 0 || (c.CASShare > 0 && c.CASShare+s.Load.ReadShare < 1), "safety.cas_share", c.CASShare,
 		"0 or more, and below 1 minus load.read_share (%v)", s.Load.ReadShare)
 	f.need(!s.Load.inserts(), "load.key_dist", quoted(s.Load.KeyDist),
 		"uniform or zipfian in a safety search, whose clients must contend for keys")

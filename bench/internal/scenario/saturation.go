@@ -113,7 +113,7 @@ func (s Scenario) validateSaturation(f *fieldErrors) {
 		operationsPerPointMax)
 	f.need(o.Confirm >= 0 && float64(o.To)*time.Duration(o.Confirm).Seconds() <= confirmOperationsMax, at+"confirm",
 		o.Confirm, "0s or more, and at most %d operations at saturation.to (%s)", confirmOperationsMax, o.To)
-	f.need(o.TimeMax == 0 || o.TimeMax > 0 && o.Confirm > 0, at+"time_max", o.TimeMax,
+	f.need(o.TimeMax == 0 || (o.TimeMax > 0 && o.Confirm > 0), at+"time_max", o.TimeMax,
 		"0s, or more with saturation.confirm")
 	for i, share := range o.Shares {
 		f.need(share > 0 && share < 1 && !slices.Contains(o.Shares[:i], share), fmt.Sprintf("%sshares[%d]", at, i), share,

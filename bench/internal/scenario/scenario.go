@@ -214,7 +214,7 @@ func (s Scenario) Validate(others ...string) error {
 		return errors.Join(f...)
 	}
 	f.need(s.Nodes >= 1 && s.Nodes <= nodesMax, "nodes", s.Nodes, "1 to %d", nodesMax)
-	f.need(s.Leader == 0 || s.Leader >= 1 && s.Leader <= s.Nodes, "leader", s.Leader,
+	f.need(s.Leader == 0 || (s.Leader >= 1 && s.Leader <= s.Nodes), "leader", s.Leader,
 		"a node, 1 to %d, or 0 for the winner of the election", s.Nodes)
 	f.applies(s.Program != "", applies.Program, s, "program", quoted(s.Program))
 	s.validateTransport(&f)
@@ -230,7 +230,7 @@ func (s Scenario) Validate(others ...string) error {
 		"above 0s and at most %s", fault.DelayMax)
 	f.need(s.Heartbeat >= Duration(time.Millisecond), "heartbeat", s.Heartbeat, "1ms or more")
 	f.need(s.Heartbeat < s.Election.Min, "heartbeat", s.Heartbeat, "below election.min (%s)", s.Election.Min)
-	f.need(s.Tick == 0 || s.Tick >= Duration(time.Millisecond) && s.Tick <= s.Heartbeat, "tick", s.Tick,
+	f.need(s.Tick == 0 || (s.Tick >= Duration(time.Millisecond) && s.Tick <= s.Heartbeat), "tick", s.Tick,
 		"1ms to the heartbeat (%s)", s.Heartbeat)
 	f.need(s.Tick == 0 || processes, "tick", s.Tick, "left out with placement %s", s.Placement)
 	f.need(s.Election.Max > s.Election.Min, "election.max", s.Election.Max,
@@ -242,7 +242,7 @@ func (s Scenario) Validate(others ...string) error {
 	f.applies(s.Budget != 0, "--budget", s, "budget", s.Budget)
 	f.oneOf("interleave", cmp.Or(s.Interleave, InterleaveAuto), InterleaveAuto, InterleaveSlices, InterleaveRuns)
 	f.need(s.SlowFollower >= 0 && s.SlowFollower <= 0.9, "slow_follower", s.SlowFollower, "0 to 0.9")
-	f.need(s.SlowFollower == 0 || s.Nodes >= 3 && s.Closed == nil, "slow_follower", s.SlowFollower,
+	f.need(s.SlowFollower == 0 || (s.Nodes >= 3 && s.Closed == nil), "slow_follower", s.SlowFollower,
 		"0 with fewer than 3 nodes, and with a closed section")
 	s.validateLink(&f)
 	s.validateLab(&f)

@@ -79,7 +79,7 @@ func testbedAxis(key string) bool {
 // a variable. With placement testbed, so does every axis that is not a built-in testbed axis.
 func Variable(s Scenario, axis string) (name string, ok bool) {
 	name, ok = strings.CutPrefix(axis, "vars.")
-	return name, ok || s.Placement == PlacementTestbed && !testbedAxis(axis)
+	return name, ok || (s.Placement == PlacementTestbed && !testbedAxis(axis))
 }
 
 func (s Scenario) validateTestbed(f *fieldErrors) {

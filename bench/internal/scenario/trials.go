@@ -91,7 +91,7 @@ func (s Scenario) validateFault(f *fieldErrors, field, kind string) {
 	f.need(!traits.Power || Foreign(s), field, quoted(kind),
 		"left out without a system file, whose nodes run on FUSE disks (example: --system raftmark)")
 	syncs := s.Log != "mem" && s.Sync != string(storage.SyncNone)
-	f.need(syncs || !traits.Disk && kind != fault.Chaos, field, quoted(kind),
+	f.need(syncs || (!traits.Disk && kind != fault.Chaos), field, quoted(kind),
 		"left out with log mem or sync none: there is no fsync to slow down or stall")
 }
 

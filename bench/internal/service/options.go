@@ -39,13 +39,13 @@ func (o Options) Validate() error {
 	errs.Check(len(o.Targets) > 0, "targets: none, want host:port of each server")
 	for i, target := range o.Targets {
 		host, port, err := net.SplitHostPort(target)
-		errs.Check(err == nil && host != "" && port != "" || o.onlyEndpoint() && target != "",
+		errs.Check((err == nil && host != "" && port != "") || (o.onlyEndpoint() && target != ""),
 			"target %q: want host:port", target)
 		errs.Check(!slices.Contains(o.Targets[:i], target), "target %s: given twice", target)
 	}
 	host, port, _ := net.SplitHostPort(o.Endpoint)
-	errs.Check(o.Endpoint == "" || host != "" && port != "", "endpoint %q: want host:port", o.Endpoint)
-	errs.Check(o.Start != "" || o.Kill == "" && o.Stop == "",
+	errs.Check(o.Endpoint == "" || (host != "" && port != ""), "endpoint %q: want host:port", o.Endpoint)
+	errs.Check(o.Start != "" || (o.Kill == "" && o.Stop == ""),
 		"--kill and --stop need a command that restarts a server (--start)")
 	errs.Check(o.User == "" || o.Password != "", "user %s: no password given", o.User)
 	return errs.Err()

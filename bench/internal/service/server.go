@@ -87,7 +87,7 @@ func (d *Described) client(clk loadgen.Clock, size connpool.Size) system.Client 
 
 // leaderUnknown reports whether the leader cannot be identified. Faults then target the servers round-robin.
 func (s *Servers) leaderUnknown() bool {
-	return s.opts.onlyEndpoint() || s.described != nil && s.described.Product.LeaderUnknown && s.opts.LeaderOf == ""
+	return s.opts.onlyEndpoint() || (s.described != nil && s.described.Product.LeaderUnknown && s.opts.LeaderOf == "")
 }
 
 // stateWithin is the initial timeout for querying the state of a server.
@@ -98,7 +98,7 @@ const stateWithin = time.Second
 func (s *Servers) firstStates(ctx context.Context, within time.Duration) []state {
 	late := func(one state) bool {
 		failed, ok := errors.AsType[*net.OpError](one.err)
-		return errors.Is(one.err, context.DeadlineExceeded) && !ok || ok && failed.Op != "dial" && failed.Timeout()
+		return (errors.Is(one.err, context.DeadlineExceeded) && !ok) || (ok && failed.Op != "dial" && failed.Timeout())
 	}
 	for timeout := stateWithin; ; timeout = min(2*timeout, within) {
 		s.asked = nil

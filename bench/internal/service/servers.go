@@ -176,7 +176,7 @@ func (s *Servers) ask(ctx context.Context) []state {
 		all.Go(func() {
 			role, err := server.Role(ctx)
 			var said resp.ReplyError
-			answers := err == nil || s.described == nil && errors.As(err, &said)
+			answers := err == nil || (s.described == nil && errors.As(err, &said))
 			states[i] = state{answers: answers, tells: err == nil, role: role, err: err}
 		})
 	}
@@ -196,7 +196,7 @@ func (s *Servers) observe(ctx context.Context, states []state) (seen []system.Se
 	roles := make([]*product.State, len(states))
 	for i, one := range states {
 		if one.answers {
-			leads := uint64(i+1) == leader || s.opts.LeaderOf == "" && one.role.Leads
+			leads := uint64(i+1) == leader || (s.opts.LeaderOf == "" && one.role.Leads)
 			roles[i] = &product.State{Leads: leads, Follows: one.role.Follows || !one.tells}
 		}
 	}

@@ -191,7 +191,7 @@ func anomaliesOf(
 		return anomaly(finding.NoNewLeader, nil)
 	case traits.Mixed && traits.All && terms == 0:
 		return anomaly(finding.NoNewLeader, finding.Values{finding.Detail: "all nodes were restarted"})
-	case traits.Election == fault.ElectionNone && (e.Commit != observe.Never || t.silent && terms > 0):
+	case traits.Election == fault.ElectionNone && (e.Commit != observe.Never || (t.silent && terms > 0)):
 		return anomaly(finding.SpuriousElection, finding.Values{"condition": whySpurious(t)})
 	case t.recover == observe.Never:
 		return anomaly(finding.NotRecovered, nil)

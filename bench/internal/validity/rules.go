@@ -70,8 +70,8 @@ func optionalRecovery(f result.Finding, c Conditions) bool {
 	}
 	done, _ := f.Values["done"].(float64)
 	tried := slices.ContainsFunc(c.Faults, func(s result.FaultSummary) bool { return s.Trials > 0 })
-	return f.Code == finding.NotRecovered || f.Code == finding.NotSettled && done > 0 ||
-		f.Code == finding.LatencyDrift && tried
+	return f.Code == finding.NotRecovered || (f.Code == finding.NotSettled && done > 0) ||
+		(f.Code == finding.LatencyDrift && tried)
 }
 
 func longRunDrift(f result.Finding, c Conditions) bool {
@@ -87,7 +87,7 @@ func slight(f result.Finding, all []result.Finding) bool {
 	growing := func(o result.Finding) bool {
 		return o.Run == f.Run && o.Code == finding.LatencyDrift && o.Values[finding.Backlog] == true
 	}
-	return (f.Code == finding.LatencyDrift || f.Code == finding.RateNotAchieved && achieved > servedMin*offered) &&
+	return (f.Code == finding.LatencyDrift || (f.Code == finding.RateNotAchieved && achieved > servedMin*offered)) &&
 		!slices.ContainsFunc(all, growing)
 }
 
@@ -156,7 +156,7 @@ func weighLag(findings []result.Finding, c Conditions) []result.Finding {
 		lag, late := f.Values["lag_us"].(float64)
 		failed := func(o result.Finding) bool { return o.Run == f.Run && o.Severity.Fails() && o.Code != f.Code }
 		switch {
-		case !late || math.IsInf(outageUs, 1) && f.Values[finding.Fault] == nil:
+		case !late || (math.IsInf(outageUs, 1) && f.Values[finding.Fault] == nil):
 		case f.Values[finding.Fault] == nil && finding.Material(lag, outageUs):
 			f.Values[finding.Detail] = "that is also a material part of the median outage"
 			findings[i] = result.NewFinding(finding.GeneratorLate, f.Run, f.Values)

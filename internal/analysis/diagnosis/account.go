@@ -252,7 +252,7 @@ func (a *accountant) account(r *Request) (charges []charge) {
 // the send lag includes the wait for the connection.
 func (r *Request) backpressured(s stage) bool {
 	return r.Commit != nil && r.Commit.Pending >= backlogMin &&
-		(s == toLeader || s == toClient || s == clientQueue || s == sendLag && r.Dispatched == 0)
+		(s == toLeader || s == toClient || s == clientQueue || (s == sendLag && r.Dispatched == 0))
 }
 
 // blocker returns the latency breakdown of the in-flight round trip that blocked a commit's entry. If that round trip

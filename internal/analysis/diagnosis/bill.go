@@ -33,7 +33,7 @@ func (b *bill) chargeShare(kind telemetry.Kind, code Code, how string) {
 		by = peer
 	}
 	if by == 0 && (kind == telemetry.GC ||
-		kind == telemetry.Throttled && len(b.spans[spanKey{kind, 0}]) == len(b.spans[spanKey{kind, anyNode}])) {
+		(kind == telemetry.Throttled && len(b.spans[spanKey{kind, 0}]) == len(b.spans[spanKey{kind, anyNode}]))) {
 		code = Client
 		how += " in the load generator"
 	}

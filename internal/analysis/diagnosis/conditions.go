@@ -101,7 +101,7 @@ func (a *accountant) checkResources(c *conditions, n Node) {
 		}
 		c.add(CPU, n.ID, "A cgroup's CPU quota throttled node %d %s; it used %.2f CPUs.", n.ID, how, ran).how = byQuota
 	case waited >= max(0.5, waitRatioMin*ran) ||
-		of(telemetry.HostBusy) >= saturatedHost && waited >= max(withheldMin, 2*ran):
+		(of(telemetry.HostBusy) >= saturatedHost && waited >= max(withheldMin, 2*ran)):
 		cpu := c.add(CPU, n.ID, "Node %d ran for %v and waited %v for a CPU, on a host that was %.0f%% busy.", n.ID,
 			Micros(n.Totals[telemetry.CPUTime]), Micros(n.Totals[telemetry.RunQueue]), 100*min(1, of(telemetry.HostBusy)))
 		used := 0.0
@@ -167,7 +167,7 @@ func (r *Recording) health() (Finding, bool) {
 		c.add(code, 0, "The cluster has no leader, and cannot commit.")
 	}
 	for _, m := range r.Members {
-		if m.Down || m.Problem != "" && code != MemberDown {
+		if m.Down || (m.Problem != "" && code != MemberDown) {
 			c.add(code, m.ID, "Node %d: %s.", m.ID, m.Problem)
 		} else if m.Restarted && !r.elected() {
 			c.add(code, m.ID, "Node %d was down, and has restarted.", m.ID)

@@ -138,7 +138,7 @@ func (d *Diagnosis) Reasons() (reasons []Cause) {
 	})
 	for _, f := range findings {
 		for i, c := range f.Causes {
-			c.Named = c.Named || i == 0 && f.Named
+			c.Named = c.Named || (i == 0 && f.Named)
 			if c.Named && !slices.ContainsFunc(reasons, func(r Cause) bool { return r.Code == c.Code }) {
 				reasons = append(reasons, c)
 			}
@@ -242,7 +242,7 @@ func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
 	}
 	for _, f := range d.Findings {
 		d.healthy = d.healthy &&
-			(f.Time < healthyMedian || f.Time < healthyTail && (f.Metric == Tail || f.Metric == ReadTail))
+			(f.Time < healthyMedian || (f.Time < healthyTail && (f.Metric == Tail || f.Metric == ReadTail)))
 	}
 	d.Findings = append(d.Findings, throughput(beyond, facts))
 	return l.accountants

@@ -239,7 +239,7 @@ func (r *Recording) sample(all []Request, complete func(*Request)) {
 func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span {
 	stage := key.kind.PerBatch()
 	sized := key.kind == telemetry.LargeWrite || key.kind == telemetry.LargeRead
-	if key.kind == telemetry.Congested || stage && key.kind != telemetry.Wrote && key.kind != telemetry.Applied {
+	if key.kind == telemetry.Congested || (stage && key.kind != telemetry.Wrote && key.kind != telemetry.Applied) {
 		return spans
 	}
 	node := r.Nodes[slices.IndexFunc(r.Nodes, func(n Node) bool { return n.ID == key.node })]
@@ -271,7 +271,7 @@ func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span 
 // host and the load generator work in the turns of all clusters.
 func (r *Recording) whileLoaded(key seriesKey, total int64) int64 {
 	shared := []telemetry.Kind{telemetry.HostBusy, telemetry.IOPressure, telemetry.Steal, telemetry.Throttled}
-	if r.Loaded == 0 || key.node != 0 && !slices.Contains(shared, key.kind) {
+	if r.Loaded == 0 || (key.node != 0 && !slices.Contains(shared, key.kind)) {
 		return total
 	}
 	return int64(float64(total) * float64(r.Loaded) / float64(max(1, r.To-r.From)))

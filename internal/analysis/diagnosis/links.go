@@ -57,7 +57,7 @@ func (a *accountant) saturated(l Link) bool {
 		quantileOf(l.Messages, 0.1, Message.out) < 2*medianOf(l.Messages, Message.back)
 	lossy := resent < oneWay*a.retransmits[l.Node] &&
 		(drains || float64(resent)*segmentBytes > resentMax*float64(l.Delivered))
-	if lossy || a.scarce && !a.Remote && a.perSecond(l.Delivered) > localRateMax {
+	if lossy || (a.scarce && !a.Remote && a.perSecond(l.Delivered) > localRateMax) {
 		return false
 	}
 	if len(l.Messages) < messagesMin { // the queue may be longer than the interval

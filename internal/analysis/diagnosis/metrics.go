@@ -35,7 +35,7 @@ func (t target) failure() string {
 	}
 	// The last interval may be too short for a ping.
 	slow := slices.ContainsFunc(t.Scrapes[max(0, n-3):], func(s scraped.Scrape) bool { return s.Error != "" && s.Pinged })
-	if slow || n > 2 && t.Scrapes[n-2].Error == "" {
+	if slow || (n > 2 && t.Scrapes[n-2].Error == "") {
 		return ""
 	}
 	return t.Scrapes[n-1].Error

@@ -103,7 +103,7 @@ func (in *inspection) checkLatency() {
 		switch {
 		case t.Rate(scraped.GC) >= max(lostTimeMin, starved/2):
 			in.report(GC, t, "GC pauses took %.0f%% of the time", 100*t.Rate(scraped.GC))
-		case starved == 0 || explained && (starved < typical+5*latePingsMin || large && t.cores() > busyCores/2):
+		case starved == 0 || (explained && (starved < typical+5*latePingsMin || (large && t.cores() > busyCores/2))):
 		case len(t.Pings) == 0:
 			in.report(CPU, t, "its threads ran for %v per second, and waited %v per second for a CPU", inSeconds(t.cores()),
 				inSeconds(t.runQueue()))
@@ -231,7 +231,7 @@ func (in *inspection) checkValues() bool {
 		traffic = min(traffic, requests)
 	}
 	size := traffic / max(1, in.writes)
-	large := in.writes > 0 && (size >= largeEntry || size >= largeEntry/4 && traffic >= largeTraffic)
+	large := in.writes > 0 && (size >= largeEntry || (size >= largeEntry/4 && traffic >= largeTraffic))
 	if large {
 		in.report(LargeValues, target{}, "The mean write has %.0f KiB, and the leader sends %.2f MB/s to each follower",
 			traffic/in.writes/1024, traffic/1e6)
@@ -266,11 +266,11 @@ func (in *inspection) checkDisk(t target, large bool) {
 		// A short observation exceeds a p99 by chance, so the rule needs a margin. State commits are rare, and a single
 		// stall affects a larger share of them.
 		often := map[scraped.Quantity]float64{scraped.LogFsync: 0.03, scraped.StateCommit: 0.1}[q]
-		slow := above >= max(samplesMin, often*v.Count) || lost >= lostTimeMin && above >= samplesMin || lost >= 0.3 ||
-			v.Count >= samplesMin && (v.Mean() > limit && len(v.Buckets) == 0 || v.Mean() > limit/2 && p90 > limit) ||
-			q == scraped.LogFsync && outlier && v.Count >= 100 && v.Mean() > limit/2 && v.Above(limit/2) > 0.01*v.Count
+		slow := above >= max(samplesMin, often*v.Count) || (lost >= lostTimeMin && above >= samplesMin) || lost >= 0.3 ||
+			(v.Count >= samplesMin && ((v.Mean() > limit && len(v.Buckets) == 0) || (v.Mean() > limit/2 && p90 > limit))) ||
+			(q == scraped.LogFsync && outlier && v.Count >= 100 && v.Mean() > limit/2 && v.Above(limit/2) > 0.01*v.Count)
 		own := outlier && t.starved() == 0 && v.Mean() > limit
-		if slow && (own || !large && lost >= 3*in.maximum(target.starved)) {
+		if slow && (own || (!large && lost >= 3*in.maximum(target.starved))) {
 			in.report(Disk, t, "%s", in.compare(t, q))
 			return
 		}
@@ -335,7 +335,7 @@ func (in *inspection) checkFollowers(latency, local float64, slow bool) (found b
 		late := lag(t) - math.Abs(rankOf(t.Pings, 0)-rankOf(leader.Pings, 0))
 		wait := in.backlog(func(i int) float64 { return t.at(i, scraped.Pending) })
 		alone := late >= max(networkTimeMin/2, 3*majority) && wait >= max(networkTimeMin/2, local, latency/2)
-		if alone || !slow && late >= networkTimeMin+local {
+		if alone || (!slow && late >= networkTimeMin+local) {
 			in.report(LinkDelay, t, "it learns of commits at least %v after the leader. The lag is attributed to the "+
 				"network by elimination", inSeconds(late))
 			found = true
@@ -375,7 +375,7 @@ func (in *inspection) checkQueues() {
 		inSeconds(local))
 	slow := latency-local >= max(networkTimeMin, local)
 	switch {
-	case in.Limit || len(in.Body) > 0 && in.overloaded():
+	case in.Limit || (len(in.Body) > 0 && in.overloaded()):
 		in.doubt("The cluster did not sustain the load")
 	case in.writes == 0 && in.has(scraped.Writes) && in.maximum(func(t target) float64 {
 		return min(t.at(0, scraped.Pending), t.gauge(scraped.Pending))

@@ -27,7 +27,7 @@ const (
 // name sets f.Named if the largest cause is dominant and adds at least the minimum latency.
 func (f *Finding) name(minimum Micros) {
 	top := f.Causes[0]
-	dominates := top.Share >= majority || top.Share >= plurality && top.Share >= 2*f.Causes[1].Share
+	dominates := top.Share >= majority || (top.Share >= plurality && top.Share >= 2*f.Causes[1].Share)
 	f.Named = top.Code != Unknown && dominates && top.Time >= minimum
 }
 
@@ -101,7 +101,7 @@ func (d *Diagnosis) independent(code, other Code, found conditions) bool {
 	case own == nil || other == NoQuorum:
 		return false
 	case code == CPU:
-		return own.how == byQuota || own.how == byOthers && other != GC
+		return own.how == byQuota || (own.how == byOthers && other != GC)
 	case code == Disk:
 		return own.Time >= busyFsync || other != LargeValues
 	case code == LinkLoss:
@@ -132,7 +132,7 @@ func (d *Diagnosis) settle(found conditions) {
 				slices.Contains([]Code{LinkDelay, CPU, Window}, top.Code)
 			// Background work that saturates the CPUs is the cause of that, however small its own share is.
 			background := (top.Code == GC || top.Code == Snapshot) && found.find(CPU) != nil
-			f.unless(others && (f.Metric == Tail && minor && !background || f.Metric == Median && top.Time < secondMin ||
+			f.unless(others && ((f.Metric == Tail && minor && !background) || (f.Metric == Median && top.Time < secondMin) ||
 				f.Metric.ofReads()), "another cause can account for it")
 			f.unless(top.Code == Pause && found.find(Election) != nil, "it is the reason for the election")
 		}

@@ -97,7 +97,7 @@ func (c *cursor) replicate(m *Commit) {
 		c.until(p.Released, windowWait, m.Leader, p.Node)
 		c.until(p.Sent, handoff, m.Leader, m.Leader)
 		c.roundTrip(m.Leader, p)
-	case p != nil || m.Quorum == m.Leader || m.Write.To >= m.Committed && m.syncedFirst():
+	case p != nil || m.Quorum == m.Leader || (m.Write.To >= m.Committed && m.syncedFirst()):
 		c.work(m.Write, m.Leader, writeQueue, write)
 	default:
 		c.until(m.Committed, untraced, m.Leader, m.Leader)

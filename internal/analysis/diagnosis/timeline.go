@@ -66,7 +66,7 @@ func newTimeline(journals []Journal) *timeline {
 			for _, m := range s.Marks {
 				newest[key] = max(newest[key], m.Until)
 				next := mark{m.Term, m.Index, micros(m.At + j.Offset), micros(m.Until + j.Offset)}
-				if n := len(marks); stage && (n == 0 || marks[n-1].before(m.Term, m.Index)) || !stage && m.Until > known {
+				if n := len(marks); (stage && (n == 0 || marks[n-1].before(m.Term, m.Index))) || (!stage && m.Until > known) {
 					marks = append(marks, next)
 				}
 			}
@@ -94,7 +94,7 @@ func newTimeline(journals []Journal) *timeline {
 }
 
 func (m mark) before(term, index uint64) bool {
-	return m.term < term || m.term == term && m.index < index
+	return m.term < term || (m.term == term && m.index < index)
 }
 
 func (t *timeline) nodes() []uint64 { return slices.Sorted(maps.Keys(t.measured)) }
@@ -264,7 +264,7 @@ func (t *timeline) elections() (spans []Span) {
 			}
 		}
 		for _, m := range t.of(node, telemetry.Received, 0) {
-			if s, known := starts[m.term]; !known || s.Node == 0 && m.at < s.To {
+			if s, known := starts[m.term]; !known || (s.Node == 0 && m.at < s.To) {
 				starts[m.term] = Span{Kind: Leaderless, To: m.at}
 			}
 		}

@@ -182,7 +182,7 @@ func (m *Member) Increase(q Quantity) (total Value, reset bool) {
 	var before *Value
 	for _, s := range m.Scrapes {
 		now, ok := s.Values[q]
-		if s.Error != "" || !ok && before != nil {
+		if s.Error != "" || (!ok && before != nil) {
 			continue
 		}
 		if before != nil {

@@ -160,7 +160,7 @@ func (r *runner) block(ctx context.Context) (last bool, err error) {
 	if r.Progress != nil {
 		r.Progress(r.result.Verdict, r.result.Elapsed)
 	}
-	last = spent || r.result.Verdict.Final() && !r.Full
+	last = spent || (r.result.Verdict.Final() && !r.Full)
 	if last && r.Profile > 0 && (r.Full || r.result.Verdict.Outcome != Pass) {
 		r.result.Base, r.result.New, r.result.ProfileErr = r.profile(ctx, clusters, concurrent)
 	}

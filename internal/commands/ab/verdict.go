@@ -123,7 +123,7 @@ func (r Row) Worst() float64 {
 
 // Blocking reports whether the metric keeps the comparison from passing.
 func (r Row) Blocking() bool {
-	return r.Outcome == Regression || r.Outcome == Suspected || r.Required && r.Outcome != Pass
+	return r.Outcome == Regression || r.Outcome == Suspected || (r.Required && r.Outcome != Pass)
 }
 
 // Decide applies the limits to the blocks measured so far. It may be called after every block.
@@ -158,10 +158,10 @@ func decide(blocks []Block, limits Limits, last bool) Verdict {
 		} else if row.Blocking() && v.Outcome == Pass {
 			v.Outcome = Inconclusive
 		}
-		v.final = v.final || row.Required && row.Outcome == NotAvailable
-		observing = observing || m.Name == Stalls && row.Outcome == Inconclusive
+		v.final = v.final || (row.Required && row.Outcome == NotAvailable)
+		observing = observing || (m.Name == Stalls && row.Outcome == Inconclusive)
 	}
-	v.final = v.final || last || v.Outcome == Regression || v.Outcome == Pass && !observing
+	v.final = v.final || last || v.Outcome == Regression || (v.Outcome == Pass && !observing)
 	if v.Outcome != Regression && slices.Max(v.FailedShare[:]) > FailedShareMax {
 		v.Outcome = Invalid
 	}

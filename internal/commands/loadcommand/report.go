@@ -101,7 +101,7 @@ func (r *Report) judgeSteps(steps []loadgen.Stats, host *hostwatch.Meter) {
 func sameHost(addrs []string) bool {
 	for _, addr := range addrs {
 		host, _, _ := net.SplitHostPort(addr)
-		if ip := net.ParseIP(host); host == "localhost" || ip != nil && ip.IsLoopback() {
+		if ip := net.ParseIP(host); host == "localhost" || (ip != nil && ip.IsLoopback()) {
 			return true
 		}
 	}

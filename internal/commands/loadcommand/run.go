@@ -165,7 +165,7 @@ type fastest struct{ ns atomic.Int64 }
 // Record implements loadgen.Recorder.
 func (f *fastest) Record(op *loadgen.Op) {
 	for took := int64(op.Done - op.Sent); op.Outcome == loadgen.OK; {
-		if old := f.ns.Load(); old != 0 && old <= took || f.ns.CompareAndSwap(old, took) {
+		if old := f.ns.Load(); (old != 0 && old <= took) || f.ns.CompareAndSwap(old, took) {
 			return
 		}
 	}

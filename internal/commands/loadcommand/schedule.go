@@ -26,7 +26,7 @@ func (f *loadFlags) applySchedule(load *loadgen.Options, changed func(string) bo
 	ramp := kind == loadgen.ScheduleRamp
 	errs.Check(step == (f.steps != ""), "--schedule %s with --steps %q: want both or neither", kind, f.steps)
 	errs.Check(ramp == (f.ramp != ""), "--schedule %s with --ramp %q: want both or neither", kind, f.ramp)
-	errs.Check(!step && !ramp || !changed("rate"),
+	errs.Check((!step && !ramp) || !changed("rate"),
 		"--rate %v with --schedule %s: use only one of them", f.rate, kind)
 	errs.Check(step || ramp || !changed("spacing"), "--spacing with --schedule %s: want step or ramp", kind)
 	if step || ramp {

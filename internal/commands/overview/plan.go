@@ -25,7 +25,7 @@ func (p Plan) Foreign() bool {
 
 // budgeted reports whether a part is measured until it is decided.
 func (p Plan) budgeted(part string) bool {
-	return (p.Compared != "" || p.Budget > 0 && !p.Foreign()) && (part == overview.Latency || part == overview.Capacity)
+	return (p.Compared != "" || (p.Budget > 0 && !p.Foreign())) && (part == overview.Latency || part == overview.Capacity)
 }
 
 const (

@@ -121,7 +121,7 @@ func addMessage(d *plot.SpaceTime, m *chronicle.Message, unit func(time.Duration
 	if m.Fate == chronicle.UnderWay || ended > d.To {
 		ended = math.NaN()
 	}
-	if sent > d.To || ended < d.From || math.IsNaN(ended) && sent < d.From {
+	if sent > d.To || ended < d.From || (math.IsNaN(ended) && sent < d.From) {
 		return
 	}
 	family, reply := familyOf(m.Kind)

@@ -141,7 +141,7 @@ func (f Folder) Used(cell string, budget bench.Duration) (used bench.Duration, o
 		return 0, false, err
 	}
 	raised := budget > stored.Budget
-	if q := r.Summary.Sequential; !raised && !r.Manifest.Interrupted || q == nil || len(analysis.Open(q.Pairs)) == 0 {
+	if q := r.Summary.Sequential; (!raised && !r.Manifest.Interrupted) || q == nil || len(analysis.Open(q.Pairs)) == 0 {
 		return 0, false, nil
 	}
 	s, err := bench.Resumable(dir)

@@ -157,8 +157,8 @@ func (s *Seen) assess(before, now []member) {
 	view.Raft.Leader = 0
 	for _, m := range now {
 		leads := m.Raft.Leader == m.Node
-		if view.Raft.Leader == 0 || m.Raft.Leader != 0 && m.Raft.Term > view.Raft.Term ||
-			leads && m.Raft.Term == view.Raft.Term {
+		if view.Raft.Leader == 0 || (m.Raft.Leader != 0 && m.Raft.Term > view.Raft.Term) ||
+			(leads && m.Raft.Term == view.Raft.Term) {
 			view = m
 		}
 	}
@@ -178,13 +178,13 @@ func (s *Seen) assess(before, now []member) {
 		m := diagnosis.Member{ID: uint64(listed.ID), Learner: listed.Role == server.RoleLearner, Problem: own.NotReady}
 		m.Restarted = responds && own.UptimeNs < own.asked-before[0].asked
 		// Active lags by up to two election timeouts. Under load, a match index that stays behind shows a failure sooner.
-		silent := leads && (!listed.Active || was.Raft.Leader == was.Node && listed.SnapshotBytes == 0 &&
+		silent := leads && (!listed.Active || (was.Raft.Leader == was.Node && listed.SnapshotBytes == 0 &&
 			view.Raft.CommitIndex > was.Raft.CommitIndex && slices.ContainsFunc(was.Raft.Members.Members,
 			func(then server.Member) bool {
 				return then.ID == listed.ID && then.Match == listed.Match && listed.Lag > 0
-			}))
+			})))
 		switch {
-		case !responds && (silent || r.NoLeader && listed.Admin != ""):
+		case !responds && (silent || (r.NoLeader && listed.Admin != "")):
 			m.Down = true
 			m.Problem = "it does not respond"
 		case silent:

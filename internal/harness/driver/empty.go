@@ -49,7 +49,7 @@ func replyEmpty(conn net.Conn, resp bool) {
 			reply = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"
 		}
 		_, _ = out.WriteString(reply) // Flush reports the error
-		if err != nil || in.Buffered() == 0 && out.Flush() != nil {
+		if err != nil || (in.Buffered() == 0 && out.Flush() != nil) {
 			return
 		}
 	}

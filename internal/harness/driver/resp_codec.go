@@ -57,7 +57,7 @@ func (r *respReader) value(depth int) (Reply, error) {
 	}
 	n, err := strconv.Atoi(string(line[1:]))
 	switch {
-	case err != nil || n < -1 || line[0] != '$' && line[0] != '*':
+	case err != nil || n < -1 || (line[0] != '$' && line[0] != '*'):
 		return Reply{}, fmt.Errorf("unexpected line %.40q", line)
 	case n == -1:
 		return Reply{Null: true}, nil

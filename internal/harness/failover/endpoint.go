@@ -104,7 +104,7 @@ func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 // expired reports whether ctx is done or past its deadline. Some libraries time out just before ctx is done.
 func expired(ctx context.Context) bool {
 	end, ok := ctx.Deadline()
-	return ctx.Err() != nil || ok && !time.Now().Before(end)
+	return ctx.Err() != nil || (ok && !time.Now().Before(end))
 }
 
 // begin returns the connection for a request. If there is none, it dials in the background and returns an error.

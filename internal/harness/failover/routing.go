@@ -71,7 +71,7 @@ func (t *Target) routesOf(routing string, leader uint64, seen []system.Seen) *ro
 		} else if slices.ContainsFunc(seen, func(s system.Seen) bool { return s.Node == node && !s.Leads }) {
 			role = product.RouteFollower
 		}
-		if routing == role || routing == product.RouteAll && role != "" {
+		if routing == role || (routing == product.RouteAll && role != "") {
 			r.chosen = append(r.chosen, i)
 		}
 	}

@@ -130,7 +130,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 			return err
 		}
 		// Keep the previous error if ctx interrupted this attempt, because it is more informative.
-		if reasons[i] == nil || !expired(ctx) && !errors.Is(err, errNotConnected) {
+		if reasons[i] == nil || (!expired(ctx) && !errors.Is(err, errNotConnected)) {
 			reasons[i] = err
 		}
 		if !wait(ctx) {

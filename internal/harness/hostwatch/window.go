@@ -198,7 +198,7 @@ func (w Window) paused(fraction float64) []result.Finding {
 	}
 	slices.Sort(ms)
 	share := Total(pauses).Seconds() / w.Length().Seconds()
-	if len(ms) == 0 || share < fraction && ms[len(ms)-1] < longPause.Seconds()*1000 {
+	if len(ms) == 0 || (share < fraction && ms[len(ms)-1] < longPause.Seconds()*1000) {
 		return nil
 	}
 	values := finding.Values{

@@ -117,7 +117,7 @@ func lostToCuts(r relay.Report, ways []relay.Way) (packets int64) {
 func waysOf(node uint64, members []uint64, cuts []fault.LinkCut) (ways []relay.Way) {
 	for _, cut := range cuts {
 		for _, peer := range members {
-			if peer == node || cut.Peer != 0 && cut.Peer != peer {
+			if peer == node || (cut.Peer != 0 && cut.Peer != peer) {
 				continue
 			}
 			if cut.Send {

@@ -39,7 +39,7 @@ func Verify(ctx context.Context, p Product, c Cluster, nodes []Node, exact bool)
 		written, err := v.round(ctx, nodes)
 		// An interrupted round is not a success, because it skips nodes. An earlier error is more informative.
 		err = cmp.Or(err, ctx.Err())
-		if err == nil || last == nil || !errors.Is(err, context.DeadlineExceeded) && !await.Expired(ctx) {
+		if err == nil || last == nil || (!errors.Is(err, context.DeadlineExceeded) && !await.Expired(ctx)) {
 			last = err
 		}
 		switch {
@@ -122,7 +122,7 @@ func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement strin
 				if err := do(op); err != nil {
 					return fmt.Errorf("%w, after %s", err, v.write(acknowledgement))
 				}
-				if !bytes.HasPrefix(op.Value, want) || v.exact && len(op.Value) > len(want) {
+				if !bytes.HasPrefix(op.Value, want) || (v.exact && len(op.Value) > len(want)) {
 					err := v.wrong(op, fmt.Sprintf("want %q after %s", want, v.write(acknowledgement)))
 					if everywhere && op.Value == nil && n.ID != v.writer && v.standby(do) {
 						delete(v.suspects, n.ID)
@@ -145,7 +145,7 @@ func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement strin
 			delete(v.suspects, n.ID)
 			return nil
 		})
-		if err = Locate(v.Product, v.field("read"), err); err == nil && !everywhere || !found && IsFatal(err) {
+		if err = Locate(v.Product, v.field("read"), err); (err == nil && !everywhere) || (!found && IsFatal(err)) {
 			return err
 		}
 		if found && errors.Is(err, context.DeadlineExceeded) {

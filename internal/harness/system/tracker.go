@@ -44,7 +44,7 @@ type Tracker struct {
 func (t *Tracker) Observe(states []*product.State) (seen []Seen) {
 	leader := t.leader(states)
 	for i, s := range states {
-		if node := uint64(i + 1); node == leader || s != nil && s.Follows && !s.Leads {
+		if node := uint64(i + 1); node == leader || (s != nil && s.Follows && !s.Leads) {
 			seen = append(seen, Seen{Node: node, Leads: node == leader, Term: t.term})
 		}
 	}

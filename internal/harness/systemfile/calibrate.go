@@ -104,7 +104,7 @@ func measure(ctx context.Context, call func() error, result *Calibration) error 
 	start := time.Now()
 	for range calibrationClients {
 		clients.Go(func() error {
-			for first := true; first || time.Since(start) < calibrationPhase && ctx.Err() == nil; first = false {
+			for first := true; first || (time.Since(start) < calibrationPhase && ctx.Err() == nil); first = false {
 				if err := call(); err != nil {
 					return err
 				}

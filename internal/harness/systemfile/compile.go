@@ -263,7 +263,7 @@ func (c *compiler) operation(kind loadgen.OpKind, field string, s requestSpec, t
 	c.operations[kind], op.rawKey = op, op.request.unfiltered("key")
 	first := c.operations[loadgen.Set].request
 	same := func(field string, r *request) {
-		c.check(r.kind == "" || first.kind == "" || r.kind == first.kind && r.port == first.port, field,
+		c.check(r.kind == "" || first.kind == "" || (r.kind == first.kind && r.port == first.port), field,
 			"want the same protocol and port as write")
 	}
 	if c.check(op.request.kind != kindRun && op.request.kind != kindMessage, field, "want http or resp") {
@@ -314,10 +314,10 @@ func (c *compiler) steps(list string, specs []stepSpec, nodes string) (steps []s
 		r.when = c.condition(field+".if", st.If, forRequest)
 		c.check(slices.Contains([]string{"", nodes, "first", "others", "each"}, st.For), field+".for",
 			"%.60q, want first, others or each", st.For)
-		c.check(st.To == "" || st.To == "first" && r.kind != kindRun, field+".to",
+		c.check(st.To == "" || (st.To == "first" && r.kind != kindRun), field+".to",
 			"%.60q, want first, with http, resp or message", st.To)
 		timeout, err := time.ParseDuration(st.Timeout)
-		c.check(st.Timeout == "" || err == nil && timeout > 0, field+".timeout", "%.60q, want a duration above 0", st.Timeout)
+		c.check(st.Timeout == "" || (err == nil && timeout > 0), field+".timeout", "%.60q, want a duration above 0", st.Timeout)
 		steps = append(steps, step{request: r, nodes: cmp.Or(st.For, nodes), toFirst: st.To != "", timeout: timeout})
 	}
 	return steps
@@ -372,7 +372,7 @@ func (c *compiler) request(field string, s requestSpec, names use) *request {
 		r.kind = ""
 		return r
 	}
-	c.check(r.kind == kindHTTP || s.Body == "" && s.Headers == nil, field, "body and headers need http")
+	c.check(r.kind == kindHTTP || (s.Body == "" && s.Headers == nil), field, "body and headers need http")
 	if s.Port != "" && c.check(r.kind == kindHTTP || r.kind == kindRESP, field+".port", "needs http or resp") {
 		r.port = slices.Index(c.spec.Ports, s.Port)
 		c.check(r.port >= 0, field+".port", "%.60q, want one of %s", s.Port, strings.Join(c.spec.Ports, ", "))

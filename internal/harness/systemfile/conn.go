@@ -149,7 +149,7 @@ func (c *conn) pipeline(ctx context.Context, to driver.Pipeliner, ops []*loadgen
 }
 
 func needsEscape(r rune) bool {
-	return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_.:/", r)
+	return r > unicode.MaxASCII || (!unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_.:/", r))
 }
 
 // unconfirmed returns the error for a failed follow-up ("then") request. The error is never marked as refused, because
@@ -182,7 +182,7 @@ func (c *conn) confirm(ctx context.Context, to driver.Sender, r *request, x *exc
 // apply interprets the reply, and stores the result in op.
 func (o *operation) apply(x *exchange, op *loadgen.Op) error {
 	err := x.check()
-	mayMiss := err == nil || x.reply.Failed && (x.reply.Status == http.StatusNotFound || x.mayMeet(o.missing))
+	mayMiss := err == nil || (x.reply.Failed && (x.reply.Status == http.StatusNotFound || x.mayMeet(o.missing)))
 	if mayMiss && x.is(o.missing) {
 		op.Value = nil
 		return nil

@@ -192,7 +192,7 @@ func (f *File) Driver() string {
 
 // Supports reports whether the file's driver can execute operations of a kind.
 func (f *File) Supports(kind loadgen.OpKind) bool {
-	return f.operations[kind] != nil || f.client != nil && kind != loadgen.Incr
+	return f.operations[kind] != nil || (f.client != nil && kind != loadgen.Incr)
 }
 
 // HasCAS reports whether the file has a cas request, or declares that its client process implements one.

@@ -39,7 +39,7 @@ func (c *cluster) lists(ctx context.Context, i int) map[scraped.List][]scraped.I
 		}
 		elements, ok := reply[l.Field].([]any)
 		omitted := reply != nil && reply[l.Field] == nil // servers omit an empty list
-		if !ok && !omitted || l.Requires != "" && reply[l.Requires] == nil {
+		if (!ok && !omitted) || (l.Requires != "" && reply[l.Requires] == nil) {
 			continue
 		}
 		all[name] = []scraped.Item{}

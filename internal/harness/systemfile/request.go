@@ -122,7 +122,7 @@ func (x *exchange) receive(got driver.Reply) error {
 // mayMeet reports whether a condition is allowed to match the reply. A failed reply can match only a condition that
 // tests "status" or "error", so that "not json.error" does not match an HTTP 500.
 func (x *exchange) mayMeet(condition *expr.Expr) bool {
-	return !x.reply.Failed || condition != nil && (condition.Uses("status") || condition.Uses("error"))
+	return !x.reply.Failed || (condition != nil && (condition.Uses("status") || condition.Uses("error")))
 }
 
 // check returns an error unless the reply is a success.

@@ -142,7 +142,7 @@ func (x *exchange) capture() error {
 	r := x.request
 	values := map[string]string{}
 	err := x.check()
-	if len(r.capture) == 0 || err != nil && x.reply.Failed {
+	if len(r.capture) == 0 || (err != nil && x.reply.Failed) {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.capture)) {

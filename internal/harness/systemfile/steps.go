@@ -69,7 +69,7 @@ func (c *cluster) Maintain(ctx context.Context, task string, leader product.Node
 func (c *cluster) step(
 	ctx context.Context, st step, n product.Node, try func(context.Context, func() error) error,
 ) error {
-	if first := n.ID == c.nodes[0].ID; st.nodes == "first" && !first || st.nodes == "others" && first {
+	if first := n.ID == c.nodes[0].ID; (st.nodes == "first" && !first) || (st.nodes == "others" && first) {
 		return nil
 	}
 	s := c.scope(n)

@@ -149,7 +149,7 @@ func (l *Load) CheckSkipped(
 	for _, trace := range s.traces {
 		var keys []string
 		for e := range trace.Between(-loadgen.Forever, loadgen.Forever) {
-			if wrote(e) || e.Kind.Writes() && e.Outcome == loadgen.Unknown {
+			if wrote(e) || (e.Kind.Writes() && e.Outcome == loadgen.Unknown) {
 				keys = []string{w.Key(e.Key)}
 				break
 			}

@@ -125,7 +125,7 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 				temporary = temporary || rejected.Code == http.StatusServiceUnavailable
 			}
 			t.cancel(nil)
-			temporary = temporary || failed[admin] == nil && adminhttp.Starting(ctx, err)
+			temporary = temporary || (failed[admin] == nil && adminhttp.Starting(ctx, err))
 			reasons = append(reasons, fmt.Sprintf("%s: %v", admin, err))
 		}
 		switch why := strings.Join(reasons, "; "); {

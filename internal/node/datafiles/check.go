@@ -79,7 +79,7 @@ func (f *FS) Check() error {
 		if needed[dir] == nil && e.Needed != nil {
 			needed[dir] = e.Needed()
 		}
-		if l.kind == state || l.kind == marker || l.kind == manifest && l.open || needed[dir][name] {
+		if l.kind == state || l.kind == marker || (l.kind == manifest && l.open) || needed[dir][name] {
 			// The file may have received its first data between the inspection and the engine's answer.
 			if loss := l.inspect(f.workingDir); loss != "" && f.current(l) {
 				return loss.At(l.path)
@@ -87,7 +87,7 @@ func (f *FS) Check() error {
 		}
 	}
 	for _, l := range lost {
-		repairable := l.kind == wal || l.kind == segment && l.loss != zeroed
+		repairable := l.kind == wal || (l.kind == segment && l.loss != zeroed)
 		if repair := f.engineOf(l).Repair; repair != nil && repairable && l.misses > 1 && f.current(l) {
 			l.repaired = repair(l.path)
 		}

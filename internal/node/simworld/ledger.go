@@ -152,7 +152,7 @@ func (k *Checker) quorumHolds(n *Node, id raft.EntryID, sum uint64) {
 	}
 	before := n.Log.ConfigurationAt(n.Seen.Last)
 	for _, at := range n.Log.Configurations {
-		if (at.Index == before.Index || n.Merged && at.Index > before.Index) && HasQuorum(at.Configuration, holds) {
+		if (at.Index == before.Index || (n.Merged && at.Index > before.Index)) && HasQuorum(at.Configuration, holds) {
 			return
 		}
 	}
@@ -211,7 +211,7 @@ func (k *Checker) applies(n *Node, span raft.Span, upto raft.Index) bool {
 	// The log on disk may lag behind the applied entries, but must not conflict with them: the driver compares only
 	// indexes before it makes the state durable.
 	durable := min(upto, n.Disk.Log.LastIndex())
-	if upto > n.Core.CommitIndex() || durable < upto && !n.Config.ApplyUnsynced {
+	if upto > n.Core.CommitIndex() || (durable < upto && !n.Config.ApplyUnsynced) {
 		k.breach(RuleOrder, "server %d applies up to %d, committed is %d, durable is %d",
 			n.ID, upto, n.Core.CommitIndex(), n.Disk.Log.LastIndex())
 		return false

@@ -56,7 +56,7 @@ func (l *Log) sum(index raft.Index) (uint64, bool) {
 // has reports whether the log's prefix hash at index is sum. Compacted entries are committed, so they always match.
 func (l *Log) has(index raft.Index, sum uint64) bool {
 	own, reaches := l.sum(index)
-	return index < l.First.Index || reaches && own == sum
+	return index < l.First.Index || (reaches && own == sum)
 }
 
 // Store appends a span, after removing the entries above its Prev.

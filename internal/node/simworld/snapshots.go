@@ -56,7 +56,7 @@ func (s *Store) Fail(c *raft.Chunk) {
 
 // Serves reports whether the locally created snapshot can serve a chunk request.
 func (s *Store) Serves(c *raft.ReadChunk) bool {
-	return s.madeBytes != nil && (c.Of == s.Made.Last || c.Of == raft.EntryID{} && s.Made.Last.Index >= c.NotBelow)
+	return s.madeBytes != nil && (c.Of == s.Made.Last || (c.Of == raft.EntryID{} && s.Made.Last.Index >= c.NotBelow))
 }
 
 // chunk returns a chunk of the locally created snapshot.

@@ -61,7 +61,7 @@ func (p *proc) findCgroups() {
 	p.closeCgroups()
 	for line := range strings.Lines(p.membership) {
 		fields := strings.SplitN(strings.TrimSpace(line), ":", 3)
-		if len(fields) < 3 || fields[1] != "" && !strings.Contains(","+fields[1]+",", ",cpu,") {
+		if len(fields) < 3 || (fields[1] != "" && !strings.Contains(","+fields[1]+",", ",cpu,")) {
 			continue
 		}
 		// The walk includes the root, because a container sees its own cgroup there.

@@ -228,7 +228,7 @@ func (c *cluster) inject(ctx context.Context) (err error) {
 			return err
 		}
 		for _, to := range c.Members() {
-			if to != id && (is(f.LinkOf) || !f.OneWay && slices.Contains(c.members(f.LinkOf), to)) {
+			if to != id && (is(f.LinkOf) || (!f.OneWay && slices.Contains(c.members(f.LinkOf), to))) {
 				links.Pairs = append(links.Pairs, relay.Pair{From: int(id), To: int(to), Link: f.Link})
 			}
 		}

@@ -231,7 +231,7 @@ func logTicks(low, high float64, u Unit) (ticks []plot.Tick) {
 	for exponent := math.Floor(math.Log10(low)); exponent <= math.Ceil(math.Log10(high)); exponent++ {
 		for factor := 1.0; factor < 10; factor++ {
 			tick := plot.Tick{Value: factor * math.Pow(10, exponent)}
-			if factor == 1 || few && (factor == 2 || factor == 5) {
+			if factor == 1 || (few && (factor == 2 || factor == 5)) {
 				tick.Label = Format(u, tick.Value)
 			}
 			if tick.Value >= low*.999 && tick.Value <= high*1.001 {

@@ -62,7 +62,7 @@ func Porcupine(w *result.Witness) []byte {
 
 func step(state, input, _ any) (bool, any) {
 	switch op, _ := input.(result.WitnessOp); {
-	case op.Kind == "set" || op.Kind == "cas" && state == op.Old:
+	case op.Kind == "set" || (op.Kind == "cas" && state == op.Old):
 		return true, op.Value
 	case op.Kind == "cas":
 		return op.Outcome != "ok", state

@@ -125,7 +125,7 @@ func name(w *result.Witness, value string) string {
 	case value == "":
 		return "no value"
 	case err == nil && len(value) == idBytes && !slices.ContainsFunc(w.Ops, func(op result.WitnessOp) bool {
-		return op.Kind == "incr" || op.Value != value && strings.HasSuffix(op.Value, value[runBytes:])
+		return op.Kind == "incr" || (op.Value != value && strings.HasSuffix(op.Value, value[runBytes:]))
 	}):
 		return fmt.Sprint("#", seq)
 	case strings.Trim(value, "0123456789") == "":

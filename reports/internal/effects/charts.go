@@ -30,8 +30,8 @@ func (e *Effects) addRows(t *table.Table, c change, rows []row) {
 	for _, r := range rows {
 		interval := format.Missing()
 		switch {
-		case !differs(r.Estimate) && (r.High != nil && *r.High > wideFactor*r.Ratio ||
-			r.Low != nil && *r.Low < r.Ratio/wideFactor):
+		case !differs(r.Estimate) && ((r.High != nil && *r.High > wideFactor*r.Ratio) ||
+			(r.Low != nil && *r.Low < r.Ratio/wideFactor)):
 			interval = format.Absent("very wide")
 		case r.Low != nil && r.High != nil:
 			interval = table.Of(format.Significant(*r.Low) + " – " + format.Significant(*r.High))

@@ -134,7 +134,7 @@ func (e *Effects) change(effect result.Effect) change {
 }
 
 func (c change) orient(levels []string) change {
-	if isOff(c.From) || !isOff(c.To) && slices.Index(levels, c.From) < slices.Index(levels, c.To) {
+	if isOff(c.From) || (!isOff(c.To) && slices.Index(levels, c.From) < slices.Index(levels, c.To)) {
 		return c
 	}
 	c.From, c.To, c.Estimate, c.Given = c.To, c.From, invert(c.Estimate), slices.Clone(c.Given)
@@ -166,7 +166,7 @@ func (e *Effects) qualify(c change) change {
 					overloaded = overloaded || a.Overloaded
 				}
 			}
-			return !from || !to || bound && !overloaded
+			return !from || !to || (bound && !overloaded)
 		})
 		if axis != c.Axis && len(values) == 1 && len(all) > 1 {
 			c.Given = append(c.Given, result.ConditionalEffect{Axis: axis, Value: values[0], Estimate: c.Estimate})

@@ -37,7 +37,7 @@ func (e *Effects) Headline() Headline {
 	for i, key := range e.metrics {
 		top := e.on(key)[0]
 		large := size(top.strongest().Estimate) >= largeFactor
-		if top.ranking() || !(top.detected() && (i == 0 || large) || large && top.singleRun()) {
+		if top.ranking() || !((top.detected() && (i == 0 || large)) || (large && top.singleRun())) {
 			continue
 		}
 		h := e.headline(key)
@@ -53,7 +53,7 @@ func (e *Effects) Headline() Headline {
 		if top.Axis == "system" && top.detected() && len(e.arms) > 2 && i == 0 {
 			return Headline{Lead: e.sentence(e.bestClause(key, e.metricLabel(key)))}
 		}
-		if i == 0 || top.detected() && len(clauses) < 2 {
+		if i == 0 || (top.detected() && len(clauses) < 2) {
 			clause := top.clause(metricName(key))
 			if top.detected() && top.subject() == subject {
 				clauses[0] += " and" + strings.TrimPrefix(clause, subject)
@@ -70,7 +70,7 @@ func (e *Effects) Headline() Headline {
 
 // ranking reports whether the axis compares systems or more than two non-numeric alternatives. For such an axis, a
 // title about the two extremes would be misleading.
-func (c change) ranking() bool { return c.Axis == "system" || c.levels > 2 && !numeric(c.From, c.To) }
+func (c change) ranking() bool { return c.Axis == "system" || (c.levels > 2 && !numeric(c.From, c.To)) }
 
 // singleRun reports whether the change has no interval because an arm has only one run or trial.
 func (c change) singleRun() bool { return c.single && c.Low == nil && c.High == nil && c.MoreRuns > 0 }

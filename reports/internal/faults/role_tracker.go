@@ -157,7 +157,7 @@ func (l *roleTracker) takeFollower(n *nodeState, e *result.Event) {
 	new := n.role != plot.RoleFollower || n.term != e.Term
 	l.become(e.Node, e.TimeUs, plot.RoleFollower, e.Term)
 	switch {
-	case e.Leader != 0 && e.Leader != n.leader || e.Leader != 0 && new:
+	case (e.Leader != 0 && e.Leader != n.leader) || (e.Leader != 0 && new):
 		l.mark(e, plot.MarkEvent, "follows n%d", e.Leader)
 	case new && e.Leader == 0:
 		l.mark(e, plot.MarkEvent, "learns of term %d", e.Term)

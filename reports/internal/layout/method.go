@@ -135,7 +135,7 @@ func EnvironmentSection(s *model.Study) page.Section {
 
 // cpuQuota describes the CPU quota of a host. It returns "" if the host has none.
 func cpuQuota(e result.Environment) string {
-	if e.CPUQuota == 0 || e.CPUQuota == float64(e.CPUs) && e.ThrottledPercent == 0 {
+	if e.CPUQuota == 0 || (e.CPUQuota == float64(e.CPUs) && e.ThrottledPercent == 0) {
 		return ""
 	}
 	return fmt.Sprintf("%.2f CPUs, throttled in %.1f%% of the periods", e.CPUQuota, e.ThrottledPercent)

@@ -297,7 +297,7 @@ func errorsTable(s *model.Study, caption string, limit int) *table.Table {
 func validitySection(s *model.Study, c Chapter) page.Section {
 	notes := findings(s, result.SeverityOverload, result.SeverityWarning, result.SeverityNote)
 	for _, name := range s.Missing {
-		if c.Conditions == nil && (name != result.StagesFile || !c.NoCluster && !s.Foreign()) {
+		if c.Conditions == nil && (name != result.StagesFile || (!c.NoCluster && !s.Foreign())) {
 			notes = append(notes, "The result has no `"+name+"`, so the parts that need it are omitted.")
 		}
 	}

@@ -21,7 +21,7 @@ func Carried(s *model.Study) (sentences []string) {
 			served := r.Arm == a.Name && a.Saturation != nil && r.Outcome == result.OutcomeMissed && r.OK >= r.N &&
 				r.P99Us > a.Saturation.SLOP99Us && r.AchievedPerS >= max(0.95*r.OfferedPerS, carriedFactor*a.Saturation.MaxPerS)
 			if served && (best == nil || r.ConfirmS > best.ConfirmS ||
-				r.ConfirmS == best.ConfirmS && r.AchievedPerS > best.AchievedPerS) {
+				(r.ConfirmS == best.ConfirmS && r.AchievedPerS > best.AchievedPerS)) {
 				best = r
 			}
 		}

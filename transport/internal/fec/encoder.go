@@ -101,7 +101,7 @@ func (e *Encoder) Tick(now time.Duration, emit func(datagram []byte)) {
 func (e *Encoder) window(now time.Duration) int {
 	for n := range windowMax {
 		slot := &e.recent[(e.next-1-uint32(n))%windowMax]
-		if slot.symbol == nil || n >= windowMin && now-slot.sent > holdMax {
+		if slot.symbol == nil || (n >= windowMin && now-slot.sent > holdMax) {
 			return n
 		}
 	}

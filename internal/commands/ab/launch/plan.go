@@ -94,7 +94,7 @@ func onlyArm(s bench.Scenario, systems []string) (bench.Scenario, error) {
 		return s, err
 	}
 	s = arms[0].Scenario
-	local := s.Placement == bench.PlacementProcess || s.Placement == bench.PlacementTestbed && len(systems) > 0
+	local := s.Placement == bench.PlacementProcess || (s.Placement == bench.PlacementTestbed && len(systems) > 0)
 	if !local || s.Exchange != nil || bench.NeedsLab(s) {
 		return s, fmt.Errorf("scenario %s: has no cluster of local processes on loopback; want placement process", s.Name)
 	}

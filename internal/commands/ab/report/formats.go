@@ -78,7 +78,7 @@ func (r *Report) junit() ([]byte, error) {
 		}
 		suite.Cases = append(suite.Cases, c)
 	}
-	if r.Error != "" || r.Outcome != ab.Pass && r.Outcome != ab.Regression {
+	if r.Error != "" || (r.Outcome != ab.Pass && r.Outcome != ab.Regression) {
 		outcome, sentence := r.headline()
 		suite.Errors++
 		suite.Cases = append(suite.Cases,

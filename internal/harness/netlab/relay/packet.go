@@ -17,7 +17,7 @@ type packets []*packet
 
 func (q packets) Len() int { return len(q) }
 func (q packets) Less(i, j int) bool {
-	return q[i].due < q[j].due || q[i].due == q[j].due && q[i].number < q[j].number
+	return q[i].due < q[j].due || (q[i].due == q[j].due && q[i].number < q[j].number)
 }
 func (q packets) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
 

@@ -61,7 +61,7 @@ func (l Link) validate(errs *valid.Errors, name string) {
 		name, l.Jitter, l.Delay)
 	errs.Check(l.Reorder >= 0 && l.Reorder <= 1, "%sReorder: %v, want 0 to 1", name, l.Reorder)
 	errs.Check(l.Loss >= 0 && l.Loss <= 1, "%sLoss: %v, want 0 to 1", name, l.Loss)
-	errs.Check(l.Burst == 0 || l.Burst >= 1 && l.Burst <= BurstMax, "%sBurst: %v, want 1 to %d packets, or 0 for 1",
+	errs.Check(l.Burst == 0 || (l.Burst >= 1 && l.Burst <= BurstMax), "%sBurst: %v, want 1 to %d packets, or 0 for 1",
 		name, l.Burst, BurstMax)
 	errs.Check(l.Rate == 0 || l.Rate >= RateMin, "%sRate: %d, want at least %d bytes per second, or 0 for no limit",
 		name, l.Rate, RateMin)

@@ -145,7 +145,7 @@ func isInserted(w Word) bool   { return w.inserted }
 // scriptOf returns the arguments of a shell up to and including its -c script, or nil if it has none.
 func scriptOf(args []Word) []Word {
 	at := slices.IndexFunc(args, isScriptFlag)
-	if at < 0 || at > 0 && strings.HasSuffix(args[0].Text, ".sh") { // this -c is an argument of the script file
+	if at < 0 || (at > 0 && strings.HasSuffix(args[0].Text, ".sh")) { // this -c is an argument of the script file
 		return nil
 	}
 	for i := at + 1; i < len(args); i++ {

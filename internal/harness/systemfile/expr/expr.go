@@ -217,7 +217,7 @@ func compare(operator, a, b string) bool {
 		y, _ := strconv.ParseInt(partB, 10, 64)
 		order = cmp.Compare(x, y)
 	}
-	return order < 0 && operator[0] == '<' || order > 0 && operator[0] == '>' || order == 0 && len(operator) == 2
+	return (order < 0 && operator[0] == '<') || (order > 0 && operator[0] == '>') || (order == 0 && len(operator) == 2)
 }
 
 // filtersMax limits the number of filters per value, because repeated encoding makes a value grow exponentially.

@@ -76,7 +76,7 @@ func (e *simulated) valueCell(a *result.ElectionArm, what string) table.Cell {
 	switch {
 	case ok:
 		return format.Ms(v)
-	case a == nil || what == "p50" && len(e.times[a.Name]) < stat.MinSample(.5):
+	case a == nil || (what == "p50" && len(e.times[a.Name]) < stat.MinSample(.5)):
 		return format.Missing()
 	default:
 		return e.beyond()

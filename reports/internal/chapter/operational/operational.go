@@ -119,7 +119,7 @@ func slowest(kept *plot.SlowOperation, op *result.OpRow, at int64) {
 		now.Us = max(1, model.GaveUp(op))
 		now.NotOK = true
 	}
-	if now.NotOK && !kept.NotOK || now.NotOK == kept.NotOK && now.Us > kept.Us {
+	if (now.NotOK && !kept.NotOK) || (now.NotOK == kept.NotOK && now.Us > kept.Us) {
 		*kept = now
 	}
 }

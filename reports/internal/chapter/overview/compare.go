@@ -79,7 +79,7 @@ func (p Part) quoted(a *model.Arm, name string) string {
 			text = format.Bytes
 		}
 		bound := ""
-		if m.LowerBound || m.Disturbed && m.HigherIsBetter() {
+		if m.LowerBound || (m.Disturbed && m.HigherIsBetter()) {
 			bound = "≥ "
 		} else if m.Disturbed {
 			bound = "≤ "
@@ -107,7 +107,7 @@ func (p Part) unranked(name string, c stats.Comparison, a, b *model.Arm) string 
 
 // sameTimeouts reports false if two arms are different systems whose election timeouts are not known to be equal.
 func (p Part) sameTimeouts(a, b *model.Arm) bool {
-	return p.system(a).Name == p.system(b).Name || p.timeoutOf(a) != "" && p.timeoutOf(a) == p.timeoutOf(b)
+	return p.system(a).Name == p.system(b).Name || (p.timeoutOf(a) != "" && p.timeoutOf(a) == p.timeoutOf(b))
 }
 
 // terms returns the qualification that follows the baseline in the title of a comparison of systems.
@@ -242,8 +242,8 @@ func differences(all []contrast) string {
 		main := slices.DeleteFunc(slices.Clone(found), func(c contrast) bool {
 			median := found[0].key.Name == metric.CommitP50 || found[0].key.Name == metric.ResponseP50
 			tail := c.key.Name == metric.SlowestOf100 || c.key.Name == metric.CommitP99
-			return tail && median && len(found) > 2 ||
-				c.key.Name == metric.ResponseP50 && found[0].key.Name == metric.CommitP50
+			return (tail && median && len(found) > 2) ||
+				(c.key.Name == metric.ResponseP50 && found[0].key.Name == metric.CommitP50)
 		})
 		for _, c := range main[:min(2, len(main))] {
 			changes = append(changes, c.change())

@@ -120,7 +120,7 @@ func addHeartbeats(s *model.Study, c *layout.Chapter) {
 			if h := delayOf(a, background); h != nil && h.FromDueUs.Max != nil {
 				worst = new(max(*cmp.Or(worst, new(0.0)), *h.FromDueUs.Max))
 				limit = h.BoundUs
-				decided, exceeded = decided && h.Held != nil, exceeded || h.Held != nil && !*h.Held
+				decided, exceeded = decided && h.Held != nil, exceeded || (h.Held != nil && !*h.Held)
 			}
 		}
 		return worst

@@ -40,7 +40,7 @@ func (n *node) add(ctx context.Context, name string, out *fuse.EntryOut, make fu
 // own makes the requesting user the owner of a new file. In a setgid directory, the file keeps the directory's group.
 func own(ctx context.Context, path string) error {
 	caller, ok := fuse.FromContext(ctx)
-	if !ok || caller.Uid == 0 && caller.Gid == 0 {
+	if !ok || (caller.Uid == 0 && caller.Gid == 0) {
 		return nil
 	}
 	group := int(caller.Gid)

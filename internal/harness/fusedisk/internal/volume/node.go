@@ -84,7 +84,7 @@ func (n *node) Readdir(context.Context) (fs.DirStream, syscall.Errno) {
 	list := make([]fuse.DirEntry, 0, len(entries))
 	for _, e := range entries {
 		info, err := e.Info()
-		if err != nil || n.IsRoot() && e.Name() == trashName {
+		if err != nil || (n.IsRoot() && e.Name() == trashName) {
 			continue // skip concurrently removed entries and the trash directory
 		}
 		st := info.Sys().(*syscall.Stat_t)
