@@ -99,8 +99,13 @@ func (b *bench) writeCheckpoint(s result.Summary) error {
 		return nil
 	}
 	c := checkpoint{
-		identity: b.identity, Checkpoint: *last, Budget: b.Scenario.Budget, Used: time.Duration(b.Scenario.Budget),
-		Changes: b.changes, Profile: b.Profile, Finished: b.manifest.Finished,
+		identity:   b.identity,
+		Checkpoint: *last,
+		Budget:     b.Scenario.Budget,
+		Used:       time.Duration(b.Scenario.Budget),
+		Changes:    b.changes,
+		Profile:    b.Profile,
+		Finished:   b.manifest.Finished,
 	}
 	if b.rewound {
 		c.Used -= min(c.Used, max(0, b.Deadline-b.Clock.Now()).Truncate(time.Second))

@@ -103,9 +103,13 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 	s := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK, Calibration: b.calibration}
 	for _, arm := range b.Arms {
 		one := result.Arm{
-			Name: arm.Name, Durability: scenario.DurabilityOf(arm.Scenario), Config: config(b.asRun(arm.Scenario)),
-			FloorUs: scenario.FloorUs(arm.Scenario, &b.calibration), StagesUs: map[string]result.Quantiles{},
-			Safety: result.Safety{Linearizable: result.SafetyUnknown}, Validity: []string{},
+			Name:       arm.Name,
+			Durability: scenario.DurabilityOf(arm.Scenario),
+			Config:     config(b.asRun(arm.Scenario)),
+			FloorUs:    scenario.FloorUs(arm.Scenario, &b.calibration),
+			StagesUs:   map[string]result.Quantiles{},
+			Safety:     result.Safety{Linearizable: result.SafetyUnknown},
+			Validity:   []string{},
 		}
 		own := b.kind.Summarise(arm, &one)
 		findings := slices.Concat(own, b.stopped(interrupted, failed), b.storage(arm.Scenario), b.disturbances(),
@@ -248,7 +252,10 @@ func (b *bench) runtimeDifferences(earlier []result.Arm, arm result.Arm) (findin
 	for _, name := range []string{"GOMAXPROCS", "GOGC", "GOMEMLIMIT", "GODEBUG"} {
 		if own[name] != theirs[name] && own[name] != "" && theirs[name] != "" {
 			findings = append(findings, result.NewFinding(finding.RuntimeDiffers, 0, finding.Values{
-				"variable": name, "value": own[name], "other_value": theirs[name], "other_arm": earlier[first].Name,
+				"variable":    name,
+				"value":       own[name],
+				"other_value": theirs[name],
+				"other_arm":   earlier[first].Name,
 			}))
 		}
 	}

@@ -50,7 +50,12 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 	defer there.Close()
 	far := path.Join(there.Hello().Dir, "result")
 	answer, err := there.Carry(ctx, []string{program.Carried}, job{
-		Scenario: string(text), Hosts: o.Hosts, LoadHost: where[0].Name, Dir: far, Command: o.Command, Labels: o.Labels,
+		Scenario:      string(text),
+		Hosts:         o.Hosts,
+		LoadHost:      where[0].Name,
+		Dir:           far,
+		Command:       o.Command,
+		Labels:        o.Labels,
 		CalibrateEach: o.CalibrateEach,
 	}, o.agentOptions(), func(text json.RawMessage) {
 		var u Update
@@ -107,8 +112,16 @@ func ServeCarried() error {
 			return nil, fmt.Errorf("read the scenario: %w", err)
 		}
 		outcome, err := Run(ctx, Options{
-			Scenario: s, Dir: j.Dir, Hosts: j.Hosts, Executable: reach.Program, Command: j.Command, Labels: j.Labels,
-			CalibrateEach: j.CalibrateEach, Report: func(u Update) { report(u) }, reach: &reach, clientsOn: j.LoadHost,
+			Scenario:      s,
+			Dir:           j.Dir,
+			Hosts:         j.Hosts,
+			Executable:    reach.Program,
+			Command:       j.Command,
+			Labels:        j.Labels,
+			CalibrateEach: j.CalibrateEach,
+			Report:        func(u Update) { report(u) },
+			reach:         &reach,
+			clientsOn:     j.LoadHost,
 		})
 		ended := carriedOutcome{Outcome: outcome}
 		if err != nil {

@@ -122,7 +122,9 @@ func (o Options) Validate() error {
 		faults = append(faults, &scenario.FieldError{Field: "Dir", Value: `""`, Bound: "the result directory"})
 	}
 	flags := applies.Present(map[string]bool{
-		"--pprof": o.Profile, "--hosts": len(o.Hosts) > 0, "--load-host": o.LoadHost != "",
+		"--pprof":        o.Profile,
+		"--hosts":        len(o.Hosts) > 0,
+		"--load-host":    o.LoadHost != "",
 		"--host-program": len(o.HostPrograms) > 0,
 	})
 	faults = append(faults, applies.Check(flags, scenario.Features(o.Scenario)...))

@@ -290,11 +290,21 @@ func (b *bench) describeSystems(ctx context.Context) error {
 			drivers[d.file.Name] = driver
 		}
 		one := result.System{
-			Arm: d.arm.Name, Name: d.file.Name, Title: p.Title, File: result.SystemFile(d.file.Name),
-			Vars: map[string]string{}, Promise: p.Promise, LeaderUnknown: p.LeaderUnknown, Routing: p.Routing,
-			FUSE: run.OnDisks(s), Lab: scenario.InLab(b.Scenario),
-			Driver: driver.Driver, DriverP50Us: microseconds(driver.P50), DriverP99Us: microseconds(driver.P99),
-			DriverMaxPerS: driver.MaxRate, DriverCovers: driver.Covers,
+			Arm:           d.arm.Name,
+			Name:          d.file.Name,
+			Title:         p.Title,
+			File:          result.SystemFile(d.file.Name),
+			Vars:          map[string]string{},
+			Promise:       p.Promise,
+			LeaderUnknown: p.LeaderUnknown,
+			Routing:       p.Routing,
+			FUSE:          run.OnDisks(s),
+			Lab:           scenario.InLab(b.Scenario),
+			Driver:        driver.Driver,
+			DriverP50Us:   microseconds(driver.P50),
+			DriverP99Us:   microseconds(driver.P99),
+			DriverMaxPerS: driver.MaxRate,
+			DriverCovers:  driver.Covers,
 		}
 		if s.Safety != nil {
 			one.Routing = "pinned"

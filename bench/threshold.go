@@ -259,8 +259,11 @@ func (t Threshold) Decidable(s Scenario) error {
 			}
 		}
 		n := float64(runs) * t.share(a) * loadgen.Options{
-			Rate: float64(a.Load.Rate), RampTo: float64(a.Load.RampTo), Schedule: loadgen.ScheduleKind(a.Load.Schedule),
-			Steps: a.Load.Steps, Duration: time.Duration(a.Steady),
+			Rate:     float64(a.Load.Rate),
+			RampTo:   float64(a.Load.RampTo),
+			Schedule: loadgen.ScheduleKind(a.Load.Schedule),
+			Steps:    a.Load.Steps,
+			Duration: time.Duration(a.Steady),
 		}.Operations()
 		if !t.name.OfFault() && scenario.HasSteady(a) && a.Course == nil && t.share(a) > 0 && n < float64(needed) {
 			return refuse(int(n), cmp.Or(partNouns[t.name.Metric], "operations"), "raise --duration or --rate")

@@ -52,7 +52,11 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 			(result.ElectionFollows(f.Kind) && (!t.name.Definition().Optional || f.NoFailover != nil))
 		if t.namesFault(f.Kind) && (q.N > 0 || expected) {
 			all = append(all, subject{
-				name: f.Kind, q: q, noFailover: f.NoFailover, trials: f.Trials, disturbed: f.Disturbed,
+				name:       f.Kind,
+				q:          q,
+				noFailover: f.NoFailover,
+				trials:     f.Trials,
+				disturbed:  f.Disturbed,
 				lowerBound: f.OutageLowerBound && t.name.Metric == metric.Outage,
 			})
 		}
@@ -109,7 +113,13 @@ func (t Threshold) closedQuantiles(p *result.ClosedPoint) result.Quantiles {
 // statistic returns the field of q that the threshold names.
 func (t Threshold) statistic(q *result.Quantiles) **float64 {
 	return map[string]**float64{
-		"min": &q.Min, "p50": &q.P50, "p90": &q.P90, "p95": &q.P95, "p99": &q.P99, "p999": &q.P999, "max": &q.Max,
+		"min":  &q.Min,
+		"p50":  &q.P50,
+		"p90":  &q.P90,
+		"p95":  &q.P95,
+		"p99":  &q.P99,
+		"p999": &q.P999,
+		"max":  &q.Max,
 	}[t.name.Statistic]
 }
 

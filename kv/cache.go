@@ -142,8 +142,13 @@ func (ch *change) writeTo(r cacheRecord, e epoch) {
 
 func newCache(limit int, complete bool) *cache {
 	return &cache{
-		seed: maphash.MakeSeed(), slots: allocate(slotBytes << slotBitsMin), shift: 32 - slotBitsMin,
-		limit: limit, segmentBytes: min(segmentBytesMax, limit/16), current: 1, complete: complete,
+		seed:         maphash.MakeSeed(),
+		slots:        allocate(slotBytes << slotBitsMin),
+		shift:        32 - slotBitsMin,
+		limit:        limit,
+		segmentBytes: min(segmentBytesMax, limit/16),
+		current:      1,
+		complete:     complete,
 	}
 }
 

@@ -28,8 +28,15 @@ const (
 // String returns the operation's name in the Redis protocol.
 func (o Op) String() string {
 	names := [...]string{
-		OpGet: "GET", OpSet: "SET", OpDel: "DEL", OpExists: "EXISTS", OpIncr: "INCR", OpMGet: "MGET", OpCAS: "CAS",
-		OpOpenSession: "OPENSESSION", OpSession: "SESSION",
+		OpGet:         "GET",
+		OpSet:         "SET",
+		OpDel:         "DEL",
+		OpExists:      "EXISTS",
+		OpIncr:        "INCR",
+		OpMGet:        "MGET",
+		OpCAS:         "CAS",
+		OpOpenSession: "OPENSESSION",
+		OpSession:     "SESSION",
 	}
 	if int(o) < len(names) && names[o] != "" {
 		return names[o]

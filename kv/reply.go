@@ -22,7 +22,12 @@ const (
 // String returns the kind's name.
 func (k ReplyKind) String() string {
 	names := [...]string{
-		ReplyNil: "Nil", ReplyOK: "OK", ReplyInt: "Int", ReplyBulk: "Bulk", ReplyArray: "Array", ReplyError: "Error",
+		ReplyNil:   "Nil",
+		ReplyOK:    "OK",
+		ReplyInt:   "Int",
+		ReplyBulk:  "Bulk",
+		ReplyArray: "Array",
+		ReplyError: "Error",
 	}
 	if int(k) < len(names) && names[k] != "" {
 		return names[k]

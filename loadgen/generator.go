@@ -195,9 +195,16 @@ func (g *Generator) newOp(source *source, seq uint64, intended time.Duration) *O
 	op, ok := g.ops.Get().(*Op)
 	invariant.Check(ok, "the pool holds operations")
 	*op = Op{
-		Seq: seq, Key: op.Key, Value: op.Value, Old: op.Old,
-		Intended: intended, Dispatched: -1, Sent: -1, Done: -1, Deadline: intended + g.opts.Timeout,
-		Closed: g.opts.Closed,
+		Seq:        seq,
+		Key:        op.Key,
+		Value:      op.Value,
+		Old:        op.Old,
+		Intended:   intended,
+		Dispatched: -1,
+		Sent:       -1,
+		Done:       -1,
+		Deadline:   intended + g.opts.Timeout,
+		Closed:     g.opts.Closed,
 	}
 	source.fill(op)
 	return op

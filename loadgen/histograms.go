@@ -41,8 +41,13 @@ type Histograms struct {
 // NewHistograms returns empty histograms with an unbounded window.
 func NewHistograms() *Histograms {
 	h := &Histograms{
-		to: Forever, response: newHistogram(), service: newHistogram(), lag: newHistogram(), why: new(reasons),
-		read: newHistogram(), write: newHistogram(),
+		to:       Forever,
+		response: newHistogram(),
+		service:  newHistogram(),
+		lag:      newHistogram(),
+		why:      new(reasons),
+		read:     newHistogram(),
+		write:    newHistogram(),
 	}
 	for outcome := range h.byOutcome {
 		h.byOutcome[outcome] = newHistogram()

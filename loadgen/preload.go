@@ -41,7 +41,12 @@ func (g *Generator) preload(ctx context.Context) error {
 		}
 		now := g.clock.Now()
 		op := &Op{
-			Seq: PreloadSeq + n, Intended: now, Dispatched: now, Sent: -1, Done: -1, Deadline: now + g.opts.Timeout,
+			Seq:        PreloadSeq + n,
+			Intended:   now,
+			Dispatched: now,
+			Sent:       -1,
+			Done:       -1,
+			Deadline:   now + g.opts.Timeout,
 		}
 		source.fill(op)
 		writes.Add(1)

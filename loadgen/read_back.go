@@ -30,8 +30,14 @@ func ReadBack(
 		round := window.round
 		wide := window.size > readWindowMin
 		target.Submit(&Op{
-			Seq: firstSeq + uint64(key), Kind: Get, Key: []byte(keys[key]),
-			Intended: now, Dispatched: now, Sent: -1, Done: -1, Deadline: now + timeout,
+			Seq:        firstSeq + uint64(key),
+			Kind:       Get,
+			Key:        []byte(keys[key]),
+			Intended:   now,
+			Dispatched: now,
+			Sent:       -1,
+			Done:       -1,
+			Deadline:   now + timeout,
 		}, func(op *Op) {
 			op.settle(clk)
 			read := finalRead{key: key, round: round, took: clk.Now() - now, bytes: len(op.Value), ok: op.Outcome == OK}

@@ -77,13 +77,22 @@ func NewStoredTrace(seed uint64, store Store) *Trace {
 // entryOf converts an operation of the given run to an Entry.
 func entryOf(op *Op, run uint64) Entry {
 	e := Entry{
-		Seq: op.Seq, Intended: op.Intended, Dispatched: op.Dispatched, Sent: op.Sent, Done: op.Done, Deadline: op.Deadline,
-		Key: KeyForeign, Old: ValueNone, Swapped: op.Swapped, Node: op.Node,
-		Attempts:  uint16(min(op.Attempts, math.MaxUint16)),
-		Redirects: uint16(min(op.Redirects, math.MaxUint16)),
-		Conns:     uint16(min(op.Conns, math.MaxUint16)),
-		Depth:     uint16(min(op.Depth, math.MaxUint16)),
-		Kind:      op.Kind, Outcome: op.Outcome,
+		Seq:        op.Seq,
+		Intended:   op.Intended,
+		Dispatched: op.Dispatched,
+		Sent:       op.Sent,
+		Done:       op.Done,
+		Deadline:   op.Deadline,
+		Key:        KeyForeign,
+		Old:        ValueNone,
+		Swapped:    op.Swapped,
+		Node:       op.Node,
+		Attempts:   uint16(min(op.Attempts, math.MaxUint16)),
+		Redirects:  uint16(min(op.Redirects, math.MaxUint16)),
+		Conns:      uint16(min(op.Conns, math.MaxUint16)),
+		Depth:      uint16(min(op.Depth, math.MaxUint16)),
+		Kind:       op.Kind,
+		Outcome:    op.Outcome,
 	}
 	if n, ok := KeyNumber(op.Key); ok {
 		e.Key = n
@@ -215,11 +224,19 @@ func (h *Histograms) Add(e *Entry) {
 	}
 
 	h.Record(&Op{
-		Seq: e.Seq, Kind: e.Kind, Intended: e.Intended, Dispatched: e.Dispatched, Sent: e.Sent, Done: e.Done,
-		Deadline: e.Deadline, Outcome: e.Outcome, Attempts: int(e.Attempts), Redirects: int(e.Redirects),
-		Conns:   int(e.Conns),
-		Depth:   int(e.Depth),
-		limited: e.flags&entryLimited != 0,
-		Value:   value,
+		Seq:        e.Seq,
+		Kind:       e.Kind,
+		Intended:   e.Intended,
+		Dispatched: e.Dispatched,
+		Sent:       e.Sent,
+		Done:       e.Done,
+		Deadline:   e.Deadline,
+		Outcome:    e.Outcome,
+		Attempts:   int(e.Attempts),
+		Redirects:  int(e.Redirects),
+		Conns:      int(e.Conns),
+		Depth:      int(e.Depth),
+		limited:    e.flags&entryLimited != 0,
+		Value:      value,
 	})
 }

@@ -63,12 +63,18 @@ func (s Stats) unserved() (found []Violation) {
 		add(finding.NoneAcknowledged, finding.Values{"offered": s.Offered})
 	case notOK > 0:
 		add(finding.NotAcknowledged, finding.Values{
-			"operations": notOK, "offered": s.Offered, "failed": s.Failed, "unknown": s.Unknown, "shed": s.Shed,
+			"operations": notOK,
+			"offered":    s.Offered,
+			"failed":     s.Failed,
+			"unknown":    s.Unknown,
+			"shed":       s.Shed,
 		})
 	}
 	if !s.Closed && s.OK > 0 && s.AchievedPerS < achievedShareMin*s.OfferedPerS {
 		add(finding.RateNotAchieved, finding.Values{
-			"achieved_per_s": s.AchievedPerS, "offered_per_s": s.OfferedPerS, "min_percent": achievedShareMin * 100,
+			"achieved_per_s": s.AchievedPerS,
+			"offered_per_s":  s.OfferedPerS,
+			"min_percent":    achievedShareMin * 100,
 		})
 	}
 	return found
@@ -127,8 +133,12 @@ func (s Stats) late() []Violation {
 		}
 		if ok && finding.Material(added, response) {
 			return []Violation{{finding.GeneratorLate, finding.Values{
-				"lag_us": *lag, "added_us": added, "limit_us": finding.LagMinUs,
-				"percent": 100 * finding.LagShareMin, "quantile": fmt.Sprintf("p%.0f", 100*q), "response_us": response,
+				"lag_us":      *lag,
+				"added_us":    added,
+				"limit_us":    finding.LagMinUs,
+				"percent":     100 * finding.LagShareMin,
+				"quantile":    fmt.Sprintf("p%.0f", 100*q),
+				"response_us": response,
 			}}}
 		}
 	}

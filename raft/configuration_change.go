@@ -28,8 +28,13 @@ const (
 // String returns the kind's name.
 func (k ChangeKind) String() string {
 	names := [...]string{
-		AddLearner: "add learner", Promote: "promote", Demote: "demote", Remove: "remove", Reprioritize: "reprioritize",
-		NameCluster: "name cluster", Readdress: "readdress",
+		AddLearner:   "add learner",
+		Promote:      "promote",
+		Demote:       "demote",
+		Remove:       "remove",
+		Reprioritize: "reprioritize",
+		NameCluster:  "name cluster",
+		Readdress:    "readdress",
 	}
 	if int(k) < len(names) && names[k] != "" {
 		return names[k]

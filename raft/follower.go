@@ -13,7 +13,11 @@ func (c *Core) handleAppend(m Message) {
 	// Committed entries are in every leader's log (Leader Completeness, §5.4.3), so they need no consistency check.
 	if prev.Index >= c.commitIndex && (prev.Index > c.lastIndex() || c.tail.term(prev.Index) != prev.Term) {
 		c.reply(m, Message{
-			Kind: MsgAppendReply, Reject: true, Match: prev.Index, Last: c.conflictHint(prev), Seq: m.Seq,
+			Kind:   MsgAppendReply,
+			Reject: true,
+			Match:  prev.Index,
+			Last:   c.conflictHint(prev),
+			Seq:    m.Seq,
 		})
 		return
 	}

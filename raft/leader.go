@@ -47,8 +47,11 @@ func (c *Core) sendEntries(p *peer) bool {
 		p.outstanding.fetches++
 		p.progress.Fetching = true
 		c.pending.fetch = append(c.pending.fetch, Fetch{
-			To: p.ID, Term: c.currentTerm, After: after,
-			Upto: min(c.tail.prev.Index, after+Index(c.cfg.MessageEntriesMax)), BytesMax: c.cfg.MessageBytesMax,
+			To:       p.ID,
+			Term:     c.currentTerm,
+			After:    after,
+			Upto:     min(c.tail.prev.Index, after+Index(c.cfg.MessageEntriesMax)),
+			BytesMax: c.cfg.MessageBytesMax,
 		})
 		return false
 	}

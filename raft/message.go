@@ -50,11 +50,20 @@ const (
 // String returns the kind's name, using the paper's name if there is one.
 func (k MessageKind) String() string {
 	names := [...]string{
-		MsgPreVote: "PreVote", MsgPreVoteReply: "PreVoteReply", MsgVote: "RequestVote", MsgVoteReply: "RequestVoteReply",
-		MsgAppend: "AppendEntries", MsgAppendReply: "AppendEntriesReply", MsgHeartbeat: "Heartbeat",
-		MsgHeartbeatReply: "HeartbeatReply", MsgSnapshot: "InstallSnapshot", MsgTimeoutNow: "TimeoutNow",
-		MsgReadIndex: "ReadIndex", MsgReadIndexReply: "ReadIndexReply", MsgSnapshotReply: "InstallSnapshotReply",
-		MsgRecover: "Recover",
+		MsgPreVote:        "PreVote",
+		MsgPreVoteReply:   "PreVoteReply",
+		MsgVote:           "RequestVote",
+		MsgVoteReply:      "RequestVoteReply",
+		MsgAppend:         "AppendEntries",
+		MsgAppendReply:    "AppendEntriesReply",
+		MsgHeartbeat:      "Heartbeat",
+		MsgHeartbeatReply: "HeartbeatReply",
+		MsgSnapshot:       "InstallSnapshot",
+		MsgTimeoutNow:     "TimeoutNow",
+		MsgReadIndex:      "ReadIndex",
+		MsgReadIndexReply: "ReadIndexReply",
+		MsgSnapshotReply:  "InstallSnapshotReply",
+		MsgRecover:        "Recover",
 	}
 	if int(k) < len(names) && names[k] != "" {
 		return names[k]

@@ -227,6 +227,12 @@ func (c *Core) failReads() {
 			c.answerRead(list[i], err)
 		}
 	}
-	*rs = reads{queued: emptied(rs.queued), waiting: emptied(rs.waiting), forwarded: emptied(rs.forwarded),
-		rounds: rs.rounds[:0], next: rs.next, leaseUnsafe: rs.leaseUnsafe}
+	*rs = reads{
+		queued:      emptied(rs.queued),
+		waiting:     emptied(rs.waiting),
+		forwarded:   emptied(rs.forwarded),
+		rounds:      rs.rounds[:0],
+		next:        rs.next,
+		leaseUnsafe: rs.leaseUnsafe,
+	}
 }

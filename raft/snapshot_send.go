@@ -37,8 +37,12 @@ func (c *Core) sendSnapshot(p *peer) {
 	p.outstanding.chunks++
 	s.reading = true
 	c.pending.readChunks = append(c.pending.readChunks, ReadChunk{
-		To: p.ID, Term: c.currentTerm, Of: s.last, NotBelow: c.first.Index,
-		Offset: s.sent, BytesMax: c.cfg.SnapshotChunkBytes,
+		To:       p.ID,
+		Term:     c.currentTerm,
+		Of:       s.last,
+		NotBelow: c.first.Index,
+		Offset:   s.sent,
+		BytesMax: c.cfg.SnapshotChunkBytes,
 	})
 }
 

@@ -74,12 +74,25 @@ func (c *Core) TermCommitted() bool { return c.role == Leader && c.commitIndex >
 // Status returns the core's current state.
 func (c *Core) Status() Status {
 	s := Status{
-		ID: c.cfg.ID, Term: c.currentTerm, Vote: c.votedFor, Role: c.role, Leader: c.leader,
-		TermCommitted: c.TermCommitted(), FirstIndex: c.first.Index, LastIndex: c.lastIndex(), DurableIndex: c.disk.durable,
-		CommitIndex: c.commitIndex, LastApplied: c.lastApplied,
-		TailEntries: c.tail.length, TailBytes: c.tail.bytes, Dropped: c.dropped,
-		Configuration: c.configuration(), ConfigurationIndex: c.configurationAt().Index,
-		Committed: c.committedConfiguration(), TransferTo: c.transfer.to, Recover: c.recovery.lost,
+		ID:                 c.cfg.ID,
+		Term:               c.currentTerm,
+		Vote:               c.votedFor,
+		Role:               c.role,
+		Leader:             c.leader,
+		TermCommitted:      c.TermCommitted(),
+		FirstIndex:         c.first.Index,
+		LastIndex:          c.lastIndex(),
+		DurableIndex:       c.disk.durable,
+		CommitIndex:        c.commitIndex,
+		LastApplied:        c.lastApplied,
+		TailEntries:        c.tail.length,
+		TailBytes:          c.tail.bytes,
+		Dropped:            c.dropped,
+		Configuration:      c.configuration(),
+		ConfigurationIndex: c.configurationAt().Index,
+		Committed:          c.committedConfiguration(),
+		TransferTo:         c.transfer.to,
+		Recover:            c.recovery.lost,
 	}
 	if c.role != Leader {
 		s.LeaderCommit, s.LagTicks = c.lag.leaderCommit, c.lag.ticks(c.lastApplied, c.ticks)
@@ -91,10 +104,16 @@ func (c *Core) Status() Status {
 			continue
 		}
 		s.Peers = append(s.Peers, PeerStatus{
-			ID: p.ID, State: p.progress.State.String(), Match: Index(p.progress.Match), Next: Index(p.progress.Next),
-			InflightMessages: p.progress.Window.Len(), InflightBytes: p.progress.Window.Bytes(),
-			Active:  p.progress.RecentlyActive(),
-			Learner: !p.counts(), Lost: p.lost, SnapshotBytes: p.stream.stored,
+			ID:               p.ID,
+			State:            p.progress.State.String(),
+			Match:            Index(p.progress.Match),
+			Next:             Index(p.progress.Next),
+			InflightMessages: p.progress.Window.Len(),
+			InflightBytes:    p.progress.Window.Bytes(),
+			Active:           p.progress.RecentlyActive(),
+			Learner:          !p.counts(),
+			Lost:             p.lost,
+			SnapshotBytes:    p.stream.stored,
 		})
 	}
 	return s

@@ -48,9 +48,11 @@ func newAdmin(n *Node) *http.Server {
 	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
 	return &http.Server{
-		Handler: n.unlessFailed(mux), ReadHeaderTimeout: adminHeaderTimeout, IdleTimeout: adminIdleTimeout,
-		MaxHeaderBytes: adminHeaderBytesMax,
-		ErrorLog:       slog.NewLogLogger(n.config.Logger.Handler(), slog.LevelDebug),
+		Handler:           n.unlessFailed(mux),
+		ReadHeaderTimeout: adminHeaderTimeout,
+		IdleTimeout:       adminIdleTimeout,
+		MaxHeaderBytes:    adminHeaderBytesMax,
+		ErrorLog:          slog.NewLogLogger(n.config.Logger.Handler(), slog.LevelDebug),
 	}
 }
 
@@ -98,9 +100,14 @@ func (n *Node) serveStages(w http.ResponseWriter, _ *http.Request) {
 	traces, after := n.replica.TracesAfter()
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(StagesAnswer{ // not indented, because the response can be large
-		Node: n.config.Node, StartedNs: clock.At(n.replica.Started()).Nanoseconds(),
-		ClockErrorNs: clock.Error().Nanoseconds(), TraceOneIn: n.replica.TraceOneIn(), KeptAfter: after,
-		Voters: votersOf(status.Configuration), VotersFrom: status.ConfigurationIndex, Traces: traces,
+		Node:         n.config.Node,
+		StartedNs:    clock.At(n.replica.Started()).Nanoseconds(),
+		ClockErrorNs: clock.Error().Nanoseconds(),
+		TraceOneIn:   n.replica.TraceOneIn(),
+		KeptAfter:    after,
+		Voters:       votersOf(status.Configuration),
+		VotersFrom:   status.ConfigurationIndex,
+		Traces:       traces,
 	})
 }
 

@@ -117,8 +117,14 @@ func (n *Node) serveMembers(w http.ResponseWriter, _ *http.Request) { writeJSON(
 func (n *Node) membersAnswer() MembersAnswer {
 	s := n.replica.Status()
 	return MembersAnswer{
-		Node: s.ID, Cluster: n.config.Cluster, ClusterID: n.ClusterID(), Role: n.roleName(&s),
-		Term: s.Term, Leader: s.Leader, CommitIndex: s.CommitIndex, Membership: n.membership(&s),
+		Node:        s.ID,
+		Cluster:     n.config.Cluster,
+		ClusterID:   n.ClusterID(),
+		Role:        n.roleName(&s),
+		Term:        s.Term,
+		Leader:      s.Leader,
+		CommitIndex: s.CommitIndex,
+		Membership:  n.membership(&s),
 	}
 }
 

@@ -42,8 +42,13 @@ func (n *Node) backUp(ctx context.Context, begin func(context.Context) io.Writer
 	err = n.replica.WithView(ctx, func(ctx context.Context, view raft.View, last raft.EntryID) error {
 		index = last.Index
 		h := backup.Header{
-			Cluster: n.config.Cluster, ClusterID: uint64(n.ClusterID()), Node: n.config.Node,
-			Index: last.Index, Term: last.Term, Machine: n.settingsCheck.now().Machine, Taken: time.Now().UTC(),
+			Cluster:   n.config.Cluster,
+			ClusterID: uint64(n.ClusterID()),
+			Node:      n.config.Node,
+			Index:     last.Index,
+			Term:      last.Term,
+			Machine:   n.settingsCheck.now().Machine,
+			Taken:     time.Now().UTC(),
 		}
 		w := begin(ctx)
 		return backup.Write(writerFunc(func(p []byte) (int, error) {

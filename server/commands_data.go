@@ -275,8 +275,11 @@ func encodeSet(args [][]byte) request {
 		return request{refusal: "ERR syntax error: NX cannot be combined with XX"}
 	}
 	get := flags&kv.FlagGet != 0
-	return request{data: kv.AppendSet(commandBuffer(args[1], args[2]), args[1], args[2], flags), values: get,
-		oldValue: get}
+	return request{
+		data:     kv.AppendSet(commandBuffer(args[1], args[2]), args[1], args[2], flags),
+		values:   get,
+		oldValue: get,
+	}
 }
 
 func encodeIncr(args [][]byte) request {

@@ -77,9 +77,14 @@ func openRecorder(c Config, watch *hookfs.Watch) (*recorder, error) {
 		return nil, fmt.Errorf("open event file: %w", err)
 	}
 	r := &recorder{
-		node: c.Node, clock: clock.New(), file: file, watch: watch, logger: c.Logger,
+		node:    c.Node,
+		clock:   clock.New(),
+		file:    file,
+		watch:   watch,
+		logger:  c.Logger,
 		failure: storage.NewFailure("event file", c.Logger),
-		queue:   make(chan EventRecord, eventQueueMax), done: make(chan struct{}),
+		queue:   make(chan EventRecord, eventQueueMax),
+		done:    make(chan struct{}),
 	}
 	go r.run()
 	return r, nil
@@ -88,8 +93,13 @@ func openRecorder(c Config, watch *hookfs.Watch) (*recorder, error) {
 // observe records a replica event. It never blocks.
 func (r *recorder) observe(e replica.Event) {
 	record := EventRecord{
-		Kind: e.Kind, Term: e.Term, Leader: e.Leader, Peer: e.Peer, Index: e.Index,
-		MembersIndex: e.ConfigurationIndex, SnapshotIndex: e.Snapshot.Index,
+		Kind:          e.Kind,
+		Term:          e.Term,
+		Leader:        e.Leader,
+		Peer:          e.Peer,
+		Index:         e.Index,
+		MembersIndex:  e.ConfigurationIndex,
+		SnapshotIndex: e.Snapshot.Index,
 	}
 	if e.Kind == replica.EventConfig {
 		record.Members = e.Configuration.String()

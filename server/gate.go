@@ -58,7 +58,10 @@ type RefusedPeer struct {
 
 func openGate(c Config) (*gate, error) {
 	g := &gate{
-		node: c.Node, logger: c.Logger, refused: map[raft.NodeID]RefusedPeer{}, members: membersOf(c.initialMembers()),
+		node:       c.Node,
+		logger:     c.Logger,
+		refused:    map[raft.NodeID]RefusedPeer{},
+		members:    membersOf(c.initialMembers()),
 		nonMembers: map[raft.NodeID]storage.Life{},
 	}
 	if c.LogStorage == StorageMem {
@@ -153,7 +156,11 @@ func (g *gate) note(node raft.NodeID, incarnation storage.Life, err error) {
 			incarnation.Incarnation)
 	case err != nil && (known || len(g.refused) < refusedMax):
 		now := RefusedPeer{
-			Node: node, Disk: incarnation.Disk, Incarnation: incarnation.Incarnation, Count: before.Count + 1, Err: err.Error(),
+			Node:        node,
+			Disk:        incarnation.Disk,
+			Incarnation: incarnation.Incarnation,
+			Count:       before.Count + 1,
+			Err:         err.Error(),
 		}
 		g.refused[node] = now
 		if now.Err != before.Err {

@@ -65,8 +65,12 @@ func memberRole(m *raft.Member, joint bool) MemberRole {
 func (n *Node) membership(s *raft.Status) Membership {
 	c := s.Configuration
 	m := Membership{
-		Configuration: c.String(), Index: s.ConfigurationIndex, Committed: s.ConfigurationIndex <= s.CommitIndex,
-		Joint: c.Joint(), LastID: c.LastID, Members: make([]Member, 0, len(c.Members)),
+		Configuration: c.String(),
+		Index:         s.ConfigurationIndex,
+		Committed:     s.ConfigurationIndex <= s.CommitIndex,
+		Joint:         c.Joint(),
+		LastID:        c.LastID,
+		Members:       make([]Member, 0, len(c.Members)),
 	}
 	peers := n.peersOf(c)
 	progress := make(map[raft.NodeID]raft.PeerStatus, len(s.Peers))
@@ -118,8 +122,12 @@ type MemberChange struct {
 // change validates c and converts it to a raft.Change.
 func (c MemberChange) change() (raft.Change, error) {
 	kinds := map[string]raft.ChangeKind{
-		"add": raft.AddLearner, "promote": raft.Promote, "demote": raft.Demote, "remove": raft.Remove,
-		"priority": raft.Reprioritize, "address": raft.Readdress,
+		"add":      raft.AddLearner,
+		"promote":  raft.Promote,
+		"demote":   raft.Demote,
+		"remove":   raft.Remove,
+		"priority": raft.Reprioritize,
+		"address":  raft.Readdress,
 	}
 	change := raft.Change{Kind: kinds[c.Op], ID: c.ID, Priority: c.Priority}
 	switch {

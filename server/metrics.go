@@ -41,7 +41,10 @@ func (c nodeCollector) Collect(out chan<- prometheus.Metric) {
 	collectStatus(out, c.node.Status())
 	l := c.node.replica.Latencies()
 	for kind, h := range map[string]replica.Histogram{
-		"proposal": l.Proposal, "read": l.Read, "sync": l.Sync, "apply": l.Apply,
+		"proposal": l.Proposal,
+		"read":     l.Read,
+		"sync":     l.Sync,
+		"apply":    l.Apply,
 	} {
 		name := "raftmark_replica_" + kind + "_duration_seconds"
 		out <- prometheus.MustNewConstHistogram(prometheus.NewDesc(name, helpOf(name), nil, nil), h.Count, h.Seconds,

@@ -76,8 +76,12 @@ func Start(c Config) (*Node, error) {
 		c.Seed = uint64(time.Now().UnixNano())
 	}
 	n := &Node{
-		config: c, pid: os.Getpid(), version: version.Of().String(), started: time.Now(),
-		stopped: make(chan struct{}), membersChanged: make(chan struct{}, 1),
+		config:         c,
+		pid:            os.Getpid(),
+		version:        version.Of().String(),
+		started:        time.Now(),
+		stopped:        make(chan struct{}),
+		membersChanged: make(chan struct{}, 1),
 	}
 	if err := n.listen(); err != nil {
 		return nil, err

@@ -25,8 +25,11 @@ func (c Config) leaseMax() time.Duration {
 func (c Config) core() raft.Config {
 	core := raft.Config{
 		ID:               c.Node,
-		ElectionTicksMin: c.ticks(c.ElectionMin), ElectionTicksMax: c.ticks(c.ElectionMax),
-		HeartbeatTicks: c.ticks(c.Heartbeat), LeaseNanos: c.Lease.Nanoseconds(), Seed: c.Seed,
+		ElectionTicksMin: c.ticks(c.ElectionMin),
+		ElectionTicksMax: c.ticks(c.ElectionMax),
+		HeartbeatTicks:   c.ticks(c.Heartbeat),
+		LeaseNanos:       c.Lease.Nanoseconds(),
+		Seed:             c.Seed,
 	}
 	settings.Pass(&core, c.Raft)
 	core.ApplyUnsynced = !c.Raft.AwaitLeaderSync

@@ -28,7 +28,8 @@ type PeerTransport interface {
 func OpenTransport(c Config) (PeerTransport, error) {
 	c = c.WithDefaults()
 	p := parts{
-		gate: &gate{node: c.Node, logger: c.Logger}, claims: newClaims(),
+		gate:          &gate{node: c.Node, logger: c.Logger},
+		claims:        newClaims(),
 		settingsCheck: newSettingsCheck(c, storage.Cluster{}),
 	}
 	if err := p.openIdentity(c); err != nil {

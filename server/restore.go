@@ -80,9 +80,16 @@ func Restore(ctx context.Context, c Config, o RestoreOptions) (r Restored, err e
 		}
 	}()
 	target := Config{
-		Cluster: c.Cluster, Node: c.Node, DataDir: c.DataDir, Peers: c.Peers, LogStorage: c.LogStorage, Machine: c.Machine,
-		OpenMachine: c.OpenMachine, Logger: c.Logger, WALPrimeBytes: storage.WALPrimeOff,
-		Insecure: true, // no port is opened, so any address is valid
+		Cluster:       c.Cluster,
+		Node:          c.Node,
+		DataDir:       c.DataDir,
+		Peers:         c.Peers,
+		LogStorage:    c.LogStorage,
+		Machine:       c.Machine,
+		OpenMachine:   c.OpenMachine,
+		Logger:        c.Logger,
+		WALPrimeBytes: storage.WALPrimeOff,
+		Insecure:      true, // no port is opened, so any address is valid
 	}
 	if c.Transport == TransportMem { // in-process peers need no addresses
 		target.Transport = TransportMem
@@ -247,15 +254,22 @@ func (c Config) restore(s *source, token string) (err error) {
 		return err
 	}
 	// Setting Founders to the cluster ID marks this node as restored in its handshakes; see admitAcrossRestore.
-	if err := p.dirLock.SetCluster(storage.Cluster{ID: initialConfiguration.ClusterID,
-		Founders: initialConfiguration.ClusterID}); err != nil {
+	if err := p.dirLock.SetCluster(storage.Cluster{
+		ID:       initialConfiguration.ClusterID,
+		Founders: initialConfiguration.ClusterID,
+	}); err != nil {
 		return err
 	}
 	return restoreRecord{
-		Version: restoredVersion, Machine: c.Machine, Kind: kind,
-		Founders: sortedIDs(c.Peers), LastFounder: initialConfiguration.LastID,
-		FromCluster: s.result.FromCluster, FromClusterID: s.result.FromClusterID, SourceIndex: s.result.Last.Index,
-		FromIndex: last.Index,
+		Version:       restoredVersion,
+		Machine:       c.Machine,
+		Kind:          kind,
+		Founders:      sortedIDs(c.Peers),
+		LastFounder:   initialConfiguration.LastID,
+		FromCluster:   s.result.FromCluster,
+		FromClusterID: s.result.FromClusterID,
+		SourceIndex:   s.result.Last.Index,
+		FromIndex:     last.Index,
 	}.write(c.DataDir)
 }
 
@@ -353,8 +367,13 @@ func readSource(ctx context.Context, c Config, o RestoreOptions, scratch string,
 	s.state = r
 	s.kind = h.Machine
 	s.result = Restored{
-		Last: raft.EntryID{Term: h.Term, Index: h.Index}, Committed: h.Index, LogEnd: h.Index,
-		FromCluster: h.Cluster, FromClusterID: ClusterID(h.ClusterID), FromNode: h.Node, Taken: h.Taken,
+		Last:          raft.EntryID{Term: h.Term, Index: h.Index},
+		Committed:     h.Index,
+		LogEnd:        h.Index,
+		FromCluster:   h.Cluster,
+		FromClusterID: ClusterID(h.ClusterID),
+		FromNode:      h.Node,
+		Taken:         h.Taken,
 	}
 	return use(s)
 }

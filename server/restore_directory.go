@@ -80,8 +80,13 @@ func (c Config) describeStopped(dir string) (Config, error) {
 		return c, err
 	}
 	stopped := Config{
-		Cluster: name, Node: node, AdoptCopiedFolder: true, WALPrimeBytes: storage.WALPrimeOff, Machine: MachineMem,
-		Transport: TransportMem, PeerTransport: noTransport{},
+		Cluster:           name,
+		Node:              node,
+		AdoptCopiedFolder: true,
+		WALPrimeBytes:     storage.WALPrimeOff,
+		Machine:           MachineMem,
+		Transport:         TransportMem,
+		PeerTransport:     noTransport{},
 	}
 	switch {
 	case hasFile(storage.LogDir(dir), "*.segment"):
@@ -166,9 +171,12 @@ func (s *source) replay(c Config, committedOnly, noWatermark bool) (p parts, err
 	}
 	r := &s.result
 	*r = Restored{
-		Committed: max(state.HardState.Commit, applied), LogEnd: max(state.Last.Index, applied),
-		LogTruncated: noWatermark || state.HardState.Recover != raft.EntryID{},
-		FromCluster:  c.Cluster, FromClusterID: ClusterID(p.dirLock.Cluster().ID), FromNode: c.Node,
+		Committed:     max(state.HardState.Commit, applied),
+		LogEnd:        max(state.Last.Index, applied),
+		LogTruncated:  noWatermark || state.HardState.Recover != raft.EntryID{},
+		FromCluster:   c.Cluster,
+		FromClusterID: ClusterID(p.dirLock.Cluster().ID),
+		FromNode:      c.Node,
 	}
 	if r.LogTruncated && applied > state.Last.Index { // the node cannot start, but its state is intact
 		r.Last = raft.EntryID{Term: state.HardState.Term, Index: applied}
@@ -224,9 +232,13 @@ func (c Config) bootOnce() error {
 	}
 	const unused = raft.NodeID(1) << 62
 	r, err := replica.Start(replica.Options{
-		Core: raft.Config{ID: unused, Voters: []raft.NodeID{unused, unused + 1}},
-		Log:  p.log, Machine: p.machine, Snapshots: p.snapshots, Transport: p.transport,
-		SnapshotLogBytes: replica.SnapshotOff, LogBytesMax: replica.LogBytesUnbounded,
+		Core:             raft.Config{ID: unused, Voters: []raft.NodeID{unused, unused + 1}},
+		Log:              p.log,
+		Machine:          p.machine,
+		Snapshots:        p.snapshots,
+		Transport:        p.transport,
+		SnapshotLogBytes: replica.SnapshotOff,
+		LogBytesMax:      replica.LogBytesUnbounded,
 	})
 	if err == nil {
 		err = r.Halt()

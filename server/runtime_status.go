@@ -46,9 +46,13 @@ func RuntimeOf(transport replica.Transport) *RuntimeStatus {
 	gc := []metrics.Sample{{Name: "/gc/gogc:percent"}, {Name: "/gc/gomemlimit:bytes"}}
 	metrics.Read(gc)
 	s := &RuntimeStatus{
-		GoVersion: runtime.Version(), CPUs: runtime.NumCPU(), GODEBUG: os.Getenv("GODEBUG"),
-		GOMAXPROCS: runtime.GOMAXPROCS(0), GOMAXPROCSMax: runtime.GOMAXPROCS(0),
-		GOGC: int(int64(gc[0].Value.Uint64())), GOMEMLIMIT: int64(gc[1].Value.Uint64()),
+		GoVersion:     runtime.Version(),
+		CPUs:          runtime.NumCPU(),
+		GODEBUG:       os.Getenv("GODEBUG"),
+		GOMAXPROCS:    runtime.GOMAXPROCS(0),
+		GOMAXPROCSMax: runtime.GOMAXPROCS(0),
+		GOGC:          int(int64(gc[0].Value.Uint64())),
+		GOMEMLIMIT:    int64(gc[1].Value.Uint64()),
 	}
 	if s.GOMEMLIMIT == math.MaxInt64 {
 		s.GOMEMLIMIT = -1

@@ -55,8 +55,13 @@ func newSettingsCheck(c Config, of storage.Cluster) *settingsCheck {
 		own.LeaseMax = c.leaseMax()
 	}
 	s := &settingsCheck{
-		node: c.Node, lease: c.Lease, logger: c.Logger, own: own, peers: map[raft.NodeID]peerSettings{}, trusted: true,
-		moved: make(chan struct{}, 1),
+		node:    c.Node,
+		lease:   c.Lease,
+		logger:  c.Logger,
+		own:     own,
+		peers:   map[raft.NodeID]peerSettings{},
+		trusted: true,
+		moved:   make(chan struct{}, 1),
 	}
 	// If this node is an initial member, its peers use the addresses in its settings. If it joined later, they use the
 	// addresses that the operator specified when adding it, which may differ. In that case, only another node that is the

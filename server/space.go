@@ -65,7 +65,10 @@ type diskSpace struct {
 
 func newDiskSpace(c Config) *diskSpace {
 	return &diskSpace{
-		dir: c.DataDir, reserve: max(0, int64(c.DiskReserve)), measure: c.measurer(), reclaiming: make(chan struct{}, 1),
+		dir:        c.DataDir,
+		reserve:    max(0, int64(c.DiskReserve)),
+		measure:    c.measurer(),
+		reclaiming: make(chan struct{}, 1),
 	}
 }
 
@@ -108,8 +111,10 @@ func (r *diskSpace) status() DiskStatus {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := DiskStatus{
-		FreeBytes: clampBytes(r.space.FreeBytes), TotalBytes: clampBytes(r.space.TotalBytes),
-		ReserveBytes: r.reserve, Low: r.low,
+		FreeBytes:    clampBytes(r.space.FreeBytes),
+		TotalBytes:   clampBytes(r.space.TotalBytes),
+		ReserveBytes: r.reserve,
+		Low:          r.low,
 	}
 	if r.err != nil {
 		s.Err = r.err.Error()

@@ -133,9 +133,15 @@ func (p *parts) fs() *hookfs.FS {
 
 func (p *parts) openLog(c Config) error {
 	o := storage.Options{
-		Dir: c.DataDir, Cluster: c.Cluster, Node: c.Node, Sync: c.Sync,
-		AdoptCopied: c.AdoptCopiedFolder, WALPrimeBytes: c.WALPrimeBytes, Logger: c.Logger, Telemetry: c.telemetry.Handle(),
-		Procs: c.procs.Handle(),
+		Dir:           c.DataDir,
+		Cluster:       c.Cluster,
+		Node:          c.Node,
+		Sync:          c.Sync,
+		AdoptCopied:   c.AdoptCopiedFolder,
+		WALPrimeBytes: c.WALPrimeBytes,
+		Logger:        c.Logger,
+		Telemetry:     c.telemetry.Handle(),
+		Procs:         c.procs.Handle(),
 	}
 	fs := p.fs()
 	check := func() error { // runs once the directory is locked

@@ -12,8 +12,10 @@ type Work struct {
 // Add returns the sum of w and other.
 func (w Work) Add(other Work) Work {
 	return Work{
-		Log: w.Log.Add(other.Log), Machine: w.Machine.Add(other.Machine),
-		LogCompactions: w.LogCompactions + other.LogCompactions, SnapshotsSent: w.SnapshotsSent + other.SnapshotsSent,
+		Log:            w.Log.Add(other.Log),
+		Machine:        w.Machine.Add(other.Machine),
+		LogCompactions: w.LogCompactions + other.LogCompactions,
+		SnapshotsSent:  w.SnapshotsSent + other.SnapshotsSent,
 	}
 }
 

@@ -166,7 +166,11 @@ func identify(o Options) (*Claim, error) {
 	}
 	warnUndetectableCopies(o)
 	return &Claim{
-		dir: o.Dir, life: next, adoptions: found.adoptions, logCreated: last.logCreated, cluster: cluster,
+		dir:        o.Dir,
+		life:       next,
+		adoptions:  found.adoptions,
+		logCreated: last.logCreated,
+		cluster:    cluster,
 	}, nil
 }
 

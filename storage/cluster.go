@@ -38,8 +38,10 @@ func readCluster(dir string) (Cluster, error) {
 		return Cluster{}, fmt.Errorf("read the cluster record: %w", err)
 	}
 	said := Cluster{
-		ID: r.number("id", 16), Joined: r.either("joined", yesWord, noWord), Founders: r.number("founders", 16),
-		Quiet: parsed(r, "quiet", time.ParseDuration),
+		ID:       r.number("id", 16),
+		Joined:   r.either("joined", yesWord, noWord),
+		Founders: r.number("founders", 16),
+		Quiet:    parsed(r, "quiet", time.ParseDuration),
 	}
 	return said, r.err
 }

@@ -31,8 +31,11 @@ func readIdentity(dir string) (identity, error) {
 		return identity{}, err
 	}
 	said := identity{
-		cluster: r.values["cluster"], node: r.values["node"], disk: r.positive("disk"), adoptions: r.number("adoptions", 10),
-		written: r.origin(),
+		cluster:   r.values["cluster"],
+		node:      r.values["node"],
+		disk:      r.positive("disk"),
+		adoptions: r.number("adoptions", 10),
+		written:   r.origin(),
 	}
 	return said, r.err
 }

@@ -73,10 +73,14 @@ func readIncarnation(dir string) (incarnationRecord, error) {
 	}
 	said := incarnationRecord{
 		life: Life{
-			Disk: r.positive("disk"), Incarnation: r.positive("incarnation"), Nonce: r.positive("nonce"),
-			Previous: parsed(r, "previous", parseNonces),
+			Disk:        r.positive("disk"),
+			Incarnation: r.positive("incarnation"),
+			Nonce:       r.positive("nonce"),
+			Previous:    parsed(r, "previous", parseNonces),
 		},
-		logCreated: r.either("log", logCreatedWord, noLogWord), file: parsed(r, "file", parseMark), old: r.old,
+		logCreated: r.either("log", logCreatedWord, noLogWord),
+		file:       parsed(r, "file", parseMark),
+		old:        r.old,
 	}
 	return said, r.err
 }

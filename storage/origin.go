@@ -155,6 +155,8 @@ func (o origin) fields() []field {
 func (r *record) origin() origin {
 	names := originFields()
 	return origin{
-		system: r.values[names[0]], dir: parsed(r, names[1], parseMark), file: parsed(r, names[2], parseMark),
+		system: r.values[names[0]],
+		dir:    parsed(r, names[1], parseMark),
+		file:   parsed(r, names[2], parseMark),
 	}
 }

@@ -20,7 +20,10 @@ func measureGenerator(ctx context.Context, each time.Duration) (perS float64, er
 	}
 	defer func() { err = errors.Join(err, server.close()) }()
 	options := loadgen.Options{
-		Closed: true, Clients: ceilingClients, Duration: each, Warmup: each / 5,
+		Closed:   true,
+		Clients:  ceilingClients,
+		Duration: each,
+		Warmup:   each / 5,
 		Workload: loadgen.Workload{ReadShare: 0.1},
 	}.WithDefaults()
 	target, err := resp.New(resp.Options{Addrs: []string{server.addr()}, Clock: options.Clock})

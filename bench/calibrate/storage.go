@@ -40,8 +40,12 @@ func probeStorage(ctx context.Context, dir string, each time.Duration) (result.S
 		return result.Storage{}, err
 	}
 	return result.Storage{
-		Verdict: where.judge(synced), Filesystem: where.filesystem, Device: where.device, WriteCache: where.writeCache,
-		OverwriteUs: microseconds(synced), WriteUs: microseconds(written),
+		Verdict:     where.judge(synced),
+		Filesystem:  where.filesystem,
+		Device:      where.device,
+		WriteCache:  where.writeCache,
+		OverwriteUs: microseconds(synced),
+		WriteUs:     microseconds(written),
 	}, nil
 }
 

@@ -45,15 +45,22 @@ func measureTransports(
 	lane := min(each, TransportEachMax) / laneShare
 	for _, t := range transports {
 		trips, err := exchange.MeasureLocal(ctx, exchange.LocalOptions{
-			Dir: certificates, Transport: t.Name, Links: t.Links, SizeBytes: t.PayloadBytes,
-			Warmup: lane / laneWarmupShare, Duration: lane - lane/laneWarmupShare,
+			Dir:       certificates,
+			Transport: t.Name,
+			Links:     t.Links,
+			SizeBytes: t.PayloadBytes,
+			Warmup:    lane / laneWarmupShare,
+			Duration:  lane - lane/laneWarmupShare,
 		})
 		if err != nil {
 			return nil, err
 		}
 		all = append(all, result.TransportRTT{
-			Name: t.Name, PayloadBytes: t.PayloadBytes, Link: t.Link,
-			RTTUs: observe.HistogramQuantiles(trips.Append), HeartbeatRTTUs: observe.HistogramQuantiles(trips.Heartbeat),
+			Name:           t.Name,
+			PayloadBytes:   t.PayloadBytes,
+			Link:           t.Link,
+			RTTUs:          observe.HistogramQuantiles(trips.Append),
+			HeartbeatRTTUs: observe.HistogramQuantiles(trips.Heartbeat),
 		})
 	}
 	return all, nil

@@ -70,8 +70,16 @@ func (h *History) add(trace *loadgen.Trace, w loadgen.Workload, final bool) {
 // opOf converts the trace entry e to an operation on key.
 func opOf(e *loadgen.Entry, run uint64, key string, final bool) Op {
 	op := Op{
-		Seq: e.Seq, Kind: e.Kind, Final: final, Key: key, Sent: e.Sent, Done: e.Done, Outcome: e.Outcome,
-		Value: valueName(run, e.Value, loadgen.IsCounter(e.Key)), Swapped: e.Swapped, Node: e.Node,
+		Seq:     e.Seq,
+		Kind:    e.Kind,
+		Final:   final,
+		Key:     key,
+		Sent:    e.Sent,
+		Done:    e.Done,
+		Outcome: e.Outcome,
+		Value:   valueName(run, e.Value, loadgen.IsCounter(e.Key)),
+		Swapped: e.Swapped,
+		Node:    e.Node,
 	}
 	if e.Kind == loadgen.CAS {
 		op.Old = valueName(run, e.Old, false)

@@ -287,9 +287,14 @@ func registerOps(ops []*Op, seen map[string]time.Duration, all bool) []porcupine
 		}
 		out = append(out, porcupine.Operation{
 			Input: access{
-				kind: op.Kind, value: op.Value, old: op.Old, answered: op.Outcome == loadgen.OK, swapped: op.Swapped,
+				kind:     op.Kind,
+				value:    op.Value,
+				old:      op.Old,
+				answered: op.Outcome == loadgen.OK,
+				swapped:  op.Swapped,
 			},
-			Call: int64(op.Sent), Return: int64(done),
+			Call:   int64(op.Sent),
+			Return: int64(done),
 		})
 	}
 	return out

@@ -30,8 +30,13 @@ func witness(kind string, ops []*Op) *result.Witness {
 // stored returns op as part of a witness.
 func (op *Op) stored() result.WitnessOp {
 	stored := result.WitnessOp{
-		Seq: op.Seq, Node: op.Node, Value: op.Value, Old: op.Old, Outcome: op.Outcome.String(),
-		SentUs: op.Sent.Microseconds(), DoneUs: (max(op.Sent, op.Done) + time.Microsecond - 1).Microseconds(),
+		Seq:     op.Seq,
+		Node:    op.Node,
+		Value:   op.Value,
+		Old:     op.Old,
+		Outcome: op.Outcome.String(),
+		SentUs:  op.Sent.Microseconds(),
+		DoneUs:  (max(op.Sent, op.Done) + time.Microsecond - 1).Microseconds(),
 	}
 	stored.Kind, _ = op.columns()
 	return stored

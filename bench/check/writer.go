@@ -49,8 +49,13 @@ func Create(path string, seed uint64, w loadgen.Workload) (*Writer, error) {
 	buffered := bufio.NewWriterSize(file, 1<<16)
 	zipped, err := gzip.NewWriterLevel(buffered, gzip.BestSpeed)
 	return &Writer{
-		run: loadgen.RunID(seed), workload: w, file: file, created: created, regular: info.Mode().IsRegular(),
-		buffered: buffered, zipped: zipped,
+		run:      loadgen.RunID(seed),
+		workload: w,
+		file:     file,
+		created:  created,
+		regular:  info.Mode().IsRegular(),
+		buffered: buffered,
+		zipped:   zipped,
 	}, err
 }
 

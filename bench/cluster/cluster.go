@@ -77,8 +77,11 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	for try := 1; ; try++ {
 		o.ports = new(loopback.Ports)
 		c := &Cluster{
-			options: o, binary: binary, clock: clock.New(), fault: make(chan struct{}),
-			http: &http.Client{Timeout: statusTimeout * 10, Transport: o.transport()},
+			options: o,
+			binary:  binary,
+			clock:   clock.New(),
+			fault:   make(chan struct{}),
+			http:    &http.Client{Timeout: statusTimeout * 10, Transport: o.transport()},
 		}
 		err := c.start(ctx, earlier, try == 1)
 		if err == nil {
@@ -150,8 +153,11 @@ func (c *Cluster) newNode(config server.Config) (*Node, error) {
 		return nil, fmt.Errorf("create node directory: %w", err)
 	}
 	n := &Node{
-		cluster: c, id: config.Node, config: config,
-		configFile: filepath.Join(dir, configName), logFile: filepath.Join(dir, logName),
+		cluster:    c,
+		id:         config.Node,
+		config:     config,
+		configFile: filepath.Join(dir, configName),
+		logFile:    filepath.Join(dir, logName),
 	}
 	text, err := n.config.Encode()
 	if err != nil {

@@ -35,7 +35,9 @@ type clusterDir struct {
 // readClusterDir reads a cluster directory. It fails if the nodes argument is neither 0 nor the cluster's initial size.
 func readClusterDir(dir string, nodes int) (clusterDir, error) {
 	f := clusterDir{
-		found: map[raft.NodeID]server.Config{}, removed: map[raft.NodeID]bool{}, began: map[raft.NodeID]server.Peer{},
+		found:   map[raft.NodeID]server.Config{},
+		removed: map[raft.NodeID]bool{},
+		began:   map[raft.NodeID]server.Peer{},
 	}
 	found, err := filepath.Glob(filepath.Join(dir, "node-*", dataName))
 	if err != nil {

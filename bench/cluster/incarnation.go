@@ -37,8 +37,11 @@ func (c *Cluster) run(n *Node) (child.Running, error) {
 		config, log = path.Join(m.Folder(n.id), configName), path.Join(m.Folder(n.id), logName)
 	}
 	spec := child.Spec{
-		Program: c.binary, Log: log, Niceness: c.options.Niceness, Env: c.options.Env,
-		Args: append([]string{"node", "--config", config, program.ExitWithParent}, c.options.Extra...),
+		Program:  c.binary,
+		Log:      log,
+		Niceness: c.options.Niceness,
+		Env:      c.options.Env,
+		Args:     append([]string{"node", "--config", config, program.ExitWithParent}, c.options.Extra...),
 	}
 	if m != nil {
 		return m.Run(n.id, spec)

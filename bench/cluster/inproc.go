@@ -78,7 +78,10 @@ func StartInproc(ctx context.Context, o InprocOptions) (*Inproc, error) {
 		return nil, errors.Join(err, ports.Close())
 	}
 	c := &Inproc{
-		configs: configs, ports: ports, searching: make(chan struct{}, 1), nodes: make([]*server.Node, len(configs)),
+		configs:   configs,
+		ports:     ports,
+		searching: make(chan struct{}, 1),
+		nodes:     make([]*server.Node, len(configs)),
 	}
 	errs := make([]error, len(configs))
 	var starts sync.WaitGroup

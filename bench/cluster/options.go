@@ -170,13 +170,21 @@ func (o Options) config() server.Config {
 // checkOwn rejects per-node settings, which the cluster chooses itself.
 func checkOwn(c server.Config) []error {
 	own := map[string]bool{
-		"cluster": c.Cluster != "", "node": c.Node != 0, "data_dir": c.DataDir != "",
-		"peers": c.Peers != nil, "join": c.Join, "peer_listen": c.PeerListen != "",
-		"client_listen": c.ClientListen != "", "admin_listen": c.AdminListen != "",
-		"tls_dir": c.TLSDir != "", "adopt_copied_folder": c.AdoptCopiedFolder,
-		"PeerTransport": c.PeerTransport != nil, "ClientListener": c.ClientListener != nil,
-		"AdminListener": c.AdminListener != nil, "PeerListener": c.PeerListener != nil,
-		"OpenMachine": c.OpenMachine != nil,
+		"cluster":             c.Cluster != "",
+		"node":                c.Node != 0,
+		"data_dir":            c.DataDir != "",
+		"peers":               c.Peers != nil,
+		"join":                c.Join,
+		"peer_listen":         c.PeerListen != "",
+		"client_listen":       c.ClientListen != "",
+		"admin_listen":        c.AdminListen != "",
+		"tls_dir":             c.TLSDir != "",
+		"adopt_copied_folder": c.AdoptCopiedFolder,
+		"PeerTransport":       c.PeerTransport != nil,
+		"ClientListener":      c.ClientListener != nil,
+		"AdminListener":       c.AdminListener != nil,
+		"PeerListener":        c.PeerListener != nil,
+		"OpenMachine":         c.OpenMachine != nil,
 	}
 	var errs valid.Errors
 	for _, key := range slices.Sorted(maps.Keys(own)) {

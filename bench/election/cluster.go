@@ -100,8 +100,12 @@ var (
 // newCluster creates the servers of an arm, five by default. seed is the only source of randomness.
 func newCluster(a Arm, tick time.Duration, seed uint64) (*cluster, error) {
 	c := &cluster{
-		model: a.Model, tick: tick, rng: rand.New(rand.NewPCG(seed, 1)), watch: func(int) {},
-		size: cmp.Or(a.servers, servers), gone: -1,
+		model: a.Model,
+		tick:  tick,
+		rng:   rand.New(rand.NewPCG(seed, 1)),
+		watch: func(int) {},
+		size:  cmp.Or(a.servers, servers),
+		gone:  -1,
 	}
 	configuration := raft.NewConfiguration([]raft.NodeID{1, 2, 3, 4, 5}[:c.size]...)
 	switch a.Priorities {
@@ -117,11 +121,15 @@ func newCluster(a Arm, tick time.Duration, seed uint64) (*cluster, error) {
 		n := &c.nodes[i].Node
 		c.world.Add(n, configuration)
 		if err := c.world.Start(n, raft.Config{
-			ID: raft.NodeID(i + 1), Bootstrap: configuration, Seed: seed,
-			ElectionTicksMin: int(a.Timeouts.Min / tick), ElectionTicksMax: int(a.Timeouts.Max / tick),
-			HeartbeatTicks:  int(cmp.Or(a.heartbeat, a.Timeouts.Heartbeat()) / tick),
-			AdaptiveTimeout: a.adaptive,
-			NoPreVote:       !a.Protocol.PreVote, NoCheckQuorum: !a.Protocol.CheckQuorum,
+			ID:               raft.NodeID(i + 1),
+			Bootstrap:        configuration,
+			Seed:             seed,
+			ElectionTicksMin: int(a.Timeouts.Min / tick),
+			ElectionTicksMax: int(a.Timeouts.Max / tick),
+			HeartbeatTicks:   int(cmp.Or(a.heartbeat, a.Timeouts.Heartbeat()) / tick),
+			AdaptiveTimeout:  a.adaptive,
+			NoPreVote:        !a.Protocol.PreVote,
+			NoCheckQuorum:    !a.Protocol.CheckQuorum,
 		}); err != nil {
 			return nil, fmt.Errorf("create server %d of %s: %w", i+1, a.Name, err)
 		}

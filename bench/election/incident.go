@@ -25,7 +25,12 @@ type Incident struct {
 
 func (i Incident) arm() Arm {
 	a := Arm{
-		Timeouts: i.Timeouts, Protocol: product(), Ending: Crash, Priorities: Equal, Model: i.Model, servers: vanishServers,
+		Timeouts:   i.Timeouts,
+		Protocol:   product(),
+		Ending:     Crash,
+		Priorities: Equal,
+		Model:      i.Model,
+		servers:    vanishServers,
 	}
 	a.Name = a.name()
 	return a

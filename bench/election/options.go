@@ -60,8 +60,11 @@ type Model struct {
 // broadcast time of "roughly 15 ms" and attributes it to stable storage.
 func PaperModel() Model {
 	return Model{
-		Name: "two syncs", OneWayMin: 400 * time.Microsecond, OneWayMax: 600 * time.Microsecond,
-		SyncMin: 6 * time.Millisecond, SyncMax: 8 * time.Millisecond,
+		Name:      "two syncs",
+		OneWayMin: 400 * time.Microsecond,
+		OneWayMax: 600 * time.Microsecond,
+		SyncMin:   6 * time.Millisecond,
+		SyncMax:   8 * time.Millisecond,
 	}
 }
 
@@ -70,16 +73,26 @@ func PaperModel() Model {
 func Models() []Model {
 	return []Model{
 		{
-			Name: "all network", OneWayMin: 7 * time.Millisecond, OneWayMax: 8 * time.Millisecond,
-			SyncMin: time.Microsecond, SyncMax: time.Microsecond,
+			Name:      "all network",
+			OneWayMin: 7 * time.Millisecond,
+			OneWayMax: 8 * time.Millisecond,
+			SyncMin:   time.Microsecond,
+			SyncMax:   time.Microsecond,
 		},
 		{
-			Name: "uneven syncs", OneWayMin: 400 * time.Microsecond, OneWayMax: 600 * time.Microsecond,
-			SyncMin: time.Millisecond, SyncMax: 13 * time.Millisecond,
+			Name:      "uneven syncs",
+			OneWayMin: 400 * time.Microsecond,
+			OneWayMax: 600 * time.Microsecond,
+			SyncMin:   time.Millisecond,
+			SyncMax:   13 * time.Millisecond,
 		},
 		{
-			Name: "requests before the sync", OneWayMin: 400 * time.Microsecond, OneWayMax: 600 * time.Microsecond,
-			SyncMin: 13 * time.Millisecond, SyncMax: 15 * time.Millisecond, RequestsEarly: true,
+			Name:          "requests before the sync",
+			OneWayMin:     400 * time.Microsecond,
+			OneWayMax:     600 * time.Microsecond,
+			SyncMin:       13 * time.Millisecond,
+			SyncMax:       15 * time.Millisecond,
+			RequestsEarly: true,
 		},
 	}
 }
@@ -102,8 +115,12 @@ type Disturbance struct {
 // DefaultDisturbance models a busy shared host and a network that loses one message in 100,000.
 func DefaultDisturbance() Disturbance {
 	return Disturbance{
-		PauseEvery: 5 * time.Second, PauseMin: time.Millisecond, PauseMax: 2 * time.Second, PauseShape: 1.2,
-		LossOneIn: 100_000, LossDelay: 200 * time.Millisecond,
+		PauseEvery: 5 * time.Second,
+		PauseMin:   time.Millisecond,
+		PauseMax:   2 * time.Second,
+		PauseShape: 1.2,
+		LossOneIn:  100_000,
+		LossDelay:  200 * time.Millisecond,
 	}
 }
 

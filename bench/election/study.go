@@ -63,10 +63,13 @@ func (s *Study) trialJobs(ctx context.Context) []job {
 			cost = equalTimeoutsCost
 		}
 		for n := range s.Trials[i] {
-			jobs = append(jobs, job{cost: cost, run: func() (err error) {
-				s.Trials[i][n], err = runTrial(ctx, a, s.Options, seedOf(s.Options.Seed, "trial of "+a.Name, n))
-				return err
-			}})
+			jobs = append(jobs, job{
+				cost: cost,
+				run: func() (err error) {
+					s.Trials[i][n], err = runTrial(ctx, a, s.Options, seedOf(s.Options.Seed, "trial of "+a.Name, n))
+					return err
+				},
+			})
 		}
 	}
 	return jobs
@@ -78,10 +81,13 @@ func (s *Study) hourJobs(ctx context.Context) []job {
 	for i, a := range s.Steady {
 		s.Hours[i] = make([]Hour, s.Options.Hours)
 		for n := range s.Hours[i] {
-			jobs = append(jobs, job{cost: hourCost, run: func() (err error) {
-				s.Hours[i][n], err = runHour(ctx, a, s.Options, seedOf(s.Options.Seed, "hour of "+a.Name, n))
-				return err
-			}})
+			jobs = append(jobs, job{
+				cost: hourCost,
+				run: func() (err error) {
+					s.Hours[i][n], err = runHour(ctx, a, s.Options, seedOf(s.Options.Seed, "hour of "+a.Name, n))
+					return err
+				},
+			})
 		}
 	}
 	return jobs

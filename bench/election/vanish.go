@@ -65,8 +65,11 @@ func drawPause(rng *rand.Rand, of []Quantile) time.Duration {
 // Places returns the study's environments.
 func Places() []Place {
 	lan := Model{
-		Name: "LAN", OneWayMin: 40 * time.Microsecond, OneWayMax: 100 * time.Microsecond,
-		SyncMin: 300 * time.Microsecond, SyncMax: time.Millisecond,
+		Name:      "LAN",
+		OneWayMin: 40 * time.Microsecond,
+		OneWayMax: 100 * time.Microsecond,
+		SyncMin:   300 * time.Microsecond,
+		SyncMax:   time.Millisecond,
 	}
 	far := lan
 	far.Name = "far"
@@ -131,11 +134,14 @@ func Vanish(ctx context.Context, o VanishOptions, places []Place, detections []D
 	for i := range watches {
 		p := places[i/len(detections)]
 		d := detections[i%len(detections)]
-		jobs = append(jobs, job{cost: 1, run: func() (err error) {
-			seed := seedOf(o.Seed, fmt.Sprintf("%s, %+v", p.Name, d), 0)
-			watches[i], err = watch(ctx, p, d, o, seed)
-			return err
-		}})
+		jobs = append(jobs, job{
+			cost: 1,
+			run: func() (err error) {
+				seed := seedOf(o.Seed, fmt.Sprintf("%s, %+v", p.Name, d), 0)
+				watches[i], err = watch(ctx, p, d, o, seed)
+				return err
+			},
+		})
 	}
 	if err := work(ctx, Options{Workers: o.Workers}, jobs); err != nil {
 		return nil, err
@@ -163,8 +169,14 @@ type vanishing struct {
 
 func watch(ctx context.Context, p Place, d Detection, o VanishOptions, seed uint64) (Watch, error) {
 	a := Arm{
-		Name: fmt.Sprintf("%s, %+v", p.Name, d), Timeouts: d.Timeouts, Protocol: product(), Priorities: Equal,
-		Model: p.Model, servers: vanishServers, heartbeat: d.Heartbeat, adaptive: d.Adaptive,
+		Name:       fmt.Sprintf("%s, %+v", p.Name, d),
+		Timeouts:   d.Timeouts,
+		Protocol:   product(),
+		Priorities: Equal,
+		Model:      p.Model,
+		servers:    vanishServers,
+		heartbeat:  d.Heartbeat,
+		adaptive:   d.Adaptive,
 	}
 	c, err := newCluster(a, vanishTick, seed)
 	if err != nil {
@@ -177,7 +189,9 @@ func watch(ctx context.Context, p Place, d Detection, o VanishOptions, seed uint
 	v.out = Watch{Place: p, Detection: d, Length: o.Length}
 	c.watch = v.onChange
 	c.disturbance = &Disturbance{
-		PauseEvery: p.PauseEvery, LossOneIn: p.LossOneIn, LossDelay: d.Heartbeat + 2*p.Model.OneWayMax,
+		PauseEvery: p.PauseEvery,
+		LossOneIn:  p.LossOneIn,
+		LossDelay:  d.Heartbeat + 2*p.Model.OneWayMax,
 	}
 	c.pauses = p.Pauses
 	c.start()

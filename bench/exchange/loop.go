@@ -53,7 +53,11 @@ type loop struct {
 func (e *end) newLoop(message raft.Message, inFlight int) *loop {
 	e.loads++
 	return &loop{
-		end: e, message: message, number: e.loads, done: make(chan struct{}), sent: make([]time.Duration, inFlight),
+		end:       e,
+		message:   message,
+		number:    e.loads,
+		done:      make(chan struct{}),
+		sent:      make([]time.Duration, inFlight),
 		histogram: newHistogram(),
 	}
 }

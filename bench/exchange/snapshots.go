@@ -32,9 +32,14 @@ type snapshots struct {
 
 func newSnapshots(e *end, number uint64, length int) *snapshots {
 	return &snapshots{
-		end: e, number: number, length: uint64(length), data: make([]byte, snapshotChunkBytes), idle: make(chan struct{}),
+		end:    e,
+		number: number,
+		length: uint64(length),
+		data:   make([]byte, snapshotChunkBytes),
+		idle:   make(chan struct{}),
 		name: raft.Snapshot{
-			Last: raft.EntryID{Term: 1, Index: 1}, Configuration: raft.NewConfiguration(driverNode, echoNode),
+			Last:          raft.EntryID{Term: 1, Index: 1},
+			Configuration: raft.NewConfiguration(driverNode, echoNode),
 		},
 	}
 }

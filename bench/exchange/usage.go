@@ -42,8 +42,10 @@ func socketOf(m transport.Metrics) *transport.SocketMetrics {
 // since returns the difference between two readings.
 func (u *usage) since(before *usage) usage {
 	d := usage{
-		CPU: u.CPU - before.CPU, Allocs: u.Allocs - before.Allocs, AllocBytes: u.AllocBytes - before.AllocBytes,
-		Dropped: u.Dropped - before.Dropped,
+		CPU:        u.CPU - before.CPU,
+		Allocs:     u.Allocs - before.Allocs,
+		AllocBytes: u.AllocBytes - before.AllocBytes,
+		Dropped:    u.Dropped - before.Dropped,
 	}
 	if u.Socket != nil {
 		d.Socket = u.Socket
@@ -57,18 +59,24 @@ func (u *usage) since(before *usage) usage {
 
 func minus(a, b transport.SocketMetrics) transport.SocketMetrics {
 	return transport.SocketMetrics{
-		Sends: a.Sends - b.Sends, Receives: a.Receives - b.Receives,
-		SendSegments: a.SendSegments - b.SendSegments, ReceiveSegments: a.ReceiveSegments - b.ReceiveSegments,
-		SendBytes: a.SendBytes - b.SendBytes, ReceiveBytes: a.ReceiveBytes - b.ReceiveBytes,
-		Retransmits: a.Retransmits - b.Retransmits,
+		Sends:           a.Sends - b.Sends,
+		Receives:        a.Receives - b.Receives,
+		SendSegments:    a.SendSegments - b.SendSegments,
+		ReceiveSegments: a.ReceiveSegments - b.ReceiveSegments,
+		SendBytes:       a.SendBytes - b.SendBytes,
+		ReceiveBytes:    a.ReceiveBytes - b.ReceiveBytes,
+		Retransmits:     a.Retransmits - b.Retransmits,
 	}
 }
 
 func plus(a, b transport.SocketMetrics) transport.SocketMetrics {
 	return transport.SocketMetrics{
-		Sends: a.Sends + b.Sends, Receives: a.Receives + b.Receives,
-		SendSegments: a.SendSegments + b.SendSegments, ReceiveSegments: a.ReceiveSegments + b.ReceiveSegments,
-		SendBytes: a.SendBytes + b.SendBytes, ReceiveBytes: a.ReceiveBytes + b.ReceiveBytes,
-		Retransmits: a.Retransmits + b.Retransmits,
+		Sends:           a.Sends + b.Sends,
+		Receives:        a.Receives + b.Receives,
+		SendSegments:    a.SendSegments + b.SendSegments,
+		ReceiveSegments: a.ReceiveSegments + b.ReceiveSegments,
+		SendBytes:       a.SendBytes + b.SendBytes,
+		ReceiveBytes:    a.ReceiveBytes + b.ReceiveBytes,
+		Retransmits:     a.Retransmits + b.Retransmits,
 	}
 }

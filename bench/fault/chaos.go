@@ -59,7 +59,8 @@ func newChaos(o Options) *chaos {
 	f := &chaos{options: o}
 	for _, kind := range kinds[:chaosFaults] {
 		f.plan = append(f.plan, chaosStep{
-			kind: kind, hold: chaosHoldMin + time.Duration(random.Int64N(int64(chaosHoldMax-chaosHoldMin))),
+			kind: kind,
+			hold: chaosHoldMin + time.Duration(random.Int64N(int64(chaosHoldMax-chaosHoldMin))),
 			seed: random.Uint64(),
 		})
 	}

@@ -163,7 +163,11 @@ func New(kind string, o Options) (Fault, error) {
 		return &links{plan: bridge}, nil
 	case Flapping:
 		return &links{plan: isolate(LinkCut{
-			Send: true, Receive: true, FlapMin: flapMin, FlapMax: flapMax, Seed: o.Seed,
+			Send:    true,
+			Receive: true,
+			FlapMin: flapMin,
+			FlapMax: flapMax,
+			Seed:    o.Seed,
 		})}, nil
 	case LeaderDiskStall:
 		return &leaderDisk{}, nil

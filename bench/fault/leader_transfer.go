@@ -30,8 +30,10 @@ func (f *leaderTransfer) Inject(ctx context.Context, c Cluster) (Injection, erro
 	}
 	f.to = to
 	return Injection{
-		Node: f.node, Commanded: commanded, Effective: commanded,
-		Steps: []Step{{At: commanded, Node: f.node, Kind: result.EventOrderTransfer}},
+		Node:      f.node,
+		Commanded: commanded,
+		Effective: commanded,
+		Steps:     []Step{{At: commanded, Node: f.node, Kind: result.EventOrderTransfer}},
 	}, nil
 }
 

@@ -50,7 +50,9 @@ func (f *shutdown) Inject(ctx context.Context, c Cluster) (Injection, error) {
 		return Injection{}, err
 	}
 	return Injection{
-		Node: f.node, Commanded: commanded, Effective: commanded,
+		Node:      f.node,
+		Commanded: commanded,
+		Effective: commanded,
 		Steps: []Step{
 			{At: commanded, Node: f.node, Kind: result.EventOrderStop}, {At: gone, Node: f.node, Kind: result.EventStop},
 		},

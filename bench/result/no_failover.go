@@ -62,7 +62,9 @@ func (r *Result) findNoFailovers() {
 				continue
 			}
 			f := NewFinding(finding.NoFailover, 0, finding.Values{
-				finding.Fault: t.Kind, finding.Trial: t.Trial, "within_s": finding.FloorSeconds(t.NoFailoverMs),
+				finding.Fault: t.Kind,
+				finding.Trial: t.Trial,
+				"within_s":    finding.FloorSeconds(t.NoFailoverMs),
 			})
 			f.Severity = SeverityNote // do not change the stored verdict
 			r.addFinding(arm, f)

@@ -118,8 +118,12 @@ func (r *Result) redactFiles() (changed bool, err error) {
 	clean := *r
 	known = clean.redact(known)
 	w := &Writer{
-		manifest: clean.Manifest, trials: clean.Trials, exchange: r.Exchange, saturation: r.Saturation,
-		checksums: map[string]string{}, redactor: known,
+		manifest:   clean.Manifest,
+		trials:     clean.Trials,
+		exchange:   r.Exchange,
+		saturation: r.Saturation,
+		checksums:  map[string]string{},
+		redactor:   known,
 	}
 	var writes []func() error
 	for name, text := range texts {

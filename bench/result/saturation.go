@@ -266,8 +266,12 @@ func (c *ciEntries) saturation(arm *Arm) {
 	c.add(ciKnee(arm), metric.Named(metric.Throughput), &arm.Saturation.MaxPerS, 0)
 	for _, s := range arm.Saturation.Shares {
 		c.medians(arm.Name+" / "+formatFloat(s.Share)+" of the highest rate", metric.Share, map[string]Median{
-			"P50Us": s.P50Us, "P99Us": s.P99Us, "ReadP50Us": s.ReadP50Us, "ReadP99Us": s.ReadP99Us,
-			"WriteP50Us": s.WriteP50Us, "WriteP99Us": s.WriteP99Us,
+			"P50Us":      s.P50Us,
+			"P99Us":      s.P99Us,
+			"ReadP50Us":  s.ReadP50Us,
+			"ReadP99Us":  s.ReadP99Us,
+			"WriteP50Us": s.WriteP50Us,
+			"WriteP99Us": s.WriteP99Us,
 		})
 	}
 }

@@ -28,7 +28,12 @@ type summaryTable struct{ rows []summaryRow }
 
 func (t *summaryTable) number(arm, section, subject, name, unit string, value float64) {
 	t.rows = append(t.rows, summaryRow{
-		Arm: arm, Section: section, Subject: subject, Metric: name, Unit: unit, Value: formatFloat(value),
+		Arm:     arm,
+		Section: section,
+		Subject: subject,
+		Metric:  name,
+		Unit:    unit,
+		Value:   formatFloat(value),
 	})
 }
 
@@ -45,7 +50,13 @@ func (t *summaryTable) quantiles(arm, section, subject, name, unit string, q Qua
 			continue
 		}
 		row := summaryRow{
-			Arm: arm, Section: section, Subject: subject, Metric: name, Quantile: p.name, Unit: unit, N: strconv.Itoa(q.N),
+			Arm:      arm,
+			Section:  section,
+			Subject:  subject,
+			Metric:   name,
+			Quantile: p.name,
+			Unit:     unit,
+			N:        strconv.Itoa(q.N),
 		}
 		if p.value != nil {
 			row.Value = formatFloat(*p.value)
@@ -58,8 +69,14 @@ func (t *summaryTable) quantiles(arm, section, subject, name, unit string, q Qua
 func (t *summaryTable) median(arm, section, subject, name, unit string, m Median) {
 	if m.Median != nil {
 		t.rows = append(t.rows, summaryRow{
-			Arm: arm, Section: section, Subject: subject, Metric: name, Unit: unit, N: strconv.Itoa(m.N),
-			Quantile: "median of runs", Value: formatFloat(*m.Median),
+			Arm:      arm,
+			Section:  section,
+			Subject:  subject,
+			Metric:   name,
+			Unit:     unit,
+			N:        strconv.Itoa(m.N),
+			Quantile: "median of runs",
+			Value:    formatFloat(*m.Median),
 		})
 	}
 }

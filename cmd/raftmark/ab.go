@@ -78,9 +78,14 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 		}
 	}()
 	setup := report.Setup{
-		System: f.system, Scenario: plan.Scenario.Name, Command: os.Args,
-		Program: version.Of().String(), CPUs: runtime.NumCPU(),
-		Clients: f.options.Clients, Seed: f.options.Seed, Notes: plan.Notes,
+		System:   f.system,
+		Scenario: plan.Scenario.Name,
+		Command:  os.Args,
+		Program:  version.Of().String(),
+		CPUs:     runtime.NumCPU(),
+		Clients:  f.options.Clients,
+		Seed:     f.options.Seed,
+		Notes:    plan.Notes,
 	}
 	if err := f.resolve(ctx, builder, &setup); err != nil {
 		return exit.Usage(err)

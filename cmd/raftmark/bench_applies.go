@@ -57,7 +57,8 @@ func (f *benchFlags) combine(cmd *cobra.Command, s *bench.Scenario, features ...
 	// A scenario can set a budget or slices, and -L can name systems.
 	flags := slices.DeleteFunc(f.flagsInEffect(cmd), func(flag string) bool { return flag == "--budget" })
 	flags = append(flags, applies.Present(map[string]bool{
-		"--budget": s.Budget > 0, "--system": len(f.system.names) > 0,
+		"--budget":            s.Budget > 0,
+		"--system":            len(f.system.names) > 0,
 		"--interleave slices": fixedSlices(s),
 	})...)
 	features = append(features, applies.Present(map[string]bool{

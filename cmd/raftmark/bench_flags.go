@@ -150,10 +150,17 @@ func (f *benchFlags) preferLab(s *bench.Scenario, available func() error) {
 // options returns the options for a scenario, without labels and progress reporting.
 func (f *benchFlags) options(s bench.Scenario) bench.Options {
 	return bench.Options{
-		Scenario: s, Dir: cmp.Or(f.resume, outputDir(f.out, s.Name)), Resume: f.resume != "",
-		Hosts: f.hosts, LoadHost: f.loadHost, SSH: f.ssh, Kubectl: f.kubectl,
-		Service: f.measured, HostPrograms: f.hostPrograms, SystemFiles: f.system.names,
-		Profile: f.pprof && !slices.Contains(f.ignored, "pprof"),
+		Scenario:     s,
+		Dir:          cmp.Or(f.resume, outputDir(f.out, s.Name)),
+		Resume:       f.resume != "",
+		Hosts:        f.hosts,
+		LoadHost:     f.loadHost,
+		SSH:          f.ssh,
+		Kubectl:      f.kubectl,
+		Service:      f.measured,
+		HostPrograms: f.hostPrograms,
+		SystemFiles:  f.system.names,
+		Profile:      f.pprof && !slices.Contains(f.ignored, "pprof"),
 	}
 }
 

@@ -30,8 +30,12 @@ type overviewPart struct {
 func (o *overviewCommand) plan(cmd *cobra.Command) (sequence.Plan, error) {
 	p := sequence.Plan{Budget: o.budget}
 	has := map[string]bool{
-		applies.Overview: true, applies.Faults: true, "--no-faults": o.noFaults,
-		applies.Testbed: len(o.system.names) > 0, applies.Service: o.measured != nil, applies.Remote: len(o.hosts) > 0,
+		applies.Overview: true,
+		applies.Faults:   true,
+		"--no-faults":    o.noFaults,
+		applies.Testbed:  len(o.system.names) > 0,
+		applies.Service:  o.measured != nil,
+		applies.Remote:   len(o.hosts) > 0,
 	}
 	if len(o.system.names) > 1 {
 		p.Compared = "system"
@@ -64,8 +68,11 @@ func (o *overviewCommand) plan(cmd *cobra.Command) (sequence.Plan, error) {
 	p.Features = applies.Present(has)
 	// The parts check the other flags.
 	return p, applies.Check(applies.Present(map[string]bool{
-		"--resume": cmd.Flags().Changed("resume"), "--budget": o.budget > 0, "--precision": o.precision != 0,
-		"--trials": o.trials != 0, "--profile": o.profile != "",
+		"--resume":    cmd.Flags().Changed("resume"),
+		"--budget":    o.budget > 0,
+		"--precision": o.precision != 0,
+		"--trials":    o.trials != 0,
+		"--profile":   o.profile != "",
 	}), p.Features...)
 }
 

@@ -37,8 +37,11 @@ func (f *checkFlags) runDir(w io.Writer, dir string) error {
 		return err
 	}
 	if _, err := os.Stat(filepath.Join(dir, result.ManifestFile)); err == nil && historyDir == dir {
-		return exit.Error{Code: exit.CannotResolve, Err: fmt.Errorf("%s: the histories of this result were not published, "+
-			"or no run was completed, so its safety checks cannot be repeated", dir)}
+		return exit.Error{
+			Code: exit.CannotResolve,
+			Err: fmt.Errorf("%s: the histories of this result were not published, "+
+				"or no run was completed, so its safety checks cannot be repeated", dir),
+		}
 	}
 	if len(names) == 0 {
 		return exit.Usage(fmt.Errorf("%s: no histories found; looked for *%s and %s/*%s", dir, result.HistorySuffix,
@@ -116,8 +119,14 @@ func (r *dirReport) compareLogs(dir string) error {
 	runs := map[string]bool{}
 	for i, row := range rows {
 		nodes[i] = check.NodeLog{
-			Run: fmt.Sprintf("run %d of %s", row.Run, row.Arm), Nodes: row.Nodes, Node: row.Node, After: row.After,
-			Upto: row.Upto, Chain: row.Chain, StateIndex: row.StateIndex, State: row.State,
+			Run:        fmt.Sprintf("run %d of %s", row.Run, row.Arm),
+			Nodes:      row.Nodes,
+			Node:       row.Node,
+			After:      row.After,
+			Upto:       row.Upto,
+			Chain:      row.Chain,
+			StateIndex: row.StateIndex,
+			State:      row.State,
 		}
 		runs[nodes[i].Run] = true
 	}

@@ -46,11 +46,15 @@ func newClusterCommand() *cobra.Command {
 	var dir string
 	cmd.PersistentFlags().StringVar(&dir, "dir", clusterDirDefault, "directory of the cluster")
 	cmd.AddCommand(newClusterUpCommand(&dir), newClusterAddCommand(&dir), newClusterRemoveCommand(&dir), &cobra.Command{
-		Use: "status", Short: "Show the nodes of the local cluster", Args: noArguments,
-		RunE: func(cmd *cobra.Command, _ []string) error { return clusterStatus(cmd, dir) },
+		Use:   "status",
+		Short: "Show the nodes of the local cluster",
+		Args:  noArguments,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return clusterStatus(cmd, dir) },
 	}, &cobra.Command{
-		Use: "down", Short: "Stop the local cluster, keeping its data", Args: noArguments,
-		RunE: func(cmd *cobra.Command, _ []string) error { return clusterDown(cmd, dir) },
+		Use:   "down",
+		Short: "Stop the local cluster, keeping its data",
+		Args:  noArguments,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return clusterDown(cmd, dir) },
 	})
 	return cmd
 }

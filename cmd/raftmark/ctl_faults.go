@@ -48,20 +48,25 @@ type faultsRequest func(c *control.Client, ctx context.Context, admin string) (s
 
 // faultsCommand returns a command that sends a request to each node and prints the resulting active rules.
 func (f *ctlFlags) faultsCommand(use, short string, ask faultsRequest) *cobra.Command {
-	cmd := &cobra.Command{Use: use, Short: short, Args: noArguments, RunE: func(cmd *cobra.Command, _ []string) error {
-		var answers []server.FaultsAnswer
-		err := f.onEach(cmd, func(ctx context.Context, c *control.Client, admin string) error {
-			answer, err := ask(c, ctx, admin)
-			if err == nil {
-				answers = append(answers, answer)
+	cmd := &cobra.Command{
+		Use:   use,
+		Short: short,
+		Args:  noArguments,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			var answers []server.FaultsAnswer
+			err := f.onEach(cmd, func(ctx context.Context, c *control.Client, admin string) error {
+				answer, err := ask(c, ctx, admin)
+				if err == nil {
+					answers = append(answers, answer)
+				}
+				return err
+			})
+			if len(answers) == 0 {
+				return err
 			}
-			return err
-		})
-		if len(answers) == 0 {
-			return err
-		}
-		return cmp.Or(printFaults(cmd.OutOrStdout(), answers), err)
-	}}
+			return cmp.Or(printFaults(cmd.OutOrStdout(), answers), err)
+		},
+	}
 	f.bind(cmd, askTimeout)
 	return cmd
 }

@@ -17,8 +17,9 @@ import (
 // newKeyCommands returns the get and set commands, which let users try a cluster without a Redis client.
 func newKeyCommands(f *ctlFlags) []*cobra.Command {
 	get := &cobra.Command{
-		Use: "get KEY", Short: "Read a key (linearizable)",
-		Args: wantArguments(1, 1, "raftmark ctl get: %d arguments, want a key"),
+		Use:   "get KEY",
+		Short: "Read a key (linearizable)",
+		Args:  wantArguments(1, 1, "raftmark ctl get: %d arguments, want a key"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			op := loadgen.Op{Kind: loadgen.Get, Key: []byte(args[0])}
 			if err := f.operate(cmd, &op); err != nil {
@@ -32,8 +33,9 @@ func newKeyCommands(f *ctlFlags) []*cobra.Command {
 		},
 	}
 	set := &cobra.Command{
-		Use: "set KEY VALUE", Short: "Write a key and wait until a quorum has persisted it",
-		Args: wantArguments(2, 2, "raftmark ctl set: %d arguments, want a key and a value"),
+		Use:   "set KEY VALUE",
+		Short: "Write a key and wait until a quorum has persisted it",
+		Args:  wantArguments(2, 2, "raftmark ctl set: %d arguments, want a key and a value"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			op := loadgen.Op{Kind: loadgen.Set, Key: []byte(args[0]), Value: []byte(args[1])}
 			if err := f.operate(cmd, &op); err != nil {

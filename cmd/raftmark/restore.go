@@ -152,7 +152,10 @@ func (f *restoreFlags) restore(cmd *cobra.Command, c server.Config) (r server.Re
 		return server.Restore(cmd.Context(), c, o)
 	}
 	return cluster.Restore(cmd.Context(), cluster.Options{
-		Dir: f.dir, Nodes: f.nodes, Name: c.Cluster, Config: server.Config{LogStorage: c.LogStorage, Machine: c.Machine},
+		Dir:    f.dir,
+		Nodes:  f.nodes,
+		Name:   c.Cluster,
+		Config: server.Config{LogStorage: c.LogStorage, Machine: c.Machine},
 	}, o)
 }
 

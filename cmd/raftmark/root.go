@@ -100,7 +100,9 @@ func addSubcommands(root *cobra.Command) {
 		newAgentCommand(), newCarriedCommand(), newWireCommand(), newExchangeEndCommand(), newManCommand(),
 		newDiskCommand(), newSupervisorCommand(),
 		newNATSClientCommand(), {
-			Use: "host-watch", Short: "Record host pauses and the CPU use of other processes (internal)", Args: noArguments,
+			Use:   "host-watch",
+			Short: "Record host pauses and the CPU use of other processes (internal)",
+			Args:  noArguments,
 			RunE: func(cmd *cobra.Command, _ []string) error {
 				return hostwatch.Main(cmd.OutOrStdout(), hostinfo.WatchQuota("/"))
 			},

@@ -90,7 +90,9 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 	interrupt.OutlivePipes()
 	show := newProgressView(cmd.ErrOrStderr(), f.progress, f.quiet)
 	err = study.Run(cmd.Context(), study.Options{
-		Dir: f.dir, Plan: plan, Report: show.update,
+		Dir:    f.dir,
+		Plan:   plan,
+		Report: show.update,
 		Begin: func(c study.Cell, finished, total int) {
 			show.note(fmt.Sprintf("measurement %d of %d: %s", finished+1, total, c.Name()))
 		},

@@ -22,7 +22,9 @@ func newSupervisorCommand() *cobra.Command {
 
 func newWorkerCommand(name, short string, main func(io.Reader, io.Writer) error) *cobra.Command {
 	return &cobra.Command{
-		Use: name, Short: short, Args: noArguments,
-		RunE: func(cmd *cobra.Command, _ []string) error { return main(cmd.InOrStdin(), cmd.OutOrStdout()) },
+		Use:   name,
+		Short: short,
+		Args:  noArguments,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return main(cmd.InOrStdin(), cmd.OutOrStdout()) },
 	}
 }

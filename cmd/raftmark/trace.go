@@ -177,8 +177,11 @@ func (f *traceFlags) run(cmd *cobra.Command, args []string) error {
 
 // seedFigures runs the simulation with the given seed and draws part of the run.
 func (f *traceFlags) seedFigures() ([]plot.Figure, error, error) {
-	o := sim.Options{Seed: f.seed, Duration: time.Duration(f.seconds * float64(time.Second)),
-		Chronicle: &chronicle.Recorder{}}
+	o := sim.Options{
+		Seed:      f.seed,
+		Duration:  time.Duration(f.seconds * float64(time.Second)),
+		Chronicle: &chronicle.Recorder{},
+	}
 	var errWithout, errOnly error
 	o.Without, errWithout = sim.ParseClasses(f.without)
 	o.Only, errOnly = sim.ParseClasses(f.only)
@@ -190,7 +193,10 @@ func (f *traceFlags) seedFigures() ([]plot.Figure, error, error) {
 		return nil, nil, err
 	}
 	d, err := spacetime.Seed(o.Chronicle.Record(), spacetime.Part{
-		Seed: f.seed, From: f.from, To: f.to, MessagesMax: f.messages,
+		Seed:        f.seed,
+		From:        f.from,
+		To:          f.to,
+		MessagesMax: f.messages,
 	})
 	if err != nil {
 		return nil, nil, exit.Usage(fmt.Errorf("--from = %v: %w", f.from, err))

@@ -43,8 +43,11 @@ func Effects(r *result.Result) ([]result.Effect, []result.Best) {
 	for _, k := range rankings {
 		if k.Affected {
 			best = append(best, result.Best{
-				Metric: k.Name, At: k.At, Arm: k.Best,
-				Indistinguishable: k.With(stats.Equivalent), Inconclusive: k.With(stats.Inconclusive),
+				Metric:            k.Name,
+				At:                k.At,
+				Arm:               k.Best,
+				Indistinguishable: k.With(stats.Equivalent),
+				Inconclusive:      k.With(stats.Inconclusive),
 			})
 		}
 	}
@@ -88,7 +91,12 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []resul
 		detected := false
 		for _, e := range matrix.Effects(rule) {
 			effect := result.Effect{
-				Metric: s.Name, At: s.At, Axis: axes[e.Axis], From: e.From, To: e.To, Estimate: Estimate(e.Comparison),
+				Metric:   s.Name,
+				At:       s.At,
+				Axis:     axes[e.Axis],
+				From:     e.From,
+				To:       e.To,
+				Estimate: Estimate(e.Comparison),
 			}
 			for _, g := range e.Given {
 				effect.Given = append(effect.Given,
@@ -190,15 +198,23 @@ func withoutAxes(k Key, axes []string) Key {
 // Comparison is the inverse of [Estimate].
 func Comparison(e result.Estimate) stats.Comparison {
 	return stats.Comparison{
-		Ratio: e.Ratio, Low: orZero(e.Low), High: cmp.Or(orZero(e.High), math.Inf(1)), Outcome: stats.Outcome(e.Outcome),
-		MoreRuns: e.MoreRuns, NeedsLongRun: e.NeedsLongRun, StallsDiffer: e.StallsDiffer,
+		Ratio:        e.Ratio,
+		Low:          orZero(e.Low),
+		High:         cmp.Or(orZero(e.High), math.Inf(1)),
+		Outcome:      stats.Outcome(e.Outcome),
+		MoreRuns:     e.MoreRuns,
+		NeedsLongRun: e.NeedsLongRun,
+		StallsDiffer: e.StallsDiffer,
 	}
 }
 
 // Estimate converts a comparison to the form that results store. The ratio must not be NaN.
 func Estimate(c stats.Comparison) result.Estimate {
 	e := result.Estimate{
-		Ratio: c.Ratio, Outcome: string(c.Outcome), MoreRuns: c.MoreRuns, NeedsLongRun: c.NeedsLongRun,
+		Ratio:        c.Ratio,
+		Outcome:      string(c.Outcome),
+		MoreRuns:     c.MoreRuns,
+		NeedsLongRun: c.NeedsLongRun,
 		StallsDiffer: c.StallsDiffer,
 	}
 	if c.Low > 0 {

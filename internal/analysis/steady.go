@@ -30,9 +30,16 @@ const keptUpMin = 0.99
 func SteadyRuns(arm *result.Arm) []result.SteadyRun {
 	if s := arm.Steady; s != nil && len(arm.SteadyRuns) == 0 {
 		return []result.SteadyRun{{
-			AchievedPerS: s.AchievedPerS, ResponseUs: s.ResponseUs, Inflated: s.Inflated, TailMeanUs: s.TailMeanUs,
-			ReadResponseUs: s.ReadResponseUs, WriteResponseUs: s.WriteResponseUs,
-			CommittedPerS: s.CommittedPerS, SlowestOf100Us: s.SlowestOf100Us, Stalls: s.Stalls, Disturbed: s.Disturbed,
+			AchievedPerS:    s.AchievedPerS,
+			ResponseUs:      s.ResponseUs,
+			Inflated:        s.Inflated,
+			TailMeanUs:      s.TailMeanUs,
+			ReadResponseUs:  s.ReadResponseUs,
+			WriteResponseUs: s.WriteResponseUs,
+			CommittedPerS:   s.CommittedPerS,
+			SlowestOf100Us:  s.SlowestOf100Us,
+			Stalls:          s.Stalls,
+			Disturbed:       s.Disturbed,
 		}}
 	}
 	return arm.SteadyRuns

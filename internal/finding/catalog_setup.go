@@ -3,40 +3,71 @@ package finding
 // setupKinds are the findings about the network lab and durability.
 var setupKinds = []Kind{
 	// Network lab.
-	{Code: WireLate, Severity: invalid, Noise: true, Advice: adviceNoise,
-		Message: "late packets in the network lab can have changed the result ({late_ms:1} ms late at p99)",
+	{
+		Code:     WireLate,
+		Severity: invalid,
+		Noise:    true,
+		Advice:   adviceNoise,
+		Message:  "late packets in the network lab can have changed the result ({late_ms:1} ms late at p99)",
 		old: []string{
 			"the network lab delivered packets {late_ms:1} ms late at p99, above {limit_ms:1} ms",
 			"the wire of the network lab was late by {late_ms:1} ms at p99, and may be by {limit_ms:1} ms: the " +
 				"machine was too busy",
 			"the machine was too busy",
-		}},
-	{Code: WireInflated, Severity: warning, Advice: adviceNoise,
+		},
+	},
+	{
+		Code:     WireInflated,
+		Severity: warning,
+		Advice:   adviceNoise,
 		Message: "late packets in the network lab added up to {added_us:0} µs to the {quantile} of {response_us:0} µs, " +
-			"so that quantile and the higher ones are upper bounds"},
-	{Code: LeaderVaried, Severity: warning,
+			"so that quantile and the higher ones are upper bounds",
+	},
+	{
+		Code:     LeaderVaried,
+		Severity: warning,
 		Message: "the leader left the requested node, or its place on unequal links varied within or between runs or " +
 			"arms, which can change the latency",
-		Advice: "Set the scenario key leader, or make it an axis. If it is set, an election moved the leader."},
-	{Code: WireSlow, Severity: invalid, Noise: true, Advice: adviceNoise,
-		Message: "a round trip in the network lab took {rtt_ms:1} ms instead of the configured {configured_ms:1} ms",
+		Advice: "Set the scenario key leader, or make it an axis. If it is set, an election moved the leader.",
+	},
+	{
+		Code:     WireSlow,
+		Severity: invalid,
+		Noise:    true,
+		Advice:   adviceNoise,
+		Message:  "a round trip in the network lab took {rtt_ms:1} ms instead of the configured {configured_ms:1} ms",
 		old: []string{
 			"a round trip in the network lab took {rtt_ms:1} ms, and its links take {configured_ms:1} ms: the " +
 				"machine was too busy",
-		}},
-	{Code: WireLoss, Severity: invalid,
-		Message: "the network lab dropped {packets:0} packets in addition to the configured loss",
-		Advice:  "The packet relay could not keep up. Lower the rate or the payload size.",
-		old:     []string{"the wire of the network lab lost {packets:0} packets that it should have carried"}},
+		},
+	},
+	{
+		Code:     WireLoss,
+		Severity: invalid,
+		Message:  "the network lab dropped {packets:0} packets in addition to the configured loss",
+		Advice:   "The packet relay could not keep up. Lower the rate or the payload size.",
+		old:      []string{"the wire of the network lab lost {packets:0} packets that it should have carried"},
+	},
 	// Durability.
-	{Code: DurabilityNone, Severity: warning, Advice: adviceDurability,
-		Message: "durability none: writes were acknowledged without fsync",
-		old:     []string{"DURABILITY none: no acknowledged write waited for a disk"}},
-	{Code: DurabilityMem, Severity: warning, Advice: adviceDurability,
-		Message: "durability mem: acknowledged writes were only in memory",
-		old:     []string{"DURABILITY mem: acknowledged writes were in the memory of the nodes only"}},
-	{Code: StorageUnstable, Severity: warning,
-		Message: "synced data may not survive a power failure ({storage})",
-		Advice:  "Put the result directory (--output) on a disk that honors fsync.",
-		old:     []string{"STORAGE {storage}: what was synced may not outlive the machine's power"}},
+	{
+		Code:     DurabilityNone,
+		Severity: warning,
+		Advice:   adviceDurability,
+		Message:  "durability none: writes were acknowledged without fsync",
+		old:      []string{"DURABILITY none: no acknowledged write waited for a disk"},
+	},
+	{
+		Code:     DurabilityMem,
+		Severity: warning,
+		Advice:   adviceDurability,
+		Message:  "durability mem: acknowledged writes were only in memory",
+		old:      []string{"DURABILITY mem: acknowledged writes were in the memory of the nodes only"},
+	},
+	{
+		Code:     StorageUnstable,
+		Severity: warning,
+		Message:  "synced data may not survive a power failure ({storage})",
+		Advice:   "Put the result directory (--output) on a disk that honors fsync.",
+		old:      []string{"STORAGE {storage}: what was synced may not outlive the machine's power"},
+	},
 }

@@ -41,8 +41,11 @@ func Start(port int, style string, files ...fs.FS) (*Server, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Server{mux: http.NewServeMux(), address: l.Addr().String(), token: rand.Text(), cancel: cancel}
 	s.http = &http.Server{
-		Handler: http.HandlerFunc(s.serve), ReadTimeout: time.Minute, WriteTimeout: 2 * time.Minute,
-		MaxHeaderBytes: 64 << 10, BaseContext: func(net.Listener) context.Context { return ctx },
+		Handler:        http.HandlerFunc(s.serve),
+		ReadTimeout:    time.Minute,
+		WriteTimeout:   2 * time.Minute,
+		MaxHeaderBytes: 64 << 10,
+		BaseContext:    func(net.Listener) context.Context { return ctx },
 	}
 	s.Public("GET /style.css", func(w http.ResponseWriter, r *http.Request) {
 		http.ServeContent(w, r, "style.css", time.Time{}, strings.NewReader(style))

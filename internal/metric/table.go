@@ -73,8 +73,14 @@ var metrics = []Metric{
 	{Name: FsyncsInSeries, AB: serial("", 0.5)},
 	{Name: RoundTripsInSeries, AB: serial("", 0.5)},
 	{Name: PeakMemory, Label: "peak memory per node", Unit: Bytes, Secondary: true, Optional: true},
-	{Name: DiskUse, Label: "disk use per node", Unit: Bytes, Secondary: true, Optional: true,
-		AB: &AB{Unit: "MiB", Minimum: 1, Load: AllLoads}},
+	{
+		Name:      DiskUse,
+		Label:     "disk use per node",
+		Unit:      Bytes,
+		Secondary: true,
+		Optional:  true,
+		AB:        &AB{Unit: "MiB", Minimum: 1, Load: AllLoads},
+	},
 	{Name: CommitP50, Label: "p50 commit latency", Unit: Micros, Secondary: true, Optional: true},
 	{Name: CommitP99, Label: "p99 commit latency", Unit: Micros, Secondary: true, Optional: true},
 	{Name: Outage, Label: "outage", Unit: Millis},
@@ -90,7 +96,13 @@ var metrics = []Metric{
 // part returns the metric that restricts a response time to the reads or the writes.
 func part(name, whole, label string) Metric {
 	return Metric{
-		Name: name, PartOf: whole, Label: label, Unit: Micros, Robust: whole == ResponseP50, Secondary: true, Optional: true,
+		Name:      name,
+		PartOf:    whole,
+		Label:     label,
+		Unit:      Micros,
+		Robust:    whole == ResponseP50,
+		Secondary: true,
+		Optional:  true,
 	}
 }
 

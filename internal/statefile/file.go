@@ -35,7 +35,9 @@ type File struct {
 // state's last applied index.
 func Open(fsys vfs.FS, dir string, load func(io.Reader) (raft.Index, error)) (*File, error) {
 	f := &File{
-		fs: fsys, dir: dir, failure: storage.NewFailure("state machine file", slog.New(slog.DiscardHandler)),
+		fs:      fsys,
+		dir:     dir,
+		failure: storage.NewFailure("state machine file", slog.New(slog.DiscardHandler)),
 	}
 	err := fsys.Remove(f.path(temporaryName))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -73,7 +73,9 @@ func Presets() ([]Preset, error) {
 			return nil, err
 		}
 		presets = append(presets, Preset{
-			Name: strings.TrimSuffix(entry.Name(), ".yaml"), Description: description, Workload: w,
+			Name:        strings.TrimSuffix(entry.Name(), ".yaml"),
+			Description: description,
+			Workload:    w,
 		})
 	}
 	return presets, nil

@@ -122,8 +122,14 @@ func (r *Recorder) Send(m *raft.Message) int {
 	if r == nil {
 		return 0
 	}
-	return r.add(Message{From: m.From, To: m.To, Kind: m.Kind, Term: m.Term, Entries: len(m.Span.Entries),
-		Reject: m.Reject})
+	return r.add(Message{
+		From:    m.From,
+		To:      m.To,
+		Kind:    m.Kind,
+		Term:    m.Term,
+		Entries: len(m.Span.Entries),
+		Reject:  m.Reject,
+	})
 }
 
 // Copy records a duplicate of a message, sent now, and returns its ID.

@@ -130,8 +130,12 @@ func (n *Node) set(arg string) error {
 // parseChanges parses membership changes, such as "add=4 promote=4 demote=3 remove=2 priority=2:5 name=7".
 func parseChanges(words []string) ([]raft.Change, error) {
 	kinds := map[string]raft.ChangeKind{
-		"add": raft.AddLearner, "promote": raft.Promote, "demote": raft.Demote, "remove": raft.Remove,
-		"priority": raft.Reprioritize, "name": raft.NameCluster,
+		"add":      raft.AddLearner,
+		"promote":  raft.Promote,
+		"demote":   raft.Demote,
+		"remove":   raft.Remove,
+		"priority": raft.Reprioritize,
+		"name":     raft.NameCluster,
 	}
 	var changes []raft.Change
 	for _, word := range words {

@@ -41,9 +41,14 @@ func (s *Script) begin(args []string, input string) error {
 
 func setOption(o *Options, key, value string) error {
 	cfg := &o.Config
-	flags := map[string]*bool{"no-pre-vote": &cfg.NoPreVote, "no-check-quorum": &cfg.NoCheckQuorum,
-		"adaptive-window": &cfg.AdaptiveWindow, "adaptive-timeout": &cfg.AdaptiveTimeout,
-		"disconnect-hints": &cfg.DisconnectHints, "apply-unsynced": &cfg.ApplyUnsynced}
+	flags := map[string]*bool{
+		"no-pre-vote":      &cfg.NoPreVote,
+		"no-check-quorum":  &cfg.NoCheckQuorum,
+		"adaptive-window":  &cfg.AdaptiveWindow,
+		"adaptive-timeout": &cfg.AdaptiveTimeout,
+		"disconnect-hints": &cfg.DisconnectHints,
+		"apply-unsynced":   &cfg.ApplyUnsynced,
+	}
 	if flag, ok := flags[key]; ok {
 		*flag = true
 		return nil
@@ -53,13 +58,21 @@ func setOption(o *Options, key, value string) error {
 		return fmt.Errorf("%s=%s: %w", key, value, err)
 	}
 	numbers := map[string]*int{
-		"nodes": &o.Nodes, "joining": &o.Joining,
-		"election-ticks-min": &cfg.ElectionTicksMin, "election-ticks-max": &cfg.ElectionTicksMax,
-		"heartbeat-ticks": &cfg.HeartbeatTicks, "message-entries-max": &cfg.MessageEntriesMax,
-		"inflight-messages-max": &cfg.InflightMessagesMax, "inflight-bytes-max": &cfg.InflightBytesMax,
-		"uncommitted-entries-max": &cfg.UncommittedEntriesMax, "tail-entries-max": &cfg.TailEntriesMax,
-		"chunk-bytes": &cfg.SnapshotChunkBytes, "chunk-inflight-bytes": &cfg.SnapshotInflightBytes,
-		"promote-lag-max": &cfg.PromoteLagMax, "reads-max": &cfg.ReadsMax, "quiet-ticks": &cfg.QuietTicks,
+		"nodes":                   &o.Nodes,
+		"joining":                 &o.Joining,
+		"election-ticks-min":      &cfg.ElectionTicksMin,
+		"election-ticks-max":      &cfg.ElectionTicksMax,
+		"heartbeat-ticks":         &cfg.HeartbeatTicks,
+		"message-entries-max":     &cfg.MessageEntriesMax,
+		"inflight-messages-max":   &cfg.InflightMessagesMax,
+		"inflight-bytes-max":      &cfg.InflightBytesMax,
+		"uncommitted-entries-max": &cfg.UncommittedEntriesMax,
+		"tail-entries-max":        &cfg.TailEntriesMax,
+		"chunk-bytes":             &cfg.SnapshotChunkBytes,
+		"chunk-inflight-bytes":    &cfg.SnapshotInflightBytes,
+		"promote-lag-max":         &cfg.PromoteLagMax,
+		"reads-max":               &cfg.ReadsMax,
+		"quiet-ticks":             &cfg.QuietTicks,
 	}
 	if key == "lease-nanos" {
 		cfg.LeaseNanos = int64(n)

@@ -59,7 +59,10 @@ func (r *Replica) boot(cfg raft.Config) (booted, error) {
 			ErrNoMembers, cfg.ID, state.HardState.Term)
 	}
 	core, err := raft.New(cfg, raft.Boot{
-		Log: state, Tail: s.tail, Configurations: s.configurations, Applied: applied,
+		Log:            state,
+		Tail:           s.tail,
+		Configurations: s.configurations,
+		Applied:        applied,
 	})
 	return booted{core: core, applied: s.appliedID, since: s.since, size: s.size}, err
 }

@@ -50,7 +50,10 @@ type peerHint struct {
 
 func newInbox(entriesMax, bytesMax int) *inbox {
 	return &inbox{
-		entriesMax: entriesMax, bytesMax: bytesMax, wake: make(chan struct{}, 1), connections: map[raft.NodeID]int{},
+		entriesMax:  entriesMax,
+		bytesMax:    bytesMax,
+		wake:        make(chan struct{}, 1),
+		connections: map[raft.NodeID]int{},
 	}
 }
 
@@ -202,10 +205,18 @@ func (in *inbox) droppedMessages() uint64 {
 // reset empties the batch and releases its references.
 func (w *work) reset() {
 	*w = work{
-		proposals: emptied(w.proposals), reads: emptied(w.reads), messages: emptied(w.messages),
-		fetched: emptied(w.fetched), chunksRead: emptied(w.chunksRead), chunksStored: emptied(w.chunksStored),
-		installed: w.installed[:0], compactions: emptied(w.compactions), peers: w.peers[:0],
-		disconnected: w.disconnected[:0], commands: emptied(w.commands), inspect: emptied(w.inspect),
-		closedPorts: w.closedPorts[:0],
+		proposals:    emptied(w.proposals),
+		reads:        emptied(w.reads),
+		messages:     emptied(w.messages),
+		fetched:      emptied(w.fetched),
+		chunksRead:   emptied(w.chunksRead),
+		chunksStored: emptied(w.chunksStored),
+		installed:    w.installed[:0],
+		compactions:  emptied(w.compactions),
+		peers:        w.peers[:0],
+		disconnected: w.disconnected[:0],
+		commands:     emptied(w.commands),
+		inspect:      emptied(w.inspect),
+		closedPorts:  w.closedPorts[:0],
 	}
 }

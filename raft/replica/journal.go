@@ -20,7 +20,10 @@ type journal struct {
 // mark records that all entries up to the given one have passed a commit stage. The times are on the replica's clock.
 func (j journal) mark(kind telemetry.Kind, peer raft.NodeID, last raft.EntryID, at, until time.Duration) {
 	j.Add(kind, uint64(peer), telemetry.Mark{
-		Term: uint64(last.Term), Index: uint64(last.Index), At: j.origin + at, Until: j.origin + until,
+		Term:  uint64(last.Term),
+		Index: uint64(last.Index),
+		At:    j.origin + at,
+		Until: j.origin + until,
 	})
 }
 

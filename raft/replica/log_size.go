@@ -41,7 +41,9 @@ func (m *logMeter) halve() {
 	kept := m.runs[:0]
 	for i := 0; i+1 < len(m.runs); i += 2 {
 		kept = append(kept, sizeRun{
-			after: m.runs[i].after, upto: m.runs[i+1].upto, bytes: m.runs[i].bytes + m.runs[i+1].bytes,
+			after: m.runs[i].after,
+			upto:  m.runs[i+1].upto,
+			bytes: m.runs[i].bytes + m.runs[i+1].bytes,
 		})
 	}
 	m.runs = kept

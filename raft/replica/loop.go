@@ -204,8 +204,12 @@ func (l *loop) enqueueWrite() {
 		return
 	}
 	task := writeTask{
-		queuedAt: l.clock(), install: in, write: rd.Write, isLeader: l.core.Role() == raft.Leader,
-		spans: slices.Clone(rd.Append), sends: slices.Clone(rd.SendAfterSync),
+		queuedAt: l.clock(),
+		install:  in,
+		write:    rd.Write,
+		isLeader: l.core.Role() == raft.Leader,
+		spans:    slices.Clone(rd.Append),
+		sends:    slices.Clone(rd.SendAfterSync),
 	}
 	for i := range task.sends {
 		l.attachDiskSpace(&task.sends[i])

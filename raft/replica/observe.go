@@ -19,7 +19,10 @@ type members struct {
 // observeRole reports how the core's role, term and leader changed since the last call.
 func (l *loop) observeRole() {
 	now := seen{
-		role: l.core.Role(), term: l.core.Term(), leader: l.core.Leader(), termCommitted: l.core.TermCommitted(),
+		role:          l.core.Role(),
+		term:          l.core.Term(),
+		leader:        l.core.Leader(),
+		termCommitted: l.core.TermCommitted(),
 	}
 	was := l.seen
 	if now == was {

@@ -128,7 +128,10 @@ func (l *loop) submitReads() {
 	l.readHold.begin(l.lastToken, l.turnStart)
 	l.meter.readBatches.Add(1)
 	l.submittedReads = append(l.submittedReads, readBatch{
-		token: l.lastToken, submittedAt: l.clock(), reads: slices.Clone(l.waiting), count: int(countReads(l.waiting)),
+		token:       l.lastToken,
+		submittedAt: l.clock(),
+		reads:       slices.Clone(l.waiting),
+		count:       int(countReads(l.waiting)),
 	})
 	l.waiting = emptied(l.waiting)
 	l.core.ReadIndex(l.lastToken)

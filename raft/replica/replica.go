@@ -101,9 +101,14 @@ func Start(o Options) (*Replica, error) {
 		o.Machine.(WriteBackMachine).AwaitLog(r.durable.await)
 	}
 	l := &loop{
-		Replica: r, core: booted.core, appliedIndex: booted.applied.Index, size: booted.size,
-		proposalHold: hold{max: o.HoldMax}, readHold: hold{max: o.HoldMax},
-		catchUps: map[raft.NodeID]*catchUp{}, probing: probing{prober: prober},
+		Replica:      r,
+		core:         booted.core,
+		appliedIndex: booted.applied.Index,
+		size:         booted.size,
+		proposalHold: hold{max: o.HoldMax},
+		readHold:     hold{max: o.HoldMax},
+		catchUps:     map[raft.NodeID]*catchUp{},
+		probing:      probing{prober: prober},
 	}
 	l.lazy = newLazyApply(o)
 	l.abstainFor = 2 * time.Duration(o.Core.ElectionTicksMax) * o.TickInterval
@@ -132,19 +137,37 @@ func newReplica(o Options) *Replica {
 	started := time.Now()
 	recorder := telemetry.Of(o.Telemetry)
 	return &Replica{
-		id: o.Core.ID, log: o.Log, transport: o.Transport, machine: o.Machine, snapshots: snapshotFiles{port: o.Snapshots},
-		logger: o.Logger, observe: o.Observe,
-		durable: newDurableLog(), inbox: newInbox(o.QueueEntriesMax, o.QueueBytesMax),
-		writes: newQueue[writeTask](), applies: newQueue[applyTask](), fetches: newQueue[raft.Fetch](),
-		compactions: newQueue[*compaction](), snapshotTasks: newQueue[snapshotTask](),
-		started: started, stallMax: o.DiskStallMax, diskAge: o.OldestDiskOperation, logBytesMax: o.LogBytesMax,
-		freesSpace: o.FreesSpace, measureSpare: o.SpareDiskBytes,
-		procs: procs.Of(o.Procs), slowDisk: procs.Blocking{Limiter: procs.Of(o.Procs)},
-		meter: newMeter(), tracer: newTracer(o.TraceOneIn, o.TraceKeptMax),
-		journal:    journal{Recorder: recorder, origin: recorder.At(started)},
-		compacting: make(chan struct{}, 1), trigger: newCompactionTrigger(o),
-		readsMax: int64(o.ReadsMax), readTimeout: o.ReadTimeout,
-		stop: make(chan struct{}), done: make(chan struct{}),
+		id:            o.Core.ID,
+		log:           o.Log,
+		transport:     o.Transport,
+		machine:       o.Machine,
+		snapshots:     snapshotFiles{port: o.Snapshots},
+		logger:        o.Logger,
+		observe:       o.Observe,
+		durable:       newDurableLog(),
+		inbox:         newInbox(o.QueueEntriesMax, o.QueueBytesMax),
+		writes:        newQueue[writeTask](),
+		applies:       newQueue[applyTask](),
+		fetches:       newQueue[raft.Fetch](),
+		compactions:   newQueue[*compaction](),
+		snapshotTasks: newQueue[snapshotTask](),
+		started:       started,
+		stallMax:      o.DiskStallMax,
+		diskAge:       o.OldestDiskOperation,
+		logBytesMax:   o.LogBytesMax,
+		freesSpace:    o.FreesSpace,
+		measureSpare:  o.SpareDiskBytes,
+		procs:         procs.Of(o.Procs),
+		slowDisk:      procs.Blocking{Limiter: procs.Of(o.Procs)},
+		meter:         newMeter(),
+		tracer:        newTracer(o.TraceOneIn, o.TraceKeptMax),
+		journal:       journal{Recorder: recorder, origin: recorder.At(started)},
+		compacting:    make(chan struct{}, 1),
+		trigger:       newCompactionTrigger(o),
+		readsMax:      int64(o.ReadsMax),
+		readTimeout:   o.ReadTimeout,
+		stop:          make(chan struct{}),
+		done:          make(chan struct{}),
 	}
 }
 

@@ -104,7 +104,9 @@ func (s *snapshotReceiver) checkSpace(t *snapshotTask) error {
 		need += need / 4 // the true size is unknown; the margin keeps deleting the partial file from clearing the shortage
 	}
 	s.shortage.Store(&shortage{
-		err: err, need: need, commit: t.commit,
+		err:     err,
+		need:    need,
+		commit:  t.commit,
 		retryAt: s.clock() + max(shortageRetry, shortageRetryFactor*(s.clock()-s.began)),
 	})
 	s.needsReview.Store(true)

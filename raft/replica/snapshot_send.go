@@ -22,7 +22,9 @@ type snapshotSender struct {
 
 func newSnapshotSender(r *Replica, o Options) *snapshotSender {
 	return &snapshotSender{
-		Replica: r, encode: o.EncodeSnapshot, window: o.Core.SnapshotInflightBytes + o.Core.SnapshotChunkBytes,
+		Replica: r,
+		encode:  o.EncodeSnapshot,
+		window:  o.Core.SnapshotInflightBytes + o.Core.SnapshotChunkBytes,
 		sources: map[raft.NodeID]*snapshotStream{},
 	}
 }

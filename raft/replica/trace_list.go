@@ -50,9 +50,18 @@ func (t *tracer) more(list []Trace, after raft.Index, at uint64) (_ []Trace, _ r
 // trace converts the record to a Trace that shares no memory with it.
 func (r *traceRecord) trace() Trace {
 	return Trace{
-		ID: r.id, Proposed: r.proposed, Batched: r.batched, Appended: r.appended, Answered: r.answered,
-		Peers: append([]TracePeer(nil), r.peer[:r.peers]...), Received: r.received,
-		Writing: r.writing, Durable: r.durable, Committed: r.committed, Applied: r.applied,
-		Batch: int(r.batch), Written: int(r.written),
+		ID:        r.id,
+		Proposed:  r.proposed,
+		Batched:   r.batched,
+		Appended:  r.appended,
+		Answered:  r.answered,
+		Peers:     append([]TracePeer(nil), r.peer[:r.peers]...),
+		Received:  r.received,
+		Writing:   r.writing,
+		Durable:   r.durable,
+		Committed: r.committed,
+		Applied:   r.applied,
+		Batch:     int(r.batch),
+		Written:   int(r.written),
 	}
 }

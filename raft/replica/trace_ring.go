@@ -117,8 +117,17 @@ func (t *tracer) begin(id raft.EntryID, leader raft.Term) *traceRecord {
 	r := &t.ring[t.head%t.max]
 	t.head++
 	*r = traceRecord{
-		id: id, leader: leader, proposed: NotSeen, batched: NotSeen, appended: NotSeen, answered: NotSeen,
-		received: NotSeen, writing: NotSeen, durable: NotSeen, committed: NotSeen, applied: NotSeen,
+		id:        id,
+		leader:    leader,
+		proposed:  NotSeen,
+		batched:   NotSeen,
+		appended:  NotSeen,
+		answered:  NotSeen,
+		received:  NotSeen,
+		writing:   NotSeen,
+		durable:   NotSeen,
+		committed: NotSeen,
+		applied:   NotSeen,
 	}
 	return r
 }

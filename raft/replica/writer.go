@@ -145,8 +145,10 @@ func (t *writeTask) merge(tasks []writeTask) {
 	clear(t.spans)
 	clear(t.sends)
 	*t = writeTask{
-		queuedAt: tasks[0].queuedAt, install: tasks[0].install,
-		spans: t.spans[:0], sends: t.sends[:0],
+		queuedAt: tasks[0].queuedAt,
+		install:  tasks[0].install,
+		spans:    t.spans[:0],
+		sends:    t.sends[:0],
 	}
 	for i := range tasks {
 		task := &tasks[i]

@@ -123,8 +123,11 @@ const (
 
 func newClients(p *plan, seed uint64) clients {
 	c := clients{
-		rng: newRand(seed, purposeClient), hints: make([]raft.NodeID, p.clients), sessions: make([]session, p.clients),
-		latest: make([]int64, p.keys), busy: make([]int, p.keys),
+		rng:      newRand(seed, purposeClient),
+		hints:    make([]raft.NodeID, p.clients),
+		sessions: make([]session, p.clients),
+		latest:   make([]int64, p.keys),
+		busy:     make([]int, p.keys),
 	}
 	for i := range c.hints {
 		c.hints[i] = raft.NodeID(1 + i%p.servers)

@@ -74,14 +74,25 @@ func (w *world) crashAt(n *node) bool {
 // small log limit forces compactions, and one server is partitioned long enough to need a snapshot.
 func scriptedPlan(seed uint64) *plan {
 	return &plan{
-		classes: Compaction, duration: time.Second, servers: 3, tick: 10 * time.Millisecond,
-		core: raft.Config{ElectionTicksMin: 5, ElectionTicksMax: 12, Seed: seed, SnapshotChunkBytes: 500, TailEntriesMax: 5},
+		classes:  Compaction,
+		duration: time.Second,
+		servers:  3,
+		tick:     10 * time.Millisecond,
+		core:     raft.Config{ElectionTicksMin: 5, ElectionTicksMax: 12, Seed: seed, SnapshotChunkBytes: 500, TailEntriesMax: 5},
 		network: networkPlan{
-			delayMin: 200 * time.Microsecond, delayMean: 100 * time.Microsecond, queueMax: 4096,
+			delayMin:  200 * time.Microsecond,
+			delayMean: 100 * time.Microsecond,
+			queueMax:  4096,
 		},
-		disk:      diskPlan{syncMin: 200 * time.Microsecond, syncMean: 100 * time.Microsecond},
-		applyMean: 50 * time.Microsecond, opsPerSecond: 200, clients: 4, keys: 20, readsLog: 5, sessions: true,
-		logEntriesMax: 25, persistMean: 100 * time.Millisecond,
+		disk:          diskPlan{syncMin: 200 * time.Microsecond, syncMean: 100 * time.Microsecond},
+		applyMean:     50 * time.Microsecond,
+		opsPerSecond:  200,
+		clients:       4,
+		keys:          20,
+		readsLog:      5,
+		sessions:      true,
+		logEntriesMax: 25,
+		persistMean:   100 * time.Millisecond,
 	}
 }
 

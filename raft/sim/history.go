@@ -99,7 +99,10 @@ func checkRegister(ops []*op, timeout time.Duration) error {
 			continue
 		}
 		all = append(all, porcupine.Operation{
-			Input: registerInput{o.kind, o.value, o.old}, Output: got, Call: int64(o.call), Return: int64(back),
+			Input:  registerInput{o.kind, o.value, o.old},
+			Output: got,
+			Call:   int64(o.call),
+			Return: int64(back),
 		})
 	}
 	return linearize(all, timeout)

@@ -187,15 +187,18 @@ func (w *world) take(n *node) {
 // fetch reads entries for a slow follower.
 func (w *world) fetch(n *node, f raft.Fetch) {
 	w.cov.Fetches++
-	w.later(n, expDuration(w.serverRand, 100*time.Microsecond), event{kind: eventDo, do: func() {
-		span, err := n.Log.Read(f.After, f.Upto, f.BytesMax)
-		if w.on(DiskError) && w.serverRand.IntN(100) == 0 {
-			span = raft.Span{}
-			err = errInjected
-		}
-		n.Core.Fetched(f, span, err)
-		w.turn(n)
-	}})
+	w.later(n, expDuration(w.serverRand, 100*time.Microsecond), event{
+		kind: eventDo,
+		do: func() {
+			span, err := n.Log.Read(f.After, f.Upto, f.BytesMax)
+			if w.on(DiskError) && w.serverRand.IntN(100) == 0 {
+				span = raft.Span{}
+				err = errInjected
+			}
+			n.Core.Fetched(f, span, err)
+			w.turn(n)
+		},
+	})
 }
 
 // observe checks a core after its pending work was processed.

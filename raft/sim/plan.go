@@ -102,8 +102,10 @@ func drawPlan(o Options) *plan {
 		datagrams: rng.IntN(2) == 0,
 		delayMin:  between(rng, 20*time.Microsecond, 500*time.Microsecond),
 		delayMean: pick(rng, 50*time.Microsecond, 500*time.Microsecond, 3*time.Millisecond),
-		loss:      pick(rng, 0.002, 0.02, 0.1, 0.3), duplicate: pick(rng, 0.01, 0.05, 0.2),
-		replay: pick(rng, 0.01, 0.1), queueMax: pick(rng, 16, 256, 4096),
+		loss:      pick(rng, 0.002, 0.02, 0.1, 0.3),
+		duplicate: pick(rng, 0.01, 0.05, 0.2),
+		replay:    pick(rng, 0.01, 0.1),
+		queueMax:  pick(rng, 16, 256, 4096),
 	}
 	p.disk = diskPlan{
 		syncMin:  between(rng, 20*time.Microsecond, 300*time.Microsecond),
@@ -158,15 +160,24 @@ func drawConfig(rng *rand.Rand, seed uint64) raft.Config {
 		return 0
 	}
 	cfg := raft.Config{
-		ElectionTicksMin: pick(rng, 5, 10, 20, 30), Seed: seed,
-		NoPreVote: rng.IntN(5) == 0, NoCheckQuorum: rng.IntN(5) == 0,
-		MessageEntriesMax: limit(1, 2, 5, 0, 0), MessageBytesMax: limit(1, 100, 0, 0),
-		InflightMessagesMax: limit(1, 2, 4, 0), InflightBytesMax: limit(1, 100, 0, 0),
-		UncommittedEntriesMax: limit(1, 8, 100, 0), UncommittedBytesMax: limit(1, 1000, 0, 0),
-		TailEntriesMax: limit(1, 2, 8, 0), TailBytesMax: limit(1, 100, 0),
-		ApplyBytesMax:      limit(1, 100, 0),
-		SnapshotChunkBytes: pick(rng, 64, 1000, 0), SnapshotInflightBytes: pick(rng, 1, 2000, 0),
-		PromoteLagMax: pick(rng, 1, 100, 0), ReadsMax: pick(rng, 1, 10, 0), AdaptiveWindow: rng.IntN(3) == 0,
+		ElectionTicksMin:      pick(rng, 5, 10, 20, 30),
+		Seed:                  seed,
+		NoPreVote:             rng.IntN(5) == 0,
+		NoCheckQuorum:         rng.IntN(5) == 0,
+		MessageEntriesMax:     limit(1, 2, 5, 0, 0),
+		MessageBytesMax:       limit(1, 100, 0, 0),
+		InflightMessagesMax:   limit(1, 2, 4, 0),
+		InflightBytesMax:      limit(1, 100, 0, 0),
+		UncommittedEntriesMax: limit(1, 8, 100, 0),
+		UncommittedBytesMax:   limit(1, 1000, 0, 0),
+		TailEntriesMax:        limit(1, 2, 8, 0),
+		TailBytesMax:          limit(1, 100, 0),
+		ApplyBytesMax:         limit(1, 100, 0),
+		SnapshotChunkBytes:    pick(rng, 64, 1000, 0),
+		SnapshotInflightBytes: pick(rng, 1, 2000, 0),
+		PromoteLagMax:         pick(rng, 1, 100, 0),
+		ReadsMax:              pick(rng, 1, 10, 0),
+		AdaptiveWindow:        rng.IntN(3) == 0,
 	}
 	cfg.ElectionTicksMax = cfg.ElectionTicksMin*2 + rng.IntN(cfg.ElectionTicksMin)
 	return cfg

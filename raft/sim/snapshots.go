@@ -23,10 +23,13 @@ func (w *world) storeChunk(n *node, c raft.StoreChunk) {
 	if w.crashAt(n) {
 		return
 	}
-	w.later(n, expDuration(w.diskRand, 100*time.Microsecond), event{kind: eventDo, do: func() {
-		n.Core.ChunkStored(c, err)
-		w.turn(n)
-	}})
+	w.later(n, expDuration(w.diskRand, 100*time.Microsecond), event{
+		kind: eventDo,
+		do: func() {
+			n.Core.ChunkStored(c, err)
+			w.turn(n)
+		},
+	})
 }
 
 // readChunk reads a chunk. It first creates a snapshot if there is no suitable one, and occasionally even if there is.

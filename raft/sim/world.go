@@ -64,9 +64,12 @@ type event struct {
 // newWorld creates the cluster that p describes, with all servers stopped.
 func newWorld(o Options, p *plan) *world {
 	w := &world{
-		plan: p, config: p.core.WithDefaults(),
-		net:     network{rng: newRand(o.Seed, purposeNetwork)},
-		clients: newClients(p, o.Seed), serverRand: newRand(o.Seed, purposeServer), diskRand: newRand(o.Seed, purposeDisk),
+		plan:       p,
+		config:     p.core.WithDefaults(),
+		net:        network{rng: newRand(o.Seed, purposeNetwork)},
+		clients:    newClients(p, o.Seed),
+		serverRand: newRand(o.Seed, purposeServer),
+		diskRand:   newRand(o.Seed, purposeDisk),
 		faultRands: map[Class]*rand.Rand{},
 	}
 	for _, c := range classesAll.List() {

@@ -159,8 +159,12 @@ func (c *claim) check(file string, sources map[string]*source, line int) (string
 	var findings []Finding
 	for _, p := range parts {
 		f := Finding{
-			File: file, Line: line + strings.Count(text[:p.at], "\n"), Expression: p.expression, Value: p.value, Text: p.text,
-			Source: p.source,
+			File:       file,
+			Line:       line + strings.Count(text[:p.at], "\n"),
+			Expression: p.expression,
+			Value:      p.value,
+			Text:       p.text,
+			Source:     p.source,
 		}
 		if p.fault != nil {
 			f.State, f.Line, f.Why, f.invalid = Parted, c.line, "invalid result: "+p.fault.Error(), true

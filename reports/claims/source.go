@@ -123,9 +123,12 @@ func openResult(dir string) (root any, whyInvalid string, err error) {
 		return readTree(filepath.Join(dir, result.ElectionsFile))
 	})
 	for field, name := range map[string]string{
-		"trials": result.TrialsFile, "timeline": result.TimelineFile, "stages": result.StagesFile,
-		"exchange": result.ExchangeFile, "election_trials": result.ElectionsTrialsFile,
-		"election_hours": result.ElectionsHoursFile,
+		"trials":          result.TrialsFile,
+		"timeline":        result.TimelineFile,
+		"stages":          result.StagesFile,
+		"exchange":        result.ExchangeFile,
+		"election_trials": result.ElectionsTrialsFile,
+		"election_hours":  result.ElectionsHoursFile,
 	} {
 		tree[field] = lazy(func() (any, error) { return readRows(filepath.Join(dir, name)) })
 	}
@@ -140,7 +143,10 @@ func correct(tree map[string]any, r *result.Result) error {
 		fields, _ := arm.(map[string]any)
 		read := &r.Summary.Arms[i]
 		for name, sums := range map[string]any{
-			"faults": read.Faults, "exchange": read.Exchange, "saturation": read.Saturation, "closed": read.Closed,
+			"faults":     read.Faults,
+			"exchange":   read.Exchange,
+			"saturation": read.Saturation,
+			"closed":     read.Closed,
 		} {
 			if fields[name] == nil {
 				continue

@@ -195,6 +195,9 @@ func (s *Study) nameOf(stack string) string {
 // stackName returns the display name of a stack in a study that gives advice.
 func stackName(name string) string {
 	return cmp.Or(map[string]string{
-		stacks.Cubic: "TLS with CUBIC", stacks.BBR: "TLS with BBR", stacks.QUIC: "QUIC", stacks.FEC: "QUIC with FEC",
+		stacks.Cubic: "TLS with CUBIC",
+		stacks.BBR:   "TLS with BBR",
+		stacks.QUIC:  "QUIC",
+		stacks.FEC:   "QUIC with FEC",
 	}[name], name)
 }

@@ -68,12 +68,17 @@ func (a *advice) mapCell() chart.Cell {
 		text string
 		tint chart.Tint
 	}{
-		stacks.Cubic: {"TLS, CUBIC", chart.Green}, stacks.BBR: {"TLS, BBR", chart.Blue},
-		stacks.QUIC: {"QUIC", chart.Orange}, stacks.FEC: {"QUIC, FEC", chart.Vermilion},
+		stacks.Cubic: {"TLS, CUBIC", chart.Green},
+		stacks.BBR:   {"TLS, BBR", chart.Blue},
+		stacks.QUIC:  {"QUIC", chart.Orange},
+		stacks.FEC:   {"QUIC, FEC", chart.Vermilion},
 	}[a.Stack]
 	_, capacity := a.capacity.carried(a.Stack)
 	cell := chart.Cell{
-		Fill: look.tint.Alpha(.35), Text: look.text, Bold: a.Decided, Notes: []string{"p99 " + a.p99(a.chosen()), capacity},
+		Fill:  look.tint.Alpha(.35),
+		Text:  look.text,
+		Bold:  a.Decided,
+		Notes: []string{"p99 " + a.p99(a.chosen()), capacity},
 	}
 	if !a.Decided {
 		cell.Fill = look.tint.Alpha(.12)

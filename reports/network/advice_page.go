@@ -40,9 +40,13 @@ func (s *Study) adviceDocument() page.Document {
 		return page.Section{ID: id, Title: title, Blocks: blocks}
 	}
 	d := page.Document{
-		Title: s.Title(), Kicker: "raftmark · Which transport to use between the nodes of a Raft cluster · " + measured,
-		Lead: s.adviceLead(), Stamp: s.Stamp, Reasons: s.Reasons, VectorsOnly: true,
-		First: []page.Block{s.adviceMap(), page.Table{Table: s.settingsTable()}},
+		Title:       s.Title(),
+		Kicker:      "raftmark · Which transport to use between the nodes of a Raft cluster · " + measured,
+		Lead:        s.adviceLead(),
+		Stamp:       s.Stamp,
+		Reasons:     s.Reasons,
+		VectorsOnly: true,
+		First:       []page.Block{s.adviceMap(), page.Table{Table: s.settingsTable()}},
 		Sections: []page.Section{
 			tables("p99", "p99 of every stack", page.Table{Table: s.p99Table()}, page.Table{Table: s.ratioTable()}),
 			tables("capacity", "Capacity of every stack", page.Table{Table: s.capacityTable()}),

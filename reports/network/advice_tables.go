@@ -87,8 +87,10 @@ func (s *Study) settingsTable() *table.Table {
 		": the median over the networks on which both carried the load, without TCP, UDP and IP headers.", 2,
 		"stack", "node settings", "bytes, light load", "bytes, heavy load")
 	settings := map[string]string{
-		stacks.Cubic: "transport: tls, congestion: cubic", stacks.BBR: "transport: tls, congestion: bbr",
-		stacks.QUIC: "transport: quic", stacks.FEC: "transport: quic, quic_fec: true",
+		stacks.Cubic: "transport: tls, congestion: cubic",
+		stacks.BBR:   "transport: tls, congestion: bbr",
+		stacks.QUIC:  "transport: quic",
+		stacks.FEC:   "transport: quic, quic_fec: true",
 	}
 	for _, name := range stacks.All() {
 		t.Add(table.Of(stackName(name)), table.Of(settings[name]), s.relativeBytes(name, stacks.Light()),

@@ -24,8 +24,12 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 			continue
 		}
 		d := plot.DuelCell{
-			Across: slices.Index(a.rtts, c.rttUs), Up: slices.Index(a.losses, c.loss),
-			FirstUs: math.NaN(), SecondUs: math.NaN(), Void: c.stamp != "", Text: "no ratio",
+			Across:   slices.Index(a.rtts, c.rttUs),
+			Up:       slices.Index(a.losses, c.loss),
+			FirstUs:  math.NaN(),
+			SecondUs: math.NaN(),
+			Void:     c.stamp != "",
+			Text:     "no ratio",
 		}
 		if k := f.in[c]; k.Ratio > 0 {
 			first, second := stats.Shared(f.runs(quic), f.runs(tcp))

@@ -14,8 +14,12 @@ import (
 func (s *Study) legacyDocument() page.Document {
 	measured := s.cells[0].Manifest.Started.UTC().Format("January 2006")
 	d := page.Document{
-		Title: s.Title(), Kicker: "raftmark · TCP compared with QUIC between the nodes of a Raft cluster · " + measured,
-		Lead: s.details(), Stamp: s.Stamp, Reasons: s.Reasons, VectorsOnly: true,
+		Title:       s.Title(),
+		Kicker:      "raftmark · TCP compared with QUIC between the nodes of a Raft cluster · " + measured,
+		Lead:        s.details(),
+		Stamp:       s.Stamp,
+		Reasons:     s.Reasons,
+		VectorsOnly: true,
 	}
 	extent := []string{
 		format.Plural(len(s.cells), "network"), format.Plural(s.runsMin(), "run") + " of each stack, interleaved",

@@ -24,7 +24,8 @@ func axesOf(cells []*cell) axes {
 
 func (a axes) options(name, title string) plot.ConfigOptions {
 	o := plot.ConfigOptions{
-		Name: name, Title: title,
+		Name:   name,
+		Title:  title,
 		Across: plot.ConfigAxis{Key: "round_trip_ms", Words: "round-trip time between nodes"},
 		Up:     plot.ConfigAxis{Key: "loss_percent", Words: "packet loss"},
 	}

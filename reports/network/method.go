@@ -31,7 +31,8 @@ func (s *Study) methodSection(rules ...string) page.Section {
 			"repeated: "+format.Listed(again)+".")
 	}
 	return page.Section{
-		ID: "method", Title: "Method",
+		ID:       "method",
+		Title:    "Method",
 		Blocks:   []page.Block{page.List{Items: items}, page.Table{Table: s.wires()}},
 		Sections: []page.Section{again, environment},
 	}

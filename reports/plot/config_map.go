@@ -53,8 +53,12 @@ func ConfigMap(o ConfigOptions, panels []ConfigPanel) Figure {
 		d.Sayf("%s: from %s at %s to %s at %s. ", p.Title, chart.Format(p.Unit, least.Value), o.pair(least),
 			chart.Format(p.Unit, most.Value), o.pair(most))
 		grids[i] = chart.Grid{
-			Across: o.Across.Values, Up: o.Up.Values, Label: o.Across.Words, Panels: []chart.GridPanel{{Cells: cells}},
-			Row: 48, TextSize: chart.TextSize + 1,
+			Across:   o.Across.Values,
+			Up:       o.Up.Values,
+			Label:    o.Across.Words,
+			Panels:   []chart.GridPanel{{Cells: cells}},
+			Row:      48,
+			TextSize: chart.TextSize + 1,
 		}
 	}
 	return d.Figure(o.Name, o.Title, func(s *chart.Sheet) {

@@ -204,7 +204,9 @@ func (r CourseRun) drawPanel(s *chart.Sheet, height vg.Length, strips []chart.St
 		dots, a.columns(r.P99Us, r.TailWidthS, chart.Purple), a.columns(r.P50Us, r.MidWidthS, chart.Ink), crosses,
 	}
 	chart.Lines{
-		X: chart.Axis{Max: a.length, Ticks: a.ticks(12), NoGrid: true}, Y: logTime(""), Panels: []chart.Panel{p},
+		X:      chart.Axis{Max: a.length, Ticks: a.ticks(12), NoGrid: true},
+		Y:      logTime(""),
+		Panels: []chart.Panel{p},
 		Height: height,
 	}.Draw(s)
 }

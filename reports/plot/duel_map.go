@@ -98,7 +98,12 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 			chart.NumberOrNone(c.SecondUs), chart.NumberOrNone(c.ratio()), names[c.Ahead], !c.Void, low, high)
 		d.Sayf("%s and %s: %s", o.Across.Values[c.Across], o.Up.Values[c.Up], c.text())
 		cell := chart.Cell{
-			Across: c.Across, Up: c.Up, Fill: chart.Shade.Light(), Text: c.text(), Notes: c.Notes, Void: c.Void,
+			Across: c.Across,
+			Up:     c.Up,
+			Fill:   chart.Shade.Light(),
+			Text:   c.text(),
+			Notes:  c.Notes,
+			Void:   c.Void,
 		}
 		switch {
 		case c.Void:
@@ -123,8 +128,13 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 		}
 	}
 	g := chart.Grid{
-		Across: o.Across.Values, Up: o.Up.Values, Label: o.Across.Words, Panels: []chart.GridPanel{panel},
-		Key: []chart.Style{used[FirstAhead], used[SecondAhead], used[NobodyAhead]}, Row: 62, TextSize: chart.TextSize + 4,
+		Across:   o.Across.Values,
+		Up:       o.Up.Values,
+		Label:    o.Across.Words,
+		Panels:   []chart.GridPanel{panel},
+		Key:      []chart.Style{used[FirstAhead], used[SecondAhead], used[NobodyAhead]},
+		Row:      62,
+		TextSize: chart.TextSize + 4,
 	}
 	for _, b := range even {
 		g.Borders.Style = chart.Style{Label: "break-even", Tint: chart.Ink, Width: 3.5}

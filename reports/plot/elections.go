@@ -46,9 +46,17 @@ func Elections(name, title string, panels [2]ElectionPanel) Figure {
 	var keys [2][]chart.Style
 	var paper []chart.Style
 	for at, p := range panels {
-		panel := chart.Panel{Title: p.Title, X: &chart.Axis{
-			Label: p.TimesLabel, Unit: chart.Plain, Log: p.Log, Min: p.LowMs, Max: p.HighMs, Count: 6,
-		}}
+		panel := chart.Panel{
+			Title: p.Title,
+			X: &chart.Axis{
+				Label: p.TimesLabel,
+				Unit:  chart.Plain,
+				Log:   p.Log,
+				Min:   p.LowMs,
+				Max:   p.HighMs,
+				Count: 6,
+			},
+		}
 		var marks []chart.Series // appended last, so that they are drawn on top of the lines
 		for i, line := range p.Lines {
 			for _, step := range line.Times.ECDF() {

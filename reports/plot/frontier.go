@@ -32,14 +32,21 @@ func Frontier(name, title string, panels [2]FrontierPanel) Figure {
 		"panel", "protocol", "setting", "outage_p50_ms", "elections_per_hour", "low", "high")
 	l := chart.Lines{
 		X: chart.Axis{
-			Label: "median time without a leader after a crash, ms (log)", Unit: chart.Plain, Log: true,
-			Ends: chart.Tight, Pad: .7,
+			Label: "median time without a leader after a crash, ms (log)",
+			Unit:  chart.Plain,
+			Log:   true,
+			Ends:  chart.Tight,
+			Pad:   .7,
 		},
 		Y: chart.Axis{
-			Label: "elections per hour without a fault (log); bars: 95% confidence intervals", Unit: chart.Plain, Log: true,
-			Ends: chart.Tight, Pad: .5,
+			Label: "elections per hour without a fault (log); bars: 95% confidence intervals",
+			Unit:  chart.Plain,
+			Log:   true,
+			Ends:  chart.Tight,
+			Pad:   .5,
 		},
-		Columns: 2, Height: 285,
+		Columns: 2,
+		Height:  285,
 	}
 	for at, p := range panels {
 		panel := chart.Panel{Title: p.Title}

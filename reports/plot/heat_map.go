@@ -58,8 +58,10 @@ func LatencyHeatMap(name string, arms []HeatArm) Figure {
 		d.Alt += ". "
 	}
 	l := chart.Lines{
-		X: secondsAxis(end), Y: logTime("response time by intended start (log)").Fit(edges...), Height: 205,
-		Key: []chart.Style{faultStyle()},
+		X:      secondsAxis(end),
+		Y:      logTime("response time by intended start (log)").Fit(edges...),
+		Height: 205,
+		Key:    []chart.Style{faultStyle()},
 	}
 	for _, arm := range arms {
 		l.Panels = append(l.Panels, h.panel(arm, l.Y.Max))
@@ -102,8 +104,9 @@ func (h heat) shades() []chart.Series {
 // panel returns the heat map of an arm. Operations that did not succeed are marked just below highUs, the axis maximum.
 func (h heat) panel(arm HeatArm, highUs float64) chart.Panel {
 	p := chart.Panel{
-		Title: fmt.Sprintf("%s (%d operations)", arm.Label, arm.N), Series: h.shades(),
-		Marks: []chart.Mark{faultHeads(arm.Faults)},
+		Title:  fmt.Sprintf("%s (%d operations)", arm.Label, arm.N),
+		Series: h.shades(),
+		Marks:  []chart.Mark{faultHeads(arm.Faults)},
 	}
 	for _, span := range arm.Measured {
 		p.Refs = append(p.Refs, chart.Band(span.FromS, span.ToS, ""))

@@ -64,7 +64,9 @@ func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 	}
 	dots := chart.Rows{
 		X:      chart.Axis{Unit: chart.Milliseconds, Log: needsLog(all), Count: 6, Suffix: " ms"},
-		Panels: []chart.RowPanel{panel}, Lane: 22, Gap: 32,
+		Panels: []chart.RowPanel{panel},
+		Lane:   22,
+		Gap:    32,
 	}
 	if band.High > 0 {
 		dots.Refs = []chart.Ref{chart.Band(band.Low, band.High, band.Label)}

@@ -98,11 +98,13 @@ func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
 	rate = chart.Lines{
 		Y:      rateAxis(fmt.Sprintf("throughput, ops/s (offered: %s)", format.Significant(o.OfferedPS)), peak, o.OfferedPS),
 		Key:    []chart.Style{{Label: "band: " + o.RateBand + " of trials", Tint: chart.Muted, Box: true, Alpha: .2}},
-		Panels: []chart.Panel{rates}, Height: 210,
+		Panels: []chart.Panel{rates},
+		Height: 210,
 	}
 	response = chart.Lines{
 		Y:      logTime("response time by intended start: median, and band " + o.ResponseBand + " of operations (log)"),
-		Panels: []chart.Panel{times}, Height: 215,
+		Panels: []chart.Panel{times},
+		Height: 215,
 	}
 	if o.Compact {
 		x.Min = max(x.Min, -200)

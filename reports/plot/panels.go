@@ -38,8 +38,11 @@ type PanelOptions struct {
 
 func (o PanelOptions) lines(height vg.Length) chart.Lines {
 	return chart.Lines{
-		X: chart.Axis{Label: o.XLabel, Unit: o.X, Log: true, Ends: chart.Tight, Pad: .4},
-		Y: chart.Axis{Label: o.YLabel, Unit: o.Y, Log: true}, Columns: o.Columns, Height: height, Markers: true,
+		X:       chart.Axis{Label: o.XLabel, Unit: o.X, Log: true, Ends: chart.Tight, Pad: .4},
+		Y:       chart.Axis{Label: o.YLabel, Unit: o.Y, Log: true},
+		Columns: o.Columns,
+		Height:  height,
+		Markers: true,
 	}
 }
 

@@ -75,7 +75,10 @@ func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 		l.Panels = append(l.Panels, chart.Panel{Title: title, Series: phases})
 	}
 	l.X = chart.Axis{
-		Label: "trials, from the shortest to the longest", Min: .5, Max: float64(most) + .5, Ticks: trialTicks(most),
+		Label:  "trials, from the shortest to the longest",
+		Min:    .5,
+		Max:    float64(most) + .5,
+		Ticks:  trialTicks(most),
 		NoGrid: true,
 	}
 	return d.Figure(o.Name, fmt.Sprintf(

@@ -26,8 +26,11 @@ type RatioPanel struct {
 func Ratios(name, title string, panels []RatioPanel, columns int) Figure {
 	d := chart.NewData("", "panel", "row", "ratio", "low", "high")
 	rows := chart.Rows{
-		Refs: []chart.Ref{{Style: chart.Style{Tint: chart.Rule, Width: 1}, At: 1}}, Columns: columns, Above: true,
-		Lane: 9, Gap: 4,
+		Refs:    []chart.Ref{{Style: chart.Style{Tint: chart.Rule, Width: 1}, At: 1}},
+		Columns: columns,
+		Above:   true,
+		Lane:    9,
+		Gap:     4,
 	}
 	reach := []float64{1}
 	for _, p := range panels {
@@ -159,7 +162,12 @@ func Calibration(name string, rows []CalibrationRow) Figure {
 		panel.Rows = append(panel.Rows, chart.Row{Label: r.Label, Lanes: []chart.Lane{lane}})
 	}
 	return d.Figure(name, "Host calibration and measured response time (p50 to p99, log scale)", chart.Rows{
-		X: logTime(""), Panels: []chart.RowPanel{panel}, Key: []chart.Style{dot(chart.Ink, 0, 1).With("p50")},
-		Above: true, Striped: true, Lane: 11, Gap: 9,
+		X:       logTime(""),
+		Panels:  []chart.RowPanel{panel},
+		Key:     []chart.Style{dot(chart.Ink, 0, 1).With("p50")},
+		Above:   true,
+		Striped: true,
+		Lane:    11,
+		Gap:     9,
 	}.Draw)
 }

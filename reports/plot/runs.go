@@ -26,8 +26,12 @@ type RunPanel struct {
 func RunDots(name string, panels []RunPanel) Figure {
 	d := chart.NewData("One dot per run, one row per arm. ", "metric", "arm", "run", "response_us")
 	rows := chart.Rows{
-		X: chart.Axis{Unit: chart.Microseconds, Ends: chart.Tight, Pad: .08}, OwnX: true, Above: true, Lane: 22, Gap: 5,
-		Key: []chart.Style{dot(chart.Muted, 0, 1).With("run"), chart.Median("median of the runs")},
+		X:     chart.Axis{Unit: chart.Microseconds, Ends: chart.Tight, Pad: .08},
+		OwnX:  true,
+		Above: true,
+		Lane:  22,
+		Gap:   5,
+		Key:   []chart.Style{dot(chart.Muted, 0, 1).With("run"), chart.Median("median of the runs")},
 	}
 	for _, p := range panels {
 		panel := chart.RowPanel{Title: p.Metric + " response time"}
@@ -44,7 +48,9 @@ func RunDots(name string, panels []RunPanel) Figure {
 				if !math.IsNaN(v) {
 					d.Row(p.Metric, r.Label, k+1, v)
 					lane.Items = append(lane.Items, chart.Item{
-						Style: dot(chart.ArmTint(i, r.Label), 3, .8), From: v, To: v,
+						Style: dot(chart.ArmTint(i, r.Label), 3, .8),
+						From:  v,
+						To:    v,
 						Shift: .36 - .72*(float64(k)+.5)/float64(len(r.Values)), // draw later runs lower
 					})
 				}

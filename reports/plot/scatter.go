@@ -50,7 +50,10 @@ func ResponseScatter(name, kind string, panels []ScatterPanel) Figure {
 		edges, l.Panels = append(edges, p.FromMs, p.ToMs), append(l.Panels, p.panel())
 	}
 	l.X = chart.Axis{
-		Label: "intended start, ms after the fault took effect", Unit: chart.Plain, Ends: chart.Tight, Count: 10,
+		Label: "intended start, ms after the fault took effect",
+		Unit:  chart.Plain,
+		Ends:  chart.Tight,
+		Count: 10,
 	}.Fit(edges...)
 	l.Y = logTime("response time (log)").Fit(all...)
 	l.Y.Max *= 1.12 // keep the slowest dot inside the plot if its latency falls on the axis maximum
@@ -60,7 +63,8 @@ func ResponseScatter(name, kind string, panels []ScatterPanel) Figure {
 
 func (p ScatterPanel) panel() chart.Panel {
 	panel := chart.Panel{
-		Title: fmt.Sprintf("%s (%d operations)", p.Label, len(p.Points)), Refs: faultLine("fault takes effect"),
+		Title: fmt.Sprintf("%s (%d operations)", p.Label, len(p.Points)),
+		Refs:  faultLine("fault takes effect"),
 	}
 	if p.BrokenMs > 0 {
 		broken := chart.Style{Tint: chart.Danger, Alpha: .08, Box: true}

@@ -406,7 +406,8 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 		taken[x] = at.Y
 		if len(g.Messages) > 0 {
 			c.FillPolygon(chart.Ground.Alpha(.8), chart.Corners(vg.Rectangle{
-				Min: vg.Point{X: at.X - 1, Y: at.Y - step/2}, Max: vg.Point{X: at.X + style.Width(words) + 1, Y: at.Y + step/2},
+				Min: vg.Point{X: at.X - 1, Y: at.Y - step/2},
+				Max: vg.Point{X: at.X + style.Width(words) + 1, Y: at.Y + step/2},
 			}))
 		}
 		c.FillText(style, at, words)

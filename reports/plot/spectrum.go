@@ -79,9 +79,15 @@ func Spectrum(name string, panels []SpectrumPanel) Figure {
 		}
 		l.Panels = append(l.Panels, panel)
 	}
-	l.X = chart.Axis{Label: "percentile", Log: true, Min: 1, Max: farthest * 1.1, Ticks: plot.ConstantTicks{
-		{Value: 2, Label: "p50"}, {Value: 10, Label: "p90"}, {Value: 100, Label: "p99"}, {Value: 1e3, Label: "p99.9"},
-		{Value: 1e4, Label: "p99.99"}, {Value: 1e5, Label: "p99.999"},
-	}}
+	l.X = chart.Axis{
+		Label: "percentile",
+		Log:   true,
+		Min:   1,
+		Max:   farthest * 1.1,
+		Ticks: plot.ConstantTicks{
+			{Value: 2, Label: "p50"}, {Value: 10, Label: "p90"}, {Value: 100, Label: "p99"}, {Value: 1e3, Label: "p99.9"},
+			{Value: 1e4, Label: "p99.99"}, {Value: 1e5, Label: "p99.999"},
+		},
+	}
 	return d.Figure(name, "Response time by percentile", l.Draw)
 }

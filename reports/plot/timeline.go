@@ -251,8 +251,10 @@ func Slowest(name, title string, arms []TimelineArm) Figure {
 			s.Add(pt.StartS+pt.WidthS/2, pt.HighUs)
 		}
 		p := chart.Panel{
-			Series: []chart.Series{s}, Marks: []chart.Mark{faultHeads(arm.Faults)}, Attributes: slowestData(arm, l.X.Max),
-			Refs: maintenanceLines(arm),
+			Series:     []chart.Series{s},
+			Marks:      []chart.Mark{faultHeads(arm.Faults)},
+			Attributes: slowestData(arm, l.X.Max),
+			Refs:       maintenanceLines(arm),
 		}
 		if len(arms) > 1 {
 			p.Title = arm.Label

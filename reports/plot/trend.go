@@ -45,10 +45,14 @@ func Trend(name, title, yLabel string, results []string, series []TrendSeries) F
 	margin := max(.5, last/4) // space for the last label on a phone screen
 	return d.Figure(name, title, chart.Lines{
 		X: chart.Axis{
-			Label: "results, oldest first", Min: -margin / 2, Max: last + margin,
-			Ticks: trendTicks(results), NoGrid: true,
+			Label:  "results, oldest first",
+			Min:    -margin / 2,
+			Max:    last + margin,
+			Ticks:  trendTicks(results),
+			NoGrid: true,
 		},
-		Y: chart.Axis{Label: yLabel, Unit: unit, Pad: .05, Count: 5}, Panels: []chart.Panel{panel},
+		Y:      chart.Axis{Label: yLabel, Unit: unit, Pad: .05, Count: 5},
+		Panels: []chart.Panel{panel},
 	}.Draw)
 }
 

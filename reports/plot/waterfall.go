@@ -52,7 +52,9 @@ func Waterfall(name string, arms []WaterfallArm) Figure {
 		}
 	}
 	rows := chart.Rows{
-		X: chart.Axis{Label: "ms since the proposal", Unit: chart.Plain, Count: 6}.Fit(totals...), Lane: 8, Gap: 6,
+		X:    chart.Axis{Label: "ms since the proposal", Unit: chart.Plain, Count: 6}.Fit(totals...),
+		Lane: 8,
+		Gap:  6,
 	}
 	for _, a := range arms {
 		if len(a.Groups) > 0 {
@@ -73,7 +75,8 @@ func (a WaterfallArm) panel(highMs float64) chart.RowPanel {
 		for k, part := range g.Parts[:min(len(g.Parts), len(rows))] {
 			ms := part.Us / 1e3
 			lane := chart.Lane{
-				Items: []chart.Item{{Style: style, From: at, To: at + ms, Joined: k < len(rows)-1}}, Tint: chart.Muted,
+				Items: []chart.Item{{Style: style, From: at, To: at + ms, Joined: k < len(rows)-1}},
+				Tint:  chart.Muted,
 			}
 			at += ms
 			if math.Abs(ms) >= highMs*waterfallLabelShare {

@@ -74,16 +74,20 @@ func WriteClosed(dir string, o ClosedOptions) error {
 		summary.Arms = append(summary.Arms, arm)
 	}
 	return stored{
-		manifest: manifest, scenario: "name: peers\ndescription: A fixture.\n", summary: summary, trials: trials,
+		manifest: manifest,
+		scenario: "name: peers\ndescription: A fixture.\n",
+		summary:  summary,
+		trials:   trials,
 	}.write(dir)
 }
 
 func (c closedSystem) arm(o ClosedOptions, random *rand.Rand) result.Arm {
 	arm := result.Arm{
-		Name: "system=" + c.name, Durability: result.DurabilityFsync,
-		Config:   map[string]any{"nodes": 3, "system": c.name},
-		Safety:   result.Safety{Linearizable: "unknown"},
-		Validity: []string{},
+		Name:       "system=" + c.name,
+		Durability: result.DurabilityFsync,
+		Config:     map[string]any{"nodes": 3, "system": c.name},
+		Safety:     result.Safety{Linearizable: "unknown"},
+		Validity:   []string{},
 	}
 	if c.hints {
 		arm.Config["raft"] = map[string]any{"disconnect_hints": true}
@@ -103,14 +107,23 @@ func (c closedSystem) arm(o ClosedOptions, random *rand.Rand) result.Arm {
 	arm.Closed = arm.ClosedRuns[0]
 	for _, rate := range []float64{5000, 20_000} {
 		p := result.OpenPoint{
-			OfferedPerS: rate, AchievedPerS: min(rate, c.openMax), P50Us: 600 * c.alone, P99Us: 1500 * c.alone,
-			N: int(rate), Runs: o.Runs, Held: o.Runs,
+			OfferedPerS:  rate,
+			AchievedPerS: min(rate, c.openMax),
+			P50Us:        600 * c.alone,
+			P99Us:        1500 * c.alone,
+			N:            int(rate),
+			Runs:         o.Runs,
+			Held:         o.Runs,
 		}
 		if tail := 2000 * c.alone; c.name != "floor" {
 			p.P999Us = &tail
 			p.TailMax = 3
 			p.Work = &result.OpenWork{
-				LogFlushes: 12, LogMerges: 5, StateFlushes: 9, StateMerges: 3, LogCompactions: 6,
+				LogFlushes:     12,
+				LogMerges:      5,
+				StateFlushes:   9,
+				StateMerges:    3,
+				LogCompactions: 6,
 			}
 		}
 		if o.Cliff && p.P999Us != nil {
@@ -144,9 +157,15 @@ func (c closedSystem) point(o ClosedOptions, n, payload int, random *rand.Rand) 
 	us := (syncUs + costUs*float64(n)*(1+float64(payload)/2048)) * slower * (.98 + .04*random.Float64())
 	p99 := 2.5 * us
 	return result.ClosedPoint{
-		Batch:     o.Batch,
-		Proposers: n, PayloadBytes: payload, PerS: 1e6 * float64(n) / us, N: int64(1e6 * float64(n) / us), P50Us: us,
-		P99Us: &p99, CPUUsPerOp: 6 * slower * (1 + 20/float64(n)), AllocsPerOp: 1 + slower,
+		Batch:        o.Batch,
+		Proposers:    n,
+		PayloadBytes: payload,
+		PerS:         1e6 * float64(n) / us,
+		N:            int64(1e6 * float64(n) / us),
+		P50Us:        us,
+		P99Us:        &p99,
+		CPUUsPerOp:   6 * slower * (1 + 20/float64(n)),
+		AllocsPerOp:  1 + slower,
 	}
 }
 
@@ -160,10 +179,25 @@ func (c closedSystem) stops(arm string) ([]result.FaultSummary, []result.Trial) 
 		outage := c.outageMs * (.8 + .04*float64(i))
 		outages = append(outages, outage)
 		all = append(all, result.Trial{
-			Arm: arm, Kind: result.KindLeaderStop, Trial: i + 1, Node: uint64(1 + i%3), PhaseUs: -1, CommandUs: from,
-			InjectUs: from + 500, LastAckUs: from - 200, DetectUs: -1, ElectUs: -1, CommitUs: -1,
-			FirstAckUs: from - 200 + int64(outage*1000), RecoverUs: -1, HealUs: from + second, CaughtUpUs: -1,
-			EndUs: from + second + 50_000, OutageMs: outage, LeaderlessMs: -1, OK: 1500,
+			Arm:          arm,
+			Kind:         result.KindLeaderStop,
+			Trial:        i + 1,
+			Node:         uint64(1 + i%3),
+			PhaseUs:      -1,
+			CommandUs:    from,
+			InjectUs:     from + 500,
+			LastAckUs:    from - 200,
+			DetectUs:     -1,
+			ElectUs:      -1,
+			CommitUs:     -1,
+			FirstAckUs:   from - 200 + int64(outage*1000),
+			RecoverUs:    -1,
+			HealUs:       from + second,
+			CaughtUpUs:   -1,
+			EndUs:        from + second + 50_000,
+			OutageMs:     outage,
+			LeaderlessMs: -1,
+			OK:           1500,
 			FirstWriteUs: from - 200 + int64(outage*1000),
 		})
 	}
@@ -171,7 +205,8 @@ func (c closedSystem) stops(arm string) ([]result.FaultSummary, []result.Trial) 
 	middle := outages[trials/2-1]
 	high := outages[trials-1]
 	return []result.FaultSummary{{
-		Kind: result.KindLeaderStop, Trials: trials,
+		Kind:     result.KindLeaderStop,
+		Trials:   trials,
 		OutageMs: result.Quantiles{N: trials, Min: &low, P50: &middle, Max: &high},
 		PhasesMs: map[string]result.Quantiles{},
 	}}, all

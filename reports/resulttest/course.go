@@ -77,8 +77,10 @@ func WriteCourse(dir string, o CourseOptions) error {
 	manifest.Finished = manifest.Started.Add(time.Duration(o.Runs) * time.Minute)
 	manifest.Command = []string{"raftmark", "bench", o.Kind}
 	measured := result.Arm{
-		Name: "transport=tcp", Config: map[string]any{"nodes": 3, "load": map[string]any{"timeout": "10s"}},
-		FloorUs: minLatencyOf("transport=tcp"), Safety: result.Safety{Linearizable: "ok"},
+		Name:    "transport=tcp",
+		Config:  map[string]any{"nodes": 3, "load": map[string]any{"timeout": "10s"}},
+		FloorUs: minLatencyOf("transport=tcp"),
+		Safety:  result.Safety{Linearizable: "ok"},
 	}
 	var ops []result.OpRow
 	var events []result.Event
@@ -90,18 +92,28 @@ func WriteCourse(dir string, o CourseOptions) error {
 	bins := &arm{name: measured.Name, ops: ops, end: int64(o.Runs) * courseLength}
 	before := measured.Courses[0].Segments[0]
 	measured.Steady = &result.Steady{
-		DurationS: 5, OfferedPerS: before.OfferedPerS, AchievedPerS: before.AchievedPerS, ResponseUs: before.ResponseUs,
-		ServiceUs: before.ResponseUs, SendLagUs: ladder(before.ResponseUs.N, 20, 60), OK: before.OK,
+		DurationS:    5,
+		OfferedPerS:  before.OfferedPerS,
+		AchievedPerS: before.AchievedPerS,
+		ResponseUs:   before.ResponseUs,
+		ServiceUs:    before.ResponseUs,
+		SendLagUs:    ladder(before.ResponseUs.N, 20, 60),
+		OK:           before.OK,
 	}
 	measured.Safety.Acked = int64(len(ops))
 	measured.Safety.Checkable = measured.Safety.Acked
 	measured.Safety.CheckedOps = measured.Safety.Acked
 	return stored{
-		manifest: manifest, scenario: fmt.Sprintf("name: %s\ncourse: {kind: %s}\n", o.Kind, o.Kind),
+		manifest: manifest,
+		scenario: fmt.Sprintf("name: %s\ncourse: {kind: %s}\n", o.Kind, o.Kind),
 		summary: result.Summary{
-			Verdict: result.VerdictOK, Calibration: fixedCalibration(result.StorageHonest), Arms: []result.Arm{measured},
+			Verdict:     result.VerdictOK,
+			Calibration: fixedCalibration(result.StorageHonest),
+			Arms:        []result.Arm{measured},
 		},
-		timeline: bins.timeline(), events: events, ops: ops,
+		timeline: bins.timeline(),
+		events:   events,
+		ops:      ops,
 	}.write(dir)
 }
 
@@ -112,7 +124,12 @@ func courseRun(o CourseOptions, number int, arm string) (c result.Course, ops []
 	steps := courseSteps(o.Kind)
 	ops = courseOps(o, steps, arm, base, random)
 	c = result.Course{
-		Kind: o.Kind, Run: number, FromUs: base, ToUs: base + 19*second, Leaderless: []result.Gap{}, Marks: []result.Mark{},
+		Kind:       o.Kind,
+		Run:        number,
+		FromUs:     base,
+		ToUs:       base + 19*second,
+		Leaderless: []result.Gap{},
+		Marks:      []result.Mark{},
 	}
 	for i, p := range steps {
 		end := c.ToUs - 4*second
@@ -120,7 +137,12 @@ func courseRun(o CourseOptions, number int, arm string) (c result.Course, ops []
 			end = base + steps[i+1].at
 		}
 		s := result.Step{
-			Kind: p.kind, Name: p.name, Nodes: p.nodes, FromUs: base + p.at, DoneUs: base + p.at + p.took, EndUs: end,
+			Kind:     p.kind,
+			Name:     p.name,
+			Nodes:    p.nodes,
+			FromUs:   base + p.at,
+			DoneUs:   base + p.at + p.took,
+			EndUs:    end,
 			OutageMs: float64(max(p.stall, 9_000)) / 1e3,
 		}
 		s.ResponseUs = quantiles(responses(ops, s.FromUs, s.EndUs))
@@ -156,10 +178,20 @@ func courseRun(o CourseOptions, number int, arm string) (c result.Course, ops []
 		courseMembers(&c, base)
 	} else {
 		c.CatchUp = &result.CatchUp{
-			Node: 2, Behind: 1_003_117, AppliedAtStop: 2000, CommitAtReturn: 1_005_117, LogFirst: 990_000,
-			BacklogPerS: 250_779, BacklogS: 4, StartUs: base + 13*second, AnswersUs: base + 13_450_000,
-			InstalledUs: base + 14_050_000, CaughtUpUs: base + 14_100_000, SnapshotBytes: 24_117_248, SnapshotIndex: 1_005_000,
-			Snapshots: 1,
+			Node:           2,
+			Behind:         1_003_117,
+			AppliedAtStop:  2000,
+			CommitAtReturn: 1_005_117,
+			LogFirst:       990_000,
+			BacklogPerS:    250_779,
+			BacklogS:       4,
+			StartUs:        base + 13*second,
+			AnswersUs:      base + 13_450_000,
+			InstalledUs:    base + 14_050_000,
+			CaughtUpUs:     base + 14_100_000,
+			SnapshotBytes:  24_117_248,
+			SnapshotIndex:  1_005_000,
+			Snapshots:      1,
 		}
 		c.Marks = append(c.Marks, result.Mark{AtUs: base + 14_050_000, Kind: "installed", Text: "2 installed a snapshot"},
 			result.Mark{AtUs: base + 14_100_000, Kind: "caught-up", Text: "2 caught up"})
@@ -197,7 +229,12 @@ func courseOps(o CourseOptions, steps []planned, arm string, base int64, random 
 	for at := int64(0); at < 19*second; at += gap {
 		service := int64(1500 * (0.8 + random.ExpFloat64()*0.35))
 		row := result.OpRow{
-			Arm: arm, Kind: "set", IntendedUs: base + at, SentUs: base + at + random.Int64N(40), Outcome: "ok", Attempts: 1,
+			Arm:          arm,
+			Kind:         "set",
+			IntendedUs:   base + at,
+			SentUs:       base + at + random.Int64N(40),
+			Outcome:      "ok",
+			Attempts:     1,
 			SampledOneIn: 1,
 		}
 		row.DoneUs = row.SentUs + service

@@ -44,8 +44,10 @@ func WriteExchange(dir string, o ExchangeOptions) error {
 		rows = append(rows, a.rows...)
 	}
 	return stored{
-		manifest: manifest, scenario: "name: transport\ndescription: A fixture.\n", summary: summary,
-		more: func(w *result.Writer) error { return w.WriteExchange(rows) },
+		manifest: manifest,
+		scenario: "name: transport\ndescription: A fixture.\n",
+		summary:  summary,
+		more:     func(w *result.Writer) error { return w.WriteExchange(rows) },
 	}.write(dir)
 }
 
@@ -67,7 +69,10 @@ func (a *exchangeArm) make() result.Arm {
 		for _, size := range exchangeSizes {
 			if n*size > 16<<20 {
 				x.Cells = append(x.Cells, result.ExchangeCell{
-					Mode: result.ModeEcho, SizeBytes: size, InFlight: n, Skipped: "more in flight than is queued",
+					Mode:      result.ModeEcho,
+					SizeBytes: size,
+					InFlight:  n,
+					Skipped:   "more in flight than is queued",
 				})
 				continue
 			}
@@ -79,13 +84,19 @@ func (a *exchangeArm) make() result.Arm {
 	}
 	for _, how := range []string{result.ConnectFresh, result.ConnectAgain} {
 		x.Connections = append(x.Connections, result.ConnectCost{
-			How: how, TookUs: ladder(54, 900*a.slow, 2000*a.slow), CPUUs: median(1500 * a.slow), SocketBytes: a.counted(8000),
+			How:           how,
+			TookUs:        ladder(54, 900*a.slow, 2000*a.slow),
+			CPUUs:         median(1500 * a.slow),
+			SocketBytes:   a.counted(8000),
 			LoopbackBytes: median(9000),
 		})
 	}
 	arm := result.Arm{
-		Name: "transport=" + a.name, Config: map[string]any{"transport": a.name}, Exchange: x,
-		Safety: result.Safety{Linearizable: "unknown"}, Validity: []string{"note: clients and servers share this host"},
+		Name:     "transport=" + a.name,
+		Config:   map[string]any{"transport": a.name},
+		Exchange: x,
+		Safety:   result.Safety{Linearizable: "unknown"},
+		Validity: []string{"note: clients and servers share this host"},
 	}
 	if a.o.Verdict == result.VerdictInvalid {
 		arm.Validity = append(arm.Validity, "other programs used 40 % of the CPUs")
@@ -95,9 +106,16 @@ func (a *exchangeArm) make() result.Arm {
 
 func (a *exchangeArm) ledger() result.TransportLedger {
 	l := result.TransportLedger{
-		Congestion: "cubic (kernel)", Connections: 4, SendBufferBytes: [2]int{2 << 20, 4 << 20},
-		ReceiveBufferBytes: [2]int{128 << 10, 128 << 10}, SendBufferMaxBytes: 4 << 20, ReceiveBufferMaxBytes: 4 << 20,
-		SegmentBytes: 65_483, InterfaceMTU: 65_536, Offload: "TSO and GRO of the kernel", SnapshotBytes: 64 << 20,
+		Congestion:            "cubic (kernel)",
+		Connections:           4,
+		SendBufferBytes:       [2]int{2 << 20, 4 << 20},
+		ReceiveBufferBytes:    [2]int{128 << 10, 128 << 10},
+		SendBufferMaxBytes:    4 << 20,
+		ReceiveBufferMaxBytes: 4 << 20,
+		SegmentBytes:          65_483,
+		InterfaceMTU:          65_536,
+		Offload:               "TSO and GRO of the kernel",
+		SnapshotBytes:         64 << 20,
 	}
 	if a.name != "tcp" {
 		l.TLS = "TLS 1.3, TLS_AES_128_GCM_SHA256"
@@ -140,9 +158,25 @@ func (a *exchangeArm) cell(mode string, size, inFlight int) result.ExchangeCell 
 		p50 := perMessage * math.Sqrt(float64(inFlight)) * (1 + .1*a.random.Float64())
 		perS := float64(inFlight) / p50 * 1e6
 		row := result.ExchangeRow{
-			Arm: "transport=" + a.name, Run: run + 1, Mode: mode, SizeBytes: size, InFlight: inFlight, N: 5000, Messages: 5500,
-			PerS: perS, BytesPerS: perS * float64(size), P50Us: p50, P90Us: 1.2 * p50, P99Us: 2 * p50, P999Us: 3 * p50,
-			MaxUs: 9 * p50, CPUUs: 1.5 * perMessage, Allocs: 4, LagP99Us: -1, SnapshotUs: -1, Foreign: .01,
+			Arm:        "transport=" + a.name,
+			Run:        run + 1,
+			Mode:       mode,
+			SizeBytes:  size,
+			InFlight:   inFlight,
+			N:          5000,
+			Messages:   5500,
+			PerS:       perS,
+			BytesPerS:  perS * float64(size),
+			P50Us:      p50,
+			P90Us:      1.2 * p50,
+			P99Us:      2 * p50,
+			P999Us:     3 * p50,
+			MaxUs:      9 * p50,
+			CPUUs:      1.5 * perMessage,
+			Allocs:     4,
+			LagP99Us:   -1,
+			SnapshotUs: -1,
+			Foreign:    .01,
 		}
 		a.rows = append(a.rows, row)
 		p50s, perSs = append(p50s, p50), append(perSs, perS)
@@ -153,18 +187,31 @@ func (a *exchangeArm) cell(mode string, size, inFlight int) result.ExchangeCell 
 		wire *= 2
 	}
 	return result.ExchangeCell{
-		Mode: mode, SizeBytes: size, InFlight: inFlight, RoundTripUs: ladder(5000*a.o.Runs, p50s[0], 2*p50s[0]),
-		P50Us: over(p50s), P99Us: median(2 * p50s[0]), PerS: over(perSs), BytesPerS: over(bytes), CPUUsPerMessage: over(cpus),
-		AllocsPerMessage: median(4 * a.slow), BytesPerMessage: a.counted(wire), SegmentsPerMessage: a.counted(1 + wire/1400),
-		CallsPerMessage: a.counted(2), LoopbackPerMessage: median(wire * 1.04), SoftirqUsPerMessage: median(0),
+		Mode:                mode,
+		SizeBytes:           size,
+		InFlight:            inFlight,
+		RoundTripUs:         ladder(5000*a.o.Runs, p50s[0], 2*p50s[0]),
+		P50Us:               over(p50s),
+		P99Us:               median(2 * p50s[0]),
+		PerS:                over(perSs),
+		BytesPerS:           over(bytes),
+		CPUUsPerMessage:     over(cpus),
+		AllocsPerMessage:    median(4 * a.slow),
+		BytesPerMessage:     a.counted(wire),
+		SegmentsPerMessage:  a.counted(1 + wire/1400),
+		CallsPerMessage:     a.counted(2),
+		LoopbackPerMessage:  median(wire * 1.04),
+		SoftirqUsPerMessage: median(0),
 	}
 }
 
 func (a *exchangeArm) delay(place int, beside string) result.LaneDelay {
 	p50 := []float64{120, 700, 800, 21_000}[place] * a.slow
 	h := result.LaneDelay{
-		Beside: beside, RoundTripUs: ladder(4200, p50, 5*p50), SendLagUs: ladder(4200, 5, 90),
-		FromDueUs: ladder(4200, p50+5, 5*p50+90),
+		Beside:      beside,
+		RoundTripUs: ladder(4200, p50, 5*p50),
+		SendLagUs:   ladder(4200, 5, 90),
+		FromDueUs:   ladder(4200, p50+5, 5*p50+90),
 	}
 	if place > 0 {
 		h.BesideBytesPerS = median(400e6 / a.slow)

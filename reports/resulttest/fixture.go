@@ -106,9 +106,13 @@ func Write(dir string, options Options) error {
 		o.Amend(&summary, &all.trials)
 	}
 	return stored{
-		manifest: fixedManifest(o), summary: summary, trials: all.trials, timeline: bins,
+		manifest: fixedManifest(o),
+		summary:  summary,
+		trials:   all.trials,
+		timeline: bins,
 		scenario: fmt.Sprintf("name: fixture\nseed: %d\nnodes: 3\nrate: %d/s\ntrials: %d\n", o.Seed, o.RatePS, o.Trials),
-		events:   all.events, ops: all.ops,
+		events:   all.events,
+		ops:      all.ops,
 		more: func(w *result.Writer) error {
 			return errors.Join(w.WriteStages(all.stages), writeIntervals(w, all.ops))
 		},
@@ -190,9 +194,22 @@ func (a *arm) noop(at int64, n int) {
 	inject := at + second + a.random.Int64N(50_000)
 	a.event(inject, 0, "phase", "noop")
 	a.trials = append(a.trials, result.Trial{
-		Arm: a.name, Kind: "noop", Trial: n, PhaseUs: inject - at - second,
-		CommandUs: inject, InjectUs: inject, LastAckUs: -1, DetectUs: -1, ElectUs: -1, CommitUs: -1, FirstAckUs: -1,
-		FirstWriteUs: -1, RecoverUs: inject, HealUs: inject, CaughtUpUs: inject, EndUs: at + trialTime,
+		Arm:          a.name,
+		Kind:         "noop",
+		Trial:        n,
+		PhaseUs:      inject - at - second,
+		CommandUs:    inject,
+		InjectUs:     inject,
+		LastAckUs:    -1,
+		DetectUs:     -1,
+		ElectUs:      -1,
+		CommitUs:     -1,
+		FirstAckUs:   -1,
+		FirstWriteUs: -1,
+		RecoverUs:    inject,
+		HealUs:       inject,
+		CaughtUpUs:   inject,
+		EndUs:        at + trialTime,
 	})
 }
 
@@ -239,11 +256,27 @@ func (a *arm) kill(at int64, kind string, n int, leader, next, term uint64) {
 	}
 	a.event(heal, leader, verbs[1], "")
 	a.trials = append(a.trials, result.Trial{
-		Arm: a.name, Kind: kind, Trial: n, Node: leader, PhaseUs: phase, CommandUs: command, InjectUs: inject,
-		LastAckUs: inject - 500, DetectUs: detect, ElectUs: elect, CommitUs: commit, FirstAckUs: first,
-		HealUs: heal, CaughtUpUs: heal + 200_000 + a.random.Int64N(200_000),
-		FirstWriteUs: first, RecoverUs: first + (first-inject)/capacity, EndUs: at + trialTime, Rounds: rounds,
-		Terms: rounds, OutageMs: float64(first-inject+500) / 1e3, LeaderlessMs: float64(commit-inject) / 1e3,
+		Arm:          a.name,
+		Kind:         kind,
+		Trial:        n,
+		Node:         leader,
+		PhaseUs:      phase,
+		CommandUs:    command,
+		InjectUs:     inject,
+		LastAckUs:    inject - 500,
+		DetectUs:     detect,
+		ElectUs:      elect,
+		CommitUs:     commit,
+		FirstAckUs:   first,
+		HealUs:       heal,
+		CaughtUpUs:   heal + 200_000 + a.random.Int64N(200_000),
+		FirstWriteUs: first,
+		RecoverUs:    first + (first-inject)/capacity,
+		EndUs:        at + trialTime,
+		Rounds:       rounds,
+		Terms:        rounds,
+		OutageMs:     float64(first-inject+500) / 1e3,
+		LeaderlessMs: float64(commit-inject) / 1e3,
 	})
 }
 
@@ -258,10 +291,25 @@ func (a *arm) slow(at int64, kind string, n int, leader uint64) {
 	a.event(heal, leader, "heal-disk", "")
 	a.broken = append(a.broken, [2]int64{inject, heal})
 	a.trials = append(a.trials, result.Trial{
-		Arm: a.name, Kind: kind, Trial: n, Node: leader, PhaseUs: phase, CommandUs: command, InjectUs: inject,
-		LastAckUs: inject - 500, DetectUs: -1, ElectUs: -1, CommitUs: -1, FirstAckUs: inject + slowSync,
-		FirstWriteUs: inject + slowSync, HealUs: heal, CaughtUpUs: heal + 30_000, RecoverUs: heal + 5_000,
-		EndUs: at + trialTime, OutageMs: slowSync / 1e3, LeaderlessMs: -1,
+		Arm:          a.name,
+		Kind:         kind,
+		Trial:        n,
+		Node:         leader,
+		PhaseUs:      phase,
+		CommandUs:    command,
+		InjectUs:     inject,
+		LastAckUs:    inject - 500,
+		DetectUs:     -1,
+		ElectUs:      -1,
+		CommitUs:     -1,
+		FirstAckUs:   inject + slowSync,
+		FirstWriteUs: inject + slowSync,
+		HealUs:       heal,
+		CaughtUpUs:   heal + 30_000,
+		RecoverUs:    heal + 5_000,
+		EndUs:        at + trialTime,
+		OutageMs:     slowSync / 1e3,
+		LeaderlessMs: -1,
 	})
 }
 
@@ -294,8 +342,15 @@ func (a *arm) operate() {
 			waiting = 0
 		}
 		a.ops = append(a.ops, result.OpRow{
-			Arm: a.name, Kind: "set", IntendedUs: intended, SentUs: sent, DoneUs: done, Outcome: outcome,
-			Attempts: attempts, Redirects: attempts - 1, SampledOneIn: 1,
+			Arm:          a.name,
+			Kind:         "set",
+			IntendedUs:   intended,
+			SentUs:       sent,
+			DoneUs:       done,
+			Outcome:      outcome,
+			Attempts:     attempts,
+			Redirects:    attempts - 1,
+			SampledOneIn: 1,
 		})
 		if len(a.ops)%16 == 0 && attempts == 1 {
 			a.stage(service)
@@ -310,8 +365,15 @@ func (a *arm) isBroken(at int64) bool {
 func (a *arm) stage(service int64) {
 	at := func(share float64) int64 { return int64(float64(service) * share) }
 	a.stages = append(a.stages, result.StageRow{
-		Arm: a.name, Node: 1, Index: uint64(len(a.ops)), BatchedUs: at(.03), AppendedUs: at(.06), DurableUs: at(.55),
-		CommitUs: at(.8), AppliedUs: at(.9), AnsweredUs: at(.95),
+		Arm:        a.name,
+		Node:       1,
+		Index:      uint64(len(a.ops)),
+		BatchedUs:  at(.03),
+		AppendedUs: at(.06),
+		DurableUs:  at(.55),
+		CommitUs:   at(.8),
+		AppliedUs:  at(.9),
+		AnsweredUs: at(.95),
 	})
 }
 
@@ -355,14 +417,28 @@ func (a *arm) countTrials() {
 func fixedManifest(o Options) result.Manifest {
 	started := time.Date(2026, 2, 3, 4, 5, 6, 0, time.UTC)
 	m := result.Manifest{
-		Name: "fixture", Started: started, Finished: started.Add(3 * time.Minute),
-		Command: []string{"raftmark", "bench", "fixture.yaml", "-o", "results/fixture"}, Seed: o.Seed,
-		Version: "v0.1.0", Commit: "0123456789abcdef0123456789abcdef01234567",
-		Labels: map[string]string{"host": "example"},
+		Name:     "fixture",
+		Started:  started,
+		Finished: started.Add(3 * time.Minute),
+		Command:  []string{"raftmark", "bench", "fixture.yaml", "-o", "results/fixture"},
+		Seed:     o.Seed,
+		Version:  "v0.1.0",
+		Commit:   "0123456789abcdef0123456789abcdef01234567",
+		Labels:   map[string]string{"host": "example"},
 		Environment: result.Environment{
-			OS: "linux", Kernel: "6.1.0", Arch: "amd64", CPUModel: "Example CPU @ 2.40GHz", CPUs: 2, GOMAXPROCS: 2, CPUQuota: 2,
-			MemoryBytes: 8 << 30, Filesystem: "ext4", GoVersion: "go1.26", Virtual: "kvm", StealPercent: 0.4,
-			Placement: "process",
+			OS:           "linux",
+			Kernel:       "6.1.0",
+			Arch:         "amd64",
+			CPUModel:     "Example CPU @ 2.40GHz",
+			CPUs:         2,
+			GOMAXPROCS:   2,
+			CPUQuota:     2,
+			MemoryBytes:  8 << 30,
+			Filesystem:   "ext4",
+			GoVersion:    "go1.26",
+			Virtual:      "kvm",
+			StealPercent: 0.4,
+			Placement:    "process",
 		},
 	}
 	o.place(&m)

@@ -29,15 +29,23 @@ func (o Options) place(m *result.Manifest) {
 		}
 		us := float64(i)
 		m.Hosts = append(m.Hosts, result.Host{
-			Name: name, Node: uint64(i + 1), Environment: e, Program: strings.Repeat("0123456789abcdef", 4),
+			Name:         name,
+			Node:         uint64(i + 1),
+			Environment:  e,
+			Program:      strings.Repeat("0123456789abcdef", 4),
 			Network:      result.HostNetwork{Congestion: "cubic", ReceiveBuffer: 212992, SendBuffer: 212992, MTU: 1500},
-			ClockBoundUs: clockBoundUs/2 - us, RoundTripUs: ladder(16, 210+us, 400+us),
-			FsyncUs: ladder(300, 410+10*us, 1900), Storage: result.Storage{Verdict: result.StorageHonest},
-			Notes: []string{fmt.Sprintf("note: swapped 3 pages (host %s)", name)},
+			ClockBoundUs: clockBoundUs/2 - us,
+			RoundTripUs:  ladder(16, 210+us, 400+us),
+			FsyncUs:      ladder(300, 410+10*us, 1900),
+			Storage:      result.Storage{Verdict: result.StorageHonest},
+			Notes:        []string{fmt.Sprintf("note: swapped 3 pages (host %s)", name)},
 		})
 	}
-	m.Hosts = append(m.Hosts, result.Host{Name: "local", Environment: m.Environment,
-		Network: result.HostNetwork{Congestion: "cubic", ReceiveBuffer: 212992, SendBuffer: 212992}})
+	m.Hosts = append(m.Hosts, result.Host{
+		Name:        "local",
+		Environment: m.Environment,
+		Network:     result.HostNetwork{Congestion: "cubic", ReceiveBuffer: 212992, SendBuffer: 212992},
+	})
 }
 
 // apart adds the clock uncertainty to the trials and stages of a multi-host result.

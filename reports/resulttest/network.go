@@ -102,15 +102,22 @@ func (o NetworkOptions) arm(stack string, rtt, loss, p99 float64) result.Arm {
 	const rate, runS, runN = 200, 8, 1600
 	p50 := min(1000*rtt+1500, .9*p99)
 	a := result.Arm{
-		Name: "stack=" + stack, Durability: result.DurabilityFsync,
+		Name:       "stack=" + stack,
+		Durability: result.DurabilityFsync,
 		Config: map[string]any{
-			"nodes": 3, "heartbeat": "50ms", "election": map[string]any{"min": "150ms", "max": "300ms"},
-			"link": map[string]any{"delay": fmt.Sprintf("%gms", rtt/2), "loss": loss / 100},
-			"load": map[string]any{"payload": o.Payload, "rate": "200/s"},
+			"nodes":     3,
+			"heartbeat": "50ms",
+			"election":  map[string]any{"min": "150ms", "max": "300ms"},
+			"link":      map[string]any{"delay": fmt.Sprintf("%gms", rtt/2), "loss": loss / 100},
+			"load":      map[string]any{"payload": o.Payload, "rate": "200/s"},
 		},
 		Steady: &result.Steady{
-			DurationS: runS * float64(o.Runs), OfferedPerS: rate, AchievedPerS: rate, OK: int64(runN * o.Runs),
-			ResponseUs: ladder(runN*o.Runs, p50, p99), ServiceUs: ladder(runN*o.Runs, .95*p50, p99),
+			DurationS:    runS * float64(o.Runs),
+			OfferedPerS:  rate,
+			AchievedPerS: rate,
+			OK:           int64(runN * o.Runs),
+			ResponseUs:   ladder(runN*o.Runs, p50, p99),
+			ServiceUs:    ladder(runN*o.Runs, .95*p50, p99),
 		},
 		Safety: result.Safety{Acked: 2000, Checkable: 2000, Linearizable: result.SafetyOK},
 	}
@@ -118,13 +125,24 @@ func (o NetworkOptions) arm(stack string, rtt, loss, p99 float64) result.Arm {
 	for i := range o.Runs {
 		spread := 1 + .02*(float64(i)/float64(max(1, o.Runs-1))-.5)
 		a.SteadyRuns = append(a.SteadyRuns, result.SteadyRun{
-			Run: i + 1, OfferedPerS: rate, AchievedPerS: rate, ResponseUs: ladder(runN, p50, p99*spread),
+			Run:          i + 1,
+			OfferedPerS:  rate,
+			AchievedPerS: rate,
+			ResponseUs:   ladder(runN, p50, p99*spread),
 		})
 		late := ladder(20, 1000*rtt+200, 1000*rtt+900)
 		a.Network = append(a.Network, result.Network{
-			Run: i + 1, Wire: "relay", ConfiguredRTTUs: 1000 * rtt, RTTUs: late, Packets: 40_000, Bytes: 5_000_000,
-			LostByChance: int64(400 * loss), CalmS: runS, CalmElections: int(loss) * i / 10,
-			LateUs: result.Lateness{P50: 30, P99: 400, Max: 2000}, CPUSeconds: 2,
+			Run:             i + 1,
+			Wire:            "relay",
+			ConfiguredRTTUs: 1000 * rtt,
+			RTTUs:           late,
+			Packets:         40_000,
+			Bytes:           5_000_000,
+			LostByChance:    int64(400 * loss),
+			CalmS:           runS,
+			CalmElections:   int(loss) * i / 10,
+			LateUs:          result.Lateness{P50: 30, P99: 400, Max: 2000},
+			CPUSeconds:      2,
 		})
 		kills = append(kills, 220+2*rtt+20*float64(i))
 		losses = append(losses, 260+3*rtt+25*float64(i))

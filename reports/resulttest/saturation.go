@@ -39,7 +39,11 @@ func WriteSaturation(dir string, o SaturationOptions) error {
 	var rows []result.SaturationRow
 	for i, name := range []string{"transport=tcp", "transport=quic"} {
 		a := saturationArm{
-			o: o, name: name, capacity: 9000 - 2500*float64(i), random: rand.New(rand.NewPCG(3, uint64(i))), last: i == 1,
+			o:        o,
+			name:     name,
+			capacity: 9000 - 2500*float64(i),
+			random:   rand.New(rand.NewPCG(3, uint64(i))),
+			last:     i == 1,
 		}
 		arm := a.make()
 		if a.last && o.NoKnee {
@@ -48,8 +52,10 @@ func WriteSaturation(dir string, o SaturationOptions) error {
 		summary.Arms, rows = append(summary.Arms, arm), append(rows, a.rows...)
 	}
 	return stored{
-		manifest: manifest, scenario: "name: saturation\ndescription: A fixture.\n", summary: summary,
-		more: func(w *result.Writer) error { return w.WriteSaturation(rows) },
+		manifest: manifest,
+		scenario: "name: saturation\ndescription: A fixture.\n",
+		summary:  summary,
+		more:     func(w *result.Writer) error { return w.WriteSaturation(rows) },
 	}.write(dir)
 }
 
@@ -66,10 +72,13 @@ type saturationArm struct {
 func (a *saturationArm) make() result.Arm {
 	x := &result.Saturation{SLOP99Us: saturationSLO, Step: saturationStep, Points: []result.SaturationPoint{}}
 	arm := result.Arm{
-		Name: a.name, Durability: result.DurabilityFsync, Config: map[string]any{"nodes": 3},
-		FloorUs: minLatencyOf(a.name), Saturation: x,
-		Safety:   result.Safety{Acked: 900_000, Checkable: 900_000, CheckedOps: 1_000_000, Linearizable: "ok"},
-		Validity: []string{"note: clients and servers share this host"},
+		Name:       a.name,
+		Durability: result.DurabilityFsync,
+		Config:     map[string]any{"nodes": 3},
+		FloorUs:    minLatencyOf(a.name),
+		Saturation: x,
+		Safety:     result.Safety{Acked: 900_000, Checkable: 900_000, CheckedOps: 1_000_000, Linearizable: "ok"},
+		Validity:   []string{"note: clients and servers share this host"},
 	}
 	var knees []float64
 	for run := 1; run <= a.o.Runs; run++ {
@@ -119,10 +128,19 @@ func (a *saturationArm) row(run int, phase string, share, rate float64, attempt 
 	use := rate / (a.capacity * (0.97 + .06*a.random.Float64()))
 	p50 := 1100 / math.Sqrt(max(.05, 1-min(use, .95)))
 	r := result.SaturationRow{
-		Arm: a.name, Run: run, Phase: phase, Share: share, Attempt: attempt, RatePerS: rate, OfferedPerS: rate,
-		AchievedPerS: min(rate, a.capacity), FromUs: int64(len(a.rows)) * 5 * second,
-		ToUs: int64(len(a.rows))*5*second + 4*second,
-		N:    int64(4 * rate), Outcome: result.OutcomeHeld, SendLagP99Us: 120,
+		Arm:          a.name,
+		Run:          run,
+		Phase:        phase,
+		Share:        share,
+		Attempt:      attempt,
+		RatePerS:     rate,
+		OfferedPerS:  rate,
+		AchievedPerS: min(rate, a.capacity),
+		FromUs:       int64(len(a.rows)) * 5 * second,
+		ToUs:         int64(len(a.rows))*5*second + 4*second,
+		N:            int64(4 * rate),
+		Outcome:      result.OutcomeHeld,
+		SendLagP99Us: 120,
 	}
 	switch {
 	case a.last && a.o.NoKnee, use > 1:
@@ -204,7 +222,12 @@ func (a *saturationArm) points(x *result.Saturation) {
 	}
 	rate := of(rows, func(r result.SaturationRow) float64 { return r.RatePerS })
 	x.Shares = []result.SaturationShares{{
-		Share: .8, OfferedPerS: rate, AchievedPerS: rate, P50Us: of(rows, p50), P99Us: of(rows, p99),
-		P999Us: of(rows, func(r result.SaturationRow) float64 { return r.P999Us }), MaxUs: rows[0].MaxUs,
+		Share:        .8,
+		OfferedPerS:  rate,
+		AchievedPerS: rate,
+		P50Us:        of(rows, p50),
+		P99Us:        of(rows, p99),
+		P999Us:       of(rows, func(r result.SaturationRow) float64 { return r.P999Us }),
+		MaxUs:        rows[0].MaxUs,
 	}}
 }

@@ -24,8 +24,10 @@ func (o Options) serve(s *result.Summary, all *arm) {
 	if len(o.Service) == 0 {
 		return
 	}
-	s.Calibration = result.Calibration{TimerLateUs: s.Calibration.TimerLateUs,
-		GeneratorMaxPerS: s.Calibration.GeneratorMaxPerS}
+	s.Calibration = result.Calibration{
+		TimerLateUs:      s.Calibration.TimerLateUs,
+		GeneratorMaxPerS: s.Calibration.GeneratorMaxPerS,
+	}
 	all.stages = nil
 	all.events = slices.DeleteFunc(all.events, func(e result.Event) bool {
 		return !slices.Contains([]string{result.EventKill, result.EventRestart, result.EventPhase}, e.Kind)

@@ -39,15 +39,22 @@ func ladder(n int, p50, p99 float64) result.Quantiles {
 
 func fixedCalibration(storage string) result.Calibration {
 	return result.Calibration{
-		FsyncUs: ladder(2000, 410, 980), RTTUs: ladder(5000, 38, 95), TimerLateUs: ladder(5000, 12, 110),
+		FsyncUs:     ladder(2000, 410, 980),
+		RTTUs:       ladder(5000, 38, 95),
+		TimerLateUs: ladder(5000, 12, 110),
 		Transports: []result.TransportRTT{
 			{Name: "tcp", PayloadBytes: 128, RTTUs: ladder(2000, 62, 140), HeartbeatRTTUs: ladder(2100, 58, 130)},
 			{Name: "quic", PayloadBytes: 128, RTTUs: ladder(900, 135, 310), HeartbeatRTTUs: ladder(950, 128, 300)},
 		},
-		GeneratorMaxPerS: 180_000, DurabilityClass: "fsync",
+		GeneratorMaxPerS: 180_000,
+		DurabilityClass:  "fsync",
 		Storage: result.Storage{
-			Verdict: storage, Filesystem: "ext4", Device: "nvme0n1", WriteCache: "write back",
-			OverwriteUs: ladder(900, 395, 950), WriteUs: ladder(4000, 3, 9),
+			Verdict:     storage,
+			Filesystem:  "ext4",
+			Device:      "nvme0n1",
+			WriteCache:  "write back",
+			OverwriteUs: ladder(900, 395, 950),
+			WriteUs:     ladder(4000, 3, 9),
 		},
 	}
 }
@@ -70,7 +77,13 @@ func (a *arm) timeline() []result.TimelineBin {
 	for i := range bins {
 		start := int64(i) * binWidth
 		bins[i] = result.TimelineBin{
-			Arm: a.name, StartUs: start, WidthUs: binWidth, Phase: a.phaseAt(start), P50Us: -1, P99Us: -1, MaxUs: -1,
+			Arm:     a.name,
+			StartUs: start,
+			WidthUs: binWidth,
+			Phase:   a.phaseAt(start),
+			P50Us:   -1,
+			P99Us:   -1,
+			MaxUs:   -1,
 		}
 	}
 	for _, op := range a.ops {
@@ -120,9 +133,11 @@ func (a *arm) phaseAt(us int64) string {
 
 func (a *arm) summary(first bool) result.Arm {
 	s := result.Arm{
-		Name: a.name, Durability: a.Durability,
-		Config:  map[string]any{"nodes": 3, "election_timeout_ms": election / 1000, "heartbeat_ms": 50, "payload_bytes": 128},
-		FloorUs: minLatencyOf(a.name), Steady: a.steady(),
+		Name:       a.name,
+		Durability: a.Durability,
+		Config:     map[string]any{"nodes": 3, "election_timeout_ms": election / 1000, "heartbeat_ms": 50, "payload_bytes": 128},
+		FloorUs:    minLatencyOf(a.name),
+		Steady:     a.steady(),
 		StagesUs: map[string]result.Quantiles{
 			"batched": a.stageQuantiles(func(r result.StageRow) int64 { return r.BatchedUs }),
 			"durable": a.stageQuantiles(func(r result.StageRow) int64 { return r.DurableUs }),
@@ -133,8 +148,12 @@ func (a *arm) summary(first bool) result.Arm {
 		StageClock:  &result.StageClock{ErrorUs: .25, Steps: 2560},
 		LogWrites:   &result.LogWrites{Commits: 10_000, PerCommit: 1.86, PerCommitLeader: .62},
 		Safety: result.Safety{
-			Acked: int64(len(a.ops)), Checkable: int64(len(a.ops)), CheckedOps: int64(len(a.ops)), Linearizable: "ok",
-			Logs: "ok", LogEntries: int64(len(a.ops)) + 7,
+			Acked:        int64(len(a.ops)),
+			Checkable:    int64(len(a.ops)),
+			CheckedOps:   int64(len(a.ops)),
+			Linearizable: "ok",
+			Logs:         "ok",
+			LogEntries:   int64(len(a.ops)) + 7,
 		},
 	}
 	for _, kind := range append(a.kinds(), "noop") {
@@ -166,9 +185,18 @@ func stageGroups() []result.StageGroup {
 		return g
 	}
 	fast := map[string]float64{
-		result.PartQueue: 4, result.PartAppend: 11, result.PartLeaderWait: 30, result.PartLeaderSync: 90,
-		result.PartToFollower: 120, result.PartFollowerWait: 60, result.PartFollowerSync: 410, result.PartAck: 55,
-		result.PartCommit: 9, result.PartOwnDisk: 14, result.PartApply: 21, result.PartAnswer: 3,
+		result.PartQueue:        4,
+		result.PartAppend:       11,
+		result.PartLeaderWait:   30,
+		result.PartLeaderSync:   90,
+		result.PartToFollower:   120,
+		result.PartFollowerWait: 60,
+		result.PartFollowerSync: 410,
+		result.PartAck:          55,
+		result.PartCommit:       9,
+		result.PartOwnDisk:      14,
+		result.PartApply:        21,
+		result.PartAnswer:       3,
 	}
 	slow := maps.Clone(fast)
 	slow[result.PartLeaderWait], slow[result.PartFollowerSync], slow[result.PartOwnDisk] = 3200, 1250, 700
@@ -199,7 +227,10 @@ func (a *arm) steadyRuns() []result.SteadyRun {
 		from := warmup + int64(float64(i)*length*second)
 		p := a.phase(length, func(at int64) bool { return at >= from && at < from+int64(length*second) })
 		runs = append(runs, result.SteadyRun{
-			Run: i + 1, OfferedPerS: p.OfferedPerS, AchievedPerS: p.AchievedPerS, ResponseUs: p.ResponseUs,
+			Run:          i + 1,
+			OfferedPerS:  p.OfferedPerS,
+			AchievedPerS: p.AchievedPerS,
+			ResponseUs:   p.ResponseUs,
 		})
 	}
 	return runs
@@ -246,8 +277,9 @@ func (a *arm) fault(kind string) result.FaultSummary {
 	if len(a.broken) > 0 && result.Survived(kind) {
 		f.Under = a.phase(float64(len(a.broken)), a.isBroken)
 		f.UnderStagesUs = map[string]result.Quantiles{
-			"committed": ladder(400, 900, 2_100), "durable": ladder(400, slowSync, 2*slowSync),
-			"applied": ladder(400, slowSync+200, 2*slowSync+200),
+			"committed": ladder(400, 900, 2_100),
+			"durable":   ladder(400, slowSync, 2*slowSync),
+			"applied":   ladder(400, slowSync+200, 2*slowSync+200),
 		}
 	}
 	return f

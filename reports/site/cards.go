@@ -43,7 +43,8 @@ func (s *pages) cards(overviews []summary) (blocks []page.Block) {
 	usual := usualOf(each)
 	if len(usual) > 0 {
 		blocks = append(blocks, page.Details{
-			Summary: "Conditions that most cards share and omit", Blocks: []page.Block{page.Paragraph(usual.String())},
+			Summary: "Conditions that most cards share and omit",
+			Blocks:  []page.Block{page.Paragraph(usual.String())},
 		})
 	}
 	var cards page.Cards

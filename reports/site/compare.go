@@ -37,7 +37,8 @@ func (s *pages) compare() ([]page.Block, error) {
 		switch {
 		case err == nil:
 			links = append(links, page.Link{
-				Href: pairDir(pair) + "/" + pageFile, Text: title,
+				Href: pairDir(pair) + "/" + pageFile,
+				Text: title,
 				Note: pair[1] + " compared with " + pair[0],
 			})
 		case asked[pair]:

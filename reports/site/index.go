@@ -26,7 +26,8 @@ const defaultTitle = "raftmark: results"
 // index returns the front page: the cards, then a table of all results.
 func (s *pages) index(overviews []summary, comparisons []page.Block, trends int) page.Document {
 	d := page.Document{
-		Title: cmp.Or(s.options.Title, defaultTitle), Kicker: s.count(),
+		Title:  cmp.Or(s.options.Title, defaultTitle),
+		Kicker: s.count(),
 		Lead: "Each headline links to its report, which lists all conditions. Numbers from different hosts, scenarios " +
 			"or durability classes are not comparable.",
 	}
@@ -40,7 +41,8 @@ func (s *pages) index(overviews []summary, comparisons []page.Block, trends int)
 	}
 	if trends > 0 {
 		d.Next = append(d.Next, page.Links{{
-			Href: trendsDir + "/" + pageFile, Text: "Trends",
+			Href: trendsDir + "/" + pageFile,
+			Text: "Trends",
 			Note: format.Plural(trends, "configuration") + " measured more than once under the same conditions",
 		}})
 	}
@@ -51,11 +53,15 @@ func (s *pages) index(overviews []summary, comparisons []page.Block, trends int)
 	if len(comparisons) > 0 {
 		d.Sections = append(d.Sections, page.Section{ID: "comparisons", Title: "Comparisons", Blocks: comparisons})
 	}
-	d.Sections = append(d.Sections, page.Section{ID: "check", Title: "Verify the files", Blocks: []page.Block{
-		page.Paragraph("Run either command in the directory that `raftmark publish` wrote. Both detect changed files. " +
-			"The second also opens every result."),
-		page.Code("sha256sum --check --quiet " + checksumsFile + "\nraftmark publish --check ."),
-	}})
+	d.Sections = append(d.Sections, page.Section{
+		ID:    "check",
+		Title: "Verify the files",
+		Blocks: []page.Block{
+			page.Paragraph("Run either command in the directory that `raftmark publish` wrote. Both detect changed files. " +
+				"The second also opens every result."),
+			page.Code("sha256sum --check --quiet " + checksumsFile + "\nraftmark publish --check ."),
+		},
+	})
 	return d
 }
 

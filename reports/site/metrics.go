@@ -95,7 +95,8 @@ func ratiosOf(r *result.Result, arm *result.Arm) (all measurements) {
 				name += ", " + format.Plural(arm.Closed[len(arm.Closed)-1].Proposers, "client") + ","
 			}
 			all = append(all, measured{
-				metric: metric{name + " relative to " + values[0], "multiples", key.HigherIsBetter()}, value: c.Ratio,
+				metric: metric{name + " relative to " + values[0], "multiples", key.HigherIsBetter()},
+				value:  c.Ratio,
 			})
 		}
 	}
@@ -203,8 +204,12 @@ func find(all *[]*line, calls label.Arms, arm *result.Arm, metric, class string,
 		}
 	}
 	c := &line{
-		label: nameOf(calls.Of(arm.Name), arm, classes), name: nameOf(arm.Name, arm, classes), arm: arm.Name,
-		durability: arm.Durability, metric: metric, class: class,
+		label:      nameOf(calls.Of(arm.Name), arm, classes),
+		name:       nameOf(arm.Name, arm, classes),
+		arm:        arm.Name,
+		durability: arm.Durability,
+		metric:     metric,
+		class:      class,
 	}
 	for range results {
 		c.values = append(c.values, math.NaN())

@@ -150,7 +150,8 @@ func (f *family) ambiguous() map[string]bool {
 // section plots the trends of the family. It returns no charts if no two results are comparable.
 func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 	section := page.Section{
-		ID: fmt.Sprintf("trend-%d", number), Title: f.scenario,
+		ID:     fmt.Sprintf("trend-%d", number),
+		Title:  f.scenario,
 		Blocks: []page.Block{page.Paragraph("Host: " + f.host + ".")},
 	}
 	metrics, lines := f.lines()
@@ -196,7 +197,8 @@ func (m metric) captioned(figure plot.Figure, bounds []string) page.Figure {
 		caption += " These points are only " + side + " bounds: " + strings.Join(bounds, "; ") + "."
 	}
 	return page.Figure{
-		Figure: figure, Caption: caption,
+		Figure:  figure,
+		Caption: caption,
 		How: "Each point is a result, and each line is one arm under fixed conditions. An invalid result, or one with " +
 			"too few samples, leaves a gap.",
 		Not: "The chart does not show the time between results, their spread, or whether a change is significant.",

@@ -106,8 +106,11 @@ func measuredLoad(a *result.Arm) bool {
 // sets reports whether a scenario key determines a node's setting.
 func sets(key, setting string) bool {
 	renamed := map[string]string{
-		"log_storage": "log", "tick_interval": "tick", "trace_one_in": "tracing",
-		"election_min": "election.min", "election_max": "election.max",
+		"log_storage":   "log",
+		"tick_interval": "tick",
+		"trace_one_in":  "tracing",
+		"election_min":  "election.min",
+		"election_max":  "election.max",
 	}
 	return strings.TrimPrefix(key, "node.") == setting || key == renamed[setting]
 }

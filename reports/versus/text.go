@@ -217,20 +217,32 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 		}
 		last, shown := &panels[len(panels)-1], r.shown()
 		last.Rows = append(last.Rows, plot.RatioRow{
-			Label: r.caption(), Ratio: shown.Ratio, Low: shown.Low, High: shown.High, HigherIsBetter: r.base.HigherIsBetter(),
+			Label:          r.caption(),
+			Ratio:          shown.Ratio,
+			Low:            shown.Low,
+			High:           shown.High,
+			HigherIsBetter: r.base.HigherIsBetter(),
 		})
 	}
 	figure := plot.Ratios("ratios", "New divided by base, with 95% confidence intervals", panels, 1)
 	d := page.Document{
-		Title: c.title(), Kicker: "raftmark · comparison", Lead: strings.Join(c.changes, " "), Verdict: c.Sentences(),
+		Title:   c.title(),
+		Kicker:  "raftmark · comparison",
+		Lead:    strings.Join(c.changes, " "),
+		Verdict: c.Sentences(),
 		First: []page.Block{page.Figure{
-			Figure: figure, Finding: "Ratio of each metric, new to base",
+			Figure:  figure,
+			Finding: "Ratio of each metric, new to base",
 			Caption: "Ratios of geometric means, on a logarithmic scale.",
 			How:     "Lower is better, except for throughput. A point is colored if its interval excludes 1.",
 			Not:     "The equivalence margin, which the outcomes in the table take into account.",
 		}, page.Table{Table: c.Table()}},
-		Sections: []page.Section{{ID: "method", Title: "Method", Blocks: []page.Block{page.Paragraph(cmp.Or(c.method,
-			stats.Method+" Between separate results, the interval is widened by the drift of the host."))}}},
+		Sections: []page.Section{{
+			ID:    "method",
+			Title: "Method",
+			Blocks: []page.Block{page.Paragraph(cmp.Or(c.method,
+				stats.Method+" Between separate results, the interval is widened by the drift of the host."))},
+		}},
 	}
 	for _, w := range c.Warnings {
 		if !slices.Contains(c.invalid, w) {

@@ -44,8 +44,12 @@ func NewServer(l net.Listener, h Handler, o Options) (*Server, error) {
 		return nil, err
 	}
 	return &Server{
-		listener: l, handler: h, o: o, all: newBudget(o.InflightBytesAllMax),
-		unread: &unreadBudget{max: o.UnreadBytesAllMax}, conns: map[*Conn]struct{}{},
+		listener: l,
+		handler:  h,
+		o:        o,
+		all:      newBudget(o.InflightBytesAllMax),
+		unread:   &unreadBudget{max: o.UnreadBytesAllMax},
+		conns:    map[*Conn]struct{}{},
 	}, nil
 }
 

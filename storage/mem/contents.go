@@ -15,8 +15,11 @@ type contents struct {
 
 func (c *contents) state() raft.LogState {
 	return raft.LogState{
-		HardState: c.hs, First: c.first.Last, Last: c.last(),
-		Configuration: c.first.Configuration, ConfigurationIndex: c.first.ConfigurationIndex,
+		HardState:          c.hs,
+		First:              c.first.Last,
+		Last:               c.last(),
+		Configuration:      c.first.Configuration,
+		ConfigurationIndex: c.first.ConfigurationIndex,
 	}
 }
 

@@ -16,7 +16,9 @@ func openEnd(value []byte) (watermark.End, error) {
 		return watermark.End{}, fmt.Errorf("end record: %w", err)
 	}
 	return watermark.End{
-		Seq: n[0], Chain: watermark.Chain(n[1]), Last: raft.EntryID{Term: raft.Term(n[2]), Index: raft.Index(n[3])},
+		Seq:   n[0],
+		Chain: watermark.Chain(n[1]),
+		Last:  raft.EntryID{Term: raft.Term(n[2]), Index: raft.Index(n[3])},
 	}, nil
 }
 

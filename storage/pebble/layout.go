@@ -183,7 +183,9 @@ func openHardState(value []byte) (raft.HardState, error) {
 		return raft.HardState{}, fmt.Errorf("hard state: %w", err)
 	}
 	return raft.HardState{
-		Term: raft.Term(n[0]), Vote: raft.NodeID(n[1]), Commit: raft.Index(n[2]),
+		Term:    raft.Term(n[0]),
+		Vote:    raft.NodeID(n[1]),
+		Commit:  raft.Index(n[2]),
 		Recover: raft.EntryID{Term: raft.Term(n[3]), Index: raft.Index(n[4])},
 	}, nil
 }
@@ -209,6 +211,7 @@ func openFirst(value []byte) (raft.Snapshot, error) {
 	}
 	return raft.Snapshot{
 		Last:               raft.EntryID{Term: raft.Term(n[0]), Index: raft.Index(n[1])},
-		ConfigurationIndex: raft.Index(n[2]), Configuration: configuration,
+		ConfigurationIndex: raft.Index(n[2]),
+		Configuration:      configuration,
 	}, nil
 }

@@ -160,7 +160,11 @@ func (l *Log) loadWatermark() (err error) {
 		return nil
 	}
 	l.watermark, err = watermark.Open(watermark.Options{
-		Log: l.options, FS: l.fs, Failure: l.failure, Created: l.created(), Lose: l.lose,
+		Log:     l.options,
+		FS:      l.fs,
+		Failure: l.failure,
+		Created: l.created(),
+		Lose:    l.lose,
 	}, l.end, l.state.HardState)
 	return err
 }

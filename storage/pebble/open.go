@@ -72,7 +72,12 @@ func OpenFS(o storage.Options, fs vfs.FS) (*Log, error) {
 func open(o storage.Options, base vfs.FS, t tuning, claim *storage.Claim) (*Log, error) {
 	started := time.Now()
 	l := &Log{
-		options: o, tuning: t, claim: claim, fs: base, wals: new(atomic.Uint64), closing: make(chan struct{}),
+		options: o,
+		tuning:  t,
+		claim:   claim,
+		fs:      base,
+		wals:    new(atomic.Uint64),
+		closing: make(chan struct{}),
 		failure: storage.NewFailure("raft log engine", o.Logger),
 	}
 	if !t.failStopOff {

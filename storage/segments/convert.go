@@ -187,7 +187,9 @@ func fillFrom(old raftLog, state raft.LogState, renewed raftLog) error {
 		return err
 	}
 	begins := raft.Snapshot{
-		Last: state.First, Configuration: state.Configuration, ConfigurationIndex: state.ConfigurationIndex,
+		Last:               state.First,
+		Configuration:      state.Configuration,
+		ConfigurationIndex: state.ConfigurationIndex,
 	}
 	if err := renewed.Compact(begins); err != nil { // a no-op if the snapshot is zero
 		return err

@@ -68,7 +68,11 @@ func (l *Log) load() error {
 	l.writes = []writing{{l.segments[last], file}}
 	l.durable.Store(l.contents.end.Seq)
 	l.watermark, err = watermark.Open(watermark.Options{
-		Log: l.options, FS: l.fs, Failure: l.failure, Created: created, Lose: l.lose,
+		Log:     l.options,
+		FS:      l.fs,
+		Failure: l.failure,
+		Created: created,
+		Lose:    l.lose,
 	}, l.contents.end, l.contents.state.HardState)
 	if err != nil {
 		return err
@@ -86,7 +90,8 @@ func (l *Log) load() error {
 	}
 	l.allocator.start(l.segments[last].number + 1)
 	datafiles.Register(l.base, l.allocator.dir, datafiles.Engine{
-		Needed: l.neededSegments, Repair: l.allocator.prepareAgain,
+		Needed: l.neededSegments,
+		Repair: l.allocator.prepareAgain,
 	})
 	return nil
 }

@@ -82,8 +82,12 @@ func (l *Log) open() (err error) {
 		return err
 	}
 	l.allocator = allocator{
-		fs: l.fs, failure: l.failure, dir: dir, reading: &l.reading, large: l.segmentBytes() + l.segmentBytes()/4,
-		procs: procs.Of(l.options.Procs),
+		fs:      l.fs,
+		failure: l.failure,
+		dir:     dir,
+		reading: &l.reading,
+		large:   l.segmentBytes() + l.segmentBytes()/4,
+		procs:   procs.Of(l.options.Procs),
 	}
 	if l.options.WALPrimeBytes != storage.WALPrimeOff {
 		l.allocator.bytes = min(l.segmentBytes(), int64(l.options.WALPrimeBytes))

@@ -82,10 +82,13 @@ func putChecksum(record []byte) uint32 {
 // are in range.
 func openHeader(record []byte) (h header, ok bool) {
 	h = header{
-		kind: kind(record[1] &^ finalBit), final: record[1]&finalBit != 0,
+		kind:  kind(record[1] &^ finalBit),
+		final: record[1]&finalBit != 0,
 		bytes: int(binary.LittleEndian.Uint32(record[4:])),
-		seq:   number(record, 1), chain: watermark.Chain(number(record, 2)),
-		prev: entryID(record, 3), last: entryID(record, 5),
+		seq:   number(record, 1),
+		chain: watermark.Chain(number(record, 2)),
+		prev:  entryID(record, 3),
+		last:  entryID(record, 5),
 	}
 	return h, h.seq > 0 && h.bytes <= payloadBytesMax
 }
@@ -126,8 +129,10 @@ func openHardState(payload []byte) (raft.HardState, error) {
 		return raft.HardState{}, corrupt("hard state of %d bytes, need %d", len(payload), hardStateBytes)
 	}
 	return raft.HardState{
-		Term: raft.Term(number(payload, 0)), Vote: raft.NodeID(number(payload, 1)),
-		Commit: raft.Index(number(payload, 2)), Recover: entryID(payload, 3),
+		Term:    raft.Term(number(payload, 0)),
+		Vote:    raft.NodeID(number(payload, 1)),
+		Commit:  raft.Index(number(payload, 2)),
+		Recover: entryID(payload, 3),
 	}, nil
 }
 

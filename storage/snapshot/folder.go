@@ -165,7 +165,10 @@ func (f *Folder) Read(of raft.EntryID, offset uint64, bytesMax int) (raft.Chunk,
 		return raft.Chunk{}, fmt.Errorf("read snapshot %v at %d: %w", of, offset, err)
 	}
 	return raft.Chunk{
-		Snapshot: c.name, Offset: offset, Data: data, Done: offset+uint64(len(data)) == c.size(),
+		Snapshot: c.name,
+		Offset:   offset,
+		Data:     data,
+		Done:     offset+uint64(len(data)) == c.size(),
 	}, nil
 }
 

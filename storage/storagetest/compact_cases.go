@@ -227,8 +227,11 @@ func testLargeConfiguration(s *subject) {
 	var members []raft.Member
 	for i := range raft.MembersMax {
 		members = append(members, raft.Member{
-			ID: raft.NodeID(i + 1), Voter: true, Outgoing: i%2 == 0, Priority: 255,
-			Address: strings.Repeat("a", raft.AddressBytesMax),
+			ID:       raft.NodeID(i + 1),
+			Voter:    true,
+			Outgoing: i%2 == 0,
+			Priority: 255,
+			Address:  strings.Repeat("a", raft.AddressBytesMax),
 		})
 	}
 	s.grow(1, 5, 10)

@@ -30,8 +30,11 @@ type Alarm struct {
 // at any time and keep any part of the unsynced data, but corrupt nothing. The log must never report a loss.
 func (a Alarm) Run(s *Sweep, i int) error {
 	h := history{
-		Alarm: a, sweep: s, rng: rand.New(rand.NewPCG(uint64(i), 0)), chance: rand.New(rand.NewPCG(uint64(i), 1)),
-		fs: vfs.NewCrashableMem(),
+		Alarm:  a,
+		sweep:  s,
+		rng:    rand.New(rand.NewPCG(uint64(i), 0)),
+		chance: rand.New(rand.NewPCG(uint64(i), 1)),
+		fs:     vfs.NewCrashableMem(),
 	}
 	return h.run(5)
 }
@@ -208,7 +211,9 @@ func (h *history) step() error {
 		return h.compact(raft.EntryID{Term: state.Last.Term + 1, Index: state.Last.Index + 1 + raft.Index(h.rng.IntN(5))})
 	case 5:
 		return h.append(&raft.HardState{
-			Term: state.HardState.Term + 1, Vote: raft.NodeID(h.rng.IntN(3)), Commit: state.HardState.Commit,
+			Term:   state.HardState.Term + 1,
+			Vote:   raft.NodeID(h.rng.IntN(3)),
+			Commit: state.HardState.Commit,
 		})
 	default:
 		return h.appendEntries()

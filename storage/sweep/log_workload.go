@@ -19,7 +19,10 @@ func Log(open func(fs vfs.FS) (storagetest.Log, error), steps int, waits bool) *
 	return &Subject[LogState]{
 		Live: func(fs vfs.FS, ledger *Ledger[LogState], rng *rand.Rand) error {
 			life := &logWorkload{
-				open: func() (storagetest.Log, error) { return open(fs) }, ledger: ledger, rng: rng, waits: waits,
+				open:   func() (storagetest.Log, error) { return open(fs) },
+				ledger: ledger,
+				rng:    rng,
+				waits:  waits,
 			}
 			return life.live(steps)
 		},

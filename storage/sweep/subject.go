@@ -46,7 +46,8 @@ type cut struct {
 // clone returns the disk as it would be after a crash now.
 func (c cut) clone(disk *vfs.MemFS) *vfs.MemFS {
 	return disk.CrashClone(vfs.CrashCloneCfg{
-		UnsyncedDataPercent: c.percent, RNG: rand.New(rand.NewPCG(c.seed, uint64(c.percent))),
+		UnsyncedDataPercent: c.percent,
+		RNG:                 rand.New(rand.NewPCG(c.seed, uint64(c.percent))),
 	})
 }
 

@@ -270,8 +270,13 @@ func (f *Folder) entryOf(file string) (Entry, error) {
 func (f *Folder) describe(file string, cert *x509.Certificate, revoked revocations) Entry {
 	name, _ := NameOf(cert) // a foreign certificate may have no name
 	e := Entry{
-		File: file, Name: name, Serial: Serial(cert), Fingerprint: Fingerprint(cert),
-		NotBefore: cert.NotBefore, NotAfter: cert.NotAfter, State: StateOK,
+		File:        file,
+		Name:        name,
+		Serial:      Serial(cert),
+		Fingerprint: Fingerprint(cert),
+		NotBefore:   cert.NotBefore,
+		NotAfter:    cert.NotAfter,
+		State:       StateOK,
 	}
 	signer := slices.IndexFunc(f.authority.trusted, func(a *x509.Certificate) bool {
 		return cert.CheckSignatureFrom(a) == nil

@@ -266,8 +266,11 @@ type Status struct {
 func (id *Identity) Status() Status {
 	now := id.current.Load()
 	s := Status{
-		Name: now.name().String(), Serial: Serial(now.pair.Leaf),
-		NotBefore: now.pair.Leaf.NotBefore, NotAfter: now.pair.Leaf.NotAfter, Revoked: len(now.revoked),
+		Name:      now.name().String(),
+		Serial:    Serial(now.pair.Leaf),
+		NotBefore: now.pair.Leaf.NotBefore,
+		NotAfter:  now.pair.Leaf.NotAfter,
+		Revoked:   len(now.revoked),
 	}
 	for _, authority := range now.authorities {
 		s.Authorities = append(s.Authorities, Fingerprint(authority))

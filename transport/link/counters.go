@@ -49,11 +49,14 @@ func (n *Node) TimesRefused(reason transport.Refusal) uint64 {
 func (n *Node) Metrics() transport.Metrics {
 	c := &n.counters
 	m := transport.Metrics{
-		Connects: c.connects.Load(), Accepts: c.accepts.Load(), Disconnects: c.disconnects.Load(),
-		DialsFailed: c.dialsFailed.Load(), DeadPeers: c.deadPeers.Load(),
-		Drops:     make(map[string]uint64, transport.DropCount),
-		Refusals:  make(map[string]uint64, transport.RefusalCount),
-		RefusedBy: make(map[string]uint64, transport.RefusalCount),
+		Connects:    c.connects.Load(),
+		Accepts:     c.accepts.Load(),
+		Disconnects: c.disconnects.Load(),
+		DialsFailed: c.dialsFailed.Load(),
+		DeadPeers:   c.deadPeers.Load(),
+		Drops:       make(map[string]uint64, transport.DropCount),
+		Refusals:    make(map[string]uint64, transport.RefusalCount),
+		RefusedBy:   make(map[string]uint64, transport.RefusalCount),
 	}
 	m.Greetings, m.GreetingsMost = n.limiter.count()
 	if id := n.options.Identity; id != nil {
@@ -63,9 +66,12 @@ func (n *Node) Metrics() transport.Metrics {
 	for i := range c.lanes {
 		l := &c.lanes[i]
 		m.Lanes[i] = transport.LaneMetrics{
-			MessagesSent: l.messagesSent.Load(), BytesSent: l.bytesSent.Load(), FramesSent: l.framesSent.Load(),
-			MessagesReceived: l.messagesReceived.Load(), BytesReceived: l.bytesReceived.Load(),
-			FramesReceived: l.framesReceived.Load(),
+			MessagesSent:     l.messagesSent.Load(),
+			BytesSent:        l.bytesSent.Load(),
+			FramesSent:       l.framesSent.Load(),
+			MessagesReceived: l.messagesReceived.Load(),
+			BytesReceived:    l.bytesReceived.Load(),
+			FramesReceived:   l.framesReceived.Load(),
 		}
 	}
 	for i := range c.drops {

@@ -16,10 +16,18 @@ import (
 // Hello returns this node's handshake for a connection to peer.
 func (n *Node) Hello(peer raft.NodeID, lane transport.Lane) wire.Hello {
 	return wire.Hello{
-		Head: n.head(), Lane: lane, From: n.options.Self, To: peer,
-		Incarnation: n.options.Incarnation, Instance: n.instance, Disk: n.options.Disk,
-		Nonce: n.options.Nonce, Previous: n.options.Previous,
-		Cluster: n.options.Cluster, Address: n.options.Advertise, Standing: n.localState(),
+		Head:        n.head(),
+		Lane:        lane,
+		From:        n.options.Self,
+		To:          peer,
+		Incarnation: n.options.Incarnation,
+		Instance:    n.instance,
+		Disk:        n.options.Disk,
+		Nonce:       n.options.Nonce,
+		Previous:    n.options.Previous,
+		Cluster:     n.options.Cluster,
+		Address:     n.options.Advertise,
+		Standing:    n.localState(),
 	}
 }
 
@@ -107,8 +115,13 @@ func (n *Node) checkHandshakeReply(w wire.Welcome, peer raft.NodeID) error {
 		return err
 	}
 	return n.callAdmit(transport.Greeting{
-		Node: w.Node, Disk: w.Disk, Incarnation: w.Incarnation, Nonce: w.Nonce, Previous: w.Previous,
-		Protocol: w.Protocol, Standing: w.Standing,
+		Node:        w.Node,
+		Disk:        w.Disk,
+		Incarnation: w.Incarnation,
+		Nonce:       w.Nonce,
+		Previous:    w.Previous,
+		Protocol:    w.Protocol,
+		Standing:    w.Standing,
 	})
 }
 
@@ -164,8 +177,14 @@ func (n *Node) CheckHello(h wire.Hello, authenticated raft.NodeID) error {
 		return err
 	}
 	return n.callAdmit(transport.Greeting{
-		Node: h.From, Disk: h.Disk, Incarnation: h.Incarnation, Nonce: h.Nonce, Previous: h.Previous, Proposed: true,
-		Protocol: h.Protocol, Standing: h.Standing,
+		Node:        h.From,
+		Disk:        h.Disk,
+		Incarnation: h.Incarnation,
+		Nonce:       h.Nonce,
+		Previous:    h.Previous,
+		Proposed:    true,
+		Protocol:    h.Protocol,
+		Standing:    h.Standing,
 	})
 }
 
@@ -188,10 +207,17 @@ func (n *Node) ReadHello(r *wire.Reader, authenticated raft.NodeID) (wire.Hello,
 // Welcome returns this node's handshake reply. If err is a refusal by this node, the reply carries its reason.
 func (n *Node) Welcome(err error) wire.Welcome {
 	return wire.Welcome{
-		Head: n.head(), Refusal: transport.OwnReasonOf(err), Node: n.options.Self,
-		Incarnation: n.options.Incarnation, Instance: n.instance, Disk: n.options.Disk,
-		Nonce: n.options.Nonce, Previous: n.options.Previous,
-		Cluster: n.options.Cluster, Address: n.options.Advertise, Standing: n.localState(),
+		Head:        n.head(),
+		Refusal:     transport.OwnReasonOf(err),
+		Node:        n.options.Self,
+		Incarnation: n.options.Incarnation,
+		Instance:    n.instance,
+		Disk:        n.options.Disk,
+		Nonce:       n.options.Nonce,
+		Previous:    n.options.Previous,
+		Cluster:     n.options.Cluster,
+		Address:     n.options.Advertise,
+		Standing:    n.localState(),
 	}
 }
 

@@ -69,9 +69,13 @@ func pace(r *wire.Reader, o *transport.Options) {
 		return
 	}
 	s := &pacedSource{
-		src: src, reader: r, rate: o.BodyRateMin, every: o.DeadPeerTimeout / answersPerTimeout,
+		src:        src,
+		reader:     r,
+		rate:       o.BodyRateMin,
+		every:      o.DeadPeerTimeout / answersPerTimeout,
 		grace:      max(frameGrace, 2*o.RoundTripMax),
-		lastReadAt: time.Now(), after: r.Buffered(), // the start of a frame may have arrived with the handshake
+		lastReadAt: time.Now(),
+		after:      r.Buffered(), // the start of a frame may have arrived with the handshake
 	}
 	s.back, _ = r.Source().(answerer)
 	r.SetSource(s)

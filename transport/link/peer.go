@@ -119,10 +119,20 @@ func (p *Peer) checkStale(incarnation uint64) error {
 func (p *Peer) admit(h wire.Hello, close func()) (leave func(), err error) {
 	lane := h.Lane
 	incarnation := h.Incarnation
-	self := &incoming{process: processOf(h), close: close, since: time.Now(), handshake: &transport.Greeting{
-		Node: h.From, Disk: h.Disk, Incarnation: h.Incarnation, Nonce: h.Nonce, Previous: h.Previous,
-		Protocol: h.Protocol, Standing: h.Standing,
-	}}
+	self := &incoming{
+		process: processOf(h),
+		close:   close,
+		since:   time.Now(),
+		handshake: &transport.Greeting{
+			Node:        h.From,
+			Disk:        h.Disk,
+			Incarnation: h.Incarnation,
+			Nonce:       h.Nonce,
+			Previous:    h.Previous,
+			Protocol:    h.Protocol,
+			Standing:    h.Standing,
+		},
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err := p.checkStale(incarnation); err != nil {

@@ -45,7 +45,10 @@ var errKicked = errors.New("dial abandoned: the peer has just connected, or chan
 func newSender(p *Peer, lane transport.Lane) *sender {
 	o := &p.node.options
 	return &sender{
-		peer: p, lane: lane, queue: NewQueue(o.QueueMessagesMax, o.QueueBytesMax), kicked: make(chan struct{}, 1),
+		peer:   p,
+		lane:   lane,
+		queue:  NewQueue(o.QueueMessagesMax, o.QueueBytesMax),
+		kicked: make(chan struct{}, 1),
 	}
 }
 

@@ -49,8 +49,11 @@ func (t *Transport) dial(_ context.Context, peer *link.Peer, lane transport.Lane
 		return nil, fmt.Errorf("handshake with node %d: %w", peer.ID(), err)
 	}
 	p := &pipe{
-		from: t, to: to, incarnation: to.node.Options().Incarnation,
-		batches: make(chan []raft.Message), done: make(chan struct{}),
+		from:        t,
+		to:          to,
+		incarnation: to.node.Options().Incarnation,
+		batches:     make(chan []raft.Message),
+		done:        make(chan struct{}),
 	}
 	sender, leave, err := to.node.Admit(hello, p.hangUp)
 	if err == nil {

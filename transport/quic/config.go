@@ -56,7 +56,8 @@ func (t *Transport) Status() (Status, error) {
 	socket.GSO = socket.GSO && !t.gsoDisabled()
 	config := t.config()
 	return Status{
-		Socket: socket, Congestion: Congestion,
+		Socket:                socket,
+		Congestion:            Congestion,
 		StreamWindowBytes:     int(config.MaxStreamReceiveWindow),
 		ConnectionWindowBytes: int(config.MaxConnectionReceiveWindow),
 	}, err

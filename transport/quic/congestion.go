@@ -11,7 +11,11 @@ import (
 // watchCongestion monitors the append lane of a connection until it closes.
 func (t *Transport) watchCongestion(o *outgoing, peer raft.NodeID) {
 	t.congestion.Watch(congestion.Connection{
-		Node: t.options.Self, Peer: peer, Done: o.Done(), Logger: t.options.Logger, Sample: o.sample,
+		Node:   t.options.Self,
+		Peer:   peer,
+		Done:   o.Done(),
+		Logger: t.options.Logger,
+		Sample: o.sample,
 		Remedy: t.remedy(o.conn.RemoteAddr()),
 	})
 }
@@ -32,8 +36,12 @@ func (t *Transport) remedy(peer net.Addr) string {
 func (o *outgoing) sample() congestion.Sample {
 	s := o.conn.ConnectionStats()
 	return congestion.Sample{
-		Window: s.CongestionWindow, RoundTrip: s.SmoothedRTT, RoundTripMin: s.MinRTT, Sent: s.BytesSent, Lost: s.BytesLost,
-		Waiting: o.writing.Load(),
+		Window:       s.CongestionWindow,
+		RoundTrip:    s.SmoothedRTT,
+		RoundTripMin: s.MinRTT,
+		Sent:         s.BytesSent,
+		Lost:         s.BytesLost,
+		Waiting:      o.writing.Load(),
 	}
 }
 

@@ -22,7 +22,9 @@ const sharedBytesMin = 16 << 10
 
 // urgency is the stream priority of each lane. Lower values are sent first.
 var urgency = [transport.LaneCount]int8{
-	transport.LaneControl: 0, transport.LaneAppend: 3, transport.LaneSnapshot: 6,
+	transport.LaneControl:  0,
+	transport.LaneAppend:   3,
+	transport.LaneSnapshot: 6,
 }
 
 // outgoing implements link.Outgoing with one stream, or several for the append lane. Any error on it closes the
@@ -49,8 +51,11 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 		return nil, dialError{err}
 	}
 	o := &outgoing{
-		conn: c.Conn, incarnation: c.incarnation, lane: lane,
-		timeout: t.options.WriteTimeout, rate: t.options.BodyRateMin,
+		conn:        c.Conn,
+		incarnation: c.incarnation,
+		lane:        lane,
+		timeout:     t.options.WriteTimeout,
+		rate:        t.options.BodyRateMin,
 	}
 	o.encoder.SharedBytesMin = sharedBytesMin
 	o.probeEvery = min(t.options.DeadPeerTimeout, stallMin) / silence.Looks // the peer may have a shorter timeout

@@ -293,8 +293,12 @@ func (s *socket) Close() error {
 
 func (s *socket) metrics() transport.SocketMetrics {
 	return transport.SocketMetrics{
-		Sends: s.sends.Load(), SendSegments: s.sendSegments.Load(), SendBytes: s.sendBytes.Load(),
-		Receives: s.receives.Load(), ReceiveSegments: s.receiveSegments.Load(), ReceiveBytes: s.receiveBytes.Load(),
+		Sends:           s.sends.Load(),
+		SendSegments:    s.sendSegments.Load(),
+		SendBytes:       s.sendBytes.Load(),
+		Receives:        s.receives.Load(),
+		ReceiveSegments: s.receiveSegments.Load(),
+		ReceiveBytes:    s.receiveBytes.Load(),
 	}
 }
 

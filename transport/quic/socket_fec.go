@@ -46,9 +46,13 @@ const fecBatch, fecDatagramBytes = 8, fec.PacketBytesMax + fec.Overhead
 func newFECSocket(s *socket) *fecSocket {
 	s.interruptible = true
 	f := &fecSocket{
-		socket: s, origin: time.Now(), links: map[netip.AddrPort]*fecLink{}, waiting: map[*fecLink]bool{},
+		socket:   s,
+		origin:   time.Now(),
+		links:    map[netip.AddrPort]*fecLink{},
+		waiting:  map[*fecLink]bool{},
 		attached: map[*quicgo.Conn]*fecLink{},
-		batch:    make([]ipv4.Message, fecBatch), alarm: time.AfterFunc(time.Hour, s.wake),
+		batch:    make([]ipv4.Message, fecBatch),
+		alarm:    time.AfterFunc(time.Hour, s.wake),
 	}
 	f.alarm.Stop()
 	for i := range f.batch {
@@ -154,8 +158,12 @@ func (f *fecSocket) fecMetrics() *transport.FECMetrics {
 	}
 	c := &f.counters
 	m := &transport.FECMetrics{
-		SourcePackets: c.SourcePackets.Load(), RepairPackets: c.RepairPackets.Load(), OverheadBytes: c.OverheadBytes.Load(),
-		Repaired: c.Repaired.Load(), Unrepaired: c.Unrepaired.Load(), Congested: c.Congested.Load(),
+		SourcePackets: c.SourcePackets.Load(),
+		RepairPackets: c.RepairPackets.Load(),
+		OverheadBytes: c.OverheadBytes.Load(),
+		Repaired:      c.Repaired.Load(),
+		Unrepaired:    c.Unrepaired.Load(),
+		Congested:     c.Congested.Load(),
 	}
 	f.linksMu.RLock()
 	defer f.linksMu.RUnlock()

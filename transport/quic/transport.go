@@ -73,7 +73,8 @@ const connectionIDBytes = 8
 // New checks the options and binds the socket; nothing is accepted before Start.
 func New(options transport.Options) (*Transport, error) {
 	t := &Transport{
-		sessions: map[raft.NodeID]*session{}, tokens: quicgo.NewLRUTokenStore(transport.PeersMax, 2),
+		sessions: map[raft.NodeID]*session{},
+		tokens:   quicgo.NewLRUTokenStore(transport.PeersMax, 2),
 	}
 	node, err := link.NewNode(options, t.dial, transport.CheckReachable)
 	if err != nil {
@@ -95,8 +96,11 @@ func New(options transport.Options) (*Transport, error) {
 	t.node.Listens(t.Addr())
 	resetKey := quicgo.StatelessResetKey(t.options.Identity.ResetKey())
 	t.quic = &quicgo.Transport{
-		Conn: t.socket, ConnectionIDLength: connectionIDBytes, StatelessResetKey: &resetKey,
-		VerifySourceAddress: t.verifySource, ConnContext: t.enter,
+		Conn:                t.socket,
+		ConnectionIDLength:  connectionIDBytes,
+		StatelessResetKey:   &resetKey,
+		VerifySourceAddress: t.verifySource,
+		ConnContext:         t.enter,
 	}
 	if t.options.FEC {
 		t.fec = newFECSocket(t.socket)

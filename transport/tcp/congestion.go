@@ -15,7 +15,11 @@ func (t *Transport) watchCongestion(o *outgoing, peer raft.NodeID) {
 		remedy = "with bandwidth for at least twice the load, use transport: quic with quic_fec: true"
 	}
 	t.congestion.Watch(congestion.Connection{
-		Node: t.options.Self, Peer: peer, Done: o.done, Logger: t.options.Logger, Remedy: remedy,
+		Node:   t.options.Self,
+		Peer:   peer,
+		Done:   o.done,
+		Logger: t.options.Logger,
+		Remedy: remedy,
 		Sample: func() congestion.Sample { return sampleOf(o.raw.raw) },
 	})
 }

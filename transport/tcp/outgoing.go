@@ -40,7 +40,9 @@ type outgoing struct {
 // dial implements link.Dial.
 func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.Lane) (link.Outgoing, error) {
 	dialer := net.Dialer{
-		Timeout: t.options.DialTimeout, KeepAliveConfig: keepAlive, Control: setCongestion(t.options.Congestion),
+		Timeout:         t.options.DialTimeout,
+		KeepAliveConfig: keepAlive,
+		Control:         setCongestion(t.options.Congestion),
 	}
 	raw, err := t.connect(ctx, dialer, peer, lane)
 	if err != nil {
@@ -60,8 +62,13 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 		return nil, err
 	}
 	o := &outgoing{
-		raw: raw, conn: conn, incarnation: incarnation, timeout: t.options.WriteTimeout, rate: t.options.BodyRateMin,
-		quiet: func(err error) { t.node.Refuse(err, raw.RemoteAddr().String()) }, done: make(chan struct{}),
+		raw:         raw,
+		conn:        conn,
+		incarnation: incarnation,
+		timeout:     t.options.WriteTimeout,
+		rate:        t.options.BodyRateMin,
+		quiet:       func(err error) { t.node.Refuse(err, raw.RemoteAddr().String()) },
+		done:        make(chan struct{}),
 	}
 	if t.options.Identity != nil {
 		o.encoder.SharedBytesMin = sharedBytesMinTLS

@@ -115,8 +115,11 @@ func sampleOf(conn *net.TCPConn) (s congestion.Sample) {
 		info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)
 		if err == nil {
 			s = congestion.Sample{
-				Window: uint64(info.Snd_cwnd) * uint64(info.Snd_mss), Sent: info.Bytes_sent, Lost: info.Bytes_retrans,
-				RoundTrip: time.Duration(info.Rtt) * time.Microsecond, Waiting: info.Notsent_bytes > 0,
+				Window:       uint64(info.Snd_cwnd) * uint64(info.Snd_mss),
+				Sent:         info.Bytes_sent,
+				Lost:         info.Bytes_retrans,
+				RoundTrip:    time.Duration(info.Rtt) * time.Microsecond,
+				Waiting:      info.Notsent_bytes > 0,
 				RoundTripMin: time.Duration(info.Min_rtt) * time.Microsecond,
 			}
 		}

@@ -195,8 +195,14 @@ func (h *hostile) certified(id raft.NodeID) *tls.Config {
 // hello returns a valid handshake.
 func (h *hostile) hello(from raft.NodeID, incarnation uint64) wire.Hello {
 	return wire.Hello{
-		Head: wire.OwnHead(), From: from, To: victimID, Lane: transport.LaneControl,
-		Incarnation: incarnation, Instance: incarnation, Cluster: clusterName, Address: "127.0.0.1:9",
+		Head:        wire.OwnHead(),
+		From:        from,
+		To:          victimID,
+		Lane:        transport.LaneControl,
+		Incarnation: incarnation,
+		Instance:    incarnation,
+		Cluster:     clusterName,
+		Address:     "127.0.0.1:9",
 	}
 }
 

@@ -192,8 +192,14 @@ func testDisk(e *env) {
 // reason.
 func testRolledBackPeer(e *env) {
 	handshakes := map[raft.NodeID]transport.Greeting{
-		1: {Node: 1, Disk: 100, Incarnation: 11, Nonce: 12, Previous: []uint64{13, 14},
-			Standing: transport.Standing{ClusterID: 15, LeaseMax: time.Second}},
+		1: {
+			Node:        1,
+			Disk:        100,
+			Incarnation: 11,
+			Nonce:       12,
+			Previous:    []uint64{13, 14},
+			Standing:    transport.Standing{ClusterID: 15, LeaseMax: time.Second},
+		},
 		2: {Node: 2, Disk: 200, Incarnation: 1<<64 - 1, Nonce: 1<<64 - 2, Standing: transport.Standing{Founders: 16}},
 	}
 	heard := make(chan transport.Greeting, 64)

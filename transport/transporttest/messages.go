@@ -15,17 +15,23 @@ func exampleOf(kind raft.MessageKind, from, to raft.NodeID) raft.Message {
 	m := raft.Message{Kind: kind, From: from, To: to, Term: 300, Seq: 5, Commit: 1 << 40}
 	switch kind {
 	case raft.MsgAppend:
-		m.Span = raft.Span{Prev: raft.EntryID{Term: 299, Index: 1<<40 - 1}, Entries: []raft.Entry{
-			{Term: 300, Kind: raft.EntryNoop}, {Term: 300, Kind: raft.EntryCommand, Data: []byte("command")},
-		}}
+		m.Span = raft.Span{
+			Prev: raft.EntryID{Term: 299, Index: 1<<40 - 1},
+			Entries: []raft.Entry{
+				{Term: 300, Kind: raft.EntryNoop}, {Term: 300, Kind: raft.EntryCommand, Data: []byte("command")},
+			},
+		}
 	case raft.MsgSnapshot, raft.MsgSnapshotReply:
 		configuration := raft.NewConfiguration(1, 2, 3)
 		configuration.Members[1].Address = "127.0.0.1:7002"
 		m.Chunk = &raft.Chunk{
 			Snapshot: raft.Snapshot{
-				Last: raft.EntryID{Term: 299, Index: 1 << 40}, Configuration: configuration, ConfigurationIndex: 4,
+				Last:               raft.EntryID{Term: 299, Index: 1 << 40},
+				Configuration:      configuration,
+				ConfigurationIndex: 4,
 			},
-			Offset: 1 << 20, Done: true,
+			Offset: 1 << 20,
+			Done:   true,
 		}
 		if kind == raft.MsgSnapshot {
 			m.Chunk.Data = []byte("a part of the state")
@@ -81,9 +87,16 @@ func testOrder(e *env) {
 		for seq := uint64(1); seq <= total; seq++ {
 			m := raft.Message{Kind: raft.MsgAppendReply, From: 1, To: 2, Term: 1, Match: raft.Index(seq), Seq: seq}
 			if seq%3 == 0 {
-				m = raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Seq: seq, Span: raft.Span{
-					Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: bytes.Repeat([]byte{byte(seq)}, int(seq%900))}},
-				}}
+				m = raft.Message{
+					Kind: raft.MsgAppend,
+					From: 1,
+					To:   2,
+					Term: 1,
+					Seq:  seq,
+					Span: raft.Span{
+						Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: bytes.Repeat([]byte{byte(seq)}, int(seq%900))}},
+					},
+				}
 			}
 			nodes[0].push(m)
 		}

@@ -133,8 +133,15 @@ func (e *env) open(options transport.Options) *node {
 		e.Fatalf("new transport of node %d: %v", options.Self, err)
 	}
 	n := &node{
-		Transport: t, env: e, id: options.Self, addr: t.Addr(), messages: make(chan raft.Message, e.inbox),
-		log: log, identity: options.Identity, ups: map[raft.NodeID]int{}, downs: map[raft.NodeID]int{},
+		Transport: t,
+		env:       e,
+		id:        options.Self,
+		addr:      t.Addr(),
+		messages:  make(chan raft.Message, e.inbox),
+		log:       log,
+		identity:  options.Identity,
+		ups:       map[raft.NodeID]int{},
+		downs:     map[raft.NodeID]int{},
 	}
 	e.Cleanup(func() { _ = t.Close() })
 	return n

@@ -46,7 +46,8 @@ func (c *Client) facts() (h result.Host, whole busy, err error) {
 	h.Program = c.hello.Program
 	e := &h.Environment
 	whole = c.before.add(busy{time.Since(c.reached), hostinfo.Changes{
-		StealPercent: e.StealPercent, ThrottledPercent: e.ThrottledPercent,
+		StealPercent:     e.StealPercent,
+		ThrottledPercent: e.ThrottledPercent,
 	}, h.Notes})
 	e.StealPercent = whole.StealPercent
 	e.ThrottledPercent = whole.ThrottledPercent

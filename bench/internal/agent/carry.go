@@ -204,19 +204,23 @@ func Carried(
 	if err != nil {
 		return err
 	}
-	outcome, err := run(ctx, Options{Program: own, through: func(h Host) (io.ReadWriteCloser, error) {
-		s, err := ask(session, "reach", h)
-		if err == nil {
-			err = s.replied(nil)
-		}
-		return s, err
-	}, throughPod: func(do string, h Host) (p pod, err error) {
-		s, err := ask(session, do, h)
-		if err == nil {
-			err = errors.Join(s.replied(&p), s.Close())
-		}
-		return p, err
-	}}, func(update any) { _ = reports.send(update) }) // a disconnect cancels ctx
+	outcome, err := run(ctx, Options{
+		Program: own,
+		through: func(h Host) (io.ReadWriteCloser, error) {
+			s, err := ask(session, "reach", h)
+			if err == nil {
+				err = s.replied(nil)
+			}
+			return s, err
+		},
+		throughPod: func(do string, h Host) (p pod, err error) {
+			s, err := ask(session, do, h)
+			if err == nil {
+				err = errors.Join(s.replied(&p), s.Close())
+			}
+			return p, err
+		},
+	}, func(update any) { _ = reports.send(update) }) // a disconnect cancels ctx
 	if err != nil {
 		return err
 	}

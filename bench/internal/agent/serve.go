@@ -207,8 +207,13 @@ func (s *server) hello() (Hello, error) {
 	}
 	hash, err := checksum.File(own)
 	return Hello{
-		Protocol: protocol, Version: version.Of().String(), OS: runtime.GOOS, Arch: runtime.GOARCH, Dir: s.dir,
-		Address: address(), Program: hash,
+		Protocol: protocol,
+		Version:  version.Of().String(),
+		OS:       runtime.GOOS,
+		Arch:     runtime.GOARCH,
+		Dir:      s.dir,
+		Address:  address(),
+		Program:  hash,
 	}, err
 }
 

@@ -104,7 +104,9 @@ type reply struct {
 func (s *stream) answer(v any, err error) error {
 	if err != nil {
 		return s.send(reply{
-			Error: err.Error(), Missing: errors.Is(err, fs.ErrNotExist), NoAddress: errors.Is(err, syscall.EADDRNOTAVAIL),
+			Error:     err.Error(),
+			Missing:   errors.Is(err, fs.ErrNotExist),
+			NoAddress: errors.Is(err, syscall.EADDRNOTAVAIL),
 		})
 	}
 	text, err := json.Marshal(v)

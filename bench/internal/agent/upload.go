@@ -156,7 +156,10 @@ func (all images) script(dir string) string {
 func systemsOf(platform string) (systems []string) {
 	goos, arch, _ := strings.Cut(platform, "/")
 	machines := map[string]string{
-		"amd64": "x86_64 amd64", "arm64": "aarch64 arm64", "386": "i386 i686", "arm": "armv6l armv7l armv8l",
+		"amd64":   "x86_64 amd64",
+		"arm64":   "aarch64 arm64",
+		"386":     "i386 i686",
+		"arm":     "armv6l armv7l armv8l",
 		"loong64": "loongarch64",
 	}
 	for machine := range strings.FieldsSeq(cmp.Or(machines[arch], arch)) {

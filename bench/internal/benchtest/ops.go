@@ -12,8 +12,15 @@ func Ops(from, to time.Duration, end func(e *loadgen.Entry)) []loadgen.Entry {
 	var entries []loadgen.Entry
 	for at := from; at < to; at += time.Millisecond {
 		e := loadgen.Entry{
-			Seq: uint64(len(entries)), Intended: at, Dispatched: at, Sent: at, Done: at + time.Millisecond/2,
-			Deadline: at + 10*time.Second, Kind: loadgen.Set, Outcome: loadgen.OK, Attempts: 1,
+			Seq:        uint64(len(entries)),
+			Intended:   at,
+			Dispatched: at,
+			Sent:       at,
+			Done:       at + time.Millisecond/2,
+			Deadline:   at + 10*time.Second,
+			Kind:       loadgen.Set,
+			Outcome:    loadgen.OK,
+			Attempts:   1,
 		}
 		end(&e)
 		entries = append(entries, e)

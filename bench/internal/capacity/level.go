@@ -150,8 +150,12 @@ func (l *level) point(trace *loadgen.Trace) result.ClosedPoint {
 	p := result.ClosedPoint{Proposers: l.clients, PayloadBytes: int(l.Scenario.Load.Payload), Failed: stats.NotOK()}
 	if p.Failed > 0 {
 		l.Report(finding.NotAcknowledged, finding.Values{
-			finding.At: with(l.clients), "operations": p.Failed, "offered": stats.Offered,
-			"failed": stats.Failed, "unknown": stats.Unknown, "shed": stats.Shed,
+			finding.At:   with(l.clients),
+			"operations": p.Failed,
+			"offered":    stats.Offered,
+			"failed":     stats.Failed,
+			"unknown":    stats.Unknown,
+			"shed":       stats.Shed,
 		})
 	}
 	if stats.OK == 0 || stats.ResponseUs.P50 == nil {

@@ -44,9 +44,15 @@ func Run(ctx context.Context, opts Options) (*result.Summary, error) {
 	}
 	build := version.Of()
 	manifest := result.Manifest{
-		Name: Name, Started: started, Finished: time.Now().UTC(), Command: opts.Command,
-		Seed: study.Options.Seed, Labels: opts.Labels,
-		Version: build.Version, Commit: build.Commit, Dirty: build.Dirty,
+		Name:        Name,
+		Started:     started,
+		Finished:    time.Now().UTC(),
+		Command:     opts.Command,
+		Seed:        study.Options.Seed,
+		Labels:      opts.Labels,
+		Version:     build.Version,
+		Commit:      build.Commit,
+		Dirty:       build.Dirty,
 		Environment: hostinfo.Environment(opts.Dir, "simulated"),
 	}
 	manifest.Environment.StealPercent = hostinfo.Read("/").Since(before).StealPercent
@@ -69,10 +75,15 @@ func summaryOf(s *electionsim.Study) result.Summary {
 	summary := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK}
 	for i := range s.Arms {
 		a := &s.Arms[i]
-		summary.Arms = append(summary.Arms, result.Arm{Name: a.Name, Config: map[string]any{
-			"election.min": a.Timeouts.Min.String(), "election.max": a.Timeouts.Max.String(),
-			"heartbeat": a.Timeouts.Heartbeat().String(), "protocol": a.Protocol.String(),
-		}})
+		summary.Arms = append(summary.Arms, result.Arm{
+			Name: a.Name,
+			Config: map[string]any{
+				"election.min": a.Timeouts.Min.String(),
+				"election.max": a.Timeouts.Max.String(),
+				"heartbeat":    a.Timeouts.Heartbeat().String(),
+				"protocol":     a.Protocol.String(),
+			},
+		})
 	}
 	return summary
 }
@@ -81,9 +92,17 @@ func settingsOf(s *electionsim.Study) result.Elections {
 	o := s.Options
 	d := s.Options.Disturbance
 	e := result.Elections{
-		TickUs: float64(o.Tick) / 1e3, SteadyTickUs: float64(o.SteadyTick) / 1e3, TrialMaxMs: inMs(o.TrialMax),
-		RatePerS: o.RatePerS, PauseEveryS: d.PauseEvery.Seconds(), PauseMinMs: inMs(d.PauseMin), PauseMaxMs: inMs(d.PauseMax),
-		PauseShape: d.PauseShape, LossOneIn: d.LossOneIn, LossDelayMs: inMs(d.LossDelay), Points: figurePoints(),
+		TickUs:       float64(o.Tick) / 1e3,
+		SteadyTickUs: float64(o.SteadyTick) / 1e3,
+		TrialMaxMs:   inMs(o.TrialMax),
+		RatePerS:     o.RatePerS,
+		PauseEveryS:  d.PauseEvery.Seconds(),
+		PauseMinMs:   inMs(d.PauseMin),
+		PauseMaxMs:   inMs(d.PauseMax),
+		PauseShape:   d.PauseShape,
+		LossOneIn:    d.LossOneIn,
+		LossDelayMs:  inMs(d.LossDelay),
+		Points:       figurePoints(),
 	}
 	for i := range s.Arms {
 		arm := armOf(&s.Arms[i])
@@ -100,10 +119,20 @@ func inMs(d time.Duration) float64 { return float64(d) / float64(time.Millisecon
 
 func armOf(a *electionsim.Arm) result.ElectionArm {
 	arm := result.ElectionArm{
-		Name: a.Name, MinMs: inMs(a.Timeouts.Min), MaxMs: inMs(a.Timeouts.Max), HeartbeatMs: inMs(a.Timeouts.Heartbeat()),
-		PreVote: a.Protocol.PreVote, CheckQuorum: a.Protocol.CheckQuorum, Load: a.Load, Priority: string(a.Priorities),
-		Ending: string(a.Ending), Model: a.Model.Name, OneWayMinMs: inMs(a.Model.OneWayMin),
-		OneWayMaxMs: inMs(a.Model.OneWayMax), SyncMinMs: inMs(a.Model.SyncMin), SyncMaxMs: inMs(a.Model.SyncMax),
+		Name:        a.Name,
+		MinMs:       inMs(a.Timeouts.Min),
+		MaxMs:       inMs(a.Timeouts.Max),
+		HeartbeatMs: inMs(a.Timeouts.Heartbeat()),
+		PreVote:     a.Protocol.PreVote,
+		CheckQuorum: a.Protocol.CheckQuorum,
+		Load:        a.Load,
+		Priority:    string(a.Priorities),
+		Ending:      string(a.Ending),
+		Model:       a.Model.Name,
+		OneWayMinMs: inMs(a.Model.OneWayMin),
+		OneWayMaxMs: inMs(a.Model.OneWayMax),
+		SyncMinMs:   inMs(a.Model.SyncMin),
+		SyncMaxMs:   inMs(a.Model.SyncMax),
 	}
 	for _, g := range a.Groups {
 		arm.Groups = append(arm.Groups, string(g))
@@ -153,8 +182,14 @@ func rowsOf(s *electionsim.Study) (trials []result.ElectionTrial, hours []result
 		for n := range s.Trials[i] {
 			t := &s.Trials[i][n]
 			trials = append(trials, result.ElectionTrial{
-				Arm: s.Arms[i].Name, Trial: n + 1, PhaseUs: t.Phase.Microseconds(), DetectUs: microsecondsOr(t.Detect),
-				ElectUs: microsecondsOr(t.Elect), CommitUs: microsecondsOr(t.Commit), Stands: t.Stands, Terms: t.Terms,
+				Arm:      s.Arms[i].Name,
+				Trial:    n + 1,
+				PhaseUs:  t.Phase.Microseconds(),
+				DetectUs: microsecondsOr(t.Detect),
+				ElectUs:  microsecondsOr(t.Elect),
+				CommitUs: microsecondsOr(t.Commit),
+				Stands:   t.Stands,
+				Terms:    t.Terms,
 			})
 		}
 	}
@@ -162,8 +197,14 @@ func rowsOf(s *electionsim.Study) (trials []result.ElectionTrial, hours []result
 		for n := range s.Hours[i] {
 			h := &s.Hours[i][n]
 			hours = append(hours, result.ElectionHour{
-				Arm: s.Steady[i].Name, Hour: n + 1, LengthS: s.Options.HourLength.Seconds(), Elections: h.Elections,
-				Needless: h.Needless, Stands: h.Stands, PreVotes: h.PreVotes, WithoutUs: h.Without.Microseconds(),
+				Arm:       s.Steady[i].Name,
+				Hour:      n + 1,
+				LengthS:   s.Options.HourLength.Seconds(),
+				Elections: h.Elections,
+				Needless:  h.Needless,
+				Stands:    h.Stands,
+				PreVotes:  h.PreVotes,
+				WithoutUs: h.Without.Microseconds(),
 			})
 		}
 	}

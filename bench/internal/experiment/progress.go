@@ -118,8 +118,11 @@ func StartProgress(report func(Update), planned time.Duration, runs int) *Progre
 		report = func(Update) {}
 	}
 	p := &Progress{
-		report: report, started: time.Now(), planned: planned, stopped: make(chan struct{}),
-		update: Update{Runs: runs},
+		report:  report,
+		started: time.Now(),
+		planned: planned,
+		stopped: make(chan struct{}),
+		update:  Update{Runs: runs},
 	}
 	p.done.Add(1)
 	go p.tick()

@@ -171,8 +171,10 @@ func microseconds(all []time.Duration) []float64 {
 // Here describes the local host, which runs the load generator.
 func Here(name string) result.Host {
 	return result.Host{
-		Name: name, Machine: hostinfo.Identity(), Environment: hostinfo.Environment(".", "remote"),
-		Network: hostinfo.Network(""),
+		Name:        name,
+		Machine:     hostinfo.Identity(),
+		Environment: hostinfo.Environment(".", "remote"),
+		Network:     hostinfo.Network(""),
 	}
 }
 

@@ -62,7 +62,9 @@ func (p *Place) Addresses(id raft.NodeID) (server.Peer, error) {
 	defer p.mu.Unlock()
 	p.claims = append(p.claims, claim, adminClaim)
 	return server.Peer{
-		Peer: at(c.Address(), ports[0]), Client: at(c.Address(), ports[1]), Admin: at(loopback, own[0]),
+		Peer:   at(c.Address(), ports[0]),
+		Client: at(c.Address(), ports[1]),
+		Admin:  at(loopback, own[0]),
 	}, nil
 }
 

@@ -47,7 +47,11 @@ var errNotAnswered = fmt.Errorf("commands were not answered within %v", closedDr
 // number of proposers; see closedLoop.queued.
 func newClosedLoop(p proposer, n, batch, payload int, saturate bool) *closedLoop {
 	loop := &closedLoop{
-		proposer: p, proposers: n, batch: batch, payload: payload, saturate: saturate,
+		proposer:  p,
+		proposers: n,
+		batch:     batch,
+		payload:   payload,
+		saturate:  saturate,
 		responses: hdrhistogram.New(1000, int64(time.Minute), 3),
 	}
 	loop.fastest.Store(math.MaxInt64)

@@ -114,8 +114,11 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 	boot, cancel := context.WithTimeout(ctx, experiment.BootMax)
 	defer cancel()
 	system, err := candidate.Start(boot, SystemOptions{
-		Dir: dir, Nodes: s.Nodes, Heartbeat: time.Duration(s.Heartbeat),
-		ElectionMin: time.Duration(s.Election.Min), ElectionMax: time.Duration(s.Election.Max),
+		Dir:         dir,
+		Nodes:       s.Nodes,
+		Heartbeat:   time.Duration(s.Heartbeat),
+		ElectionMin: time.Duration(s.Election.Min),
+		ElectionMax: time.Duration(s.Election.Max),
 	})
 	if err != nil {
 		return fmt.Errorf("start %s: %w", s.System, err)
@@ -185,7 +188,9 @@ func (k *Kind) candidate(s scenario.Scenario) (Candidate, error) {
 		}
 	}
 	return Candidate{}, &scenario.FieldError{
-		Field: "system", Value: strconv.Quote(s.System), Bound: "one that the runner has",
+		Field: "system",
+		Value: strconv.Quote(s.System),
+		Bound: "one that the runner has",
 	}
 }
 

@@ -63,9 +63,13 @@ func (t *coreTarget) Close() error {
 // openLoad returns the generator options for an open loop at the given rate.
 func (k *Kind) openLoad(s scenario.Scenario, rate scenario.Rate, number int) loadgen.Options {
 	return loadgen.Options{
-		Rate: float64(rate), Schedule: loadgen.ScheduleConst, InflightMax: s.Load.MaxInflight, Timeout: openTimeout,
-		Seed: s.Seed + uint64(number), Clock: k.Clock,
-		Workload: loadgen.Workload{KeyDist: loadgen.KeysSequential, PayloadBytes: int(s.Closed.Payload)},
+		Rate:        float64(rate),
+		Schedule:    loadgen.ScheduleConst,
+		InflightMax: s.Load.MaxInflight,
+		Timeout:     openTimeout,
+		Seed:        s.Seed + uint64(number),
+		Clock:       k.Clock,
+		Workload:    loadgen.Workload{KeyDist: loadgen.KeysSequential, PayloadBytes: int(s.Closed.Payload)},
 	}
 }
 
@@ -110,9 +114,16 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		located := observe.In(number, finding.Values{finding.At: openLoopAt(rate)}, reasons...)
 		arm.Findings = append(arm.Findings, observe.As(result.SeverityWarning, located...)...)
 		point := result.OpenPoint{
-			OfferedPerS: stats.OfferedPerS, AchievedPerS: stats.AchievedPerS, P999Us: stats.ResponseUs.P999,
-			N: stats.ResponseUs.N, NotOK: stats.NotOK(), Runs: 1, Disturbed: disturbed,
-			Why: observe.Messages(reasons), TailMax: s.Open.TailMax, Work: openWork(before, system),
+			OfferedPerS:  stats.OfferedPerS,
+			AchievedPerS: stats.AchievedPerS,
+			P999Us:       stats.ResponseUs.P999,
+			N:            stats.ResponseUs.N,
+			NotOK:        stats.NotOK(),
+			Runs:         1,
+			Disturbed:    disturbed,
+			Why:          observe.Messages(reasons),
+			TailMax:      s.Open.TailMax,
+			Work:         openWork(before, system),
 		}
 		if len(reasons) == 0 {
 			point.Held = 1
@@ -182,7 +193,8 @@ func openWork(before server.Work, system System) *result.OpenWork {
 	}
 	since := func(was, is uint64) int64 { return int64(is - min(is, was)) }
 	return &result.OpenWork{
-		LogFlushes: since(before.Log.Flushes, after.Log.Flushes), LogMerges: since(before.Log.Merges, after.Log.Merges),
+		LogFlushes:     since(before.Log.Flushes, after.Log.Flushes),
+		LogMerges:      since(before.Log.Merges, after.Log.Merges),
 		StateFlushes:   since(before.Machine.Flushes, after.Machine.Flushes),
 		StateMerges:    since(before.Machine.Merges, after.Machine.Merges),
 		LogCompactions: since(before.LogCompactions, after.LogCompactions),

@@ -26,7 +26,8 @@ func (l *closedLoop) inSlices(
 		return err
 	}
 	complete, err := participant.TakeTurns(experiment.Load{
-		Length: duration, PIDs: []int{os.Getpid()},
+		Length: duration,
+		PIDs:   []int{os.Getpid()},
 		WarmUp: func() (time.Duration, error) {
 			_, err := l.turn(ctx, warmup, probeLength, closedDrainMax)
 			latency := time.Duration(l.responses.ValueAtQuantile(50))

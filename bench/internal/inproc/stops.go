@@ -152,12 +152,29 @@ func recordStops(a *experiment.Arm, entries []loadgen.Entry, trials []stopTrial,
 		outage := o.Closed(o.Outage(t.command, t.heal))
 		counts, _ := o.Tally(t.command, t.command, t.end)
 		a.Trials = append(a.Trials, result.Trial{
-			Arm: a.Name, Kind: result.KindLeaderStop, Trial: len(a.Trials) + 1, Node: t.node, PhaseUs: -1,
-			CommandUs: a.Clock.Us(t.command), InjectUs: a.Clock.Us(t.effect), LastAckUs: a.Clock.Us(outage.From), DetectUs: -1,
-			ElectUs: -1, CommitUs: -1, FirstAckUs: a.Clock.Us(outage.To), RecoverUs: -1, HealUs: a.Clock.Us(t.heal),
-			CaughtUpUs: a.Clock.Us(t.end), EndUs: a.Clock.Us(t.end), OutageMs: (outage.To - outage.From).Seconds() * 1e3,
-			LeaderlessMs: -1, FirstWriteUs: a.Clock.Us(outage.To),
-			OK: counts[loadgen.OK], Failed: counts[loadgen.Failed], Unknown: counts[loadgen.Unknown], Shed: counts[loadgen.Shed],
+			Arm:          a.Name,
+			Kind:         result.KindLeaderStop,
+			Trial:        len(a.Trials) + 1,
+			Node:         t.node,
+			PhaseUs:      -1,
+			CommandUs:    a.Clock.Us(t.command),
+			InjectUs:     a.Clock.Us(t.effect),
+			LastAckUs:    a.Clock.Us(outage.From),
+			DetectUs:     -1,
+			ElectUs:      -1,
+			CommitUs:     -1,
+			FirstAckUs:   a.Clock.Us(outage.To),
+			RecoverUs:    -1,
+			HealUs:       a.Clock.Us(t.heal),
+			CaughtUpUs:   a.Clock.Us(t.end),
+			EndUs:        a.Clock.Us(t.end),
+			OutageMs:     (outage.To - outage.From).Seconds() * 1e3,
+			LeaderlessMs: -1,
+			FirstWriteUs: a.Clock.Us(outage.To),
+			OK:           counts[loadgen.OK],
+			Failed:       counts[loadgen.Failed],
+			Unknown:      counts[loadgen.Unknown],
+			Shed:         counts[loadgen.Shed],
 		})
 	}
 }
@@ -172,7 +189,9 @@ func stopsOf(trials []result.Trial) []result.FaultSummary {
 		return nil
 	}
 	return []result.FaultSummary{{
-		Kind: result.KindLeaderStop, Trials: len(outages), OutageMs: observe.QuantilesOf(outages),
+		Kind:     result.KindLeaderStop,
+		Trials:   len(outages),
+		OutageMs: observe.QuantilesOf(outages),
 		PhasesMs: map[string]result.Quantiles{},
 	}}
 }

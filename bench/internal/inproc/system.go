@@ -56,26 +56,32 @@ type Candidate struct {
 // builtinSystems returns the systems that are always available.
 func builtinSystems(s scenario.Scenario) []Candidate {
 	return []Candidate{
-		{Name: scenario.SystemRaftmark, Start: func(ctx context.Context, o SystemOptions) (System, error) {
-			options := scenario.InprocOptions(s)
-			options.Nodes = o.Nodes
-			options.Dir = o.Dir
-			options.Heartbeat = o.Heartbeat
-			options.ElectionMin = o.ElectionMin
-			options.ElectionMax = o.ElectionMax
-			nodes, err := cluster.StartInproc(ctx, options)
-			if err != nil {
-				return nil, err
-			}
-			return raftmarkSystem{nodes}, nil
-		}},
-		{Name: scenario.SystemFloor, Start: func(_ context.Context, o SystemOptions) (System, error) {
-			log, err := floor.Start(floor.Options{Dir: o.Dir, Nodes: o.Nodes})
-			if err != nil {
-				return nil, err
-			}
-			return floorSystem{log}, nil
-		}},
+		{
+			Name: scenario.SystemRaftmark,
+			Start: func(ctx context.Context, o SystemOptions) (System, error) {
+				options := scenario.InprocOptions(s)
+				options.Nodes = o.Nodes
+				options.Dir = o.Dir
+				options.Heartbeat = o.Heartbeat
+				options.ElectionMin = o.ElectionMin
+				options.ElectionMax = o.ElectionMax
+				nodes, err := cluster.StartInproc(ctx, options)
+				if err != nil {
+					return nil, err
+				}
+				return raftmarkSystem{nodes}, nil
+			},
+		},
+		{
+			Name: scenario.SystemFloor,
+			Start: func(_ context.Context, o SystemOptions) (System, error) {
+				log, err := floor.Start(floor.Options{Dir: o.Dir, Nodes: o.Nodes})
+				if err != nil {
+					return nil, err
+				}
+				return floorSystem{log}, nil
+			},
+		},
 	}
 }
 

@@ -43,7 +43,9 @@ func (all *Record) add(node uint64, config map[string]string, s *server.RuntimeS
 	udp := s.UDP
 	if min(udp.ReceiveBufferBytes, udp.SendBufferBytes) < udp.WantedBytes {
 		all.warn(finding.UDPBuffersCapped, finding.Values{
-			"receive_bytes": udp.ReceiveBufferBytes, "send_bytes": udp.SendBufferBytes, "wanted_bytes": udp.WantedBytes,
+			"receive_bytes": udp.ReceiveBufferBytes,
+			"send_bytes":    udp.SendBufferBytes,
+			"wanted_bytes":  udp.WantedBytes,
 		})
 	}
 	if !udp.GSO || !udp.GRO {
@@ -97,9 +99,13 @@ func runtimeValues(s *server.RuntimeStatus) map[string]string {
 		return strconv.FormatInt(n, 10)
 	}
 	values := map[string]string{
-		"go_version": s.GoVersion, "cpus": strconv.Itoa(s.CPUs),
-		"GOMAXPROCS": strconv.Itoa(s.GOMAXPROCS), "GOMAXPROCS_max": strconv.Itoa(s.GOMAXPROCSMax),
-		"GOGC": orOff(int64(s.GOGC)), "GOMEMLIMIT": orOff(s.GOMEMLIMIT), "GODEBUG": cmp.Or(s.GODEBUG, "unset"),
+		"go_version":     s.GoVersion,
+		"cpus":           strconv.Itoa(s.CPUs),
+		"GOMAXPROCS":     strconv.Itoa(s.GOMAXPROCS),
+		"GOMAXPROCS_max": strconv.Itoa(s.GOMAXPROCSMax),
+		"GOGC":           orOff(int64(s.GOGC)),
+		"GOMEMLIMIT":     orOff(s.GOMEMLIMIT),
+		"GODEBUG":        cmp.Or(s.GODEBUG, "unset"),
 	}
 	if udp := s.UDP; udp != nil {
 		values["udp.receive_buffer_bytes"] = strconv.Itoa(udp.ReceiveBufferBytes)

@@ -29,8 +29,14 @@ func HistogramQuantiles(h *hdrhistogram.Histogram) result.Quantiles {
 		return of(stats.InHistogram(h, quantile))
 	}
 	return result.Quantiles{
-		N: n, Min: of(float64(h.Min())), Max: of(float64(h.Max())),
-		P50: at(0.5), P90: at(0.9), P95: at(0.95), P99: at(0.99), P999: at(0.999),
+		N:    n,
+		Min:  of(float64(h.Min())),
+		Max:  of(float64(h.Max())),
+		P50:  at(0.5),
+		P90:  at(0.9),
+		P95:  at(0.95),
+		P99:  at(0.99),
+		P999: at(0.999),
 	}
 }
 

@@ -73,7 +73,10 @@ func (s *StageRecord) Take(sample StageSample, run int, phase string) {
 		if n := disordered[node]; n > 0 {
 			s.Disordered += n
 			s.Findings = append(s.Findings, result.NewFinding(finding.StagesDisordered, run, finding.Values{
-				finding.At: phase, "steps": n, "node": node, "error_us": sample.clockErrorUs,
+				finding.At: phase,
+				"steps":    n,
+				"node":     node,
+				"error_us": sample.clockErrorUs,
 			}))
 		}
 	}
@@ -155,11 +158,19 @@ func JoinStages(leader server.StagesAnswer, followers []server.StagesAnswer) Sta
 		}
 		own := func(at time.Duration) int64 { return stageUs(at-t.Proposed, at != replica.NotSeen) }
 		row := result.StageRow{
-			Node: uint64(leader.Node), Term: uint64(t.ID.Term), Index: uint64(t.ID.Index),
-			BatchedUs: own(t.Batched), AppendedUs: own(t.Appended),
-			WritingUs: own(t.Writing), DurableUs: own(t.Durable),
-			CommitUs: own(t.Committed), AppliedUs: own(t.Applied), AnsweredUs: own(t.Answered),
-			QuorumUs: notObservedUs, Batch: t.Batch, Written: t.Written,
+			Node:       uint64(leader.Node),
+			Term:       uint64(t.ID.Term),
+			Index:      uint64(t.ID.Index),
+			BatchedUs:  own(t.Batched),
+			AppendedUs: own(t.Appended),
+			WritingUs:  own(t.Writing),
+			DurableUs:  own(t.Durable),
+			CommitUs:   own(t.Committed),
+			AppliedUs:  own(t.Applied),
+			AnsweredUs: own(t.Answered),
+			QuorumUs:   notObservedUs,
+			Batch:      t.Batch,
+			Written:    t.Written,
 		}
 		durable := []replicaDurable{{leader.Node, row.DurableUs}}
 		for _, p := range t.Peers {
@@ -213,9 +224,15 @@ func (f followerTraces) sample(t *replica.Trace, p *replica.TracePeer) followerS
 	}
 	us := func(s step) int64 { return stageUs(s.at, s.seen) }
 	s := followerSample{FollowerStageRow: result.FollowerStageRow{
-		Term: uint64(t.ID.Term), Index: uint64(t.ID.Index), Node: uint64(p.ID),
-		SentUs: us(sent), AckedUs: us(acked),
-		ReceivedUs: us(received), WritingUs: us(writing), DurableUs: us(durable), InFlight: p.Inflight,
+		Term:       uint64(t.ID.Term),
+		Index:      uint64(t.ID.Index),
+		Node:       uint64(p.ID),
+		SentUs:     us(sent),
+		AckedUs:    us(acked),
+		ReceivedUs: us(received),
+		WritingUs:  us(writing),
+		DurableUs:  us(durable),
+		InFlight:   p.Inflight,
 	}}
 	var before step
 	for _, at := range []step{sent, received, writing, durable, acked} {

@@ -63,8 +63,12 @@ func (s *Steady) Add(number int, p SteadyPhase) {
 	stallMin := stallMinOf(waited)
 	s.stallMin = max(s.stallMin, stallMin)
 	run := result.SteadyRun{
-		Run: number, OfferedPerS: whole.OfferedPerS, AchievedPerS: whole.AchievedPerS, Inflated: Inflated(findings),
-		Stalls: stallsOf(p.Ops, p.From, p.To, stallMin), Disturbed: p.Disturbed(),
+		Run:          number,
+		OfferedPerS:  whole.OfferedPerS,
+		AchievedPerS: whole.AchievedPerS,
+		Inflated:     Inflated(findings),
+		Stalls:       stallsOf(p.Ops, p.From, p.To, stallMin),
+		Disturbed:    p.Disturbed(),
 	}
 	latencies := p.latencies(p.Ops, whole, waited)
 	if len(p.Foreign.Within(p.From, p.To)) > 0 && !run.Disturbed {
@@ -213,11 +217,19 @@ func (s *Steady) Sums() *result.Steady {
 	stats.OfferedPerS = float64(stats.Offered) / stats.DurationS
 	stats.AchievedPerS = s.acked / stats.DurationS
 	return &result.Steady{
-		DurationS: stats.DurationS, OfferedPerS: stats.OfferedPerS, AchievedPerS: stats.AchievedPerS,
-		ResponseUs: result.Quantiles(quoted.ResponseUs), ServiceUs: result.Quantiles(quoted.ServiceUs),
-		ReadResponseUs: result.Quantiles(quoted.ReadResponseUs), WriteResponseUs: result.Quantiles(quoted.WriteResponseUs),
-		SendLagUs: result.Quantiles(quoted.SendLagUs), Inflated: Inflated(s.findings),
-		OK: stats.OK, Failed: stats.Failed, Unknown: stats.Unknown, Shed: stats.Shed,
+		DurationS:       stats.DurationS,
+		OfferedPerS:     stats.OfferedPerS,
+		AchievedPerS:    stats.AchievedPerS,
+		ResponseUs:      result.Quantiles(quoted.ResponseUs),
+		ServiceUs:       result.Quantiles(quoted.ServiceUs),
+		ReadResponseUs:  result.Quantiles(quoted.ReadResponseUs),
+		WriteResponseUs: result.Quantiles(quoted.WriteResponseUs),
+		SendLagUs:       result.Quantiles(quoted.SendLagUs),
+		Inflated:        Inflated(s.findings),
+		OK:              stats.OK,
+		Failed:          stats.Failed,
+		Unknown:         stats.Unknown,
+		Shed:            stats.Shed,
 	}
 }
 

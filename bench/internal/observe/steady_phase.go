@@ -33,9 +33,11 @@ func (p SteadyPhase) outside(spans hostwatch.Spans) Ops {
 
 func (p SteadyPhase) latencies(ops Ops, s loadgen.Stats, waited distribution) result.RunLatencies {
 	return result.RunLatencies{
-		ResponseUs:     result.Quantiles(s.ResponseUs),
-		ReadResponseUs: result.Quantiles(s.ReadResponseUs), WriteResponseUs: result.Quantiles(s.WriteResponseUs),
-		TailMeanUs: tailMeanUs(waited), SlowestOf100Us: slowestOf100Us(ops, p.From, p.To),
+		ResponseUs:      result.Quantiles(s.ResponseUs),
+		ReadResponseUs:  result.Quantiles(s.ReadResponseUs),
+		WriteResponseUs: result.Quantiles(s.WriteResponseUs),
+		TailMeanUs:      tailMeanUs(waited),
+		SlowestOf100Us:  slowestOf100Us(ops, p.From, p.To),
 	}
 }
 

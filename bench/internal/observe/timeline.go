@@ -67,8 +67,13 @@ func Timeline(ops Ops, r Resolution, arm Clock) []result.TimelineBin {
 	for at := r.from; at < r.to; {
 		end := r.end(at, BinWidth)
 		bins = append(bins, result.TimelineBin{
-			Arm: arm.Name, StartUs: arm.Us(at), WidthUs: (end - at).Microseconds(), Phase: r.phases.at(at),
-			P50Us: -1, P99Us: -1, MaxUs: -1,
+			Arm:     arm.Name,
+			StartUs: arm.Us(at),
+			WidthUs: (end - at).Microseconds(),
+			Phase:   r.phases.at(at),
+			P50Us:   -1,
+			P99Us:   -1,
+			MaxUs:   -1,
 		})
 		at, edges = end, append(edges, end)
 	}
@@ -185,7 +190,11 @@ type intervals struct {
 // WriteIntervals writes a run's response time histograms, one set per interval.
 func WriteIntervals(out *result.IntervalsWriter, arm Clock, ops Ops, r Resolution) error {
 	i := intervals{
-		arm: arm.Name, out: out, res: r, from: r.from, to: r.end(r.from, intervalWidth),
+		arm:  arm.Name,
+		out:  out,
+		res:  r,
+		from: r.from,
+		to:   r.end(r.from, intervalWidth),
 		sums: map[class]*hdrhistogram.PackedHistogram{},
 		at:   func(at time.Duration) time.Duration { return time.Duration(arm.Us(at)) * time.Microsecond },
 	}

@@ -39,8 +39,13 @@ func (r *courseRun) Record(a *experiment.Arm) {
 	o := observe.NewRecords(r.Ops, r.Events, r.Baseline).Around(c.segments[0].from, r.To)
 	gaps := leaderless(o, r.Actions, c.segments[0].from, c.end)
 	course := result.Course{
-		Kind: c.kind, Run: r.Number, FromUs: a.Clock.Us(c.segments[0].from), ToUs: a.Clock.Us(c.end),
-		Marks: []result.Mark{}, Leaderless: []result.Gap{}, Steps: []result.Step{},
+		Kind:       c.kind,
+		Run:        r.Number,
+		FromUs:     a.Clock.Us(c.segments[0].from),
+		ToUs:       a.Clock.Us(c.end),
+		Marks:      []result.Mark{},
+		Leaderless: []result.Gap{},
+		Steps:      []result.Step{},
 	}
 	for _, s := range c.segments {
 		segment, findings := segmentOf(o, s, a.Clock, r.Host)
@@ -76,11 +81,20 @@ func segmentOf(
 	stats := o.Ops.Stats(s.from, s.to)
 	gap := o.Outage(s.from, s.to)
 	segment := result.Segment{
-		Name: s.name, Control: s.control, FromUs: arm.Us(s.from), ToUs: arm.Us(s.to),
-		OfferedPerS: stats.OfferedPerS, AchievedPerS: stats.AchievedPerS, ResponseUs: result.Quantiles(stats.ResponseUs),
-		ReadResponseUs: result.Quantiles(stats.ReadResponseUs), WriteResponseUs: result.Quantiles(stats.WriteResponseUs),
-		GapMs: observe.Milliseconds(gap.To - gap.From),
-		OK:    stats.OK, Failed: stats.Failed, Unknown: stats.Unknown, Shed: stats.Shed,
+		Name:            s.name,
+		Control:         s.control,
+		FromUs:          arm.Us(s.from),
+		ToUs:            arm.Us(s.to),
+		OfferedPerS:     stats.OfferedPerS,
+		AchievedPerS:    stats.AchievedPerS,
+		ResponseUs:      result.Quantiles(stats.ResponseUs),
+		ReadResponseUs:  result.Quantiles(stats.ReadResponseUs),
+		WriteResponseUs: result.Quantiles(stats.WriteResponseUs),
+		GapMs:           observe.Milliseconds(gap.To - gap.From),
+		OK:              stats.OK,
+		Failed:          stats.Failed,
+		Unknown:         stats.Unknown,
+		Shed:            stats.Shed,
 	}
 	if s.name == segmentBefore {
 		return segment, nil // already checked as the steady phase
@@ -100,11 +114,18 @@ func stepOf(o observe.Observations, s stepRecord, gaps []observe.Gap, arm observ
 	byOutcome, debt := o.Tally(s.from, s.from, end)
 	stats := o.Ops.Stats(s.from, end)
 	step := result.Step{
-		Kind: s.kind, Name: s.name, Nodes: s.nodes, FromUs: arm.Us(s.from), DoneUs: arm.Us(s.to), EndUs: arm.Us(end),
-		ResponseUs:     result.Quantiles(stats.ResponseUs),
-		ReadResponseUs: result.Quantiles(stats.ReadResponseUs), WriteResponseUs: result.Quantiles(stats.WriteResponseUs),
-		OutageMs: observe.Milliseconds(outage.To - outage.From), LatencyDebtOpS: debt,
-		NotOK: byOutcome[loadgen.Failed] + byOutcome[loadgen.Unknown] + byOutcome[loadgen.Shed],
+		Kind:            s.kind,
+		Name:            s.name,
+		Nodes:           s.nodes,
+		FromUs:          arm.Us(s.from),
+		DoneUs:          arm.Us(s.to),
+		EndUs:           arm.Us(end),
+		ResponseUs:      result.Quantiles(stats.ResponseUs),
+		ReadResponseUs:  result.Quantiles(stats.ReadResponseUs),
+		WriteResponseUs: result.Quantiles(stats.WriteResponseUs),
+		OutageMs:        observe.Milliseconds(outage.To - outage.From),
+		LatencyDebtOpS:  debt,
+		NotOK:           byOutcome[loadgen.Failed] + byOutcome[loadgen.Unknown] + byOutcome[loadgen.Shed],
 	}
 	for _, g := range gaps {
 		if from, to := max(g.From, s.from), min(g.To, end); to > from {
@@ -239,10 +260,17 @@ func marksOf(o observe.Observations, c *record, arm observe.Clock) []result.Mark
 
 func catchUpOf(o observe.Observations, c *catchUpRecord, end time.Duration, arm observe.Clock) *result.CatchUp {
 	u := &result.CatchUp{
-		Node: c.node, Behind: int64(c.commitAtReturn) - int64(c.appliedAtStop), AppliedAtStop: c.appliedAtStop,
-		CommitAtReturn: c.commitAtReturn, LogFirst: c.logFirst, BacklogS: (c.backlog.to - c.backlog.from).Seconds(),
-		StartUs: arm.Us(c.start), AnswersUs: arm.Us(c.answers), InstalledUs: -1, CaughtUpUs: arm.Us(c.caughtUp),
-		SnapshotBytes: int64(c.snapshotBytes),
+		Node:           c.node,
+		Behind:         int64(c.commitAtReturn) - int64(c.appliedAtStop),
+		AppliedAtStop:  c.appliedAtStop,
+		CommitAtReturn: c.commitAtReturn,
+		LogFirst:       c.logFirst,
+		BacklogS:       (c.backlog.to - c.backlog.from).Seconds(),
+		StartUs:        arm.Us(c.start),
+		AnswersUs:      arm.Us(c.answers),
+		InstalledUs:    -1,
+		CaughtUpUs:     arm.Us(c.caughtUp),
+		SnapshotBytes:  int64(c.snapshotBytes),
 	}
 	if u.BacklogS > 0 {
 		u.BacklogPerS = float64(c.backlog.acked) / u.BacklogS

@@ -110,7 +110,10 @@ func (c *record) restartResults(arm observe.Clock) []result.Restart {
 	var all []result.Restart
 	for _, x := range c.restarts {
 		all = append(all, result.Restart{
-			Node: x.node, Entries: int64(x.entries), StartUs: arm.Us(x.start), AnswersUs: arm.Us(x.answers),
+			Node:       x.node,
+			Entries:    int64(x.entries),
+			StartUs:    arm.Us(x.start),
+			AnswersUs:  arm.Us(x.answers),
 			CaughtUpUs: arm.Us(x.caughtUp),
 		})
 	}
@@ -145,8 +148,12 @@ func (r *courseRun) runSnapshot(ctx context.Context) error {
 	err = r.step(ctx, stepStop, fmt.Sprintf("kill follower %d", c.node), nodes, func(ctx context.Context) error {
 		c.appliedAtStop = appliedBy(r.Look(ctx), c.node)
 		_, gone, err := r.Faults().Kill(ctx, c.node)
-		r.Actions = append(r.Actions, run.Action{At: gone, Node: c.node, Kind: result.EventKill,
-			Note: "until the backlog is committed"})
+		r.Actions = append(r.Actions, run.Action{
+			At:   gone,
+			Node: c.node,
+			Kind: result.EventKill,
+			Note: "until the backlog is committed",
+		})
 		return err
 	})
 	if err != nil {
@@ -192,7 +199,11 @@ func (r *courseRun) commitBacklog(ctx context.Context) (b backlogRecord, err err
 	defer func() { err = errors.Join(err, target.Close()) }()
 	seed := r.Seed ^ 0x6261636b6c6f67
 	o := loadgen.Options{
-		Closed: true, Clients: plan.Clients, Timeout: time.Duration(r.Scenario.Load.Timeout), Seed: seed, Clock: r.Clock,
+		Closed:   true,
+		Clients:  plan.Clients,
+		Timeout:  time.Duration(r.Scenario.Load.Timeout),
+		Seed:     seed,
+		Clock:    r.Clock,
 		Workload: loadgen.Workload{Keys: plan.Keys, PayloadBytes: int(plan.Payload)},
 	}
 	generator, err := loadgen.New(o, target, r.AddLoad("backlog", "backlog", o))

@@ -144,7 +144,12 @@ func (r *courseRun) step(ctx context.Context, kind, name string, nodes []uint64,
 	now := r.Clock.Now()
 	r.endStep(now)
 	r.course.steps = append(r.course.steps, stepRecord{
-		kind: kind, name: name, nodes: nodes, from: now, to: observe.Never, end: observe.Never,
+		kind:  kind,
+		name:  name,
+		nodes: nodes,
+		from:  now,
+		to:    observe.Never,
+		end:   observe.Never,
 	})
 	r.RecordAction(result.EventStep, 0, name)
 	if err := do(ctx); err != nil {

@@ -133,8 +133,13 @@ func activityOf(kind telemetry.Kind, m telemetry.Mark) series.Kind {
 		return ""
 	}
 	return map[telemetry.Kind]series.Kind{
-		telemetry.Compaction: series.Compaction, telemetry.Snapshot: series.Snapshot, telemetry.View: series.Snapshot,
-		telemetry.Truncation: series.Snapshot, telemetry.WriteStall: series.WriteStall, telemetry.GC: series.GC,
-		telemetry.SlowWrite: series.SlowWrite, telemetry.Pause: series.Pause,
+		telemetry.Compaction: series.Compaction,
+		telemetry.Snapshot:   series.Snapshot,
+		telemetry.View:       series.Snapshot,
+		telemetry.Truncation: series.Snapshot,
+		telemetry.WriteStall: series.WriteStall,
+		telemetry.GC:         series.GC,
+		telemetry.SlowWrite:  series.SlowWrite,
+		telemetry.Pause:      series.Pause,
 	}[kind]
 }

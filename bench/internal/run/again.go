@@ -59,7 +59,11 @@ func (r *Run) reasonsToRepeat() []result.Finding {
 // steadyPhase returns the steady phase on the clock of the run's records.
 func (r *Run) steadyPhase() observe.SteadyPhase {
 	p := observe.SteadyPhase{
-		Ops: r.Ops, From: r.SteadyFrom, To: r.SteadyTo, Self: r.self(), Interference: r.interferenceOnHost(),
+		Ops:          r.Ops,
+		From:         r.SteadyFrom,
+		To:           r.SteadyTo,
+		Self:         r.self(),
+		Interference: r.interferenceOnHost(),
 	}
 	if r.sliced != nil {
 		p.Interference = p.Convert(r.sliced.kept.At)

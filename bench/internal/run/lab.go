@@ -41,7 +41,9 @@ const (
 
 func labOptions(executable string, s scenario.Scenario, seed uint64) netlab.Options {
 	return netlab.Options{
-		Executable: executable, Hosts: s.Nodes, Plan: scenario.LabPlan(s, seed),
+		Executable:    executable,
+		Hosts:         s.Nodes,
+		Plan:          scenario.LabPlan(s, seed),
 		RetransmitMin: time.Duration(s.RetransmitMin),
 	}
 }
@@ -80,8 +82,9 @@ func (l *lab) Addresses(id raft.NodeID) (server.Peer, error) {
 	}
 	data := l.Addr(int(id))
 	return server.Peer{
-		Peer: fmt.Sprintf("%v:%d", data, labPeerPort), Client: fmt.Sprintf("%v:%d", data, labClientPort),
-		Admin: fmt.Sprintf("127.0.0.%d:%d", id, labAdminPort), // loopback in the node's namespace
+		Peer:   fmt.Sprintf("%v:%d", data, labPeerPort),
+		Client: fmt.Sprintf("%v:%d", data, labClientPort),
+		Admin:  fmt.Sprintf("127.0.0.%d:%d", id, labAdminPort), // loopback in the node's namespace
 	}, nil
 }
 
@@ -104,12 +107,18 @@ func (l *lab) record(number int, r, steady relay.Report) result.Network {
 		measured[i] = float64(d.Nanoseconds()) / 1000
 	}
 	return result.Network{
-		Run: number, Wire: "relay", ConfiguredRTTUs: float64(l.configured.Nanoseconds()) / 1000,
-		RTTUs: observe.QuantilesOf(measured), Packets: r.All.Passed.Packets, Bytes: r.All.Passed.Bytes,
-		LostByChance: r.All.Chance.Packets, LostToQueue: r.All.Queue.Packets, LostToCut: r.All.Cut.Packets,
-		LostByWire: r.All.Room.Packets + r.All.Refused.Packets,
-		LateUs:     result.Lateness{P50: steady.Lateness.P50, P99: steady.Lateness.P99, Max: steady.Lateness.Max},
-		CPUSeconds: r.CPU.Seconds(),
+		Run:             number,
+		Wire:            "relay",
+		ConfiguredRTTUs: float64(l.configured.Nanoseconds()) / 1000,
+		RTTUs:           observe.QuantilesOf(measured),
+		Packets:         r.All.Passed.Packets,
+		Bytes:           r.All.Passed.Bytes,
+		LostByChance:    r.All.Chance.Packets,
+		LostToQueue:     r.All.Queue.Packets,
+		LostToCut:       r.All.Cut.Packets,
+		LostByWire:      r.All.Room.Packets + r.All.Refused.Packets,
+		LateUs:          result.Lateness{P50: steady.Lateness.P50, P99: steady.Lateness.P99, Max: steady.Lateness.Max},
+		CPUSeconds:      r.CPU.Seconds(),
 	}
 }
 

@@ -43,7 +43,9 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 			invalid(fmt.Sprintf("they can explain %.1f ms of the median response time of %.1f ms", added/1000, response/1000))
 		default:
 			r.inflated = append(r.inflated, result.NewFinding(finding.WireInflated, r.Number, finding.Values{
-				"added_us": added, "quantile": fmt.Sprintf("p%.0f", 100*q), "response_us": response,
+				"added_us":    added,
+				"quantile":    fmt.Sprintf("p%.0f", 100*q),
+				"response_us": response,
 			}))
 		}
 		return

@@ -69,7 +69,9 @@ func (a *record) recordLeaders(r *Run) {
 	if len(r.led) > 0 {
 		trip := scenario.QuorumTrip(a.Scenario, int(r.led[0]))
 		a.leaders = append(a.leaders, result.RunLeader{
-			Run: r.Number, Nodes: r.led, QuorumRTTUs: float64(trip.Nanoseconds()) / 1000,
+			Run:         r.Number,
+			Nodes:       r.led,
+			QuorumRTTUs: float64(trip.Nanoseconds()) / 1000,
 		})
 	}
 }

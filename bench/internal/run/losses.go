@@ -89,9 +89,12 @@ const faultsBetweenMax = 3
 // healing returns the kind of action that ends a fault's action, or "" if the action is not a lasting fault.
 func healing(kind string) string {
 	return map[string]string{
-		result.EventKill: result.EventRestart, result.EventOrderStop: result.EventRestart,
-		result.EventPause: result.EventResume, result.EventBreakDisk: result.EventHealDisk,
-		result.EventCutLinks: result.EventHealLinks, result.EventSlow: result.EventEndSlow,
+		result.EventKill:      result.EventRestart,
+		result.EventOrderStop: result.EventRestart,
+		result.EventPause:     result.EventResume,
+		result.EventBreakDisk: result.EventHealDisk,
+		result.EventCutLinks:  result.EventHealLinks,
+		result.EventSlow:      result.EventEndSlow,
 	}[kind]
 }
 

@@ -122,9 +122,15 @@ func (p *processes) hashes(ctx context.Context) []NodeStatus {
 
 func statusOf(a *server.Status) NodeStatus {
 	s := NodeStatus{
-		Node: uint64(a.Node), Leads: a.IsLeader(), Term: uint64(a.Raft.Term),
-		Commit: uint64(a.Raft.CommitIndex), Applied: uint64(a.Raft.LastApplied), hash: a.StateHash,
-		dropped: a.EventsDropped, First: uint64(a.Raft.FirstIndex), Last: uint64(a.Raft.LastIndex),
+		Node:          uint64(a.Node),
+		Leads:         a.IsLeader(),
+		Term:          uint64(a.Raft.Term),
+		Commit:        uint64(a.Raft.CommitIndex),
+		Applied:       uint64(a.Raft.LastApplied),
+		hash:          a.StateHash,
+		dropped:       a.EventsDropped,
+		First:         uint64(a.Raft.FirstIndex),
+		Last:          uint64(a.Raft.LastIndex),
 		SnapshotBytes: a.Metrics.SnapshotBytesReceived,
 		writes:        a.Metrics.Writes,
 		cpu:           time.Duration(a.CPUNs),
@@ -155,10 +161,19 @@ func (p *processes) Events() ([]observe.Event, error) {
 	for _, t := range timed {
 		r := &t.Event
 		events = append(events, observe.Event{
-			At: time.Duration(r.TimeNs), ClockBound: t.ClockBound, Node: uint64(r.Node),
-			Event: replica.Event{Kind: r.Kind, Term: r.Term, Leader: r.Leader, Peer: r.Peer, Index: r.Index,
-				ConfigurationIndex: r.MembersIndex},
-			Members: r.Members, Snapshot: uint64(r.SnapshotIndex),
+			At:         time.Duration(r.TimeNs),
+			ClockBound: t.ClockBound,
+			Node:       uint64(r.Node),
+			Event: replica.Event{
+				Kind:               r.Kind,
+				Term:               r.Term,
+				Leader:             r.Leader,
+				Peer:               r.Peer,
+				Index:              r.Index,
+				ConfigurationIndex: r.MembersIndex,
+			},
+			Members:  r.Members,
+			Snapshot: uint64(r.SnapshotIndex),
 		})
 	}
 	return events, err

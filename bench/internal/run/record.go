@@ -172,19 +172,32 @@ func (a *record) recordStages(s *observe.StageRecord) {
 func (a *record) recordEvents(r *Run) {
 	first := len(a.Events)
 	a.Events = append(a.Events, result.Event{
-		Arm: a.Name, TimeUs: a.Clock.Us(r.from), Kind: result.EventRun,
-		Note: fmt.Sprintf("run %d; the machine's clock reads %d us%s", r.Number, r.from.Microseconds(), r.keysNote()),
+		Arm:    a.Name,
+		TimeUs: a.Clock.Us(r.from),
+		Kind:   result.EventRun,
+		Note:   fmt.Sprintf("run %d; the machine's clock reads %d us%s", r.Number, r.from.Microseconds(), r.keysNote()),
 	})
 	for i := range r.Events {
 		e := &r.Events[i]
 		a.Events = append(a.Events, result.Event{
-			Arm: a.Name, TimeUs: a.Clock.Us(e.At), Node: e.Node, Kind: string(e.Event.Kind), Term: uint64(e.Event.Term),
-			Leader: uint64(e.Event.Leader), Index: uint64(e.Event.Index), Peer: uint64(e.Event.Peer), Note: e.Note(),
+			Arm:    a.Name,
+			TimeUs: a.Clock.Us(e.At),
+			Node:   e.Node,
+			Kind:   string(e.Event.Kind),
+			Term:   uint64(e.Event.Term),
+			Leader: uint64(e.Event.Leader),
+			Index:  uint64(e.Event.Index),
+			Peer:   uint64(e.Event.Peer),
+			Note:   e.Note(),
 		})
 	}
 	for _, act := range r.Actions {
 		a.Events = append(a.Events, result.Event{
-			Arm: a.Name, TimeUs: a.Clock.Us(act.At), Node: act.Node, Kind: act.Kind, Note: act.Note,
+			Arm:    a.Name,
+			TimeUs: a.Clock.Us(act.At),
+			Node:   act.Node,
+			Kind:   act.Kind,
+			Note:   act.Note,
 		})
 	}
 	slices.SortStableFunc(a.Events[first:], func(x, y result.Event) int { return cmp.Compare(x.TimeUs, y.TimeUs) })
@@ -212,9 +225,15 @@ func (a *record) writeOps(r *Run, p Procedure, ops *result.OpsWriter) error {
 			continue
 		}
 		row := result.OpRow{
-			Arm: a.Name, Kind: e.Kind.String(), IntendedUs: a.Clock.Us(e.Intended), SentUs: a.Clock.Us(e.Sent),
-			DoneUs: a.Clock.Us(e.Done), Outcome: e.Outcome.String(), Attempts: int(e.Attempts),
-			Redirects: int(e.Redirects), SampledOneIn: oneIn,
+			Arm:          a.Name,
+			Kind:         e.Kind.String(),
+			IntendedUs:   a.Clock.Us(e.Intended),
+			SentUs:       a.Clock.Us(e.Sent),
+			DoneUs:       a.Clock.Us(e.Done),
+			Outcome:      e.Outcome.String(),
+			Attempts:     int(e.Attempts),
+			Redirects:    int(e.Redirects),
+			SampledOneIn: oneIn,
 		}
 		if e.Outcome == loadgen.Shed {
 			row.SentUs = -1
@@ -240,9 +259,15 @@ func (a *record) recordSteps(r *Run) {
 		}
 		stats := r.Ops.Stats(from, end)
 		a.steps = append(a.steps, result.SteadyStep{
-			Run: r.Number, Step: i + 1, RatePerS: step.Rate, OfferedPerS: stats.OfferedPerS, AchievedPerS: stats.AchievedPerS,
-			ResponseUs: result.Quantiles(stats.ResponseUs), NotOK: stats.NotOK(),
-			ReadResponseUs: result.Quantiles(stats.ReadResponseUs), WriteResponseUs: result.Quantiles(stats.WriteResponseUs),
+			Run:             r.Number,
+			Step:            i + 1,
+			RatePerS:        step.Rate,
+			OfferedPerS:     stats.OfferedPerS,
+			AchievedPerS:    stats.AchievedPerS,
+			ResponseUs:      result.Quantiles(stats.ResponseUs),
+			NotOK:           stats.NotOK(),
+			ReadResponseUs:  result.Quantiles(stats.ReadResponseUs),
+			WriteResponseUs: result.Quantiles(stats.WriteResponseUs),
 		})
 		from = end
 	}
@@ -328,8 +353,11 @@ func (r *Run) steadySummary(recorded result.SteadyRun) string {
 		text += " (undisturbed time)"
 	}
 	if perS, ok := analysis.Committed(&result.Steady{
-		OfferedPerS: s.OfferedPerS, AchievedPerS: s.AchievedPerS, CommittedPerS: r.committedPerS,
-		Failed: s.Failed, Unknown: s.Unknown,
+		OfferedPerS:   s.OfferedPerS,
+		AchievedPerS:  s.AchievedPerS,
+		CommittedPerS: r.committedPerS,
+		Failed:        s.Failed,
+		Unknown:       s.Unknown,
 	}); ok {
 		text = fmt.Sprintf("committed %.0f/s, acknowledged in time %s", perS, text)
 	}

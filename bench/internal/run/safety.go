@@ -46,9 +46,12 @@ func (r *Run) checkSafety(ctx context.Context) (err error) {
 // judge records the results of the checks of one load.
 func (r *Run) judge(name string, lost check.LostReport, linear check.Result) {
 	r.safety = sumOf(r.safety, result.Safety{
-		Acked: lost.Acked, Checkable: lost.Checkable, Lost: lost.Lost,
-		CheckedOps: linear.Checked, Linearizable: string(linear.Verdict),
-		Witness: r.locate(cmp.Or(lost.Witness, linear.Witness)),
+		Acked:        lost.Acked,
+		Checkable:    lost.Checkable,
+		Lost:         lost.Lost,
+		CheckedOps:   linear.Checked,
+		Linearizable: string(linear.Verdict),
+		Witness:      r.locate(cmp.Or(lost.Witness, linear.Witness)),
 	})
 	report := func(code result.FindingCode, values finding.Values) {
 		if name != "" {
@@ -85,10 +88,16 @@ func sumOf(a, b result.Safety) result.Safety {
 		witness = b.Witness // lost writes and stale reads are more severe, and can cause the wrong order
 	}
 	return result.Safety{
-		Acked: a.Acked + b.Acked, Checkable: a.Checkable + b.Checkable, Lost: a.Lost + b.Lost,
-		CheckedOps: a.CheckedOps + b.CheckedOps, Linearizable: worseOf(a.Linearizable, b.Linearizable),
-		Logs: worseOf(a.Logs, b.Logs), LogEntries: a.LogEntries + b.LogEntries, Witness: witness,
-		PipelineOrder: worseOf(a.PipelineOrder, b.PipelineOrder), PipelinedOps: a.PipelinedOps + b.PipelinedOps,
+		Acked:         a.Acked + b.Acked,
+		Checkable:     a.Checkable + b.Checkable,
+		Lost:          a.Lost + b.Lost,
+		CheckedOps:    a.CheckedOps + b.CheckedOps,
+		Linearizable:  worseOf(a.Linearizable, b.Linearizable),
+		Logs:          worseOf(a.Logs, b.Logs),
+		LogEntries:    a.LogEntries + b.LogEntries,
+		Witness:       witness,
+		PipelineOrder: worseOf(a.PipelineOrder, b.PipelineOrder),
+		PipelinedOps:  a.PipelinedOps + b.PipelinedOps,
 	}
 }
 
@@ -136,7 +145,11 @@ func (r *Run) compareStates(statuses []NodeStatus) {
 		first := slices.IndexFunc(statuses, func(o NodeStatus) bool { return o.Applied == s.Applied })
 		if other := statuses[first]; first < i && s.hash != other.hash {
 			r.differentLogs(finding.StatesDiffer, finding.Values{
-				"index": s.Applied, "node": s.Node, "state": s.hash, "other": other.Node, "other_state": other.hash,
+				"index":       s.Applied,
+				"node":        s.Node,
+				"state":       s.hash,
+				"other":       other.Node,
+				"other_state": other.hash,
 			})
 		}
 	}
@@ -229,8 +242,13 @@ func (r *Run) chains(ctx context.Context, statuses []NodeStatus) ([]result.LogCh
 	var nodes sync.WaitGroup
 	for i, s := range statuses {
 		rows[i] = result.LogChain{
-			Run: r.Number, Nodes: r.Scenario.Nodes, Node: s.Node, After: after, Upto: upto,
-			StateIndex: s.Applied, State: s.hash,
+			Run:        r.Number,
+			Nodes:      r.Scenario.Nodes,
+			Node:       s.Node,
+			After:      after,
+			Upto:       upto,
+			StateIndex: s.Applied,
+			State:      s.hash,
 		}
 		nodes.Go(func() { rows[i].Chain, errs[i] = r.logChain(ctx, s.Node, after, upto) })
 	}

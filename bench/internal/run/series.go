@@ -56,7 +56,11 @@ func (c *Clusters) openSeries(arm *experiment.Arm, r *Run) (closeSeries func() e
 		return nil, err
 	}
 	r.series = &seriesLog{
-		out: out, arm: slices.Index(c.Arms, arm), run: r.Number, armFrom: arm.End(), width: intervalOf(planned),
+		out:       out,
+		arm:       slices.Index(c.Arms, arm),
+		run:       r.Number,
+		armFrom:   arm.End(),
+		width:     intervalOf(planned),
 		responses: series.NewHistogram(),
 	}
 	return out.Close, nil

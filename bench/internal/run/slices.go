@@ -69,7 +69,8 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 		return err
 	}
 	complete, err := r.participant.TakeTurns(experiment.Load{
-		Length: time.Duration(r.Scenario.Steady), PIDs: pids,
+		Length: time.Duration(r.Scenario.Steady),
+		PIDs:   pids,
 		WarmUp: func() (time.Duration, error) { return l.warmUp(ctx) },
 		Slice:  func(lead, length time.Duration) (time.Duration, error) { return l.turn(ctx, lead, length) },
 		Review: l.review,

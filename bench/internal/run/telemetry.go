@@ -132,12 +132,21 @@ func (t *Telemetry) Digest(ops observe.Ops, from, to time.Duration) Recorded {
 func (t *Telemetry) digest(ops observe.Ops, from, to, loaded time.Duration) Recorded {
 	t.Stop()
 	recording := diagnosis.DigestStream(diagnosis.Observation{
-		From: from, To: to, Journals: t.collector.Journals(), LeaderChanged: t.leaderChanged, Loaded: loaded,
+		From:          from,
+		To:            to,
+		Journals:      t.collector.Journals(),
+		LeaderChanged: t.leaderChanged,
+		Loaded:        loaded,
 	}, func(yield func(diagnosis.Operation) bool) {
 		for e := range ops.InFlight(from, to) {
 			op := diagnosis.Operation{
-				Intended: e.Intended, Sent: e.Sent, Done: e.Done, Write: e.Kind != loadgen.Get, OK: e.Outcome == loadgen.OK,
-				Dispatched: e.Dispatched, Retried: e.Attempts > 1 || e.Redirects > 0,
+				Intended:   e.Intended,
+				Sent:       e.Sent,
+				Done:       e.Done,
+				Write:      e.Kind != loadgen.Get,
+				OK:         e.Outcome == loadgen.OK,
+				Dispatched: e.Dispatched,
+				Retried:    e.Attempts > 1 || e.Redirects > 0,
 			}
 			if e.Outcome == loadgen.Shed {
 				op.Sent = 0

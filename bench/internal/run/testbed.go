@@ -36,8 +36,12 @@ func startTestbed(
 	s := arm.Scenario
 	n := &productNodes{watched: make(chan struct{}), failed: make(chan struct{})}
 	o := testbed.Options{
-		Product: *arm.Product, Dir: dir, Disks: OnDisks(s), Hosts: scenario.InLab(e.Scenario),
-		StartWithin: time.Duration(s.Trial.Recover), SyncDelay: time.Duration(s.SyncDelay),
+		Product:     *arm.Product,
+		Dir:         dir,
+		Disks:       OnDisks(s),
+		Hosts:       scenario.InLab(e.Scenario),
+		StartWithin: time.Duration(s.Trial.Recover),
+		SyncDelay:   time.Duration(s.SyncDelay),
 	}
 	if o.Hosts {
 		n.network, err = openLab(e.Executable, s, seed)

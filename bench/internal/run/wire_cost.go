@@ -39,9 +39,12 @@ func (r *Run) readWire(ctx context.Context) wireReading {
 		reading.socket.SendBytes += s.socket.SendBytes
 		if f := s.fec; f != nil {
 			addFEC(&reading.fec, 1, result.FEC{
-				SourcePackets: int64(f.SourcePackets), RepairPackets: int64(f.RepairPackets),
-				OverheadBytes: int64(f.OverheadBytes), Repaired: int64(f.Repaired), Unrepaired: int64(f.Unrepaired),
-				Congested: int64(f.Congested),
+				SourcePackets: int64(f.SourcePackets),
+				RepairPackets: int64(f.RepairPackets),
+				OverheadBytes: int64(f.OverheadBytes),
+				Repaired:      int64(f.Repaired),
+				Unrepaired:    int64(f.Unrepaired),
+				Congested:     int64(f.Congested),
 			})
 		}
 		reading.ok = reading.ok && s.socket != (transport.SocketMetrics{})
@@ -132,7 +135,9 @@ func (w wireCost) logWritesPerCommit() *result.LogWrites {
 	}
 	n := float64(w.logCommits)
 	return &result.LogWrites{
-		Commits: int64(w.logCommits), PerCommit: float64(w.logWrites) / n, PerCommitLeader: float64(w.leaderWrites) / n,
+		Commits:         int64(w.logCommits),
+		PerCommit:       float64(w.logWrites) / n,
+		PerCommitLeader: float64(w.leaderWrites) / n,
 	}
 }
 
@@ -143,8 +148,10 @@ func (w wireCost) perCommit() *result.WirePerCommit {
 	}
 	n := float64(w.commits)
 	cost := &result.WirePerCommit{
-		Commits: int64(w.commits), Messages: float64(w.messages) / n, Bytes: float64(w.bytes) / n,
-		Calls: float64(w.calls) / n,
+		Commits:  int64(w.commits),
+		Messages: float64(w.messages) / n,
+		Bytes:    float64(w.bytes) / n,
+		Calls:    float64(w.calls) / n,
 	}
 	if w.segments > 0 {
 		segments := float64(w.segments) / n

@@ -106,7 +106,8 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 	}
 	if arm.Product != nil && !arm.Product.Ordered {
 		report(finding.LeftOut, finding.Values{
-			"what": "the order within a connection", finding.Detail: "the system file does not promise it with the key ordered",
+			"what":         "the order within a connection",
+			finding.Detail: "the system file does not promise it with the key ordered",
 		})
 	}
 	if arm.Scenario.Nodes >= 3 && !slices.ContainsFunc(sum.Coverage, testedDeposed) {

@@ -81,8 +81,16 @@ func (p *pipelines) round(ctx context.Context, to product.Pipeliner, node uint64
 	tested, done := false, p.clock.Now()
 	for i, c := range commands {
 		op := check.Op{
-			Round: number, Connection: uint32(i/pipelineDepth + 1), Seq: c.Seq, Node: node, Kind: c.Kind,
-			Key: string(c.Key), Value: string(c.Value), Sent: sent, Done: done, Outcome: c.Outcome,
+			Round:      number,
+			Connection: uint32(i/pipelineDepth + 1),
+			Seq:        c.Seq,
+			Node:       node,
+			Kind:       c.Kind,
+			Key:        string(c.Key),
+			Value:      string(c.Value),
+			Sent:       sent,
+			Done:       done,
+			Outcome:    c.Outcome,
 		}
 		if c.Value != nil && !slices.ContainsFunc(commands, func(write *loadgen.Op) bool {
 			return write.Kind.Writes() && string(write.Value) == op.Value

@@ -95,7 +95,11 @@ func (r *search) saturate(ctx context.Context) error {
 	for _, share := range shares {
 		for attempt := 1; attempt <= shareAttemptsMax; attempt++ {
 			p := &heldPoint{
-				phase: result.SaturationShare, share: share, rate: share * rateOf(o, knee), number: -1, attempt: attempt,
+				phase:   result.SaturationShare,
+				share:   share,
+				rate:    share * rateOf(o, knee),
+				number:  -1,
+				attempt: attempt,
 			}
 			if settled, err := r.attempt(ctx, p, o.ShareHold); err != nil || !settled {
 				return err
@@ -142,7 +146,11 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	r.rates.beginConfirmation()
 	for attempt, invalid := 1, 0; !r.confirmed && r.rates.low >= 0; attempt++ {
 		p := &heldPoint{
-			phase: result.SaturationSearch, share: -1, rate: rateOf(o, r.rates.low), number: r.rates.low, attempt: attempt,
+			phase:   result.SaturationSearch,
+			share:   -1,
+			rate:    rateOf(o, r.rates.low),
+			number:  r.rates.low,
+			attempt: attempt,
 			confirm: true,
 		}
 		if err := r.rest(ctx); err != nil {
@@ -325,7 +333,8 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 	if replaced := hostwatch.Total(spans).Seconds(); replaced > 0 {
 		p.wholeStats = new(p.ops.Stats(p.from, p.to))
 		r.Findings = append(r.Findings, result.NewFinding(finding.MeasuredAgain, 0, finding.Values{
-			"replaced_s": replaced, finding.Detail: fmt.Sprintf(
+			"replaced_s": replaced,
+			finding.Detail: fmt.Sprintf(
 				"run %d: %.1f s at %s, because the host was disturbed; with that time, the attempt measured %s", r.Number,
 				replaced, scenario.Rate(p.rate), experiment.Summary(*p.wholeStats)),
 		}))

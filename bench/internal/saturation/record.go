@@ -184,16 +184,38 @@ func rowOf(a *experiment.Arm, run int, p *heldPoint) result.SaturationRow {
 	s := &p.stats
 	or := observe.OrAbsent
 	return result.SaturationRow{
-		Arm: a.Name, Run: run, Phase: p.phase, Share: p.share, Attempt: p.attempt,
-		RatePerS: p.rate, OfferedPerS: s.OfferedPerS, AchievedPerS: s.AchievedPerS,
-		FromUs: a.Clock.Us(p.from), ToUs: a.Clock.Us(p.to), N: int64(s.ResponseUs.N),
-		P50Us: or(s.ResponseUs.P50), P90Us: or(s.ResponseUs.P90), P99Us: or(s.ResponseUs.P99), P999Us: or(s.ResponseUs.P999),
-		MaxUs: or(s.ResponseUs.Max), ServiceP50Us: or(s.ServiceUs.P50), ServiceP99Us: or(s.ServiceUs.P99),
-		SendLagP99Us: or(s.SendLagUs.P99), Late: s.Late, OK: s.OK, Failed: s.Failed, Unknown: s.Unknown, Shed: s.Shed,
-		ReadP50Us: or(s.ReadResponseUs.P50), ReadP99Us: or(s.ReadResponseUs.P99),
-		WriteP50Us: or(s.WriteResponseUs.P50), WriteP99Us: or(s.WriteResponseUs.P99),
-		BacklogFrom: backlogAt(p.ops, p.from), BacklogTo: backlogAt(p.ops, p.to),
-		Outcome: p.outcome, Why: observe.Messages(p.why),
+		Arm:          a.Name,
+		Run:          run,
+		Phase:        p.phase,
+		Share:        p.share,
+		Attempt:      p.attempt,
+		RatePerS:     p.rate,
+		OfferedPerS:  s.OfferedPerS,
+		AchievedPerS: s.AchievedPerS,
+		FromUs:       a.Clock.Us(p.from),
+		ToUs:         a.Clock.Us(p.to),
+		N:            int64(s.ResponseUs.N),
+		P50Us:        or(s.ResponseUs.P50),
+		P90Us:        or(s.ResponseUs.P90),
+		P99Us:        or(s.ResponseUs.P99),
+		P999Us:       or(s.ResponseUs.P999),
+		MaxUs:        or(s.ResponseUs.Max),
+		ServiceP50Us: or(s.ServiceUs.P50),
+		ServiceP99Us: or(s.ServiceUs.P99),
+		SendLagP99Us: or(s.SendLagUs.P99),
+		Late:         s.Late,
+		OK:           s.OK,
+		Failed:       s.Failed,
+		Unknown:      s.Unknown,
+		Shed:         s.Shed,
+		ReadP50Us:    or(s.ReadResponseUs.P50),
+		ReadP99Us:    or(s.ReadResponseUs.P99),
+		WriteP50Us:   or(s.WriteResponseUs.P50),
+		WriteP99Us:   or(s.WriteResponseUs.P99),
+		BacklogFrom:  backlogAt(p.ops, p.from),
+		BacklogTo:    backlogAt(p.ops, p.to),
+		Outcome:      p.outcome,
+		Why:          observe.Messages(p.why),
 	}
 }
 
@@ -211,8 +233,12 @@ func (s *armSums) summary(o *scenario.Saturation) (*result.Saturation, []result.
 		return nil, []result.Finding{result.NewFinding(finding.NothingMeasured, 0, nil)}
 	}
 	sum := &result.Saturation{
-		SLOP99Us: float64(o.SLOP99) / 1e3, Step: rateOf(o, topOf(o)) / rateOf(o, max(0, topOf(o)-1)), Runs: s.runs,
-		ConfirmS: time.Duration(o.Confirm).Seconds(), Points: s.points(), Shares: sharesOf(s.rows, o),
+		SLOP99Us: float64(o.SLOP99) / 1e3,
+		Step:     rateOf(o, topOf(o)) / rateOf(o, max(0, topOf(o)-1)),
+		Runs:     s.runs,
+		ConfirmS: time.Duration(o.Confirm).Seconds(),
+		Points:   s.points(),
+		Shares:   sharesOf(s.rows, o),
 	}
 	if s.sharesOmit {
 		sum.WholeShares = sharesOf(s.wholeShares, o)

@@ -31,8 +31,13 @@ type rateSearch struct {
 
 func newRateSearch(o *scenario.Saturation) *rateSearch {
 	return &rateSearch{
-		stride: strideOf(o), top: topOf(o), low: -1, high: topOf(o) + 1, bound: result.BoundRange,
-		lasts: -1, skipped: -1,
+		stride:  strideOf(o),
+		top:     topOf(o),
+		low:     -1,
+		high:    topOf(o) + 1,
+		bound:   result.BoundRange,
+		lasts:   -1,
+		skipped: -1,
 	}
 }
 

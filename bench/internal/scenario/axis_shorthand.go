@@ -78,8 +78,11 @@ func controlRTT(arms []Arm) error {
 	for i := range arms {
 		s := &arms[i].Scenario
 		if s.System != SystemRaftmark && s.Placement != PlacementTestbed {
-			return &FieldError{Field: "axes." + axisRTT, Value: "set",
-				Bound: fmt.Sprintf("left out with system %s, whose links cannot be delayed", s.System)}
+			return &FieldError{
+				Field: "axes." + axisRTT,
+				Value: "set",
+				Bound: fmt.Sprintf("left out with system %s, whose links cannot be delayed", s.System),
+			}
 		}
 		if err := s.checkObjective(); err != nil {
 			return fmt.Errorf("arm %s: %w", arms[i].Name, err)
@@ -106,6 +109,10 @@ func (s Scenario) checkObjective() error {
 	if s.Saturation == nil || s.Saturation.SLOP99 > trip || s.Load.ReadShare >= 0.99 { // lease reads are local
 		return nil
 	}
-	return &FieldError{Field: "saturation.slo_p99", Value: s.Saturation.SLOP99, Bound: fmt.Sprintf(
-		"above the round trip between nodes (%s), which every write takes (example: -L slo_p99=%s)", trip, 5*trip)}
+	return &FieldError{
+		Field: "saturation.slo_p99",
+		Value: s.Saturation.SLOP99,
+		Bound: fmt.Sprintf(
+			"above the round trip between nodes (%s), which every write takes (example: -L slo_p99=%s)", trip, 5*trip),
+	}
 }

@@ -10,10 +10,14 @@ import (
 
 func capacityKind() Kind {
 	return Kind{
-		Section: SectionCapacity, replicates: true, clientPort: true,
-		selected: func(s Scenario) bool { return s.Capacity != nil },
-		defaults: func(s *Scenario) { s.Capacity = new(DefaultCapacity()) },
-		validate: Scenario.validateCapacity, planned: Scenario.plannedCapacity, ignores: capacityIgnores,
+		Section:    SectionCapacity,
+		replicates: true,
+		clientPort: true,
+		selected:   func(s Scenario) bool { return s.Capacity != nil },
+		defaults:   func(s *Scenario) { s.Capacity = new(DefaultCapacity()) },
+		validate:   Scenario.validateCapacity,
+		planned:    Scenario.plannedCapacity,
+		ignores:    capacityIgnores,
 	}
 }
 

@@ -157,7 +157,10 @@ func (s Scenario) diskRules() []faultfs.Rule {
 		return nil
 	}
 	return []faultfs.Rule{{
-		Op: faultfs.Sync, Path: storage.LogDir("") + "/", Action: faultfs.Delay, Delay: faultfs.Duration(s.SyncDelay),
+		Op:     faultfs.Sync,
+		Path:   storage.LogDir("") + "/",
+		Action: faultfs.Delay,
+		Delay:  faultfs.Duration(s.SyncDelay),
 	}}
 }
 
@@ -177,7 +180,9 @@ func (l Link) rules() []linkfaults.Rule {
 	}
 	if l.Delay > 0 {
 		add(linkfaults.Rule{
-			Action: linkfaults.Delay, Delay: linkfaults.Duration(l.Delay), Jitter: linkfaults.Duration(l.Jitter),
+			Action: linkfaults.Delay,
+			Delay:  linkfaults.Duration(l.Delay),
+			Jitter: linkfaults.Duration(l.Jitter),
 		})
 	}
 	return rules

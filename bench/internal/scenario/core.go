@@ -8,10 +8,13 @@ import (
 
 func closedKind() Kind {
 	return Kind{
-		Section: SectionClosed, replicates: true,
-		selected: func(s Scenario) bool { return s.Closed != nil },
-		defaults: func(s *Scenario) { s.Closed = new(DefaultClosed()) },
-		validate: Scenario.validateClosed, planned: Scenario.plannedClosed, ignores: Scenario.closedIgnores,
+		Section:    SectionClosed,
+		replicates: true,
+		selected:   func(s Scenario) bool { return s.Closed != nil },
+		defaults:   func(s *Scenario) { s.Closed = new(DefaultClosed()) },
+		validate:   Scenario.validateClosed,
+		planned:    Scenario.plannedClosed,
+		ignores:    Scenario.closedIgnores,
 
 		payloadKey: "closed.payload",
 		copyPayload: func(s *Scenario) {
@@ -65,8 +68,10 @@ type Stops struct {
 // DefaultClosed returns the defaults of the closed section.
 func DefaultClosed() Closed {
 	return Closed{
-		Proposers: []int{1, 64, 256, 1024}, Payload: 128,
-		Warmup: Duration(time.Second), Duration: Duration(5 * time.Second),
+		Proposers: []int{1, 64, 256, 1024},
+		Payload:   128,
+		Warmup:    Duration(time.Second),
+		Duration:  Duration(5 * time.Second),
 	}
 }
 

@@ -14,10 +14,15 @@ const (
 
 func courseKind() Kind {
 	return Kind{
-		Section: SectionCourse, Steady: true, replicates: true, clientPort: true,
-		selected: func(s Scenario) bool { return s.Course != nil },
-		defaults: func(s *Scenario) { s.Course = new(DefaultCourse()) },
-		validate: Scenario.validateCourse, planned: Scenario.plannedCourse, ignores: Scenario.courseIgnores,
+		Section:    SectionCourse,
+		Steady:     true,
+		replicates: true,
+		clientPort: true,
+		selected:   func(s Scenario) bool { return s.Course != nil },
+		defaults:   func(s *Scenario) { s.Course = new(DefaultCourse()) },
+		validate:   Scenario.validateCourse,
+		planned:    Scenario.plannedCourse,
+		ignores:    Scenario.courseIgnores,
 	}
 }
 
@@ -53,8 +58,11 @@ type Backlog struct {
 func DefaultCourse() Course {
 	const second = Duration(time.Second)
 	return Course{
-		Pause: 4 * second, After: 10 * second, StepMax: 120 * second,
-		Backlog: Backlog{Entries: 1_000_000, Clients: 512, Payload: 64, Keys: 200_000}, Restarts: 5,
+		Pause:    4 * second,
+		After:    10 * second,
+		StepMax:  120 * second,
+		Backlog:  Backlog{Entries: 1_000_000, Clients: 512, Payload: 64, Keys: 200_000},
+		Restarts: 5,
 	}
 }
 

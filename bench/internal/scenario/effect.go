@@ -115,8 +115,12 @@ func checkAxis(s Scenario, arms []Arm, key string) (distinct []string, err error
 		if a < 0 {
 			distinct = append(distinct, value)
 		} else if err == nil {
-			err = &FieldError{Field: "axes." + key, Value: values, Bound: fmt.Sprintf(
-				"a list of different settings, but %s and %s run the same experiment", values[a], value)}
+			err = &FieldError{
+				Field: "axes." + key,
+				Value: values,
+				Bound: fmt.Sprintf(
+					"a list of different settings, but %s and %s run the same experiment", values[a], value),
+			}
 		}
 	}
 	return distinct, err

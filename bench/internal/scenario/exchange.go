@@ -11,7 +11,9 @@ func exchangeKind() Kind {
 		Section:  SectionExchange,
 		selected: func(s Scenario) bool { return s.Exchange != nil },
 		defaults: func(s *Scenario) { s.Exchange = new(DefaultExchange()) },
-		validate: Scenario.validateExchange, planned: Scenario.plannedExchange, ignores: exchangeIgnores,
+		validate: Scenario.validateExchange,
+		planned:  Scenario.plannedExchange,
+		ignores:  exchangeIgnores,
 
 		payloadKey:  "exchange.sizes",
 		copyPayload: func(s *Scenario) { s.Exchange.Sizes = []Size{s.Load.Payload} },
@@ -43,9 +45,15 @@ type Exchange struct {
 func DefaultExchange() Exchange {
 	const ms = Duration(time.Millisecond)
 	return Exchange{
-		Sizes: []Size{64, 256, 1 << 10, 16 << 10, 128 << 10, 1 << 20}, InFlight: []int{1, 4, 16, 64, 256},
-		Warmup: 25 * ms, Duration: 240 * ms, Lanes: 650 * ms, HeartbeatEvery: ms, Snapshot: 64 << 20,
-		HeartbeatMax: 50 * ms, Connections: 9,
+		Sizes:          []Size{64, 256, 1 << 10, 16 << 10, 128 << 10, 1 << 20},
+		InFlight:       []int{1, 4, 16, 64, 256},
+		Warmup:         25 * ms,
+		Duration:       240 * ms,
+		Lanes:          650 * ms,
+		HeartbeatEvery: ms,
+		Snapshot:       64 << 20,
+		HeartbeatMax:   50 * ms,
+		Connections:    9,
 	}
 }
 

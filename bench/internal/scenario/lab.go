@@ -105,8 +105,13 @@ func LabPlan(s Scenario, seed uint64) relay.Plan {
 
 func (l Link) wire() relay.Link {
 	return relay.Link{
-		Delay: time.Duration(l.Delay), Jitter: time.Duration(l.Jitter), Reorder: l.Reorder, Loss: l.Loss, Burst: l.Burst,
-		Rate: int64(l.Bandwidth), Queue: int(l.Queue),
+		Delay:   time.Duration(l.Delay),
+		Jitter:  time.Duration(l.Jitter),
+		Reorder: l.Reorder,
+		Loss:    l.Loss,
+		Burst:   l.Burst,
+		Rate:    int64(l.Bandwidth),
+		Queue:   int(l.Queue),
 	}
 }
 

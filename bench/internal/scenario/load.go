@@ -86,8 +86,12 @@ func (l Load) inserts() bool { return loadgen.KeyDist(l.KeyDist).Inserts() }
 // operations estimates the number of operations in a warm-up and a steady phase.
 func (l Load) operations(warmup, steady time.Duration) float64 {
 	return loadgen.Options{
-		Rate: float64(l.Rate), RampTo: float64(l.RampTo), Schedule: loadgen.ScheduleKind(l.Schedule), Steps: l.Steps,
-		Warmup: warmup, Duration: steady,
+		Rate:     float64(l.Rate),
+		RampTo:   float64(l.RampTo),
+		Schedule: loadgen.ScheduleKind(l.Schedule),
+		Steps:    l.Steps,
+		Warmup:   warmup,
+		Duration: steady,
 	}.Operations()
 }
 
@@ -95,8 +99,10 @@ func (l Load) operations(warmup, steady time.Duration) float64 {
 func LoadOptions(s Scenario) loadgen.Options {
 	l := s.Load
 	o := loadgen.Options{
-		Warmup: time.Duration(s.Warmup), InflightMax: l.MaxInflight, Timeout: time.Duration(l.Timeout),
-		Workload: s.Workload(),
+		Warmup:      time.Duration(s.Warmup),
+		InflightMax: l.MaxInflight,
+		Timeout:     time.Duration(l.Timeout),
+		Workload:    s.Workload(),
 	}
 	if !l.Preload && Preloads(s) {
 		o.Workload.Preload = true

@@ -30,10 +30,13 @@ func (c *Safety) UnmarshalYAML(unmarshal func(any) error) error {
 
 func safetyKind() Kind {
 	return Kind{
-		Section: SectionSafety, Steady: true, replicates: true, clientPort: true,
-		selected: func(s Scenario) bool { return s.Safety != nil },
-		defaults: func(s *Scenario) { s.Safety = new(defaultSafety()) },
-		validate: Scenario.validateSafety,
+		Section:    SectionSafety,
+		Steady:     true,
+		replicates: true,
+		clientPort: true,
+		selected:   func(s Scenario) bool { return s.Safety != nil },
+		defaults:   func(s *Scenario) { s.Safety = new(defaultSafety()) },
+		validate:   Scenario.validateSafety,
 		planned: func(s Scenario) time.Duration {
 			return runOverhead + time.Duration(s.Warmup+s.Steady+s.Safety.Duration)
 		},

@@ -11,10 +11,14 @@ import (
 
 func saturationKind() Kind {
 	return Kind{
-		Section: SectionSaturation, replicates: true, clientPort: true,
-		selected: func(s Scenario) bool { return s.Saturation != nil },
-		defaults: func(s *Scenario) { s.Saturation = new(DefaultSaturation()) },
-		validate: Scenario.validateSaturation, planned: Scenario.plannedSaturation, ignores: saturationIgnores,
+		Section:    SectionSaturation,
+		replicates: true,
+		clientPort: true,
+		selected:   func(s Scenario) bool { return s.Saturation != nil },
+		defaults:   func(s *Scenario) { s.Saturation = new(DefaultSaturation()) },
+		validate:   Scenario.validateSaturation,
+		planned:    Scenario.plannedSaturation,
+		ignores:    saturationIgnores,
 	}
 }
 
@@ -44,8 +48,15 @@ type Saturation struct {
 func DefaultSaturation() Saturation {
 	const second = Duration(time.Second)
 	return Saturation{
-		SLOP99: second / 100, From: 1000, To: 80_000, Growth: 1.6, Refine: 3,
-		Warmup: second / 2, Hold: 2 * second, Shares: []float64{0.3, 0.6, 0.8}, ShareHold: 4 * second,
+		SLOP99:    second / 100,
+		From:      1000,
+		To:        80_000,
+		Growth:    1.6,
+		Refine:    3,
+		Warmup:    second / 2,
+		Hold:      2 * second,
+		Shares:    []float64{0.3, 0.6, 0.8},
+		ShareHold: 4 * second,
 	}
 }
 

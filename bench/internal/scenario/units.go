@@ -44,7 +44,9 @@ func (e *unitError) Error() string { return fmt.Sprintf("%s: %v", e.field, e.err
 func decodeUnit(into encoding.TextUnmarshaler, node ast.Node) error {
 	if err := into.UnmarshalText([]byte(scalar(node))); err != nil {
 		return &unitError{
-			line: node.GetToken().Position.Line, field: strings.TrimPrefix(node.GetPath(), "$."), err: err,
+			line:  node.GetToken().Position.Line,
+			field: strings.TrimPrefix(node.GetPath(), "$."),
+			err:   err,
 		}
 	}
 	return nil

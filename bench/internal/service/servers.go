@@ -57,8 +57,12 @@ func Open(ctx context.Context, o Options) (*Servers, error) { return OpenWithin(
 // defines the protocol, and the returned Servers takes ownership of its clusters.
 func OpenWithin(ctx context.Context, o Options, d *Described, within time.Duration) (_ *Servers, err error) {
 	s := &Servers{
-		opts: o, clock: clock.New(), ended: make([]bool, len(o.Targets)), redactor: o.Redactor(),
-		tracker: system.Tracker{KeepIncumbent: true}, described: d,
+		opts:      o,
+		clock:     clock.New(),
+		ended:     make([]bool, len(o.Targets)),
+		redactor:  o.Redactor(),
+		tracker:   system.Tracker{KeepIncumbent: true},
+		described: d,
 	}
 	if err = o.Validate(); err == nil {
 		s.found, err = s.find(ctx, s.firstStates(ctx, within))

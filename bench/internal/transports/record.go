@@ -46,8 +46,11 @@ type record struct {
 
 func newRecord(arm *experiment.Arm) *record {
 	return &record{
-		arm: arm, times: map[rowKey]*hdrhistogram.Histogram{}, lags: map[rowKey]*hdrhistogram.Histogram{},
-		dues: map[rowKey]*hdrhistogram.Histogram{}, took: map[rowKey][]float64{},
+		arm:   arm,
+		times: map[rowKey]*hdrhistogram.Histogram{},
+		lags:  map[rowKey]*hdrhistogram.Histogram{},
+		dues:  map[rowKey]*hdrhistogram.Histogram{},
+		took:  map[rowKey][]float64{},
 	}
 }
 
@@ -131,7 +134,11 @@ func us(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1000 }
 func setTimes(r *result.ExchangeRow, h *hdrhistogram.Histogram) {
 	q := observe.HistogramQuantiles(h)
 	for into, v := range map[*float64]*float64{
-		&r.P50Us: q.P50, &r.P90Us: q.P90, &r.P99Us: q.P99, &r.P999Us: q.P999, &r.MaxUs: q.Max,
+		&r.P50Us:  q.P50,
+		&r.P90Us:  q.P90,
+		&r.P99Us:  q.P99,
+		&r.P999Us: q.P999,
+		&r.MaxUs:  q.Max,
 	} {
 		*into = observe.OrAbsent(v)
 	}
@@ -188,8 +195,13 @@ func (x *record) noteSettings(ctx context.Context, pair *exchange.Pair, p point)
 
 func ledgerOf(f exchange.Facts) result.TransportLedger {
 	l := result.TransportLedger{
-		TLS: f.TLS, Congestion: f.Congestion, Connections: len(f.Sockets), Offload: f.Offload,
-		SendBufferMaxBytes: f.SendBufferMax, ReceiveBufferMaxBytes: f.ReceiveBufferMax, InterfaceMTU: f.InterfaceMTU,
+		TLS:                   f.TLS,
+		Congestion:            f.Congestion,
+		Connections:           len(f.Sockets),
+		Offload:               f.Offload,
+		SendBufferMaxBytes:    f.SendBufferMax,
+		ReceiveBufferMaxBytes: f.ReceiveBufferMax,
+		InterfaceMTU:          f.InterfaceMTU,
 	}
 	for i, s := range f.Sockets {
 		if i == 0 {
@@ -285,7 +297,10 @@ func (x *record) cell(
 	key := rowKey{mode: string(p.loop.Mode), size: p.loop.SizeBytes, inFlight: p.loop.InFlight}
 	rows := by[key]
 	c = result.ExchangeCell{
-		Mode: key.mode, SizeBytes: key.size, InFlight: key.inFlight, Skipped: p.skipped,
+		Mode:        key.mode,
+		SizeBytes:   key.size,
+		InFlight:    key.inFlight,
+		Skipped:     p.skipped,
 		RoundTripUs: observe.HistogramQuantiles(x.times[key]),
 	}
 	if p.skipped != "" {
@@ -307,8 +322,10 @@ func (x *record) delay(o *exchange.Beat, by map[rowKey][]*result.ExchangeRow) re
 	key := rowKey{mode: result.ModeHeartbeat, beside: string(o.Background), inFlight: 1}
 	rows := by[key]
 	d := result.LaneDelay{
-		Beside: key.beside, RoundTripUs: observe.HistogramQuantiles(x.times[key]),
-		SendLagUs: observe.HistogramQuantiles(x.lags[key]), FromDueUs: observe.HistogramQuantiles(x.dues[key]),
+		Beside:      key.beside,
+		RoundTripUs: observe.HistogramQuantiles(x.times[key]),
+		SendLagUs:   observe.HistogramQuantiles(x.lags[key]),
+		FromDueUs:   observe.HistogramQuantiles(x.dues[key]),
 	}
 	for median, of := range d.OverRuns() {
 		*median = overRuns(rows, of)

@@ -107,7 +107,9 @@ func (k *Kind) startPair(ctx context.Context, arm *experiment.Arm, dir string) (
 	config := scenario.TransportConfig(arm.Scenario)
 	config.DeadPeerTimeout = 30 * time.Second // no peer fails here, and a stall of the host must not close a connection
 	return exchange.Start(boot, exchange.Options{
-		Executable: k.Executable, Dir: dir, Config: &config,
+		Executable: k.Executable,
+		Dir:        dir,
+		Config:     &config,
 	})
 }
 
@@ -162,9 +164,29 @@ func (p point) String() string {
 
 func newRow(arm string, run int) *result.ExchangeRow {
 	return &result.ExchangeRow{
-		Arm: arm, Run: run, PerS: -1, BytesPerS: -1, P50Us: -1, P90Us: -1, P99Us: -1, P999Us: -1, MaxUs: -1, LagP99Us: -1,
-		SnapshotUs: -1, CPUUs: -1, SoftirqUs: -1, Allocs: -1, AllocBytes: -1, SocketBytes: -1, Segments: -1, SendCalls: -1,
-		ReadCalls: -1, Retransmits: -1, LoopbackBytes: -1, LoopbackPackets: -1, Foreign: -1,
+		Arm:             arm,
+		Run:             run,
+		PerS:            -1,
+		BytesPerS:       -1,
+		P50Us:           -1,
+		P90Us:           -1,
+		P99Us:           -1,
+		P999Us:          -1,
+		MaxUs:           -1,
+		LagP99Us:        -1,
+		SnapshotUs:      -1,
+		CPUUs:           -1,
+		SoftirqUs:       -1,
+		Allocs:          -1,
+		AllocBytes:      -1,
+		SocketBytes:     -1,
+		Segments:        -1,
+		SendCalls:       -1,
+		ReadCalls:       -1,
+		Retransmits:     -1,
+		LoopbackBytes:   -1,
+		LoopbackPackets: -1,
+		Foreign:         -1,
 	}
 }
 
@@ -220,7 +242,9 @@ func pointsOf(x *scenario.Exchange) []point {
 		exchange.Idle, exchange.Append, exchange.Snapshot, exchange.OneLane,
 	} {
 		points = append(points, point{beat: &exchange.Beat{
-			Background: beside, Every: time.Duration(x.HeartbeatEvery), Duration: time.Duration(x.Lanes),
+			Background:    beside,
+			Every:         time.Duration(x.HeartbeatEvery),
+			Duration:      time.Duration(x.Lanes),
 			SnapshotBytes: int(x.Snapshot),
 		}})
 	}
@@ -232,8 +256,11 @@ func pointsOf(x *scenario.Exchange) []point {
 
 func loopOf(x *scenario.Exchange, mode exchange.Mode, size, inFlight int) *exchange.Loop {
 	return &exchange.Loop{
-		Mode: mode, SizeBytes: size, InFlight: inFlight,
-		Warmup: time.Duration(x.Warmup), Duration: time.Duration(x.Duration),
+		Mode:      mode,
+		SizeBytes: size,
+		InFlight:  inFlight,
+		Warmup:    time.Duration(x.Warmup),
+		Duration:  time.Duration(x.Duration),
 	}
 }
 

@@ -42,10 +42,16 @@ func (r *trials) runTrials(ctx context.Context) error {
 	r.Random.Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })
 	for i, kind := range kinds {
 		t := trialRecord{
-			kind: kind, command: observe.Never, inject: observe.Never, heal: observe.Never,
-			caughtUp: observe.Never, recover: observe.Never, end: observe.Never,
-			wait:   randomPhase(r.Random, r.FaultWithin()),
-			silent: scenario.Foreign(r.Scenario), inTurn: r.LeaderUnknown(),
+			kind:     kind,
+			command:  observe.Never,
+			inject:   observe.Never,
+			heal:     observe.Never,
+			caughtUp: observe.Never,
+			recover:  observe.Never,
+			end:      observe.Never,
+			wait:     randomPhase(r.Random, r.FaultWithin()),
+			silent:   scenario.Foreign(r.Scenario),
+			inTurn:   r.LeaderUnknown(),
 		}
 		err := r.trial(ctx, &t, i+1, len(kinds))
 		if t.injected {

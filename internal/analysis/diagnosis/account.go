@@ -56,8 +56,12 @@ const anyNode = ^uint64(0)
 
 func newAccountant(r *Recording) *accountant {
 	a := &accountant{
-		Recording: r, spans: map[spanKey][]Span{}, reach: map[spanKey]Micros{}, scarce: r.shortOfCPU(),
-		retransmits: map[uint64]int64{}, limit: map[uint64]Code{},
+		Recording:   r,
+		spans:       map[spanKey][]Span{},
+		reach:       map[spanKey]Micros{},
+		scarce:      r.shortOfCPU(),
+		retransmits: map[uint64]int64{},
+		limit:       map[uint64]Code{},
 	}
 	for _, s := range r.Spans {
 		if s.Kind != telemetry.Retransmits {

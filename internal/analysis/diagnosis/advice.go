@@ -30,10 +30,14 @@ func SettingsOf(config map[string]any) Settings {
 // Defaults returns the default values of the settings that [Diagnosis.Advise] can recommend changing.
 func Defaults() Settings {
 	return Settings{
-		"raft.inflight_messages_max": 64, "raft.inflight_bytes_max": 8 << 20,
-		"raft.uncommitted_entries_max": 1 << 16, "raft.uncommitted_bytes_max": 16 << 20,
-		"raft.message_entries_max": 4096, "raft.message_bytes_max": 1 << 20,
-		"raft.snapshot_log_entries": 1 << 20, "raft.snapshot_log_bytes": 64 << 20,
+		"raft.inflight_messages_max":   64,
+		"raft.inflight_bytes_max":      8 << 20,
+		"raft.uncommitted_entries_max": 1 << 16,
+		"raft.uncommitted_bytes_max":   16 << 20,
+		"raft.message_entries_max":     4096,
+		"raft.message_bytes_max":       1 << 20,
+		"raft.snapshot_log_entries":    1 << 20,
+		"raft.snapshot_log_bytes":      64 << 20,
 	}
 }
 

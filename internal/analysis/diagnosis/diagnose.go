@@ -294,10 +294,17 @@ func tail(metric Metric, l ledgers, facts facts) Finding {
 // throughput identifies the bottleneck by finding where requests wait under overload.
 func throughput(beyond []*Recording, below facts) Finding {
 	if len(beyond) == 0 {
-		return Finding{Metric: Throughput, Summary: below.headroom(), Causes: []Cause{{
-			Code: Unknown, Metric: Throughput, Share: 1, Evidence: below.headroom(),
-			Advice: "To find the limit, run raftmark bench throughput.",
-		}}}
+		return Finding{
+			Metric:  Throughput,
+			Summary: below.headroom(),
+			Causes: []Cause{{
+				Code:     Unknown,
+				Metric:   Throughput,
+				Share:    1,
+				Evidence: below.headroom(),
+				Advice:   "To find the limit, run raftmark bench throughput.",
+			}},
+		}
 	}
 	l := ledgersOf(beyond)
 	facts := factsOf(beyond)

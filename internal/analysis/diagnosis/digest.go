@@ -93,8 +93,11 @@ func DigestStream(o Observation, operations iter.Seq[Operation]) Recording {
 	}
 	for _, id := range t.nodes() {
 		r.Nodes = append(r.Nodes, Node{
-			ID: id, Measured: t.measured[id], Totals: map[telemetry.Kind]int64{}, Counts: map[telemetry.Kind]int64{},
-			Fsync: medianOf(within(t.of(id, telemetry.Wrote, 0), r.From, r.To), func(m mark) Micros { return m.until - m.at }),
+			ID:       id,
+			Measured: t.measured[id],
+			Totals:   map[telemetry.Kind]int64{},
+			Counts:   map[telemetry.Kind]int64{},
+			Fsync:    medianOf(within(t.of(id, telemetry.Wrote, 0), r.From, r.To), func(m mark) Micros { return m.until - m.at }),
 		})
 		spans = append(spans, t.silences(id, r.From, r.To)...)
 	}

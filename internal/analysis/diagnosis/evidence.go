@@ -222,9 +222,15 @@ func (c Cause) Subject() string {
 // Title returns the metric's display name.
 func (m Metric) Title() string {
 	return map[Metric]string{
-		Median: "median", Tail: "slowest 1%", Throughput: "throughput limit", Outage: "outages", Health: "health",
+		Median:     "median",
+		Tail:       "slowest 1%",
+		Throughput: "throughput limit",
+		Outage:     "outages",
+		Health:     "health",
 		Exported:   "metrics",
-		Conditions: "conditions", ReadMedian: "median read", ReadTail: "slowest reads",
+		Conditions: "conditions",
+		ReadMedian: "median read",
+		ReadTail:   "slowest reads",
 	}[m]
 }
 
@@ -262,8 +268,10 @@ func (d *Diagnosis) Headline() string {
 	first, _, _ := strings.Cut(c.Evidence+" ", ". ")
 	text := fmt.Sprintf("The main cause is %s. %s.", c.Subject(), first)
 	if of := map[Metric]string{
-		Median: "the median " + d.request + " latency", Tail: "the extra latency of the slowest 1% of " + d.request + "s",
-		ReadMedian: "the median read latency", ReadTail: "the extra latency of the slowest 1% of reads",
+		Median:     "the median " + d.request + " latency",
+		Tail:       "the extra latency of the slowest 1% of " + d.request + "s",
+		ReadMedian: "the median read latency",
+		ReadTail:   "the extra latency of the slowest 1% of reads",
 		Throughput: "the waiting time at the throughput limit",
 	}[c.Metric]; of != "" {
 		text = fmt.Sprintf("The main cause is %s: %.0f%% of %s.", c.Subject(), 100*c.Share, of)

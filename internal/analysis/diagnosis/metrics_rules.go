@@ -33,9 +33,15 @@ func (in *inspection) limit(q scraped.Quantity) scraped.Limit {
 	if l, ok := in.Metrics.Limits[q]; ok {
 		return scraped.Limit{Max: l.Max, Source: cmp.Or(l.Source, "the system file")}
 	}
-	return scraped.Limit{Source: "raftmark's default", Max: map[scraped.Quantity]float64{
-		scraped.LogFsync: 0.010, scraped.StateCommit: 0.025, scraped.PeerRoundTrip: 0.050, scraped.DatabaseSize: 0.95,
-	}[q]}
+	return scraped.Limit{
+		Source: "raftmark's default",
+		Max: map[scraped.Quantity]float64{
+			scraped.LogFsync:      0.010,
+			scraped.StateCommit:   0.025,
+			scraped.PeerRoundTrip: 0.050,
+			scraped.DatabaseSize:  0.95,
+		}[q],
+	}
 }
 
 // compare describes a member's durations, and their limit.

@@ -119,7 +119,10 @@ func (d *Diagnosis) independent(code, other Code, found conditions) bool {
 func (d *Diagnosis) settle(found conditions) {
 	if len(found) > 0 {
 		d.Findings = append(d.Findings, Finding{
-			Metric: Conditions, Causes: slices.Clone(found), Summary: "Measured on the nodes and links.", cost: costOfConditions,
+			Metric:  Conditions,
+			Causes:  slices.Clone(found),
+			Summary: "Measured on the nodes and links.",
+			cost:    costOfConditions,
 		})
 	}
 	for i := range d.Findings {

@@ -138,10 +138,16 @@ func requestsOfRows(rows []result.StageRow, followers []result.FollowerStageRow)
 	byArm := map[string][]Request{}
 	for _, row := range rows {
 		c := &Commit{
-			Leader: row.Node, Term: row.Term, Index: row.Index, Proposed: start, Batched: at(row.AppendedUs),
-			Write: written(row.AppendedUs, row.WritingUs, row.DurableUs), Quorum: row.QuorumBy, Committed: at(row.CommitUs),
-			Paths: paths[entry{row.Arm, row.Run, row.Term, row.Index}],
-			Apply: Work{From: at(row.CommitUs), To: at(row.AppliedUs)},
+			Leader:    row.Node,
+			Term:      row.Term,
+			Index:     row.Index,
+			Proposed:  start,
+			Batched:   at(row.AppendedUs),
+			Write:     written(row.AppendedUs, row.WritingUs, row.DurableUs),
+			Quorum:    row.QuorumBy,
+			Committed: at(row.CommitUs),
+			Paths:     paths[entry{row.Arm, row.Run, row.Term, row.Index}],
+			Apply:     Work{From: at(row.CommitUs), To: at(row.AppliedUs)},
 		}
 		if row.DurableUs <= row.AppliedUs { // otherwise the leader applied the entry before its fsync finished
 			c.Apply.From = at(max(row.CommitUs, row.DurableUs))

@@ -181,7 +181,11 @@ func (t *timeline) lastCommit(from, to Micros) (last *Commit) {
 // commit traces the last entry in the batch of proposals p.
 func (t *timeline) commit(leader uint64, p mark) *Commit {
 	c := &Commit{
-		Leader: leader, Term: p.term, Index: p.index, Proposed: p.at, Batched: p.until,
+		Leader:    leader,
+		Term:      p.term,
+		Index:     p.index,
+		Proposed:  p.at,
+		Batched:   p.until,
 		Held:      covering(t.of(leader, telemetry.Held, 0), p.term, p.index).until == p.until,
 		Write:     work(t.of(leader, telemetry.Wrote, 0), p.term, p.index, p.until),
 		Committed: covering(t.of(leader, telemetry.Committed, 0), p.term, p.index).at,

@@ -41,7 +41,8 @@ type gated struct {
 // metrics returns the metrics that ab measures, in report order.
 func metrics() (all []gated) {
 	ofTurn := map[string]func(Turn) float64{
-		Throughput: Turn.throughput, ServiceP50: func(t Turn) float64 { return t.P50Us },
+		Throughput: Turn.throughput,
+		ServiceP50: func(t Turn) float64 { return t.P50Us },
 	}
 	for _, m := range metric.All() {
 		if m.AB != nil {

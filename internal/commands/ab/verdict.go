@@ -174,8 +174,14 @@ func (v Verdict) Final() bool { return v.final }
 func newRow(m gated, blocks []Block, samples []sample, limits Limits, comparisons int, last bool) Row {
 	limit, required, ignored := limits.of(m)
 	row := Row{
-		Name: m.Name, Unit: m.AB.Unit, Concurrent: m.AB.Concurrent, Load: m.AB.Load, HigherIsBetter: m.HigherIsBetter,
-		Required: required, Limit: limit, Outcome: NotAvailable,
+		Name:           m.Name,
+		Unit:           m.AB.Unit,
+		Concurrent:     m.AB.Concurrent,
+		Load:           m.AB.Load,
+		HigherIsBetter: m.HigherIsBetter,
+		Required:       required,
+		Limit:          limit,
+		Outcome:        NotAvailable,
 	}
 	if len(samples) == 0 {
 		return row

@@ -37,8 +37,11 @@ type class struct {
 func (o Options) model() election.Model {
 	n := o.Network
 	return election.Model{
-		Name: "advice", OneWayMin: (n.RoundTrip - n.Jitter) / 2, OneWayMax: (n.RoundTrip + n.Jitter) / 2,
-		SyncMin: o.Sync / 2, SyncMax: o.Sync * 3 / 2,
+		Name:      "advice",
+		OneWayMin: (n.RoundTrip - n.Jitter) / 2,
+		OneWayMax: (n.RoundTrip + n.Jitter) / 2,
+		SyncMin:   o.Sync / 2,
+		SyncMax:   o.Sync * 3 / 2,
 	}
 }
 

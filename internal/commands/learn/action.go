@@ -24,7 +24,16 @@ type action struct {
 
 // arity is the number of arguments of each verb.
 var arity = map[string]int{
-	"write": 1, "crash": 1, "restart": 1, "timeout": 1, "slow": 1, "fast": 1, "isolate": 1, "drop": 1, "cut": 2, "heal": 0,
+	"write":   1,
+	"crash":   1,
+	"restart": 1,
+	"timeout": 1,
+	"slow":    1,
+	"fast":    1,
+	"isolate": 1,
+	"drop":    1,
+	"cut":     2,
+	"heal":    0,
 }
 
 // parseActions parses actions that are separated by underscores, for a scene with the given number of nodes.

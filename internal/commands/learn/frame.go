@@ -93,8 +93,14 @@ func (s *simulation) viewOf(n *node, after raft.Index) clusterview.Node {
 	log := n.log()
 	hard := n.Disk.Hard
 	v := clusterview.Node{
-		ID: n.ID, Role: clusterview.Down, Term: hard.Term, Vote: hard.Vote, Commit: hard.Commit, Last: log.LastIndex(),
-		Durable: log.LastIndex(), Applied: n.Applied,
+		ID:      n.ID,
+		Role:    clusterview.Down,
+		Term:    hard.Term,
+		Vote:    hard.Vote,
+		Commit:  hard.Commit,
+		Last:    log.LastIndex(),
+		Durable: log.LastIndex(),
+		Applied: n.Applied,
 	}
 	for i := after; i < v.Last; i++ {
 		v.Log = append(v.Log, clusterview.Run{After: i, Upto: i + 1, Term: log.Entries[i].Term, Label: label(log.Entries[i])})

@@ -122,7 +122,12 @@ func (s *simulation) send(_ *simworld.Node, m *raft.Message) {
 	pair := between(m.From, m.To)
 	delay := cmp.Or(s.scene.delays[pair], s.scene.delay, 1)
 	s.packets = append(s.packets, packet{
-		Message: *m, id: s.sent, sent: s.step, due: s.step + delay, sum: simworld.SumMessage(m), lost: s.cut[pair],
+		Message: *m,
+		id:      s.sent,
+		sent:    s.step,
+		due:     s.step + delay,
+		sum:     simworld.SumMessage(m),
+		lost:    s.cut[pair],
 	})
 }
 

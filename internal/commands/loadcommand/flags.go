@@ -91,7 +91,9 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 	errs.Check(!changed("clients") || load.Closed || f.rate.Max,
 		"--clients = %d in an open loop: add --closed", load.Clients)
 	for name, zero := range map[string]bool{ // reject 0, which would silently select the default
-		"clients": load.Clients == 0, "max-inflight": load.InflightMax == 0, "timeout": load.Timeout == 0,
+		"clients":      load.Clients == 0,
+		"max-inflight": load.InflightMax == 0,
+		"timeout":      load.Timeout == 0,
 	} {
 		errs.Check(!zero, "--%s = 0: want above 0", name)
 	}
@@ -112,7 +114,10 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 	pool, err := connpool.Parse(f.conns)
 	errs.Check(err == nil, "--conns = %v", err)
 	reach := Reach{
-		Addrs: f.addrs, Conns: pool.Min, Pool: pool, Clock: load.Clock,
+		Addrs: f.addrs,
+		Conns: pool.Min,
+		Pool:  pool,
+		Clock: load.Clock,
 		Write: load.Workload.ReadShare < 1 || load.Workload.Preload,
 	}
 	errs.Check(len(f.addrs) > 0, "--%s: none given, want host:port,...", f.to.AddressFlag)

@@ -57,10 +57,22 @@ func flagNames(err error) error {
 		return nil
 	}
 	flags := map[string]string{
-		"Rate": "--rate", "Schedule": "--schedule", "Clients": "--clients", "Duration": "--duration", "Warmup": "--warmup",
-		"InflightMax": "--max-inflight", "Timeout": "--timeout", "Keys": "--keys", "KeyDist": "--key-dist",
-		"ReadShare": "--read-share", "PayloadBytes": "--payload", "Filler": "--filler", "Spacing": "--spacing",
-		"HotShare": "--hot-share", "IncrShare": "--mix: incr", "CASShare": "--mix: cas",
+		"Rate":         "--rate",
+		"Schedule":     "--schedule",
+		"Clients":      "--clients",
+		"Duration":     "--duration",
+		"Warmup":       "--warmup",
+		"InflightMax":  "--max-inflight",
+		"Timeout":      "--timeout",
+		"Keys":         "--keys",
+		"KeyDist":      "--key-dist",
+		"ReadShare":    "--read-share",
+		"PayloadBytes": "--payload",
+		"Filler":       "--filler",
+		"Spacing":      "--spacing",
+		"HotShare":     "--hot-share",
+		"IncrShare":    "--mix: incr",
+		"CASShare":     "--mix: cas",
 		"InflightMax (Clients when closed) × PayloadBytes": "--max-inflight (--clients when --closed) × --payload",
 	}
 	lines := strings.Split(err.Error(), "\n")

@@ -30,8 +30,11 @@ func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []er
 	var search result.Summary
 	for i, part := range parts {
 		if ctx.Err() != nil {
-			return append(errs, exit.Error{Code: exit.Interrupted, Err: fmt.Errorf("interrupted: %s did not run",
-				format.Plural(len(parts)-i, "part"))})
+			return append(errs, exit.Error{
+				Code: exit.Interrupted,
+				Err: fmt.Errorf("interrupted: %s did not run",
+					format.Plural(len(parts)-i, "part")),
+			})
 		}
 		name := part.Scenario.Name
 		if name != overview.Latency && part.Scenario.Budget == 0 {
@@ -75,8 +78,11 @@ func setLoadedRate(s *bench.Scenario, search result.Summary) error {
 	}
 	perS, _ := overview.Maximum(search, transports...)
 	if perS == 0 {
-		return exit.Error{Code: exit.Invalid, Err: fmt.Errorf("skipped, because %s found no maximum rate for %s",
-			overview.Throughput, strings.Join(transports, " and "))}
+		return exit.Error{
+			Code: exit.Invalid,
+			Err: fmt.Errorf("skipped, because %s found no maximum rate for %s",
+				overview.Throughput, strings.Join(transports, " and ")),
+		}
 	}
 	unit := math.Pow(10, max(0, math.Floor(math.Log10(loadedShare*perS))-2)) // round to three significant digits
 	s.Load.Rate = bench.Rate(math.Round(loadedShare*perS/unit) * unit)

@@ -68,11 +68,19 @@ func Run(ctx context.Context, o Options) (_ *record.Probe, err error) {
 	if o.Progress == nil {
 		o.Progress = func(string) {}
 	}
-	p := &prober{Options: o, conns: map[uint64]product.Conn{}, result: record.Probe{
-		Schema: record.Schema, Started: began.UTC().Truncate(time.Second), System: o.Product.Name, Title: o.Product.Title,
-		Nodes: o.Product.Nodes, Promise: o.Product.Promise,
-		Host: fmt.Sprintf("%s/%s, %d CPUs", runtime.GOOS, runtime.GOARCH, runtime.NumCPU()),
-	}}
+	p := &prober{
+		Options: o,
+		conns:   map[uint64]product.Conn{},
+		result: record.Probe{
+			Schema:  record.Schema,
+			Started: began.UTC().Truncate(time.Second),
+			System:  o.Product.Name,
+			Title:   o.Product.Title,
+			Nodes:   o.Product.Nodes,
+			Promise: o.Product.Promise,
+			Host:    fmt.Sprintf("%s/%s, %d CPUs", runtime.GOOS, runtime.GOARCH, runtime.NumCPU()),
+		},
+	}
 	if err := p.start(ctx); err != nil {
 		return nil, err
 	}
@@ -145,7 +153,11 @@ func (p *prober) start(ctx context.Context) (err error) {
 	// Run the nodes at normal priority. The probe has no send schedule to protect, and a busy host would starve
 	// low-priority nodes.
 	p.Cluster, err = testbed.Start(ctx, testbed.Options{
-		Product: p.Product, Dir: p.Dir, Disks: p.disks, Hosts: p.links, StartWithin: 2 * serveWithin,
+		Product:     p.Product,
+		Dir:         p.Dir,
+		Disks:       p.disks,
+		Hosts:       p.links,
+		StartWithin: 2 * serveWithin,
 	})
 	return err
 }

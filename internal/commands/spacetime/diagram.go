@@ -78,8 +78,12 @@ func Seed(record chronicle.Record, p Part) (plot.SpaceTime, error) {
 	if from >= to {
 		return plot.SpaceTime{}, fmt.Errorf("the run ends at %v", record.End)
 	}
-	d := plot.SpaceTime{Name: fmt.Sprintf("space-time-seed-%d", p.Seed), From: unit(from), To: unit(to),
-		HasClients: true}
+	d := plot.SpaceTime{
+		Name:       fmt.Sprintf("space-time-seed-%d", p.Seed),
+		From:       unit(from),
+		To:         unit(to),
+		HasClients: true,
+	}
 	fill(&d, record, unit)
 	left := thinMessages(&d, p.MessagesMax)
 	d.Title = fmt.Sprintf("Space-time diagram of simulation seed %d: %s, %v to %v%s", p.Seed, what,

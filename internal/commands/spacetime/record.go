@@ -110,8 +110,10 @@ func leaderCommitted(d *plot.SpaceTime, id raft.NodeID, since float64) bool {
 
 func roleName(r raft.Role) string {
 	return map[raft.Role]string{
-		raft.Follower: plot.RoleFollower, raft.PreCandidate: plot.RolePreCandidate, raft.Candidate: plot.RoleCandidate,
-		raft.Leader: plot.RoleLeader,
+		raft.Follower:     plot.RoleFollower,
+		raft.PreCandidate: plot.RolePreCandidate,
+		raft.Candidate:    plot.RoleCandidate,
+		raft.Leader:       plot.RoleLeader,
 	}[r]
 }
 
@@ -129,8 +131,17 @@ func addMessage(d *plot.SpaceTime, m *chronicle.Message, unit func(time.Duration
 		family = plot.FamilyHeartbeat
 	}
 	d.Messages = append(d.Messages, plot.SpaceMessage{
-		From: uint64(m.From), To: uint64(m.To), Sent: sent, Ended: ended, Kind: m.Kind.String(), Family: family,
-		Term: uint64(m.Term), Reply: reply, Reject: m.Reject, Copy: m.Copy, Lost: m.Fate == chronicle.Lost,
+		From:   uint64(m.From),
+		To:     uint64(m.To),
+		Sent:   sent,
+		Ended:  ended,
+		Kind:   m.Kind.String(),
+		Family: family,
+		Term:   uint64(m.Term),
+		Reply:  reply,
+		Reject: m.Reject,
+		Copy:   m.Copy,
+		Lost:   m.Fate == chronicle.Lost,
 	})
 }
 

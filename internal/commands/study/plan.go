@@ -41,7 +41,9 @@ type Grid struct {
 func Full() Grid {
 	const ms = time.Millisecond
 	return Grid{
-		RoundTrips: []time.Duration{10 * ms, 50 * ms, 150 * ms}, Losses: []float64{0, 0.001, 0.01}, Runs: 5,
+		RoundTrips: []time.Duration{10 * ms, 50 * ms, 150 * ms},
+		Losses:     []float64{0, 0.001, 0.01},
+		Runs:       5,
 		Limited: []Cell{ // the values of the heavy load take 2.05 MB/s
 			{RoundTrip: 50 * ms, Bandwidth: 2_800_000},
 			{RoundTrip: 50 * ms, Loss: 0.01, Bandwidth: 2_800_000},

@@ -71,7 +71,10 @@ func Run(ctx context.Context, o Options) error {
 		}
 		began := time.Now()
 		if err := measure(ctx, c.Name(), bench.Options{
-			Scenario: s, Executable: o.Executable, Report: o.Report, Again: max(1, len(c.Stacks)*s.Runs/againOneIn),
+			Scenario:   s,
+			Executable: o.Executable,
+			Report:     o.Report,
+			Again:      max(1, len(c.Stacks)*s.Runs/againOneIn),
 		}); err != nil {
 			return fmt.Errorf("cell %s: %w", c.Name(), err)
 		}

@@ -74,9 +74,12 @@ func BaselineOf(r *result.Result, arm *result.Arm, path Path) (Baseline, error) 
 		return Baseline{}, fmt.Errorf("config: %w", err)
 	}
 	b := Baseline{
-		Hardware: Hardware{FsyncUs: *c.FsyncUs.P50 + microseconds(syncDelay), RTTUs: *c.RTTUs.P50 + 2*microseconds(oneWay)},
-		MedianUs: *arm.Steady.ResponseUs.P50, WritesPerS: arm.Steady.OfferedPerS * (1 - s.Load.ReadShare),
-		Poisson: s.Load.Schedule != "const", Nodes: s.Nodes, Path: path,
+		Hardware:   Hardware{FsyncUs: *c.FsyncUs.P50 + microseconds(syncDelay), RTTUs: *c.RTTUs.P50 + 2*microseconds(oneWay)},
+		MedianUs:   *arm.Steady.ResponseUs.P50,
+		WritesPerS: arm.Steady.OfferedPerS * (1 - s.Load.ReadShare),
+		Poisson:    s.Load.Schedule != "const",
+		Nodes:      s.Nodes,
+		Path:       path,
 	}
 	if s.Placement != "testbed" {
 		limit := func(key string) int64 {

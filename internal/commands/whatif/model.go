@@ -65,7 +65,9 @@ func PathOf(p *record.Probe) (Path, error) {
 	}
 	replica := min(counts[record.FollowerFsyncs], counts[record.Fsyncs])
 	return Path{
-		Serial: counts[record.Fsyncs] - replica, Replica: replica, RoundTrips: counts[record.RoundTrips],
+		Serial:      counts[record.Fsyncs] - replica,
+		Replica:     replica,
+		RoundTrips:  counts[record.RoundTrips],
 		LeaderDisk:  p.LeaderDisk != record.No,
 		GroupCommit: p.Load.WritesPerFsync == nil || p.Load.WritesPerFsync.Value >= groupMin,
 	}, nil

@@ -31,7 +31,12 @@ const (
 // Placement returns the feature for the value of a scenario's key placement.
 func Placement(name string) string {
 	return map[string]string{
-		"process": Process, "inproc": Inproc, "netns": Netns, "remote": Remote, "service": Service, "testbed": Testbed,
+		"process": Process,
+		"inproc":  Inproc,
+		"netns":   Netns,
+		"remote":  Remote,
+		"service": Service,
+		"testbed": Testbed,
 	}[name]
 }
 
@@ -55,33 +60,61 @@ func kindRules() []Rule {
 	return []Rule{
 		{Subjects: of(closed), With: of(Testbed, Service), Why: "it calls the Raft library in one process; use capacity"},
 		{Subjects: of(closed), Without: of(Inproc), Why: "it runs all nodes in one process"},
-		{Subjects: of(course), With: of(Testbed, Service, Netns),
-			Why: "it changes members and reads log indexes; use the faults follower-kill and rolling-restart"},
-		{Subjects: of(exchange), With: of(Testbed, Service, Netns, Remote, Inproc),
-			Why: "it measures raftmark's transports between two local processes"},
-		{Subjects: of(Section("saturation"), Section("safety")), With: of(Service),
-			Why: "a running cluster gets only a load and faults"},
-		{Subjects: of(Program), With: of(Testbed, Service, Remote, Inproc, exchange),
-			Why: "it names the executable of raftmark's nodes on this host"},
+		{
+			Subjects: of(course),
+			With:     of(Testbed, Service, Netns),
+			Why:      "it changes members and reads log indexes; use the faults follower-kill and rolling-restart",
+		},
+		{
+			Subjects: of(exchange),
+			With:     of(Testbed, Service, Netns, Remote, Inproc),
+			Why:      "it measures raftmark's transports between two local processes",
+		},
+		{
+			Subjects: of(Section("saturation"), Section("safety")),
+			With:     of(Service),
+			Why:      "a running cluster gets only a load and faults",
+		},
+		{
+			Subjects: of(Program),
+			With:     of(Testbed, Service, Remote, Inproc, exchange),
+			Why:      "it names the executable of raftmark's nodes on this host",
+		},
 		{Subjects: of("--budget"), With: of(Section("safety")), Why: "a safety search compares nothing"},
 	}
 }
 
 func flagRules() []Rule {
 	return []Rule{
-		{AllFlagsBut: true, With: of("--resume"), Why: "the result supplies the settings",
-			Subjects: append(of("--budget", "--threshold", "--live", "--progress", "--quiet", "--dry-run"), PlaceFlags()...)},
+		{
+			AllFlagsBut: true,
+			With:        of("--resume"),
+			Why:         "the result supplies the settings",
+			Subjects:    append(of("--budget", "--threshold", "--live", "--progress", "--quiet", "--dry-run"), PlaceFlags()...),
+		},
 		{Subjects: of("--hosts"), With: of(Testbed, Service), Why: "it places raftmark's own nodes"},
-		{Subjects: of("--hosts", "--load-host", "--host-program"), Without: of(Remote),
-			Why: "--hosts moves only a scenario with placement process"},
-		{Subjects: of("--kill", "--start", "--stop", "--leader-of", "--user", "--password-file"), Without: of(Service),
-			Why: "it is for running servers"},
+		{
+			Subjects: of("--hosts", "--load-host", "--host-program"),
+			Without:  of(Remote),
+			Why:      "--hosts moves only a scenario with placement process",
+		},
+		{
+			Subjects: of("--kill", "--start", "--stop", "--leader-of", "--user", "--password-file"),
+			Without:  of(Service),
+			Why:      "it is for running servers",
+		},
 		{Subjects: of("--user", "--password-file"), With: of("--system"), Why: "the system file has the credentials"},
 		{Subjects: of("--set"), Without: of("--system"), Why: "-L changes a setting of raftmark's own nodes"},
-		{Subjects: of("--pprof"), With: of(Testbed, Service, Inproc, Section("exchange"), "--load-host"),
-			Why: "it profiles raftmark's node processes under a load from this host"},
-		{Subjects: of("--pprof"), With: of(Section("capacity")),
-			Why: "profile an open loop, such as quick with a high --rate"},
+		{
+			Subjects: of("--pprof"),
+			With:     of(Testbed, Service, Inproc, Section("exchange"), "--load-host"),
+			Why:      "it profiles raftmark's node processes under a load from this host",
+		},
+		{
+			Subjects: of("--pprof"),
+			With:     of(Section("capacity")),
+			Why:      "profile an open loop, such as quick with a high --rate",
+		},
 		{Subjects: of("--live"), With: of(Lab), Why: "a browser cannot reach it"},
 		{Subjects: of("--clients"), With: of(MovingRate), Why: "for a closed loop, use the scenario capacity"},
 		{Subjects: of("--no-faults"), Without: of(Faults), Why: "this scenario has no trials to skip"},
@@ -90,20 +123,48 @@ func flagRules() []Rule {
 		{Subjects: of("--budget"), Without: of(Arms), Why: "add an axis, such as -L transport=tcp,quic or --system A,B"},
 		{Subjects: of("--resume"), With: of(Overview), Why: "resume a part, and then run raftmark report on the overview"},
 
-		{Effect: Noted, Subjects: of("--progress"), With: of("--quiet"),
-			Why: "has no effect, because --quiet disables progress"},
-		{Effect: Noted, Subjects: of("--trials"), With: of("--no-faults"),
-			Why: "has no effect, because --no-faults removes the trials"},
-		{Effect: Noted, Subjects: of("--clients"), With: of(OpenLoop),
-			Why: "replaces the open loop with a closed one, which has no fault trials"},
-		{Effect: Noted, Subjects: of("--budget"), With: of(LongRun),
-			Why: "leaves out the report's section Over time, because paired rounds record no intervals"},
-		{Effect: Noted, Subjects: of("--interleave slices"), With: of(LongRun),
-			Why: "leaves out the report's section Over time; --interleave runs keeps it"},
-		{Effect: Noted, Subjects: of("--no-faults"), With: of(SpacedFaults),
-			Why: "also removes the time between the faults, so only the steady phase remains; --duration sets its length"},
-		{Effect: Noted, Subjects: of("--budget"), With: of(Shortened),
-			Why: "chooses the length of a run, unless --warmup and --duration set it"},
+		{
+			Effect:   Noted,
+			Subjects: of("--progress"),
+			With:     of("--quiet"),
+			Why:      "has no effect, because --quiet disables progress",
+		},
+		{
+			Effect:   Noted,
+			Subjects: of("--trials"),
+			With:     of("--no-faults"),
+			Why:      "has no effect, because --no-faults removes the trials",
+		},
+		{
+			Effect:   Noted,
+			Subjects: of("--clients"),
+			With:     of(OpenLoop),
+			Why:      "replaces the open loop with a closed one, which has no fault trials",
+		},
+		{
+			Effect:   Noted,
+			Subjects: of("--budget"),
+			With:     of(LongRun),
+			Why:      "leaves out the report's section Over time, because paired rounds record no intervals",
+		},
+		{
+			Effect:   Noted,
+			Subjects: of("--interleave slices"),
+			With:     of(LongRun),
+			Why:      "leaves out the report's section Over time; --interleave runs keeps it",
+		},
+		{
+			Effect:   Noted,
+			Subjects: of("--no-faults"),
+			With:     of(SpacedFaults),
+			Why:      "also removes the time between the faults, so only the steady phase remains; --duration sets its length",
+		},
+		{
+			Effect:   Noted,
+			Subjects: of("--budget"),
+			With:     of(Shortened),
+			Why:      "chooses the length of a run, unless --warmup and --duration set it",
+		},
 	}
 }
 
@@ -118,19 +179,43 @@ func overviewRules() []Rule {
 	standard := Part("standard")
 	loaded := Part("failover-loaded")
 	return []Rule{
-		{Effect: Omitted, Subjects: of(standard, loaded), With: of("--no-faults"),
-			Why: "Leader failures are left out, because of `--no-faults`."},
-		{Effect: Omitted, Subjects: of(batching), With: of(Testbed, Service, Remote, Program),
-			Why: "This question is left out, because it is measured with this program's Raft library, in one process."},
-		{Effect: Omitted, Subjects: of(batching), With: of(Loss),
-			Why: "This question is left out, because it is measured in one process, where packet loss is only modeled."},
-		{Effect: Omitted, Subjects: of(throughput), With: of(Comparison),
+		{
+			Effect:   Omitted,
+			Subjects: of(standard, loaded),
+			With:     of("--no-faults"),
+			Why:      "Leader failures are left out, because of `--no-faults`.",
+		},
+		{
+			Effect:   Omitted,
+			Subjects: of(batching),
+			With:     of(Testbed, Service, Remote, Program),
+			Why:      "This question is left out, because it is measured with this program's Raft library, in one process.",
+		},
+		{
+			Effect:   Omitted,
+			Subjects: of(batching),
+			With:     of(Loss),
+			Why:      "This question is left out, because it is measured in one process, where packet loss is only modeled.",
+		},
+		{
+			Effect:   Omitted,
+			Subjects: of(throughput),
+			With:     of(Comparison),
 			Why: "The rate that lasts is left out, because one search per side cannot rank them. " +
-				"`raftmark bench saturation` compares it."},
-		{Effect: Omitted, Subjects: of(throughput), With: of(Service),
-			Why: "The rate that lasts is left out, because a search would overload a running cluster."},
-		{Effect: Omitted, Subjects: of(loaded), With: of(Comparison),
-			Why: "The leader kill under a heavy load is left out, because its rate follows from that search."},
+				"`raftmark bench saturation` compares it.",
+		},
+		{
+			Effect:   Omitted,
+			Subjects: of(throughput),
+			With:     of(Service),
+			Why:      "The rate that lasts is left out, because a search would overload a running cluster.",
+		},
+		{
+			Effect:   Omitted,
+			Subjects: of(loaded),
+			With:     of(Comparison),
+			Why:      "The leader kill under a heavy load is left out, because its rate follows from that search.",
+		},
 
 		{Effect: Skipped, Subjects: of("--clients"), Without: of(capacity)},
 		{Effect: Skipped, Subjects: of("--rate"), Without: of(latency, standard)},

@@ -73,8 +73,12 @@ type Progress struct {
 // in-flight messages.
 func ProgressOf(p raft.PeerStatus, last raft.Index, window int) *Progress {
 	return &Progress{
-		State: p.State, Match: p.Match, Next: p.Next, Lag: last - min(last, p.Match), Inflight: p.InflightMessages,
-		Window: window,
+		State:    p.State,
+		Match:    p.Match,
+		Next:     p.Next,
+		Lag:      last - min(last, p.Match),
+		Inflight: p.InflightMessages,
+		Window:   window,
 	}
 }
 

@@ -65,8 +65,11 @@ type Collector struct {
 // Start enables recording on the sources, and polls them in the background. The caller must call Stop.
 func Start(ctx context.Context, sources []Source) *Collector {
 	c := &Collector{
-		sources: sources, read: make([]time.Duration, len(sources)), errs: make([]error, len(sources)),
-		stop: make(chan struct{}), done: make(chan struct{}),
+		sources: sources,
+		read:    make([]time.Duration, len(sources)),
+		errs:    make([]error, len(sources)),
+		stop:    make(chan struct{}),
+		done:    make(chan struct{}),
 	}
 	for i := range c.read {
 		c.read[i] = 1 << 62 // the first poll only fetches the source's current time

@@ -149,7 +149,10 @@ func (c *httpConn) roundTrip(request *http.Request) (Reply, error) {
 	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(response.Body) // httpSocket bounds it
 	return Reply{
-		Failed: response.StatusCode/100 != 2, Status: response.StatusCode, Header: response.Header, Body: string(body),
+		Failed: response.StatusCode/100 != 2,
+		Status: response.StatusCode,
+		Header: response.Header,
+		Body:   string(body),
 	}, err
 }
 
@@ -214,8 +217,10 @@ func (c *httpClient) connect(request context.Context, rank int) (*httpConn, erro
 	}
 	conn := &httpConn{wire: &httpSocket{socket: sock, reply: replySize{usage: sock.usage}}}
 	transport := &http.Transport{ // with DialContext, it speaks only HTTP/1.1
-		TLSClientConfig: c.options.TLS, DisableCompression: true, MaxResponseHeaderBytes: 1 << 20,
-		DialContext: func(context.Context, string, string) (net.Conn, error) { return conn.wire, nil },
+		TLSClientConfig:        c.options.TLS,
+		DisableCompression:     true,
+		MaxResponseHeaderBytes: 1 << 20,
+		DialContext:            func(context.Context, string, string) (net.Conn, error) { return conn.wire, nil },
 	}
 	if conn.ClientConn, err = transport.NewClientConn(ctx, c.scheme, c.options.Address); err != nil {
 		_ = conn.wire.Close()

@@ -59,8 +59,12 @@ func StartProcess(o ProcessOptions) (*Process, error) {
 		return nil, errors.Join(err, stdin.Close(), in.Close())
 	}
 	p := &Process{
-		name: o.Args[0], stderr: &tail{limit: stderrBytesMax}, queue: make(chan []byte, queueMax),
-		ready: make(chan struct{}), exited: make(chan struct{}), pending: map[int64]chan Response{},
+		name:    o.Args[0],
+		stderr:  &tail{limit: stderrBytesMax},
+		queue:   make(chan []byte, queueMax),
+		ready:   make(chan struct{}),
+		exited:  make(chan struct{}),
+		pending: map[int64]chan Response{},
 	}
 	p.open, p.end = context.WithCancelCause(context.Background())
 	context.AfterFunc(p.open, func() { _, _ = in.Close(), out.Close() })

@@ -16,9 +16,17 @@ import (
 func Environment(dataDir, placement string) result.Environment {
 	build, _ := debug.ReadBuildInfo()
 	e := result.Environment{
-		OS: runtime.GOOS, Arch: runtime.GOARCH, CPUs: runtime.NumCPU(), GOMAXPROCS: runtime.GOMAXPROCS(0),
-		GoVersion: runtime.Version(), Cgo: version.Cgo(build), Placement: placement,
-		CPUModel: cpuModel(), MemoryBytes: memoryBytes(), Filesystem: filesystem(dataDir), Virtual: virtualization(),
+		OS:          runtime.GOOS,
+		Arch:        runtime.GOARCH,
+		CPUs:        runtime.NumCPU(),
+		GOMAXPROCS:  runtime.GOMAXPROCS(0),
+		GoVersion:   runtime.Version(),
+		Cgo:         version.Cgo(build),
+		Placement:   placement,
+		CPUModel:    cpuModel(),
+		MemoryBytes: memoryBytes(),
+		Filesystem:  filesystem(dataDir),
+		Virtual:     virtualization(),
 	}
 	limits := ReadLimits("/")
 	e.CPUQuota = float64(e.CPUs)

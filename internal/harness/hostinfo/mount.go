@@ -63,8 +63,11 @@ func mountsIn(table string) (mounts []Mount) {
 			continue
 		}
 		m := Mount{
-			Device: fields[2], root: unescape(fields[3]), Point: unescape(fields[4]),
-			Kind: fields[hyphen+1], Source: unescape(fields[hyphen+2]),
+			Device: fields[2],
+			root:   unescape(fields[3]),
+			Point:  unescape(fields[4]),
+			Kind:   fields[hyphen+1],
+			Source: unescape(fields[hyphen+2]),
 		}
 		for option := range strings.SplitSeq(fields[5]+","+fields[hyphen+3], ",") {
 			m.Options = append(m.Options, unescape(option))

@@ -21,7 +21,8 @@ func Network(address string) result.HostNetwork {
 	}
 	n := result.HostNetwork{
 		Congestion:    setting("ipv4/tcp_congestion_control"),
-		ReceiveBuffer: number("core/rmem_max"), SendBuffer: number("core/wmem_max"),
+		ReceiveBuffer: number("core/rmem_max"),
+		SendBuffer:    number("core/wmem_max"),
 	}
 	interfaces, _ := net.Interfaces()
 	for _, i := range interfaces {

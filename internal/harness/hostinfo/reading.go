@@ -59,7 +59,8 @@ func (c Changes) Findings() (findings []result.Finding) {
 // Worst combines the changes of two periods, so that the warnings of both remain.
 func (c Changes) Worst(other Changes) Changes {
 	return Changes{
-		StealPercent: max(c.StealPercent, other.StealPercent), Events: slices.Concat(c.Events, other.Events),
+		StealPercent:     max(c.StealPercent, other.StealPercent),
+		Events:           slices.Concat(c.Events, other.Events),
 		ThrottledPercent: max(c.ThrottledPercent, other.ThrottledPercent),
 	}
 }
@@ -67,8 +68,9 @@ func (c Changes) Worst(other Changes) Changes {
 // Since returns the changes from before to r.
 func (r Reading) Since(before Reading) Changes {
 	return Changes{
-		StealPercent: r.stealSince(before), ThrottledPercent: r.limits.throttledSince(before.limits),
-		Events: append(r.counts.since(before.counts), r.limits.since(before.limits)...),
+		StealPercent:     r.stealSince(before),
+		ThrottledPercent: r.limits.throttledSince(before.limits),
+		Events:           append(r.counts.since(before.counts), r.limits.since(before.limits)...),
 	}
 }
 
@@ -275,6 +277,8 @@ func (l Limits) Exhausted(before Limits, run int) []result.Finding {
 		return nil
 	}
 	return []result.Finding{result.NewFinding(finding.CPUQuotaExhausted, run, finding.Values{
-		"cpus": math.Round(100*l.processors) / 100, "percent": share, "limit_percent": hostwatch.ThrottledMax,
+		"cpus":          math.Round(100*l.processors) / 100,
+		"percent":       share,
+		"limit_percent": hostwatch.ThrottledMax,
 	})}
 }

@@ -142,7 +142,8 @@ func (w Window) diskStalled() []result.Finding {
 	}
 	longest := slices.MaxFunc(stalls, func(a, b Span) int { return cmp.Compare(a.Length(), b.Length()) })
 	return []result.Finding{result.NewFinding(finding.DiskStalled, 0, finding.Values{
-		"total_ms": Total(stalls).Seconds() * 1000, "max_ms": longest.Length().Seconds() * 1000,
+		"total_ms": Total(stalls).Seconds() * 1000,
+		"max_ms":   longest.Length().Seconds() * 1000,
 	})}
 }
 
@@ -202,7 +203,10 @@ func (w Window) paused(fraction float64) []result.Finding {
 		return nil
 	}
 	values := finding.Values{
-		"pauses": len(ms), "median_ms": stats.Median(ms), "max_ms": ms[len(ms)-1], "percent": 100 * share,
+		"pauses":    len(ms),
+		"median_ms": stats.Median(ms),
+		"max_ms":    ms[len(ms)-1],
+		"percent":   100 * share,
 	}
 	if p := period(pauses).Round(time.Millisecond); p > 0 {
 		values["period_ms"], values[finding.Detail] = p, fmt.Sprintf("the pauses follow a %d ms cycle", p.Milliseconds())

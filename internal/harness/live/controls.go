@@ -91,7 +91,10 @@ func (k *Controls) setRate(rate int) error {
 	}
 	// A generator closes the shared target when its Drain timeout expires, so Drain must far exceed the operation timeout.
 	generator, err := loadgen.New(loadgen.Options{
-		Rate: float64(rate), Drain: time.Hour, Clock: k.clock, Workload: loadgen.Workload{Keys: 1000, KeyPrefix: KeyPrefix},
+		Rate:     float64(rate),
+		Drain:    time.Hour,
+		Clock:    k.clock,
+		Workload: loadgen.Workload{Keys: 1000, KeyPrefix: KeyPrefix},
 	}, k.target, k.board)
 	if err != nil {
 		return err

@@ -170,8 +170,12 @@ func (m *meter) sample(now time.Duration) sample {
 	defer m.mu.Unlock()
 	width := max(now-m.from, time.Microsecond).Seconds()
 	s := sample{
-		At: now.Seconds(), Width: width, PerS: float64(m.response.TotalCount()) / width, Unacked: m.unacked,
-		P50Us: m.response.ValueAtQuantile(50), P99Us: m.response.ValueAtQuantile(99),
+		At:      now.Seconds(),
+		Width:   width,
+		PerS:    float64(m.response.TotalCount()) / width,
+		Unacked: m.unacked,
+		P50Us:   m.response.ValueAtQuantile(50),
+		P99Us:   m.response.ValueAtQuantile(99),
 	}
 	m.from = now
 	m.unacked = 0

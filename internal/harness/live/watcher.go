@@ -157,8 +157,14 @@ func (w *watcher) readEvents(term raft.Term) {
 func (w *watcher) addNode(view *clusterview.View, n *cluster.Node, replied bool) {
 	s := w.seen[n.ID()]
 	v := clusterview.Node{
-		ID: n.ID(), Role: s.Role, Term: s.Term, Log: w.terms.logOf(s, view.After), Last: s.LastIndex,
-		Durable: s.DurableIndex, Commit: s.CommitIndex, Applied: s.LastApplied,
+		ID:      n.ID(),
+		Role:    s.Role,
+		Term:    s.Term,
+		Log:     w.terms.logOf(s, view.After),
+		Last:    s.LastIndex,
+		Durable: s.DurableIndex,
+		Commit:  s.CommitIndex,
+		Applied: s.LastApplied,
 	}
 	var faults nodeFaults
 	if w.faultOf != nil {

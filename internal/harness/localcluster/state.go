@@ -52,7 +52,11 @@ type Node struct {
 // StateOf returns the state of a cluster that this process supervises.
 func StateOf(c *cluster.Cluster, leader raft.NodeID, transport string) State {
 	return State{
-		PID: os.Getpid(), Started: time.Now().UTC(), Transport: transport, Leader: leader, Nodes: nodesOf(c),
+		PID:       os.Getpid(),
+		Started:   time.Now().UTC(),
+		Transport: transport,
+		Leader:    leader,
+		Nodes:     nodesOf(c),
 	}
 }
 

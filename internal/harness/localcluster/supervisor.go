@@ -48,8 +48,10 @@ func keep(c *cluster.Cluster, dir string, state State) (k *supervisor, stop func
 	mux.HandleFunc("POST /remove", k.serve(k.remove))
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &http.Server{
-		Handler: mux, ReadHeaderTimeout: headerWithin, MaxHeaderBytes: 4 << 10,
-		BaseContext: func(net.Listener) context.Context { return ctx },
+		Handler:           mux,
+		ReadHeaderTimeout: headerWithin,
+		MaxHeaderBytes:    4 << 10,
+		BaseContext:       func(net.Listener) context.Context { return ctx },
 	}
 	k.serving.Go(func() { _ = s.Serve(l) }) // Serve returns when s is closed
 	stop = func() {

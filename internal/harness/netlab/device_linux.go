@@ -71,8 +71,13 @@ func (l *Lab) configure(device string, host int, retransmitMin time.Duration) er
 		return err
 	}
 	return netlink.RouteReplace(&netlink.Route{ // replaces the route that the kernel added for the address
-		LinkIndex: link.Attrs().Index, Dst: subnet(0), Src: subnet(host).IP, Scope: netlink.SCOPE_LINK,
-		Protocol: unix.RTPROT_KERNEL, RtoMin: int(retransmitMin.Milliseconds()), RtoMinLock: true,
+		LinkIndex:  link.Attrs().Index,
+		Dst:        subnet(0),
+		Src:        subnet(host).IP,
+		Scope:      netlink.SCOPE_LINK,
+		Protocol:   unix.RTPROT_KERNEL,
+		RtoMin:     int(retransmitMin.Milliseconds()),
+		RtoMinLock: true,
 	})
 }
 

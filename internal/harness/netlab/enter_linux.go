@@ -122,8 +122,9 @@ func Enter() (code int, err error) {
 // configure networks.
 func namespaces() *syscall.SysProcAttr {
 	attr := &syscall.SysProcAttr{
-		Cloneflags: syscall.CLONE_NEWNET, Pdeathsig: syscall.SIGTERM,
-		Setpgid: true, // Ctrl-C reaches the child only once, through this process
+		Cloneflags: syscall.CLONE_NEWNET,
+		Pdeathsig:  syscall.SIGTERM,
+		Setpgid:    true, // Ctrl-C reaches the child only once, through this process
 	}
 	if os.Geteuid() == 0 {
 		return attr

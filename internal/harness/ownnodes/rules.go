@@ -84,8 +84,13 @@ func (s *System) CutLinks(ctx context.Context, id uint64, cuts ...fault.LinkCut)
 	rules := make([]linkfaults.Rule, 0, len(cuts))
 	for _, cut := range cuts {
 		rule := linkfaults.Rule{
-			Name: s.Rules, Peer: raft.NodeID(cut.Peer), Direction: linkfaults.Both, Action: linkfaults.Cut,
-			FlapMin: linkfaults.Duration(cut.FlapMin), FlapMax: linkfaults.Duration(cut.FlapMax), Seed: cut.Seed,
+			Name:      s.Rules,
+			Peer:      raft.NodeID(cut.Peer),
+			Direction: linkfaults.Both,
+			Action:    linkfaults.Cut,
+			FlapMin:   linkfaults.Duration(cut.FlapMin),
+			FlapMax:   linkfaults.Duration(cut.FlapMax),
+			Seed:      cut.Seed,
 		}
 		switch {
 		case !cut.Receive:
@@ -105,7 +110,10 @@ func (s *System) DelayLinks(ctx context.Context, roundTrip time.Duration) error 
 			return s.HealLinks(ctx, id)
 		}
 		return s.addLinkRules(ctx, id, linkfaults.Rule{
-			Name: s.Rules, Direction: linkfaults.Out, Action: linkfaults.Delay, Delay: linkfaults.Duration(roundTrip / 2),
+			Name:      s.Rules,
+			Direction: linkfaults.Out,
+			Action:    linkfaults.Delay,
+			Delay:     linkfaults.Duration(roundTrip / 2),
 		})
 	})
 }

@@ -38,8 +38,11 @@ func Axes() []Entry {
 	for _, row := range rows(axesTable) {
 		key := Find(keys, row[1])
 		axes = append(axes, Entry{
-			Name: row[0], Key: row[1],
-			Unit: cmp.Or(row[2], key.Unit), Default: cmp.Or(row[3], key.Default), Meaning: cmp.Or(row[4], key.Meaning),
+			Name:    row[0],
+			Key:     row[1],
+			Unit:    cmp.Or(row[2], key.Unit),
+			Default: cmp.Or(row[3], key.Default),
+			Meaning: cmp.Or(row[4], key.Meaning),
 		})
 	}
 	return axes

@@ -159,8 +159,10 @@ func (k *supervisor) startOne(c product.Command, o Options, files []*os.File) er
 		return err
 	}
 	attributes := &os.ProcAttr{
-		Dir: o.Dir, Env: append(os.Environ(), c.Env...), Files: files,
-		Sys: &syscall.SysProcAttr{Setpgid: true},
+		Dir:   o.Dir,
+		Env:   append(os.Environ(), c.Env...),
+		Files: files,
+		Sys:   &syscall.SysProcAttr{Setpgid: true},
 	}
 	if c.Dir != "" {
 		attributes.Dir = c.Dir

@@ -52,10 +52,18 @@ type timer interface{ Now() time.Duration }
 // Adapt returns a [fault.Cluster] for injecting faults into s. The caller must inject only faults that [Check] accepts.
 func Adapt(s System, clk clock.Clock) fault.Cluster {
 	a := &adapter{
-		System: s, Killer: or[Killer](s, nil), Stopper: or[Stopper](s, nil), Restarter: or[Restarter](s, nil),
-		Pauser: or[Pauser](s, nil), Transferrer: or[Transferrer](s, nil), DiskBreaker: or[DiskBreaker](s, nil),
-		LinkCutter: or[LinkCutter](s, nil), HostLoser: or[fault.HostLoser](s, nil),
-		PodDeleter: or[fault.PodDeleter](s, nil), PowerCutter: or[PowerCutter](s, nil), timer: or[timer](s, clk),
+		System:      s,
+		Killer:      or[Killer](s, nil),
+		Stopper:     or[Stopper](s, nil),
+		Restarter:   or[Restarter](s, nil),
+		Pauser:      or[Pauser](s, nil),
+		Transferrer: or[Transferrer](s, nil),
+		DiskBreaker: or[DiskBreaker](s, nil),
+		LinkCutter:  or[LinkCutter](s, nil),
+		HostLoser:   or[fault.HostLoser](s, nil),
+		PodDeleter:  or[fault.PodDeleter](s, nil),
+		PowerCutter: or[PowerCutter](s, nil),
+		timer:       or[timer](s, clk),
 	}
 	d := derived{a}
 	a.leaderFinder, a.waiter, a.allKiller = or[leaderFinder](s, d), or[waiter](s, d), or[allKiller](s, d)

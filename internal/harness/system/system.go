@@ -114,10 +114,16 @@ func Lacks(s System, kind string) string {
 		}
 	}
 	has := map[faultkind.Ability]bool{
-		faultkind.Kill: is[Killer](s), faultkind.Stop: is[Stopper](s), faultkind.Restart: is[Restarter](s),
-		faultkind.Pause: is[Pauser](s), faultkind.Transfer: is[Transferrer](s), faultkind.BreakDisk: is[DiskBreaker](s),
-		faultkind.CutLinks: is[LinkCutter](s), faultkind.LoseHost: is[fault.HostLoser](s),
-		faultkind.DeletePod: is[fault.PodDeleter](s), faultkind.CutPower: is[PowerCutter](s),
+		faultkind.Kill:      is[Killer](s),
+		faultkind.Stop:      is[Stopper](s),
+		faultkind.Restart:   is[Restarter](s),
+		faultkind.Pause:     is[Pauser](s),
+		faultkind.Transfer:  is[Transferrer](s),
+		faultkind.BreakDisk: is[DiskBreaker](s),
+		faultkind.CutLinks:  is[LinkCutter](s),
+		faultkind.LoseHost:  is[fault.HostLoser](s),
+		faultkind.DeletePod: is[fault.PodDeleter](s),
+		faultkind.CutPower:  is[PowerCutter](s),
 	}
 	k, _ := faultkind.Find(kind) // scenarios reject unknown kinds
 	for _, ability := range k.Needs() {

@@ -64,7 +64,8 @@ func (f *File) emptyCall(
 	}
 	n := product.Node{ID: 1, Dir: os.TempDir(), Ports: slices.Repeat([]int{port}, len(f.spec.Ports))}
 	c := &cluster{
-		binding: &binding{File: f, vars: f.Vars(), nodes: []product.Node{n}}, clients: map[clientKey]driver.Client{},
+		binding: &binding{File: f, vars: f.Vars(), nodes: []product.Node{n}},
+		clients: map[clientKey]driver.Client{},
 	}
 	if f.client != nil {
 		result.Covers = "the pipes, JSON and the client process's message loop, but not its client library"

@@ -141,8 +141,14 @@ func (c *compiler) declarations() {
 	}
 	c.check(len(s.Ports) >= 1 && len(s.Ports) <= portsMax, "ports", "%d names, want 1 to %d", len(s.Ports), portsMax)
 	for field, n := range map[string]int{
-		"vars": len(s.Vars), "files": len(s.Files), "init": len(s.Init), "sidecars": len(s.Sidecars), "form": len(s.Form),
-		"env": len(s.Env), "after_start": len(s.AfterStart), "maintenance": len(s.Maintenance),
+		"vars":        len(s.Vars),
+		"files":       len(s.Files),
+		"init":        len(s.Init),
+		"sidecars":    len(s.Sidecars),
+		"form":        len(s.Form),
+		"env":         len(s.Env),
+		"after_start": len(s.AfterStart),
+		"maintenance": len(s.Maintenance),
 	} {
 		c.check(n <= listMax, field, "%d entries, want at most %d", n, listMax)
 	}
@@ -357,11 +363,17 @@ func (c *compiler) access() {
 func (c *compiler) request(field string, s requestSpec, names use) *request {
 	names, c.names = names|forRequest, nil
 	r := &request{
-		field: field, position: c.Position(field), message: s.Message, ok: c.condition(field+".ok", s.OK, names|forReply),
+		field:    field,
+		position: c.Position(field),
+		message:  s.Message,
+		ok:       c.condition(field+".ok", s.OK, names|forReply),
 	}
 	kinds := 0
 	for kind, given := range map[string]bool{
-		kindHTTP: s.HTTP != "", kindRESP: s.RESP.given(), kindRun: s.Run.given(), kindMessage: s.Message != "",
+		kindHTTP:    s.HTTP != "",
+		kindRESP:    s.RESP.given(),
+		kindRun:     s.Run.given(),
+		kindMessage: s.Message != "",
 	} {
 		if given {
 			r.kind = kind

@@ -63,8 +63,9 @@ func (c *compiler) endpoint(s *metricsSpec) *endpoint {
 		return c.request("metrics", requestSpec{HTTP: method + path, Port: s.Port, Headers: s.Headers}, forNode)
 	}
 	e := &endpoint{
-		get: request("metrics.path", "GET ", cmp.Or(s.Path, "/metrics")), selectors: map[scraped.Quantity]scrape.Selector{},
-		guidance: scraped.Guidance{Limits: map[scraped.Quantity]scraped.Limit{}, Advice: s.Advice},
+		get:       request("metrics.path", "GET ", cmp.Or(s.Path, "/metrics")),
+		selectors: map[scraped.Quantity]scrape.Selector{},
+		guidance:  scraped.Guidance{Limits: map[scraped.Quantity]scraped.Limit{}, Advice: s.Advice},
 	}
 	if len(c.errs) == 0 { // do not repeat an error about the port or the headers
 		if path, ok := strings.CutPrefix(s.Ping, "OPTIONS "); ok {

@@ -51,7 +51,9 @@ func (c *cluster) lists(ctx context.Context, i int) map[scraped.List][]scraped.I
 			}
 			text := c.hide(strings.Join(strings.Fields(fmt.Sprint(element)), " "))
 			all[name] = append(all[name], scraped.Item{
-				Name: shorten(text, itemBytesMax), Unstarted: l.Started != "" && !isSet(l.Started), Learner: isSet(l.Learner),
+				Name:      shorten(text, itemBytesMax),
+				Unstarted: l.Started != "" && !isSet(l.Started),
+				Learner:   isSet(l.Learner),
 			})
 		}
 	}

@@ -44,10 +44,15 @@ func (f *File) Product(vars map[string]string) (product.Product, error) {
 	s := f.sample(all)
 	programs, positions := f.programs(s)
 	p := product.Product{
-		Position: func(name string) string { return cmp.Or(positions[name], f.Position(name)) },
-		Name:     f.Name, Title: cmp.Or(f.spec.Title, f.Name), Programs: programs, Install: f.spec.Install,
-		Nodes: f.nodeCount(), Ports: len(f.spec.Ports), LeaderUnknown: f.leader == nil,
-		Maintenance: slices.Sorted(maps.Keys(f.maintenance)),
+		Position:      func(name string) string { return cmp.Or(positions[name], f.Position(name)) },
+		Name:          f.Name,
+		Title:         cmp.Or(f.spec.Title, f.Name),
+		Programs:      programs,
+		Install:       f.spec.Install,
+		Nodes:         f.nodeCount(),
+		Ports:         len(f.spec.Ports),
+		LeaderUnknown: f.leader == nil,
+		Maintenance:   slices.Sorted(maps.Keys(f.maintenance)),
 		Version: func(ctx context.Context) (string, error) {
 			version, err := f.findVersion(ctx, s)
 			return cmp.Or(version, product.VersionUnknown), err
@@ -250,9 +255,11 @@ func (f *File) parseTarget(id int, target string) (product.Node, error) {
 // newCluster creates a cluster, and loads its password and certificates.
 func (f *File) newCluster(vars map[string]string, nodes []product.Node, secure bool) (c *cluster, err error) {
 	c = &cluster{
-		binding: &binding{File: f, vars: vars, nodes: nodes, session: &session{loggingIn: make(chan struct{}, 1)}},
-		clients: map[clientKey]driver.Client{}, starts: map[int]int{}, progress: map[int]progress{},
-		within: startWithinDefault,
+		binding:  &binding{File: f, vars: vars, nodes: nodes, session: &session{loggingIn: make(chan struct{}, 1)}},
+		clients:  map[clientKey]driver.Client{},
+		starts:   map[int]int{},
+		progress: map[int]progress{},
+		within:   startWithinDefault,
 	}
 	c.secrets = f.Secrets(redact.New(), vars)
 	if login := f.spec.Credentials; login != nil {

@@ -22,10 +22,12 @@ func Schema() ([]byte, error) {
 	schema["required"] = []string{"version", "name"}
 	schema["oneOf"] = []object{{"required": []string{"write", "read"}}, {"required": []string{"client"}}}
 	for key, bounds := range map[string]object{
-		"version": {"const": formatVersion}, "name": {"pattern": systemName.String()},
-		"nodes": {"minimum": 1, "maximum": nodesMax}, "connections": {"minimum": 1, "maximum": connectionsMax},
-		"ports": {"minItems": 1, "maxItems": portsMax, "uniqueItems": true},
-		"vars":  {"maxProperties": listMax, "propertyNames": object{"pattern": identifier.String()}},
+		"version":     {"const": formatVersion},
+		"name":        {"pattern": systemName.String()},
+		"nodes":       {"minimum": 1, "maximum": nodesMax},
+		"connections": {"minimum": 1, "maximum": connectionsMax},
+		"ports":       {"minItems": 1, "maxItems": portsMax, "uniqueItems": true},
+		"vars":        {"maxProperties": listMax, "propertyNames": object{"pattern": identifier.String()}},
 	} {
 		for name, bound := range bounds {
 			schema["properties"].(object)[key].(object)[name] = bound
@@ -43,7 +45,9 @@ func schemaOf(t reflect.Type) object {
 		return object{"anyOf": []object{{"type": "string"}, list}}
 	case t == reflect.TypeFor[variable]():
 		return object{"anyOf": []object{scalar, {
-			"type": "object", "additionalProperties": false, "properties": object{"default": scalar, "one_of": list},
+			"type":                 "object",
+			"additionalProperties": false,
+			"properties":           object{"default": scalar, "one_of": list},
 		}}}
 	}
 	switch t.Kind() {

@@ -206,8 +206,10 @@ func (v *variable) UnmarshalYAML(node ast.Node) (err error) {
 		case key.Value == "one_of" && isList:
 			v.oneOf, err = scalars(list)
 		default:
-			err = &textfile.Error{Line: key.Position.Line,
-				Err: fmt.Errorf("vars: key %.40q, want default, or one_of with a list", key.Value)}
+			err = &textfile.Error{
+				Line: key.Position.Line,
+				Err:  fmt.Errorf("vars: key %.40q, want default, or one_of with a list", key.Value),
+			}
 		}
 		if err != nil {
 			return err
@@ -228,8 +230,10 @@ func scalar(node ast.Node) (string, error) {
 	case nil:
 		return "", errors.New("a value is missing")
 	}
-	return "", &textfile.Error{Line: node.GetToken().Position.Line,
-		Err: fmt.Errorf("found a YAML %s, want text or a number", node.Type().YAMLName())}
+	return "", &textfile.Error{
+		Line: node.GetToken().Position.Line,
+		Err:  fmt.Errorf("found a YAML %s, want text or a number", node.Type().YAMLName()),
+	}
 }
 
 func scalars(list *ast.SequenceNode) (values []string, err error) {

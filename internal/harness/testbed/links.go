@@ -30,7 +30,9 @@ func (c *Cluster) openLab() error {
 		return err
 	}
 	if c.lab, err = netlab.Open(netlab.Options{
-		Executable: own, Hosts: c.opts.Product.Nodes, Plan: relay.Plan{All: relay.Link{Delay: linkDelay}},
+		Executable: own,
+		Hosts:      c.opts.Product.Nodes,
+		Plan:       relay.Plan{All: relay.Link{Delay: linkDelay}},
 	}); err != nil {
 		return err
 	}

@@ -59,7 +59,9 @@ func (m *member) start(ctx context.Context, servers product.Cluster) (err error)
 	}
 	return m.enter(func() (err error) {
 		m.run, err = supervisor.Start(supervisor.Options{
-			Commands: commands, Dir: m.at.Dir, Log: m.log,
+			Commands: commands,
+			Dir:      m.at.Dir,
+			Log:      m.log,
 		})
 		return err
 	})

@@ -68,8 +68,10 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	}
 	for _, seen := range c.Look(ctx) {
 		c.found = append(c.found, system.Found{
-			Node: seen.Node, Address: c.nodes[seen.Node-1].at.Address(0),
-			Program: withVersion(strings.ToLower(o.Product.Title), version), Leads: seen.Leads,
+			Node:    seen.Node,
+			Address: c.nodes[seen.Node-1].at.Address(0),
+			Program: withVersion(strings.ToLower(o.Product.Title), version),
+			Leads:   seen.Leads,
 		})
 	}
 	return c, nil

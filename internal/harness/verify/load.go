@@ -40,8 +40,11 @@ type Load struct {
 // New returns an empty record for a load with the given options.
 func New(o loadgen.Options, store loadgen.Store) *Load {
 	return &Load{
-		Trace: loadgen.NewStoredTrace(o.Seed, store), Final: loadgen.NewStoredTrace(o.Seed, store),
-		options: o.WithDefaults(), partOps: partOps, KeyOpsMax: keyOpsMax,
+		Trace:     loadgen.NewStoredTrace(o.Seed, store),
+		Final:     loadgen.NewStoredTrace(o.Seed, store),
+		options:   o.WithDefaults(),
+		partOps:   partOps,
+		KeyOpsMax: keyOpsMax,
 	}
 }
 

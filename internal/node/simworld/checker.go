@@ -89,8 +89,12 @@ type Observed struct {
 
 func newChecker(w *World, bootstrap raft.Configuration) Checker {
 	return Checker{
-		w: w, leaders: map[raft.Term]raft.NodeID{}, sums: map[raft.EntryID]uint64{}, votes: map[ballot]raft.NodeID{},
-		states: map[raft.Index]string{}, configurations: []raft.ConfigurationAt{{Configuration: bootstrap}},
+		w:              w,
+		leaders:        map[raft.Term]raft.NodeID{},
+		sums:           map[raft.EntryID]uint64{},
+		votes:          map[ballot]raft.NodeID{},
+		states:         map[raft.Index]string{},
+		configurations: []raft.ConfigurationAt{{Configuration: bootstrap}},
 	}
 }
 

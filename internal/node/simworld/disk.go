@@ -110,8 +110,11 @@ func (d *Disk) hasOrHad(index raft.Index, sum uint64) bool {
 func (d *Disk) State() raft.LogState {
 	base := &d.Log.Configurations[0]
 	return raft.LogState{
-		HardState: d.Hard, First: d.Log.First, Last: d.Log.Last(),
-		Configuration: base.Configuration, ConfigurationIndex: base.Index,
+		HardState:          d.Hard,
+		First:              d.Log.First,
+		Last:               d.Log.Last(),
+		Configuration:      base.Configuration,
+		ConfigurationIndex: base.Index,
 	}
 }
 

@@ -66,7 +66,10 @@ func (s *Store) chunk(c *raft.ReadChunk) (raft.Chunk, error) {
 	}
 	end := min(int(c.Offset)+c.BytesMax, len(s.madeBytes))
 	return raft.Chunk{
-		Snapshot: s.Made, Offset: c.Offset, Data: s.madeBytes[c.Offset:end:end], Done: end == len(s.madeBytes),
+		Snapshot: s.Made,
+		Offset:   c.Offset,
+		Data:     s.madeBytes[c.Offset:end:end],
+		Done:     end == len(s.madeBytes),
 	}, nil
 }
 

@@ -59,7 +59,10 @@ func benchCommand(ctx context.Context, scenario, out, raftmark string) error {
 		return err
 	}
 	_, err = bench.Run(ctx, bench.Options{
-		Scenario: s, Dir: out, Executable: raftmark, CalibrateEach: 10 * time.Millisecond,
+		Scenario:      s,
+		Dir:           out,
+		Executable:    raftmark,
+		CalibrateEach: 10 * time.Millisecond,
 	})
 	return err
 }

@@ -87,8 +87,10 @@ func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
 		return configured{servers, &c.args}, nil
 	}
 	c.Cluster, err = testbed.Start(ctx, testbed.Options{
-		Product: server, Dir: h.work, Disks: p.Outside.Fsync > 0,
-		Hosts: p.Outside.Link != relay.Link{} || p.Outside.Isolate > 0,
+		Product: server,
+		Dir:     h.work,
+		Disks:   p.Outside.Fsync > 0,
+		Hosts:   p.Outside.Link != relay.Link{} || p.Outside.Isolate > 0,
 	})
 	return c, err
 }
@@ -97,7 +99,11 @@ func (c *cluster) members(r role) []uint64 {
 	next := c.leader%3 + 1
 	last := (c.leader+1)%3 + 1
 	return map[role][]uint64{
-		"": c.Members(), leader: {c.leader}, follower: {next}, otherFollower: {last}, followers: {next, last},
+		"":            c.Members(),
+		leader:        {c.leader},
+		follower:      {next},
+		otherFollower: {last},
+		followers:     {next, last},
 	}[r]
 }
 

@@ -57,9 +57,13 @@ func (s *samples) latency() latency {
 // options returns the options of a generator that runs until its context is done.
 func (l load) options(seed uint64) loadgen.Options {
 	return loadgen.Options{
-		Rate: float64(l.Rate), Schedule: loadgen.SchedulePoisson, Seed: seed, Clock: loadgen.NewClock(),
-		InflightMax: min(4096, 128<<20/l.Bytes), Drain: 300 * time.Millisecond,
-		Workload: loadgen.Workload{Keys: l.Keys, PayloadBytes: l.Bytes, ReadShare: l.ReadShare},
+		Rate:        float64(l.Rate),
+		Schedule:    loadgen.SchedulePoisson,
+		Seed:        seed,
+		Clock:       loadgen.NewClock(),
+		InflightMax: min(4096, 128<<20/l.Bytes),
+		Drain:       300 * time.Millisecond,
+		Workload:    loadgen.Workload{Keys: l.Keys, PayloadBytes: l.Bytes, ReadShare: l.ReadShare},
 	}
 }
 

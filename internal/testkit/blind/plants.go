@@ -126,9 +126,13 @@ func plan(system string, seed uint64) (plants []plant) {
 				name := fmt.Sprint(k.name, "-", number)
 				d := draft{random: rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(name))))), number: number}
 				d.plant = plant{
-					Name: name, Kind: k.name, Via: modes[(i+number)%len(modes)], Seed: d.random.Uint64() >> 1,
-					Causes: strings.Fields(k.causes), Election: 500 * time.Millisecond,
-					Load: load{Rate: d.count(350, 700), Bytes: 128, Keys: 10000, ReadShare: 0.1},
+					Name:     name,
+					Kind:     k.name,
+					Via:      modes[(i+number)%len(modes)],
+					Seed:     d.random.Uint64() >> 1,
+					Causes:   strings.Fields(k.causes),
+					Election: 500 * time.Millisecond,
+					Load:     load{Rate: d.count(350, 700), Bytes: 128, Keys: 10000, ReadShare: 0.1},
 				}
 				if d.Via == viaMetrics { // etcd's JSON gateway needs more CPU time per request
 					d.Load.Rate /= 5

@@ -42,8 +42,11 @@ func (h harness) measureSlowMachine(ctx context.Context, r *run, input string) (
 	for i := range configs {
 		c := &configs[i]
 		*c = server.Config{
-			Node: raft.NodeID(i + 1), DataDir: filepath.Join(h.work, fmt.Sprint(i+1)), Peers: peers, WALPrimeBytes: 16 << 20,
-			OpenMachine: func(string) (replica.Machine, error) { return slowMachine{kv.NewNull(), p.Apply}, nil },
+			Node:          raft.NodeID(i + 1),
+			DataDir:       filepath.Join(h.work, fmt.Sprint(i+1)),
+			Peers:         peers,
+			WALPrimeBytes: 16 << 20,
+			OpenMachine:   func(string) (replica.Machine, error) { return slowMachine{kv.NewNull(), p.Apply}, nil },
 		}
 		for _, l := range []*net.Listener{&c.PeerListener, &c.AdminListener} {
 			if *l, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {

@@ -19,8 +19,9 @@ import (
 // hostSlots limits the tests with node processes in all test binaries of this user. Such a test mostly waits, so there
 // are two slots per CPU.
 var hostSlots = slots{
-	dir:   filepath.Join(os.TempDir(), fmt.Sprint("raftmark-test-slots-", os.Getuid())),
-	count: 2 * runtime.GOMAXPROCS(0), waitMax: 5 * time.Minute,
+	dir:     filepath.Join(os.TempDir(), fmt.Sprint("raftmark-test-slots-", os.Getuid())),
+	count:   2 * runtime.GOMAXPROCS(0),
+	waitMax: 5 * time.Minute,
 }
 
 // Cluster waits until the host has capacity for another cluster of node processes, and reserves it until the test

@@ -51,8 +51,11 @@ func run(args []string) (err error) {
 		}
 		p, refusal := whatif.Predict(baseline, target.Hardware)
 		v.Cases = append(v.Cases, whatif.Case{
-			Baseline: baseline, Target: target.Hardware, PredictedUs: p.MedianUs, MeasuredUs: target.MedianUs,
-			Invalid: base.Summary.Verdict != result.VerdictOK || r.Summary.Verdict != result.VerdictOK,
+			Baseline:    baseline,
+			Target:      target.Hardware,
+			PredictedUs: p.MedianUs,
+			MeasuredUs:  target.MedianUs,
+			Invalid:     base.Summary.Verdict != result.VerdictOK || r.Summary.Verdict != result.VerdictOK,
 		})
 		e := r.Manifest.Environment
 		v.Host = fmt.Sprintf("%d CPUs (%s), data on %s", e.CPUs, e.CPUModel, e.Filesystem)

@@ -31,32 +31,39 @@ func (s *Sheet) columns(titles []string, plots []*plot.Plot, count int, height v
 			below = axisLine
 		}
 	}
-	s.add(row{height: height + below + lineHeight, draw: func(c draw.Canvas) {
-		foot := c.Min.Y + below
-		c.Min.Y = foot
-		width := (c.Max.X - c.Min.X - between*vg.Length(count-1)) / vg.Length(count)
-		left, right, bottom := vg.Length(0), vg.Length(0), vg.Length(0) // the largest margins around the data areas
-		for _, p := range plots {
-			box := draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{Max: vg.Point{X: width, Y: height}}}
-			data := p.DataCanvas(box)
-			left = max(left, data.Min.X)
-			right = max(right, width-data.Max.X)
-			bottom = max(bottom, data.Min.Y)
-		}
-		for i, p := range plots {
-			at := c.Min.X + vg.Length(i)*(width+between)
-			box := draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{
-				Min: vg.Point{X: at, Y: c.Min.Y}, Max: vg.Point{X: at + width, Y: c.Min.Y + height},
-			}}
-			data := p.DataCanvas(box)
-			box.Min.X += at + left - data.Min.X
-			box.Max.X -= right - (at + width - data.Max.X)
-			box.Min.Y += c.Min.Y + bottom - data.Min.Y
-			drawPlot(p, box)
-			c.FillText(style, vg.Point{X: at + left, Y: c.Max.Y}, titles[i])
-			axisLabel(&c, labels[i], at+left, at+width-right, foot)
-		}
-	}})
+	s.add(row{
+		height: height + below + lineHeight,
+		draw: func(c draw.Canvas) {
+			foot := c.Min.Y + below
+			c.Min.Y = foot
+			width := (c.Max.X - c.Min.X - between*vg.Length(count-1)) / vg.Length(count)
+			left, right, bottom := vg.Length(0), vg.Length(0), vg.Length(0) // the largest margins around the data areas
+			for _, p := range plots {
+				box := draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{Max: vg.Point{X: width, Y: height}}}
+				data := p.DataCanvas(box)
+				left = max(left, data.Min.X)
+				right = max(right, width-data.Max.X)
+				bottom = max(bottom, data.Min.Y)
+			}
+			for i, p := range plots {
+				at := c.Min.X + vg.Length(i)*(width+between)
+				box := draw.Canvas{
+					Canvas: c.Canvas,
+					Rectangle: vg.Rectangle{
+						Min: vg.Point{X: at, Y: c.Min.Y},
+						Max: vg.Point{X: at + width, Y: c.Min.Y + height},
+					},
+				}
+				data := p.DataCanvas(box)
+				box.Min.X += at + left - data.Min.X
+				box.Max.X -= right - (at + width - data.Max.X)
+				box.Min.Y += c.Min.Y + bottom - data.Min.Y
+				drawPlot(p, box)
+				c.FillText(style, vg.Point{X: at + left, Y: c.Max.Y}, titles[i])
+				axisLabel(&c, labels[i], at+left, at+width-right, foot)
+			}
+		},
+	})
 }
 
 // beside renders the plots as side-by-side HTML elements, which stack vertically on a narrow screen.
@@ -80,23 +87,31 @@ func (s *Sheet) beside(titles []string, plots []*plot.Plot, height vg.Length) st
 // the plots in named, which all have row labels.
 func (s *Sheet) sharedNames(titles []string, unnamed, named []*plot.Plot, height vg.Length) {
 	style := Text(Ink, TextSize-1, false)
-	s.add(row{height: height + style.Font.Size*1.35, draw: func(c draw.Canvas) {
-		const between = vg.Length(14)
-		left, right := s.dataEnds(draw.Crop(c, -Margin, Margin, 0, 0))
-		width := (right - left - between*vg.Length(len(unnamed)-1)) / vg.Length(len(unnamed))
-		for i, p := range unnamed {
-			from := left + vg.Length(i)*(width+between)
-			box := draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{
-				Min: vg.Point{X: from, Y: c.Min.Y}, Max: vg.Point{X: from + width, Y: c.Min.Y + height},
-			}}
-			if i == 0 { // the first plot also covers the row labels
-				box.Min.X = c.Min.X
+	s.add(row{
+		height: height + style.Font.Size*1.35,
+		draw: func(c draw.Canvas) {
+			const between = vg.Length(14)
+			left, right := s.dataEnds(draw.Crop(c, -Margin, Margin, 0, 0))
+			width := (right - left - between*vg.Length(len(unnamed)-1)) / vg.Length(len(unnamed))
+			for i, p := range unnamed {
+				from := left + vg.Length(i)*(width+between)
+				box := draw.Canvas{
+					Canvas: c.Canvas,
+					Rectangle: vg.Rectangle{
+						Min: vg.Point{X: from, Y: c.Min.Y},
+						Max: vg.Point{X: from + width, Y: c.Min.Y + height},
+					},
+				}
+				if i == 0 { // the first plot also covers the row labels
+					box.Min.X = c.Min.X
+				}
+				data := p.DataCanvas(box)
+				box.Min.X -= data.Min.X - from
+				box.Max.X += from + width - data.Max.X
+				drawPlot(p, box)
+				c.FillText(style, vg.Point{X: from, Y: c.Max.Y}, titles[i])
 			}
-			data := p.DataCanvas(box)
-			box.Min.X -= data.Min.X - from
-			box.Max.X += from + width - data.Max.X
-			drawPlot(p, box)
-			c.FillText(style, vg.Point{X: from, Y: c.Max.Y}, titles[i])
-		}
-	}, html: func() string { return s.beside(titles, named, height) }})
+		},
+		html: func() string { return s.beside(titles, named, height) },
+	})
 }

@@ -154,6 +154,7 @@ type hatchGlyph struct{}
 func (hatchGlyph) DrawGlyph(c *draw.Canvas, style draw.GlyphStyle, at vg.Point) {
 	c.SetLineStyle(draw.LineStyle{Color: style.Color, Width: 1})
 	c.Stroke(slants(vg.Rectangle{
-		Min: vg.Point{X: at.X - keyMark/2, Y: at.Y - 5}, Max: vg.Point{X: at.X + keyMark/2, Y: at.Y + 5},
+		Min: vg.Point{X: at.X - keyMark/2, Y: at.Y - 5},
+		Max: vg.Point{X: at.X + keyMark/2, Y: at.Y + 5},
 	}, 5))
 }

@@ -144,7 +144,8 @@ func labelPlaces(x, y, width, height vg.Length) []vg.Rectangle {
 		for _, dy := range []vg.Length{-height / 2, far, -height - far} {
 			for _, left := range []vg.Length{x + 8, x - 8 - width} {
 				places = append(places, vg.Rectangle{
-					Min: vg.Point{X: left, Y: y + dy}, Max: vg.Point{X: left + width, Y: y + dy + height},
+					Min: vg.Point{X: left, Y: y + dy},
+					Max: vg.Point{X: left + width, Y: y + dy + height},
 				})
 			}
 		}

@@ -73,11 +73,15 @@ func (s *Sheet) Text(class, words string, style draw.TextStyle, after vg.Length)
 	words = format.Words(words)
 	lines := Wrap(words, style, s.Width-2*Margin)
 	lineHeight := style.Font.Size * 1.3
-	s.add(row{height: lineHeight*vg.Length(len(lines)) + after, draw: func(c draw.Canvas) {
-		for i, line := range lines {
-			c.FillText(style, vg.Point{X: c.Min.X, Y: c.Max.Y - lineHeight*vg.Length(i)}, line)
-		}
-	}, html: func() string { return "<p class=\"" + class + "\">" + html.EscapeString(words) + "</p>\n" }})
+	s.add(row{
+		height: lineHeight*vg.Length(len(lines)) + after,
+		draw: func(c draw.Canvas) {
+			for i, line := range lines {
+				c.FillText(style, vg.Point{X: c.Min.X, Y: c.Max.Y - lineHeight*vg.Length(i)}, line)
+			}
+		},
+		html: func() string { return "<p class=\"" + class + "\">" + html.EscapeString(words) + "</p>\n" },
+	})
 }
 
 // Wrap breaks text into lines of at most the given width.
@@ -123,16 +127,20 @@ func (s *Sheet) Key(styles ...Style) {
 		places = append(places, placed{x, line})
 		x += width
 	}
-	s.add(row{height: lineHeight*vg.Length(line+1) + 4, draw: func(c draw.Canvas) {
-		for i, e := range entries {
-			left := c.Min.X + places[i].x
-			middle := c.Max.Y - lineHeight*(vg.Length(places[i].line)+.45)
-			drawKeyMark(&c, e, left, middle)
-			label := style
-			label.YAlign = draw.YCenter
-			c.FillText(label, vg.Point{X: left + keyMark + 6, Y: middle}, e.Label)
-		}
-	}, html: func() string { return keyHTML(entries) }})
+	s.add(row{
+		height: lineHeight*vg.Length(line+1) + 4,
+		draw: func(c draw.Canvas) {
+			for i, e := range entries {
+				left := c.Min.X + places[i].x
+				middle := c.Max.Y - lineHeight*(vg.Length(places[i].line)+.45)
+				drawKeyMark(&c, e, left, middle)
+				label := style
+				label.YAlign = draw.YCenter
+				c.FillText(label, vg.Point{X: left + keyMark + 6, Y: middle}, e.Label)
+			}
+		},
+		html: func() string { return keyHTML(entries) },
+	})
 }
 
 // labeled returns the first style with each label.
@@ -186,8 +194,9 @@ func (s *Sheet) panel(p *plot.Plot, height vg.Length, attributes string) {
 	s.add(row{height: height, panels: []*plot.Plot{p}, data: attributes})
 	if label != "" {
 		s.add(row{
-			height: axisLine, draw: func(c draw.Canvas) { axisLabel(&c, label, c.Min.X, c.Max.X, c.Max.Y) },
-			html: func() string { return "<p class=\"unit axis\">" + html.EscapeString(label) + "</p>\n" },
+			height: axisLine,
+			draw:   func(c draw.Canvas) { axisLabel(&c, label, c.Min.X, c.Max.X, c.Max.Y) },
+			html:   func() string { return "<p class=\"unit axis\">" + html.EscapeString(label) + "</p>\n" },
 		})
 	}
 }

@@ -42,11 +42,19 @@ var palette = [...]struct {
 	name        string
 	light, dark uint32
 }{
-	Ink: {"ink", 0x1F2328, 0xE6EDF3}, Muted: {"muted", 0x59636E, 0xA4AEBA}, Rule: {"rule", 0x8C959F, 0x6E7681},
-	Faint: {"grid", 0xE3E7EB, 0x2B323A}, Shade: {"shade", 0xF0F3F6, 0x1C232B}, Danger: {"danger", 0xB42318, 0xFF7B72},
-	Ground: {"ground", 0xFFFFFF, 0x0D1117}, Blue: {"blue", 0x0072B2, 0x58A6E8},
-	Vermilion: {"vermilion", 0xD55E00, 0xF0803C}, Green: {"green", 0x009E73, 0x2BC495},
-	Purple: {"purple", 0xCC79A7, 0xDE9CC0}, Orange: {"orange", 0xE69F00, 0xE6A93A}, Sky: {"sky", 0x56B4E9, 0x8AD0F5},
+	Ink:       {"ink", 0x1F2328, 0xE6EDF3},
+	Muted:     {"muted", 0x59636E, 0xA4AEBA},
+	Rule:      {"rule", 0x8C959F, 0x6E7681},
+	Faint:     {"grid", 0xE3E7EB, 0x2B323A},
+	Shade:     {"shade", 0xF0F3F6, 0x1C232B},
+	Danger:    {"danger", 0xB42318, 0xFF7B72},
+	Ground:    {"ground", 0xFFFFFF, 0x0D1117},
+	Blue:      {"blue", 0x0072B2, 0x58A6E8},
+	Vermilion: {"vermilion", 0xD55E00, 0xF0803C},
+	Green:     {"green", 0x009E73, 0x2BC495},
+	Purple:    {"purple", 0xCC79A7, 0xDE9CC0},
+	Orange:    {"orange", 0xE69F00, 0xE6A93A},
+	Sky:       {"sky", 0x56B4E9, 0x8AD0F5},
 }
 
 func rgb(hex uint32) color.NRGBA {
@@ -151,7 +159,10 @@ func Text(t Tint, size vg.Length, bold bool) draw.TextStyle {
 		f.Weight = xfont.WeightBold
 	}
 	return draw.TextStyle{
-		Color: legible(t).Light(), Font: f, XAlign: draw.XLeft, YAlign: draw.YTop,
+		Color:   legible(t).Light(),
+		Font:    f,
+		XAlign:  draw.XLeft,
+		YAlign:  draw.YTop,
 		Handler: svg.Words{Handler: plot.DefaultTextHandler},
 	}
 }

@@ -142,9 +142,12 @@ func section(all []diagnosed) page.Section {
 				own = append(own, page.Paragraph(caption))
 				continue
 			}
-			t := &table.Table{Caption: caption, Columns: []table.Column{
-				{Name: "cause", Text: true}, {Name: "share"}, {Name: "evidence", Text: true},
-			}}
+			t := &table.Table{
+				Caption: caption,
+				Columns: []table.Column{
+					{Name: "cause", Text: true}, {Name: "share"}, {Name: "evidence", Text: true},
+				},
+			}
 			for _, c := range f.Causes {
 				t.Add(table.Of(string(c.Code)), table.Ofn("%.0f%%", 100*c.Share), table.Of(evidence(c)))
 			}

@@ -219,7 +219,9 @@ func (e *Effects) mapPanels(o plot.ConfigOptions, key analysis.Key, others []str
 		panels[at].Cells = append(panels[at].Cells, plot.ConfigCell{
 			Across: slices.Index(o.Across.Values, level(a.Name, o.Across.Key)),
 			Up:     slices.Index(o.Up.Values, level(a.Name, o.Up.Key)),
-			Value:  metrics[i].Quoted(&a.Arm), Low: slices.Min(values), High: slices.Max(values),
+			Value:  metrics[i].Quoted(&a.Arm),
+			Low:    slices.Min(values),
+			High:   slices.Max(values),
 		})
 	}
 	return panels
@@ -240,9 +242,13 @@ func LatencyThroughput(s *model.Study, quantile, caption string, points func(*mo
 	}
 	return page.Figure{
 		Figure: plot.Panels(plot.PanelOptions{
-			Name: "latency-throughput", Title: "Latency against throughput (log scales)",
+			Name:   "latency-throughput",
+			Title:  "Latency against throughput (log scales)",
 			Alt:    quantile + " latency against throughput, one series per arm.",
-			XLabel: "throughput, ops/s", YLabel: quantile + " latency", X: plot.UnitCount, Y: plot.UnitMicroseconds,
+			XLabel: "throughput, ops/s",
+			YLabel: quantile + " latency",
+			X:      plot.UnitCount,
+			Y:      plot.UnitMicroseconds,
 		}, []plot.Panel{panel}),
 		Caption: caption + " Lower and further right is better.",
 	}

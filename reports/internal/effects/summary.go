@@ -98,8 +98,9 @@ func (e *Effects) ratioTable(keys []analysis.Key, duels []duel, name func(string
 // shortLabel names a metric in a narrow table.
 func (e *Effects) shortLabel(key analysis.Key) string {
 	short := map[analysis.Key]string{
-		{Name: metric.SlowestOf100}: "slowest of 100", {Name: metric.CommitP50}: "commit p50",
-		{Name: metric.TailMean}: "tail mean",
+		{Name: metric.SlowestOf100}: "slowest of 100",
+		{Name: metric.CommitP50}:    "commit p50",
+		{Name: metric.TailMean}:     "tail mean",
 	}
 	return cmp.Or(short[key], e.metricLabel(key))
 }

@@ -94,9 +94,15 @@ func (e *Effects) PercentilePlot() page.Block {
 	}
 	for _, d := range duels {
 		pair := name(d.to) + " ÷ " + name(d.from)
-		line := chart.Series{Band: 0.2, Style: chart.Style{
-			Tint: chart.ArmTint(slices.Index(arms, d.to), name(d.to)), Width: 2, Glyph: draw.CircleGlyph{}, Radius: 3,
-		}}
+		line := chart.Series{
+			Band: 0.2,
+			Style: chart.Style{
+				Tint:   chart.ArmTint(slices.Index(arms, d.to), name(d.to)),
+				Width:  2,
+				Glyph:  draw.CircleGlyph{},
+				Radius: 3,
+			},
+		}
 		for i, c := range e.byPercentile(d) {
 			data.Row(pair, percentiles()[i].name, c.Ratio, c.Low, c.High)
 			line.AddInterval(percentiles()[i].oneIn, c.Ratio, c.Low, c.High)
@@ -118,7 +124,8 @@ func (e *Effects) PercentilePlot() page.Block {
 	lines := chart.Lines{
 		X:      chart.Axis{Label: "percentile", Log: true, Ends: chart.Tight, Pad: .15, Ticks: ticks},
 		Y:      chart.Axis{Label: "ratio (log)", Unit: chart.Plain, Log: true, Ends: chart.Tight, Pad: .05},
-		Panels: panels, Height: 130,
+		Panels: panels,
+		Height: 130,
 	}
 	return page.Figure{
 		Figure: data.Figure("ratio-by-percentile", "Ratio by percentile"+e.scope(arms), lines.Draw),

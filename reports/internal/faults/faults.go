@@ -106,10 +106,14 @@ func (s *Trials) Section() page.Section {
 		if len(s.Kinds) > 1 {
 			blocks, details = blocks[:len(blocks)-1], append([]page.Block{blocks[len(blocks)-1]}, details...)
 		}
-		section.Sections = append(section.Sections, page.Section{ID: kind, Title: kind, Blocks: append(blocks,
-			page.Details{Summary: "More charts of " + kind, Figures: true, Blocks: details},
-			layout.Fold("Each trial of "+kind, layout.Tables(s.trialsTable(kind), s.duringStages(kind))...),
-		)})
+		section.Sections = append(section.Sections, page.Section{
+			ID:    kind,
+			Title: kind,
+			Blocks: append(blocks,
+				page.Details{Summary: "More charts of " + kind, Figures: true, Blocks: details},
+				layout.Fold("Each trial of "+kind, layout.Tables(s.trialsTable(kind), s.duringStages(kind))...),
+			),
+		})
 	}
 	section.Sections = append(section.Sections, page.Section{ID: "unusual", Title: "Unusual trials", Blocks: s.odd()})
 	return section

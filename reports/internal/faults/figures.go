@@ -35,10 +35,15 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 	for _, a := range s.Arms {
 		row := plot.WaitRow{Label: a.Label}
 		for _, t := range a.Trials[kind] {
-			row.Waits = append(row.Waits, plot.Wait{Ms: t.OutageMs, Link: plot.Link{
-				Href: "#" + trialID(a, t), Text: fmt.Sprintf("%s, trial %d: %s", format.Arm(a.Label), t.Trial, trialText(t)),
-				AtS: float64(t.CommandUs) / 1e6, Arm: a.Label,
-			}})
+			row.Waits = append(row.Waits, plot.Wait{
+				Ms: t.OutageMs,
+				Link: plot.Link{
+					Href: "#" + trialID(a, t),
+					Text: fmt.Sprintf("%s, trial %d: %s", format.Arm(a.Label), t.Trial, trialText(t)),
+					AtS:  float64(t.CommandUs) / 1e6,
+					Arm:  a.Label,
+				},
+			})
 		}
 		all = append(all, a.Outages(kind)...)
 		if len(row.Waits) > 0 {
@@ -54,7 +59,8 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 			"leader, so an outage can be shorter."
 	}
 	return page.Figure{
-		Figure: plot.WaitDots("waits-"+format.Slug(kind), "Outage of each trial of "+kind, band, rows), Caption: caption,
+		Figure:  plot.WaitDots("waits-"+format.Slug(kind), "Outage of each trial of "+kind, band, rows),
+		Caption: caption,
 		Finding: fmt.Sprintf("Outages in %s: %s", format.Plural(len(all), "trial"),
 			format.Span(format.TimeMs(slices.Min(all)), " to ", format.TimeMs(slices.Max(all)))),
 	}
@@ -123,7 +129,8 @@ func (s *Trials) scatterFigure(kind string) page.Block {
 		}
 	}
 	return page.Figure{
-		Figure: plot.ResponseScatter("scatter-"+format.Slug(kind), kind, panels), Apart: true,
+		Figure: plot.ResponseScatter("scatter-"+format.Slug(kind), kind, panels),
+		Apart:  true,
 		Caption: fmt.Sprintf("The operations of each arm's longest outage, at most %d per panel. An operation that was due "+
 			"early in the outage waited longest.", watchedOpsMax),
 	}
@@ -135,7 +142,8 @@ func (s *Trials) scatterPanel(a *model.Arm, w *watched) plot.ScatterPanel {
 	ms := func(us int64) float64 { return float64(us-t.InjectUs) / 1e3 }
 	panel := plot.ScatterPanel{
 		Label:  fmt.Sprintf("%s, trial %d, outage %s", a.Label, t.Trial, format.Milliseconds(t.OutageMs)),
-		FromMs: -beforeFault / 1e3, ToMs: float64(int64(e.bins)*e.bin-beforeFault) / 1e3,
+		FromMs: -beforeFault / 1e3,
+		ToMs:   float64(int64(e.bins)*e.bin-beforeFault) / 1e3,
 	}
 	if kindOf(t.Kind).Lasts() && t.HealUs > t.InjectUs {
 		panel.BrokenMs = ms(t.HealUs)

@@ -33,7 +33,8 @@ func (s *Trials) odd() []page.Block {
 		summary := fmt.Sprintf("%s, %s, trial %d: %s", s.Calls.Of(o.trial.Arm), o.trial.Kind, o.trial.Trial,
 			strings.Join(o.why, "; "))
 		blocks = append(blocks, page.Details{
-			Summary: summary, Blocks: []page.Block{page.Code(s.excerpt(o.trial))},
+			Summary: summary,
+			Blocks:  []page.Block{page.Code(s.excerpt(o.trial))},
 		})
 	}
 	if left := len(odd) - anomaliesMax; left > 0 {

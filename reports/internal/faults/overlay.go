@@ -42,8 +42,13 @@ func (s *Trials) Overlay(kind string) page.Block {
 	binMs := float64(s.aligned[aligned[0]][kind].bin) / 1e3
 	return page.Figure{
 		Figure: plot.FaultOverlay(plot.OverlayOptions{
-			Name: "overlay-" + format.Slug(kind), Kind: kind, Alt: "Throughput and response time around the fault.",
-			BinMs: binMs, OfferedPS: offered, RateBand: bandName, ResponseBand: "p10 to p90",
+			Name:         "overlay-" + format.Slug(kind),
+			Kind:         kind,
+			Alt:          "Throughput and response time around the fault.",
+			BinMs:        binMs,
+			OfferedPS:    offered,
+			RateBand:     bandName,
+			ResponseBand: "p10 to p90",
 		}, arms),
 		Caption: "All trials, with the fault at 0. Top: throughput, as the median over trials; an overshoot is the backlog " +
 			"draining. Bottom: response time of the operations due in each bin. Operations without a response count as " +
@@ -72,7 +77,8 @@ func (s *Trials) overlayArm(a *model.Arm, kind string, few bool) plot.OverlayArm
 		return took.OrderStatistic(.5)
 	}
 	o := plot.OverlayArm{
-		Label: a.Label, N: len(e.windows),
+		Label:    a.Label,
+		N:        len(e.windows),
 		Detect:   since(func(t *result.Trial) int64 { return t.DetectUs }),
 		Elect:    since(func(t *result.Trial) int64 { return t.ElectUs }),
 		Commit:   since(func(t *result.Trial) int64 { return t.CommitUs }),
@@ -89,7 +95,9 @@ func (s *Trials) overlayArm(a *model.Arm, kind string, few bool) plot.OverlayArm
 	for i := range e.bins {
 		b := plot.OverlayBin{
 			StartMs:       float64(int64(i)*e.bin-beforeFault) / 1e3,
-			ResponseLowUs: math.NaN(), ResponseMidUs: math.NaN(), ResponseHiUs: math.NaN(),
+			ResponseLowUs: math.NaN(),
+			ResponseMidUs: math.NaN(),
+			ResponseHiUs:  math.NaN(),
 		}
 		var rates []float64
 		for trial := range e.acked {

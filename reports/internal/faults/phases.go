@@ -92,8 +92,11 @@ func (s *Trials) phaseFigure(kind string) page.Block {
 				continue
 			}
 			arm.Trials = append(arm.Trials, plot.PhaseTrial{
-				Trial: t.Trial, First: ms[steps[0].name], Elect: ms[steps[1].name], FirstCommit: ms[steps[2].name],
-				Client: ms[steps[3].name],
+				Trial:       t.Trial,
+				First:       ms[steps[0].name],
+				Elect:       ms[steps[1].name],
+				FirstCommit: ms[steps[2].name],
+				Client:      ms[steps[3].name],
 			})
 		}
 		if len(arm.Trials) > 0 {
@@ -101,7 +104,11 @@ func (s *Trials) phaseFigure(kind string) page.Block {
 		}
 	}
 	o := plot.PhaseOptions{
-		Name: "phases-" + format.Slug(kind), Kind: kind, First: steps[0].title, Share: "the first phase", From: "the fault",
+		Name:  "phases-" + format.Slug(kind),
+		Kind:  kind,
+		First: steps[0].title,
+		Share: "the first phase",
+		From:  "the fault",
 	}
 	if kindOf(kind).All {
 		o.From = "the start command"

@@ -58,7 +58,11 @@ func (l *roleTracker) become(id uint64, at int64, role string, term uint64) {
 	}
 	if at > l.from && n.role != "" {
 		l.spans = append(l.spans, plot.RoleSpan{
-			Node: id, From: l.ms(max(n.since, l.from)), To: l.ms(at), Role: n.role, Term: n.term,
+			Node: id,
+			From: l.ms(max(n.since, l.from)),
+			To:   l.ms(at),
+			Role: n.role,
+			Term: n.term,
 		})
 	}
 	n.since = at
@@ -68,8 +72,12 @@ func (l *roleTracker) become(id uint64, at int64, role string, term uint64) {
 
 func (l *roleTracker) mark(e *result.Event, kind plot.MarkKind, format string, args ...any) {
 	if e.TimeUs >= l.from {
-		l.marks = append(l.marks, plot.SpaceMark{Node: e.Node, At: l.ms(e.TimeUs), Kind: kind,
-			Text: fmt.Sprintf(format, args...)})
+		l.marks = append(l.marks, plot.SpaceMark{
+			Node: e.Node,
+			At:   l.ms(e.TimeUs),
+			Kind: kind,
+			Text: fmt.Sprintf(format, args...),
+		})
 	}
 }
 

@@ -98,8 +98,9 @@ const marksMax = 60
 func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 	t := w.trial
 	d := plot.SpaceTime{
-		Name:  fmt.Sprintf("space-time-%s-%s-%d", format.Slug(t.Kind), format.Slug(w.arm.Name)+w.arm.Suffix, t.Trial),
-		Scale: plot.TimeByEvent, HasClients: len(w.ops) > 0,
+		Name:       fmt.Sprintf("space-time-%s-%s-%d", format.Slug(t.Kind), format.Slug(w.arm.Name)+w.arm.Suffix, t.Trial),
+		Scale:      plot.TimeByEvent,
+		HasClients: len(w.ops) > 0,
 	}
 	if t.InjectUs < 0 {
 		t.InjectUs = t.CommandUs

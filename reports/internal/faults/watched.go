@@ -175,8 +175,10 @@ func newAlignedTrials(trials []result.Trial, bin, after int64) *alignedTrials {
 	e := &alignedTrials{bin: bin, bins: int((beforeFault + after) / bin)}
 	for _, t := range trials {
 		if t.InjectUs >= 0 {
-			e.windows = append(e.windows, model.Window{From: t.InjectUs - beforeFault,
-				To: t.InjectUs - beforeFault + int64(e.bins)*bin})
+			e.windows = append(e.windows, model.Window{
+				From: t.InjectUs - beforeFault,
+				To:   t.InjectUs - beforeFault + int64(e.bins)*bin,
+			})
 		}
 	}
 	slices.SortFunc(e.windows, func(a, b model.Window) int { return int(a.From - b.From) })

@@ -32,27 +32,45 @@ type trait struct {
 
 func traits() []trait {
 	return []trait{
-		{name: "processor", of: func(h *result.Host) string {
-			return fmt.Sprintf("%d × %s", h.Environment.CPUs, cmp.Or(h.Environment.CPUModel, h.Environment.Arch))
-		}},
-		{name: "kernel", kind: Kernel, of: func(h *result.Host) string {
-			return cmp.Or(h.Environment.Kernel, unknown)
-		}},
+		{
+			name: "processor",
+			of: func(h *result.Host) string {
+				return fmt.Sprintf("%d × %s", h.Environment.CPUs, cmp.Or(h.Environment.CPUModel, h.Environment.Arch))
+			},
+		},
+		{
+			name: "kernel",
+			kind: Kernel,
+			of: func(h *result.Host) string {
+				return cmp.Or(h.Environment.Kernel, unknown)
+			},
+		},
 		{name: "file system", of: func(h *result.Host) string { return cmp.Or(h.Environment.Filesystem, unknown) }},
-		{name: "congestion control", network: true, of: func(h *result.Host) string {
-			return cmp.Or(h.Network.Congestion, unknown)
-		}},
+		{
+			name:    "congestion control",
+			network: true,
+			of: func(h *result.Host) string {
+				return cmp.Or(h.Network.Congestion, unknown)
+			},
+		},
 		{name: "socket buffers", network: true, of: buffers},
-		{name: "MTU", of: func(h *result.Host) string {
-			if h.Network.MTU == 0 {
-				return unknown
-			}
-			return fmt.Sprint(h.Network.MTU)
-		}},
+		{
+			name: "MTU",
+			of: func(h *result.Host) string {
+				if h.Network.MTU == 0 {
+					return unknown
+				}
+				return fmt.Sprint(h.Network.MTU)
+			},
+		},
 		{name: "limits", of: limits},
-		{name: "program", kind: Program, of: func(h *result.Host) string {
-			return cmp.Or(h.Program[:min(12, len(h.Program))], unknown)
-		}},
+		{
+			name: "program",
+			kind: Program,
+			of: func(h *result.Host) string {
+				return cmp.Or(h.Program[:min(12, len(h.Program))], unknown)
+			},
+		},
 	}
 }
 

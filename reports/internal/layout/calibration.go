@@ -60,7 +60,10 @@ func calibration(s *model.Study) []page.Block {
 		a.Row(minimum, format.P50(q), table.Time(*a.FloorUs), ratio)
 		rows = append(rows, plot.CalibrationRow{Label: "estimated minimum, " + a.Label, P50: *a.FloorUs, P99: math.NaN()},
 			plot.CalibrationRow{
-				Label: "response time, " + a.Label, P50: *q.P50, P99: *cmp.Or(q.P99, new(math.NaN())), Measured: true,
+				Label:    "response time, " + a.Label,
+				P50:      *q.P50,
+				P99:      *cmp.Or(q.P99, new(math.NaN())),
+				Measured: true,
 			})
 	}
 	var notes []string
@@ -73,6 +76,7 @@ func calibration(s *model.Study) []page.Block {
 		notes = append(notes, "The load generator reached "+format.Rate(c.GeneratorMaxPerS)+" against a null target.")
 	}
 	return append(Tables(t, minimum), List(notes...), page.Figure{
-		Figure: plot.Calibration("calibration", rows), Caption: caption + " A bar spans p50 to p99.",
+		Figure:  plot.Calibration("calibration", rows),
+		Caption: caption + " A bar spans p50 to p99.",
 	})
 }

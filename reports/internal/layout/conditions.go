@@ -18,8 +18,15 @@ import (
 // defaults holds the default values of the settings that every result records. Other settings are recorded only if they
 // were set explicitly.
 var defaults = map[string]string{
-	"heartbeat": "50ms", "election.min": "150ms", "election.max": "300ms", "disk_stall_max": "1s", "disk_delay": "20ms",
-	"tracing": "on", "load.schedule": "poisson", "load.max_inflight": "8192", "load.timeout": "10s",
+	"heartbeat":         "50ms",
+	"election.min":      "150ms",
+	"election.max":      "300ms",
+	"disk_stall_max":    "1s",
+	"disk_delay":        "20ms",
+	"tracing":           "on",
+	"load.schedule":     "poisson",
+	"load.max_inflight": "8192",
+	"load.timeout":      "10s",
 }
 
 // described lists the settings and setting groups that are never reported as non-default. They either have their own

@@ -102,10 +102,18 @@ func New(s *model.Study, c Chapter) Report {
 	d := page.Document{
 		Kicker: "raftmark, a benchmark of Raft clusters · " + cmp.Or(s.Manifest.Name, "result") + " · " +
 			s.Manifest.Started.UTC().Format("2 January 2006"),
-		Title: o.Title, Lead: strings.Join(o.Lead, " "), Numbers: o.Numbers, Cautions: o.Cautions, First: o.Charts[:shown],
-		Question: cmp.Or(asked(s.Scenario), c.Question), Facts: Facts(s), Conditions: Conditions(s, c),
-		Trust: format.Distinct(warningCount(s), scope(s, c)), Overloaded: r.Stamp == StampOverloaded,
-		Verdict: verdict(s, c, o), TailCautions: TailCautions(s),
+		Title:        o.Title,
+		Lead:         strings.Join(o.Lead, " "),
+		Numbers:      o.Numbers,
+		Cautions:     o.Cautions,
+		First:        o.Charts[:shown],
+		Question:     cmp.Or(asked(s.Scenario), c.Question),
+		Facts:        Facts(s),
+		Conditions:   Conditions(s, c),
+		Trust:        format.Distinct(warningCount(s), scope(s, c)),
+		Overloaded:   r.Stamp == StampOverloaded,
+		Verdict:      verdict(s, c, o),
+		TailCautions: TailCautions(s),
 	}
 	if r.Stamp != StampInvalid && r.Stamp != StampUnsafe { // an invalid or unsafe result has no diagnosis
 		d.Diagnosis = c.Diagnosis
@@ -122,9 +130,13 @@ func New(s *model.Study, c Chapter) Report {
 		{ID: "headline", Title: "Headline", Blocks: append(Tables(c.Tables...), o.Charts[shown:]...)},
 		{ID: "effects", Title: "Effects", Blocks: append(effectCharts, e.Tables()...)},
 	}, c.Sections, []page.Section{
-		{ID: "errors", Title: "Errors", Blocks: Tables(errorsTable(s, "Failed and unknown operations, by reply. Replies "+
-			"that differ only in keys or numbers share a row. The counts include the warm-up and the final reads.",
-			math.MaxInt))},
+		{
+			ID:    "errors",
+			Title: "Errors",
+			Blocks: Tables(errorsTable(s, "Failed and unknown operations, by reply. Replies "+
+				"that differ only in keys or numbers share a row. The counts include the warm-up and the final reads.",
+				math.MaxInt)),
+		},
 		validitySection(s, c), methodSection(s, c), filesSection(s),
 	}) {
 		section = tidy(s, section)

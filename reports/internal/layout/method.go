@@ -36,10 +36,14 @@ func methodSection(s *model.Study, c Chapter) page.Section {
 	for _, f := range Facts(s) {
 		facts = append(facts, f.Name+" "+f.Value)
 	}
-	return page.Section{ID: "method", Title: "Method", Blocks: slices.Concat(
-		[]page.Block{List(items...), page.Paragraph(format.Titled(strings.Join(facts, " · ")))}, ReproduceSection(s).Blocks,
-		[]page.Block{Fold("Environment", EnvironmentSection(s).Blocks...)},
-	)}
+	return page.Section{
+		ID:    "method",
+		Title: "Method",
+		Blocks: slices.Concat(
+			[]page.Block{List(items...), page.Paragraph(format.Titled(strings.Join(facts, " · ")))}, ReproduceSection(s).Blocks,
+			[]page.Block{Fold("Environment", EnvironmentSection(s).Blocks...)},
+		),
+	}
 }
 
 func clockMethod(s *model.Study) string {
@@ -73,11 +77,15 @@ func ReproduceSection(s *model.Study) page.Section {
 	if m.Dirty {
 		text += " The build had unrecorded local changes, so this run cannot be repeated exactly."
 	}
-	return page.Section{ID: "reproduce", Title: "How to reproduce", Blocks: append([]page.Block{
-		page.Code(command), page.Paragraph(text),
-		page.Paragraph("`raftmark report DIR` renders this page again, byte for byte. `raftmark check DIR` repeats the " +
-			"safety checks if the history was kept. `sha256sum -c SHA256SUMS` verifies the files."),
-	}, systemRepeat(s)...)}
+	return page.Section{
+		ID:    "reproduce",
+		Title: "How to reproduce",
+		Blocks: append([]page.Block{
+			page.Code(command), page.Paragraph(text),
+			page.Paragraph("`raftmark report DIR` renders this page again, byte for byte. `raftmark check DIR` repeats the " +
+				"safety checks if the history was kept. `sha256sum -c SHA256SUMS` verifies the files."),
+		}, systemRepeat(s)...),
+	}
 }
 
 // EnvironmentSection describes the hosts, the software and the effective options.
@@ -126,11 +134,15 @@ func EnvironmentSection(s *model.Study) page.Section {
 	for _, server := range s.Manifest.Service {
 		servers.Add(table.Ofn("%d", server.Node), table.Of(server.Address), table.Of(cmp.Or(server.Program, "unknown")))
 	}
-	return page.Section{ID: "environment", Title: "Environment", Blocks: Present(
-		page.Table{Table: servers}, page.Table{Table: s.Hosts.Table()}, page.Table{Table: t},
-		Fold("Settings of the nodes", page.Table{Table: nodes}),
-		Fold("Effective options", page.Code(optionsText(s))), Fold("Scenario", page.Code(string(s.Scenario))),
-	)}
+	return page.Section{
+		ID:    "environment",
+		Title: "Environment",
+		Blocks: Present(
+			page.Table{Table: servers}, page.Table{Table: s.Hosts.Table()}, page.Table{Table: t},
+			Fold("Settings of the nodes", page.Table{Table: nodes}),
+			Fold("Effective options", page.Code(optionsText(s))), Fold("Scenario", page.Code(string(s.Scenario))),
+		),
+	}
 }
 
 // cpuQuota describes the CPU quota of a host. It returns "" if the host has none.

@@ -37,39 +37,53 @@ func ofSystems(s *model.Study, text func(result.System) string) string {
 // systemFacts returns the setup details that apply only to external systems, which are defined by system files.
 func systemFacts(s *model.Study) []page.Fact {
 	return []page.Fact{
-		{Name: "Routing", Value: ofSystems(s, func(o result.System) string {
-			return cmp.Or(map[string]string{
-				"leader": "to the leader", "follower": "to the followers in turn", "all": "to all nodes in turn",
-				"any":      "to the node that acknowledged last, which may be a follower",
-				"pinned":   "to every node, without failover",
-				"endpoint": "to one endpoint, which may use a follower",
-			}[o.Routing], o.Routing)
-		})},
-		{Name: "Client", Value: ofSystems(s, func(o result.System) string {
-			return fmt.Sprintf("%s driver, which alone takes p50 %s, p99 %s and reaches %s ops/s", o.Driver,
-				table.Duration(o.DriverP50Us), table.Duration(o.DriverP99Us), format.Grouped(int64(o.DriverMaxPerS)))
-		})},
-		{Name: "Leader", Value: ofSystems(s, func(o result.System) string {
-			if !o.LeaderUnknown || len(s.Kinds) == 0 {
-				return ""
-			}
-			return "unknown, so each fault hit the next node in turn; only some trials are failovers"
-		})},
-		{Name: "Variables", Value: ofSystems(s, func(o result.System) string {
-			var parts []string
-			for _, name := range slices.Sorted(maps.Keys(o.Vars)) {
-				varies := slices.ContainsFunc(s.Manifest.Systems, func(other result.System) bool {
-					return other.Name == o.Name && other.Vars[name] != o.Vars[name]
-				})
-				if !varies && o.Vars[name] != "" { // variables that vary already appear in the arm labels
-					parts = append(parts, name+" "+o.Vars[name])
+		{
+			Name: "Routing",
+			Value: ofSystems(s, func(o result.System) string {
+				return cmp.Or(map[string]string{
+					"leader":   "to the leader",
+					"follower": "to the followers in turn",
+					"all":      "to all nodes in turn",
+					"any":      "to the node that acknowledged last, which may be a follower",
+					"pinned":   "to every node, without failover",
+					"endpoint": "to one endpoint, which may use a follower",
+				}[o.Routing], o.Routing)
+			}),
+		},
+		{
+			Name: "Client",
+			Value: ofSystems(s, func(o result.System) string {
+				return fmt.Sprintf("%s driver, which alone takes p50 %s, p99 %s and reaches %s ops/s", o.Driver,
+					table.Duration(o.DriverP50Us), table.Duration(o.DriverP99Us), format.Grouped(int64(o.DriverMaxPerS)))
+			}),
+		},
+		{
+			Name: "Leader",
+			Value: ofSystems(s, func(o result.System) string {
+				if !o.LeaderUnknown || len(s.Kinds) == 0 {
+					return ""
 				}
-			}
-			if s.OfService() && len(parts) > 0 {
-				return strings.Join(parts, ", ") + " (not applied to the running servers)"
-			}
-			return strings.Join(parts, ", ")
-		})},
+				return "unknown, so each fault hit the next node in turn; only some trials are failovers"
+			}),
+		},
+		{
+			Name: "Variables",
+			Value: ofSystems(s, func(o result.System) string {
+				var parts []string
+				for _, name := range slices.Sorted(maps.Keys(o.Vars)) {
+					varies := slices.ContainsFunc(s.Manifest.Systems, func(other result.System) bool {
+						return other.Name == o.Name && other.Vars[name] != o.Vars[name]
+					})
+					if !varies && o.Vars[name] != "" { // variables that vary already appear in the arm labels
+						parts = append(parts, name+" "+o.Vars[name])
+					}
+				}
+				if s.OfService() && len(parts) > 0 {
+					return strings.Join(parts, ", ") + " (not applied to the running servers)"
+				}
+				return strings.Join(parts, ", ")
+			}),
+		},
 	}
 }
 

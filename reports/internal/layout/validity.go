@@ -246,15 +246,18 @@ func LostWrites(s *model.Study) page.Number {
 		return page.Number{}
 	}
 	return page.Number{
-		Name: "Acknowledged writes lost", Value: "*" + format.Grouped(total.Lost) + "* of " + format.Grouped(total.Checkable),
+		Name:  "Acknowledged writes lost",
+		Value: "*" + format.Grouped(total.Lost) + "* of " + format.Grouped(total.Checkable),
 	}
 }
 
 // SafetyCell formats the outcome of a safety check.
 func SafetyCell(outcome string) table.Cell {
 	return map[string]table.Cell{
-		result.SafetyOK: {Text: "ok", Tone: table.Good}, result.SafetyViolation: {Text: "VIOLATION", Tone: table.Bad},
-		result.SafetyUnknown: {Text: "not decided", Tone: table.Bad}, "": {Text: "not checked", Tone: table.Missing},
+		result.SafetyOK:        {Text: "ok", Tone: table.Good},
+		result.SafetyViolation: {Text: "VIOLATION", Tone: table.Bad},
+		result.SafetyUnknown:   {Text: "not decided", Tone: table.Bad},
+		"":                     {Text: "not checked", Tone: table.Missing},
 	}[outcome]
 }
 
@@ -309,10 +312,14 @@ func validitySection(s *model.Study, c Chapter) page.Section {
 	if !c.NoCluster && len(Present(safety)) == 0 {
 		safety = page.Paragraph("This experiment ran no safety checks.")
 	}
-	return page.Section{ID: "validity", Title: "Validity", Blocks: []page.Block{
-		safety, List(own...), Fold(fmt.Sprintf("Warnings and notes (%d)", len(notes)), List(notes...)),
-		Fold("Calibration", calibration(s)...),
-	}}
+	return page.Section{
+		ID:    "validity",
+		Title: "Validity",
+		Blocks: []page.Block{
+			safety, List(own...), Fold(fmt.Sprintf("Warnings and notes (%d)", len(notes)), List(notes...)),
+			Fold("Calibration", calibration(s)...),
+		},
+	}
 }
 
 // limits lists the threats to validity that arise from the hosts and the placement of the nodes.

@@ -42,7 +42,9 @@ func witnesses(s *model.Study) (blocks []page.Block, texts []string) {
 		})
 		if data.Page != nil {
 			blocks = append(blocks, page.Links{{
-				Href: figuresDir + "/" + name + ".html", Text: "Explore the possible orders", Note: "Porcupine's view",
+				Href: figuresDir + "/" + name + ".html",
+				Text: "Explore the possible orders",
+				Note: "Porcupine's view",
 			}})
 		}
 	}
@@ -80,14 +82,19 @@ func witnessRows(w *result.Witness, data *chart.Data) chart.Rows {
 	times = slices.Compact(slices.Sorted(slices.Values(times)))
 	at := func(us int64) float64 { i, _ := slices.BinarySearch(times, us); return float64(i) }
 	rows := chart.Rows{
-		X:      chart.Axis{Max: float64(max(1, len(times)-1)), Hidden: true, NoGrid: true},
-		Panels: []chart.RowPanel{{Title: "Order of events, not to scale"}}, Lane: 14, Gap: 10, Above: true, Striped: true,
+		X:       chart.Axis{Max: float64(max(1, len(times)-1)), Hidden: true, NoGrid: true},
+		Panels:  []chart.RowPanel{{Title: "Order of events, not to scale"}},
+		Lane:    14,
+		Gap:     10,
+		Above:   true,
+		Striped: true,
 	}
 	for _, e := range events {
 		lane := chart.Lane{}
 		lane.AddRange(e.style, at(e.from), at(e.to))
 		rows.Panels[0].Rows = append(rows.Panels[0].Rows, chart.Row{
-			Label: e.label, Lanes: []chart.Lane{lane, {Text: witness.Interval(e.from, e.to), Tint: chart.Muted}},
+			Label: e.label,
+			Lanes: []chart.Lane{lane, {Text: witness.Interval(e.from, e.to), Tint: chart.Muted}},
 		})
 		data.Row(e.label, e.from, e.to)
 	}

@@ -81,7 +81,9 @@ func (a arm) title(arms []arm) string {
 func latencyFigure(arms []arm) page.Block {
 	scale := scaleOf(arms)
 	l := chart.Lines{
-		X: scale.axis, Y: chart.Axis{Label: "response time (log)", Unit: chart.Microseconds, Log: true}, Height: 200,
+		X:      scale.axis,
+		Y:      chart.Axis{Label: "response time (log)", Unit: chart.Microseconds, Log: true},
+		Height: 200,
 	}
 	for _, a := range arms {
 		columns := a.columns(len(arms))

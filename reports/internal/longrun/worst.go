@@ -66,7 +66,9 @@ func coincided(stall series.Stall) string {
 
 func phrase(a series.Activity, nodes []string) string {
 	name := cmp.Or(a.Name, map[series.Kind]string{
-		series.GC: "garbage collection", series.Pause: "process pause", series.HostBusy: "other processes",
+		series.GC:         "garbage collection",
+		series.Pause:      "process pause",
+		series.HostBusy:   "other processes",
 		series.Collection: "the benchmark reading its records",
 	}[a.Kind], strings.ReplaceAll(string(a.Kind), "-", " "))
 	switch {

@@ -187,7 +187,9 @@ func (s *Study) Lanes(a *Arm) []plot.Lane {
 			to = a.Spans[i].To
 		}
 		lanes = append(lanes, plot.Lane{
-			Span: plot.Span{FromS: float64(e.TimeUs) / 1e6, ToS: float64(to) / 1e6}, Node: e.Node, Term: e.Term,
+			Span: plot.Span{FromS: float64(e.TimeUs) / 1e6, ToS: float64(to) / 1e6},
+			Node: e.Node,
+			Term: e.Term,
 		})
 	}
 	return slices.DeleteFunc(lanes, func(l plot.Lane) bool { return l.ToS <= l.FromS })

@@ -55,7 +55,8 @@ func (m Matrix) Write(dir string) error {
 		return err
 	}
 	manifest := result.Manifest{
-		Name: "matrix", Started: time.Date(2026, 2, 3, 4, 5, 6, 0, time.UTC),
+		Name:        "matrix",
+		Started:     time.Date(2026, 2, 3, 4, 5, 6, 0, time.UTC),
 		Environment: result.Environment{CPUs: 2, Placement: "inproc"},
 	}
 	return errors.Join(w.WriteManifest(manifest), w.WriteSummary(summary), w.Close())
@@ -65,9 +66,17 @@ func (m Matrix) arm(name string, random *rand.Rand) result.Arm {
 	has := func(settings ...string) bool {
 		return slices.ContainsFunc(strings.Split(name, ","), func(s string) bool { return slices.Contains(settings, s) })
 	}
-	arm := result.Arm{Name: name, Durability: result.DurabilityFsync, Config: map[string]any{
-		"nodes": 3, "machine": "null", "log": "pebble", "runs": m.Runs, "link": map[string]any{"delay": "5ms"},
-	}}
+	arm := result.Arm{
+		Name:       name,
+		Durability: result.DurabilityFsync,
+		Config: map[string]any{
+			"nodes":   3,
+			"machine": "null",
+			"log":     "pebble",
+			"runs":    m.Runs,
+			"link":    map[string]any{"delay": "5ms"},
+		},
+	}
 	capacities := [4]float64{2520, 2500, 1760, 84} // both, pipelining only, batching only, neither
 	if has("rtt=0") {
 		capacities = [4]float64{30_000, 12_000, 24_000, 3000}
@@ -84,8 +93,14 @@ func (m Matrix) arm(name string, random *rand.Rand) result.Arm {
 		rate := capacities[i] * math.Exp(cmp.Or(m.Noise, .01)*random.NormFloat64())
 		us := 32e6 / rate
 		if m.Offered == 0 {
-			arm.Closed = []result.ClosedPoint{{Proposers: 32, PayloadBytes: 128, PerS: rate, N: 1000, P50Us: us,
-				P99Us: new(2 * us)}}
+			arm.Closed = []result.ClosedPoint{{
+				Proposers:    32,
+				PayloadBytes: 128,
+				PerS:         rate,
+				N:            1000,
+				P50Us:        us,
+				P99Us:        new(2 * us),
+			}}
 			arm.ClosedRuns = append(arm.ClosedRuns, arm.Closed)
 			continue
 		}

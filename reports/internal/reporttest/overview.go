@@ -99,7 +99,12 @@ func addFixedRate(a *result.Arm) {
 func (o Overview) setLatencies(s *result.Summary, _ *[]result.Trial) {
 	quantiles := func(p50 float64) result.Quantiles {
 		return result.Quantiles{
-			N: 4000, Min: new(p50 / 2), P50: &p50, P99: new(3 * p50), P999: new(5 * p50), Max: new(6 * p50),
+			N:    4000,
+			Min:  new(p50 / 2),
+			P50:  &p50,
+			P99:  new(3 * p50),
+			P999: new(5 * p50),
+			Max:  new(6 * p50),
 		}
 	}
 	for i := range s.Arms {
@@ -117,8 +122,13 @@ func (o Overview) setLatencies(s *result.Summary, _ *[]result.Trial) {
 		for run := range 6 {
 			us := us * (1 + .01*float64((run+i)%6))
 			a.SteadyRuns = append(a.SteadyRuns, result.SteadyRun{
-				Run: run + 1, OfferedPerS: 100, AchievedPerS: 100, ResponseUs: quantiles(1.4 * us), CommitUs: quantiles(us),
-				WriteResponseUs: quantiles(1.5 * us), ReadResponseUs: quantiles(us / 2),
+				Run:             run + 1,
+				OfferedPerS:     100,
+				AchievedPerS:    100,
+				ResponseUs:      quantiles(1.4 * us),
+				CommitUs:        quantiles(us),
+				WriteResponseUs: quantiles(1.5 * us),
+				ReadResponseUs:  quantiles(us / 2),
 			})
 		}
 		if o.Latency != nil {

@@ -58,12 +58,16 @@ func Section(s *model.Study) page.Section {
 		title, meaning := partOf(name)
 		meanings.Add(table.Of(title), table.Of(meaning))
 	}
-	return page.Section{ID: ID, Title: "Latency breakdown", Blocks: []page.Block{
-		page.Paragraph("A sample of writes was traced from proposal to reply, through the node that completed the " +
-			"majority. The client, its connection and request parsing are not included. " + clockLimits(s)),
-		waterfall(s), layout.Fold("Tables of the stages",
-			layout.Tables(groupTable(s), meanings, batchTable(s), cumulative)...),
-	}}
+	return page.Section{
+		ID:    ID,
+		Title: "Latency breakdown",
+		Blocks: []page.Block{
+			page.Paragraph("A sample of writes was traced from proposal to reply, through the node that completed the " +
+				"majority. The client, its connection and request parsing are not included. " + clockLimits(s)),
+			waterfall(s), layout.Fold("Tables of the stages",
+				layout.Tables(groupTable(s), meanings, batchTable(s), cumulative)...),
+		},
+	}
 }
 
 func groupTable(s *model.Study) *table.Table {

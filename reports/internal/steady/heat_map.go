@@ -79,14 +79,18 @@ func heatOf(
 	}
 	for _, from := range slices.Sorted(maps.Keys(gone)) {
 		heat.Unanswered = append(heat.Unanswered, plot.HeatCell{
-			FromS: from.Seconds(), ToS: (from + column).Seconds(), Count: gone[from],
+			FromS: from.Seconds(),
+			ToS:   (from + column).Seconds(),
+			Count: gone[from],
 		})
 	}
 	for at, count := range counts {
 		heat.Cells = append(heat.Cells, plot.HeatCell{
-			FromS: at.from.Seconds(), ToS: (at.from + column).Seconds(),
+			FromS:  at.from.Seconds(),
+			ToS:    (at.from + column).Seconds(),
 			LowUs:  math.Pow(10, float64(at.step)/plot.HeatStepsPerDecade),
-			HighUs: math.Pow(10, float64(at.step+1)/plot.HeatStepsPerDecade), Count: count,
+			HighUs: math.Pow(10, float64(at.step+1)/plot.HeatStepsPerDecade),
+			Count:  count,
 		})
 	}
 	slices.SortFunc(heat.Cells, func(x, y plot.HeatCell) int {

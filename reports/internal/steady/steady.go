@@ -139,10 +139,13 @@ func Finding(s *model.Study) string {
 
 // Opening returns the report summary for an experiment without faults.
 func Opening(s *model.Study) layout.Opening {
-	o := layout.Opening{Title: Finding(s), Numbers: []page.Number{
-		s.Number("p50 latency", s.Latencies(model.P50)),
-		s.Number("p99 latency", s.Latencies(model.P99)),
-	}}
+	o := layout.Opening{
+		Title: Finding(s),
+		Numbers: []page.Number{
+			s.Number("p50 latency", s.Latencies(model.P50)),
+			s.Number("p99 latency", s.Latencies(model.P99)),
+		},
+	}
 	if Overloaded(s) {
 		name, _, bound := counted(s)
 		o.Numbers[0] = s.Number(name+bound, rates(s, analysis.Carried))
@@ -306,12 +309,16 @@ func Section(s *model.Study) (page.Section, error) {
 	heat, err := heatFigure(s)
 	operations, operationsErr := operationsFigure(s)
 	tables := layout.Tables(leaders(s), pooled, steps, stepOperations)
-	return page.Section{ID: "steady", Title: "Steady state", Blocks: append(tables,
-		operations, runsFigure(s), latencyThroughput(s),
-		layout.Fold("Outcomes and network traffic", layout.Tables(counts, wire, fecTable(s))...),
-		layout.Fold("Memory and disk use of each node", layout.Tables(usage)...),
-		layout.Fold("Throughput and latency over time", ThroughputTimeline(s), heat),
-	)}, cmp.Or(err, operationsErr)
+	return page.Section{
+		ID:    "steady",
+		Title: "Steady state",
+		Blocks: append(tables,
+			operations, runsFigure(s), latencyThroughput(s),
+			layout.Fold("Outcomes and network traffic", layout.Tables(counts, wire, fecTable(s))...),
+			layout.Fold("Memory and disk use of each node", layout.Tables(usage)...),
+			layout.Fold("Throughput and latency over time", ThroughputTimeline(s), heat),
+		),
+	}, cmp.Or(err, operationsErr)
 }
 
 // latencyThroughput plots p99 latency against throughput. It returns nil if all arms have a similar throughput.

@@ -28,7 +28,11 @@ func timelineArms(s *model.Study, most float64) []plot.TimelineArm {
 		}
 		perColumn := max(1, int(math.Ceil(float64(longest)/float64(widestBinUs(a))/most)))
 		arms = append(arms, plot.TimelineArm{
-			Label: a.Label, Points: columns(a, perColumn), Faults: faultMarks(a), Steady: seconds(a.Calm), Lanes: s.Lanes(a),
+			Label:        a.Label,
+			Points:       columns(a, perColumn),
+			Faults:       faultMarks(a),
+			Steady:       seconds(a.Calm),
+			Lanes:        s.Lanes(a),
 			MaintenanceS: maintenanceMarks(s, a),
 		})
 	}
@@ -79,8 +83,13 @@ func columns(a *model.Arm, perColumn int) []plot.TimelinePoint {
 		if n := len(points); n > 0 && !follows(i) {
 			from := points[n-1].StartS + points[n-1].WidthS
 			points = append(points, plot.TimelinePoint{
-				StartS: from, WidthS: float64(a.Bins[i].StartUs)/1e6 - from, MidUs: math.NaN(), HighUs: math.NaN(),
-				OfferedPS: math.NaN(), OKPS: math.NaN(), NotOKPS: math.NaN(),
+				StartS:    from,
+				WidthS:    float64(a.Bins[i].StartUs)/1e6 - from,
+				MidUs:     math.NaN(),
+				HighUs:    math.NaN(),
+				OfferedPS: math.NaN(),
+				OKPS:      math.NaN(),
+				NotOKPS:   math.NaN(),
 			})
 		}
 		points = append(points, column(a, i, j))
@@ -109,8 +118,13 @@ func column(a *model.Arm, i, j int) plot.TimelinePoint {
 	to := a.Bins[j-1].StartUs + a.Bins[j-1].WidthUs
 	width := float64(to-from) / 1e6
 	p := plot.TimelinePoint{
-		StartS: float64(from) / 1e6, WidthS: width, MidUs: math.NaN(), HighUs: high,
-		OfferedPS: float64(offered) / width, OKPS: float64(ok) / width, NotOKPS: float64(notOK) / width,
+		StartS:    float64(from) / 1e6,
+		WidthS:    width,
+		MidUs:     math.NaN(),
+		HighUs:    high,
+		OfferedPS: float64(offered) / width,
+		OKPS:      float64(ok) / width,
+		NotOKPS:   float64(notOK) / width,
 	}
 	if half := []float64{.5}; mids.Len() > 0 { // the mean of the lower and the upper median
 		p.MidUs = (mids.Quantiles(half)[0] - negated.Quantiles(half)[0]) / 2

@@ -37,8 +37,11 @@ func (s State) String() string {
 // Loaded returns the result that replica.Log.Load must return for a log in this state.
 func (s State) Loaded() raft.LogState {
 	return raft.LogState{
-		HardState: s.HardState, First: s.First(), Last: s.Last(),
-		Configuration: s.Begin.Configuration, ConfigurationIndex: s.Begin.ConfigurationIndex,
+		HardState:          s.HardState,
+		First:              s.First(),
+		Last:               s.Last(),
+		Configuration:      s.Begin.Configuration,
+		ConfigurationIndex: s.Begin.ConfigurationIndex,
 	}
 }
 

@@ -52,10 +52,17 @@ func newWatermark(f file, interval time.Duration, failure *storage.Failure) *Wat
 		interval = 0
 	}
 	w := &Watermark{
-		failure: failure, interval: interval, file: f.File,
-		wake: make(chan struct{}, 1), urgent: make(chan struct{}, 1),
-		stop: make(chan struct{}), done: make(chan struct{}),
-		noted: f.newest, synced: f.slot, syncing: f.slot, writing: (f.slot + 1) % markSlots,
+		failure:  failure,
+		interval: interval,
+		file:     f.File,
+		wake:     make(chan struct{}, 1),
+		urgent:   make(chan struct{}, 1),
+		stop:     make(chan struct{}),
+		done:     make(chan struct{}),
+		noted:    f.newest,
+		synced:   f.slot,
+		syncing:  f.slot,
+		writing:  (f.slot + 1) % markSlots,
 	}
 	w.progressed = sync.NewCond(&w.mu)
 	return w

@@ -41,8 +41,12 @@ type Encoder struct {
 // Send emits a packet, and a repair datagram if one is due.
 func (e *Encoder) Send(packet []byte, now time.Duration, emit func(datagram []byte)) {
 	h := header{
-		kind: kindSource, congested: e.feedback.congested.Load(), epoch: e.epoch, number: e.next,
-		stamp: stampOf(now), largest: uint16(e.feedback.largest.Load()),
+		kind:      kindSource,
+		congested: e.feedback.congested.Load(),
+		epoch:     e.epoch,
+		number:    e.next,
+		stamp:     stampOf(now),
+		largest:   uint16(e.feedback.largest.Load()),
 	}
 	if len(packet)+Overhead > e.datagramBytesMax() {
 		if len(packet) <= datagramBytesMin { // not a probe, so it must arrive even if the path has no room for a header

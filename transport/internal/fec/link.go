@@ -34,8 +34,10 @@ func (f *feedback) forgetPathMTU() {
 func New(epoch uint16, roundTrip time.Duration, counters *Counters) (*Encoder, *Decoder) {
 	shared := &feedback{}
 	return &Encoder{epoch: epoch, feedback: shared, counters: counters}, &Decoder{
-		hold: min(max(2*roundTrip, holdMin), holdMax), feedback: shared, counters: counters,
-		guard: guard{queueMax: min(max(roundTrip/8, queueThresholdMin), queueThresholdMax)},
+		hold:     min(max(2*roundTrip, holdMin), holdMax),
+		feedback: shared,
+		counters: counters,
+		guard:    guard{queueMax: min(max(roundTrip/8, queueThresholdMin), queueThresholdMax)},
 	}
 }
 

@@ -58,8 +58,9 @@ func Raftmark(s bench.Scenario, executable string) ab.Starter {
 			return nil, err
 		}
 		c := &raftmark{
-			Cluster: nodes, system: &ownnodes.System{Cluster: nodes, Rules: "ab", AllFiles: true, Writes: true},
-			http: &http.Client{Transport: &http.Transport{DisableCompression: true}},
+			Cluster: nodes,
+			system:  &ownnodes.System{Cluster: nodes, Rules: "ab", AllFiles: true, Writes: true},
+			http:    &http.Client{Transport: &http.Transport{DisableCompression: true}},
 		}
 		if err := c.connect(ctx, c.system, s.Load.Conns); err != nil {
 			return nil, errors.Join(err, c.Close())

@@ -40,8 +40,11 @@ func System(s bench.Scenario, file *systemfile.File, executable string) ab.Start
 		// Run the nodes at normal priority. A closed loop has no send schedule to protect, and other processes on a busy host
 		// would starve low-priority nodes.
 		servers, err := testbed.Start(ctx, testbed.Options{
-			Product: p, Dir: dir, StartWithin: readyTimeout,
-			Disks: s.SyncDelay > 0, SyncDelay: time.Duration(s.SyncDelay),
+			Product:     p,
+			Dir:         dir,
+			StartWithin: readyTimeout,
+			Disks:       s.SyncDelay > 0,
+			SyncDelay:   time.Duration(s.SyncDelay),
 		})
 		if err != nil {
 			return nil, err

@@ -44,8 +44,12 @@ func (d *profileDiff) HTML(baseName, newName string) ([]byte, error) {
 	}
 	var out bytes.Buffer
 	err = page.Execute(&out, map[string]any{
-		"Base": baseName, "New": newName, "Changes": d.Changes(), "Sigmas": sigmas, "Width": graphWidth,
-		"Graphs": []graph{d.graph("New: "+newName, 1), d.graph("Base: "+baseName, 0)},
+		"Base":    baseName,
+		"New":     newName,
+		"Changes": d.Changes(),
+		"Sigmas":  sigmas,
+		"Width":   graphWidth,
+		"Graphs":  []graph{d.graph("New: "+newName, 1), d.graph("Base: "+baseName, 0)},
 	})
 	return out.Bytes(), err
 }
@@ -73,8 +77,11 @@ func (d *profileDiff) graph(title string, side int) graph {
 func (d *profileDiff) box(f *frame, x float64, y int, width float64) box {
 	c, beyondError := d.change(f.name, f.total)
 	b := box{
-		X: math.Round(x*10) / 10, Y: y, Width: math.Round(width*10) / 10, Fill: "#d9d9d9",
-		Tip: fmt.Sprintf("%s\nbase %.3g µs, new %.3g µs per operation", f.name, c.BaseUs, c.NewUs),
+		X:     math.Round(x*10) / 10,
+		Y:     y,
+		Width: math.Round(width*10) / 10,
+		Fill:  "#d9d9d9",
+		Tip:   fmt.Sprintf("%s\nbase %.3g µs, new %.3g µs per operation", f.name, c.BaseUs, c.NewUs),
 	}
 	if beyondError {
 		light := int(200 - 80*math.Abs(c.NewUs-c.BaseUs)/max(c.NewUs, c.BaseUs))

@@ -65,9 +65,14 @@ type Report struct {
 // New builds a report from a result. failure is the error that stopped the comparison, or nil.
 func New(setup Setup, result ab.Result, failure error) *Report {
 	r := &Report{
-		Version: formatVersion, Setup: setup, Verdict: result.Verdict, Seconds: result.Elapsed.Seconds(),
-		Stages: ab.CompareStages(result.Blocks), blocks: result.Blocks,
-		BaseDiagnosis: result.Base.Diagnosis, NewDiagnosis: result.New.Diagnosis,
+		Version:       formatVersion,
+		Setup:         setup,
+		Verdict:       result.Verdict,
+		Seconds:       result.Elapsed.Seconds(),
+		Stages:        ab.CompareStages(result.Blocks),
+		blocks:        result.Blocks,
+		BaseDiagnosis: result.Base.Diagnosis,
+		NewDiagnosis:  result.New.Diagnosis,
 	}
 	if failure != nil {
 		r.Error = failure.Error()
@@ -127,7 +132,10 @@ func (r *Report) Write(dir string) error {
 		return fmt.Errorf("encode result: %w", err)
 	}
 	files := map[string][]byte{
-		ReportFile: append(report, '\n'), RoundsFile: blocks, JUnitFile: junit, MarkdownFile: []byte(r.markdown()),
+		ReportFile:   append(report, '\n'),
+		RoundsFile:   blocks,
+		JUnitFile:    junit,
+		MarkdownFile: []byte(r.markdown()),
 	}
 	for _, group := range []map[string][]byte{files, r.profiles} {
 		for name, data := range group {

@@ -174,7 +174,12 @@ func Figure(probes ...*record.Probe) page.Figure {
 				if c := path.Count(of); c != nil {
 					n, whole := c.Whole()
 					row.Waits = append(row.Waits, plot.PathWait{
-						Disk: of == record.Fsyncs, Count: c.Value, Low: c.Low, High: c.High, Boxes: n, Whole: whole,
+						Disk:  of == record.Fsyncs,
+						Count: c.Value,
+						Low:   c.Low,
+						High:  c.High,
+						Boxes: n,
+						Whole: whole,
 					})
 				}
 			}
@@ -199,8 +204,10 @@ func Write(dir string, p *record.Probe) error {
 		facts.Items = append(facts.Items, f.Name+": "+f.Value)
 	}
 	d := page.Document{
-		Title: Headline(p), Kicker: "raftmark · probe · " + p.Started.UTC().Format("2 January 2006") + " · " + p.Host,
-		Lead: Notes(p)[0], VectorsOnly: true,
+		Title:       Headline(p),
+		Kicker:      "raftmark · probe · " + p.Started.UTC().Format("2 January 2006") + " · " + p.Host,
+		Lead:        Notes(p)[0],
+		VectorsOnly: true,
 		First: []page.Block{figure, page.Table{Table: Paths(p)}, facts, page.List{Items: Notes(p)[1:]},
 			page.Links{{Href: record.File, Text: record.File + ": the counts and all samples"}}},
 	}

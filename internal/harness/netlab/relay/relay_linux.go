@@ -39,10 +39,14 @@ func newRelay(hosts, files []int, plan Plan) (*relay, error) {
 		return nil, err
 	}
 	r := &relay{
-		began: time.Now(), hosts: hosts, buffer: make([]byte, packetBytesMax),
+		began:      time.Now(),
+		hosts:      hosts,
+		buffer:     make([]byte, packetBytesMax),
 		directions: make([]*direction, len(hosts)*len(hosts)),
-		pool:       pool{packetsMax: PacketsMax, bytesMax: BytesMax}, late: newLatenessHistogram(),
-		wakeFD: wakeFD, calls: make(chan func(), 1),
+		pool:       pool{packetsMax: PacketsMax, bytesMax: BytesMax},
+		late:       newLatenessHistogram(),
+		wakeFD:     wakeFD,
+		calls:      make(chan func(), 1),
 	}
 	for i := range r.places {
 		r.places[i] = -1

@@ -52,9 +52,12 @@ func (c Count) plus(sign int64, other Count) Count {
 
 func (t Traffic) plus(sign int64, other Traffic) Traffic {
 	return Traffic{
-		Passed: t.Passed.plus(sign, other.Passed), Chance: t.Chance.plus(sign, other.Chance),
-		Queue: t.Queue.plus(sign, other.Queue), Cut: t.Cut.plus(sign, other.Cut),
-		Room: t.Room.plus(sign, other.Room), Refused: t.Refused.plus(sign, other.Refused),
+		Passed:  t.Passed.plus(sign, other.Passed),
+		Chance:  t.Chance.plus(sign, other.Chance),
+		Queue:   t.Queue.plus(sign, other.Queue),
+		Cut:     t.Cut.plus(sign, other.Cut),
+		Room:    t.Room.plus(sign, other.Room),
+		Refused: t.Refused.plus(sign, other.Refused),
 	}
 }
 

@@ -80,8 +80,13 @@ func (l *loops) byClients(name, title string, unit plot.Unit, names []string, al
 	}
 	return page.Figure{
 		Figure: plot.Concurrency(plot.PanelOptions{
-			Name: name, Title: title + " by number of clients (log scales)", Alt: title + " against the number of clients.",
-			XLabel: "clients", YLabel: "median and range of the runs", Y: unit, Columns: 2,
+			Name:    name,
+			Title:   title + " by number of clients (log scales)",
+			Alt:     title + " against the number of clients.",
+			XLabel:  "clients",
+			YLabel:  "median and range of the runs",
+			Y:       unit,
+			Columns: 2,
 		}, panels),
 		Caption: "The panels share both scales." + l.baselineNote(),
 	}

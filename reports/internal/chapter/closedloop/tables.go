@@ -84,14 +84,18 @@ func (l *loops) section() page.Section {
 		rates = append(rates, at.key(analysis.Throughput))
 	}
 	open, work := l.openTables()
-	return page.Section{ID: "closed", Title: "Throughput and latency", Blocks: []page.Block{
-		l.effects.ByLoad(rates),
-		l.byClients("closed-throughput", "Throughput", plot.UnitCount, []string{"ops/s"}, throughput),
-		l.byClients("closed-latency", "Service time", plot.UnitMicroseconds, []string{"p50", "p99"}, p50, p99),
-		page.Table{Table: open}, layout.Fold("Background work during the open loop", page.Table{Table: work}),
-		layout.Fold("All load points", layout.Tables(full...)...),
-		layout.Fold("Ratios to the baseline", page.Table{Table: l.baselineTable()}),
-	}}
+	return page.Section{
+		ID:    "closed",
+		Title: "Throughput and latency",
+		Blocks: []page.Block{
+			l.effects.ByLoad(rates),
+			l.byClients("closed-throughput", "Throughput", plot.UnitCount, []string{"ops/s"}, throughput),
+			l.byClients("closed-latency", "Service time", plot.UnitMicroseconds, []string{"p50", "p99"}, p50, p99),
+			page.Table{Table: open}, layout.Fold("Background work during the open loop", page.Table{Table: work}),
+			layout.Fold("All load points", layout.Tables(full...)...),
+			layout.Fold("Ratios to the baseline", page.Table{Table: l.baselineTable()}),
+		},
+	}
 }
 
 func (l *loops) openTables() (open, work *table.Table) {

@@ -23,13 +23,23 @@ func (e *simulated) chapter() layout.Chapter {
 		},
 		Tables: []*table.Table{e.paperTable(), e.steadyTable()},
 		Sections: []page.Section{
-			{ID: "paper", Title: "Election timeouts", Blocks: layout.Tables(
-				e.linesTable(result.ElectionRandomness, result.ElectionScale),
-				e.linesTable(result.ElectionProductRandomness, result.ElectionProductScale), e.sensitivityTable())},
-			{ID: "rules", Title: "Rules and operations", Blocks: append([]page.Block{e.rulesFigure()},
-				layout.Tables(e.linesTable(result.ElectionProtocol), e.linesTable(result.ElectionOperations))...)},
+			{
+				ID:    "paper",
+				Title: "Election timeouts",
+				Blocks: layout.Tables(
+					e.linesTable(result.ElectionRandomness, result.ElectionScale),
+					e.linesTable(result.ElectionProductRandomness, result.ElectionProductScale), e.sensitivityTable()),
+			},
+			{
+				ID:    "rules",
+				Title: "Rules and operations",
+				Blocks: append([]page.Block{e.rulesFigure()},
+					layout.Tables(e.linesTable(result.ElectionProtocol), e.linesTable(result.ElectionOperations))...),
+			},
 		},
-		NoCluster: true, Method: e.method(), Limits: []string{
+		NoCluster: true,
+		Method:    e.method(),
+		Limits: []string{
 			"A simulation shows the protocol under the assumed delays. `raftmark bench elections-real` crashes real processes.",
 			"The paper does not say how its broadcast time of roughly 15 ms was spent. The table of delay models shows how " +
 				"much depends on that.",

@@ -36,13 +36,21 @@ func (e *simulated) lines(
 func (e *simulated) sixteen(name, title, randomness, scale string, marks bool) plot.Figure {
 	return plot.Elections(name, title, [2]plot.ElectionPanel{
 		{
-			Title: "randomness", Lines: e.lines(randomness, marks, timeouts),
-			LowMs: randomnessLowMs, HighMs: randomnessHighMs, EndMs: e.settings.TrialMaxMs, Log: true,
+			Title:      "randomness",
+			Lines:      e.lines(randomness, marks, timeouts),
+			LowMs:      randomnessLowMs,
+			HighMs:     randomnessHighMs,
+			EndMs:      e.settings.TrialMaxMs,
+			Log:        true,
 			TimesLabel: "time without a leader, ms (log)",
 		},
 		{
-			Title: "scale", Lines: e.lines(scale, marks, timeouts), LowMs: scaleLowMs, HighMs: scaleHighMs,
-			EndMs: e.settings.TrialMaxMs, TimesLabel: "time without a leader, ms (linear)",
+			Title:      "scale",
+			Lines:      e.lines(scale, marks, timeouts),
+			LowMs:      scaleLowMs,
+			HighMs:     scaleHighMs,
+			EndMs:      e.settings.TrialMaxMs,
+			TimesLabel: "time without a leader, ms (linear)",
 		},
 	})
 }
@@ -67,10 +75,21 @@ func (e *simulated) rulesFigure() page.Figure {
 	return page.Figure{
 		Figure: plot.Elections("rules", "Time without a leader by rule and operation, with timeouts of 150–300 ms",
 			[2]plot.ElectionPanel{
-				{Title: "rules, in the paper's setup", Lines: rules, HighMs: high, EndMs: e.settings.TrialMaxMs,
-					TimesLabel: "time without a leader, ms"},
-				{Title: "under load", Lines: operations, HighMs: high, EndMs: e.settings.TrialMaxMs, TimesLabel: "time " +
-					"without a leader, ms"},
+				{
+					Title:      "rules, in the paper's setup",
+					Lines:      rules,
+					HighMs:     high,
+					EndMs:      e.settings.TrialMaxMs,
+					TimesLabel: "time without a leader, ms",
+				},
+				{
+					Title:  "under load",
+					Lines:  operations,
+					HighMs: high,
+					EndMs:  e.settings.TrialMaxMs,
+					TimesLabel: "time " +
+						"without a leader, ms",
+				},
 			}),
 		Caption: "Left: one rule at a time. Right: ways of losing the leader under load; all but the first use pre-vote " +
 			"and check-quorum. Both axes end at the longest p95.",
@@ -104,7 +123,11 @@ func (e *simulated) frontierFigure() page.Figure {
 func frontierPoint(a *result.ElectionArm, outage float64, n int, hours float64) plot.FrontierPoint {
 	low, high := stat.Poisson(n)
 	return plot.FrontierPoint{
-		Label: timeouts(a), OutageMs: outage, PerHour: float64(n) / hours, Low: low / hours, High: high / hours,
+		Label:    timeouts(a),
+		OutageMs: outage,
+		PerHour:  float64(n) / hours,
+		Low:      low / hours,
+		High:     high / hours,
 	}
 }
 

@@ -38,8 +38,11 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		return layout.Chapter{}, err
 	}
 	e := &simulated{
-		Study: s, settings: settings, times: map[string]stat.Sample{}, trials: map[string][]result.ElectionTrial{},
-		hours: map[string][]result.ElectionHour{},
+		Study:    s,
+		settings: settings,
+		times:    map[string]stat.Sample{},
+		trials:   map[string][]result.ElectionTrial{},
+		hours:    map[string][]result.ElectionHour{},
 	}
 	for _, t := range trials {
 		e.trials[t.Arm] = append(e.trials[t.Arm], t)

@@ -26,14 +26,20 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	}
 	details, err := steady.Section(s)
 	return layout.Chapter{
-		Opening: c.opening(), Question: "What do clients see during " + c.runs()[0].Kind + "?",
-		Load: steady.Load(s, ""), Metrics: steady.Metrics(),
-		Tables: []*table.Table{c.segmentsTable(), c.operationsTable(), c.stepsTable(), c.catchUpTable(), c.restartsTable()},
-		Sections: []page.Section{{ID: "course", Title: "Each run", Blocks: []page.Block{
-			page.Table{Table: c.runsTable()}, layout.Fold("Reads and writes in each step", layout.Tables(c.stepOperations())...),
-			layout.Fold("Charts of the other runs", others...),
-			layout.Fold("Latency over the whole experiment", steady.LatencyTimeline(s)),
-		}}, details, stages.Section(s)},
+		Opening:  c.opening(),
+		Question: "What do clients see during " + c.runs()[0].Kind + "?",
+		Load:     steady.Load(s, ""),
+		Metrics:  steady.Metrics(),
+		Tables:   []*table.Table{c.segmentsTable(), c.operationsTable(), c.stepsTable(), c.catchUpTable(), c.restartsTable()},
+		Sections: []page.Section{{
+			ID:    "course",
+			Title: "Each run",
+			Blocks: []page.Block{
+				page.Table{Table: c.runsTable()}, layout.Fold("Reads and writes in each step", layout.Tables(c.stepOperations())...),
+				layout.Fold("Charts of the other runs", others...),
+				layout.Fold("Latency over the whole experiment", steady.LatencyTimeline(s)),
+			},
+		}, details, stages.Section(s)},
 		Method: append(steady.Method(),
 			"The segments before and after are controls, in which nothing is done. The segment during covers all steps. In "+
 				"down one node is stopped, and return lasts from its start until it has caught up.",
@@ -151,7 +157,10 @@ func (s *courses) segmentSpectrum() page.Block {
 			}
 			if n := all.Response.Len(); n >= stat.MinSample(.5) {
 				panel.Arms = append(panel.Arms, plot.SpectrumArm{
-					Label: name, N: n, Response: model.Percentiles(&all.Response), Service: model.Percentiles(&all.Service),
+					Label:    name,
+					N:        n,
+					Response: model.Percentiles(&all.Response),
+					Service:  model.Percentiles(&all.Service),
 				})
 			}
 		}
@@ -170,8 +179,10 @@ func (s *courses) restartsFigure() page.Block {
 	for _, c := range s.runs() {
 		for _, r := range c.Restarts {
 			points = append(points, plot.RestartPoint{
-				Arm: c.arm.Label, Entries: float64(r.Entries), AnswersUs: float64(r.AnswersUs - r.StartUs),
-				CaughtUs: float64(r.CaughtUpUs - r.StartUs),
+				Arm:       c.arm.Label,
+				Entries:   float64(r.Entries),
+				AnswersUs: float64(r.AnswersUs - r.StartUs),
+				CaughtUs:  float64(r.CaughtUpUs - r.StartUs),
 			})
 		}
 	}

@@ -129,9 +129,12 @@ func (z *zoom) picture(c *courseRun) *plot.CourseRun {
 	u := c.CatchUp
 	since := func(us int64) float64 { return float64(us-z.from) / 1e6 }
 	r := &plot.CourseRun{
-		Label:   fmt.Sprintf("The return of node %d, in seconds after the start command", u.Node),
-		LengthS: since(z.to), OriginS: since(u.StartUs), MidWidthS: zoomMidWidth / 1e6, SlowWidthS: zoomSlowWidth / 1e6,
-		Slowest: observed(z.slowest),
+		Label:      fmt.Sprintf("The return of node %d, in seconds after the start command", u.Node),
+		LengthS:    since(z.to),
+		OriginS:    since(u.StartUs),
+		MidWidthS:  zoomMidWidth / 1e6,
+		SlowWidthS: zoomSlowWidth / 1e6,
+		Slowest:    observed(z.slowest),
 	}
 	for i := range z.mids {
 		r.P50Us = append(r.P50Us, quantileOr(&z.mids[i], .5))
@@ -231,8 +234,12 @@ func (c *courseRun) since(us int64) float64 { return float64(us-c.FromUs) / 1e6 
 // picture returns the chart data of the run.
 func (c *courseRun) picture(s *courses) plot.CourseRun {
 	r := plot.CourseRun{
-		Label: c.label(), LengthS: c.since(c.ToUs), MidWidthS: float64(c.midWidth) / 1e6,
-		TailWidthS: float64(c.tailWidth) / 1e6, SlowWidthS: courseSlowWidth / 1e6, Cut: c.cut(),
+		Label:      c.label(),
+		LengthS:    c.since(c.ToUs),
+		MidWidthS:  float64(c.midWidth) / 1e6,
+		TailWidthS: float64(c.tailWidth) / 1e6,
+		SlowWidthS: courseSlowWidth / 1e6,
+		Cut:        c.cut(),
 	}
 	for i := range c.mids {
 		r.P50Us = append(r.P50Us, quantileOr(&c.mids[i], .5))
@@ -246,7 +253,9 @@ func (c *courseRun) picture(s *courses) plot.CourseRun {
 	}
 	for _, g := range c.Segments {
 		r.Segments = append(r.Segments, plot.NamedSpan{
-			Name: g.Name, Plain: g.Control, Span: plot.Span{FromS: c.since(g.FromUs), ToS: c.since(g.ToUs)},
+			Name:  g.Name,
+			Plain: g.Control,
+			Span:  plot.Span{FromS: c.since(g.FromUs), ToS: c.since(g.ToUs)},
 		})
 	}
 	if before := c.segment("before"); before != nil && before.ResponseUs.P99 != nil {
@@ -308,8 +317,9 @@ func (c *courseRun) memberSpans() []plot.NamedSpan {
 			continue
 		}
 		spans = append(spans, plot.NamedSpan{ // the stored notation of a joint configuration is "old → new"
-			Name: m.Text, Plain: !strings.Contains(m.Text, "→"),
-			Span: plot.Span{FromS: c.since(max(m.AtUs, c.FromUs)), ToS: c.since(end)},
+			Name:  m.Text,
+			Plain: !strings.Contains(m.Text, "→"),
+			Span:  plot.Span{FromS: c.since(max(m.AtUs, c.FromUs)), ToS: c.since(end)},
 		})
 	}
 	return spans

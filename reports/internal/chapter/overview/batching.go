@@ -158,7 +158,9 @@ func (c combinations) latency(rate string) page.Block {
 	}
 	rows := chart.Rows{
 		X:      chart.Axis{Label: "p50 latency at " + rate, Unit: chart.Microseconds, Pad: .25, Count: 4},
-		Panels: []chart.RowPanel{panel}, Lane: 18, Gap: 10,
+		Panels: []chart.RowPanel{panel},
+		Lane:   18,
+		Gap:    10,
 	}
 	return page.Figure{
 		Figure:  d.Figure("fixed-rate", "Latency with and without batching and pipelining", rows.Draw),

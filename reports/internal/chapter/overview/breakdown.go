@@ -34,7 +34,8 @@ const networkLabel = "network and CPU wait"
 
 func causes() [causeCount]chart.Style {
 	return [causeCount]chart.Style{
-		queueing: {Label: "queueing", Tint: chart.Purple, Box: true}, fsync: {Label: "fsync", Tint: chart.Orange, Box: true},
+		queueing: {Label: "queueing", Tint: chart.Purple, Box: true},
+		fsync:    {Label: "fsync", Tint: chart.Orange, Box: true},
 		network:  {Label: networkLabel, Tint: chart.Sky, Box: true},
 		apply:    {Label: "apply", Tint: chart.Ink, Box: true},
 		untraced: {Label: "not traced", Tint: chart.Muted, Box: true},
@@ -125,7 +126,10 @@ func (p Part) breakdown() page.Block {
 	}
 	rows := chart.Rows{
 		X:      chart.Axis{Label: "mean time at the leader, " + over(a), Unit: chart.Microseconds, Count: 4},
-		Panels: []chart.RowPanel{panel}, Lane: 26, Gap: 28, Above: true,
+		Panels: []chart.RowPanel{panel},
+		Lane:   26,
+		Gap:    28,
+		Above:  true,
 	}
 	return page.Figure{
 		Figure: d.Figure("commit-breakdown", "Where the time of a commit goes", rows.Draw),

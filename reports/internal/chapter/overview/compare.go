@@ -46,8 +46,13 @@ func (p Part) contrasts(labels map[string]string, names ...string) (all []contra
 			}
 			if ok {
 				all = append(all, contrast{
-					Comparison: c, key: key, label: labels[metricName], side: name(a), base: p.quoted(first, metricName),
-					own: p.quoted(a, metricName), unranked: p.unranked(metricName, c, first, a),
+					Comparison: c,
+					key:        key,
+					label:      labels[metricName],
+					side:       name(a),
+					base:       p.quoted(first, metricName),
+					own:        p.quoted(a, metricName),
+					unranked:   p.unranked(metricName, c, first, a),
 				})
 			}
 		}
@@ -149,10 +154,14 @@ func (p Part) timeoutOf(a *model.Arm) string {
 func compare(named map[string]Part) (title string, summary page.Excerpt) {
 	light := named[overview.Latency]
 	labels := map[string]string{
-		metric.CommitP50: "median commit latency", metric.ResponseP50: "median response time",
-		metric.SlowestOf100: "tail latency", metric.PeakMemory: "memory use", metric.Throughput: "peak throughput",
-		metric.CPU: "CPU time per write", metric.Outage: "outage after a leader kill",
-		metric.CommitP99: "p99 commit latency",
+		metric.CommitP50:    "median commit latency",
+		metric.ResponseP50:  "median response time",
+		metric.SlowestOf100: "tail latency",
+		metric.PeakMemory:   "memory use",
+		metric.Throughput:   "peak throughput",
+		metric.CPU:          "CPU time per write",
+		metric.Outage:       "outage after a leader kill",
+		metric.CommitP99:    "p99 commit latency",
 	}
 	if light.valid() && !slices.ContainsFunc(light.Arms, fillsCaches) {
 		labels[metric.PeakMemory] = "initial memory"
@@ -191,8 +200,12 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 		panel := plot.RatioPanel{Title: name(a) + " ÷ " + base}
 		for _, c := range own {
 			panel.Rows = append(panel.Rows, plot.RatioRow{
-				Label: c.label, Ratio: c.Ratio, Low: c.Low, High: c.High, HigherIsBetter: c.key.HigherIsBetter(),
-				Neutral: c.unranked != "" || !c.Differs(),
+				Label:          c.label,
+				Ratio:          c.Ratio,
+				Low:            c.Low,
+				High:           c.High,
+				HigherIsBetter: c.key.HigherIsBetter(),
+				Neutral:        c.unranked != "" || !c.Differs(),
 			})
 		}
 		panels = append(panels, panel)

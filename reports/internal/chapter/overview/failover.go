@@ -104,7 +104,9 @@ func (p Part) outages(arms []*model.Arm) page.Block {
 	}
 	rows := chart.Rows{
 		X:      chart.Axis{Label: "outage: median, and a dot per kill", Unit: chart.Microseconds, Pad: .25, Count: 4},
-		Panels: []chart.RowPanel{panel}, Lane: 18, Gap: 10,
+		Panels: []chart.RowPanel{panel},
+		Lane:   18,
+		Gap:    10,
 	}
 	return page.Figure{
 		Figure: d.Figure("outages", "Outage after a leader kill", rows.Draw),

@@ -74,8 +74,10 @@ func (p Part) aroundKill() []page.Block {
 	figure := func(id, title, caption string, panel chart.Panel, y chart.Axis) page.Block {
 		panel.Refs = []chart.Ref{chart.Dashed(0, chart.Danger, "kill")}
 		l := chart.Lines{
-			X: chart.Axis{Label: "ms since the kill", Unit: chart.Count, Ends: chart.Tight}, Y: y,
-			Panels: []chart.Panel{panel}, Height: 130,
+			X:      chart.Axis{Label: "ms since the kill", Unit: chart.Count, Ends: chart.Tight},
+			Y:      y,
+			Panels: []chart.Panel{panel},
+			Height: 130,
 		}
 		return page.Figure{Figure: l.Figure(id, title, title+".", "arm", "ms"), Caption: caption}
 	}

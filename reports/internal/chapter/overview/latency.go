@@ -132,11 +132,18 @@ func (p Part) percentiles() page.Block {
 		panel.Series = append(panel.Series, line)
 	}
 	l := chart.Lines{
-		X: chart.Axis{Label: "percentile", Log: true, Ends: chart.Tight, Ticks: plot.ConstantTicks{
-			{Value: 2, Label: "p50"}, {Value: 10, Label: "p90"}, {Value: 100, Label: "p99"}, {Value: 1e3, Label: "p99.9"},
-		}},
-		Y:      chart.Axis{Label: "commit latency (log)", Unit: chart.Microseconds, Log: true, Ends: chart.Steps},
-		Panels: []chart.Panel{panel}, Height: 250, EndLabels: true,
+		X: chart.Axis{
+			Label: "percentile",
+			Log:   true,
+			Ends:  chart.Tight,
+			Ticks: plot.ConstantTicks{
+				{Value: 2, Label: "p50"}, {Value: 10, Label: "p90"}, {Value: 100, Label: "p99"}, {Value: 1e3, Label: "p99.9"},
+			},
+		},
+		Y:         chart.Axis{Label: "commit latency (log)", Unit: chart.Microseconds, Log: true, Ends: chart.Steps},
+		Panels:    []chart.Panel{panel},
+		Height:    250,
+		EndLabels: true,
 	}
 	return page.Figure{
 		Figure: d.Figure("commit-percentiles", "Commit latency by percentile", l.Draw),

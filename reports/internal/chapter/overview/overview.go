@@ -183,10 +183,14 @@ func partsSection(parts []Part) page.Section {
 		t.Add(table.Cell{Text: p.Name, Href: p.Href}, validity, table.Of(condition(p, "Cluster")),
 			table.Of(condition(p, "Placement")), table.Of(lost))
 	}
-	return page.Section{ID: "parts", Title: "Parts", Blocks: []page.Block{
-		page.Table{Table: t},
-		page.Paragraph("The parts are short, so their numbers are a first estimate. For more precision, run the scenarios " +
-			"`saturation`, `batching` and `failover`. To compare two settings, builds or systems on one page:"),
-		page.Code("raftmark bench overview -L log=pebble,segments"),
-	}}
+	return page.Section{
+		ID:    "parts",
+		Title: "Parts",
+		Blocks: []page.Block{
+			page.Table{Table: t},
+			page.Paragraph("The parts are short, so their numbers are a first estimate. For more precision, run the scenarios " +
+				"`saturation`, `batching` and `failover`. To compare two settings, builds or systems on one page:"),
+			page.Code("raftmark bench overview -L log=pebble,segments"),
+		},
+	}
 }

@@ -89,7 +89,8 @@ func (p Part) search(s *result.Saturation) page.Block {
 	l := chart.Lines{
 		X:      chart.Axis{Label: "offered rate, ops/s (log)", Unit: chart.Count, Log: true, Ends: chart.Tight, Pad: .1},
 		Y:      chart.Axis{Label: "p99 response time (log)", Unit: chart.Microseconds, Log: true, Ends: chart.Steps},
-		Panels: []chart.Panel{panel}, Height: 230,
+		Panels: []chart.Panel{panel},
+		Height: 230,
 	}
 	return page.Figure{
 		Figure: d.Figure("sustained-rate", "Latency against offered load", l.Draw),

@@ -54,7 +54,9 @@ func Chapter(s *model.Study) layout.Chapter {
 		title = "the search for safety violations is inconclusive"
 	}
 	return layout.Chapter{
-		Opening: layout.Opening{Title: title}, Question: "Is the history linearizable?", Tables: []*table.Table{t, order},
+		Opening:  layout.Opening{Title: title},
+		Question: "Is the history linearizable?",
+		Tables:   []*table.Table{t, order},
 		Load: layout.Settings(s, "load.rate", "%s from clients pinned to every node", "load.keys", "%s contended keys",
 			"load.read_share", "read share %s", "safety.cas_share", "CAS share %s", "seed", "seed %s"),
 		Method: []string{"Each operation is sent once, to a fixed node, so refusals by followers are expected. Half of " +

@@ -13,7 +13,9 @@ import (
 // curves draws latency against offered load.
 func curves(s *model.Study, all []search) page.Block {
 	o := plot.SaturationOptions{
-		Name: "saturation", Title: "Latency against offered load", SLOUs: all[0].Saturation.SLOP99Us,
+		Name:  "saturation",
+		Title: "Latency against offered load",
+		SLOUs: all[0].Saturation.SLOP99Us,
 	}
 	if len(all[0].Saturation.Runs) > 1 {
 		o.IntervalOfKnees = "median and range of the runs"
@@ -37,8 +39,11 @@ func curves(s *model.Study, all []search) page.Block {
 			r := &s.Saturation[i]
 			if r.Arm == x.Name && r.Phase == result.SaturationSearch && r.Outcome != result.OutcomeInvalid && r.P50Us > 0 {
 				p := plot.SaturationPoint{
-					OfferedPS: r.RatePerS, P50: answered(r, .5, r.P50Us), P99: answered(r, .99, r.P99Us),
-					Held: r.Outcome == result.OutcomeHeld, Long: r.ConfirmS > 0,
+					OfferedPS: r.RatePerS,
+					P50:       answered(r, .5, r.P50Us),
+					P99:       answered(r, .99, r.P99Us),
+					Held:      r.Outcome == result.OutcomeHeld,
+					Long:      r.ConfirmS > 0,
 				}
 				if p.P99 < 0 {
 					p.P99 = math.NaN()
@@ -92,8 +97,11 @@ func attempts(s *model.Study, all []search) page.Block {
 		panel := plot.LoadPanel{Label: x.Label, HeldPS: x.sustained}
 		for i := range s.Saturation {
 			if r := &s.Saturation[i]; r.Arm == x.Name && r.Outcome != result.OutcomeInvalid && r.P99Us > 0 {
-				panel.Dots = append(panel.Dots, plot.LoadDot{PerS: r.RatePerS, Us: answered(r, .99, r.P99Us),
-					Held: r.Outcome == result.OutcomeHeld})
+				panel.Dots = append(panel.Dots, plot.LoadDot{
+					PerS: r.RatePerS,
+					Us:   answered(r, .99, r.P99Us),
+					Held: r.Outcome == result.OutcomeHeld,
+				})
 			}
 		}
 		panels = append(panels, panel)

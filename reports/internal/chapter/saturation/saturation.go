@@ -66,14 +66,19 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	o := opening(s, all)
 	o.Lead = append(o.Lead, steady.Carried(s)...)
 	return layout.Chapter{
-		Opening: o, Question: "What is the highest rate that the cluster sustains, and at what latency?",
-		Load:    steady.Load(s, "rising rates"),
-		Metrics: []analysis.Key{{Name: analysis.Throughput, At: analysis.Knee}},
-		Tables:  []*table.Table{kneeTable(s, all), confirmTable(s), shareTable(s, all), operationsTable(s, all)},
-		Sections: []page.Section{{ID: "saturation", Title: "The search", Blocks: []page.Block{
-			page.Table{Table: runsTable(s, all)}, layout.Fold("Every rate", page.Table{Table: ratesTable(s, all)}),
-			layout.Fold("Throughput over time", steady.ThroughputTimeline(s)),
-		}}},
+		Opening:  o,
+		Question: "What is the highest rate that the cluster sustains, and at what latency?",
+		Load:     steady.Load(s, "rising rates"),
+		Metrics:  []analysis.Key{{Name: analysis.Throughput, At: analysis.Knee}},
+		Tables:   []*table.Table{kneeTable(s, all), confirmTable(s), shareTable(s, all), operationsTable(s, all)},
+		Sections: []page.Section{{
+			ID:    "saturation",
+			Title: "The search",
+			Blocks: []page.Block{
+				page.Table{Table: runsTable(s, all)}, layout.Fold("Every rate", page.Table{Table: ratesTable(s, all)}),
+				layout.Fold("Throughput over time", steady.ThroughputTimeline(s)),
+			},
+		}},
 		Method: append(steady.Method(),
 			"A rate is sustained if p99 is within the limit, 99% of the offered operations are acknowledged in time, none "+
 				"fails or is shed. With saturation.confirm, a second search finds the highest rate that lasts for that "+

@@ -12,8 +12,9 @@ import (
 
 func boundName(bound string) string {
 	return map[string]string{
-		result.BoundSystem: "the system", result.BoundGenerator: "the load generator or the host",
-		result.BoundRange: "the search range or time",
+		result.BoundSystem:    "the system",
+		result.BoundGenerator: "the load generator or the host",
+		result.BoundRange:     "the search range or time",
 	}[bound]
 }
 

@@ -58,9 +58,15 @@ func pointName(mode string, inFlight int) string {
 func panels(name, quantity string, unit plot.Unit, columns int, all ...plot.Panel) page.Block {
 	return page.Figure{
 		Figure: plot.Panels(plot.PanelOptions{
-			Name: name, Title: format.Titled(quantity) + " by message size (log scales)", Alt: quantity +
+			Name:  name,
+			Title: format.Titled(quantity) + " by message size (log scales)",
+			Alt: quantity +
 				" against message size.",
-			XLabel: "message size", YLabel: quantity, X: plot.UnitBytes, Y: unit, Columns: columns,
+			XLabel:  "message size",
+			YLabel:  quantity,
+			X:       plot.UnitBytes,
+			Y:       unit,
+			Columns: columns,
 		}, all),
 		Caption: "Medians over runs, with 95% confidence intervals from 6 runs on. The panels share both scales. Points " +
 			"that would exceed a transport's queue were not measured.",

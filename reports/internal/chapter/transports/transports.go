@@ -34,7 +34,9 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	c := layout.Chapter{
 		Question:  "What does a message between two nodes cost, and does a saturated lane delay heartbeats?",
 		Load:      "closed loop between two processes over loopback, without Raft",
-		NoCluster: true, Method: method(), Limits: []string{"Loopback has no distance, loss or bandwidth limit."},
+		NoCluster: true,
+		Method:    method(),
+		Limits:    []string{"Loopback has no distance, loss or bandwidth limit."},
 	}
 	c.Cautions = bias(s)
 	medians := func(mode string, size, inFlight int, of metric, format func(float64) string) model.Values {

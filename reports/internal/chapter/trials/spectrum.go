@@ -70,8 +70,10 @@ func (x *spectrum) panels() []plot.SpectrumPanel {
 				continue
 			}
 			arm := plot.SpectrumArm{
-				Label: a.Label, N: l.Response.Len(), Response: model.Percentiles(&l.Response),
-				Service: model.Percentiles(&l.Service),
+				Label:    a.Label,
+				N:        l.Response.Len(),
+				Response: model.Percentiles(&l.Response),
+				Service:  model.Percentiles(&l.Service),
 			}
 			if l == &x.seen[a].faultFree {
 				arm.Runs = runBand(x.seen[a].runs)

@@ -43,8 +43,10 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	}
 	details, err := steady.Section(s)
 	return layout.Chapter{
-		Opening: o, Question: "What is the latency of a commit, and what does a fault cost?",
-		Load: steady.Load(s, ""), Metrics: append(f.Metrics(), steady.Metrics()...),
+		Opening:  o,
+		Question: "What is the latency of a commit, and what does a fault cost?",
+		Load:     steady.Load(s, ""),
+		Metrics:  append(f.Metrics(), steady.Metrics()...),
 		Tables:   []*table.Table{f.Headline(), steady.Headline(s), steady.OperationHeadline(s)},
 		Sections: []page.Section{f.Section(), details, stages.Section(s)},
 		Method:   append(steady.Method(), f.Method()...),

@@ -26,11 +26,20 @@ const cached = time.Hour
 func (v *Volume) Mount(at string) error {
 	remember := cached
 	_, err := fs.Mount(at, &node{v: v}, &fs.Options{
-		EntryTimeout: &remember, AttrTimeout: &remember, NegativeTimeout: &remember, NullPermissions: true,
+		EntryTimeout:    &remember,
+		AttrTimeout:     &remember,
+		NegativeTimeout: &remember,
+		NullPermissions: true,
 		MountOptions: fuse.MountOptions{
-			AllowOther: true, DirectMountStrict: true, Options: []string{"default_permissions"},
-			FsName: v.options.Folder, Name: kind, MaxWrite: 1 << 20,
-			DisableXAttrs: true, ExplicitDataCacheControl: true, DisableReadDirPlus: true,
+			AllowOther:               true,
+			DirectMountStrict:        true,
+			Options:                  []string{"default_permissions"},
+			FsName:                   v.options.Folder,
+			Name:                     kind,
+			MaxWrite:                 1 << 20,
+			DisableXAttrs:            true,
+			ExplicitDataCacheControl: true,
+			DisableReadDirPlus:       true,
 		},
 	})
 	return err

@@ -62,8 +62,11 @@ type trashEntry struct {
 // New opens a volume on a backing directory.
 func New(o Options) (*Volume, error) {
 	v := &Volume{
-		options: o, gate: newGate(), ended: make(chan struct{}),
-		files: map[uint64]*file{}, trashLinks: map[uint64]uint32{},
+		options:    o,
+		gate:       newGate(),
+		ended:      make(chan struct{}),
+		files:      map[uint64]*file{},
+		trashLinks: map[uint64]uint32{},
 	}
 	trash := filepath.Join(o.Folder, trashName)
 	if err := errors.Join(os.RemoveAll(trash), os.Mkdir(trash, 0o700)); err != nil {
