@@ -74,6 +74,7 @@ func LoadScenarioWith(name string, override func(*Scenario) error) (s Scenario, 
 	if err != nil {
 		return Scenario{}, nil, fmt.Errorf("read scenario: %w", err)
 	}
+
 	return src.Load(override)
 }
 

@@ -63,6 +63,7 @@ func identify(executable string) (id identity, err error) {
 	if err == nil {
 		id.Build, err = sumOfProgram(own)
 	}
+
 	id.Nodes = id.Build
 	if err == nil && executable != "" && executable != own {
 		id.Nodes, err = sumOfProgram(executable)
@@ -70,6 +71,7 @@ func identify(executable string) (id identity, err error) {
 	if err != nil {
 		return identity{}, fmt.Errorf("hash the executable: %w", err)
 	}
+
 	name, _ := os.Hostname()                     // either may be unknown
 	machine, _ := os.ReadFile("/etc/machine-id") // Linux only
 	id.Host = fmt.Sprintf("%x", sha256.Sum256(append(machine, name...)))
@@ -98,6 +100,7 @@ func (b *bench) writeCheckpoint(s result.Summary) error {
 		unrepairable(s) {
 		return nil
 	}
+
 	c := checkpoint{
 		identity:   b.identity,
 		Checkpoint: *last,
@@ -107,9 +110,11 @@ func (b *bench) writeCheckpoint(s result.Summary) error {
 		Profile:    b.Profile,
 		Finished:   b.manifest.Finished,
 	}
+
 	if b.rewound {
 		c.Used -= min(c.Used, max(0, b.Deadline-b.Clock.Now()).Truncate(time.Second))
 	}
+
 	var data bytes.Buffer
 	zip := gzip.NewWriter(&data)
 	err := json.NewEncoder(zip).Encode(c)
@@ -127,10 +132,12 @@ func readCheckpoint(dir string, finished time.Time) (c checkpoint, err error) {
 		return c, err
 	}
 	defer file.Close()
+
 	zip, err := gzip.NewReader(file)
 	if err != nil {
 		return c, err
 	}
+
 	data := bufio.NewReaderSize(zip, checkpointHeaderMax)
 	header, err := data.ReadSlice('\n')
 	if err == nil {
@@ -142,6 +149,7 @@ func readCheckpoint(dir string, finished time.Time) (c checkpoint, err error) {
 	if !c.Finished.Equal(finished) {
 		return c, errors.New("the file belongs to another result")
 	}
+
 	c.State, err = io.ReadAll(io.LimitReader(data, checkpointStateMax))
 	return c, err
 }

@@ -20,6 +20,7 @@ func checkDiskSpace(arms []scenario.Arm, dir string, freeBytes uint64) error {
 	for _, arm := range arms {
 		names = append(names, arm.Name)
 	}
+
 	conditions := analysis.Conditions(names)
 	sliced := map[string]float64{}
 	for _, arm := range arms {
@@ -36,6 +37,7 @@ func checkDiskSpace(arms []scenario.Arm, dir string, freeBytes uint64) error {
 		}
 		temporary = max(temporary, file)
 	}
+
 	if needed := operations*resultOpBytes + temporary; needed > float64(freeBytes) {
 		return fmt.Errorf("recording %.1f million operations takes about %.0f MB, but %s has %.0f MB free: "+
 			"lower load.rate, steady or runs, or use another directory", operations/1e6, needed/1e6, dir,

@@ -31,6 +31,7 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 	if e := b.opts.earlier; e != nil {
 		e.extended = b.Last != nil && b.Last.Rounds > e.Rounds
 	}
+
 	var rewindErr error
 	if interrupted {
 		rewindErr = b.rewind()
@@ -39,6 +40,7 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 		_ = b.Hosts.Busy(b.manifest.Hosts) // a disconnected host has already failed the run
 		outcome.HostData = b.Hosts.Kept()
 	}
+
 	outcome.Summary = b.conclude(interrupted, failed)
 	outcome.Noisy = noisy(outcome.Summary)
 	err := errors.Join(
@@ -52,6 +54,7 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 	if err != nil {
 		err = fmt.Errorf("write the result: %w", err)
 	}
+
 	data := b.DataDir()
 	if entries, readErr := os.ReadDir(data); readErr == nil && len(entries) > 0 {
 		outcome.DataDir = data
@@ -117,12 +120,14 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 		findings = slices.DeleteFunc(findings, func(f result.Finding) bool {
 			return b.provisional && f.Code == finding.NothingMeasured // its first run may be in progress
 		})
+
 		conditions := validity.Conditions{Scenario: arm.Scenario, Rounds: len(one.SteadyRuns), Faults: one.Faults}
 		if b.unfinished {
 			conditions.Rounds = max(conditions.Rounds, validity.RoundsMin)
 		}
 		findings = validity.Judge(findings, conditions)
 		slices.SortStableFunc(findings, func(a, b result.Finding) int { return rank(a) - rank(b) })
+
 		for _, f := range findings {
 			switch {
 			case f.Severity == result.SeverityUnsafe:
@@ -133,8 +138,10 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 			f.Arm = arm.Name
 			s.Findings = append(s.Findings, f)
 		}
+
 		s.Arms = append(s.Arms, one)
 	}
+
 	s.FillFindings()
 	return s
 }
@@ -165,6 +172,7 @@ func (b *bench) analyze(s result.Summary) *result.Result {
 	for _, arm := range b.Arms {
 		r.Trials = append(r.Trials, arm.Trials...)
 	}
+
 	if kind, ok := b.kind.(*transports.Kind); ok {
 		r.Exchange = kind.Rows()
 	}
@@ -176,6 +184,7 @@ func (b *bench) analyze(s result.Summary) *result.Result {
 		}
 		analysis.Decide(r)
 	}
+
 	return r
 }
 
@@ -189,9 +198,11 @@ func (b *bench) stopped(interrupted bool, failed error) (findings []result.Findi
 	case interrupted:
 		findings = append(findings, result.NewFinding(finding.Interrupted, 0, nil))
 	}
+
 	if failed != nil {
 		findings = append(findings, result.NewFinding(finding.EndedEarly, 0, finding.Values{finding.Detail: failed}))
 	}
+
 	for _, server := range b.down {
 		findings = append(findings, result.NewFinding(finding.ServerDown, 0, finding.Values{"server": server}))
 	}
@@ -203,6 +214,7 @@ func (b *bench) disturbances() (findings []result.Finding) {
 	if b.Scenario.Safety != nil {
 		return nil // it measures no latency
 	}
+
 	findings = b.changes.Findings()
 	shared := scenario.PlacementOf(b.Scenario).Local
 	for _, h := range b.manifest.Hosts {
@@ -217,6 +229,7 @@ func (b *bench) disturbances() (findings []result.Finding) {
 			findings = append(findings, f)
 		}
 	}
+
 	findings = slices.Concat(findings, hosts.Aliases(b.manifest.Hosts), b.Measured.Findings())
 	if shared {
 		findings = append(findings, result.NewFinding(finding.SharedHost, 0, nil))
@@ -247,6 +260,7 @@ func (b *bench) runtimeDifferences(earlier []result.Arm, arm result.Arm) (findin
 	if first < 0 || b.Scenario.Safety != nil {
 		return nil
 	}
+
 	_, theirs := analysis.NodeValues(earlier[first])
 	_, own := analysis.NodeValues(arm)
 	for _, name := range []string{"GOMAXPROCS", "GOGC", "GOMEMLIMIT", "GODEBUG"} {
@@ -259,6 +273,7 @@ func (b *bench) runtimeDifferences(earlier []result.Arm, arm result.Arm) (findin
 			}))
 		}
 	}
+
 	return findings
 }
 

@@ -96,15 +96,18 @@ func (o Options) openHosts(ctx context.Context) (*hosts.Hosts, HostsFound, error
 	if o.Scenario.Course == nil { // an operational scenario may add nodes
 		wanted = wanted[:o.maxNodes()]
 	}
+
 	all, err := hosts.Open(ctx, wanted, o.agentOptions())
 	if err != nil {
 		return nil, HostsFound{}, err
 	}
+
 	if o.deletes() != "" {
 		if err := all.ExpectReturn(ctx); err != nil {
 			return all, HostsFound{}, err
 		}
 	}
+
 	found, err := all.Check(ctx, networks(o.Scenario), o.LoadHost == "")
 	if err == nil && len(found.Missing) > 0 {
 		err = errors.New(strings.Join(found.Missing, "\n"))
@@ -112,6 +115,7 @@ func (o Options) openHosts(ctx context.Context) (*hosts.Hosts, HostsFound, error
 	if err == nil {
 		err = o.preflightHosts(all, found.Slowest())
 	}
+
 	found.Hosts = append(found.Hosts, hosts.Here(cmp.Or(o.clientsOn, agent.Local)))
 	return all, found, err
 }
@@ -148,6 +152,7 @@ func hostsCalibrated(c *result.Calibration, all []result.Host) {
 			c.Storage = h.Storage
 		}
 	}
+
 	if len(all) > 0 {
 		c.DurabilityClass = calibrate.ClassOf(c.Storage)
 	}

@@ -34,6 +34,7 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 	if err != nil {
 		return outcome, err
 	}
+
 	where, err := hosts.Parse([]string{o.LoadHost})
 	if err != nil {
 		return outcome, err
@@ -42,12 +43,15 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 		return outcome, err
 	}
 	defer func() { _ = os.Remove(o.Dir) }() // succeeds only if nothing was downloaded
+
 	clients, err := agent.ReachAll(ctx, where, o.agentOptions())
 	if err != nil {
 		return outcome, err
 	}
+
 	there := clients[0]
 	defer there.Close()
+
 	far := path.Join(there.Hello().Dir, "result")
 	answer, err := there.Carry(ctx, []string{program.Carried}, job{
 		Scenario:      string(text),
@@ -63,6 +67,7 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 			o.Report(u)
 		}
 	})
+
 	left := func(err error) error { // keeps the result on the load host, and adds its location to err
 		if keepErr := there.Keep(); keepErr != nil {
 			return err
@@ -72,6 +77,7 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 	if err != nil {
 		return outcome, left(err)
 	}
+
 	var ended carriedOutcome
 	if err := json.Unmarshal(answer, &ended); err != nil {
 		return outcome, err
@@ -86,6 +92,7 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 	if outcome.DataDir != "" {
 		outcome.DataDir = filepath.Join(o.Dir, path.Base(outcome.DataDir))
 	}
+
 	if ended.Error != "" {
 		err = errors.Join(errors.New(ended.Error), err)
 	}
@@ -105,12 +112,14 @@ func ServeCarried() error {
 	if err != nil {
 		return err
 	}
+
 	var j job
 	return agent.Carried(conn, &j, func(ctx context.Context, reach agent.Options, report func(any)) (any, error) {
 		s, err := scenario.Parse("the scenario", []byte(j.Scenario))
 		if err != nil {
 			return nil, fmt.Errorf("read the scenario: %w", err)
 		}
+
 		outcome, err := Run(ctx, Options{
 			Scenario:      s,
 			Dir:           j.Dir,
@@ -127,6 +136,7 @@ func ServeCarried() error {
 		if err != nil {
 			ended.Error = err.Error()
 		}
+
 		return ended, nil
 	})
 }

@@ -88,9 +88,11 @@ func (o Options) WithDefaults() (Options, error) {
 		}
 		o.Executable = own
 	}
+
 	if o.Command == nil {
 		o.Command = ownCommand()
 	}
+
 	each := scenario.CalibrateEach
 	if o.Scenario.Budget > 0 { // the calibration is paid from the budget
 		each = min(each, max(time.Duration(o.Scenario.Budget)/400, each/4))
@@ -121,6 +123,7 @@ func (o Options) Validate() error {
 	if o.Dir == "" {
 		faults = append(faults, &scenario.FieldError{Field: "Dir", Value: `""`, Bound: "the result directory"})
 	}
+
 	flags := applies.Present(map[string]bool{
 		"--pprof":        o.Profile,
 		"--hosts":        len(o.Hosts) > 0,
@@ -128,6 +131,7 @@ func (o Options) Validate() error {
 		"--host-program": len(o.HostPrograms) > 0,
 	})
 	faults = append(faults, applies.Check(flags, scenario.Features(o.Scenario)...))
+
 	err := errors.Join(append(faults, o.validateHosts(), o.validateService(), o.Scenario.Validate(o.others()...))...)
 	if err == nil {
 		_, err = o.describe()

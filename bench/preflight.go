@@ -27,6 +27,7 @@ func (o Options) preflight(ctx context.Context) error {
 			return err
 		}
 	}
+
 	type labKind struct {
 		hosts         int
 		retransmitMin Duration
@@ -38,11 +39,13 @@ func (o Options) preflight(ctx context.Context) error {
 		if c, ok := scenario.SampleNode(s, o.Dir); ok && s.Placement != PlacementRemote {
 			err = c.Preflight()
 		}
+
 		kind := labKind{s.Nodes, s.RetransmitMin}
 		if err == nil && scenario.InLab(o.Scenario) && netlab.Inside() && !labs[kind] {
 			labs[kind] = true
 			err = run.TryLab(o.Executable, s)
 		}
+
 		// A sync_delay that all arms share is left out with a warning instead; see fit.
 		delayed := s.Placement == PlacementTestbed && s.SyncDelay > 0 && s.SyncDelay != o.Scenario.SyncDelay
 		if err == nil && delayed && !disks {
@@ -56,6 +59,7 @@ func (o Options) preflight(ctx context.Context) error {
 			return fmt.Errorf("arm %s: %w", arm.Name, err)
 		}
 	}
+
 	return nil
 }
 

@@ -20,6 +20,7 @@ func (b *bench) planProvisional(planned time.Duration) {
 	if planned < interval {
 		return
 	}
+
 	var due time.Time
 	b.Idle = func() {
 		started := time.Now()

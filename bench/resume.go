@@ -68,10 +68,12 @@ func (e *earlier) read(dir string) (err error) {
 			return err
 		}
 	}
+
 	e.Result, err = result.Open(dir)
 	if err != nil {
 		return err
 	}
+
 	switch {
 	case e.Summary.Verdict == result.VerdictUnsafe:
 		return errors.New("the result has a safety violation")
@@ -82,14 +84,17 @@ func (e *earlier) read(dir string) (err error) {
 	case unrepairable(e.Summary):
 		return errors.New("the result is invalid, and more rounds cannot change that")
 	}
+
 	sums, err := listed(dir)
 	if err != nil {
 		return fmt.Errorf("verify the result: %w", err)
 	}
+
 	if sums[result.CheckpointFile] == "" {
 		return fmt.Errorf("the result has no %s: it is complete, a published copy, from an earlier release, "+
 			"or from --targets or --load-host", result.CheckpointFile)
 	}
+
 	e.checkpoint, err = readCheckpoint(dir, e.Manifest.Finished)
 	if err != nil {
 		return fmt.Errorf("%s: %w", result.CheckpointFile, err)
@@ -112,6 +117,7 @@ func (e *earlier) checkIdentity(executable string) error {
 	if executable == "" {
 		id.Nodes = e.Nodes
 	}
+
 	was := e.Manifest.Environment
 	is := hostinfo.Environment(e.Dir, was.Placement)
 	for _, c := range []struct {
@@ -133,6 +139,7 @@ func (e *earlier) checkIdentity(executable string) error {
 			return fmt.Errorf("%s is %v, and was %v", c.name, c.is, c.was)
 		}
 	}
+
 	return nil
 }
 
@@ -159,11 +166,13 @@ func (e *earlier) checkOptions(o Options) error {
 	if used := Duration(e.Used); o.Scenario.Budget <= used {
 		return fmt.Errorf("budget %v: must exceed the %v that the result has used", o.Scenario.Budget, used)
 	}
+
 	o.Scenario.Budget = e.Budget
 	text, err := scenario.Marshal(o.Scenario)
 	if err != nil {
 		return err
 	}
+
 	if !bytes.Equal(text, e.Scenario) {
 		return fmt.Errorf("the scenario differs from its %s", result.ScenarioFile)
 	}
@@ -185,9 +194,11 @@ func (o Options) resume(ctx context.Context) (outcome Outcome, err error) {
 		return Outcome{}, err
 	}
 	defer unlock()
+
 	if err := e.checkOptions(o); err != nil {
 		return Outcome{}, fmt.Errorf("resume %s: %w", dir, err)
 	}
+
 	o.Resume = false
 	o.earlier = e
 	o.Profile = e.Profile
@@ -200,6 +211,7 @@ func (o Options) resume(ctx context.Context) (outcome Outcome, err error) {
 			return failed
 		}
 		outcome.Dir = dir
+
 		switch {
 		case outcome.Summary.Verdict == result.VerdictUnsafe && (failed == nil || opens(fresh)):
 		case failed != nil:
@@ -219,6 +231,7 @@ func (o Options) resume(ctx context.Context) (outcome Outcome, err error) {
 			err = nil
 		}
 	}
+
 	if outcome.DataDir != "" {
 		outcome.DataDir = filepath.Join(outcome.Dir, filepath.Base(outcome.DataDir))
 	}
@@ -258,15 +271,18 @@ func (b *bench) measureMore(ctx context.Context, e *earlier) error {
 	if err := b.Restore(&e.Checkpoint); err != nil {
 		return err
 	}
+
 	histories, err := historiesOf(e.Dir)
 	for _, path := range histories {
 		if !b.afterCheckpoint(path) {
 			err = errors.Join(err, b.copyHistory(path))
 		}
 	}
+
 	if err := errors.Join(err, b.copyStreams(e.Result), b.Writer.WriteCalibration(e.Calibration)); err != nil {
 		return fmt.Errorf("copy the earlier rounds: %w", err)
 	}
+
 	b.Deadline -= e.Used
 	b.FitNextRound()
 	return b.kind.Measure(ctx)

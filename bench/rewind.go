@@ -33,6 +33,7 @@ func (b *bench) trim() error {
 	if !b.rewound {
 		return nil
 	}
+
 	r, err := result.Open(b.Dir)
 	if err == nil {
 		err = b.openStreams()
@@ -45,6 +46,7 @@ func (b *bench) trim() error {
 		b.Intervals.Abort()
 		return err
 	}
+
 	histories, err := historiesOf(b.Dir)
 	errs := []error{err, b.Ops.Close(), b.Intervals.Close()}
 	for _, path := range histories {
@@ -52,6 +54,7 @@ func (b *bench) trim() error {
 			errs = append(errs, b.Writer.RemoveHistory(path))
 		}
 	}
+
 	runs, _ := os.ReadDir(b.DataDir()) // without it, there is nothing to remove
 	for _, run := range runs {
 		if b.afterCheckpoint(run.Name()) {
@@ -67,6 +70,7 @@ func (b *bench) copyStreams(r *result.Result) error {
 	for _, arm := range b.Arms {
 		ends[arm.Name] = arm.End()
 	}
+
 	for row, err := range r.Ops() {
 		if err == nil && row.IntendedUs < ends[row.Arm].Microseconds() {
 			err = b.Ops.Write(row)
@@ -75,6 +79,7 @@ func (b *bench) copyStreams(r *result.Result) error {
 			return err
 		}
 	}
+
 	for i, err := range r.Intervals() {
 		if err == nil && i.From < ends[i.Arm] {
 			err = b.Intervals.Write(i.Arm, i.Outcome, i.Kind, i.From, i.To, i.Histogram)

@@ -19,23 +19,27 @@ func (o *Options) fitSafety(ctx context.Context, systems descriptions) (omitted 
 	if o.Scenario.Safety == nil {
 		return nil, nil
 	}
+
 	s := o.Scenario.Clone()
 	arms, err := scenario.Arms(s)
 	if err != nil {
 		return nil, err
 	}
+
 	omit := func(what, why string) bool {
 		if why != "" {
 			omitted = append(omitted, result.NewFinding(finding.LeftOut, 0, finding.Values{"what": what, finding.Detail: why}))
 		}
 		return why != ""
 	}
+
 	s.Faults = slices.DeleteFunc(s.Faults, func(plan FaultPlan) bool {
 		return omit(plan.Kind, whyUnsupported(ctx, arms, systems, plan.Kind))
 	})
 	if len(s.Faults) == 0 {
 		return nil, fmt.Errorf("no fault of the scenario can be injected: %s", omitted[0])
 	}
+
 	i := slices.IndexFunc(systems, func(d described) bool { return !d.file.HasCAS() })
 	if i >= 0 && s.Safety.CASShare > 0 {
 		s.Safety.CASShare = 0
@@ -45,6 +49,7 @@ func (o *Options) fitSafety(ctx context.Context, systems descriptions) (omitted 
 		}
 		omit("CAS", why)
 	}
+
 	o.Scenario = s
 	return omitted, nil
 }

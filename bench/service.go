@@ -83,6 +83,7 @@ func (o Options) validateService() error {
 	case o.Service != nil:
 		return errors.New("service: set with Servers, want one of the two")
 	}
+
 	return errors.Join(system.Check(o.Servers, faultKinds(o.Scenario)...),
 		checkSize("servers", len(o.Servers.Members()), o.Scenario))
 }
@@ -130,11 +131,13 @@ func (o Options) connect(ctx context.Context, systems descriptions) (*service.Se
 	if len(systems) == 0 {
 		return service.OpenWithin(ctx, *o.Service, nil, within)
 	}
+
 	d := systems[0]
 	cluster, nodes, err := d.file.Attach(d.arm.Scenario.Vars, o.Service.Targets)
 	if err != nil {
 		return nil, err
 	}
+
 	running := service.Described{Product: d.product, Cluster: cluster, Nodes: nodes}
 	if o.Service.Endpoint != "" {
 		front := &service.Described{}

@@ -44,14 +44,17 @@ func CheckSystems(ctx context.Context, o Options) ([]ServerFound, error) {
 			return nil, fmt.Errorf("resume %s: %w", o.Dir, err)
 		}
 	}
+
 	all, err := o.describe()
 	if err != nil {
 		return nil, err
 	}
+
 	if o.Service == nil {
 		_, err := o.fit(ctx, all)
 		return nil, err
 	}
+
 	servers, err := o.connect(ctx, all)
 	if err != nil {
 		return nil, err
@@ -87,14 +90,17 @@ func (o Options) describe() (all descriptions, err error) {
 	case s.Placement != PlacementTestbed && (o.Service == nil || n > 1):
 		return nil, fmt.Errorf("system file: needs placement %s, or one file with --targets", PlacementTestbed)
 	}
+
 	files, err := loadSystemFiles(o.SystemFiles)
 	if err != nil {
 		return nil, err
 	}
+
 	arms, err := scenario.Arms(s)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, arm := range arms {
 		d := described{arm: arm, file: files[0]}
 		if s.Placement == PlacementTestbed {
@@ -110,6 +116,7 @@ func (o Options) describe() (all descriptions, err error) {
 		}
 		all = append(all, d)
 	}
+
 	return all, unusedAxes(s, files)
 }
 
@@ -171,16 +178,19 @@ func (d *described) resolve(service *Service) (err error) {
 		}
 		return fmt.Errorf("%s %s; its vars are %s", name, why, strings.Join(slices.Sorted(maps.Keys(declared)), ", "))
 	}
+
 	d.product, err = d.file.Product(s.Vars)
 	if err != nil {
 		return err
 	}
 	d.product.Nodes = s.Nodes
+
 	if service != nil { // the system file does not describe the configuration of external servers
 		d.product.Promise = ""
 		d.product.Renewal = max(d.product.Renewal, scenario.FaultWithin(*s))
 		d.product.LeaderUnknown = d.product.LeaderUnknown && service.LeaderOf == ""
 	}
+
 	errs := []error{d.product.Route(s.Routing), d.product.CheckTasks(s.Load.Maintenance)}
 	if s.Load.IncrShare > 0 {
 		errs = append(errs, fmt.Errorf("load.incr_share is %v: must be 0 with a system file", s.Load.IncrShare))
@@ -195,6 +205,7 @@ func (d *described) resolve(service *Service) (err error) {
 			return fmt.Errorf("routing is %q: must be left out with --endpoint, which receives the whole load", s.Routing)
 		}
 	}
+
 	for _, kind := range faultKinds(*s) {
 		if why := testbed.Unsupported(d.product, kind); why != "" && s.Safety == nil { // see fitSafety
 			errs = append(errs, fmt.Errorf("fault %s: %s", kind, why))
@@ -212,11 +223,13 @@ func (o *Options) fit(ctx context.Context, all descriptions) (omitted []result.F
 	if err != nil || o.Scenario.Placement != PlacementTestbed {
 		return omitted, err
 	}
+
 	for _, d := range all {
 		if err := testbed.Installed(d.product); err != nil {
 			return nil, err
 		}
 	}
+
 	if delay := o.Scenario.SyncDelay; delay > 0 {
 		if err := testbed.ProbeDisk(ctx); err != nil { // the result must describe only what was applied
 			omitted = append(omitted, result.NewFinding(finding.SyncDelayIgnored, 0,
@@ -227,6 +240,7 @@ func (o *Options) fit(ctx context.Context, all descriptions) (omitted []result.F
 			}
 		}
 	}
+
 	return omitted, testbed.Unavailable(ctx, faultKinds(o.Scenario))
 }
 
@@ -270,6 +284,7 @@ func (b *bench) describeSystems(ctx context.Context) error {
 			b.Progress.Note("%s", f.Line())
 		}
 	}
+
 	drivers := map[string]systemfile.Calibration{}
 	for i, d := range b.systems {
 		s := d.arm.Scenario
@@ -289,6 +304,7 @@ func (b *bench) describeSystems(ctx context.Context) error {
 			}
 			drivers[d.file.Name] = driver
 		}
+
 		one := result.System{
 			Arm:           d.arm.Name,
 			Name:          d.file.Name,
@@ -306,9 +322,11 @@ func (b *bench) describeSystems(ctx context.Context) error {
 			DriverMaxPerS: driver.MaxRate,
 			DriverCovers:  driver.Covers,
 		}
+
 		if s.Safety != nil {
 			one.Routing = "pinned"
 		}
+
 		maps.Copy(one.Vars, d.file.Vars())
 		maps.Copy(one.Vars, s.Vars)
 		if s.Placement == PlacementTestbed {
@@ -320,6 +338,7 @@ func (b *bench) describeSystems(ctx context.Context) error {
 		}
 		b.manifest.Systems = append(b.manifest.Systems, one)
 	}
+
 	return nil
 }
 
@@ -334,17 +353,20 @@ func systemFindings(systems []result.System, arm *experiment.Arm, sum *result.Ar
 	if i < 0 {
 		return nil
 	}
+
 	system := systems[i]
 	rate := 0.0
 	if sum.Steady != nil {
 		rate = sum.Steady.OfferedPerS
 	}
+
 	for _, step := range sum.SteadySteps {
 		rate = max(rate, step.OfferedPerS)
 	}
 	for _, p := range sum.Closed {
 		rate = max(rate, p.PerS)
 	}
+
 	if sum.Saturation != nil {
 		for _, p := range sum.Saturation.Points {
 			rate = max(rate, p.OfferedPerS)
@@ -357,5 +379,6 @@ func systemFindings(systems []result.System, arm *experiment.Arm, sum *result.Ar
 	if system.LeaderUnknown && len(arm.Trials) > 0 {
 		findings = append(findings, result.NewFinding(finding.LeaderUnknown, 0, finding.Values{"nodes": arm.Scenario.Nodes}))
 	}
+
 	return findings
 }

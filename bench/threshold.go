@@ -50,6 +50,7 @@ func (t *Threshold) parse() (err error) {
 	if parts == nil {
 		return errors.New("must be like response.p99<5ms, outage.p95[power-loss]<3s or throughput>1000/s")
 	}
+
 	t.name, err = analysis.ParseSelector(parts[1])
 	if err != nil {
 		return err
@@ -57,6 +58,7 @@ func (t *Threshold) parse() (err error) {
 	if !strings.Contains(parts[1], "=") { // the value of a load point can have a unit
 		t.Text = strings.ToLower(parts[1]) + t.Text[len(parts[1]):]
 	}
+
 	t.above = parts[2] == ">"
 	m := t.name.Definition()
 	switch at := t.name.At; {
@@ -68,6 +70,7 @@ func (t *Threshold) parse() (err error) {
 	case !t.name.OfFault() && at != analysis.Knee && !strings.Contains(at, "="):
 		return fmt.Errorf("[%s] must be a load point, such as [proposers=64] or [knee]", at)
 	}
+
 	t.limit, err = parseLimit(parts[3], m.Unit)
 	return err
 }
@@ -90,6 +93,7 @@ func parseLimit(text string, unit metric.Unit) (float64, error) {
 		ok = parsed
 		want = "a duration above 0, such as 800ms"
 	}
+
 	if !ok || limit <= 0 {
 		return 0, fmt.Errorf("%s must be %s", text, want)
 	}
@@ -121,6 +125,7 @@ func (t Threshold) Check(arm result.Arm) (Held, string) {
 	if len(judgements) == 0 {
 		return HeldUnknown, fmt.Sprintf("%s: %s: inconclusive, %v in this arm", arm.Name, t.Text, ErrNotMeasured)
 	}
+
 	worst := HeldYes
 	sentences := []string{}
 	for _, j := range judgements {
@@ -132,6 +137,7 @@ func (t Threshold) Check(arm result.Arm) (Held, string) {
 			sentences = append(sentences, j.String())
 		}
 	}
+
 	return worst, fmt.Sprintf("%s: %s: %s", arm.Name, t.Text, strings.Join(sentences, "; "))
 }
 
@@ -162,6 +168,7 @@ func (t Threshold) notMeasured() error {
 	case !t.name.Definition().In(metric.Steady):
 		what = "a closed loop"
 	}
+
 	if t.name.Metric == metric.Leaderless {
 		what += " for which the leaderless time is measured"
 	} else if t.name.Metric == metric.ReadOutage {
@@ -240,6 +247,7 @@ func (t Threshold) Decidable(s Scenario) error {
 	if !ok {
 		return nil
 	}
+
 	needed := stats.MinSample(q)
 	runs := max(1, s.Runs)
 	refuse := func(n int, what, fix string) error {
@@ -258,6 +266,7 @@ func (t Threshold) Decidable(s Scenario) error {
 				return refuse(n*runs, "trials of "+kind, fmt.Sprintf("set %s to %d", key, (needed+runs-1)/runs))
 			}
 		}
+
 		n := float64(runs) * t.share(a) * loadgen.Options{
 			Rate:     float64(a.Load.Rate),
 			RampTo:   float64(a.Load.RampTo),
@@ -269,5 +278,6 @@ func (t Threshold) Decidable(s Scenario) error {
 			return refuse(int(n), cmp.Or(partNouns[t.name.Metric], "operations"), "raise --duration or --rate")
 		}
 	}
+
 	return nil
 }

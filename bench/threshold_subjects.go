@@ -45,6 +45,7 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 	if t.name.Definition().PerRun() {
 		return t.perRun(&arm)
 	}
+
 	t.name.Metric = analysis.Undivided(&arm, t.name.Metric)
 	for _, f := range arm.Faults {
 		q, _ := t.quantiles(metric.Fault, &f)
@@ -61,14 +62,17 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 			})
 		}
 	}
+
 	for _, p := range arm.Closed {
 		if at := analysis.ClosedPoint(p); t.name.Definition().In(metric.Closed) && t.name.Includes(at) {
 			all = append(all, subject{name: at, q: t.closedQuantiles(&p), disturbed: p.Disturbed})
 		}
 	}
+
 	if arm.Steady == nil || t.name.At != "" {
 		return all
 	}
+
 	add := func(name string, record any, inflated string, part bool) {
 		q, ok := t.quantiles(metric.Steady, record)
 		s := subject{name: name, q: q, part: part, disturbed: arm.Steady.Disturbed}
@@ -85,6 +89,7 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 	for _, run := range arm.SteadyRuns {
 		add(fmt.Sprintf("run %d", run.Run), &run, run.Inflated, true)
 	}
+
 	return all
 }
 
@@ -131,11 +136,13 @@ func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 		if len(fields) == 0 || !t.name.Includes(name) {
 			return
 		}
+
 		i := slices.IndexFunc(all, func(s subject) bool { return s.name == name })
 		if i < 0 {
 			i = len(all)
 			all = append(all, subject{name: name})
 		}
+
 		v, _ := fields[0].Value(record)
 		s := &all[i]
 		s.runs.Values = append(s.runs.Values, v)
@@ -143,13 +150,16 @@ func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 		s.disturbed = s.disturbed || disturbed
 		s.missing = s.missing || (v == 0 && !fields[0].HigherIsBetter) // 0 means "not measured" if lower is better
 	}
+
 	bound := arm.Steady != nil && (arm.Steady.Disturbed || t.hostExplainsRate(arm.Steady))
 	for _, run := range arm.SteadyRuns {
 		add("steady phase", metric.Steady, &run, false, bound || run.Disturbed)
 	}
+
 	if arm.Steady != nil && len(arm.SteadyRuns) == 0 {
 		add("steady phase", metric.Steady, arm.Steady, false, bound)
 	}
+
 	for _, p := range analysis.ClosedPoints(arm) {
 		add(analysis.ClosedPoint(p), metric.Closed, &p, false, p.Disturbed)
 	}
@@ -167,6 +177,7 @@ func (t Threshold) judgeRuns(s subject) judgement {
 	if s.missing {
 		return s.judged(HeldUnknown, ", a run has no value")
 	}
+
 	low := slices.Min(s.runs.Values)
 	high := slices.Max(s.runs.Values)
 	rule := stats.Rule{HigherIsBetter: t.above}
@@ -178,11 +189,13 @@ func (t Threshold) judgeRuns(s subject) judgement {
 			held = HeldYes
 		}
 	}
+
 	text := ""
 	if held == "" {
 		held = HeldUnknown
 		text = strings.TrimPrefix(rule.Describe(c, "run"), string(c.Outcome)) + ","
 	}
+
 	text += " with "
 	if s.runs.LowerBound {
 		text += "at least "
@@ -217,6 +230,7 @@ func (t Threshold) judge(s subject) judgement {
 	if len(s.runs.Values) > 0 {
 		return t.judgeRuns(s)
 	}
+
 	if n := s.noFailover; n != nil {
 		// Trials without a failover give a lower bound for the outage and the leaderless time only. That bound applies to the
 		// maximum, or to every statistic if no trial had a failover.
@@ -230,6 +244,7 @@ func (t Threshold) judge(s subject) judgement {
 		}
 		return s.judged(held, ", %s in %d of %d trials", n, n.Trials, s.trials)
 	}
+
 	value := *t.statistic(&s.q)
 	if value == nil {
 		if s.part {
@@ -237,6 +252,7 @@ func (t Threshold) judge(s subject) judgement {
 		}
 		return s.judged(HeldUnknown, ", the sample is too small (n = %d)", s.q.N)
 	}
+
 	held, v := HeldNo, *value
 	lag := map[string]*float64{"p999": s.lag.P999, "max": s.lag.Max}[t.name.Statistic]
 	explained := lag != nil && finding.Material(*lag, v) && v-*lag < t.limit
@@ -249,5 +265,6 @@ func (t Threshold) judge(s subject) judgement {
 	if (t.above && v > t.limit) || (!t.above && v < t.limit) {
 		held = HeldYes
 	}
+
 	return s.judged(held, " with %s", t.format(v))
 }

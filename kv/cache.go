@@ -191,6 +191,7 @@ func (c *cache) put(ch *change) {
 	i, old := c.find(hash, ch.prefix, ch.key)
 	at := c.slots.get(i).location()
 	listed := old != nil && old.epoch() == c.current
+
 	// Do not overwrite a clean record in the older half of the cache. It would be dirty and close to eviction, which
 	// forces an early flush (see dirtyRecordsAging).
 	writable := listed || (old != nil && old.epoch() <= c.flushed && c.position(at) >= c.oldest(2))
@@ -206,6 +207,7 @@ func (c *cache) put(ch *change) {
 		at = c.append(ch, c.current)
 		c.link(i, hash, at)
 	}
+
 	c.list[c.position(at)].epoch = c.current
 	c.dirty = append(c.dirty, at)
 	c.dirtyBytes += ch.size() + dirtyOverheadBytes
@@ -255,6 +257,7 @@ func (c *cache) append(ch *change, e epoch) location {
 		c.list = append(c.list, s)
 		c.allocated += len(s.memory)
 	}
+
 	last := len(c.list) - 1
 	s := c.list[last]
 	at := location(c.first+uint64(last))<<offsetBits | location(s.used/recordAlign)
@@ -272,16 +275,19 @@ func (c *cache) link(i int, hash uint32, at location) {
 	if c.slots.get(i) == 0 {
 		c.keys++
 	}
+
 	c.slots.set(i, slot(hash)<<32|slot(at))
 	if c.keys <= c.slots.len()/4*3 || (c.keys <= c.slots.len()/8*7 && c.nearlyFull()) {
 		return
 	}
+
 	old := c.slots
 	doublings := 1
 	if len(old) >= smallIndexBytes {
 		doublings = min(max(1, bits.Len(uint(c.limit/16/len(old)))-1), doublingsMax)
 	}
 	c.slots, c.shift = allocate(len(old)<<doublings), c.shift-uint(doublings)
+
 	for j := range old.len() {
 		if s := old.get(j); s != 0 {
 			for i = int(s.hash() >> c.shift); c.slots.get(i) != 0; {
@@ -313,6 +319,7 @@ func (c *cache) evict() bool {
 		if s.epoch > c.flushed {
 			return false
 		}
+
 		for offset := 0; offset < s.used; {
 			r := cacheRecord(s.memory[offset:])
 			i, latest := c.find(c.hash(r.key()[1:]), r.key()[0], r.key()[1:])
@@ -321,6 +328,7 @@ func (c *cache) evict() bool {
 			}
 			offset += r.size()
 		}
+
 		c.list = slices.Delete(c.list, 0, 1)
 		c.first++
 		c.complete = false
@@ -331,6 +339,7 @@ func (c *cache) evict() bool {
 			free(s.memory)
 		}
 	}
+
 	return true
 }
 

@@ -21,6 +21,7 @@ func (c *cache) prefetchEntries(entries []raft.Entry, reads bool) {
 	if len(entries) < 2 {
 		return
 	}
+
 	var (
 		command Command
 		buffer  [prefetchRecords][]byte
@@ -41,6 +42,7 @@ func (c *cache) prefetchEntries(entries []raft.Entry, reads bool) {
 			keys = keys[:0]
 		}
 	}
+
 	c.prefetch(keys)
 }
 
@@ -55,6 +57,7 @@ func (c *cache) prefetch(keys [][]byte) {
 	for i := range hashes {
 		hashes[i] = c.hash(keys[i])
 	}
+
 	c.prefetchSlots(hashes)
 	for _, hash := range hashes {
 		for i := int(hash >> c.shift); c.slots.get(i) != 0; i = c.slots.next(i) {

@@ -35,6 +35,7 @@ func (f *frozen) sorted() iter.Seq[cacheRecord] {
 		}
 		shared, items = commonPrefix(shared, r.key()), append(items, sortItem{at: at})
 	}
+
 	f.sort(items, make([]sortItem, len(items)), len(shared))
 	return func(yield func(cacheRecord) bool) {
 		var records [prefetchRecords]cacheRecord
@@ -71,12 +72,14 @@ func (f *frozen) sort(items, spare []sortItem, depth int) {
 		slices.SortFunc(items, func(a, b sortItem) int { return bytes.Compare(f.record(a.at).key(), f.record(b.at).key()) })
 		return
 	}
+
 	for i := range items {
 		var digits [8]byte
 		key := f.record(items[i].at).key()
 		copy(digits[:], key[min(depth, len(key)):])
 		items[i].digits = binary.BigEndian.Uint64(digits[:])
 	}
+
 	radixSort(items, spare)
 	for len(items) > 0 {
 		n := 1
@@ -96,20 +99,24 @@ func radixSort(items, spare []sortItem) {
 	for _, item := range items {
 		differing |= item.digits ^ items[0].digits
 	}
+
 	from := items
 	to := spare
 	for shift := 0; shift < 64; shift += 8 {
 		if byte(differing>>shift) == 0 {
 			continue
 		}
+
 		var next [256]int
 		for _, item := range from {
 			next[byte(item.digits>>shift)]++
 		}
+
 		start := 0
 		for digit, count := range next {
 			next[digit], start = start, start+count
 		}
+
 		for _, item := range from {
 			digit := byte(item.digits >> shift)
 			to[next[digit]] = item
@@ -117,5 +124,6 @@ func radixSort(items, spare []sortItem) {
 		}
 		from, to = to, from
 	}
+
 	copy(items, from)
 }

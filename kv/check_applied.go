@@ -24,6 +24,7 @@ func CheckApplied(o Options, compacted raft.Index) error {
 	if err := o.Validate(); err != nil {
 		return err
 	}
+
 	names, err := o.FS.List(o.Dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("list the state machine's files: %w", err)
@@ -31,6 +32,7 @@ func CheckApplied(o Options, compacted raft.Index) error {
 	if !slices.ContainsFunc(names, func(name string) bool { return strings.HasSuffix(name, ".sst") }) {
 		return nil
 	}
+
 	applied, listed, err := peekApplied(o)
 	switch {
 	case errors.Is(err, pebble.ErrDBDoesNotExist): // OpenPebble moves the tables to the salvage directory
@@ -48,6 +50,7 @@ func CheckApplied(o Options, compacted raft.Index) error {
 		return fmt.Errorf("%w: the manifest in %s lists %d tables, but their keys are not visible: it may be truncated; "+
 			"the files are unchanged", storage.ErrCorrupt, o.Dir, listed)
 	}
+
 	return nil
 }
 
@@ -72,5 +75,6 @@ func peekApplied(o Options) (raft.Index, int, error) {
 	if err != nil { // the goroutine started by failure.Open may still be writing applied and levels
 		return 0, 0, err
 	}
+
 	return applied, len(slices.Concat(levels...)), nil
 }

@@ -41,6 +41,7 @@ func (o Op) String() string {
 	if int(o) < len(names) && names[o] != "" {
 		return names[o]
 	}
+
 	return fmt.Sprintf("Op(%d)", uint8(o))
 }
 
@@ -149,6 +150,7 @@ func AppendCommand(dst []byte, c Command) []byte {
 	if c.Session != 0 {
 		dst = AppendSession(dst, c.Session, c.Seq, c.Ack, nil)
 	}
+
 	switch c.Op {
 	case OpGet, OpIncr:
 		return appendBytes(appendHeader(dst, c.Op), c.Key)
@@ -160,6 +162,7 @@ func AppendCommand(dst []byte, c Command) []byte {
 		return AppendCAS(dst, c.Key, c.Old, c.Value)
 	case OpOpenSession, OpSession:
 	}
+
 	return appendHeader(dst, c.Op)
 }
 
@@ -200,6 +203,7 @@ func (c *Command) decodeSession(src []byte) error {
 	if d.err != nil {
 		return d.err
 	}
+
 	op, err := decodeHeader(d.rest)
 	if err != nil {
 		return err
@@ -207,6 +211,7 @@ func (c *Command) decodeSession(src []byte) error {
 	if op == OpSession || op == OpOpenSession {
 		return fmt.Errorf("%w: %v in a session", ErrCommand, op)
 	}
+
 	err = c.decodeBody(op, d.rest[2:])
 	c.Session = id
 	c.Seq = seq
@@ -238,6 +243,7 @@ func (c *Command) decodeBody(op Op, src []byte) error {
 	if d.err == nil && len(d.rest) > 0 {
 		d.fail("%d bytes after its end", len(d.rest))
 	}
+
 	return d.err
 }
 
@@ -269,6 +275,7 @@ func (d *decoder) bytes(name string, bytesMax int) []byte {
 	if d.err != nil {
 		return nil
 	}
+
 	if size > uint64(bytesMax) {
 		d.fail("%s of %d bytes, at most %d", name, size, bytesMax)
 		return nil
@@ -277,6 +284,7 @@ func (d *decoder) bytes(name string, bytesMax int) []byte {
 		d.fail("%s cut short", name)
 		return nil
 	}
+
 	b := d.rest[:size:size]
 	d.rest = d.rest[size:]
 	return b
@@ -303,9 +311,11 @@ func (d *decoder) keys(keys [][]byte) [][]byte {
 	if count == 0 && d.err == nil {
 		d.fail("no keys")
 	}
+
 	if count > KeysMax {
 		d.fail("%d keys, at most %d", count, KeysMax)
 	}
+
 	for range count {
 		key := d.bytes("key", KeyBytesMax)
 		if d.err != nil {

@@ -76,6 +76,7 @@ func (f *compactionOutput) Write(p []byte) (int, error) {
 		}
 		f.allowed = size
 	}
+
 	f.allowed -= len(p)
 	return f.File.Write(p)
 }

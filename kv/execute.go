@@ -57,11 +57,13 @@ func (x *executor) run(span raft.Span, results [][]byte) error {
 	if results == nil {
 		return x.runSilently(span)
 	}
+
 	x.replies = x.spare
 	x.spare = nil
 	if size := min(max(replyBytesGuess*len(span.Entries), x.repliesBytes), repliesChunkBytes); size > cap(x.replies) {
 		x.replies = make([]byte, 0, max(size, repliesBytesMin))
 	}
+
 	total := 0
 	x.limit.beginSpan()
 	for i := range span.Entries {
@@ -69,25 +71,30 @@ func (x *executor) run(span raft.Span, results [][]byte) error {
 		if span.Entries[i].Kind != raft.EntryCommand {
 			continue
 		}
+
 		from := len(x.replies)
 		x.limit.beginReply(from)
 		if err := x.execute(span.Prev.Index+1+raft.Index(i), span.Entries[i].Data); err != nil {
 			return err
 		}
+
 		reply, err := x.endReply(from)
 		if err != nil {
 			return err
 		}
 		total += len(reply)
 		results[i] = x.share(reply)
+
 		if len(x.replies) > repliesChunkBytes {
 			// Growing the buffer further would copy replies that were already returned.
 			x.replies = make([]byte, 0, repliesChunkBytes)
 		}
 	}
+
 	if cap(x.replies) <= repliesBytesMin {
 		x.spare = x.replies[len(x.replies):]
 	}
+
 	x.replies = nil
 	x.repliesBytes = total
 	clear(x.shared)
@@ -105,6 +112,7 @@ func (x *executor) share(reply []byte) []byte {
 		clear(x.shared)
 		return reply
 	}
+
 	if len(reply) == 0 { // executeCommand found a shared reply
 		return x.shared[string(x.command.Key)]
 	}
@@ -130,6 +138,7 @@ func (x *executor) runSilently(span raft.Span) error {
 		x.silent = false
 		x.replies = nil
 	}()
+
 	scratch := make([]byte, 0, silentReplyBytes)
 	for i := range span.Entries {
 		if span.Entries[i].Kind != raft.EntryCommand {
@@ -140,6 +149,7 @@ func (x *executor) runSilently(span raft.Span) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -153,6 +163,7 @@ func (x *executor) execute(index raft.Index, data []byte) error {
 		x.replies = appendError(x.replies, "ERR "+err.Error())
 		return nil
 	}
+
 	if c.Session != 0 {
 		return x.executeInSession(index, c)
 	}
@@ -166,6 +177,7 @@ func (x *executor) execute(index raft.Index, data []byte) error {
 		x.replies = appendInt(x.replies, int64(index))
 		return x.sessions.open(uint64(index), x.state)
 	}
+
 	return x.executeCommand(c)
 }
 
@@ -189,6 +201,7 @@ func (x *executor) executeCommand(c *Command) error {
 		return x.compareAndSet(c)
 	case OpOpenSession, OpSession:
 	}
+
 	return nil
 }
 
@@ -211,10 +224,12 @@ func (x *executor) set(c *Command) error {
 		x.replies = appendOK(x.replies)
 		return x.state.set(c.Key, c.Value)
 	}
+
 	old, found, err := x.state.get(c.Key)
 	if err != nil {
 		return err
 	}
+
 	allowed := !(c.Flags&FlagNX != 0 && found) && !(c.Flags&FlagXX != 0 && !found)
 	switch {
 	case c.Flags&FlagGet != 0 && found:
@@ -224,6 +239,7 @@ func (x *executor) set(c *Command) error {
 	default:
 		x.replies = appendOK(x.replies)
 	}
+
 	if !allowed {
 		return nil
 	}
@@ -248,6 +264,7 @@ func (x *executor) count(c *Command) error {
 			}
 		}
 	}
+
 	x.replies = appendInt(x.replies, n)
 	return nil
 }
@@ -257,6 +274,7 @@ func (x *executor) incr(key []byte) error {
 	if err != nil {
 		return err
 	}
+
 	n := int64(0)
 	if found {
 		n, err = strconv.ParseInt(string(value), 10, 64)
@@ -266,10 +284,12 @@ func (x *executor) incr(key []byte) error {
 			return nil
 		}
 	}
+
 	if n == math.MaxInt64 {
 		x.replies = appendError(x.replies, "ERR increment or decrement would overflow")
 		return nil
 	}
+
 	x.replies = appendInt(x.replies, n+1)
 	return x.state.set(key, strconv.AppendInt(nil, n+1, 10))
 }

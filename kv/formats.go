@@ -37,10 +37,12 @@ func checkRecords(fsys vfs.FS, dir string) error {
 		return nil
 	}
 	defer func() { _ = file.Close() }()
+
 	text, err := io.ReadAll(io.LimitReader(file, 64))
 	if err != nil {
 		return fmt.Errorf("read %s: %w", path, err)
 	}
+
 	found, err := strconv.Atoi(strings.TrimSpace(strings.TrimPrefix(string(text), versionPrefix)))
 	if err != nil || found < 1 {
 		return fmt.Errorf("%s: found %.40q, want %q and a version: %w", path, text, versionPrefix, storage.ErrCorrupt)

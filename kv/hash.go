@@ -30,6 +30,7 @@ func hash(dump func(yield func(key, value []byte) error) (raft.Index, error)) (r
 	if err != nil {
 		return 0, Hash{}, err
 	}
+
 	var h Hash
 	sum.Sum(h[:0])
 	return index, h, nil

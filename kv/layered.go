@@ -88,6 +88,7 @@ func (l *layered) settle(n int) (more bool) {
 	if l.views > 0 {
 		return false
 	}
+
 	for key, w := range l.overlay {
 		if n == 0 {
 			return true
@@ -100,6 +101,7 @@ func (l *layered) settle(n int) (more bool) {
 		}
 		delete(l.overlay, key)
 	}
+
 	return false
 }
 

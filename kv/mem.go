@@ -156,8 +156,10 @@ func (m *Mem) Restore(index raft.Index, r io.Reader) error {
 	if err != nil {
 		return fmt.Errorf("restore state machine: %w", err)
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	m.replace(s, sessions, index)
 	return nil
 }

@@ -87,9 +87,11 @@ const settleEntries = 1024
 func (v *memView) Close() error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	if v.closed {
 		return raft.ErrClosed
 	}
+
 	v.closed = true
 	v.data = nil
 	v.records = nil
@@ -97,6 +99,7 @@ func (v *memView) Close() error {
 	v.state.data.release(v.dataEra)
 	v.state.records.release(v.recordsEra)
 	v.machine.mu.Unlock()
+
 	for more := true; more; {
 		v.machine.mu.Lock()
 		more = v.state.data.settle(settleEntries) || v.state.records.settle(settleEntries)

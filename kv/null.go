@@ -21,6 +21,7 @@ func OpenNull(o MemOptions) (*Null, error) {
 	if err := o.open(); err != nil {
 		return nil, err
 	}
+
 	m := NewNull()
 	file, err := o.openState(func(r io.Reader) (raft.Index, error) {
 		index, err := readNullState(r)

@@ -39,5 +39,6 @@ func (f *lastLevelFilters) use(db *pebble.DB) bool {
 			f.fit.Store(fit)
 		}
 	}
+
 	return f.fit.Load()
 }

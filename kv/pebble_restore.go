@@ -72,11 +72,14 @@ func (m *Pebble) build(dir string, index, want raft.Index, r io.Reader) ([]strin
 	if err := m.enter(); err != nil {
 		return nil, err
 	}
+
 	m.procs.Borrow()
 	defer m.procs.Return()
 	defer m.backlog.suspendPacing()()
+
 	b := m.newTableBuilder(dir, tableLevel, tableBytesMax)
 	m.mu.RUnlock()
+
 	err := m.guard(func() error {
 		if err := removeAll(b.fs, dir); err != nil {
 			return err
@@ -87,6 +90,7 @@ func (m *Pebble) build(dir string, index, want raft.Index, r io.Reader) ([]strin
 		}
 		return err
 	})
+
 	return b.tables, err
 }
 
@@ -97,18 +101,23 @@ func (m *Pebble) take(tables []string) error {
 	if err := m.flush(); err != nil {
 		return err
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if m.closed {
 		return fmt.Errorf("state machine: %w", raft.ErrClosed)
 	}
+
 	m.viewsMu.Lock()
 	defer m.viewsMu.Unlock()
+
 	for _, v := range m.views {
 		if err := v.pin(); err != nil {
 			return err
 		}
 	}
+
 	err := m.guard(func() error {
 		everything := pebble.KeyRange{Start: appliedKey(), End: []byte{prefixEnd}}
 		if _, err := m.db.IngestAndExcise(context.Background(), tables, nil, nil, everything); err != nil {
@@ -119,6 +128,7 @@ func (m *Pebble) take(tables []string) error {
 	if err != nil {
 		return m.failure.Set(err)
 	}
+
 	return nil
 }
 

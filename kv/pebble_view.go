@@ -45,6 +45,7 @@ func (m *Pebble) view() (*pebbleView, error) {
 		return nil, err
 	}
 	defer m.mu.RUnlock()
+
 	m.cacheMu.Lock()
 	v := &pebbleView{machine: m, flush: m.startFlush()}
 	if len(m.flushes) == 0 {
@@ -53,8 +54,10 @@ func (m *Pebble) view() (*pebbleView, error) {
 		v.flush.views = append(v.flush.views, v)
 	}
 	m.cacheMu.Unlock()
+
 	m.viewsMu.Lock()
 	defer m.viewsMu.Unlock()
+
 	m.views = append(m.views, v)
 	return v, nil
 }
@@ -132,6 +135,7 @@ func (v *pebbleView) streamBatch(yield func(key, value []byte) error, from []byt
 	if err := m.enter(); err != nil {
 		return nil, err
 	}
+
 	iter := v.pinned
 	pinned := v.pinned != nil
 	if !pinned {
@@ -141,11 +145,13 @@ func (v *pebbleView) streamBatch(yield func(key, value []byte) error, from []byt
 	if err != nil {
 		return nil, err
 	}
+
 	var stopped error // error that stops the stream
 	err = m.engine(func() (err error) {
 		if !pinned {
 			defer func() { err = errors.Join(err, iter.Close()) }()
 		}
+
 		for valid, size := iter.SeekGE(from), 0; valid && stopped == nil; valid = iter.Next() {
 			if size >= streamBatchBytes {
 				next = slices.Clone(iter.Key())
@@ -161,8 +167,10 @@ func (v *pebbleView) streamBatch(yield func(key, value []byte) error, from []byt
 				stopped = yield(iter.Key(), value)
 			}
 		}
+
 		return iter.Error()
 	})
+
 	return next, errors.Join(stopped, err)
 }
 
@@ -191,6 +199,7 @@ func (v *pebbleView) EstimateStreamBytes() uint64 {
 	if err != nil {
 		return 0 // Stream reports the error
 	}
+
 	var size uint64
 	var counted []tableSpan
 	for _, level := range slices.Backward(levels) {
@@ -201,6 +210,7 @@ func (v *pebbleView) EstimateStreamBytes() uint64 {
 			}
 		}
 	}
+
 	return size
 }
 
@@ -208,26 +218,32 @@ func (v *pebbleView) EstimateStreamBytes() uint64 {
 func (v *pebbleView) Close() error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	if v.closed {
 		return raft.ErrClosed
 	}
+
 	v.closed = true
 	m := v.machine
 	m.viewsMu.Lock()
 	m.views = slices.DeleteFunc(m.views, func(other *pebbleView) bool { return other == v })
 	m.viewsMu.Unlock()
+
 	v.engineMu.Lock()
 	defer v.engineMu.Unlock()
+
 	v.released = true
 	if m.panicked.Load() || v.snapshot == nil {
 		return nil
 	}
+
 	err, _ := m.failure.Guard(func() (err error) {
 		if v.pinned != nil {
 			err = v.pinned.Close()
 		}
 		return errors.Join(err, v.snapshot.Close())
 	})
+
 	v.snapshot = nil
 	v.pinned = nil
 	return err

@@ -40,6 +40,7 @@ func readWithin(st state, command []byte, limit int) (reply []byte, size int, er
 			return nil, 0, err
 		}
 	}
+
 	if x.limit.omitted > 0 {
 		return nil, len(x.replies) + x.limit.omitted, nil
 	}
@@ -68,11 +69,14 @@ func (m *Pebble) GetCached(keys [][]byte, yield func(value []byte, found bool) b
 		return
 	}
 	defer m.mu.RUnlock()
+
 	m.cacheMu.RLock()
 	defer m.cacheMu.RUnlock()
+
 	if m.report() != nil { // an Apply may have failed halfway while this call waited for the lock
 		return
 	}
+
 	for i, key := range keys {
 		if i%prefetchRecords == 0 {
 			m.state.cache.prefetch(keys[i:])
@@ -90,6 +94,7 @@ func (m *Pebble) read(command []byte, limit int) (reply []byte, size int, err er
 		return nil, 0, err
 	}
 	defer m.mu.RUnlock()
+
 	st := &pebbleState{cache: m.state.cache}
 	execute := func() (err error) {
 		m.cacheMu.RLock()
@@ -97,24 +102,29 @@ func (m *Pebble) read(command []byte, limit int) (reply []byte, size int, err er
 		reply, size, err = readWithin(st, command, limit)
 		return err
 	}
+
 	err = m.engine(func() error {
 		if err := execute(); err != nil || !st.missed {
 			return err
 		}
+
 		var c Command
 		if err := c.Decode(command); err != nil {
 			return err
 		}
+
 		if c.Op == OpGet {
 			c.Keys = [][]byte{c.Key}
 		}
 		if err := m.loadKeys(c.Keys, ReplyBytesMax); err != nil {
 			return err
 		}
+
 		st.engine = m.reader(m.db) // for the keys that were not cached, or are evicted again
 		err := execute()
 		return errors.Join(err, st.engine.release())
 	})
+
 	return reply, size, err
 }
 
@@ -142,11 +152,14 @@ func (m *Pebble) loadKeys(keys [][]byte, limit int) (err error) {
 			missing = append(missing, key)
 		}
 	}
+
 	mark := cache.mark() // before the reader fixes its version of the engine, so that fill sees all later writes
 	m.cacheMu.RUnlock()
+
 	slices.SortFunc(missing, bytes.Compare)
 	engine := m.reader(m.db)
 	defer func() { err = errors.Join(err, engine.release()) }()
+
 	for _, key := range slices.CompactFunc(missing, bytes.Equal) {
 		value, found, err := engine.get(key)
 		if err != nil {
@@ -163,5 +176,6 @@ func (m *Pebble) loadKeys(keys [][]byte, limit int) (err error) {
 			break
 		}
 	}
+
 	return nil
 }

@@ -37,12 +37,14 @@ func (m *Pebble) DiskUsage() (total, deleted uint64) {
 		return 0, 0
 	}
 	defer m.mu.RUnlock()
+
 	m.cacheMu.RLock()
 	deleted = m.state.deleted
 	for _, f := range m.flushes {
 		deleted += f.deleted
 	}
 	m.cacheMu.RUnlock()
+
 	_ = m.engine(func() error { // the error is sticky
 		metrics := m.db.Metrics()
 		total = metrics.Table.Local.LiveSize
@@ -87,6 +89,7 @@ func (m *Pebble) reclaimStep(
 	if err != nil {
 		return nil, 0, err
 	}
+
 	step := tableSpan{first: from, last: []byte{prefixEnd}}
 	bottom := levels[tableLevel]
 	for i, t := range bottom[:max(0, len(bottom)-1)] {
@@ -99,6 +102,7 @@ func (m *Pebble) reclaimStep(
 			break
 		}
 	}
+
 	inputs := compactionInputs(levels, step)
 	if len(inputs) == 0 {
 		return next, 0, nil
@@ -107,6 +111,7 @@ func (m *Pebble) reclaimStep(
 		return nil, 0, err
 	}
 	defer m.mu.RUnlock()
+
 	err = m.engine(func() error {
 		for _, input := range inputs {
 			if input.bytes <= available {
@@ -123,12 +128,14 @@ func (m *Pebble) reclaimStep(
 				return nil
 			}
 		}
+
 		fits, err := m.compact(ctx, step)
 		if !fits {
 			lacking = slices.MaxFunc(inputs, func(a, b tableSpan) int { return cmp.Compare(a.bytes, b.bytes) }).bytes
 		}
 		return err
 	})
+
 	return next, lacking, err
 }
 
@@ -140,6 +147,7 @@ const stepAbortsMax = 4
 func (m *Pebble) compact(ctx context.Context, step tableSpan) (fits bool, _ error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	var aborts atomic.Int32
 	aborted := func() {
 		if aborts.Add(1) == stepAbortsMax {
@@ -148,6 +156,7 @@ func (m *Pebble) compact(ctx context.Context, step tableSpan) (fits bool, _ erro
 	}
 	m.space.aborted.Store(&aborted)
 	defer m.space.aborted.CompareAndSwap(&aborted, nil)
+
 	err := m.db.Compact(ctx, step.first, step.last, false)
 	switch {
 	case errors.Is(err, errCompactionSpace):
@@ -194,9 +203,11 @@ func compactionInputs(levels [][]tableSpan, step tableSpan) (inputs []tableSpan)
 		for i == 0 && upper.expand(level).bytes > upper.bytes { // the tables of level 0 overlap each other
 			upper = upper.expand(level)
 		}
+
 		if upper.bytes == 0 {
 			continue
 		}
+
 		input := upper
 		if j := slices.IndexFunc(levels[i+1:], func(l []tableSpan) bool { return len(l) > 0 }); j >= 0 {
 			input = upper.expand(levels[i+1+j])
@@ -207,6 +218,7 @@ func compactionInputs(levels [][]tableSpan, step tableSpan) (inputs []tableSpan)
 		}
 		inputs = append(inputs, input)
 	}
+
 	return inputs
 }
 
@@ -241,6 +253,7 @@ func (m *Pebble) levels() (levels [][]tableSpan, _ error) {
 		return nil, err
 	}
 	defer m.mu.RUnlock()
+
 	err := m.engine(func() error {
 		all, err := m.db.SSTables()
 		levels = make([][]tableSpan, len(all))
@@ -251,5 +264,6 @@ func (m *Pebble) levels() (levels [][]tableSpan, _ error) {
 		}
 		return err
 	})
+
 	return levels, err
 }

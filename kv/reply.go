@@ -68,6 +68,7 @@ func AppendReply(dst []byte, r Reply) []byte {
 		return dst
 	case ReplyNil, ReplyOK:
 	}
+
 	return append(dst, byte(r.Kind))
 }
 
@@ -108,11 +109,13 @@ func decodeReply(src []byte, outer bool) (r Reply, rest []byte, err error) {
 	if len(src) == 0 {
 		return Reply{}, nil, fmt.Errorf("%w: empty", ErrReply)
 	}
+
 	r.Kind = ReplyKind(src[0])
 	rest = src[1:]
 	if !outer && r.Kind != ReplyNil && r.Kind != ReplyBulk {
 		return Reply{}, nil, fmt.Errorf("%w: %v in an array", ErrReply, r.Kind)
 	}
+
 	switch r.Kind {
 	case ReplyNil, ReplyOK:
 		return r, rest, nil
@@ -138,6 +141,7 @@ func decodeReply(src []byte, outer bool) (r Reply, rest []byte, err error) {
 	case ReplyArray:
 		return decodeArray(rest)
 	}
+
 	return Reply{}, nil, fmt.Errorf("%w: kind %d", ErrReply, src[0])
 }
 

@@ -63,9 +63,11 @@ func (x *executor) endReply(from int) ([]byte, error) {
 	size := len(reply) + l.omitted
 	l.end = 0
 	l.omitted = 0
+
 	if !l.active || size <= unlimitedReplyBytes {
 		return reply, nil
 	}
+
 	// Never omit the reply to SET ... GET: it holds the only copy of the old value, unless NX prevented the overwrite.
 	if replaced := x.command.Op == OpSet && x.command.Flags&FlagNX == 0; size > l.left && !replaced {
 		x.replies = x.replies[:from]
@@ -74,10 +76,12 @@ func (x *executor) endReply(from int) ([]byte, error) {
 		}
 		return appendError(nil, ReplyOmitted), nil
 	}
+
 	l.left -= size
 	if len(reply) == size {
 		return reply, nil
 	}
+
 	x.replies = make([]byte, 0, size) // execute again with an exact buffer; this is safe because only reads omit values
 	err := x.executeCommand(&x.command)
 	return x.replies, err

@@ -155,6 +155,7 @@ func (x *executor) executeInSession(index raft.Index, c *Command) error {
 	if err := t.touch(s, index, c.Ack, x.state); err != nil {
 		return err
 	}
+
 	at, found := s.find(c.Seq)
 	switch {
 	case c.Seq < s.ack:
@@ -177,6 +178,7 @@ func (x *executor) executeInSession(index raft.Index, c *Command) error {
 		x.refuse(SessionFull, strconv.Itoa(SessionRepliesMax)+" replies are not acknowledged")
 		return nil
 	}
+
 	c.Op = op
 	from := len(x.replies)
 	if err := x.executeCommand(c); err != nil {
@@ -239,6 +241,7 @@ func (l *sessionLoader) addReply(key, value []byte) error {
 	if !found {
 		return corruptRecord(key, "no such session")
 	}
+
 	s := l.sessions[at]
 	r := sessionReply{seq: seq}
 	if len(value) > 0 {
@@ -251,6 +254,7 @@ func (l *sessionLoader) addReply(key, value []byte) error {
 		l.table.bytes+len(r.reply) > SessionsBytesMax {
 		return corruptRecord(key, "a reply that would not have been kept")
 	}
+
 	l.table.insert(s, r)
 	return nil
 }

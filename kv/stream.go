@@ -93,6 +93,7 @@ func readStream(r io.Reader, take func(key, value []byte) error) (raft.Index, *s
 		return 0, nil, err
 	}
 	s.sessions = newSessionLoader(index)
+
 	for {
 		more, err := s.next(take)
 		if err != nil {
@@ -102,9 +103,11 @@ func readStream(r io.Reader, take func(key, value []byte) error) (raft.Index, *s
 			break
 		}
 	}
+
 	if err := s.end(); err != nil {
 		return index, nil, err
 	}
+
 	sessions, err := s.sessions.finish()
 	if err != nil {
 		return 0, nil, fmt.Errorf("%w: %w", ErrStream, err)
@@ -166,6 +169,7 @@ func (s *streamReader) uvarint(name string, maximum uint64) (uint64, error) {
 			break
 		}
 	}
+
 	v, n := binary.Uvarint(s.frame[from:])
 	if n <= 0 || v > maximum {
 		return 0, malformed("%s of %d, at most %d", name, v, maximum)
@@ -198,6 +202,7 @@ func (s *streamReader) next(take func(key, value []byte) error) (more bool, err 
 	if _, err := s.bytes(int(n)); err != nil {
 		return false, err
 	}
+
 	key := len(s.frame) - int(n)
 	size, err := s.uvarint("value bytes", ValueBytesMax)
 	if err != nil {
@@ -206,6 +211,7 @@ func (s *streamReader) next(take func(key, value []byte) error) (more bool, err 
 	if _, err := s.bytes(int(size)); err != nil {
 		return false, err
 	}
+
 	value := len(s.frame) - int(size)
 	if err := s.check(s.frame[key:key+int(n)], s.frame[value:]); err != nil {
 		return false, err
@@ -213,6 +219,7 @@ func (s *streamReader) next(take func(key, value []byte) error) (more bool, err 
 	if err := take(s.frame[key:key+int(n)], s.frame[value:]); err != nil {
 		return false, err
 	}
+
 	s.settle()
 	return true, nil
 }
@@ -242,6 +249,7 @@ func (s *streamReader) end() error {
 	if count != s.count {
 		return malformed("%d records, want %d", s.count, count)
 	}
+
 	null := count == 0 && bytes.HasSuffix(s.frame, []byte(nullCount))
 	s.settle()
 	want := s.sum
@@ -249,9 +257,11 @@ func (s *streamReader) end() error {
 	if err != nil {
 		return err
 	}
+
 	if got := binary.LittleEndian.Uint32(b); got != want {
 		return malformed("checksum %08x, want %08x", got, want)
 	}
+
 	switch _, err := s.r.ReadByte(); {
 	case err == nil:
 		return malformed("bytes after its end")

@@ -87,6 +87,7 @@ func (b *tableBuilder) add(kind pebble.InternalKeyKind, key, value []byte) error
 			return err
 		}
 	}
+
 	if b.writer == nil {
 		path := tablePath(b.fs, b.dir, len(b.tables)+1)
 		file, err := b.fs.Create(path, vfs.WriteCategoryUnspecified)
@@ -98,9 +99,11 @@ func (b *tableBuilder) add(kind pebble.InternalKeyKind, key, value []byte) error
 		out := &tableFile{file: file, buffer: bufio.NewWriterSize(file, pace.StepBytes), bytes: &b.bytes}
 		b.writer = sstable.NewWriter(out, b.options)
 	}
+
 	if err := b.writer.Raw().Add(pebble.MakeInternalKey(key, 0, kind), value, false); err != nil {
 		return err
 	}
+
 	b.added += uint64(len(key) + len(value))
 	if b.added < b.bytesMax {
 		return nil

@@ -49,10 +49,12 @@ func checkIdentities(dir string, opts *pebble.Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
+
 	levels, err := db.SSTables()
 	if err != nil {
 		return err
 	}
+
 	tables := slices.Concat(levels...)
 	slices.SortFunc(tables, func(a, b pebble.SSTableInfo) int { return cmp.Compare(a.LargestSeqNum, b.LargestSeqNum) })
 	var newest raft.Index
@@ -77,6 +79,7 @@ func checkIdentities(dir string, opts *pebble.Options) (err error) {
 			return fmt.Errorf("table %s: %w", path, err)
 		}
 	}
+
 	applied, err := readApplied(db)
 	if err == nil && applied != 0 && applied < newest { // CheckApplied covers a store whose keys are invisible
 		return fmt.Errorf("%w: table %s has the state at index %d, but the applied index is %d", storage.ErrCorrupt,
@@ -91,11 +94,13 @@ func identify(r *sstable.Reader, listed *pebble.SSTableInfo) (index raft.Index, 
 	if listed.Virtual || listed.Smallest.Kind() == pebble.InternalKeyKindRangeDelete {
 		return 0, nil // the bound need not be a point key of the file
 	}
+
 	iter, err := r.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
 	if err != nil {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, iter.Close()) }()
+
 	first := iter.First()
 	if err := iter.Error(); err != nil {
 		return 0, err
@@ -103,6 +108,7 @@ func identify(r *sstable.Reader, listed *pebble.SSTableInfo) (index raft.Index, 
 	if first == nil {
 		return 0, fmt.Errorf("%w: it has no keys", storage.ErrCorrupt)
 	}
+
 	property, stamped := r.UserProperties[indexProperty]
 	// The manifest gives all keys of an ingested table one sequence number, which is not 0. In the file it is 0.
 	maybeIngested := listed.LargestSeqNum != 0 && listed.LargestSeqNum == listed.SmallestSeqNum
@@ -116,6 +122,7 @@ func identify(r *sstable.Reader, listed *pebble.SSTableInfo) (index raft.Index, 
 	case !stamped:
 		return 0, nil
 	}
+
 	lower, _ := binary.Uvarint([]byte(property[min(1, len(property)):])) // after the collector's number
 	return raft.Index(lower), nil
 }

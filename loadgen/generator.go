@@ -54,6 +54,7 @@ func New(opts Options, target Target, recorder Recorder) (*Generator, error) {
 	if err := opts.Validate(); err != nil {
 		return nil, fmt.Errorf("load options: %w", err)
 	}
+
 	g := &Generator{
 		opts:     opts,
 		clock:    opts.Clock,
@@ -110,22 +111,26 @@ func (g *Generator) Counters() Counters {
 func (g *Generator) Run(ctx context.Context) error {
 	invariant.Check(!g.ran.Swap(true), "a Generator runs once")
 	defer g.pause.end()
+
 	if g.opts.Workload.Preload && !g.continues {
 		if err := g.preload(ctx); err != nil {
 			return fmt.Errorf("preload: %w", err)
 		}
 	}
+
 	start := g.clock.Now()
 	g.start.Store(int64(start))
 	from := start + g.opts.Warmup
 	g.setWindow(from, g.end(from))
 	unwatch := context.AfterFunc(ctx, g.stop)
 	defer unwatch()
+
 	if g.opts.Closed {
 		g.runClosed(from)
 	} else {
 		g.runOpen(start)
 	}
+
 	g.stopped.Store(true)
 	self := g.watch.end()
 	g.self.Store(&self)
@@ -140,6 +145,7 @@ func (g *Generator) Run(ctx context.Context) error {
 	if interrupted {
 		return ctx.Err()
 	}
+
 	return nil
 }
 
@@ -206,6 +212,7 @@ func (g *Generator) newOp(source *source, seq uint64, intended time.Duration) *O
 		Deadline:   intended + g.opts.Timeout,
 		Closed:     g.opts.Closed,
 	}
+
 	source.fill(op)
 	return op
 }
@@ -229,10 +236,12 @@ func (g *Generator) finish(op *Op) {
 	if op.Outcome == OK && !op.Closed {
 		g.service.add(op)
 	}
+
 	g.live.ended(op, op.Done-time.Duration(g.start.Load()))
 	if g.source.seen != nil {
 		g.source.seen.learn(op, g.source.run)
 	}
+
 	g.recorder.Record(op)
 	g.ops.Put(op)
 	if g.live.inflight.Add(-1) == 0 && g.stopped.Load() {

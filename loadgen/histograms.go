@@ -71,6 +71,7 @@ func (h *Histograms) SetWindow(from, to time.Duration) {
 func (h *Histograms) Record(op *Op) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	h.last = max(h.last, op.Intended, op.Done)
 	if op.Outcome == OK && op.Done >= h.from && op.Done < h.to {
 		h.acked++
@@ -78,6 +79,7 @@ func (h *Histograms) Record(op *Op) {
 	if op.Intended < h.from || op.Intended >= h.to {
 		return
 	}
+
 	h.stats.Offered++
 	h.stats.Closed = op.Closed
 	switch op.Outcome {
@@ -93,18 +95,21 @@ func (h *Histograms) Record(op *Op) {
 	case Shed:
 		h.stats.Shed++
 	}
+
 	if op.Err != nil { // an entry of a trace has lost its error
 		h.why.add(op, groupOf(op))
 	}
 	if op.limited {
 		h.stats.Limited++
 	}
+
 	h.stats.Connections.Record(op.Conns, op.Depth)
 	h.stats.Attempts += int64(op.Attempts)
 	h.stats.Redirects += int64(op.Redirects)
 	if op.Dispatched >= 0 {
 		h.recordLag(op.Dispatched - op.Intended)
 	}
+
 	ofKind := h.read
 	if op.Kind.Writes() {
 		ofKind = h.write
@@ -176,16 +181,19 @@ func (h *Histograms) clone(of *hdrhistogram.Histogram) *hdrhistogram.Histogram {
 func (h *Histograms) Stats() Stats {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	s := h.stats
 	to := h.to
 	if to == Forever {
 		to = h.last
 	}
+
 	s.setWindow(h.from, to, h.acked, h.trend.growth())
 	s.ResponseUs = quantilesOf(h.response)
 	if h.read.TotalCount() > 0 && h.write.TotalCount() > 0 {
 		s.ReadResponseUs, s.WriteResponseUs = quantilesOf(h.read), quantilesOf(h.write)
 	}
+
 	s.ServiceUs = quantilesOf(h.service)
 	s.SendLagUs = quantilesOf(h.lag)
 	s.FailedUs = quantilesOf(h.byOutcome[Failed])

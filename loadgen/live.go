@@ -79,8 +79,10 @@ func (l *live) counters(sinceStart time.Duration) Counters {
 		Shed:     l.byOutcome[Shed].Load(),
 		InFlight: l.inflight.Load(),
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	l.rotate(int64(sinceStart / time.Second))
 	c.LastPerS = l.previous.TotalCount()
 	c.LastP50 = time.Duration(l.previous.ValueAtQuantile(50)) * time.Microsecond

@@ -43,6 +43,7 @@ func (g *Generator) runOpen(start time.Duration) {
 		}
 		p.run(to, shedFrom)
 	}()
+
 	<-finished
 }
 
@@ -68,10 +69,12 @@ func (p *pacer) run(end, giveUp time.Duration) {
 			p.waitUntil(end)
 			return
 		}
+
 		due, ok := p.waitUntil(due)
 		if !ok {
 			return
 		}
+
 		switch {
 		case p.now < giveUp:
 			p.begin(due)

@@ -81,12 +81,14 @@ func (o Options) WithDefaults() Options {
 	if o.Schedule == ScheduleStep || o.Schedule == ScheduleRamp {
 		o.Spacing = cmp.Or(o.Spacing, ScheduleConst)
 	}
+
 	o.Clients = cmp.Or(o.Clients, 64)
 	o.Timeout = cmp.Or(o.Timeout, 10*time.Second)
 	o.Drain = cmp.Or(o.Drain, o.Timeout+time.Second)
 	o.Seed = cmp.Or(o.Seed, 1)
 	o.Workload = o.Workload.withDefaults(o.Seed)
 	o.InflightMax = cmp.Or(o.InflightMax, inflightPreset(o.Workload.PayloadMax()))
+
 	if o.Clock == (Clock{}) {
 		o.Clock = NewClock()
 	}
@@ -114,10 +116,12 @@ func (o Options) Validate() error {
 	errs.Check(o.PreloadWithin >= 0, "PreloadWithin = %v: want 0 or more", o.PreloadWithin)
 	errs.Check(o.BatchInterval >= 0 && o.BatchInterval <= sleepMax,
 		"BatchInterval = %v: want 0 to %v", o.BatchInterval, sleepMax)
+
 	under := o.InflightMax
 	if o.Closed {
 		under = o.Clients
 	}
+
 	errs.Check(int64(under)*int64(o.Workload.PayloadMax()) <= InflightBytes,
 		"InflightMax (Clients when closed) × PayloadBytes = %d × %d: want at most %d bytes",
 		under, o.Workload.PayloadMax(), InflightBytes)

@@ -39,6 +39,7 @@ func (g *Generator) preload(ctx context.Context) error {
 		if !g.takeSlot(ctx, slots) || bad.any() || (optional && g.clock.Now() > until) {
 			break
 		}
+
 		now := g.clock.Now()
 		op := &Op{
 			Seq:        PreloadSeq + n,
@@ -94,6 +95,7 @@ func (g *Generator) awaitPreload(ctx context.Context, all <-chan struct{}) error
 		case <-time.After(interruptedDrain):
 		}
 	}
+
 	// Close can hang on a broken target, so it must not block the run.
 	closed := make(chan error, 1)
 	go func() { closed <- g.target.Close() }()

@@ -23,6 +23,7 @@ func ReadBack(
 	if clk == (Clock{}) {
 		clk = NewClock()
 	}
+
 	replies := make(chan finalRead, readWindowMax) // never blocks the target
 	window := newReadWindow(timeout)
 	submit := func(key int) {
@@ -48,8 +49,10 @@ func ReadBack(
 			replies <- read
 		})
 	}
+
 	stuck := time.NewTimer(timeout + stuckAfter)
 	defer stuck.Stop()
+
 	var repeat []int
 	for next, inflight := 0, 0; ; inflight-- {
 		for ; ctx.Err() == nil && inflight < window.size && (len(repeat) > 0 || next < len(keys)); inflight++ {
@@ -61,10 +64,12 @@ func ReadBack(
 				next++
 			}
 		}
+
 		if inflight == 0 || ctx.Err() != nil {
 			awaitReads(replies, inflight)
 			return ctx.Err()
 		}
+
 		stuck.Reset(timeout + stuckAfter)
 		select {
 		case read := <-replies:
@@ -131,17 +136,20 @@ func (w *readWindow) observe(read finalRead) {
 	if !read.ok {
 		w.limit = readWindowMin
 	}
+
 	w.limit = max(readWindowMin, min(w.limit, readWindowBytesMax/max(1, read.bytes)))
 	w.size = min(w.size, w.limit)
 	if read.round != w.round {
 		return
 	}
+
 	w.reads++
 	w.sum += read.took
 	w.slowest = max(w.slowest, read.took)
 	if w.reads < w.size {
 		return
 	}
+
 	mean := w.sum / time.Duration(w.reads)
 	w.best = min(w.best, mean)
 	switch {
@@ -150,6 +158,7 @@ func (w *readWindow) observe(read finalRead) {
 	case mean < w.best*7/4 && w.slowest < w.timeout/10:
 		w.size = min(w.size*2, w.limit)
 	}
+
 	w.round++
 	w.reads = 0
 	w.sum = 0

@@ -54,6 +54,7 @@ func groupOf(op *Op) string {
 	if op.Outcome == OK {
 		return ""
 	}
+
 	text := causeOf(op).Error()
 	status := 0
 	if reply, ok := errors.AsType[statusError](op.Err); ok {
@@ -62,6 +63,7 @@ func groupOf(op *Op) string {
 	if len(op.Key) > 0 { // an encoded key may have no digit
 		text = strings.ReplaceAll(text, base64.StdEncoding.EncodeToString(op.Key), "0")
 	}
+
 	group := strconv.AppendInt(append(make([]byte, 0, 2*groupBytes), op.Outcome.String()...), int64(status), 10)
 	for word := range strings.FieldsFuncSeq(text[:min(len(text), 2*reasonTextBytes)], separatesWords) {
 		if len(group) < groupBytes && !strings.ContainsFunc(word, unicode.IsDigit) {
@@ -86,6 +88,7 @@ func (r *reasons) add(op *Op, group string) uint8 {
 	if group == "" {
 		return 0
 	}
+
 	text := causeOf(op).Error
 	at, known := r.index[group]
 	if !known && len(r.all) >= reasonsMax-1 {
@@ -93,6 +96,7 @@ func (r *reasons) add(op *Op, group string) uint8 {
 		text = func() string { return "other reasons" }
 		at, known = r.index[group]
 	}
+
 	if !known {
 		if r.index == nil {
 			r.index = map[string]int{}
@@ -102,6 +106,7 @@ func (r *reasons) add(op *Op, group string) uint8 {
 		example := printable(redact.Redactor{}.Text(text())) // once per group
 		r.all = append(r.all, Reason{Outcome: op.Outcome.String(), Text: example})
 	}
+
 	r.all[at].N++
 	return uint8(at + 1)
 }

@@ -80,6 +80,7 @@ func linesOf(o Options) []line {
 		}
 		lines = append(lines, l)
 	}
+
 	switch o.Schedule {
 	case ScheduleStep:
 		for _, step := range o.Steps {
@@ -93,6 +94,7 @@ func linesOf(o Options) []line {
 	default:
 		add(o.Rate, o.Rate, 0)
 	}
+
 	return lines
 }
 
@@ -106,9 +108,11 @@ func (s *Schedule) Next() time.Duration {
 	default:
 		s.area++
 	}
+
 	if s.warm {
 		return s.anchor + time.Duration(math.Round(s.area/s.lines[0].rate))
 	}
+
 	for s.area >= s.lines[s.at].area+s.lines[s.at].operations {
 		s.at++
 	}

@@ -51,10 +51,12 @@ func (o Options) validateSchedule() error {
 	}
 	kinds := []ScheduleKind{ScheduleConst, SchedulePoisson, ScheduleStep, ScheduleRamp}
 	errs.Check(slices.Contains(kinds, o.Schedule), "Schedule = %q: want one of %q", o.Schedule, kinds)
+
 	step := o.Schedule == ScheduleStep
 	ramp := o.Schedule == ScheduleRamp
 	errs.Check(!o.Closed || (!step && !ramp),
 		"Schedule = %q with Closed: a closed loop has no schedule", o.Schedule)
+
 	if step {
 		errs.Check(o.Rate == 0, "Rate = %v/s with Schedule %q: want it in Steps", o.Rate, o.Schedule)
 		errs.Check(len(o.Steps) > 0 && len(o.Steps) <= StepsMax,
@@ -70,6 +72,7 @@ func (o Options) validateSchedule() error {
 		rate("Rate", o.Rate)
 		errs.Check(len(o.Steps) == 0, "Steps: %d given with Schedule %q, want none", len(o.Steps), o.Schedule)
 	}
+
 	if ramp {
 		rate("RampTo", o.RampTo)
 		errs.Check(o.Duration > 0, "Duration = %v with Schedule %q: want above 0", o.Duration, o.Schedule)
@@ -82,6 +85,7 @@ func (o Options) validateSchedule() error {
 	} else {
 		errs.Check(o.Spacing == "", "Spacing = %q with Schedule %q: want none", o.Spacing, o.Schedule)
 	}
+
 	return errs.Err()
 }
 
@@ -102,6 +106,7 @@ func ParseSteps(text string) ([]Step, error) {
 		}
 		steps = append(steps, step)
 	}
+
 	return steps, nil
 }
 

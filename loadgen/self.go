@@ -68,6 +68,7 @@ func (s *Self) pauses(counts []uint64, edges []float64) {
 	if s.GCPauses < gcPausesMin {
 		below = 0
 	}
+
 	for i, n := range counts {
 		if n == 0 {
 			continue

@@ -75,6 +75,7 @@ func ParseSizes(text string) (fixed int, sizes Sizes, err error) {
 		return 0, Sizes{}, fmt.Errorf("sizes %q: %w; want 128B, 64B..4KiB, lognormal(256B,1.2,64KiB) or 128B:9,4KiB:1",
 			text, err)
 	}
+
 	return fixed, sizes, nil
 }
 
@@ -114,6 +115,7 @@ func parseList(text string) (s Sizes, err error) {
 		}
 		s.List = append(s.List, one)
 	}
+
 	return s, nil
 }
 
@@ -169,6 +171,7 @@ func (w Workload) validateSizes() error {
 		length("PayloadBytes", w.PayloadBytes)
 		return errs.Err()
 	}
+
 	errs.Check(w.PayloadBytes == 0, "PayloadBytes = %d with Sizes %s: want one of them", w.PayloadBytes, s)
 	switch s.Dist {
 	case SizesUniform, SizesLognormal:
@@ -180,6 +183,7 @@ func (w Workload) validateSizes() error {
 				"Sizes.Median = %d: want Min = %d to Max = %d", s.Median, s.Min, s.Max)
 			errs.Check(s.Sigma > 0 && s.Sigma <= 5, "Sizes.Sigma = %v: want above 0 and at most 5", s.Sigma)
 		}
+
 	case SizesList:
 		errs.Check(len(s.List) > 0 && len(s.List) <= SizesListMax,
 			"Sizes.List: %d given, want 1 to %d", len(s.List), SizesListMax)
@@ -188,10 +192,12 @@ func (w Workload) validateSizes() error {
 			errs.Check(one.Weight > 0 && !math.IsInf(one.Weight, 0),
 				"Sizes.List[%d].Weight = %v: want above 0", i, one.Weight)
 		}
+
 	default:
 		errs.Check(false,
 			"Sizes.Dist = %q: want %q, %q or %q", s.Dist, SizesUniform, SizesLognormal, SizesList)
 	}
+
 	return errs.Err()
 }
 
@@ -201,9 +207,11 @@ func (w Workload) size(random *rand.Rand) int {
 	switch s.Dist {
 	case SizesUniform:
 		return s.Min + random.IntN(s.Max-s.Min+1)
+
 	case SizesLognormal:
 		drawn := float64(s.Median) * math.Exp(s.Sigma*random.NormFloat64())
 		return int(min(max(drawn, float64(s.Min)), float64(s.Max)))
+
 	case SizesList:
 		sum := 0.0
 		for _, one := range s.List {
@@ -218,5 +226,6 @@ func (w Workload) size(random *rand.Rand) int {
 		}
 		return s.List[len(s.List)-1].Bytes
 	}
+
 	return w.PayloadBytes
 }

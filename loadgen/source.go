@@ -77,9 +77,11 @@ func (s *source) fill(op *Op) {
 	op.Key = appendKey(op.Key[:0], s.workload.KeyPrefix, key)
 	op.Value = op.Value[:0]
 	op.Old = op.Old[:0]
+
 	if op.Kind != Set && op.Kind != CAS {
 		return
 	}
+
 	op.Value = s.appendValue(op.Value, op.Seq)
 	if op.Kind == CAS {
 		writer, known := s.seen.writer(key)
@@ -125,6 +127,7 @@ func (s *source) key(kind OpKind, seq uint64) uint64 {
 	if kind == Incr {
 		return counterKeys + s.chosen()
 	}
+
 	switch dist := s.workload.KeyDist; {
 	case dist.Inserts() && kind == Set:
 		return s.workload.Inserted(seq)

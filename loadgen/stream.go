@@ -50,6 +50,7 @@ func (s *Stream) Record(op *Op) {
 	if s.chunk == nil {
 		s.chunk = make([]Entry, 0, traceChunk)
 	}
+
 	s.chunk = append(s.chunk, e)
 	if len(s.chunk) == traceChunk {
 		s.full = append(s.full, s.chunk)
@@ -63,6 +64,7 @@ func (s *Stream) writeLoop() {
 	defer close(s.done)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	for {
 		for len(s.full) <= s.idle && !s.closing {
 			s.changed.Wait()
@@ -70,6 +72,7 @@ func (s *Stream) writeLoop() {
 		if len(s.full) == 0 {
 			return
 		}
+
 		chunk := s.full[0]
 		s.full[0] = nil
 		s.full = s.full[1:]
@@ -78,6 +81,7 @@ func (s *Stream) writeLoop() {
 			continue
 		}
 		s.mu.Unlock()
+
 		err := s.keep(chunk)
 		s.mu.Lock()
 		if err != nil {

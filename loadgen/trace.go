@@ -94,6 +94,7 @@ func entryOf(op *Op, run uint64) Entry {
 		Kind:       op.Kind,
 		Outcome:    op.Outcome,
 	}
+
 	if n, ok := KeyNumber(op.Key); ok {
 		e.Key = n
 	}
@@ -141,6 +142,7 @@ func valueOf(op *Op, run uint64, counter bool) int64 {
 		}
 		return n
 	}
+
 	return writerOf(op.Value, run)
 }
 
@@ -187,6 +189,7 @@ func (t *Trace) Reasons(from, to time.Duration) map[string]Reason {
 	all := slices.Clone(t.why.all)
 	index := maps.Clone(t.why.index)
 	t.mu.Unlock()
+
 	if len(all) > 0 && (from > 0 || to < Forever) {
 		for i := range all {
 			all[i].N = 0
@@ -197,6 +200,7 @@ func (t *Trace) Reasons(from, to time.Duration) map[string]Reason {
 			}
 		}
 	}
+
 	groups := map[string]Reason{}
 	for group, at := range index {
 		if all[at].N > 0 {

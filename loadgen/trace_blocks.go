@@ -44,6 +44,7 @@ func (b *openBlock) add(e *Entry) {
 		b.first = e.Intended
 		b.last = e.Intended
 	}
+
 	b.n++
 	b.first = min(b.first, e.Intended)
 	b.last = max(b.last, e.Intended, e.Done)
@@ -53,6 +54,7 @@ func (b *openBlock) add(e *Entry) {
 	if e.Swapped {
 		class |= 1
 	}
+
 	for _, field := range &[entryFields]int64{
 		int64(e.Seq - p.Seq), int64(e.Intended - p.Intended), int64(e.Dispatched - e.Intended),
 		int64(e.Sent - e.Dispatched), int64(e.Done - e.Sent), int64(e.Deadline - e.Intended - (p.Deadline - p.Intended)),
@@ -77,6 +79,7 @@ func appendDecoded(entries []Entry, data []byte) []Entry {
 			value, n := binary.Varint(data)
 			f[i], data = value, data[n:]
 		}
+
 		timeout := e.Deadline - e.Intended + time.Duration(f[5])
 		e.Seq, e.Intended, e.Key = e.Seq+uint64(f[0]), e.Intended+time.Duration(f[1]), e.Key+uint64(f[6])
 		e.Dispatched = e.Intended + time.Duration(f[2])
@@ -90,6 +93,7 @@ func appendDecoded(entries []Entry, data []byte) []Entry {
 		e.Depth += uint16(f[15])
 		entries = append(entries, e)
 	}
+
 	return entries
 }
 
@@ -154,10 +158,12 @@ func (t *Trace) Between(from, to time.Duration) iter.Seq[*Entry] {
 				spare = nil
 				continue
 			}
+
 			c := reading[0]
 			if e := c.entry(); e.Intended >= to || (max(e.Intended, e.Done) >= from && !yield(e)) {
 				return
 			}
+
 			c.at++
 			if c.at < len(c.entries) {
 				heap.Fix(&reading, 0)
@@ -200,6 +206,7 @@ func (t *Trace) Split(n int, partOf func(key uint64) int) []*Trace {
 	for i := range parts {
 		parts[i] = &Trace{run: t.run, max: t.max, store: t.store}
 	}
+
 	var entries []Entry
 	for _, b := range t.blocksOf(-Forever, Forever) {
 		entries = t.read(entries[:0], b)
@@ -207,6 +214,7 @@ func (t *Trace) Split(n int, partOf func(key uint64) int) []*Trace {
 			parts[partOf(entries[i].Key)].add(&entries[i])
 		}
 	}
+
 	for _, part := range parts {
 		part.dropped = t.Dropped()
 	}

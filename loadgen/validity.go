@@ -58,6 +58,7 @@ func (s Stats) unserved() (found []Violation) {
 		}
 		found = append(found, Violation{code, values})
 	}
+
 	switch notOK := s.NotOK(); {
 	case s.OK == 0:
 		add(finding.NoneAcknowledged, finding.Values{"offered": s.Offered})
@@ -70,6 +71,7 @@ func (s Stats) unserved() (found []Violation) {
 			"shed":       s.Shed,
 		})
 	}
+
 	if !s.Closed && s.OK > 0 && s.AchievedPerS < achievedShareMin*s.OfferedPerS {
 		add(finding.RateNotAchieved, finding.Values{
 			"achieved_per_s": s.AchievedPerS,
@@ -88,11 +90,13 @@ func (s Stats) cause() string {
 	if s.refused() {
 		return finding.Refused
 	}
+
 	lag := s.SendLagUs
 	service := s.ServiceUs
 	if s.Closed || lag.Max == nil || service.Max == nil || s.OfferedPerS == 0 {
 		return ""
 	}
+
 	missingUs := 1e6 * s.DurationS * (1 - s.AchievedPerS/s.OfferedPerS)
 	switch {
 	case missingUs <= 2**lag.Max && s.Failed+s.Unknown == 0 && finding.Material(*lag.Max, *service.Max):
@@ -131,6 +135,7 @@ func (s Stats) late() []Violation {
 		if s.Shed > 0 { // operations shed after a stall are recorded at their timeout, which hides the lag
 			added = *lag
 		}
+
 		if ok && finding.Material(added, response) {
 			return []Violation{{finding.GeneratorLate, finding.Values{
 				"lag_us":      *lag,
@@ -142,6 +147,7 @@ func (s Stats) late() []Violation {
 			}}}
 		}
 	}
+
 	return nil
 }
 

@@ -124,6 +124,7 @@ func (w Workload) validateMix() error {
 	} {
 		errs.Check(share.value >= 0 && share.value <= 1, "%s = %v: want 0 to 1", share.field, share.value)
 	}
+
 	errs.Check(w.ReadShare+w.IncrShare+w.CASShare <= 1+shareSlack,
 		"ReadShare + IncrShare + CASShare = %v: want at most 1", w.ReadShare+w.IncrShare+w.CASShare)
 	ownKeys := w.KeyDist.Inserts()

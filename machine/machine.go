@@ -93,9 +93,11 @@ func (m *Machine) Applied() (raft.Index, error) {
 func (m *Machine) Apply(span raft.Span, results [][]byte) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if err := m.usable(); err != nil {
 		return err
 	}
+
 	invariant.Check(span.Prev.Index == m.applied, "span after %v applied at %d", span.Prev, m.applied)
 	for i := range span.Entries {
 		if span.Entries[i].Kind != raft.EntryCommand {
@@ -105,6 +107,7 @@ func (m *Machine) Apply(span raft.Span, results [][]byte) error {
 			results[i] = result
 		}
 	}
+
 	m.applied = span.LastIndex()
 	return nil
 }
@@ -138,11 +141,14 @@ func (m *Machine) Restore(index raft.Index, r io.Reader) error {
 	if err != nil {
 		return fmt.Errorf("restore state machine: %w", err)
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if err := m.usable(); err != nil {
 		return err
 	}
+
 	before, err := m.save()
 	if err != nil {
 		return err
@@ -153,6 +159,7 @@ func (m *Machine) Restore(index raft.Index, r io.Reader) error {
 	if err != nil {
 		return fmt.Errorf("restore state machine: %w", errors.Join(err, m.state.Load(before)))
 	}
+
 	m.applied = index
 	return nil
 }

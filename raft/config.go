@@ -116,14 +116,17 @@ func (c Config) WithDefaults() Config {
 	if c.Bootstrap.IsZero() && len(c.Voters) > 0 {
 		c.Bootstrap = NewConfiguration(c.Voters...)
 	}
+
 	c.Voters = slices.Clone(c.Voters)
 	slices.Sort(c.Voters)
 	c.ElectionTicksMin = cmp.Or(c.ElectionTicksMin, 30)
 	c.ElectionTicksMax = cmp.Or(c.ElectionTicksMax, 2*c.ElectionTicksMin)
 	c.HeartbeatTicks = cmp.Or(c.HeartbeatTicks, max(1, c.ElectionTicksMin/3))
+
 	if c.LeaseNanos > 0 {
 		c.QuietTicks = cmp.Or(c.QuietTicks, c.ElectionTicksMin)
 	}
+
 	c.MessageEntriesMax = cmp.Or(c.MessageEntriesMax, 4096)
 	c.MessageBytesMax = cmp.Or(c.MessageBytesMax, 1<<20)
 	c.InflightMessagesMax = cmp.Or(c.InflightMessagesMax, 64)
@@ -152,6 +155,7 @@ func (c Config) Validate() error {
 			errs = append(errs, fmt.Errorf("Bootstrap: %w", err))
 		}
 	}
+
 	fault(c.LeaseNanos >= 0, "LeaseNanos: %d; want at least 0", c.LeaseNanos)
 	fault(c.QuietTicks >= 0, "QuietTicks: %d; want at least 0", c.QuietTicks)
 	fault(c.LeaseNanos == 0 || !c.NoCheckQuorum, "LeaseNanos: %d with NoCheckQuorum; leases require check-quorum",
@@ -169,6 +173,7 @@ func (c Config) Validate() error {
 		c.MessageEntriesMax, MessageEntriesLimit)
 	fault(c.HeartbeatTicks < c.ElectionTicksMin,
 		"HeartbeatTicks: %d; want below ElectionTicksMin %d", c.HeartbeatTicks, c.ElectionTicksMin)
+
 	for _, limit := range []struct {
 		name  string
 		value int
@@ -183,6 +188,7 @@ func (c Config) Validate() error {
 	} {
 		fault(limit.value >= 1, "%s: %d; want at least 1", limit.name, limit.value)
 	}
+
 	return errs.Err()
 }
 
@@ -227,5 +233,6 @@ func (b Boot) Validate() error {
 	case b.Tail.Last() != b.Log.Last:
 		return fmt.Errorf("tail ends at %v, want %v", b.Tail.Last(), b.Log.Last)
 	}
+
 	return nil
 }

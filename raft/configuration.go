@@ -122,6 +122,7 @@ func (c Configuration) String() string {
 			next = append(next, "+"+name)
 		}
 	}
+
 	if len(now) > 0 {
 		return strings.Join(now, " ") + " → " + strings.Join(next, " ")
 	}
@@ -148,6 +149,7 @@ func (c Configuration) Validate() error {
 			voters++
 		}
 	}
+
 	fault(len(c.Members) <= MembersMax, "Members: %d servers; want at most %d", len(c.Members), MembersMax)
 	fault(voters > 0 || len(c.Members) == 0, "Members: none of the %d is a voter", len(c.Members))
 	return errs.Err()

@@ -67,6 +67,7 @@ func (c Configuration) With(changes []Change) (Configuration, error) {
 	if len(changes) == 0 {
 		return Configuration{}, fmt.Errorf("%w: it changes nothing", ErrBadChange)
 	}
+
 	next := c
 	next.Members = slices.Clone(c.Members)
 	for i, change := range changes {
@@ -77,6 +78,7 @@ func (c Configuration) With(changes []Change) (Configuration, error) {
 			return Configuration{}, err
 		}
 	}
+
 	next = next.sorted()
 	if !slices.ContainsFunc(next.Members, func(m Member) bool { return m.Voter }) {
 		return Configuration{}, fmt.Errorf("%w: it leaves no voter of %v", ErrBadChange, c)
@@ -87,6 +89,7 @@ func (c Configuration) With(changes []Change) (Configuration, error) {
 	if err := next.Validate(); err != nil {
 		return Configuration{}, fmt.Errorf("%w: %w", ErrBadChange, err)
 	}
+
 	return next, nil
 }
 
@@ -101,6 +104,7 @@ func (c *Configuration) apply(old Configuration, change Change) error {
 		c.ClusterID = change.ClusterID
 		return nil
 	}
+
 	i := slices.IndexFunc(c.Members, func(m Member) bool { return m.ID == change.ID })
 	if change.Kind == AddLearner {
 		switch {
@@ -113,9 +117,11 @@ func (c *Configuration) apply(old Configuration, change Change) error {
 			Member{ID: change.ID, Learner: true, Address: change.Address, Priority: change.Priority})
 		return nil
 	}
+
 	if i < 0 {
 		return fmt.Errorf("%w: %v; the members are %v", ErrNotMember, change, old)
 	}
+
 	m := &c.Members[i]
 	switch {
 	case change.Kind == Promote && m.Learner, change.Kind == Demote && m.Voter:
@@ -129,6 +135,7 @@ func (c *Configuration) apply(old Configuration, change Change) error {
 	default:
 		return fmt.Errorf("%w: %v of %v", ErrBadChange, change, old)
 	}
+
 	return nil
 }
 
@@ -162,6 +169,7 @@ func (c Configuration) joined(next Configuration) Configuration {
 		}
 		joint.Members[i].Outgoing = true
 	}
+
 	return joint.sorted()
 }
 

@@ -32,6 +32,7 @@ func (c Configuration) AppendTo(dst []byte) []byte {
 	} else {
 		dst = binary.LittleEndian.AppendUint64(append(dst, configurationVersion), c.ClusterID)
 	}
+
 	dst = binary.AppendUvarint(dst, uint64(c.LastID))
 	dst = binary.AppendUvarint(dst, uint64(len(c.Members)))
 	for i := range c.Members {
@@ -46,11 +47,13 @@ func (c Configuration) AppendTo(dst []byte) []byte {
 		if m.Learner {
 			flags |= memberLearner
 		}
+
 		dst = binary.AppendUvarint(dst, uint64(m.ID))
 		dst = append(dst, flags, m.Priority)
 		dst = binary.AppendUvarint(dst, uint64(len(m.Address)))
 		dst = append(dst, m.Address...)
 	}
+
 	return dst
 }
 
@@ -72,11 +75,13 @@ func DecodeConfiguration(src []byte) (Configuration, error) {
 			return c, fmt.Errorf("%w: version %d without a cluster ID", ErrConfigurationEncoding, v)
 		}
 	}
+
 	c.LastID = NodeID(d.uvarint())
 	count := d.uvarint()
 	if count > MembersMax {
 		return Configuration{}, fmt.Errorf("%w: %d members, at most %d", ErrConfigurationEncoding, count, MembersMax)
 	}
+
 	for i := uint64(0); i < count && d.err == nil; i++ {
 		m := Member{ID: NodeID(d.uvarint())}
 		flags := d.byte()
@@ -96,6 +101,7 @@ func DecodeConfiguration(src []byte) (Configuration, error) {
 	if d.err != nil {
 		return Configuration{}, d.err
 	}
+
 	if err := c.Validate(); err != nil {
 		return Configuration{}, fmt.Errorf("%w: %w", ErrConfigurationEncoding, err)
 	}

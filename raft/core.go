@@ -132,6 +132,7 @@ func New(cfg Config, boot Boot) (*Core, error) {
 	if err := boot.Validate(); err != nil {
 		return nil, fmt.Errorf("boot the core: %w", err)
 	}
+
 	c := &Core{
 		cfg:         cfg,
 		rng:         rand.New(rand.NewPCG(cfg.Seed, uint64(cfg.ID)^cfg.Incarnation<<32)),
@@ -149,9 +150,11 @@ func New(cfg Config, boot Boot) (*Core, error) {
 	c.disk = newDisk(c.tail.last().Index, boot.Log.HardState)
 	c.bootConfigurations(boot)
 	c.reads.next = cfg.Incarnation << 32
+
 	if c.currentTerm > 0 {
 		c.quietUntil = uint64(cfg.QuietTicks)
 	}
+
 	c.becomeFollower(c.currentTerm, None)
 	c.resetElectionTimer()
 	c.check()
@@ -172,6 +175,7 @@ func (c *Core) Tick() {
 		c.tickDisconnected()
 		c.tickSilence()
 	}
+
 	c.expireReads()
 	c.requestRecovery()
 	c.check()
@@ -189,10 +193,12 @@ func (c *Core) tickLeader() {
 			return
 		}
 	}
+
 	c.tickTransfer()
 	if c.role != Leader {
 		return
 	}
+
 	for i := range c.peers {
 		c.peers[i].progress.Window.Tick()
 	}
@@ -229,6 +235,7 @@ func (c *Core) Propose(entries []Entry) (n int) {
 	if c.role != Leader || c.transfer.active() {
 		return 0
 	}
+
 	capacity := c.cfg.UncommittedEntriesMax - int(c.lastIndex()-min(c.commitIndex, c.disk.durable))
 	bytes := max(c.uncommittedBytes, c.disk.bytes)
 	for n < len(entries) && n < capacity && bytes < c.cfg.UncommittedBytesMax {
@@ -237,6 +244,7 @@ func (c *Core) Propose(entries []Entry) (n int) {
 		entries[n].Term = c.currentTerm
 		n++
 	}
+
 	if n > 0 {
 		c.appendAsLeader(entries[:n:n])
 		c.check()

@@ -101,6 +101,7 @@ func (c *Core) preVoteRace(m Message) bool {
 		}
 		return false
 	}
+
 	if c.role == Follower || c.peer(m.From).vote == voteRejected {
 		c.disconnect.wait = 0
 		c.requestPreVotes()

@@ -53,6 +53,7 @@ func (d *disk) truncated(index Index) {
 	for i := range d.pending {
 		d.pending[i].upto = min(d.pending[i].upto, index)
 	}
+
 	for len(d.unwritten) > 0 {
 		s := &d.unwritten[len(d.unwritten)-1]
 		if s.LastIndex() <= index {

@@ -229,6 +229,7 @@ func (c *Core) countVote(from NodeID, v vote) {
 		return
 	}
 	p.vote = v
+
 	granted := func(p *peer) bool { return p.vote == voteGranted }
 	rejected := func(p *peer) bool { return p.vote == voteRejected }
 	switch c.tally(granted, rejected) {

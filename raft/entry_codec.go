@@ -60,6 +60,7 @@ func DecodeEntries(src []byte, count int) ([]Entry, error) {
 		}
 		return nil, nil
 	}
+
 	entries := make([]Entry, count)
 	for i := range entries {
 		rest, err := decodeEntry(&entries[i], src)
@@ -68,6 +69,7 @@ func DecodeEntries(src []byte, count int) ([]Entry, error) {
 		}
 		src = rest
 	}
+
 	if len(src) != 0 {
 		return nil, fmt.Errorf("%w: %d bytes after the last entry", ErrEntryEncoding, len(src))
 	}
@@ -78,10 +80,12 @@ func decodeEntry(e *Entry, src []byte) (rest []byte, err error) {
 	if len(src) == 0 {
 		return nil, fmt.Errorf("%w: no kind", ErrEntryEncoding)
 	}
+
 	e.Kind = EntryKind(src[0])
 	if e.Kind < EntryCommand || e.Kind > EntryConfig {
 		return nil, fmt.Errorf("%w: kind %d", ErrEntryEncoding, src[0])
 	}
+
 	src = src[1:]
 	term, n := binary.Uvarint(src)
 	if n <= 0 {
@@ -89,11 +93,13 @@ func decodeEntry(e *Entry, src []byte) (rest []byte, err error) {
 	}
 	e.Term = Term(term)
 	src = src[n:]
+
 	size, n := binary.Uvarint(src)
 	if n <= 0 || size > EntryDataBytesMax || size > uint64(len(src)-n) {
 		return nil, fmt.Errorf("%w: data length %d of %d bytes left, at most %d",
 			ErrEntryEncoding, size, len(src), EntryDataBytesMax)
 	}
+
 	src = src[n:]
 	if size > 0 {
 		e.Data = src[:size:size]

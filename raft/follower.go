@@ -21,11 +21,13 @@ func (c *Core) handleAppend(m Message) {
 		})
 		return
 	}
+
 	verified := c.storeEntries(m.Span, m.Commit)
 	c.verified = max(c.verified, verified)
 	if commit := min(m.Commit, verified); commit > c.commitIndex {
 		c.setCommit(commit)
 	}
+
 	// The reply waits for the disk, so all entries up to verified are durable when it is sent.
 	c.reply(m, Message{Kind: MsgAppendReply, Match: verified, Seq: m.Seq})
 }
@@ -41,6 +43,7 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 	if s.Prev.Index < c.commitIndex {
 		s = s.After(c.commitIndex)
 	}
+
 	known := 0
 	minimum := 0
 	for known < len(s.Entries) {
@@ -55,6 +58,7 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 		}
 		known++
 	}
+
 	s = c.limitSpan(s.After(s.Prev.Index+Index(known)), minimum, commit)
 	if len(s.Entries) > 0 {
 		c.appendToLog(s)
@@ -78,6 +82,7 @@ func (c *Core) limitSpan(s Span, minimum int, commit Index) Span {
 		entries = 0
 		bytes = 0
 	}
+
 	entriesLimit, bytesLimit := c.uncommittedLimits()
 	undurable := int(s.Prev.Index - c.disk.durable)
 	waiting := c.disk.bytes
@@ -97,6 +102,7 @@ func (c *Core) limitSpan(s Span, minimum int, commit Index) Span {
 			return Span{Prev: s.Prev, Entries: s.Entries[:i:i]}
 		}
 	}
+
 	return s
 }
 

@@ -58,6 +58,7 @@ func (c *Core) checkDeeply() {
 			}
 		}
 	}
+
 	invariant.Check2(c.tail.bytes == bytes, "tail of %d bytes, counted %d", bytes, c.tail.bytes)
 	invariant.Check2(c.uncommittedBytes == uncommitted, "%d bytes uncommitted, counted %d",
 		uncommitted, c.uncommittedBytes)

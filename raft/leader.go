@@ -40,6 +40,7 @@ func (c *Core) sendEntries(p *peer) bool {
 		}
 		return false
 	}
+
 	if !c.tail.hasTerm(after) {
 		if p.outstanding.fetches >= peerRequestsMax {
 			return false // retried after a fetch completes and the follower replies
@@ -55,9 +56,11 @@ func (c *Core) sendEntries(p *peer) bool {
 		})
 		return false
 	}
+
 	if p.progress.Window.Paced() && !c.fillsMessage(after) {
 		return false // later entries can join this message, whereas a full one gains nothing by waiting
 	}
+
 	span, bytes := c.tail.message(after, c.lastIndex(), c.cfg.MessageEntriesMax, c.cfg.MessageBytesMax)
 	c.sendAppend(p, span, bytes)
 	return p.progress.State == progress.Replicate
@@ -96,12 +99,14 @@ func (c *Core) Fetched(f Fetch, span Span, err error) {
 		!p.progress.Fetching || Index(p.progress.Next)-1 != f.After {
 		return
 	}
+
 	p.progress.Fetching = false
 	if err != nil || len(span.Entries) == 0 || span.Prev.Index != f.After {
 		p.progress.FallBack()
 		p.progress.Probing = true
 		return
 	}
+
 	c.sendAppend(p, span, entriesSize(span.Entries))
 	c.check()
 }
@@ -137,6 +142,7 @@ func (c *Core) handleAppendReply(m Message) {
 	if c.role != Leader {
 		return
 	}
+
 	p := c.peer(m.From)
 	c.recordReply(p, m)
 	switch {
@@ -159,6 +165,7 @@ func (c *Core) accepted(p *peer, match Index) {
 		c.dropped++ // a follower cannot have stored entries that were never sent
 		return
 	}
+
 	rose := p.progress.Accepted(uint64(match))
 	if p.streams() && Index(p.progress.Match) >= c.first.Index {
 		p.progress.FallBack() // the follower can catch up from the log again
@@ -166,10 +173,12 @@ func (c *Core) accepted(p *peer, match Index) {
 	if !rose {
 		return
 	}
+
 	p.matchSeq = c.seq
 	if c.cfg.AdaptiveWindow {
 		p.progress.Adapt(c.fastest())
 	}
+
 	c.maybeCommit()
 	c.advanceTransfer()
 }

@@ -27,6 +27,7 @@ func (c *Core) ChangeConfig(changes []Change) error {
 	case now.Index > c.commitIndex || now.Configuration.Joint():
 		return fmt.Errorf("change the configuration: %w: %v", ErrChangePending, now.Configuration)
 	}
+
 	next, err := c.configuration().With(changes)
 	if err == nil {
 		err = c.validateChange(changes, next)
@@ -34,6 +35,7 @@ func (c *Core) ChangeConfig(changes []Change) error {
 	if err != nil {
 		return fmt.Errorf("change the configuration: %w", err)
 	}
+
 	c.appendAsLeader([]Entry{{Term: c.currentTerm, Kind: EntryConfig, Data: next.AppendTo(nil)}})
 	c.check()
 	return nil
@@ -57,6 +59,7 @@ func (c *Core) validateChange(changes []Change, next Configuration) error {
 				ErrNotCaughtUp, change.ID, p.progress.Match, c.lastIndex(), c.cfg.PromoteLagMax)
 		}
 	}
+
 	heard := 0
 	voters := 0
 	for i := range next.Members {
@@ -68,6 +71,7 @@ func (c *Core) validateChange(changes []Change, next Configuration) error {
 			heard++
 		}
 	}
+
 	if quorum.Tally(heard, 0, voters) != quorum.Won {
 		return fmt.Errorf("%w: %d of %d, with %v", ErrNoQuorum, heard, voters, next.Left())
 	}
@@ -178,8 +182,10 @@ func (c *Core) tally(granted, rejected func(*peer) bool) quorum.Result {
 				no++
 			}
 		}
+
 		return quorum.Tally(yes, no, voters)
 	}
+
 	return quorum.Joint(count(func(p *peer) bool { return p.Outgoing }), count(func(p *peer) bool { return p.Voter }))
 }
 

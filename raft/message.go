@@ -68,6 +68,7 @@ func (k MessageKind) String() string {
 	if int(k) < len(names) && names[k] != "" {
 		return names[k]
 	}
+
 	return fmt.Sprintf("MessageKind(%d)", uint8(k))
 }
 

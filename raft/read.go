@@ -130,6 +130,7 @@ func (c *Core) confirmReads() {
 	if len(rs.rounds)+len(rs.waiting) == 0 {
 		return
 	}
+
 	confirmed := c.reached((*Core).answeredBy)
 	n := 0
 	for n < len(rs.rounds) && rs.rounds[n].seq <= confirmed {
@@ -137,6 +138,7 @@ func (c *Core) confirmReads() {
 		rs.leased = true
 		n++
 	}
+
 	rs.rounds = slices.Delete(rs.rounds, 0, n)
 	n = 0
 	for n < len(rs.waiting) && rs.waiting[n].round <= confirmed {
@@ -190,16 +192,19 @@ func (c *Core) handleReadIndexReply(m Message) {
 		c.recoverUpto(m)
 		return
 	}
+
 	i := slices.IndexFunc(c.reads.forwarded, func(r read) bool { return r.seq == m.Seq })
 	if i < 0 || c.leader != m.From {
 		return
 	}
+
 	r := c.reads.forwarded[i]
 	c.reads.forwarded = slices.Delete(c.reads.forwarded, i, i+1)
 	if m.Reject {
 		c.answerRead(r, fmt.Errorf("read: %w: server %d refused", ErrNotLeader, m.From))
 		return
 	}
+
 	r.index = m.Commit
 	c.answerRead(r, nil)
 	if commit := min(m.Commit, c.verified); commit > c.commitIndex {
@@ -227,6 +232,7 @@ func (c *Core) failReads() {
 			c.answerRead(list[i], err)
 		}
 	}
+
 	*rs = reads{
 		queued:      emptied(rs.queued),
 		waiting:     emptied(rs.waiting),

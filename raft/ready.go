@@ -111,17 +111,20 @@ func (c *Core) Ready(r *Ready) bool {
 		c.beginReads()
 		c.replicate()
 	}
+
 	r.reset()
 	r.SendNow = append(r.SendNow, c.outbox.now...)
 	r.SendAfterSync = append(r.SendAfterSync, c.outbox.afterSync...)
 	c.outbox.now = emptied(c.outbox.now)
 	c.outbox.afterSync = emptied(c.outbox.afterSync)
+
 	if c.disk.hasUnwritten(c.hardState()) {
 		c.addPendingWrite(r)
 	} else if c.disk.idle() {
 		r.SendNow = append(r.SendNow, r.SendAfterSync...)
 		r.SendAfterSync = emptied(r.SendAfterSync)
 	}
+
 	c.disk.await(len(r.SendAfterSync))
 	r.Apply = c.appendApplyRanges(r.Apply)
 	r.Fetch = append(r.Fetch, c.pending.fetch...)
@@ -163,6 +166,7 @@ func (c *Core) appendApplyRanges(apply []Apply) []Apply {
 	if c.incoming.ready {
 		return apply // the snapshot covers these entries
 	}
+
 	for c.applying < upto && c.applyBytes < c.cfg.ApplyBytesMax {
 		a := Apply{Span: Span{Prev: EntryID{Index: c.applying}}, Upto: min(upto, c.tail.prev.Index)}
 		bytes := c.cfg.ApplyBytesMax // the size is unknown, so use the whole budget
@@ -177,6 +181,7 @@ func (c *Core) appendApplyRanges(apply []Apply) []Apply {
 		c.applyBytes += bytes
 		c.applySizes = append(c.applySizes, applySize{upto: a.Upto, bytes: bytes})
 	}
+
 	return apply
 }
 

@@ -26,10 +26,12 @@ func (c *Core) handleSnapshot(m Message) {
 		c.replySnapshot(m.From, last, m.Seq, Chunk{Done: true}, false)
 		return
 	}
+
 	in := &c.incoming
 	if in.ready || c.lastApplied < c.first.Index {
 		return // do not overwrite the snapshot that is being installed; the leader will retry
 	}
+
 	if !in.continues(m) {
 		if chunk.Offset != 0 {
 			c.replySnapshot(m.From, last, m.Seq, Chunk{}, true)
@@ -38,6 +40,7 @@ func (c *Core) handleSnapshot(m Message) {
 		c.attempts++
 		*in = incoming{snapshot: chunk.Snapshot, from: m.From, term: m.Term, attempt: c.attempts}
 	}
+
 	capacity := uint64(c.cfg.SnapshotInflightBytes + c.cfg.SnapshotChunkBytes)
 	switch {
 	case chunk.Offset > in.accepted || in.accepted > in.stored+capacity || c.storing > capacity:
@@ -90,12 +93,14 @@ func (c *Core) ChunkStored(s StoreChunk, err error) {
 		c.answerStored(s, Chunk{}, true)
 		return
 	}
+
 	in.stored = max(in.stored, s.Chunk.Offset+uint64(len(s.Chunk.Data)))
 	invariant.Check2(in.stored <= in.accepted, "%d bytes of a snapshot stored, %d handed over", in.stored, in.accepted)
 	if !s.Chunk.Done {
 		c.answerStored(s, Chunk{Offset: in.stored}, false)
 		return
 	}
+
 	in.ready = true
 	c.installWhenIdle()
 	c.check()
@@ -113,6 +118,7 @@ func (c *Core) installWhenIdle() {
 	if !c.incoming.ready || c.lastApplied < c.applying {
 		return
 	}
+
 	in := c.incoming
 	c.incoming = incoming{}
 	switch {
@@ -124,6 +130,7 @@ func (c *Core) installWhenIdle() {
 	default:
 		c.restore(in.snapshot)
 	}
+
 	c.answerStored(StoreChunk{From: in.from, Term: in.term, Chunk: Chunk{Snapshot: in.snapshot}}, Chunk{Done: true}, false)
 }
 

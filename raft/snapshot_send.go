@@ -34,6 +34,7 @@ func (c *Core) sendSnapshot(p *peer) {
 	if p.outstanding.chunks >= peerRequestsMax {
 		return
 	}
+
 	p.outstanding.chunks++
 	s.reading = true
 	c.pending.readChunks = append(c.pending.readChunks, ReadChunk{
@@ -56,11 +57,13 @@ func (c *Core) ChunkRead(r ReadChunk, chunk Chunk, err error) {
 	if c.role != Leader || r.Term != c.currentTerm || p == nil || !p.streams() {
 		return
 	}
+
 	s := &p.stream
 	if !s.reading || s.last != r.Of || s.sent != r.Offset {
 		return
 	}
 	s.reading = false
+
 	last := chunk.Snapshot.Last
 	if err != nil || chunk.Offset != r.Offset || (s.last != EntryID{} && s.last != last) ||
 		last.Index < c.first.Index || last.Index > c.commitIndex {
@@ -68,6 +71,7 @@ func (c *Core) ChunkRead(r ReadChunk, chunk Chunk, err error) {
 		s.fail()
 		return
 	}
+
 	s.last = last
 	s.ended = chunk.Done
 	s.sent += uint64(len(chunk.Data))
@@ -91,6 +95,7 @@ func (c *Core) probeSnapshot(p *peer) {
 		s.pause--
 		return
 	}
+
 	stuck := s.hasHeard && s.heardAt == s.stored
 	s.heardAt = s.stored
 	s.hasHeard = true
@@ -109,6 +114,7 @@ func (c *Core) handleSnapshotReply(m Message) {
 	if c.role != Leader {
 		return
 	}
+
 	p := c.peer(m.From)
 	c.recordReply(p, m)
 	switch {

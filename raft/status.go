@@ -94,15 +94,18 @@ func (c *Core) Status() Status {
 		TransferTo:         c.transfer.to,
 		Recover:            c.recovery.lost,
 	}
+
 	if c.role != Leader {
 		s.LeaderCommit, s.LagTicks = c.lag.leaderCommit, c.lag.ticks(c.lastApplied, c.ticks)
 		return s
 	}
+
 	for i := range c.peers {
 		p := &c.peers[i]
 		if p.ID == c.cfg.ID {
 			continue
 		}
+
 		s.Peers = append(s.Peers, PeerStatus{
 			ID:               p.ID,
 			State:            p.progress.State.String(),
@@ -116,5 +119,6 @@ func (c *Core) Status() Status {
 			SnapshotBytes:    p.stream.stored,
 		})
 	}
+
 	return s
 }

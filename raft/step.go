@@ -9,6 +9,7 @@ func (c *Core) Step(m Message) error {
 		c.dropped++
 		return err
 	}
+
 	c.clearSuspicion(m.From)
 	if c.diskIsFull() && c.needsDisk(m) {
 		if m.Term > c.currentTerm && isFromLeader(m) {
@@ -16,6 +17,7 @@ func (c *Core) Step(m Message) error {
 		}
 		return nil // drop the message; Raft tolerates message loss
 	}
+
 	switch {
 	case m.Term > c.currentTerm:
 		if !c.handleNewerTerm(m) {
@@ -27,6 +29,7 @@ func (c *Core) Step(m Message) error {
 		c.check()
 		return nil
 	}
+
 	c.dispatch(m)
 	c.check()
 	return nil
@@ -44,9 +47,11 @@ func (c *Core) validateMessage(m Message) error {
 	case m.Kind == MsgSnapshotReply && m.Chunk == nil:
 		return fmt.Errorf("%v without a chunk", m.Kind)
 	}
+
 	if err := c.validateSender(m); err != nil {
 		return err
 	}
+
 	switch m.Kind {
 	case MsgAppend, MsgHeartbeat, MsgSnapshot, MsgTimeoutNow:
 		return c.validateLeader(m)
@@ -92,6 +97,7 @@ func validateChunk(m Message) error {
 	if m.Chunk == nil {
 		return fmt.Errorf("%v without a chunk", m.Kind)
 	}
+
 	s := &m.Chunk.Snapshot
 	switch {
 	case s.Last.Index == 0 || s.Last.Index > indexMax || s.Last.Term == 0 || s.Last.Term > m.Term ||
@@ -103,6 +109,7 @@ func validateChunk(m Message) error {
 	case s.Configuration.IsZero():
 		return fmt.Errorf("%v without a configuration", m.Kind)
 	}
+
 	return s.Configuration.Validate()
 }
 
@@ -118,6 +125,7 @@ func (c *Core) validateSpan(m Message) error {
 	if m.Span.Prev.Index > indexMax {
 		return fmt.Errorf("%v after %v; want an index up to %d", m.Kind, m.Span.Prev, indexMax)
 	}
+
 	term := m.Span.Prev.Term
 	for i := range m.Span.Entries {
 		if m.Span.Entries[i].Term < term || m.Span.Entries[i].Term == 0 {
@@ -134,6 +142,7 @@ func (c *Core) validateSpan(m Message) error {
 			}
 		}
 	}
+
 	if term > m.Term {
 		return fmt.Errorf("%v of term %d with an entry of term %d", m.Kind, m.Term, term)
 	}
@@ -155,6 +164,7 @@ func (c *Core) handleNewerTerm(m Message) bool {
 	if m.Kind != MsgPreVote && c.hasRecentLeader() && c.peer(m.From) == nil {
 		return false
 	}
+
 	switch m.Kind {
 	case MsgPreVote:
 		return true // a pre-vote changes no term
@@ -176,6 +186,7 @@ func (c *Core) handleNewerTerm(m Message) bool {
 		c.adoptTerm(m.Term)
 		return false // an unsolicited reply, or a request that this server cannot serve
 	}
+
 	return true
 }
 

@@ -50,6 +50,7 @@ func (c *Core) validateTransfer(to NodeID) error {
 	case !c.isActive(p) || p.lost:
 		return fmt.Errorf("%w: it is unreachable", ErrNoQuorum)
 	}
+
 	return nil
 }
 
@@ -99,6 +100,7 @@ func (c *Core) advanceTransfer() {
 	if !t.active() || t.sent {
 		return
 	}
+
 	p := c.peer(t.to)
 	if p == nil || Index(p.progress.Match) < c.lastIndex() {
 		return
@@ -106,6 +108,7 @@ func (c *Core) advanceTransfer() {
 	if (c.retired() || c.cfg.ApplyUnsynced) && c.commitIndex < c.lastIndex() {
 		return
 	}
+
 	t.sent = true
 	t.everSent = true
 	c.send(t.to, Message{Kind: MsgTimeoutNow})

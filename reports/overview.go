@@ -18,6 +18,7 @@ func renderOverview(dir string, vectorsOnly bool) (Rendered, error) {
 	if err != nil {
 		return Rendered{}, fmt.Errorf("%w: %w", ErrResult, err)
 	}
+
 	var parts []overview.Part
 	unverified := false
 	for _, name := range x.Listed() {
@@ -35,8 +36,10 @@ func renderOverview(dir string, vectorsOnly bool) (Rendered, error) {
 				}
 			}
 		}
+
 		parts = append(parts, p)
 	}
+
 	r, err := write(dir, overview.New(parts, x), vectorsOnly)
 	r.Unverified = unverified
 	return r, err

@@ -72,6 +72,7 @@ func open(dir string) (*model.Study, layout.Chapter, error) {
 	if err != nil {
 		return nil, layout.Chapter{}, fmt.Errorf("%w: %w", ErrResult, err)
 	}
+
 	s := model.New(r)
 	chapter, err := chapterOf(s)
 	if err == nil && !chapter.Pinned {
@@ -86,6 +87,7 @@ func open(dir string) (*model.Study, layout.Chapter, error) {
 	if err != nil {
 		return nil, layout.Chapter{}, fmt.Errorf("%w: %w", ErrResult, err)
 	}
+
 	return s, chapter, nil
 }
 
@@ -96,6 +98,7 @@ func write(dir string, made layout.Report, vectorsOnly bool) (Rendered, error) {
 	if err := layout.Write(out, d); err != nil {
 		return Rendered{}, fmt.Errorf("write report: %w", err)
 	}
+
 	return Rendered{
 		Page:     filepath.Join(out, layout.PageFile),
 		Markdown: filepath.Join(out, layout.MarkdownFile),

@@ -32,6 +32,7 @@ func DecodePeer(text string) (Peer, error) {
 	if text == "" {
 		return p, nil
 	}
+
 	known := p.addresses()
 	for part := range strings.SplitSeq(text, ",") {
 		kind, address, _ := strings.Cut(part, "=")
@@ -45,6 +46,7 @@ func DecodePeer(text string) (Peer, error) {
 			return Peer{}, fmt.Errorf("address %.200q: %.80q, want peer=, client= and admin=host:port, each once", text, part)
 		}
 	}
+
 	return p, nil
 }
 

@@ -181,10 +181,12 @@ func (n *Node) recordAddresses() {
 	if !n.isLeader() {
 		return
 	}
+
 	changes := n.config.addressChanges(n.members.Load().configuration, n.settingsCheck.announced())
 	if len(changes) == 0 {
 		return
 	}
+
 	connected, _ := n.connectedPeers() // a disconnected member may have moved again since its last handshake
 	changes = slices.DeleteFunc(changes, func(c raft.Change) bool {
 		return c.ID != n.config.Node && !slices.Contains(connected, c.ID)
@@ -196,6 +198,7 @@ func (n *Node) recordAddresses() {
 		n.config.Logger.Debug("recording new addresses failed", "node", uint64(n.config.Node), "err", err)
 		return
 	}
+
 	for _, c := range changes {
 		n.config.Logger.Info("new addresses of a member recorded", "node", uint64(n.config.Node), "peer", uint64(c.ID),
 			"addresses", c.Address)

@@ -68,6 +68,7 @@ func addRules[R any](n *Node, w http.ResponseWriter, r *http.Request, done strin
 	if !n.decodeRequest(w, r, &asked) {
 		return
 	}
+
 	err := errNoRules
 	if len(asked.Rules) > 0 {
 		err = add(asked.Rules...)
@@ -76,6 +77,7 @@ func addRules[R any](n *Node, w http.ResponseWriter, r *http.Request, done strin
 		n.refuse(w, codeBadRequest, http.StatusBadRequest, err)
 		return
 	}
+
 	n.config.Logger.Warn(done, "node", uint64(n.config.Node), "rules", asked.Rules)
 	n.answerFaults(w)
 }

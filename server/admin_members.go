@@ -109,6 +109,7 @@ func codeOf(err error) (string, int) {
 			return c.code, c.status
 		}
 	}
+
 	return "failed", http.StatusInternalServerError
 }
 
@@ -136,6 +137,7 @@ func (n *Node) serveChange(w http.ResponseWriter, r *http.Request) {
 	if !n.checkClusterID(w, asked.ClusterID) {
 		return
 	}
+
 	changes := make([]raft.Change, len(asked.Changes))
 	for i, c := range asked.Changes {
 		var err error
@@ -151,10 +153,12 @@ func (n *Node) serveChange(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
+
 	if err := n.checkAdded(asked.Changes); err != nil {
 		n.refuse(w, codeBadRequest, http.StatusBadRequest, err)
 		return
 	}
+
 	n.answer(w, r, func(ctx context.Context) error {
 		n.changing.RLock()
 		defer n.changing.RUnlock()

@@ -39,6 +39,7 @@ func (n *Node) backUp(ctx context.Context, begin func(context.Context) io.Writer
 	if _, err := n.replica.ReadIndex(ctx); err != nil {
 		return 0, fmt.Errorf("a backup needs a quorum (without one, restore from a stopped node's data directory): %w", err)
 	}
+
 	err = n.replica.WithView(ctx, func(ctx context.Context, view raft.View, last raft.EntryID) error {
 		index = last.Index
 		h := backup.Header{
@@ -50,6 +51,7 @@ func (n *Node) backUp(ctx context.Context, begin func(context.Context) io.Writer
 			Machine:   n.settingsCheck.now().Machine,
 			Taken:     time.Now().UTC(),
 		}
+
 		w := begin(ctx)
 		return backup.Write(writerFunc(func(p []byte) (int, error) {
 			if err := context.Cause(ctx); err != nil {
@@ -62,6 +64,7 @@ func (n *Node) backUp(ctx context.Context, begin func(context.Context) io.Writer
 		n.config.Logger.Warn("backup failed", "node", uint64(n.config.Node), "err", err)
 		return 0, err
 	}
+
 	n.config.Logger.Info("backup sent", "node", uint64(n.config.Node), "index", uint64(index))
 	return index, nil
 }
@@ -82,6 +85,7 @@ func (n *Node) backupHandler() http.HandlerFunc {
 			n.refuse(w, "unavailable", http.StatusServiceUnavailable, errors.New(stall))
 			return
 		}
+
 		select {
 		case slots <- struct{}{}:
 			defer func() { <-slots }()
@@ -89,9 +93,11 @@ func (n *Node) backupHandler() http.HandlerFunc {
 			n.refuse(w, "busy", http.StatusServiceUnavailable, fmt.Errorf("%d backups are in progress", backupsMax))
 			return
 		}
+
 		stream := n.streamBackup(r.Context())
 		begun := false
 		defer func() { _ = stream.Close() }()
+
 		_, err := io.Copy(writerFunc(func(p []byte) (int, error) {
 			if !begun {
 				begun = true
@@ -101,6 +107,7 @@ func (n *Node) backupHandler() http.HandlerFunc {
 			}
 			return writeWithin(w, p)
 		}), stream)
+
 		switch {
 		case err == nil:
 		case begun:
@@ -129,6 +136,7 @@ func (n *Node) streamBackup(ctx context.Context) io.ReadCloser {
 		})
 		w.CloseWithError(err)
 	}()
+
 	return r
 }
 

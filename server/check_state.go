@@ -15,6 +15,7 @@ func (p *parts) checkState(c Config) error {
 	if c.Machine != MachinePebble || c.OpenMachine != nil {
 		return nil
 	}
+
 	machine := kv.Options{Dir: storage.MachineDir(c.DataDir), Logger: c.Logger}
 	snapshots := snapshot.Options{Dir: storage.SnapshotDir(c.DataDir)}
 	if p.faults != nil { // a nil pointer would make the interface non-nil
@@ -23,6 +24,7 @@ func (p *parts) checkState(c Config) error {
 	if received, err := snapshot.HasReceived(snapshots); err != nil || received {
 		return failing(PartSnapshots, err)
 	}
+
 	state, err := p.log.Load()
 	if err != nil {
 		return failing(PartLog, fmt.Errorf("load the log: %w", err))

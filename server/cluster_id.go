@@ -44,16 +44,19 @@ func (n *Node) ClusterID() ClusterID { return ClusterID(n.settingsCheck.now().Cl
 func (n *Node) followCluster() {
 	look := time.NewTicker(n.config.Heartbeat)
 	defer look.Stop()
+
 	for settled := false; ; {
 		select {
 		case <-n.replica.Done():
 			return
 		case <-look.C:
 		}
+
 		n.recordAddresses()
 		if settled {
 			continue
 		}
+
 		s := n.replica.Status()
 		err := n.followClusterID(s.Committed)
 		if err == nil {
@@ -63,6 +66,7 @@ func (n *Node) followCluster() {
 			n.fail(err)
 			return
 		}
+
 		settled = n.ClusterID() != 0 && s.Committed.ClusterID != 0 && n.quietSettled()
 		n.assignClusterID(&s)
 	}
@@ -79,6 +83,7 @@ func (n *Node) followClusterID(committed raft.Configuration) error {
 		return fmt.Errorf("%w: the log belongs to cluster %v, but the data directory to cluster %v",
 			storage.ErrWrongCluster, ClusterID(id), ClusterID(known))
 	}
+
 	if n.dirLock != nil {
 		now := n.dirLock.Cluster()
 		now.ID = id
@@ -86,11 +91,13 @@ func (n *Node) followClusterID(committed raft.Configuration) error {
 			return failing(PartLog, err)
 		}
 	}
+
 	if n.identity != nil {
 		if err := n.identity.OfCluster(id); err != nil {
 			return ConfigError{fmt.Errorf("tls_dir: %w", err)}
 		}
 	}
+
 	n.settingsCheck.name(id, n.dirLock != nil)
 	n.config.Logger.Info("cluster ID recorded", "node", uint64(n.config.Node), "cluster_id", ClusterID(id).String())
 	return nil

@@ -63,6 +63,7 @@ func (s *commands) find(args [][]byte) (*command, string) {
 	if row == nil {
 		return nil, fmt.Sprintf("ERR unknown command '%.64s'", printable(args[0]))
 	}
+
 	container := ""
 	if len(row.parts) > 0 && len(args) > 1 {
 		container = row.name + "|"
@@ -71,6 +72,7 @@ func (s *commands) find(args [][]byte) (*command, string) {
 			return nil, fmt.Sprintf("ERR unknown subcommand '%.64s' of %s", printable(args[1]), container[:len(container)-1])
 		}
 	}
+
 	if !row.takes(len(args)) {
 		return row, fmt.Sprintf("ERR wrong number of arguments for '%s%s' command", container, row.name)
 	}

@@ -54,6 +54,7 @@ func (s *commands) members(leader raft.NodeID) []member {
 			list = append(list, m)
 		}
 	}
+
 	return list
 }
 
@@ -144,6 +145,7 @@ func shardsOf(members []member, s raft.Status) any {
 	if s.Leader == raft.None {
 		return failure(noLeader)
 	}
+
 	var nodes array
 	for _, m := range members {
 		role := "replica"
@@ -159,6 +161,7 @@ func shardsOf(members []member, s raft.Status) any {
 			"replication-offset", int(s.CommitIndex), "health", health,
 		})
 	}
+
 	return array{dict{"slots", array{0, slot.Count - 1}, "nodes", nodes}}
 }
 
@@ -170,6 +173,7 @@ func (s *commands) clusterInfo(c *resp.Conn, _ [][]byte) {
 		state = "fail"
 		size = 0
 	}
+
 	var b strings.Builder
 	for _, line := range []struct {
 		name  string
@@ -181,6 +185,7 @@ func (s *commands) clusterInfo(c *resp.Conn, _ [][]byte) {
 	} {
 		fmt.Fprintf(&b, "%s:%v\r\n", line.name, line.value)
 	}
+
 	replyValue(c, b.String())
 }
 
@@ -197,6 +202,7 @@ func nodesOf(members []member, s raft.Status) any {
 		case s.Leader == raft.None:
 			primary = "-"
 		}
+
 		if m.gone {
 			flags += ",fail"
 			link = "disconnected"
@@ -206,6 +212,7 @@ func nodesOf(members []member, s raft.Status) any {
 		}
 		fmt.Fprintf(&b, "%s %s:%d@0 %s %s 0 0 %d %s%s\n", redisID(m.id), m.host, m.port, flags, primary, s.Term, link, slots)
 	}
+
 	return b.String()
 }
 
@@ -223,10 +230,12 @@ func (s *commands) role(c *resp.Conn, _ [][]byte) {
 		replyValue(c, array{"slave", leader.host, leader.port, state, int(status.LastApplied)})
 		return
 	}
+
 	match := map[raft.NodeID]raft.Index{}
 	for _, p := range status.Peers {
 		match[p.ID] = p.Match
 	}
+
 	var followers array
 	for _, m := range members {
 		if m.id != status.ID {
@@ -243,6 +252,7 @@ func (s *commands) info(c *resp.Conn, args [][]byte) {
 	for _, section := range args[1:] {
 		wanted[strings.ToLower(string(section))] = true
 	}
+
 	all := len(wanted) == 0 || wanted["all"] || wanted["everything"] || wanted["default"]
 	var b strings.Builder
 	section := func(name string, pairs ...any) {
@@ -255,6 +265,7 @@ func (s *commands) info(c *resp.Conn, args [][]byte) {
 		}
 		b.WriteString("\r\n")
 	}
+
 	section("Server", "redis_version", redisVersion, "redis_mode", "cluster", "server_name", "raftmark",
 		"process_id", status.PID, "go_version", runtime.Version(), "os", runtime.GOOS, "arch", runtime.GOARCH,
 		"uptime_in_seconds", int64(time.Duration(status.UptimeNs).Seconds()), "data_dir", status.DataDir,

@@ -125,6 +125,7 @@ func (s *commands) commandList(c *resp.Conn, args [][]byte) {
 		c.ReplyError("ERR syntax error")
 		return
 	}
+
 	var names array
 	add := func(name string) {
 		matches := filter == ""
@@ -135,6 +136,7 @@ func (s *commands) commandList(c *resp.Conn, args [][]byte) {
 			names = append(names, name)
 		}
 	}
+
 	for _, row := range s.rows {
 		add(row.name)
 		for _, part := range row.parts {
@@ -165,10 +167,12 @@ func (s *commands) commandGetKeys(c *resp.Conn, args [][]byte) {
 			keys = row.keysOf(args)
 		}
 	}
+
 	size := framingBytes
 	for _, key := range keys {
 		size += len(key) + framingBytes
 	}
+
 	replyWithin(c, size, func() []byte {
 		reply := resp.AppendArray(make([]byte, 0, size), len(keys))
 		for _, key := range keys {

@@ -78,6 +78,7 @@ func (s *commands) hello(c *resp.Conn, args [][]byte) {
 			return
 		}
 	}
+
 	for i := 2; i < len(args); i++ {
 		switch left := len(args) - i - 1; {
 		case strings.EqualFold(string(args[i]), "SETNAME") && left >= 1:
@@ -93,9 +94,11 @@ func (s *commands) hello(c *resp.Conn, args [][]byte) {
 			return
 		}
 	}
+
 	if !named(c, name) {
 		return
 	}
+
 	c.SetProtocol(protocol)
 	replyValue(c, dict{
 		"server", "raftmark", "version", redisVersion, "proto", int(protocol), "id", int(c.ID()), "mode", "cluster",

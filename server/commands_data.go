@@ -62,12 +62,14 @@ func (s *commands) propose(c *resp.Conn, r request) {
 	o.call.ReadOnly = r.read.data != nil
 	o.proposal.Data = r.data
 	o.proposal.Done = o.done
+
 	if o.call.ReadOnly {
 		// A logged read may be re-executed later (see op.stale), so no earlier reply may be built at its position.
 		c.AwaitLate(resp.Footprint{})
 	} else {
 		o.proposal.Barrier = barrierForWrite(c)
 	}
+
 	begin := c.Begin
 	if r.values {
 		begin = c.BeginRead
@@ -140,6 +142,7 @@ func appendReply(dst []byte, r kv.Reply, p resp.Protocol) []byte {
 		return dst
 	case kv.ReplyError:
 	}
+
 	return resp.AppendError(dst, r.Text)
 }
 
@@ -211,6 +214,7 @@ func (s *commands) checkLimits(row *command, args [][]byte) string {
 	if len(keys) > l.KeysMax {
 		return fmt.Sprintf("ERR too many keys: %d, at most %d", len(keys), l.KeysMax)
 	}
+
 	for i, arg := range args[1:] {
 		what := "key"
 		maximum := l.KeyBytesMax
@@ -222,6 +226,7 @@ func (s *commands) checkLimits(row *command, args [][]byte) string {
 			return fmt.Sprintf("ERR %s too large: %d bytes, at most %d", what, len(arg), maximum)
 		}
 	}
+
 	return ""
 }
 
@@ -271,9 +276,11 @@ func encodeSet(args [][]byte) request {
 			return request{refusal: "ERR syntax error: SET takes NX, XX and GET, not " + printable(option)}
 		}
 	}
+
 	if flags&kv.FlagNX != 0 && flags&kv.FlagXX != 0 {
 		return request{refusal: "ERR syntax error: NX cannot be combined with XX"}
 	}
+
 	get := flags&kv.FlagGet != 0
 	return request{
 		data:     kv.AppendSet(commandBuffer(args[1], args[2]), args[1], args[2], flags),

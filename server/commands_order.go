@@ -101,6 +101,7 @@ func barrierForWrite(c *resp.Conn) replica.Barrier {
 			return nil
 		}
 	}
+
 	if b := pendingReads(c); b != nil {
 		return b
 	}
@@ -141,6 +142,7 @@ func (b *readBatch) AppendReplies(dst []byte, p resp.Protocol, from, limit int) 
 	o := &b.order
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
 	if o.early != nil {
 		return b.takeEarly(dst, len(b.reads)-from), 1, 0
 	}
@@ -155,6 +157,7 @@ func (b *readBatch) AppendReplies(dst []byte, p resp.Protocol, from, limit int) 
 			need = 0
 		}
 	}
+
 	o.next = from + n
 	if o.next == len(b.reads) {
 		b.data = nil // an idle connection keeps its last batch
@@ -172,11 +175,14 @@ func (b *readBatch) Run() {
 	if previous := o.previous.Load(); previous != nil && previous.Pending() {
 		previous.Run()
 	}
+
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
 	if !b.Pending() {
 		return
 	}
+
 	available := o.reserved + b.commands.node.clients.ReplyBytesAvailable()
 	e, ok := b.commands.earlyPool.Get().(*earlyReplies)
 	if !ok {
@@ -187,10 +193,12 @@ func (b *readBatch) Run() {
 		e.data = b.appendEarlyReply(e.data, i, available-len(e.data))
 		e.offsets = append(e.offsets, len(e.data))
 	}
+
 	o.early = e
 	if len(e.data) > o.reserved {
 		b.call.Charge(len(e.data) - o.reserved)
 	}
+
 	b.data = nil
 	o.finish()
 }

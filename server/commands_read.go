@@ -55,11 +55,13 @@ func (s *commands) read(c *resp.Conn, row *command, args [][]byte) {
 		c.ReplyError(s.moved(leader, row.encode(args).data))
 		return
 	}
+
 	data := args[1]
 	keys := 0
 	if row.name != "get" {
 		data, keys = row.encode(args).data, len(row.keysOf(args))
 	}
+
 	size := len(data) + framingBytes
 	open, sizeHint := c.OpenBatch(size)
 	b, ok := open.(*readBatch)
@@ -68,6 +70,7 @@ func (s *commands) read(c *resp.Conn, row *command, args [][]byte) {
 		b.data = make([]byte, 0, sizeHint*min(len(data), readBytesGuess))
 		b.reads = make([]batchedRead, 0, sizeHint)
 	}
+
 	begin := len(b.data)
 	b.data = append(b.data, data...)
 	b.reads = append(b.reads, batchedRead{begin: uint32(begin), end: uint32(len(b.data)), keys: uint32(keys)})
@@ -108,6 +111,7 @@ func (b *readBatch) evaluate(dst []byte, p resp.Protocol, from, to, limit int) (
 			}
 		}
 	}
+
 	out, need = s.appendRead(dst, b.command(from), p, limit)
 	if need > 0 {
 		return out, 0, need
@@ -166,6 +170,7 @@ func (b *readBatch) appendCached(
 		}
 		keys = append(keys, b.data[r.begin:r.end])
 	}
+
 	m.GetCached(keys, func(value []byte, found bool) bool {
 		size := len(value) + framingBytes
 		limit -= size
@@ -181,5 +186,6 @@ func (b *readBatch) appendCached(
 		}
 		return true
 	})
+
 	return dst, n
 }

@@ -53,6 +53,7 @@ func (s *commands) appendRead(dst []byte, r readCommand, p resp.Protocol, limit 
 			s.node.observeRead(len(r.data) + len(result))
 		}
 	}
+
 	switch {
 	case err != nil:
 		return resp.AppendError(dst, "TRYAGAIN read the state machine: "+err.Error()+notExecuted), 0

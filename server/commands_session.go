@@ -30,10 +30,12 @@ func (s *commands) sessionDo(c *resp.Conn, args [][]byte) {
 			return
 		}
 	}
+
 	if id == 0 || ack > seq {
 		c.ReplyError(fmt.Sprintf("ERR SESSION DO: id %d, seq %d, ack %d: want id > 0 and ack <= seq", id, seq, ack))
 		return
 	}
+
 	row, refusal := s.find(args)
 	if refusal == "" && row.encode == nil {
 		refusal = fmt.Sprintf("ERR SESSION DO: '%s' is not a key-value command", printable(args[0]))
@@ -42,11 +44,13 @@ func (s *commands) sessionDo(c *resp.Conn, args [][]byte) {
 		c.ReplyError(refusal)
 		return
 	}
+
 	r := s.encode(row, args)
 	if r.refusal != "" {
 		c.ReplyError(r.refusal)
 		return
 	}
+
 	r.data = kv.AppendSession(commandBuffer(r.data), id, seq, ack, r.data)
 	r.session = true
 	r.values = true // a retry gets the cached reply, which may be large

@@ -31,6 +31,7 @@ func (s *commands) write(c *resp.Conn, command []byte) {
 		b = &writeBatch{commands: s, reads: barrierForWrite(c)}
 		b.proposals = slices.Grow(b.first[:0], sizeHint)
 	}
+
 	bit := uint64(1) << len(b.proposals)
 	b.proposals = append(b.proposals, replica.Proposal{
 		Data:    command,

@@ -338,6 +338,7 @@ func (c Config) WithDefaults() Config {
 	if c.PeerListener != nil {
 		c.PeerListen = c.PeerListener.Addr().String()
 	}
+
 	c.Transport = cmp.Or(c.Transport, TransportTCP)
 	c.LogStorage = cmp.Or(c.LogStorage, StoragePebble)
 	c.Sync = cmp.Or(c.Sync, storage.SyncFsync)
@@ -347,19 +348,23 @@ func (c Config) WithDefaults() Config {
 	if c.LogStorage == StorageMem {
 		c.Machine = cmp.Or(c.Machine, MachineMem)
 	}
+
 	c.Machine = cmp.Or(c.Machine, MachinePebble)
 	c.Heartbeat = cmp.Or(c.Heartbeat, DefaultHeartbeat)
 	c.ElectionMin = cmp.Or(c.ElectionMin, DefaultElectionMin)
 	c.ElectionMax = cmp.Or(c.ElectionMax, 2*c.ElectionMin)
 	c.TickInterval = cmp.Or(c.TickInterval, DefaultTickInterval)
+
 	if c.Transport != TransportMem {
 		c.DeadPeerTimeout = cmp.Or(c.DeadPeerTimeout,
 			min(max(2*c.ElectionMin, deadPeerDefaultMin), transport.DeadPeerTimeoutLimit))
 	}
+
 	c.DiskStallMax = cmp.Or(c.DiskStallMax, DefaultDiskStallMax)
 	if c.LogStorage == StorageMem {
 		c.DiskReserve = cmp.Or(c.DiskReserve, BytesOff)
 	}
+
 	c.StateCacheBytes = cmp.Or(c.StateCacheBytes, stateCacheFlushes*kv.MemTableBytesDefault)
 	c.DiskReserve = cmp.Or(c.DiskReserve, max(DefaultDiskReserve, 2*c.StateCacheBytes))
 	c.BlockCacheBytes = cmp.Or(c.BlockCacheBytes, kv.CacheBytesDefault)
@@ -368,6 +373,7 @@ func (c Config) WithDefaults() Config {
 	if c.Reads == ReadsLease {
 		c.Lease = cmp.Or(c.Lease, min(c.ElectionMin/5*4, c.leaseMax()))
 	}
+
 	c.Client = c.Client.withDefaults()
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)

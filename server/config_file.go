@@ -40,6 +40,7 @@ func ParseConfig(data []byte) (Config, error) {
 	if err == nil {
 		err = textfile.Unmarshal(data, &c)
 	}
+
 	var fault *textfile.Error
 	if errors.As(err, &fault) && fault.Line > 0 {
 		return Config{}, fmt.Errorf("line %d: %w", fault.Line, err)
@@ -50,6 +51,7 @@ func ParseConfig(data []byte) (Config, error) {
 	if err != nil {
 		return Config{}, errors.New(oneLine(yaml.FormatError(err, false, false)))
 	}
+
 	return c.Config, nil
 }
 

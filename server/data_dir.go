@@ -53,16 +53,19 @@ func openDataDir(c Config, files *datafiles.FS) (*dataDir, error) {
 	if c.LogStorage == StorageMem {
 		return d, nil
 	}
+
 	files.FillMarkers()
 	all := []string{c.DataDir, storage.LogDir(c.DataDir), storage.MachineDir(c.DataDir)}
 	for _, name := range []string{"IDENTITY", "INCARNATION", "PEERS", "CLUSTER", restoredName} {
 		all = append(all, filepath.Join(c.DataDir, name))
 	}
+
 	for _, path := range all {
 		info, err := os.Stat(path)
 		if datafiles.IsMissing(err) || slices.Contains(c.dirsThatMayBeEmpty(), path) {
 			continue // this configuration does not need it
 		}
+
 		watched := &dataPath{path: path}
 		if err == nil {
 			watched.absolute, err = filepath.Abs(path)
@@ -74,8 +77,10 @@ func openDataDir(c Config, files *datafiles.FS) (*dataDir, error) {
 			d.close()
 			return nil, fmt.Errorf("watch data directory: %w", err)
 		}
+
 		d.paths = append(d.paths, watched)
 	}
+
 	return d, nil
 }
 
@@ -127,6 +132,7 @@ func (d *dataDir) watch(done <-chan struct{}, every time.Duration) error {
 	answer := make(chan error, 1)
 	timer := time.NewTimer(every)
 	defer timer.Stop()
+
 	for suspected := false; ; {
 		select {
 		case <-done:

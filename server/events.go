@@ -76,6 +76,7 @@ func openRecorder(c Config, watch *hookfs.Watch) (*recorder, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open event file: %w", err)
 	}
+
 	r := &recorder{
 		node:    c.Node,
 		clock:   clock.New(),
@@ -147,6 +148,7 @@ func (r *recorder) run() {
 			_ = r.failure.Set(fmt.Errorf("write event file: %w", err))
 		}
 	}
+
 	if err := r.file.Close(); err != nil {
 		r.logger.Error("closing the event file failed", "node", uint64(r.node), "err", err)
 	}

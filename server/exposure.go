@@ -21,6 +21,7 @@ func (c Config) exposures() []string {
 			}
 		}
 	}
+
 	if outside(c.ClientListen) {
 		all = append(all, fmt.Sprintf("client port %s: unauthenticated, plaintext", c.ClientListen))
 	}

@@ -88,6 +88,7 @@ func (n *Node) diskParts() []diskPart {
 			all = append(all, diskPart{c.part, f})
 		}
 	}
+
 	return all
 }
 
@@ -122,6 +123,7 @@ func (n *Node) fail(err error) {
 	if !n.failed.CompareAndSwap(nil, &err) {
 		return
 	}
+
 	n.setCause(err)
 	record := EventRecord{Kind: EventFail, Err: err.Error()}
 	var disk StorageError
@@ -129,6 +131,7 @@ func (n *Node) fail(err error) {
 		record.Kind = EventStorageFailed
 		record.Part = disk.Part
 	}
+
 	n.config.Logger.Error("node is stopping after a fatal error", "node", uint64(n.config.Node), "err", err)
 	n.recorder.record(record)
 	go n.shutDown(context.Background(), n.closeClients)

@@ -64,9 +64,11 @@ func openGate(c Config) (*gate, error) {
 		members:    membersOf(c.initialMembers()),
 		nonMembers: map[raft.NodeID]storage.Life{},
 	}
+
 	if c.LogStorage == StorageMem {
 		return g, nil
 	}
+
 	incarnations, err := storage.OpenPeerLives(c.DataDir, c.Logger)
 	if err != nil {
 		return nil, err
@@ -90,6 +92,7 @@ func (g *gate) admitHandshake(by transport.Greeting) error {
 	if by.Proposed {
 		admit = g.consider
 	}
+
 	switch err := admit(by.Node, incarnation); {
 	case err == nil:
 		return nil
@@ -113,8 +116,10 @@ func (g *gate) admit(node raft.NodeID, incarnation storage.Life) error {
 	if g.incarnations == nil {
 		return nil
 	}
+
 	g.mu.Lock()
 	defer g.mu.Unlock()
+
 	member := g.members[node]
 	err := g.ask(node, incarnation, member)
 	if err == nil && !member {
@@ -124,6 +129,7 @@ func (g *gate) admit(node raft.NodeID, incarnation storage.Life) error {
 			g.remember(node, incarnation)
 		}
 	}
+
 	if g.incarnations.Failure().Get() == nil { // a local disk failure stops this node, and is not the peer's fault
 		g.note(node, incarnation, err)
 	}
@@ -154,6 +160,7 @@ func (g *gate) note(node raft.NodeID, incarnation storage.Life, err error) {
 		delete(g.refused, node) // the peer is back with its original data directory
 		g.logger.Info("peer admitted again", "node", uint64(g.node), "peer", uint64(node), "incarnation",
 			incarnation.Incarnation)
+
 	case err != nil && (known || len(g.refused) < refusedMax):
 		now := RefusedPeer{
 			Node:        node,
@@ -186,11 +193,14 @@ func (g *gate) follow(configurations ...raft.Configuration) error {
 	if g.incarnations == nil {
 		return nil
 	}
+
 	g.mu.Lock()
 	defer g.mu.Unlock()
+
 	members := membersOf(configurations...)
 	g.members = members
 	var errs []error
+
 	// If a node connects after the map is cloned, admit persists its incarnation.
 	for node, incarnation := range maps.Clone(g.nonMembers) {
 		if !members[node] {
@@ -204,6 +214,7 @@ func (g *gate) follow(configurations ...raft.Configuration) error {
 		}
 		errs = append(errs, err)
 	}
+
 	return errors.Join(errs...)
 }
 

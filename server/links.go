@@ -57,7 +57,9 @@ func (n *Node) watchLinks(links oneWayLinks, now time.Time) {
 			link.switched = now
 			n.settingsCheck.switchAddress(id)
 		}
+
 		links[id] = link
 	}
+
 	n.oneWayVoters.Store(&lasting)
 }

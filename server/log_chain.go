@@ -31,11 +31,13 @@ func (n *Node) serveLogChain(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
+
 	if answer.Upto > now.CommitIndex {
 		http.Error(w, fmt.Sprintf("upto = %d: want at most the commit index %d", answer.Upto, now.CommitIndex),
 			http.StatusRequestedRangeNotSatisfiable)
 		return
 	}
+
 	sum, err := n.replica.LogChain(r.Context(), answer.After, answer.Upto)
 	switch {
 	case errors.Is(err, raft.ErrCompacted), errors.Is(err, raft.ErrOutOfRange):
@@ -45,6 +47,7 @@ func (n *Node) serveLogChain(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
+
 	answer.Sum = sum.String()
 	writeJSON(w, answer)
 }

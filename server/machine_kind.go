@@ -21,6 +21,7 @@ func (c Config) kindOf(m machine) (string, error) {
 	case !isOwn:
 		return kv.Kind, nil
 	}
+
 	named, ok := own.Machine.(interface{ Kind() string })
 	if !ok || named.Kind() == "" {
 		return machineOwn, nil

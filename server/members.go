@@ -40,6 +40,7 @@ func (n *Node) warnIfMembersDiffer() {
 	if n.known == nil {
 		return
 	}
+
 	settings := n.config.initialConfiguration()
 	now := n.replica.Status().Configuration
 	configured := settings.String()
@@ -54,10 +55,12 @@ func (n *Node) warnIfMembersDiffer() {
 	case configured == now.String() || configured == n.known.String():
 		return
 	}
+
 	remembered := now.String()
 	if now.IsZero() {
 		remembered = "waiting to be added"
 	}
+
 	n.config.Logger.Warn("configured membership ignored: it differs from the one in the data directory",
 		"node", uint64(n.config.Node), "data", remembered, "settings", configured)
 }
@@ -92,6 +95,7 @@ func (n *Node) redirectTarget(turn uint64) raft.NodeID {
 	if _, member := c.Member(n.config.Node); (member || n.config.Node > c.LastID) && !n.refusedAsRemoved.Load() {
 		return raft.None
 	}
+
 	var voters []raft.NodeID
 	for i := range c.Members {
 		m := &c.Members[i]
@@ -103,6 +107,7 @@ func (n *Node) redirectTarget(turn uint64) raft.NodeID {
 		}
 		voters = append(voters, m.ID)
 	}
+
 	if len(voters) == 0 {
 		return raft.None
 	}
@@ -131,6 +136,7 @@ type peerSetter interface {
 func (n *Node) followMembers() {
 	retry := time.NewTicker(n.config.Heartbeat)
 	defer retry.Stop()
+
 	var told map[raft.NodeID]string
 	links := oneWayLinks{}
 	for settled, hasLeader := false, false; ; {
@@ -151,12 +157,14 @@ func (n *Node) followMembers() {
 				continue
 			}
 		}
+
 		s := n.replica.Status()
 		waits := !settled
 		settled = s.ConfigurationIndex <= s.CommitIndex
 		if s.Configuration.IsZero() {
 			continue // a joining node knows only the peers in its settings
 		}
+
 		n.settingsCheck.follow(s.Committed)
 		if settled {
 			n.settingsCheck.forgetFormer(s.Committed)
@@ -165,11 +173,13 @@ func (n *Node) followMembers() {
 			n.config.Logger.Error("recording the members' disk IDs failed", "node", uint64(n.config.Node), "err", err)
 			settled = false
 		}
+
 		setter, ok := n.transport.(peerSetter)
 		peers, removedUpTo := n.transportPeers(&s)
 		if !ok || (waits && !settled && maps.Equal(peers, told)) {
 			continue
 		}
+
 		if err := setter.SetPeers(peers, removedUpTo); errors.Is(err, raft.ErrClosed) {
 			return // the replica has stopped, or the node is quarantined
 		} else if err != nil {

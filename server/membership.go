@@ -72,11 +72,13 @@ func (n *Node) membership(s *raft.Status) Membership {
 		LastID:        c.LastID,
 		Members:       make([]Member, 0, len(c.Members)),
 	}
+
 	peers := n.peersOf(c)
 	progress := make(map[raft.NodeID]raft.PeerStatus, len(s.Peers))
 	for _, p := range s.Peers {
 		progress[p.ID] = p
 	}
+
 	for i := range c.Members {
 		member := Member{ID: c.Members[i].ID, Role: memberRole(&c.Members[i], m.Joint), Peer: peers[c.Members[i].ID]}
 		if p, ok := progress[member.ID]; ok {
@@ -90,6 +92,7 @@ func (n *Node) membership(s *raft.Status) Membership {
 		}
 		m.Members = append(m.Members, member)
 	}
+
 	return m
 }
 
@@ -138,6 +141,7 @@ func (c MemberChange) change() (raft.Change, error) {
 	case change.Kind != raft.AddLearner && change.Kind != raft.Readdress:
 		return change, nil
 	}
+
 	for _, a := range c.addresses() {
 		if *a.address == "" && (a.kind != "peer" || change.Kind == raft.Readdress) {
 			continue
@@ -149,6 +153,7 @@ func (c MemberChange) change() (raft.Change, error) {
 			return change, fmt.Errorf("%s: %w", a.kind, err)
 		}
 	}
+
 	change.Address = c.Encode()
 	got, err := DecodePeer(change.Address)
 	got.Priority = c.Priority
@@ -164,6 +169,7 @@ func (n *Node) checkAdded(changes []MemberChange) error {
 	if s.Role != raft.Leader {
 		return nil // only the leader has current addresses
 	}
+
 	owners := map[string]raft.NodeID{}
 	for id, p := range n.peersOf(s.Configuration) {
 		if slices.Contains(changes, MemberChange{Op: "remove", ID: id}) {
@@ -173,10 +179,12 @@ func (n *Node) checkAdded(changes []MemberChange) error {
 			owners[*a.address] = id
 		}
 	}
+
 	for i, c := range changes {
 		if _, member := s.Configuration.Member(c.ID); c.Op != "add" || member {
 			continue
 		}
+
 		for _, a := range c.addresses() {
 			if *a.address == "" {
 				continue
@@ -186,9 +194,11 @@ func (n *Node) checkAdded(changes []MemberChange) error {
 			}
 			owners[*a.address] = c.ID
 		}
+
 		if err := n.config.checkPlaintext(c.Peer.Peer); err != nil {
 			return fmt.Errorf("changes[%d].peer: %w", i, err)
 		}
 	}
+
 	return nil
 }

@@ -16,6 +16,7 @@ func (p *parts) loadMembership(c *Config) error {
 	if err != nil {
 		return fmt.Errorf("load the log: %w", err)
 	}
+
 	begun := state.HardState.Term != 0 || state.Last.Index != 0
 	var of storage.Cluster
 	forgetful := false
@@ -32,14 +33,17 @@ func (p *parts) loadMembership(c *Config) error {
 			}
 		}
 	}
+
 	if of.Joined || forgetful || !state.Configuration.IsZero() {
 		c.known = &state.Configuration
 	}
+
 	p.known = c.known
 	p.bootstraps = !begun && !c.initialMembers().IsZero()
 	if p.bootstraps {
 		of.Founders = votersDigest(c.initialMembers())
 	}
+
 	p.bootstrappedAlone = of.Founders == votersDigest(raft.NewConfiguration(c.Node))
 	of.Quiet = max(of.Quiet, c.quiet()) // must be durable before the node honors a lease
 	p.cluster, p.settingsCheck, p.claims = of, newSettingsCheck(*c, of), newClaims()
@@ -55,6 +59,7 @@ func (p *parts) checkMissingConfiguration(c *Config, state raft.LogState) (bool,
 	if err != nil || !met {
 		return false, err
 	}
+
 	for at := state.First.Index; at < state.Last.Index; {
 		span, err := p.log.Read(at, state.Last.Index, 1<<20)
 		if err != nil {
@@ -65,6 +70,7 @@ func (p *parts) checkMissingConfiguration(c *Config, state raft.LogState) (bool,
 		}
 		at = span.LastIndex()
 	}
+
 	return false, fmt.Errorf("%w: %s was written by an earlier version, and its log does not name the members: "+
 		"start it once without join, with the peers that its cluster began with", replica.ErrNoMembers, c.DataDir)
 }

@@ -38,6 +38,7 @@ func (c nodeCollector) Collect(out chan<- prometheus.Metric) {
 	if c.node.failure() != nil {
 		return // the replica may no longer respond
 	}
+
 	collectStatus(out, c.node.Status())
 	l := c.node.replica.Latencies()
 	for kind, h := range map[string]replica.Histogram{
@@ -60,6 +61,7 @@ func collectStatus(out chan<- prometheus.Metric, s Status) {
 	gauge(out, "raftmark_raft_commit_index", float64(s.Raft.CommitIndex))
 	gauge(out, "raftmark_raft_last_applied", float64(s.Raft.LastApplied))
 	gauge(out, "raftmark_raft_first_index", float64(s.Raft.FirstIndex))
+
 	for _, role := range []MemberRole{RoleVoter, RoleJoining, RoleLeaving, RoleLearner} {
 		count := 0
 		for i := range s.Raft.Members.Members {
@@ -69,6 +71,7 @@ func collectStatus(out chan<- prometheus.Metric, s Status) {
 		}
 		gauge(out, "raftmark_raft_members", float64(count), label{"role", string(role)})
 	}
+
 	gauge(out, "raftmark_raft_last_index", float64(s.Raft.LastIndex))
 	gauge(out, "raftmark_raft_durable_index", float64(s.Raft.DurableIndex))
 	gauge(out, "raftmark_raft_recovering", boolToFloat(s.Raft.Recover != nil))
@@ -78,6 +81,7 @@ func collectStatus(out chan<- prometheus.Metric, s Status) {
 		gauge(out, "raftmark_raft_peer_inflight_messages", float64(p.InflightMessages), peer)
 		gauge(out, "raftmark_raft_peer_inflight_bytes", float64(p.InflightBytes), peer)
 	}
+
 	gauge(out, "raftmark_refused_peers", float64(len(s.Refused)))
 	counter(out, "raftmark_adoptions", float64(s.Adoptions))
 	collectFields(out, "raftmark_disk", s.Disk)
@@ -88,9 +92,11 @@ func collectStatus(out chan<- prometheus.Metric, s Status) {
 	counter(out, "raftmark_log_lines_dropped_total", float64(s.LogLinesDropped))
 	collectFields(out, "raftmark_replica", s.Metrics)
 	collectFields(out, "raftmark_clients", s.Clients)
+
 	if s.Transport != nil {
 		collectTransport(out, *s.Transport)
 	}
+
 	gauge(out, "raftmark_insecure_ports", float64(len(s.Insecure)))
 	if id := s.Identity; id != nil {
 		gauge(out, "raftmark_identity_not_after_seconds", float64(id.NotAfter.Unix()))
@@ -108,12 +114,14 @@ func collectTransport(out chan<- prometheus.Metric, m transport.Metrics) {
 	if m.Handshakes != nil {
 		collectFields(out, "raftmark_transport_handshakes", *m.Handshakes)
 	}
+
 	for i, lane := range m.Lanes {
 		collectFields(out, "raftmark_transport_lane", lane, label{"lane", transport.Lane(i).String()})
 	}
 	for reason, count := range m.Drops {
 		counter(out, "raftmark_transport_drops_total", float64(count), label{"reason", reason})
 	}
+
 	for reason, count := range m.Refusals {
 		counter(out, "raftmark_transport_refusals_total", float64(count), label{"reason", reason})
 	}

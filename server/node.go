@@ -72,9 +72,11 @@ func Start(c Config) (*Node, error) {
 	}
 	c.Logger = logqueue.Wrap(c.Logger)
 	defer logqueue.Flush(c.Logger)
+
 	if c.Seed == 0 {
 		c.Seed = uint64(time.Now().UnixNano())
 	}
+
 	n := &Node{
 		config:         c,
 		pid:            os.Getpid(),
@@ -83,6 +85,7 @@ func Start(c Config) (*Node, error) {
 		stopped:        make(chan struct{}),
 		membersChanged: make(chan struct{}, 1),
 	}
+
 	if err := n.listen(); err != nil {
 		return nil, err
 	}
@@ -93,6 +96,7 @@ func Start(c Config) (*Node, error) {
 		n.shutDown(context.Background(), func() {})
 		return nil, err
 	}
+
 	n.recorder.record(EventRecord{Kind: EventStart})
 	n.warnOfExposures()
 	c.Logger.Info("node started", "node", uint64(c.Node), "peer", c.PeerListen, "client", n.ClientAddr(),
@@ -118,6 +122,7 @@ func (n *Node) listen() error {
 		}
 		*p.listener = l
 	}
+
 	return nil
 }
 
@@ -137,12 +142,15 @@ func (n *Node) open() (err error) {
 	if n.files, err = newDescriptorGuard(n.config.Logger); err != nil {
 		return err
 	}
+
 	n.config.shareCPUs()
 	defer n.config.procs.Return()
+
 	n.space = newDiskSpace(n.config)
 	if err := n.space.admitAfterCleanup(n.config); err != nil {
 		return err
 	}
+
 	c := n.config
 	c.telemetry = n.newTelemetry()
 	p, err := openParts(c)
@@ -155,6 +163,7 @@ func (n *Node) open() (err error) {
 	n.setMembers(n.config.initialMembers(), 0)
 	n.quarantine = newQuarantine(p.transport, p.claims)
 	n.reach = &reachReports{Transport: n.quarantine}
+
 	if n.recorder, err = openRecorder(n.config, p.watch); err != nil {
 		return failing(PartEvents, errors.Join(err, p.close()))
 	}
@@ -167,6 +176,7 @@ func (n *Node) open() (err error) {
 			n.dataDir.close()
 		}
 	}()
+
 	o := n.config.replicaOptions()
 	o.Log = p.log
 	o.Transport = n.reach
@@ -178,6 +188,7 @@ func (n *Node) open() (err error) {
 	o.Telemetry, o.Procs = p.telemetry.Handle(), n.config.procs.Handle()
 	o.OldestDiskOperation = func() time.Duration { return p.watch.Oldest().Age() }
 	n.configureSpace(&o)
+
 	_, writesBack := p.machine.(replica.WriteBackMachine)
 	o.Core.ApplyUnsynced = o.Core.ApplyUnsynced && writesBack
 	o.Core.Incarnation, o.Core.QuietTicks = n.incarnation, n.quietTicks()
@@ -189,6 +200,7 @@ func (n *Node) open() (err error) {
 		n.recorder.close()
 		return n.causeOf(errors.Join(err, p.release()))
 	}
+
 	n.settingsCheck.start(n.replica.TrustLeases)
 	n.warnIfMembersDiffer()
 	return nil
@@ -200,6 +212,7 @@ func (n *Node) open() (err error) {
 func (n *Node) serve() error {
 	n.serving.Add(1)
 	defer n.serving.Done()
+
 	n.commands = newCommands(n)
 	if l := n.config.ClientListener; l != nil {
 		clients, err := resp.NewServer(n.files.clients(l), n.commands, n.config.respOptions())
@@ -209,6 +222,7 @@ func (n *Node) serve() error {
 		n.clients = clients
 		n.commands.limitReplies(clients)
 	}
+
 	if l := n.config.AdminListener; l != nil {
 		n.admin = newAdmin(n)
 		n.adminNet = l
@@ -218,6 +232,7 @@ func (n *Node) serve() error {
 		n.serving.Go(func() { n.watchPort("client port", n.clients.Serve(), resp.ErrClosed) })
 		n.serving.Go(n.releaseClients)
 	}
+
 	n.serving.Go(n.watchReplica)
 	n.watchDisk()
 	n.serving.Go(n.watchDataDir)
@@ -328,6 +343,7 @@ func (n *Node) shutDown(ctx context.Context, endClients func()) {
 		}
 		n.finish()
 	}
+
 	<-n.stopped // closed by the first caller, or by giveUp
 }
 

@@ -32,13 +32,16 @@ func OpenTransport(c Config) (PeerTransport, error) {
 		claims:        newClaims(),
 		settingsCheck: newSettingsCheck(c, storage.Cluster{}),
 	}
+
 	if err := p.openIdentity(c); err != nil {
 		return nil, err
 	}
+
 	t, err := p.newTransport(c)
 	if err != nil {
 		return nil, errors.Join(err, p.release())
 	}
+
 	opened, ok := t.(PeerTransport)
 	if !ok {
 		return nil, ConfigError{transportNotBetweenProcesses(c.Transport)}

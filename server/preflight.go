@@ -21,11 +21,13 @@ func (c Config) Preflight() error {
 	if _, err := newDescriptorGuard(c.Logger); err != nil {
 		return err
 	}
+
 	o := c.replicaOptions() // Validate needs the components, but does not call them
 	o.Log = struct{ replica.Log }{}
 	o.Transport = struct{ replica.Transport }{}
 	o.Machine = struct{ replica.WriteBackMachine }{}
 	o.Snapshots = struct{ replica.Snapshots }{}
+
 	if err := o.WithDefaults().Validate(); err != nil {
 		return err
 	}
@@ -37,5 +39,6 @@ func (c Config) Preflight() error {
 	if err := c.respOptions().WithDefaults().Validate(); err != nil {
 		return err
 	}
+
 	return newDiskSpace(c).admit(startReserves)
 }

@@ -101,14 +101,17 @@ func (n *Node) checkPromotions(changes []raft.Change) error {
 	if invalid != nil || !known || !n.isLeader() {
 		return nil //nolint:nilerr // the core refuses the change, with a better reason
 	}
+
 	for _, c := range changes {
 		if c.Kind != raft.Promote || n.settingsCheck.protocolOf(c.ID) < transport.AnnouncingProtocol {
 			continue
 		}
+
 		report := n.reach.last(c.ID)
 		if report.configuration != now.index {
 			return fmt.Errorf("%w: node %d has not confirmed the current configuration", raft.ErrNotCaughtUp, c.ID)
 		}
+
 		for i := range now.configuration.Members {
 			id := now.configuration.Members[i].ID
 			needed := id == n.config.Node || slices.Contains(up, id)
@@ -118,5 +121,6 @@ func (n *Node) checkPromotions(changes []raft.Change) error {
 			}
 		}
 	}
+
 	return nil
 }

@@ -83,6 +83,7 @@ func (m *quarantine) Send(message raft.Message) bool { return !m.silent() && m.T
 func (n *Node) watchRefusals() {
 	look := time.NewTicker(n.config.Heartbeat)
 	defer look.Stop()
+
 	for {
 		select {
 		case <-n.replica.Done():
@@ -90,10 +91,12 @@ func (n *Node) watchRefusals() {
 		case <-look.C:
 		case <-n.claims.arrived:
 		}
+
 		refusals := n.quarantine.refusals() // must be read before Doubters
 		if refusals == n.quarantine.clearedRefusals.Load() {
 			continue
 		}
+
 		if !n.quarantined.Load() {
 			n.enterQuarantine()
 		} else if n.cleared() {

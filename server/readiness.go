@@ -113,10 +113,12 @@ func (n *Node) refusals(status *Status) string {
 	if status.Transport == nil {
 		return ""
 	}
+
 	var before transport.Metrics
 	if m := n.atLeaderLoss.Load(); m != nil {
 		before = *m
 	}
+
 	var text strings.Builder
 	for reason := range transport.Refusal(transport.RefusalCount) {
 		name := reason.String()
@@ -127,6 +129,7 @@ func (n *Node) refusals(status *Status) string {
 			}
 		}
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(status.Transport.Refusals)) {
 		if count := status.Transport.Refusals[name]; count > before.Refusals[name] {
 			fmt.Fprintf(&text, "; it refused %d connections (%s): its log has details", count-before.Refusals[name], name)

@@ -55,6 +55,7 @@ func (w *replicationWatch) check(s *raft.Status) (commitStalled bool, stalled []
 			stalled = append(stalled, p)
 		}
 	}
+
 	w.followers = followers
 	return w.commit.checks >= replicationChecks, stalled
 }
@@ -69,10 +70,12 @@ func (c Config) replicationStallLimit() time.Duration {
 func (n *Node) watchReplication() {
 	ticker := time.NewTicker(n.config.replicationStallLimit() / replicationChecks)
 	defer ticker.Stop()
+
 	var watch replicationWatch
 	warned := map[raft.NodeID]bool{} // within the last minute
 	minute := time.NewTicker(time.Minute)
 	defer minute.Stop()
+
 	for {
 		select {
 		case <-n.replica.Done():
@@ -82,6 +85,7 @@ func (n *Node) watchReplication() {
 			continue
 		case <-ticker.C:
 		}
+
 		s := n.replica.Status()
 		commitStalled, followers := watch.check(&s)
 		for _, p := range followers {
@@ -93,6 +97,7 @@ func (n *Node) watchReplication() {
 				"node", uint64(s.ID), "peer", uint64(p.ID), "match_index", uint64(p.Match),
 				"last_index", uint64(s.LastIndex), "likely_causes", replicationStallCauses)
 		}
+
 		var entry raft.Index
 		if commitStalled {
 			entry = s.CommitIndex + 1

@@ -52,6 +52,7 @@ func appendValue(dst []byte, v any, p resp.Protocol) []byte {
 	default:
 		return resp.AppendBulkString(dst, fmt.Sprint(v))
 	}
+
 	for _, e := range elements {
 		dst = appendValue(dst, e, p)
 	}

@@ -79,6 +79,7 @@ func Restore(ctx context.Context, c Config, o RestoreOptions) (r Restored, err e
 			r, err = Restored{}, fmt.Errorf("restore from %s: %w", o.From, err)
 		}
 	}()
+
 	target := Config{
 		Cluster:       c.Cluster,
 		Node:          c.Node,
@@ -91,10 +92,12 @@ func Restore(ctx context.Context, c Config, o RestoreOptions) (r Restored, err e
 		WALPrimeBytes: storage.WALPrimeOff,
 		Insecure:      true, // no port is opened, so any address is valid
 	}
+
 	if c.Transport == TransportMem { // in-process peers need no addresses
 		target.Transport = TransportMem
 		target.PeerTransport = noTransport{}
 	}
+
 	target = target.WithDefaults()
 	if o.DryRun {
 		return verifySource(ctx, target, o)
@@ -102,10 +105,12 @@ func Restore(ctx context.Context, c Config, o RestoreOptions) (r Restored, err e
 	if err := target.validateRestore(c.Join, o); err != nil {
 		return r, ConfigError{err}
 	}
+
 	undo, err := beginRestore(target.DataDir)
 	if err != nil {
 		return r, err
 	}
+
 	scratch := filepath.Join(target.DataDir, restoringName)
 	err = readSource(ctx, target, o, scratch, func(s *source) error {
 		if err := target.restore(s, cmp.Or(o.Token, rand.Text())); err != nil {
@@ -120,6 +125,7 @@ func Restore(ctx context.Context, c Config, o RestoreOptions) (r Restored, err e
 	if err != nil {
 		return r, errors.Join(err, undo(err))
 	}
+
 	return r, nil
 }
 
@@ -158,10 +164,12 @@ func beginRestore(dir string) (undo func(cause error) error, err error) {
 	if _, err := readRestored(dir); IsConfig(err) {
 		return nil, err
 	}
+
 	found, err := entriesOf(dir)
 	if err != nil {
 		return nil, err
 	}
+
 	marker := filepath.Join(dir, restoringName)
 	log := storage.LogDir(dir)
 	inLog, err := entriesOf(log)
@@ -175,6 +183,7 @@ func beginRestore(dir string) (undo func(cause error) error, err error) {
 	if err := os.Mkdir(marker, 0o700); err != nil { // only one of two concurrent restores succeeds
 		return nil, err
 	}
+
 	undo = func(cause error) (err error) {
 		if !errors.Is(cause, storage.ErrLocked) { // otherwise the files belong to a node that started since the check
 			err = removeEntries(dir, func(name string) bool { return name == restoringName || isKeptLog(name) })
@@ -188,6 +197,7 @@ func beginRestore(dir string) (undo func(cause error) error, err error) {
 		removeCreated()
 		return err
 	}
+
 	if err := storage.SyncDir(dir); err != nil {
 		return nil, errors.Join(err, undo(err))
 	}
@@ -220,10 +230,12 @@ func (c Config) restore(s *source, token string) (err error) {
 	if err != nil {
 		return err
 	}
+
 	kind, err := c.kindOf(p.machine)
 	if err != nil {
 		return err
 	}
+
 	if s.kind == "" || !compatibleMachines(kind, s.kind) {
 		return ConfigError{fmt.Errorf("the state machine is of kind %q, but the source is of kind %.80q%s",
 			kind, s.kind, adviseKind(s.kind))}
@@ -231,6 +243,7 @@ func (c Config) restore(s *source, token string) (err error) {
 	if _, err := p.log.Load(); err != nil {
 		return err
 	}
+
 	last, initialConfiguration := s.result.Last, c.initialConfiguration()
 	if canSkipIndexes(p.machine) { // the state is not read yet, so this hash does not include it
 		last.Index += indexGapMin + raft.Index(s.identity(token, c.Cluster, last.Index, initialConfiguration)%indexGapSpread)
@@ -241,11 +254,13 @@ func (c Config) restore(s *source, token string) (err error) {
 	if _, err := io.Copy(io.Discard, s); err != nil { // a user's state machine may stop reading before the end
 		return err
 	}
+
 	initialConfiguration.ClusterID = s.identity(token, c.Cluster, last.Index, initialConfiguration)
 	s.result.ClusterID = ClusterID(initialConfiguration.ClusterID)
 	if err := p.log.Compact(raft.Snapshot{Last: last, Configuration: initialConfiguration}); err != nil {
 		return err
 	}
+
 	wait, err := p.log.Append(&raft.HardState{Term: last.Term, Commit: last.Index}, nil)
 	if err == nil {
 		err = wait()
@@ -253,6 +268,7 @@ func (c Config) restore(s *source, token string) (err error) {
 	if err != nil {
 		return err
 	}
+
 	// Setting Founders to the cluster ID marks this node as restored in its handshakes; see admitAcrossRestore.
 	if err := p.dirLock.SetCluster(storage.Cluster{
 		ID:       initialConfiguration.ClusterID,
@@ -260,6 +276,7 @@ func (c Config) restore(s *source, token string) (err error) {
 	}); err != nil {
 		return err
 	}
+
 	return restoreRecord{
 		Version:       restoredVersion,
 		Machine:       c.Machine,
@@ -352,6 +369,7 @@ func readSource(ctx context.Context, c Config, o RestoreOptions, scratch string,
 		return ConfigError{errors.Unwrap(err)} // the caller adds the path
 	}
 	defer func() { _ = file.Close() }()
+
 	info, err := file.Stat()
 	if err != nil {
 		return err
@@ -359,10 +377,12 @@ func readSource(ctx context.Context, c Config, o RestoreOptions, scratch string,
 	if info.IsDir() {
 		return s.readDirectory(c, o, filepath.Join(scratch, "source"), use)
 	}
+
 	r, err := backup.NewReader(file)
 	if err != nil {
 		return err
 	}
+
 	h := r.Header
 	s.state = r
 	s.kind = h.Machine
@@ -375,5 +395,6 @@ func readSource(ctx context.Context, c Config, o RestoreOptions, scratch string,
 		FromNode:      h.Node,
 		Taken:         h.Taken,
 	}
+
 	return use(s)
 }

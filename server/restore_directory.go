@@ -30,11 +30,13 @@ func (s *source) readDirectory(target Config, o RestoreOptions, scratch string, 
 	if err := backup.CopyStopped(s.ctx, o.From, scratch); err != nil {
 		return err
 	}
+
 	c.DataDir = scratch
 	noWatermark := !hasFile(scratch, storage.WatermarkName)
 	if err := c.prepareCopy(); err != nil {
 		return err
 	}
+
 	p, err := s.replay(c, o.CommittedOnly, noWatermark)
 	defer func() { err = cmp.Or(err, p.close()) }() // closing a failed log returns the same error again
 	if errors.Is(err, kv.ErrStream) && c.hasNullState() {
@@ -45,10 +47,12 @@ func (s *source) readDirectory(target Config, o RestoreOptions, scratch string, 
 	if s.kind, err = c.kindOf(p.machine); err != nil {
 		return err
 	}
+
 	view, err := p.machine.Snapshot()
 	if err != nil {
 		return err
 	}
+
 	r, w := io.Pipe()
 	streamed := make(chan struct{})
 	go func() {
@@ -58,6 +62,7 @@ func (s *source) readDirectory(target Config, o RestoreOptions, scratch string, 
 			return err
 		}))
 	}()
+
 	s.state = r
 	err = use(s)
 	_ = r.Close() // never fails
@@ -79,6 +84,7 @@ func (c Config) describeStopped(dir string) (Config, error) {
 	} else if err != nil {
 		return c, err
 	}
+
 	stopped := Config{
 		Cluster:           name,
 		Node:              node,
@@ -88,12 +94,14 @@ func (c Config) describeStopped(dir string) (Config, error) {
 		Transport:         TransportMem,
 		PeerTransport:     noTransport{},
 	}
+
 	switch {
 	case hasFile(storage.LogDir(dir), "*.segment"):
 		stopped.LogStorage = StorageSegments
 	case !hasFile(storage.LogDir(dir), "marker.manifest.*") && !hasFile(storage.LogDir(dir), "converted-to-*"):
 		return c, errors.New("it has no raft log on disk")
 	}
+
 	switch {
 	case hasFile(dir, storage.OwnMachineDir("")):
 		if c.OpenMachine == nil {
@@ -104,6 +112,7 @@ func (c Config) describeStopped(dir string) (Config, error) {
 	case hasFile(storage.MachineDir(dir), "MANIFEST-*"):
 		stopped.Machine = MachinePebble
 	}
+
 	return stopped.WithDefaults(), nil
 }
 
@@ -114,10 +123,12 @@ func (c Config) prepareCopy() error {
 	if err := os.RemoveAll(filepath.Join(dir, restoredName)); err != nil {
 		return err
 	}
+
 	for _, name := range []string{"PEERS", storage.WatermarkName} {
 		if hasFile(dir, name) {
 			continue
 		}
+
 		c.DataDir = dir + "-new"
 		c.LogStorage = StoragePebble
 		var p parts
@@ -128,11 +139,13 @@ func (c Config) prepareCopy() error {
 		if err := cmp.Or(err, p.close()); err != nil {
 			return err
 		}
+
 		err = os.Rename(filepath.Join(c.DataDir, name), filepath.Join(dir, name))
 		if err := cmp.Or(err, os.RemoveAll(c.DataDir)); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -161,14 +174,17 @@ func (s *source) replay(c Config, committedOnly, noWatermark bool) (p parts, err
 	if p, err = c.openStorage(); err != nil {
 		return p, cmp.Or(bootErr, err)
 	}
+
 	state, err := p.log.Load()
 	if err != nil {
 		return p, cmp.Or(bootErr, err)
 	}
+
 	applied, err := p.machine.Applied()
 	if err != nil {
 		return p, cmp.Or(bootErr, err)
 	}
+
 	r := &s.result
 	*r = Restored{
 		Committed:     max(state.HardState.Commit, applied),
@@ -178,6 +194,7 @@ func (s *source) replay(c Config, committedOnly, noWatermark bool) (p parts, err
 		FromClusterID: ClusterID(p.dirLock.Cluster().ID),
 		FromNode:      c.Node,
 	}
+
 	if r.LogTruncated && applied > state.Last.Index { // the node cannot start, but its state is intact
 		r.Last = raft.EntryID{Term: state.HardState.Term, Index: applied}
 		return p, nil
@@ -185,6 +202,7 @@ func (s *source) replay(c Config, committedOnly, noWatermark bool) (p parts, err
 	if bootErr != nil {
 		return p, bootErr
 	}
+
 	upto := r.LogEnd
 	if committedOnly {
 		upto = r.Committed
@@ -192,6 +210,7 @@ func (s *source) replay(c Config, committedOnly, noWatermark bool) (p parts, err
 	if upto == 0 {
 		return p, errors.New("its log has no entries to restore")
 	}
+
 	for applied < upto {
 		span, err := p.log.Read(applied, upto, replayBytes)
 		if err = cmp.Or(err, context.Cause(s.ctx)); err != nil {
@@ -202,6 +221,7 @@ func (s *source) replay(c Config, committedOnly, noWatermark bool) (p parts, err
 		}
 		applied = span.LastIndex()
 	}
+
 	r.Last = state.First
 	if upto > state.First.Index {
 		span, err := p.log.Read(upto-1, upto, 1)
@@ -230,6 +250,7 @@ func (c Config) bootOnce() error {
 	if err != nil {
 		return err
 	}
+
 	const unused = raft.NodeID(1) << 62
 	r, err := replica.Start(replica.Options{
 		Core:             raft.Config{ID: unused, Voters: []raft.NodeID{unused, unused + 1}},
@@ -243,6 +264,7 @@ func (c Config) bootOnce() error {
 	if err == nil {
 		err = r.Halt()
 	}
+
 	return errors.Join(err, p.release())
 }
 

@@ -62,14 +62,17 @@ func readRestored(dir string) (r restoreRecord, err error) {
 		return r, ConfigError{fmt.Errorf("data directory %s: its restore is in progress or was interrupted; "+
 			"if interrupted, empty the directory and restore again", dir)}
 	}
+
 	path := filepath.Join(dir, restoredName)
 	if _, err := os.Lstat(path); err != nil {
 		return r, nil // other errors are reported when the log is opened
 	}
+
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return r, err
 	}
+
 	err = json.Unmarshal(text, &r)
 	switch {
 	case r.Version > restoredVersion:
@@ -141,6 +144,7 @@ func (p *parts) admitAcrossRestore(by transport.Greeting) error {
 		}
 		return nil
 	}
+
 	switch {
 	case by.ClusterID != 0:
 		return nil
@@ -151,5 +155,6 @@ func (p *parts) admitAcrossRestore(by transport.Greeting) error {
 		return transport.Refused(transport.RefusedUndecided,
 			"node %d has no cluster ID, and has not been added to this restored cluster", by.Node)
 	}
+
 	return nil
 }

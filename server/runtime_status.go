@@ -57,6 +57,7 @@ func RuntimeOf(transport replica.Transport) *RuntimeStatus {
 	if s.GOMEMLIMIT == math.MaxInt64 {
 		s.GOMEMLIMIT = -1
 	}
+
 	if standalone, ok := transport.(standaloneTransport); ok {
 		transport = standalone.PeerTransport
 	}

@@ -54,6 +54,7 @@ func newSettingsCheck(c Config, of storage.Cluster) *settingsCheck {
 	if c.Lease > 0 {
 		own.LeaseMax = c.leaseMax()
 	}
+
 	s := &settingsCheck{
 		node:    c.Node,
 		lease:   c.Lease,
@@ -63,6 +64,7 @@ func newSettingsCheck(c Config, of storage.Cluster) *settingsCheck {
 		trusted: true,
 		moved:   make(chan struct{}, 1),
 	}
+
 	// If this node is an initial member, its peers use the addresses in its settings. If it joined later, they use the
 	// addresses that the operator specified when adding it, which may differ. In that case, only another node that is the
 	// leader can detect that this node has moved.
@@ -104,6 +106,7 @@ func (s *settingsCheck) name(id uint64, keeps bool) {
 func (s *settingsCheck) compare(by transport.Greeting) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	switch own := s.own; {
 	case own.ClusterID != 0 && own.ClusterID == by.ClusterID:
 	case own.ClusterID != 0 && by.Protocol < transport.StandingProtocol:
@@ -116,6 +119,7 @@ func (s *settingsCheck) compare(by transport.Greeting) error {
 		return transport.Refused(transport.RefusedCluster,
 			"initial members differ: start all initial members with the same peers")
 	}
+
 	if !compatibleMachines(s.own.Machine, by.Machine) {
 		return transport.Refused(transport.RefusedMachine, "state machine %q, want %q", by.Machine, s.own.Machine)
 	}
@@ -194,11 +198,13 @@ func (s *settingsCheck) compareLeases() error {
 	if err := s.trust(trusted); err != nil {
 		return transport.Refused(transport.RefusedUndecided, "%v", err)
 	}
+
 	s.trusted = trusted
 	if trusted {
 		s.logger.Info("lease reads resumed: all peers honor the lease", "node", uint64(s.node), "lease", s.lease)
 		return nil
 	}
+
 	s.logger.Warn("lease reads suspended: a peer does not honor the lease; check its reads and election_min",
 		"node", uint64(s.node), "lease", s.lease, "disputes", s.disputes())
 	return nil

@@ -147,6 +147,7 @@ func (n *Node) watchDiskSpace() {
 	answer := make(chan measured, 1)
 	timer := time.NewTimer(0)
 	defer timer.Stop()
+
 	failed := false
 	for {
 		select {

@@ -49,8 +49,10 @@ func (n *Node) watchDeletes() {
 	if !ok {
 		return
 	}
+
 	tick := time.NewTicker(reclaimPoll)
 	defer tick.Stop()
+
 	var left uint64 // bytes of deleted data left by the last compaction
 	var retryAt time.Time
 	pause := reclaimPoll
@@ -60,6 +62,7 @@ func (n *Node) watchDeletes() {
 			return
 		case <-tick.C:
 		}
+
 		total, deleted := m.DiskUsage()
 		if !reclaimDue(total, deleted, n.space.status().Low) || (deleted <= left && time.Now().Before(retryAt)) {
 			continue
@@ -67,10 +70,12 @@ func (n *Node) watchDeletes() {
 		if deleted > left {
 			pause = reclaimPoll
 		}
+
 		// Closing the state machine ends the compaction after its current step.
 		if err := n.reclaimMachine(context.Background(), m); err != nil && !n.stopping.Load() {
 			n.config.Logger.Warn("cannot reclaim the space of deleted keys", "node", uint64(n.config.Node), "err", err)
 		}
+
 		_, left = m.DiskUsage()
 		pause = min(2*pause, reclaimRetryMax)
 		retryAt = time.Now().Add(pause)
@@ -85,16 +90,19 @@ func (n *Node) reclaimMachine(ctx context.Context, m reclaimer) error {
 	case <-ctx.Done():
 		return fmt.Errorf("wait for the compaction in progress: %w", ctx.Err())
 	}
+
 	keep := n.space.reserve / reclaimKeepsPart
 	before, _ := m.DiskUsage()
 	lacking, err := m.Reclaim(ctx, func() uint64 { return n.space.freeAbove(keep) })
 	if err != nil {
 		return err
 	}
+
 	if lacking > 0 {
 		return fmt.Errorf("%w: compacting part of the state machine needs up to %d bytes of temporary space, more "+
 			"than was available; delete more keys or free space", replica.ErrDiskFull, lacking)
 	}
+
 	after, _ := m.DiskUsage()
 	n.config.Logger.Info("state machine compacted", "node", uint64(n.config.Node), "bytes_before", before, "bytes", after)
 	return nil
@@ -105,6 +113,7 @@ func (n *Node) serveReclaim(w http.ResponseWriter, r *http.Request) {
 	if !n.decodeRequest(w, r, &struct{}{}) {
 		return
 	}
+
 	answer := ReclaimAnswer{Node: n.config.Node, FreeBytesBefore: clampBytes(n.space.freeAbove(0))}
 	err := n.replica.Shrink(r.Context())
 	if m, ok := n.machine.(reclaimer); ok && err == nil {
@@ -115,6 +124,7 @@ func (n *Node) serveReclaim(w http.ResponseWriter, r *http.Request) {
 		n.refuse(w, code, status, err)
 		return
 	}
+
 	answer.FreeBytes = clampBytes(n.space.freeAbove(0))
 	writeJSON(w, answer)
 }

@@ -49,6 +49,7 @@ func (r *diskSpace) admitAfterCleanup(c Config) error {
 	if _, err := os.Stat(storage.SnapshotDir(c.DataDir)); err != nil {
 		return refusal // no node has run in this directory
 	}
+
 	// NewClaimAfter locks the directory and checks the file formats. The callback returns a sentinel error, so that
 	// NewClaimAfter stops before it writes anything.
 	done := errors.New("cleaned up")
@@ -69,5 +70,6 @@ func (r *diskSpace) admitAfterCleanup(c Config) error {
 	if !errors.Is(err, done) {
 		return errors.Join(refusal, err)
 	}
+
 	return r.admit(restartReserves)
 }

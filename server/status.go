@@ -148,10 +148,12 @@ func (n *Node) Status() Status {
 		Config:          n.config,
 		LogLinesDropped: logqueue.Dropped(n.config.Logger),
 	}
+
 	if n.identity != nil {
 		now := n.identity.Status()
 		status.Identity = &now
 	}
+
 	var refusedBy map[string]uint64
 	status.Transport = n.transportMetrics()
 	if status.Transport != nil {
@@ -160,6 +162,7 @@ func (n *Node) Status() Status {
 	if s.Recover != (raft.EntryID{}) {
 		status.Raft.Recover = &s.Recover
 	}
+
 	status.Removed = removed(&s, refusedBy)
 	status.NotReady = n.notReady(&s, &status, time.Now())
 	status.Ready = status.NotReady == ""

@@ -96,6 +96,7 @@ func (n *Node) serveTelemetry(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "telemetry is off because trace_one_in is -1", http.StatusConflict)
 		return
 	}
+
 	var after int64
 	if text := r.URL.Query().Get("after_ns"); text != "" {
 		var err error
@@ -104,17 +105,21 @@ func (n *Node) serveTelemetry(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
+
 	read := n.telemetry.Journal
 	if r.URL.Query().Has("activities") {
 		read = n.telemetry.Activities
 	}
+
 	journal := read(time.Duration(after))
 	for _, id := range votersOf(n.replica.Status().Configuration) {
 		journal.Voters = append(journal.Voters, uint64(id))
 	}
+
 	data := journal.Encode()
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Content-Length", strconv.Itoa(len(data)))
+
 	// The server clears the deadline after the response.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(telemetryWriteTimeout))
 	_, _ = w.Write(data) // fails only if the client has disconnected

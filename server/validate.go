@@ -52,6 +52,7 @@ func (c Config) Validate() error {
 	if err := transport.ValidateCluster(c.Cluster); err != nil {
 		errs.Check(false, "cluster: %q, want 1 to 64 letters, digits, '-', '_' and single '.' inside", c.Cluster)
 	}
+
 	errs.Check(c.Node != raft.None, "node: 0, want at least 1")
 	errs.Check(c.DataDir != "", "data_dir: empty, want a directory")
 	c.checkPeers(&errs)
@@ -64,6 +65,7 @@ func (c Config) Validate() error {
 	errs.Check(c.LogBytesMax >= BytesOff, "log_bytes_max: %v, want more than 0, or off", c.LogBytesMax)
 	errs.Check(c.WALPrimeBytes >= storage.WALPrimeOff && c.WALPrimeBytes <= storage.WALPrimeBytesMax,
 		"wal_prime_bytes: %d, want 1 to %d, or -1 for none", c.WALPrimeBytes, storage.WALPrimeBytesMax)
+
 	checkSize := func(key string, size, minimum, maximum ByteLimit) {
 		errs.Check(size >= minimum && size <= maximum, "%s: %v, want %v to %v", key, size, minimum, maximum)
 	}
@@ -74,14 +76,17 @@ func (c Config) Validate() error {
 	c.Client.check(&errs)
 	errs.Check(c.EnableFaults || len(c.DiskFaults) == 0, "disk_faults: %d rules, want none unless enable_faults",
 		len(c.DiskFaults))
+
 	if err := faultfs.Validate(c.DiskFaults); err != nil {
 		errs.Check(false, "disk_faults: %w", err)
 	}
+
 	c.checkLinkFaults(&errs)
 	errs.Check(c.Raft.MessageBytesMax <= messageBytesLimit,
 		"raft.message_bytes_max: %d, want at most %d", c.Raft.MessageBytesMax, messageBytesLimit)
 	errs.Check(c.Raft.SnapshotChunkBytes <= messageBytesLimit,
 		"raft.snapshot_chunk_bytes: %d, want at most %d", c.Raft.SnapshotChunkBytes, messageBytesLimit)
+
 	if len(errs) == 0 {
 		if err := c.core().WithDefaults().Validate(); err != nil {
 			errs.Check(false, "raft: %w", err)
@@ -97,11 +102,13 @@ func (c Config) checkPeers(errs *valid.Errors) {
 		minimum = 0
 		maximum = raft.MembersMax
 	}
+
 	errs.Check(len(c.Peers) >= minimum && len(c.Peers) <= maximum, "peers: %d nodes, want %d to %d", len(c.Peers), minimum,
 		maximum)
 	if _, ok := c.Peers[c.Node]; !ok && c.Node != raft.None && len(c.Peers) > 0 && !c.Join {
 		errs.Check(false, "node: %d is not one of the peers %v; to join them, set join", c.Node, sortedIDs(c.Peers))
 	}
+
 	errs.Check(!c.Join || c.PeerListen != "" || c.Transport == TransportMem,
 		"peer_listen: empty, want host:port when join is set and peers have no node %d", c.Node)
 	seen := map[string]string{}
@@ -153,6 +160,7 @@ func (c Config) checkParts(errs *valid.Errors) {
 	} else {
 		valid.OneOf(errs, "machine", c.Machine, MachinePebble, MachineMem, MachineNull)
 	}
+
 	valid.OneOf(errs, "sync", c.Sync, storage.SyncFsync, storage.SyncNone)
 	valid.OneOf(errs, "reads", c.Reads, ReadsIndex, ReadsLog, ReadsLease)
 	switch c.Transport {
@@ -161,6 +169,7 @@ func (c Config) checkParts(errs *valid.Errors) {
 	case TransportMem:
 		errs.Check(c.PeerTransport != nil, "transport: mem works within one process only")
 	}
+
 	errs.Check(c.LogStorage != StorageMem || c.Machine != MachinePebble,
 		"machine: pebble needs a durable log, want mem or null with log_storage mem")
 }
@@ -176,6 +185,7 @@ func (c Config) checkTransport(errs *valid.Errors) {
 			c.PeerListener, c.Transport)
 		errs.Check(c.Congestion == "", "congestion: %q, want none with PeerListener, which has its own", c.Congestion)
 	}
+
 	errs.Check(c.AppendStreams == 0 || (c.AppendStreams >= 1 && c.AppendStreams <= transport.AppendStreamsMax),
 		"append_streams: %d, want 1 to %d", c.AppendStreams, transport.AppendStreamsMax)
 	errs.Check(c.AppendStreams <= 1 || c.Transport == TransportQUIC,
@@ -183,6 +193,7 @@ func (c Config) checkTransport(errs *valid.Errors) {
 	errs.Check(!c.HeartbeatDatagrams || c.Transport == TransportQUIC,
 		"heartbeat_datagrams: true, want false unless transport is quic")
 	errs.Check(!c.FEC || c.Transport == TransportQUIC, "quic_fec: true, want false unless transport is quic")
+
 	if c.Transport != TransportMem {
 		errs.Check(c.DeadPeerTimeout >= transport.DeadPeerTimeoutMin && c.DeadPeerTimeout <= transport.DeadPeerTimeoutLimit,
 			"dead_peer_timeout: %v, want %v to %v",
@@ -196,21 +207,25 @@ func (c Config) checkTimes(errs *valid.Errors) {
 	errs.Check(c.DiskStallMax == StallOff || time.Duration(c.DiskStallMax) >= c.TickInterval,
 		"disk_stall_max: %v, want at least tick_interval %v, or off", c.DiskStallMax, c.TickInterval)
 	errs.Check(c.Heartbeat > 0, "heartbeat: %v, want more than 0", c.Heartbeat)
+
 	whose := ""
 	if c.ElectionMin == DefaultElectionMin {
 		whose = " (the default): raise election_min too"
 	}
+
 	errs.Check(c.Heartbeat < c.ElectionMin, "heartbeat: %v, want less than election_min %v%s",
 		c.Heartbeat, c.ElectionMin, whose)
 	errs.Check(c.ElectionMin > 0, "election_min: %v, want more than 0", c.ElectionMin)
 	errs.Check(c.ElectionMax >= c.ElectionMin && c.ElectionMax <= electionLimit,
 		"election_max: %v, want election_min %v to %v", c.ElectionMax, c.ElectionMin, electionLimit)
 	errs.Check(c.Lease == 0 || c.Reads == ReadsLease, "lease: %v, want none unless reads is lease", c.Lease)
+
 	if c.Reads == ReadsLease && c.TickInterval > 0 { // followers round the election timeout to ticks
 		maximum := c.leaseMax()
 		errs.Check(c.Lease > 0 && c.Lease <= maximum,
 			"lease: %v, want more than 0 and at most %v (election_min, rounded to ticks, minus two ticks)", c.Lease, maximum)
 	}
+
 	errs.Check(c.TickInterval <= 0 || c.Heartbeat <= 0 || c.Heartbeat >= c.TickInterval,
 		"heartbeat: %v, want at least tick_interval %v", c.Heartbeat, c.TickInterval)
 }

@@ -68,6 +68,7 @@ func openParts(c Config) (p parts, err error) {
 			err = errors.Join(err, p.close())
 		}
 	}()
+
 	p.telemetry = c.telemetry
 	p.watch = &hookfs.Watch{}
 	p.files = datafiles.New(pebble.SystemFS(), c.dirsThatMayBeEmpty()...)
@@ -83,6 +84,7 @@ func openParts(c Config) (p parts, err error) {
 	if err := c.checkMachineDir(); err != nil {
 		return p, err
 	}
+
 	if err := p.openIdentity(c); err != nil {
 		return p, err
 	}
@@ -98,6 +100,7 @@ func openParts(c Config) (p parts, err error) {
 	if err := p.checkState(c); err != nil {
 		return p, err
 	}
+
 	if p.machine, err = p.openMachine(c); err != nil {
 		return p, failing(PartMachine, err)
 	}
@@ -113,6 +116,7 @@ func openParts(c Config) (p parts, err error) {
 	if p.gate, err = openGate(c); err != nil {
 		return p, failing(PartPeers, err)
 	}
+
 	p.gate.watch = p.watch
 	if p.transport, err = p.newTransport(c); err != nil || p.dirLock == nil {
 		return p, err
@@ -143,6 +147,7 @@ func (p *parts) openLog(c Config) error {
 		Telemetry:     c.telemetry.Handle(),
 		Procs:         c.procs.Handle(),
 	}
+
 	fs := p.fs()
 	check := func() error { // runs once the directory is locked
 		if err := p.checkFormats(o.Dir); err != nil || p.files == nil || c.LogStorage == StorageMem {
@@ -150,6 +155,7 @@ func (p *parts) openLog(c Config) error {
 		}
 		return p.files.Watch(o.Dir, storage.LogDir(o.Dir), storage.MachineDir(o.Dir))
 	}
+
 	switch c.LogStorage {
 	case StoragePebble:
 		c.fitLog(&o)
@@ -158,6 +164,7 @@ func (p *parts) openLog(c Config) error {
 			return err
 		}
 		p.log, p.dirLock = log, log.Claim()
+
 	case StorageSegments:
 		c.fitLog(&o)
 		log, err := segments.OpenAfter(o, fs, check)
@@ -165,6 +172,7 @@ func (p *parts) openLog(c Config) error {
 			return err
 		}
 		p.log, p.dirLock = log, log.Claim()
+
 	case StorageMem:
 		claim, err := storage.NewClaimAfter(o, func() error { return cmp.Or(logmem.CheckDir(o.Dir), check()) })
 		if err != nil {
@@ -178,9 +186,11 @@ func (p *parts) openLog(c Config) error {
 		}
 		p.log = log
 		return nil
+
 	default:
 		return fmt.Errorf("log_storage: %q is not known", c.LogStorage)
 	}
+
 	p.incarnationID, p.adoptions = p.dirLock.Life(), p.dirLock.Adoptions()
 	return nil
 }
@@ -205,6 +215,7 @@ func (p *parts) openMachine(c Config) (machine, error) {
 	if c.OpenMachine != nil {
 		return c.openOwnMachine()
 	}
+
 	durable := c.LogStorage != StorageMem
 	dir := storage.MachineDir(c.DataDir)
 	o := kv.Options{Dir: dir, Logger: c.Logger, Telemetry: c.telemetry.Handle()}
@@ -214,6 +225,7 @@ func (p *parts) openMachine(c Config) (machine, error) {
 	o.CacheBytes = int(c.BlockCacheBytes)
 	o.KeepFreeBytes = uint64(max(0, int64(c.DiskReserve))) / reclaimKeepsPart
 	o.FS, memory.FS = p.fs(), p.fs()
+
 	switch c.Machine {
 	case MachinePebble:
 		m, err := kv.OpenPebble(o)
@@ -231,6 +243,7 @@ func (p *parts) openMachine(c Config) (machine, error) {
 		}
 		return kv.NewNull(), nil
 	}
+
 	return nil, fmt.Errorf("machine: %q is not known", c.Machine)
 }
 
@@ -272,6 +285,7 @@ func (p *parts) admit(by transport.Greeting) error {
 	if err := p.gate.admitHandshake(by); err != nil {
 		return err
 	}
+
 	if !by.Proposed || (own != 0 && own == by.ClusterID) { // a learner with a new address may send only handshakes
 		p.settingsCheck.noteAddresses(by, p.gate.member(by.Node))
 	}
@@ -298,6 +312,7 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 	if c.Transport == TransportMem {
 		return c.PeerTransport, nil
 	}
+
 	o := c.transportOptions()
 	o.Incarnation = p.incarnationID.Incarnation
 	o.Nonce = p.incarnationID.Nonce
@@ -305,6 +320,7 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 	o.Disk = p.incarnationID.Disk
 	o.Admit = p.admit
 	o.Standing = p.settingsCheck.now
+
 	peers := c.Peers // a joining node does not know the members yet
 	if initial := c.initialMembers(); !initial.IsZero() {
 		peers = c.peersOf(initial, nil)
@@ -315,17 +331,20 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 			o.Peers[id] = given // a bad address in the settings fails the start
 		}
 	}
+
 	o.Identity = p.identity
 	if p.identity != nil {
 		if err := p.identity.OfCluster(p.settingsCheck.now().ClusterID); err != nil {
 			return nil, ConfigError{fmt.Errorf("tls_dir: %w", err)}
 		}
 	}
+
 	var t replica.Transport
 	var err error
 	if o.Faults, err = p.openLinks(c); err != nil {
 		return nil, err
 	}
+
 	switch c.Transport {
 	case TransportTCP, TransportTLS:
 		t, err = tcp.New(o)
@@ -337,6 +356,7 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 	if err != nil { // t may hold a typed nil pointer
 		return nil, fmt.Errorf("open transport %s: %w", c.Transport, err)
 	}
+
 	return t, nil
 }
 

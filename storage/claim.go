@@ -47,10 +47,12 @@ func NewClaimAfter(o Options, check func() error) (*Claim, error) {
 	if err := MakeDir(o.Dir); err != nil {
 		return nil, err
 	}
+
 	lock, err := takeLock(o.Dir)
 	if err != nil {
 		return nil, err
 	}
+
 	var c *Claim
 	if err = checkFormats(o.Dir, check); err == nil {
 		c, err = identify(o)
@@ -58,6 +60,7 @@ func NewClaimAfter(o Options, check func() error) (*Claim, error) {
 	if err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
+
 	c.lock = lock
 	return c, nil
 }
@@ -117,19 +120,23 @@ func identify(o Options) (*Claim, error) {
 	case err != nil:
 		return nil, fmt.Errorf("read identity: %w", err)
 	}
+
 	if err := checkIdentity(o, found.cluster, found.node); err != nil {
 		return nil, err
 	}
+
 	last, err := readIncarnation(o.Dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("data directory %s has %s but no %s: %w", o.Dir, identityName, incarnationName, ErrCorrupt)
 	} else if err != nil {
 		return nil, fmt.Errorf("read incarnation: %w", err)
 	}
+
 	if was := last.life.Disk; was != 0 && was != found.disk {
 		return nil, fmt.Errorf("data directory %s: %s belongs to disk %d, but %s to disk %d: %w",
 			o.Dir, incarnationName, was, identityName, found.disk, ErrCorrupt)
 	}
+
 	copied, err := checkOrigins(o.Dir, found.written, last.file)
 	if err != nil {
 		return nil, err
@@ -137,6 +144,7 @@ func identify(o Options) (*Claim, error) {
 	if copied != "" && !o.AdoptCopied {
 		return nil, fmt.Errorf("%w: %s: %s", ErrCopied, o.Dir, copied)
 	}
+
 	cluster, err := readCluster(o.Dir)
 	if err != nil {
 		return nil, err
@@ -144,6 +152,7 @@ func identify(o Options) (*Claim, error) {
 	if err := needPeers(o.Dir, last.old); err != nil {
 		return nil, err
 	}
+
 	rewrite := found.written.system == "" // IDENTITY has an old format, without a disk ID or inode numbers
 	if copied != "" {
 		found.adoptions++
@@ -154,16 +163,19 @@ func identify(o Options) (*Claim, error) {
 	if found.disk == 0 {
 		found.disk = NewNonce()
 	}
+
 	last.life.Disk = found.disk
 	next := last.life.next()
 	if err := writeIncarnation(o.Dir, next, last.logCreated); err != nil {
 		return nil, err
 	}
+
 	if rewrite {
 		if err := writeIdentity(o, found.disk, found.adoptions); err != nil {
 			return nil, err
 		}
 	}
+
 	warnUndetectableCopies(o)
 	return &Claim{
 		dir:        o.Dir,
@@ -195,10 +207,12 @@ func createIdentity(o Options) (*Claim, error) {
 				o.Dir, filepath.Base(part), identityName, ErrCorrupt)
 		}
 	}
+
 	first := Life{Disk: NewNonce()}.next()
 	if err := createPeers(o.Dir); err != nil {
 		return nil, err
 	}
+
 	cluster := Cluster{Joined: o.Joins}
 	if err := writeCluster(o.Dir, cluster); err != nil {
 		return nil, err
@@ -209,6 +223,7 @@ func createIdentity(o Options) (*Claim, error) {
 	if err := writeIdentity(o, first.Disk, 0); err != nil {
 		return nil, err
 	}
+
 	warnUndetectableCopies(o)
 	return &Claim{dir: o.Dir, life: first, cluster: cluster}, nil
 }

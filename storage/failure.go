@@ -75,6 +75,7 @@ const openGrace = 200 * time.Millisecond
 func (f *Failure) Open(open func() error) error {
 	f.opening.Store(true)
 	defer f.opening.Store(false)
+
 	done := make(chan error, 1)
 	go func() {
 		err, _ := f.Guard(open)
@@ -85,6 +86,7 @@ func (f *Failure) Open(open func() error) error {
 		return errors.Join(err, f.Get())
 	case <-f.failed:
 	}
+
 	select {
 	case err := <-done:
 		return errors.Join(err, f.Get())

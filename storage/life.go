@@ -71,6 +71,7 @@ func readIncarnation(dir string) (incarnationRecord, error) {
 	if err != nil {
 		return incarnationRecord{}, err
 	}
+
 	said := incarnationRecord{
 		life: Life{
 			Disk:        r.positive("disk"),
@@ -82,6 +83,7 @@ func readIncarnation(dir string) (incarnationRecord, error) {
 		file:       parsed(r, "file", parseMark),
 		old:        r.old,
 	}
+
 	return said, r.err
 }
 
@@ -95,6 +97,7 @@ func writeIncarnation(dir string, l Life, logCreated bool) error {
 	if logCreated {
 		logWord = logCreatedWord
 	}
+
 	return writeRecordOf(dir, incarnationName, incarnationHeader, func(file *os.File) ([]field, error) {
 		from, err := originOf(dir, file)
 		return []field{
@@ -125,10 +128,12 @@ func parseNonces(text string) ([]uint64, error) {
 	if text == noNonces {
 		return nil, nil
 	}
+
 	words := strings.SplitN(text, " ", PreviousMax+1)
 	if len(words) > PreviousMax {
 		return nil, fmt.Errorf("found more than %d nonces: %w", PreviousMax, ErrCorrupt)
 	}
+
 	nonces := make([]uint64, len(words))
 	for i, word := range words {
 		var err error

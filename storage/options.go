@@ -124,6 +124,7 @@ func (o Options) Validate() error {
 		"storage.CacheBytes: %d, need %d to %d", o.CacheBytes, CacheBytesMin, int64(CacheBytesMax))
 	errs.Check(o.WALPrimeBytes == WALPrimeOff || (o.WALPrimeBytes >= 1 && o.WALPrimeBytes <= WALPrimeBytesMax),
 		"storage.WALPrimeBytes: %d, need 1 to %d, or %d for none", o.WALPrimeBytes, WALPrimeBytesMax, WALPrimeOff)
+
 	d := o.WatermarkSyncInterval
 	errs.Check(d == WatermarkSyncAlways || (d >= WatermarkSyncIntervalMin && d <= WatermarkSyncIntervalMax),
 		"storage.WatermarkSyncInterval: %v, need %v to %v, or %d for no pause",

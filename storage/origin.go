@@ -47,12 +47,14 @@ func originOf(dir string, file *os.File) (origin, error) {
 		return origin{}, fmt.Errorf("open directory: %w", err)
 	}
 	defer func() { _ = dirFile.Close() }()
+
 	system, systemErr := systemOf(file)
 	dirMark, dirErr := markOf(dirFile)
 	fileMark, fileErr := markOf(file)
 	if err := errors.Join(systemErr, dirErr, fileErr); err != nil {
 		return origin{}, fmt.Errorf("stat %s: %w", file.Name(), err)
 	}
+
 	dirs, files := stableInodes(system)
 	if !dirs {
 		dirMark.inode = 0
@@ -83,14 +85,17 @@ func checkOrigins(dir string, identity origin, incarnation mark) (string, error)
 	if err != nil {
 		return "", fmt.Errorf("read the inode of %s: %w", identityName, err)
 	}
+
 	last, err := originOfName(dir, incarnationName)
 	if err != nil {
 		return "", fmt.Errorf("read the inode of %s: %w", incarnationName, err)
 	}
+
 	var found []string
 	if identity.system != "" && now.system != identity.system {
 		found = append(found, fmt.Sprintf("%s is on %s, but was written on %s", identityName, now.system, identity.system))
 	}
+
 	for _, m := range []struct {
 		what         string
 		now, written mark
@@ -102,6 +107,7 @@ func checkOrigins(dir string, identity origin, incarnation mark) (string, error)
 			found = append(found, fmt.Sprintf("%s is %v, was %v", m.what, m.now, m.written))
 		}
 	}
+
 	return strings.Join(found, ", "), nil
 }
 
@@ -133,6 +139,7 @@ func parseMark(text string) (m mark, err error) {
 			return m, err
 		}
 	}
+
 	if words[3] != "unknown" {
 		born, err := time.Parse(time.RFC3339Nano, words[3])
 		if err != nil {

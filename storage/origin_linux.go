@@ -22,6 +22,7 @@ func markOf(file *os.File) (mark, error) {
 	if err != nil {
 		return mark{}, fmt.Errorf("statx: %w", err)
 	}
+
 	m := mark{inode: s.Ino}
 	if s.Mask&unix.STATX_BTIME != 0 {
 		m.born = s.Btime.Sec*1e9 + int64(s.Btime.Nsec)
@@ -36,6 +37,7 @@ func systemOf(file *os.File) (string, error) {
 	if err := unix.Fstatfs(int(file.Fd()), &s); err != nil {
 		return "", fmt.Errorf("fstatfs: %w", err)
 	}
+
 	switch magic := uint32(s.Type); magic {
 	case unix.EXT4_SUPER_MAGIC: // also ext2 and ext3
 		return "ext4", nil

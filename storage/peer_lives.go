@@ -130,15 +130,19 @@ func (p *PeerLives) Admit(node raft.NodeID, life Life, member bool) error {
 	if next, err := p.check(node, life, member); next == nil {
 		return err
 	}
+
 	p.writing.Lock()
 	defer p.writing.Unlock()
+
 	if err := p.failure.Get(); err != nil { // a write failed while this call waited for the lock
 		return err
 	}
+
 	next, refused := p.check(node, life, member)
 	if next == nil {
 		return refused
 	}
+
 	all := maps.Clone(p.seen)
 	all[node] = *next
 	if len(all) > PeersMax {
@@ -147,6 +151,7 @@ func (p *PeerLives) Admit(node raft.NodeID, life Life, member bool) error {
 	if err := writePeers(p.dir, all); err != nil {
 		return p.failure.Set(fmt.Errorf("record the incarnation of node %d: %w", node, err))
 	}
+
 	p.mu.Lock()
 	p.seen = all
 	p.mu.Unlock()
@@ -158,6 +163,7 @@ func (p *PeerLives) check(node raft.NodeID, life Life, member bool) (next *peerR
 	p.mu.RLock()
 	seen, ok := p.seen[node]
 	p.mu.RUnlock()
+
 	fresh := peerRecord{disk: life.Disk, incarnation: life.Incarnation, nonce: life.Nonce, forked: seen.forked}
 	switch {
 	case !ok && life.Disk == 0:
@@ -168,6 +174,7 @@ func (p *PeerLives) check(node raft.NodeID, life Life, member bool) (next *peerR
 	case !ok || seen.incarnation == 0:
 		return fresh.ifMember(member), nil
 	}
+
 	after, known := life.after(seen.incarnation, seen.nonce)
 	if after && (known || !seen.forked) {
 		if life.Incarnation == seen.incarnation {
@@ -175,12 +182,14 @@ func (p *PeerLives) check(node raft.NodeID, life Life, member bool) (next *peerR
 		}
 		return fresh.ifMember(member), nil
 	}
+
 	// An older incarnation alone does not prove a fork, so it is not recorded. It may be a delayed handshake from a
 	// process that has since exited.
 	if !seen.forked && life.Incarnation >= seen.incarnation {
 		seen.forked = true
 		next = seen.ifMember(member)
 	}
+
 	return next, fmt.Errorf("%w: node %d has incarnation %d, which does not descend from %d, the newest one seen: its "+
 		"data directory was rolled back or copied, so it must join under a new id",
 		ErrRolledBack, node, life.Incarnation, seen.incarnation)
@@ -202,6 +211,7 @@ func readPeers(dir string) (map[raft.NodeID]peerRecord, error) {
 	if err != nil {
 		return seen, err
 	}
+
 	last := raft.None
 	for _, f := range fields {
 		node, nodeErr := parsePositive("node", f.name)
@@ -215,6 +225,7 @@ func readPeers(dir string) (map[raft.NodeID]peerRecord, error) {
 		last = raft.NodeID(node)
 		seen[last] = life
 	}
+
 	return seen, nil
 }
 
@@ -224,6 +235,7 @@ func parsePeerRecord(text string) (l peerRecord, err error) {
 		l.forked = true
 		words = words[:3]
 	}
+
 	switch {
 	case len(words) == 1 && !l.forked: // from version 1; the peer has not connected since
 		l.disk, err = parsePositive("disk", words[0])
@@ -231,6 +243,7 @@ func parsePeerRecord(text string) (l peerRecord, err error) {
 	case len(words) != 3:
 		return l, fmt.Errorf("peer record %.64q, want disk, incarnation and nonce: %w", text, ErrCorrupt)
 	}
+
 	var errs [3]error
 	l.disk, errs[0] = parsePositive("disk", words[0])
 	l.incarnation, errs[1] = parsePositive("incarnation", words[1])

@@ -36,12 +36,14 @@ func writeRecordOf(dir, name, header string, fields func(file *os.File) ([]field
 	if err := os.Remove(temporary); err != nil && !errors.Is(err, fs.ErrNotExist) { // left by a crash
 		return fmt.Errorf("remove %s: %w", temporary, err)
 	}
+
 	file, err := descriptors.Await(func() (*os.File, error) {
 		return os.OpenFile(temporary, os.O_CREATE|os.O_WRONLY|os.O_EXCL, 0o644)
 	})
 	if err != nil {
 		return fmt.Errorf("create %s: %w", name, err)
 	}
+
 	content, err := fields(file)
 	if err == nil {
 		_, err = file.WriteString(recordText(header, content))
@@ -55,6 +57,7 @@ func writeRecordOf(dir, name, header string, fields func(file *os.File) ([]field
 	if err := os.Rename(temporary, filepath.Join(dir, name)); err != nil {
 		return fmt.Errorf("rename %s: %w", temporary, err)
 	}
+
 	return SyncDir(dir)
 }
 
@@ -87,15 +90,18 @@ func readRecord(dir, name string, formats ...format) (*record, error) {
 	for i, f := range formats {
 		headers[i] = f.header
 	}
+
 	version, found, err := readFields(dir, name, recordFileBytesMax, headers...)
 	if err != nil {
 		return nil, err
 	}
+
 	r := &record{values: map[string]string{}, old: version > 0}
 	want := formats[version].fields
 	if !slices.EqualFunc(found, want, func(f field, name string) bool { return f.name == name }) {
 		return nil, fmt.Errorf("%s: found %d fields, want %q: %w", name, len(found), want, ErrCorrupt)
 	}
+
 	for _, f := range found {
 		r.values[f.name] = f.value
 	}
@@ -151,6 +157,7 @@ func readFields(dir, name string, bytesMax int64, headers ...string) (version in
 	if !info.Mode().IsRegular() || info.Size() > bytesMax {
 		return 0, nil, fmt.Errorf("%s: not a file of at most %d bytes: %w", path, bytesMax, ErrCorrupt)
 	}
+
 	raw, err := descriptors.Await(func() ([]byte, error) { return os.ReadFile(path) })
 	if err != nil {
 		return 0, nil, err
@@ -166,6 +173,7 @@ func parseRecord(text string, headers []string) (version int, fields []field, er
 	if sum < 0 || text[sum:] != checksumLine(text[:sum]) {
 		return 0, nil, fmt.Errorf("bad checksum: %w", ErrCorrupt)
 	}
+
 	lines := strings.Split(strings.TrimSuffix(text[:sum], "\n"), "\n")
 	version = slices.Index(headers, lines[0])
 	if version < 0 {
@@ -174,6 +182,7 @@ func parseRecord(text string, headers []string) (version int, fields []field, er
 		}
 		return 0, nil, fmt.Errorf("found %.64q, want %q: %w", lines[0], headers[0], ErrFormat)
 	}
+
 	for _, line := range lines[1:] {
 		name, value, ok := strings.Cut(line, ": ")
 		if !ok {
@@ -216,6 +225,7 @@ func MakeDir(dir string) error {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("stat directory: %w", err)
 	}
+
 	if parent := filepath.Dir(dir); parent != dir {
 		if err := MakeDir(parent); err != nil {
 			return err

@@ -22,6 +22,7 @@ func MeasureSpace(dir string) (Space, error) {
 	if err != nil {
 		return Space{}, fmt.Errorf("measure free disk space of %s: %w", dir, err)
 	}
+
 	for {
 		s, err := statfs(at)
 		if err == nil {

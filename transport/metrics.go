@@ -88,6 +88,7 @@ func (m Metrics) String() string {
 		fmt.Fprintf(w, "%v\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t\n", Lane(i), l.MessagesSent, l.BytesSent, l.FramesSent,
 			l.MessagesReceived, l.BytesReceived, l.FramesReceived, l.MessagesQueued, l.BytesQueued)
 	}
+
 	_ = w.Flush() // writes to a strings.Builder, which cannot fail
 	fmt.Fprintf(&b, "connects %d, accepts %d, disconnects %d, dials failed %d\n",
 		m.Connects, m.Accepts, m.Disconnects, m.DialsFailed)
@@ -96,6 +97,7 @@ func (m Metrics) String() string {
 	fmt.Fprintf(&b, "socket: %d sends of %d bytes in %d segments, %d retransmitted; %d receives of %d bytes in %d "+
 		"segments\n",
 		s.Sends, s.SendBytes, s.SendSegments, s.Retransmits, s.Receives, s.ReceiveBytes, s.ReceiveSegments)
+
 	if f := m.FEC; f != nil {
 		fmt.Fprintf(&b, "fec: %d peers, %d source and %d repair packets, %d bytes of overhead; %d repaired, %d unrepaired, "+
 			"%d of them in congestion\n",
@@ -104,6 +106,7 @@ func (m Metrics) String() string {
 	if h := m.Handshakes; h != nil {
 		fmt.Fprintf(&b, "handshakes %d, resumed %d, the latest %s\n", h.Done, h.Resumed, h.Latest)
 	}
+
 	fmt.Fprintf(&b, "peers %d, learned %d\n", m.Peers, m.LearnedPeers)
 	writeReasons(&b, "drops", m.Drops)
 	writeReasons(&b, "refusals", m.Refusals)

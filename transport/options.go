@@ -247,6 +247,7 @@ func (o Options) Validate() error {
 	check(o.BackoffMax >= o.BackoffMin && o.BackoffMax <= BackoffLimit,
 		"BackoffMax = %v: want BackoffMin = %v to %v", o.BackoffMax, o.BackoffMin, BackoffLimit)
 	o.validateLimits(check)
+
 	if o.Identity != nil {
 		check(o.Identity.Cluster() == o.Cluster && o.Identity.Node() == o.Self,
 			"Identity belongs to node %d of cluster %q: want node %d of cluster %q",

@@ -57,6 +57,7 @@ func Run(ctx context.Context, opts Options) (result.Calibration, error) {
 	if err := opts.Validate(); err != nil {
 		return result.Calibration{}, fmt.Errorf("calibration options: %w", err)
 	}
+
 	var c result.Calibration
 	var fsync, rtt []time.Duration
 	brief := max(opts.Each/3, min(opts.Each, briefMin))
@@ -77,11 +78,13 @@ func Run(ctx context.Context, opts Options) (result.Calibration, error) {
 		{"timer", func() error { return measureTimer(ctx, opts.Each, &c) }},
 		{"generator", func() (err error) { c.GeneratorMaxPerS, err = measureGenerator(ctx, brief); return err }},
 	}
+
 	for _, step := range steps {
 		if err := errors.Join(ctx.Err(), step.run()); err != nil {
 			return result.Calibration{}, fmt.Errorf("calibrate %s: %w", step.name, err)
 		}
 	}
+
 	c.FsyncUs, c.RTTUs = microseconds(fsync), microseconds(rtt)
 	c.DurabilityClass = ClassOf(c.Storage)
 	return c, nil
@@ -102,6 +105,7 @@ func microseconds(sample []time.Duration) result.Quantiles {
 	if q.N == 0 {
 		return q
 	}
+
 	sorted := slices.Sorted(slices.Values(sample))
 	us := func(d time.Duration) *float64 {
 		value := float64(d.Nanoseconds()) / 1000
@@ -113,6 +117,7 @@ func microseconds(sample []time.Duration) result.Quantiles {
 		}
 		return us(quantile(sorted, p))
 	}
+
 	q.Min, q.Max = us(sorted[0]), us(sorted[q.N-1])
 	q.P50, q.P90, q.P95, q.P99, q.P999 = at(0.5), at(0.9), at(0.95), at(0.99), at(0.999)
 	return q

@@ -19,6 +19,7 @@ func measureGenerator(ctx context.Context, each time.Duration) (perS float64, er
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, server.close()) }()
+
 	options := loadgen.Options{
 		Closed:   true,
 		Clients:  ceilingClients,
@@ -30,11 +31,13 @@ func measureGenerator(ctx context.Context, each time.Duration) (perS float64, er
 	if err != nil {
 		return 0, err
 	}
+
 	histograms := loadgen.NewHistograms()
 	generator, err := loadgen.New(options, target, histograms)
 	if err != nil {
 		return 0, errors.Join(err, target.Close())
 	}
+
 	err = errors.Join(generator.Run(ctx), target.Close())
 	return histograms.Stats().AchievedPerS, err
 }

@@ -40,6 +40,7 @@ func measureWrites(
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, remove()) }()
+
 	block := make([]byte, bytes)
 	end := time.Now().Add(each)
 	for at := int64(0); ctx.Err() == nil; at = (at + int64(bytes)) % fsyncFileBytes {
@@ -56,5 +57,6 @@ func measureWrites(
 		}
 		took = append(took, time.Since(start))
 	}
+
 	return took, nil
 }

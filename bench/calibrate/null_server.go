@@ -81,6 +81,7 @@ func readCommand(in *bufio.Reader) (set bool, err error) {
 	if err != nil {
 		return false, err
 	}
+
 	for i := range arguments {
 		length, err := readNumber(in, '$')
 		if err != nil {
@@ -97,6 +98,7 @@ func readCommand(in *bufio.Reader) (set bool, err error) {
 			return false, err
 		}
 	}
+
 	return set, nil
 }
 

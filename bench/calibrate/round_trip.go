@@ -32,6 +32,7 @@ func echo(listener net.Listener) error {
 	if err != nil {
 		return fmt.Errorf("accept: %w", err)
 	}
+
 	buffer := make([]byte, roundTripBytes)
 	for {
 		if _, err := io.ReadFull(conn, buffer); err != nil {
@@ -62,5 +63,6 @@ func roundTrips(ctx context.Context, conn net.Conn, each time.Duration) (took []
 		}
 		took = append(took, time.Since(start))
 	}
+
 	return took, nil
 }

@@ -35,10 +35,12 @@ func probeStorage(ctx context.Context, dir string, each time.Duration) (result.S
 	if err != nil {
 		return result.Storage{}, err
 	}
+
 	written, err := measureWrites(ctx, dir, overwriteBytes, each/4, func(*os.File) error { return nil })
 	if err != nil {
 		return result.Storage{}, err
 	}
+
 	return result.Storage{
 		Verdict:     where.judge(synced),
 		Filesystem:  where.filesystem,

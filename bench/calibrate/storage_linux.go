@@ -26,11 +26,13 @@ func placeBelow(dir string, layers int) place {
 	if p.unstable != "" || layers == 0 || m.Kind == "" {
 		return p
 	}
+
 	for _, option := range []string{"nobarrier", "barrier=0"} {
 		if slices.Contains(m.Options, option) {
 			p.suspicious = fmt.Sprintf("%s is mounted with %s", m.Kind, option)
 		}
 	}
+
 	if m.Kind == "overlay" {
 		if slices.Contains(m.Options, "volatile") {
 			p.unstable = "overlay that is mounted with volatile"
@@ -41,6 +43,7 @@ func placeBelow(dir string, layers int) place {
 		}
 		return p.on(placeBelow(upper, layers-1))
 	}
+
 	return onDevice(p, m, layers)
 }
 
@@ -70,24 +73,29 @@ func onDevice(p place, m hostinfo.Mount, layers int) place {
 	if number == "" {
 		return p
 	}
+
 	link, err := filepath.EvalSymlinks("/sys/dev/block/" + number)
 	if err != nil {
 		return p
 	}
 	p.device = filepath.Base(link)
+
 	for _, queue := range []string{filepath.Join(link, "queue"), filepath.Join(filepath.Dir(link), "queue")} {
 		if mode, err := os.ReadFile(filepath.Join(queue, "write_cache")); err == nil { // partitions use the parent's queue
 			p.writeCache = strings.TrimSpace(string(mode))
 			break
 		}
 	}
+
 	if name := strings.TrimRight(p.device, "0123456789"); name == "ram" || name == "zram" || name == "brd" {
 		p.unstable = "RAM disk " + p.device
 	}
+
 	backing, err := os.ReadFile(filepath.Join(link, "loop", "backing_file"))
 	if errors.Is(err, fs.ErrNotExist) || len(backing) == 0 {
 		return p
 	}
+
 	below := placeBelow(filepath.Dir(strings.TrimSpace(string(backing))), layers-1)
 	return place{filesystem: p.filesystem + " on " + p.device}.on(below)
 }

@@ -37,11 +37,13 @@ func measureTransports(
 	if len(transports) == 0 {
 		return nil, nil
 	}
+
 	certificates, err := os.MkdirTemp(dir, ".calibrate-*")
 	if err != nil {
 		return nil, fmt.Errorf("create the certificate directory: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(certificates)) }()
+
 	lane := min(each, TransportEachMax) / laneShare
 	for _, t := range transports {
 		trips, err := exchange.MeasureLocal(ctx, exchange.LocalOptions{
@@ -55,6 +57,7 @@ func measureTransports(
 		if err != nil {
 			return nil, err
 		}
+
 		all = append(all, result.TransportRTT{
 			Name:           t.Name,
 			PayloadBytes:   t.PayloadBytes,
@@ -63,5 +66,6 @@ func measureTransports(
 			HeartbeatRTTUs: observe.HistogramQuantiles(trips.Heartbeat),
 		})
 	}
+
 	return all, nil
 }

@@ -48,6 +48,7 @@ func (r *LostReport) checkCount(acked, unknown int64, final *Op) {
 	if unknown == 0 {
 		r.Checkable += acked // the final count reflects every increment
 	}
+
 	n, ok := final.number()
 	switch {
 	case !ok:
@@ -83,6 +84,7 @@ func gather(ops []*Op) (in increments, culprits []*Op) {
 		if op.Outcome != loadgen.OK {
 			continue
 		}
+
 		in.ops++
 		n, isNumber := op.number()
 		switch {
@@ -96,11 +98,13 @@ func gather(ops []*Op) (in increments, culprits []*Op) {
 		default:
 			in.took[n] = op
 		}
+
 		if n > in.top {
 			in.highest = op
 			in.top = n
 		}
 	}
+
 	return in, culprits
 }
 
@@ -120,6 +124,7 @@ func checkCounterOrder(ops []*Op) (culprits []*Op, checked int64) {
 	if culprits != nil {
 		return culprits, in.ops
 	}
+
 	at := time.Duration(-1 << 62) // earliest time of the next linearization point
 	var cause []*Op               // the operation that was sent at that time, unless it is unanswered
 	for n := int64(0); n <= in.top; n++ {
@@ -139,14 +144,17 @@ func checkCounterOrder(ops []*Op) (culprits []*Op, checked int64) {
 			}
 			in.unknown = in.unknown[1:]
 		}
+
 		for _, read := range in.reads[n] {
 			if at > read.Done {
 				return append(cause, read), in.ops
 			}
 		}
+
 		if reads := in.reads[n]; len(reads) > 0 && reads[len(reads)-1].Sent > at {
 			at, cause = reads[len(reads)-1].Sent, []*Op{reads[len(reads)-1]}
 		}
 	}
+
 	return nil, in.ops
 }

@@ -92,19 +92,23 @@ func write(w io.Writer, dropped func() int64, pipelined bool, ops iter.Seq[Op]) 
 	if err != nil {
 		return err
 	}
+
 	declared := dropped()
 	if _, err := fmt.Fprintf(zipped, "# %s dropped=%d\n", fileSchema, declared); err != nil {
 		return err
 	}
+
 	table := bufio.NewWriterSize(zipped, 1<<16)
 	if _, err := table.WriteString(headerRow(pipelined)); err != nil {
 		return err
 	}
+
 	for op := range ops {
 		if _, err := table.Write(op.appendRow(table.AvailableBuffer())); err != nil {
 			return err
 		}
 	}
+
 	err = table.Flush()
 	if dropped() > declared { // omit the gzip trailer, so that the file reads as truncated
 		return errors.Join(errors.New("the history is incomplete: stored operations could not be read"), zipped.Flush())
@@ -172,6 +176,7 @@ func (op *Op) setKind(kind string) error {
 	default:
 		return fmt.Errorf("kind = %q: want get, set, incr, cas, %s or %s", kind, kindRefused, kindFinal)
 	}
+
 	return nil
 }
 
@@ -254,16 +259,19 @@ func read(r io.Reader, limits ReadLimits, p part, count bool) (h *History, ops i
 	if err != nil {
 		return nil, 0, fmt.Errorf("%w: %w", ErrNotHistory, err)
 	}
+
 	lines := &lineLimiter{r: unpacked}
 	text := bufio.NewReader(lines)
 	first, err := text.ReadString('\n')
 	if err != nil {
 		return nil, 0, fmt.Errorf("%w: %w", ErrNotHistory, err)
 	}
+
 	h = &History{}
 	if _, err := fmt.Sscanf(first, "# "+fileSchema+" dropped=%d\n", &h.Dropped); err != nil {
 		return nil, 0, fmt.Errorf("%w: it begins with %.40q", ErrNotHistory, first)
 	}
+
 	table := csv.NewReader(text)
 	table.ReuseRecord = true
 	strs := map[string]string{} // interns keys and IDs, which repeat often
@@ -287,6 +295,7 @@ func read(r io.Reader, limits ReadLimits, p part, count bool) (h *History, ops i
 			len(record) <= roundColumn && !p.has(record[keyColumn]):
 			continue
 		}
+
 		ops++
 		if len(h.Ops) == limits.OpsMax {
 			h.Dropped++ // at least one operation is missing
@@ -295,6 +304,7 @@ func read(r io.Reader, limits ReadLimits, p part, count bool) (h *History, ops i
 			}
 			continue
 		}
+
 		op, err := parseRow(record, strs)
 		if err != nil {
 			return nil, 0, fmt.Errorf("row %d: %w", row, err)
@@ -325,6 +335,7 @@ func parseRow(record []string, strs map[string]string) (op Op, err error) {
 		}
 		return n
 	}
+
 	instant := func(column int) time.Duration {
 		us := number(column)
 		if us < 0 {
@@ -332,6 +343,7 @@ func parseRow(record []string, strs map[string]string) (op Op, err error) {
 		}
 		return time.Duration(us) * time.Microsecond
 	}
+
 	text := func(column int) string {
 		s, ok := strs[record[column]]
 		if !ok {
@@ -341,6 +353,7 @@ func parseRow(record []string, strs map[string]string) (op Op, err error) {
 		return s
 	}
 	op = Op{Seq: uint64(number(0)), Key: text(2), Value: text(3), Sent: instant(4), Done: instant(5)}
+
 	ordinal := func(column int) uint32 {
 		n, err := strconv.ParseUint(record[column], 10, 32)
 		if err != nil || n == 0 {
@@ -348,9 +361,11 @@ func parseRow(record []string, strs map[string]string) (op Op, err error) {
 		}
 		return uint32(n)
 	}
+
 	if len(record) > roundColumn {
 		op.Round, op.Connection = ordinal(roundColumn), ordinal(connectionColumn)
 	}
+
 	known := false
 	for outcome := loadgen.OK; outcome <= loadgen.Shed; outcome++ {
 		if record[6] == outcome.String() {
@@ -358,6 +373,7 @@ func parseRow(record []string, strs map[string]string) (op Op, err error) {
 			known = true
 		}
 	}
+
 	if !known {
 		faults = append(faults, fmt.Errorf("outcome = %q: want ok, failed, unknown or shed", record[6]))
 	}

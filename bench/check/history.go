@@ -81,6 +81,7 @@ func opOf(e *loadgen.Entry, run uint64, key string, final bool) Op {
 		Swapped: e.Swapped,
 		Node:    e.Node,
 	}
+
 	if e.Kind == loadgen.CAS {
 		op.Old = valueName(run, e.Old, false)
 	}
@@ -168,11 +169,13 @@ func (h *History) byKey() [][]*Op {
 		groupOf[i] = at
 		sizes[at]++
 	}
+
 	groups := make([][]*Op, len(sizes))
 	free := make([]*Op, len(h.Ops))
 	for at, size := range sizes {
 		groups[at], free = free[:0:size], free[size:]
 	}
+
 	for i, at := range groupOf {
 		groups[at] = append(groups[at], &h.Ops[i])
 	}

@@ -63,6 +63,7 @@ func linearizable(h *History, timeout time.Duration, wantWitness bool) Result {
 			}
 		})
 	}
+
 	workers.Wait()
 	deadline = time.Now().Add(witnessLimit)
 	for i, verdict := range verdicts {
@@ -71,6 +72,7 @@ func linearizable(h *History, timeout time.Duration, wantWitness bool) Result {
 		if verdict != VerdictUnknown {
 			r.Checked += sizes[i]
 		}
+
 		r.Verdict = Worse(r.Verdict, verdict)
 		if verdict != VerdictViolation || r.Witness != nil {
 			continue
@@ -82,6 +84,7 @@ func linearizable(h *History, timeout time.Duration, wantWitness bool) Result {
 			r.Violation = fmt.Sprintf("key %s: no valid order of its %d operations", groups[i][0].Key, sizes[i])
 		}
 	}
+
 	if h.Dropped > 0 {
 		r.Verdict = VerdictUnknown // even after a violation, which a dropped write may explain
 	}
@@ -97,6 +100,7 @@ func checkOrder(ops []*Op, deadline time.Time) (Verdict, int64) {
 		}
 		return VerdictOK, n
 	}
+
 	if legalInSequence(ops) && time.Now().Before(deadline) {
 		return VerdictOK, int64(len(ops))
 	}
@@ -105,11 +109,13 @@ func checkOrder(ops []*Op, deadline time.Time) (Verdict, int64) {
 		all := registerOps(ops, nil, true)
 		return checkRegister(all, deadline), int64(len(all))
 	}
+
 	seen, refused := observed(ops)
 	constraining := registerOps(ops, seen, false)
 	if !refused || time.Now().After(deadline) {
 		return checkRegister(constraining, deadline), int64(len(constraining))
 	}
+
 	all := registerOps(ops, seen, true)
 	verdict := verdictOf(checkValues(all, ""))
 	if verdict == VerdictUnknown {
@@ -179,6 +185,7 @@ func register(initial string) porcupine.Model {
 				next, isNumber := incremented(state)
 				return !a.answered || (isNumber && next == a.value), next
 			}
+
 			return state == a.value, state
 		},
 	}
@@ -240,6 +247,7 @@ func observed(ops []*Op) (seen map[string]time.Duration, refused bool) {
 		seen[value] = at
 		return true
 	}
+
 	for _, op := range ops {
 		switch {
 		case op.Outcome != loadgen.OK:
@@ -251,6 +259,7 @@ func observed(ops []*Op) (seen map[string]time.Duration, refused bool) {
 			refused = true
 		}
 	}
+
 	for changed := true; changed; {
 		changed = false
 		for _, op := range ops {
@@ -261,6 +270,7 @@ func observed(ops []*Op) (seen map[string]time.Duration, refused bool) {
 			}
 		}
 	}
+
 	return seen, refused
 }
 
@@ -285,6 +295,7 @@ func registerOps(ops []*Op, seen map[string]time.Duration, all bool) []porcupine
 		default:
 			continue
 		}
+
 		out = append(out, porcupine.Operation{
 			Input: access{
 				kind:     op.Kind,
@@ -297,6 +308,7 @@ func registerOps(ops []*Op, seen map[string]time.Duration, all bool) []porcupine
 			Return: int64(done),
 		})
 	}
+
 	return out
 }
 
@@ -309,6 +321,7 @@ func checkRegister(ops []porcupine.Operation, deadline time.Time) Verdict {
 		if left <= 0 {
 			return VerdictUnknown
 		}
+
 		found := checkValues(ops[:n], initial)
 		if found == porcupine.Unknown { // clone, because Porcupine sorts its input
 			found = search(slices.Clone(ops[:n]), initial, left, searchBytesMax)
@@ -316,10 +329,12 @@ func checkRegister(ops []porcupine.Operation, deadline time.Time) Verdict {
 		if found != porcupine.Ok {
 			return verdictOf(found)
 		}
+
 		last, _ := ops[n-1].Input.(access)
 		initial, _ = last.known() // cut guarantees a known value, except for the last segment
 		ops = ops[n:]
 	}
+
 	return VerdictOK
 }
 
@@ -345,6 +360,7 @@ func search(ops []porcupine.Operation, initial string, limit time.Duration, byte
 		}
 		return legal, next
 	}
+
 	found := porcupine.CheckOperationsTimeout(model, ops, limit)
 	if found == porcupine.Illegal && forward.Load() > stepsMax {
 		return porcupine.Unknown

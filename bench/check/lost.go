@@ -94,6 +94,7 @@ func (r *LostReport) checkKey(h *History, ops []*Op) {
 			final = op
 		}
 	}
+
 	r.Acked += int64(len(acked))
 	if len(writes) > 0 {
 		r.Keys++
@@ -105,6 +106,7 @@ func (r *LostReport) checkKey(h *History, ops []*Op) {
 	if lastIsAlone(writes) {
 		r.Checkable++
 	}
+
 	// If several writes could have produced the value, choose the last to complete, which minimizes the lost count.
 	var source *Op
 	for _, w := range writes {
@@ -112,6 +114,7 @@ func (r *LostReport) checkKey(h *History, ops []*Op) {
 			source = w
 		}
 	}
+
 	switch {
 	case source != nil:
 		lost := slices.DeleteFunc(acked, func(w *Op) bool { return w.Sent <= source.ended() })
@@ -129,15 +132,18 @@ func (r *LostReport) lose(h *History, lost []*Op, state string, evidence ...*Op)
 	if len(lost) == 0 {
 		return
 	}
+
 	r.Lost += int64(len(lost))
 	for _, w := range lost {
 		r.Sent = append(r.Sent, w.Sent)
 	}
+
 	first := lost[0]
 	node := "the server"
 	if first.Node > 0 {
 		node = fmt.Sprint("node ", first.Node)
 	}
+
 	r.example("key %s %s at the end, but %s acknowledged %s at %.3f s; lost writes to this key: %d",
 		first.Key, state, node, first.Value, (first.Done - h.Began).Seconds(), len(lost))
 	if r.Witness == nil && h.Dropped == 0 && evidence[0].Sent > first.Done {

@@ -48,6 +48,7 @@ func SameLogs(nodes []NodeLog) LogsReport {
 			report.Entries += n.Upto - min(n.After, n.Upto)
 			continue
 		}
+
 		switch {
 		case n.After != a.After || n.Upto != a.Upto || n.StateIndex != a.StateIndex || n.Node == a.Node:
 			report.fault(VerdictUnknown, "%s: nodes %d and %d reported incomparable hashes", n.Run, a.Node, n.Node)
@@ -59,6 +60,7 @@ func SameLogs(nodes []NodeLog) LogsReport {
 				a.StateIndex)
 		}
 	}
+
 	report.Runs = len(runs)
 	for _, run := range runs {
 		if a := first[run]; count[run] != a.Nodes {

@@ -29,6 +29,7 @@ func overwrite(chains []value, spare []int64) porcupine.CheckResult {
 	if !slices.ContainsFunc(chains, func(v value) bool { return v.gone < forever }) {
 		return porcupine.Ok
 	}
+
 	slices.SortFunc(chains, func(a, b value) int { return cmp.Compare(a.ended, b.ended) })
 	slices.Sort(spare)
 	n, random := len(chains), rand.NewPCG(1, 1)
@@ -37,6 +38,7 @@ func overwrite(chains []value, spare []int64) porcupine.CheckResult {
 	for i := n - 1; i >= 0; i-- {
 		s.earliest[i], s.tags[i] = min(s.earliest[i+1], chains[i].written), random.Uint64()
 	}
+
 	for i, v := range chains {
 		next := sort.Search(n, func(k int) bool { return chains[k].ended >= v.called })
 		for next <= i && (next == i || chains[next].written > v.gone) {
@@ -46,6 +48,7 @@ func overwrite(chains []value, spare []int64) porcupine.CheckResult {
 			return porcupine.Illegal
 		}
 	}
+
 	if s.extend(0, forever, 0, 0) {
 		return porcupine.Ok
 	}
@@ -72,6 +75,7 @@ func (s *sequence) extend(first int, gone int64, used int, set uint64) bool {
 	if s.deadEnds[state] || len(s.deadEnds) > deadEndsMax {
 		return false
 	}
+
 	for i := first; i < n && s.earliest[i] <= min(gone, s.chains[first].ended); i = s.unplaced(i + 1) {
 		v := s.chains[i]
 		other := first
@@ -87,10 +91,12 @@ func (s *sequence) extend(first int, gone int64, used int, set uint64) bool {
 		}
 		s.placed[i] = false
 	}
+
 	if gone < forever && used < len(s.spare) && s.spare[used] <= gone &&
 		(first == n || s.spare[used] <= s.chains[first].ended) && s.extend(first, forever, used+1, set) {
 		return true
 	}
+
 	s.deadEnds[state] = true
 	return false
 }

@@ -42,6 +42,7 @@ func eachPart(path string, limits ReadLimits, p part, f func(*History) error) er
 	if ops <= int64(limits.OpsMax) || !h.divisible() {
 		return f(h)
 	}
+
 	h = nil                                              // free the history before reading the smaller parts
 	into := uint64((ops-1)*9/8/int64(limits.OpsMax) + 1) // headroom for an uneven key distribution
 	for number := range max(2, into) {

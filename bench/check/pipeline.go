@@ -29,10 +29,12 @@ func PipelineOrder(h *History) Result {
 	if h.Dropped > 0 {
 		return Result{Verdict: VerdictUnknown, Ops: int64(len(h.Ops))}
 	}
+
 	all := make([]*Op, len(h.Ops))
 	for i := range h.Ops {
 		all[i] = &h.Ops[i]
 	}
+
 	slices.SortFunc(all, func(a, b *Op) int { return cmp.Or(cmp.Compare(a.Round, b.Round), cmp.Compare(a.Seq, b.Seq)) })
 	for len(all) > 0 {
 		n := 1
@@ -51,6 +53,7 @@ func checkRound(round []*Op) Result {
 	if !ok {
 		return Result{Verdict: VerdictUnknown, Ops: int64(len(round))}
 	}
+
 	ops := slices.DeleteFunc(slices.Clone(round), func(op *Op) bool {
 		seen := func(read *Op) bool { return readsFrom(read, op) }
 		return op.Outcome != loadgen.OK && !(op.mayHaveWritten() && slices.ContainsFunc(round, seen))
@@ -69,6 +72,7 @@ func checkRound(round []*Op) Result {
 		}
 		source[read] = ops[at]
 	}
+
 	cycle := shortestCycle(ops, func(a, b *Op) bool {
 		overwrites := a.Kind == loadgen.Get && b.Kind == loadgen.Set && a.Key == b.Key &&
 			(source[a] == nil || sentBefore(source[a], b))
@@ -77,6 +81,7 @@ func checkRound(round []*Op) Result {
 	if cycle == nil {
 		return r
 	}
+
 	r.Verdict = VerdictViolation
 	r.Witness = &result.Witness{Kind: result.WitnessPipeline}
 	r.Violation = fmt.Sprintf("round %d: the replies to %d commands contradict that order", cycle[0].Round, len(cycle))
@@ -126,16 +131,20 @@ func shortestCycle(ops []*Op, precedes func(a, b *Op) bool) (shortest []*Op) {
 				}
 			}
 		}
+
 		if parent[start] == nil {
 			continue
 		}
+
 		cycle := []*Op{start}
 		for op := parent[start]; op != start; op = parent[op] {
 			cycle = slices.Insert(cycle, 1, op)
 		}
+
 		if shortest == nil || len(cycle) < len(shortest) {
 			shortest = cycle
 		}
 	}
+
 	return shortest
 }

@@ -76,6 +76,7 @@ func indexValues(ops []porcupine.Operation, initial string) (values, bool) {
 			}
 		}
 	}
+
 	return all, true
 }
 
@@ -85,6 +86,7 @@ func checkChains(ops []porcupine.Operation, initial string, assume bool) (_ porc
 	if !unique {
 		return porcupine.Unknown, false
 	}
+
 	var refusals []porcupine.Operation
 	for _, op := range ops {
 		a, _ := op.Input.(access)
@@ -92,6 +94,7 @@ func checkChains(ops []porcupine.Operation, initial string, assume bool) (_ porc
 		if a.kind == loadgen.CAS {
 			read = a.old
 		}
+
 		_, optional := all.optional[read]
 		switch v := all.of[read]; {
 		case a.refused():
@@ -109,6 +112,7 @@ func checkChains(ops []porcupine.Operation, initial string, assume bool) (_ porc
 			v.called = max(v.called, op.Call)
 		}
 	}
+
 	for _, op := range refusals {
 		a, _ := op.Input.(access)
 		_, optional := all.optional[a.old]
@@ -116,6 +120,7 @@ func checkChains(ops []porcupine.Operation, initial string, assume bool) (_ porc
 		if !optional && (v == nil || op.Call < v.written) {
 			continue
 		}
+
 		ambiguous := optional || op.Call <= v.ended
 		switch assumed = assumed || ambiguous; {
 		case ambiguous && !assume:
@@ -126,6 +131,7 @@ func checkChains(ops []porcupine.Operation, initial string, assume bool) (_ porc
 			v.gone = min(v.gone, op.Return)
 		}
 	}
+
 	return all.order(), assumed
 }
 
@@ -142,6 +148,7 @@ func (all values) order() porcupine.CheckResult {
 			replaced[v] = true
 		}
 	}
+
 	linked := 0
 	for _, head := range all.heads {
 		chain := value{written: head.written, ended: forever, called: head.written, gone: forever}
@@ -158,8 +165,10 @@ func (all values) order() porcupine.CheckResult {
 				chain.gone = forever
 			}
 		}
+
 		chains = append(chains, chain)
 	}
+
 	if linked < len(all.of) || contradict(chains) { // values that no head reaches form a cycle
 		return porcupine.Illegal
 	}

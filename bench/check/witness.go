@@ -104,6 +104,7 @@ func reduce(ops []*Op, deadline time.Time) []*Op {
 			return three
 		}
 	}
+
 	for size, again := len(kept), true; again && time.Now().Before(deadline); {
 		size = (size + 1) / 2
 		again = size > 1
@@ -111,12 +112,14 @@ func reduce(ops []*Op, deadline time.Time) []*Op {
 			again = try(slices.Concat(kept[:max(0, end-size)], kept[end:])) || again
 		}
 	}
+
 	// A read that only brought in its write is not needed once that write is kept itself.
 	if all := r.closure(kept); len(all) <= 2*witnessOpsMax && try(all) {
 		for _, op := range slices.Backward(all) {
 			try(slices.DeleteFunc(slices.Clone(kept), func(other *Op) bool { return other == op && !op.Kind.Writes() }))
 		}
 	}
+
 	for i := range min(len(kept), witnessOpsMax) {
 		if op := kept[i]; op.Kind == loadgen.CAS && !op.refused() && !r.incr {
 			try(slices.Replace(slices.Clone(kept), i, i+1, op.asSet()))
@@ -162,6 +165,7 @@ func (r reduction) closure(kept []*Op) []*Op {
 		if op.refused() {
 			saw = sight{any: true}
 		}
+
 		if op.Kind != loadgen.Set {
 			w, ok := windows[saw]
 			if !ok {
@@ -170,6 +174,7 @@ func (r reduction) closure(kept []*Op) []*Op {
 			windows[saw] = window{w.from, max(w.to, op.ended())}
 		}
 	}
+
 	all := slices.Clone(kept)
 	for _, op := range r.writes {
 		w, read := windows[sight{value: op.Value}]
@@ -186,6 +191,7 @@ func (r reduction) closure(kept []*Op) []*Op {
 			all = append(all, op.asSet())
 		}
 	}
+
 	slices.SortStableFunc(all, byCall)
 	return all
 }
@@ -208,6 +214,7 @@ func (r reduction) refusedInVain(ops []*Op) []*Op {
 			last[op.Value] = op
 		}
 	}
+
 	for _, op := range ops {
 		w := writer[op.Old]
 		read := last[op.Old]
@@ -219,5 +226,6 @@ func (r reduction) refusedInVain(ops []*Op) []*Op {
 			return []*Op{w, first[op.Old], op, read}
 		}
 	}
+
 	return nil
 }

@@ -42,10 +42,12 @@ func Create(path string, seed uint64, w loadgen.Workload) (*Writer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create history: %w", err)
 	}
+
 	info, err := file.Stat()
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("create history: %w", err), file.Close())
 	}
+
 	buffered := bufio.NewWriterSize(file, 1<<16)
 	zipped, err := gzip.NewWriterLevel(buffered, gzip.BestSpeed)
 	return &Writer{
@@ -128,6 +130,7 @@ func (w *Writer) Flush() error {
 	if w.table == nil {
 		return nil
 	}
+
 	err := cmp.Or(w.table.Flush(), w.zipped.Close(), w.buffered.Flush()) // later errors follow from the first
 	w.table = nil
 	if err != nil {

@@ -63,6 +63,7 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
+
 	binary, err := o.binary()
 	if err != nil {
 		return nil, err
@@ -70,10 +71,12 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	if o.Dir, err = filepath.Abs(o.Dir); err != nil {
 		return nil, err
 	}
+
 	earlier, err := readClusterDir(o.Dir, wanted)
 	if err != nil {
 		return nil, err
 	}
+
 	for try := 1; ; try++ {
 		o.ports = new(loopback.Ports)
 		c := &Cluster{
@@ -87,6 +90,7 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 		if err == nil {
 			return c, nil
 		}
+
 		err = errors.Join(err, c.Close())
 		if refused(err) {
 			return nil, server.ConfigError{Err: err}
@@ -127,6 +131,7 @@ func (c *Cluster) start(ctx context.Context, earlier clusterDir, samePorts bool)
 	if err := prepare(c.options, configs); err != nil {
 		return err
 	}
+
 	for _, config := range configs {
 		n, err := c.newNode(config)
 		if err != nil {
@@ -134,13 +139,16 @@ func (c *Cluster) start(ctx context.Context, earlier clusterDir, samePorts bool)
 		}
 		c.nodes = append(c.nodes, n)
 	}
+
 	for _, n := range c.nodes {
 		if err := n.start(); err != nil {
 			return err
 		}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, c.options.ReadyTimeout)
 	defer cancel()
+
 	if err := c.AwaitReady(ctx); err != nil {
 		return fmt.Errorf("%w%s", err, earlier.missingNodes())
 	}
@@ -152,6 +160,7 @@ func (c *Cluster) newNode(config server.Config) (*Node, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, fmt.Errorf("create node directory: %w", err)
 	}
+
 	n := &Node{
 		cluster:    c,
 		id:         config.Node,
@@ -166,6 +175,7 @@ func (c *Cluster) newNode(config server.Config) (*Node, error) {
 	if err := os.WriteFile(n.configFile, text, 0o644); err != nil {
 		return nil, fmt.Errorf("write configuration: %w", err)
 	}
+
 	return n, c.options.place(n.id, text)
 }
 
@@ -208,12 +218,14 @@ func (c *Cluster) AwaitReady(ctx context.Context) error {
 			}
 			leader = leader || s.IsLeader()
 		}
+
 		if ready == len(nodes) && leader {
 			return nil
 		}
 		if ctx.Err() == nil || why == "" { // queries that the deadline cut short say nothing about the nodes
 			why = fmt.Sprintf("%d of %d nodes ready%s", ready, len(nodes), notReady(nodes, statuses))
 		}
+
 		select {
 		case <-c.fault:
 			return c.Err()
@@ -247,6 +259,7 @@ func notReady(nodes []*Node, statuses []server.Status) string {
 func (c *Cluster) Statuses(ctx context.Context) []server.Status {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
+
 	nodes := c.Nodes()
 	answers := make([]*server.Status, len(nodes))
 	var wg sync.WaitGroup
@@ -260,6 +273,7 @@ func (c *Cluster) Statuses(ctx context.Context) []server.Status {
 			}
 		})
 	}
+
 	wg.Wait()
 	var statuses []server.Status
 	for _, s := range answers {
@@ -323,17 +337,21 @@ func (c *Cluster) Close() error {
 	c.closed = true
 	nodes := slices.Concat(c.nodes, c.gone)
 	c.mu.Unlock()
+
 	grace, cancel := context.WithTimeout(context.Background(), c.options.StopGrace)
 	defer cancel()
+
 	errs := make([]error, len(nodes))
 	var wg sync.WaitGroup
 	for i, n := range nodes {
 		wg.Go(func() { errs[i] = n.stop(grace.Done()) })
 	}
+
 	wg.Wait()
 	for _, n := range nodes {
 		errs = append(errs, n.downloadLogs())
 	}
+
 	c.http.CloseIdleConnections()
 	return errors.Join(append(errs, c.options.ports.Close())...)
 }

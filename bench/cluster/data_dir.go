@@ -39,10 +39,12 @@ func readClusterDir(dir string, nodes int) (clusterDir, error) {
 		removed: map[raft.NodeID]bool{},
 		began:   map[raft.NodeID]server.Peer{},
 	}
+
 	found, err := filepath.Glob(filepath.Join(dir, "node-*", dataName))
 	if err != nil {
 		return f, err
 	}
+
 	for _, data := range found {
 		node := filepath.Dir(data)
 		config, err := server.ReadConfig(filepath.Join(node, configName))
@@ -57,16 +59,19 @@ func readClusterDir(dir string, nodes int) (clusterDir, error) {
 			return f, err
 		}
 	}
+
 	for _, config := range f.found {
 		if !config.Join {
 			maps.Copy(f.began, config.Peers)
 		}
 	}
+
 	for id := range f.began { // prefer a node's own configuration: a removed node's copy may be stale
 		if own, ok := f.found[id]; ok {
 			f.began[id] = own.Peers[id]
 		}
 	}
+
 	if n := len(f.began); n > 0 && nodes != 0 && nodes != n {
 		return f, server.ConfigError{Err: fmt.Errorf("nodes: %d, but the cluster in %s began with %d; "+
 			"start it with that number, then add or remove nodes", nodes, dir, n)}
@@ -95,6 +100,7 @@ func (f clusterDir) configs(o Options, samePorts bool) ([]server.Config, error) 
 	if len(ids) == 0 {
 		ids = firstIDs(o.Nodes)
 	}
+
 	moving := slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool {
 		config, ok := f.found[id]
 		return ok && (samePorts || config.Join || f.removed[id])
@@ -103,6 +109,7 @@ func (f clusterDir) configs(o Options, samePorts bool) ([]server.Config, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	for i, id := range moving {
 		began[id] = fresh[i]
 	}
@@ -112,6 +119,7 @@ func (f clusterDir) configs(o Options, samePorts bool) ([]server.Config, error) 
 			all[id] = config.Peers[id]
 		}
 	}
+
 	var configs []server.Config
 	for _, id := range ids {
 		switch {
@@ -122,10 +130,12 @@ func (f clusterDir) configs(o Options, samePorts bool) ([]server.Config, error) 
 			configs = append(configs, o.configOf(id, began))
 		}
 	}
+
 	for _, c := range configs {
 		at := c.Peers[c.Node]
 		o.ports.Keep(at.Peer, at.Client, at.Admin)
 	}
+
 	if len(configs) == 0 {
 		return nil, server.ConfigError{Err: fmt.Errorf("dir: all nodes in %s were removed from their cluster", o.Dir)}
 	}

@@ -127,10 +127,12 @@ func convertStages(a *server.StagesAnswer, here func(time.Duration) (at, bound t
 		for j := range t.Peers {
 			steps = append(steps, &t.Peers[j].Sent, &t.Peers[j].Acked)
 		}
+
 		steps = slices.DeleteFunc(steps, func(at *time.Duration) bool { return *at == replica.NotSeen })
 		if len(steps) == 0 {
 			continue
 		}
+
 		at, bound := here(there + *steps[0])
 		worst = max(worst, bound)
 		apart := at - started - *steps[0]
@@ -138,6 +140,7 @@ func convertStages(a *server.StagesAnswer, here func(time.Duration) (at, bound t
 			*step = max(0, *step+apart)
 		}
 	}
+
 	a.StartedNs = int64(started)
 	a.ClockErrorNs += int64(worst)
 }

@@ -36,6 +36,7 @@ func (c *Cluster) run(n *Node) (child.Running, error) {
 	if m != nil {
 		config, log = path.Join(m.Folder(n.id), configName), path.Join(m.Folder(n.id), logName)
 	}
+
 	spec := child.Spec{
 		Program:  c.binary,
 		Log:      log,
@@ -43,6 +44,7 @@ func (c *Cluster) run(n *Node) (child.Running, error) {
 		Env:      c.options.Env,
 		Args:     append([]string{"node", "--config", config, program.ExitWithParent}, c.options.Extra...),
 	}
+
 	if m != nil {
 		return m.Run(n.id, spec)
 	}

@@ -77,17 +77,20 @@ func StartInproc(ctx context.Context, o InprocOptions) (*Inproc, error) {
 	if err != nil {
 		return nil, errors.Join(err, ports.Close())
 	}
+
 	c := &Inproc{
 		configs:   configs,
 		ports:     ports,
 		searching: make(chan struct{}, 1),
 		nodes:     make([]*server.Node, len(configs)),
 	}
+
 	errs := make([]error, len(configs))
 	var starts sync.WaitGroup
 	for i := range configs {
 		starts.Go(func() { errs[i] = c.start(uint64(i + 1)) })
 	}
+
 	starts.Wait()
 	if err := cmp.Or(errs...); err != nil {
 		return nil, errors.Join(err, c.Close())
@@ -103,14 +106,17 @@ func (o InprocOptions) configs(ports *loopback.Ports) ([]server.Config, error) {
 	if errs := checkOwn(o.Config); len(errs) > 0 {
 		return nil, server.ConfigError{Err: errors.Join(errs...)}
 	}
+
 	free, err := ports.Addresses(o.Nodes)
 	if err != nil {
 		return nil, err
 	}
+
 	peers := make(map[raft.NodeID]server.Peer, o.Nodes)
 	for i, address := range free {
 		peers[raft.NodeID(i+1)] = server.Peer{Peer: address}
 	}
+
 	common := o.Config
 	settings.Pass(&common, o)
 	common.EnableFaults = common.EnableFaults || len(common.LinkFaults)+len(common.DiskFaults) > 0
@@ -120,6 +126,7 @@ func (o InprocOptions) configs(ports *loopback.Ports) ([]server.Config, error) {
 			return nil, err
 		}
 	}
+
 	network := mem.NewNetwork()
 	configs := make([]server.Config, 0, o.Nodes)
 	for id := raft.NodeID(1); id <= raft.NodeID(o.Nodes); id++ {
@@ -135,6 +142,7 @@ func (o InprocOptions) configs(ports *loopback.Ports) ([]server.Config, error) {
 		}
 		configs = append(configs, config)
 	}
+
 	return configs, nil
 }
 
@@ -189,12 +197,14 @@ func (c *Inproc) awaitLeader(ctx context.Context) error {
 	case <-ctx.Done():
 		return fmt.Errorf("wait for a leader: %w", ctx.Err())
 	}
+
 	if c.found.Load() != before {
 		return nil
 	}
 	if _, err := c.Leader(ctx); err != nil {
 		return err
 	}
+
 	c.found.Add(1)
 	return nil
 }
@@ -219,6 +229,7 @@ func (c *Inproc) ProposeBatch(ctx context.Context, commands [][]byte) error {
 	if b == nil {
 		b = &proposals{done: make(chan struct{}, 1)}
 	}
+
 	b.reset(commands)
 	c.leader.Load().Replica().ProposeBatch(b.handed)
 	select {
@@ -227,6 +238,7 @@ func (c *Inproc) ProposeBatch(ctx context.Context, commands [][]byte) error {
 		return ctx.Err() // do not reuse b: the replica still owns the proposals
 	}
 	defer c.batches.Put(b)
+
 	for i := range b.all {
 		p := &b.all[i]
 		if p.Err != nil && replica.Definite(p.Err) {
@@ -259,6 +271,7 @@ func (b *proposals) reset(commands [][]byte) {
 			b.all[i].Done, b.handed[i] = done, &b.all[i]
 		}
 	}
+
 	b.left.Store(int64(len(commands)))
 	for i, data := range commands {
 		b.all[i].Data = data

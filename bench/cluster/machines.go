@@ -52,6 +52,7 @@ func (o Options) place(id raft.NodeID, config []byte) error {
 	if !o.encrypted() {
 		return nil
 	}
+
 	files := identity.FilesIn(filepath.Join(o.Dir, "tls"), id)
 	for _, name := range []string{files.Authority, files.Certificate, files.Key} {
 		data, err := os.ReadFile(name)
@@ -62,6 +63,7 @@ func (o Options) place(id raft.NodeID, config []byte) error {
 			return fmt.Errorf("upload the certificate of node %d: %w", id, err)
 		}
 	}
+
 	return nil
 }
 
@@ -71,6 +73,7 @@ func (n *Node) downloadLogs() error {
 	if m == nil {
 		return nil
 	}
+
 	for from, to := range map[string]string{
 		path.Join(m.Folder(n.id), logName):        n.logFile,
 		path.Join(n.DataDir(), server.EventsFile): filepath.Join(n.Dir(), server.EventsFile),
@@ -86,5 +89,6 @@ func (n *Node) downloadLogs() error {
 			return fmt.Errorf("download the logs of node %d: %w", n.id, err)
 		}
 	}
+
 	return nil
 }

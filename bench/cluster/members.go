@@ -90,39 +90,47 @@ func (c *Cluster) startJoining(ctx context.Context) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	c.mu.Lock()
 	id := now.LastID
 	for _, n := range slices.Concat(c.nodes, c.gone) {
 		id = max(id, n.id)
 	}
 	c.mu.Unlock()
+
 	for { // skip directories left by nodes that were never added
 		id++
 		if _, err := os.Stat(c.options.nodeDir(id)); os.IsNotExist(err) {
 			break
 		}
 	}
+
 	free, err := c.options.freshPeers(id)
 	if err != nil {
 		return nil, err
 	}
+
 	peers := map[raft.NodeID]server.Peer{id: free[0]}
 	for _, n := range c.Nodes() {
 		peers[n.id] = n.Addresses()
 	}
+
 	if c.options.encrypted() {
 		if err := writeCertificates(filepath.Join(c.options.Dir, "tls"), c.options.Name, []raft.NodeID{id}); err != nil {
 			return nil, fmt.Errorf("create certificate: %w", err)
 		}
 	}
+
 	n, err := c.newNode(c.options.joinConfig(id, peers))
 	if err != nil {
 		return nil, err
 	}
+
 	c.mu.Lock()
 	c.nodes = append(slices.Clip(c.nodes), n)
 	slices.SortFunc(c.nodes, func(a, b *Node) int { return cmp.Compare(a.id, b.id) })
 	c.mu.Unlock()
+
 	if err := n.run(ctx, "start"); err != nil {
 		return nil, errors.Join(err, c.retire(ctx, n))
 	}
@@ -134,6 +142,7 @@ func (c *Cluster) startJoining(ctx context.Context) (*Node, error) {
 func (c *Cluster) RemoveNode(ctx context.Context, id raft.NodeID) error {
 	c.changing.Lock()
 	defer c.changing.Unlock()
+
 	n := c.Node(id)
 	if n == nil {
 		if missing, err := c.Missing(ctx); err != nil || !slices.Contains(missing, id) {
@@ -146,6 +155,7 @@ func (c *Cluster) RemoveNode(ctx context.Context, id raft.NodeID) error {
 	if n == nil {
 		return nil
 	}
+
 	return c.retire(ctx, n)
 }
 

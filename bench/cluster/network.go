@@ -40,6 +40,7 @@ func (o Options) freshPeers(ids ...raft.NodeID) (peers []server.Peer, err error)
 		}
 		return peers, err
 	}
+
 	for _, id := range ids {
 		peer, err := o.Network.Addresses(id)
 		if err != nil {

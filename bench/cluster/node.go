@@ -72,12 +72,14 @@ func (n *Node) current() *incarnation {
 func (n *Node) start() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	if err := n.cluster.usable(); err != nil { // a later Close will stop the process started below
 		return err
 	}
 	if n.last.running() {
 		return fmt.Errorf("start node %d: it is already running", n.id)
 	}
+
 	p, err := n.cluster.run(n)
 	if err != nil {
 		return fmt.Errorf("start node %d: %w", n.id, err)
@@ -155,8 +157,10 @@ func (n *Node) run(ctx context.Context, verb string) error {
 	if err := n.start(); err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, n.cluster.options.ReadyTimeout)
 	defer cancel()
+
 	p := n.current()
 	for {
 		if _, err := n.Status(ctx); err == nil {
@@ -230,6 +234,7 @@ func (n *Node) stop(grace <-chan struct{}) error {
 	if !p.running() {
 		return nil
 	}
+
 	p.exitRequested.Store(true)
 	err := errors.Join(p.Signal(syscall.SIGCONT), p.Signal(syscall.SIGTERM))
 	if err == nil {
@@ -239,11 +244,13 @@ func (n *Node) stop(grace <-chan struct{}) error {
 		case <-grace:
 		}
 	}
+
 	select {
 	case <-p.Done(): // the process had already exited
 		return nil
 	default:
 	}
+
 	n.cluster.options.Logger.Warn("node did not stop, killing it", "node", uint64(n.id))
 	_ = p.Signal(syscall.SIGKILL) // fails only if the process has exited
 	<-p.Done()

@@ -119,6 +119,7 @@ func (o Options) Validate() error {
 			errs = append(errs, fmt.Errorf("env: %q, want NAME=VALUE", e))
 		}
 	}
+
 	errs.Check(o.Dir != "", "dir: empty, want a directory")
 	errs.Check(o.ReadyTimeout >= 0, "ReadyTimeout: %v, want more than 0", o.ReadyTimeout)
 	errs.Check(o.StopGrace >= 0, "StopGrace: %v, want more than 0", o.StopGrace)
@@ -134,6 +135,7 @@ func (o Options) Validate() error {
 			errs = append(errs, err)
 		}
 	}
+
 	if len(errs) == 0 {
 		return nil
 	}
@@ -149,6 +151,7 @@ func (o Options) configOf(id raft.NodeID, peers map[raft.NodeID]server.Peer) ser
 		dir = m.Folder(id)
 		tls = path.Join(dir, "tls")
 	}
+
 	c.Cluster, c.Node, c.DataDir, c.Peers = o.Name, id, filepath.Join(dir, "data"), peers
 	c.PeerListen = peers[id].Peer
 	c.ClientListen = peers[id].Client
@@ -186,6 +189,7 @@ func checkOwn(c server.Config) []error {
 		"PeerListener":        c.PeerListener != nil,
 		"OpenMachine":         c.OpenMachine != nil,
 	}
+
 	var errs valid.Errors
 	for _, key := range slices.Sorted(maps.Keys(own)) {
 		errs.Check(!own[key], "%s: must not be set, because the cluster chooses it", key)

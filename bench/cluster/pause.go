@@ -26,6 +26,7 @@ func (n *Node) Pause() (commanded, effective time.Duration, err error) {
 	if err := n.signal("pause", syscall.SIGSTOP); err != nil {
 		return 0, 0, err
 	}
+
 	for {
 		stopped, err := n.Paused()
 		switch effective = n.cluster.clock.Now(); {

@@ -20,6 +20,7 @@ func (c *Cluster) KillAll() (commanded, effective time.Duration, err error) {
 			return 0, 0, fmt.Errorf("kill all nodes: node %d is not running", n.id)
 		}
 	}
+
 	for _, p := range running {
 		p.exitRequested.Store(true)
 	}
@@ -29,15 +30,18 @@ func (c *Cluster) KillAll() (commanded, effective time.Duration, err error) {
 	for i, p := range running {
 		wg.Go(func() { errs[i] = p.Signal(syscall.SIGKILL) })
 	}
+
 	wg.Wait()
 	if err := errors.Join(errs...); err != nil {
 		return 0, 0, fmt.Errorf("kill all nodes: %w", err)
 	}
+
 	effective = commanded // clamp, because remote clocks are approximate
 	for _, p := range running {
 		<-p.Done()
 		effective = max(effective, c.clock.At(p.End().At))
 	}
+
 	c.options.Logger.Info("all node processes killed", "nodes", len(nodes))
 	return commanded, effective, nil
 }

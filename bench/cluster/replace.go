@@ -27,18 +27,22 @@ func (n *Node) DeleteMachine(ctx context.Context) (commanded, effective time.Dur
 	if !ok {
 		return 0, 0, errors.New("only pods can be deleted")
 	}
+
 	p := n.current()
 	if !p.running() {
 		return 0, 0, fmt.Errorf("delete the pod of node %d: the node is not running", n.id)
 	}
+
 	p.exitRequested.Store(true)
 	if commanded, effective, err = m.Delete(ctx, n.id); err != nil {
 		p.exitRequested.Store(false)
 		return 0, 0, err
 	}
+
 	<-p.Done()
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	n.away = true
 	return commanded, effective, nil
 }
@@ -49,20 +53,25 @@ func (n *Node) awaitMachine(ctx context.Context) error {
 	n.mu.Lock()
 	away := n.away
 	n.mu.Unlock()
+
 	if !away {
 		return nil
 	}
+
 	m := n.cluster.options.Network.(replaceable) // DeleteMachine checked the type
 	clock := m.Clock(n.id)
 	if err := m.Return(ctx, n.id); err != nil {
 		return err
 	}
+
 	events, bytes, err := n.eventsBy(clock)
 	if err != nil {
 		return fmt.Errorf("read its events: %w", err)
 	}
+
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	n.away = false
 	n.earlier = events
 	n.earlierBytes = bytes

@@ -22,6 +22,7 @@ func Restore(ctx context.Context, o Options, from server.RestoreOptions) (r serv
 	if err := o.Validate(); err != nil {
 		return r, err
 	}
+
 	if o.Network != nil || from.DryRun {
 		return r, server.ConfigError{Err: errors.New("restore a local cluster: Network or DryRun is set, want neither")}
 	}
@@ -29,6 +30,7 @@ func Restore(ctx context.Context, o Options, from server.RestoreOptions) (r serv
 		return r, server.ConfigError{Err: fmt.Errorf(
 			"%s is not a regular file or a directory, and is read once per node: save the backup to a file first", from.From)}
 	}
+
 	found, err := os.ReadDir(o.Dir)
 	switch {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
@@ -39,24 +41,30 @@ func Restore(ctx context.Context, o Options, from server.RestoreOptions) (r serv
 	case backup.Inside(o.Dir, from.From):
 		return r, server.ConfigError{Err: fmt.Errorf("cluster directory %s is inside the source", o.Dir)}
 	}
+
 	if o.Dir, err = filepath.Abs(o.Dir); err != nil {
 		return r, err
 	}
+
 	o.ports = new(loopback.Ports)
 	defer func() { _ = o.ports.Close() }() // Start chooses other ports if these are taken by then
+
 	empty, err := readClusterDir(o.Dir, o.Nodes)
 	if err != nil {
 		return r, err
 	}
+
 	configs, err := empty.configs(o, false)
 	if err != nil {
 		return r, err
 	}
+
 	removeCreated := backup.NoteMissing(o.Dir)
 	from.Token = cmp.Or(from.Token, rand.Text())
 	if r, err = restoreNodes(ctx, o, configs, from); err == nil {
 		return r, nil
 	}
+
 	for _, c := range configs {
 		err = errors.Join(err, os.RemoveAll(o.nodeDir(c.Node)))
 	}
@@ -78,6 +86,7 @@ func restoreNodes(
 			return first, fmt.Errorf("%s changed while it was being restored", from.From)
 		}
 	}
+
 	// Write the configurations last. Start rejects data without a configuration, so it cannot start a partial restore.
 	for _, c := range configs {
 		text, err := c.Encode()

@@ -119,6 +119,7 @@ func (o Options) arms() []Arm {
 		}
 		all = append(all, a)
 	}
+
 	base := Arm{Ending: Crash, Priorities: Equal, Model: o.Model}
 	of := func(t Timeouts, p Protocol, change ...func(*Arm)) Arm {
 		a := base
@@ -129,18 +130,21 @@ func (o Options) arms() []Arm {
 		}
 		return a
 	}
+
 	for _, t := range Randomness() {
 		add(of(t, paper()), GroupRandomness)
 	}
 	for _, t := range Scale() {
 		add(of(t, paper()), GroupScale)
 	}
+
 	for _, p := range []Protocol{paper(), {PreVote: true}, {CheckQuorum: true}, product()} {
 		add(of(ms(150, 300), p), GroupProtocol)
 	}
 	for _, t := range Randomness() {
 		add(of(t, product()), GroupProductRandomness)
 	}
+
 	for _, t := range Scale() {
 		add(of(t, product()), GroupProductScale)
 	}
@@ -150,6 +154,7 @@ func (o Options) arms() []Arm {
 	for _, p := range []Priorities{LeaderFirst, FollowerFirst} {
 		add(of(ms(150, 300), product(), load, func(a *Arm) { a.Priorities = p }), GroupOperations)
 	}
+
 	add(of(ms(150, 300), product(), load, func(a *Arm) { a.Ending = Shutdown }), GroupOperations)
 	for _, m := range append([]Model{o.Model}, Models()...) {
 		for _, t := range []Timeouts{ms(12, 24), ms(150, 155), ms(150, 300)} {

@@ -115,6 +115,7 @@ func newCluster(a Arm, tick time.Duration, seed uint64) (*cluster, error) {
 		configuration.Members[1].Priority = 1
 	case Equal:
 	}
+
 	c.world = simworld.New(configuration, simworld.NewSums, c.send)
 	c.world.Check.EarlyVotes = a.Model.RequestsEarly
 	for i := range c.nodes[:c.size] {
@@ -134,6 +135,7 @@ func newCluster(a Arm, tick time.Duration, seed uint64) (*cluster, error) {
 			return nil, fmt.Errorf("create server %d of %s: %w", i+1, a.Name, err)
 		}
 	}
+
 	return c, nil
 }
 
@@ -167,16 +169,19 @@ func (c *cluster) advance() {
 		c.step()
 		return
 	}
+
 	i := c.ticks[c.nextTick].node
 	c.nextTick++
 	if c.nextTick == c.size {
 		c.nextTick = 0
 		c.round += c.tick
 	}
+
 	n := &c.nodes[i]
 	if !n.Up() || n.paused || (i > 0 && at < c.followersFrom) { // skip this tick
 		return
 	}
+
 	c.now = at
 	n.Core.Tick()
 	if role := n.Core.Role(); role == raft.Leader || role == raft.PreCandidate || role != n.Seen.Role ||
@@ -211,6 +216,7 @@ func (c *cluster) step() {
 		return
 	case eventDeliver, eventSynced:
 	}
+
 	switch {
 	case !n.Up():
 	case n.paused:
@@ -256,20 +262,24 @@ func (c *cluster) processReady(i int) {
 		if len(r.Fetch)+len(r.ReadChunks)+len(r.StoreChunks) > 0 && c.err == nil {
 			c.err = fmt.Errorf("%w: server %d needs entries that are not in memory", errModel, i+1)
 		}
+
 		var early []raft.Message
 		if c.model.RequestsEarly {
 			early = slices.DeleteFunc(slices.Clone(r.SendAfterSync), func(m raft.Message) bool { return m.Kind != raft.MsgVote })
 			r.SendAfterSync = slices.DeleteFunc(r.SendAfterSync, func(m raft.Message) bool { return m.Kind == raft.MsgVote })
 		}
+
 		c.world.Take(&n.Node)
 		for j := range early {
 			c.send(&n.Node, &early[j])
 		}
+
 		if count := len(n.Jobs); count > 0 {
 			n.Core.Applied(n.Jobs[count-1].Apply.Upto)
 			n.Jobs = n.Jobs[:0]
 		}
 	}
+
 	c.startSync(i)
 	c.observe(i)
 }
@@ -307,11 +317,13 @@ func (c *cluster) send(_ *simworld.Node, m *raft.Message) {
 	if !c.nodes[to].Up() || from == c.gone || to == c.gone {
 		return
 	}
+
 	c.sent++
 	lane := 0
 	if m.Kind == raft.MsgAppend || m.Kind == raft.MsgAppendReply {
 		lane = 1
 	}
+
 	at := c.now + uniform(c.rng, c.model.OneWayMin, c.model.OneWayMax)
 	if d := c.disturbance; d != nil && d.LossOneIn > 0 && c.rng.IntN(d.LossOneIn) == 0 {
 		at += d.LossDelay
@@ -319,6 +331,7 @@ func (c *cluster) send(_ *simworld.Node, m *raft.Message) {
 	if c.delay != nil {
 		at += c.delay(m)
 	}
+
 	at = max(at, c.arrival[from][to][lane])
 	c.arrival[from][to][lane] = at
 	message := *m

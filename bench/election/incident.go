@@ -61,6 +61,7 @@ func (i Incident) Deposes(seed uint64) (bool, error) {
 	if err := c.prologue(); err != nil {
 		return false, fmt.Errorf("%s: %w", i.Timeouts, err)
 	}
+
 	term := c.nodes[0].Seen.Term
 	deposed := false
 	c.watch = func(n int) { deposed = deposed || c.nodes[n].Seen.Term > term || !c.nodes[0].Leads() }
@@ -70,6 +71,7 @@ func (i Incident) Deposes(seed uint64) (bool, error) {
 		}
 		c.now = until
 	}
+
 	c.start()
 	chance := rand.New(rand.NewPCG(seed, 2))
 	if i.Pause > 0 {
@@ -82,6 +84,7 @@ func (i Incident) Deposes(seed uint64) (bool, error) {
 	} else {
 		run(i.stall(c, chance))
 	}
+
 	run(c.now + i.Timeouts.Min + 2*i.Model.OneWayMax) // a pre-vote or a quorum check may be in progress
 	return deposed, c.err
 }
@@ -104,6 +107,7 @@ func (i Incident) stall(c *cluster, chance *rand.Rand) time.Duration {
 		}
 		return 0
 	}
+
 	end := func(f int) time.Duration { return time.Duration(round[f])*i.Timeouts.Heartbeat() + i.Stalls[f] }
 	return min(end(0), end(1)) + 2*i.Model.OneWayMax
 }

@@ -135,12 +135,14 @@ func (o Options) WithDefaults() Options {
 	o.SteadyTick = cmp.Or(o.SteadyTick, time.Millisecond)
 	o.TrialMax = cmp.Or(o.TrialMax, 30*time.Second)
 	o.RatePerS = cmp.Or(o.RatePerS, 1000)
+
 	if o.Model == (Model{}) {
 		o.Model = PaperModel()
 	}
 	if o.Disturbance == (Disturbance{}) {
 		o.Disturbance = DefaultDisturbance()
 	}
+
 	o.Workers = cmp.Or(o.Workers, runtime.GOMAXPROCS(0))
 	return o
 }
@@ -162,6 +164,7 @@ func (o Options) Validate() error {
 	errs.Check(o.Hours >= 1 && o.Hours <= hoursMax, "Hours: %d; want 1 to %d", o.Hours, hoursMax)
 	errs.Check(o.HourLength >= time.Second && o.HourLength <= time.Hour,
 		"HourLength: %v; want 1 s to 1 h", o.HourLength)
+
 	for _, tick := range []struct {
 		name string
 		is   time.Duration
@@ -169,6 +172,7 @@ func (o Options) Validate() error {
 		errs.Check(tick.is >= time.Microsecond && tick.is <= tickMax && time.Millisecond%max(tick.is, 1) == 0,
 			"%s: %v; want 1 µs to %v, and a divisor of 1 ms", tick.name, tick.is, tickMax)
 	}
+
 	errs.Check(o.TrialMax >= time.Second, "TrialMax: %v; want at least 1 s", o.TrialMax)
 	errs.Check(o.RatePerS > 0 && o.RatePerS <= 100_000,
 		"RatePerS: %v; want more than 0, at most 100000", o.RatePerS)

@@ -13,6 +13,7 @@ func Of(ctx context.Context, o Options, settings ...Timeouts) (*Study, error) {
 	if err := o.Validate(); err != nil {
 		return nil, fmt.Errorf("options of the election study: %w", err)
 	}
+
 	s := &Study{Options: o}
 	for _, t := range settings {
 		a := Arm{Timeouts: t, Protocol: product(), Ending: Crash, Priorities: Equal, Load: true, Model: o.Model}
@@ -22,6 +23,7 @@ func Of(ctx context.Context, o Options, settings ...Timeouts) (*Study, error) {
 		a.Name = a.name()
 		s.Steady = append(s.Steady, a)
 	}
+
 	if err := work(ctx, o, append(s.hourJobs(ctx), s.trialJobs(ctx)...)); err != nil {
 		return nil, err
 	}

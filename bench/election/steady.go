@@ -41,6 +41,7 @@ func runHour(ctx context.Context, a Arm, o Options, seed uint64) (Hour, error) {
 	if err := c.prologue(); err != nil {
 		return Hour{}, fmt.Errorf("%s: %w", a.Name, err)
 	}
+
 	w := &watcher{cluster: c, top: c.nodes[0].Seen.Term, since: never}
 	c.watch = w.onChange
 	c.disturbance = &o.Disturbance
@@ -48,6 +49,7 @@ func runHour(ctx context.Context, a Arm, o Options, seed uint64) (Hour, error) {
 	for i := range c.nodes {
 		c.pauseLater(i)
 	}
+
 	for c.err == nil && c.next() <= o.HourLength {
 		c.advance()
 		c.err = cmp.Or(c.err, ctx.Err())
@@ -58,6 +60,7 @@ func runHour(ctx context.Context, a Arm, o Options, seed uint64) (Hour, error) {
 	if w.since != never {
 		w.out.Without += o.HourLength - w.since
 	}
+
 	return w.out, nil
 }
 

@@ -72,6 +72,7 @@ func (s *Study) trialJobs(ctx context.Context) []job {
 			})
 		}
 	}
+
 	return jobs
 }
 
@@ -90,6 +91,7 @@ func (s *Study) hourJobs(ctx context.Context) []job {
 			})
 		}
 	}
+
 	return jobs
 }
 
@@ -106,12 +108,14 @@ func work(ctx context.Context, o Options, jobs []job) error {
 	for _, j := range jobs {
 		total += j.cost
 	}
+
 	var (
 		next, done atomic.Int64
 		failed     atomic.Bool
 		workers    sync.WaitGroup
 		faults     = make([]error, len(jobs))
 	)
+
 	for range o.Workers {
 		workers.Go(func() {
 			for !failed.Load() && ctx.Err() == nil {
@@ -130,6 +134,7 @@ func work(ctx context.Context, o Options, jobs []job) error {
 			}
 		})
 	}
+
 	workers.Wait()
 	return cmp.Or(ctx.Err(), errors.Join(faults...))
 }

@@ -49,15 +49,18 @@ func runTrial(ctx context.Context, a Arm, o Options, seed uint64) (Trial, error)
 	if err != nil {
 		return Trial{}, err
 	}
+
 	chance := rand.New(rand.NewPCG(seed, 2))
 	if err := c.prologue(); err != nil {
 		return Trial{}, fmt.Errorf("%s: %w", a.Name, err)
 	}
+
 	if a.Load {
 		c.ratePerS = o.RatePerS
 	} else {
 		c.unequalLogs(chance.Perm(servers - 1))
 	}
+
 	c.start()
 	t := &trial{cluster: c, arm: a, out: Trial{Detect: never, Elect: never, Commit: never}}
 	t.out.Phase = uniform(chance, 0, a.Timeouts.Heartbeat())
@@ -118,6 +121,7 @@ func (t *trial) run(ctx context.Context, most time.Duration) error {
 		if t.heartbeats > first+beatsBefore {
 			due = t.beatAt + t.out.Phase
 		}
+
 		next := t.next()
 		if !t.gone && due != never && next >= due {
 			t.now = due
@@ -126,13 +130,16 @@ func (t *trial) run(ctx context.Context, most time.Duration) error {
 			}
 			continue
 		}
+
 		if t.gone && (t.out.Commit != never || next > t.from+most) {
 			return t.err
 		}
+
 		t.advance()
 		t.end()
 		t.err = cmp.Or(t.err, ctx.Err())
 	}
+
 	return fmt.Errorf("%s: %w", t.arm.Name, t.err)
 }
 
@@ -142,11 +149,13 @@ func (t *trial) leave() error {
 	if !leader.Leads() {
 		return fmt.Errorf("%s: %w: the leader stepped down before the planned crash", t.arm.Name, errModel)
 	}
+
 	t.gone = true
 	t.from = t.now
 	t.base = leader.Seen.Term
 	t.disturbance = t.arm.afterCrash
 	t.logMax = [servers]raft.Index{} // the next leader may replicate without limit
+
 	if t.arm.Ending != Shutdown {
 		t.ending = true
 		t.crash(0)
@@ -155,6 +164,7 @@ func (t *trial) leave() error {
 	if err := leader.Core.Transfer(raft.None); err != nil {
 		return fmt.Errorf("%s: shut the leader down: %w", t.arm.Name, err)
 	}
+
 	t.processReady(0)
 	return nil
 }
@@ -174,6 +184,7 @@ func (t *trial) onChange(i int) {
 	if !t.gone || i == 0 || t.out.Commit != never {
 		return
 	}
+
 	since := t.now - t.from
 	if t.out.Detect == never && n.Seen.Role != raft.Follower {
 		t.out.Detect = since
@@ -191,6 +202,7 @@ func (t *trial) onChange(i int) {
 		t.out.Elect = since
 		t.out.Terms = int(n.Seen.Term - t.base)
 	}
+
 	if n.Core.TermCommitted() {
 		t.out.Commit = since
 	}

@@ -129,6 +129,7 @@ func Vanish(ctx context.Context, o VanishOptions, places []Place, detections []D
 		return nil, fmt.Errorf("Every = %v, Length = %v: want Every above %v and below Length",
 			o.Every, o.Length, 2*vanishGone)
 	}
+
 	watches := make([]Watch, len(places)*len(detections))
 	var jobs []job
 	for i := range watches {
@@ -143,6 +144,7 @@ func Vanish(ctx context.Context, o VanishOptions, places []Place, detections []D
 			},
 		})
 	}
+
 	if err := work(ctx, Options{Workers: o.Workers}, jobs); err != nil {
 		return nil, err
 	}
@@ -182,9 +184,11 @@ func watch(ctx context.Context, p Place, d Detection, o VanishOptions, seed uint
 	if err != nil {
 		return Watch{}, err
 	}
+
 	if err := c.prologue(); err != nil {
 		return Watch{}, fmt.Errorf("%s: %w", a.Name, err)
 	}
+
 	v := &vanishing{cluster: c, since: never, top: c.nodes[0].Seen.Term}
 	v.out = Watch{Place: p, Detection: d, Length: o.Length}
 	c.watch = v.onChange
@@ -193,6 +197,7 @@ func watch(ctx context.Context, p Place, d Detection, o VanishOptions, seed uint
 		LossOneIn:  p.LossOneIn,
 		LossDelay:  d.Heartbeat + 2*p.Model.OneWayMax,
 	}
+
 	c.pauses = p.Pauses
 	c.start()
 	if p.PauseEvery > 0 {
@@ -200,6 +205,7 @@ func watch(ctx context.Context, p Place, d Detection, o VanishOptions, seed uint
 			c.pauseLater(i)
 		}
 	}
+
 	for at := o.Every; at < o.Length && v.err == nil && ctx.Err() == nil; at += o.Every {
 		v.vanish(at)
 	}
@@ -255,9 +261,11 @@ func (v *vanishing) onChange(i int) {
 		v.out.Asked++
 	}
 	v.asking[i] = asks
+
 	if !n.Leads() || !n.Core.TermCommitted() || n.Seen.Term <= v.top {
 		return
 	}
+
 	v.top = n.Seen.Term
 	switch {
 	case v.since != never:

@@ -45,6 +45,7 @@ func (e *end) runBeat(ctx context.Context, o Beat) (*beatResult, error) {
 	for i := range n {
 		b.sent[i], b.took[i] = -1, -1
 	}
+
 	background := e.newBackground(o)
 	stop := e.receive(func(m *raft.Message) {
 		if !b.take(m) {
@@ -52,19 +53,23 @@ func (e *end) runBeat(ctx context.Context, o Beat) (*beatResult, error) {
 		}
 	})
 	defer stop()
+
 	background.begin()
 	if err := await.Pause(ctx, settle); err != nil { // let the lane fill up
 		return nil, err
 	}
+
 	before := background.bytes()
 	ended := len(background.snapshots())
 	start := b.begin()
 	sleepUntil, release := newSleeper()
 	defer release()
+
 	for i := range n {
 		sleepUntil(start, time.Duration(i)*o.Every)
 		b.send(i)
 	}
+
 	// Use the actual duration: a sender that falls behind takes longer than requested.
 	lasted := time.Since(start)
 	moved := background.bytes() - before
@@ -123,6 +128,7 @@ func (b *beats) countDown() {
 func (b *beats) result(o Beat, lasted time.Duration, moved int64, snapshots []time.Duration) (*beatResult, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	r := &beatResult{Sent: len(b.sent), LastedNs: int64(lasted), BackgroundBytes: moved}
 	took := newHistogram()
 	lag := newHistogram()
@@ -137,6 +143,7 @@ func (b *beats) result(o Beat, lasted time.Duration, moved int64, snapshots []ti
 		record(took, b.took[i])
 		record(late, b.sent[i]+b.took[i]-due)
 	}
+
 	for _, d := range snapshots {
 		r.SnapshotsNs = append(r.SnapshotsNs, int64(d))
 	}
@@ -147,6 +154,7 @@ func (b *beats) result(o Beat, lasted time.Duration, moved int64, snapshots []ti
 	if r.FromDue, err = encodeHistogram(late); err != nil {
 		return nil, err
 	}
+
 	r.Lag, err = encodeHistogram(lag)
 	return r, err
 }

@@ -20,6 +20,7 @@ func (e *end) runConnect(ctx context.Context, o Connect) (*connectDone, error) {
 	if o.Again {
 		return &done, e.connectAgain(ctx, o, &done)
 	}
+
 	for range o.Count {
 		c, err := e.openConnecting()
 		if err != nil {
@@ -31,6 +32,7 @@ func (e *end) runConnect(ctx context.Context, o Connect) (*connectDone, error) {
 		}
 		done.count(c.transport.Metrics(), nil)
 	}
+
 	return &done, nil
 }
 
@@ -41,9 +43,11 @@ func (e *end) connectAgain(ctx context.Context, o Connect, done *connectDone) (e
 		return err
 	}
 	defer func() { err = errors.Join(err, c.transport.Close()) }()
+
 	if err = c.connect(ctx, o.Address, &connectDone{}); err != nil {
 		return err
 	}
+
 	before := c.transport.Metrics()
 	for range o.Count {
 		if err = c.transport.SetPeers(nil, raft.None); err != nil {
@@ -53,6 +57,7 @@ func (e *end) connectAgain(ctx context.Context, o Connect, done *connectDone) (e
 			return err
 		}
 	}
+
 	done.count(c.transport.Metrics(), &before)
 	return err
 }
@@ -65,6 +70,7 @@ func (d *connectDone) count(now transport.Metrics, before *transport.Metrics) {
 		d.Handshakes += h.Done
 		d.Resumed += h.Resumed
 	}
+
 	if before != nil {
 		s = minus(s, before.Socket)
 		if h := before.Handshakes; h != nil {
@@ -72,6 +78,7 @@ func (d *connectDone) count(now transport.Metrics, before *transport.Metrics) {
 			d.Resumed -= h.Resumed
 		}
 	}
+
 	if s == (transport.SocketMetrics{}) {
 		return
 	}
@@ -94,6 +101,7 @@ func (e *end) openConnecting() (*connecting, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	made := &connecting{transport: t, up: make(chan struct{}, 64)}
 	err = t.Start(func(raft.Message) {}, func(_ raft.NodeID, up bool) {
 		if up {
@@ -106,6 +114,7 @@ func (e *end) openConnecting() (*connecting, error) {
 	if err != nil {
 		return nil, errors.Join(err, t.Close())
 	}
+
 	return made, nil
 }
 
@@ -113,6 +122,7 @@ func (e *end) openConnecting() (*connecting, error) {
 func (c *connecting) connect(ctx context.Context, address string, done *connectDone) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, connectMax, errors.New("no connection"))
 	defer cancel()
+
 	for len(c.up) > 0 {
 		<-c.up
 	}
@@ -120,6 +130,7 @@ func (c *connecting) connect(ctx context.Context, address string, done *connectD
 	if err := c.transport.SetPeers(map[raft.NodeID]string{echoNode: address}, raft.None); err != nil {
 		return err
 	}
+
 	for range firstLanes {
 		select {
 		case <-c.up:
@@ -127,6 +138,7 @@ func (c *connecting) connect(ctx context.Context, address string, done *connectD
 			return context.Cause(ctx)
 		}
 	}
+
 	done.TookNs = append(done.TookNs, int64(time.Since(start)))
 	return nil
 }

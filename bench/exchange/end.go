@@ -28,6 +28,7 @@ const (
 func Serve(ctx context.Context, in io.Reader, out io.Writer) (err error) {
 	e := &end{}
 	defer func() { err = errors.Join(err, e.close()) }()
+
 	commands := json.NewDecoder(in)
 	answers := json.NewEncoder(out)
 	for ctx.Err() == nil {
@@ -37,6 +38,7 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer) (err error) {
 		} else if err != nil {
 			return fmt.Errorf("read command: %w", err)
 		}
+
 		a, err := e.do(ctx, &c)
 		if err != nil {
 			a.Err, a.Lost = err.Error(), errors.Is(err, ErrLost)
@@ -48,6 +50,7 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer) (err error) {
 			return fmt.Errorf("write answer: %w", err)
 		}
 	}
+
 	return ctx.Err()
 }
 
@@ -67,6 +70,7 @@ func (e *end) do(ctx context.Context, c *command) (a answer, err error) {
 	if c.Open == nil && e.transport == nil {
 		return a, errors.New("the transport is not open")
 	}
+
 	switch {
 	case c.Open != nil:
 		a.Address, err = e.open(c.Open)
@@ -85,6 +89,7 @@ func (e *end) do(ctx context.Context, c *command) (a answer, err error) {
 	default:
 		err = errors.New("unknown command")
 	}
+
 	return a, err
 }
 
@@ -130,8 +135,10 @@ func (e *end) connectTo(ctx context.Context, c *peerCommand) error {
 	if e.self != driverNode {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeoutCause(ctx, connectMax, errors.New("the other endpoint does not reply"))
 	defer cancel()
+
 	for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgAppend} { // one per lane
 		if err := e.awaitAnswer(ctx, kind); err != nil {
 			return err
@@ -150,8 +157,10 @@ func (e *end) awaitAnswer(ctx context.Context, kind raft.MessageKind) error {
 		}
 	})
 	defer stop()
+
 	ticker := time.NewTicker(5 * time.Millisecond)
 	defer ticker.Stop()
+
 	for {
 		e.transport.Send(raft.Message{Kind: kind, From: e.self, To: e.peer, Term: 1}) // dropped until connected
 		select {
@@ -213,6 +222,7 @@ func (e *end) deliver(m raft.Message) {
 	default:
 		return
 	}
+
 	if !e.transport.Send(reply) {
 		e.dropped.Add(1)
 	}

@@ -54,6 +54,7 @@ func (e *end) facts() *Facts {
 	if e.config.Transport == server.TransportQUIC {
 		f.Congestion = quicCongestion
 	}
+
 	f.SendBufferMax, f.ReceiveBufferMax = bufferLimits()
 	interfaces, err := net.Interfaces()
 	for i := range interfaces {

@@ -49,6 +49,7 @@ func MeasureLocal(ctx context.Context, o LocalOptions) (trips RoundTrips, err er
 	if faulty != nil {
 		return trips, fmt.Errorf("exchange options: %w", faulty)
 	}
+
 	open := openCommand{Config: server.Config{Transport: o.Transport}}
 	if o.Transport != server.TransportTCP {
 		open.Config.TLSDir = filepath.Join(o.Dir, "tls")
@@ -56,6 +57,7 @@ func MeasureLocal(ctx context.Context, o LocalOptions) (trips RoundTrips, err er
 			return trips, err
 		}
 	}
+
 	ends := map[raft.NodeID]*end{driverNode: {}, echoNode: {}}
 	addresses := map[raft.NodeID]string{}
 	for id, e := range ends {
@@ -69,6 +71,7 @@ func MeasureLocal(ctx context.Context, o LocalOptions) (trips RoundTrips, err er
 			return trips, err
 		}
 	}
+
 	for _, id := range []raft.NodeID{echoNode, driverNode} { // the driver connects last: it waits for a reply
 		peer := driverNode + echoNode - id
 		if err := ends[id].connectTo(ctx, &peerCommand{Node: peer, Address: addresses[peer]}); err != nil {
@@ -100,5 +103,6 @@ func (e *end) roundTrips(ctx context.Context, o LocalOptions) (trips RoundTrips,
 			*lane.into = l.histogram
 		}
 	}
+
 	return trips, nil
 }

@@ -124,6 +124,7 @@ func (l *loop) take(m *raft.Message) {
 	if m.Seq>>32 != l.number || slot >= len(l.sent) {
 		return // the reply does not belong to this loop
 	}
+
 	l.mu.Lock()
 	now := time.Since(l.start)
 	l.messages++
@@ -133,8 +134,10 @@ func (l *loop) take(m *raft.Message) {
 	if now >= l.from && now < l.to {
 		l.completed++
 	}
+
 	more := now < l.to && !l.stopped
 	l.mu.Unlock()
+
 	if more {
 		l.send(slot)
 	} else {

@@ -42,6 +42,7 @@ func (m counters) since(before counters, own time.Duration) Machine {
 		}
 		d.Softirq = m.softirq - before.softirq
 	}
+
 	if before.loBytes >= 0 && m.loBytes >= 0 {
 		d.LoopbackBytes = m.loBytes - before.loBytes
 		d.LoopbackPackets = m.loPackets - before.loPackets

@@ -18,6 +18,7 @@ func readMachine(own ...int) counters {
 	if err != nil {
 		return m
 	}
+
 	cpu := hostwatch.ReadCPU(proc, cpuset.Allowed("/"))
 	if cpu.Total > 0 {
 		m.busy, m.softirq, m.total = seconds(cpu.Busy), seconds(cpu.SoftIRQ), seconds(cpu.Total)
@@ -31,6 +32,7 @@ func readMachine(own ...int) counters {
 	if !cpu.Partial { // the time of a process includes CPUs that the measurement cannot use
 		m.others = timeOfOthers(procfs.DefaultMountPoint, own)
 	}
+
 	return m
 }
 

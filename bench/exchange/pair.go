@@ -107,6 +107,7 @@ func Start(ctx context.Context, o Options) (*Pair, error) {
 	if err := o.Validate(); err != nil {
 		return nil, fmt.Errorf("exchange options: %w", err)
 	}
+
 	open := openCommand{Config: o.config()}
 	if open.Config.Transport != server.TransportTCP {
 		open.Config.TLSDir = filepath.Join(o.Dir, "tls")
@@ -114,6 +115,7 @@ func Start(ctx context.Context, o Options) (*Pair, error) {
 			return nil, err
 		}
 	}
+
 	p := &Pair{}
 	err := p.start(ctx, o, open)
 	if err != nil {
@@ -138,11 +140,13 @@ func (p *Pair) start(ctx context.Context, o Options, open openCommand) (err erro
 		}
 		addresses[*end.into] = a.Address
 	}
+
 	p.address = addresses[p.echo]
 	_, err = p.echo.call(ctx, command{Peer: &peerCommand{Node: driverNode, Address: addresses[p.driver]}})
 	if err != nil {
 		return err
 	}
+
 	_, err = p.driver.call(ctx, command{Peer: &peerCommand{Node: echoNode, Address: p.address}})
 	return err
 }
@@ -175,6 +179,7 @@ func (p *Pair) Beat(ctx context.Context, o Beat) (b Beats, err error) {
 	if err != nil {
 		return b, err
 	}
+
 	b.Sent = done.Sent
 	b.Lost = done.Lost
 	b.BackgroundBytes = done.BackgroundBytes
@@ -198,6 +203,7 @@ func (p *Pair) Connect(ctx context.Context, o Connect) (c Connections, err error
 	if err != nil {
 		return c, err
 	}
+
 	c.Took = durations(done.TookNs)
 	c.Socket = done.Socket
 	c.Handshakes = done.Handshakes
@@ -226,9 +232,11 @@ func (p *Pair) measure(ctx context.Context, run func() error) (used Used, err er
 			return used, err
 		}
 	}
+
 	if err := run(); err != nil {
 		return used, err
 	}
+
 	var socket transport.SocketMetrics
 	counted := true
 	for i, end := range ends {
@@ -236,6 +244,7 @@ func (p *Pair) measure(ctx context.Context, run func() error) (used Used, err er
 		if err != nil {
 			return used, err
 		}
+
 		d := last.since(first[i])
 		if d.Dropped > 0 {
 			return used, fmt.Errorf("%s: %d messages were dropped: %w", end.name, d.Dropped, ErrLost)
@@ -248,9 +257,11 @@ func (p *Pair) measure(ctx context.Context, run func() error) (used Used, err er
 			socket = plus(socket, *d.Socket)
 		}
 	}
+
 	if counted {
 		used.Socket = &socket
 	}
+
 	used.Machine = readMachine(ids...).since(before, used.CPU+hostinfo.ProcessCPU()-own)
 	return used, nil
 }

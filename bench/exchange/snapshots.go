@@ -77,8 +77,10 @@ func (s *snapshots) take(m *raft.Message) {
 	if m.Kind != raft.MsgSnapshotReply || m.Seq>>32 != s.number {
 		return
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.moved += int64(m.Chunk.Offset - s.stored)
 	s.stored = m.Chunk.Offset
 	if m.Chunk.Done {
@@ -89,6 +91,7 @@ func (s *snapshots) take(m *raft.Message) {
 		s.stored = 0
 		s.name.Last.Index++
 	}
+
 	s.fill()
 }
 

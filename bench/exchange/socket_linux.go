@@ -15,6 +15,7 @@ func sockets() []Socket {
 	if err != nil {
 		return nil
 	}
+
 	var found []Socket
 	for _, entry := range entries {
 		fd, err := strconv.Atoi(entry.Name())
@@ -25,6 +26,7 @@ func sockets() []Socket {
 			found = append(found, s)
 		}
 	}
+
 	return found
 }
 
@@ -34,10 +36,12 @@ func socketAt(fd int) (s Socket, ok bool) {
 	if err != nil || (domain != unix.AF_INET && domain != unix.AF_INET6) {
 		return s, false
 	}
+
 	kind, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_TYPE)
 	if err != nil {
 		return s, false
 	}
+
 	s.SendBufferBytes, _ = unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_SNDBUF)
 	s.ReceiveBufferBytes, _ = unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUF)
 	if kind == unix.SOCK_DGRAM {
@@ -47,6 +51,7 @@ func socketAt(fd int) (s Socket, ok bool) {
 	if _, err := unix.Getpeername(fd); err != nil || kind != unix.SOCK_STREAM {
 		return s, false // skip listening sockets
 	}
+
 	s.Network = "tcp"
 	s.Congestion, _ = unix.GetsockoptString(fd, unix.IPPROTO_TCP, unix.TCP_CONGESTION)
 	if info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO); err == nil {

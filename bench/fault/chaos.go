@@ -83,6 +83,7 @@ func (f *chaos) Inject(ctx context.Context, c Cluster) (Injection, error) {
 		names = append(names, one.Note)
 		f.done++
 	}
+
 	all.Note = fmt.Sprintf("seed %d: %s", f.options.Seed, strings.Join(names, ", "))
 	return all, nil
 }
@@ -101,11 +102,13 @@ func (f *chaos) step(ctx context.Context, c Cluster, step chaosStep) (one Inject
 	if one, err = inner.Inject(ctx, c); err != nil {
 		return Injection{}, err
 	}
+
 	one.Note = fmt.Sprintf("%s of node %d for %v", step.kind, one.Node, step.hold.Round(time.Millisecond))
 	one.Steps = append(one.Steps, Hits(step.kind, one.Node, c.Members(), one.Effective)...)
 	if err = inner.Check(ctx, c); err == nil {
 		err = await.Pause(ctx, step.hold)
 	}
+
 	healed := c.Now()
 	if healErr := healWithin(ctx, inner, c); err != nil || healErr != nil {
 		return Injection{}, errors.Join(err, healErr)

@@ -134,6 +134,7 @@ func New(kind string, o Options) (Fault, error) {
 	if err := o.Validate(); err != nil {
 		return nil, fmt.Errorf("options of fault %s: %w", kind, err)
 	}
+
 	switch kind {
 	case LeaderKill:
 		return &kill{}, nil

@@ -39,15 +39,18 @@ func (f *rollingRestart) Inject(ctx context.Context, c Cluster) (Injection, erro
 func (f *rollingRestart) turn(ctx context.Context, c Cluster, node uint64) ([]Step, error) {
 	ctx, cancel := context.WithTimeout(ctx, turnWithin)
 	defer cancel()
+
 	commanded, gone, err := c.Stop(ctx, node)
 	if err != nil {
 		return nil, err
 	}
+
 	wasGone := !c.Running(node)
 	again := c.Now()
 	if err := errors.Join(c.Restart(ctx, node), c.AwaitCaughtUp(ctx)); err != nil {
 		return nil, err
 	}
+
 	f.done[node] = wasGone && c.Running(node)
 	return []Step{
 		{At: commanded, Node: node, Kind: result.EventOrderStop}, {At: gone, Node: node, Kind: result.EventStop},

@@ -52,8 +52,10 @@ func awaitHit(ctx context.Context, node uint64, hits func(context.Context, uint6
 	ctx, cancel := context.WithTimeoutCause(ctx, hitWithin,
 		fmt.Errorf("the fault at node %d affected no fsync or message within %v", node, hitWithin))
 	defer cancel()
+
 	tick := time.NewTicker(hitPoll)
 	defer tick.Stop()
+
 	for {
 		n, err := hits(ctx, node)
 		if err == nil && n > 0 {

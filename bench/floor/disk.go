@@ -32,13 +32,16 @@ func openDisk(path string, size int, done func(uint64, error)) (*disk, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	zeros := make([]byte, 1<<20)
 	for at := 0; at < size && err == nil; at += len(zeros) {
 		_, err = file.WriteAt(zeros[:min(len(zeros), size-at)], int64(at))
 	}
+
 	if err = errors.Join(err, file.Sync()); err != nil {
 		return nil, errors.Join(fmt.Errorf("prepare %s: %w", path, err), file.Close())
 	}
+
 	d := &disk{file: file, size: size, done: done, ended: make(chan struct{})}
 	d.more.L = &d.mu
 	go d.run()
@@ -61,12 +64,15 @@ func (d *disk) run() {
 		for len(d.frames) == 0 && !d.closed {
 			d.more.Wait()
 		}
+
 		if d.closed {
 			d.mu.Unlock()
 			return
 		}
+
 		frames, d.frames = d.frames, frames[:0]
 		d.mu.Unlock()
+
 		upto := frames[len(frames)-1].upto
 		d.done(upto, d.sync(frames))
 		for _, f := range frames {

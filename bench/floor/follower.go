@@ -41,12 +41,14 @@ func (f *follower) serve() {
 	if err != nil {
 		return
 	}
+
 	f.mu.Lock()
 	f.conn = conn
 	if f.closed {
 		_ = conn.Close()
 	}
 	f.mu.Unlock()
+
 	for r := bufio.NewReaderSize(conn, readBuffer); ; {
 		next := f.disk.spare.empty()
 		if err := next.read(r); err != nil {

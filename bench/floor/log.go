@@ -96,6 +96,7 @@ func (l *Log) start(o Options) error {
 	if l.own, err = open(1, func(upto uint64, err error) { l.acknowledge(0, upto, err) }); err != nil {
 		return err
 	}
+
 	for node := 1; node < o.Nodes; node++ {
 		f, err := newFollower(func(done func(uint64, error)) (*disk, error) { return open(node+1, done) })
 		if err != nil {
@@ -109,6 +110,7 @@ func (l *Log) start(o Options) error {
 		l.links = append(l.links, conn)
 		l.work.Go(func() { l.receive(node, conn) })
 	}
+
 	return nil
 }
 
@@ -125,26 +127,31 @@ func (l *Log) ProposeBatch(ctx context.Context, commands [][]byte) error {
 			return fmt.Errorf("floor: a command of %d bytes exceeds the limit of %d", len(data), commandBytesMax)
 		}
 	}
+
 	done := make(chan error, 1)
 	l.mu.Lock()
 	if l.err != nil {
 		defer l.mu.Unlock()
 		return l.err
 	}
+
 	for _, data := range commands {
 		l.last++
 		l.next.add(data, l.last)
 	}
+
 	l.waiting = append(l.waiting, waiting{l.last, done})
 	first := !l.sending
 	l.sending = true
 	l.mu.Unlock()
+
 	if first {
 		runtime.Gosched() // let other runnable proposers join the batch
 		if l.sendOne() {
 			l.wake <- struct{}{} // hand off, so that this proposer does not keep sending others' commands
 		}
 	}
+
 	select {
 	case err := <-done:
 		return err
@@ -171,17 +178,21 @@ func (l *Log) sendOne() (more bool) {
 		l.mu.Unlock()
 		return false
 	}
+
 	l.next = l.own.spare.empty()
 	l.mu.Unlock()
+
 	f.seal()
 	for _, conn := range l.links {
 		if _, err := conn.Write(f.bytes); err != nil {
 			l.fail(err)
 		}
 	}
+
 	l.own.write(f)
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	l.sending = !l.next.isEmpty() && l.err == nil
 	return l.sending
 }
@@ -204,11 +215,13 @@ func (l *Log) acknowledge(node int, upto uint64, err error) {
 		l.fail(err)
 		return
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.err != nil {
 		return // all callers already got the error
 	}
+
 	l.durable[node] = max(l.durable[node], upto)
 	var ordered [nodesMax]uint64
 	all := ordered[:copy(ordered[:], l.durable)]
@@ -243,11 +256,13 @@ func (l *Log) Close() error {
 	for l.busy() {
 		time.Sleep(closeWait)
 	}
+
 	close(l.wake)
 	var errs []error
 	for _, conn := range l.links {
 		errs = append(errs, conn.Close())
 	}
+
 	for _, f := range l.followers {
 		errs = append(errs, f.close())
 	}

@@ -30,6 +30,7 @@ func (w *Writer) writeBenchfmt(out io.Writer, s Summary, trials []Trial) error {
 		b.open(arm)
 		b.saturation(arm)
 		b.steps(arm)
+
 		for _, t := range trials {
 			// If any trial had no failover, omit the other trials of its kind: their mean or median would be too low.
 			censored := slices.ContainsFunc(arm.Faults, func(f FaultSummary) bool {
@@ -42,10 +43,12 @@ func (w *Writer) writeBenchfmt(out io.Writer, s Summary, trials []Trial) error {
 			}
 		}
 	}
+
 	b.exchange(w.exchange)
 	for i := range s.Arms {
 		b.shares(w.shareRows(&s.Arms[i]), s.Verdict)
 	}
+
 	b.elections(w.elections)
 	return b.err
 }

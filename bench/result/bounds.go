@@ -31,5 +31,6 @@ func checkSizes(dir string) error {
 			}
 		}
 	}
+
 	return nil // the readers report missing or unreadable files
 }

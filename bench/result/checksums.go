@@ -56,6 +56,7 @@ func verifyChecksums(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(sums)) {
 		got, err := checksum.File(filepath.Join(dir, name))
 		if errors.Is(err, fs.ErrNotExist) {
@@ -69,5 +70,6 @@ func verifyChecksums(dir string) error {
 				got, ChecksumsFile, want)
 		}
 	}
+
 	return nil
 }

@@ -46,6 +46,7 @@ func (c *ciEntries) add(name string, m metric.Metric, value *float64, n int64) {
 	if value == nil || (m.Secondary && *value == 0) {
 		return
 	}
+
 	entry := ciEntry{Name: name, Unit: string(m.Unit), Value: *value}
 	if m.Unit == metric.PerSecond {
 		entry.Unit = "op/s"
@@ -135,18 +136,22 @@ func ciEntriesOfArms(arms []Arm) ciEntries {
 			c.disturbed = steady.Disturbed
 			c.record(arm.Name, metric.Steady.Fields(), steady, int64(steady.ResponseUs.N))
 		}
+
 		for _, p := range arm.Closed {
 			c.disturbed = p.Disturbed
 			c.record(fmt.Sprintf("%s / %d proposers, %d B", arm.Name, p.Proposers, p.PayloadBytes), p.measured(), &p, p.N)
 		}
+
 		for _, p := range arm.Open {
 			c.disturbed = p.Disturbed
 			c.record(fmt.Sprintf("%s / open loop, %.0f op/s", arm.Name, p.OfferedPerS), metric.Open.Fields(), &p, int64(p.N))
 		}
+
 		c.disturbed = false
 		c.saturation(arm)
 		c.exchange(arm)
 		c.steps(arm)
+
 		for _, fault := range arm.Faults {
 			c.disturbed = fault.Disturbed
 			for _, f := range metric.Fault.Fields() {
@@ -156,6 +161,7 @@ func ciEntriesOfArms(arms []Arm) ciEntries {
 			}
 		}
 	}
+
 	c.disturbed = false
 	return c
 }
@@ -176,16 +182,19 @@ func (c *ciEntries) judge(s Summary) {
 		c.bigger = append(c.bigger, ciEntry{Name: ciHolds, Unit: "yes", Value: 1})
 		return
 	}
+
 	reasons := slices.Clone(c.unconfirmed)
 	for _, f := range s.Findings {
 		if f.Severity.Fails() || f.unverified() {
 			reasons = append(reasons, f.Arm+": "+f.String())
 		}
 	}
+
 	n := max(1, len(reasons))
 	if more := len(reasons) - ciReasonsMax; more > 0 {
 		reasons = append(reasons[:ciReasonsMax], fmt.Sprintf("and %d more", more))
 	}
+
 	why := string(s.Verdict)
 	if s.Verdict == VerdictOK && s.Unverified() {
 		why = "not fully verified"
@@ -195,6 +204,7 @@ func (c *ciEntries) judge(s Summary) {
 	if len(reasons) > 0 {
 		why += ": " + strings.Join(reasons, "; ")
 	}
+
 	c.smaller = append(c.smaller, ciEntry{Name: ciFaults, Unit: "faults", Value: float64(n), Extra: why})
 	c.bigger = append(c.bigger, ciEntry{Name: ciHolds, Unit: "yes", Extra: why})
 }

@@ -24,5 +24,6 @@ func CommandWithoutOutput(command []string) []string {
 			kept = append(kept, arg)
 		}
 	}
+
 	return kept
 }

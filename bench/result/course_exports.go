@@ -30,6 +30,7 @@ func stepsOf(arm *Arm) (all []stepRuns) {
 			all[index[name]].runs = append(all[index[name]].runs, step)
 		}
 	}
+
 	return all
 }
 

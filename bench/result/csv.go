@@ -108,6 +108,7 @@ func newCSVDecoder[T any](file string, r io.Reader) (*csvDecoder[T], error) {
 		strings: map[string]string{},
 	}
 	d.r.ReuseRecord = true
+
 	header, err := d.r.Read()
 	if errors.Is(err, io.EOF) {
 		return nil, fileErrorf(file, 1, "", "no header line: the file is empty")
@@ -115,6 +116,7 @@ func newCSVDecoder[T any](file string, r io.Reader) (*csvDecoder[T], error) {
 	if err != nil {
 		return nil, d.readError(err)
 	}
+
 	d.line = 1
 	position := map[string]int{}
 	for i, name := range header {
@@ -123,6 +125,7 @@ func newCSVDecoder[T any](file string, r io.Reader) (*csvDecoder[T], error) {
 		}
 		position[name] = i
 	}
+
 	for _, c := range d.columns {
 		i, ok := position[c.name]
 		switch {
@@ -134,6 +137,7 @@ func newCSVDecoder[T any](file string, r io.Reader) (*csvDecoder[T], error) {
 		}
 		d.position = append(d.position, i)
 	}
+
 	return d, nil
 }
 
@@ -146,6 +150,7 @@ func (d *csvDecoder[T]) decode(record *T) error {
 	if err != nil {
 		return d.readError(err)
 	}
+
 	d.line, _ = d.r.FieldPos(0)
 	v := reflect.ValueOf(record).Elem()
 	for i, c := range d.columns {
@@ -157,6 +162,7 @@ func (d *csvDecoder[T]) decode(record *T) error {
 			return &FileError{File: d.file, Line: d.line, Field: c.name, Err: err}
 		}
 	}
+
 	return nil
 }
 
@@ -185,6 +191,7 @@ func (d *csvDecoder[T]) parseField(field reflect.Value, kind reflect.Kind, text 
 	default:
 		return fmt.Errorf("type %s has no CSV form", kind)
 	}
+
 	return nil
 }
 

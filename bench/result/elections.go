@@ -135,6 +135,7 @@ func (r *Result) Elections() (e *Elections, trials []ElectionTrial, hours []Elec
 	if err := checkSchemaOf(ElectionsFile, data, ElectionsSchema); err != nil {
 		return nil, nil, nil, err
 	}
+
 	e = &Elections{}
 	if err := decodeJSON(ElectionsFile, data, e); err != nil {
 		return nil, nil, nil, err
@@ -145,6 +146,7 @@ func (r *Result) Elections() (e *Elections, trials []ElectionTrial, hours []Elec
 	if hours, err = readCSV[ElectionHour](r, ElectionsHoursFile); err != nil {
 		return nil, nil, nil, err
 	}
+
 	return e, trials, hours, errors.Join(e.validate(), e.checkRows(trials, hours))
 }
 
@@ -162,6 +164,7 @@ func (e *Elections) validate() error {
 			errs = append(errs, a.TimeMs.validate(a.Name+".time_ms"))
 		}
 	}
+
 	if err := errs.Err(); err != nil {
 		return &FileError{File: ElectionsFile, Err: err}
 	}
@@ -174,6 +177,7 @@ func (e *Elections) checkRows(trials []ElectionTrial, hours []ElectionHour) erro
 	for _, t := range trials {
 		counts[t.Arm]++
 	}
+
 	for i := range e.Arms {
 		a := &e.Arms[i]
 		if got := counts[a.Name]; got != a.TimeMs.N {
@@ -182,15 +186,18 @@ func (e *Elections) checkRows(trials []ElectionTrial, hours []ElectionHour) erro
 		}
 		delete(counts, a.Name)
 	}
+
 	for i, t := range trials {
 		if _, left := counts[t.Arm]; left {
 			return fileErrorf(ElectionsTrialsFile, i+2, "arm", "%q is not an arm in %s", t.Arm, ElectionsFile)
 		}
 	}
+
 	known := map[string]bool{}
 	for i := range e.Steady {
 		known[e.Steady[i].Name] = true
 	}
+
 	for i, h := range hours {
 		if !known[h.Arm] {
 			return fileErrorf(ElectionsHoursFile, i+2, "arm", "%q is not a steady arm in %s", h.Arm, ElectionsFile)

@@ -283,9 +283,11 @@ func (t *summaryTable) exchange(arm Arm) {
 			t.number(arm.Name, "wire", "", "fec_unrepaired", "1", float64(f.Unrepaired))
 		}
 	}
+
 	if arm.Exchange == nil {
 		return
 	}
+
 	for _, c := range arm.Exchange.Cells {
 		if c.Skipped != "" {
 			continue
@@ -301,6 +303,7 @@ func (t *summaryTable) exchange(arm Arm) {
 		t.median(arm.Name, "exchange", subject, "segments_per_message", "1", c.SegmentsPerMessage)
 		t.median(arm.Name, "exchange", subject, "calls_per_message", "1", c.CallsPerMessage)
 	}
+
 	for _, h := range arm.Exchange.Heartbeats {
 		t.quantiles(arm.Name, "exchange", "heartbeat/beside="+h.Beside, "round_trip", "us", h.RoundTripUs)
 	}
@@ -316,15 +319,18 @@ func (c *ciEntries) exchange(arm *Arm) {
 	if arm.Exchange == nil {
 		return
 	}
+
 	for _, cell := range arm.Exchange.Cells {
 		c.medians(fmt.Sprintf("%s / %s, %d B, %d in flight", arm.Name, cell.Mode, cell.SizeBytes, cell.InFlight),
 			metric.Exchange,
 			map[string]Median{"P50Us": cell.P50Us, "P99Us": cell.P99Us, "PerS": cell.PerS, "CPUUs": cell.CPUUsPerMessage})
 	}
+
 	for _, h := range arm.Exchange.Heartbeats {
 		c.add(arm.Name+" / heartbeat, "+h.Beside+" / round trip p99", metric.Named(metric.ServiceP99), h.RoundTripUs.P99,
 			int64(h.RoundTripUs.N))
 	}
+
 	for _, cost := range arm.Exchange.Connections {
 		c.add(arm.Name+" / connect, "+cost.How+" / p50", metric.Named(metric.ServiceP50), cost.TookUs.P50,
 			int64(cost.TookUs.N))

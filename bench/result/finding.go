@@ -78,6 +78,7 @@ func (f Finding) normalized() Finding {
 			values[name] = value
 		}
 	}
+
 	f.Values = values
 	return f
 }
@@ -142,6 +143,7 @@ func (s *Summary) FillFindings() {
 	for _, f := range s.Findings {
 		byArm[f.Arm] = append(byArm[f.Arm], f.normalized())
 	}
+
 	s.Arms = slices.Clone(s.Arms)
 	s.Findings = []Finding{}
 	for i := range s.Arms {
@@ -189,6 +191,7 @@ func ParseFinding(line string) Finding {
 			}
 		}
 	}
+
 	return f
 }
 
@@ -230,6 +233,7 @@ func AttributeOverload(findings []Finding) {
 			backlog[phaseOf(f)] = true
 		}
 	}
+
 	harmless := func(f Finding) bool {
 		late := f.Code == finding.GeneratorLate || f.Code == finding.GeneratorPaused
 		return f.Code == finding.LateSends || (late && backlog[phaseOf(f)] && f.Values[finding.Fault] == nil)
@@ -240,10 +244,12 @@ func AttributeOverload(findings []Finding) {
 			noisy[p] = noisy[p] || (f.Noise() && !harmless(f)) || f.Code == finding.ClientLimit
 		}
 	}
+
 	maps.DeleteFunc(queued, func(p phase, is bool) bool { return !is || noisy[p] })
 	for p := range queued {
 		overloaded[p.run] = true
 	}
+
 	for i, f := range findings {
 		switch p := phaseOf(f); {
 		case f.Severity != SeverityInvalid:
@@ -281,6 +287,7 @@ func (f Finding) validate(at string, arms map[string]bool) error {
 	case len(f.Values) > findingValuesMax:
 		return fmt.Errorf("%s.values: %d values, the maximum is %d", at, len(f.Values), findingValuesMax)
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(f.Values)) {
 		switch value := f.Values[name].(type) {
 		case []any, map[string]any:
@@ -291,5 +298,6 @@ func (f Finding) validate(at string, arms map[string]bool) error {
 			}
 		}
 	}
+
 	return nil
 }

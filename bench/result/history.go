@@ -87,14 +87,17 @@ func packHistory(from, to string) (err error) {
 		return err
 	}
 	defer file.Close()
+
 	text, err := gzip.NewReader(file)
 	if err != nil {
 		return err
 	}
+
 	out, err := os.Create(to)
 	if err != nil {
 		return err
 	}
+
 	packed := brotli.NewWriterLevel(out, brotli.BestCompression)
 	_, err = io.Copy(packed, text)
 	if err = errors.Join(err, packed.Close(), out.Close()); err != nil {

@@ -28,6 +28,7 @@ func (w *Writer) NewIntervalsWriter() (*IntervalsWriter, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	header := hdrhistogram.NewHistogramLogWriter(file.buffered)
 	err = errors.Join(
 		header.OutputComment("[Response times in ns by intended start; tags are ARM/OUTCOME/OPERATION. What did not end "+
@@ -39,6 +40,7 @@ func (w *Writer) NewIntervalsWriter() (*IntervalsWriter, error) {
 	if err != nil {
 		return nil, file.end(err)
 	}
+
 	lines, err := newSpool(w.dir)
 	if err != nil {
 		return nil, file.end(err)
@@ -111,6 +113,7 @@ func (w *Writer) WritePercentiles(name string, h *hdrhistogram.Histogram) error 
 		if _, err := h.PercentilesPrint(&printed, percentileTicks, percentileScale); err != nil {
 			return err
 		}
+
 		_, err := fmt.Fprintf(out, "%12s %14s %10s %14s\n\n", "Value", "Percentile", "TotalCount", "1/(1-Percentile)")
 		for _, at := range h.CumulativeDistributionWithTicks(percentileTicks) {
 			if err != nil {
@@ -127,6 +130,7 @@ func (w *Writer) WritePercentiles(name string, h *hdrhistogram.Histogram) error 
 		if err != nil {
 			return err
 		}
+
 		_, footer, _ := strings.Cut(printed.String(), "#[") // some footer values are not available from the API
 		_, err = io.WriteString(out, "#["+footer)
 		return err

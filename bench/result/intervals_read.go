@@ -48,6 +48,7 @@ func (r *Result) yieldIntervals(file io.Reader, yield func(Interval, error) bool
 	for arm := range r.arms {
 		names[tagOf(arm)] = arm
 	}
+
 	lines := bufio.NewScanner(file)
 	lines.Buffer(nil, intervalLineMax)
 	number := 1
@@ -65,6 +66,7 @@ func (r *Result) yieldIntervals(file io.Reader, yield func(Interval, error) bool
 			return
 		}
 	}
+
 	if err := lines.Err(); err != nil {
 		yield(Interval{}, fileErrorf(IntervalsFile, number, "", "%w", err))
 	}
@@ -76,14 +78,17 @@ func parseInterval(line string, names map[string]string) (Interval, error) {
 	if len(fields) != 5 || !strings.HasPrefix(fields[0], "Tag=") {
 		return Interval{}, errors.New("want a tag, two times, a maximum and a histogram")
 	}
+
 	i, err := parseTag(strings.TrimPrefix(fields[0], "Tag="), names)
 	if err != nil {
 		return Interval{}, err
 	}
+
 	from, err := time.ParseDuration(fields[1] + "s")
 	if err != nil {
 		return Interval{}, err
 	}
+
 	length, err := time.ParseDuration(fields[2] + "s")
 	if err != nil {
 		return Interval{}, err
@@ -91,6 +96,7 @@ func parseInterval(line string, names map[string]string) (Interval, error) {
 	if length < 0 {
 		return Interval{}, fmt.Errorf("it lasts %v", length)
 	}
+
 	i.From = from
 	i.To = from + length
 	i.Histogram, err = hdrhistogram.DecodePacked([]byte(fields[4]))

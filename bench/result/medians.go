@@ -49,6 +49,7 @@ func (r *Result) samples(arm, kind string) (values, phases map[string][]float64)
 			phases[name] = append(phases[name], ms)
 		}
 	}
+
 	return values, phases
 }
 
@@ -74,16 +75,19 @@ func (r *Result) correctExchange(arm string, x *Exchange) {
 		}
 		correctOver(rows, medians)
 	}
+
 	for i := range x.Cells {
 		c := &x.Cells[i]
 		correct(c.OverRuns(), func(row *ExchangeRow) bool {
 			return row.Mode == c.Mode && row.SizeBytes == c.SizeBytes && row.InFlight == c.InFlight
 		})
 	}
+
 	for i := range x.Heartbeats {
 		d := &x.Heartbeats[i]
 		correct(d.OverRuns(), func(row *ExchangeRow) bool { return row.Mode == ModeHeartbeat && row.Beside == d.Beside })
 	}
+
 	for i := range x.Connections {
 		c := &x.Connections[i]
 		correct(c.OverRuns(), func(row *ExchangeRow) bool { return row.Mode == ModeConnect && row.Beside == c.How })
@@ -97,9 +101,11 @@ func (r *Result) correctSaturation(arm string, s *Saturation) {
 			knees = append(knees, *run.KneePerS)
 		}
 	}
+
 	if correctMedian(s.Knee.N, &s.Knee.Median, knees) {
 		s.MaxPerS = *s.Knee.Median
 	}
+
 	for i := range s.Points {
 		p, tried := &s.Points[i], []*SaturationRow{}
 		for j := range r.Saturation {
@@ -108,17 +114,20 @@ func (r *Result) correctSaturation(arm string, s *Saturation) {
 				tried = append(tried, row)
 			}
 		}
+
 		achieved := Median{N: len(tried), Median: &p.AchievedPerS}
 		correctOver(tried, map[*Median]func(*SaturationRow) float64{
 			&achieved:    func(row *SaturationRow) float64 { return row.AchievedPerS },
 			&p.P50OverUs: func(row *SaturationRow) float64 { return row.P50Us },
 			&p.P99OverUs: func(row *SaturationRow) float64 { return row.P99Us },
 		})
+
 		p.AchievedPerS = *achieved.Median
 		if p.P50OverUs.Median != nil && p.P99OverUs.Median != nil {
 			p.P50Us, p.P99Us = *p.P50OverUs.Median, *p.P99OverUs.Median
 		}
 	}
+
 	for i := range s.Shares {
 		share, last := &s.Shares[i], map[int]*SaturationRow{}
 		for j := range r.Saturation {
@@ -176,6 +185,7 @@ func closedMedians(runs [][]ClosedPoint) []ClosedPoint {
 		if a.PerS == 0 {
 			return a // half of the runs committed nothing, so there are no latencies to interpolate
 		}
+
 		for _, f := range metric.Closed.Fields() {
 			other, ok := f.Value(&b)
 			switch v := f.Pointer(&a).(type) {
@@ -188,6 +198,7 @@ func closedMedians(runs [][]ClosedPoint) []ClosedPoint {
 				}
 			}
 		}
+
 		a.GeneratorCPUUsPerOp = (a.GeneratorCPUUsPerOp + b.GeneratorCPUUsPerOp) / 2
 		a.Connections.Add(b.Connections)
 		a.Unsent = (a.Unsent + b.Unsent) / 2

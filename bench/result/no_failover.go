@@ -55,6 +55,7 @@ func (r *Result) findNoFailovers() {
 			1e3*t.OutageMs < censoredShare*float64(waited) {
 			continue
 		}
+
 		t.NoFailoverMs = float64(t.HealUs-max(t.InjectUs, t.LastAckUs)) / 1e3
 		for j := range r.Summary.Arms {
 			arm := &r.Summary.Arms[j]

@@ -47,15 +47,18 @@ func (r *Result) histogramsIn(spans map[string][]period) (map[string]*ArmHistogr
 	if len(spans) == 0 {
 		return arms, nil
 	}
+
 	for i, err := range r.Intervals() {
 		if err != nil {
 			return nil, err
 		}
+
 		own := spans[i.Arm]
 		run := sort.Search(len(own), func(n int) bool { return own[n].fromUs > i.From.Microseconds() }) - 1
 		if run < 0 || i.To.Microseconds() > own[run].toUs {
 			continue
 		}
+
 		arm := arms[i.Arm]
 		if arm == nil {
 			arm = &ArmHistograms{OperationHistograms: newOperationHistograms()}
@@ -64,9 +67,11 @@ func (r *Result) histogramsIn(spans map[string][]period) (map[string]*ArmHistogr
 			}
 			arms[i.Arm] = arm
 		}
+
 		arm.add(i)
 		arm.Runs[run].add(i)
 	}
+
 	return arms, nil
 }
 
@@ -100,6 +105,7 @@ func (r *Result) steadySpans() map[string][]period {
 			spans[b.Arm] = append(spans[b.Arm], period{b.StartUs, open})
 		}
 	}
+
 	return spans
 }
 
@@ -125,6 +131,7 @@ func (r *Result) splitSteady(mixed map[string]*Arm) {
 		arm := mixed[name]
 		return arm == nil || arm.Steady == nil || arm.Steady.ReadResponseUs.N > 0
 	})
+
 	histograms, _ := r.histogramsIn(spans)
 	for name, h := range histograms {
 		arm := mixed[name]
@@ -150,6 +157,7 @@ func (r *Result) splitShares(mixed map[string]*Arm) {
 			spans[row.Arm], rows[row.Arm] = append(spans[row.Arm], period{row.FromUs, row.ToUs}), append(rows[row.Arm], row)
 		}
 	}
+
 	histograms, _ := r.histogramsIn(spans)
 	us := func(q *float64) float64 { return *cmp.Or(q, new(-1.0)) }
 	for name, h := range histograms {
@@ -172,6 +180,7 @@ func (s *SaturationShares) fillMedians(rows []*SaturationRow) {
 			last[row.Run] = row
 		}
 	}
+
 	for median, of := range s.OverRuns() {
 		var values []float64
 		for _, row := range last {

@@ -61,11 +61,13 @@ func (r *Result) Ops() iter.Seq2[OpRow, error] {
 			return
 		}
 		defer file.Close()
+
 		unzipped, err := gzip.NewReader(bufio.NewReaderSize(file, 1<<16))
 		if err != nil {
 			yield(OpRow{}, fileErrorf(OpsFile, 0, "", "not a gzip file: %w", err))
 			return
 		}
+
 		decoder, err := newCSVDecoder[OpRow](OpsFile, unzipped)
 		if err != nil {
 			yield(OpRow{}, err)
@@ -99,11 +101,13 @@ func (r *Result) checkOp(line int, row *OpRow) error {
 	if !r.arms[row.Arm] {
 		return unknownArm(OpsFile, line, row.Arm)
 	}
+
 	switch row.Outcome {
 	case "ok", "failed", "unknown", "shed":
 	default:
 		return fileErrorf(OpsFile, line, "outcome", "%q is not ok, failed, unknown or shed", row.Outcome)
 	}
+
 	if row.Outcome == "ok" && row.DoneUs < 0 {
 		return fileErrorf(OpsFile, line, "done_us", "%d, but the outcome is ok", row.DoneUs)
 	}

@@ -19,6 +19,7 @@ func ReadFile(path string) ([]byte, error) {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return data, err
 	}
+
 	file, packedErr := os.Open(path + PackedSuffix)
 	if errors.Is(packedErr, fs.ErrNotExist) {
 		return nil, err
@@ -27,6 +28,7 @@ func ReadFile(path string) ([]byte, error) {
 		return nil, packedErr
 	}
 	defer file.Close()
+
 	name := filepath.Base(path) + PackedSuffix
 	unzipped, err := gzip.NewReader(file)
 	if err == nil {
@@ -38,6 +40,7 @@ func ReadFile(path string) ([]byte, error) {
 	if len(data) > tableBytesMax {
 		return nil, fileErrorf(name, 0, "", "it has more than %d MiB unpacked", tableBytesMax>>20)
 	}
+
 	return data, nil
 }
 
@@ -47,10 +50,12 @@ func Pack(path string) error {
 	if err != nil {
 		return fmt.Errorf("pack: %w", err)
 	}
+
 	file, err := os.Create(path + PackedSuffix)
 	if err != nil {
 		return fmt.Errorf("pack: %w", err)
 	}
+
 	zipped, err := gzip.NewWriterLevel(file, gzip.BestCompression)
 	if err == nil {
 		_, err = zipped.Write(data)

@@ -64,6 +64,7 @@ func (t Trial) spans() map[string]int64 {
 			phases[name] = to - from
 		}
 	}
+
 	switch {
 	case t.Kind == KindNoOp:
 		return phases
@@ -76,6 +77,7 @@ func (t Trial) spans() map[string]int64 {
 	case t.Kind == KindPowerLoss:
 		span(PhaseFirstWrite, t.HealUs, t.FirstWriteUs)
 	}
+
 	span(PhaseRecover, t.FirstAckUs, t.RecoverUs)
 	span(PhaseCatchUp, t.HealUs, t.CaughtUpUs)
 	return phases

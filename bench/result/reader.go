@@ -57,6 +57,7 @@ func (r *Result) read() error {
 	if r.Manifest.provisional() && r.Summary.Verdict == VerdictOK { // the final summary precedes its records
 		r.Summary.Verdict = VerdictInvalid
 	}
+
 	r.correctMedians()
 	// Redact first, because parsing a message may separate a secret from its context. Ignore the environment, so that a
 	// report depends only on the files.
@@ -80,6 +81,7 @@ func (r *Result) readStored() error {
 	if err := verifyChecksums(r.Dir); err != nil {
 		return err
 	}
+
 	for _, arm := range r.Summary.Arms {
 		r.arms[arm.Name] = true
 	}
@@ -112,6 +114,7 @@ func (r *Result) readRequired() error {
 			return err
 		}
 	}
+
 	if v := r.Manifest.CSV; v < 0 || v > csvVersion {
 		return fileErrorf(ManifestFile, 0, "csv_version", "%w of the CSV files %d: this version reads %d",
 			ErrSchema, v, csvVersion)
@@ -127,10 +130,12 @@ func (r *Result) readOptional() error {
 	if r.Scenario, err = r.readFile(ScenarioFile); err != nil {
 		return err
 	}
+
 	data, err := r.readFile(CalibrationFile)
 	if err != nil {
 		return err
 	}
+
 	r.Calibration = r.Summary.Calibration
 	if data != nil {
 		if err := decodeJSON(CalibrationFile, data, &r.Calibration); err != nil {
@@ -146,6 +151,7 @@ func (r *Result) readOptional() error {
 	if r.Stages, err = readCSV[StageRow](r, StagesFile); err != nil {
 		return err
 	}
+
 	if r.Events, err = r.readEvents(); err != nil {
 		return err
 	}
@@ -176,6 +182,7 @@ func (r *Result) readEvents() ([]Event, error) {
 	if data[len(data)-1] != '\n' {
 		return nil, fileErrorf(EventsFile, bytes.Count(data, []byte("\n"))+1, "", "%w", errTruncated)
 	}
+
 	var events []Event
 	for i, line := range bytes.Split(data[:len(data)-1], []byte("\n")) {
 		var event Event
@@ -187,6 +194,7 @@ func (r *Result) readEvents() ([]Event, error) {
 		}
 		events = append(events, event)
 	}
+
 	return events, nil
 }
 
@@ -203,6 +211,7 @@ func decodeCSV[T any](name string, from io.Reader) ([]T, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var rows []T
 	for {
 		var row T
@@ -240,12 +249,14 @@ func lineOf(data []byte, err error) int {
 		syntax   *json.SyntaxError
 		offset   = int64(-1)
 	)
+
 	switch {
 	case errors.As(err, &mistyped):
 		offset = mistyped.Offset
 	case errors.As(err, &syntax):
 		offset = syntax.Offset
 	}
+
 	if offset < 0 {
 		return 0
 	}

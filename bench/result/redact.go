@@ -65,6 +65,7 @@ func (s Summary) redacted(r redact.Redactor) Summary {
 			arm.Errors[j].Example = r.Text(arm.Errors[j].Example)
 		}
 	}
+
 	s.Findings = slices.Clone(s.Findings)
 	for i := range s.Findings {
 		values := maps.Clone(s.Findings[i].Values)
@@ -75,6 +76,7 @@ func (s Summary) redacted(r redact.Redactor) Summary {
 		}
 		s.Findings[i].Values = values
 	}
+
 	return s
 }
 
@@ -109,12 +111,14 @@ func (r *Result) redactFiles() (changed bool, err error) {
 	if err != nil {
 		return false, err
 	}
+
 	for _, name := range names {
 		if texts[name], err = r.readFile(name); err != nil {
 			return false, err
 		}
 		known = known.WithYAML(texts[name])
 	}
+
 	clean := *r
 	known = clean.redact(known)
 	w := &Writer{
@@ -125,12 +129,14 @@ func (r *Result) redactFiles() (changed bool, err error) {
 		checksums:  map[string]string{},
 		redactor:   known,
 	}
+
 	var writes []func() error
 	for name, text := range texts {
 		if !bytes.Equal(redactedYAML(name, text, known), text) {
 			writes = append(writes, func() error { return w.writeYAML(name, text) })
 		}
 	}
+
 	if !slices.EqualFunc(clean.Trials, r.Trials, func(a, b Trial) bool { return a.Note == b.Note }) {
 		writes = append(writes, func() error { return w.WriteTrials(clean.Trials) })
 	}
@@ -142,6 +148,7 @@ func (r *Result) redactFiles() (changed bool, err error) {
 	if len(writes) == 0 {
 		return false, nil
 	}
+
 	return true, r.rewrite(w, writes)
 }
 
@@ -155,6 +162,7 @@ func (r *Result) rewrite(w *Writer, writes []func() error) error {
 				return err
 			}
 		}
+
 		for name := range w.checksums {
 			if _, err := os.Stat(filepath.Join(r.Dir, name)); !errors.Is(err, fs.ErrNotExist) {
 				continue
@@ -163,10 +171,12 @@ func (r *Result) rewrite(w *Writer, writes []func() error) error {
 				return err
 			}
 		}
+
 		sums, err := readChecksums(r.Dir)
 		if sums == nil || err != nil {
 			return err
 		}
+
 		for name, sum := range sums {
 			sums[name] = cmp.Or(w.checksums[name], sum)
 		}

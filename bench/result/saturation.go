@@ -174,6 +174,7 @@ func (r *Result) readSaturation() (err error) {
 	if r.Saturation, err = readCSV[SaturationRow](r, SaturationFile); err != nil {
 		return err
 	}
+
 	for i, row := range r.Saturation {
 		line := i + 2
 		switch {
@@ -187,6 +188,7 @@ func (r *Result) readSaturation() (err error) {
 				OutcomeMissed, OutcomeInvalid)
 		}
 	}
+
 	return nil
 }
 
@@ -194,18 +196,21 @@ func (s *Saturation) validate(at string) error {
 	if s == nil {
 		return nil
 	}
+
 	var errs valid.Errors
 	fault := func(ok bool, format string, args ...any) {
 		errs.Check(ok, at+format, args...)
 	}
 	finite := func(x float64) bool { return !math.IsNaN(x) && !math.IsInf(x, 0) && x >= 0 }
 	fault(finite(s.MaxPerS), ".max_per_s: %v is not a valid rate", s.MaxPerS)
+
 	for i, run := range s.Runs {
 		known := run.Bound == BoundSystem || run.Bound == BoundGenerator || run.Bound == BoundRange
 		fault(known, ".runs[%d].bound: %q is not %s, %s or %s", i, run.Bound, BoundSystem, BoundGenerator, BoundRange)
 		fault(run.KneePerS == nil || run.NextPerS == nil || *run.KneePerS < *run.NextPerS,
 			".runs[%d]: the knee is not below the next rate", i)
 	}
+
 	before := 0.0
 	for i, p := range s.Points {
 		fault(finite(p.AchievedPerS) && finite(p.P50Us) && finite(p.P99Us), ".points[%d]: a value is not finite", i)
@@ -222,6 +227,7 @@ func (t *summaryTable) saturation(arm Arm) {
 	if s == nil {
 		return
 	}
+
 	t.number(arm.Name, "saturation", "", "max", "1/s", s.MaxPerS)
 	t.number(arm.Name, "saturation", "", "slo_p99", "us", s.SLOP99Us)
 	for _, p := range s.Points {
@@ -230,6 +236,7 @@ func (t *summaryTable) saturation(arm Arm) {
 		t.number(arm.Name, "saturation", subject, "response_p50", "us", p.P50Us)
 		t.number(arm.Name, "saturation", subject, "response_p99", "us", p.P99Us)
 	}
+
 	for _, p := range s.Shares {
 		subject := "share=" + formatFloat(p.Share)
 		t.median(arm.Name, "saturation", subject, "offered", "1/s", p.OfferedPerS)
@@ -333,6 +340,7 @@ func medianRows(arm string, shares []SaturationShares) (rows []SaturationRow) {
 			WriteP99Us:   value(s.WriteP99Us),
 		})
 	}
+
 	return rows
 }
 

@@ -49,6 +49,7 @@ func (t *summaryTable) quantiles(arm, section, subject, name, unit string, q Qua
 		if p.value == nil && !p.always {
 			continue
 		}
+
 		row := summaryRow{
 			Arm:      arm,
 			Section:  section,
@@ -58,6 +59,7 @@ func (t *summaryTable) quantiles(arm, section, subject, name, unit string, q Qua
 			Unit:     unit,
 			N:        strconv.Itoa(q.N),
 		}
+
 		if p.value != nil {
 			row.Value = formatFloat(*p.value)
 		}
@@ -108,12 +110,14 @@ func writeSummaryCSV(w io.Writer, s Summary) error {
 		t.quantiles("", "calibration", subject, "rtt", "us", r.RTTUs)
 		t.quantiles("", "calibration", subject, "heartbeat_rtt", "us", r.HeartbeatRTTUs)
 	}
+
 	t.quantiles("", "calibration", "", "timer_late", "us", s.Calibration.TimerLateUs)
 	t.number("", "calibration", "", "generator_max", "1/s", s.Calibration.GeneratorMaxPerS)
 	for _, arm := range s.Arms {
 		if arm.FloorUs != nil {
 			t.number(arm.Name, "floor", "", "commit", "us", *arm.FloorUs)
 		}
+
 		t.steady(arm)
 		t.closed(arm)
 		t.saturation(arm)
@@ -122,11 +126,13 @@ func writeSummaryCSV(w io.Writer, s Summary) error {
 		for _, stage := range slices.Sorted(maps.Keys(arm.StagesUs)) {
 			t.quantiles(arm.Name, "stage", stage, "since_proposed", "us", arm.StagesUs[stage])
 		}
+
 		t.number(arm.Name, "safety", "", "acked", "1", float64(arm.Safety.Acked))
 		t.number(arm.Name, "safety", "", "checkable", "1", float64(arm.Safety.Checkable))
 		t.number(arm.Name, "safety", "", "lost", "1", float64(arm.Safety.Lost))
 		t.number(arm.Name, "safety", "", "checked_ops", "1", float64(arm.Safety.CheckedOps))
 	}
+
 	return encodeCSV(w, t.rows)
 }
 

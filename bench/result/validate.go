@@ -41,11 +41,13 @@ func (s Summary) Validate() error {
 	if err := checkSchema(SummaryFile, s.Schema, SummarySchema); err != nil {
 		errs = append(errs, err)
 	}
+
 	switch s.Verdict {
 	case VerdictOK, VerdictInvalid, VerdictUnsafe:
 	default:
 		errs = append(errs, fmt.Errorf("verdict: %q is not ok, invalid or unsafe", s.Verdict))
 	}
+
 	errs = append(errs,
 		s.Calibration.FsyncUs.validate("calibration.fsync_us"),
 		s.Calibration.RTTUs.validate("calibration.rtt_us"),
@@ -54,6 +56,7 @@ func (s Summary) Validate() error {
 		at := fmt.Sprintf("calibration.transports[%d].", i)
 		errs = append(errs, t.RTTUs.validate(at+"rtt_us"), t.HeartbeatRTTUs.validate(at+"heartbeat_rtt_us"))
 	}
+
 	seen := map[string]bool{}
 	for i, arm := range s.Arms {
 		at := fmt.Sprintf("arms[%d]", i)
@@ -61,6 +64,7 @@ func (s Summary) Validate() error {
 		seen[arm.Name] = true
 		errs = append(errs, arm.validate(at))
 	}
+
 	for i, f := range s.Findings {
 		if err := f.validate(fmt.Sprintf("findings[%d]", i), seen); err != nil {
 			errs = append(errs, err)
@@ -80,6 +84,7 @@ func (a Arm) validate(at string) error {
 			a.Steady.ServiceUs.validate(at+".steady.service_us"),
 			a.Steady.SendLagUs.validate(at+".steady.send_lag_us"))
 	}
+
 	for i, f := range a.Faults {
 		at := fmt.Sprintf("%s.faults[%d]", at, i)
 		if f.Kind == "" {
@@ -88,15 +93,18 @@ func (a Arm) validate(at string) error {
 		if f.Trials < 0 {
 			faults = append(faults, fmt.Errorf("%s.trials: %d < 0", at, f.Trials))
 		}
+
 		faults = append(faults,
 			f.OutageMs.validate(at+".outage_ms"),
 			f.ReadOutageMs.validate(at+".read_outage_ms"),
 			f.LeaderlessMs.validate(at+".leaderless_ms"),
 			f.LatencyDebtOpS.validate(at+".latency_debt_op_s"))
+
 		for name, q := range f.PhasesMs {
 			faults = append(faults, q.validate(at+".phases_ms."+name))
 		}
 	}
+
 	for name, q := range a.StagesUs {
 		faults = append(faults, q.validate(at+".stages_us."+name))
 	}
@@ -109,6 +117,7 @@ func (a Arm) validate(at string) error {
 			faults = append(faults, fmt.Errorf("%s.safety.%s: %q is not ok, violation or unknown", at, verdict.name, verdict.is))
 		}
 	}
+
 	return errors.Join(faults...)
 }
 
@@ -117,6 +126,7 @@ func (q Quantiles) validate(at string) error {
 	if q.N < 0 {
 		return fmt.Errorf("%s.n: %d < 0", at, q.N)
 	}
+
 	var faults []error
 	before := math.Inf(-1)
 	beforeName := ""
@@ -138,6 +148,7 @@ func (q Quantiles) validate(at string) error {
 		before = *p.value
 		beforeName = p.name
 	}
+
 	return errors.Join(faults...)
 }
 
@@ -174,9 +185,11 @@ func (r *Result) checkTrials() error {
 		}
 		counts[key{t.Arm, t.Kind}]++
 	}
+
 	if r.Manifest.provisional() { // its files are replaced one at a time
 		return nil
 	}
+
 	for _, arm := range r.Summary.Arms {
 		for _, f := range arm.Faults {
 			if got := counts[key{arm.Name, f.Kind}]; got != f.Trials {
@@ -203,5 +216,6 @@ func (r *Result) checkTimeline() error {
 		}
 		end[b.Arm] = b.StartUs + b.WidthUs
 	}
+
 	return nil
 }

@@ -25,10 +25,12 @@ func (r *Result) correctOutages() {
 				if t.Arm != arm.Name || t.Kind != f.Kind || t.ReadOutageMs >= 0 || t.NoFailoverMs > 0 {
 					continue
 				}
+
 				ops, found := acknowledged()[t.Arm]
 				if found && !ops.reads {
 					continue
 				}
+
 				from, to, exact := writeGap(t, ops.writes)
 				if ms := float64(to-from) / 1e3; from >= 0 && ms > t.OutageMs+correctionMinMs {
 					if to == t.EndUs {
@@ -45,6 +47,7 @@ func (r *Result) correctOutages() {
 					}
 				}
 			}
+
 			if corrected > 0 {
 				r.summarizeOutages(arm.Name, f)
 				r.addFinding(arm, NewFinding(code, 0, finding.Values{"kind": f.Kind, "corrected": corrected, "trials": f.Trials}))
@@ -105,6 +108,7 @@ func (r *Result) acknowledgedOps() map[string]armOps {
 		}
 		arms[op.Arm] = ops
 	}
+
 	for _, ops := range arms {
 		slices.Sort(ops.writes)
 	}
@@ -120,6 +124,7 @@ func longestGap(times []int64, start, end int64) (from, to int64) {
 	if first > 0 && times[first-1] >= start-storedBeforeUs {
 		last = times[first-1]
 	}
+
 	for _, at := range append(times[first:past:past], end) {
 		if at-last > to-from {
 			from = last

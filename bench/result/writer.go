@@ -135,6 +135,7 @@ func (w *Writer) WriteSummary(s Summary) error {
 	if s.Effects == nil {
 		s.Effects = []Effect{}
 	}
+
 	s.Schema = cmp.Or(s.Schema, SummarySchema)
 	if err := s.Validate(); err != nil {
 		return fmt.Errorf("write %s: %w", SummaryFile, err)
@@ -142,6 +143,7 @@ func (w *Writer) WriteSummary(s Summary) error {
 	if err := w.writeJSON(SummaryFile, s); err != nil {
 		return err
 	}
+
 	s, trials := w.withFormerNames(s)
 	if err := w.write(SummaryCSVFile, func(out io.Writer) error { return writeSummaryCSV(out, s) }); err != nil {
 		return err
@@ -171,6 +173,7 @@ func (w *Writer) withFormerNames(s Summary) (Summary, []Trial) {
 			}
 		}
 	}
+
 	return s, trials
 }
 

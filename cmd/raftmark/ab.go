@@ -71,12 +71,14 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 	if warning := plan.Fit(ctx); warning != "" {
 		cmd.PrintErrf("warning: %s\n", warning)
 	}
+
 	builder := &build.Builder{Command: cmp.Or(f.build, build.DefaultCommand)}
 	defer func() {
 		if err := builder.Close(); err != nil {
 			cmd.PrintErrf("warning: could not remove the temporary worktrees: %v\n", err)
 		}
 	}()
+
 	setup := report.Setup{
 		System:   f.system,
 		Scenario: plan.Scenario.Name,
@@ -87,13 +89,16 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 		Seed:     f.options.Seed,
 		Notes:    plan.Notes,
 	}
+
 	if err := f.resolve(ctx, builder, &setup); err != nil {
 		return exit.Usage(err)
 	}
+
 	dir, err := createABOutput(outputDir(f.out, "ab"))
 	if err != nil {
 		return exit.Usage(err)
 	}
+
 	interrupt.OutlivePipes()
 	status := statusline.New(cmd.ErrOrStderr(), false)
 	result := ab.Result{Verdict: ab.Decide(nil, f.options.Limits)}
@@ -109,10 +114,12 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 		o.Host.Stop()
 		err = cmp.Or(err, setup.Base.Verify(), setup.New.Verify())
 	}
+
 	status.Clear()
 	if ctx.Err() != nil {
 		err = exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted")}
 	}
+
 	redactor := secrets(os.Args, f.system)
 	err = redactor.Error(err)
 	report := report.New(setup, result, err)
@@ -123,6 +130,7 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 	if err := report.Write(dir); err != nil {
 		return err
 	}
+
 	cmd.Printf("results: %s\n", dir)
 	return cmp.Or(err, abOutcomeError(result.Verdict.Outcome))
 }
@@ -135,6 +143,7 @@ func (f *abFlags) resolve(ctx context.Context, builder *build.Builder, setup *re
 	if setup.New, err = builder.Resolve(ctx, f.new); err != nil {
 		return fmt.Errorf("--new: %w", err)
 	}
+
 	switch revisions := setup.Base.Commit != "" || setup.New.Commit != ""; {
 	case f.build != "" && !revisions:
 		return errors.New("--build: must be left out, because --base and --new are executables")

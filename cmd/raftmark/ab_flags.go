@@ -80,6 +80,7 @@ func (f *abFlags) parseLimits() error {
 	for i, name := range limits.Ignored {
 		limits.Ignored[i] = choice.Match(name, ab.MetricNames()...)
 	}
+
 	for _, text := range f.limits {
 		l, err := versus.ParseLimit(text)
 		if err != nil {
@@ -91,5 +92,6 @@ func (f *abFlags) parseLimits() error {
 			limits.Named[choice.Match(l.Metric, ab.MetricNames()...)] = l.Most
 		}
 	}
+
 	return nil
 }

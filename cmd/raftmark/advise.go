@@ -90,10 +90,12 @@ func (f *adviseFlags) run(cmd *cobra.Command) (err error) {
 			f.options.Network.Jitter = measured.Jitter
 		}
 	}
+
 	f.options.Network.Bandwidth = int64(f.bandwidth)
 	if err := f.options.Validate(); err != nil {
 		return exit.Usage(err)
 	}
+
 	show := newProgressView(cmd.ErrOrStderr(), progressAuto, f.quiet)
 	if f.measurePauses > 0 {
 		show.line.Show(fmt.Sprintf("measuring host pauses for %v", f.measurePauses))
@@ -102,6 +104,7 @@ func (f *adviseFlags) run(cmd *cobra.Command) (err error) {
 			return err
 		}
 	}
+
 	if f.lab {
 		path, err := own.Own()
 		if err != nil {
@@ -109,12 +112,14 @@ func (f *adviseFlags) run(cmd *cobra.Command) (err error) {
 		}
 		f.options.Transports = advise.Lab(path)
 	}
+
 	f.options.Progress = func(what string) { show.line.Show(what) }
 	answer, err := advise.For(cmd.Context(), f.options)
 	show.clear()
 	if err != nil {
 		return err
 	}
+
 	fmt.Fprint(cmd.OutOrStdout(), answer)
 	return nil
 }

@@ -40,6 +40,7 @@ stops the nodes, removes their data and exits.`,
 			return bench.ServeAgent(cmd.Context(), workDir)
 		},
 	}
+
 	cmd.Flags().StringVar(&dir, "dir", "",
 		"data directory (default $"+agentDirVariable+", or raftmark in the user's cache directory)")
 	cmd.Flags().BoolVar(&wait, "wait", false, "only reap orphaned processes, as PID 1 of a benchmark pod")

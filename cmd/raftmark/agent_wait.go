@@ -18,9 +18,11 @@ func runAsInit(ctx context.Context) error {
 	if err := adoptOrphans(); err != nil {
 		return fmt.Errorf("become a subreaper: %w", err)
 	}
+
 	ended := make(chan os.Signal, 1)
 	signal.Notify(ended, syscall.SIGCHLD)
 	defer signal.Stop(ended)
+
 	for {
 		if err := reapEnded(); err != nil {
 			return fmt.Errorf("reap processes: %w", err)

@@ -90,9 +90,11 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 		load = f.resumed
 		args = []string{f.resume}
 	}
+
 	if len(args) == 0 {
 		args = []string{bench.DefaultScenarioName}
 	}
+
 	labels, thresholds, err := f.parse(len(args))
 	if err != nil {
 		return exit.Usage(err)
@@ -100,6 +102,7 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 	if f.measured, err = f.service.options(); err != nil {
 		return exit.Usage(err)
 	}
+
 	scenarios := make([]bench.Scenario, len(args))
 	for i, name := range args {
 		if scenarios[i], err = load(cmd, name); err != nil {
@@ -114,14 +117,17 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 			}
 		}
 	}
+
 	stopPage, err := startBenchPage(cmd, f.live && !f.dryRun, scenarios)
 	if err != nil {
 		return err
 	}
 	defer stopPage()
+
 	if here, err := enterLab(cmd.OutOrStdout(), scenarios); !here {
 		return err
 	}
+
 	for _, note := range f.notes { // printed once, after enterLab has re-executed the command
 		say(cmd.OutOrStdout(), "", "note: %s", note)
 	}
@@ -131,6 +137,7 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 	if err := f.preflight(cmd, scenarios[1:]); err != nil { // bench.Run checks the first
 		return notBegun(cmd, err)
 	}
+
 	var worst error
 	for _, scenario := range scenarios {
 		err := f.one(cmd, scenario, labels, thresholds)
@@ -141,6 +148,7 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 			break
 		}
 	}
+
 	return worst
 }
 
@@ -171,16 +179,19 @@ func (f *benchFlags) one(
 	o.Labels = labels
 	o.Report = alsoLive(cmd, show.update)
 	o.Again = repeats(s)
+
 	outcome, err := bench.Run(cmd.Context(), o)
 	show.clear()
 	if outcome.Dir == "" {
 		return notBegun(cmd, err)
 	}
+
 	out := cmd.OutOrStdout()
 	rendered, renderErr := renderResult(outcome.Dir)
 	if renderErr == nil {
 		fmt.Fprintf(out, "\n%s\n\n", strings.TrimSpace(strings.TrimSuffix(rendered.Headline, rendered.Answer)))
 	}
+
 	outcome.Summary.FillFindings() // a load host may run an earlier release
 	printFindings(out, outcome.Summary)
 	if outcome.Summary.Verdict == result.VerdictOK {
@@ -193,6 +204,7 @@ func (f *benchFlags) one(
 		fmt.Fprintf(out, "report: %s\n", rendered.Page)
 		live.From(cmd.Context()).AddReport(fmt.Sprint(outcome.Summary.Verdict), rendered.Page)
 	}
+
 	printLocations(cmd, outcome)
 	printEvidence(out, err, secrets(os.Args, f.system.names...))
 	return verdict(cmd, outcome, thresholds, errors.Join(err, renderErr))
@@ -247,6 +259,7 @@ func invalidError(s result.Summary) error {
 			texts = append(texts, fmt.Sprintf(c.format, " in "+strings.Join(arms, " and ")))
 		}
 	}
+
 	return errors.New(strings.Join(texts, "; "))
 }
 
@@ -265,6 +278,7 @@ func verdict(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Threshold, 
 	case o.Summary.Unverified():
 		return exit.Error{Code: exit.Invalid, Err: errUnverified}
 	}
+
 	var failed, unresolved bool
 	for _, t := range thresholds {
 		answers, sentences, err := t.CheckAll(o.Summary.Arms)
@@ -277,6 +291,7 @@ func verdict(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Threshold, 
 			unresolved = unresolved || held == bench.HeldUnknown
 		}
 	}
+
 	switch {
 	case failed:
 		return exit.Error{Code: exit.Threshold, Err: errors.New("a threshold failed")}
@@ -292,6 +307,7 @@ func (f *benchFlags) parse(scenarios int) (labels map[string]string, thresholds 
 	if labels, err = parseLabels(f.labels); err != nil {
 		errs = append(errs, err)
 	}
+
 	for _, text := range f.thresholds {
 		t, err := bench.ParseThreshold(text)
 		if err != nil {
@@ -299,12 +315,14 @@ func (f *benchFlags) parse(scenarios int) (labels map[string]string, thresholds 
 		}
 		thresholds = append(thresholds, t)
 	}
+
 	if err := checkProgress(f.progress); err != nil {
 		errs = append(errs, err)
 	}
 	if f.out != "" {
 		errs.Check(scenarios <= 1, "--output %s: cannot be used with %d scenarios", f.out, scenarios)
 	}
+
 	errs = append(errs, checkOutput(f.out))
 	return labels, thresholds, errs.Err()
 }

@@ -61,6 +61,7 @@ func (f *benchFlags) combine(cmd *cobra.Command, s *bench.Scenario, features ...
 		"--system":            len(f.system.names) > 0,
 		"--interleave slices": fixedSlices(s),
 	})...)
+
 	features = append(features, applies.Present(map[string]bool{
 		applies.Placement(s.Placement): true,
 		applies.Lab:                    bench.NeedsLab(*s),
@@ -68,6 +69,7 @@ func (f *benchFlags) combine(cmd *cobra.Command, s *bench.Scenario, features ...
 		applies.LongRun: !closedLoop(s) && s.Saturation == nil && s.Safety == nil &&
 			time.Duration(s.Warmup+s.Steady) >= series.RecordedFrom,
 	})...)
+
 	for _, flag := range flags {
 		for _, feature := range slices.Concat(flags, features) {
 			if _, why := applies.Match(applies.Noted, flag, []string{feature}); why != "" {

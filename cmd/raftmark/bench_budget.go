@@ -33,6 +33,7 @@ func (f *benchFlags) overrideBudget(cmd *cobra.Command, name string, s *bench.Sc
 			return false, fmt.Errorf("--precision %v: must be above 0 and at most 100%%, such as 5%%", s.Precision)
 		}
 	}
+
 	shortened = s.Budget > 0 && bench.BuiltinYAML(name) != nil && s.UseShortRuns()
 	if shortened {
 		err = errors.Join(f.overrideTimes(cmd, s)...)
@@ -72,6 +73,7 @@ func printUndecided(out io.Writer, summary result.Summary, command []string) {
 	}) {
 		return
 	}
+
 	say(out, "", "%s; to measure until %s:", open, goal)
 	fmt.Fprintf(out, "  %s\n", shell.Quote(command...)) // on one line, so that it can be copied
 }
@@ -89,11 +91,13 @@ func (f *benchFlags) continuation(s bench.Scenario, o bench.Outcome) []string {
 		command := []string{args[0], "bench", "--resume", o.Dir, "--budget", max(budgetToDecide(s), budget).String()}
 		return secrets(os.Args, f.system.names...).Args(append(command, f.place()...))
 	}
+
 	if f.resume != "" {
 		if r, err := result.Open(o.Dir); err == nil {
 			args = r.Manifest.Command
 		}
 	}
+
 	budget = max(budgetAdvised, budgetToDecide(s), 3*budget)
 	return append(withoutFlags(args, "--budget", "--output", "-o"), "--budget", budget.String())
 }

@@ -24,11 +24,13 @@ func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
 		if err != nil {
 			return exit.Usage(err)
 		}
+
 		cmd.Printf("%s: %s of %s, expected duration %s, results in %s\n", s.Name, format.Plural(s.Runs, "run"),
 			format.Plural(len(arms), "arm"), s.Planned().Round(time.Second), f.options(s).Dir)
 		for _, arm := range arms {
 			cmd.Printf("  %s\n", arm.Name)
 		}
+
 		servers, err := bench.CheckSystems(cmd.Context(), f.options(s))
 		if err == nil && f.measured != nil {
 			err = printServers(cmd, *f.measured, servers)
@@ -36,6 +38,7 @@ func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
 		if err != nil {
 			return exit.Error{Code: exit.RunError, Err: err}
 		}
+
 		if s.Placement == bench.PlacementTestbed && s.SyncDelay > 0 {
 			if err := testbed.ProbeDisk(cmd.Context()); err != nil {
 				cmd.Printf("warning: sync_delay %v will be left out: %v\n", s.SyncDelay, err)
@@ -44,6 +47,7 @@ func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
 		if s.Placement == bench.PlacementTestbed && len(s.Faults) > 0 {
 			cmd.Println("The estimate assumes that a failover and a restart take 3s per trial.")
 		}
+
 		for _, plan := range s.Faults {
 			if fault.Of(plan.Kind).Lab {
 				if err := netlab.CanForget(); err != nil {
@@ -51,9 +55,11 @@ func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
 				}
 			}
 		}
+
 		if s.Placement != bench.PlacementRemote {
 			continue
 		}
+
 		found, err := bench.CheckHosts(cmd.Context(), f.options(s))
 		if err == nil || len(found.Missing) > 0 {
 			printHosts(cmd, &found)
@@ -62,6 +68,7 @@ func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
 			return notBegun(cmd, err)
 		}
 	}
+
 	return nil
 }
 
@@ -95,6 +102,7 @@ func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
 	for _, h := range nodes {
 		fmt.Fprintf(table, "\tto %s", h.Name)
 	}
+
 	fmt.Fprintln(table)
 	for i, h := range nodes {
 		fmt.Fprintf(table, "%d\t%s\t%d\t%s\t%s\t%s\t%s", h.Node, h.Name, h.Environment.CPUs, h.Environment.Kernel,
@@ -108,12 +116,14 @@ func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
 		}
 		fmt.Fprintln(table)
 	}
+
 	_ = table.Flush() // a failed write to stdout does not fail the check
 	for _, h := range nodes {
 		for _, note := range h.Notes {
 			fmt.Fprintf(cmd.OutOrStdout(), "%s (host %s)\n", note, h.Name)
 		}
 	}
+
 	for _, warning := range found.Warnings {
 		fmt.Fprintln(cmd.OutOrStdout(), warning)
 	}

@@ -78,10 +78,12 @@ func (f *electionFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
+
 	dir := outputDir(f.out, bench.ElectionsName)
 	if !f.quiet {
 		o.Report = electionProgress(cmd)
 	}
+
 	interrupt.OutlivePipes()
 	outcome, err := bench.RunElections(cmd.Context(), bench.ElectionOptions{Study: o, Dir: dir, Labels: labels})
 	switch {
@@ -92,10 +94,12 @@ func (f *electionFlags) run(cmd *cobra.Command) error {
 	case err != nil:
 		return err
 	}
+
 	rendered, err := reports.Render(outcome.Dir)
 	if err != nil {
 		return err
 	}
+
 	fmt.Fprintf(cmd.OutOrStdout(), "\n%s\nresults: %s\n", renderedText(rendered), outcome.Dir)
 	return nil
 }
@@ -108,6 +112,7 @@ func electionProgress(cmd *cobra.Command) func(done, total int) {
 		last  = begin
 		line  = statusline.New(cmd.ErrOrStderr(), false)
 	)
+
 	return func(done, total int) {
 		mu.Lock()
 		defer mu.Unlock()

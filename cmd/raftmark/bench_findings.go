@@ -25,12 +25,14 @@ func printFindings(out io.Writer, summary result.Summary) {
 		if summary.Has(arm.Name, result.SeverityOverload) {
 			say(out, "  ", "%s: OVERLOADED%s", arm.Name, overloadBounds(arm.Steady))
 		}
+
 		findings, counts := firstOfEach(summary.FindingsOf(arm.Name))
 		for _, f := range findings {
 			more := ""
 			if n := counts[f.Code]; n > alikeMax {
 				more = fmt.Sprintf(" (and %d more)", n-1)
 			}
+
 			if !f.Severity.Fails() {
 				if name := summary.Arms[0].Name; !shared(summary, f) {
 					say(out, "  ", "%s: %s%s", arm.Name, f.Line(), more)
@@ -39,12 +41,14 @@ func printFindings(out io.Writer, summary result.Summary) {
 				}
 				continue
 			}
+
 			say(out, "  ", "%s: %s [%s]%s", arm.Name, f, f.Code, more)
 			if text := analysis.Advice(&summary, f); text != "" && !slices.Contains(advice, text) {
 				advice = append(advice, text)
 			}
 		}
 	}
+
 	for _, text := range advice {
 		say(out, "", "advice: %s", text)
 	}
@@ -79,11 +83,13 @@ func overloadBounds(s *result.Steady) string {
 	if s == nil {
 		return ""
 	}
+
 	text := fmt.Sprintf(": completed %.0f of %.0f ops/s", s.AchievedPerS, s.OfferedPerS)
 	if perS, ok := analysis.Committed(s); ok {
 		text = fmt.Sprintf(": committed %.0f writes/s, completed %.0f of %.0f ops/s in time", perS, s.AchievedPerS,
 			s.OfferedPerS)
 	}
+
 	// Omit a quantile that falls on unacknowledged operations: it would show the client's timeout, not a measurement.
 	lost := s.Failed + s.Unknown + s.Shed
 	if p50 := s.ResponseUs.P50; p50 != nil && lost < s.OK {
@@ -95,5 +101,6 @@ func overloadBounds(s *result.Steady) string {
 	if lost > 0 {
 		text += fmt.Sprintf(", %.3g%% of operations not acknowledged", 100*float64(lost)/float64(lost+s.OK))
 	}
+
 	return text
 }

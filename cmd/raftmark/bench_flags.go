@@ -74,6 +74,7 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 	if err := f.conflictingAxes(); err != nil {
 		return bench.Scenario{}, err
 	}
+
 	s, notes, err := bench.LoadScenarioWith(name, func(s *bench.Scenario) error {
 		named := slices.ContainsFunc(f.axes, func(axis string) bool { return strings.HasPrefix(axis, "program=") })
 		if !named && s.Placement != bench.PlacementTestbed && (s.Program != "" || s.Axes["program"] != nil) {
@@ -85,6 +86,7 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 		if len(f.hosts) > 0 && s.Placement == bench.PlacementProcess {
 			s.Placement = bench.PlacementRemote
 		}
+
 		limit := s.Trial.Recover
 		if f.measured != nil {
 			*s = bench.OnService(*s, len(f.measured.Targets))
@@ -92,15 +94,18 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 		if err := f.onSystems(name, s); err != nil {
 			return err
 		}
+
 		if s.Trial.Recover != limit && scenarioSets(name, "$.trial.recover") {
 			f.notes = append(f.notes, fmt.Sprintf("%s: trial.recover is raised from %v to %v; to keep it, set placement: %s",
 				s.Name, limit, s.Trial.Recover, s.Placement))
 		}
+
 		f.preferLab(s, netlab.Available)
 		features := featuresAsWritten(s)
 		if err := f.override(cmd, s); err != nil {
 			return err
 		}
+
 		shortened, err := f.overrideBudget(cmd, name, s)
 		if err != nil {
 			return err
@@ -113,12 +118,14 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 	if err != nil {
 		return s, cmp.Or(systemAsScenario(name), err)
 	}
+
 	for _, note := range notes {
 		f.notes = append(f.notes, s.Name+": "+note)
 	}
 	if err := f.options(s).Validate(); err != nil {
 		return s, err
 	}
+
 	_, err = bench.Arms(s)
 	return s, err
 }
@@ -171,6 +178,7 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 	if f.noFaults && !slices.Contains(f.ignored, "no-faults") {
 		removeFaults(s)
 	}
+
 	for _, text := range []struct{ flag, key, value string }{
 		{"rate", "rate", f.rate}, {"timeout", "timeout", f.timeout},
 		{"schedule", "schedule", f.schedule}, {"conns", "load.conns", f.conns},
@@ -183,6 +191,7 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 			faults = append(faults, fmt.Errorf("--%s: %w", text.flag, err))
 		}
 	}
+
 	faults = append(faults, f.overrideWorkload(s, given))
 	faults = append(faults, f.overrideTimes(cmd, s)...)
 	if given("clients") {
@@ -199,6 +208,7 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 	if given("interleave") {
 		s.Interleave = f.interleave
 	}
+
 	if given("max-inflight") {
 		delete(s.Axes, "max_inflight")
 		s.Load.MaxInflight = f.maxInflight
@@ -206,6 +216,7 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 	if given("seed") {
 		s.Seed = f.seed
 	}
+
 	if given("trials") {
 		for i := range s.Faults {
 			s.Faults[i].Trials = f.trials
@@ -214,6 +225,7 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 			s.Stops.Trials = f.trials
 		}
 	}
+
 	faults = append(faults, f.overrideAxes(s)...)
 	return errors.Join(append(f.unused(cmd, s, own), faults...)...)
 }
@@ -284,12 +296,14 @@ func (f *benchFlags) overrideAxes(s *bench.Scenario) (faults []error) {
 			if (key == "link.profile") != profile {
 				continue
 			}
+
 			before := maps.Clone(s.Axes)
 			if err := s.Axis(axis); err != nil {
 				faults = append(faults, fmt.Errorf("-L %s: %w", axis, err))
 			} else if strings.Contains(values, ",") {
 				varied[key] = axis
 			}
+
 			for other := range before {
 				if s.Axes[other] == nil && (other != key || varied[key] != "") {
 					removedBy[other] = axis
@@ -297,6 +311,7 @@ func (f *benchFlags) overrideAxes(s *bench.Scenario) (faults []error) {
 			}
 		}
 	}
+
 	for _, key := range slices.Sorted(maps.Keys(removedBy)) {
 		if s.Axes[key] == nil { // skip an axis that a later flag restored
 			f.notes = append(f.notes, fmt.Sprintf("%s: -L %s replaces the axis %s", s.Name, removedBy[key], key))
@@ -324,14 +339,17 @@ func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[strin
 			f.notes = append(f.notes, fmt.Sprintf("%s: %s has no effect: %s", s.Name, flag, why))
 		}
 	}
+
 	for _, key := range append(strict, "payload", "keys") {
 		if flag := strings.ReplaceAll(key, "_", "-"); f.given(cmd)(flag) {
 			check("--"+flag, key)
 		}
 	}
+
 	if f.given(cmd)("conns") {
 		check("--conns", "load.conns")
 	}
+
 	for _, axis := range f.axes {
 		key, _, _ := strings.Cut(axis, "=")
 		check("-L "+axis, key)
@@ -354,6 +372,7 @@ func (f *benchFlags) overrideTimes(cmd *cobra.Command, s *bench.Scenario) (fault
 			*d = bench.Duration(parsed)
 		}
 	}
+
 	if x := s.Exchange; x != nil {
 		duration("duration", f.duration, &x.Duration)
 		duration("warmup", f.warmup, &x.Warmup)
@@ -370,6 +389,7 @@ func (f *benchFlags) overrideTimes(cmd *cobra.Command, s *bench.Scenario) (fault
 		duration("duration", f.duration, &s.Steady)
 		duration("warmup", f.warmup, &s.Warmup)
 	}
+
 	return faults
 }
 

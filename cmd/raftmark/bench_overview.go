@@ -70,6 +70,7 @@ recover in failover-loaded is a result, not an error.`,
 		},
 	}
 	o.bind(cmd)
+
 	flags := cmd.Flags()
 	flags.Lookup("output").Usage = "directory for the page and its parts, new or empty (default results/<utc>-overview, " +
 		"with the parts next to it)"
@@ -87,6 +88,7 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
+
 	parts, index, err := o.parts(cmd, files)
 	if err == nil {
 		err = assignThresholds(parts, thresholds)
@@ -97,6 +99,7 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	if err := o.followNetwork(cmd, parts); err != nil {
 		return notBegun(cmd, err)
 	}
+
 	usual := outputDir("", overview.Name)
 	dir := cmp.Or(o.out, usual)
 	parent := cmp.Or(o.out, filepath.Dir(usual))
@@ -110,24 +113,29 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 		notes = append(notes, p.flags.notes...)
 		planned += p.Planned()
 	}
+
 	stopPage, err := startBenchPage(cmd, o.live && !o.dryRun, scenarios)
 	if err != nil {
 		return err
 	}
 	defer stopPage()
+
 	if here, err := enterLab(cmd.OutOrStdout(), scenarios); !here {
 		return err
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(index.Omitted)) {
 		notes = append(notes, name+": "+index.Omitted[name])
 	}
 	for _, note := range format.Distinct(notes...) {
 		say(cmd.OutOrStderr(), "", "note: %s", note)
 	}
+
 	if o.dryRun {
 		cmd.Printf("%s: %s, expected duration %s, page in %s\n", overview.Name, format.Plural(len(parts), "part"),
 			planned.Round(time.Second), dir)
 	}
+
 	for _, p := range parts {
 		if o.dryRun {
 			err = p.flags.dry(cmd, []bench.Scenario{p.Scenario})
@@ -138,12 +146,14 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 			return err
 		}
 	}
+
 	if o.dryRun {
 		return nil
 	}
 	if err := index.Write(dir); err != nil {
 		return fmt.Errorf("create the overview: %w", err)
 	}
+
 	interrupt.OutlivePipes()
 	errs := o.runParts(cmd, parts, labels)
 	rendered, err := reports.Render(dir)
@@ -151,6 +161,7 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 		fmt.Fprintf(cmd.OutOrStdout(), "\n%s\nreport: %s\n", rendered.Headline, rendered.Page)
 		live.From(cmd.Context()).AddReport(overview.Name, rendered.Page)
 	}
+
 	errs = append(errs, err)
 	worst := slices.MaxFunc(errs, func(a, b error) int { return severity(exit.Of(a)) - severity(exit.Of(b)) })
 	if worst == nil {
@@ -165,6 +176,7 @@ func (o *overviewCommand) runParts(cmd *cobra.Command, parts []*overviewPart, la
 	for _, p := range parts {
 		all = append(all, p.flags.options(p.Scenario))
 	}
+
 	return sequence.Run(cmd.Context(), all, func(i int, part bench.Options) (result.Summary, error) {
 		progress := newProgressView(cmd.ErrOrStderr(), o.progress, o.quiet)
 		part.Labels = labels
@@ -172,6 +184,7 @@ func (o *overviewCommand) runParts(cmd *cobra.Command, parts []*overviewPart, la
 		part.Again = repeats(part.Scenario) + 1
 		progress.note(fmt.Sprintf("part %d of %d: %s, about %s", i+1, len(parts), part.Scenario.Name,
 			about(part.Scenario.Planned())))
+
 		outcome, err := o.measure(cmd.Context(), part)
 		progress.clear()
 		if outcome.Dir == "" {
@@ -182,6 +195,7 @@ func (o *overviewCommand) runParts(cmd *cobra.Command, parts []*overviewPart, la
 		} else if outcome.Summary.Sequential != nil {
 			printUndecided(cmd.OutOrStdout(), outcome.Summary, parts[i].flags.continuation(part.Scenario, outcome))
 		}
+
 		printLocations(cmd, outcome)
 		return outcome.Summary, verdict(cmd, outcome, parts[i].thresholds, err)
 	})

@@ -37,9 +37,11 @@ func (o *overviewCommand) plan(cmd *cobra.Command) (sequence.Plan, error) {
 		applies.Service:  o.measured != nil,
 		applies.Remote:   len(o.hosts) > 0,
 	}
+
 	if len(o.system.names) > 1 {
 		p.Compared = "system"
 	}
+
 	for _, setting := range o.axes {
 		axis, values, _ := strings.Cut(setting, "=")
 		switch {
@@ -50,6 +52,7 @@ func (o *overviewCommand) plan(cmd *cobra.Command) (sequence.Plan, error) {
 		case axis == "loss" && strings.Trim(values, "0.%") != "":
 			has[applies.Loss] = true
 		}
+
 		if !strings.Contains(values, ",") {
 			continue
 		}
@@ -59,13 +62,16 @@ func (o *overviewCommand) plan(cmd *cobra.Command) (sequence.Plan, error) {
 		}
 		p.Compared = axis
 	}
+
 	if o.budget < 0 {
 		return p, fmt.Errorf("--budget %v: must be above 0", o.budget)
 	}
+
 	has[applies.Comparison] = p.Compared != ""
 	has[applies.Arms] = p.Compared != "" || (!has[applies.Testbed] && !has[applies.Service])
 	has["--budget"] = p.Compared != "" || o.budget > 0
 	p.Features = applies.Present(has)
+
 	// The parts check the other flags.
 	return p, applies.Check(applies.Present(map[string]bool{
 		"--resume":    cmd.Flags().Changed("resume"),
@@ -83,6 +89,7 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 	if err != nil {
 		return nil, index, err
 	}
+
 	named := map[string]*overviewPart{}
 	for _, file := range files {
 		s, _, err := bench.LoadScenarioWith(file, nil)
@@ -97,6 +104,7 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 			return nil, index, err
 		}
 	}
+
 	var parts []*overviewPart
 	for _, name := range overview.Parts() {
 		_, why := applies.Match(applies.Omitted, applies.Part(name), plan.Features)
@@ -104,6 +112,7 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 			why = cmp.Or(why, "The leader kill under a heavy load is left out, because it needs the rate that lasts.")
 			delete(named, name)
 		}
+
 		if named[name] == nil && why == "" {
 			named[name], err = o.builtInPart(cmd, plan, name)
 			if err != nil && name != overview.Batching && (name == overview.Latency || !errors.Is(err, errNoEffect)) {
@@ -112,12 +121,14 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 				why = "The part " + name + " is left out: " + secrets(os.Args).Text(exit.OneLine(err).Error()) + "."
 			}
 		}
+
 		if named[name] == nil {
 			index.Omitted[name] = why
 			continue
 		}
 		parts = append(parts, named[name])
 	}
+
 	// The rate of the loaded part comes from the search, so a built-in part follows the transports of a customized one.
 	search := named[overview.Throughput]
 	loaded := named[overview.Loaded]
@@ -130,6 +141,7 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 		}
 		sequence.CopyTransports(&to.Scenario, &from.Scenario)
 	}
+
 	return parts, index, nil
 }
 
@@ -162,6 +174,7 @@ func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, fil
 			f.ignored = append(f.ignored, strings.TrimPrefix(flag, "--"))
 		}
 	}
+
 	f.amend = func(s *bench.Scenario) {
 		if !p.custom {
 			sequence.Shorten(s)
@@ -178,6 +191,7 @@ func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, fil
 			return (varied && axis != plan.Compared) || (axis == "rate" && name == overview.Loaded)
 		})
 	}
+
 	var err error
 	if p.Scenario, err = f.scenario(cmd, cmp.Or(file, name)); err != nil {
 		return nil, err
@@ -198,6 +212,7 @@ func (o *overviewCommand) followNetwork(cmd *cobra.Command, parts []*overviewPar
 		}
 		measured = sequence.RoundTrip(found)
 	}
+
 	for _, p := range parts {
 		if p.custom {
 			continue
@@ -217,6 +232,7 @@ func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold) error
 	slices.SortFunc(parts, func(a, b *overviewPart) int {
 		return slices.Index(order, a.Name) - slices.Index(order, b.Name)
 	})
+
 	for _, t := range thresholds {
 		i := slices.IndexFunc(parts, func(p *overviewPart) bool { return t.Possible(p.Scenario) == nil })
 		if i < 0 {
@@ -228,5 +244,6 @@ func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold) error
 			p.flags.notes = append(p.flags.notes, err.Error())
 		}
 	}
+
 	return nil
 }

@@ -62,6 +62,7 @@ func printServers(cmd *cobra.Command, service bench.Service, found []bench.Serve
 			}
 		}
 	}
+
 	for _, server := range found {
 		if server.Warning != "" {
 			fmt.Fprintf(table, "warning: %s\n", server.Warning)

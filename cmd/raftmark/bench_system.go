@@ -73,6 +73,7 @@ func (f *benchFlags) onSystems(name string, s *bench.Scenario) error {
 	if len(f.system.names) == 0 {
 		return nil
 	}
+
 	var files []*systemfile.File
 	for i, name := range f.system.names {
 		f.system.names[i] = strings.TrimSpace(name)
@@ -82,6 +83,7 @@ func (f *benchFlags) onSystems(name string, s *bench.Scenario) error {
 		}
 		files = append(files, file)
 	}
+
 	f.spellVariables(s, files)
 	ownLoss := slices.ContainsFunc(files, func(file *systemfile.File) bool { _, ok := file.Vars()["loss"]; return ok })
 	for i, axis := range f.axes {
@@ -89,11 +91,13 @@ func (f *benchFlags) onSystems(name string, s *bench.Scenario) error {
 			f.axes[i] = "link." + axis
 		}
 	}
+
 	if f.measured == nil {
 		if err := f.onTestbed(s, name, files); err != nil {
 			return err
 		}
 	}
+
 	for _, text := range f.system.set {
 		key, value, ok := strings.Cut(text, "=")
 		if !ok || key == "" {
@@ -110,6 +114,7 @@ func (f *benchFlags) onSystems(name string, s *bench.Scenario) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -123,6 +128,7 @@ func (f *benchFlags) spellVariables(s *bench.Scenario, files []*systemfile.File)
 		}
 		return values
 	}
+
 	for _, flags := range [][]string{f.axes, f.system.set} {
 		for i, flag := range flags {
 			if key, list, ok := strings.Cut(flag, "="); ok {
@@ -130,6 +136,7 @@ func (f *benchFlags) spellVariables(s *bench.Scenario, files []*systemfile.File)
 			}
 		}
 	}
+
 	for key, values := range s.Axes {
 		spell(key, values)
 	}
@@ -151,6 +158,7 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 		f.notes = append(f.notes, fmt.Sprintf("%s: left out, because only raftmark's own nodes have them: %s", s.Name,
 			strings.Join(dropped, ", ")))
 	}
+
 	var names []string
 	nodes := 0 // all systems use the largest cluster size among them
 	for _, file := range files {
@@ -160,9 +168,11 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 			return err
 		}
 		nodes = max(nodes, p.Nodes)
+
 		if !builtin || on.Safety != nil { // a safety search records what it leaves out
 			continue
 		}
+
 		on.Faults = slices.DeleteFunc(on.Faults, func(plan bench.FaultPlan) bool {
 			why := testbed.Unsupported(p, plan.Kind)
 			if why != "" {
@@ -171,9 +181,11 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 			return why != ""
 		})
 	}
+
 	if s.Nodes == bench.DefaultScenario().Nodes && !scenarioSets(name, "$.nodes") {
 		on.Nodes = nodes
 	}
+
 	byFlag := slices.ContainsFunc(f.axes, func(axis string) bool { return strings.HasPrefix(axis, "nodes=") })
 	for _, file := range files {
 		sizes := cmp.Or(strings.Join(on.Axes["nodes"], ","), strconv.Itoa(on.Nodes))
@@ -182,6 +194,7 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 				s.Name, sizes, file.Position("nodes"), file.Nodes()))
 		}
 	}
+
 	*s = on
 	return s.Axis("system=" + strings.Join(names, ","))
 }
@@ -206,6 +219,7 @@ func enterLab(out io.Writer, scenarios []bench.Scenario) (here bool, err error) 
 	if i < 0 {
 		return true, nil
 	}
+
 	here, err = inLab()
 	required := func(s bench.Scenario) bool { return bench.NeedsLab(s) && s.Safety == nil }
 	if _, exited := errors.AsType[exit.Error](err); err != nil && !exited && scenarios[i].Placement ==
@@ -213,6 +227,7 @@ func enterLab(out io.Writer, scenarios []bench.Scenario) (here bool, err error) 
 		fmt.Fprintf(out, "note: continuing without the network lab: %v\n", errors.Unwrap(err))
 		return true, nil
 	}
+
 	if cause := errors.Unwrap(err); cause != nil && scenarios[i].Placement == bench.PlacementTestbed {
 		var kinds []string
 		for _, plan := range scenarios[i].Faults {
@@ -225,5 +240,6 @@ func enterLab(out io.Writer, scenarios []bench.Scenario) (here bool, err error) 
 		}
 		return false, fmt.Errorf("cannot inject %s: %w", strings.Join(kinds, ", "), cause)
 	}
+
 	return here, err
 }

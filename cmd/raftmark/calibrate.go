@@ -33,9 +33,11 @@ detect a disk or hypervisor that ignores flushes but is as slow as a real disk.`
 				opts.Transports = append(opts.Transports,
 					calibrate.Transport{Name: name, PayloadBytes: calibratedPayload})
 			}
+
 			if err := opts.WithDefaults().Validate(); err != nil {
 				return exit.Usage(err)
 			}
+
 			c, err := calibrate.Run(cmd.Context(), opts)
 			if err != nil {
 				if cmd.Context().Err() != nil {
@@ -43,6 +45,7 @@ detect a disk or hypervisor that ignores flushes but is as slow as a real disk.`
 				}
 				return err
 			}
+
 			fmt.Fprint(cmd.OutOrStdout(), calibrationTable(c).Text())
 			fmt.Fprintf(cmd.OutOrStdout(), "\nload generator: at most %s operations per second\ndurability class: %s\n",
 				format.Grouped(int64(c.GeneratorMaxPerS)), c.DurabilityClass)
@@ -74,6 +77,7 @@ func calibrationTable(c result.Calibration) *table.Table {
 		rows = append(rows, row{fmt.Sprintf("%s: round trip of a %d B append", t.Name, t.PayloadBytes), t.RTTUs},
 			row{t.Name + ": round trip of a heartbeat", t.HeartbeatRTTUs})
 	}
+
 	for _, row := range append(rows, row{"timer delay after a 1 ms sleep", c.TimerLateUs}) {
 		q := row.q
 		t.Add(table.Of(row.name), format.Count(q.N), format.Maybe(q.P50, table.Duration), format.Maybe(q.P99, table.Duration),

@@ -131,19 +131,23 @@ client certificate. Peer ports do not accept client certificates.`,
 			if err != nil {
 				return err
 			}
+
 			f.SetClusterID(uint64(clusterID))
 			names, err := namesOf(f, args, clients)
 			if err != nil {
 				return err
 			}
+
 			for _, name := range names {
 				if f.Has(name) {
 					return exit.Usage(fmt.Errorf("%v: a certificate already exists; replace it with raftmark certs renew", name))
 				}
 			}
+
 			if err := issueAll(cmd, f, names, days); err != nil {
 				return err
 			}
+
 			next(cmd, "give each node its key and certificate, %s and %s; raftmark node --transport tls --tls-dir %s ...",
 				identity.AuthorityFile, identity.RevokedFile, *dir)
 			return nil
@@ -169,6 +173,7 @@ func namesOf(f *identity.Folder, ids, clients []string) (names []identity.Name, 
 			return nil, err
 		}
 	}
+
 	for _, id := range nodes {
 		names = append(names, identity.PeerName(f.Cluster(), id))
 	}
@@ -179,6 +184,7 @@ func namesOf(f *identity.Folder, ids, clients []string) (names []identity.Name, 
 		}
 		names = append(names, name)
 	}
+
 	if len(names) == 0 {
 		return nil, exit.Usage(errors.New("no node or client given, want node IDs or --client"))
 	}
@@ -213,6 +219,7 @@ func newCertsRenewCommand(dir *string) *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			f.SetClusterID(uint64(clusterID))
 			var names []identity.Name
 			if len(args)+len(clients) > 0 {
@@ -223,14 +230,17 @@ func newCertsRenewCommand(dir *string) *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			for _, name := range names {
 				if !f.Has(name) {
 					return exit.Usage(fmt.Errorf("%v: no certificate to renew; create one with raftmark certs issue", name))
 				}
 			}
+
 			if err := issueAll(cmd, f, names, days); err != nil {
 				return err
 			}
+
 			next(cmd, "copy the new files to nodes that do not read %s; nodes reload them, and the old ones stay valid", *dir)
 			return nil
 		},

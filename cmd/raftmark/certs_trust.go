@@ -29,19 +29,23 @@ certificate from another tool, give its fingerprint, which is added to the revoc
 			if err != nil {
 				return err
 			}
+
 			if len(args)+len(clients) == 0 {
 				return exit.Usage(errors.New("nothing to revoke, want node IDs, serial numbers, fingerprints or --client"))
 			}
+
 			for _, arg := range args {
 				if err := revokeOne(cmd, f, arg); err != nil {
 					return exit.Usage(err)
 				}
 			}
+
 			for _, client := range clients {
 				if err := revokeHolder(cmd, f, identity.ClientName(f.Cluster(), client)); err != nil {
 					return exit.Usage(err)
 				}
 			}
+
 			next(cmd, "if nodes do not read %s, copy %s to them; run raftmark certs renew ID for a node that stays",
 				*dir, identity.RevokedFile)
 			return nil
@@ -64,6 +68,7 @@ func revokeOne(cmd *cobra.Command, f *identity.Folder, arg string) error {
 			return revokeHolder(cmd, f, name)
 		}
 	}
+
 	if !strings.HasPrefix(strings.ToLower(arg), "sha256:") {
 		known, err := f.KnowsSerial(arg)
 		if err != nil {
@@ -74,9 +79,11 @@ func revokeOne(cmd *cobra.Command, f *identity.Folder, arg string) error {
 				arg)
 		}
 	}
+
 	if err := f.Revoke(arg, "by hand"); err != nil {
 		return err
 	}
+
 	fmt.Fprintf(cmd.OutOrStdout(), "%s: revoked\n", arg)
 	return nil
 }
@@ -113,6 +120,7 @@ func newCertsRotateCommand(dir *string) *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			file := filepath.Join(*dir, identity.AuthorityFile)
 			if finish {
 				if err := f.DropOld(); err != nil {
@@ -122,6 +130,7 @@ func newCertsRotateCommand(dir *string) *cobra.Command {
 				next(cmd, "if nodes do not read %s, copy %s to them", *dir, identity.AuthorityFile)
 				return nil
 			}
+
 			lifetime, err := lifetimeOf("ca-days", days)
 			if err != nil {
 				return err
@@ -129,6 +138,7 @@ func newCertsRotateCommand(dir *string) *cobra.Command {
 			if err := f.Rotate(lifetime); err != nil {
 				return err
 			}
+
 			fmt.Fprintf(cmd.OutOrStdout(), "%s: new CA added; the earlier ones are still trusted\n", file)
 			next(cmd, `when all nodes have logged "certificates reloaded": raftmark certs renew --dir %s`, *dir)
 			return nil
@@ -149,19 +159,23 @@ func newCertsShowCommand(dir *string) *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			entries, err := f.List()
 			if err != nil {
 				return err
 			}
+
 			table := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)
 			fmt.Fprintln(table, "FILE\tNAME\tSTATE\tDAYS LEFT\tUNTIL\tSERIAL")
 			for _, e := range entries {
 				fmt.Fprintf(table, "%s\t%v\t%s\t%d\t%s\t%s\n", filepath.Base(e.File), e.Name, e.State,
 					int(time.Until(e.NotAfter)/day), e.NotAfter.UTC().Format(time.DateOnly), e.Serial)
 			}
+
 			if err := table.Flush(); err != nil {
 				return err
 			}
+
 			revoked, err := f.Revoked()
 			fmt.Fprintf(cmd.OutOrStdout(), "cluster %s, %d revoked\n", f.Cluster(), revoked)
 			return err

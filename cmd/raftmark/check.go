@@ -59,6 +59,7 @@ Exit codes: 0 ok; 1 a file is unreadable or corrupt; 2 usage error; 4 the verdic
 			return f.run(cmd.OutOrStdout(), args[0])
 		},
 	}
+
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 5*time.Minute,
 		"time limit for the linearizability check of each history")
 	cmd.Flags().IntVar(&f.limits.OpsMax, "max-ops", f.limits.OpsMax,
@@ -77,10 +78,12 @@ func (f *checkFlags) run(w io.Writer, path string) error {
 	if info.IsDir() {
 		return f.runDir(w, path)
 	}
+
 	report, err := f.history(path)
 	if err != nil {
 		return err
 	}
+
 	if f.asJSON {
 		err = writeJSON(w, report)
 	} else {
@@ -114,14 +117,17 @@ func (f *checkFlags) history(path string) (checkReport, error) {
 			report.PipelineOrder.Add(check.PipelineOrder(part))
 			return nil
 		}
+
 		for i := range part.Ops {
 			if part.Ops[i].Final {
 				report.FinalReads++
 			}
 		}
+
 		if f.evicted {
 			report.EvictedKeys += eviction.RemoveEvicted(part, math.MaxInt64)
 		}
+
 		lost.Add(check.LostWrites(part))
 		report.Linearizable.Check(part, time.Until(deadline))
 		return nil
@@ -132,6 +138,7 @@ func (f *checkFlags) history(path string) (checkReport, error) {
 	if err != nil {
 		return checkReport{}, err
 	}
+
 	if report.EvictedKeys > 0 {
 		lost.Unread += int(report.EvictedKeys)
 		lost.Keys += int(report.EvictedKeys)
@@ -162,6 +169,7 @@ func (r checkReport) print(w io.Writer) error {
 		fmt.Fprintf(w, "pipeline order: %s: %d of %d commands checked\n", o.Verdict, o.Checked, o.Ops)
 		return printWitness(w, o.Witness)
 	}
+
 	if l := r.LostWrites; l != nil {
 		fmt.Fprintf(w, "lost writes: %s: %d acknowledged, lost: %d, phantom: %d, keys: %d, unread: %d\n",
 			l.Verdict(), l.Acked, l.Lost, l.Phantom, l.Keys, l.Unread)
@@ -171,12 +179,14 @@ func (r checkReport) print(w io.Writer) error {
 	} else {
 		fmt.Fprintln(w, "lost writes: not checked: the history has no final reads")
 	}
+
 	l := r.Linearizable
 	_, err := fmt.Fprintf(w, "linearizable: %s: %d of %d operations checked, on %d keys\n",
 		l.Verdict, l.Checked, l.Ops, l.Keys)
 	if l.Violation != "" {
 		_, err = fmt.Fprintf(w, "  %s\n", l.Violation)
 	}
+
 	proof := l.Witness
 	if r.LostWrites != nil {
 		proof = cmp.Or(r.LostWrites.Witness, proof)

@@ -32,10 +32,12 @@ func (f *checkFlags) runDir(w io.Writer, dir string) error {
 	if _, err := os.Stat(historyDir); errors.Is(err, os.ErrNotExist) {
 		historyDir = dir
 	}
+
 	names, err := result.Histories(historyDir)
 	if err != nil {
 		return err
 	}
+
 	if _, err := os.Stat(filepath.Join(dir, result.ManifestFile)); err == nil && historyDir == dir {
 		return exit.Error{
 			Code: exit.CannotResolve,
@@ -43,6 +45,7 @@ func (f *checkFlags) runDir(w io.Writer, dir string) error {
 				"or no run was completed, so its safety checks cannot be repeated", dir),
 		}
 	}
+
 	if len(names) == 0 {
 		return exit.Usage(fmt.Errorf("%s: no histories found; looked for *%s and %s/*%s", dir, result.HistorySuffix,
 			result.HistoryDir, result.HistorySuffix))
@@ -50,6 +53,7 @@ func (f *checkFlags) runDir(w io.Writer, dir string) error {
 	if err := result.VerifyHistories(historyDir); err != nil {
 		return fmt.Errorf("histories in %s: %w", historyDir, err)
 	}
+
 	f.evicted = f.evicted || onlyEvicted(historyDir)
 	report := dirReport{Directory: filepath.ToSlash(dir), Verdict: check.VerdictOK, Missing: []string{}}
 	for _, name := range names {
@@ -66,6 +70,7 @@ func (f *checkFlags) runDir(w io.Writer, dir string) error {
 			}
 		}
 	}
+
 	if err := report.compareLogs(historyDir); err != nil {
 		return err
 	}
@@ -115,6 +120,7 @@ func (r *dirReport) compareLogs(dir string) error {
 		r.Logs.Verdict = check.VerdictUnknown // as in the benchmark, only the histories decide the verdict
 		return nil
 	}
+
 	nodes := make([]check.NodeLog, len(rows))
 	runs := map[string]bool{}
 	for i, row := range rows {
@@ -130,12 +136,14 @@ func (r *dirReport) compareLogs(dir string) error {
 		}
 		runs[nodes[i].Run] = true
 	}
+
 	r.Logs = check.SameLogs(nodes)
 	r.Verdict = check.Worse(r.Verdict, r.Logs.Verdict)
 	seen := map[string]bool{}
 	for _, h := range r.Histories {
 		seen[result.HistoryRun(h.History)] = true
 	}
+
 	if len(seen) > len(runs) {
 		r.miss("%s has the logs of %d of %d runs", result.LogChainsFile, len(runs), len(seen))
 	}

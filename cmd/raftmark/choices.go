@@ -34,6 +34,7 @@ func choicesOf(f *pflag.Flag) []string {
 	case !strings.Contains(f.Usage, " or "): // every start of the program asks for all flags, and regexps are slow
 		return nil
 	}
+
 	if words := choiceList.FindStringSubmatch(remark.ReplaceAllString(f.Usage, "")); words != nil {
 		return append(strings.Split(words[1], ", "), words[2])
 	}

@@ -43,6 +43,7 @@ func newClusterCommand() *cobra.Command {
 		Args:  noArguments,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
+
 	var dir string
 	cmd.PersistentFlags().StringVar(&dir, "dir", clusterDirDefault, "directory of the cluster")
 	cmd.AddCommand(newClusterUpCommand(&dir), newClusterAddCommand(&dir), newClusterRemoveCommand(&dir), &cobra.Command{
@@ -56,6 +57,7 @@ func newClusterCommand() *cobra.Command {
 		Args:  noArguments,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return clusterDown(cmd, dir) },
 	})
+
 	return cmd
 }
 
@@ -88,6 +90,7 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 			if page && detach {
 				return exit.Usage(errors.New("--live: cannot be used with --detach"))
 			}
+
 			o.EnableFaults = page // unlike --enable-faults, this is not saved for later starts
 			saved, err := resolveSettings(cmd, set, &o)
 			if err != nil {
@@ -101,6 +104,7 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 			} else if err != nil {
 				return err
 			}
+
 			if !detach {
 				return clusterUp(cmd, o, saved, page)
 			}
@@ -139,13 +143,16 @@ func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings, page 
 		return fmt.Errorf("a cluster is already running in %s; see raftmark cluster status", o.Dir)
 	}
 	defer release()
+
 	if err := saved.beforeStart(o); err != nil {
 		return err
 	}
+
 	c, err := cluster.Start(cmd.Context(), o)
 	if server.IsConfig(err) {
 		return exit.Usage(saved.explain(err))
 	}
+
 	if cmd.Context().Err() != nil {
 		return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted")}
 	}
@@ -155,19 +162,23 @@ func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings, page 
 	if err := localcluster.WriteSettings(o.Dir, settingsOf(o)); err != nil {
 		return errors.Join(err, c.Close())
 	}
+
 	state := localcluster.StateOf(c, leaderAmong(cmd.Context(), c), o.Config.Transport)
 	if state.Missing, err = c.Missing(cmd.Context()); err != nil {
 		return errors.Join(err, c.Close())
 	}
+
 	stop, err := localcluster.Keep(c, o.Dir, state)
 	if err != nil {
 		return errors.Join(err, c.Close())
 	}
 	defer func() { _ = os.Remove(filepath.Join(o.Dir, localcluster.StateFile)) }()
+
 	printClusterHelp(cmd.OutOrStdout(), state, o.Dir)
 	if err := saved.printChanges(cmd.OutOrStdout(), o); err != nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "raftmark: list the changed settings: %v\n", err)
 	}
+
 	stopPage := func() error { return nil }
 	if page {
 		if stopPage, err = startClusterPage(cmd.OutOrStdout(), c, o.Dir); err != nil {
@@ -175,6 +186,7 @@ func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings, page 
 			return errors.Join(err, c.Close())
 		}
 	}
+
 	fmt.Fprintln(cmd.OutOrStdout(), "\nCtrl-C stops it.")
 	superviseNodes(cmd.Context(), cmd.ErrOrStderr(), c)
 	err = stopPage()
@@ -187,12 +199,14 @@ func superviseNodes(ctx context.Context, w io.Writer, c *cluster.Cluster) {
 	due, lost := map[*cluster.Node]time.Time{}, map[*cluster.Node]bool{}
 	tick := time.NewTicker(clusterPoll)
 	defer tick.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
 		}
+
 		for _, n := range c.Nodes() {
 			at, waits := due[n]
 			switch {
@@ -230,6 +244,7 @@ func printClusterHelp(w io.Writer, s localcluster.State, dir string) {
 	for _, n := range s.Nodes {
 		fmt.Fprintf(w, "  node %d  redis %s  admin http://%s\n", n.ID, n.Client, n.Admin)
 	}
+
 	for _, id := range s.Missing {
 		fmt.Fprintf(w, "  node %d  not started, because its data is missing: remove it and add a new node\n", id)
 	}
@@ -240,6 +255,7 @@ func printClusterHelp(w io.Writer, s localcluster.State, dir string) {
 		suffix = " --dir " + dir
 		admin = " --admin " + first.Admin
 	}
+
 	fmt.Fprintf(w, `
 Talk to it:
   raftmark ctl set greeting hello%s
@@ -267,15 +283,18 @@ func clusterDetach(cmd *cobra.Command, dir string) error {
 		}
 		return err
 	}
+
 	self, err := own.Path()
 	if err != nil {
 		return err
 	}
+
 	output, err := os.Create(filepath.Join(dir, localcluster.LogFile))
 	if err != nil {
 		return err
 	}
 	defer func() { _ = output.Close() }()
+
 	child := own.Pin(exec.Command(self, attached(os.Args[1:])...))
 	child.Stdout = output
 	child.Stderr = output
@@ -283,6 +302,7 @@ func clusterDetach(cmd *cobra.Command, dir string) error {
 	if err := child.Start(); err != nil {
 		return fmt.Errorf("start in the background: %w", err)
 	}
+
 	ended := make(chan error, 1)
 	go func() { ended <- child.Wait() }()
 	return awaitDetached(cmd, dir, child, ended)
@@ -302,6 +322,7 @@ func attached(args []string) []string {
 func awaitDetached(cmd *cobra.Command, dir string, child *exec.Cmd, ended <-chan error) error {
 	tick := time.NewTicker(clusterPoll)
 	defer tick.Stop()
+
 	for {
 		select {
 		case <-ended:
@@ -314,6 +335,7 @@ func awaitDetached(cmd *cobra.Command, dir string, child *exec.Cmd, ended <-chan
 			return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted")}
 		case <-tick.C:
 		}
+
 		if s, ok, err := localcluster.Read(dir); err == nil && ok && s.PID == child.Process.Pid {
 			printClusterHelp(cmd.OutOrStdout(), s, dir)
 			return nil
@@ -342,6 +364,7 @@ func clusterDown(cmd *cobra.Command, dir string) error {
 	if err != nil {
 		return err
 	}
+
 	if !running {
 		fmt.Fprintf(cmd.OutOrStdout(), "no cluster is running in %s\n", dir)
 		return nil
@@ -349,8 +372,10 @@ func clusterDown(cmd *cobra.Command, dir string) error {
 	if err := syscall.Kill(s.PID, syscall.SIGTERM); err != nil {
 		return fmt.Errorf("stop process %d: %w", s.PID, err)
 	}
+
 	ctx, cancel := context.WithTimeout(cmd.Context(), clusterDownTimeout)
 	defer cancel()
+
 	for {
 		if _, running, err := localcluster.Running(dir); err != nil || !running {
 			if err == nil {

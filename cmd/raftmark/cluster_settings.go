@@ -46,6 +46,7 @@ func dropInapplicable(c *server.Config, given server.Config) {
 	if c.Reads != server.ReadsLease {
 		c.Lease = given.Lease
 	}
+
 	level := linkfaults.ConnectionLevel
 	if c.Transport == server.TransportQUIC {
 		c.Congestion = given.Congestion
@@ -55,6 +56,7 @@ func dropInapplicable(c *server.Config, given server.Config) {
 		c.HeartbeatDatagrams = given.HeartbeatDatagrams
 		c.FEC = given.FEC
 	}
+
 	if !c.EnableFaults {
 		c.DiskFaults = given.DiskFaults
 		c.LinkFaults = given.LinkFaults
@@ -73,12 +75,14 @@ func loadSettings(cmd *cobra.Command, o *cluster.Options) (savedSettings, error)
 	if err != nil || file == "" {
 		return savedSettings{}, err
 	}
+
 	given := map[*pflag.Flag]string{}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if _, list := f.Value.(pflag.SliceValue); !list { // --set is applied later
 			given[f] = f.Value.String()
 		}
 	})
+
 	settings.Pass(&o.Config, config)
 	o.Name, o.Config.Cluster = cmp.Or(config.Cluster, o.Name), "" // the nodes take the cluster name from o.Name
 	saved := savedSettings{settingsOf(*o), file}

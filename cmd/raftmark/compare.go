@@ -80,10 +80,12 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 	if f.anyway && len(args) == 1 {
 		return exit.Usage(errors.New("--anyway: must be left out with one result, whose arms share their conditions"))
 	}
+
 	options := versus.Options{Threshold: f.matters, Anyway: f.anyway}
 	if err := options.Validate(); err != nil {
 		return exit.Usage(fmt.Errorf("--equivalence-margin: %w", err))
 	}
+
 	comparison, checked, err := f.compare(args, options)
 	if other := (*versus.ConditionsError)(nil); errors.As(err, &other) {
 		err = fmt.Errorf("%w (pass --anyway to compare them regardless)", err)
@@ -91,6 +93,7 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
+
 	cmd.Print(comparison.Text())
 	if f.out != "" {
 		page, err := comparison.WritePage(f.out)
@@ -99,10 +102,12 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 		}
 		cmd.Printf("page: %s\n", page)
 	}
+
 	gate, lines, err := comparison.Check(limits)
 	if err != nil {
 		return exit.Usage(err)
 	}
+
 	for _, r := range checked {
 		answer, more, err := checkThresholds(thresholds, r)
 		if err != nil {
@@ -110,6 +115,7 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 		}
 		gate, lines = max(gate, answer), append(lines, more...)
 	}
+
 	if len(comparison.Unsafe) > 0 {
 		return exit.Error{Code: exit.Unsafe, Err: errors.New(strings.Join(comparison.Unsafe, "; "))}
 	}
@@ -122,12 +128,14 @@ func (f *compareFlags) compare(dirs []string, o versus.Options) (c *versus.Compa
 		c, err = f.compareOverviews(dirs, o)
 		return c, nil, err
 	}
+
 	all := make([]*result.Result, len(dirs))
 	for i, dir := range dirs {
 		if all[i], err = result.Open(dir); err != nil {
 			return nil, nil, err
 		}
 	}
+
 	if f.floor != "" {
 		if o.Floor, err = result.Open(f.floor); err != nil {
 			return nil, nil, err
@@ -137,6 +145,7 @@ func (f *compareFlags) compare(dirs []string, o versus.Options) (c *versus.Compa
 		c, err = versus.CompareArms(all[0], o)
 		return c, all, err
 	}
+
 	c, err = versus.Compare(all[0], all[1:], o)
 	return c, all[1:], err
 }
@@ -167,6 +176,7 @@ func (f *compareFlags) gates() ([]versus.Limit, []bench.Threshold, error) {
 		}
 		limits = append(limits, l)
 	}
+
 	for _, text := range f.threshold {
 		t, err := bench.ParseThreshold(text)
 		if err != nil {
@@ -187,11 +197,13 @@ func checkThresholds(thresholds []bench.Threshold, r *result.Result) (gate versu
 		gate = versus.GateUnknown
 		lines = []string{filepath.Base(r.Dir) + " was not fully verified, so no threshold passes"}
 	}
+
 	for _, t := range thresholds {
 		answers, sentences, err := t.CheckAll(r.Summary.Arms)
 		if err != nil {
 			return gate, nil, err
 		}
+
 		for i, held := range answers {
 			switch held {
 			case bench.HeldYes:
@@ -204,6 +216,7 @@ func checkThresholds(thresholds []bench.Threshold, r *result.Result) (gate versu
 			lines = append(lines, sentences[i])
 		}
 	}
+
 	return gate, lines, nil
 }
 

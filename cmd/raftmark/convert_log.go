@@ -55,15 +55,18 @@ func convertLog(cmd *cobra.Command, dir, to string) error {
 	} else if err != nil {
 		return storageError(err)
 	}
+
 	logger := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 	changed, err := segments.Convert(storage.Options{Dir: dir, Cluster: cluster, Node: node, Logger: logger}, to)
 	if err != nil {
 		return err
 	}
+
 	if !changed {
 		fmt.Fprintf(cmd.OutOrStdout(), "the Raft log in %s already uses %s\n", dir, to)
 		return nil
 	}
+
 	fmt.Fprintf(cmd.OutOrStdout(), "the Raft log in %s is converted: start node %d with --log-storage %s\n", dir, node, to)
 	return nil
 }

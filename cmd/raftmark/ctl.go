@@ -42,6 +42,7 @@ func newCtlCommand() *cobra.Command {
 		Args:  noArguments,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
+
 	var f ctlFlags
 	ctl.PersistentFlags().StringSliceVar(&f.admins, "admin", []string{adminDefault},
 		"admin addresses (host:port) of one or more nodes; without it, a cluster running in "+clusterDirDefault+" is used")
@@ -127,6 +128,7 @@ func (f *ctlFlags) do(cmd *cobra.Command, request func(context.Context, *control
 		return err
 	}
 	defer cancel()
+
 	err = request(ctx, c)
 	switch {
 	case err == nil:
@@ -149,6 +151,7 @@ func (f *ctlFlags) onEach(cmd *cobra.Command, request func(context.Context, *con
 	if err != nil {
 		return err
 	}
+
 	return f.do(cmd, func(ctx context.Context, c *control.Client) error {
 		errs := make([]error, len(admins))
 		retry := func(err error) bool { return adminhttp.NotSent(err) && adminhttp.Starting(ctx, err) }
@@ -185,6 +188,7 @@ func prepareCtl(cmd *cobra.Command) error {
 			return err
 		}
 	}
+
 	for _, name := range []string{"peer", "client", "node-admin"} {
 		if !flags.Changed(name) {
 			continue
@@ -222,6 +226,7 @@ func newTransferCommand(f *ctlFlags) *cobra.Command {
 				}
 				to = ids[0]
 			}
+
 			return f.do(cmd, func(ctx context.Context, c *control.Client) error {
 				leader, err := c.Transfer(ctx, to)
 				if err == nil {
@@ -324,6 +329,7 @@ func printStatus(w io.Writer, answers []answer) error {
 			errs = append(errs, fmt.Errorf("%s: %w", a.address, a.err))
 			continue
 		}
+
 		s := a.status
 		fmt.Fprintf(table, "%d\t%s\t%s\t%d\t%d\t%d\t%d\t%s\t%s\t%s\t%d\n", s.Node, s.Raft.Role, yesNo(s.Ready), s.Raft.Term,
 			s.Raft.Leader, s.Raft.CommitIndex, s.Raft.LastApplied, diskText(&s.Disk), s.Listen.Client, s.Listen.Admin, s.PID)
@@ -332,12 +338,14 @@ func printStatus(w io.Writer, answers []answer) error {
 			clusters = append(clusters, name)
 		}
 	}
+
 	if err := table.Flush(); err != nil {
 		return err
 	}
 	if len(clusters) > 0 {
 		fmt.Fprintln(w, "cluster", strings.Join(clusters, " and "))
 	}
+
 	for _, note := range append(versionsOf(answers), notes...) {
 		fmt.Fprintln(w, note)
 	}
@@ -370,16 +378,19 @@ func notesOf(s *server.Status) []string {
 	if s.Disk.NoRoom != "" {
 		notes = append(notes, fmt.Sprintf("node %d rejects writes: %s", s.Node, s.Disk.NoRoom))
 	}
+
 	for _, r := range s.Refused {
 		notes = append(notes, fmt.Sprintf("node %d refuses node %d: %s", s.Node, r.Node, r.Err))
 	}
 	if m := s.Raft.Members; s.IsLeader() && (m.Joint || !m.Committed) {
 		notes = append(notes, fmt.Sprintf("the membership is changing: %s", m.Configuration))
 	}
+
 	for _, d := range s.LeaseDisputes {
 		notes = append(notes, fmt.Sprintf("node %d is not using its lease of %v: node %d honors at most %v; "+
 			"give all nodes the same reads and election_min", s.Node, d.Lease, d.Node, d.LeaseMax))
 	}
+
 	if s.Reads == server.ReadsLease {
 		notes = append(notes,
 			fmt.Sprintf("node %d serves reads under a lease of %v, which relies on bounded clock drift", s.Node, s.Config.Lease))

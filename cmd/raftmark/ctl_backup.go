@@ -31,6 +31,7 @@ raftmark restore founds a new cluster from the file.`,
 		Args:    wantArguments(1, 1, "backup needs one file, got %d"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return takeBackup(cmd, f, args[0]) },
 	}
+
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 30*time.Second,
 		"how long to wait for a quorum, or for a stalled transfer; the whole backup may take longer")
 	return cmd
@@ -50,6 +51,7 @@ func takeBackup(cmd *cobra.Command, f *ctlFlags, path string) error {
 	case path == "-" && isTerminal(cmd.OutOrStdout()):
 		return exit.Usage(errors.New("FILE: -, but standard output is a terminal"))
 	}
+
 	update, endProgress := showBytes(cmd.ErrOrStderr(), "received")
 	d := backup.Download{Admins: admins, Timeout: f.timeout, Progress: update}
 	var h backup.Header
@@ -61,6 +63,7 @@ func takeBackup(cmd *cobra.Command, f *ctlFlags, path string) error {
 	} else {
 		h, size, err = d.ToFile(f.context(cmd), path)
 	}
+
 	endProgress()
 	if errors.Is(err, backup.ErrUnreachable) {
 		err = suggestAdmin(cmd, err)
@@ -68,6 +71,7 @@ func takeBackup(cmd *cobra.Command, f *ctlFlags, path string) error {
 	if err != nil {
 		return failedTransfer(cmd, fmt.Errorf("back up to %s: %w", path, err))
 	}
+
 	fmt.Fprintf(report, "saved %s up to index %d to %s (%s)\n",
 		sourceText(h.Cluster, server.ClusterID(h.ClusterID), h.Node), h.Index, path, format.Bytes(float64(size)))
 	return nil

@@ -34,6 +34,7 @@ The nodes must have been started with --enable-faults.
   raftmark ctl faults links add --cut
 
 Paths are relative to the data directory: log/ is the Raft log, kv/ the state machine, snapshot/ the snapshots.`
+
 	faults.AddCommand(
 		f.faultsCommand("list", "List the rules and their hit counts", (*control.Client).Faults),
 		newFaultsAddCommand(f),
@@ -98,6 +99,7 @@ func newFaultsAddCommand(f *ctlFlags) *cobra.Command {
 		}
 		return nil
 	}
+
 	flags := cmd.Flags()
 	flags.StringVar(&r.op, "op", "", "operation to match: sync, write, read, create, remove or any (required)")
 	flags.StringVar(&r.rule.Path, "path", "", "match paths that contain this text, such as log/, kv/ or snapshot/")
@@ -126,9 +128,11 @@ func (r faultFlags) parse() (faultfs.Rule, error) {
 			chosen = append(chosen, c.action)
 		}
 	}
+
 	if len(chosen) != 1 {
 		return rule, fmt.Errorf("%d actions, want one of --delay, --stall, --error and --short", len(chosen))
 	}
+
 	rule.Action = chosen[0]
 	if err := rule.WithDefaults().Validate(); err != nil {
 		return rule, ruleError(err)
@@ -149,6 +153,7 @@ func printFaults(w io.Writer, answers []server.FaultsAnswer) error {
 				actionText(r.Rule), r.After, countText(r.Count), r.Matched, r.Hits, r.Waiting)
 		}
 	}
+
 	if err := table.Flush(); err != nil {
 		return err
 	}

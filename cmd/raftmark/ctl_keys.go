@@ -32,6 +32,7 @@ func newKeyCommands(f *ctlFlags) []*cobra.Command {
 			return err
 		},
 	}
+
 	set := &cobra.Command{
 		Use:   "set KEY VALUE",
 		Short: "Write a key and wait until a quorum has persisted it",
@@ -45,6 +46,7 @@ func newKeyCommands(f *ctlFlags) []*cobra.Command {
 			return err
 		},
 	}
+
 	f.bind(get, 5*time.Second)
 	f.bind(set, 5*time.Second)
 	return []*cobra.Command{get, set}
@@ -57,15 +59,18 @@ func (f *ctlFlags) operate(cmd *cobra.Command, op *loadgen.Op) error {
 		if err != nil {
 			return err
 		}
+
 		var addresses []string
 		for _, m := range now.Members {
 			if m.Client != "" {
 				addresses = append(addresses, m.Client)
 			}
 		}
+
 		if len(addresses) == 0 {
 			return errors.New("no member has a client port")
 		}
+
 		clk := clock.New()
 		target, err := resp.New(resp.Options{Addrs: addresses, Clock: clk, Conns: 1})
 		if err != nil {
@@ -77,6 +82,7 @@ func (f *ctlFlags) operate(cmd *cobra.Command, op *loadgen.Op) error {
 		if end, ok := ctx.Deadline(); ok {
 			op.Deadline = clk.Now() + time.Until(end)
 		}
+
 		return errors.Join(submit(target, op), target.Close())
 	})
 }

@@ -32,6 +32,7 @@ With quic, rules apply to datagrams, which are dropped.
   raftmark ctl faults links add --direction out --node 2 --delay 5ms --jitter 1ms --drop 0.01
   raftmark ctl faults links add --cut --flap 50ms-500ms --name flapping
   raftmark ctl faults links clear --name flapping`
+
 	name := ""
 	clearing := f.faultsCommand("clear", "Remove link rules and release the data that they hold back",
 		func(c *control.Client, ctx context.Context, admin string) (server.FaultsAnswer, error) {
@@ -69,6 +70,7 @@ func newLinkFaultsAddCommand(f *ctlFlags) *cobra.Command {
 		}
 		return nil
 	}
+
 	flags := cmd.Flags()
 	flags.StringVar(&r.rule.Name, "name", "", "name of the rules, for clear --name")
 	flags.Uint64Var(&r.peer, "node", 0, "ID of the peer at the other end (default: all peers)")
@@ -97,6 +99,7 @@ func (r linkFlags) parse() ([]faults.Rule, error) {
 		set(&rule)
 		rules = append(rules, rule)
 	}
+
 	var errs []error
 	if r.cut || r.flap != "" {
 		least, most, err := parseFlapRange(r.flap)
@@ -106,6 +109,7 @@ func (r linkFlags) parse() ([]faults.Rule, error) {
 			rule.FlapMax = most
 		})
 	}
+
 	if r.delay != 0 || r.jitter != 0 {
 		add(faults.Delay, func(rule *faults.Rule) {
 			rule.Delay, rule.Jitter = faults.Duration(r.delay), faults.Duration(r.jitter)
@@ -121,9 +125,11 @@ func (r linkFlags) parse() ([]faults.Rule, error) {
 		errs = append(errs, err)
 		add(faults.Bandwidth, func(rule *faults.Rule) { rule.Bandwidth = int64(bytes) })
 	}
+
 	if len(rules) == 0 {
 		errs = append(errs, errors.New("no action, want --cut, --delay, --drop or --bandwidth"))
 	}
+
 	errs = append(errs, r.validate(rules))
 	return rules, errors.Join(errs...)
 }
@@ -176,6 +182,7 @@ func printLinkFaults(w io.Writer, answers []server.FaultsAnswer) error {
 				cmp.Or(r.Lane, "all"), linkActionText(r), r.Level, r.Hits)
 		}
 	}
+
 	return table.Flush()
 }
 
@@ -199,5 +206,6 @@ func linkActionText(r faults.RuleState) string {
 	case faults.Bandwidth:
 		return fmt.Sprintf("bandwidth %d B/s", r.Bandwidth)
 	}
+
 	return string(r.Action)
 }

@@ -33,6 +33,7 @@ All changes in one command are applied atomically, by joint consensus if more th
 membership change can be in progress at a time.`,
 		Args: noArguments,
 	}
+
 	list := &cobra.Command{Use: "list", Short: "List the members", Args: noArguments}
 	for _, c := range []*cobra.Command{members, list} {
 		asJSON := c.Flags().Bool("json", false, "print the full membership as JSON")
@@ -43,10 +44,12 @@ membership change can be in progress at a time.`,
 			})
 		}
 	}
+
 	f.bind(members, 5*time.Second)
 	f.bind(list, 5*time.Second)
 	members.AddCommand(list, newMembersAddCommand(f), newMembersReplaceCommand(f), newMembersPriorityCommand(f),
 		newMembersAddressCommand(f))
+
 	for _, op := range []struct{ name, short string }{
 		{"promote", "Promote learners to voters once they have caught up"},
 		{"demote", "Demote voters to learners"},
@@ -95,9 +98,11 @@ func printMembership(w io.Writer, now *server.MembersAnswer) error {
 			yesNo(m.ID == now.Leader), match, lag, heard, m.Priority,
 			cmp.Or(m.Peer.Peer, "-"), cmp.Or(m.Client, "-"), cmp.Or(m.Admin, "-"))
 	}
+
 	if err := table.Flush(); err != nil {
 		return err
 	}
+
 	how := "committed"
 	if !now.Committed {
 		how = "not committed yet"
@@ -105,6 +110,7 @@ func printMembership(w io.Writer, now *server.MembersAnswer) error {
 	if now.Joint {
 		how += ", joint"
 	}
+
 	fmt.Fprintf(w, "members %s, since index %d, %s; term %d; highest ID used %d; cluster %s %v\n",
 		now.Configuration, now.Index, how, now.Term, now.LastID, now.Cluster, now.ClusterID)
 	return nil
@@ -182,6 +188,7 @@ When it has caught up, it is promoted to voter. If the command is interrupted, r
 			if peer.Peer == "" {
 				return exit.Usage(errors.New("--peer is required: the host:port at which other nodes reach the new node"))
 			}
+
 			add := server.MemberChange{Op: "add", ID: ids[0], Peer: peer}
 			return f.do(cmd, func(ctx context.Context, c *control.Client) error {
 				var err error
@@ -236,11 +243,13 @@ If the command is interrupted, run it again to resume.`,
 			if peer.Peer != "" && len(ids) != 2 {
 				return exit.Usage(fmt.Errorf("--peer with %d nodes, want one OLD and one NEW", len(ids)))
 			}
+
 			var changes []server.MemberChange
 			for i := 0; i < len(ids); i += 2 {
 				changes = append(changes,
 					server.MemberChange{Op: "promote", ID: ids[i+1]}, server.MemberChange{Op: "remove", ID: ids[i]})
 			}
+
 			return f.do(cmd, func(ctx context.Context, c *control.Client) error {
 				if peer.Peer != "" {
 					add := server.MemberChange{Op: "add", ID: ids[1], Peer: peer}
@@ -254,6 +263,7 @@ If the command is interrupted, run it again to resume.`,
 						return err
 					}
 				}
+
 				if err := c.Promote(ctx, progressOf(cmd), changes...); err != nil {
 					return err
 				}
@@ -285,10 +295,12 @@ func vacate(ctx context.Context, c *control.Client, old raft.NodeID, add server.
 			return false, nil
 		}
 	}
+
 	// AddLearner rejects a node of another cluster. Otherwise the leader refuses it, because old has the address.
 	if err := c.AddLearner(ctx, add); !errors.As(err, new(server.AdminError)) {
 		return false, err
 	}
+
 	_, err := c.Change(ctx, server.MemberChange{Op: "remove", ID: old}, add)
 	return true, err
 }

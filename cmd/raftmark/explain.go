@@ -112,6 +112,7 @@ func (f *explainFlags) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	if f.trace != "" {
 		if err := writeSlowest(f.trace, all); err != nil {
 			return fmt.Errorf("--trace: %w", err)
@@ -124,6 +125,7 @@ func (f *explainFlags) run(cmd *cobra.Command, args []string) error {
 	if f.json {
 		return cmp.Or(printCauses(cmd, all), err)
 	}
+
 	for i, e := range all {
 		if i > 0 {
 			fmt.Fprintln(cmd.OutOrStdout())
@@ -143,11 +145,13 @@ func (f *explainFlags) cluster(cmd *cobra.Command) ([]explained, error) {
 	if f.duration < observeMin || f.duration > observeMax {
 		return nil, exit.Usage(fmt.Errorf("--duration: %v, want %v to %v", f.duration, observeMin, observeMax))
 	}
+
 	for _, address := range f.admins {
 		if _, _, err := net.SplitHostPort(address); err != nil {
 			return nil, exit.Usage(fmt.Errorf("--admin: %q, want host:port", address))
 		}
 	}
+
 	var seen collect.Seen
 	var err error
 	if len(f.admins) > 0 {
@@ -161,6 +165,7 @@ func (f *explainFlags) cluster(cmd *cobra.Command) ([]explained, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	file := diagnosis.File{Recordings: []diagnosis.Recording{seen.Recording}, Settings: seen.Settings, Notes: seen.Notes}
 	if f.save != "" {
 		data, err := file.Encode()
@@ -171,9 +176,11 @@ func (f *explainFlags) cluster(cmd *cobra.Command) ([]explained, error) {
 			return nil, fmt.Errorf("--save: %w", err)
 		}
 	}
+
 	if all := explainRecordings(file); len(all) > 0 {
 		return all, nil
 	}
+
 	problem := fmt.Sprintf("the cluster has a leader and a quorum, but no write was committed and no read was served in "+
 		"%v: explain --admin needs a cluster under load (see raftmark load)", f.duration)
 	if seen.MissingLeader != 0 {
@@ -221,6 +228,7 @@ func explainOverview(dir string) (all []explained, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, part := range index.Listed() {
 		if path := index.Find(dir, part); path != "" && part != overview.Batching {
 			arms, partErr := explainResult(filepath.Join(dir, path))
@@ -231,6 +239,7 @@ func explainOverview(dir string) (all []explained, err error) {
 			err = errors.Join(err, partErr)
 		}
 	}
+
 	if len(all) == 0 {
 		return nil, cmp.Or(err, fmt.Errorf("%s: the overview has no part to explain", dir))
 	}
@@ -244,14 +253,17 @@ func explainResult(dir string) (all []explained, err error) {
 	if overview.Is(dir) {
 		return explainOverview(dir)
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		return nil, err
 	}
+
 	recordings, err := diagnosis.Load(r)
 	if err != nil {
 		return nil, fmt.Errorf("open result %s: %w", dir, err)
 	}
+
 	for _, arm := range r.Summary.Arms {
 		d := diagnosis.OfArm(r, &arm, recordings[arm.Name])
 		if r.Summary.Has(arm.Name, result.SeverityInvalid) {
@@ -259,6 +271,7 @@ func explainResult(dir string) (all []explained, err error) {
 		}
 		all = append(all, explained{arm.Name, d, recordings[arm.Name]})
 	}
+
 	if !slices.ContainsFunc(all, func(e explained) bool { return len(e.Findings) > 0 }) {
 		return nil, fmt.Errorf("%s has no telemetry of writes: explain needs a benchmark with network clients, such as "+
 			"quick or throughput", dir)
@@ -285,6 +298,7 @@ func printCauses(cmd *cobra.Command, all []explained) error {
 		Causes  []diagnosis.Cause `json:"causes"`
 		Healthy bool              `json:"healthy,omitempty"`
 	}
+
 	var arms []arm
 	for _, e := range all {
 		arms = append(arms, arm{e.arm, e.Causes(), e.Healthy()})
@@ -292,6 +306,7 @@ func printCauses(cmd *cobra.Command, all []explained) error {
 			wrapLine(cmd.ErrOrStderr(), "note: ", e.arm+": "+note)
 		}
 	}
+
 	encoder := json.NewEncoder(cmd.OutOrStdout())
 	encoder.SetIndent("", "  ")
 	encoder.SetEscapeHTML(false)
@@ -319,9 +334,11 @@ func (e *explained) print(out io.Writer) {
 			}
 		}
 	}
+
 	if len(e.Notes) > 0 {
 		fmt.Fprintln(out)
 	}
+
 	for _, note := range e.Notes {
 		wrapLine(out, "note: ", note)
 	}
@@ -344,5 +361,6 @@ func wrapLine(out io.Writer, label, text string) {
 		line += word
 		empty = false
 	}
+
 	fmt.Fprintln(out, line)
 }

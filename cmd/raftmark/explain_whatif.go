@@ -45,6 +45,7 @@ error. It exits with 4 if it refuses an arm, for example beyond the rates and de
 	cmd.Example += "\n  raftmark explain results/20260101T120000Z-quick --what-if fsync=2ms,rtt=30ms"
 	cmd.Flags().StringVar(&f.change, "what-if", "", "predict the median for fsync=DURATION, rtt=DURATION or both")
 	cmd.Flags().StringVar(&f.probe, "probe", "", "with --what-if: the result of raftmark probe for the measured system")
+
 	diagnose := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		changed := cmd.Flags().Changed
@@ -60,6 +61,7 @@ error. It exits with 4 if it refuses an arm, for example beyond the rates and de
 		}
 		return f.run(cmd, args[0])
 	}
+
 	return cmd
 }
 
@@ -68,6 +70,7 @@ func (f *whatIfFlags) run(cmd *cobra.Command, dir string) error {
 	if err != nil {
 		return exit.Usage(fmt.Errorf("--what-if: %w", err))
 	}
+
 	var probed *record.Probe
 	if f.probe != "" {
 		if probed, err = record.Open(f.probe); err != nil {
@@ -77,14 +80,17 @@ func (f *whatIfFlags) run(cmd *cobra.Command, dir string) error {
 	if index, err := overview.Read(dir); err == nil && overview.Is(dir) { // use the lightly loaded scenario
 		dir = filepath.Join(dir, cmp.Or(index.Find(dir, overview.Latency), index.Find(dir, overview.Standard)))
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		return exit.Usage(err)
 	}
+
 	validation, err := whatif.Published()
 	if err != nil {
 		return err
 	}
+
 	all := []predicted{}
 	refused := false
 	for i := range r.Summary.Arms {
@@ -95,6 +101,7 @@ func (f *whatIfFlags) run(cmd *cobra.Command, dir string) error {
 		}
 		all = append(all, p)
 	}
+
 	if asJSON, _ := cmd.Flags().GetBool("json"); asJSON {
 		encoder := json.NewEncoder(cmd.OutOrStdout())
 		encoder.SetIndent("", "  ")
@@ -107,6 +114,7 @@ func (f *whatIfFlags) run(cmd *cobra.Command, dir string) error {
 	if err == nil && refused {
 		err = exit.Error{Code: exit.CannotResolve}
 	}
+
 	return err
 }
 
@@ -119,10 +127,12 @@ func (p *predicted) predict(
 		p.Notes = append(p.Notes, "The error was measured only on raftmark's own nodes. This system's in-flight window "+
 			"and batch limits are unknown, and the prediction assumes that they are not reached.")
 	}
+
 	path, err := writePath(r, system, probed)
 	if err != nil {
 		return err
 	}
+
 	b, err := whatif.BaselineOf(r, arm, path)
 	if err != nil {
 		return err
@@ -130,6 +140,7 @@ func (p *predicted) predict(
 	if system.File != "" && probed.Nodes == 1 && b.Nodes > 1 {
 		return fmt.Errorf("the probe had 1 node and no round trips, but the arm has %d nodes", b.Nodes)
 	}
+
 	p.Measured = &b
 	if r.Summary.Has(arm.Name, result.SeverityInvalid) {
 		p.Notes = append(p.Notes, "The measurement is INVALID: do not quote its numbers or a prediction from them.")
@@ -137,6 +148,7 @@ func (p *predicted) predict(
 	if err := accuracy.Check(b, change.Apply(b.Hardware)); err != nil {
 		return err
 	}
+
 	prediction, err := whatif.Predict(b, change.Apply(b.Hardware))
 	if err != nil {
 		return err
@@ -160,12 +172,14 @@ func writePath(r *result.Result, system result.System, probed *record.Probe) (wh
 	if probed == nil || probed.System != system.Name {
 		return whatif.Path{}, fmt.Errorf("--probe must name a result of raftmark probe for the system %s", system.Name)
 	}
+
 	vars := maps.Clone(system.Vars) // if the system file is unreadable, compare only the probe's variables
 	if text, err := result.ReadFile(filepath.Join(r.Dir, filepath.Base(system.File))); err == nil {
 		if file, err := systemfile.Parse(system.File, text); err == nil {
 			vars = file.Vars()
 		}
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(system.Vars)) {
 		value, set := probed.Vars[name]
 		if !set {
@@ -192,10 +206,12 @@ func (p *predicted) print(out io.Writer) {
 			d(to.QueueUs), d(to.OtherUs))
 		line("model error", "%v", p.ModelError)
 	}
+
 	if b := p.Measured; b != nil {
 		line("measured", "%s at %.0f writes per second, with an fsync of %s and a round trip of %s", d(b.MedianUs),
 			b.WritesPerS, d(b.FsyncUs), d(b.RTTUs))
 	}
+
 	for _, note := range p.Notes {
 		line("note", "%s", note)
 	}

@@ -25,11 +25,13 @@ replication, failures, safety and membership changes. They run raftmark's Raft c
 			if port < 0 || port > 65535 {
 				return exit.Usage(fmt.Errorf("--port %d: must be 0 to 65535", port))
 			}
+
 			server, err := localweb.Start(port, page.Style(), learn.Files(), clusterview.Files())
 			if err != nil {
 				return err
 			}
 			defer server.Close()
+
 			server.Public("GET /answer", func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("Content-Type", "application/json")
 				_, _ = w.Write(learn.Answer(r.URL.RawQuery)) // fails only if the browser has disconnected

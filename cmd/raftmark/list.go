@@ -63,10 +63,12 @@ metrics, scripts, or all.
 			} else if len(args) == 2 {
 				return printScenario(cmd.OutOrStdout(), args[0], args[1])
 			}
+
 			topics, err := listTopics()
 			if err != nil {
 				return err
 			}
+
 			if len(args) == 0 {
 				return printOverview(cmd.OutOrStdout(), topics, all)
 			}
@@ -77,6 +79,7 @@ metrics, scripts, or all.
 				}
 				topics = topics[at : at+1]
 			}
+
 			return printTopics(cmd.OutOrStdout(), topics)
 		},
 		ValidArgsFunction: completeList,
@@ -91,6 +94,7 @@ func completeList(_ *cobra.Command, args []string, _ string) ([]string, cobra.Sh
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveError
 	}
+
 	var names []string
 	if len(args) == 0 {
 		names = append(names, listAll)
@@ -104,6 +108,7 @@ func completeList(_ *cobra.Command, args []string, _ string) ([]string, cobra.Sh
 	} else if slices.Equal(args, []string{listScripts}) {
 		names = spacetime.BuiltinNames()
 	}
+
 	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
@@ -149,16 +154,19 @@ func listTopics() ([]topic, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var faults, networks, scripts [][]string
 	for _, name := range spacetime.BuiltinNames() {
 		scripts = append(scripts, []string{name, shortened(spacetime.Describe(name), listWidth)})
 	}
+
 	for _, kind := range fault.Kinds() {
 		faults = append(faults, []string{string(kind), fault.Describe(kind)})
 	}
 	for _, p := range bench.LinkProfiles() {
 		networks = append(networks, []string{p.Name, p.About, p.Link.String()})
 	}
+
 	return []topic{
 		{"scenarios", "scenarios (raftmark bench NAME) and their expected durations", scenarios},
 		{"faults", "faults", faults},
@@ -224,6 +232,7 @@ func scenarioRows() ([][]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	rows := [][]string{{bench.ElectionsName, "simulated", bench.ElectionsDescription}}
 	var parts time.Duration
 	for _, s := range scenarios {
@@ -233,6 +242,7 @@ func scenarioRows() ([][]string, error) {
 			parts += s.Planned()
 		}
 	}
+
 	rows = append(rows, []string{overview.Name, about(parts), overviewDescription})
 	first := []string{overview.Name, bench.DefaultScenarioName, quickScenario}
 	slices.SortFunc(rows, func(a, b []string) int {
@@ -275,6 +285,7 @@ func printOverview(out io.Writer, topics []topic, all bool) error {
 	} else {
 		writeQuestions(&text, topics[0])
 	}
+
 	_, err := fmt.Fprintf(out, "%s\nfor details: raftmark list scenarios NAME, or raftmark list TOPIC with one of\n  %s\n",
 		&text, topicNames(topics))
 	return err

@@ -22,15 +22,18 @@ func startBenchPage(cmd *cobra.Command, wanted bool, scenarios []bench.Scenario)
 	if !wanted {
 		return func() {}, nil
 	}
+
 	var names []string
 	for _, s := range scenarios {
 		names = append(names, s.Name)
 	}
+
 	board := live.NewBoard("Benchmark: " + strings.Join(names, ", "))
 	server, err := live.Serve(board, nil, page.Style())
 	if err != nil {
 		return nil, err
 	}
+
 	fmt.Fprintf(cmd.OutOrStdout(), "live page: %s\n", server.PrivateURL())
 	cmd.SetContext(live.With(cmd.Context(), board))
 	return func() {
@@ -45,6 +48,7 @@ func alsoLive(cmd *cobra.Command, show func(bench.Update)) func(bench.Update) {
 	if board == nil {
 		return show
 	}
+
 	board.ClearCluster() // remove the previous scenario's cluster
 	return func(u bench.Update) {
 		show(u)
@@ -55,10 +59,12 @@ func alsoLive(cmd *cobra.Command, show func(bench.Update)) func(bench.Update) {
 		if u.Phase == faultkind.NoOp {
 			u.Phase = "undisturbed"
 		}
+
 		parts := []string{strings.TrimSuffix(fmt.Sprintf("run %d of %d", u.Run, u.Runs), " of 0"), u.Arm, u.Phase}
 		if u.Trials > 0 {
 			parts = append(parts, fmt.Sprintf("trial %d of %d", u.Trial, u.Trials))
 		}
+
 		text := strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
 		board.SetProgress(live.Progress{Text: text, ElapsedS: u.ElapsedS, LeftS: u.LeftS})
 		board.SetLeader(u.Run, u.Leader, u.Term)
@@ -76,10 +82,12 @@ func startClusterPage(w io.Writer, c *cluster.Cluster, dir string) (stop func() 
 	if err != nil {
 		return nil, err
 	}
+
 	server, err := live.Serve(board, controls, page.Style())
 	if err != nil {
 		return nil, errors.Join(err, controls.Close())
 	}
+
 	fmt.Fprintf(w, "\nlive page: %s\nIts load is %d writes per second, to the keys %s*.\n",
 		server.PrivateURL(), live.RateDefault, live.KeyPrefix)
 	return func() error {

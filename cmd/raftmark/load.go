@@ -102,6 +102,7 @@ func (l *loadLogin) read() error {
 			return fmt.Errorf("--password-file %s: %d bytes: want 1 to %d", l.file, len(l.password), passwordBytesMax)
 		}
 	}
+
 	if l.user != "" && l.password == "" {
 		return errors.New("--user without a password: set " + passwordVariable + " or use --password-file")
 	}

@@ -43,10 +43,12 @@ func (l *loadSystem) check(reach loadcommand.Reach, load loadgen.Options) (err e
 	if l.file, err = systemfile.Load(l.name); err != nil {
 		return err
 	}
+
 	var errs valid.Errors
 	for _, flag := range []string{"user", "password-file"} {
 		errs.Check(!l.cmd.Flags().Changed(flag), "--%s with --system: set the credentials in the file", flag)
 	}
+
 	errs.Check(load.Workload.IncrShare == 0, "--system %s: system files do not support incr", l.name)
 	errs.Check(load.Workload.CASShare == 0 || l.file.Supports(loadgen.CAS),
 		"--system %s: the file has no cas request", l.name)
@@ -57,6 +59,7 @@ func (l *loadSystem) check(reach loadcommand.Reach, load loadgen.Options) (err e
 		}
 		errs = append(errs, err)
 	}
+
 	return errs.Err()
 }
 
@@ -65,12 +68,14 @@ func (l *loadSystem) open(reach loadcommand.Reach) (loadcommand.Target, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	settings := systemSettings{System: l.file.Name, Driver: l.file.Driver(), Addrs: reach.Addrs}
 	vars := l.file.Vars()
 	maps.Copy(vars, l.vars)
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
 		settings.Vars = append(settings.Vars, name+"="+redact.New().Value(name, vars[name]))
 	}
+
 	verify := func(ctx context.Context) error {
 		return product.Verify(ctx, product.Product{Position: l.file.Position}, cluster, nodes, false)
 	}

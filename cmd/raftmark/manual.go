@@ -61,6 +61,7 @@ func manual(root *cobra.Command) string {
 	for _, row := range exitCodes() {
 		fmt.Fprintf(&b, ".TP\n.B %d\n%s\n", row.code, row.text)
 	}
+
 	b.WriteString(".SH SEE ALSO\nhttps://github.com/raftmark/raftmark\n")
 	return b.String()
 }

@@ -146,11 +146,13 @@ func (f *nodeFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
+
 	interrupt.OutlivePipes()
 	level := slog.LevelInfo
 	if f.verbose {
 		level = slog.LevelDebug
 	}
+
 	direct := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: level}))
 	c.Logger = logqueue.Wrap(direct)
 	c.OwnsProcess = true
@@ -160,6 +162,7 @@ func (f *nodeFlags) run(cmd *cobra.Command) error {
 		ctx, cancel = context.WithCancelCause(ctx)
 		go watchParent(cmd.InOrStdin(), cancel)
 	}
+
 	err = runNode(ctx, c)
 	if !logqueue.Flush(c.Logger) && err != nil { // log output is blocked: report the error ahead of the queue
 		last := logqueue.Wrap(direct)
@@ -185,14 +188,17 @@ func runNode(ctx context.Context, c server.Config) error {
 	if err != nil {
 		return storageError(fmt.Errorf("start node %d: %w", c.Node, err))
 	}
+
 	select {
 	case <-n.Done():
 		return storageError(fmt.Errorf("node %d stopped: %w", c.Node, n.Wait()))
 	case <-ctx.Done():
 	}
+
 	c.Logger.Info("stopping", "node", uint64(c.Node), "reason", context.Cause(ctx).Error())
 	grace, cancel := context.WithTimeout(context.Background(), nodeStopGrace)
 	defer cancel()
+
 	ended := make(chan error, 1)
 	go func() { ended <- n.Stop(grace) }()
 	select {
@@ -228,6 +234,7 @@ func (f *nodeFlags) load(cmd *cobra.Command) (server.Config, error) {
 		}
 		return server.ReadConfig(f.configFile)
 	}
+
 	c := f.config
 	c.Node = raft.NodeID(f.node)
 	if c.DataDir == "" {
@@ -236,6 +243,7 @@ func (f *nodeFlags) load(cmd *cobra.Command) (server.Config, error) {
 	if len(f.peers) == 0 {
 		f.peers = []string{fmt.Sprintf("%d=%s", f.node, peerExample)}
 	}
+
 	c.Peers = make(map[raft.NodeID]server.Peer, len(f.peers))
 	for _, text := range f.peers {
 		id, peer, err := parsePeer(text)
@@ -247,6 +255,7 @@ func (f *nodeFlags) load(cmd *cobra.Command) (server.Config, error) {
 		}
 		c.Peers[id] = peer
 	}
+
 	own := c.Peers[c.Node]
 	c.ClientListen = own.Client
 	c.AdminListen = own.Admin

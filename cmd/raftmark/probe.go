@@ -70,6 +70,7 @@ func (f *probeFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
+
 	interrupt.OutlivePipes()
 	entered, code, noLab := bench.EnterLab()
 	if entered && code != 0 {
@@ -77,17 +78,20 @@ func (f *probeFlags) run(cmd *cobra.Command) error {
 	} else if entered {
 		return nil
 	}
+
 	dir := cmp.Or(f.output, filepath.Join("results", time.Now().UTC().Format("20060102T150405Z")+"-probe-"+o.Product.Name))
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return exit.Usage(fmt.Errorf("--output: %w", err))
 	}
 	defer func() { _ = os.Remove(dir) }() // removes dir only if it is still empty
+
 	if o.Dir, err = os.MkdirTemp("", "raftmark-probe-"); err == nil {
 		err = os.Chmod(o.Dir, 0o755) // a server may run as another user
 	}
 	if err != nil {
 		return err
 	}
+
 	o.NoLab, o.Progress = noLab, func(phase string) { fmt.Fprintf(cmd.ErrOrStderr(), "probe: %s\n", phase) }
 	p, err := probe.Run(cmd.Context(), o)
 	if cmd.Context().Err() != nil {
@@ -107,6 +111,7 @@ func (f *probeFlags) run(cmd *cobra.Command) error {
 			return probeError(err)
 		}
 	}
+
 	return probeError(errors.Join(err, os.RemoveAll(o.Dir)))
 }
 
@@ -128,10 +133,12 @@ func (f *probeFlags) options() (o probe.Options, changed map[string]string, err 
 	if entries, _ := os.ReadDir(f.output); len(entries) > 0 {
 		return o, nil, fmt.Errorf("--output: %s is not empty, want a new or empty directory", f.output)
 	}
+
 	file, err := systemfile.Load(f.system)
 	if err != nil {
 		return o, nil, err
 	}
+
 	changed, defaults := map[string]string{}, file.Vars()
 	for _, text := range f.set {
 		key, value, ok := strings.Cut(text, "=")
@@ -143,6 +150,7 @@ func (f *probeFlags) options() (o probe.Options, changed map[string]string, err 
 			delete(changed, key)
 		}
 	}
+
 	o.Duration = f.duration
 	o.Product, err = file.Product(changed)
 	return o, changed, err
@@ -155,6 +163,7 @@ func (f *probeFlags) store(cmd *cobra.Command, dir string, p *record.Probe) erro
 	for i := range p.Paths {
 		p.Paths[i].Reply = redactor.Text(p.Paths[i].Reply)
 	}
+
 	for i := range p.Notes {
 		p.Notes[i] = redactor.Text(p.Notes[i])
 	}
@@ -168,6 +177,7 @@ func (f *probeFlags) store(cmd *cobra.Command, dir string, p *record.Probe) erro
 	} else {
 		printProbe(cmd.OutOrStdout(), p)
 	}
+
 	err = errors.Join(atomicfile.Write(filepath.Join(dir, record.File), data, atomicfile.Options{}), view.Write(dir, p))
 	if err == nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "report: %s\n", filepath.Join(dir, view.PageFile))

@@ -94,6 +94,7 @@ func (f *publishFlags) run(cmd *cobra.Command, args []string) error {
 		}
 		options.Compare = append(options.Compare, [2]string{base, fresh})
 	}
+
 	p, err := site.Publish(f.out, onlyResults(cmd, args), options)
 	if errors.Is(err, site.ErrSource) {
 		return exit.Usage(err)
@@ -101,12 +102,14 @@ func (f *publishFlags) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	for _, name := range p.Added {
 		cmd.Printf("added %s\n", name)
 	}
 	for _, warning := range p.Warnings {
 		cmd.PrintErrf("warning: %s\n", warning)
 	}
+
 	for _, problem := range p.Damaged {
 		cmd.Printf("CORRUPT %s\n", problem)
 	}
@@ -129,6 +132,7 @@ func onlyResults(cmd *cobra.Command, paths []string) []string {
 	if len(results) == 0 {
 		return paths
 	}
+
 	for _, path := range paths {
 		if !slices.Contains(results, path) {
 			cmd.PrintErrf("note: skipped %s, which is not a result\n", path)

@@ -37,6 +37,7 @@ Exit codes: 0 valid, 1 the report could not be written, 2 DIR is not a result or
 			if err := drawStudy(cmd, args[0]); !errors.Is(err, network.ErrNotStudy) {
 				return err
 			}
+
 			rendered, err := reports.Render(args[0])
 			if errors.Is(err, reports.ErrResult) {
 				if whole, ok := studyOf(args[0]); ok {
@@ -48,6 +49,7 @@ Exit codes: 0 valid, 1 the report could not be written, 2 DIR is not a result or
 			if err != nil {
 				return err
 			}
+
 			cmd.Print(renderedText(rendered))
 			return renderedExit(rendered)
 		},

@@ -85,6 +85,7 @@ func (f *restoreFlags) check(cmd *cobra.Command) error {
 			}
 		}
 	}
+
 	switch {
 	case changed("dir") && f.dir == "":
 		return fmt.Errorf("--dir: empty, want a directory such as %s", clusterDirDefault)
@@ -95,6 +96,7 @@ func (f *restoreFlags) check(cmd *cobra.Command) error {
 	case f.nodes < 1:
 		return fmt.Errorf("--nodes: %d, want 1 to %d", f.nodes, cluster.NodesMax)
 	}
+
 	return nil
 }
 
@@ -102,6 +104,7 @@ func (f *restoreFlags) run(cmd *cobra.Command) error {
 	if err := f.check(cmd); err != nil {
 		return exit.Usage(err)
 	}
+
 	var c server.Config
 	var err error
 	if f.node.configFile != "" {
@@ -112,6 +115,7 @@ func (f *restoreFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
+
 	show, endProgress := showBytes(cmd.ErrOrStderr(), "read")
 	f.options.Progress = show
 	r, err := f.restore(cmd, c)
@@ -119,6 +123,7 @@ func (f *restoreFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return failedTransfer(cmd, err)
 	}
+
 	out := cmd.OutOrStdout()
 	printSource(out, r)
 	switch {
@@ -135,6 +140,7 @@ func (f *restoreFlags) run(cmd *cobra.Command) error {
 		}
 		fmt.Fprintln(out, "start raftmark node with the same settings")
 	}
+
 	return nil
 }
 
@@ -148,9 +154,11 @@ func (f *restoreFlags) restore(cmd *cobra.Command, c server.Config) (r server.Re
 		}
 		defer func() { err = release(err) }()
 	}
+
 	if !wholeCluster {
 		return server.Restore(cmd.Context(), c, o)
 	}
+
 	return cluster.Restore(cmd.Context(), cluster.Options{
 		Dir:    f.dir,
 		Nodes:  f.nodes,
@@ -168,6 +176,7 @@ func inputAsFile(ctx context.Context, in io.Reader, reread bool) (path string, r
 	if err != nil {
 		return "", nil, err
 	}
+
 	ctx, end := context.WithCancelCause(ctx)
 	context.AfterFunc(ctx, func() { _ = w.Close() })
 	go func() { _, err := io.Copy(w, in); end(err) }()
@@ -186,9 +195,11 @@ func inputAsFile(ctx context.Context, in io.Reader, reread bool) (path string, r
 		}
 		return named
 	}
+
 	if !reread {
 		return path, release, nil
 	}
+
 	spool, err := os.CreateTemp("", "raftmark-restore-")
 	if err != nil {
 		return "", nil, release(err)
@@ -198,6 +209,7 @@ func inputAsFile(ctx context.Context, in io.Reader, reread bool) (path string, r
 	if err = cmp.Or(err, spool.Close()); err != nil {
 		return "", nil, release(err)
 	}
+
 	path = spool.Name()
 	return path, release, nil
 }
@@ -222,6 +234,7 @@ func printSource(w io.Writer, r server.Restored) {
 	if !r.Taken.IsZero() {
 		kind = "backup of " + r.Taken.Format(time.RFC3339)
 	}
+
 	fmt.Fprintf(w, "source: %s, %s, term %d, index %d, %s of state\n",
 		kind, sourceText(r.FromCluster, r.FromClusterID, r.FromNode), r.Last.Term, r.Last.Index,
 		format.Bytes(float64(r.Bytes)))
@@ -232,6 +245,7 @@ func printSource(w io.Writer, r server.Restored) {
 		}
 		fmt.Fprintf(w, "the node did not know whether entries %d to %d were committed: %s\n", r.Committed+1, r.LogEnd, fate)
 	}
+
 	if r.LogTruncated {
 		fmt.Fprintln(w, "warning: the node's disk may have lost the end of its log; another node may have more")
 	}

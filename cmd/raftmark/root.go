@@ -87,6 +87,7 @@ func addSubcommands(root *cobra.Command) {
 		}
 		root.AddCommand(commands...)
 	}
+
 	group("Measure", newBenchCommand(), newABCommand(), newLoadCommand(), newStudyCommand(), newCalibrateCommand(),
 		newListCommand(), newSystemCommand(), newProbeCommand())
 	group("Analyze", newReportCommand(), newCompareCommand(), newCheckCommand(), newTraceCommand(), newPublishCommand(),
@@ -95,6 +96,7 @@ func addSubcommands(root *cobra.Command) {
 		newRestoreCommand(), newConvertLogCommand())
 	group("Develop", newLearnCommand(), newSimCommand(), newVerifyCommand())
 	root.AddCommand(newVersionCommand())
+
 	// Benchmarks and package builds run these commands; users do not.
 	for _, cmd := range []*cobra.Command{
 		newAgentCommand(), newCarriedCommand(), newWireCommand(), newExchangeEndCommand(), newManCommand(),

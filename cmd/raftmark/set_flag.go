@@ -43,10 +43,12 @@ func (f *setFlag) apply(cmd *cobra.Command, c *server.Config) error {
 		case cmd.Flags().Changed(flag):
 			return fmt.Errorf("--set: %s is also set by --%s", key, flag)
 		}
+
 		seen[key] = true
 		if err := settings.Set(c, key, value, false); err != nil {
 			return fmt.Errorf("--set: %w", err)
 		}
 	}
+
 	return nil
 }

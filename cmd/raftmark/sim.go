@@ -101,6 +101,7 @@ func (f *simFlags) options() (sim.Options, error) {
 	if err := errors.Join(errWithout, errOnly); err != nil {
 		return sim.Options{}, err
 	}
+
 	if f.atMost < 0 {
 		return sim.Options{}, fmt.Errorf("--time-limit = %v: want at least 0", f.atMost)
 	}
@@ -110,6 +111,7 @@ func (f *simFlags) options() (sim.Options, error) {
 	if f.seeds < 1 { // package sim would treat 0 as its default
 		return sim.Options{}, fmt.Errorf("--seeds = %d: want at least 1", f.seeds)
 	}
+
 	campaign := sim.CampaignOptions{From: f.from, Seeds: f.seeds, Parallel: f.parallel, Run: o}
 	return o, campaign.WithDefaults().Validate()
 }
@@ -124,6 +126,7 @@ func runSimSeed(ctx context.Context, w io.Writer, f *simFlags, o sim.Options) er
 			}
 		}
 	}
+
 	r, err := sim.Run(o)
 	if err = errors.Join(err, failed, ctx.Err()); err != nil {
 		return err
@@ -131,6 +134,7 @@ func runSimSeed(ctx context.Context, w io.Writer, f *simFlags, o sim.Options) er
 	if err := r.Coverage.Print(w); err != nil {
 		return err
 	}
+
 	violations := 0
 	if r.Violation != nil {
 		violations = 1
@@ -138,6 +142,7 @@ func runSimSeed(ctx context.Context, w io.Writer, f *simFlags, o sim.Options) er
 	if _, err := fmt.Fprintf(w, "%-28s %#14x\n%-28s %14d\n", "hash", r.Hash, "violations", violations); err != nil {
 		return err
 	}
+
 	if r.Violation == nil {
 		return nil
 	}
@@ -159,6 +164,7 @@ func runSimSeeds(ctx context.Context, w, progress io.Writer, f *simFlags, o sim.
 			fmt.Fprintf(progress, "%d of %d runs, %.1f simulated hours\n", done, f.seeds, sum.Simulated.Hours())
 		}
 	}
+
 	s, err := f.campaign(ctx, campaign, now)
 	if err != nil && !errors.Is(err, context.Canceled) {
 		return err
@@ -170,6 +176,7 @@ func runSimSeeds(ctx context.Context, w, progress io.Writer, f *simFlags, o sim.
 		s.Coverage.Simulated.Seconds()/max(s.Took.Seconds(), 1e-9), "violations", len(s.Failures)); err != nil {
 		return err
 	}
+
 	for _, failing := range s.Failures {
 		small, runs, err := sim.Shrink(ctx, failing)
 		if err != nil {
@@ -182,6 +189,7 @@ func runSimSeeds(ctx context.Context, w, progress io.Writer, f *simFlags, o sim.
 			return err
 		}
 	}
+
 	switch {
 	case len(s.Failures) > 0:
 		return exit.Error{Code: exit.Unsafe}

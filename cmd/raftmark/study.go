@@ -70,15 +70,18 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 	if err := checkProgress(f.progress); err != nil {
 		return exit.Usage(err)
 	}
+
 	name := "network"
 	for _, flag := range []string{"rtt", "loss"} {
 		if cmd.Flags().Changed(flag) {
 			name += "-" + flag + cmd.Flags().Lookup(flag).Value.String()
 		}
 	}
+
 	if f.quick {
 		name += "-quick"
 	}
+
 	f.dir = cmp.Or(f.dir, filepath.Join("results", name))
 	plan, err := f.plan(cmd.Flags().Changed)
 	if err != nil {
@@ -87,6 +90,7 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 	if here, err := inLab(); !here {
 		return err
 	}
+
 	interrupt.OutlivePipes()
 	show := newProgressView(cmd.ErrOrStderr(), f.progress, f.quiet)
 	err = study.Run(cmd.Context(), study.Options{
@@ -97,10 +101,12 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 			show.note(fmt.Sprintf("measurement %d of %d: %s", finished+1, total, c.Name()))
 		},
 	})
+
 	show.clear()
 	if errors.Is(err, study.ErrLocked) || errors.Is(err, outdir.ErrForeign) {
 		return exit.Usage(err)
 	}
+
 	drawn := drawStudy(cmd, f.dir)
 	switch {
 	case cmd.Context().Err() != nil:
@@ -125,6 +131,7 @@ func (f *studyFlags) plan(given func(flag string) bool) (study.Plan, error) {
 	case !(f.loss >= 0 && f.loss <= lossMax):
 		return study.Plan{}, fmt.Errorf("--loss %.4g%%: must be 0 to %g%%", 100*f.loss, 100*lossMax)
 	}
+
 	grid := study.Full()
 	if f.quick {
 		grid = study.Quick()
@@ -138,6 +145,7 @@ func (f *studyFlags) plan(given func(flag string) bool) (study.Plan, error) {
 	if given("rtt") || given("loss") {
 		grid.Limited = nil
 	}
+
 	plan := grid.Plan()
 	if !given("rtt") && !given("loss") && study.IsEarlier(f.dir) {
 		plan = study.Earlier(f.quick, f.budget > 0)
@@ -145,6 +153,7 @@ func (f *studyFlags) plan(given func(flag string) bool) (study.Plan, error) {
 	if f.budget > 0 {
 		plan = plan.WithBudget(f.budget)
 	}
+
 	plan.Runs = cmp.Or(f.runs, plan.Runs)
 	return plan, nil
 }

@@ -65,6 +65,7 @@ func (f *systemCheckFlags) run(cmd *cobra.Command, name string) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
+
 	interrupt.OutlivePipes()
 	dir, err := os.MkdirTemp("", "raftmark-check-")
 	if err == nil {
@@ -73,6 +74,7 @@ func (f *systemCheckFlags) run(cmd *cobra.Command, name string) error {
 	if err != nil {
 		return err
 	}
+
 	out := cmd.OutOrStdout()
 	options := testbed.Options{Product: p, Dir: dir, StartWithin: f.timeout}
 	err = testbed.Check(cmd.Context(), options, func(s testbed.Step) {
@@ -82,6 +84,7 @@ func (f *systemCheckFlags) run(cmd *cobra.Command, name string) error {
 			fmt.Fprintf(out, "ok    %-8s %s (%.1fs)\n", s.Name, s.Detail, s.Took.Seconds())
 		}
 	})
+
 	if cmd.Context().Err() != nil {
 		return exit.Error{Code: exit.Interrupted, Err: errors.Join(errors.New("interrupted"), os.RemoveAll(dir))}
 	}
@@ -95,6 +98,7 @@ func (f *systemCheckFlags) run(cmd *cobra.Command, name string) error {
 		}
 		fmt.Fprintf(out, "next: %s\n", redact.New().Text(next))
 	}
+
 	return errors.Join(err, os.RemoveAll(dir))
 }
 
@@ -102,6 +106,7 @@ func (f *systemCheckFlags) product(name string) (product.Product, error) {
 	if f.timeout <= 0 {
 		return product.Product{}, fmt.Errorf("--timeout %v: must be above 0s", f.timeout)
 	}
+
 	vars := map[string]string{}
 	for _, text := range f.set {
 		key, value, ok := strings.Cut(text, "=")
@@ -110,6 +115,7 @@ func (f *systemCheckFlags) product(name string) (product.Product, error) {
 		}
 		vars[key] = value
 	}
+
 	file, err := systemfile.Load(name)
 	if err != nil {
 		return product.Product{}, err
@@ -150,6 +156,7 @@ func printEvidence(out io.Writer, err error, redactor redact.Redactor) bool {
 			fmt.Fprintf(out, "    %s\n", strings.Map(printable, redactor.Text(line)))
 		}
 	}
+
 	lines := func(text string) []string {
 		return strings.FieldsFunc(text, func(c rune) bool { return c == '\n' || c == '\r' })
 	}
@@ -157,6 +164,7 @@ func printEvidence(out io.Writer, err error, redactor redact.Redactor) bool {
 		section("request", lines(exchange.Request))
 		section("reply", lines(exchange.Reply))
 	}
+
 	node, ok := errors.AsType[*testbed.NodeError](err)
 	if ok {
 		if len(node.Head) > 0 {

@@ -38,6 +38,7 @@ standard output. An existing file is never overwritten.`,
 				}
 				text = file.Text()
 			}
+
 			name := append(args, "system.yaml")[0]
 			if name == "-" {
 				_, err := cmd.OutOrStdout().Write(text)
@@ -46,6 +47,7 @@ standard output. An existing file is never overwritten.`,
 			if err := createSystemFile(name, text); err != nil {
 				return err
 			}
+
 			_, err := fmt.Fprintf(cmd.OutOrStdout(), "wrote %s; edit it, then test it with raftmark system check\n", name)
 			return err
 		},

@@ -69,6 +69,7 @@ Exit codes: 0 written; 1 a file could not be written; 2 usage error, no such tri
 			return f.run(cmd, args)
 		},
 	}
+
 	cmd.Flags().IntVar(&f.Trial, "trial", 0,
 		"trial number within its arm and fault kind (default: the median and the worst trial)")
 	cmd.Flags().StringVar(&f.Kind, "kind", "", "fault kind (default: all; with --trial, the first kind that has that "+
@@ -121,6 +122,7 @@ func (f *traceFlags) validate(args []string) error {
 			sources++
 		}
 	}
+
 	var errs valid.Errors
 	errs.Check(sources == 1, "trace: want exactly one of a result directory, a script and --seed")
 	errs.Check(!f.hasTrial || f.Trial >= 1, "--trial = %d: want at least 1", f.Trial)
@@ -130,6 +132,7 @@ func (f *traceFlags) validate(args []string) error {
 	if !f.hasSeed && (f.from != 0 || f.to != 0 || f.without != "" || f.only != "") {
 		errs = append(errs, errors.New("--from, --to, --without and --only require --seed"))
 	}
+
 	errs.Check(f.from >= 0 && f.to >= 0 && (f.to == 0 || f.to > f.from),
 		"--from = %v, --to = %v: want 0 <= from < to", f.from, f.to)
 	errs.Check(f.messages >= 1, "--messages = %d: want at least 1", f.messages)
@@ -160,12 +163,14 @@ func (f *traceFlags) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	if out == "" {
 		out = "."
 	}
 	if err := outdir.Update(out, func(fresh string) error { return plot.Write(fresh, figures) }); err != nil {
 		return fmt.Errorf("write the diagram: %w", err)
 	}
+
 	for _, figure := range figures {
 		cmd.Printf("%s\n  %s.svg (.png, .csv)\n", figure.Title, filepath.Join(out, figure.Name))
 	}
@@ -182,16 +187,19 @@ func (f *traceFlags) seedFigures() ([]plot.Figure, error, error) {
 		Duration:  time.Duration(f.seconds * float64(time.Second)),
 		Chronicle: &chronicle.Recorder{},
 	}
+
 	var errWithout, errOnly error
 	o.Without, errWithout = sim.ParseClasses(f.without)
 	o.Only, errOnly = sim.ParseClasses(f.only)
 	if err := errors.Join(errWithout, errOnly, o.WithDefaults().Validate()); err != nil {
 		return nil, nil, exit.Usage(err)
 	}
+
 	r, err := sim.Run(o)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	d, err := spacetime.Seed(o.Chronicle.Record(), spacetime.Part{
 		Seed:        f.seed,
 		From:        f.from,
@@ -201,6 +209,7 @@ func (f *traceFlags) seedFigures() ([]plot.Figure, error, error) {
 	if err != nil {
 		return nil, nil, exit.Usage(fmt.Errorf("--from = %v: %w", f.from, err))
 	}
+
 	var breach error
 	if r.Violation != nil {
 		breach = r.Violation
@@ -223,6 +232,7 @@ func (f *traceFlags) scriptFigures() ([]plot.Figure, error, error) {
 	default:
 		return nil, nil, exit.Usage(err)
 	}
+
 	script := rafttest.Script{Chronicle: &chronicle.Recorder{}}
 	err = rafttest.RunScript(&script, text)
 	record := script.Chronicle.Record()
@@ -230,6 +240,7 @@ func (f *traceFlags) scriptFigures() ([]plot.Figure, error, error) {
 		return nil, nil, exit.Usage(fmt.Errorf("%s: nothing to draw: %w", f.script,
 			errors.Join(err, errors.New("the script has no steps"))))
 	}
+
 	name := strings.TrimSuffix(filepath.Base(f.script), filepath.Ext(f.script))
 	return []plot.Figure{plot.SpaceTimeDiagram(spacetime.Script(name, record))}, err, nil
 }

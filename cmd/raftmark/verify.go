@@ -68,10 +68,12 @@ func verify(cmd *cobra.Command, files []string, quiet bool) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
+
 	if parted > 0 {
 		err := fmt.Errorf("%d of %d values do not match their results", parted, len(findings))
 		return exit.Error{Code: exit.Threshold, Err: err}
 	}
+
 	cmd.Printf("all %d values match their results\n", len(findings))
 	return nil
 }

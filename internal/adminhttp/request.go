@@ -69,6 +69,7 @@ func Open(ctx context.Context, client *http.Client, method, address, path string
 			return nil, err
 		}
 	}
+
 	var replied atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotFirstResponseByte: func() { replied.Store(true) }})
 	request, err := http.NewRequestWithContext(ctx, method, "http://"+address+path, &content)
@@ -78,6 +79,7 @@ func Open(ctx context.Context, client *http.Client, method, address, path string
 	if body != nil {
 		request.Header.Set("Content-Type", "application/json")
 	}
+
 	response, err := client.Do(request)
 	if err != nil {
 		err = errors.Unwrap(err) // strip the *url.Error, which repeats the address and path
@@ -88,13 +90,16 @@ func Open(ctx context.Context, client *http.Client, method, address, path string
 		}
 		return nil, TransportError{err}
 	}
+
 	if response.StatusCode == http.StatusOK {
 		return response, nil
 	}
+
 	text, err := read(response, errorBytesMax)
 	if err != nil {
 		return nil, err
 	}
+
 	var reason struct{ Error string }
 	_ = json.Unmarshal(text, &reason) // the body may be plain text
 	return nil, &StatusError{Code: response.StatusCode, Body: text, Reason: reason.Error}

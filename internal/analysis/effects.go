@@ -104,6 +104,7 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []resul
 			}
 			effects, detected = append(effects, effect), detected || e.Differs() || len(e.Given) > 0
 		}
+
 		if ranked := matrix.Ranking(rule); len(ranked) > 1 {
 			k := Ranking{Key: s.Key, Best: s.arms[ranked[0].Cell], Affected: detected}
 			for _, other := range ranked[1:] {
@@ -112,6 +113,7 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []resul
 			rankings = append(rankings, k)
 		}
 	}
+
 	slices.SortStableFunc(effects, func(a, b result.Effect) int { return cmp.Compare(b.Ratio, a.Ratio) })
 	return effects, rankings
 }
@@ -129,6 +131,7 @@ func rules(r *result.Result, all []*series) func(*series) stats.Rule {
 			primary += n
 		}
 	}
+
 	return func(s *series) stats.Rule {
 		rule := stats.Rule{Comparisons: primary, HigherIsBetter: s.HigherIsBetter()}
 		switch sequential := r.Summary.Sequential; {
@@ -155,6 +158,7 @@ func seriesOf(r *result.Result) (axes []string, all []*series) {
 	if len(r.Summary.Arms) > sizeMax {
 		return nil, nil
 	}
+
 	byKey := map[Key]*series{}
 	for i := range r.Summary.Arms {
 		arm := &r.Summary.Arms[i]
@@ -168,6 +172,7 @@ func seriesOf(r *result.Result) (axes []string, all []*series) {
 		if r.Summary.Has(arm.Name, result.SeverityInvalid) || r.Summary.Has(arm.Name, result.SeverityUnsafe) {
 			continue
 		}
+
 		for _, m := range Metrics(r, arm) {
 			if m.Missing > 0 {
 				continue
@@ -181,6 +186,7 @@ func seriesOf(r *result.Result) (axes []string, all []*series) {
 			s.arms, s.cells = append(s.arms, arm.Name), append(s.cells, stats.Cell{Levels: values, Group: m.Group})
 		}
 	}
+
 	return axes, append(all, acrossPoints(r, axes, all)...)
 }
 

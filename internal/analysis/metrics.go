@@ -116,6 +116,7 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 	ms.addSteady(r, arm)
 	ms.addFaults(r, arm)
 	ms.addExchange(r, arm)
+
 	var all []Metric
 	for _, m := range ms.all {
 		var paired bool
@@ -123,6 +124,7 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 		if !paired {
 			m.Rounds = nil
 		}
+
 		m.Final = r.Summary.Sequential != nil && slices.Contains(r.Summary.Sequential.Final, arm.Name)
 		tail := m.Name == TailMean || m.Name == metric.SlowestOf100 || m.Name == ResponseP99 ||
 			m.Definition().PartOf == ResponseP99
@@ -139,6 +141,7 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 			all = append(all, *m)
 		}
 	}
+
 	return all
 }
 
@@ -192,12 +195,14 @@ func (ms *metrics) addFaults(r *result.Result, arm *result.Arm) {
 		if f.Kind == result.KindNoOp {
 			continue
 		}
+
 		ms.round = 0
 		for i := range r.Trials {
 			t := &r.Trials[i]
 			if t.Arm != arm.Name || t.Kind != f.Kind {
 				continue
 			}
+
 			ms.round++
 			for _, field := range metric.Fault.Fields() {
 				switch _, measured := field.Value(t); {
@@ -212,6 +217,7 @@ func (ms *metrics) addFaults(r *result.Result, arm *result.Arm) {
 			}
 		}
 	}
+
 	for _, f := range r.Summary.FindingsOf(arm.Name) {
 		kind, _ := f.Values["kind"].(string)
 		if m := ms.byKey[Key{Outage, kind}]; m != nil && f.Code == finding.OutageCorrectedBound {

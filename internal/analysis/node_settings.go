@@ -30,6 +30,7 @@ func alternatives(all []map[string]string, absent string) map[string]string {
 			values[key] = append(values[key], value)
 		}
 	}
+
 	joined := map[string]string{}
 	for key, list := range values {
 		if len(list) < len(all) && absent != "" {

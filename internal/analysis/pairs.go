@@ -79,16 +79,19 @@ func PairRule(s *result.Sequential, k Key) stats.Rule {
 	if s.Precision == 0 || len(s.Pairs) == 0 {
 		return rule
 	}
+
 	weight := func(name string) float64 {
 		if metric.Named(name).Robust {
 			return robustWeight
 		}
 		return 1
 	}
+
 	sum := 0.0
 	for _, p := range s.Pairs {
 		sum += weight(p.Metric)
 	}
+
 	rule.Weight = weight(k.Name) * float64(len(s.Pairs)) / sum
 	return rule
 }
@@ -101,6 +104,7 @@ func Decide(r *result.Result) {
 	for _, arm := range r.Summary.Arms {
 		arms, named[arm.Name] = append(arms, arm.Name), arm
 	}
+
 	conditions := Conditions(arms)
 	pairs := []result.Pair{}
 	effects := 0
@@ -120,6 +124,7 @@ func Decide(r *result.Result) {
 			}
 		}
 	}
+
 	s := r.Summary.Sequential
 	s.Pairs = pairs
 	s.Comparisons = max(len(pairs), effects)

@@ -24,11 +24,13 @@ func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*ser
 		if len(points) == 0 {
 			continue
 		}
+
 		arms := slices.MaxFunc(points, func(a, b *series) int { return len(a.arms) - len(b.arms) }).arms
 		points = slices.DeleteFunc(points, func(s *series) bool { return !slices.Equal(s.arms, arms) })
 		if len(points) < 2 {
 			continue
 		}
+
 		mean := &series{Key: Key{name, AllPoints}, arms: arms}
 		for i, arm := range arms {
 			means := map[Key]float64{}
@@ -37,6 +39,7 @@ func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*ser
 				means[s.Key] = math.Log(s.cells[i].Mean())
 				center += means[s.Key] / float64(len(points))
 			}
+
 			cell := stats.Cell{Levels: points[0].cells[i].Levels}
 			for round, run := range metricsByRun(r, arm) {
 				// Average the deviations from each load level's mean, so that a run that lacks a level stays comparable.
@@ -48,9 +51,11 @@ func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*ser
 						n++
 					}
 				}
+
 				if n == 0 {
 					continue
 				}
+
 				cell.Values = append(cell.Values, math.Exp(center+sum/n))
 				if first := points[0].cells[i]; first.Rounds != nil {
 					cell.Rounds = append(cell.Rounds, round+1)
@@ -58,10 +63,13 @@ func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*ser
 					cell.Stopping = first.Stopping
 				}
 			}
+
 			mean.cells = append(mean.cells, cell)
 		}
+
 		pooled = append(pooled, mean)
 	}
+
 	return pooled
 }
 
@@ -72,6 +80,7 @@ func metricsByRun(r *result.Result, name string) (runs [][]Metric) {
 	if len(closed) == 0 {
 		closed = [][]result.ClosedPoint{arm.Closed}
 	}
+
 	for _, points := range closed {
 		runs = append(runs, Metrics(&result.Result{}, &result.Arm{Closed: points}))
 	}
@@ -81,6 +90,7 @@ func metricsByRun(r *result.Result, name string) (runs [][]Metric) {
 			rows[row.Run] = append(rows[row.Run], *row)
 		}
 	}
+
 	for _, run := range slices.Sorted(maps.Keys(rows)) {
 		runs = append(runs, Metrics(&result.Result{Exchange: rows[run]}, &result.Arm{Name: name}))
 	}

@@ -23,6 +23,7 @@ func Ratios(r *result.Result, from, to string) func(Key) (c stats.Comparison, ok
 		}
 		ratios[Key{e.Metric, e.At}] = c
 	}
+
 	return func(key Key) (stats.Comparison, bool) {
 		c, ok := ratios[withoutAxes(key, axes)]
 		return c, ok

@@ -36,20 +36,24 @@ func ParseSelector(text string) (Selector, error) {
 	if name, value, ok := strings.Cut(text, "="); ok { // the value of a load point can have a unit
 		canonical = strings.ToLower(name) + "=" + value
 	}
+
 	parts := selectorForm.FindStringSubmatch(canonical)
 	if parts == nil {
 		return Selector{}, fmt.Errorf("%q is not a valid metric name (examples: response.p99, outage[leader-kill])", text)
 	}
+
 	s := Selector{Metric: parts[1], Statistic: strings.Replace(parts[2], "p99.9", "p999", 1), At: parts[3]}
 	if s.Statistic == "" && s.OfFault() {
 		s.Statistic = "p50"
 	}
+
 	var families []string
 	for _, m := range metric.All() {
 		if m.Gated() && !slices.Contains(families, m.Family()) {
 			families = append(families, m.Family())
 		}
 	}
+
 	statistics := []string{"min", "p50", "p90", "p95", "p99", "p999", "max"}
 	switch m := s.Definition(); {
 	case !m.Gated() && m.AB != nil:
@@ -63,6 +67,7 @@ func ParseSelector(text string) (Selector, error) {
 		return Selector{}, fmt.Errorf("statistic %q must be one of %s, as in %s.p99", parts[2],
 			strings.Join(statistics, ", "), s.Metric)
 	}
+
 	return s, nil
 }
 

@@ -42,6 +42,7 @@ func SteadyRuns(arm *result.Arm) []result.SteadyRun {
 			Disturbed:       s.Disturbed,
 		}}
 	}
+
 	return arm.SteadyRuns
 }
 
@@ -52,8 +53,10 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 	if arm.Steady == nil {
 		return
 	}
+
 	arm = new(arm.Whole())
 	runs := SteadyRuns(arm)
+
 	// Compare throughput only if some arm was overloaded. Otherwise it just equals the offered rate.
 	limited := false
 	overloaded := false
@@ -69,6 +72,7 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 			}
 		}
 	}
+
 	// Among many rounds, some have send lag in their tail. Omitting those would select rounds by their latency, so they
 	// stay unless they are the majority.
 	inflated := slices.DeleteFunc(slices.Clone(runs), func(run result.SteadyRun) bool { return run.Inflated == "" })
@@ -80,6 +84,7 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 		if tolerated {
 			run.Inflated = ""
 		}
+
 		if _, late := Committed(arm.Steady); limited && late && committedMore(run.CommittedPerS, run.AchievedPerS) {
 			m := ms.add(Throughput, "", run.CommittedPerS)
 			m.LowerBound = m.LowerBound || !OnlyWrites(arm)
@@ -88,12 +93,14 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 			keptUp := run.AchievedPerS >= keptUpMin*run.OfferedPerS
 			m.LowerBound = m.LowerBound || !overloaded || abandoned || (keptUp && run.OfferedPerS > 0)
 		}
+
 		known := func(response *float64, name string) float64 { // caps censored values at the time actually waited
 			if waited, ok := byRun[max(1, run.Run)][name].(float64); ok && waited > 0 {
 				return min(orZero(response), waited)
 			}
 			return orZero(response)
 		}
+
 		if finding.Inflates(run.Inflated, "p99") && !overloaded { // an inflated p99 is only an upper bound
 			run.ResponseUs.P99 = nil
 			run.TailMeanUs = 0
@@ -102,17 +109,20 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 		if run.Inflated == "p50" && !overloaded {
 			run.ResponseUs.P50 = nil
 		}
+
 		ms.add(ResponseP50, "", known(run.ResponseUs.P50, finding.WaitedP50)).LowerBound = overloaded
 		ms.add(ResponseP99, "", known(run.ResponseUs.P99, finding.WaitedP99)).LowerBound = overloaded
 		ms.add(TailMean, "", run.TailMeanUs).LowerBound = overloaded
 		censored := byRun[max(1, run.Run)] != nil
 		ms.addParts(&run, overloaded, censored)
+
 		if arm.Steady.StallUs > 0 { // older results are compared without these
 			ms.add(metric.SlowestOf100, "", run.SlowestOf100Us).LowerBound = overloaded
 			ms.addQuantile(metric.ResponseP90, run.ResponseUs.P90, &run, overloaded, censored)
 			ms.addQuantile(metric.ResponseP95, run.ResponseUs.P95, &run, overloaded, censored)
 		}
 	}
+
 	for _, f := range metric.Steady.Fields() {
 		if !f.Secondary || f.Name == TailMean || f.Name == metric.SlowestOf100 || f.PartOf != "" {
 			continue // added above, with corrections

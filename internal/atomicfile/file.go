@@ -81,6 +81,7 @@ func (f *File) Commit() (err error) {
 	if f.options.Sync < SyncAll {
 		return nil
 	}
+
 	dir, err := descriptors.Await(func() (*os.File, error) { return os.Open(filepath.Dir(f.target)) })
 	if err != nil {
 		return err

@@ -13,8 +13,10 @@ const Every = 40 * time.Millisecond
 func Until(ctx context.Context, limit time.Duration, done func() bool) (bool, error) {
 	deadline := time.NewTimer(limit)
 	defer deadline.Stop()
+
 	tick := time.NewTicker(Every)
 	defer tick.Stop()
+
 	for {
 		if done() {
 			return true, nil

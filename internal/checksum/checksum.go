@@ -47,6 +47,7 @@ func Read(path string, valid func(name string) bool) (l List, line int, err erro
 		return nil, 0, err
 	}
 	defer func() { _ = file.Close() }()
+
 	l, scanner := List{}, bufio.NewScanner(file)
 	for line = 1; scanner.Scan(); line++ {
 		sum, name, ok := strings.Cut(scanner.Text(), "  ")
@@ -58,5 +59,6 @@ func Read(path string, valid func(name string) bool) (l List, line int, err erro
 		}
 		l[name] = sum
 	}
+
 	return l, 0, scanner.Err()
 }

@@ -21,6 +21,7 @@ func Pipes(cmd *exec.Cmd) (in io.WriteCloser, out *os.File, err error) {
 	if in, err = cmd.StdinPipe(); err != nil {
 		return nil, nil, err
 	}
+
 	out, theirs, err := os.Pipe()
 	if err != nil {
 		return nil, nil, errors.Join(err, in.Close(), cmd.Stdin.(io.Closer).Close())
@@ -31,6 +32,7 @@ func Pipes(cmd *exec.Cmd) (in io.WriteCloser, out *os.File, err error) {
 	if err != nil {
 		return nil, nil, errors.Join(err, out.Close())
 	}
+
 	return in, out, nil
 }
 

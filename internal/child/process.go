@@ -41,19 +41,23 @@ func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 		return nil, err
 	}
 	defer func() { _ = output.Close() }() // the child has its own copy
+
 	from, err := output.Seek(0, io.SeekEnd)
 	if err != nil {
 		return nil, err
 	}
+
 	cmd := program.Pin(exec.Command(s.Program, s.Args...))
 	cmd.Stdout = output
 	cmd.Stderr = output
 	cmd.Env = append(os.Environ(), s.Env...) // if a variable is repeated, the last value wins
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+
 	parent, err := cmd.StdinPipe()
 	if err != nil {
 		return nil, err
 	}
+
 	if start == nil {
 		start = (*exec.Cmd).Start
 	}
@@ -65,6 +69,7 @@ func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 		_, _ = cmd.Process.Kill(), cmd.Wait()
 		return nil, err
 	}
+
 	p := &Process{cmd: cmd, log: s.Log, logFrom: from, parent: parent, done: make(chan struct{})}
 	go func() {
 		err := cmd.Wait() // also closes the pipe
@@ -77,6 +82,7 @@ func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 		}
 		close(p.done)
 	}()
+
 	return p, nil
 }
 

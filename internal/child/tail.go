@@ -23,13 +23,16 @@ func Tail(name string, from int64) string {
 		return ""
 	}
 	defer func() { _ = file.Close() }()
+
 	if size, err := file.Seek(0, io.SeekEnd); err == nil {
 		_, _ = file.Seek(max(from, size-tailBytes), io.SeekStart)
 	}
+
 	text, err := io.ReadAll(io.LimitReader(file, tailBytes))
 	if err != nil {
 		return ""
 	}
+
 	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
 	if reason, ok := strings.CutPrefix(lines[len(lines)-1], errorPrefix); ok {
 		return reason

@@ -66,24 +66,30 @@ func (c *Worker) Tell(ctx context.Context, takes time.Duration, command, answer 
 	if err != nil {
 		return fmt.Errorf("encode a command for %s: %w", c.name, err)
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.closed {
 		return fmt.Errorf("%s: %w", c.name, ErrClosed)
 	}
+
 	within := takes + replyTimeout
 	ctx, cancel := context.WithTimeoutCause(ctx, within, fmt.Errorf("%s did not reply within %v", c.name, within))
 	defer cancel()
+
 	inTime := context.AfterFunc(ctx, c.kill)
 	if _, err = c.in.Write(append(line, '\n')); err == nil {
 		err = c.answers.Decode(answer)
 	}
+
 	if !inTime() {
 		return context.Cause(ctx)
 	}
 	if err == nil {
 		return nil
 	}
+
 	late := time.AfterFunc(exitTimeout, c.kill) // give the worker time to print an error and exit
 	<-c.ended
 	late.Stop()
@@ -104,9 +110,11 @@ func (c *Worker) kill() { _ = c.cmd.Process.Kill() }
 func (c *Worker) Close() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.closed {
 		return nil
 	}
+
 	c.closed = true
 	_ = c.in.Close() // fails only if the process has exited
 	stuck := time.AfterFunc(replyTimeout, c.kill)

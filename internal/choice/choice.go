@@ -99,6 +99,7 @@ func Untagged(t reflect.Type) (keys []string) {
 			keys = append(keys, key)
 		}
 	}
+
 	slices.Sort(keys)
 	return slices.Compact(keys)
 }

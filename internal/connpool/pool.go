@@ -274,6 +274,7 @@ func (g *group[C]) shortest(connsMax, depthMax int) (best *Slot[C]) {
 			depthMax = s.depth
 		}
 	}
+
 	return best
 }
 

@@ -62,6 +62,7 @@ func Message(code string, values Values) string {
 	if text, ok := values[Text].(string); ok {
 		return text
 	}
+
 	text, ok := expand(Of(code).Message, values)
 	if !ok {
 		text = code
@@ -70,11 +71,13 @@ func Message(code string, values Values) string {
 		}
 		return text
 	}
+
 	for _, template := range []string{"{at}: ", "{fault} trial {trial:0}: "} {
 		if prefix, ok := expand(template, values); ok {
 			text = prefix + text
 		}
 	}
+
 	for _, template := range []string{": {detail}", " (host {host})"} {
 		if suffix, ok := expand(template, values); ok {
 			text += suffix
@@ -92,6 +95,7 @@ func expand(template string, values Values) (text string, ok bool) {
 		if p.name == "" {
 			break
 		}
+
 		value := Scalar(values[p.name])
 		number, isNumber := value.(float64)
 		switch {
@@ -114,6 +118,7 @@ func expand(template string, values Values) (text string, ok bool) {
 			text += strconv.FormatFloat(number, 'f', decimals, 64)
 		}
 	}
+
 	return text, text != ""
 }
 
@@ -136,6 +141,7 @@ func Scalar(value any) any {
 	case time.Duration:
 		return float64(v) / float64(time.Millisecond)
 	}
+
 	return fmt.Sprint(value)
 }
 

@@ -21,11 +21,13 @@ func Parse(sentence string) (code string, run int, values Values) {
 			}
 		}
 	}
+
 	body := sentence
 	host := ""
 	if i := strings.LastIndex(body, " (host "); i >= 0 && strings.HasSuffix(body, ")") {
 		body, host = body[:i], body[i+len(" (host "):len(body)-1]
 	}
+
 	// Use the leftmost match, because the details of an error or a repeated run may quote another message.
 	code, values, whole := Other, Values{}, false
 	for from, scopes := 0, 0; scopes <= scopesMax; scopes++ {
@@ -42,6 +44,7 @@ func Parse(sentence string) (code string, run int, values Values) {
 		}
 		from += i + len(": ")
 	}
+
 	if host != "" {
 		values[Host] = host
 	}
@@ -67,6 +70,7 @@ func bestMatch(text string) (code string, values Values, whole bool) {
 		if k.Code == Other {
 			continue
 		}
+
 		for _, template := range append([]string{k.Message}, k.old...) {
 			found, rest, ok := match(template, text)
 			if !ok || len(rest) >= left {
@@ -83,6 +87,7 @@ func bestMatch(text string) (code string, values Values, whole bool) {
 			left = len(rest)
 		}
 	}
+
 	return code, values, whole
 }
 
@@ -100,6 +105,7 @@ func match(template, text string) (values Values, rest string, ok bool) {
 		if p.name == "" {
 			return values, text, true
 		}
+
 		next, _, _ := cut(after)
 		end := strings.Index(text, next)
 		if next == "" {
@@ -112,6 +118,7 @@ func match(template, text string) (values Values, rest string, ok bool) {
 		if values[p.name], ok = p.parse(text[:end]); !ok {
 			return nil, "", false
 		}
+
 		template = after
 		text = text[end:]
 	}

@@ -38,6 +38,7 @@ func Start(port int, style string, files ...fs.FS) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the port of the page: %w", err)
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Server{mux: http.NewServeMux(), address: l.Addr().String(), token: rand.Text(), cancel: cancel}
 	s.http = &http.Server{
@@ -47,6 +48,7 @@ func Start(port int, style string, files ...fs.FS) (*Server, error) {
 		MaxHeaderBytes: 64 << 10,
 		BaseContext:    func(net.Listener) context.Context { return ctx },
 	}
+
 	s.Public("GET /style.css", func(w http.ResponseWriter, r *http.Request) {
 		http.ServeContent(w, r, "style.css", time.Time{}, strings.NewReader(style))
 	})
@@ -89,6 +91,7 @@ func (s *Server) Private(pattern string, handler http.HandlerFunc) {
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	s.serving.RLock()
 	defer s.serving.RUnlock()
+
 	// Ignore the port in the Host header, because an SSH tunnel may use a different local port.
 	host := (&url.URL{Host: r.Host}).Hostname()
 	origin := r.Header.Get("Origin")

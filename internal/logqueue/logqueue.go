@@ -28,13 +28,16 @@ func Flush(l *slog.Logger) bool {
 	if q == nil {
 		return true
 	}
+
 	q.mu.Lock()
 	drained := q.drained
 	since := q.writingSince
 	q.mu.Unlock()
+
 	if drained == nil {
 		return true
 	}
+
 	select {
 	case <-drained:
 		return true
@@ -120,18 +123,21 @@ func (q *queue) drain() {
 func (q *queue) next() (e entry, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+
 	if len(q.entries) == 0 {
 		close(q.drained)
 		q.entries = nil
 		q.drained = nil
 		return e, false
 	}
+
 	e, q.writingSince = q.entries[0], time.Now()
 	q.warned = !q.warned && q.reported != q.dropped
 	if !q.warned {
 		q.entries = q.entries[1:]
 		return e, true
 	}
+
 	e.record = slog.NewRecord(e.record.Time, slog.LevelWarn, "log lines dropped: the log output was blocked", 0)
 	e.record.AddAttrs(slog.Uint64("lines", q.dropped-q.reported))
 	q.reported = q.dropped

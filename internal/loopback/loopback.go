@@ -39,23 +39,29 @@ func (p *Ports) claim(address string, usable func(address string) bool) bool {
 	if runtime.GOOS != "linux" {
 		return usable(address)
 	}
+
 	// A child process holds copies of all sockets from fork to exec, which would keep the port bound after the check.
 	// Package os also forks once without the lock, to test for pidfd support. FindProcess completes that test.
 	if self, err := os.FindProcess(os.Getpid()); err == nil {
 		_ = self.Release() // cannot fail on Linux
 	}
+
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
+
 	socket, err := net.Listen("unix", "@raftmark "+address)
 	if err != nil {
 		return false
 	}
+
 	if !usable(address) {
 		_ = socket.Close() // nothing was sent
 		return false
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	p.claims = append(p.claims, socket)
 	return true
 }

@@ -17,14 +17,17 @@ func Lock(dir string, wait bool) (unlock func(), err error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
+
 	file, err := os.Open(dir)
 	if err != nil {
 		return nil, err
 	}
+
 	how := unix.LOCK_EX
 	if !wait {
 		how |= unix.LOCK_NB
 	}
+
 	err = unix.Flock(int(file.Fd()), how)
 	for errors.Is(err, unix.EINTR) {
 		err = unix.Flock(int(file.Fd()), how)
@@ -33,6 +36,7 @@ func Lock(dir string, wait bool) (unlock func(), err error) {
 		_ = file.Close() // nothing was written
 		return nil, ErrLocked
 	}
+
 	return func() {
 		// Unlock explicitly. After Close alone, a child process between fork and exec would still hold the lock.
 		_ = unix.Flock(int(file.Fd()), unix.LOCK_UN)

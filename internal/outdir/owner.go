@@ -75,11 +75,13 @@ func Generated(path string) bool {
 	if info, err := os.Lstat(path); err != nil || !info.Mode().IsRegular() {
 		return false
 	}
+
 	dir, name := filepath.Split(path)
 	extension := filepath.Ext(name)
 	if slices.Contains(chartExtensions[1:], extension) {
 		return Generated(strings.TrimSuffix(path, extension)+".svg") || linked(path)
 	}
+
 	data, err := os.ReadFile(path)
 	data = bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n")) // git may have converted the line ends
 	switch {
@@ -100,6 +102,7 @@ func Generated(path string) bool {
 	case extension == ".txt":
 		return seedSignature.Match(data)
 	}
+
 	return false
 }
 
@@ -170,6 +173,7 @@ func Files(dir string, markdown ...string) []string {
 			charts = append(charts, filepath.FromSlash(string(link[1])))
 		}
 	}
+
 	slices.Sort(charts) // puts the SVG file of each chart after its other files
 	charts = slices.DeleteFunc(slices.Compact(charts), func(name string) bool {
 		return !Generated(filepath.Join(dir, name))

@@ -32,6 +32,7 @@ func Scratch(path string) (dir string, err error) {
 		}
 		dir = fmt.Sprintf("%s-%d", path, n)
 	}
+
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", err
 	}

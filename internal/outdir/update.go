@@ -21,18 +21,22 @@ func Update(dir string, fill func(fresh string) error) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
+
 	fresh, err := atomicfile.TempDir(filepath.Join(dir, "update"))
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(fresh)
+
 	if err := fill(fresh); err != nil {
 		return err
 	}
+
 	names, err := filesBelow(fresh)
 	if err != nil {
 		return err
 	}
+
 	for _, name := range names {
 		if err := checkDir(filepath.Join(dir, filepath.Dir(name))); err != nil {
 			return err
@@ -41,6 +45,7 @@ func Update(dir string, fill func(fresh string) error) error {
 			return err
 		}
 	}
+
 	// Only the previous page lists its charts, so the obsolete ones are deleted before it is replaced.
 	if slices.Contains(names, pageFile) {
 		markdown := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return filepath.Ext(name) != ".md" })
@@ -49,6 +54,7 @@ func Update(dir string, fill func(fresh string) error) error {
 			return err
 		}
 	}
+
 	for _, name := range names {
 		to := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {

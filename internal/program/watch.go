@@ -35,8 +35,10 @@ func (w *Watch) Check(name string) error {
 	if own.is(name) {
 		return own.unchanged(name)
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	first, known := w.seen[name]
 	path, _ := exec.LookPath(name) // after an error, Stat fails too
 	file, err := os.Stat(path)
@@ -49,6 +51,7 @@ func (w *Watch) Check(name string) error {
 		first.file.ModTime().Equal(file.ModTime()):
 		return nil
 	}
+
 	sum, err := checksum.File(path)
 	if known && (err != nil || sum != first.sum) {
 		return changedError(path)
@@ -56,6 +59,7 @@ func (w *Watch) Check(name string) error {
 	if w.seen == nil {
 		w.seen = map[string]fingerprint{}
 	}
+
 	w.seen[name] = fingerprint{file, sum}
 	return nil
 }

@@ -14,6 +14,7 @@ func Duration(text string) (d time.Duration, ok bool) {
 			return 0, false // "1 5s" is not 15s
 		}
 	}
+
 	text = strings.ReplaceAll(strings.Join(words, ""), "min", "m")
 	days, rest, hasDays := strings.Cut(text, "d")
 	if !hasDays {
@@ -23,6 +24,7 @@ func Duration(text string) (d time.Duration, ok bool) {
 	if strings.Trim(days, number) != "" || strings.ContainsAny(rest, "+-") {
 		return 0, false
 	}
+
 	d, err := time.ParseDuration(strings.Repeat(days+"h", 24) + rest)
 	return d, err == nil
 }

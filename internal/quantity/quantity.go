@@ -96,6 +96,7 @@ func PerSecond(text string) (perS float64, ok bool) {
 		return 0, false
 	}
 	number = strings.TrimSuffix(number, word[0])
+
 	factor := 1.0
 	switch {
 	case strings.HasSuffix(number, "k"), strings.HasSuffix(number, "K"):
@@ -103,9 +104,11 @@ func PerSecond(text string) (perS float64, ok bool) {
 	case strings.HasSuffix(number, "M"):
 		factor = 1e6
 	}
+
 	if factor > 1 {
 		number = number[:len(number)-1]
 	}
+
 	perS, ok = Number(number)
 	return perS * factor / seconds, ok
 }

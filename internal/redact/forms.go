@@ -118,6 +118,7 @@ func usualForms(text string) (spans []span) {
 	if len(text) < 20 && !strings.ContainsAny(text, " \t\n=:,\"") { // too short for a token, and without a name
 		return nil
 	}
+
 	add := func(from, to int) { spans = append(spans, literal(text, from, to)...) }
 	for _, before := range beforeSecret {
 		for _, m := range before.FindAllStringIndex(text, -1) {
@@ -127,6 +128,7 @@ func usualForms(text string) (spans []span) {
 			}
 		}
 	}
+
 	for _, around := range aroundSecret {
 		for _, m := range around.FindAllStringSubmatchIndex(text, -1) {
 			for i := 2; i < len(m); i += 2 {
@@ -134,21 +136,25 @@ func usualForms(text string) (spans []span) {
 			}
 		}
 	}
+
 	for _, m := range optionA.FindAllStringIndex(text, -1) {
 		if !otherA.MatchString(text[lineStart(text, m[0]):m[0]]) {
 			add(m[1], wordEnd(text, m[1]))
 		}
 	}
+
 	for _, m := range userAndPassword.FindAllStringSubmatchIndex(text, -1) {
 		if !strings.HasPrefix(text[m[1]:], "//") { // not a URL
 			add(m[1], wordEnd(text, m[2])-(m[3]-m[2])) // without the closing quote
 		}
 	}
+
 	for _, m := range inURL.FindAllStringSubmatchIndex(text, -1) {
 		if !strings.HasSuffix(text[m[2]:m[3]], "ssh") { // also covers redis://PASSWORD@host and https://TOKEN@host
 			add(m[4]+strings.Index(text[m[4]:m[5]], ":")+1, m[5])
 		}
 	}
+
 	for _, m := range inSSHURL.FindAllStringSubmatchIndex(text, -1) {
 		if !portAndPath.MatchString(text[m[2]:m[3]]) {
 			add(m[2], m[3])
@@ -177,6 +183,7 @@ func wordEnd(text string, start int) int {
 		}
 		i += len(token)
 	}
+
 	for i := start; i < len(text); {
 		token := tokenAt(text, i)
 		switch {
@@ -191,6 +198,7 @@ func wordEnd(text string, start int) int {
 		}
 		i += len(token)
 	}
+
 	return len(text)
 }
 

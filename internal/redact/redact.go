@@ -41,6 +41,7 @@ func (r Redactor) With(secrets ...string) Redactor {
 			all = append(all, base64.RawStdEncoding.EncodeToString([]byte(s))[:len(s)*4/3])
 		}
 	}
+
 	slices.Sort(all)
 	return Redactor{slices.Compact(all)}
 }

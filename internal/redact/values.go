@@ -64,6 +64,7 @@ func (r Redactor) Config(scenario map[string]any) map[string]any {
 			clean[key] = r.node(key, value)
 		}
 	}
+
 	return clean
 }
 
@@ -89,6 +90,7 @@ func (r Redactor) node(name string, node any) any {
 	switch node := node.(type) {
 	case map[string]any:
 		return r.subtree(name, node)
+
 	case []any:
 		list := slices.Clone(node)
 		words := make([]string, len(node))
@@ -104,6 +106,7 @@ func (r Redactor) node(name string, node any) any {
 		}
 		return list
 	}
+
 	text := fmt.Sprint(node)
 	if clean := r.Value(name, text); node != nil && clean != text {
 		return clean
@@ -158,6 +161,7 @@ func listForms(args []string) [][]span {
 		}
 		words[i] = string(word)
 	}
+
 	all, announced, start := make([][]span, len(args)), usualForms(strings.Join(words, " ")), 0
 	for i, arg := range args {
 		all[i] = usualForms(arg)
@@ -169,5 +173,6 @@ func listForms(args []string) [][]span {
 		}
 		start += len(arg) + 1
 	}
+
 	return all
 }

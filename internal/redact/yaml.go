@@ -50,6 +50,7 @@ func (r Redactor) rewrite(file []byte, selected func([]string) bool, clean func(
 	if len(file) == 0 {
 		return file
 	}
+
 	edited, changed, ok := r.edit(file, selected)
 	if !ok {
 		return []byte(r.Text(string(file)))
@@ -60,6 +61,7 @@ func (r Redactor) rewrite(file []byte, selected func([]string) bool, clean func(
 	if _, changed, ok = r.edit(edited, selected); ok && !changed {
 		return edited
 	}
+
 	var tree map[string]any
 	if textfile.Unmarshal(textfile.Decode(file), &tree) == nil {
 		if encoded, err := yaml.Marshal(clean(tree)); err == nil {
@@ -87,6 +89,7 @@ func (r Redactor) edit(file []byte, selected func(path []string) bool) (edited [
 			}
 		}
 	}
+
 	for _, t := range tokens {
 		source := strings.TrimSpace(t.Origin)
 		value, dirty := clean[t]
@@ -103,12 +106,14 @@ func (r Redactor) edit(file []byte, selected func(path []string) bool) (edited [
 		case source != t.Value: // a block, or a folded plain scalar
 			value = r.Value(names[t], source)
 		}
+
 		changed = changed || dirty
 		if before, after, found := strings.Cut(rest, source); found {
 			edited = append(append(edited, before...), value...)
 			rest = after
 		}
 	}
+
 	return append(edited, rest...), changed, ok
 }
 
@@ -171,6 +176,7 @@ func (s *scanner) walk(name string, node ast.Node) (scalar *token.Token) {
 	case *ast.StringNode, *ast.IntegerNode, *ast.FloatNode:
 		return node.GetToken()
 	}
+
 	return scalar
 }
 

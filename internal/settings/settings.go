@@ -52,6 +52,7 @@ func Set(to any, key, text string, once bool) error {
 			return fmt.Errorf("%s: unknown node setting", key)
 		}
 	}
+
 	if once && !field.IsZero() {
 		return fmt.Errorf("%s: %q, but it is set already", key, text)
 	}
@@ -64,6 +65,7 @@ func Set(to any, key, text string, once bool) error {
 		reason, _, _ := strings.Cut(yaml.FormatError(err, false, false), "\n")
 		return fmt.Errorf("%s: %q, %s", key, text, reason)
 	}
+
 	choice.Normalize(to)
 	return nil
 }

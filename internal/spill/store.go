@@ -84,6 +84,7 @@ func (s *Store) writeLoop() {
 	s.mu.Lock()
 	s.file = file
 	s.mu.Unlock()
+
 	s.fail(ErrWrite, err)
 	var offset int64
 	page := int64(os.Getpagesize())

@@ -43,6 +43,7 @@ func Open(fsys vfs.FS, dir string, load func(io.Reader) (raft.Index, error)) (*F
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("remove incomplete state file: %w", err)
 	}
+
 	file, err := fsys.Open(f.path(Name))
 	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
@@ -50,6 +51,7 @@ func Open(fsys vfs.FS, dir string, load func(io.Reader) (raft.Index, error)) (*F
 	if err != nil {
 		return nil, fmt.Errorf("open state: %w", err)
 	}
+
 	f.index, err = load(file)
 	if err = errors.Join(err, file.Close()); err != nil {
 		return nil, fmt.Errorf("read %s: %w", f.path(Name), err)
@@ -106,6 +108,7 @@ func (f *File) writeFile(stream func(write func([]byte) error) error) (closed bo
 	if err != nil {
 		return false, err
 	}
+
 	err = stream(func(piece []byte) error {
 		_, err := file.Write(piece)
 		return err
@@ -120,9 +123,11 @@ func (f *File) writeFile(stream func(write func([]byte) error) error) (closed bo
 	if err = errors.Join(err, file.Close()); err != nil {
 		return false, err
 	}
+
 	if err := f.fs.Rename(f.path(temporaryName), f.path(Name)); err != nil {
 		return false, err
 	}
+
 	dir, err := f.fs.OpenDir(f.dir)
 	if err != nil {
 		return false, err

@@ -177,6 +177,7 @@ func summarize(g Group) summary {
 		}
 		logs[i] = math.Log(v)
 	}
+
 	s := summary{n: len(logs), lowerBound: g.LowerBound, step: math.Log(max(1, g.Step))}
 	if s.n > 0 {
 		s.mean, s.byRound, s.final = stat.Mean(logs, nil), byRound(g.Rounds, logs), g.Final
@@ -185,6 +186,7 @@ func summarize(g Group) summary {
 		s.long = g.Long
 		s.stalls = g.Stalls
 	}
+
 	if s.n > 1 {
 		s.variance = max(0, stat.Variance(logs, nil)) // rounding can make it negative for equal values
 	}
@@ -268,12 +270,14 @@ func (r Rule) interval(terms []term, more int) (low, high float64) {
 		return math.Inf(-1), math.Inf(1)
 	}
 	half += math.Log1p(r.Drift)
+
 	corrected, center := alpha/r.correction(), estimate(terms)
 	if s, ok := paired(terms); ok {
 		half += s.halfWidth(corrected, more)
 	} else if deviation > 0 {
 		half += tQuantile(1-corrected/2, freedom) * deviation
 	}
+
 	low = center - half
 	high = center + half
 	for _, t := range terms {
@@ -284,6 +288,7 @@ func (r Rule) interval(terms []term, more int) (low, high float64) {
 			low = math.Inf(-1)
 		}
 	}
+
 	return low, high
 }
 
@@ -296,6 +301,7 @@ func (r Rule) decide(terms []term, more int) Outcome {
 	if r.Noise > 0 {
 		singleLow, singleHigh = Rule{Drift: r.Drift}.interval(terms, more)
 	}
+
 	margin := r.margin()
 	noise := math.Log1p(r.Noise)
 	switch {

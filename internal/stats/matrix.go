@@ -79,6 +79,7 @@ func (m *Matrix) Effects(r Rule) []Effect {
 			continue
 		}
 		e.Comparison = r.contrast(m.terms(matched, 1))
+
 		// Report equivalence only if all pairs of levels are equivalent. Intermediate levels may be noisier than the
 		// extremes.
 		for i, from := range m.levels[axis] {
@@ -93,17 +94,20 @@ func (m *Matrix) Effects(r Rule) []Effect {
 				}
 			}
 		}
+
 		for other := range m.levels {
 			if other != axis {
 				e.Given = append(e.Given, m.interaction(r, matched, other)...)
 			}
 		}
+
 		// Opposite effects at the levels of another axis can cancel in the average.
 		if e.Outcome == Equivalent && slices.ContainsFunc(e.Given, ConditionalEffect.Differs) {
 			e.Outcome = Inconclusive
 		}
 		effects = append(effects, e)
 	}
+
 	slices.SortStableFunc(effects, func(a, b Effect) int { return cmp.Compare(b.Ratio, a.Ratio) })
 	return effects
 }
@@ -128,6 +132,7 @@ func (m *Matrix) largestChange(axis int) (e Effect, matched []pair) {
 			}
 		}
 	}
+
 	return e, matched
 }
 
@@ -143,12 +148,14 @@ func (m *Matrix) match(axis int, from, to string) (matched []pair) {
 		}
 		return string(key)
 	}
+
 	targets := map[string]int{}
 	for i, c := range m.cells {
 		if c.Levels[axis] == to && m.summaries[i].n > 0 {
 			targets[context(c)] = i
 		}
 	}
+
 	for i, c := range m.cells {
 		if c.Levels[axis] != from || m.summaries[i].n == 0 {
 			continue
@@ -180,12 +187,14 @@ func (m *Matrix) interaction(r Rule, matched []pair, axis int) []ConditionalEffe
 			byLevel = append(byLevel, at)
 		}
 	}
+
 	order := func(a, b []pair) int { return cmp.Compare(estimate(m.terms(a, 1)), estimate(m.terms(b, 1))) }
 	smallest := slices.MinFunc(byLevel, order)
 	largest := slices.MaxFunc(byLevel, order)
 	if len(byLevel) < 2 || !r.contrast(append(m.terms(smallest, -1), m.terms(largest, 1)...)).Differs() {
 		return nil
 	}
+
 	given := make([]ConditionalEffect, len(byLevel))
 	for i, at := range byLevel {
 		given[i] = ConditionalEffect{axis, m.cells[at[0].from].Levels[axis], r.contrast(m.terms(at, 1))}
@@ -208,6 +217,7 @@ func (m *Matrix) Ranking(r Rule) (ranking []Ranked) {
 			usable = append(usable, i)
 		}
 	}
+
 	slices.SortStableFunc(usable, func(a, b int) int {
 		if r.HigherIsBetter {
 			a, b = b, a
@@ -219,6 +229,7 @@ func (m *Matrix) Ranking(r Rule) (ranking []Ranked) {
 		}
 		return cmp.Compare(estimate([]term{{m.summaries[a], 1}, {m.summaries[b], -1}}), 0)
 	})
+
 	r.Comparisons = max(r.Comparisons, pairs(len(usable)))
 	for place, i := range usable {
 		c := Comparison{Ratio: 1, Low: 1, High: 1, Outcome: Equivalent}

@@ -16,6 +16,7 @@ func OrderOf(values []float64) Order {
 	if n == 0 {
 		return q
 	}
+
 	at := func(quantile float64) *float64 {
 		if n < MinSample(quantile) {
 			return nil
@@ -23,6 +24,7 @@ func OrderOf(values []float64) Order {
 		value := Quantile(sorted, quantile)
 		return &value
 	}
+
 	q.Min = &sorted[0]
 	q.Max = &sorted[n-1]
 	q.P50, q.P90, q.P95, q.P99, q.P999 = at(0.5), at(0.9), at(0.95), at(0.99), at(0.999)

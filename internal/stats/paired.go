@@ -19,6 +19,7 @@ func paired(terms []term) (p pairing, ok bool) {
 	if len(terms) == 0 || slices.ContainsFunc(terms, func(t term) bool { return t.byRound == nil }) {
 		return pairing{}, false
 	}
+
 	blocks := blocksOf(terms, func(int) bool { return true })
 	p.Blocks = len(blocks)
 	p.Stopping = terms[0].stopping
@@ -30,6 +31,7 @@ func paired(terms []term) (p pairing, ok bool) {
 	if n := float64(len(blocks)); n > 1 {
 		p.standardError = math.Sqrt(max(0, stat.Variance(blocks, nil)) / n)
 	}
+
 	return p, true
 }
 
@@ -79,6 +81,7 @@ func Shared(a, b Group) (Group, Group) {
 		}
 		return g
 	}
+
 	if shared := within(a, b); len(shared.Values) > 0 {
 		return shared, within(b, a)
 	}

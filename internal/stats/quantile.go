@@ -70,6 +70,7 @@ func OrderOfHistogram(h *hdrhistogram.Histogram) Order {
 	if q.N == 0 {
 		return q
 	}
+
 	at := func(quantile float64) *float64 {
 		if q.N < MinSample(quantile) {
 			return nil
@@ -77,6 +78,7 @@ func OrderOfHistogram(h *hdrhistogram.Histogram) Order {
 		value := InHistogram(h, quantile)
 		return &value
 	}
+
 	low := float64(h.Min())
 	high := float64(h.Max())
 	q.Min = &low

@@ -13,9 +13,11 @@ func MedianOfRuns[P any](runs [][]P, order func(a, b P) int, between func(low, h
 				same = append(same, run[at])
 			}
 		}
+
 		if len(same) == 0 {
 			return points
 		}
+
 		slices.SortFunc(same, order)
 		middle := same[(len(same)-1)/2]
 		if len(same)%2 == 0 {

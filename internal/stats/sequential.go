@@ -89,16 +89,19 @@ func NewSequence(blocks []Block) Sequence {
 	if n == 0 {
 		return s
 	}
+
 	var effects, controls float64 // sums of squares
 	s.minimum = blocks[0].Effect
 	for _, b := range blocks {
 		s.Mean += b.Effect / n
 		s.minimum = min(s.minimum, b.Effect)
 	}
+
 	for _, b := range blocks {
 		effects += (b.Effect - s.Mean) * (b.Effect - s.Mean)
 		controls += b.Control * b.Control
 	}
+
 	s.Noise = math.Sqrt(controls / n)
 	// Pooling with the controls doubles the degrees of freedom. Use the larger variance, so that pooling cannot hide a
 	// candidate that is noisier than the base.

@@ -23,6 +23,7 @@ func (r Rule) Describe(c Comparison, unit string) string {
 	case c.MoreRuns > 1:
 		return fmt.Sprintf("inconclusive, about %d more %ss needed", c.MoreRuns, unit)
 	}
+
 	return string(c.Outcome)
 }
 
@@ -78,6 +79,7 @@ func (st Stopping) Method() string {
 		return "The arms took turns within each round. " + ratio + "Its 95% confidence interval is the paired t interval " +
 			"on the logarithms, with Bonferroni's correction. " + rare
 	}
+
 	goal := "decided"
 	interval := "a confidence sequence, which stays valid although the result was checked after every round"
 	if st.Precision > 0 {
@@ -86,6 +88,7 @@ func (st Stopping) Method() string {
 	if st.byWidth() {
 		interval = "a paired t interval on the logarithms, widened if the rounds ended early or were extended"
 	}
+
 	return "The arms were measured in rounds, with the same arrivals within a round, until the comparisons were " + goal +
 		" or the budget was spent. " + ratio + "Its 95% confidence interval is " + interval + ", with Bonferroni's " +
 		"correction. " + rare

@@ -35,10 +35,12 @@ func New(out io.Writer, plain bool) *Line {
 	if !ok || plain || !term.IsTerminal(int(file.Fd())) {
 		return l
 	}
+
 	switch os.Getenv("TERM") {
 	case "", "dumb": // no cursor control
 		return l
 	}
+
 	l.rewrite = true
 	l.width = func() int {
 		if columns, _, err := term.GetSize(int(file.Fd())); err == nil && columns > 1 {

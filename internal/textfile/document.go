@@ -51,6 +51,7 @@ func Document(raw []byte, known int) ([]byte, error) {
 	if len(raw) > BytesMax {
 		return nil, &Error{Err: errTooLong}
 	}
+
 	text := plainSpaces(Decode(raw))
 	tokens := lexer.Tokenize(string(text))
 	if err := checkTokens(tokens, !utf8.Valid(text) || bytes.IndexByte(text, 0) >= 0); err != nil {
@@ -59,6 +60,7 @@ func Document(raw []byte, known int) ([]byte, error) {
 	if err := checkDocuments(tokens); err != nil {
 		return nil, err
 	}
+
 	root, err := parser.Parse(tokens, 0)
 	if err != nil {
 		return text, nil
@@ -69,6 +71,7 @@ func Document(raw []byte, known int) ([]byte, error) {
 	if err := checkVersion(root, known); err != nil {
 		return nil, err
 	}
+
 	return text, nil
 }
 
@@ -94,6 +97,7 @@ func checkTokens(tokens token.Tokens, foreign bool) error {
 		if foreign && t.Type != token.CommentType && strings.ContainsAny(t.Value, "\x00\ufffd") {
 			return &Error{Line: t.Position.Line, Err: errNotUnicode}
 		}
+
 		column := t.Position.Column
 		switch t.Type {
 		case token.SequenceStartType, token.MappingStartType:
@@ -112,10 +116,12 @@ func checkTokens(tokens token.Tokens, foreign bool) error {
 			}
 		default:
 		}
+
 		if len(columns)+brackets > NestingMax {
 			return &Error{Line: t.Position.Line, Err: errTooNested}
 		}
 	}
+
 	if len(tokens) > tokensMax {
 		return &Error{Err: errTooMany}
 	}
@@ -144,6 +150,7 @@ func checkDocuments(tokens token.Tokens) error {
 			begun = begun || !directive
 		}
 	}
+
 	return nil
 }
 
@@ -196,5 +203,6 @@ func (w weights) of(node ast.Node) int {
 	case *ast.AliasNode:
 		n = max(1, w[node.Value.GetToken().Value])
 	}
+
 	return min(n, ValuesMax+1)
 }

@@ -31,6 +31,7 @@ func (r *Records) Check(p []byte) error {
 		}
 		p = p[len(part):]
 	}
+
 	if r.length > RecordBytesMax {
 		return fmt.Errorf("a row is longer than the maximum of %d KiB", RecordBytesMax>>10)
 	}

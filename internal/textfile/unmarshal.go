@@ -36,30 +36,36 @@ func Unmarshal(text []byte, into any) error {
 	if err := checkCommas(tokens); err != nil {
 		return err
 	}
+
 	root, err := parser.Parse(tokens, 0)
 	if err != nil {
 		return err
 	}
+
 	for _, document := range root.Docs {
 		body := document.Body
 		if body == nil || body.Type() == ast.DirectiveType {
 			continue
 		}
+
 		w := walker{anchors: map[string]ast.Node{}}
 		for _, node := range ast.Filter(ast.AnchorType, body) {
 			if anchor, ok := node.(*ast.AnchorNode); ok {
 				w.anchors[anchor.Name.GetToken().Value] = anchor.Value
 			}
 		}
+
 		if err := w.walk(body, field{typ: reflect.TypeOf(into)}); err != nil {
 			return err
 		}
 		if err := yaml.NodeToValue(body, into, yaml.Strict()); err != nil {
 			return err
 		}
+
 		choice.Normalize(into)
 		return nil
 	}
+
 	return ErrEmpty
 }
 
@@ -90,6 +96,7 @@ func checkCommas(tokens token.Tokens) error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -117,10 +124,12 @@ func (w *walker) walk(node ast.Node, f field) error {
 	if f.typ == nil || reflect.PointerTo(f.typ).Implements(unmarshaler) {
 		return nil
 	}
+
 	w.steps++
 	if w.steps > tokensMax {
 		return &Error{Err: errMultiplied}
 	}
+
 	switch node := node.(type) {
 	case *ast.AnchorNode:
 		return w.walk(node.Value, f)
@@ -154,6 +163,7 @@ func (w *walker) walk(node ast.Node, f field) error {
 			return checkInteger(node, n, f)
 		}
 	}
+
 	return nil
 }
 
@@ -162,10 +172,12 @@ func (w *walker) entry(node *ast.MappingValueNode, f field) error {
 	if node.Key.IsMergeKey() {
 		return w.walk(node.Value, f)
 	}
+
 	var key ast.Node = node.Key
 	if explicit, ok := key.(*ast.MappingKeyNode); ok && explicit.Value != nil {
 		key = explicit.Value
 	}
+
 	at := key.GetToken()
 	path := strings.TrimPrefix(f.path+"."+at.Value, ".")
 	if key.Type() != ast.StringType && f.typ.Kind() == reflect.Struct {
@@ -175,6 +187,7 @@ func (w *walker) entry(node *ast.MappingValueNode, f field) error {
 		}
 		return &Error{Line: at.Position.Line, Err: fmt.Errorf("unknown key %.80q: %s", path, cause)}
 	}
+
 	inner := fieldOf(f.typ, at.Value)
 	inner.path = path
 	return w.walk(node.Value, inner)
@@ -212,5 +225,6 @@ func fieldOf(of reflect.Type, key string) field {
 		}
 	default:
 	}
+
 	return field{}
 }

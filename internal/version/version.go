@@ -115,12 +115,14 @@ func ofArchive(text string) (Build, bool) {
 			fields[name] = value
 		}
 	}
+
 	commit := fields["commit"]
 	tag := fields["tag"]
 	seconds, err := strconv.ParseInt(fields["time"], 10, 64)
 	if err != nil || len(commit) < 12 {
 		return Build{}, false
 	}
+
 	if after := described.FindStringSubmatch(tag); after != nil {
 		tag = after[1]
 	} else if tag != "" {
@@ -139,6 +141,7 @@ func ofToolchain(info *debug.BuildInfo) Build {
 	if info.Main.Version == "" || info.Main.Version == unknown {
 		return Build{Version: unknown}
 	}
+
 	b := Build{Version: info.Main.Version, Commit: commitOf(info.Main.Version)}
 	for _, setting := range info.Settings {
 		switch setting.Key {

@@ -67,16 +67,19 @@ func (c *Cluster) WaitReady(ctx context.Context) error {
 	if err := c.seed.WaitReady(ctx); err != nil {
 		return err
 	}
+
 	ranges, err := c.seed.slots(c.seed.Leader())
 	if err != nil {
 		return fmt.Errorf("ask for the slots: %w", err)
 	}
+
 	if len(mastersOf(ranges)) < 2 {
 		return nil
 	}
 	if err := c.split(ranges); err != nil {
 		return err
 	}
+
 	for _, shard := range c.shards {
 		if err := shard.WaitReady(ctx); err != nil {
 			return err
@@ -89,9 +92,11 @@ func (c *Cluster) WaitReady(ctx context.Context) error {
 func (c *Cluster) split(ranges []slotRange) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.closed {
 		return ErrClosed
 	}
+
 	of := new([slot.Count]*Target)
 	byMaster := map[string]*Target{}
 	covered := 0
@@ -107,14 +112,17 @@ func (c *Cluster) split(ranges []slotRange) error {
 			byMaster[r.nodes[0]] = shard
 			c.shards = append(c.shards, shard)
 		}
+
 		for at := r.from; at <= r.to; at++ {
 			of[at] = shard
 			covered++
 		}
 	}
+
 	if covered != slot.Count {
 		return fmt.Errorf("%d of %d slots have a master: want all", covered, slot.Count)
 	}
+
 	c.of = of
 	return nil
 }
@@ -174,9 +182,11 @@ func (t *Target) slots(addr string) ([]slotRange, error) {
 		return nil, err
 	}
 	defer sock.Close()
+
 	if err := t.opts.login(sock, t.loginTimeout()); err != nil {
 		return nil, err
 	}
+
 	request := redcon.AppendBulkString(appendCommand(nil, "CLUSTER", 1), "SLOTS")
 	reply, err := ask(sock, request, slotsBytesMax, t.loginTimeout())
 	if err != nil || reply.Type != redcon.Array {
@@ -204,13 +214,16 @@ func parseSlots(reply redcon.RESP, asked string) (ranges []slotRange, err error)
 			}
 			return true
 		})
+
 		if r.from < 0 || r.to < r.from || r.to >= slot.Count || len(r.nodes) == 0 {
 			err = errors.New("CLUSTER SLOTS: a row has no slots or no master")
 			return false
 		}
+
 		ranges = append(ranges, r)
 		return true
 	})
+
 	return ranges, err
 }
 

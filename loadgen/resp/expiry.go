@@ -101,15 +101,18 @@ func (c *conn) reclaimReads(now time.Duration) {
 			c.live--
 		}
 	}
+
 	queued := c.queue
 	c.queue = nil
 	for range queued {
 		c.node.pool.Release(c.slot)
 	}
+
 	if c.live == 0 && c.n > 0 {
 		c.retire()
 	}
 	c.mu.Unlock()
+
 	for _, call := range reads {
 		c.t.again(call, now)
 	}

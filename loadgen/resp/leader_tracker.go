@@ -17,6 +17,7 @@ const trackInterval = 10 * time.Millisecond
 func (t *Target) track() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
+
 	for {
 		select {
 		case <-t.ctx.Done():
@@ -24,6 +25,7 @@ func (t *Target) track() {
 		case <-t.kick:
 		case <-timer.C:
 		}
+
 		now := t.clock.Now()
 		nodes := t.known()
 		for _, n := range nodes {
@@ -31,6 +33,7 @@ func (t *Target) track() {
 				c.expire(now)
 			}
 		}
+
 		t.expireWaiting(now)
 		delayed := t.releaseDelayed(now)
 		searching := t.search(nodes, now)
@@ -66,6 +69,7 @@ func (t *Target) expireWaiting(now time.Duration) {
 	if t.waitingN.Load() == 0 {
 		return
 	}
+
 	t.mu.Lock()
 	var expired []*call
 	t.waiting = slices.DeleteFunc(t.waiting, func(c *call) bool {
@@ -78,6 +82,7 @@ func (t *Target) expireWaiting(now time.Duration) {
 	})
 	t.waitingN.Store(int64(len(t.waiting)))
 	t.mu.Unlock()
+
 	for _, c := range expired {
 		t.end(c, loadgen.Failed, late(c.op), now)
 	}
@@ -96,6 +101,7 @@ func (t *Target) releaseDelayed(now time.Duration) bool {
 	})
 	left := len(t.delayed) > 0
 	t.mu.Unlock()
+
 	for _, c := range due {
 		t.again(c, now)
 	}
@@ -116,6 +122,7 @@ func (t *Target) search(nodes []*node, now time.Duration) bool {
 			return false
 		}
 	}
+
 	for _, n := range nodes {
 		if n != leader {
 			t.probe(n, now)
@@ -162,6 +169,7 @@ func (t *Target) probed(n *node, c *call, reply redcon.RESP, now time.Duration) 
 		n.refusesReads.Store(true)
 	case tryAgain, unknown, denied:
 	}
+
 	said := error(ReplyError(reply.Data))
 	n.lastErr.Store(&said)
 }
@@ -175,6 +183,7 @@ func (t *Target) follow(n *node, now time.Duration) {
 	if t.opts.Writes { // it may become a replica, which would serve stale reads
 		n.mustWrite.Store(true)
 	}
+
 	t.found.Store(true)
 	if old != nil {
 		t.suspect.Store(false)

@@ -40,6 +40,7 @@ func ask(sock net.Conn, request []byte, bytesMax int, timeout time.Duration) (re
 	if _, err := sock.Write(request); err != nil {
 		return reply, err
 	}
+
 	buf := make([]byte, bytesMax)
 	end := 0
 	for end < len(buf) {
@@ -58,6 +59,7 @@ func ask(sock net.Conn, request []byte, bytesMax int, timeout time.Duration) (re
 			return reply, sock.SetDeadline(time.Time{})
 		}
 	}
+
 	return reply, fmt.Errorf("%w: it is longer than %d bytes", ErrProtocol, bytesMax)
 }
 

@@ -77,6 +77,7 @@ func (o Options) WithDefaults() Options {
 	o.BackoffMax = cmp.Or(o.BackoffMax, 20*time.Millisecond)
 	o.ReplyBytesMax = cmp.Or(o.ReplyBytesMax, 64<<20)
 	o.ProbeKey = cmp.Or(o.ProbeKey, "raftmark:probe")
+
 	if o.Clock == (loadgen.Clock{}) {
 		o.Clock = loadgen.NewClock()
 	}
@@ -92,6 +93,7 @@ func (o Options) Validate() error {
 		_, port, err := net.SplitHostPort(addr)
 		errs.Check(err == nil && port != "", "Addrs[%d] = %q: want host:port", i, addr)
 	}
+
 	errs.Check(o.User == "" || o.Password != "", "User = %q without Password: want both or none", o.User)
 	errs.Check(o.Conns > 0 && o.Conns <= connpool.ConnsMax, "Conns = %d: want 1 to %d", o.Conns, connpool.ConnsMax)
 	errs.Check(o.ConnsMax == o.Conns || (o.ConnsMax >= 0 && o.ConnsMax <= connpool.ConnsMax),
@@ -101,6 +103,7 @@ func (o Options) Validate() error {
 	errs.Check(o.WaitingMax > 0, "WaitingMax = %d: want above 0", o.WaitingMax)
 	errs.Check(o.WaitingBytesMax > 0, "WaitingBytesMax = %d: want above 0", o.WaitingBytesMax)
 	errs.Check(o.ReplyBytesMax >= 1<<10, "ReplyBytesMax = %d: want 1024 or more", o.ReplyBytesMax)
+
 	for _, f := range []struct {
 		name  string
 		value time.Duration
@@ -112,6 +115,7 @@ func (o Options) Validate() error {
 	} {
 		errs.Check(f.value > 0, "%s = %v: want above 0", f.name, f.value)
 	}
+
 	errs.Check(o.BackoffMax >= o.BackoffMin,
 		"BackoffMax = %v: want BackoffMin = %v or more", o.BackoffMax, o.BackoffMin)
 	return errs.Err()

@@ -14,6 +14,7 @@ func (t *Target) redirect(n *node, c *call, addr string, now time.Duration) {
 	if addr != "" {
 		to = t.nodeAt(addr)
 	}
+
 	t.dropLeader(n)
 	switch {
 	case c.op.Redirects == 1:

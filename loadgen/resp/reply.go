@@ -27,6 +27,7 @@ func classify(reply redcon.RESP) verdict {
 	if reply.Type != redcon.Error {
 		return served
 	}
+
 	code, _, _ := bytes.Cut(reply.Data, []byte(" "))
 	switch string(code) {
 	case "MOVED":
@@ -77,6 +78,7 @@ func nextReply(b []byte) (n int, reply redcon.RESP, ok bool) {
 	if len(b) == 0 {
 		return 0, reply, true
 	}
+
 	end := bytes.IndexByte(b, '\n')
 	switch redcon.Type(b[0]) {
 	case redcon.Integer, redcon.String, redcon.Error:
@@ -87,9 +89,11 @@ func nextReply(b []byte) (n int, reply redcon.RESP, ok bool) {
 	default:
 		return 0, reply, false
 	}
+
 	if end < 0 {
 		return 0, reply, true
 	}
+
 	n, reply = redcon.ReadNextRESP(b)
 	if n == 0 && redcon.Type(b[0]) != redcon.Bulk {
 		return 0, reply, false // the line is complete but malformed

@@ -49,11 +49,13 @@ func (s *Server) Role(ctx context.Context) (Role, error) {
 	if err != nil {
 		return Role{}, err
 	}
+
 	var parts []string
 	reply.ForEach(func(part redcon.RESP) bool {
 		parts = append(parts, string(part.Data))
 		return true
 	})
+
 	switch {
 	case len(parts) > 0 && parts[0] == "master":
 		return Role{Leads: true}, nil
@@ -99,6 +101,7 @@ func (s *Server) Program(ctx context.Context) string {
 func (s *Server) ask(ctx context.Context, connect bool, request []byte) (reply redcon.RESP, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.sock != nil {
 		reply, err = s.askOnce(ctx, request)
 		if s.sock != nil {
@@ -108,6 +111,7 @@ func (s *Server) ask(ctx context.Context, connect bool, request []byte) (reply r
 	if !connect {
 		return reply, errors.Join(errNotConnected, err)
 	}
+
 	dialer := net.Dialer{Timeout: s.opts.DialTimeout}
 	if s.sock, err = dialer.DialContext(ctx, "tcp", s.addr); err != nil {
 		s.sock = nil

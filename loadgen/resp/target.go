@@ -78,6 +78,7 @@ func (t *Target) Leader() string {
 func (t *Target) WaitReady(ctx context.Context) error {
 	ticker := time.NewTicker(t.opts.ProbeInterval)
 	defer ticker.Stop()
+
 	for t.leader.Load() == nil {
 		errs := t.lastErrors()
 		if i := slices.IndexFunc(errs, wantsPassword); i >= 0 {
@@ -91,6 +92,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 		case <-ticker.C:
 		}
 	}
+
 	return nil
 }
 
@@ -163,6 +165,7 @@ func (t *Target) wait(c *call, now time.Duration) {
 		t.end(c, loadgen.Failed, ErrOverload, now)
 		return
 	}
+
 	t.waiting = append(t.waiting, c)
 	t.waitingBytes += c.bytes()
 	t.waitingN.Store(int64(len(t.waiting)))
@@ -174,8 +177,10 @@ func (t *Target) drainWaiting() {
 	if t.waitingN.Load() == 0 || t.leader.Load() == nil {
 		return
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	now := t.clock.Now()
 	sent := 0
 	for _, c := range t.waiting {
@@ -186,6 +191,7 @@ func (t *Target) drainWaiting() {
 		t.waitingBytes -= size
 		sent++
 	}
+
 	t.shiftWaiting(sent)
 }
 
@@ -202,12 +208,14 @@ func (t *Target) answered(n *node, c *call, reply redcon.RESP, now time.Duration
 		t.probed(n, c, reply, now)
 		return
 	}
+
 	verdict := classify(reply)
 	if verdict == served {
 		c.keep(reply)
 		t.end(c, loadgen.OK, nil, now)
 		return
 	}
+
 	c.op.Err = ReplyError(reply.Data)
 	switch verdict {
 	case moved:
@@ -306,11 +314,13 @@ func (t *Target) Close() error {
 	t.waitingBytes = 0
 	t.waitingN.Store(0)
 	t.mu.Unlock()
+
 	t.cancel()
 	now := t.clock.Now()
 	for _, c := range waiting {
 		t.end(c, loadgen.Failed, ErrClosed, now)
 	}
+
 	t.work.Wait()
 	return nil
 }

@@ -134,6 +134,7 @@ func (c *conn) write(sock net.Conn, o *output, dead <-chan struct{}) {
 func (c *conn) writeAll(sock net.Conn, o *output) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
 	for {
 		if o.written < len(o.batch) {
 			if _, err := sock.Write(o.batch[o.written:]); err != nil {
@@ -169,6 +170,7 @@ func (c *conn) encode(o *output, callBytesMax int64) (more bool) {
 		if taken == batchCallsMax || len(o.batch) >= batchBytesFull || (call.isWrite() && call.bytes() > callBytesMax) {
 			break
 		}
+
 		o.batch = call.appendRequest(o.batch, c.t.opts.ProbeKey)
 		if call.op != nil {
 			if call.op.Attempts == 0 {
@@ -177,6 +179,7 @@ func (c *conn) encode(o *output, callBytesMax int64) (more bool) {
 			call.op.Attempts++
 			call.op.Node = c.node.id
 		}
+
 		c.await[(c.head+c.n)%len(c.await)] = call
 		c.n++
 		c.live++

@@ -62,6 +62,7 @@ func Presets() ([]Preset, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list presets: %w", err)
 	}
+
 	presets := make([]Preset, 0, len(entries))
 	for _, entry := range entries {
 		text, err := presetFiles.ReadFile(path.Join(presetDir, entry.Name()))
@@ -78,6 +79,7 @@ func Presets() ([]Preset, error) {
 			Workload:    w,
 		})
 	}
+
 	return presets, nil
 }
 
@@ -155,6 +157,7 @@ func (d document) workload() (w loadgen.Workload, err error) {
 		w.IncrShare = m.Incr
 		w.CASShare = m.CAS
 	}
+
 	if d.Keys != nil {
 		w.Keys = *d.Keys
 		fault(w.Keys <= 0, "keys = %d: want above 0", w.Keys)
@@ -171,6 +174,7 @@ func (d document) workload() (w loadgen.Workload, err error) {
 		w.Filler = loadgen.Filler(*d.Filler)
 		fault(w.Filler == "", "filler is empty")
 	}
+
 	if d.Sizes != nil {
 		var sizeErr error
 		w.PayloadBytes, w.Sizes, sizeErr = loadgen.ParseSizes(*d.Sizes)

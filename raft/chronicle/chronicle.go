@@ -184,12 +184,14 @@ func (r *Recorder) Log(id raft.NodeID, first raft.Index, entries []raft.Entry, c
 	if r == nil {
 		return
 	}
+
 	now := Log{At: r.now, Node: id, First: first, Commit: commit}
 	for i, e := range entries {
 		if i+1 == len(entries) || entries[i+1].Term != e.Term {
 			now.TermEnds = append(now.TermEnds, raft.EntryID{Term: e.Term, Index: first + raft.Index(i) + 1})
 		}
 	}
+
 	logs := r.record.Logs
 	switch i, seen := r.latest[id]; {
 	case seen && logs[i].First == first && logs[i].Commit == commit && slices.Equal(logs[i].TermEnds, now.TermEnds):

@@ -77,14 +77,17 @@ func (p *Progress) Accepted(match uint64) bool {
 	if rose {
 		p.Match = match
 	}
+
 	next := p.Next
 	if p.State == Probe && match >= p.Match {
 		p.becomeReplicate()
 	}
+
 	p.Next = max(p.Next, p.Match+1)
 	if p.Next != next {
 		p.Fetching = false // the fetch in progress is obsolete
 	}
+
 	p.Window.FreeUpto(p.Match)
 	p.check()
 	return rose
@@ -106,6 +109,7 @@ func (p *Progress) Rejected(rejected, hint uint64) bool {
 	case Snapshot:
 		return false
 	}
+
 	next := max(min(rejected, hint+1), p.Match+1)
 	p.becomeProbe(next)
 	p.check()

@@ -92,11 +92,13 @@ func New(o Options) (*Cluster, error) {
 	if err := o.Validate(); err != nil {
 		return nil, fmt.Errorf("configure the cluster: %w", err)
 	}
+
 	c := &Cluster{net: network{cut: map[link]bool{}, events: o.Chronicle}, events: o.Chronicle}
 	var voters []raft.NodeID
 	for id := range o.Nodes {
 		voters = append(voters, raft.NodeID(id+1))
 	}
+
 	c.world = simworld.New(raft.NewConfiguration(voters...), simworld.NewSums, c.send)
 	c.world.Trace = o.Trace
 	c.world.Events = o.Chronicle
@@ -105,6 +107,7 @@ func New(o Options) (*Cluster, error) {
 			return nil, err
 		}
 	}
+
 	for _, n := range c.nodes {
 		if err := c.start(n); err != nil {
 			return nil, fmt.Errorf("start node %d: %w", n.ID(), err)

@@ -20,16 +20,19 @@ func describeNode(n *Node) string {
 	} else {
 		fmt.Fprintf(&b, "%d  %-13v term %d", n.ID(), n.Core().Role(), n.Core().Term())
 	}
+
 	b.WriteString("  log")
 	if log.First.Index > 0 {
 		fmt.Fprintf(&b, " [%v]", log.First)
 	}
+
 	for _, e := range log.Entries {
 		fmt.Fprintf(&b, " %d", e.Term)
 		if e.Kind == raft.EntryConfig {
 			b.WriteString("c")
 		}
 	}
+
 	durable := min(disk.Log.LastIndex(), log.LastIndex())
 	fmt.Fprintf(&b, "  durable %d", durable)
 	if n.Up() {
@@ -46,6 +49,7 @@ func describeNode(n *Node) string {
 	if lost := disk.Hard.Recover; lost != (raft.EntryID{}) {
 		fmt.Fprintf(&b, "  had %v", lost)
 	}
+
 	if got := n.server.Store.Received; got != nil {
 		fmt.Fprintf(&b, "  received %v", got.Name.Last)
 	}
@@ -60,6 +64,7 @@ func describePeers(n *Node) []string {
 	if !n.Up() || n.Core().Role() != raft.Leader {
 		return nil
 	}
+
 	var lines []string
 	for _, p := range n.Core().Status().Peers {
 		line := fmt.Sprintf("   of %d: %s, match %d, next %d, %d in flight",
@@ -75,5 +80,6 @@ func describePeers(n *Node) []string {
 		}
 		lines = append(lines, line)
 	}
+
 	return lines
 }

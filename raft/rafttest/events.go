@@ -77,6 +77,7 @@ func (c *Cluster) Fetch(id raft.NodeID, err error) {
 	if len(n.fetches) == 0 {
 		return
 	}
+
 	f := simworld.Pop(&n.fetches)
 	var span raft.Span
 	if err == nil {
@@ -91,6 +92,7 @@ func (c *Cluster) Fetch(id raft.NodeID, err error) {
 	} else {
 		c.tracef("%d  read %s for %d", id, simworld.DescribeEntries(span), f.To)
 	}
+
 	n.Core().Fetched(f, span, err)
 	c.after(n)
 }

@@ -98,12 +98,14 @@ func (c *Cluster) receive(p packet) {
 		c.tracef("%d → %d  %s lost: there is no %d", m.From, m.To, simworld.Describe(&m), m.To)
 		return
 	}
+
 	n := c.Node(m.To)
 	if !n.Up() {
 		c.events.Lose(p.id)
 		c.tracef("%d → %d  %s lost: %d is down", m.From, m.To, simworld.Describe(&m), m.To)
 		return
 	}
+
 	c.events.Receive(p.id)
 	c.world.Receive(&n.server, &m, p.sum)
 	c.after(n)

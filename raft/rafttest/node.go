@@ -30,18 +30,22 @@ func (c *Cluster) newNode(id raft.NodeID, o Options, voters []raft.NodeID) error
 	if int(id) <= len(voters) {
 		cfg.Voters = voters
 	}
+
 	n := &Node{cfg: cfg.WithDefaults()}
 	c.nodes = append(c.nodes, n)
 	s := &n.server
 	c.world.Add(s, n.cfg.Bootstrap)
 	s.Disk.Hard = o.Disks[id].HardState
+
 	if err := s.Disk.Log.Store(o.Disks[id].span()); err != nil {
 		return fmt.Errorf("fill the disk of node %d: %w", id, err)
 	}
+
 	commit := s.Disk.Hard.Commit
 	if commit > s.Disk.Log.LastIndex() {
 		return fmt.Errorf("fill the disk of node %d: commit %d, but its log ends at %v", id, commit, s.Disk.Log.Last())
 	}
+
 	c.world.Check.Given(s)
 	c.world.Apply(s, s.Disk.Log.Span(0, commit), nil)
 	return nil

@@ -71,6 +71,7 @@ func (c *Cluster) settleOnce() bool {
 	for range len(c.net.packets) {
 		c.Deliver(0)
 	}
+
 	for _, n := range c.nodes {
 		if !n.Up() {
 			continue
@@ -87,6 +88,7 @@ func (c *Cluster) settleOnce() bool {
 			busy = true
 		}
 	}
+
 	return busy
 }
 
@@ -107,5 +109,6 @@ func (c *Cluster) settleNode(n *Node) (busy bool) {
 			debt.pay()
 		}
 	}
+
 	return busy
 }

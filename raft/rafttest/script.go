@@ -69,6 +69,7 @@ func (s *Script) Run(directive string, args []string, input string) (string, err
 	if s.cluster == nil {
 		return "", errors.New("the first directive must be cluster")
 	}
+
 	switch directive {
 	case "do":
 		for line := range strings.Lines(input) {
@@ -96,6 +97,7 @@ func (s *Script) Run(directive string, args []string, input string) (string, err
 	default:
 		return "", fmt.Errorf("unknown directive %q", directive)
 	}
+
 	if len(s.trace) == 0 {
 		return "", nil
 	}
@@ -116,6 +118,7 @@ func (s *Script) line(words []string) error {
 	if len(words) == 0 {
 		return nil
 	}
+
 	c := s.cluster
 	s.Chronicle.Row(strings.Join(words, " "), true)
 	switch command, args := words[0], words[1:]; command {
@@ -154,15 +157,18 @@ func (s *Script) nodeCommand(command string, args []string) error {
 	if len(args) == 0 {
 		return errors.New("want a node, or all")
 	}
+
 	var ids []raft.NodeID
 	for _, n := range s.cluster.nodes {
 		if args[0] == "all" || args[0] == strconv.Itoa(int(n.ID())) {
 			ids = append(ids, n.ID())
 		}
 	}
+
 	if len(ids) == 0 {
 		return fmt.Errorf("no node %s", args[0])
 	}
+
 	for _, id := range ids {
 		if err := s.onNode(id, command, args[1:]); err != nil {
 			return err
@@ -178,12 +184,14 @@ func (s *Script) packets(args []string, do func(int), keeps bool) error {
 	if err != nil {
 		return err
 	}
+
 	var found []int
 	for i, p := range s.cluster.net.packets {
 		if f.matches(p.message) {
 			found = append(found, i)
 		}
 	}
+
 	switch {
 	case len(found) == 0:
 		s.cluster.tracef("nothing is under way")
@@ -192,6 +200,7 @@ func (s *Script) packets(args []string, do func(int), keeps bool) error {
 	case f.newest:
 		found = found[len(found)-1:]
 	}
+
 	for gone, i := range found {
 		if !keeps {
 			i -= gone

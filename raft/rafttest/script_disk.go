@@ -16,6 +16,7 @@ func parseDisk(line string) (raft.NodeID, Disk, error) {
 	if err != nil {
 		return 0, Disk{}, err
 	}
+
 	var d Disk
 	for _, word := range splitOutside(rest, ' ') {
 		key, value, _ := strings.Cut(word, "=")
@@ -25,10 +26,12 @@ func parseDisk(line string) (raft.NodeID, Disk, error) {
 			}
 			continue
 		}
+
 		n, err := strconv.ParseUint(value, 10, 64)
 		if err != nil {
 			return 0, Disk{}, err
 		}
+
 		switch key {
 		case "term":
 			d.HardState.Term = raft.Term(n)
@@ -40,6 +43,7 @@ func parseDisk(line string) (raft.NodeID, Disk, error) {
 			return 0, Disk{}, fmt.Errorf("unknown field %q", key)
 		}
 	}
+
 	return id, d, nil
 }
 
@@ -54,9 +58,11 @@ func (d *Disk) parseLog(value string) error {
 			return err
 		}
 		d.Terms = append(d.Terms, raft.Term(term))
+
 		if !isConfig {
 			continue
 		}
+
 		c, err := parseConfiguration(strings.TrimSuffix(members, ")"))
 		if err != nil {
 			return err
@@ -65,6 +71,7 @@ func (d *Disk) parseLog(value string) error {
 		c.LastID = last
 		d.Configurations[raft.Index(len(d.Terms))] = c
 	}
+
 	return nil
 }
 
@@ -75,6 +82,7 @@ func parseConfiguration(text string) (raft.Configuration, error) {
 	if !joint {
 		old, next = "", old
 	}
+
 	add := func(word string, set func(*raft.Member)) error {
 		id, err := parseNode(strings.TrimPrefix(word, "+"))
 		if err != nil {
@@ -89,11 +97,13 @@ func parseConfiguration(text string) (raft.Configuration, error) {
 		c.LastID = max(c.LastID, id)
 		return nil
 	}
+
 	for _, word := range strings.Fields(old) {
 		if err := add(word, func(m *raft.Member) { m.Outgoing = true }); err != nil {
 			return c, err
 		}
 	}
+
 	for _, word := range strings.Fields(next) {
 		learner := strings.HasPrefix(word, "+")
 		if err := add(word, func(m *raft.Member) {
@@ -103,6 +113,7 @@ func parseConfiguration(text string) (raft.Configuration, error) {
 			return c, err
 		}
 	}
+
 	slices.SortFunc(c.Members, func(a, b raft.Member) int { return int(a.ID) - int(b.ID) })
 	return c, c.Validate()
 }

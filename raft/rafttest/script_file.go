@@ -38,6 +38,7 @@ func RunScript(s *Script, r io.Reader) error {
 			input = append(input, line+"\n")
 		}
 	}
+
 	if err := lines.Err(); err != nil {
 		return err
 	}

@@ -48,6 +48,7 @@ func (s *Script) onNode(id raft.NodeID, command string, args []string) error {
 	default:
 		return s.askNode(id, command, args)
 	}
+
 	return nil
 }
 
@@ -84,6 +85,7 @@ func (s *Script) askNode(id raft.NodeID, command string, args []string) error {
 	default:
 		return errors.New("unknown command")
 	}
+
 	return nil
 }
 
@@ -115,6 +117,7 @@ func (n *Node) set(arg string) error {
 		n.cfg = o.Config
 		return err
 	}
+
 	var voters []raft.NodeID
 	for word := range strings.SplitSeq(value, ",") {
 		id, err := parseNode(word)
@@ -123,6 +126,7 @@ func (n *Node) set(arg string) error {
 		}
 		voters = append(voters, id)
 	}
+
 	n.cfg.Voters, n.cfg.Bootstrap = nil, raft.NewConfiguration(voters...)
 	return nil
 }
@@ -137,6 +141,7 @@ func parseChanges(words []string) ([]raft.Change, error) {
 		"priority": raft.Reprioritize,
 		"name":     raft.NameCluster,
 	}
+
 	var changes []raft.Change
 	for _, word := range words {
 		key, value, _ := strings.Cut(word, "=")
@@ -145,11 +150,13 @@ func parseChanges(words []string) ([]raft.Change, error) {
 		if err != nil || kinds[key] == 0 {
 			return nil, fmt.Errorf("%q is not a valid membership change", word)
 		}
+
 		change := raft.Change{Kind: kinds[key], ID: id}
 		if change.Kind == raft.NameCluster {
 			change.ID = raft.None
 			change.ClusterID = uint64(id)
 		}
+
 		if hasPriority {
 			p, err := strconv.ParseUint(priority, 10, 8)
 			if err != nil {
@@ -159,5 +166,6 @@ func parseChanges(words []string) ([]raft.Change, error) {
 		}
 		changes = append(changes, change)
 	}
+
 	return changes, nil
 }

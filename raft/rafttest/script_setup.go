@@ -15,12 +15,14 @@ func (s *Script) begin(args []string, input string) error {
 		Trace:     func(line string) { s.trace = append(s.trace, line) },
 		Chronicle: s.Chronicle,
 	}
+
 	for _, arg := range args {
 		key, value, _ := strings.Cut(arg, "=")
 		if err := setOption(&o, key, value); err != nil {
 			return err
 		}
 	}
+
 	for line := range strings.Lines(input) {
 		id, d, err := parseDisk(line)
 		if err != nil {
@@ -28,12 +30,14 @@ func (s *Script) begin(args []string, input string) error {
 		}
 		o.Disks[id] = d
 	}
+
 	if s.cluster != nil {
 		s.Chronicle.Row("new cluster", true)
 		for _, n := range s.cluster.nodes { // the new cluster may have fewer nodes
 			s.Chronicle.Log(n.ID(), 0, nil, 0)
 		}
 	}
+
 	var err error
 	s.cluster, err = New(o)
 	return err
@@ -49,14 +53,17 @@ func setOption(o *Options, key, value string) error {
 		"disconnect-hints": &cfg.DisconnectHints,
 		"apply-unsynced":   &cfg.ApplyUnsynced,
 	}
+
 	if flag, ok := flags[key]; ok {
 		*flag = true
 		return nil
 	}
+
 	n, err := strconv.Atoi(value)
 	if err != nil {
 		return fmt.Errorf("%s=%s: %w", key, value, err)
 	}
+
 	numbers := map[string]*int{
 		"nodes":                   &o.Nodes,
 		"joining":                 &o.Joining,
@@ -74,10 +81,12 @@ func setOption(o *Options, key, value string) error {
 		"reads-max":               &cfg.ReadsMax,
 		"quiet-ticks":             &cfg.QuietTicks,
 	}
+
 	if key == "lease-nanos" {
 		cfg.LeaseNanos = int64(n)
 		return nil
 	}
+
 	number, ok := numbers[key]
 	if !ok {
 		return fmt.Errorf("unknown option %q", key)
@@ -116,6 +125,7 @@ func newFilter(words []string) (filter, error) {
 			return f, fmt.Errorf("%q is neither a link nor a kind of message", word)
 		}
 	}
+
 	return f, nil
 }
 
@@ -155,10 +165,12 @@ func (s *Script) links(args []string, do func(from, to raft.NodeID)) error {
 		do(f.from, f.to)
 		return nil
 	}
+
 	id, err := parseNode(args[0])
 	if err != nil {
 		return err
 	}
+
 	for _, n := range s.cluster.nodes {
 		do(id, n.ID())
 		do(n.ID(), id)

@@ -71,11 +71,13 @@ func (c *Cluster) Compact(id raft.NodeID, index raft.Index) bool {
 	if !s.Log.Reaches(index) || (len(s.Jobs) > 0 && s.Jobs[0].Restore != nil) {
 		return false
 	}
+
 	c.world.MakeDurable(s)
 	if index > s.Durable.Index || !c.world.Compact(s, index) {
 		c.tracef("%d  has nothing to compact", id)
 		return false
 	}
+
 	c.after(n)
 	return true
 }

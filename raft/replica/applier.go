@@ -75,6 +75,7 @@ func (a *applier) do(t *applyTask) error {
 		}
 		a.compactWhenDue()
 	}
+
 	a.serveWaiting()
 	upto := a.applied.Index
 	a.inbox.post(func(w *work) { w.applied = upto })
@@ -120,11 +121,13 @@ func (a *applier) apply(t *applyTask) error {
 			}
 			invariant.Check1(len(span.Entries) > 0, "nothing read after %v", span.Prev)
 		}
+
 		var wanted [][]byte // nil if no proposal is waiting, so that the state machine builds no replies
 		if len(t.waiting) > 0 {
 			a.results = append(a.results[:0], make([][]byte, len(span.Entries))...)
 			wanted = a.results
 		}
+
 		began := a.clock()
 		a.applyBegan.Store(max(1, int64(began)))
 		err := a.applySpan(span, wanted, t.waiting)
@@ -132,23 +135,27 @@ func (a *applier) apply(t *applyTask) error {
 		if err != nil {
 			return err
 		}
+
 		now := a.clock()
 		a.meter.latency.applied(began, now, t.waiting, span.LastIndex())
 		a.applied = span.Last()
 		if wanted != nil && a.journal.Active() {
 			a.journal.mark(telemetry.Applied, 0, a.applied, began, now)
 		}
+
 		a.pace.since.add(len(span.Entries), entriesSize(span.Entries))
 		a.meter.appliedEntries.Add(uint64(len(span.Entries)))
 		if a.tracer.samplesAny(&span) {
 			a.tracer.applied(&span, now)
 		}
+
 		t.waiting = a.answer(t.waiting, span)
 		if span.LastIndex() >= t.apply.Upto {
 			break
 		}
 		span = raft.Span{Prev: span.Last()}
 	}
+
 	invariant.Check2(len(t.waiting) == 0, "%d proposals wait beyond %d", len(t.waiting), t.apply.Upto)
 	return nil
 }
@@ -171,5 +178,6 @@ func (a *applier) answer(waiting []*Proposal, span raft.Span) []*Proposal {
 			a.tracer.answered(id, a.clock())
 		}
 	}
+
 	return waiting[done:]
 }

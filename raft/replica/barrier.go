@@ -32,5 +32,6 @@ func (a *applier) applySpan(span raft.Span, results [][]byte, waiting []*Proposa
 		}
 		p.Barrier.Run()
 	}
+
 	return a.machine.Apply(span, results)
 }

@@ -20,6 +20,7 @@ func (r *Replica) boot(cfg raft.Config) (booted, error) {
 	if err != nil {
 		return booted{}, fmt.Errorf("load the log: %w", err)
 	}
+
 	if begins := (raft.Snapshot{Configuration: cfg.Bootstrap}); state.Changes(begins) {
 		// Once the log stores the initial configuration, later starts ignore Bootstrap. A Log implementation may ignore this
 		// call; the caller must then pass the same Bootstrap at every start.
@@ -30,6 +31,7 @@ func (r *Replica) boot(cfg raft.Config) (booted, error) {
 			return booted{}, fmt.Errorf("store the initial configuration: %w", err)
 		}
 	}
+
 	applied, err := r.machine.Applied()
 	if err != nil {
 		return booted{}, fmt.Errorf("load the state machine: %w", err)
@@ -37,6 +39,7 @@ func (r *Replica) boot(cfg raft.Config) (booted, error) {
 	if state, applied, err = r.redoInstall(state, applied); err != nil {
 		return booted{}, fmt.Errorf("install the received snapshot: %w", err)
 	}
+
 	if lost := state.HardState.Recover; applied > state.Last.Index && lost != (raft.EntryID{}) {
 		return booted{}, fmt.Errorf("boot: the log lost its end, from %v back to %v, but the state machine applied up to "+
 			"%d: replace this server by one with a new id", lost, state.Last, applied)
@@ -45,19 +48,23 @@ func (r *Replica) boot(cfg raft.Config) (booted, error) {
 		return booted{}, fmt.Errorf("boot: the state machine applied up to %d, but the log holds (%v, %v]: the state "+
 			"machine lost persisted state, or belongs to another log", applied, state.First, state.Last)
 	}
+
 	from := max(state.HardState.Commit, applied, state.First.Index)
 	if from > state.Last.Index {
 		return booted{}, fmt.Errorf("boot: committed %d, but the log ends at %v", state.HardState.Commit, state.Last)
 	}
+
 	s := scan{state: state, from: from, applied: applied}
 	if err := s.run(r.log); err != nil {
 		return booted{}, fmt.Errorf("read the log: %w", err)
 	}
+
 	noMembers := cfg.Bootstrap.IsZero() && state.Configuration.IsZero() && len(s.configurations) == 0
 	if noMembers && state.HardState.Vote == cfg.ID {
 		return booted{}, fmt.Errorf("boot: %w: server %d campaigned in term %d, but its log has no configuration",
 			ErrNoMembers, cfg.ID, state.HardState.Term)
 	}
+
 	core, err := raft.New(cfg, raft.Boot{
 		Log:            state,
 		Tail:           s.tail,
@@ -96,6 +103,7 @@ func (s *scan) run(log Log) error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -120,6 +128,7 @@ func (s *scan) visitEntry(at raft.EntryID, e *raft.Entry) error {
 	if e.Kind != raft.EntryConfig {
 		return nil
 	}
+
 	configuration, err := raft.DecodeConfiguration(e.Data)
 	if err != nil {
 		return fmt.Errorf("configuration %v: %w", at, err)

@@ -65,6 +65,7 @@ func (l *loop) tickCatchUps() {
 	if len(l.catchUps) == 0 {
 		return
 	}
+
 	peers := l.core.Status().Peers // empty unless this server is the leader
 	maps.DeleteFunc(l.catchUps, func(id raft.NodeID, c *catchUp) bool {
 		over := true

@@ -54,10 +54,12 @@ func (r *Replica) compactNow(ctx context.Context, c *compaction) error {
 	case <-r.stop:
 		return fmt.Errorf("compact the log: %w", raft.ErrClosed)
 	}
+
 	c.done = make(chan error, 1)
 	r.enqueueApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
 		r.beginCompaction(c, view, last, err)
 	}})
+
 	select {
 	case err := <-c.done:
 		if err != nil {
@@ -132,6 +134,7 @@ func (r *Replica) prepare(c *compaction) error {
 		}
 		return nil
 	}
+
 	span, err := r.log.Read(c.upto.Index-1, c.upto.Index, 1)
 	if err != nil {
 		return fmt.Errorf("read the log: %w", err)
@@ -155,6 +158,7 @@ func (l *loop) compact(c *compaction) {
 			return
 		}
 	}
+
 	var some bool
 	// The compaction index allows for followers that are catching up by snapshot, but another follower may have started to
 	// do so while the compactor read the term.
@@ -165,6 +169,7 @@ func (l *loop) compact(c *compaction) {
 		l.endCompaction(c, nil)
 		return
 	}
+
 	l.size.compact(c.snapshot.Last.Index)
 	l.report(Event{Kind: EventCompacted, Term: l.core.Term(), Snapshot: c.snapshot.Last})
 	if !l.writes.put(writeTask{queuedAt: l.clock(), compact: c}) {
@@ -184,6 +189,7 @@ func (l *loop) compactTo(c *compaction) raft.Index {
 	if c.waits == waitsForNone {
 		return index
 	}
+
 	minimum := max(c.spare, l.core.FirstIndex())
 	for _, p := range l.core.Status().Peers {
 		if c.waits == waitsForAll && p.Streams() {
@@ -198,6 +204,7 @@ func (l *loop) compactTo(c *compaction) raft.Index {
 			index = min(index, max(minimum, has-min(has, margin)))
 		}
 	}
+
 	return index
 }
 

@@ -88,12 +88,15 @@ func (in *inbox) propose(batch []*Proposal) (taken int, err error) {
 		in.mu.Unlock()
 		return 0, raft.ErrClosed
 	}
+
 	for taken < len(batch) && len(in.todo.proposals)+taken < in.entriesMax && in.proposalBytes < in.bytesMax {
 		in.proposalBytes += batch[taken].size()
 		taken++
 	}
+
 	in.todo.proposals = append(in.todo.proposals, batch[:taken]...)
 	in.mu.Unlock()
+
 	if taken < len(batch) {
 		err = ErrBusy
 	}
@@ -135,6 +138,7 @@ func (r *Replica) deliver(m raft.Message) {
 		}
 		r.journal.mark(telemetry.Acked, m.From, raft.EntryID{Term: m.Term, Index: m.Match}, now, now)
 	}
+
 	r.inbox.deliver(m)
 }
 

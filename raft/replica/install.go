@@ -62,6 +62,7 @@ func (a *applier) install(in *install) error {
 		return raft.ErrClosed
 	}
 	defer a.journal.Finished(telemetry.View, time.Now())
+
 	last := in.snapshot.Last
 	if err := a.restore(last); err != nil {
 		return fmt.Errorf("restore the state machine from the snapshot of %v: %w", last, err)

@@ -13,10 +13,12 @@ func (r *Replica) redoInstall(state raft.LogState, applied raft.Index) (raft.Log
 	if ok, err := r.validateReceived(state.First.Index); err != nil || !ok {
 		return state, applied, err
 	}
+
 	received, stream, ok, err := r.snapshots.port.Received()
 	if err != nil || !ok {
 		return state, applied, err
 	}
+
 	if state.First.Index < received.Last.Index {
 		if err = r.log.Compact(received); err == nil {
 			state, err = r.log.Load()
@@ -31,6 +33,7 @@ func (r *Replica) redoInstall(state raft.LogState, applied raft.Index) (raft.Log
 	if err = cmp.Or(err, stream.Close()); err == nil {
 		err = r.snapshots.port.Discard()
 	}
+
 	return state, applied, err
 }
 

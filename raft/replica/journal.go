@@ -36,6 +36,7 @@ func (l *loop) journalBatch(taken []*Proposal, held int) {
 	if last := min(held, len(taken)) - 1; last >= 0 {
 		l.journal.mark(telemetry.Held, 0, taken[last].ID, taken[0].proposed, l.turnStart)
 	}
+
 	first := taken[0].proposed
 	bytes := 0
 	now := l.journal.origin + l.turnStart
@@ -52,6 +53,7 @@ func (l *loop) journalBatch(taken []*Proposal, held int) {
 			first = taken[i+1].proposed
 		}
 	}
+
 	last := uint64(taken[len(taken)-1].ID.Index)
 	l.journal.Add(telemetry.Appended, 0, telemetry.Mark{Term: uint64(bytes), Index: last, At: now, Until: now})
 }

@@ -36,10 +36,12 @@ func (s ChainSum) add(index raft.Index, e *raft.Entry) (next ChainSum) {
 func (r *Replica) LogChain(ctx context.Context, after, upto raft.Index) (ChainSum, error) {
 	r.procs.Borrow()
 	defer r.procs.Return()
+
 	var sum ChainSum
 	if after > upto {
 		return sum, fmt.Errorf("hash the log (%d, %d]: %w", after, upto, raft.ErrOutOfRange)
 	}
+
 	for at := after; at < upto; {
 		if err := ctx.Err(); err != nil {
 			return sum, fmt.Errorf("hash the log (%d, %d]: at %d: %w", after, upto, at, err)
@@ -53,5 +55,6 @@ func (r *Replica) LogChain(ctx context.Context, after, upto raft.Index) (ChainSu
 			sum = sum.add(at, &span.Entries[i])
 		}
 	}
+
 	return sum, nil
 }

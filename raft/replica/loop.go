@@ -58,6 +58,7 @@ type loop struct {
 func (l *loop) run(tick time.Duration) {
 	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
+
 	for {
 		ticked := false
 		select {
@@ -74,6 +75,7 @@ func (l *loop) run(tick time.Duration) {
 			l.failOutstanding()
 			return
 		}
+
 		l.inbox.take(&l.work)
 		l.turnStart = l.clock() // read after draining the inbox, so that it is later than every dequeued read
 		l.core.SetClock(int64(l.turnStart))
@@ -88,14 +90,17 @@ func (l *loop) turn(ticked bool) {
 	for i := range l.work.messages {
 		l.step(l.work.messages[i])
 	}
+
 	l.takeCompletions()
 	if ticked {
 		l.tick()
 	}
+
 	l.observeRole()
 	for _, do := range l.work.commands {
 		do(l)
 	}
+
 	l.propose()
 	l.read(ticked)
 	l.traceCommit()
@@ -104,6 +109,7 @@ func (l *loop) turn(ticked bool) {
 	for l.core.Ready(&l.ready) {
 		l.handleReady()
 	}
+
 	l.discardUnwanted()
 	l.observeRole()
 	l.observeConfiguration()
@@ -124,18 +130,21 @@ func (l *loop) takeCompletions() {
 		l.appliedIndex = w.applied
 		l.core.Applied(w.applied)
 	}
+
 	for _, f := range w.fetched {
 		l.core.Fetched(f.fetch, f.span, f.err)
 	}
 	for i := range w.chunksRead {
 		l.chunkRead(&w.chunksRead[i])
 	}
+
 	for i := range w.chunksStored {
 		l.chunkStored(&w.chunksStored[i])
 	}
 	for _, id := range w.installed {
 		l.report(Event{Kind: EventSnapshotInstalled, Term: l.core.Term(), Snapshot: id})
 	}
+
 	for _, c := range w.compactions {
 		l.compact(c)
 	}
@@ -148,11 +157,13 @@ func (l *loop) handleReady() {
 	for i := range l.ready.SendNow {
 		l.send(l.ready.SendNow[i])
 	}
+
 	l.forgetTruncated()
 	l.enqueueWrite()
 	for _, a := range l.ready.Apply {
 		l.queueApply(applyTask{apply: a, waiting: l.takePending(a.Upto)})
 	}
+
 	for _, f := range l.ready.Fetch {
 		l.fetches.put(f)
 	}
@@ -184,6 +195,7 @@ func (l *loop) send(m raft.Message) {
 	l.attachDiskSpace(&m)
 	l.attachStall(&m)
 	l.journalSend(&m)
+
 	switch m.Kind {
 	case raft.MsgSnapshot:
 		l.announceSize(&m)
@@ -192,6 +204,7 @@ func (l *loop) send(m raft.Message) {
 		l.report(Event{Kind: EventTransfer, Term: m.Term, Peer: m.To})
 	default:
 	}
+
 	if !l.transport.Send(m) {
 		l.meter.messagesDropped.Add(1)
 	}
@@ -203,6 +216,7 @@ func (l *loop) enqueueWrite() {
 	if rd.Write == 0 && len(rd.SendAfterSync) == 0 && in == nil {
 		return
 	}
+
 	task := writeTask{
 		queuedAt: l.clock(),
 		install:  in,
@@ -211,16 +225,19 @@ func (l *loop) enqueueWrite() {
 		spans:    slices.Clone(rd.Append),
 		sends:    slices.Clone(rd.SendAfterSync),
 	}
+
 	for i := range task.sends {
 		l.attachDiskSpace(&task.sends[i])
 		l.attachStall(&task.sends[i])
 	}
+
 	for i := range task.spans {
 		s := &task.spans[i]
 		if len(s.Entries) > 0 {
 			l.size.append(s.Prev.Index, s.LastIndex(), entriesSize(s.Entries))
 		}
 	}
+
 	if rd.HardState != nil {
 		hs := *rd.HardState
 		task.hardState = &hs

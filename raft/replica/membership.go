@@ -75,6 +75,7 @@ func (l *loop) settle() {
 	if len(l.changes)+len(l.transfers) == 0 {
 		return
 	}
+
 	l.changes = slices.DeleteFunc(l.changes, func(w *changeWait) bool {
 		err, settled := l.outcomeOfChange(w)
 		if settled {
@@ -85,6 +86,7 @@ func (l *loop) settle() {
 		}
 		return settled
 	})
+
 	l.transfers = slices.DeleteFunc(l.transfers, func(w *transferWait) bool {
 		err, settled := l.outcomeOfTransfer(w)
 		if settled {
@@ -115,9 +117,11 @@ func (l *loop) outcomeOfChange(w *changeWait) (err error, settled bool) {
 			return fmt.Errorf("%w: entry %v is no longer in memory", ErrUnknown, w.entry), true
 		}
 	}
+
 	if !w.joint {
 		return nil, true
 	}
+
 	configuration, index := l.core.Configuration()
 	return nil, index > w.entry.Index && index <= l.core.CommitIndex() && !configuration.Joint()
 }

@@ -60,9 +60,11 @@ func (m *meter) synced(d time.Duration, spans []raft.Span) {
 		entries += len(spans[i].Entries)
 		bytes += len(spans[i].Encoded)
 	}
+
 	m.latency.sync.observe(d)
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	m.writes++
 	m.writtenEntries += uint64(entries)
 	m.writtenBytes += uint64(bytes)
@@ -146,6 +148,7 @@ func (r *Replica) Metrics() Metrics {
 	r.meter.copyCounters(&m)
 	r.meter.mu.Lock()
 	defer r.meter.mu.Unlock()
+
 	micros := func(v int64) time.Duration { return time.Duration(v) * time.Microsecond }
 	m.Writes = r.meter.writes
 	m.WrittenEntries = r.meter.writtenEntries

@@ -24,10 +24,12 @@ func (l *loop) observeRole() {
 		leader:        l.core.Leader(),
 		termCommitted: l.core.TermCommitted(),
 	}
+
 	was := l.seen
 	if now == was {
 		return
 	}
+
 	l.seen = now
 	if now.role != was.role || now.term != was.term || now.leader != was.leader {
 		l.reportRole(now)

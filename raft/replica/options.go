@@ -137,6 +137,7 @@ func (o Options) WithDefaults() Options {
 	if o.Prober == nil {
 		o.Prober, _ = o.Transport.(Prober)
 	}
+
 	o.Core = o.Core.WithDefaults()
 	o.TickInterval = cmp.Or(o.TickInterval, 5*time.Millisecond)
 	o.DiskStallMax = cmp.Or(o.DiskStallMax, time.Second)
@@ -151,6 +152,7 @@ func (o Options) WithDefaults() Options {
 	o.TraceOneIn = cmp.Or(o.TraceOneIn, TraceOneInDefault)
 	o.TraceKeptMax = cmp.Or(o.TraceKeptMax, 8192)
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
+
 	if o.Observe == nil {
 		o.Observe = func(Event) {}
 	}
@@ -169,6 +171,7 @@ func (o Options) Validate() error {
 		"DiskStallMax: %v; want at least TickInterval %v, or DiskStallIgnored", o.DiskStallMax, o.TickInterval)
 	errs.Check(o.Log != nil && o.Transport != nil && o.Machine != nil && o.Snapshots != nil,
 		"Log, Transport, Machine, Snapshots: nil; want all four")
+
 	_, writesBack := o.Machine.(WriteBackMachine)
 	errs.Check(!o.Core.ApplyUnsynced || writesBack, "Core.ApplyUnsynced: true with a %T; want a WriteBackMachine",
 		o.Machine)
@@ -176,12 +179,14 @@ func (o Options) Validate() error {
 		"ReadTimeout: %v; want at least TickInterval %v", o.ReadTimeout, o.TickInterval)
 	errs.Check(o.SnapshotLogBytes >= 1 || o.SnapshotLogBytes == SnapshotOff,
 		"SnapshotLogBytes: %d; want at least 1, or SnapshotOff", o.SnapshotLogBytes)
+
 	minimum := 2 * max(o.SnapshotLogBytes, o.Core.UncommittedBytesMax)
 	errs.Check(o.LogBytesMax >= minimum || o.LogBytesMax == LogBytesUnbounded,
 		"LogBytesMax: %d; want at least %d, twice SnapshotLogBytes %d and Core.UncommittedBytesMax %d, or LogBytesUnbounded",
 		o.LogBytesMax, minimum, o.SnapshotLogBytes, o.Core.UncommittedBytesMax)
 	errs.Check(o.SnapshotKeepEntries >= SnapshotKeepNone,
 		"SnapshotKeepEntries: %d; want at least 1, or SnapshotKeepNone", o.SnapshotKeepEntries)
+
 	for _, limit := range []struct {
 		name  string
 		value int
@@ -191,6 +196,7 @@ func (o Options) Validate() error {
 	} {
 		errs.Check(limit.value >= 1, "%s: %d; want at least 1", limit.name, limit.value)
 	}
+
 	errs.Check(o.TraceOneIn >= TraceOff, "TraceOneIn: %d; want at least 1, or TraceOff", o.TraceOneIn)
 	errs.Check(o.TraceKeptMax <= TraceKeptLimit, "TraceKeptMax: %d; want at most %d", o.TraceKeptMax, TraceKeptLimit)
 	return errs.Err()

@@ -49,11 +49,13 @@ func (r *Replica) ProposeBatch(batch []*Proposal) {
 		p.ID = raft.EntryID{}
 		p.proposed = proposed
 	}
+
 	for len(batch) > 0 {
 		n := 0
 		for n < len(batch) && len(batch[n].Data) <= raft.EntryDataBytesMax {
 			n++
 		}
+
 		taken, err := r.inbox.propose(batch[:n])
 		if err != nil {
 			if errors.Is(err, ErrBusy) {
@@ -62,6 +64,7 @@ func (r *Replica) ProposeBatch(batch []*Proposal) {
 			refuse(batch[taken:], err)
 			return
 		}
+
 		batch = batch[n:]
 		if len(batch) > 0 {
 			size := len(batch[0].Data)
@@ -79,6 +82,7 @@ func (r *Replica) ProposeWait(ctx context.Context, data []byte) ([]byte, error) 
 	}
 	w.proposal.Data = data
 	r.Propose(&w.proposal)
+
 	select {
 	case <-w.done:
 		result := w.proposal.Result
@@ -123,6 +127,7 @@ func (l *loop) propose() {
 		l.refuseBacklog(ErrNotLeader{Leader: l.core.Leader()})
 		return
 	}
+
 	if why := l.space.refusal; why != nil {
 		l.refuseForSpace(why)
 		if len(l.backlog) == 0 {
@@ -133,10 +138,12 @@ func (l *loop) propose() {
 		l.refuseOverflow()
 		return
 	}
+
 	entries := make([]raft.Entry, l.proposalCapacity())
 	for i := range entries {
 		entries[i].Data = l.backlog[i].Data
 	}
+
 	before := l.core.LastIndex()
 	term := l.core.Term()
 	n := l.core.Propose(entries)
@@ -146,6 +153,7 @@ func (l *loop) propose() {
 	for i, p := range l.backlog[:n] {
 		p.ID = raft.EntryID{Term: term, Index: before + raft.Index(i) + 1}
 	}
+
 	l.traceBatch(l.backlog[:n])
 	l.journalBatch(l.backlog[:n], l.limited)
 	taken := sizeOf(l.backlog[:n])

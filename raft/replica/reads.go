@@ -117,13 +117,16 @@ func (l *loop) submitReads() {
 	if len(l.waiting) == 0 || len(l.submittedReads) >= submittedReadsMax {
 		return
 	}
+
 	inFlight := 0
 	for _, b := range l.submittedReads {
 		inFlight += b.count
 	}
+
 	if l.readHold.shouldDelay(inFlight, l.turnStart) {
 		return
 	}
+
 	l.lastToken++
 	l.readHold.begin(l.lastToken, l.turnStart)
 	l.meter.readBatches.Add(1)
@@ -133,6 +136,7 @@ func (l *loop) submitReads() {
 		reads:       slices.Clone(l.waiting),
 		count:       int(countReads(l.waiting)),
 	})
+
 	l.waiting = emptied(l.waiting)
 	l.core.ReadIndex(l.lastToken)
 }
@@ -142,12 +146,14 @@ func (l *loop) retryReads() {
 	if len(l.submittedReads)+len(l.waiting)+len(l.unanswered) == 0 {
 		return
 	}
+
 	now := l.clock()
 	late := 0
 	for late < len(l.submittedReads) && now-l.submittedReads[late].submittedAt >= l.electionMin {
 		l.unanswered = append(l.unanswered, l.submittedReads[late].reads...)
 		late++
 	}
+
 	l.submittedReads = slices.Delete(l.submittedReads, 0, late)
 	l.waiting = append(l.waiting, l.unanswered...)
 	l.unanswered = emptied(l.unanswered)
@@ -175,6 +181,7 @@ func (l *loop) takeRead(answer raft.Read) {
 	if i < 0 {
 		return // already retried with another token
 	}
+
 	reads := l.submittedReads[i].reads
 	l.submittedReads = slices.Delete(l.submittedReads, i, i+1)
 	switch {

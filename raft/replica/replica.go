@@ -81,8 +81,10 @@ func Start(o Options) (*Replica, error) {
 	if o.Core.Incarnation == 0 {
 		o.Core.Incarnation = incarnation(o.Log)
 	}
+
 	o.Logger = logqueue.Wrap(o.Logger)
 	defer logqueue.Flush(o.Logger)
+
 	r := newReplica(o)
 	booted, err := r.boot(o.Core)
 	var prober Prober
@@ -96,10 +98,12 @@ func Start(o Options) (*Replica, error) {
 	if err != nil {
 		return nil, errors.Join(err, r.closePorts())
 	}
+
 	r.durable.set(booted.core.LastIndex())
 	if o.Core.ApplyUnsynced {
 		o.Machine.(WriteBackMachine).AwaitLog(r.durable.await)
 	}
+
 	l := &loop{
 		Replica:      r,
 		core:         booted.core,
@@ -113,6 +117,7 @@ func Start(o Options) (*Replica, error) {
 	l.lazy = newLazyApply(o)
 	l.abstainFor = 2 * time.Duration(o.Core.ElectionTicksMax) * o.TickInterval
 	l.electionMin = time.Duration(o.Core.ElectionTicksMin) * o.TickInterval
+
 	a := &applier{Replica: r, applied: booted.applied, pace: compactionPace{since: booted.since}}
 	for _, run := range []func(){
 		r.runWriter, a.run, r.runFetcher, r.runCompactor, func() { l.run(o.TickInterval) },
@@ -120,6 +125,7 @@ func Start(o Options) (*Replica, error) {
 	} {
 		r.running.Go(run)
 	}
+
 	go r.awaitStop()
 	return r, nil
 }

@@ -54,12 +54,14 @@ func (r *Replica) awaitStop() {
 	r.durable.close()
 	r.fetches.close()
 	r.snapshotTasks.close()
+
 	compactions := r.compactions.close()
 	r.completeAll(r.applies.close(), ErrUnknown) // other goroutines wait for some of these tasks
 	r.running.Wait()
 	for _, c := range compactions {
 		c.abandon()
 	}
+
 	r.failQueuedRequests()
 	r.err = errors.Join(r.Err(), r.closePorts())
 	logqueue.Flush(r.logger)

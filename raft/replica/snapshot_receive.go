@@ -63,9 +63,11 @@ func (s *snapshotReceiver) store(t *snapshotTask) error {
 		s.dropPartial()
 		return err
 	}
+
 	s.snapshots.mu.Lock()
 	err := s.snapshots.port.Store(chunk)
 	s.snapshots.mu.Unlock()
+
 	s.partial = err != nil || !chunk.Done
 	s.meter.snapshotBytesReceived.Add(uint64(len(chunk.Data)))
 	switch {
@@ -75,6 +77,7 @@ func (s *snapshotReceiver) store(t *snapshotTask) error {
 	case chunk.Done:
 		s.meter.snapshotsReceived.Add(1)
 	}
+
 	s.needsReview.Store(s.partial)
 	return err
 }
@@ -86,6 +89,7 @@ func (s *snapshotReceiver) checkSpace(t *snapshotTask) error {
 	if known := s.shortage.Load(); known != nil && (chunk.Offset > 0 || s.clock() < known.retryAt) {
 		return known.err // the chunk was already in flight, or the leader ignores this server's disk-full status
 	}
+
 	need := chunk.Offset + uint64(len(chunk.Data))
 	if !chunk.Done {
 		need = max(need, min(t.estimate, math.MaxInt64/2))
@@ -93,22 +97,26 @@ func (s *snapshotReceiver) checkSpace(t *snapshotTask) error {
 	if !s.staging {
 		need *= 2 // space for both the file and the state restored from it
 	}
+
 	spare := s.spareBytes()
 	if need-chunk.Offset <= spare {
 		s.shortage.Store(nil)
 		return nil
 	}
+
 	err := fmt.Errorf("%w: the leader's snapshot needs at least %d bytes of disk space, and %d are available above the "+
 		"reserve; free space or enlarge the disk", ErrDiskFull, need, spare+chunk.Offset)
 	if chunk.Offset > 0 {
 		need += need / 4 // the true size is unknown; the margin keeps deleting the partial file from clearing the shortage
 	}
+
 	s.shortage.Store(&shortage{
 		err:     err,
 		need:    need,
 		commit:  t.commit,
 		retryAt: s.clock() + max(shortageRetry, shortageRetryFactor*(s.clock()-s.began)),
 	})
+
 	s.needsReview.Store(true)
 	s.meter.snapshotsAborted.Add(1)
 	s.logger.Warn("cannot catch up: not enough disk space for a snapshot", "peer", t.store.From, "err", err)

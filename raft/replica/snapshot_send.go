@@ -39,12 +39,15 @@ func (s *snapshotSender) read(want *raft.ReadChunk) (chunk raft.Chunk, estimate 
 		}
 		of = name.Last
 	}
+
 	if stream := s.sources[want.To]; stream != nil && stream.name.Last == of {
 		chunk, err = stream.read(want.Offset, want.BytesMax)
 		return chunk, stream.estimate, err
 	}
+
 	s.snapshots.mu.Lock()
 	defer s.snapshots.mu.Unlock()
+
 	chunk, err = s.snapshots.port.Read(of, want.Offset, want.BytesMax)
 	return chunk, s.fileBytes, err
 }
@@ -56,11 +59,13 @@ func (s *snapshotSender) begin(want *raft.ReadChunk) (raft.Snapshot, error) {
 	if stream := s.sources[want.To]; stream != nil && stream.err == nil && stream.name.Last.Index >= want.NotBelow {
 		return stream.name, nil
 	}
+
 	s.closeStream(want.To)
 	s.sources[want.To] = nil
 	s.snapshots.mu.Lock()
 	created, ok := s.snapshots.port.Created()
 	s.snapshots.mu.Unlock()
+
 	if ok && created.Last.Index >= want.NotBelow {
 		return created, nil
 	}
@@ -70,15 +75,18 @@ func (s *snapshotSender) begin(want *raft.ReadChunk) (raft.Snapshot, error) {
 	if why := s.Room(); why != nil && s.encode == nil {
 		return raft.Snapshot{}, why
 	}
+
 	view, name, err := s.viewForSnapshot()
 	if err != nil {
 		return raft.Snapshot{}, err
 	}
+
 	if streamable, ok := view.(StreamableView); ok && s.encode != nil {
 		s.sources[want.To] = newSnapshotStream(streamable, name, s.encode, s.window)
 	} else if err := cmp.Or(s.createFile(view, name), view.Close()); err != nil {
 		return raft.Snapshot{}, err
 	}
+
 	s.meter.snapshotsCreated.Add(1)
 	return name, nil
 }
@@ -89,6 +97,7 @@ func (s *snapshotSender) createFile(view raft.View, name raft.Snapshot) error {
 	var written, measured uint64 // bytes written, and bytes for which free space has been checked
 	s.snapshots.mu.Lock()
 	defer s.snapshots.mu.Unlock()
+
 	err := s.snapshots.port.Create(name, func(write func([]byte) error) error {
 		return view.Stream(func(piece []byte) error {
 			if s.stopping() || s.snapshots.stores.Load() > 0 {
@@ -97,6 +106,7 @@ func (s *snapshotSender) createFile(view raft.View, name raft.Snapshot) error {
 			if why := s.Room(); why != nil {
 				return why
 			}
+
 			written += uint64(len(piece))
 			if written > measured {
 				spare := s.spareBytes()
@@ -111,6 +121,7 @@ func (s *snapshotSender) createFile(view raft.View, name raft.Snapshot) error {
 	if err == nil {
 		s.fileBytes = written
 	}
+
 	return err
 }
 
@@ -156,6 +167,7 @@ func (r *Replica) viewForSnapshot() (raft.View, raft.Snapshot, error) {
 		last raft.EntryID
 		err  error
 	}
+
 	answer := make(chan taken, 1)
 	r.enqueueApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
 		answer <- taken{view, last, err}
@@ -164,11 +176,13 @@ func (r *Replica) viewForSnapshot() (raft.View, raft.Snapshot, error) {
 	if t.err != nil {
 		return nil, raft.Snapshot{}, fmt.Errorf("view the state machine: %w", t.err)
 	}
+
 	var name raft.Snapshot
 	known := false
 	if r.command(func(l *loop) { name, known = l.core.SnapshotOf(t.last) }) == nil && known {
 		return t.view, name, nil
 	}
+
 	_ = t.view.Close() // the view has written nothing, so the error is irrelevant
 	return nil, raft.Snapshot{}, errNotWanted
 }

@@ -82,6 +82,7 @@ func (s *snapshotStream) read(offset uint64, bytesMax int) (raft.Chunk, error) {
 			s.start = from
 		}
 	}
+
 	kept := s.window
 	start := s.start
 	if offset < start {
@@ -94,6 +95,7 @@ func (s *snapshotStream) read(offset uint64, bytesMax int) (raft.Chunk, error) {
 	if s.err != nil {
 		return raft.Chunk{}, fmt.Errorf("stream snapshot %v: %w", s.name.Last, s.err)
 	}
+
 	upto = min(upto, start+uint64(len(kept)))
 	data := slices.Clip(kept[offset-start : upto-start])
 	return raft.Chunk{Snapshot: s.name, Offset: offset, Data: data, Done: s.view == nil && upto == s.end()}, nil

@@ -87,12 +87,14 @@ func (l *loop) checkDiskSpace() {
 	if told := l.work.disk; told != nil {
 		s.disk = *told
 	}
+
 	l.logBytes.Store(int64(l.size.bytes))
 	over := l.logBytesMax != LogBytesUnbounded &&
 		(l.size.bytes > l.logBytesMax || (s.overBudget && l.size.bytes > l.logBytesMax/8*7))
 	if l.work.disk == nil && over == s.overBudget {
 		return
 	}
+
 	had := s.localErr == nil
 	s.overBudget = over
 	last := l.hasReserve()
@@ -100,6 +102,7 @@ func (l *loop) checkDiskSpace() {
 	if last != s.reserveLeft || deletes != s.spaceForDeletes {
 		s.reserveLeft, s.spaceForDeletes, s.refused = last, deletes, 0 // accept the leader's probes again
 	}
+
 	switch {
 	case s.disk.Low:
 		s.localErr = fmt.Errorf("%w: %d bytes free, reserve %d", ErrDiskFull, s.disk.FreeBytes, s.disk.ReserveBytes)
@@ -109,6 +112,7 @@ func (l *loop) checkDiskSpace() {
 	default:
 		s.localErr = nil
 	}
+
 	if why := s.localErr; why == nil {
 		l.noSpace.Store(nil)
 	} else {
@@ -127,14 +131,17 @@ func (l *loop) reportDiskSpace(has bool) {
 		l.report(Event{Kind: EventDiskRoom, Term: l.core.Term()})
 		return
 	}
+
 	s.grace = int(min(s.disk.ReserveBytes, 1<<40)) / gracePart
 	if !s.disk.Low {
 		s.grace = l.logBytesMax / gracePart
 	}
+
 	clear(s.full) // followers may share this disk, so wait for fresh replies
 	if !s.disk.Low {
 		s.transferAt = max(s.transferAt, l.clock()+budgetTransferDelay)
 	}
+
 	l.logger.Warn("out of disk space or log budget; refusing commands", "err", s.localErr)
 	l.report(Event{Kind: EventDiskFull, Term: l.core.Term()})
 }
@@ -153,6 +160,7 @@ func (l *loop) admitsMessage(m *raft.Message) bool {
 	if s.localErr == nil || m.Term < l.core.Term() {
 		return true
 	}
+
 	takes := true
 	switch m.Kind {
 	case raft.MsgSnapshot:
@@ -168,6 +176,7 @@ func (l *loop) admitsMessage(m *raft.Message) bool {
 		}
 	default:
 	}
+
 	if !takes {
 		l.meter.messagesNoSpace.Add(1)
 	}
@@ -242,11 +251,13 @@ func (l *loop) tickDiskSpace() {
 		s.transferring = false
 		return
 	}
+
 	s.refusal = s.localErr
 	if s.localErr != nil {
 		l.transferForSpace()
 		return
 	}
+
 	s.transferring = false
 	s.refusal = l.checkQuorumSpace()
 }
@@ -264,11 +275,13 @@ func (l *loop) compactForSpace() {
 	if (first == s.compactFrom && l.clock() < s.compactAt) || l.appliedIndex <= first+keep {
 		return
 	}
+
 	select {
 	case l.compacting <- struct{}{}:
 	default:
 		return
 	}
+
 	s.compactFrom, s.compactAt = first, l.clock()+spaceCompactionInterval
 	c := &compaction{keep: keep, force: true}
 	l.enqueueApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
@@ -303,13 +316,16 @@ func (l *loop) transferForSpace() {
 		}
 		return
 	}
+
 	if l.core.TransferTo() != raft.None || l.clock() < s.transferAt {
 		return
 	}
+
 	to := l.successorWithSpace()
 	if to == raft.None {
 		return
 	}
+
 	s.transferAt = l.clock() + spaceTransferInterval
 	if err := l.transfer(to); err != nil {
 		l.logger.Debug("out of disk space or log budget, and leadership transfer failed", "peer", to, "err", err)
@@ -370,6 +386,7 @@ func (l *loop) checkQuorumSpace() error {
 	if s.term != l.core.Term() {
 		return nil
 	}
+
 	var full []raft.NodeID
 	configuration, _ := l.core.Configuration()
 	for id, is := range s.full {
@@ -377,14 +394,17 @@ func (l *loop) checkQuorumSpace() error {
 			full = append(full, id)
 		}
 	}
+
 	if len(full) == 0 {
 		return nil
 	}
+
 	status := l.core.Status()
 	known := l.serversWithSpace(&status)
 	if majority(status.Configuration, func(id raft.NodeID) bool { return id == l.id || known[id] }) {
 		return nil
 	}
+
 	slices.Sort(full)
 	return fmt.Errorf("%w: nodes %v are out of space, and there is no quorum without them", ErrDiskFull, full)
 }
@@ -405,6 +425,7 @@ func majority(c raft.Configuration, can func(raft.NodeID) bool) bool {
 		}
 		return quorum.Tally(yes, 0, voters)
 	}
+
 	return quorum.Joint(count(func(m *raft.Member) bool { return m.Outgoing }),
 		count(func(m *raft.Member) bool { return m.Voter })) == quorum.Won
 }

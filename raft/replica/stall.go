@@ -82,6 +82,7 @@ func (l *loop) tickStall() {
 	if l.stallMax == DiskStallIgnored {
 		return
 	}
+
 	s := &l.stall
 	s.write = l.oldestWriteAge()
 	s.blocked = max(s.write, l.applyAge())
@@ -89,11 +90,13 @@ func (l *loop) tickStall() {
 		s.file = l.diskAge()
 		s.rememberFile(l.clock(), l.stallMax)
 	}
+
 	stalled := max(s.blocked, s.file) > l.stallMax
 	if before := l.stalled.Swap(stalled); stalled && !before {
 		l.meter.diskStalls.Add(1)
 		l.report(Event{Kind: EventDiskStall, Term: l.core.Term()})
 	}
+
 	if l.core.TransferTo() == raft.None {
 		failed := s.transferring
 		s.transferring = false
@@ -123,10 +126,12 @@ func (l *loop) transferForStall(failed bool) {
 	if !blocked && l.clock() < s.transferAt {
 		return
 	}
+
 	to, exists := l.healthierSuccessor(blocked)
 	if !exists {
 		return
 	}
+
 	if !failed || !blocked {
 		s.transferAt = l.clock() + slowFileTransferEvery
 		err := l.transfer(to)
@@ -137,6 +142,7 @@ func (l *loop) transferForStall(failed bool) {
 		}
 		l.logger.Debug("disk stalled, and leadership transfer failed", "err", err)
 	}
+
 	if blocked {
 		l.core.StepDown()
 	}
@@ -151,6 +157,7 @@ func (l *loop) healthierSuccessor(blocked bool) (to raft.NodeID, exists bool) {
 	if blocked {
 		since = l.clock() - s.blocked/2
 	}
+
 	votes := map[raft.NodeID]bool{l.id: s.write <= l.stallMax}
 	healthier := map[raft.NodeID]bool{}
 	withSpace := map[raft.NodeID]bool{}
@@ -164,9 +171,11 @@ func (l *loop) healthierSuccessor(blocked bool) (to raft.NodeID, exists bool) {
 		withSpace[p.ID] = healthier[p.ID] && !l.space.lacksSpace(p.ID, status.Term)
 		all = all && (p.Learner || withSpace[p.ID])
 	}
+
 	if !majority(status.Configuration, func(id raft.NodeID) bool { return votes[id] }) {
 		return raft.None, false
 	}
+
 	to = bestVoter(&status, withSpace)
 	if to == raft.None && blocked {
 		to = bestVoter(&status, healthier) // it can at least serve reads
@@ -201,10 +210,12 @@ func (l *loop) recordPeerStall(m *raft.Message) {
 		s.followers = map[raft.NodeID]followerDisk{}
 		s.transferring = false
 	}
+
 	configuration, _ := l.core.Configuration()
 	if _, member := configuration.Member(m.From); !member {
 		return
 	}
+
 	duration := func(ms uint64) time.Duration { return time.Duration(ms&math.MaxUint32) * time.Millisecond }
 	f := s.followers[m.From]
 	f.heardAt, f.reports, f.slowest = l.turnStart, m.Last.Term != 0, duration(uint64(max(m.Last.Term, 1)-1))
@@ -215,5 +226,6 @@ func (l *loop) recordPeerStall(m *raft.Message) {
 	if duration(uint64(m.Last.Index)) > healthy {
 		f.blockedAt = l.turnStart
 	}
+
 	s.followers[m.From] = f
 }

@@ -28,6 +28,7 @@ func (t *tracer) list() (list []Trace, after raft.Index) {
 func (t *tracer) more(list []Trace, after raft.Index, at uint64) (_ []Trace, _ raft.Index, next uint64, done bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if at <= t.oldest {
 		list = list[:0]
 		after = t.after
@@ -37,10 +38,12 @@ func (t *tracer) more(list []Trace, after raft.Index, at uint64) (_ []Trace, _ r
 		list = list[:uint64(len(list))-(at-t.head)]
 		at = t.head
 	}
+
 	for at > t.oldest && len(list) > 0 && list[len(list)-1].ID != t.ring[(at-1)%t.max].id {
 		list = list[:len(list)-1]
 		at--
 	}
+
 	for end := min(t.head, at+traceListChunk); at < end; at++ {
 		list = append(list, t.ring[at%t.max].trace())
 	}

@@ -110,10 +110,12 @@ func (t *tracer) begin(id raft.EntryID, leader raft.Term) *traceRecord {
 			t.cut(at)
 		}
 	}
+
 	if t.head-t.oldest == t.max {
 		t.after = t.ring[t.oldest%t.max].id.Index
 		t.oldest++
 	}
+
 	r := &t.ring[t.head%t.max]
 	t.head++
 	*r = traceRecord{
@@ -129,6 +131,7 @@ func (t *tracer) begin(id raft.EntryID, leader raft.Term) *traceRecord {
 		committed: NotSeen,
 		applied:   NotSeen,
 	}
+
 	return r
 }
 

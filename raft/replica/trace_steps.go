@@ -13,6 +13,7 @@ func (l *loop) traceBatch(taken []*Proposal) {
 	if t.bound == 0 {
 		return
 	}
+
 	for _, p := range taken {
 		if !t.samples(p.ID.Index) {
 			continue
@@ -40,6 +41,7 @@ func (l *loop) traceReady() {
 	if l.core.Role() != raft.Leader {
 		return
 	}
+
 	var now time.Duration // 0 until there is something to record
 	for i := range l.ready.Append {
 		if s := &l.ready.Append[i]; len(s.Entries) > 0 {
@@ -47,12 +49,14 @@ func (l *loop) traceReady() {
 			t.appended(s, now)
 		}
 	}
+
 	for i := range l.ready.SendNow {
 		if m := &l.ready.SendNow[i]; m.Kind == raft.MsgAppend && len(m.Span.Entries) > 0 {
 			now = l.traceTime(now)
 			t.sent(m, now)
 		}
 	}
+
 	if now != 0 {
 		t.mu.Unlock()
 	}
@@ -89,6 +93,7 @@ func (t *tracer) sent(m *raft.Message, now time.Duration) {
 		p.inflight[p.next%traceInflightMax] = m.Span.LastIndex()
 		p.next++
 	}
+
 	for r := t.pass(&p.sent, m.Span.LastIndex()); r != nil; r = t.pass(&p.sent, m.Span.LastIndex()) {
 		if r.id.Term != m.Term || r.id.Index <= m.Span.Prev.Index {
 			continue // the entry was sent earlier, or in a snapshot
@@ -117,13 +122,16 @@ func (t *tracer) received(s *raft.Span, leader raft.Term, now time.Duration) {
 func (t *tracer) acked(m *raft.Message, now time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if m.Term != t.term {
 		return
 	}
+
 	p := t.peerState(m.From)
 	if p == nil {
 		return
 	}
+
 	for p.first < p.next && p.inflight[p.first%traceInflightMax] <= m.Match {
 		p.first++
 	}
@@ -140,13 +148,16 @@ func (t *tracer) wrote(spans []raft.Span, began, durable time.Duration) {
 	if t.bound == 0 || len(spans) == 0 {
 		return
 	}
+
 	entries := 0
 	for i := range spans {
 		entries += len(spans[i].Entries)
 	}
+
 	minimum := minPrevIndex(spans)
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	first := t.above(minimum)
 	at := first
 	end := minimum

@@ -20,6 +20,7 @@ func (r *Replica) WithView(ctx context.Context, use func(context.Context, raft.V
 		last raft.EntryID
 		err  error
 	}
+
 	answer := make(chan taken, 1)
 	r.enqueueApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
 		if err == nil {
@@ -27,6 +28,7 @@ func (r *Replica) WithView(ctx context.Context, use func(context.Context, raft.V
 		}
 		answer <- taken{view, last, err}
 	}})
+
 	var t taken
 	select {
 	case t = <-answer:
@@ -43,8 +45,10 @@ func (r *Replica) WithView(ctx context.Context, use func(context.Context, raft.V
 		return fmt.Errorf("view the state machine: %w", t.err)
 	}
 	defer r.running.Done()
+
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+
 	go func() {
 		select {
 		case <-r.stop:

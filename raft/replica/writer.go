@@ -62,11 +62,13 @@ func (r *Replica) write(t *writeTask) error {
 		r.durable.set(t.install.snapshot.Last.Index)
 		close(t.install.logged)
 	}
+
 	if t.write != 0 {
 		if err := r.append(t); err != nil {
 			return err
 		}
 	}
+
 	for i := range t.sends {
 		r.transport.Send(t.sends[i])
 	}
@@ -82,6 +84,7 @@ func (r *Replica) write(t *writeTask) error {
 		}
 		r.compacted(t.compact)
 	}
+
 	return nil
 }
 
@@ -98,11 +101,13 @@ func (r *Replica) append(t *writeTask) error {
 			return err
 		}
 	}
+
 	r.writeBegan.Store(0)
 	took := time.Since(begin)
 	r.slowDisk.Took(took)
 	r.meter.synced(took, t.spans)
 	r.tracer.wrote(t.spans, begin.Sub(r.started), begin.Sub(r.started)+took)
+
 	if n := len(t.spans); n > 0 && r.journal.Active() {
 		r.journal.mark(telemetry.Wrote, 0, t.spans[n-1].Last(), begin.Sub(r.started), begin.Sub(r.started)+took)
 	}
@@ -150,6 +155,7 @@ func (t *writeTask) merge(tasks []writeTask) {
 		spans:    t.spans[:0],
 		sends:    t.sends[:0],
 	}
+
 	for i := range tasks {
 		task := &tasks[i]
 		if task.hardState != nil {

@@ -67,12 +67,14 @@ func Campaign(ctx context.Context, o CampaignOptions, now func() time.Time) (Sum
 	if err := o.Validate(); err != nil {
 		return Summary{}, fmt.Errorf("configure the simulation: %w", err)
 	}
+
 	c := campaign{options: o}
 	begun := now()
 	var workers sync.WaitGroup
 	for range min(o.Parallel, o.Seeds) {
 		workers.Go(func() { c.work(ctx) })
 	}
+
 	workers.Wait()
 	c.sum.Took = now().Sub(begun)
 	slices.SortFunc(c.sum.Failures, func(a, b Result) int { return cmp.Compare(a.Options.Seed, b.Options.Seed) })

@@ -93,5 +93,6 @@ func ParseClasses(text string) (Class, error) {
 			return 0, fmt.Errorf("unknown fault class %q; want any of %v", name, classesAll)
 		}
 	}
+
 	return c, nil
 }

@@ -155,11 +155,13 @@ func (w *world) newOp() {
 	if c.ended {
 		return
 	}
+
 	key := c.rng.IntN(w.plan.keys)
 	if c.busy[key] == busyMax {
 		w.cov.Shed++
 		return
 	}
+
 	o := &op{id: len(c.ops), client: c.rng.IntN(len(c.hints)), key: key, call: w.now}
 	o.via = readVia(viaLog)
 	if c.rng.IntN(10) >= w.plan.readsLog {
@@ -168,6 +170,7 @@ func (w *world) newOp() {
 			o.via = viaFollower
 		}
 	}
+
 	c.values++
 	switch kind := c.rng.IntN(10); {
 	case kind < 4:
@@ -180,6 +183,7 @@ func (w *world) newOp() {
 	default:
 		o.kind, o.value, o.old = opCAS, c.values, c.latest[o.key]
 	}
+
 	if o.kind == opSet {
 		c.latest[o.key] = o.value
 	}
@@ -187,6 +191,7 @@ func (w *world) newOp() {
 		w.cov.Shed++
 		return
 	}
+
 	c.busy[key]++
 	c.ops = append(c.ops, o)
 	c.open++
@@ -202,6 +207,7 @@ func (w *world) joinSession(o *op) bool {
 	if s.id != 0 && s.seq+1-s.acknowledged() >= sessionWindow {
 		return false // the session window is full
 	}
+
 	if s.id != 0 {
 		s.seq++
 		o.session = s.id
@@ -209,6 +215,7 @@ func (w *world) joinSession(o *op) bool {
 		s.open = append(s.open, o.seq)
 		return true
 	}
+
 	if !s.opening {
 		s.opening = true
 		c.open++
@@ -250,15 +257,18 @@ func (w *world) serve(n *node, o *op, attempt int) {
 		w.serveRead(n, o, attempt)
 		return
 	}
+
 	if o.kind == opGet {
 		w.cov.ReadsLog++
 	}
+
 	w.clock(n)
 	entry := [1]raft.Entry{{Data: w.commandOf(o)}}
 	if n.Core.Propose(entry[:]) == 0 {
 		w.reply(n, o, attempt, answer{definite: true, leader: n.Core.Leader()})
 		return
 	}
+
 	n.pending[n.Core.LastIndex()] = proposal{op: o, attempt: attempt, term: n.Core.Term()}
 	w.cov.Proposals++
 	w.turn(n)
@@ -302,6 +312,7 @@ func (o *op) decode(result []byte) (int64, bool) {
 	if err != nil {
 		return 0, false
 	}
+
 	switch {
 	case r.Kind == kv.ReplyNil && o.kind == opGet:
 		return missing, true
@@ -342,6 +353,7 @@ func (w *world) answered(n *node, o *op, attempt int, a answer) {
 	if o.done {
 		return
 	}
+
 	if a.ok {
 		got, understood := o.decode(a.result)
 		if !understood {
@@ -351,9 +363,11 @@ func (w *world) answered(n *node, o *op, attempt int, a answer) {
 		w.finish(o, ok)
 		return
 	}
+
 	if attempt != o.attempt {
 		return
 	}
+
 	c := &w.clients
 	if c.hints[o.client] == n.ID {
 		c.hints[o.client] = a.leader
@@ -406,9 +420,11 @@ func (w *world) finish(o *op, result outcome) {
 		}
 		return
 	}
+
 	if i := slices.Index(s.open, o.seq); i >= 0 {
 		s.open = slices.Delete(s.open, i, i+1)
 	}
+
 	w.clients.busy[o.key]--
 	w.cov.Outcomes[result]++
 	w.Events.Answer([...]string{"unknown", "ok", "failed"}[result])

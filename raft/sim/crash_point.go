@@ -50,10 +50,12 @@ func (w *world) crashAt(n *node) bool {
 	if c.N != c.passed {
 		return false
 	}
+
 	victims := []*node{n}
 	if c.All {
 		victims = w.nodes
 	}
+
 	w.cov.CrashPoints++
 	for _, v := range victims {
 		kept := 0
@@ -67,6 +69,7 @@ func (w *world) crashAt(n *node) bool {
 		w.crash(v, kept, c.Mode == CrashTorn)
 		w.after(20*time.Millisecond, func() { w.start(v) })
 	}
+
 	return true
 }
 

@@ -16,9 +16,11 @@ func (w *world) startSync(n *node) {
 		return
 	}
 	d.syncing = len(n.Disk.Writes)
+
 	if w.crashAt(n) {
 		return
 	}
+
 	p := &w.plan.disk
 	took := p.syncMin + expDuration(w.diskRand, p.syncMean)
 	if w.diskRand.Float64() < p.slow && !w.healed {
@@ -36,6 +38,7 @@ func (w *world) synced(n *node) {
 		w.syncFailed(n)
 		return
 	}
+
 	count := n.disk.syncing
 	n.disk.syncing = 0
 	for range count {
@@ -53,9 +56,11 @@ func (w *world) synced(n *node) {
 		w.cov.Syncs++
 		n.Core.Synced(done.ID)
 	}
+
 	if w.crashAt(n) {
 		return
 	}
+
 	w.turn(n)
 	w.startSync(n)
 	w.startApply(n) // a restore may have been waiting for the log reset

@@ -171,6 +171,7 @@ func (w *world) damage(rng *rand.Rand) {
 	if !n.Up() || !w.canLose(n) {
 		return
 	}
+
 	w.crashNow(n, rng)
 	least, last := max(n.Disk.Log.First.Index, n.Applied), n.Disk.Log.Last()
 	if n.Store.Received != nil {
@@ -179,6 +180,7 @@ func (w *world) damage(rng *rand.Rand) {
 	if least >= last.Index {
 		return
 	}
+
 	end := least + raft.Index(rng.Int64N(int64(last.Index-least)))
 	w.cov.Damages++
 	w.Tracef("%d  finds its log cut from %v to %d", n.ID, last, end)

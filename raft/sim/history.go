@@ -24,6 +24,7 @@ func checkHistory(ops []*op) (simworld.Rule, error) {
 		byKey[o.key] = append(byKey[o.key], o)
 		keys = max(keys, o.key+1)
 	}
+
 	for key := range keys {
 		r, err := simworld.RuleOnce, error(nil)
 		if isCounter(key) {
@@ -35,6 +36,7 @@ func checkHistory(ops []*op) (simworld.Rule, error) {
 			return r, fmt.Errorf("key %d: %w", key, err)
 		}
 	}
+
 	return "", nil
 }
 
@@ -81,6 +83,7 @@ func checkRegister(ops []*op, timeout time.Duration) error {
 			unseenFrom = min(unseenFrom, o.call)
 		}
 	}
+
 	var all []porcupine.Operation
 	for _, o := range ops {
 		back := o.back
@@ -98,6 +101,7 @@ func checkRegister(ops []*op, timeout time.Duration) error {
 		case o.kind == opCAS && o.got == 0 && o.back >= unseenFrom:
 			continue
 		}
+
 		all = append(all, porcupine.Operation{
 			Input:  registerInput{o.kind, o.value, o.old},
 			Output: got,
@@ -105,6 +109,7 @@ func checkRegister(ops []*op, timeout time.Duration) error {
 			Return: int64(back),
 		})
 	}
+
 	return linearize(all, timeout)
 }
 
@@ -124,6 +129,7 @@ func firstSeen(ops []*op) map[int64]time.Duration {
 			seen[value] = o.back
 		}
 	}
+
 	// If the new value of a CAS was observed, the CAS had observed its old value by then. Values only increase, so one
 	// backward pass is enough.
 	for _, o := range slices.Backward(ops) {
@@ -158,6 +164,7 @@ func linearize(ops []porcupine.Operation, timeout time.Duration) error {
 		initial = valueAfter(ops[n-1])
 		ops = ops[n:]
 	}
+
 	return nil
 }
 
@@ -206,6 +213,7 @@ func checkCounter(ops []*op) error {
 			unsure = append(unsure, o)
 		}
 	}
+
 	told := map[int64]int{}
 	for _, o := range known {
 		if o.kind != opIncr {
@@ -216,9 +224,11 @@ func checkCounter(ops []*op) error {
 		}
 		told[o.got] = o.id
 	}
+
 	if err := checkCountOrder(known); err != nil {
 		return err
 	}
+
 	slices.SortFunc(unsure, func(a, b *op) int { return cmp.Compare(a.call, b.call) })
 	latest := latestCall(known, highest)
 	used := 0
@@ -233,6 +243,7 @@ func checkCounter(ops []*op) error {
 		}
 		used++
 	}
+
 	return nil
 }
 
@@ -274,5 +285,6 @@ func checkCountOrder(known []*op) error {
 			return fmt.Errorf("operation %d has %d, after operation %d had %d", o.id, o.got, which, highest)
 		}
 	}
+
 	return nil
 }

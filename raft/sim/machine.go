@@ -76,12 +76,14 @@ func (w *world) applied(n *node) {
 		n.machine.persistAt = w.now + expDuration(w.serverRand, w.plan.persistMean)
 		w.persistMachine(n)
 	}
+
 	n.Core.Applied(n.Applied)
 	w.read(n)
 	w.compact(n)
 	if !n.Up() {
 		return
 	}
+
 	w.turn(n)
 	w.startApply(n)
 }
@@ -119,6 +121,7 @@ func (w *world) applyPart(n *node, span raft.Span) {
 	if !w.Apply(&n.Node, span, results) {
 		return
 	}
+
 	w.cov.Applied += uint64(len(span.Entries))
 	if n.Applied > n.Disk.Log.LastIndex() {
 		w.cov.AppliedUnsynced++
@@ -126,6 +129,7 @@ func (w *world) applyPart(n *node, span raft.Span) {
 	if results != nil {
 		w.answer(n, span, results)
 	}
+
 	clear(results)
 	if n.Applied%hashEvery == 0 {
 		w.Check.SameState(&n.Node)

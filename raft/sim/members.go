@@ -20,6 +20,7 @@ func (w *world) name(rng *rand.Rand) {
 	if l == nil || l.frozen > w.now {
 		return
 	}
+
 	configuration, _ := l.Core.Configuration()
 	changes := []raft.Change{{Kind: raft.NameCluster, ClusterID: 1 + rng.Uint64()>>1}}
 	if w.on(Members) && rng.IntN(2) == 0 { // combine the assignment with other changes
@@ -28,6 +29,7 @@ func (w *world) name(rng *rand.Rand) {
 	if !w.sensible(configuration, changes) {
 		return
 	}
+
 	w.clock(l)
 	err := l.Core.ChangeConfig(changes)
 	w.Tracef("operator: %d is to name the cluster, with %v: %v", l.ID, changes, err)
@@ -46,6 +48,7 @@ func (w *world) change(rng *rand.Rand) {
 	if l == nil || l.frozen > w.now {
 		return
 	}
+
 	configuration, _ := l.Core.Configuration()
 	var changes []raft.Change
 	switch rng.IntN(3) {
@@ -62,9 +65,11 @@ func (w *world) change(rng *rand.Rand) {
 			changes = append(changes, c)
 		}
 	}
+
 	if !w.sensible(configuration, changes) {
 		return
 	}
+
 	w.clock(l)
 	err := l.Core.ChangeConfig(changes)
 	w.Tracef("operator: %v at %d: %v", changes, l.ID, err)
@@ -72,6 +77,7 @@ func (w *world) change(rng *rand.Rand) {
 		w.cov.ChangesRefused++
 		return
 	}
+
 	w.spare = nil
 	w.turn(l)
 }
@@ -94,6 +100,7 @@ func (w *world) drawChange(rng *rand.Rand, c raft.Configuration) (raft.Change, b
 			break
 		}
 	}
+
 	kind := pick(rng, raft.AddLearner, raft.AddLearner, raft.Promote, raft.Promote, raft.Promote, raft.Remove, raft.Demote,
 		raft.Reprioritize)
 	switch {
@@ -116,6 +123,7 @@ func (w *world) drawChange(rng *rand.Rand, c raft.Configuration) (raft.Change, b
 	case kind == raft.Reprioritize:
 		return raft.Change{Kind: kind, ID: m.ID, Priority: uint8(rng.IntN(3))}, true
 	}
+
 	return raft.Change{Kind: kind, ID: m.ID}, true
 }
 
@@ -139,6 +147,7 @@ func (w *world) drawExchange(rng *rand.Rand, c raft.Configuration) []raft.Change
 			changes = append(changes, raft.Change{Kind: pick(rng, raft.Remove, raft.Demote), ID: m.ID})
 		}
 	}
+
 	return changes
 }
 
@@ -160,6 +169,7 @@ func (w *world) transfer(rng *rand.Rand) {
 	if l == nil || l.frozen > w.now {
 		return
 	}
+
 	to := raft.None
 	switch rng.IntN(8) {
 	case 0:
@@ -170,6 +180,7 @@ func (w *world) transfer(rng *rand.Rand) {
 	default:
 		to = w.anyNode(rng).ID
 	}
+
 	err := l.Core.Transfer(to)
 	w.Tracef("operator: %d hands over to %d: %v", l.ID, to, err)
 	if err == nil {
@@ -187,10 +198,12 @@ func (w *world) canLose(n *node) bool {
 	if n.gone || int(n.ID) > len(w.nodes) {
 		return false
 	}
+
 	now := w.Check.Configuration()
 	if now.Configuration.Joint() {
 		return false
 	}
+
 	for _, other := range w.nodes {
 		if other.Up() {
 			if c, index := other.Core.Configuration(); index > now.Index || (index == now.Index && c.Joint()) {
@@ -200,6 +213,7 @@ func (w *world) canLose(n *node) bool {
 		if other.Disk.Log.Configuration().Index > now.Index {
 			return false
 		}
+
 		for _, x := range other.Disk.Writes {
 			for _, s := range x.Spans {
 				for i := range s.Entries {
@@ -210,6 +224,7 @@ func (w *world) canLose(n *node) bool {
 			}
 		}
 	}
+
 	lost := 0
 	voters := 0
 	for _, m := range now.Configuration.Members {
@@ -220,6 +235,7 @@ func (w *world) canLose(n *node) bool {
 			}
 		}
 	}
+
 	return lost <= (voters-1)/2
 }
 

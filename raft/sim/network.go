@@ -101,6 +101,7 @@ func (w *world) transmit(p *packet) {
 		w.Events.Lose(p.id)
 		return
 	}
+
 	delay := plan.delayMin + expDuration(rng, plan.delayMean)
 	if w.healed {
 		delay = min(delay, 2*time.Millisecond)
@@ -112,11 +113,13 @@ func (w *world) transmit(p *packet) {
 			return
 		}
 	}
+
 	at := max(w.now+delay, l.clogged)
 	if !plan.datagrams && !p.again {
 		at = max(at, l.arrival[p.lane])
 		l.arrival[p.lane] = at
 	}
+
 	l.queued[p.lane]++
 	w.queue.Push(at, event{kind: eventDeliver, pack: p})
 }
@@ -140,6 +143,7 @@ func (w *world) faultyDelay(p *packet, delay time.Duration) time.Duration {
 		again.again, again.id = true, w.Events.Copy(p.id)
 		w.transmit(&again)
 	}
+
 	return delay
 }
 
@@ -178,12 +182,14 @@ func (w *world) deliver(e *event) {
 		w.queue.Push(n.frozen, *e)
 		return
 	}
+
 	p.link.queued[p.lane]--
 	if p.epoch != p.link.epoch || n.Core == nil {
 		w.cov.Dropped++
 		w.Events.Lose(p.id)
 		return
 	}
+
 	w.Events.Receive(p.id)
 	w.handshake(n, p)
 	w.clock(n)
@@ -215,6 +221,7 @@ func (w *world) disconnect(n, from *node) {
 	if n == from || !n.Up() || !n.settings.hints {
 		return
 	}
+
 	incarnation := n.incarnation
 	w.after(expDuration(w.serverRand, disconnectMean), func() {
 		if !n.Up() || n.incarnation != incarnation {
@@ -243,6 +250,7 @@ func (w *world) block(from, to []*node, lasts time.Duration) {
 			}
 		}
 	}
+
 	w.after(lasts, func() {
 		for _, l := range links {
 			l.blocked--

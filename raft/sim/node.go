@@ -69,6 +69,7 @@ func (w *world) start(n *node) {
 	if n.Up() || n.gone {
 		return
 	}
+
 	n.incarnation++
 	cfg := w.configure(n)
 	if n.Store.Received != nil {
@@ -78,6 +79,7 @@ func (w *world) start(n *node) {
 		w.Check.Breach("a server starts from its disk", "server %d: %v", n.ID, err)
 		return
 	}
+
 	n.pending = map[raft.Index]proposal{}
 	n.reads = readQueue{asked: map[uint64]asked{}}
 	n.turning = false
@@ -95,10 +97,12 @@ func (w *world) crash(n *node, kept int, torn bool) {
 	if !n.Up() {
 		return
 	}
+
 	w.cov.Crashes++
 	if torn && kept < len(n.Disk.Writes) {
 		w.cov.TornWrites++
 	}
+
 	w.cov.LostWrites += uint64(w.Crash(&n.Node, kept))
 	n.disk, n.machine, n.store = disk{}, work{persistAt: n.machine.persistAt}, 0
 	n.incarnation++ // cancels its scheduled events
@@ -128,11 +132,13 @@ func (w *world) tick(n *node) {
 	if followed != raft.None && n.Core.Leader() == raft.None && n.silence < n.settings.electionMin {
 		w.cov.Silences++
 	}
+
 	w.cov.Ticks++
 	if w.plan.classes.has(Settings) {
 		w.settleQuiet(n)
 		w.compareLeases(n)
 	}
+
 	w.Check.Followers(&n.Node)
 	w.Check.Bounded(&n.Node)
 	w.turn(n)
@@ -169,17 +175,20 @@ func (w *world) take(n *node) {
 	if r.Restore != nil {
 		w.cov.SnapshotsInstalled++
 	}
+
 	for _, c := range r.ReadChunks {
 		w.atStore(n, func() { w.readChunk(n, c) })
 	}
 	for _, c := range r.StoreChunks {
 		w.atStore(n, func() { w.storeChunk(n, c) })
 	}
+
 	w.Take(&n.Node)
 	w.startApply(n)
 	for _, f := range r.Fetch {
 		w.fetch(n, f)
 	}
+
 	w.takeReads(n, r)
 	w.startSync(n)
 }

@@ -107,5 +107,6 @@ func ReadOptions(r io.Reader) (Options, error) {
 			return Options{}, fmt.Errorf("line %q: %w", lines.Text(), err)
 		}
 	}
+
 	return o, lines.Err()
 }

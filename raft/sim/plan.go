@@ -87,6 +87,7 @@ func drawPlan(o Options) *plan {
 	if o.Only != 0 {
 		p.classes &= o.Only
 	}
+
 	p.servers = pick(rng, 1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 5, 7)
 	p.learners = pick(rng, 0, 0, 0, 1, 2)
 	p.tick = 10 * time.Millisecond
@@ -98,6 +99,7 @@ func drawPlan(o Options) *plan {
 	if p.classes.has(Settings) || p.classes.has(Silence) { // heartbeats must suit the shortest timeout
 		p.core.HeartbeatTicks = max(1, p.core.ElectionTicksMin/12)
 	}
+
 	p.network = networkPlan{
 		datagrams: rng.IntN(2) == 0,
 		delayMin:  between(rng, 20*time.Microsecond, 500*time.Microsecond),
@@ -107,11 +109,13 @@ func drawPlan(o Options) *plan {
 		replay:    pick(rng, 0.01, 0.1),
 		queueMax:  pick(rng, 16, 256, 4096),
 	}
+
 	p.disk = diskPlan{
 		syncMin:  between(rng, 20*time.Microsecond, 300*time.Microsecond),
 		syncMean: pick(rng, 100*time.Microsecond, time.Millisecond, 8*time.Millisecond),
 		slow:     pick(rng, 0, 0.001, 0.02),
 	}
+
 	p.applyMean = pick(rng, 20*time.Microsecond, 200*time.Microsecond, 2*time.Millisecond)
 	p.turnMean = pick(rng, 0, 0, 50*time.Microsecond, 500*time.Microsecond)
 	p.opsPerSecond, p.sessions = 200, rng.IntN(4) > 0
@@ -124,6 +128,7 @@ func drawPlan(o Options) *plan {
 	for _, c := range (Damage - 1).List() {
 		p.every[c] = pick(rng, 2*time.Second, 6*time.Second, 20*time.Second)
 	}
+
 	p.every[Members] = pick(rng, 300*time.Millisecond, time.Second, 5*time.Second)
 	p.every[Damage] = pick(rng, time.Second, 4*time.Second, 10*time.Second)
 	p.every[Hint] = pick(rng, 300*time.Millisecond, 2*time.Second, 10*time.Second)
@@ -159,6 +164,7 @@ func drawConfig(rng *rand.Rand, seed uint64) raft.Config {
 		}
 		return 0
 	}
+
 	cfg := raft.Config{
 		ElectionTicksMin:      pick(rng, 5, 10, 20, 30),
 		Seed:                  seed,

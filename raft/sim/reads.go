@@ -55,6 +55,7 @@ func (w *world) takeReads(n *node, r *raft.Ready) {
 		}
 		n.reads.waiting = append(n.reads.waiting, waitingRead{a, read.Index})
 	}
+
 	w.read(n)
 }
 

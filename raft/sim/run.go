@@ -145,11 +145,13 @@ func (w *world) settle() {
 	if !w.await("agreement of all members", 20*w.electionTimeout()+w.backlog(), w.converged) {
 		return
 	}
+
 	for _, n := range w.nodes {
 		if w.isMember(n) {
 			w.Check.SameState(&n.Node)
 		}
 	}
+
 	w.await("an answer to each read", 20*w.electionTimeout(), func() bool {
 		for _, n := range w.nodes {
 			if n.Up() && len(n.reads.asked) > 0 {
@@ -158,6 +160,7 @@ func (w *world) settle() {
 		}
 		return true
 	})
+
 	if r, err := checkHistory(w.clients.ops); err != nil {
 		w.Check.Breach(r, "%v", err)
 	}
@@ -208,5 +211,6 @@ func (w *world) state() string {
 			}
 		}
 	}
+
 	return text + fmt.Sprintf("%d operations open", w.clients.open)
 }

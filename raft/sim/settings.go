@@ -47,6 +47,7 @@ func (w *world) drawSettings(n *node) settings {
 	if s.lease > 0 {
 		s.leaseHonored = leaseOf(s.electionMin, w.plan.tick)
 	}
+
 	early := s.lease == 0 && !w.config.NoPreVote && !w.config.NoCheckQuorum
 	s.hints = w.plan.classes.has(Hint) && early
 	s.silence = w.plan.classes.has(Silence) && early && w.faultRands[Silence].IntN(8) > 0
@@ -64,6 +65,7 @@ func (w *world) drawOthers(n *node, s *settings) {
 	if s.lease > 0 {
 		s.lease = pick[time.Duration](rng, 0, 1, 1, 1) * leaseOf(s.electionMin, w.plan.tick)
 	}
+
 	remembers := !n.Disk.State().Changes(raft.Snapshot{Configuration: w.bootstrap})
 	switch {
 	case !w.bootstrapped(n): // a joining server takes no membership from its settings
@@ -112,6 +114,7 @@ func (w *world) configure(n *node) raft.Config {
 	if s.lease > 0 {
 		n.quiet = max(n.quiet, s.electionMin)
 	}
+
 	cfg := w.plan.core
 	cfg.ID = n.ID
 	cfg.Incarnation = uint64(n.incarnation)
@@ -172,6 +175,7 @@ func (w *world) compareLeases(n *node) {
 	if n.settings.lease == 0 {
 		return
 	}
+
 	trusts := true
 	committed := n.Log.ConfigurationAt(n.Core.CommitIndex()).Configuration
 	for i, by := range n.peerInfo {
@@ -179,6 +183,7 @@ func (w *world) compareLeases(n *node) {
 			trusts = false
 		}
 	}
+
 	if trusts != n.trusts {
 		n.trusts = trusts
 		n.Core.TrustLeases(trusts)

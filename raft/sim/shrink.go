@@ -24,6 +24,7 @@ func Shrink(ctx context.Context, failing Result) (Result, int, error) {
 		}
 		return false, err
 	}
+
 	if err := shrinkTime(&best, try); err != nil {
 		return best, runs, err
 	}
@@ -33,6 +34,7 @@ func Shrink(ctx context.Context, failing Result) (Result, int, error) {
 	if err := shrinkTime(&best, try); err != nil {
 		return best, runs, err
 	}
+
 	tail, err := Traced(best.Options)
 	best.Tail = tail
 	return best, runs + 1, err

@@ -19,10 +19,12 @@ func (w *world) storeChunk(n *node, c raft.StoreChunk) {
 		n.Store.Fail(&c.Chunk)
 		err = errInjected
 	}
+
 	w.cov.ChunksStored++
 	if w.crashAt(n) {
 		return
 	}
+
 	w.later(n, expDuration(w.diskRand, 100*time.Microsecond), event{
 		kind: eventDo,
 		do: func() {

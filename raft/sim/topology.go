@@ -27,6 +27,7 @@ func (w *world) partition(rng *rand.Rand) {
 		w.overtake(rng, l)
 		return
 	}
+
 	lasts := w.lasts(rng, 50*time.Millisecond, 15*time.Second)
 	shuffled := append([]*node(nil), w.nodes...)
 	rng.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
@@ -49,6 +50,7 @@ func (w *world) partition(rng *rand.Rand) {
 	default: // one isolated server, often the leader
 		w.blockBoth([]*node{w.victim(rng)}, w.nodes, lasts)
 	}
+
 	w.Tracef("network partitioned for %v", lasts)
 	w.Events.Note(0, "network partitioned")
 }

@@ -72,6 +72,7 @@ func newWorld(o Options, p *plan) *world {
 		diskRand:   newRand(o.Seed, purposeDisk),
 		faultRands: map[Class]*rand.Rand{},
 	}
+
 	for _, c := range classesAll.List() {
 		w.faultRands[c] = newRand(o.Seed, purposeFault+purpose(c))
 	}
@@ -81,12 +82,14 @@ func newWorld(o Options, p *plan) *world {
 		w.bootstrap.Members = append(w.bootstrap.Members, m)
 		w.bootstrap.LastID = m.ID
 	}
+
 	w.World = simworld.New(w.bootstrap, newMachine, w.send)
 	w.Check.Configured = w.configured
 	w.Events = o.Chronicle
 	if o.Trace != nil {
 		w.Trace = func(line string) { o.Trace(fmt.Sprintf("%12v  %s", w.now, line)) }
 	}
+
 	for range w.bootstrap.Members {
 		w.addNode()
 	}
@@ -138,6 +141,7 @@ func (w *world) happen(e *event) {
 		}
 		w.hash = simworld.Mix(w.hash, uint64(w.now)^uint64(e.kind)<<56^uint64(n.ID)<<48)
 	}
+
 	switch e.kind {
 	case eventTick:
 		w.tick(n)

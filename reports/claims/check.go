@@ -54,11 +54,13 @@ func Write(files []string) (changed []string, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, f := range findings {
 		if f.invalid {
 			return nil, fmt.Errorf("%w: %s:%d: %s", ErrQuery, f.File, f.Line, f.Why)
 		}
 	}
+
 	for i, file := range files {
 		if texts[i].fresh == texts[i].old {
 			continue
@@ -89,6 +91,7 @@ func check(files []string) ([]Finding, []rewritten, error) {
 		claims += c.claims
 		texts = append(texts, c.rewritten)
 	}
+
 	if err := errors.Join(faults...); err != nil {
 		return findings, nil, err
 	}
@@ -112,14 +115,17 @@ func (l *sourceCache) file(file string) (checked, error) {
 		return c, fmt.Errorf("%w: %w", ErrQuery, err)
 	}
 	c.old = string(data)
+
 	doc, err := scan(c.old)
 	if err != nil {
 		return c, fmt.Errorf("%w: %s, %w", ErrQuery, file, err)
 	}
+
 	sources, err := l.resolve(filepath.Dir(file), doc.sources)
 	if err != nil {
 		return c, fmt.Errorf("%w: %s, %w", ErrQuery, file, err)
 	}
+
 	var fresh strings.Builder
 	var faults []error
 	at := 0
@@ -128,6 +134,7 @@ func (l *sourceCache) file(file string) (checked, error) {
 		if claim.external {
 			from, err = l.external(filepath.Dir(file), &claim)
 		}
+
 		var text string
 		var findings []Finding
 		if err == nil {
@@ -137,10 +144,12 @@ func (l *sourceCache) file(file string) (checked, error) {
 			faults = append(faults, fmt.Errorf("%w: %s:%d: %w", ErrQuery, file, claim.line, err))
 			continue
 		}
+
 		fresh.WriteString(c.old[at:claim.from] + text)
 		at = claim.to
 		c.findings = append(c.findings, findings...)
 	}
+
 	fresh.WriteString(c.old[at:])
 	c.fresh = fresh.String()
 	c.claims = len(doc.claims)
@@ -156,6 +165,7 @@ func (c *claim) check(file string, sources map[string]*source, line int) (string
 	if len(parts) == 0 {
 		return "", nil, errors.New("the template contains no value")
 	}
+
 	var findings []Finding
 	for _, p := range parts {
 		f := Finding{
@@ -171,9 +181,11 @@ func (c *claim) check(file string, sources map[string]*source, line int) (string
 		}
 		findings = append(findings, f)
 	}
+
 	if text == c.text {
 		return text, findings, nil
 	}
+
 	// The text does not match the result. Attribute the mismatch to the last value at or before the first difference.
 	where := firstDifference(c.text, text)
 	last := 0
@@ -182,6 +194,7 @@ func (c *claim) check(file string, sources map[string]*source, line int) (string
 			last = i
 		}
 	}
+
 	findings[last].State, findings[last].Line = Parted, line+strings.Count(text[:where], "\n")
 	findings[last].Why = fmt.Sprintf("the text says %q, the result %q", lineAt(c.text, where), lineAt(text, where))
 	return text, findings, nil
@@ -199,23 +212,27 @@ func (c *claim) render(sources map[string]*source) (string, []part, error) {
 	if err != nil {
 		return "", nil, err
 	}
+
 	var b strings.Builder
 	var parts []part
 	if c.block {
 		b.WriteString("\n")
 	}
+
 	for rest := template; rest != ""; {
 		n := strings.IndexByte(rest, '{')
 		if n < 0 {
 			b.WriteString(rest)
 			break
 		}
+
 		b.WriteString(rest[:n])
 		rest = rest[n+1:]
 		end := strings.IndexByte(rest, '}')
 		if end < 0 {
 			return "", nil, errors.New("unclosed brace")
 		}
+
 		e, err := evaluate(rest[:end], sources)
 		if err != nil {
 			return "", nil, err
@@ -224,6 +241,7 @@ func (c *claim) render(sources map[string]*source) (string, []part, error) {
 		b.WriteString(e.text)
 		rest = rest[end+1:]
 	}
+
 	if c.block {
 		b.WriteString("\n")
 	}

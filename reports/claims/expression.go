@@ -29,15 +29,18 @@ func evaluate(text string, sources map[string]*source) (evaluation, error) {
 	if len(words) == 0 {
 		return e, errors.New("empty expression")
 	}
+
 	format := ""
 	if len(words)%2 == 0 {
 		format = words[len(words)-1]
 		words = words[:len(words)-1]
 	}
+
 	value, err := e.operand(words[0], sources)
 	if err != nil {
 		return e, err
 	}
+
 	for i := 1; i < len(words); i += 2 {
 		next, err := e.operand(words[i+1], sources)
 		if err != nil {
@@ -47,6 +50,7 @@ func evaluate(text string, sources map[string]*source) (evaluation, error) {
 			return e, err
 		}
 	}
+
 	e.value = fmt.Sprint(value)
 	e.text, err = formatValue(value, format)
 	return e, err
@@ -77,6 +81,7 @@ func cut(text, at string) []string {
 			from = i + 1
 		}
 	}
+
 	return append(parts, text[from:])
 }
 
@@ -85,10 +90,12 @@ func (e *evaluation) operand(word string, sources map[string]*source) (any, erro
 	if _, err := strconv.ParseFloat(word, 64); err == nil {
 		return json.Number(word), nil
 	}
+
 	steps, err := parsePath(word)
 	if err != nil {
 		return nil, err
 	}
+
 	s, ok := sources[steps[0].field]
 	if !ok {
 		return nil, fmt.Errorf("%s: no source is named %q", word, steps[0].field)
@@ -102,6 +109,7 @@ func (e *evaluation) operand(word string, sources map[string]*source) (any, erro
 	if len(steps) == 2 && steps[1].field == "dir" {
 		return s.dir, nil
 	}
+
 	part, err := walk(s.root, s.steps)
 	if err == nil {
 		part, err = walk(part, steps[1:])
@@ -112,6 +120,7 @@ func (e *evaluation) operand(word string, sources map[string]*source) (any, erro
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", word, err)
 	}
+
 	return part, nil
 }
 
@@ -149,10 +158,12 @@ func combine(left any, operator string, right any) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	b, err := numberOf(right)
 	if err != nil {
 		return nil, err
 	}
+
 	var x float64
 	switch operator {
 	case "+":
@@ -166,6 +177,7 @@ func combine(left any, operator string, right any) (any, error) {
 	default:
 		return nil, fmt.Errorf("%q is not an operator: use + - * /", operator)
 	}
+
 	if math.IsNaN(x) || math.IsInf(x, 0) {
 		return nil, fmt.Errorf("%v %s %v is not a number", a, operator, b)
 	}
@@ -184,13 +196,16 @@ func formatValue(value any, format string) (string, error) {
 		at, err := time.Parse(time.RFC3339, text)
 		return at.UTC().Format("2006-01-02"), err
 	}
+
 	x, err := numberOf(value)
 	if err != nil {
 		return "", err
 	}
+
 	if strings.HasPrefix(format, "%") {
 		return formatVerb(x, format)
 	}
+
 	switch format {
 	case "us":
 		return table.Duration(x), nil
@@ -219,6 +234,7 @@ func formatVerb(x float64, format string) (string, error) {
 	if strings.Count(format, "%") != 1 {
 		return "", fmt.Errorf("%q must contain exactly one verb", format)
 	}
+
 	var text string
 	switch verb {
 	case 'd':
@@ -228,6 +244,7 @@ func formatVerb(x float64, format string) (string, error) {
 	default:
 		return "", fmt.Errorf("%q: the verb must be one of d, f, g, e", format)
 	}
+
 	if strings.Contains(text, "%!") {
 		return "", fmt.Errorf("%q is not a valid number format", format)
 	}

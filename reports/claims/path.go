@@ -32,16 +32,19 @@ func parsePath(text string) ([]step, error) {
 			rest = rest[end+1:]
 			continue
 		}
+
 		if !first {
 			if rest[0] != '.' {
 				return nil, fmt.Errorf("%q: a dot is missing before %q", text, rest)
 			}
 			rest = rest[1:]
 		}
+
 		n := strings.IndexAny(rest, ".[(")
 		if n < 0 {
 			n = len(rest)
 		}
+
 		s := step{field: rest[:n]}
 		rest = rest[n:]
 		if strings.HasPrefix(rest, "(") {
@@ -53,11 +56,13 @@ func parsePath(text string) ([]step, error) {
 			s.isCall = true
 			rest = rest[end+1:]
 		}
+
 		if s.field == "" {
 			return nil, fmt.Errorf("%q: empty field name", text)
 		}
 		steps = append(steps, s)
 	}
+
 	if len(steps) == 0 {
 		return nil, errors.New("empty path")
 	}
@@ -107,6 +112,7 @@ func (s step) take(node any) (any, error) {
 	if s.selector != "" || s.field == "" {
 		return s.choose(node)
 	}
+
 	list, isList := node.([]any)
 	if isList && (s.isCall || s.field == "count") {
 		return s.aggregate(list)
@@ -117,10 +123,12 @@ func (s step) take(node any) (any, error) {
 		}
 		node = list[0]
 	}
+
 	fields, ok := node.(map[string]any)
 	if !ok {
 		return nil, fmt.Errorf("cannot select %s: the value has no fields", s.field)
 	}
+
 	value, ok := fields[s.field]
 	if !ok {
 		return nil, fmt.Errorf("there is no field %s", s.field)
@@ -133,10 +141,12 @@ func (s step) choose(node any) (any, error) {
 	if sections, ok := node.(sections); ok {
 		return sections.section(s.selector)
 	}
+
 	list, ok := node.([]any)
 	if !ok {
 		return nil, fmt.Errorf("cannot apply [%s]: the value is not a list", s.selector)
 	}
+
 	for _, key := range []string{"name", "kind"} {
 		var named []any
 		for _, element := range list {
@@ -148,10 +158,12 @@ func (s step) choose(node any) (any, error) {
 			return named, nil
 		}
 	}
+
 	conditions, err := parseConditions(s.selector)
 	if err != nil {
 		return nil, err
 	}
+
 	chosen := []any{}
 	for _, element := range list {
 		fits, err := conditions.fit(element)
@@ -162,6 +174,7 @@ func (s step) choose(node any) (any, error) {
 			chosen = append(chosen, element)
 		}
 	}
+
 	return chosen, nil
 }
 
@@ -170,11 +183,13 @@ func (s step) aggregate(list []any) (any, error) {
 	if s.field == "count" && !s.isCall {
 		return json.Number(strconv.Itoa(len(list))), nil
 	}
+
 	difference := cut(s.call, "-")
 	values, err := column(list, difference[0])
 	if err != nil {
 		return nil, err
 	}
+
 	if len(difference) > 1 {
 		others, err := column(list, s.call[len(difference[0])+1:])
 		if err != nil {
@@ -184,10 +199,12 @@ func (s step) aggregate(list []any) (any, error) {
 			values[i] -= others[i]
 		}
 	}
+
 	var sum float64
 	for _, x := range values {
 		sum += x
 	}
+
 	sample := stat.Sorted(values)
 	var x float64
 	var enough bool
@@ -207,6 +224,7 @@ func (s step) aggregate(list []any) (any, error) {
 	default:
 		return nil, fmt.Errorf("unknown function %s: use count, sum, min, max or median", s.field)
 	}
+
 	if !enough {
 		return nil, fmt.Errorf("%s of an empty list", s.field)
 	}
@@ -219,6 +237,7 @@ func column(list []any, field string) ([]float64, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	values := make([]float64, len(list))
 	for i, element := range list {
 		value, err := walk(element, steps)
@@ -234,6 +253,7 @@ func column(list []any, field string) ([]float64, error) {
 		}
 		values[i] = x
 	}
+
 	return values, nil
 }
 
@@ -267,10 +287,12 @@ func parseCondition(text string) (condition, error) {
 	if at <= 0 {
 		return condition{}, fmt.Errorf("%q is neither the name of an element nor a comparison", text)
 	}
+
 	path, err := parsePath(strings.TrimSpace(text[:at]))
 	if err != nil {
 		return condition{}, err
 	}
+
 	for _, operator := range operators() {
 		if rest, ok := strings.CutPrefix(text[at:], operator); ok {
 			value := strings.TrimSpace(rest)
@@ -310,6 +332,7 @@ func (c condition) holds(node any) (bool, error) {
 	} else if strings.ContainsAny(c.operator, "<>") {
 		return false, fmt.Errorf("%q %s %q: only numbers can be ordered", text, c.operator, c.value)
 	}
+
 	switch c.operator[0] {
 	case '<':
 		return order < 0 || (order == 0 && c.operator == "<="), nil

@@ -99,6 +99,7 @@ func (s *scanner) scanLine() error {
 			s.at = end
 			return nil
 		}
+
 		begin := s.at + n
 		line := 1 + strings.Count(s.text[:begin], "\n")
 		length := strings.Index(s.text[begin:], closing)
@@ -106,6 +107,7 @@ func (s *scanner) scanLine() error {
 			return fmt.Errorf("line %d: unclosed comment", line)
 		}
 		s.at = begin + length + len(closing)
+
 		if err := s.comment(line, s.text[begin+len(opening):begin+length]); err != nil {
 			return fmt.Errorf("line %d: %w", line, err)
 		}
@@ -157,10 +159,12 @@ func (s *scanner) claim(line int, template string) error {
 	if length < 0 {
 		return fmt.Errorf("a claim has no %s", ending)
 	}
+
 	c := claim{line: line, from: s.at, to: s.at + length, text: s.text[s.at : s.at+length]}
 	if strings.Contains(c.text, "<!-- claim") {
 		return fmt.Errorf("another claim begins before %s", ending)
 	}
+
 	if rest, ok := strings.CutPrefix(strings.TrimLeft(template, " "), "\n"); ok {
 		c.block, c.template = true, strings.TrimSuffix(rest, "\n")
 	} else if _, _, ok := isExternal(strings.TrimSpace(template)); ok {
@@ -168,6 +172,7 @@ func (s *scanner) claim(line int, template string) error {
 	} else {
 		c.template = "{" + strings.TrimSpace(template) + "}"
 	}
+
 	s.doc.claims = append(s.doc.claims, c)
 	s.at = c.to + len(ending)
 	return nil
@@ -205,11 +210,13 @@ func repeatLine(line string) ([]string, error) {
 	if !strings.HasPrefix(line, "$") {
 		return []string{line}, nil
 	}
+
 	head, body, _ := strings.Cut(line[1:], ": ")
 	name, values, _ := strings.Cut(head, " in ")
 	if !isName(name) || values == "" || body == "" {
 		return nil, fmt.Errorf("%q is not \"$NAME in VALUE ...: TEXT\"", line)
 	}
+
 	place := regexp.MustCompile(`\$` + name + `\b`)
 	var all []string
 	for _, value := range strings.Fields(values) {
@@ -246,11 +253,13 @@ func (l *sourceCache) external(dir string, c *claim) (map[string]*source, error)
 	if t.err != nil {
 		return nil, fmt.Errorf("%s: %w", file, t.err)
 	}
+
 	text, ok := t.texts[name]
 	if !ok {
 		return nil, fmt.Errorf("%s has no template [%s]", file, name)
 	}
 	c.template = text
+
 	sources := map[string]*source{}
 	for name, s := range t.sources {
 		moved := *s
@@ -265,6 +274,7 @@ func (l *sourceCache) templates(file string) *templates {
 	if t, ok := l.read[file]; ok {
 		return t
 	}
+
 	t := &templates{texts: map[string]string{}}
 	l.read[file] = t
 	data, err := os.ReadFile(file)
@@ -272,6 +282,7 @@ func (l *sourceCache) templates(file string) *templates {
 		t.err = err
 		return t
 	}
+
 	var definitions []definition
 	name := ""
 	for i, line := range strings.Split(string(data), "\n") {
@@ -292,6 +303,7 @@ func (l *sourceCache) templates(file string) *templates {
 			definitions = append(definitions, d)
 		}
 	}
+
 	for name, text := range t.texts {
 		t.texts[name] = strings.Trim(text, "\n")
 	}

@@ -79,12 +79,14 @@ func (l *sourceCache) source(base string, d definition, known map[string]*source
 		_, err = walk(part.root, part.steps)
 		return &part, err
 	}
+
 	path, flagged := strings.CutSuffix(d.from, invalidMarker)
 	path = strings.TrimSpace(path)
 	o := l.open(filepath.Join(base, filepath.FromSlash(path)))
 	if o.err != nil {
 		return nil, o.err
 	}
+
 	s := &source{dir: path, root: o.root}
 	switch {
 	case o.whyInvalid != "" && !flagged:
@@ -101,10 +103,12 @@ func openResult(dir string) (root any, whyInvalid string, err error) {
 	if err != nil {
 		return nil, "", err
 	}
+
 	fields, err := readTree(filepath.Join(dir, result.SummaryFile))
 	if err != nil {
 		return nil, "", err
 	}
+
 	tree, ok := fields.(map[string]any)
 	if !ok {
 		return nil, "", fmt.Errorf("%s: %s is not a JSON object", dir, result.SummaryFile)
@@ -115,6 +119,7 @@ func openResult(dir string) (root any, whyInvalid string, err error) {
 	if tree["manifest"], err = readTree(filepath.Join(dir, result.ManifestFile)); err != nil {
 		return nil, "", err
 	}
+
 	tree["report"] = lazy(func() (any, error) { return readSections(dir) })
 	tree["elections"] = lazy(func() (any, error) {
 		if _, _, _, err := r.Elections(); err != nil {
@@ -122,6 +127,7 @@ func openResult(dir string) (root any, whyInvalid string, err error) {
 		}
 		return readTree(filepath.Join(dir, result.ElectionsFile))
 	})
+
 	for field, name := range map[string]string{
 		"trials":          result.TrialsFile,
 		"timeline":        result.TimelineFile,
@@ -132,6 +138,7 @@ func openResult(dir string) (root any, whyInvalid string, err error) {
 	} {
 		tree[field] = lazy(func() (any, error) { return readRows(filepath.Join(dir, name)) })
 	}
+
 	return tree, invalidReason(r), nil
 }
 
@@ -160,6 +167,7 @@ func correct(tree map[string]any, r *result.Result) error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -207,6 +215,7 @@ func readRows(path string) (any, error) {
 	if len(data) == 0 || data[len(data)-1] != '\n' {
 		return nil, fmt.Errorf("%s: truncated: it does not end in a newline", path)
 	}
+
 	records, err := csv.NewReader(bytes.NewReader(data)).ReadAll()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
@@ -214,6 +223,7 @@ func readRows(path string) (any, error) {
 	if len(records) == 0 {
 		return nil, errors.New(path + ": no header")
 	}
+
 	rows := []any{}
 	for _, record := range records[1:] {
 		row := map[string]any{}
@@ -238,8 +248,10 @@ func readSections(dir string) (any, error) {
 	if err := site.Vouch(filepath.Dir(dir), path); err != nil {
 		return nil, err
 	}
+
 	all := sections{}
 	parts := strings.Split(string(data), "\n## ")
+
 	// The text above the first section consists of the title, the question and two lines of metadata.
 	above := strings.Split(strings.TrimSpace(parts[0]), "\n\n")
 	all["facts"] = strings.Join(above[max(0, len(above)-2):], "\n\n")

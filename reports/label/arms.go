@@ -26,10 +26,12 @@ func Of(names []string) Arms {
 			return named
 		}
 	}
+
 	differ := differing(all)
 	if len(differ) == 1 {
 		named.Axis = Axis(all[0][differ[0]].key)
 	}
+
 	taken := map[string]bool{}
 	for i, name := range names {
 		var parts []string
@@ -42,6 +44,7 @@ func Of(names []string) Arms {
 		}
 		taken[text], named.labels[name] = true, text
 	}
+
 	return named
 }
 

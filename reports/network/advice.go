@@ -43,6 +43,7 @@ func (s *Study) advise() {
 		a.Choice = stacks.Choose(a.candidates)
 		s.advice = append(s.advice, a)
 	}
+
 	s.judgeSafety()
 	switch {
 	case s.Stamp != "" || slices.ContainsFunc(s.advice, func(a *advice) bool { return a.Stack != "" }):
@@ -73,10 +74,12 @@ func (a *advice) candidate(name string) stacks.Candidate {
 		c.Overloaded = a.load == stacks.Heavy().Name && a.capacity != nil && stacks.TooSlow(&a.capacity.Summary, name)
 		return c
 	}
+
 	c.Overloaded = st.overloaded
 	if c.Overloaded {
 		return c
 	}
+
 	var paired bool
 	c.P99.Stopping, paired = analysis.Stopping(a.Result, st.Arm)
 	c.P99.Final = a.Summary.Sequential != nil && slices.Contains(a.Summary.Sequential.Final, st.Name)
@@ -90,6 +93,7 @@ func (a *advice) candidate(name string) stacks.Candidate {
 			c.P99.Rounds = append(c.P99.Rounds, i+1)
 		}
 	}
+
 	if slices.Equal(c.P99Min, c.P99.Values) {
 		c.P99Min = nil
 	}
@@ -181,6 +185,7 @@ func (s *Study) invalid() (all []string) {
 			all = append(all, s.called(c)+", "+stackName(st.name)+": "+reason+".")
 		}
 	}
+
 	return all
 }
 

@@ -26,6 +26,7 @@ func (s *Study) adviceMap() page.Figure {
 	for i := range g.Up {
 		g.Up[i] += " loss"
 	}
+
 	for i := range g.Across {
 		g.Across[i] += " RTT"
 	}
@@ -48,8 +49,10 @@ func (s *Study) adviceMap() page.Figure {
 			d.Row(a.load, a.rttUs/1000, 100*a.loss, a.Stack, a.Decided, chart.NumberOrNone(p99), chart.NumberOrNone(capacity))
 			d.Sayf("%s: %s. ", s.called(a.cell), cell.Text)
 		}
+
 		g.Panels = append(g.Panels, panel)
 	}
+
 	return page.Figure{
 		Figure: d.Figure("stack-to-use", "The stack to use, its p99 and its capacity", g.Draw),
 		Caption: "RTT is the round-trip time between nodes. p99 is the response time of a write. Capacity counts writes of " +
@@ -64,6 +67,7 @@ func (a *advice) mapCell() chart.Cell {
 	} else if a.Stack == "" {
 		return chart.Cell{Void: true}
 	}
+
 	look := map[string]struct {
 		text string
 		tint chart.Tint
@@ -73,6 +77,7 @@ func (a *advice) mapCell() chart.Cell {
 		stacks.QUIC:  {"QUIC", chart.Orange},
 		stacks.FEC:   {"QUIC, FEC", chart.Vermilion},
 	}[a.Stack]
+
 	_, capacity := a.capacity.carried(a.Stack)
 	cell := chart.Cell{
 		Fill:  look.tint.Alpha(.35),
@@ -80,6 +85,7 @@ func (a *advice) mapCell() chart.Cell {
 		Bold:  a.Decided,
 		Notes: []string{"p99 " + a.p99(a.chosen()), capacity},
 	}
+
 	if !a.Decided {
 		cell.Fill = look.tint.Alpha(.12)
 		cell.Text += "?"

@@ -20,6 +20,7 @@ func (s *Study) adviceLead() string {
 		}
 		counts = append(counts, stackName(name)+count)
 	}
+
 	text := format.Listed(counts) + ". A cell is one load on one network. "
 	var coverage string
 	if grid := axesOf(s.cells); !grid.single() {
@@ -29,6 +30,7 @@ func (s *Study) adviceLead() string {
 	if !slices.ContainsFunc(s.cells, func(c *cell) bool { return c.bandwidth > 0 }) {
 		coverage += " Bandwidth was not limited."
 	}
+
 	return text + fmt.Sprintf("The chart names the simplest stack that carries the load with at most %g times the p99 "+
 		"of any other. That choice is decided in %d of %s. FEC is forward error correction. The links are emulated, "+
 		"and one host ran all nodes.", 1+stacks.Margin, s.decided(), format.Plural(len(s.advice), "cell")) + coverage
@@ -52,6 +54,7 @@ func (s *Study) adviceDocument() page.Document {
 			tables("capacity", "Capacity of every stack", page.Table{Table: s.capacityTable()}),
 		},
 	}
+
 	if invalid := s.invalid(); len(invalid) > 0 {
 		d.Sections = append(d.Sections, tables("void", "Invalid measurements", page.List{Items: invalid}))
 	} else {
@@ -61,6 +64,7 @@ func (s *Study) adviceDocument() page.Document {
 		d.First = append(d.First, page.Paragraph("Left out: "+format.Plural(s.ignored, "network")+" of an earlier "+
 			"release's study. Move their cells to another directory to render them."))
 	}
+
 	d.Sections = append(d.Sections, s.methodSection(
 		"The stacks of a network take turns, each on a fresh cluster in every run. The load is an open loop of writes. "+
 			"The election timeout is at least 500 ms and ten round trips.",
@@ -78,5 +82,6 @@ func (s *Study) adviceDocument() page.Document {
 		"≤ marks a p99 to which delays of the emulator or the load generator can have added. The true p99 lies between "+
 			"that value and the highest quantile that they did not inflate. A comparison must hold at both ends.",
 	))
+
 	return d
 }

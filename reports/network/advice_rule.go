@@ -61,12 +61,14 @@ func (s *Study) ruleOfOneNetwork() string {
 			return "use " + stackName(name)
 		}
 	}
+
 	chosen := map[string]bool{}
 	for _, a := range s.advice {
 		if a.Decided || a.overloadsAll() {
 			chosen[a.Stack] = true
 		}
 	}
+
 	if len(chosen) > 1 {
 		return "the stack to use depends on the load"
 	}
@@ -114,6 +116,7 @@ func (s *Study) exception(usual string) (text string) {
 				open = append(open, a)
 			}
 		}
+
 		unproven := func(a *advice) bool {
 			return a.Stack != corner.Stack || !a.beats(usual)
 		}
@@ -123,6 +126,7 @@ func (s *Study) exception(usual string) (text string) {
 				milliseconds(corner.rttUs), percent(corner.loss), bandwidthNeeded(corner.Stack, limited))
 		}
 	}
+
 	return text
 }
 

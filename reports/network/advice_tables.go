@@ -41,6 +41,7 @@ func (s *Study) adviceTable(caption string, text func(*advice, stacks.Candidate)
 		}
 		t.Add(row...)
 	}
+
 	return t
 }
 

@@ -42,6 +42,7 @@ func (s *Study) compare(name string, payload int64) family {
 	if s.paired() {
 		f.quantile = tailMean
 	}
+
 	for _, c := range cells {
 		rule := f.Rule
 		if s.paired() { // keep the rule by which the measurement stopped

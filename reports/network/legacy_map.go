@@ -23,6 +23,7 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 		if quic == nil || tcp == nil {
 			continue
 		}
+
 		d := plot.DuelCell{
 			Across:   slices.Index(a.rtts, c.rttUs),
 			Up:       slices.Index(a.losses, c.loss),
@@ -31,6 +32,7 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 			Void:     c.stamp != "",
 			Text:     "no ratio",
 		}
+
 		if k := f.in[c]; k.Ratio > 0 {
 			first, second := stats.Shared(f.runs(quic), f.runs(tcp))
 			d.FirstUs, d.SecondUs = first.Mean(), second.Mean()
@@ -41,6 +43,7 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 			}
 			d.Ahead = map[stats.Outcome]plot.Ahead{stats.Better: plot.FirstAhead, stats.Worse: plot.SecondAhead}[k.Outcome]
 		}
+
 		if !d.Void && (quic.overloaded || tcp.overloaded) {
 			// The ratio depends on the length of the runs, so the cell names the overloaded transport instead.
 			d.FirstUs, d.SecondUs, d.Estimate = math.NaN(), math.NaN(), plot.RatioRow{}
@@ -52,8 +55,10 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 				d.Text = "QUIC"
 			}
 		}
+
 		cells = append(cells, d)
 	}
+
 	what := fmt.Sprintf("%s latency, writes of %s", f.quantile, format.Size(int(payload)))
 	options := a.options(name, what+": QUIC divided by "+words(s.plainTCP())+", with 95% confidence intervals")
 	return page.Figure{

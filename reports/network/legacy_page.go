@@ -21,20 +21,24 @@ func (s *Study) legacyDocument() page.Document {
 		Reasons:     s.Reasons,
 		VectorsOnly: true,
 	}
+
 	extent := []string{
 		format.Plural(len(s.cells), "network"), format.Plural(s.runsMin(), "run") + " of each stack, interleaved",
 	}
 	if s.paired() {
 		extent[1] = "at least " + format.Plural(s.runsMin(), "paired round") + " each"
 	}
+
 	a := axesOf(s.of(s.payload))
 	if missing := len(a.rtts)*len(a.losses) - len(s.of(s.payload)); missing > 0 {
 		extent = append(extent, fmt.Sprintf("%d not measured yet", missing))
 	}
+
 	numbers := []page.Block{page.Table{Table: s.table()}}
 	for _, payload := range s.others() {
 		numbers = append(numbers, s.mapFigure(fmt.Sprintf("%s-%dB", mapName, payload), payload))
 	}
+
 	d.Sections = []page.Section{
 		{ID: "ratios", Title: "Ratios to " + words(s.plainTCP()), Blocks: []page.Block{page.Table{Table: s.Ratios()}}},
 		{ID: "numbers", Title: "All measurements", Blocks: numbers},
@@ -45,12 +49,14 @@ func (s *Study) legacyDocument() page.Document {
 			invalid.Items = append(invalid.Items, s.called(c)+": "+c.why())
 		}
 	}
+
 	if len(invalid.Items) == 0 {
 		d.Trust = extent
 	} else {
 		d.First = []page.Block{page.Paragraph(strings.Join(extent, "; ") + ". Invalid networks are hatched.")}
 		d.Sections = append(d.Sections, page.Section{ID: "void", Title: "Invalid networks", Blocks: []page.Block{invalid}})
 	}
+
 	d.First, d.Sections = append(d.First, s.mapFigure(mapName, s.payload)), append(d.Sections, s.method())
 	return d
 }
@@ -65,6 +71,7 @@ func (s *Study) details() string {
 	if s.paired() && s.Stamp == "" {
 		text += "The tail mean is the mean of the slowest 1%. " + s.medians().title() + ". "
 	}
+
 	text += fmt.Sprintf("Inconclusive does not mean equal. The reference is %s, writes have %s, and the build is %s.",
 		words(s.plainTCP()), format.Size(int(s.payload)), format.Listed(s.builds()))
 	text += " A heavier load can need another stack: `raftmark study` measures that."
@@ -74,11 +81,13 @@ func (s *Study) details() string {
 			invalid = append(invalid, s.called(c))
 		}
 	}
+
 	if s.runsMin() < 3 && s.paired() {
 		text += " A network has fewer than three rounds: repeat the study with a larger `--budget`."
 	} else if s.runsMin() < 3 {
 		text += " There are fewer than three runs per stack: repeat the study with a higher `--runs`."
 	}
+
 	for _, payload := range s.others() {
 		text += " With writes of " + format.Size(int(payload)) + ": " + s.compare(quicStack, payload).title() + "."
 	}
@@ -108,6 +117,7 @@ func (s *Study) method() page.Section {
 		rule = "the mean latency of the slowest 1% of each run. " + analysis.Method(first.Result)
 		correction = "The correction covers the comparisons within one network, not all networks together."
 	}
+
 	items := []string{
 		"All stacks of a network are measured in interleaved order, each on a fresh cluster." + s.load(),
 		"Each stack is compared with " + words(s.plainTCP()) + " in the same network, by " + rule,
@@ -115,6 +125,7 @@ func (s *Study) method() page.Section {
 		"A stack is overloaded if any of its runs fell behind the offered rate. Its latencies are then lower bounds, " +
 			"so it can be worse than another stack, but not better or equivalent.",
 	}
+
 	if !s.paired() {
 		items = append(items,
 			"The leader's process is killed, so its kernel still resets connections. A lost host is silent.")

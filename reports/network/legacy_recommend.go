@@ -27,6 +27,7 @@ func (s *Study) recommendation() string {
 		}
 		from[threshold] = append(from[threshold], milliseconds(rtt))
 	}
+
 	var parts []string
 	for _, loss := range a.losses {
 		switch rtts := from[loss]; {
@@ -39,9 +40,11 @@ func (s *Study) recommendation() string {
 			parts = append(parts, "from "+percent(loss)+" loss at "+format.Listed(rtts)+" RTT")
 		}
 	}
+
 	if len(parts) == 0 || len(rest) == 0 {
 		return ""
 	}
+
 	text, n := "QUIC pays off "+format.Listed(parts), f.count(rest)
 	switch {
 	case n[stats.Better] > 0 || 2*(n[stats.Worse]+n[stats.Equivalent]) <= len(rest):

@@ -23,6 +23,7 @@ func (s *Study) byStack(except string, text func(*cell, *stack) string) *table.T
 			}
 		}
 	}
+
 	for _, c := range s.cells {
 		row := make([]table.Cell, 1+len(names))
 		row[0].Text = s.called(c)
@@ -33,6 +34,7 @@ func (s *Study) byStack(except string, text func(*cell, *stack) string) *table.T
 		}
 		t.Add(row...)
 	}
+
 	return t
 }
 
@@ -44,6 +46,7 @@ func (s *Study) table() *table.Table {
 		2, "network", "stack", "p50", "p99", "p99 by run", "throughput", "outage, leader killed",
 		"outage, host lost", "spurious elections", "valid")
 	t.Columns[9].Text = true
+
 	for _, c := range s.cells {
 		for _, st := range c.stacks {
 			row := []table.Cell{
@@ -54,6 +57,7 @@ func (s *Study) table() *table.Table {
 			t.Add(append(row, format.BadIf(c.stamp != "", cmp.Or(strings.ToLower(c.stamp), "yes")))...)
 		}
 	}
+
 	if s.paired() { // no faults, so no outages
 		t.Caption, t.Columns = latency, slices.Delete(t.Columns, 6, 8)
 		for i := range t.Rows {
@@ -67,10 +71,12 @@ func (s *stack) steadyCells() []table.Cell {
 	if s.Steady == nil {
 		return []table.Cell{format.Missing(), format.Missing(), format.Missing(), format.Missing()}
 	}
+
 	runs := format.Missing()
 	if n := len(s.p99s); n > 0 && !s.short() {
 		runs = table.Of(format.Span(table.Duration(s.p99s[0]), " to ", table.Duration(s.p99s[n-1])))
 	}
+
 	rate := table.PerSecond(analysis.Carried(s.Steady))
 	if _, ok := analysis.Committed(s.Steady); ok {
 		rate.Text += " committed"
@@ -79,6 +85,7 @@ func (s *stack) steadyCells() []table.Cell {
 		rate.Text = rate.Text + " of " + format.Rate(s.Steady.OfferedPerS) + ": overloaded"
 		rate.Tone = table.Bad
 	}
+
 	q := s.Steady.ResponseUs
 	if q.P99 != nil {
 		q.P99 = &s.tail

@@ -22,6 +22,7 @@ func (s *Study) methodSection(rules ...string) page.Section {
 	again := layout.ReproduceSection(first)
 	again.Blocks = append(again.Blocks[:2:2], page.Paragraph("`raftmark report DIR` renders this page again from the "+
 		"study's directory, byte for byte. Finished networks are not measured again."))
+
 	items := append([]string{
 		"Each node and the clients run in their own network namespace on one machine, with the kernel's TCP. An " +
 			"emulator delays each packet by half the round trip, and drops packets at random.",
@@ -30,6 +31,7 @@ func (s *Study) methodSection(rules ...string) page.Section {
 		items = append(items, "Runs in which the load generator or the network emulator was late were discarded and "+
 			"repeated: "+format.Listed(again)+".")
 	}
+
 	return page.Section{
 		ID:       "method",
 		Title:    "Method",
@@ -105,15 +107,19 @@ func (s *Study) wires() *table.Table {
 				lost += n.LostByChance
 			}
 		}
+
 		if packets == 0 {
 			continue
 		}
+
 		roundTrip := format.Missing()
 		if us := model.Median(trips); us != nil {
 			roundTrip = table.Time(*us)
 		}
+
 		t.Add(table.Of(s.called(c)), roundTrip, format.Count(packets),
 			table.Ofn("%.2f%%", 100*float64(lost)/float64(packets)), format.Over(late, table.Duration))
 	}
+
 	return t
 }

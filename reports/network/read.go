@@ -64,6 +64,7 @@ func Read(dir string) (*Study, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read study: %w", err)
 	}
+
 	s := &Study{dir: dir}
 	for _, e := range entries {
 		if !e.IsDir() {
@@ -75,13 +76,16 @@ func Read(dir string) (*Study, error) {
 		}
 		s.cells = append(s.cells, c)
 	}
+
 	if len(s.cells) == 0 {
 		return nil, fmt.Errorf("%s: %w", dir, ErrNotStudy)
 	}
+
 	slices.SortStableFunc(s.cells, func(a, b *cell) int {
 		return cmp.Or(cmp.Compare(a.payload, b.payload), cmp.Compare(a.bandwidth, b.bandwidth),
 			cmp.Compare(a.loss, b.loss), cmp.Compare(a.rttUs, b.rttUs))
 	})
+
 	if slices.ContainsFunc(s.cells, func(c *cell) bool { return c.load != "" }) {
 		all := len(s.cells)
 		s.cells = slices.DeleteFunc(s.cells, func(c *cell) bool { return c.load == "" })
@@ -89,6 +93,7 @@ func Read(dir string) (*Study, error) {
 		s.advise()
 		return s, nil
 	}
+
 	counts := map[int64]int{}
 	for _, c := range s.cells {
 		counts[c.payload]++
@@ -96,6 +101,7 @@ func Read(dir string) (*Study, error) {
 			s.payload = c.payload
 		}
 	}
+
 	s.judge()
 	return s, nil
 }
@@ -106,12 +112,14 @@ func readCell(dir, name string) (*cell, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	c := &cell{Study: model.New(r), name: name}
 	for _, load := range []stacks.Load{stacks.Light(), stacks.Heavy(), stacks.Capacity()} {
 		if strings.HasSuffix(name, "-"+load.Name) {
 			c.load = load.Name
 		}
 	}
+
 	for _, a := range c.Arms {
 		a.Label = words(strings.TrimPrefix(a.Name, stacks.ArmPrefix))
 	}
@@ -121,12 +129,14 @@ func readCell(dir, name string) (*cell, error) {
 	} else if c.stamp != "" {
 		c.reasons = c.reasons[:len(c.reasons)-1] // the last reason applies only to a standalone report
 	}
+
 	for i := range r.Summary.Arms {
 		c.stacks = append(c.stacks, newStack(r, &r.Summary.Arms[i]))
 	}
 	if len(c.stacks) == 0 {
 		return nil, fmt.Errorf("%s: the result has no arms", name)
 	}
+
 	options := model.Flatten(c.stacks[0].Config)
 	text := func(key string) string { value, _ := options[key].(string); return value }
 	delay, err := time.ParseDuration(cmp.Or(text("link.delay"), "0s"))
@@ -135,6 +145,7 @@ func readCell(dir, name string) (*cell, error) {
 	}
 	c.rttUs = 2 * float64(delay) / float64(time.Microsecond)
 	c.loss, _ = options["link.loss"].(float64) // absent if there is no loss
+
 	var ok bool
 	if c.bandwidth, ok = quantity.BytesPerSecond(cmp.Or(text("link.bandwidth"), "0B/s")); !ok {
 		return nil, fmt.Errorf("%s: link.bandwidth %q is not a valid bandwidth", name, text("link.bandwidth"))
@@ -157,12 +168,14 @@ func readResult(dir string) (*result.Result, error) {
 			return nil, fmt.Errorf("%s: %w", filepath.Join(dir, name), err)
 		}
 	}
+
 	if r.Manifest.Schema != result.ManifestSchema {
 		return nil, fmt.Errorf("%s: %w %q", filepath.Join(dir, result.ManifestFile), result.ErrSchema, r.Manifest.Schema)
 	}
 	if err := r.Summary.Validate(); err != nil {
 		return nil, fmt.Errorf("%s: %w", filepath.Join(dir, result.SummaryFile), err)
 	}
+
 	r.Summary.FillFindings()
 	r.Calibration = r.Summary.Calibration
 	var err error

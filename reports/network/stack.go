@@ -39,6 +39,7 @@ func newStack(r *result.Result, a *result.Arm) *stack {
 			s.medians = m.Group
 		}
 	}
+
 	for _, r := range analysis.SteadyRuns(a) {
 		if q := r.ResponseUs.P99; q != nil {
 			s.p99s = append(s.p99s, *q)
@@ -47,6 +48,7 @@ func newStack(r *result.Result, a *result.Arm) *stack {
 			s.p95s = append(s.p95s, *q)
 		}
 	}
+
 	slices.Sort(s.p99s)
 	slices.Sort(s.p95s)
 	if len(s.p99s) >= medianRunsMin {
@@ -93,6 +95,7 @@ func words(name string) string {
 			text += " " + part
 		}
 	}
+
 	return text
 }
 

@@ -33,6 +33,7 @@ func (s *Study) Ratios() *table.Table {
 	if s.advises() {
 		return s.ratioTable()
 	}
+
 	t := s.byStack(s.plainTCP(), func(c *cell, st *stack) string {
 		f := s.compare(st.name, c.payload)
 		if k := f.in[c]; k.Ratio > 0 && (st.overloaded || c.stack(s.plainTCP()).overloaded) {
@@ -48,6 +49,7 @@ func (s *Study) Ratios() *table.Table {
 		}
 		return "no ratio"
 	})
+
 	t.Caption = "p99 latency divided by that of " + words(s.plainTCP()) + ", with 95% confidence intervals corrected " +
 		"for the networks of each stack and payload."
 	if s.paired() {

@@ -54,6 +54,7 @@ func (w *writer) excerpt(e Excerpt) {
 		w.conditions(e.Document)
 		w.trust(e.Document)
 	}
+
 	if e.Link.Href != "" {
 		w.printf("<p class=\"trust\"><a href=\"%s\">%s</a></p>\n", html.EscapeString(e.Link.Href), inline(e.Link.Text))
 	}
@@ -95,14 +96,17 @@ func (e Excerpt) Lines() []string {
 	if e.Stamp != "" {
 		return e.Reasons
 	}
+
 	lines := []string{e.Lead}
 	validity := "Valid"
 	for _, n := range e.Numbers {
 		lines = append(lines, n.Name+": "+strings.ReplaceAll(n.Value, "*", ""))
 	}
+
 	if e.Overloaded {
 		validity = "OVERLOADED"
 	}
+
 	lines = slices.Concat(lines, e.Cautions)
 	if len(e.Trust) > 0 {
 		lines = append(lines, validity+" · "+strings.Join(e.Trust, " · "))

@@ -60,6 +60,7 @@ func (c Cards) html(w *writer) {
 		if card.TailCaution != "" {
 			card.tail().html(w)
 		}
+
 		w.printf("</div>\n")
 		if card.Figure != nil {
 			w.printf("<figure>\n<figcaption>%s</figcaption>\n%s</figure>\n", inline(card.Figure.Title),
@@ -70,8 +71,10 @@ func (c Cards) html(w *writer) {
 		} else if card.Conditions != "" {
 			w.printf("<p class=\"trust\">%s</p>\n", inline(card.Conditions))
 		}
+
 		w.printf("</li>\n")
 	}
+
 	w.printf("</ul>\n")
 }
 
@@ -93,6 +96,7 @@ func (c Cards) markdown(w *writer) {
 		if card.Figure != nil {
 			w.printf("![%s](%s/figures/%s.svg)\n\n", plain(card.Figure.Title), path.Dir(card.Href), card.Figure.Name)
 		}
+
 		if card.Conditions != "" {
 			Paragraph(card.Conditions).markdown(w)
 		}

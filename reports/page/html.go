@@ -40,6 +40,7 @@ func HTML(d Document) string {
 	w.printf("<main id=\"main\">\n")
 	w.reasons(d)
 	w.answers(d.Answers)
+
 	experiment := len(d.Conditions) > 0
 	if len(d.First) == 0 && !experiment {
 		w.verdict(d)
@@ -47,11 +48,13 @@ func HTML(d Document) string {
 	if !w.stamped {
 		w.numbers(d.Numbers)
 	}
+
 	w.trust(d)
 	w.conditions(d)
 	for _, b := range slices.Concat(d.First, d.Next) {
 		b.html(w)
 	}
+
 	if len(d.First) > 0 && !experiment {
 		w.more(d)
 	} else {
@@ -60,6 +63,7 @@ func HTML(d Document) string {
 			w.section(s)
 		}
 	}
+
 	// Package site recognizes its own pages, including those of earlier releases, by the start of the footer.
 	w.printf("</main>\n<footer><p>Made by <code>raftmark</code>. Every number on this page is computed "+
 		"from result files.</p></footer>\n<script>\n%s</script>\n</body>\n</html>\n", script())
@@ -81,11 +85,13 @@ func (w *writer) header(d Document) {
 		w.printf("<h1 class=\"bad\">%s</h1>\n</header>\n", inline(d.Stamp))
 		return
 	}
+
 	const longTitle = 75 // in bytes; longer titles get a smaller font, so that they do not fill a phone screen
 	size := ""
 	if len(d.Title) > longTitle {
 		size = "long"
 	}
+
 	w.printf("<h1%s>%s</h1>\n", class(size), inline(d.Title))
 	if lead := cmp.Or(d.Lead, d.Question); lead != "" {
 		w.printf("<p class=\"lead\">%s</p>\n", inline(lead))
@@ -117,6 +123,7 @@ func strong(text string) string {
 		}
 		numbers = append(numbers, strings.Join(parts, ""))
 	}
+
 	if len(numbers) == 1 {
 		return numbers[0]
 	}
@@ -128,6 +135,7 @@ func (w *writer) trust(d Document) {
 	if len(d.Trust) == 0 {
 		return
 	}
+
 	w.printf("<p class=\"trust\">")
 	switch {
 	case w.stamped:
@@ -137,6 +145,7 @@ func (w *writer) trust(d Document) {
 	default:
 		w.printf("<b>✓ Valid</b>")
 	}
+
 	for _, part := range d.Trust {
 		w.printf(" · %s", inline(part))
 	}
@@ -160,9 +169,11 @@ func (w *writer) conditions(d Document) {
 		}
 		w.printf("<p class=\"finding\">%s%s</p>\n", inline(d.Diagnosis), link)
 	}
+
 	if len(d.Conditions) == 0 {
 		return
 	}
+
 	w.printf("<dl class=\"conditions\">\n")
 	for _, c := range d.Conditions {
 		w.printf("<div><dt>%s</dt><dd>%s</dd></div>\n", inline(c.Name), inline(c.Value))
@@ -210,6 +221,7 @@ func (w *writer) verdict(d Document) {
 	for _, line := range d.Verdict {
 		w.printf("<p>%s</p>\n", inline(line))
 	}
+
 	if len(d.Badges) > 0 {
 		w.printf("<ul class=\"badges\">\n")
 		for _, b := range d.Badges {
@@ -217,6 +229,7 @@ func (w *writer) verdict(d Document) {
 		}
 		w.printf("</ul>\n")
 	}
+
 	if len(d.Facts) > 0 {
 		w.printf("<ul class=\"facts\">\n")
 		for _, f := range d.Facts {
@@ -328,6 +341,7 @@ func (f Figure) html(w *writer) {
 			"aria-label=\"data of %[1]s\">data</a>)</p>\n", name, inline(w.titleOf(f)))
 		return
 	}
+
 	w.printf("<figure id=\"fig-%s\">\n<p class=\"title\">%s</p>\n%s<details class=\"about\">\n<summary>About this "+
 		"chart</summary>\n", name, inline(w.titleOf(f)), quoted(f.Figure, f.Page))
 	for _, text := range []string{f.Caption, f.How, f.Not} {
@@ -335,10 +349,12 @@ func (f Figure) html(w *writer) {
 			w.printf("<p>%s</p>\n", inline(text))
 		}
 	}
+
 	pixels := ""
 	if !w.vectorsOnly {
 		pixels = fmt.Sprintf("<a href=\"figures/%s.png\">PNG</a>, ", name)
 	}
+
 	w.printf("<p>Files: <a href=\"figures/%[1]s.svg\">SVG</a>, %[2]s<a href=\"figures/%[1]s.csv\">data</a></p>\n"+
 		"</details>\n</figure>\n", name, pixels)
 }
@@ -359,6 +375,7 @@ func inline(text string) string {
 	if len(parts)%2 == 0 { // unbalanced backquotes are literal
 		return html.EscapeString(format.Words(text))
 	}
+
 	var b strings.Builder
 	for i, part := range parts {
 		if i%2 == 0 {
@@ -370,6 +387,7 @@ func inline(text string) string {
 		}
 		b.WriteString(html.EscapeString(part))
 	}
+
 	return b.String()
 }
 

@@ -19,13 +19,16 @@ func Markdown(d Document) string {
 	if lead := cmp.Or(d.Lead, d.Question); lead != "" && !w.stamped {
 		w.printf("%s\n\n", plain(lead))
 	}
+
 	var facts []string
 	for _, f := range d.Facts {
 		facts = append(facts, plain(f.Name+" "+f.Value))
 	}
+
 	if len(facts) > 0 {
 		w.printf("%s\n\n", strings.Join(facts, " · "))
 	}
+
 	var badges []string
 	for _, b := range d.Badges {
 		value := plain(b.Value)
@@ -34,6 +37,7 @@ func Markdown(d Document) string {
 		}
 		badges = append(badges, plain(b.Name)+" **"+value+"**")
 	}
+
 	if len(badges) > 0 {
 		w.printf("%s\n\n", strings.Join(badges, " · "))
 	}
@@ -44,6 +48,7 @@ func Markdown(d Document) string {
 		}
 		w.printf("\n")
 	}
+
 	if len(d.Warnings) > 0 {
 		w.printf("> [!WARNING]\n> **NOT DURABLE**\n>\n")
 		for _, warning := range d.Warnings {
@@ -51,17 +56,21 @@ func Markdown(d Document) string {
 		}
 		w.printf("\n")
 	}
+
 	if !w.stamped {
 		Numbers(d.Numbers).markdown(w)
 	}
+
 	w.answersMarkdown(d.Answers)
 	w.conditionsMarkdown(d)
 	for _, b := range append(d.First[:len(d.First):len(d.First)], d.Next...) {
 		b.markdown(w)
 	}
+
 	if len(d.Verdict) > 0 { // the documentation quotes this section by name; see package claims
 		w.printf("## Verdict\n\n")
 	}
+
 	for _, line := range d.Verdict {
 		w.printf("%s\n\n", plain(line))
 	}

@@ -24,6 +24,7 @@ func (t Table) inWords() *table.Table {
 			shown.Rows[at] = append(shown.Rows[at], cell)
 		}
 	}
+
 	return shown
 }
 

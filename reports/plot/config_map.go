@@ -49,6 +49,7 @@ func ConfigMap(o ConfigOptions, panels []ConfigPanel) Figure {
 			}
 			cells = append(cells, cell)
 		}
+
 		least, most := extremes(p.Cells)
 		d.Sayf("%s: from %s at %s to %s at %s. ", p.Title, chart.Format(p.Unit, least.Value), o.pair(least),
 			chart.Format(p.Unit, most.Value), o.pair(most))
@@ -61,6 +62,7 @@ func ConfigMap(o ConfigOptions, panels []ConfigPanel) Figure {
 			TextSize: chart.TextSize + 1,
 		}
 	}
+
 	return d.Figure(o.Name, o.Title, func(s *chart.Sheet) {
 		s.Label(o.axes())
 		for i, g := range grids {

@@ -69,12 +69,14 @@ func Course(name, title string, r CourseRun) Figure {
 	for _, slow := range r.Slowest {
 		d.Row("slowest", slow.AtS, r.SlowWidthS, slow.Us, map[bool]string{true: "not ok"}[slow.NotOK])
 	}
+
 	if z := r.Zoom; z != nil {
 		columns("zoom p50", z.P50Us, z.MidWidthS, z.OriginS)
 		for _, slow := range z.Slowest {
 			d.Row("zoom slowest", slow.AtS-z.OriginS, z.SlowWidthS, slow.Us, "")
 		}
 	}
+
 	for _, m := range r.Marks {
 		d.Row("mark", m.AtS, 0, "", m.Text)
 		d.Sayf("%s at %.1f s; ", m.Text, m.AtS)
@@ -144,6 +146,7 @@ func (r CourseRun) draw(s *chart.Sheet) {
 		{Label: fmt.Sprintf("p99 per %.1f s", r.TailWidthS), Tint: chart.Purple},
 		dot(chart.Muted, 0, 1).With(fmt.Sprintf("maximum per %.0f ms", r.SlowWidthS*1000)),
 	}
+
 	if r.BaseP99Us > 0 {
 		key = append(key, chart.Dashed(0, chart.Purple, "").With("p99 before the first step"))
 	}
@@ -151,22 +154,26 @@ func (r CourseRun) draw(s *chart.Sheet) {
 	if slices.ContainsFunc(r.Slowest, func(o SlowOperation) bool { return o.NotOK }) {
 		key = append(key, cross("no response (time of giving up)"))
 	}
+
 	s.Key(key...)
 	s.Gap(4)
 	var leaders []NamedSpan
 	for _, l := range r.Leaders {
 		leaders = append(leaders, NamedSpan{Span: l.Span, Name: fmt.Sprint(l.Node), Plain: true})
 	}
+
 	a := newAxis(r)
 	note := "seconds since the start of the first control period"
 	strips := []chart.Strip{a.strip("leader (node)", leaders)}
 	if len(r.Members) > 1 {
 		strips = append(strips, a.strip("members (+ learner, → joint)", r.Members))
 	}
+
 	r.drawPanel(s, 250, strips)
 	if r.Cut != nil {
 		note += "; hatched: " + r.Cut.Name + " and the pause after it, omitted"
 	}
+
 	s.Label(note)
 	if z := r.Zoom; z != nil {
 		s.Gap(10)
@@ -187,9 +194,11 @@ func (r CourseRun) drawPanel(s *chart.Sheet, height vg.Length, strips []chart.St
 			p.Refs, p.Marks = append(p.Refs, chart.Band(span.FromS, span.ToS, "")), append(p.Marks, segmentName(span, g.Name))
 		}
 	}
+
 	if r.BaseP99Us > 0 {
 		p.Refs = append(p.Refs, chart.Ref{Style: chart.Dashed(0, chart.Purple, "").Style, At: r.BaseP99Us, Level: true})
 	}
+
 	dots, crosses := chart.Series{Style: dot(chart.Muted, 1.4, .45)}, chart.Series{Style: cross("")}
 	for _, slow := range r.Slowest {
 		switch {
@@ -200,6 +209,7 @@ func (r CourseRun) drawPanel(s *chart.Sheet, height vg.Length, strips []chart.St
 			dots.Add(a.at(slow.AtS), slow.Us)
 		}
 	}
+
 	p.Series = []chart.Series{
 		dots, a.columns(r.P99Us, r.TailWidthS, chart.Purple), a.columns(r.P50Us, r.MidWidthS, chart.Ink), crosses,
 	}

@@ -61,6 +61,7 @@ func groupMarks(s *chart.Sheet, a axis, marks []CourseMark) []*markGroup {
 		}
 		g.after += fmt.Sprintf("%s +%s", m.Text, format.TimeMs(1e3*(m.AtS-first)))
 	}
+
 	for i := len(groups) - 1; i >= 0; i-- {
 		g := groups[i]
 		data := s.Width - 2*chart.Margin - markLeft
@@ -73,6 +74,7 @@ func groupMarks(s *chart.Sheet, a axis, marks []CourseMark) []*markGroup {
 			}
 		}
 	}
+
 	return groups
 }
 
@@ -136,6 +138,7 @@ func markStrip(a axis, groups []*markGroup) *plot.Plot {
 			}
 		}))
 	}
+
 	return p
 }
 

@@ -56,6 +56,7 @@ func CriticalPaths(groups []PathGroup) Figure {
 			}
 		}
 	}
+
 	const title = "Critical path: fsyncs and round trips between nodes that a request waits for (order not measured)"
 	return d.Figure("critical-path", title, func(s *chart.Sheet) {
 		for _, g := range groups {
@@ -108,16 +109,19 @@ func (r PathRow) draw(c draw.Canvas) {
 		return style.Width(words)
 	}
 	write(c.Min.X, chart.Ink, draw.XLeft, r.Label)
+
 	x := c.Min.X + pathLeft
 	if r.Instead != "" {
 		write(x, chart.Muted, draw.XLeft, r.Instead)
 		return
 	}
+
 	arrow := func() {
 		c.StrokeLine2(chart.Rule.Line(1), x, y, x+pathGap, y)
 		x += pathGap + 5
 		c.FillPolygon(chart.Rule.Light(), []vg.Point{{X: x - 5, Y: y - 3}, {X: x, Y: y}, {X: x - 5, Y: y + 3}})
 	}
+
 	x += write(x, chart.Muted, draw.XLeft, "request") + 4
 	for _, w := range r.Waits {
 		t := chart.Sky
@@ -132,6 +136,7 @@ func (r PathRow) draw(c draw.Canvas) {
 		if !w.Whole || w.Boxes > pathBoxesMax {
 			width = pathBoxesMax*pathBoxWidth + pathGap + 5
 		}
+
 		for _, text := range w.boxes() {
 			arrow()
 			low := y - pathHeight/2 + 3
@@ -142,6 +147,7 @@ func (r PathRow) draw(c draw.Canvas) {
 			x += width
 		}
 	}
+
 	arrow()
 	write(x+4, chart.Muted, draw.XLeft, "reply")
 	write(c.Max.X-pathNumbers, chart.Muted, draw.XLeft, r.numbers())

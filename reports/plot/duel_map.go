@@ -87,6 +87,7 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 		SecondAhead: {Label: o.Second + " faster", Tint: chart.ArmTint(1, o.Second), Box: true, Alpha: duelDarkest},
 		NobodyAhead: {Label: "equivalent or inconclusive", Tint: chart.Shade, Box: true},
 	}
+
 	panel := chart.GridPanel{Title: o.Up.Words}
 	used := map[Ahead]chart.Style{}
 	for _, c := range cells {
@@ -94,6 +95,7 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 		if c.Estimate.Low > 0 {
 			low, high = chart.Number(c.Estimate.Low), chart.Number(c.Estimate.High)
 		}
+
 		d.Row(amount(o.Across, c.Across), amount(o.Up, c.Up), chart.NumberOrNone(c.FirstUs),
 			chart.NumberOrNone(c.SecondUs), chart.NumberOrNone(c.ratio()), names[c.Ahead], !c.Void, low, high)
 		d.Sayf("%s and %s: %s", o.Across.Values[c.Across], o.Up.Values[c.Up], c.text())
@@ -105,6 +107,7 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 			Notes:  c.Notes,
 			Void:   c.Void,
 		}
+
 		switch {
 		case c.Void:
 			d.Alt += ", not valid"
@@ -113,6 +116,7 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 		case c.Ahead == NobodyAhead:
 			d.Alt += ", equivalent or inconclusive"
 		}
+
 		if !c.Void && c.Ahead != NobodyAhead {
 			strength := 1.0
 			if r := c.ratio(); !math.IsNaN(r) {
@@ -121,12 +125,14 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 			cell.Fill = styles[c.Ahead].Tint.Alpha(duelPalest + (duelDarkest-duelPalest)*strength)
 			cell.Bold = true
 		}
+
 		d.Alt += ". "
 		panel.Cells = append(panel.Cells, cell)
 		if !c.Void {
 			used[c.Ahead] = styles[c.Ahead]
 		}
 	}
+
 	g := chart.Grid{
 		Across:   o.Across.Values,
 		Up:       o.Up.Values,
@@ -136,6 +142,7 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 		Row:      62,
 		TextSize: chart.TextSize + 4,
 	}
+
 	for _, b := range even {
 		g.Borders.Style = chart.Style{Label: "break-even", Tint: chart.Ink, Width: 3.5}
 		g.Borders.Add(b.Across0, b.Up0)

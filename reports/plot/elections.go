@@ -57,6 +57,7 @@ func Elections(name, title string, panels [2]ElectionPanel) Figure {
 				Count: 6,
 			},
 		}
+
 		var marks []chart.Series // appended last, so that they are drawn on top of the lines
 		for i, line := range p.Lines {
 			for _, step := range line.Times.ECDF() {
@@ -64,6 +65,7 @@ func Elections(name, title string, panels [2]ElectionPanel) Figure {
 					d.Row(p.Title, line.Label, step.X, step.P)
 				}
 			}
+
 			s := chart.Series{Style: chart.Style{Tint: chart.SeriesTint(i), Dash: chart.SeriesDash(i)}}
 			panel.Series = append(panel.Series, staircase(s, line.Times, p.LowMs, min(p.HighMs, p.EndMs), math.NaN()))
 			label := fmt.Sprintf("%s (%d trials)", line.Label, len(line.Times))
@@ -71,6 +73,7 @@ func Elections(name, title string, panels [2]ElectionPanel) Figure {
 				label = fmt.Sprintf("%s (%d trials, all > %g s)", line.Label, len(line.Times), p.EndMs/1000)
 			}
 			keys[at] = append(keys[at], s.With(label))
+
 			for _, m := range line.Marks {
 				what, height, glyph := m.look()
 				mark := chart.Series{Style: chart.Style{Tint: s.Tint, Radius: 5.5, Glyph: glyph}}
@@ -78,9 +81,11 @@ func Elections(name, title string, panels [2]ElectionPanel) Figure {
 				marks, paper = append(marks, mark), append(paper, chart.Style{Label: what, Tint: chart.Muted, Glyph: glyph})
 			}
 		}
+
 		panel.Series = append(panel.Series, marks...)
 		l.Panels = append(l.Panels, panel)
 	}
+
 	return d.Figure(name, title, func(s *chart.Sheet) {
 		s.Label("cumulative share of trials")
 		for i, key := range keys {
@@ -111,6 +116,7 @@ func describeElections(panels [2]ElectionPanel) string {
 		}
 		text += ". "
 	}
+
 	return text
 }
 

@@ -44,6 +44,7 @@ func FaultDots(name string, arms []string, rows []FaultRow, least float64) Figur
 		dots.Key = append(dots.Key,
 			chart.Style{Label: arm, Tint: chart.ArmTint(i, arm), Glyph: chart.SeriesGlyph(i), Radius: 2.8, Alpha: .8})
 	}
+
 	var panel chart.RowPanel
 	for _, r := range rows {
 		d.Sayf("%s: median %s. ", r.Kind, format.ShortDuration(1e3*r.all().OrderStatistic(.5)))
@@ -61,8 +62,10 @@ func FaultDots(name string, arms []string, rows []FaultRow, least float64) Figur
 				row.Lanes[i].Add(chart.Median(""), p50)
 			}
 		}
+
 		panel.Rows = append(panel.Rows, row)
 	}
+
 	dots.Panels, dots.Key = []chart.RowPanel{panel}, append(dots.Key, chart.Median("median"))
 	if least > 0 {
 		timeout := chart.Dashed(least, chart.Muted, "")

@@ -48,6 +48,7 @@ func Frontier(name, title string, panels [2]FrontierPanel) Figure {
 		Columns: 2,
 		Height:  285,
 	}
+
 	for at, p := range panels {
 		panel := chart.Panel{Title: p.Title}
 		for i, line := range p.Lines {
@@ -68,9 +69,12 @@ func Frontier(name, title string, panels [2]FrontierPanel) Figure {
 					some.Add(pt.OutageMs, pt.PerHour)
 				}
 			}
+
 			panel.Series = append(panel.Series, path, some, none)
 		}
+
 		l.Panels = append(l.Panels, panel)
 	}
+
 	return d.Figure(name, title, l.Draw)
 }

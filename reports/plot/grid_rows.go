@@ -52,6 +52,7 @@ func GridRows(o ConfigOptions, rows []GridRow) Figure {
 			grids[i].Panels = append(grids[i].Panels, panel)
 		}
 	}
+
 	return d.Figure(o.Name, o.Title, func(s *chart.Sheet) {
 		s.Label(o.axes())
 		for i, g := range grids {

@@ -47,22 +47,26 @@ func LatencyHeatMap(name string, arms []HeatArm) Figure {
 			d.Row(arm.Label, c.FromS, c.ToS, c.LowUs, c.HighUs, c.Count)
 			h.most, end, top, edges = max(h.most, c.Count), max(end, c.ToS), max(top, c.HighUs), append(edges, c.LowUs, c.HighUs)
 		}
+
 		for _, c := range arm.Unanswered {
 			d.Row(arm.Label, c.FromS, c.ToS, "", "", c.Count)
 			without += c.Count
 		}
+
 		d.Sayf("%s: %d operations, the slowest below %s", arm.Label, arm.N, format.ShortDuration(top))
 		if without > 0 {
 			d.Sayf(", %d without a response", without)
 		}
 		d.Alt += ". "
 	}
+
 	l := chart.Lines{
 		X:      secondsAxis(end),
 		Y:      logTime("response time by intended start (log)").Fit(edges...),
 		Height: 205,
 		Key:    []chart.Style{faultStyle()},
 	}
+
 	for _, arm := range arms {
 		l.Panels = append(l.Panels, h.panel(arm, l.Y.Max))
 	}
@@ -108,6 +112,7 @@ func (h heat) panel(arm HeatArm, highUs float64) chart.Panel {
 		Series: h.shades(),
 		Marks:  []chart.Mark{faultHeads(arm.Faults)},
 	}
+
 	for _, span := range arm.Measured {
 		p.Refs = append(p.Refs, chart.Band(span.FromS, span.ToS, ""))
 	}
@@ -115,10 +120,12 @@ func (h heat) panel(arm HeatArm, highUs float64) chart.Panel {
 		s := &p.Series[max(0, h.level(c.Count))]
 		s.Boxes = append(s.Boxes, chart.Box{Left: c.FromS, Right: c.ToS, Bottom: c.LowUs, Top: c.HighUs})
 	}
+
 	without := chart.Series{Style: cross("no response")}
 	for _, c := range arm.Unanswered {
 		without.Add((c.FromS+c.ToS)/2, highUs*.6)
 	}
+
 	if len(without.Points) > 0 {
 		p.Series = append(p.Series, without)
 	}

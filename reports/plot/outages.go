@@ -50,6 +50,7 @@ func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 			sample = append(sample, w.Ms)
 			lane.Items = append(lane.Items, chart.Item{Style: style, From: w.Ms, To: w.Ms, Link: w.Link})
 		}
+
 		all = append(all, sample...)
 		if len(sample) > 0 {
 			d.Alt += describeOutages(r.Label, sample)
@@ -60,14 +61,17 @@ func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 			}
 			lane.Items = append(lane.Items, chart.Item{Style: chart.Median(""), From: p50, To: p50, Caption: caption})
 		}
+
 		panel.Rows = append(panel.Rows, chart.Row{Label: r.Label, Lanes: []chart.Lane{lane}})
 	}
+
 	dots := chart.Rows{
 		X:      chart.Axis{Unit: chart.Milliseconds, Log: needsLog(all), Count: 6, Suffix: " ms"},
 		Panels: []chart.RowPanel{panel},
 		Lane:   22,
 		Gap:    32,
 	}
+
 	if band.High > 0 {
 		dots.Refs = []chart.Ref{chart.Band(band.Low, band.High, band.Label)}
 	}
@@ -110,6 +114,7 @@ func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 			faults = append(faults, arm.Outages...)
 		}
 	}
+
 	const axis = "outage: longest time without an acknowledged write"
 	x := chart.Axis{Label: axis + ", ms", Unit: chart.Milliseconds, Pad: .02}
 	scale := "ms"
@@ -117,6 +122,7 @@ func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 		x = chart.Axis{Label: axis + " (log)", Unit: chart.Milliseconds, Log: true}
 		scale = "log scale"
 	}
+
 	x, series := x.Fit(reach...), 0
 	for _, arm := range arms {
 		if len(arm.Outages) > 0 {
@@ -133,9 +139,11 @@ func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 		s.Label = fmt.Sprintf("%s (%d trials)", arm.Label, len(arm.Outages))
 		panel.Series = append(panel.Series, staircase(s, arm.Outages, x.Min, x.Max, band))
 	}
+
 	if least > 0 {
 		panel.Refs = []chart.Ref{chart.Dashed(least, chart.Muted, "minimum election timeout")}
 	}
+
 	title := fmt.Sprintf("Outage after %s: distribution over trials (%s; %s)", kind, scale, countsOf(arms))
 	return d.Figure(name, title,
 		chart.Lines{X: x, Y: shareAxis("cumulative share of trials"), Panels: []chart.Panel{panel}, Height: 285}.Draw)
@@ -176,6 +184,7 @@ func countsOf(arms []CDFArm) string {
 		}
 		n = len(arm.Outages)
 	}
+
 	if same && n >= 0 {
 		return fmt.Sprintf("%d trials each", n)
 	}

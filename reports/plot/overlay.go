@@ -54,6 +54,7 @@ func FaultOverlay(o OverlayOptions, arms []OverlayArm) Figure {
 				b.ResponseMidUs, b.ResponseHiUs)
 		}
 	}
+
 	title := fmt.Sprintf("Throughput and response time around %s, trials aligned at the fault (%.0f ms bins; up to %d "+
 		"trials per arm)", o.Kind, o.BinMs, n)
 	rate, response := o.lines(arms)
@@ -94,6 +95,7 @@ func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
 		}
 		rates.Series, times.Series = append(rates.Series, r), append(times.Series, t)
 	}
+
 	x := chart.Axis{Unit: chart.Plain, Ends: chart.Tight, Count: 10}.Fit(edges...)
 	rate = chart.Lines{
 		Y:      rateAxis(fmt.Sprintf("throughput, ops/s (offered: %s)", format.Significant(o.OfferedPS)), peak, o.OfferedPS),
@@ -101,11 +103,13 @@ func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
 		Panels: []chart.Panel{rates},
 		Height: 210,
 	}
+
 	response = chart.Lines{
 		Y:      logTime("response time by intended start: median, and band " + o.ResponseBand + " of operations (log)"),
 		Panels: []chart.Panel{times},
 		Height: 215,
 	}
+
 	if o.Compact {
 		x.Min = max(x.Min, -200)
 		x.Max = .8 * x.Max
@@ -116,6 +120,7 @@ func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
 		response.Y.Label = "median response time (log)"
 		response.Height = 145
 	}
+
 	rate.X, response.X = x, x
 	response.X.Label = "time after the fault, ms"
 	return rate, response
@@ -156,6 +161,7 @@ func overlayPhases(x chart.Axis, arms []OverlayArm) chart.Rows {
 			}
 		}
 	}
+
 	rows.Panels = []chart.RowPanel{{Rows: []chart.Row{{Lanes: lanes}}}}
 	return rows
 }

@@ -97,6 +97,7 @@ func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
 				}
 				next++
 			}
+
 			style.Label = line.Label
 			style.Width = 1.75
 			style.Radius = 2.8
@@ -106,8 +107,10 @@ func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
 				measured = append(measured, plot.Tick{Value: pt.X, Label: fmt.Sprintf("%.0f", pt.X)})
 			}
 		}
+
 		l.Panels = append(l.Panels, panel)
 	}
+
 	slices.SortFunc(measured, func(a, b plot.Tick) int { return cmp.Compare(a.Value, b.Value) })
 	l.X.Ticks = slices.Compact(measured)
 	l.EndLabels = true

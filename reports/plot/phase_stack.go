@@ -52,6 +52,7 @@ func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 			{Style: chart.Style{Label: "first commit", Tint: chart.Green, Box: true}},
 			{Style: chart.Style{Label: "client redirect", Tint: chart.Purple, Box: true}},
 		}
+
 		sum := 0.0
 		first := 0.0
 		for rank, t := range arm.Trials {
@@ -67,13 +68,16 @@ func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 				}
 			}
 		}
+
 		most = max(most, len(arm.Trials))
 		if sum > 0 {
 			d.Sayf("%s: %s is %.0f %% of the total time. ", arm.Label, o.Share, 100*first/sum)
 		}
+
 		title := fmt.Sprintf("%s (%d trials)", arm.Label, len(arm.Trials))
 		l.Panels = append(l.Panels, chart.Panel{Title: title, Series: phases})
 	}
+
 	l.X = chart.Axis{
 		Label:  "trials, from the shortest to the longest",
 		Min:    .5,
@@ -81,6 +85,7 @@ func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 		Ticks:  trialTicks(most),
 		NoGrid: true,
 	}
+
 	return d.Figure(o.Name, fmt.Sprintf(
 		"Phases of %s, from %s to the first acknowledged write (ms; one bar per trial, sorted)", o.Kind, o.From), l.Draw)
 }

@@ -32,6 +32,7 @@ func Ratios(name, title string, panels []RatioPanel, columns int) Figure {
 		Lane:    9,
 		Gap:     4,
 	}
+
 	reach := []float64{1}
 	for _, p := range panels {
 		panel := chart.RowPanel{Title: p.Title}
@@ -49,6 +50,7 @@ func Ratios(name, title string, panels []RatioPanel, columns int) Figure {
 		}
 		rows.Panels = append(rows.Panels, panel)
 	}
+
 	rows.X = chart.Axis{Log: true, Ends: chart.Tight, Pad: .15, Ticks: plot.TickerFunc(ratioTicks)}.Fit(reach...)
 	return d.Figure(name, title, rows.Draw)
 }
@@ -77,11 +79,13 @@ func ratioTicks(low, high float64) []plot.Tick {
 	if high/low > 200 {
 		labelled = []float64{.0001, .001, .01, .1, 1, 10, 100, 1000, 10_000}
 	}
+
 	for _, x := range labelled {
 		if x >= low && x <= high {
 			ticks = append(ticks, plot.Tick{Value: x, Label: "×" + chart.Number(x)})
 		}
 	}
+
 	for _, x := range []float64{.25, .75, 1.25, 1.5, 1.75, 3, 4} {
 		if x >= low && x <= high {
 			tick := plot.Tick{Value: x}
@@ -125,9 +129,11 @@ func LaneDelays(name string, groups []LaneGroup, boundUs float64) Figure {
 		}
 		panel.Rows = append(panel.Rows, row)
 	}
+
 	if boundUs > 0 {
 		rows.Refs = []chart.Ref{chart.Dashed(boundUs, chart.Danger, "limit")}
 	}
+
 	rows.X.Pad = .1
 	rows.Panels = []chart.RowPanel{panel}
 	return d.Figure(name,
@@ -161,6 +167,7 @@ func Calibration(name string, rows []CalibrationRow) Figure {
 		lane.Add(dot(chart.Ink, 3.5, 1), max(r.P50, .1))
 		panel.Rows = append(panel.Rows, chart.Row{Label: r.Label, Lanes: []chart.Lane{lane}})
 	}
+
 	return d.Figure(name, "Host calibration and measured response time (p50 to p99, log scale)", chart.Rows{
 		X:       logTime(""),
 		Panels:  []chart.RowPanel{panel},

@@ -33,6 +33,7 @@ func RunDots(name string, panels []RunPanel) Figure {
 		Gap:   5,
 		Key:   []chart.Style{dot(chart.Muted, 0, 1).With("run"), chart.Median("median of the runs")},
 	}
+
 	for _, p := range panels {
 		panel := chart.RowPanel{Title: p.Metric + " response time"}
 		for i, r := range p.Rows {
@@ -44,6 +45,7 @@ func RunDots(name string, panels []RunPanel) Figure {
 					format.ShortDuration(values[0]), format.ShortDuration(values[len(values)-1]),
 					format.ShortDuration(stats.Median(values)))
 			}
+
 			for k, v := range r.Values {
 				if !math.IsNaN(v) {
 					d.Row(p.Metric, r.Label, k+1, v)
@@ -55,11 +57,14 @@ func RunDots(name string, panels []RunPanel) Figure {
 					})
 				}
 			}
+
 			label := fmt.Sprintf("%s (%d runs)", format.Arm(r.Label), len(values))
 			panel.Rows = append(panel.Rows, chart.Row{Label: label, Lanes: []chart.Lane{lane}})
 		}
+
 		rows.Panels = append(rows.Panels, panel)
 	}
+
 	return d.Figure(name, "Response time of each run (the axes do not start at zero)", rows.Draw)
 }
 
@@ -91,26 +96,31 @@ func Bars(name, title, unit string, panels []BarPanel) Figure {
 			for i, value := range b.Runs {
 				d.Row(p.Title, b.Label, i+1, value)
 			}
+
 			t := chart.Muted
 			if !b.Bound {
 				t = chart.ArmTint(series, b.Label)
 				series++
 			}
+
 			var lane chart.Lane
 			lane.AddRange(chart.Style{Tint: t, Box: true, Alpha: .4}, 0, b.Value)
 			lane.Add(dot(t, 2.5, 1), b.Runs...)
 			value := format.Grouped(int64(math.Round(chart.Round3(b.Value))))
 			panel.Rows = append(panel.Rows, chart.Row{Label: b.Label, Value: value, Lanes: []chart.Lane{lane}})
+
 			if len(b.Label) > 20 { // the label would not fit next to the bar on a phone screen
 				rows.Above = true
 				rows.Lane = 12
 				rows.Gap = 4
 			}
 		}
+
 		if len(panels) > 1 {
 			panel.Title = p.Title
 		}
 		rows.Panels = append(rows.Panels, panel)
 	}
+
 	return d.Figure(name, title, rows.Draw)
 }

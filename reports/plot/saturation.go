@@ -71,6 +71,7 @@ func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 		a.addTo(&p99, i, o.SLOUs, func(_, p99 float64) float64 { return p99 })
 		a.addTo(&p50, i, o.SLOUs, func(p50, _ float64) float64 { return p50 })
 	}
+
 	l := loadLines(o.SLOUs)
 	l.Key = o.key()
 	l.Height = 185
@@ -84,6 +85,7 @@ func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 		p99.Refs, p50.Refs = append(p99.Refs, floor...), append(p50.Refs, floor...)
 		l.Panels = []chart.Panel{p99, p50}
 	}
+
 	return d.Figure(o.Name, o.Title, l.Draw)
 }
 
@@ -142,6 +144,7 @@ func (a SaturationArm) addTo(p *chart.Panel, i int, limitUs float64, of func(p50
 			curve.Add(m.OfferedPS, us)
 		}
 	}
+
 	slices.SortStableFunc(curve.Points, func(a, b chart.Point) int { return cmp.Compare(a.X, b.X) })
 	p.Series = append(p.Series, curve)
 	for _, pt := range a.Points {
@@ -149,6 +152,7 @@ func (a SaturationArm) addTo(p *chart.Panel, i int, limitUs float64, of func(p50
 		attempt.Add(pt.OfferedPS, of(pt.P50, pt.P99))
 		p.Series = append(p.Series, attempt)
 	}
+
 	if !math.IsNaN(a.Knee) {
 		p.Refs = append(p.Refs, chart.Ref{Style: chart.Style{Tint: curve.Tint, Width: 1.5, Dash: curve.Dash}, At: a.Knee})
 		if a.Top > a.KneeLow {
@@ -181,6 +185,7 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 	l.Y.Label = "p99 response time"
 	l.Y.Pad = 0
 	l.Height = 145
+
 	reach := []float64{limitUs}
 	for i, p := range panels {
 		panel := chart.Panel{Tint: chart.ArmTint(i, p.Label), Refs: level(limitUs, "limit", chart.Danger, true)}
@@ -195,6 +200,7 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 				missed.Add(pt.PerS, pt.Us)
 			}
 		}
+
 		d.Sayf("%s: %d of %d attempts missed; sustained up to %s ops/s. ", p.Label, len(missed.Points), len(p.Dots),
 			format.ShortCount(p.HeldPS))
 		if p.HeldPS > 0 {
@@ -203,9 +209,11 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 		if len(panels) > 1 {
 			panel.Title = p.Label
 		}
+
 		panel.Series = []chart.Series{held, missed}
 		l.Panels = append(l.Panels, panel)
 	}
+
 	l.Y = l.Y.Fit(reach...)
 	return d.Figure(name, title, l.Draw)
 }

@@ -45,16 +45,19 @@ func ResponseScatter(name, kind string, panels []ScatterPanel) Figure {
 				without++
 			}
 		}
+
 		d.Sayf("%s: %d operations, maximum %s, %d without a response. ", p.Label, len(p.Points),
 			format.ShortDuration(worst), without)
 		edges, l.Panels = append(edges, p.FromMs, p.ToMs), append(l.Panels, p.panel())
 	}
+
 	l.X = chart.Axis{
 		Label: "intended start, ms after the fault took effect",
 		Unit:  chart.Plain,
 		Ends:  chart.Tight,
 		Count: 10,
 	}.Fit(edges...)
+
 	l.Y = logTime("response time (log)").Fit(all...)
 	l.Y.Max *= 1.12 // keep the slowest dot inside the plot if its latency falls on the axis maximum
 	return d.Figure(name,
@@ -70,6 +73,7 @@ func (p ScatterPanel) panel() chart.Panel {
 		broken := chart.Style{Tint: chart.Danger, Alpha: .08, Box: true}
 		panel.Refs = append(panel.Refs, chart.Ref{Style: broken, To: p.BrokenMs})
 	}
+
 	for _, outcome := range []string{"ok", "failed", "unknown", "shed"} {
 		s := chart.Series{Style: cross(outcome + ": no response (time of giving up)")}
 		switch outcome { // the colors also differ in brightness
@@ -81,20 +85,24 @@ func (p ScatterPanel) panel() chart.Panel {
 		case "shed":
 			s.Label = "shed: never sent"
 		}
+
 		for _, pt := range p.Points {
 			if pt.Outcome == outcome {
 				s.Add(pt.DueMs, pt.TookUs)
 			}
 		}
+
 		if len(s.Points) > 0 {
 			panel.Series = append(panel.Series, s)
 		}
 	}
+
 	leaders := chart.Strip{Label: "leader, and its term"}
 	for _, lane := range p.Lanes {
 		name := fmt.Sprintf("n%d, term %d", lane.Node, lane.Term)
 		leaders.Segments = append(leaders.Segments, lane.segment(name, termTint(lane.Term).Alpha(.45)))
 	}
+
 	panel.Strips = []chart.Strip{leaders}
 	return panel
 }

@@ -49,6 +49,7 @@ func ServerWaits(o ServerOptions, panels []ServerPanel) Figure {
 	for i, settings := range o.Settings {
 		key = append(key, settingsStyle(i).With(settings))
 	}
+
 	key = append(key, chart.Median("median"))
 	for _, p := range panels {
 		var parts []string
@@ -68,8 +69,10 @@ func ServerWaits(o ServerOptions, panels []ServerPanel) Figure {
 					chart.Style{Label: "until the fault ended, or longer", Tint: chart.Muted, Glyph: chart.Rightward{}})
 			}
 		}
+
 		d.Sayf("%s: %s. ", p.Title, strings.Join(parts, "; "))
 	}
+
 	x := chart.Axis{Unit: chart.Milliseconds, Log: true, Ends: chart.Steps}.Fit(all...)
 	large := chart.Rows{X: x, Key: key, Striped: true, Lane: 16, Gap: 11}
 	small := chart.Rows{X: x, Small: true, Striped: true, Lane: 12, Gap: 8}
@@ -80,6 +83,7 @@ func ServerWaits(o ServerOptions, panels []ServerPanel) Figure {
 			small.Panels = append(small.Panels, chart.RowPanel{Title: p.Title, Rows: o.rows(p, false)})
 		}
 	}
+
 	return d.Figure(o.Name, o.Title, func(s *chart.Sheet) {
 		large.Draw(s)
 		if len(panels) > 1 {
@@ -111,6 +115,7 @@ func countOf(panels ...ServerPanel) string {
 			}
 		}
 	}
+
 	switch {
 	case most == 0:
 		return ""
@@ -142,6 +147,7 @@ func (o ServerOptions) rows(p ServerPanel, large bool) []chart.Row {
 			rows[r.Server].Lanes = append(rows[r.Server].Lanes, r.lane(large))
 		}
 	}
+
 	for i := range rows {
 		rows[i].Label = o.Servers[i]
 		if i < len(o.Versions) {
@@ -161,6 +167,7 @@ func (r ServerRow) lane(large bool) (lane chart.Lane) {
 	if !large {
 		ended.Radius = 2.8
 	}
+
 	endless := ended
 	n := max(0, len(r.Ms)-r.Endless)
 	endless.Glyph = (chart.Rightward{})
@@ -168,6 +175,7 @@ func (r ServerRow) lane(large bool) (lane chart.Lane) {
 		ended.Glyph = draw.RingGlyph{}
 		ended.Alpha = 1
 	}
+
 	lane.Add(ended, r.Ms[:n]...)
 	lane.Add(endless, r.Ms[n:]...)
 	var words []string
@@ -181,6 +189,7 @@ func (r ServerRow) lane(large bool) (lane chart.Lane) {
 		words = append(words, fmt.Sprintf("%d lost", r.Lost))
 		lane.Tint = chart.Danger
 	}
+
 	lane.Text = strings.Join(words, ", ")
 	return lane
 }

@@ -138,6 +138,7 @@ func (d *SpaceTime) describe() string {
 		}
 		fmt.Fprintf(&b, " %s, %s: %s.", d.instant(m.At), who, m.Text)
 	}
+
 	return b.String()
 }
 
@@ -229,6 +230,7 @@ func (d *SpaceTime) eventPlaces() *places {
 	for _, m := range d.Marks {
 		times = append(times, m.At)
 	}
+
 	slices.Sort(times)
 	p := &places{}
 	for _, t := range append(times, d.To) {
@@ -242,6 +244,7 @@ func (d *SpaceTime) eventPlaces() *places {
 			p.times, p.units = append(p.times, t), append(p.units, p.units[last]+gap)
 		}
 	}
+
 	if len(p.times) == 1 {
 		p.times, p.units = append(p.times, d.From+1), append(p.units, linearMin)
 	}
@@ -254,6 +257,7 @@ func (d *SpaceTime) data() *chart.Data {
 	for _, r := range d.Roles {
 		data.Row("role", r.Node, "", r.From, r.To, r.Role, r.Term, "")
 	}
+
 	for _, m := range d.Messages {
 		var notes []string
 		for _, n := range []struct {
@@ -266,12 +270,14 @@ func (d *SpaceTime) data() *chart.Data {
 		}
 		data.Row("message", m.From, m.To, m.Sent, chart.NumberOrNone(m.Ended), m.Kind, m.Term, strings.Join(notes, ", "))
 	}
+
 	for _, m := range d.Marks {
 		data.Row("mark", m.Node, "", m.At, "", "", "", m.Text)
 	}
 	for _, r := range d.Rows {
 		data.Row("row", "", "", r.At, "", "", "", r.Text)
 	}
+
 	for _, l := range d.Logs {
 		data.Row("log", l.Node, "", l.At, "", "", "", l.text())
 	}

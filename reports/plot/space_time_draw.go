@@ -31,6 +31,7 @@ func composeSpaceTime(s *chart.Sheet, d *SpaceTime) {
 	if d.HasClients {
 		lanes++
 	}
+
 	g.left = 74
 	if d.Scale == TimeByRow {
 		g.left = 330
@@ -41,6 +42,7 @@ func composeSpaceTime(s *chart.Sheet, d *SpaceTime) {
 			g.listed = g.listed || g.small.Width(m.Text)+24 > g.lane
 		}
 	}
+
 	logs := newLogColumn(d.Logs)
 	s.Width += logs.width() // to the right of the lanes
 	s.Key(g.roleKey()...)
@@ -52,6 +54,7 @@ func composeSpaceTime(s *chart.Sheet, d *SpaceTime) {
 	} else if d.Scale == TimeLinear {
 		s.Label("simulated milliseconds, downward")
 	}
+
 	logs.key(s)
 	logs.panel(s, "Logs at the start", d.From)
 	s.Gap(4)
@@ -60,6 +63,7 @@ func composeSpaceTime(s *chart.Sheet, d *SpaceTime) {
 		logs.drawChanges(&c, g)
 	})
 	logs.panel(s, "Logs at the end", d.To)
+
 	if g.listed {
 		g.list()
 	}
@@ -75,10 +79,12 @@ func (g *spaceTime) roleKey() []chart.Style {
 		}
 		key = append(key, chart.Style{Label: "term " + strconv.FormatUint(t, 10), Tint: termTint(t), Box: true})
 	}
+
 	has := map[string]bool{}
 	for _, r := range g.Roles {
 		has[r.Role] = true
 	}
+
 	for _, r := range []struct{ role, label string }{
 		{RoleLeader, "leader"}, {RoleCandidate, "candidate"}, {RolePreCandidate, "pre-candidate"},
 		{RoleFollower, "follower"}, {RoleDown, "down"},
@@ -102,6 +108,7 @@ func (g *spaceTime) messageKey() []chart.Style {
 		reject = reject || m.Reject
 		lost = lost || m.Lost
 	}
+
 	for _, f := range []struct {
 		family MessageFamily
 		label  string
@@ -114,6 +121,7 @@ func (g *spaceTime) messageKey() []chart.Style {
 			key = append(key, chart.Style{Label: f.label, Tint: chart.Ink, Dash: dash, Width: width})
 		}
 	}
+
 	if reply {
 		key = append(key, chart.Style{Label: "reply (paler)", Tint: chart.Ink, Alpha: .5})
 	}
@@ -198,11 +206,13 @@ func (g *spaceTime) draw(c draw.Canvas) {
 	if g.lane > 60 {
 		head.XAlign = draw.XLeft
 	}
+
 	for _, n := range g.Nodes {
 		x, _ := g.x(&c, n)
 		name := "n" + strconv.FormatUint(n, 10)
 		c.FillText(head, vg.Point{X: x - 6, Y: c.Max.Y}, name)
 	}
+
 	for _, r := range g.Roles {
 		g.drawRole(&c, r)
 	}
@@ -210,6 +220,7 @@ func (g *spaceTime) draw(c draw.Canvas) {
 		c.FillText(head, vg.Point{X: g.clientsX(&c) - 6, Y: c.Max.Y}, "client responses")
 		g.drawAnswers(&c)
 	}
+
 	for _, m := range g.Messages {
 		g.drawMessage(&c, m)
 	}
@@ -237,12 +248,14 @@ func (g *spaceTime) drawTimes(c *draw.Canvas) {
 			at.X += indent
 			c.FillText(look, at, shorten(r.Text, look, g.left-14-indent))
 		}
+
 	case TimeByEvent:
 		for _, t := range g.places.times {
 			across(t, chart.Faint.Line(.5))
 			style.XAlign = draw.XRight
 			c.FillText(style, vg.Point{X: c.Min.X + g.left - 12, Y: g.y(c, t)}, milliseconds(t))
 		}
+
 	default:
 		for _, tick := range chart.LinearTicks(max(4, int(g.places.height()/70)), chart.Decimal)(g.From, g.To) {
 			if tick.Label == "" || tick.Value < g.From || tick.Value > g.To {
@@ -274,12 +287,14 @@ func (g *spaceTime) drawRole(c *draw.Canvas, r RoleSpan) {
 	if !ok || to < from {
 		return
 	}
+
 	top := g.y(c, from)
 	bottom := g.y(c, to)
 	if r.Role == RoleDown {
 		c.StrokeLine2(chart.Rule.Line(1, 2, 3), x, bottom, x, top)
 		return
 	}
+
 	width, alpha, outlined := roleBar(r.Role)
 	box := vg.Rectangle{Min: vg.Point{X: x - width/2, Y: bottom}, Max: vg.Point{X: x + width/2, Y: top}}
 	if outlined {
@@ -302,6 +317,7 @@ func (g *spaceTime) drawAnswers(c *draw.Canvas) {
 			look = chart.Danger
 			at = x + 5
 		}
+
 		for _, a := range g.Answers {
 			unit := int(math.Round(g.places.of(a.At)))
 			if a.OK != ok || a.At < g.From || a.At > g.To || seen[unit] {
@@ -320,19 +336,23 @@ func (g *spaceTime) drawMessage(c *draw.Canvas, m SpaceMessage) {
 	if !from || !to {
 		return
 	}
+
 	end := m.Ended
 	if math.IsNaN(end) {
 		end = g.To
 	}
+
 	width, dash := familyLook(m.Family)
 	style := termTint(m.Term).Line(width, dash...)
 	if m.Reply {
 		style.Color = termTint(m.Term).Alpha(.6)
 	}
+
 	side := vg.Length(7)
 	if x1 < x0 {
 		side = -side
 	}
+
 	a := vg.Point{X: x0 + side, Y: g.y(c, m.Sent)}
 	b := vg.Point{X: x1 - side, Y: g.y(c, end)}
 	if g.Scale != TimeByRow && m.Sent < g.From { // sent before the diagram starts
@@ -342,6 +362,7 @@ func (g *spaceTime) drawMessage(c *draw.Canvas, m SpaceMessage) {
 	if m.Lost || math.IsNaN(m.Ended) {
 		b = vg.Point{X: a.X + (b.X-a.X)*.45, Y: a.Y + (b.Y-a.Y)*.45}
 	}
+
 	c.StrokeLine2(style, a.X, a.Y, b.X, b.Y)
 	switch {
 	case m.Lost:
@@ -382,10 +403,12 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 			x = c.Min.X + g.left
 			c.StrokeLine2(chart.Danger.Line(1, 5, 3), x-6, y, c.Max.X, y)
 		}
+
 		look, shape := markLook(m.Kind)
 		if ok || m.Clients {
 			c.DrawGlyphNoClip(draw.GlyphStyle{Color: look.Light(), Radius: 4.5, Shape: shape}, vg.Point{X: x, Y: y})
 		}
+
 		style := g.small
 		words := m.Text
 		style.Color = look.Light()
@@ -395,6 +418,7 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 		if g.listed {
 			words = strconv.Itoa(i + 1)
 		}
+
 		at := vg.Point{X: x + 12, Y: y}
 		if !ok && !m.Clients {
 			at = vg.Point{X: x, Y: y + step/2 + 1}
@@ -403,6 +427,7 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 			at.Y = low - step
 			c.StrokeLine2(chart.Rule.Line(.5), x+5, y, at.X-1, at.Y)
 		}
+
 		taken[x] = at.Y
 		if len(g.Messages) > 0 {
 			c.FillPolygon(chart.Ground.Alpha(.8), chart.Corners(vg.Rectangle{

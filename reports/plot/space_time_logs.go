@@ -51,6 +51,7 @@ func (d *SpaceTime) rowPlaces() *places {
 	for _, l := range d.Logs {
 		changed[l.At]++
 	}
+
 	for _, r := range d.Rows {
 		if changed[r.At] > 1 {
 			reach(r.At)
@@ -58,6 +59,7 @@ func (d *SpaceTime) rowPlaces() *places {
 			reach(r.At + .5)
 		}
 	}
+
 	reach(max(d.To, d.From+1))
 	return p
 }
@@ -117,9 +119,11 @@ func (col *logColumn) panel(s *chart.Sheet, title string, at float64) {
 			latest[l.Node] = l
 		}
 	}
+
 	if !slices.ContainsFunc(slices.Collect(maps.Values(latest)), func(l *SpaceLog) bool { return l.last() > 0 }) {
 		return
 	}
+
 	s.Gap(6)
 	s.Text("series", title, chart.Text(chart.Ink, chart.TextSize, true), 2)
 	s.Custom(rowHeight*vg.Length(len(latest)+1)+10, func(c draw.Canvas) {
@@ -137,6 +141,7 @@ func (col *logColumn) drawChanges(c *draw.Canvas, g *spaceTime) {
 	if col.last == 0 {
 		return
 	}
+
 	at := vg.Point{X: c.Max.X - col.width(), Y: c.Max.Y - rowHeight/2.0}
 	col.drawIndexes(c, at)
 	for i := range col.logs {
@@ -178,9 +183,11 @@ func (col *logColumn) drawLog(c *draw.Canvas, l *SpaceLog, at vg.Point) {
 	top := at.Y + logCellHeight/2
 	bottom := at.Y - logCellHeight/2
 	c.FillText(style, vg.Point{X: at.X + logLabelWidth/2, Y: at.Y}, "n"+strconv.FormatUint(l.Node, 10))
+
 	if l.First > 0 {
 		c.StrokeLine2(chart.Muted.Line(3), after(0), at.Y, after(l.First), at.Y)
 	}
+
 	from := l.First
 	for i, term := range l.Terms {
 		for from < l.Ends[i] {
@@ -193,6 +200,7 @@ func (col *logColumn) drawLog(c *draw.Canvas, l *SpaceLog, at vg.Point) {
 			if col.cell >= logCellLabelled {
 				to = from + 1
 			}
+
 			box := chart.Corners(vg.Rectangle{Min: vg.Point{X: after(from), Y: bottom}, Max: vg.Point{X: after(to), Y: top}})
 			c.FillPolygon(termTint(term).Alpha(alpha), box)
 			c.StrokeLines(termTint(term).Line(.75), box)
@@ -202,6 +210,7 @@ func (col *logColumn) drawLog(c *draw.Canvas, l *SpaceLog, at vg.Point) {
 			from = to
 		}
 	}
+
 	if commit := min(l.Commit, l.last()); commit > 0 {
 		c.StrokeLine2(chart.Ink.Line(2.5), after(commit), bottom-1, after(commit), top+1)
 	}

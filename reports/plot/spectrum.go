@@ -48,6 +48,7 @@ func SpectrumQuantiles(n int) []float64 {
 func Spectrum(name string, panels []SpectrumPanel) Figure {
 	d := chart.NewData("Response time against percentile, one line per arm. ",
 		"window", "arm", "latency", "quantile", "us")
+
 	// Use a separate y scale per panel, because a shared scale would flatten the steady-state curves.
 	l := chart.Lines{Y: logTime(""), OwnY: true, Height: 165}
 	farthest := 10.0
@@ -59,11 +60,13 @@ func Spectrum(name string, panels []SpectrumPanel) Figure {
 				farthest = max(farthest, 1/(1-q))
 				return 1 / (1 - q)
 			}
+
 			line := chart.Series{Style: chart.Style{Label: arm.Label}}
 			runs := chart.Series{Style: line.Style, Band: .13}
 			for _, pt := range arm.Response {
 				line.Add(row("response", pt.Q, pt.Us), max(pt.Us, 1))
 			}
+
 			for _, pt := range arm.Service {
 				row("service", pt.Q, pt.Us)
 			}
@@ -71,14 +74,17 @@ func Spectrum(name string, panels []SpectrumPanel) Figure {
 				row("response, lowest run", r.Q, r.LowUs)
 				runs.AddInterval(row("response, highest run", r.Q, r.HighUs), math.NaN(), r.LowUs, r.HighUs)
 			}
+
 			if last := len(arm.Response) - 1; last >= 0 {
 				d.Sayf("%s, %s: response reaches %s at percentile %.5g. ", p.Label, arm.Label,
 					format.ShortDuration(arm.Response[last].Us), 100*arm.Response[last].Q)
 			}
 			panel.Series = append(panel.Series, line, runs)
 		}
+
 		l.Panels = append(l.Panels, panel)
 	}
+
 	l.X = chart.Axis{
 		Label: "percentile",
 		Log:   true,
@@ -89,5 +95,6 @@ func Spectrum(name string, panels []SpectrumPanel) Figure {
 			{Value: 1e4, Label: "p99.99"}, {Value: 1e5, Label: "p99.999"},
 		},
 	}
+
 	return d.Figure(name, "Response time by percentile", l.Draw)
 }

@@ -72,6 +72,7 @@ func LatencyTimeline(name string, arms []TimelineArm) Figure {
 		p.Series = []chart.Series{top, mid}
 		p.Strips = []chart.Strip{leaders}
 	}
+
 	return timelineData("Response time over time. ", arms).Figure(name,
 		"Response time over time: p50 and maximum (log), with faults and leaders", l.Draw)
 }
@@ -98,6 +99,7 @@ func ThroughputTimeline(name string, arms []TimelineArm) Figure {
 		}
 		l.Panels[i].Series = []chart.Series{notOK, due, ok}
 	}
+
 	return timelineData("Offered and acknowledged rates over time. ", arms).Figure(name,
 		"Offered and achieved throughput over time", l.Draw)
 }
@@ -188,6 +190,7 @@ func timeline(arms []TimelineArm, y chart.Axis, height vg.Length, key ...chart.S
 		for _, span := range arm.Steady {
 			p.Refs = append(p.Refs, chart.Band(span.FromS, span.ToS, ""))
 		}
+
 		p.Refs = append(p.Refs, maintenanceLines(arm)...)
 		for _, fault := range arm.Faults {
 			line := chart.Style{Label: "no fault", Tint: chart.Rule, Width: .75, Dash: []vg.Length{2, 2}}
@@ -198,8 +201,10 @@ func timeline(arms []TimelineArm, y chart.Axis, height vg.Length, key ...chart.S
 				p.Refs = append(p.Refs, chart.Ref{Style: line, At: fault.AtS})
 			}
 		}
+
 		l.Panels = append(l.Panels, p)
 	}
+
 	return l
 }
 
@@ -244,24 +249,28 @@ func Slowest(name, title string, arms []TimelineArm) Figure {
 	l.X.Label = ""
 	l.X.Count = 10
 	l.X.Suffix = " " + symbol
+
 	for i, arm := range arms {
 		s := chart.Series{Style: chart.Style{Tint: chart.ArmTint(i, arm.Label), Width: 1.25}}
 		for _, pt := range arm.Points {
 			d.Row(arm.Label, pt.StartS, pt.WidthS, chart.NumberOrNone(pt.HighUs))
 			s.Add(pt.StartS+pt.WidthS/2, pt.HighUs)
 		}
+
 		p := chart.Panel{
 			Series:     []chart.Series{s},
 			Marks:      []chart.Mark{faultHeads(arm.Faults)},
 			Attributes: slowestData(arm, l.X.Max),
 			Refs:       maintenanceLines(arm),
 		}
+
 		if len(arms) > 1 {
 			p.Title = arm.Label
 			p.Tint = s.Tint
 		}
 		l.Panels = append(l.Panels, p)
 	}
+
 	return d.Figure(name, title, l.Draw)
 }
 

@@ -41,6 +41,7 @@ func Trend(name, title, yLabel string, results []string, series []TrendSeries) F
 		}
 		panel.Series = append(panel.Series, s)
 	}
+
 	last := float64(len(results) - 1)
 	margin := max(.5, last/4) // space for the last label on a phone screen
 	return d.Figure(name, title, chart.Lines{

@@ -51,11 +51,13 @@ func Waterfall(name string, arms []WaterfallArm) Figure {
 				format.ShortDuration(at), longest.Label, format.ShortDuration(longest.Us))
 		}
 	}
+
 	rows := chart.Rows{
 		X:    chart.Axis{Label: "ms since the proposal", Unit: chart.Plain, Count: 6}.Fit(totals...),
 		Lane: 8,
 		Gap:  6,
 	}
+
 	for _, a := range arms {
 		if len(a.Groups) > 0 {
 			rows.Panels = append(rows.Panels, a.panel(rows.X.Max))
@@ -85,5 +87,6 @@ func (a WaterfallArm) panel(highMs float64) chart.RowPanel {
 			rows[k].Label, rows[k].Lanes = part.Label, append(rows[k].Lanes, lane)
 		}
 	}
+
 	return chart.RowPanel{Title: a.Label + " (n = " + strings.Join(counts, ", ") + ")", Rows: rows}
 }

@@ -40,6 +40,7 @@ func closedSystems(o ClosedOptions) []closedSystem {
 		{"dragonboat", 1.6, 2.2, 300, math.Inf(1), false}, {"dragonboat-tan", 1.55, 1.9, 290, math.Inf(1), false},
 		{"etcd", 4.5, 14, 420, 6000, false}, {"example", 3, 9, 500, 15_000, false},
 	}
+
 	if o.Hints {
 		hinted := all[1]
 		hinted.hints = true
@@ -57,6 +58,7 @@ func WriteClosed(dir string, o ClosedOptions) error {
 	if o.Runs == 0 {
 		o.Runs = 3
 	}
+
 	manifest := fixedManifest(Options{}.WithDefaults())
 	manifest.Name = "peers"
 	manifest.Command = []string{"raftmark-peers"}
@@ -73,6 +75,7 @@ func WriteClosed(dir string, o ClosedOptions) error {
 		}
 		summary.Arms = append(summary.Arms, arm)
 	}
+
 	return stored{
 		manifest: manifest,
 		scenario: "name: peers\ndescription: A fixture.\n",
@@ -89,12 +92,14 @@ func (c closedSystem) arm(o ClosedOptions, random *rand.Rand) result.Arm {
 		Safety:     result.Safety{Linearizable: "unknown"},
 		Validity:   []string{},
 	}
+
 	if c.hints {
 		arm.Config["raft"] = map[string]any{"disconnect_hints": true}
 		if o.Default {
 			arm.Name += ",disconnect_hints=true"
 		}
 	}
+
 	for range o.Runs {
 		var points []result.ClosedPoint
 		for _, payload := range []int{128, 1024} {
@@ -104,6 +109,7 @@ func (c closedSystem) arm(o ClosedOptions, random *rand.Rand) result.Arm {
 		}
 		arm.ClosedRuns = append(arm.ClosedRuns, points)
 	}
+
 	arm.Closed = arm.ClosedRuns[0]
 	for _, rate := range []float64{5000, 20_000} {
 		p := result.OpenPoint{
@@ -115,6 +121,7 @@ func (c closedSystem) arm(o ClosedOptions, random *rand.Rand) result.Arm {
 			Runs:         o.Runs,
 			Held:         o.Runs,
 		}
+
 		if tail := 2000 * c.alone; c.name != "floor" {
 			p.P999Us = &tail
 			p.TailMax = 3
@@ -126,6 +133,7 @@ func (c closedSystem) arm(o ClosedOptions, random *rand.Rand) result.Arm {
 				LogCompactions: 6,
 			}
 		}
+
 		if o.Cliff && p.P999Us != nil {
 			*p.P999Us *= 4
 		}
@@ -137,6 +145,7 @@ func (c closedSystem) arm(o ClosedOptions, random *rand.Rand) result.Arm {
 		}
 		arm.Open = append(arm.Open, p)
 	}
+
 	return arm
 }
 
@@ -154,6 +163,7 @@ func (c closedSystem) point(o ClosedOptions, n, payload int, random *rand.Rand) 
 			slower = 1 / .97
 		}
 	}
+
 	us := (syncUs + costUs*float64(n)*(1+float64(payload)/2048)) * slower * (.98 + .04*random.Float64())
 	p99 := 2.5 * us
 	return result.ClosedPoint{
@@ -201,6 +211,7 @@ func (c closedSystem) stops(arm string) ([]result.FaultSummary, []result.Trial) 
 			FirstWriteUs: from - 200 + int64(outage*1000),
 		})
 	}
+
 	low := outages[0]
 	middle := outages[trials/2-1]
 	high := outages[trials-1]

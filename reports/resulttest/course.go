@@ -41,6 +41,7 @@ func courseSteps(kind string) []planned {
 			{"stop", "stop 1, 2, 3", 13_000_000, 60_000, 0, []uint64{1, 2, 3}},
 		}
 	}
+
 	return []planned{
 		{"stop", "kill follower 2", 5_000_000, 6_000, 0, []uint64{2}},
 		{"backlog", "commit 1000000 entries", 5_006_000, 4_000_000, 0, nil},
@@ -69,6 +70,7 @@ func WriteCourse(dir string, o CourseOptions) error {
 	if o.Kind == "" {
 		o.Kind = "members"
 	}
+
 	o.Runs = max(1, o.Runs)
 	o.RatePS = max(o.RatePS, 400)
 	o.Seed = max(1, o.Seed)
@@ -76,12 +78,14 @@ func WriteCourse(dir string, o CourseOptions) error {
 	manifest.Name = o.Kind
 	manifest.Finished = manifest.Started.Add(time.Duration(o.Runs) * time.Minute)
 	manifest.Command = []string{"raftmark", "bench", o.Kind}
+
 	measured := result.Arm{
 		Name:    "transport=tcp",
 		Config:  map[string]any{"nodes": 3, "load": map[string]any{"timeout": "10s"}},
 		FloorUs: minLatencyOf("transport=tcp"),
 		Safety:  result.Safety{Linearizable: "ok"},
 	}
+
 	var ops []result.OpRow
 	var events []result.Event
 	for run := range o.Runs {
@@ -89,6 +93,7 @@ func WriteCourse(dir string, o CourseOptions) error {
 		measured.Courses = append(measured.Courses, c)
 		ops, events = append(ops, runOps...), append(events, runEvents...)
 	}
+
 	bins := &arm{name: measured.Name, ops: ops, end: int64(o.Runs) * courseLength}
 	before := measured.Courses[0].Segments[0]
 	measured.Steady = &result.Steady{
@@ -100,6 +105,7 @@ func WriteCourse(dir string, o CourseOptions) error {
 		SendLagUs:    ladder(before.ResponseUs.N, 20, 60),
 		OK:           before.OK,
 	}
+
 	measured.Safety.Acked = int64(len(ops))
 	measured.Safety.Checkable = measured.Safety.Acked
 	measured.Safety.CheckedOps = measured.Safety.Acked
@@ -131,11 +137,13 @@ func courseRun(o CourseOptions, number int, arm string) (c result.Course, ops []
 		Leaderless: []result.Gap{},
 		Marks:      []result.Mark{},
 	}
+
 	for i, p := range steps {
 		end := c.ToUs - 4*second
 		if i+1 < len(steps) {
 			end = base + steps[i+1].at
 		}
+
 		s := result.Step{
 			Kind:     p.kind,
 			Name:     p.name,
@@ -146,10 +154,12 @@ func courseRun(o CourseOptions, number int, arm string) (c result.Course, ops []
 			OutageMs: float64(max(p.stall, 9_000)) / 1e3,
 		}
 		s.ResponseUs = quantiles(responses(ops, s.FromUs, s.EndUs))
+
 		if p.kind == "replace" {
 			s.LeaderlessMs = float64(p.stall) / 1e3
 			c.Leaderless = append(c.Leaderless, result.Gap{FromUs: s.FromUs, ToUs: s.FromUs + p.stall})
 		}
+
 		c.Steps = append(c.Steps, s)
 		kind := p.kind
 		at := s.FromUs
@@ -159,6 +169,7 @@ func courseRun(o CourseOptions, number int, arm string) (c result.Course, ops []
 		}
 		c.Marks = append(c.Marks, result.Mark{AtUs: at, Kind: kind, Text: p.name})
 	}
+
 	for _, g := range courseSegments(o.Kind) {
 		g.FromUs += base
 		g.ToUs += base
@@ -172,6 +183,7 @@ func courseRun(o CourseOptions, number int, arm string) (c result.Course, ops []
 		g.AchievedPerS, g.ResponseUs = g.OfferedPerS, quantiles(in)
 		c.Segments = append(c.Segments, g)
 	}
+
 	events = append(events, result.Event{Arm: arm, TimeUs: base, Node: 1, Kind: "leader", Term: 1})
 	if o.Kind == "members" {
 		events = append(events, result.Event{Arm: arm, TimeUs: base + 11_090_000, Node: 4, Kind: "leader", Term: 2})
@@ -193,9 +205,11 @@ func courseRun(o CourseOptions, number int, arm string) (c result.Course, ops []
 			SnapshotIndex:  1_005_000,
 			Snapshots:      1,
 		}
+
 		c.Marks = append(c.Marks, result.Mark{AtUs: base + 14_050_000, Kind: "installed", Text: "2 installed a snapshot"},
 			result.Mark{AtUs: base + 14_100_000, Kind: "caught-up", Text: "2 caught up"})
 	}
+
 	return c, ops, events
 }
 
@@ -218,6 +232,7 @@ func courseMembers(c *result.Course, base int64) {
 			c.Marks = append(c.Marks, result.Mark{AtUs: base + m.at, Kind: m.kind, Text: m.say})
 		}
 	}
+
 	slices.SortStableFunc(c.Marks, func(x, y result.Mark) int { return int(x.AtUs - y.AtUs) })
 }
 
@@ -238,6 +253,7 @@ func courseOps(o CourseOptions, steps []planned, arm string, base int64, random 
 			SampledOneIn: 1,
 		}
 		row.DoneUs = row.SentUs + service
+
 		for _, p := range steps {
 			if at < p.at || at >= p.at+p.stall {
 				continue
@@ -249,6 +265,7 @@ func courseOps(o CourseOptions, steps []planned, arm string, base int64, random 
 		}
 		ops = append(ops, row)
 	}
+
 	return ops
 }
 

@@ -32,6 +32,7 @@ func WriteExchange(dir string, o ExchangeOptions) error {
 	if o.Verdict == "" {
 		o.Verdict = result.VerdictOK
 	}
+
 	manifest := fixedManifest(Options{}.WithDefaults())
 	manifest.Name = "transport"
 	manifest.Command = []string{"raftmark", "bench", "transport"}
@@ -43,6 +44,7 @@ func WriteExchange(dir string, o ExchangeOptions) error {
 		summary.Arms = append(summary.Arms, a.make())
 		rows = append(rows, a.rows...)
 	}
+
 	return stored{
 		manifest: manifest,
 		scenario: "name: transport\ndescription: A fixture.\n",
@@ -65,6 +67,7 @@ func (a *exchangeArm) make() result.Arm {
 	for _, size := range exchangeSizes {
 		x.Cells = append(x.Cells, a.cell(result.ModeStream, size, max(1, min(1024, 8<<20/size))))
 	}
+
 	for _, n := range exchangeFlights {
 		for _, size := range exchangeSizes {
 			if n*size > 16<<20 {
@@ -79,6 +82,7 @@ func (a *exchangeArm) make() result.Arm {
 			x.Cells = append(x.Cells, a.cell(result.ModeEcho, size, n))
 		}
 	}
+
 	for i, beside := range []string{result.BesideIdle, result.BesideAppend, result.BesideSnapshot, result.BesideOneLane} {
 		x.Heartbeats = append(x.Heartbeats, a.delay(i, beside))
 	}
@@ -91,6 +95,7 @@ func (a *exchangeArm) make() result.Arm {
 			LoopbackBytes: median(9000),
 		})
 	}
+
 	arm := result.Arm{
 		Name:     "transport=" + a.name,
 		Config:   map[string]any{"transport": a.name},
@@ -98,6 +103,7 @@ func (a *exchangeArm) make() result.Arm {
 		Safety:   result.Safety{Linearizable: "unknown"},
 		Validity: []string{"note: clients and servers share this host"},
 	}
+
 	if a.o.Verdict == result.VerdictInvalid {
 		arm.Validity = append(arm.Validity, "other programs used 40 % of the CPUs")
 	}
@@ -117,10 +123,12 @@ func (a *exchangeArm) ledger() result.TransportLedger {
 		Offload:               "TSO and GRO of the kernel",
 		SnapshotBytes:         64 << 20,
 	}
+
 	if a.name != "tcp" {
 		l.TLS = "TLS 1.3, TLS_AES_128_GCM_SHA256"
 		l.Handshakes = 54
 	}
+
 	if a.name == "quic" {
 		l.Congestion = "NewReno (quic-go)"
 		l.Connections = 1
@@ -182,10 +190,12 @@ func (a *exchangeArm) cell(mode string, size, inFlight int) result.ExchangeCell 
 		p50s, perSs = append(p50s, p50), append(perSs, perS)
 		bytes, cpus = append(bytes, row.BytesPerS), append(cpus, row.CPUUs)
 	}
+
 	wire := float64(size)*1.02 + 40
 	if mode == result.ModeEcho {
 		wire *= 2
 	}
+
 	return result.ExchangeCell{
 		Mode:                mode,
 		SizeBytes:           size,
@@ -213,12 +223,14 @@ func (a *exchangeArm) delay(place int, beside string) result.LaneDelay {
 		SendLagUs:   ladder(4200, 5, 90),
 		FromDueUs:   ladder(4200, p50+5, 5*p50+90),
 	}
+
 	if place > 0 {
 		h.BesideBytesPerS = median(400e6 / a.slow)
 	}
 	if beside == result.BesideSnapshot {
 		h.SnapshotUs = median(150_000 * a.slow)
 	}
+
 	if beside == result.BesideAppend || beside == result.BesideSnapshot {
 		held := true
 		h.BoundUs = 50_000
@@ -229,5 +241,6 @@ func (a *exchangeArm) delay(place int, beside string) result.LaneDelay {
 		}
 		h.Held = &held
 	}
+
 	return h
 }

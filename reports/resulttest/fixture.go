@@ -100,11 +100,13 @@ func Write(dir string, options Options) error {
 		all.stages = append(all.stages, a.stages...)
 		all.events = append(all.events, a.events...)
 	}
+
 	o.apart(&summary, all.trials)
 	o.serve(&summary, &all)
 	if o.Amend != nil {
 		o.Amend(&summary, &all.trials)
 	}
+
 	return stored{
 		manifest: fixedManifest(o),
 		summary:  summary,
@@ -159,11 +161,13 @@ func (a *arm) run() {
 	term := uint64(2)
 	leader := uint64(1)
 	a.events = append(a.events, result.Event{Arm: a.name, TimeUs: 1000, Node: leader, Kind: "leader", Term: term})
+
 	for i := range max(a.Trials, a.Noops) {
 		if i < a.Noops {
 			a.noop(at, i+1)
 			at += trialTime
 		}
+
 		for _, kind := range a.kinds() {
 			if i >= a.Trials {
 				continue
@@ -179,6 +183,7 @@ func (a *arm) run() {
 			at += trialTime
 		}
 	}
+
 	a.end = at
 	a.operate()
 	a.countTrials()
@@ -225,11 +230,13 @@ func (a *arm) kill(at int64, kind string, n int, leader, next, term uint64) {
 		rounds++
 		detect += election + a.random.Int64N(election)
 	}
+
 	elect := detect + 4_000 + a.random.Int64N(8_000)
 	commit := elect + 2_000 + a.random.Int64N(4_000)
 	first := commit + 1_000 + a.random.Int64N(20_000)
 	a.outages = append(a.outages, [2]int64{inject, first})
 	a.event(command, 0, "phase", kind)
+
 	verbs := [2]string{"kill", "restart"}
 	if kind == result.KindLeaderDiskStall {
 		verbs = [2]string{"break-disk", "heal-disk"}
@@ -240,6 +247,7 @@ func (a *arm) kill(at int64, kind string, n int, leader, next, term uint64) {
 	if result.CutsLinks(kind) {
 		verbs = [2]string{"cut-links", "heal-links"}
 	}
+
 	a.event(inject, leader, verbs[0], "")
 	for _, e := range []result.Event{
 		{TimeUs: detect, Node: next, Kind: "pre_campaign", Term: term},
@@ -250,10 +258,12 @@ func (a *arm) kill(at int64, kind string, n int, leader, next, term uint64) {
 		e.Arm = a.name
 		a.events = append(a.events, e)
 	}
+
 	heal := inject + second
 	if kind == result.KindPowerLoss { // after a power loss, the nodes restart before the election
 		heal = inject + 50_000
 	}
+
 	a.event(heal, leader, verbs[1], "")
 	a.trials = append(a.trials, result.Trial{
 		Arm:          a.name,
@@ -320,6 +330,7 @@ func (a *arm) operate() {
 	if a.name != a.Arms[0] {
 		base = 1_900
 	}
+
 	waiting := int64(0)
 	for intended := int64(0); intended < a.end; intended += gap {
 		sent := intended + a.random.Int64N(40)
@@ -327,6 +338,7 @@ func (a *arm) operate() {
 		if a.isBroken(intended) {
 			service += slowSync
 		}
+
 		done := sent + service
 		outcome := "ok"
 		attempts := 1
@@ -341,6 +353,7 @@ func (a *arm) operate() {
 		} else {
 			waiting = 0
 		}
+
 		a.ops = append(a.ops, result.OpRow{
 			Arm:          a.name,
 			Kind:         "set",
@@ -408,6 +421,7 @@ func (a *arm) countTrials() {
 				t.Unknown++
 			}
 		}
+
 		if t.Kind == "noop" {
 			t.OutageMs = float64(gap) / 1e3
 		}

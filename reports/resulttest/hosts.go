@@ -15,6 +15,7 @@ func (o Options) place(m *result.Manifest) {
 	if len(o.Hosts) == 0 {
 		return
 	}
+
 	m.Environment.Placement = "remote"
 	m.Command = append(m.Command, "--hosts", strings.Join(o.Hosts, ","))
 	for i, name := range o.Hosts {
@@ -24,9 +25,11 @@ func (o Options) place(m *result.Manifest) {
 		e.GOMAXPROCS = 4
 		e.CPUQuota = 4
 		e.StealPercent = 0
+
 		if i == len(o.Hosts)-1 {
 			e.Filesystem = "xfs"
 		}
+
 		us := float64(i)
 		m.Hosts = append(m.Hosts, result.Host{
 			Name:         name,
@@ -41,6 +44,7 @@ func (o Options) place(m *result.Manifest) {
 			Notes:        []string{fmt.Sprintf("note: swapped 3 pages (host %s)", name)},
 		})
 	}
+
 	m.Hosts = append(m.Hosts, result.Host{
 		Name:        "local",
 		Environment: m.Environment,

@@ -21,6 +21,7 @@ func writeIntervals(w *result.Writer, ops []result.OpRow) error {
 	if err != nil {
 		return err
 	}
+
 	h := hdrhistogram.NewPacked(1000, int64(10*time.Minute), 3)
 	var now *result.OpRow // the first operation in the current histogram
 	at := func(op *result.OpRow) time.Duration {
@@ -34,6 +35,7 @@ func writeIntervals(w *result.Writer, ops []result.OpRow) error {
 		h.Reset()
 		return err
 	}
+
 	for i := range ops {
 		op := &ops[i]
 		if now == nil || now.Arm != op.Arm || now.Outcome != op.Outcome || now.Kind != op.Kind || at(now) != at(op) {
@@ -46,5 +48,6 @@ func writeIntervals(w *result.Writer, ops []result.OpRow) error {
 		}
 		err = errors.Join(err, h.RecordValues(int64(took), int64(op.SampledOneIn)))
 	}
+
 	return errors.Join(err, flush(), out.Close())
 }

@@ -36,6 +36,7 @@ func (o NetworkOptions) withDefaults() NetworkOptions {
 	if len(o.Stacks) == 0 {
 		o.Stacks = []string{"tls/cubic", "quic"}
 	}
+
 	o.Payload, o.Runs = cmp.Or(o.Payload, "128B"), cmp.Or(o.Runs, 6)
 	if o.P99Ms == nil {
 		o.P99Ms = func(stack string, roundTripMs, lossPercent float64) float64 {
@@ -70,9 +71,11 @@ func (o NetworkOptions) write(dir string, rtt, loss float64) error {
 			summary.Arms = append(summary.Arms, o.arm(stack, rtt, loss, p99))
 		}
 	}
+
 	if o.Amend != nil {
 		o.Amend(rtt, loss, &summary)
 	}
+
 	manifest := fixedManifest(Options{Seed: 1})
 	manifest.Name = "network-" + filepath.Base(dir)
 	manifest.Command = []string{"raftmark", "study"}
@@ -81,12 +84,14 @@ func (o NetworkOptions) write(dir string, rtt, loss float64) error {
 	if err != nil {
 		return err
 	}
+
 	scenario := fmt.Sprintf("name: %s\nplacement: netns\nlink: {delay: %gms, loss: %g}\n",
 		manifest.Name, rtt/2, loss/100)
 	err = errors.Join(w.WriteManifest(manifest), w.WriteScenario([]byte(scenario)), w.WriteSummary(summary))
 	if err != nil {
 		return fmt.Errorf("write fixture: %w", err)
 	}
+
 	kept := []string{result.ManifestFile, result.ScenarioFile, result.SummaryFile}
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
@@ -121,6 +126,7 @@ func (o NetworkOptions) arm(stack string, rtt, loss, p99 float64) result.Arm {
 		},
 		Safety: result.Safety{Acked: 2000, Checkable: 2000, Linearizable: result.SafetyOK},
 	}
+
 	var kills, losses []float64
 	for i := range o.Runs {
 		spread := 1 + .02*(float64(i)/float64(max(1, o.Runs-1))-.5)
@@ -130,6 +136,7 @@ func (o NetworkOptions) arm(stack string, rtt, loss, p99 float64) result.Arm {
 			AchievedPerS: rate,
 			ResponseUs:   ladder(runN, p50, p99*spread),
 		})
+
 		late := ladder(20, 1000*rtt+200, 1000*rtt+900)
 		a.Network = append(a.Network, result.Network{
 			Run:             i + 1,
@@ -144,9 +151,11 @@ func (o NetworkOptions) arm(stack string, rtt, loss, p99 float64) result.Arm {
 			LateUs:          result.Lateness{P50: 30, P99: 400, Max: 2000},
 			CPUSeconds:      2,
 		})
+
 		kills = append(kills, 220+2*rtt+20*float64(i))
 		losses = append(losses, 260+3*rtt+25*float64(i))
 	}
+
 	a.Faults = []result.FaultSummary{
 		{Kind: result.KindLeaderKill, Trials: o.Runs, OutageMs: quantiles(kills)},
 		{Kind: result.KindHostLoss, Trials: o.Runs, OutageMs: quantiles(losses)},

@@ -31,6 +31,7 @@ func WriteSaturation(dir string, o SaturationOptions) error {
 	if o.Runs == 0 {
 		o.Runs = 6
 	}
+
 	manifest := fixedManifest(Options{}.WithDefaults())
 	manifest.Name = "saturation"
 	manifest.Command = []string{"raftmark", "bench", "saturation"}
@@ -51,6 +52,7 @@ func WriteSaturation(dir string, o SaturationOptions) error {
 		}
 		summary.Arms, rows = append(summary.Arms, arm), append(rows, a.rows...)
 	}
+
 	return stored{
 		manifest: manifest,
 		scenario: "name: saturation\ndescription: A fixture.\n",
@@ -80,6 +82,7 @@ func (a *saturationArm) make() result.Arm {
 		Safety:     result.Safety{Acked: 900_000, Checkable: 900_000, CheckedOps: 1_000_000, Linearizable: "ok"},
 		Validity:   []string{"note: clients and servers share this host"},
 	}
+
 	var knees []float64
 	for run := 1; run <= a.o.Runs; run++ {
 		r := a.search(run)
@@ -92,10 +95,12 @@ func (a *saturationArm) make() result.Arm {
 		}
 		x.Runs = append(x.Runs, r)
 	}
+
 	if len(knees) > 0 {
 		x.Knee = over(knees)
 		x.MaxPerS = *x.Knee.Median
 	}
+
 	a.points(x)
 	return arm
 }
@@ -110,16 +115,19 @@ func (a *saturationArm) search(run int) result.SaturationRun {
 			r.KneePerS = &knee
 			continue
 		}
+
 		row = a.row(run, result.SaturationSearch, -1, rate, 2)
 		next := rate
 		r.NextPerS = &next
 		r.Bound = result.BoundSystem
 		r.Why = row.Why
+
 		if row.Outcome == result.OutcomeInvalid {
 			r.Bound = result.BoundGenerator
 		}
 		break
 	}
+
 	return r
 }
 
@@ -142,6 +150,7 @@ func (a *saturationArm) row(run int, phase string, share, rate float64, attempt 
 		Outcome:      result.OutcomeHeld,
 		SendLagP99Us: 120,
 	}
+
 	switch {
 	case a.last && a.o.NoKnee, use > 1:
 		p50 = 800_000
@@ -152,11 +161,13 @@ func (a *saturationArm) row(run int, phase string, share, rate float64, attempt 
 			r.Why = "the generator was late: send lag p99 90000 µs is above 1000 µs"
 		}
 	}
+
 	if a.last && a.o.Unstable && phase == result.SaturationShare {
 		p50 = 9000
 		r.Outcome = result.OutcomeMissed
 		r.Why = "p99 27000 µs is above 10000 µs"
 	}
+
 	r.P50Us = p50
 	r.P90Us = 1.4 * p50
 	r.P99Us = 3 * p50
@@ -181,6 +192,7 @@ func (a *saturationArm) points(x *result.Saturation) {
 		}
 		return over(values)
 	}
+
 	p50 := func(r result.SaturationRow) float64 { return r.P50Us }
 	p99 := func(r result.SaturationRow) float64 { return r.P99Us }
 	for rate := saturationFrom; rate < 20_000; rate *= saturationStep {
@@ -201,9 +213,11 @@ func (a *saturationArm) points(x *result.Saturation) {
 			}
 			rows = append(rows, r)
 		}
+
 		if p.Held+p.Missed+p.Invalid == 0 {
 			continue
 		}
+
 		p.Runs = a.o.Runs
 		p.P50OverUs, p.P99OverUs = of(rows, p50), of(rows, p99)
 		if len(rows) > 0 {
@@ -211,15 +225,18 @@ func (a *saturationArm) points(x *result.Saturation) {
 		}
 		x.Points = append(x.Points, p)
 	}
+
 	var rows []result.SaturationRow
 	for _, r := range a.rows {
 		if r.Phase == result.SaturationShare {
 			rows = append(rows, r)
 		}
 	}
+
 	if len(rows) == 0 {
 		return
 	}
+
 	rate := of(rows, func(r result.SaturationRow) float64 { return r.RatePerS })
 	x.Shares = []result.SaturationShares{{
 		Share:        .8,

@@ -24,6 +24,7 @@ func (o Options) serve(s *result.Summary, all *arm) {
 	if len(o.Service) == 0 {
 		return
 	}
+
 	s.Calibration = result.Calibration{
 		TimerLateUs:      s.Calibration.TimerLateUs,
 		GeneratorMaxPerS: s.Calibration.GeneratorMaxPerS,
@@ -32,6 +33,7 @@ func (o Options) serve(s *result.Summary, all *arm) {
 	all.events = slices.DeleteFunc(all.events, func(e result.Event) bool {
 		return !slices.Contains([]string{result.EventKill, result.EventRestart, result.EventPhase}, e.Kind)
 	})
+
 	for i := range all.trials {
 		t := &all.trials[i]
 		t.DetectUs = -1
@@ -39,6 +41,7 @@ func (o Options) serve(s *result.Summary, all *arm) {
 		t.CommitUs = -1
 		t.LeaderlessMs = -1
 	}
+
 	for i := range s.Arms {
 		a := &s.Arms[i]
 		a.Durability = ""

@@ -28,6 +28,7 @@ func quantiles(values []float64) result.Quantiles {
 		s.Min = &values[0]
 		s.Max = &values[n-1]
 	}
+
 	return s
 }
 
@@ -86,6 +87,7 @@ func (a *arm) timeline() []result.TimelineBin {
 			MaxUs:   -1,
 		}
 	}
+
 	for _, op := range a.ops {
 		bins[op.IntendedUs/binWidth].Offered++
 		i := op.DoneUs / binWidth
@@ -99,6 +101,7 @@ func (a *arm) timeline() []result.TimelineBin {
 		bins[i].OK++
 		latencies[i] = append(latencies[i], float64(op.DoneUs-op.IntendedUs))
 	}
+
 	inFlight := int64(0)
 	for i := range bins {
 		b := &bins[i]
@@ -113,6 +116,7 @@ func (a *arm) timeline() []result.TimelineBin {
 			b.MaxUs = int64(latencies[i][n-1])
 		}
 	}
+
 	return bins
 }
 
@@ -156,11 +160,13 @@ func (a *arm) summary(first bool) result.Arm {
 			LogEntries:   int64(len(a.ops)) + 7,
 		},
 	}
+
 	for _, kind := range append(a.kinds(), "noop") {
 		if f := a.fault(kind); f.Trials > 0 {
 			s.Faults = append(s.Faults, f)
 		}
 	}
+
 	if first && a.Verdict == result.VerdictInvalid {
 		s.Validity = append(s.Validity, "generator fell behind: send lag p99 4.1 ms is above 1 ms")
 	}
@@ -184,6 +190,7 @@ func stageGroups() []result.StageGroup {
 		}
 		return g
 	}
+
 	fast := map[string]float64{
 		result.PartQueue:        4,
 		result.PartAppend:       11,
@@ -270,10 +277,12 @@ func (a *arm) fault(kind string) result.FaultSummary {
 			phases[name] = append(phases[name], ms)
 		}
 	}
+
 	f.OutageMs, f.LeaderlessMs, f.LatencyDebtOpS = quantiles(outage), quantiles(leaderless), quantiles(debt)
 	for name, values := range phases {
 		f.PhasesMs[name] = quantiles(values)
 	}
+
 	if len(a.broken) > 0 && result.Survived(kind) {
 		f.Under = a.phase(float64(len(a.broken)), a.isBroken)
 		f.UnderStagesUs = map[string]result.Quantiles{

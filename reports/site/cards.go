@@ -30,16 +30,19 @@ func (s *pages) cards(overviews []summary) (blocks []page.Block) {
 	for _, o := range overviews {
 		all = append(all, o.card(overviews))
 	}
+
 	slices.SortStableFunc(all, func(a, b card) int { return b.started.Compare(a.started) })
 	for _, e := range s.entries {
 		if e.err == nil && !slices.ContainsFunc(overviews, func(o summary) bool { return o.has(e) }) {
 			all = append(all, e.card())
 		}
 	}
+
 	var each []conditions
 	for _, c := range all {
 		each = append(each, c.conditions)
 	}
+
 	usual := usualOf(each)
 	if len(usual) > 0 {
 		blocks = append(blocks, page.Details{
@@ -47,6 +50,7 @@ func (s *pages) cards(overviews []summary) (blocks []page.Block) {
 			Blocks:  []page.Block{page.Paragraph(usual.String())},
 		})
 	}
+
 	var cards page.Cards
 	for _, c := range all {
 		own := c.conditions.unlike(usual)
@@ -86,6 +90,7 @@ func (o summary) card(all []summary) card {
 			links = append(links, page.Link{Href: part.page(), Text: name})
 		}
 	}
+
 	c := o.preview(overview.Name, first)
 	c.conditions, c.parts = o.conditions(all)
 	var numbers page.Numbers
@@ -106,6 +111,7 @@ func (o summary) card(all []summary) card {
 			c.Figure = cmp.Or(c.Figure, firstFigure(e.First))
 		}
 	}
+
 	c.Lead = slices.Compact(numbers)
 	c.Body = links
 	c.Caution = strings.Join(format.Distinct(cautions...), " ")
@@ -123,12 +129,14 @@ func (e *entry) preview(scenario string, origin *entry) card {
 		c.started = origin.started()
 		kicker = append(kicker, c.started.UTC().Format("2 January 2006, 15:04"), labelsOf(origin.result.Manifest.Labels))
 	}
+
 	c.Kicker = strings.Join(format.Distinct(append(kicker, e.rendered.Stamp)...), " · ")
 	cautions, tail := splitCautions(d)
 	c.TailCaution = strings.Join(tail, " ")
 	if len(d.Warnings) > 0 {
 		cautions = append([]string{"NOT DURABLE: " + d.Warnings[0]}, cautions...)
 	}
+
 	c.Caution = strings.Join(cautions, " ")
 	return c
 }

@@ -27,10 +27,12 @@ func Check(dir string) (problems []string, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	found, err := covered(dir)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(listed)) {
 		if hidden(name) { // earlier releases also listed the files of .git
 			continue
@@ -44,11 +46,13 @@ func Check(dir string) (problems []string, err error) {
 			problems = append(problems, name+": changed since it was published")
 		}
 	}
+
 	for _, name := range found {
 		if _, ok := listed[name]; !ok {
 			problems = append(problems, name+": not listed in "+checksumsFile)
 		}
 	}
+
 	entries, err := read(dir)
 	for _, e := range entries {
 		if e.err != nil {
@@ -67,14 +71,17 @@ func Vouch(dir, path string) error {
 	if err != nil {
 		return err
 	}
+
 	name, err := filepath.Rel(dir, path)
 	if err != nil {
 		return err
 	}
+
 	want, ok := listed[filepath.ToSlash(name)]
 	if !ok {
 		return fmt.Errorf("%s is not listed in the %s of its site: publish it", path, checksumsFile)
 	}
+
 	got, err := checksum.File(path)
 	if err == nil && got != want {
 		err = fmt.Errorf("%s changed since it was published", path)
@@ -123,6 +130,7 @@ func covered(site string) (names []string, err error) {
 	for _, pair := range pairsIn(site) {
 		addPage(pairDir(pair), compareFile)
 	}
+
 	dirs, err := dataDirs(site)
 	for _, dir := range dirs {
 		err = errors.Join(err, fs.WalkDir(os.DirFS(site), dir, func(name string, entry fs.DirEntry, err error) error {
@@ -136,6 +144,7 @@ func covered(site string) (names []string, err error) {
 			return nil
 		}))
 	}
+
 	slices.Sort(names)
 	return names, err
 }

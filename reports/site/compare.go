@@ -29,6 +29,7 @@ func (s *pages) compare() ([]page.Block, error) {
 			pairs = append(pairs, pair)
 		}
 	}
+
 	slices.SortFunc(pairs, func(a, b [2]string) int { return strings.Compare(a[0]+between+a[1], b[0]+between+b[1]) })
 	var links page.Links
 	var gaps page.List
@@ -47,6 +48,7 @@ func (s *pages) compare() ([]page.Block, error) {
 			gaps.Items = append(gaps.Items, fmt.Sprintf("Cannot compare %s with %s: %v", pair[1], pair[0], err))
 		}
 	}
+
 	var blocks []page.Block
 	if len(links) > 0 {
 		blocks = append(blocks, links)

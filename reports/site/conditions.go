@@ -65,11 +65,13 @@ func (o summary) conditions(all []summary) (shared, parts conditions) {
 		if e == nil {
 			continue
 		}
+
 		own := e.conditions()
 		if first {
 			shared = own
 			first = false
 		}
+
 		shared = shared.among(own)
 		everywhere := own
 		for _, other := range all {
@@ -77,10 +79,12 @@ func (o summary) conditions(all []summary) (shared, parts conditions) {
 				everywhere = everywhere.among(theirs.conditions())
 			}
 		}
+
 		for _, f := range own.without(everywhere) {
 			parts = append(parts, page.Fact{Name: f.Name + " (" + name + ")", Value: f.Value})
 		}
 	}
+
 	return shared, parts
 }
 

@@ -56,6 +56,7 @@ func read(dir string) ([]*entry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read site: %w", err)
 	}
+
 	var entries []*entry
 	for _, f := range dirs {
 		if !f.IsDir() || strings.HasPrefix(f.Name(), ".") || f.Name() == trendsDir || f.Name() == compareDir {
@@ -69,6 +70,7 @@ func read(dir string) ([]*entry, error) {
 		e.result, e.err = openFully(path)
 		entries = append(entries, e)
 	}
+
 	return entries, nil
 }
 
@@ -117,6 +119,7 @@ func openFully(dir string) (*result.Result, error) {
 	if _, err := os.Lstat(filepath.Join(dir, result.OpsFile)); errors.Is(err, fs.ErrNotExist) {
 		return r, nil
 	}
+
 	for _, err := range r.Ops() {
 		if err != nil {
 			return nil, err
@@ -148,6 +151,7 @@ func copyResult(dir, fresh string, names []string, o Options) error {
 	if err := copyFiles(dir, fresh, names); err != nil {
 		return err
 	}
+
 	// The source may have changed since it was validated.
 	if _, err := openFully(fresh); err != nil {
 		return err
@@ -163,6 +167,7 @@ func copyResult(dir, fresh string, names []string, o Options) error {
 	if o.Pack || o.Thin || slices.Contains(names, result.CheckpointFile) {
 		return reduce(fresh, o)
 	}
+
 	return nil
 }
 
@@ -179,6 +184,7 @@ func sameFiles(dir, to string) (bool, error) {
 	if here, err := os.Stat(dir); err != nil || os.SameFile(here, there) {
 		return true, err
 	}
+
 	conflict := func(name string) error {
 		return fmt.Errorf("the site already has a different result named %s: %s differs", filepath.Base(to), name)
 	}
@@ -189,11 +195,13 @@ func sameFiles(dir, to string) (bool, error) {
 			return false, conflict(name)
 		}
 	}
+
 	ours, errA := readSums(dir)
 	theirs, errB := readSums(to)
 	if (errA == nil) != (errB == nil) {
 		return false, conflict(checksumsFile)
 	}
+
 	for name, sum := range theirs { // a copy published with Options.Thin has fewer files
 		if want, ok := ours[name]; ok && want != sum {
 			return false, conflict(name)
@@ -211,6 +219,7 @@ func filesOf(dir string) ([]string, error) {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
+
 	entries, err := os.ReadDir(dir)
 	var names []string
 	for _, e := range entries {

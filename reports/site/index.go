@@ -31,6 +31,7 @@ func (s *pages) index(overviews []summary, comparisons []page.Block, trends int)
 		Lead: "Each headline links to its report, which lists all conditions. Numbers from different hosts, scenarios " +
 			"or durability classes are not comparable.",
 	}
+
 	t := format.Table("Validity and origin of each result.", 7,
 		"result", "started (UTC)", "validity", "safety", "durability", "host", "commit")
 	for _, e := range s.entries {
@@ -39,6 +40,7 @@ func (s *pages) index(overviews []summary, comparisons []page.Block, trends int)
 			d.Cautions = append(d.Cautions, fmt.Sprintf("`%s` is corrupt and cannot be read: %v", e.name, e.err))
 		}
 	}
+
 	if trends > 0 {
 		d.Next = append(d.Next, page.Links{{
 			Href: trendsDir + "/" + pageFile,
@@ -46,6 +48,7 @@ func (s *pages) index(overviews []summary, comparisons []page.Block, trends int)
 			Note: format.Plural(trends, "configuration") + " measured more than once under the same conditions",
 		}})
 	}
+
 	d.Next = append(d.Next, s.cards(overviews)...)
 	d.Sections = []page.Section{
 		{ID: "results", Title: "All results", Blocks: []page.Block{page.Table{Table: t}, page.Script(sideBySideScript)}},
@@ -53,6 +56,7 @@ func (s *pages) index(overviews []summary, comparisons []page.Block, trends int)
 	if len(comparisons) > 0 {
 		d.Sections = append(d.Sections, page.Section{ID: "comparisons", Title: "Comparisons", Blocks: comparisons})
 	}
+
 	d.Sections = append(d.Sections, page.Section{
 		ID:    "check",
 		Title: "Verify the files",
@@ -135,6 +139,7 @@ func safetyCell(r *result.Result) table.Cell {
 		acked += safety.Acked
 		checkable += safety.Checkable
 		lost += safety.Lost
+
 		switch {
 		case safety.Linearizable == result.SafetyViolation:
 			return table.Cell{Text: "NOT LINEARIZABLE", Tone: table.Bad}
@@ -150,6 +155,7 @@ func safetyCell(r *result.Result) table.Cell {
 			found = ", linearizability not decided"
 		}
 	}
+
 	switch {
 	case lost > 0:
 		return table.Cell{Text: format.Grouped(lost) + " LOST", Tone: table.Bad}
@@ -171,12 +177,14 @@ func durabilityCell(r *result.Result) table.Cell {
 			classes = append(classes, class)
 		}
 	}
+
 	if len(classes) == 0 && len(r.Exchange) > 0 {
 		return format.Absent("no writes")
 	}
 	if len(classes) == 0 {
 		return format.Absent("unknown")
 	}
+
 	slices.Sort(classes)
 	text := strings.Join(classes, ", ")
 	if !r.Summary.Calibration.Storage.Stable() {

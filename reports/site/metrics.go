@@ -62,6 +62,7 @@ func measuredOf(arm *result.Arm) (all measurements) {
 		all.cost("response p50", "ms", s.ResponseUs.P50, 1000, s.Bounded("p50"))
 		all.cost("response p99", "ms", s.ResponseUs.P99, 1000, s.Bounded("p99"))
 	}
+
 	all.closed(arm.Closed)
 	for _, f := range arm.Faults {
 		if f.Kind != result.KindNoOp {
@@ -69,6 +70,7 @@ func measuredOf(arm *result.Arm) (all measurements) {
 			all.cost("leaderless p50 after "+f.Kind, "ms", f.LeaderlessMs.P50, 1, f.Disturbed)
 		}
 	}
+
 	if arm.Exchange != nil {
 		all.exchange(arm.Exchange.Cells)
 	}
@@ -83,10 +85,12 @@ func ratiosOf(r *result.Result, arm *result.Arm) (all measurements) {
 	if _, paired := analysis.Stopping(r, arm); !paired || arm == first || len(axes) != 1 {
 		return nil
 	}
+
 	keys := []analysis.Key{{Name: named.CommitP50}, {Name: named.ResponseP50}}
 	if n := len(arm.Closed); n > 0 {
 		keys = []analysis.Key{{Name: named.Throughput, At: analysis.ClosedPoint(arm.Closed[n-1])}}
 	}
+
 	ratios := analysis.Ratios(r, first.Name, arm.Name)
 	for _, key := range keys {
 		if c, ok := ratios(key); ok {
@@ -100,6 +104,7 @@ func ratiosOf(r *result.Result, arm *result.Arm) (all measurements) {
 			})
 		}
 	}
+
 	return all
 }
 
@@ -114,6 +119,7 @@ func (all *measurements) closed(points []result.ClosedPoint) {
 				fewest = fewest && other.Proposers >= p.Proposers
 			}
 		}
+
 		load := fmt.Sprintf(", %s, %s", format.Plural(p.Proposers, "client"), format.Bytes(float64(p.PayloadBytes)))
 		if most {
 			all.rate("throughput"+load, "ops/s", p.PerS, p.Disturbed)
@@ -140,6 +146,7 @@ func (all *measurements) exchange(cells []result.ExchangeCell) {
 			busiest = c
 		}
 	}
+
 	if busiest != nil {
 		all.rate(fmt.Sprintf("throughput, 256 B, %d in flight", busiest.InFlight), "messages/s", *busiest.PerS.Median, false)
 	}
@@ -158,6 +165,7 @@ func (f *family) lines() ([]metric, []*line) {
 			if ambiguous[class] {
 				class += arm.Name
 			}
+
 			for _, m := range append(measuredOf(arm), ratiosOf(e.result, arm)...) {
 				if !slices.Contains(metrics, m.metric) {
 					metrics = append(metrics, m.metric)
@@ -172,6 +180,7 @@ func (f *family) lines() ([]metric, []*line) {
 			}
 		}
 	}
+
 	return metrics, all
 }
 
@@ -203,6 +212,7 @@ func find(all *[]*line, calls label.Arms, arm *result.Arm, metric, class string,
 			classes++
 		}
 	}
+
 	c := &line{
 		label:      nameOf(calls.Of(arm.Name), arm, classes),
 		name:       nameOf(arm.Name, arm, classes),
@@ -211,6 +221,7 @@ func find(all *[]*line, calls label.Arms, arm *result.Arm, metric, class string,
 		metric:     metric,
 		class:      class,
 	}
+
 	for range results {
 		c.values = append(c.values, math.NaN())
 	}

@@ -29,6 +29,7 @@ func splitOverviews(dirs []string) (results []string, overviews map[string]overv
 		if err != nil {
 			return nil, nil, fmt.Errorf("%w: %s: %w", ErrSource, dir, err)
 		}
+
 		overviews[name] = x
 		for _, part := range x.Listed() {
 			given := func(path string) bool { return filepath.Base(path) == x.Parts[part] }
@@ -37,6 +38,7 @@ func splitOverviews(dirs []string) (results []string, overviews map[string]overv
 			}
 		}
 	}
+
 	return results, overviews, nil
 }
 
@@ -69,6 +71,7 @@ func (s *pages) overviews() (found []summary, err error) {
 		if !looksLikeOverview(dir) {
 			continue
 		}
+
 		o := summary{entry: &entry{name: f.Name()}, parts: map[string]*entry{}}
 		x, err := overview.Read(dir)
 		if err == nil {
@@ -77,6 +80,7 @@ func (s *pages) overviews() (found []summary, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("publish %s: %w", f.Name(), err)
 		}
+
 		for part, name := range x.Parts {
 			if i := slices.IndexFunc(s.entries, func(e *entry) bool { return e.name == name }); i >= 0 {
 				o.parts[part] = s.entries[i]
@@ -84,5 +88,6 @@ func (s *pages) overviews() (found []summary, err error) {
 		}
 		found = append(found, o)
 	}
+
 	return found, err
 }

@@ -38,6 +38,7 @@ func (s *pages) write() error {
 	if err != nil {
 		return err
 	}
+
 	for _, e := range s.entries {
 		if e.err != nil {
 			continue
@@ -49,6 +50,7 @@ func (s *pages) write() error {
 			return fmt.Errorf("publish %s: %w", e.name, err)
 		}
 	}
+
 	slices.SortFunc(s.entries, func(a, b *entry) int {
 		return cmp.Or(b.started().Compare(a.started()), cmp.Compare(a.name, b.name))
 	})
@@ -56,10 +58,12 @@ func (s *pages) write() error {
 	if err != nil {
 		return err
 	}
+
 	trends, err := s.trends()
 	if err != nil {
 		return err
 	}
+
 	markdown := s.unlessForeign(markdownFile, "the index has no Markdown version")
 	if err := writeDocument(s.dir, markdown, "", s.index(overviews, comparisons, trends)); err != nil {
 		return err

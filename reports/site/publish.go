@@ -54,21 +54,25 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	names, err := validateAll(out, dirs)
 	if err != nil {
 		return nil, err
 	}
+
 	unlock, err := outdir.Lock(out, true)
 	if err != nil {
 		return nil, fmt.Errorf("create site: %w", err)
 	}
 	defer unlock()
+
 	if err := recoverSite(out); err != nil {
 		return nil, fmt.Errorf("clean up after an interrupted publish: %w", err)
 	}
 	if err := checkConflicts(out, dirs, names, overviews); err != nil {
 		return nil, err
 	}
+
 	p := &Published{Page: filepath.Join(out, pageFile)}
 	for i, dir := range dirs {
 		_, absent := os.Stat(filepath.Join(out, names[i]))
@@ -80,11 +84,13 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 			p.Added = append(p.Added, names[i])
 		}
 	}
+
 	for name, index := range overviews {
 		if err := index.Write(filepath.Join(out, name)); err != nil {
 			return nil, err
 		}
 	}
+
 	entries, err := read(out)
 	if err == nil {
 		err = redactEntries(out, entries)
@@ -95,10 +101,12 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 	if len(entries) == 0 {
 		return nil, fmt.Errorf("%w: %s contains no results", ErrSource, out)
 	}
+
 	s := &pages{dir: out, options: o, entries: entries}
 	if err := s.write(); err != nil {
 		return nil, err
 	}
+
 	for _, e := range entries {
 		if e.err != nil {
 			p.Damaged = append(p.Damaged, e.name+": "+e.err.Error())
@@ -110,6 +118,7 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 			}
 		}
 	}
+
 	p.Results = len(entries) - len(p.Damaged)
 	p.Warnings = append(p.Warnings, s.kept...)
 	return p, nil
@@ -141,6 +150,7 @@ func checkConflicts(out string, dirs, names []string, overviews map[string]overv
 			errs = append(errs, fmt.Errorf("%w: %s: %w", ErrSource, dir, err))
 		}
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(overviews)) {
 		dir := filepath.Join(out, name)
 		there, err := overview.Read(dir)
@@ -175,6 +185,7 @@ func validateAll(out string, dirs []string) (names []string, err error) {
 	if err := checkSite(out); err != nil {
 		errs = append(errs, err)
 	}
+
 	seen := map[string]string{}
 	for _, dir := range dirs {
 		name, err := validateResult(dir)
@@ -188,6 +199,7 @@ func validateAll(out string, dirs []string) (names []string, err error) {
 		seen[name] = dir
 		names = append(names, name)
 	}
+
 	return names, errors.Join(errs...)
 }
 
@@ -240,6 +252,7 @@ func reduce(dir string, o Options) error {
 	if err != nil {
 		return err
 	}
+
 	var sums strings.Builder
 	for _, name := range names {
 		path := filepath.Join(dir, name)
@@ -258,12 +271,14 @@ func reduce(dir string, o Options) error {
 			name += result.PackedSuffix
 			path += result.PackedSuffix
 		}
+
 		sum, err := checksum.File(path)
 		if err != nil {
 			return err
 		}
 		fmt.Fprintf(&sums, "%s  %s\n", sum, name)
 	}
+
 	return os.WriteFile(filepath.Join(dir, result.ChecksumsFile), []byte(sums.String()), 0o644)
 }
 
@@ -283,6 +298,7 @@ func copyHistories(from, to string, pack bool) error {
 	if err := copyFiles(from, to, names); err != nil {
 		return err
 	}
+
 	if err := result.VerifyHistories(to); err != nil || !pack {
 		return err
 	}

@@ -47,6 +47,7 @@ func sameResult(dir, to string) (bool, error) {
 	if differs == nil {
 		return same, nil
 	}
+
 	var copies [2]string
 	for i, from := range []string{dir, to} {
 		names, err := filesOf(from)
@@ -64,6 +65,7 @@ func sameResult(dir, to string) (bool, error) {
 			return false, differs
 		}
 	}
+
 	same, _ = sameFiles(copies[0], copies[1])
 	if !same {
 		return false, differs

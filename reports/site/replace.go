@@ -32,12 +32,14 @@ func replace(dir, to string, o Options) error {
 	if _, err := os.Stat(filepath.Join(to, result.HistoryDir)); err == nil {
 		o.Histories = true // those of the earlier rounds alone would not verify the result
 	}
+
 	o.Thin = !slices.Contains(earlier, result.BenchfmtFile)
 	o.Pack = slices.Contains(earlier, result.EventsFile+result.PackedSuffix)
 	err = atomicfile.ReplaceFiles(to, func(fresh string) error { return copyResult(dir, fresh, names, o) })
 	if err != nil {
 		return err
 	}
+
 	now, err := filesOf(to)
 	for _, name := range earlier {
 		if err == nil && !slices.Contains(now, name) {

@@ -51,6 +51,7 @@ func (s *pages) trends() (int, error) {
 				"`raftmark compare` to test whether a change is significant.",
 		},
 	}
+
 	var figures []plot.Figure
 	count := 0
 	for at, f := range families(s.entries) {
@@ -60,9 +61,11 @@ func (s *pages) trends() (int, error) {
 		}
 		d.Sections, figures, count = append(d.Sections, section), append(figures, drawn...), count+configurations
 	}
+
 	if len(figures) == 0 {
 		return 0, outdir.Remove(dir, markdownFile)
 	}
+
 	markdown := s.unlessForeign(filepath.Join(trendsDir, markdownFile), "the trends have no Markdown version")
 	err := outdir.Update(dir, func(fresh string) error {
 		if err := plot.WriteVectors(filepath.Join(fresh, figuresDir), figures); err != nil {
@@ -74,6 +77,7 @@ func (s *pages) trends() (int, error) {
 		s.kept = append(s.kept, "the site has no trends: "+err.Error())
 		return 0, outdir.Remove(dir, markdownFile)
 	}
+
 	return count, err
 }
 
@@ -93,6 +97,7 @@ func families(entries []*entry) []family {
 		}
 		all[byKey[key]].entries = append(all[byKey[key]].entries, e)
 	}
+
 	slices.SortStableFunc(all, func(a, b family) int { return strings.Compare(a.scenario, b.scenario) })
 	return all
 }
@@ -130,6 +135,7 @@ func classOf(arm *result.Arm) string {
 			class += fmt.Sprint(fault)
 		}
 	}
+
 	return class
 }
 
@@ -154,6 +160,7 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 		Title:  f.scenario,
 		Blocks: []page.Block{page.Paragraph("Host: " + f.host + ".")},
 	}
+
 	metrics, lines := f.lines()
 	points := f.points()
 	var figures []plot.Figure
@@ -175,14 +182,17 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 				worth, joined[c.class+c.label] = true, true
 			}
 		}
+
 		if !worth {
 			continue
 		}
+
 		figure := plot.Trend(fmt.Sprintf("trend-%d-%d", number, i+1), fmt.Sprintf("%s: %s, %d results", f.scenario,
 			metric.name, len(f.entries)), metric.unit, namesOf(points), series).Named(names)
 		figures = append(figures, figure)
 		section.Blocks = append(section.Blocks, metric.captioned(figure, bounds))
 	}
+
 	section.Blocks = append(section.Blocks, page.Table{Table: f.table(points)})
 	return section, figures, len(joined)
 }

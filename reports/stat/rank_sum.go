@@ -13,6 +13,7 @@ func RankSum(a, b Sample) (p float64, ok bool) {
 	if n*m > exactMax {
 		return approximateRankSum(a, b), true
 	}
+
 	all := slices.Sorted(slices.Values(slices.Concat(a, b)))
 	doubled := func(x float64) int { // twice the mean rank
 		low, _ := slices.BinarySearch(all, x)
@@ -22,17 +23,20 @@ func RankSum(a, b Sample) (p float64, ok bool) {
 		}
 		return low + 1 + high
 	}
+
 	ranks := make([]int, len(all))
 	most := 0
 	for i, x := range all {
 		ranks[i] = doubled(x)
 		most += ranks[i]
 	}
+
 	// ways[k][sum] counts the choices of k values whose doubled ranks add up to sum.
 	ways := make([][]float64, n+1)
 	for k := range ways {
 		ways[k] = make([]float64, most+1)
 	}
+
 	ways[0][0] = 1
 	for _, rank := range ranks {
 		for k := n; k > 0; k-- {
@@ -41,10 +45,12 @@ func RankSum(a, b Sample) (p float64, ok bool) {
 			}
 		}
 	}
+
 	seen := 0
 	for _, x := range a {
 		seen += doubled(x)
 	}
+
 	centre := n * (n + m + 1) // twice the mean of the rank sum
 	total := 0.0
 	extreme := 0.0
@@ -98,5 +104,6 @@ func Holm(raw []float64) []float64 {
 			corrected[i] = max(corrected[i], min(1, p*float64(larger)))
 		}
 	}
+
 	return corrected
 }

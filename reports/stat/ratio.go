@@ -58,11 +58,13 @@ func outside(n, m int, miss float64) int {
 		mean, deviation := meanAndDeviation(n, m)
 		return max(0, int(math.Floor(mean-distuv.UnitNormal.Quantile(1-miss)*deviation)))
 	}
+
 	ways := orders(n, m)
 	total := 0.0
 	for _, count := range ways {
 		total += count
 	}
+
 	sum := 0.0
 	k := 0
 	for k < len(ways) && sum+ways[k] <= miss*total {
@@ -81,6 +83,7 @@ func orders(n, m int) []float64 {
 		of[j] = make([]float64, n*m+1)
 		of[j][0] = 1
 	}
+
 	for i := 1; i <= n; i++ {
 		for j := 1; j <= m; j++ {
 			next := make([]float64, n*m+1)
@@ -93,6 +96,7 @@ func orders(n, m int) []float64 {
 			of[j] = next
 		}
 	}
+
 	return of[m]
 }
 

@@ -122,21 +122,25 @@ func (w *Weighted) Quantiles(qs []float64) []float64 {
 	if w.n == 0 {
 		return nil
 	}
+
 	type weightedValue struct{ x, weight float64 }
 	values := make([]weightedValue, 0, len(w.weights))
 	for x, weight := range w.weights {
 		values = append(values, weightedValue{x, weight})
 	}
+
 	slices.SortFunc(values, func(a, b weightedValue) int { return cmp.Compare(a.x, b.x) })
 	total := 0.0
 	for _, v := range values {
 		total += v.weight
 	}
+
 	var (
 		result = make([]float64, 0, len(qs))
 		i      = 0
 		sum    = values[0].weight
 	)
+
 	for _, q := range qs {
 		for i < len(values)-1 && sum < math.Min(q*total, total) {
 			i++

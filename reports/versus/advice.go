@@ -43,6 +43,7 @@ func (r *Row) inconclusive(moreRuns int, wider string) string {
 	default:
 		bench = fmt.Sprintf("bench --runs %d", needed)
 	}
+
 	switch {
 	case bench != "" && wider != "":
 		return "inconclusive: try " + bench + ", or " + wider
@@ -76,5 +77,6 @@ func (c *Comparison) outcome(r *Row) string {
 	case margin < 100 && r.drift < assumedDrift/2 && (r.Needed == 0 || r.Needed > stats.MoreRunsMax):
 		return r.inconclusive(0, fmt.Sprintf("compare --equivalence-margin %.0f%%", margin))
 	}
+
 	return r.inconclusive(r.shown().MoreRuns, "")
 }

@@ -111,11 +111,13 @@ func (c *Comparison) addNew(base, fresh *result.Result, metrics selection) (chan
 	if err := c.accept(fresh, differences(base, fresh, pairs)); err != nil {
 		return nil, err
 	}
+
 	c.checkCalibrations(base, fresh, pairs)
 	changed, first := changeTexts(append(variables(base, fresh, pairs), versions(base, fresh)...)), len(c.Rows)
 	for _, p := range pairs {
 		c.addRows(base, fresh, p, metrics)
 	}
+
 	if len(changed) == 0 && base.Manifest.Started.Equal(fresh.Manifest.Started) {
 		c.markIdentical(filepath.Base(fresh.Dir), c.Rows[first:])
 	}
@@ -146,10 +148,12 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 	if len(arms) < 2 {
 		return nil, fmt.Errorf("%s has only one arm: name a second result to compare it with", r.Dir)
 	}
+
 	c := &Comparison{Base: arms[0].Name, options: o, interleaved: true, method: analysis.Method(r)}
 	if s := r.Summary.Sequential; s != nil && s.Precision > 0 {
 		c.sequential = s
 	}
+
 	c.checkValidity(r)
 	c.checkLoss(arms)
 	if slices.ContainsFunc(arms, func(a result.Arm) bool { return a.Steady != nil && a.Steady.DisturbedS > 0 }) {
@@ -158,6 +162,7 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 	if o.Floor != nil {
 		c.Warnings = append(c.Warnings, "the noise floor is not applied, because the arms of one result are interleaved")
 	}
+
 	for i := 1; i < len(arms); i++ {
 		c.News = append(c.News, arms[i].Name)
 		c.addRows(r, r, pair{&arms[0], &arms[i]}, metricsOf)
@@ -186,6 +191,7 @@ func (c *Comparison) finish() (*Comparison, error) {
 	if len(c.Rows) == 0 {
 		return nil, errors.New("nothing to compare: the two sides have no metric in common")
 	}
+
 	c.Doubtful = append(c.Doubtful, c.Notes...)
 	for i := range c.Rows {
 		if !c.Rows[i].secondary() {
@@ -194,6 +200,7 @@ func (c *Comparison) finish() (*Comparison, error) {
 			c.partRows++
 		}
 	}
+
 	for i := range c.Rows {
 		rule := c.rule(&c.Rows[i])
 		rule.Noise = c.options.Threshold
@@ -234,6 +241,7 @@ func (c *Comparison) checkValidity(r *result.Result) {
 			}
 		}
 	}
+
 	if verdict := r.Summary.Verdict; verdict == result.VerdictUnsafe {
 		warn(&c.Unsafe, " is %s", verdict)
 	} else if verdict != result.VerdictOK {
@@ -276,6 +284,7 @@ func counterpart(r, other *result.Result, name string) *result.Arm {
 	if arm := namesake(r, other, name); arm != nil {
 		return arm
 	}
+
 	own := model.Settings(namesake(r, r, name).Config)
 	keys := append(variedKeys(r), variedKeys(other)...)
 	agreeing := func(in, opposite *result.Result) (arms []*result.Arm) {
@@ -289,6 +298,7 @@ func counterpart(r, other *result.Result, name string) *result.Arm {
 		}
 		return arms
 	}
+
 	if arms := agreeing(other, r); len(keys) > 0 && len(arms) == 1 && len(agreeing(r, other)) == 1 {
 		return arms[0]
 	}
@@ -338,12 +348,14 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selecti
 	if c.interleaved {
 		shown = relative
 	}
+
 	first := len(c.Rows)
 	was, now := p.metrics(base, fresh, metrics, shown)
 	var repeat []analysis.Metric
 	if floor := c.options.Floor; floor != nil && counterpart(base, floor, p.base.Name) != nil {
 		repeat = metrics(floor, counterpart(base, floor, p.base.Name), shown)
 	}
+
 	unmatched := func(m analysis.Metric, r *result.Result, arm *result.Arm) {
 		note := fmt.Sprintf("only %s, %s has the metric %s", filepath.Base(r.Dir), arm.Name, m.Key)
 		if m.Definition().Secondary {
@@ -352,11 +364,13 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selecti
 			c.Notes = append(c.Notes, note)
 		}
 	}
+
 	for _, b := range now {
 		if indexOf(was, b.Key) < 0 {
 			unmatched(b, fresh, p.fresh)
 		}
 	}
+
 	_, mixed := model.ModeledLoss([]result.Arm{*p.base, *p.fresh})
 	for _, a := range was {
 		i := indexOf(now, a.Key)
@@ -364,6 +378,7 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selecti
 			unmatched(a, base, p.base)
 			continue
 		}
+
 		row := Row{
 			New:       filepath.Base(fresh.Dir),
 			Arm:       p.fresh.Name,
@@ -374,6 +389,7 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selecti
 			part:      p.partOf(a.Key),
 		}
 		c.setValues(&row, a, now[i])
+
 		floorError := 0.0
 		if i := indexOf(repeat, a.Key); i >= 0 {
 			aa := stats.Rule{}.Compare(row.base.Group, repeat[i].Group)
@@ -384,7 +400,9 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selecti
 			_, fixedUs := hostChange(base, fresh, p.base)
 			row.allowForDrift(fixedUs, floorError)
 		}
+
 		c.Rows = append(c.Rows, row)
 	}
+
 	c.addVariants(c.Rows[first:], base, fresh, p, metrics)
 }

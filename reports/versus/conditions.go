@@ -61,10 +61,12 @@ func differences(base, other *result.Result, pairs []pair) []change {
 	all.compare("architecture", a.Arch, b.Arch)
 	all.compare("processor", a.CPUModel, b.CPUModel)
 	all.compare("processors", a.CPUs, b.CPUs)
+
 	if a.CPUQuota > 0 && b.CPUQuota > 0 { // older results do not record the quota
 		all.compare("processors by the CPU quota", a.CPUQuota, b.CPUQuota)
 		all.compare("bytes of memory by its limit", a.MemoryLimitBytes, b.MemoryLimitBytes)
 	}
+
 	all.compare("GOMAXPROCS", a.GOMAXPROCS, b.GOMAXPROCS)
 	all.compare("microseconds of timer slack", a.TimerSlackUs, b.TimerSlackUs)
 	all.compare("file system", a.Filesystem, b.Filesystem)
@@ -72,6 +74,7 @@ func differences(base, other *result.Result, pairs []pair) []change {
 	if hasStorage(base) != hasStorage(other) {
 		all.compare("storage", base.Manifest.Storage, other.Manifest.Storage)
 	}
+
 	all.compareHosts(base, other, hosts.Condition)
 	all.compareService(base, other, condition)
 	return append(all, armDifferences(base, other, pairs, condition)...)
@@ -105,12 +108,14 @@ func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
 		if r == condition {
 			of.compare("durability", p.base.Durability, p.fresh.Durability)
 		}
+
 		of.compareSettings(p, r)
 		if r == variable {
 			of.compareNodes(p)
 			of.comparePreload(p)
 			of.compareClients(p)
 		}
+
 		of.compareSystems(systemOf(base, p.base), systemOf(other, p.fresh), r)
 		for _, c := range of {
 			count[c]++
@@ -118,6 +123,7 @@ func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
 			all = append(all, c)
 		}
 	}
+
 	var kept []change
 	for _, c := range all {
 		shared := c
@@ -129,6 +135,7 @@ func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
 			kept = append(kept, c)
 		}
 	}
+
 	return kept
 }
 
@@ -141,15 +148,18 @@ func versions(base, other *result.Result) []change {
 	a := base.Manifest
 	b := other.Manifest
 	all.compare("commit", commit(a), commit(b))
+
 	if len(a.Programs)+len(b.Programs) > 0 {
 		a.Programs = nil
 		b.Programs = nil
 		all.compare("the benchmark's commit", commit(a), commit(b))
 	}
+
 	all.compare("Go", strings.TrimPrefix(a.Environment.GoVersion, "go"), strings.TrimPrefix(b.Environment.GoVersion, "go"))
 	if len(all) == 0 { // otherwise the commit or Go version already explains a different binary
 		all.compareHosts(base, other, hosts.Program)
 	}
+
 	if a.Environment.Niceness != nil || b.Environment.Niceness != nil {
 		niceness := func(m result.Manifest) string {
 			if m.Environment.Niceness == nil {
@@ -159,6 +169,7 @@ func versions(base, other *result.Result) []change {
 		}
 		all.compare("niceness", niceness(a), niceness(b))
 	}
+
 	all.compare("kernel", a.Environment.Kernel, b.Environment.Kernel)
 	all.compareHosts(base, other, hosts.Kernel)
 	return all

@@ -122,5 +122,6 @@ func (c *Comparison) divergences() (lines []string) {
 				format.Arm(armLabel(r)), r.caption(), percentChange(whole), percentChange(undisturbed)))
 		}
 	}
+
 	return lines
 }

@@ -42,6 +42,7 @@ func hostChange(base, fresh *result.Result, arm *result.Arm) (factor, fixedUs fl
 	}
 	was := cost(base)
 	now := cost(fresh)
+
 	if was > 0 && arm.FloorUs != nil {
 		fixedUs = max(0, *arm.FloorUs-was)
 	}
@@ -108,14 +109,17 @@ func (c *Comparison) driftSentences() []string {
 		r := &c.Rows[i]
 		found, assumed = found || r.drift > 0, assumed || (r.drift > 0 && math.IsNaN(r.Floor))
 	}
+
 	if !found || c.interleaved {
 		return nil
 	}
+
 	text := "The drift of the host is estimated from one repeat of the base"
 	if assumed {
 		text = "The drift of the host between the results is unknown (`--noise-floor` estimates it). " +
 			"A limit that passes assumes that there was no drift"
 	}
+
 	return []string{text + ".", "The intervals include the drift, which more runs do not reduce. For a paired " +
 		"comparison, use `raftmark ab` (builds) or `raftmark bench -L` (settings)."}
 }

@@ -47,6 +47,7 @@ func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error
 	if len(limits) > 0 && len(c.Doubtful) > 0 {
 		gate, lines = GateUnknown, slices.Clone(c.Doubtful)
 	}
+
 	for _, l := range limits {
 		selector, err := analysis.ParseSelector(l.Metric)
 		covers := func(k analysis.Key) bool {
@@ -58,6 +59,7 @@ func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error
 				gate, lines, oneSided = max(gate, GateUnknown), append(lines, u.note), true
 			}
 		}
+
 		var others []string
 		for i := range c.Rows {
 			r := &c.Rows[i]
@@ -70,12 +72,14 @@ func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error
 				gate, lines = max(gate, outcome), append(lines, fmt.Sprintf("%s, %s, %s: %s", r.New, r.Arm, r.name(), line))
 			}
 		}
+
 		if len(others) == len(c.Rows) && !oneSided {
 			slices.Sort(others)
 			return gate, nil, fmt.Errorf("maximum regression of %q: %w; choose from %s", l.Metric, ErrNoSuchMetric,
 				strings.Join(slices.Compact(others), " "))
 		}
 	}
+
 	return gate, lines, nil
 }
 

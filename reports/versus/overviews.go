@@ -99,6 +99,7 @@ func (t topic) label(arm *result.Arm, k analysis.Key) string {
 	case len(t.metrics) == 1:
 		return cmp.Or(name, k.Name)
 	}
+
 	return name + " " + strings.NewReplacer("_response", "", ".", " ").Replace(k.Name)
 }
 
@@ -135,6 +136,7 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 		if err := cmp.Or(errWas, errNow, errFloor); err != nil {
 			return nil, err
 		}
+
 		if c.leaveOut(t, was, now) {
 			for _, r := range []*result.Result{was, now, c.options.Floor} {
 				if r != nil && r.Summary.Verdict == result.VerdictUnsafe {
@@ -143,16 +145,19 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 			}
 			continue
 		}
+
 		if f := c.options.Floor; f != nil && t.part == overview.Loaded && rateOf(f) != rateOf(was) {
 			c.options.Floor = nil
 		}
 		if t.part == overview.Latency {
 			c.inTurns = inTurns(was, now)
 		}
+
 		first := len(c.Rows)
 		if err := c.addBase(was); err != nil {
 			return nil, err
 		}
+
 		own, err := c.addNew(was, now, t.of)
 		if err != nil {
 			return nil, err
@@ -163,6 +168,7 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 			r.New, r.question, r.label = c.News[0], t.question, t.label(counterpart(now, now, r.Arm), r.base.Key)
 		}
 	}
+
 	for _, u := range c.unmatched { // an overview has no secondary metrics
 		c.Notes = append(c.Notes, u.note)
 	}
@@ -170,6 +176,7 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 	if len(c.Rows) == 0 && len(c.Notes) > 0 {
 		return nil, errors.New("nothing to compare: " + c.Notes[0])
 	}
+
 	c.describeChanges(c.News[0], format.Distinct(changed...))
 	c.Warnings = format.Distinct(c.Warnings...)
 	return c.finish()
@@ -181,6 +188,7 @@ func inTurns(was, now *result.Result) string {
 	if len(was.Summary.Arms) == 0 || len(now.Summary.Arms) == 0 {
 		return ""
 	}
+
 	var all changes
 	all.compareSettings(pair{base: &was.Summary.Arms[0], fresh: &now.Summary.Arms[0]}, variable)
 	all = slices.DeleteFunc(all, func(c change) bool { return model.RoleOf(c.what) == model.Amount })
@@ -193,6 +201,7 @@ func inTurns(was, now *result.Result) string {
 	if len(all) != 1 || all[0].was == unset || all[0].now == unset {
 		return ""
 	}
+
 	for _, axis := range scenariodoc.Axes() {
 		if axis.Key == all[0].what && axis.Name == strings.TrimPrefix(axis.Key, "raft.") {
 			return withAxis(now.Manifest.Command, axis.Name, all[0].was+","+all[0].now)
@@ -217,6 +226,7 @@ func withAxis(command []string, axis, values string) string {
 			}
 		}
 	}
+
 	return shell.Quote(append(args, "-L", axis+"="+values)...)
 }
 
@@ -239,6 +249,7 @@ func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 	default:
 		return false
 	}
+
 	return true
 }
 
@@ -263,6 +274,7 @@ func (c *Comparison) questionsText() string {
 		t.Add(table.Of("  "+r.label), mean(r.base), mean(r.fresh), table.Of(percentChange(shown.Ratio)),
 			table.Of(interval(shown)), table.Of(string(cmp.Or(shown.Outcome, stats.Inconclusive))))
 	}
+
 	const header = 2
 	lines := slices.Collect(strings.Lines(t.Text()))
 	text := strings.Join(lines[:header], "")

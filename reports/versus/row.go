@@ -147,6 +147,7 @@ func (r *Row) decide(rule stats.Rule) {
 	if math.IsInf(r.High, 1) {
 		r.High = math.NaN()
 	}
+
 	switch r.Verdict = CannotResolve; {
 	case r.identical:
 		r.Verdict = Same

@@ -56,6 +56,7 @@ func (all *changes) compareNodes(p pair) {
 		wasConfig = nil
 		nowConfig = nil
 	}
+
 	keys := maps.Clone(wasConfig)
 	listed := *all
 	maps.Copy(keys, nowConfig)
@@ -66,6 +67,7 @@ func (all *changes) compareNodes(p pair) {
 			all.compare("the nodes' "+key, was, now)
 		}
 	}
+
 	for _, key := range slices.Sorted(maps.Keys(wasRuntime)) {
 		if now, ok := nowRuntime[key]; ok {
 			all.compare("the nodes' "+key, wasRuntime[key], now)
@@ -137,6 +139,7 @@ func (all *changes) compareService(base, other *result.Result, r role) {
 		}
 		return was == now
 	}
+
 	sameHosts := compare("", func(s result.Server) string {
 		if host, _, err := net.SplitHostPort(s.Address); err == nil {
 			return host

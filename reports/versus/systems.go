@@ -24,6 +24,7 @@ func (all *changes) compareSystems(was, now result.System, r role) {
 	if recorded := was.Routing != "" && now.Routing != ""; recorded == (r == condition) {
 		all.compare("routing", cmp.Or(was.Routing, "unrecorded"), cmp.Or(now.Routing, "unrecorded"))
 	}
+
 	if r == condition {
 		text("durability", was.Promise, now.Promise)
 		text("client driver", was.Driver, now.Driver)
@@ -32,6 +33,7 @@ func (all *changes) compareSystems(was, now result.System, r role) {
 		all.compare("unknown leader", was.LeaderUnknown, now.LeaderUnknown)
 		return
 	}
+
 	text("server version", was.Version, now.Version)
 	names := slices.AppendSeq(slices.Collect(maps.Keys(was.Vars)), maps.Keys(now.Vars))
 	slices.Sort(names)

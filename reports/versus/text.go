@@ -30,12 +30,14 @@ func (c *Comparison) Table() *table.Table {
 		Caption: "Geometric means of runs or trials, and their change. The confidence intervals (CI) are corrected for " +
 			"multiple comparisons, and include the drift.",
 	}
+
 	if c.method != "" {
 		t.Caption += " " + sharedRounds
 	}
 	if c.ofOverviews() {
 		t.Columns[0].Name = "question"
 	}
+
 	t.Columns[1].Text, t.Columns[8].Text = true, true
 	armLabel := c.armLabels()
 	for i := range c.Rows {
@@ -50,11 +52,13 @@ func (c *Comparison) Table() *table.Table {
 		if r.drift > 0 || !math.IsNaN(r.Floor) {
 			drift = table.Ofn("±%.1f%%", 100*r.drift)
 		}
+
 		tone := map[Verdict]table.Tone{Better: table.Good, Worse: table.Bad}[r.Verdict]
 		t.Add(table.Of(armLabel(r)), table.Of(r.caption()), count, mean(r.base), mean(r.fresh),
 			table.Of(percentChange(shown.Ratio)), table.Of(interval(shown)), drift,
 			table.Cell{Text: c.outcome(r), Tone: tone})
 	}
+
 	return t
 }
 
@@ -87,6 +91,7 @@ func mean(m analysis.Metric) table.Cell {
 	if len(m.Values) == 0 {
 		return format.Missing()
 	}
+
 	cell := table.Cell{Text: format.Significant(m.Mean()), Exact: strconv.FormatFloat(m.Mean(), 'f', -1, 64)}
 	switch unit := m.Definition().Unit; {
 	case unit.IsTime():
@@ -99,6 +104,7 @@ func mean(m analysis.Metric) table.Cell {
 		cell.Unit = strings.ReplaceAll(string(unit), "*", "·")
 		cell.Text += " " + cell.Unit
 	}
+
 	if m.LowerBound {
 		cell.Text = "≥ " + cell.Text
 	}
@@ -111,11 +117,13 @@ func (c *Comparison) armLabels() func(*Row) string {
 	if c.interleaved {
 		names = []string{c.Base}
 	}
+
 	for i := range c.Rows {
 		if !slices.Contains(names, c.Rows[i].Arm) {
 			names = append(names, c.Rows[i].Arm)
 		}
 	}
+
 	labels := label.Of(names)
 	return func(r *Row) string {
 		if r.question != "" {
@@ -140,16 +148,19 @@ func (c *Comparison) title() string {
 	if len(c.News) > 2 {
 		sides = []string{sides[0], fmt.Sprintf("%d others", len(c.News))}
 	}
+
 	counts := map[stats.Outcome]int{}
 	for i := range c.Rows {
 		counts[c.Rows[i].shown().Outcome]++
 	}
+
 	var parts []string
 	for _, outcome := range []stats.Outcome{stats.Worse, stats.Better, stats.Equivalent, stats.Inconclusive} {
 		if counts[outcome] > 0 {
 			parts = append(parts, fmt.Sprintf("%s in %d", outcome, counts[outcome]))
 		}
 	}
+
 	total := format.Plural(len(c.Rows), "metric")
 	return fmt.Sprintf("%s compared with %s: %s of %s", format.Listed(sides[1:]), sides[0], format.Listed(parts), total)
 }
@@ -184,6 +195,7 @@ func (c *Comparison) caveats() (lines []string) {
 			lines = append(lines, "To measure both sides in turns, which cancels the drift, run `"+c.inTurns+"`.")
 		}
 	}
+
 	return slices.Concat(lines, c.divergences(), c.driftSentences(), c.Notes, c.leftOut)
 }
 
@@ -193,9 +205,11 @@ func (c *Comparison) Text() string {
 	for _, w := range c.Warnings {
 		lines = append(lines, "WARNING: "+w)
 	}
+
 	if c.ofOverviews() {
 		return format.Wrap("", lines...) + "\n" + c.questionsText() + "\n" + format.Wrap("", c.caveats()...)
 	}
+
 	t := c.Table()
 	if drift := 7; !slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[drift].Blank }) {
 		t.Columns = slices.Delete(t.Columns, drift, drift+1)
@@ -224,6 +238,7 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 			HigherIsBetter: r.base.HigherIsBetter(),
 		})
 	}
+
 	figure := plot.Ratios("ratios", "New divided by base, with 95% confidence intervals", panels, 1)
 	d := page.Document{
 		Title:   c.title(),
@@ -244,11 +259,13 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 				stats.Method+" Between separate results, the interval is widened by the drift of the host."))},
 		}},
 	}
+
 	for _, w := range c.Warnings {
 		if !slices.Contains(c.invalid, w) {
 			d.Lead = "Warning: " + w + ". " + d.Lead
 		}
 	}
+
 	if len(c.invalid) > 0 {
 		d.Stamp = "INVALID"
 		d.Reasons = c.invalid

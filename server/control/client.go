@@ -95,6 +95,7 @@ type seen struct {
 func (c *Client) look(ctx context.Context) (seen, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
+
 	var best seen
 	var all []seen
 	var errs []error
@@ -104,6 +105,7 @@ func (c *Client) look(ctx context.Context) (seen, error) {
 		if len(todo) == 0 {
 			break
 		}
+
 		answers := make([]seen, len(todo))
 		failures := make([]error, len(todo))
 		var wg sync.WaitGroup
@@ -112,6 +114,7 @@ func (c *Client) look(ctx context.Context) (seen, error) {
 			answers[i].from = address
 			wg.Go(func() { failures[i] = c.call(ctx, address, http.MethodGet, "/members", nil, &answers[i].MembersAnswer) })
 		}
+
 		wg.Wait()
 		for i := range answers {
 			if failures[i] == nil {
@@ -127,11 +130,13 @@ func (c *Client) look(ctx context.Context) (seen, error) {
 			c.learn(answers[i].Membership)
 			all = append(all, answers[i])
 		}
+
 		best = c.best(all)
 		if leads(&best.MembersAnswer) {
 			return best, nil
 		}
 	}
+
 	if best.Node == raft.None {
 		best.starting = slices.ContainsFunc(errs, func(err error) bool { return adminhttp.Starting(ctx, err) })
 		return best, fmt.Errorf("%w: %s", ErrNoAnswer, oneLine(errors.Join(errs...)))
@@ -254,6 +259,7 @@ func (c *Client) AddLearner(ctx context.Context, add server.MemberChange) error 
 	if err != nil {
 		return err
 	}
+
 	m, isMember := member(now.Membership, add.ID)
 	if isMember && m.Role == server.RoleLearner {
 		wanted := add.Peer // the node may have announced addresses that the caller omits
@@ -264,11 +270,13 @@ func (c *Client) AddLearner(ctx context.Context, add server.MemberChange) error 
 		}
 		return nil
 	}
+
 	if !isMember { // checkForeignNode's advice does not apply to a member
 		if err := c.checkForeignNode(ctx, now, add); err != nil {
 			return err
 		}
 	}
+
 	add.Op = "add"
 	_, err = c.Change(ctx, add)
 	return err

@@ -7,12 +7,14 @@ func (call *Call) Reserve(bytes int) bool {
 	c := call.conn
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.broken || call.released {
 		return true
 	}
 	if c.inflight+bytes > c.o.InflightBytesMax {
 		return false
 	}
+
 	taken, ok := c.all.tryTake(bytes)
 	if ok {
 		call.bytes += bytes

@@ -24,20 +24,24 @@ func (r *reader) inline(line []byte) ([][]byte, error) {
 		if len(line) == 0 {
 			break
 		}
+
 		start := len(r.buf)
 		ok := false
 		if r.buf, line, ok = appendArgument(r.buf, line); !ok {
 			return nil, protocolErrorf("unbalanced quotes in request")
 		}
+
 		arg := slices.Clip(r.buf[start:])
 		if count == 0 && (bytes.EqualFold(arg, []byte("POST")) || bytes.EqualFold(arg, []byte("Host:"))) {
 			return nil, protocolErrorf("this is not an HTTP port")
 		}
+
 		count++
 		if count <= r.argsMax {
 			r.args = append(r.args, arg)
 		}
 	}
+
 	if count > r.argsMax {
 		return nil, tooLargeErrorf("%d arguments, at most %d", count, r.argsMax)
 	}
@@ -52,15 +56,18 @@ func appendArgument(dst, line []byte) (out, rest []byte, ok bool) {
 		return append(dst, line...), nil, true
 	}
 	dst = append(dst, line[:end]...)
+
 	quote, rest := line[end], line[end+1:]
 	if quote != '"' && quote != '\'' {
 		return dst, rest, true
 	}
+
 	for len(rest) > 0 && rest[0] != quote {
 		b, n := unescape(rest, quote)
 		dst = append(dst, b)
 		rest = rest[n:]
 	}
+
 	if len(rest) == 0 || (len(rest) > 1 && strings.IndexByte(whitespace, rest[1]) < 0) {
 		return dst, nil, false
 	}

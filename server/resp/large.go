@@ -85,6 +85,7 @@ func (c *Conn) renderWithin(buf []byte, call *Call, limit int) (out []byte, need
 	if call.answered > 0 { // the batch makes progress, so it is not blocked
 		c.seenRendering.Store(nil)
 	}
+
 	n := call.requests
 	switch {
 	case call.batch == nil:
@@ -94,6 +95,7 @@ func (c *Conn) renderWithin(buf []byte, call *Call, limit int) (out []byte, need
 	default:
 		out, n, need = call.batch.AppendReplies(buf, call.protocol, call.answered, limit)
 	}
+
 	if need == 0 {
 		call.answered += n
 	}
@@ -104,20 +106,24 @@ func (c *Conn) renderReplier(buf []byte, call *Call, limit int) (out []byte, nee
 	if !call.late && !call.read {
 		return call.replier.AppendReply(buf, call.protocol), 0
 	}
+
 	switch r := call.replier.(type) {
 	case BoundedReplier:
 		return r.AppendReplyWithin(buf, call.protocol, limit)
 	case encoded:
 		return append(buf, r...), 0
 	}
+
 	if !call.late {
 		return call.replier.AppendReply(buf, call.protocol), 0
 	}
+
 	// A plain Replier cannot report its reply's size in advance, so estimate it from recent replies.
 	need = max(c.lateGuess, 1)
 	if need > limit {
 		return buf, need
 	}
+
 	out = call.replier.AppendReply(buf, call.protocol)
 	c.lateGuess = max(len(out)-len(buf), c.lateGuess-(c.lateGuess+readGuessDecay-1)/readGuessDecay)
 	return out, 0
@@ -132,6 +138,7 @@ func (c *Conn) sendLarge(one []*Call, need int) error {
 	if hasWaited { // queued behind a read that timed out: fail fast, so that timeouts do not add up
 		timeout = time.Nanosecond
 	}
+
 	for u.evictionReply.Load() == nil {
 		held, ok := u.reserve(need, timeout)
 		if !ok {
@@ -140,17 +147,20 @@ func (c *Conn) sendLarge(one []*Call, need int) error {
 			}
 			break
 		}
+
 		reply, more := c.renderWithin(nil, one[0], need)
 		if more > 0 { // the reply has grown; doubling the reservation limits the number of retries
 			u.release(held)
 			need = max(more, 2*need)
 			continue
 		}
+
 		c.rendered(one)
 		if len(reply) > need || len(reply) <= writeBatchBytes { // the reservation does not match the reply
 			u.release(held)
 			return c.put(reply)
 		}
+
 		rest, err := c.writeNow(reply)
 		if len(rest) == 0 || err != nil {
 			u.release(held)
@@ -158,6 +168,7 @@ func (c *Conn) sendLarge(one []*Call, need int) error {
 		}
 		return u.append(chunk{bytes: rest, held: held, whole: true})
 	}
+
 	one[0].answered++
 	c.rendered(one)
 	return c.put(AppendError(nil, noReplyMemory))

@@ -87,11 +87,14 @@ func (c *Conn) rendered(calls []*Call) {
 	for _, call := range calls {
 		late = late || call.late
 	}
+
 	if !late {
 		return
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	for _, call := range calls {
 		if call.late && call.answered == call.requests {
 			c.late.remove(call.keys) // replies are built in order

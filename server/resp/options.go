@@ -114,6 +114,7 @@ func (o Options) Validate() error {
 	} {
 		errs.Check(limit.value >= limit.least, "%s: %d, want at least %s%d", limit.name, limit.value, limit.as, limit.least)
 	}
+
 	errs.Between("RequestBytesMax", o.RequestBytesMax, 1, RequestBytesSkipMax)
 	errs.Check(o.RequestTimeout >= 0, "RequestTimeout: %v, want above 0", o.RequestTimeout)
 	errs.Check(o.WriteTimeout >= 0, "WriteTimeout: %v, want above 0", o.WriteTimeout)

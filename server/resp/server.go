@@ -99,10 +99,12 @@ func retryAccept(err error) bool {
 func (s *Server) start(nc net.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.closed {
 		_ = nc.Close()
 		return
 	}
+
 	if len(s.conns) >= s.o.ConnectionsMax {
 		s.refused.Add(1)
 		_ = nc.SetWriteDeadline(time.Now().Add(time.Millisecond))
@@ -110,6 +112,7 @@ func (s *Server) start(nc net.Conn) {
 		_ = nc.Close()
 		return
 	}
+
 	s.accepted.Add(1)
 	s.lastID++
 	c := newConn(s.lastID, nc, s)
@@ -187,6 +190,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 		s.wg.Wait()
 		close(done)
 	}()
+
 	select {
 	case <-done:
 		return nil

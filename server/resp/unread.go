@@ -87,10 +87,12 @@ func (u *unread) reserve(n int, timeout time.Duration) (held reservation, ok boo
 func (u *unread) append(c chunk) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	if u.writeFailed {
 		u.release(c.held)
 		return errUnread
 	}
+
 	if last := len(u.chunks) - 1; !c.whole && last >= 0 && u.chunks[last].takes(len(c.bytes)) {
 		tail := &u.chunks[last]
 		tail.bytes = append(tail.bytes, c.bytes...)
@@ -102,6 +104,7 @@ func (u *unread) append(c chunk) error {
 		c.queued = time.Now()
 		u.chunks = append(u.chunks, c)
 	}
+
 	if u.writing == nil {
 		u.writing = make(chan struct{})
 		go u.write(u.writing)
@@ -170,6 +173,7 @@ func (u *unread) writeChunk(c chunk) error {
 		}
 		b = b[n:]
 	}
+
 	return nil
 }
 
@@ -183,6 +187,7 @@ func (u *unread) checkEviction(stalled bool) error {
 	c.mu.Lock()
 	holdsRequests := c.taken > freeBytes
 	c.mu.Unlock()
+
 	unreadShort := u.all.shortage.within(o.WriteTimeout)
 	inflightShort := holdsRequests && c.all.shortage.within(o.WriteTimeout)
 	switch {
@@ -195,6 +200,7 @@ func (u *unread) checkEviction(stalled bool) error {
 	case unreadShort, (stalled || inflightShort) && u.all.backpressure.within(o.WriteTimeout):
 		u.evict(fmt.Sprintf("ERR unread_bytes_all_max: %d bytes of replies to all clients are unread", o.UnreadBytesAllMax))
 	}
+
 	return nil
 }
 

@@ -64,15 +64,19 @@ func (b *unreadBudget) wait(ctx context.Context, w *unreadWaiter, timeout time.D
 	} else if timeout > 0 {
 		expired = time.After(timeout)
 	}
+
 	waits.begin()
 	defer waits.end()
+
 	select {
 	case <-w.done:
 	case <-expired:
 	case <-ctx.Done():
 	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if i := slices.Index(b.waiters, w); i >= 0 {
 		b.waiters = slices.Delete(b.waiters, i, i+1)
 	}

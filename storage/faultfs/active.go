@@ -43,13 +43,16 @@ func (a *active) takes(op Op, path string) bool {
 func (a *active) hold(d time.Duration) {
 	a.waiting.Add(1)
 	defer a.waiting.Add(-1)
+
 	if d == 0 {
 		<-a.released
 		return
 	}
+
 	due := time.Now().Add(d)
 	timer := time.NewTimer(d - sleep.Margin)
 	defer timer.Stop()
+
 	select {
 	case <-timer.C:
 		sleep.For(time.Until(due))
@@ -78,5 +81,6 @@ func (rs rules) before(op Op, seen, name string) hookfs.Verdict {
 			return hookfs.Verdict{Skip: true, Half: a.Action == Short, Err: err}
 		}
 	}
+
 	return hookfs.Verdict{}
 }

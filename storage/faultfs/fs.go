@@ -66,11 +66,14 @@ func (f *FS) Add(added ...Rule) error {
 	if err := Validate(added); err != nil {
 		return err
 	}
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	if f.closed {
 		return ErrClosed
 	}
+
 	var next rules
 	if now := f.inForce.Load(); now != nil {
 		next = append(next, *now...)
@@ -78,11 +81,13 @@ func (f *FS) Add(added ...Rule) error {
 	if n := len(next) + len(added); n > RulesMax {
 		return fmt.Errorf("rules: %d including the active ones, want at most %d", n, RulesMax)
 	}
+
 	for _, r := range added {
 		a := &active{Rule: r.WithDefaults(), released: f.release}
 		a.errno, _ = errorNumber(a.Error)
 		next = append(next, a)
 	}
+
 	if len(next) > 0 {
 		f.inForce.Store(&next)
 	}
@@ -132,6 +137,7 @@ func (h hook) Before(kind hookfs.Kind, path string) hookfs.Verdict {
 	if now == nil {
 		return hookfs.Verdict{}
 	}
+
 	seen := strings.TrimPrefix(filepath.ToSlash(path), h.of.dir)
 	switch kind {
 	case hookfs.Sync:

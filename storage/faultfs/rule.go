@@ -119,6 +119,7 @@ func (r Rule) Validate() error {
 	valid.OneOf(&errs, "op", r.Op, Ops()...)
 	valid.OneOf(&errs, "action", r.Action, Actions()...)
 	fault(len(r.Path) <= PathBytesMax, "path: %d bytes, want at most %d", len(r.Path), PathBytesMax)
+
 	delay := time.Duration(r.Delay)
 	switch r.Action {
 	case Delay:
@@ -126,6 +127,7 @@ func (r Rule) Validate() error {
 	default:
 		fault(delay == 0, "delay: %v, want none with action %s", delay, r.Action)
 	}
+
 	switch r.Action {
 	case Error, Short:
 		_, known := errorNumber(r.Error)
@@ -133,6 +135,7 @@ func (r Rule) Validate() error {
 	default:
 		fault(r.Error == "", "error: %q, want none with action %s", r.Error, r.Action)
 	}
+
 	fault(r.Action != Short || r.Op == Write, "op: %q, want %s with action %s", r.Op, Write, Short)
 	fault(r.After >= 0 && r.After <= CountMax, "after: %d, want 0 to %d", r.After, int64(CountMax))
 	fault(r.Count >= 0 && r.Count <= CountMax, "count: %d, want 0 to %d", r.Count, int64(CountMax))

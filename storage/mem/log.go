@@ -99,22 +99,26 @@ func (l *Log) writable() error {
 func (l *Log) Append(hs *raft.HardState, spans []raft.Span) (wait func() error, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if err := l.writable(); err != nil {
 		return nil, err
 	}
 	if _, err := runs.NewPlan(l.now.state(), hs, spans, nil); err != nil {
 		return nil, fmt.Errorf("append to log: %w", err)
 	}
+
 	b := &batch{done: make(chan struct{})}
 	if hs != nil {
 		copied := *hs
 		b.hs = &copied
 	}
+
 	for _, s := range spans {
 		b.spans = append(b.spans, raft.Span{Prev: s.Prev, Entries: slices.Clone(s.Entries)})
 	}
 	l.now.apply(b)
 	l.pending = append(l.pending, b)
+
 	switch {
 	case l.options.ManualSync:
 		return func() error { <-b.done; return b.err }, nil
@@ -122,6 +126,7 @@ func (l *Log) Append(hs *raft.HardState, spans []raft.Span) (wait func() error, 
 		b.appended = time.Now()
 		return func() error { return l.syncLater(b) }, nil
 	}
+
 	l.sync(len(l.pending))
 	return func() error { return b.err }, nil
 }
@@ -193,9 +198,11 @@ func (l *Log) Crash(percent int, seed uint64) *Log {
 func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if err := l.usable(); err != nil {
 		return raft.Span{}, err
 	}
+
 	first := l.now.first.Last
 	if after < first.Index {
 		return raft.Span{}, fmt.Errorf("read log (%d, %d], log begins after %v: %w",
@@ -205,6 +212,7 @@ func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 		return raft.Span{}, fmt.Errorf("read log (%d, %d], log ends at %v: %w",
 			after, upto, l.now.last(), raft.ErrOutOfRange)
 	}
+
 	from := int(after - first.Index)
 	to := int(upto - first.Index)
 	n := 1
@@ -213,6 +221,7 @@ func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 		size += l.now.entries[from+n].Size()
 		n++
 	}
+
 	return raft.Span{
 		Prev:    raft.EntryID{Term: l.now.term(after), Index: after},
 		Entries: slices.Clone(l.now.entries[from : from+n]),
@@ -232,6 +241,7 @@ func (l *Log) Compact(upto raft.Snapshot) error {
 func (l *Log) compact(upto raft.Snapshot) (*batch, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if err := l.writable(); err != nil {
 		return nil, err
 	}
@@ -241,6 +251,7 @@ func (l *Log) compact(upto raft.Snapshot) (*batch, error) {
 	if err := runs.CheckCompact(l.now.state(), upto, l.now.holds(upto.Last)); err != nil {
 		return nil, fmt.Errorf("compact log: %w", err)
 	}
+
 	b := &batch{compact: &upto, appended: time.Now(), done: make(chan struct{})}
 	l.now.apply(b)
 	l.pending = append(l.pending, b)

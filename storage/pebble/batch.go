@@ -18,10 +18,12 @@ const batchSlackBytes = 256
 func (l *Log) build(hs *raft.HardState, p runs.Plan) (*pebble.Batch, watermark.End, error) {
 	come := l.cutter.Cut(p.Spans)
 	defer l.cutter.Clear()
+
 	size := batchSlackBytes
 	for _, r := range come {
 		size += r.Bytes + runHeaderBytes + runKeyBytes + 16
 	}
+
 	b := builder{batch: l.db.NewBatchWithSize(size), end: l.end}
 	err := l.fill(&b, hs, p.Cut, come)
 	if err == nil {
@@ -44,6 +46,7 @@ func (l *Log) fill(b *builder, hs *raft.HardState, cut raft.Index, come []runs.R
 			return err
 		}
 	}
+
 	for _, r := range come {
 		h := runHeader{first: r.Prev.Index + 1, prevTerm: r.Prev.Term, lastTerm: r.Last.Term, count: r.Count()}
 		if err := b.setRun(h, r.Bytes, r.AppendTo); err != nil {
@@ -60,6 +63,7 @@ func (l *Log) fillCut(b *builder, cut raft.Index) error {
 	if cut <= l.state.First.Index {
 		return b.removeRuns(l.lowest, end)
 	}
+
 	h, entries, err := l.runOf(cut)
 	if err != nil {
 		return err
@@ -70,6 +74,7 @@ func (l *Log) fillCut(b *builder, cut raft.Index) error {
 	if h.last() == cut {
 		return nil
 	}
+
 	head := entries[:cut-h.first+1]
 	encoded := raft.AppendEntries(nil, head)
 	h.count = len(head)

@@ -31,12 +31,14 @@ func (l *Log) Compact(upto raft.Snapshot) error {
 func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if err := l.writable(); err != nil {
 		return nil, err
 	}
 	if !l.state.Changes(upto) {
 		return nil, nil
 	}
+
 	begins := upto.Last == raft.EntryID{}
 	matches := begins
 	err = l.guard(func() (err error) {
@@ -51,10 +53,12 @@ func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	if err := runs.CheckCompact(l.state, upto, matches); err != nil {
 		return nil, fmt.Errorf("compact log: %w", err)
 	}
+
 	last := l.state.Last
 	if !matches {
 		last = upto.Last
 	}
+
 	b := builder{batch: l.db.NewBatch(), end: l.end}
 	err = b.setFirst(upto)
 	switch {
@@ -64,14 +68,17 @@ func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	default:
 		err = errors.Join(err, b.removeRuns(l.lowest, l.state.Last.Index+1))
 	}
+
 	e, endErr := b.finish(last)
 	if err = errors.Join(err, endErr); err != nil {
 		return nil, l.failure.Set(fmt.Errorf("compact log: %w", errors.Join(err, b.batch.Close())))
 	}
+
 	wait, err = l.commit(b.batch, true, watermark.NewMark(e, l.state.HardState))
 	if err != nil {
 		return nil, l.failure.Set(fmt.Errorf("compact log: %w", err))
 	}
+
 	l.state.First = upto.Last
 	l.state.Configuration = upto.Configuration
 	l.state.ConfigurationIndex = upto.ConfigurationIndex
@@ -96,12 +103,14 @@ func (l *Log) has(id raft.EntryID) (bool, error) {
 func (l *Log) drop() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.closed {
 		return nil
 	}
 	if err := l.writable(); err != nil {
 		return err
 	}
+
 	err := l.guard(func() error {
 		end, err := l.droppable()
 		if err != nil || end <= l.lowest {
@@ -111,6 +120,7 @@ func (l *Log) drop() error {
 		l.lowest = end
 		return err
 	})
+
 	if err = errors.Join(err, l.failure.Get()); err != nil {
 		return l.failure.Set(fmt.Errorf("drop compacted log: %w", err))
 	}
@@ -123,6 +133,7 @@ func (l *Log) droppable() (end raft.Index, err error) {
 	if l.db.Metrics().MemTable.Count >= memTablesMax {
 		return 0, nil // Excise might block on a flush; defer the work to the next call
 	}
+
 	keep := l.state.First.Index + 1
 	if l.state.First != l.state.Last {
 		h, _, err := l.runOf(keep)
@@ -131,10 +142,12 @@ func (l *Log) droppable() (end raft.Index, err error) {
 		}
 		keep = h.first
 	}
+
 	levels, err := l.db.SSTables()
 	if err != nil {
 		return 0, err
 	}
+
 	for _, tables := range levels {
 		for _, t := range tables {
 			if last, err := parseRunKey(t.Largest.UserKey); err == nil && last < keep {

@@ -46,10 +46,12 @@ func openPebble(dir string, opts *pebble.Options) (*pebble.DB, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	// Pebble's own file cache keeps at least 64 tables open, regardless of MaxOpenFiles.
 	tables := min(opts.MaxOpenFiles, descriptors.BudgetOf(limit).Tables)
 	opts.FileCache = pebble.NewFileCache(min(tables, runtime.GOMAXPROCS(0)), tables)
 	defer opts.FileCache.Unref() // Pebble holds its own reference
+
 	db, err := pebble.Open(dir, opts)
 	if err != nil {
 		return nil, err

@@ -16,16 +16,19 @@ func (l *Log) forget(b *builder, upto raft.Index) error {
 	if l.tuning.forgetOff {
 		return nil
 	}
+
 	var end raft.Index
 	err := l.guard(func() error {
 		h, _, err := l.runOf(upto)
 		end = h.first
 		return err
 	})
+
 	from := max(l.lowest, l.forgotten, l.inMemory)
 	if err != nil || from >= end {
 		return err
 	}
+
 	l.forgotten = end
 	return b.removeRuns(from, end)
 }

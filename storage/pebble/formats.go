@@ -47,6 +47,7 @@ func checkLayout(fsys vfs.FS, dir string) error {
 	if err != nil {
 		return nil
 	}
+
 	slices.Sort(names)
 	for _, name := range names {
 		path := fsys.PathJoin(dir, name)
@@ -59,6 +60,7 @@ func checkLayout(fsys vfs.FS, dir string) error {
 			return wrongVersion("raft log in "+dir, value[0])
 		}
 	}
+
 	return nil
 }
 
@@ -68,10 +70,12 @@ func readGuard(fsys vfs.FS, path string) (value []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	readable, err := sstable.NewSimpleReadable(file)
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
+
 	options := new(pebble.Options)
 	options.EnsureDefaults()
 	table, err := sstable.NewReader(context.Background(), readable, options.MakeReaderOptions())
@@ -79,11 +83,13 @@ func readGuard(fsys vfs.FS, path string) (value []byte, err error) {
 		return nil, errors.Join(err, readable.Close())
 	}
 	defer func() { err = errors.Join(err, table.Close()) }()
+
 	records, err := table.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, records.Close()) }()
+
 	if found := records.SeekGE(guardKey(), 0); found != nil && string(found.K.UserKey) == string(guardKey()) {
 		read, _, err := found.V.Value(nil)
 		return slices.Clone(read), err

@@ -110,6 +110,7 @@ func openRun(key, value []byte) (runHeader, []byte, error) {
 	if err != nil {
 		return runHeader{}, nil, err
 	}
+
 	if len(value) < runHeaderBytes {
 		return runHeader{}, nil, corrupt("run at %d: %d bytes, need %d", first, len(value), runHeaderBytes)
 	}
@@ -119,6 +120,7 @@ func openRun(key, value []byte) (runHeader, []byte, error) {
 	if got, want := binary.LittleEndian.Uint32(value[runCRCOffset:]), runChecksum(first, value); got != want {
 		return runHeader{}, nil, corrupt("run at %d: checksum %08x, want %08x", first, got, want)
 	}
+
 	h := runHeader{
 		first:    first,
 		prevTerm: raft.Term(binary.LittleEndian.Uint64(value[1:])),

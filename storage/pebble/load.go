@@ -14,6 +14,7 @@ import (
 func (l *Log) Load() (raft.LogState, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.closed {
 		return raft.LogState{}, fmt.Errorf("raft log: %w", raft.ErrClosed)
 	}
@@ -23,6 +24,7 @@ func (l *Log) Load() (raft.LogState, error) {
 	if l.loaded {
 		return l.state, nil
 	}
+
 	err := l.guard(func() error {
 		if err := l.confirm(); err != nil {
 			return err
@@ -32,9 +34,11 @@ func (l *Log) Load() (raft.LogState, error) {
 		}
 		return l.noteCreated()
 	})
+
 	if err = errors.Join(err, l.failure.Get()); err != nil {
 		return raft.LogState{}, l.failure.Set(fmt.Errorf("load log: %w", markCorrupt(err)))
 	}
+
 	l.loaded = true
 	l.inMemory, l.walsSeen = l.state.Last.Index+1, l.wals.Load() // Pebble has flushed the recovered data to tables
 	return l.state, nil
@@ -50,11 +54,13 @@ func (l *Log) load() (state raft.LogState, err error) {
 	if err != nil {
 		return raft.LogState{}, err
 	}
+
 	iter, err := l.runs()
 	if err != nil {
 		return raft.LogState{}, err
 	}
 	defer func() { err = errors.Join(err, iter.Close()) }()
+
 	state.Last = state.First
 	l.lowest = state.First.Index + 1
 	if iter.First() {
@@ -62,12 +68,14 @@ func (l *Log) load() (state raft.LogState, err error) {
 			return raft.LogState{}, err
 		}
 	}
+
 	valid, err := seekRun(iter, state.First)
 	for ; valid && err == nil; valid = iter.Next() {
 		var h runHeader
 		h, err = checkRun(iter, state)
 		state.Last = h.lastID()
 	}
+
 	if err = errors.Join(err, iter.Error()); err != nil {
 		return raft.LogState{}, err
 	}
@@ -87,10 +95,12 @@ func seekRun(iter *pebble.Iterator, first raft.EntryID) (valid bool, err error) 
 	if !iter.SeekLT(runKey(first.Index + 1)) {
 		return iter.First(), iter.Error()
 	}
+
 	value, err := iter.ValueAndErr()
 	if err != nil {
 		return false, err
 	}
+
 	h, _, err := openRun(iter.Key(), value)
 	switch {
 	case err != nil:
@@ -129,20 +139,24 @@ func checkRun(iter *pebble.Iterator, state raft.LogState) (runHeader, error) {
 	if err != nil {
 		return runHeader{}, err
 	}
+
 	h, _, err := openRun(iter.Key(), value)
 	if err != nil {
 		return runHeader{}, err
 	}
+
 	if h.lastTerm < h.prevTerm {
 		return runHeader{}, corrupt("run at %d: term falls from %d to %d", h.first, h.prevTerm, h.lastTerm)
 	}
 	if h.prev() == state.Last {
 		return h, nil
 	}
+
 	// Only the first run may start before state.Last, and only if the compacted prefix ends inside that run.
 	if state.Last != state.First || h.first > state.First.Index || h.last() <= state.First.Index {
 		return runHeader{}, corrupt("run after %v follows entry %v", h.prev(), state.Last)
 	}
+
 	_, entries, err := decodeRun(iter)
 	if err != nil {
 		return runHeader{}, err

@@ -114,34 +114,42 @@ func (l *Log) guard(call func() error) error {
 func (l *Log) Append(hs *raft.HardState, spans []raft.Span) (wait func() error, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if err := l.writable(); err != nil {
 		return nil, err
 	}
+
 	p, err := runs.NewPlan(l.state, hs, spans, l.spans)
 	if err != nil {
 		return nil, fmt.Errorf("append to log: %w", err)
 	}
 	l.spans = p.Spans
 	defer clear(p.Spans)
+
 	if hs == nil && len(p.Spans) == 0 {
 		return func() error { return nil }, nil
 	}
+
 	batch, e, err := l.build(hs, p)
 	if err != nil {
 		return nil, l.failure.Set(fmt.Errorf("append to log: %w", err))
 	}
+
 	next := l.state.HardState
 	if hs != nil {
 		next = *hs
 	}
+
 	wait, err = l.commit(batch, l.options.Sync == storage.SyncFsync, watermark.NewMark(e, next))
 	if err != nil {
 		return nil, l.failure.Set(fmt.Errorf("append to log: %w", err))
 	}
+
 	l.noteMemtable(p)
 	if len(p.Spans) > 0 {
 		l.primeLater()
 	}
+
 	l.state.Last = p.Last
 	l.state.HardState = next
 	return wait, nil
@@ -167,19 +175,23 @@ func (l *Log) commit(batch *pebble.Batch, synced bool, m watermark.Mark) (wait f
 		}
 		return l.db.ApplyNoSyncWait(batch, pebble.Sync)
 	})
+
 	// Pebble reports WAL errors only to its logger.
 	if err = errors.Join(err, l.failure.Get()); err != nil {
 		return nil, err
 	}
+
 	urgent := m.HardState() != watermark.NewMark(m.End, l.state.HardState).HardState()
 	l.end = m.End
 	if !synced {
 		return func() error { return nil }, batch.Close()
 	}
+
 	w := l.watermark
 	if otherWait != nil {
 		return func() error { return errors.Join(otherWait(), w.Note(m, urgent)) }, nil
 	}
+
 	return func() error {
 		if err := batch.SyncWait(); err != nil {
 			return l.failure.Set(fmt.Errorf("sync log: %w", err))
@@ -202,23 +214,28 @@ func (l *Log) Close() error {
 		l.mu.Unlock()
 		return fmt.Errorf("raft log: %w", raft.ErrClosed)
 	}
+
 	l.closed = true
 	panicked := l.panicked
 	l.mu.Unlock()
+
 	close(l.closing)
 	l.readers.Wait()
 	if !panicked {
 		l.priming.Wait()
 		panicked = l.primePanicked
 	}
+
 	var err error
 	if !panicked {
 		err, _ = l.failure.Guard(l.db.Close) // syncs all appends
 	}
+
 	err = errors.Join(err, l.closeWatermark(err == nil && !panicked))
 	if err == nil {
 		err = l.failure.Get() // FailStopFS hides write errors from Pebble, so its Close does not return them
 	}
+
 	if l.claim != nil {
 		err = errors.Join(err, l.claim.Close())
 	}

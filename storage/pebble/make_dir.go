@@ -14,6 +14,7 @@ func MakeDir(fsys vfs.FS, dir string) error {
 	if parent == dir {
 		return nil
 	}
+
 	switch info, err := fsys.Stat(dir); {
 	case err == nil && !info.IsDir():
 		return fmt.Errorf("%s is a file, need a directory", dir)
@@ -29,6 +30,7 @@ func MakeDir(fsys vfs.FS, dir string) error {
 	case err != nil:
 		return fmt.Errorf("stat directory: %w", err)
 	}
+
 	// Sync even if dir existed, because its creator may have crashed before this point.
 	return SyncDir(fsys, parent)
 }

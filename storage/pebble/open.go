@@ -34,10 +34,12 @@ func OpenAfter(o storage.Options, fs vfs.FS, check func() error) (*Log, error) {
 	if fs == nil {
 		fs = SystemFS()
 	}
+
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
+
 	claim, err := storage.NewClaimAfter(o, func() error {
 		err := cmp.Or(logkind.Check(fs.List, o.Dir, logkind.Pebble), CheckFormats(fs, o.Dir))
 		if err != nil || check == nil {
@@ -48,6 +50,7 @@ func OpenAfter(o storage.Options, fs vfs.FS, check func() error) (*Log, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var l *Log
 	if err = needCreated(o, fs, claim); err == nil {
 		logkind.RemoveStaging(fs.List, fs.RemoveAll, o)
@@ -80,9 +83,11 @@ func open(o storage.Options, base vfs.FS, t tuning, claim *storage.Claim) (*Log,
 		closing: make(chan struct{}),
 		failure: storage.NewFailure("raft log engine", o.Logger),
 	}
+
 	if !t.failStopOff {
 		l.fs = NewFailStopFS(base, l.failure)
 	}
+
 	refused, err := l.verify(base)
 	if refused {
 		return l, nil // Load returns the reason
@@ -93,6 +98,7 @@ func open(o storage.Options, base vfs.FS, t tuning, claim *storage.Claim) (*Log,
 	if err != nil {
 		return nil, fmt.Errorf("open raft log: %w", markCorrupt(err))
 	}
+
 	datafiles.Register(base, storage.LogDir(o.Dir), datafiles.Engine{Needed: l.neededTables, Repair: l.repairWAL})
 	o.Logger.Info("raft log open", slog.Uint64("node", uint64(o.Node)), slog.String("dir", o.Dir),
 		slog.Duration("took", time.Since(started)))
@@ -129,10 +135,12 @@ func (l *Log) openEngine() (*pebble.DB, error) {
 	if err := MakeDir(fs, dir); err != nil {
 		return nil, err
 	}
+
 	found, err := pebble.Peek(dir, fs)
 	if err != nil {
 		return nil, err
 	}
+
 	if !t.reopenOff && (!found.Exists || found.FormatMajorVersion < EngineFormat) {
 		// Pebble upgrades the format only after creating the first WAL, so reopen to discard that WAL.
 		db, err := openPebble(dir, engineOptions(o, fs, f, t, wals))
@@ -143,6 +151,7 @@ func (l *Log) openEngine() (*pebble.DB, error) {
 			return nil, err
 		}
 	}
+
 	db, err := openPebble(dir, engineOptions(o, fs, f, t, wals))
 	if err != nil {
 		return nil, err
@@ -150,6 +159,7 @@ func (l *Log) openEngine() (*pebble.DB, error) {
 	if err := t.placeGuard(db); err != nil {
 		return db, err
 	}
+
 	switch {
 	case o.WALPrimeBytes == storage.WALPrimeOff:
 	case found.Exists:
@@ -183,6 +193,7 @@ func placeGuard(db *pebble.DB) error {
 	if err != nil {
 		return fmt.Errorf("place guard: %w", err)
 	}
+
 	return nil
 }
 
@@ -234,13 +245,16 @@ func engineOptions(
 		Logger:                     f,
 		EventListener:              events,
 	}
+
 	if o.WALPrimeBytes != storage.WALPrimeOff {
 		// Prime does not sync its writes. The kernel would write them back in bursts of many megabytes, which delay all other
 		// fsyncs on the disk.
 		opts.WALBytesPerSync = walBytesPerSync
 	}
+
 	opts.TargetFileSizes[0], opts.Levels[0].BlockSize = tableBytes, blockBytes
 	opts.Experimental.ReadSamplingMultiplier = -1
+
 	// Put the hard state and the guard in their own tables. Mixed with entries, they would make all tables overlap.
 	opts.Experimental.SpanPolicyFunc = func(start []byte) (pebble.SpanPolicy, []byte, error) {
 		for _, end := range [][]byte{guardKey(), {prefixRun}} {
@@ -250,6 +264,7 @@ func engineOptions(
 		}
 		return pebble.SpanPolicy{}, nil, nil
 	}
+
 	opts.ApplyCompressionSettings(func() pebble.DBCompressionSettings { return pebble.DBCompressionNone })
 	if t.engine != nil {
 		t.engine(opts)
@@ -285,5 +300,6 @@ func engineEvents(
 			f.Found(fmt.Errorf("%s: %w: %w", info.Path, info.Details, storage.ErrCorrupt)) // info.String includes a stack trace
 		},
 	}
+
 	return events, func(vfs.DiskWriteCategory) bool { return full.Load() > 1 }
 }

@@ -28,6 +28,7 @@ func Prime(db *pebble.DB, key []byte, node uint64, memTableBytes, size int) erro
 	if err := primeWAL(db, piece, primePieces); err != nil { // fill the current WAL
 		return err
 	}
+
 	// Pebble starts with a small memtable and doubles the size of each new one. A batch of half the maximum size makes it
 	// reach the maximum at once.
 	if err := primeMemTable(db, key, make([]byte, full/2-full/primePieces)); err != nil {
@@ -36,6 +37,7 @@ func Prime(db *pebble.DB, key []byte, node uint64, memTableBytes, size int) erro
 	if err := errors.Join(primeWAL(db, piece, primePieces/2), db.Flush()); err != nil {
 		return err
 	}
+
 	for range size/max(1, full) - primedWALsMin/2 {
 		for range primePieces - 1 {
 			if err := primeMemTable(db, key, piece); err != nil {
@@ -46,6 +48,7 @@ func Prime(db *pebble.DB, key []byte, node uint64, memTableBytes, size int) erro
 			return err
 		}
 	}
+
 	for left := int(stagger.Share(node) * float64(full-len(piece))); left > 0; left -= len(piece) {
 		if err := primeMemTable(db, key, piece[:min(left, len(piece))]); err != nil {
 			return err

@@ -56,6 +56,7 @@ func (l *Log) fillWALs() error {
 			return err
 		}
 	}
+
 	return nil
 }
 

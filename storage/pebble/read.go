@@ -19,6 +19,7 @@ func (l *Log) read(after, upto raft.Index, bytesMax int) (span raft.Span, err er
 		return raft.Span{}, fmt.Errorf("read log (%d, %d]: %w", after, upto, err)
 	}
 	defer l.readers.Done()
+
 	err, _ = l.failure.Guard(func() (err error) {
 		defer func() { err = errors.Join(err, iter.Close()) }()
 		span, err = collect(iter, after, upto, bytesMax)
@@ -27,6 +28,7 @@ func (l *Log) read(after, upto raft.Index, bytesMax int) (span raft.Span, err er
 	if err != nil {
 		return raft.Span{}, fmt.Errorf("read log (%d, %d]: %w", after, upto, markCorrupt(err))
 	}
+
 	if after == first.Index && span.Prev != first {
 		return raft.Span{}, fmt.Errorf("read log (%d, %d]: %w", after, upto,
 			corrupt("log begins after %v, its first run after %v", first, span.Prev))
@@ -38,6 +40,7 @@ func (l *Log) read(after, upto raft.Index, bytesMax int) (span raft.Span, err er
 func (l *Log) startRead(after, upto raft.Index) (*pebble.Iterator, raft.EntryID, error) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
+
 	if err := l.usable(); err != nil {
 		return nil, raft.EntryID{}, err
 	}
@@ -47,10 +50,12 @@ func (l *Log) startRead(after, upto raft.Index) (*pebble.Iterator, raft.EntryID,
 	if upto > l.state.Last.Index || after >= upto {
 		return nil, raft.EntryID{}, fmt.Errorf("log ends at %v: %w", l.state.Last, raft.ErrOutOfRange)
 	}
+
 	iter, err := l.runs()
 	if err != nil {
 		return nil, raft.EntryID{}, err
 	}
+
 	l.readers.Add(1)
 	return iter, l.state.First, nil
 }
@@ -81,10 +86,12 @@ func decodeRun(iter *pebble.Iterator) (runHeader, []raft.Entry, error) {
 	if err != nil {
 		return runHeader{}, nil, err
 	}
+
 	h, encoded, err := openRun(iter.Key(), value)
 	if err != nil {
 		return runHeader{}, nil, err
 	}
+
 	entries, err := raft.DecodeEntries(bytes.Clone(encoded), h.count)
 	if err != nil {
 		return runHeader{}, nil, corrupt("run at %d: %v", h.first, err)

@@ -29,6 +29,7 @@ func saveUnlistedTables(dir string, opts *pebble.Options) error {
 	} else if err != nil {
 		return err
 	}
+
 	var listed map[string]bool
 	if found.Exists {
 		if valid, err := validManifest(fsys, found.ManifestFilename); valid || err != nil {
@@ -38,6 +39,7 @@ func saveUnlistedTables(dir string, opts *pebble.Options) error {
 			return err
 		}
 	}
+
 	names, err := fsys.List(dir)
 	names = slices.DeleteFunc(names, func(name string) bool {
 		return !strings.HasSuffix(name, ".sst") || listed[name]
@@ -45,10 +47,12 @@ func saveUnlistedTables(dir string, opts *pebble.Options) error {
 	if err != nil || len(names) == 0 {
 		return err
 	}
+
 	set, err := newSalvageSet(fsys, fsys.PathJoin(dir, watermark.SalvageName))
 	if err == nil && found.Exists {
 		err = vfs.Copy(fsys, found.ManifestFilename, fsys.PathJoin(set, fsys.PathBase(found.ManifestFilename)))
 	}
+
 	for _, name := range names {
 		if err == nil {
 			err = fsys.Rename(fsys.PathJoin(dir, name), fsys.PathJoin(set, name))
@@ -86,6 +90,7 @@ func validManifest(fsys vfs.FS, name string) (valid bool, err error) {
 		return false, err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
+
 	for records := record.NewReader(file, 0); ; {
 		r, err := records.Next()
 		if err == nil {
@@ -120,11 +125,13 @@ func newSalvageSet(fsys vfs.FS, root string) (string, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", err
 	}
+
 	next := 1
 	for _, name := range names {
 		n, _ := strconv.Atoi(name) // 0 for other files
 		next = max(next, n+1)
 	}
+
 	for _, name := range names {
 		if n, _ := strconv.Atoi(name); n > 0 && n <= next-watermark.SalvagesMax {
 			if err := fsys.RemoveAll(fsys.PathJoin(root, name)); err != nil {
@@ -132,6 +139,7 @@ func newSalvageSet(fsys vfs.FS, root string) (string, error) {
 			}
 		}
 	}
+
 	set := fsys.PathJoin(root, strconv.Itoa(next))
 	return set, MakeDir(fsys, set)
 }

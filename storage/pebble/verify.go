@@ -25,12 +25,14 @@ func (l *Log) verify(base vfs.FS) (refused bool, err error) {
 	if l.db == nil {
 		return false, l.verifyWatermark(base)
 	}
+
 	err = l.guard(func() (err error) {
 		if l.state, err = l.load(); err != nil {
 			return err
 		}
 		return l.checkGuard()
 	})
+
 	if err = errors.Join(err, l.failure.Get()); err == nil {
 		err = l.verifyWatermark(base)
 	}
@@ -38,6 +40,7 @@ func (l *Log) verify(base vfs.FS) (refused bool, err error) {
 		_ = l.failure.Set(fmt.Errorf("load log: %w", markCorrupt(err)))
 		return true, nil
 	}
+
 	err = l.guard(l.db.Close)
 	l.db = nil
 	return false, err

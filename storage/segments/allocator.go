@@ -121,6 +121,7 @@ func (s *allocator) work() bool {
 	emptied := s.given
 	spare := s.spare
 	s.mu.Unlock()
+
 	var err error
 	switch {
 	case len(emptied) > 0:
@@ -136,6 +137,7 @@ func (s *allocator) work() bool {
 	default:
 		return false
 	}
+
 	return !errors.Is(err, errStopped) && s.failure.Set(err) == nil
 }
 
@@ -168,11 +170,14 @@ func (s *allocator) retire(emptied *segment) error {
 		s.given = s.given[1:]
 		return nil
 	}
+
 	if err := renamed(s.fs, emptied.path, emptied.sparePath()); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.given, s.spare = s.given[1:], append(s.spare, emptied.sparePath())
 	return nil
 }
@@ -209,8 +214,10 @@ func (s *allocator) prepare(number uint64, spare []string) error {
 		}
 		return err
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.next = next
 	s.ready = true
 	if len(spare) > 0 {
@@ -240,6 +247,7 @@ func create(fs vfs.FS, path string, bytes int64, pause func(time.Duration) bool)
 	if err != nil {
 		return nil, fmt.Errorf("create segment: %w", err)
 	}
+
 	zeros := make([]byte, min(zerosBytes, bytes))
 	for at := int64(0); at < bytes && err == nil; at += int64(len(zeros)) {
 		began := time.Now()
@@ -253,5 +261,6 @@ func create(fs vfs.FS, path string, bytes int64, pause func(time.Duration) bool)
 	if err == nil {
 		err = errors.Join(file.SyncData(), pebble.SyncDir(fs, fs.PathDir(path)))
 	}
+
 	return file, err
 }

@@ -25,13 +25,16 @@ func (l *Log) Compact(upto raft.Snapshot) error {
 func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if err := l.writable(); err != nil {
 		return nil, err
 	}
+
 	log := l.contents.state
 	if !log.Changes(upto) {
 		return nil, nil
 	}
+
 	has := upto.Last == raft.EntryID{} // a snapshot with a zero ID only sets the initial configuration
 	if !has {
 		if has, err = l.has(upto.Last); err != nil {
@@ -44,6 +47,7 @@ func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	if !has {
 		log.Last = upto.Last
 	}
+
 	log.First = upto.Last
 	log.Configuration = upto.Configuration
 	log.ConfigurationIndex = upto.ConfigurationIndex
@@ -51,6 +55,7 @@ func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	l.batch.add(header{kind: kindBegin, prev: log.First, last: log.Last}, func(dst []byte) []byte {
 		return appendBegin(dst, log)
 	})
+
 	if wait, err = l.write(true); err != nil {
 		return nil, l.failure.Set(fmt.Errorf("compact log: %w", err))
 	}

@@ -35,6 +35,7 @@ func (c *contents) apply(h record, s *segment) (err error) {
 	default:
 		err = corrupt("record %d has the unknown kind %d", h.seq, h.kind)
 	}
+
 	c.state.Last = h.last
 	c.end = watermark.End{Seq: h.seq, Chain: h.next, Last: h.last}
 	return err

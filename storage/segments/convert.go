@@ -41,6 +41,7 @@ func Convert(o storage.Options, to string) (changed bool, err error) {
 	if to != logkind.Pebble && to != logkind.Segments {
 		return false, fmt.Errorf("kind of log: %q, want %s or %s", to, logkind.Pebble, logkind.Segments)
 	}
+
 	o = o.WithDefaults()
 	o.WALPrimeBytes = storage.WALPrimeOff
 	if err := o.Validate(); err != nil {
@@ -49,6 +50,7 @@ func Convert(o storage.Options, to string) (changed bool, err error) {
 	if err := checkNode(o); err != nil {
 		return false, err
 	}
+
 	disk, err := newOwnerFS(pebble.SystemFS(), o.Dir)
 	if err == nil {
 		err = disk.createLock(o.Dir)
@@ -56,6 +58,7 @@ func Convert(o storage.Options, to string) (changed bool, err error) {
 	if err != nil {
 		return false, err
 	}
+
 	// A conversion needs the directory lock, but must not count as a start of the node. It therefore runs in the check
 	// callback of NewClaimAfter, and then aborts that call.
 	_, err = storage.NewClaimAfter(o, func() (err error) {
@@ -68,6 +71,7 @@ func Convert(o storage.Options, to string) (changed bool, err error) {
 	if errors.Is(err, errDone) {
 		return changed, nil
 	}
+
 	return changed, err
 }
 
@@ -103,6 +107,7 @@ func (c conversion) run(to string) (changed bool, err error) {
 	if changed, err = c.resume(); err != nil {
 		return false, fmt.Errorf("complete the interrupted conversion in %s: %w", dir, err)
 	}
+
 	from, err := logkind.Of(c.fs.List, dir)
 	switch {
 	case err != nil || from == to:
@@ -110,6 +115,7 @@ func (c conversion) run(to string) (changed bool, err error) {
 	case from == "":
 		return changed, fmt.Errorf("%s has no raft log", dir)
 	}
+
 	if err := c.stage(from, to); err != nil {
 		return changed, fmt.Errorf("convert the raft log in %s from %s to %s: %w", dir, from, to,
 			errors.Join(err, c.fs.RemoveAll(c.staging())))
@@ -126,10 +132,12 @@ func (c conversion) stage(from, to string) (err error) {
 	if _, err := c.fs.Stat(watermark); errors.Is(err, fs.ErrNotExist) {
 		return corrupt("%s is missing: it records how far the log was durable", watermark)
 	}
+
 	// Create a directory and a probe file first, so that a failure to set their owner occurs before the old log is opened.
 	if err := pebble.MakeDir(c.fs, c.staging()); err != nil {
 		return err
 	}
+
 	probe, err := c.fs.Create(filepath.Join(c.staging(), "probe"), vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
@@ -137,11 +145,13 @@ func (c conversion) stage(from, to string) (err error) {
 	if err := probe.Close(); err != nil {
 		return err
 	}
+
 	old, err := openKind(c.options, c.fs, from)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, old.Close()) }()
+
 	staged := c.options
 	staged.Dir = c.staging()
 	return copyLog(old, func() (raftLog, error) { return openKind(staged, c.fs, to) })
@@ -163,6 +173,7 @@ func copyLog(old raftLog, open func() (raftLog, error)) error {
 	if err != nil {
 		return err
 	}
+
 	renewed, err := open()
 	if err != nil {
 		return err
@@ -173,6 +184,7 @@ func copyLog(old raftLog, open func() (raftLog, error)) error {
 	if renewed, err = open(); err != nil {
 		return err
 	}
+
 	got, err := renewed.Load()
 	if err == nil && (got.First != want.First || got.Last != want.Last || got.HardState != want.HardState ||
 		got.ConfigurationIndex != want.ConfigurationIndex || !got.Configuration.Equal(want.Configuration)) {
@@ -186,14 +198,17 @@ func fillFrom(old raftLog, state raft.LogState, renewed raftLog) error {
 	if _, err := renewed.Load(); err != nil {
 		return err
 	}
+
 	begins := raft.Snapshot{
 		Last:               state.First,
 		Configuration:      state.Configuration,
 		ConfigurationIndex: state.ConfigurationIndex,
 	}
+
 	if err := renewed.Compact(begins); err != nil { // a no-op if the snapshot is zero
 		return err
 	}
+
 	write := func(hs *raft.HardState, spans ...raft.Span) error {
 		wait, err := renewed.Append(hs, spans)
 		if err != nil {
@@ -201,6 +216,7 @@ func fillFrom(old raftLog, state raft.LogState, renewed raftLog) error {
 		}
 		return wait()
 	}
+
 	for at := state.First.Index; at < state.Last.Index; {
 		span, err := old.Read(at, state.Last.Index, convertBytes)
 		if err == nil {
@@ -211,5 +227,6 @@ func fillFrom(old raftLog, state raft.LogState, renewed raftLog) error {
 		}
 		at = span.LastIndex()
 	}
+
 	return write(&state.HardState)
 }

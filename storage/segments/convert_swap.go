@@ -61,6 +61,7 @@ func (c conversion) resume() (completed bool, err error) {
 	if err != nil {
 		return false, err
 	}
+
 	for _, to := range []string{logkind.Pebble, logkind.Segments} {
 		committed, err := c.exists(logkind.CommittedDir(c.options.Dir, to))
 		if err != nil {
@@ -75,6 +76,7 @@ func (c conversion) resume() (completed bool, err error) {
 			return true, c.cleanUp()
 		}
 	}
+
 	if completed, err = c.resumeRenaming(); err != nil {
 		return false, err
 	}
@@ -102,6 +104,7 @@ func (c conversion) resumeRenaming() (completed bool, err error) {
 	case slices.Contains(names, storage.WatermarkName):
 		return true, c.installWatermark(converted)
 	}
+
 	return true, nil
 }
 
@@ -111,14 +114,17 @@ func (c conversion) swap(to string) error {
 	if to == logkind.Pebble {
 		from = logkind.Segments
 	}
+
 	// After a process crash, the rename of step 3 or parts of step 4 may not be durable yet.
 	if err := pebble.SyncDir(c.fs, c.log()); err != nil {
 		return err
 	}
+
 	markers, others, err := c.files(c.log(), from)
 	if err != nil {
 		return err
 	}
+
 	remove := func(name string) error { return c.fs.Remove(filepath.Join(c.log(), name)) }
 	if err := c.inOrder(remove, markers, others); err != nil {
 		return err
@@ -129,6 +135,7 @@ func (c conversion) swap(to string) error {
 	if markers, others, err = c.files(storage.LogDir(committed), to); err != nil {
 		return err
 	}
+
 	return c.inOrder(func(name string) error {
 		return c.fs.Rename(filepath.Join(storage.LogDir(committed), name), filepath.Join(c.log(), name))
 	}, others, markers)
@@ -168,10 +175,12 @@ func (c conversion) installWatermark(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	contents, err := io.ReadAll(from)
 	if err = errors.Join(err, from.Close()); err != nil {
 		return err
 	}
+
 	to, err := c.fs.OpenReadWrite(c.path(storage.WatermarkName), vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
@@ -201,5 +210,6 @@ func (c conversion) cleanUp() error {
 			return err
 		}
 	}
+
 	return nil
 }

@@ -19,6 +19,7 @@ const loadBytes = 1 << 20
 func (l *Log) Load() (raft.LogState, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.closed {
 		return raft.LogState{}, fmt.Errorf("raft log: %w", raft.ErrClosed)
 	}
@@ -28,10 +29,12 @@ func (l *Log) Load() (raft.LogState, error) {
 	if l.loaded {
 		return l.contents.state, nil
 	}
+
 	err := l.load()
 	if err = errors.Join(err, l.failure.Get()); err != nil {
 		return raft.LogState{}, l.failure.Set(fmt.Errorf("load log: %w", err))
 	}
+
 	l.loaded = true
 	return l.contents.state, nil
 }
@@ -44,6 +47,7 @@ func (l *Log) load() error {
 	if err := l.contents.check(); err != nil {
 		return fmt.Errorf("%s: %w", storage.LogDir(l.options.Dir), err)
 	}
+
 	rest := l.segments[last+1:]
 	if later, err := l.begun(rest); err != nil {
 		return err
@@ -51,16 +55,19 @@ func (l *Log) load() error {
 		return corrupt("corruption after byte %d of %s, but the log continues in %s",
 			l.segments[last].used, l.segments[last].path, later.path)
 	}
+
 	created := l.claim != nil && l.claim.LogCreated()
 	var discarded []string // the files that are replaced or removed below
 	for _, s := range l.segments[last:] {
 		discarded = append(discarded, l.fs.PathBase(s.path))
 	}
+
 	lost, err := watermark.Verify(watermark.Options{Log: l.options, FS: l.base, Created: created},
 		l.contents.end, l.contents.state.HardState, discarded)
 	if err != nil {
 		return err
 	}
+
 	file, err := l.segments[last].renew(l.fs, l.allocator.bytes, lost)
 	if err != nil {
 		return fmt.Errorf("%s: %w", l.segments[last].path, err)
@@ -77,17 +84,20 @@ func (l *Log) load() error {
 	if err != nil {
 		return err
 	}
+
 	if l.claim != nil {
 		if err := l.claim.NoteLog(); err != nil {
 			return err
 		}
 	}
+
 	l.segments = slices.Clip(l.segments[:last+1])
 	for _, s := range slices.Backward(rest) {
 		if err := removed(l.fs, s.path); err != nil {
 			return err
 		}
 	}
+
 	l.allocator.start(l.segments[last].number + 1)
 	datafiles.Register(l.base, l.allocator.dir, datafiles.Engine{
 		Needed: l.neededSegments,
@@ -127,10 +137,12 @@ func (c *contents) load(file io.ReaderAt, s *segment, oldest bool) error {
 				return err
 			}
 		}
+
 		h, raw, ok, err := records.next()
 		if !ok || (offset == 0 && h.kind != kindBegin) {
 			return err
 		}
+
 		r := record{header: h, at: offset, next: h.next(raw)}
 		if h.kind != kindEntries {
 			r.payload = slices.Clone(raw[headerBytes:])
@@ -138,14 +150,17 @@ func (c *contents) load(file io.ReaderAt, s *segment, oldest bool) error {
 		pending = append(pending, r)
 		end.Seq = h.seq
 		end.Chain = r.next
+
 		if !h.final {
 			continue
 		}
+
 		for _, r := range pending {
 			if err := c.apply(r, s); err != nil {
 				return err
 			}
 		}
+
 		pending = pending[:0]
 		s.used = records.offset
 	}
@@ -168,5 +183,6 @@ func (l *Log) begun(rest []*segment) (*segment, error) {
 			return s, nil
 		}
 	}
+
 	return nil, nil
 }

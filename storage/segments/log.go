@@ -81,30 +81,37 @@ func (l *Log) writable() error {
 func (l *Log) Append(hs *raft.HardState, spans []raft.Span) (wait func() error, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if err := l.writable(); err != nil {
 		return nil, err
 	}
+
 	p, err := runs.NewPlan(l.contents.state, hs, spans, l.spans)
 	if err != nil {
 		return nil, fmt.Errorf("append to log: %w", err)
 	}
 	l.spans = p.Spans
 	defer clear(p.Spans)
+
 	if hs == nil && len(p.Spans) == 0 {
 		return func() error { return nil }, nil
 	}
+
 	come := l.cutter.Cut(p.Spans)
 	defer l.cutter.Clear()
+
 	size := 0
 	for _, r := range come {
 		size += headerBytes + r.Bytes
 	}
+
 	l.begin(size)
 	if hs != nil {
 		l.batch.add(header{kind: kindHardState, last: l.contents.state.Last}, func(dst []byte) []byte {
 			return appendHardState(dst, *hs)
 		})
 	}
+
 	for _, r := range come {
 		l.batch.add(header{kind: kindEntries, prev: r.Prev, last: r.Last}, r.AppendTo)
 	}
@@ -122,26 +129,32 @@ func (l *Log) Close() error {
 		l.mu.Unlock()
 		return fmt.Errorf("raft log: %w", raft.ErrClosed)
 	}
+
 	l.closed = true
 	l.mu.Unlock()
+
 	l.allocator.end()
 	err := l.sync(l.contents.end.Seq)
 	l.reading.Lock() // wait for reads in progress
 	defer l.reading.Unlock()
+
 	var last *watermark.Mark
 	if err == nil {
 		m := watermark.NewMark(l.contents.end, l.contents.state.HardState)
 		last = &m
 	}
+
 	if l.watermark != nil {
 		err = errors.Join(err, l.watermark.Close(last))
 	}
+
 	for _, w := range l.writes {
 		err = errors.Join(err, w.file.Close())
 	}
 	if err == nil {
 		err = l.failure.Get()
 	}
+
 	if l.claim != nil {
 		err = errors.Join(err, l.claim.Close())
 	}

@@ -27,10 +27,12 @@ func OpenAfter(o storage.Options, fsys vfs.FS, check func() error) (*Log, error)
 	if fsys == nil {
 		fsys = pebble.SystemFS()
 	}
+
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
+
 	dir := storage.LogDir(o.Dir)
 	claim, err := storage.NewClaimAfter(o, func() error {
 		if err := cmp.Or(logkind.Check(fsys.List, o.Dir, logkind.Segments), checkFormats(fsys, dir),
@@ -42,6 +44,7 @@ func OpenAfter(o storage.Options, fsys vfs.FS, check func() error) (*Log, error)
 	if err != nil {
 		return nil, err
 	}
+
 	var l *Log
 	found, _, err := list(fsys, dir)
 	if err == nil && claim.LogCreated() && len(found) == 0 {
@@ -54,6 +57,7 @@ func OpenAfter(o storage.Options, fsys vfs.FS, check func() error) (*Log, error)
 	if err != nil {
 		return nil, errors.Join(err, claim.Close())
 	}
+
 	l.claim = claim
 	return l, nil
 }
@@ -81,6 +85,7 @@ func (l *Log) open() (err error) {
 	if err := pebble.MakeDir(l.fs, dir); err != nil {
 		return err
 	}
+
 	l.allocator = allocator{
 		fs:      l.fs,
 		failure: l.failure,
@@ -89,6 +94,7 @@ func (l *Log) open() (err error) {
 		large:   l.segmentBytes() + l.segmentBytes()/4,
 		procs:   procs.Of(l.options.Procs),
 	}
+
 	if l.options.WALPrimeBytes != storage.WALPrimeOff {
 		l.allocator.bytes = min(l.segmentBytes(), int64(l.options.WALPrimeBytes))
 		l.allocator.spares = max(1, l.options.WALPrimeBytes/l.options.MemTableBytes)
@@ -96,6 +102,7 @@ func (l *Log) open() (err error) {
 	if l.segments, l.allocator.spare, err = list(l.fs, dir); err != nil {
 		return err
 	}
+
 	// A crash while a segment is renamed to a spare file can leave both names linked to the same file. Writing to the
 	// spare would then corrupt the segment.
 	for _, s := range l.segments {
@@ -106,15 +113,18 @@ func (l *Log) open() (err error) {
 			l.allocator.spare = slices.Delete(l.allocator.spare, i, i+1)
 		}
 	}
+
 	if len(l.segments) > 0 {
 		// A killed process may have left directory entries unsynced, and later writes depend on them.
 		return errors.Join(pebble.SyncDir(l.fs, dir), l.failure.Get())
 	}
+
 	first := newSegment(l.fs, dir, 1)
 	file, err := create(l.fs, first.path, l.allocator.bytes, nil)
 	if err = errors.Join(err, l.failure.Get()); err != nil {
 		return err
 	}
+
 	l.segments = []*segment{first}
 	return file.Close()
 }
@@ -126,6 +136,7 @@ func checkFormats(fsys vfs.FS, dir string) error {
 	if err != nil {
 		return nil
 	}
+
 	for _, s := range log {
 		file, err := fsys.Open(s.path)
 		if err != nil {
@@ -137,5 +148,6 @@ func checkFormats(fsys vfs.FS, dir string) error {
 			return fmt.Errorf("%s: %w", s.path, err)
 		}
 	}
+
 	return nil
 }

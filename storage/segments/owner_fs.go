@@ -42,6 +42,7 @@ func newOwnerFS(base vfs.FS, dir string) (*ownerFS, error) {
 			}
 		}
 	}
+
 	file, fileErr := statFirst(append(files, filepath.Join(dir, storage.WatermarkName))...)
 	directory, dirErr := statFirst(log, dir)
 	if err := errors.Join(fileErr, dirErr); err != nil {
@@ -126,6 +127,7 @@ func adopt(name string, model fs.FileInfo, mode fs.FileMode) error {
 	if err != nil {
 		return err
 	}
+
 	uid, gid := ownerOf(model)
 	info, err := file.Stat()
 	if err == nil {
@@ -140,6 +142,7 @@ func adopt(name string, model fs.FileInfo, mode fs.FileMode) error {
 		return errors.Join(fmt.Errorf("keep owner %d:%d and mode %v: %w; run this as that owner or as root",
 			uid, gid, mode, err), os.Remove(name))
 	}
+
 	return nil
 }
 

@@ -16,10 +16,12 @@ const readBytes = extentBytes + 16<<10
 func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 	l.reading.RLock()
 	defer l.reading.RUnlock()
+
 	first, extents, err := l.find(after, upto)
 	if err != nil {
 		return raft.Span{}, fmt.Errorf("read log (%d, %d]: %w", after, upto, err)
 	}
+
 	span, err := l.collect(extents, after, upto, bytesMax)
 	if err == nil && after == first.Index && span.Prev != first {
 		err = corrupt("log begins after %v, its first run after %v", first, span.Prev)
@@ -57,10 +59,12 @@ func (l *Log) collect(extents []extent, after, upto raft.Index, bytesMax int) (r
 		for n < len(extents) && extents[n].segment == extents[0].segment {
 			n++
 		}
+
 		last := upto
 		if n < len(extents) {
 			last = min(last, extents[n].first-1)
 		}
+
 		done, err := l.collectFrom(extents[:n], last, &reading)
 		if err != nil {
 			return raft.Span{}, fmt.Errorf("%s: %w", extents[0].segment.path, err)
@@ -70,6 +74,7 @@ func (l *Log) collect(extents []extent, after, upto raft.Index, bytesMax int) (r
 		}
 		extents = extents[n:]
 	}
+
 	return reading.Span(), nil
 }
 
@@ -81,6 +86,7 @@ func (l *Log) collectFrom(extents []extent, last raft.Index, reading *runs.Readi
 		return false, err
 	}
 	defer func() { _ = file.Close() }() // the file is read-only, so the error is irrelevant
+
 	records := scanner{file: file, chunk: readBytes}
 	for i, e := range extents {
 		records.offset = e.offset
@@ -88,17 +94,20 @@ func (l *Log) collectFrom(extents []extent, last raft.Index, reading *runs.Readi
 		if i+1 < len(extents) {
 			upto = min(upto, extents[i+1].first-1)
 		}
+
 		for !done && reading.Next() <= upto {
 			h, record, ok, err := records.next()
 			if err != nil {
 				return false, err
 			}
+
 			if !ok {
 				return false, corrupt("no record at offset %d, want entry %d", records.offset, reading.Next())
 			}
 			if h.kind != kindEntries || h.last.Index < reading.Next() {
 				continue
 			}
+
 			entries, err := decode(h, record, upto)
 			if err != nil {
 				return false, err
@@ -108,6 +117,7 @@ func (l *Log) collectFrom(extents []extent, last raft.Index, reading *runs.Readi
 			}
 		}
 	}
+
 	return done, nil
 }
 

@@ -41,16 +41,19 @@ func (s *scanner) next() (h header, record []byte, ok bool, err error) {
 	if !ok {
 		return header{}, nil, false, nil
 	}
+
 	length := headerBytes + h.bytes
 	if record, err = s.peek(length); err != nil || len(record) < length {
 		return header{}, nil, false, err
 	}
+
 	if checksum(record) != binary.LittleEndian.Uint32(record[crcOffset:]) {
 		return header{}, nil, false, nil
 	}
 	if record[0] != formatVersion { // all versions must keep version, length, sequence, chain and checksum in place
 		return header{}, nil, false, &storage.FormatError{What: "raft log", Found: int(record[0]), Known: formatVersion}
 	}
+
 	s.offset += int64(length)
 	return h, record, true, nil
 }
@@ -63,12 +66,14 @@ func (s *scanner) peek(n int) ([]byte, error) {
 	if want := max(n, s.chunk); cap(s.buffer) < want {
 		s.buffer = make([]byte, want)
 	}
+
 	s.buffer = s.buffer[:cap(s.buffer)]
 	read, err := s.file.ReadAt(s.buffer, s.offset)
 	if err != nil && !errors.Is(err, io.EOF) {
 		s.buffer = s.buffer[:0]
 		return nil, err
 	}
+
 	s.at = s.offset
 	s.buffer = s.buffer[:read]
 	return s.buffer[:min(n, read)], nil

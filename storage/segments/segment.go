@@ -48,6 +48,7 @@ func list(fsys vfs.FS, dir string) (log []*segment, spare []string, err error) {
 	} else if err != nil {
 		return nil, nil, fmt.Errorf("list segments: %w", err)
 	}
+
 	for _, name := range names {
 		if strings.HasSuffix(name, spareEnd) {
 			spare = append(spare, fsys.PathJoin(dir, name))
@@ -62,6 +63,7 @@ func list(fsys vfs.FS, dir string) (log []*segment, spare []string, err error) {
 		}
 		log = append(log, newSegment(fsys, dir, n))
 	}
+
 	slices.SortFunc(log, func(a, b *segment) int { return strings.Compare(a.path, b.path) })
 	slices.Sort(spare)
 	for i, s := range log {
@@ -95,15 +97,18 @@ func (s *segment) renew(fsys vfs.FS, bytes int64, saved bool) (vfs.File, error) 
 	if s.used == 0 && !saved {
 		return fsys.OpenReadWrite(s.path, vfs.WriteCategoryUnspecified)
 	}
+
 	old, err := fsys.Open(s.path)
 	if err != nil {
 		return nil, err
 	}
+
 	temporary := fsys.PathJoin(fsys.PathDir(s.path), logkind.SegmentCopy)
 	file, err := fsys.Create(temporary, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return nil, errors.Join(err, old.Close())
 	}
+
 	buffer := make([]byte, loadBytes)
 	for at := int64(0); at < max(s.used, bytes) && err == nil; at += int64(len(buffer)) {
 		n := max(0, min(s.used-at, int64(len(buffer))))
@@ -112,6 +117,7 @@ func (s *segment) renew(fsys vfs.FS, bytes int64, saved bool) (vfs.File, error) 
 			_, err = file.WriteAt(buffer[:min(int64(len(buffer)), max(s.used, bytes)-at)], at)
 		}
 	}
+
 	if err = errors.Join(err, old.Close()); err == nil {
 		err = errors.Join(file.SyncData(), renamed(fsys, temporary, s.path))
 	}

@@ -54,6 +54,7 @@ func (l *Log) begin(size int) {
 	if cap(l.batch.bytes) > batchBytesKept {
 		l.batch.bytes = nil
 	}
+
 	l.batch = batch{bytes: l.batch.bytes[:0], records: l.batch.records[:0]}
 	current := l.writes[len(l.writes)-1]
 	if current.used > 0 && current.used+int64(size) > l.segmentBytes() {
@@ -81,6 +82,7 @@ func (l *Log) write(synced bool) (wait func() error, err error) {
 			return nil, err
 		}
 	}
+
 	l.batch.seal(l.contents.end)
 	if _, err := to.file.WriteAt(l.batch.bytes, to.used); err != nil {
 		return nil, err
@@ -88,6 +90,7 @@ func (l *Log) write(synced bool) (wait func() error, err error) {
 	if err := l.failure.Get(); err != nil {
 		return nil, err
 	}
+
 	before := l.contents.state.HardState
 	for _, r := range l.batch.records {
 		r.at += to.used
@@ -95,10 +98,12 @@ func (l *Log) write(synced bool) (wait func() error, err error) {
 			return nil, err // Load would reject the record too
 		}
 	}
+
 	to.used += int64(len(l.batch.bytes))
 	if !synced {
 		return func() error { return nil }, nil
 	}
+
 	m := watermark.NewMark(l.contents.end, l.contents.state.HardState)
 	urgent := m.HardState() != watermark.NewMark(m.End, before).HardState()
 	return func() error {
@@ -114,20 +119,24 @@ func (l *Log) syncFull() error {
 	if l.durable.Load() >= l.contents.end.Seq {
 		return nil
 	}
+
 	full := l.writes[:len(l.writes)-1]
 	for _, w := range full {
 		if err := w.file.SyncData(); err != nil {
 			return err
 		}
 	}
+
 	if l.options.Sync == storage.SyncFsync {
 		return nil // Log.sync closes the full segments later
 	}
+
 	for _, w := range full {
 		if err := w.file.Close(); err != nil {
 			return err
 		}
 	}
+
 	l.writes = slices.Clone(l.writes[len(full):])
 	return nil
 }
@@ -136,30 +145,37 @@ func (l *Log) syncFull() error {
 func (l *Log) sync(seq uint64) error {
 	l.syncing.Lock()
 	defer l.syncing.Unlock()
+
 	if l.durable.Load() >= seq {
 		return l.failure.Get()
 	}
+
 	l.mu.RLock()
 	upto := l.contents.end.Seq
 	files := l.writes
 	l.mu.RUnlock()
+
 	for _, w := range files {
 		if err := w.file.SyncData(); err != nil {
 			return l.failure.Set(err)
 		}
 	}
+
 	// An earlier failure may have left a hole before these records.
 	if err := l.failure.Get(); err != nil {
 		return err
 	}
+
 	l.durable.Store(upto)
 	if len(files) == 1 {
 		return nil
 	}
+
 	full := files[:len(files)-1]
 	l.mu.Lock()
 	l.writes = slices.Clone(l.writes[len(full):])
 	l.mu.Unlock()
+
 	for _, w := range full {
 		if err := w.file.Close(); err != nil {
 			return l.failure.Set(err)

@@ -19,6 +19,7 @@ func CheckFormats(o Options, state func(what string, stream io.Reader) error) er
 		return nil
 	}
 	defer func() { _ = file.Close() }()
+
 	stream, _, err := newReader(file)
 	if errors.Is(err, storage.ErrFormat) {
 		return fmt.Errorf("%s: %w", path, err)

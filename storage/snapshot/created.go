@@ -50,9 +50,11 @@ func (c *created) readAt(p []byte, offset uint64) error {
 			}
 			n = copy(p, whole[offset-at:])
 		}
+
 		p = p[n:]
 		offset += uint64(n)
 	}
+
 	return nil
 }
 

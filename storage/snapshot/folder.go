@@ -73,10 +73,12 @@ func (f *Folder) Create(s raft.Snapshot, stream func(write func([]byte) error) e
 	if err := f.usable(); err != nil {
 		return err
 	}
+
 	c, err := f.create(s, stream)
 	if err != nil {
 		return fmt.Errorf("create snapshot %v: %w", s.Last, errors.Join(err, f.removeIfThere(createName)))
 	}
+
 	old := f.created
 	f.created = c
 	f.options.Logger.Info("snapshot created", "index", uint64(s.Last.Index), "bytes", c.size())
@@ -116,11 +118,13 @@ func (f *Folder) encode(out io.Writer, s raft.Snapshot, stream func(write func([
 	if err := s.Configuration.Validate(); err != nil {
 		return nil, err
 	}
+
 	header := encodeHeader(version, appendName(nil, s))
 	w, err := newWriter(out, header, f.options.BytesMax)
 	if err != nil {
 		return nil, err
 	}
+
 	// Fail even if stream ignores a write error.
 	var failed error
 	err = stream(func(p []byte) error {
@@ -129,9 +133,11 @@ func (f *Folder) encode(out io.Writer, s raft.Snapshot, stream func(write func([
 		}
 		return failed
 	})
+
 	if err = errors.Join(failed, err); err != nil {
 		return nil, err
 	}
+
 	trailer, err := w.finish()
 	return &created{name: s, header: header, trailer: trailer, dataBytes: w.data}, err
 }
@@ -149,6 +155,7 @@ func (f *Folder) Read(of raft.EntryID, offset uint64, bytesMax int) (raft.Chunk,
 	if err := f.usable(); err != nil {
 		return raft.Chunk{}, err
 	}
+
 	c := f.created
 	if c == nil || c.name.Last != of {
 		return raft.Chunk{}, fmt.Errorf("read snapshot %v: not found: %w", of, raft.ErrOutOfRange)
@@ -156,6 +163,7 @@ func (f *Folder) Read(of raft.EntryID, offset uint64, bytesMax int) (raft.Chunk,
 	if size := c.size(); offset >= size {
 		return raft.Chunk{}, fmt.Errorf("read snapshot %v at %d: it has %d bytes: %w", of, offset, size, raft.ErrOutOfRange)
 	}
+
 	data := make([]byte, min(uint64(max(1, bytesMax)), c.size()-offset))
 	if err := c.readAt(data, offset); err != nil {
 		if errors.Is(err, storage.ErrCorrupt) {
@@ -164,6 +172,7 @@ func (f *Folder) Read(of raft.EntryID, offset uint64, bytesMax int) (raft.Chunk,
 		}
 		return raft.Chunk{}, fmt.Errorf("read snapshot %v at %d: %w", of, offset, err)
 	}
+
 	return raft.Chunk{
 		Snapshot: c.name,
 		Offset:   offset,
@@ -196,11 +205,13 @@ func (f *Folder) store(c raft.Chunk, name []byte) error {
 			return err
 		}
 	}
+
 	in := f.incoming
 	in.size += uint64(len(c.Data))
 	if in.size > uint64(f.options.BytesMax) {
 		return fmt.Errorf("%w: more than %d bytes", ErrTooLarge, f.options.BytesMax)
 	}
+
 	add := (*incoming).write
 	if in.staging != nil {
 		add = f.stage
@@ -214,11 +225,13 @@ func (f *Folder) store(c raft.Chunk, name []byte) error {
 	if err := f.disk.rename(f.path(incomingName), f.path(receivedName)); err != nil {
 		return err
 	}
+
 	f.incoming = nil
 	f.stored = true
 	if err := errors.Join(f.disk.syncDir(f.options.Dir), in.file.Close()); err != nil {
 		return err
 	}
+
 	f.options.Logger.Info("snapshot received", "index", uint64(c.Snapshot.Last.Index), "bytes", in.size)
 	return nil
 }
@@ -233,6 +246,7 @@ func (f *Folder) begin(name []byte) error {
 			return err
 		}
 	}
+
 	out, err := f.disk.create(f.path(incomingName))
 	if err != nil {
 		return err
@@ -263,6 +277,7 @@ func (f *Folder) Received() (s raft.Snapshot, state io.ReadCloser, ok bool, err 
 	if err := f.usable(); err != nil {
 		return raft.Snapshot{}, nil, false, err
 	}
+
 	in, err := f.disk.open(f.path(receivedName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return raft.Snapshot{}, nil, false, nil
@@ -270,10 +285,12 @@ func (f *Folder) Received() (s raft.Snapshot, state io.ReadCloser, ok bool, err 
 	if err != nil {
 		return raft.Snapshot{}, nil, false, fmt.Errorf("open received snapshot: %w", err)
 	}
+
 	info, err := in.Stat()
 	if err != nil {
 		return raft.Snapshot{}, nil, false, fmt.Errorf("open received snapshot: %w", errors.Join(err, in.Close()))
 	}
+
 	r, s, err := newReader(io.NewSectionReader(in, 0, info.Size()))
 	if err != nil {
 		return raft.Snapshot{}, nil, false, fmt.Errorf("open received snapshot: %w", errors.Join(err, in.Close()))

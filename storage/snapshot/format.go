@@ -59,13 +59,16 @@ func decodeName(src []byte) (raft.Snapshot, error) {
 		}
 		numbers[i], rest = v, rest[n:]
 	}
+
 	if numbers[3] != uint64(len(rest)) {
 		return raft.Snapshot{}, corrupt("snapshot metadata: configuration of %d bytes in %d", numbers[3], len(rest))
 	}
+
 	configuration, err := raft.DecodeConfiguration(rest)
 	if err != nil {
 		return raft.Snapshot{}, corrupt("snapshot metadata: %v", err)
 	}
+
 	s := raft.Snapshot{
 		Last:               raft.EntryID{Term: raft.Term(numbers[0]), Index: raft.Index(numbers[1])},
 		ConfigurationIndex: raft.Index(numbers[2]),

@@ -37,23 +37,28 @@ func newReader(in io.Reader) (*reader, raft.Snapshot, error) {
 	if !bytes.HasPrefix(fixed, []byte(magic)) {
 		return nil, raft.Snapshot{}, corrupt("snapshot begins with %q", fixed[:len(magic)])
 	}
+
 	v := fixed[len(magic)]
 	r.receipt = v == versionReceipt
 	if v != version && !r.receipt {
 		return nil, raft.Snapshot{}, &storage.FormatError{What: "snapshot", Found: int(v), Known: versionReceipt}
 	}
+
 	size := binary.LittleEndian.Uint32(fixed[len(magic)+1:])
 	if size > nameBytesMax {
 		return nil, raft.Snapshot{}, corrupt("snapshot metadata has %d bytes, at most %d", size, nameBytesMax)
 	}
+
 	header := append(fixed, make([]byte, int(size)+checksumBytes)...)
 	if err := r.fill(header[headerFixedBytes:]); err != nil {
 		return nil, raft.Snapshot{}, err
 	}
+
 	body := header[:len(header)-checksumBytes]
 	if got, want := binary.LittleEndian.Uint32(header[len(body):]), crc32.Checksum(body, castagnoli); got != want {
 		return nil, raft.Snapshot{}, corrupt("header of snapshot: checksum %08x, want %08x", got, want)
 	}
+
 	s, err := decodeName(body[headerFixedBytes:])
 	r.whole = crc32.Checksum(header, castagnoli)
 	return r, s, err
@@ -102,10 +107,12 @@ func (r *reader) next() error {
 	if r.block == nil {
 		r.block = make([]byte, blockBytes)
 	}
+
 	header := r.block[:blockHeaderBytes]
 	if err := r.fill(header); err != nil {
 		return err
 	}
+
 	n := int(binary.LittleEndian.Uint32(header))
 	if n == 0 {
 		return r.end()
@@ -113,6 +120,7 @@ func (r *reader) next() error {
 	if n > blockDataBytes || r.short {
 		return corrupt("block %d of snapshot has %d bytes", r.blocks, n)
 	}
+
 	block := r.block[:blockHeaderBytes+n]
 	if err := r.fill(block[blockHeaderBytes:]); err != nil {
 		return err
@@ -120,6 +128,7 @@ func (r *reader) next() error {
 	if err := checkBlock(block, r.blocks); err != nil {
 		return err
 	}
+
 	r.whole = crc32.Update(r.whole, castagnoli, block)
 	r.rest = block[blockHeaderBytes:]
 	r.blocks++

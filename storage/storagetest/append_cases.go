@@ -113,6 +113,7 @@ func testInvalidAppend(s *subject) {
 	if _, err := s.log.Append(nil, []raft.Span{hole}); !errors.Is(err, raft.ErrOutOfRange) {
 		s.Errorf("Append after a gap = %v, want ErrOutOfRange", err)
 	}
+
 	other := raft.Span{Prev: raft.EntryID{Term: 2, Index: 3}, Entries: hole.Entries}
 	if _, err := s.log.Append(nil, []raft.Span{other}); err == nil {
 		s.Error("Append after an entry of another term was accepted")
@@ -120,6 +121,7 @@ func testInvalidAppend(s *subject) {
 	if _, err := s.log.Append(&raft.HardState{Term: 1, Commit: 4}, nil); !errors.Is(err, raft.ErrOutOfRange) {
 		s.Errorf("Append with a commit index beyond the log = %v, want ErrOutOfRange", err)
 	}
+
 	// A rejected call is not a sticky error.
 	s.grow(1, 1, 10)
 	s.reopen()
@@ -145,8 +147,10 @@ func testRandomAgainstModel(s *subject) {
 		default:
 			s.grow(term, 1+rng.IntN(20), rng.IntN(200))
 		}
+
 		s.check()
 	}
+
 	s.reopen()
 }
 
@@ -170,6 +174,7 @@ func testReadWhileAppending(s *subject) {
 			}
 		})
 	}
+
 	for i := range 100 {
 		s.mustAppend(nil, spanOf(s.model, 10+raft.Index(i%7), raft.Term(2+i), 8, 50))
 	}

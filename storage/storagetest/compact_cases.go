@@ -29,6 +29,7 @@ func testCompact(s *subject) {
 		s.grow(1, 4, 10)
 	}
 	s.grow(2, 4, 10)
+
 	for _, upto := range []raft.Index{2, 4, 9, 10, 22, 24} {
 		s.compact(s.model.Snapshot(upto))
 		s.check()
@@ -38,6 +39,7 @@ func testCompact(s *subject) {
 		}
 		s.reopen()
 	}
+
 	s.wantReadError(24, 25, raft.ErrOutOfRange)
 	s.grow(3, 3, 10)
 	s.reopen()
@@ -91,10 +93,12 @@ func testCompactThenTruncate(s *subject) {
 	s.reopen()
 	s.mustAppend(nil, spanOf(s.model, 4, 3, 2, 10))
 	s.check()
+
 	below := raft.Span{Prev: raft.EntryID{Term: 1, Index: 3}, Entries: spanOf(s.model, 4, 4, 1, 10).Entries}
 	if _, err := s.log.Append(nil, []raft.Span{below}); !errors.Is(err, raft.ErrCompacted) {
 		s.Errorf("Append below the compacted prefix = %v, want ErrCompacted", err)
 	}
+
 	s.reopen()
 	// Compact the first entries of one append, and truncate its last entries.
 	s.grow(3, 12, 10)
@@ -122,11 +126,13 @@ func testCompactBeyondEnd(s *subject) {
 	s.reopen()
 	s.grow(5, 3, 30)
 	s.compact(logmodel.SnapshotOf(raft.EntryID{Term: 7, Index: 1 << 40})) // far beyond the end of the log
+
 	wait := s.append(nil, spanOf(s.model, 1<<40, 7, 3, 30))
 	s.check()
 	if err := wait(); err != nil {
 		s.Fatal(err)
 	}
+
 	s.reopen()
 	s.compact(s.model.Snapshot(1<<40 + 2))
 	s.reopen()
@@ -144,9 +150,11 @@ func testCompactWithConflict(s *subject) {
 		s.check()
 		s.wantReadError(first+at-1, first+at, raft.ErrCompacted)
 		s.wantReadError(first+at, first+at+1, raft.ErrOutOfRange)
+
 		if i%2 == 0 {
 			s.reopen()
 		}
+
 		s.mustAppend(&raft.HardState{Term: term, Commit: first + at}, spanOf(s.model, first+at, term, 2, 30))
 		s.check()
 		s.reopen()
@@ -172,6 +180,7 @@ func testInvalidCompact(s *subject) {
 	unsorted.Configuration = raft.Configuration{Members: []raft.Member{{ID: 2, Voter: true}, {ID: 1, Voter: true}}}
 	later := s.model.Snapshot(4)
 	later.ConfigurationIndex = 5
+
 	for name, upto := range map[string]raft.Snapshot{
 		"with a bad configuration":     unsorted,
 		"with a later configuration":   later,
@@ -182,6 +191,7 @@ func testInvalidCompact(s *subject) {
 		}
 		s.check()
 	}
+
 	// A rejected call is not a sticky error.
 	s.grow(2, 1, 10)
 	s.reopen()
@@ -201,6 +211,7 @@ func testReadWhileCompacting(s *subject) {
 					return
 				default:
 				}
+
 				got, err := s.log.Read(after, 40, 1<<20)
 				if err == nil {
 					err = logmodel.SameEntries(got.Entries, all.Entries[after:])
@@ -214,6 +225,7 @@ func testReadWhileCompacting(s *subject) {
 			}
 		})
 	}
+
 	for upto := raft.Index(1); upto <= 39; upto += 2 {
 		s.compact(s.model.Snapshot(upto))
 	}
@@ -234,11 +246,13 @@ func testLargeConfiguration(s *subject) {
 			Address:  strings.Repeat("a", raft.AddressBytesMax),
 		})
 	}
+
 	s.grow(1, 5, 10)
 	upto := s.model.Snapshot(3)
 	upto.Configuration = raft.Configuration{Members: members, LastID: 1 << 60}
 	s.compact(upto)
 	s.reopen()
+
 	// Also test an empty configuration, as on a server that has not received one.
 	upto = s.model.Snapshot(4)
 	upto.Configuration = raft.Configuration{}
@@ -251,6 +265,7 @@ func testCompactFails(s *subject) {
 	if s.disk.Fail == nil {
 		s.Skip("this disk cannot fail")
 	}
+
 	s.grow(1, 5, 10)
 	cause := errors.New("input/output error")
 	s.disk.Fail(cause)
@@ -259,9 +274,11 @@ func testCompactFails(s *subject) {
 			s.Errorf("Compact on a failed disk = %v, want %v", err, cause)
 		}
 	}
+
 	if _, err := s.log.Append(&raft.HardState{Term: 9}, nil); !errors.Is(err, cause) {
 		s.Errorf("Append after a failed Compact = %v, want %v", err, cause)
 	}
+
 	_ = s.log.Close()
 	s.log = nil
 }

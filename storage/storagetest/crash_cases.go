@@ -54,6 +54,7 @@ func testCrashKeepsPrefix(s *subject) {
 				acknowledged = i + 1
 			}
 		}
+
 		s.crash(keptPercents[round%len(keptPercents)], uint64(round))
 		found, err := s.recover(snapshots)
 		if err != nil {
@@ -72,10 +73,12 @@ func (s *subject) recover(snapshots []logmodel.State) (int, error) {
 		return 0, fmt.Errorf("open after a crash: %w", err)
 	}
 	s.log = log
+
 	state, err := log.Load()
 	if err != nil {
 		return 0, fmt.Errorf("load after a crash: %w", err)
 	}
+
 	// Search backward, because a step without effect has the same state as its predecessor.
 	for i, m := range slices.Backward(snapshots) {
 		if m.Is(state) {
@@ -107,6 +110,7 @@ func testFailureIsSticky(s *subject) {
 	if s.disk.Fail == nil {
 		s.Skip("this disk cannot fail")
 	}
+
 	s.grow(1, 3, 10)
 	cause := errors.New("input/output error")
 	s.disk.Fail(cause)
@@ -117,6 +121,7 @@ func testFailureIsSticky(s *subject) {
 	if !errors.Is(err, cause) {
 		s.Fatalf("write on a failed disk = %v, want %v", err, cause)
 	}
+
 	for range 3 {
 		wait, err := s.log.Append(&raft.HardState{Term: 9}, nil)
 		if err == nil {
@@ -126,6 +131,7 @@ func testFailureIsSticky(s *subject) {
 			s.Errorf("write after a failure = %v, want %v", err, cause)
 		}
 	}
+
 	// Close may or may not report the failure again, but it must return.
 	_ = s.log.Close()
 	s.log = nil

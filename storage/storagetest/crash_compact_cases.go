@@ -83,6 +83,7 @@ func (s *subject) crashAfter(steps []step, term raft.Term, seed uint64) {
 			acknowledged = i + 1
 		}
 	}
+
 	s.crash(keptPercents[seed%uint64(len(keptPercents))], seed)
 	found, err := s.recover(states)
 	if err != nil {
@@ -104,6 +105,7 @@ func testCrashDuringCompaction(s *subject) {
 		if i%2 == 1 {
 			upto = logmodel.SnapshotOf(raft.EntryID{Term: term + 1, Index: first + 6})
 		}
+
 		states := []logmodel.State{s.model, s.model.Compact(upto)}
 		log := s.log
 		began := make(chan struct{})
@@ -116,10 +118,12 @@ func testCrashDuringCompaction(s *subject) {
 		for range rng.IntN(300) {
 			runtime.Gosched()
 		}
+
 		after := s.disk.Crash(keptPercents[i%len(keptPercents)], uint64(i))
 		if err := <-ended; err != nil {
 			s.Fatal(err)
 		}
+
 		_ = log.Close()
 		s.log = nil
 		s.disk = after

@@ -14,6 +14,7 @@ func testReadLimits(s *subject) {
 	for range 4 {
 		s.grow(1, 5, dataBytes)
 	}
+
 	s.grow(2, 5, dataBytes)
 	cases := []struct {
 		after, upto raft.Index
@@ -31,6 +32,7 @@ func testReadLimits(s *subject) {
 		{19, 21, 1 << 20, 2},
 		{24, 25, 0, 1},
 	}
+
 	for _, c := range cases {
 		got, err := s.log.Read(c.after, c.upto, c.bytesMax)
 		if err != nil || len(got.Entries) != c.want {
@@ -45,6 +47,7 @@ func testReadLimits(s *subject) {
 			s.Errorf("Read(%d, %d, %d): %v", c.after, c.upto, c.bytesMax, err)
 		}
 	}
+
 	s.wantReadError(0, 26, raft.ErrOutOfRange)
 	s.wantReadError(25, 26, raft.ErrOutOfRange)
 	s.wantReadError(25, 25, raft.ErrOutOfRange)
@@ -70,6 +73,7 @@ func testClosed(s *subject) {
 	s.close()
 	ended := make(chan error, 1)
 	go func() { ended <- wait() }()
+
 	select {
 	case err := <-ended:
 		if err != nil {
@@ -78,6 +82,7 @@ func testClosed(s *subject) {
 	case <-time.After(10 * time.Second):
 		s.Fatal("a wait did not return after Close")
 	}
+
 	if _, err := log.Append(nil, []raft.Span{spanOf(s.model, 4, 1, 1, 10)}); !errors.Is(err, raft.ErrClosed) {
 		s.Errorf("Append after Close = %v, want ErrClosed", err)
 	}
@@ -93,5 +98,6 @@ func testClosed(s *subject) {
 	if err := log.Close(); !errors.Is(err, raft.ErrClosed) {
 		s.Errorf("second Close = %v, want ErrClosed", err)
 	}
+
 	s.open()
 }

@@ -49,6 +49,7 @@ func Run(t *testing.T, newDisk func(t *testing.T) Disk) {
 		{"FailureIsSticky", testFailureIsSticky},
 		{"CompactFails", testCompactFails},
 	}
+
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			s := &subject{T: t, disk: newDisk(t)}

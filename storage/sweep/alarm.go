@@ -106,15 +106,18 @@ func (h *history) run(lives int) error {
 		if err := h.begin(); err != nil {
 			return fmt.Errorf("run %d: %w", life, err)
 		}
+
 		for step := range 5 + h.rng.IntN(40) {
 			if err := errors.Join(h.step(), h.checkClones()); err != nil {
 				return errors.Join(fmt.Errorf("run %d, step %d: %w", life, step, err), h.log.Close())
 			}
 		}
+
 		if err := h.end(); err != nil {
 			return fmt.Errorf("run %d: %w", life, err)
 		}
 	}
+
 	return nil
 }
 
@@ -124,6 +127,7 @@ func (h *history) check(fs vfs.FS, acked raft.HardState) (storagetest.Log, raft.
 	if err != nil {
 		return nil, raft.LogState{}, err
 	}
+
 	state, err := l.Load()
 	if err == nil && state.HardState.Recover != (raft.EntryID{}) {
 		err = fmt.Errorf("false alarm: %+v", state)
@@ -134,6 +138,7 @@ func (h *history) check(fs vfs.FS, acked raft.HardState) (storagetest.Log, raft.
 	if err != nil {
 		return nil, state, errors.Join(err, l.Close())
 	}
+
 	return l, state, nil
 }
 
@@ -160,11 +165,13 @@ func (h *history) end() error {
 	} else if err := h.settle(); err != nil {
 		return err
 	}
+
 	h.sweep.Outcome(kind)
 	h.waits = nil
 	if err := errors.Join(h.log.Close(), h.checkClones()); err != nil {
 		return err
 	}
+
 	h.fs = fs
 	return nil
 }
@@ -245,13 +252,16 @@ func (h *history) appendEntries() error {
 		}
 		term++
 	}
+
 	s := raft.Span{Prev: prev}
 	for range 1 + h.rng.IntN(4) {
 		s.Entries = append(s.Entries, raft.Entry{Term: term, Kind: raft.EntryCommand, Data: []byte("entry")})
 	}
+
 	if h.rng.IntN(6) == 0 {
 		s.Entries[0].Data = bytes.Repeat([]byte{byte(term)}, 200<<10)
 	}
+
 	hs := &raft.HardState{Term: max(term, state.HardState.Term), Vote: state.HardState.Vote, Commit: floor}
 	if h.rng.IntN(3) == 0 {
 		hs = nil

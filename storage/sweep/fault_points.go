@@ -26,6 +26,7 @@ func (s *Subject[S]) FaultPoints(seed uint64, step int) ([]FaultPoint, error) {
 	if err := s.Live(fs, NewLedger(s.Initial), rand.New(rand.NewPCG(seed, 1))); err != nil {
 		return nil, fmt.Errorf("fault-free run: %w", err)
 	}
+
 	var kinds []Kind
 	fs.Quiet(func() { kinds = slices.Clone(seen) })
 	var points []FaultPoint
@@ -45,6 +46,7 @@ func (s *Subject[S]) FaultPoints(seed uint64, step int) ([]FaultPoint, error) {
 			}
 		}
 	}
+
 	return points, nil
 }
 
@@ -69,10 +71,12 @@ func (s *Subject[S]) Fails(sw *Sweep, seed uint64, point FaultPoint) error {
 	err := s.Live(fs, ledger, rand.New(rand.NewPCG(seed, 1)))
 	var failed Op
 	fs.Quiet(func() { failed = met })
+
 	if failed.Number == 0 {
 		sw.Outcome("not reached") // the engine's background work varies between runs
 		return err
 	}
+
 	sw.Fault(point.Fault.Name)
 	switch {
 	case Violated(err):
@@ -91,6 +95,7 @@ func (s *Subject[S]) Fails(sw *Sweep, seed uint64, point FaultPoint) error {
 	default:
 		sw.Outcome("stopped")
 	}
+
 	if err := s.check(sw, disk, ledger.Possible(), cuts(1)); err != nil {
 		return fmt.Errorf("%s at %v: %w", point.Fault.Name, failed, err)
 	}
@@ -121,6 +126,7 @@ func (s *Sweep) EachFault(lives, step int, subject faulty) {
 			all = append(all, lifePoint{seed, point})
 		}
 	}
+
 	s.Each(len(all), func(i int) error {
 		if i >= len(all) { // a case selected with RAFTMARK_STORAGE_CASE may be out of range
 			return fmt.Errorf("this run has only %d cases; the count depends on the engine's background work", len(all))

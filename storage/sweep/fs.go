@@ -118,6 +118,7 @@ func (h hook) Before(kind Kind, path string) hookfs.Verdict {
 	if kind == Sync {
 		f.lost[path] = true
 	}
+
 	return hookfs.Verdict{Skip: true, Half: fault.Short, Err: &fs.PathError{Op: kind.String(), Path: path, Err: fault.Err}}
 }
 

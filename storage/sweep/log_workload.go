@@ -36,11 +36,13 @@ func loadLog(open func() (storagetest.Log, error), possible []LogState) (storage
 	if err != nil {
 		return nil, LogState{}, fmt.Errorf("open: %w", err)
 	}
+
 	got, err := log.Load()
 	if err != nil {
 		_ = log.Close()
 		return nil, LogState{}, fmt.Errorf("load: %w", err)
 	}
+
 	// Search backward, because a step without effect has the same state as its predecessor.
 	for _, s := range slices.Backward(possible) {
 		if s.Is(got) {
@@ -51,6 +53,7 @@ func loadLog(open func() (storagetest.Log, error), possible []LogState) (storage
 			return log, s, nil
 		}
 	}
+
 	_ = log.Close()
 	return nil, LogState{}, Violation("loaded %+v; %v is acknowledged, and %d later states are possible, up to %v",
 		got, possible[0], len(possible)-1, possible[len(possible)-1])
@@ -94,6 +97,7 @@ func MemoryLog[L storagetest.Log](
 		}
 		return nil
 	}
+
 	return life.live(steps)
 }
 
@@ -121,6 +125,7 @@ func (l *logWorkload) live(steps int) error {
 	if err := l.start(); err != nil {
 		return err
 	}
+
 	for range steps {
 		err := l.step()
 		if err == nil && l.stepped != nil {
@@ -130,6 +135,7 @@ func (l *logWorkload) live(steps int) error {
 			return l.stopped(err)
 		}
 	}
+
 	if err := l.stop(); err != nil {
 		return l.stopped(err)
 	}
@@ -166,11 +172,13 @@ func (l *logWorkload) stopped(err error) error {
 	if Violated(err) {
 		return err
 	}
+
 	for _, p := range l.pending {
 		if p.wait() == nil {
 			l.ledger.Done(p.number) // the append may have been synced before the failure
 		}
 	}
+
 	for range 2 {
 		span := drawSpan(l.rng, l.state, l.state.Last().Index, l.state.Last().Term+1, false)
 		wait, again := l.log.Append(nil, []raft.Span{span})
@@ -181,6 +189,7 @@ func (l *logWorkload) stopped(err error) error {
 			return Violation("an append after %w was acknowledged", err)
 		}
 	}
+
 	beyond := raft.EntryID{Term: l.state.Last().Term + 1, Index: l.state.Last().Index + 1}
 	if l.log.Compact(logmodel.SnapshotOf(beyond)) == nil {
 		return Violation("a compaction after %w was acknowledged", err)
@@ -209,6 +218,7 @@ func (l *logWorkload) step() error {
 			return err
 		}
 	}
+
 	switch n := l.rng.IntN(100); {
 	case n < 60:
 		return l.append(false)
@@ -233,14 +243,17 @@ func (l *logWorkload) append(cut bool) error {
 	if cut || term == 0 {
 		term++
 	}
+
 	after := s.Last().Index
 	if low := max(s.First().Index, s.HardState.Commit); cut && low < after {
 		after -= raft.Index(l.rng.IntN(int(after - low + 1)))
 	}
+
 	spans := []raft.Span{drawSpan(l.rng, s, after, term, l.rng.IntN(12) == 0)}
 	if next := s.Append(nil, spans); l.rng.IntN(6) == 0 {
 		spans = append(spans, drawSpan(l.rng, next, spans[0].LastIndex(), term, false))
 	}
+
 	var hs *raft.HardState
 	if term != s.HardState.Term || l.rng.IntN(2) == 0 {
 		commit := max(s.HardState.Commit, min(s.First().Index, after))
@@ -285,11 +298,13 @@ func (l *logWorkload) compact() error {
 	default:
 		upto = logmodel.SnapshotOf(raft.EntryID{Term: s.Last().Term + 1, Index: last + 1 + raft.Index(l.rng.IntN(4))})
 	}
+
 	next := s.Compact(upto)
 	number := l.ledger.Begin(next)
 	if err := l.log.Compact(upto); err != nil {
 		return err
 	}
+
 	l.ledger.Done(number)
 	l.state = next
 	return nil

@@ -96,6 +96,7 @@ func (s *Subject[S]) EveryPoint(sw *Sweep, seed uint64, seeds int) error {
 	if err != nil {
 		return err
 	}
+
 	return s.check(sw, disk, ledger.Possible(), cuts(seeds))
 }
 
@@ -120,6 +121,7 @@ func (s *Subject[S]) Lives(sw *Sweep, seed uint64, lives int) error {
 		if rng.IntN(3) == 0 {
 			l.last = 1 + rng.IntN(60) // crash during open
 		}
+
 		fs := NewFS(disk, l.watch)
 		err := s.Live(fs, ledger, rand.New(rand.NewPCG(seed, uint64(100+life))))
 		fs.Quiet(func() { // a failed engine may still have background work running
@@ -131,16 +133,19 @@ func (s *Subject[S]) Lives(sw *Sweep, seed uint64, lives int) error {
 		if Violated(err) || l.next == nil {
 			return fmt.Errorf("run %d, power off at operation %d: %w", life, l.last, err)
 		}
+
 		sw.Clone()
 		if err := s.Check(l.next.CrashClone(vfs.CrashCloneCfg{}), l.possible); err != nil {
 			sw.Outcome("wrong after a crash")
 			return fmt.Errorf("run %d, power off at operation %d with %d %% of the unsynced data kept: %w",
 				life, l.last, l.way.percent, err)
 		}
+
 		sw.Outcome("as acknowledged")
 		disk = l.next
 		ledger = &Ledger[S]{states: l.possible}
 	}
+
 	return nil
 }
 

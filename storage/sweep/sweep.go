@@ -104,6 +104,7 @@ func (s *Sweep) Each(n int, run func(i int) error) {
 		s.one(i, run)
 		return
 	}
+
 	var group sync.WaitGroup
 	numbers := make(chan int)
 	for range runtime.GOMAXPROCS(0) {
@@ -113,10 +114,12 @@ func (s *Sweep) Each(n int, run func(i int) error) {
 			}
 		})
 	}
+
 	began := 0
 	for ; began < n && !s.givenUp() && !s.late(); began++ {
 		numbers <- began
 	}
+
 	close(numbers)
 	group.Wait()
 	if began < n && s.late() {
@@ -149,12 +152,14 @@ func (s *Sweep) one(i int, run func(i int) error) {
 func (s *Sweep) finish() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.cases == 0 || len(s.outcomes) == 0 {
 		s.t.Errorf("sweep of %s: %d cases and %d outcomes: nothing was exercised", s.what, s.cases, len(s.outcomes))
 	}
 	if s.t.Failed() {
 		s.outcomes["FAILED"] = max(1, s.failures)
 	}
+
 	row := s.row()
 	s.t.Log(row)
 	if dir := os.Getenv(rowsVariable); dir != "" {

@@ -116,6 +116,7 @@ func (a *active) queued(at link, n int, now time.Time, limit time.Duration) (thr
 	at.lane = ""
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	free := a.free[at]
 	if idle := now.Add(-burst); free.Before(idle) {
 		free = idle
@@ -125,6 +126,7 @@ func (a *active) queued(at link, n int, now time.Time, limit time.Duration) (thr
 		return free, false
 	}
 	a.free[at] = free
+
 	if free.Before(now) {
 		return now, true
 	}
@@ -163,6 +165,7 @@ func (rs *rules) schedule(at link, n int, now time.Time) delivery {
 		if !a.covers(at) {
 			continue
 		}
+
 		switch a.Action {
 		case Cut:
 			if a.healed.Load() {
@@ -185,11 +188,14 @@ func (rs *rules) schedule(at link, n int, now time.Time) delivery {
 				p.due = through
 			}
 		}
+
 		a.hits.Add(1)
 	}
+
 	if some {
 		late += p.roundTrip
 	}
+
 	p.due = p.due.Add(late)
 	return p
 }
@@ -201,6 +207,7 @@ func (rs *rules) scheduleDatagram(at link, n int, now time.Time) (hold time.Dura
 		if !a.covers(at) {
 			continue
 		}
+
 		lost := false
 		switch a.Action {
 		case Cut:
@@ -220,10 +227,12 @@ func (rs *rules) scheduleDatagram(at link, n int, now time.Time) (hold time.Dura
 			lost = !ok
 			queued = max(queued, through.Sub(now))
 		}
+
 		a.hits.Add(1)
 		if lost {
 			return 0, false
 		}
 	}
+
 	return hold + queued, true
 }

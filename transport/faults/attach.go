@@ -40,11 +40,13 @@ func (l *Links) awaitLink(ctx context.Context, remote link) error {
 	if rs := l.inForce.Load(); rs != nil {
 		due = rs.schedule(back, synBytes, rs.schedule(there, synBytes, time.Now()).due).due
 	}
+
 	for {
 		rs := l.inForce.Load()
 		if rs == nil {
 			return nil
 		}
+
 		until := due
 		switch {
 		case rs.cut(there) || rs.cut(back):
@@ -52,6 +54,7 @@ func (l *Links) awaitLink(ctx context.Context, remote link) error {
 		case (!rs.fit(there) && !rs.fit(back)) || !time.Now().Before(due):
 			return nil
 		}
+
 		waitFor(until, nil, rs.changed, ctx.Done())
 		if ctx.Err() != nil {
 			return fmt.Errorf("link blocked by a fault rule: %w", context.Cause(ctx))

@@ -92,6 +92,7 @@ func (c *Conn) awaitHandshake(peer raft.NodeID, lane string) error {
 	greeting := c.schedule(In, 1)
 	c.in.mu.Lock()
 	defer c.in.mu.Unlock()
+
 	for {
 		if c.isClosed() {
 			return net.ErrClosed
@@ -161,6 +162,7 @@ func (c *Conn) writeBuffers(b *net.Buffers) (int64, error) {
 func (c *Conn) enqueue(part []byte) error {
 	c.out.mu.Lock()
 	defer c.out.mu.Unlock()
+
 	for {
 		switch err := c.out.overdue(); {
 		case c.broken != nil:
@@ -175,6 +177,7 @@ func (c *Conn) enqueue(part []byte) error {
 		}
 		c.out.wait(c.out.orDeadline(time.Time{}), nil, c.closed)
 	}
+
 	c.out.push(chunk{delivery: c.schedule(Out, len(part)), data: bytes.Clone(part)})
 	if !c.draining {
 		c.draining = true
@@ -190,6 +193,7 @@ func (c *Conn) enqueue(part []byte) error {
 func (c *Conn) drain() {
 	c.out.mu.Lock()
 	defer c.out.mu.Unlock()
+
 	for len(c.out.chunks) > 0 {
 		first := c.out.chunks[0]
 		if until, changed := c.hold(Out, first.delivery); changed != nil {
@@ -200,6 +204,7 @@ func (c *Conn) drain() {
 			continue
 		}
 		c.out.mu.Unlock()
+
 		_, err := c.Conn.Write(first.data)
 		c.out.mu.Lock()
 		if err != nil {
@@ -208,6 +213,7 @@ func (c *Conn) drain() {
 		}
 		c.out.pop(len(first.data))
 	}
+
 	c.out.drop()
 	c.draining = false
 	if c.closeAfterDrain || c.broken != nil {
@@ -228,6 +234,7 @@ func (c *Conn) Read(p []byte) (int, error) {
 	c.in.mu.Lock()
 	pumping := c.pumping
 	c.in.mu.Unlock()
+
 	if !pumping && c.touched(In) == nil {
 		n, err := c.Conn.Read(p)
 		if c.isClosed() {
@@ -240,6 +247,7 @@ func (c *Conn) Read(p []byte) (int, error) {
 	} else if !pumping {
 		c.startPump(nil, nil)
 	}
+
 	return c.receive(p)
 }
 
@@ -273,6 +281,7 @@ func (c *Conn) pump() {
 	buffer := make([]byte, chunkBytes)
 	c.in.mu.Lock()
 	defer c.in.mu.Unlock()
+
 	for !c.isClosed() {
 		if c.in.bytes+len(buffer) > HeldBytesMax {
 			c.in.wait(time.Time{}, nil, c.closed)
@@ -292,6 +301,7 @@ func (c *Conn) pump() {
 func (c *Conn) receive(p []byte) (int, error) {
 	c.in.mu.Lock()
 	defer c.in.mu.Unlock()
+
 	for {
 		if c.isClosed() {
 			return 0, net.ErrClosed
@@ -303,6 +313,7 @@ func (c *Conn) receive(p []byte) (int, error) {
 			c.in.wait(c.in.orDeadline(time.Time{}), nil, c.closed)
 			continue
 		}
+
 		first := c.in.chunks[0]
 		if until, changed := c.hold(In, first.delivery); changed != nil {
 			c.in.wait(c.in.orDeadline(until), changed, c.closed)
@@ -311,6 +322,7 @@ func (c *Conn) receive(p []byte) (int, error) {
 		if first.err != nil {
 			return 0, first.err
 		}
+
 		n := copy(p, first.data)
 		c.in.pop(n)
 		return n, nil

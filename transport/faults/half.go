@@ -130,6 +130,7 @@ func waitFor(until time.Time, updated, changed, ended <-chan struct{}) {
 		defer timer.Stop()
 		expired = timer.C
 	}
+
 	select {
 	case <-expired:
 	case <-updated:

@@ -67,15 +67,19 @@ func (l *Links) Add(added ...Rule) error {
 	if err := Validate(l.level, added); err != nil {
 		return err
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.closed {
 		return ErrClosed
 	}
+
 	now := l.list()
 	if n := len(now) + len(added); n > RulesMax {
 		return fmt.Errorf("rules: %d including the active ones, want at most %d", n, RulesMax)
 	}
+
 	next := slices.Clone(now)
 	for _, r := range added {
 		l.added++
@@ -85,6 +89,7 @@ func (l *Links) Add(added ...Rule) error {
 			l.flaps.Go(func() { l.flap(a) })
 		}
 	}
+
 	l.replace(next)
 	return nil
 }
@@ -157,6 +162,7 @@ func (l *Links) replace(next []*active) {
 	if before != nil {
 		close(before.changed)
 	}
+
 	for c := range l.parked {
 		if !l.isCut(c.link(Out)) {
 			delete(l.parked, c)
@@ -208,6 +214,7 @@ func (l *Links) flap(a *active) {
 	span := int64(a.FlapMax-a.FlapMin) + 1
 	timer := time.NewTimer(0)
 	defer timer.Stop()
+
 	for {
 		timer.Reset(time.Duration(int64(a.FlapMin) + random.Int64N(span)))
 		select {

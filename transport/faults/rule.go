@@ -122,19 +122,23 @@ func (r Rule) Validate(level Level) error {
 	fault(len(r.Name) <= NameBytesMax, "name: %d bytes, want at most %d", len(r.Name), NameBytesMax)
 	valid.OneOf(&errs, "direction", r.Direction, Directions()...)
 	valid.OneOf(&errs, "action", r.Action, Actions()...)
+
 	if r.Lane != "" {
 		valid.OneOf(&errs, "lane", r.Lane, Lanes()...)
 	}
+
 	fault(r.Lane == "" || level == ConnectionLevel, "lane: %q, want none: QUIC datagrams cannot be matched by lane",
 		r.Lane)
 	r.validateDelay(fault)
 	r.validateDrop(level, fault)
+
 	if r.Action == Bandwidth {
 		fault(r.Bandwidth >= BandwidthMin && r.Bandwidth <= BandwidthMax, "bandwidth: %d, want %d to %d bytes per second",
 			r.Bandwidth, BandwidthMin, int64(BandwidthMax))
 	} else {
 		fault(r.Bandwidth == 0, "bandwidth: %d, want none with action %s", r.Bandwidth, r.Action)
 	}
+
 	least := time.Duration(r.FlapMin)
 	most := time.Duration(r.FlapMax)
 	if r.Action == Cut && (least != 0 || most != 0) {
@@ -165,11 +169,13 @@ func (r Rule) validateDrop(level Level, fault func(ok bool, format string, args 
 		fault(wait == 0, "retransmit: %v, want none with action %s", wait, r.Action)
 		return
 	}
+
 	fault(r.Probability > 0 && r.Probability <= 1, "probability: %v, want more than 0 and at most 1", r.Probability)
 	if level == DatagramLevel {
 		fault(wait == 0, "retransmit: %v, want none: QUIC does its own loss recovery", wait)
 		return
 	}
+
 	fault(r.Probability < 1, "probability: %v, want less than 1 at connection level; use action %s to drop everything",
 		r.Probability,
 		Cut)

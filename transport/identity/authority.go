@@ -55,10 +55,12 @@ func NewAuthorityFor(cluster string, valid Validity) (*Authority, error) {
 	if cluster == "" {
 		return nil, errors.New("create authority: cluster is empty")
 	}
+
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("create authority key: %w", err)
 	}
+
 	name := Name{Cluster: cluster, Role: RoleAuthority}
 	template := &x509.Certificate{
 		Subject:               pkix.Name{Organization: []string{uriScheme}, CommonName: uriScheme + " " + cluster},
@@ -74,6 +76,7 @@ func NewAuthorityFor(cluster string, valid Validity) (*Authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create authority: %w", err)
 	}
+
 	return &Authority{cluster: cluster, cert: cert, key: key, trusted: []*x509.Certificate{cert}}, nil
 }
 
@@ -103,10 +106,12 @@ func (a *Authority) Sign(name Name, valid Validity) (tls.Certificate, error) {
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("create key: %w", err)
 	}
+
 	uses := []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
 	if name.Role != RolePeer {
 		uses = uses[1:]
 	}
+
 	template := &x509.Certificate{
 		Subject: pkix.Name{
 			Organization:       []string{uriScheme},
@@ -123,6 +128,7 @@ func (a *Authority) Sign(name Name, valid Validity) (tls.Certificate, error) {
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("issue certificate of %s: %w", name.label(), err)
 	}
+
 	return tls.Certificate{Certificate: [][]byte{cert.Raw}, PrivateKey: key, Leaf: cert}, nil
 }
 

@@ -77,6 +77,7 @@ func (f Files) read() (c contents, err error) {
 		}
 		*file.data = data
 	}
+
 	return c, nil
 }
 
@@ -118,6 +119,7 @@ func parseCertificates(text []byte) (certs []*x509.Certificate, err error) {
 		if block.Type != pemCertificate {
 			return nil, fmt.Errorf("contains a %s, want certificates only", block.Type)
 		}
+
 		cert, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
 			return nil, err
@@ -127,6 +129,7 @@ func parseCertificates(text []byte) (certs []*x509.Certificate, err error) {
 			return nil, fmt.Errorf("more than %d certificates", authoritiesMax)
 		}
 	}
+
 	if len(certs) == 0 {
 		return nil, errors.New("contains no certificate")
 	}
@@ -180,14 +183,17 @@ func LoadAuthority(dir string) (*Authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("load authority: %w", err)
 	}
+
 	trusted, err := parseCertificates(text)
 	if err != nil {
 		return nil, fmt.Errorf("load authority: %s: %w", filepath.Join(dir, AuthorityFile), err)
 	}
+
 	secret, err := readBounded(filepath.Join(dir, AuthorityKeyFile))
 	if err != nil {
 		return nil, fmt.Errorf("load authority: %w", err)
 	}
+
 	var pair tls.Certificate
 	for i, cert := range trusted {
 		if pair, err = tls.X509KeyPair(encodeCertificates(cert), secret); err == nil {
@@ -198,6 +204,7 @@ func LoadAuthority(dir string) (*Authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("load authority: %s: %w", filepath.Join(dir, AuthorityKeyFile), err)
 	}
+
 	key, ok := pair.PrivateKey.(*ecdsa.PrivateKey)
 	name, err := NameOf(trusted[0])
 	if !ok || err != nil || name.Role != RoleAuthority || !trusted[0].IsCA {

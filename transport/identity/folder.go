@@ -87,16 +87,19 @@ func (f *Folder) Issue(name Name, lifetime time.Duration) (Entry, error) {
 	if err := name.Validate(); err != nil {
 		return Entry{}, fmt.Errorf("issue certificate: %w", err)
 	}
+
 	valid := ValidFor(lifetime)
 	if end := f.authority.cert.NotAfter; end.Before(valid.NotAfter) {
 		return Entry{}, fmt.Errorf("issue certificate of %s until %s: its authority expires on %s",
 			name.label(), valid.NotAfter.Format(time.DateOnly), end.Format(time.DateOnly))
 	}
+
 	certFile, keyFile := f.filesOf(name)
 	authority := *f.authority
 	if old, err := tls.LoadX509KeyPair(certFile, keyFile); err == nil && authority.clusterID == 0 {
 		authority.clusterID = clusterIDOf(old.Leaf) // a renewed certificate keeps its cluster ID
 	}
+
 	pair, err := authority.Sign(name, valid)
 	if err != nil {
 		return Entry{}, err
@@ -107,6 +110,7 @@ func (f *Folder) Issue(name Name, lifetime time.Duration) (Entry, error) {
 	if err := writePair(certFile, keyFile, pair); err != nil {
 		return Entry{}, err
 	}
+
 	return f.entryOf(certFile)
 }
 
@@ -151,15 +155,18 @@ func (f *Folder) DropOld() error {
 	if err != nil {
 		return err
 	}
+
 	for _, e := range entries {
 		if e.State == StateOldAuthority && e.Name.Role != RoleAuthority {
 			return fmt.Errorf("%w: %s", ErrInUse, e.File)
 		}
 	}
+
 	text := encodeCertificates(f.authority.cert)
 	if err := replace(filepath.Join(f.dir, AuthorityFile), text, 0o644); err != nil {
 		return fmt.Errorf("write authority certificate: %w", err)
 	}
+
 	f.authority.trusted = f.authority.trusted[:1]
 	return nil
 }
@@ -197,6 +204,7 @@ func (f *Folder) List() ([]Entry, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for i, cert := range f.authority.trusted {
 		e := f.describe(filepath.Join(f.dir, AuthorityFile), cert, revoked)
 		if i > 0 && e.State == StateOK {
@@ -204,6 +212,7 @@ func (f *Folder) List() ([]Entry, error) {
 		}
 		entries = append(entries, e)
 	}
+
 	authorities := len(entries)
 	for _, pattern := range []string{"node-*.crt", "client-*.crt"} {
 		found, err := filepath.Glob(filepath.Join(f.dir, pattern))
@@ -218,6 +227,7 @@ func (f *Folder) List() ([]Entry, error) {
 			entries = append(entries, e)
 		}
 	}
+
 	slices.SortStableFunc(entries[authorities:], func(a, b Entry) int {
 		if a.Name.Role == b.Name.Role {
 			return int(min(max(int64(a.Name.Node)-int64(b.Name.Node), -1), 1))
@@ -278,6 +288,7 @@ func (f *Folder) describe(file string, cert *x509.Certificate, revoked revocatio
 		NotAfter:    cert.NotAfter,
 		State:       StateOK,
 	}
+
 	signer := slices.IndexFunc(f.authority.trusted, func(a *x509.Certificate) bool {
 		return cert.CheckSignatureFrom(a) == nil
 	})
@@ -296,5 +307,6 @@ func (f *Folder) describe(file string, cert *x509.Certificate, revoked revocatio
 	case left < cert.NotAfter.Sub(cert.NotBefore)/10:
 		e.State = StateEnds
 	}
+
 	return e
 }

@@ -37,14 +37,17 @@ func (id *Identity) Guard(connection tls.ConnectionState, end func(err error)) (
 			g.verifiedChain = chains[0]
 		}
 	}
+
 	all := &id.guards
 	all.mu.Lock()
 	if all.live == nil {
 		all.live = map[*guard]struct{}{}
 	}
+
 	all.live[g] = struct{}{}
 	g.timer = time.AfterFunc(g.wait(), func() { id.guards.due(id, g) })
 	all.mu.Unlock()
+
 	all.look(id, g) // the certificate may have been revoked since the handshake
 	return func() {
 		all.mu.Lock()
@@ -77,15 +80,18 @@ func (s *guards) look(id *Identity, g *guard) {
 	if id.current.Load().anyRevoked(g.verifiedChain) {
 		err = refuse(ReasonRevoked, "serial %s, or its authority", Serial(g.certs[0]))
 	}
+
 	switch reasonOf(err) {
 	case ReasonExpired, ReasonRevoked, ReasonNone:
 	default:
 		return
 	}
+
 	s.mu.Lock()
 	_, live := s.live[g]
 	s.remove(g)
 	s.mu.Unlock()
+
 	if live {
 		go g.end(err)
 	}

@@ -57,13 +57,16 @@ func newState(m material) (*state, error) {
 	if len(m.authorities) == 0 {
 		return nil, errors.New("no authority is given")
 	}
+
 	s := &state{material: m, roots: x509.NewCertPool(), sessions: map[raft.NodeID]*tls.ClientSessionState{}}
 	for _, authority := range m.authorities {
 		s.roots.AddCert(authority)
 	}
+
 	if _, err := rand.Read(s.ticketKey[:]); err != nil {
 		return nil, fmt.Errorf("create ticket key: %w", err)
 	}
+
 	name, err := NameOf(m.pair.Leaf)
 	if err != nil {
 		return nil, err
@@ -110,6 +113,7 @@ func (id *Identity) ResetKey() [32]byte { return id.resetKey }
 func (id *Identity) Revoke(serialOrFingerprint string) error {
 	id.changing.Lock()
 	defer id.changing.Unlock()
+
 	before := id.current.Load()
 	m := before.material
 	m.revoked = revocations{}
@@ -117,10 +121,12 @@ func (id *Identity) Revoke(serialOrFingerprint string) error {
 	if err := m.revoked.add(serialOrFingerprint); err != nil {
 		return fmt.Errorf("revoke: %w", err)
 	}
+
 	next, err := newState(m)
 	if err != nil && reasonOf(err) != ReasonRevoked { // the node may revoke its own certificate
 		return err
 	}
+
 	id.setState(next)
 	return nil
 }

@@ -76,10 +76,12 @@ func (f *Folder) RevokeHolder(name Name) (serials []string, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	revoked, err := f.revoked()
 	if err != nil {
 		return nil, err
 	}
+
 	today := time.Now().UTC().Format(time.DateOnly)
 	known := false
 	for _, l := range lines {
@@ -91,6 +93,7 @@ func (f *Folder) RevokeHolder(name Name) (serials []string, err error) {
 			serials = append(serials, l.serial)
 		}
 	}
+
 	entry, err := f.Entry(name)
 	switch {
 	case err == nil && !slices.Contains(serials, entry.Serial):
@@ -98,6 +101,7 @@ func (f *Folder) RevokeHolder(name Name) (serials []string, err error) {
 	case err != nil && !known:
 		return nil, err
 	}
+
 	serials = slices.DeleteFunc(serials, func(s string) bool { return revoked[s] })
 	for _, serial := range serials {
 		if err := f.Revoke(serial, name.String()); err != nil {
@@ -118,6 +122,7 @@ func (f *Folder) Revoke(serialOrFingerprint, comment string) error {
 	if len(text) > 0 && !strings.HasSuffix(string(text), "\n") {
 		text = append(text, '\n')
 	}
+
 	text = fmt.Appendf(text, "%s # %s, %s\n", serialOrFingerprint, time.Now().UTC().Format(time.DateOnly),
 		strings.Join(strings.Fields(comment), " "))
 	if _, err := parseRevoked(text); err != nil {

@@ -96,6 +96,7 @@ func NameOf(cert *x509.Certificate) (Name, error) {
 	if len(cert.URIs) != 1 {
 		return Name{}, refuse(ReasonMalformed, "%d URIs, want 1", len(cert.URIs))
 	}
+
 	uri := cert.URIs[0]
 	role, rest, _ := strings.Cut(strings.TrimPrefix(uri.Path, "/"), "/")
 	n := Name{Cluster: uri.Host, Role: Role(role)}
@@ -113,6 +114,7 @@ func NameOf(cert *x509.Certificate) (Name, error) {
 	default:
 		n.Role = ""
 	}
+
 	unnamed := n.Role == "" || (n.Role == RolePeer && n.Node == raft.None) || (n.Role == RoleClient && n.Client == "")
 	if unnamed || n.Cluster == "" || uri.String() != n.String() {
 		return Name{}, refuse(ReasonMalformed, "URI %.200q, want %s://<cluster>/peer/<id>", uri.String(), uriScheme)

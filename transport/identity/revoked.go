@@ -44,6 +44,7 @@ func parseRevoked(text []byte) (revocations, error) {
 			return r, fmt.Errorf("more than %d entries", RevokedMax)
 		}
 	}
+
 	return r, nil
 }
 

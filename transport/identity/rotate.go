@@ -35,10 +35,12 @@ func (f *Folder) Rotate(lifetime time.Duration) error {
 		return fmt.Errorf("rotate authority: %d would be trusted, want at most %d: drop the old ones first",
 			len(next.trusted), authoritiesMax)
 	}
+
 	old, err := NameOf(f.authority.cert)
 	if err != nil {
 		return err
 	}
+
 	changes, err := f.rotation(next)
 	if err != nil {
 		return err
@@ -46,6 +48,7 @@ func (f *Folder) Rotate(lifetime time.Duration) error {
 	if err := f.record(old, f.authority.cert); err != nil {
 		return err
 	}
+
 	for _, c := range changes {
 		if err := c.apply(); err != nil {
 			if now, loadErr := LoadAuthority(f.dir); loadErr == nil {
@@ -54,6 +57,7 @@ func (f *Folder) Rotate(lifetime time.Duration) error {
 			return err
 		}
 	}
+
 	f.authority = next
 	return nil
 }
@@ -65,10 +69,12 @@ func (f *Folder) rotation(next *Authority) ([]fileChange, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	key, err := encodeKey(next.key)
 	if err != nil {
 		return nil, err
 	}
+
 	certFile := filepath.Join(f.dir, AuthorityFile)
 	both := encodeCertificates(append(slices.Clone(f.authority.trusted), next.cert)...)
 	return []fileChange{

@@ -44,6 +44,7 @@ func (id *Identity) serverTLS(o TLSOptions, remote net.Addr) *tls.Config {
 	if o.Resumption {
 		config.SetSessionTicketKeys([][32]byte{now.ticketKey})
 	}
+
 	// Request the certificate without requiring it. VerifyConnection then rejects a missing certificate, so that this
 	// failure is counted like other refusals.
 	config.ClientAuth = tls.RequestClientCert
@@ -57,6 +58,7 @@ func (id *Identity) serverTLS(o TLSOptions, remote net.Addr) *tls.Config {
 		}
 		return err
 	}
+
 	return config
 }
 
@@ -67,6 +69,7 @@ func (id *Identity) ClientTLS(o TLSOptions, peer raft.NodeID) *tls.Config {
 	if o.Resumption {
 		config.ClientSessionCache = &sessionCache{of: now, peer: peer}
 	}
+
 	// Host names are not part of an identity, so the default verification does not apply. VerifyConnection checks the
 	// chain, key usage, cluster and node on every connection instead.
 	config.InsecureSkipVerify = true
@@ -80,6 +83,7 @@ func (id *Identity) ClientTLS(o TLSOptions, peer raft.NodeID) *tls.Config {
 		}
 		return err
 	}
+
 	return config
 }
 

@@ -144,17 +144,21 @@ var errVanished = errors.New("the list of revoked certificates is missing: use a
 func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	c, err := s.options.Files.read()
 	if err == nil && c.equal(s.used) {
 		s.pendingReload = pendingReload{}
 		return false, nil
 	}
+
 	id.changing.Lock() // OfCluster must not run between the checks and the replacement
 	defer id.changing.Unlock()
+
 	var next *state
 	if err == nil {
 		next, err = s.usable(id, c)
 	}
+
 	lost := 0
 	if err == nil {
 		was, _ := parseRevoked(s.used.revoked) // cannot fail: these contents were parsed before
@@ -164,6 +168,7 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 			return false, errShorter
 		}
 	}
+
 	s.shorter = nil
 	if err == nil {
 		s.used = c
@@ -174,6 +179,7 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 			s.options.Logger.Warn("the list of revoked certificates has lost entries: those certificates are accepted again",
 				"node", uint64(id.node), "lost", lost, "revoked", len(next.revoked))
 		}
+
 		s.options.Logger.Info("certificates reloaded", "node", uint64(id.node), "serial", Serial(next.pair.Leaf),
 			"not_after", next.pair.Leaf.NotAfter, "authorities", len(next.authorities), "revoked", len(next.revoked))
 		if next.revoked.has(next.pair.Leaf) {
@@ -182,6 +188,7 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 		}
 		return true, nil
 	}
+
 	s.reportBroken(id, c, err, atOnce)
 	return false, err
 }
@@ -209,10 +216,12 @@ func (s *source) usable(id *Identity, c contents) (*state, error) {
 	if c.revoked == nil && len(s.used.revoked) > 0 {
 		return nil, fmt.Errorf("%s: %w", s.options.Files.Revoked, errVanished)
 	}
+
 	m, err := s.options.Files.parse(c)
 	if err != nil {
 		return nil, err
 	}
+
 	next, err := newState(m)
 	if reasonOf(err) == ReasonRevoked && !id.current.Load().worksWith(next) {
 		err = nil
@@ -223,6 +232,7 @@ func (s *source) usable(id *Identity, c contents) (*state, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", s.options.Files.Certificate, err)
 	}
+
 	if name := next.name(); name != PeerName(id.cluster, id.node) {
 		return nil, fmt.Errorf("%s: belongs to %s of cluster %q, want node %d of cluster %q",
 			s.options.Files.Certificate, name.label(), name.Cluster, id.node, id.cluster)
@@ -272,6 +282,7 @@ func (id *Identity) Status() Status {
 		NotAfter:  now.pair.Leaf.NotAfter,
 		Revoked:   len(now.revoked),
 	}
+
 	for _, authority := range now.authorities {
 		s.Authorities = append(s.Authorities, Fingerprint(authority))
 	}
@@ -283,5 +294,6 @@ func (id *Identity) Status() Status {
 			s.Broken = from.broke.Error()
 		}
 	}
+
 	return s
 }

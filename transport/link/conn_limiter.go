@@ -43,6 +43,7 @@ func (n *Node) Enter(remote net.Addr) (*Visit, error) {
 func (d *connLimiter) enter(address netip.Addr, o *transport.Options) (*Visit, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	v := d.addressCounts[address]
 	switch {
 	case v.connections >= o.ConnectionsPerAddressMax:
@@ -53,9 +54,11 @@ func (d *connLimiter) enter(address netip.Addr, o *transport.Options) (*Visit, e
 		d.handshakes >= unknownHandshakesMax(o) && v.connections == v.handshakes && !d.expects(address):
 		return nil, transport.Refused(transport.RefusedCrowd, "%d handshakes in progress", d.handshakes)
 	}
+
 	if d.addressCounts == nil {
 		d.addressCounts = map[netip.Addr]addressCounts{}
 	}
+
 	d.addressCounts[address] = addressCounts{v.connections + 1, v.handshakes + 1}
 	d.handshakes++
 	d.handshakesPeak = max(d.handshakesPeak, d.handshakes)

@@ -59,10 +59,12 @@ func (n *Node) Metrics() transport.Metrics {
 		RefusedBy:   make(map[string]uint64, transport.RefusalCount),
 	}
 	m.Greetings, m.GreetingsMost = n.limiter.count()
+
 	if id := n.options.Identity; id != nil {
 		h := id.Handshakes()
 		m.Handshakes = &h
 	}
+
 	for i := range c.lanes {
 		l := &c.lanes[i]
 		m.Lanes[i] = transport.LaneMetrics{
@@ -74,12 +76,14 @@ func (n *Node) Metrics() transport.Metrics {
 			FramesReceived:   l.framesReceived.Load(),
 		}
 	}
+
 	for i := range c.drops {
 		m.Drops[transport.Drop(i).String()] = c.drops[i].Load()
 	}
 	for i := 1; i < len(c.refusals); i++ {
 		m.Refusals[transport.Refusal(i).String()] = c.refusals[i].Load()
 	}
+
 	for i := range c.refusedBy {
 		m.RefusedBy[transport.Refusal(i).String()] = c.refusedBy[i].Load()
 	}
@@ -95,5 +99,6 @@ func (n *Node) Metrics() transport.Metrics {
 			m.Lanes[i].BytesQueued += uint64(bytes)
 		}
 	}
+
 	return m
 }

@@ -50,6 +50,7 @@ func (p *Peer) checkDuplicate(by process) error {
 			other = &r.process
 		}
 	}
+
 	p.duplicates = kept
 	for _, live := range p.processes() {
 		if live.incarnation == by.incarnation && live != by {
@@ -57,9 +58,11 @@ func (p *Peer) checkDuplicate(by process) error {
 			p.note(live, now)
 		}
 	}
+
 	if other == nil {
 		return nil
 	}
+
 	p.note(by, now)
 	p.disconnect(func(incarnation uint64) bool { return incarnation == by.incarnation })
 	if n := p.node; n.duplicateLog.due() {
@@ -67,6 +70,7 @@ func (p *Peer) checkDuplicate(by process) error {
 			"node", n.options.Self, "peer", p.id, "incarnation", by.incarnation,
 			"address", by.address, "instance", by.instance, "other_address", other.address, "other_instance", other.instance)
 	}
+
 	return transport.Refused(transport.RefusedDuplicate, "two processes claim to be node %d in incarnation %d, at %s "+
 		"and at %s",
 		p.id, by.incarnation, by.address, other.address)

@@ -61,18 +61,22 @@ func (n *Node) Handshake(conn io.ReadWriter, peer raft.NodeID, lane transport.La
 	if _, err := conn.Write(hello); err != nil {
 		return wire.Welcome{}, fmt.Errorf("write handshake: %w", err)
 	}
+
 	frame, err := wire.NewReader(conn, wire.HelloBytesMax).Next()
 	if err != nil {
 		return wire.Welcome{}, fmt.Errorf("read handshake reply: %w", n.refusedByTLS(refusalOf(err), peer))
 	}
+
 	if frame.Kind != wire.KindWelcome {
 		return wire.Welcome{}, transport.Refused(transport.RefusedMalformed, "%v frame instead of a handshake reply",
 			frame.Kind)
 	}
+
 	w, err := wire.DecodeWelcome(frame.Payload)
 	if err != nil {
 		return wire.Welcome{}, fmt.Errorf("decode handshake reply: %w", refusalOf(err))
 	}
+
 	err = n.CheckWelcome(w, peer)
 	if transport.OwnReasonOf(err) != transport.RefusedNone {
 		_ = n.WriteWelcome(conn, err) // best effort: tell the peer the reason
@@ -105,15 +109,18 @@ func (n *Node) checkHandshakeReply(w wire.Welcome, peer raft.NodeID) error {
 	if err := checkHead(w.Head); err != nil {
 		return err
 	}
+
 	switch {
 	case w.Cluster != n.options.Cluster:
 		return transport.Refused(transport.RefusedCluster, "cluster %q, want %q", w.Cluster, n.options.Cluster)
 	case w.Node != peer:
 		return transport.Refused(transport.RefusedNode, "node %d, want %d", w.Node, peer)
 	}
+
 	if err := n.checkDialedProcess(w); err != nil {
 		return err
 	}
+
 	return n.callAdmit(transport.Greeting{
 		Node:        w.Node,
 		Disk:        w.Disk,
@@ -158,6 +165,7 @@ func (n *Node) CheckHello(h wire.Hello, authenticated raft.NodeID) error {
 	if err := checkHead(h.Head); err != nil {
 		return err
 	}
+
 	switch {
 	case h.Cluster != n.options.Cluster:
 		return transport.Refused(transport.RefusedCluster, "cluster %q, want %q", h.Cluster, n.options.Cluster)
@@ -170,12 +178,14 @@ func (n *Node) CheckHello(h wire.Hello, authenticated raft.NodeID) error {
 			"node %d",
 			h.From, authenticated)
 	}
+
 	if err := n.checkMember(h); err != nil {
 		return err
 	}
 	if err := n.checkProcess(h); err != nil {
 		return err
 	}
+
 	return n.callAdmit(transport.Greeting{
 		Node:        h.From,
 		Disk:        h.Disk,

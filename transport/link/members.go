@@ -45,11 +45,14 @@ func (n *Node) SetPeers(addresses map[raft.NodeID]string, removedUpTo raft.NodeI
 	if err := options.Validate(); err != nil {
 		return fmt.Errorf("set peers: %w", err)
 	}
+
 	n.members.mu.Lock()
 	defer n.members.mu.Unlock()
+
 	if n.ctx.Err() != nil {
 		return fmt.Errorf("set peers: %w", raft.ErrClosed)
 	}
+
 	n.members.addresses = maps.Clone(addresses)
 	n.members.removedUpTo = removedUpTo
 	n.limiter.expect(addresses)
@@ -76,16 +79,19 @@ func (n *Node) updatePeerTable() {
 			gone = append(gone, p)
 		}
 	}
+
 	for id, address := range m.addresses {
 		if id != n.options.Self && table[id] == nil {
 			table[id] = newPeer(n, id, address)
 			added = append(added, table[id])
 		}
 	}
+
 	m.table.Store(&table)
 	for _, p := range gone {
 		p.stop()
 	}
+
 	for _, p := range added {
 		p.run()
 	}
@@ -116,6 +122,7 @@ func (n *Node) peerOf(h wire.Hello) (p, instead *Peer, err error) {
 	if p := n.Peer(h.From); p != nil {
 		return p, nil, nil
 	}
+
 	switch {
 	case n.ctx.Err() != nil:
 		return nil, nil, raft.ErrClosed
@@ -124,9 +131,11 @@ func (n *Node) peerOf(h wire.Hello) (p, instead *Peer, err error) {
 	case h.From == raft.None || n.options.PeersOnly:
 		return nil, nil, transport.Refused(transport.RefusedUnknownPeer, "node %d", h.From)
 	}
+
 	if err := n.reach(h.Address); err != nil {
 		return nil, nil, transport.Refused(transport.RefusedAddress, "node %d: %v", h.From, err)
 	}
+
 	learned := 0
 	var since time.Time
 	for _, p := range n.members.load() {
@@ -139,6 +148,7 @@ func (n *Node) peerOf(h wire.Hello) (p, instead *Peer, err error) {
 			since = idle
 		}
 	}
+
 	switch {
 	case learned < n.options.LearnedPeersMax:
 		return nil, nil, nil

@@ -113,6 +113,7 @@ func (n *Node) Context() context.Context { return n.ctx }
 func (n *Node) Start(deliver func(raft.Message), hint func(id raft.NodeID, up bool)) error {
 	n.members.mu.Lock()
 	defer n.members.mu.Unlock()
+
 	switch {
 	case n.ctx.Err() != nil:
 		return fmt.Errorf("start transport: %w", raft.ErrClosed)
@@ -121,6 +122,7 @@ func (n *Node) Start(deliver func(raft.Message), hint func(id raft.NodeID, up bo
 	case deliver == nil || hint == nil:
 		return errors.New("start transport: deliver and peer must not be nil")
 	}
+
 	n.deliver = deliver
 	n.hint = hint
 	n.started.Store(true)
@@ -144,10 +146,12 @@ func (n *Node) Send(m raft.Message) bool {
 	if !n.started.Load() {
 		return n.Dropped(transport.DropClosed, 1)
 	}
+
 	peer := n.Peer(m.To)
 	if peer == nil {
 		return n.Dropped(transport.DropUnknownPeer, 1)
 	}
+
 	size := wire.SizeBound(&m)
 	if size > n.options.FrameBytesMax-wire.HeaderBytes {
 		return n.Dropped(transport.DropTooLarge, 1)
@@ -158,6 +162,7 @@ func (n *Node) Send(m raft.Message) bool {
 		}
 		return n.Dropped(reason, 1)
 	}
+
 	return true
 }
 

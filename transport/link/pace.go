@@ -68,6 +68,7 @@ func pace(r *wire.Reader, o *transport.Options) {
 	if !ok {
 		return
 	}
+
 	s := &pacedSource{
 		src:        src,
 		reader:     r,
@@ -132,6 +133,7 @@ func (s *pacedSource) expired(now time.Time) error {
 	if pending == 0 {
 		return s.set(time.Time{})
 	}
+
 	want := s.deadline(pending)
 	if now.Before(want) {
 		return s.set(want)
@@ -144,6 +146,7 @@ func (s *pacedSource) expired(now time.Time) error {
 		s.last = s.begun
 		return s.set(now.Add(graceRead))
 	}
+
 	return transport.Refused(transport.RefusedSlow,
 		"%d bytes of a frame in %v, want %d per second: the link is slow, or drops large packets (MTU)",
 		pending, now.Sub(s.begun).Round(time.Millisecond), s.rate)

@@ -133,8 +133,10 @@ func (p *Peer) admit(h wire.Hello, close func()) (leave func(), err error) {
 			Standing:    h.Standing,
 		},
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if err := p.checkStale(incarnation); err != nil {
 		return nil, err
 	}
@@ -144,6 +146,7 @@ func (p *Peer) admit(h wire.Hello, close func()) (leave func(), err error) {
 	if p.answered.incarnation == incarnation { // the duplicate check passed, so no other process has this incarnation
 		p.answered = self.process
 	}
+
 	returned := true // whether this is the incarnation's first inbound connection
 	for i, other := range p.incoming {
 		returned = returned && (other == nil || other.incarnation < incarnation)
@@ -153,6 +156,7 @@ func (p *Peer) admit(h wire.Hello, close func()) (leave func(), err error) {
 			p.changed(false)
 		}
 	}
+
 	p.incoming[lane] = self
 	p.node.counters.accepts.Add(1)
 	p.changed(true)
@@ -164,6 +168,7 @@ func (p *Peer) admit(h wire.Hello, close func()) (leave func(), err error) {
 	if p.learned.Load() {
 		p.moveTo(h.Address)
 	}
+
 	return func() { p.leave(lane, self) }, nil
 }
 
@@ -180,6 +185,7 @@ func (p *Peer) leave(lane transport.Lane, self *incoming) {
 func (p *Peer) stop() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	for i, other := range p.incoming {
 		if other != nil {
 			p.incoming[i] = nil
@@ -187,6 +193,7 @@ func (p *Peer) stop() {
 			p.changed(false)
 		}
 	}
+
 	for _, s := range p.senders {
 		s.queue.Close()
 		if s.out != nil {
@@ -195,6 +202,7 @@ func (p *Peer) stop() {
 			p.changed(false)
 		}
 	}
+
 	p.cancelForget()
 	p.cancel()
 }
@@ -211,6 +219,7 @@ func (p *Peer) changed(up bool) {
 	if p.ctx.Err() != nil {
 		return
 	}
+
 	p.node.hint(p.id, up)
 	if !p.learned.Load() {
 		return

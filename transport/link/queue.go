@@ -51,12 +51,14 @@ func (q *Queue) Put(m *raft.Message, size int) (reason transport.Drop, ok bool) 
 		q.mu.Unlock()
 		return transport.DropQueueFull, false
 	}
+
 	q.messages++
 	q.bytes += size
 	q.waiting.Messages = append(q.waiting.Messages, *m)
 	q.waiting.Sizes = append(q.waiting.Sizes, size)
 	first := len(q.waiting.Messages) == 1
 	q.mu.Unlock()
+
 	if first {
 		select {
 		case q.wake <- struct{}{}:

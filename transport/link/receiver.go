@@ -22,6 +22,7 @@ func (p *Peer) Receive(lane transport.Lane, r *wire.Reader) error {
 		if err != nil {
 			return refusalOf(err)
 		}
+
 		if p.ctx.Err() != nil {
 			return p.ctx.Err()
 		}
@@ -30,6 +31,7 @@ func (p *Peer) Receive(lane transport.Lane, r *wire.Reader) error {
 				return err
 			}
 		}
+
 		switch frame.Kind {
 		case wire.KindMessages:
 		case wire.KindKeepAlive:
@@ -39,10 +41,12 @@ func (p *Peer) Receive(lane transport.Lane, r *wire.Reader) error {
 		default:
 			return transport.Refused(transport.RefusedMalformed, "%v frame after the handshake", frame.Kind)
 		}
+
 		count, aliased, err := p.receiveFrame(frame.Payload)
 		if aliased {
 			r.Retain()
 		}
+
 		counters.received(count, wire.HeaderBytes+len(frame.Payload))
 		if err != nil {
 			return err
@@ -58,15 +62,18 @@ func (p *Peer) Receive(lane transport.Lane, r *wire.Reader) error {
 func (p *Peer) Agreed(lane transport.Lane) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	in := p.incoming[lane]
 	if in == nil {
 		return errReplaced
 	}
+
 	handshake := in.handshake
 	if handshake == nil {
 		return nil
 	}
 	p.mu.Unlock()
+
 	err := p.node.callAdmit(*handshake) // may block, so it runs without p.mu
 	p.mu.Lock()
 	if err == nil {
@@ -93,6 +100,7 @@ func (p *Peer) receiveFrame(payload []byte) (count int, aliased bool, err error)
 	if len(payload) == 0 {
 		return 0, false, transport.Refused(transport.RefusedMalformed, "frame without a message")
 	}
+
 	for len(payload) > 0 {
 		var m raft.Message
 		payload, err = wire.DecodeMessage(payload, &m)
@@ -105,6 +113,7 @@ func (p *Peer) receiveFrame(payload []byte) (count int, aliased bool, err error)
 		}
 		count++
 	}
+
 	return count, aliased, nil
 }
 

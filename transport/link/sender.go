@@ -57,6 +57,7 @@ func (s *sender) run() {
 	n := s.peer.node
 	ctx := s.peer.ctx
 	defer func() { n.Dropped(n.dropWhenGone(), s.queue.Drop()) }()
+
 	pause := backoff{minimum: n.options.BackoffMin, maximum: n.options.BackoffMax}
 	for ctx.Err() == nil && s.awaitUse() {
 		out, err := s.connect()
@@ -69,6 +70,7 @@ func (s *sender) run() {
 			}
 			continue
 		}
+
 		connected := time.Now()
 		err = s.pump(out)
 		s.disconnected(out, err)
@@ -152,8 +154,10 @@ func (s *sender) waitBackoff(pause *backoff, err error) bool {
 		length = max(length, refusedPause)
 	default:
 	}
+
 	timer := time.NewTimer(length)
 	defer timer.Stop()
+
 	select {
 	case <-timer.C:
 	case <-s.kicked:
@@ -221,6 +225,7 @@ func (s *sender) pump(out Outgoing) error {
 		defer ticker.Stop()
 		tick = ticker.C
 	}
+
 	wrote := false // whether anything was written since the last tick
 	var batch Batch
 	for {
@@ -240,8 +245,10 @@ func (s *sender) pump(out Outgoing) error {
 			case <-s.peer.ctx.Done():
 				return s.peer.ctx.Err()
 			}
+
 			continue
 		}
+
 		for begin := 0; begin < len(batch.Messages); {
 			end, bytes := s.cut(batch, begin)
 			written, err := out.Write(batch.Messages[begin:end])

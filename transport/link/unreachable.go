@@ -73,5 +73,6 @@ func likelyCauses(err error) string {
 		return "the host is down or paused, a firewall drops the packets, the path drops large packets (MTU), " +
 			"or the round trip is longer than election_min allows"
 	}
+
 	return "the peer is not running, uses another transport, or has another address"
 }

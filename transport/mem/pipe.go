@@ -32,15 +32,18 @@ func (t *Transport) dial(_ context.Context, peer *link.Peer, lane transport.Lane
 	if to == nil || !t.network.linked(t.self, peer.ID()) {
 		return nil, fmt.Errorf("dial node %d: %w", peer.ID(), errUnreachable)
 	}
+
 	hello := t.node.Hello(peer.ID(), lane)
 	authenticated := raft.None
 	if identity := t.node.Options().Identity; identity != nil {
 		authenticated = identity.Node()
 	}
+
 	refused := to.node.CheckHello(hello, authenticated)
 	if refused == nil {
 		refused = to.node.CheckStale(hello)
 	}
+
 	to.node.Refuse(refused, t.Addr())
 	if err := t.node.CheckWelcome(to.node.Welcome(refused), peer.ID()); err != nil {
 		if reason := transport.OwnReasonOf(err); reason != transport.RefusedNone {
@@ -48,6 +51,7 @@ func (t *Transport) dial(_ context.Context, peer *link.Peer, lane transport.Lane
 		}
 		return nil, fmt.Errorf("handshake with node %d: %w", peer.ID(), err)
 	}
+
 	p := &pipe{
 		from:        t,
 		to:          to,
@@ -65,6 +69,7 @@ func (t *Transport) dial(_ context.Context, peer *link.Peer, lane transport.Lane
 		to.node.Refuse(err, t.Addr())
 		return nil, fmt.Errorf("handshake with node %d: %w", peer.ID(), err)
 	}
+
 	if !to.node.Go(func() { p.receive(sender, lane, leave) }) {
 		leave()
 		return nil, fmt.Errorf("dial node %d: %w", peer.ID(), raft.ErrClosed)
@@ -76,6 +81,7 @@ func (t *Transport) dial(_ context.Context, peer *link.Peer, lane transport.Lane
 func (p *pipe) receive(peer *link.Peer, lane transport.Lane, leave func()) {
 	defer leave()
 	defer p.hangUp()
+
 	for {
 		select {
 		case batch := <-p.batches:

@@ -78,6 +78,7 @@ func (t *Transport) reportClosed(id raft.NodeID, closed func(raft.NodeID)) {
 	if !pass {
 		return
 	}
+
 	t.node.Go(func() {
 		select {
 		case <-time.After(hold):

@@ -52,6 +52,7 @@ func (t *Transport) read(c *connection) {
 	defer t.forget()
 	defer t.guard(c.Conn)()
 	defer t.watch(c)()
+
 	for {
 		stream, err := c.AcceptUniStream(t.node.Context())
 		if reason := reasonOf(err); reason != transport.RefusedNone {
@@ -71,6 +72,7 @@ func (t *Transport) read(c *connection) {
 func (t *Transport) welcome(conn *quicgo.Conn) (hello wire.Hello, err error) {
 	ctx, cancel := context.WithTimeout(t.node.Context(), t.options.HandshakeTimeout)
 	defer cancel()
+
 	stream, err := conn.AcceptStream(ctx)
 	if err != nil {
 		_ = conn.CloseWithError(codeRefused, "no handshake")
@@ -79,10 +81,12 @@ func (t *Transport) welcome(conn *quicgo.Conn) (hello wire.Hello, err error) {
 		}
 		return hello, err
 	}
+
 	deadline, _ := ctx.Deadline()
 	if err := stream.SetDeadline(deadline); err != nil {
 		return hello, fmt.Errorf("set deadline: %w", err)
 	}
+
 	authenticated, err := identity.PeerOf(conn.ConnectionState().TLS)
 	if err != nil {
 		err = transport.RefuseIdentity(err)
@@ -101,9 +105,11 @@ func (t *Transport) welcome(conn *quicgo.Conn) (hello wire.Hello, err error) {
 		t.fec.attach(conn)
 		t.fec.negotiate(conn, hello.Head)
 	}
+
 	if answered := t.node.WriteWelcome(stream, err); err == nil {
 		err = answered
 	}
+
 	switch {
 	case transport.ReasonOf(err) == transport.RefusedTimeout:
 		_ = conn.CloseWithError(codeRefused, "handshake too slow")
@@ -148,11 +154,13 @@ func (t *Transport) receiveLane(c *connection, stream *quicgo.ReceiveStream) err
 	if err := stream.SetReadDeadline(time.Now().Add(t.options.HandshakeTimeout)); err != nil {
 		return fmt.Errorf("set deadline: %w", err)
 	}
+
 	reader := wire.NewReader(stream, wire.HelloBytesMax)
 	hello, err := t.node.ReadHello(reader, c.peer)
 	if err != nil {
 		return err
 	}
+
 	if hello.Incarnation != c.incarnation {
 		return transport.Refused(transport.RefusedMalformed, "incarnation %d on a stream, %d on its connection",
 			hello.Incarnation, c.incarnation)
@@ -160,11 +168,13 @@ func (t *Transport) receiveLane(c *connection, stream *quicgo.ReceiveStream) err
 	if !c.dialed { // opening a lane confirms that the dialer uses this connection
 		t.session(c.peer).confirm(c, t.usable(c))
 	}
+
 	peer, leave, err := t.admit(c, hello)
 	if err != nil {
 		return err
 	}
 	defer leave()
+
 	if err := stream.SetReadDeadline(time.Time{}); err != nil {
 		return fmt.Errorf("clear deadline: %w", err)
 	}
@@ -180,9 +190,11 @@ func (t *Transport) receiveLane(c *connection, stream *quicgo.ReceiveStream) err
 func (t *Transport) admit(c *connection, hello wire.Hello) (*link.Peer, func(), error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if first := c.lanes[hello.Lane]; first != nil && hello.Lane == transport.LaneAppend {
 		return first, func() {}, nil
 	}
+
 	peer, leave, err := t.node.Admit(hello, func() {
 		go func() { _ = c.CloseWithError(codeClosed, "replaced") }()
 	})
@@ -190,6 +202,7 @@ func (t *Transport) admit(c *connection, hello wire.Hello) (*link.Peer, func(), 
 		return nil, nil, err
 	}
 	c.lanes[hello.Lane] = peer
+
 	if hello.Lane == transport.LaneControl && !t.node.Go(func() { t.receiveDatagrams(c, peer) }) {
 		leave()
 		return nil, nil, raft.ErrClosed

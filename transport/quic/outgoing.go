@@ -50,6 +50,7 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 	if err != nil {
 		return nil, dialError{err}
 	}
+
 	o := &outgoing{
 		conn:        c.Conn,
 		incarnation: c.incarnation,
@@ -60,16 +61,19 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 	o.encoder.SharedBytesMin = sharedBytesMin
 	o.probeEvery = min(t.options.DeadPeerTimeout, stallMin) / silence.Looks // the peer may have a shorter timeout
 	o.datagrams = lane == transport.LaneControl && t.options.HeartbeatDatagrams
+
 	streams := 1
 	if lane == transport.LaneAppend {
 		streams = t.options.AppendStreams
 	}
+
 	for range streams {
 		if err := o.open(t.node.Hello(peer.ID(), lane)); err != nil {
 			_ = o.Close()
 			return nil, fmt.Errorf("open %v stream to node %d: %w", lane, peer.ID(), err)
 		}
 	}
+
 	if lane == transport.LaneAppend {
 		t.node.Go(func() { t.watchCongestion(o, peer.ID()) })
 	}
@@ -97,15 +101,18 @@ func (t *Transport) connect(ctx context.Context, to *link.Peer) (*connection, er
 	if err != nil {
 		return nil, fmt.Errorf("dial node %d: %w", peer, err)
 	}
+
 	t.socket.owned(udp, peer)
 	dialing, cancel := context.WithTimeout(ctx, t.options.DialTimeout)
 	defer cancel()
+
 	conn, err := t.quic.Dial(dialing, udp, t.options.Identity.ClientTLS(t.clientTLS(), peer), t.config())
 	if err != nil {
 		err = t.refusedByTLS(refusalOf(err), peer)
 		t.node.Refuse(err, address)
 		return nil, fmt.Errorf("dial node %d: %w", peer, err)
 	}
+
 	incarnation, err := t.greet(ctx, conn, peer)
 	if err != nil {
 		err = t.refusedByTLS(err, peer)
@@ -116,12 +123,14 @@ func (t *Transport) connect(ctx context.Context, to *link.Peer) (*connection, er
 		_ = conn.CloseWithError(code, "")
 		return nil, fmt.Errorf("handshake with node %d: %w", peer, err)
 	}
+
 	return &connection{Conn: conn, peer: peer, incarnation: incarnation, address: address}, nil
 }
 
 func (t *Transport) greet(ctx context.Context, conn *quicgo.Conn, peer raft.NodeID) (uint64, error) {
 	stop := context.AfterFunc(ctx, func() { _ = conn.CloseWithError(codeClosed, "") })
 	defer stop()
+
 	stream, err := conn.OpenStreamSync(ctx)
 	if err != nil {
 		return 0, err
@@ -129,6 +138,7 @@ func (t *Transport) greet(ctx context.Context, conn *quicgo.Conn, peer raft.Node
 	if err := stream.SetDeadline(time.Now().Add(t.options.HandshakeTimeout)); err != nil {
 		return 0, fmt.Errorf("set deadline: %w", err)
 	}
+
 	t.fec.attach(conn) // the handshake reply is already protected
 	welcome, err := t.node.Handshake(stream, peer, transport.LaneControl)
 	if err == nil {
@@ -154,10 +164,12 @@ func (o *outgoing) Write(messages []raft.Message) (int, error) {
 	if err := o.probeUnusedStreams(); err != nil {
 		return 0, err
 	}
+
 	o.encoder.Reset()
 	for i := range messages {
 		o.encoder.Add(&messages[i])
 	}
+
 	allowed := o.timeout + time.Duration(o.encoder.Bytes())*time.Second/time.Duration(o.rate)
 	frame := o.encoder.Frame()
 	if o.datagrams && len(frame) == 1 && onlyHeartbeats(messages) {
@@ -165,6 +177,7 @@ func (o *outgoing) Write(messages []raft.Message) (int, error) {
 			return len(frame[0]), err
 		}
 	}
+
 	stream := o.streams[o.next]
 	o.next = (o.next + 1) % len(o.streams)
 	if err := stream.SetWriteDeadline(time.Now().Add(allowed)); err != nil {
@@ -173,8 +186,10 @@ func (o *outgoing) Write(messages []raft.Message) (int, error) {
 	if o.lane == transport.LaneSnapshot {
 		stream.SetPriority(urgency[o.lane], true) // Probe raises it
 	}
+
 	o.writing.Store(true)
 	defer o.writing.Store(false)
+
 	written := 0
 	for _, part := range frame {
 		n, err := stream.Write(part)

@@ -182,8 +182,10 @@ func (s *session) await(ctx context.Context, address string) *connection {
 			s.mu.Unlock()
 			return nil
 		}
+
 		ready := now.ready
 		s.mu.Unlock()
+
 		if ready {
 			return now
 		}
@@ -192,6 +194,7 @@ func (s *session) await(ctx context.Context, address string) *connection {
 			defer timer.Stop()
 			timeout = timer.C
 		}
+
 		select {
 		case <-changed:
 		case <-now.Context().Done():
@@ -224,9 +227,11 @@ func (t *Transport) connection(ctx context.Context, peer *link.Peer) (*connectio
 	case <-ctx.Done():
 		return nil, fmt.Errorf("dial node %d: %w", peer.ID(), context.Cause(ctx))
 	}
+
 	if c := s.await(ctx, peer.Address()); c != nil {
 		return c, nil
 	}
+
 	// The dial timeout starts only after the semaphore is acquired. Otherwise, lanes that queue to dial an unreachable
 	// peer would each get only part of the timeout. On a slow network, no dial would then succeed after the peer recovers.
 	attempt, cancel := context.WithTimeout(peer.Context(), t.options.DialTimeout+t.options.HandshakeTimeout)
@@ -236,10 +241,12 @@ func (t *Transport) connection(ctx context.Context, peer *link.Peer) (*connectio
 			cancel()
 		}
 	})()
+
 	s.mu.Lock()
 	changed := s.changed
 	s.attempt = cancel
 	s.mu.Unlock()
+
 	c, err := t.connect(attempt, peer)
 	s.mu.Lock()
 	s.attempt = nil
@@ -259,6 +266,7 @@ func (t *Transport) connection(ctx context.Context, peer *link.Peer) (*connectio
 		case <-ctx.Done():
 		}
 	}
+
 	if c := s.await(ctx, peer.Address()); c != nil {
 		return c, nil // use the connection that the peer dialed
 	}

@@ -71,10 +71,12 @@ func listen(address string) (*socket, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	udp, err := net.ListenUDP("udp", at)
 	if err != nil {
 		return nil, err
 	}
+
 	s := &socket{UDPConn: udp, owners: map[netip.AddrPort]raft.NodeID{}}
 	s.inbox.buffer = make([]byte, inboxBytes)
 	s.inbox.oob = make([]byte, 128)
@@ -135,6 +137,7 @@ func (s *socket) write(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, e
 	if size > 0 && len(b) > size {
 		segments = (len(b) + size - 1) / size
 	}
+
 	s.sends.Add(1)
 	s.sendSegments.Add(uint64(segments))
 	s.sendBytes.Add(uint64(len(b)))
@@ -148,6 +151,7 @@ func (s *socket) write(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, e
 		s.sendErrors.add(err)
 		return len(b), len(oob), nil
 	}
+
 	return n, oobn, err
 }
 
@@ -165,6 +169,7 @@ func (s *socket) ReadBatch(ms []ipv4.Message, _ int) (int, error) {
 		if n := s.late.arrived(ms); n > 0 {
 			return n, nil
 		}
+
 		n := s.split(ms)
 		if n == 0 {
 			if err := s.read(); err != nil {
@@ -178,6 +183,7 @@ func (s *socket) ReadBatch(ms []ipv4.Message, _ int) (int, error) {
 			}
 			n = s.split(ms)
 		}
+
 		if s.gate != nil && s.gate.Active() {
 			n = s.filter(ms[:n])
 		}
@@ -230,16 +236,19 @@ func (s *socket) read() error {
 		in.from = net.UDPAddrFromAddrPort(from)
 		in.senders[from] = in.from
 	}
+
 	in.rest = in.buffer[:n]
 	in.restOOB = in.oob[:oobn]
 	in.size = joinedSize(in.restOOB)
 	if in.size == 0 || in.size > n {
 		in.size = n
 	}
+
 	segments := 1
 	if in.size > 0 {
 		segments = (n + in.size - 1) / in.size
 	}
+
 	s.receives.Add(1)
 	s.receiveSegments.Add(uint64(segments))
 	s.receiveBytes.Add(uint64(n))

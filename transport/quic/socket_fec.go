@@ -58,6 +58,7 @@ func newFECSocket(s *socket) *fecSocket {
 	for i := range f.batch {
 		f.batch[i].Buffers, f.batch[i].OOB = [][]byte{make([]byte, fecDatagramBytes)}, make([]byte, len(s.inbox.oob))
 	}
+
 	return f
 }
 
@@ -69,10 +70,12 @@ func (f *fecSocket) WriteMsgUDP(b, oob []byte, to *net.UDPAddr) (n, oobn int, er
 	if len(b) == 0 || isHandshake(b) {
 		return f.socket.WriteMsgUDP(b, oob, to)
 	}
+
 	l := f.link(to)
 	if l == nil {
 		l = f.follow(to)
 	}
+
 	switch answer := l.answer(); {
 	case answer == fecAgreed:
 		err = l.write(b, oob)
@@ -85,6 +88,7 @@ func (f *fecSocket) WriteMsgUDP(b, oob []byte, to *net.UDPAddr) (n, oobn int, er
 	if err != nil {
 		return 0, 0, err
 	}
+
 	return len(b), len(oob), nil
 }
 
@@ -94,6 +98,7 @@ func (f *fecSocket) ReadBatch(ms []ipv4.Message, _ int) (int, error) {
 	for i, r := range f.backlog[:n] {
 		fill(&ms[i], r.packet, r.oob, r.from)
 	}
+
 	f.backlog = slices.Delete(f.backlog, 0, n)
 	f.ms = ms[n:]
 	for len(f.ms) == len(ms) {
@@ -109,6 +114,7 @@ func (f *fecSocket) ReadBatch(ms []ipv4.Message, _ int) (int, error) {
 			f.expire(now)
 		}
 	}
+
 	return len(ms) - len(f.ms), nil
 }
 
@@ -156,6 +162,7 @@ func (f *fecSocket) fecMetrics() *transport.FECMetrics {
 	if f == nil {
 		return nil
 	}
+
 	c := &f.counters
 	m := &transport.FECMetrics{
 		SourcePackets: c.SourcePackets.Load(),
@@ -165,8 +172,10 @@ func (f *fecSocket) fecMetrics() *transport.FECMetrics {
 		Unrepaired:    c.Unrepaired.Load(),
 		Congested:     c.Congested.Load(),
 	}
+
 	f.linksMu.RLock()
 	defer f.linksMu.RUnlock()
+
 	for _, l := range f.links {
 		if l.answer() == fecAgreed {
 			m.Peers++

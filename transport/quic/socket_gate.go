@@ -25,10 +25,12 @@ func (s *socket) writeGated(b, oob []byte, size int, to *net.UDPAddr) (n, oobn i
 	if size == 0 {
 		size = len(b)
 	}
+
 	plainOOB := oob
 	if len(b) > size {
 		plainOOB = nil // disable GSO; this also drops the ECN mark
 	}
+
 	for begin := 0; begin < len(b); begin += size {
 		datagram := b[begin:min(begin+size, len(b))]
 		hold, pass := s.gate.Datagram(peer, true, len(datagram))
@@ -42,6 +44,7 @@ func (s *socket) writeGated(b, oob []byte, size int, to *net.UDPAddr) (n, oobn i
 			}
 		}
 	}
+
 	return len(b), len(oob), nil
 }
 
@@ -54,6 +57,7 @@ func (s *socket) filter(ms []ipv4.Message) int {
 		if !ok {
 			continue
 		}
+
 		hold, pass := s.gate.Datagram(s.owner(from.AddrPort()), false, ms[i].N)
 		if !pass {
 			continue
@@ -66,8 +70,10 @@ func (s *socket) filter(ms []ipv4.Message) int {
 		if kept < i {
 			fill(&ms[kept], ms[i].Buffers[0][:ms[i].N], ms[i].OOB[:ms[i].NN], from)
 		}
+
 		kept++
 	}
+
 	return kept
 }
 
@@ -135,6 +141,7 @@ func (l *late) release() {
 		faults.SleepUntil(due)
 		l.mu.Lock()
 	}
+
 	due := l.dueBy(time.Now())
 	var out []held
 	arrived := false
@@ -147,9 +154,11 @@ func (l *late) release() {
 		l.bytes -= len(h.data)
 		out = append(out, h)
 	}
+
 	l.waiting = slices.Delete(l.waiting, 0, due)
 	l.schedule()
 	l.mu.Unlock()
+
 	for i := range out {
 		_, _, _ = l.socket.write(out[i].data, nil, 0, out[i].to) // an error counts as packet loss
 	}
@@ -163,13 +172,16 @@ func (l *late) arrived(ms []ipv4.Message) int {
 	if l.socket.gate == nil {
 		return 0
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	n := min(len(l.ready), len(ms))
 	for i := range n {
 		fill(&ms[i], l.ready[i].data, nil, l.ready[i].from)
 		l.bytes -= len(l.ready[i].data)
 	}
+
 	clear(l.ready[:n])
 	l.ready = l.ready[n:]
 	if len(l.ready) == 0 {

@@ -60,6 +60,7 @@ func (c *icmp) write(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, err
 	if size == 0 {
 		size = len(b)
 	}
+
 	for begin := 0; begin < len(b); begin += size {
 		if isHandshake(b[begin:]) { // guessable: it can echo connection IDs that an unauthenticated sender chose
 			continue
@@ -67,6 +68,7 @@ func (c *icmp) write(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, err
 		sum, slot := c.fingerprint(to.AddrPort(), b[begin:min(begin+size, len(b))])
 		slot.Store(sum)
 	}
+
 	for range sendAttempts {
 		n, oobn, err = writeTo(c.conn, b, oob, to)
 		if errors.Is(err, syscall.ENOBUFS) { // the device's queue is full; the kernel hides this without IP_RECVERR
@@ -77,6 +79,7 @@ func (c *icmp) write(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, err
 		}
 		c.drain()
 	}
+
 	return len(b), len(oob), nil // packet loss
 }
 

@@ -49,6 +49,7 @@ func readErrorQueue(conn *net.UDPConn, found func(to netip.AddrPort, quoted []by
 	if err != nil {
 		return
 	}
+
 	quoted := make([]byte, quoteBytes)
 	oob := make([]byte, 256)
 	_ = raw.Control(func(fd uintptr) { // fails only if the socket is closed

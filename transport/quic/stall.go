@@ -52,6 +52,7 @@ func (t *Transport) watchStall(s *inboundStream) {
 	interval := t.options.DeadPeerTimeout / silence.Looks
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
+
 	var known uint64
 	var waited time.Duration // a sum of ticks, so that a pause of this process does not count
 	for limit := t.stallLimit(c); waited < limit; {
@@ -68,6 +69,7 @@ func (t *Transport) watchStall(s *inboundStream) {
 			limit = t.stallLimit(c) // not during a stall, whose lost ACKs can inflate the round-trip time
 		}
 	}
+
 	if !c.stalled.Swap(true) {
 		t.warnStalled("from", c)
 		_ = c.CloseWithError(codeStalled, "")

@@ -84,6 +84,7 @@ func New(options transport.Options) (*Transport, error) {
 	if err := checkOptions(t.options); err != nil {
 		return nil, fmt.Errorf("transport options: %w", err)
 	}
+
 	quietLogger()
 	t.socket, err = listen(t.options.Listen)
 	if err != nil {
@@ -92,6 +93,7 @@ func New(options transport.Options) (*Transport, error) {
 	if t.options.Faults != nil { // avoid a non-nil interface that holds a nil pointer
 		t.socket.gate = t.options.Faults
 	}
+
 	t.socket.sendErrors.logger = t.options.Logger.With("node", t.options.Self)
 	t.node.Listens(t.Addr())
 	resetKey := quicgo.StatelessResetKey(t.options.Identity.ResetKey())
@@ -102,10 +104,12 @@ func New(options transport.Options) (*Transport, error) {
 		VerifySourceAddress: t.verifySource,
 		ConnContext:         t.enter,
 	}
+
 	if t.options.FEC {
 		t.fec = newFECSocket(t.socket)
 		t.quic.Conn = t.fec
 	}
+
 	t.warnOfBuffers()
 	return t, nil
 }
@@ -122,20 +126,24 @@ func (t *Transport) SetPeers(peers map[raft.NodeID]string, removedUpTo raft.Node
 func (t *Transport) Start(deliver func(raft.Message), peer func(id raft.NodeID, up bool)) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if t.node.Context().Err() != nil {
 		return fmt.Errorf("start transport: %w", raft.ErrClosed)
 	}
 	if t.listener != nil {
 		return fmt.Errorf("start transport: %w", transport.ErrStarted)
 	}
+
 	listener, err := t.quic.Listen(t.options.Identity.ServerTLS(t.serverTLS()), t.config())
 	if err != nil {
 		return fmt.Errorf("listen on %s: %w", t.Addr(), err)
 	}
 	t.listener = listener
+
 	if err := t.node.Start(deliver, peer); err != nil {
 		return err
 	}
+
 	t.node.Go(t.accept)
 	return nil
 }
@@ -178,12 +186,15 @@ func (t *Transport) Close() error {
 	if !first {
 		return nil
 	}
+
 	t.mu.Lock()
 	listener := t.listener
 	t.mu.Unlock()
+
 	if listener != nil {
 		_ = listener.Close() // fails only if already closed
 	}
+
 	err := t.quic.Close()
 	if err := errors.Join(err, t.socket.Close()); err != nil {
 		return fmt.Errorf("close QUIC: %w", err)

@@ -38,6 +38,7 @@ func (t *Transport) accept() {
 				return
 			}
 		}
+
 		visit, err := t.node.Enter(conn.RemoteAddr())
 		if err != nil {
 			t.node.Refuse(err, conn.RemoteAddr().String())
@@ -106,6 +107,7 @@ func (t *Transport) welcome(raw *socket) (
 	if err := raw.SetDeadline(time.Now().Add(t.options.HandshakeTimeout)); err != nil {
 		return hello, nil, nil, fmt.Errorf("set deadline: %w", err)
 	}
+
 	conn := net.Conn(raw)
 	authenticated := raft.None
 	if t.options.Identity != nil {
@@ -119,6 +121,7 @@ func (t *Transport) welcome(raw *socket) (
 		}
 		conn = secure
 	}
+
 	reader = wire.NewReader(conn, wire.HelloBytesMax)
 	hello, err = t.node.ReadHello(reader, authenticated)
 	return hello, reader, conn, err

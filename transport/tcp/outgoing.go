@@ -48,6 +48,7 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 	if err != nil {
 		return nil, fmt.Errorf("dial node %d: %w", peer.ID(), err)
 	}
+
 	// Canceling ctx also aborts the handshake.
 	stop := context.AfterFunc(ctx, func() { _ = raw.abort() })
 	incarnation, conn, err := t.greet(ctx, raw, peer.ID(), lane)
@@ -61,6 +62,7 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 		_ = raw.Close() // close gracefully after a refusal, so that the peer can read the reason
 		return nil, err
 	}
+
 	o := &outgoing{
 		raw:         raw,
 		conn:        conn,
@@ -70,6 +72,7 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 		quiet:       func(err error) { t.node.Refuse(err, raw.RemoteAddr().String()) },
 		done:        make(chan struct{}),
 	}
+
 	if t.options.Identity != nil {
 		o.encoder.SharedBytesMin = sharedBytesMinTLS
 	}
@@ -81,6 +84,7 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 		_ = o.Close()
 		return nil, fmt.Errorf("dial node %d: %w", peer.ID(), raft.ErrClosed)
 	}
+
 	if lane == transport.LaneAppend {
 		t.node.Go(func() { t.watchCongestion(o, peer.ID()) })
 	}
@@ -93,6 +97,7 @@ func (t *Transport) connect(
 ) (*socket, error) {
 	ctx, cancel := context.WithTimeout(ctx, t.options.DialTimeout)
 	defer cancel()
+
 	var dialed *net.TCPConn
 	conn, err := t.options.Faults.Dial(ctx, peer.ID(), lane.String(), func(ctx context.Context) (net.Conn, error) {
 		conn, err := dialer.DialContext(ctx, "tcp", peer.Address())
@@ -105,6 +110,7 @@ func (t *Transport) connect(
 	if err != nil {
 		return nil, err
 	}
+
 	return t.openSocket(dialed, conn), nil
 }
 
@@ -116,6 +122,7 @@ func (t *Transport) greet(ctx context.Context, raw *socket, peer raft.NodeID, la
 	if err := conn.SetDeadline(time.Now().Add(t.options.HandshakeTimeout)); err != nil {
 		return 0, conn, fmt.Errorf("set deadline: %w", err)
 	}
+
 	if t.options.Identity != nil {
 		secure := tls.Client(conn, t.options.Identity.ClientTLS(identity.TLSOptions{Protocol: protocol}, peer))
 		if err := secure.HandshakeContext(ctx); err != nil {
@@ -125,6 +132,7 @@ func (t *Transport) greet(ctx context.Context, raw *socket, peer raft.NodeID, la
 		}
 		conn = secure
 	}
+
 	incarnation, err = t.node.Greet(conn, peer, lane)
 	if err != nil {
 		return 0, conn, fmt.Errorf("handshake with node %d: %w", peer, err)

@@ -55,6 +55,7 @@ func selectCongestion(fd int, name string) error {
 	if failed == nil {
 		return nil
 	}
+
 	file := congestionAvailable
 	whose := "this kernel has"
 	fix := "if it is a module, run: sudo modprobe tcp_" + name
@@ -63,10 +64,12 @@ func selectCongestion(fd int, name string) error {
 		whose = "this user may choose"
 		fix = "see net.ipv4.tcp_allowed_congestion_control"
 	}
+
 	names, err := os.ReadFile(file)
 	if err != nil {
 		return fmt.Errorf("want an algorithm that %s (%w); %s", whose, failed, fix)
 	}
+
 	list := strings.Join(strings.Fields(string(names)), ", ")
 	return refusedCongestion{fmt.Sprintf("want one that %s: %s; %s", whose, list, fix), failed}
 }
@@ -125,6 +128,7 @@ func sampleOf(conn *net.TCPConn) (s congestion.Sample) {
 		}
 		return err
 	})
+
 	return s
 }
 

@@ -29,6 +29,7 @@ func New(options transport.Options) (*Transport, error) {
 	if options.Listener != nil {
 		options.Listen = options.Listener.Addr().String()
 	}
+
 	t := &Transport{}
 	node, err := link.NewNode(options, t.dial, t.reach)
 	if err != nil {
@@ -41,6 +42,7 @@ func New(options transport.Options) (*Transport, error) {
 	if err := t.checkPlaintext(t.options.Peers); err != nil {
 		return nil, err
 	}
+
 	if t.plaintextOnLoopback() {
 		if err := transport.CheckLoopback(t.options.Listen); err != nil {
 			return nil, fmt.Errorf("Listen: %w", err)
@@ -49,9 +51,11 @@ func New(options transport.Options) (*Transport, error) {
 			return nil, fmt.Errorf("Advertise: %w", err)
 		}
 	}
+
 	if t.listener, err = t.bind(); err != nil {
 		return nil, err
 	}
+
 	t.node.Listens(t.Addr())
 	return t, nil
 }

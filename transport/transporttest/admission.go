@@ -32,11 +32,13 @@ func (e *env) refused(from, to *node, reasons ...transport.Refusal) {
 		}
 		return false
 	})
+
 	for len(to.messages) > 0 {
 		if m := to.receive(); m.Seq == unwanted {
 			e.Errorf("node %d received %+v", to.id, m)
 		}
 	}
+
 	if metrics := from.Metrics(); metrics.Lanes[0].MessagesSent > 0 {
 		e.Errorf("node %d sent messages:\n%v", from.id, metrics)
 	}
@@ -115,6 +117,7 @@ func testIncarnation(e *env) {
 	e.refused(stale, b, transport.RefusedStale)
 	newest.start(map[raft.NodeID]string{2: b.addr})
 	newest.sendUntilReceived(b, heartbeat(1, 2, 2))
+
 	before := b.Metrics().Refusals[transport.RefusedStale.String()]
 	e.eventually("the first incarnation is refused once the newest is connected", func() bool {
 		first.Send(heartbeat(1, 2, 3))

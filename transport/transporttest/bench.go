@@ -39,6 +39,7 @@ func RoundTrip(b *testing.B, construct New, config Config) {
 	leader := e.leader(func() { replies <- struct{}{} })
 	span := payload(128)
 	b.ReportAllocs()
+
 	var seq uint64
 	took := make([]time.Duration, 0, 1<<20)
 	for b.Loop() {
@@ -50,6 +51,7 @@ func RoundTrip(b *testing.B, construct New, config Config) {
 			took = append(took, time.Since(begin))
 		}
 	}
+
 	slices.Sort(took)
 	b.ReportMetric(float64(took[len(took)/2]), "p50-ns")
 }
@@ -63,12 +65,14 @@ func Throughput(b *testing.B, construct New, config Config) {
 	leader := e.leader(func() { <-credit })
 	span := payload(128)
 	b.ReportAllocs()
+
 	var seq uint64
 	for b.Loop() {
 		seq++
 		credit <- struct{}{}
 		leader.Send(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Span: span, Commit: 1, Seq: seq})
 	}
+
 	for range window { // wait for all replies
 		credit <- struct{}{}
 	}

@@ -40,6 +40,7 @@ func (n *node) flood(messages int) (dropped int) {
 			n.env.Fatalf("queue holds %d messages of %d bytes", lane.MessagesQueued, lane.BytesQueued)
 		}
 	}
+
 	if longest > time.Second {
 		n.env.Errorf("a Send took %v", longest)
 	}
@@ -51,10 +52,12 @@ func testDead(e *env) {
 	if err != nil {
 		e.Fatal(err)
 	}
+
 	closedAddr := listener.Addr().String()
 	if err := listener.Close(); err != nil {
 		e.Fatal(err)
 	}
+
 	options := e.options(1)
 	smallQueues(&options, nil)
 	n := e.open(options)
@@ -64,6 +67,7 @@ func testDead(e *env) {
 		m := n.Metrics()
 		return m.DialsFailed > 0 && m.Lanes[transport.LaneAppend].MessagesQueued == 0
 	})
+
 	m := n.Metrics()
 	if got := m.Drops["disconnected"] + m.Drops["queue_full"]; got != 5000 || m.Drops["queue_full"] != uint64(refused) {
 		e.Errorf("drops %v, %d sends refused; want 5000 drops, with one queue_full per refused send", m.Drops, refused)
@@ -86,6 +90,7 @@ func testStalled(e *env) {
 			}
 		}
 	})
+
 	// Socket buffers absorb a lot of data, so it can take many bursts to fill the queue.
 	const burst = 2000
 	for round := 0; nodes[0].flood(burst) < burst; round++ {
@@ -93,12 +98,14 @@ func testStalled(e *env) {
 			e.Fatalf("%d messages to a stalled peer did not fill the socket buffers and the queue", round*burst)
 		}
 	}
+
 	for seq := uint64(1); seq <= 20; seq++ {
 		nodes[0].push(heartbeat(1, 2, seq))
 		if m := nodes[1].receive(); m.Kind != raft.MsgHeartbeat || m.Seq != seq {
 			e.Fatalf("got %v %d while appends are stalled, want Heartbeat %d", m.Kind, m.Seq, seq)
 		}
 	}
+
 	closed := make(chan error, 1)
 	go func() { closed <- nodes[0].Close() }()
 	select {
@@ -109,6 +116,7 @@ func testStalled(e *env) {
 	case <-time.After(waitTimeout):
 		e.Errorf("Close did not return within %v while the peer is stalled", waitTimeout)
 	}
+
 	once.Do(func() { close(release) })
 	e.eventually("the peer detects the closed connections", func() bool {
 		ups, downs := nodes[1].heard(1)
@@ -125,6 +133,7 @@ func testLarge(e *env) {
 			nodes[0].push(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Span: span, Seq: seq})
 		}
 	}()
+
 	var worst time.Duration
 	received := 0
 	beats := 0
@@ -141,6 +150,7 @@ func testLarge(e *env) {
 		}
 		worst = max(worst, time.Since(begin))
 	}
+
 	e.Logf("%d appends of 4 MiB, %d concurrent heartbeats, the slowest took %v", appends, beats, worst)
 	if worst > 2*time.Second {
 		e.Errorf("a heartbeat waited %v for large appends", worst)
@@ -155,6 +165,7 @@ func testRestart(e *env) {
 		if err := old.Close(); err != nil {
 			e.Fatalf("close: %v", err)
 		}
+
 		// Send some messages to the dead peer.
 		for seq := range uint64(10) {
 			nodes[0].Send(heartbeat(1, 2, seq))
@@ -164,12 +175,14 @@ func testRestart(e *env) {
 			options.Listen = old.addr
 		}
 		nodes[1] = e.open(options)
+
 		begin := time.Now()
 		nodes[1].start(peers)
 		nodes[1].sendUntilReceived(nodes[0], heartbeat(2, 1, 1))
 		towards := time.Since(begin)
 		nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 1))
 		e.Logf("round %d: heard from the restarted node after %v, reached it after %v", round, towards, time.Since(begin))
+
 		if took := time.Since(begin); took > 2*time.Second {
 			e.Errorf("round %d: reconnecting took %v", round, took)
 		}

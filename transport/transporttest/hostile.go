@@ -231,6 +231,7 @@ func (h *hostile) connectAdmitted(id raft.NodeID, incarnation uint64) Line {
 	if _, err := line.Write(nil); err != nil {
 		h.Fatal(err)
 	}
+
 	h.eventually("the connection is admitted", func() bool {
 		now, _ := h.victim.heard(id)
 		return now > ups
@@ -311,6 +312,7 @@ func (l *load) start(e *env, n *node) {
 	l.work.Go(func() {
 		ticker := time.NewTicker(time.Millisecond)
 		defer ticker.Stop()
+
 		for {
 			select {
 			case <-ticker.C:
@@ -325,6 +327,7 @@ func (l *load) start(e *env, n *node) {
 			n.Send(m)
 		}
 	})
+
 	e.Cleanup(func() { l.stop() })
 }
 

@@ -21,9 +21,11 @@ func attackReplay(h *hostile) string {
 		honest.Send(heartbeat(3, victimID, 1))
 		return h.load.forged.Load() > 0
 	})
+
 	if err := honest.Close(); err != nil {
 		h.Fatal(err)
 	}
+
 	h.eventually("its connections are closed", func() bool { return h.victim.connected(3) <= 0 })
 	h.load.forged.Store(0) // reset the count, because the messages so far were legitimate
 	times := h.pick(1, 10)
@@ -34,6 +36,7 @@ func attackReplay(h *hostile) string {
 		connections += c
 		bytes += b
 	}
+
 	if connections == 0 || bytes == 0 {
 		h.Error("nothing was recorded")
 	}
@@ -70,11 +73,13 @@ func crowd(h *hostile, from func(i int) net.IP) string {
 			}
 		}
 	}
+
 	h.Cleanup(func() {
 		for len(kept) > 0 {
 			_ = (<-kept).Close()
 		}
 	})
+
 	var tried, failed atomic.Int64
 	var work sync.WaitGroup
 	for range programs {
@@ -88,12 +93,14 @@ func crowd(h *hostile, from func(i int) net.IP) string {
 			}
 		})
 	}
+
 	h.eventually("half of the idle connections have been attempted", func() bool { return int(tried.Load()) > total/2 })
 	honest.start(map[raft.NodeID]string{victimID: h.victim.addr})
 	h.eventually("a legitimate node connects during the flood", func() bool {
 		return honest.connected(victimID) >= 2
 	})
 	work.Wait()
+
 	growth := h.bounded(16 << 20)
 	m := h.victim.Metrics()
 	shed := h.refusals(transport.RefusedCrowd) + h.refusals(transport.RefusedAddressCrowd)

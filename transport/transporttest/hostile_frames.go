@@ -38,10 +38,12 @@ func attackLengths(h *hostile) string {
 		}
 		h.refusedFor(transport.RefusedMalformed, uint64(i+1))
 	}
+
 	line := h.connect(attackerID)
 	if accepted(line.Greet(header(1 << 31))) {
 		h.Error("a frame of 2 GiB was accepted as a handshake")
 	}
+
 	h.refusedFor(transport.RefusedMalformed, uint64(len(lengths)+1))
 	return fmt.Sprintf("%d closed, heap + %d KiB", len(lengths)+1, h.bounded(1<<20))
 }
@@ -85,10 +87,12 @@ func attackEndless(h *hostile) string {
 			h.Fatal(err)
 		}
 	}
+
 	growth := h.heapGrowth()
 	if growth > int64(len(lines))<<20 {
 		h.Errorf("%d connections use %d bytes, want at most 1 MiB each", len(lines), growth)
 	}
+
 	// The connections are now silent, so the dead peer timeout may close them before the minimum rate check does.
 	var last time.Duration
 	for _, line := range lines {
@@ -123,6 +127,7 @@ func attackSlowGreeting(h *hostile) string {
 func attackSlowFrame(h *hostile) string {
 	var work sync.WaitGroup
 	defer work.Wait()
+
 	begin := time.Now()
 	var lines []Line
 	for i, begun := range [][]byte{header(1 << 20)[:1], header(1 << 20)} {
@@ -134,10 +139,12 @@ func attackSlowFrame(h *hostile) string {
 			}
 		})
 	}
+
 	var last time.Duration
 	for _, line := range lines {
 		last = h.timed(line, begin, 3*time.Second)
 	}
+
 	h.refusedFor(transport.RefusedSlow, uint64(len(lines)))
 	return fmt.Sprintf("%d closed in %v", len(lines), last)
 }
@@ -148,6 +155,7 @@ func attackFrom(h *hostile) string {
 	if accepted(line.Greet(frameOf(h.hello(peerID, 1<<63)))) {
 		h.Error("a handshake whose node ID differs from the certificate's was accepted")
 	}
+
 	h.refusedFor(transport.RefusedIdentity, 1)
 	times := h.pick(3, 100)
 	for i := range times {
@@ -162,6 +170,7 @@ func attackFrom(h *hostile) string {
 		}
 		h.refusedFor(transport.RefusedFrom, uint64(i+1))
 	}
+
 	return fmt.Sprintf("%d refused, 0 delivered", times+1)
 }
 
@@ -187,6 +196,7 @@ func attackVersion(h *hostile) string {
 		}
 		h.refusedFor(c.reason, before+1)
 	}
+
 	h.eventually("the victim logs both refusal reasons", func() bool {
 		return h.victim.log.contains("version") && h.victim.log.contains("feature")
 	})

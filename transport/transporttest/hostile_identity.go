@@ -28,6 +28,7 @@ func attackCertificates(h *hostile) string {
 	if err := h.victim.identity.Revoke(identity.Serial(revoked.Leaf)); err != nil {
 		h.Fatal(err)
 	}
+
 	elsewhere := h.hello(attackerID, 1)
 	elsewhere.Cluster = "elsewhere"
 	other := h.hello(attackerID+1, 1)
@@ -52,6 +53,7 @@ func attackCertificates(h *hostile) string {
 		{"other node in the hello", h.sign(own, identity.PeerName(clusterName, attackerID), valid),
 			other, transport.RefusedIdentity},
 	}
+
 	for _, c := range cases {
 		before := h.refusals(c.reason)
 		config := &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS13, NextProtos: []string{h.tools.Protocol}}
@@ -67,6 +69,7 @@ func attackCertificates(h *hostile) string {
 		}
 		h.refusedFor(c.reason, before+1)
 	}
+
 	return fmt.Sprintf("%d refused", len(cases))
 }
 
@@ -96,10 +99,12 @@ func selfSigned(h *hostile) tls.Certificate {
 	if err != nil {
 		h.Fatal(err)
 	}
+
 	name, err := url.Parse(identity.PeerName(clusterName, attackerID).String())
 	if err != nil {
 		h.Fatal(err)
 	}
+
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(1),
 		NotBefore:    time.Now().Add(-time.Hour),
@@ -112,6 +117,7 @@ func selfSigned(h *hostile) tls.Certificate {
 	if err != nil {
 		h.Fatal(err)
 	}
+
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}
 }
 
@@ -122,10 +128,12 @@ func attackTwin(h *hostile) string {
 	if !first.Closed(waitTimeout) {
 		h.Error("the connection of an older incarnation stayed open")
 	}
+
 	stale := h.connect(attackerID)
 	if accepted(stale.Greet(frameOf(h.hello(attackerID, 5)))) {
 		h.Error("an older incarnation was accepted")
 	}
+
 	h.refusedFor(transport.RefusedStale, 1)
 	twin := h.hello(attackerID, 6)
 	twin.Instance = 60
@@ -134,6 +142,7 @@ func attackTwin(h *hostile) string {
 	if accepted(third.Greet(frameOf(twin))) {
 		h.Error("a second process with the same incarnation was accepted")
 	}
+
 	h.refusedFor(transport.RefusedDuplicate, 1)
 	if !second.Closed(waitTimeout) {
 		h.Error("the first of two processes with the same incarnation stayed connected")
@@ -164,6 +173,7 @@ func attackRemoved(h *hostile) string {
 			}
 		})
 	}
+
 	work.Wait()
 	rate := float64(programs*times) / time.Since(begin).Seconds()
 	h.refusedFor(transport.RefusedRemoved, uint64(times))

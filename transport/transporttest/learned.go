@@ -41,6 +41,7 @@ func testAnswered(e *env) {
 	if b.Metrics().Connects != 0 {
 		e.Error("a learned peer was dialed although nothing was sent to it")
 	}
+
 	for seq, kind := range []raft.MessageKind{raft.MsgVoteReply, raft.MsgAppendReply, raft.MsgSnapshotReply} {
 		m := exampleOf(kind, 2, 1)
 		m.Seq = uint64(seq)
@@ -49,6 +50,7 @@ func testAnswered(e *env) {
 			e.Errorf("got %+v, want %+v", got, m)
 		}
 	}
+
 	if m := b.Metrics(); m.Peers != 0 || m.LearnedPeers != 1 {
 		e.Errorf("%d peers and %d learned ones, want 0 and 1", m.Peers, m.LearnedPeers)
 	}
@@ -91,10 +93,12 @@ func testForgotten(e *env) {
 	if !b.Send(heartbeat(2, 1, 1)) {
 		e.Error("a learned peer was forgotten while it was connected")
 	}
+
 	a.receive()
 	if err := a.Close(); err != nil {
 		e.Fatal(err)
 	}
+
 	e.eventually("the peer is forgotten", func() bool { return b.Metrics().LearnedPeers == 0 })
 	before := b.Metrics().Drops["unknown_peer"]
 	if b.Send(heartbeat(2, 1, 2)) || b.Metrics().Drops["unknown_peer"] != before+1 {
@@ -202,6 +206,7 @@ func testRolledBackPeer(e *env) {
 		},
 		2: {Node: 2, Disk: 200, Incarnation: 1<<64 - 1, Nonce: 1<<64 - 2, Standing: transport.Standing{Founders: 16}},
 	}
+
 	heard := make(chan transport.Greeting, 64)
 	open := func(id raft.NodeID, admit func(transport.Greeting) error) *node {
 		options := e.options(id)
@@ -218,6 +223,7 @@ func testRolledBackPeer(e *env) {
 			}
 			return admit(g)
 		}
+
 		return e.open(options)
 	}
 	a := open(1, func(transport.Greeting) error { return nil })
@@ -231,6 +237,7 @@ func testRolledBackPeer(e *env) {
 	e.eventually("both nodes log the reason", func() bool {
 		return a.log.contains("was rolled back or copied") && b.log.contains("a later one was seen")
 	})
+
 	seen := map[raft.NodeID]bool{}
 	e.eventually("both handshakes were received", func() bool {
 		select {

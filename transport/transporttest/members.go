@@ -61,12 +61,14 @@ func testAdd(e *env) {
 	for _, n := range nodes {
 		n.setPeers(peers, 0)
 	}
+
 	for i, n := range nodes {
 		n.sendUntilReceived(late, heartbeat(n.id, 3, uint64(i+1)))
 		if m := n.Metrics(); m.Peers != 2 || m.LearnedPeers != 0 {
 			e.Errorf("node %d has %d peers and %d learned ones, want 2 and 0", n.id, m.Peers, m.LearnedPeers)
 		}
 	}
+
 	nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 9))
 	e.eventually("the others are connected as before", func() bool {
 		return nodes[0].connected(2) == 4 && nodes[1].connected(1) == 4
@@ -79,6 +81,7 @@ func testRemove(e *env) {
 	e.eventually("both nodes are connected to node 3 in both directions", func() bool {
 		return nodes[0].connected(3) == 4 && nodes[1].connected(3) == 4
 	})
+
 	for _, n := range nodes[:2] {
 		n.setPeers(stay, 3)
 		if n.connected(3) != 0 {
@@ -92,16 +95,19 @@ func testRemove(e *env) {
 			e.Errorf("node %d counted %d messages to an unknown peer, want 1", n.id, got)
 		}
 	}
+
 	e.eventually("the removed node is refused, and receives the reason", func() bool {
 		nodes[2].Send(heartbeat(3, 1, unwanted))
 		return nodes[0].Metrics().Refusals["removed"] > 0 && nodes[1].Metrics().Refusals["removed"] > 0 &&
 			nodes[2].Metrics().RefusedBy["removed"] >= 2
 	})
+
 	nodes[0].drain() // discard messages that were in flight during the removal
 	nodes[2].Send(heartbeat(3, 1, unwanted))
 	if nodes[0].connected(3) != 0 || nodes[0].Metrics().LearnedPeers != 0 {
 		e.Error("a removed node is connected")
 	}
+
 	nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 1))
 	if len(nodes[0].messages) > 0 {
 		e.Errorf("node 1 received %+v from a removed node", nodes[0].receive())
@@ -145,11 +151,13 @@ func testChurn(e *env) {
 			}
 		}()
 	}
+
 	all := addresses(nodes...)
 	before := runtime.NumGoroutine()
 	stop := noise(nodes, 1, 2, 3, 9)
 	more := maps.Clone(all)
 	more[9] = "127.0.0.1:9" // nothing listens on this port
+
 	for round := range 30 {
 		nodes[0].setPeers(more, 0)
 		nodes[1].setPeers(all, 0)
@@ -157,6 +165,7 @@ func testChurn(e *env) {
 		nodes[0].setPeers(all, 9)
 		nodes[1].setPeers(addresses(nodes[0], nodes[1]), raft.NodeID(3*(round%2)))
 	}
+
 	stop()
 	nodes[1].setPeers(all, 0)
 	e.eventually("all nodes are connected again", func() bool {
@@ -169,11 +178,13 @@ func testChurn(e *env) {
 		}
 		return true
 	})
+
 	sent := nodes[1].Metrics().Lanes[transport.LaneControl].MessagesReceived
 	e.eventually("messages pass", func() bool {
 		nodes[2].Send(heartbeat(3, 2, 1))
 		return nodes[1].Metrics().Lanes[transport.LaneControl].MessagesReceived > sent
 	})
+
 	// The snapshot lanes connect on demand, so the initial goroutine count does not include them. Allow a few more
 	// goroutines for each of these six connections.
 	const snapshotLanes = 6 * 6

@@ -21,6 +21,7 @@ func exampleOf(kind raft.MessageKind, from, to raft.NodeID) raft.Message {
 				{Term: 300, Kind: raft.EntryNoop}, {Term: 300, Kind: raft.EntryCommand, Data: []byte("command")},
 			},
 		}
+
 	case raft.MsgSnapshot, raft.MsgSnapshotReply:
 		configuration := raft.NewConfiguration(1, 2, 3)
 		configuration.Members[1].Address = "127.0.0.1:7002"
@@ -36,12 +37,14 @@ func exampleOf(kind raft.MessageKind, from, to raft.NodeID) raft.Message {
 		if kind == raft.MsgSnapshot {
 			m.Chunk.Data = []byte("a part of the state")
 		}
+
 	default:
 		m.Last = raft.EntryID{Term: 299, Index: 1 << 40}
 		m.Match = 77
 		m.Reject = true
 		m.Transfer = kind == raft.MsgVote
 	}
+
 	return m
 }
 
@@ -72,6 +75,7 @@ func testKinds(e *env) {
 			}
 		}
 	}
+
 	if nodes[0].Send(exampleOf(raft.MsgVote, 1, 9)) {
 		e.Error("Send accepted a message to an unknown peer")
 	}
@@ -101,6 +105,7 @@ func testOrder(e *env) {
 			nodes[0].push(m)
 		}
 	}()
+
 	seen := make([]bool, total+1)
 	for want := uint64(1); want <= total; want++ {
 		m := nodes[1].receive()
@@ -112,6 +117,7 @@ func testOrder(e *env) {
 		} else if m.Seq != want {
 			e.Fatalf("got message %d, want %d", m.Seq, want)
 		}
+
 		if len(m.Span.Entries) == 1 {
 			data := m.Span.Entries[0].Data
 			if len(data) != int(m.Seq%900) || (len(data) > 0 && data[len(data)-1] != byte(m.Seq)) {
@@ -119,6 +125,7 @@ func testOrder(e *env) {
 			}
 		}
 	}
+
 	e.eventually("every message is counted as sent and as received", func() bool { // counters lag behind delivery
 		sent, received := nodes[0].Metrics().Lanes[1], nodes[1].Metrics().Lanes[1]
 		return sent.MessagesSent == total && sent.FramesSent <= total &&
@@ -141,6 +148,7 @@ func testChunks(e *env) {
 			nodes[0].push(m)
 		}
 	}()
+
 	var got []byte
 	var kept []raft.Message
 	for range chunks {
@@ -150,22 +158,27 @@ func testChunks(e *env) {
 		}
 		got, kept = append(got, m.Chunk.Data...), append(kept, m)
 	}
+
 	if !bytes.Equal(got, state) {
 		e.Error("the snapshot was corrupted in transit")
 	}
+
 	for i := range kept {
 		if at := i * size; !bytes.Equal(kept[i].Chunk.Data, state[at:at+size]) {
 			e.Errorf("chunk %d was overwritten by later ones", i)
 		}
 	}
+
 	e.eventually("every chunk is counted as sent on the snapshot lane", func() bool {
 		return nodes[0].Metrics().Lanes[transport.LaneSnapshot].MessagesSent == chunks
 	})
 	nodes[1].push(exampleOf(raft.MsgSnapshotReply, 2, 1))
 	nodes[0].receive()
+
 	if got := nodes[0].Metrics().Lanes[transport.LaneControl].MessagesReceived; got > 1 {
 		e.Errorf("%d messages were received on the control lane, want the reply", got)
 	}
+
 	e.eventually("the reply is counted on the control lane", func() bool {
 		return nodes[0].Metrics().Lanes[transport.LaneControl].MessagesReceived == 1
 	})
@@ -199,23 +212,28 @@ func testSpans(e *env) {
 				break
 			}
 		}
+
 		if i%2 == 0 {
 			span.Encoded = raft.AppendEntries(nil, span.Entries)
 		}
 		want = append(want, raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 2, Span: span, Seq: uint64(i + 1)})
 	}
+
 	go func() {
 		for _, m := range want {
 			nodes[0].push(m)
 		}
 	}()
+
 	var got []raft.Message
 	for range want {
 		got = append(got, nodes[1].receive())
 	}
+
 	if e.config.Unordered {
 		slices.SortFunc(got, func(a, b raft.Message) int { return cmp.Compare(a.Seq, b.Seq) })
 	}
+
 	for i := range want {
 		if !sameMessage(got[i], want[i]) {
 			e.Errorf("span %d, with entries of %d bytes, was corrupted in transit", i, len(want[i].Span.Entries[0].Data))
@@ -225,6 +243,7 @@ func testSpans(e *env) {
 			e.Errorf("span %d arrived with a wrong encoding", i)
 		}
 	}
+
 	tooLarge := want[0]
 	tooLarge.Span.Entries = []raft.Entry{{Kind: raft.EntryCommand, Data: make([]byte, 17<<20)}}
 	tooLarge.Span.Encoded = nil

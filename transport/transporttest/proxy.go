@@ -53,6 +53,7 @@ func (p *Proxy) Replay(t testing.TB, target string) (connections, bytes int) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		connections++
 		for _, part := range parts {
 			n, err := conn.Write(part)
@@ -61,6 +62,7 @@ func (p *Proxy) Replay(t testing.TB, target string) (connections, bytes int) {
 				break // the target has closed the connection
 			}
 		}
+
 		_ = conn.SetReadDeadline(time.Now().Add(waitTimeout))
 		if p.network == "udp" {
 			_ = conn.SetReadDeadline(time.Now().Add(100 * time.Millisecond))
@@ -68,6 +70,7 @@ func (p *Proxy) Replay(t testing.TB, target string) (connections, bytes int) {
 		_, _ = io.Copy(io.Discard, conn)
 		_ = conn.Close()
 	}
+
 	return connections, bytes
 }
 
@@ -134,6 +137,7 @@ func ProxyTCP(t testing.TB, target string) *Proxy {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	p.keep(listener)
 	p.Addr = listener.Addr().String()
 	p.work.Go(func() {
@@ -145,6 +149,7 @@ func ProxyTCP(t testing.TB, target string) *Proxy {
 			p.work.Go(func() { p.join(from, target) })
 		}
 	})
+
 	return p
 }
 
@@ -181,6 +186,7 @@ func (p *Proxy) pass(from, to net.Conn, heard func([]byte)) {
 			break
 		}
 	}
+
 	_ = from.Close()
 	_ = to.Close()
 }
@@ -193,6 +199,7 @@ func ProxyUDP(t testing.TB, target string) *Proxy {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	p.keep(front)
 	p.Addr = front.LocalAddr().String()
 	p.work.Go(func() {
@@ -204,6 +211,7 @@ func ProxyUDP(t testing.TB, target string) *Proxy {
 			if err != nil {
 				return
 			}
+
 			to := back[from.String()]
 			if to == nil {
 				to = p.dialBack(front, from, target)
@@ -213,12 +221,14 @@ func ProxyUDP(t testing.TB, target string) *Proxy {
 				back[from.String()] = to
 				records[from.String()] = p.recording()
 			}
+
 			p.add(records[from.String()], buffer[:n])
 			if !p.frozen.Load() {
 				_, _ = to.Write(buffer[:n])
 			}
 		}
 	})
+
 	return p
 }
 
@@ -228,6 +238,7 @@ func (p *Proxy) dialBack(front *net.UDPConn, from *net.UDPAddr, target string) *
 	if err != nil || !p.keep(conn) {
 		return nil
 	}
+
 	to := conn.(*net.UDPConn)
 	p.work.Go(func() {
 		buffer := make([]byte, 64<<10)
@@ -241,6 +252,7 @@ func (p *Proxy) dialBack(front *net.UDPConn, from *net.UDPAddr, target string) *
 			}
 		}
 	})
+
 	return to
 }
 

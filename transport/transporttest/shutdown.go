@@ -21,10 +21,12 @@ func testClose(e *env) {
 			}
 		}
 	}
+
 	peers := addresses(nodes...)
 	for _, n := range nodes {
 		n.start(peers)
 	}
+
 	stop := noise(nodes, 1, 2, 3)
 	e.eventually("every node receives", func() bool {
 		for _, n := range nodes {
@@ -34,6 +36,7 @@ func testClose(e *env) {
 		}
 		return true
 	})
+
 	for i, n := range nodes {
 		if err := n.Close(); err != nil {
 			e.Errorf("close node %d: %v", n.id, err)
@@ -43,6 +46,7 @@ func testClose(e *env) {
 			e.Errorf("close node %d again: %v", n.id, err)
 		}
 	}
+
 	stop()
 	if nodes[0].Send(heartbeat(1, 2, 1)) {
 		e.Error("a closed transport accepted a message")

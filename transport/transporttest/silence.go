@@ -13,6 +13,7 @@ func testSilence(e *env) {
 	if e.config.Proxy == nil {
 		e.Skip("the transport cannot be proxied")
 	}
+
 	const dead = 500 * time.Millisecond
 	nodes := make([]*node, 2)
 	proxies := make([]*Proxy, 2)
@@ -22,6 +23,7 @@ func testSilence(e *env) {
 		nodes[i] = e.open(options)
 		proxies[i] = e.config.Proxy(e, nodes[i].addr)
 	}
+
 	nodes[0].start(map[raft.NodeID]string{2: proxies[1].Addr})
 	nodes[1].start(map[raft.NodeID]string{1: proxies[0].Addr})
 	connectAll := func(seq uint64) {
@@ -41,6 +43,7 @@ func testSilence(e *env) {
 		})
 	}
 	connectAll(1)
+
 	before := nodes[0].Metrics().Disconnects + nodes[1].Metrics().Disconnects
 	quiet := time.Now()
 	late := watched(func() bool { return time.Since(quiet) >= 3*dead }) // stay idle for three timeouts
@@ -52,6 +55,7 @@ func testSilence(e *env) {
 		}
 		connectAll(3)
 	}
+
 	for _, p := range proxies {
 		p.Freeze(true)
 	}
@@ -68,6 +72,7 @@ func testSilence(e *env) {
 			e.Errorf("node %d counted no dead peer:\n%v", n.id, m)
 		}
 	}
+
 	for _, p := range proxies {
 		p.Freeze(false)
 	}

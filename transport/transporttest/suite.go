@@ -126,12 +126,14 @@ func (e *env) open(options transport.Options) *node {
 	if e.config.Secure && options.Identity == nil {
 		options.Identity = e.identity(options.Cluster, options.Self)
 	}
+
 	log := &logged{}
 	options.Logger = slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	t, err := e.make(options)
 	if err != nil {
 		e.Fatalf("new transport of node %d: %v", options.Self, err)
 	}
+
 	n := &node{
 		Transport: t,
 		env:       e,
@@ -143,6 +145,7 @@ func (e *env) open(options transport.Options) *node {
 		ups:       map[raft.NodeID]int{},
 		downs:     map[raft.NodeID]int{},
 	}
+
 	e.Cleanup(func() { _ = t.Close() })
 	return n
 }
@@ -169,6 +172,7 @@ func (e *env) identity(cluster string, id raft.NodeID) *identity.Identity {
 	e.Helper()
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	authority := e.authorities[cluster]
 	if authority == nil {
 		var err error
@@ -177,6 +181,7 @@ func (e *env) identity(cluster string, id raft.NodeID) *identity.Identity {
 		}
 		e.authorities[cluster] = authority
 	}
+
 	issued, err := authority.Issue(id)
 	if err != nil {
 		e.Fatal(err)
@@ -229,10 +234,12 @@ func (e *env) cluster(n int, change func(*transport.Options, *node)) []*node {
 			change(&options, nodes[i])
 		}
 	}
+
 	peers := addresses(nodes...)
 	for _, node := range nodes {
 		node.start(peers)
 	}
+
 	for _, node := range nodes {
 		for _, peer := range nodes {
 			if peer == node {
@@ -243,6 +250,7 @@ func (e *env) cluster(n int, change func(*transport.Options, *node)) []*node {
 			})
 		}
 	}
+
 	return nodes
 }
 
@@ -305,6 +313,7 @@ func (n *node) pass(to *node, m raft.Message) raft.Message {
 	}
 	before := changes()
 	n.push(m)
+
 	deadline := time.Now().Add(waitTimeout)
 	for time.Now().Before(deadline) {
 		select {
@@ -320,6 +329,7 @@ func (n *node) pass(to *node, m raft.Message) raft.Message {
 			}
 		}
 	}
+
 	n.env.Fatalf("%v from node %d was lost without a change of connections; the sender:\n%vthe receiver:\n%v",
 		m.Kind, n.id, n.Metrics(), to.Metrics())
 	return raft.Message{}

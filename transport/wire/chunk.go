@@ -51,6 +51,7 @@ func appendChunk(dst []byte, m *raft.Message) []byte {
 	dst = appendUvarint(dst, uint64(len(configuration)))
 	dst = append(dst, configuration...)
 	dst = appendUvarint(dst, m.Chunk.Offset)
+
 	done := byte(0)
 	if m.Chunk.Done {
 		done = 1
@@ -71,17 +72,20 @@ func decodeChunk(u *uvarints, kind raft.MessageKind) (*raft.Chunk, error) {
 	if u.failed {
 		return nil, fmt.Errorf("%w: chunk without a configuration", ErrFormat)
 	}
+
 	configuration, err := raft.DecodeConfiguration(encoded)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrFormat, err)
 	}
 	c.Snapshot.Configuration = configuration
 	c.Offset = u.next()
+
 	done, _ := u.byte()
 	if done > 1 {
 		return nil, fmt.Errorf("%w: chunk done %d", ErrFormat, done)
 	}
 	c.Done = done == 1
+
 	if kind == raft.MsgSnapshot {
 		if data := u.bytes(u.next(), transport.FrameBytesLimit); len(data) > 0 {
 			c.Data = data

@@ -53,11 +53,13 @@ func (e *Encoder) Add(m *raft.Message) {
 	if threshold == 0 {
 		threshold = sharedBytesMinDefault
 	}
+
 	data := chunkData(m)
 	if len(m.Span.Encoded) < threshold && len(data) < threshold {
 		e.own = AppendMessage(e.own, m)
 		return
 	}
+
 	flags := flagsOf(m)
 	if len(m.Span.Encoded) < threshold {
 		e.own = appendBeforeData(e.own, m, flags)
@@ -66,6 +68,7 @@ func (e *Encoder) Add(m *raft.Message) {
 		e.share(m.Span.Encoded)
 		e.own = appendAfterEntries(e.own, m, flags)
 	}
+
 	if len(data) < threshold {
 		e.own = append(e.own, data...)
 	} else {

@@ -103,10 +103,12 @@ func parseHeader(src []byte, payloadBytesMax int) (header, error) {
 	if src[2] != FrameVersion {
 		return header{}, fmt.Errorf("%w: %d, want %d", ErrVersion, src[2], FrameVersion)
 	}
+
 	h := header{kind: Kind(src[3]), sum: binary.LittleEndian.Uint32(src[8:])}
 	if h.kind < KindHello || h.kind > KindKeepAlive {
 		return header{}, fmt.Errorf("%w: kind %d", ErrFormat, src[3])
 	}
+
 	length := binary.LittleEndian.Uint32(src[4:])
 	if h.kind == KindKeepAlive {
 		payloadBytesMax = 0
@@ -114,6 +116,7 @@ func parseHeader(src []byte, payloadBytesMax int) (header, error) {
 	if uint64(length) > uint64(payloadBytesMax) {
 		return header{}, fmt.Errorf("%w: %v frame of %d bytes, at most %d", ErrFormat, h.kind, length, payloadBytesMax)
 	}
+
 	h.length = int(length)
 	return h, nil
 }

@@ -139,6 +139,7 @@ func DecodeHello(src []byte) (Hello, error) {
 	if err != nil || !head.Readable() {
 		return h, err
 	}
+
 	lane, ok := u.byte()
 	h.Lane = transport.Lane(lane)
 	h.From, h.To = raft.NodeID(u.next()), raft.NodeID(u.next())
@@ -146,6 +147,7 @@ func DecodeHello(src []byte) (Hello, error) {
 	h.Nonce, h.Previous = u.nonces()
 	h.Cluster, h.Address = u.text(clusterBytesMax), u.text(raft.AddressBytesMax)
 	h.Standing = u.standing(head)
+
 	if !u.done(head) || !ok || h.Lane >= transport.LaneCount {
 		return Hello{}, fmt.Errorf("%w: hello of %d bytes", ErrFormat, len(src))
 	}
@@ -191,16 +193,19 @@ func DecodeWelcome(src []byte) (Welcome, error) {
 	if err != nil || head.Protocol < headProtocol {
 		return w, err
 	}
+
 	refusal, ok := u.byte()
 	w.Refusal = transport.Refusal(refusal)
 	if ok && !head.Readable() {
 		return w, nil
 	}
+
 	w.Node = raft.NodeID(u.next())
 	w.Incarnation, w.Instance, w.Disk = u.uint64(), u.uint64(), u.uint64()
 	w.Nonce, w.Previous = u.nonces()
 	w.Cluster, w.Address = u.text(clusterBytesMax), u.text(raft.AddressBytesMax)
 	w.Standing = u.standing(head)
+
 	if !u.done(head) || !ok {
 		return Welcome{}, fmt.Errorf("%w: welcome of %d bytes", ErrFormat, len(src))
 	}

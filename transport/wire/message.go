@@ -55,6 +55,7 @@ func flagsOf(m *raft.Message) byte {
 	if m.Seq != 0 {
 		flags |= flagSeq
 	}
+
 	if m.Reject {
 		flags |= flagReject
 	}
@@ -91,6 +92,7 @@ func appendBeforeEntries(dst []byte, m *raft.Message, flags byte, encodedBytes i
 		dst = appendUvarint(dst, uint64(len(m.Span.Entries)))
 		dst = appendUvarint(dst, uint64(encodedBytes))
 	}
+
 	return dst
 }
 
@@ -140,11 +142,13 @@ func DecodeMessage(src []byte, m *raft.Message) (rest []byte, err error) {
 	if len(src) < 2 {
 		return nil, fmt.Errorf("%w: message of %d bytes", ErrFormat, len(src))
 	}
+
 	m.Kind = raft.MessageKind(src[0])
 	flags := src[1]
 	if m.Kind < raft.MsgPreVote || m.Kind > raft.MsgRecover || (flags&flagChunk != 0) != hasChunk(m.Kind) {
 		return nil, fmt.Errorf("%w: message kind %d, flags %#x", ErrFormat, src[0], flags)
 	}
+
 	u := uvarints{src: src[2:]}
 	m.From, m.To, m.Term = raft.NodeID(u.next()), raft.NodeID(u.next()), raft.Term(u.next())
 	if flags&flagLast != 0 {
@@ -161,9 +165,11 @@ func DecodeMessage(src []byte, m *raft.Message) (rest []byte, err error) {
 	if flags&flagCommit != 0 {
 		m.Commit = raft.Index(u.next())
 	}
+
 	if flags&flagSeq != 0 {
 		m.Seq = u.next()
 	}
+
 	m.Reject = flags&flagReject != 0
 	m.Transfer = flags&flagTransfer != 0
 	if flags&flagChunk != 0 {
@@ -174,6 +180,7 @@ func DecodeMessage(src []byte, m *raft.Message) (rest []byte, err error) {
 	if u.failed {
 		return nil, fmt.Errorf("%w: %v ends early", ErrFormat, m.Kind)
 	}
+
 	return u.src, nil
 }
 
@@ -184,12 +191,14 @@ func decodeSpan(u *uvarints, span *raft.Span) error {
 	if u.failed || length > uint64(len(u.src)) || count > length || count > raft.MessageEntriesLimit {
 		return fmt.Errorf("%w: %d entries in %d bytes of %d", ErrFormat, count, length, len(u.src))
 	}
+
 	encoded := u.src[:length:length]
 	u.src = u.src[length:]
 	entries, err := raft.DecodeEntries(encoded, int(count))
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrFormat, err)
 	}
+
 	if len(entries) > 0 {
 		span.Entries = entries
 		span.Encoded = encoded

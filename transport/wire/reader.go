@@ -62,10 +62,12 @@ func (r *Reader) Next() (Frame, error) {
 	if err := r.fill(HeaderBytes); err != nil {
 		return Frame{}, err
 	}
+
 	h, err := parseHeader(r.chunk[r.begin:r.end], r.payloadBytesMax)
 	if err != nil {
 		return Frame{}, err
 	}
+
 	size := HeaderBytes + h.length
 	if err := r.fill(size); err != nil {
 		if errors.Is(err, io.EOF) {
@@ -73,10 +75,12 @@ func (r *Reader) Next() (Frame, error) {
 		}
 		return Frame{}, err
 	}
+
 	frame := r.chunk[r.begin : r.begin+size : r.begin+size]
 	if err := h.check(frame); err != nil {
 		return Frame{}, err
 	}
+
 	r.begin += size
 	r.large = max(size, r.large-r.large/largeFades)
 	return Frame{Kind: h.kind, Payload: frame[HeaderBytes:]}, nil
@@ -106,6 +110,7 @@ func (r *Reader) fill(need int) error {
 		}
 		return fmt.Errorf("read frame: %w", err)
 	}
+
 	return nil
 }
 
@@ -117,11 +122,13 @@ func (r *Reader) makeRoom(need int) {
 		r.begin = r.floor
 		r.end = r.floor
 	}
+
 	room := len(r.chunk) - r.end
 	busy := have == 0 && r.filled && len(r.chunk) < chunkBytesBusy
 	if room >= need-have && (have > 0 || room >= readBytesMin) && !busy {
 		return
 	}
+
 	// The length in the frame header is untrusted. For a frame larger than recent ones, use up the remaining space first,
 	// and then allocate at most twice the bytes received plus claimBytesMax.
 	size := max(r.nextChunkBytes, r.large+r.large/4, min(need, 2*have+claimBytesMax))
@@ -131,6 +138,7 @@ func (r *Reader) makeRoom(need int) {
 	if size < need && room >= readBytesMin {
 		return
 	}
+
 	r.nextChunkBytes = min(2*r.nextChunkBytes, chunkBytesMax)
 	chunk := make([]byte, size)
 	copy(chunk, r.chunk[r.begin:r.end])

@@ -33,13 +33,16 @@ func (s *server) attach(call *stream, spec child.Spec) error {
 		}
 		spec.Program = own
 	}
+
 	words, err := s.files.Create(attachedLog)
 	if err != nil {
 		return call.answer(nil, err)
 	}
 	defer func() { _ = words.Close() }()
+
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
+
 	cmd := program.Pin(exec.CommandContext(ctx, spec.Program, spec.Args...))
 	cmd.Stdout = call
 	cmd.Stderr = words
@@ -49,6 +52,7 @@ func (s *server) attach(call *stream, spec child.Spec) error {
 		return call.answer(nil, err)
 	}
 	cmd.Cancel, cmd.WaitDelay = in.Close, endWithin // close stdin, and kill the process after the delay
+
 	if err := cmd.Start(); err != nil {
 		return call.answer(nil, err)
 	}
@@ -60,6 +64,7 @@ func (s *server) attach(call *stream, spec child.Spec) error {
 	} else {
 		cancel()
 	}
+
 	return cmd.Wait()
 }
 
@@ -76,18 +81,23 @@ func (c *Client) Carry(
 	if err != nil {
 		return nil, err
 	}
+
 	session, err := multiplex(call, true)
 	if err != nil {
 		return nil, errors.Join(err, call.Close())
 	}
+
 	var calls sync.WaitGroup
 	defer calls.Wait() // closing the session terminates the calls
 	defer func() { _ = session.Close() }()
+
 	if err := say(session, job); err != nil {
 		return nil, c.wrapError("send the job", err)
 	}
+
 	stop := context.AfterFunc(ctx, func() { _ = say(session, "stop") }) // the loop below detects a disconnect
 	defer stop()
+
 	b := &bridge{program: packed(o), options: o, seen: seen}
 	for {
 		conn, err := session.AcceptStream()
@@ -95,6 +105,7 @@ func (c *Client) Carry(
 			words, _ := c.Read(path.Join(c.hello.Dir, attachedLog))
 			return nil, c.wrapError("run the benchmark", fmt.Errorf("it exited: %s", (&tailBuffer{text: words}).last()))
 		}
+
 		s := newStream(conn)
 		var r request
 		if err := s.receive(&r); err != nil {
@@ -103,6 +114,7 @@ func (c *Client) Carry(
 		if r.Do == "outcome" {
 			return r.With, s.answer(nil, nil)
 		}
+
 		calls.Go(func() {
 			defer func() { _ = s.Close() }()
 			b.serve(ctx, s, r)
@@ -138,6 +150,7 @@ func (b *bridge) serve(ctx context.Context, s *stream, r request) {
 			}
 			b.seen(update)
 		}
+
 	case "reach":
 		var h Host
 		err := json.Unmarshal(r.With, &h)
@@ -150,16 +163,19 @@ func (b *bridge) serve(ctx context.Context, s *stream, r request) {
 			return
 		}
 		defer there.end()
+
 		b.reached.Store(h.Name, true)
 		if s.answer(nil, nil) != nil {
 			return
 		}
+
 		go func() {
 			_, _ = io.Copy(there, s) // when one direction closes, close both
 			_ = there.Close()
 		}()
 		_, _ = io.Copy(s, there)
 		_ = s.Close()
+
 	case podLook, podDelete:
 		var h Host
 		err := json.Unmarshal(r.With, &h)
@@ -184,6 +200,7 @@ func Carried(
 		return err
 	}
 	defer func() { _ = session.Close() }()
+
 	first, err := session.AcceptStream()
 	if err != nil {
 		return err
@@ -191,19 +208,23 @@ func Carried(
 	if err := newStream(first).receive(job); err != nil {
 		return fmt.Errorf("read the job: %w", err)
 	}
+
 	ctx, cancel := context.WithCancelCause(context.Background())
 	go func() {
 		_, _ = session.AcceptStream() // returns on a stop request or a disconnect
 		cancel(context.Canceled)
 	}()
+
 	reports, err := ask(session, "seen", nil)
 	if err != nil {
 		return err
 	}
+
 	own, err := program.Path()
 	if err != nil {
 		return err
 	}
+
 	outcome, err := run(ctx, Options{
 		Program: own,
 		through: func(h Host) (io.ReadWriteCloser, error) {
@@ -224,6 +245,7 @@ func Carried(
 	if err != nil {
 		return err
 	}
+
 	s, err := ask(session, "outcome", outcome)
 	if err != nil {
 		return err

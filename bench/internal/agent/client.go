@@ -59,10 +59,12 @@ func connect(h Host, conn io.ReadWriteCloser) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	c := &Client{host: h, conn: conn, session: session, reached: time.Now(), clock: clock.New()}
 	if err := c.call("hello", nil, &c.hello); err != nil {
 		return nil, err
 	}
+
 	ticks, err := c.open("clock", nil, &c.clockError)
 	if err != nil {
 		return nil, err
@@ -70,6 +72,7 @@ func connect(h Host, conn io.ReadWriteCloser) (*Client, error) {
 	if err := c.readClock(ticks, clockFirst); err != nil {
 		return nil, c.wrapError("read the clock", err)
 	}
+
 	go c.followClock(ticks)
 	return c, nil
 }
@@ -104,6 +107,7 @@ func (c *Client) open(do string, in, out any) (*stream, error) {
 	if err != nil {
 		return nil, c.wrapError(do, err)
 	}
+
 	call := newStream(conn)
 	_ = conn.SetDeadline(time.Now().Add(callMax)) // fails only on a closed stream
 	if err = call.send(struct {
@@ -115,6 +119,7 @@ func (c *Client) open(do string, in, out any) (*stream, error) {
 	if err != nil {
 		return nil, c.wrapError(do, errors.Join(err, call.Close()))
 	}
+
 	return call, conn.SetDeadline(time.Time{})
 }
 
@@ -153,8 +158,10 @@ func (c *Client) write(f file, data io.Reader) error {
 	if err != nil {
 		return c.wrapError("write "+f.Name, err)
 	}
+
 	call := newStream(conn)
 	defer func() { _ = call.Close() }()
+
 	err = call.send(map[string]any{"do": "write", "with": f})
 	if err == nil {
 		_, err = io.Copy(call, data)
@@ -165,6 +172,7 @@ func (c *Client) write(f file, data io.Reader) error {
 	if err != nil {
 		return c.wrapError("write "+f.Name, err)
 	}
+
 	return nil
 }
 
@@ -176,9 +184,11 @@ func (c *Client) Read(name string) ([]byte, error) {
 		return nil, err
 	}
 	defer func() { _ = call.Close() }()
+
 	if f.Size > readMax {
 		return nil, c.wrapError("read "+name, fmt.Errorf("%d bytes, want at most %d", f.Size, readMax))
 	}
+
 	data, err := io.ReadAll(io.LimitReader(call, f.Size))
 	if err == nil && int64(len(data)) < f.Size {
 		err = io.ErrUnexpectedEOF
@@ -247,6 +257,7 @@ func (c *Client) upload(o Options) error {
 	if err != nil {
 		return err
 	}
+
 	i := slices.IndexFunc(builds, func(b build) bool { return b.platform == c.hello.OS+"/"+c.hello.Arch })
 	if i < 0 || builds[i].hash == c.hello.Program {
 		if c.hello.Program != builds[len(builds)-1].hash {
@@ -254,16 +265,19 @@ func (c *Client) upload(o Options) error {
 		}
 		return nil
 	}
+
 	hash := builds[i].hash
 	in, err := os.Open(builds[i].file)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = in.Close() }()
+
 	info, err := in.Stat()
 	if err != nil {
 		return err
 	}
+
 	c.program = path.Join(c.hello.Dir, "raftmark")
 	c.hello.Program = hash
 	return c.write(file{Name: c.program, Size: info.Size(), Run: true}, in)

@@ -57,8 +57,10 @@ func (c *Client) readClock(call *stream, times int) error {
 			best = reading{there: time.Duration(binary.BigEndian.Uint64(word[:])), here: (before + after) / 2, bound: bound}
 		}
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	c.readings = append(c.readings, best)
 	return nil
 }

@@ -33,14 +33,17 @@ func (c *Client) ReadDirectory(name, into string) (err error) {
 		return err
 	}
 	defer func() { _ = call.Close() }()
+
 	if err := os.MkdirAll(into, 0o755); err != nil {
 		return err
 	}
+
 	root, err := os.OpenRoot(into)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, root.Close()) }()
+
 	for in := tar.NewReader(call); ; {
 		header, err := in.Next()
 		if errors.Is(err, io.EOF) {

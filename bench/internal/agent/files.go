@@ -29,6 +29,7 @@ func (s *server) write(call *stream, f file) error {
 	return call.answer(nil, func() error {
 		data := io.LimitReader(call, f.Size)
 		defer func() { _, _ = io.Copy(io.Discard, data) }() // the sender reads the reply only after sending everything
+
 		name, err := s.within(f.Name)
 		if err != nil {
 			return err
@@ -36,14 +37,17 @@ func (s *server) write(call *stream, f file) error {
 		if err := s.files.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 			return err
 		}
+
 		mode := os.FileMode(0o600)
 		if f.Run {
 			mode = 0o700
 		}
+
 		out, err := s.files.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, mode)
 		if err != nil {
 			return err
 		}
+
 		n, err := io.Copy(out, data)
 		if err == nil && n < f.Size {
 			err = io.ErrUnexpectedEOF
@@ -57,19 +61,23 @@ func (s *server) read(call *stream, f file) error {
 	if err != nil {
 		return call.answer(nil, err)
 	}
+
 	in, err := s.files.Open(name)
 	if err != nil {
 		return call.answer(nil, err)
 	}
 	defer func() { _ = in.Close() }()
+
 	info, err := in.Stat()
 	if err != nil {
 		return call.answer(nil, err)
 	}
 	f.Size = info.Size() // send only this many bytes, because a log may grow during the copy
+
 	if err := call.answer(f, nil); err != nil {
 		return err
 	}
+
 	_, err = io.CopyN(call, in, f.Size)
 	return err
 }

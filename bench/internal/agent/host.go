@@ -41,6 +41,7 @@ func parseHost(text string) (h Host, err error) {
 	if scheme, _, found := strings.Cut(name, "://"); found && slices.Contains([]string{"scp", "sftp", "http"}, scheme) {
 		return h, errors.New("the only URL scheme is ssh://")
 	}
+
 	if at := dirStart.FindStringIndex(name); at != nil {
 		name, h.Dir = name[:at[0]], name[at[0]+1:]
 	} else if at := strings.Index(name, "/"); isURL && at >= 0 {
@@ -49,12 +50,14 @@ func parseHost(text string) (h Host, err error) {
 			h.Dir = h.Dir[1:]
 		}
 	}
+
 	name, address, found := strings.Cut(name, "=")
 	if _, err := netip.ParseAddr(address); found && err != nil {
 		return h, fmt.Errorf("%q is not an IP address (example: vm1=10.0.0.5)", address)
 	}
 	h.Name = name
 	h.Address = address
+
 	_, notIP := netip.ParseAddr(name[strings.LastIndex(name, "@")+1:])
 	switch {
 	case name == "":
@@ -70,6 +73,7 @@ func parseHost(text string) (h Host, err error) {
 	case strings.Contains(name, ":") && notIP != nil:
 		err = errors.New("write a port as ssh://HOST:PORT, and a directory as HOST:/DIR or HOST:~/DIR")
 	}
+
 	return h, err
 }
 
@@ -85,6 +89,7 @@ func (h Host) destination() ([]string, error) {
 	if !isURL {
 		return []string{name}, nil
 	}
+
 	m := authority.FindStringSubmatch(name)
 	if m == nil {
 		return nil, errors.New("want ssh://[USER@]HOST[:PORT], without a password")
@@ -95,6 +100,7 @@ func (h Host) destination() ([]string, error) {
 	if _, err := strconv.ParseUint(m[4], 10, 16); err != nil {
 		return nil, fmt.Errorf("port %s: must be 1 to 65535", m[4])
 	}
+
 	return []string{"-p", m[4], m[1] + m[2] + m[3]}, nil
 }
 
@@ -130,6 +136,7 @@ func (h Host) command(o Options, programs images) []string {
 	if h.Name == Local {
 		return append([]string{o.Program, "agent"}, dir...)
 	}
+
 	if pod, namespace, ok := h.pod(); ok {
 		command := append(strings.Fields(o.kubectl()), "exec", "-i", pod)
 		if namespace != "" {
@@ -137,6 +144,7 @@ func (h Host) command(o Options, programs images) []string {
 		}
 		return append(append(command, "--", "raftmark", "agent"), dir...)
 	}
+
 	destination, _ := h.destination() // validated by ParseHost
 	// The shell splits the user's ssh command into words, as it does for git and rsync.
 	return slices.Concat([]string{"sh", "-c", o.ssh() + ` -T -o BatchMode=yes "$@"`, "ssh"}, destination,

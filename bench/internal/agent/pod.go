@@ -65,6 +65,7 @@ func (p *pod) keeps(dir string) bool {
 			}
 		}
 	}
+
 	for _, v := range p.Spec.Volumes {
 		if v.Name == volume {
 			return v.EmptyDir == nil && v.Ephemeral == nil
@@ -98,6 +99,7 @@ func (o Options) askPod(ctx context.Context, do string, h Host) (p pod, err erro
 	if o.throughPod != nil {
 		return o.throughPod(do, h)
 	}
+
 	name, namespace, _ := h.pod()
 	command := strings.Fields(o.kubectl())
 	if namespace != "" {
@@ -108,8 +110,10 @@ func (o Options) askPod(ctx context.Context, do string, h Host) (p pod, err erro
 	} else {
 		command = append(command, "get", name, "--ignore-not-found", "--output=json")
 	}
+
 	ctx, cancel := context.WithTimeoutCause(ctx, callMax, fmt.Errorf("kubectl timed out after %v", callMax))
 	defer cancel()
+
 	var words tailBuffer
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Stderr = &words
@@ -123,5 +127,6 @@ func (o Options) askPod(ctx context.Context, do string, h Host) (p pod, err erro
 	case do == podLook && len(said) > 0:
 		err = json.Unmarshal(said, &p)
 	}
+
 	return p, err
 }

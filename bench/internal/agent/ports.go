@@ -52,9 +52,11 @@ func (s *server) dial(call *stream, to endpoint) error {
 		return call.answer(nil, err)
 	}
 	defer func() { _ = conn.Close() }()
+
 	if err := call.answer(nil, nil); err != nil {
 		return err
 	}
+
 	var back sync.WaitGroup
 	back.Go(func() {
 		_, _ = io.Copy(call, conn)
@@ -80,6 +82,7 @@ func (s *server) claim(call *stream, wanted claimed) error {
 			_ = h.Close()
 		}
 	}()
+
 	got := claimed{Address: wanted.Address}
 	for _, port := range wanted.Ports {
 		free, both, err := take(wanted.Address, port)
@@ -88,9 +91,11 @@ func (s *server) claim(call *stream, wanted claimed) error {
 		}
 		held, got.Ports = append(held, both...), append(got.Ports, free)
 	}
+
 	if err := call.answer(got, nil); err != nil {
 		return err
 	}
+
 	_, err := io.Copy(io.Discard, call)
 	return err
 }
@@ -113,6 +118,7 @@ func take(address string, wanted int) (port int, held []io.Closer, err error) {
 			break
 		}
 	}
+
 	return 0, nil, err
 }
 
@@ -151,11 +157,13 @@ func (s *server) reach(call *stream, to endpoint) error {
 func RoundTrips(ctx context.Context, network, address string, n int) ([]time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, reachWithin)
 	defer cancel()
+
 	conn, err := (&net.Dialer{}).DialContext(ctx, network, address)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = conn.Close() }()
+
 	trips := make([]time.Duration, 0, n)
 	for word, failures := byte(0), 0; len(trips) < n; word++ {
 		began := time.Now()
@@ -164,6 +172,7 @@ func RoundTrips(ctx context.Context, network, address string, n int) ([]time.Dur
 			wait /= 10
 		}
 		_ = conn.SetDeadline(began.Add(wait)) // fails only on a broken connection, which Write reports
+
 		echo := []byte{word}
 		_, err := conn.Write(echo)
 		for echo[0]++; err == nil && echo[0] != word; { // skip late replies to earlier probes
@@ -173,10 +182,12 @@ func RoundTrips(ctx context.Context, network, address string, n int) ([]time.Dur
 			trips = append(trips, time.Since(began))
 			continue
 		}
+
 		failures++
 		if network != "udp" || failures == 10 {
 			return nil, fmt.Errorf("no response from %s over %s: %w", address, network, err)
 		}
 	}
+
 	return trips, nil
 }

@@ -39,6 +39,7 @@ func (s *server) start(call *stream, spec child.Spec) error {
 func (s *server) run(spec child.Spec) (p *child.Process, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.ending {
 		return nil, errors.New("the agent is shutting down")
 	}
@@ -53,6 +54,7 @@ func (s *server) run(spec child.Spec) (p *child.Process, err error) {
 	if _, err := s.within(spec.Log); err != nil {
 		return nil, err
 	}
+
 	if p, err = child.Start(spec, nil); err == nil {
 		s.processes[p.Pid()] = p
 	}

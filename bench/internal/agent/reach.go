@@ -55,12 +55,14 @@ func ReachAll(ctx context.Context, hosts []Host, o Options) ([]*Client, error) {
 			hosts[i].Address = cmp.Or(hosts[i].Address, "127.0.0.1")
 		}
 	}
+
 	clients := make([]*Client, len(hosts))
 	errs := make([]error, len(hosts))
 	var all sync.WaitGroup
 	for i, h := range hosts {
 		all.Go(func() { clients[i], errs[i] = reach(ctx, h, o, program) })
 	}
+
 	all.Wait()
 	err := errors.Join(errs...)
 	if ctx.Err() != nil {
@@ -69,6 +71,7 @@ func ReachAll(ctx context.Context, hosts []Host, o Options) ([]*Client, error) {
 	if err == nil {
 		return clients, nil
 	}
+
 	for _, c := range clients {
 		if c != nil {
 			c.Close()
@@ -102,16 +105,19 @@ func startAgent(ctx context.Context, h Host, o Options, program func() (images, 
 	if dial == nil {
 		dial = func(h Host) (io.ReadWriteCloser, error) { return openTunnel(ctx, h, o, program) }
 	}
+
 	conn, err := dial(h)
 	if err != nil {
 		return nil, fmt.Errorf("host %s: %w", h.Name, err)
 	}
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+
 	c, err := connect(h, conn)
 	if err != nil {
 		end(conn)
 		return nil, err
 	}
+
 	c.options = o
 	return c, nil
 }
@@ -125,11 +131,13 @@ func openTunnel(ctx context.Context, h Host, o Options, program func() (images, 
 			return nil, fmt.Errorf("read the executable: %w", err)
 		}
 	}
+
 	w, err := startTunnel(h.command(o, own))
 	if err != nil {
 		return nil, err
 	}
 	defer context.AfterFunc(ctx, func() { _ = w.Close() })()
+
 	if err := w.awaitHandshake(own); err != nil {
 		w.end()
 		return nil, err
@@ -142,6 +150,7 @@ func (w *tunnel) awaitHandshake(programs images) error {
 	within := handshakeTimeout
 	late := time.AfterFunc(within, func() { _ = w.Close() })
 	defer late.Stop()
+
 	for range handshakeLinesMax {
 		text, err := w.out.ReadSlice('\n')
 		if err != nil && !errors.Is(err, bufio.ErrBufferFull) { // each chunk of a long line counts as a line
@@ -150,6 +159,7 @@ func (w *tunnel) awaitHandshake(programs images) error {
 			}
 			return w.why()
 		}
+
 		line := strings.TrimSpace(string(text))
 		if system, ok := strings.CutPrefix(line, wanted+" "); ok {
 			program, ok := programs.runningOn(system)
@@ -163,12 +173,14 @@ func (w *tunnel) awaitHandshake(programs images) error {
 			}
 			continue
 		}
+
 		if rest, ok := strings.CutPrefix(line, installed+" "); ok {
 			system, theirs, _ := strings.Cut(rest, ":")
 			if err := checkInstalled(system, theirs, version.Of().String()); err != nil {
 				return err
 			}
 		}
+
 		if theirs, ok := strings.CutPrefix(line, handshakeLine+" "); ok {
 			if theirs != fmt.Sprint(protocol) {
 				return fmt.Errorf("its raftmark is an incompatible release (protocol %s, here %d): "+
@@ -178,5 +190,6 @@ func (w *tunnel) awaitHandshake(programs images) error {
 			return nil
 		}
 	}
+
 	return fmt.Errorf("no agent handshake in the first %d lines of output", handshakeLinesMax)
 }

@@ -35,6 +35,7 @@ func (c *Client) ExpectReturn(ctx context.Context) error {
 		return fmt.Errorf("host %s: %s would be deleted with the pod; put it on a persistent volume, such as from a "+
 			"volumeClaimTemplate", c.host.Name, c.hello.Dir)
 	}
+
 	c.uid = now.Metadata.UID
 	if c.host.Address == "" {
 		return c.call("name", nil, &c.host.Address)
@@ -63,19 +64,24 @@ func (c *Client) Delete(ctx context.Context) (commanded, gone time.Duration, err
 	if err := c.call("keep", true, nil); err != nil {
 		return 0, 0, err
 	}
+
 	_, was, err := c.facts()
 	if err != nil {
 		return 0, 0, err
 	}
+
 	felt, err := c.open("clock", nil, nil)
 	if err != nil {
 		return 0, 0, err
 	}
+
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+
 	late := time.AfterFunc(goneWithin, func() { cancel(fmt.Errorf("its processes did not exit in %v", goneWithin)) })
 	defer late.Stop()
 	defer context.AfterFunc(ctx, func() { _ = felt.Close(); _ = felt.SetDeadline(time.Now()) })()
+
 	ordered := make(chan struct{})
 	commanded = c.clock.Now()
 	go func() {
@@ -84,6 +90,7 @@ func (c *Client) Delete(ctx context.Context) (commanded, gone time.Duration, err
 			cancel(err)
 		}
 	}()
+
 	// All processes of a pod exit at the same instant, so the node was running for as long as the agent responded.
 	var word [8]byte
 	for err == nil {
@@ -95,6 +102,7 @@ func (c *Client) Delete(ctx context.Context) (commanded, gone time.Duration, err
 			err = await.Pause(ctx, probeEvery)
 		}
 	}
+
 	if ctx.Err() == nil {
 		<-ordered
 	}
@@ -102,6 +110,7 @@ func (c *Client) Delete(ctx context.Context) (commanded, gone time.Duration, err
 		_ = c.call("keep", c.kept.Load(), nil) // fails if the pod was deleted despite the cancellation
 		return 0, 0, c.wrapError(podDelete, context.Cause(ctx))
 	}
+
 	<-c.Lost()
 	c.before = was
 	c.deleted.Store(true)
@@ -116,6 +125,7 @@ func (c *Client) Return(ctx context.Context) (*Client, error) {
 	late := errors.New("late")
 	ctx, cancel := context.WithTimeoutCause(ctx, backWithin, late)
 	defer cancel()
+
 	for why := ""; ; {
 		now, err := c.options.askPod(ctx, podLook, c.host)
 		if err == nil {
@@ -153,6 +163,7 @@ func (c *Client) next(ctx context.Context, uid string) (*Client, error) {
 	next.hello.Program = c.hello.Program
 	next.before = c.before
 	next.kept.Store(c.kept.Load())
+
 	if err := next.call("keep", c.kept.Load(), nil); err != nil {
 		end(next.conn)
 		return nil, err

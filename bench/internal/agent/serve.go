@@ -79,19 +79,23 @@ func Serve(ctx context.Context, conn io.ReadWriteCloser, dir string) (err error)
 		return err
 	}
 	defer func() { err = errors.Join(err, s.cleanUp()) }()
+
 	if s.files, err = os.OpenRoot(s.dir); err != nil {
 		return err
 	}
 	if _, err := fmt.Fprintln(conn, handshakeLine, protocol); err != nil {
 		return err
 	}
+
 	session, err := multiplex(conn, false)
 	if err != nil {
 		return err
 	}
 	defer context.AfterFunc(ctx, func() { _ = session.Close() })()
+
 	var calls sync.WaitGroup
 	defer func() { s.end(); calls.Wait() }()
+
 	for {
 		one, err := session.AcceptStream()
 		if err != nil { // a client disconnect is the normal shutdown
@@ -105,12 +109,15 @@ func Serve(ctx context.Context, conn io.ReadWriteCloser, dir string) (err error)
 func (s *server) end() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.ending = true
 	for _, p := range s.processes {
 		_ = p.Abandon() // the process may have exited
 	}
+
 	grace, cancel := context.WithTimeout(context.Background(), endWithin)
 	defer cancel()
+
 	for _, p := range s.processes {
 		select {
 		case <-p.Done():
@@ -205,6 +212,7 @@ func (s *server) hello() (Hello, error) {
 	if err != nil {
 		return Hello{}, err
 	}
+
 	hash, err := checksum.File(own)
 	return Hello{
 		Protocol: protocol,

@@ -122,6 +122,7 @@ func (s *stream) replied(into any) error {
 	if err := s.receive(&r); err != nil {
 		return err
 	}
+
 	switch {
 	case r.Missing:
 		return remoteError{r.Error, fs.ErrNotExist}
@@ -132,6 +133,7 @@ func (s *stream) replied(into any) error {
 	case into == nil:
 		return nil
 	}
+
 	return json.Unmarshal(r.Answer, into)
 }
 

@@ -37,6 +37,7 @@ type tunnel struct {
 func startTunnel(command []string) (*tunnel, error) {
 	w := &tunnel{cmd: exec.Command(command[0], command[1:]...), done: make(chan struct{})}
 	w.cmd.Stderr = &w.stderr
+
 	// With ControlPersist, ssh leaves a background process that keeps its stderr open.
 	w.cmd.WaitDelay = time.Second
 	in, out, err := child.Pipes(w.cmd)
@@ -50,6 +51,7 @@ func startTunnel(command []string) (*tunnel, error) {
 		_ = w.cmd.Wait() // stderr is more informative than the exit status
 		close(w.done)
 	}()
+
 	return w, nil
 }
 

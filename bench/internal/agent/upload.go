@@ -37,6 +37,7 @@ func (o Options) builds() ([]build, error) {
 		}
 		all = append(all, build{file: file, platform: platform})
 	}
+
 	own, err := program.Image(o.Program)
 	if err != nil {
 		return nil, err
@@ -47,6 +48,7 @@ func (o Options) builds() ([]build, error) {
 			return nil, err
 		}
 	}
+
 	return all, nil
 }
 

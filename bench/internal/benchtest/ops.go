@@ -25,6 +25,7 @@ func Ops(from, to time.Duration, end func(e *loadgen.Entry)) []loadgen.Entry {
 		end(&e)
 		entries = append(entries, e)
 	}
+
 	return entries
 }
 

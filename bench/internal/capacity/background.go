@@ -114,6 +114,7 @@ func (b *background) turn(
 		if !working {
 			return measured, used + b.afterTurn(), nil
 		}
+
 		more := b.probe(ctx)
 		if more == 0 {
 			return measured, used, nil

@@ -48,6 +48,7 @@ func (r *levels) Do(ctx context.Context) error {
 				return err
 			}
 		}
+
 		for _, clients := range r.Scenario.Capacity.Clients {
 			l := &level{Run: r.Run, load: load, clients: clients, work: work}
 			if complete, err := l.measure(ctx); !complete {
@@ -68,10 +69,12 @@ func (r *levels) Record(arm *experiment.Arm) {
 	if len(r.points) == 0 || (len(r.points) < len(r.Scenario.Capacity.Clients) && len(runs.points) > 0) {
 		return
 	}
+
 	host := r.Host.Between(r.Closed.From, r.Closed.To)
 	for i := range r.points {
 		r.points[i].Disturbed = len(host.Foreign()) > 0
 	}
+
 	runs.points = append(runs.points, r.points)
 	r.kind.AddMeasured(host)
 	for _, p := range r.points {
@@ -119,6 +122,7 @@ func generatorLimits(points []result.ClosedPoint, cpus int) (findings []result.F
 		findings = append(findings, result.NewFinding(finding.GeneratorLimit, 0,
 			finding.Values{finding.At: with(p.Proposers), finding.Detail: why}))
 	}
+
 	return findings
 }
 

@@ -83,6 +83,7 @@ func (l *level) warmUp(ctx context.Context) (time.Duration, error) {
 	l.load.SetClients(l.clients)
 	err := await.Pause(ctx, max(warmupMin, time.Duration(l.Scenario.Warmup)))
 	l.load.SetClients(0)
+
 	operations := max(1, l.load.Counters().Offered-before)
 	l.latency = (l.Clock.Now() - began) * time.Duration(l.clients) / time.Duration(operations)
 	if err == nil && l.work != nil {
@@ -116,13 +117,16 @@ func (l *level) slice(ctx context.Context, lead, length time.Duration) (time.Dur
 	err := await.Pause(ctx, lead+length)
 	s.To = l.Clock.Now()
 	l.load.SetClients(l.clients / 2)
+
 	if now := l.Clock.Now(); now-s.To > stallLatencies*l.latency { // the stall would have counted in a longer slice
 		s.To = now
 	}
+
 	l.load.SetClients(0)
 	if err = cmp.Or(err, context.Cause(ctx)); err != nil {
 		return 0, err
 	}
+
 	l.slices = append(l.slices, s)
 	l.used.add(before, l.read(ctx))
 	if l.used.notOK > 0 && l.Participant() != nil {
@@ -145,6 +149,7 @@ func (l *level) point(trace *loadgen.Trace) result.ClosedPoint {
 			served += e.Done - max(e.Sent, e.Intended)
 		}
 	}
+
 	stats := h.Stats()
 	l.CountReads(stats)
 	p := result.ClosedPoint{Proposers: l.clients, PayloadBytes: int(l.Scenario.Load.Payload), Failed: stats.NotOK()}
@@ -158,11 +163,13 @@ func (l *level) point(trace *loadgen.Trace) result.ClosedPoint {
 			"shed":       stats.Shed,
 		})
 	}
+
 	if stats.OK == 0 || stats.ResponseUs.P50 == nil {
 		p.Why = "too few operations were acknowledged within the measured time"
 		l.Report(finding.ClosedLoopStalled, finding.Values{finding.At: with(l.clients), finding.Detail: p.Why})
 		return p
 	}
+
 	charged := l.background / time.Duration(runtime.GOMAXPROCS(0))
 	measured := hostwatch.Total(l.slices) + charged
 	perOp := func(d time.Duration) float64 { return float64(max(0, d).Nanoseconds()) / 1e3 / float64(l.used.ok) }

@@ -36,12 +36,14 @@ func Run(ctx context.Context, opts Options) (*result.Summary, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	before := hostinfo.Read("/")
 	started := time.Now().UTC()
 	study, err := electionsim.Run(ctx, opts.Study)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("election study: %w", err), os.Remove(opts.Dir))
 	}
+
 	build := version.Of()
 	manifest := result.Manifest{
 		Name:        Name,
@@ -56,6 +58,7 @@ func Run(ctx context.Context, opts Options) (*result.Summary, error) {
 		Environment: hostinfo.Environment(opts.Dir, "simulated"),
 	}
 	manifest.Environment.StealPercent = hostinfo.Read("/").Since(before).StealPercent
+
 	summary := summaryOf(study)
 	trials, hours := rowsOf(study)
 	err = errors.Join(
@@ -67,6 +70,7 @@ func Run(ctx context.Context, opts Options) (*result.Summary, error) {
 	if err != nil {
 		err = fmt.Errorf("write the result: %w", err)
 	}
+
 	return &summary, err
 }
 
@@ -104,11 +108,13 @@ func settingsOf(s *electionsim.Study) result.Elections {
 		LossDelayMs:  inMs(d.LossDelay),
 		Points:       figurePoints(),
 	}
+
 	for i := range s.Arms {
 		arm := armOf(&s.Arms[i])
 		arm.TimeMs, arm.MeanMs, arm.Leaderless = timesOf(s.Trials[i])
 		e.Arms = append(e.Arms, arm)
 	}
+
 	for i := range s.Steady {
 		e.Steady = append(e.Steady, armOf(&s.Steady[i]))
 	}
@@ -134,6 +140,7 @@ func armOf(a *electionsim.Arm) result.ElectionArm {
 		SyncMinMs:   inMs(a.Model.SyncMin),
 		SyncMaxMs:   inMs(a.Model.SyncMax),
 	}
+
 	for _, g := range a.Groups {
 		arm.Groups = append(arm.Groups, string(g))
 	}
@@ -153,12 +160,14 @@ func timesOf(trials []electionsim.Trial) (q result.Quantiles, mean *float64, wit
 		times = append(times, math.Inf(1))
 		without++
 	}
+
 	q = observe.QuantilesOf(times)
 	for _, v := range []**float64{&q.Min, &q.P50, &q.P90, &q.P95, &q.P99, &q.P999, &q.Max} {
 		if *v != nil && math.IsInf(**v, 1) {
 			*v = nil
 		}
 	}
+
 	if without == 0 && len(trials) > 0 {
 		sum /= float64(len(trials))
 		mean = &sum
@@ -193,6 +202,7 @@ func rowsOf(s *electionsim.Study) (trials []result.ElectionTrial, hours []result
 			})
 		}
 	}
+
 	for i := range s.Steady {
 		for n := range s.Hours[i] {
 			h := &s.Hours[i][n]
@@ -208,6 +218,7 @@ func rowsOf(s *electionsim.Study) (trials []result.ElectionTrial, hours []result
 			})
 		}
 	}
+
 	return trials, hours
 }
 

@@ -92,9 +92,11 @@ func (e *Experiment) Replace(arm *Arm, run int, why []result.Finding, summary st
 	} else if !e.spendRepeat(why) {
 		why = nil
 	}
+
 	if len(why) == 0 {
 		return false
 	}
+
 	values["replaced_run"] = run
 	values[finding.Detail] = fmt.Sprintf("run %d: %s; it had measured %s", run, observe.Messages(why), summary)
 	arm.Report(finding.MeasuredAgain, 0, values)
@@ -138,6 +140,7 @@ func (e *Experiment) InDir(name string, do func(dir string) (succeeded bool, err
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("create the run's data directory: %w", err)
 	}
+
 	succeeded, err := do(dir)
 	if e.Service != nil { // a service stores its data elsewhere
 		return errors.Join(err, os.RemoveAll(dir))
@@ -148,6 +151,7 @@ func (e *Experiment) InDir(name string, do func(dir string) (succeeded bool, err
 		}
 		return err
 	}
+
 	err = os.RemoveAll(dir)
 	if e.Hosts != nil {
 		err = errors.Join(err, e.Hosts.Remove(name))
@@ -313,6 +317,7 @@ func (e *Experiment) WriteArms() error {
 		stages = append(stages, arm.QuotableStages()...)
 		followers = append(followers, arm.Followers...)
 	}
+
 	err := errors.Join(e.Writer.WriteTrials(trials), e.Writer.WriteTimeline(bins), e.Writer.WriteEvents(events))
 	if len(stages) > 0 {
 		err = errors.Join(err, e.Writer.WriteStages(stages), e.Writer.WriteFollowerStages(followers))

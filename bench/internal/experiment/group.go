@@ -35,10 +35,12 @@ func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
 		if why := scenario.NeedsWholeRuns(s); why != "" {
 			return why
 		}
+
 		state := 0.0
 		if scenario.Preloads(s) {
 			state = float64(scenario.LoadOptions(s).Workload.Keys) * float64(s.Load.Payload)
 		}
+
 		nodes += float64(s.Nodes)
 		bytes += float64(s.Nodes) * (nodeBytes + state)
 		if s.Capacity != nil {
@@ -47,6 +49,7 @@ func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
 			bytes += operationBytes * float64(s.Load.Rate) * time.Duration(s.Warmup+s.Steady).Seconds()
 		}
 	}
+
 	host := hostinfo.Environment(e.Dir, "")
 	memory := float64(min(host.MemoryBytes, cmp.Or(host.MemoryLimitBytes, host.MemoryBytes)))
 	switch _, observable := turns.CPUTime([]int{os.Getpid()}); {
@@ -59,6 +62,7 @@ func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
 	case nodes > nodesPerCPUMax*host.CPUQuota:
 		return fmt.Sprintf("%.0f nodes are too many for %g CPUs", nodes, host.CPUQuota)
 	}
+
 	return ""
 }
 
@@ -75,6 +79,7 @@ func (e *Experiment) runInSlices(ctx context.Context, arms []*Arm, number int, r
 	if why := e.wholeRuns(ctx, arms); why != "" {
 		return e.fallBack(arms, number, why, func(*Arm) int { return scenario.RunsMax }), nil
 	}
+
 	for pending, failures := arms, 0; len(pending) > 0; {
 		g := &group{e: e, random: rand.New(rand.NewPCG(e.Scenario.Seed, uint64(number))), active: len(pending)}
 		g.changed.L = &g.mu
@@ -88,6 +93,7 @@ func (e *Experiment) runInSlices(ctx context.Context, arms []*Arm, number int, r
 		if g.misleading == nil {
 			continue
 		}
+
 		why := g.culprit.Name + ": " + g.misleading.Why
 		g.recordDiscard(number)
 		failures++
@@ -96,6 +102,7 @@ func (e *Experiment) runInSlices(ctx context.Context, arms []*Arm, number int, r
 		}
 		e.Progress.Round("repeating round %d, because slices would mislead: %s", number, why)
 	}
+
 	for _, arm := range arms {
 		arm.sliced.fallbacks = 0
 	}
@@ -170,6 +177,7 @@ func (g *group) run(ctx context.Context, arms []*Arm, number int, run RunFunc) (
 	errs := make([]error, len(arms))
 	previous := make(chan struct{})
 	close(previous)
+
 	for i, arm := range arms {
 		participant := &Participant{group: g, arm: arm, previous: previous}
 		done := make(chan struct{})
@@ -185,6 +193,7 @@ func (g *group) run(ctx context.Context, arms []*Arm, number int, run RunFunc) (
 			}
 		}()
 	}
+
 	<-previous
 	shareUnknownProcesses(arms)
 	return again, cmp.Or(errs...)
@@ -212,9 +221,11 @@ func (s *Participant) TakeTurns(l Load) (complete bool, err error) {
 		}
 		return err == nil, err
 	}
+
 	g := s.group
 	g.mu.Lock()
 	defer g.mu.Unlock()
+
 	l.history = &s.arm.sliced
 	s.load = &l
 	s.err = nil
@@ -226,6 +237,7 @@ func (s *Participant) TakeTurns(l Load) (complete bool, err error) {
 			g.changed.Wait()
 		}
 	}
+
 	return !g.abandoned(), s.err
 }
 
@@ -250,6 +262,7 @@ func (g *group) takeTurns() {
 		}
 		g.slicing = slicing
 	}
+
 	for _, s := range participants {
 		s.load = nil
 	}
@@ -282,6 +295,7 @@ func (s *Participant) leave(disturbed []result.Finding, recorded, failed bool) {
 		}
 		g.changed.Broadcast()
 	}
+
 	for g.active > 0 {
 		g.changed.Wait()
 	}

@@ -41,15 +41,18 @@ func (u Update) String() string {
 	if u.Urgent {
 		return u.Note
 	}
+
 	line := fmt.Sprintf("%4.0fs  run %d", u.ElapsedS, u.Run)
 	if u.Runs > 0 {
 		line += fmt.Sprintf("/%d", u.Runs)
 	}
+
 	field := func(known bool, format string, args ...any) {
 		if known {
 			line += "  " + fmt.Sprintf(format, args...)
 		}
 	}
+
 	phase := u.Phase
 	if phase == faultkind.NoOp {
 		phase = "undisturbed" // the term that reports use
@@ -62,6 +65,7 @@ func (u Update) String() string {
 		field(u.Trials > 0, "%s", phase)
 		return line + "  " + u.Note
 	}
+
 	field(u.Leader != 0, "leader %d", u.Leader)
 	field(u.Leader == 0 && u.Term != 0, "no leader")
 	field(u.Offered > 0, "p99 %-7s", ShortUs(u.P99Us))
@@ -155,6 +159,7 @@ func (p *Progress) Stop() {
 func (p *Progress) current() Update {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	u := p.update
 	elapsed := time.Since(p.started)
 	u.ElapsedS = elapsed.Seconds()
@@ -162,6 +167,7 @@ func (p *Progress) current() Update {
 	if p.counters == nil {
 		return u
 	}
+
 	c := p.counters()
 	if passed := c.At - p.at; passed > 0 {
 		u.Offered = float64(c.Offered-p.offered) / passed.Seconds()

@@ -31,6 +31,7 @@ func (e *Experiment) EachRound(ctx context.Context, round func(number int, arms 
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+
 		e.idle()
 		e.Round = number
 		started := time.Now()
@@ -47,6 +48,7 @@ func (e *Experiment) EachRound(ctx context.Context, round func(number int, arms 
 			break
 		}
 	}
+
 	return nil
 }
 
@@ -80,9 +82,11 @@ func (e *Experiment) next(number int, arms []*Arm) []*Arm {
 		e.Progress.Round("round %d: %d of %d comparisons decided, %d also precise", number,
 			len(pairs)-len(analysis.Inconclusive(pairs)), len(pairs), len(pairs)-len(open))
 	}
+
 	if number < e.Scenario.Runs {
 		return arms
 	}
+
 	conditions := e.conditions()
 	running := func(name string) bool { return slices.ContainsFunc(arms, func(a *Arm) bool { return a.Name == name }) }
 	open = slices.DeleteFunc(open, func(p result.Pair) bool { return !running(p.From) || !running(p.To) })
@@ -188,11 +192,13 @@ func (e *Experiment) runTogether(
 			e.RepeatsLeft = 0
 		}
 	}
+
 	started := time.Now()
 	name := arms[0].Name
 	if len(arms) > 1 {
 		name = fmt.Sprintf("%d arms", len(arms))
 	}
+
 	for range arms {
 		e.Progress.BeginRun(name)
 	}
@@ -200,6 +206,7 @@ func (e *Experiment) runTogether(
 	if err != nil {
 		return nil, err
 	}
+
 	took := time.Since(started) / time.Duration(len(arms))
 	for i, arm := range arms {
 		e.Progress.EndRun(took)
@@ -211,6 +218,7 @@ func (e *Experiment) runTogether(
 			repeat = append(repeat, arm)
 		}
 	}
+
 	return repeat, nil
 }
 
@@ -264,5 +272,6 @@ func (e *Experiment) runOnce(ctx context.Context, arm *Arm, number int, run RunF
 	if err != nil {
 		return false, fmt.Errorf("run %d of %s: %w", number, arm.Name, err)
 	}
+
 	return again, nil
 }

@@ -69,6 +69,7 @@ func (h *sliceHistory) trend() float64 {
 	if len(sorted) < trendSlicesMin {
 		return 0
 	}
+
 	ratio := stats.Median(sorted)
 	agree := 0.0
 	for _, one := range sorted {
@@ -76,6 +77,7 @@ func (h *sliceHistory) trend() float64 {
 			agree++
 		}
 	}
+
 	if max(ratio, 1/ratio) < trendMin || agree < trendAgreement*float64(len(sorted)) {
 		return 0
 	}
@@ -131,9 +133,11 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 	if err != nil {
 		return s, failed, err
 	}
+
 	if s.lead > leadMax {
 		return s, slowest, &MisleadingError{Why: fmt.Sprintf("a lead-in would take more than %v", leadMax)}
 	}
+
 	cycles := max(1, length/(sliceLeads*s.lead))
 	s.slice = length / cycles
 	measured := make([]time.Duration, len(loads))
@@ -152,6 +156,7 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 		if err != nil {
 			return s, failed, err
 		}
+
 		for i, l := range loads {
 			background[i] += busy[i]
 			if cycles > 1 && background[i].Seconds() > backgroundMax*l.Length.Seconds() {
@@ -161,6 +166,7 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 			}
 		}
 	}
+
 	for i, l := range loads {
 		if err := l.review(); err != nil {
 			return s, i, err

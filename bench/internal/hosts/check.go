@@ -58,6 +58,7 @@ func (h *Hosts) Check(ctx context.Context, networks []string, clientsHere bool) 
 	if err != nil {
 		return f, err
 	}
+
 	for _, alias := range Aliases(f.Hosts) {
 		f.Warnings = append(f.Warnings, alias.Line())
 	}
@@ -66,6 +67,7 @@ func (h *Hosts) Check(ctx context.Context, networks []string, clientsHere bool) 
 		return f, err
 	}
 	defer closeAll()
+
 	f.checkPaths(ctx, h, endpoints, networks, clientsHere)
 	for i, c := range h.agents {
 		f.Hosts[i].ClockBoundUs = float64(c.ClockBound().Nanoseconds()) / 1000
@@ -94,10 +96,12 @@ func (h *Hosts) claimEndpoints() (endpoints []endpoint, closeAll func(), err err
 			_ = c.Close() // the next call reports a disconnected host
 		}
 	}
+
 	for _, c := range h.agents { // sequentially, because several names may refer to one host
 		if c.Hello().OS != "linux" {
 			err = fmt.Errorf("host %s: it runs %s; benchmark nodes need Linux", c.Name(), c.Hello().OS)
 		}
+
 		var ports []int
 		var claim io.Closer
 		if err == nil {
@@ -107,6 +111,7 @@ func (h *Hosts) claimEndpoints() (endpoints []endpoint, closeAll func(), err err
 			closeAll()
 			return nil, nil, err
 		}
+
 		claims = append(claims, claim)
 		d := endpoint{peers: at(c.Address(), ports[0]), clients: at(c.Address(), ports[1])}
 		if slices.Contains(endpoints, d) { // two hosts on separate private networks have the same address
@@ -116,6 +121,7 @@ func (h *Hosts) claimEndpoints() (endpoints []endpoint, closeAll func(), err err
 		}
 		endpoints = append(endpoints, d)
 	}
+
 	return endpoints, closeAll, nil
 }
 
@@ -129,6 +135,7 @@ func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, 
 		f.Missing = append(f.Missing, fmt.Sprintf("%s cannot reach %s at %s over %s: %s (%v)",
 			from, to, endpoint, network, ask, err))
 	}
+
 	for to, endpoint := range endpoints { // one target at a time, to avoid CPU contention on it
 		if clientsHere {
 			trips, err := agent.RoundTrips(ctx, "tcp", endpoint.clients, checkTrips)
@@ -138,9 +145,11 @@ func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, 
 			}
 			f.Hosts[to].RoundTripUs = observe.QuantilesOf(microseconds(trips))
 		}
+
 		if ctx.Err() != nil {
 			return
 		}
+
 		_ = h.each(func(from int, c *agent.Client) error {
 			if from == to {
 				return nil
@@ -157,6 +166,7 @@ func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, 
 			return nil
 		})
 	}
+
 	slices.Sort(f.Missing)
 }
 

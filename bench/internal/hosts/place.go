@@ -53,13 +53,16 @@ func (p *Place) Addresses(id raft.NodeID) (server.Peer, error) {
 	if err != nil {
 		return server.Peer{}, err
 	}
+
 	loopback := fmt.Sprintf("127.0.0.%d", id)
 	own, adminClaim, err := c.Claim(loopback, adminPort)
 	if err != nil {
 		return server.Peer{}, errors.Join(err, claim.Close())
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	p.claims = append(p.claims, claim, adminClaim)
 	return server.Peer{
 		Peer:   at(c.Address(), ports[0]),

@@ -79,11 +79,13 @@ func (l *closedLoop) turn(ctx context.Context, warmup, duration, drainMax time.D
 	l.late = 0
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+
 	active := min(l.started.Swap(0), int64(l.proposers)) // as in the previous turn, if any
 	l.growing = l.saturate && active == 0 && warmup > 0
 	if active == 0 && !l.growing {
 		active = int64(l.proposers)
 	}
+
 	for range max(1, active) {
 		l.start(ctx)
 	}
@@ -94,12 +96,15 @@ func (l *closedLoop) turn(ctx context.Context, warmup, duration, drainMax time.D
 		err = await.Pause(ctx, duration)
 		after = readResources()
 	}
+
 	drain := time.AfterFunc(closedDrainMax, func() { cancel(errNotAnswered) })
 	defer drain.Stop()
+
 	l.workers.Wait()
 	if err == nil {
 		err = context.Cause(ctx)
 	}
+
 	switch {
 	case errors.Is(err, errNotAnswered):
 		l.unanswered = true
@@ -108,6 +113,7 @@ func (l *closedLoop) turn(ctx context.Context, warmup, duration, drainMax time.D
 	case l.last.Sub(l.to) > drainMax:
 		duration, after, l.completed = l.last.Sub(l.from), readResources(), l.completed+l.late
 	}
+
 	l.measured += duration
 	l.used = resources{cpu: l.used.cpu + after.cpu - before.cpu, mallocs: l.used.mallocs + after.mallocs - before.mallocs}
 	return duration, nil
@@ -188,11 +194,13 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 		if !start.Before(l.to) || ctx.Err() != nil {
 			break
 		}
+
 		err := l.commit(ctx, key, value)
 		end = time.Now()
 		if err == nil && !l.queued(end.Sub(start)) && l.growing && end.Before(l.from) {
 			l.start(ctx)
 		}
+
 		if !start.Before(l.from) {
 			own = append(own, end.Sub(start)) // include late and unfinished commands, which are the slowest
 		}
@@ -202,13 +210,16 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 			late += int64(l.batch)
 		}
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	l.completed += completed
 	l.late += late
 	if end.After(l.last) {
 		l.last = end
 	}
+
 	for _, d := range own {
 		_ = l.responses.RecordValues(min(int64(d), int64(time.Minute)), int64(l.batch)) // always within range
 	}
@@ -233,6 +244,7 @@ func (l *closedLoop) propose(ctx context.Context, key, value []byte) error {
 	if l.batch == 1 {
 		return l.proposer.Propose(ctx, kv.AppendSet(nil, key, value, 0))
 	}
+
 	commands := make([][]byte, l.batch)
 	size := 0
 	var all []byte
@@ -244,6 +256,7 @@ func (l *closedLoop) propose(ctx context.Context, key, value []byte) error {
 		}
 		commands[i] = all[i*size:][:size:size]
 	}
+
 	return l.proposer.(batcher).ProposeBatch(ctx, commands)
 }
 
@@ -269,12 +282,14 @@ func (l *closedLoop) point() result.ClosedPoint {
 		point.Why = "nothing was committed within the measured time"
 		return point
 	}
+
 	us := func(q float64) float64 { return stats.InHistogram(l.responses, q) / 1000 }
 	point.PerS, point.N, point.P50Us = float64(l.completed)/l.measured.Seconds(), l.responses.TotalCount(), us(0.5)
 	if point.N >= int64(loadgen.MinimumSample(0.99)) {
 		p99 := us(0.99)
 		point.P99Us = &p99
 	}
+
 	point.CPUUsPerOp = float64(l.used.cpu.Microseconds()) / float64(l.completed)
 	point.AllocsPerOp = float64(l.used.mallocs) / float64(l.completed)
 	return point

@@ -61,6 +61,7 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 	sum.OpenRuns = sums.open
 	sum.NodeSettings = sums.used.Groups
 	sum.Faults = stopsOf(arm.Trials)
+
 	if len(sums.settings) > 0 {
 		sum.Config["settings"] = sums.settings
 	}
@@ -74,6 +75,7 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 	if scenario.IgnoresLink(arm.Scenario) {
 		report(finding.LinkIgnored, finding.Values{"system": arm.Scenario.System})
 	}
+
 	nobody := k.unsustainedRates()
 	for i, p := range sum.Open {
 		if rate := arm.Scenario.Open.Rates[i]; nobody[rate] {
@@ -111,8 +113,10 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 	}
 	k.arms[arm].settings = candidate.Settings
 	runtime.GC() // do not charge this system for the previous one's garbage
+
 	boot, cancel := context.WithTimeout(ctx, experiment.BootMax)
 	defer cancel()
+
 	system, err := candidate.Start(boot, SystemOptions{
 		Dir:         dir,
 		Nodes:       s.Nodes,
@@ -130,9 +134,11 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 			err = errors.Join(err, closeErr)
 		}
 	}()
+
 	if err := k.arms[arm].noteSettings(boot, system); err != nil {
 		return fmt.Errorf("read the settings of %s: %w", s.System, err)
 	}
+
 	from := k.Clock.Now()
 	sums := *k.arms[arm]
 	findings := len(arm.Findings)
@@ -142,6 +148,7 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 	} else if err != nil {
 		return err
 	}
+
 	host := k.Host.Between(from, k.Clock.Now())
 	points := k.arms[arm].closed[len(sums.closed)]
 	own := len(arm.Findings)
@@ -149,6 +156,7 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 	for i := range points {
 		points[i].Disturbed = len(why) > 0
 	}
+
 	if k.Paired() {
 		why = nil
 	}
@@ -157,6 +165,7 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 		*k.arms[arm], arm.Findings = sums, slices.Delete(arm.Findings, findings, own)
 		return experiment.ErrAgain
 	}
+
 	k.AddMeasured(host)
 	if err := k.runOpen(ctx, arm, number, system); err != nil {
 		return err
@@ -200,9 +209,11 @@ func (k *Kind) runClosed(ctx context.Context, arm *experiment.Arm, number int, s
 	if _, ok := system.(batcher); closed.Batch > 1 && !ok {
 		return fmt.Errorf("closed.batch: %d, but %s takes one command at a time", closed.Batch, arm.Scenario.System)
 	}
+
 	var points []result.ClosedPoint
 	sums := k.arms[arm]
 	defer func() { sums.closed = append(sums.closed, points) }()
+
 	for at, payload := range scenario.SizesOf(closed) {
 		for _, n := range closed.Proposers {
 			k.Progress.Phase(fmt.Sprintf("%d proposers, %s", n, payload), 0, 0)
@@ -212,12 +223,15 @@ func (k *Kind) runClosed(ctx context.Context, arm *experiment.Arm, number int, s
 			if err := loop.measure(ctx, arm.Participant, warmup, duration); err != nil {
 				return err
 			}
+
 			point, queueing := loop.result()
 			if at == 0 && n == slices.Max(closed.Proposers) && point.N > 0 {
 				sums.queueing = append(sums.queueing, queueing)
 			}
+
 			k.Note(arm, "%d proposers, %s: %s", cmp.Or(point.Active, n), payload, closedNote(point))
 			points = append(points, point)
+
 			// These findings concern one system, so the measurement continues.
 			at := fmt.Sprintf("closed loop of %d proposers, %s", n, payload)
 			if point.Why != "" {
@@ -229,6 +243,7 @@ func (k *Kind) runClosed(ctx context.Context, arm *experiment.Arm, number int, s
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -258,6 +273,7 @@ func openPoints(runs [][]result.OpenPoint) []result.OpenPoint {
 		a.P99Us, a.P999Us = stats.Between(a.P99Us, b.P99Us), stats.BetweenBoth(a.P999Us, b.P999Us)
 		return a
 	})
+
 	for at := range points {
 		all := 0
 		held := 0
@@ -272,6 +288,7 @@ func openPoints(runs [][]result.OpenPoint) []result.OpenPoint {
 		}
 		points[at].Runs, points[at].Held, points[at].Why = all, held, why
 	}
+
 	return points
 }
 

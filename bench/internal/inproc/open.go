@@ -79,9 +79,11 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 	if s.Open == nil {
 		return nil
 	}
+
 	var points []result.OpenPoint
 	sums := k.arms[arm]
 	defer func() { sums.open = append(sums.open, points) }()
+
 	for i, rate := range s.Open.Rates {
 		k.Progress.Phase(fmt.Sprintf("open loop, %s", rate), i+1, len(s.Open.Rates))
 		load := k.openLoad(s, rate, number)
@@ -92,6 +94,7 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		if err != nil {
 			return err
 		}
+
 		before, _ := workOf(system)
 		warmedUp := readAfter(load.Warmup, func() hostinfo.Limits { return hostinfo.ReadLimits("/") })
 		err = errors.Join(generator.Run(ctx), target.Close())
@@ -99,8 +102,10 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		if err != nil {
 			return fmt.Errorf("open loop of %s: %w", rate, err)
 		}
+
 		stats := histograms.Stats()
 		stats.Self = generator.Self()
+
 		// If a system cannot keep up, or starves the generator, only that measurement gets warnings. The whole result fails
 		// only if no arm sustains the rate; see unsustainedRates.
 		reasons := k.Host.Check(stats)
@@ -108,11 +113,13 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		if disturbed {
 			reasons = validity.OnBusyHost(reasons)
 		}
+
 		result.AttributeOverload(reasons)
 		reasons = append(reasons, hostinfo.ReadLimits("/").Exhausted(limits, 0)...)
 		sums.missed[rate] = append(sums.missed[rate], reasons...)
 		located := observe.In(number, finding.Values{finding.At: openLoopAt(rate)}, reasons...)
 		arm.Findings = append(arm.Findings, observe.As(result.SeverityWarning, located...)...)
+
 		point := result.OpenPoint{
 			OfferedPerS:  stats.OfferedPerS,
 			AchievedPerS: stats.AchievedPerS,
@@ -125,17 +132,20 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 			TailMax:      s.Open.TailMax,
 			Work:         openWork(before, system),
 		}
+
 		if len(reasons) == 0 {
 			point.Held = 1
 		}
 		if stats.ResponseUs.P50 == nil || stats.ResponseUs.P99 == nil {
 			return fmt.Errorf("open loop of %s: %d commands are too few for a p99", rate, stats.Offered)
 		}
+
 		point.P50Us, point.P99Us = *stats.ResponseUs.P50, *stats.ResponseUs.P99
 		judgeTail(arm, number, rate, point)
 		k.Progress.Note("open loop, %s: p50 %.0fµs  p99 %.0fµs  %s", rate, point.P50Us, point.P99Us, tailText(point))
 		points = append(points, point)
 	}
+
 	return nil
 }
 

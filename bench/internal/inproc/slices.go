@@ -25,6 +25,7 @@ func (l *closedLoop) inSlices(
 		}
 		return err
 	}
+
 	complete, err := participant.TakeTurns(experiment.Load{
 		Length: duration,
 		PIDs:   []int{os.Getpid()},
@@ -48,5 +49,6 @@ func (l *closedLoop) inSlices(
 	if err == nil && !complete {
 		return errAbandoned
 	}
+
 	return err
 }

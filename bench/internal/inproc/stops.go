@@ -30,6 +30,7 @@ func (k *Kind) runStops(ctx context.Context, arm *experiment.Arm, number int, sy
 	if plan == nil {
 		return nil
 	}
+
 	trace := loadgen.NewTrace(arm.Scenario.Seed, 0)
 	target := newCoreTarget(system, k.Clock)
 	recent := &observe.Recent{}
@@ -37,8 +38,10 @@ func (k *Kind) runStops(ctx context.Context, arm *experiment.Arm, number int, sy
 	if err != nil {
 		return err
 	}
+
 	load, stop := context.WithCancel(ctx)
 	defer stop()
+
 	ended := make(chan error, 1)
 	from := k.Clock.Now()
 	go func() { ended <- generator.Run(load) }()
@@ -58,9 +61,11 @@ func (k *Kind) runStops(ctx context.Context, arm *experiment.Arm, number int, sy
 		if err = err2; err != nil {
 			break
 		}
+
 		trials = append(trials, trial)
 		k.Progress.Note("node %d stopped and restarted", trial.node)
 	}
+
 	stop()
 	err = errors.Join(err, <-ended, target.Close())
 	recordStops(arm, trace.Entries(), trials, from, k.Clock.Now())
@@ -78,26 +83,32 @@ func (k *Kind) stopLeader(
 	if err := await.Pause(ctx, settle); err != nil {
 		return stopTrial{}, err
 	}
+
 	wait, cancel := context.WithTimeout(ctx, stopAnswerMax)
 	defer cancel()
+
 	var t stopTrial
 	var err error
 	if t.node, err = system.Leader(wait); err != nil {
 		return t, err
 	}
+
 	// Wait for a fresh acknowledgement, so that an earlier stall does not count toward this outage.
 	calm := k.Clock.Now()
 	if err := awaitServed(wait, recent, calm, "before"); err != nil {
 		return t, err
 	}
+
 	t.command = k.Clock.Now()
 	if err := system.Kill(t.node); err != nil {
 		return t, fmt.Errorf("kill node %d: %w", t.node, err)
 	}
+
 	t.effect = k.Clock.Now()
 	if _, err := system.Leader(wait); err != nil {
 		return t, err
 	}
+
 	// The outage ends with the first acknowledgement after the kill.
 	if err := awaitServed(wait, recent, t.effect, "of"); err != nil {
 		return t, err
@@ -105,16 +116,19 @@ func (k *Kind) stopLeader(
 	if err := await.Pause(ctx, settle); err != nil {
 		return t, err
 	}
+
 	t.heal = k.Clock.Now()
 	// A restart may take as long as the first start.
 	boot, cancelBoot := context.WithTimeout(ctx, experiment.BootMax)
 	defer cancelBoot()
+
 	if err := system.Restart(boot, t.node); err != nil {
 		return t, fmt.Errorf("restart node %d: %w", t.node, err)
 	}
 	if err := awaitReturn(ctx, system, t.node); err != nil {
 		return t, err
 	}
+
 	t.end = k.Clock.Now()
 	return t, nil
 }

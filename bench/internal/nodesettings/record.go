@@ -40,6 +40,7 @@ func (all *Record) add(node uint64, config map[string]string, s *server.RuntimeS
 	if s == nil || s.UDP == nil {
 		return
 	}
+
 	udp := s.UDP
 	if min(udp.ReceiveBufferBytes, udp.SendBufferBytes) < udp.WantedBytes {
 		all.warn(finding.UDPBuffersCapped, finding.Values{
@@ -48,6 +49,7 @@ func (all *Record) add(node uint64, config map[string]string, s *server.RuntimeS
 			"wanted_bytes":  udp.WantedBytes,
 		})
 	}
+
 	if !udp.GSO || !udp.GRO {
 		all.warn(finding.UDPOffloadMissing, finding.Values{"gso": onOff(udp.GSO), "gro": onOff(udp.GRO)})
 	}
@@ -69,12 +71,14 @@ func configValues(c server.Config) map[string]string {
 	if err = cmp.Or(err, yaml.Unmarshal(text, &plain)); err != nil {
 		return map[string]string{"error": err.Error()}
 	}
+
 	for _, key := range []string{
 		"cluster", "node", "data_dir", "peers", "join", "peer_listen", "client_listen", "admin_listen", "tls_dir", "seed",
 		"disk_faults", "link_faults",
 	} {
 		delete(plain, key)
 	}
+
 	values := map[string]string{}
 	for key, value := range plain {
 		section, ok := value.(map[string]any)
@@ -85,6 +89,7 @@ func configValues(c server.Config) map[string]string {
 			values[key+"."+name] = fmt.Sprint(value)
 		}
 	}
+
 	return values
 }
 
@@ -92,12 +97,14 @@ func runtimeValues(s *server.RuntimeStatus) map[string]string {
 	if s == nil {
 		return nil
 	}
+
 	orOff := func(n int64) string {
 		if n < 0 {
 			return "off"
 		}
 		return strconv.FormatInt(n, 10)
 	}
+
 	values := map[string]string{
 		"go_version":     s.GoVersion,
 		"cpus":           strconv.Itoa(s.CPUs),
@@ -107,6 +114,7 @@ func runtimeValues(s *server.RuntimeStatus) map[string]string {
 		"GOMEMLIMIT":     orOff(s.GOMEMLIMIT),
 		"GODEBUG":        cmp.Or(s.GODEBUG, "unset"),
 	}
+
 	if udp := s.UDP; udp != nil {
 		values["udp.receive_buffer_bytes"] = strconv.Itoa(udp.ReceiveBufferBytes)
 		values["udp.send_buffer_bytes"] = strconv.Itoa(udp.SendBufferBytes)

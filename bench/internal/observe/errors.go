@@ -25,6 +25,7 @@ func ErrorGroups(all, steady Errors) (groups []result.ErrorGroup) {
 			merged[key] = g
 		}
 	}
+
 	for i, key := range slices.SortedFunc(maps.Keys(merged), func(a, b string) int {
 		return cmp.Or(cmp.Compare(merged[b].N, merged[a].N), cmp.Compare(a, b))
 	}) {
@@ -42,5 +43,6 @@ func ErrorGroups(all, steady Errors) (groups []result.ErrorGroup) {
 			groups = append(groups, g)
 		}
 	}
+
 	return groups
 }

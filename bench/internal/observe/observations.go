@@ -62,6 +62,7 @@ func (o Observations) Election(term uint64, from, to time.Duration) Election {
 		if event.At > to {
 			break
 		}
+
 		switch event.Event.Kind {
 		case replica.EventPreCampaign, replica.EventDiskStall, replica.EventTransfer:
 			if e.Detect == Never {
@@ -85,6 +86,7 @@ func (o Observations) Election(term uint64, from, to time.Duration) Election {
 		default: // unrelated to elections
 		}
 	}
+
 	return e
 }
 
@@ -118,6 +120,7 @@ func (o Observations) Outage(from, to time.Duration) Gap {
 	if first > 0 {
 		last = o.acks[first-1]
 	}
+
 	longest := Gap{From: last, To: last}
 	for _, ack := range o.acks[first:] {
 		if ack > to {
@@ -128,6 +131,7 @@ func (o Observations) Outage(from, to time.Duration) Gap {
 		}
 		last = ack
 	}
+
 	if to-last > longest.To-longest.From {
 		longest = Gap{From: last, To: to, Open: true}
 	}
@@ -152,6 +156,7 @@ func (o Observations) Recovery(since, from, to time.Duration) time.Duration {
 			due, responses = append(due, e.Intended), append(responses, responseOf(e))
 		}
 	}
+
 	for at := from; at+RecoveryWindow <= to; at += recoveryStep {
 		if slices.ContainsFunc(slow, func(s hostwatch.Span) bool { return s.From < at && s.To > at }) {
 			continue
@@ -163,6 +168,7 @@ func (o Observations) Recovery(since, from, to time.Duration) time.Duration {
 			return at
 		}
 	}
+
 	return Never
 }
 
@@ -191,6 +197,7 @@ func (o Observations) Tally(since, from, to time.Duration) (byOutcome [loadgen.S
 		}
 		debt += max(0, end-e.Intended-o.baseline.P50).Seconds()
 	}
+
 	return byOutcome, debt
 }
 
@@ -282,6 +289,7 @@ type Recent struct {
 func (r *Recent) Record(op *loadgen.Op) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if op.Seq < loadgen.PreloadSeq {
 		r.ended++
 		r.next = max(r.next, op.Seq+1)
@@ -292,10 +300,12 @@ func (r *Recent) Record(op *loadgen.Op) {
 			close(r.drained)
 		}
 	}
+
 	r.writes = r.writes || op.Kind.Writes()
 	if op.Outcome != loadgen.OK {
 		return
 	}
+
 	r.ring[r.n%recentMax] = acknowledgement{done: op.Done, response: op.Done - op.Intended, write: op.Kind.Writes()}
 	r.n++
 }
@@ -314,9 +324,11 @@ func (r *Recent) Window(t time.Duration) (n int, p99 time.Duration) {
 		}
 	}
 	r.mu.Unlock()
+
 	if len(responses) == 0 {
 		return 0, 0
 	}
+
 	slices.Sort(responses)
 	return len(responses), responses[stats.Rank(len(responses), 0.99)-1]
 }

@@ -17,6 +17,7 @@ func HistogramQuantiles(h *hdrhistogram.Histogram) result.Quantiles {
 	if h == nil || h.TotalCount() == 0 {
 		return result.Quantiles{}
 	}
+
 	n := int(h.TotalCount())
 	of := func(ns float64) *float64 {
 		value := ns / 1000
@@ -28,6 +29,7 @@ func HistogramQuantiles(h *hdrhistogram.Histogram) result.Quantiles {
 		}
 		return of(stats.InHistogram(h, quantile))
 	}
+
 	return result.Quantiles{
 		N:    n,
 		Min:  of(float64(h.Min())),

@@ -23,6 +23,7 @@ func (r *Recent) Outage(from, to time.Duration) (gap Gap, ok bool) {
 		}
 	}
 	r.mu.Unlock()
+
 	slices.Sort(o.acks)
 	return o.Outage(from, to), ok
 }

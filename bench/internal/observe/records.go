@@ -49,6 +49,7 @@ func (r Records) Around(from, to time.Duration) Observations {
 			early = early && (acks == nil || (len(acks) > 0 && acks[0] < from))
 			late = late && (acks == nil || (len(acks) > 0 && acks[len(acks)-1] > to))
 		}
+
 		wider = false
 		if !early && from-before > r.first {
 			before = 2 * before
@@ -59,6 +60,7 @@ func (r Records) Around(from, to time.Duration) Observations {
 			wider = true
 		}
 	}
+
 	o.acks = o.Writes
 	if o.Writes == nil { // a cluster without a leader may still answer reads
 		o.acks = o.reads
@@ -76,6 +78,7 @@ func (r Records) completions(from, to time.Duration) (writes, reads []time.Durat
 	if r.reads {
 		reads = []time.Duration{}
 	}
+
 	for e := range r.ops.InFlight(from, to) {
 		switch {
 		case e.Outcome != loadgen.OK || e.Done >= to:
@@ -85,6 +88,7 @@ func (r Records) completions(from, to time.Duration) (writes, reads []time.Durat
 			reads = append(reads, e.Done)
 		}
 	}
+
 	slices.Sort(writes)
 	slices.Sort(reads)
 	return writes, reads

@@ -41,12 +41,14 @@ func StageGroupsOf(rows []result.StageRow, followers []result.FollowerStageRow, 
 		runs[r.Run] = append(runs[r.Run], r)
 		wanted[entry{r.Run, r.Term, r.Index}] = r.QuorumBy
 	}
+
 	for i := range followers {
 		f := &followers[i]
 		if by, ok := wanted[entry{f.Run, f.Term, f.Index}]; ok && by == f.Node {
 			decisive[entry{f.Run, f.Term, f.Index}] = f
 		}
 	}
+
 	var groups []result.StageGroup
 	for _, want := range stageGroupsWanted() {
 		g := result.StageGroup{Group: want.name}
@@ -60,11 +62,13 @@ func StageGroupsOf(rows []result.StageRow, followers []result.FollowerStageRow, 
 				sums.add(r, decisive[entry{r.Run, r.Term, r.Index}])
 			}
 		}
+
 		sums.into(&g)
 		if g.N > 0 {
 			groups = append(groups, g)
 		}
 	}
+
 	return groups
 }
 
@@ -90,6 +94,7 @@ func (s *stageSums) add(r *result.StageRow, f *result.FollowerStageRow) {
 		s.inFlight += f.InFlight
 		s.withFlight++
 	}
+
 	s.parts[result.PartQueue] += r.BatchedUs
 	s.parts[result.PartAppend] += r.AppendedUs - r.BatchedUs
 	quorum := r.QuorumUs
@@ -110,6 +115,7 @@ func (s *stageSums) add(r *result.StageRow, f *result.FollowerStageRow) {
 	default:
 		s.parts[result.PartNotDivided] += quorum - r.AppendedUs
 	}
+
 	s.parts[result.PartCommit] += r.CommitUs - quorum
 	own := int64(0)
 	if r.DurableUs >= 0 && r.DurableUs <= r.AppliedUs { // otherwise the leader did not wait for its disk
@@ -125,12 +131,14 @@ func (s *stageSums) into(g *result.StageGroup) {
 	if s.n < stageGroupMin {
 		return
 	}
+
 	n := float64(s.n)
 	mean := func(sum int64) float64 { return float64(sum) / n }
 	g.TotalUs = mean(s.total)
 	for _, name := range result.StageParts() {
 		g.Parts = append(g.Parts, result.StagePart{Name: name, MeanUs: mean(s.parts[name])})
 	}
+
 	g.ByLeader = float64(s.byLeader) / n
 	g.Batch = float64(s.batch) / n
 	g.Written = float64(s.written) / n
@@ -150,6 +158,7 @@ func StageQuantiles(
 			values[name] = append(values[name], float64(us))
 		}
 	}
+
 	type entry struct {
 		run         int
 		term, index uint64
@@ -162,11 +171,13 @@ func StageQuantiles(
 			first[at] = f
 		}
 	}
+
 	for i := range rows {
 		r := &rows[i]
 		if r.Phase != phase {
 			continue
 		}
+
 		add("batched", r.BatchedUs)
 		add("appended", r.AppendedUs)
 		add("writing", r.WritingUs)
@@ -175,6 +186,7 @@ func StageQuantiles(
 		add("committed", r.CommitUs)
 		add("applied", r.AppliedUs)
 		add("answered", r.AnsweredUs)
+
 		if f := first[entry{r.Run, r.Term, r.Index}]; f != nil {
 			add("sent", f.SentUs)
 			add("received", f.ReceivedUs)
@@ -183,6 +195,7 @@ func StageQuantiles(
 			add("acknowledged", f.AckedUs)
 		}
 	}
+
 	quantiles := map[string]result.Quantiles{}
 	for name, sample := range values {
 		quantiles[name] = QuantilesOf(sample)

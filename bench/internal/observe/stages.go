@@ -53,11 +53,13 @@ func (s *StageRecord) Take(sample StageSample, run int, phase string) {
 		row.Phase = phase
 		s.Rows = append(s.Rows, row)
 	}
+
 	disordered := map[uint64]int{}
 	for _, f := range sample.followers {
 		s.Steps += f.compared
 		disordered[f.Node] += f.disordered
 	}
+
 	for _, f := range sample.followers {
 		row := f.FollowerStageRow
 		row.Run = run
@@ -69,6 +71,7 @@ func (s *StageRecord) Take(sample StageSample, run int, phase string) {
 		}
 		s.Followers = append(s.Followers, row)
 	}
+
 	for _, node := range slices.Sorted(maps.Keys(disordered)) {
 		if n := disordered[node]; n > 0 {
 			s.Disordered += n
@@ -80,6 +83,7 @@ func (s *StageRecord) Take(sample StageSample, run int, phase string) {
 			}))
 		}
 	}
+
 	s.ClockErrorUs = max(s.ClockErrorUs, sample.clockErrorUs)
 }
 
@@ -151,11 +155,13 @@ func JoinStages(leader server.StagesAnswer, followers []server.StagesAnswer) Sta
 		sample.clockErrorUs = max(sample.clockErrorUs, float64(f.clockError)/1e3)
 		sample.keptAfter = max(sample.keptAfter, uint64(followers[i].KeptAfter))
 	}
+
 	for i := range leader.Traces {
 		t := &leader.Traces[i]
 		if t.Proposed == replica.NotSeen || uint64(t.ID.Index) <= sample.keptAfter {
 			continue // proposed under another leader, or a node has dropped its trace
 		}
+
 		own := func(at time.Duration) int64 { return stageUs(at-t.Proposed, at != replica.NotSeen) }
 		row := result.StageRow{
 			Node:       uint64(leader.Node),
@@ -178,12 +184,15 @@ func JoinStages(leader server.StagesAnswer, followers []server.StagesAnswer) Sta
 			sample.followers = append(sample.followers, f)
 			durable = append(durable, replicaDurable{p.ID, f.AckedUs})
 		}
+
 		if t.ID.Index > leader.VotersFrom { // earlier entries may have had other voters
 			row.QuorumUs, row.QuorumBy = quorumOf(durable, leader.Voters)
 		}
+
 		sample.rows = append(sample.rows, row)
 		sample.proposed[row.Index] = time.Duration(leader.StartedNs) + t.Proposed
 	}
+
 	return sample
 }
 
@@ -222,6 +231,7 @@ func (f followerTraces) sample(t *replica.Trace, p *replica.TracePeer) followerS
 	if seen := f.byEntry[t.ID]; seen != nil {
 		received, writing, durable = its(seen.Received), its(seen.Writing), its(seen.Durable)
 	}
+
 	us := func(s step) int64 { return stageUs(s.at, s.seen) }
 	s := followerSample{FollowerStageRow: result.FollowerStageRow{
 		Term:       uint64(t.ID.Term),
@@ -234,6 +244,7 @@ func (f followerTraces) sample(t *replica.Trace, p *replica.TracePeer) followerS
 		DurableUs:  us(durable),
 		InFlight:   p.Inflight,
 	}}
+
 	var before step
 	for _, at := range []step{sent, received, writing, durable, acked} {
 		if !at.seen {
@@ -247,6 +258,7 @@ func (f followerTraces) sample(t *replica.Trace, p *replica.TracePeer) followerS
 		}
 		before = at
 	}
+
 	return s
 }
 

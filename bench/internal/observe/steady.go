@@ -167,6 +167,7 @@ func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 	if s.Duration == 0 {
 		return nil, []result.Finding{result.NewFinding(finding.NothingMeasured, 0, nil)}
 	}
+
 	sums := s.Sums()
 	sums.DisturbedS, sums.Disturbed = s.disturbed.Seconds(), s.Disturbed()
 	quotable := (&result.Arm{SteadyRuns: s.Runs}).QuotableRuns()
@@ -175,9 +176,11 @@ func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 	}
 	sums.TailMeanUs, sums.SlowestOf100Us = meanTails(quotable)
 	sums.StallUs = float64(s.stallMin.Microseconds())
+
 	if s.Quotable() != s.Histograms {
 		sums.Whole = s.wholeLatencies()
 	}
+
 	sums.CommittedPerS = stats.MeanOfKnown(s.Runs, func(r result.SteadyRun) float64 { return r.CommittedPerS })
 	for _, r := range s.Runs {
 		sums.Stalls += r.Stalls
@@ -251,12 +254,14 @@ func driftOf(ops Ops, from, to, period time.Duration) []result.Finding {
 		}
 		current, responses = at, append(responses, responseOf(e))
 	}
+
 	if len(responses) > 0 {
 		medians = append(medians, middle(responses))
 	}
 	if len(medians) < 2 {
 		return nil
 	}
+
 	half := len(medians) / 2
 	first := middle(slices.Clone(medians[:half]))
 	second := middle(slices.Clone(medians[len(medians)-half:]))
@@ -265,6 +270,7 @@ func driftOf(ops Ops, from, to, period time.Duration) []result.Finding {
 	if high-low < steadyDriftMin || float64(high) < steadyDrift*float64(low) {
 		return nil
 	}
+
 	return []result.Finding{
 		result.NewFinding(finding.LatencyDrift, 0, finding.Values{"first_ms": first, "second_ms": second}),
 	}

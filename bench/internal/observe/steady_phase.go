@@ -55,6 +55,7 @@ func (p SteadyPhase) Check(host *hostwatch.Meter, whole loadgen.Stats) []result.
 			findings = append(findings, slices.DeleteFunc(host.Check(kept), func(f result.Finding) bool { return !IsLag(f) })...)
 		}
 	}
+
 	for _, f := range findings {
 		if finding.Of(string(f.Code)).Symptom && f.Values[finding.Refused] == nil {
 			p.retest(f, p.fallsBehind)

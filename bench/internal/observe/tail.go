@@ -39,6 +39,7 @@ func slowestOf100Us(ops Ops, from, to time.Duration) float64 {
 			endGroup()
 		}
 	}
+
 	if groups == 0 {
 		return 0
 	}

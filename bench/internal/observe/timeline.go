@@ -77,6 +77,7 @@ func Timeline(ops Ops, r Resolution, arm Clock) []result.TimelineBin {
 		})
 		at, edges = end, append(edges, end)
 	}
+
 	n := len(bins)
 	recent := 0
 	index := func(at time.Duration) (int, bool) {
@@ -89,6 +90,7 @@ func Timeline(ops Ops, r Resolution, arm Clock) []result.TimelineBin {
 		}
 		return recent, true
 	}
+
 	// A bin is complete once an operation is scheduled after it. Until then, its InFlight is the change within the bin.
 	responses := map[int][]int64{}
 	complete := 0
@@ -102,6 +104,7 @@ func Timeline(ops Ops, r Resolution, arm Clock) []result.TimelineBin {
 			delete(responses, complete)
 		}
 	}
+
 	for e := range ops.InFlight(r.from, edges[n]) {
 		if at, ok := index(e.Intended); ok {
 			completeUpTo(at)
@@ -112,10 +115,12 @@ func Timeline(ops Ops, r Resolution, arm Clock) []result.TimelineBin {
 			}
 			bins[at].InFlight++
 		}
+
 		at, ok := index(e.Done)
 		if !ok {
 			continue
 		}
+
 		bins[at].InFlight--
 		switch e.Outcome {
 		case loadgen.OK:
@@ -128,6 +133,7 @@ func Timeline(ops Ops, r Resolution, arm Clock) []result.TimelineBin {
 		case loadgen.Shed:
 		}
 	}
+
 	completeUpTo(n)
 	return bins
 }
@@ -198,6 +204,7 @@ func WriteIntervals(out *result.IntervalsWriter, arm Clock, ops Ops, r Resolutio
 		sums: map[class]*hdrhistogram.PackedHistogram{},
 		at:   func(at time.Duration) time.Duration { return time.Duration(arm.Us(at)) * time.Microsecond },
 	}
+
 	for e := range ops.All() {
 		for e.Intended >= i.to {
 			if err := i.flush(); err != nil {

@@ -36,6 +36,7 @@ func (r *courseRun) Record(a *experiment.Arm) {
 	if c == nil {
 		return
 	}
+
 	o := observe.NewRecords(r.Ops, r.Events, r.Baseline).Around(c.segments[0].from, r.To)
 	gaps := leaderless(o, r.Actions, c.segments[0].from, c.end)
 	course := result.Course{
@@ -47,20 +48,24 @@ func (r *courseRun) Record(a *experiment.Arm) {
 		Leaderless: []result.Gap{},
 		Steps:      []result.Step{},
 	}
+
 	for _, s := range c.segments {
 		segment, findings := segmentOf(o, s, a.Clock, r.Host)
 		course.Segments = append(course.Segments, segment)
 		r.Findings = append(r.Findings, observe.In(r.Number, finding.Values{finding.At: "segment " + s.name}, findings...)...)
 	}
+
 	slices.SortStableFunc(course.Segments, func(x, y result.Segment) int { return cmp.Compare(x.FromUs, y.FromUs) })
 	for _, s := range c.steps {
 		course.Steps = append(course.Steps, stepOf(o, s, gaps, a.Clock))
 	}
+
 	for _, g := range gaps {
 		course.Leaderless = append(course.Leaderless, result.Gap{FromUs: a.Clock.Us(g.From), ToUs: a.Clock.Us(g.To)})
 	}
 	course.Members = memberships(o, c.segments[0].from, c.end, a.Clock)
 	course.Marks = append(course.Marks, marksOf(o, c, a.Clock)...)
+
 	if c.catchUp != nil {
 		course.CatchUp = catchUpOf(o, c.catchUp, c.end, a.Clock)
 		r.judgeCatchUp(course.CatchUp)
@@ -96,6 +101,7 @@ func segmentOf(
 		Unknown:         stats.Unknown,
 		Shed:            stats.Shed,
 	}
+
 	if s.name == segmentBefore {
 		return segment, nil // already checked as the steady phase
 	}
@@ -110,6 +116,7 @@ func stepOf(o observe.Observations, s stepRecord, gaps []observe.Gap, arm observ
 	if end == observe.Never {
 		end = max(s.from, s.to)
 	}
+
 	outage := o.Outage(s.from, end)
 	byOutcome, debt := o.Tally(s.from, s.from, end)
 	stats := o.Ops.Stats(s.from, end)
@@ -127,6 +134,7 @@ func stepOf(o observe.Observations, s stepRecord, gaps []observe.Gap, arm observ
 		LatencyDebtOpS:  debt,
 		NotOK:           byOutcome[loadgen.Failed] + byOutcome[loadgen.Unknown] + byOutcome[loadgen.Shed],
 	}
+
 	for _, g := range gaps {
 		if from, to := max(g.From, s.from), min(g.To, end); to > from {
 			step.LeaderlessMs += observe.Milliseconds(to - from)
@@ -144,6 +152,7 @@ func leaderless(o observe.Observations, actions []run.Action, from, to time.Dura
 		node   uint64
 		begins bool
 	}
+
 	var changes []change
 	for i := range o.Events {
 		e := &o.Events[i]
@@ -155,11 +164,13 @@ func leaderless(o observe.Observations, actions []run.Action, from, to time.Dura
 		default: // irrelevant to leadership
 		}
 	}
+
 	for _, a := range actions {
 		if a.Kind == result.EventKill || a.Kind == result.EventStop {
 			changes = append(changes, change{a.At, a.Node, false})
 		}
 	}
+
 	slices.SortStableFunc(changes, func(x, y change) int { return cmp.Compare(x.at, y.at) })
 	leader := uint64(0)
 	since := observe.Never
@@ -177,6 +188,7 @@ func leaderless(o observe.Observations, actions []run.Action, from, to time.Dura
 			since = c.at
 		}
 	}
+
 	if leader == 0 && since != observe.Never && since <= to {
 		gaps = append(gaps, observe.Gap{From: since, To: to, Open: true})
 	}
@@ -199,6 +211,7 @@ func memberships(o observe.Observations, from, to time.Duration, arm observe.Clo
 		latest = index
 		marks = append(marks, result.Mark{AtUs: arm.Us(max(e.At, from)), Kind: "members", Text: e.Members})
 	}
+
 	return marks
 }
 
@@ -210,6 +223,7 @@ func marksOf(o observe.Observations, c *record, arm observe.Clock) []result.Mark
 			marks = append(marks, result.Mark{AtUs: arm.Us(at), Kind: kind, Text: fmt.Sprintf(format, args...)})
 		}
 	}
+
 	for _, s := range c.steps {
 		switch s.kind {
 		case stepCatchUp:
@@ -223,6 +237,7 @@ func marksOf(o observe.Observations, c *record, arm observe.Clock) []result.Mark
 			add(s.from, s.kind, "%s", s.name)
 		}
 	}
+
 	first := c.segments[0].from
 	joint := false
 	index := replica.Event{}.ConfigurationIndex
@@ -231,6 +246,7 @@ func marksOf(o observe.Observations, c *record, arm observe.Clock) []result.Mark
 		if e.At < first || e.At > c.end {
 			continue
 		}
+
 		switch e.Event.Kind {
 		case replica.EventConfig:
 			is := strings.Contains(e.Members, "→")
@@ -254,6 +270,7 @@ func marksOf(o observe.Observations, c *record, arm observe.Clock) []result.Mark
 		default: // unrelated to any step
 		}
 	}
+
 	slices.SortStableFunc(marks, func(x, y result.Mark) int { return cmp.Compare(x.AtUs, y.AtUs) })
 	return marks
 }
@@ -275,6 +292,7 @@ func catchUpOf(o observe.Observations, c *catchUpRecord, end time.Duration, arm 
 	if u.BacklogS > 0 {
 		u.BacklogPerS = float64(c.backlog.acked) / u.BacklogS
 	}
+
 	for i := range o.Events {
 		e := &o.Events[i]
 		if e.Event.Kind == replica.EventSnapshotInstalled && e.Node == c.node && e.At >= c.start && e.At <= end {
@@ -285,6 +303,7 @@ func catchUpOf(o observe.Observations, c *catchUpRecord, end time.Duration, arm 
 			}
 		}
 	}
+
 	return u
 }
 

@@ -49,6 +49,7 @@ func (r *courseRun) restartOnce(ctx context.Context, node uint64, number int) er
 		if err != nil {
 			return err
 		}
+
 		record := restartRecord{node: node, entries: follower.Last - follower.First}
 		_, gone, err := r.Faults().Kill(ctx, node)
 		if err != nil {
@@ -57,13 +58,16 @@ func (r *courseRun) restartOnce(ctx context.Context, node uint64, number int) er
 		r.Actions = append(r.Actions, run.Action{At: gone, Node: node, Kind: result.EventKill, Note: "started again at once"})
 		record.start = r.Clock.Now()
 		r.RecordAction(result.EventRestart, node, "")
+
 		if err := r.Faults().Restart(ctx, node); err != nil {
 			return err
 		}
+
 		record.answers = r.Clock.Now()
 		if _, err := r.awaitApplied(ctx, node, leader.Commit); err != nil {
 			return err
 		}
+
 		record.caughtUp = r.Clock.Now()
 		r.course.restarts = append(r.course.restarts, record)
 		return nil
@@ -82,6 +86,7 @@ func (r *courseRun) leaderAnd(ctx context.Context, node uint64) (leader, followe
 		}
 		return leads && at >= 0
 	})
+
 	switch {
 	case err != nil:
 		return leader, follower, err
@@ -144,6 +149,7 @@ func (r *courseRun) runSnapshot(ctx context.Context) error {
 	if c.node, err = r.Follower(ctx); err != nil {
 		return fmt.Errorf("choose a follower to stop: %w", err)
 	}
+
 	nodes := []uint64{c.node}
 	err = r.step(ctx, stepStop, fmt.Sprintf("kill follower %d", c.node), nodes, func(ctx context.Context) error {
 		c.appliedAtStop = appliedBy(r.Look(ctx), c.node)
@@ -159,6 +165,7 @@ func (r *courseRun) runSnapshot(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	plan := r.Scenario.Course.Backlog
 	name := fmt.Sprintf("commit %d entries", plan.Entries)
 	if err := r.step(ctx, stepBacklog, name, nil, func(ctx context.Context) (err error) {
@@ -167,6 +174,7 @@ func (r *courseRun) runSnapshot(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
+
 	r.endStep(r.Clock.Now())
 	// Let the state machines flush and compact the backlog, which would otherwise distort the control measurement that
 	// follows.
@@ -177,6 +185,7 @@ func (r *courseRun) runSnapshot(ctx context.Context) error {
 	if err := r.segment(ctx, segmentDown, time.Duration(r.Scenario.Steady)); err != nil {
 		return err
 	}
+
 	return r.bringBack(ctx, c)
 }
 
@@ -197,6 +206,7 @@ func (r *courseRun) commitBacklog(ctx context.Context) (b backlogRecord, err err
 		return b, fmt.Errorf("client of the backlog: %w", err)
 	}
 	defer func() { err = errors.Join(err, target.Close()) }()
+
 	seed := r.Seed ^ 0x6261636b6c6f67
 	o := loadgen.Options{
 		Closed:   true,
@@ -210,8 +220,10 @@ func (r *courseRun) commitBacklog(ctx context.Context) (b backlogRecord, err err
 	if err != nil {
 		return b, err
 	}
+
 	load, stop := context.WithCancel(context.Background())
 	defer stop()
+
 	ended := make(chan error, 1)
 	b.from = r.Clock.Now()
 	go func() { ended <- generator.Run(load) }()
@@ -224,6 +236,7 @@ func (r *courseRun) commitBacklog(ctx context.Context) (b backlogRecord, err err
 	if err == nil && b.acked < plan.Entries {
 		err = fmt.Errorf("%d of %d writes were acknowledged within course.step_max", b.acked, plan.Entries)
 	}
+
 	return b, err
 }
 
@@ -235,6 +248,7 @@ func (r *courseRun) bringBack(ctx context.Context, c *catchUpRecord) error {
 	}
 	c.commitAtReturn = leader.Commit
 	c.logFirst = leader.First
+
 	segment := segmentRecord{name: segmentReturn, from: r.Clock.Now()}
 	name := fmt.Sprintf("start follower %d", c.node)
 	err := r.step(ctx, stepReturn, name, []uint64{c.node}, func(ctx context.Context) error {
@@ -251,6 +265,7 @@ func (r *courseRun) bringBack(ctx context.Context, c *catchUpRecord) error {
 		}
 		return err
 	})
+
 	segment.to = r.Clock.Now()
 	r.course.segments = append(r.course.segments, segment)
 	r.endStep(segment.to)

@@ -101,11 +101,13 @@ func (r *courseRun) runCourse(ctx context.Context) error {
 	case scenario.CourseSnapshot:
 		err = r.runSnapshot(ctx)
 	}
+
 	now := r.Clock.Now()
 	r.endStep(now)
 	if err == nil {
 		err = r.segment(ctx, segmentAfter, time.Duration(r.Scenario.Course.After))
 	}
+
 	r.course.end = r.Clock.Now()
 	return err
 }
@@ -140,6 +142,7 @@ func (r *courseRun) step(ctx context.Context, kind, name string, nodes []uint64,
 	limit := time.Duration(r.Scenario.Course.StepMax)
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("it took longer than course.step_max (%v)", limit))
 	defer cancel()
+
 	r.Begin(kind)
 	now := r.Clock.Now()
 	r.endStep(now)
@@ -151,10 +154,12 @@ func (r *courseRun) step(ctx context.Context, kind, name string, nodes []uint64,
 		to:    observe.Never,
 		end:   observe.Never,
 	})
+
 	r.RecordAction(result.EventStep, 0, name)
 	if err := do(ctx); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
+
 	s := &r.course.steps[len(r.course.steps)-1]
 	s.to = r.Clock.Now()
 	r.RecordAction(result.EventStepDone, 0, name)
@@ -180,24 +185,29 @@ func (r *courseRun) runMembers(ctx context.Context) error {
 	for _, s := range r.Look(ctx) {
 		original = append(original, s.Node)
 	}
+
 	if len(original) != r.Scenario.Nodes {
 		return fmt.Errorf("%d of %d nodes answered before the first step", len(original), r.Scenario.Nodes)
 	}
+
 	slices.Sort(original)
 	first, err := r.join(ctx, 2)
 	if err != nil {
 		return err
 	}
+
 	err = r.step(ctx, stepPromote, "promote "+nodeList(first), first, func(ctx context.Context) error {
 		return r.Nodes().Change(ctx, memberChanges("promote", first)...)
 	})
 	if err = errors.Join(err, r.coursePause(ctx)); err != nil {
 		return err
 	}
+
 	last, err := r.join(ctx, 1)
 	if err != nil {
 		return err
 	}
+
 	name := fmt.Sprintf("promote %s, remove %s", nodeList(last), nodeList(original))
 	err = r.step(ctx, stepReplace, name, original, func(ctx context.Context) error {
 		return r.Nodes().Change(ctx, append(memberChanges("promote", last), memberChanges("remove", original)...)...)
@@ -205,6 +215,7 @@ func (r *courseRun) runMembers(ctx context.Context) error {
 	if err = errors.Join(err, r.coursePause(ctx)); err != nil {
 		return err
 	}
+
 	err = r.step(ctx, stepStop, "stop "+nodeList(original), original, func(ctx context.Context) error {
 		for _, node := range original {
 			if _, _, err := r.Faults().Stop(ctx, node); err != nil {
@@ -228,10 +239,12 @@ func (r *courseRun) join(ctx context.Context, n int) (nodes []uint64, err error)
 		r.RecordAction(result.EventStart, node, "joins")
 		nodes = append(nodes, node)
 	}
+
 	name := "add learner "
 	if n > 1 {
 		name = "add learners "
 	}
+
 	err = r.step(ctx, stepAdd, name+nodeList(nodes), nodes, func(ctx context.Context) error {
 		return r.Nodes().Change(ctx, memberChanges("add", nodes)...)
 	})
@@ -239,6 +252,7 @@ func (r *courseRun) join(ctx context.Context, n int) (nodes []uint64, err error)
 	if err != nil {
 		return nodes, err
 	}
+
 	err = r.step(ctx, stepCatchUp, nodeList(nodes)+" caught up", nodes, func(ctx context.Context) error {
 		return r.caughtUpWith(ctx, nodes)
 	})

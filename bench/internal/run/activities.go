@@ -62,6 +62,7 @@ func (s *activitySampler) addHost(i *series.Interval) {
 		stalls = append(stalls, sample.DiskStalls...)
 		s.hostRead = sample.To
 	}
+
 	add := func(kind series.Kind, spans []hostwatch.Span) {
 		var converted []series.Span
 		for _, span := range spans {
@@ -77,6 +78,7 @@ func (s *activitySampler) addHost(i *series.Interval) {
 func (s *activitySampler) addNodes(ctx context.Context, p *processes, i *series.Interval) {
 	ctx, cancel := context.WithTimeout(ctx, activityTimeout)
 	defer cancel()
+
 	nodes := p.Cluster.Nodes()
 	journals := make([]telemetry.Journal, len(nodes))
 	var polls sync.WaitGroup
@@ -91,12 +93,14 @@ func (s *activitySampler) addNodes(ctx context.Context, p *processes, i *series.
 			}
 		})
 	}
+
 	if leader, ok := LeaderOf(p.Status(ctx, false)); ok && leader.Term > s.term {
 		if s.term > 0 {
 			i.Add(series.Activity{Kind: series.Election, Node: leader.Node}, i.Span)
 		}
 		s.term = leader.Term
 	}
+
 	polls.Wait()
 	for k, node := range nodes {
 		s.addJournal(i, node, &journals[k])
@@ -110,6 +114,7 @@ func (s *activitySampler) addJournal(i *series.Interval, node *cluster.Node, j *
 		here, _ := clock(j.Now)
 		offset = here - j.Now
 	}
+
 	spans := map[series.Kind][]series.Span{}
 	for _, marks := range j.Series {
 		for _, m := range marks.Marks {
@@ -118,6 +123,7 @@ func (s *activitySampler) addJournal(i *series.Interval, node *cluster.Node, j *
 			}
 		}
 	}
+
 	for _, kind := range slices.Sorted(maps.Keys(spans)) {
 		i.Add(series.Activity{Kind: kind, Node: id}, spans[kind]...)
 	}
@@ -132,6 +138,7 @@ func activityOf(kind telemetry.Kind, m telemetry.Mark) series.Kind {
 	case kind == telemetry.GC && time.Duration(m.Index) < gcMin:
 		return ""
 	}
+
 	return map[telemetry.Kind]series.Kind{
 		telemetry.Compaction: series.Compaction,
 		telemetry.Snapshot:   series.Snapshot,

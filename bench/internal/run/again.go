@@ -22,10 +22,12 @@ func (c *Clusters) again(arm *experiment.Arm, r *Run, err error) bool {
 		arm.Participant.Keep(err != nil)
 		return false
 	}
+
 	why := r.abandoned
 	if len(why) == 0 {
 		why = r.reasonsToRepeat()
 	}
+
 	s := r.steady()
 	values := finding.Values{"achieved_per_s": s.AchievedPerS, "not_ok": s.NotOK()}
 	for name, us := range map[string]*float64{"p50_us": s.ResponseUs.P50, "p99_us": s.ResponseUs.P99} {

@@ -22,15 +22,18 @@ func (r *Run) UnderClosedLoop(ctx context.Context, measure func(*loadgen.Generat
 	if err != nil {
 		return err
 	}
+
 	r.generator.SetClients(0)
 	load, stopLoad := context.WithCancel(ctx)
 	defer stopLoad()
+
 	ended := make(chan error, 1)
 	go func() { ended <- r.generator.Run(load) }()
 	loaded, err := r.awaitPreload(ctx, ended)
 	if loaded && err == nil {
 		err = r.measureClosed(func() error { return measure(r.generator, r.trace) })
 	}
+
 	r.Begin(observe.PhaseDrain)
 	stopLoad()
 	err = errors.Join(err, <-ended)
@@ -79,11 +82,13 @@ func (r *Run) NodesCPU(ctx context.Context) (sum time.Duration) {
 			r.cpu[int(status.Node)] = status.cpu
 		}
 	}
+
 	for _, pid := range pids {
 		if used, ok := turns.CPUTime([]int{pid}); ok {
 			r.cpu[pid] = max(r.cpu[pid], used)
 		}
 	}
+
 	for _, used := range r.cpu {
 		sum += used
 	}

@@ -106,6 +106,7 @@ func (l *lab) record(number int, r, steady relay.Report) result.Network {
 	for i, d := range l.measured {
 		measured[i] = float64(d.Nanoseconds()) / 1000
 	}
+
 	return result.Network{
 		Run:             number,
 		Wire:            "relay",
@@ -179,17 +180,20 @@ func (r *Run) noteNetwork() error {
 	if l == nil {
 		return nil
 	}
+
 	report, err := l.Wire.Report()
 	if err != nil {
 		return fmt.Errorf("read the network emulator's report: %w", err)
 	}
 	report = report.Sub(r.earlierWire)
+
 	n := l.record(r.Number, report, r.steadyWire)
 	if !scenario.Foreign(r.Scenario) { // other systems do not report election events
 		calm, elections := r.steadyElections()
 		n.CalmS = calm.Seconds()
 		n.CalmElections = elections
 	}
+
 	r.network = &n
 	r.judgeNetwork(n)
 	return nil

@@ -18,6 +18,7 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 	if p99 <= finding.LagMinUs {
 		return
 	}
+
 	limitUs := max(finding.LagMinUs, finding.LagShareMin*rttUs) // a longer delay is material for a round trip
 	invalid := func(why string) {
 		r.Report(finding.WireLate, finding.Values{"late_ms": p99 / 1000, "limit_ms": limitUs / 1000, finding.Detail: why})
@@ -33,6 +34,7 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 	case waited == nil:
 		return // the run is invalid, because nothing was acknowledged
 	}
+
 	const hops = 4 // client, leader, follower and back: a link without delay also crosses the relay, and its stalls
 	for _, q := range []float64{.5, .9, .95, .99} {
 		response := waited(q)

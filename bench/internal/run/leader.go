@@ -85,6 +85,7 @@ func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 	if s.Leader != 0 {
 		expected = []uint64{uint64(s.Leader)}
 	}
+
 	for _, other := range c.Arms {
 		if o := other.Scenario; s.Leader == 0 && o.Leader == 0 && o.Nodes == s.Nodes && o.System == s.System {
 			for _, run := range c.records[other].leaders {
@@ -92,6 +93,7 @@ func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 			}
 		}
 	}
+
 	slices.Sort(expected)
 	expected = slices.Compact(expected)
 	runs := map[uint64]int{}
@@ -101,6 +103,7 @@ func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 			runs[node]++
 		}
 	}
+
 	var parts []string
 	for _, node := range slices.Sorted(maps.Keys(runs)) {
 		parts = append(parts, fmt.Sprintf("node %d led in %d of %d runs", node, runs[node], len(own)))
@@ -108,9 +111,11 @@ func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 			return (s.Leader != 0 && e != node) || !scenario.SamePlace(s, int(e), int(node))
 		})
 	}
+
 	if !varied {
 		return nil
 	}
+
 	return []result.Finding{
 		result.NewFinding(finding.LeaderVaried, 0, finding.Values{finding.Detail: strings.Join(parts, ", ")}),
 	}

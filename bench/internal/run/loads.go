@@ -80,6 +80,7 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 	if target, ok := r.Target.(interface{ RouteFinalReads(leaderKnown bool) }); ok {
 		target.RouteFinalReads(!r.LeaderUnknown())
 	}
+
 	lost := check.LostReport{}
 	linear := check.Result{Verdict: check.VerdictOK}
 	var checking sync.WaitGroup // a part is checked while the next one is read back
@@ -87,6 +88,7 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 		if _, err := l.ReadBack(ctx, r.Target, part); err != nil {
 			return err
 		}
+
 		part.Began = r.from
 		r.evictions.Excuse(ctx, part)
 		if r.product != nil && r.product.Routing == product.RouteEndpoint {
@@ -94,6 +96,7 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 				part.Ops[i].Node = 0 // the client knows only the endpoint
 			}
 		}
+
 		checking.Wait()
 		checking.Go(func() {
 			lost.Add(check.LostWrites(part))
@@ -101,6 +104,7 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 		})
 		return nil
 	})
+
 	checking.Wait()
 	if err == nil && !r.evictions.ExcuseKeys(skipped.Keys) {
 		_, err = l.CheckSkipped(ctx, r.Target, skipped, r.from, &lost)
@@ -108,6 +112,7 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 	if err != nil && check.Worse(lost.Verdict(), linear.Verdict) != check.VerdictViolation {
 		return err
 	}
+
 	l.readBack = true
 	r.Errors = append(r.Errors, l.Final.Reasons(0, loadgen.Forever))
 	r.judge(l.name, lost, linear)
@@ -118,6 +123,7 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 		r.reportGap(l.name, finding.KeysSkipped,
 			finding.Values{"keys": skipped.Keys, "operations": skipped.Ops, "acked": skipped.Acked})
 	}
+
 	return err
 }
 
@@ -140,6 +146,7 @@ func (r *Run) linearizable(
 		sum.Check(part, limit)
 		return sum
 	}
+
 	if r.Scenario.Safety != nil && ctx.Err() == nil {
 		done := make(chan check.Result, 1)
 		go func() { done <- within(safetySearchLimit) }()

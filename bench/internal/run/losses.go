@@ -40,12 +40,14 @@ func lossesText(sent []time.Duration, actions []Action) string {
 		n       int
 		longest time.Duration
 	}
+
 	var all []loss
 	faults := injected(actions)
 	ends := make([]time.Duration, len(faults))
 	for i, f := range faults {
 		ends[i] = endOf(f, actions, math.MaxInt64)
 	}
+
 	for _, at := range sent {
 		i := slices.IndexFunc(faults, func(f Action) bool { return f.At >= at })
 		when := "before the end of the run"
@@ -54,23 +56,28 @@ func lossesText(sent []time.Duration, actions []Action) string {
 			when = "before " + faults[i].Note
 			before = faults[i].At - at
 		}
+
 		for k, f := range faults {
 			if f.At < at && at < ends[k] {
 				when = "during " + f.Note + " and " + when
 				break
 			}
 		}
+
 		k := slices.IndexFunc(all, func(l loss) bool { return l.when == when })
 		if k < 0 {
 			k = len(all)
 			all = append(all, loss{when: when})
 		}
+
 		all[k].n++
 		all[k].longest = max(all[k].longest, before)
 	}
+
 	if len(faults) == 0 || len(all) == 0 {
 		return ""
 	}
+
 	slices.SortFunc(all, func(a, b loss) int { return b.n - a.n })
 	var parts []string
 	for _, l := range all {
@@ -132,6 +139,7 @@ func (r *Run) faultIntervals(endUs int64) (all []result.WitnessFault) {
 			all = append(all, f)
 		}
 	}
+
 	return all
 }
 
@@ -140,11 +148,13 @@ func (r *Run) locate(w *result.Witness) *result.Witness {
 	if w == nil {
 		return nil
 	}
+
 	w.Run = r.Number
 	for i := range w.Ops {
 		w.Ops[i].SentUs -= r.from.Microseconds()
 		w.Ops[i].DoneUs -= r.from.Microseconds()
 	}
+
 	end := slices.MaxFunc(w.Ops, func(a, b result.WitnessOp) int { return cmp.Compare(a.DoneUs, b.DoneUs) }).DoneUs
 	between := make([]int, len(w.Ops)+1)
 	for _, f := range r.faultIntervals(end) {
@@ -157,6 +167,7 @@ func (r *Run) locate(w *result.Witness) *result.Witness {
 			w.Faults = append(w.Faults, f)
 		}
 	}
+
 	return w
 }
 

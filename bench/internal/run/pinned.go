@@ -26,19 +26,23 @@ func (r *Run) Pinned(ctx context.Context, do func(*failover.Pinned, *product.Pro
 		if loadErr != nil {
 			return loadErr
 		}
+
 		p, productErr := file.Product(nil)
 		described = &p
 		if productErr != nil {
 			return productErr
 		}
+
 		cluster, nodes, attachErr := file.Attach(nil, r.Nodes().ClientAddrs())
 		if attachErr != nil {
 			return attachErr
 		}
+
 		size, _ := connpool.Parse(r.Scenario.Load.Conns) // the scenario is valid
 		target = failover.New(nodes, product.Dialer(cluster, size), r.Clock)
 		defer func() { err = errors.Join(err, target.Close(), cluster.Close()) }()
 	}
+
 	pinned := target.Pinned()
 	r.Target = pinned
 	failure := r.cancelOnClientFailure(ctx, r.cancel)

@@ -57,9 +57,11 @@ func startProcesses(
 		options.Network = p.lab
 		p.Cuts = partition.New(p.lab.Lab)
 	}
+
 	if e.Hosts != nil {
 		options.Network = e.Hosts.Place(filepath.Base(dir))
 	}
+
 	p.Cluster, err = cluster.Start(ctx, options)
 	if err != nil {
 		if p.lab != nil {
@@ -67,6 +69,7 @@ func startProcesses(
 		}
 		return nil, err
 	}
+
 	if s.Leader != 0 {
 		if err := p.placeLeader(ctx, uint64(s.Leader)); err != nil {
 			return nil, errors.Join(err, p.Release())
@@ -116,6 +119,7 @@ func (p *processes) hashes(ctx context.Context) []NodeStatus {
 			}
 		})
 	}
+
 	wg.Wait()
 	return slices.DeleteFunc(statuses, func(s NodeStatus) bool { return s.Node == 0 })
 }
@@ -135,6 +139,7 @@ func statusOf(a *server.Status) NodeStatus {
 		writes:        a.Metrics.Writes,
 		cpu:           time.Duration(a.CPUNs),
 	}
+
 	if t := a.Transport; t != nil {
 		s.socket = t.Socket
 		s.fec = t.FEC
@@ -176,6 +181,7 @@ func (p *processes) Events() ([]observe.Event, error) {
 			Snapshot: uint64(r.SnapshotIndex),
 		})
 	}
+
 	return events, err
 }
 
@@ -253,14 +259,17 @@ func (p *processes) Release() error {
 func (p *processes) Stages(ctx context.Context) observe.StageSample {
 	ctx, cancel := context.WithTimeout(ctx, stagesTimeout)
 	defer cancel()
+
 	leader, err := p.Cluster.Leader(ctx)
 	if err != nil {
 		return observe.StageSample{}
 	}
+
 	own, err := leader.Stages(ctx)
 	if err != nil {
 		return observe.StageSample{}
 	}
+
 	var others []server.StagesAnswer
 	for _, node := range p.Cluster.Nodes() {
 		if node.ID() == leader.ID() || !node.Running() {

@@ -61,18 +61,21 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 		a.Disturbed = a.steady.Disturbed()
 		r.Stages.MarkDisturbed(r.interferenceOnHost().Foreign)
 	}
+
 	a.recordSteps(r)
 	a.recordReads(r)
 	a.usage = append(a.usage, r.usage...)
 	for i := range r.started {
 		a.settings.Add(&r.started[i])
 	}
+
 	a.errors = append(a.errors, r.Errors...)
 	a.steadyErrors = append(a.steadyErrors, r.steadyErrors...)
 	a.wire.add(r.wire)
 	if r.network != nil {
 		a.network = append(a.network, *r.network)
 	}
+
 	a.Timeline = append(a.Timeline, observe.Timeline(r.Ops, r.resolution(p), a.Clock)...)
 	p.Record(a.Arm)
 	a.recordLeaders(r)
@@ -84,6 +87,7 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 		row.Arm = a.Name
 		a.Chains = append(a.Chains, row)
 	}
+
 	a.Findings = append(a.Findings, r.Findings...)
 	return a.writeOps(r, p, ops)
 }
@@ -98,6 +102,7 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Find
 	sum.Connections = a.steady.Histograms.Stats().Connections
 	sum.SteadySteps = a.steps
 	sum.Usage = a.usage
+
 	if steady != nil {
 		steady.PeakMemoryBytes, steady.DiskBytes = peakUsage(a.usage, 0)
 		steady.CommitUs = sum.StagesUs["answered"]
@@ -105,6 +110,7 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Find
 	if steady != nil && steady.Whole != nil {
 		steady.Whole.CommitUs = observe.StageQuantiles(observe.Unmarked(a.Stages), nil, observe.PhaseSteady)["answered"]
 	}
+
 	undisturbed := observe.CommitsByRun(a.Stages)
 	whole := observe.CommitsByRun(observe.Unmarked(a.Stages))
 	for i := range a.steady.Runs {
@@ -116,6 +122,7 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Find
 			run.Whole.CommitUs = whole[run.Run]
 		}
 	}
+
 	if a.runs > 1 {
 		sum.SteadyRuns = a.steady.Runs
 	}
@@ -132,12 +139,14 @@ func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []res
 	sum.Network = a.network
 	sum.Leaders = a.leaders
 	sum.Errors = observe.ErrorGroups(a.errors, a.steadyErrors)
+
 	if a.runs == 0 {
 		sum.Safety.Linearizable = "unknown"
 		if a.safety.Logs != "" {
 			sum.Safety.Logs = "unknown"
 		}
 	}
+
 	stages := a.QuotableStages()
 	sum.StagesUs = observe.StageQuantiles(stages, a.Followers, observe.PhaseSteady)
 	sum.StageGroups = observe.StageGroupsOf(stages, a.Followers, observe.PhaseSteady)
@@ -152,10 +161,12 @@ func (a *record) recordStages(s *observe.StageRecord) {
 		row.Arm = a.Name
 		a.Stages = append(a.Stages, row)
 	}
+
 	for _, row := range s.Followers {
 		row.Arm = a.Name
 		a.Followers = append(a.Followers, row)
 	}
+
 	a.Findings = append(a.Findings, s.Findings...)
 	if len(s.Rows) == 0 {
 		return
@@ -163,6 +174,7 @@ func (a *record) recordStages(s *observe.StageRecord) {
 	if a.stageClock == nil {
 		a.stageClock = &result.StageClock{}
 	}
+
 	c := a.stageClock
 	c.ErrorUs = max(c.ErrorUs, s.ClockErrorUs)
 	c.Steps += s.Steps
@@ -177,6 +189,7 @@ func (a *record) recordEvents(r *Run) {
 		Kind:   result.EventRun,
 		Note:   fmt.Sprintf("run %d; the machine's clock reads %d us%s", r.Number, r.from.Microseconds(), r.keysNote()),
 	})
+
 	for i := range r.Events {
 		e := &r.Events[i]
 		a.Events = append(a.Events, result.Event{
@@ -191,6 +204,7 @@ func (a *record) recordEvents(r *Run) {
 			Note:   e.Note(),
 		})
 	}
+
 	for _, act := range r.Actions {
 		a.Events = append(a.Events, result.Event{
 			Arm:    a.Name,
@@ -224,6 +238,7 @@ func (a *record) writeOps(r *Run, p Procedure, ops *result.OpsWriter) error {
 		if e.Seq%uint64(oneIn) != 0 {
 			continue
 		}
+
 		row := result.OpRow{
 			Arm:          a.Name,
 			Kind:         e.Kind.String(),
@@ -235,6 +250,7 @@ func (a *record) writeOps(r *Run, p Procedure, ops *result.OpsWriter) error {
 			Redirects:    int(e.Redirects),
 			SampledOneIn: oneIn,
 		}
+
 		if e.Outcome == loadgen.Shed {
 			row.SentUs = -1
 			row.DoneUs = -1
@@ -243,6 +259,7 @@ func (a *record) writeOps(r *Run, p Procedure, ops *result.OpsWriter) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -252,11 +269,13 @@ func (a *record) recordSteps(r *Run) {
 	if r.SteadyTo == 0 || to <= from {
 		return
 	}
+
 	for i, step := range r.Scenario.Load.Steps {
 		end := min(from+step.For, to)
 		if end <= from {
 			return
 		}
+
 		stats := r.Ops.Stats(from, end)
 		a.steps = append(a.steps, result.SteadyStep{
 			Run:             r.Number,
@@ -269,6 +288,7 @@ func (a *record) recordSteps(r *Run) {
 			ReadResponseUs:  result.Quantiles(stats.ReadResponseUs),
 			WriteResponseUs: result.Quantiles(stats.WriteResponseUs),
 		})
+
 		from = end
 	}
 }
@@ -292,14 +312,17 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		r := New(arm.ScenarioOfRun(), number, c.Clock, c.Progress)
 		ctx, abort := context.WithCancelCause(ctx)
 		defer abort(nil)
+
 		closeStore := r.openStore(c.Writer.Dir(), spill.MemoryBytes, abort)
 		defer func() { err = including(err, closeStore()) }()
+
 		if c.Service != nil {
 			r.serve(c.Service)
 		}
 		if len(c.Arms) > 1 { // the default depends on the latency, so it would differ between the arms
 			r.batchInterval = loadgen.BatchIntervalMin
 		}
+
 		r.Host = c.Host
 		r.product = arm.Product
 		r.profile = c.Profile
@@ -307,11 +330,13 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		r.steadyOnly = arm.SteadyOnly
 		r.participant = arm.Participant
 		r.paired = c.Paired()
+
 		closeSeries, err := c.openSeries(arm, r)
 		if err != nil {
 			return err
 		}
 		defer func() { err = including(err, closeSeries()) }()
+
 		p := c.procedure(r)
 		err = r.execute(ctx, func(ctx context.Context) (System, error) {
 			if c.Service != nil {
@@ -322,16 +347,19 @@ func (c *Clusters) Measure(ctx context.Context) error {
 			}
 			return startProcesses(ctx, c.Experiment, dir, arm.Scenario, r.Seed)
 		}, p)
+
 		if r.sliced != nil {
 			r.sliced.stitch()
 		}
 		if c.again(arm, r, err) {
 			return experiment.ErrAgain
 		}
+
 		timed := r.SteadyTo > r.SteadyFrom && arm.Scenario.Safety == nil
 		if timed {
 			c.AddMeasured(r.hostUntil(r.To))
 		}
+
 		before := len(arm.Findings)
 		histories := make(chan error, 1) // they take as long as all other records
 		go func() { histories <- r.writeHistories(arm, c.Writer) }()
@@ -339,6 +367,7 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		if runs := c.records[arm].steady.Runs; timed && c.Pairs == nil {
 			c.Note(arm, "steady state: %s", r.steadySummary(runs[len(runs)-1]))
 		}
+
 		arm.KeepData = arm.Product != nil && r.needsLogs(arm.Findings[before:])
 		return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, r.Ops, r.resolution(p)), <-histories)
 	})
@@ -352,6 +381,7 @@ func (r *Run) steadySummary(recorded result.SteadyRun) string {
 	if recorded.Whole != nil {
 		text += " (undisturbed time)"
 	}
+
 	if perS, ok := analysis.Committed(&result.Steady{
 		OfferedPerS:   s.OfferedPerS,
 		AchievedPerS:  s.AchievedPerS,

@@ -30,11 +30,13 @@ func (r *Run) checkSafety(ctx context.Context) (err error) {
 			p.disposable = err == nil && !slices.ContainsFunc(r.Findings, experiment.Unsafe)
 		}
 	}()
+
 	if r.Scenario.Machine == "null" {
 		r.safety.Linearizable = string(check.VerdictUnknown)
 		r.Report(finding.NullMachine, nil)
 		return r.checkLogs(ctx)
 	}
+
 	// Compare the logs even if the reads fail, because a divergence may be the cause.
 	if r.Scenario.Saturation != nil || r.Scenario.Capacity != nil {
 		// hashing the large state caches it, and the nodes need no time to catch up
@@ -53,12 +55,14 @@ func (r *Run) judge(name string, lost check.LostReport, linear check.Result) {
 		Linearizable: string(linear.Verdict),
 		Witness:      r.locate(cmp.Or(lost.Witness, linear.Witness)),
 	})
+
 	report := func(code result.FindingCode, values finding.Values) {
 		if name != "" {
 			values[finding.At] = name
 		}
 		r.Report(code, values)
 	}
+
 	if lost.Verdict() == check.VerdictViolation {
 		report(finding.WritesLost, finding.Values{"lost": lost.Lost, "acked": lost.Acked, "phantom": lost.Phantom})
 		if text := lossesText(lost.Sent, r.Actions); text != "" {
@@ -68,9 +72,11 @@ func (r *Run) judge(name string, lost check.LostReport, linear check.Result) {
 			report(finding.LostWriteExample, finding.Values{finding.Detail: example})
 		}
 	}
+
 	if lost.Unread > 0 {
 		report(finding.KeysUnread, finding.Values{"unread": lost.Unread, "keys": lost.Keys})
 	}
+
 	switch linear.Verdict {
 	case check.VerdictViolation:
 		report(finding.NotLinearizable, finding.Values{finding.Detail: linear.Violation})
@@ -87,6 +93,7 @@ func sumOf(a, b result.Safety) result.Safety {
 	if witness == nil || (witness.Kind == result.WitnessPipeline && b.Witness != nil && b.Witness.Kind != witness.Kind) {
 		witness = b.Witness // lost writes and stale reads are more severe, and can cause the wrong order
 	}
+
 	return result.Safety{
 		Acked:         a.Acked + b.Acked,
 		Checkable:     a.Checkable + b.Checkable,
@@ -122,11 +129,13 @@ func (r *Run) checkLogs(ctx context.Context) error {
 	if scenario.Foreign(r.Scenario) {
 		return nil // other systems do not expose their logs
 	}
+
 	var statuses []NodeStatus
 	allAligned := func(hash bool) bool {
 		statuses = r.status(ctx, hash)
 		return len(statuses) == r.Scenario.Nodes && sameApplied(statuses)
 	}
+
 	// Hash only once the nodes are aligned, because one hash of a large state takes longer than the limit.
 	aligned, err := await.Until(ctx, stateHashLimit, func() bool { return allAligned(false) && allAligned(true) })
 	if err != nil {
@@ -135,6 +144,7 @@ func (r *Run) checkLogs(ctx context.Context) error {
 	if !aligned && !allAligned(true) {
 		r.undecidedLogs(finding.ReplicasBehind, finding.Values{"limit_ms": stateHashLimit})
 	}
+
 	r.compareStates(statuses)
 	return r.compareChains(ctx, statuses)
 }
@@ -190,6 +200,7 @@ func (r *Run) compareChains(ctx context.Context, statuses []NodeStatus) error {
 		r.undecidedLogs(finding.LogsUndecided, finding.Values{finding.Detail: err})
 		return nil
 	}
+
 	r.chainRows = rows
 	r.judgeChains(ctx, rows)
 	return nil
@@ -204,6 +215,7 @@ func (r *Run) judgeChains(ctx context.Context, rows []result.LogChain) {
 			r.differentLogs(finding.LogsDiffer, r.firstDifference(ctx, &first, &row))
 		}
 	}
+
 	switch {
 	case len(rows) < r.Scenario.Nodes:
 		r.undecidedLogs(finding.LogsUndecided,
@@ -212,6 +224,7 @@ func (r *Run) judgeChains(ctx context.Context, rows []result.LogChain) {
 		r.undecidedLogs(finding.LogsUndecided,
 			finding.Values{finding.Detail: "there is no entry that all nodes still have, and no state at a common index"})
 	}
+
 	r.safety.Logs = worseOf(r.safety.Logs, string(check.VerdictOK))
 	r.safety.LogEntries += int64(first.Upto - first.After)
 	if first.After > 0 {
@@ -237,6 +250,7 @@ func (r *Run) chains(ctx context.Context, statuses []NodeStatus) ([]result.LogCh
 	if after > upto {
 		return nil, fmt.Errorf("a node has compacted its log up to %d, and another has applied no more than %d", after, upto)
 	}
+
 	rows := make([]result.LogChain, len(statuses))
 	errs := make([]error, len(statuses))
 	var nodes sync.WaitGroup
@@ -252,6 +266,7 @@ func (r *Run) chains(ctx context.Context, statuses []NodeStatus) ([]result.LogCh
 		}
 		nodes.Go(func() { rows[i].Chain, errs[i] = r.logChain(ctx, s.Node, after, upto) })
 	}
+
 	nodes.Wait()
 	return rows, cmp.Or(errs...)
 }
@@ -273,5 +288,6 @@ func (r *Run) firstDifference(ctx context.Context, a, b *result.LogChain) findin
 			other = middle
 		}
 	}
+
 	return finding.Values{"node": a.Node, "other": b.Node, "from": same + 1, "to": other}
 }

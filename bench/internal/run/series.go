@@ -51,10 +51,12 @@ func (c *Clusters) openSeries(arm *experiment.Arm, r *Run) (closeSeries func() e
 		r.participant != nil || c.Pairs != nil {
 		return func() error { return nil }, nil
 	}
+
 	out, err := c.Writer.AppendSeries()
 	if err != nil {
 		return nil, err
 	}
+
 	r.series = &seriesLog{
 		out:       out,
 		arm:       slices.Index(c.Arms, arm),
@@ -82,9 +84,11 @@ func (l *seriesLog) Record(op *loadgen.Op) {
 	if l == nil {
 		return
 	}
+
 	took := op.Done - op.Intended
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if op.Outcome == loadgen.OK {
 		_ = l.responses.RecordValue(max(1, min(took, series.ResponseMax).Microseconds())) // within the range
 	} else {
@@ -155,6 +159,7 @@ func (r *Run) startSeries(ctx context.Context) {
 	if l == nil {
 		return
 	}
+
 	ctx = context.WithoutCancel(ctx) // an interrupted run keeps its last interval
 	l.stopped = make(chan struct{})
 	l.done = make(chan struct{})
@@ -163,6 +168,7 @@ func (r *Run) startSeries(ctx context.Context) {
 		defer close(l.done)
 		ticker := time.NewTicker(l.width)
 		defer ticker.Stop()
+
 		sampler := newActivitySampler(ctx, r)
 		for last := false; !last; {
 			select {
@@ -170,10 +176,12 @@ func (r *Run) startSeries(ctx context.Context) {
 			case <-l.stopped:
 				last = true
 			}
+
 			i, responses := l.next(r.Clock.Now())
 			if i.Us() == 0 {
 				continue
 			}
+
 			sampler.addTo(ctx, &i)
 			line, err := i.Line(responses)
 			if err == nil {

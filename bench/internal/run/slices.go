@@ -60,14 +60,17 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 	if err := r.newGenerator(o); err != nil {
 		return err
 	}
+
 	load, stopLoad := context.WithCancel(context.Background())
 	defer stopLoad()
+
 	r.sliced = l
 	l.startLoad = func() { go func() { l.ended <- r.generator.Run(load) }() }
 	pids, err := r.pids()
 	if err != nil {
 		return err
 	}
+
 	complete, err := r.participant.TakeTurns(experiment.Load{
 		Length: time.Duration(r.Scenario.Steady),
 		PIDs:   pids,
@@ -75,6 +78,7 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 		Slice:  func(lead, length time.Duration) (time.Duration, error) { return l.turn(ctx, lead, length) },
 		Review: l.review,
 	})
+
 	if n := len(l.slices); n > 0 {
 		r.SteadyFrom = l.slices[0].From
 		r.SteadyTo = l.slices[n-1].To
@@ -83,11 +87,13 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 		err = r.endSteady(ctx, l.before, 0)
 		r.wire = l.traffic
 	}
+
 	r.Begin(observe.PhaseDrain)
 	stopLoad()
 	if l.warmup.From > 0 {
 		err = errors.Join(err, <-l.ended)
 	}
+
 	r.endLoad()
 	return err
 }
@@ -116,6 +122,7 @@ func (l *slicedLoad) warmUp(ctx context.Context) (time.Duration, error) {
 	if loaded, err := l.awaitPreload(ctx, l.ended); !loaded {
 		return 0, errors.Join(err, errors.New("the preload did not finish"))
 	}
+
 	l.telemetry = l.StartTelemetry(ctx, 0, 0)
 	l.Begin(observe.PhaseWarmup)
 	from := l.Clock.Now()
@@ -128,6 +135,7 @@ func (l *slicedLoad) warmUp(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	l.before, err = l.readCounters(ctx)
 	return l.fastest(observe.Thirds(l.trace.Between, hostwatch.Span{From: from, To: l.warmup.To})), err
 }
@@ -168,16 +176,19 @@ func (l *slicedLoad) slice(ctx context.Context, lead, length time.Duration) (tim
 	if err := await.Pause(ctx, lead+length); err != nil {
 		return 0, err
 	}
+
 	s := hostwatch.Span{From: began + lead, To: l.Clock.Now()}
 	tolerance := func() time.Duration { return lead + (s.Length()-length)/backlogGrowth }
 	for s.Length() < length+backlogMax && ctx.Err() == nil && l.backlog(ctx, s.To, tolerance()) {
 		s.To = l.Clock.Now()
 	}
+
 	l.resume = l.generator.Pause()
 	paused := l.Clock.Now()
 	if l.backlog(ctx, paused, tolerance()) { // a stall began in the lead-out, and must not be lost
 		s.To = paused
 	}
+
 	l.slices = append(l.slices, s)
 	l.loaded += paused - began
 	if s.Length() >= length+backlogMax {
@@ -237,6 +248,7 @@ func (l *slicedLoad) stitch() {
 	if l.warmup.To > 0 {
 		spans = append(append(spans, l.warmup), l.slices...)
 	}
+
 	kept := observe.NewStitch(spans)
 	l.kept = kept
 	if len(l.slices) > 0 {
@@ -255,17 +267,20 @@ func (l *slicedLoad) stitch() {
 		l.SteadyFrom = paused.From
 		l.SteadyTo = paused.To
 	}
+
 	l.Ops = kept.Ops(l.Ops)
 	l.To = kept.At(l.To)
 	for e := range l.Ops.All() {
 		l.To = max(l.To, e.Done)
 	}
+
 	for i := range l.Events {
 		l.Events[i].At = kept.At(l.Events[i].At)
 	}
 	if l.SteadyTo > 0 {
 		l.Actions = append(l.Actions, Action{At: l.slices[0].From, Kind: result.EventPhase, Note: observe.PhaseSteady})
 	}
+
 	slices.SortStableFunc(l.Actions, func(a, b Action) int { return cmp.Compare(a.At, b.At) })
 	l.Phases = observe.PhaseLog{}
 	for i := range l.Actions {

@@ -57,6 +57,7 @@ func (r *Run) StartTelemetry(ctx context.Context, warmup, length time.Duration) 
 		own = telemetry.NewRecorder(0, r.Clock.Now(), nil)
 		sources = append(sources, collect.Local(own))
 	}
+
 	var profiling sync.WaitGroup
 	leader := func() NodeStatus { return NodeStatus{} }
 	if p, ok := r.Sys.(*processes); ok {
@@ -73,6 +74,7 @@ func (r *Run) StartTelemetry(ctx context.Context, warmup, length time.Duration) 
 	} else {
 		leader = func() NodeStatus { s, _ := LeaderOf(r.status(ctx, false)); return s }
 	}
+
 	before := leader()
 	endScrapes := r.startScrapes(ctx)
 	t.collector = collect.Start(ctx, sources)
@@ -84,6 +86,7 @@ func (r *Run) StartTelemetry(ctx context.Context, warmup, length time.Duration) 
 		after := leader()
 		t.leaderChanged = before.Node != 0 && after.Node != 0 && (after.Node != before.Node || after.Term != before.Term)
 	})
+
 	return t
 }
 
@@ -108,9 +111,11 @@ func (r *Run) takeProfile(ctx context.Context, t *Telemetry, p *processes, id ui
 	length = max(time.Second, min(length, profileMax))
 	ctx, cancel := context.WithTimeout(ctx, warmup+length+profileGrace)
 	defer cancel()
+
 	if await.Pause(ctx, warmup) != nil {
 		return
 	}
+
 	node := p.node(id)
 	data, err := adminhttp.Get(ctx, node.AdminClient(), node.AdminAddr(),
 		fmt.Sprintf("/debug/pprof/profile?seconds=%d", length/time.Second))
@@ -118,6 +123,7 @@ func (r *Run) takeProfile(ctx context.Context, t *Telemetry, p *processes, id ui
 		r.Progress.Note("warning: the CPU profile of node %d failed: %v", id, err)
 		return
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.profiles[id] = data
@@ -148,6 +154,7 @@ func (t *Telemetry) digest(ops observe.Ops, from, to, loaded time.Duration) Reco
 				Dispatched: e.Dispatched,
 				Retried:    e.Attempts > 1 || e.Redirects > 0,
 			}
+
 			if e.Outcome == loadgen.Shed {
 				op.Sent = 0
 			}
@@ -165,12 +172,14 @@ func (a *record) recordTelemetry(r *Run) {
 	if r.telemetry != nil && r.SteadyTo > r.SteadyFrom {
 		r.Recorded = append(r.Recorded, r.telemetry.Digest(r.Ops, r.SteadyFrom, r.SteadyTo))
 	}
+
 	slowest := func(x Recorded) diagnosis.Micros {
 		if len(x.Slowest) == 0 {
 			return 0
 		}
 		return x.Slowest[0].Done - x.Slowest[0].Intended
 	}
+
 	for _, x := range r.Recorded {
 		x.Arm = a.Name
 		x.Run = r.Number
@@ -200,9 +209,11 @@ func (c *Clusters) WriteTelemetry(out *result.Writer) error {
 			}
 		}
 	}
+
 	if len(recordings) == 0 {
 		return nil
 	}
+
 	data, err := diagnosis.Encode(recordings)
 	if err == nil {
 		err = out.WriteAttachment(result.TelemetryFile, data)

@@ -126,6 +126,7 @@ func (r *Run) cancelOnClientFailure(ctx context.Context, cancel context.CancelCa
 	if !ok {
 		return func() error { return nil }
 	}
+
 	ctx, end := context.WithCancel(ctx)
 	done := make(chan struct{})
 	go func() {
@@ -136,6 +137,7 @@ func (r *Run) cancelOnClientFailure(ctx context.Context, cancel context.CancelCa
 			}
 		}
 	}()
+
 	return func() error { end(); <-done; return client.Err() }
 }
 

@@ -29,6 +29,7 @@ func (r *Run) readWire(ctx context.Context) wireReading {
 	if leader, ok := LeaderOf(statuses); ok {
 		reading.leader = leader.Node
 	}
+
 	for _, s := range statuses {
 		reading.commit = max(reading.commit, s.Commit)
 		reading.messages += s.messagesSent
@@ -37,6 +38,7 @@ func (r *Run) readWire(ctx context.Context) wireReading {
 		reading.socket.Receives += s.socket.Receives
 		reading.socket.SendSegments += s.socket.SendSegments
 		reading.socket.SendBytes += s.socket.SendBytes
+
 		if f := s.fec; f != nil {
 			addFEC(&reading.fec, 1, result.FEC{
 				SourcePackets: int64(f.SourcePackets),
@@ -47,8 +49,10 @@ func (r *Run) readWire(ctx context.Context) wireReading {
 				Congested:     int64(f.Congested),
 			})
 		}
+
 		reading.ok = reading.ok && s.socket != (transport.SocketMetrics{})
 	}
+
 	return reading
 }
 
@@ -103,6 +107,7 @@ func (r *Run) noteLogWrites(before, after wireReading) {
 		before.answered != r.Scenario.Nodes || after.answered != r.Scenario.Nodes {
 		return
 	}
+
 	var all uint64
 	for node, writes := range after.writes {
 		was, known := before.writes[node]
@@ -111,6 +116,7 @@ func (r *Run) noteLogWrites(before, after wireReading) {
 		}
 		all += writes - was
 	}
+
 	r.wire.logCommits = after.commit - before.commit
 	r.wire.logWrites = all
 	r.wire.leaderWrites = after.writes[after.leader] - before.writes[after.leader]
@@ -146,6 +152,7 @@ func (w wireCost) perCommit() *result.WirePerCommit {
 	if w.commits == 0 {
 		return nil
 	}
+
 	n := float64(w.commits)
 	cost := &result.WirePerCommit{
 		Commits:  int64(w.commits),
@@ -153,6 +160,7 @@ func (w wireCost) perCommit() *result.WirePerCommit {
 		Bytes:    float64(w.bytes) / n,
 		Calls:    float64(w.calls) / n,
 	}
+
 	if w.segments > 0 {
 		segments := float64(w.segments) / n
 		cost.Segments = &segments

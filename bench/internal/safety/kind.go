@@ -51,6 +51,7 @@ func (r *search) Record(a *experiment.Arm) {
 			rowOf(e).Failovers++
 		}
 	}
+
 	reads := 0
 	for op := range r.Ops.All() {
 		if op.Outcome == loadgen.OK && !op.Kind.Writes() && len(r.episodes) > 0 && op.Sent >= r.episodes[0].from {
@@ -68,11 +69,13 @@ func (r *search) Record(a *experiment.Arm) {
 			row.Acknowledged++
 		}
 	}
+
 	for _, round := range r.order.checked {
 		if e, ok := r.episodeAt(round.sent); ok {
 			rowOf(e).Pipelined += round.commands
 		}
 	}
+
 	if reads == 0 { // each fault is preceded by an acknowledged write
 		r.Report(finding.SafetyUntested, finding.Values{"faults": len(r.episodes), "reads": reads})
 	}
@@ -94,12 +97,14 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 		findings = append(findings, result.NewFinding(code, 0, values))
 	}
 	sum.Coverage = k.coverage[arm]
+
 	var missed []string
 	for _, row := range sum.Coverage {
 		if row.Injected == 0 {
 			missed = append(missed, row.Fault)
 		}
 	}
+
 	if len(missed) > 0 {
 		report(finding.LeftOut,
 			finding.Values{"what": strings.Join(missed, ", "), finding.Detail: "it ended before they took effect"})
@@ -113,6 +118,7 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 	if arm.Scenario.Nodes >= 3 && !slices.ContainsFunc(sum.Coverage, testedDeposed) {
 		report(finding.DeposedUntested, nil)
 	}
+
 	return findings
 }
 

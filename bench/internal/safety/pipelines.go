@@ -63,6 +63,7 @@ func (p *pipelines) during(ctx context.Context, nodes []product.Pipeliner, do fu
 			err = errors.Join(err, node.Close())
 		}
 	}()
+
 	return do()
 }
 
@@ -72,8 +73,10 @@ func (p *pipelines) round(ctx context.Context, to product.Pipeliner, node uint64
 	p.rounds++
 	number := p.rounds
 	p.mu.Unlock()
+
 	ctx, cancel := context.WithTimeout(ctx, p.timeout)
 	defer cancel()
+
 	commands := p.commands(number)
 	sent := p.clock.Now()
 	to.Pipelines(ctx, commands[:pipelineDepth], commands[pipelineDepth:])
@@ -97,9 +100,11 @@ func (p *pipelines) round(ctx context.Context, to product.Pipeliner, node uint64
 		}) {
 			op.Value = check.ForeignValue
 		}
+
 		tested = tested || (c.Outcome == loadgen.OK && c.Value != nil)
 		round.Ops = append(round.Ops, op)
 	}
+
 	if tested { // every order explains a round in which no write took effect, as on a follower
 		p.add(&round)
 	}

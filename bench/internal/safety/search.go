@@ -69,15 +69,18 @@ func (r *search) Do(ctx context.Context) error {
 		if !system.Ordered {
 			return r.UnderLoad(ctx, r.rounds)
 		}
+
 		nodes, err := clients.Pipeliners(ctx)
 		if err != nil {
 			return err
 		}
+
 		r.order.seed = r.Seed
 		r.order.clock = r.Clock
 		r.order.timeout = time.Duration(r.Scenario.Load.Timeout)
 		err = r.order.during(ctx, nodes, func() error { return r.UnderLoad(ctx, r.rounds) })
 		r.AddPipelines(&r.order.history, r.order.result)
+
 		if len(r.order.checked) == 0 {
 			r.Report(finding.PipelineUntested, nil)
 		} else if r.order.wrong > 0 {
@@ -104,6 +107,7 @@ func (r *search) rounds(ctx context.Context) error {
 		if len(steps) == 0 {
 			steps = round(r.Scenario.Faults, r.Random)
 		}
+
 		// Each step has its own generator, so that its outcome cannot change the choices of later steps.
 		if err := r.run(ctx, steps[0], rand.New(rand.NewPCG(r.Random.Uint64(), 0))); err != nil {
 			return err
@@ -120,6 +124,7 @@ func (r *search) recovered(ctx context.Context) (bool, error) {
 	limit := time.Duration(r.Scenario.Trial.Recover)
 	within, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+
 	if err := r.Faults().AwaitCaughtUp(within); within.Err() != nil {
 		return false, context.Cause(ctx)
 	} else if err != nil {
@@ -128,6 +133,7 @@ func (r *search) recovered(ctx context.Context) (bool, error) {
 	if wrote, err := await.Until(ctx, limit, func() bool { return r.clients.WroteSince(since, 0) }); !wrote {
 		return false, err
 	}
+
 	r.Look(ctx)
 	return true, await.Pause(ctx, time.Duration(r.Scenario.Trial.Settle))
 }
@@ -150,6 +156,7 @@ func (r *search) run(ctx context.Context, s step, random *rand.Rand) error {
 	}); !led {
 		return err
 	}
+
 	r.Begin(s.String())
 	e := episode{name: s.String()}
 	effective, err := r.overlap(ctx, c, s, &e, random)
@@ -169,6 +176,7 @@ func (r *search) overlap(
 	if len(s) == 0 {
 		return true, nil
 	}
+
 	kind := s[0]
 	watch := time.Duration(r.Scenario.Trial.Watch)
 	hold := watch/2 + time.Duration(random.Int64N(int64(watch)+1))
@@ -179,6 +187,7 @@ func (r *search) overlap(
 	if err != nil {
 		return false, err
 	}
+
 	injection, err := f.Inject(ctx, c.Cluster)
 	if err != nil {
 		return false, err
@@ -196,6 +205,7 @@ func (r *search) overlap(
 	if err == nil {
 		err = await.Pause(ctx, hold)
 	}
+
 	effective = effective && err == nil && f.Check(ctx, c.Cluster) == nil
 	if err != nil {
 		if fault.Of(kind).Kills {
@@ -205,6 +215,7 @@ func (r *search) overlap(
 		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), releaseLimit)
 		defer cancel()
 	}
+
 	r.Note(fault.Heals(kind, e.node, c.Members(), r.Clock.Now()))
 	return effective, errors.Join(err, f.Heal(ctx, c.Cluster))
 }

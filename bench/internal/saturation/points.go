@@ -65,9 +65,11 @@ func (r *search) saturate(ctx context.Context) error {
 		return err
 	}
 	r.kind.teardown = min(time.Duration(o.Confirm), teardownMax)
+
 	if err := r.preload(ctx); err != nil {
 		return err
 	}
+
 	r.rates, r.began = newRateSearch(o), r.Clock.Now()
 	for {
 		number, attempt, more := r.rates.next()
@@ -83,13 +85,16 @@ func (r *search) saturate(ctx context.Context) error {
 		}
 		r.learn(p)
 	}
+
 	if settled, err := r.confirm(ctx); err != nil || !settled {
 		return err
 	}
+
 	knee, ok := r.rates.knee()
 	if !ok {
 		return nil // Record reports the missing knee
 	}
+
 	shares := slices.Clone(o.Shares)
 	r.Random.Shuffle(len(shares), func(i, j int) { shares[i], shares[j] = shares[j], shares[i] })
 	for _, share := range shares {
@@ -109,6 +114,7 @@ func (r *search) saturate(ctx context.Context) error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -144,6 +150,7 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	r.burst = new(rateOf(o, r.rates.low))
 	r.Progress.Note("%s was held for %s; finding the rate that lasts %s", scenario.Rate(*r.burst), o.Hold, o.Confirm)
 	r.rates.beginConfirmation()
+
 	for attempt, invalid := 1, 0; !r.confirmed && r.rates.low >= 0; attempt++ {
 		p := &heldPoint{
 			phase:   result.SaturationSearch,
@@ -153,6 +160,7 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 			attempt: attempt,
 			confirm: true,
 		}
+
 		if err := r.rest(ctx); err != nil {
 			return false, err
 		}
@@ -165,11 +173,13 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 		if p.outcome == result.OutcomeInvalid && !r.excuse(p) {
 			invalid++
 		}
+
 		late := r.late()
 		busy := p.outcome == result.OutcomeInvalid && len(p.disturbed) > 0 && !r.mayExcuse() // a repeat would be too
 		if p.outcome == result.OutcomeInvalid && invalid <= 1 && !late && !busy {
 			continue
 		}
+
 		attempt = 0
 		invalid = 0
 		r.confirmed = r.rates.confirm(p.outcome, r.longStep(p))
@@ -179,6 +189,7 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 		}
 		r.confirmed = r.confirmed || (late && r.rates.settle())
 	}
+
 	return true, nil
 }
 
@@ -234,6 +245,7 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	if err := r.hold(ctx, p, time.Duration(length)); err != nil {
 		return false, err
 	}
+
 	p.judge(time.Duration(r.Scenario.Saturation.SLOP99), time.Duration(r.Scenario.Load.LagTolerance), r.Host)
 	short := p.stats.DurationS < 0.9*time.Duration(length).Seconds()
 	if short && p.confirm && p.outcome == result.OutcomeHeld {
@@ -242,15 +254,18 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 		p.outcome = result.OutcomeInvalid
 		p.why = p.disturbed
 	}
+
 	line := fmt.Sprintf("%s %s over %.0fs: %s", scenario.Rate(p.rate), p.outcome, p.stats.DurationS,
 		experiment.Summary(p.stats))
 	if p.outcome == result.OutcomeInvalid {
 		line += " (" + observe.Messages(p.why) + ")"
 	}
+
 	r.RecordAction(p.outcome, 0, line)
 	if p.confirm || p.phase == result.SaturationShare {
 		r.Progress.Note("%s", line)
 	}
+
 	settled, err = r.settleSaturated(ctx)
 	if settled && p.outcome != result.OutcomeHeld && !p.confirm {
 		err = r.rest(ctx)
@@ -268,22 +283,27 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	if r.mayExcuse() || (r.Repeatable && p.phase == result.SaturationShare) {
 		w.host = r.Host
 	}
+
 	trace, recorder := r.tracing(o, checked)
 	if p.confirm {
 		w.slowMax = int(p.rate * length.Seconds() / 100)
 	}
+
 	var target loadgen.Target = r.Target
 	if r.burst != nil && p.readsWholeState() {
 		target = wholeState{Target: target, earlier: r.points, seed: o.Seed}.keepBatching()
 	}
+
 	generator, err := loadgen.New(o, target, loadgen.Tee(recorder, w))
 	if err != nil {
 		return err
 	}
+
 	if r.previous != nil {
 		generator.Continue(r.previous)
 		r.previous = generator
 	}
+
 	r.points = append(r.points, p)
 	r.Begin(p.phase)
 	r.RecordAction(result.EventOffer, 0, fmt.Sprintf("%s, attempt %d", scenario.Rate(p.rate), p.attempt))
@@ -292,14 +312,17 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 		p.telemetry = r.StartTelemetry(ctx, o.Warmup, length)
 		defer p.telemetry.Stop()
 	}
+
 	load, stop := context.WithCancel(ctx)
 	defer stop()
+
 	ended := make(chan error, 1)
 	replace := false
 	go func() { ended <- generator.Run(load) }()
 	for over := false; !over && len(ended) == 0 && await.Pause(ctx, 20*time.Millisecond) == nil; {
 		over, replace = w.over(r.Clock.Now())
 	}
+
 	stop()
 	err = <-ended
 	r.Progress.Load(nil)
@@ -319,6 +342,7 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 	if w.slowEnd {
 		p.from = max(p.from, p.to-w.length/2) // the period in which the SLO was missed
 	}
+
 	host := r.Host.Between(p.from, p.to)
 	spans := w.excluded(p.from, p.to)
 	if !replace || hostwatch.Total(spans) >= p.to-p.from {
@@ -330,6 +354,7 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 		return spans.Contain(s.From + s.Length()/2)
 	})
 	r.kind.Measured, p.disturbed = append(r.kind.Measured, host...), p.interference(host)
+
 	if replaced := hostwatch.Total(spans).Seconds(); replaced > 0 {
 		p.wholeStats = new(p.ops.Stats(p.from, p.to))
 		r.Findings = append(r.Findings, result.NewFinding(finding.MeasuredAgain, 0, finding.Values{
@@ -383,6 +408,7 @@ func (p *heldPoint) judge(slo, lagTolerance time.Duration, host *hostwatch.Meter
 	case p.phase == result.SaturationShare && lowest == "p50":
 		tolerance = lagTolerance
 	}
+
 	own = observe.Tolerate(own, tolerance)
 	switch why := slices.DeleteFunc(slices.Clone(own), func(f result.Finding) bool { return !f.Severity.Fails() }); {
 	case len(why) > 0:
@@ -424,11 +450,13 @@ func (r *search) settleSaturated(ctx context.Context) (bool, error) {
 	if err := await.Pause(ctx, scenario.SaturationPause); err != nil {
 		return false, err
 	}
+
 	settled, err := await.Until(ctx, time.Duration(r.Scenario.Trial.Recover), func() bool {
 		statuses := r.Look(ctx)
 		leader, ok := run.LeaderOf(statuses)
 		return ok && run.CaughtUp(statuses, r.Scenario.Nodes, leader.Commit)
 	})
+
 	r.To = r.Clock.Now()
 	r.Phases.End(r.To)
 	if err == nil && !settled {

@@ -33,6 +33,7 @@ func (r *search) Record(a *experiment.Arm) {
 	if r.rates == nil {
 		return // the search never started
 	}
+
 	o := r.Scenario.Saturation
 	sums := r.kind.sums[a]
 	for _, p := range r.points {
@@ -49,6 +50,7 @@ func (r *search) Record(a *experiment.Arm) {
 			sums.sharesOmit = sums.sharesOmit || p.wholeStats != nil
 		}
 	}
+
 	run := result.SaturationRun{Run: r.Number, Bound: r.rates.bound, BurstPerS: r.burst}
 	unconfirmed := o.Confirm > 0 && !r.confirmed && r.rates.low >= 0 // the run ended early
 	if knee, ok := r.rates.knee(); ok && !unconfirmed {
@@ -61,6 +63,7 @@ func (r *search) Record(a *experiment.Arm) {
 			}
 		}
 	}
+
 	var why []result.Finding
 	if high := r.rates.high; high <= topOf(o) && !unconfirmed {
 		rate := rateOf(o, high)
@@ -70,6 +73,7 @@ func (r *search) Record(a *experiment.Arm) {
 	if run.KneePerS == nil {
 		r.Findings = append(r.Findings, noKnee(run, why))
 	}
+
 	sums.runs = append(sums.runs, run)
 	r.Findings = append(r.Findings, pipeliningLimit(r.Number, r.points)...)
 	r.Findings = append(r.Findings, shareFaults(r.Number, r.points)...)
@@ -166,6 +170,7 @@ func shareFaults(run int, points []*heldPoint) (faults []result.Finding) {
 		at := finding.Values{finding.At: fmt.Sprintf("at %.0f%% of the knee", 100*share)}
 		faults = append(faults, observe.In(run, at, reasons...)...)
 	}
+
 	return faults
 }
 
@@ -232,6 +237,7 @@ func (s *armSums) summary(o *scenario.Saturation) (*result.Saturation, []result.
 	if len(s.rows) == 0 {
 		return nil, []result.Finding{result.NewFinding(finding.NothingMeasured, 0, nil)}
 	}
+
 	sum := &result.Saturation{
 		SLOP99Us: float64(o.SLOP99) / 1e3,
 		Step:     rateOf(o, topOf(o)) / rateOf(o, max(0, topOf(o)-1)),
@@ -240,9 +246,11 @@ func (s *armSums) summary(o *scenario.Saturation) (*result.Saturation, []result.
 		Points:   s.points(),
 		Shares:   sharesOf(s.rows, o),
 	}
+
 	if s.sharesOmit {
 		sum.WholeShares = sharesOf(s.wholeShares, o)
 	}
+
 	var knees []float64
 	for _, run := range s.runs {
 		if run.KneePerS != nil {
@@ -251,6 +259,7 @@ func (s *armSums) summary(o *scenario.Saturation) (*result.Saturation, []result.
 			sum.LowerBound = sum.LowerBound || run.Bound != result.BoundSystem
 		}
 	}
+
 	sum.Knee = observe.MedianOf(knees)
 	if sum.Knee.Median != nil {
 		sum.MaxPerS = *sum.Knee.Median
@@ -266,6 +275,7 @@ func (s *armSums) points() []result.SaturationPoint {
 			byRate[row.RatePerS] = append(byRate[row.RatePerS], row)
 		}
 	}
+
 	points := []result.SaturationPoint{}
 	for _, rate := range slices.Sorted(maps.Keys(byRate)) {
 		p := result.SaturationPoint{OfferedPerS: rate}
@@ -284,12 +294,14 @@ func (s *armSums) points() []result.SaturationPoint {
 			}
 			achieved, p50, p99 = append(achieved, row.AchievedPerS), append(p50, row.P50Us), append(p99, row.P99Us)
 		}
+
 		p.Runs = len(runs)
 		p.P50OverUs, p.P99OverUs = observe.MedianOf(p50), observe.MedianOf(p99)
 		p.AchievedPerS = observe.OrZero(observe.MedianOf(achieved))
 		p.P50Us, p.P99Us = observe.OrZero(p.P50OverUs), observe.OrZero(p.P99OverUs)
 		points = append(points, p)
 	}
+
 	return points
 }
 
@@ -303,9 +315,11 @@ func sharesOf(rows []result.SaturationRow, o *scenario.Saturation) []result.Satu
 				last[row.Run] = row
 			}
 		}
+
 		if len(last) == 0 {
 			continue
 		}
+
 		sum := result.SaturationShares{Share: share}
 		for median, of := range sum.OverRuns() {
 			var values []float64
@@ -316,10 +330,12 @@ func sharesOf(rows []result.SaturationRow, o *scenario.Saturation) []result.Satu
 			}
 			*median = observe.MedianOf(values)
 		}
+
 		for _, row := range last {
 			sum.MaxUs = max(sum.MaxUs, row.MaxUs)
 		}
 		shares = append(shares, sum)
 	}
+
 	return shares
 }

@@ -72,6 +72,7 @@ func (s *rateSearch) learn(outcome string) {
 			missed++
 		}
 	}
+
 	others := len(s.attempts) - held
 	switch {
 	case held == len(s.attempts) || held == 2:
@@ -125,6 +126,7 @@ func (s *rateSearch) confirm(outcome string, far bool) bool {
 	if far {
 		step = 2
 	}
+
 	if outcome == result.OutcomeHeld {
 		s.lasts = s.low
 	} else {
@@ -135,6 +137,7 @@ func (s *rateSearch) confirm(outcome string, far bool) bool {
 		}
 		s.lowered++
 	}
+
 	switch {
 	case s.lasts < 0:
 		s.low = max(s.low-step<<max(0, s.lowered-smallSteps), min(0, s.low-1))
@@ -145,6 +148,7 @@ func (s *rateSearch) confirm(outcome string, far bool) bool {
 	case s.low == s.top:
 		return true
 	}
+
 	s.low = min(s.low+step, s.top)
 	return false
 }

@@ -21,6 +21,7 @@ func (r *search) keepTelemetry(p *heldPoint) {
 		}
 		r.limit = p
 	}
+
 	for _, other := range r.points {
 		if other != r.knee && other != r.limit && other != r.above {
 			other.telemetry = nil

@@ -55,14 +55,17 @@ func (w *window) over(now time.Duration) (over, replace bool) {
 	if to == 0 || now < from {
 		return false, false
 	}
+
 	spans := w.excluded(from, now)
 	slow := 0
 	replace = hostwatch.Total(spans) <= 5*time.Second+w.length/4
 	if !replace {
 		spans = nil
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	recent := 0
 	worst := 0
 	perSecond := map[time.Duration]int{}
@@ -76,6 +79,7 @@ func (w *window) over(now time.Duration) (over, replace bool) {
 			perSecond[t/time.Second]++
 		}
 	}
+
 	for second, n := range perSecond {
 		worst = max(worst, n+perSecond[second+1]) // a stall can straddle two one-second buckets
 	}

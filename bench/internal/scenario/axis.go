@@ -115,6 +115,7 @@ func (s *Scenario) Set(key, text string) error {
 		s.Vars[name] = text
 		return nil
 	}
+
 	if setting, ok := strings.CutPrefix(key, "node."); ok {
 		s.Node = maps.Clone(s.Node)
 		if s.Node == nil {
@@ -123,6 +124,7 @@ func (s *Scenario) Set(key, text string) error {
 		s.Node[setting] = nodeSpelling(setting, text)
 		return nil
 	}
+
 	target, ok := setters(s)[key]
 	if !ok {
 		bound := "an axis from 'raftmark list axes'"
@@ -131,15 +133,18 @@ func (s *Scenario) Set(key, text string) error {
 		}
 		return &FieldError{Field: "axes." + key, Value: "unknown", Bound: bound}
 	}
+
 	if err := setText(target, text); err != nil {
 		return &FieldError{Field: "axes." + key, Value: quoted(text), Bound: err.Error()}
 	}
+
 	switch key {
 	case "payload":
 		s.Load.Sizes = ""
 	case "load.preload":
 		s.Load.AllowMisses = !s.Load.Preload
 	}
+
 	s.normalizeFields()
 	if key == axisRTT || key == axisLoss {
 		key = sameKey(key)
@@ -150,6 +155,7 @@ func (s *Scenario) Set(key, text string) error {
 	if kind := KindOf(*s); key == "payload" && kind.payloadKey != "" {
 		kind.copyPayload(s)
 	}
+
 	return nil
 }
 
@@ -191,6 +197,7 @@ func setText(target any, text string) error {
 		}
 		return err
 	}
+
 	return nil
 }
 
@@ -201,6 +208,7 @@ func (s *Scenario) Axis(text string) error {
 	if !ok || list == "" {
 		return fmt.Errorf("axis %q: must be key=value,value,... with a key from 'raftmark list axes'", text)
 	}
+
 	values := strings.Split(list, ",")
 	trial := s.Clone()
 	for i := range values {
@@ -209,6 +217,7 @@ func (s *Scenario) Axis(text string) error {
 			return err
 		}
 	}
+
 	if key == "link.profile" && s.Link.Profile == "" {
 		s.Link = Link{} // the old values describe a different network
 	}
@@ -226,9 +235,11 @@ func (s *Scenario) Axis(text string) error {
 		delete(s.Axes, key)
 		return s.Set(key, values[0])
 	}
+
 	if s.Axes == nil {
 		s.Axes = map[string][]string{}
 	}
+
 	s.Axes[key] = s.axisSpelling(key, values)
 	return nil
 }
@@ -242,6 +253,7 @@ func expand(s Scenario) ([]Arm, error) {
 		if len(values) == 0 {
 			return nil, &FieldError{Field: "axes." + key, Value: "empty", Bound: "a list of one value or more"}
 		}
+
 		labels := slices.Clone(values)
 		if name, ok := Variable(s, key); ok { // the name of an arm appears in every file of a result
 			redactor := redact.New()
@@ -249,6 +261,7 @@ func expand(s Scenario) ([]Arm, error) {
 				labels[i] = redactor.Choice(name, value, i)
 			}
 		}
+
 		var next []Arm
 		for _, arm := range arms {
 			for i, value := range values {
@@ -263,11 +276,13 @@ func expand(s Scenario) ([]Arm, error) {
 				next = append(next, Arm{Name: name, Scenario: varied})
 			}
 		}
+
 		arms = next
 		if len(arms) > armsMax {
 			return nil, &FieldError{Field: "axes", Value: len(arms), Bound: fmt.Sprintf("at most %d arms", armsMax)}
 		}
 	}
+
 	return arms, nil
 }
 
@@ -293,6 +308,7 @@ func validArms(s Scenario, others ...string) ([]Arm, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if arms[0].Name == "" && s.Placement == PlacementService {
 		arms[0].Name = "system=service"
 	} else if arms[0].Name == "" && s.Placement == PlacementTestbed {
@@ -300,6 +316,7 @@ func validArms(s Scenario, others ...string) ([]Arm, error) {
 	} else if arms[0].Name == "" {
 		arms[0].Name = "transport=" + s.Transport
 	}
+
 	for _, arm := range arms {
 		if !Foreign(s) && strings.Contains(arm.Name, "durability=mem") && arm.Scenario.Log != server.StorageMem {
 			return nil, &FieldError{Field: "axes.log", Value: quoted(arm.Scenario.Log), Bound: "left out with durability mem"}
@@ -308,11 +325,13 @@ func validArms(s Scenario, others ...string) ([]Arm, error) {
 			return nil, fmt.Errorf("arm %s: %w", arm.Name, err)
 		}
 	}
+
 	if s.Axes[axisRTT] != nil {
 		if err := controlRTT(arms); err != nil {
 			return nil, err
 		}
 	}
+
 	for i, arm := range arms {
 		arms[i].Scenario = arm.Scenario.paced()
 	}
@@ -330,10 +349,12 @@ func (t electionAxis) UnmarshalText(text []byte) error {
 	if !ok {
 		return wrong
 	}
+
 	low, high, ok := strings.Cut(bounds, "..")
 	if !ok {
 		return wrong
 	}
+
 	var least, most, beat Duration
 	for _, part := range []struct {
 		into *Duration
@@ -343,6 +364,7 @@ func (t electionAxis) UnmarshalText(text []byte) error {
 			return wrong
 		}
 	}
+
 	t.scenario.Election = Election{Min: least, Max: most}
 	t.scenario.Heartbeat = beat
 	return nil
@@ -357,6 +379,7 @@ func (d durabilityAxis) UnmarshalText(text []byte) error {
 	if onDisk == server.StorageMem {
 		onDisk = server.StoragePebble
 	}
+
 	switch result.Durability(strings.ToLower(string(text))) {
 	case result.DurabilityFsync:
 		d.scenario.Log, d.scenario.Sync = onDisk, string(storage.SyncFsync)
@@ -367,5 +390,6 @@ func (d durabilityAxis) UnmarshalText(text []byte) error {
 	default:
 		return syntaxError{string(text), "fsync, none or mem"}
 	}
+
 	return nil
 }

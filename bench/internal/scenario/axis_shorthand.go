@@ -84,15 +84,18 @@ func controlRTT(arms []Arm) error {
 				Bound: fmt.Sprintf("left out with system %s, whose links cannot be delayed", s.System),
 			}
 		}
+
 		if err := s.checkObjective(); err != nil {
 			return fmt.Errorf("arm %s: %w", arms[i].Name, err)
 		}
+
 		s.Link.markExplicit(map[string]any{"delay": nil})
 		if s.Placement == PlacementNetns {
 			_, _, trip := SlowestLink(s.profiled())
 			slowest = max(slowest, trip)
 		}
 	}
+
 	for i := range arms {
 		arms[i].Scenario = Paced(arms[i].Scenario, slowest)
 	}

@@ -32,6 +32,7 @@ func SampleNode(s Scenario, dir string) (c server.Config, ok bool) {
 	if Foreign(s) || s.System != SystemRaftmark {
 		return c, false
 	}
+
 	processes := NodeProcesses(s)
 	if !processes {
 		plain := Default()
@@ -42,6 +43,7 @@ func SampleNode(s Scenario, dir string) (c server.Config, ok bool) {
 		plain.Tuning = s.Tuning
 		s = plain
 	}
+
 	c, _ = s.processConfig() // Validate reports the error
 	if !processes {
 		c.DiskReserve = server.BytesOff // the default log is not the arm's, which may need no disk
@@ -172,12 +174,14 @@ func (l Link) rules() []linkfaults.Rule {
 		r.Direction = linkfaults.Out
 		rules = append(rules, r)
 	}
+
 	if l.Bandwidth > 0 {
 		add(linkfaults.Rule{Action: linkfaults.Bandwidth, Bandwidth: int64(l.Bandwidth)})
 	}
 	if l.Loss > 0 {
 		add(linkfaults.Rule{Action: linkfaults.Drop, Probability: l.Loss})
 	}
+
 	if l.Delay > 0 {
 		add(linkfaults.Rule{
 			Action: linkfaults.Delay,
@@ -196,6 +200,7 @@ func (s Scenario) validateSyncDelay(f *fieldErrors) {
 	} else {
 		f.need(d >= 0 && d <= s.Election.Min/4, "sync_delay", d, "0s to a quarter of election.min (%s)", s.Election.Min/4)
 	}
+
 	f.need(d == 0 || (s.Log != "mem" && s.Sync != string(storage.SyncNone)), "sync_delay", d,
 		"left out with log mem or sync none: the log is never fsynced")
 	f.need(d == 0 || testbed || (s.System == SystemRaftmark && KindOf(s).replicates), "sync_delay", d,

@@ -126,6 +126,7 @@ func (s Scenario) validateClosed(f *fieldErrors) {
 	for i, n := range c.Proposers {
 		f.need(n >= 1 && n <= proposersMax, fmt.Sprintf("closed.proposers[%d]", i), n, "1 to %d", proposersMax)
 	}
+
 	f.need(c.Batch >= 0 && c.Batch <= batchMax, "closed.batch", c.Batch, "1 to %d", batchMax)
 	f.need(c.Payload >= payloadBytesMin && c.Payload <= payloadBytesMax, "closed.payload", c.Payload,
 		"%dB to %dB", payloadBytesMin, payloadBytesMax)
@@ -136,6 +137,7 @@ func (s Scenario) validateClosed(f *fieldErrors) {
 		f.need(size >= payloadBytesMin && size <= payloadBytesMax, fmt.Sprintf("closed.payloads[%d]", i), size,
 			"%dB to %dB", payloadBytesMin, payloadBytesMax)
 	}
+
 	s.validateOpen(f)
 }
 
@@ -152,6 +154,7 @@ func (s Scenario) validateOpen(f *fieldErrors) {
 		f.need(o.Duration >= Duration(100*time.Millisecond) && o.Duration <= phaseMax, "open.duration", o.Duration,
 			"100ms to %s", phaseMax)
 	}
+
 	if k := s.Stops; k != nil {
 		f.need(k.Trials >= 1 && k.Trials <= trialsMax, "stops.trials", k.Trials, "1 to %d", trialsMax)
 		f.need(k.Rate >= 100 && k.Rate <= 100_000, "stops.rate", k.Rate, "100/s to 100000/s")

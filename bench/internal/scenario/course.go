@@ -98,11 +98,13 @@ func (s Scenario) validateCourse(f *fieldErrors) {
 	f.need(c.After >= Duration(time.Second) && c.After <= phaseMax, "course.after", c.After, "1s to %s", phaseMax)
 	f.need(c.StepMax >= s.Election.Max && c.StepMax <= phaseMax, "course.step_max", c.StepMax,
 		"election.max (%s) to %s", s.Election.Max, phaseMax)
+
 	b := c.Backlog
 	least := 1
 	if c.Kind == CourseMembers {
 		least = 0
 	}
+
 	f.need(b.Entries >= least && b.Entries <= BacklogEntriesMax, "course.backlog.entries", b.Entries, "%d to %d",
 		least, BacklogEntriesMax)
 	f.need(b.Clients >= 1 && b.Clients <= BacklogClientsMax, "course.backlog.clients", b.Clients, "1 to %d",

@@ -17,14 +17,17 @@ func (s Scenario) Unused(key string) string {
 	if s.Placement == PlacementService && key == "nodes" {
 		return "the servers are a service, whose size is the number of targets"
 	}
+
 	arms, err := expand(s)
 	if err != nil { // Arms reports this error
 		arms = []Arm{{Scenario: s}}
 	}
+
 	own := s.keysOfAxis(key)
 	if why := ignoredByAll(arms)(own[0]); why != "" {
 		return why
 	}
+
 	_, varied := s.Axes[key]
 	// The "transport" axis fully overrides the "stack" axis, unless a stack also sets tuning options.
 	whole := len(own) == 1 || (key == "stack" && !slices.ContainsFunc(arms, func(arm Arm) bool {
@@ -39,6 +42,7 @@ func (s Scenario) Unused(key string) string {
 		}
 		return fmt.Sprintf("the axis %s overwrites it", other)
 	}
+
 	return ""
 }
 
@@ -69,6 +73,7 @@ func ineffectiveKeys(s Scenario, arms []Arm) map[string]string {
 	if kind.defaults != nil {
 		kind.defaults(&usual)
 	}
+
 	values := s.resolved()
 	defaults := usual.resolved()
 	ignored := ignoredByAll(arms)
@@ -79,11 +84,13 @@ func ineffectiveKeys(s Scenario, arms []Arm) map[string]string {
 			delete(values, "load.payload")
 		}
 	}
+
 	for key := range values {
 		if why := ignored(key); why != "" && !reflect.DeepEqual(values[key], defaults[key]) {
 			found[key] = why
 		}
 	}
+
 	if s.Election.RoundTrips != 0 && s.hasOwnTimeouts() {
 		found["election.round_trips"] = "the scenario sets its own heartbeat or timeouts"
 	}
@@ -99,17 +106,20 @@ func checkAxis(s Scenario, arms []Arm, key string) (distinct []string, err error
 		bound := "left out, because it has no effect: " + why
 		return values[:1], &FieldError{Field: "axes." + key, Value: values, Bound: bound}
 	}
+
 	stride := 1 // the distance between arms with consecutive values of the axis
 	for other, list := range s.Axes {
 		if other > key {
 			stride *= len(list)
 		}
 	}
+
 	experiments := make([][]map[string]any, len(values))
 	for i, arm := range arms {
 		at := i / stride % len(values)
 		experiments[at] = append(experiments[at], arm.Scenario.effective())
 	}
+
 	for b, value := range values {
 		a := slices.IndexFunc(experiments[:b], func(e []map[string]any) bool { return reflect.DeepEqual(e, experiments[b]) })
 		if a < 0 {
@@ -123,6 +133,7 @@ func checkAxis(s Scenario, arms []Arm, key string) (distinct []string, err error
 			}
 		}
 	}
+
 	return distinct, err
 }
 
@@ -154,6 +165,7 @@ func (s Scenario) resolved() map[string]any {
 	if len(s.Node) == 0 {
 		return values
 	}
+
 	given := s.nodeValues()
 	usual := plain.nodeValues()
 	for key, text := range s.Node {

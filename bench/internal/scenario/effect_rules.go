@@ -42,6 +42,7 @@ func (s Scenario) effectRules() (rules []effectRule) {
 	if PlacementOf(s).lab { // other placements reject client_link
 		link += ">client_link"
 	}
+
 	return append(rules, []effectRule{
 		{s.Closed == nil, "only a closed loop in one process proposes in batches",
 			"closed.batch>batching"},
@@ -118,6 +119,7 @@ func (s Scenario) ignored() func(key string) string {
 			}
 			return "it configures raftmark's own nodes, and the system is " + s.System
 		}
+
 		for _, rule := range rules {
 			for entry := range strings.FieldsSeq(rule.keys) {
 				switch section, meant, _ := strings.Cut(entry, ">"); {
@@ -129,6 +131,7 @@ func (s Scenario) ignored() func(key string) string {
 				}
 			}
 		}
+
 		return ""
 	}
 }

@@ -92,10 +92,12 @@ func (s Scenario) validateExchange(f *fieldErrors) {
 	for i, size := range x.Sizes {
 		f.need(size >= 1 && size <= exchangeSizeMax, fmt.Sprintf("%ssizes[%d]", at, i), size, "1B to %dB", exchangeSizeMax)
 	}
+
 	f.need(len(x.InFlight) > 0, at+"in_flight", "empty", "one number or more")
 	for i, n := range x.InFlight {
 		f.need(n >= 1 && n <= exchangeFlightMax, fmt.Sprintf("%sin_flight[%d]", at, i), n, "1 to %d", exchangeFlightMax)
 	}
+
 	f.need(len(x.Sizes)*len(x.InFlight) <= exchangePointsMax, at+"sizes", len(x.Sizes),
 		"few enough for at most %d combinations with in_flight", exchangePointsMax)
 	f.need(x.Warmup >= 0 && x.Warmup <= 60*second, at+"warmup", x.Warmup, "0s to 1m")
@@ -118,6 +120,7 @@ func (s Scenario) plannedExchange() time.Duration {
 		// backgrounds is the number of background traffic patterns for the heartbeat measurement.
 		backgrounds = 4
 	)
+
 	x := s.Exchange
 	loops := len(x.Sizes) // one streaming measurement per size
 	for _, n := range x.InFlight {
@@ -127,6 +130,7 @@ func (s Scenario) plannedExchange() time.Duration {
 			}
 		}
 	}
+
 	return start + time.Duration(loops)*(time.Duration(x.Warmup+x.Duration)+between) +
 		backgrounds*(time.Duration(x.Lanes)+beside)
 }

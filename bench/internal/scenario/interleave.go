@@ -36,5 +36,6 @@ func NeedsWholeRuns(s Scenario) string {
 	case s.Closed == nil && !PlacementOf(s).Local:
 		return "the background work of nodes on other hosts cannot be observed"
 	}
+
 	return ""
 }

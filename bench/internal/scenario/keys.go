@@ -53,6 +53,7 @@ func (s Scenario) keysOfAxis(axis string) []string {
 	if name, ok := Variable(s, axis); ok {
 		return []string{"vars." + name}
 	}
+
 	switch {
 	case axis == axisBatching, axis == axisPipelining, axis == axisRTT, axis == axisLoss:
 		return s.keysOfAxis(sameKey(axis))
@@ -73,6 +74,7 @@ func (s Scenario) keysOfAxis(axis string) []string {
 	case axis == "election":
 		return []string{"election.min", "election.max", "heartbeat"}
 	}
+
 	known := valuesOf(Scenario{})
 	for _, key := range []string{axis, "load." + axis, "raft." + axis} {
 		if _, ok := known[key]; ok {

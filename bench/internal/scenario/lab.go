@@ -46,10 +46,12 @@ func Paced(s Scenario, slowest time.Duration) Scenario {
 	if s.hasOwnTimeouts() || Foreign(s) {
 		return s
 	}
+
 	trips := s.Election.RoundTrips
 	if trips == 0 {
 		trips = defaultRoundTrips
 	}
+
 	least := Duration(trips) * Duration(slowest)
 	if grown := float64(least) / float64(s.Election.Min); grown > 1 {
 		grow := func(d Duration) Duration { // rounded for readability
@@ -60,6 +62,7 @@ func Paced(s Scenario, slowest time.Duration) Scenario {
 			s.Trial.Recover = max(s.Trial.Recover, 5*s.Election.Max)
 		}
 	}
+
 	return s
 }
 
@@ -133,9 +136,11 @@ func (s Scenario) validateLab(f *fieldErrors) {
 	} {
 		f.need(lab || !only.set, only.field, "set", "left out unless placement is %s", PlacementNetns)
 	}
+
 	if !lab {
 		return
 	}
+
 	f.need(s.Election.RoundTrips >= 0 && s.Election.RoundTrips <= 1000, "election.round_trips", s.Election.RoundTrips,
 		"1 to 1000, or left out")
 	f.need(s.RetransmitMin == 0 || (s.RetransmitMin >= Duration(time.Millisecond) &&
@@ -144,6 +149,7 @@ func (s Scenario) validateLab(f *fieldErrors) {
 	s.ClientLink.validateLab(f, "client_link")
 	s.Link.validateLab(f, "link")
 	f.need(len(s.Links) <= nodesMax*nodesMax, "links", len(s.Links), "at most %d", nodesMax*nodesMax)
+
 	for i, pair := range s.Links {
 		field := fmt.Sprintf("links[%d]", i)
 		f.need(pair.From >= 1 && pair.From <= s.Nodes, field+".from", pair.From, "a node, 1 to %d", s.Nodes)
@@ -151,6 +157,7 @@ func (s Scenario) validateLab(f *fieldErrors) {
 			"another node, 1 to %d, or left out for all", s.Nodes)
 		pair.validateLab(f, field)
 	}
+
 	_, _, slowest := SlowestLink(s)
 	f.need(Foreign(s) || slowest <= time.Duration(s.Election.Min/2), "election.min", s.Election.Min,
 		"two round trips (%s) or more", 2*slowest)

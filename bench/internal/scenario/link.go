@@ -88,6 +88,7 @@ func (l Link) String() string {
 	if l.IsZero() {
 		return ""
 	}
+
 	text := l.Profile
 	for _, part := range []struct {
 		set  bool
@@ -105,6 +106,7 @@ func (l Link) String() string {
 			text += part.text
 		}
 	}
+
 	return text
 }
 
@@ -124,6 +126,7 @@ func (s Scenario) validateTransport(f *fieldErrors) {
 	if s.Placement == PlacementInproc {
 		transports = append(transports, server.TransportMem)
 	}
+
 	f.oneOf("transport", s.Transport, transports...)
 	overTCP := slices.Contains([]string{server.TransportTCP, server.TransportTLS}, s.Transport)
 	t := s.Tuning

@@ -33,12 +33,14 @@ func (l Link) profiled() Link {
 	if i < 0 {
 		return l
 	}
+
 	given, usual := l, all[i].Link.values()
 	for i, v := range l.values() {
 		if v.value.IsZero() && !l.zeros.has(i) {
 			v.value.Set(usual[i].value)
 		}
 	}
+
 	if given.Jitter == 0 {
 		l.Jitter = min(l.Jitter, l.Delay)
 	}
@@ -93,14 +95,17 @@ func (s *Scenario) markExplicitLinks(text []byte) error {
 	if !PlacementOf(*s).lab {
 		return nil // without profiles, 0 is the same as unset
 	}
+
 	var given struct {
 		Link       map[string]any   `yaml:"link"`
 		ClientLink map[string]any   `yaml:"client_link"`
 		Links      []map[string]any `yaml:"links"`
 	}
+
 	if err := yaml.Unmarshal(text, &given); err != nil {
 		return err
 	}
+
 	s.Link.markExplicit(given.Link)
 	s.ClientLink.markExplicit(given.ClientLink)
 	for i := range min(len(s.Links), len(given.Links)) {

@@ -104,6 +104,7 @@ func LoadOptions(s Scenario) loadgen.Options {
 		Timeout:     time.Duration(l.Timeout),
 		Workload:    s.Workload(),
 	}
+
 	if !l.Preload && Preloads(s) {
 		o.Workload.Preload = true
 		o.Workload.Keys = l.automaticKeys()
@@ -117,10 +118,12 @@ func LoadOptions(s Scenario) loadgen.Options {
 		o.Closed, o.Clients, o.Warmup = true, slices.Max(s.Capacity.Clients), 0
 		return o
 	}
+
 	o.Rate, o.Schedule = float64(l.Rate), loadgen.ScheduleKind(l.Schedule)
 	if !Moves(l) {
 		return o
 	}
+
 	o.Duration = time.Duration(s.Steady)
 	o.Spacing = loadgen.SchedulePoisson
 	if l.Spacing != "" {
@@ -132,6 +135,7 @@ func LoadOptions(s Scenario) loadgen.Options {
 	} else {
 		o.RampTo = float64(l.RampTo)
 	}
+
 	return o
 }
 
@@ -150,6 +154,7 @@ func (s Scenario) validateLoad(f *fieldErrors) {
 		"1 to %d", inflightMax)
 	f.need(l.Timeout >= Duration(10*time.Millisecond) && l.Timeout <= Duration(10*time.Minute),
 		"load.timeout", l.Timeout, "10ms to 10m")
+
 	_, connsErr := connpool.Parse(l.Conns)
 	f.need(connsErr == nil, "load.conns", quoted(l.Conns), connpool.Choices)
 	f.need(l.LagTolerance >= 0 && l.LagTolerance <= Duration(time.Second), "load.lag_tolerance", l.LagTolerance,
@@ -181,18 +186,21 @@ func (s Scenario) validateSchedule(f *fieldErrors) {
 	f.need(step || len(l.Steps) == 0, "load.steps", l.Steps, "left out with schedule %s", l.Schedule)
 	f.need(ramp || l.RampTo == 0, "load.ramp_to", l.RampTo, "left out with schedule %s", l.Schedule)
 	f.need(Moves(l) || l.Spacing == "", "load.spacing", quoted(l.Spacing), "left out with schedule %s", l.Schedule)
+
 	if l.Spacing != "" {
 		f.oneOf("load.spacing", l.Spacing, "poisson", "const")
 	}
 	if !Moves(l) {
 		return
 	}
+
 	f.need(len(s.Faults) == 0 && s.Course == nil, "load.schedule", quoted(l.Schedule),
 		"poisson or const with faults or a course, which need a constant rate")
 	if ramp {
 		f.need(l.RampTo > 0 && l.RampTo <= 1e6, "load.ramp_to", l.RampTo, "above 0 and at most 1000000/s")
 		return
 	}
+
 	f.need(len(l.Steps) > 0 && len(l.Steps) <= loadgen.StepsReportedMax, "load.steps", l.Steps, "1 to %d steps",
 		loadgen.StepsReportedMax)
 	for i, one := range l.Steps {

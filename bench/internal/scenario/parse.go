@@ -76,14 +76,17 @@ func atLine(file string, err error) error {
 	if errors.As(err, &unit) {
 		return &Error{File: file, Line: unit.line, Err: unit}
 	}
+
 	var fault *textfile.Error
 	if errors.As(err, &fault) {
 		return &Error{File: file, Line: fault.Line, Err: fault.Err}
 	}
+
 	var kind *yaml.TypeError
 	if errors.As(err, &kind) && kind.Token != nil && kind.Token.Position != nil {
 		return &Error{File: file, Line: kind.Token.Position.Line, Err: wrongKind(kind)}
 	}
+
 	var positioned yaml.Error
 	if errors.As(err, &positioned) {
 		line := 0
@@ -101,6 +104,7 @@ func wrongKind(e *yaml.TypeError) error {
 	if colon := e.Token.Prev; colon != nil && colon.Type == token.MappingValueType && colon.Prev != nil {
 		key = colon.Prev.Value + ": "
 	}
+
 	want := "text"
 	switch e.DstType.Kind() {
 	case reflect.Int, reflect.Int64, reflect.Uint8, reflect.Uint64:
@@ -115,6 +119,7 @@ func wrongKind(e *yaml.TypeError) error {
 		want = "a mapping"
 	default:
 	}
+
 	return fmt.Errorf("%s%.80q, want %s", key, e.Token.Value, want)
 }
 
@@ -129,10 +134,12 @@ func locate(file string, text []byte, err error) error {
 	if parseErr != nil {
 		return &Error{File: file, Err: err}
 	}
+
 	all := []error{err}
 	if joined, ok := err.(interface{ Unwrap() []error }); ok { //nolint:errorlint // errors.Join's own form
 		all = joined.Unwrap()
 	}
+
 	located := make([]error, 0, len(all))
 	for _, one := range all {
 		line := 0

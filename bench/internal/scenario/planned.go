@@ -26,10 +26,12 @@ func (s Scenario) Planned(systems ...string) time.Duration {
 	if err != nil {
 		return 0
 	}
+
 	var round time.Duration
 	for _, arm := range arms {
 		round += KindOf(arm.Scenario).planned(arm.Scenario)
 	}
+
 	if s.inShortSlices() && s.Closed == nil { // the clusters start and are checked at the same time
 		round -= time.Duration(len(arms)-1) * runOverhead
 	}
@@ -115,6 +117,7 @@ func FloorUs(s Scenario, c *result.Calibration) *float64 {
 		}
 		disk = *c.FsyncUs.P50 + float64(time.Duration(s.SyncDelay).Nanoseconds())/1000
 	}
+
 	if s.Nodes > 1 {
 		want := s.calibrated()
 		i := slices.IndexFunc(c.Transports, func(t result.TransportRTT) bool {
@@ -125,6 +128,7 @@ func FloorUs(s Scenario, c *result.Calibration) *float64 {
 		}
 		peer = *c.Transports[i].RTTUs.P50 + float64(s.majorityTrip().Nanoseconds())/1000
 	}
+
 	floor := client + peer + disk
 	return &floor
 }

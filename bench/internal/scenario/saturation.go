@@ -108,6 +108,7 @@ func (s Scenario) validateSaturation(f *fieldErrors) {
 		saturationGrowthMax)
 	f.need(o.Refine >= 0 && o.Refine <= saturationRefineMax, at+"refine", o.Refine, "0 to %d", saturationRefineMax)
 	f.need(o.Warmup >= 0 && o.Warmup <= phaseMax, at+"warmup", o.Warmup, "0s to %s", phaseMax)
+
 	for _, hold := range []struct {
 		field string
 		value Duration
@@ -118,6 +119,7 @@ func (s Scenario) validateSaturation(f *fieldErrors) {
 		f.need(hold.rate*time.Duration(hold.value).Seconds() >= float64(least), at+hold.field, hold.value,
 			"long enough for the %d operations that a p99 needs, at %.0f/s", least, hold.rate)
 	}
+
 	length := time.Duration(o.Warmup + max(o.Hold, o.ShareHold)).Seconds()
 	f.need(float64(o.To)*length <= operationsPerPointMax, at+"to", o.To,
 		"at most %.0f/s, so that a point has %d operations or fewer", operationsPerPointMax/max(1, length),
@@ -130,6 +132,7 @@ func (s Scenario) validateSaturation(f *fieldErrors) {
 		f.need(share > 0 && share < 1 && !slices.Contains(o.Shares[:i], share), fmt.Sprintf("%sshares[%d]", at, i), share,
 			"above 0, below 1, and listed once")
 	}
+
 	f.need(len(o.Shares) <= saturationSharesMax, at+"shares", len(o.Shares), "at most %d", saturationSharesMax)
 	if o.From > 0 && o.To > o.From && o.Growth > 1 {
 		climb := math.Log(float64(o.To/o.From)) / math.Log(o.Growth)

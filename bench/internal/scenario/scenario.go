@@ -211,6 +211,7 @@ func (s Scenario) Validate(others ...string) error {
 	f.need(validName.MatchString(s.Name), "name", quoted(s.Name),
 		"1 to 64 letters, digits, '-', '_' or '.'")
 	f.oneOf("placement", s.Placement, placementNames()...)
+
 	supported := s.validateKinds(&f)
 	if s.Placement != PlacementTestbed {
 		f.oneOf("system", s.System, append([]string{SystemRaftmark, SystemFloor}, others...)...)
@@ -220,6 +221,7 @@ func (s Scenario) Validate(others ...string) error {
 		s.validateTestbed(&f)
 		return errors.Join(f...)
 	}
+
 	f.need(s.Nodes >= 1 && s.Nodes <= nodesMax, "nodes", s.Nodes, "1 to %d", nodesMax)
 	f.need(s.Leader == 0 || (s.Leader >= 1 && s.Leader <= s.Nodes), "leader", s.Leader,
 		"a node, 1 to %d, or 0 for the winner of the election", s.Nodes)
@@ -262,6 +264,7 @@ func (s Scenario) Validate(others ...string) error {
 	for _, kind := range s.selectedKinds() {
 		kind.validate(s, &f)
 	}
+
 	s.validateService(&f)
 	s.validateTestbed(&f)
 	return errors.Join(f...)

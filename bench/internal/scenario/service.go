@@ -20,6 +20,7 @@ func OnService(s Scenario, servers int) Scenario {
 		s.Nodes = servers
 		return s
 	}
+
 	on := Default()
 	on.Name = s.Name
 	on.Placement = PlacementService

@@ -42,6 +42,7 @@ func (s *Scenario) UseShortRuns() bool {
 	default:
 		return false
 	}
+
 	return true
 }
 

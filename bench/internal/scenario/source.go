@@ -29,6 +29,7 @@ func (src Source) Load(override func(*Scenario) error) (s Scenario, notes []stri
 	if err != nil {
 		return Scenario{}, nil, atLine(src.Name, err)
 	}
+
 	file, err := decodeScenario(text)
 	if err != nil {
 		return Scenario{}, nil, atLine(src.Name, err)
@@ -36,10 +37,12 @@ func (src Source) Load(override func(*Scenario) error) (s Scenario, notes []stri
 	if err := file.Validate(); err != nil {
 		return Scenario{}, nil, locate(src.Name, text, err)
 	}
+
 	arms, err := validArms(file)
 	if err != nil {
 		return Scenario{}, nil, locate(src.Name, text, err)
 	}
+
 	s = file.Clone()
 	if override != nil {
 		if err := override(&s); err != nil {
@@ -62,6 +65,7 @@ func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes 
 	if i := slices.IndexFunc(arms, func(a Arm) bool { return IgnoresLink(a.Scenario) }); i >= 0 {
 		notes = append(notes, finding.Message(finding.LinkIgnored, finding.Values{"system": arms[i].Scenario.System}))
 	}
+
 	was := valuesOf(file)
 	now := valuesOf(*s)
 	inFile := ineffectiveKeys(file, fileArms)
@@ -72,6 +76,7 @@ func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes 
 			notes = append(notes, fmt.Sprintf("%s has no effect: %s", key, why))
 		}
 	}
+
 	for _, key := range slices.Sorted(maps.Keys(file.Axes)) {
 		if !slices.Equal(s.Axes[key], file.Axes[key]) {
 			continue
@@ -79,6 +84,7 @@ func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes 
 		if why := s.Unused(key); why != "" && len(s.Axes[key]) == 1 {
 			notes = append(notes, fmt.Sprintf("the axis %s has no effect: %s", key, why))
 		}
+
 		distinct, after := checkAxis(*s, arms, key)
 		if after == nil {
 			continue
@@ -86,12 +92,14 @@ func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes 
 		if _, before := checkAxis(file, fileArms, key); before != nil && !stored {
 			return nil, before
 		}
+
 		why := "its other values run the same experiments"
 		if unused := s.Unused(key); unused != "" {
 			why = withoutSuggestion(unused)
 		}
 		notes = append(notes, fmt.Sprintf("the axis %s is reduced to %s: %s", key, strings.Join(distinct, ","), why))
 		s.Axes[key] = distinct
+
 		if len(distinct) == 1 {
 			delete(s.Axes, key)
 			if err := s.Set(key, distinct[0]); err != nil {
@@ -102,6 +110,7 @@ func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes 
 			return nil, err
 		}
 	}
+
 	return notes, nil
 }
 

@@ -37,6 +37,7 @@ func (a stackAxis) UnmarshalText(text []byte) error {
 				"a stack such as tls, tls/cubic, tls/bbr/rto=10ms, quic, quic/fec or quic/datagrams"}
 		}
 	}
+
 	a.scenario.Transport = transport
 	a.scenario.Tuning = tuning
 	a.scenario.RetransmitMin = retransmit

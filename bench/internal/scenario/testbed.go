@@ -32,6 +32,7 @@ func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 		s.System = system
 		return s, nil
 	}
+
 	s = s.Clone()
 	on = OnService(s, s.Nodes)
 	on.Placement = PlacementTestbed
@@ -44,6 +45,7 @@ func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 	on.DiskDelay = s.DiskDelay
 	on.SyncDelay = s.SyncDelay
 	dropped = s.ownKeys()
+
 	for _, key := range slices.Sorted(maps.Keys(s.Axes)) {
 		if !testbedAxis(key) {
 			delete(on.Axes, key)

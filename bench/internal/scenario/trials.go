@@ -59,6 +59,7 @@ func (s Scenario) validatePhases(f *fieldErrors) {
 	if s.Capacity != nil {
 		steadyMin = levelLengthMin
 	}
+
 	f.need(s.Steady >= steadyMin && s.Steady <= phaseMax, "steady", s.Steady, "%s to %s", steadyMin, phaseMax)
 	f.need(s.Trial.Settle >= 0 && s.Trial.Settle <= phaseMax, "trial.settle", s.Trial.Settle, "0s to %s", phaseMax)
 	f.need(s.Trial.Watch >= 0 && s.Trial.Watch <= phaseMax, "trial.watch", s.Trial.Watch, "0s to %s", phaseMax)
@@ -66,6 +67,7 @@ func (s Scenario) validatePhases(f *fieldErrors) {
 		"election.max (%s) to %s", s.Election.Max, phaseMax)
 	f.need(s.Trial.RecoveredP99 >= 0 && s.Trial.RecoveredP99 <= phaseMax, "trial.recovered_p99", s.Trial.RecoveredP99,
 		"0s to %s", phaseMax)
+
 	for i, plan := range s.Faults {
 		field := fmt.Sprintf("faults[%d]", i)
 		f.oneOf(field+".kind", plan.Kind, fault.Kinds()...)
@@ -83,6 +85,7 @@ func (s Scenario) validateFault(f *fieldErrors, field, kind string) {
 		"left out with nodes %d: no majority would remain", s.Nodes)
 	f.need(!traits.Kills || s.Log != "mem", field, quoted(kind),
 		"left out with log mem: a node that loses its log and its vote cannot rejoin")
+
 	hosts := PlacementOf(s).lab || Foreign(s) // other systems report their own limitations
 	f.need(!traits.Lab || hosts, field, quoted(kind),
 		"left out unless placement is %s, where each node has its own network stack", PlacementNetns)
@@ -131,6 +134,7 @@ func (s *Scenario) UseProfile(name string) error {
 		if len(s.Faults) == 0 {
 			return fmt.Errorf("profile %s: must be left out: the scenario has no faults", name)
 		}
+
 		s.Faults = slices.Clone(s.Faults)
 		s.Runs = p.Runs
 		for i := range s.Faults {
@@ -141,5 +145,6 @@ func (s *Scenario) UseProfile(name string) error {
 		}
 		return nil
 	}
+
 	return fmt.Errorf("profile %q: must be one of %s", name, strings.Join(names, ", "))
 }

@@ -42,6 +42,7 @@ func (s Scenario) Workload() loadgen.Workload {
 		PayloadBytes: int(l.Payload),
 		Filler:       loadgen.Filler(l.Filler),
 	}
+
 	if l.Sizes != "" {
 		w.PayloadBytes, w.Sizes, _ = loadgen.ParseSizes(l.Sizes) // Validate reports the error
 	}
@@ -86,6 +87,7 @@ func meanPayload(w loadgen.Workload) Size {
 	default:
 		return Size(w.PayloadBytes)
 	}
+
 	return Size(math.Round(sum / weight))
 }
 

@@ -53,13 +53,16 @@ func runCommand(ctx context.Context, r redact.Redactor, command string, env []st
 		}
 		outputs[i] = file
 	}
+
 	ctx, cancel := context.WithTimeoutCause(ctx, commandMax, fmt.Errorf("timed out after %v", commandMax))
 	defer cancel()
+
 	cmd := exec.CommandContext(ctx, "sh", "-c", command)
 	cmd.Env = append(os.Environ(), env...)
 	cmd.Stdout, cmd.Stderr = outputs[0], outputs[1]
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+
 	err := cmd.Run()
 	stdout, readErr := io.ReadAll(io.NewSectionReader(outputs[0], 0, outputBytesMax))
 	if err == nil {
@@ -68,6 +71,7 @@ func runCommand(ctx context.Context, r redact.Redactor, command string, env []st
 	if ctx.Err() != nil {
 		return "", fmt.Errorf("%s: %w", r.Command(command), context.Cause(ctx))
 	}
+
 	stderr, _ := io.ReadAll(io.NewSectionReader(outputs[1], 0, outputBytesMax)) // report the command's error instead
 	if said := strings.Fields(r.Command(string(stdout)) + " " + r.Command(string(stderr))); len(said) > 0 {
 		err = fmt.Errorf("%w: %s", err, strings.Join(said, " "))

@@ -26,9 +26,11 @@ func (s *Servers) askLeaderOf(ctx context.Context) (uint64, error) {
 	s.mu.Lock()
 	last := s.leaderReply
 	s.mu.Unlock()
+
 	if last.at != 0 && s.clock.Now()-last.at < leaderOfEvery {
 		return last.leader, last.err
 	}
+
 	said, err := runCommand(ctx, s.redactor, s.opts.LeaderOf, nil)
 	now := leaderReply{err: err}
 	if err == nil {
@@ -37,6 +39,7 @@ func (s *Servers) askLeaderOf(ctx context.Context) (uint64, error) {
 	now.at = s.clock.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.leaderReply = now
 	return now.leader, now.err
 }
@@ -56,9 +59,11 @@ func (o Options) named(ctx context.Context, said string) (uint64, error) {
 	case 2:
 		address = net.JoinHostPort(fields[0], fields[1])
 	}
+
 	if i := slices.Index(o.Targets, address); i >= 0 {
 		return uint64(i + 1), nil
 	}
+
 	want := resolved(ctx, address)
 	for i, target := range o.Targets {
 		for _, one := range resolved(ctx, target) {
@@ -67,6 +72,7 @@ func (o Options) named(ctx context.Context, said string) (uint64, error) {
 			}
 		}
 	}
+
 	return 0, fmt.Errorf("the --leader-of command printed %.80q: want one of %s, or a node number",
 		o.Redactor().Command(said), strings.Join(o.Targets, ", "))
 }

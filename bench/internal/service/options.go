@@ -77,6 +77,7 @@ func (s *Servers) Lacks(kind string) string {
 	case slices.Contains(needs, faultkind.Stop) && s.opts.Stop == "":
 		return "needs a command that shuts down a server gracefully (--stop)"
 	}
+
 	return ""
 }
 

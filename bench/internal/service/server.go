@@ -110,11 +110,13 @@ func (s *Servers) firstStates(ctx context.Context, within time.Duration) []state
 			o := resp.Options{User: s.opts.User, Password: s.opts.Password, DialTimeout: timeout}
 			s.asked = append(s.asked, resp.NewServer(target, o))
 		}
+
 		states := s.ask(ctx)
 		within -= timeout
 		if within <= timeout || ctx.Err() != nil || !slices.ContainsFunc(states, late) {
 			return states
 		}
+
 		for _, server := range s.asked {
 			server.Close()
 		}

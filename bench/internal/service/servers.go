@@ -64,6 +64,7 @@ func OpenWithin(ctx context.Context, o Options, d *Described, within time.Durati
 		tracker:   system.Tracker{KeepIncumbent: true},
 		described: d,
 	}
+
 	if err = o.Validate(); err == nil {
 		s.found, err = s.find(ctx, s.firstStates(ctx, within))
 	}
@@ -91,15 +92,18 @@ func (s *Servers) PooledClient(clk loadgen.Clock, size connpool.Size) (system.Cl
 	if s.described != nil {
 		return s.described.loaded().client(clk, size), nil
 	}
+
 	addrs := s.opts.Targets
 	ids := map[string]uint64{}
 	for i, addr := range addrs {
 		ids[addr] = uint64(i + 1)
 	}
+
 	if s.opts.Endpoint != "" {
 		addrs = []string{s.opts.Endpoint}
 		ids = nil
 	}
+
 	return resp.New(resp.Options{
 		Addrs:              addrs,
 		User:               s.opts.User,
@@ -128,6 +132,7 @@ func (s *Servers) find(ctx context.Context, states []state) ([]system.Found, err
 			leaders = append(leaders, s.opts.Targets[i])
 		}
 	}
+
 	if len(missing) > 0 {
 		return nil, errors.Join(missing...)
 	}
@@ -136,15 +141,18 @@ func (s *Servers) find(ctx context.Context, states []state) ([]system.Found, err
 			"Cluster is not supported); if a server has just started, wait until it has joined",
 			strings.Join(leaders, ", "))
 	}
+
 	_, leader, err := s.observe(ctx, states)
 	if err != nil && !s.leaderUnknown() {
 		return nil, err
 	}
+
 	all := make([]system.Found, len(states))
 	for i, target := range s.opts.Targets {
 		node := uint64(i + 1)
 		all[i] = system.Found{Node: node, Address: target, Program: s.asked[i].Program(ctx), Leads: node == leader}
 	}
+
 	for i, warning := range eviction.Warnings(ctx, s.InfoServers()) {
 		all[i].Warning = warning
 	}
@@ -174,6 +182,7 @@ func (s *Servers) ask(ctx context.Context) []state {
 	if s.opts.onlyEndpoint() { // a role would be that of an arbitrary server
 		return []state{{answers: true, tells: true, role: resp.Role{Follows: true}}}
 	}
+
 	states := make([]state, len(s.asked))
 	var all sync.WaitGroup
 	for i, server := range s.asked {
@@ -184,6 +193,7 @@ func (s *Servers) ask(ctx context.Context) []state {
 			states[i] = state{answers: answers, tells: err == nil, role: role, err: err}
 		})
 	}
+
 	all.Wait()
 	return states
 }
@@ -197,6 +207,7 @@ func (s *Servers) observe(ctx context.Context, states []state) (seen []system.Se
 			err = fmt.Errorf("%s is the leader but does not respond", s.opts.label(leader))
 		}
 	}
+
 	roles := make([]*product.State, len(states))
 	for i, one := range states {
 		if one.answers {
@@ -204,8 +215,10 @@ func (s *Servers) observe(ctx context.Context, states []state) (seen []system.Se
 			roles[i] = &product.State{Leads: leads, Follows: one.role.Follows || !one.tells}
 		}
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	seen = s.tracker.Observe(roles)
 	leader, _ = system.LeaderOf(seen)
 	if leader == 0 && err == nil {
@@ -280,11 +293,13 @@ func (s *Servers) end(ctx context.Context, command string, node uint64) (command
 	if _, err := server.Role(ctx); err != nil && !server.Alive(ctx) { // establishes the connection
 		return 0, 0, fmt.Errorf("%s was already unreachable before the fault: %w", s.opts.label(node), err)
 	}
+
 	s.setEnded(node, true)
 	ctx = context.WithoutCancel(ctx) // never cancel, or Restart could skip a server that is about to exit
 	commanded = s.clock.Now()
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
+
 	ended := make(chan time.Duration, 1)
 	go func() {
 		defer close(ended)
@@ -296,10 +311,12 @@ func (s *Servers) end(ctx context.Context, command string, node uint64) (command
 			}
 		}
 	}()
+
 	if err = s.run(ctx, command, node); err != nil {
 		stop()
 	}
 	defer time.AfterFunc(goneWithin, stop).Stop()
+
 	gone, ok := <-ended
 	if err == nil && !ok {
 		err = fmt.Errorf("%s still responds after the kill or stop command", s.opts.label(node))

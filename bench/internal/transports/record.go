@@ -85,6 +85,7 @@ func (x *record) addBeats(r *result.ExchangeRow, o *exchange.Beat, b exchange.Be
 	r.Lost = int64(b.Lost)
 	r.BytesPerS = float64(b.BackgroundBytes) / max(b.Lasted, o.Duration).Seconds()
 	setTimes(r, b.Times)
+
 	if q := observe.HistogramQuantiles(b.Lag); q.P99 != nil {
 		r.LagP99Us = *q.P99
 	} else if q.Max != nil {
@@ -93,6 +94,7 @@ func (x *record) addBeats(r *result.ExchangeRow, o *exchange.Beat, b exchange.Be
 	if len(b.Snapshots) > 0 {
 		r.SnapshotUs = us(stats.Median(slices.Sorted(slices.Values(b.Snapshots))))
 	}
+
 	r.Foreign = b.Used.Foreign
 	if !r.Disturbed() {
 		merge(x.times, keyOf(r), b.Times)
@@ -110,12 +112,14 @@ func (x *record) addConnections(r *result.ExchangeRow, o *exchange.Connect, c ex
 		x.handshakes += c.Handshakes
 		x.resumed += c.Resumed
 	}
+
 	r.N = int64(len(c.Took))
 	r.Messages = int64(len(c.Took))
 	took := make([]float64, len(c.Took))
 	for i, d := range c.Took {
 		took[i] = us(d)
 	}
+
 	q := observe.QuantilesOf(took)
 	r.P50Us, r.MaxUs = observe.OrAbsent(q.P50), observe.OrAbsent(q.Max)
 	setUsed(r, c.Used, nil, r.Messages)
@@ -126,6 +130,7 @@ func (x *record) addConnections(r *result.ExchangeRow, o *exchange.Connect, c ex
 		// Count both directions at the connecting node only. The other end would count the same bytes again.
 		r.SocketBytes = float64(c.Socket.SendBytes+c.Socket.ReceiveBytes) / float64(r.N)
 	}
+
 	x.rows = append(x.rows, *r)
 }
 
@@ -150,6 +155,7 @@ func setUsed(r *result.ExchangeRow, u exchange.Used, s *transport.SocketMetrics,
 	if messages == 0 {
 		return
 	}
+
 	n := float64(messages)
 	r.CPUUs = us(u.CPU) / n
 	r.Allocs = float64(u.Allocs) / n
@@ -164,6 +170,7 @@ func setUsed(r *result.ExchangeRow, u exchange.Used, s *transport.SocketMetrics,
 	if s == nil {
 		return
 	}
+
 	r.SocketBytes = float64(s.SendBytes) / n
 	r.SendCalls = float64(s.Sends) / n
 	r.ReadCalls = float64(s.Receives) / n
@@ -180,6 +187,7 @@ func (x *record) noteSettings(ctx context.Context, pair *exchange.Pair, p point)
 	if err != nil {
 		return err
 	}
+
 	x.used.AddRuntime(facts.Runtime)
 	if x.ledger != nil {
 		x.ledger.Offload = facts.Offload
@@ -187,6 +195,7 @@ func (x *record) noteSettings(ctx context.Context, pair *exchange.Pair, p point)
 	if x.ledger != nil || p.loop == nil || p.loop.InFlight != 1 {
 		return nil
 	}
+
 	l := ledgerOf(facts)
 	l.SnapshotBytes = int(x.arm.Scenario.Exchange.Snapshot)
 	x.ledger = &l
@@ -203,6 +212,7 @@ func ledgerOf(f exchange.Facts) result.TransportLedger {
 		ReceiveBufferMaxBytes: f.ReceiveBufferMax,
 		InterfaceMTU:          f.InterfaceMTU,
 	}
+
 	for i, s := range f.Sockets {
 		if i == 0 {
 			l.SendBufferBytes = [2]int{s.SendBufferBytes, s.SendBufferBytes}
@@ -217,6 +227,7 @@ func ledgerOf(f exchange.Facts) result.TransportLedger {
 			l.Congestion = s.Congestion + " (kernel)"
 		}
 	}
+
 	return l
 }
 
@@ -236,6 +247,7 @@ func (x *record) summary() (*result.Exchange, []result.Finding) {
 	if len(x.rows) == 0 {
 		return nil, []result.Finding{result.NewFinding(finding.NothingMeasured, 0, nil)}
 	}
+
 	by := map[rowKey][]*result.ExchangeRow{}
 	out := map[rowKey]int{}
 	for i := range x.rows {
@@ -246,12 +258,14 @@ func (x *record) summary() (*result.Exchange, []result.Finding) {
 		}
 		by[key] = append(by[key], &x.rows[i])
 	}
+
 	s := &result.Exchange{}
 	if x.ledger != nil {
 		s.Ledger = *x.ledger
 	}
 	s.Ledger.Handshakes = int64(x.handshakes)
 	s.Ledger.Resumed = int64(x.resumed)
+
 	var faults []result.Finding
 	for _, p := range pointsOf(x.arm.Scenario.Exchange) {
 		switch {
@@ -260,6 +274,7 @@ func (x *record) summary() (*result.Exchange, []result.Finding) {
 			cell.Disturbed = out[p.key()]
 			s.Cells = append(s.Cells, cell)
 			faults = append(faults, fault...)
+
 		case p.beat != nil:
 			delay := x.delay(p.beat, by)
 			delay.Disturbed = out[p.key()]
@@ -269,12 +284,14 @@ func (x *record) summary() (*result.Exchange, []result.Finding) {
 				faults = append(faults, result.NewFinding(finding.HeartbeatsLate, 0,
 					finding.Values{finding.At: p, "late_ms": *lag / 1000, "bound_ms": bound / 1000}))
 			}
+
 		default:
 			cost := x.connections(p.connect, by)
 			cost.Disturbed = out[p.key()]
 			s.Connections = append(s.Connections, cost)
 		}
 	}
+
 	slices.SortStableFunc(s.Cells, func(a, b result.ExchangeCell) int {
 		return cmp.Or(cmp.Compare(a.Mode, b.Mode), cmp.Compare(a.InFlight*modeScale(a.Mode), b.InFlight*modeScale(b.Mode)),
 			cmp.Compare(a.SizeBytes, b.SizeBytes))
@@ -303,9 +320,11 @@ func (x *record) cell(
 		Skipped:     p.skipped,
 		RoundTripUs: observe.HistogramQuantiles(x.times[key]),
 	}
+
 	if p.skipped != "" {
 		return c, nil
 	}
+
 	for median, of := range c.OverRuns() {
 		*median = overRuns(rows, of)
 	}
@@ -327,6 +346,7 @@ func (x *record) delay(o *exchange.Beat, by map[rowKey][]*result.ExchangeRow) re
 		SendLagUs:   observe.HistogramQuantiles(x.lags[key]),
 		FromDueUs:   observe.HistogramQuantiles(x.dues[key]),
 	}
+
 	for median, of := range d.OverRuns() {
 		*median = overRuns(rows, of)
 	}
@@ -335,6 +355,7 @@ func (x *record) delay(o *exchange.Beat, by map[rowKey][]*result.ExchangeRow) re
 			d.Lost += x.rows[i].Lost
 		}
 	}
+
 	if o.Background == exchange.Append || o.Background == exchange.Snapshot {
 		d.BoundUs = us(time.Duration(x.arm.Scenario.Exchange.HeartbeatMax))
 		if most := d.FromDueUs.Max; most != nil {

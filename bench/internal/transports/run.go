@@ -29,6 +29,7 @@ func (k *Kind) Measure(ctx context.Context) error {
 		if err := k.Afford(number, took); err != nil {
 			return err
 		}
+
 		started := time.Now()
 		k.Progress.BeginRun(fmt.Sprintf("%d transports", len(k.Arms)))
 		k.Progress.Phase(observe.PhaseStart, 0, 0)
@@ -38,6 +39,7 @@ func (k *Kind) Measure(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("run %d: %w", number, err)
 		}
+
 		for _, arm := range k.Arms {
 			arm.Scenario.Runs = max(arm.Scenario.Runs, number)
 		}
@@ -65,6 +67,7 @@ func (k *Kind) exchangeRun(ctx context.Context, number int, dir string) (err err
 			}
 		}
 	}()
+
 	most := 0
 	for i, arm := range k.Arms {
 		if pairs[i], err = k.startPair(ctx, arm, dir); err != nil {
@@ -72,6 +75,7 @@ func (k *Kind) exchangeRun(ctx context.Context, number int, dir string) (err err
 		}
 		most = max(most, len(pointsOf(arm.Scenario.Exchange)))
 	}
+
 	for point := range most {
 		for place := range k.Arms {
 			i := turn(place, len(k.Arms), number, point)
@@ -86,6 +90,7 @@ func (k *Kind) exchangeRun(ctx context.Context, number int, dir string) (err err
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -119,6 +124,7 @@ func (x *record) measure(ctx context.Context, pair *exchange.Pair, run int, p po
 	if p.skipped != "" {
 		return nil
 	}
+
 	var err error
 	row := newRow(x.arm.Name, run)
 	switch {
@@ -145,6 +151,7 @@ func (x *record) measure(ctx context.Context, pair *exchange.Pair, run int, p po
 		x.arm.Report(finding.MessageLost, run, finding.Values{finding.At: p, finding.Detail: err})
 		return nil
 	}
+
 	return err
 }
 
@@ -235,6 +242,7 @@ func pointsOf(x *scenario.Exchange) []point {
 			points = append(points, p)
 		}
 	}
+
 	for _, size := range x.Sizes {
 		points = append(points, point{loop: loopOf(x, exchange.Stream, int(size), exchange.StreamWindow(int(size)))})
 	}
@@ -248,6 +256,7 @@ func pointsOf(x *scenario.Exchange) []point {
 			SnapshotBytes: int(x.Snapshot),
 		}})
 	}
+
 	for _, again := range []bool{false, true} {
 		points = append(points, point{connect: &exchange.Connect{Count: x.Connections, Again: again}})
 	}
@@ -295,6 +304,7 @@ func (x *record) disturbed(out map[rowKey]int) (faults []result.Finding) {
 	for i := range x.rows {
 		known = known || x.rows[i].Foreign >= 0
 	}
+
 	for _, p := range pointsOf(x.arm.Scenario.Exchange) {
 		n := out[p.key()]
 		all += n
@@ -303,6 +313,7 @@ func (x *record) disturbed(out map[rowKey]int) (faults []result.Finding) {
 				finding.Values{finding.At: p, "percent": 100 * result.ExchangeForeignMax, "disturbed": n, "runs": runs}))
 		}
 	}
+
 	excluded := result.NewFinding(finding.RowsDisturbed, 0,
 		finding.Values{"disturbed": all, "rows": len(x.rows), "percent": 100 * result.ExchangeForeignMax})
 	switch {
@@ -313,6 +324,7 @@ func (x *record) disturbed(out map[rowKey]int) (faults []result.Finding) {
 	case all > 0:
 		x.arm.Findings = append(x.arm.Findings, observe.As(result.SeverityWarning, excluded)...)
 	}
+
 	if runs, least := x.arm.Scenario.Runs, loadgen.MinimumSample(0.5); runs < least {
 		x.arm.Report(finding.TooFewRuns, 0, finding.Values{"runs": runs, "min": least})
 	}

@@ -56,6 +56,7 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 	if out.Open && t.recover != observe.Never {
 		out = o.Closed(out) // the cluster had recovered; the trial just ended between two acknowledgements
 	}
+
 	end := max(t.end, out.To)
 	// With several hosts, the timestamps of the fault and of node events each have a clock error of up to this bound.
 	// Acknowledgement timestamps are exact.
@@ -64,19 +65,23 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 	if t.traits().Mixed {
 		e = observe.Election{Detect: observe.Never, Elect: observe.Never, Commit: observe.Never}
 	}
+
 	first := o.FirstAck(out.To, end)
 	if e.Commit != observe.Never {
 		first = o.FirstAck(e.Commit-bound, end)
 	}
+
 	since := first
 	if t.overWhenHealed() {
 		since = t.heal
 	}
+
 	recovered := observe.Never
 	firstWrite := observe.Never
 	if since != observe.Never {
 		recovered = o.Recovery(t.from, since, end)
 	}
+
 	held := t.held(recovered) // about the failover: the client did not cause a later outage
 	if recovered != observe.Never && recovered < out.To && out.To-out.From >= observe.RecoveryWindow {
 		recovered = o.Recovery(t.from, out.To, end) // the longest outage followed the failover
@@ -84,6 +89,7 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 	if first != observe.Never {
 		firstWrite = observe.FirstOf(o.Writes, first, end)
 	}
+
 	counts, debt := o.Tally(t.from, t.command, t.end)
 	row = result.Trial{
 		Arm:            arm.Name,
@@ -114,6 +120,7 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 		ReadOutageMs:   observe.Milliseconds(o.ReadOutage(t.command, t.end)),
 		ClockBoundUs:   int64((bound + time.Microsecond - 1) / time.Microsecond),
 	}
+
 	if t.traits().Mixed {
 		row.Rounds, row.Terms = o.Turmoil(t.term, t.inject, t.end)
 	}
@@ -130,9 +137,11 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 	} else if t.node != 0 {
 		row.LeaderlessMs = -1
 	}
+
 	if t.silent {
 		row.Terms = t.seen
 	}
+
 	row.NoFailoverMs = t.noFailoverMs(o)
 	if row.NoFailoverMs > 0 {
 		odd = anomaly(finding.NoFailover, finding.Values{"within_s": finding.FloorSeconds(row.NoFailoverMs)})
@@ -160,10 +169,12 @@ func (t *trialRecord) onset(o observe.Observations) time.Duration {
 	if t.traits().Election != fault.ElectionSure || t.inTurn {
 		return t.inject
 	}
+
 	onset := t.inject
 	if out := o.Outage(t.command, t.end); t.traits().Kills && out.To > t.inject {
 		onset = min(onset, out.From)
 	}
+
 	slack := 2 * o.ClockBound(t.from, t.end)
 	if e := o.Election(t.term, t.command-slack, t.end); e.Elect != observe.Never && e.Elect < onset-slack {
 		onset = o.LastAck(e.Elect)
@@ -199,6 +210,7 @@ func anomaliesOf(
 		traits.Election = fault.ElectionPossible
 		traits.Mixed = false
 	}
+
 	switch {
 	case out.Open:
 		return anomaly(finding.OutageUnfinished, nil)
@@ -217,6 +229,7 @@ func anomaliesOf(
 	case recovered == observe.Never && t.kind != fault.NoOp: // a control trial's longest gap may be at its very end
 		return anomaly(finding.RecoveryUnknown, finding.Values{"window_ms": observe.RecoveryWindow})
 	}
+
 	return nil
 }
 
@@ -274,6 +287,7 @@ func (r *trials) Record(a *experiment.Arm) {
 	if len(r.records) == 0 {
 		return
 	}
+
 	records := observe.NewRecords(r.Ops, r.Events, r.Baseline)
 	for _, t := range r.records {
 		o := records.Around(t.from, t.end)
@@ -283,6 +297,7 @@ func (r *trials) Record(a *experiment.Arm) {
 				t.number++
 			}
 		}
+
 		if onset := t.onset(o); onset < t.inject {
 			for i := range r.Actions {
 				if r.Actions[i].At == t.inject {
@@ -291,6 +306,7 @@ func (r *trials) Record(a *experiment.Arm) {
 			}
 			t.inject = onset
 		}
+
 		row, odd := assess(o, t, a.Clock)
 		out := o.Outage(t.command, t.end)
 		disturbed := r.InterferenceBetween(out.From, out.To).Foreign.Within(out.From, out.To)
@@ -298,6 +314,7 @@ func (r *trials) Record(a *experiment.Arm) {
 		a.Trials = append(a.Trials, row)
 		r.recordUnder(a, &t)
 		a.Findings = append(a.Findings, t.locate(r.Number, odd)...)
+
 		if len(odd) > 0 {
 			r.Actions = append(r.Actions,
 				run.Action{At: t.end, Kind: result.EventAnomaly, Note: observe.Messages(t.locate(0, odd))})
@@ -336,6 +353,7 @@ func (k *Kind) faults(a *experiment.Arm) []result.FaultSummary {
 		if slices.ContainsFunc(summaries, func(f result.FaultSummary) bool { return f.Kind == plan.Kind }) {
 			continue
 		}
+
 		own := slices.DeleteFunc(slices.Clone(a.Trials), func(t result.Trial) bool { return t.Kind != plan.Kind })
 		byPhase := map[string][]float64{}
 		for _, t := range own {
@@ -343,12 +361,14 @@ func (k *Kind) faults(a *experiment.Arm) []result.FaultSummary {
 				byPhase[name] = append(byPhase[name], ms)
 			}
 		}
+
 		f := result.FaultSummary{Kind: plan.Kind, PhasesMs: map[string]result.Quantiles{}}
 		setQuantiles(&f, own)
 		f.Trials = f.OutageMs.N
 		for _, name := range result.PhaseNames() {
 			f.PhasesMs[name] = observe.QuantilesOf(byPhase[name])
 		}
+
 		for _, t := range a.Trials {
 			f.Censor(t)
 		}
@@ -358,6 +378,7 @@ func (k *Kind) faults(a *experiment.Arm) []result.FaultSummary {
 		}
 		summaries = append(summaries, f)
 	}
+
 	return summaries
 }
 

@@ -39,6 +39,7 @@ func (r *trials) runTrials(ctx context.Context) error {
 			kinds = append(kinds, plan.Kind)
 		}
 	}
+
 	r.Random.Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })
 	for i, kind := range kinds {
 		t := trialRecord{
@@ -71,6 +72,7 @@ func (r *trials) runTrials(ctx context.Context) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -80,10 +82,12 @@ func (r *trials) trial(ctx context.Context, t *trialRecord, n, total int) error 
 	if t.traits().Seeded {
 		o.Seed = r.Random.Uint64()
 	}
+
 	f, err := fault.New(t.kind, o)
 	if err != nil {
 		return err
 	}
+
 	t.from = r.Clock.Now()
 	r.Begin(observe.PhaseSettle)
 	r.Progress.Phase(observe.PhaseSettle, n, total)
@@ -93,20 +97,24 @@ func (r *trials) trial(ctx context.Context, t *trialRecord, n, total int) error 
 	if err := f.Prepare(ctx, r.Faults()); err != nil {
 		return err
 	}
+
 	r.Begin(t.kind)
 	r.Progress.Phase(t.kind, n, total)
 	injection, err := f.Inject(ctx, r.Faults())
 	if err != nil {
 		return err
 	}
+
 	t.injected = true
 	t.node = injection.Node
 	t.command = injection.Commanded
 	t.inject = injection.Effective
 	t.note = injection.Note
+
 	if t.traits().Lasts() && !t.traits().Kills {
 		defer r.release(f, t)
 	}
+
 	r.Note(injection.Steps)
 	r.Note(fault.Hits(t.kind, t.node, r.Sys.Members(), t.inject))
 	if err := f.Check(ctx, r.Faults()); err != nil {
@@ -138,6 +146,7 @@ func (r *trials) afterFault(ctx context.Context, f fault.Fault, t *trialRecord) 
 	if err := r.watch(ctx, t); err != nil {
 		return err
 	}
+
 	if committed > 0 {
 		r.stagesUnder(ctx, t, committed)
 	}
@@ -148,6 +157,7 @@ func (r *trials) afterFault(ctx context.Context, f fault.Fault, t *trialRecord) 
 	if err := f.Heal(ctx, r.Faults()); err != nil {
 		return err
 	}
+
 	healed := r.Clock.Now()
 	recovered, err := r.recovered(ctx, healed, &t.caughtUp)
 	if recovered {
@@ -157,6 +167,7 @@ func (r *trials) afterFault(ctx context.Context, f fault.Fault, t *trialRecord) 
 	if err != nil {
 		return err
 	}
+
 	t.end = r.Clock.Now()
 	if leader, ok := run.LeaderOf(r.Look(ctx)); ok && t.silent {
 		t.seen = int(leader.Term - t.term)
@@ -170,17 +181,20 @@ func (r *trials) settle(ctx context.Context, delay time.Duration) (term uint64, 
 	if err := await.Pause(ctx, time.Duration(r.Scenario.Trial.Settle)); err != nil {
 		return 0, err
 	}
+
 	var caughtUp time.Duration
 	healthy, err := r.recovered(ctx, 0, &caughtUp)
 	if err != nil {
 		return 0, err
 	}
+
 	if !healthy {
 		return 0, errNotSettled
 	}
 	if err := await.Pause(ctx, delay); err != nil {
 		return 0, err
 	}
+
 	led, err := await.Until(ctx, time.Duration(r.Scenario.Trial.Recover), func() bool {
 		leader, ok := run.LeaderOf(r.Look(ctx))
 		term = leader.Term
@@ -222,8 +236,10 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 		if err != nil {
 			return err
 		}
+
 		t.gaveUp = !tookOver
 	}
+
 	return await.Pause(ctx, time.Duration(r.Scenario.Trial.Watch))
 }
 

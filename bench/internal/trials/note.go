@@ -14,6 +14,7 @@ func faultLine(t *trialRecord, recent *observe.Recent) string {
 	if t.node != 0 {
 		line = fmt.Sprintf("node %d", t.node)
 	}
+
 	if gap, ok := recent.Outage(t.command, t.end); ok {
 		bound := ""
 		if gap.Open {
@@ -21,6 +22,7 @@ func faultLine(t *trialRecord, recent *observe.Recent) string {
 		}
 		line += fmt.Sprintf(", outage %s%v", bound, (gap.To - gap.From).Round(time.Millisecond))
 	}
+
 	if t.recover == observe.Never {
 		line += ", not recovered"
 	}

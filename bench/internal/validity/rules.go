@@ -127,10 +127,12 @@ func fewRounds(findings []result.Finding, c Conditions) []result.Finding {
 			unsteady[f.Run] = true
 		}
 	}
+
 	few := c.Rounds > 1 && len(unsteady) <= max(1, c.Rounds/4)
 	if !few || !c.trials() || !scenario.Paired(c.Scenario) || scenario.InLab(c.Scenario) {
 		return findings
 	}
+
 	for i, f := range findings {
 		if slight(f, findings) {
 			findings[i].Severity = result.SeverityWarning
@@ -146,12 +148,14 @@ func weighLag(findings []result.Finding, c Conditions) []result.Finding {
 	if !c.trials() {
 		return findings
 	}
+
 	outageUs := math.Inf(1)
 	for _, f := range c.Faults {
 		if ms := cmp.Or(f.OutageMs.P50, f.OutageMs.Min); ms != nil && f.Kind != result.KindNoOp && !result.Survived(f.Kind) {
 			outageUs = min(outageUs, 1000**ms)
 		}
 	}
+
 	for i, f := range findings {
 		lag, late := f.Values["lag_us"].(float64)
 		failed := func(o result.Finding) bool { return o.Run == f.Run && o.Severity.Fails() && o.Code != f.Code }
@@ -164,6 +168,7 @@ func weighLag(findings []result.Finding, c Conditions) []result.Finding {
 			findings[i] = result.NewFinding(finding.LatencyInflated, f.Run, f.Values)
 		}
 	}
+
 	return findings
 }
 

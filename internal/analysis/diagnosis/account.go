@@ -63,17 +63,20 @@ func newAccountant(r *Recording) *accountant {
 		retransmits: map[uint64]int64{},
 		limit:       map[uint64]Code{},
 	}
+
 	for _, s := range r.Spans {
 		if s.Kind != telemetry.Retransmits {
 			a.add(s)
 		}
 	}
+
 	for _, n := range r.Nodes {
 		a.retransmits[n.ID] = n.Totals[telemetry.Retransmits]
 		if n.ID != 0 {
 			a.classifySilences(n)
 		}
 	}
+
 	for _, s := range r.Spans {
 		if s.Kind == telemetry.Retransmits && a.spurious(s) {
 			a.retransmits[s.Node] -= s.Amount
@@ -81,6 +84,7 @@ func newAccountant(r *Recording) *accountant {
 			a.add(s)
 		}
 	}
+
 	for _, l := range r.Links {
 		if a.congested(l) {
 			a.limit[l.Node] = CongestionWindow
@@ -88,6 +92,7 @@ func newAccountant(r *Recording) *accountant {
 			a.limit[l.Node] = Bandwidth
 		}
 	}
+
 	a.findFloors()
 	for _, kind := range []telemetry.Kind{telemetry.Snapshot, telemetry.Compaction} {
 		if a.enriched(kind, anyNode) || a.pervasive(kind) {
@@ -127,16 +132,19 @@ func (a *accountant) findFloors() {
 				segments = append(segments, c.segments...)
 			}
 		}
+
 		for _, s := range segments {
 			for _, key := range []floorKey{{s.stage, s.node, s.peer}, {s.stage, anyNode, anyNode}} {
 				lengths[key] = append(lengths[key], s.length())
 			}
 		}
 	}
+
 	slices.Sort(roundTrips)
 	if len(roundTrips) > 0 {
 		a.roundTrip = roundTrips[len(roundTrips)/2]
 	}
+
 	a.floors = map[floorKey]Micros{}
 	for key, all := range lengths {
 		slices.Sort(all)
@@ -183,6 +191,7 @@ func (a *accountant) covered(kind telemetry.Kind, node uint64, from, to Micros) 
 			by = s.Node
 		}
 	}
+
 	return min(1, fraction), by
 }
 
@@ -247,8 +256,10 @@ func (a *accountant) account(r *Request) (charges []charge) {
 		default:
 			b.chargeStage()
 		}
+
 		charges = append(charges, b.charges...)
 	}
+
 	return charges
 }
 

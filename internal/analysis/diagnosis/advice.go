@@ -56,6 +56,7 @@ func (s Settings) raise(keys ...string) []Change {
 			lowered = append(lowered, Change{key, value, standard})
 		}
 	}
+
 	if len(lowered) > 0 {
 		return lowered
 	}
@@ -71,6 +72,7 @@ func (d *Diagnosis) Advise(s Settings) {
 				reason = *c
 			}
 		}
+
 		reason.Advice = ""
 		reason.advise(s)
 		for _, f := range d.Findings {
@@ -102,13 +104,16 @@ func (c *Cause) advise(s Settings) {
 	case c.Code == Snapshot:
 		c.Changes = s.raise("raft.snapshot_log_entries", "raft.snapshot_log_bytes")
 	}
+
 	var changes []string
 	for _, change := range c.Changes {
 		changes = append(changes, fmt.Sprintf("%s from %d to %d", change.Key, change.From, change.To))
 	}
+
 	if len(changes) > 0 {
 		c.Advice = "Raise " + strings.Join(changes, " and ") + ". "
 	}
+
 	c.Advice += map[Code]string{
 		NoQuorum: "Restart or reconnect members until a majority is up, and keep their data directories. Restore a backup " +
 			"only if a majority has lost its data.",
@@ -148,6 +153,7 @@ func (c *Cause) advise(s Settings) {
 			"pause.",
 		Client: "Give the load generator its own CPUs, and place it closer to the leader.",
 	}[c.Code]
+
 	if c.Node != 0 && (c.Code == Pause || c.Code == Disk) {
 		c.Advice += fmt.Sprintf(" Until then, keep the leadership off node %d (raftmark ctl transfer).", c.Node)
 	}

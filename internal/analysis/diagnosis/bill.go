@@ -83,6 +83,7 @@ func (b *bill) chargeQueue(ahead []charge, limit item) {
 			total += c.us
 		}
 	}
+
 	moved := min(total, float64(b.roundTrip))
 	for i, c := range ahead {
 		if usual(c) {
@@ -135,16 +136,19 @@ func (b *bill) chargeStage() {
 		own = item{Unknown, 0, b.stage.String()}
 	default:
 	}
+
 	for _, kind := range b.suspects {
 		code := map[telemetry.Kind]Code{telemetry.Snapshot: Snapshot, telemetry.Compaction: Compaction}[kind]
 		fraction, by := b.covered(kind, anyNode, b.from, b.to)
 		b.charge(item{code, by, "slowed down during a " + string(kind)}, fraction*b.left)
 	}
+
 	b.chargeShare(telemetry.GC, GC, "garbage collection")
 	b.chargeShare(telemetry.Throttled, CPU, byQuota)
 	if b.stage == sendLag || b.stage == clientQueue || b.stage == toLeader || b.stage == toClient {
 		b.chargeClientPause()
 	}
+
 	b.chargeRunQueue()
 	b.chargeShare(telemetry.Steal, CPU, "CPU steal")
 	b.chargeShare(telemetry.Pause, CPU, "scheduling delays")
@@ -179,6 +183,7 @@ func (b *bill) resource() item {
 		it.node = b.node
 	default:
 	}
+
 	return it
 }
 

@@ -60,6 +60,7 @@ func conditionsOf(accountants []*accountant) (common conditions) {
 				a.checkResources(&c, n)
 			}
 		}
+
 		a.checkElections(&c)
 		for _, cause := range c {
 			seen[cause.Code]++
@@ -68,6 +69,7 @@ func conditionsOf(accountants []*accountant) (common conditions) {
 			}
 		}
 	}
+
 	return common
 }
 
@@ -76,12 +78,14 @@ func (a *accountant) checkLoad(c *conditions, n Node) {
 		quantileOf(tail, 0.75, func(q Request) Micros { return q.latency() }) < harmMin {
 		return
 	}
+
 	report := func(code Code, kind telemetry.Kind, what string, rateMin float64) {
 		if bytes, count := n.Totals[kind], n.Counts[kind]; count >= stallsMin && a.perSecond(bytes) >= rateMin {
 			c.add(code, n.ID, "Node %d handles %.0f %s per second of %s on average: %s/s.", n.ID, a.perSecond(count), what,
 				formatBytes(float64(bytes/count)), formatBytes(a.perSecond(bytes)))
 		}
 	}
+
 	if count := n.Counts[telemetry.LargeWrite]; n.Totals[telemetry.LargeWrite] >= count*largeValue ||
 		count < int64(a.Offered-a.Reads)/2 {
 		report(LargeValues, telemetry.LargeWrite, "large writes", largeWritesMin)
@@ -100,6 +104,7 @@ func (a *accountant) checkResources(c *conditions, n Node) {
 			how = rhythm(stops)
 		}
 		c.add(CPU, n.ID, "A cgroup's CPU quota throttled node %d %s; it used %.2f CPUs.", n.ID, how, ran).how = byQuota
+
 	case waited >= max(0.5, waitRatioMin*ran) ||
 		(of(telemetry.HostBusy) >= saturatedHost && waited >= max(withheldMin, 2*ran)):
 		cpu := c.add(CPU, n.ID, "Node %d ran for %v and waited %v for a CPU, on a host that was %.0f%% busy.", n.ID,
@@ -112,6 +117,7 @@ func (a *accountant) checkResources(c *conditions, n Node) {
 			cpu.how = byOthers
 		}
 	}
+
 	slow := slowFsync
 	if of(telemetry.HostBusy) >= busyMin { // a log write also waits for a CPU, like the rest of the process
 		slow += slowFsync + Micros(writeCPU*waited/max(ran, 0.01))
@@ -156,6 +162,7 @@ func (r *Recording) health() (Finding, bool) {
 			}
 		}
 	}
+
 	var c conditions
 	code := MemberDown
 	switch {
@@ -166,6 +173,7 @@ func (r *Recording) health() (Finding, bool) {
 		code = NoLeader
 		c.add(code, 0, "The cluster has no leader, and cannot commit.")
 	}
+
 	for _, m := range r.Members {
 		if m.Down || (m.Problem != "" && code != MemberDown) {
 			c.add(code, m.ID, "Node %d: %s.", m.ID, m.Problem)
@@ -173,9 +181,11 @@ func (r *Recording) health() (Finding, bool) {
 			c.add(code, m.ID, "Node %d was down, and has restarted.", m.ID)
 		}
 	}
+
 	if len(c) == 0 {
 		return Finding{}, false
 	}
+
 	c[0].Metric = Health
 	summary := fmt.Sprintf("Voters that are down: %d of %d. A quorum needs %d.", voters-up, voters, voters/2+1)
 	return Finding{Metric: Health, Causes: c, Summary: summary}, true

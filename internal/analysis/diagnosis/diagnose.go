@@ -166,6 +166,7 @@ func (d *Diagnosis) Causes() []Cause {
 			causes = append(causes, c)
 		}
 	}
+
 	rank := func(c Cause) int {
 		if c.Metric == reason.Metric {
 			return -1
@@ -189,9 +190,11 @@ func Diagnose(recordings []Recording) Diagnosis {
 			}
 		}
 	}
+
 	if len(below) == 0 {
 		below = beyond
 	}
+
 	var d Diagnosis
 	var accountants []*accountant
 	if len(below) > 0 {
@@ -203,6 +206,7 @@ func Diagnose(recordings []Recording) Diagnosis {
 			}
 		}
 	}
+
 	for i := range recordings {
 		if f, ok := recordings[i].health(); ok {
 			f.cost = math.Inf(1)
@@ -210,6 +214,7 @@ func Diagnose(recordings []Recording) Diagnosis {
 			break
 		}
 	}
+
 	d.settle(conditionsOf(accountants))
 	d.addMetrics(recordings)
 	return d
@@ -223,6 +228,7 @@ func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
 	if !slices.ContainsFunc(below, (*Recording).traced) {
 		d.blind = "the system provided no stages of its " + d.request + "s"
 	}
+
 	d.healthy = d.blind == "" && len(beyond) == 0
 	var reads []*Recording
 	for _, r := range below {
@@ -233,6 +239,7 @@ func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
 			reads = append(reads, &of)
 		}
 	}
+
 	facts.request = "read"
 	if len(reads) > 0 {
 		for _, f := range latency(ledgersOf(reads), facts, ReadMedian, ReadTail) {
@@ -240,10 +247,12 @@ func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
 			d.Findings = append(d.Findings, f)
 		}
 	}
+
 	for _, f := range d.Findings {
 		d.healthy = d.healthy &&
 			(f.Time < healthyMedian || (f.Time < healthyTail && (f.Metric == Tail || f.Metric == ReadTail)))
 	}
+
 	d.Findings = append(d.Findings, throughput(beyond, facts))
 	return l.accountants
 }
@@ -281,6 +290,7 @@ func tail(metric Metric, l ledgers, facts facts) Finding {
 		}
 		added[code] += max(0, slow-ordinary)
 	}
+
 	facts.ordinary = l.ordinary
 	f := newFinding(metric, l.slow, func(code Code) float64 { return added[code] }, facts)
 	slow := Micros(l.slow.of(""))
@@ -306,6 +316,7 @@ func throughput(beyond []*Recording, below facts) Finding {
 			}},
 		}
 	}
+
 	l := ledgersOf(beyond)
 	facts := factsOf(beyond)
 	f := newFinding(Throughput, l.all, l.all.of, facts)
@@ -325,6 +336,7 @@ func newFinding(metric Metric, l ledger, timeOf func(Code) float64, facts facts)
 	for _, code := range Codes() {
 		total += timeOf(code)
 	}
+
 	const steps = 1000 // round the shares to 0.1% while keeping their sum at 1
 	left := steps
 	for _, code := range Codes() {
@@ -336,12 +348,14 @@ func newFinding(metric Metric, l ledger, timeOf func(Code) float64, facts facts)
 			left -= share
 		}
 	}
+
 	if left > 0 {
 		c := Cause{Code: Unknown, Metric: metric, Share: float64(left) / steps}
 		c.Time = Micros(c.Share * total)
 		facts.describe(&c, l)
 		f.Causes = append(f.Causes, c)
 	}
+
 	slices.SortStableFunc(f.Causes, func(a, b Cause) int { return cmp.Compare(b.Share, a.Share) })
 	f.Time = Micros(total)
 	return f

@@ -60,12 +60,14 @@ func DigestStream(o Observation, operations iter.Seq[Operation]) Recording {
 	} else {
 		all, reads = r.commitsOf(t), r.readsOf(t)
 	}
+
 	trace := func(q *Request) {
 		q.Commit = t.longestCommit(q.Sent, q.Done)
 		if q.Commit == nil {
 			q.Commit = t.lastCommit(q.Sent, q.Done)
 		}
 	}
+
 	traceRead := func(q *Request) {
 		q.Read = t.longestRead(q.Sent, q.Done)
 		// A commit matters if reads go through the log, or if the read shares its connection with a backlog of writes.
@@ -73,6 +75,7 @@ func DigestStream(o Observation, operations iter.Seq[Operation]) Recording {
 			q.Commit = c
 		}
 	}
+
 	if r.Reads == r.Offered {
 		all = reads
 		trace = traceRead
@@ -82,15 +85,18 @@ func DigestStream(o Observation, operations iter.Seq[Operation]) Recording {
 		r.ReadBody = of.Body
 		r.ReadTail = of.Tail
 	}
+
 	total := len(all)
 	all = slices.DeleteFunc(all, lost)
 	r.Skipped = total - len(all)
 	r.sample(all, trace)
 	r.Links, r.Members = t.links(r.From, r.To), t.members(r.From, r.To)
+
 	spans := t.elections()
 	if o.LeaderChanged && len(spans) == 0 {
 		spans = append(spans, Span{Kind: LeaderChanged, From: r.From, To: r.To})
 	}
+
 	for _, id := range t.nodes() {
 		r.Nodes = append(r.Nodes, Node{
 			ID:       id,
@@ -101,6 +107,7 @@ func DigestStream(o Observation, operations iter.Seq[Operation]) Recording {
 		})
 		spans = append(spans, t.silences(id, r.From, r.To)...)
 	}
+
 	for key, marks := range t.series {
 		spans = r.addSeries(spans, key, marks)
 	}
@@ -122,6 +129,7 @@ func (r *Recording) requestsOf(operations iter.Seq[Operation], lost func(Request
 			}
 		}
 	}
+
 	ofWrites := thinned{oneIn: 1 + (r.Offered-r.Reads)/commitsMax}
 	ofReads := thinned{oneIn: 1 + r.Reads/commitsMax}
 	for op := range operations {
@@ -134,6 +142,7 @@ func (r *Recording) requestsOf(operations iter.Seq[Operation], lost func(Request
 			ofReads.add(q, lost)
 		}
 	}
+
 	return append(ofWrites.kept, ofWrites.slowest...), append(ofReads.kept, ofReads.slowest...)
 }
 
@@ -181,6 +190,7 @@ func (r *Recording) commitsOf(t *timeline) (all []Request) {
 			if previous.term == p.term {
 				entries = int(min(p.index-previous.index, batchMax))
 			}
+
 			previous = p
 			end := covering(t.of(node, telemetry.Applied, 0), p.term, p.index).until
 			if end >= r.From && end < r.To {
@@ -194,6 +204,7 @@ func (r *Recording) commitsOf(t *timeline) (all []Request) {
 			}
 		}
 	}
+
 	oneIn := 1 + r.Offered/commitsMax
 	passed := 0
 	for i, q := range batches {
@@ -201,6 +212,7 @@ func (r *Recording) commitsOf(t *timeline) (all []Request) {
 			all = append(all, q)
 		}
 	}
+
 	if oneIn > 1 && len(batches) > 0 {
 		all = append(all, slices.MaxFunc(batches, func(a, b Request) int { return cmp.Compare(a.latency(), b.latency()) }))
 	}
@@ -227,6 +239,7 @@ func (r *Recording) sample(all []Request, complete func(*Request)) {
 		}
 		return kept
 	}
+
 	cut := len(all) - len(all)/100
 	r.Body, r.Tail = spaced(all[:cut], bodyMax), spaced(all[cut:], tailMax)
 	for i := len(all) - 1; i >= 0 && len(r.Slowest) < slowestMax; i-- {
@@ -245,6 +258,7 @@ func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span 
 	if key.kind == telemetry.Congested || (stage && key.kind != telemetry.Wrote && key.kind != telemetry.Applied) {
 		return spans
 	}
+
 	node := r.Nodes[slices.IndexFunc(r.Nodes, func(n Node) bool { return n.ID == key.node })]
 	for _, m := range marks {
 		s := Span{Kind: key.kind, Node: key.node, From: m.at, To: m.until}
@@ -256,6 +270,7 @@ func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span 
 			}
 			total = s.Amount
 		}
+
 		if key.kind == telemetry.GC { // a GC cycle is counted when it ends, and may predate the last sample
 			s.From = min(s.From, s.To-Micros(s.Amount))
 		}
@@ -267,6 +282,7 @@ func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span 
 			spans = append(spans, s)
 		}
 	}
+
 	return spans
 }
 
@@ -288,10 +304,12 @@ func (r *Recording) keepSpans(spans []Span) {
 			requests = append(requests, Request{Intended: s.From, Done: s.To})
 		}
 	}
+
 	slices.SortFunc(requests, func(a, b Request) int { return cmp.Compare(a.Intended, b.Intended) })
 	for i := 1; i < len(requests); i++ {
 		requests[i].Done = max(requests[i].Done, requests[i-1].Done)
 	}
+
 	spans = slices.DeleteFunc(spans, func(s Span) bool {
 		begun := sort.Search(len(requests), func(i int) bool { return requests[i].Intended > s.reach() })
 		return begun == 0 || requests[begun-1].Done < s.From
@@ -310,6 +328,7 @@ func (r *Recording) keepSpans(spans []Span) {
 		slices.SortFunc(spans, func(a, b Span) int { return cmp.Or(cmp.Compare(size(b), size(a)), byStart(a, b)) })
 		spans = spans[:spansMax]
 	}
+
 	slices.SortFunc(spans, byStart)
 	r.Spans = spans
 }

@@ -30,10 +30,12 @@ func factsOf(recordings []*Recording) facts {
 		if r.Reads > 0 && r.Reads == r.Offered {
 			f.request = "read"
 		}
+
 		f.reads += r.Reads
 		f.duration += r.length()
 		f.offered += r.Offered
 		f.completed += r.Completed
+
 		for _, n := range r.Nodes {
 			for kind, total := range n.Totals {
 				if f.totals[kind] == nil {
@@ -42,12 +44,14 @@ func factsOf(recordings []*Recording) facts {
 				f.totals[kind][n.ID] += total
 			}
 		}
+
 		for _, s := range r.Spans {
 			if s.Kind == Leaderless || s.Kind == LeaderChanged {
 				f.elections++
 			}
 		}
 	}
+
 	return f
 }
 
@@ -103,11 +107,13 @@ func (f facts) describe(c *Cause, l ledger) {
 			nodes[it.node] += l[it]
 		}
 	}
+
 	for node, us := range nodes {
 		if us > 0.8*total {
 			c.Node = node
 		}
 	}
+
 	var parts []string
 	for i, how := range slices.SortedFunc(maps.Keys(hows), func(a, b string) int {
 		return cmp.Or(cmp.Compare(hows[b], hows[a]), cmp.Compare(a, b))
@@ -119,9 +125,11 @@ func (f facts) describe(c *Cause, l ledger) {
 			parts = append(parts, fmt.Sprintf("%v %s", Micros(hows[how]), how))
 		}
 	}
+
 	if c.Code == Unknown && float64(c.Time) > 1.5*total {
 		parts = append(parts, "causes that are too small, or no larger in slow requests than in ordinary ones")
 	}
+
 	sentences := []string{strings.Join(parts, ", ")}
 	if f.ordinary != nil && c.Code != Unknown {
 		sentences = append(sentences, fmt.Sprintf("%v in a median %s", Micros(f.ordinary.of(c.Code)), f.request))
@@ -161,6 +169,7 @@ func notes(recordings []*Recording) (notes []string) {
 			notes = append(notes, note)
 		}
 	}
+
 	requests := 0
 	skipped := 0
 	for _, r := range recordings {
@@ -177,23 +186,28 @@ func notes(recordings []*Recording) (notes []string) {
 		case !r.Clients:
 			add("Times are measured inside the nodes, from the arrival of a request until its result. Clients are not observed.")
 		}
+
 		if r.Reads > 0 && r.Reads < r.Offered && len(r.ReadBody) == 0 {
 			add("Reads are not diagnosed separately: they went through the log, or the nodes do not trace them.")
 		}
+
 		for _, m := range r.Members {
 			if m.Problem != "" && !m.Down {
 				add("Node %d is not ready: %s.", m.ID, m.Problem)
 			}
 		}
+
 		for _, n := range r.Nodes {
 			if n.ID != 0 && !r.Sampled && !slices.Contains(n.Measured, telemetry.RunQueue) {
 				add("Run-queue wait is not measured on node %d, so CPU contention appears as other causes.", n.ID)
 			}
 		}
+
 		if len(r.Tail) == 0 {
 			add("The slowest 1%% needs at least 100 requests.")
 		}
 	}
+
 	if skipped > requests/100 {
 		add("Telemetry covers %.0f%% of the requests.", 100*float64(requests)/float64(requests+skipped))
 	}
@@ -251,6 +265,7 @@ func (d *Diagnosis) Headline() string {
 	if len(d.Findings) == 0 {
 		return "The writes are not diagnosed, because they have no telemetry."
 	}
+
 	reasons := d.Reasons()
 	if len(reasons) == 0 {
 		median := d.Findings[0]
@@ -264,6 +279,7 @@ func (d *Diagnosis) Headline() string {
 		return fmt.Sprintf("No single cause stands out. The largest share of a median %s is %s, with %.0f%% of %v.",
 			d.request, c.Code, 100*c.Share, median.Time)
 	}
+
 	c := reasons[0]
 	first, _, _ := strings.Cut(c.Evidence+" ", ". ")
 	text := fmt.Sprintf("The main cause is %s. %s.", c.Subject(), first)
@@ -276,6 +292,7 @@ func (d *Diagnosis) Headline() string {
 	}[c.Metric]; of != "" {
 		text = fmt.Sprintf("The main cause is %s: %.0f%% of %s.", c.Subject(), 100*c.Share, of)
 	}
+
 	for _, c := range reasons[1:] {
 		text += " A further cause is " + c.Subject() + "."
 	}

@@ -22,6 +22,7 @@ func ledgersOf(recordings []*Recording) ledgers {
 	for _, r := range recordings {
 		tails += min(1, len(r.Tail))
 	}
+
 	for _, r := range recordings {
 		a := newAccountant(r)
 		l.accountants = append(l.accountants, a)
@@ -38,6 +39,7 @@ func ledgersOf(recordings []*Recording) ledgers {
 		add(l.all, r.Body, 0.99*weight)
 		add(l.all, r.Tail, 0.01*weight)
 	}
+
 	return l
 }
 

@@ -49,9 +49,11 @@ func (a *accountant) saturated(l Link) bool {
 		resentMax               = 0.15    // share of the bytes
 		oneWay                  = 20      // ratio of the leader's retransmissions to the follower's
 	)
+
 	// Heavy packet loss also limits the rate. A full queue drops packets too, but only in the loaded direction.
 	resent := a.retransmits[l.Leader]
 	behind := l.Delivered > standingQueue && l.Delivered < l.Offered*9/10
+
 	// Lighter loss causes queues too, but they drain.
 	drains := !behind && a.retransmits[l.Node] >= stallsMin && len(l.Messages) >= messagesMin &&
 		quantileOf(l.Messages, 0.1, Message.out) < 2*medianOf(l.Messages, Message.back)
@@ -63,17 +65,20 @@ func (a *accountant) saturated(l Link) bool {
 	if len(l.Messages) < messagesMin { // the queue may be longer than the interval
 		return behind && len(a.spans[spanKey{Silent, l.Node}]) == 0 && len(a.spans[spanKey{Leaderless, anyNode}]) == 0
 	}
+
 	slow := slices.DeleteFunc(slices.Clone(l.Messages), func(m Message) bool { return m.Out < slowLink })
 	rate := func(m Message) float64 { return float64(m.Queue) / float64(m.Out) }
 	if len(slow) < max(messagesMin, len(l.Messages)/4) || medianOf(slow, Message.queue) < queueMin ||
 		quantileOf(slow, 0.75, rate) > 2*quantileOf(slow, 0.25, rate) {
 		return false
 	}
+
 	slices.SortStableFunc(slow, func(x, y Message) int { return cmp.Compare(x.Queue, y.Queue) })
 	n := len(slow) / 4
 	if slow[n/2].Queue == slow[len(slow)-1-n/2].Queue { // only the extremes differ
 		n = max(1, n/4)
 	}
+
 	short := slow[:n]
 	long := slow[len(slow)-n:]
 	queue := medianOf(long, Message.queue)
@@ -104,6 +109,7 @@ func (a *accountant) checkLinks(c *conditions) {
 			c.add(CongestionWindow, l.Node, "Packet loss kept the congestion window from node %d to node %d too small for "+
 				"%.0f%% of the time: the link carries %s of commands, and %s/s are offered.", l.Leader, l.Node,
 				min(100, 100*float64(l.Congested)/float64(a.length())), carried, formatBytes(a.perSecond(l.Offered)))
+
 		case a.limit[l.Node] == Bandwidth:
 			c.add(Bandwidth, l.Node, "The link from node %d to node %d carries %s of commands, and %s/s are offered.",
 				l.Leader, l.Node, carried, formatBytes(a.perSecond(l.Offered)))
@@ -111,6 +117,7 @@ func (a *accountant) checkLinks(c *conditions) {
 				c.add(Bandwidth, l.Node, "A median message takes %v behind %s.", out,
 					formatBytes(float64(medianOf(l.Messages, Message.queue))))
 			}
+
 		case len(l.Messages) >= messagesMin && a.delayed(l):
 			remark := ""
 			if l.Delivered > 0 {
@@ -125,6 +132,7 @@ func (a *accountant) checkLinks(c *conditions) {
 				back, remark)
 		}
 	}
+
 	for _, n := range a.Nodes {
 		if count := a.retransmits[n.ID]; count >= retransmitsMin && n.Counts != nil &&
 			float64(count) >= lossMin*float64(n.Counts[telemetry.Wrote]) {

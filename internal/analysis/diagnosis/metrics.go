@@ -58,11 +58,13 @@ func (d *Diagnosis) addMetrics(recordings []Recording) {
 	if len(all) == 0 {
 		return
 	}
+
 	slices.SortStableFunc(all, func(a, b Recording) int { return cmp.Compare(a.serviceTime(0.5), b.serviceTime(0.5)) })
 	in := &inspection{Recording: &all[len(all)/2]}
 	if i := slices.IndexFunc(all, func(r Recording) bool { return r.Limit }); i >= 0 {
 		in.Recording = &all[i]
 	}
+
 	for i := range in.Metrics.Members {
 		if t := (target{&in.Metrics.Members[i], uint64(i + 1)}); t.failure() != "" {
 			in.down = append(in.down, t)
@@ -70,15 +72,18 @@ func (d *Diagnosis) addMetrics(recordings []Recording) {
 			in.up = append(in.up, t)
 		}
 	}
+
 	in.checkClusters()
 	in.writes = in.maximum(func(t target) float64 { return t.Rate(scraped.Writes) })
 	in.checkHealth()
 	in.checkRevisions()
 	in.checkAlarms()
 	in.checkQuota()
+
 	if !slices.ContainsFunc(in.causes, func(c Cause) bool { return c.Code == NoQuorum || c.Code == NoLeader }) {
 		in.checkLatency()
 	}
+
 	in.checkRequests()
 	// Keep the findings from the client's measurements only if they name a cause. The rest is "100% unknown".
 	own := Finding{Metric: Exported, Causes: in.causes, Summary: in.summary(), cost: math.Inf(1)}
@@ -89,6 +94,7 @@ func (d *Diagnosis) addMetrics(recordings []Recording) {
 		d.verdict = in.verdict(d.Reasons())
 		d.healthy = len(in.doubts) == 0
 	}
+
 	d.Notes = append(in.doubts, in.blindSpots()...)
 	if len(all) > 1 {
 		d.Notes = append(d.Notes, fmt.Sprintf("The metrics are from 1 of %d intervals, in run %d.", len(all), in.Run))
@@ -145,6 +151,7 @@ func (in *inspection) report(code Code, t target, format string, args ...any) {
 	if t.node != 0 {
 		evidence = "N" + t.String()[1:] + ": " + evidence
 	}
+
 	if i := slices.IndexFunc(in.causes, func(c Cause) bool { return c.Code == code }); i >= 0 {
 		in.causes[i].Evidence += " " + evidence
 		if in.causes[i].Node != t.node {
@@ -152,6 +159,7 @@ func (in *inspection) report(code Code, t target, format string, args ...any) {
 		}
 		return
 	}
+
 	c := Cause{Code: code, Metric: Exported, Node: t.node, Named: true, Evidence: evidence}
 	if code == NoQuorum || code == NoLeader || code == MemberDown || code == Diverged {
 		c.Metric = Health
@@ -196,12 +204,14 @@ func (in *inspection) verdict(reasons []Cause) string {
 			subjects[len(subjects)-1] += " at " + in.Metrics.Members[c.Node-1].Address
 		}
 	}
+
 	switch {
 	case len(subjects) > 0:
 		return "The main cause is " + join(". A further cause is ", subjects) + "."
 	case len(in.doubts) > 0:
 		return "No cause stands out in the metrics, but see the notes."
 	}
+
 	ran, missing := in.checks()
 	text := fmt.Sprintf("Nothing is wrong in %v of metrics: %d of %d checks passed, and %d could not run.",
 		inSeconds(in.maximum(target.Seconds)), len(ran), len(ran)+len(missing), len(missing))
@@ -224,6 +234,7 @@ func (in *inspection) summary() string {
 	if len(in.Body) > 0 {
 		parts = append(parts, fmt.Sprintf("median service time %v", inSeconds(in.serviceTime(0.5))))
 	}
+
 	var maxima []string
 	for _, q := range []scraped.Quantity{scraped.RequestTime, scraped.LogFsync, scraped.StateCommit,
 		scraped.PeerRoundTrip} {
@@ -231,6 +242,7 @@ func (in *inspection) summary() string {
 			maxima = append(maxima, fmt.Sprintf("mean %s %v", spelled(q), inSeconds(mean)))
 		}
 	}
+
 	add := func(format string, of func(target) float64) {
 		if share := in.maximum(of); share > 0 {
 			maxima = append(maxima, fmt.Sprintf(format, 100*share))
@@ -240,6 +252,7 @@ func (in *inspection) summary() string {
 	add("run-queue wait %.0f%% of a core", target.runQueue)
 	add("I/O pressure %.0f%%", func(t target) float64 { return t.Rate(scraped.IOPressure) })
 	add("database %.0f%% of its quota", target.quotaUsed)
+
 	if len(maxima) > 0 {
 		parts = append(parts, "maxima over the members: "+join(", ", maxima))
 	}
@@ -263,6 +276,7 @@ func (in *inspection) blindSpots() []string {
 		notes = append(notes, "CPU waits are not measured on a member that is not pinged or rejects pings, so a CPU "+
 			"limit can appear as a slow disk or link.")
 	}
+
 	ran, missing := in.checks()
 	if len(in.causes)+len(in.doubts) == 0 {
 		notes = append(notes, "Checks that passed: "+join(", ", ran)+".")
@@ -282,6 +296,7 @@ func (in *inspection) checks() (ran, missing []string) {
 			missing = append(missing, name)
 		}
 	}
+
 	observed := func(q scraped.Quantity) bool {
 		return in.maximum(func(t target) float64 { return t.growth(q).Count }) > 0
 	}
@@ -301,6 +316,7 @@ func (in *inspection) checks() (ran, missing []string) {
 	for _, q := range []scraped.Quantity{scraped.LogFsync, scraped.StateCommit, scraped.PeerRoundTrip} {
 		add(spelled(q), observed(q))
 	}
+
 	add("pending proposals", in.has(scraped.Pending))
 	add("CPU waits", pinged || in.has(scraped.RunQueue))
 	add("pauses", pinged && len(in.up) > 1 && in.maximum(func(t target) float64 { return t.Scrapes[0].Took }) > 0)

@@ -19,6 +19,7 @@ func (in *inspection) checkClusters() {
 	if len(leaders) < 2 {
 		return
 	}
+
 	main := slices.MaxFunc(leaders, func(a, b target) int { return agreeing(a) - agreeing(b) })
 	for _, t := range leaders {
 		active := t.growth(scraped.CommitIndex).Sum > 0 || len(t.Lists[scraped.Members]) == 1
@@ -47,6 +48,7 @@ func revisionGap(a, b target) (gap float64, ok bool) {
 			gaps = append(gaps, ours-theirs)
 		}
 	}
+
 	switch {
 	case len(gaps) < samplesMin:
 		return 0, false
@@ -86,6 +88,7 @@ func (in *inspection) checkRevisions() {
 			pair = []target{t, differing[0]}
 		}
 	}
+
 	if pair != nil && len(in.causes) == causes {
 		in.doubt("At the same applied index, the revisions of %v and %v differ", pair[0], pair[1])
 	}

@@ -48,6 +48,7 @@ func (in *inspection) membership() membership {
 			connected = max(connected, int(peers.Sum)+1)
 		}
 	}
+
 	if items, _ := in.list(scraped.Members); len(items) > 0 {
 		m.listed = true
 		m.started = 0
@@ -65,6 +66,7 @@ func (in *inspection) membership() membership {
 			}
 		}
 	}
+
 	learnersUp := 0
 	votersUp := 0
 	for _, t := range in.up {
@@ -74,6 +76,7 @@ func (in *inspection) membership() membership {
 			votersUp++
 		}
 	}
+
 	m.learners = max(m.learners, learnersUp)
 	hung := len(slices.DeleteFunc(slices.Clone(in.down), func(t target) bool { return !t.hung() }))
 	m.voters = m.started - m.learners + len(m.unstartedVoters)
@@ -112,6 +115,7 @@ func (in *inspection) checkHealth() {
 			in.doubt("The quorum may be lost, because a connected member may be a learner: add all members to the targets")
 		}
 	}
+
 	for _, t := range in.down {
 		switch {
 		case t.hung():
@@ -122,6 +126,7 @@ func (in *inspection) checkHealth() {
 			in.report(code, t, "it does not reply (%s)", t.failure())
 		}
 	}
+
 	working := m.reachable
 	for _, t := range in.up {
 		if leader, ok := t.Last(scraped.HasLeader); ok && led && leader.Sum == 0 {
@@ -133,13 +138,16 @@ func (in *inspection) checkHealth() {
 			in.doubt("A scrape of %v failed: %s", t, t.Scrapes[i].Error)
 		}
 	}
+
 	in.checkPeers(m)
 	for _, name := range m.unstartedVoters {
 		in.report(code, target{}, "The voter %s was added but never started: start it or remove it", name)
 	}
+
 	for _, name := range m.unstartedLearners {
 		in.doubt("The learner %s was added but never started", name)
 	}
+
 	// The metrics do not show whether a member that is down is a learner.
 	if spare := working - m.voters/2 - 1; len(in.causes) > 0 && led && m.listed && m.learners == 0 && spare >= 0 {
 		in.causes[0].Evidence += fmt.Sprintf(" %d of %d voters work. Further failures that the cluster survives: %d.",
@@ -158,6 +166,7 @@ func (in *inspection) checkPeers(m membership) {
 		if m.listed {
 			peers.Series = m.started - 1
 		}
+
 		lost, failures := float64(peers.Series)-peers.Sum, t.growth(scraped.SendFailures).Sum
 		_, leaderSeen := in.leader()
 		switch {
@@ -207,14 +216,17 @@ func (in *inspection) checkRequests() {
 	default:
 		in.doubt("%s", text)
 	}
+
 	if len(in.causes) > 0 {
 		return
 	}
+
 	for _, t := range in.up {
 		if v := t.growth(scraped.RequestTime); v.Mean() >= requestTimeMax {
 			in.doubt("Requests to %v took %v on average, and no rule explains that", t, inSeconds(v.Mean()))
 		}
 	}
+
 	if slow > 0 {
 		in.doubt("Requests that the members counted as slow: %.0f. No rule explains them, so read the logs", slow)
 	}

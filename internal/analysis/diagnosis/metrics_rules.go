@@ -100,6 +100,7 @@ func (in *inspection) checkLatency() {
 	for _, t := range in.up {
 		in.checkWork(t)
 	}
+
 	for _, t := range in.up {
 		in.checkDisk(t, large)
 	}
@@ -125,6 +126,7 @@ func (in *inspection) checkLatency() {
 				inSeconds(rankOf(t.Pings, 0)), inSeconds(rankOf(t.Pings, 0.95)), 100*t.cores(), why)
 		}
 	}
+
 	if named := in.causes[before:]; !slices.ContainsFunc(named, func(c Cause) bool { return c.Code != Disk }) {
 		for _, t := range in.up {
 			in.checkStalls(t, len(named) > 0)
@@ -150,6 +152,7 @@ func (in *inspection) checkElections() {
 		in.report(Election, target{}, "Leader changes during the observation: %.0f", n)
 		return
 	}
+
 	for _, t := range in.up {
 		if changes(t) > 0 && !explained {
 			in.report(MemberDown, t, "it lost contact with the leader and found the same leader again (times: %.0f)",
@@ -175,6 +178,7 @@ func (in *inspection) checkWork(t target) {
 	if rate := t.Rate(scraped.ExpiredLeases); rate >= expiriesMin {
 		in.doubt("On %v, %.0f leases expired per second. Leases that expire together delay other writes", t, rate)
 	}
+
 	if events := t.Rate(scraped.WatchEvents); events >= max(watchEventsMin, fanOutMin*in.writes) {
 		text := fmt.Sprintf("sends %.0f watch events/s for %.0f writes/s, and uses %.0f%% of a core", events, in.writes,
 			100*t.cores())
@@ -195,11 +199,13 @@ func (in *inspection) checkStalls(t target, slowDisk bool) {
 	if !slowDisk {
 		requests = append(requests, func(s scraped.Scrape) float64 { return s.Took })
 	}
+
 	for i, waitOf := range requests {
 		var waits []float64
 		for _, s := range t.Scrapes {
 			waits = append(waits, waitOf(s))
 		}
+
 		bound := max(stallMin, 3*rankOf(waits, 0.25))
 		for round, wait := range waits {
 			if firstScrape := i > 0 && round == 0; wait < bound || firstScrape {
@@ -214,6 +220,7 @@ func (in *inspection) checkStalls(t target, slowDisk bool) {
 			}
 		}
 	}
+
 	switch {
 	case len(t.Pings) > 0 && (own > 1 || longestOwn >= 2*stallMin):
 		in.report(Pause, t, "it did not reply for up to %v while other members did (stalls in %v: %.0f)",
@@ -236,6 +243,7 @@ func (in *inspection) checkValues() bool {
 		}
 		traffic = min(traffic, requests)
 	}
+
 	size := traffic / max(1, in.writes)
 	large := in.writes > 0 && (size >= largeEntry || (size >= largeEntry/4 && traffic >= largeTraffic))
 	if large {
@@ -269,6 +277,7 @@ func (in *inspection) checkDisk(t target, large bool) {
 		outlier := slices.ContainsFunc(in.up, func(other target) bool {
 			return other.growth(q).Count > 0 && v.Mean() > 3*other.growth(q).Mean()
 		})
+
 		// A short observation exceeds a p99 by chance, so the rule needs a margin. State commits are rare, and a single
 		// stall affects a larger share of them.
 		often := map[scraped.Quantity]float64{scraped.LogFsync: 0.03, scraped.StateCommit: 0.1}[q]
@@ -300,9 +309,11 @@ func (in *inspection) backlog(entries func(round int) float64) float64 {
 			samples = append(samples, n)
 		}
 	}
+
 	if len(samples) < 2*samplesMin || in.writes == 0 {
 		return 0
 	}
+
 	slices.Sort(samples)
 	samples = samples[:len(samples)*4/5]
 	n := float64(len(samples))
@@ -333,6 +344,7 @@ func (in *inspection) checkFollowers(latency, local float64, slow bool) (found b
 	if !led {
 		return false
 	}
+
 	lag := func(t target) float64 {
 		return in.backlog(func(i int) float64 { return leader.at(i, scraped.CommitIndex) - t.at(i, scraped.CommitIndex) })
 	}
@@ -347,6 +359,7 @@ func (in *inspection) checkFollowers(latency, local float64, slow bool) (found b
 			found = true
 		}
 	}
+
 	return found
 }
 
@@ -361,6 +374,7 @@ func (in *inspection) checkQueues() {
 			in.report(Apply, t, "committed entries wait about %v to be applied", inSeconds(wait))
 		}
 	}
+
 	latency := in.serviceTime(0.1)
 	how := "90% of the clients' writes take at least"
 	if len(in.Body) == 0 {
@@ -372,11 +386,13 @@ func (in *inspection) checkQueues() {
 			return pending
 		})
 	}
+
 	local := in.maximum(func(t target) float64 { // a write waits for the previous fsync too, and for several wake-ups
 		fsync := t.growth(scraped.LogFsync)
 		_, p90 := fsync.Quantile(0.9) // a few stalls raise the mean, but not the low estimate of the latency
 		return 2*min(fsync.Mean(), cmp.Or(p90, fsync.Mean())) + 3*(rankOf(t.Pings, 0.75)-rankOf(t.Pings, 0)) + unapplied(t)
 	})
+
 	text := fmt.Sprintf("%s %v, of which disks, CPU waits and applying explain about %v", how, inSeconds(latency),
 		inSeconds(local))
 	slow := latency-local >= max(networkTimeMin, local)
@@ -394,6 +410,7 @@ func (in *inspection) checkQueues() {
 			in.report(LinkDelay, target{}, "%s. The rest is attributed to the network by elimination", text)
 		}
 	}
+
 	trip := func(t target) float64 { return t.growth(scraped.PeerRoundTrip).Mean() }
 	for _, t := range in.up { // all links of a distant member are slow, but only one link of each other member
 		if trip(t) > max(in.limit(scraped.PeerRoundTrip).Max, 0.75*in.maximum(trip)) {

@@ -69,6 +69,7 @@ func (f *Finding) nameTail(l ledgers) {
 		f.isolated = stalls < stallsMin && long == 0
 		f.unless(f.isolated && !hasEvent, fmt.Sprintf("it was seen in fewer than %d separate stalls", stallsMin))
 	}
+
 	f.cost = max(0, l.all.of(top.Code)-l.ordinary.of(top.Code))
 }
 
@@ -125,6 +126,7 @@ func (d *Diagnosis) settle(found conditions) {
 			cost:    costOfConditions,
 		})
 	}
+
 	for i := range d.Findings {
 		if f := &d.Findings[i]; f.Named && found.find(f.Causes[0].Code) == nil {
 			top, reasons := f.Causes[0], conditions(d.Reasons())
@@ -140,6 +142,7 @@ func (d *Diagnosis) settle(found conditions) {
 			f.unless(top.Code == Pause && found.find(Election) != nil, "it is the reason for the election")
 		}
 	}
+
 	reasons := d.Reasons()
 	for _, symptom := range reasons {
 		for _, cause := range reasons {
@@ -187,5 +190,6 @@ func (a *accountant) stalls(code Code, us float64) (count int) {
 		}
 		end = max(end, q.Done)
 	}
+
 	return count
 }

@@ -50,6 +50,7 @@ func (a *accountant) classifySilences(n Node) {
 	if n.Counts == nil { // a recording of an earlier release
 		kind = telemetry.Pause
 	}
+
 	silences := a.spans[spanKey{kind, n.ID}]
 	// CPU steal affects all processes of a host, so it does not explain repeated silences of only one.
 	own := totalOf(silences)
@@ -63,12 +64,14 @@ func (a *accountant) classifySilences(n Node) {
 			a.add(s)
 			continue
 		}
+
 		s.Kind = stopped
 		all = append(all, s)
 		runnable := a.increase(n, telemetry.RunQueue, s) + a.increase(n, telemetry.CPUTime, s)
 		if !alone {
 			runnable += 2 * a.increase(n, telemetry.Steal, s)
 		}
+
 		if runnable >= 0.6*float64(s.length()) {
 			balance -= s.length()
 		} else if s.length() >= pausedMin {
@@ -77,9 +80,11 @@ func (a *accountant) classifySilences(n Node) {
 			balance += s.length()
 		}
 	}
+
 	if balance <= 0 {
 		all = long
 	}
+
 	for _, s := range all {
 		a.add(s)
 	}

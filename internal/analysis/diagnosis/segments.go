@@ -112,6 +112,7 @@ func criticalPath(r *Request) []segment {
 		c.until(r.Dispatched, sendLag, 0, 0)
 		c.until(r.Sent, clientQueue, 0, r.server())
 	}
+
 	c.until(r.Sent, sendLag, 0, 0)
 	if q := r.Read; q != nil {
 		c.until(q.Arrived, toLeader, 0, q.Node)
@@ -120,14 +121,17 @@ func criticalPath(r *Request) []segment {
 		c.until(r.Done, toClient, q.Node, 0)
 		return c.segments
 	}
+
 	if m == nil {
 		c.until(r.Done, untraced, 0, 0)
 		return c.segments
 	}
+
 	c.until(m.Proposed, toLeader, 0, m.Leader)
 	if m.Held {
 		c.until(m.Batched, held, m.Leader, m.Leader)
 	}
+
 	c.until(m.Batched, handoff, m.Leader, m.Leader)
 	c.replicate(m)
 	c.work(m.Apply, m.Leader, applyQueue, apply)

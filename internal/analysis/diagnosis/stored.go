@@ -63,6 +63,7 @@ func Decode(data []byte) (f File, err error) {
 			return File{}, err
 		}
 	}
+
 	err = json.Unmarshal(data, &f)
 	if f.Schema != Schema && (err == nil || f.Schema != "") {
 		return File{}, fmt.Errorf("schema %.40q, want %q", f.Schema, Schema)
@@ -70,6 +71,7 @@ func Decode(data []byte) (f File, err error) {
 	if err != nil {
 		return File{}, err
 	}
+
 	for i, r := range f.Recordings {
 		if max(len(r.Body), len(r.ReadBody)) > bodyMax || max(len(r.Tail), len(r.ReadTail)) > tailMax ||
 			len(r.Slowest) > slowestMax || len(r.Spans) > spansMax {
@@ -87,22 +89,26 @@ func Load(r *result.Result) (map[string][]Recording, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
+
 	byArm := map[string][]Recording{}
 	traced := map[string]bool{}
 	for _, recording := range stored {
 		byArm[recording.Arm] = append(byArm[recording.Arm], recording)
 		traced[recording.Arm] = traced[recording.Arm] || recording.traced()
 	}
+
 	rows := slices.DeleteFunc(slices.Clone(r.Stages), func(row result.StageRow) bool {
 		return traced[row.Arm] || row.Phase != "steady" || min(row.BatchedUs, row.CommitUs, row.AppliedUs) < 0
 	})
 	if len(rows) == 0 {
 		return byArm, nil
 	}
+
 	followers, err := r.FollowerStages()
 	if err != nil {
 		return nil, err
 	}
+
 	for arm, requests := range requestsOfRows(rows, followers) {
 		recording := Recording{Arm: arm, Sampled: true}
 		recording.sample(requests, func(*Request) {})
@@ -119,8 +125,10 @@ func requestsOfRows(rows []result.StageRow, followers []result.FollowerStageRow)
 		run         int
 		term, index uint64
 	}
+
 	const start Micros = 1
 	at := func(us int64) Micros { return start + Micros(max(-1, us)) }
+
 	// The samples do not record why an entry waited for the log writer. Assume the usual reason: the previous write.
 	written := func(ready, from, to int64) Work {
 		return Work{Queued: Micros(max(0, from-ready)), From: at(from), To: at(to)}
@@ -135,6 +143,7 @@ func requestsOfRows(rows []result.StageRow, followers []result.FollowerStageRow)
 			paths[key] = append(paths[key], p)
 		}
 	}
+
 	byArm := map[string][]Request{}
 	for _, row := range rows {
 		c := &Commit{
@@ -149,11 +158,14 @@ func requestsOfRows(rows []result.StageRow, followers []result.FollowerStageRow)
 			Paths:     paths[entry{row.Arm, row.Run, row.Term, row.Index}],
 			Apply:     Work{From: at(row.CommitUs), To: at(row.AppliedUs)},
 		}
+
 		if row.DurableUs <= row.AppliedUs { // otherwise the leader applied the entry before its fsync finished
 			c.Apply.From = at(max(row.CommitUs, row.DurableUs))
 		}
+
 		slices.SortFunc(c.Paths, func(a, b Path) int { return cmp.Compare(a.Acked, b.Acked) })
 		byArm[row.Arm] = append(byArm[row.Arm], Request{Intended: start, Sent: start, Done: c.Apply.To, Commit: c})
 	}
+
 	return byArm
 }

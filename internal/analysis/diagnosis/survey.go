@@ -53,6 +53,7 @@ func (t *timeline) longestRead(from, to Micros) (best *ReadBatch) {
 			}
 		}
 	}
+
 	if best != nil {
 		for _, m := range within(t.of(best.Node, telemetry.ReadConfirmed, 0), best.Arrived, best.Served) {
 			if m.at == best.Arrived {
@@ -70,6 +71,7 @@ func (t *timeline) silences(node uint64, from, to Micros) (spans []Span) {
 		if pause.at >= to {
 			break
 		}
+
 		start := pause.at - micros(telemetry.SampleEvery)
 		times := []Micros{pause.until}
 		busy := false // whether the node has marks that can date the start
@@ -81,9 +83,11 @@ func (t *timeline) silences(node uint64, from, to Micros) (spans []Span) {
 				}
 			}
 		}
+
 		if !busy {
 			start = pause.at
 		}
+
 		slices.Sort(times)
 		s := Span{Kind: Silent, Node: node}
 		for _, at := range times {
@@ -93,10 +97,12 @@ func (t *timeline) silences(node uint64, from, to Micros) (spans []Span) {
 			}
 			start = at
 		}
+
 		if s.To-s.From >= silenceMin {
 			spans = append(spans, s)
 		}
 	}
+
 	slices.SortStableFunc(spans, func(a, b Span) int { return cmp.Compare(b.To-b.From, a.To-a.From) })
 	return spans[:min(len(spans), silencesMax)]
 }
@@ -108,6 +114,7 @@ func logOffsets(batches []mark) func(index uint64) int64 {
 	for i := 1; i < len(batches); i++ {
 		ends[i] = ends[i-1] + float64(batches[i].term)
 	}
+
 	return func(index uint64) int64 {
 		lo := 0
 		hi := len(batches) - 1
@@ -135,16 +142,19 @@ func (t *timeline) links(from, to Micros) (links []Link) {
 			}
 			return offset(marks[len(marks)-1].index) - offset(marks[0].index)
 		}
+
 		for _, node := range t.nodes() {
 			sent := within(t.of(leader, telemetry.Sent, node), from, to)
 			received := t.of(node, telemetry.Received, 0)
 			if len(sent) == 0 || len(received) == 0 {
 				continue
 			}
+
 			l := Link{Leader: leader, Node: node, Offered: size(appended), Delivered: size(received)}
 			for _, m := range t.of(leader, telemetry.Congested, node) {
 				l.Congested += max(0, min(m.until, to)-max(m.at, from))
 			}
+
 			for i, n := 0, min(len(sent), messagesMax); i < n; i++ {
 				m := sent[i*len(sent)/n]
 				arrived := len(received) - len(endingAfter(received, m.until))
@@ -156,6 +166,7 @@ func (t *timeline) links(from, to Micros) (links []Link) {
 			links = append(links, l)
 		}
 	}
+
 	return links
 }
 
@@ -171,6 +182,7 @@ func (t *timeline) members(from, to Micros) (members []Member) {
 			heard[node], committed = max(heard[node], marks[len(marks)-1].until), committed || key.peer == 0
 		}
 	}
+
 	for _, id := range t.voters {
 		end = max(end, min(to, t.read[id]))
 	}
@@ -185,5 +197,6 @@ func (t *timeline) members(from, to Micros) (members []Member) {
 		}
 		members = append(members, m)
 	}
+
 	return members
 }

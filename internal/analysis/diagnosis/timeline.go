@@ -54,6 +54,7 @@ func newTimeline(journals []Journal) *timeline {
 			counts[seriesKey{j.Node, s.Kind, s.Peer}] += len(s.Marks)
 		}
 	}
+
 	for key, n := range counts {
 		t.series[key] = make([]mark, 0, n)
 	}
@@ -70,6 +71,7 @@ func newTimeline(journals []Journal) *timeline {
 					marks = append(marks, next)
 				}
 			}
+
 			t.series[key] = marks
 			if s.Kind == telemetry.Proposed && len(s.Marks) > 0 {
 				t.voters = j.Voters
@@ -79,11 +81,13 @@ func newTimeline(journals []Journal) *timeline {
 				}
 			}
 		}
+
 		read[j.Node], t.read[j.Node] = j.Now, micros(j.Now+j.Offset)
 		if j.Node != 0 {
 			end = max(end, micros(j.Now+j.Offset))
 		}
 	}
+
 	for i := len(journals) - 1; i >= 0 && !proposed && len(t.voters) == 0; i-- {
 		t.voters = journals[i].Voters
 	}
@@ -140,6 +144,7 @@ func (t *timeline) longestCommit(from, to Micros) *Commit {
 	longest := Micros(-1)
 	from = from - resolution - t.clockError
 	to += t.clockError
+
 	for _, node := range t.nodes() {
 		applied := t.of(node, telemetry.Applied, 0)
 		for _, p := range endingAfter(t.of(node, telemetry.Proposed, 0), from) {
@@ -154,6 +159,7 @@ func (t *timeline) longestCommit(from, to Micros) *Commit {
 			}
 		}
 	}
+
 	if longest < 0 {
 		return nil
 	}
@@ -190,16 +196,19 @@ func (t *timeline) commit(leader uint64, p mark) *Commit {
 		Write:     work(t.of(leader, telemetry.Wrote, 0), p.term, p.index, p.until),
 		Committed: covering(t.of(leader, telemetry.Committed, 0), p.term, p.index).at,
 	}
+
 	applied := t.of(leader, telemetry.Applied, 0)
 	if done := len(applied) - len(endingAfter(applied, p.at)); done > 0 && applied[done-1].index < p.index {
 		c.Pending = p.index - applied[done-1].index - 1
 	}
+
 	for _, node := range t.voters {
 		if path := t.path(leader, node, p.term, p.index); path != nil {
 			t.addWindowWait(c, path)
 			c.Paths = append(c.Paths, *path)
 		}
 	}
+
 	slices.SortStableFunc(c.Paths, func(a, b Path) int { return cmp.Compare(a.Acked, b.Acked) })
 	c.Apply.From = covering(applied, p.term, p.index).at
 	needed := len(t.voters) / 2
@@ -208,6 +217,7 @@ func (t *timeline) commit(leader uint64, p mark) *Commit {
 		needed++
 		written = 0
 	}
+
 	ready := max(written, c.Committed)
 	switch {
 	case len(t.voters) == 1:
@@ -216,6 +226,7 @@ func (t *timeline) commit(leader uint64, p mark) *Commit {
 		c.Quorum = c.Paths[needed-1].Node
 		ready = max(written, c.Paths[needed-1].Acked)
 	}
+
 	c.Apply = work(applied, p.term, p.index, ready)
 	return c
 }
@@ -227,9 +238,11 @@ func (t *timeline) path(leader, node, term, index uint64) *Path {
 	if sent.until == 0 || acked.at < sent.until {
 		return nil
 	}
+
 	p := &Path{Node: node, Released: sent.at, Sent: sent.until, Acked: acked.at}
 	received := covering(t.of(node, telemetry.Received, 0), term, index).at
 	write := work(t.of(node, telemetry.Wrote, 0), term, index, received)
+
 	// The follower's timestamps must lie within the round trip. If they do not, shift them by up to twice the clock error,
 	// or omit them.
 	shift := max(0, p.Sent-received) + min(0, p.Acked-write.To)
@@ -273,6 +286,7 @@ func (t *timeline) elections() (spans []Span) {
 			}
 		}
 	}
+
 	next := Micros(math.MaxInt64)
 	for _, term := range slices.Backward(slices.Sorted(maps.Keys(starts))) {
 		s := starts[term]
@@ -280,6 +294,7 @@ func (t *timeline) elections() (spans []Span) {
 			continue
 		}
 		next = s.To
+
 		for _, node := range t.nodes() {
 			received := t.of(node, telemetry.Received, 0)
 			// Ignore entries received after the first commit: a deposed leader that resumes may still send old entries.
@@ -288,9 +303,11 @@ func (t *timeline) elections() (spans []Span) {
 				s.From = max(s.From, received[n-1].at)
 			}
 		}
+
 		if s.From != 0 {
 			spans = append(spans, s)
 		}
 	}
+
 	return spans
 }

@@ -49,6 +49,7 @@ func Trace(w io.Writer, recordings []Recording) error {
 		}
 		t.spans(r)
 	}
+
 	return json.NewEncoder(w).Encode(map[string]any{"traceEvents": t.events, "displayTimeUnit": "ms"})
 }
 
@@ -57,6 +58,7 @@ func (t *tracer) slice(node uint64, thread, name string, from, to Micros, args m
 	if node != 0 {
 		process = fmt.Sprintf("%snode %d", t.prefix, node)
 	}
+
 	named := func(what, name string, pid, tid int) {
 		t.events = append(t.events,
 			traceEvent{Name: what, Phase: "M", Process: pid, Thread: tid, Args: map[string]any{"name": name}})
@@ -66,6 +68,7 @@ func (t *tracer) slice(node uint64, thread, name string, from, to Micros, args m
 		t.processes[process] = next()
 		named("process_name", process, t.processes[process], 0)
 	}
+
 	pid := t.processes[process]
 	key := [2]string{process, thread}
 	if t.threads[key] == 0 {
@@ -81,20 +84,24 @@ func (t *tracer) request(rank int, r *Request) {
 	for _, s := range criticalPath(r) {
 		t.slice(0, thread, s.stage.String(), s.from, s.to, map[string]any{"node": cmp.Or(s.node, s.peer)})
 	}
+
 	m := r.Commit
 	if m == nil {
 		return
 	}
+
 	add := func(node uint64, c cursor) {
 		for _, s := range c.segments {
 			t.slice(node, thread, s.stage.String(), s.from, s.to, map[string]any{"term": m.Term, "index": m.Index})
 		}
 	}
+
 	c := cursor{at: m.Proposed, end: m.Apply.To}
 	c.until(m.Batched, map[bool]stage{false: handoff, true: held}[m.Held], m.Leader, m.Leader)
 	if m.syncedFirst() { // otherwise the log write would overlap the apply stage
 		c.work(m.Write, m.Leader, writeQueue, write)
 	}
+
 	c.at = max(c.at, m.Committed)
 	c.work(m.Apply, m.Leader, applyQueue, apply)
 	add(m.Leader, c)

@@ -32,6 +32,7 @@ func (d *Diagnosis) addTrials(trials []result.Trial) {
 	if len(trials) == 0 {
 		return
 	}
+
 	total := len(trials)
 	trials = slices.DeleteFunc(trials, func(t result.Trial) bool {
 		kind, _ := faultkind.Find(t.Kind) // exclude full restarts and fault sequences, which are not single failovers
@@ -45,6 +46,7 @@ func (d *Diagnosis) addTrials(trials []result.Trial) {
 		d.Notes = append(d.Notes, fmt.Sprintf("%d of %d fault trials are not diagnosed, because they did not have a single "+
 			"failover.", total-len(trials), total))
 	}
+
 	l := ledger{}
 	for _, t := range trials {
 		at := t.LastAckUs
@@ -56,6 +58,7 @@ func (d *Diagnosis) addTrials(trials []result.Trial) {
 				left -= us
 			}
 		}
+
 		if t.CommitUs < 0 {
 			until(t.FirstAckUs, "without service while the leader changed")
 		} else {
@@ -65,6 +68,7 @@ func (d *Diagnosis) addTrials(trials []result.Trial) {
 		}
 		l[item{Unknown, 0, "apart from the leader change"}] += max(0, left) / float64(len(trials))
 	}
+
 	f := newFinding(Outage, l, l.of, facts{elections: len(trials)})
 	f.Summary = fmt.Sprintf("A failover stops the service for %v on average.", f.Time)
 	f.name(0)

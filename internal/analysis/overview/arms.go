@@ -39,6 +39,7 @@ func ArmName(arm *result.Arm) string {
 	} else if !OverTransport(arm) {
 		return arm.Name
 	}
+
 	for i, axis := range axes {
 		switch {
 		case axis == "transport" || axis == "stack":
@@ -49,6 +50,7 @@ func ArmName(arm *result.Arm) string {
 			rest = append(rest, "with hints")
 		}
 	}
+
 	return strings.TrimSpace(strings.ToUpper(name) + " " + strings.Join(rest, " "))
 }
 

@@ -91,9 +91,11 @@ func Read(dir string) (Index, error) {
 	if err := json.Unmarshal(data, &x); err != nil {
 		return x, fmt.Errorf("%s: %w", file, err)
 	}
+
 	if x.Schema != schema {
 		return x, fmt.Errorf("%s: schema %q: must be %s", file, x.Schema, schema)
 	}
+
 	for _, part := range x.Listed() {
 		if name := x.Parts[part]; !filepath.IsLocal(name) || name != filepath.Base(name) || name == "." {
 			return x, fmt.Errorf("%s: parts.%s %q: must be the name of a directory, without a path", file, part, name)

@@ -195,6 +195,7 @@ func (m *Member) Increase(q Quantity) (total Value, reset bool) {
 		}
 		before = &now
 	}
+
 	return total, reset
 }
 

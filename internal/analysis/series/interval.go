@@ -161,6 +161,7 @@ func decode(data []byte, arms int) ([][]Interval, error) {
 		}
 		all[i.Arm] = append(kept, i)
 	}
+
 	return all, nil
 }
 
@@ -177,6 +178,7 @@ func decodeLine(line []byte, arms int) (i Interval, err error) {
 	case i.NotOK < 0:
 		return i, fmt.Errorf("not_ok %d: want at least 0", i.NotOK)
 	}
+
 	if i.responses, err = hdrhistogram.DecodePacked([]byte(i.Responses)); err != nil {
 		return i, fmt.Errorf("responses: %w", err)
 	}

@@ -40,21 +40,25 @@ func stepOf(intervals []Interval, value func([]Interval) float64, steady bool) *
 			cost = c
 		}
 	}
+
 	if steady {
 		cost *= 1.25 // with noise, a step can fit a ramp slightly better than a line does
 	}
 	if at == 0 || cost >= deviation(detrended(logs)) {
 		return nil
 	}
+
 	before := median(logs[:at])
 	after := median(logs[at:])
 	size := math.Abs(after - before)
+
 	// A rise must last until the end of the run, and a fall must end below its start. Otherwise it belongs to an episode.
 	last := median(logs[len(logs)-sideMin:])
 	remaining := last - before
 	if after < before {
 		remaining = min(before, median(logs[:sideMin])) - last
 	}
+
 	noise := standardError(centered(logs[:at]), centered(logs[at:]))
 	gross := size >= math.Log(grossFactor) && separated(logs[:at], logs[at:])
 	significant := gross || size >= scoreMin*noise
@@ -94,6 +98,7 @@ func standardError(before, after []float64) float64 {
 	}
 	correlation += 2 * (1 + 3*correlation) / float64(n) // each fitted level biases the estimate downwards
 	correlation = min(max(0, correlation), correlationMax)
+
 	variance := 0.0
 	for _, side := range [][]float64{before, after} {
 		var innovations []float64

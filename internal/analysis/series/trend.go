@@ -46,6 +46,7 @@ func TrendsOf(run []Interval, quantiles ...float64) Trends {
 			all.Latency[q] = t
 		}
 	}
+
 	for _, id := range NodeIDs(run) {
 		if t, ok := trendOf(longestInOneRole(run, id), FillShare, func(block []Interval) float64 {
 			var bytes []float64
@@ -57,6 +58,7 @@ func TrendsOf(run []Interval, quantiles ...float64) Trends {
 			all.Memory[id] = t
 		}
 	}
+
 	return all
 }
 
@@ -67,6 +69,7 @@ func trendOf(intervals []Interval, fillShare float64, value func([]Interval) flo
 	if len(intervals) < Blocks*blockMin {
 		return t, false
 	}
+
 	var values []float64
 	kendall := 0
 	for _, block := range Split(intervals, Blocks) {
@@ -83,6 +86,7 @@ func trendOf(intervals []Interval, fillShare float64, value func([]Interval) flo
 		}
 		values = append(values, v)
 	}
+
 	t.Span = Span{intervals[0].FromUs, intervals[len(intervals)-1].ToUs}
 	t.First, t.Last = values[0], values[Blocks-1]
 	switch change := slopeOf(values) * (Blocks - 1) / median(values); {
@@ -91,10 +95,12 @@ func trendOf(intervals []Interval, fillShare float64, value func([]Interval) flo
 	case kendall <= -kendallMin && change <= -ChangeMin:
 		t.Direction = -1
 	}
+
 	filledUs := t.FromUs + min(int64(fillShare*float64(t.Us())), FillTimeMax.Microseconds())
 	for len(intervals) > 0 && intervals[0].FromUs < filledUs {
 		intervals = intervals[1:]
 	}
+
 	t.Step = stepOf(intervals, value, t.Direction != 0)
 	if t.Step != nil {
 		t.Direction = cmp.Compare(t.Step.After, t.Step.Before)
@@ -122,6 +128,7 @@ func longestInOneRole(run []Interval, id uint64) (longest []Interval) {
 			longest = run[from : k+1]
 		}
 	}
+
 	return longest
 }
 

@@ -26,6 +26,7 @@ func Worst(intervals []Interval, n int, faults bool) (worst []Stall) {
 			}
 		}
 	}
+
 	for _, i := range sorted {
 		if len(worst) == n || i.Slowest.Us() <= 0 {
 			break
@@ -36,6 +37,7 @@ func Worst(intervals []Interval, n int, faults bool) (worst []Stall) {
 			worst = append(worst, Stall{i, during(intervals, i.Slowest)})
 		}
 	}
+
 	return worst
 }
 
@@ -59,6 +61,7 @@ func during(intervals []Interval, op Span) (found []Activity) {
 			found[at].BusyUs = min(found[at].BusyUs+shared, op.Us()) // compactions can run concurrently
 		}
 	}
+
 	slices.SortStableFunc(found, func(a, b Activity) int { return cmp.Compare(b.BusyUs, a.BusyUs) })
 	return found
 }

@@ -66,6 +66,7 @@ func Choose(candidates []Candidate) Choice {
 			lowest = min(lowest, c.P99.Mean())
 		}
 	}
+
 	slower := make([]bool, len(candidates))
 	for i, c := range candidates {
 		if !c.measured() {
@@ -83,16 +84,19 @@ func Choose(candidates []Candidate) Choice {
 			likely = i
 		}
 	}
+
 	unknown := slices.ContainsFunc(candidates, func(c Candidate) bool { return !c.Overloaded && !c.measured() })
 	choice.Decided = chosen >= 0 && !unknown
 	if chosen < 0 {
 		chosen = likely
 	}
+
 	simpler := candidates
 	if chosen >= 0 {
 		choice.Stack = candidates[chosen].Stack
 		simpler = candidates[:chosen]
 	}
+
 	for i, c := range simpler {
 		if c.Overloaded || slower[i] {
 			choice.RuledOut = append(choice.RuledOut, c.Stack)

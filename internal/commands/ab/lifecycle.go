@@ -30,6 +30,7 @@ func (r *runner) start(ctx context.Context) (started clusters, err error) {
 			}
 		})
 	}
+
 	wg.Wait()
 	return started, firstError(errs)
 }

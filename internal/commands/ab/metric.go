@@ -92,6 +92,7 @@ func (m gated) sample(b *Block) (sample, bool) {
 	} else if m.AB.Load != "" {
 		phase = &b.Open
 	}
+
 	var values, logs [arms][]float64
 	for arm := range arms {
 		if m.ofTurn != nil {
@@ -108,6 +109,7 @@ func (m gated) sample(b *Block) (sample, bool) {
 			logs[arm] = append(logs[arm], m.sign()*math.Log(max(v, m.AB.Minimum)))
 		}
 	}
+
 	return sample{
 		paired: stats.NewBlock(logs[Base], logs[Control], logs[New]),
 		base:   (stats.TrimmedMean(values[Base]) + stats.TrimmedMean(values[Control])) / 2,

@@ -64,10 +64,12 @@ func (r *runner) phase(ctx context.Context, all clusters, l *load) (p Phase, err
 			return p, err
 		}
 	}
+
 	before, err := readCounts(ctx, all)
 	if err != nil {
 		return p, err
 	}
+
 	planned := time.Now().Add(time.Duration(r.Rounds*int(arms)) * r.Turn)
 	for i, order := range r.orders(r.Rounds) {
 		if i > 0 && i%ordersCount == 0 && time.Now().After(planned) {
@@ -85,10 +87,12 @@ func (r *runner) phase(ctx context.Context, all clusters, l *load) (p Phase, err
 			p.measured[arm] = append(p.measured[arm], more[arm]...)
 		}
 	}
+
 	after, err := readCounts(ctx, all)
 	if err != nil {
 		return p, err
 	}
+
 	for arm := range arms {
 		ok, _ := p.operations(arm)
 		if ok == 0 {
@@ -102,6 +106,7 @@ func (r *runner) phase(ctx context.Context, all clusters, l *load) (p Phase, err
 		}
 		p.Totals[arm].Values = values
 	}
+
 	return p, nil
 }
 
@@ -141,6 +146,7 @@ func (r *runner) round(
 		if round.Turns[arm], measured[arm], err = runTurn(ctx, c, l.Options, operations, limit); err != nil {
 			return nil, blame(arm, err)
 		}
+
 		if arm != New {
 			l.rates = append(l.rates, round.Turns[arm].throughput())
 		}
@@ -149,6 +155,7 @@ func (r *runner) round(
 		}
 		return c.PIDs(), nil
 	})
+
 	return round, measured, err
 }
 

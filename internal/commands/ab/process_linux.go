@@ -22,6 +22,7 @@ func processCounts(pids []int) map[string]float64 {
 		counts[Syscalls] += float64(io.SyscR + io.SyscW)
 		counts[WrittenBytes] += float64(io.WChar)
 	}
+
 	if used, ok := turns.CPUTime(pids); ok {
 		counts[CPU] = float64(used.Microseconds())
 	}

@@ -31,6 +31,7 @@ func (r *runner) profile(ctx context.Context, all clusters, l *load) (base, cand
 			return err
 		})
 	})
+
 	observers.Go(func() {
 		diagnosisErr = all.each(func(arm Arm, c Cluster) (err error) {
 			if diagnoser, ok := c.(Diagnoser); ok {
@@ -39,6 +40,7 @@ func (r *runner) profile(ctx context.Context, all clusters, l *load) (base, cand
 			return err
 		})
 	})
+
 	// The load stops when profiling ends. Running it during the download of the profiles would inflate Operations.
 	_, profiler := all[New].(Profiler)
 	_, diagnoser := all[New].(Diagnoser)
@@ -49,6 +51,7 @@ func (r *runner) profile(ctx context.Context, all clusters, l *load) (base, cand
 			profiles[arm].Operations += turn.OK
 		}
 	}
+
 	observers.Wait()
 	return profiles[Base], profiles[New], errors.Join(err, profileErr, diagnosisErr)
 }

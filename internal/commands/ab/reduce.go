@@ -89,6 +89,7 @@ func halted(pauses []hostwatch.Span, operations []operation) (parts []hostwatch.
 			}
 		}
 	}
+
 	return parts
 }
 

@@ -75,6 +75,7 @@ func (o Options) Validate() error {
 		errs.Check(t.Every <= o.Open, "--open-loop: %v, want at least the period of the task %s (%v)",
 			o.Open, t.Name, t.Every)
 	}
+
 	errs.Check(o.Budget >= time.Second && o.Budget <= 24*time.Hour, "--budget: %v, want 1s to 24h", o.Budget)
 	errs.Check(o.Profile >= 0 && o.Profile <= time.Minute && o.Profile%time.Second == 0,
 		"--cpu-profile: %v, want whole seconds from 0s to 1m", o.Profile)
@@ -109,6 +110,7 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	if err := o.Validate(); err != nil {
 		return Result{}, err
 	}
+
 	r := &runner{Options: o, random: rand.New(rand.NewPCG(o.Seed, 0)), clock: loadgen.NewClock(), began: time.Now()}
 	r.result.Verdict = Decide(nil, o.Limits)
 	for {
@@ -133,10 +135,12 @@ func (r *runner) block(ctx context.Context) (last bool, err error) {
 	if err != nil {
 		return false, err
 	}
+
 	var b Block
 	if b.Serial, err = r.phase(ctx, clusters, r.serialLoad()); err != nil {
 		return false, err
 	}
+
 	traceStages(ctx, clusters, &b.Serial)
 	concurrent := r.concurrentLoad()
 	if b.Concurrent, err = r.phase(ctx, clusters, concurrent); err != nil {
@@ -145,15 +149,18 @@ func (r *runner) block(ctx context.Context) (last bool, err error) {
 	if err := r.openPhase(ctx, clusters, concurrent, &b); err != nil {
 		return false, err
 	}
+
 	measured := r.clock.Now()
 	if err := countSeries(ctx, clusters, r.serialLoad(), &b.Serial); err != nil {
 		return false, err
 	}
+
 	b.reduce(r.hostPauses(r.clock.At(began), measured))
 	took := time.Since(began)
 	b.Seconds = took.Seconds()
 	r.result.Blocks = append(r.result.Blocks, b)
 	r.result.Elapsed = time.Since(r.began)
+
 	// Start another block only if it is likely to finish within the budget, because a partial block is discarded.
 	spent := r.result.Elapsed+took*3/2 > r.Budget
 	r.result.Verdict = decide(r.result.Blocks, r.Limits, spent)

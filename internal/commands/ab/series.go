@@ -25,6 +25,7 @@ func countSeries(ctx context.Context, all clusters, l *load, into *Phase) error 
 		if !ok {
 			return nil
 		}
+
 		plain, err := quickWriteUs(ctx, c, l)
 		if err != nil {
 			return err
@@ -32,6 +33,7 @@ func countSeries(ctx context.Context, all clusters, l *load, into *Phase) error 
 		if math.IsNaN(plain) {
 			return nil
 		}
+
 		delay := min(seriesDelayMax, max(seriesDelayMin, time.Duration(seriesDelayFactor*plain)*time.Microsecond))
 		for _, name := range []string{FsyncsInSeries, RoundTripsInSeries} {
 			undo, err := delayer.Delay(ctx, name, delay)
@@ -47,6 +49,7 @@ func countSeries(ctx context.Context, all clusters, l *load, into *Phase) error 
 				into.Totals[arm].Values[name] = max(0, math.Floor((delayed-plain)/float64(delay.Microseconds())+0.3))
 			}
 		}
+
 		return nil
 	})
 }

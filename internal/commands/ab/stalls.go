@@ -37,9 +37,11 @@ func observe(blocks []Block) (o Observation) {
 				o.Connections.Add(turn.Connections)
 			}
 		}
+
 		if b.Rate == 0 {
 			continue
 		}
+
 		o.Rate += b.Rate / float64(len(blocks))
 		o.PausedSeconds += b.PausedSeconds
 		ok, failed := b.Open.operations(New)
@@ -47,12 +49,14 @@ func observe(blocks []Block) (o Observation) {
 		for _, p := range b.phases() {
 			o.Seconds += p.seconds(New)
 		}
+
 		for arm, totals := range b.Open.Totals {
 			if totals.Values[Stalls] > 0 {
 				o.Stalled[arm]++
 			}
 		}
 	}
+
 	return o
 }
 
@@ -83,17 +87,20 @@ func gateStalls(row *Row, m gated, blocks []Block, comparisons int) Outcome {
 			}
 		}
 	}
+
 	row.Base, row.New = (pooled[Base]+pooled[Control])/2, pooled[New]
 	row.Ratio = max(m.AB.Minimum, row.New) / max(m.AB.Minimum, row.Base)
 	row.Low = 0
 	row.High = 0
 	row.Detectable = 0
+
 	// Unless the metric is named, the margin is one standard error, so that one chance stall does not cost minutes.
 	margin := math.Sqrt(float64(count))
 	if row.Required {
 		_, high := stats.Poisson(count)
 		margin = high - float64(count)
 	}
+
 	perStall := max(excess/float64(max(1, count)), 100*StallMin.Seconds()/max(seconds, observedMin))
 	switch {
 	case len(blocks) < stats.BlocksMin:
@@ -105,5 +112,6 @@ func gateStalls(row *Row, m gated, blocks []Block, comparisons int) Outcome {
 	case evidence >= float64(comparisons)/stats.FalseAlarmRate:
 		return Regression
 	}
+
 	return Suspected
 }

@@ -44,6 +44,7 @@ type turnRecorder struct {
 func (t *turnRecorder) Record(op *loadgen.Op) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	measured := operation{Span: hostwatch.Span{From: op.Intended, To: op.Done}}
 	if op.Outcome == loadgen.OK {
 		t.turn.OK++
@@ -51,11 +52,13 @@ func (t *turnRecorder) Record(op *loadgen.Op) {
 		t.turn.Failed++
 		measured.penalty = max(0, op.Deadline-op.Done)
 	}
+
 	t.turn.Connections.Record(op.Conns, op.Depth)
 	if len(t.operations) == 0 {
 		t.first = op.Intended
 		t.expire()
 	}
+
 	t.first = min(t.first, op.Intended)
 	t.last = max(t.last, op.Done)
 	t.operations = append(t.operations, measured)
@@ -71,6 +74,7 @@ func runTurn(
 ) (Turn, []operation, error) {
 	limited, stop := context.WithCancel(ctx)
 	defer stop()
+
 	t := &turnRecorder{enough: operations - o.Clients, stop: stop, expire: func() { time.AfterFunc(limit, stop) }}
 	var recorder loadgen.Recorder = t
 	if observer, ok := c.(Observer); ok {
@@ -78,6 +82,7 @@ func runTurn(
 		defer stopObserving()
 		recorder = loadgen.Tee(t, also)
 	}
+
 	generator, err := loadgen.New(o, c.Target(), recorder)
 	if err == nil {
 		err = generator.Run(limited)
@@ -85,6 +90,7 @@ func runTurn(
 	if err := cmp.Or(ctx.Err(), c.Err(), err); err != nil {
 		return Turn{}, nil, err
 	}
+
 	t.turn.Seconds = max(time.Microsecond, t.last-t.first).Seconds()
 	t.turn.P50Us = stats.Median(latencies(t.operations, nil))
 	return t.turn, t.operations, nil

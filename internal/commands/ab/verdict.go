@@ -30,10 +30,12 @@ func (l Limits) Validate() error {
 		_, must, _ := l.of(m)
 		required = required || must
 	}
+
 	for name := range l.Named {
 		valid.OneOf(&errs, "--max-regression", name, MetricNames()...)
 		errs.Check(!slices.Contains(l.Ignored, name), "--ignore: %s also has a limit of its own", name)
 	}
+
 	for _, name := range l.Ignored {
 		valid.OneOf(&errs, "--ignore", name, MetricNames()...)
 	}
@@ -146,6 +148,7 @@ func decide(blocks []Block, limits Limits, last bool) Verdict {
 			comparisons++
 		}
 	}
+
 	v := Verdict{Outcome: Pass, Blocks: len(blocks), FailedShare: failedShares(blocks), Observed: observe(blocks)}
 	observing := false
 	whole := withPauses(blocks)
@@ -161,6 +164,7 @@ func decide(blocks []Block, limits Limits, last bool) Verdict {
 		v.final = v.final || (row.Required && row.Outcome == NotAvailable)
 		observing = observing || (m.Name == Stalls && row.Outcome == Inconclusive)
 	}
+
 	v.final = v.final || last || v.Outcome == Regression || (v.Outcome == Pass && !observing)
 	if v.Outcome != Regression && slices.Max(v.FailedShare[:]) > FailedShareMax {
 		v.Outcome = Invalid
@@ -183,19 +187,23 @@ func newRow(m gated, blocks []Block, samples []sample, limits Limits, comparison
 		Limit:          limit,
 		Outcome:        NotAvailable,
 	}
+
 	if len(samples) == 0 {
 		return row
 	}
+
 	var sequence stats.Sequence
 	row.Base, row.New, sequence = summarize(samples)
 	if last {
 		sequence = sequence.LastLook()
 	}
+
 	outcome, detectable := sequence.Gate(math.Log1p(row.Limit), comparisons)
 	row.Outcome, row.Ratio, row.Noise = Outcome(outcome), math.Exp(m.sign()*sequence.Mean), math.Expm1(sequence.Noise)
 	if d := math.Expm1(detectable); !math.IsInf(d, 0) {
 		row.Detectable = d
 	}
+
 	low, high := sequence.Interval()
 	if a, b := math.Exp(m.sign()*low), math.Exp(m.sign()*high); !math.IsInf(a+b, 0) {
 		row.Low = min(a, b)
@@ -207,6 +215,7 @@ func newRow(m gated, blocks []Block, samples []sample, limits Limits, comparison
 	if ignored {
 		row.Outcome = Ignored
 	}
+
 	return row
 }
 
@@ -264,11 +273,13 @@ func CompareStages(blocks []Block) (changes []StageChange) {
 			}
 		}
 	}
+
 	for name, of := range samples {
 		base, candidate, sequence := summarize(of)
 		low, high := sequence.Interval()
 		changes = append(changes, StageChange{name, base, candidate, sequence.Mean, low > 0 || high < 0})
 	}
+
 	slices.SortFunc(changes, func(a, b StageChange) int {
 		return cmp.Or(cmp.Compare(b.ChangeUs, a.ChangeUs), cmp.Compare(a.Name, b.Name))
 	})

@@ -102,6 +102,7 @@ func For(ctx context.Context, o Options) (Answer, error) {
 	if err := o.Validate(); err != nil {
 		return Answer{}, err
 	}
+
 	o = o.withDefaults()
 	a := Answer{Options: o, NoLab: errors.New("--lab measures TLS and QUIC, in about three minutes")}
 	if o.Transports != nil {
@@ -111,6 +112,7 @@ func For(ctx context.Context, o Options) (Answer, error) {
 	if err := ctx.Err(); err != nil {
 		return a, context.Cause(ctx)
 	}
+
 	acceptable := func(p Price) bool { return p.Spurious.High <= o.Needless }
 	for _, t := range candidates(o) {
 		o.Progress(fmt.Sprintf("simulating election timeouts of %s", t))
@@ -123,6 +125,7 @@ func For(ctx context.Context, o Options) (Answer, error) {
 			break // longer timeouts only lengthen the outage
 		}
 	}
+
 	makeMonotone(a.Prices)
 	a.Best = slices.IndexFunc(a.Prices, acceptable)
 	return a, nil

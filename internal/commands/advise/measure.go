@@ -44,6 +44,7 @@ func Measure(ctx context.Context, to []string) (slowest Network, all []RoundTrip
 			}
 			times[i] = time.Since(began).Round(time.Microsecond)
 		}
+
 		times = times[1:]
 		slices.Sort(times)
 		r := RoundTrips{address, times[0], times[measured/2], times[measured*9/10-1], times[measured-1]}
@@ -52,6 +53,7 @@ func Measure(ctx context.Context, to []string) (slowest Network, all []RoundTrip
 			slowest = Network{RoundTrip: r.Median, Jitter: min(r.Median, r.P90-r.Median)}
 		}
 	}
+
 	slowest.RoundTrip = max(slowest.RoundTrip, RoundTripMin) // lower values give the same advice
 	return slowest, all, nil
 }

@@ -44,6 +44,7 @@ func ParsePauses(text string) (Pauses, error) {
 		p.Source = "assumed, for a busy shared host"
 		list = busyHost
 	}
+
 	for part := range strings.SplitSeq(list, ",") {
 		lengthText, everyText, _ := strings.Cut(strings.TrimSpace(part), "/")
 		length, lengthErr := time.ParseDuration(lengthText)
@@ -54,6 +55,7 @@ func ParsePauses(text string) (Pauses, error) {
 		}
 		p.Classes = append(p.Classes, Pause{Length: length, Every: every})
 	}
+
 	if len(p.Classes) > pauseClassesMax {
 		return Pauses{}, fmt.Errorf("--pauses: %d items, want at most %d", len(p.Classes), pauseClassesMax)
 	}
@@ -127,6 +129,7 @@ func (h *pauseHistogram) pauses(length time.Duration, assumed Pauses) Pauses {
 			count += b.count
 		}
 	}
+
 	p.Source = fmt.Sprintf("measured on this host: %d of %v or more in %s", count, pauseMin, short(length))
 	rare := slices.DeleteFunc(slices.Clone(assumed.Classes), func(c Pause) bool { return c.Every <= length })
 	if len(rare) > 0 {

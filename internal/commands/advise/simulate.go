@@ -55,6 +55,7 @@ func (o Options) classes(t election.Timeouts, retransmit time.Duration) []class 
 		c.Pause = pause.Length
 		all = append(all, c)
 	}
+
 	loss, rounds := o.Network.Loss, float64(day)/float64(t.Heartbeat())
 	// chance is the probability that a heartbeat or its reply is lost exactly k times.
 	chance := func(k int) float64 { return 2 * math.Pow(loss, float64(k)) * (1 - loss) }
@@ -69,6 +70,7 @@ func (o Options) classes(t election.Timeouts, retransmit time.Duration) []class 
 			all = append(all, c)
 		}
 	}
+
 	return slices.DeleteFunc(all, class.Harmless)
 }
 
@@ -81,6 +83,7 @@ func spurious(ctx context.Context, classes []class, limit float64) (total Estima
 			total.High = math.Inf(1)
 			break
 		}
+
 		share := Estimate{High: 1}
 		// A very rare class is not simulated. Its entire rate is added to the upper bound instead.
 		for n, hits, slack := 0, 0, max(total.Value/100, 1e-3); n < eventsMax && c.perDay*(share.High-share.Low) > slack; {
@@ -97,10 +100,12 @@ func spurious(ctx context.Context, classes []class, limit float64) (total Estima
 			}
 			slack = max((total.Value+c.perDay*share.Value)/4, 0.02)
 		}
+
 		total.Value += c.perDay * share.Value
 		total.Low += c.perDay * share.Low
 		total.High += c.perDay * share.High
 	}
+
 	return total, events, nil
 }
 
@@ -125,6 +130,7 @@ func (o Options) outages(
 		loss.LossOneIn = int(min(math.Round(1/o.Network.Loss), math.MaxInt32))
 		loss.LossDelay = retransmit
 	}
+
 	times, err := simulate(ctx, 0, o.Trials, func(seed uint64) (float64, error) {
 		trial, err := election.Failover(o.model(), t, loss, seed)
 		if trial.Commit < 0 { // no commit occurred: sort this trial after all others
@@ -135,6 +141,7 @@ func (o Options) outages(
 	if err != nil {
 		return p50, p95, err
 	}
+
 	slices.Sort(times)
 	return quantile(times, 0.5), quantile(times, 0.95), nil
 }

@@ -24,9 +24,11 @@ func (a Answer) String() string {
 	for _, m := range a.Options.Measured {
 		fmt.Fprintln(&b, m)
 	}
+
 	if len(a.Options.Measured) > 0 {
 		b.WriteString("The advice is for the slowest host. Loss and bandwidth were not measured.\n\n")
 	}
+
 	fmt.Fprintf(&b, "%s\n%s %s\n%s\n\n", a.elections(), a.transports(), defaultStack, a.window())
 	if a.Best >= 0 {
 		best := a.Prices[a.Best]
@@ -38,6 +40,7 @@ func (a Answer) String() string {
 		}
 		b.WriteString("\n")
 	}
+
 	t := format.Table("", 4, "election timeout", "median outage, s", "p95 outage, s", "spurious elections per day")
 	events := 0
 	for i, p := range a.Prices {
@@ -49,6 +52,7 @@ func (a Answer) String() string {
 			table.Of(p.perDay()+mark))
 		events += p.Events
 	}
+
 	b.WriteString(t.Text())
 	fmt.Fprintf(&b, "\nSimulated: %d crashes per row, and %d pauses and losses in total.\n"+
 		"The brackets are 95%% confidence intervals. They do not cover errors in these assumptions:\n\n%s",
@@ -145,10 +149,12 @@ func (a Answer) transports() string {
 	if len(a.Transports) == 0 {
 		return fmt.Sprintf("Transport: not measured (%v).", a.NoLab)
 	}
+
 	var parts []string
 	for _, t := range a.Transports {
 		parts = append(parts, fmt.Sprintf("%.0f ms over %s", t.P99, t.Name))
 	}
+
 	measured := "the p99 commit latency was " + strings.Join(parts, ", ")
 	switch best, outcome := a.transport(); {
 	case outcome == stats.Better:
@@ -175,6 +181,7 @@ func (a Answer) window() string {
 		return fmt.Sprintf("Window: set raft.inflight_bytes_max: %d, the bandwidth-delay product of this link. The "+
 			"default of 8 MiB allows only %.0f MB/s.", product, carried/1e6)
 	}
+
 	return fmt.Sprintf("Window: keep the default. With 8 MiB in flight, each follower can receive up to %.0f MB/s at "+
 		"this round-trip time.", carried/1e6)
 }

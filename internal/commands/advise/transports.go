@@ -36,12 +36,14 @@ func Lab(executable string) func(context.Context, Network) ([]Transport, error) 
 			return nil, err
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+
 		file := filepath.Join(dir, "advise.yaml")
 		out := filepath.Join(dir, "out")
 		text := fmt.Sprintf(transportsScenario, n.RoundTrip/2, n.Jitter/2, n.Loss, bench.Bandwidth(n.Bandwidth))
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			return nil, err
 		}
+
 		cmd := program.Pin(exec.CommandContext(ctx, executable, "bench", file, "-o", out, "-q"))
 		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // lets raftmark stop its children
 		cmd.WaitDelay = time.Minute
@@ -50,6 +52,7 @@ func Lab(executable string) func(context.Context, Network) ([]Transport, error) 
 		if err != nil || ctx.Err() != nil {
 			return nil, errors.Join(runErr, fmt.Errorf("raftmark bench: %s", lastLine(said)))
 		}
+
 		for i := range measured.Summary.Arms {
 			t, err := transportOf(&measured.Summary.Arms[i])
 			if err != nil {

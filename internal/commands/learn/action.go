@@ -44,6 +44,7 @@ func parseActions(text string, nodes int) ([]action, error) {
 	if count := strings.Count(text, "_") + 1; count > actionsMax {
 		return nil, fmt.Errorf("%d actions, want at most %d: restart the scene", count, actionsMax)
 	}
+
 	var actions []action
 	earliest := 0
 	for word := range strings.SplitSeq(text, "_") {
@@ -54,6 +55,7 @@ func parseActions(text string, nodes int) ([]action, error) {
 		actions = append(actions, a)
 		earliest = a.step
 	}
+
 	return actions, nil
 }
 
@@ -65,6 +67,7 @@ func parseAction(word string, earliest, nodes int) (a action, err error) {
 		}
 		return n
 	}
+
 	fields := append(strings.Split(word, "."), "")
 	a.step, a.verb = number("the step", fields[0], earliest, actionStepMax), fields[1]
 	count, known := arity[a.verb]
@@ -80,6 +83,7 @@ func parseAction(word string, earliest, nodes int) (a action, err error) {
 	case count == 1:
 		a.a = number("a node", fields[2], 1, nodes)
 	}
+
 	return a, err
 }
 

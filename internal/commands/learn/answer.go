@@ -42,6 +42,7 @@ func (a *answer) play(query string) error {
 	if err != nil {
 		return fmt.Errorf("read the address: %w", err)
 	}
+
 	id := values.Get("scene")
 	for _, l := range a.Lessons {
 		for _, c := range l.Scenes {
@@ -56,5 +57,6 @@ func (a *answer) play(query string) error {
 			return err
 		}
 	}
+
 	return fmt.Errorf("unknown scene %.40q", id)
 }

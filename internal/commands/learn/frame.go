@@ -58,6 +58,7 @@ func (s *simulation) frame(say string) frame {
 	if v := s.world.Check.Violation; v != nil {
 		f.Violated, f.Violation = nameOf(simworld.Rule(v.Rule)), v.Error()
 	}
+
 	for _, n := range s.nodes {
 		f.Upto = max(f.Upto, n.log().LastIndex())
 	}
@@ -70,11 +71,13 @@ func (s *simulation) frame(say string) frame {
 			}
 		}
 	}
+
 	if leader := s.world.Leader(); leader != nil && !s.stopped() {
 		for _, p := range leader.Core.Status().Peers {
 			f.Nodes[p.ID-1].Progress = clusterview.ProgressOf(p, leader.Core.LastIndex(), leader.Config.InflightMessagesMax)
 		}
 	}
+
 	for i := range s.packets {
 		f.Messages = append(f.Messages, s.packets[i].view())
 	}
@@ -102,12 +105,14 @@ func (s *simulation) viewOf(n *node, after raft.Index) clusterview.Node {
 		Durable: log.LastIndex(),
 		Applied: n.Applied,
 	}
+
 	for i := after; i < v.Last; i++ {
 		v.Log = append(v.Log, clusterview.Run{After: i, Upto: i + 1, Term: log.Entries[i].Term, Label: label(log.Entries[i])})
 	}
 	if n.slow {
 		v.Fault = "slow disk"
 	}
+
 	configuration := log.Configuration().Configuration
 	if s.scene.joining > 0 && !configuration.IsZero() {
 		v.Facts = append(v.Facts, "members "+configuration.String())
@@ -117,12 +122,14 @@ func (s *simulation) viewOf(n *node, after raft.Index) clusterview.Node {
 	if !n.Up() {
 		return v
 	}
+
 	now := n.Core.Status()
 	v.Role = now.Role.String()
 	v.Term = now.Term
 	v.Vote = now.Vote
 	v.Commit = now.CommitIndex
 	v.Durable = now.DurableIndex
+
 	switch member, known := configuration.Member(n.ID); {
 	case !known:
 		v.Role = "joining"
@@ -191,6 +198,7 @@ func (p *packet) view() clusterview.Message {
 		v.Label = "yes"
 		detail = ": granted"
 	}
+
 	v.Text = fmt.Sprintf("%v (term %d)%s", p.Kind, p.Term, detail)
 	return v
 }

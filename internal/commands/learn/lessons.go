@@ -233,6 +233,7 @@ func burst(id, title string, entriesPerMessage, window int, introduction, conclu
 	for range 5 {
 		story = append(story, beat{do: "write.1"})
 	}
+
 	return scene{
 		ID:     id,
 		Title:  title,

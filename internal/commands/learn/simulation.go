@@ -68,6 +68,7 @@ func newSimulation(c *scene) (*simulation, error) {
 			s.world.Check.Given(&n.Node)
 		}
 	}
+
 	for _, n := range s.nodes {
 		s.start(n)
 	}
@@ -77,6 +78,7 @@ func newSimulation(c *scene) (*simulation, error) {
 			s.advance()
 		}
 	}
+
 	s.step = 0
 	s.batches = 0
 	s.events = nil
@@ -137,12 +139,14 @@ func (s *simulation) advance() {
 	s.events = nil
 	arrived := slices.Clone(s.packets)
 	s.packets = slices.DeleteFunc(s.packets, func(p packet) bool { return p.lost || p.due <= s.step })
+
 	for _, p := range arrived {
 		if n := s.node(p.To); !p.lost && p.due <= s.step && n.Up() && !s.stopped() {
 			s.world.Receive(&n.Node, &p.Message, p.sum)
 			s.process(n)
 		}
 	}
+
 	for _, n := range s.nodes {
 		if n.Up() && n.flushing > 0 && n.flushDue <= s.step && !s.stopped() {
 			s.finishFlush(n)
@@ -173,6 +177,7 @@ func (s *simulation) process(n *node) {
 			}
 			s.world.Take(&n.Node)
 		}
+
 		s.world.Check.Observe(&n.Node)
 		if n.Seen.Role != before.Role || n.Seen.Term != before.Term {
 			s.note("Node %d is %v in term %d.", n.ID, n.Seen.Role, n.Seen.Term)
@@ -183,12 +188,14 @@ func (s *simulation) process(n *node) {
 		if len(n.Jobs) == 0 || s.stopped() {
 			break
 		}
+
 		job := simworld.Pop(&n.Jobs).Apply
 		if span, ok := s.world.ToApply(&n.Node, job); ok && s.world.Apply(&n.Node, span, nil) {
 			s.world.Check.SameState(&n.Node)
 		}
 		n.Core.Applied(job.Upto)
 	}
+
 	if n.flushing == 0 && len(n.Disk.Writes) > 0 {
 		n.flushing = len(n.Disk.Writes)
 		n.flushDue = s.step + 1

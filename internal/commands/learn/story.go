@@ -144,34 +144,40 @@ func (c *scene) play(actions []action) ([]frame, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var frames []frame
 	story := c.story
 	end := storyStepsMax
 	if len(actions) > 0 {
 		end = actions[len(actions)-1].step + freeSteps
 	}
+
 	for {
 		say := ""
 		if !s.free && len(story) > 0 && (story[0].when == nil || story[0].when(s)) {
 			say = s.perform(story[0])
 			story = story[1:]
 		}
+
 		for ; len(actions) > 0 && actions[0].step == s.step && !s.stopped(); actions = actions[1:] {
 			s.free = true
 			say = ""
 			s.do(actions[0])
 		}
+
 		frames = append(frames, s.frame(say))
 		if s.stopped() || s.step >= end || (len(story) == 0 && len(actions) == 0 && !s.free) {
 			break
 		}
 		s.advance()
 	}
+
 	// Give all frames the same number of log columns, so that entries do not move on screen as the logs grow.
 	columns := raft.Index(columnsMin)
 	for i := range frames {
 		columns = max(columns, frames[i].Upto-frames[i].After)
 	}
+
 	for i := range frames {
 		frames[i].Upto = frames[i].After + columns
 	}

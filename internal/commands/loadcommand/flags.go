@@ -62,6 +62,7 @@ func (f *loadFlags) bind(cmd *cobra.Command) {
 	flags.StringVar(&f.progress, "progress", "auto", "progress format: auto, plain or json")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "do not show progress")
 	flags.BoolVar(&f.json, "json", false, "print the summary as JSON")
+
 	if f.to.Bind != nil {
 		f.to.Bind(cmd)
 	}
@@ -90,6 +91,7 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 		"--closed with --rate %v: use only one of them", f.rate)
 	errs.Check(!changed("clients") || load.Closed || f.rate.Max,
 		"--clients = %d in an open loop: add --closed", load.Clients)
+
 	for name, zero := range map[string]bool{ // reject 0, which would silently select the default
 		"clients":      load.Clients == 0,
 		"max-inflight": load.InflightMax == 0,
@@ -97,6 +99,7 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 	} {
 		errs.Check(!zero, "--%s = 0: want above 0", name)
 	}
+
 	errs.Check(f.progress == "auto" || f.progress == "plain" || f.progress == "json",
 		"--progress = %q: want auto, plain or json", f.progress)
 	errs.Check(f.connect > 0, "--connect-timeout = %v: want above 0", f.connect)
@@ -110,6 +113,7 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 	if load.Workload.KeyPrefix == "" {
 		load.Workload.KeyPrefix = loadgen.FreshKeyPrefix()
 	}
+
 	load = load.WithDefaults()
 	pool, err := connpool.Parse(f.conns)
 	errs.Check(err == nil, "--conns = %v", err)
@@ -120,6 +124,7 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 		Clock: load.Clock,
 		Write: load.Workload.ReadShare < 1 || load.Workload.Preload,
 	}
+
 	errs.Check(len(f.addrs) > 0, "--%s: none given, want host:port,...", f.to.AddressFlag)
 	return load, reach, append(errs, flagNames(load.Validate()), f.to.Check(reach, load)).Err()
 }

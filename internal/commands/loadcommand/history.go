@@ -38,6 +38,7 @@ func openHistory(path string, verifies bool, load loadgen.Options) (h *history, 
 			return nil, fmt.Errorf("--verify: %w; set TMPDIR to a writable directory", err)
 		}
 	}
+
 	h = &history{seed: load.Seed}
 	if path != "" {
 		if h.writer, err = check.Create(path, load.Seed, load.Workload); err != nil {
@@ -48,6 +49,7 @@ func openHistory(path string, verifies bool, load loadgen.Options) (h *history, 
 		h.store = spill.New(os.TempDir(), spill.MemoryBytes, nil)
 		h.load = verify.New(load, h.store)
 	}
+
 	return h, nil
 }
 
@@ -56,6 +58,7 @@ func (h *history) warnIfDiskFull(f *loadFlags, notes io.Writer) {
 	if f.opts.Closed || f.opts.Duration == 0 {
 		return
 	}
+
 	warn := func(what, dir string, wanted float64, effect string) {
 		var disk unix.Statfs_t
 		if unix.Statfs(dir, &disk) != nil {
@@ -66,6 +69,7 @@ func (h *history) warnIfDiskFull(f *loadFlags, notes io.Writer) {
 				what, wanted/1e6, dir, free/1e6, effect)
 		}
 	}
+
 	if h.writer != nil && h.writer.Regular() { // a pipe or device needs no disk space
 		warn("the history", filepath.Dir(h.writer.Path()), historyOpBytes*f.opts.Operations(), "it will be incomplete")
 	}
@@ -127,6 +131,7 @@ func (h *history) complete(ctx context.Context, r *loadRun) {
 		if r.opts.Duration == 0 {
 			ctx = context.WithoutCancel(ctx) // the interrupt only ends the load; still verify
 		}
+
 		lost := check.LostReport{Dropped: stuck}
 		err = h.readBack(ctx, r, &lost)
 		if err != nil {
@@ -136,10 +141,12 @@ func (h *history) complete(ctx context.Context, r *loadRun) {
 			err = nil
 			r.report.Interrupted = true
 		}
+
 		lost.Unread += int(r.evictions.Excused())
 		lost.Keys += int(r.evictions.Excused())
 		r.report.Verified = &lost
 	}
+
 	if h.store != nil {
 		// Operations that could not be written stayed in memory, and unreadable ones count as dropped.
 		if err := h.store.Close(); err != nil {

@@ -17,6 +17,7 @@ func startLoadProgress(f *loadFlags, g *loadgen.Generator, target Target, w io.W
 	if f.quiet {
 		return func() {}
 	}
+
 	show, end := loadProgressShow(f.progress, g, w)
 	stopped := make(chan struct{})
 	var work sync.WaitGroup
@@ -33,6 +34,7 @@ func startLoadProgress(f *loadFlags, g *loadgen.Generator, target Target, w io.W
 			}
 		}
 	})
+
 	return func() {
 		close(stopped)
 		work.Wait()
@@ -52,11 +54,13 @@ func loadProgressShow(mode string, g *loadgen.Generator, w io.Writer) (
 			}{c, leader})
 		}, func() {}
 	}
+
 	of := ""
 	o := g.Options()
 	if o.Duration > 0 {
 		of = fmt.Sprintf(" of %v", o.Warmup+o.Duration)
 	}
+
 	line := statusline.New(w, mode == "plain")
 	return func(c loadgen.Counters, leader string) {
 		line.Show(fmt.Sprintf("%4.0fs%s  %s", c.At.Seconds(), of, loadProgressLine(c, leader)))
@@ -70,6 +74,7 @@ func loadProgressLine(c loadgen.Counters, leader string) string {
 	if c.Warmup {
 		phase = "warm-up  "
 	}
+
 	line := fmt.Sprintf("%s%d/s  p50 %s  p99 %s", phase, c.LastPerS, orDash(c.LastP50), orDash(c.LastP99))
 	for _, other := range []struct {
 		name string
@@ -79,6 +84,7 @@ func loadProgressLine(c loadgen.Counters, leader string) string {
 			line += fmt.Sprintf("  %s %d", other.name, other.n)
 		}
 	}
+
 	leader = cmp.Or(leader, "none")
 	return line + fmt.Sprintf("  in flight %d  ok %d of %d  leader %s", c.InFlight, c.OK, c.Offered, leader)
 }

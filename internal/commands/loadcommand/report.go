@@ -52,11 +52,13 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 	report.Stats.Self = r.generator.Self()
 	report.add("", r.host.Check(report.Stats))
 	report.add("", r.host.Between(report.Stats.From, report.Stats.To).Interruptions())
+
 	p50, ns := report.Stats.ServiceUs.P50, float64(r.fastest.ns.Load())
 	if p50 != nil && 1000**p50 < finding.QueueingMin*ns {
 		report.add("", []result.Finding{result.NewFinding(finding.ConcurrencyLimit, 0,
 			finding.Values{"clients": report.Options.Clients, "ratio": 1000 * *p50 / ns})})
 	}
+
 	values, many := finding.Misses(report.Stats.Hits, report.Stats.Misses, !r.opts.Workload.Preload && r.evictions == nil)
 	if many && !r.flags.allowMisses {
 		report.add("", []result.Finding{result.NewFinding(finding.ReadsMissed, 0, values)})
@@ -72,6 +74,7 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 	if offered := r.generator.Counters().Offered; offered > 0 {
 		report.CPUUsPerOp = float64(cpu.Nanoseconds()) / 1000 / float64(offered)
 	}
+
 	return report
 }
 
@@ -164,6 +167,7 @@ func (r Report) head(b *strings.Builder) {
 	} else {
 		fmt.Fprintf(b, "open loop, %s", o.ScheduleText())
 	}
+
 	w := o.Workload
 	keys := fmt.Sprintf("%d keys %s", w.Keys, w.KeyDist)
 	if w.KeyDist == loadgen.KeysHashed {
@@ -174,15 +178,18 @@ func (r Report) head(b *strings.Builder) {
 	if w.HotShare > 0 {
 		keys += fmt.Sprintf(" with %.4g %% on one", 100*w.HotShare)
 	}
+
 	mix := fmt.Sprintf("%.4g %% reads", 100*w.ReadShare)
 	if w.IncrShare+w.CASShare > 0 {
 		mix += fmt.Sprintf(", %.4g %% INCR, %.4g %% CAS", 100*w.IncrShare, 100*w.CASShare)
 	}
+
 	fmt.Fprintf(b, ", %.3g s after %v warm-up, payload %s, %s, %s, seed %d\n",
 		r.Stats.DurationS, o.Warmup, w.PayloadText(), keys, mix, o.Seed)
 	if r.Stats.Connections.N > 0 {
 		fmt.Fprintln(b, r.Stats.Connections)
 	}
+
 	fmt.Fprintf(b, "leader at the end %s", cmp.Or(r.Leader, "none"))
 	if r.SameHost {
 		b.WriteString("; client and servers share this host")
@@ -204,6 +211,7 @@ func (r Report) table(b *strings.Builder) {
 		fmt.Fprintf(t, "%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t\n", name, q.N, latency(q.Min), latency(q.P50),
 			latency(q.P90), latency(q.P95), latency(q.P99), latency(q.P999), most)
 	}
+
 	s := r.Stats
 	censored := s.Censored > 0 || s.Capped > 0
 	row("response", s.ResponseUs, censored)
@@ -211,6 +219,7 @@ func (r Report) table(b *strings.Builder) {
 		row("reads", s.ReadResponseUs, censored)
 		row("writes", s.WriteResponseUs, censored)
 	}
+
 	row("service", s.ServiceUs, s.Capped > 0)
 	row("send lag", s.SendLagUs, false)
 	if s.Failed > 0 {
@@ -227,6 +236,7 @@ func (r Report) stepTable(b *strings.Builder) {
 	if len(r.Steps) == 0 {
 		return
 	}
+
 	b.WriteByte('\n')
 	t := tabwriter.NewWriter(b, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(t, "step\toffered\tachieved\tnot ok\tlag p99\tp50\tp99\tmax\t")
@@ -238,6 +248,7 @@ func (r Report) stepTable(b *strings.Builder) {
 		fmt.Fprintf(t, "%d\t%.1f/s\t%.1f/s\t%d\t%s\t%s\t%s\t%s\t\n", i+1, s.OfferedPerS, s.AchievedPerS,
 			s.NotOK(), latency(s.SendLagUs.P99), latency(s.ResponseUs.P50), latency(s.ResponseUs.P99), most)
 	}
+
 	if more := len(r.Options.Steps) - loadgen.StepsReportedMax; more > 0 {
 		fmt.Fprintf(t, "and %d more\t\n", more)
 	}
@@ -274,6 +285,7 @@ func (r Report) counts(b *strings.Builder) {
 		s.OfferedPerS, s.AchievedPerS, s.OK, s.Failed, s.Unknown, s.Shed)
 	fmt.Fprintf(b, "attempts %d  redirects %d  late sends %d  generator CPU %.1f µs/op\n",
 		s.Attempts, s.Redirects, s.Late, r.CPUUsPerOp)
+
 	if s.Hits+s.Misses > 0 {
 		fmt.Fprintf(b, "read hits %d  misses %d\n", s.Hits, s.Misses)
 	}
@@ -291,6 +303,7 @@ func (r Report) counts(b *strings.Builder) {
 		fmt.Fprintf(b, "%d unsuccessful operations count in the response time as at least their timeout of %v\n",
 			s.Censored, r.Options.Timeout)
 	}
+
 	if s.Capped > 0 {
 		fmt.Fprintf(b, "%d latencies exceed the histogram range of %v\n", s.Capped, loadgen.HistogramMax)
 	}
@@ -305,15 +318,18 @@ func (r Report) verdict(b *strings.Builder) {
 			fmt.Fprintf(b, "  %s\n", example)
 		}
 	}
+
 	if r.Interrupted {
 		b.WriteString("INTERRUPTED: these are partial results\n")
 	}
+
 	for _, failure := range r.Failures {
 		fmt.Fprintf(b, "ERROR: %s\n", failure)
 	}
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(b, "warning: %s\n", warning)
 	}
+
 	for _, reason := range r.Invalid {
 		fmt.Fprintf(b, "INVALID: %s\n", reason)
 	}

@@ -48,10 +48,12 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 		defer r.history.end()
 		r.history.warnIfDiskFull(f, stderr)
 	}
+
 	if r.target, err = f.to.Open(f.reach); err != nil {
 		return exit.Usage(exit.OneLine(err))
 	}
 	defer func() { _ = r.target.Close() }() // a close error does not affect the results
+
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
@@ -63,6 +65,7 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	if r.generator, err = loadgen.New(f.opts, r.target, r.recorder()); err != nil {
 		return exit.Usage(exit.OneLine(err))
 	}
+
 	r.announce(ctx, stderr)
 	if ctx.Err() != nil {
 		r.evictions.Stop(ctx, 0)
@@ -72,20 +75,24 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 		r.host = hostwatch.StartOwn()
 		defer r.host.Stop()
 	}
+
 	stop := startLoadProgress(f, r.generator, r.target, stderr)
 	cpu := processCPU()
 	err = r.offer(ctx)
 	cpu = processCPU() - cpu
 	stop()
+
 	interrupted := errors.Is(err, context.Canceled)
 	if err != nil && !interrupted && r.generator.Counters().Offered == 0 {
 		r.evictions.Stop(ctx, 0)
 		return fmt.Errorf("offer load: %w", err)
 	}
+
 	r.report = newReport(r, interrupted, cpu)
 	if err != nil && !interrupted {
 		r.report.fail(fmt.Errorf("offer load: %w", err))
 	}
+
 	out := &fallbackWriter{to: stdout, notes: stderr, dirs: []string{".", os.TempDir()}}
 	if !f.json {
 		r.report.figures(out)
@@ -93,6 +100,7 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	if r.history != nil {
 		r.history.complete(ctx, r)
 	}
+
 	r.report.add("", r.evictions.Stop(ctx, 0))
 	if f.json {
 		r.report.json(out)
@@ -130,8 +138,10 @@ func (r *loadRun) offer(ctx context.Context) error {
 	if !ok {
 		return r.generator.Run(ctx)
 	}
+
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	go func() {
 		select {
 		case <-target.Failed():
@@ -139,6 +149,7 @@ func (r *loadRun) offer(ctx context.Context) error {
 		case <-ctx.Done():
 		}
 	}()
+
 	err := r.generator.Run(ctx)
 	return cmp.Or(target.Err(), err)
 }
@@ -178,6 +189,7 @@ func interruptedEarly() error {
 func (r *loadRun) connect(ctx context.Context) error {
 	wait, cancel := context.WithTimeout(ctx, r.flags.connect)
 	defer cancel()
+
 	err := r.target.WaitReady(wait)
 	if ctx.Err() != nil {
 		return interruptedEarly()
@@ -188,6 +200,7 @@ func (r *loadRun) connect(ctx context.Context) error {
 	if target, ok := r.target.(Fallible); ok && target.Err() != nil {
 		return exit.OneLine(err)
 	}
+
 	said := exit.OneLine(fmt.Errorf("--%s %s within --connect-timeout %v: %w",
 		r.flags.to.AddressFlag, strings.Join(r.flags.addrs, ","), r.flags.connect, err))
 	if errors.Is(err, loadgen.ErrRefused) {

@@ -20,6 +20,7 @@ func (f *loadFlags) applySchedule(load *loadgen.Options, changed func(string) bo
 	case f.ramp != "":
 		kind = loadgen.ScheduleRamp
 	}
+
 	load.Schedule = kind
 	load.Rate = f.rate.PerSecond
 	step := kind == loadgen.ScheduleStep
@@ -29,9 +30,11 @@ func (f *loadFlags) applySchedule(load *loadgen.Options, changed func(string) bo
 	errs.Check((!step && !ramp) || !changed("rate"),
 		"--rate %v with --schedule %s: use only one of them", f.rate, kind)
 	errs.Check(step || ramp || !changed("spacing"), "--spacing with --schedule %s: want step or ramp", kind)
+
 	if step || ramp {
 		load.Spacing = loadgen.ScheduleKind(f.spacing)
 	}
+
 	var err error
 	switch {
 	case len(errs) > 0:
@@ -48,6 +51,7 @@ func (f *loadFlags) applySchedule(load *loadgen.Options, changed func(string) bo
 			err = fmt.Errorf("--ramp: %w", err)
 		}
 	}
+
 	return append(errs, err).Err()
 }
 
@@ -56,6 +60,7 @@ func flagNames(err error) error {
 	if err == nil {
 		return nil
 	}
+
 	flags := map[string]string{
 		"Rate":         "--rate",
 		"Schedule":     "--schedule",
@@ -75,6 +80,7 @@ func flagNames(err error) error {
 		"CASShare":     "--mix: cas",
 		"InflightMax (Clients when closed) × PayloadBytes": "--max-inflight (--clients when --closed) × --payload",
 	}
+
 	lines := strings.Split(err.Error(), "\n")
 	for i, line := range lines {
 		field, rest, _ := strings.Cut(line, " = ")

@@ -111,6 +111,7 @@ func applyMix(w *loadgen.Workload, text string) error {
 		}
 		sum += *share
 	}
+
 	if sum < 1-mixSlack || sum > 1+mixSlack {
 		return fmt.Errorf("--mix: the shares add up to %v, want 1", sum)
 	}

@@ -53,6 +53,7 @@ func (p Plan) Adapt(s *bench.Scenario) {
 	if p.Compared != "" && s.Name == overview.Standard {
 		s.Runs = 2
 	}
+
 	if p.Foreign() {
 		s.Tracing = bench.DefaultScenario().Tracing
 		if slices.Contains([]string{overview.Latency, overview.Standard}, s.Name) {
@@ -78,11 +79,13 @@ func FollowNetwork(s *bench.Scenario, measured time.Duration, given func(string)
 	for _, arm := range arms {
 		trip = max(trip, bench.Duration(measured)+2*arm.Scenario.Link.Delay)
 	}
+
 	raise := func(flag string, d *bench.Duration, trips bench.Duration) {
 		if !given(flag) {
 			*d = max(*d, trips*trip)
 		}
 	}
+
 	switch {
 	case s.Saturation != nil:
 		raise("slo_p99", &s.Saturation.SLOP99, 5)

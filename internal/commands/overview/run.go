@@ -36,10 +36,12 @@ func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []er
 					format.Plural(len(parts)-i, "part")),
 			})
 		}
+
 		name := part.Scenario.Name
 		if name != overview.Latency && part.Scenario.Budget == 0 {
 			part.CalibrateEach = shortCalibration
 		}
+
 		var err error
 		if name == overview.Loaded {
 			err = setLoadedRate(&part.Scenario, search)
@@ -58,6 +60,7 @@ func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []er
 			errs = append(errs, fmt.Errorf("%s: %w", name, err))
 		}
 	}
+
 	return errs
 }
 
@@ -76,6 +79,7 @@ func setLoadedRate(s *bench.Scenario, search result.Summary) error {
 	if len(transports) == 0 {
 		transports = []string{s.Transport}
 	}
+
 	perS, _ := overview.Maximum(search, transports...)
 	if perS == 0 {
 		return exit.Error{
@@ -84,6 +88,7 @@ func setLoadedRate(s *bench.Scenario, search result.Summary) error {
 				overview.Throughput, strings.Join(transports, " and ")),
 		}
 	}
+
 	unit := math.Pow(10, max(0, math.Floor(math.Log10(loadedShare*perS))-2)) // round to three significant digits
 	s.Load.Rate = bench.Rate(math.Round(loadedShare*perS/unit) * unit)
 	return nil

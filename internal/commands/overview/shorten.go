@@ -22,6 +22,7 @@ func Shorten(s *bench.Scenario) {
 		if s.Saturation != nil {
 			s.Saturation.TimeMax = bench.Duration(75 * time.Second)
 		}
+
 	case overview.Capacity:
 		s.Description = "Peak throughput of TCP, TLS and QUIC on a small state, in a closed loop."
 		s.Axes = map[string][]string{"transport": {"tcp", "tls", "quic"}}
@@ -29,12 +30,14 @@ func Shorten(s *bench.Scenario) {
 		s.Runs = 5
 		s.Interleave = "slices"
 		s.Warmup, s.Steady = bench.Duration(100*time.Millisecond), bench.Duration(time.Second)
+
 	case overview.Batching:
 		s.Description = "Throughput, and latency at a fixed rate, with and without batching and pipelining. Three nodes " +
 			"run in one process."
 		s.Link.Delay = bench.Duration(5 * time.Millisecond)
 		delete(s.Axes, "rtt")
 		s.Open = &bench.Open{Rates: []bench.Rate{1000}, Duration: bench.Duration(400 * time.Millisecond)}
+
 	case overview.Standard:
 		s.Description = "Outage of TCP and QUIC after a leader kill under a light load, with and without disconnect hints."
 		s.Runs, s.Warmup = 1, bench.Duration(500*time.Millisecond)

@@ -30,6 +30,7 @@ func (p *prober) groupCommit(ctx context.Context) error {
 	if err := p.delay(ctx, record.Fsyncs, smallDelay); err != nil {
 		return err
 	}
+
 	var acked atomic.Int64
 	var clients errgroup.Group
 	running, stop := context.WithCancel(ctx)
@@ -44,6 +45,7 @@ func (p *prober) groupCommit(ctx context.Context) error {
 			return nil
 		})
 	}
+
 	load := &record.Load{Clients: loadClients, DelayUs: smallDelay.Microseconds()}
 	var last record.Window
 	var errs []error
@@ -57,10 +59,12 @@ func (p *prober) groupCommit(ctx context.Context) error {
 		}
 		last, errs = now, append(errs, err)
 	}
+
 	stop()
 	if err := cmp.Or(append(errs, p.delay(ctx, record.Fsyncs, 0), clients.Wait(), p.sameLeader(ctx))...); err != nil {
 		return err
 	}
+
 	p.result.Load = load
 	return nil
 }
@@ -71,6 +75,7 @@ func (p *prober) powerLoss(ctx context.Context) error {
 	if err := p.delay(ctx, record.Fsyncs, smallDelay); err != nil {
 		return err
 	}
+
 	keys := make([]string, powerWrites)
 	clients, writing := errgroup.WithContext(ctx)
 	clients.SetLimit(powerClients)
@@ -78,6 +83,7 @@ func (p *prober) powerLoss(ctx context.Context) error {
 		keys[i] = fmt.Sprintf("probe:power:%d", i)
 		clients.Go(func() error { return p.write(writing, p.leader, keys[i]) })
 	}
+
 	// Give up if a write fails: during its timeout, a periodic fsync could persist the other writes and hide a loss.
 	if err := clients.Wait(); err != nil {
 		return err
@@ -88,6 +94,7 @@ func (p *prober) powerLoss(ctx context.Context) error {
 	if err := p.RestartAll(ctx); err != nil {
 		return err
 	}
+
 	p.result.PowerLoss = &record.PowerLoss{Acknowledged: len(keys)}
 	err := p.readBack(ctx, keys)
 	return cmp.Or(p.Err(), err) // prefer the error of a node that crashed on restart
@@ -96,6 +103,7 @@ func (p *prober) powerLoss(ctx context.Context) error {
 func (p *prober) readBack(ctx context.Context, keys []string) error {
 	ctx, cancel := context.WithTimeout(ctx, serveWithin)
 	defer cancel()
+
 	loss := p.result.PowerLoss
 	return product.Until(ctx, func() error {
 		if err := p.reach(ctx, false); err != nil {

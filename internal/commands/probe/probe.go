@@ -68,6 +68,7 @@ func Run(ctx context.Context, o Options) (_ *record.Probe, err error) {
 	if o.Progress == nil {
 		o.Progress = func(string) {}
 	}
+
 	p := &prober{
 		Options: o,
 		conns:   map[uint64]product.Conn{},
@@ -81,6 +82,7 @@ func Run(ctx context.Context, o Options) (_ *record.Probe, err error) {
 			Host:    fmt.Sprintf("%s/%s, %d CPUs", runtime.GOOS, runtime.GOARCH, runtime.NumCPU()),
 		},
 	}
+
 	if err := p.start(ctx); err != nil {
 		return nil, err
 	}
@@ -88,9 +90,11 @@ func Run(ctx context.Context, o Options) (_ *record.Probe, err error) {
 		p.disconnect()
 		err = errors.Join(err, p.Close())
 	}()
+
 	if err := p.phase(ctx, "count the waits in series", p.count); err != nil {
 		return nil, err
 	}
+
 	// The remaining phases are optional: the critical-path counts stay valid if they fail.
 	optional := func(name string, run func(context.Context) error) {
 		if err := p.phase(ctx, name, run); err != nil {
@@ -98,6 +102,7 @@ func Run(ctx context.Context, o Options) (_ *record.Probe, err error) {
 			p.note("A phase failed: %.*s.", 2*replyMax, err)
 		}
 	}
+
 	if p.disks {
 		optional("count writes per fsync", p.groupCommit)
 		optional("test a power loss", p.powerLoss)
@@ -105,6 +110,7 @@ func Run(ctx context.Context, o Options) (_ *record.Probe, err error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+
 	p.result.Estimate()
 	p.result.TookS = time.Since(began).Round(time.Second).Seconds()
 	return &p.result, nil
@@ -127,15 +133,18 @@ func (p *prober) start(ctx context.Context) (err error) {
 	if err := testbed.Installed(p.Product); err != nil {
 		return err
 	}
+
 	noDisks := testbed.Unavailable(ctx, []string{fault.PowerLoss})
 	noLab := cmp.Or(p.NoLab, netlab.Ready())
 	if p.Product.Nodes == 1 {
 		noLab = errors.New("the cluster has one node")
 	}
+
 	p.disks = noDisks == nil
 	if !p.disks {
 		p.note("Fsyncs and power loss were not measured: %v.", noDisks)
 	}
+
 	p.links = noLab == nil
 	if !p.links {
 		p.note("Round trips were not measured: %v.", noLab)
@@ -149,6 +158,7 @@ func (p *prober) start(ctx context.Context) (err error) {
 	if p.result.Version, err = p.Product.Version(ctx); err != nil {
 		return err
 	}
+
 	p.Progress("start the cluster")
 	// Run the nodes at normal priority. The probe has no send schedule to protect, and a busy host would starve
 	// low-priority nodes.
@@ -159,6 +169,7 @@ func (p *prober) start(ctx context.Context) (err error) {
 		Hosts:       p.links,
 		StartWithin: 2 * serveWithin,
 	})
+
 	return err
 }
 
@@ -179,6 +190,7 @@ func (p *prober) connect(ctx context.Context) error {
 func (p *prober) reach(ctx context.Context, all bool) error {
 	ctx, cancel := context.WithTimeout(ctx, serveWithin)
 	defer cancel()
+
 	p.leader = 0
 	p.follower = 0
 	return product.Until(ctx, func() (err error) {
@@ -188,6 +200,7 @@ func (p *prober) reach(ctx context.Context, all bool) error {
 				return err
 			}
 		}
+
 		if p.Product.LeaderUnknown {
 			p.leader = p.leader%uint64(p.Product.Nodes) + 1
 		} else if p.leader, err = p.Leader(ctx); err != nil {
@@ -195,6 +208,7 @@ func (p *prober) reach(ctx context.Context, all bool) error {
 		} else if all && p.Product.Nodes > 1 {
 			p.follower = p.leader%uint64(p.Product.Nodes) + 1
 		}
+
 		for _, node := range []uint64{p.leader, p.follower} {
 			if node == 0 {
 				continue
@@ -205,6 +219,7 @@ func (p *prober) reach(ctx context.Context, all bool) error {
 			}
 			p.conns[node] = conn
 		}
+
 		return p.write(ctx, p.leader, readKey)
 	})
 }

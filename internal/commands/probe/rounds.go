@@ -30,6 +30,7 @@ func (p *prober) count(ctx context.Context) error {
 	if err := p.plan(ctx); err != nil {
 		return err
 	}
+
 	random := rand.New(rand.NewPCG(1, 1))
 	failures := 0
 	for began := time.Now(); p.result.Rounds < stats.MinSample(0.5) || time.Since(began) < p.Duration; {
@@ -42,6 +43,7 @@ func (p *prober) count(ctx context.Context) error {
 		if ctx.Err() != nil || product.IsFatal(err) {
 			return err
 		}
+
 		p.result.Discarded++
 		failures++
 		if failures == failuresMax {
@@ -51,6 +53,7 @@ func (p *prober) count(ctx context.Context) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -63,6 +66,7 @@ func (p *prober) plan(ctx context.Context) error {
 	} else if p.follower != 0 {
 		places = append(places, record.Follower)
 	}
+
 	for _, at := range places {
 		for _, op := range []record.Op{record.Write, record.Read} {
 			path := record.Path{Op: op, At: at, Status: record.Served}
@@ -70,6 +74,7 @@ func (p *prober) plan(ctx context.Context) error {
 			for tries := 1; err != nil && tries < 3; tries++ {
 				_, err = p.time(ctx, &path)
 			}
+
 			switch {
 			case err == nil:
 				path.Counts = p.countsOf(&path)
@@ -80,9 +85,11 @@ func (p *prober) plan(ctx context.Context) error {
 			default:
 				path.Status, path.Reply = record.Failed, fmt.Sprintf("%.*s", replyMax, err)
 			}
+
 			p.result.Paths = append(p.result.Paths, path)
 		}
 	}
+
 	return nil
 }
 
@@ -106,6 +113,7 @@ func (p *prober) round(ctx context.Context, random *rand.Rand) error {
 		count *record.Count // nil for the request without a delay
 		delay time.Duration
 	}
+
 	var trials []trial
 	for i := range p.result.Paths {
 		path := &p.result.Paths[i]
@@ -116,6 +124,7 @@ func (p *prober) round(ctx context.Context, random *rand.Rand) error {
 			trials = append(trials, trial{path: path})
 		}
 	}
+
 	took := map[trial]int64{}
 	for _, i := range random.Perm(len(trials)) {
 		t := trials[i]
@@ -125,9 +134,11 @@ func (p *prober) round(ctx context.Context, random *rand.Rand) error {
 			}
 			return p.delay(ctx, t.count.Of, d)
 		}
+
 		if err := delay(t.delay); err != nil {
 			return product.Fatal(err)
 		}
+
 		latency, err := p.time(ctx, t.path)
 		// Pause so that the server's background work finishes before the next request. The jitter keeps requests from
 		// synchronizing with the server's timers.
@@ -141,11 +152,14 @@ func (p *prober) round(ctx context.Context, random *rand.Rand) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", t.path.Name(), err)
 		}
+
 		took[t] = latency.Microseconds()
 	}
+
 	if err := p.sameLeader(ctx); err != nil {
 		return err
 	}
+
 	for t, us := range took {
 		if t.delay == smallDelay {
 			t.count.RoundsUs = append(t.count.RoundsUs,

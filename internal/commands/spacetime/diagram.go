@@ -24,6 +24,7 @@ func Script(name string, record chronicle.Record) plot.SpaceTime {
 		record.End = record.Rows[scriptRowsMax-1].At
 		cut = fmt.Sprintf(", the first %d rows", scriptRowsMax)
 	}
+
 	d.To = unit(record.End) + .6
 	d.Title = fmt.Sprintf("Space-time diagram of the script %s, one row per step%s", name, cut)
 	d.Alt = "Each server is a vertical line: color shows the term, width the role. Arrows are messages. " +
@@ -31,6 +32,7 @@ func Script(name string, record chronicle.Record) plot.SpaceTime {
 	for _, r := range record.Rows {
 		d.Rows = append(d.Rows, plot.SpaceRow{At: unit(r.At), Text: r.Text, Command: r.Command})
 	}
+
 	for _, l := range record.Logs {
 		if l.At > record.End {
 			break
@@ -41,6 +43,7 @@ func Script(name string, record chronicle.Record) plot.SpaceTime {
 		}
 		d.Logs = append(d.Logs, drawn)
 	}
+
 	fill(&d, record, unit)
 	return d
 }
@@ -71,13 +74,16 @@ func Seed(record chronicle.Record, p Part) (plot.SpaceTime, error) {
 			to = time.Second
 		}
 	}
+
 	if to == 0 {
 		to = from + time.Second
 	}
+
 	to = min(to, record.End)
 	if from >= to {
 		return plot.SpaceTime{}, fmt.Errorf("the run ends at %v", record.End)
 	}
+
 	d := plot.SpaceTime{
 		Name:       fmt.Sprintf("space-time-seed-%d", p.Seed),
 		From:       unit(from),
@@ -85,6 +91,7 @@ func Seed(record chronicle.Record, p Part) (plot.SpaceTime, error) {
 		HasClients: true,
 	}
 	fill(&d, record, unit)
+
 	left := thinMessages(&d, p.MessagesMax)
 	d.Title = fmt.Sprintf("Space-time diagram of simulation seed %d: %s, %v to %v%s", p.Seed, what,
 		from.Round(time.Millisecond), to.Round(time.Millisecond), left)
@@ -112,6 +119,7 @@ func longestFailover(record chronicle.Record) (from, to time.Duration, ok bool) 
 			delete(leading, s.Node)
 		default:
 		}
+
 		switch {
 		case before > 0 && len(leading) == 0:
 			since = s.At
@@ -126,6 +134,7 @@ func longestFailover(record chronicle.Record) (from, to time.Duration, ok bool) 
 			}
 		}
 	}
+
 	return from, to, ok
 }
 
@@ -151,6 +160,7 @@ func thinMessages(d *plot.SpaceTime, most int) string {
 			left = append(left, fmt.Sprintf("%d %s", gone, f.name))
 		}
 	}
+
 	if len(left) == 0 {
 		return ""
 	}

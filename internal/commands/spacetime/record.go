@@ -22,6 +22,7 @@ func fill(d *plot.SpaceTime, record chronicle.Record, unit func(time.Duration) f
 		}
 		lives[id] = next
 	}
+
 	for _, s := range record.Steps {
 		at := unit(s.At)
 		if at > d.To {
@@ -30,6 +31,7 @@ func fill(d *plot.SpaceTime, record chronicle.Record, unit func(time.Duration) f
 		if s.Node != raft.None && !slices.Contains(d.Nodes, uint64(s.Node)) {
 			d.Nodes = append(d.Nodes, uint64(s.Node))
 		}
+
 		was := lives[s.Node]
 		span := plot.RoleSpan{Node: uint64(s.Node), From: at, Role: roleName(s.Role), Term: uint64(s.Term)}
 		switch s.Kind {
@@ -41,10 +43,12 @@ func fill(d *plot.SpaceTime, record chronicle.Record, unit func(time.Duration) f
 			end(s.Node, at, span)
 		default:
 		}
+
 		if at >= d.From {
 			addStep(d, s, at, was)
 		}
 	}
+
 	for _, id := range slices.Sorted(func(yield func(raft.NodeID) bool) {
 		for id := range lives {
 			if !yield(id) {
@@ -54,6 +58,7 @@ func fill(d *plot.SpaceTime, record chronicle.Record, unit func(time.Duration) f
 	}) {
 		end(id, d.To, plot.RoleSpan{From: math.Inf(1)})
 	}
+
 	slices.Sort(d.Nodes)
 	for i := range record.Messages {
 		addMessage(d, &record.Messages[i], unit)
@@ -97,6 +102,7 @@ func addStep(d *plot.SpaceTime, s chronicle.Step, at float64, was plot.RoleSpan)
 		}
 		mark.Kind, mark.Text = plot.MarkCommit, fmt.Sprintf("commits %d", s.Index)
 	}
+
 	d.Marks = append(d.Marks, mark)
 }
 
@@ -126,10 +132,12 @@ func addMessage(d *plot.SpaceTime, m *chronicle.Message, unit func(time.Duration
 	if sent > d.To || ended < d.From || (math.IsNaN(ended) && sent < d.From) {
 		return
 	}
+
 	family, reply := familyOf(m.Kind)
 	if m.Kind == raft.MsgAppend && m.Entries == 0 {
 		family = plot.FamilyHeartbeat
 	}
+
 	d.Messages = append(d.Messages, plot.SpaceMessage{
 		From:   uint64(m.From),
 		To:     uint64(m.To),

@@ -27,6 +27,7 @@ func Earlier(quick, budgeted bool) Plan {
 	if quick {
 		g = Grid{g.RoundTrips[:2], []float64{0, 0.01}, 2, nil}
 	}
+
 	all := []string{stacks.Cubic, stacks.QUIC, "tls/cubic/rto=10ms", stacks.BBR, "quic/datagrams"}
 	var small, large []Cell
 	for _, loss := range g.Losses {
@@ -42,6 +43,7 @@ func Earlier(quick, budgeted bool) Plan {
 			small = append(small, c)
 		}
 	}
+
 	return Plan{Cells: append(small, large...), Runs: g.Runs}
 }
 
@@ -59,11 +61,13 @@ func (c Cell) restoreEarlier(s *bench.Scenario) {
 	s.Load.KeyDist = "sequential"
 	s.Warmup = 2 * second
 	s.Steady = 8 * second
+
 	if s.Budget == 0 {
 		s.Faults = []bench.FaultPlan{{Kind: result.KindLeaderKill, Trials: 1}, {Kind: "host-loss", Trials: 1}}
 		s.Trial.Watch = second / 2
 		return
 	}
+
 	s.UseShortRuns()
 	if c.Loss > 0 {
 		s.Steady += bench.Duration(100 * c.RoundTrip)

@@ -42,10 +42,12 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 	if err != nil {
 		return false, err
 	}
+
 	summary, err := f.summary(cell)
 	if err != nil {
 		return false, err
 	}
+
 	stored, err := bench.ParseScenario(cell, has)
 	if err == nil && stored.Interleave == "" && s.Interleave == "runs" {
 		s.Interleave = "" // releases without that key always measured whole runs
@@ -56,14 +58,17 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 			s.Budget = stored.Budget // it needs no more time, or Extend adds it
 		}
 	}
+
 	scenario, err := bench.MarshalScenario(s)
 	if err != nil {
 		return false, err
 	}
+
 	if !bytes.Equal(has, scenario) {
 		return false, errors.New("it was measured with another plan, such as other runs or a smaller budget: " +
 			"choose another directory with --output")
 	}
+
 	// Keep a result with a safety violation even if the host was noisy, because a rerun might not reproduce it.
 	unsafe := slices.ContainsFunc(summary.Arms, func(arm result.Arm) bool { return arm.Safety.Violated() })
 	return unsafe || !slices.ContainsFunc(summary.Findings, result.Finding.Noise), nil
@@ -90,20 +95,24 @@ func (f Folder) Measure(ctx context.Context, cell string, o bench.Options) error
 	if err != nil {
 		return err
 	}
+
 	dir := filepath.Join(scratch, cell)
 	home := filepath.Join(f.Path, CellsDir, cell)
 	if err := errors.Join(os.MkdirAll(dir, 0o755), os.MkdirAll(filepath.Dir(home), 0o755)); err != nil {
 		return err
 	}
+
 	o.Dir = dir
 	outcome, err := bench.Run(ctx, o)
 	if err != nil {
 		return err
 	}
+
 	var interrupted error
 	if outcome.Interrupted {
 		interrupted = context.Cause(ctx)
 	}
+
 	kept := append([]string{result.SummaryFile, result.ManifestFile, result.ScenarioFile}, f.Kept...)
 	if resumable(dir) {
 		if kept, err = fs.Glob(os.DirFS(dir), "*"); err != nil {
@@ -112,6 +121,7 @@ func (f Folder) Measure(ctx context.Context, cell string, o bench.Options) error
 	} else if outcome.Interrupted && outcome.Summary.Verdict != result.VerdictUnsafe {
 		return errors.Join(interrupted, os.RemoveAll(scratch))
 	}
+
 	if err := store(dir, home, kept); err != nil {
 		return err
 	}
@@ -132,18 +142,22 @@ func (f Folder) Used(cell string, budget bench.Duration) (used bench.Duration, o
 	if !resumable(dir) {
 		return 0, false, nil
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		return 0, false, err
 	}
+
 	stored, err := bench.ParseScenario(cell, r.Scenario)
 	if err != nil {
 		return 0, false, err
 	}
+
 	raised := budget > stored.Budget
 	if q := r.Summary.Sequential; (!raised && !r.Manifest.Interrupted) || q == nil || len(analysis.Open(q.Pairs)) == 0 {
 		return 0, false, nil
 	}
+
 	s, err := bench.Resumable(dir)
 	if err != nil && raised {
 		return 0, false, fmt.Errorf("%w: choose another directory with --output", err)
@@ -173,9 +187,11 @@ func store(dir, home string, names []string) error {
 		}
 		return nil
 	}
+
 	if _, err := os.Stat(home); err == nil {
 		return atomicfile.ReplaceFiles(home, move)
 	}
+
 	fresh, err := atomicfile.TempDir(dir) // not among the cells, where a leftover would be read as one
 	if err == nil {
 		err = move(fresh)

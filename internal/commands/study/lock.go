@@ -25,6 +25,7 @@ func (f Folder) Lock() (unlock func(), err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	err = outdir.Check(f.Path, "index.html")
 	cells, _ := os.ReadDir(filepath.Join(f.Path, CellsDir)) // a new directory has none
 	for _, cell := range cells {

@@ -139,6 +139,7 @@ interleave: runs
 		return s, err
 	}
 	s.Link.Bandwidth = c.Bandwidth
+
 	switch {
 	case c.Load == stacks.Capacity():
 		// The limit leaves room for one retransmission, and bounds the backlog that a slow stack must drain.
@@ -147,6 +148,7 @@ interleave: runs
 	case p.share > 0:
 		s.Budget = bench.Duration(p.share)
 	}
+
 	if c.earlier() {
 		c.restoreEarlier(&s)
 	}

@@ -32,25 +32,30 @@ func Run(ctx context.Context, o Options) error {
 	if err := o.preflight(ctx); err != nil {
 		return err
 	}
+
 	cellDir := Folder{Path: o.Dir}
 	unlock, err := cellDir.Lock()
 	if err != nil {
 		return err
 	}
 	defer unlock()
+
 	var spare time.Duration // the budget that earlier cells did not use
 	for i, c := range o.Plan.Cells {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
+
 		c, err := cellDir.withoutSlowStacks(c)
 		if err != nil {
 			return err
 		}
+
 		s, err := o.Plan.scenario(c)
 		if err != nil {
 			return err
 		}
+
 		done, err := cellDir.Finished(c.Name(), s)
 		measure, used, extend := cellDir.Measure, bench.Duration(0), false
 		if done {
@@ -60,6 +65,7 @@ func Run(ctx context.Context, o Options) error {
 		if err != nil {
 			return fmt.Errorf("cell %s: %w", c.Name(), err)
 		}
+
 		if done && !extend {
 			continue
 		}
@@ -69,6 +75,7 @@ func Run(ctx context.Context, o Options) error {
 		if s.Budget > 0 {
 			s.Budget += bench.Duration((max(0, spare) / time.Duration(len(o.Plan.Cells)-i)).Truncate(time.Second))
 		}
+
 		began := time.Now()
 		if err := measure(ctx, c.Name(), bench.Options{
 			Scenario:   s,
@@ -80,6 +87,7 @@ func Run(ctx context.Context, o Options) error {
 		}
 		spare += o.Plan.share - time.Duration(used) - time.Since(began)
 	}
+
 	return nil
 }
 
@@ -96,6 +104,7 @@ func (f Folder) withoutSlowStacks(c Cell) (Cell, error) {
 		}
 		return c, nil
 	}
+
 	capacity := c
 	capacity.Load = stacks.Capacity()
 	capacity.Bandwidth = 0 // a limit can only lower the capacity
@@ -103,6 +112,7 @@ func (f Folder) withoutSlowStacks(c Cell) (Cell, error) {
 	if err != nil {
 		return c, fmt.Errorf("cell %s: %w", capacity.Name(), err)
 	}
+
 	all := c.Stacks
 	c.Stacks = slices.DeleteFunc(slices.Clone(all), func(stack string) bool { return stacks.TooSlow(&summary, stack) })
 	if len(c.Stacks) < 2 {

@@ -58,6 +58,7 @@ func BaselineOf(r *result.Result, arm *result.Arm, path Path) (Baseline, error) 
 	if err := s.check(); err != nil {
 		return Baseline{}, err
 	}
+
 	c := r.Summary.Calibration
 	switch {
 	case arm.Steady == nil || arm.Steady.ResponseUs.P50 == nil || arm.Steady.OfferedPerS <= 0:
@@ -67,12 +68,14 @@ func BaselineOf(r *result.Result, arm *result.Arm, path Path) (Baseline, error) 
 	case c.FsyncUs.P50 == nil || c.RTTUs.P50 == nil:
 		return Baseline{}, errors.New("the result has no calibration of the fsync and the round trip")
 	}
+
 	delay, _ := s.Link["delay"].(string)
 	oneWay, linkErr := time.ParseDuration(cmp.Or(delay, "0s"))
 	syncDelay, syncErr := time.ParseDuration(cmp.Or(s.SyncDelay, "0s"))
 	if err := cmp.Or(linkErr, syncErr); err != nil {
 		return Baseline{}, fmt.Errorf("config: %w", err)
 	}
+
 	b := Baseline{
 		Hardware:   Hardware{FsyncUs: *c.FsyncUs.P50 + microseconds(syncDelay), RTTUs: *c.RTTUs.P50 + 2*microseconds(oneWay)},
 		MedianUs:   *arm.Steady.ResponseUs.P50,
@@ -81,6 +84,7 @@ func BaselineOf(r *result.Result, arm *result.Arm, path Path) (Baseline, error) 
 		Nodes:      s.Nodes,
 		Path:       path,
 	}
+
 	if s.Placement != "testbed" {
 		limit := func(key string) int64 {
 			return cmp.Or(diagnosis.SettingsOf(arm.Config)[key], diagnosis.Defaults()[key])
@@ -93,6 +97,7 @@ func BaselineOf(r *result.Result, arm *result.Arm, path Path) (Baseline, error) 
 			b.Path.Replica = 0
 		}
 	}
+
 	return b, nil
 }
 
@@ -102,6 +107,7 @@ func (s *settings) check() error {
 			return errors.New("the links have a profile, loss or a bandwidth limit, and the model has only their delay")
 		}
 	}
+
 	switch {
 	case !slices.Contains([]string{"process", "netns", "testbed"}, s.Placement):
 		return fmt.Errorf("placement %.20q, want process, netns or testbed, whose disk and network are calibrated",
@@ -118,5 +124,6 @@ func (s *settings) check() error {
 		return fmt.Errorf("load.read_share: %v, want at most %v, because the model describes writes", s.Load.ReadShare,
 			readShareMax)
 	}
+
 	return nil
 }

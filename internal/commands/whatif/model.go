@@ -53,6 +53,7 @@ func PathOf(p *record.Probe) (Path, error) {
 		if !c.Linear() {
 			return Path{}, fmt.Errorf("the probe's %s depend on the delay, so a timer may be on the path", of)
 		}
+
 		n, whole := c.Whole()
 		if !whole || n > waitsMax {
 			return Path{}, fmt.Errorf("the probe's %s are %.2f to %.2f, want one whole number up to %d; probe again with a "+
@@ -60,9 +61,11 @@ func PathOf(p *record.Probe) (Path, error) {
 		}
 		counts[of] = n
 	}
+
 	if p.Load == nil {
 		return Path{}, errors.New("the probe did not measure writes per fsync")
 	}
+
 	replica := min(counts[record.FollowerFsyncs], counts[record.Fsyncs])
 	return Path{
 		Serial:      counts[record.Fsyncs] - replica,
@@ -93,6 +96,7 @@ func (b *Baseline) simulate(h Hardware) (medianUs, blocked float64) {
 		now += gap
 		arrivals[i] = now
 	}
+
 	// fsyncs returns the time at which each write completes n sequential fsyncs on one disk. A write that arrives during a
 	// sequence waits until the whole sequence has finished.
 	fsyncs := func(n int, ready []float64) []float64 {
@@ -116,6 +120,7 @@ func (b *Baseline) simulate(h Hardware) (medianUs, blocked float64) {
 	for node := range durable {
 		durable[node] = fsyncs(b.Path.Replica, sent)
 	}
+
 	network := float64(b.Path.RoundTrips) * h.RTTUs
 	latencies := make([]float64, len(sent))
 	acks := make([]float64, b.Nodes)
@@ -126,6 +131,7 @@ func (b *Baseline) simulate(h Hardware) (medianUs, blocked float64) {
 		}
 		acks[0] = durable[0][i]
 		slices.Sort(acks)
+
 		done := acks[b.Nodes/2]
 		if b.Path.LeaderDisk {
 			done = max(done, durable[0][i])
@@ -134,10 +140,12 @@ func (b *Baseline) simulate(h Hardware) (medianUs, blocked float64) {
 		for oldest < i && arrivals[oldest]+latencies[oldest] <= sent[i] {
 			oldest++
 		}
+
 		if b.Window > 0 && i-oldest >= b.Window {
 			blocked++
 		}
 	}
+
 	slices.Sort(latencies)
 	return stats.Median(latencies), blocked / simulatedWrites
 }

@@ -73,16 +73,19 @@ func Predict(b Baseline, h Hardware) (Prediction, error) {
 	if err != nil {
 		return Prediction{}, fmt.Errorf("in the result, %w", err)
 	}
+
 	after, err := b.explained(h)
 	if err != nil {
 		return Prediction{}, fmt.Errorf("on that hardware, %w", err)
 	}
+
 	// The unexplained latency is negative if the hardware was slower during calibration than during the run. That error
 	// does not carry over to other hardware, and is tolerated if it is small compared with the prediction.
 	if before-b.MedianUs > Tolerance*after {
 		return Prediction{}, fmt.Errorf("%w: disk and network alone would take %.3g ms, but the measured median is %.3g ms",
 			errCalibration, before/1000, b.MedianUs/1000)
 	}
+
 	p := Prediction{Hardware: h, OtherUs: max(0, b.MedianUs-before)}
 	p.MedianUs = after + p.OtherUs
 	p.PathUs = float64(b.Path.Serial+b.Path.Replica) * h.FsyncUs
@@ -91,6 +94,7 @@ func Predict(b Baseline, h Hardware) (Prediction, error) {
 	}
 	p.PathUs = min(p.PathUs, after)
 	p.QueueUs = after - p.PathUs
+
 	if p.OtherUs > otherMax*p.MedianUs {
 		return Prediction{}, fmt.Errorf("%w: disk and network would take %.3g ms, "+
 			"and they leave %.3g ms of the measured median unexplained", errCPU, after/1000, p.OtherUs/1000)

@@ -62,6 +62,7 @@ func (v Validation) Accuracy() Accuracy {
 	if len(v.Cases) == 0 {
 		return Accuracy{Tolerance: Tolerance}
 	}
+
 	a := Accuracy{Settings: len(v.Cases), Tolerance: Tolerance, Min: v.Cases[0].Target}
 	var errs, signed []float64
 	for _, c := range v.Cases {
@@ -73,14 +74,17 @@ func (v Validation) Accuracy() Accuracy {
 		if c.PredictedUs < c.MeasuredUs {
 			a.TooLow++
 		}
+
 		signed = append(signed, c.PredictedUs/c.MeasuredUs-1)
 		a.MaxWritesPerS = max(a.MaxWritesPerS, c.Baseline.WritesPerS)
 		if c.Invalid {
 			a.Invalid++
 		}
+
 		a.Min = Hardware{min(a.Min.FsyncUs, c.Target.FsyncUs), min(a.Min.RTTUs, c.Target.RTTUs)}
 		a.Max = Hardware{max(a.Max.FsyncUs, c.Target.FsyncUs), max(a.Max.RTTUs, c.Target.RTTUs)}
 	}
+
 	slices.Sort(errs)
 	slices.Sort(signed)
 	a.Bias = stats.Median(signed)

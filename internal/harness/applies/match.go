@@ -45,6 +45,7 @@ func Match(effect Effect, subject string, features []string) (bound, why string)
 			return "used with " + strings.Join(r.Without, " or "), r.Why
 		}
 	}
+
 	return "", ""
 }
 

@@ -40,10 +40,12 @@ func (s *Seen) Diagnose() diagnosis.Diagnosis {
 func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen, error) {
 	client, clk := &http.Client{Transport: &http.Transport{}, Timeout: requestTimeout}, clock.New()
 	defer client.CloseIdleConnections()
+
 	members, failures := findMembers(ctx, client, clk, admins, nil)
 	if len(members) == 0 {
 		return Seen{}, errors.Join(failures...)
 	}
+
 	seen := Seen{Name: members[0].Cluster}
 	var sources []Source
 	var sampled []member
@@ -62,9 +64,11 @@ func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen
 			failures = append(failures, fmt.Errorf("read the telemetry of node %d: %w", m.Node, err))
 		}
 	}
+
 	if len(sources)+len(sampled) == 0 {
 		return Seen{}, errors.Join(failures...)
 	}
+
 	c := Start(ctx, sources)
 	o := diagnosis.Observation{From: clk.Now()}
 	err := await.Pause(ctx, duration)
@@ -73,6 +77,7 @@ func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen
 	if err != nil {
 		return Seen{}, err
 	}
+
 	o.Journals, failures = c.Journals(), append(failures, c.errs...)
 	for _, m := range sampled {
 		j, err := stageSamples(ctx, client, m)
@@ -81,6 +86,7 @@ func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen
 			o.Journals = append(o.Journals, j)
 		}
 	}
+
 	seen.Recording = diagnosis.Digest(o)
 	seen.Recording.Arm = seen.Name
 	seen.Recording.Sampled = len(sampled) > 0
@@ -94,6 +100,7 @@ func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen
 	}); err != nil {
 		return Seen{}, err
 	}
+
 	for _, err := range failures {
 		if err != nil {
 			seen.Notes = append(seen.Notes, fmt.Sprintf("A node's part is missing: %v.", err))
@@ -113,10 +120,12 @@ func synchronized(ctx context.Context, s Source, clk clock.Clock) (Source, error
 		if err != nil {
 			return s, err
 		}
+
 		j, err := telemetry.DecodeHeader(data)
 		if err != nil {
 			return s, err
 		}
+
 		if j.Now >= before && j.Now <= after { // the node shares this host's clock
 			return s, nil
 		}
@@ -125,6 +134,7 @@ func synchronized(ctx context.Context, s Source, clk clock.Clock) (Source, error
 			bound = half
 		}
 	}
+
 	s.Clock = func(at time.Duration) (time.Duration, time.Duration) { return at + offset, bound }
 	return s, nil
 }
@@ -135,16 +145,19 @@ func stageSamples(ctx context.Context, client *http.Client, m member) (diagnosis
 	if err := adminhttp.Call(ctx, client, http.MethodGet, m.address, "/stages", nil, &answer); err != nil {
 		return diagnosis.Journal{}, fmt.Errorf("read the stages of node %d: %w", m.Node, err)
 	}
+
 	j := diagnosis.Journal{Journal: telemetry.Journal{Node: m.Node}, Offset: time.Duration(answer.StartedNs)}
 	// The replica starts shortly after its node. If StartedNs contradicts that, it comes from another host's clock.
 	if after := j.Offset - (m.asked - m.UptimeNs); after < -time.Second || after > time.Minute {
 		j.Offset = m.asked - m.UptimeNs
 		j.ClockError = time.Minute
 	}
+
 	j.Now = 1 << 62 // treat the samples as covering the whole observation window
 	for _, id := range answer.Voters {
 		j.Voters = append(j.Voters, uint64(id))
 	}
+
 	for _, t := range answer.Traces {
 		add := func(kind telemetry.Kind, peer uint64, at, until time.Duration) {
 			if at == replica.NotSeen || until == replica.NotSeen {
@@ -160,6 +173,7 @@ func stageSamples(ctx context.Context, client *http.Client, m member) (diagnosis
 		add(telemetry.Proposed, 0, t.Proposed, t.Appended)
 		add(telemetry.Received, 0, t.Received, t.Received)
 		add(telemetry.Wrote, 0, t.Writing, t.Durable)
+
 		if t.Proposed != replica.NotSeen {
 			add(telemetry.Committed, 0, t.Committed, t.Committed)
 			ready := t.Committed
@@ -168,10 +182,12 @@ func stageSamples(ctx context.Context, client *http.Client, m member) (diagnosis
 			}
 			add(telemetry.Applied, 0, ready, t.Applied)
 		}
+
 		for _, p := range t.Peers {
 			add(telemetry.Sent, uint64(p.ID), p.Sent, p.Sent)
 			add(telemetry.Acked, uint64(p.ID), p.Acked, p.Acked)
 		}
 	}
+
 	return j, nil
 }

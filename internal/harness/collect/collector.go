@@ -71,6 +71,7 @@ func Start(ctx context.Context, sources []Source) *Collector {
 		stop:    make(chan struct{}),
 		done:    make(chan struct{}),
 	}
+
 	for i := range c.read {
 		c.read[i] = 1 << 62 // the first poll only fetches the source's current time
 	}
@@ -86,6 +87,7 @@ func Start(ctx context.Context, sources []Source) *Collector {
 			}
 		}
 	}()
+
 	return c
 }
 
@@ -93,12 +95,14 @@ func Start(ctx context.Context, sources []Source) *Collector {
 func (c *Collector) poll(ctx context.Context) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
+
 	p := poll{journals: make([][]byte, len(c.sources))}
 	wait := pollMax
 	var asking sync.WaitGroup
 	for i, s := range c.sources {
 		asking.Go(func() { p.journals[i], c.errs[i] = s.Read(ctx, c.read[i]) })
 	}
+
 	asking.Wait()
 	for i, data := range p.journals {
 		var j telemetry.Journal
@@ -116,6 +120,7 @@ func (c *Collector) poll(ctx context.Context) time.Duration {
 		}
 		c.read[i], p.slowest = j.Now, max(p.slowest, j.Slowest)
 	}
+
 	c.polls = thin(append(c.polls, p), keptMax)
 	return max(wait, pollMin)
 }
@@ -128,9 +133,11 @@ func thin(polls []poll, limit int) []poll {
 			limit -= len(data)
 		}
 	}
+
 	if limit >= 0 {
 		return polls
 	}
+
 	var kept []poll
 	for pair := range slices.Chunk(polls, 2) {
 		if last := pair[len(pair)-1]; last.slowest >= pair[0].slowest {
@@ -166,5 +173,6 @@ func (c *Collector) Journals() (journals []diagnosis.Journal) {
 			journals = append(journals, j)
 		}
 	}
+
 	return journals
 }

@@ -61,12 +61,14 @@ func findMembers(
 			addresses = append(addresses, address)
 		}
 	}
+
 	for _, m := range earlier {
 		add(m.address)
 	}
 	for _, address := range admins {
 		add(address)
 	}
+
 	for asked := 0; asked < len(addresses); {
 		round := make([]member, len(addresses)-asked)
 		errs := make([]error, len(addresses)-asked)
@@ -74,6 +76,7 @@ func findMembers(
 		for i, address := range addresses[asked:] {
 			asking.Go(func() { round[i], errs[i] = query(ctx, client, clk, address) })
 		}
+
 		asking.Wait()
 		asked = len(addresses)
 		for i, m := range round {
@@ -91,6 +94,7 @@ func findMembers(
 				members = append(members, m)
 			}
 		}
+
 		for _, m := range members {
 			for _, other := range m.Raft.Members.Members {
 				address := adminOf(other.Peer, m.address)
@@ -103,6 +107,7 @@ func findMembers(
 			}
 		}
 	}
+
 	return members, failures
 }
 
@@ -141,6 +146,7 @@ func (s *Seen) checkHealth(ctx context.Context, before []member, ask func() []me
 	if err := await.Pause(ctx, max(0, confirmAfter-time.Since(began))); err != nil {
 		return err
 	}
+
 	noLeader := r.NoLeader
 	s.assess(before, ask())
 	r.NoLeader = r.NoLeader && noLeader
@@ -162,6 +168,7 @@ func (s *Seen) assess(before, now []member) {
 			view = m
 		}
 	}
+
 	was, _ := find(before, view.Node)
 	r := &s.Recording
 	leads := view.Raft.Leader == view.Node
@@ -173,16 +180,19 @@ func (s *Seen) assess(before, now []member) {
 		_, r.NoLeader = find(before, view.Raft.Leader)
 		s.MissingLeader = view.Raft.Leader
 	}
+
 	for _, listed := range view.Raft.Members.Members {
 		own, responds := find(now, uint64(listed.ID))
 		m := diagnosis.Member{ID: uint64(listed.ID), Learner: listed.Role == server.RoleLearner, Problem: own.NotReady}
 		m.Restarted = responds && own.UptimeNs < own.asked-before[0].asked
+
 		// Active lags by up to two election timeouts. Under load, a match index that stays behind shows a failure sooner.
 		silent := leads && (!listed.Active || (was.Raft.Leader == was.Node && listed.SnapshotBytes == 0 &&
 			view.Raft.CommitIndex > was.Raft.CommitIndex && slices.ContainsFunc(was.Raft.Members.Members,
 			func(then server.Member) bool {
 				return then.ID == listed.ID && then.Match == listed.Match && listed.Lag > 0
 			})))
+
 		switch {
 		case !responds && (silent || (r.NoLeader && listed.Admin != "")):
 			m.Down = true
@@ -194,6 +204,7 @@ func (s *Seen) assess(before, now []member) {
 				m.Problem += " (" + own.NotReady + ")"
 			}
 		}
+
 		r.Members = append(r.Members, m)
 	}
 }

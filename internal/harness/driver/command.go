@@ -37,6 +37,7 @@ func (c Command) Send(ctx context.Context, r Request) (Reply, error) {
 	cmd := c.command(ctx, r.Args)
 	cmd.Stdout = stdout
 	cmd.Stderr = stderr
+
 	err := run(cmd, func() {})
 	exit, exited := errors.AsType[*exec.ExitError](err)
 	switch {
@@ -49,6 +50,7 @@ func (c Command) Send(ctx context.Context, r Request) (Reply, error) {
 	case exited:
 		return Reply{Failed: true, Status: exit.ExitCode(), Body: stdout.String(), Error: stderr.String()}, nil
 	}
+
 	return Reply{}, err
 }
 

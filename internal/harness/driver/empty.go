@@ -16,6 +16,7 @@ func ServeEmpty(ctx context.Context, resp bool, fail context.CancelCauseFunc) (p
 	if err != nil {
 		return 0, err
 	}
+
 	context.AfterFunc(ctx, func() { _ = listener.Close() })
 	go func() {
 		for {
@@ -28,6 +29,7 @@ func ServeEmpty(ctx context.Context, resp bool, fail context.CancelCauseFunc) (p
 			go replyEmpty(conn, resp)
 		}
 	}()
+
 	return listener.Addr().(*net.TCPAddr).Port, nil
 }
 
@@ -48,6 +50,7 @@ func replyEmpty(conn net.Conn, resp bool) {
 			}
 			reply = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"
 		}
+
 		_, _ = out.WriteString(reply) // Flush reports the error
 		if err != nil || (in.Buffered() == 0 && out.Flush() != nil) {
 			return

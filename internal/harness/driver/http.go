@@ -98,14 +98,17 @@ func (c *httpClient) Send(ctx context.Context, r Request) (Reply, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(c.open, cancel)()
+
 	request, err := c.request(ctx, r)
 	if err != nil {
 		return Reply{}, product.Refused(err)
 	}
+
 	conn, err := c.acquire(ctx)
 	if err != nil {
 		return Reply{}, product.Refused(err)
 	}
+
 	conn.wire.sent.Store(false)
 	reply, err := conn.roundTrip(request)
 	if err == nil {
@@ -113,6 +116,7 @@ func (c *httpClient) Send(ctx context.Context, r Request) (Reply, error) {
 		return reply, nil
 	}
 	defer c.release(nil)
+
 	if !conn.discard() {
 		return Reply{}, product.Refused(fmt.Errorf("send to %s: %w", c.options.Address, err))
 	}
@@ -125,6 +129,7 @@ func (c *httpClient) request(ctx context.Context, r Request) (*http.Request, err
 	if err != nil {
 		return nil, err
 	}
+
 	if c.options.User != "" {
 		request.SetBasicAuth(c.options.User, c.options.Password)
 	} else if c.options.Password != "" {
@@ -133,6 +138,7 @@ func (c *httpClient) request(ctx context.Context, r Request) (*http.Request, err
 	if strings.HasPrefix(r.Body, "{") || strings.HasPrefix(r.Body, "[") {
 		request.Header.Set("Content-Type", "application/json")
 	}
+
 	for name, value := range r.Header {
 		request.Header.Set(name, value)
 	}
@@ -164,17 +170,20 @@ func (c *httpClient) acquire(ctx context.Context) (*httpConn, error) {
 	if err := context.Cause(ctx); err != nil {
 		return nil, err
 	}
+
 	select {
 	case c.busy <- struct{}{}:
 	case <-ctx.Done():
 		return nil, fmt.Errorf("all %d connections to %s are in use", c.options.Conns, c.options.Address)
 	}
+
 	for conn := c.pop(); conn != nil; conn = c.pop() {
 		if conn.wire.idle() {
 			return conn, nil
 		}
 		conn.discard()
 	}
+
 	var conn *httpConn
 	connected := make(chan error)
 	rank := len(c.busy) - 1
@@ -187,6 +196,7 @@ func (c *httpClient) acquire(ctx context.Context) (*httpConn, error) {
 			c.release(conn)
 		}
 	}()
+
 	select {
 	case err := <-connected:
 		if err != nil {
@@ -211,10 +221,12 @@ func (c *httpClient) pop() (conn *httpConn) {
 func (c *httpClient) connect(request context.Context, rank int) (*httpConn, error) {
 	ctx, cancel := handshakeContext(c.open, request)
 	defer cancel()
+
 	sock, err := c.options.Usage.dial(ctx, c.options.Address, rank)
 	if err != nil {
 		return nil, err
 	}
+
 	conn := &httpConn{wire: &httpSocket{socket: sock, reply: replySize{usage: sock.usage}}}
 	transport := &http.Transport{ // with DialContext, it speaks only HTTP/1.1
 		TLSClientConfig:        c.options.TLS,
@@ -222,6 +234,7 @@ func (c *httpClient) connect(request context.Context, rank int) (*httpConn, erro
 		MaxResponseHeaderBytes: 1 << 20,
 		DialContext:            func(context.Context, string, string) (net.Conn, error) { return conn.wire, nil },
 	}
+
 	if conn.ClientConn, err = transport.NewClientConn(ctx, c.scheme, c.options.Address); err != nil {
 		_ = conn.wire.Close()
 		return nil, fmt.Errorf("TLS handshake with %s: %w", c.options.Address, err)

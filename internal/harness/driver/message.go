@@ -100,14 +100,17 @@ func (r Response) apply(op *loadgen.Op) error {
 	default:
 		return r.err()
 	}
+
 	if op.Kind != loadgen.Get {
 		op.Swapped = op.Kind == loadgen.CAS
 		return nil
 	}
+
 	var value *string
 	if json.Unmarshal(r.Value, &value) != nil {
 		return product.Fatal(errors.New(`the client process replied with a read_ok whose "value" is not a string`))
 	}
+
 	op.Value = nil
 	if value != nil {
 		op.Value = append([]byte{}, *value...)

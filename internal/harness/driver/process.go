@@ -54,10 +54,12 @@ func StartProcess(o ProcessOptions) (*Process, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	out, stdout, err := os.Pipe()
 	if err != nil {
 		return nil, errors.Join(err, stdin.Close(), in.Close())
 	}
+
 	p := &Process{
 		name:    o.Args[0],
 		stderr:  &tail{limit: stderrBytesMax},
@@ -68,6 +70,7 @@ func StartProcess(o ProcessOptions) (*Process, error) {
 	}
 	p.open, p.end = context.WithCancelCause(context.Background())
 	context.AfterFunc(p.open, func() { _, _ = in.Close(), out.Close() })
+
 	cmd := o.command(p.open, o.Args)
 	cmd.Stdin = stdin
 	cmd.Stdout = stdout
@@ -82,6 +85,7 @@ func StartProcess(o ProcessOptions) (*Process, error) {
 		}
 		p.fail(fmt.Errorf("exited unexpectedly (%v)", cmd.ProcessState))
 	}()
+
 	go p.write(in)
 	go func() {
 		p.read(out)
@@ -90,6 +94,7 @@ func StartProcess(o ProcessOptions) (*Process, error) {
 			p.fail(errors.New("closed its standard output"))
 		}
 	}()
+
 	go p.initialize(o.Init)
 	return p, nil
 }
@@ -153,11 +158,13 @@ func (p *Process) read(out *os.File) {
 		if len(bytes.TrimSpace(lines.Bytes())) == 0 {
 			continue
 		}
+
 		r, err := parseResponse(lines.Bytes())
 		p.mu.Lock()
 		if err == nil && r.InReplyTo > p.lastID {
 			err = fmt.Errorf("replied to msg_id %d, which was never sent", r.InReplyTo)
 		}
+
 		done := p.pending[r.InReplyTo] // nil after a timeout
 		delete(p.pending, r.InReplyTo)
 		p.mu.Unlock()
@@ -169,6 +176,7 @@ func (p *Process) read(out *os.File) {
 			done <- r
 		}
 	}
+
 	if errors.Is(lines.Err(), bufio.ErrTooLong) {
 		p.fail(fmt.Errorf("printed a line longer than the maximum of %d MiB", replyBytesMax>>20))
 	}
@@ -186,9 +194,11 @@ func (p *Process) call(ctx context.Context, m Message) (r Response, line []byte,
 		defer p.mu.Unlock()
 		delete(p.pending, m.MsgID)
 	}()
+
 	if line, err = json.Marshal(m); err != nil {
 		return r, nil, product.Refused(err)
 	}
+
 	select {
 	case p.queue <- append(line, '\n'):
 	case <-p.open.Done():
@@ -196,6 +206,7 @@ func (p *Process) call(ctx context.Context, m Message) (r Response, line []byte,
 	case <-ctx.Done():
 		return r, line, product.Refused(fmt.Errorf("the client process (%s) does not read its input", p.name))
 	}
+
 	select {
 	case r = <-done:
 	case <-p.open.Done():
@@ -203,6 +214,7 @@ func (p *Process) call(ctx context.Context, m Message) (r Response, line []byte,
 	case <-ctx.Done():
 		return r, line, fmt.Errorf("the client process (%s) did not reply to %s: %w", p.name, m.Type, context.Cause(ctx))
 	}
+
 	if r.Type != "error" && r.Type != m.Type+"_ok" {
 		p.fail(fmt.Errorf("replied to %s with type %.40q, want %[1]s_ok or error", m.Type, r.Type))
 		return r, line, context.Cause(p.open)
@@ -220,6 +232,7 @@ func (p *Process) DoObserved(ctx context.Context, op *loadgen.Op, see func(reque
 	if err != nil {
 		return err
 	}
+
 	r, line, err := p.call(ctx, m)
 	if err == nil {
 		err = r.apply(op)
@@ -230,6 +243,7 @@ func (p *Process) DoObserved(ctx context.Context, op *loadgen.Op, see func(reque
 	if see != nil {
 		see(string(line), r.line)
 	}
+
 	return nil
 }
 

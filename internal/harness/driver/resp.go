@@ -57,6 +57,7 @@ func newRESPConn(client, request context.Context, o Options, rank int) *respConn
 		go c.write(conn)
 		c.read(in, o.Usage)
 	}()
+
 	return c
 }
 
@@ -65,6 +66,7 @@ func (c *respConn) connect(ctx context.Context, o Options, rank int) (net.Conn, 
 	if err != nil {
 		return nil, nil, err
 	}
+
 	inTime := context.AfterFunc(ctx, func() { _ = sock.Close() })
 	conn, in, err := handshakeRESP(sock, o)
 	if !inTime() {
@@ -74,6 +76,7 @@ func (c *respConn) connect(ctx context.Context, o Options, rank int) (net.Conn, 
 		_ = sock.Close()
 		return nil, nil, fmt.Errorf("handshake with %s: %w", o.Address, err)
 	}
+
 	c.sock.Store(sock)
 	return conn, in, nil
 }
@@ -90,10 +93,12 @@ func handshakeRESP(conn net.Conn, o Options) (net.Conn, *bufio.Reader, error) {
 		}
 		conn = secure
 	}
+
 	in := bufio.NewReaderSize(conn, lineBytesMax)
 	if o.Password == "" {
 		return conn, in, nil
 	}
+
 	args := []string{"AUTH", o.Password}
 	if o.User != "" {
 		args = []string{"AUTH", o.User, o.Password}
@@ -101,6 +106,7 @@ func handshakeRESP(conn net.Conn, o Options) (net.Conn, *bufio.Reader, error) {
 	if _, err := conn.Write(appendCommand(nil, args)); err != nil {
 		return nil, nil, err
 	}
+
 	reply, err := readRESP(in, o.Usage)
 	if reply.Failed {
 		err = fmt.Errorf("authenticate: %s", reply.Error)
@@ -130,15 +136,18 @@ func (c *respConn) exchange(ctx context.Context, requests []Request, replies []R
 		c.mu.Unlock()
 		return nil, product.Refused(err)
 	}
+
 	for _, r := range requests {
 		c.out, c.pending = appendCommand(c.out, r.Args), append(c.pending, done)
 	}
 	c.waiting++
 	c.mu.Unlock()
+
 	select {
 	case c.wake <- struct{}{}:
 	default:
 	}
+
 	abandoned := false
 	for err == nil && len(replies) < len(requests) {
 		select {
@@ -151,8 +160,10 @@ func (c *respConn) exchange(ctx context.Context, requests []Request, replies []R
 			abandoned = true
 		}
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	c.waiting--
 	if abandoned && c.waiting == 0 { // reconnect, or a blocked command would delay later requests
 		c.fail(err)
@@ -195,6 +206,7 @@ func (c *respConn) read(in *bufio.Reader, usage *Usage) {
 			c.mu.Unlock()
 			return
 		}
+
 		c.pending[0] <- respResult{reply: reply}
 		c.pending = c.pending[1:]
 		c.mu.Unlock()

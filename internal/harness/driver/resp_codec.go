@@ -42,6 +42,7 @@ func (r *respReader) value(depth int) (Reply, error) {
 	if err != nil {
 		return Reply{}, err
 	}
+
 	line, ok := bytes.CutSuffix(raw, []byte("\r\n"))
 	if !ok || len(line) == 0 {
 		return Reply{}, fmt.Errorf("unexpected line %.40q", raw)
@@ -49,12 +50,14 @@ func (r *respReader) value(depth int) (Reply, error) {
 	if err := r.size.add(len(line) + respItemBytes); err != nil {
 		return Reply{}, err
 	}
+
 	switch line[0] {
 	case '+', ':':
 		return Reply{Body: string(line[1:])}, nil
 	case '-':
 		return Reply{Failed: true, Error: string(line[1:])}, nil
 	}
+
 	n, err := strconv.Atoi(string(line[1:]))
 	switch {
 	case err != nil || n < -1 || (line[0] != '$' && line[0] != '*'):
@@ -66,6 +69,7 @@ func (r *respReader) value(depth int) (Reply, error) {
 	case line[0] == '$':
 		return r.bulk(n)
 	}
+
 	return r.array(n, depth)
 }
 
@@ -98,5 +102,6 @@ func (r *respReader) array(n, depth int) (Reply, error) {
 			items = append(items, item.Body+item.Error)
 		}
 	}
+
 	return Reply{Items: items}, nil
 }

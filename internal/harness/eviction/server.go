@@ -102,5 +102,6 @@ func Warnings(ctx context.Context, servers []Server) []string {
 		warnings[i] = fmt.Sprintf("%s has %.1f MiB left below maxmemory: if the load needs more, the server evicts %s, "+
 			"including yours (maxmemory-policy %s)", servers[i].Address, float64(free)/(1<<20), victims, r.policy())
 	}
+
 	return warnings
 }

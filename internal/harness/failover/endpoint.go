@@ -74,14 +74,17 @@ func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 	if err != nil {
 		return product.Refused(err)
 	}
+
 	op.Attempts++
 	if op.Sent < 0 {
 		op.Sent = e.clock.Now()
 	}
+
 	op.Node = uint64(e.node.ID)
 	err = conn.Do(ctx, op)
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	current := h.epoch == epoch
 	if current {
 		h.pending--
@@ -98,6 +101,7 @@ func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 		e.conn = nil
 		e.dialing.Go(func() { _ = conn.Close() }) // the connection is already broken
 	}
+
 	return err
 }
 
@@ -111,6 +115,7 @@ func expired(ctx context.Context) bool {
 func (e *endpoint) begin(open context.Context, h *health) (_ *connection, epoch int, _ error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	now := e.clock.Now()
 	if e.conn != nil {
 		h.pending++
@@ -119,6 +124,7 @@ func (e *endpoint) begin(open context.Context, h *health) (_ *connection, epoch 
 		}
 		return e.conn, h.epoch, nil
 	}
+
 	if !e.busy && (e.dialed == 0 || now-e.dialed >= dialEvery) && open.Err() == nil {
 		e.busy = true
 		e.dialed = now

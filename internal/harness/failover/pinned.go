@@ -73,13 +73,16 @@ func (p *Pinned) once(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, err
 	node := int(p.NodeOf(op.Seq) - 1)
 	i := int(classOf(op))*p.n + node
 	defer p.busy[i].Add(-1)
+
 	if p.busy[i].Add(1) > PinnedClients || expired(ctx) {
 		return loadgen.Shed, nil
 	}
+
 	err := p.attempt(ctx, i, op)
 	if !op.Kind.Writes() && op.Sent >= 0 && !expired(ctx) {
 		p.read[node].Store(int64(op.Sent))
 	}
+
 	switch {
 	case err != nil && op.Kind.Writes() && !product.IsRefused(err):
 		return loadgen.Unknown, err

@@ -31,6 +31,7 @@ func Route(ctx context.Context, client system.Client, routing string, look func(
 	if !ok || !slices.Contains(product.Routings(), routing) {
 		return nil
 	}
+
 	trustedAt := make([]uint64, len(t.nodes)) // the leader at the time when each node was last trusted
 	update := func(ctx context.Context) (found bool) {
 		seen := look(ctx)
@@ -45,11 +46,13 @@ func Route(ctx context.Context, client system.Client, routing string, look func(
 		t.routes.Store(r)
 		return len(r.chosen) > 0
 	}
+
 	for !update(ctx) {
 		if err := await.Pause(ctx, lookSoon); err != nil {
 			return fmt.Errorf("routing %s: no node reports this role: %w", routing, err)
 		}
 	}
+
 	t.calls.Go(func() {
 		for last := t.clock.Now(); await.Pause(t.open, lookSoon) == nil; {
 			if t.diverted.Swap(false) || t.clock.Now()-last >= lookEvery {

@@ -125,6 +125,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 		if expired(try) {
 			timeouts[i]++
 		}
+
 		cancel()
 		if err == nil || t.open.Err() != nil || product.IsFatal(err) {
 			return err
@@ -137,6 +138,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 			return fmt.Errorf("%w: %w", context.Cause(ctx), t.join(reasons))
 		}
 	}
+
 	return t.Err()
 }
 
@@ -145,6 +147,7 @@ func (t *Target) join(reasons []error) (all error) {
 	if len(reasons) == 1 {
 		return reasons[0]
 	}
+
 	for _, refused := range []bool{false, true} {
 		for i, reason := range reasons {
 			switch id := t.nodes[i].node.ID; {
@@ -156,6 +159,7 @@ func (t *Target) join(reasons []error) (all error) {
 			}
 		}
 	}
+
 	return all
 }
 
@@ -167,14 +171,17 @@ func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	if op.Kind.Writes() {
 		t.wrote.Store(true)
 	}
+
 	t.mu.RLock()
 	defer t.mu.RUnlock()
+
 	if t.closed {
 		op.Outcome = loadgen.Failed
 		op.Err = ErrClosed
 		done(op)
 		return
 	}
+
 	t.calls.Go(func() {
 		ctx, cancel := context.WithTimeout(t.open, op.Deadline-t.clock.Now())
 		defer cancel()
@@ -192,10 +199,12 @@ func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, erro
 		if err := t.Err(); err != nil {
 			return loadgen.Failed, err
 		}
+
 		routed := i >= 0
 		if !routed {
 			i = t.pick(c)
 		}
+
 		err := t.attempt(ctx, i, op)
 		switch {
 		case err == nil:
@@ -203,11 +212,13 @@ func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, erro
 		case !product.IsRefused(err) && op.Kind.Writes():
 			return loadgen.Unknown, err
 		}
+
 		// Keep the previous refusal if the deadline interrupted this dial, because it is more informative.
 		interrupted := expired(ctx) && product.IsRefused(err) && product.IsRefused(last)
 		if !errors.Is(err, errNotConnected) && !interrupted {
 			last = err
 		}
+
 		if routed && !t.final.Load() && !expired(ctx) && t.serving(c) >= 0 {
 			continue // another node serves, so a pause would only add latency
 		}
@@ -225,6 +236,7 @@ func (t *Target) attempt(ctx context.Context, i int, op *loadgen.Op) error {
 	if product.IsFatal(err) {
 		t.fail(err)
 	}
+
 	switch {
 	case err == nil:
 		t.search[c].serves.Store(int64(i))

@@ -67,6 +67,7 @@ func (o Options) Validate() error {
 	if o.Writeback < 0 {
 		errs = append(errs, fmt.Errorf("Writeback %v: want more than 0", o.Writeback))
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -101,6 +102,7 @@ func Start(ctx context.Context, o Options) (*Disk, error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
+
 	for _, path := range []*string{&o.Folder, &o.Mount} { // the disk process may have another working directory
 		absolute, err := filepath.Abs(*path)
 		if err != nil {
@@ -108,6 +110,7 @@ func Start(ctx context.Context, o Options) (*Disk, error) {
 		}
 		*path = absolute
 	}
+
 	if o.Program == "" {
 		own, err := program.Own()
 		if err != nil {
@@ -115,10 +118,12 @@ func Start(ctx context.Context, o Options) (*Disk, error) {
 		}
 		o.Program = own
 	}
+
 	child, err := child.StartWorker("the disk", exec.Command(o.Program, program.Disk))
 	if err != nil {
 		return nil, err
 	}
+
 	d := &Disk{child, o.Mount}
 	if _, err := d.call(ctx, command{Start: &o}); err != nil {
 		return nil, errors.Join(err, d.Close())

@@ -32,6 +32,7 @@ func Main(in io.Reader, out io.Writer) (err error) {
 	interrupt.OutlivePipes() // SIGPIPE would kill the process before it unmounts
 	var s served
 	defer func() { err = errors.Join(err, s.close()) }()
+
 	commands := json.NewDecoder(in)
 	answers := json.NewEncoder(out)
 	for {

@@ -34,6 +34,7 @@ func (s *served) do(c command) (a answer, err error) {
 	case c.Counts:
 		a.Counts = Counts(v.Counts())
 	}
+
 	return a, err
 }
 
@@ -49,11 +50,13 @@ func (s *served) start(o Options) error {
 	if err := errors.Join(os.MkdirAll(o.Folder, 0o755), os.MkdirAll(o.Mount, 0o755)); err != nil {
 		return err
 	}
+
 	syscall.Umask(0) // the kernel has already applied the caller's umask
 	v, err := volume.New(volume.Options{Folder: o.Folder, Commit: o.Commit, Writeback: o.Writeback})
 	if err != nil {
 		return err
 	}
+
 	if err := v.Mount(o.Mount); err != nil {
 		_ = v.Close() // the volume has no data to lose yet
 		err = fmt.Errorf("mount at %s: %w", o.Mount, err)
@@ -62,6 +65,7 @@ func (s *served) start(o Options) error {
 		}
 		return err
 	}
+
 	s.at = o.Mount
 	s.volume = v
 	return nil

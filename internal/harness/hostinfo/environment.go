@@ -28,12 +28,14 @@ func Environment(dataDir, placement string) result.Environment {
 		Filesystem:  filesystem(dataDir),
 		Virtual:     virtualization(),
 	}
+
 	limits := ReadLimits("/")
 	e.CPUQuota = float64(e.CPUs)
 	e.MemoryLimitBytes = limits.memory
 	if limits.processors > 0 {
 		e.CPUQuota = limits.processors
 	}
+
 	var name unix.Utsname
 	if err := unix.Uname(&name); err == nil {
 		e.Kernel = unix.ByteSliceToString(name.Release[:])
@@ -59,6 +61,7 @@ func processorOf(cpuinfo string) string {
 			}
 		}
 	}
+
 	return strings.Join(kinds, " + ")
 }
 
@@ -95,5 +98,6 @@ func armCore(maker, part string) string {
 	case "0x61 0x000":
 		return "Apple"
 	}
+
 	return "arm64 core " + maker + ":" + part
 }

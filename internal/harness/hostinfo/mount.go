@@ -62,6 +62,7 @@ func mountsIn(table string) (mounts []Mount) {
 		if hyphen < 6 || len(fields) < hyphen+4 {
 			continue
 		}
+
 		m := Mount{
 			Device: fields[2],
 			root:   unescape(fields[3]),
@@ -69,11 +70,13 @@ func mountsIn(table string) (mounts []Mount) {
 			Kind:   fields[hyphen+1],
 			Source: unescape(fields[hyphen+2]),
 		}
+
 		for option := range strings.SplitSeq(fields[5]+","+fields[hyphen+3], ",") {
 			m.Options = append(m.Options, unescape(option))
 		}
 		mounts = append(mounts, m)
 	}
+
 	return mounts
 }
 

@@ -24,6 +24,7 @@ func Network(address string) result.HostNetwork {
 		ReceiveBuffer: number("core/rmem_max"),
 		SendBuffer:    number("core/wmem_max"),
 	}
+
 	interfaces, _ := net.Interfaces()
 	for _, i := range interfaces {
 		addresses, _ := i.Addrs()

@@ -100,6 +100,7 @@ func readCounts(root string) (c counts) {
 			c.swapped += number(value)
 		}
 	}
+
 	cores, _ := filepath.Glob(filepath.Join(root, "sys/devices/system/cpu/cpu*/thermal_throttle/core_throttle_count"))
 	for _, path := range cores {
 		count, _ := os.ReadFile(path)
@@ -165,6 +166,7 @@ func ReadLimits(root string) (l Limits) {
 			}
 		}
 	}
+
 	return l
 }
 
@@ -194,14 +196,17 @@ func (l *Limits) read(dir string) {
 			*limit = found
 		}
 	}
+
 	quota := words("cpu.max")
 	if quota[0] == "" {
 		quota = []string{words("cpu.cfs_quota_us")[0], words("cpu.cfs_period_us")[0]}
 	}
+
 	processors := 0.0
 	if period := number(quota[1]); period > 0 {
 		processors = max(0, number(quota[0])/period) // cgroup v1 uses -1 for no limit
 	}
+
 	least(&l.processors, processors)
 	for _, file := range []string{"memory.max", "memory.limit_in_bytes"} {
 		memory := float64(l.memory)
@@ -210,12 +215,14 @@ func (l *Limits) read(dir string) {
 		}
 		l.memory = uint64(memory)
 	}
+
 	l.full += int64(number(words("memory.failcnt")[0]))
 	counts := words("memory.events")
 	own := periods{}
 	if processors > 0 {
 		counts = append(counts, words("cpu.stat")...)
 	}
+
 	for i := 0; i+1 < len(counts); i += 2 {
 		n := int64(number(counts[i+1]))
 		switch counts[i] {
@@ -227,6 +234,7 @@ func (l *Limits) read(dir string) {
 			own.throttled = n
 		}
 	}
+
 	if processors > 0 {
 		l.quotas = append(l.quotas, own)
 	}

@@ -20,10 +20,12 @@ func ReadCPU(proc procfs.FS, allowed []int) (t CPUTimes) {
 			cpus = append(cpus, c)
 		}
 	}
+
 	t.Partial = len(cpus) > 0 && len(cpus) == len(allowed) && len(cpus) < len(host.CPU)
 	if !t.Partial {
 		cpus = []procfs.CPUStat{host.CPUTotal}
 	}
+
 	for _, c := range cpus {
 		busy := c.User + c.Nice + c.System // User and Nice include the guest times
 		t.Busy += busy

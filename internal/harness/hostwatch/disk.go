@@ -35,6 +35,7 @@ func (d *diskStalls) add(r diskReading) (stall Span, ok bool) {
 		if length >= waitMin {
 			d.series.To = d.wait.To
 		}
+
 		if length < waitMin || length >= longPause || r.inFlight == 0 {
 			stall = d.series
 			d.series = (Span{})
@@ -45,8 +46,10 @@ func (d *diskStalls) add(r diskReading) (stall Span, ok bool) {
 			ok = stall.Length() >= longPause && r.discards == first.discards &&
 				float64(r.bytes-first.bytes) < diskRateMin*stall.Length().Seconds()
 		}
+
 		d.wait.From = r.at
 	}
+
 	d.wait.To = r.at
 	d.completed = r.completed
 	if d.series.From == 0 {
@@ -59,5 +62,6 @@ func (d *diskStalls) add(r diskReading) (stall Span, ok bool) {
 			d.wait.From = r.at
 		}
 	}
+
 	return stall, ok
 }

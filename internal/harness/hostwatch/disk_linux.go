@@ -37,6 +37,7 @@ func newDisks() *disks {
 			_ = unix.Close(file)
 		}
 	}
+
 	return d
 }
 

@@ -106,6 +106,7 @@ func (u *usage) sample() (share float64, top string) {
 		for steps := 0; ancestor != u.root && ancestor != 0 && steps < len(all); steps++ {
 			ancestor = all[ancestor].parent
 		}
+
 		if ancestor == u.root {
 			u.own += used
 		} else if !u.kernel[pid] {

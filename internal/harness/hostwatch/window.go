@@ -197,17 +197,20 @@ func (w Window) paused(fraction float64) []result.Finding {
 	for _, p := range pauses {
 		ms = append(ms, p.Length().Seconds()*1000)
 	}
+
 	slices.Sort(ms)
 	share := Total(pauses).Seconds() / w.Length().Seconds()
 	if len(ms) == 0 || (share < fraction && ms[len(ms)-1] < longPause.Seconds()*1000) {
 		return nil
 	}
+
 	values := finding.Values{
 		"pauses":    len(ms),
 		"median_ms": stats.Median(ms),
 		"max_ms":    ms[len(ms)-1],
 		"percent":   100 * share,
 	}
+
 	if p := period(pauses).Round(time.Millisecond); p > 0 {
 		values["period_ms"], values[finding.Detail] = p, fmt.Sprintf("the pauses follow a %d ms cycle", p.Milliseconds())
 	}
@@ -222,9 +225,11 @@ func period(pauses []Span) time.Duration {
 	for i := 1; i < len(pauses); i++ {
 		gaps = append(gaps, float64(pauses[i].To-pauses[i-1].To))
 	}
+
 	if len(gaps) < gapsMin {
 		return 0
 	}
+
 	slices.Sort(gaps)
 	for _, guess := range []float64{gaps[len(gaps)/2], gaps[len(gaps)/4], gaps[len(gaps)/10]} {
 		var matches, sum, cycles float64
@@ -239,6 +244,7 @@ func period(pauses []Span) time.Duration {
 			return time.Duration(sum / cycles)
 		}
 	}
+
 	return 0
 }
 

@@ -163,6 +163,7 @@ func every(interval time.Duration, f func(context.Context)) (stop func()) {
 			}
 		}
 	})
+
 	return func() {
 		cancel()
 		running.Wait()

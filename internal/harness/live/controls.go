@@ -89,6 +89,7 @@ func (k *Controls) setRate(rate int) error {
 	if rate < 0 || rate > rateMax {
 		return fmt.Errorf("rate %d: must be 0 to %d", rate, rateMax)
 	}
+
 	// A generator closes the shared target when its Drain timeout expires, so Drain must far exceed the operation timeout.
 	generator, err := loadgen.New(loadgen.Options{
 		Rate:     float64(rate),
@@ -99,8 +100,10 @@ func (k *Controls) setRate(rate int) error {
 	if err != nil {
 		return err
 	}
+
 	k.loadMu.Lock()
 	defer k.loadMu.Unlock()
+
 	k.board.change(func(s *state) { s.Rate = &rate })
 	if k.stopLoad != nil {
 		k.stopLoad()
@@ -111,6 +114,7 @@ func (k *Controls) setRate(rate int) error {
 	} else if rate > 0 {
 		k.stopMeasure = k.board.Measure()
 	}
+
 	if rate > 0 {
 		var ctx context.Context
 		ctx, k.stopLoad = context.WithCancel(context.Background())
@@ -144,8 +148,10 @@ func (k *Controls) do(ctx context.Context, a action) error {
 	if a.Do == "add" || a.Do == "remove" {
 		limit = changeTimeout
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+
 	switch a.Do {
 	case "rate":
 		return k.setRate(a.Rate)
@@ -212,6 +218,7 @@ func (k *Controls) inject(ctx context.Context, verb string, n *cluster.Node, nam
 		k.setFaults(n, func(f *nodeFaults) { f.slow = true })
 		err = k.system.BreakDisk(ctx, id, fault.DiskFault{Delay: diskDelay})
 	}
+
 	return err
 }
 
@@ -233,7 +240,9 @@ func (k *Controls) heal(ctx context.Context) (all error) {
 		if err == nil {
 			k.setFaults(n, func(f *nodeFaults) { *f = nodeFaults{} })
 		}
+
 		all = errors.Join(all, err)
 	}
+
 	return all
 }

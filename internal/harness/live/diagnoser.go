@@ -17,6 +17,7 @@ func (b *Board) Diagnose(ctx context.Context, c *cluster.Cluster, duration time.
 	if !b.watched() {
 		return
 	}
+
 	var sources []collect.Source
 	var config map[string]any
 	for _, n := range c.Nodes() {
@@ -27,6 +28,7 @@ func (b *Board) Diagnose(ctx context.Context, c *cluster.Cluster, duration time.
 			_ = json.Unmarshal(text, &config) // without the settings, the advice assumes the defaults
 		}
 	}
+
 	collector := collect.Start(ctx, sources)
 	o := diagnosis.Observation{From: c.Now()}
 	err := await.Pause(ctx, duration)
@@ -35,6 +37,7 @@ func (b *Board) Diagnose(ctx context.Context, c *cluster.Cluster, duration time.
 	if err != nil {
 		return
 	}
+
 	o.Journals = collector.Journals()
 	d := diagnosis.Diagnose([]diagnosis.Recording{diagnosis.Digest(o)})
 	d.Advise(diagnosis.SettingsOf(config))
@@ -42,6 +45,7 @@ func (b *Board) Diagnose(ctx context.Context, c *cluster.Cluster, duration time.
 	if cause, ok := d.Reason(); ok {
 		lines = append(lines, cause.Evidence, cause.Advice)
 	}
+
 	now := int(b.now().Seconds())
 	lines = append(lines, fmt.Sprintf("Measured inside the nodes, over the %v before %d:%02d.", duration, now/60, now%60))
 	b.change(func(s *state) { s.Diagnosis = lines })

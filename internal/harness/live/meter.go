@@ -87,11 +87,13 @@ func (b *Board) Fault(name string) {
 func (m *meter) record(op *loadgen.Op, now time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	m.writes = m.writes || op.Kind.Writes()
 	if op.Outcome != loadgen.OK {
 		m.unacked++
 		return
 	}
+
 	_ = m.response.RecordValue(min(max(time.Microsecond, op.Done-op.Intended), loadgen.HistogramMax).Microseconds())
 	if m.writes && !op.Kind.Writes() {
 		return
@@ -168,6 +170,7 @@ func (m *meter) outages(now time.Duration) []faultMark {
 func (m *meter) sample(now time.Duration) sample {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	width := max(now-m.from, time.Microsecond).Seconds()
 	s := sample{
 		At:      now.Seconds(),
@@ -177,6 +180,7 @@ func (m *meter) sample(now time.Duration) sample {
 		P50Us:   m.response.ValueAtQuantile(50),
 		P99Us:   m.response.ValueAtQuantile(99),
 	}
+
 	m.from = now
 	m.unacked = 0
 	m.response.Reset()

@@ -25,6 +25,7 @@ func Serve(b *Board, controls *Controls, style string) (*localweb.Server, error)
 	if err != nil {
 		return nil, err
 	}
+
 	s.Private("GET /state", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		_ = json.NewEncoder(w).Encode(b.snapshot()) // fails only if the browser is gone
@@ -36,6 +37,7 @@ func Serve(b *Board, controls *Controls, style string) (*localweb.Server, error)
 		default:
 		}
 	})
+
 	if controls != nil {
 		s.Private("POST /action", controls.serveAction)
 	}

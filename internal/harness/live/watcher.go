@@ -89,10 +89,12 @@ type watcher struct {
 func (w *watcher) poll(ctx context.Context) {
 	within, cancel := context.WithTimeout(ctx, pollEvery)
 	defer cancel()
+
 	statuses := w.cluster.Statuses(within)
 	if ctx.Err() != nil {
 		return
 	}
+
 	before := w.seen
 	replied := map[raft.NodeID]bool{}
 	w.seen = map[raft.NodeID]server.Raft{}
@@ -104,9 +106,11 @@ func (w *watcher) poll(ctx context.Context) {
 			leader = s
 		}
 	}
+
 	if leader != nil {
 		w.readEvents(leader.Raft.Term)
 	}
+
 	nodes := w.cluster.Nodes()
 	end := raft.Index(0)
 	for _, n := range nodes {
@@ -117,11 +121,13 @@ func (w *watcher) poll(ctx context.Context) {
 		w.terms.extend(now.Term, now.CommitIndex)
 		end = max(end, now.LastIndex)
 	}
+
 	w.ends = keep(w.ends, end, spanPolls)
 	view := &clusterview.View{After: min(w.ends[0], end-min(end, entriesMin)), Upto: max(end, entriesMin)}
 	for _, n := range nodes {
 		w.addNode(view, n, replied[n.ID()])
 	}
+
 	if leader != nil {
 		addProgress(view, leader, before[leader.Node])
 	}
@@ -137,6 +143,7 @@ func (w *watcher) readEvents(term raft.Term) {
 	if w.terms.last() >= term || w.reads == eventReadsMax {
 		return
 	}
+
 	w.reads++
 	events, _ := w.cluster.Events() // on error, the page shows the terms as unknown
 	for _, e := range events {
@@ -166,10 +173,12 @@ func (w *watcher) addNode(view *clusterview.View, n *cluster.Node, replied bool)
 		Commit:  s.CommitIndex,
 		Applied: s.LastApplied,
 	}
+
 	var faults nodeFaults
 	if w.faultOf != nil {
 		faults = w.faultOf(n)
 	}
+
 	switch {
 	case !n.Running():
 		v.Role = clusterview.Down
@@ -178,15 +187,18 @@ func (w *watcher) addNode(view *clusterview.View, n *cluster.Node, replied bool)
 	case !replied:
 		v.Role = clusterview.NoReply
 	}
+
 	if faults.slow {
 		v.Fault = "slow disk"
 	}
+
 	for _, other := range w.cluster.Nodes() {
 		if faults.isolated && other != n {
 			v.Fault = "isolated"
 			view.Links = append(view.Links, clusterview.Link{From: n.ID(), To: other.ID(), State: clusterview.LinkCut})
 		}
 	}
+
 	if replied && s.Members.Joint {
 		v.Facts = []string{fmt.Sprint("members ", s.Members.Configuration)}
 	}
@@ -236,6 +248,7 @@ func (t terms) logOf(s server.Raft, after raft.Index) (log []clusterview.Run) {
 			after = upto
 		}
 	}
+
 	for _, run := range t {
 		add(min(run.After, s.CommitIndex), 0)
 		if run.Term == s.Term && s.CommitIndex > run.After {
@@ -243,6 +256,7 @@ func (t terms) logOf(s server.Raft, after raft.Index) (log []clusterview.Run) {
 		}
 		add(min(run.Upto, s.CommitIndex), run.Term)
 	}
+
 	add(s.LastIndex, 0)
 	return log
 }

@@ -34,8 +34,10 @@ func ask(ctx context.Context, dir, path string, asked Node) (answer Node, err er
 	if !running {
 		return answer, fmt.Errorf("no cluster is running in %s", dir)
 	}
+
 	within, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()
+
 	var rejected *adminhttp.StatusError
 	switch err := adminhttp.Call(within, http.DefaultClient, http.MethodPost, s.Keeper, path, asked, &answer); {
 	case err == nil:

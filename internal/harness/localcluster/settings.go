@@ -29,6 +29,7 @@ func ReadSettings(dir string) (c server.Config, file string, err error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return c, "", fmt.Errorf("read the cluster directory: %w", err)
 	}
+
 	for _, entry := range entries {
 		node := filepath.Join(dir, entry.Name())
 		isNode, _ := filepath.Match("node-*", entry.Name()) // the pattern is valid
@@ -37,12 +38,14 @@ func ReadSettings(dir string) (c server.Config, file string, err error) {
 			file = filepath.Join(node, "node.yaml")
 		}
 	}
+
 	if file == "" {
 		return c, "", nil
 	}
 	if exists(dir, SettingsFile) {
 		file = filepath.Join(dir, SettingsFile)
 	}
+
 	c, err = server.ReadConfig(file)
 	return shared(c), file, err
 }
@@ -101,6 +104,7 @@ func byKey(c server.Config) (map[string]string, error) {
 	if err == nil {
 		err = yaml.Unmarshal(text, &tree)
 	}
+
 	values := map[string]string{}
 	for key, value := range tree {
 		section, ok := value.(map[string]any)
@@ -111,6 +115,7 @@ func byKey(c server.Config) (map[string]string, error) {
 			values[key+"."+name] = fmt.Sprint(value)
 		}
 	}
+
 	return values, err
 }
 
@@ -121,12 +126,14 @@ func CheckLogStorage(dir, saved, wanted string) error {
 	if err != nil {
 		return fmt.Errorf("read the cluster directory: %w", err)
 	}
+
 	var durable error
 	for _, entry := range entries {
 		if isNode, _ := filepath.Match("node-*", entry.Name()); isNode && !entry.Type().IsRegular() {
 			durable = cmp.Or(durable, mem.CheckDir(filepath.Join(dir, entry.Name(), "data")))
 		}
 	}
+
 	switch {
 	case wanted == server.StorageMem:
 		return durable

@@ -43,6 +43,7 @@ func keep(c *cluster.Cluster, dir string, state State) (k *supervisor, stop func
 	}
 	state.Keeper = l.Addr().String()
 	k = &supervisor{cluster: c, dir: dir, state: state}
+
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /add", k.serve(k.add))
 	mux.HandleFunc("POST /remove", k.serve(k.remove))
@@ -60,6 +61,7 @@ func keep(c *cluster.Cluster, dir string, state State) (k *supervisor, stop func
 		_ = s.Close()
 		k.serving.Wait()
 	}
+
 	if err := state.write(dir); err != nil {
 		stop()
 		return nil, nil, err
@@ -96,6 +98,7 @@ func (k *supervisor) serve(do func(context.Context, Node) (Node, error)) http.Ha
 			return
 		}
 		defer k.serving.Done()
+
 		var asked Node
 		err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 4<<10)).Decode(&asked)
 		var answer Node
@@ -109,6 +112,7 @@ func (k *supervisor) serve(do func(context.Context, Node) (Node, error)) http.Ha
 			http.Error(w, exit.OneLine(err).Error(), http.StatusConflict)
 			return
 		}
+
 		_ = json.NewEncoder(w).Encode(answer) // fails only if the client has disconnected
 	}
 }

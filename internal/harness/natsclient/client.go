@@ -35,11 +35,13 @@ const (
 func Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	responses := make(chan driver.Response, 1024)
 	slots := make(chan struct{}, inflightMax)
 	go write(ctx, out, responses)
 	c := &client{}
 	defer c.close()
+
 	for messages := json.NewDecoder(in); ; {
 		var m driver.Message
 		if err := messages.Decode(&m); errors.Is(err, io.EOF) {
@@ -47,12 +49,14 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 		} else if err != nil {
 			return fmt.Errorf("read a message: %w", err)
 		}
+
 		if m.Type == "init" {
 			c.mu.Lock()
 			c.address = m.Address
 			c.replicas = len(m.NodeIDs)
 			c.mu.Unlock()
 		}
+
 		slots <- struct{}{}
 		go func() {
 			defer func() { <-slots }()
@@ -129,12 +133,15 @@ func (c *client) handle(ctx context.Context, m driver.Message, r *driver.Respons
 	case m.Type != "read" && m.Type != "create_bucket" && (m.Type != "write" || m.Value == nil):
 		return driver.CodeNotSupported, fmt.Errorf("the NATS client does not support %q", m.Type)
 	}
+
 	js, replicas, err := c.connect()
 	if err != nil {
 		return driver.CodeUnavailable, fmt.Errorf("connect: %w", err)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
+
 	key := subject + base64.RawURLEncoding.EncodeToString([]byte(m.Key)) // a bucket's keys cannot contain a colon
 	switch m.Type {
 	case "write":
@@ -147,6 +154,7 @@ func (c *client) handle(ctx context.Context, m driver.Message, r *driver.Respons
 	default:
 		_, err = js.CreateKeyValue(&nats.KeyValueConfig{Bucket: bucket, Storage: nats.FileStorage, Replicas: replicas})
 	}
+
 	switch {
 	case errors.Is(err, nats.ErrMsgNotFound):
 		return driver.CodeKeyDoesNotExist, err

@@ -62,6 +62,7 @@ func (l *Lab) configure(device string, host int, retransmitMin time.Duration) er
 	if err != nil {
 		return err
 	}
+
 	subnet := func(host int) *net.IPNet {
 		return &net.IPNet{IP: l.Addr(host).AsSlice(), Mask: net.CIDRMask(24, 32)}
 	}
@@ -70,6 +71,7 @@ func (l *Lab) configure(device string, host int, retransmitMin time.Duration) er
 	if err != nil || retransmitMin == 0 {
 		return err
 	}
+
 	return netlink.RouteReplace(&netlink.Route{ // replaces the route that the kernel added for the address
 		LinkIndex:  link.Attrs().Index,
 		Dst:        subnet(0),

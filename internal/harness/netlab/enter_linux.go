@@ -74,30 +74,37 @@ func Enter() (code int, err error) {
 	if err != nil {
 		return 0, err
 	}
+
 	cmd := program.Pin(exec.Command(path, os.Args[1:]...))
 	cmd.Args[0] = os.Args[0]
 	cmd.Stdin = os.Stdin
 	cmd.Stdout = os.Stdout
 	cmd.Stderr = os.Stderr
+
 	here, err := os.Readlink(threadNamespace)
 	if err != nil {
 		return 0, err
 	}
 	cmd.Env = append(slices.DeleteFunc(os.Environ(), proxyVariable.MatchString), insideEnv+"="+here)
 	cmd.SysProcAttr = namespaces()
+
 	// The child gets its parent-death signal when the thread that started it exits.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
+
 	signals := make(chan os.Signal, 8)
 	passed := []os.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGQUIT, syscall.SIGTSTP}
 	if !signal.Ignored(syscall.SIGHUP) { // respect nohup
 		passed = append(passed, syscall.SIGHUP)
 	}
+
 	signal.Notify(signals, passed...)
 	defer func() { signal.Stop(signals); close(signals) }()
+
 	if err := cmd.Start(); err != nil {
 		return 0, fmt.Errorf("create namespaces for the network lab: %w%s", err, refusalHint(err))
 	}
+
 	go func() {
 		for s := range signals {
 			_ = cmd.Process.Signal(s) // the child may have exited
@@ -107,6 +114,7 @@ func Enter() (code int, err error) {
 			}
 		}
 	}()
+
 	var exit *exec.ExitError
 	if err := cmd.Wait(); err != nil && !errors.As(err, &exit) {
 		return 0, err
@@ -142,6 +150,7 @@ func refusalHint(err error) string {
 		!errors.Is(err, unix.EINVAL) {
 		return ""
 	}
+
 	for _, s := range []struct{ file, refuses, allow string }{
 		{"kernel/apparmor_restrict_unprivileged_userns", "1", "0"},
 		{"kernel/unprivileged_userns_clone", "0", "1"},
@@ -152,6 +161,7 @@ func refusalHint(err error) string {
 				strings.ReplaceAll(s.file, "/", "."), s.allow)
 		}
 	}
+
 	return "; start a container with --cap-add SYS_ADMIN --cap-add NET_ADMIN --device /dev/net/tun"
 }
 

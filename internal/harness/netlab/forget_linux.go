@@ -17,6 +17,7 @@ func (l *Lab) Forget(host int) error {
 		if err != nil {
 			return fmt.Errorf("list the connections of host %d: %w", host, err)
 		}
+
 		for _, s := range sockets {
 			if s.ID.Destination.IsUnspecified() || s.ID.Source.IsLoopback() {
 				continue // a listener, or a connection within the host
@@ -27,6 +28,7 @@ func (l *Lab) Forget(host int) error {
 				return fmt.Errorf("close a connection of host %d: %w", host, err)
 			}
 		}
+
 		return nil
 	})
 }
@@ -39,16 +41,19 @@ func canForget(destroy func(local, remote net.Addr) error) error {
 	if err := Ready(); err != nil {
 		return err
 	}
+
 	listener, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
 		return fmt.Errorf("probe the kernel: %w", err)
 	}
 	defer func() { _ = listener.Close() }()
+
 	conn, err := net.Dial("tcp4", listener.Addr().String())
 	if err != nil {
 		return fmt.Errorf("probe the kernel: %w", err)
 	}
 	defer func() { _ = conn.Close() }()
+
 	if err := destroy(conn.LocalAddr(), conn.RemoteAddr()); err != nil {
 		return fmt.Errorf("close the TCP connections of a lost host: %w; this needs a kernel with "+
 			"CONFIG_INET_DIAG_DESTROY (Docker Desktop's has none): use another kernel, or the fault leader-isolate", err)

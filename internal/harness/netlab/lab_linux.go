@@ -33,6 +33,7 @@ func Open(o Options) (*Lab, error) {
 	if err := Ready(); err != nil {
 		return nil, err
 	}
+
 	l := &Lab{}
 	devices, err := l.makeHosts(o)
 	defer func() {
@@ -46,6 +47,7 @@ func Open(o Options) (*Lab, error) {
 	if l.Wire, err = relay.Start(o.Executable, devices, o.Plan); err != nil {
 		return nil, errors.Join(fmt.Errorf("start the packet relay: %w", err), l.Close())
 	}
+
 	return l, nil
 }
 
@@ -72,8 +74,10 @@ func (l *Lab) makeHosts(o Options) (devices []relay.Device, err error) {
 			}
 			devices = append(devices, relay.Device{Host: host, File: device})
 		}
+
 		return nil
 	})
+
 	return devices, err
 }
 

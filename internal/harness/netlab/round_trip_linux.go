@@ -42,6 +42,7 @@ func (l *Lab) RoundTrips(from, to, n int, expected time.Duration) ([]time.Durati
 		case <-time.After(max(probeGap, expected/time.Duration(n))):
 		}
 	}
+
 	probes.Wait()
 	if err := cmp.Or(errs...); err != nil {
 		return nil, fmt.Errorf("probe host %d: %w", to, err)
@@ -57,10 +58,12 @@ func (l *Lab) refused(host int, within time.Duration) (time.Duration, error) {
 		return 0, err
 	}
 	defer func() { _ = unix.Close(socket) }() // nothing was sent
+
 	limit := unix.NsecToTimeval(within.Nanoseconds())
 	if err := unix.SetsockoptTimeval(socket, unix.SOL_SOCKET, unix.SO_SNDTIMEO, &limit); err != nil {
 		return 0, err
 	}
+
 	began := time.Now()
 	err = unix.Connect(socket, &unix.SockaddrInet4{Port: closedPort, Addr: l.Addr(host).As4()})
 	switch took := time.Since(began); {

@@ -81,6 +81,7 @@ func (s *System) CutLinks(ctx context.Context, id uint64, cuts ...fault.LinkCut)
 	if s.Cuts != nil && !slices.ContainsFunc(cuts, func(c fault.LinkCut) bool { return c.FlapMax > 0 }) {
 		return s.Cuts.Cut(id, s.Members(), cuts...)
 	}
+
 	rules := make([]linkfaults.Rule, 0, len(cuts))
 	for _, cut := range cuts {
 		rule := linkfaults.Rule{
@@ -92,6 +93,7 @@ func (s *System) CutLinks(ctx context.Context, id uint64, cuts ...fault.LinkCut)
 			FlapMax:   linkfaults.Duration(cut.FlapMax),
 			Seed:      cut.Seed,
 		}
+
 		switch {
 		case !cut.Receive:
 			rule.Direction = linkfaults.Out
@@ -100,6 +102,7 @@ func (s *System) CutLinks(ctx context.Context, id uint64, cuts ...fault.LinkCut)
 		}
 		rules = append(rules, rule)
 	}
+
 	return s.addLinkRules(ctx, id, rules...)
 }
 

@@ -81,6 +81,7 @@ func RunTasks(
 			}
 		})
 	}
+
 	return func() []Attempt {
 		cancel()
 		all.Wait()

@@ -37,11 +37,13 @@ func Verify(ctx context.Context, p Product, c Cluster, nodes []Node, exact bool)
 	return Until(ctx, func() error {
 		began := time.Now()
 		written, err := v.round(ctx, nodes)
+
 		// An interrupted round is not a success, because it skips nodes. An earlier error is more informative.
 		err = cmp.Or(err, ctx.Err())
 		if err == nil || last == nil || (!errors.Is(err, context.DeadlineExceeded) && !await.Expired(ctx)) {
 			last = err
 		}
+
 		switch {
 		case !written:
 			v.id = newID() // a sharded server may have assigned the keys to different nodes
@@ -91,6 +93,7 @@ func (v *verifier) round(ctx context.Context, nodes []Node) (written bool, err e
 			}
 			return err
 		})
+
 		switch {
 		case failed == nil:
 			everywhere := !written && n.Dir != "" // running servers may have replicas that are delayed on purpose
@@ -107,6 +110,7 @@ func (v *verifier) round(ctx context.Context, nodes []Node) (written bool, err e
 			err = Locate(v.Product, v.field("write"), failed)
 		}
 	}
+
 	return written, err
 }
 
@@ -122,6 +126,7 @@ func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement strin
 				if err := do(op); err != nil {
 					return fmt.Errorf("%w, after %s", err, v.write(acknowledgement))
 				}
+
 				if !bytes.HasPrefix(op.Value, want) || (v.exact && len(op.Value) > len(want)) {
 					err := v.wrong(op, fmt.Sprintf("want %q after %s", want, v.write(acknowledgement)))
 					if everywhere && op.Value == nil && n.ID != v.writer && v.standby(do) {
@@ -134,6 +139,7 @@ func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement strin
 					return err
 				}
 			}
+
 			op := &loadgen.Op{Kind: loadgen.Get, Key: v.key("absent")}
 			if err := do(op); err != nil && (v.exact || IsFatal(err)) {
 				return err
@@ -141,19 +147,23 @@ func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement strin
 				v.suspects[n.ID] = true
 				return v.wrong(op, "but it was never written: set missing")
 			}
+
 			v.absent = v.seen.Reply
 			delete(v.suspects, n.ID)
 			return nil
 		})
+
 		if err = Locate(v.Product, v.field("read"), err); (err == nil && !everywhere) || (!found && IsFatal(err)) {
 			return err
 		}
 		if found && errors.Is(err, context.DeadlineExceeded) {
 			return cmp.Or(Locate(v.Product, v.field("read"), apart), v.skip(err))
 		}
+
 		first = cmp.Or(first, err)
 		found = found || err == nil
 	}
+
 	if found {
 		return Locate(v.Product, v.field("read"), apart)
 	}
@@ -221,9 +231,11 @@ func (v *verifier) on(ctx context.Context, n Node, use func(do func(*loadgen.Op)
 		return err
 	}
 	defer func() { _ = conn.Close() }() // the outcome is already known
+
 	if o, ok := conn.(Observable); ok {
 		o.Observe(func(request, reply string) { v.seen = ExchangeError{Request: request, Reply: reply} })
 	}
+
 	return use(func(op *loadgen.Op) error {
 		attempt, cancel := context.WithTimeout(ctx, v.within)
 		defer cancel()

@@ -74,6 +74,7 @@ func NearestAxis(name string) string {
 	if strings.HasPrefix(name, "election_timeout") { // edit distance would wrongly suggest adaptive_timeout
 		return "election"
 	}
+
 	nearest := ""
 	limit := 2 + len(name)/4
 	for _, axis := range slices.Backward(Axes()) { // the more common axis wins a tie
@@ -86,6 +87,7 @@ func NearestAxis(name string) string {
 			limit = d
 		}
 	}
+
 	return nearest
 }
 
@@ -95,6 +97,7 @@ func editDistance(a, b string) int {
 	for j := range row {
 		row[j] = j
 	}
+
 	for i := range len(a) {
 		diagonal := row[0]
 		row[0]++
@@ -105,5 +108,6 @@ func editDistance(a, b string) int {
 			diagonal, row[j+1] = row[j+1], min(diagonal, row[j]+1, row[j+1]+1)
 		}
 	}
+
 	return row[len(b)]
 }

@@ -68,6 +68,7 @@ func (o *Observer) Round(ctx context.Context) error {
 	start := time.Now()
 	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("timeout after %v", timeout))
 	defer cancel()
+
 	var all sync.WaitGroup
 	fatal := make([]error, len(o.Members))
 	for i := range o.Members {
@@ -86,6 +87,7 @@ func (o *Observer) Round(ctx context.Context) error {
 			}
 		})
 	}
+
 	all.Wait()
 	if slices.ContainsFunc(o.Members, func(m scraped.Member) bool { return m.Scrapes[0].Error == "" }) {
 		return cmp.Or(fatal...)
@@ -104,6 +106,7 @@ func readProc(pids []int, values Values) {
 			waiting += float64(s.WaitingNanoseconds) / 1e9
 		}
 	}
+
 	if running > 0 {
 		values[scraped.Running], values[scraped.RunQueue] = scraped.Value{Sum: running}, scraped.Value{Sum: waiting}
 	}
@@ -121,9 +124,11 @@ func Observe(ctx context.Context, s *Source, duration time.Duration) (*scraped.C
 	if err := o.Round(ctx); err != nil {
 		return nil, fmt.Errorf("%w\n%s", err, s.Hint)
 	}
+
 	rejected := make([]bool, len(o.Members))
 	window, cancel := context.WithTimeout(ctx, duration)
 	defer cancel()
+
 	took := time.Since(o.start)
 	random := rand.New(rand.NewPCG(1, 1))
 	for more := true; more; more = window.Err() == nil {
@@ -143,12 +148,14 @@ func Observe(ctx context.Context, s *Source, duration time.Duration) (*scraped.C
 				}
 			})
 		}
+
 		all.Wait()
 		cancel()
 		start := time.Now()
 		_ = o.Round(ctx) // the scrapes have the errors
 		took = time.Since(start)
 	}
+
 	o.readLists(ctx)
 	return &o.Cluster, context.Cause(ctx)
 }

@@ -50,6 +50,7 @@ func selectLines(text string, selectors map[scraped.Quantity]Selector) (selected
 		if m == nil || seen[m[1]] {
 			continue
 		}
+
 		name := strings.Trim(m[3], `"`)
 		if _, known := wanted[name]; !known {
 			wanted[name] = slices.ContainsFunc(all, func(s Selector) bool { return s.selects(name) })
@@ -57,6 +58,7 @@ func selectLines(text string, selectors map[scraped.Quantity]Selector) (selected
 		if !wanted[name] {
 			continue
 		}
+
 		seen[m[1]] = true
 		if m[2] != "" {
 			types.WriteString(line + "\n")
@@ -66,6 +68,7 @@ func selectLines(text string, selectors map[scraped.Quantity]Selector) (selected
 			sampleNumbers = append(sampleNumbers, number)
 		}
 	}
+
 	return types.String() + samples.String(), append(numbers, sampleNumbers...)
 }
 
@@ -83,6 +86,7 @@ func Parse(text string, selectors map[scraped.Quantity]Selector) (Values, error)
 	if len(text) > textBytesMax {
 		return nil, fmt.Errorf("the reply has %d bytes, want at most %d MiB", len(text), textBytesMax>>20)
 	}
+
 	text, numbers := selectLines(text, selectors)
 	parser := expfmt.NewTextParser(model.UTF8Validation)
 	families, err := parser.TextToMetricFamilies(strings.NewReader(text))
@@ -91,17 +95,20 @@ func Parse(text string, selectors map[scraped.Quantity]Selector) (Values, error)
 		return nil, fmt.Errorf("line %d of the reply is not in Prometheus's text format",
 			numbers[min(max(at.Line, 1), len(numbers))-1])
 	}
+
 	values := Values{}
 	for _, name := range slices.Sorted(maps.Keys(families)) { // a sum in another order could look like a counter reset
 		for q, s := range selectors {
 			if !s.Name.MatchString(name) {
 				continue
 			}
+
 			for _, m := range families[name].GetMetric() {
 				labels, matches, h := map[string]string{}, true, m.GetHistogram()
 				for _, l := range m.GetLabel() {
 					labels[l.GetName()] = l.GetValue()
 				}
+
 				for label, want := range s.Labels {
 					matches = matches && want.MatchString(labels[label])
 				}
@@ -110,11 +117,13 @@ func Parse(text string, selectors map[scraped.Quantity]Selector) (Values, error)
 						m.GetSummary().GetSampleSum() + h.GetSampleSum()),
 					Count: float64(m.GetSummary().GetSampleCount() + h.GetSampleCount()),
 				}
+
 				for _, b := range h.GetBucket() {
 					if bound := s.Scale * b.GetUpperBound(); math.Abs(bound) < valueMax && len(v.Buckets) < bucketsMax {
 						v.Buckets = append(v.Buckets, scraped.Bucket{Max: bound, Count: float64(b.GetCumulativeCount())})
 					}
 				}
+
 				if total := values[q]; matches && math.Abs(v.Sum) < valueMax {
 					total.Add(v, 1)
 					total.Series++
@@ -123,6 +132,7 @@ func Parse(text string, selectors map[scraped.Quantity]Selector) (Values, error)
 			}
 		}
 	}
+
 	if len(values) == 0 {
 		return nil, errors.New("the reply has none of the metrics that the system file maps")
 	}

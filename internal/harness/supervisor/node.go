@@ -66,14 +66,17 @@ func Start(o Options) (*Node, error) {
 	if err := Available(); err != nil {
 		return nil, err
 	}
+
 	own, err := program.Own()
 	if err != nil {
 		return nil, err
 	}
+
 	worker, err := child.StartWorker("node supervisor", exec.Command(own, program.Keep))
 	if err != nil {
 		return nil, err
 	}
+
 	n := &Node{worker, o.Log}
 	if _, err := n.tell(request{Start: &o}); err != nil {
 		return nil, errors.Join(err, n.Close())

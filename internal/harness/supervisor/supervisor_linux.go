@@ -30,6 +30,7 @@ func Main(in io.Reader, out io.Writer) error {
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
 		return fmt.Errorf("become a child subreaper: %w", err)
 	}
+
 	k := &supervisor{ended: make(chan struct{}, 1), names: map[int]string{}}
 	children := make(chan os.Signal, 1)
 	signal.Notify(children, syscall.SIGCHLD)
@@ -38,6 +39,7 @@ func Main(in io.Reader, out io.Writer) error {
 			k.reap()
 		}
 	}()
+
 	requests := json.NewDecoder(in)
 	answers := json.NewEncoder(out)
 	for {
@@ -49,6 +51,7 @@ func Main(in io.Reader, out io.Writer) error {
 			}
 			return errors.Join(err, killErr)
 		}
+
 		a, err := k.do(o)
 		if err != nil {
 			a.Error = err.Error()
@@ -90,6 +93,7 @@ func (k *supervisor) do(o request) (a answer, err error) {
 			a.PIDs = append(a.PIDs, p.PID)
 		}
 	}
+
 	k.mu.Lock()
 	a.Running, a.Exits = len(k.pids), slices.Clone(k.exits)
 	k.mu.Unlock()
@@ -103,6 +107,7 @@ func (k *supervisor) do(o request) (a answer, err error) {
 func (k *supervisor) reap() bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	for {
 		var status unix.WaitStatus
 		pid, err := unix.Wait4(-1, &status, unix.WNOHANG, nil)
@@ -140,11 +145,13 @@ func (k *supervisor) start(o Options) error {
 		return err
 	}
 	defer func() { _ = log.Close() }() // the children have their own copies
+
 	nothing, err := os.Open(os.DevNull)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = nothing.Close() }()
+
 	for _, command := range o.Commands {
 		if err := k.startOne(command, o, []*os.File{nothing, log, log}); err != nil {
 			return errors.Join(fmt.Errorf("start %s: %w", command.Program, err), k.kill())
@@ -158,12 +165,14 @@ func (k *supervisor) startOne(c product.Command, o Options, files []*os.File) er
 	if err != nil {
 		return err
 	}
+
 	attributes := &os.ProcAttr{
 		Dir:   o.Dir,
 		Env:   append(os.Environ(), c.Env...),
 		Files: files,
 		Sys:   &syscall.SysProcAttr{Setpgid: true},
 	}
+
 	if c.Dir != "" {
 		attributes.Dir = c.Dir
 	}
@@ -177,8 +186,10 @@ func (k *supervisor) startOne(c product.Command, o Options, files []*os.File) er
 		}
 		attributes.Sys.Credential = owner
 	}
+
 	k.mu.Lock() // record the PID before reap can process its exit
 	defer k.mu.Unlock()
+
 	process, err := os.StartProcess(path, append([]string{c.Program}, c.Args...), attributes)
 	if err != nil {
 		return err

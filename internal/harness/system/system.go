@@ -113,6 +113,7 @@ func Lacks(s System, kind string) string {
 			return reason
 		}
 	}
+
 	has := map[faultkind.Ability]bool{
 		faultkind.Kill:      is[Killer](s),
 		faultkind.Stop:      is[Stopper](s),
@@ -125,6 +126,7 @@ func Lacks(s System, kind string) string {
 		faultkind.DeletePod: is[fault.PodDeleter](s),
 		faultkind.CutPower:  is[PowerCutter](s),
 	}
+
 	k, _ := faultkind.Find(kind) // scenarios reject unknown kinds
 	for _, ability := range k.Needs() {
 		if !has[ability] {

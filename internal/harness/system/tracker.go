@@ -59,6 +59,7 @@ func (t *Tracker) leader(states []*product.State) (leads uint64) {
 			others++
 		}
 	}
+
 	for i, s := range states {
 		switch node := uint64(i + 1); {
 		case s == nil: // the node did not respond
@@ -73,6 +74,7 @@ func (t *Tracker) leader(states []*product.State) (leads uint64) {
 			leads = node
 		}
 	}
+
 	delete(t.replaced, leads)
 	if leads == 0 || leads == t.last {
 		return leads
@@ -80,6 +82,7 @@ func (t *Tracker) leader(states []*product.State) (leads uint64) {
 	if t.replaced == nil {
 		t.replaced = map[uint64]bool{}
 	}
+
 	t.replaced[t.last] = true
 	t.last = leads
 	t.term++

@@ -39,6 +39,7 @@ type Calibration struct {
 func (f *File) Calibrate(ctx context.Context) (Calibration, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+
 	result := Calibration{Driver: f.Driver()}
 	call, end, err := f.emptyCall(ctx, cancel, &result)
 	if err == nil {
@@ -51,6 +52,7 @@ func (f *File) Calibrate(ctx context.Context) (Calibration, error) {
 	if err != nil {
 		return Calibration{}, fmt.Errorf("calibrate the %s driver: %w", result.Driver, err)
 	}
+
 	return result, nil
 }
 
@@ -62,6 +64,7 @@ func (f *File) emptyCall(
 	if err != nil {
 		return nil, nil, err
 	}
+
 	n := product.Node{ID: 1, Dir: os.TempDir(), Ports: slices.Repeat([]int{port}, len(f.spec.Ports))}
 	c := &cluster{
 		binding: &binding{File: f, vars: f.Vars(), nodes: []product.Node{n}},
@@ -75,6 +78,7 @@ func (f *File) emptyCall(
 			return err
 		}, func() { _ = c.Close() }, nil
 	}
+
 	result.Covers = "templates, the protocol and loopback TCP for a 128 B write, but not TLS or conditions on replies"
 	conn, err := c.dial(n, 0)
 	if err != nil {
@@ -82,6 +86,7 @@ func (f *File) emptyCall(
 	}
 	conn.unchecked = true
 	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("calibration"), Value: make([]byte, calibrationBytes)}
+
 	// Each call gets a copy, because calls are concurrent and Do records the connection in the operation.
 	return func() error { return conn.Do(ctx, new(*op)) }, func() { _ = conn.Close() }, nil
 }
@@ -90,6 +95,7 @@ func measure(ctx context.Context, call func() error, result *Calibration) error 
 	if err := call(); err != nil { // warm up: the first call connects or starts the process
 		return err
 	}
+
 	var latencies []time.Duration
 	for start := time.Now(); len(latencies) == 0 || time.Since(start) < calibrationPhase; {
 		sent := time.Now()
@@ -98,6 +104,7 @@ func measure(ctx context.Context, call func() error, result *Calibration) error 
 		}
 		latencies = append(latencies, time.Since(sent))
 	}
+
 	slices.Sort(latencies)
 	result.P50, result.P99 = latencies[len(latencies)/2], latencies[len(latencies)*99/100]
 	var clients errgroup.Group
@@ -114,6 +121,7 @@ func measure(ctx context.Context, call func() error, result *Calibration) error 
 			return nil
 		})
 	}
+
 	err := clients.Wait()
 	result.MaxRate = float64(done.Load()) / time.Since(start).Seconds()
 	return err

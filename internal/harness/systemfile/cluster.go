@@ -135,30 +135,36 @@ func (c *cluster) newClient(kind string, n product.Node, port, conns int) (drive
 	if err != nil {
 		return nil, err
 	}
+
 	o := driver.Options{Address: address, TLS: c.tls, Password: c.password, Conns: conns, Usage: &c.usage}
 	if c.login != nil && kind == kindHTTP {
 		o.Password = "" // the requests carry a token instead
 	} else if c.spec.Credentials != nil && c.password != "" {
 		o.User = c.spec.Credentials.User
 	}
+
 	switch kind {
 	case kindHTTP:
 		return driver.NewHTTP(o), nil
 	case kindRESP:
 		return driver.NewRESP(o), nil
 	}
+
 	env, err := c.environment(c.scope(n))
 	if err != nil || kind == kindRun {
 		return driver.Command{Dir: c.here, Env: env}, err
 	}
+
 	args, err := c.client.render(c.scope(n))
 	if err != nil {
 		return nil, err
 	}
+
 	init := driver.Message{NodeID: nodeName(n), Address: address}
 	for _, member := range c.nodes {
 		init.NodeIDs = append(init.NodeIDs, nodeName(member))
 	}
+
 	command := driver.Command{Dir: c.here, Env: env}
 	return driver.StartProcess(driver.ProcessOptions{Command: command, Args: args, Init: init})
 }
@@ -228,11 +234,13 @@ func (c *cluster) dialProcess(ctx context.Context, n product.Node) (product.Conn
 		}
 		all = append(all, client.(*driver.Process))
 	}
+
 	for _, p := range all {
 		if err := p.Ready(ctx); err != nil {
 			return nil, c.sanitize(err)
 		}
 	}
+
 	conn := &processConn{process: all[0], binding: c.binding}
 	conn.open, conn.close = context.WithCancel(context.Background())
 	return conn, nil

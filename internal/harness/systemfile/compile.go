@@ -139,6 +139,7 @@ func (c *compiler) declarations() {
 	if s.Ports == nil {
 		s.Ports = []string{"client"}
 	}
+
 	c.check(len(s.Ports) >= 1 && len(s.Ports) <= portsMax, "ports", "%d names, want 1 to %d", len(s.Ports), portsMax)
 	for field, n := range map[string]int{
 		"vars":        len(s.Vars),
@@ -152,15 +153,18 @@ func (c *compiler) declarations() {
 	} {
 		c.check(n <= listMax, field, "%d entries, want at most %d", n, listMax)
 	}
+
 	if len(c.errs) > 0 {
 		return
 	}
+
 	taken := reservedNames()
 	declare := func(field, name string) bool {
 		defer func() { taken = append(taken, name) }()
 		return c.check(identifier.MatchString(name), field, "%.60q, want lower-case letters, digits and _", name) &&
 			c.check(!slices.Contains(taken, name), field, "the name %q is already in use", name)
 	}
+
 	for _, name := range s.Ports {
 		declare("ports", name)
 	}
@@ -169,6 +173,7 @@ func (c *compiler) declarations() {
 			c.check(slices.Contains(v.oneOf, v.value), "vars."+name, "default %.60q, want one of %.200q", v.value, v.oneOf)
 		}
 	}
+
 	capture := func(field string, values map[string]string) {
 		for _, name := range slices.Sorted(maps.Keys(values)) {
 			if !slices.Contains(c.captures, name) && declare(field+".capture", name) {
@@ -176,17 +181,20 @@ func (c *compiler) declarations() {
 			}
 		}
 	}
+
 	lists := map[string][]stepSpec{"after_start": s.AfterStart, "form": s.Form}
 	for _, name := range slices.Sorted(maps.Keys(s.Maintenance)) {
 		if c.check(identifier.MatchString(name), "maintenance", "%.60q, want lower-case letters, digits and _", name) {
 			lists["maintenance."+name] = s.Maintenance[name]
 		}
 	}
+
 	for _, list := range slices.Sorted(maps.Keys(lists)) {
 		for i, st := range lists[list] {
 			capture(fmt.Sprintf("%s[%d]", list, i), st.Capture)
 		}
 	}
+
 	if s.Login != nil {
 		capture("login", s.Login.Capture)
 	}
@@ -206,6 +214,7 @@ func (c *compiler) node() {
 			c.env[name] = c.template("env."+name, s.Env[name], forNode)
 		}
 	}
+
 	for i, file := range s.Files {
 		field := fmt.Sprintf("files[%d]", i)
 		c.check(filepath.IsLocal(file.Path), field+".path", "%.60q, want a path within the node's directory", file.Path)
@@ -215,10 +224,12 @@ func (c *compiler) node() {
 		}
 		c.files = append(c.files, nodeFile{file, text})
 	}
+
 	if !s.Start.given() {
 		c.check(len(s.Init)+len(s.Sidecars)+len(s.Files) == 0, "start", "missing, but init, files and sidecars need it")
 		return
 	}
+
 	c.init = c.commands("init", s.Init)
 	c.processes = append([]*command{c.command("start", s.Start, forRequest)}, c.commands("sidecars", s.Sidecars)...)
 }
@@ -244,10 +255,12 @@ func (c *compiler) load() {
 			"want {message: cas}, which declares that the client process implements that message")
 		return
 	}
+
 	if !c.check(s.Write != nil, "write", "missing, want write and read, or client") ||
 		!c.check(s.Read != nil, "read", "missing, want the request that reads a key") {
 		return
 	}
+
 	c.definite = c.condition("definite", s.Definite, forNode|forReply)
 	c.operation(loadgen.Set, "write", s.Write.Request, s.Write.Then, forKey|forValue)
 	read := c.operation(loadgen.Get, "read", s.Read.Request, s.Read.Then, forKey)
@@ -278,6 +291,7 @@ func (c *compiler) operation(kind loadgen.OpKind, field string, s requestSpec, t
 	if !c.check(len(then) <= listMax, field+".then", "%d entries, want at most %d", len(then), listMax) {
 		return op
 	}
+
 	for i, t := range then {
 		field := fmt.Sprintf("%s.then[%d]", field, i)
 		r := c.request(field, t.Request, forNode|names)
@@ -301,6 +315,7 @@ func (c *compiler) roles() {
 			c.maintenance[name] = c.steps(field, specs, forLeaderOnly)
 		}
 	}
+
 	if s.Leader != nil {
 		c.leader = c.request("leader", s.Leader.Request, forNode)
 		c.leads = c.condition("leader.leads", s.Leader.Leads, forNode|forReply)
@@ -348,6 +363,7 @@ func (c *compiler) access() {
 	} else {
 		c.check(c.find("tls") == nil, "tls", "no value, want a mapping; {} trusts the system's certificates")
 	}
+
 	if s := c.spec.Login; s != nil {
 		c.login = c.request("login", s.Request, forNode)
 		c.login.capture, c.expired = c.capture("login", s.Capture), c.condition("login.expired", s.Expired, forNode|forReply)
@@ -368,6 +384,7 @@ func (c *compiler) request(field string, s requestSpec, names use) *request {
 		message:  s.Message,
 		ok:       c.condition(field+".ok", s.OK, names|forReply),
 	}
+
 	kinds := 0
 	for kind, given := range map[string]bool{
 		kindHTTP:    s.HTTP != "",
@@ -380,15 +397,18 @@ func (c *compiler) request(field string, s requestSpec, names use) *request {
 			kinds++
 		}
 	}
+
 	if !c.check(kinds == 1, field, "want exactly one of http, resp, run and message") {
 		r.kind = ""
 		return r
 	}
+
 	c.check(r.kind == kindHTTP || (s.Body == "" && s.Headers == nil), field, "body and headers need http")
 	if s.Port != "" && c.check(r.kind == kindHTTP || r.kind == kindRESP, field+".port", "needs http or resp") {
 		r.port = slices.Index(c.spec.Ports, s.Port)
 		c.check(r.port >= 0, field+".port", "%.60q, want one of %s", s.Port, strings.Join(c.spec.Ports, ", "))
 	}
+
 	switch r.kind {
 	case kindHTTP:
 		parts := httpLine.FindStringSubmatch(strings.TrimSpace(s.HTTP))
@@ -408,6 +428,7 @@ func (c *compiler) request(field string, s requestSpec, names use) *request {
 	case kindMessage:
 		c.check(c.spec.Client.given(), field+".message", "needs a client process")
 	}
+
 	r.names, r.needsLogin = c.names, slices.ContainsFunc(c.names, c.fromLogin)
 	return r
 }
@@ -441,6 +462,7 @@ func (c *compiler) words(field string, s commandSpec, names use) *command {
 	if cmd.split {
 		sources = []string{s.line}
 	}
+
 	for _, source := range sources {
 		t, err := expr.ParseTemplate(source, c.known(names))
 		if !c.check(err == nil, field, "%v", err) {
@@ -448,6 +470,7 @@ func (c *compiler) words(field string, s commandSpec, names use) *command {
 		}
 		cmd.parts = append(cmd.parts, t)
 	}
+
 	if len(c.errs) == before {
 		if _, err := cmd.render(c.sample(c.Vars())); err != nil && !errors.As(err, new(*expr.Failure)) {
 			c.errs = append(c.errs, err)

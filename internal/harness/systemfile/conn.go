@@ -65,6 +65,7 @@ func (c *conn) prepare(ctx context.Context, op *loadgen.Op) (x exchange, err err
 	} else if op.Kind.Writes() {
 		s.value, s.old = string(op.Value), string(op.Old)
 	}
+
 	if err := c.login(ctx, o.request, s.node); err != nil {
 		return x, err
 	}
@@ -76,6 +77,7 @@ func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
 	if err != nil {
 		return err
 	}
+
 	o := c.scope.operations[op.Kind]
 	err = c.With(ctx, op, func(to driver.Sender) error {
 		err := x.send(ctx, to)
@@ -98,6 +100,7 @@ func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
 	if err != nil && x.reply != nil {
 		err = driver.WithStatus(err, x.reply.Status)
 	}
+
 	return x.failure(err)
 }
 
@@ -132,6 +135,7 @@ func (c *conn) pipeline(ctx context.Context, to driver.Pipeliner, ops []*loadgen
 		}
 		exchanges[i], requests[i] = x, x.sent
 	}
+
 	replies, unanswered := to.Pipeline(ctx, requests)
 	for i, op := range ops {
 		err := unanswered
@@ -193,10 +197,12 @@ func (o *operation) apply(x *exchange, op *loadgen.Op) error {
 		}
 		return err
 	}
+
 	if op.Kind == loadgen.CAS {
 		op.Swapped, err = o.result.True(x.scope)
 		return err
 	}
+
 	if op.Kind == loadgen.Get {
 		value, ok, err := o.result.Value(x.scope)
 		if err != nil {
@@ -210,6 +216,7 @@ func (o *operation) apply(x *exchange, op *loadgen.Op) error {
 			op.Value = append([]byte{}, value...)
 		}
 	}
+
 	return nil
 }
 

@@ -63,6 +63,7 @@ func Load(nameOrPath string) (*File, error) {
 		}
 		return Parse(nameOrPath, raw)
 	}
+
 	raw, err := textfile.Read(nameOrPath)
 	if errors.Is(err, fs.ErrNotExist) {
 		if name := choice.Match(nameOrPath, Builtin()...); name != nameOrPath { // a file of that name takes precedence
@@ -73,6 +74,7 @@ func Load(nameOrPath string) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return Parse(nameOrPath, raw)
 }
 
@@ -82,6 +84,7 @@ func Parse(path string, raw []byte) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	f := &File{source: path, here: here, watch: new(program.Watch)}
 	if f.text, err = textfile.Document(raw, formatVersion); err == nil {
 		err = textfile.Unmarshal(f.text, &f.spec)
@@ -89,6 +92,7 @@ func Parse(path string, raw []byte) (*File, error) {
 	if err != nil {
 		return nil, f.decodeError(err)
 	}
+
 	f.Name = f.spec.Name
 	if err := f.compile(); err != nil {
 		return nil, err
@@ -111,6 +115,7 @@ func (f *File) decodeError(err error) error {
 			message = wrongType(wrong)
 		}
 	}
+
 	message, _, _ = strings.Cut(strings.TrimSpace(message), "\n")
 	lines := strings.Split(string(f.text), "\n")
 	if line >= 1 && line <= len(lines) && strings.Contains(lines[line-1], "{{") &&
@@ -126,6 +131,7 @@ func wrongType(e *yaml.TypeError) string {
 	if colon := e.Token.Prev; colon != nil && colon.Type == token.MappingValueType && colon.Prev != nil {
 		key = colon.Prev.Value + ": "
 	}
+
 	switch e.DstType.Kind() {
 	case reflect.Int:
 		want = "a whole number"
@@ -137,6 +143,7 @@ func wrongType(e *yaml.TypeError) string {
 		want = "a mapping"
 	default:
 	}
+
 	return fmt.Sprintf("%s%.60q, want %s", key, e.Token.Value, want)
 }
 
@@ -222,5 +229,6 @@ func (f *File) resolve(vars map[string]string) (map[string]string, error) {
 		}
 		all[name] = value
 	}
+
 	return all, nil
 }

@@ -56,23 +56,27 @@ func (c *compiler) endpoint(s *metricsSpec) *endpoint {
 	if s == nil {
 		return nil
 	}
+
 	request := func(field, method, path string) *request {
 		if path == "" || !c.check(path[0] == '/', field, "%.60q, want a path that starts with /", path) {
 			return nil
 		}
 		return c.request("metrics", requestSpec{HTTP: method + path, Port: s.Port, Headers: s.Headers}, forNode)
 	}
+
 	e := &endpoint{
 		get:       request("metrics.path", "GET ", cmp.Or(s.Path, "/metrics")),
 		selectors: map[scraped.Quantity]scrape.Selector{},
 		guidance:  scraped.Guidance{Limits: map[scraped.Quantity]scraped.Limit{}, Advice: s.Advice},
 	}
+
 	if len(c.errs) == 0 { // do not repeat an error about the port or the headers
 		if path, ok := strings.CutPrefix(s.Ping, "OPTIONS "); ok {
 			e.ping = request("metrics.ping", "OPTIONS ", path)
 		} else {
 			e.ping = request("metrics.ping", "GET ", path)
 		}
+
 		e.lists = map[scraped.List]list{}
 		for _, name := range []scraped.List{scraped.Alarms, scraped.Members} {
 			l, field := s.Alarms, "metrics."+string(name)
@@ -84,6 +88,7 @@ func (c *compiler) endpoint(s *metricsSpec) *endpoint {
 			}
 		}
 	}
+
 	c.check(len(s.TLSEnv) == 0 || len(s.TLSEnv) == 3, "metrics.tls_env", "%d names, want 3: for ca, cert and key",
 		len(s.TLSEnv))
 	c.check(len(s.Quantities) > 0, "metrics.quantities", "missing, want at least one of %s", scraped.Mappable())
@@ -95,15 +100,18 @@ func (c *compiler) endpoint(s *metricsSpec) *endpoint {
 			scraped.Mappable()) {
 			continue
 		}
+
 		pattern, err := regexp.Compile("^(?:" + m.Metric + ")$")
 		c.check(err == nil && m.Metric != "", field+".metric", "%.60q, want a name or a regular expression", m.Metric)
 		scale := map[string]float64{"": 1, "s": 1, "ms": 1e-3, "us": 1e-6, "ns": 1e-9}[m.Unit]
 		c.check(scale > 0, field+".unit", "%.60q, want s, ms, us or ns", m.Unit)
 		e.selectors[q] = (scrape.Selector{Name: pattern, Labels: patterns(m.Labels), Scale: scale})
+
 		if m.Limit != "" {
 			e.guidance.Limits[q] = scraped.Limit{Max: c.limit(field+".limit", q, m.Limit), Source: m.Source}
 		}
 	}
+
 	for _, code := range slices.Sorted(maps.Keys(s.Advice)) {
 		c.check(slices.Contains(diagnosis.Codes(), diagnosis.Code(code)), "metrics.advice", "%.60q, want one of %s", code,
 			diagnosis.Codes())
@@ -148,16 +156,19 @@ func (f *File) AttachMetrics(targets []string) (*scrape.Source, func() error, er
 	if f.metrics == nil {
 		return nil, nil, fmt.Errorf("%s: metrics: missing, want the mapping of the server's Prometheus metrics", f.source)
 	}
+
 	targets, paths := slices.Clone(targets), make([]string, len(targets))
 	for i, target := range targets {
 		if parts := urlPath.FindStringSubmatch(target); parts != nil {
 			targets[i], paths[i] = parts[1], parts[2]
 		}
 	}
+
 	attached, nodes, err := f.Attach(nil, targets)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	c, gets := attached.(*cluster), make([]*request, len(nodes))
 	hint := "use https:// and the system file's key tls"
 	if env := f.spec.Metrics.TLSEnv; len(env) > 0 && f.spec.TLS == nil {
@@ -168,6 +179,7 @@ func (f *File) AttachMetrics(targets []string) (*scrape.Source, func() error, er
 			}
 		}
 	}
+
 	for i, n := range nodes {
 		if len(n.Ports) == 1 {
 			c.nodes[i].Ports = slices.Repeat(n.Ports, len(f.spec.Ports))
@@ -183,6 +195,7 @@ func (f *File) AttachMetrics(targets []string) (*scrape.Source, func() error, er
 			}
 		}
 	}
+
 	s := c.Metrics()
 	s.Scrape = func(ctx context.Context, i int) (scrape.Values, error) { return c.scrape(ctx, gets[i], c.nodes[i]) }
 	s.Hint = "a target is the address of a member's metrics; for TLS, " + hint
@@ -210,11 +223,13 @@ func (c *cluster) Metrics() *scrape.Source {
 	if e == nil {
 		return nil
 	}
+
 	s := &scrape.Source{Guidance: e.guidance, Lists: c.lists}
 	s.Scrape = func(ctx context.Context, i int) (scrape.Values, error) { return c.scrape(ctx, e.get, c.nodes[i]) }
 	for _, n := range c.nodes {
 		s.Addresses = append(s.Addresses, n.Address(0))
 	}
+
 	if e.ping != nil {
 		s.Ping = func(ctx context.Context, i int) error {
 			x, err := c.ask(ctx, e.ping, c.scope(c.nodes[i]), c.nodes[i])

@@ -37,11 +37,13 @@ func (c *cluster) lists(ctx context.Context, i int) map[scraped.List][]scraped.I
 		if err != nil || x.check() != nil || json.Unmarshal([]byte(x.reply.Body), &reply) != nil {
 			continue
 		}
+
 		elements, ok := reply[l.Field].([]any)
 		omitted := reply != nil && reply[l.Field] == nil // servers omit an empty list
 		if (!ok && !omitted) || (l.Requires != "" && reply[l.Requires] == nil) {
 			continue
 		}
+
 		all[name] = []scraped.Item{}
 		for _, element := range elements[:min(len(elements), itemsMax)] {
 			fields, _ := element.(map[string]any)
@@ -57,5 +59,6 @@ func (c *cluster) lists(ctx context.Context, i int) map[scraped.List][]scraped.I
 			})
 		}
 	}
+
 	return all
 }

@@ -41,6 +41,7 @@ func (f *File) Product(vars map[string]string) (product.Product, error) {
 	if err != nil {
 		return product.Product{}, err
 	}
+
 	s := f.sample(all)
 	programs, positions := f.programs(s)
 	p := product.Product{
@@ -58,10 +59,12 @@ func (f *File) Product(vars map[string]string) (product.Product, error) {
 			return cmp.Or(version, product.VersionUnknown), err
 		},
 	}
+
 	_, tunable := all[ElectionVar]
 	if tunable {
 		p.Tuned = ElectionVar
 	}
+
 	p.New = func(place product.Place) (product.Cluster, error) {
 		own := maps.Clone(all)
 		if tunable && place.Election > 0 {
@@ -69,9 +72,11 @@ func (f *File) Product(vars map[string]string) (product.Product, error) {
 		}
 		return f.place(own, place)
 	}
+
 	if p.Promise, err = f.promise.render(s); err != nil {
 		return product.Product{}, err
 	}
+
 	p.Promise = strings.Join(strings.Fields(p.Promise), " ")
 	if f.durable != nil {
 		if p.Durable, err = f.durable.True(s); err != nil {
@@ -81,6 +86,7 @@ func (f *File) Product(vars map[string]string) (product.Product, error) {
 	if p.Ordered, err = f.isOrdered(s); err != nil {
 		return product.Product{}, fmt.Errorf("%s: ordered: %w", f.Position("ordered"), err)
 	}
+
 	renewal, err := f.renewal.render(s)
 	if err != nil || renewal == "" {
 		return p, err
@@ -111,11 +117,13 @@ func (f *File) programs(s scope) (programs []string, positions map[string]string
 	for _, step := range slices.Concat(f.form, f.afterStart) {
 		requests = append(requests, step.request)
 	}
+
 	for _, r := range requests {
 		if r != nil && r.kind == kindRun && r.when == nil {
 			commands = append(commands, r.args)
 		}
 	}
+
 	positions = map[string]string{}
 	add := func(name, at string) {
 		if strings.Contains(name, "/") {
@@ -125,6 +133,7 @@ func (f *File) programs(s scope) (programs []string, positions map[string]string
 			programs, positions[name] = append(programs, name), at[:strings.LastIndex(at, ": ")]
 		}
 	}
+
 	for _, c := range commands {
 		if c == nil {
 			continue
@@ -133,6 +142,7 @@ func (f *File) programs(s scope) (programs []string, positions map[string]string
 			add(words[0].Text, c.at)
 		}
 	}
+
 	for _, name := range f.spec.Requires {
 		add(name, f.at("requires"))
 	}
@@ -144,16 +154,20 @@ func (f *File) findVersion(ctx context.Context, s scope) (string, error) {
 	if f.serverVersion == nil {
 		return "", nil
 	}
+
 	args, err := f.serverVersion.render(s)
 	if err != nil {
 		return "", err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, versionTimeout)
 	defer cancel()
+
 	x := exchange{scope: s, request: &request{field: "server_version", kind: kindRun}, sent: driver.Request{Args: args}}
 	if err := x.send(ctx, driver.Command{Dir: f.here}); err != nil {
 		return "", x.failure(err)
 	}
+
 	if found := versionNumber.FindStringSubmatch(x.reply.Body + "\n" + x.reply.Error); found != nil {
 		return found[1], nil
 	}
@@ -173,6 +187,7 @@ func (f *File) place(vars map[string]string, place product.Place) (product.Clust
 	if len(nodes) == 0 {
 		return nil, fmt.Errorf("%s: the cluster has no nodes", f.source)
 	}
+
 	c, err := f.newCluster(vars, nodes, false)
 	if err != nil {
 		return nil, err
@@ -180,6 +195,7 @@ func (f *File) place(vars map[string]string, place product.Place) (product.Clust
 	if c.version, err = f.findVersion(context.Background(), f.sample(vars)); err != nil {
 		return nil, err
 	}
+
 	c.within = cmp.Or(place.StartWithin, c.within)
 	dry := *c.binding
 	dry.session = nil // nothing has been captured yet
@@ -190,6 +206,7 @@ func (f *File) place(vars map[string]string, place product.Place) (product.Clust
 			}
 		}
 	}
+
 	return c, nil
 }
 
@@ -204,6 +221,7 @@ func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster
 	if len(targets) < 1 || len(targets) > targetsMax {
 		return nil, nil, fmt.Errorf("%d targets, want 1 to %d", len(targets), targetsMax)
 	}
+
 	nodes := make([]product.Node, len(targets))
 	secure := 0
 	for i, target := range targets {
@@ -220,12 +238,14 @@ func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster
 			return nil, nil, err
 		}
 	}
+
 	if secure > 0 && (secure < len(targets) || f.client != nil) {
 		return nil, nil, errors.New("targets: https:// and rediss:// must be on all targets, and need HTTP or RESP")
 	}
 	if err := f.checkAttachable(); err != nil {
 		return nil, nil, err
 	}
+
 	c, err := f.newCluster(all, nodes, secure > 0)
 	if err != nil {
 		return nil, nil, err
@@ -237,6 +257,7 @@ func (f *File) parseTarget(id int, target string) (product.Node, error) {
 	if strings.Contains(target, "@") {
 		return product.Node{}, fmt.Errorf("target %d contains credentials: use the system file's key credentials", id)
 	}
+
 	host, ports, err := net.SplitHostPort(strings.TrimSuffix(target, "/"))
 	n := product.Node{ID: id, Host: host}
 	ok := err == nil && host != ""
@@ -245,6 +266,7 @@ func (f *File) parseTarget(id int, target string) (product.Node, error) {
 		n.Ports = append(n.Ports, port)
 		ok = ok && err == nil && port >= 1 && port <= 65535
 	}
+
 	if !ok || len(n.Ports) > len(f.spec.Ports) {
 		return n, fmt.Errorf("target %.80q, want HOST:PORT with ports from 1 to 65535, or at most HOST:%s", target,
 			strings.ToUpper(strings.Join(f.spec.Ports, "/")))
@@ -262,6 +284,7 @@ func (f *File) newCluster(vars map[string]string, nodes []product.Node, secure b
 		within:   startWithinDefault,
 	}
 	c.secrets = f.Secrets(redact.New(), vars)
+
 	if login := f.spec.Credentials; login != nil {
 		if c.password, err = f.readPassword(*login); err != nil {
 			return nil, fmt.Errorf("%s: credentials: %w", f.source, err)
@@ -273,6 +296,7 @@ func (f *File) newCluster(vars map[string]string, nodes []product.Node, secure b
 			return nil, fmt.Errorf("%s: tls: %w", f.source, err)
 		}
 	}
+
 	return c, nil
 }
 
@@ -304,6 +328,7 @@ func (f *File) tlsConfig(s scope) (*tls.Config, error) {
 			paths[i] = f.path(name)
 		}
 	}
+
 	config, err := loadTLS(paths)
 	if err == nil && f.spec.TLS != nil {
 		config.ServerName = f.spec.TLS.ServerName
@@ -323,12 +348,14 @@ func loadTLS(paths [3]string) (config *tls.Config, err error) {
 			return nil, err
 		}
 	}
+
 	if pem[0] != nil {
 		config.RootCAs = x509.NewCertPool()
 		if !config.RootCAs.AppendCertsFromPEM(pem[0]) {
 			return nil, fmt.Errorf("ca: %s has no PEM certificate", paths[0])
 		}
 	}
+
 	if pem[1] != nil {
 		pair, err := tls.X509KeyPair(pem[1], pem[2])
 		if err != nil {

@@ -90,6 +90,7 @@ func (r *reply) json(path string) (string, bool, error) {
 	if r.err != nil {
 		return "", false, r.err
 	}
+
 	at := r.tree
 	for path != "" && at != nil {
 		var step string
@@ -116,6 +117,7 @@ func child(parent any, step string) any {
 		}
 		list = []any{object} // a selector also tests a single object, so that json.code=500 is not always absent
 	}
+
 	i, err := strconv.Atoi(step)
 	if key, want, isSelector := strings.Cut(step, "="); isSelector {
 		i = slices.IndexFunc(list, func(item any) bool { return format(child(item, key)) == want })

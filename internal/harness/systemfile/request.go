@@ -57,14 +57,17 @@ func (r *request) render(s scope) (out driver.Request, err error) {
 	if out.Path, err = r.path.render(s); err != nil {
 		return out, err
 	}
+
 	if len(r.headers) > 0 {
 		out.Header = map[string]string{}
 	}
+
 	for name, t := range r.headers {
 		if out.Header[name], err = t.render(s); err != nil {
 			return out, err
 		}
 	}
+
 	out.Body, err = r.body.render(s)
 	return out, err
 }

@@ -28,6 +28,7 @@ func (c *cluster) State(ctx context.Context, n product.Node) (product.State, err
 	if err == nil && c.ready != nil {
 		err = c.ready.locate(c.succeeds(ctx, c.ready, c.scope(n), n))
 	}
+
 	return product.State{Follows: err == nil}, err
 }
 
@@ -61,6 +62,7 @@ func (c *cluster) follow(ctx context.Context, n product.Node) (leads bool, err e
 	if c.caughtUp == nil {
 		return leads, c.leader.locate(err)
 	}
+
 	c.mu.Lock()
 	p := c.progress[n.ID]
 	leader := c.leading
@@ -74,6 +76,7 @@ func (c *cluster) follow(ctx context.Context, n product.Node) (leads bool, err e
 	if leads || err != nil || p.reached {
 		return leads, c.leader.locate(err)
 	}
+
 	if p.goal == nil && leader != nil {
 		if answer, leads, _ := c.role(ctx, *leader); leads { // otherwise, a later call finds the leader
 			p.goal = answer.reply
@@ -82,14 +85,17 @@ func (c *cluster) follow(ctx context.Context, n product.Node) (leads bool, err e
 	if p.goal == nil {
 		return false, c.leader.locate(fmt.Errorf("leader: %w, because no node meets leads", product.ErrBehind))
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	x.leaderReply = p.goal
 	p.reached = x.is(c.caughtUp)
 	c.progress[n.ID] = p
 	if p.reached {
 		return false, nil
 	}
+
 	return false, c.leader.locate(x.failure(
 		fmt.Errorf("%w: %w", product.ErrBehind, x.unexpected(", want "+c.caughtUp.String()))))
 }

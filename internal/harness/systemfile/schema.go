@@ -21,6 +21,7 @@ func Schema() ([]byte, error) {
 	schema["$schema"], schema["title"] = "https://json-schema.org/draft/2020-12/schema", "raftmark system file"
 	schema["required"] = []string{"version", "name"}
 	schema["oneOf"] = []object{{"required": []string{"write", "read"}}, {"required": []string{"client"}}}
+
 	for key, bounds := range map[string]object{
 		"version":     {"const": formatVersion},
 		"name":        {"pattern": systemName.String()},
@@ -33,6 +34,7 @@ func Schema() ([]byte, error) {
 			schema["properties"].(object)[key].(object)[name] = bound
 		}
 	}
+
 	text, err := json.MarshalIndent(schema, "", "  ")
 	return append(text, '\n'), err
 }
@@ -50,6 +52,7 @@ func schemaOf(t reflect.Type) object {
 			"properties":           object{"default": scalar, "one_of": list},
 		}}}
 	}
+
 	switch t.Kind() {
 	case reflect.Pointer:
 		return schemaOf(t.Elem())

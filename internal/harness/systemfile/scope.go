@@ -58,21 +58,25 @@ func (c *compiler) known(u use) expr.Known {
 	if u&forCaptured != 0 {
 		names = append(names, c.captures...)
 	}
+
 	for i, group := range [][]string{{"key"}, {"value"}, {"old"}, replyNames} {
 		if u&(forKey<<i) != 0 {
 			names = append(names, group...)
 		}
 	}
+
 	return func(name string) error {
 		c.used[name], c.names = true, append(c.names, name)
 		if part, ok := strings.CutPrefix(name, "leader."); ok && u&forLeader != 0 {
 			name = part
 		}
+
 		prefix, rest, _ := strings.Cut(name, ".")
 		own := name
 		if prefix == "first" || prefix == "last" {
 			own = rest
 		}
+
 		switch {
 		case own == "password" && c.spec.Credentials == nil:
 			return errors.New("the name password needs the key credentials")
@@ -84,6 +88,7 @@ func (c *compiler) known(u use) expr.Known {
 		case strings.HasPrefix(name, "{{"):
 			return errors.New("a condition is written without {{ and }}")
 		}
+
 		return fmt.Errorf("unknown name %.40q, want one of %s", name, strings.Join(names, ", "))
 	}
 }
@@ -146,6 +151,7 @@ func (s scope) Lookup(name string) (value string, ok bool, err error) {
 		s.node = s.nodes[len(s.nodes)-1]
 		name = own
 	}
+
 	switch name {
 	case "key":
 		value = s.key
@@ -180,6 +186,7 @@ func (s scope) Lookup(name string) (value string, ok bool, err error) {
 	default:
 		return s.declared(name)
 	}
+
 	return value, true, nil
 }
 
@@ -188,6 +195,7 @@ func (s scope) declared(name string) (string, bool, error) {
 	if value, ok := s.vars[name]; ok {
 		return value, true, nil
 	}
+
 	portName, onlyNumber := strings.CutSuffix(name, ".port")
 	port := s.port(portName)
 	switch part, ofLeader := strings.CutPrefix(name, "leader."); {
@@ -202,6 +210,7 @@ func (s scope) declared(name string) (string, bool, error) {
 	default:
 		return s.reply.lookup(name)
 	}
+
 	address, err := s.address(s.node, port)
 	if err == nil && onlyNumber {
 		address = strconv.Itoa(s.node.Ports[port])
@@ -285,6 +294,7 @@ func (c *command) render(s scope) (args []string, err error) {
 	if err != nil {
 		return nil, s.locate(c.at, err)
 	}
+
 	for _, w := range words {
 		args = append(args, w.Text)
 	}
@@ -300,9 +310,11 @@ func (c *command) words(s scope) (words []expr.Word, err error) {
 			words[0].Text = s.build
 		}
 	}()
+
 	if c.split {
 		return c.parts[0].Words(s)
 	}
+
 	for _, part := range c.parts {
 		w, ok, err := part.Word(s)
 		if err != nil {

@@ -94,15 +94,18 @@ func (c *cluster) logIn(ctx context.Context, r *request, n product.Node) error {
 	if !r.needsLogin || c.session == nil || c.session.current().valid() {
 		return nil
 	}
+
 	select {
 	case c.session.loggingIn <- struct{}{}:
 		defer func() { <-c.session.loggingIn }()
 	case <-ctx.Done():
 		return product.Refused(fmt.Errorf("wait for the login: %w", context.Cause(ctx)))
 	}
+
 	if c.session.current().valid() {
 		return nil
 	}
+
 	x, err := c.ask(ctx, c.login, c.scope(n), n)
 	if err == nil {
 		if err = x.failure(x.capture()); err == nil {
@@ -113,6 +116,7 @@ func (c *cluster) logIn(ctx context.Context, r *request, n product.Node) error {
 			err = product.Fatal(err)
 		}
 	}
+
 	return product.Refused(err) // r was not sent
 }
 
@@ -145,6 +149,7 @@ func (x *exchange) capture() error {
 	if len(r.capture) == 0 || (err != nil && x.reply.Failed) {
 		return err
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(r.capture)) {
 		value, ok, _ := r.capture[name].Value(x.scope) // the error may quote the value
 		values[name] = value
@@ -156,12 +161,14 @@ func (x *exchange) capture() error {
 		x.session.store(values, r == x.login)
 		return nil
 	}
+
 	shown := &reply{kind: x.reply.kind}
 	shown.Status = x.reply.Status
 	shown.Body = "(not shown, because it may contain secrets)"
 	if tree, _ := decodeJSON(x.reply.Body); tree != nil {
 		shown.Body = format(outline(tree))
 	}
+
 	x.reply = shown
 	if product.IsFatal(err) {
 		return fmt.Errorf("%w: %w", err, x.unexpected(""))

@@ -158,6 +158,7 @@ func (c *commandSpec) UnmarshalYAML(node ast.Node) (err error) {
 		}
 		c.line = withoutComments(c.line, source)
 	}
+
 	return nil
 }
 
@@ -182,6 +183,7 @@ func withoutComments(command, source string) string {
 			parts[last] = strings.TrimPrefix(parts[last], end)
 		}
 	}
+
 	return strings.Join(parts, "")
 }
 
@@ -198,6 +200,7 @@ func (v *variable) UnmarshalYAML(node ast.Node) (err error) {
 		v.value, err = scalar(node)
 		return err
 	}
+
 	for _, entry := range mapping.Values {
 		list, isList := entry.Value.(*ast.SequenceNode)
 		switch key := entry.Key.GetToken(); {
@@ -215,6 +218,7 @@ func (v *variable) UnmarshalYAML(node ast.Node) (err error) {
 			return err
 		}
 	}
+
 	return nil
 }
 

@@ -32,6 +32,7 @@ func (c *cluster) plan(s scope) (p plan, err error) {
 	if p.env, err = c.environment(s); err != nil {
 		return p, err
 	}
+
 	for _, file := range c.files {
 		text, err := file.text.render(s)
 		if err != nil {
@@ -39,6 +40,7 @@ func (c *cluster) plan(s scope) (p plan, err error) {
 		}
 		p.files = append(p.files, text)
 	}
+
 	for i, cmd := range slices.Concat(c.init, c.processes) {
 		args, err := cmd.render(s)
 		if err != nil {
@@ -51,6 +53,7 @@ func (c *cluster) plan(s scope) (p plan, err error) {
 			p.processes = append(p.processes, process)
 		}
 	}
+
 	return p, nil
 }
 
@@ -78,9 +81,11 @@ func (c *cluster) checkPrograms(p plan) error {
 	for _, process := range p.processes {
 		indirect = append(indirect, process.Args...)
 	}
+
 	if slices.ContainsFunc(indirect, regexp.MustCompile(regexp.QuoteMeta(own)+`($|[\s"'])`).MatchString) {
 		names = append(names, own)
 	}
+
 	for _, name := range names {
 		if err := c.watch.Check(name); err != nil {
 			return fmt.Errorf("%s: %w", c.source, err)
@@ -96,6 +101,7 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 	c.mu.Lock()
 	s.firstStart = c.starts[n.ID] == 0
 	c.mu.Unlock()
+
 	p, err := c.plan(s)
 	if err == nil {
 		err = c.checkPrograms(p)
@@ -103,6 +109,7 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	owner, err := c.owner()
 	if err == nil {
 		err = chown(n.Dir, owner)
@@ -110,15 +117,18 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	entries, err := os.ReadDir(n.Dir)
 	if err != nil {
 		return nil, err
 	}
+
 	for i, file := range c.files {
 		if err := c.writeFile(n, file.fileSpec, p.files[i], owner); err != nil {
 			return nil, err
 		}
 	}
+
 	for i := 0; (s.firstStart || len(entries) == 0) && i < len(p.init); i++ {
 		r := &request{field: fmt.Sprintf("init[%d]", i), kind: kindRun}
 		x := exchange{scope: s, request: r, sent: driver.Request{Args: p.init[i]}}
@@ -132,8 +142,10 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 			return nil, fmt.Errorf("%s: %w", c.Position(r.field), x.failure(err))
 		}
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	c.starts[n.ID]++
 	delete(c.progress, n.ID)
 	return p.processes, nil
@@ -151,6 +163,7 @@ func (c *cluster) writeFile(n product.Node, file fileSpec, text string, owner *s
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return err
 	}
+
 	out, err := os.OpenFile(name, flags, mode)
 	if errors.Is(err, fs.ErrExist) {
 		return nil
@@ -158,6 +171,7 @@ func (c *cluster) writeFile(n product.Node, file fileSpec, text string, owner *s
 	if err != nil {
 		return err
 	}
+
 	_, err = out.WriteString(text)
 	err = errors.Join(err, out.Sync(), out.Close())
 	for path := filepath.Clean(file.Path); err == nil && path != "."; path = filepath.Dir(path) {

@@ -72,20 +72,24 @@ func (c *cluster) step(
 	if first := n.ID == c.nodes[0].ID; (st.nodes == "first" && !first) || (st.nodes == "others" && first) {
 		return nil
 	}
+
 	s := c.scope(n)
 	to := n
 	c.mu.Lock()
 	s.firstStart = c.starts[n.ID] == 1
 	c.mu.Unlock()
+
 	if applies, err := st.request.applies(s); !applies {
 		return st.request.locate(err)
 	}
 	if st.toFirst {
 		to = c.nodes[0]
 	}
+
 	within := cmp.Or(st.timeout, c.within)
 	ctx, cancel := context.WithTimeoutCause(ctx, within, fmt.Errorf("no success within %v", within))
 	defer cancel()
+
 	var last error
 	return try(ctx, func() error {
 		// Keep the previous error if the step's deadline interrupted this attempt, because it is more informative.

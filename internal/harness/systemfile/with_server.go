@@ -12,10 +12,12 @@ func (f *File) WithServer(vars map[string]string, build string) (*File, error) {
 	if len(f.processes) == 0 {
 		return nil, fmt.Errorf("%s: start: missing, so the file works only with --targets", f.source)
 	}
+
 	words, _ := f.processes[0].words(f.sample(all)) // argument errors are reported when a node starts
 	if len(words) == 0 {
 		return nil, fmt.Errorf("%s: start: names no program", f.source)
 	}
+
 	other := *f
 	other.server = words[0].Text
 	other.build = build

@@ -41,6 +41,7 @@ func Check(ctx context.Context, o Options, report func(Step)) (err error) {
 		}
 		err = errors.Join(err, k.Close())
 	}()
+
 	for _, step := range []struct {
 		name string
 		do   func(context.Context) (string, error)
@@ -57,18 +58,21 @@ func Check(ctx context.Context, o Options, report func(Step)) (err error) {
 				return err
 			})
 		}
+
 		if errors.Is(s.Err, system.ErrNoLeader) {
 			s.Err = k.withLeaderQuery(ctx, s.Err)
 		}
 		if s.Err != nil && k.servers != nil && !errors.As(s.Err, new(*NodeError)) && !product.IsFatal(s.Err) {
 			s.Err = withLog{s.Err, k.witness().failure(s.Err)}
 		}
+
 		s.Took = time.Since(began)
 		report(s)
 		if s.Err != nil {
 			return fmt.Errorf("%s: %w", s.Name, s.Err)
 		}
 	}
+
 	return nil
 }
 
@@ -92,6 +96,7 @@ func (k *checker) withLeaderQuery(ctx context.Context, err error) error {
 	if !ok {
 		return err
 	}
+
 	var requests, replies []string
 	for _, n := range k.nodes {
 		if !n.runs() {
@@ -103,6 +108,7 @@ func (k *checker) withLeaderQuery(ctx context.Context, err error) error {
 		requests = append(requests, fmt.Sprintf("node %d: %s", n.at.ID, request))
 		replies = append(replies, fmt.Sprintf("node %d: %s", n.at.ID, cmp.Or(reply, "(none)")))
 	}
+
 	return &product.ExchangeError{Request: strings.Join(requests, "\n"), Reply: strings.Join(replies, "\n"), Err: err}
 }
 
@@ -121,6 +127,7 @@ func (k *checker) start(ctx context.Context) (string, error) {
 	if err := Installed(p); err != nil {
 		return "", err
 	}
+
 	version, err := p.Version(ctx)
 	if err == nil {
 		err = k.launch(ctx)
@@ -131,6 +138,7 @@ func (k *checker) start(ctx context.Context) (string, error) {
 	if p.Nodes == 1 {
 		return "1 node of " + withVersion(p.Title, version), err
 	}
+
 	return fmt.Sprintf("%d nodes of %s", p.Nodes, withVersion(p.Title, version)), err
 }
 
@@ -171,6 +179,7 @@ func (k *checker) leader(ctx context.Context) (string, error) {
 		k.victim = 1
 		return "unknown: faults target the nodes in turn", nil
 	}
+
 	err := product.Until(ctx, func() error {
 		states, _ := k.ask(ctx)
 		leaders := leadersOf(states)
@@ -183,6 +192,7 @@ func (k *checker) leader(ctx context.Context) (string, error) {
 		k.victim = leaders[0]
 		return nil
 	})
+
 	return fmt.Sprintf("node %d", k.victim), product.Locate(k.opts.Product, "leader.leads", err)
 }
 
@@ -196,6 +206,7 @@ func (k *checker) kill(ctx context.Context) (string, error) {
 	if k.opts.Product.LeaderUnknown {
 		return fmt.Sprintf("writes continue without node %d", k.victim), nil
 	}
+
 	var next uint64
 	err := product.Until(ctx, func() (err error) {
 		if next, err = k.Leader(ctx); err == nil && next == k.victim {
@@ -229,9 +240,11 @@ func (k *checker) set(ctx context.Context, key string) error {
 		case <-ctx.Done():
 			return cmp.Or(last, errors.New("the write got no reply"))
 		}
+
 		if op.Outcome == loadgen.OK {
 			return nil
 		}
+
 		timedOut := errors.Is(op.Err, context.DeadlineExceeded)
 		if timedOut {
 			within *= 2

@@ -140,6 +140,7 @@ func leadersOf(states []*product.State) (ids []uint64) {
 func (c *Cluster) ask(ctx context.Context) ([]*product.State, []error) {
 	ctx, cancel := context.WithTimeout(ctx, c.askWithin)
 	defer cancel()
+
 	states := make([]*product.State, len(c.nodes))
 	errs := make([]error, len(c.nodes))
 	var all sync.WaitGroup
@@ -155,6 +156,7 @@ func (c *Cluster) ask(ctx context.Context) ([]*product.State, []error) {
 			}
 		})
 	}
+
 	all.Wait()
 	if c.forming && await.Expired(ctx) {
 		c.askWithin *= 2
@@ -233,6 +235,7 @@ func (c *Cluster) AwaitCaughtUp(ctx context.Context) error {
 func (c *Cluster) notServing(seen []system.Seen) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	leaders := fmt.Sprintf("%d of %d nodes report that they lead", c.leaders, len(c.nodes))
 	for i, n := range c.nodes {
 		switch {
@@ -244,6 +247,7 @@ func (c *Cluster) notServing(seen []system.Seen) error {
 				errors.New("it is neither the only leader nor a follower that is ready: "+leaders)))
 		}
 	}
+
 	if _, err := system.LeaderOf(seen); err != nil {
 		return c.nodes[0].failure(product.Locate(c.opts.Product, "leader.leads", fmt.Errorf("%w: %s", err, leaders)))
 	}

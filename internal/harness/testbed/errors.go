@@ -55,6 +55,7 @@ func (m *member) excerpt() (head, tail []string) {
 		return nil, nil
 	}
 	defer func() { _ = file.Close() }()
+
 	size, _ := file.Seek(0, io.SeekEnd)
 	lines := func(from int64) []string {
 		text, _ := io.ReadAll(io.NewSectionReader(file, from, tailBytes))
@@ -64,6 +65,7 @@ func (m *member) excerpt() (head, tail []string) {
 		return strings.FieldsFunc(string(text), func(c rune) bool { return c == '\n' || c == '\r' })
 	}
 	tail = lines(max(0, size-tailBytes))
+
 	cut := max(0, len(tail)-tailLines)
 	head = tail[:cut]
 	if size > tailBytes {

@@ -25,10 +25,12 @@ func (c *Cluster) openLab() error {
 		c.cuts = partition.New(c.lab)
 		return nil
 	}
+
 	own, err := program.Own()
 	if err != nil {
 		return err
 	}
+
 	if c.lab, err = netlab.Open(netlab.Options{
 		Executable: own,
 		Hosts:      c.opts.Product.Nodes,
@@ -36,6 +38,7 @@ func (c *Cluster) openLab() error {
 	}); err != nil {
 		return err
 	}
+
 	c.cuts = partition.New(c.lab)
 	return nil
 }

@@ -39,12 +39,14 @@ func (m *member) runs() bool {
 func (m *member) start(ctx context.Context, servers product.Cluster) (err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if m.run != nil {
 		return nil
 	}
 	if err := m.discard(); err != nil {
 		return err
 	}
+
 	if m.options.Mount != "" && m.disk == nil {
 		if m.disk, err = fusedisk.Start(ctx, m.options); err == nil && m.delay > 0 {
 			err = m.disk.Slow(m.delay)
@@ -53,10 +55,12 @@ func (m *member) start(ctx context.Context, servers product.Cluster) (err error)
 			return err
 		}
 	}
+
 	commands, err := servers.Commands(m.at)
 	if err != nil {
 		return fmt.Errorf("node %d: %w", m.at.ID, err)
 	}
+
 	return m.enter(func() (err error) {
 		m.run, err = supervisor.Start(supervisor.Options{
 			Commands: commands,

@@ -80,6 +80,7 @@ func Unavailable(ctx context.Context, kinds []string) error {
 			errs = append(errs, fmt.Errorf("cannot inject %s: %w", strings.Join(needing, ", "), err))
 		}
 	}
+
 	return errors.Join(errs...)
 }
 

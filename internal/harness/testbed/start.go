@@ -66,6 +66,7 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("start %s: %w", o.Product.Name, err), c.Close())
 	}
+
 	for _, seen := range c.Look(ctx) {
 		c.found = append(c.found, system.Found{
 			Node:    seen.Node,
@@ -104,10 +105,12 @@ func (c *Cluster) launch(ctx context.Context) (err error) {
 	if err := c.place(); err != nil {
 		return err
 	}
+
 	place := product.Place{Nodes: c.places(), Election: c.opts.Election, StartWithin: c.opts.StartWithin}
 	if c.servers, err = c.opts.Product.New(place); err != nil {
 		return err
 	}
+
 	for _, n := range c.nodes { // in order: a node may need the steps that follow the start of the previous one
 		if s, ok := c.servers.(product.Scripted); ok {
 			n.hide = s.Hide
@@ -127,10 +130,12 @@ func (c *Cluster) start(ctx context.Context, n *member) error {
 	if err := n.start(ctx, c.servers); err != nil {
 		return err
 	}
+
 	s, ok := c.servers.(product.Scripted)
 	if !ok || s.AfterStart(n.at) == nil {
 		return nil
 	}
+
 	return c.guarded(ctx, func(ctx context.Context) error {
 		if err := s.AfterStart(n.at)(ctx); err != nil {
 			return n.failure(err)
@@ -146,6 +151,7 @@ func (c *Cluster) place() error {
 	if err != nil {
 		return err
 	}
+
 	for id := 1; id <= p.Nodes; id++ {
 		at := product.Node{ID: id, Dir: filepath.Join(c.opts.Dir, fmt.Sprintf("node%d", id))}
 		for _, address := range addresses[(id-1)*p.Ports : id*p.Ports] {
@@ -155,21 +161,25 @@ func (c *Cluster) place() error {
 			}
 			at.Ports = append(at.Ports, port)
 		}
+
 		n := &member{log: at.Dir + ".log", delay: c.opts.SyncDelay}
 		n.enter = func(start func() error) error { return start() }
 		if c.lab != nil {
 			at.Host = c.lab.Addr(id).String()
 			n.enter = func(start func() error) error { return c.lab.On(id, start) }
 		}
+
 		n.at = at
 		if c.opts.Disks {
 			n.options = fusedisk.Options{Folder: at.Dir + "-disk", Mount: at.Dir}
 		}
+
 		c.nodes = append(c.nodes, n)
 		if err := os.MkdirAll(at.Dir, 0o755); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -178,12 +188,14 @@ func (c *Cluster) form(ctx context.Context) error {
 	if err := c.servers.Form(ctx); err != nil {
 		return fmt.Errorf("form the cluster: %w", err)
 	}
+
 	c.forming = true
 	err := c.AwaitCaughtUp(ctx)
 	c.forming = false
 	if err != nil {
 		return err
 	}
+
 	c.served = true
 	if c.askWithin > stateWithin { // keep a longer timeout only if the running servers need it
 		began := time.Now()

@@ -27,9 +27,11 @@ func Orders(random *rand.Rand, n, cycles int) (all [][]int) {
 			slices.Reverse(reversed)
 			rows = append(rows, row, reversed)
 		}
+
 		random.Shuffle(len(rows), func(i, j int) { rows[i], rows[j] = rows[j], rows[i] })
 		all = append(all, rows...)
 	}
+
 	return all[:cycles]
 }
 

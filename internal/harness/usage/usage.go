@@ -34,6 +34,7 @@ func Of(pids []int, dir string) (n Node) {
 			n.PID = min(pid, cmp.Or(n.PID, pid))
 		}
 	}
+
 	_ = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
 		if err == nil && info.Mode().IsRegular() {
 			n.DiskBytes += 512 * float64(info.Sys().(*syscall.Stat_t).Blocks)

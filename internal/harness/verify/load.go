@@ -69,10 +69,12 @@ func (l *Load) eachPart(t *loadgen.Trace, depth uint64, skipped *Skipped, f func
 		}
 		return f(check.FromTrace(t, w))
 	}
+
 	hot, rest := map[uint64]int{}, t.Len()
 	if depth > 0 { // the whole load may have too many keys to count
 		hot, rest = l.hotKeys(t)
 	}
+
 	n := min(rest/l.partOps+1, partsMax-len(hot))
 	together := uint64(1)
 	if depth < 2 && w.KeyDist == loadgen.KeysHashed {
@@ -80,6 +82,7 @@ func (l *Load) eachPart(t *loadgen.Trace, depth uint64, skipped *Skipped, f func
 	} else if depth < 2 && (w.KeyDist.Inserts() || w.Keys >= manyKeys) {
 		together = neighbors
 	}
+
 	var hash rand.PCG
 	for _, part := range t.Split(n+len(hot), func(key uint64) int {
 		if i, ok := hot[key]; ok {
@@ -92,6 +95,7 @@ func (l *Load) eachPart(t *loadgen.Trace, depth uint64, skipped *Skipped, f func
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -165,6 +169,7 @@ func (l *Load) CheckSkipped(
 			return all, err
 		}
 	}
+
 	return all, nil
 }
 

@@ -49,6 +49,7 @@ func copyTree(ctx context.Context, from, to string, depth int) error {
 	if err := context.Cause(ctx); err != nil {
 		return err
 	}
+
 	info, err := os.Stat(from)
 	switch {
 	case err != nil:
@@ -60,6 +61,7 @@ func copyTree(ctx context.Context, from, to string, depth int) error {
 	case depth > depthMax:
 		return fmt.Errorf("%s is nested more than %d directories deep", from, depthMax)
 	}
+
 	entries, err := os.ReadDir(from)
 	if err != nil {
 		return err
@@ -67,6 +69,7 @@ func copyTree(ctx context.Context, from, to string, depth int) error {
 	if err := os.Mkdir(to, 0o700); err != nil {
 		return err
 	}
+
 	for _, e := range entries {
 		if e.Name() == LostFound {
 			continue
@@ -117,6 +120,7 @@ func Inside(path, dir string) bool {
 	if path, err = filepath.Abs(path); err != nil {
 		return false
 	}
+
 	for {
 		if resolved, err := filepath.EvalSymlinks(path); err == nil {
 			path = resolved

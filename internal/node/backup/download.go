@@ -48,6 +48,7 @@ func (d Download) ToFile(ctx context.Context, path string) (h Header, size int64
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
 		return h, 0, fmt.Errorf("%s is not a regular file", path)
 	}
+
 	var file *atomicfile.File
 	abort := func() {
 		if file != nil {
@@ -55,6 +56,7 @@ func (d Download) ToFile(ctx context.Context, path string) (h Header, size int64
 		}
 	}
 	defer abort()
+
 	h, size, err = d.run(ctx, func(int64) (_ io.Writer, err error) {
 		abort()
 		file, err = atomicfile.Create(path, atomicfile.Options{Mode: 0o600, Sync: atomicfile.SyncAll, Visible: true})
@@ -91,6 +93,7 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 	if err != nil {
 		return Header{}, 0, err
 	}
+
 	failed := map[string]error{}
 	for end := time.Now().Add(d.Timeout); ; {
 		var reasons []string
@@ -103,6 +106,7 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 			if err = failed[admin]; err == nil {
 				response, err = t.request(client, admin)
 			}
+
 			var rejected *adminhttp.StatusError
 			if err == nil {
 				t.patience = d.Timeout
@@ -113,6 +117,7 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 					t.cancel(nil)
 					return h, t.bytes, err
 				}
+
 				answered, failed[admin] = true, err
 				var stuck error
 				out, stuck = rewind(t.bytes)
@@ -124,10 +129,12 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 				answered, err = true, refusal(rejected)
 				temporary = temporary || rejected.Code == http.StatusServiceUnavailable
 			}
+
 			t.cancel(nil)
 			temporary = temporary || (failed[admin] == nil && adminhttp.Starting(ctx, err))
 			reasons = append(reasons, fmt.Sprintf("%s: %v", admin, err))
 		}
+
 		switch why := strings.Join(reasons, "; "); {
 		case ctx.Err() != nil:
 			return Header{}, 0, context.Cause(ctx)

@@ -58,10 +58,12 @@ func Write(out io.Writer, h Header, stream func(write func([]byte) error) error)
 	if err != nil {
 		return err
 	}
+
 	start := append([]byte(magic), version)
 	if _, err := out.Write(start); err != nil {
 		return err
 	}
+
 	w := writer{out: out, sum: checksum(0, start), frame: make([]byte, lengthBytes, lengthBytes+frameBytes+sumBytes)}
 	w.frame = append(w.frame, header...)
 	if err := w.flush(); err != nil {
@@ -70,6 +72,7 @@ func Write(out io.Writer, h Header, stream func(write func([]byte) error) error)
 	if err := stream(w.write); err != nil {
 		return err
 	}
+
 	if len(w.frame) > lengthBytes {
 		if err := w.flush(); err != nil {
 			return err
@@ -135,15 +138,18 @@ func NewReader(in io.Reader) (*Reader, error) {
 	if found := int(start[len(magic)]); found > version {
 		return nil, &storage.FormatError{What: "backup", Found: found, Known: version}
 	}
+
 	r.sum = checksum(0, start)
 	header, err := r.frame()
 	if err != nil {
 		return nil, err
 	}
+
 	h := &r.Header
 	if err := json.Unmarshal(header, h); err != nil {
 		return nil, fmt.Errorf("%w: header: %w", ErrCorrupt, err)
 	}
+
 	if h.Index == 0 || h.Index > positionMax || h.Term == 0 || h.Term > positionMax {
 		return nil, fmt.Errorf("%w: header: index %d and term %d, want 1 to %d", ErrCorrupt, h.Index, h.Term,
 			int64(positionMax))
@@ -173,11 +179,13 @@ func (r *Reader) frame() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	length := binary.LittleEndian.Uint32(head)
 	if length > frameBytesMax {
 		return nil, fmt.Errorf("%w: the frame at byte %d has %d bytes, want at most %d", ErrCorrupt, at, length,
 			frameBytesMax)
 	}
+
 	r.sum = checksum(r.sum, head)
 	rest, err := r.take(int(length) + sumBytes)
 	if err != nil {

@@ -71,6 +71,7 @@ func (f *FS) Watch(dirs ...string) error {
 func (f *FS) Check() error {
 	f.checking.Lock()
 	defer f.checking.Unlock()
+
 	lost := f.findLost()
 	needed := map[string]map[string]bool{} // by directory
 	for _, l := range lost {
@@ -86,6 +87,7 @@ func (f *FS) Check() error {
 			}
 		}
 	}
+
 	for _, l := range lost {
 		repairable := l.kind == wal || (l.kind == segment && l.loss != zeroed)
 		if repair := f.engineOf(l).Repair; repair != nil && repairable && l.misses > 1 && f.current(l) {
@@ -100,6 +102,7 @@ func (f *FS) findLost() (lost []*file) {
 	if len(f.round) == 0 {
 		f.round = f.list(f.files)
 	}
+
 	next := f.round[:min(roundFiles, len(f.round))]
 	f.round = f.round[len(next):]
 	due := map[string]*file{}
@@ -108,6 +111,7 @@ func (f *FS) findLost() (lost []*file) {
 			due[d.path] = d
 		}
 	}
+
 	for _, path := range slices.Sorted(maps.Keys(due)) {
 		d := due[path]
 		wasOpen := d.open // its last write may follow this inspection's stat
@@ -120,6 +124,7 @@ func (f *FS) findLost() (lost []*file) {
 			lost = append(lost, d)
 		}
 	}
+
 	return lost
 }
 

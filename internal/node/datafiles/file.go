@@ -65,6 +65,7 @@ func kindOf(name string) kind {
 	case extension == ".segment":
 		return segment
 	}
+
 	return unwatched
 }
 
@@ -90,6 +91,7 @@ func (f *file) inspect(workingDir string) Loss {
 		path = filepath.Join(workingDir, path)
 		found, err = os.Stat(path)
 	}
+
 	replaced := f.loss == Replaced // closing the file does not add the missed writes to its replacement
 	if f.handle != nil {
 		own, ownErr := f.handle.Stat()
@@ -98,6 +100,7 @@ func (f *file) inspect(workingDir string) Loss {
 			replaced = !sameFile(own, found)
 		}
 	}
+
 	switch {
 	case IsMissing(err):
 		return Removed
@@ -111,6 +114,7 @@ func (f *file) inspect(workingDir string) Loss {
 	case f.mayHaveChanged(found) && beginsWithZeros(path):
 		return zeroed
 	}
+
 	f.intact = found
 	return ""
 }

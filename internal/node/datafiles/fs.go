@@ -80,6 +80,7 @@ func (f *FS) inDir(dir string, open func() (vfs.File, error)) (vfs.File, error) 
 	if err := os.Mkdir(dir, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, err
 	}
+
 	parent, err := f.FS.OpenDir(filepath.Dir(dir))
 	if err != nil {
 		return nil, err

@@ -140,6 +140,7 @@ func (k *Checker) Observe(n *Node) {
 			n.ID, n.Core.FirstIndex(), now.Last, n.Log.First, n.Log.Last())
 		return
 	}
+
 	k.uses(n)
 	led := now.Role == raft.Leader && seen.Role == raft.Leader && seen.Term == now.Term
 	if led && now.Last < seen.Last {
@@ -151,5 +152,6 @@ func (k *Checker) Observe(n *Node) {
 	if now.Commit > seen.Commit {
 		k.commits(n, now)
 	}
+
 	n.Seen = now
 }

@@ -20,6 +20,7 @@ func (k *Checker) configures(n *Node, index raft.Index) {
 	if !n.Leads() || n.Log.ID(index).Term != term {
 		return
 	}
+
 	now, before := n.Log.ConfigurationAt(index).Configuration, n.Log.ConfigurationAt(index-1)
 	if before.Index > commit {
 		k.breach(RuleConfigurations, "leader %d puts %v at %d while %v at %d is not committed",
@@ -33,6 +34,7 @@ func (k *Checker) configures(n *Node, index raft.Index) {
 		k.breach(RuleConfigurations, "leader %d puts %v at %d after %v: their quorums need not intersect",
 			n.ID, now, index, before.Configuration)
 	}
+
 	for _, m := range now.Members {
 		if _, was := before.Configuration.Member(m.ID); !was && m.ID <= before.Configuration.LastID {
 			k.breach(RuleConfigurations, "leader %d gives the name %d a second time: %v after %v",

@@ -40,6 +40,7 @@ func Describe(m *raft.Message) string {
 			map[bool]string{true: "no", false: fmt.Sprint("at ", m.Commit)}[m.Reject])
 	default: // no further fields
 	}
+
 	return b.String()
 }
 
@@ -75,6 +76,7 @@ func DescribeEntries(s raft.Span) string {
 	if len(s.Entries) == 0 {
 		return "nothing"
 	}
+
 	words := make([]string, 0, len(s.Entries))
 	for i, e := range s.Entries {
 		word := raft.EntryID{Term: e.Term, Index: s.Prev.Index + raft.Index(i) + 1}.String()
@@ -88,6 +90,7 @@ func DescribeEntries(s raft.Span) string {
 		}
 		words = append(words, word)
 	}
+
 	return "[" + strings.Join(words, ", ") + "]"
 }
 

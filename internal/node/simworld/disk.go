@@ -43,6 +43,7 @@ func (d *Disk) store(w *Write) error {
 		d.Log.begin(*w.Begin, w.sum)
 		return nil
 	}
+
 	for _, s := range w.Spans {
 		if len(s.Entries) > 0 && s.Prev.Index < d.Hard.Commit {
 			return fmt.Errorf("it removes entries after %v; commit index %d is durable", s.Prev, d.Hard.Commit)
@@ -51,6 +52,7 @@ func (d *Disk) store(w *Write) error {
 			return err
 		}
 	}
+
 	if len(w.Spans) > 0 {
 		if sum, ok := d.Log.sum(w.end); !ok || sum != w.sum {
 			return fmt.Errorf("entries up to %d changed after they were handed over", w.end)
@@ -75,6 +77,7 @@ func (d *Disk) setHard(next raft.HardState) error {
 	case next.Commit > d.Log.LastIndex():
 		return fmt.Errorf("commit index %d, but the log ends at %v", next.Commit, d.Log.Last())
 	}
+
 	d.Hard = next
 	if !d.Recovering() {
 		d.had = nil

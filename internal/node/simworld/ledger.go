@@ -49,6 +49,7 @@ func (k *Checker) appends(n *Node, spans []raft.Span) {
 			k.breach(RuleLogMatching, "server %d: %v", n.ID, err)
 			return
 		}
+
 		for i := range s.Entries {
 			index := s.Prev.Index + raft.Index(i) + 1
 			k.holds(n, &n.Log, index)
@@ -75,15 +76,18 @@ func (k *Checker) elected(n *Node, term raft.Term) {
 	if other, was := k.leaders[term]; was && other != n.ID {
 		k.breach(RuleElectionSafety, "term %d has the leaders %d and %d", term, other, n.ID)
 	}
+
 	k.leaders[term] = n.ID
 	configuration := n.Log.Configuration().Configuration
 	if !k.mayLead(n) || !HasQuorum(configuration, func(id raft.NodeID) bool { return k.voted(id, term) == n.ID }) {
 		k.breach(RuleElectionSafety, "server %d leads term %d without the votes of a quorum of %v", n.ID, term, configuration)
 	}
+
 	index := k.Committed()
 	for index > 0 && k.committed[index-1].term >= term {
 		index--
 	}
+
 	if index > 0 && !n.Log.has(index, k.sumAt(index)) {
 		k.breach(RuleLeaderCompleteness, "leader %d of term %d lacks entries up to %d, which were committed in term %d",
 			n.ID, term, index, k.committed[index-1].term)
@@ -113,6 +117,7 @@ func (k *Checker) commits(n *Node, now Observed) {
 		k.breach(RuleOrder, "server %d commits %d, its log is (%v, %v]", n.ID, now.Commit, n.Log.First, n.Log.Last())
 		return
 	}
+
 	id := n.Log.ID(now.Commit)
 	old := k.Committed()
 	if now.Commit <= old {
@@ -127,6 +132,7 @@ func (k *Checker) commits(n *Node, now Observed) {
 	if !n.Log.has(old, k.sumAt(old)) {
 		k.breach(RuleStateMachineSafety, "server %d commits %v over other committed entries", n.ID, id)
 	}
+
 	k.quorumHolds(n, id, sum)
 	k.laterLeadersHold(id, sum, now.Term)
 	k.commit(&n.Log, now.Commit, now.Term)
@@ -189,6 +195,7 @@ func HasQuorum(c raft.Configuration, has func(raft.NodeID) bool) bool {
 			}
 		}
 	}
+
 	return 2*yes > voters && (outgoing == 0 || 2*old > outgoing)
 }
 
@@ -208,6 +215,7 @@ func (k *Checker) applies(n *Node, span raft.Span, upto raft.Index) bool {
 			n.ID, n.Applied, span.Prev.Index, span.LastIndex(), upto)
 		return false
 	}
+
 	// The log on disk may lag behind the applied entries, but must not conflict with them: the driver compares only
 	// indexes before it makes the state durable.
 	durable := min(upto, n.Disk.Log.LastIndex())
@@ -216,6 +224,7 @@ func (k *Checker) applies(n *Node, span raft.Span, upto raft.Index) bool {
 			n.ID, upto, n.Core.CommitIndex(), n.Disk.Log.LastIndex())
 		return false
 	}
+
 	for i := range span.Entries {
 		index := span.Prev.Index + raft.Index(i) + 1
 		if index > k.Committed() || sumEntry(k.sumAt(index-1), &span.Entries[i]) != k.sumAt(index) {
@@ -223,6 +232,7 @@ func (k *Checker) applies(n *Node, span raft.Span, upto raft.Index) bool {
 			return false
 		}
 	}
+
 	if !n.Disk.Log.has(durable, k.sumAt(durable)) {
 		k.breach(RuleOrder, "server %d applies up to %d, but its disk has other entries up to %d", n.ID, upto, durable)
 		return false

@@ -67,6 +67,7 @@ func (l *Log) Store(s raft.Span) error {
 	if !l.holds(s.Prev) {
 		return fmt.Errorf("span after %v stored in a log (%v, %v]", s.Prev, l.First, l.Last())
 	}
+
 	l.Truncate(s.Prev.Index)
 	sum, _ := l.sum(s.Prev.Index)
 	for i := range s.Entries {
@@ -82,6 +83,7 @@ func (l *Log) Store(s raft.Span) error {
 			l.Configurations = append(l.Configurations, raft.ConfigurationAt{Index: l.LastIndex(), Configuration: c})
 		}
 	}
+
 	return nil
 }
 
@@ -151,6 +153,7 @@ func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 		return raft.Span{}, fmt.Errorf("read (%d, %d] of a log that ends at %v: %w", after, upto, l.Last(),
 			raft.ErrOutOfRange)
 	}
+
 	bytes := 0
 	end := after
 	for end < upto {

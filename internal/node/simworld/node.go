@@ -49,6 +49,7 @@ func (w *World) Start(n *Node, cfg raft.Config) error {
 	if base := &n.Log.Configurations[0]; base.Configuration.IsZero() {
 		base.Configuration = n.Config.Bootstrap
 	}
+
 	n.preVotes = preVotes{won: map[raft.Term]bool{}}
 	n.reads = map[uint64]raft.Index{}
 	n.Seen = n.Observed()
@@ -65,6 +66,7 @@ func (w *World) Crash(n *Node, kept int) int {
 			break
 		}
 	}
+
 	lost := len(n.Disk.Writes)
 	n.Disk.Writes = nil
 	n.Machine = w.NewMachine()
@@ -72,6 +74,7 @@ func (w *World) Crash(n *Node, kept int) int {
 	if n.Durable.Index > 0 {
 		w.load(n, n.Durable)
 	}
+
 	n.Store.crash()
 	n.Core = nil
 	n.Ready = raft.Ready{}
@@ -93,10 +96,12 @@ func (w *World) Take(n *Node) {
 	if r.Restore != nil {
 		w.beginInstall(n, *r.Restore)
 	}
+
 	w.Check.appends(n, r.Append)
 	for i := range r.SendNow {
 		w.send(n, &r.SendNow[i])
 	}
+
 	if r.Write != 0 {
 		x := Write{ID: r.Write, Spans: append([]raft.Span(nil), r.Append...), end: n.Log.LastIndex()}
 		x.sum, _ = n.Log.sum(x.end)
@@ -106,6 +111,7 @@ func (w *World) Take(n *Node) {
 		}
 		n.Disk.Writes = append(n.Disk.Writes, x)
 	}
+
 	if count := len(n.Disk.Writes); count > 0 {
 		last := &n.Disk.Writes[count-1]
 		last.sends = append(last.sends, r.SendAfterSync...)
@@ -114,6 +120,7 @@ func (w *World) Take(n *Node) {
 			w.send(n, &r.SendAfterSync[i])
 		}
 	}
+
 	for i := range r.Apply {
 		n.Jobs = append(n.Jobs, Job{Apply: r.Apply[i]})
 	}
@@ -133,11 +140,13 @@ func (w *World) Receive(n *Node, m *raft.Message, sum uint64) bool {
 	if SumMessage(m) != sum {
 		w.Check.Breach(RuleUnchanged, "%s from %d to %d changed in flight", Describe(m), m.From, m.To)
 	}
+
 	w.Check.receives(n, m)
 	err := n.Core.Step(*m)
 	if err == nil {
 		return true
 	}
+
 	w.Tracef("%d  refuses it: %v", n.ID, err)
 	configuration, _ := n.Core.Configuration()
 	if _, member := configuration.Member(m.From); member {

@@ -52,6 +52,7 @@ func (k *Checker) Sends(n *Node, m *raft.Message) {
 		k.appendSent(n, m)
 	default: // other messages do not depend on durable state
 	}
+
 	if (m.Kind == raft.MsgAppend || m.Kind == raft.MsgHeartbeat || m.Kind == raft.MsgSnapshot) && hard.Term < m.Term {
 		k.promises("server %d leads term %d; durable is term %d", n.ID, m.Term, hard.Term)
 	}
@@ -97,6 +98,7 @@ func (k *Checker) receives(n *Node, m *raft.Message) {
 	switch m.Kind {
 	case raft.MsgTimeoutNow:
 		v.told = max(v.told, m.Term)
+
 	case raft.MsgPreVoteReply:
 		if m.Reject || m.Term < v.term {
 			return
@@ -112,6 +114,7 @@ func (k *Checker) receives(n *Node, m *raft.Message) {
 		if HasQuorum(n.Log.Configuration().Configuration, wanted) {
 			v.won[m.Term] = true
 		}
+
 	default:
 		return
 	}
@@ -143,6 +146,7 @@ func (k *Checker) appendSent(n *Node, m *raft.Message) {
 	for i := range m.Span.Entries {
 		size += m.Span.Entries[i].Size()
 	}
+
 	if count := len(m.Span.Entries); count > 1 && (count > cfg.MessageEntriesMax || size > cfg.MessageBytesMax) {
 		k.breach(RuleBounded, "leader %d sends %d entries of %d bytes, at most %d and %d",
 			n.ID, count, size, cfg.MessageEntriesMax, cfg.MessageBytesMax)
@@ -161,6 +165,7 @@ func (k *Checker) Followers(n *Node) {
 	if n.Seen.Role != raft.Leader || n.Seen.Term != n.Core.Term() {
 		return
 	}
+
 	cfg := &n.Config
 	for _, p := range n.Core.Status().Peers {
 		if p.InflightMessages > cfg.InflightMessagesMax {
@@ -171,10 +176,12 @@ func (k *Checker) Followers(n *Node) {
 			k.breach(RuleBounded, "leader %d has %d bytes in flight to %d, at most %d and a message",
 				n.ID, p.InflightBytes, p.ID, cfg.InflightBytesMax)
 		}
+
 		follower := k.w.Node(p.ID)
 		if follower == nil || follower.Disk.Lost || follower.Disk.Recovering() {
 			continue
 		}
+
 		d := &follower.Disk
 		if p.Lost {
 			k.breach(RuleMatch, "leader %d of term %d believes that %d lost what it had", n.ID, n.Core.Term(), p.ID)
@@ -182,6 +189,7 @@ func (k *Checker) Followers(n *Node) {
 		if d.Hard.Term > n.Core.Term() || p.Match == 0 {
 			continue
 		}
+
 		sum, reaches := n.Log.sum(p.Match)
 		if p.Match < n.Log.First.Index {
 			sum = k.sumAt(p.Match)

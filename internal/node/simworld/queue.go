@@ -48,9 +48,11 @@ func (q *Queue[T]) Pop() (time.Duration, T) {
 	last := q.events[n]
 	q.events[n] = event[T]{}
 	q.events = q.events[:n]
+
 	if n == 0 {
 		return top.at, top.what
 	}
+
 	i := 0
 	for {
 		least := 4*i + 1
@@ -68,6 +70,7 @@ func (q *Queue[T]) Pop() (time.Duration, T) {
 		q.events[i] = q.events[least]
 		i = least
 	}
+
 	q.events[i] = last
 	return top.at, top.what
 }

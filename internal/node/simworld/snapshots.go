@@ -32,10 +32,12 @@ func (s *Store) add(c *raft.Chunk) error {
 	if s.incoming == nil || c.Offset != uint64(len(s.incoming)) {
 		return fmt.Errorf("chunk at %d after %d bytes: %w", c.Offset, len(s.incoming), raft.ErrOutOfRange)
 	}
+
 	s.incoming = append(s.incoming, c.Data...)
 	if !c.Done {
 		return nil
 	}
+
 	whole := s.incoming
 	s.incoming = nil
 	end := len(whole) - 8
@@ -180,6 +182,7 @@ func (w *World) finishInstall(n *Node) {
 	if got == nil {
 		return
 	}
+
 	last := got.Name.Last
 	if n.Disk.Log.First.Index < last.Index {
 		sum, _ := w.Check.committedSum(n, last)
@@ -190,6 +193,7 @@ func (w *World) finishInstall(n *Node) {
 		w.load(n, State{Index: last.Index, Bytes: got.state})
 		w.Tracef("%d  restores its state machine as of %v", n.ID, last)
 	}
+
 	n.Store.Received = nil
 }
 

@@ -116,6 +116,7 @@ func (j *Journal) Encode() []byte {
 		s.Count = len(s.Marks)
 		header.Series[i], marks = s, marks+s.Count
 	}
+
 	line, _ := json.Marshal(header) // cannot fail: the header has only finite numbers and strings
 	out := append(append(make([]byte, 0, len(line)+1+10*marks), line...), '\n')
 	for _, s := range j.Series {
@@ -128,6 +129,7 @@ func (j *Journal) Encode() []byte {
 			last = m
 		}
 	}
+
 	return out
 }
 
@@ -151,6 +153,7 @@ func Decode(data []byte) (Journal, error) {
 	if err != nil {
 		return Journal{}, err
 	}
+
 	_, rest, _ := bytes.Cut(data, []byte("\n"))
 	for i := range j.Series {
 		s := &j.Series[i]
@@ -158,6 +161,7 @@ func Decode(data []byte) (Journal, error) {
 			return Journal{}, errTruncated
 		}
 		s.Marks = make([]Mark, s.Count)
+
 		var last Mark
 		for k := range s.Marks {
 			var v [4]int64
@@ -174,6 +178,7 @@ func Decode(data []byte) (Journal, error) {
 			s.Marks[k] = last
 		}
 	}
+
 	return j, nil
 }
 

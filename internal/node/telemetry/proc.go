@@ -59,11 +59,13 @@ func (p *proc) findCgroups() {
 	}
 	p.membership = string(text)
 	p.closeCgroups()
+
 	for line := range strings.Lines(p.membership) {
 		fields := strings.SplitN(strings.TrimSpace(line), ":", 3)
 		if len(fields) < 3 || (fields[1] != "" && !strings.Contains(","+fields[1]+",", ",cpu,")) {
 			continue
 		}
+
 		// The walk includes the root, because a container sees its own cgroup there.
 		for group, last := path.Join("/", fields[2]), ""; group != last; group, last = path.Dir(group), group {
 			file, err := os.Open(filepath.Join(p.root, "sys/fs/cgroup", fields[1], group, "cpu.stat"))
@@ -132,16 +134,19 @@ func (p *proc) runQueue() (uint64, bool) {
 			delete(p.threads, id)
 			continue
 		}
+
 		ran := leadingNumber(first)
 		waited := leadingNumber(rest)
 		if t.seen && ran >= t.ran && waited >= t.waited {
 			p.ran = p.ran + ran - t.ran
 			p.waited = p.waited + waited - t.waited
 		}
+
 		t.ran = ran
 		t.waited = waited
 		t.seen = true
 	}
+
 	return p.waited, len(p.threads) > 0
 }
 
@@ -158,6 +163,7 @@ func (p *proc) hostBusy() (uint64, bool) {
 		if !ok {
 			break
 		}
+
 		sum := &all
 		if !bytes.HasPrefix(rest, []byte(" ")) { // a single CPU
 			all.cpus++
@@ -167,21 +173,25 @@ func (p *proc) hostBusy() (uint64, bool) {
 			sum = &allowed
 			sum.cpus++
 		}
+
 		fields := bytes.Fields(line)
 		if len(fields) < 9 {
 			return 0, false
 		}
+
 		for _, i := range []int{1, 2, 3, 6, 7, 8} {
 			sum.busy += leadingNumber(fields[i])
 		}
 		sum.steal += leadingNumber(fields[8])
 	}
+
 	if allowed.cpus > 0 && allowed.cpus == uint64(len(p.cpus)) {
 		all = allowed
 	}
 	if all.cpus == 0 {
 		return 0, false
 	}
+
 	p.stolen = all.steal * tick / all.cpus
 	return all.busy * tick / all.cpus, true
 }
@@ -231,6 +241,7 @@ func (g cgroup) wallTimeSince(before cgroup) uint64 {
 	if !ok {
 		quota, period = read("cpu.cfs_quota_us"), read("cpu.cfs_period_us")
 	}
+
 	sum := float64(g.throttled - before.throttled)
 	cpus := 1.0
 	if periodUs := float64(leadingNumber(period)); periodUs > 0 {

@@ -156,17 +156,20 @@ func (r *Recorder) journal(after time.Duration, wanted func(Kind) bool) Journal 
 	j.From = max(after, r.since)
 	rings := slices.Clone(r.rings)
 	r.mu.Unlock()
+
 	var proposed, applied []Mark
 	for _, g := range rings {
 		if !wanted(g.kind) {
 			continue
 		}
+
 		marks, overwritten := r.copyAfter(g, after-overlap)
 		if overwritten && len(marks) > 0 && g.kind.IsStage() {
 			j.From = max(j.From, marks[0].Until)
 		}
 		j.Fill = max(j.Fill, float64(len(marks))/float64(len(g.marks)))
 		j.Series = append(j.Series, Series{Kind: g.kind, Peer: g.peer, Marks: marks})
+
 		switch g.kind {
 		case Proposed:
 			proposed = marks
@@ -175,6 +178,7 @@ func (r *Recorder) journal(after time.Duration, wanted func(Kind) bool) Journal 
 		default:
 		}
 	}
+
 	slices.SortFunc(j.Series, func(a, b Series) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Peer, b.Peer))
 	})
@@ -188,6 +192,7 @@ func (r *Recorder) copyAfter(g *ring, after time.Duration) (marks []Mark, overwr
 	r.mu.Lock()
 	next := g.added - 1
 	r.mu.Unlock()
+
 	var chunk [512]Mark
 	for n := len(chunk); n == len(chunk); {
 		r.mu.Lock()
@@ -201,6 +206,7 @@ func (r *Recorder) copyAfter(g *ring, after time.Duration) (marks []Mark, overwr
 		r.mu.Unlock()
 		marks = append(marks, chunk[:n]...)
 	}
+
 	slices.Reverse(marks)
 	return marks, overwritten
 }

@@ -44,11 +44,13 @@ func newSampler(r *Recorder) *sampler {
 		{kind: HostBusy, every: hostEvery, read: p.hostBusy}, {kind: Steal, every: hostEvery, read: p.steal},
 		{kind: IOPressure, every: hostEvery, read: p.ioPressure},
 	}
+
 	if r.network != nil {
 		s.congested = r.network.Congested()
 		read := func() (uint64, bool) { return r.network.Retransmits(), true }
 		all = append(all, counter{kind: Retransmits, every: socketsEvery, read: read})
 	}
+
 	p.findThreads()
 	for _, c := range all {
 		var ok bool
@@ -71,17 +73,20 @@ func (s *sampler) run() {
 	defer s.proc.close()
 	timer := time.NewTimer(SampleEvery)
 	defer timer.Stop()
+
 	for n, due := 1, s.now()+SampleEvery; ; n++ {
 		select {
 		case <-s.stop:
 			return
 		case <-timer.C:
 		}
+
 		now := s.now()
 		if now-due >= pauseMin {
 			s.Add(Pause, 0, Mark{At: due, Until: now})
 			n += n % threadsEvery // read the threads' counters now: they show whether the process was waiting for a CPU
 		}
+
 		if n%hostEvery == 0 {
 			if s.expire(now) {
 				return
@@ -89,6 +94,7 @@ func (s *sampler) run() {
 			s.proc.findThreads()
 			s.proc.findCgroups()
 		}
+
 		s.sample(n, now)
 		due = now + SampleEvery
 		timer.Reset(due - s.now())
@@ -110,6 +116,7 @@ func (s *sampler) sample(n int, now time.Duration) {
 	if s.network != nil && n%socketsEvery == 0 {
 		s.sampleCongested(now)
 	}
+
 	for i := range s.counters {
 		c := &s.counters[i]
 		if n%c.every != 0 {

@@ -125,10 +125,12 @@ func (r *run) provideServer(flags string) []string {
 	start := fmt.Sprintf("%q serve -listen {{client}} -record {{here}}/record %s", r.self, flags)
 	switch r.starter {
 	case byRaftmark:
+
 	case byDaemon:
 		start = `sh -c 'echo "$1" >"$2"; exec sleep 3600' sh {{client}} {{here}}/daemon`
 		r.keepError(syscall.Mkfifo(r.path("daemon"), 0o600))
 		r.start(r.process("sh", "-c", `read address <daemon; exec "$0" serve -listen "$address" `+flags, r.self))
+
 	case byUser:
 		cmd := r.process(r.self, strings.Fields("serve "+flags)...)
 		stdout, err := cmd.StdoutPipe()

@@ -23,6 +23,7 @@ func AtMost(t testing.TB, limit int, f func()) {
 	if approximate(f)+unflushedBytes <= uint64(limit) {
 		return
 	}
+
 	least := exact(f)
 	for range 4 {
 		if least <= uint64(limit) {
@@ -30,6 +31,7 @@ func AtMost(t testing.TB, limit int, f func()) {
 		}
 		least = min(least, exact(f))
 	}
+
 	if least > uint64(limit) {
 		t.Errorf("%d bytes allocated, at most %d", least, limit)
 	}

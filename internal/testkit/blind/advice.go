@@ -44,6 +44,7 @@ func (h harness) followAdvice(ctx context.Context, r *run, dir string) error {
 	if len(settings) == 0 {
 		return err
 	}
+
 	again := run{Plant: r.Plant}
 	again.Plant.Settings = r.Plant.settings()
 	maps.Copy(again.Plant.Settings, settings)
@@ -54,5 +55,6 @@ func (h harness) followAdvice(ctx context.Context, r *run, dir string) error {
 		r.Advice.Before = r.Client.P99
 		r.Advice.After = again.Client.P99
 	}
+
 	return err
 }

@@ -73,12 +73,14 @@ func (h harness) measureBenchmark(ctx context.Context, r *run, input string) err
 	if err != nil {
 		return err
 	}
+
 	child := exec.CommandContext(ctx, own, "bench", r.Plant.scenario(), input, h.raftmark)
 	child.Env = append(os.Environ(), nodeMemoryLimit+"="+r.Plant.MemoryLimit)
 	child.Stderr, child.Cancel = os.Stderr, func() error { return child.Process.Signal(os.Interrupt) }
 	if err := child.Start(); err != nil {
 		return err
 	}
+
 	if f := r.Plant.Outside; f != (faults{}) {
 		var pid int
 		if pid, err = awaitLoadedLeader(ctx, input); err == nil {
@@ -90,17 +92,21 @@ func (h harness) measureBenchmark(ctx context.Context, r *run, input string) err
 			stop()
 		}
 	}
+
 	if err := errors.Join(err, child.Wait(), os.RemoveAll(filepath.Join(input, "data"))); err != nil {
 		return err
 	}
+
 	stored, err := result.Open(input)
 	if err != nil {
 		return err
 	}
+
 	s := stored.Summary.Arms[0].Steady
 	if s == nil || s.ResponseUs.P50 == nil {
 		return fmt.Errorf("%s has no response times", input)
 	}
+
 	us := func(value *float64) time.Duration { return time.Duration(*value) * time.Microsecond }
 	r.Client = latency{us(s.ResponseUs.P50), us(cmp.Or(s.ResponseUs.P99, s.ResponseUs.Max)), s.Failed + s.Unknown + s.Shed}
 	r.Answer, r.Took = explain(ctx, h.raftmark, input)

@@ -72,10 +72,12 @@ func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	server, err := file.Product(map[string]string{"election_timeout": fmt.Sprint(p.Election.Milliseconds())})
 	if err != nil {
 		return nil, err
 	}
+
 	c := &cluster{plant: p, args: p.arguments()}
 	place := server.New
 	server.New = func(at product.Place) (product.Cluster, error) {
@@ -86,6 +88,7 @@ func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
 		}
 		return configured{servers, &c.args}, nil
 	}
+
 	c.Cluster, err = testbed.Start(ctx, testbed.Options{
 		Product: server,
 		Dir:     h.work,
@@ -122,6 +125,7 @@ func (h harness) measureCluster(ctx context.Context, r *run, input string) (err 
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
+
 	pids, err := c.PIDs()
 	if err != nil {
 		return err
@@ -132,10 +136,12 @@ func (h harness) measureCluster(ctx context.Context, r *run, input string) (err 
 	if p.Member != "" {
 		r.Member = c.members(p.Member)[0]
 	}
+
 	cpus, err := c.warmUp(ctx, pids[c.leader-1])
 	if err != nil {
 		return err
 	}
+
 	if p.Outside.Quota > 0 {
 		undo, limitErr := limitCPU(pids[c.leader-1], p.Outside.Quota*cpus, p.Outside.OnParent)
 		defer func() { err = errors.Join(err, undo()) }()
@@ -143,13 +149,16 @@ func (h harness) measureCluster(ctx context.Context, r *run, input string) (err 
 			return limitErr
 		}
 	}
+
 	if err := c.prepareEtcd(ctx); err != nil {
 		return err
 	}
+
 	before, err := c.revision(ctx)
 	if err := errors.Join(err, c.inject(ctx)); err != nil {
 		return err
 	}
+
 	var first, second samples
 	var group errgroup.Group
 	loading, stop := context.WithCancel(ctx)
@@ -159,14 +168,17 @@ func (h harness) measureCluster(ctx context.Context, r *run, input string) (err 
 	if p.Outside.Other.Rate > 0 {
 		group.Go(func() error { return c.generate(loading, p.Outside.Other.options(p.Seed+1), &second) })
 	}
+
 	group.Go(func() error { return p.Outside.disturb(loading, h.work, func() error { return c.strike(ctx, pids) }) })
 	group.Go(func() error { return c.occupyEtcd(loading) })
 	_ = await.Pause(ctx, warmup) // the caller reports a canceled context
 	r.Answer, r.Took = explain(ctx, h.raftmark, append(c.explainFlags(), "--save", input)...)
 	stop()
+
 	if err := errors.Join(group.Wait(), c.Err()); err != nil {
 		return err
 	}
+
 	r.Client = first.latency()
 	after, err := c.revision(ctx)
 	if p.Via == viaMetrics {
@@ -193,6 +205,7 @@ func (c *cluster) warmUp(ctx context.Context, pid int) (cpus float64, err error)
 		err = c.generate(ctx, o, new(samples))
 		cpus = (cpuTime(pid) - before).Seconds() / o.Duration.Seconds()
 	}
+
 	return cpus, err
 }
 
@@ -205,6 +218,7 @@ func (c *cluster) generate(ctx context.Context, o loadgen.Options, s *samples) e
 		}
 		return s.generate(ctx, o, target)
 	}
+
 	target, err := c.Client(o.Clock)
 	if err != nil {
 		return err
@@ -212,6 +226,7 @@ func (c *cluster) generate(ctx context.Context, o loadgen.Options, s *samples) e
 	if err := failover.Route(ctx, target, product.RouteAll, c.Look); err != nil {
 		return errors.Join(err, target.Close())
 	}
+
 	o.Drain = 0 // wait for every reply, so that the number of writes is known
 	return s.generate(ctx, o, target)
 }
@@ -233,15 +248,18 @@ func (c *cluster) inject(ctx context.Context) (err error) {
 		if err != nil {
 			return err
 		}
+
 		for _, to := range c.Members() {
 			if to != id && (is(f.LinkOf) || (!f.OneWay && slices.Contains(c.members(f.LinkOf), to))) {
 				links.Pairs = append(links.Pairs, relay.Pair{From: int(id), To: int(to), Link: f.Link})
 			}
 		}
 	}
+
 	if c.Lab() == nil {
 		return nil
 	}
+
 	links.Seed = c.plant.Seed
 	return c.Lab().Wire.Set(links)
 }
@@ -261,6 +279,7 @@ func (c *cluster) strike(ctx context.Context, pids []int) (err error) {
 	if err != nil {
 		return err
 	}
+
 	if !f.Crash {
 		return pause(pids[id-1], f.Pause)
 	}

@@ -26,17 +26,20 @@ func (c *cluster) post(ctx context.Context, to role, path, body string, out any)
 		return err
 	}
 	request.Close = true
+
 	reply, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = reply.Body.Close() }()
+
 	switch {
 	case reply.StatusCode != http.StatusOK:
 		return fmt.Errorf("POST %s: got %s", url, reply.Status)
 	case out != nil:
 		return json.NewDecoder(reply.Body).Decode(out)
 	}
+
 	_, err = io.Copy(io.Discard, reply.Body)
 	return err
 }
@@ -119,10 +122,12 @@ func (c *cluster) replaceFollower(ctx context.Context) error {
 	if err := c.addMember(ctx, c.addresses(etcdPeerPort, id)[0]); err != nil {
 		return err
 	}
+
 	// The new member can ask either peer for the member list. A linearizable read waits until the list is current.
 	if _, err := c.read(ctx, otherFollower, false); err != nil {
 		return err
 	}
+
 	c.args = append(c.args, "--initial-cluster-state", "existing")
 	if err := errors.Join(os.RemoveAll(c.nodes[id-1].Path("data")), c.Restart(ctx, id)); err != nil {
 		return err

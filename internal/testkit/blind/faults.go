@@ -25,6 +25,7 @@ func (f faults) disturb(ctx context.Context, work string, strike func() error) e
 	if err != nil {
 		return err
 	}
+
 	var group errgroup.Group
 	start := func(fault func() error) {
 		group.Go(func() error {
@@ -34,12 +35,14 @@ func (f faults) disturb(ctx context.Context, work string, strike func() error) e
 			return nil
 		})
 	}
+
 	for range f.Hogs * runtime.NumCPU() {
 		start(exec.CommandContext(ctx, own, "hog").Run)
 	}
 	for i := 0; f.Neighbor > 0 && i < 2; i++ {
 		start(func() error { return writeAndSync(ctx, work, f.Neighbor) })
 	}
+
 	start(func() (err error) {
 		due := time.Now().Add(f.Period * 3 / 4)
 		for n := 0; f.Period > 0 && err == nil && (f.Times == 0 || n < f.Times); n++ {
@@ -109,11 +112,13 @@ func limitCPU(pid int, cpus float64, onParent bool) (undo func() error, err erro
 	} else if v2 := regexp.MustCompile(`0::(.*)`).FindSubmatch(own); v2 != nil {
 		home = filepath.Join(base, string(v2[1]))
 	}
+
 	outer := filepath.Join(base, fmt.Sprint("raftmark-blind-", pid))
 	inner := filepath.Join(outer, "node")
 	write := func(dir, file string, value int) error {
 		return os.WriteFile(filepath.Join(dir, file), fmt.Append(nil, value), 0o644)
 	}
+
 	if err := os.Mkdir(outer, 0o755); err != nil {
 		return func() error { return nil }, fmt.Errorf("create a cgroup: %w", err)
 	}
@@ -122,6 +127,7 @@ func limitCPU(pid int, cpus float64, onParent bool) (undo func() error, err erro
 	if onParent {
 		joined = inner
 	}
+
 	return undo, errors.Join(os.Mkdir(inner, 0o755), write(outer, quotaFile, max(quotaMinUs, int(cpus*periodUs))),
 		write(joined, "cgroup.procs", pid))
 }

@@ -64,6 +64,7 @@ func dispatch(ctx context.Context, command string, args []string) error {
 	case command == program.Keep:
 		return supervisor.Main(os.Stdin, os.Stdout)
 	}
+
 	return errUsage
 }
 
@@ -76,10 +77,12 @@ func recordCommand(ctx context.Context, args []string) error {
 	if err != nil {
 		return fmt.Errorf("SEED: %q, want a whole number", args[3])
 	}
+
 	selected, err := regexp.Compile(pattern)
 	if err != nil {
 		return fmt.Errorf("PLANTS: %w", err)
 	}
+
 	plants := plan(system, seed)
 	if len(plants) == 0 {
 		return fmt.Errorf("SYSTEM: %q, want raftmark or etcd", system)
@@ -88,6 +91,7 @@ func recordCommand(ctx context.Context, args []string) error {
 	if len(plants) == 0 {
 		return fmt.Errorf("PLANTS: %q matches no run, want a name such as disk-1", pattern)
 	}
+
 	entered, code, err := bench.EnterLab()
 	if code != 0 {
 		return errors.Join(err, fmt.Errorf("recording exited with code %d", code))

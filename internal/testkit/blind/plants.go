@@ -134,15 +134,18 @@ func plan(system string, seed uint64) (plants []plant) {
 					Election: 500 * time.Millisecond,
 					Load:     load{Rate: d.count(350, 700), Bytes: 128, Keys: 10000, ReadShare: 0.1},
 				}
+
 				if d.Via == viaMetrics { // etcd's JSON gateway needs more CPU time per request
 					d.Load.Rate /= 5
 					d.Election = time.Second
 				}
+
 				k.draw(&d)
 				plants = append(plants, d.plant)
 			}
 		}
 	}
+
 	switch system {
 	case "raftmark":
 		add(slices.Concat(incidentKinds(), pairKinds()), viaLeader, viaFollower, viaAll)
@@ -150,6 +153,7 @@ func plan(system string, seed uint64) (plants []plant) {
 	case "etcd":
 		add(etcdKinds(), viaMetrics)
 	}
+
 	rand.New(rand.NewPCG(seed, 0)).Shuffle(len(plants), func(i, j int) { plants[i], plants[j] = plants[j], plants[i] })
 	return plants
 }

@@ -77,10 +77,12 @@ func record(ctx context.Context, plants []plant, seed uint64, dir, raftmark stri
 	if err := errors.Join(dirErr, err); err != nil {
 		return err
 	}
+
 	conditions, version, err := conditionsOf(ctx, plants[0].system(), seed, raftmark)
 	if err != nil {
 		return err
 	}
+
 	h := harness{raftmark, filepath.Join(dir, "work")}
 	var failed []error
 	for i, p := range plants {
@@ -96,6 +98,7 @@ func record(ctx context.Context, plants []plant, seed uint64, dir, raftmark stri
 		}
 		fmt.Printf("%3d of %d  %-25s %4.1f s  %v\n", i+1, len(plants), p.Name, time.Since(began).Seconds(), r.Client)
 	}
+
 	return errors.Join(append(failed, ctx.Err())...)
 }
 
@@ -130,6 +133,7 @@ func (h harness) recordRun(ctx context.Context, r *run, dir string) error {
 			return fmt.Errorf("follow the advice: %w", err)
 		}
 	}
+
 	text, err := json.MarshalIndent(r, "", " ")
 	if err != nil {
 		return err
@@ -141,9 +145,11 @@ func (h harness) recordRun(ctx context.Context, r *run, dir string) error {
 func (h harness) measure(ctx context.Context, r *run, input string) error {
 	ctx, cancel := context.WithTimeout(ctx, runMax)
 	defer cancel()
+
 	if err := errors.Join(os.RemoveAll(h.work), os.MkdirAll(h.work, 0o755)); err != nil {
 		return err
 	}
+
 	syscall.Sync() // otherwise the writeback of earlier files slows this run's fsyncs
 	measure := h.measureCluster
 	if r.Plant.Via == viaResult {
@@ -151,6 +157,7 @@ func (h harness) measure(ctx context.Context, r *run, input string) error {
 	} else if r.Plant.Apply > 0 {
 		measure = h.measureSlowMachine
 	}
+
 	began := time.Now()
 	before := stolen()
 	err := measure(ctx, r, input)
@@ -181,6 +188,7 @@ func explain(ctx context.Context, raftmark string, args ...string) (a answer, to
 	if decodeErr := json.Unmarshal(out, &arms); decodeErr != nil {
 		a.Error = strings.Join(strings.Fields(fmt.Sprint(cmp.Or(err, decodeErr), ": ", &notes)), " ")
 	}
+
 	for _, arm := range arms {
 		a.Healthy = a.Healthy || arm.Healthy
 		for _, c := range arm.Causes {
@@ -215,10 +223,12 @@ func conditionsOf(ctx context.Context, system string, seed uint64, raftmark stri
 		target = "test-explain-etcd"
 		window = observeEtcd
 	}
+
 	info, _ := os.ReadFile("/proc/cpuinfo")
 	if m := regexp.MustCompile(`model name\s*: (.+)`).FindSubmatch(info); m != nil {
 		model = string(m[1])
 	}
+
 	return fmt.Sprintf("Recorded on %s with `make %s SEED=%d`, using %s.\n"+
 		"Three nodes and their clients shared one %s/%s host with %d CPUs (%s). Each diagnosis covers %v.",
 		time.Now().UTC().Format(time.DateOnly), target, seed, build, runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), model,
@@ -231,6 +241,7 @@ func readRuns(dir string) ([]run, error) {
 	if len(files) == 0 {
 		return nil, fmt.Errorf("%s has no recorded runs", dir)
 	}
+
 	runs := make([]run, len(files))
 	for i, file := range files {
 		text, err := os.ReadFile(filepath.Join(dir, file))
@@ -241,6 +252,7 @@ func readRuns(dir string) ([]run, error) {
 			return nil, fmt.Errorf("read %s: %w", file, err)
 		}
 	}
+
 	return runs, nil
 }
 

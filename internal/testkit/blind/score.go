@@ -37,6 +37,7 @@ func (r run) verdict() verdict {
 			found[c.Code] = true
 		}
 	}
+
 	switch {
 	case r.control() && r.Plant.system() == "etcd" && !r.Answer.Healthy:
 		return missed
@@ -126,6 +127,7 @@ func score(out io.Writer, all []run) (err error) {
 			writeKinds(out, runs)
 		}
 	}
+
 	return err
 }
 
@@ -157,6 +159,7 @@ func scoreRaftmark(out io.Writer, runs []run) error {
 	row("with two causes", where(planted, func(r run) bool { return len(r.Plant.Causes) > 1 }))
 	row("**controls**", where(runs, run.control))
 	writeStrict(out, planted)
+
 	advised := where(runs, func(r run) bool { return r.Advice != nil })
 	followed := where(advised, func(r run) bool { return len(r.Advice.Settings) > 0 })
 	helped := where(followed, func(r run) bool { return r.Advice.After <= r.Advice.Before*3/4 })
@@ -186,6 +189,7 @@ func scoreEtcd(out io.Writer, all []run) (err error) {
 	slices.Sort(versions)
 	fmt.Fprint(out, "| etcd | runs | right | wrong | partial | missed | \"nothing is wrong\" with a plant | "+
 		"controls right |\n| --- | --: | --: | --: | --: | --: | --: | --: |\n")
+
 	var sections strings.Builder
 	for _, v := range versions {
 		runs := where(all, func(r run) bool { return version(r) == v })
@@ -197,6 +201,7 @@ func scoreEtcd(out io.Writer, all []run) (err error) {
 		err = errors.Join(err, scoreVersion(&sections, runs, title), checkComplete(&sections, runs, title))
 		writeKinds(&sections, runs)
 	}
+
 	fmt.Fprint(out, sections.String())
 	return err
 }
@@ -208,18 +213,22 @@ func scoreVersion(out io.Writer, runs []run, title string) error {
 	fmt.Fprintf(out, "Of %d runs, including the controls, **%d were right and %d wrong**. The slowest diagnosis took "+
 		"%.1f s.\nIn %d runs, etcd's revision grew by exactly the number of the load's acknowledged writes.\n",
 		len(runs), count(runs, right), count(runs, wrong), took.Seconds(), len(exact))
+
 	if n := len(runs) - len(exact) - len(changed); n > 0 {
 		fmt.Fprintf(out, "In %d runs, this check is inconclusive, because some writes had an unknown outcome.\n", n)
 	}
+
 	writeStrict(out, runs)
 	err := checkTargets(runs, title, (etcdRightPercentMin*len(runs)+99)/100, etcdWrongMax)
 	for _, r := range where(runs, run.falselyHealthy) {
 		fmt.Fprintf(out, "For %s, the diagnosis claimed that nothing is wrong.\n", r.Plant.Name)
 		err = errors.Join(err, fmt.Errorf("%s: the diagnosis claimed that nothing is wrong", r.name()))
 	}
+
 	if took > tookMax {
 		err = errors.Join(err, fmt.Errorf("%s: a diagnosis took %v, want at most %v", title, took, tookMax))
 	}
+
 	for _, r := range changed {
 		err = errors.Join(err, fmt.Errorf("%s: %d revisions beyond the acknowledged writes, want 0 to %d", r.name(),
 			r.ExtraRevisions, r.UnknownWrites))
@@ -240,6 +249,7 @@ func writeKinds(out io.Writer, runs []run) {
 		fmt.Fprintf(out, "| %s | %s | %s | %d | %.1f | %.1f |\n", name, strings.Join(of[0].Plant.Causes, ", "), tally(of),
 			len(where(of, hurt)), typical(of).P50.Seconds()*1000, typical(of).P99.Seconds()*1000)
 	}
+
 	for i, r := range where(runs, func(r run) bool { return r.verdict() != right }) {
 		if i == 0 {
 			fmt.Fprint(out, "\n| run | verdict | planted | named | CPU steal |\n| --- | --- | --- | --- | --: |\n")

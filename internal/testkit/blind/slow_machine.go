@@ -48,14 +48,17 @@ func (h harness) measureSlowMachine(ctx context.Context, r *run, input string) (
 			WALPrimeBytes: 16 << 20,
 			OpenMachine:   func(string) (replica.Machine, error) { return slowMachine{kv.NewNull(), p.Apply}, nil },
 		}
+
 		for _, l := range []*net.Listener{&c.PeerListener, &c.AdminListener} {
 			if *l, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 				return err
 			}
 		}
+
 		admins = append(admins, c.AdminListener.Addr().String())
 		peers[c.Node] = server.Peer{Peer: c.PeerListener.Addr().String(), Admin: admins[i]}
 	}
+
 	var nodes []*server.Node
 	for _, c := range configs {
 		node, startErr := server.Start(c)
@@ -65,6 +68,7 @@ func (h harness) measureSlowMachine(ctx context.Context, r *run, input string) (
 		defer func() { err = errors.Join(err, node.Abort()) }()
 		nodes = append(nodes, node)
 	}
+
 	leads := -1
 	for leads < 0 {
 		if err := await.Pause(ctx, 20*time.Millisecond); err != nil {
@@ -72,6 +76,7 @@ func (h harness) measureSlowMachine(ctx context.Context, r *run, input string) (
 		}
 		leads = slices.IndexFunc(nodes, func(n *server.Node) bool { return propose(ctx, n) == nil })
 	}
+
 	var client samples
 	var group errgroup.Group
 	loading, stop := context.WithCancel(ctx)

@@ -60,6 +60,7 @@ func Check(t testing.TB, subject string, names ...[]string) {
 			t.Errorf("release %s produced %q, which is now missing", all[line], line)
 		}
 	}
+
 	if !recorded {
 		t.Errorf("no release has the subject %q", subject)
 	}

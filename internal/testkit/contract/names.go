@@ -37,6 +37,7 @@ func Files(t testing.TB, dir string, patterns ...string) (names []string) {
 			}
 		}
 	}
+
 	return names
 }
 
@@ -62,6 +63,7 @@ func Exports(t testing.TB, dir string) (names []string) {
 			names = append(names, "ci-"+better+" "+e.Name+" in "+e.Unit)
 		}
 	}
+
 	for line := range strings.Lines(string(read(t, dir, "benchfmt.txt"))) {
 		if !strings.HasPrefix(line, "Benchmark") {
 			continue
@@ -74,6 +76,7 @@ func Exports(t testing.TB, dir string) (names []string) {
 			names = append(names, "benchfmt "+kind+" unit "+fields[i])
 		}
 	}
+
 	rows, err := table(t, dir, "summary.csv").ReadAll()
 	must(t, err)
 	for _, row := range rows[1:] {

@@ -48,10 +48,12 @@ func (s *slots) take(tb testing.TB) {
 			return
 		}
 	}
+
 	file, err := s.await()
 	if err != nil {
 		tb.Logf("starting a cluster without a slot: %v", err)
 	}
+
 	s.holders.Store(tb.Name(), true)
 	tb.Cleanup(func() {
 		s.holders.Delete(tb.Name())
@@ -64,6 +66,7 @@ func (s *slots) await() (*os.File, error) {
 	if err := os.MkdirAll(s.dir, 0o700); err != nil {
 		return nil, err
 	}
+
 	for deadline := time.Now().Add(s.waitMax); ; time.Sleep(50 * time.Millisecond) {
 		for slot := range s.count {
 			file, err := os.OpenFile(filepath.Join(s.dir, strconv.Itoa(slot)), os.O_CREATE|os.O_RDONLY, 0o600)
@@ -78,6 +81,7 @@ func (s *slots) await() (*os.File, error) {
 				return nil, err
 			}
 		}
+
 		if time.Now().After(deadline) {
 			return nil, fmt.Errorf("all %d slots in %s stayed locked for %v", s.count, s.dir, s.waitMax)
 		}

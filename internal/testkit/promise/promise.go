@@ -59,6 +59,7 @@ func (p Promises) add(file, text string) error {
 			p.what[name], p.file[name] = what, file
 		}
 	}
+
 	return nil
 }
 
@@ -71,6 +72,7 @@ func (p Promises) Broken(now map[string]string, kept func(promised, is string) b
 	if kept == nil {
 		kept = func(promised, is string) bool { return promised == is }
 	}
+
 	all := maps.Clone(p.what)
 	maps.Copy(all, now)
 	var broken []error
@@ -88,5 +90,6 @@ func (p Promises) Broken(now map[string]string, kept func(promised, is string) b
 			broken = append(broken, fmt.Errorf("%s: changed to %s, but %s lists it as %s", name, is, p.file[name], promised))
 		}
 	}
+
 	return errors.Join(broken...)
 }

@@ -78,14 +78,17 @@ func Unpack(sample, dir string) error {
 	if err != nil {
 		return err
 	}
+
 	outer, err := gzip.NewReader(bytes.NewReader(data))
 	if err != nil {
 		return fmt.Errorf("unpack %s: %w", sample, err)
 	}
+
 	inner, err := gzip.NewReader(outer)
 	if err != nil {
 		return fmt.Errorf("unpack %s: %w", sample, err)
 	}
+
 	archive := tar.NewReader(inner)
 	for {
 		header, err := archive.Next()

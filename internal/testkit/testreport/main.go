@@ -31,6 +31,7 @@ func run(command []string, slowest int, out io.Writer) error {
 	if len(command) == 0 {
 		return errors.New("no command (example: go test -json ./raft)")
 	}
+
 	began := time.Now()
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Stderr = os.Stderr
@@ -41,6 +42,7 @@ func run(command []string, slowest int, out io.Writer) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
+
 	// The terminal sends these to the command too. Its last events show which test hung.
 	signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGQUIT)
 	r := newReport(out)

@@ -49,6 +49,7 @@ func (r *report) read(events io.Reader) {
 			break
 		}
 	}
+
 	for name, output := range r.output { // the packages that were interrupted
 		if len(output) > 0 {
 			r.finishPackage(event{Action: "fail", Package: name})
@@ -61,6 +62,7 @@ func (r *report) add(e event) {
 	if r.output[e.Package] == nil {
 		r.output[e.Package] = map[string][]string{}
 	}
+
 	output := r.output[e.Package]
 	subtest := strings.Contains(e.Test, "/")
 	switch {
@@ -107,6 +109,7 @@ func (r *report) finishPackage(e event) {
 	default:
 		return
 	}
+
 	r.packages++
 	delete(r.output, e.Package)
 }
@@ -163,6 +166,7 @@ func (r *report) printTotals(ok bool, elapsed time.Duration) {
 			fmt.Fprintf(r.out, "skipped %d: %s\n", r.skipped[reason], reason)
 		}
 	}
+
 	for _, name := range r.failed {
 		fmt.Fprintln(r.out, "failed:", name)
 	}
@@ -170,6 +174,7 @@ func (r *report) printTotals(ok bool, elapsed time.Duration) {
 	if ok {
 		verdict = "PASS"
 	}
+
 	fmt.Fprintf(r.out, "%s in %v: packages %d, tests passed %d, failed %d, skipped %d%s\n",
 		verdict, elapsed.Round(time.Second), r.packages, len(r.passed), len(r.failed), skipped, why)
 }

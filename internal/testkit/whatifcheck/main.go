@@ -29,12 +29,14 @@ func run(args []string) (err error) {
 	if len(args) != 3 {
 		return errors.New("usage: whatifcheck DIR RAFTMARK SEED")
 	}
+
 	dir := args[0]
 	program := args[1]
 	var v whatif.Validation
 	if v.Seed, err = strconv.ParseUint(args[2], 10, 64); err != nil {
 		return err
 	}
+
 	random := rand.New(rand.NewPCG(v.Seed, 0))
 	draw := func(lowMs, highMs float64) time.Duration { // log-uniform
 		ms := lowMs * math.Pow(highMs/lowMs, random.Float64())
@@ -49,6 +51,7 @@ func run(args []string) (err error) {
 		if err := errors.Join(baseErr, err); err != nil {
 			return err
 		}
+
 		p, refusal := whatif.Predict(baseline, target.Hardware)
 		v.Cases = append(v.Cases, whatif.Case{
 			Baseline:    baseline,
@@ -57,6 +60,7 @@ func run(args []string) (err error) {
 			MeasuredUs:  target.MedianUs,
 			Invalid:     base.Summary.Verdict != result.VerdictOK || r.Summary.Verdict != result.VerdictOK,
 		})
+
 		e := r.Manifest.Environment
 		v.Host = fmt.Sprintf("%d CPUs (%s), data on %s", e.CPUs, e.CPUModel, e.Filesystem)
 		fmt.Printf("fsync +%-7v rtt +%-7v %4d/s  predicted %6.1f ms  measured %6.1f ms  %+4.0f%%  %s\n", fsync, rtt, rate,
@@ -65,10 +69,12 @@ func run(args []string) (err error) {
 			fmt.Println("  refused:", refusal)
 		}
 	}
+
 	data, err := json.Marshal(v)
 	if err == nil {
 		err = os.WriteFile(filepath.Join(dir, "validation.json"), append(data, '\n'), 0o644)
 	}
+
 	a := v.Accuracy()
 	fmt.Println(a)
 	if err == nil && a.Within < required {
@@ -86,10 +92,12 @@ func measure(dir, program string, fsync, rtt time.Duration, rate int) (*result.R
 			"-r", fmt.Sprintf("%d/s", rate), "-L", fmt.Sprint("sync_delay=", fsync), "-L", fmt.Sprint("rtt=", rtt),
 		).CombinedOutput()
 	}
+
 	r, err := result.Open(dir)
 	if err == nil && len(r.Summary.Arms) != 1 {
 		err = fmt.Errorf("%d arms, want 1", len(r.Summary.Arms))
 	}
+
 	var b whatif.Baseline
 	if err == nil {
 		b, err = whatif.BaselineOf(r, &r.Summary.Arms[0], whatif.Raftmark())

@@ -49,6 +49,7 @@ func (a Axis) Fit(values ...float64) Axis {
 	if a.Max > a.Min {
 		return a
 	}
+
 	low := math.Inf(1)
 	high := math.Inf(-1)
 	for _, v := range values {
@@ -57,6 +58,7 @@ func (a Axis) Fit(values ...float64) Axis {
 			high = max(high, v)
 		}
 	}
+
 	switch {
 	case low > high && a.Log:
 		low = 100
@@ -74,10 +76,12 @@ func (a Axis) Fit(values ...float64) Axis {
 	default:
 		high *= 1 + a.Pad
 	}
+
 	if a.Limit > 0 {
 		low = min(low, a.Limit)
 		high = min(high, a.Limit)
 	}
+
 	switch {
 	case a.Ends == Tight && high > low:
 		a.Min = low
@@ -89,6 +93,7 @@ func (a Axis) Fit(values ...float64) Axis {
 	default:
 		a.Min, a.Max = logBounds(low, high)
 	}
+
 	return a
 }
 
@@ -124,6 +129,7 @@ func (a Axis) ticks(low, high float64) (ticks []plot.Tick) {
 	default:
 		ticks = LinearTicks(a.count(), func(x, _ float64) string { return Format(a.Unit, x) })(low, high)
 	}
+
 	for i := range ticks {
 		if a.Hidden {
 			ticks[i].Label = " " // a tick without a label has no grid line
@@ -273,6 +279,7 @@ func stepBounds(low, high float64) (float64, float64) {
 			break
 		}
 	}
+
 	up := math.Pow(10, math.Floor(math.Log10(high)))
 	for _, factor := range []float64{1, 2, 5, 10} {
 		if factor*up >= high {
@@ -280,6 +287,7 @@ func stepBounds(low, high float64) (float64, float64) {
 			break
 		}
 	}
+
 	if high <= low {
 		high = 10 * low
 	}

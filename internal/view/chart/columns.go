@@ -31,6 +31,7 @@ func (s *Sheet) columns(titles []string, plots []*plot.Plot, count int, height v
 			below = axisLine
 		}
 	}
+
 	s.add(row{
 		height: height + below + lineHeight,
 		draw: func(c draw.Canvas) {
@@ -45,6 +46,7 @@ func (s *Sheet) columns(titles []string, plots []*plot.Plot, count int, height v
 				right = max(right, width-data.Max.X)
 				bottom = max(bottom, data.Min.Y)
 			}
+
 			for i, p := range plots {
 				at := c.Min.X + vg.Length(i)*(width+between)
 				box := draw.Canvas{
@@ -102,9 +104,11 @@ func (s *Sheet) sharedNames(titles []string, unnamed, named []*plot.Plot, height
 						Max: vg.Point{X: from + width, Y: c.Min.Y + height},
 					},
 				}
+
 				if i == 0 { // the first plot also covers the row labels
 					box.Min.X = c.Min.X
 				}
+
 				data := p.DataCanvas(box)
 				box.Min.X -= data.Min.X - from
 				box.Max.X += from + width - data.Max.X

@@ -146,6 +146,7 @@ func (f Figure) Named(names map[string]string) Figure {
 	if len(f.rows) == 0 {
 		return f
 	}
+
 	rows := [][]string{f.rows[0]}
 	for _, row := range f.rows[1:] {
 		row = slices.Clone(row)
@@ -156,6 +157,7 @@ func (f Figure) Named(names map[string]string) Figure {
 		}
 		rows = append(rows, row)
 	}
+
 	f.rows = rows
 	return f
 }
@@ -205,6 +207,7 @@ func (f Figure) write(dir string, pixels bool) error {
 	if f.page != nil {
 		files[".html"] = f.page
 	}
+
 	if pixels {
 		png, err := f.PNG()
 		if err != nil {
@@ -212,6 +215,7 @@ func (f Figure) write(dir string, pixels bool) error {
 		}
 		files[".png"] = png
 	}
+
 	for extension, data := range files {
 		if err := os.WriteFile(filepath.Join(dir, f.Name+extension), data, 0o644); err != nil {
 			return err

@@ -56,6 +56,7 @@ func (g Grid) Draw(s *Sheet) {
 			}
 		}
 	}
+
 	s.Key(append(key, g.Borders.Style)...)
 	var titles []string
 	var plots []*plot.Plot
@@ -73,12 +74,14 @@ func (g Grid) Draw(s *Sheet) {
 		p.Add(line(g.Borders.Points, g.Borders.line()))
 		titles, plots = append(titles, panel.Title), append(plots, p)
 	}
+
 	height := g.Row*vg.Length(len(g.Up)) + tickLine
 	if len(plots) == 1 && !g.Beside {
 		s.Label(titles[0])
 		s.Panel(plots[0], height)
 		return
 	}
+
 	s.columns(titles, plots, max(2, len(plots)), height)
 	s.rows[len(s.rows)-1].html = func() string { return s.beside(titles, plots, height) }
 }
@@ -115,6 +118,7 @@ func (cell Cell) mark(size vg.Length) Mark {
 		} else {
 			c.FillPolygon(cell.Fill, Corners(box)[:4])
 		}
+
 		value := centred(Ink, size, cell.Bold, draw.XCenter)
 		small := centred(Ink, TextSize-2, false, draw.XCenter)
 		notes := slices.Clip(cell.Notes)
@@ -125,6 +129,7 @@ func (cell Cell) mark(size vg.Length) Mark {
 		if len(notes) == 0 {
 			at.Y += value.FontExtents().Descent // align with gonum/plot's axis labels
 		}
+
 		write(c, value, at, cell.Text)
 		at.Y -= size/2 + lineHeight/2 + 1
 		for _, note := range notes {

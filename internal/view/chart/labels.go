@@ -93,6 +93,7 @@ func pointLabels(series []Series) Mark {
 				}
 			}
 		}
+
 		for _, s := range series {
 			style := Text(s.Tint, TextSize-1, false)
 			for i, name := range s.Names {

@@ -113,6 +113,7 @@ func (l Lines) Draw(s *Sheet) {
 		if i+columns < len(l.Panels) { // not the bottom panel of its column
 			x.Label = ""
 		}
+
 		xs, ys := extent(panel)
 		if panel.X != nil {
 			x = panel.X.Fit(xs...)
@@ -123,6 +124,7 @@ func (l Lines) Draw(s *Sheet) {
 		if l.EndLabels {
 			x.Max = endForLabels(x, panel, (s.Width-2*Margin)/vg.Length(columns))
 		}
+
 		p := panel.plot(x, y, l.EndLabels)
 		if columns > 1 {
 			titles, plots = append(titles, panel.Title), append(plots, p)
@@ -131,6 +133,7 @@ func (l Lines) Draw(s *Sheet) {
 		if panel.Title != "" || panel.Label != "" {
 			s.Gap(4)
 		}
+
 		s.Heading(panel.Title, panel.Tint)
 		s.Label(panel.Label)
 		s.panel(p, cmp.Or(l.Height, 220), panel.Attributes)
@@ -138,6 +141,7 @@ func (l Lines) Draw(s *Sheet) {
 			strip.draw(s, x)
 		}
 	}
+
 	s.inColumns(titles, plots, columns, cmp.Or(l.Height, 220))
 }
 
@@ -153,6 +157,7 @@ func (l Lines) styled() []Panel {
 			}
 		}
 	}
+
 	for _, p := range panels {
 		for i := range p.Series {
 			if s := &p.Series[i]; s.Tint == 0 {
@@ -166,6 +171,7 @@ func (l Lines) styled() []Panel {
 			}
 		}
 	}
+
 	return panels
 }
 
@@ -195,6 +201,7 @@ func (l Lines) key() (key []Style) {
 			}
 		}
 	}
+
 	key = append(key, l.Key...)
 	for _, p := range l.Panels {
 		for _, r := range p.Refs {
@@ -215,6 +222,7 @@ func extent(panels ...Panel) (xs, ys []float64) {
 				xs, ys = append(xs, b.Left, b.Right), append(ys, b.Bottom, b.Top)
 			}
 		}
+
 		for _, r := range p.Refs {
 			if r.Level {
 				ys = append(ys, r.values()...)
@@ -223,6 +231,7 @@ func extent(panels ...Panel) (xs, ys []float64) {
 			}
 		}
 	}
+
 	return xs, ys
 }
 
@@ -232,6 +241,7 @@ func (panel Panel) plot(x, y Axis, endLabels bool) *plot.Plot {
 	for _, m := range panel.Marks {
 		p.Add(m)
 	}
+
 	var series []Series
 	for _, s := range panel.Series {
 		s = s.within(x, y)
@@ -240,6 +250,7 @@ func (panel Panel) plot(x, y Axis, endLabels bool) *plot.Plot {
 			p.Add(area(s.Points, s.Tint.Alpha(s.Band)))
 		}
 	}
+
 	for _, s := range series {
 		p.Add(boxes(s.Boxes, s.color()))
 		if s.Dense {
@@ -251,6 +262,7 @@ func (panel Panel) plot(x, y Axis, endLabels bool) *plot.Plot {
 		}
 		p.Add(s.dots(y))
 	}
+
 	p.Add(pointLabels(series))
 	if endLabels {
 		p.Add(endNames(series))
@@ -289,6 +301,7 @@ func (s Series) dots(yAxis Axis) Mark {
 				c.StrokeLine2(style, pos-half, up, pos+half, up)
 			}
 		}
+
 		for _, pt := range points {
 			c.DrawGlyphNoClip(s.glyph(), vg.Point{X: x(pt.X), Y: y(yAxis.clamp(pt.Y))})
 		}
@@ -309,6 +322,7 @@ func (s Series) drawDense(c *draw.Canvas, x, y func(float64) vg.Length) {
 			path.Line(vg.Point{X: at.X + size/2, Y: at.Y})
 		}
 	}
+
 	if len(path) > 0 {
 		c.SetLineStyle(draw.LineStyle{Color: s.color(), Width: size})
 		c.Stroke(path)
@@ -320,6 +334,7 @@ func (strip Strip) draw(s *Sheet, axis Axis) {
 	if len(strip.Segments) == 0 {
 		return
 	}
+
 	p := Bare(axis.Min, axis.Max)
 	text := centred(Ink, TextSize-2, false, draw.XCenter)
 	for _, one := range strip.Segments {
@@ -331,6 +346,7 @@ func (strip Strip) draw(s *Sheet, axis Axis) {
 			}
 		}))
 	}
+
 	s.Label(strip.Label)
 	s.Panel(p, 20)
 }

@@ -62,6 +62,7 @@ func addBackground(p *plot.Plot, xAxis, yAxis Axis, refs []Ref) {
 			p.Add(boxes([]Box{{xAxis.clamp(r.At), xAxis.clamp(r.To), yAxis.Min, yAxis.Max}}, r.color()))
 		}
 	}
+
 	g := plotter.NewGrid()
 	g.Horizontal, g.Vertical = Faint.Line(.75), Faint.Line(.75)
 	if yAxis.NoGrid {
@@ -70,6 +71,7 @@ func addBackground(p *plot.Plot, xAxis, yAxis Axis, refs []Ref) {
 	if xAxis.NoGrid {
 		g.Vertical.Width = 0
 	}
+
 	p.Add(g)
 	for _, r := range refs {
 		if r.Box {

@@ -91,10 +91,12 @@ func (r Rows) Draw(s *Sheet) {
 			key = append(key, item.Style)
 		}
 	}
+
 	key = append(key, r.Key...)
 	for _, ref := range r.Refs {
 		key = append(key, ref.Style)
 	}
+
 	s.Key(key...)
 	shared := r.fit(r.Panels...)
 	columns := min(len(r.Panels), max(1, r.Columns))
@@ -109,6 +111,7 @@ func (r Rows) Draw(s *Sheet) {
 		if i+columns < len(r.Panels) { // not the bottom panel of its column
 			x.Label = ""
 		}
+
 		if columns == 1 && !r.Small {
 			if panel.Title != "" {
 				s.Gap(4)
@@ -117,6 +120,7 @@ func (r Rows) Draw(s *Sheet) {
 			s.Panel(r.plot(panel, x, len(panel.Rows)))
 			continue
 		}
+
 		p, own := r.plot(panel, x, most)
 		titles, plots, height = append(titles, panel.Title), append(plots, p), max(height, own)
 		if r.Small {
@@ -127,6 +131,7 @@ func (r Rows) Draw(s *Sheet) {
 			unnamed = append(unnamed, p)
 		}
 	}
+
 	if len(unnamed) > 0 {
 		s.sharedNames(titles, unnamed, plots, height)
 		return
@@ -168,9 +173,11 @@ func (r Rows) plot(panel RowPanel, x Axis, count int) (*plot.Plot, vg.Length) {
 	for _, row := range panel.Rows {
 		lanes = max(lanes, len(row.Lanes))
 	}
+
 	if r.Above {
 		label = labelLine
 	}
+
 	each := label + r.Lane*vg.Length(lanes) + r.Gap
 	height := each * vg.Length(max(1, count))
 	y := Axis{Max: float64(height), NoGrid: true}
@@ -180,11 +187,13 @@ func (r Rows) plot(panel RowPanel, x Axis, count int) (*plot.Plot, vg.Length) {
 	if r.Small {
 		x.Ticks = sparse(x)
 	}
+
 	p := newFrame(x, y)
 	for i := 1; r.Striped && i < len(panel.Rows); i += 2 {
 		top := height - each*vg.Length(i)
 		p.Add(boxes([]Box{{x.Min, x.Max, float64(top - each), float64(top)}}, Shade.Light()))
 	}
+
 	addBackground(p, x, y, r.Refs)
 	names := plot.ConstantTicks{{Label: "     "}} // leaves space for the left half of the first x label
 	for i, row := range panel.Rows {
@@ -199,6 +208,7 @@ func (r Rows) plot(panel RowPanel, x Axis, count int) (*plot.Plot, vg.Length) {
 		p.Add(r.texts(row, float64(middle)))
 		names = append(names, r.names(row, float64(middle))...)
 	}
+
 	p.Y.Tick.Marker, p.Y.Tick.Label.Color = names, Ink.Light()
 	if r.Small {
 		p.X.Tick.Label.Font.Size = TextSize - 2
@@ -250,6 +260,7 @@ func (r Rows) lane(lane Lane, axis Axis, at, pitch float64) Mark {
 			left = min(left, from, to)
 			right = max(right, from, to)
 		}
+
 		// Scale the font with the lane height. A narrow screen has space for only one label per lane.
 		size := min(max(r.Lane-3, TextSize-3), TextSize-1)
 		space := r.Lane/2 + 1

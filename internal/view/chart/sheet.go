@@ -70,6 +70,7 @@ func (s *Sheet) Text(class, words string, style draw.TextStyle, after vg.Length)
 	if words == "" {
 		return
 	}
+
 	words = format.Words(words)
 	lines := Wrap(words, style, s.Width-2*Margin)
 	lineHeight := style.Font.Size * 1.3
@@ -107,6 +108,7 @@ func (s *Sheet) Key(styles ...Style) {
 	if len(entries) == 0 {
 		return
 	}
+
 	style := Text(Ink, TextSize, false)
 	lineHeight := style.Font.Size * 1.45
 	type placed struct {
@@ -127,6 +129,7 @@ func (s *Sheet) Key(styles ...Style) {
 		places = append(places, placed{x, line})
 		x += width
 	}
+
 	s.add(row{
 		height: lineHeight*vg.Length(line+1) + 4,
 		draw: func(c draw.Canvas) {
@@ -265,6 +268,7 @@ func (s *Sheet) elements() (parts string, ok bool) {
 			return "", false
 		}
 	}
+
 	var b strings.Builder
 	for _, r := range s.rows {
 		if r.html != nil {

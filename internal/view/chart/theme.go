@@ -185,6 +185,7 @@ func newPlot() *plot.Plot {
 		axis.Label.TextStyle.Handler = style.Handler
 		axis.Label.Padding = 3
 	}
+
 	p.Y.LineStyle.Width = 0
 	p.Y.Tick.Length = 0
 	p.Y.Padding = 2

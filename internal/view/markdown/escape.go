@@ -77,6 +77,7 @@ func escape(text string, markup *regexp.Regexp, words func(string) string) strin
 			return escaped.Replace(found)
 		})
 	}
+
 	var out strings.Builder
 	done := 0
 	for m := codeSpan.FindStringSubmatchIndex(text); m != nil; m = codeSpan.FindStringSubmatchIndex(text[done:]) {

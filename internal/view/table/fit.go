@@ -13,6 +13,7 @@ func (t *Table) Fit(indent string, width int) string {
 	if stacked := t.stacked(); t.width() > width && stacked.width() <= width {
 		t = stacked
 	}
+
 	widths := t.widths()
 	keys := 1
 	span := func(from, to int) (n int) {
@@ -21,10 +22,12 @@ func (t *Table) Fit(indent string, width int) string {
 		}
 		return n
 	}
+
 	numbers := slices.IndexFunc(t.Columns, func(c Column) bool { return !c.Text })
 	for keys < numbers && span(0, keys+1) <= width/2 {
 		keys++
 	}
+
 	var blocks []string
 	for from := min(keys, len(widths)); len(blocks) == 0 || from < len(widths); {
 		to := min(from+1, len(widths))
@@ -38,6 +41,7 @@ func (t *Table) Fit(indent string, width int) string {
 		blocks = append(blocks, block.narrowed(width).Text())
 		from = to
 	}
+
 	var b strings.Builder
 	for line := range strings.Lines(strings.Join(blocks, "\n")) {
 		if line != "\n" {

@@ -94,6 +94,7 @@ func (t *Table) Text() string {
 	for _, row := range t.Rows {
 		line(func(i int) string { return row[i].Text })
 	}
+
 	return b.String()
 }
 
@@ -104,10 +105,12 @@ func (t *Table) Markdown() string {
 	if t.Caption != "" {
 		b.WriteString("*" + markdown.Cell(t.Caption) + "*\n\n")
 	}
+
 	b.WriteString("|")
 	for i, c := range t.Columns {
 		b.WriteString(" " + pad(markdown.Cell(c.Name), widths[i], c.Text) + " |")
 	}
+
 	b.WriteString("\n|")
 	for i, c := range t.Columns {
 		rule := strings.Repeat("-", max(3, widths[i]+1))
@@ -117,6 +120,7 @@ func (t *Table) Markdown() string {
 			b.WriteString(rule + ":|")
 		}
 	}
+
 	b.WriteString("\n")
 	for _, row := range t.Rows {
 		b.WriteString("|")
@@ -132,6 +136,7 @@ func (t *Table) Markdown() string {
 		}
 		b.WriteString("\n")
 	}
+
 	return b.String()
 }
 
@@ -148,12 +153,14 @@ func (t *Table) HTMLCalled(label string) string {
 	if t.Caption != "" {
 		fmt.Fprintf(&b, "<p class=\"caption\">%s</p>\n", html.EscapeString(t.Caption))
 	}
+
 	fmt.Fprintf(&b, "<section class=\"scroll\" tabindex=\"0\" "+
 		"aria-label=\"%s\">\n<table>\n", html.EscapeString(label))
 	b.WriteString("<thead><tr>")
 	for _, c := range t.Columns {
 		fmt.Fprintf(&b, "<th scope=\"col\"%s>%s</th>", classOf(c, Plain), html.EscapeString(c.Name))
 	}
+
 	b.WriteString("</tr></thead>\n<tbody>\n")
 	for i, row := range t.Rows {
 		if i < len(t.IDs) {
@@ -161,6 +168,7 @@ func (t *Table) HTMLCalled(label string) string {
 		} else {
 			b.WriteString("<tr>")
 		}
+
 		for i, cell := range row {
 			tag := "td"
 			attributes := classOf(t.Columns[i], cell.Tone)
@@ -172,14 +180,17 @@ func (t *Table) HTMLCalled(label string) string {
 				attributes += fmt.Sprintf(" title=\"%s\" data-value=\"%s\"",
 					html.EscapeString(strings.TrimSpace(cell.Exact+" "+cell.Unit)), html.EscapeString(cell.Exact))
 			}
+
 			text := html.EscapeString(cell.Text)
 			if cell.Href != "" {
 				text = fmt.Sprintf("<a href=\"%s\">%s</a>", html.EscapeString(cell.Href), text)
 			}
 			fmt.Fprintf(&b, "<%s%s>%s</%s>", tag, attributes, text, tag)
 		}
+
 		b.WriteString("</tr>\n")
 	}
+
 	b.WriteString("</tbody>\n</table>\n</section>\n")
 	return b.String()
 }

@@ -20,10 +20,12 @@ func Porcupine(w *result.Witness) []byte {
 		slices.ContainsFunc(w.Ops, func(op result.WitnessOp) bool { return op.Kind == "incr" }) {
 		return nil
 	}
+
 	var end int64
 	for _, op := range w.Ops {
 		end = max(end, op.DoneUs+1)
 	}
+
 	var ops []porcupine.Operation
 	var notes []porcupine.Annotation
 	for i, op := range w.Ops {
@@ -36,6 +38,7 @@ func Porcupine(w *result.Witness) []byte {
 			notes = append(notes, porcupine.Annotation{ClientId: i, Start: op.SentUs, End: op.DoneUs, Description: Op(w, op)})
 		}
 	}
+
 	for _, f := range w.Faults {
 		notes = append(notes, porcupine.Annotation{Tag: "faults", Start: f.FromUs, End: f.ToUs, Description: Fault(f)})
 	}
@@ -53,6 +56,7 @@ func Porcupine(w *result.Witness) []byte {
 	}
 	_, info := porcupine.CheckOperationsVerbose(model, ops, time.Minute)
 	info.AddAnnotations(notes)
+
 	var page bytes.Buffer
 	if err := porcupine.Visualize(model, info, &page); err != nil {
 		return nil

@@ -38,6 +38,7 @@ func Lines(w *result.Witness) (lines []string) {
 				after = append(after, Fault(f))
 			}
 		}
+
 		line := Interval(op.SentUs, op.DoneUs) + "  " + Op(w, op)
 		if len(after) > 0 {
 			line += ", after " + format.Listed(format.Distinct(after...))
@@ -48,8 +49,10 @@ func Lines(w *result.Witness) (lines []string) {
 		if w.Kind == result.WitnessPipeline {
 			line += "; " + precedence(op, w.Ops[(i+1)%len(w.Ops)])
 		}
+
 		lines = append(lines, line)
 	}
+
 	return lines
 }
 
@@ -92,6 +95,7 @@ func reply(w *result.Witness, op result.WitnessOp) string {
 	if op.Node > 0 {
 		node = fmt.Sprint("node ", op.Node)
 	}
+
 	request := "write of " + value
 	switch op.Kind {
 	case "get":
@@ -108,6 +112,7 @@ func reply(w *result.Witness, op result.WitnessOp) string {
 			request += " to " + value
 		}
 	}
+
 	switch op.Outcome {
 	case "ok":
 		return node + " acknowledged " + request

@@ -153,6 +153,7 @@ func (k *Known) answer(sock net.Conn, waiting <-chan pending) {
 			}
 			time.Sleep(due - now)
 		}
+
 		if p.exchange.Value != "" {
 			p.exchange.Answered = k.clock.Now()
 			k.keep(p.exchange)

@@ -36,14 +36,17 @@ func (l *listener) accept(serve func(net.Conn)) {
 		if err != nil {
 			return
 		}
+
 		l.mu.Lock()
 		if l.closed {
 			l.mu.Unlock()
 			_ = sock.Close()
 			return
 		}
+
 		l.socks[sock] = struct{}{}
 		l.mu.Unlock()
+
 		l.work.Go(func() {
 			serve(sock)
 			_ = sock.Close()
@@ -65,6 +68,7 @@ func (l *listener) Close() error {
 		_ = sock.Close()
 	}
 	l.mu.Unlock()
+
 	err := l.net.Close()
 	l.work.Wait()
 	if errors.Is(err, net.ErrClosed) {

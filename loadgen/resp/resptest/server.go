@@ -104,6 +104,7 @@ func (s *Server) serve(sock net.Conn) {
 		s.stall.RLock()
 		rest := buf[:end]
 		out = out[:0]
+
 		for len(rest) > 0 {
 			var complete bool
 			complete, args, _, rest, err = redcon.ReadNextCommand(rest, args)
@@ -117,9 +118,11 @@ func (s *Server) serve(sock net.Conn) {
 			out = s.reply(out, args)
 		}
 		s.stall.RUnlock()
+
 		if _, err := sock.Write(out); err != nil {
 			return
 		}
+
 		end = copy(buf, rest)
 		if end == len(buf) {
 			if len(buf) >= requestBytesMax {
@@ -140,8 +143,10 @@ func (s *Server) reply(out []byte, args [][]byte) []byte {
 			return append(out, reply...)
 		}
 	}
+
 	s.data.Lock()
 	defer s.data.Unlock()
+
 	switch {
 	case string(args[0]) == "SET" && len(args) == 3:
 		old, known := s.store[string(args[1])]

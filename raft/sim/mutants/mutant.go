@@ -58,6 +58,7 @@ func (m Mutant) Apply(root string) (map[string]string, error) {
 		}
 		changed[e.File] = strings.Replace(text, e.Old, e.New, 1)
 	}
+
 	return changed, nil
 }
 

@@ -22,6 +22,7 @@ func (p *parser) line(line string) error {
 	case len(p.mutants) == 0:
 		return errors.New("want a mutant first")
 	}
+
 	m := &p.mutants[len(p.mutants)-1]
 	switch {
 	case word == "rule":
@@ -45,6 +46,7 @@ func (p *parser) line(line string) error {
 	default:
 		return errors.New("want mutant, rule, file, @@, - or +")
 	}
+
 	return nil
 }
 
@@ -53,6 +55,7 @@ func (p *parser) mutant(words []string) error {
 	if len(words) < 2 {
 		return errors.New("want a name and a class")
 	}
+
 	m := Mutant{Name: words[0]}
 	switch words[1] {
 	case Safety.String():
@@ -64,6 +67,7 @@ func (p *parser) mutant(words []string) error {
 	default:
 		return errors.New("want safety, liveness or checker")
 	}
+
 	for _, word := range words[2:] {
 		if word == "scripted" {
 			m.Scripted = true
@@ -71,6 +75,7 @@ func (p *parser) mutant(words []string) error {
 			m.Tests = append(m.Tests, word)
 		}
 	}
+
 	p.mutants = append(p.mutants, m)
 	return nil
 }

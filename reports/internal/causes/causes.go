@@ -28,12 +28,14 @@ func Add(s *model.Study, c *layout.Chapter) error {
 	if err != nil {
 		return err
 	}
+
 	var all []diagnosed
 	for _, a := range s.Arms {
 		if d := diagnosis.OfArm(s.Result, &a.Arm, recordings[a.Name]); len(d.Findings) > 0 {
 			all = append(all, diagnosed{a, d})
 		}
 	}
+
 	if len(all) > 0 {
 		c.Diagnosis = summary(s, all)
 		c.Sections = withSection(c.Sections, section(all))
@@ -64,10 +66,12 @@ func summary(s *model.Study, all []diagnosed) string {
 			steady = append(steady, diagnosed{d.Arm, without})
 		}
 	}
+
 	trials = format.Distinct(trials...)
 	if len(trials) > 1 {
 		trials = []string{"The diagnosis of the fault trials differs between the arms."}
 	}
+
 	switch {
 	case len(steady) == 0:
 		return strings.Join(trials, " ")
@@ -86,27 +90,32 @@ func reasons(s *model.Study, all []diagnosed) string {
 		if len(same) == 0 {
 			continue
 		}
+
 		c, _ := same[0].Reason()
 		if len(s.Arms) == 1 {
 			return same[0].Headline() + " " + c.Advice
 		}
+
 		var labels, shares []string
 		for _, d := range same {
 			c, _ := d.Reason()
 			labels, shares = append(labels, d.Label), append(shares, c.Metric.Title())
 		}
+
 		where := "With " + strings.Join(labels, " and with ")
 		if len(same) == len(s.Arms) {
 			where = "In all arms"
 		} else if len(same) > armsNamedMax {
 			where = fmt.Sprintf("In %d of %d arms", len(same), len(s.Arms))
 		}
+
 		sentences = append(sentences,
 			fmt.Sprintf("%s, the main cause is %s (%s).", where, code, strings.Join(format.Distinct(shares...), ", ")))
 		if len(same) == len(all) {
 			sentences = append(sentences, c.Advice)
 		}
 	}
+
 	if len(sentences) > 0 {
 		return strings.Join(sentences, " ")
 	}
@@ -124,6 +133,7 @@ func section(all []diagnosed) page.Section {
 		blocks[0] = page.Paragraph("The servers' own metrics were read before the warm-up and after the measurement, " +
 			"and compared with the limits in the system file. `raftmark explain DIR` prints the same.")
 	}
+
 	var notes []string
 	for _, d := range all {
 		var own []page.Block
@@ -138,21 +148,25 @@ func section(all []diagnosed) page.Section {
 					caption += " " + c.Evidence
 				}
 			}
+
 			if f.Time == 0 {
 				own = append(own, page.Paragraph(caption))
 				continue
 			}
+
 			t := &table.Table{
 				Caption: caption,
 				Columns: []table.Column{
 					{Name: "cause", Text: true}, {Name: "share"}, {Name: "evidence", Text: true},
 				},
 			}
+
 			for _, c := range f.Causes {
 				t.Add(table.Of(string(c.Code)), table.Ofn("%.0f%%", 100*c.Share), table.Of(evidence(c)))
 			}
 			own = append(own, page.Table{Table: t})
 		}
+
 		own = append(own, layout.List(format.Distinct(advice...)...))
 		if len(all) == 1 {
 			blocks = append(append(blocks, page.Finding(d.Headline())), own...)
@@ -161,6 +175,7 @@ func section(all []diagnosed) page.Section {
 		}
 		notes = append(notes, d.Notes...)
 	}
+
 	for _, note := range format.Distinct(notes...) {
 		blocks = append(blocks, page.Paragraph(note))
 	}

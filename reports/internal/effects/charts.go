@@ -80,12 +80,14 @@ func (e *Effects) Tables() []page.Block {
 				arms(stats.Inconclusive))
 		}
 	}
+
 	others := page.Table{Table: effectTable("Effects on the other metrics and load points, largest first.")}
 	for _, c := range e.expand(e.changes...) {
 		if !slices.Contains(e.metrics, c.key) {
 			e.addRows(others.Table, c, c.rows(true))
 		}
 	}
+
 	return append(e.pairedTable(), page.Table{Table: ranked}, page.Table{Table: best},
 		page.Details{Summary: "Other metrics and load points", Blocks: []page.Block{others}})
 }
@@ -95,6 +97,7 @@ func (e *Effects) Plot() page.Block {
 	if len(e.pairedKeys()) > 0 {
 		return e.pairedPlot()
 	}
+
 	var panels []plot.RatioPanel
 	for i, key := range e.metrics[:min(len(e.metrics), format.ListMax)] {
 		panel := e.ratioPanel(key)
@@ -105,6 +108,7 @@ func (e *Effects) Plot() page.Block {
 		}
 		panels = append(panels, panel)
 	}
+
 	return page.Figure{
 		Figure: plot.Ratios("effects", "Effect of each axis, with 95% confidence intervals (log scale)", panels, 1),
 		Caption: "A dot is the ratio of the metric after a change to the metric before it, averaged over the other axes. " +
@@ -135,10 +139,12 @@ func (e *Effects) ByLoad(groups ...[]analysis.Key) page.Block {
 	if len(e.metrics) == 0 {
 		return nil
 	}
+
 	main := e.featured(e.metrics[0])
 	if main.ranking() && main.levels > 2 {
 		return nil
 	}
+
 	var panels []plot.RatioPanel
 	for _, keys := range groups {
 		var rows []plot.RatioRow
@@ -153,6 +159,7 @@ func (e *Effects) ByLoad(groups ...[]analysis.Key) page.Block {
 			panels = append(panels, plot.RatioPanel{Title: e.ratioPanel(analysis.Key{Name: keys[0].Name}).Title, Rows: rows})
 		}
 	}
+
 	return page.Figure{
 		Figure: plot.Ratios("ratio-by-load", format.Titled(main.label())+": ratio at each load (log scale)", panels, 1),
 		Caption: "A dot is the ratio of the second value to the first, with its 95% confidence interval. The intervals " +
@@ -169,6 +176,7 @@ func (e *Effects) HeatMap() page.Block {
 	if len(e.metrics) == 0 {
 		return nil
 	}
+
 	all, _ := analysis.Axes(e.arms[0].Name)
 	var axes []plot.ConfigAxis
 	var others []string
@@ -179,9 +187,11 @@ func (e *Effects) HeatMap() page.Block {
 			others = append(others, axis)
 		}
 	}
+
 	if len(axes) < 2 || len(axes[0].Values)*len(axes[1].Values) < mapCellsMin {
 		return nil
 	}
+
 	o := plot.ConfigOptions{Name: "config-map", Up: axes[0], Across: axes[1]}
 	o.Title = format.Titled(o.Up.Words) + " against " + o.Across.Words
 	var panels []plot.ConfigPanel
@@ -189,6 +199,7 @@ func (e *Effects) HeatMap() page.Block {
 	for _, key := range keys[:min(len(keys), 2)] {
 		panels = append(panels, e.mapPanels(o, key, others)...)
 	}
+
 	return page.Figure{
 		Figure: plot.ConfigMap(o, panels),
 		Caption: "Each cell is one arm, with the range of its runs or trials. Darker is larger, on a log " +
@@ -201,20 +212,24 @@ func (e *Effects) mapPanels(o plot.ConfigOptions, key analysis.Key, others []str
 	if key.HigherIsBetter() {
 		unit = plot.UnitCount
 	}
+
 	for _, a := range e.arms {
 		metrics := analysis.AbsoluteMetrics(e.s.Result, &a.Arm)
 		i := slices.IndexFunc(metrics, func(m analysis.Metric) bool { return includes(m.Key, key) && !m.LowerBound })
 		if i < 0 {
 			continue
 		}
+
 		title := e.metricLabel(key)
 		for _, axis := range others {
 			title += " " + with(axis, level(a.Name, axis))
 		}
+
 		at := slices.IndexFunc(panels, func(p plot.ConfigPanel) bool { return p.Title == title })
 		if at < 0 {
 			at, panels = len(panels), append(panels, plot.ConfigPanel{Title: title, Unit: unit})
 		}
+
 		values := metrics[i].Values
 		panels[at].Cells = append(panels[at].Cells, plot.ConfigCell{
 			Across: slices.Index(o.Across.Values, level(a.Name, o.Across.Key)),
@@ -224,6 +239,7 @@ func (e *Effects) mapPanels(o plot.ConfigOptions, key analysis.Key, others []str
 			High:   slices.Max(values),
 		})
 	}
+
 	return panels
 }
 
@@ -240,6 +256,7 @@ func LatencyThroughput(s *model.Study, quantile, caption string, points func(*mo
 			panel.Series = append(panel.Series, series)
 		}
 	}
+
 	return page.Figure{
 		Figure: plot.Panels(plot.PanelOptions{
 			Name:   "latency-throughput",

@@ -57,11 +57,13 @@ func of(s *model.Study, arms []*model.Arm, metrics []analysis.Key) *Effects {
 			}
 		}
 	}
+
 	var all []result.Effect
 	all, e.ranks = analysis.EffectsAmong(&subset, func(string) bool { return true })
 	for _, effect := range all {
 		e.changes = append(e.changes, e.change(effect))
 	}
+
 	for _, key := range metrics {
 		i := slices.IndexFunc(e.changes, func(c change) bool { return includes(key, c.key) })
 		if i >= 0 && !slices.Contains(e.metrics, e.changes[i].key) {
@@ -151,6 +153,7 @@ func (e *Effects) qualify(c change) change {
 	if len(c.Given) > 0 {
 		return c
 	}
+
 	bound := c.key == analysis.Key{Name: analysis.Throughput} && (c.Low == nil) != (c.High == nil)
 	axes, _ := analysis.Axes(e.arms[0].Name)
 	for _, axis := range axes {
@@ -172,6 +175,7 @@ func (e *Effects) qualify(c change) change {
 			c.Given = append(c.Given, result.ConditionalEffect{Axis: axis, Value: values[0], Estimate: c.Estimate})
 		}
 	}
+
 	return c
 }
 

@@ -75,6 +75,7 @@ func (e *Effects) duels(key analysis.Key, arms []string) (all []duel) {
 		}
 		return all
 	}
+
 	for i, from := range arms {
 		for _, to := range arms[i+1:] {
 			if _, ok := e.compare(key, duel{from, to}); ok {

@@ -34,6 +34,7 @@ func (e *Effects) Headline() Headline {
 	if _, mixed := model.ModeledLoss(e.result.Summary.Arms); mixed {
 		return Headline{}
 	}
+
 	for i, key := range e.metrics {
 		top := e.on(key)[0]
 		large := size(top.strongest().Estimate) >= largeFactor
@@ -46,6 +47,7 @@ func (e *Effects) Headline() Headline {
 		h.Metric = key.Name
 		return h
 	}
+
 	var clauses []string
 	subject := ""
 	for i, key := range e.metrics {
@@ -53,6 +55,7 @@ func (e *Effects) Headline() Headline {
 		if top.Axis == "system" && top.detected() && len(e.arms) > 2 && i == 0 {
 			return Headline{Lead: e.sentence(e.bestClause(key, e.metricLabel(key)))}
 		}
+
 		if i == 0 || (top.detected() && len(clauses) < 2) {
 			clause := top.clause(metricName(key))
 			if top.detected() && top.subject() == subject {
@@ -65,6 +68,7 @@ func (e *Effects) Headline() Headline {
 			}
 		}
 	}
+
 	return Headline{Lead: e.sentence(clauses...)}
 }
 
@@ -104,6 +108,7 @@ func (e *Effects) headline(key analysis.Key) Headline {
 			return h
 		}
 	}
+
 	title, rest := leading(changes, metricName(key))
 	return Headline{
 		Title: model.Under(e.arms, title),
@@ -164,6 +169,7 @@ func predicate(metric string, estimates ...result.Estimate) string {
 	if estimates[0].Ratio < 1 {
 		verb = "lowers"
 	}
+
 	var sizes, interval []float64
 	for _, e := range estimates {
 		if e.Ratio < 1 {
@@ -180,6 +186,7 @@ func predicate(metric string, estimates ...result.Estimate) string {
 		}
 		sizes = append(sizes, e.Ratio)
 	}
+
 	number := factor
 	unit := " times"
 	if slices.Max(sizes) < largeFactor {
@@ -196,6 +203,7 @@ func predicate(metric string, estimates ...result.Estimate) string {
 			return fmt.Sprintf("%.0f", percent)
 		}
 	}
+
 	span := func(all []float64) string {
 		return format.Span(number(slices.Min(all)), " to ", number(slices.Max(all)))
 	}
@@ -222,11 +230,13 @@ func (e *Effects) bestClause(key analysis.Key, metric string) string {
 	if !k.Affected || len(e.arms) <= 2 {
 		return ""
 	}
+
 	scope := ""
 	all, _ := model.Injected(e.arms)
 	if len(e.arms) < len(slices.DeleteFunc(slices.Clone(e.s.Arms), (*model.Arm).Baseline)) {
 		scope = "with " + format.Named(all, "injected impairment") + ", " // arms outside this subset may be better
 	}
+
 	text := fmt.Sprintf("%sthe best arm for %s is %s", scope, metric, e.quoted(k.Best))
 	if same := k.With(stats.Equivalent); len(same) > 0 {
 		text += ", equivalent within 10% to " + e.quoted(same...)

@@ -54,6 +54,7 @@ func (e *Effects) loadLabel(key analysis.Key) string {
 			parts[i] += " in flight"
 		}
 	}
+
 	return strings.Join(parts, ", ")
 }
 

@@ -21,11 +21,13 @@ func (e *Effects) pairedKeys() (keys []analysis.Key) {
 	if _, mixed := model.ModeledLoss(e.result.Summary.Arms); mixed || e.result.Summary.Sequential == nil {
 		return nil
 	}
+
 	for _, p := range e.result.Summary.Sequential.Pairs {
 		if key := (analysis.Key{Name: p.Metric, At: p.At}); !slices.Contains(keys, key) {
 			keys = append(keys, key)
 		}
 	}
+
 	place := func(k analysis.Key) int {
 		if k.Name == metric.CommitP50 { // next to the median response time
 			k.Name = analysis.ResponseP50
@@ -35,6 +37,7 @@ func (e *Effects) pairedKeys() (keys []analysis.Key) {
 		}
 		return len(e.metrics)
 	}
+
 	slices.SortStableFunc(keys, func(a, b analysis.Key) int {
 		return place(a) - place(b)
 	})
@@ -72,6 +75,7 @@ func (e *Effects) pairedPlot() page.Block {
 		}
 		panels = append(panels, panel)
 	}
+
 	return page.Figure{
 		Figure: plot.Ratios("effects", "Ratio of each pair of arms, with 95% confidence intervals (log scale)", panels, 1),
 		Caption: "A dot is the ratio of the second arm to the first, over the rounds that measured both. The intervals " +

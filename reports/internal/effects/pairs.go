@@ -28,6 +28,7 @@ func (e *Effects) between(key analysis.Key, axis, from, to string) []change {
 			}
 		}
 	}
+
 	return slices.DeleteFunc(slices.Clone(e.pairs[pair]), func(c change) bool { return !includes(key, c.key) })
 }
 
@@ -40,20 +41,24 @@ func (e *Effects) expand(changes ...change) (all []change) {
 			all = append(all, c)
 			continue
 		}
+
 		var pairs []change
 		levels := e.levels(c.Axis)
 		for _, to := range levels[1:] {
 			pairs = append(pairs, e.between(c.key, c.Axis, levels[0], to)...)
 		}
+
 		if len(levels) == 3 {
 			pairs = append(pairs, e.between(c.key, c.Axis, levels[1], levels[2])...)
 		}
 		if len(pairs) == 0 { // the metric was not measured for the first value
 			pairs = []change{c}
 		}
+
 		slices.SortStableFunc(pairs, func(a, b change) int { return cmp.Compare(size(b.Estimate), size(a.Estimate)) })
 		all = append(all, pairs...)
 	}
+
 	return all
 }
 

@@ -47,10 +47,12 @@ func (e *Effects) answer(arms []string) string {
 	if len(keys) == 0 {
 		return ""
 	}
+
 	heading := "Summary" + e.scope(arms)
 	if e.mixed(arms) {
 		return format.Wrap("", heading+": not comparable, because TCP's loss is modeled.")
 	}
+
 	main := keys[max(0, slices.IndexFunc(keys, func(k analysis.Key) bool { return e.ranking(k, arms...).Affected }))]
 	duels := e.duels(main, arms)
 	name := e.namer(arms)
@@ -61,6 +63,7 @@ func (e *Effects) answer(arms []string) string {
 	for _, d := range duels {
 		text += format.Wrap("  ", e.verdict(keys, d, name))
 	}
+
 	if n := len(e.ranking(main, arms...).Others) - duelsMax; n > 0 {
 		text += format.Wrap("  ", "The report has "+format.Plural(n, "more arm")+".")
 	}
@@ -73,6 +76,7 @@ func (e *Effects) ratioTable(keys []analysis.Key, duels []duel, name func(string
 	for _, d := range duels {
 		columns = append(columns, name(d.to)+" ÷ "+name(d.from))
 	}
+
 	t := format.Table("", len(columns), columns...)
 	legend := []string{""}
 	for _, key := range keys {
@@ -90,8 +94,10 @@ func (e *Effects) ratioTable(keys []analysis.Key, duels []duel, name func(string
 			}
 			cells = append(cells, table.Of(text))
 		}
+
 		t.Add(cells...)
 	}
+
 	return t, strings.Join(append(legend[:1:1], format.Distinct(legend...)...), "; ")
 }
 
@@ -126,9 +132,11 @@ func (e *Effects) verdict(keys []analysis.Key, d duel, name func(string) string)
 	default:
 		return "This result does not rank " + name(d.from) + " and " + name(d.to) + in
 	}
+
 	if c.Ratio < 1 {
 		c = analysis.Comparison(invert(analysis.Estimate(c)))
 	}
+
 	times := fmt.Sprintf("%.2f", c.Ratio)
 	if math.IsInf(c.High, 1) { // one side is only a bound
 		times = fmt.Sprintf("at least %.2f", c.Low)

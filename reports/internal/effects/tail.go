@@ -81,17 +81,20 @@ func (e *Effects) PercentilePlot() page.Block {
 	if analysis.Method(e.result) == "" || e.mixed(arms) {
 		return nil
 	}
+
 	duels := e.duels(analysis.Key{Name: metric.ResponseP50}, arms)
 	name := e.namer(arms)
 	data := chart.NewData("The ratio of the response times against the percentile. ",
 		"pair", "percentile", "ratio", "low", "high")
 	same := chart.Dashed(1, chart.Muted, "")
 	same.Level = true
+
 	var panels []chart.Panel
 	var ticks plot.ConstantTicks
 	for _, p := range percentiles() {
 		ticks = append(ticks, plot.Tick{Value: p.oneIn, Label: p.name})
 	}
+
 	for _, d := range duels {
 		pair := name(d.to) + " ÷ " + name(d.from)
 		line := chart.Series{
@@ -103,10 +106,12 @@ func (e *Effects) PercentilePlot() page.Block {
 				Radius: 3,
 			},
 		}
+
 		for i, c := range e.byPercentile(d) {
 			data.Row(pair, percentiles()[i].name, c.Ratio, c.Low, c.High)
 			line.AddInterval(percentiles()[i].oneIn, c.Ratio, c.Low, c.High)
 		}
+
 		if len(line.Points) > 0 {
 			title := pair + ": inconclusive"
 			if upTo := e.decidedAt(d); upTo != "" {
@@ -115,9 +120,11 @@ func (e *Effects) PercentilePlot() page.Block {
 			panels = append(panels, chart.Panel{Title: title, Series: []chart.Series{line}, Refs: []chart.Ref{same}})
 		}
 	}
+
 	if len(panels) == 0 {
 		return nil
 	}
+
 	decided := e.decidedUpTo(duels, name)
 	data.Sayf("%s", decided)
 	stalls := strings.TrimPrefix(e.stalls(arms), e.StallCaution())
@@ -127,6 +134,7 @@ func (e *Effects) PercentilePlot() page.Block {
 		Panels: panels,
 		Height: 130,
 	}
+
 	return page.Figure{
 		Figure: data.Figure("ratio-by-percentile", "Ratio by percentile"+e.scope(arms), lines.Draw),
 		Caption: strings.Join(format.Distinct(decided, "The band is the 95% confidence interval. A percentile is "+
@@ -161,6 +169,7 @@ func (e *Effects) stalls(names []string) string {
 	if len(arms) < 2 {
 		return ""
 	}
+
 	name := e.namer(names)
 	observed := math.Inf(1)
 	total := 0
@@ -174,9 +183,11 @@ func (e *Effects) stalls(names []string) string {
 			counts = append(counts, fmt.Sprintf("%d with %s", a.Steady.Stalls, name(a.Name)))
 		}
 	}
+
 	if total == 0 {
 		counts = []string{"none"}
 	}
+
 	unseen := math.Floor(10*stats.UnseenPeriod(observed)) / 10
 	return fmt.Sprintf("Stalls of %s or more, in %s s per arm: %s. %sA stall that is rarer than one in "+
 		"%g s can go unseen.", format.Time(limitUs), format.About(observed, math.Round), format.Listed(counts),
@@ -191,6 +202,7 @@ func (e *Effects) stallsMoreOften(arms []*model.Arm, name func(string) string) (
 		}
 		return counts
 	}
+
 	for _, a := range arms {
 		i := slices.IndexFunc(arms, func(other *model.Arm) bool {
 			return stats.MoreOften(byRound(other), byRound(a), len(arms)*(len(arms)-1)/2)

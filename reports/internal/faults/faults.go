@@ -80,6 +80,7 @@ func (s *Trials) Method() []string {
 	if len(s.Kinds) == 0 {
 		return nil
 	}
+
 	items := []string{
 		"The outage is the longest gap between consecutive acknowledged writes that overlaps a trial. Reads count " +
 			"only if the load has no writes. The control (noop) measures the same gap without a fault. " +
@@ -87,6 +88,7 @@ func (s *Trials) Method() []string {
 		"Leaderless time runs from the fault to the new leader's first commit. Latency debt is the sum, over all " +
 			"operations, of the response time above the steady-state median.",
 	}
+
 	for _, kind := range s.Kinds {
 		if !s.Foreign() {
 			items = append(items, kindOf(kind).Made)
@@ -106,6 +108,7 @@ func (s *Trials) Section() page.Section {
 		if len(s.Kinds) > 1 {
 			blocks, details = blocks[:len(blocks)-1], append([]page.Block{blocks[len(blocks)-1]}, details...)
 		}
+
 		section.Sections = append(section.Sections, page.Section{
 			ID:    kind,
 			Title: kind,
@@ -115,6 +118,7 @@ func (s *Trials) Section() page.Section {
 			),
 		})
 	}
+
 	section.Sections = append(section.Sections, page.Section{ID: "unusual", Title: "Unusual trials", Blocks: s.odd()})
 	return section
 }

@@ -45,11 +45,13 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 				},
 			})
 		}
+
 		all = append(all, a.Outages(kind)...)
 		if len(row.Waits) > 0 {
 			rows = append(rows, row)
 		}
 	}
+
 	caption := "A dot is the outage of one trial, and the tick is the median. Select a dot to see that trial."
 	band := plot.Band{Label: "election timeout"}
 	if low, high := s.electionTimeout(); electionBounds(kind) && high > 0 {
@@ -58,6 +60,7 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 		caption += " The band is the range of the randomized election timeout. It counts from the last message of the " +
 			"leader, so an outage can be shorter."
 	}
+
 	return page.Figure{
 		Figure:  plot.WaitDots("waits-"+format.Slug(kind), "Outage of each trial of "+kind, band, rows),
 		Caption: caption,
@@ -72,6 +75,7 @@ func (s *Trials) kindsFigure() page.Block {
 	for _, a := range s.Arms {
 		arms = append(arms, a.Label)
 	}
+
 	var rows []plot.FaultRow
 	for _, kind := range append([]string{result.KindNoOp}, s.Kinds...) {
 		row := plot.FaultRow{Kind: kind, Control: kind == result.KindNoOp}
@@ -80,6 +84,7 @@ func (s *Trials) kindsFigure() page.Block {
 		}
 		rows = append(rows, row)
 	}
+
 	least, _ := s.electionTimeout()
 	return page.Figure{
 		Figure: plot.FaultDots("outages-by-fault", arms, rows, least),
@@ -97,16 +102,19 @@ func (s *Trials) cdfFigure(kind string) page.Block {
 		}
 		control = append(control, a.Outages(result.KindNoOp)...)
 	}
+
 	if len(arms) == 0 || result.Survived(kind) {
 		return nil
 	}
 	if len(control) > 0 {
 		arms = append(arms, plot.CDFArm{Label: "no fault", Outages: stat.Sorted(control), Control: true})
 	}
+
 	least, _ := s.electionTimeout()
 	if !electionBounds(kind) {
 		least = 0
 	}
+
 	return page.Figure{
 		Figure: plot.OutageCDF("outage-cdf-"+format.Slug(kind), kind, arms, least),
 		Caption: "Cumulative distribution of the outage; further left is better. The pale band is the 95% " +
@@ -128,6 +136,7 @@ func (s *Trials) scatterFigure(kind string) page.Block {
 			panels = append(panels, s.scatterPanel(a, worst))
 		}
 	}
+
 	return page.Figure{
 		Figure: plot.ResponseScatter("scatter-"+format.Slug(kind), kind, panels),
 		Apart:  true,
@@ -145,15 +154,18 @@ func (s *Trials) scatterPanel(a *model.Arm, w *watched) plot.ScatterPanel {
 		FromMs: -beforeFault / 1e3,
 		ToMs:   float64(int64(e.bins)*e.bin-beforeFault) / 1e3,
 	}
+
 	if kindOf(t.Kind).Lasts() && t.HealUs > t.InjectUs {
 		panel.BrokenMs = ms(t.HealUs)
 	}
+
 	for i := range w.ops {
 		op := &w.ops[i]
 		if due := ms(op.IntendedUs); due >= panel.FromMs && due < panel.ToMs {
 			panel.Points = append(panel.Points, plot.ScatterPoint{DueMs: due, TookUs: model.GaveUp(op), Outcome: op.Outcome})
 		}
 	}
+
 	for _, lane := range s.Lanes(a) {
 		lane.FromS = lane.FromS*1e3 - float64(t.InjectUs)/1e3
 		lane.ToS = lane.ToS*1e3 - float64(t.InjectUs)/1e3

@@ -75,6 +75,7 @@ func (s *Trials) oddities(t result.Trial, outages stat.Sample) (why []string, we
 		}
 		return why, weight
 	}
+
 	switch {
 	case s.Foreign(): // an external system's elections are not observable
 	case t.CommitUs < 0 && result.ElectionFollows(t.Kind):
@@ -88,6 +89,7 @@ func (s *Trials) oddities(t result.Trial, outages stat.Sample) (why []string, we
 	case t.CommitUs >= 0 && t.FirstAckUs < 0:
 		add(5, "no acknowledged write after the new leader's first commit")
 	}
+
 	if t.CaughtUpUs < 0 || t.RecoverUs < 0 {
 		add(4, "not recovered before the end")
 	}
@@ -110,6 +112,7 @@ func (s *Trials) excerpt(t result.Trial) string {
 	if to < 0 {
 		to = t.EndUs
 	}
+
 	var lines []string
 	left := 0
 	connections := 0
@@ -127,6 +130,7 @@ func (s *Trials) excerpt(t result.Trial) string {
 		}
 		lines = append(lines, eventLine(e, t.InjectUs))
 	}
+
 	if left > 0 {
 		lines = append(lines, fmt.Sprintf("... %d more events", left))
 	}
@@ -144,6 +148,7 @@ func eventLine(e result.Event, inject int64) string {
 	if e.Node != 0 {
 		who = fmt.Sprintf("n%d", e.Node)
 	}
+
 	line := fmt.Sprintf("%+10.3f  %-5s  %s", float64(e.TimeUs-inject)/1e3, who, e.Kind)
 	for _, f := range []struct {
 		name  string
@@ -153,6 +158,7 @@ func eventLine(e result.Event, inject int64) string {
 			line += fmt.Sprintf(" %s=%d", f.name, f.value)
 		}
 	}
+
 	if e.Note != "" {
 		line += " " + strings.Join(strings.Fields(e.Note), " ")
 	}

@@ -30,12 +30,14 @@ func (s *Trials) Opening() layout.Opening {
 	o := layout.Opening{Numbers: s.numbers(kinds), Cautions: append(s.caveats(), s.unrecovered()...)}
 	switch len(kinds) {
 	case 0:
+
 	case 1:
 		kind := kinds[0]
 		order := kindOf(kind).Order
 		o.Title = strings.ToLower(order[:1]) + order[1:] + ", and the median outage is " + s.Range(s.medians(kind))
 		o.Lead = []string{s.timeoutShare(kind), s.control()}
 		o.Charts = []page.Block{s.outagesFigure(kind), s.stepsFigure(kind)}
+
 	default:
 		var all model.Values
 		for _, kind := range kinds {
@@ -48,6 +50,7 @@ func (s *Trials) Opening() layout.Opening {
 		o.Lead = []string{s.timeoutShare(kinds...), s.control(), "The longest median is that of " + longest.Label + "."}
 		o.Charts = []page.Block{s.kindsFigure()}
 	}
+
 	if n := s.fewestTrials(kinds); n < stat.MinSample(.5) {
 		o.Title += fmt.Sprintf(" (n = %d)", n)
 	}
@@ -58,6 +61,7 @@ func (s *Trials) Opening() layout.Opening {
 		o.Cautions = append(o.Cautions, format.Titled(strings.Join(lines[:min(len(lines), format.ListMax)], "; "))+
 			". The benchmark then undid the fault, so that time is a lower bound and not a measured outage.")
 	}
+
 	return o
 }
 
@@ -131,6 +135,7 @@ func (s *Trials) caveats() []string {
 	if slices.Contains(s.Kinds, result.KindLeaderStop) {
 		parts = append(parts, "The leader was stopped in-process, which is not a crash.")
 	}
+
 	if i := slices.IndexFunc(s.Arms, model.Hints); i >= 0 && len(s.Kinds) > 0 {
 		parts = append(parts, HintsCaution)
 		if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.System() != s.Arms[i].System() && !a.Baseline() }) {
@@ -172,9 +177,11 @@ func (s *Trials) timeoutShare(kinds ...string) string {
 			}
 		}
 	}
+
 	if len(shares) == 0 {
 		return ""
 	}
+
 	text := "The election timeout, a setting, accounts for " + shares.Range() + "% of the outage"
 	if len(kinds) > 1 {
 		text += " after " + format.Named(covered, "fault type")

@@ -28,17 +28,21 @@ func (s *Trials) Overlay(kind string) page.Block {
 			offered = max(offered, a.Rate())
 		}
 	}
+
 	if len(aligned) == 0 {
 		return nil
 	}
+
 	var arms []plot.OverlayArm
 	for _, a := range aligned {
 		arms = append(arms, s.overlayArm(a, kind, few))
 	}
+
 	bandName := "p10 to p90"
 	if few {
 		bandName = "minimum to maximum"
 	}
+
 	binMs := float64(s.aligned[aligned[0]][kind].bin) / 1e3
 	return page.Figure{
 		Figure: plot.FaultOverlay(plot.OverlayOptions{
@@ -76,6 +80,7 @@ func (s *Trials) overlayArm(a *model.Arm, kind string, few bool) plot.OverlayArm
 		}
 		return took.OrderStatistic(.5)
 	}
+
 	o := plot.OverlayArm{
 		Label:    a.Label,
 		N:        len(e.windows),
@@ -85,12 +90,14 @@ func (s *Trials) overlayArm(a *model.Arm, kind string, few bool) plot.OverlayArm
 		FirstAck: since(func(t *result.Trial) int64 { return t.FirstAckUs }),
 		Heal:     math.NaN(),
 	}
+
 	if result.Survived(kind) {
 		o.FirstAck = math.NaN() // there was no outage
 	}
 	if kindOf(kind).Lasts() || kindOf(kind).All {
 		o.Heal = since(func(t *result.Trial) int64 { return t.HealUs })
 	}
+
 	perSecond := 1e6 / float64(e.bin)
 	for i := range e.bins {
 		b := plot.OverlayBin{
@@ -99,10 +106,12 @@ func (s *Trials) overlayArm(a *model.Arm, kind string, few bool) plot.OverlayArm
 			ResponseMidUs: math.NaN(),
 			ResponseHiUs:  math.NaN(),
 		}
+
 		var rates []float64
 		for trial := range e.acked {
 			rates = append(rates, e.acked[trial][i]*perSecond)
 		}
+
 		if rates := stat.Sorted(rates); len(rates) > 0 {
 			b.GoodputMid = rates.OrderStatistic(.5)
 			b.GoodputLow, b.GoodputHigh = band(rates, few)
@@ -113,7 +122,9 @@ func (s *Trials) overlayArm(a *model.Arm, kind string, few bool) plot.OverlayArm
 			b.ResponseLowUs = max(1, b.ResponseLowUs)
 			b.ResponseHiUs = max(1, b.ResponseHiUs)
 		}
+
 		o.Bins = append(o.Bins, b)
 	}
+
 	return o
 }

@@ -26,6 +26,7 @@ func phasesOf(kind string) []phase {
 		recovery.meaning = "from the end of the fault " + recovery.meaning
 		return []phase{recovery, catchUp}
 	}
+
 	first := phase{result.PhaseDetect, "detect", "from the fault to the first election timeout"}
 	switch {
 	case k.All:
@@ -36,11 +37,13 @@ func phasesOf(kind string) []phase {
 	case k.Disk:
 		first.meaning = "from the fault until the leader detects the stalled disk"
 	}
+
 	phases := []phase{
 		first, {result.PhaseElect, "elect", "until a lasting leader is elected"},
 		{result.PhaseFirstCommit, "first commit", "until the new leader commits its no-op"},
 		{result.PhaseClient, "client", "until the first acknowledged write"}, recovery,
 	}
+
 	if k.All {
 		phases = append(phases, phase{result.PhaseFirstWrite, "first write", "from the start command to the first write"})
 	}
@@ -70,6 +73,7 @@ func (s *Trials) phaseTable(kind string) *table.Table {
 			tooShort += len(trial.TooShort())
 		}
 	}
+
 	if tooShort > 0 {
 		t.Caption += fmt.Sprintf(" %s shorter than the uncertainty of the hosts' clocks omitted, so the remaining values "+
 			"are biased upwards.", format.Plural(tooShort, "value"))
@@ -82,6 +86,7 @@ func (s *Trials) phaseFigure(kind string) page.Block {
 	if len(steps) <= stackedPhases {
 		return nil
 	}
+
 	var arms []plot.PhaseArm
 	for _, a := range s.Arms {
 		arm := plot.PhaseArm{Label: a.Label}
@@ -99,10 +104,12 @@ func (s *Trials) phaseFigure(kind string) page.Block {
 				Client:      ms[steps[3].name],
 			})
 		}
+
 		if len(arm.Trials) > 0 {
 			arms = append(arms, arm)
 		}
 	}
+
 	o := plot.PhaseOptions{
 		Name:  "phases-" + format.Slug(kind),
 		Kind:  kind,
@@ -110,9 +117,11 @@ func (s *Trials) phaseFigure(kind string) page.Block {
 		Share: "the first phase",
 		From:  "the fault",
 	}
+
 	if kindOf(kind).All {
 		o.From = "the start command"
 	}
+
 	return page.Figure{
 		Figure:  plot.PhaseStack(o, arms),
 		Caption: "Each bar is one trial. Trials in which a phase was not observed are omitted.",

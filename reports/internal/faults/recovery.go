@@ -41,6 +41,7 @@ func RecoveryOf(s *model.Study, a *model.Arm, kind string) Recovery {
 		if t.CommandUs < 0 || len(bins) == 0 {
 			continue
 		}
+
 		peak := slices.MaxFunc(bins, func(x, y result.TimelineBin) int { return cmp.Compare(x.InFlight, y.InFlight) })
 		slowest := slices.MaxFunc(bins, func(x, y result.TimelineBin) int { return cmp.Compare(x.MaxUs, y.MaxUs) })
 		peaks = append(peaks, float64(max(0, slowest.MaxUs)))
@@ -54,11 +55,13 @@ func RecoveryOf(s *model.Study, a *model.Arm, kind string) Recovery {
 				r.Relapsed++
 			}
 		}
+
 		short, long = append(short, dip(a.Bins, t, 100_000)), append(long, dip(a.Bins, t, 1_000_000))
 		backlogs, times = append(backlogs, float64(peak.InFlight)), append(times, us)
 		r.Trials++
 		r.Shed = r.Shed || t.Shed > 0
 	}
+
 	if r.Trials > 0 {
 		r.Dip100ms, r.Dip1s, r.Backlog = *model.Median(short), *model.Median(long), *model.Median(backlogs)
 		r.PeakUs = *model.Median(peaks)
@@ -106,6 +109,7 @@ func dip(all []result.TimelineBin, t result.Trial, windowUs int64) (worst float6
 			worst = max(worst, 1-float64(ok)/float64(offered))
 		}
 	}
+
 	return worst
 }
 
@@ -135,6 +139,7 @@ func (s *Trials) recoveryTable(kind string) *table.Table {
 	if p99 := s.Setting("trial.recovered_p99"); p99 != "" {
 		accepted = " A p99 of up to " + p99 + " also counts as recovered."
 	}
+
 	t := s.Table("Recovery from "+kind+": medians over trials. The throughput dip is the share of the offered rate that "+
 		"is missing in the worst window. The backlog counts operations in flight. The recovery time runs from the fault "+
 		"until the backlog has drained and p99 is within twice, or within 10 ms of, its steady-state value."+accepted, 0,
@@ -149,6 +154,7 @@ func (s *Trials) recoveryTable(kind string) *table.Table {
 				table.Time(r.PeakUs), took, format.Bad(int64(r.Unrecovered)))
 		}
 	}
+
 	return t
 }
 

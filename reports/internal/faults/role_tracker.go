@@ -33,15 +33,18 @@ func newRoleTracker(events []result.Event, from, to, zero int64) *roleTracker {
 			l.nodes = append(l.nodes, e.Node)
 		}
 	}
+
 	slices.Sort(l.nodes)
 	for _, id := range l.nodes {
 		l.now[id] = &nodeState{since: from, broken: map[uint64]bool{}}
 	}
+
 	for i := range events {
 		if e := &events[i]; e.TimeUs <= to {
 			l.take(e)
 		}
 	}
+
 	for _, id := range l.nodes {
 		l.become(id, to, "", 0)
 	}
@@ -56,6 +59,7 @@ func (l *roleTracker) become(id uint64, at int64, role string, term uint64) {
 	if n.role == role && n.term == term {
 		return
 	}
+
 	if at > l.from && n.role != "" {
 		l.spans = append(l.spans, plot.RoleSpan{
 			Node: id,
@@ -65,6 +69,7 @@ func (l *roleTracker) become(id uint64, at int64, role string, term uint64) {
 			Term: n.term,
 		})
 	}
+
 	n.since = at
 	n.role = role
 	n.term = term
@@ -87,6 +92,7 @@ func (l *roleTracker) take(e *result.Event) bool {
 	if n == nil {
 		return false
 	}
+
 	switch e.Kind {
 	case result.EventPreCampaign:
 		l.become(e.Node, e.TimeUs, plot.RolePreCandidate, n.term)
@@ -125,6 +131,7 @@ func (l *roleTracker) take(e *result.Event) bool {
 		}
 		return ok
 	}
+
 	return true
 }
 

@@ -33,12 +33,14 @@ func Trace(all *model.Study, o Asked) ([]plot.Figure, error) {
 	if err := s.EachOp(s.Take); err != nil {
 		return nil, err
 	}
+
 	var figures []plot.Figure
 	for _, w := range s.watching {
 		if w.rank != "" || o.Trial != 0 {
 			figures = append(figures, plot.SpaceTimeDiagram(s.spaceTime(w)))
 		}
 	}
+
 	if len(figures) == 0 {
 		return nil, fmt.Errorf("no such trial; there are %s", s.trialCounts())
 	}
@@ -53,6 +55,7 @@ func (s *Trials) watchAsked(o Asked) {
 	if o.Arm != "" && len(alike) == 1 {
 		o.Arm = alike[0].Name
 	}
+
 	if o.Trial == 0 {
 		narrowed := &Trials{Study: &model.Study{Result: s.Result}, aligned: s.aligned}
 		for _, a := range s.Arms {
@@ -69,6 +72,7 @@ func (s *Trials) watchAsked(o Asked) {
 		s.watching = narrowed.watching
 		return
 	}
+
 	for _, a := range s.Arms {
 		for _, kind := range append(slices.Clone(s.Kinds), result.KindNoOp) {
 			for _, t := range a.AllTrials()[kind] {
@@ -102,15 +106,18 @@ func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 		Scale:      plot.TimeByEvent,
 		HasClients: len(w.ops) > 0,
 	}
+
 	if t.InjectUs < 0 {
 		t.InjectUs = t.CommandUs
 	}
+
 	ms := func(us int64) float64 { return float64(us-t.InjectUs) / 1e3 }
 	until := max(t.FirstAckUs, t.RecoverUs, t.HealUs, t.CaughtUpUs)
 	if until < 0 {
 		until = t.EndUs
 	}
 	until = min(max(until+20_000, t.InjectUs+50_000), max(t.EndUs, t.InjectUs+50_000))
+
 	tracker := newRoleTracker(s.eventsOf(w.arm.Name), min(t.CommandUs, t.InjectUs)-20_000, until, t.InjectUs)
 	d.From, d.To = ms(tracker.from), ms(tracker.to)
 	d.Nodes = tracker.nodes
@@ -118,20 +125,24 @@ func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 	d.Marks = tracker.marks
 	s.clientMarks(w, &d, t, ms)
 	slices.SortStableFunc(d.Marks, func(a, b plot.SpaceMark) int { return cmp.Compare(a.At, b.At) })
+
 	all := len(d.Marks)
 	if all > marksMax {
 		d.Marks = d.Marks[:marksMax]
 		d.To = d.Marks[marksMax-1].At
 	}
+
 	what := w.rank
 	if what != "" {
 		what = fmt.Sprintf(", %s of %d trials", what, w.n)
 	}
+
 	d.Title = fmt.Sprintf("Node events: %s, trial %d of %s%s; outage %s", t.Kind, t.Trial, w.arm.Label, what,
 		outageText(t))
 	if all > marksMax {
 		d.Title += fmt.Sprintf(" (the first %d of %d marks)", marksMax, all)
 	}
+
 	d.Alt = "A vertical line for each node, its color the term and its width the role, and one for the clients. " +
 		"Times are relative to the fault."
 	return d
@@ -145,6 +156,7 @@ func (s *Trials) clientMarks(w *watched, d *plot.SpaceTime, t result.Trial, ms f
 			d.Answers = append(d.Answers, plot.SpaceAnswer{At: ms(op.DoneUs), OK: op.Outcome == "ok"})
 		}
 	}
+
 	slices.SortStableFunc(d.Answers, func(a, b plot.SpaceAnswer) int { return int(math.Copysign(1, a.At-b.At)) })
 	for _, m := range []struct {
 		at   int64

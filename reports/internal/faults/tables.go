@@ -34,6 +34,7 @@ func (s *Trials) Headline() *table.Table {
 		caption += " A read outage is the longest time without a successful read."
 		columns = append(columns, "median read outage")
 	}
+
 	t := s.Table(caption, 1, columns...)
 	for _, kind := range append(slices.Clone(s.Kinds), result.KindNoOp) {
 		name := table.Of(kind)
@@ -45,6 +46,7 @@ func (s *Trials) Headline() *table.Table {
 					outages = append(outages, trial.OutageMs)
 				}
 			}
+
 			span := format.Over(outages, format.Milliseconds)
 			if n := noFailover(a, kind); n != nil {
 				median = table.Cell{Text: fmt.Sprintf("%s in %s", n, format.Plural(n.Trials, "trial")), Tone: table.Bad}
@@ -52,6 +54,7 @@ func (s *Trials) Headline() *table.Table {
 			} else if kind != result.KindNoOp {
 				name.Href = "#" + kind
 			}
+
 			if len(trials) > 0 {
 				reads := a.Sample(kind, func(t *result.Trial) (float64, bool) {
 					return t.ReadOutageMs, t.ReadOutageMs > 0
@@ -62,6 +65,7 @@ func (s *Trials) Headline() *table.Table {
 			}
 		}
 	}
+
 	return t
 }
 
@@ -75,11 +79,13 @@ func (s *Trials) outageTable(kind string) *table.Table {
 			sum.Unknown += trial.Unknown
 			sum.Shed += trial.Shed
 		}
+
 		outages := a.Outages(kind)
 		p95 := format.TooFew(len(outages), .95)
 		if ms, ok := outages.Quantile(.95); ok {
 			p95 = format.Ms(ms)
 		}
+
 		leaderless := a.Sample(kind, func(t *result.Trial) (float64, bool) {
 			return t.LeaderlessMs, t.LeaderlessMs >= 0 && t.CommitUs >= 0
 		})
@@ -90,6 +96,7 @@ func (s *Trials) outageTable(kind string) *table.Table {
 				format.Count(sum.Failed), format.Count(sum.Unknown), format.Count(sum.Shed))
 		}
 	}
+
 	return t
 }
 

@@ -73,6 +73,7 @@ func (s *Trials) watchMedianAndWorst() {
 				own = len(trials)
 			}
 		}
+
 		if worst != nil {
 			worst.rank = "the longest outage"
 			worst.n = all
@@ -123,10 +124,12 @@ func (s *Trials) alignKind(kind string) {
 			offered = max(offered, a.Steady.OfferedPerS)
 		}
 	}
+
 	shown := worst * 1.75
 	if kindOf(kind).Lasts() {
 		shown = s.lasted(kind) + afterHealing
 	}
+
 	after := int64(math.Ceil(shown/500)) * 500_000
 	after = min(max(min(after, s.untilNext(kind)), afterFaultMin), afterFaultMax)
 	bin := int64(10_000)
@@ -135,6 +138,7 @@ func (s *Trials) alignKind(kind string) {
 			bin = wider
 		}
 	}
+
 	for _, a := range s.Arms {
 		if len(a.Trials[kind]) > 0 {
 			s.aligned[a][kind] = newAlignedTrials(a.Trials[kind], bin, after)
@@ -181,11 +185,13 @@ func newAlignedTrials(trials []result.Trial, bin, after int64) *alignedTrials {
 			})
 		}
 	}
+
 	slices.SortFunc(e.windows, func(a, b model.Window) int { return int(a.From - b.From) })
 	e.acked = make([][]float64, len(e.windows))
 	for i := range e.acked {
 		e.acked[i] = make([]float64, e.bins)
 	}
+
 	e.responses = make([][]float64, e.bins)
 	return e
 }

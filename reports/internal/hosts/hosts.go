@@ -41,6 +41,7 @@ func Of(m *result.Manifest) Hosts {
 			h.Clients = &clients
 		}
 	}
+
 	h.named = strings.NewReplacer(logins...)
 	for _, host := range m.Hosts {
 		if host.Node == 0 {
@@ -56,6 +57,7 @@ func Of(m *result.Manifest) Hosts {
 		host.Name = Name(host.Name)
 		h.All = append(h.All, host)
 	}
+
 	h.Machines = max(1, len(names))
 	return h
 }

@@ -15,6 +15,7 @@ func (h *Hosts) Table() *table.Table {
 	if len(h.All) == 0 {
 		return t
 	}
+
 	var own []trait
 	var same []string
 	for _, trait := range traits() {
@@ -25,6 +26,7 @@ func (h *Hosts) Table() *table.Table {
 			same = append(same, trait.name+" "+trait.of(&h.All[0]))
 		}
 	}
+
 	for _, name := range []string{"fsync p50", "round trip p50", "clock within"} {
 		t.Columns = append(t.Columns, table.Column{Name: name})
 	}
@@ -32,6 +34,7 @@ func (h *Hosts) Table() *table.Table {
 	if len(same) > 0 {
 		t.Caption += " All have: " + strings.Join(same, "; ") + "."
 	}
+
 	for i := range h.All {
 		host := &h.All[i]
 		cells := []table.Cell{table.Of(fmt.Sprint(host.Node)), table.Of(host.Name)}

@@ -123,10 +123,12 @@ func Differences(was, now *Hosts) []Difference {
 	if len(was.All) != len(now.All) || was.Machines != now.Machines {
 		return []Difference{{What: "nodes on", Was: was.count(), Now: now.count()}}
 	}
+
 	var all []Difference
 	if len(was.Shared) != len(now.Shared) {
 		all = append(all, Difference{What: "load generator", Was: was.generatorPlacement(), Now: now.generatorPlacement()})
 	}
+
 	for _, t := range traits() {
 		if len(was.All) > 0 && was.alike(t) && now.alike(t) {
 			all = append(all, t.differ("the hosts'", &was.All[0], &now.All[0])...)
@@ -136,6 +138,7 @@ func Differences(was, now *Hosts) []Difference {
 			all = append(all, t.differ(fmt.Sprintf("node %d's", was.All[i].Node), &was.All[i], &now.All[i])...)
 		}
 	}
+
 	for _, t := range traits() {
 		if t.network && was.Clients != nil && now.Clients != nil {
 			all = append(all, t.differ("the load generator's", was.Clients, now.Clients)...)
@@ -184,5 +187,6 @@ func (h *Hosts) Conditions() string {
 		}
 		parts = append(parts, t.name+" "+strings.Join(each, " / "))
 	}
+
 	return strings.Join(parts, ", ")
 }

@@ -53,10 +53,12 @@ func Present(blocks ...page.Block) (kept []page.Block) {
 			block = b
 			present = len(b.Blocks) > 0
 		}
+
 		if present {
 			kept = append(kept, block)
 		}
 	}
+
 	return kept
 }
 
@@ -74,6 +76,7 @@ func tidy(s *model.Study, section page.Section) page.Section {
 			section.Blocks[i] = page.Table{Table: short}
 		}
 	}
+
 	all := section.Sections
 	section.Sections = nil
 	for _, sub := range all {

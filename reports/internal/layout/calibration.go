@@ -53,10 +53,12 @@ func calibration(s *model.Study) []page.Block {
 		if a.Steady == nil || a.Steady.ResponseUs.P50 == nil || a.FloorUs == nil || a.Overloaded {
 			continue
 		}
+
 		q, ratio := a.Steady.ResponseUs, format.Missing()
 		if reads, _ := model.Flatten(a.Config)["load.read_share"].(float64); reads < .5 && *a.FloorUs > 0 {
 			ratio = table.Of("×" + format.Significant(*q.P50 / *a.FloorUs))
 		}
+
 		a.Row(minimum, format.P50(q), table.Time(*a.FloorUs), ratio)
 		rows = append(rows, plot.CalibrationRow{Label: "estimated minimum, " + a.Label, P50: *a.FloorUs, P99: math.NaN()},
 			plot.CalibrationRow{

@@ -44,10 +44,12 @@ func Conditions(s *model.Study, c Chapter) []page.Fact {
 	if c.Conditions != nil {
 		return c.Conditions
 	}
+
 	injected, some := model.Injected(s.Arms)
 	if len(some) > 0 {
 		injected = append(injected, "in some arms: "+strings.Join(some, ", "))
 	}
+
 	var cluster, durable, safety string
 	if !c.NoCluster {
 		cluster, durable, safety = clusterText(s), durability(s), safetyChecks(s)
@@ -55,6 +57,7 @@ func Conditions(s *model.Study, c Chapter) []page.Fact {
 	if safety != "" && safety != notChecked && !c.Pinned {
 		safety += "; " + blindSpots(s)
 	}
+
 	return slices.DeleteFunc(append([]page.Fact{
 		{Name: "Cluster", Value: cluster}, {Name: "Placement", Value: placement(s)},
 		{Name: "CPU quota", Value: cpuQuota(s.Manifest.Environment)}, {Name: "Nodes ran with", Value: nodeSurprises(s)},
@@ -90,6 +93,7 @@ func blindSpots(s *model.Study) string {
 	if all("load.read_share", "0") {
 		return "the load has no reads, so the check cannot see stale reads" + instead
 	}
+
 	text := "clients leave a node that fails, so the check is unlikely to see stale reads from a deposed leader"
 	if !slices.ContainsFunc(s.Manifest.Systems, func(o result.System) bool { return o.Routing != "leader" }) {
 		text = "clients follow the leader, so the check cannot see stale reads from a follower or a deposed leader"
@@ -119,6 +123,7 @@ func clusterText(s *model.Study) string {
 	if len(s.Manifest.Systems) > 0 {
 		return systemCluster(s)
 	}
+
 	if s.OfService() {
 		var programs []string
 		for _, server := range s.Manifest.Service {
@@ -126,6 +131,7 @@ func clusterText(s *model.Study) string {
 		}
 		return strings.Join(format.Distinct(append([]string{format.Plural(len(programs), "server")}, programs...)...), ", ")
 	}
+
 	nodes := "%s nodes"
 	if s.Setting("nodes") == "1" {
 		nodes = "%s node"
@@ -151,6 +157,7 @@ func placement(s *model.Study) string {
 	case e.CPUs > 0 && !s.Hosts.Apart():
 		where = fmt.Sprintf("one %d-core host", e.CPUs)
 	}
+
 	how := map[string]string{"inproc": "one process", "netns": "separate network namespaces"}
 	if systems := s.Manifest.Systems; len(systems) > 0 {
 		if systems[0].Lab {
@@ -195,6 +202,7 @@ func nonDefault(s *model.Study) string {
 			parts = append(parts, part)
 		}
 	}
+
 	slices.Sort(parts)
 	return strings.Join(slices.Compact(parts), ", ")
 }
@@ -226,15 +234,18 @@ func notDurable(s *model.Study) (lines []string) {
 			arms[a.Durability] = append(arms[a.Durability], a.Label)
 		}
 	}
+
 	for _, class := range slices.Sorted(maps.Keys(arms)) {
 		if class != result.DurabilityFsync {
 			lines = append(lines, fmt.Sprintf("Durability class %s in %s: %s.", class, strings.Join(arms[class], ", "),
 				cmp.Or(promises[class], "its guarantees are unknown")))
 		}
 	}
+
 	if len(arms) > 1 {
 		lines = append(lines, "The arms have different durability classes, so their differences include the cost of syncing.")
 	}
+
 	const risk = " Synced data may not survive a power loss."
 	if storage := s.Calibration.Storage; !storage.Stable() {
 		lines = append(lines, "Storage: "+storage.Verdict+"."+risk)

@@ -17,10 +17,12 @@ func console(d page.Document, witnesses []string, tables []*table.Table) string 
 	for _, n := range d.Numbers {
 		numbers += format.Hang("  ", "    ", n.Name+": "+strings.ReplaceAll(n.Value, "*", ""))
 	}
+
 	for line := range strings.SplitSeq(strings.Join(witnesses, "\n"), "\n") {
 		text := strings.TrimLeft(line, " ")
 		evidence += format.Hang(line[:len(line)-len(text)], "    ", text)
 	}
+
 	for _, c := range d.Conditions {
 		conditions += format.Hang(fmt.Sprintf("  %-12s ", c.Name), strings.Repeat(" ", 15), c.Value)
 	}
@@ -29,12 +31,14 @@ func console(d page.Document, witnesses []string, tables []*table.Table) string 
 		parts = []string{format.Wrap("", d.Title, d.Lead), numbers}
 	}
 	parts = append(parts, format.Wrap("", d.Cautions...), evidence, format.Wrap("", d.Diagnosis), conditions)
+
 	for _, t := range tables {
 		if !t.Empty() {
 			name, _, _ := strings.Cut(t.Caption, ". ")
 			parts = append(parts, format.Wrap("", strings.TrimSuffix(name, ".")+":")+t.Fit("", format.ConsoleWidth))
 		}
 	}
+
 	if len(d.Warnings) > 0 {
 		parts = append(parts, "NOT DURABLE\n"+format.Wrap("  ", d.Warnings...))
 	}

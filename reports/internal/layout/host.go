@@ -54,6 +54,7 @@ func HostCautions(all ...*model.Study) (cautions []string) {
 		cautions = append(cautions, "The leader's place varied or was not as requested, which can explain differences "+
 			"between runs and arms. The scenario key leader fixes the place.")
 	}
+
 	if _, us := worstWarning(all, finding.GeneratorLate, "lag_us"); us > 0 {
 		cautions = append(cautions, "The load generator sent up to "+format.Time(us)+" late (p99). Latencies include "+
 			"that delay.")
@@ -91,6 +92,7 @@ func delayCautions(all []*model.Study) (cautions []string) {
 		}
 		cautions = append(cautions, text+". Latencies include these pauses.")
 	}
+
 	if _, ms := worstWarning(all, finding.DiskStalled, "max_ms"); ms > 0 {
 		cautions = append(cautions, "A disk of the host stalled for up to "+format.Time(1000*ms)+" during the measured time.")
 	}
@@ -102,6 +104,7 @@ func delayCautions(all []*model.Study) (cautions []string) {
 		cautions = append(cautions, "Late packets in the network lab added up to "+format.Time(us)+" to some latency "+
 			"quantiles, which are upper bounds. Validity lists them.")
 	}
+
 	return cautions
 }
 
@@ -125,6 +128,7 @@ func BusyCaution(all ...*model.Study) []string {
 			return a.Steady != nil && a.Steady.DisturbedS > 0 && !a.Steady.Disturbed
 		})
 	}
+
 	text := "The host was disturbed at times."
 	if busy > 0 {
 		text = "Other processes"
@@ -133,14 +137,17 @@ func BusyCaution(all ...*model.Study) []string {
 		}
 		text += fmt.Sprintf(" kept the host busy for %.0f%% of the measured time.", 100*busy/observed)
 	}
+
 	if omitted {
 		text += " Steady-state latencies omit that time, but ratios and stalls include it."
 	}
+
 	bounds = format.Distinct(bounds...)
 	if len(bounds) > 0 {
 		text += " Too little undisturbed time remained, so some or all " + format.Listed(bounds) +
 			" values are only bounds: an idle host may do better. Ratios remain valid."
 	}
+
 	both := divergences(all)
 	if busy == 0 && len(bounds) == 0 && both == "" {
 		return nil

@@ -84,6 +84,7 @@ func Open(s *model.Study, c Chapter, e *effects.Effects) (Opening, []page.Block)
 			o.Lead = own
 		}
 	}
+
 	o.Numbers = slices.DeleteFunc(append(slices.Clone(o.Numbers), LostWrites(s)),
 		func(n page.Number) bool { return n.Value == "" })
 	modeled, _ := model.ModeledLoss(s.Summary.Arms)
@@ -99,6 +100,7 @@ func New(s *model.Study, c Chapter) Report {
 	shown := min(len(o.Charts), chartsMax)
 	var r Report
 	r.Stamp, r.Reasons = Judge(s)
+
 	d := page.Document{
 		Kicker: "raftmark, a benchmark of Raft clusters · " + cmp.Or(s.Manifest.Name, "result") + " · " +
 			s.Manifest.Started.UTC().Format("2 January 2006"),
@@ -115,17 +117,20 @@ func New(s *model.Study, c Chapter) Report {
 		Verdict:      verdict(s, c, o),
 		TailCautions: TailCautions(s),
 	}
+
 	if r.Stamp != StampInvalid && r.Stamp != StampUnsafe { // an invalid or unsafe result has no diagnosis
 		d.Diagnosis = c.Diagnosis
 	}
 	if r.Stamp == StampInvalid || r.Stamp == StampUnsafe {
 		d.Stamp, d.Reasons, d.Verdict = r.Stamp, r.Reasons, format.Distinct(append(o.Cautions, safetyPassed(s))...)
 	}
+
 	evidence, lines := witnesses(s)
 	d.First = append(evidence, d.First...)
 	if !c.NoCluster {
 		d.Warnings = notDurable(s)
 	}
+
 	for _, section := range slices.Concat([]page.Section{
 		{ID: "headline", Title: "Headline", Blocks: append(Tables(c.Tables...), o.Charts[shown:]...)},
 		{ID: "effects", Title: "Effects", Blocks: append(effectCharts, e.Tables()...)},
@@ -144,12 +149,14 @@ func New(s *model.Study, c Chapter) Report {
 			d.Sections = append(d.Sections, section)
 		}
 	}
+
 	eachFigure(&d, func(f *page.Figure) {
 		f.Figure = f.Named(s.Calls.Names())
 		if len(d.Warnings) > 0 { // a chart may be copied without its page
 			f.Caption += " NOT DURABLE: " + strings.Join(d.Warnings, " ")
 		}
 	})
+
 	tables := slices.Clone(c.Tables)
 	if !c.Pinned || r.Stamp == StampInvalid {
 		tables = append(tables, errorsTable(s, "Most frequent errors", consoleErrorsMax))
@@ -157,6 +164,7 @@ func New(s *model.Study, c Chapter) Report {
 	if d.Stamp == "" {
 		r.Answer = printable(e.Summary())
 	}
+
 	r.Document, r.Headline = d, console(d, lines, tables)
 	if r.Answer != "" { // on the console, the answer has the stalls
 		r.Cautions = format.Distinct(append(r.Cautions, e.StallCaution())...)

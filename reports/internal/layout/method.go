@@ -29,6 +29,7 @@ func methodSection(s *model.Study, c Chapter) page.Section {
 			"not mean that there is no difference. An effect across all loads uses the geometric mean of each run's load "+
 			"points.", clockMethod(s))
 	}
+
 	items = append(items, "A quantile is an observed value. It needs enough samples for a finite 95% confidence "+
 		"interval: p90 needs 36, p95 72, p99 368 and p99.9 3688. Brackets hold the distribution-free 95% interval of a "+
 		"median, which needs 6 runs or trials.")
@@ -36,6 +37,7 @@ func methodSection(s *model.Study, c Chapter) page.Section {
 	for _, f := range Facts(s) {
 		facts = append(facts, f.Name+" "+f.Value)
 	}
+
 	return page.Section{
 		ID:    "method",
 		Title: "Method",
@@ -53,15 +55,18 @@ func clockMethod(s *model.Study) string {
 	if len(s.Hosts.All) == 0 {
 		return "All timestamps come from one monotonic clock that the processes share."
 	}
+
 	within := 0.0
 	when := "in all trials"
 	for i := range s.Trials {
 		within = max(within, float64(s.Trials[i].ClockBoundUs))
 	}
+
 	if within == 0 {
 		within = s.Hosts.ClockBoundUs()
 		when = "before the run"
 	}
+
 	return fmt.Sprintf("Client-side times, including outages, use only the load generator's monotonic clock. The offsets "+
 		"of the nodes' clocks were known to within %s %s.", table.Duration(within), when)
 }
@@ -73,10 +78,12 @@ func ReproduceSection(s *model.Study) page.Section {
 	if m.Commit != "" {
 		command = "git checkout " + m.Commit + "\n" + command
 	}
+
 	text := fmt.Sprintf("The seed (%d) fixes the arrivals, the keys and the timing of faults.", m.Seed)
 	if m.Dirty {
 		text += " The build had unrecorded local changes, so this run cannot be repeated exactly."
 	}
+
 	return page.Section{
 		ID:    "reproduce",
 		Title: "How to reproduce",
@@ -97,11 +104,13 @@ func EnvironmentSection(s *model.Study) page.Section {
 		t.Caption = "Host of the load generator, and software."
 		data = ""
 	}
+
 	nodes := nodeSettingsTable(s)
 	procs := "GOMAXPROCS"
 	if len(nodes.Rows) > 0 {
 		procs += " of the load generator"
 	}
+
 	for _, row := range [][2]string{
 		{"host", s.Hosts.ClientsName()},
 		{"processor", fmt.Sprintf("%s, %d CPUs, %s", cmp.Or(e.CPUModel, "unknown"), e.CPUs, e.Arch)},
@@ -118,6 +127,7 @@ func EnvironmentSection(s *model.Study) page.Section {
 			t.Add(table.Of(row[0]), table.Of(row[1]))
 		}
 	}
+
 	if quota := cpuQuota(e); quota != "" {
 		t.Add(table.Of("CPU quota"), table.Of(quota))
 	}
@@ -130,10 +140,12 @@ func EnvironmentSection(s *model.Study) page.Section {
 	if e.TimerSlackUs > 0 {
 		t.Add(table.Of("timer slack of the nodes"), table.Ofn("%d µs", e.TimerSlackUs))
 	}
+
 	servers := format.Table("The servers of the service.", 3, "node", "address", "program")
 	for _, server := range s.Manifest.Service {
 		servers.Add(table.Ofn("%d", server.Node), table.Of(server.Address), table.Of(cmp.Or(server.Program, "unknown")))
 	}
+
 	return page.Section{
 		ID:    "environment",
 		Title: "Environment",
@@ -237,6 +249,7 @@ func optionsText(s *model.Study) string {
 		}
 		shared = slices.DeleteFunc(shared, func(line string) bool { return !slices.Contains(all[i], line) })
 	}
+
 	lines := slices.Clone(shared)
 	for i, a := range s.Arms {
 		own := slices.DeleteFunc(all[i], func(line string) bool { return slices.Contains(shared, line) })
@@ -272,6 +285,7 @@ func filesSection(s *model.Study) page.Section {
 			}
 		}
 	}
+
 	links = append(links, page.Link{Href: MarkdownFile, Text: MarkdownFile, Note: "this report as Markdown"})
 	return page.Section{ID: "data", Title: "Data", Blocks: []page.Block{links}}
 }

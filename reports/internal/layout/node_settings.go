@@ -51,6 +51,7 @@ func nodeSettingsTable(s *model.Study) *table.Table {
 				where[value] = append(where[value], a.Label+nodesOf(group, len(a.NodeSettings)))
 			}
 		}
+
 		for _, value := range slices.Sorted(maps.Keys(where)) {
 			text := strings.Join(where[value], "; ")
 			if len(where) == 1 && !unreported {
@@ -59,6 +60,7 @@ func nodeSettingsTable(s *model.Study) *table.Table {
 			t.Add(table.Of(key), table.Of(value), table.Of(text))
 		}
 	}
+
 	return t
 }
 

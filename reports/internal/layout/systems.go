@@ -28,6 +28,7 @@ func ofSystems(s *model.Study, text func(result.System) string) string {
 			texts = append(texts, t)
 		}
 	}
+
 	if several {
 		return strings.Join(format.Distinct(texts...), "; ")
 	}

@@ -31,10 +31,12 @@ func Judge(s *model.Study) (stamp string, reasons []string) {
 			reasons = append(reasons, a.Label+": "+strings.Join(violations(a.Safety), "; ")+".")
 		}
 	}
+
 	unsafe := len(reasons) > 0 || s.Summary.Verdict == result.VerdictUnsafe
 	if len(reasons) == 0 && unsafe {
 		reasons = findings(s, result.SeverityUnsafe)
 	}
+
 	roundsKept := func(f result.Finding) bool { return f.Code == finding.RoundsKept }
 	if s.Manifest.Interrupted && !slices.ContainsFunc(s.Summary.Findings, roundsKept) {
 		reasons = append(reasons, "The run was interrupted, so the data are partial.")
@@ -45,6 +47,7 @@ func Judge(s *model.Study) (stamp string, reasons []string) {
 	if s.Summary.Verdict != result.VerdictOK {
 		reasons = append(reasons, findings(s, result.SeverityInvalid)...)
 	}
+
 	switch {
 	case unsafe:
 		return StampUnsafe, append(reasons, "A run that loses or corrupts data is not a latency result.")
@@ -84,6 +87,7 @@ func findings(s *model.Study, severities ...result.Severity) (lines []string) {
 		}
 		arms[text] = format.Distinct(append(arms[text], label)...)
 	}
+
 	for i, text := range lines {
 		if len(arms[text]) > 1 && len(arms[text]) == len(s.Arms) {
 			arms[text] = []string{"all arms"}
@@ -108,6 +112,7 @@ func overloads(s *model.Study) (lines []string) {
 			lines = append(lines, fmt.Sprintf("OVERLOADED: “%s” did not keep up with the offered load.", format.Arm(a.Label)))
 		}
 	}
+
 	if len(lines) > format.ListMax {
 		return []string{fmt.Sprintf("OVERLOADED: %d of %d arms did not keep up with the offered load. Their latencies are "+
 			"lower bounds. The headline table marks them.", len(lines), len(s.Arms))}
@@ -130,6 +135,7 @@ func violations(safety result.Safety) (parts []string) {
 	if safety.Logs == result.SafetyViolation {
 		parts = append(parts, "the nodes do not hold the same log or state")
 	}
+
 	return parts
 }
 
@@ -174,6 +180,7 @@ func safetyCautions(s *model.Study) (lines []string) {
 			lines = append(lines, "NOT DECIDED: whether all nodes hold the same log.")
 		}
 	}
+
 	if len(lines) == 0 && s.Summary.Verdict == result.VerdictUnsafe {
 		lines = append(lines, "UNSAFE: the benchmark gave this verdict, but recorded no loss or violation.")
 	}
@@ -304,14 +311,17 @@ func validitySection(s *model.Study, c Chapter) page.Section {
 			notes = append(notes, "The result has no `"+name+"`, so the parts that need it are omitted.")
 		}
 	}
+
 	notes, own := append(notes, c.Anomalies...), c.Limits
 	if c.Conditions == nil {
 		own = append(limits(s), own...)
 	}
+
 	safety := page.Block(page.Table{Table: safetyTable(s)})
 	if !c.NoCluster && len(Present(safety)) == 0 {
 		safety = page.Paragraph("This experiment ran no safety checks.")
 	}
+
 	return page.Section{
 		ID:    "validity",
 		Title: "Validity",
@@ -341,16 +351,20 @@ func limits(s *model.Study) (items []string) {
 		items = append(items, fmt.Sprintf("All nodes and the load generator share one host with %d CPUs, and the network "+
 			"is loopback or emulated. Compare ratios, not absolute times.", e.CPUs))
 	}
+
 	if s.Foreign() && !s.OfService() {
 		items = append(items, systemLimits(s)...)
 	}
+
 	steal := e.StealPercent
 	for _, host := range h.All {
 		steal = max(steal, host.Environment.StealPercent)
 	}
+
 	if steal > 1 && (steal < stealCaution || steal > e.StealPercent) { // HostCautions states heavy local steal
 		items = append(items, fmt.Sprintf("The hypervisor took up to %.1f%% of a host's CPU time during the run.", steal))
 	}
+
 	return append(items, "Confidence intervals cover the variation between the runs of this result, not between days or "+
 		"hosts. A maximum is the largest value observed, not an upper bound.")
 }

@@ -20,17 +20,20 @@ func witnesses(s *model.Study) (blocks []page.Block, texts []string) {
 		if w == nil || len(w.Ops) == 0 {
 			continue
 		}
+
 		name, title := "witness-"+format.Slug(a.Name)+a.Suffix, fmt.Sprintf("Witness from run %d", w.Run)
 		if len(s.Arms) > 1 {
 			title += " of " + a.Label
 		}
 		title += ": " + witness.Claim(w)
+
 		lines := witness.Lines(w)
 		texts = append(texts, title+"\n  "+strings.Join(lines, "\n  "))
 		if w.Kind == result.WitnessPipeline { // the commands overlap, so a chart of their times shows nothing
 			blocks = append(blocks, page.Paragraph(title+"."), page.Code(strings.Join(lines, "\n")))
 			continue
 		}
+
 		data := chart.NewData(strings.Join(lines, ". ")+".", "event", "sent_us", "done_us")
 		data.Page = witness.Porcupine(w)
 		rows := witnessRows(w, data)
@@ -40,6 +43,7 @@ func witnesses(s *model.Study) (blocks []page.Block, texts []string) {
 			How: "An operation takes effect at one instant of its bar. An unconfirmed write may take effect at any " +
 				"time after it was sent, or never. The operations that are not shown cannot explain these replies.",
 		})
+
 		if data.Page != nil {
 			blocks = append(blocks, page.Links{{
 				Href: figuresDir + "/" + name + ".html",
@@ -48,6 +52,7 @@ func witnesses(s *model.Study) (blocks []page.Block, texts []string) {
 			}})
 		}
 	}
+
 	return blocks, texts
 }
 
@@ -59,6 +64,7 @@ func witnessRows(w *result.Witness, data *chart.Data) chart.Rows {
 		from, to int64
 		style    chart.Style
 	}
+
 	var events []event
 	for _, op := range w.Ops {
 		style := chart.Style{Label: "write", Tint: chart.Blue, Box: true}
@@ -70,15 +76,18 @@ func witnessRows(w *result.Witness, data *chart.Data) chart.Rows {
 		}
 		events = append(events, event{witness.Op(w, op), op.SentUs, op.DoneUs, style})
 	}
+
 	for _, f := range w.Faults {
 		events = append(events,
 			event{witness.Fault(f), f.FromUs, f.ToUs, chart.Style{Label: "fault", Tint: chart.Rule, Box: true}})
 	}
+
 	slices.SortStableFunc(events, func(a, b event) int { return int(a.from - b.from) })
 	var times []int64
 	for _, e := range events {
 		times = append(times, e.from, e.to)
 	}
+
 	times = slices.Compact(slices.Sorted(slices.Values(times)))
 	at := func(us int64) float64 { i, _ := slices.BinarySearch(times, us); return float64(i) }
 	rows := chart.Rows{
@@ -89,6 +98,7 @@ func witnessRows(w *result.Witness, data *chart.Data) chart.Rows {
 		Above:   true,
 		Striped: true,
 	}
+
 	for _, e := range events {
 		lane := chart.Lane{}
 		lane.AddRange(e.style, at(e.from), at(e.to))

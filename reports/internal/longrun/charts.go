@@ -85,6 +85,7 @@ func latencyFigure(arms []arm) page.Block {
 		Y:      chart.Axis{Label: "response time (log)", Unit: chart.Microseconds, Log: true},
 		Height: 200,
 	}
+
 	for _, a := range arms {
 		columns := a.columns(len(arms))
 		p := chart.Panel{Title: a.title(arms), Strips: strips(a, columns, scale)}
@@ -101,8 +102,10 @@ func latencyFigure(arms []arm) page.Block {
 			p.Series = append(p.Series,
 				scale.line(band.style, columns, func(c column) float64 { return series.Merge(c).Quantile(band.q) }))
 		}
+
 		l.Panels = append(l.Panels, p)
 	}
+
 	return page.Figure{
 		Figure: l.Figure("long-run-latency", "Response time over the whole load, and what the cluster was doing",
 			"Percentiles of the response time over time.", "percentile", "time"),
@@ -134,15 +137,18 @@ func strips(a arm, columns []column, scale timeScale) (all []chart.Strip) {
 		if total := busyShare(a.intervals, row.kind); !event {
 			strip.Label += fmt.Sprintf(" (%.2f%% of a node's time)", 100*total)
 		}
+
 		for _, c := range columns {
 			share := busyShare(c, row.kind)
 			if share == 0 {
 				continue
 			}
+
 			alpha := min(1, .25+.25*math.Floor(4*math.Sqrt(share)))
 			if event {
 				alpha = 1
 			}
+
 			from, to := scale.span(c)
 			if n := len(strip.Segments); n > 0 && strip.Segments[n-1].To == from &&
 				strip.Segments[n-1].Fill == row.tint.Alpha(alpha) {
@@ -151,8 +157,10 @@ func strips(a arm, columns []column, scale timeScale) (all []chart.Strip) {
 			}
 			strip.Segments = append(strip.Segments, chart.Segment{From: from, To: to, Fill: row.tint.Alpha(alpha)})
 		}
+
 		all = append(all, strip)
 	}
+
 	return all
 }
 
@@ -170,6 +178,7 @@ func busyShare(intervals []series.Interval, kind series.Kind) float64 {
 			}
 		}
 	}
+
 	delete(nodes, 0)
 	if busy == 0 {
 		return 0
@@ -183,6 +192,7 @@ func resourceFigure(arms []arm) page.Block {
 	for _, label := range []string{"throughput (ops/s)", "resident memory (MiB)", "disk space (MiB)"} {
 		charts = append(charts, chart.Lines{X: scale.axis, Y: chart.Axis{Label: label, Unit: chart.Count}, Height: 120})
 	}
+
 	d := chart.NewData("Throughput, and each node's memory and disk space over time.", "arm", "quantity", "series",
 		"time", "value")
 	for _, a := range arms {
@@ -199,10 +209,12 @@ func resourceFigure(arms []arm) page.Block {
 			}
 		}
 	}
+
 	charts = slices.DeleteFunc(charts, func(l chart.Lines) bool { return len(l.Panels) == 0 })
 	for i := range charts[1:] {
 		charts[i].X.Label = ""
 	}
+
 	return page.Figure{
 		Figure: d.Figure("long-run-resources", "Throughput, memory and disk space over the whole load", func(s *chart.Sheet) {
 			for _, l := range charts {
@@ -222,6 +234,7 @@ func resources(a arm, columns []column, scale timeScale) (lines [3][]chart.Serie
 		scale.line(chart.Style{Label: "failed, unknown or shed", Tint: chart.Danger, Width: 1}, columns,
 			func(c column) float64 { t := series.Merge(c); return t.PerS(t.NotOK) }),
 	}
+
 	for k, id := range series.NodeIDs(a.intervals) {
 		style := chart.Style{Label: fmt.Sprintf("node %d", id), Tint: chart.SeriesTint(k), Dash: chart.SeriesDash(k)}
 		for i, bytes := range []func(series.Node) int64{
@@ -236,5 +249,6 @@ func resources(a arm, columns []column, scale timeScale) (lines [3][]chart.Serie
 			}))
 		}
 	}
+
 	return lines
 }

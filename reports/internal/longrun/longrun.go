@@ -29,6 +29,7 @@ func Add(s *model.Study, c *layout.Chapter) error {
 	if err != nil {
 		return err
 	}
+
 	var arms []arm
 	leads := s.Manifest.Interrupted
 	for i, intervals := range all {
@@ -39,9 +40,11 @@ func Add(s *model.Study, c *layout.Chapter) error {
 		arms = append(arms, arm{s.Arms[i], intervals, longest, series.TrendsOf(longest, .5, .99)})
 		leads = leads || series.Merge(longest).Us >= (series.LongRun-time.Second).Microseconds()
 	}
+
 	if len(arms) == 0 {
 		return nil
 	}
+
 	section := page.Section{ID: "over-time", Title: "Over time"}
 	charts, whole := []page.Block{latencyFigure(arms), resourceFigure(arms)}, wholeTable(arms)
 	if leads {
@@ -57,6 +60,7 @@ func Add(s *model.Study, c *layout.Chapter) error {
 	} else {
 		charts = append(layout.Tables(whole), charts...)
 	}
+
 	section.Blocks = append(charts, layout.Tables(trendTable(arms), worstTable(arms, false), worstTable(arms, true))...)
 	if leads {
 		c.Sections = slices.Insert(c.Sections, 0, section)
@@ -101,12 +105,14 @@ func (a arm) unacknowledged() string {
 	if notOK == 0 {
 		return ""
 	}
+
 	var unknown int64
 	for _, trials := range a.Trials {
 		for i := range trials {
 			unknown += trials[i].Unknown
 		}
 	}
+
 	outcome := "failed, had an unknown outcome or were shed"
 	if unknown == notOK {
 		outcome = "had an unknown outcome during the faults"

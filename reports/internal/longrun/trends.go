@@ -46,9 +46,11 @@ func trendSentence(all series.Trends) string {
 			none = append(none, t.name)
 		}
 	}
+
 	if len(changes) > 0 {
 		sentences = append(sentences, "Outside of faults, "+format.Listed(changes)+".")
 	}
+
 	memory := slices.DeleteFunc(memoryTrends(all), func(t namedTrend) bool { return t.Direction == 0 })
 	if len(memory) > 0 {
 		t := slices.MaxFunc(memory, func(a, b namedTrend) int {
@@ -58,6 +60,7 @@ func trendSentence(all series.Trends) string {
 	} else if len(all.Memory) > 0 {
 		none = append(none, "the nodes' memory")
 	}
+
 	if len(none) > 0 {
 		sentences = append(sentences, "No trend or step was detected in "+strings.Join(none, " or ")+".")
 	}
@@ -86,6 +89,7 @@ func trendTable(arms []arm) *table.Table {
 		"up to %.0f min, are ignored, because caches fill.",
 		series.Blocks, 100*series.ChangeMin, 100*series.FillShare, series.FillTimeMax.Minutes()), 4,
 		"arm", "quantity", "trend", "period", "first block", "last block")
+
 	for _, a := range arms {
 		for _, n := range append(latencyTrends(a.trends), memoryTrends(a.trends)...) {
 			trend := n.verb()
@@ -98,5 +102,6 @@ func trendTable(arms []arm) *table.Table {
 			})
 		}
 	}
+
 	return t
 }

@@ -25,6 +25,7 @@ func worstTable(arms []arm, faults bool) *table.Table {
 	if faults {
 		caption = "Worst intervals during faults"
 	}
+
 	t := format.Table(caption, 3, "arm", "at", "coincided with", "slowest", "p99", "not ok")
 	for _, a := range arms {
 		for _, stall := range series.Worst(a.intervals, worstMax, faults) {
@@ -35,6 +36,7 @@ func worstTable(arms []arm, faults bool) *table.Table {
 			})
 		}
 	}
+
 	return t
 }
 
@@ -58,6 +60,7 @@ func coincided(stall series.Stall) string {
 		slices.Sort(nodes)
 		phrases = append(phrases, phrase(first, nodes))
 	}
+
 	if stall.SlowestLagUs >= least {
 		phrases = append(phrases, "send lag ("+format.Duration(float64(stall.SlowestLagUs))+")")
 	}
@@ -71,6 +74,7 @@ func phrase(a series.Activity, nodes []string) string {
 		series.HostBusy:   "other processes",
 		series.Collection: "the benchmark reading its records",
 	}[a.Kind], strings.ReplaceAll(string(a.Kind), "-", " "))
+
 	switch {
 	case a.Kind == series.Fault:
 		return name
@@ -81,5 +85,6 @@ func phrase(a series.Activity, nodes []string) string {
 	case len(nodes) > 1:
 		name += " on nodes " + format.Listed(nodes)
 	}
+
 	return fmt.Sprintf("%s (%s)", name, format.Duration(float64(a.BusyUs)))
 }

@@ -50,6 +50,7 @@ func (a *Arm) Injected() []string {
 	if ms := 2 * duration(a.Config, "link.delay"); ms > 0 {
 		phrases = append(phrases, delay(ms, "round trip"))
 	}
+
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
 		value := settings[key]
 		share, _ := strconv.ParseFloat(value, 64)
@@ -67,6 +68,7 @@ func (a *Arm) Injected() []string {
 			phrases = append(phrases, label.Axis(key)+" "+value)
 		}
 	}
+
 	return phrases
 }
 

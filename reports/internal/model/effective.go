@@ -72,5 +72,6 @@ func valueText(value any) string {
 		}
 		return "{" + strings.Join(parts, ", ") + "}"
 	}
+
 	return fmt.Sprint(value)
 }

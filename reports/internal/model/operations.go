@@ -18,6 +18,7 @@ func (s *Study) EachOp(takers ...taker) error {
 	for _, a := range s.Arms {
 		byName[a.Name] = a
 	}
+
 	for op, err := range s.Ops() {
 		if err != nil {
 			return err

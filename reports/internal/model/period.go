@@ -21,6 +21,7 @@ func (s *Study) SteadyPeriod() string {
 			long = long || a.Spans[len(a.Spans)-1].To/runs >= series.LongRun.Microseconds()
 		}
 	}
+
 	switch {
 	case !long:
 		return "without faults"

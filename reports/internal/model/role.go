@@ -24,6 +24,7 @@ func RoleOf(key string) Role {
 			return key == section || strings.HasPrefix(key, section+".")
 		})
 	}
+
 	switch {
 	case in("name description seed runs budget precision interleave axes require_stable"),
 		in("open.tail_max exchange.heartbeat_max load.allow_misses"):
@@ -40,5 +41,6 @@ func RoleOf(key string) Role {
 		in("trial saturation exchange stops closed.proposers closed.payload closed.payloads"):
 		return UnderTest
 	}
+
 	return Condition
 }

@@ -20,6 +20,7 @@ func (s *Study) labelHints() {
 	if !slices.ContainsFunc(s.Arms, func(a *Arm) bool { return a.System() != s.Arms[0].System() }) {
 		return // all arms run the same system
 	}
+
 	for _, a := range s.Arms {
 		system := a.System()
 		if system == "" {
@@ -34,13 +35,16 @@ func (s *Study) labelHints() {
 		}
 		taken[system], labels[a.Name] = true, system
 	}
+
 	if !some {
 		return
 	}
+
 	for _, a := range s.Arms {
 		a.Label = labels[a.Name]
 		s.Calls.Rename(a.Name, a.Label)
 	}
+
 	s.Calls.Axis = "system"
 	hinted := s.Arms[slices.IndexFunc(s.Arms, Hints)]
 	if plain := s.Default(hinted); plain != nil {
@@ -58,14 +62,17 @@ func (s *Study) omitSharedSystem() {
 			own = append(own, a)
 		}
 	}
+
 	if len(own) < 2 || len(own) == len(s.Arms) {
 		return
 	}
+
 	for _, a := range own {
 		if a.System() != own[0].System() || !strings.HasSuffix(a.Label, ", "+a.System()) {
 			return
 		}
 	}
+
 	for _, a := range own {
 		a.Label = strings.TrimSuffix(a.Label, ", "+a.System())
 		s.Calls.Rename(a.Name, a.Label)
@@ -134,6 +141,7 @@ func duration(options map[string]any, names ...string) float64 {
 			}
 		}
 	}
+
 	return 0
 }
 

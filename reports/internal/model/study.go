@@ -68,6 +68,7 @@ func New(r *result.Result) *Study {
 	for i := range r.Summary.Arms {
 		names = append(names, r.Summary.Arms[i].Name)
 	}
+
 	s.Calls = label.Of(names)
 	for _, arm := range r.Summary.Arms {
 		a := &Arm{Arm: arm, Label: s.Calls.Of(arm.Name), Trials: map[string][]result.Trial{}}
@@ -80,6 +81,7 @@ func New(r *result.Result) *Study {
 			}
 		}
 	}
+
 	s.labelHints()
 	s.omitSharedSystem()
 	for _, a := range s.Arms {
@@ -88,6 +90,7 @@ func New(r *result.Result) *Study {
 			s.Calls.Rename(a.Name, a.Label)
 		}
 	}
+
 	s.distinguishSlugs()
 	for _, t := range r.Trials {
 		a := byName[t.Arm]
@@ -96,6 +99,7 @@ func New(r *result.Result) *Study {
 			s.Kinds = append(s.Kinds, t.Kind)
 		}
 	}
+
 	for _, a := range s.Arms {
 		a.Censored = map[string][]result.Trial{}
 		for kind, trials := range a.Trials {
@@ -105,6 +109,7 @@ func New(r *result.Result) *Study {
 			}
 		}
 	}
+
 	for _, b := range r.Timeline {
 		byName[b.Arm].addBin(b)
 	}
@@ -169,6 +174,7 @@ func (s *Study) Lanes(a *Arm) []plot.Lane {
 			lanes[n-1].ToS = min(lanes[n-1].ToS, float64(at)/1e6)
 		}
 	}
+
 	for _, e := range s.Events {
 		if e.Arm != a.Name {
 			continue
@@ -179,6 +185,7 @@ func (s *Study) Lanes(a *Arm) []plot.Lane {
 		if e.Kind != result.EventLeader {
 			continue
 		}
+
 		end(e.TimeUs)
 		to := e.TimeUs
 		if i, ok := Find(a.Spans, e.TimeUs); ok {
@@ -186,12 +193,14 @@ func (s *Study) Lanes(a *Arm) []plot.Lane {
 		} else if i < len(a.Spans) {
 			to = a.Spans[i].To
 		}
+
 		lanes = append(lanes, plot.Lane{
 			Span: plot.Span{FromS: float64(e.TimeUs) / 1e6, ToS: float64(to) / 1e6},
 			Node: e.Node,
 			Term: e.Term,
 		})
 	}
+
 	return slices.DeleteFunc(lanes, func(l plot.Lane) bool { return l.ToS <= l.FromS })
 }
 

@@ -82,6 +82,7 @@ func (s *Study) Number(name string, v Values) page.Number {
 		join = " to "
 		labelled = max(len(least.Label), len(most.Label)) <= labelMax
 	}
+
 	var parts []string
 	for _, value := range v {
 		part, label := "*"+value.Text+"*", strings.ReplaceAll(value.Label, "*", "∗") // "*" is reserved for emphasis
@@ -92,6 +93,7 @@ func (s *Study) Number(name string, v Values) page.Number {
 		}
 		parts = append(parts, part)
 	}
+
 	return page.Number{Name: name, Value: strings.Join(parts, join)}
 }
 

@@ -39,6 +39,7 @@ func (m Matrix) Write(dir string) error {
 		}
 		names = longer
 	}
+
 	summary, random := result.Summary{Verdict: result.VerdictOK}, rand.New(rand.NewPCG(1, 2))
 	for _, name := range slices.DeleteFunc(names, func(name string) bool { return name == m.Without }) {
 		arm := m.arm(name, random)
@@ -50,10 +51,12 @@ func (m Matrix) Write(dir string) error {
 		}
 		summary.Arms = append(summary.Arms, arm)
 	}
+
 	w, err := result.Create(dir)
 	if err != nil {
 		return err
 	}
+
 	manifest := result.Manifest{
 		Name:        "matrix",
 		Started:     time.Date(2026, 2, 3, 4, 5, 6, 0, time.UTC),
@@ -77,11 +80,13 @@ func (m Matrix) arm(name string, random *rand.Rand) result.Arm {
 			"link":    map[string]any{"delay": "5ms"},
 		},
 	}
+
 	capacities := [4]float64{2520, 2500, 1760, 84} // both, pipelining only, batching only, neither
 	if has("rtt=0") {
 		capacities = [4]float64{30_000, 12_000, 24_000, 3000}
 		delete(arm.Config, "link")
 	}
+
 	i := 0
 	if has("batching=off", "message_entries_max=1") {
 		i++
@@ -89,6 +94,7 @@ func (m Matrix) arm(name string, random *rand.Rand) result.Arm {
 	if has("pipelining=off", "inflight_messages_max=1") {
 		i += 2
 	}
+
 	for run := range m.Runs {
 		rate := capacities[i] * math.Exp(cmp.Or(m.Noise, .01)*random.NormFloat64())
 		us := 32e6 / rate
@@ -104,14 +110,17 @@ func (m Matrix) arm(name string, random *rand.Rand) result.Arm {
 			arm.ClosedRuns = append(arm.ClosedRuns, arm.Closed)
 			continue
 		}
+
 		q := result.Quantiles{N: 1000, Min: &us, P50: &us, P99: new(2 * us), Max: new(3 * us)}
 		if rate < m.Offered {
 			q.P50, q.P99, q.Max = new(5e6), new(5e6), new(5e6) // the clients' timeout
 			arm.Validity = []string{fmt.Sprintf("achieved %.1f/s of %.1f/s offered: below 99 %%", rate, m.Offered)}
 		}
+
 		arm.Steady = &result.Steady{DurationS: 1, OfferedPerS: m.Offered, AchievedPerS: min(rate, m.Offered), ResponseUs: q}
 		arm.SteadyRuns = append(arm.SteadyRuns,
 			result.SteadyRun{Run: run + 1, OfferedPerS: m.Offered, AchievedPerS: arm.Steady.AchievedPerS, ResponseUs: q})
 	}
+
 	return arm
 }

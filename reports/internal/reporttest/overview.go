@@ -40,6 +40,7 @@ func (o Overview) Write(dir string) error {
 	standard.Verdict = o.Standard
 	loaded.Arms = []string{"transport=tcp"}
 	loaded.Amend = o.Loaded
+
 	matrix := Matrix{Axes: []string{"batching=off,on", "pipelining=off,on", "rtt=0,10ms"}, Runs: 3}
 	var errs []error
 	if !o.Released {
@@ -52,6 +53,7 @@ func (o Overview) Write(dir string) error {
 		capacity := Matrix{Axes: []string{"transport=tcp,tls,quic"}, Runs: 5, Noise: .01, Edit: o.throughClientPort}
 		errs = append(errs, resulttest.Write(part(overview.Latency), latency), capacity.Write(part(overview.Capacity)))
 	}
+
 	if o.Compared {
 		index.Compared = "transport"
 		index.Omitted = map[string]string{}
@@ -60,6 +62,7 @@ func (o Overview) Write(dir string) error {
 		}
 		return errors.Join(append(errs, index.Write(dir))...)
 	}
+
 	return errors.Join(append(errs,
 		resulttest.Write(part(overview.Standard), standard), resulttest.WriteSaturation(part(overview.Throughput), o.Search),
 		matrix.Write(part(overview.Batching)), resulttest.Write(part(overview.Loaded), loaded), index.Write(dir),
@@ -107,6 +110,7 @@ func (o Overview) setLatencies(s *result.Summary, _ *[]result.Trial) {
 			Max:  new(6 * p50),
 		}
 	}
+
 	for i := range s.Arms {
 		a := &s.Arms[i]
 		us := 800.0
@@ -115,6 +119,7 @@ func (o Overview) setLatencies(s *result.Summary, _ *[]result.Trial) {
 			a.Wire.Bytes = 900
 			us *= cmp.Or(o.QUIC, 1.25)
 		}
+
 		a.StagesUs["answered"], a.Steady.CommitUs = quantiles(us), quantiles(us)
 		a.Steady.ResponseUs, a.Steady.WriteResponseUs = quantiles(1.4*us), quantiles(1.5*us)
 		a.Steady.ReadResponseUs = quantiles(us / 2)
@@ -131,6 +136,7 @@ func (o Overview) setLatencies(s *result.Summary, _ *[]result.Trial) {
 				ReadResponseUs:  quantiles(us / 2),
 			})
 		}
+
 		if o.Latency != nil {
 			o.Latency(a)
 		}

@@ -17,10 +17,12 @@ func ReleasedPart(t *testing.T, release, part string) *result.Result {
 		t.Fatal(err)
 	}
 	dir = filepath.Join(dir, overview.Name)
+
 	index, err := overview.Read(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := result.Open(filepath.Join(dir, index.Parts[part]))
 	if err != nil {
 		t.Fatal(err)

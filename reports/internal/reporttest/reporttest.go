@@ -73,6 +73,7 @@ func Golden(t *testing.T, update bool, name, got string) {
 			t.Fatal(err)
 		}
 	}
+
 	if want := Read(t, path); got != want {
 		t.Errorf("%s differs from what was rendered; look at it, and run with -update if it is right", name)
 		for i, line := range strings.Split(got, "\n") {
@@ -119,6 +120,7 @@ func Accessible(t *testing.T, html string) {
 		}
 		before = h[1]
 	}
+
 	ids := map[string]bool{}
 	for _, id := range idOf.FindAllStringSubmatch(html, -1) {
 		if ids[id[1]] {
@@ -126,20 +128,24 @@ func Accessible(t *testing.T, html string) {
 		}
 		ids[id[1]] = true
 	}
+
 	for _, to := range target.FindAllStringSubmatch(html, -1) {
 		if !ids[to[1]] {
 			t.Errorf("nothing has the id %s", to[1])
 		}
 	}
+
 	figures := figure.FindAllString(html, -1)
 	if len(figures) < 3 {
 		t.Errorf("got %d drawings, want at least 3", len(figures))
 	}
+
 	for _, svg := range figures {
 		if !strings.Contains(svg, `role="`) || !strings.Contains(svg, `aria-label="`) {
 			t.Errorf("no description: %s", svg)
 		}
 	}
+
 	if !strings.Contains(html, `<html lang="en">`) || strings.Count(html, "<h1") != 1 {
 		t.Error("want a language and one h1")
 	}

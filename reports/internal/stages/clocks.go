@@ -48,6 +48,7 @@ func groupsOf(s *model.Study, a *model.Arm) []result.StageGroup {
 	if !offsetMayExceedDelay(s) {
 		return groups
 	}
+
 	for i := range groups {
 		parts := slices.Clone(groups[i].Parts)
 		to := slices.IndexFunc(parts, func(p result.StagePart) bool { return p.Name == result.PartToFollower })
@@ -58,6 +59,7 @@ func groupsOf(s *model.Study, a *model.Arm) []result.StageGroup {
 		parts[to] = result.StagePart{Name: partNetwork, MeanUs: parts[to].MeanUs + parts[back].MeanUs}
 		groups[i].Parts = slices.Delete(parts, back, back+1)
 	}
+
 	return groups
 }
 
@@ -73,9 +75,11 @@ func clockLimits(s *model.Study) string {
 			steps += c.Steps
 		}
 	}
+
 	if steps == 0 {
 		return ""
 	}
+
 	text := fmt.Sprintf("All nodes read one clock, with an error of at most %.2f µs.", worst)
 	if len(s.Hosts.All) > 0 {
 		text = "The hosts' clocks may be apart by up to " + table.Duration(worst) + ", which affects one-way times only."

@@ -39,6 +39,7 @@ func partOf(name string) (title, meaning string) {
 	if !ok {
 		return name, ""
 	}
+
 	return p[0], p[1]
 }
 
@@ -53,11 +54,13 @@ func Section(s *model.Study) page.Section {
 	if cumulative.Empty() {
 		return page.Section{}
 	}
+
 	meanings := format.Table("Definitions of the stages.", 2, "stage", "meaning")
 	for _, name := range partNames(s) {
 		title, meaning := partOf(name)
 		meanings.Add(table.Of(title), table.Of(meaning))
 	}
+
 	return page.Section{
 		ID:    ID,
 		Title: "Latency breakdown",
@@ -77,6 +80,7 @@ func groupTable(s *model.Study) *table.Table {
 			groups = format.Distinct(append(groups, g.Group)...)
 		}
 	}
+
 	t := s.Table("Mean time per stage, by the percentile of the write within its run.", 1,
 		append([]string{"stage"}, groups...)...)
 	for _, a := range s.Arms {
@@ -92,13 +96,16 @@ func groupTable(s *model.Study) *table.Table {
 				a.Row(t, append([]table.Cell{table.Of(title)}, cells...)...)
 			}
 		}
+
 		for i, name := range partNames(s) {
 			title, _ := partOf(name)
 			row(title, i+1, func(g result.StageGroup) float64 { return g.Parts[i].MeanUs })
 		}
+
 		row("sum", 1, sumOfParts)
 		row("unexplained", 1, residual)
 	}
+
 	return t
 }
 
@@ -119,6 +126,7 @@ func batchTable(s *model.Study) *table.Table {
 			}
 		}
 	}
+
 	return t
 }
 
@@ -139,6 +147,7 @@ func waterfall(s *model.Study) page.Block {
 			arms = append(arms, arm)
 		}
 	}
+
 	return page.Figure{
 		Figure: plot.Waterfall("waterfall", arms),
 		Caption: "Mean time of each stage; a stage starts where the one above ends. A stage that is long only in the slow " +

@@ -25,15 +25,19 @@ func Carried(s *model.Study) (sentences []string) {
 				best = r
 			}
 		}
+
 		if best == nil {
 			continue
 		}
+
 		subject := "The cluster"
 		if len(s.Arms) > 1 {
 			subject = "With " + format.Arm(a.Label) + ", the cluster"
 		}
+
 		sentences = append(sentences, fmt.Sprintf("%s also carried %s during %.1f s, but with a p99 of %s.", subject,
 			format.Ops(best.AchievedPerS), float64(best.ToUs-best.FromUs)/1e6, format.Time(best.P99Us)))
 	}
+
 	return sentences
 }

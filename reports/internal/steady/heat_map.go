@@ -32,6 +32,7 @@ func heatMaps(s *model.Study) ([]plot.HeatArm, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		end = max(end, i.To)
 		width = max(width, i.To-i.From)
 		if counts[i.Arm] == nil {
@@ -41,15 +42,18 @@ func heatMaps(s *model.Study) ([]plot.HeatArm, error) {
 			without[i.Arm][i.From] += i.Histogram.TotalCount()
 			continue
 		}
+
 		for ns, count := range i.Histogram.ForEachBucket {
 			us := max(1, float64(ns)/1e3)
 			step := int(math.Floor(math.Log10(us)*plot.HeatStepsPerDecade + 1e-9))
 			counts[i.Arm][heatCell{i.From, step}] += count
 		}
 	}
+
 	if end == 0 || width == 0 {
 		return nil, nil
 	}
+
 	column := width * time.Duration(math.Ceil(float64(end)/float64(width)/heatColumnsMax))
 	var arms []plot.HeatArm
 	for _, a := range s.Arms {
@@ -70,6 +74,7 @@ func heatOf(
 		counts[heatCell{at.from.Truncate(column), at.step}] += count
 		heat.N += count
 	}
+
 	gone := map[time.Duration]int64{}
 	for from, count := range without {
 		if count > 0 {
@@ -77,6 +82,7 @@ func heatOf(
 			heat.N += count
 		}
 	}
+
 	for _, from := range slices.Sorted(maps.Keys(gone)) {
 		heat.Unanswered = append(heat.Unanswered, plot.HeatCell{
 			FromS: from.Seconds(),
@@ -84,6 +90,7 @@ func heatOf(
 			Count: gone[from],
 		})
 	}
+
 	for at, count := range counts {
 		heat.Cells = append(heat.Cells, plot.HeatCell{
 			FromS:  at.from.Seconds(),
@@ -93,6 +100,7 @@ func heatOf(
 			Count:  count,
 		})
 	}
+
 	slices.SortFunc(heat.Cells, func(x, y plot.HeatCell) int {
 		return cmp.Or(cmp.Compare(x.FromS, y.FromS), cmp.Compare(x.LowUs, y.LowUs))
 	})

@@ -19,11 +19,13 @@ func leaders(s *model.Study) *table.Table {
 	if s.Setting("links") == "" && s.Setting("leader") == "" {
 		return t
 	}
+
 	type place struct {
 		runs       int
 		tripUs     float64
 		p50s, p99s []float64
 	}
+
 	for _, a := range s.Arms {
 		places, runs := map[string]place{}, analysis.SteadyRuns(&a.Arm)
 		for _, led := range a.Leaders {
@@ -38,6 +40,7 @@ func leaders(s *model.Study) *table.Table {
 			}
 			places[name] = p
 		}
+
 		for _, name := range slices.Sorted(maps.Keys(places)) {
 			p, trip := places[name], format.Missing()
 			if p.tripUs > 0 {
@@ -47,6 +50,7 @@ func leaders(s *model.Study) *table.Table {
 				boundedCell(a, model.Median(p.p99s), model.P99))
 		}
 	}
+
 	return t
 }
 

@@ -42,6 +42,7 @@ func OperationHeadline(s *model.Study) *table.Table {
 		if !mixed(a) {
 			continue
 		}
+
 		for i, pooled := range []result.Quantiles{a.Steady.ReadResponseUs, a.Steady.WriteResponseUs} {
 			quantile := func(name string, us *float64) table.Cell {
 				if us == nil {
@@ -56,6 +57,7 @@ func OperationHeadline(s *model.Study) *table.Table {
 			a.Row(t, table.Of(Operations()[i]), quantile("p50", pooled.P50), quantile("p99", pooled.P99), a.Latency(pooled.Max))
 		}
 	}
+
 	return t
 }
 
@@ -74,6 +76,7 @@ func operationsFigure(s *model.Study) (page.Block, error) {
 	if !slices.ContainsFunc(s.Arms, mixed) {
 		return nil, nil
 	}
+
 	histograms, err := s.SteadyHistograms()
 	panels := []plot.SpectrumPanel{{Label: "Reads"}, {Label: "Writes"}}
 	for _, a := range s.Arms {
@@ -88,6 +91,7 @@ func operationsFigure(s *model.Study) (page.Block, error) {
 			}
 		}
 	}
+
 	figure := plot.Spectrum("percentiles-by-operation",
 		slices.DeleteFunc(panels, func(p plot.SpectrumPanel) bool { return len(p.Arms) == 0 }))
 	return page.Figure{

@@ -55,6 +55,7 @@ func Workload(s *model.Study) string {
 			keys = append(keys, settings["load.keys"]+" keys ("+settings["load.key_dist"]+")")
 		}
 	}
+
 	values := cmp.Or(layout.Settings(s, "load.sizes", "%s values"), layout.Settings(s, "load.payload", "%s values"))
 	return strings.Join(format.Distinct(values,
 		strings.Join(format.Distinct(reads...), " or "), strings.Join(format.Distinct(keys...), " or ")), ", ")
@@ -95,6 +96,7 @@ func counted(s *model.Study) (name, verb, bound string) {
 			bound = " (a lower bound: commits omit reads)"
 		}
 	}
+
 	switch {
 	case !committed:
 		return achieved, "achieves", ""
@@ -146,10 +148,12 @@ func Opening(s *model.Study) layout.Opening {
 			s.Number("p99 latency", s.Latencies(model.P99)),
 		},
 	}
+
 	if Overloaded(s) {
 		name, _, bound := counted(s)
 		o.Numbers[0] = s.Number(name+bound, rates(s, analysis.Carried))
 	}
+
 	o.Cautions = Unsteady(s)
 	if len(s.Arms) > 1 {
 		o.Charts = []page.Block{bars(s)}
@@ -181,6 +185,7 @@ func bars(s *model.Study) page.Block {
 		title = name + " of each arm, with " + offered(s).Range() + " offered" + bound
 		unit = "ops/s"
 	}
+
 	var panel plot.BarPanel
 	for _, a := range s.Arms {
 		value := a.Response(model.P50)
@@ -193,6 +198,7 @@ func bars(s *model.Study) page.Block {
 			panel.Bars = append(panel.Bars, plot.Bar{Label: a.Label, Value: *value, Runs: runs})
 		}
 	}
+
 	return page.Figure{
 		Figure:  plot.Bars("by-arm", title, unit, []plot.BarPanel{panel}),
 		Caption: "A bar covers all runs together. For latency, a dot is one run.",
@@ -219,15 +225,18 @@ func Headline(s *model.Study) *table.Table {
 				rate.Text += " OVERLOADED"
 				rate.Tone = table.Bad
 			}
+
 			quantile := func(of func(result.Quantiles) *float64) table.Cell {
 				cell := boundedCell(a, a.Response(of), of)
 				cell.Text += a.Spread(of)
 				return cell
 			}
+
 			a.Row(t, table.PerSecond(a.Rate()), rate, quantile(model.P50), quantile(model.P99), a.Latency(st.ResponseUs.Max),
 				format.Bad(st.Failed+st.Unknown+st.Shed))
 		}
 	}
+
 	return t
 }
 
@@ -269,6 +278,7 @@ func Section(s *model.Study) (page.Section, error) {
 		}
 		return format.Exact(bytes, "B", format.Bytes)
 	}
+
 	for _, a := range s.Arms {
 		for _, u := range a.Usage {
 			a.Row(usage, format.Count(u.Run), format.Count(int64(u.Node)), size(u.PeakMemoryBytes), size(u.DiskBytes))
@@ -285,6 +295,7 @@ func Section(s *model.Study) (page.Section, error) {
 				a.Row(pooled, append([]table.Cell{table.Of("read response")}, Quantiles(a, st.ReadResponseUs)...)...)
 				a.Row(pooled, append([]table.Cell{table.Of("write response")}, Quantiles(a, st.WriteResponseUs)...)...)
 			}
+
 			a.Row(pooled, append([]table.Cell{table.Of("service")}, Quantiles(a, st.ServiceUs)...)...)
 			a.Row(pooled, append([]table.Cell{table.Of("send lag")}, format.Quantiles(st.SendLagUs)...)...)
 			disturbed := format.Missing()
@@ -292,20 +303,24 @@ func Section(s *model.Study) (page.Section, error) {
 			if st.StallUs > 0 { // older results have neither
 				disturbed, stalls = table.Ofn("%.0f%%", 100*st.DisturbedS/st.DurationS), format.Count(st.Stalls)
 			}
+
 			a.Row(counts, table.Time(st.DurationS*1e6), disturbed, format.Count(st.OK), format.Bad(st.Failed),
 				format.Bad(st.Unknown), format.Bad(st.Shed), stalls)
 		}
+
 		for _, p := range a.SteadySteps {
 			a.Row(steps, format.Count(p.Run), format.Count(p.Step), table.PerSecond(p.OfferedPerS),
 				table.PerSecond(p.AchievedPerS),
 				a.Latency(p.ResponseUs.P50), a.Latency(p.ResponseUs.P99), a.Latency(p.ResponseUs.Max), format.Bad(p.NotOK))
 			OperationRows(stepOperations, a, p.ReadResponseUs, p.WriteResponseUs, format.Count(p.Run), format.Count(p.Step))
 		}
+
 		if w := a.Wire; w != nil {
 			a.Row(wire, format.Count(w.Commits), table.Of(format.Significant(w.Messages)), table.Of(format.Significant(w.Bytes)),
 				format.Maybe(w.Segments, format.Significant), table.Of(format.Significant(w.Calls)))
 		}
 	}
+
 	heat, err := heatFigure(s)
 	operations, operationsErr := operationsFigure(s)
 	tables := layout.Tables(leaders(s), pooled, steps, stepOperations)
@@ -330,11 +345,13 @@ func latencyThroughput(s *model.Study) page.Block {
 	if least, most := all.Ends(); most.X < 1.2*least.X {
 		return nil
 	}
+
 	caption := "Each point is one arm: its p99 response time, and the range of its runs. " +
 		"The latency of an overloaded arm is a lower bound."
 	if name, _, bound := counted(s); name != achieved {
 		caption += " The chart shows " + strings.ToLower(name) + bound + "."
 	}
+
 	return effects.LatencyThroughput(s, "p99", caption, func(a *model.Arm) []plot.PanelPoint {
 		if a.Steady == nil || analysis.Carried(a.Steady) <= 0 {
 			return nil
@@ -360,6 +377,7 @@ func runsFigure(s *model.Study) page.Block {
 			panels = append(panels, panel)
 		}
 	}
+
 	return page.Figure{
 		Figure:  plot.RunDots("run-to-run", panels),
 		Caption: "Each dot is one run on a new cluster, the first run at the top. Overloaded arms are omitted.",

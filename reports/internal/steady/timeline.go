@@ -21,6 +21,7 @@ func timelineArms(s *model.Study, most float64) []plot.TimelineArm {
 			longest = max(longest, a.Bins[n-1].StartUs+a.Bins[n-1].WidthUs)
 		}
 	}
+
 	var arms []plot.TimelineArm
 	for _, a := range s.Arms {
 		if len(a.Bins) == 0 {
@@ -36,6 +37,7 @@ func timelineArms(s *model.Study, most float64) []plot.TimelineArm {
 			MaintenanceS: maintenanceMarks(s, a),
 		})
 	}
+
 	return arms
 }
 
@@ -75,11 +77,13 @@ func columns(a *model.Arm, perColumn int) []plot.TimelinePoint {
 		if !follows(i) {
 			end = a.Bins[i].StartUs
 		}
+
 		end += width
 		j := i + 1
 		for j < len(a.Bins) && a.Bins[j].StartUs < end && follows(j) {
 			j++
 		}
+
 		if n := len(points); n > 0 && !follows(i) {
 			from := points[n-1].StartS + points[n-1].WidthS
 			points = append(points, plot.TimelinePoint{
@@ -92,9 +96,11 @@ func columns(a *model.Arm, perColumn int) []plot.TimelinePoint {
 				NotOKPS:   math.NaN(),
 			})
 		}
+
 		points = append(points, column(a, i, j))
 		i = j
 	}
+
 	return points
 }
 
@@ -114,6 +120,7 @@ func column(a *model.Arm, i, j int) plot.TimelinePoint {
 			}
 		}
 	}
+
 	from := a.Bins[i].StartUs
 	to := a.Bins[j-1].StartUs + a.Bins[j-1].WidthUs
 	width := float64(to-from) / 1e6
@@ -126,6 +133,7 @@ func column(a *model.Arm, i, j int) plot.TimelinePoint {
 		OKPS:      float64(ok) / width,
 		NotOKPS:   float64(notOK) / width,
 	}
+
 	if half := []float64{.5}; mids.Len() > 0 { // the mean of the lower and the upper median
 		p.MidUs = (mids.Quantiles(half)[0] - negated.Quantiles(half)[0]) / 2
 	}

@@ -87,6 +87,7 @@ func Check(list Lister, dir, kind string) error {
 			return fmt.Errorf("look for a converted raft log: %w", err)
 		}
 	}
+
 	found, err := Of(list, dir)
 	switch {
 	case err != nil || found == "" || found == kind:
@@ -97,5 +98,6 @@ func Check(list Lister, dir, kind string) error {
 		err = fmt.Errorf("log_storage: %s, but the raft log in %s is of kind %s: start the node with --log-storage %s, "+
 			"or convert the log with raftmark convert-log --to %s %s", kind, dir, found, found, kind, dir)
 	}
+
 	return err
 }

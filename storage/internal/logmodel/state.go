@@ -121,6 +121,7 @@ func (s State) Holds(log Reader, bytesMax int) error {
 		}
 		at = span.Last()
 	}
+
 	return nil
 }
 

@@ -30,6 +30,7 @@ func (r Run) AppendTo(dst []byte) []byte {
 			dst = raft.AppendEntries(dst, p.entries)
 		}
 	}
+
 	encoded := dst[before:]
 	invariant.Check(len(encoded) == r.Bytes, "run of %d bytes, planned %d", len(encoded), r.Bytes)
 	if invariant.Enabled {
@@ -53,6 +54,7 @@ func (c *Cutter) Cut(spans []raft.Span) []Run {
 	if len(spans) == 0 {
 		return nil
 	}
+
 	prev := spans[0].Prev
 	for from := 0; from < len(c.pieces); {
 		to := from + 1
@@ -70,6 +72,7 @@ func (c *Cutter) Cut(spans []raft.Span) []Run {
 		prev = run.Last
 		from = to
 	}
+
 	return c.runs
 }
 
@@ -112,6 +115,7 @@ func cutSpan(s raft.Span, pieces []piece) []piece {
 		offset += size
 		size = 0
 	}
+
 	for i := range s.Entries {
 		n := raft.EncodedBytes(s.Entries[i : i+1])
 		if size > 0 && size+n > BytesMax {
@@ -119,6 +123,7 @@ func cutSpan(s raft.Span, pieces []piece) []piece {
 		}
 		size += n
 	}
+
 	emit(len(s.Entries))
 	return pieces
 }

@@ -37,6 +37,7 @@ func (r *Reading) Add(prev raft.EntryID, entries []raft.Entry) (done bool, err e
 		return false, fmt.Errorf("found run (%d, %d], want entry %d: %w",
 			prev.Index, last, r.next, storage.ErrCorrupt)
 	}
+
 	if r.span.Entries == nil {
 		r.span.Prev = prev
 		if skip := r.next - prev.Index - 1; skip > 0 {
@@ -46,6 +47,7 @@ func (r *Reading) Add(prev raft.EntryID, entries []raft.Entry) (done bool, err e
 	} else if prev != r.span.Last() {
 		return false, fmt.Errorf("run after %v follows entry %v: %w", prev, r.span.Last(), storage.ErrCorrupt)
 	}
+
 	entries = entries[:min(len(entries), int(min(r.upto-r.next+1, math.MaxInt32)))]
 	n := r.fit(entries)
 	if r.span.Entries == nil {
@@ -53,6 +55,7 @@ func (r *Reading) Add(prev raft.EntryID, entries []raft.Entry) (done bool, err e
 	} else {
 		r.span.Entries = append(r.span.Entries, entries[:n]...)
 	}
+
 	r.next += raft.Index(n)
 	return n < len(entries) || r.next > r.upto, nil
 }

@@ -84,10 +84,12 @@ func openMark(src []byte) (Mark, error) {
 	if src[8] != version {
 		return Mark{}, &storage.FormatError{Found: int(src[8]), Known: version}
 	}
+
 	var n [8]uint64
 	for i := range n {
 		n[i] = binary.LittleEndian.Uint64(src[16+8*i:])
 	}
+
 	return Mark{
 		End:  End{Seq: n[0], Chain: Chain(n[1]), Last: raft.EntryID{Term: raft.Term(n[2]), Index: raft.Index(n[3])}},
 		Term: raft.Term(n[4]),
@@ -119,10 +121,12 @@ func openFile(fsys vfs.FS, dir string, written bool) (file, error) {
 	if err != nil {
 		return file{}, fmt.Errorf("watermark: %w", err)
 	}
+
 	f, err := fsys.OpenReadWrite(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return file{}, fmt.Errorf("open watermark: %w", err)
 	}
+
 	// A killed process may have left the newest slot only in the page cache. Sync it before an older one is overwritten.
 	w, err := file{}, f.SyncData()
 	if err == nil {
@@ -140,11 +144,13 @@ func createFile(fsys vfs.FS, dir, path string) error {
 	for slot := range markSlots {
 		Mark{}.put(raw[slot*markStride:][:markBytes])
 	}
+
 	temporary := path + ".tmp"
 	f, err := fsys.Create(temporary, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
 	}
+
 	_, err = f.Write(raw)
 	if err == nil {
 		err = f.Sync()
@@ -155,6 +161,7 @@ func createFile(fsys vfs.FS, dir, path string) error {
 	if err := fsys.Rename(temporary, path); err != nil {
 		return err
 	}
+
 	return syncDir(fsys, dir)
 }
 
@@ -180,6 +187,7 @@ func readFile(f vfs.File) (file, error) {
 	if err != nil {
 		return file{}, err
 	}
+
 	w := file{File: f, slot: -1}
 	for slot := range markSlots {
 		m, err := openMark(raw[slot*markStride:][:markBytes])
@@ -193,6 +201,7 @@ func readFile(f vfs.File) (file, error) {
 			w.slot = slot
 		}
 	}
+
 	if w.slot < 0 {
 		return file{}, fmt.Errorf("no slot is intact: %w", w.damage)
 	}
@@ -208,10 +217,12 @@ func Check(fsys vfs.FS, dir string) error {
 		return nil
 	}
 	defer func() { _ = f.Close() }()
+
 	raw := make([]byte, fileBytes)
 	if _, err := io.ReadFull(f, raw); err != nil {
 		return nil
 	}
+
 	for slot := range markSlots {
 		if _, err := openMark(raw[slot*markStride:][:markBytes]); errors.Is(err, storage.ErrFormat) {
 			return fmt.Errorf("%s: %w", path, err)

@@ -32,10 +32,12 @@ func Open(o Options, end End, hs raft.HardState) (*Watermark, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if f.damage != nil {
 		o.Log.Logger.Warn("raft log watermark has a corrupt slot; using the intact ones",
 			slog.Uint64("node", uint64(o.Log.Node)), slog.Any("err", f.damage))
 	}
+
 	w := newWatermark(f, o.Log.WatermarkSyncInterval, o.Failure)
 	now := NewMark(end, hs)
 	if end.Seq < f.newest.Seq {
@@ -52,6 +54,7 @@ func Open(o Options, end End, hs raft.HardState) (*Watermark, error) {
 	if o.Log.Sync == storage.SyncFsync {
 		w.start()
 	}
+
 	return w, nil
 }
 
@@ -91,11 +94,13 @@ func afterLoss(hs raft.HardState, m Mark) raft.HardState {
 	case m.Term == hs.Term && hs.Vote == raft.None:
 		hs.Vote = m.Vote
 	}
+
 	for _, id := range [...]raft.EntryID{m.Last, m.Lost} {
 		if id.UpToDate(hs.Recover) {
 			hs.Recover = id
 		}
 	}
+
 	if hs.Recover == (raft.EntryID{}) {
 		// The log was empty when the mark was written, and it is unknown which later entries were lost.
 		hs.Recover = raft.EntryID{Term: max(1, hs.Term)}

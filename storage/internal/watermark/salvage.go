@@ -42,16 +42,19 @@ func Verify(o Options, end End, hs raft.HardState, names []string) (lost bool, e
 	if err := checkHistory(NewMark(end, hs), durable); err != nil {
 		return false, err
 	}
+
 	s := salvage{fs: o.FS, log: storage.LogDir(o.Log.Dir)}
 	if err := s.list(); err != nil {
 		return false, fmt.Errorf("list saved log files: %w", err)
 	}
+
 	lost = end.Seq < durable.Seq
 	if lost {
 		if err := s.save(end, durable, names, o.FS.PathJoin(o.Log.Dir, storage.WatermarkName)); err != nil {
 			return true, fmt.Errorf("the log lost its end; save its files in %s: %w", s.path(), err)
 		}
 	}
+
 	for _, set := range s.sets {
 		o.Log.Logger.Warn("files of a corrupt raft log are saved; delete them after the node has recovered",
 			slog.Uint64("node", uint64(o.Log.Node)), slog.String("salvage", s.path(set)))
@@ -71,6 +74,7 @@ func (o Options) read(written bool) (Mark, error) {
 	case err != nil:
 		return Mark{}, fmt.Errorf("open watermark: %w", err)
 	}
+
 	found, err := readFile(f)
 	if err = errors.Join(err, f.Close()); err != nil {
 		return Mark{}, fmt.Errorf("%s: %w", path, err)
@@ -121,12 +125,14 @@ func (s *salvage) save(found End, durable Mark, names []string, watermark string
 		}
 		number = setNumber(newest) + 1
 	}
+
 	if err := s.prune(durable); err != nil {
 		return err
 	}
 	if err := s.fill(names, watermark); err != nil {
 		return err
 	}
+
 	set := strconv.Itoa(number) + loss
 	if err := s.fs.Rename(s.path(incompleteName), s.path(set)); err != nil {
 		return err
@@ -147,11 +153,13 @@ func (s *salvage) prune(durable Mark) error {
 		}
 		return nil
 	}
+
 	for _, set := range s.sets {
 		if err := s.fs.RemoveAll(s.path(set)); err != nil {
 			return err
 		}
 	}
+
 	s.sets = nil
 	return nil
 }
@@ -165,11 +173,13 @@ func (s *salvage) fill(names []string, watermark string) error {
 	if err := s.fs.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
+
 	for _, name := range names {
 		if err := linkOrCopy(s.fs, s.fs.PathJoin(s.log, name), s.fs.PathJoin(dir, name)); err != nil {
 			return err
 		}
 	}
+
 	if err := vfs.Copy(s.fs, watermark, s.fs.PathJoin(dir, storage.WatermarkName)); err != nil {
 		return err
 	}

@@ -51,6 +51,7 @@ func newWatermark(f file, interval time.Duration, failure *storage.Failure) *Wat
 	if interval == storage.WatermarkSyncAlways {
 		interval = 0
 	}
+
 	w := &Watermark{
 		failure:  failure,
 		interval: interval,
@@ -90,8 +91,10 @@ func (w *Watermark) Note(m Mark, urgent bool) error {
 	if w == nil || !w.running {
 		return nil
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	// Ignore an older mark, because a compaction may be acknowledged before an earlier append. Also ignore marks during
 	// Close, which writes the final mark itself.
 	if m.Seq > w.noted.Seq && !w.closing {
@@ -103,10 +106,12 @@ func (w *Watermark) Note(m Mark, urgent bool) error {
 			signal(w.wake)
 		}
 	}
+
 	for urgent && w.durable < m.Seq && !w.closed && w.failure.Get() == nil {
 		signal(w.urgent)
 		w.progressed.Wait()
 	}
+
 	if err := w.failure.Get(); err != nil {
 		return err
 	}
@@ -215,14 +220,17 @@ func (w *Watermark) Close(last *Mark) error {
 	w.mu.Lock()
 	w.closing = true
 	w.mu.Unlock()
+
 	if w.running {
 		close(w.stop)
 		<-w.done
 	}
+
 	var err error
 	if last != nil && last.Seq > w.durable {
 		err = w.set(*last)
 	}
+
 	w.mu.Lock()
 	w.closed = true
 	w.progressed.Broadcast()

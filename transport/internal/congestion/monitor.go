@@ -49,6 +49,7 @@ func (m *Monitor) Watch(c Connection) {
 	ticker := time.NewTicker(sampleEvery)
 	defer ticker.Stop()
 	defer m.forget(c.Peer)
+
 	before := c.Sample()
 	began := time.Now()
 	score := 0
@@ -59,6 +60,7 @@ func (m *Monitor) Watch(c Connection) {
 			return
 		case <-ticker.C:
 		}
+
 		s := c.Sample()
 		now := time.Now()
 		if s.Lost > before.Lost {
@@ -70,6 +72,7 @@ func (m *Monitor) Watch(c Connection) {
 		} else {
 			score = max(0, score-2)
 		}
+
 		if score >= warnScore {
 			m.warned.Do(func() {
 				c.Logger.Warn("replication is limited by the congestion window, which packet loss keeps small", "node", c.Node,
@@ -77,6 +80,7 @@ func (m *Monitor) Watch(c Connection) {
 					"bytes_per_second", int64(s.rate()), "remedy", c.Remedy)
 			})
 		}
+
 		before = s
 		began = now
 	}

@@ -55,6 +55,7 @@ func (d *Decoder) Receive(datagram, oob []byte, now time.Duration, deliver Deliv
 		deliver(datagram, oob)
 		return
 	}
+
 	switch {
 	case h == header{kind: kindProbe}: // from WrapProbe, so it belongs to no encoder
 		deliver(body, oob)
@@ -73,12 +74,14 @@ func (d *Decoder) Receive(datagram, oob []byte, now time.Duration, deliver Deliv
 		}
 		return
 	}
+
 	d.strays = 0
 	raise(&d.feedback.largest, uint32(len(datagram)))
 	if h.kind != kindRepair {
 		d.feedback.peerLargest.Store(uint32(h.largest))
 		d.feedback.peerCongested.Store(h.congested)
 	}
+
 	switch h.kind {
 	case kindSource:
 		if after(h.number, d.end) <= 0 { // a packet that overtook others would lower the base delay
@@ -95,6 +98,7 @@ func (d *Decoder) Receive(datagram, oob []byte, now time.Duration, deliver Deliv
 			deliver(body, oob)
 		}
 	}
+
 	for e := d.equations.solved(); e != nil; e = d.equations.solved() {
 		if s := symbol(e.value()); s.size() > 0 && s.size() <= PacketBytesMax {
 			d.ring[e.pivot].fill(s.packet(), oob, true)
@@ -162,6 +166,7 @@ func (d *Decoder) extend(end uint32, now time.Duration, deliver Deliver) {
 	if after(end, d.next) <= after(d.end, d.next) {
 		return
 	}
+
 	for after(end, d.next) > heldMax && d.next != d.end {
 		d.advance(deliver)
 	}
@@ -170,6 +175,7 @@ func (d *Decoder) extend(end uint32, now time.Duration, deliver Deliver) {
 		d.next = end - 1
 		d.end = end - 1
 	}
+
 	for ; d.end != end; d.end++ {
 		s := &d.ring[d.end%slots]
 		s.number = d.end
@@ -205,6 +211,7 @@ func (d *Decoder) repair(h header, sum []byte, now time.Duration, deliver Delive
 	if end-d.next-1 >= d.end-d.next || d.guard.congested() {
 		return
 	}
+
 	e := &equation{}
 	copy(e.value(), sum)
 	for n := h.number; n != end; n++ {
@@ -217,6 +224,7 @@ func (d *Decoder) repair(h header, sum []byte, now time.Duration, deliver Delive
 			e.row[n%slots] = coefficient(h.row, n)
 		}
 	}
+
 	d.equations.add(e)
 }
 

@@ -48,6 +48,7 @@ func (e *Encoder) Send(packet []byte, now time.Duration, emit func(datagram []by
 		stamp:     stampOf(now),
 		largest:   uint16(e.feedback.largest.Load()),
 	}
+
 	if len(packet)+Overhead > e.datagramBytesMax() {
 		if len(packet) <= datagramBytesMin { // not a probe, so it must arrive even if the path has no room for a header
 			emit(packet)
@@ -55,12 +56,14 @@ func (e *Encoder) Send(packet []byte, now time.Duration, emit func(datagram []by
 		}
 		h.kind = kindProbe
 	}
+
 	e.out = append(h.append(e.out[:0]), packet...)
 	emit(e.out)
 	e.counters.OverheadBytes.Add(Overhead)
 	if h.kind == kindProbe {
 		return
 	}
+
 	e.counters.SourcePackets.Add(1)
 	slot := &e.recent[e.next%windowMax]
 	slot.symbol.set(packet)
@@ -68,6 +71,7 @@ func (e *Encoder) Send(packet []byte, now time.Duration, emit func(datagram []by
 	e.next++
 	e.tail = tailRounds
 	e.unprotected++
+
 	if e.unprotected == repairEvery {
 		e.repair(now, emit)
 	} else if e.unprotected == 1 {
@@ -119,6 +123,7 @@ func (e *Encoder) repair(now time.Duration, emit func(datagram []byte)) {
 	if e.feedback.peerCongested.Load() {
 		return
 	}
+
 	e.row++
 	count := e.window(now)
 	h := header{kind: kindRepair, epoch: e.epoch, number: e.next - uint32(count), count: byte(count), row: e.row}
@@ -129,10 +134,12 @@ func (e *Encoder) repair(now time.Duration, emit func(datagram []byte)) {
 		addTimes(coefficient(e.row, n), s, e.sum[:])
 		size = max(size, s.size())
 	}
+
 	if e.datagramBytesMax() < datagramBytesMin+Overhead && e.feedback.padded.Load() < paddedMax {
 		e.feedback.padded.Add(1)
 		size = max(size, datagramBytesMin)
 	}
+
 	e.out = append(h.append(e.out[:0]), e.sum[:lengthBytes+size]...)
 	emit(e.out)
 	e.counters.RepairPackets.Add(1)

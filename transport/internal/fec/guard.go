@@ -75,11 +75,13 @@ func (g *guard) arrived(stamp uint16, now time.Duration) {
 	if now >= g.overflowUntil {
 		g.overflow = 0
 	}
+
 	g.last, g.sample[g.packets] = delay, delay
 	g.packets++
 	if g.packets < samplePackets {
 		return
 	}
+
 	g.packets = 0
 	if g.queueingDelay(now) <= g.queueMax {
 		g.queued = 0
@@ -89,6 +91,7 @@ func (g *guard) arrived(stamp uint16, now time.Duration) {
 	if g.queued == 0 {
 		g.queuedAt = now
 	}
+
 	g.queued = min(g.queued+1, queueSamples)
 	g.queue = g.queued == queueSamples && now-g.queuedAt >= queueTime
 }

@@ -43,14 +43,17 @@ type watcher struct {
 func (w *watcher) look() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if w.stopped {
 		return
 	}
+
 	now := time.Now()
 	if heard := w.heard(); heard != w.known || now.Sub(w.looked) > 2*w.every {
 		w.known = heard
 		w.last = now
 	}
+
 	w.looked = now
 	if now.Sub(w.last) >= time.Duration(w.parts)*w.every && !now.Before(w.earliest) {
 		w.stopped = true

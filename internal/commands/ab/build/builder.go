@@ -73,6 +73,7 @@ func (b *Builder) Resolve(ctx context.Context, name string) (Build, error) {
 	case isFile:
 		return Build{}, fmt.Errorf("%q is not executable", name)
 	}
+
 	if shallow, _ := b.git(ctx, "rev-parse", "--is-shallow-repository"); shallow == "true" {
 		return Build{}, fmt.Errorf("%q is neither an executable file nor a revision of this shallow clone; "+
 			"fetch its branch with git fetch --unshallow, or set fetch-depth: 0 in actions/checkout", name)
@@ -109,6 +110,7 @@ func (b *Builder) Make(ctx context.Context, build *Build, log string) (err error
 		}
 		build.Path = b.built[build.Commit]
 	}
+
 	image, err := program.Image(build.Path)
 	if err != nil {
 		return err
@@ -116,6 +118,7 @@ func (b *Builder) Make(ctx context.Context, build *Build, log string) (err error
 	if info, err := buildinfo.ReadFile(image); err == nil {
 		build.Cgo = version.Cgo(info)
 	}
+
 	build.SHA256, err = checksum.File(image)
 	return err
 }
@@ -145,29 +148,35 @@ func (b *Builder) compile(ctx context.Context, build *Build, log string) error {
 			return err
 		}
 	}
+
 	tree := filepath.Join(b.dir, commit)
 	executable := filepath.Join(b.dir, commit+".bin")
+
 	// Ignore cancellation, because an interrupted checkout would leave a locked worktree behind.
 	_, err := b.git(context.WithoutCancel(ctx), "-c", "core.hooksPath="+os.DevNull, "worktree", "add", "--quiet",
 		"--detach", tree, commit)
 	if err != nil {
 		return err
 	}
+
 	b.worktrees = append(b.worktrees, tree)
 	root, _ := b.git(ctx, "rev-parse", "--show-toplevel") // empty in a bare repository
 	for _, missing := range checkOutSubmodules(ctx, root, tree, "") {
 		build.Notes = append(build.Notes,
 			fmt.Sprintf("The temporary worktree of %s lacks the submodule %v.", build.Name, missing))
 	}
+
 	output, err := os.Create(log)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = output.Close() }()
+
 	cmd := exec.CommandContext(ctx, "sh", "-c", b.Command)
 	cmd.Dir = tree
 	cmd.Stdout = output
 	cmd.Stderr = output
+
 	// GOTMPDIR points into b.dir, so that Close also removes the temporary files of a killed compiler.
 	cmd.Env = append(environWithout(cmd, hookVariables...), OutputVariable+"="+executable, "GOTMPDIR="+b.dir)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
@@ -176,12 +185,14 @@ func (b *Builder) compile(ctx context.Context, build *Build, log string) error {
 	if err := b.redactLog(log); err != nil {
 		return err
 	}
+
 	if failure != nil {
 		return child.End{How: failure.Error(), Tail: child.Tail(log, 0), Log: log}
 	}
 	if _, err := exec.LookPath(executable); err != nil {
 		return fmt.Errorf("the build command did not create an executable at $%s", OutputVariable)
 	}
+
 	b.built[commit] = executable
 	return nil
 }

@@ -19,6 +19,7 @@ func checkOutSubmodules(ctx context.Context, root, tree, dir string) (missing []
 	if err != nil {
 		return []error{fmt.Errorf("list (%w)", err)}
 	}
+
 	for entry := range strings.SplitSeq(entries, "\x00") {
 		if link, ok := strings.CutPrefix(entry, "160000 commit "); ok {
 			commit, path, _ := strings.Cut(link, "\t")
@@ -30,6 +31,7 @@ func checkOutSubmodules(ctx context.Context, root, tree, dir string) (missing []
 			}
 		}
 	}
+
 	return missing
 }
 
@@ -39,6 +41,7 @@ func copyCommit(ctx context.Context, source, target, commit string) error {
 	if _, err := os.Stat(filepath.Join(source, ".git")); err != nil || !filepath.IsAbs(source) {
 		return errors.New("it is not checked out; run git submodule update --init --recursive")
 	}
+
 	run := func(dir string, args ...string) error {
 		_, err := git(ctx, dir, hookVariables, append([]string{"-c", "core.hooksPath=" + os.DevNull}, args...)...)
 		return err
@@ -48,6 +51,7 @@ func copyCommit(ctx context.Context, source, target, commit string) error {
 			return err
 		}
 	}
+
 	for _, args := range [][]string{
 		{"init", "--quiet"}, {"fetch", "--quiet", "--depth=1", source, commit}, {"checkout", "--quiet", "--detach", commit},
 	} {

@@ -42,6 +42,7 @@ func NewPlan(scenario, system string, axes []string) (p Plan, err error) {
 		}
 		systems = []string{p.file.Name}
 	}
+
 	s, notes, err := bench.LoadScenarioWith(scenario, func(s *bench.Scenario) error {
 		s.Faults = nil
 		s.Safety = nil
@@ -61,6 +62,7 @@ func NewPlan(scenario, system string, axes []string) (p Plan, err error) {
 	if err != nil {
 		return p, err
 	}
+
 	if p.Scenario, err = onlyArm(s, systems); err != nil {
 		return p, err
 	}
@@ -73,6 +75,7 @@ func NewPlan(scenario, system string, axes []string) (p Plan, err error) {
 	if p.Scenario.Leader != 0 {
 		p.Notes = append(p.Notes, fmt.Sprintf("leader %d is ignored: ab does not place the leader.", p.Scenario.Leader))
 	}
+
 	p.Maintenance, _ = product.ParseTasks(p.Scenario.Load.Maintenance)
 	if p.file != nil {
 		_, err = productOf(p.Scenario, p.file, "/server") // rejects unknown variables before anything is built
@@ -89,11 +92,13 @@ func onlyArm(s bench.Scenario, systems []string) (bench.Scenario, error) {
 				s.Name, key, strings.Join(values, ", "), values[0])
 		}
 	}
+
 	arms, err := bench.Arms(s, systems...)
 	if err != nil {
 		return s, err
 	}
 	s = arms[0].Scenario
+
 	local := s.Placement == bench.PlacementProcess || (s.Placement == bench.PlacementTestbed && len(systems) > 0)
 	if !local || s.Exchange != nil || bench.NeedsLab(s) {
 		return s, fmt.Errorf("scenario %s: has no cluster of local processes on loopback; want placement process", s.Name)

@@ -57,11 +57,13 @@ func Raftmark(s bench.Scenario, executable string) ab.Starter {
 		if err != nil {
 			return nil, err
 		}
+
 		c := &raftmark{
 			Cluster: nodes,
 			system:  &ownnodes.System{Cluster: nodes, Rules: "ab", AllFiles: true, Writes: true},
 			http:    &http.Client{Transport: &http.Transport{DisableCompression: true}},
 		}
+
 		if err := c.connect(ctx, c.system, s.Load.Conns); err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
@@ -114,6 +116,7 @@ func (c *raftmark) Counts(ctx context.Context) (map[string]float64, error) {
 		}
 		counts[ab.Fsyncs] += float64(syncs)
 	}
+
 	return counts, nil
 }
 
@@ -124,6 +127,7 @@ func addCounters(counts map[string]float64, text []byte) error {
 	if err != nil {
 		return err
 	}
+
 	for name, family := range map[string]string{
 		ab.Messages:       "raftmark_transport_lane_messages_sent_total",
 		ab.NetworkBytes:   "raftmark_transport_lane_bytes_sent_total",
@@ -134,6 +138,7 @@ func addCounters(counts map[string]float64, text []byte) error {
 			counts[name] += m.GetCounter().GetValue()
 		}
 	}
+
 	return nil
 }
 

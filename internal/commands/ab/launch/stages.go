@@ -40,6 +40,7 @@ func typicalStages(traces []replica.Trace) []ab.Stage {
 	if len(traces) == 0 {
 		return nil
 	}
+
 	slices.SortFunc(traces, func(a, b replica.Trace) int {
 		return cmp.Compare(a.Answered-a.Proposed, b.Answered-b.Proposed)
 	})
@@ -64,6 +65,7 @@ func typicalStages(traces []replica.Trace) []ab.Stage {
 			stages[i].Us += float64(d) / float64(time.Microsecond) / float64(len(traces))
 		}
 	}
+
 	return stages
 }
 

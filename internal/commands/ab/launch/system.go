@@ -37,6 +37,7 @@ func System(s bench.Scenario, file *systemfile.File, executable string) ab.Start
 		if err != nil {
 			return nil, err
 		}
+
 		// Run the nodes at normal priority. A closed loop has no send schedule to protect, and other processes on a busy host
 		// would starve low-priority nodes.
 		servers, err := testbed.Start(ctx, testbed.Options{
@@ -49,6 +50,7 @@ func System(s bench.Scenario, file *systemfile.File, executable string) ab.Start
 		if err != nil {
 			return nil, err
 		}
+
 		c := &described{servers: servers}
 		if c.pids, err = servers.PIDs(); err == nil {
 			err = c.connect(ctx, servers, s.Load.Conns)
@@ -61,6 +63,7 @@ func System(s bench.Scenario, file *systemfile.File, executable string) ab.Start
 		if err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
+
 		return c, nil
 	}
 }
@@ -75,6 +78,7 @@ func productOf(s bench.Scenario, file *systemfile.File, executable string) (p pr
 	} else if file, err = file.WithServer(vars, executable); err != nil {
 		return p, err
 	}
+
 	p, err = file.Product(vars)
 	p.Nodes = s.Nodes
 	if err == nil {

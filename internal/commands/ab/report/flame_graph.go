@@ -83,6 +83,7 @@ func (d *profileDiff) box(f *frame, x float64, y int, width float64) box {
 		Fill:  "#d9d9d9",
 		Tip:   fmt.Sprintf("%s\nbase %.3g µs, new %.3g µs per operation", f.name, c.BaseUs, c.NewUs),
 	}
+
 	if beyondError {
 		light := int(200 - 80*math.Abs(c.NewUs-c.BaseUs)/max(c.NewUs, c.BaseUs))
 		b.Fill = fmt.Sprintf("#ff%02x%02x", light, light)
@@ -90,6 +91,7 @@ func (d *profileDiff) box(f *frame, x float64, y int, width float64) box {
 			b.Fill = fmt.Sprintf("#%02x%02xff", light, light+30)
 		}
 	}
+
 	label := []rune(f.name[strings.LastIndex(f.name, "/")+1:])
 	if fit := int((width - 4) / letterWidth); fit >= len(label) {
 		b.Label = string(label)

@@ -78,12 +78,14 @@ func (r *Report) junit() ([]byte, error) {
 		}
 		suite.Cases = append(suite.Cases, c)
 	}
+
 	if r.Error != "" || (r.Outcome != ab.Pass && r.Outcome != ab.Regression) {
 		outcome, sentence := r.headline()
 		suite.Errors++
 		suite.Cases = append(suite.Cases,
 			junitCase{Name: "comparison", Class: class, Error: &junitMessage{outcome + ": " + sentence}})
 	}
+
 	suite.Tests = len(suite.Cases)
 	body, err := xml.MarshalIndent(struct {
 		XMLName xml.Name `xml:"testsuites"`

@@ -80,6 +80,7 @@ func compareProfiles(base, candidate profileSide) *profileDiff {
 			d.self[f.name][side] += n
 		}
 	}
+
 	return d
 }
 

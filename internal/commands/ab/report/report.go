@@ -74,6 +74,7 @@ func New(setup Setup, result ab.Result, failure error) *Report {
 		BaseDiagnosis: result.Base.Diagnosis,
 		NewDiagnosis:  result.New.Diagnosis,
 	}
+
 	if failure != nil {
 		r.Error = failure.Error()
 	}
@@ -95,6 +96,7 @@ func (r *Report) addProfiles(base, candidate ab.Profile) error {
 	if len(base.Nodes) == 0 || len(candidate.Nodes) == 0 {
 		return nil
 	}
+
 	files := map[string][]byte{}
 	sides := [2]profileSide{}
 	for i, p := range []ab.Profile{base, candidate} {
@@ -109,6 +111,7 @@ func (r *Report) addProfiles(base, candidate ab.Profile) error {
 		files[[]string{"base.pprof", "new.pprof"}[i]] = encoded.Bytes()
 		sides[i] = profileSide{Profile: merged, Operations: p.Operations}
 	}
+
 	diff := compareProfiles(sides[0], sides[1])
 	page, err := diff.HTML(r.Base.Name, r.New.Name)
 	if err != nil {
@@ -131,12 +134,14 @@ func (r *Report) Write(dir string) error {
 	if err := cmp.Or(reportErr, blocksErr, junitErr); err != nil {
 		return fmt.Errorf("encode result: %w", err)
 	}
+
 	files := map[string][]byte{
 		ReportFile:   append(report, '\n'),
 		RoundsFile:   blocks,
 		JUnitFile:    junit,
 		MarkdownFile: []byte(r.markdown()),
 	}
+
 	for _, group := range []map[string][]byte{files, r.profiles} {
 		for name, data := range group {
 			if err := atomicfile.Write(filepath.Join(dir, name), data, atomicfile.Options{}); err != nil {

@@ -34,6 +34,7 @@ func (r *Report) headline() (outcome, sentence string) {
 		return outcome, fmt.Sprintf("more than %.0f%% of the operations failed: base %.1f%%, control %.1f%%, new %.1f%%.",
 			100*ab.FailedShareMax, 100*r.FailedShare[ab.Base], 100*r.FailedShare[ab.Control], 100*r.FailedShare[ab.New])
 	}
+
 	if missing := r.list(func(m ab.Row) bool { return m.Required && m.Outcome == ab.NotAvailable }, name); r.Blocks > 0 &&
 		missing != "" {
 		return outcome, "a required metric is not available: " + missing + "."
@@ -42,6 +43,7 @@ func (r *Report) headline() (outcome, sentence string) {
 		return outcome, fmt.Sprintf("a decision needs %d blocks, and the budget allowed %d. Raise --budget.",
 			stats.BlocksMin, r.Blocks)
 	}
+
 	return outcome, "the budget is spent, and a regression is neither established nor ruled out for " +
 		r.list(ab.Row.Blocking, name) + ". Raise --budget or --max-regression."
 }
@@ -67,6 +69,7 @@ func (r *Report) caveats() (sentences []string) {
 			sentences = append(sentences, start+list+".")
 		}
 	}
+
 	open := func(m ab.Row) bool {
 		return (m.Outcome == ab.Inconclusive || m.Outcome == ab.Suspected) && m.Low > 0 && !m.PassWithheld
 	}
@@ -75,12 +78,14 @@ func (r *Report) caveats() (sentences []string) {
 			return fmt.Sprintf("%s worse by up to %s", m.Name, format.Percent(m.Worst()))
 		})
 	}
+
 	add("With the pauses of the host and its disk, which a pass must include: ", ab.Row.DependsOnPauses,
 		func(m ab.Row) string { return m.Name + " " + change(m.WholeRatio) })
 	add("Far beyond the limit in every block, but by amounts that vary, so that the interval is wide: ",
 		func(m ab.Row) bool {
 			return m.Outcome == ab.Regression && m.Low <= 1+m.Limit && m.High >= 1/(1+m.Limit)
 		}, name)
+
 	if r.Outcome == ab.Inconclusive {
 		add("Smallest regression that this run could have reported: ",
 			func(m ab.Row) bool { return m.Blocking() && m.Detectable > 0 },
@@ -90,6 +95,7 @@ func (r *Report) caveats() (sentences []string) {
 		add("Not available for these builds on this host: ",
 			func(m ab.Row) bool { return m.Outcome == ab.NotAvailable }, name)
 	}
+
 	if o := r.Observed; o.Seconds > 0 {
 		sentences = append(sentences, fmt.Sprintf("Blocks with a stall of %d ms or more: base %d, control %d, new %d, "+
 			"without %.1f s of host pauses. New was under load for %.0f s; rarer stalls are not ruled out.",
@@ -100,6 +106,7 @@ func (r *Report) caveats() (sentences []string) {
 				"needs %.0f. Set --open-loop to at least %.0fs.", o.Responses, need, math.Ceil(1.1*need/o.Rate)))
 		}
 	}
+
 	if base, candidate := r.Base.Cgo, r.New.Cgo; base != "" && candidate != "" && base != candidate {
 		sentences = append(sentences, fmt.Sprintf("Warning: cgo is %s in base and %s in new, which alone can change "+
 			"the performance. Build both with the same CGO_ENABLED.", base, candidate))
@@ -129,12 +136,14 @@ func (r *Report) movements() (sentences []string) {
 			sentences = append(sentences, "Stage: none grew with 1 client.")
 		}
 	}
+
 	if len(r.BaseDiagnosis.Causes) > 0 && len(r.NewDiagnosis.Causes) > 0 {
 		sentences = append(sentences, r.diagnosis())
 	}
 	if len(r.profiles) == 0 {
 		return sentences
 	}
+
 	var grown []string
 	for _, f := range r.Functions {
 		if f.NewUs > f.BaseUs && len(grown) < functionsMax {
@@ -142,6 +151,7 @@ func (r *Report) movements() (sentences []string) {
 				f.Function[strings.LastIndex(f.Function, "/")+1:], format.Number(f.BaseUs), format.Number(f.NewUs)))
 		}
 	}
+
 	if len(grown) == 0 {
 		grown = []string{"no function grew by more than the sampling error"}
 	}
@@ -158,14 +168,17 @@ func (r *Report) diagnosis() string {
 		return start + fmt.Sprintf("the largest part of a median commit is %s (%s µs) in base, and %s (%s µs) in new.",
 			base.Code, format.Number(base.Us), causes[0].Code, format.Number(causes[0].Us))
 	}
+
 	before := map[string]float64{}
 	for _, c := range r.BaseDiagnosis.Causes {
 		before[c.Code] = c.Us
 	}
+
 	c := slices.MaxFunc(causes, func(a, b ab.Cause) int { return cmp.Compare(a.Us-before[a.Code], b.Us-before[b.Code]) })
 	if c.Us <= before[c.Code] {
 		return start + "no cause grew."
 	}
+
 	return start + fmt.Sprintf("%s grew most, from %s to %s µs of a median commit.",
 		c.Code, format.Number(before[c.Code]), format.Number(c.Us))
 }
@@ -177,6 +190,7 @@ func (r *Report) conditions() []string {
 		fmt.Sprintf("scenario %s, blocks %d, duration %s, CPUs %d, seed %d", r.Scenario, r.Blocks,
 			time.Duration(r.Seconds)*time.Second, r.CPUs, r.Seed),
 	}
+
 	if r.System != "" {
 		lines[2] = "system " + r.System + ", " + lines[2]
 	}
@@ -189,6 +203,7 @@ func (r *Report) conditions() []string {
 	if r.Base.SHA256 == r.New.SHA256 && r.Blocks > 0 {
 		lines = append(lines, "Both builds are the same executable.")
 	}
+
 	return lines
 }
 
@@ -211,6 +226,7 @@ func (r *Report) table() *table.Table {
 		if m.Outcome == ab.NotAvailable {
 			continue
 		}
+
 		label := m.Name
 		clients := 1
 		if m.Required {
@@ -219,14 +235,17 @@ func (r *Report) table() *table.Table {
 		if m.Concurrent {
 			clients = r.Clients
 		}
+
 		load := table.Ofn("%d", clients)
 		if m.Load != "" {
 			load = table.Of(m.Load)
 		}
+
 		t.Add(table.Of(label), load, table.Of(format.Number(m.Base)), table.Of(format.Number(m.New)),
 			table.Of(m.Unit), table.Of(change(m.Ratio)), table.Of(interval(m)), table.Ofn("%.1f%%", 100*m.Noise),
 			table.Of(format.Percent(m.Limit)), format.BadIf(m.Outcome == ab.Regression, string(m.Outcome)))
 	}
+
 	return t
 }
 

@@ -17,6 +17,7 @@ func (p *Probe) Estimate() {
 			path.Counts[i].estimate(p.DelaysUs)
 		}
 	}
+
 	switch own := p.Write().Count(LeaderFsyncs); {
 	case own == nil:
 		p.LeaderDisk = ""
@@ -29,6 +30,7 @@ func (p *Probe) Estimate() {
 	default:
 		p.LeaderDisk = Inconclusive
 	}
+
 	if p.Load != nil {
 		p.Load.estimate()
 	}
@@ -48,6 +50,7 @@ func (c *Count) estimate(delays []int64) {
 		last := len(delays) - 1
 		slopes = append(slopes, (float64(round[last+1])-float64(round[1]))/float64(delays[last]-delays[0]))
 	}
+
 	c.Estimate = medianOf(slopes)
 	c.ByDelay = nil
 	for _, one := range byDelay {

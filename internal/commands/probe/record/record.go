@@ -193,6 +193,7 @@ func Parse(data []byte) (*Probe, error) {
 	case len(p.Paths) == 0 || p.Write().Op != Write:
 		return nil, errors.New("paths: want a write as the first path")
 	}
+
 	for _, path := range p.Paths {
 		for _, c := range path.Counts {
 			if len(c.RoundsUs) < stats.MinSample(0.5) ||
@@ -202,6 +203,7 @@ func Parse(data []byte) (*Probe, error) {
 			}
 		}
 	}
+
 	p.Estimate()
 	return &p, nil
 }

@@ -67,6 +67,7 @@ func Summary(probes ...*record.Probe) *table.Table {
 		t.Add(table.Of(p.Label()), cell(p.Write(), record.Fsyncs), cell(p.Write(), record.RoundTrips), own, batch, lost,
 			table.Ofn("%.0f s", p.TookS))
 	}
+
 	return t
 }
 
@@ -111,6 +112,7 @@ func Facts(p *record.Probe) (facts []page.Fact) {
 		add("Writes per fsync", "%s at the leader, with %d clients and fsyncs of %g ms.", writesPerFsync(l), l.Clients,
 			float64(l.DelayUs)/1000)
 	}
+
 	switch loss := p.PowerLoss; {
 	case loss == nil:
 	case loss.Lost > 0:
@@ -121,6 +123,7 @@ func Facts(p *record.Probe) (facts []page.Fact) {
 	default:
 		add("Power loss of all nodes", "all %d acknowledged writes survived, in one trial.", loss.Checked)
 	}
+
 	if p.Promise != "" {
 		add("Documented promise", "%s.", p.Promise)
 	}
@@ -133,6 +136,7 @@ func Notes(p *record.Probe) []string {
 	for _, us := range p.DelaysUs {
 		delays = append(delays, fmt.Sprintf("%g ms", float64(us)/1000))
 	}
+
 	notes := append([]string{fmt.Sprintf("%d nodes, one request at a time, delays of %s, %d rounds (%d more discarded), "+
 		"95%% confidence intervals. %s", p.Nodes, strings.Join(delays, " and "), p.Rounds, p.Discarded, scope)}, p.Notes...)
 	for _, path := range p.Paths {
@@ -147,6 +151,7 @@ func Notes(p *record.Probe) []string {
 			}
 		}
 	}
+
 	return notes
 }
 
@@ -165,11 +170,13 @@ func Figure(probes ...*record.Probe) page.Figure {
 		if loss := p.PowerLoss; loss != nil && loss.Lost > 0 {
 			g.Warning = fmt.Sprintf("lost %d of %d acknowledged writes on power loss", loss.Lost, loss.Checked)
 		}
+
 		for _, path := range p.Paths {
 			row := plot.PathRow{Label: path.Name()}
 			if path.Status != record.Served {
 				row.Instead = notServed(path.Status)
 			}
+
 			for _, of := range []record.Delayed{record.Fsyncs, record.RoundTrips} {
 				if c := path.Count(of); c != nil {
 					n, whole := c.Whole()
@@ -183,10 +190,13 @@ func Figure(probes ...*record.Probe) page.Figure {
 					})
 				}
 			}
+
 			g.Rows = append(g.Rows, row)
 		}
+
 		groups = append(groups, g)
 	}
+
 	return page.Figure{
 		Figure:  plot.CriticalPaths(groups),
 		Finding: "What a request waits for",
@@ -203,6 +213,7 @@ func Write(dir string, p *record.Probe) error {
 	for _, f := range Facts(p) {
 		facts.Items = append(facts.Items, f.Name+": "+f.Value)
 	}
+
 	d := page.Document{
 		Title:       Headline(p),
 		Kicker:      "raftmark · probe · " + p.Started.UTC().Format("2 January 2006") + " · " + p.Host,
@@ -211,6 +222,7 @@ func Write(dir string, p *record.Probe) error {
 		First: []page.Block{figure, page.Table{Table: Paths(p)}, facts, page.List{Items: Notes(p)[1:]},
 			page.Links{{Href: record.File, Text: record.File + ": the counts and all samples"}}},
 	}
+
 	if err := plot.WriteVectors(filepath.Join(dir, "figures"), []plot.Figure{figure.Figure}); err != nil {
 		return err
 	}

@@ -45,11 +45,13 @@ func (d *direction) schedule(now time.Duration, size int) (due time.Duration, ok
 		d.traffic.Cut.add(size)
 		return 0, false
 	}
+
 	d.losing = loss < d.lossNow()
 	if d.losing {
 		d.traffic.Chance.add(size)
 		return 0, false
 	}
+
 	due = now
 	if rate := float64(d.link.Rate); rate > 0 {
 		begin := max(now, d.free)
@@ -60,9 +62,11 @@ func (d *direction) schedule(now time.Duration, size int) (due time.Duration, ok
 		d.free = begin + time.Duration(float64(size)/rate*float64(time.Second))
 		due = d.free
 	}
+
 	if reorder < d.link.Reorder {
 		return due, true
 	}
+
 	due += d.link.Delay + time.Duration((2*jitter-1)*float64(d.link.Jitter))
 	d.last = max(d.last, due)
 	return d.last, true

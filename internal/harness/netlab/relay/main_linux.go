@@ -29,17 +29,20 @@ func Main(stdin io.Reader, stdout io.Writer) error {
 	if first.Start == nil {
 		return errors.New("the first command must be start: this process is for internal use")
 	}
+
 	raisePriority()
 	r, err := first.Start.relay()
 	if err != nil {
 		return errors.Join(err, answers.Encode(answer{Error: err.Error()}))
 	}
+
 	ended := make(chan struct{})
 	go func() {
 		r.run()
 		close(ended)
 	}()
 	err = answers.Encode(answer{})
+
 	for err == nil {
 		var c command
 		if err = commands.Decode(&c); err == nil {
@@ -49,6 +52,7 @@ func Main(stdin io.Reader, stdout io.Writer) error {
 	if errors.Is(err, io.EOF) {
 		err = nil
 	}
+
 	err = errors.Join(err, r.do(func() { r.ended = true }))
 	<-ended
 	return err
@@ -87,6 +91,7 @@ func (r *relay) execute(c command) answer {
 	if err != nil {
 		return answer{Error: err.Error()}
 	}
+
 	return answer{Report: report}
 }
 
@@ -106,12 +111,14 @@ func (r *relay) report() (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, p := range pairs {
 		if p.Traffic != (Traffic{}) {
 			all.Pairs = append(all.Pairs, p)
 			all.All = all.All.plus(1, p.Traffic)
 		}
 	}
+
 	all.Lateness.Counts = trimZeros(late)
 	var use unix.Rusage
 	if err := unix.Getrusage(unix.RUSAGE_SELF, &use); err != nil {

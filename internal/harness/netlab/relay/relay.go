@@ -31,13 +31,16 @@ func Start(executable string, devices []Device, plan Plan) (*Wire, error) {
 		first.Hosts = append(first.Hosts, d.Host)
 		cmd.ExtraFiles = append(cmd.ExtraFiles, d.File)
 	}
+
 	if err := first.validate(); err != nil {
 		return nil, err
 	}
+
 	child, err := child.StartWorker("the packet relay", cmd)
 	if err != nil {
 		return nil, err
 	}
+
 	w := &Wire{child}
 	if _, err := w.call(command{Start: &first}); err != nil {
 		return nil, errors.Join(err, w.Close())

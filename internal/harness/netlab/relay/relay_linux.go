@@ -38,6 +38,7 @@ func newRelay(hosts, files []int, plan Plan) (*relay, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	r := &relay{
 		began:      time.Now(),
 		hosts:      hosts,
@@ -48,6 +49,7 @@ func newRelay(hosts, files []int, plan Plan) (*relay, error) {
 		wakeFD:     wakeFD,
 		calls:      make(chan func(), 1),
 	}
+
 	for i := range r.places {
 		r.places[i] = -1
 	}
@@ -55,10 +57,12 @@ func newRelay(hosts, files []int, plan Plan) (*relay, error) {
 		r.places[host] = place
 		r.poll = append(r.poll, unix.PollFd{Fd: int32(files[place]), Events: unix.POLLIN})
 	}
+
 	r.poll = append(r.poll, unix.PollFd{Fd: int32(wakeFD), Events: unix.POLLIN})
 	for i := range r.directions {
 		r.directions[i] = &direction{way: Way{From: hosts[i/len(hosts)], To: hosts[i%len(hosts)]}}
 	}
+
 	r.change(plan)
 	return r, nil
 }
@@ -163,17 +167,20 @@ func (r *relay) take(from int, data []byte, now time.Duration) {
 		r.unroutable.add(len(data))
 		return
 	}
+
 	to := r.places[host]
 	d := r.directions[from*len(r.hosts)+to]
 	due, ok := d.schedule(now, len(data))
 	if !ok {
 		return
 	}
+
 	p := r.pool.take(data)
 	if p == nil {
 		d.traffic.Room.add(len(data))
 		return
 	}
+
 	r.count++
 	p.due = due
 	p.number = r.count

@@ -120,6 +120,7 @@ func (r Report) Sub(earlier Report) Report {
 	for _, p := range earlier.Pairs {
 		before[p.Way] = p.Traffic
 	}
+
 	var pairs []PairTraffic
 	for _, p := range r.Pairs {
 		p.Traffic = p.Traffic.plus(-1, before[p.Way])
@@ -127,11 +128,13 @@ func (r Report) Sub(earlier Report) Report {
 			pairs = append(pairs, p)
 		}
 	}
+
 	r.Pairs = pairs
 	counts := slices.Clone(r.Lateness.Counts)
 	for i, n := range earlier.Lateness.Counts {
 		counts[i] -= n
 	}
+
 	r.Lateness = latenessOf(counts)
 	return r
 }

@@ -66,6 +66,7 @@ func (s *sleeper) wait(files []unix.PollFd, until time.Duration) (ready time.Dur
 		s.yield()
 		s.returned = began
 	}
+
 	s.timeout = unix.NsecToTimespec(int64(nap))
 	n, err := unix.Ppoll(files, &s.timeout, nil)
 	woke := s.now()
@@ -76,6 +77,7 @@ func (s *sleeper) wait(files []unix.PollFd, until time.Duration) (ready time.Dur
 	case nap > 0:
 		s.learn(woke - began - nap)
 	}
+
 	return 0
 }
 

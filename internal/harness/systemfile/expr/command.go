@@ -23,6 +23,7 @@ func (t *Template) Words(s Scope) ([]Word, error) {
 		open  bool // the last word may continue
 		quote byte
 	)
+
 	last := func() *Word {
 		if !open {
 			words = append(words, Word{})
@@ -30,6 +31,7 @@ func (t *Template) Words(s Scope) ([]Word, error) {
 		}
 		return &words[len(words)-1]
 	}
+
 	err := t.run(s, func(text string, inserted bool) {
 		if inserted {
 			w := last()
@@ -37,12 +39,14 @@ func (t *Template) Words(s Scope) ([]Word, error) {
 			w.inserted = true
 			return
 		}
+
 		for text != "" {
 			stops := " \t\n\"'"
 			n := 1
 			if quote != 0 {
 				stops = string(quote)
 			}
+
 			switch at := strings.IndexAny(text, stops); {
 			case at != 0:
 				n = at
@@ -57,12 +61,14 @@ func (t *Template) Words(s Scope) ([]Word, error) {
 			default:
 				open = false
 			}
+
 			text = text[n:]
 		}
 	})
 	if err == nil && quote != 0 {
 		err = fmt.Errorf("the command has no closing %c", quote)
 	}
+
 	// Drop line-continuation backslashes, which appear in commands copied from shell scripts.
 	return slices.DeleteFunc(words, func(w Word) bool { return w == Word{Text: `\`} }), err
 }
@@ -111,11 +117,13 @@ func CheckShell(words []Word) error {
 	if name := assignment.FindString(words[0].Text); name != "" && !words[0].quoted {
 		return fmt.Errorf("%w: %q has no effect, because commands do not run in a shell: use the key env", ErrShell, name)
 	}
+
 	scriptName := -1 // the word after a script is its $0, not a program
 	for i, w := range words {
 		if !w.quoted && !w.inserted && operator.MatchString(w.Text) {
 			return fmt.Errorf("%w: %q has no effect, because commands do not run in a shell: use sh -c", ErrShell, w.Text)
 		}
+
 		program := path.Base(w.Text)
 		args := words[i+1:]
 		if program == "ssh" {
@@ -127,6 +135,7 @@ func CheckShell(words []Word) error {
 		if i == scriptName || !shell.MatchString(program) {
 			continue
 		}
+
 		script := scriptOf(args)
 		if len(script) > 0 {
 			scriptName = i + 1 + len(script)
@@ -136,6 +145,7 @@ func CheckShell(words []Word) error {
 				`sh -c 'server "$1"' sh {{dir}}`, ErrShell, program)
 		}
 	}
+
 	return nil
 }
 

@@ -71,6 +71,7 @@ func lex(text string) (tokens []string, rest string, err error) {
 		if text == "" || strings.HasPrefix(text, "}}") {
 			return tokens, text, nil
 		}
+
 		var n int
 		if quoted(text) {
 			n = strings.IndexByte(text[1:], text[0]) + 2
@@ -80,6 +81,7 @@ func lex(text string) (tokens []string, rest string, err error) {
 		} else {
 			n = max(1, len(word.FindString(text)))
 		}
+
 		tokens = append(tokens, text[:n])
 		text = text[n:]
 		if len(tokens) > tokensMax {
@@ -149,10 +151,12 @@ func (p *parser) comparison() (evaluator, error) {
 			return strconv.FormatBool(!is), true, err
 		}, err
 	}
+
 	left, err := p.pipeline()
 	if err != nil {
 		return nil, err
 	}
+
 	operator := p.accept("==", "!=", "<", "<=", ">", ">=", "contains", "matches")
 	switch operator {
 	case "":
@@ -164,11 +168,13 @@ func (p *parser) comparison() (evaluator, error) {
 			return strconv.FormatBool(ok && pattern.MatchString(value)), true, err
 		}, err
 	}
+
 	rest := p.tokens
 	right, err := p.pipeline()
 	if err != nil && len(rest) == len(p.tokens)+1 && !quoted(rest[0]) { // the first word is not a known name
 		err = fmt.Errorf("%w, or text in quotes", err)
 	}
+
 	return func(s Scope) (string, bool, error) {
 		a, okA, errA := left(s)
 		b, okB, errB := right(s)
@@ -204,10 +210,12 @@ func compare(operator, a, b string) bool {
 	case "contains":
 		return strings.Contains(a, b)
 	}
+
 	a, b = leadingNumber.FindString(a), leadingNumber.FindString(b)
 	if a == "" || b == "" {
 		return false
 	}
+
 	order := 0
 	for order == 0 && a+b != "" {
 		var partA, partB string
@@ -240,6 +248,7 @@ func (p *parser) pipeline() (evaluator, error) {
 			return apply(value)
 		}
 	}
+
 	return eval, err
 }
 

@@ -91,6 +91,7 @@ func (p *templateParser) block(depth int) (t *Template, end []string, err error)
 	if depth > depthMax {
 		return nil, nil, fmt.Errorf("blocks nest deeper than the maximum of %d levels", depthMax)
 	}
+
 	t = &Template{}
 	for {
 		text, tag, found := strings.Cut(p.rest, "{{")
@@ -102,6 +103,7 @@ func (p *templateParser) block(depth int) (t *Template, end []string, err error)
 		if !found {
 			return t, nil, nil
 		}
+
 		tokens, rest, err := lex(trimmed)
 		if err != nil {
 			return nil, nil, err
@@ -109,10 +111,12 @@ func (p *templateParser) block(depth int) (t *Template, end []string, err error)
 		if rest == "" || len(tokens) == 0 {
 			return nil, nil, fmt.Errorf("%.40q is not a valid placeholder, want {{NAME}}", "{{"+trimmed)
 		}
+
 		p.rest = rest[len("}}"):]
 		if tokens[0] == "else" || tokens[0] == "end" {
 			return t, tokens, nil
 		}
+
 		next, err := p.tag(tokens, depth)
 		if err != nil {
 			return nil, nil, err
@@ -134,9 +138,11 @@ func (p *templateParser) tag(tokens []string, depth int) (part, error) {
 		}
 		return func(Scope, emit) error { return &Failure{message} }, nil
 	}
+
 	if len(tokens) == 1 {
 		p.unfiltered = append(p.unfiltered, tokens[0])
 	}
+
 	e, err := parseTokens(tokens, p.known)
 	return func(s Scope, out emit) error {
 		value, ok, err := e.Value(s)
@@ -163,6 +169,7 @@ func (p *templateParser) conditional(tokens []string, depth int) (part, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	then, end, err := p.block(depth + 1)
 	otherwise := &Template{}
 	switch {
@@ -175,6 +182,7 @@ func (p *templateParser) conditional(tokens []string, depth int) (part, error) {
 	case len(end) == 1 && end[0] == "else":
 		otherwise, end, err = p.block(depth + 1)
 	}
+
 	return func(s Scope, out emit) error {
 		is, err := condition.True(s)
 		if err != nil {
@@ -195,6 +203,7 @@ func (p *templateParser) loop(tokens []string, depth int) (part, error) {
 	if p.inLoop {
 		return nil, fmt.Errorf("{{%s}} cannot be inside another loop", tokens[0])
 	}
+
 	p.inLoop = true
 	body, end, err := p.block(depth + 1)
 	p.inLoop = false

@@ -104,10 +104,12 @@ func (v *Canvas) Stroke(path vg.Path) {
 	if l.width <= 0 || len(path) == 0 {
 		return
 	}
+
 	paint, opaque := v.paint("stroke", l.color)
 	if width := tenths(l.width * 10); width != 100 {
 		paint += " stroke-width=\"" + hundredths(width) + "\""
 	}
+
 	if len(l.dashes) > 0 {
 		var parts []string
 		for _, dash := range l.dashes {
@@ -118,10 +120,12 @@ func (v *Canvas) Stroke(path vg.Path) {
 			paint += " stroke-dashoffset=\"" + hundredths(tenths(l.offset*10)) + "\""
 		}
 	}
+
 	if paint != v.open {
 		v.end()
 		v.out.WriteString("<path" + paint + " d=\"")
 	}
+
 	v.trace(path)
 	v.open = paint
 	if !opaque {
@@ -150,6 +154,7 @@ func (v *Canvas) FillString(face font.Face, pt vg.Point, text string) {
 	pt = at.of(pt)
 	x := Number(pt.X)
 	y := Number(v.height - pt.Y)
+
 	if size := face.Font.Size; size != TextSize {
 		paint += " font-size=\"" + hundredths(tenths(size*10)) + "\""
 	}
@@ -159,6 +164,7 @@ func (v *Canvas) FillString(face font.Face, pt vg.Point, text string) {
 	if at.b != 0 {
 		paint += fmt.Sprintf(" transform=\"rotate(%.4g %s %s)\"", -math.Atan2(at.b, at.a)*180/math.Pi, x, y)
 	}
+
 	paint += " textLength=\"" + Number(face.Width(text)) + "\" lengthAdjust=\"spacingAndGlyphs\""
 	v.out.WriteString("<text x=\"" + x + "\" y=\"" + y + "\"" + paint + ">" + html.EscapeString(text) + "</text>\n")
 }

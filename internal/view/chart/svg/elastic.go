@@ -146,6 +146,7 @@ func (e *Elastic) cell(box vg.Rectangle) {
 	if !t.began || foot != t.at { // no move is needed if the cell is stacked on the previous one
 		t.move(foot)
 	}
+
 	t.line(gridPoint{foot.x, tenths(e.height - box.Max.Y)})
 	t.flush()
 	e.pen = t.at
@@ -198,6 +199,7 @@ func (e *Elastic) bounds(path vg.Path) vg.Rectangle {
 			high.Y = max(high.Y, pt.Y+part.Radius)
 		}
 	}
+
 	return vg.Rectangle{Min: low, Max: high}
 }
 
@@ -210,6 +212,7 @@ func (e *Elastic) mark(box vg.Rectangle, drawn func(*Canvas)) {
 	now.at = transform{a: 1, d: 1, e: float64(beside - middle.X), f: -float64(middle.Y)}.after(now.at)
 	v.states = []state{now}
 	drawn(v)
+
 	element := fmt.Sprintf("<svg x=\"%s\" y=\"%s\">%s</svg>", share, Number(e.height-middle.Y),
 		strings.TrimSpace(v.Markup()))
 	if e.link.Href != "" {
@@ -270,6 +273,7 @@ func (e *Elastic) Element() string {
 		"preserveAspectRatio=\"none\">\n%s</svg>\n%s", e.Data, Number(e.Left), Number(e.width-e.Right),
 		Number(e.height), Number(e.Left), Number(e.Right-e.Left), Number(e.height),
 		e.Canvas.Markup(), e.marks.String())
+
 	for _, w := range e.words {
 		share, beside := e.place(w.at.at)
 		attributes := "x=\"" + share + "\""
@@ -277,6 +281,7 @@ func (e *Elastic) Element() string {
 			attributes += " dx=\"" + short(d) + "\""
 		}
 		attributes += " y=\"" + Number(w.y) + "\"" + w.paint
+
 		class := map[draw.XAlignment]string{draw.XCenter: " m", draw.XRight: " e"}[w.at.how] + w.narrow
 		attributes = strings.Replace(attributes, "class=\"", "class=\""+strings.TrimPrefix(class+" ", " "), 1)
 		if size := w.font.Size; size != TextSize {
@@ -287,6 +292,7 @@ func (e *Elastic) Element() string {
 		}
 		fmt.Fprintf(&b, "<text %s>%s</text>\n", attributes, html.EscapeString(w.text))
 	}
+
 	b.WriteString("</svg>\n")
 	return b.String()
 }

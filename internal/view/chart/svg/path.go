@@ -34,6 +34,7 @@ func (v *Canvas) trace(path vg.Path) {
 			t.close()
 		}
 	}
+
 	t.flush()
 }
 
@@ -114,14 +115,17 @@ func (t *pathWriter) arc(part vg.PathComp, on func(vg.Point) gridPoint, scale fl
 	}
 	t.line(around(part.Start))
 	t.flush()
+
 	pieces := 1
 	if math.Abs(part.Angle) > math.Pi {
 		pieces = 2
 	}
+
 	sweep := 0 // SVG's y axis points down
 	if part.Angle < 0 {
 		sweep = 1
 	}
+
 	radius := tenths(part.Radius * vg.Length(scale))
 	for i := range pieces {
 		to := around(part.Start + part.Angle*float64(i+1)/float64(pieces))

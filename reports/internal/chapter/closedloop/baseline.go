@@ -46,6 +46,7 @@ func (l *loops) baselineTable() *table.Table {
 			if len(l.ratios(a, at, throughput)) == 0 {
 				continue
 			}
+
 			cells := []table.Cell{table.Of(l.name(at))}
 			for _, of := range []quantity{
 				throughput, p50, p99, func(p result.ClosedPoint) float64 { return p.CPUUsPerOp },
@@ -58,8 +59,10 @@ func (l *loops) baselineTable() *table.Table {
 				}
 				cells = append(cells, cell)
 			}
+
 			a.Row(t, cells...)
 		}
 	}
+
 	return t
 }

@@ -30,6 +30,7 @@ func (l *loops) bars() page.Block {
 				plot.Bar{Label: a.Plain(), Value: *model.Median(values), Runs: values, Bound: a.Baseline()})
 		}
 	}
+
 	return page.Figure{
 		Figure: plot.Bars("rates", "Throughput of each arm", "ops/s", panels),
 		Caption: "A bar is the median over runs, and a dot is one run. The load is the one with the highest throughput. " +
@@ -64,6 +65,7 @@ func (l *loops) byClients(name, title string, unit plot.Unit, names []string, al
 	if len(slices.Concat(l.points...)) == len(l.points) {
 		return nil
 	}
+
 	var panels []plot.SystemPanel
 	for _, points := range l.points {
 		for i, of := range all {
@@ -78,6 +80,7 @@ func (l *loops) byClients(name, title string, unit plot.Unit, names []string, al
 			panels = append(panels, panel)
 		}
 	}
+
 	return page.Figure{
 		Figure: plot.Concurrency(plot.PanelOptions{
 			Name:    name,

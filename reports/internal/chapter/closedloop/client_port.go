@@ -49,9 +49,11 @@ func (l *loops) describeClientPort(c *layout.Chapter) {
 	for _, points := range l.points {
 		c.Tables = append(c.Tables, l.fullTable(points))
 	}
+
 	if len(l.points[0]) > 1 {
 		slices.Reverse(c.Charts)
 	}
+
 	c.Method = []string{
 		"Each client sends its next operation when it has the reply to the previous one. Latencies are therefore service " +
 			"times, and omit the queueing that an open loop would show.",
@@ -102,9 +104,11 @@ func (l *loops) peakCaution() []string {
 			background = max(background, p.Background)
 		}
 	}
+
 	if bytes == 0 || bytes >= largeBytes || l.OfService() {
 		return nil
 	}
+
 	text := fmt.Sprintf("This is the throughput on a small state: a run wrote at most %.0f MB.", max(1, bytes/1e6))
 	if background >= backgroundShown {
 		text += fmt.Sprintf(" Background work after the turns makes up as much as %.0f%% of the measured time.",

@@ -142,6 +142,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	if err := s.EachOp(f.Take); err != nil {
 		return layout.Chapter{}, err
 	}
+
 	at := l.busiest(l.points[0])
 	stops := f.Opening()
 	c := layout.Chapter{
@@ -151,6 +152,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		Method: append([]string{"Each client of a closed loop proposes its next command when the previous one is applied. " +
 			"Latencies are therefore service times, and omit the queueing that an open loop would show."}, f.Method()...),
 	}
+
 	c.Metrics = append([]analysis.Key{
 		at.key(analysis.Throughput), {Name: analysis.Throughput, At: analysis.AllPoints},
 		at.key(analysis.ServiceP50), at.key(analysis.ServiceP99),
@@ -162,12 +164,14 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	if stops.Title != "" {
 		c.Lead = []string{format.Titled(stops.Title) + "."}
 	}
+
 	for _, points := range l.points[1:] {
 		other := l.busiest(points)
 		if ranking := l.ranking(other); ranking != "" {
 			c.Lead = slices.Insert(c.Lead, 0, fmt.Sprintf("With %s commands, %s.", other.size(), ranking))
 		}
 	}
+
 	name, latency := l.latency(at)
 	c.Numbers = append([]page.Number{
 		s.Number("Throughput", l.medians(at, throughput, format.Ops)),
@@ -175,6 +179,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	}, stops.Numbers...)
 	c.Cautions = stops.Cautions
 	c.Charts = slices.Concat([]page.Block{l.bars(), l.latencyThroughput()}, stops.Charts)
+
 	if l.clientPort() {
 		l.describeClientPort(&c)
 	}
@@ -224,6 +229,7 @@ func (l *loops) title(at point) string {
 	if ranking == "" {
 		return ""
 	}
+
 	first := descending(l.medians(at, throughput, format.Ops))[0].Label
 	var ratios []float64
 	for _, other := range slices.Concat(l.points...) {
@@ -233,6 +239,7 @@ func (l *loops) title(at point) string {
 			ratios = append(ratios, all[own].X/all[rival].X)
 		}
 	}
+
 	if l.clientPort() {
 		notes[0] = "closed loop, " + notes[0]
 	}
@@ -243,5 +250,6 @@ func (l *loops) title(at point) string {
 	if skewed := l.skewed(); len(skewed) > 0 {
 		notes = append(notes, "slow outliers limit "+format.Named(skewed, "measurement"))
 	}
+
 	return ranking + " (" + strings.Join(notes, "; ") + ")"
 }

@@ -23,10 +23,12 @@ func (l *loops) headline() (tables []*table.Table) {
 			tables = append(tables, l.fullTable(points))
 			continue
 		}
+
 		var columns []string
 		for _, at := range points {
 			columns = append(columns, format.Plural(at.clients, "client"))
 		}
+
 		t := l.Table("Throughput with commands of "+points[0].size()+". Values are medians over runs.", 0, columns...)
 		for _, a := range l.Arms {
 			cells := slices.Repeat([]table.Cell{format.Missing()}, len(points))
@@ -37,8 +39,10 @@ func (l *loops) headline() (tables []*table.Table) {
 			}
 			a.Row(t, cells...)
 		}
+
 		tables = append(tables, t)
 	}
+
 	return tables
 }
 
@@ -47,6 +51,7 @@ func (l *loops) fullTable(points []point) *table.Table {
 	if l.clientPort() { // the console splits this table, and repeats only the label columns
 		labels = 1
 	}
+
 	t := l.Table("Closed loop with commands of "+points[0].size()+". Latencies are service times in the run with the "+
 		"median throughput.", labels, append([]string{"clients", "throughput", "p50", "p99"}, l.costColumns()...)...)
 	for _, a := range l.Arms {
@@ -69,6 +74,7 @@ func (l *loops) fullTable(points []point) *table.Table {
 			}
 		}
 	}
+
 	return t
 }
 
@@ -79,10 +85,12 @@ func (l *loops) section() page.Section {
 			full = append(full, l.fullTable(points))
 		}
 	}
+
 	var rates []analysis.Key
 	for _, at := range slices.Concat(l.points...) {
 		rates = append(rates, at.key(analysis.Throughput))
 	}
+
 	open, work := l.openTables()
 	return page.Section{
 		ID:    "closed",
@@ -115,6 +123,7 @@ func (l *loops) openTables() (open, work *table.Table) {
 			}
 		}
 	}
+
 	return open, work
 }
 
@@ -128,6 +137,7 @@ func openCells(p result.OpenPoint) []table.Cell {
 	if p.Runs > 0 { // older results have no run count
 		cells[0] = table.Ofn("%d of %d runs", p.Held, p.Runs)
 	}
+
 	cells[1], cells[2], cells[3] = table.Time(p.P50Us), table.Time(p.P99Us), format.TooFew(p.N, .999)
 	if tail := p.Tail(); tail != nil && p.N >= stat.MinSample(.999) {
 		cells[3], cells[4] = table.Time(*p.P999Us), table.Ofn("%.2f", *tail)

@@ -48,6 +48,7 @@ func (e *simulated) chapter() layout.Chapter {
 		},
 	}
 	c.Title = "simulated elections"
+
 	for _, a := range e.group(result.ElectionProductScale) {
 		if median, ok := e.value(a, "p50"); ok && a.MaxMs == defaultMaxMs {
 			c.Title = fmt.Sprintf("with timeouts of %s, the median time to a new leader is %s", timeouts(a),
@@ -58,6 +59,7 @@ func (e *simulated) chapter() layout.Chapter {
 			}
 		}
 	}
+
 	for _, l := range e.steadyLines() {
 		short := l.arms[0]
 		long := l.arms[len(l.arms)-1]
@@ -67,6 +69,7 @@ func (e *simulated) chapter() layout.Chapter {
 				timeouts(long)))
 		}
 	}
+
 	c.Charts = []page.Block{e.frontierFigure(), page.Figure{
 		Figure: e.sixteen("figure-16", "Figure 16 of the Raft paper, simulated: time to replace a crashed leader",
 			result.ElectionRandomness, result.ElectionScale, true),
@@ -77,6 +80,7 @@ func (e *simulated) chapter() layout.Chapter {
 			result.ElectionProductRandomness, result.ElectionProductScale, false),
 		Caption: "The same setup and axes. With pre-vote, a server that cannot win does not disrupt the others.",
 	}}
+
 	return c
 }
 

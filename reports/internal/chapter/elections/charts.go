@@ -63,6 +63,7 @@ func (e *simulated) rulesFigure() page.Figure {
 		}
 		return situation(a)
 	})
+
 	high := 0.0
 	for _, l := range append(rules[:len(rules):len(rules)], operations...) {
 		if len(l.Times) > 0 {
@@ -71,6 +72,7 @@ func (e *simulated) rulesFigure() page.Figure {
 			}
 		}
 	}
+
 	high = math.Ceil(high/100) * 100
 	return page.Figure{
 		Figure: plot.Elections("rules", "Time without a leader by rule and operation, with timeouts of 150–300 ms",
@@ -113,6 +115,7 @@ func (e *simulated) frontierFigure() page.Figure {
 		}
 		panels[0].Lines, panels[1].Lines = append(panels[0].Lines, all), append(panels[1].Lines, spurious)
 	}
+
 	return page.Figure{
 		Figure: plot.Frontier("frontier", "Failover time against elections without a fault", panels),
 		Caption: "Each dot is one election timeout; the lower left corner is best. The rates depend on the assumed pauses " +

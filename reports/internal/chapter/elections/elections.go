@@ -37,6 +37,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	if err != nil {
 		return layout.Chapter{}, err
 	}
+
 	e := &simulated{
 		Study:    s,
 		settings: settings,
@@ -44,6 +45,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		trials:   map[string][]result.ElectionTrial{},
 		hours:    map[string][]result.ElectionHour{},
 	}
+
 	for _, t := range trials {
 		e.trials[t.Arm] = append(e.trials[t.Arm], t)
 	}
@@ -54,6 +56,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		}
 		e.times[arm] = stat.Sorted(values)
 	}
+
 	for _, h := range hours {
 		e.hours[h.Arm] = append(e.hours[h.Arm], h)
 	}

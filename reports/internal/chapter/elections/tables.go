@@ -33,17 +33,21 @@ func (e *simulated) paperTable() *table.Table {
 		if p.Group == result.ElectionScale {
 			product = result.ElectionProductScale
 		}
+
 		paper := format.Ms(p.ValueMs)
 		if p.AtLeast {
 			paper = table.Of("> " + format.Milliseconds(p.ValueMs))
 		}
+
 		ratio := format.Missing()
 		if v, ok := e.value(a, p.What); ok && !p.AtLeast {
 			ratio = table.Ofn("%.2f", v/p.ValueMs)
 		}
+
 		t.Add(table.Ofn("%g–%g ms", p.MinMs, p.MaxMs), table.Of(p.What), paper, e.valueCell(a, p.What), ratio,
 			e.valueCell(e.find(product, p.MinMs, p.MaxMs), p.What))
 	}
+
 	return t
 }
 
@@ -52,6 +56,7 @@ func (e *simulated) value(a *result.ElectionArm, what string) (float64, bool) {
 	if a == nil {
 		return 0, false
 	}
+
 	times := e.times[a.Name]
 	v := 0.0
 	ok := false
@@ -68,6 +73,7 @@ func (e *simulated) value(a *result.ElectionArm, what string) (float64, bool) {
 		}
 		ok = len(times) > 0
 	}
+
 	return v, ok && !math.IsInf(v, 0)
 }
 
@@ -108,6 +114,7 @@ func (e *simulated) linesTable(groups ...string) *table.Table {
 			"of terms per election; commit is that of the new leader's no-op.",
 		3, "election timeout", "rules", "situation", "trials", "min", "p50 [95% CI]", "p95",
 		"p99", "max", "mean", "terms", "commit p50")
+
 	seen := map[string]bool{}
 	for _, g := range groups {
 		for _, a := range e.group(g) {
@@ -125,6 +132,7 @@ func (e *simulated) linesTable(groups ...string) *table.Table {
 				e.quantileCell(times, .99), e.valueCell(a, "max"), e.valueCell(a, "mean"), e.terms(a), e.commits(a))
 		}
 	}
+
 	return t
 }
 
@@ -195,6 +203,7 @@ func (e *simulated) steadyTable() *table.Table {
 			poissonCell(s.spurious, s.hours), per(s.campaigns), per(s.preVotes),
 			table.Ofn("%s s/h", format.Significant(s.without/s.hours)))
 	}
+
 	return t
 }
 

@@ -20,10 +20,12 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	if err := s.EachOp(c.take); err != nil {
 		return layout.Chapter{}, err
 	}
+
 	var others []page.Block
 	for _, run := range c.runs()[1:] {
 		others = append(others, c.figure(run))
 	}
+
 	details, err := steady.Section(s)
 	return layout.Chapter{
 		Opening:  c.opening(),
@@ -102,6 +104,7 @@ func (s *courses) opening() (o layout.Opening) {
 			}
 		}
 	}
+
 	first := s.runs()[0]
 	operation := first.Kind
 	segment := "during"
@@ -114,6 +117,7 @@ func (s *courses) opening() (o layout.Opening) {
 	case courseRestart:
 		operation = "follower restarts"
 	}
+
 	o.Title = "the longest outage during " + operation + " is " + format.Time(1e3*worst)
 	if control > 0 {
 		o.Lead = []string{"In the control periods, the longest gap between acknowledged writes is " +
@@ -122,6 +126,7 @@ func (s *courses) opening() (o layout.Opening) {
 	if failed > 0 {
 		o.Cautions = []string{"Operations that failed, timed out or were shed: " + format.Grouped(failed) + "."}
 	}
+
 	o.Numbers = []page.Number{
 		s.Number("p99 before, median of runs", s.p99("before")), s.Number("p99 during, median of runs", s.p99(segment)),
 		s.Number("Median time to catch up", s.medians(catchUps)),
@@ -164,10 +169,12 @@ func (s *courses) segmentSpectrum() page.Block {
 				})
 			}
 		}
+
 		if len(panel.Arms) > 0 {
 			panels = append(panels, panel)
 		}
 	}
+
 	return page.Figure{
 		Figure:  plot.Spectrum("percentiles", panels),
 		Caption: "Response time by percentile for each segment, all runs pooled. A line ends where its sample is too small.",
@@ -186,6 +193,7 @@ func (s *courses) restartsFigure() page.Block {
 			})
 		}
 	}
+
 	return page.Figure{
 		Figure:  plot.Restarts("restart-time", points),
 		Caption: "A dot is one follower that was killed and restarted immediately, under a light load.",

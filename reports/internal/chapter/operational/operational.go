@@ -136,6 +136,7 @@ func (z *zoom) picture(c *courseRun) *plot.CourseRun {
 		SlowWidthS: zoomSlowWidth / 1e6,
 		Slowest:    observed(z.slowest),
 	}
+
 	for i := range z.mids {
 		r.P50Us = append(r.P50Us, quantileOr(&z.mids[i], .5))
 	}
@@ -151,6 +152,7 @@ func (z *zoom) picture(c *courseRun) *plot.CourseRun {
 			r.Marks = append(r.Marks, plot.CourseMark{AtS: since(m.at), Text: m.text, Order: m.order})
 		}
 	}
+
 	return r
 }
 
@@ -168,13 +170,16 @@ func newCourseRun(a *courseArm, c *result.Course) *courseRun {
 			perS = c.Segments[i].OfferedPerS
 		}
 	}
+
 	s.tailWidth = s.midWidth
 	for perS > 0 && perS*float64(s.tailWidth)/1e6 < 1.1*float64(stat.MinSample(.99)) && s.tailWidth < c.ToUs-c.FromUs {
 		s.tailWidth += courseMidWidth
 	}
+
 	if u := c.CatchUp; u != nil && u.StartUs >= 0 {
 		s.zoom = newZoom(u, c.ToUs)
 	}
+
 	length := c.ToUs - c.FromUs
 	s.mids = make([]stat.Weighted, length/s.midWidth+1)
 	s.tails = make([]stat.Weighted, length/s.tailWidth+1)
@@ -191,6 +196,7 @@ func (c *courseRun) add(op *result.OpRow, response float64) {
 	if c.zoom != nil {
 		c.zoom.add(op, response)
 	}
+
 	weight := float64(op.SampledOneIn)
 	c.mids[at/c.midWidth].Add(response, weight)
 	c.tails[at/c.tailWidth].Add(response, weight)
@@ -241,16 +247,19 @@ func (c *courseRun) picture(s *courses) plot.CourseRun {
 		SlowWidthS: courseSlowWidth / 1e6,
 		Cut:        c.cut(),
 	}
+
 	for i := range c.mids {
 		r.P50Us = append(r.P50Us, quantileOr(&c.mids[i], .5))
 	}
 	for i := range c.tails {
 		r.P99Us = append(r.P99Us, quantileOr(&c.tails[i], .99))
 	}
+
 	r.Slowest = observed(c.slowest)
 	if c.zoom != nil {
 		r.Zoom = c.zoom.picture(c)
 	}
+
 	for _, g := range c.Segments {
 		r.Segments = append(r.Segments, plot.NamedSpan{
 			Name:  g.Name,
@@ -258,15 +267,18 @@ func (c *courseRun) picture(s *courses) plot.CourseRun {
 			Span:  plot.Span{FromS: c.since(g.FromUs), ToS: c.since(g.ToUs)},
 		})
 	}
+
 	if before := c.segment("before"); before != nil && before.ResponseUs.P99 != nil {
 		r.BaseP99Us = *before.ResponseUs.P99
 	}
+
 	for _, m := range c.Marks {
 		if at := c.since(m.AtUs); r.Cut != nil && at > r.Cut.FromS && at < r.Cut.ToS && !isCommand(m.Kind) {
 			continue
 		}
 		r.Marks = append(r.Marks, plot.CourseMark{AtS: c.since(m.AtUs), Text: m.Text, Order: isCommand(m.Kind)})
 	}
+
 	for _, lane := range s.Lanes(c.arm.Arm) {
 		lane.FromS = max(0, lane.FromS-float64(c.FromUs)/1e6)
 		lane.ToS = min(r.LengthS, lane.ToS-float64(c.FromUs)/1e6)
@@ -274,6 +286,7 @@ func (c *courseRun) picture(s *courses) plot.CourseRun {
 			r.Leaders = append(r.Leaders, lane)
 		}
 	}
+
 	r.Members = c.memberSpans()
 	return r
 }
@@ -322,6 +335,7 @@ func (c *courseRun) memberSpans() []plot.NamedSpan {
 			Span:  plot.Span{FromS: c.since(max(m.AtUs, c.FromUs)), ToS: c.since(end)},
 		})
 	}
+
 	return spans
 }
 

@@ -52,6 +52,7 @@ func (s *courses) segmentsTable() *table.Table {
 				format.Over(gaps, format.Milliseconds), format.Bad(failed))
 		}
 	}
+
 	return t
 }
 
@@ -74,6 +75,7 @@ func (s *courses) operationsTable() *table.Table {
 			}
 		}
 	}
+
 	return t
 }
 
@@ -113,11 +115,13 @@ func (s *courses) stepsTable() *table.Table {
 				gaps, leaderless = append(gaps, step.OutageMs), append(leaderless, step.LeaderlessMs)
 				debts, all, failed = append(debts, step.LatencyDebtOpS), append(all, step.ResponseUs), failed+step.NotOK
 			}
+
 			a.Row(t, table.Of(name), format.Over(took, table.Duration), format.Over(gaps, format.Milliseconds),
 				format.Over(leaderless, format.Milliseconds), quantilesOver(all, .99, model.P99), quantilesOver(all, .5, maximum),
 				format.Over(debts, format.Significant), format.Bad(failed))
 		}
 	}
+
 	return t
 }
 
@@ -129,20 +133,24 @@ func (s *courses) catchUpTable() *table.Table {
 		if u == nil {
 			continue
 		}
+
 		since := func(us int64) table.Cell {
 			if u.StartUs < 0 || us < u.StartUs {
 				return format.Missing()
 			}
 			return table.Time(float64(us - u.StartUs))
 		}
+
 		rate := format.Missing()
 		if u.CaughtUpUs > u.StartUs {
 			rate = table.PerSecond(1e6 * float64(u.Behind) / float64(u.CaughtUpUs-u.StartUs))
 		}
+
 		c.arm.Row(t, format.Count(c.Run), format.Count(u.Behind), table.PerSecond(u.BacklogPerS),
 			table.Of(format.Significant(float64(u.SnapshotBytes)/(1<<20))+" MiB"), since(u.AnswersUs), since(u.InstalledUs),
 			since(u.CaughtUpUs), rate)
 	}
+
 	return t
 }
 
@@ -162,6 +170,7 @@ func (s *courses) restartsTable() *table.Table {
 				format.Over(open, table.Duration), table.Time(*model.Median(caught)), format.Over(caught, table.Duration))
 		}
 	}
+
 	return t
 }
 

@@ -44,10 +44,12 @@ func (p Part) batching(d *page.Excerpt) {
 		}
 		return
 	}
+
 	var panels []plot.BarPanel
 	for _, c := range all {
 		panels = append(panels, c.throughput())
 	}
+
 	last, text := all[len(all)-1], func(i int) string { // rounded like the bar's label
 		rate := format.Grouped(int64(math.Round(chart.Round3(panels[len(all)-1].Bars[i].Value))))
 		if all[len(all)-1].arms[i].Closed[0].Disturbed {
@@ -55,6 +57,7 @@ func (p Part) batching(d *page.Excerpt) {
 		}
 		return rate
 	}
+
 	d.Title = fmt.Sprintf("%s, the Raft core alone commits %s ops/s with neither, %s with pipelining, %s with batching "+
 		"and %s with both", last.condition, text(neither), text(pipelining), text(batching), text(both))
 	d.Key = page.Number{
@@ -66,9 +69,11 @@ func (p Part) batching(d *page.Excerpt) {
 		Caption: "A bar is the median over runs, and a dot is one run. Without batching, a message carries one entry. " +
 			"Without pipelining, one message is in flight per follower.",
 	}}
+
 	if slices.ContainsFunc(last.arms[:], func(a *model.Arm) bool { return len(a.Open) == 0 }) {
 		return
 	}
+
 	rate := format.About(last.arms[both].Open[0].OfferedPerS, math.Round) + " ops/s"
 	d.First = append(d.First, last.latency(rate))
 	if waits, pipelined := fixedRate(last.arms[batching]), fixedRate(last.arms[both]); waits > 0 && pipelined > 0 {
@@ -104,16 +109,19 @@ func (p Part) combinations() (all []combinations) {
 		if !ok || len(a.Closed) != 1 {
 			return nil
 		}
+
 		conditions := []string{"on loopback"}
 		if injected := a.Injected(); len(injected) > 0 {
 			conditions[0] = "with " + format.Listed(injected)
 		}
+
 		axes, values := analysis.Axes(a.Name)
 		for i, axis := range axes {
 			if axis != "batching" && axis != "pipelining" && !analysis.Impairs(axis) {
 				conditions = append(conditions, "with "+label.Axis(axis)+" "+values[i])
 			}
 		}
+
 		condition := format.Titled(strings.Join(conditions, ", "))
 		i := slices.IndexFunc(all, func(c combinations) bool { return c.condition == condition })
 		if i < 0 {
@@ -121,6 +129,7 @@ func (p Part) combinations() (all []combinations) {
 		}
 		all[i].arms[row] = a
 	}
+
 	if slices.ContainsFunc(all, func(c combinations) bool { return slices.Contains(c.arms[:], nil) }) {
 		return nil
 	}
@@ -156,12 +165,14 @@ func (c combinations) latency(rate string) page.Block {
 		row.Lanes = []chart.Lane{lane}
 		panel.Rows = append(panel.Rows, row)
 	}
+
 	rows := chart.Rows{
 		X:      chart.Axis{Label: "p50 latency at " + rate, Unit: chart.Microseconds, Pad: .25, Count: 4},
 		Panels: []chart.RowPanel{panel},
 		Lane:   18,
 		Gap:    10,
 	}
+
 	return page.Figure{
 		Figure:  d.Figure("fixed-rate", "Latency with and without batching and pipelining", rows.Draw),
 		Caption: "An open loop, timed from the intended start of each command. A bar is the median over runs.",

@@ -124,6 +124,7 @@ func (p Part) breakdown() page.Block {
 		d.Sayf("%s: %s. ", bar.label, format.Time(end))
 		panel.Rows = append(panel.Rows, chart.Row{Label: bar.label, Value: bar.largest(), Lanes: []chart.Lane{lane}})
 	}
+
 	rows := chart.Rows{
 		X:      chart.Axis{Label: "mean time at the leader, " + over(a), Unit: chart.Microseconds, Count: 4},
 		Panels: []chart.RowPanel{panel},
@@ -131,6 +132,7 @@ func (p Part) breakdown() page.Block {
 		Gap:    28,
 		Above:  true,
 	}
+
 	return page.Figure{
 		Figure: d.Figure("commit-breakdown", "Where the time of a commit goes", rows.Draw),
 		Caption: "A typical commit lies between p49 and p51 of its run. Queueing is the wait for an event loop, the " +

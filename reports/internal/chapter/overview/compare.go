@@ -35,6 +35,7 @@ func (p Part) contrasts(labels map[string]string, names ...string) (all []contra
 	if !p.valid() {
 		return nil
 	}
+
 	first := p.Arms[0]
 	for _, a := range p.Arms[1:] {
 		ratios := analysis.Ratios(p.Result, first.Name, a.Name)
@@ -44,6 +45,7 @@ func (p Part) contrasts(labels map[string]string, names ...string) (all []contra
 			if len(a.Closed) > 0 {
 				c, ok = analysis.PeakRatio(p.Result, &first.Arm, &a.Arm, metricName)
 			}
+
 			if ok {
 				all = append(all, contrast{
 					Comparison: c,
@@ -57,6 +59,7 @@ func (p Part) contrasts(labels map[string]string, names ...string) (all []contra
 			}
 		}
 	}
+
 	return all
 }
 
@@ -77,12 +80,14 @@ func (p Part) quoted(a *model.Arm, name string) string {
 		if m.Key != keyOf(a, name) {
 			continue
 		}
+
 		text := format.Time
 		if unit := m.Definition().Unit; unit == metric.PerSecond {
 			text = format.Ops
 		} else if unit == metric.Bytes {
 			text = format.Bytes
 		}
+
 		bound := ""
 		if m.LowerBound || (m.Disturbed && m.HigherIsBetter()) {
 			bound = "≥ "
@@ -91,6 +96,7 @@ func (p Part) quoted(a *model.Arm, name string) string {
 		}
 		return bound + text(m.Quoted(&a.Arm))
 	}
+
 	return "–"
 }
 
@@ -121,6 +127,7 @@ func (p Part) terms() string {
 	for _, s := range p.Manifest.Systems {
 		promises, drivers = append(promises, cmp.Or(s.Promise, s.Name)), append(drivers, s.Driver)
 	}
+
 	var differing []string
 	if len(format.Distinct(promises...)) > 1 {
 		differing = append(differing, "guarantees")
@@ -131,6 +138,7 @@ func (p Part) terms() string {
 	if len(differing) == 0 {
 		return ""
 	}
+
 	return " (the " + format.Listed(differing) + " differ)"
 }
 
@@ -163,15 +171,18 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 		metric.Outage:       "outage after a leader kill",
 		metric.CommitP99:    "p99 commit latency",
 	}
+
 	if light.valid() && !slices.ContainsFunc(light.Arms, fillsCaches) {
 		labels[metric.PeakMemory] = "initial memory"
 	}
+
 	tail := light.contrasts(labels, metric.SlowestOf100)
 	for _, c := range light.contrasts(labels, metric.CommitP99) { // if the client's tail is only a bound
 		if !slices.ContainsFunc(tail, func(other contrast) bool { return other.side == c.side }) {
 			tail = append(tail, c)
 		}
 	}
+
 	all := slices.Concat(
 		light.contrasts(labels, metric.CommitP50, metric.ResponseP50), tail,
 		named[overview.Capacity].contrasts(labels, metric.Throughput, metric.CPU),
@@ -180,6 +191,7 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 		summary.Title = "No part has valid results for two sides."
 		return "The sides could not be compared", summary
 	}
+
 	var measured Part
 	var missing []string
 	for _, part := range [][2]string{
@@ -191,6 +203,7 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 			missing = append(missing, part[1])
 		}
 	}
+
 	base := name(measured.Arms[0])
 	var phrases, verdicts []string
 	var panels []plot.RatioPanel
@@ -208,9 +221,11 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 				Neutral:        c.unranked != "" || !c.Differs(),
 			})
 		}
+
 		panels = append(panels, panel)
 		summary.First = append(summary.First, page.Table{Table: contrastTable(base, name(a), own)})
 	}
+
 	summary.Title = strings.Join(verdicts, " ")
 	summary.Lead = strings.Join(append(light.traffic(), unrankedReasons(all)...), " ")
 	summary.First = slices.Insert(summary.First, 0, page.Block(page.Figure{
@@ -220,6 +235,7 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 	if t := measured.guarantees(); t != nil {
 		summary.First = append(summary.First, page.Table{Table: t})
 	}
+
 	title = "compared with " + base + measured.terms() + ", " + strings.Join(phrases, "; ")
 	if len(missing) > 0 {
 		title += "; " + format.Listed(missing) + " could not be compared"
@@ -265,6 +281,7 @@ func differences(all []contrast) string {
 			lists = append(lists, format.Listed(changes))
 		}
 	}
+
 	if len(lists) == 0 {
 		return "shows no significant difference"
 	}
@@ -290,6 +307,7 @@ func verdict(base, side string, all []contrast) string {
 	case worse != "":
 		return fmt.Sprintf("Choose %s over %s for %s.", base, side, worse)
 	}
+
 	return fmt.Sprintf("Neither %s nor %s is shown to be better.", base, side)
 }
 
@@ -310,6 +328,7 @@ func (p Part) traffic() (sentences []string) {
 	if !p.valid() || p.Arms[0].Wire == nil {
 		return nil
 	}
+
 	first := p.Arms[0]
 	for _, a := range p.Arms[1:] {
 		if a.Wire == nil || a.Rate() != first.Rate() {
@@ -321,6 +340,7 @@ func (p Part) traffic() (sentences []string) {
 				format.Bytes(first.Wire.Bytes), over(first)))
 		}
 	}
+
 	return sentences
 }
 
@@ -345,6 +365,7 @@ func contrastTable(base, side string, all []contrast) *table.Table {
 		}
 		t.Add(table.Of(c.label), table.Of(c.base), table.Of(c.own), outcome)
 	}
+
 	return t
 }
 

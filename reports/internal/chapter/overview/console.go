@@ -28,8 +28,10 @@ func console(d page.Document) string {
 			}
 			b.WriteString(format.Wrap("    ", lines...))
 		}
+
 		b.WriteString("\n")
 	}
+
 	if len(d.Warnings) > 0 {
 		b.WriteString("NOT DURABLE\n" + format.Wrap("  ", d.Warnings...) + "\n")
 	}

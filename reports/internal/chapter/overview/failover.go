@@ -38,12 +38,14 @@ func (p Part) outage(d *page.Excerpt) {
 		plain = hinted
 		hinted = nil
 	}
+
 	difference, brief := p.outageDifference(plain)
 	if outages := each(plain, medianOutage); outages != "" && p.Arms[0].Steady != nil {
 		d.Title = p.sentence("at " + format.Offered(p.Arms[0].Rate()) + ", the median outage after a leader kill is " +
 			outages)
 		d.Key = p.key("median outage after a leader kill"+brief, plain, medianOutage)
 	}
+
 	if outages := each(hinted, medianOutage); outages != "" {
 		d.Lead = "With the setting `disconnect_hints`, a follower that sees its leader crash does not wait for the " +
 			"election timeout. The outage is then " + outages + ". A host that fails silently gives no hint."
@@ -54,6 +56,7 @@ func (p Part) outage(d *page.Excerpt) {
 	} else if len(p.Chapter.Lead) > 0 {
 		d.Lead = p.Chapter.Lead[0]
 	}
+
 	d.Lead = strings.TrimSpace(difference + " " + d.Lead)
 	d.First = []page.Block{p.outages(slices.Concat(plain, hinted))}
 }
@@ -63,6 +66,7 @@ func (p Part) outageDifference(arms []*model.Arm) (sentence, brief string) {
 	if len(arms) != 2 {
 		return "", ""
 	}
+
 	key := analysis.Key{Name: analysis.Outage, At: result.KindLeaderKill}
 	c, ok := analysis.Ratios(p.Result, arms[0].Name, arms[1].Name)(key)
 	verdict, brief := "These kills do not show a difference", " (no significant difference)"
@@ -80,6 +84,7 @@ func (p Part) outageDifference(arms []*model.Arm) (sentence, brief string) {
 		verdict = "They are equivalent within 10%"
 		brief = " (equivalent within 10%)"
 	}
+
 	return fmt.Sprintf("%s: %s ÷ %s is %s.", verdict, name(arms[1]), name(arms[0]), c.Brief()), brief
 }
 
@@ -102,12 +107,14 @@ func (p Part) outages(arms []*model.Arm) page.Block {
 		d.Sayf("%s: %s. ", name(a), medianOutage(a))
 		panel.Rows = append(panel.Rows, chart.Row{Label: name(a), Value: medianOutage(a), Lanes: []chart.Lane{lane}})
 	}
+
 	rows := chart.Rows{
 		X:      chart.Axis{Label: "outage: median, and a dot per kill", Unit: chart.Microseconds, Pad: .25, Count: 4},
 		Panels: []chart.RowPanel{panel},
 		Lane:   18,
 		Gap:    10,
 	}
+
 	return page.Figure{
 		Figure: d.Figure("outages", "Outage after a leader kill", rows.Draw),
 		Caption: "The outage is the longest time between two acknowledged writes. It varies with the random election " +
@@ -133,9 +140,11 @@ func (p Part) recovery(d *page.Excerpt, search Part) {
 		}
 		return medianOutage(a)
 	})
+
 	if arm == nil { // keep the original title, which reports that no failover happened
 		return
 	}
+
 	rate := "At " + format.Offered(arm.Rate())
 	if search.valid() {
 		if perS, lowerBound := overview.Maximum(search.Summary, transports...); perS > 0 {
@@ -146,11 +155,13 @@ func (p Part) recovery(d *page.Excerpt, search Part) {
 			rate += fmt.Sprintf(" (%.0f%% of the %s)", 5*math.Round(20*arm.Rate()/perS), of)
 		}
 	}
+
 	d.Title = rate + ", " + cmp.Or(slowest.Failure(), "the median outage is "+outages+
 		", and the median recovery time is "+format.Time(slowest.Us)+map[bool]string{true: " or less"}[len(transports) > 1])
 	if slowest.Failure() == "" {
 		d.Key = p.key("median outage at "+format.Offered(arm.Rate()), p.Arms, medianOutage)
 	}
+
 	d.Cautions = slices.DeleteFunc(d.Cautions, func(c string) bool { // already in the title
 		return c == format.Titled(slowest.Failure())+"."
 	})

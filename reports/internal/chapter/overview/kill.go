@@ -37,12 +37,14 @@ func (p Part) aroundKill() []page.Block {
 			afterUs = max(afterUs, int64(1.3*1000*t.OutageMs), (t.RecoverUs-t.CommandUs)*6/5)
 		}
 	}
+
 	var rates, latencies chart.Panel
 	for i, a := range p.Arms {
 		t := kills[a]
 		if t == nil {
 			continue
 		}
+
 		bins := slices.DeleteFunc(slices.Clone(p.Timeline), func(b result.TimelineBin) bool {
 			return b.Arm != a.Name || b.StartUs < t.CommandUs-beforeUs || b.StartUs >= min(t.EndUs, t.CommandUs+afterUs)
 		})
@@ -50,9 +52,11 @@ func (p Part) aroundKill() []page.Block {
 		rate := chart.Series{Style: style}
 		latency := chart.Series{Style: style}
 		latency.Glyph, latency.Radius = draw.CircleGlyph{}, 2 // a line would omit an interval between two empty ones
+
 		if len(bins) == 0 {
 			continue
 		}
+
 		for group := range slices.Chunk(bins, int(max(1, (beforeUs+afterUs)/points/max(1, bins[0].WidthUs)))) {
 			var ok, widthUs, maxUs int64
 			for _, b := range group {
@@ -66,11 +70,14 @@ func (p Part) aroundKill() []page.Block {
 				latency.Add(ms, float64(maxUs))
 			}
 		}
+
 		rates.Series, latencies.Series = append(rates.Series, rate), append(latencies.Series, latency)
 	}
+
 	if len(rates.Series) == 0 {
 		return nil
 	}
+
 	figure := func(id, title, caption string, panel chart.Panel, y chart.Axis) page.Block {
 		panel.Refs = []chart.Ref{chart.Dashed(0, chart.Danger, "kill")}
 		l := chart.Lines{
@@ -81,6 +88,7 @@ func (p Part) aroundKill() []page.Block {
 		}
 		return page.Figure{Figure: l.Figure(id, title, title+".", "arm", "ms"), Caption: caption}
 	}
+
 	return []page.Block{
 		figure("kill-throughput", "Throughput around a leader kill", "The kill with the median outage, at "+
 			format.Offered(p.Arms[0].Rate())+". The operations that waited are served after the election.", rates,

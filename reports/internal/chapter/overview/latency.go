@@ -32,6 +32,7 @@ func (p Part) latency(d *page.Excerpt) {
 	if a.Steady == nil {
 		return
 	}
+
 	at := "at " + format.Offered(a.Rate()) + ", "
 	if commit(a).P50 != nil {
 		text := at + "the median commit takes " + medianCommit(a) + " " + over(a)
@@ -44,6 +45,7 @@ func (p Part) latency(d *page.Excerpt) {
 		d.Title = p.sentence(at + "the p50 response time is " + times)
 		d.Key = p.key("median response time at "+format.Offered(a.Rate()), p.Arms, medianResponse)
 	}
+
 	d.Lead = p.fasterEncrypted()
 	if commit(a).N > 0 {
 		d.First = []page.Block{p.percentiles(), p.breakdown()}
@@ -88,6 +90,7 @@ func (p Part) latencies() *table.Table {
 			if a.Steady == nil || row.of(a).N == 0 {
 				continue
 			}
+
 			q := row.of(a)
 			cells := []table.Cell{table.Of(row.name + ", " + name(a))}
 			for i, us := range []*float64{q.P50, q.P99, q.P999} {
@@ -102,9 +105,11 @@ func (p Part) latencies() *table.Table {
 					cells = append(cells, a.Latency(us))
 				}
 			}
+
 			t.Add(cells...)
 		}
 	}
+
 	return t
 }
 
@@ -119,6 +124,7 @@ func (p Part) percentiles() page.Block {
 				sample.Add(float64(row.AnsweredUs), 1)
 			}
 		}
+
 		line := chart.Series{Style: chart.Style{Label: name(a), Tint: chart.ArmTint(i, name(a))}}
 		for _, pt := range model.Percentiles(&sample) {
 			if pt.Q >= .1 && pt.Q < .9991 {
@@ -126,11 +132,13 @@ func (p Part) percentiles() page.Block {
 				line.Add(1/(1-pt.Q), max(pt.Us, 1))
 			}
 		}
+
 		if us := commit(a).P50; us != nil {
 			d.Sayf("%s: p50 %s. ", name(a), format.Time(*us))
 		}
 		panel.Series = append(panel.Series, line)
 	}
+
 	l := chart.Lines{
 		X: chart.Axis{
 			Label: "percentile",
@@ -145,6 +153,7 @@ func (p Part) percentiles() page.Block {
 		Height:    250,
 		EndLabels: true,
 	}
+
 	return page.Figure{
 		Figure: d.Figure("commit-percentiles", "Commit latency by percentile", l.Draw),
 		Caption: "The traced writes of all runs, " + cmp.Or(each(p.Arms, func(a *model.Arm) string {

@@ -21,6 +21,7 @@ func New(parts []Part, x overview.Index) layout.Report {
 	for _, p := range parts {
 		named[p.Name] = p
 	}
+
 	search := named[overview.Throughput]
 	matrix := named[overview.Batching]
 	standard := named[overview.Standard]
@@ -32,6 +33,7 @@ func New(parts []Part, x overview.Index) layout.Report {
 	if loaded.Study == nil && !search.valid() {
 		loaded.Missing += " This part needs a maximum rate from the part " + search.Name + "."
 	}
+
 	named[overview.Latency], named[overview.Loaded] = light, loaded
 	// answer quotes the parts that ran. If none did, it says why the first does not apply.
 	answer := func(question string, order []string, amend ...func(*page.Excerpt)) page.Answer {
@@ -44,6 +46,7 @@ func New(parts []Part, x overview.Index) layout.Report {
 				a.Findings = append(a.Findings, p.excerpt(amend[i]))
 			}
 		}
+
 		omitted = format.Distinct(omitted...)
 		if len(a.Findings) == 0 {
 			a.Findings = []page.Excerpt{{Document: page.Document{Title: strings.Join(omitted, " ")}}}
@@ -52,6 +55,7 @@ func New(parts []Part, x overview.Index) layout.Report {
 		}
 		return a
 	}
+
 	var r layout.Report
 	r.Kicker, r.Title = "raftmark, a benchmark of Raft clusters · overview", title(light, search)
 	if x.Compared != "" {
@@ -59,6 +63,7 @@ func New(parts []Part, x overview.Index) layout.Report {
 		r.Title, summary = compare(named)
 		r.Answers = []page.Answer{{Question: overview.QuestionCompared, Findings: []page.Excerpt{summary}}}
 	}
+
 	r.Answers = append(r.Answers,
 		answer(overview.QuestionLatency, []string{overview.Latency}, light.latency),
 		answer(overview.QuestionThroughput, []string{overview.Throughput, overview.Capacity}, search.speed,
@@ -74,6 +79,7 @@ func New(parts []Part, x overview.Index) layout.Report {
 			d.First = append(d.First, loaded.aroundKill()...)
 		}),
 	)
+
 	r.Sections = []page.Section{partsSection(parts)}
 	describe(&r, parts)
 	r.Headline = console(r.Document)
@@ -91,6 +97,7 @@ func title(light, search Part) string {
 			return plain
 		}
 	}
+
 	over := name(search.Arms[0])
 	rate := sustained(search.Arms[0])
 	for _, a := range light.Arms {
@@ -125,12 +132,14 @@ func describe(r *layout.Report, parts []Part) {
 			r.Stamp = stamp
 		}
 	}
+
 	r.TailCautions = layout.TailCautions(quoted...)
 	r.Cautions = layout.HostCautions(quoted...)
 	if replaced > 0 {
 		r.Cautions = append(r.Cautions, "The benchmark replaced "+format.Plural(replaced, "measurement")+" that the host "+
 			"disturbed. Each part lists its own under Validity.")
 	}
+
 	r.Conditions = []page.Fact{{Name: "Valid parts", Value: fmt.Sprintf("%d of %d", len(parts)-len(void), len(parts))}}
 	if len(measured) > 0 {
 		first := measured[0]
@@ -138,6 +147,7 @@ func describe(r *layout.Report, parts []Part) {
 		if trust := first.Report.Trust; len(trust) > 0 { // the last entry states how far the results generalize
 			r.Lead = format.Titled(trust[len(trust)-1]) + "."
 		}
+
 		for _, name := range []string{"Cluster", "Placement", "CPU quota", "Durability"} {
 			fact := page.Fact{Name: name, Value: condition(first, name)}
 			if fact.Value == "" && name == "CPU quota" {
@@ -148,8 +158,10 @@ func describe(r *layout.Report, parts []Part) {
 			}
 			r.Conditions = append(r.Conditions, fact)
 		}
+
 		r.Conditions = append(r.Conditions, layout.ProgramFacts(&first.Manifest)...)
 	}
+
 	if len(void) > 0 {
 		r.Lead = strings.TrimSpace(r.Lead + " There is no valid result for " + format.Listed(void) + ".")
 	}
@@ -183,6 +195,7 @@ func partsSection(parts []Part) page.Section {
 		t.Add(table.Cell{Text: p.Name, Href: p.Href}, validity, table.Of(condition(p, "Cluster")),
 			table.Of(condition(p, "Placement")), table.Of(lost))
 	}
+
 	return page.Section{
 		ID:    "parts",
 		Title: "Parts",

@@ -39,6 +39,7 @@ func (p Part) excerpt(amend func(*page.Excerpt)) page.Excerpt {
 		e.Reasons = []string{p.Missing}
 		return e
 	}
+
 	d := p.Report.Document
 	if !p.valid() {
 		e.Stamp = d.Stamp
@@ -49,12 +50,14 @@ func (p Part) excerpt(amend func(*page.Excerpt)) page.Excerpt {
 		e.Reasons = slices.Concat(e.Reasons, layout.BusyCaution(p.Study), layout.StealCaution(p.Study))
 		return e
 	}
+
 	e.Title = p.sentence(cmp.Or(p.Chapter.Title, "nothing was measured"))
 	shared := layout.HostCautions(p.Study) // the overview lists these cautions once for all parts
 	e.Cautions = slices.DeleteFunc(slices.Clone(d.Cautions), func(c string) bool { return slices.Contains(shared, c) })
 	if p.count(finding.NotSettled) > 0 {
 		e.Cautions = append(e.Cautions, "The cluster did not settle after a fault, so the remaining trials were skipped.")
 	}
+
 	e.TailCautions = d.TailCautions
 	e.Overloaded, e.Trust = d.Overloaded, []string{p.setup()}
 	amend(&e)
@@ -86,6 +89,7 @@ func (p Part) setup() string {
 			layout.Settings(p.Study, "machine", ", %s state machine") +
 			layout.Settings(p.Study, "closed.duration", ", %s per load")
 	}
+
 	runs := "%s runs"
 	if p.Setting("runs") == "1" {
 		runs = "%s run"
@@ -96,6 +100,7 @@ func (p Part) setup() string {
 		}
 		runs += " in interleaved slices"
 	}
+
 	return where + ": " + strings.Join(format.Distinct(layout.Settings(p.Study, "transport", "%s"), load,
 		layout.Settings(p.Study, "runs", runs), condition(p, layout.ClientsFact)), ", ")
 }

@@ -39,9 +39,11 @@ func (p Part) peak(d *page.Excerpt) {
 				disturbed = point.Disturbed
 			}
 		}
+
 		if len(bar.Runs) == 0 {
 			continue
 		}
+
 		bar.Value = *model.Median(bar.Runs)
 		bars = append(bars, bar)
 		texts[a] = format.Ops(bar.Value)

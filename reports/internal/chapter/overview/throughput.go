@@ -40,6 +40,7 @@ func (p Part) speed(d *page.Excerpt) {
 		d.Key = p.key(fmt.Sprintf("throughput for %g s with p99 within %s", s.ConfirmS,
 			format.Time(s.SLOP99Us)), p.Arms, sustained)
 	}
+
 	if len(s.Runs) == 1 && !s.LowerBound {
 		d.Key.Name += ", a rough estimate"
 		d.Lead = fmt.Sprintf("This is a rough estimate from one search, in steps of %.0f%%. On a shared host, a repeat "+
@@ -48,6 +49,7 @@ func (p Part) speed(d *page.Excerpt) {
 			d.Lead += " These numbers therefore do not rank the transports."
 		}
 	}
+
 	d.Lead = strings.TrimSpace(strings.Join(append(steady.Carried(p.Study), d.Lead), " "))
 	d.First = []page.Block{p.search(s)}
 }
@@ -67,16 +69,19 @@ func (p Part) search(s *result.Saturation) page.Block {
 				label = fmt.Sprintf("up to %g s", s.ConfirmS)
 				line.Style = chart.Style{Tint: tint, Width: 2, Glyph: draw.CircleGlyph{}, Radius: 3.5}
 			}
+
 			for _, r := range p.attempts(a, long) {
 				d.Row(a.Name, label, r.RatePerS, r.P99Us)
 				line.Add(r.RatePerS, r.P99Us)
 			}
+
 			if n := len(line.Points); n > 0 {
 				line.Names = make([]string, n)
 				line.Names[map[bool]int{false: n / 4, true: n - 1}[long]] = name(a) + ", " + label
 			}
 			panel.Series = append(panel.Series, line)
 		}
+
 		if rate := sustained(a); rate != "" {
 			d.Sayf("%s sustains %s. ", name(a), rate)
 			knee := chart.Dashed(a.Saturation.MaxPerS, chart.ArmTint(i, name(a)), "")
@@ -86,12 +91,14 @@ func (p Part) search(s *result.Saturation) page.Block {
 			panel.Refs = append(panel.Refs, knee)
 		}
 	}
+
 	l := chart.Lines{
 		X:      chart.Axis{Label: "offered rate, ops/s (log)", Unit: chart.Count, Log: true, Ends: chart.Tight, Pad: .1},
 		Y:      chart.Axis{Label: "p99 response time (log)", Unit: chart.Microseconds, Log: true, Ends: chart.Steps},
 		Panels: []chart.Panel{panel},
 		Height: 230,
 	}
+
 	return page.Figure{
 		Figure: d.Figure("sustained-rate", "Latency against offered load", l.Draw),
 		Caption: "Short attempts find the rate at which the long ones start. A long attempt also meets flushes, " +

@@ -40,6 +40,7 @@ func (p Part) fasterEncrypted() string {
 	if has("tcp") {
 		plain = " TCP is not encrypted."
 	}
+
 	latency := "commit latency"
 	c, ok := p.ratio(metric.CommitP50, "tls", "quic")
 	if !ok {
@@ -52,6 +53,7 @@ func (p Part) fasterEncrypted() string {
 		}
 		return ""
 	}
+
 	verdict := "This run does not decide which encrypted transport is faster"
 	switch {
 	case c.Low > 1:
@@ -61,6 +63,7 @@ func (p Part) fasterEncrypted() string {
 	case c.Outcome == stats.Equivalent:
 		verdict = "The encrypted transports are equivalent within 10%"
 	}
+
 	return fmt.Sprintf("%s: the median %s of QUIC is %.2f times that of TLS, with a 95%% confidence "+
 		"interval of %s.%s", verdict, latency, c.Ratio, c.Bounds(), plain)
 }
@@ -75,12 +78,14 @@ func (p Part) ratios() *table.Table {
 			{"write p50", metric.WriteResponseP50}, {"write p99", metric.WriteResponseP99}, {"read p50", metric.ReadResponseP50},
 		}
 	}
+
 	commit := [][2]string{{"commit p50", metric.CommitP50}, {"commit p99", metric.CommitP99}}
 	if p.Arms[0].Steady.StallUs > 0 { // one stall can set the p99 of a short run, so its ratio says little
 		commit = commit[:1]
 		rows = slices.DeleteFunc(rows, func(row [2]string) bool { return !metric.Named(row[1]).Robust })
 		rows = append(rows, [2]string{"p90", metric.ResponseP90}, [2]string{"slowest of 100", metric.SlowestOf100})
 	}
+
 	for _, row := range append(commit, rows...) {
 		cells := []table.Cell{table.Of(row[0]), format.Missing(), format.Missing()}
 		for i, pair := range [][2]string{{"tcp", "tls"}, {"tls", "quic"}} {
@@ -92,5 +97,6 @@ func (p Part) ratios() *table.Table {
 			t.Add(cells...)
 		}
 	}
+
 	return t
 }

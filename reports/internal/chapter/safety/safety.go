@@ -34,6 +34,7 @@ func Chapter(s *model.Study) layout.Chapter {
 			return format.Count(n)
 		}
 		a.Row(order, pipelined(a.Safety.PipelinedOps), layout.SafetyCell(a.Safety.PipelineOrder))
+
 		for _, c := range a.Coverage {
 			faults += c.Injected
 			if c.Injected == 0 {
@@ -43,6 +44,7 @@ func Chapter(s *model.Study) layout.Chapter {
 				format.Count(c.ToDeposed), pipelined(c.Pipelined))
 		}
 	}
+
 	title := fmt.Sprintf("no violation was found in %s operations and %s", format.Grouped(checked),
 		format.Plural(int(faults), "fault"))
 	if slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.DeposedUntested }) {
@@ -53,6 +55,7 @@ func Chapter(s *model.Study) layout.Chapter {
 	} else if stamp != "" {
 		title = "the search for safety violations is inconclusive"
 	}
+
 	return layout.Chapter{
 		Opening:  layout.Opening{Title: title},
 		Question: "Is the history linearizable?",

@@ -17,17 +17,20 @@ func curves(s *model.Study, all []search) page.Block {
 		Title: "Latency against offered load",
 		SLOUs: all[0].Saturation.SLOP99Us,
 	}
+
 	if len(all[0].Saturation.Runs) > 1 {
 		o.IntervalOfKnees = "median and range of the runs"
 	}
 	if all[0].Saturation.ConfirmS > 0 {
 		o.Short, o.Long = seconds(s, "hold"), seconds(s, "confirm")
 	}
+
 	var arms []plot.SaturationArm
 	for _, x := range all {
 		if x.FloorUs != nil && (o.FloorUs == 0 || *x.FloorUs < o.FloorUs) {
 			o.FloorUs = *x.FloorUs
 		}
+
 		arm := plot.SaturationArm{Label: x.Label, Knee: math.NaN()}
 		if x.Saturation.LowerBound {
 			arm.Label += " (knee: a lower bound)"
@@ -35,6 +38,7 @@ func curves(s *model.Study, all []search) page.Block {
 		if len(x.knees) > 0 {
 			arm.Knee, arm.KneeLow, arm.Top = *model.Median(x.knees), slices.Min(x.knees), slices.Max(x.knees)
 		}
+
 		for i := range s.Saturation {
 			r := &s.Saturation[i]
 			if r.Arm == x.Name && r.Phase == result.SaturationSearch && r.Outcome != result.OutcomeInvalid && r.P50Us > 0 {
@@ -51,6 +55,7 @@ func curves(s *model.Study, all []search) page.Block {
 				arm.Points = append(arm.Points, p)
 			}
 		}
+
 		for _, p := range x.Saturation.Points {
 			if p.Held+p.Missed > 0 {
 				p50, p99 := x.medians(s, p)
@@ -59,6 +64,7 @@ func curves(s *model.Study, all []search) page.Block {
 		}
 		arms = append(arms, arm)
 	}
+
 	return page.Figure{
 		Figure: plot.Saturation(o, arms),
 		Caption: "A mark is one attempt at a rate, and the lines join the medians of the short ones. A vertical line is a " +
@@ -106,6 +112,7 @@ func attempts(s *model.Study, all []search) page.Block {
 		}
 		panels = append(panels, panel)
 	}
+
 	return page.Figure{
 		Figure:  plot.LoadDots("load", "p99 latency of every attempt", all[0].Saturation.SLOP99Us, panels),
 		Caption: "A filled dot is an attempt that was sustained, and a red ring one that was missed.",

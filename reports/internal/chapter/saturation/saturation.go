@@ -37,12 +37,14 @@ func searches(s *model.Study) (all []search) {
 		if a.Saturation == nil {
 			continue
 		}
+
 		x, knee := search{Arm: a}, *cmp.Or(a.Saturation.Knee.Median, new(0.0))
 		for _, run := range a.Saturation.Runs {
 			if run.KneePerS != nil {
 				x.knees = append(x.knees, *run.KneePerS)
 			}
 		}
+
 		for _, r := range repeats(s, a) {
 			if r.held <= r.missed {
 				x.failed = r.perS
@@ -50,12 +52,14 @@ func searches(s *model.Study) (all []search) {
 			}
 			x.sustained = r.perS
 		}
+
 		if x.failed == 0 || x.failed >= knee || a.Saturation.ConfirmS > 0 { // a confirmation run takes precedence
 			x.sustained = knee
 			x.failed = 0
 		}
 		all = append(all, x)
 	}
+
 	return all
 }
 
@@ -117,6 +121,7 @@ func bracket(s *model.Study) []page.Number {
 			return &rates[len(rates)/2] // pick an actual rate instead of interpolating
 		}, format.Offered)
 	}
+
 	return []page.Number{
 		s.Number("Next rate, missed", median(func(r result.SaturationRun) *float64 { return r.NextPerS })),
 		s.Number("Burst of "+seconds(s, "hold"), median(func(r result.SaturationRun) *float64 { return r.BurstPerS })),
@@ -133,6 +138,7 @@ func opening(s *model.Study, all []search) (o layout.Opening) {
 		if x.Saturation.LowerBound {
 			bounded = append(bounded, name)
 		}
+
 		plain := model.Value{Label: name, X: x.sustained, Text: text + " ops/s"}
 		if x.Saturation.LowerBound && x.failed == 0 { // if a rate failed, the value is not a lower bound
 			atLeast = "at least "
@@ -148,12 +154,14 @@ func opening(s *model.Study, all []search) (o layout.Opening) {
 		} else {
 			none = append(none, name)
 		}
+
 		limits = append(limits, model.Value{X: x.Saturation.SLOP99Us, Text: format.Time(x.Saturation.SLOP99Us)})
 		if shares := x.Saturation.Shares; len(shares) > 0 && shares[0].Share <= .5 && shares[0].P50Us.Median != nil {
 			us := *shares[0].P50Us.Median
 			light = append(light, model.Value{Label: name, X: us, Text: format.Time(us)})
 		}
 	}
+
 	limit := "p99 within " + limits.Range()
 	o.Title = "the cluster sustains " + atLeast + s.Range(rates) + " with " + limit
 	name := "Sustained with " + limit
@@ -164,6 +172,7 @@ func opening(s *model.Study, all []search) (o layout.Opening) {
 		o.Cautions = append(o.Cautions, "This is a burst: each rate was held for only "+hold+". To measure the sustained "+
 			"rate, set `saturation.confirm`.")
 	}
+
 	if len(sustained) == 0 {
 		o.Title = "no rate is sustained with " + limit + " in every run"
 	}
@@ -178,6 +187,7 @@ func opening(s *model.Study, all []search) (o layout.Opening) {
 		o.Cautions = append(o.Cautions, "The load generator, the host or a limit of rate or time stopped a search with "+
 			format.Named(bounded, "arm")+", so that knee is a lower bound.")
 	}
+
 	o.Numbers = slices.Concat([]page.Number{s.Number(name, sustained)}, bracket(s),
 		[]page.Number{s.Number("p50 latency under light load", light)})
 	o.Charts = []page.Block{curves(s, all), attempts(s, all)}
@@ -201,6 +211,7 @@ func anomalies(s *model.Study) (notes []string) {
 			notes = append(notes, at+"missed, although a higher rate was sustained later")
 		}
 	}
+
 	if left := len(notes) - listedMax; left > 0 {
 		notes = append(notes[:listedMax], fmt.Sprintf("%d more attempts are in `%s`.", left, result.SaturationFile))
 	}
@@ -231,6 +242,7 @@ func repeats(s *model.Study, a *model.Arm) []repeat {
 		if r.Arm != a.Name || r.Outcome == result.OutcomeInvalid {
 			continue
 		}
+
 		at := slices.IndexFunc(all, func(x repeat) bool {
 			return x.run == r.Run && x.share == r.Share && math.Abs(x.perS-r.RatePerS) < 1
 		})
@@ -243,6 +255,7 @@ func repeats(s *model.Study, a *model.Arm) []repeat {
 			all[at].missed++
 		}
 	}
+
 	slices.SortFunc(all, func(x, y repeat) int {
 		return cmp.Or(cmp.Compare(x.perS, y.perS), cmp.Compare(y.missed, x.missed)) // failures first if rates are equal
 	})

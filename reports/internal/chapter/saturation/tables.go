@@ -27,20 +27,24 @@ func kneeTable(s *model.Study, all []search) *table.Table {
 		if x.Saturation.LowerBound && len(x.knees) > 0 {
 			knee.Text = "≥ " + knee.Text
 		}
+
 		var bounds []string
 		for _, run := range x.Saturation.Runs {
 			bounds = append(bounds, boundName(run.Bound))
 		}
+
 		failed := int64(0)
 		for i := range s.Saturation {
 			if r := &s.Saturation[i]; r.Arm == x.Name {
 				failed += r.Failed + r.Unknown + r.Shed
 			}
 		}
+
 		x.Row(t, table.Time(x.Saturation.SLOP99Us), format.Count(len(x.Saturation.Runs)), knee,
 			format.Over(x.knees, format.Rate),
 			table.Of(format.Listed(format.Distinct(bounds...))), format.Count(failed))
 	}
+
 	return t
 }
 
@@ -112,6 +116,7 @@ func confirmTable(s *model.Study) *table.Table {
 			table.Time(float64(r.ToUs-r.FromUs)), format.Count(r.N), latency(answered(r, .5, r.P50Us)),
 			latency(answered(r, .99, r.P99Us)), table.Time(r.MaxUs), format.Count(compactions))
 	}
+
 	return t
 }
 
@@ -131,5 +136,6 @@ func ratesTable(s *model.Study, all []search) *table.Table {
 				format.Count(p.Missed), format.Count(p.Invalid))
 		}
 	}
+
 	return t
 }

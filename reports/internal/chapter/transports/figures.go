@@ -117,6 +117,7 @@ func heartbeatFigure(s *model.Study) page.Block {
 			groups = append(groups, group)
 		}
 	}
+
 	return page.Figure{
 		Figure: plot.LaneDelays("lane-isolation", groups, limit),
 		Caption: "Heartbeats on the control lane, all runs pooled. In the last group they share the saturated append lane, " +

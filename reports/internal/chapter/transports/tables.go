@@ -19,6 +19,7 @@ func bySize(s *model.Study, name, mode string, inFlight int, of metric, text fun
 	for _, a := range armsOf(s) {
 		t.Columns = append(t.Columns, table.Column{Name: a.Label})
 	}
+
 	for _, size := range sizesOf(s, mode) {
 		row := []table.Cell{table.Of(format.Size(size))}
 		measured := false
@@ -34,6 +35,7 @@ func bySize(s *model.Study, name, mode string, inFlight int, of metric, text fun
 			t.Add(row...)
 		}
 	}
+
 	return t
 }
 
@@ -48,12 +50,14 @@ func heartbeatTable(s *model.Study) *table.Table {
 			if h == nil {
 				continue
 			}
+
 			limit := format.Missing()
 			if h.Held != nil && *h.Held {
 				limit = table.Cell{Text: table.Duration(h.BoundUs) + " met", Tone: table.Good}
 			} else if h.Held != nil {
 				limit = table.Cell{Text: table.Duration(h.BoundUs) + " EXCEEDED", Tone: table.Bad}
 			}
+
 			q := h.RoundTripUs
 			a.Row(t, table.Of(background[1]), format.Count(q.N), format.P50(q), format.P99(q),
 				format.Maybe(q.Max, table.Duration),
@@ -61,6 +65,7 @@ func heartbeatTable(s *model.Study) *table.Table {
 				format.Maybe(h.SnapshotUs.Median, table.Duration), format.Count(h.Disturbed))
 		}
 	}
+
 	return t
 }
 
@@ -75,6 +80,7 @@ func costs(s *model.Study) (blocks []page.Block) {
 		if n == anyWindow {
 			mode = result.ModeStream
 		}
+
 		t := s.Table("Cost per message, "+pointName(mode, n)+": medians over runs, for both processes together. Bytes "+
 			"exclude TCP, UDP and IP headers. Interrupt time has a resolution of 10 ms per point.", 1, "size", "p50", "p99",
 			"messages/s", "CPU", "interrupts", "allocations", "bytes", "segments", "system calls", "excluded runs")
@@ -87,8 +93,10 @@ func costs(s *model.Study) (blocks []page.Block) {
 				}
 			}
 		}
+
 		blocks = append(blocks, layout.Fold(format.Titled(pointName(mode, n)), page.Table{Table: t}))
 	}
+
 	return blocks
 }
 
@@ -119,6 +127,7 @@ func settingsTable(s *model.Study) *table.Table {
 	} {
 		t.Add(table.Of(name))
 	}
+
 	for _, a := range armsOf(s) {
 		l := &a.Exchange.Ledger
 		t.Columns = append(t.Columns, table.Column{Name: a.Label, Text: true})
@@ -130,6 +139,7 @@ func settingsTable(s *model.Study) *table.Table {
 			t.Rows[i] = append(t.Rows[i], table.Of(cmp.Or(text, "unknown")))
 		}
 	}
+
 	return t
 }
 

@@ -39,6 +39,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		Limits:    []string{"Loopback has no distance, loss or bandwidth limit."},
 	}
 	c.Cautions = bias(s)
+
 	medians := func(mode string, size, inFlight int, of metric, format func(float64) string) model.Values {
 		return s.Values(func(a *model.Arm) *float64 {
 			if cell := cellOf(a, mode, size, inFlight); cell != nil {
@@ -47,6 +48,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 			return nil
 		}, format)
 	}
+
 	trips := keysOf(s, analysis.ServiceP50, result.ModeEcho, 1)
 	rates := keysOf(s, analysis.Throughput, result.ModeStream, anyWindow)
 	c.Metrics = slices.Concat(across(trips), across(rates))
@@ -60,6 +62,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		if len(values) > 0 && n > 1 {
 			c.Title += fmt.Sprintf(" with %d in flight", n)
 		}
+
 		c.Numbers = []page.Number{s.Number("p50 round trip, "+format.Size(size), values)}
 		c.Charts = []page.Block{roundTripBars(s, size, n)}
 		for _, n := range slices.Compact([]int{n, busyFlight(s)}) {
@@ -67,6 +70,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 				roundTrip, table.Duration))
 		}
 	}
+
 	if sizes := sizesOf(s, result.ModeStream); len(sizes) > 0 {
 		size := nearest(sizes, 128<<10)
 		c.Numbers = append(c.Numbers, s.Number("One-way throughput, "+format.Size(size)+" messages",
@@ -74,6 +78,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		c.Tables = append(c.Tables, bySize(s, "One-way throughput", result.ModeStream, anyWindow, bandwidth,
 			format.Bandwidth))
 	}
+
 	addHeartbeats(s, &c)
 	c.Charts = append(c.Charts, effects.Of(s, c.Metrics).ByLoad(trips, rates), heartbeatFigure(s), throughputFigure(s))
 	c.Sections = []page.Section{
@@ -127,6 +132,7 @@ func addHeartbeats(s *model.Study, c *layout.Chapter) {
 		}
 		return worst
 	}, format.Time)
+
 	c.Tables = append(c.Tables, heartbeatTable(s))
 	c.Numbers = append(c.Numbers, s.Number("Slowest heartbeat under a saturated lane", slowest))
 	if exceeded {

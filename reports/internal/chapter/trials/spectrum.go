@@ -80,10 +80,12 @@ func (x *spectrum) panels() []plot.SpectrumPanel {
 			}
 			panel.Arms = append(panel.Arms, arm)
 		}
+
 		if len(panel.Arms) > 0 {
 			panels = append(panels, panel)
 		}
 	}
+
 	return panels
 }
 
@@ -93,23 +95,28 @@ func runBand(runs []*model.Latencies) []plot.PercentileRange {
 	if len(runs) < 2 {
 		return nil
 	}
+
 	least := runs[0].Response.Len()
 	for _, run := range runs {
 		least = min(least, run.Response.Len())
 	}
+
 	if least < stat.MinSample(.5) {
 		return nil
 	}
+
 	qs := plot.SpectrumQuantiles(least)
 	band := make([]plot.PercentileRange, len(qs))
 	for i, q := range qs {
 		band[i] = plot.PercentileRange{Q: q, LowUs: math.Inf(1)}
 	}
+
 	for _, run := range runs {
 		for i, us := range run.Response.Quantiles(qs) {
 			band[i].LowUs, band[i].HighUs = min(band[i].LowUs, us), max(band[i].HighUs, us)
 		}
 	}
+
 	for i, r := range band {
 		if math.IsInf(r.HighUs, 1) {
 			return band[:i]
@@ -126,11 +133,13 @@ func (x *spectrum) fromIntervals() error {
 	for _, a := range x.Arms {
 		byName[a.Name] = a
 	}
+
 	counted := map[*model.Arm]*armSpectrum{}
 	for i, err := range x.Intervals() {
 		if err != nil {
 			return err
 		}
+
 		a := byName[i.Arm]
 		run, ok := model.Find(a.Calm, i.From.Microseconds())
 		if !ok || i.To.Microseconds() > a.Calm[run].To {
@@ -139,6 +148,7 @@ func (x *spectrum) fromIntervals() error {
 		if counted[a] == nil {
 			counted[a] = &armSpectrum{}
 		}
+
 		of := counted[a].run(run)
 		for ns, count := range i.Histogram.ForEachBucket {
 			us := float64(ns) / 1e3
@@ -148,6 +158,7 @@ func (x *spectrum) fromIntervals() error {
 			of.Response.AddN(us, 1, int(count))
 		}
 	}
+
 	for a, all := range counted {
 		kept := x.seen[a]
 		kept.runs = all.runs

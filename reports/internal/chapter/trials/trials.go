@@ -23,6 +23,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	if err := operations.fromIntervals(); err != nil {
 		return layout.Chapter{}, err
 	}
+
 	o := f.Opening()
 	if o.Title == "" {
 		o = steady.Opening(s)
@@ -41,6 +42,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		o.Cautions = append(o.Cautions, steady.Unsteady(s)...)
 		o.Charts = append(slices.Insert(o.Charts, min(1, len(o.Charts)), steady.MaximumTimeline(s)), operations.figure())
 	}
+
 	details, err := steady.Section(s)
 	return layout.Chapter{
 		Opening:  o,

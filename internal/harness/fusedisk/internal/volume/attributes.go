@@ -37,6 +37,7 @@ func (n *node) Setattr(ctx context.Context, h fs.FileHandle, in *fuse.SetAttrIn,
 			}
 		}
 	}
+
 	if err := n.v.setOwner(at, name, in); err != nil {
 		return errno(err)
 	}
@@ -54,11 +55,13 @@ func (v *Volume) setOwner(at place, name string, in *fuse.SetAttrIn) error {
 	if !newMode && !newUID && !newGID {
 		return nil
 	}
+
 	return v.change(func() (c change, err error) {
 		var was unix.Stat_t
 		if err := unix.Fstatat(unix.AT_FDCWD, at.path, &was, at.flags); err != nil {
 			return c, err
 		}
+
 		owner := int(was.Uid)
 		group := int(was.Gid)
 		if newUID {
@@ -73,6 +76,7 @@ func (v *Volume) setOwner(at place, name string, in *fuse.SetAttrIn) error {
 		if newMode && err == nil {
 			err = unix.Chmod(at.path, mode)
 		}
+
 		c.undo = func() error {
 			err := unix.Lchown(name, int(was.Uid), int(was.Gid))
 			if err == nil && was.Mode&unix.S_IFMT != unix.S_IFLNK {
@@ -83,6 +87,7 @@ func (v *Volume) setOwner(at place, name string, in *fuse.SetAttrIn) error {
 			}
 			return err
 		}
+
 		return c, err
 	})
 }

@@ -65,6 +65,7 @@ func (f *file) keep(from, to int64) (kept int64, err error) {
 			return 0, err
 		}
 	}
+
 	last := &f.states[len(f.states)-1]
 	if from >= last.size {
 		return 0, nil // there is no content to save past the end
@@ -77,9 +78,11 @@ func (f *file) keep(from, to int64) (kept int64, err error) {
 				break
 			}
 		}
+
 		if end == page {
 			continue
 		}
+
 		n, err := last.read(f.backing, page, end)
 		kept += n
 		if err != nil {
@@ -87,6 +90,7 @@ func (f *file) keep(from, to int64) (kept int64, err error) {
 		}
 		page = end - 1
 	}
+
 	return kept, nil
 }
 
@@ -167,6 +171,7 @@ func (f *file) clean() bool {
 func (f *file) restore() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	for len(f.states) > 0 {
 		s := f.states[len(f.states)-1]
 		f.states = f.states[:len(f.states)-1]
@@ -182,5 +187,6 @@ func (f *file) restore() error {
 			}
 		}
 	}
+
 	return nil
 }

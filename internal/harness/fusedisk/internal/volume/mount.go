@@ -42,6 +42,7 @@ func (v *Volume) Mount(at string) error {
 			DisableReadDirPlus:       true,
 		},
 	})
+
 	return err
 }
 

@@ -33,6 +33,7 @@ func (n *node) add(ctx context.Context, name string, out *fuse.EntryOut, make fu
 	if err != nil {
 		return nil, errno(err)
 	}
+
 	child, err := n.child(ctx, name, out)
 	return child, errno(err)
 }
@@ -125,17 +126,20 @@ func (v *Volume) discard(path string, put func(from, to string) error) (trashEnt
 	if err := syscall.Lstat(path, &st); err != nil {
 		return trashEntry{}, err
 	}
+
 	if st.Mode&syscall.S_IFMT == syscall.S_IFDIR {
 		put = syscall.Rename
 		if entries, err := os.ReadDir(path); err != nil || len(entries) > 0 {
 			return trashEntry{}, errors.Join(err, syscall.ENOTEMPTY)
 		}
 	}
+
 	v.trashCount++
 	b := trashEntry{filepath.Join(v.options.Folder, trashName, fmt.Sprint(v.trashCount)), st.Ino}
 	if err := put(path, b.path); err != nil {
 		return trashEntry{}, err
 	}
+
 	v.trashLinks[st.Ino]++
 	return b, nil
 }
@@ -156,6 +160,7 @@ func (n *node) Rename(
 	if flags&^unix.RENAME_NOREPLACE != 0 {
 		return syscall.EINVAL // like other file systems without RENAME_EXCHANGE
 	}
+
 	from := n.path(name)
 	to := dir.(*node).path(newName)
 	return errno(n.v.change(func() (c change, err error) {
@@ -175,6 +180,7 @@ func (n *node) Rename(
 		if err != nil {
 			return c, errors.Join(err, n.v.recover(c.trash, to))
 		}
+
 		c.undo = func() error { return errors.Join(syscall.Rename(to, from), syscall.Rename(c.trash.path, to)) }
 		return n.v.flushed(c, to)
 	}))

@@ -114,9 +114,11 @@ func (v *Volume) Cut() error {
 	v.gate.set(func(g *gate) { g.shut = true })
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	if v.cut {
 		return nil
 	}
+
 	v.cut = true
 	var errs []error
 	for i := len(v.journal) - 1; i >= 0; i-- {
@@ -124,6 +126,7 @@ func (v *Volume) Cut() error {
 			errs = append(errs, undo())
 		}
 	}
+
 	for _, f := range v.files {
 		errs = append(errs, f.restore())
 	}
@@ -170,6 +173,7 @@ func (v *Volume) sync(f *file, flush func() error) error {
 	if err := v.gate.sync(); err != nil {
 		return err
 	}
+
 	v.mu.RLock()
 	mark, seal, err := v.durable+len(v.journal), 0, error(nil)
 	if f != nil {
@@ -182,11 +186,14 @@ func (v *Volume) sync(f *file, flush func() error) error {
 	if err := flush(); err != nil {
 		return err
 	}
+
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	if v.cut {
 		return syscall.EIO
 	}
+
 	v.commit(mark)
 	if f != nil {
 		v.settle(f, seal)
