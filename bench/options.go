@@ -132,9 +132,9 @@ func (o Options) Validate() error {
 	})
 	faults = append(faults, applies.Check(flags, scenario.Features(o.Scenario)...))
 
-	err := errors.Join(append(faults, o.validateHosts(), o.validateService(), o.Scenario.Validate(o.others()...))...)
+	err := errors.Join(append(faults, o.validateHosts(), o.validateService(), o.Scenario.Validate(o.systemNames()...))...)
 	if err == nil {
-		_, err = o.describe()
+		_, err = o.loadSystems()
 	}
 	if err == nil {
 		_, err = programsOf(o.Scenario)
@@ -142,8 +142,8 @@ func (o Options) Validate() error {
 	return err
 }
 
-// others returns the names of the systems in o.Systems.
-func (o Options) others() []string {
+// systemNames returns the names of the systems in o.Systems.
+func (o Options) systemNames() []string {
 	var names []string
 	for _, c := range o.Systems {
 		names = append(names, c.Name)

@@ -15,7 +15,7 @@ import (
 
 // preflight returns an error for the first arm that could not start on this host. See preflightHosts for remote nodes.
 func (o Options) preflight(ctx context.Context) error {
-	arms, err := scenario.Arms(o.Scenario, o.others()...)
+	arms, err := scenario.Arms(o.Scenario, o.systemNames()...)
 	if err != nil {
 		return err
 	}

@@ -126,7 +126,7 @@ func TestProvisionalResultWithoutRunsRendersAndIsReplaced(t *testing.T) {
 		}
 		seen[kind] = true
 		t.Run(s.Name, func(t *testing.T) {
-			b, err := begin(Options{Scenario: s, Dir: t.TempDir()}, nil, nil, nil)
+			b, err := newBench(Options{Scenario: s, Dir: t.TempDir()}, nil, nil, nil)
 			if err != nil {
 				t.Fatal(err)
 			}

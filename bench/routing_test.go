@@ -44,7 +44,7 @@ func TestClientRoutingFollowsSystemFileAndOptions(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		systems, err := o.describe()
+		systems, err := o.loadSystems()
 		got := fmt.Sprint(err)
 		for _, d := range systems {
 			got += fmt.Sprint(d.product.Routing, " ", d.arm.Scenario.Vars, ";")

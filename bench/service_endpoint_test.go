@@ -55,7 +55,7 @@ leader: {http: GET /role, leads: status == 200}
 			Scenario: OnService(DefaultScenario(), 1), SystemFiles: []string{file},
 			Service: &Service{Targets: []string{address}, Endpoint: endpoint.URL, Kill: "true", Start: "true"},
 		}
-		systems, err := o.describe()
+		systems, err := o.loadSystems()
 		if err != nil {
 			t.Fatal(err)
 		}

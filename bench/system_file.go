@@ -45,13 +45,13 @@ func CheckSystems(ctx context.Context, o Options) ([]ServerFound, error) {
 		}
 	}
 
-	all, err := o.describe()
+	all, err := o.loadSystems()
 	if err != nil {
 		return nil, err
 	}
 
 	if o.Service == nil {
-		_, err := o.fit(ctx, all)
+		_, err := o.fitToHost(ctx, all)
 		return nil, err
 	}
 
@@ -73,8 +73,8 @@ type described struct {
 // descriptions has one entry per arm. It is empty if the experiment uses no system files.
 type descriptions []described
 
-// describe loads the system files, and validates them against each arm.
-func (o Options) describe() (all descriptions, err error) {
+// loadSystems loads the system files, and validates them against each arm.
+func (o Options) loadSystems() (all descriptions, err error) {
 	s := o.Scenario
 	n := len(o.SystemFiles)
 	tasks, _ := product.ParseTasks(s.Load.Maintenance)
@@ -214,9 +214,9 @@ func (d *described) resolve(service *Service) (err error) {
 	return errors.Join(errs...)
 }
 
-// fit checks that this host can run the systems and inject the faults. It removes the optional parts that it cannot,
-// and returns a finding for each.
-func (o *Options) fit(ctx context.Context, all descriptions) (omitted []result.Finding, err error) {
+// fitToHost checks that this host can run the systems and inject the faults. It removes the optional parts that it
+// cannot, and returns a finding for each.
+func (o *Options) fitToHost(ctx context.Context, all descriptions) (omitted []result.Finding, err error) {
 	if omitted, err = o.fitSafety(ctx, all); err == nil {
 		err = o.preflight(ctx)
 	}

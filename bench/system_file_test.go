@@ -38,7 +38,7 @@ func TestLoadNearClientDriverLimitCausesWarning(t *testing.T) {
 func TestSystemFileSettingsDoNotApplyToRunningServers(t *testing.T) {
 	systems, err := Options{
 		Scenario: OnService(DefaultScenario(), 3), Service: &Service{}, SystemFiles: []string{"etcd"},
-	}.describe()
+	}.loadSystems()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,11 +62,11 @@ func TestSyncDelayWithoutFUSEIsIgnoredWithWarning(t *testing.T) {
 	s, _ := OnTestbed(DefaultScenario(), "store")
 	s.Faults, s.SyncDelay = nil, Duration(5*time.Millisecond)
 	o := Options{Scenario: s, SystemFiles: []string{file}}
-	systems, err := o.describe()
+	systems, err := o.loadSystems()
 	if err != nil {
 		t.Fatal(err)
 	}
-	findings, err := o.fit(t.Context(), systems)
+	findings, err := o.fitToHost(t.Context(), systems)
 	if err != nil || len(findings) != 1 || findings[0].Code != finding.SyncDelayIgnored || findings[0].Severity.Fails() {
 		t.Fatalf("got findings %v and error %v, want only a warning that sync_delay is ignored", findings, err)
 	}
@@ -74,7 +74,7 @@ func TestSyncDelayWithoutFUSEIsIgnoredWithWarning(t *testing.T) {
 		t.Error("the scenario still has sync_delay or uses FUSE disks, want neither")
 	}
 	o.Scenario.Faults = []FaultPlan{{Kind: "power-loss", Trials: 1}}
-	if _, err := o.fit(t.Context(), systems); err == nil {
+	if _, err := o.fitToHost(t.Context(), systems); err == nil {
 		t.Error("got no error for a power loss without FUSE")
 	}
 }

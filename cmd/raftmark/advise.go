@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/commands/advise"
 	"github.com/raftmark/raftmark/internal/exit"
-	own "github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/valid"
 )
@@ -106,7 +106,7 @@ func (f *adviseFlags) run(cmd *cobra.Command) (err error) {
 	}
 
 	if f.lab {
-		path, err := own.Own()
+		path, err := program.Own()
 		if err != nil {
 			return err
 		}

@@ -75,6 +75,7 @@ Exit codes: 0 ok, 1 run error, 2 usage or configuration error, 3 threshold faile
 			return f.service.Redactor().WithCommands(f.ssh, f.kubectl).Error(err)
 		},
 	}
+
 	cmd.AddCommand(newElectionsCommand(), newOverviewCommand(bench.Run))
 	f.bind(cmd)
 	return cmd
@@ -82,6 +83,7 @@ Exit codes: 0 ok, 1 run error, 2 usage or configuration error, 3 threshold faile
 
 // run validates all scenarios, and then runs them in order.
 func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
+	// Choose the source of the scenarios: an earlier result, the arguments or the default.
 	load := f.scenario
 	if cmd.Flags().Changed("resume") {
 		if err := f.checkResume(cmd, args); err != nil {
@@ -90,11 +92,11 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 		load = f.resumed
 		args = []string{f.resume}
 	}
-
 	if len(args) == 0 {
 		args = []string{bench.DefaultScenarioName}
 	}
 
+	// Validate the flags and all scenarios, so that a mistake in the last one does not appear after the first has run.
 	labels, thresholds, err := f.parse(len(args))
 	if err != nil {
 		return exit.Usage(err)
@@ -118,33 +120,38 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 		}
 	}
 
+	// Start the live page and enter the network lab, if they are needed.
 	stopPage, err := startBenchPage(cmd, f.live && !f.dryRun, scenarios)
 	if err != nil {
 		return err
 	}
 	defer stopPage()
 
-	if here, err := enterLab(cmd.OutOrStdout(), scenarios); !here {
+	runHere, err := enterLab(cmd.OutOrStdout(), scenarios)
+	if !runHere {
 		return err
 	}
-
 	for _, note := range f.notes { // printed once, after enterLab has re-executed the command
 		say(cmd.OutOrStdout(), "", "note: %s", note)
 	}
+
+	// Check that the hosts can run the scenarios. A dry run stops after that.
 	if f.dryRun {
-		return f.dry(cmd, scenarios)
+		return f.printDryRun(cmd, scenarios)
 	}
 	if err := f.preflight(cmd, scenarios[1:]); err != nil { // bench.Run checks the first
-		return notBegun(cmd, err)
+		return startError(cmd, err)
 	}
 
+	// Run the scenarios. A bad verdict does not stop the later ones, but an error or an interruption does.
 	var worst error
 	for _, scenario := range scenarios {
-		err := f.one(cmd, scenario, labels, thresholds)
-		if worst == nil || severity(exit.Of(err)) > severity(exit.Of(worst)) {
+		err := f.runScenario(cmd, scenario, labels, thresholds)
+		code := exit.Of(err)
+		if worst == nil || severity(code) > severity(exit.Of(worst)) {
 			worst = err
 		}
-		if exit.Of(err) == exit.Interrupted || exit.Of(err) == exit.RunError || exit.Of(err) == exit.UsageError {
+		if code == exit.Interrupted || code == exit.RunError || code == exit.UsageError {
 			break
 		}
 	}
@@ -169,29 +176,31 @@ func severity(code exit.Code) int {
 // renderResult is a variable, so that tests can omit the PNG charts.
 var renderResult = reports.Render
 
-// one runs a scenario, renders its report and prints the outcome.
-func (f *benchFlags) one(
+// runScenario runs a scenario, renders its report and prints the outcome.
+func (f *benchFlags) runScenario(
 	cmd *cobra.Command, s bench.Scenario, labels map[string]string, thresholds []bench.Threshold,
 ) error {
 	interrupt.OutlivePipes()
-	show := newProgressView(cmd.ErrOrStderr(), f.progress, f.quiet)
-	o := f.options(s)
-	o.Labels = labels
-	o.Report = alsoLive(cmd, show.update)
-	o.Again = repeats(s)
 
-	outcome, err := bench.Run(cmd.Context(), o)
-	show.clear()
+	// Measure. An outcome with a directory has a result to report, even after an error.
+	progress := newProgressView(cmd.ErrOrStderr(), f.progress, f.quiet)
+	opts := f.options(s)
+	opts.Labels = labels
+	opts.Report = withLivePage(cmd, progress.update)
+	opts.Again = repeatsAllowed(s)
+
+	outcome, err := bench.Run(cmd.Context(), opts)
+	progress.clear()
 	if outcome.Dir == "" {
-		return notBegun(cmd, err)
+		return startError(cmd, err)
 	}
 
+	// Render the report, and print its headline, the findings and its answer.
 	out := cmd.OutOrStdout()
 	rendered, renderErr := renderResult(outcome.Dir)
 	if renderErr == nil {
 		fmt.Fprintf(out, "\n%s\n\n", strings.TrimSpace(strings.TrimSuffix(rendered.Headline, rendered.Answer)))
 	}
-
 	outcome.Summary.FillFindings() // a load host may run an earlier release
 	printFindings(out, outcome.Summary)
 	if outcome.Summary.Verdict == result.VerdictOK {
@@ -200,19 +209,21 @@ func (f *benchFlags) one(
 	if rendered.Answer != "" {
 		fmt.Fprintf(out, "\n%s\n", rendered.Answer)
 	}
+
+	// Print where the details are.
 	if renderErr == nil {
 		fmt.Fprintf(out, "report: %s\n", rendered.Page)
 		live.From(cmd.Context()).AddReport(fmt.Sprint(outcome.Summary.Verdict), rendered.Page)
 	}
-
 	printLocations(cmd, outcome)
 	printEvidence(out, err, secrets(os.Args, f.system.names...))
-	return verdict(cmd, outcome, thresholds, errors.Join(err, renderErr))
+
+	return verdictError(cmd, outcome, thresholds, errors.Join(err, renderErr))
 }
 
-// repeats returns how many runs of a scenario may be repeated after interference from other processes: about a third.
-// The runs of a round in slices are repeated together, and count once.
-func repeats(s bench.Scenario) int {
+// repeatsAllowed returns how many runs of a scenario may be repeated after interference from other processes: about a
+// third. The runs of a round in slices are repeated together, and count once.
+func repeatsAllowed(s bench.Scenario) int {
 	runs := s.Runs
 	for _, values := range s.Axes {
 		if s.Interleave != "slices" {
@@ -253,6 +264,7 @@ func invalidError(s result.Summary) error {
 				arms = append(arms, arm.Name)
 			}
 		}
+
 		if len(arms) == len(s.Arms) {
 			texts = append(texts, fmt.Sprintf(c.format, ""))
 		} else if len(arms) > 0 {
@@ -263,8 +275,9 @@ func invalidError(s result.Summary) error {
 	return errors.New(strings.Join(texts, "; "))
 }
 
-// verdict checks the thresholds, and returns an error with the most severe exit code that applies.
-func verdict(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Threshold, err error) error {
+// verdictError checks the thresholds, and returns an error with the most severe exit code that applies.
+func verdictError(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Threshold, err error) error {
+	// Thresholds apply only to a safe, complete and valid result.
 	switch {
 	case o.Summary.Verdict == result.VerdictUnsafe:
 		return exit.Error{Code: exit.Unsafe, Err: errors.Join(errors.New("safety violation"), err)}
@@ -279,7 +292,7 @@ func verdict(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Threshold, 
 		return exit.Error{Code: exit.Invalid, Err: errUnverified}
 	}
 
-	var failed, unresolved bool
+	var failed, inconclusive bool
 	for _, t := range thresholds {
 		answers, sentences, err := t.CheckAll(o.Summary.Arms)
 		if err != nil {
@@ -288,16 +301,17 @@ func verdict(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Threshold, 
 		for i, held := range answers {
 			say(cmd.OutOrStdout(), "", "threshold: %s", sentences[i])
 			failed = failed || held == bench.HeldNo
-			unresolved = unresolved || held == bench.HeldUnknown
+			inconclusive = inconclusive || held == bench.HeldUnknown
 		}
 	}
 
 	switch {
 	case failed:
 		return exit.Error{Code: exit.Threshold, Err: errors.New("a threshold failed")}
-	case unresolved:
+	case inconclusive:
 		return exit.Error{Code: exit.CannotResolve, Err: errors.New("a threshold is inconclusive")}
 	}
+
 	return nil
 }
 

@@ -16,9 +16,9 @@ import (
 	"github.com/raftmark/raftmark/internal/view/format"
 )
 
-// dry implements --dry-run. It prints the configurations (arms) and the expected duration of each scenario, and checks
-// the scenario's hosts or targets.
-func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
+// printDryRun implements --dry-run. It prints the configurations (arms) and the expected duration of each scenario, and
+// checks the scenario's hosts or targets.
+func (f *benchFlags) printDryRun(cmd *cobra.Command, scenarios []bench.Scenario) error {
 	for _, s := range scenarios {
 		arms, err := bench.Arms(s)
 		if err != nil {
@@ -65,7 +65,7 @@ func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
 			printHosts(cmd, &found)
 		}
 		if err != nil {
-			return notBegun(cmd, err)
+			return startError(cmd, err)
 		}
 	}
 
@@ -86,8 +86,8 @@ func (f *benchFlags) preflight(cmd *cobra.Command, scenarios []bench.Scenario) e
 	return nil
 }
 
-// notBegun returns the command's error for a benchmark that could not start.
-func notBegun(cmd *cobra.Command, err error) error {
+// startError returns the command's error for a benchmark that could not start.
+func startError(cmd *cobra.Command, err error) error {
 	if err != nil && cmd.Context().Err() != nil {
 		return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted before the first run: nothing was measured")}
 	}

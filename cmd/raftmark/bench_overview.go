@@ -97,7 +97,7 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 		return exit.Usage(err)
 	}
 	if err := o.followNetwork(cmd, parts); err != nil {
-		return notBegun(cmd, err)
+		return startError(cmd, err)
 	}
 
 	usual := outputDir("", overview.Name)
@@ -138,9 +138,9 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 
 	for _, p := range parts {
 		if o.dryRun {
-			err = p.flags.dry(cmd, []bench.Scenario{p.Scenario})
+			err = p.flags.printDryRun(cmd, []bench.Scenario{p.Scenario})
 		} else {
-			err = notBegun(cmd, p.flags.preflight(cmd, []bench.Scenario{p.Scenario}))
+			err = startError(cmd, p.flags.preflight(cmd, []bench.Scenario{p.Scenario}))
 		}
 		if err != nil {
 			return err
@@ -180,15 +180,15 @@ func (o *overviewCommand) runParts(cmd *cobra.Command, parts []*overviewPart, la
 	return sequence.Run(cmd.Context(), all, func(i int, part bench.Options) (result.Summary, error) {
 		progress := newProgressView(cmd.ErrOrStderr(), o.progress, o.quiet)
 		part.Labels = labels
-		part.Report = alsoLive(cmd, progress.update)
-		part.Again = repeats(part.Scenario) + 1
+		part.Report = withLivePage(cmd, progress.update)
+		part.Again = repeatsAllowed(part.Scenario) + 1
 		progress.note(fmt.Sprintf("part %d of %d: %s, about %s", i+1, len(parts), part.Scenario.Name,
 			about(part.Scenario.Planned())))
 
 		outcome, err := o.measure(cmd.Context(), part)
 		progress.clear()
 		if outcome.Dir == "" {
-			return outcome.Summary, notBegun(cmd, err)
+			return outcome.Summary, startError(cmd, err)
 		}
 		if outcome.Summary.Verdict != result.VerdictOK || outcome.Summary.Unverified() {
 			printFindings(cmd.OutOrStdout(), outcome.Summary)
@@ -197,6 +197,6 @@ func (o *overviewCommand) runParts(cmd *cobra.Command, parts []*overviewPart, la
 		}
 
 		printLocations(cmd, outcome)
-		return outcome.Summary, verdict(cmd, outcome, parts[i].thresholds, err)
+		return outcome.Summary, verdictError(cmd, outcome, parts[i].thresholds, err)
 	})
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/outdir"
-	own "github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"
@@ -284,7 +284,7 @@ func clusterDetach(cmd *cobra.Command, dir string) error {
 		return err
 	}
 
-	self, err := own.Path()
+	self, err := program.Path()
 	if err != nil {
 		return err
 	}
@@ -295,7 +295,7 @@ func clusterDetach(cmd *cobra.Command, dir string) error {
 	}
 	defer func() { _ = output.Close() }()
 
-	child := own.Pin(exec.Command(self, attached(os.Args[1:])...))
+	child := program.Pin(exec.Command(self, attached(os.Args[1:])...))
 	child.Stdout = output
 	child.Stderr = output
 	child.SysProcAttr = &syscall.SysProcAttr{Setsid: true}

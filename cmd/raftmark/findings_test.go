@@ -67,7 +67,7 @@ func TestOutputDistinguishesOverloadFromBusyHost(t *testing.T) {
 		s.FillFindings()
 		var out strings.Builder
 		printFindings(&out, s)
-		err := verdict(nil, bench.Outcome{Summary: s}, nil, nil)
+		err := verdictError(nil, bench.Outcome{Summary: s}, nil, nil)
 		text := fmt.Sprint(&out, err)
 		if exit.Of(err) != exit.Invalid || !containsWrapped(text, c.want) || containsWrapped(text, c.unwanted) ||
 			strings.Contains(text, "fast") || !strings.Contains(err.Error(), " in slow ") {

@@ -42,8 +42,8 @@ func startBenchPage(cmd *cobra.Command, wanted bool, scenarios []bench.Scenario)
 	}, nil
 }
 
-// alsoLive returns a callback that passes each update to the show function, and to the live dashboard if there is one.
-func alsoLive(cmd *cobra.Command, show func(bench.Update)) func(bench.Update) {
+// withLivePage returns a callback that passes each update to show, and to the live page if there is one.
+func withLivePage(cmd *cobra.Command, show func(bench.Update)) func(bench.Update) {
 	board := live.From(cmd.Context())
 	if board == nil {
 		return show

@@ -5,11 +5,13 @@ import (
 	"os"
 
 	"github.com/raftmark/raftmark/internal/child"
-	own "github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 func main() {
-	own.RestoreName()
+	// Prepare the process: its name in ps and, if it starts a node, its timer slack.
+	program.RestoreName()
 	child.ExecWithSlack(func() bool { return startsLocalNode(os.Args[1:]) })
+
 	os.Exit(run(context.Background(), os.Args[1:], os.Stdout, os.Stderr))
 }

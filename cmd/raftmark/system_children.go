@@ -7,17 +7,17 @@ import (
 
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 	"github.com/raftmark/raftmark/internal/harness/supervisor"
-	own "github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // newDiskCommand returns the command that serves the FUSE file system for a node's data directory.
 func newDiskCommand() *cobra.Command {
-	return newWorkerCommand(own.Disk, "Serve a node's disk (internal)", fusedisk.Main)
+	return newWorkerCommand(program.Disk, "Serve a node's disk (internal)", fusedisk.Main)
 }
 
 // newSupervisorCommand returns the command that supervises the processes of a node.
 func newSupervisorCommand() *cobra.Command {
-	return newWorkerCommand(own.Keep, "Supervise a node's processes (internal)", supervisor.Main)
+	return newWorkerCommand(program.Keep, "Supervise a node's processes (internal)", supervisor.Main)
 }
 
 func newWorkerCommand(name, short string, main func(io.Reader, io.Writer) error) *cobra.Command {
