@@ -18,7 +18,7 @@ func (c *Cluster) after(n *Node) {
 	for s.Core.Ready(&s.Ready) {
 		c.take(n)
 	}
-	n.discardUnwanted()
+	n.discardStaleSnapshot()
 	check := &c.world.Check
 	check.Observe(s)
 	check.Followers(s)

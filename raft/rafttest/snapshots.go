@@ -47,8 +47,8 @@ func (c *Cluster) Install(id raft.NodeID) {
 	}
 }
 
-// discardUnwanted marks a received snapshot for removal if the commit index has already passed it.
-func (n *Node) discardUnwanted() {
+// discardStaleSnapshot marks a received snapshot for removal if the commit index has already passed it.
+func (n *Node) discardStaleSnapshot() {
 	jobs := n.server.Jobs
 	got := n.server.Store.Received
 	installing := len(jobs) > 0 && jobs[0].Restore != nil

@@ -41,11 +41,12 @@ type applier struct {
 
 // run applies committed entries in batches, and completes the proposals of each batch.
 func (a *applier) run() {
-	defer func() { a.completeAll(a.reads, raft.ErrClosed) }()
+	defer func() { a.failTasks(a.reads, raft.ErrClosed) }()
+
 	for tasks := range a.applies.batches() {
 		for i := range tasks {
-			if err := a.do(&tasks[i]); err != nil {
-				a.completeAll(tasks[i:], ErrUnknown)
+			if err := a.runTask(&tasks[i]); err != nil {
+				a.failTasks(tasks[i:], ErrUnknown)
 				if !a.stopping() {
 					a.fail(fmt.Errorf("apply: %w", err))
 				}
@@ -55,7 +56,8 @@ func (a *applier) run() {
 	}
 }
 
-func (a *applier) do(t *applyTask) error {
+// runTask executes one task. An error stops the replica.
+func (a *applier) runTask(t *applyTask) error {
 	switch {
 	case t.reads != nil:
 		a.await(t)
@@ -76,6 +78,7 @@ func (a *applier) do(t *applyTask) error {
 		a.compactWhenDue()
 	}
 
+	// The applied index has advanced: serve the reads that waited for it, and tell the loop.
 	a.serveWaiting()
 	upto := a.applied.Index
 	a.inbox.post(func(w *work) { w.applied = upto })
@@ -91,12 +94,12 @@ func (a *applier) view() (raft.View, error) {
 // enqueueApply queues a task for the applier. If the replica is stopping, it fails the task.
 func (r *Replica) enqueueApply(t applyTask) {
 	if !r.applies.put(t) {
-		r.completeAll([]applyTask{t}, ErrUnknown)
+		r.failTasks([]applyTask{t}, ErrUnknown)
 	}
 }
 
-// completeAll fails the proposals of tasks with err, and their reads and view requests with raft.ErrClosed.
-func (r *Replica) completeAll(tasks []applyTask, err error) {
+// failTasks fails the proposals of tasks with err, and their reads and view requests with raft.ErrClosed.
+func (r *Replica) failTasks(tasks []applyTask, err error) {
 	for i := range tasks {
 		t := &tasks[i]
 		for _, p := range t.waiting {
@@ -136,20 +139,21 @@ func (a *applier) apply(t *applyTask) error {
 			return err
 		}
 
+		// Record the progress, for metrics, traces and the next compaction.
 		now := a.clock()
 		a.meter.latency.applied(began, now, t.waiting, span.LastIndex())
 		a.applied = span.Last()
 		if wanted != nil && a.journal.Active() {
 			a.journal.mark(telemetry.Applied, 0, a.applied, began, now)
 		}
-
 		a.pace.since.add(len(span.Entries), entriesSize(span.Entries))
 		a.meter.appliedEntries.Add(uint64(len(span.Entries)))
 		if a.tracer.samplesAny(&span) {
 			a.tracer.applied(&span, now)
 		}
 
-		t.waiting = a.answer(t.waiting, span)
+		// Answer the callers, and continue with the rest of the range.
+		t.waiting = a.completeProposals(t.waiting, span)
 		if span.LastIndex() >= t.apply.Upto {
 			break
 		}
@@ -160,17 +164,19 @@ func (a *applier) apply(t *applyTask) error {
 	return nil
 }
 
-// answer completes the proposals whose entries are in span and returns the others.
-func (a *applier) answer(waiting []*Proposal, span raft.Span) []*Proposal {
+// completeProposals completes the proposals whose entries are in span and returns the others.
+func (a *applier) completeProposals(waiting []*Proposal, span raft.Span) []*Proposal {
 	done := 0
 	for _, p := range waiting {
 		if p.ID.Index > span.LastIndex() {
 			break
 		}
 		done++
+
 		i := p.ID.Index - span.Prev.Index - 1
 		invariant.Check2(span.Entries[i].Term == p.ID.Term, "proposal %v waits for an entry of term %d",
 			p.ID, span.Entries[i].Term)
+
 		p.Result = a.results[i]
 		id := p.ID // the caller owns p again after complete
 		p.complete(nil)

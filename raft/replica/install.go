@@ -46,8 +46,8 @@ func (l *loop) beginInstall() *install {
 	return in
 }
 
-// discardUnwanted discards a received snapshot if the commit index has already passed it.
-func (l *loop) discardUnwanted() {
+// discardStaleSnapshot discards a received snapshot if the commit index has already passed it.
+func (l *loop) discardStaleSnapshot() {
 	if l.received != (raft.EntryID{}) && l.received.Index <= l.core.CommitIndex() {
 		l.snapshotTasks.put(snapshotTask{discard: l.received})
 		l.received = raft.EntryID{}

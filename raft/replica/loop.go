@@ -55,11 +55,13 @@ type loop struct {
 	members members
 }
 
+// run executes a turn whenever the inbox has work or a tick is due, until the replica stops.
 func (l *loop) run(tick time.Duration) {
 	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
 
 	for {
+		// Wait for work or a tick.
 		ticked := false
 		select {
 		case <-l.inbox.wake:
@@ -76,6 +78,7 @@ func (l *loop) run(tick time.Duration) {
 			return
 		}
 
+		// Handle all queued work in one turn, so that concurrent requests share a write and a message.
 		l.inbox.take(&l.work)
 		l.turnStart = l.clock() // read after draining the inbox, so that it is later than every dequeued read
 		l.core.SetClock(int64(l.turnStart))
@@ -87,34 +90,40 @@ func (l *loop) run(tick time.Duration) {
 // heartbeats reset the election timer before it can expire.
 func (l *loop) turn(ticked bool) {
 	l.checkDiskSpace()
+
+	// Pass messages, completed work and the tick to the core.
 	for i := range l.work.messages {
 		l.step(l.work.messages[i])
 	}
-
 	l.takeCompletions()
 	if ticked {
 		l.tick()
 	}
-
 	l.observeRole()
+
+	// Pass the callers' requests to the core.
 	for _, do := range l.work.commands {
 		do(l)
 	}
-
 	l.propose()
 	l.read(ticked)
+
+	// Record the commit index, and check the connections to the peers.
 	l.traceCommit()
 	l.observePeers()
 	l.observePorts()
+
+	// Hand the core's output to the transport and the other goroutines.
 	for l.core.Ready(&l.ready) {
 		l.handleReady()
 	}
 
-	l.discardUnwanted()
+	// Report what changed, and answer the callers that waited for it.
+	l.discardStaleSnapshot()
 	l.observeRole()
 	l.observeConfiguration()
-	l.forgetRemoved()
-	l.settle()
+	l.failProposalsIfRemoved()
+	l.settleChangesAndTransfers()
 	for _, f := range l.work.inspect {
 		f(l.core)
 	}
@@ -134,17 +143,17 @@ func (l *loop) takeCompletions() {
 	for _, f := range w.fetched {
 		l.core.Fetched(f.fetch, f.span, f.err)
 	}
+
+	// Snapshots and compactions.
 	for i := range w.chunksRead {
 		l.chunkRead(&w.chunksRead[i])
 	}
-
 	for i := range w.chunksStored {
 		l.chunkStored(&w.chunksStored[i])
 	}
 	for _, id := range w.installed {
 		l.report(Event{Kind: EventSnapshotInstalled, Term: l.core.Term(), Snapshot: id})
 	}
-
 	for _, c := range w.compactions {
 		l.compact(c)
 	}
@@ -152,35 +161,39 @@ func (l *loop) takeCompletions() {
 
 // handleReady processes one Ready. It sends SendNow first, so that replication runs in parallel with the local write.
 func (l *loop) handleReady() {
-	l.encode()
+	l.encodeSpans()
 	l.traceReady()
+
 	for i := range l.ready.SendNow {
 		l.send(l.ready.SendNow[i])
 	}
 
-	l.forgetTruncated()
+	// Queue the work for the log writer, the applier, the fetcher and the snapshot goroutine. The loop waits for none.
+	l.failTruncatedProposals()
 	l.enqueueWrite()
 	for _, a := range l.ready.Apply {
 		l.queueApply(applyTask{apply: a, waiting: l.takePending(a.Upto)})
 	}
-
 	for _, f := range l.ready.Fetch {
 		l.fetches.put(f)
 	}
 	l.enqueueChunks()
+
+	// Serve the reads whose read index is now known.
 	for _, answer := range l.ready.Reads {
 		l.takeRead(answer)
 	}
 	l.submitReads() // submit the reads that were waiting for an earlier ReadIndex request to complete
 }
 
-// encode encodes each span once, for the log and for all messages that carry exactly that span.
-func (l *loop) encode() {
+// encodeSpans encodes each span once, for the log and for all messages that carry exactly that span.
+func (l *loop) encodeSpans() {
 	for i := range l.ready.Append {
 		s := &l.ready.Append[i]
 		if s.Encoded == nil && len(s.Entries) > 0 {
 			s.Encoded = raft.AppendEntries(make([]byte, 0, entriesSize(s.Entries)), s.Entries)
 		}
+
 		for j := range l.ready.SendNow {
 			m := &l.ready.SendNow[j].Span
 			if m.Prev == s.Prev && len(m.Entries) == len(s.Entries) {
@@ -190,6 +203,7 @@ func (l *loop) encode() {
 	}
 }
 
+// send passes a message to the transport, which may drop it.
 func (l *loop) send(m raft.Message) {
 	l.meter.messagesOut.Add(1)
 	l.attachDiskSpace(&m)
@@ -210,6 +224,7 @@ func (l *loop) send(m raft.Message) {
 	}
 }
 
+// enqueueWrite queues the current Ready's write for the log writer, with the messages that must wait for it.
 func (l *loop) enqueueWrite() {
 	rd := &l.ready
 	in := l.beginInstall()
@@ -217,6 +232,7 @@ func (l *loop) enqueueWrite() {
 		return
 	}
 
+	// Copy from the Ready, which the core reuses before the write is complete.
 	task := writeTask{
 		queuedAt: l.clock(),
 		install:  in,
@@ -225,36 +241,37 @@ func (l *loop) enqueueWrite() {
 		spans:    slices.Clone(rd.Append),
 		sends:    slices.Clone(rd.SendAfterSync),
 	}
-
 	for i := range task.sends {
 		l.attachDiskSpace(&task.sends[i])
 		l.attachStall(&task.sends[i])
 	}
-
 	for i := range task.spans {
 		s := &task.spans[i]
 		if len(s.Entries) > 0 {
 			l.size.append(s.Prev.Index, s.LastIndex(), entriesSize(s.Entries))
 		}
 	}
-
 	if rd.HardState != nil {
 		hs := *rd.HardState
 		task.hardState = &hs
 	}
+
 	l.writes.put(task)
 }
 
+// step passes a peer's message to the core, after it has read the fields that are meant for the replica.
 func (l *loop) step(m raft.Message) {
 	l.meter.messagesIn.Add(1)
 	if !l.admitsMessage(&m) {
 		return
 	}
+
 	l.recordPeerSpace(&m)
 	l.recordPeerStall(&m)
 	if m.Kind == raft.MsgSnapshot && m.Chunk != nil {
 		l.announced = announced{snapshot: m.Chunk.Snapshot.Last, bytes: uint64(m.Match)}
 	}
+
 	if err := l.core.Step(m); err != nil {
 		l.logger.Debug("invalid message dropped", "peer", m.From, "err", err)
 	}
@@ -267,6 +284,7 @@ func (l *loop) tick() {
 	if !l.abstainsForSpace() {
 		l.core.Tick()
 	}
+
 	l.tickProbe()
 	l.tickApply()
 	l.tickDiskSpace()
@@ -285,5 +303,6 @@ func (l *loop) failOutstanding() {
 	for _, w := range l.transfers {
 		w.done <- ErrUnknown
 	}
+
 	l.last = l.core.Status()
 }

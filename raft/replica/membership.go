@@ -70,8 +70,8 @@ func (l *loop) refusal(err error) error {
 	return err
 }
 
-// settle completes the ChangeConfig and Transfer calls whose outcome is now known.
-func (l *loop) settle() {
+// settleChangesAndTransfers completes the ChangeConfig and Transfer calls whose outcome is now known.
+func (l *loop) settleChangesAndTransfers() {
 	if len(l.changes)+len(l.transfers) == 0 {
 		return
 	}

@@ -51,11 +51,11 @@ func (r *Replica) ProposeBatch(batch []*Proposal) {
 	}
 
 	for len(batch) > 0 {
+		// Queue the proposals before the next oversized one.
 		n := 0
 		for n < len(batch) && len(batch[n].Data) <= raft.EntryDataBytesMax {
 			n++
 		}
-
 		taken, err := r.inbox.propose(batch[:n])
 		if err != nil {
 			if errors.Is(err, ErrBusy) {
@@ -65,6 +65,7 @@ func (r *Replica) ProposeBatch(batch []*Proposal) {
 			return
 		}
 
+		// Fail the oversized proposal, and continue after it.
 		batch = batch[n:]
 		if len(batch) > 0 {
 			size := len(batch[0].Data)
@@ -116,6 +117,8 @@ func (l *loop) propose() {
 	l.backlogBytes += sizeOf(l.work.proposals)
 	transferring := l.transferring() // updates successorBy, so call it even with an empty backlog
 	l.proposalHold.reach(uint64(l.core.CommitIndex()), l.turnStart)
+
+	// Keep or refuse the backlog if it cannot enter the log now.
 	if len(l.backlog) == 0 {
 		return
 	}
@@ -127,7 +130,6 @@ func (l *loop) propose() {
 		l.refuseBacklog(ErrNotLeader{Leader: l.core.Leader()})
 		return
 	}
-
 	if why := l.space.refusal; why != nil {
 		l.refuseForSpace(why)
 		if len(l.backlog) == 0 {
@@ -139,26 +141,29 @@ func (l *loop) propose() {
 		return
 	}
 
+	// Append as much of the backlog as the core accepts, in one batch.
 	entries := make([]raft.Entry, l.proposalCapacity())
 	for i := range entries {
 		entries[i].Data = l.backlog[i].Data
 	}
-
-	before := l.core.LastIndex()
+	prevIndex := l.core.LastIndex()
 	term := l.core.Term()
 	n := l.core.Propose(entries)
 	l.proposalHold.begin(uint64(l.core.LastIndex()), l.turnStart)
 	l.meter.proposals.Add(uint64(n))
 	l.meter.batches.Add(1)
-	for i, p := range l.backlog[:n] {
-		p.ID = raft.EntryID{Term: term, Index: before + raft.Index(i) + 1}
-	}
 
+	// Record the entry of each accepted proposal.
+	for i, p := range l.backlog[:n] {
+		p.ID = raft.EntryID{Term: term, Index: prevIndex + raft.Index(i) + 1}
+	}
 	l.traceBatch(l.backlog[:n])
 	l.journalBatch(l.backlog[:n], l.limited)
-	taken := sizeOf(l.backlog[:n])
-	l.pendingBytes += taken
-	l.backlogBytes -= taken
+
+	// The accepted proposals now wait for their commit. The others stay in the backlog, up to its limits.
+	acceptedBytes := sizeOf(l.backlog[:n])
+	l.pendingBytes += acceptedBytes
+	l.backlogBytes -= acceptedBytes
 	l.pending = append(l.pending, l.backlog[:n]...)
 	l.backlog = slices.Delete(l.backlog, 0, n)
 	l.refuseOverflow()
@@ -193,6 +198,7 @@ func (l *loop) refuseOverflow() {
 		keep--
 		l.backlogBytes -= l.backlog[keep].size()
 	}
+
 	l.meter.proposalsBusy.Add(uint64(len(l.backlog) - keep))
 	refuse(l.backlog[keep:], ErrBusy)
 	l.backlog = slices.Delete(l.backlog, keep, len(l.backlog))
@@ -213,36 +219,39 @@ func (l *loop) takePending(index raft.Index) []*Proposal {
 	if n == 0 {
 		return nil
 	}
+
 	taken := slices.Clone(l.pending[:n])
 	l.pendingBytes -= sizeOf(taken)
 	l.pending = slices.Delete(l.pending, 0, n)
 	return taken
 }
 
-// forgetTruncated fails the proposals whose entries a newer leader overwrote. Their outcome is unknown: another server
-// may still have such an entry and restore it (Figure 8).
-func (l *loop) forgetTruncated() {
+// failTruncatedProposals fails the proposals whose entries a newer leader overwrote. Their outcome is unknown: another
+// server may still have such an entry and restore it (Figure 8).
+func (l *loop) failTruncatedProposals() {
 	if len(l.ready.Append) == 0 {
 		return
 	}
-	begin := l.ready.Append[0].Prev.Index
+
+	prevIndex := l.ready.Append[0].Prev.Index
 	for len(l.pending) > 0 {
 		p := l.pending[len(l.pending)-1]
-		if p.ID.Index <= begin || l.appends(p.ID) {
+		if p.ID.Index <= prevIndex || l.appends(p.ID) {
 			return
 		}
 		l.failLastPending()
 	}
 }
 
-// forgetRemoved fails the uncommitted proposals of a removed leader, which will never learn their outcome.
-func (l *loop) forgetRemoved() {
+// failProposalsIfRemoved fails the uncommitted proposals of a removed leader, which will never learn their outcome.
+func (l *loop) failProposalsIfRemoved() {
 	if len(l.pending) == 0 || l.core.Role() == raft.Leader || l.members.index > l.core.CommitIndex() {
 		return
 	}
 	if _, member := l.members.configuration.Member(l.core.ID()); member {
 		return
 	}
+
 	for len(l.pending) > 0 && l.pending[len(l.pending)-1].ID.Index > l.core.CommitIndex() {
 		l.failLastPending()
 	}

@@ -85,6 +85,7 @@ func Start(o Options) (*Replica, error) {
 	o.Logger = logqueue.Wrap(o.Logger)
 	defer logqueue.Flush(o.Logger)
 
+	// Recover the core from storage, and start to receive messages. They wait in the inbox until the loop runs.
 	r := newReplica(o)
 	booted, err := r.boot(o.Core)
 	var prober Prober
@@ -99,6 +100,7 @@ func Start(o Options) (*Replica, error) {
 		return nil, errors.Join(err, r.closePorts())
 	}
 
+	// The recovered log is durable. The state machine must never be ahead of it on the disk.
 	r.durable.set(booted.core.LastIndex())
 	if o.Core.ApplyUnsynced {
 		o.Machine.(WriteBackMachine).AwaitLog(r.durable.await)
@@ -117,16 +119,17 @@ func Start(o Options) (*Replica, error) {
 	l.lazy = newLazyApply(o)
 	l.abstainFor = 2 * time.Duration(o.Core.ElectionTicksMax) * o.TickInterval
 	l.electionMin = time.Duration(o.Core.ElectionTicksMin) * o.TickInterval
-
 	a := &applier{Replica: r, applied: booted.applied, pace: compactionPace{since: booted.since}}
-	for _, run := range []func(){
-		r.runWriter, a.run, r.runFetcher, r.runCompactor, func() { l.run(o.TickInterval) },
-		func() { r.runSnapshots(newSnapshotSender(r, o), newSnapshotReceiver(r)) },
-	} {
-		r.running.Go(run)
-	}
 
+	// Start the event loop, and the goroutines that do its blocking work.
+	r.running.Go(r.runWriter)
+	r.running.Go(a.run)
+	r.running.Go(r.runFetcher)
+	r.running.Go(r.runCompactor)
+	r.running.Go(func() { l.run(o.TickInterval) })
+	r.running.Go(func() { r.runSnapshots(newSnapshotSender(r, o), newSnapshotReceiver(r)) })
 	go r.awaitStop()
+
 	return r, nil
 }
 
@@ -142,6 +145,7 @@ func incarnation(log Log) uint64 {
 func newReplica(o Options) *Replica {
 	started := time.Now()
 	recorder := telemetry.Of(o.Telemetry)
+
 	return &Replica{
 		id:            o.Core.ID,
 		log:           o.Log,
@@ -180,15 +184,17 @@ func newReplica(o Options) *Replica {
 // Status returns the core's current status, or its final status if the replica has stopped.
 func (r *Replica) Status() raft.Status {
 	answer := make(chan raft.Status, 1)
-	if r.inbox.post(func(w *work) {
+	posted := r.inbox.post(func(w *work) {
 		w.inspect = append(w.inspect, func(c *raft.Core) { answer <- c.Status() })
-	}) {
+	})
+	if posted {
 		select {
 		case s := <-answer:
 			return s
 		case <-r.done:
 		}
 	}
+
 	<-r.done
 	return r.last
 }
@@ -198,11 +204,16 @@ func (r *Replica) Status() raft.Status {
 // commands.
 func (r *Replica) command(do func(*loop)) error {
 	done := make(chan struct{})
-	if !r.inbox.post(func(w *work) {
-		w.commands = append(w.commands, func(l *loop) { do(l); close(done) })
-	}) {
+	posted := r.inbox.post(func(w *work) {
+		w.commands = append(w.commands, func(l *loop) {
+			do(l)
+			close(done)
+		})
+	})
+	if !posted {
 		return raft.ErrClosed
 	}
+
 	select {
 	case <-done:
 		return nil

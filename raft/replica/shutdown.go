@@ -56,7 +56,7 @@ func (r *Replica) awaitStop() {
 	r.snapshotTasks.close()
 
 	compactions := r.compactions.close()
-	r.completeAll(r.applies.close(), ErrUnknown) // other goroutines wait for some of these tasks
+	r.failTasks(r.applies.close(), ErrUnknown) // other goroutines wait for some of these tasks
 	r.running.Wait()
 	for _, c := range compactions {
 		c.abandon()

@@ -26,13 +26,15 @@ type writeTask struct {
 // share the next one, without added delay: group commit on the leader, and one sync for many messages on a follower.
 func (r *Replica) runWriter() {
 	defer r.slowDisk.Took(0)
+
 	var merged writeTask
 	for tasks := range r.writes.batches() {
 		if tasks[0].isLeader {
 			procs.YieldIfSingle() // let the transport send first, so that followers write in parallel
 		}
+
 		for rest := tasks; len(rest) > 0; {
-			n := mergeable(rest)
+			n := countMergeable(rest)
 			merged.merge(rest[:n])
 			if err := r.write(&merged); err != nil {
 				r.fail(fmt.Errorf("write the log: %w", err))
@@ -43,9 +45,9 @@ func (r *Replica) runWriter() {
 	}
 }
 
-// mergeable returns how many leading tasks, at least one, can be merged into one write. A snapshot installation starts
-// a new write, so that it stays ordered after earlier tasks and before later ones.
-func mergeable(tasks []writeTask) int {
+// countMergeable returns how many leading tasks, at least one, can be merged into one write. A snapshot installation
+// starts a new write, so that it stays ordered after earlier tasks and before later ones.
+func countMergeable(tasks []writeTask) int {
 	for i := 1; i < len(tasks); i++ {
 		if tasks[i].install != nil {
 			return i
@@ -54,6 +56,7 @@ func mergeable(tasks []writeTask) int {
 	return len(tasks)
 }
 
+// write executes a task: it installs a snapshot, appends to the log, reports the write and compacts, in that order.
 func (r *Replica) write(t *writeTask) error {
 	if t.install != nil {
 		if err := r.compactLog(t.install.snapshot); err != nil {
@@ -64,11 +67,12 @@ func (r *Replica) write(t *writeTask) error {
 	}
 
 	if t.write != 0 {
-		if err := r.append(t); err != nil {
+		if err := r.appendAndSync(t); err != nil {
 			return err
 		}
 	}
 
+	// The write is durable, so votes and acknowledgements may leave.
 	for i := range t.sends {
 		r.transport.Send(t.sends[i])
 	}
@@ -78,6 +82,7 @@ func (r *Replica) write(t *writeTask) error {
 	if n := len(t.spans); n > 0 { // notify the core first: it must see the write before a dependent compaction
 		r.durable.set(t.spans[n-1].LastIndex())
 	}
+
 	if t.compact != nil {
 		if err := r.compactLog(t.compact.snapshot); err != nil {
 			return err
@@ -88,8 +93,8 @@ func (r *Replica) write(t *writeTask) error {
 	return nil
 }
 
-// append writes t to the log and waits until it is durable.
-func (r *Replica) append(t *writeTask) error {
+// appendAndSync writes t to the log and waits until it is durable.
+func (r *Replica) appendAndSync(t *writeTask) error {
 	begin := time.Now()
 	r.noteWrite(t.queuedAt)
 	if t.hardState != nil || len(t.spans) > 0 {
@@ -101,16 +106,17 @@ func (r *Replica) append(t *writeTask) error {
 			return err
 		}
 	}
-
 	r.writeBegan.Store(0)
+
+	// Record how long the write took.
 	took := time.Since(begin)
 	r.slowDisk.Took(took)
 	r.meter.synced(took, t.spans)
 	r.tracer.wrote(t.spans, begin.Sub(r.started), begin.Sub(r.started)+took)
-
 	if n := len(t.spans); n > 0 && r.journal.Active() {
 		r.journal.mark(telemetry.Wrote, 0, t.spans[n-1].Last(), begin.Sub(r.started), begin.Sub(r.started)+took)
 	}
+
 	return nil
 }
 
@@ -122,13 +128,14 @@ func (r *Replica) compactLog(upto raft.Snapshot) error {
 	return r.log.Compact(upto)
 }
 
-func (r *Replica) noteWrite(handed time.Duration) { r.writeBegan.Store(max(1, int64(handed))) }
+// noteWrite records the start of a write for stall detection. It stores at least 1, because 0 means no write.
+func (r *Replica) noteWrite(queuedAt time.Duration) { r.writeBegan.Store(max(1, int64(queuedAt))) }
 
 // oldestWriteAge returns how long ago the oldest pending write was queued, or 0 if there is none. The write in progress
 // may be younger than a queued one, because compactions run between writes.
 func (r *Replica) oldestWriteAge() time.Duration {
 	age := r.since(&r.writeBegan)
-	if waiting, some := r.writes.first(); some {
+	if waiting, ok := r.writes.first(); ok {
 		age = max(age, r.clock()-waiting.queuedAt)
 	}
 	return age

@@ -16,7 +16,7 @@ func TestMergeStartsNewBatchAtSnapshotInstall(t *testing.T) {
 	var merged writeTask
 	var got []raft.WriteID
 	for len(remainingTasks) > 0 {
-		n := mergeable(remainingTasks)
+		n := countMergeable(remainingTasks)
 		merged.merge(remainingTasks[:n])
 		if (merged.install != nil) != (remainingTasks[0].install != nil) {
 			t.Errorf("batch with write ID %d: got snapshot install %v, want the same install as the first task in the batch",
