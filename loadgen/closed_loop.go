@@ -12,14 +12,14 @@ type closedLoop struct {
 	wake chan struct{} // capacity 1: an operation has completed, or clients has changed
 
 	mu      sync.Mutex // held while operations are started
-	looked  sync.Cond  // the loop has handled a wake-up, or is over
+	changed sync.Cond  // the loop has handled a wake-up, or is over
 	clients int
 	over    bool
 }
 
 func newClosedLoop(clients int) *closedLoop {
 	l := &closedLoop{wake: make(chan struct{}, 1), clients: clients}
-	l.looked.L = &l.mu
+	l.changed.L = &l.mu
 	return l
 }
 
@@ -39,10 +39,11 @@ func (g *Generator) SetClients(n int) {
 	l := g.closed
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	l.clients = min(max(0, n), g.opts.Clients)
 	l.signal()
 	for g.opts.Closed && !l.over && g.live.inflight.Load() > int64(l.clients) {
-		l.looked.Wait()
+		l.changed.Wait()
 	}
 }
 
@@ -50,21 +51,25 @@ func (g *Generator) SetClients(n int) {
 // started. There is no schedule, so queueing delay is not measured.
 func (g *Generator) runClosed(from time.Duration) {
 	g.watch.begin() // GC and clock monitoring includes the warm-up, because the load never pauses
-	l, to := g.closed, g.end(from)
+
+	l := g.closed
+	to := g.measuredEnd(from)
 	var ended <-chan time.Time
 	if to != Forever {
 		ended = time.After(to - g.clock.Now())
 	}
 
+	// A completed operation starts its successor if it can, and otherwise wakes the loop.
 	reentrant := g.batcher != nil && g.batcher.Reentrant(g.target)
 	var done func(*Op)
 	done = func(op *Op) {
 		g.finish(op)
-		if !reentrant || !g.replace(to, done) {
+		if !reentrant || !g.startSuccessor(to, done) {
 			l.signal()
 		}
 	}
 
+	// Keep every client busy until the measured phase ends or the generator is stopped.
 	for running := true; running; {
 		g.refill(to, done)
 		select {
@@ -75,18 +80,20 @@ func (g *Generator) runClosed(from time.Duration) {
 			running = false
 		}
 	}
+
+	// Release the callers that wait in SetClients.
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.over = true
-	l.looked.Broadcast()
+	l.changed.Broadcast()
 }
 
-// refill starts an operation for each client that has none in flight, unless the time to has come.
+// refill starts an operation for each client that has none in flight. It starts none at or after the time to.
 func (g *Generator) refill(to time.Duration, done func(*Op)) {
 	l := g.closed
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	defer l.looked.Broadcast()
+	defer l.changed.Broadcast()
 
 	b := batch{g: g}
 	defer b.flush()
@@ -99,19 +106,20 @@ func (g *Generator) refill(to time.Duration, done func(*Op)) {
 	}
 }
 
-// replace starts the successor of a completed operation without waking the loop. It reports whether it did.
-func (g *Generator) replace(to time.Duration, done func(*Op)) bool {
+// startSuccessor starts the successor of a completed operation without waking the loop. It reports whether it did.
+func (g *Generator) startSuccessor(to time.Duration, done func(*Op)) bool {
 	l := g.closed
 	if !l.mu.TryLock() { // Submit may complete an operation while its caller holds the lock
 		return false
 	}
 	defer l.mu.Unlock()
-	defer l.looked.Broadcast()
+	defer l.changed.Broadcast()
 
 	now := g.clock.Now()
 	if now >= to || l.over || g.stopped.Load() || g.live.inflight.Load() >= int64(l.clients) {
 		return false
 	}
+
 	g.submit(g.offer(now), done)
 	return true
 }

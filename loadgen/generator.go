@@ -97,8 +97,10 @@ func (g *Generator) Counters() Counters {
 	if start == 0 {
 		return Counters{}
 	}
+
 	now := g.clock.Now()
 	c := g.live.counters(now - start)
+
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	c.Warmup = now < g.from
@@ -118,13 +120,15 @@ func (g *Generator) Run(ctx context.Context) error {
 		}
 	}
 
+	// Plan the measured phase. A cancellation ends it early.
 	start := g.clock.Now()
 	g.start.Store(int64(start))
 	from := start + g.opts.Warmup
-	g.setWindow(from, g.end(from))
+	g.setWindow(from, g.measuredEnd(from))
 	unwatch := context.AfterFunc(ctx, g.stop)
 	defer unwatch()
 
+	// Send the load of the warm-up and the measured phase.
 	if g.opts.Closed {
 		g.runClosed(from)
 	} else {
@@ -134,7 +138,9 @@ func (g *Generator) Run(ctx context.Context) error {
 	g.stopped.Store(true)
 	self := g.watch.end()
 	g.self.Store(&self)
-	interrupted := g.cut() && g.opts.Duration > 0
+
+	// Drain: wait for the operations that are still in flight.
+	interrupted := g.stoppedEarly() && g.opts.Duration > 0
 	limit := g.opts.Drain
 	if interrupted {
 		limit = min(limit, interruptedDrain)
@@ -142,15 +148,15 @@ func (g *Generator) Run(ctx context.Context) error {
 	if err := g.drain(limit); err != nil {
 		return err
 	}
+
 	if interrupted {
 		return ctx.Err()
 	}
-
 	return nil
 }
 
-// end returns the end time of a measured phase with the given start time.
-func (g *Generator) end(from time.Duration) time.Duration {
+// measuredEnd returns the end time of a measured phase with the given start time.
+func (g *Generator) measuredEnd(from time.Duration) time.Duration {
 	if g.opts.Duration == 0 {
 		return Forever
 	}
@@ -164,7 +170,7 @@ func (g *Generator) stop() {
 	g.stoppedAt = g.clock.Now()
 	g.stopped.Store(true)
 	g.pause.end()
-	g.tellWindow()
+	g.reportWindow()
 }
 
 // setWindow sets the planned bounds of the measured phase.
@@ -173,10 +179,11 @@ func (g *Generator) setWindow(from, to time.Duration) {
 	defer g.mu.Unlock()
 	g.from = from
 	g.to = to
-	g.tellWindow()
+	g.reportWindow()
 }
 
-func (g *Generator) tellWindow() {
+// reportWindow passes the bounds of the measured phase to the recorder. The caller holds g.mu.
+func (g *Generator) reportWindow() {
 	if w, ok := g.recorder.(Windowed); ok {
 		w.SetWindow(g.from, min(g.to, max(g.from, g.stoppedAt)))
 	}
@@ -189,8 +196,8 @@ func (g *Generator) stopAt() time.Duration {
 	return g.stoppedAt
 }
 
-// cut reports whether the context was canceled before the measured phase ended.
-func (g *Generator) cut() bool {
+// stoppedEarly reports whether the context was canceled before the measured phase ended.
+func (g *Generator) stoppedEarly() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.stoppedAt < g.to
@@ -233,17 +240,19 @@ func (g *Generator) submit(op *Op, done func(*Op)) {
 // finish is the target's callback for each completed operation.
 func (g *Generator) finish(op *Op) {
 	op.settle(g.clock)
+
+	// Record the operation, and return it to the pool.
 	if op.Outcome == OK && !op.Closed {
 		g.service.add(op)
 	}
-
 	g.live.ended(op, op.Done-time.Duration(g.start.Load()))
 	if g.source.seen != nil {
 		g.source.seen.learn(op, g.source.run)
 	}
-
 	g.recorder.Record(op)
 	g.ops.Put(op)
+
+	// The last operation of a stopped generator wakes drain.
 	if g.live.inflight.Add(-1) == 0 && g.stopped.Load() {
 		select {
 		case g.idle <- struct{}{}:
@@ -258,19 +267,23 @@ func (g *Generator) drain(limit time.Duration) error {
 	if g.waitIdle(limit) {
 		return nil
 	}
+
 	// Close can hang on a broken target, so it must not block the run.
 	closed := make(chan error, 1)
 	go func() { closed <- g.target.Close() }()
 	if g.waitIdle(stuckAfter) {
 		return nil
 	}
+
 	return fmt.Errorf("%w: %d still in flight %v after the last one was due",
 		ErrStuck, g.live.inflight.Load(), limit+stuckAfter)
 }
 
+// waitIdle waits up to limit, and reports whether no operation is in flight.
 func (g *Generator) waitIdle(limit time.Duration) bool {
 	timer := time.NewTimer(limit)
 	defer timer.Stop()
+
 	for g.live.inflight.Load() > 0 {
 		select {
 		case <-g.idle:

@@ -17,26 +17,33 @@ func (g *Generator) runOpen(start time.Duration) {
 	finished := make(chan struct{})
 	go func() {
 		defer close(finished)
+
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
 		sleepUntil, release := g.sleeper(g.clock)
 		defer release()
+
 		p := pacer{g: g, sleepUntil: sleepUntil, batch: batch{g: g}, gap: time.Millisecond}
 		arrivals := g.opts
 		arrivals.Seed += g.seq.Load() // a continued load does not repeat its arrivals
 		p.schedule = NewSchedule(arrivals, start)
 		p.schedule.Warm(start)
 
+		// Warm up at the initial rate.
 		from := start + g.opts.Warmup
 		p.run(from, from) // operations still overdue when the warm-up ends are skipped
+
+		// Restart the schedule, so that the measured phase inherits no overdue operations.
 		g.watch.begin()
 		from = max(from, g.clock.Now())
 		if g.opts.Warmup == 0 {
 			from = start
 		}
 		p.schedule.Reanchor(from)
-		to := g.end(from)
+		to := g.measuredEnd(from)
 		g.setWindow(from, to)
+
+		// Send the load of the measured phase.
 		shedFrom := Forever
 		if to != Forever {
 			shedFrom = to + overrun
@@ -77,7 +84,7 @@ func (p *pacer) run(end, giveUp time.Duration) {
 
 		switch {
 		case p.now < giveUp:
-			p.begin(due)
+			p.submitOrShed(due)
 		case giveUp == end:
 			return
 		default:
@@ -102,6 +109,8 @@ func (p *pacer) waitUntil(due time.Duration) (time.Duration, bool) {
 		if p.now >= due {
 			return due, true
 		}
+
+		// Read the clock only if the last reading is too early. Send the open batch before any sleep.
 		p.now = p.g.clock.Now()
 		if p.now < due {
 			p.batch.flush()
@@ -122,8 +131,8 @@ func (p *pacer) batchInterval() time.Duration {
 	return p.g.service.batchInterval()
 }
 
-// begin submits one operation to the target, or sheds it if too many are in flight.
-func (p *pacer) begin(due time.Duration) {
+// submitOrShed submits one operation to the target, or sheds it if too many are in flight.
+func (p *pacer) submitOrShed(due time.Duration) {
 	p.gap += (min(due-p.due, time.Millisecond) - p.gap) / 128
 	p.due = due
 

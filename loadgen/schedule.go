@@ -32,9 +32,9 @@ type Step struct {
 //
 // Invariant: the times never decrease.
 type Schedule struct {
-	lines   []line
-	poisson bool
-	random  *rand.Rand
+	segments []segment
+	poisson  bool
+	random   *rand.Rand
 
 	anchor time.Duration
 	warm   bool    // if set, the initial rate is held indefinitely
@@ -43,9 +43,9 @@ type Schedule struct {
 	first  bool    // whether the next operation is the first one
 }
 
-// line is a segment of a schedule with a constant or linearly changing rate. Times are in nanoseconds since the anchor,
+// segment is a part of a schedule with a constant or linearly changing rate. Times are in nanoseconds since the anchor,
 // and rates in operations per nanosecond.
-type line struct {
+type segment struct {
 	from, area float64 // start time, and number of operations in earlier segments
 	rate       float64 // initial rate
 	slope      float64 // change of the rate per nanosecond
@@ -55,30 +55,32 @@ type line struct {
 // NewSchedule returns a schedule that starts at anchor. The options must have their defaults applied.
 func NewSchedule(o Options, anchor time.Duration) *Schedule {
 	s := &Schedule{
-		lines:   linesOf(o),
-		poisson: o.Schedule == SchedulePoisson || o.Spacing == SchedulePoisson,
-		random:  rand.New(rand.NewPCG(o.Seed, 0x7363686564756c65)),
+		segments: segmentsOf(o),
+		poisson:  o.Schedule == SchedulePoisson || o.Spacing == SchedulePoisson,
+		random:   rand.New(rand.NewPCG(o.Seed, 0x7363686564756c65)),
 	}
 	s.Reanchor(anchor)
 	return s
 }
 
-// linesOf returns the segments of the schedule. The last one holds the final rate indefinitely.
-func linesOf(o Options) []line {
+// segmentsOf returns the segments of the schedule. The last one holds the final rate indefinitely.
+func segmentsOf(o Options) []segment {
 	const second = float64(time.Second)
-	var lines []line
+	var segments []segment
 	from := 0.0
 	area := 0.0
-	add := func(rate, to float64, length time.Duration) {
-		l := line{from: from, area: area, rate: rate / second, operations: math.Inf(1)}
+
+	// add appends a segment whose rate changes from rate to endRate. With length 0, the segment never ends.
+	add := func(rate, endRate float64, length time.Duration) {
+		seg := segment{from: from, area: area, rate: rate / second, operations: math.Inf(1)}
 		if length > 0 {
-			took := float64(length)
-			l.slope = (to - rate) / second / took
-			l.operations = (rate + to) / 2 / second * took
-			from += took
-			area += l.operations
+			nanos := float64(length)
+			seg.slope = (endRate - rate) / second / nanos
+			seg.operations = (rate + endRate) / 2 / second * nanos
+			from += nanos
+			area += seg.operations
 		}
-		lines = append(lines, l)
+		segments = append(segments, seg)
 	}
 
 	switch o.Schedule {
@@ -95,11 +97,12 @@ func linesOf(o Options) []line {
 		add(o.Rate, o.Rate, 0)
 	}
 
-	return lines
+	return segments
 }
 
 // Next returns the time at which the next operation is due, on the same clock as the anchor.
 func (s *Schedule) Next() time.Duration {
+	// Advance the integral of the rate by one operation.
 	switch {
 	case s.poisson:
 		s.area += s.random.ExpFloat64()
@@ -109,26 +112,27 @@ func (s *Schedule) Next() time.Duration {
 		s.area++
 	}
 
+	// Find the time at which the integral reaches that value.
 	if s.warm {
-		return s.anchor + time.Duration(math.Round(s.area/s.lines[0].rate))
+		return s.anchor + time.Duration(math.Round(s.area/s.segments[0].rate))
 	}
-
-	for s.area >= s.lines[s.at].area+s.lines[s.at].operations {
+	for s.area >= s.segments[s.at].area+s.segments[s.at].operations {
 		s.at++
 	}
-	return s.anchor + time.Duration(math.Round(s.lines[s.at].due(s.area)))
+	return s.anchor + time.Duration(math.Round(s.segments[s.at].due(s.area)))
 }
 
 // due returns the time at which the integral of the rate reaches area. It uses a closed-form solution relative to the
 // start of the segment, so rounding errors do not accumulate.
-func (l line) due(area float64) float64 {
-	left := area - l.area
-	if l.slope == 0 {
-		return l.from + left/l.rate
+func (seg segment) due(area float64) float64 {
+	left := area - seg.area
+	if seg.slope == 0 {
+		return seg.from + left/seg.rate
 	}
+
 	// Solve rate·t + slope·t²/2 = left in a form that avoids catastrophic cancellation.
-	root := math.Sqrt(max(0, l.rate*l.rate+2*l.slope*left))
-	return l.from + 2*left/(l.rate+root)
+	root := math.Sqrt(max(0, seg.rate*seg.rate+2*seg.slope*left))
+	return seg.from + 2*left/(seg.rate+root)
 }
 
 // Reanchor restarts the schedule at anchor, so that overdue operations do not cause a burst.
