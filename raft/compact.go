@@ -43,6 +43,6 @@ func (c *Core) ForceCompact(upto EntryID) (Snapshot, bool) {
 	}
 	c.first = upto
 	c.configurations = append([]ConfigurationAt(nil), c.configurations[c.configurationUpto(upto.Index):]...)
-	c.check()
+	c.checkInvariants()
 	return s, true
 }

@@ -36,7 +36,7 @@ type Core struct {
 	tail        tail
 	first       EntryID // last compacted entry (§7), or zero; the log starts after it
 
-	// Volatile state (Figure 2). Invariant: applied <= applying <= applicable() <= commitIndex <= tail.last().
+	// Volatile state (Figure 2). Invariant: applied <= applying <= lastApplicable() <= commitIndex <= tail.last().
 	commitIndex Index
 	ownCommit   Index // the last index that this server committed as leader, with Config.ApplyUnsynced
 	lastApplied Index
@@ -133,6 +133,7 @@ func New(cfg Config, boot Boot) (*Core, error) {
 		return nil, fmt.Errorf("boot the core: %w", err)
 	}
 
+	// Restore the persistent state.
 	c := &Core{
 		cfg:         cfg,
 		rng:         rand.New(rand.NewPCG(cfg.Seed, uint64(cfg.ID)^cfg.Incarnation<<32)),
@@ -151,13 +152,14 @@ func New(cfg Config, boot Boot) (*Core, error) {
 	c.bootConfigurations(boot)
 	c.reads.next = cfg.Incarnation << 32
 
+	// A server that has seen a term may have granted a lease before the restart (thesis §6.4.1).
 	if c.currentTerm > 0 {
 		c.quietUntil = uint64(cfg.QuietTicks)
 	}
 
 	c.becomeFollower(c.currentTerm, None)
 	c.resetElectionTimer()
-	c.check()
+	c.checkInvariants()
 	return c, nil
 }
 
@@ -165,6 +167,7 @@ func New(cfg Config, boot Boot) (*Core, error) {
 func (c *Core) Tick() {
 	c.ticks++
 	c.electionElapsed++
+
 	switch {
 	case c.role == Leader:
 		c.tickLeader()
@@ -178,14 +181,16 @@ func (c *Core) Tick() {
 
 	c.expireReads()
 	c.requestRecovery()
-	c.check()
+	c.checkInvariants()
 }
 
 // SetClock sets the current time of a monotonic clock, in nanoseconds from any origin. Only leases use this clock. The
 // driver must read the clock after the client requests have arrived and before calling ReadIndex for them.
 func (c *Core) SetClock(nanos int64) { c.clock = max(c.clock, nanos) }
 
+// tickLeader runs the leader's timers.
 func (c *Core) tickLeader() {
+	// Step down if no quorum was active for an election timeout (thesis §6.2).
 	if c.electionElapsed >= c.cfg.ElectionTicksMin {
 		c.electionElapsed = 0
 		if !c.heardQuorum() && !c.cfg.NoCheckQuorum {
@@ -199,6 +204,7 @@ func (c *Core) tickLeader() {
 		return
 	}
 
+	// Pace the followers' windows, and send the heartbeats that are due.
 	for i := range c.peers {
 		c.peers[i].progress.Window.Tick()
 	}
@@ -214,7 +220,7 @@ func (c *Core) tickLeader() {
 func (c *Core) StepDown() {
 	if c.role == Leader {
 		c.becomeFollower(c.currentTerm, None)
-		c.check()
+		c.checkInvariants()
 	}
 }
 
@@ -224,7 +230,7 @@ func (c *Core) Abstain(abstains bool) {
 	c.abstains = abstains
 	if abstains && c.role != Follower {
 		c.becomeFollower(c.currentTerm, None)
-		c.check()
+		c.checkInvariants()
 	}
 }
 
@@ -236,6 +242,7 @@ func (c *Core) Propose(entries []Entry) (n int) {
 		return 0
 	}
 
+	// Accept entries up to the limits. An entry counts until it is both committed and durable on this server.
 	capacity := c.cfg.UncommittedEntriesMax - int(c.lastIndex()-min(c.commitIndex, c.disk.durable))
 	bytes := max(c.uncommittedBytes, c.disk.bytes)
 	for n < len(entries) && n < capacity && bytes < c.cfg.UncommittedBytesMax {
@@ -247,7 +254,7 @@ func (c *Core) Propose(entries []Entry) (n int) {
 
 	if n > 0 {
 		c.appendAsLeader(entries[:n:n])
-		c.check()
+		c.checkInvariants()
 	}
 	return n
 }
@@ -262,6 +269,8 @@ func (c *Core) appendToLog(s Span) {
 	c.tail.append(s)
 	c.uncommittedBytes += bytes
 	c.disk.append(s, bytes)
+
+	// A configuration takes effect when it is appended, not when it is committed (§6).
 	for i := range s.Entries {
 		if s.Entries[i].Kind == EntryConfig {
 			c.appendConfiguration(s.Prev.Index+Index(i)+1, s.Entries[i].Data)
@@ -271,6 +280,7 @@ func (c *Core) appendToLog(s Span) {
 
 func (c *Core) lastIndex() Index { return c.tail.lastIndex() }
 
+// peer returns the member with the given ID, or nil if the configuration in effect has none.
 func (c *Core) peer(id NodeID) *peer {
 	for i := range c.peers {
 		if c.peers[i].ID == id {
@@ -284,10 +294,11 @@ func (c *Core) peer(id NodeID) *peer {
 func (c *Core) setCommit(index Index) {
 	invariant.Check2(index > c.commitIndex, "commit index from %d to %d", c.commitIndex, index)
 	invariant.Check2(index <= c.lastIndex(), "commit index %d beyond the log's end %d", index, c.lastIndex())
+
 	c.uncommittedBytes -= c.tail.size(c.commitIndex, index)
 	c.commitIndex = index
 	c.maybeRecovered()
-	c.forget()
+	c.evictFromTail()
 }
 
 // TermAt returns the term of the entry at index, and whether it is in memory.
@@ -298,8 +309,8 @@ func (c *Core) TermAt(index Index) (Term, bool) {
 	return c.tail.term(index), true
 }
 
-// forget evicts committed, durable entries from memory while the tail exceeds its limits.
-func (c *Core) forget() {
+// evictFromTail evicts committed, durable entries from memory while the tail exceeds its limits.
+func (c *Core) evictFromTail() {
 	c.tail.forget(min(c.commitIndex, c.disk.durable), c.cfg.TailEntriesMax, c.cfg.TailBytesMax,
 		int(c.lastIndex()-c.commitIndex), c.uncommittedBytes)
 }

@@ -38,7 +38,7 @@ func (c *Core) Disconnected(id NodeID) {
 		return
 	}
 	c.loseLeader(c.hintTicks())
-	c.check()
+	c.checkInvariants()
 }
 
 // ProbeDue reports whether the driver should now check that the leader's process still runs, and call
@@ -61,7 +61,7 @@ func (c *Core) acceptsHint() bool {
 
 // loseLeader treats the leader as failed, and requests pre-votes for the given number of ticks.
 func (c *Core) loseLeader(lasts int) {
-	c.enter(Follower, None) // the election timer keeps running
+	c.enterRole(Follower, None) // the election timer keeps running
 	c.disconnect = disconnect{ticks: lasts, wait: c.higherPriorities(), term: c.currentTerm}
 	if c.disconnect.wait == 0 {
 		c.requestPreVotes()
@@ -97,7 +97,7 @@ func (c *Core) preVoteRace(m Message) bool {
 	if !c.outranks(m) {
 		c.disconnect.wait = preVoteDelayTicks
 		if c.role == PreCandidate {
-			c.enter(Follower, None)
+			c.enterRole(Follower, None)
 		}
 		return false
 	}

@@ -41,6 +41,7 @@ func (d *disk) replaced(s Snapshot) {
 	for i := range d.pending {
 		d.pending[i].upto = 0
 	}
+
 	clear(d.unwritten)
 	d.unwritten = d.unwritten[:0]
 	d.durable = s.Last.Index
@@ -54,6 +55,7 @@ func (d *disk) truncated(index Index) {
 		d.pending[i].upto = min(d.pending[i].upto, index)
 	}
 
+	// Cut the entries above index from the spans that the driver has not received yet.
 	for len(d.unwritten) > 0 {
 		s := &d.unwritten[len(d.unwritten)-1]
 		if s.LastIndex() <= index {
@@ -82,6 +84,8 @@ func (d *disk) takeUnwritten(spans []Span, last Index) ([]Span, WriteID) {
 	d.unwritten = d.unwritten[:0]
 	d.restore = nil
 	d.lastWrite++
+
+	// The write's size is the part of d.bytes that no earlier write accounts for.
 	bytes := d.bytes
 	for i := range d.pending {
 		bytes -= d.pending[i].bytes
@@ -101,6 +105,7 @@ func (d *disk) await(n int) {
 // synced records the completion of all writes up to id.
 func (d *disk) synced(id WriteID) {
 	invariant.Check2(id <= d.lastWrite, "write %d completed, the last one asked for is %d", id, d.lastWrite)
+
 	n := 0
 	for n < len(d.pending) && d.pending[n].id <= id {
 		d.durable = max(d.durable, d.pending[n].upto)
@@ -119,6 +124,7 @@ func (d *disk) idle() bool { return len(d.pending) == 0 }
 func (c *Core) Synced(id WriteID) {
 	c.disk.synced(id)
 	c.maybeRecovered()
+
 	switch {
 	case c.role == Leader:
 		c.maybeCommit()
@@ -126,6 +132,7 @@ func (c *Core) Synced(id WriteID) {
 		c.resetElectionTimer() // the vote requests were waiting for this write
 		c.countVote(c.cfg.ID, voteGranted)
 	}
-	c.forget()
-	c.check()
+
+	c.evictFromTail()
+	c.checkInvariants()
 }

@@ -20,15 +20,16 @@ func (c *Core) becomeFollower(term Term, leader NodeID) {
 		c.currentTerm = term
 		c.votedFor = None
 	}
-	led := c.role == Leader
-	c.enter(Follower, leader)
-	if leader != None || led {
+
+	wasLeader := c.role == Leader
+	c.enterRole(Follower, leader)
+	if leader != None || wasLeader {
 		c.resetElectionTimer()
 	}
 }
 
-// enter changes the role or the leader, and aborts the operations in progress.
-func (c *Core) enter(role Role, leader NodeID) {
+// enterRole changes the role or the leader, and aborts the operations in progress.
+func (c *Core) enterRole(role Role, leader NodeID) {
 	c.role = role
 	c.leader = leader
 	c.verified = 0
@@ -54,6 +55,7 @@ func (c *Core) followLeader(m Message) {
 		c.becomeFollower(c.currentTerm, m.From)
 		return
 	}
+
 	if c.cfg.AdaptiveTimeout {
 		c.silences.add(c.electionElapsed, &c.cfg)
 	}
@@ -98,12 +100,15 @@ func (c *Core) higherPriorities() int {
 	if self == nil {
 		return 0
 	}
-	own := self.Priority
+
+	ownPriority := self.Priority
 	n := 0
 	for i := range c.peers {
 		p := &c.peers[i]
+
+		// Count each priority only at the first voter that has it.
 		first := !slices.ContainsFunc(c.peers[:i], func(o peer) bool { return o.counts() && o.Priority == p.Priority })
-		if p.counts() && p.Priority > own && first {
+		if p.counts() && p.Priority > ownPriority && first {
 			n++
 		}
 	}
@@ -129,7 +134,8 @@ func (c *Core) requestPreVotes() {
 	if !c.electable() {
 		return
 	}
-	c.enter(PreCandidate, None)
+
+	c.enterRole(PreCandidate, None)
 	c.resetVotes()
 	c.requestVotes(Message{Kind: MsgPreVote, Term: c.currentTerm + 1, Last: c.tail.last()}, c.send)
 	c.countVote(c.cfg.ID, voteGranted) // a pre-vote is not binding, so it need not be durable
@@ -146,14 +152,16 @@ func (c *Core) requestPreVotes() {
 func (c *Core) becomeCandidate(transfer bool) {
 	c.currentTerm++
 	c.votedFor = c.cfg.ID
-	c.enter(Candidate, None)
+	c.enterRole(Candidate, None)
 	c.resetElectionTimer()
 	c.resetVotes()
+
 	c.requestVotes(Message{Kind: MsgVote, Last: c.tail.last(), Transfer: transfer}, func(to NodeID, m Message) {
-		c.reply(Message{From: to}, m)
+		c.replyAfterSync(Message{From: to}, m)
 	})
 }
 
+// requestVotes passes the request m to send, once for each other voter.
 func (c *Core) requestVotes(m Message, send func(NodeID, Message)) {
 	for i := range c.peers {
 		if p := &c.peers[i]; p.ID != c.cfg.ID && p.counts() {
@@ -171,28 +179,30 @@ func (c *Core) ownVoteDurable() bool {
 // the vote.
 func (c *Core) handlePreVote(m Message) {
 	if c.recovering() || c.hasRecentLeader() || m.Term <= c.currentTerm || !m.Last.UpToDate(c.tail.last()) {
-		c.reply(m, Message{Kind: MsgPreVoteReply, Reject: true})
+		c.replyAfterSync(m, Message{Kind: MsgPreVoteReply, Reject: true})
 		return
 	}
 	if c.preVoteRace(m) {
-		c.reply(m, Message{Kind: MsgPreVoteReply, Reject: true})
+		c.replyAfterSync(m, Message{Kind: MsgPreVoteReply, Reject: true})
 		return
 	}
+
 	c.noteRival(m)
-	c.reply(m, Message{Kind: MsgPreVoteReply, Term: m.Term})
+	c.replyAfterSync(m, Message{Kind: MsgPreVoteReply, Term: m.Term})
 }
 
 // handleVote implements the RequestVote receiver (Figure 2): one vote per term, first come first served, and only for a
 // log that is at least as up-to-date as this one (§5.4.1). A recovering server does not vote.
 func (c *Core) handleVote(m Message) {
-	free := !c.recovering() && (c.votedFor == m.From || (c.votedFor == None && c.leader == None))
-	if !free || !m.Last.UpToDate(c.tail.last()) {
-		c.reply(m, Message{Kind: MsgVoteReply, Reject: true})
+	canVote := !c.recovering() && (c.votedFor == m.From || (c.votedFor == None && c.leader == None))
+	if !canVote || !m.Last.UpToDate(c.tail.last()) {
+		c.replyAfterSync(m, Message{Kind: MsgVoteReply, Reject: true})
 		return
 	}
+
 	c.votedFor = m.From
 	c.resetElectionTimer()
-	c.reply(m, Message{Kind: MsgVoteReply})
+	c.replyAfterSync(m, Message{Kind: MsgVoteReply})
 }
 
 func (c *Core) handlePreVoteReply(m Message) {
@@ -249,15 +259,19 @@ func (c *Core) countVote(from NodeID, v vote) {
 // because entries of older terms can be committed only together with an entry of the current term (§5.4.2, §8).
 func (c *Core) becomeLeader() {
 	invariant.Check2(c.role == Candidate && c.votedFor == c.cfg.ID, "%v with vote %d won", c.role, c.votedFor)
-	c.enter(Leader, c.cfg.ID)
+	c.enterRole(Leader, c.cfg.ID)
 	c.electionElapsed = 0
 	c.heartbeatElapsed = 0
 	c.skippedTimeouts = 0
+
+	// Forget the followers' progress in earlier terms. A server that granted its vote counts as active.
 	for i := range c.peers {
 		old := &c.peers[i]
 		c.peers[i] = peer{Member: old.Member, progress: c.newProgress(), outstanding: old.outstanding}
 		c.peers[i].progress.Active = old.vote == voteGranted
 	}
+
+	// Start the term with a no-op, and announce the leadership.
 	c.termStart = c.lastIndex() + 1
 	c.appendAsLeader([]Entry{{Term: c.currentTerm, Kind: EntryNoop}})
 	c.sendHeartbeats()
@@ -273,6 +287,7 @@ func (c *Core) heardQuorum() bool {
 			p.progress.Probing = true
 		}
 	}
+
 	heard := func(p *peer) bool { return p.ID == c.cfg.ID || p.progress.WasActive }
 	return c.tally(heard, func(*peer) bool { return false }) == quorum.Won
 }

@@ -9,10 +9,12 @@ import (
 // handleAppend implements the AppendEntries receiver (Figure 2, §5.3).
 func (c *Core) handleAppend(m Message) {
 	c.lag.announced(m.Commit)
+
+	// Reject the message if the log has no entry that matches prev (step 2). Committed entries are in every leader's
+	// log (Leader Completeness, §5.4.3), so they need no consistency check.
 	prev := m.Span.Prev
-	// Committed entries are in every leader's log (Leader Completeness, §5.4.3), so they need no consistency check.
 	if prev.Index >= c.commitIndex && (prev.Index > c.lastIndex() || c.tail.term(prev.Index) != prev.Term) {
-		c.reply(m, Message{
+		c.replyAfterSync(m, Message{
 			Kind:   MsgAppendReply,
 			Reject: true,
 			Match:  prev.Index,
@@ -22,6 +24,7 @@ func (c *Core) handleAppend(m Message) {
 		return
 	}
 
+	// Store the entries (steps 3 and 4), and advance the commit index (step 5).
 	verified := c.storeEntries(m.Span, m.Commit)
 	c.verified = max(c.verified, verified)
 	if commit := min(m.Commit, verified); commit > c.commitIndex {
@@ -29,7 +32,7 @@ func (c *Core) handleAppend(m Message) {
 	}
 
 	// The reply waits for the disk, so all entries up to verified are durable when it is sent.
-	c.reply(m, Message{Kind: MsgAppendReply, Match: verified, Seq: m.Seq})
+	c.replyAfterSync(m, Message{Kind: MsgAppendReply, Match: verified, Seq: m.Seq})
 }
 
 // storeEntries removes conflicting entries and appends the new ones: "if an existing entry conflicts with a new one
@@ -37,6 +40,7 @@ func (c *Core) handleAppend(m Message) {
 // longer is not truncated. It returns the index up to which the log is now known to match the leader's. commit is the
 // leader's commit index.
 func (c *Core) storeEntries(s Span, commit Index) Index {
+	// Skip the committed entries.
 	if s.LastIndex() <= c.commitIndex {
 		return c.commitIndex
 	}
@@ -44,6 +48,7 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 		s = s.After(c.commitIndex)
 	}
 
+	// Skip the entries that the log already has, and truncate it at the first conflict.
 	known := 0
 	minimum := 0
 	for known < len(s.Entries) {
@@ -59,6 +64,7 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 		known++
 	}
 
+	// Append the rest, as far as the limits allow.
 	s = c.limitSpan(s.After(s.Prev.Index+Index(known)), minimum, commit)
 	if len(s.Entries) > 0 {
 		c.appendToLog(s)
@@ -76,6 +82,7 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 //
 // A much higher hard limit applies to all entries, so that a faulty leader cannot exhaust this server's memory.
 func (c *Core) limitSpan(s Span, minimum int, commit Index) Span {
+	// Count the uncommitted entries before the span. There are none if the leader has committed into the span.
 	entries := int(s.Prev.Index - c.commitIndex)
 	bytes := c.uncommittedBytes
 	if commit > s.Prev.Index {
@@ -83,13 +90,15 @@ func (c *Core) limitSpan(s Span, minimum int, commit Index) Span {
 		bytes = 0
 	}
 
+	// Cut the span as soon as a limit is reached.
 	entriesLimit, bytesLimit := c.uncommittedLimits()
 	undurable := int(s.Prev.Index - c.disk.durable)
-	waiting := c.disk.bytes
+	undurableBytes := c.disk.bytes
 	for i := range s.Entries {
 		e := &s.Entries[i]
-		full := undurable+i >= entriesLimit || waiting >= bytesLimit
-		waiting += e.Size()
+		full := undurable+i >= entriesLimit || undurableBytes >= bytesLimit
+		undurableBytes += e.Size()
+
 		if s.Prev.Index+Index(i) >= commit {
 			full = full || entries >= entriesLimit || bytes >= bytesLimit
 			if e.Term == c.currentTerm && e.Kind != EntryNoop {
@@ -98,6 +107,7 @@ func (c *Core) limitSpan(s Span, minimum int, commit Index) Span {
 			entries++
 			bytes += e.Size()
 		}
+
 		if i >= minimum && full {
 			return Span{Prev: s.Prev, Entries: s.Entries[:i:i]}
 		}
@@ -111,8 +121,8 @@ func (c *Core) limitSpan(s Span, minimum int, commit Index) Span {
 // no-ops of terms that committed nothing, and for one oversized entry. A configured limit below the default is raised
 // to the default here: if followers could not store a backlog left by earlier leaders, it could never be committed.
 func (c *Core) uncommittedLimits() (entries, bytes int) {
-	const caps, noops = 4, 256
-	limit := func(maximum, more int) int { return min(maximum, (math.MaxInt-more)/caps)*caps + more }
+	const factor, noops = 4, 256
+	limit := func(maximum, more int) int { return min(maximum, (math.MaxInt-more)/factor)*factor + more }
 	return limit(max(c.cfg.UncommittedEntriesMax, uncommittedEntriesDefault), noops),
 		limit(max(c.cfg.UncommittedBytesMax, uncommittedBytesDefault), EntryDataBytesMax)
 }
@@ -121,6 +131,7 @@ func (c *Core) uncommittedLimits() (entries, bytes int) {
 func (c *Core) truncate(index Index) {
 	invariant.Check2(c.role != Leader, "leader of term %d truncates its log to %d", c.currentTerm, index)
 	invariant.Check2(index >= c.commitIndex, "truncate to %d below the commit index %d", index, c.commitIndex)
+
 	c.uncommittedBytes -= c.tail.size(index, c.lastIndex())
 	c.tail.truncate(index)
 	c.disk.truncated(index)
@@ -147,10 +158,11 @@ func (c *Core) handleHeartbeat(m Message) {
 	}
 	c.lag.announced(max(m.Match, m.Commit))
 	c.lag.sample(c.lastApplied, c.ticks)
+
 	answer := Message{Kind: MsgHeartbeatReply, Seq: m.Seq}
 	if c.cfg.LeaseNanos == 0 || c.disk.term == c.currentTerm {
 		c.send(m.From, answer)
 	} else {
-		c.reply(m, answer)
+		c.replyAfterSync(m, answer)
 	}
 }

@@ -4,8 +4,8 @@ import (
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 
-// check asserts the invariants that hold between calls to the core. It costs a few comparisons.
-func (c *Core) check() {
+// checkInvariants asserts the invariants that hold between calls to the core. It costs a few comparisons.
+func (c *Core) checkInvariants() {
 	last := c.lastIndex()
 	invariant.Check2(c.lastApplied <= c.applying, "applied %d, handed over to be applied %d", c.lastApplied, c.applying)
 	invariant.Check2(c.applying <= c.commitIndex, "applying %d, committed %d", c.applying, c.commitIndex)

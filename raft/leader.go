@@ -12,6 +12,7 @@ func (c *Core) replicate() {
 		if p.ID == c.cfg.ID || p.lost {
 			continue
 		}
+
 		if p.progress.Ask {
 			c.sendEmptyAppend(p)
 		}
@@ -32,6 +33,8 @@ func (c *Core) wantsEntries(p *progress.Progress) bool {
 // sendEntries sends the next entries to a follower, or requests them from storage. It reports whether more may be sent.
 func (c *Core) sendEntries(p *peer) bool {
 	after := Index(p.progress.Next) - 1
+
+	// If the entries were compacted, the follower needs a snapshot (§7). An inactive follower must reply first.
 	if !c.tail.hasTerm(after) && after < c.first.Index {
 		if c.isActive(p) {
 			c.beginSnapshot(p)
@@ -41,6 +44,7 @@ func (c *Core) sendEntries(p *peer) bool {
 		return false
 	}
 
+	// If the entries are only in storage, the driver must fetch them.
 	if !c.tail.hasTerm(after) {
 		if p.outstanding.fetches >= peerRequestsMax {
 			return false // retried after a fetch completes and the follower replies
@@ -57,10 +61,10 @@ func (c *Core) sendEntries(p *peer) bool {
 		return false
 	}
 
+	// The entries are in memory.
 	if p.progress.Window.Paced() && !c.fillsMessage(after) {
 		return false // later entries can join this message, whereas a full one gains nothing by waiting
 	}
-
 	span, bytes := c.tail.message(after, c.lastIndex(), c.cfg.MessageEntriesMax, c.cfg.MessageBytesMax)
 	c.sendAppend(p, span, bytes)
 	return p.progress.State == progress.Replicate
@@ -82,6 +86,7 @@ func (c *Core) sendEmptyAppend(p *peer) {
 	}
 }
 
+// sendAppend sends one AppendEntries, and records it in the follower's progress.
 func (c *Core) sendAppend(p *peer, span Span, bytes int) {
 	c.seq++
 	c.send(p.ID, Message{Kind: MsgAppend, Span: span, Commit: c.commitIndex, Seq: c.seq})
@@ -95,6 +100,8 @@ func (c *Core) Fetched(f Fetch, span Span, err error) {
 	if p != nil {
 		p.outstanding.fetches = max(0, p.outstanding.fetches-1)
 	}
+
+	// Ignore a fetch that became obsolete while it ran.
 	if c.role != Leader || f.Term != c.currentTerm || p == nil ||
 		!p.progress.Fetching || Index(p.progress.Next)-1 != f.After {
 		return
@@ -108,7 +115,7 @@ func (c *Core) Fetched(f Fetch, span Span, err error) {
 	}
 
 	c.sendAppend(p, span, entriesSize(span.Entries))
-	c.check()
+	c.checkInvariants()
 }
 
 // sendHeartbeats starts a heartbeat round (§5.2), which reads may wait for. The commit index sent never exceeds the
@@ -121,9 +128,11 @@ func (c *Core) sendHeartbeats() {
 		if p.ID == c.cfg.ID {
 			continue
 		}
+
 		commit := min(c.commitIndex, Index(p.progress.Match))
 		c.send(p.ID, Message{Kind: MsgHeartbeat, Commit: commit, Match: max(c.commitIndex, c.termStart), Seq: c.seq})
 	}
+
 	c.confirmReads() // a sole voter is its own majority
 }
 
@@ -145,10 +154,11 @@ func (c *Core) handleAppendReply(m Message) {
 
 	p := c.peer(m.From)
 	c.recordReply(p, m)
+
 	switch {
-	case p.forgotten(m):
+	case p.forgotten(m): // the follower may have lost the entries that this reply acknowledges
 	case !m.Reject:
-		c.accepted(p, m.Match)
+		c.recordMatch(p, m.Match)
 	case m.Seq == 0: // the reply only reports the follower's term
 	case m.Seq > p.matchSeq && uint64(m.Last.Index) < p.progress.Match:
 		// The follower's log ends below an index that it had already acknowledged, so the follower has lost data.
@@ -159,37 +169,37 @@ func (c *Core) handleAppendReply(m Message) {
 	}
 }
 
-// accepted records that a follower's durable log matches the leader's up to match.
-func (c *Core) accepted(p *peer, match Index) {
+// recordMatch records that a follower's durable log matches the leader's up to match.
+func (c *Core) recordMatch(p *peer, match Index) {
 	if match > c.lastIndex() {
 		c.dropped++ // a follower cannot have stored entries that were never sent
 		return
 	}
 
-	rose := p.progress.Accepted(uint64(match))
+	advanced := p.progress.Accepted(uint64(match))
 	if p.streams() && Index(p.progress.Match) >= c.first.Index {
 		p.progress.FallBack() // the follower can catch up from the log again
 	}
-	if !rose {
+	if !advanced {
 		return
 	}
 
 	p.matchSeq = c.seq
 	if c.cfg.AdaptiveWindow {
-		p.progress.Adapt(c.fastest())
+		p.progress.Adapt(c.highestMatch())
 	}
 
 	c.maybeCommit()
 	c.advanceTransfer()
 }
 
-// fastest returns the highest match index among the followers.
-func (c *Core) fastest() uint64 {
-	fastest := uint64(0)
+// highestMatch returns the highest match index among the followers.
+func (c *Core) highestMatch() uint64 {
+	highest := uint64(0)
 	for i := range c.peers {
-		fastest = max(fastest, c.peers[i].progress.Match)
+		highest = max(highest, c.peers[i].progress.Match)
 	}
-	return fastest
+	return highest
 }
 
 // agreementHint returns the highest index at which the logs may still match: the leader's last entry whose index and
@@ -202,12 +212,14 @@ func (c *Core) agreementHint(hint EntryID) Index {
 	return index
 }
 
+// handleHeartbeatReply records that a follower is alive, and resumes replication to it if messages were lost.
 func (c *Core) handleHeartbeatReply(m Message) {
 	if c.role != Leader {
 		return
 	}
 	p := c.peer(m.From)
 	c.recordReply(p, m)
+
 	if p.heardAt != 0 && c.ticks+1-p.heardAt < uint64(c.cfg.HeartbeatTicks) {
 		return // reads cause extra heartbeats; probe for lost messages only once per heartbeat interval
 	}
@@ -222,17 +234,20 @@ func (c *Core) handleHeartbeatReply(m Message) {
 // of older terms are committed indirectly, never by counting replicas (§5.4.2, Figure 8). The leader counts toward the
 // quorum only for entries on its own disk, and a quorum of followers is enough (thesis §10.2.1).
 func (c *Core) maybeCommit() {
-	index := Index(c.reached((*Core).durableAt))
+	index := Index(c.quorumPosition((*Core).durableAt))
 	if index <= c.commitIndex || index < c.termStart {
 		return
 	}
 	invariant.Check2(c.tail.term(index) == c.currentTerm, "commit %v in term %d", c.tail.id(index), c.currentTerm)
-	before := c.commitIndex
+
+	oldCommit := c.commitIndex
 	c.setCommit(index)
 	if c.cfg.ApplyUnsynced {
 		c.ownCommit = index
 	}
-	if before < max(c.configurationAt().Index, c.termStart) {
+
+	// A configuration change or a leadership transfer may have been waiting for this commit.
+	if oldCommit < max(c.configurationAt().Index, c.termStart) {
 		c.followChange()
 	}
 	c.advanceTransfer()

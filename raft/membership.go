@@ -37,7 +37,7 @@ func (c *Core) ChangeConfig(changes []Change) error {
 	}
 
 	c.appendAsLeader([]Entry{{Term: c.currentTerm, Kind: EntryConfig, Data: next.AppendTo(nil)}})
-	c.check()
+	c.checkInvariants()
 	return nil
 }
 
@@ -189,9 +189,9 @@ func (c *Core) tally(granted, rejected func(*peer) bool) quorum.Result {
 	return quorum.Joint(count(func(p *peer) bool { return p.Outgoing }), count(func(p *peer) bool { return p.Voter }))
 }
 
-// reached returns the highest position, as reported by the given function, that a quorum has reached. A joint
+// quorumPosition returns the highest position, as reported by the given function, that a quorum has reached. A joint
 // configuration needs both quorums.
-func (c *Core) reached(position func(*Core, *peer) uint64) uint64 {
+func (c *Core) quorumPosition(position func(*Core, *peer) uint64) uint64 {
 	var newBuf, oldBuf [16]uint64
 	next := newBuf[:0]
 	old := oldBuf[:0]

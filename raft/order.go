@@ -51,7 +51,7 @@ func (c *Core) wonPreVote() {
 		c.becomeCandidate(false)
 		return
 	}
-	c.enter(Follower, None)
+	c.enterRole(Follower, None)
 	c.resetElectionTimer() // as a candidate would, so that no timeout interrupts the repeated pre-vote
 	c.order.repeats++
 	c.order.repeatAt = c.ticks + uint64(c.pauseTicks())

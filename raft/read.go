@@ -113,11 +113,14 @@ func (c *Core) joinRound(seq uint64) {
 	rs := &c.reads
 	if c.TermCommitted() {
 		for i := range rs.queued {
-			rs.queued[i].round, rs.queued[i].index = seq, c.commitIndex
+			rs.queued[i].round = seq
+			rs.queued[i].index = c.commitIndex
 		}
 		rs.waiting = append(rs.waiting, rs.queued...)
 		rs.queued = emptied(rs.queued)
 	}
+
+	// Record when the round started, because a lease counts from that time.
 	if len(rs.rounds) == 2*roundsMax { // keep the oldest rounds, which are acknowledged first
 		rs.rounds = rs.rounds[:2*roundsMax-1]
 	}
@@ -131,15 +134,18 @@ func (c *Core) confirmReads() {
 		return
 	}
 
-	confirmed := c.reached((*Core).answeredBy)
+	confirmed := c.quorumPosition((*Core).answeredBy)
+
+	// Each confirmed round renews the lease.
 	n := 0
 	for n < len(rs.rounds) && rs.rounds[n].seq <= confirmed {
 		rs.lease = rs.rounds[n].clock
 		rs.leased = true
 		n++
 	}
-
 	rs.rounds = slices.Delete(rs.rounds, 0, n)
+
+	// Answer the reads that waited for those rounds.
 	n = 0
 	for n < len(rs.waiting) && rs.waiting[n].round <= confirmed {
 		c.answerRead(rs.waiting[n], nil)
@@ -188,18 +194,20 @@ func (c *Core) handleReadIndex(m Message) {
 // handleReadIndexReply handles the leader's reply. It also advances the commit index to the read index, as far as this
 // log is known to match the leader's.
 func (c *Core) handleReadIndexReply(m Message) {
+	// A recovering server uses the same reply to learn how far it must catch up.
 	if c.recovery.seq != 0 && m.Seq == c.recovery.seq && c.leader == m.From {
 		c.recoverUpto(m)
 		return
 	}
 
+	// Find the read. It may have expired or failed in the meantime.
 	i := slices.IndexFunc(c.reads.forwarded, func(r read) bool { return r.seq == m.Seq })
 	if i < 0 || c.leader != m.From {
 		return
 	}
-
 	r := c.reads.forwarded[i]
 	c.reads.forwarded = slices.Delete(c.reads.forwarded, i, i+1)
+
 	if m.Reject {
 		c.answerRead(r, fmt.Errorf("read: %w: server %d refused", ErrNotLeader, m.From))
 		return

@@ -107,25 +107,29 @@ type applySize struct {
 
 // Ready fills r with the pending work and reports whether there is any.
 func (c *Core) Ready(r *Ready) bool {
+	// A leader builds its messages only now, so that all reads and proposals since the last call share them.
 	if c.role == Leader {
 		c.beginReads()
 		c.replicate()
 	}
 
+	// Hand over the messages.
 	r.reset()
 	r.SendNow = append(r.SendNow, c.outbox.now...)
 	r.SendAfterSync = append(r.SendAfterSync, c.outbox.afterSync...)
 	c.outbox.now = emptied(c.outbox.now)
 	c.outbox.afterSync = emptied(c.outbox.afterSync)
 
+	// Hand over the write. If everything is already durable, no message needs to wait.
 	if c.disk.hasUnwritten(c.hardState()) {
 		c.addPendingWrite(r)
 	} else if c.disk.idle() {
 		r.SendNow = append(r.SendNow, r.SendAfterSync...)
 		r.SendAfterSync = emptied(r.SendAfterSync)
 	}
-
 	c.disk.await(len(r.SendAfterSync))
+
+	// Hand over the entries to apply, and the remaining work.
 	r.Apply = c.appendApplyRanges(r.Apply)
 	r.Fetch = append(r.Fetch, c.pending.fetch...)
 	r.ReadChunks = append(r.ReadChunks, c.pending.readChunks...)
@@ -135,7 +139,8 @@ func (c *Core) Ready(r *Ready) bool {
 	c.pending.readChunks = c.pending.readChunks[:0]
 	c.pending.storeChunks = emptied(c.pending.storeChunks)
 	c.pending.reads = emptied(c.pending.reads)
-	c.check()
+
+	c.checkInvariants()
 	return len(r.SendNow)+len(r.SendAfterSync)+len(r.Apply)+len(r.Fetch) > 0 || r.Write != 0 ||
 		len(r.ReadChunks)+len(r.StoreChunks)+len(r.Reads) > 0
 }
@@ -154,20 +159,21 @@ func (c *Core) addPendingWrite(r *Ready) {
 	r.Append, r.Write = c.disk.takeUnwritten(r.Append, c.lastIndex())
 }
 
-// applicable returns the highest index that may be applied. An entry qualifies if it is committed and locally durable
-// or, with Config.ApplyUnsynced, if this server committed it as leader. A leader's log was durable at its election and
-// has only grown since, so the log on its disk is a prefix of the log in memory. A follower must wait for its disk,
-// which may still hold entries that have since been overwritten.
-func (c *Core) applicable() Index { return max(min(c.commitIndex, c.disk.durable), c.ownCommit) }
+// lastApplicable returns the highest index that may be applied. An entry qualifies if it is committed and locally
+// durable or, with Config.ApplyUnsynced, if this server committed it as leader. A leader's log was durable at its
+// election and has only grown since, so the log on its disk is a prefix of the log in memory. A follower must wait for
+// its disk, which may still hold entries that have since been overwritten.
+func (c *Core) lastApplicable() Index { return max(min(c.commitIndex, c.disk.durable), c.ownCommit) }
 
 // appendApplyRanges appends the ranges that are ready to apply, up to Config.ApplyBytesMax in flight.
 func (c *Core) appendApplyRanges(apply []Apply) []Apply {
-	upto := c.applicable()
+	upto := c.lastApplicable()
 	if c.incoming.ready {
 		return apply // the snapshot covers these entries
 	}
 
 	for c.applying < upto && c.applyBytes < c.cfg.ApplyBytesMax {
+		// The driver reads the range from storage, unless its entries are still in memory.
 		a := Apply{Span: Span{Prev: EntryID{Index: c.applying}}, Upto: min(upto, c.tail.prev.Index)}
 		bytes := c.cfg.ApplyBytesMax // the size is unknown, so use the whole budget
 		if c.tail.hasTerm(c.applying) {
@@ -176,6 +182,7 @@ func (c *Core) appendApplyRanges(apply []Apply) []Apply {
 		} else {
 			a.Upto = min(a.Upto, c.applying+Index(c.cfg.MessageEntriesMax))
 		}
+
 		apply = append(apply, a)
 		c.applying = a.Upto
 		c.applyBytes += bytes
@@ -188,14 +195,17 @@ func (c *Core) appendApplyRanges(apply []Apply) []Apply {
 // Applied reports to the core that the state machine has applied all entries up to index.
 func (c *Core) Applied(index Index) {
 	c.lastApplied = max(c.lastApplied, index)
+
+	// Release the completed ranges' share of Config.ApplyBytesMax.
 	n := 0
 	for n < len(c.applySizes) && c.applySizes[n].upto <= index {
 		c.applyBytes -= c.applySizes[n].bytes
 		n++
 	}
 	c.applySizes = slices.Delete(c.applySizes, 0, n)
+
 	c.installWhenIdle()
-	c.check()
+	c.checkInvariants()
 }
 
 func (r *Ready) reset() {

@@ -77,7 +77,7 @@ func (c *Core) replySnapshot(to NodeID, last EntryID, seq uint64, chunk Chunk, r
 	if chunk.Done {
 		answer.Match = c.commitIndex
 	}
-	c.reply(Message{From: to}, answer)
+	c.replyAfterSync(Message{From: to}, answer)
 }
 
 // ChunkStored completes a StoreChunk. After an error, the transfer restarts. For a chunk with Done, the whole snapshot
@@ -103,7 +103,7 @@ func (c *Core) ChunkStored(s StoreChunk, err error) {
 
 	in.ready = true
 	c.installWhenIdle()
-	c.check()
+	c.checkInvariants()
 }
 
 func (c *Core) answerStored(s StoreChunk, chunk Chunk, reject bool) {

@@ -76,7 +76,7 @@ func (c *Core) ChunkRead(r ReadChunk, chunk Chunk, err error) {
 	s.ended = chunk.Done
 	s.sent += uint64(len(chunk.Data))
 	c.sendChunk(p, chunk)
-	c.check()
+	c.checkInvariants()
 }
 
 func (c *Core) sendChunk(p *peer, chunk Chunk) {
@@ -120,7 +120,7 @@ func (c *Core) handleSnapshotReply(m Message) {
 	switch {
 	case p.forgotten(m):
 	case m.Chunk.Done:
-		c.accepted(p, m.Match)
+		c.recordMatch(p, m.Match)
 		if p.streams() { // the log has been compacted further, so the follower needs another snapshot
 			p.progress.FallBack()
 		}

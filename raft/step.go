@@ -11,6 +11,8 @@ func (c *Core) Step(m Message) error {
 	}
 
 	c.clearSuspicion(m.From)
+
+	// Accept no more work for the disk while its backlog is full.
 	if c.diskIsFull() && c.needsDisk(m) {
 		if m.Term > c.currentTerm && isFromLeader(m) {
 			c.StepDown() // there is another leader; stepping down needs no write
@@ -18,20 +20,22 @@ func (c *Core) Step(m Message) error {
 		return nil // drop the message; Raft tolerates message loss
 	}
 
+	// Compare the terms first, whatever the kind of message (Figure 2, rules for all servers).
 	switch {
 	case m.Term > c.currentTerm:
 		if !c.handleNewerTerm(m) {
-			c.check()
+			c.checkInvariants()
 			return nil
 		}
 	case m.Term < c.currentTerm:
 		c.answerOlderTerm(m)
-		c.check()
+		c.checkInvariants()
 		return nil
 	}
 
+	// The message now belongs to the current term, or to a pre-vote for a later one.
 	c.dispatch(m)
-	c.check()
+	c.checkInvariants()
 	return nil
 }
 
@@ -65,13 +69,14 @@ func (c *Core) validateMessage(m Message) error {
 // known to be removed is ignored, unless it is a leader that is replicating its own removal (thesis §4.2.3).
 func (c *Core) validateSender(m Message) error {
 	known := c.peer(m.From) != nil
-	leads := m.From == c.leader && m.Term == c.currentTerm
+	fromLeader := m.From == c.leader && m.Term == c.currentTerm
 	switch m.Kind {
 	case MsgPreVote, MsgVote, MsgAppend, MsgHeartbeat, MsgSnapshot, MsgTimeoutNow:
-		known = known || leads || !c.committedConfiguration().Removed(m.From)
+		known = known || fromLeader || !c.committedConfiguration().Removed(m.From)
 	default: // replies and read requests
-		known = known || (leads && m.Kind == MsgReadIndexReply)
+		known = known || (fromLeader && m.Kind == MsgReadIndexReply)
 	}
+
 	if !known || m.From == c.cfg.ID || m.From == None {
 		return fmt.Errorf("%v from %d, which is not a peer in %v", m.Kind, m.From, c.configuration())
 	}
@@ -83,6 +88,7 @@ func (c *Core) validateLeader(m Message) error {
 	if m.Term == c.currentTerm && (c.role == Leader || (c.leader != None && c.leader != m.From)) {
 		return fmt.Errorf("%v from %d in term %d, whose leader is %d", m.Kind, m.From, m.Term, c.leader)
 	}
+
 	switch m.Kind {
 	case MsgAppend:
 		return c.validateSpan(m)
@@ -93,6 +99,7 @@ func (c *Core) validateLeader(m Message) error {
 	}
 }
 
+// validateChunk rejects a snapshot chunk whose metadata is missing or inconsistent.
 func validateChunk(m Message) error {
 	if m.Chunk == nil {
 		return fmt.Errorf("%v without a chunk", m.Kind)
@@ -126,12 +133,14 @@ func (c *Core) validateSpan(m Message) error {
 		return fmt.Errorf("%v after %v; want an index up to %d", m.Kind, m.Span.Prev, indexMax)
 	}
 
+	// Check each entry's term, and decode the configurations.
 	term := m.Span.Prev.Term
 	for i := range m.Span.Entries {
 		if m.Span.Entries[i].Term < term || m.Span.Entries[i].Term == 0 {
 			return fmt.Errorf("%v with term %d after term %d", m.Kind, m.Span.Entries[i].Term, term)
 		}
 		term = m.Span.Entries[i].Term
+
 		if m.Span.Entries[i].Kind == EntryConfig {
 			next, err := DecodeConfiguration(m.Span.Entries[i].Data)
 			if err == nil && next.IsZero() {
@@ -142,15 +151,17 @@ func (c *Core) validateSpan(m Message) error {
 			}
 		}
 	}
-
 	if term > m.Term {
 		return fmt.Errorf("%v of term %d with an entry of term %d", m.Kind, m.Term, term)
 	}
+
+	// If the span covers the commit index, it must have the committed entry there.
 	if s := m.Span; m.Term >= c.currentTerm && s.Prev.Index < c.commitIndex && c.commitIndex <= s.LastIndex() {
 		if got, want := s.After(c.commitIndex).Prev, c.tail.id(c.commitIndex); got != want {
 			return fmt.Errorf("%v with %v where %v is committed", m.Kind, got, want)
 		}
 	}
+
 	return nil
 }
 
@@ -205,12 +216,12 @@ func (c *Core) adoptTerm(term Term) {
 func (c *Core) answerOlderTerm(m Message) {
 	switch m.Kind {
 	case MsgPreVote:
-		c.reply(m, Message{Kind: MsgPreVoteReply, Reject: true})
+		c.replyAfterSync(m, Message{Kind: MsgPreVoteReply, Reject: true})
 	case MsgVote:
-		c.reply(m, Message{Kind: MsgVoteReply, Reject: true})
+		c.replyAfterSync(m, Message{Kind: MsgVoteReply, Reject: true})
 	case MsgAppend, MsgHeartbeat, MsgSnapshot:
 		// Omit Seq: it belongs to another term, and this term's leader has its own sequence.
-		c.reply(m, Message{Kind: MsgAppendReply, Reject: true})
+		c.replyAfterSync(m, Message{Kind: MsgAppendReply, Reject: true})
 	default: // needs no reply
 	}
 }
@@ -250,6 +261,7 @@ func (c *Core) needsDisk(m Message) bool {
 	}
 }
 
+// dispatch passes a message to the handler of its kind.
 func (c *Core) dispatch(m Message) {
 	switch m.Kind {
 	case MsgPreVote:
@@ -288,9 +300,10 @@ func (c *Core) dispatch(m Message) {
 	}
 }
 
-// reply queues a reply to m, to be sent once all state changes so far are durable.
-func (c *Core) reply(m, answer Message) {
-	answer.From, answer.To = c.cfg.ID, m.From
+// replyAfterSync queues a reply to m, to be sent once all state changes so far are durable.
+func (c *Core) replyAfterSync(m, answer Message) {
+	answer.From = c.cfg.ID
+	answer.To = m.From
 	if answer.Term == 0 {
 		answer.Term = c.currentTerm
 	}

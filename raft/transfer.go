@@ -29,7 +29,7 @@ func (c *Core) Transfer(to NodeID) error {
 		}
 	}
 	c.beginTransfer(to)
-	c.check()
+	c.checkInvariants()
 	return nil
 }
 
