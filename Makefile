@@ -14,8 +14,8 @@ SCENARIO     ?= $(if $(filter-out --dry-run --quiet -q,$(ARGS)),standard,overvie
 RACEFLAGS    ?=
 DIR          ?= $(shell ls -1d results/*-$(SCENARIO) $(if $(filter file,$(origin SCENARIO)),results/*-standard) 2>/dev/null \
 	| sort -t- -k1,1 -k2r | tail -n 1)
-GOVULNCHECK  := $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.9.0
-GOLANGCI     := $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+GOVULNCHECK   = $(GO) run $(TOOLFLAGS) golang.org/x/vuln/cmd/govulncheck@v1.9.0
+GOLANGCI      = $(GO) run $(TOOLFLAGS) github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 
 # The full suite runs in a random order, with the expensive invariants. The timeout is for one package. make vet is for vet.
 TESTFLAGS    := -vet=off -shuffle=on -tags invariants -timeout 25m
@@ -37,16 +37,29 @@ export CGO_ENABLED ?= 0
 BUILDVCS     := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo false)
 # In an unpacked module, only the directory name has the version.
 TRIMPATH     := $(if $(findstring /raftmark@v,$(CURDIR)),,-trimpath)
+# Debug information takes an eighth of the compile time. Stack traces and profiles do not need it, but a debugger does:
+# use make build DEBUG=1.
+BUILDFLAGS    = $(TRIMPATH) $(if $(DEBUG),,-gcflags=all=-dwarf=false -ldflags=-w)
 # With the same flags in the environment, make build, vet, lint, tests and the programs that they build share the build
 # cache, also between clones.
-SHARED        = GOFLAGS='$(strip $(shell $(GO) env GOFLAGS) $(TRIMPATH))'
+SHARED        = GOFLAGS='$(strip $(BUILDFLAGS) $(TESTLIBS) $(shell $(GO) env GOFLAGS))'
+# Code that is never measured compiles faster without inlining (-l) or optimization (-N). The last matching pattern
+# applies, so tools still share the standard library with the other builds.
+TOOLFLAGS    := -trimpath "-gcflags=all=-l -dwarf=false" -gcflags=std=-dwarf=false -ldflags=-w
+PEERS_LIBS   := go.etcd.io go.opentelemetry.io go.uber.org github.com/lni github.com/jackc github.com/hashicorp/raft \
+	github.com/grpc-ecosystem google.golang.org/grpc
+TESTLIBS     := "-gcflags=github.com/redis/go-redis/...=-N -l -dwarf=false" \
+	$(foreach lib,$(PEERS_LIBS),"-gcflags=$(lib)...=-l -dwarf=false")
 GOTEST        = $(SHARED) $(TESTER)
 # Fewer garbage collections save a sixth of the CPU time of the compiler and of tests. No measurement may inherit this.
-test test-all race-tests repeat test-peers-quick vet cross: export GOGC = 400
+build test test-all race-tests repeat test-peers-quick check-deploy vet cross-build: export GOGC = 400
+# These hold all packages in memory at once.
+lint vuln cross: export GOGC = 400
+lint vuln cross: export GOMEMLIMIT = 4GiB
 
 .DEFAULT_GOAL := help
 .PHONY: help help-all build test race race-tests race-sim vuln vet fmt lint cross tidy check sim bench bench-smoke
-.PHONY: test-all report golden cover clean
+.PHONY: test-all cross-build report golden cover clean
 
 # make help lists these targets, and make help-all every target that has a description.
 MAIN_TARGETS := build test test-all check race fmt sim bench bench-smoke report clean
@@ -60,10 +73,10 @@ help: ## list the main targets
 help-all: ## list all targets
 	@$(call DESCRIBE,)
 
-build: ## build bin/raftmark
-	@test -x $(BIN) || echo 'The first build takes about 2 minutes.'
+build: ## build bin/raftmark; DEBUG=1 adds debug information
+	@test -x $(BIN) || echo 'The first build takes about 3 minutes, including downloads.'
 	@mkdir -p bin
-	$(GO) build $(TRIMPATH) -buildvcs=$(BUILDVCS) -o $(BIN) ./cmd/raftmark
+	$(GO) build $(BUILDFLAGS) -buildvcs=$(BUILDVCS) -o $(BIN) ./cmd/raftmark
 
 # Shuffling would disable the test cache, and the tag invariants would compile Pebble and its importers again.
 test: ## run the quick tests of every package; unchanged packages are cached; select with PKG=./raft/...
@@ -79,13 +92,18 @@ race: ## run the tests with the race detector, and 500 simulated minutes; select
 	@$(MAKE) --no-print-directory --keep-going -j 2 race-tests race-sim
 	$(GOTEST) -vet=off -run 'Allocates' ./storage/pebble # the invariants allocate, too
 
+# With the invariants, these packages of Pebble overwrite their buffers byte by byte, which is slow under the race
+# detector. Races inside them go undetected. Without intrinsics, the detector still sees their atomic operations.
+UNRACED      := $(foreach package,internal/cache vfs,\
+	'-gcflags=github.com/cockroachdb/pebble/v2/$(package)=-race=false -d=ssa/intrinsics/off -dwarf=false')
+
 # By default, the race detector sleeps for a second when a process exits, and the tests start hundreds.
-# Debug information would slow the compiler down, and a race report does not need it.
+# Without the tag pebblegozstd, cgo would compile a C library that raftmark does not use.
 # With -exec, the programs that tests build reuse the cache of make build.
 race-tests:
 	packages=$(RACED) && \
 	GORACE="atexit_sleep_ms=50 $$GORACE" CGO_ENABLED=1 $(GOTEST) -race -exec 'env CGO_ENABLED=$(CGO_ENABLED)' \
-		-gcflags=all=-dwarf=false $(TESTFLAGS) $(SCHEDULING) $(RACEFLAGS) $(FIRST) $$packages
+		$(UNRACED) $(TESTFLAGS) -tags invariants,pebblegozstd $(SCHEDULING) $(RACEFLAGS) $(FIRST) $$packages
 
 # A simulation has one goroutine and no real timers. At the lowest priority, it runs while the other tests wait.
 race-sim:
@@ -94,7 +112,7 @@ race-sim:
 # govulncheck has no exit code for an unreachable database. On a host without Internet access, only its message tells.
 # .ci/run names a file in SKIPPED to learn of that case.
 vuln: ## check for known vulnerabilities; skips if the default database is unreachable; GOVULNDB=URL names another one
-	@out=$$(mktemp) && status=0; $(GOVULNCHECK) $(if $(GOVULNDB),-db '$(GOVULNDB)') ./... >$$out 2>&1 || status=$$?; cat $$out; \
+	@out=$$(mktemp) && status=0; $(SHARED) $(GOVULNCHECK) $(if $(GOVULNDB),-db '$(GOVULNDB)') ./... >$$out 2>&1 || status=$$?; cat $$out; \
 	if [ $$status -ne 0 ] && [ -z '$(GOVULNDB)$(RAFTMARK_REQUIRE_VULNDB)' ] && grep -q 'fetching vulnerabilities' $$out; then \
 		echo 'note: the vulnerability database is unreachable, so nothing was checked' | tee $(if $(SKIPPED),'$(SKIPPED)'); status=0; \
 	fi; rm -f $$out; exit $$status
@@ -110,10 +128,17 @@ lint: ## run golangci-lint with .golangci.yml, also on new code in bench/peers
 	$(SHARED) $(GOLANGCI) run ./...
 	cd bench/peers && $(SHARED) $(GOLANGCI) run ./...
 
+CROSSCHECK    = $(GO) run $(BUILDFLAGS) ./internal/testkit/crosscheck
+
+cross: ## type-check for linux/arm64, macOS and WebAssembly
+	$(CROSSCHECK) linux/arm64 ./...
+	$(CROSSCHECK) darwin/arm64 ./...
+	$(CROSSCHECK) js/wasm ./internal/commands/learn/wasm
+
 # The code is never run, so it needs neither optimization nor debug information, which take a third of the time.
 CROSSFLAGS    = $(TRIMPATH) -gcflags='all=-N -l -dwarf=false' -ldflags=-s
 
-cross: ## build for linux/arm64, and vet for macOS and WebAssembly
+cross-build: ## build for linux/arm64, and vet for macOS and WebAssembly (6 minutes the first time)
 	GOOS=linux GOARCH=arm64 $(GO) build $(CROSSFLAGS) ./...
 	GOOS=darwin GOARCH=arm64 $(GO) vet $(CROSSFLAGS) ./...
 	GOOS=js GOARCH=wasm $(GO) vet $(TRIMPATH) ./internal/commands/learn/wasm

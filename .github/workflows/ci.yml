@@ -67,6 +67,18 @@ jobs:
       - run: go test -v -exec "$AS_ROOT" -run '^(TestPowerLoss|TestBenchInTheNetworkLab|TestProbeDelays)' ./cmd/raftmark
       - run: go test -v -exec "$AS_ROOT" ./internal/harness/netlab/...
 
+  # The gate only type-checks the code for other platforms.
+  cross-build:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
+        with:
+          go-version: "1.26"
+          check-latest: true
+      - run: make cross-build
+
   macos:
     runs-on: macos-latest
     timeout-minutes: 30
