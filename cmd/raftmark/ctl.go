@@ -155,7 +155,8 @@ func (f *ctlFlags) onEach(cmd *cobra.Command, request func(context.Context, *con
 	return f.do(cmd, func(ctx context.Context, c *control.Client) error {
 		errs := make([]error, len(admins))
 		retry := func(err error) bool { return adminhttp.NotSent(err) && adminhttp.Starting(ctx, err) }
-		for first := true; first || (slices.ContainsFunc(errs, retry) && await.Pause(ctx, await.Every) == nil); first = false {
+		again := func() bool { return slices.ContainsFunc(errs, retry) && await.Pause(ctx, await.Every) == nil }
+		for first := true; first || again(); first = false {
 			for i, admin := range admins {
 				if !first && !retry(errs[i]) {
 					continue

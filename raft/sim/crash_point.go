@@ -81,7 +81,13 @@ func scriptedPlan(seed uint64) *plan {
 		duration: time.Second,
 		servers:  3,
 		tick:     10 * time.Millisecond,
-		core:     raft.Config{ElectionTicksMin: 5, ElectionTicksMax: 12, Seed: seed, SnapshotChunkBytes: 500, TailEntriesMax: 5},
+		core: raft.Config{
+			ElectionTicksMin:   5,
+			ElectionTicksMax:   12,
+			Seed:               seed,
+			SnapshotChunkBytes: 500,
+			TailEntriesMax:     5,
+		},
 		network: networkPlan{
 			delayMin:  200 * time.Microsecond,
 			delayMean: 100 * time.Microsecond,

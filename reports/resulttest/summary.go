@@ -139,9 +139,14 @@ func (a *arm) summary(first bool) result.Arm {
 	s := result.Arm{
 		Name:       a.name,
 		Durability: a.Durability,
-		Config:     map[string]any{"nodes": 3, "election_timeout_ms": election / 1000, "heartbeat_ms": 50, "payload_bytes": 128},
-		FloorUs:    minLatencyOf(a.name),
-		Steady:     a.steady(),
+		Config: map[string]any{
+			"nodes":               3,
+			"election_timeout_ms": election / 1000,
+			"heartbeat_ms":        50,
+			"payload_bytes":       128,
+		},
+		FloorUs: minLatencyOf(a.name),
+		Steady:  a.steady(),
 		StagesUs: map[string]result.Quantiles{
 			"batched": a.stageQuantiles(func(r result.StageRow) int64 { return r.BatchedUs }),
 			"durable": a.stageQuantiles(func(r result.StageRow) int64 { return r.DurableUs }),

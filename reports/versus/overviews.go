@@ -219,7 +219,8 @@ func withAxis(command []string, axis, values string) string {
 			if !joined && len(rest) > 1 {
 				value = rest[1]
 			}
-			if flag != "-o" && flag != "--output" && ((flag != "-L" && flag != "--axis") || !strings.HasPrefix(value, axis+"=")) {
+			if flag != "-o" && flag != "--output" &&
+				((flag != "-L" && flag != "--axis") || !strings.HasPrefix(value, axis+"=")) {
 				args = append(args, rest[0])
 			} else if !joined && len(rest) > 1 {
 				rest = rest[1:]

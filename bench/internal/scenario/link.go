@@ -46,7 +46,8 @@ func (s Scenario) validateLink(f *fieldErrors) {
 		s.Election.Min/4, s.Election.Min/2)
 	f.need(l.Jitter >= 0 && l.Jitter <= l.Delay, "link.jitter", l.Jitter, "0s to link.delay (%s)", l.Delay)
 	f.need(l.Loss >= 0 && l.Loss <= linkLossMax, "link.loss", l.Loss, "0 to %v", linkLossMax)
-	f.need(l.Bandwidth == 0 || (l.Bandwidth >= linkBandwidthMin && l.Bandwidth <= linkfaults.BandwidthMax), "link.bandwidth",
+	f.need(l.Bandwidth == 0 || (l.Bandwidth >= linkBandwidthMin && l.Bandwidth <= linkfaults.BandwidthMax),
+		"link.bandwidth",
 		l.Bandwidth, "0, or %s or more", Bandwidth(linkBandwidthMin))
 	f.need(l == Link{} || s.Transport != "mem", "link", "set", "left out with transport mem")
 }

@@ -103,7 +103,8 @@ func DigestStream(o Observation, operations iter.Seq[Operation]) Recording {
 			Measured: t.measured[id],
 			Totals:   map[telemetry.Kind]int64{},
 			Counts:   map[telemetry.Kind]int64{},
-			Fsync:    medianOf(within(t.of(id, telemetry.Wrote, 0), r.From, r.To), func(m mark) Micros { return m.until - m.at }),
+			Fsync: medianOf(within(t.of(id, telemetry.Wrote, 0), r.From, r.To),
+				func(m mark) Micros { return m.until - m.at }),
 		})
 		spans = append(spans, t.silences(id, r.From, r.To)...)
 	}

@@ -338,7 +338,8 @@ func (c *compiler) steps(list string, specs []stepSpec, nodes string) (steps []s
 		c.check(st.To == "" || (st.To == "first" && r.kind != kindRun), field+".to",
 			"%.60q, want first, with http, resp or message", st.To)
 		timeout, err := time.ParseDuration(st.Timeout)
-		c.check(st.Timeout == "" || (err == nil && timeout > 0), field+".timeout", "%.60q, want a duration above 0", st.Timeout)
+		c.check(st.Timeout == "" || (err == nil && timeout > 0), field+".timeout",
+			"%.60q, want a duration above 0", st.Timeout)
 		steps = append(steps, step{request: r, nodes: cmp.Or(st.For, nodes), toFirst: st.To != "", timeout: timeout})
 	}
 	return steps

@@ -37,7 +37,8 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 			ID:    "course",
 			Title: "Each run",
 			Blocks: []page.Block{
-				page.Table{Table: c.runsTable()}, layout.Fold("Reads and writes in each step", layout.Tables(c.stepOperations())...),
+				page.Table{Table: c.runsTable()},
+				layout.Fold("Reads and writes in each step", layout.Tables(c.stepOperations())...),
 				layout.Fold("Charts of the other runs", others...),
 				layout.Fold("Latency over the whole experiment", steady.LatencyTimeline(s)),
 			},
