@@ -104,6 +104,12 @@ func (t systemTarget) WaitReady(ctx context.Context) error {
 	return fmt.Errorf("%w (with %s; use --set if the servers differ)", err, strings.Join(t.settings.Vars, ", "))
 }
 
+// Reentrant implements loadgen.Batcher.
+func (systemTarget) Reentrant(outer loadgen.Target) bool {
+	_, unwrapped := outer.(systemTarget)
+	return unwrapped
+}
+
 // InfoServers implements the interface of [eviction.ServersOf].
 func (t systemTarget) InfoServers() []eviction.Server { return eviction.ServersOf(t.cluster) }
 

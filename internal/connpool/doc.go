@@ -12,4 +12,5 @@
 //  4. Without an idle connection, a request joins a short pipeline.
 //
 // A [Pool] only keeps count. The caller opens the connections, and serializes its calls.
+// A [Batch] decides when connections write their requests.
 package connpool

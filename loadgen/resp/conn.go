@@ -56,7 +56,7 @@ func (c *conn) enqueue(call *call, now time.Duration) {
 	}
 	c.queue = append(c.queue, call)
 
-	if !c.slot.Unwritten && !c.t.held.add(c) {
+	if !c.slot.Unwritten && !c.t.held.Add(c) {
 		c.wakeWriter()
 	}
 	c.slot.Unwritten = true

@@ -12,6 +12,7 @@ import (
 	"github.com/tidwall/redcon"
 
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -23,8 +24,8 @@ type Target struct {
 	cancel context.CancelFunc
 	work   sync.WaitGroup // tracks the connection and leader tracker goroutines
 	calls  sync.Pool
-	held   *heldWrites   // shared by the shards of a Cluster
-	kick   chan struct{} // capacity 1: wakes the leader tracker
+	held   *connpool.Batch // shared by the shards of a Cluster
+	kick   chan struct{}   // capacity 1: wakes the leader tracker
 
 	leader  atomic.Pointer[node]
 	suspect atomic.Bool // set if a reply from the leader is overdue
@@ -44,9 +45,9 @@ type Target struct {
 }
 
 // New starts connecting to the nodes and returns at once; WaitReady waits for a leader.
-func New(opts Options) (*Target, error) { return newTarget(opts, new(heldWrites)) }
+func New(opts Options) (*Target, error) { return newTarget(opts, new(connpool.Batch)) }
 
-func newTarget(opts Options, held *heldWrites) (*Target, error) {
+func newTarget(opts Options, held *connpool.Batch) (*Target, error) {
 	opts = opts.WithDefaults()
 	if err := opts.Validate(); err != nil {
 		return nil, fmt.Errorf("target options: %w", err)

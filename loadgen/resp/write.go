@@ -18,54 +18,14 @@ const (
 	batchBytesFull = 32 << 10
 )
 
-// heldWrites lists the connections whose queued calls wait for [Target.Flush].
-type heldWrites struct {
-	mu      sync.Mutex // acquired after conn.mu
-	holders int
-	conns   []*conn
-	flushed int // conns[:flushed] are no longer waiting
-}
-
-// add reports false if there is no Flush to wait for.
-func (h *heldWrites) add(c *conn) bool {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.holders > 0 {
-		h.conns = append(h.conns, c)
-	}
-	return h.holders > 0
-}
-
-// next removes the connection that has waited longest. If there is none, it ends one hold and returns nil.
-func (h *heldWrites) next() *conn {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.flushed == len(h.conns) {
-		h.conns = h.conns[:0]
-		h.flushed = 0
-		h.holders--
-		return nil
-	}
-	h.flushed++
-	return h.conns[h.flushed-1]
-}
-
 // Hold implements loadgen.Batcher.
-func (t *Target) Hold() {
-	t.held.mu.Lock()
-	defer t.held.mu.Unlock()
-	t.held.holders++
-}
+func (t *Target) Hold() { t.held.Hold() }
 
 // Reentrant implements loadgen.Batcher.
 func (t *Target) Reentrant(outer loadgen.Target) bool { return outer == t }
 
 // Flush implements loadgen.Batcher.
-func (t *Target) Flush() {
-	for c := t.held.next(); c != nil; c = t.held.next() {
-		c.flush()
-	}
-}
+func (t *Target) Flush() { t.held.Flush() }
 
 // output is the sending side of one socket.
 type output struct {
@@ -95,9 +55,9 @@ func (c *conn) wakeWriter() {
 	}
 }
 
-// flush writes one batch on the caller's thread, which saves waking another thread. It never waits for the socket: the
+// Flush writes one batch on the caller's thread, which saves waking another thread. It never waits for the socket: the
 // writer goroutine sends whatever remains.
-func (c *conn) flush() {
+func (c *conn) Flush() {
 	o := c.output.Load()
 	if !o.mu.TryLock() {
 		c.wakeWriter()

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -100,6 +101,18 @@ type Client interface {
 	With(ctx context.Context, op *loadgen.Op, use func(Sender) error) error
 	// Close closes all connections. Requests in flight fail.
 	Close() error
+}
+
+// Starter is a [Client] that can run an operation without blocking a goroutine. The RESP client is one.
+type Starter interface {
+	// Start sends the first request of op, and those that follow from it, on one connection.
+	Start(op *loadgen.Op, first Request, conversation Conversation, call product.Call)
+}
+
+// Conversation chooses the requests of one operation.
+type Conversation interface {
+	// Next takes the result of a request. It returns the next request, or nil and the result of the operation.
+	Next(Reply, error) (*Request, error)
 }
 
 // Text converts a value to text of the same length that needs no escaping in JSON, URLs or SQL strings. It preserves

@@ -219,7 +219,8 @@ func (c *httpClient) pop() (conn *httpConn) {
 }
 
 func (c *httpClient) connect(request context.Context, rank int) (*httpConn, error) {
-	ctx, cancel := handshakeContext(c.open, request)
+	deadline, _ := request.Deadline()
+	ctx, cancel := handshakeContext(c.open, deadline)
 	defer cancel()
 
 	sock, err := c.options.Usage.dial(ctx, c.options.Address, rank)

@@ -5,11 +5,11 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"net"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
@@ -22,17 +22,36 @@ const (
 
 // respConn is one pipelined connection.
 type respConn struct {
-	address string
-	ready   chan struct{}   // closed when the connection attempt has finished
-	open    context.Context // canceled with the error that closed the connection
-	fail    context.CancelCauseFunc
-	wake    chan struct{}
-	sock    atomic.Pointer[socket] // nil until connected
+	address   string
+	plaintext bool
+	ready     chan struct{}   // closed when the connection attempt has finished
+	open      context.Context // canceled with the error that closed the connection
+	fail      context.CancelCauseFunc
+	wake      chan struct{}
+	sock      atomic.Pointer[socket] // nil until connected
+	replies   replyStream            // used only by the reader goroutine
 
-	mu      sync.Mutex
-	out     []byte
-	pending []chan respResult
-	waiting int // number of callers that are waiting for replies
+	mu        sync.Mutex
+	out       []byte
+	writing   bool // the writer goroutine has bytes that precede out
+	pending   []recipient
+	waiting   int         // number of callers and calls that are waiting for replies
+	expiry    *time.Timer // nil until the first call
+	expiresAt time.Time   // zero unless expiry is running
+}
+
+// recipient awaits one reply. It is empty if its call has timed out.
+type recipient struct {
+	caller chan respResult
+	call   *respCall
+}
+
+func (r recipient) deliver(reply Reply, err error) {
+	if r.call != nil {
+		r.call.receive(reply, err)
+	} else if r.caller != nil {
+		r.caller <- respResult{reply, err}
+	}
 }
 
 type respResult struct {
@@ -40,11 +59,17 @@ type respResult struct {
 	err   error
 }
 
-func newRESPConn(client, request context.Context, o Options, rank int) *respConn {
-	c := &respConn{address: o.Address, ready: make(chan struct{}), wake: make(chan struct{}, 1)}
+// newRESPConn connects in the background, for a request with the given deadline, which may be zero.
+func newRESPConn(client context.Context, deadline time.Time, o Options, rank int) *respConn {
+	c := &respConn{
+		address:   o.Address,
+		plaintext: o.TLS == nil,
+		ready:     make(chan struct{}),
+		wake:      make(chan struct{}, 1),
+	}
 	c.open, c.fail = context.WithCancelCause(client)
 	go func() {
-		ctx, cancel := handshakeContext(c.open, request)
+		ctx, cancel := handshakeContext(c.open, deadline)
 		conn, in, err := c.connect(ctx, o, rank)
 		cancel()
 		if err != nil {
@@ -61,6 +86,16 @@ func newRESPConn(client, request context.Context, o Options, rank int) *respConn
 	return c
 }
 
+// awaitReady waits until the connection attempt has finished.
+func (c *respConn) awaitReady(ctx context.Context) error {
+	select {
+	case <-c.ready:
+		return nil
+	case <-ctx.Done():
+		return product.Refused(fmt.Errorf("connect to %s: %w", c.address, context.Cause(ctx)))
+	}
+}
+
 func (c *respConn) connect(ctx context.Context, o Options, rank int) (net.Conn, *bufio.Reader, error) {
 	sock, err := o.Usage.dial(ctx, o.Address, rank)
 	if err != nil {
@@ -68,7 +103,7 @@ func (c *respConn) connect(ctx context.Context, o Options, rank int) (net.Conn, 
 	}
 
 	inTime := context.AfterFunc(ctx, func() { _ = sock.Close() })
-	conn, in, err := handshakeRESP(sock, o)
+	conn, in, err := c.handshake(sock, o)
 	if !inTime() {
 		err = context.Cause(ctx)
 	}
@@ -81,8 +116,8 @@ func (c *respConn) connect(ctx context.Context, o Options, rank int) (net.Conn, 
 	return conn, in, nil
 }
 
-// handshakeRESP sets up TLS and authenticates, if the options require it.
-func handshakeRESP(conn net.Conn, o Options) (net.Conn, *bufio.Reader, error) {
+// handshake sets up TLS and authenticates, if the options require it.
+func (c *respConn) handshake(conn net.Conn, o Options) (net.Conn, *bufio.Reader, error) {
 	if o.TLS != nil {
 		host, _, _ := net.SplitHostPort(o.Address) // the connection attempt has validated it
 		config := o.TLS.Clone()
@@ -94,7 +129,8 @@ func handshakeRESP(conn net.Conn, o Options) (net.Conn, *bufio.Reader, error) {
 		conn = secure
 	}
 
-	in := bufio.NewReaderSize(conn, lineBytesMax)
+	c.replies.conn = conn
+	in := bufio.NewReaderSize(&c.replies, lineBytesMax)
 	if o.Password == "" {
 		return conn, in, nil
 	}
@@ -128,25 +164,19 @@ func (c *respConn) Pipeline(ctx context.Context, requests []Request) ([]Reply, e
 func (c *respConn) exchange(ctx context.Context, requests []Request, replies []Reply) ([]Reply, error) {
 	done := make(chan respResult, len(requests))
 	c.mu.Lock()
-	err := context.Cause(c.open)
-	if err == nil && (len(c.pending) >= pendingMax || len(c.out) >= pendingBytesMax) {
-		err = fmt.Errorf("the pipeline to %s is full", c.address)
-	}
+	err := c.refusal()
 	if err != nil {
 		c.mu.Unlock()
-		return nil, product.Refused(err)
+		return nil, err
 	}
 
 	for _, r := range requests {
-		c.out, c.pending = appendCommand(c.out, r.Args), append(c.pending, done)
+		c.out = appendCommand(c.out, r.Args)
+		c.pending = append(c.pending, recipient{caller: done})
 	}
 	c.waiting++
 	c.mu.Unlock()
-
-	select {
-	case c.wake <- struct{}{}:
-	default:
-	}
+	c.wakeWriter()
 
 	abandoned := false
 	for err == nil && len(replies) < len(requests) {
@@ -164,51 +194,30 @@ func (c *respConn) exchange(ctx context.Context, requests []Request, replies []R
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	c.waiting--
-	if abandoned && c.waiting == 0 { // reconnect, or a blocked command would delay later requests
-		c.fail(err)
+	if abandoned {
+		c.abandon(err)
+	} else {
+		c.waiting--
 	}
 	return replies, err
 }
 
-func (c *respConn) write(conn net.Conn) {
-	var batch []byte
-	for {
-		select {
-		case <-c.open.Done():
-			return
-		case <-c.wake:
-		}
-		c.mu.Lock()
-		batch, c.out = c.out, batch[:0]
-		c.mu.Unlock()
-		if _, err := conn.Write(batch); err != nil {
-			c.fail(err)
-		}
+// refusal returns an error if the connection cannot take another request. The caller holds c.mu.
+func (c *respConn) refusal() error {
+	if c.open.Err() != nil {
+		return product.Refused(context.Cause(c.open))
 	}
+	if len(c.pending) >= pendingMax || len(c.out) >= pendingBytesMax {
+		return product.Refused(fmt.Errorf("the pipeline to %s is full", c.address))
+	}
+	return nil
 }
 
-// read delivers replies in order. When the connection closes, it fails all pending requests.
-func (c *respConn) read(in *bufio.Reader, usage *Usage) {
-	for {
-		reply, err := readRESP(in, usage)
-		c.mu.Lock()
-		if err == nil && len(c.pending) == 0 {
-			err = errors.New("the server replied without a request")
-		}
-		if err != nil {
-			c.fail(fmt.Errorf("no valid RESP reply from %s: %w", c.address, err))
-			for _, done := range c.pending {
-				done <- respResult{err: context.Cause(c.open)}
-			}
-			c.pending = nil
-			c.out = nil
-			c.mu.Unlock()
-			return
-		}
-
-		c.pending[0] <- respResult{reply: reply}
-		c.pending = c.pending[1:]
-		c.mu.Unlock()
+// abandon notes that a caller has stopped waiting. After the last one, it closes the connection, or a blocked command
+// would delay later requests. The caller holds c.mu.
+func (c *respConn) abandon(err error) {
+	c.waiting--
+	if c.waiting == 0 {
+		c.fail(err)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"sync"
 	"time"
@@ -46,19 +45,18 @@ func (c *respClient) With(ctx context.Context, op *loadgen.Op, use func(Sender) 
 		return product.Refused(errClosed)
 	}
 
-	slot, conn := c.acquire(ctx, op)
+	deadline, _ := ctx.Deadline()
+	slot, conn := c.acquire(deadline, op)
 	defer c.release(slot)
 
-	select {
-	case <-conn.ready:
-		return use(conn)
-	case <-ctx.Done():
-		return product.Refused(fmt.Errorf("connect to %s: %w", c.options.Address, context.Cause(ctx)))
+	if err := conn.awaitReady(ctx); err != nil {
+		return err
 	}
+	return use(conn)
 }
 
 // acquire chooses a connection, and replaces it if it has been closed.
-func (c *respClient) acquire(ctx context.Context, op *loadgen.Op) (*connpool.Slot[*respConn], *respConn) {
+func (c *respClient) acquire(deadline time.Time, op *loadgen.Op) (*connpool.Slot[*respConn], *respConn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
@@ -81,7 +79,7 @@ func (c *respClient) acquire(ctx context.Context, op *loadgen.Op) (*connpool.Slo
 		}
 	}
 	if slot.Conn == nil || slot.Conn.open.Err() != nil {
-		slot.Conn = newRESPConn(c.open, ctx, c.options, c.pool.Busy()-1)
+		slot.Conn = newRESPConn(c.open, deadline, c.options, c.pool.Busy()-1)
 	}
 	return slot, slot.Conn
 }
@@ -98,7 +96,8 @@ func (c *respClient) grow() {
 	ctx, cancel := context.WithTimeout(c.open, handshakeMin)
 	defer cancel()
 
-	conn := newRESPConn(c.open, ctx, c.options, essentialConns)
+	deadline, _ := ctx.Deadline()
+	conn := newRESPConn(c.open, deadline, c.options, essentialConns)
 	<-conn.ready
 	ping := Request{Args: []string{"PING"}}
 	_, err := conn.Pipeline(ctx, []Request{ping, ping})

@@ -59,8 +59,8 @@ func (r *replySize) release() { r.usage.replies.Add(-r.bytes.Swap(0)) }
 // handshakeContext returns the context for opening a connection for a request. It has the request's deadline, or
 // handshakeMin if that is later. A short query, such as the poll of a node's role, thus leaves a connection for the
 // next query, even if the handshake outlasts it.
-func handshakeContext(open, request context.Context) (context.Context, context.CancelFunc) {
-	if deadline, ok := request.Deadline(); ok {
+func handshakeContext(open context.Context, deadline time.Time) (context.Context, context.CancelFunc) {
+	if !deadline.IsZero() {
 		return context.WithTimeout(open, max(time.Until(deadline), handshakeMin))
 	}
 	return context.WithCancel(open)
@@ -99,6 +99,12 @@ func (s *socket) idle() (idle bool) {
 		idle = errors.Is(err, syscall.EAGAIN)
 	})
 	return idle
+}
+
+// tryWrite returns the number of bytes that the socket accepts without waiting. A later Write meets any error again.
+func (s *socket) tryWrite(data []byte) (n int) {
+	_ = s.raw.Control(func(fd uintptr) { n, _ = syscall.Write(int(fd), data) })
+	return max(0, n)
 }
 
 func (s *socket) Close() error {

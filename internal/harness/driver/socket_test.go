@@ -104,9 +104,7 @@ func TestHandshakeTimeoutIsLargerOfRequestTimeoutAndMinimum(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for timeout, want := range map[time.Duration]time.Duration{time.Second: handshakeMin, time.Hour: time.Hour} {
 			began := time.Now()
-			requestCtx, cancelRequest := context.WithTimeout(t.Context(), timeout)
-			handshakeCtx, cancel := handshakeContext(t.Context(), requestCtx)
-			cancelRequest()
+			handshakeCtx, cancel := handshakeContext(t.Context(), began.Add(timeout))
 			if <-handshakeCtx.Done(); time.Since(began) != want {
 				t.Errorf("timeout %v: the handshake expired after %v, want %v", timeout, time.Since(began), want)
 			}

@@ -14,7 +14,19 @@ import (
 var errNotConnected = errors.New("not connected")
 
 // connection wraps a product.Conn so that it can be compared by pointer. The Conn's own type may not be comparable.
-type connection struct{ product.Conn }
+type connection struct {
+	product.Conn
+	starter product.Starter // Conn, or nil if it cannot start operations
+}
+
+// request is a request in flight to an endpoint.
+type request struct {
+	conn  *connection
+	class class
+	// The node's health when the request began.
+	epoch int
+	acks  uint64
+}
 
 // endpoint manages the connection to one node.
 type endpoint struct {
@@ -69,40 +81,40 @@ func (e *endpoint) trust() {
 
 // do sends one request. Dialing uses the separate context open, because a dial may outlast the request.
 func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
-	h := &e.health[classOf(op)]
-	conn, epoch, err := e.begin(open, h)
+	r, err := e.begin(open, op)
 	if err != nil {
 		return product.Refused(err)
 	}
 
-	op.Attempts++
-	if op.Sent < 0 {
-		op.Sent = e.clock.Now()
-	}
+	err = r.conn.Do(ctx, op)
+	e.end(r, err, err != nil && expired(ctx))
+	return err
+}
 
-	op.Node = uint64(e.node.ID)
-	err = conn.Do(ctx, op)
+// end updates the node's health with the result of a request.
+func (e *endpoint) end(r request, err error, timedOut bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	current := h.epoch == epoch
+	h := &e.health[r.class]
+	current := h.epoch == r.epoch
 	if current {
 		h.pending--
 	}
 	if err == nil {
-		h.acks, h.failures, h.since = h.acks+1, 0, e.clock.Now()
-	} else if current && !expired(ctx) { // a timeout is not a reply
+		h.acks++
+		h.failures = 0
+		h.since = e.clock.Now()
+	} else if current && !timedOut { // a timeout is not a reply
 		h.since = e.clock.Now()
 		if !product.IsRefused(err) {
 			h.failures++
 		}
 	}
-	if product.IsGone(err) && e.conn == conn {
+	if product.IsGone(err) && e.conn == r.conn {
 		e.conn = nil
-		e.dialing.Go(func() { _ = conn.Close() }) // the connection is already broken
+		e.dialing.Go(func() { _ = r.conn.Close() }) // the connection is already broken
 	}
-
-	return err
 }
 
 // expired reports whether ctx is done or past its deadline. Some libraries time out just before ctx is done.
@@ -111,29 +123,52 @@ func expired(ctx context.Context) bool {
 	return ctx.Err() != nil || (ok && !time.Now().Before(end))
 }
 
-// begin returns the connection for a request. If there is none, it dials in the background and returns an error.
-func (e *endpoint) begin(open context.Context, h *health) (_ *connection, epoch int, _ error) {
+// begin counts a request. If there is no connection, it dials in the background and returns an error.
+func (e *endpoint) begin(open context.Context, op *loadgen.Op) (request, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-
-	now := e.clock.Now()
 	if e.conn != nil {
-		h.pending++
-		if h.pending == 1 {
-			h.since = now
-		}
-		return e.conn, h.epoch, nil
+		return e.newRequest(op), nil
 	}
 
+	now := e.clock.Now()
 	if !e.busy && (e.dialed == 0 || now-e.dialed >= dialEvery) && open.Err() == nil {
 		e.busy = true
 		e.dialed = now
 		e.dialing.Go(func() { e.connect(open) })
 	}
 	if e.err != nil {
-		return nil, 0, e.err
+		return request{}, e.err
 	}
-	return nil, 0, errNotConnected
+	return request{}, errNotConnected
+}
+
+// beginWithStarter is like begin, but does nothing unless there is a connection that can start operations.
+func (e *endpoint) beginWithStarter(op *loadgen.Op) (_ request, ok bool) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.conn == nil || e.conn.starter == nil {
+		return request{}, false
+	}
+	return e.newRequest(op), true
+}
+
+// newRequest counts an attempt of op on the current connection. The caller holds e.mu.
+func (e *endpoint) newRequest(op *loadgen.Op) request {
+	now := e.clock.Now()
+	op.Attempts++
+	op.Node = uint64(e.node.ID)
+	if op.Sent < 0 {
+		op.Sent = now
+	}
+
+	c := classOf(op)
+	h := &e.health[c]
+	h.pending++
+	if h.pending == 1 {
+		h.since = now
+	}
+	return request{conn: e.conn, class: c, epoch: h.epoch, acks: h.acks}
 }
 
 func (e *endpoint) connect(open context.Context) {
@@ -148,7 +183,12 @@ func (e *endpoint) connect(open context.Context) {
 		e.err = fmt.Errorf("connect to node %d: %w", e.node.ID, err)
 		return
 	}
-	e.conn = &connection{conn}
+
+	e.conn = &connection{Conn: conn}
+	if starter, ok := conn.(product.Starter); ok && starter.CanStart() {
+		e.conn.starter = starter
+		context.AfterFunc(open, func() { _ = conn.Close() }) // started operations have no context that would end them
+	}
 }
 
 // close closes the connection. No request may be in flight or start afterwards. An error from closing cannot affect the

@@ -34,7 +34,7 @@ func (t *Target) Pinned() *Pinned {
 	p := &Pinned{Target: New(slices.Repeat(nodes, int(classes)), t.nodes[0].dial, t.clock), n: len(nodes)}
 	p.busy = make([]atomic.Int32, len(p.nodes))
 	p.wrote = make([]atomic.Int64, p.n)
-	p.execute = p.once
+	p.once = p.sendOnce
 	p.read = make([]atomic.Int64, p.n)
 	return p
 }
@@ -69,7 +69,7 @@ func (p *Pinned) AnsweredSince(at time.Duration, node uint64) bool {
 	return p.read[node-1].Load() > int64(at)
 }
 
-func (p *Pinned) once(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, error) {
+func (p *Pinned) sendOnce(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, error) {
 	node := int(p.NodeOf(op.Seq) - 1)
 	i := int(classOf(op))*p.n + node
 	defer p.busy[i].Add(-1)

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -52,14 +53,18 @@ type search struct {
 	turns  chan struct{} // paces the retries of refused operations
 }
 
-// Target executes operations on a cluster. It implements [loadgen.Target].
+// policy sends requests until an operation has an outcome.
+type policy func(context.Context, *loadgen.Op) (loadgen.Outcome, error)
+
+// Target executes operations on a cluster. It implements [loadgen.Batcher].
 type Target struct {
 	clock loadgen.Clock
 	open  context.Context // canceled by Close
 	end   context.CancelFunc
 	nodes []*endpoint
 
-	execute func(context.Context, *loadgen.Op) (loadgen.Outcome, error) // run, unless the target is [Pinned]
+	once  policy // replaces run if the target is [Pinned]; otherwise nil
+	batch connpool.Batch
 
 	search [classes]search
 	wrote  atomic.Bool // a write was submitted
@@ -79,7 +84,6 @@ type Target struct {
 // New returns a target. It does not connect until the first operation.
 func New(nodes []product.Node, dial Dial, clk loadgen.Clock) *Target {
 	t := &Target{clock: clk}
-	t.execute = t.run
 	t.open, t.end = context.WithCancel(context.Background())
 	t.failed, t.fail = context.WithCancelCause(context.Background())
 	for _, n := range nodes {
@@ -172,40 +176,60 @@ func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 		t.wrote.Store(true)
 	}
 
-	t.mu.RLock()
-	defer t.mu.RUnlock()
-
-	if t.closed {
+	if !t.admit() {
 		op.Outcome = loadgen.Failed
 		op.Err = ErrClosed
 		done(op)
 		return
 	}
 
-	t.calls.Go(func() {
-		ctx, cancel := context.WithTimeout(t.open, op.Deadline-t.clock.Now())
-		defer cancel()
-		op.Outcome, op.Err = t.execute(ctx, op)
-		op.Done = t.clock.Now()
-		done(op)
-	})
+	if t.once != nil {
+		go t.execute(op, done, t.once)
+	} else if !t.start(op, done) {
+		go t.execute(op, done, t.run)
+	}
 }
 
-// run sends requests until the operation has an outcome.
+// admit counts an operation until complete, unless the target is closed.
+func (t *Target) admit() bool {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	if !t.closed {
+		t.calls.Add(1)
+	}
+	return !t.closed
+}
+
+// execute follows a policy until the operation's deadline, and completes the operation.
+func (t *Target) execute(op *loadgen.Op, done func(*loadgen.Op), follow policy) {
+	ctx, cancel := context.WithTimeout(t.open, op.Deadline-t.clock.Now())
+	defer cancel()
+	outcome, err := follow(ctx, op)
+	t.complete(op, outcome, err, done)
+}
+
+func (t *Target) complete(op *loadgen.Op, outcome loadgen.Outcome, err error, done func(*loadgen.Op)) {
+	defer t.calls.Done()
+	op.Outcome = outcome
+	op.Err = err
+	op.Done = t.clock.Now()
+	done(op)
+}
+
+// run is the policy of a target that fails over.
 func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, error) {
+	if err := t.Err(); err != nil {
+		return loadgen.Failed, err
+	}
+	routed, err := t.attemptNext(ctx, op, true)
+	return t.retry(ctx, op, routed, err)
+}
+
+// retry takes the result of an operation's first attempt, and sends further requests until there is an outcome.
+func (t *Target) retry(ctx context.Context, op *loadgen.Op, routed bool, err error) (loadgen.Outcome, error) {
 	c := classOf(op)
 	last := errors.New("no node could be reached")
-	for i := t.routed(op, true); ; i = t.routed(op, false) {
-		if err := t.Err(); err != nil {
-			return loadgen.Failed, err
-		}
-
-		routed := i >= 0
-		if !routed {
-			i = t.pick(c)
-		}
-
-		err := t.attempt(ctx, i, op)
+	for {
 		switch {
 		case err == nil:
 			return loadgen.OK, nil
@@ -219,13 +243,27 @@ func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, erro
 			last = err
 		}
 
-		if routed && !t.final.Load() && !expired(ctx) && t.serving(c) >= 0 {
-			continue // another node serves, so a pause would only add latency
-		}
-		if !wait(ctx) || !t.awaitTurn(ctx, c) {
+		// If another node serves, a pause would only add latency.
+		otherServes := routed && !t.final.Load() && !expired(ctx) && t.serving(c) >= 0
+		if !otherServes && (!wait(ctx) || !t.awaitTurn(ctx, c)) {
 			return loadgen.Failed, last
 		}
+		if err := t.Err(); err != nil {
+			return loadgen.Failed, err
+		}
+
+		routed, err = t.attemptNext(ctx, op, false)
 	}
+}
+
+// attemptNext sends one request, and reports whether the routing chose its node.
+func (t *Target) attemptNext(ctx context.Context, op *loadgen.Op, first bool) (routed bool, err error) {
+	i := t.routed(op, first)
+	routed = i >= 0
+	if !routed {
+		i = t.pick(classOf(op))
+	}
+	return routed, t.attempt(ctx, i, op)
 }
 
 // attempt sends one request to node i, and updates the search based on the result.
@@ -233,6 +271,12 @@ func (t *Target) attempt(ctx context.Context, i int, op *loadgen.Op) error {
 	c := classOf(op)
 	acks := t.nodes[i].healthOf(c).acks
 	err := t.nodes[i].do(ctx, t.open, op)
+	t.updateSearch(i, c, acks, err, err != nil && expired(ctx))
+	return err
+}
+
+// updateSearch takes the result of a request to node i, which had acknowledged acks requests before it.
+func (t *Target) updateSearch(i int, c class, acks uint64, err error, timedOut bool) {
 	if product.IsFatal(err) {
 		t.fail(err)
 	}
@@ -242,11 +286,10 @@ func (t *Target) attempt(ctx context.Context, i int, op *loadgen.Op) error {
 		t.search[c].serves.Store(int64(i))
 		t.search[reads].serves.Store(int64(i)) // reads follow writes, because other nodes may return stale values
 	case product.IsRefused(err), c == reads,
-		!expired(ctx) && t.nodes[i].healthOf(c).acks == acks: // a deposed leader may fail writes without refusing them
+		!timedOut && t.nodes[i].healthOf(c).acks == acks: // a deposed leader may fail writes without refusing them
 		t.search[c].serves.CompareAndSwap(int64(i), -1)
 		t.diverted.Store(true)
 	}
-	return err
 }
 
 // wait sleeps for the retry interval. It returns false if ctx is done first.

@@ -138,7 +138,7 @@ func TestLibraryTimeoutDoesNotCountAsReply(t *testing.T) {
 		1: func(context.Context) error { return errors.New("timeout") },
 	}}
 	clk := loadgen.NewClock()
-	e := &endpoint{clock: clk, conn: &connection{&fakeConn{cluster, 1}}}
+	e := &endpoint{clock: clk, conn: &connection{Conn: &fakeConn{cluster, 1}}}
 	opClass := classOf(&loadgen.Op{})
 	e.health[opClass] = health{pending: 1, since: clk.Now() - time.Hour}
 	if err := e.do(expiredDeadlineContext{t.Context()}, t.Context(), &loadgen.Op{}); err == nil || !e.silent(opClass) {

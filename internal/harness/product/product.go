@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -127,6 +128,23 @@ type Conn interface {
 	Do(ctx context.Context, op *loadgen.Op) error
 	// Close closes the connection, and fails the requests in flight.
 	Close() error
+}
+
+// Starter is a [Conn] that needs no goroutine per operation. Its Close may be called more than once.
+type Starter interface {
+	Conn
+	// CanStart reports whether this connection supports Start.
+	CanStart() bool
+	// Start is like Do, but never blocks.
+	Start(op *loadgen.Op, call Call)
+}
+
+// Call holds the parameters of [Starter.Start].
+type Call struct {
+	Deadline time.Time
+	Batch    *connpool.Batch // while it is held, the request may wait for its Flush
+	// Done receives the result exactly once, on any goroutine. It must not block, but may start another operation.
+	Done func(error)
 }
 
 // Pipeliner is a [Conn] that can send operations without waiting for the replies to earlier ones.

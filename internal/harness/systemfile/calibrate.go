@@ -1,6 +1,7 @@
 package systemfile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,8 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/driver"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/loadgen"
@@ -20,6 +20,7 @@ const (
 	calibrationPhase   = 400 * time.Millisecond
 	calibrationClients = 64
 	calibrationBytes   = 128
+	calibrationTimeout = time.Minute
 )
 
 // Calibration holds a driver's own overhead, measured without a real server.
@@ -41,10 +42,11 @@ func (f *File) Calibrate(ctx context.Context) (Calibration, error) {
 	defer cancel(nil)
 
 	result := Calibration{Driver: f.Driver()}
-	call, end, err := f.emptyCall(ctx, cancel, &result)
+	batch := new(connpool.Batch)
+	call, end, err := f.emptyCall(ctx, cancel, batch, &result)
 	if err == nil {
 		defer end()
-		err = measure(ctx, call, &result)
+		err = measure(ctx, call, batch, &result)
 	}
 	if err != nil && errors.Is(ctx.Err(), context.Canceled) {
 		err = context.Cause(ctx) // for example, the no-op server ran out of file descriptors
@@ -56,10 +58,19 @@ func (f *File) Calibrate(ctx context.Context) (Calibration, error) {
 	return result, nil
 }
 
+// asyncCall sends one request in the way that a load does, and passes the result to done.
+type asyncCall func(done func(error))
+
+func inGoroutine(call func() error) asyncCall {
+	return func(done func(error)) {
+		go func() { done(call()) }()
+	}
+}
+
 // emptyCall returns a function that sends one request without involving a real server, and a cleanup function.
 func (f *File) emptyCall(
-	ctx context.Context, fail context.CancelCauseFunc, result *Calibration,
-) (call func() error, end func(), err error) {
+	ctx context.Context, fail context.CancelCauseFunc, batch *connpool.Batch, result *Calibration,
+) (call asyncCall, end func(), err error) {
 	port, err := driver.ServeEmpty(ctx, result.Driver == kindRESP, fail)
 	if err != nil {
 		return nil, nil, err
@@ -73,10 +84,10 @@ func (f *File) emptyCall(
 	if f.client != nil {
 		result.Covers = "the pipes, JSON and the client process's message loop, but not its client library"
 		echo := &request{field: "echo", kind: kindMessage, message: "echo"}
-		return func() error {
+		return inGoroutine(func() error {
 			_, err := c.ask(ctx, echo, c.scope(n), n)
 			return err
-		}, func() { _ = c.Close() }, nil
+		}), func() { _ = c.Close() }, nil
 	}
 
 	result.Covers = "templates, the protocol and loopback TCP for a 128 B write, but not TLS or conditions on replies"
@@ -85,44 +96,76 @@ func (f *File) emptyCall(
 		return nil, nil, err
 	}
 	conn.unchecked = true
-	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("calibration"), Value: make([]byte, calibrationBytes)}
+	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("calibration"), Value: make([]byte, calibrationBytes), Closed: true}
+	end = func() { _ = conn.Close() }
 
 	// Each call gets a copy, because calls are concurrent and Do records the connection in the operation.
-	return func() error { return conn.Do(ctx, new(*op)) }, func() { _ = conn.Close() }, nil
+	if !conn.CanStart() {
+		return inGoroutine(func() error { return conn.Do(ctx, new(*op)) }), end, nil
+	}
+	return func(done func(error)) {
+		conn.Start(new(*op), product.Call{Deadline: time.Now().Add(calibrationTimeout), Batch: batch, Done: done})
+	}, end, nil
 }
 
-func measure(ctx context.Context, call func() error, result *Calibration) error {
-	if err := call(); err != nil { // warm up: the first call connects or starts the process
+func measure(ctx context.Context, call asyncCall, batch *connpool.Batch, result *Calibration) error {
+	if _, err := latencyOf(call, batch); err != nil { // warm up: the first call connects or starts the process
 		return err
 	}
 
 	var latencies []time.Duration
 	for start := time.Now(); len(latencies) == 0 || time.Since(start) < calibrationPhase; {
-		sent := time.Now()
-		if err := call(); err != nil {
+		latency, err := latencyOf(call, batch)
+		if err != nil {
 			return err
 		}
-		latencies = append(latencies, time.Since(sent))
+		latencies = append(latencies, latency)
 	}
-
 	slices.Sort(latencies)
-	result.P50, result.P99 = latencies[len(latencies)/2], latencies[len(latencies)*99/100]
-	var clients errgroup.Group
-	var done atomic.Int64
+	result.P50 = latencies[len(latencies)/2]
+	result.P99 = latencies[len(latencies)*99/100]
+
+	var err error
+	result.MaxRate, err = maxRateOf(ctx, call)
+	return err
+}
+
+func latencyOf(call asyncCall, batch *connpool.Batch) (latency time.Duration, err error) {
+	finished := make(chan error, 1)
+	sent := time.Now()
+
+	batch.Hold()
+	call(func(err error) {
+		latency = time.Since(sent)
+		finished <- err
+	})
+	batch.Flush()
+
+	err = <-finished
+	return latency, err
+}
+
+// maxRateOf runs a closed loop, and returns its requests per second.
+func maxRateOf(ctx context.Context, call asyncCall) (rate float64, err error) {
+	var completed atomic.Int64
+	finished := make(chan error, calibrationClients)
 	start := time.Now()
-	for range calibrationClients {
-		clients.Go(func() error {
-			for first := true; first || (time.Since(start) < calibrationPhase && ctx.Err() == nil); first = false {
-				if err := call(); err != nil {
-					return err
-				}
-				done.Add(1)
-			}
-			return nil
-		})
+
+	var again func(error)
+	again = func(err error) {
+		completed.Add(1)
+		if err != nil || time.Since(start) >= calibrationPhase || ctx.Err() != nil {
+			finished <- err
+			return
+		}
+		call(again)
 	}
 
-	err := clients.Wait()
-	result.MaxRate = float64(done.Load()) / time.Since(start).Seconds()
-	return err
+	for range calibrationClients {
+		call(again)
+	}
+	for range calibrationClients {
+		err = cmp.Or(err, <-finished)
+	}
+	return float64(completed.Load()) / time.Since(start).Seconds(), err
 }

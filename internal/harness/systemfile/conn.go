@@ -72,38 +72,6 @@ func (c *conn) prepare(ctx context.Context, op *loadgen.Op) (x exchange, err err
 	return o.request.prepare(s)
 }
 
-func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
-	x, err := c.prepare(ctx, op)
-	if err != nil {
-		return err
-	}
-
-	o := c.scope.operations[op.Kind]
-	err = c.With(ctx, op, func(to driver.Sender) error {
-		err := x.send(ctx, to)
-		if err == nil && !c.unchecked {
-			err = o.apply(&x, op)
-		}
-		for i, first := 0, x.sent.Verb(); err == nil && i < len(o.then); i++ {
-			if err = c.confirm(ctx, to, o.then[i], &x); err != nil {
-				op.Swapped = false
-				op.NoteLimit(err) // unconfirmed drops the cause
-				return unconfirmed(first, x.sent.Verb(), err)
-			}
-		}
-		return err
-	})
-	op.NoteLimit(err)
-	if err == nil && c.see != nil {
-		c.see(x.sent.String(), x.reply.String())
-	}
-	if err != nil && x.reply != nil {
-		err = driver.WithStatus(err, x.reply.Status)
-	}
-
-	return x.failure(err)
-}
-
 // Pipelines implements [product.Pipeliner] for RESP. It omits the follow-up ("then") requests, because waiting for
 // their replies would serialize the pipeline.
 func (c *conn) Pipelines(ctx context.Context, a, b []*loadgen.Op) {
@@ -154,33 +122,6 @@ func (c *conn) pipeline(ctx context.Context, to driver.Pipeliner, ops []*loadgen
 
 func needsEscape(r rune) bool {
 	return r > unicode.MaxASCII || (!unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_.:/", r))
-}
-
-// unconfirmed returns the error for a failed follow-up ("then") request. The error is never marked as refused, because
-// the first request has already succeeded.
-func unconfirmed(first, then string, err error) error {
-	if product.IsFatal(err) {
-		return product.Fatal(errors.New(err.Error()))
-	}
-	return fmt.Errorf("%s succeeded, but %s failed: %s", first, then, err.Error())
-}
-
-// confirm sends a follow-up ("then") request, and stores the new exchange in x.
-func (c *conn) confirm(ctx context.Context, to driver.Sender, r *request, x *exchange) error {
-	s := x.scope
-	s.reply = nil
-	if applies, err := r.applies(s); !applies {
-		return err
-	}
-	next, err := r.prepare(s)
-	if err != nil {
-		return err
-	}
-	*x = next
-	if err := x.send(ctx, to); err != nil || c.unchecked {
-		return err
-	}
-	return x.check()
 }
 
 // apply interprets the reply, and stores the result in op.

@@ -19,7 +19,7 @@ type Word struct {
 // Words renders the template as arguments. Only the template's own spaces and quotes delimit them.
 func (t *Template) Words(s Scope) ([]Word, error) {
 	var (
-		words []Word
+		words = make([]Word, 0, len(t.parts))
 		open  bool // the last word may continue
 		quote byte
 	)
