@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/hosts"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/internal/transportkind"
 )
 
 // ServeAgent serves the requests of a remote benchmark over standard input and output, until the connection closes or
@@ -124,10 +124,7 @@ func (o Options) openHosts(ctx context.Context) (*hosts.Hosts, HostsFound, error
 func networks(s Scenario) (all []string) {
 	arms, _ := scenario.Arms(s) // already validated
 	for _, arm := range arms {
-		network := "tcp"
-		if arm.Scenario.Transport == server.TransportQUIC {
-			network = "udp"
-		}
+		network := string(cmp.Or(transportkind.Named(arm.Scenario.Transport).Network, transportkind.OverTCP))
 		if !slices.Contains(all, network) {
 			all = append(all, network)
 		}

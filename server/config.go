@@ -113,7 +113,7 @@ type Config struct {
 
 	// Transport is the transport between nodes: tcp (plaintext), tls (mTLS), quic, or mem (within one process).
 	// Default: tcp.
-	Transport string `yaml:"transport" json:"transport" choice:"tcp,tls,quic,mem"`
+	Transport string `yaml:"transport" json:"transport" choice:"transport"`
 	// TLSDir is the directory with this node's certificate and key from raftmark certs. The node reloads the files when
 	// they change. Required with tls and quic.
 	TLSDir string `yaml:"tls_dir,omitempty" json:"tls_dir,omitempty"`

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage"
@@ -51,7 +52,7 @@ func TestValidationErrorReportsFieldValueAndLimit(t *testing.T) {
 		{"disk stall limit below one tick", func(c *Config) { c.DiskStallMax = StallLimit(time.Millisecond) },
 			[]string{"disk_stall_max: 1ms, want at least tick_interval 5ms, or off"}},
 		{"unknown transport", func(c *Config) { c.Transport = "pigeon" },
-			[]string{`transport: "pigeon", want one of tcp, tls, quic, mem`}},
+			[]string{`transport: "pigeon", want one of ` + strings.Join(transportkind.All(), ", ")}},
 		{"mem transport without PeerTransport", func(c *Config) { c.Transport = TransportMem },
 			[]string{"transport: mem works within one process only"}},
 		{"no certificates", func(c *Config) { c.Transport = TransportQUIC },
@@ -82,7 +83,7 @@ func TestValidationErrorReportsFieldValueAndLimit(t *testing.T) {
 		{"messages longer than a frame", func(c *Config) { c.Raft.MessageBytesMax = 32 << 20 },
 			[]string{"raft.message_bytes_max: 33554432, want at most 8388608"}},
 		{"TCP-only option", func(c *Config) { c.Transport, c.TLSDir, c.Congestion = TransportQUIC, "d", "cubic" },
-			[]string{`congestion: "cubic", want none unless transport is tcp or tls`}},
+			[]string{`congestion: "cubic", want none unless transport is ` + transportkind.Congestion.Transports().Or()}},
 		{"QUIC-only options", func(c *Config) { c.AppendStreams, c.HeartbeatDatagrams = 2, true },
 			[]string{"append_streams: 2, want 1 unless transport is quic", "heartbeat_datagrams: true"}},
 		{"dead peer timeout too long", func(c *Config) { c.DeadPeerTimeout = time.Hour },

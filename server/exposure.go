@@ -3,6 +3,7 @@ package server
 import (
 	"fmt"
 
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/transport"
 )
 
@@ -11,7 +12,7 @@ import (
 func (c Config) exposures() []string {
 	var all []string
 	outside := func(address string) bool { return address != "" && transport.CheckLoopback(address) != nil }
-	if c.Transport == TransportTCP {
+	if transportkind.Named(c.Transport).Plaintext() {
 		if outside(c.PeerListen) {
 			all = append(all, fmt.Sprintf("peer port %s: plaintext, any process can impersonate a node", c.PeerListen))
 		}
@@ -40,7 +41,7 @@ func (n *Node) warnOfExposures() {
 
 // checkPlaintext returns an error if this configuration forbids a plaintext connection to address.
 func (c Config) checkPlaintext(address string) error {
-	if c.Transport != TransportTCP || c.Insecure {
+	if !transportkind.Named(c.Transport).Plaintext() || c.Insecure {
 		return nil
 	}
 	return transport.CheckLoopback(address)

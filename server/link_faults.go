@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/internal/valid"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
@@ -15,10 +16,10 @@ type LinkFaultsRequest struct {
 
 // linkLevel returns the level at which link faults apply to a transport, or "" if it does not support them.
 func linkLevel(transport string) linkfaults.Level {
-	switch transport {
-	case TransportTCP, TransportTLS:
+	switch transportkind.Named(transport).Network {
+	case transportkind.OverTCP:
 		return linkfaults.ConnectionLevel
-	case TransportQUIC:
+	case transportkind.OverUDP:
 		return linkfaults.DatagramLevel
 	default:
 		return ""

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
@@ -134,7 +135,7 @@ func (c Config) checkPeers(errs *valid.Errors) {
 }
 
 func (c Config) checkListen(errs *valid.Errors) {
-	encrypted := c.Transport == TransportTLS || c.Transport == TransportQUIC
+	encrypted := transportkind.Named(c.Transport).Encrypted
 	for _, l := range []struct {
 		field, address string
 		anywhere       bool
@@ -153,7 +154,7 @@ func (c Config) checkListen(errs *valid.Errors) {
 }
 
 func (c Config) checkParts(errs *valid.Errors) {
-	valid.OneOf(errs, "transport", c.Transport, TransportTCP, TransportTLS, TransportQUIC, TransportMem)
+	valid.OneOf(errs, "transport", c.Transport, transportkind.All()...)
 	valid.OneOf(errs, "log_storage", c.LogStorage, StoragePebble, StorageSegments, StorageMem)
 	if c.OpenMachine != nil {
 		c.checkOwnMachine(errs)
@@ -163,12 +164,9 @@ func (c Config) checkParts(errs *valid.Errors) {
 
 	valid.OneOf(errs, "sync", c.Sync, storage.SyncFsync, storage.SyncNone)
 	valid.OneOf(errs, "reads", c.Reads, ReadsIndex, ReadsLog, ReadsLease)
-	switch c.Transport {
-	case TransportTLS, TransportQUIC:
-		errs.Check(c.TLSDir != "", "tls_dir: empty, want a certificate directory when transport is %s", c.Transport)
-	case TransportMem:
-		errs.Check(c.PeerTransport != nil, "transport: mem works within one process only")
-	}
+	errs.Check(c.TLSDir != "" || !transportkind.Named(c.Transport).Encrypted,
+		"tls_dir: empty, want a certificate directory when transport is %s", c.Transport)
+	errs.Check(c.PeerTransport != nil || c.Transport != TransportMem, "transport: mem works within one process only")
 
 	errs.Check(c.LogStorage != StorageMem || c.Machine != MachinePebble,
 		"machine: pebble needs a durable log, want mem or null with log_storage mem")
@@ -176,23 +174,28 @@ func (c Config) checkParts(errs *valid.Errors) {
 
 // checkTransport rejects settings that the selected transport does not support, instead of ignoring them.
 func (c Config) checkTransport(errs *valid.Errors) {
-	overTCP := c.Transport == TransportTCP || c.Transport == TransportTLS
-	errs.Check(c.Congestion == "" || overTCP,
-		"congestion: %q, want none unless transport is tcp or tls: quic has its own", c.Congestion)
+	kind := transportkind.Named(c.Transport)
+	errs.Check(c.Congestion == "" || kind.Supports(transportkind.Congestion),
+		"congestion: %q, want none unless transport is %s: quic has its own",
+		c.Congestion, transportkind.Congestion.Transports().Or())
 	if c.PeerListener != nil {
 		_, bound := c.PeerListener.(*net.TCPListener)
-		errs.Check(bound && overTCP, "peer_listen: a %T with transport %s, want a *net.TCPListener with tcp or tls",
-			c.PeerListener, c.Transport)
+		errs.Check(bound && kind.Network == transportkind.OverTCP,
+			"peer_listen: a %T with transport %s, want a *net.TCPListener with %s",
+			c.PeerListener, c.Transport, transportkind.OverTCP.Transports().Or())
 		errs.Check(c.Congestion == "", "congestion: %q, want none with PeerListener, which has its own", c.Congestion)
 	}
 
 	errs.Check(c.AppendStreams == 0 || (c.AppendStreams >= 1 && c.AppendStreams <= transport.AppendStreamsMax),
 		"append_streams: %d, want 1 to %d", c.AppendStreams, transport.AppendStreamsMax)
-	errs.Check(c.AppendStreams <= 1 || c.Transport == TransportQUIC,
-		"append_streams: %d, want 1 unless transport is quic", c.AppendStreams)
-	errs.Check(!c.HeartbeatDatagrams || c.Transport == TransportQUIC,
-		"heartbeat_datagrams: true, want false unless transport is quic")
-	errs.Check(!c.FEC || c.Transport == TransportQUIC, "quic_fec: true, want false unless transport is quic")
+
+	checkSupport := func(setting transportkind.Setting, used bool, value, unused any) {
+		errs.Check(!used || kind.Supports(setting),
+			"%s: %v, want %v unless transport is %s", setting, value, unused, setting.Transports().Or())
+	}
+	checkSupport(transportkind.AppendStreams, c.AppendStreams > 1, c.AppendStreams, 1)
+	checkSupport(transportkind.HeartbeatDatagrams, c.HeartbeatDatagrams, c.HeartbeatDatagrams, false)
+	checkSupport(transportkind.FEC, c.FEC, c.FEC, false)
 
 	if c.Transport != TransportMem {
 		errs.Check(c.DeadPeerTimeout >= transport.DeadPeerTimeoutMin && c.DeadPeerTimeout <= transport.DeadPeerTimeoutLimit,

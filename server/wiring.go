@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/hookfs"
 	"github.com/raftmark/raftmark/internal/node/datafiles"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/kv"
 	statemachine "github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/raft"
@@ -297,7 +298,7 @@ func (p *parts) admit(by transport.Greeting) error {
 
 // openIdentity loads the certificates, if the transport needs them.
 func (p *parts) openIdentity(c Config) error {
-	if c.Transport != TransportTLS && c.Transport != TransportQUIC {
+	if !transportkind.Named(c.Transport).Encrypted {
 		return nil
 	}
 	id, err := identity.Open(identity.Options{Files: identity.FilesIn(c.TLSDir, c.Node), Logger: c.Logger})
@@ -346,9 +347,9 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 	}
 
 	switch c.Transport {
-	case TransportTCP, TransportTLS:
+	case transportkind.TCP, transportkind.TLS:
 		t, err = tcp.New(o)
-	case TransportQUIC:
+	case transportkind.QUIC:
 		t, err = quic.New(o)
 	default:
 		err = fmt.Errorf("%q is not known", c.Transport)

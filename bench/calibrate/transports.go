@@ -21,7 +21,7 @@ const TransportEachMax = 300 * time.Millisecond
 
 // Transport describes a peer transport whose round trips are measured.
 type Transport struct {
-	// Name is tcp, tls or quic. Required.
+	// Name is any value of server.Config.Transport but mem. Required.
 	Name string
 	// PayloadBytes is the length of the entry in each append.
 	PayloadBytes int

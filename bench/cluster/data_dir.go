@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 )
@@ -151,6 +152,5 @@ func (o Options) joinConfig(id raft.NodeID, peers map[raft.NodeID]server.Peer) s
 
 // encrypted reports whether the nodes need certificates.
 func (o Options) encrypted() bool {
-	transport := o.config().Transport
-	return transport == server.TransportTLS || transport == server.TransportQUIC
+	return transportkind.Named(o.config().Transport).Encrypted
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/loopback"
 	"github.com/raftmark/raftmark/internal/settings"
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server"
@@ -32,7 +33,7 @@ type InprocOptions struct {
 	Dir string
 	// Config holds the settings of each node, as in Options.Config. It may also select the in-memory transport, "mem".
 	Config server.Config
-	// Transport is tcp, tls, quic (over loopback sockets) or mem; LogStorage is pebble or mem; Machine is
+	// Transport is as in [server.Config], on loopback; LogStorage is pebble or mem; Machine is
 	// pebble, mem or null.
 	Transport, LogStorage, Machine string
 	// Sync is the durability class of the log if LogStorage is pebble.
@@ -120,9 +121,9 @@ func (o InprocOptions) configs(ports *loopback.Ports) ([]server.Config, error) {
 	common := o.Config
 	settings.Pass(&common, o)
 	common.EnableFaults = common.EnableFaults || len(common.LinkFaults)+len(common.DiskFaults) > 0
-	tlsDir := filepath.Join(o.Dir, "tls")
-	if common.Transport == server.TransportTLS || common.Transport == server.TransportQUIC {
-		if err := WriteCertificates(tlsDir, server.DefaultCluster, o.Nodes); err != nil {
+	if transportkind.Named(common.Transport).Encrypted {
+		common.TLSDir = filepath.Join(o.Dir, "tls")
+		if err := WriteCertificates(common.TLSDir, server.DefaultCluster, o.Nodes); err != nil {
 			return nil, err
 		}
 	}
@@ -132,13 +133,11 @@ func (o InprocOptions) configs(ports *loopback.Ports) ([]server.Config, error) {
 	for id := raft.NodeID(1); id <= raft.NodeID(o.Nodes); id++ {
 		config := common
 		config.Node, config.DataDir, config.Peers = id, filepath.Join(o.Dir, fmt.Sprintf("node-%d", id)), peers
-		switch config.Transport {
-		case server.TransportMem:
-			if config.PeerTransport, err = memTransport(network, id, peers); err != nil {
+		if config.Transport == server.TransportMem {
+			config.PeerTransport, err = memTransport(network, id, peers)
+			if err != nil {
 				return nil, err
 			}
-		case server.TransportTLS, server.TransportQUIC:
-			config.TLSDir = tlsDir
 		}
 		configs = append(configs, config)
 	}

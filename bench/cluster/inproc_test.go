@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -26,9 +27,7 @@ func TestInprocRejectsCustomClusterName(t *testing.T) {
 }
 
 func TestInprocCommitsOnEveryTransport(t *testing.T) {
-	for _, transport := range []string{
-		server.TransportMem, server.TransportTCP, server.TransportTLS, server.TransportQUIC,
-	} {
+	for _, transport := range transportkind.All() {
 		t.Run(transport, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()

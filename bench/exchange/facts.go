@@ -4,6 +4,7 @@ import (
 	"net"
 
 	"github.com/raftmark/raftmark/bench/internal/nodesettings"
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -45,7 +46,7 @@ func (e *end) facts() *Facts {
 	f := &Facts{Sockets: sockets(), Runtime: server.RuntimeOf(e.transport)}
 	if udp := f.Runtime.UDP; udp != nil {
 		f.Offload = nodesettings.Offloads(udp)
-	} else if e.config.Transport != server.TransportQUIC {
+	} else if transportkind.Named(e.config.Transport).Network == transportkind.OverTCP {
 		f.Offload = tcpOffload
 	}
 	if h := e.transport.Metrics().Handshakes; h != nil {

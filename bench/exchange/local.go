@@ -10,6 +10,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/raftmark/raftmark/bench/cluster"
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/transport/faults"
@@ -19,7 +20,7 @@ import (
 type LocalOptions struct {
 	// Dir is the directory for the certificates; it must exist. Required for tls and quic.
 	Dir string
-	// Transport is tcp, tls or quic. Required.
+	// Transport is any value of server.Config.Transport but mem. Required.
 	Transport string
 	// Links are the fault rules that each endpoint applies to outgoing traffic. Default none.
 	Links []faults.Rule
@@ -39,7 +40,7 @@ type RoundTrips struct {
 // them. Round trips between two processes, as with [Start], are slower because of cross-process wake-ups.
 func MeasureLocal(ctx context.Context, o LocalOptions) (trips RoundTrips, err error) {
 	faulty := Options{Executable: "none", Dir: o.Dir, Transport: o.Transport}.Validate()
-	if o.Transport == server.TransportTCP && o.Dir == "" {
+	if transportkind.Named(o.Transport).Plaintext() && o.Dir == "" {
 		faulty = nil
 	}
 	if o.SizeBytes < 0 || o.Warmup < 0 || o.Duration <= 0 {
@@ -51,7 +52,7 @@ func MeasureLocal(ctx context.Context, o LocalOptions) (trips RoundTrips, err er
 	}
 
 	open := openCommand{Config: server.Config{Transport: o.Transport}}
-	if o.Transport != server.TransportTCP {
+	if transportkind.Named(o.Transport).Encrypted {
 		open.Config.TLSDir = filepath.Join(o.Dir, "tls")
 		if err := cluster.WriteCertificates(open.Config.TLSDir, clusterName, int(echoNode)); err != nil {
 			return trips, err

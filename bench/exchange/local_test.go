@@ -6,11 +6,12 @@ import (
 
 	"github.com/raftmark/raftmark/bench/exchange"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/transport/faults"
 )
 
 func TestLocalRoundTripsOfEachTransport(t *testing.T) {
-	for _, transport := range []string{"tcp", "tls", "quic"} {
+	for _, transport := range transportkind.Networked() {
 		poll.Longer(t, "six round trips per lane over "+transport, 50*ms, func(duration time.Duration) bool {
 			roundTrips, err := exchange.MeasureLocal(t.Context(), exchange.LocalOptions{
 				Dir: t.TempDir(), Transport: transport, SizeBytes: 128, Warmup: 5 * ms, Duration: duration,

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/settings"
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/transport"
@@ -27,7 +28,7 @@ type Options struct {
 	// Config holds the transport settings. server.Config rejects those that the transport does not support. The legacy
 	// fields below take precedence. Default none.
 	Config *server.Config
-	// Transport is tcp, tls or quic. Required.
+	// Transport is any value of server.Config.Transport but mem. Required.
 	Transport string
 	// Congestion, AppendStreams and HeartbeatDatagrams are passed to server.Config.
 	Congestion         string
@@ -40,11 +41,8 @@ func (o Options) Validate() error {
 	var errs valid.Errors
 	errs.Check(o.Executable != "", `Executable = "": want the program`)
 	errs.Check(o.Dir != "", `Dir = "": want a directory`)
-	switch o.config().Transport {
-	case server.TransportTCP, server.TransportTLS, server.TransportQUIC:
-	default:
-		errs = append(errs, fmt.Errorf("Transport = %q: want tcp, tls or quic", o.config().Transport))
-	}
+	name := o.config().Transport
+	errs.Check(transportkind.Named(name).Networked(), "Transport = %q: want %s", name, transportkind.Networked().Or())
 	return errs.Err()
 }
 
@@ -109,7 +107,7 @@ func Start(ctx context.Context, o Options) (*Pair, error) {
 	}
 
 	open := openCommand{Config: o.config()}
-	if open.Config.Transport != server.TransportTCP {
+	if transportkind.Named(open.Config.Transport).Encrypted {
 		open.Config.TLSDir = filepath.Join(o.Dir, "tls")
 		if err := cluster.WriteCertificates(open.Config.TLSDir, clusterName, int(freshNode)); err != nil {
 			return nil, err

@@ -10,9 +10,9 @@ import (
 	"github.com/raftmark/raftmark/bench/calibrate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/table"
-	"github.com/raftmark/raftmark/server"
 )
 
 func newCalibrateCommand() *cobra.Command {
@@ -29,7 +29,7 @@ detect a disk or hypervisor that ignores flushes but is as slow as a real disk.`
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			opts := calibrate.Options{Dir: dir, Each: each}
-			for _, name := range []string{server.TransportTCP, server.TransportTLS, server.TransportQUIC} {
+			for _, name := range transportkind.Networked() {
 				opts.Transports = append(opts.Transports,
 					calibrate.Transport{Name: name, PayloadBytes: calibratedPayload})
 			}

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
 	"github.com/raftmark/raftmark/internal/settings"
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/server"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
@@ -47,14 +48,23 @@ func dropInapplicable(c *server.Config, given server.Config) {
 		c.Lease = given.Lease
 	}
 
-	level := linkfaults.ConnectionLevel
-	if c.Transport == server.TransportQUIC {
+	kind := transportkind.Named(cmp.Or(c.Transport, server.TransportTCP))
+	if !kind.Supports(transportkind.Congestion) {
 		c.Congestion = given.Congestion
-		level = linkfaults.DatagramLevel
-	} else {
+	}
+	if !kind.Supports(transportkind.AppendStreams) {
 		c.AppendStreams = given.AppendStreams
+	}
+	if !kind.Supports(transportkind.HeartbeatDatagrams) {
 		c.HeartbeatDatagrams = given.HeartbeatDatagrams
+	}
+	if !kind.Supports(transportkind.FEC) {
 		c.FEC = given.FEC
+	}
+
+	level := linkfaults.ConnectionLevel
+	if kind.Network == transportkind.OverUDP {
+		level = linkfaults.DatagramLevel
 	}
 
 	if !c.EnableFaults {

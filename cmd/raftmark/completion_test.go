@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/internal/transportkind"
 )
 
 // TestCompletions requests completions in the same way as the shell completion scripts.
@@ -21,7 +22,7 @@ func TestCompletions(t *testing.T) {
 		{"bench ", "elections quick standard", false},
 		{"list ", "all axes faults keys metrics networks scenarios scripts storages systems transports", true},
 		{"bench --axis tra", "tracing= transport=", true},
-		{"node --transport ", "tcp tls quic", true},
+		{"node --transport ", strings.Join(transportkind.Networked(), " "), true},
 		{"node --reads ", "index log lease", true},
 		{"node --log-storage ", "pebble segments mem", true},
 		{"node --state-machine ", "pebble mem null", true},

@@ -21,6 +21,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/internal/view/format"
 )
 
@@ -175,10 +176,7 @@ func listTopics() ([]topic, error) {
 			{"raftmark", "the built-in Raft implementation"},
 			{"floor", "the baseline: a replicated log without Raft (closed loop only)"},
 		}},
-		{"transports", "transports", [][]string{
-			{"tcp", "plain TCP"}, {"tls", "TLS 1.3 over TCP"}, {"quic", "QUIC, always with TLS 1.3"},
-			{"mem", "in-memory transport (placement inproc only)"},
-		}},
+		{"transports", "transports", transportRows()},
 		{"storages", "storages", [][]string{
 			{"pebble", "Raft log or state machine on Pebble"},
 			{"segments", "Raft log in append-only segment files"},
@@ -190,6 +188,14 @@ func listTopics() ([]topic, error) {
 		{"metrics", "metrics (bench --threshold, compare --max-regression)", metricRows()},
 		{listScripts, "protocol scripts (raftmark trace NAME)", scripts},
 	}, nil
+}
+
+// transportRows returns the transports and their descriptions.
+func transportRows() (rows [][]string) {
+	for _, name := range transportkind.All() {
+		rows = append(rows, []string{name, transportkind.Named(name).Description})
+	}
+	return rows
 }
 
 // metricRows returns the metrics of stored results.

@@ -18,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/logqueue"
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 )
@@ -78,9 +79,10 @@ If the node refuses to start, look up the message in docs/reference/startup.md.`
 	flags.StringVar(&c.DataDir, "data-dir", "", "data directory (default raftmark-data/node-ID)")
 	flags.BoolVar(&c.AdoptCopiedFolder, "adopt-copied-dir", false,
 		"accept a copied or moved data directory; safe only if the original is never used again")
-	flags.StringVar(&c.Transport, "transport", server.TransportTCP, transportHelp)
+	flags.StringVar(&c.Transport, "transport", server.TransportTCP, transportHelp())
 	addInsecureFlag(cmd, &c.Insecure)
-	flags.StringVar(&c.TLSDir, "tls-dir", "", "certificate directory, for tls and quic (see raftmark certs)")
+	flags.StringVar(&c.TLSDir, "tls-dir", "",
+		"certificate directory, for "+transportkind.Encrypted().And()+" (see raftmark certs)")
 	flags.StringVar(&c.LogStorage, "log-storage", server.StoragePebble, logStorageHelp)
 	flags.StringVar(&c.Machine, "state-machine", "", machineHelp)
 	addTimeFlags(cmd, &c.Heartbeat, &c.ElectionMin, &c.ElectionMax)
@@ -98,10 +100,20 @@ If the node refuses to start, look up the message in docs/reference/startup.md.`
 
 // Help texts of flags that the "node" and "cluster up" commands share.
 const (
-	transportHelp  = "transport between nodes: tcp (plaintext), tls (mTLS) or quic"
 	logStorageHelp = "Raft log storage: pebble, segments, or mem (not durable)"
 	machineHelp    = "state machine: pebble, mem or null (default pebble, or mem with --log-storage mem)"
 )
+
+// transportHelp returns the help text of --transport, from which the flag also takes its choices.
+func transportHelp() string {
+	names := transportkind.Networked()
+	for i, name := range names {
+		if remark := transportkind.Named(name).Remark; remark != "" {
+			names[i] += " (" + remark + ")"
+		}
+	}
+	return "transport between nodes: " + names.Or()
+}
 
 // addInsecureFlag adds --insecure, which allows plaintext ports on non-loopback addresses.
 func addInsecureFlag(cmd *cobra.Command, insecure *bool) {

@@ -7,6 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/transportkind"
 )
 
 // Impairs reports whether a setting or an axis injects delay, loss or pauses for the whole run.
@@ -35,21 +36,22 @@ func Conditions(arms []string) map[string]string {
 	return conditions
 }
 
-// ModeledLoss reports whether TCP's packet loss was modeled in any arm, and whether another arm had QUIC's real loss.
+// ModeledLoss reports whether TCP's packet loss was modeled in any arm, and whether another arm lost real datagrams.
 // Such mixed arms are not comparable.
 func ModeledLoss(arms ...result.Arm) (modeled, mixed bool) {
-	quic := false
+	dropped := false
 	for i := range arms {
 		config := arms[i].Config
 		link, _ := config["link"].(map[string]any)
 		if loss, _ := link["loss"].(float64); loss > 0 {
-			transport := config["transport"]
+			transport, _ := config["transport"].(string)
+			network := transportkind.Named(transport).Network
 			lab := config["placement"] == "netns" || config["placement"] == "testbed"
-			quic = quic || transport == "quic"
-			modeled = modeled || (!lab && (transport == "tcp" || transport == "tls"))
+			dropped = dropped || network == transportkind.OverUDP
+			modeled = modeled || (!lab && network == transportkind.OverTCP)
 		}
 	}
-	return modeled, modeled && quic
+	return modeled, modeled && dropped
 }
 
 // DecisiveMetrics returns the metrics that an experiment with a budget must decide. p99 is not among them, because it

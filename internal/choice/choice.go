@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/raftmark/raftmark/internal/transportkind"
 )
 
 // Match returns the name that equals text in any letter case, or else text. An exact match takes precedence.
@@ -21,6 +23,7 @@ func Match[T ~string](text T, names ...T) T {
 //
 //	choice:"EIO,ENOSPC"  these values are choices; any other value is left unchanged, so an error shows it as typed
 //	choice:"lower"       the valid values are not listed, but all are lower-case names
+//	choice:"transport"   the values are the names in package transportkind
 func Normalize(v any) { normalize(reflect.ValueOf(v), "") }
 
 func normalize(v reflect.Value, tag string) {
@@ -59,13 +62,17 @@ func normalize(v reflect.Value, tag string) {
 var plainName = regexp.MustCompile(`^[\w-]{1,15}$`)
 
 func canonical(text, tag string) string {
-	if tag == "lower" {
+	switch tag {
+	case "lower":
 		if !plainName.MatchString(text) {
 			return text
 		}
 		return strings.ToLower(text)
+	case "transport":
+		return Match(text, transportkind.All()...)
+	default:
+		return Match(text, strings.Split(tag, ",")...)
 	}
-	return Match(text, strings.Split(tag, ",")...)
 }
 
 // Spelling returns the canonical spelling of text whose destination is not known to be a choice, such as the value of

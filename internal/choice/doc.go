@@ -2,7 +2,7 @@
 // happens where input is read, so validation, arm names and stored results see only one spelling.
 //
 //	type Config struct {
-//		Transport string `yaml:"transport" choice:"tcp,quic"`
+//		Sync string `yaml:"sync" choice:"fsync,none"`
 //	}
 //	choice.Normalize(&config)            // textfile.Unmarshal and settings.Set do this
 //	name = choice.Match(name, builtin...) // for a name that is not in a struct

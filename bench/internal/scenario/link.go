@@ -3,13 +3,12 @@ package scenario
 import (
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 
 	"github.com/goccy/go-yaml/ast"
 
 	"github.com/raftmark/raftmark/internal/quantity"
-	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/transport"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
@@ -123,25 +122,28 @@ type Tuning struct {
 var congestionName = regexp.MustCompile(`^[a-z0-9_-]{1,15}$`)
 
 func (s Scenario) validateTransport(f *fieldErrors) {
-	transports := []string{server.TransportTCP, server.TransportTLS, server.TransportQUIC}
+	transports := transportkind.Networked()
 	if s.Placement == PlacementInproc {
-		transports = append(transports, server.TransportMem)
+		transports = transportkind.All()
 	}
 
 	f.oneOf("transport", s.Transport, transports...)
-	overTCP := slices.Contains([]string{server.TransportTCP, server.TransportTLS}, s.Transport)
+	kind := transportkind.Named(s.Transport)
 	t := s.Tuning
 	f.need(t == Tuning{} || PlacementOf(s).processes, "placement", quoted(s.Placement),
 		"%s with congestion, append_streams, heartbeat_datagrams or quic_fec", PlacementProcess)
 	f.need(t.Congestion == "" || congestionName.MatchString(t.Congestion), "congestion", quoted(t.Congestion),
 		"1 to 15 of a-z, 0-9, '-' and '_'")
-	f.need(t.Congestion == "" || overTCP, "congestion", quoted(t.Congestion),
+	f.need(t.Congestion == "" || kind.Supports(transportkind.Congestion), "congestion", quoted(t.Congestion),
 		"left out with transport %s, which has its own congestion control", s.Transport)
 	f.need(t.AppendStreams >= 0 && t.AppendStreams <= transport.AppendStreamsMax, "append_streams", t.AppendStreams,
 		"1 to %d", transport.AppendStreamsMax)
-	f.need(t.AppendStreams <= 1 || s.Transport == server.TransportQUIC, "append_streams", t.AppendStreams,
-		"1 unless transport is quic")
-	f.need(!t.HeartbeatDatagrams || s.Transport == server.TransportQUIC, "heartbeat_datagrams", t.HeartbeatDatagrams,
-		"false unless transport is quic")
-	f.need(!t.FEC || s.Transport == server.TransportQUIC, "quic_fec", t.FEC, "false unless transport is quic")
+
+	needSupport := func(setting transportkind.Setting, used bool, value, unused any) {
+		f.need(!used || kind.Supports(setting), string(setting), value,
+			"%v unless transport is %s", unused, setting.Transports().Or())
+	}
+	needSupport(transportkind.AppendStreams, t.AppendStreams > 1, t.AppendStreams, 1)
+	needSupport(transportkind.HeartbeatDatagrams, t.HeartbeatDatagrams, t.HeartbeatDatagrams, false)
+	needSupport(transportkind.FEC, t.FEC, t.FEC, false)
 }

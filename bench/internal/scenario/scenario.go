@@ -38,7 +38,7 @@ type Scenario struct {
 	Nodes         int    `yaml:"nodes"`
 	Program       string `yaml:"program,omitempty"`
 	Leader        int    `yaml:"leader,omitempty"`
-	Transport     string `yaml:"transport" choice:"tcp,tls,quic,mem"`
+	Transport     string `yaml:"transport" choice:"transport"`
 	Tuning        `yaml:",inline"`
 	Log           string              `yaml:"log" choice:"pebble,segments,mem"`
 	Sync          string              `yaml:"sync" choice:"fsync,none"`

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/choice"
-	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/internal/transportkind"
 )
 
 // stackAxis sets a transport together with the settings that matter on a lossy link. "tls/cubic/rto=10ms" selects TLS
@@ -15,21 +15,25 @@ type stackAxis struct{ scenario *Scenario }
 // UnmarshalText sets the transport and replaces its tuning.
 func (a stackAxis) UnmarshalText(text []byte) error {
 	transport, rest, _ := strings.Cut(string(text), "/")
-	transport, rest = choice.Match(transport, server.TransportQUIC), strings.ToLower(rest)
+	transport = choice.Match(transport, transportkind.All()...)
+	rest = strings.ToLower(rest)
+	kind := transportkind.Named(transport)
+	overUDP := kind.Network == transportkind.OverUDP // an unknown name is left to validation
+
 	tuning, retransmit := Tuning{}, Duration(0)
 	for part := range strings.SplitSeq(rest, "/") {
 		least, isTimeout := strings.CutPrefix(part, "rto=")
 		switch {
 		case part == "" && rest == "":
-		case isTimeout && transport != server.TransportQUIC:
+		case isTimeout && !overUDP:
 			if err := retransmit.UnmarshalText([]byte(least)); err != nil {
 				return err
 			}
-		case part == "datagrams" && transport == server.TransportQUIC:
+		case part == "datagrams" && kind.Supports(transportkind.HeartbeatDatagrams):
 			tuning.HeartbeatDatagrams = true
-		case part == "fec" && transport == server.TransportQUIC:
+		case part == "fec" && kind.Supports(transportkind.FEC):
 			tuning.FEC = true
-		case transport != server.TransportQUIC && part != "datagrams" && part != "fec" && tuning.Congestion == "" &&
+		case !overUDP && part != "datagrams" && part != "fec" && tuning.Congestion == "" &&
 			congestionName.MatchString(part):
 			tuning.Congestion = part
 		default:

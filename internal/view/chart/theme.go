@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"image/color"
 	"math"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -13,6 +14,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/internal/view/chart/svg"
 )
 
@@ -93,14 +95,13 @@ func SeriesTint(i int) Tint {
 // ArmTint returns the color of the i-th experiment arm. If the label names a transport, it returns that transport's
 // fixed color.
 func ArmTint(i int, label string) Tint {
-	for word := range strings.FieldsFuncSeq(strings.ToLower(label), func(r rune) bool { return !unicode.IsLetter(r) }) {
-		switch word {
-		case "tcp":
-			return Blue
-		case "quic":
-			return Vermilion
-		case "tls":
-			return Green
+	transports := transportkind.Networked()
+	tints := [...]Tint{Blue, Green, Vermilion, Purple, Orange, Sky} // in the order of transports
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+
+	for word := range strings.FieldsFuncSeq(strings.ToLower(label), isSeparator) {
+		if at := slices.Index(transports, word); at >= 0 {
+			return tints[at%len(tints)]
 		}
 	}
 	return SeriesTint(i)

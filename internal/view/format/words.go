@@ -7,16 +7,19 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/raftmark/raftmark/internal/transportkind"
 )
 
 // word matches one word. File names, paths, key=value pairs and a setting "transport: tls" count as single words.
 var word = regexp.MustCompile(`(?:transport: )?[\pL\d][\pL\d_./=-]*`)
 
-// Words converts the transport names in text to upper case.
+// Words replaces the transport names in text with their labels, such as "TCP".
 func Words(text string) string {
 	return word.ReplaceAllStringFunc(text, func(found string) string {
-		if name := strings.TrimRight(found, "./-"); name == "tcp" || name == "tls" || name == "quic" {
-			return strings.ToUpper(found)
+		name := strings.TrimRight(found, "./-")
+		if label := transportkind.Named(name).Label; label != "" {
+			return label + found[len(name):]
 		}
 		return found
 	})
