@@ -3,6 +3,7 @@ package result
 import (
 	"slices"
 
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -56,25 +57,14 @@ func (s *Steady) whole() *Steady {
 
 	whole := *s
 	whole.Whole = nil
-	whole.ResponseUs = s.Whole.ResponseUs
-	whole.ReadResponseUs = s.Whole.ReadResponseUs
-	whole.WriteResponseUs = s.Whole.WriteResponseUs
-	whole.ServiceUs = s.Whole.ServiceUs
-	whole.CommitUs = s.Whole.CommitUs
-	whole.TailMeanUs = s.Whole.TailMeanUs
-	whole.SlowestOf100Us = s.Whole.SlowestOf100Us
+	metric.CopyLatencies(&whole, s.Whole)
 	return &whole
 }
 
 func (r SteadyRun) whole() SteadyRun {
 	if w := r.Whole; w != nil {
 		r.Whole = nil
-		r.ResponseUs = w.ResponseUs
-		r.ReadResponseUs = w.ReadResponseUs
-		r.WriteResponseUs = w.WriteResponseUs
-		r.CommitUs = w.CommitUs
-		r.TailMeanUs = w.TailMeanUs
-		r.SlowestOf100Us = w.SlowestOf100Us
+		metric.CopyLatencies(&r, w)
 	}
 	return r
 }

@@ -126,8 +126,7 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 		}
 
 		m.Final = r.Summary.Sequential != nil && slices.Contains(r.Summary.Sequential.Final, arm.Name)
-		tail := m.Name == TailMean || m.Name == metric.SlowestOf100 || m.Name == ResponseP99 ||
-			m.Definition().PartOf == ResponseP99
+		tail := m.Definition().Tail
 		if tail && m.At == "" && arm.Steady != nil {
 			m.Stalls = arm.Steady.Stalls
 		}

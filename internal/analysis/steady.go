@@ -29,18 +29,15 @@ const keptUpMin = 0.99
 // SteadyRuns returns the steady phase of each run. An arm with a single run stores only its total.
 func SteadyRuns(arm *result.Arm) []result.SteadyRun {
 	if s := arm.Steady; s != nil && len(arm.SteadyRuns) == 0 {
-		return []result.SteadyRun{{
-			AchievedPerS:    s.AchievedPerS,
-			ResponseUs:      s.ResponseUs,
-			Inflated:        s.Inflated,
-			TailMeanUs:      s.TailMeanUs,
-			ReadResponseUs:  s.ReadResponseUs,
-			WriteResponseUs: s.WriteResponseUs,
-			CommittedPerS:   s.CommittedPerS,
-			SlowestOf100Us:  s.SlowestOf100Us,
-			Stalls:          s.Stalls,
-			Disturbed:       s.Disturbed,
-		}}
+		run := result.SteadyRun{
+			AchievedPerS:  s.AchievedPerS,
+			Inflated:      s.Inflated,
+			CommittedPerS: s.CommittedPerS,
+			Stalls:        s.Stalls,
+			Disturbed:     s.Disturbed,
+		}
+		metric.CopyLatencies(&run, s)
+		return []result.SteadyRun{run}
 	}
 
 	return arm.SteadyRuns
@@ -103,8 +100,9 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 
 		if finding.Inflates(run.Inflated, "p99") && !overloaded { // an inflated p99 is only an upper bound
 			run.ResponseUs.P99 = nil
-			run.TailMeanUs = 0
-			run.SlowestOf100Us = 0
+			for _, f := range metric.ScalarLatencies() {
+				f.Set(&run, 0)
+			}
 		}
 		if run.Inflated == "p50" && !overloaded {
 			run.ResponseUs.P50 = nil
@@ -117,22 +115,36 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 		ms.addParts(&run, overloaded, censored)
 
 		if arm.Steady.StallUs > 0 { // older results are compared without these
-			ms.add(metric.SlowestOf100, "", run.SlowestOf100Us).LowerBound = overloaded
+			ms.addScalarLatencies(&run, overloaded)
 			ms.addQuantile(metric.ResponseP90, run.ResponseUs.P90, &run, overloaded, censored)
 			ms.addQuantile(metric.ResponseP95, run.ResponseUs.P95, &run, overloaded, censored)
 		}
 	}
 
+	ms.addUncorrected(arm)
+}
+
+// addUncorrected adds the secondary metrics of the steady phase that need no correction for overload or send lag.
+func (ms *metrics) addUncorrected(arm *result.Arm) {
 	for _, f := range metric.Steady.Fields() {
-		if !f.Secondary || f.Name == TailMean || f.Name == metric.SlowestOf100 || f.PartOf != "" {
-			continue // added above, with corrections
+		if !f.Secondary || f.ScalarLatency() || f.PartOf != "" {
+			continue
 		}
 		for i := range arm.SteadyRuns {
 			ms.round = i + 1
-			ms.addField(f, "", &runs[i])
+			ms.addField(f, "", &arm.SteadyRuns[i])
 		}
 		if len(arm.SteadyRuns) == 0 {
 			ms.addField(f, "", arm.Steady)
+		}
+	}
+}
+
+// addScalarLatencies adds a run's scalar latencies, except for the tail mean, which older results have too.
+func (ms *metrics) addScalarLatencies(run *result.SteadyRun, overloaded bool) {
+	for _, f := range metric.ScalarLatencies() {
+		if f.Name != TailMean {
+			ms.addField(f, "", run).LowerBound = overloaded
 		}
 	}
 }

@@ -28,10 +28,14 @@ func (u Unit) InSecond() float64 {
 type Metric struct {
 	Name           string // name in flags: FAMILY, or FAMILY.STATISTIC for a quantile
 	Label          string // name in prose
+	ShortLabel     string // name in a narrow table, if Label is too long
 	Unit           Unit
 	HigherIsBetter bool
 	// Robust is set for medians and rates, which are insensitive to a single stall.
 	Robust bool
+	// Tail is set for measures of the slowest response times. Their comparison considers the stalls of the steady phase,
+	// and needs long runs to show equivalence.
+	Tail bool
 	// Secondary is set for diagnostic metrics. A threshold applies to such a metric only if it names the metric
 	// explicitly. Secondary metrics do not widen the confidence intervals of the primary metrics.
 	Secondary bool

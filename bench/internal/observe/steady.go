@@ -7,6 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -75,11 +76,7 @@ func (s *Steady) Add(number int, p SteadyPhase) {
 		run.Whole = new(latencies)
 		latencies = p.latencies(kept, kept.Stats(p.From, p.To), waitedOf(kept, p.From, p.To))
 	}
-	run.ResponseUs = latencies.ResponseUs
-	run.ReadResponseUs = latencies.ReadResponseUs
-	run.WriteResponseUs = latencies.WriteResponseUs
-	run.TailMeanUs = latencies.TailMeanUs
-	run.SlowestOf100Us = latencies.SlowestOf100Us
+	metric.CopyLatencies(&run, &latencies)
 	s.Runs = append(s.Runs, run)
 }
 
@@ -174,7 +171,7 @@ func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 	if sums.Disturbed {
 		quotable = s.wholeRuns()
 	}
-	sums.TailMeanUs, sums.SlowestOf100Us = meanTails(quotable)
+	averageScalarLatencies(sums, quotable)
 	sums.StallUs = float64(s.stallMin.Microseconds())
 
 	if s.Quotable() != s.Histograms {
@@ -202,14 +199,24 @@ func (s *Steady) wholeLatencies() *result.RunLatencies {
 		WriteResponseUs: result.Quantiles(all.WriteResponseUs),
 		ServiceUs:       result.Quantiles(all.ServiceUs),
 	}
-	whole.TailMeanUs, whole.SlowestOf100Us = meanTails(s.wholeRuns())
+	averageScalarLatencies(whole, s.wholeRuns())
 	return whole
 }
 
-// meanTails averages the two measures of the tail over the runs.
-func meanTails(runs []result.SteadyRun) (tailMean, slowestOf100 float64) {
-	return stats.MeanOfAll(runs, func(r result.SteadyRun) float64 { return r.TailMeanUs }),
-		stats.MeanOfKnown(runs, func(r result.SteadyRun) float64 { return r.SlowestOf100Us })
+// averageScalarLatencies stores the mean of each scalar latency over the runs in *record.
+func averageScalarLatencies(record any, runs []result.SteadyRun) {
+	for _, f := range metric.ScalarLatencies() {
+		valueOf := func(run result.SteadyRun) float64 {
+			us, _ := f.Value(&run)
+			return us
+		}
+
+		if f.Name == metric.TailMean { // unknown if any run was too short for it
+			f.Set(record, stats.MeanOfAll(runs, valueOf))
+		} else {
+			f.Set(record, stats.MeanOfKnown(runs, valueOf))
+		}
+	}
 }
 
 // Sums returns the statistics of all windows combined.

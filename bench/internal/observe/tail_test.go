@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -39,6 +40,29 @@ func TestSlowestOf100SeesRecurringTailAndStallsAreCounted(t *testing.T) {
 		if got, _ := s.Summary(); math.Abs(got.SlowestOf100Us-c.slowestUs) > 0.01 || got.Stalls != c.stalls {
 			t.Errorf("%s: got %.2f µs and %d stalls, want %.2f and %d", name, got.SlowestOf100Us, got.Stalls,
 				c.slowestUs, c.stalls)
+		}
+	}
+}
+
+func TestEveryScalarLatencyIsMeasuredAndAveraged(t *testing.T) {
+	s := NewSteady()
+	for run := 1; run <= 2; run++ {
+		vary := func(e *loadgen.Entry) { e.Done += time.Duration(run) * time.Duration(e.Seq%10) * ms }
+		s.Add(run, SteadyPhase{Ops: OpsOf(benchtest.Ops(0, 4000*ms, vary)), To: 4000 * ms})
+	}
+	summary, _ := s.Summary()
+
+	for _, f := range metric.ScalarLatencies() {
+		first, _ := f.Value(&s.Runs[0])
+		second, _ := f.Value(&s.Runs[1])
+		if first == 0 || second == 0 {
+			t.Errorf("%s: got %v and %v µs, want a measurement per run", f.Name, first, second)
+		}
+
+		for _, record := range []any{summary, s.wholeLatencies()} {
+			if got, _ := f.Value(record); math.Abs(got-(first+second)/2) > 0.01 {
+				t.Errorf("%s in %T: got %v µs, want the mean of %v and %v", f.Name, record, got, first, second)
+			}
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package effects
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -103,12 +102,10 @@ func (e *Effects) ratioTable(keys []analysis.Key, duels []duel, name func(string
 
 // shortLabel names a metric in a narrow table.
 func (e *Effects) shortLabel(key analysis.Key) string {
-	short := map[analysis.Key]string{
-		{Name: metric.SlowestOf100}: "slowest of 100",
-		{Name: metric.CommitP50}:    "commit p50",
-		{Name: metric.TailMean}:     "tail mean",
+	if short := key.Definition().ShortLabel; short != "" && key.At == "" {
+		return short
 	}
-	return cmp.Or(short[key], e.metricLabel(key))
+	return e.metricLabel(key)
 }
 
 // verdict returns the outcome of a pair as a sentence, about the first metric that differs, or else the first.
