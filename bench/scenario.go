@@ -19,7 +19,7 @@ import (
 //     see --hosts), service (an existing cluster, see --targets) or testbed (the nodes of a system file, see --system).
 //     Default: process.
 //   - Nodes int (nodes): Cluster size, 1 to 9. Default: 3.
-//   - Program string (program): The raftmark executable that runs the nodes on this host, from release 46b49023 on. The
+//   - Program string (program): The raftmark executable that runs the nodes on this host, from release 0.2.0 on. The
 //     manifest records its SHA-256. bench takes it only from -L, so that a scenario file cannot run a command. Default:
 //     this program.
 //   - Leader int (leader): The node to which leadership is transferred before the load of each run, 1 to nodes. 0 keeps

@@ -45,18 +45,23 @@ check-site: ## type-check the scripts of the site, the results index, the live p
 	npx --yes --package typescript@5.9.3 tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
 		internal/harness/clusterview/web/*.js internal/commands/learn/web/*.js internal/harness/live/web/*.js
 
+# RELEASE_BASE is REF as a Git revision. A release number without a tag is looked up in the table of the changelog.
+if_commit     = $(shell git rev-parse -q --verify '$(1)^{commit}' >/dev/null && echo '$(1)')
+listed_commit = $(shell awk -F '[|` ]+' '/^\| [0-9]/ && $$2 == "$(1)" { print $$3 }' CHANGELOG.md)
+RELEASE_BASE  = $(or $(call if_commit,$(REF)),$(call if_commit,v$(REF)),$(call listed_commit,$(REF:v%=%)),$(REF))
+
 # A commit that is compared with itself always passes. As in raftmark ab, A...B is the merge base.
 release-ref:
-	@test -n '$(REF)' || { echo 'make release-check: REF is not set; name the previous release, such as REF=v0.1.0' >&2; exit 2; }
+	@test -n '$(REF)' || { echo 'make release-check: REF is not set; name the previous release, such as REF=v0.3.0' >&2; exit 2; }
 	@base=$$($(if $(findstring ...,$(REF)),git merge-base $(wordlist 1,2,$(subst ..., ,$(REF)) HEAD),\
-		git rev-parse -q --verify '$(REF)^{commit}')) || \
-		{ echo 'make release-check: REF=$(REF) is not a commit in this clone' >&2; exit 2; }; \
+		git rev-parse -q --verify '$(RELEASE_BASE)^{commit}')) || \
+		{ echo 'make release-check: REF=$(REF) is not a commit in this clone; CHANGELOG.md lists the releases' >&2; exit 2; }; \
 	test "$$base" != "$$(git rev-parse HEAD)" || \
 		{ echo 'make release-check: REF=$(REF) is the same commit as HEAD; name the previous release' >&2; exit 2; }
 
-release-check: release-ref build ## fail if HEAD is slower than the previous release, such as REF=v0.1.0, in the transports alone or as a cluster
-	$(GO) test -v -count=1 -tags campaign -run '^TestTransportsKeepTheirSpeed$$' -timeout 0 ./internal/commands/ab/campaign -base '$(REF)'
-	$(BIN) ab --base '$(REF)' --new HEAD $(ARGS)
+release-check: release-ref build cross-build ## fail if HEAD is slower than the previous release, such as REF=v0.3.0, in the transports alone or as a cluster
+	$(GO) test -v -count=1 -tags campaign -run '^TestTransportsKeepTheirSpeed$$' -timeout 0 ./internal/commands/ab/campaign -base '$(RELEASE_BASE)'
+	$(BIN) ab --base '$(RELEASE_BASE)' --new HEAD $(ARGS)
 
 package: ## build archives, deb, rpm, checksums and a Homebrew formula in bin/packages; PUBLISH=yes releases a tag
 	$(GORELEASER) release --clean $(if $(PUBLISH),,--snapshot)

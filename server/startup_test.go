@@ -55,7 +55,7 @@ func startFixtures(peers map[raft.NodeID]Peer) []dirFixture {
 	emptyDir := func(*testing.T, Config) {}
 	const voterState, waitingState, singleNodeState = "voter among 1, 2 and 3", "waiting to be added",
 		"single-node cluster"
-	const oldFormat = "from `e8195fe`, never compacted"
+	const oldFormat = "from 0.0.1, never compacted"
 	oldFormatRows := []startCase{
 		{oldFormat, "`--join`", "Refused: the log does not name the members.",
 			join, "", false, "", replica.ErrNoMembers},

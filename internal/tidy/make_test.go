@@ -124,6 +124,36 @@ func TestReleaseCheckRequiresRefOtherThanHEAD(t *testing.T) {
 	}
 }
 
+func TestReleaseCheckFindsUntaggedReleaseInChangelog(t *testing.T) {
+	s := newSandbox(t)
+	first, ok := s.run("sh", "-ec", `git init -q -b main
+		git config user.name Test; git config user.email test@example.com
+		git commit -q --allow-empty -m first; git log --format=format:%h
+		git commit -q --allow-empty -m second; git tag v0.2.0
+		git commit -q --allow-empty -m third`)
+	if !ok {
+		t.Fatal(first)
+	}
+
+	table := fmt.Sprintf("| 0.3.0 | `0000000` |\n| 0.2.0 | `%s` |\n| 0.1.0 | `%[1]s` |\n", first)
+	if err := os.WriteFile(filepath.Join(s.dir, "CHANGELOG.md"), []byte(table), 0o644); err != nil {
+		t.Fatal(err)
+	}
+
+	program := s.script("raftmark", `echo "compared $3"`)
+	for ref, want := range map[string]string{
+		"0.1.0":  "compared " + first,
+		"v0.1.0": "compared " + first,
+		"0.2.0":  "compared v0.2.0", // the tag takes precedence
+		"0.3.0":  "REF=0.3.0 is not a commit",
+		"0.1":    "REF=0.1 is not a commit",
+	} {
+		if out, _ := s.make("release-check", "BIN="+program, "REF="+ref); !strings.Contains(out, want) {
+			t.Errorf("make release-check REF=%s: got %q, want %q", ref, out, want)
+		}
+	}
+}
+
 func TestVulnCheckSkipsOnlyIfDefaultDatabaseIsUnreachable(t *testing.T) {
 	const unreachableScript = "echo fetching vulnerabilities: no such host; exit 1"
 	for name, c := range map[string]struct{ checker, setting, want string }{
