@@ -60,6 +60,9 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 func TestClientsFlagSelectsClosedLoopInEveryPlacement(t *testing.T) {
 	race.SkipSequential(t)
 	for _, args := range []string{"quick", "mixed", "capacity --system raftmark"} {
+		if !runsHere(args) {
+			continue
+		}
 		var stdout, stderr bytes.Buffer
 		if got := run(t.Context(), strings.Fields("bench --dry-run -c 2,8 "+args), &stdout, &stderr); got != 0 ||
 			strings.Contains(stderr.String(), "no effect") {
@@ -238,6 +241,9 @@ func TestFlagsThatChangeMoreThanTheySayGetANote(t *testing.T) {
 		"quick -c 8":                                     "--clients replaces the open loop",
 		"latency --budget 5m":                            "--budget chooses the length of a run",
 	} {
+		if !runsHere(args) {
+			continue
+		}
 		wantRun(t, 0, note, strings.Fields("bench --dry-run "+args)...)
 	}
 	wantRun(t, 0, "1 run of 1 arm", "bench", "quick", "--dry-run", "--hosts", "", "--budget", "0s", "-L", "transport=tcp")

@@ -62,6 +62,9 @@ func TestArgumentValuesAreCaseInsensitive(t *testing.T) {
 		"bench quick --dry-run --system RAFTMARK -L durability=HARDENED,NONE",
 		"list SCENARIOS QUICK", "list AXES", "system init --from ETCD -",
 	} {
+		if !runsHere(command) {
+			continue
+		}
 		run := func(command string) string {
 			args := strings.Fields(command)
 			if args[0] == "bench" { // set the output directory, because its default name contains the current time

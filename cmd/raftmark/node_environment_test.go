@@ -88,6 +88,7 @@ func TestListCommandExitsOnSIGPIPE(t *testing.T) {
 // raftmark system check ignores SIGPIPE, so that it keeps running if its output is closed. Its child processes must
 // still be killed by SIGPIPE.
 func TestSystemCheckSurvivesClosedOutputPipe(t *testing.T) {
+	need.Linux(t, "starting the nodes of a system file")
 	t.Parallel()
 	dir := t.TempDir()
 	script, statusFile := filepath.Join(dir, "server.sh"), filepath.Join(dir, "status")

@@ -188,6 +188,9 @@ var advisedCommand = regexp.MustCompile(`(?m)^  \S+ (bench .*)$`)
 
 func (c *combination) check() {
 	v := c.values
+	if v[featurePlacement] == "--system raftmark" {
+		need.Linux(c.T, "starting the nodes of a system file")
+	}
 	if err := os.WriteFile(filepath.Join(c.dir, "toy.yaml"), []byte(toyScenarios[v[featureKind]]), 0o600); err != nil {
 		c.Fatal(err)
 	}

@@ -46,14 +46,15 @@ func attackReplay(h *hostile) string {
 func attackCrowd(h *hostile) string { return crowd(h, func(int) net.IP { return loopback(9) }) }
 
 func attackCrowds(h *hostile) string {
-	if runtime.GOOS != "linux" {
-		h.Skip("this host has only one loopback address")
-	}
 	return crowd(h, func(i int) net.IP { return loopback(1000 + i%4000) })
 }
 
 // crowd opens connections that never send a handshake, and checks that a legitimate node can still connect.
 func crowd(h *hostile, from func(i int) net.IP) string {
+	if runtime.GOOS != "linux" {
+		h.Skip("this host has only one loopback address")
+	}
+
 	const programs, held = 8, 512 // held is the number of connections that the attacker keeps open
 	total := h.pick(300, 10_000)
 	honest := h.open(h.options(3))

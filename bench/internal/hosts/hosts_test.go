@@ -109,6 +109,7 @@ func TestBlockedPathsAreReported(t *testing.T) {
 // dedicated loopback address, so that other tests cannot take the released ports.
 func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 	t.Parallel()
+	need.Loopback(t, "127.0.1.1")
 	placement := openFakeHostsAt(t, "127.0.1.1", "vm1", "vm2").Place("run1")
 	var addresses []string
 	for _, id := range []raft.NodeID{101, 102, 103} {
@@ -132,6 +133,24 @@ func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 			continue
 		}
 		defer func() { _ = l.Close() }() // keep listening, so that a duplicate address fails to bind
+	}
+}
+
+// macOS has no other IPv4 loopback address.
+func TestAdminPortsNeedOnlyOneLoopbackAddress(t *testing.T) {
+	t.Parallel()
+	placement := openFakeHosts(t, "vm1", "vm2").Place("run1")
+	for _, id := range []raft.NodeID{202, 201} {
+		node, err := placement.Addresses(id)
+		if err != nil || !strings.HasPrefix(node.Admin, "127.0.0.1:") {
+			t.Fatalf("node %d: got the admin address %q and error %v, want 127.0.0.1", id, node.Admin, err)
+		}
+
+		conn, err := placement.DialAdmin(t.Context(), "tcp", node.Admin)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = conn.Close()
 	}
 }
 

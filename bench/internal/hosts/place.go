@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"net"
-	"net/netip"
 	"os/exec"
 	"path"
 	"slices"
@@ -25,7 +24,7 @@ import (
 const (
 	clientPort = 7000
 	peerPort   = 7100
-	adminPort  = 7200
+	adminPort  = 7200 // plus the node's ID
 )
 
 // Place runs the nodes of one run on remote hosts. Package cluster uses it to start and reach them.
@@ -33,12 +32,16 @@ type Place struct {
 	hosts *Hosts
 	run   string
 
-	mu     sync.Mutex
-	claims []io.Closer // port reservations for nodes that have not started yet
+	mu            sync.Mutex
+	claims        []io.Closer            // port reservations for nodes that have not started yet
+	admins        map[string]raft.NodeID // by admin address
+	lastAdminPort int
 }
 
 // Place returns the Place for a run. run is used as a directory name.
-func (h *Hosts) Place(run string) *Place { return &Place{hosts: h, run: run} }
+func (h *Hosts) Place(run string) *Place {
+	return &Place{hosts: h, run: run, admins: map[string]raft.NodeID{}}
+}
 
 // Folder returns a node's directory on its host.
 func (p *Place) Folder(id raft.NodeID) string {
@@ -46,7 +49,7 @@ func (p *Place) Folder(id raft.NodeID) string {
 }
 
 // Addresses reserves ports on a node's host and returns their addresses. The ports are released when any node starts.
-// The admin port is on a loopback address whose last byte is the node's ID.
+// The admin port is on 127.0.0.1, the only IPv4 loopback address of macOS. Its number identifies the node on all hosts.
 func (p *Place) Addresses(id raft.NodeID) (server.Peer, error) {
 	c := p.hosts.of(uint64(id))
 	ports, claim, err := c.Claim(c.Address(), peerPort, clientPort)
@@ -54,15 +57,17 @@ func (p *Place) Addresses(id raft.NodeID) (server.Peer, error) {
 		return server.Peer{}, err
 	}
 
-	loopback := fmt.Sprintf("127.0.0.%d", id)
-	own, adminClaim, err := c.Claim(loopback, adminPort)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	const loopback = "127.0.0.1"
+	own, adminClaim, err := c.Claim(loopback, max(adminPort+int(id), p.lastAdminPort+1))
 	if err != nil {
 		return server.Peer{}, errors.Join(err, claim.Close())
 	}
 
-	p.mu.Lock()
-	defer p.mu.Unlock()
-
+	p.lastAdminPort = own[0]
+	p.admins[at(loopback, own[0])] = id
 	p.claims = append(p.claims, claim, adminClaim)
 	return server.Peer{
 		Peer:   at(c.Address(), ports[0]),
@@ -99,11 +104,14 @@ func (p *Place) Start(id raft.NodeID, _ *exec.Cmd) error {
 
 // DialAdmin connects to a node's admin address from that node's host.
 func (p *Place) DialAdmin(ctx context.Context, network, address string) (net.Conn, error) {
-	at, err := netip.ParseAddrPort(address)
-	if err != nil {
-		return nil, err
+	p.mu.Lock()
+	id, known := p.admins[address]
+	p.mu.Unlock()
+
+	if !known {
+		return nil, fmt.Errorf("dial %s: no node has this admin address", address)
 	}
-	return p.hosts.of(uint64(at.Addr().As4()[3])).Dial(ctx, network, address)
+	return p.hosts.of(uint64(id)).Dial(ctx, network, address)
 }
 
 // Write writes a file on a node's host.

@@ -2,8 +2,10 @@ package need
 
 import (
 	"errors"
+	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"syscall"
 	"testing"
@@ -42,6 +44,26 @@ func LabGranted(tb testing.TB, capability string, err error) {
 	} else {
 		Granted(tb, capability, err)
 	}
+}
+
+// Linux skips the test on other systems, which lack the named feature.
+func Linux(tb testing.TB, feature string) {
+	tb.Helper()
+	if runtime.GOOS != "linux" {
+		tb.Skipf("%s needs Linux", feature)
+	}
+}
+
+// Loopback skips the test if the host lacks a loopback address. macOS has only 127.0.0.1 of 127.0.0.0/8.
+func Loopback(tb testing.TB, ip string) {
+	tb.Helper()
+	listener, err := net.Listen("tcp", net.JoinHostPort(ip, "0"))
+	if errors.Is(err, syscall.EADDRNOTAVAIL) {
+		tb.Skipf("the host lacks the address %s", ip)
+	} else if err != nil {
+		tb.Fatal(err)
+	}
+	_ = listener.Close()
 }
 
 // Checkout skips the test in a downloaded module, which has no published results. root is the module's directory.
