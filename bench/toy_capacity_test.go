@@ -11,9 +11,18 @@ import (
 )
 
 func TestClosedLoopThroughTheClientPort(t *testing.T) {
-	for name, transports := range map[string][]string{"whole run": {"tcp"}, "slices": {"tcp", "tls"}} {
+	const manyCPUs = "many CPUs"
+	for name, transports := range map[string][]string{
+		"whole run": {"tcp"},
+		"slices":    {"tcp", "tls"},
+		manyCPUs:    {"tcp", "tls"},
+	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
+			if name == manyCPUs {
+				t.Setenv("GOMAXPROCS", "8") // the nodes then use neither GOMAXPROCS 1 nor hold_max
+			} else {
+				t.Parallel()
+			}
 			s := toyScenario(t)
 			s.Faults, s.Capacity, s.Load.KeyDist = nil, &Capacity{Clients: []int{32, 8}}, "hashed"
 			s.Warmup, s.Interleave = Duration(100*time.Millisecond), "slices"
@@ -30,6 +39,11 @@ func TestClosedLoopThroughTheClientPort(t *testing.T) {
 				}
 				if len(arm.Closed) != 2 || arm.Closed[0].Proposers != 32 || arm.Closed[1].Proposers != 8 || arm.Steady != nil {
 					t.Fatalf("%s: got the levels %v, want 32 and 8 clients", arm.Name, arm.Closed)
+				}
+				for _, nodes := range arm.NodeSettings {
+					if name == manyCPUs && (nodes.Runtime["GOMAXPROCS"] != "8" || nodes.Config["raft.hold_max"] == "4ms") {
+						t.Errorf("%s: got the settings %v, want those of nodes with their own CPUs", arm.Name, nodes)
+					}
 				}
 				sliced := slices.ContainsFunc(outcome.Summary.FindingsOf(arm.Name), func(f result.Finding) bool {
 					return f.Code == finding.InSlices || f.Code == finding.StallDiscarded

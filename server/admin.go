@@ -65,6 +65,11 @@ func (n *Node) serveReady(w http.ResponseWriter, _ *http.Request) {
 }
 
 func (n *Node) serveStatus(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Query().Get("cpu") == "1" { // cheap enough to poll an idle node
+		writeJSON(w, map[string]time.Duration{"cpu_ns": processCPU()})
+		return
+	}
+
 	status := n.Status()
 	if r.URL.Query().Get("hash") == "1" {
 		hash, err := n.stateHash()

@@ -56,7 +56,7 @@
 //
 //	GET    /healthz                      liveness probe; fails after a storage failure
 //	GET    /readyz                       readiness probe; see Status.Ready
-//	GET    /status                       Status; ?hash=1 adds a hash of the whole state
+//	GET    /status                       Status; ?hash=1 adds a hash of the whole state, and ?cpu=1 has only cpu_ns
 //	GET    /metrics, /debug/pprof        Prometheus metrics (docs/reference/metrics.md), profiles
 //	GET    /log/chain?after=A&upto=B     LogChain
 //	GET    /stages                       StagesAnswer

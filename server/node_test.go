@@ -372,6 +372,11 @@ func TestAdminPort(t *testing.T) {
 			t.Errorf("%s: got %d, %.2000q, want %q", path, code, body, want)
 		}
 	}
+	var cpu map[string]int64
+	_, cpuBody := adminGet(t, leader, "/status?cpu=1")
+	if err := json.Unmarshal([]byte(cpuBody), &cpu); err != nil || len(cpu) != 1 || cpu["cpu_ns"] <= 0 {
+		t.Errorf("/status?cpu=1: got %q, want only the CPU time", cpuBody)
+	}
 	statusWithHash := func(n *Node) Status {
 		var s Status
 		_, body := adminGet(t, n, "/status?hash=1")

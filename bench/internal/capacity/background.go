@@ -24,8 +24,8 @@ type reading struct{ at, cpu time.Duration }
 
 // background measures the flushes and compactions that local nodes finish outside of their slices.
 type background struct {
-	read func() reading
-	pids func() []int
+	read  func() reading
+	clock func() turns.CPUClock
 
 	idle  float64 // the CPUs that the nodes use without load
 	since reading // the last reading
@@ -43,7 +43,7 @@ func (b *background) calibrate(ctx context.Context) error {
 // afterTurn waits for work at full speed, which would slow the next arm down. It returns the CPU time of that work.
 func (b *background) afterTurn() time.Duration {
 	from := b.read()
-	busy := turns.AwaitIdle(b.pids(), backgroundWaitMax)
+	busy := turns.AwaitIdle(b.clock(), backgroundWaitMax)
 	b.since = b.read()
 	if busy == 0 {
 		return 0

@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/turns"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -42,8 +43,11 @@ type levels struct {
 func (r *levels) Do(ctx context.Context) error {
 	return r.UnderClosedLoop(ctx, func(load *loadgen.Generator, trace *loadgen.Trace) error {
 		var work *background
-		if len(r.NodePIDs()) > 0 {
-			work = &background{pids: r.NodePIDs, read: func() reading { return reading{r.Clock.Now(), r.NodesCPU(ctx)} }}
+		if r.CPUClock(ctx) != nil {
+			work = &background{
+				clock: func() turns.CPUClock { return r.CPUClock(ctx) },
+				read:  func() reading { return reading{r.Clock.Now(), r.NodesCPU(ctx)} },
+			}
 			if err := work.calibrate(ctx); err != nil {
 				return err
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/internal/harness/turns"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -56,7 +57,7 @@ func TestArmKeepsItsTurnDuringBackgroundWork(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			b := &background{pids: func() []int { return nil }, read: func() reading {
+			b := &background{clock: func() turns.CPUClock { return nil }, read: func() reading {
 				at := time.Since(began)
 				return reading{at, time.Duration(idle*float64(at)) + min(max(0, at-idleWindow), c.work)/5}
 			}}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -35,6 +34,9 @@ func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
 		if why := scenario.NeedsWholeRuns(s); why != "" {
 			return why
 		}
+		if s.Program != "" && !turns.KernelClocks {
+			return "the background work of another build can be observed only on Linux"
+		}
 
 		state := 0.0
 		if scenario.Preloads(s) {
@@ -52,9 +54,7 @@ func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
 
 	host := hostinfo.Environment(e.Dir, "")
 	memory := float64(min(host.MemoryBytes, cmp.Or(host.MemoryLimitBytes, host.MemoryBytes)))
-	switch _, observable := turns.CPUTime([]int{os.Getpid()}); {
-	case !observable:
-		return "the nodes' background work can be observed only on Linux"
+	switch {
 	case e.Profile || live.From(ctx) != nil:
 		return "--pprof and --live follow one cluster at a time"
 	case memory > 0 && bytes > memory/2:

@@ -28,8 +28,8 @@ const (
 type Load struct {
 	// Length is the time to measure, in all slices together.
 	Length time.Duration
-	// PIDs are the processes that do the cluster's background work.
-	PIDs []int
+	// CPU, if set, shows the cluster's background work.
+	CPU turns.CPUClock
 	// WarmUp takes the first turn. It returns the median latency, or the time between two requests if that is more
 	// relevant.
 	WarmUp func() (time.Duration, error)
@@ -120,7 +120,7 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 	var length time.Duration
 	var slowest int
 	s.lead = leadMin
-	_, err = turns.Cycle(turns.Orders(random, len(loads), 1)[0], idleMax, func(i int) ([]int, error) {
+	_, err = turns.Cycle(turns.Orders(random, len(loads), 1)[0], idleMax, func(i int) (turns.CPUClock, error) {
 		latency, err := loads[i].WarmUp()
 		failed = i
 		length = max(length, loads[i].Length)
@@ -128,7 +128,7 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 			s.lead = lead
 			slowest = i
 		}
-		return loads[i].PIDs, err
+		return loads[i].CPU, err
 	})
 	if err != nil {
 		return s, failed, err
@@ -143,7 +143,7 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 	measured := make([]time.Duration, len(loads))
 	background := make([]time.Duration, len(loads))
 	for cycle, order := range turns.Orders(random, len(loads), int(cycles)) {
-		busy, err := turns.Cycle(order, idleMax, func(i int) ([]int, error) {
+		busy, err := turns.Cycle(order, idleMax, func(i int) (turns.CPUClock, error) {
 			due := loads[i].Length - loads[i].Length/cycles*(cycles-1-time.Duration(cycle)) - measured[i]
 			if due <= 0 { // a backlog has extended an earlier slice
 				return nil, nil
@@ -151,7 +151,7 @@ func takeTurns(random *rand.Rand, loads []Load) (s slicing, failed int, err erro
 			took, err := loads[i].Slice(s.lead, due)
 			failed = i
 			measured[i] += took
-			return loads[i].PIDs, err
+			return loads[i].CPU, err
 		})
 		if err != nil {
 			return s, failed, err

@@ -3,10 +3,10 @@ package inproc
 import (
 	"context"
 	"errors"
-	"os"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 )
 
 // errAbandoned ends a run whose round was abandoned because of another run, or because slices would mislead.
@@ -28,7 +28,7 @@ func (l *closedLoop) inSlices(
 
 	complete, err := participant.TakeTurns(experiment.Load{
 		Length: duration,
-		PIDs:   []int{os.Getpid()},
+		CPU:    func() (time.Duration, bool) { return hostinfo.ProcessCPU(), true },
 		WarmUp: func() (time.Duration, error) {
 			_, err := l.turn(ctx, warmup, probeLength, closedDrainMax)
 			latency := time.Duration(l.responses.ValueAtQuantile(50))

@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
-	"github.com/raftmark/raftmark/internal/harness/turns"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -66,31 +64,3 @@ func (r *Run) faultFree() hostwatch.Span {
 
 // Participant returns the run's place in a round that is measured in slices, or nil for a whole run.
 func (r *Run) Participant() *experiment.Participant { return r.participant }
-
-// NodePIDs returns the current processes of the nodes, if their CPU time can be read on this host.
-func (r *Run) NodePIDs() []int {
-	pids, _ := r.pids() // a node that cannot list its processes has exited, which ends the run
-	return pids
-}
-
-// NodesCPU returns the CPU time of all nodes so far, or 0 if it is unknown. It keeps the last reading of a process
-// that has exited, such as a child of Redis that rewrites a file.
-func (r *Run) NodesCPU(ctx context.Context) (sum time.Duration) {
-	pids := r.NodePIDs()
-	if s, ok := r.Sys.(reporter); ok && len(pids) == 0 {
-		for _, status := range s.Status(ctx, false) {
-			r.cpu[int(status.Node)] = status.cpu
-		}
-	}
-
-	for _, pid := range pids {
-		if used, ok := turns.CPUTime([]int{pid}); ok {
-			r.cpu[pid] = max(r.cpu[pid], used)
-		}
-	}
-
-	for _, used := range r.cpu {
-		sum += used
-	}
-	return sum
-}

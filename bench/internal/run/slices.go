@@ -5,17 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
-	"github.com/raftmark/raftmark/internal/harness/turns"
 )
 
 const (
@@ -66,14 +63,14 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 
 	r.sliced = l
 	l.startLoad = func() { go func() { l.ended <- r.generator.Run(load) }() }
-	pids, err := r.pids()
+	cpu, err := r.cpuClock(ctx)
 	if err != nil {
 		return err
 	}
 
 	complete, err := r.participant.TakeTurns(experiment.Load{
 		Length: time.Duration(r.Scenario.Steady),
-		PIDs:   pids,
+		CPU:    cpu,
 		WarmUp: func() (time.Duration, error) { return l.warmUp(ctx) },
 		Slice:  func(lead, length time.Duration) (time.Duration, error) { return l.turn(ctx, lead, length) },
 		Review: l.review,
@@ -96,22 +93,6 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 
 	r.endLoad()
 	return err
-}
-
-// pids returns the processes of the nodes, if their CPU time can be read on this host.
-func (r *Run) pids() (pids []int, err error) {
-	if _, observable := turns.CPUTime([]int{os.Getpid()}); !observable || !scenario.PlacementOf(r.Scenario).Local {
-		return nil, nil
-	}
-	switch s := r.Sys.(type) {
-	case *processes:
-		for _, node := range s.Cluster.Nodes() {
-			pids = append(pids, node.Pid())
-		}
-	case *productNodes:
-		return s.PIDs()
-	}
-	return pids, nil
 }
 
 // warmUp takes the first turn. It returns the median latency of its fastest third, because the cluster starts cold.

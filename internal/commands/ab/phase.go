@@ -137,7 +137,7 @@ func (r *runner) round(
 ) (round Round, measured [arms][]operation, err error) {
 	round.Order, l.Seed = [arms]Arm{Arm(order[0]), Arm(order[1]), Arm(order[2])}, r.random.Uint64()
 	operations, limit := l.size()
-	_, err = turns.Cycle(order, l.turn, func(i int) (busy []int, err error) {
+	_, err = turns.Cycle(order, l.turn, func(i int) (_ turns.CPUClock, err error) {
 		arm := Arm(i)
 		c := all[i]
 		if c == nil {
@@ -153,7 +153,7 @@ func (r *runner) round(
 		if l.Clients == 1 { // a single client leaves no background work
 			return nil, nil
 		}
-		return c.PIDs(), nil
+		return turns.ClockOf(c.PIDs()), nil
 	})
 
 	return round, measured, err

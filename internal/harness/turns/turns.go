@@ -6,9 +6,14 @@ import (
 	"time"
 )
 
-// idleStep is how often Cycle checks whether a cluster is idle. It is at least one scheduler tick on common kernels,
-// which is the resolution of another process's CPU time.
-const idleStep = 4 * time.Millisecond
+// CPUClock returns the CPU time that a cluster has used, if that is known. A nil CPUClock belongs to a cluster that
+// needs no waiting.
+type CPUClock func() (used time.Duration, ok bool)
+
+// ClockOf returns the clock of processes on this host. It needs [KernelClocks].
+func ClockOf(pids []int) CPUClock {
+	return func() (time.Duration, bool) { return CPUTime(pids) }
+}
 
 // Orders returns the order of n clusters in each of the given number of cycles. The orders are the shuffled rows of a
 // Williams design, so within 2n cycles each cluster runs equally often in each position and after each other cluster.
@@ -36,28 +41,27 @@ func Orders(random *rand.Rand, n, cycles int) (all [][]int) {
 }
 
 // Cycle gives each cluster one turn, and stops at the first error. A turn returns when its operations have completed,
-// with the processes that may still have background work. Cycle waits for at most limit until those are idle, and
+// with the clock that shows its background work. Cycle waits for at most limit until the cluster is idle, and
 // returns how long each cluster stayed busy.
-func Cycle(order []int, limit time.Duration, turn func(cluster int) (pids []int, err error)) ([]time.Duration, error) {
+func Cycle(order []int, limit time.Duration, turn func(cluster int) (CPUClock, error)) ([]time.Duration, error) {
 	busy := make([]time.Duration, len(order))
 	for _, cluster := range order {
-		pids, err := turn(cluster)
+		cpuTime, err := turn(cluster)
 		if err != nil {
 			return busy, err
 		}
-		busy[cluster] = AwaitIdle(pids, limit)
+		busy[cluster] = AwaitIdle(cpuTime, limit)
 	}
 	return busy, nil
 }
 
-// AwaitIdle waits for at most limit until the processes are idle, and returns how long they stayed busy.
-func AwaitIdle(pids []int, limit time.Duration) time.Duration {
-	return awaitIdle(func() (time.Duration, bool) { return CPUTime(pids) }, limit)
-}
-
-// awaitIdle waits until cpuTime grows by less than a quarter of a core, or for at most limit. It returns the time for
+// AwaitIdle waits until cpuTime grows by less than a quarter of a core, or for at most limit. It returns the time for
 // which it grew faster.
-func awaitIdle(cpuTime func() (time.Duration, bool), limit time.Duration) (busy time.Duration) {
+func AwaitIdle(cpuTime CPUClock, limit time.Duration) (busy time.Duration) {
+	if cpuTime == nil {
+		return 0
+	}
+
 	began := time.Now()
 	used, ok := cpuTime()
 	for ok && busy < limit {

@@ -34,7 +34,7 @@ func TestNextTurnWaitsForBackgroundWork(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
 			cpuTime := func() (time.Duration, bool) { return min(work, time.Since(began)) + time.Since(began)/10, true }
-			if busy := awaitIdle(cpuTime, 100*ms); busy != want || time.Since(began) < want {
+			if busy := AwaitIdle(cpuTime, 100*ms); busy != want || time.Since(began) < want {
 				t.Errorf("%v of background work: got %v busy after waiting %v, want %v", work, busy, time.Since(began), want)
 			}
 		})

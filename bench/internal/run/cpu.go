@@ -1,0 +1,106 @@
+package run
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/internal/adminhttp"
+	"github.com/raftmark/raftmark/internal/harness/turns"
+)
+
+// cpuReportTimeout bounds the time in which all nodes must report their CPU time.
+const cpuReportTimeout = 2 * time.Second
+
+// CPUClock returns the clock of the nodes' current processes. It is nil unless their background work can be observed on
+// this host.
+func (r *Run) CPUClock(ctx context.Context) turns.CPUClock {
+	cpu, _ := r.cpuClock(ctx) // a node that cannot list its processes has exited, which ends the run
+	return cpu
+}
+
+func (r *Run) cpuClock(ctx context.Context) (turns.CPUClock, error) {
+	if p := r.selfReporting(); p != nil {
+		return func() (time.Duration, bool) { return p.reportedCPU(ctx) }, nil
+	}
+
+	pids, err := r.pids()
+	if len(pids) == 0 {
+		return nil, err
+	}
+	return turns.ClockOf(pids), err
+}
+
+// NodesCPU returns the CPU time of all nodes so far, or 0 if it is unknown. It keeps the last reading of a process
+// that has exited, such as a child of Redis that rewrites a file.
+func (r *Run) NodesCPU(ctx context.Context) (sum time.Duration) {
+	if p := r.selfReporting(); p != nil {
+		const allNodes = 0
+		used, _ := p.reportedCPU(ctx)
+		r.cpu[allNodes] = max(r.cpu[allNodes], used)
+		return r.cpu[allNodes]
+	}
+
+	pids, _ := r.pids() // as in CPUClock
+	if s, ok := r.Sys.(reporter); ok && len(pids) == 0 {
+		for _, status := range s.Status(ctx, false) {
+			r.cpu[int(status.Node)] = status.cpu
+		}
+	}
+
+	for _, pid := range pids {
+		if used, ok := turns.CPUTime([]int{pid}); ok {
+			r.cpu[pid] = max(r.cpu[pid], used)
+		}
+	}
+
+	for _, used := range r.cpu {
+		sum += used
+	}
+	return sum
+}
+
+// pids returns the processes of the nodes, if this host's kernel reports their CPU time.
+func (r *Run) pids() (pids []int, err error) {
+	if !turns.KernelClocks || !scenario.PlacementOf(r.Scenario).Local {
+		return nil, nil
+	}
+	switch s := r.Sys.(type) {
+	case *processes:
+		for _, node := range s.Cluster.Nodes() {
+			pids = append(pids, node.Pid())
+		}
+	case *productNodes:
+		return s.PIDs()
+	}
+	return pids, nil
+}
+
+// selfReporting returns the local nodes if they must be asked for their CPU time, or else nil. Another build may reply
+// with its whole status, which costs enough to look like background work.
+func (r *Run) selfReporting() *processes {
+	p, ok := r.Sys.(*processes)
+	if turns.KernelClocks || !ok || p.namedProgram || !scenario.PlacementOf(r.Scenario).Local {
+		return nil
+	}
+	return p
+}
+
+// reportedCPU asks the nodes for their CPU time, and returns the sum.
+func (p *processes) reportedCPU(ctx context.Context) (sum time.Duration, ok bool) {
+	ctx, cancel := context.WithTimeout(ctx, cpuReportTimeout)
+	defer cancel()
+
+	for _, node := range p.Cluster.Nodes() {
+		var reply struct {
+			CPU time.Duration `json:"cpu_ns"`
+		}
+		err := adminhttp.Call(ctx, node.AdminClient(), http.MethodGet, node.AdminAddr(), "/status?cpu=1", nil, &reply)
+		if err != nil {
+			return 0, false
+		}
+		sum += reply.CPU
+	}
+	return sum, true
+}
